@@ -47,6 +47,7 @@ type Outcome struct {
 	CaptureErr error  // why packets are missing, there or in a capture of the test's own
 	captured   string // the file that has them
 
+	Runaway  bool    // a resource limit ended the run, so repeating it is expensive
 	Returned bool    // the body did
 	Told     Verdict // what the test's flags said then
 }

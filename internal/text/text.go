@@ -1,0 +1,61 @@
+// Package text cleans up text that comes from outside: files that an editor or version control
+// may have re-encoded, and program output that is about to reach a terminal.
+package text
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
+)
+
+// Normalize returns the contents of a text file as UTF-8 with LF line endings and no byte order
+// mark. It decodes UTF-16 that starts with a byte order mark. A lone CR ends a line only in a file
+// that has no LF.
+func Normalize(data []byte) ([]byte, error) {
+	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
+		if len(data) < 2 || order.Uint16(data) != '\ufeff' {
+			continue
+		}
+		if len(data)%2 != 0 {
+			return nil, errors.New("expected text, found UTF-16 that ends in the middle of a character")
+		}
+		units := make([]uint16, len(data)/2)
+		for i := range units {
+			units[i] = order.Uint16(data[2*i:])
+		}
+		data = []byte(string(utf16.Decode(units)))
+	}
+	data = bytes.TrimPrefix(data, []byte("\ufeff"))
+	if !bytes.Contains(data, []byte("\n")) {
+		return bytes.ReplaceAll(data, []byte("\r"), []byte("\n")), nil
+	}
+	return bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")), nil
+}
+
+// Printable replaces the characters of s that a terminal would act on with Go escape sequences:
+// control characters other than newline and tab, bidirectional overrides, and invalid UTF-8.
+func Printable(s string) string {
+	var b strings.Builder
+	for len(s) > 0 {
+		r, n := utf8.DecodeRuneInString(s)
+		switch {
+		case r == utf8.RuneError && n == 1:
+			fmt.Fprintf(&b, `\x%02x`, s[0])
+		case r != '\n' && r != '\t' && unicode.In(r, unicode.Cc, unicode.Bidi_Control):
+			b.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
+		default:
+			b.WriteString(s[:n])
+		}
+		s = s[n:]
+	}
+	return b.String()
+}
+
+// OneLine is like [Printable], but it escapes newlines too.
+func OneLine(s string) string { return strings.ReplaceAll(Printable(s), "\n", `\n`) }

@@ -1,0 +1,37 @@
+package text
+
+import "testing"
+
+func TestNormalize(t *testing.T) {
+	for in, want := range map[string]string{
+		"":                             "",
+		"a\nb":                         "a\nb",
+		"\ufeffa\r\nb\r\n":             "a\nb\n",
+		"a\rb\r":                       "a\nb\n",
+		"50%\r100%\n":                  "50%\r100%\n",
+		"\xff\xfe\xe9\x00\r\x00\n\x00": "é\n",
+		"\xfe\xff\x00\xe9\x00\n":       "é\n",
+	} {
+		if got, err := Normalize([]byte(in)); string(got) != want || err != nil {
+			t.Errorf("Normalize(%q) = %q, %v, want %q", in, got, err, want)
+		}
+	}
+	if got, err := Normalize([]byte("\xff\xfea")); err == nil {
+		t.Errorf("truncated UTF-16 was read as %q", got)
+	}
+}
+
+func TestPrintable(t *testing.T) {
+	for in, want := range map[string]string{
+		"写入\t<b>'\\\n":       "写入\t<b>'\\\n",
+		"50%\r\x1b[2J\x16":   `50%\r\x1b[2J\x16`,
+		"\xff\u009b\u202e\a": `\xff\u009b\u202e\a`,
+	} {
+		if got := Printable(in); got != want {
+			t.Errorf("Printable(%q) = %q, want %q", in, got, want)
+		}
+	}
+	if got, want := OneLine("a\r\nb"), `a\r\nb`; got != want {
+		t.Errorf("OneLine = %q, want %q", got, want)
+	}
+}
