@@ -9,6 +9,9 @@ import (
 // what is drawn. It begins with the first seeds as they are.
 func Fuzz(f *testing.F, sim Simulation, o Options) {
 	f.Helper()
+	if o.Expect != nil {
+		f.Fatal("dst: Fuzz does not accept ExpectFailure, since the fuzzing engine ends at the first failure; use Run")
+	}
 	spare, err := shrinkingTime()
 	if err != nil {
 		f.Fatalf("dst: %v", err)

@@ -59,16 +59,11 @@ var readJob = sync.OnceValues(func() (j job, ok bool) {
 // each calls f with the job's seeds, until it returns false.
 func (j job) each(f func(seed uint64) bool) {
 	n := uint64(0)
-	for _, s := range j.seeds {
-		for seed := s.lo; ; seed++ {
-			if n%j.parts == j.part && seed >= j.from && !f(seed) {
-				return
-			}
-			n++
-			if seed == s.hi {
-				break
-			}
+	for seed := range eachSeed(j.seeds) {
+		if n%j.parts == j.part && seed >= j.from && !f(seed) {
+			return
 		}
+		n++
 	}
 }
 
@@ -80,6 +75,8 @@ type result struct {
 	Output  string        `json:",omitempty"` // what was printed
 	Probes  []Reached     `json:",omitempty"`
 	Took    time.Duration `json:",omitempty"`
+
+	Expected bool `json:",omitempty"` // it failed as the test expects
 }
 
 // work runs the job of this process, and ends the test: what follows Run is for the test's
@@ -106,6 +103,7 @@ func (r *runner) result(t *testing.T, seed uint64, j job) *result {
 	r.line(t, w, skipped)
 	r.flags.forget(before)
 	o := &result{Seed: seed, Skipped: skipped, Output: takeOutput(), Probes: w.Probes, Took: time.Since(start)} //dst:ignore wallclock outside of worlds
+	o.Expected = w.expected != nil
 	if len(w.Failures) > 0 {
 		f := w.Failures[0]
 		o.Failed = fmt.Sprintf("seed %d failed at %s of virtual time: %s", seed, journal.Since(f.At), f.Text)

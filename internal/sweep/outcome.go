@@ -3,6 +3,7 @@ package sweep
 import (
 	"bytes"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/journal"
@@ -37,6 +38,7 @@ type Outcome struct {
 	Journal  journal.Journal
 	Events   *story.Recorder // nil unless somebody wants to know
 	Failures []Failure
+	expected []Failure    // moved here from Failures if they match Options.Expect
 	Unsaid   int          // failures beyond those
 	Gaps     []string     // what hosts asked for that is not simulated
 	Hosts    fmt.Stringer // a line for each, with its state at the end
@@ -58,6 +60,17 @@ type Failure struct {
 	Text  string // what went wrong
 	Stack string // where, or ""
 	whole bool   // the stack is no stack, but what was found, and has to be read whole
+}
+
+// failedByT is the text of a failure reported through testing.T. Its Stack holds the test's log.
+const failedByT = "t.Error, t.Fail or the like was called"
+
+// message returns the failure in the test's own words.
+func (f *Failure) message() string {
+	if f.Text == failedByT && f.Stack != "" {
+		return strings.TrimSpace(f.Stack)
+	}
+	return f.Text
 }
 
 // maxFailures bounds how many failures of one run are kept. The first is what

@@ -42,7 +42,7 @@ func (r *runner) tell(t *testing.T, w *Outcome, seeds string, plan *sched.Plan) 
 	if plan == nil {
 		f = r.foundAs(w)
 	}
-	explains := r.reruns && (r.failed <= fullSeeds || f != nil && r.large(f))
+	explains := r.reruns && !w.Runaway && (r.failed <= fullSeeds || f != nil && r.large(f))
 	if r.failed <= fullSeeds && !explains && log != "" {
 		text += "\nthe end of the log:" + indented(log)
 	}
@@ -239,6 +239,9 @@ func (r *runner) command() string {
 			words = append(words, rerun.Word(f))
 		}
 		words = append(words, "-run", run, rerun.Word(PackagePath()))
+	}
+	if r.c.Expect != nil { // go test hides the output of a test that passes
+		words = append(words, "-test.v")
 	}
 	if r.checked {
 		words = append(words, "-dst.check")

@@ -10,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync"
@@ -31,43 +32,17 @@ type Options struct {
 	Missed   bool   // probes are no failure
 	Cgo      bool   // hosts may call C: a run may be another one elsewhere
 	Schedule string // how the next goroutine is chosen; "" is as the seed says
+
+	Expect *regexp.Regexp // the failure that some seed must have, or nil
 }
 
 // Run runs the simulation under the seeds that were asked for, each as a subtest of t.
 func Run(t *testing.T, sim Simulation, o Options) {
 	t.Helper()
-	r := &runner{t: t, flags: flagsOf(t), sim: sim, c: o}
-	r.call = sweeps.callOf(t)
-	spans, err := askedSeeds()
-	if err == nil && spans != nil {
-		spans, err = divide(spans)
-	}
-	if err == nil {
-		r.level, err = verbose.number()
-	}
-	if err == nil {
-		var n int
-		n, err = checking.number()
-		r.checked = n > 0
-	}
-	if err == nil {
-		r.spare, err = shrinkingTime()
-		r.reruns = r.spare > 0
-	}
-	if name, source := scheduling.value(); err == nil && name != "" {
-		if err = sched.CheckStrategy(name); err != nil {
-			err = fmt.Errorf("%s: %w", source, err)
-		}
-		r.c.Schedule, r.scheduled = name, true
-	}
-	if err == nil {
-		r.stop, err = stopTimes()
-	}
+	r := newRunner(t, sim, o)
+	spans, err := r.chooseSeeds()
 	if err != nil {
 		t.Fatalf("dst: %v", err)
-	}
-	if spans == nil {
-		spans = []span{{1, r.c.Seeds}}
 	}
 	if j, ok := readJob(); ok {
 		if j.test == t.Name() && j.call == r.call {
@@ -75,16 +50,11 @@ func Run(t *testing.T, sim Simulation, o Options) {
 		}
 		return
 	}
-	if n, err := mutating.number(); err != nil {
-		t.Fatalf("dst: %v", err)
-	} else if n > 0 {
+	if r.mutates && o.Expect == nil {
 		r.runMutations(t, spans)
 		return
 	}
-	verify, err := verifying.number()
-	if err != nil {
-		t.Fatalf("dst: %v", err)
-	} else if verify > 0 {
+	if r.verifies && o.Expect == nil {
 		spans = r.verify(t)
 	}
 	r.sweep = sweeps.begin(t.Name(), r.command(), spans)
@@ -92,8 +62,10 @@ func Run(t *testing.T, sim Simulation, o Options) {
 		t.Skip("dst: this test had ended before a seed of another one ended the test process")
 	}
 	t.Cleanup(func() { sweeps.set(r.sweep, over, r.sweep.seed) })
-	defer r.tellProbes(t)
-	if (r.fresh > 0 || count(spans) != 1) && r.sweep.state == begins {
+	if o.Expect == nil { // failing runs end early, so they miss probes
+		defer r.tellProbes(t)
+	}
+	if o.Expect == nil && (r.fresh > 0 || count(spans) != 1) && r.sweep.state == begins {
 		r.runKept(t)
 	}
 	if err := r.plan(); err != nil {
@@ -101,26 +73,35 @@ func Run(t *testing.T, sim Simulation, o Options) {
 	}
 	defer r.dismiss()
 	defer r.progress.clear()
-	for _, s := range r.sweep.left() {
-		for seed := s.lo; ; seed++ {
-			if why := r.stops(); why != "" {
-				t.Errorf("dst: stopped %s\n%s", why, r.sweep)
-				return
-			}
-			r.next(t, seed)
-			r.progress.show(r.sweep)
-			if seed == s.hi {
-				break
-			}
+	for seed := range eachSeed(r.sweep.left()) {
+		if r.matched > 0 && !r.exhaustive {
+			break
 		}
+		if why := r.stops(); why != "" {
+			t.Errorf("dst: stopped %s\n%s", why, r.sweep)
+			return
+		}
+		r.next(t, seed)
+		r.progress.show(r.sweep)
 	}
 	r.rateFound()
 	r.summarize(t)
-	if r.fresh > 0 && r.failed == 0 {
-		r.say(fmt.Sprintf("no failure that was kept came back, nor under %d fresh seeds: with 95 %% confidence they are gone", r.fresh), t.Log)
-	}
-	if r.skipped > 0 && r.skipped == count(spans) {
+	r.conclude(t)
+}
+
+// conclude gives the verdict on a sweep that ran to its end.
+func (r *runner) conclude(t *testing.T) {
+	t.Helper()
+	switch {
+	case r.skipped > 0 && r.skipped == r.ran:
 		r.flags.set(Verdict{failed: t.Failed(), skipped: true})
+	case r.c.Expect != nil && r.ran > 0:
+		r.checkExpected(t)
+	case t.Failed():
+	case r.fresh > 0:
+		r.say(fmt.Sprintf("no failure that was kept came back, nor under %d fresh seeds: with 95 %% confidence they are gone", r.fresh), t.Log)
+	case r.requested && r.ran > 1:
+		r.say(fmt.Sprintf("%d of %d seeds passed", r.ran-r.skipped, r.ran), t.Log)
 	}
 }
 
@@ -128,7 +109,7 @@ func Run(t *testing.T, sim Simulation, o Options) {
 func (r *runner) next(t *testing.T, seed uint64) {
 	t.Helper()
 	there := r.elsewhere(seed)
-	if there != nil && there.Failed == "" {
+	if there != nil && there.Failed == "" && (!there.Expected || r.matched > 0) {
 		r.accept(t, there)
 		return
 	}
@@ -136,7 +117,7 @@ func (r *runner) next(t *testing.T, seed uint64) {
 		t.Helper()
 		failed := r.failed
 		r.run(t, seed)
-		if there != nil && r.failed == failed {
+		if there != nil && there.Failed != "" && r.failed == failed {
 			r.onlyThere(t, there)
 		}
 	})
@@ -146,6 +127,9 @@ func (r *runner) next(t *testing.T, seed uint64) {
 func (r *runner) stops() string {
 	if f := flag.Lookup("test.failfast"); r.failed > 0 && f != nil && f.Value.String() == "true" {
 		return "by -failfast"
+	}
+	if r.runaway {
+		return "after a seed exceeded a resource limit"
 	}
 	if end, ok := r.t.Deadline(); ok && time.Until(end) < time.Second+r.longest { //dst:ignore wallclock outside of worlds
 		return "before go test's -timeout ends the process"
@@ -178,6 +162,14 @@ type runner struct {
 	progress  progress
 	causes    []*cause // of failures
 	bytes     []byte   // of a fuzzing engine
+
+	mutates    bool   // -dst.mutate
+	verifies   bool   // -dst.verify
+	requested  bool   // a flag or the environment chose the seeds
+	exhaustive bool   // all seeds run even after an expected failure
+	runaway    bool   // a seed exceeded a resource limit
+	ran        uint64 // seeds that this process or its workers ran, skipped ones included
+	matched    uint64 // seeds with the expected failure
 }
 
 // running is held while a world runs.
@@ -193,8 +185,10 @@ func (r *runner) run(t *testing.T, seed uint64) {
 	w, skipped, logged := r.judge(t, seed)
 	r.longest = max(r.longest, time.Since(start)) //dst:ignore wallclock outside of worlds
 	sweeps.probed(r.sweep, w.Probes)
+	r.ran++
 	switch {
 	case len(w.Failures) > 0:
+		r.runaway = w.Runaway
 		r.failed++
 		r.count(w)
 		sweeps.fail(r.sweep, seed)
@@ -210,7 +204,9 @@ func (r *runner) run(t *testing.T, seed uint64) {
 	case len(w.Failures) > 0 && r.settled(w):
 		r.tellAgain(t, w)
 	case len(w.Failures) > 0:
-		r.tell(t, w, "-dst.seed="+strconv.FormatUint(seed, 10), nil)
+		r.tell(t, w, seedFlag(seed), nil)
+	case w.expected != nil:
+		r.foundExpected(t, w)
 	case skipped:
 		t.Skip("t.Skip was called under this seed\n" + logged)
 	}
@@ -225,6 +221,8 @@ func (r *runner) line(t *testing.T, w *Outcome, skipped bool) {
 	switch {
 	case len(w.Failures) > 0:
 		result = "FAIL"
+	case w.expected != nil:
+		result = "ok (expected failure)"
 	case skipped:
 		result = "skip"
 	}
@@ -240,6 +238,10 @@ func (r *runner) line(t *testing.T, w *Outcome, skipped bool) {
 // judge runs the world of a seed, and finds what is wrong with it. Skipped reports whether
 // the test is not for this seed, and logged is what it wrote to its log.
 func (r *runner) judge(t *testing.T, seed uint64) (w *Outcome, skipped bool, logged string) {
+	if r.c.Expect != nil { // what t.Error logs has to be captured to be matched
+		defer r.flags.silence()()
+	}
+	before := r.flags.Get()
 	twice := r.c.Twice || r.checked
 	traces, _ := tracing.value()
 	captures, _ := capturing.value()
@@ -248,7 +250,10 @@ func (r *runner) judge(t *testing.T, seed uint64) (w *Outcome, skipped bool, log
 	w, skipped, logged = r.once(t, seed, Request{
 		Trace: twice || traces != "", Events: events != "" || other != "", Packets: captures != "", Stop: r.stop, Live: r.level >= 2,
 	})
-	if skipped {
+	if r.excuse(w); w.expected != nil {
+		r.flags.forget(before)
+	}
+	if skipped || w.Runaway {
 		return w, skipped, logged
 	}
 	if twice {
@@ -265,7 +270,7 @@ func (r *runner) judge(t *testing.T, seed uint64) (w *Outcome, skipped bool, log
 		r.compareEvents(t, other, w)
 	}
 	if events != "" {
-		r.writeEvents(events, w, "-dst.seed="+strconv.FormatUint(seed, 10))
+		r.writeEvents(events, w, seedFlag(seed))
 	}
 	return w, skipped, logged
 }
@@ -274,7 +279,9 @@ func (r *runner) judge(t *testing.T, seed uint64) (w *Outcome, skipped bool, log
 func (r *runner) once(t *testing.T, seed uint64, how Request) (w *Outcome, skipped bool, logged string) {
 	before, waiting, failed := r.flags.set(Verdict{}), len(*r.flags.sub), t.Failed()
 	how.Flags, how.Schedule, how.Bytes = r.flags, r.c.Schedule, r.bytes
+	reattach := r.flags.detach()
 	w = r.sim.Run(seed, how)
+	reattach()
 	told := r.flags.set(before)
 	if w.Returned {
 		told = w.Told
@@ -286,7 +293,7 @@ func (r *runner) once(t *testing.T, seed uint64, how Request) (w *Outcome, skipp
 	}
 	switch {
 	case told.failed:
-		w.Fail("t.Error, t.Fail or the like was called", logged)
+		w.Fail(failedByT, logged)
 	case len(w.Failures) > 0:
 	case t.Failed() && !failed: // a data race: package testing has said so
 		w.Fail("the race detector or package testing found the failure that is told above", "")

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
@@ -140,3 +141,22 @@ func askedSeeds() ([]span, error) {
 	}
 	return spans, nil
 }
+
+// eachSeed yields the seeds of spans in order.
+func eachSeed(spans []span) iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		for _, s := range spans {
+			for seed := s.lo; ; seed++ {
+				if !yield(seed) {
+					return
+				}
+				if seed == s.hi { // which may be the largest uint64
+					break
+				}
+			}
+		}
+	}
+}
+
+// seedFlag returns the flag that runs one seed.
+func seedFlag(seed uint64) string { return "-dst.seed=" + strconv.FormatUint(seed, 10) }

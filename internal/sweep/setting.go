@@ -64,3 +64,9 @@ func (s *setting) number() (int, error) {
 	}
 	return 0, fmt.Errorf("%s: %q is neither true nor false, nor a number", source, text)
 }
+
+// enabled reports whether a setting that is on or off is on.
+func (s *setting) enabled() (bool, error) {
+	n, err := s.number()
+	return n > 0, err
+}

@@ -89,7 +89,7 @@ func (r *runner) shrink(t *testing.T, w *Outcome) (*smaller, string) {
 	var best *Outcome
 	try := func(p *sched.Plan) shrink.Result {
 		again := r.again(t, w.Seed(), Request{Decisions: true, Plan: p})
-		fails := len(again.Failures) > 0 && again.Failures[0].cause() == cause
+		fails := len(again.Failures) > 0 && again.Failures[0].cause() == cause && r.expects(again) == r.expects(w)
 		if fails {
 			best = again
 		}
@@ -180,7 +180,7 @@ func (r *runner) smaller(t *testing.T, w *Outcome, f *found) (s *smaller, why st
 	if f.kept != "" {
 		os.Remove(f.kept)
 	}
-	if f.left = s.left; r.bytes == nil { // otherwise go has kept them
+	if f.left = s.left; r.bytes == nil && r.c.Expect == nil { // go saves fuzz inputs itself
 		s.keepErr = r.keep(f, s)
 		s.kept = s.keepErr == nil
 	}

@@ -70,3 +70,11 @@ func (r *runner) summarize(t *testing.T) {
 	}
 	r.say(b.String(), t.Log)
 }
+
+// plural returns a count with its noun: "1 seed", "2 seeds".
+func plural(n uint64, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

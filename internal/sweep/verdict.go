@@ -16,6 +16,8 @@ type Flags struct {
 	output                    *[]byte
 	chatty                    *unsafe.Pointer // what prints at once, with -v
 	sub                       *[]*testing.T   // that called t.Parallel, and wait for the test to end
+	parent                    *unsafe.Pointer // the enclosing test, which t.Fail marks too
+	standIn                   unsafe.Pointer  // an unused test: see detach
 }
 
 // A Verdict is what the flags say.
@@ -30,6 +32,7 @@ func flagsOf(t *testing.T) *Flags {
 	return &Flags{
 		(*sync.RWMutex)(field("mu")), (*bool)(field("failed")), (*bool)(field("skipped")), (*bool)(field("finished")),
 		(*[]byte)(field("output")), (*unsafe.Pointer)(field("chatty")), (*[]*testing.T)(field("sub")),
+		(*unsafe.Pointer)(field("parent")), reflect.ValueOf(new(testing.T)).Elem().FieldByName("common").Addr().UnsafePointer(),
 	}
 }
 
@@ -78,4 +81,16 @@ func (f *Flags) parallel(n int) int {
 	was := len(*f.sub)
 	*f.sub = (*f.sub)[:min(n, was)]
 	return was
+}
+
+// detach keeps t.Fail from marking the enclosing tests until reattach is called. A run's failure
+// may be expected or provoked, and those marks cannot be undone: parallel tests set them too.
+func (f *Flags) detach() (reattach func()) {
+	swap := func() {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		*f.parent, f.standIn = f.standIn, *f.parent
+	}
+	swap()
+	return swap
 }

@@ -244,6 +244,10 @@ func (r *runner) accept(t *testing.T, o *result) {
 	t.Helper()
 	r.longest = max(r.longest, o.Took)
 	sweeps.probed(r.sweep, o.Probes)
+	r.ran++
+	if o.Expected {
+		r.matched++
+	}
 	if o.Skipped {
 		r.skipped++
 	}
