@@ -13,7 +13,8 @@ import (
 )
 
 // Forward runs a go command with the simulation's flags and, where the system
-// allows it, becomes that command: signals and exit code then need no care.
+// allows it, becomes that command: signals and exit code then need no care. The exception is
+// go test, after which there may be notices to print.
 func (p Program) Forward(command string, args []string, stderr io.Writer) error {
 	a := parseArgs(command, args)
 	t, tree, err := Prepare(a.dir, stderr)
@@ -48,7 +49,11 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 		}
 		fmt.Fprintf(stderr, "%s: compiling the standard library of %s for simulation%s (once per Go version; then it comes from the build cache)\n", p, t.Version, with)
 	}
-	return become(argv, environ(append(pinned(tree), variable{rerun.Variable, testCommand(a.chdir)}, variable{rerun.Terminal, terminal()})))
+	vars := append(pinned(tree), variable{rerun.Variable, testCommand(a.chdir)}, variable{rerun.Terminal, terminal()})
+	if command == "test" {
+		return runTests(argv, vars, stderr)
+	}
+	return become(argv, environ(vars))
 }
 
 // resolveVettool replaces a tool that -vettool names without a path, which the go

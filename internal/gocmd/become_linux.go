@@ -1,5 +1,3 @@
-//go:build unix
-
 package gocmd
 
 import (
@@ -13,3 +11,6 @@ import (
 func become(argv, env []string) error {
 	return fmt.Errorf("cannot run %s: %w; check the Go installation", argv[0], syscall.Exec(argv[0], argv, env))
 }
+
+// endWithParent returns the attributes of a child that is killed when this process is.
+func endWithParent() *syscall.SysProcAttr { return &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} }

@@ -1,0 +1,62 @@
+package gocmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"os/signal"
+	"syscall"
+
+	"github.com/dstkit/dst/internal/rerun"
+)
+
+// runTests runs go test, and then prints the notices that the test binaries left for the user.
+func runTests(argv []string, vars []variable, stderr io.Writer) error {
+	f, err := os.CreateTemp("", "dst-notices-*")
+	if err != nil {
+		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
+	}
+	status := runChild(argv, environ(append(vars, variable{rerun.Notices, f.Name()})))
+	if err := errors.Join(rerun.PrintNotices(stderr, f), f.Close(), os.RemoveAll(f.Name())); err != nil {
+		return fmt.Errorf("cannot print the notices of the tests: %w", err)
+	}
+	return status
+}
+
+// runChild runs a command in the foreground and passes signals on to it. If the command fails,
+// the error is its [ExitCode] as a shell reports it.
+//
+//dst:ignore escape the go command is what this program is for
+func runChild(argv, env []string) error {
+	signals := make(chan os.Signal, 4)
+	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM} {
+		if !signal.Ignored(s) {
+			signal.Notify(signals, s)
+		}
+	}
+	defer close(signals)
+	defer signal.Stop(signals)
+
+	cmd := exec.Command(argv[0], argv[1:]...)
+	cmd.Env, cmd.SysProcAttr = env, endWithParent()
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	if err := cmd.Start(); err != nil {
+		return fmt.Errorf("cannot run %s: %w; check the Go installation", argv[0], err)
+	}
+	go func() {
+		for s := range signals {
+			_ = cmd.Process.Signal(s) // the command may have ended
+		}
+	}()
+	err := cmd.Wait()
+	exit, ok := errors.AsType[*exec.ExitError](err)
+	if !ok {
+		return err
+	}
+	if status, ok := exit.Sys().(syscall.WaitStatus); ok && status.Signaled() {
+		return ExitCode(128 + int(status.Signal()))
+	}
+	return ExitCode(exit.ExitCode())
+}
