@@ -80,6 +80,10 @@ func processPatches() []Patch {
 		{File: "testing/testing.go", Edits: []Edit{
 			{In: "func Short()", Find: "!flag.Parsed()", Replace: "!flag.Parsed() && dstProcess() == 0"},
 			{In: "func Verbose()", Find: "!flag.Parsed()", Replace: "!flag.Parsed() && dstProcess() == 0"},
+			// A test binary that restarts after a crash does not repeat the tests that had ended.
+			{In: "func (t *T) Run(", Find: "\tvar pc [",
+				Replace: "\tif ended, failed := t.dstEndedBefore(testName); ended {\n\t\treturn !failed\n\t}\n$0"},
+			{In: "func (t *T) report(", Find: "\tdstr := ", Replace: "\tdefer t.dstReported()\n$0"},
 		}},
 		// Package os checks once whether the system has descriptors of processes (pidfd). Hosts
 		// have them, the real machine may not. But os.FindProcess gets none on a host: only a
