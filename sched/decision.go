@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/dstkit/dst/internal/text"
 )
 
 // Decisions are recorded so that a run can be repeated with some of them left out. That is how a
@@ -309,7 +311,7 @@ func (p *Plan) MarshalText() ([]byte, error) {
 		}
 	}
 	for _, d := range p.Keep {
-		fmt.Fprintf(&b, "keep %v %#x %d %#x %d # %s, at %v\n", d.Choice, d.Key, d.Nth, d.Mark, d.Again, d, time.Duration(d.At-Epoch))
+		fmt.Fprintf(&b, "keep %v %#x %d %#x %d # %s, at %v\n", d.Choice, d.Key, d.Nth, d.Mark, d.Again, text.OneLine(d.String()), time.Duration(d.At-Epoch))
 	}
 	if p.ByMark {
 		b.WriteString("by mark\n")
@@ -324,9 +326,13 @@ func (p *Plan) MarshalText() ([]byte, error) {
 }
 
 // UnmarshalText reads what MarshalText wrote.
-func (p *Plan) UnmarshalText(text []byte) error {
+func (p *Plan) UnmarshalText(data []byte) error {
+	data, err := text.Normalize(data)
+	if err != nil {
+		return err
+	}
 	*p = Plan{}
-	for i, line := range strings.Split(string(text), "\n") {
+	for i, line := range strings.Split(string(data), "\n") {
 		line, about, _ := strings.Cut(line, "#")
 		f := strings.Fields(line)
 		if len(f) == 0 {
@@ -348,7 +354,7 @@ func (p *Plan) UnmarshalText(text []byte) error {
 				return err
 			}
 			p.Salt = n[0]
-		case line == "by mark":
+		case slices.Equal(f, []string{"by", "mark"}):
 			p.ByMark = true
 		case f[0] == "calm" && len(f) == 3:
 			n, err := numbers(f[1:])

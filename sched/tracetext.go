@@ -2,10 +2,14 @@ package sched
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"io"
+	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/text"
 )
 
 // A trace can be kept as text, so that a run in another process can be compared with it. A step
@@ -14,11 +18,23 @@ import (
 //	1.000008898s   host reader goroutine 2 syscall read = 1	#12
 //
 // with the number of its stack behind a tab. After an empty line come the stacks, each as a
-// line with its number ("#12") and its frames, indented.
+// line with its number ("#12") and its frames, indented. The first line has the format version and
+// the number of steps; version 1 lacks it.
+
+const (
+	traceVersion = 2
+	traceHeader  = "dst trace %d, %d steps"
+)
+
+// oldProcessKind matches the kind of step that the oldest traces call "host".
+var oldProcessKind = regexp.MustCompile(` host (boots, |is (killed|paused|resumed)$|collects garbage: )`)
 
 // WriteText writes the trace as text.
 func (t *Trace) WriteText(out io.Writer) error {
 	w := bufio.NewWriter(out)
+	if _, err := fmt.Fprintf(w, traceHeader+"\n", traceVersion, len(t.Steps)); err != nil {
+		return err
+	}
 	for i, s := range t.Steps {
 		w.WriteString(t.line(i))
 		if s.stack != 0 {
@@ -38,24 +54,38 @@ type TraceText struct {
 	lines  []string
 	stacks []string          // for each line the number of its stack, or ""
 	frames map[string]string // by that number
+
+	version int
 }
+
+// Version returns the format version of the text that t was read from.
+func (t *TraceText) Version() int { return t.version }
 
 // ReadTrace reads what WriteText wrote.
 func ReadTrace(in io.Reader) (*TraceText, error) {
-	t := &TraceText{frames: map[string]string{}}
-	r := bufio.NewReader(in)
-	stack := "" // whose frames are being read
-	for number := 1; ; number++ {
-		line, err := r.ReadString('\n')
-		if err == io.EOF && line == "" {
-			return t, nil
-		}
-		if err != nil {
-			return nil, fmt.Errorf("line %d of a trace: %w", number, err)
-		}
-		line = strings.TrimSuffix(line, "\n")
+	data, err := io.ReadAll(in)
+	if err == nil {
+		data, err = text.Normalize(data)
+	}
+	if err != nil {
+		return nil, err
+	}
+	t := &TraceText{frames: map[string]string{}, version: 1}
+	stack := ""           // whose frames are being read
+	number, steps := 0, 1 // every run has a step
+	for line := range strings.Lines(string(data)) {
+		number++
+		line = strings.TrimRight(line, " \t\r\n")
 		switch {
 		case line == "":
+		case len(t.lines) == 0 && strings.HasPrefix(line, "dst trace "):
+			_, err := fmt.Sscanf(line, traceHeader, &t.version, &steps)
+			if t.version > traceVersion {
+				return nil, fmt.Errorf("expected format version %d or older, found version %d, which needs a newer dst", traceVersion, t.version)
+			}
+			if err != nil {
+				return nil, fmt.Errorf("line %d of a trace: expected a version and a number of steps, found %q", number, line)
+			}
 		case strings.HasPrefix(line, "#"):
 			if _, err := strconv.Atoi(line[1:]); err != nil {
 				return nil, fmt.Errorf("line %d of a trace: want the number of a stack, found %q", number, line)
@@ -66,12 +96,21 @@ func ReadTrace(in io.Reader) (*TraceText, error) {
 				return nil, fmt.Errorf("line %d of a trace: a frame before any stack: %q", number, line)
 			}
 			t.frames[stack] += line + "\n"
+		case line[0] < '0' || line[0] > '9':
+			return nil, fmt.Errorf("line %d of a trace: expected a step, which starts with its time, found %q", number, line)
 		default:
-			text, id, _ := strings.Cut(line, "\t#")
-			t.lines = append(t.lines, text)
+			step, id, _ := strings.Cut(line, "\t#")
+			if t.version == 1 {
+				step = oldProcessKind.ReplaceAllString(step, " process $1")
+			}
+			t.lines = append(t.lines, step)
 			t.stacks = append(t.stacks, id)
 		}
 	}
+	if len(t.lines) < steps {
+		return nil, errors.New("the trace is empty or truncated")
+	}
+	return t, nil
 }
 
 // detail is [Trace.detail].
