@@ -68,6 +68,8 @@
 // test's artifacts, otherwise it is in a folder dst-… of [os.TempDir]. Of many
 // failed seeds, the first few are shown in full.
 //
+// A test that has to find a bug, such as a planted one, says so with [ExpectFailure].
+//
 // Nothing of that is lost when the tests end early. Run stops before go test's
 // -timeout, and tells how far it has come and how to go on; so does a test binary
 // that a signal ends. What ends its process otherwise, such as a stack overflow or

@@ -1,10 +1,8 @@
 package story
 
 import (
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
+	"slices"
 )
 
 // A Difference is the first difference between two runs: what one of them did, and what the
@@ -30,7 +28,8 @@ func (e *Event) content() content {
 	if fate == "kept" {
 		fate = "synced" // either way it is there after a loss of power
 	}
-	return content{e.Kind, e.Host, e.To, e.Text, e.File, fate, e.Flags, e.Fault, e.Size, e.FD, e.Copy}
+	// The conversions replace invalid UTF-8 as an event file does.
+	return content{e.Kind, e.Host, e.To, string([]rune(e.Text)), string([]rune(e.File)), fate, e.Flags, e.Fault, e.Size, e.FD, e.Copy}
 }
 
 // histories are the events of each host, and of the test, by number.
@@ -51,7 +50,7 @@ func Compare(here, there *Recorder) *Difference {
 	a, b := here.histories(), there.histories()
 	first, at, other := -1, int64(0), -1
 	found := false
-	for _, host := range append([]string{""}, here.Names...) {
+	for _, host := range slices.Concat([]string{""}, here.Names, there.Names) {
 		x, y := a[host], b[host]
 		n := 0
 		for n < len(x) && n < len(y) && here.Events[x[n]].content() == there.Events[y[n]].content() {
@@ -117,36 +116,4 @@ func (r *Recorder) sentence(i int) string {
 		text += ": " + note
 	}
 	return "At " + Seconds(e.At) + ", " + text + "."
-}
-
-// ReadRun reads a run of a file of events: that of a seed, or if there is none, the first.
-func ReadRun(in io.Reader, seed uint64) (*Recorder, error) {
-	var found, r *Recorder
-	d := json.NewDecoder(in)
-	for {
-		var e Event
-		if err := d.Decode(&e); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
-			return nil, fmt.Errorf("expected a file that -dst.events has written: %w", err)
-		}
-		if e.Kind != Run {
-			if r != nil {
-				r.Events = append(r.Events, e)
-			}
-			continue
-		}
-		if found != nil && found.Head.Seed == seed {
-			break
-		}
-		r = nil
-		if e.Head != nil && (found == nil || e.Head.Seed == seed) {
-			r = &Recorder{Head: *e.Head, Names: e.Hosts}
-			found = r
-		}
-	}
-	if found == nil {
-		return nil, errors.New("expected a file that -dst.events has written, found no run in it")
-	}
-	return found, nil
 }

@@ -81,4 +81,10 @@ type Head struct {
 	Steps       uint64 `json:"steps"`
 	Schedule    string `json:"schedule,omitempty"`
 	End         int64  `json:"end"` // virtual nanoseconds
+
+	Version int    `json:"version,omitempty"` // of the file format; absent in version 1
+	Events  int    `json:"events,omitempty"`  // how many follow in the file
+	Package string `json:"package,omitempty"`
+	Call    int    `json:"call,omitempty"`  // of Run by the test, from 0
+	Saved   bool   `json:"saved,omitempty"` // the run is a saved failure
 }

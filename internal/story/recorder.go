@@ -1,8 +1,6 @@
 package story
 
 import (
-	"encoding/json"
-	"io"
 	"maps"
 	"slices"
 
@@ -227,14 +225,3 @@ func (r *Recorder) FaultEnds(at int64, id any) {
 
 // Fails records a failure.
 func (r *Recorder) Fails(at int64, text string) { r.add(Event{Kind: Check, At: at, Text: text}) }
-
-// WriteJSON writes the run as lines of JSON: its head, and each event.
-func (r *Recorder) WriteJSON(w io.Writer) error {
-	enc := json.NewEncoder(w)
-	enc.SetEscapeHTML(false)
-	err := enc.Encode(Event{Kind: Run, Hosts: r.Names, Head: &r.Head})
-	for i := 0; err == nil && i < len(r.Events); i++ {
-		err = enc.Encode(&r.Events[i])
-	}
-	return err
-}

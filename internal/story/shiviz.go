@@ -17,6 +17,9 @@ const (
 	ShivizRuns    = `^=== (?<trace>.*) ===$`
 )
 
+// ShivizHeader starts a file: ShiViz takes both expressions from the first two lines of an upload.
+const ShivizHeader = ShivizPattern + "\n" + ShivizRuns + "\n"
+
 // WriteShiviz writes the run as a log with vector clocks, which ShiViz draws as what happened
 // before what.
 func (r *Recorder) WriteShiviz(w io.Writer) error {
@@ -40,7 +43,7 @@ func (r *Recorder) WriteShiviz(w io.Writer) error {
 	clocks := map[string]map[string]int{}
 	sent := map[int]map[string]int{}
 	s := &Story{Recorder: r, Notes: make([]string, len(r.Events))}
-	if _, err := fmt.Fprintf(w, "=== %s seed %d ===\n", r.Head.Test, r.Head.Seed); err != nil {
+	if _, err := fmt.Fprintf(w, "=== %s ===\n", r.Head.label()); err != nil {
 		return err
 	}
 	for _, m := range all {
@@ -66,7 +69,7 @@ func (r *Recorder) WriteShiviz(w io.Writer) error {
 		}
 		at, err := json.Marshal(clock)
 		if err == nil {
-			_, err = fmt.Fprintf(w, "%s %s\n%s %s\n", host, at, Seconds(m.at), strings.ReplaceAll(text, "\n", " "))
+			_, err = fmt.Fprintf(w, "%s %s\n%s %s\n", host, at, Seconds(m.at), strings.Join(strings.Fields(text), " "))
 		}
 		if err != nil {
 			return err

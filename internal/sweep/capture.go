@@ -8,7 +8,7 @@ import (
 
 // writeCapture writes the packets of a seed to a file in dir.
 func (r *runner) writeCapture(dir string, w *Outcome) {
-	path := filepath.Join(dir, fileName(fmt.Sprintf("%s %s_seed=%d.pcapng", PackagePath(), r.t.Name(), w.Seed())))
+	path := filepath.Join(dir, fmt.Sprintf("%s_seed=%d.pcapng", inPackage(outputName(r.t.Name(), r.call)), w.Seed()))
 	err := os.MkdirAll(dir, 0o777)
 	if err == nil {
 		err = writeFile(path, func(f *os.File) error {

@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"testing"
 
 	"github.com/dstkit/dst/sched"
@@ -28,6 +29,11 @@ func (r *runner) configure() error {
 	r.spare, errs[4] = shrinkingTime()
 	r.stop, errs[5] = stopTimes()
 	r.reruns = r.spare > 0
+	for _, s := range []*setting{&tracing, &capturing, &recording, &comparing, &verifying} {
+		if value, _ := s.value(); value != "" {
+			bypassCache() // it does not track files outside the module, or the clock
+		}
+	}
 	if name, source := scheduling.value(); name != "" {
 		if err := sched.CheckStrategy(name); err != nil {
 			return fmt.Errorf("%s: %w", source, err)
@@ -43,10 +49,11 @@ func (r *runner) chooseSeeds() ([]span, error) {
 	if err != nil || all == nil {
 		return []span{{1, r.c.Seeds}}, err
 	}
-	mine, err := divide(all)
-	r.requested, r.exhaustive = true, count(mine) == count(all)
-	if r.c.Expect != nil {
-		return all, err
+	r.requested = true
+	if r.c.Expect == nil {
+		return divide(all)
 	}
-	return mine, err
+	p, _, err := askedPart(os.LookupEnv)
+	r.exhaustive = p.of == 1
+	return all, err
 }

@@ -20,7 +20,9 @@ import (
 func (r *runner) explain(t *testing.T, w *Outcome, f *found, seeds string, plan *sched.Plan, lines int) {
 	t.Helper()
 	state, seed := r.sweep.state, r.sweep.seed
-	sweeps.set(r.sweep, runs, w.Seed()) // another run may end the process as well
+	if state != replays {
+		sweeps.set(r.sweep, runs, w.Seed()) // another run may end the process as well
+	}
 	defer func() { sweeps.set(r.sweep, state, seed) }()
 	var s *smaller
 	if f != nil {

@@ -1,8 +1,9 @@
 package sweep
 
 import (
-	"flag"
 	"testing"
+
+	"github.com/dstkit/dst/internal/text"
 )
 
 // Fuzz has go's fuzzing engine look for a failure: it chooses the seed, and bytes that change
@@ -12,25 +13,22 @@ func Fuzz(f *testing.F, sim Simulation, o Options) {
 	if o.Expect != nil {
 		f.Fatal("dst: Fuzz does not accept ExpectFailure, since the fuzzing engine ends at the first failure; use Run")
 	}
-	spare, err := shrinkingTime()
-	if err != nil {
-		f.Fatalf("dst: %v", err)
-	}
-	if flag.Lookup("test.fuzz").Value.String() != "" {
-		spare = 0 // the engine ends at the first failure, and keeps it: the next run says why it fails
-	}
 	for seed := range o.Seeds {
 		f.Add(seed+1, make([]byte, 16))
 	}
 	f.Fuzz(func(t *testing.T, seed uint64, bytes []byte) {
 		running.Lock()
 		defer running.Unlock()
-		r := &runner{t: t, flags: flagsOf(t), sim: sim, c: o, bytes: bytes, spare: spare, reruns: spare > 0}
+		r := newRunner(t, sim, o)
+		r.bytes = bytes
+		if testFlag("fuzz") != "" {
+			r.reruns = false // the engine ends at the first failure, and keeps it: the next run says why it fails
+		}
 		r.sweep = &sweep{command: r.command(), seeds: []span{{seed, seed}}}
-		w, skipped, logged := r.once(t, seed, Request{})
+		w, skipped, logged := r.judge(t, seed, nil)
 		switch {
 		case len(w.Failures) > 0 && !r.reruns:
-			t.Errorf("seed %d: %s\n%s", seed, w.Failures[0].Text, w.Failures[0].inline())
+			t.Errorf("seed %d: %s", seed, text.Printable(w.Failures[0].Text+"\n"+w.Failures[0].inline()))
 		case len(w.Failures) > 0:
 			r.failed++
 			r.tell(t, w, "", nil)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // A job is what a worker runs: every parts-th of the seeds of one call of Run.
@@ -99,14 +100,14 @@ func (r *runner) work(t *testing.T, j job) {
 func (r *runner) result(t *testing.T, seed uint64, j job) *result {
 	t.Helper()
 	start, before := time.Now(), r.flags.Get() //dst:ignore wallclock outside of worlds
-	w, skipped, _ := r.judge(t, seed)
+	w, skipped, _ := r.judge(t, seed, nil)
 	r.line(t, w, skipped)
 	r.flags.forget(before)
 	o := &result{Seed: seed, Skipped: skipped, Output: takeOutput(), Probes: w.Probes, Took: time.Since(start)} //dst:ignore wallclock outside of worlds
 	o.Expected = w.expected != nil
 	if len(w.Failures) > 0 {
 		f := w.Failures[0]
-		o.Failed = fmt.Sprintf("seed %d failed at %s of virtual time: %s", seed, journal.Since(f.At), f.Text)
+		o.Failed = fmt.Sprintf("seed %d failed at %s of virtual time: %s", seed, journal.Since(f.At), text.Printable(f.Text))
 		if os.Remove(j.first) == nil {
 			fmt.Fprintf(os.NewFile(screenFD, "screen"), "%s: %s\n    rerun: %s -dst.seed=%d\n", t.Name(), o.Failed, r.command(), seed)
 		}

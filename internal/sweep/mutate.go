@@ -48,7 +48,7 @@ func (r *runner) runMutations(t *testing.T, spans []span) {
 		}
 		fmt.Fprintf(&b, "    %s: %s\n", m.what, found)
 	}
-	r.say(b.String(), t.Log)
+	r.notice(t, strings.TrimSpace(b.String()))
 }
 
 // notices runs seeds with a mutation until one fails, and says which. Differs is how often the
@@ -56,21 +56,21 @@ func (r *runner) runMutations(t *testing.T, spans []span) {
 func (r *runner) notices(t *testing.T, m Mutation, spans []span) (found string, differs int) {
 	running.Lock()
 	defer running.Unlock()
-	for _, s := range spans {
-		for seed := s.lo; ; seed++ {
-			if why := r.stops(); why != "" {
-				return "unknown: stopped " + why, differs
-			}
-			w := r.again(t, seed, Request{Mutation: m})
-			differs += w.Noticed
-			if len(w.Failures) > 0 {
-				text, _, _ := strings.Cut(w.Failures[0].Text, "\n")
-				return fmt.Sprintf("noticed under seed %d: %s", seed, text), differs
-			}
-			if seed == s.hi {
-				break
-			}
+	for seed := range eachSeed(spans) {
+		if why := r.stops(); why != "" {
+			t.Fail()
+			return "unknown: stopped " + why, differs
 		}
+		w := r.again(t, seed, Request{Mutation: m})
+		differs += w.Noticed
+		if len(w.Failures) == 0 {
+			continue
+		}
+		if len(r.again(t, seed, Request{}).Failures) > 0 {
+			t.Fatalf("dst: -dst.mutate needs a test that passes, but seed %d fails without a mutation\nrerun: %s", seed, r.rerun(seedFlag(seed)))
+		}
+		text, _, _ := strings.Cut(w.Failures[0].Text, "\n")
+		return fmt.Sprintf("noticed under seed %d: %s", seed, text), differs
 	}
 	return "", differs
 }

@@ -6,7 +6,6 @@ import (
 	"os"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 )
 
@@ -20,8 +19,9 @@ type engine struct {
 }
 
 var engines = []engine{
-	{"Bazel's shards", "TEST_SHARD_INDEX", "TEST_TOTAL_SHARDS", 0},
 	{"Bazel's runs_per_test", "TEST_RUN_NUMBER", "", 1},
+	// TEST_TOTAL_SHARDS is not used: rules_go runs each test on only one of those shards.
+	{"Bazel's shards", "TEST_SHARD_INDEX", "", 0},
 	{"Kubernetes", "JOB_COMPLETION_INDEX", "", 0},
 	{"GitLab", "CI_NODE_INDEX", "CI_NODE_TOTAL", 1},
 	{"CircleCI", "CIRCLE_NODE_INDEX", "CIRCLE_NODE_TOTAL", 0},
@@ -64,7 +64,7 @@ func askedPart(env func(string) (string, bool)) (p part, doubt string, err error
 		total, _ := env(cmp.Or(e.total, partsVar))
 		of, err := strconv.ParseUint(total, 10, 32)
 		if err != nil {
-			return whole, fmt.Sprintf("this seems to be one of many machines that run the same seeds (%s: %s=%s): set %s to how many there are, or %s=1/1 if all are to run all",
+			return whole, fmt.Sprintf("this seems to be one of many machines that run the same seeds (%s: %s=%s): set %s to their number if they all run the same tests, or else %s=1/1",
 				e.name, e.index, text, partsVar, partition.env), nil
 		}
 		if n := index - e.first + 1; n <= of {
@@ -72,7 +72,7 @@ func askedPart(env func(string) (string, bool)) (p part, doubt string, err error
 		}
 		return whole, "", fmt.Errorf("%s=%s is beyond %s=%s", e.index, text, cmp.Or(e.total, partsVar), total)
 	}
-	if total, ok := env(partsVar); ok {
+	if total, ok := env(partsVar); ok && total != "" {
 		return whole, "", fmt.Errorf("%s=%s says how many machines there are, but nothing says which one this is: set %s=3/%[2]s on the third of them", partsVar, total, partition.env)
 	}
 	return whole, "", nil
@@ -104,23 +104,20 @@ func divide(seeds []span) ([]span, error) {
 	if count(seeds) <= 1 {
 		return seeds, nil // a failure that runs again
 	}
-	p, doubt, err := askedPart(syscall.Getenv)
+	p, doubt, err := askedPart(os.LookupEnv) // through package os, so that they are in the key of go's test cache
 	if err != nil {
 		return nil, err
 	}
-	if path, ok := syscall.Getenv("TEST_SHARD_STATUS_FILE"); ok && p.of > 1 {
-		os.WriteFile(path, nil, 0o666) // Bazel wants to know that we divide
+	if path, ok := syscall.Getenv("TEST_SHARD_STATUS_FILE"); ok {
+		_ = os.WriteFile(path, nil, 0o666) // Bazel fails a sharded test that does not create it
 	}
 	mine := p.pick(seeds)
-	tellPart.Do(func() {
-		switch {
-		case doubt != "":
-			fmt.Printf("dst: %s\n", doubt)
-		case p.of > 1:
-			fmt.Printf("dst: seeds %s, part %d of %d (%s): %s\n", spansText(seeds), p.n, p.of, p.by, cmp.Or(spansText(mine), "none"))
-		}
-	})
+	if doubt != "" {
+		notice(doubt)
+	}
+	if p.of > 1 {
+		notice(fmt.Sprintf("seeds %s, part %d of %d (%s): %s\nThe other seeds run only if the other shards run the same tests. If they do not, set %s=1/1.",
+			spansText(seeds), p.n, p.of, p.by, cmp.Or(spansText(mine), "none"), partition.env))
+	}
 	return mine, nil
 }
-
-var tellPart sync.Once

@@ -40,7 +40,8 @@ func TestAskedPart(t *testing.T) {
 		partition string
 	}{
 		{env: "", n: 1, of: 1},
-		{env: "TEST_SHARD_INDEX=2 TEST_TOTAL_SHARDS=8", n: 3, of: 8},
+		{env: "TEST_SHARD_INDEX=2 TEST_TOTAL_SHARDS=8", n: 1, of: 1, doubt: "Bazel's shards"},
+		{env: "TEST_SHARD_INDEX=2 TEST_TOTAL_SHARDS=8 DST_PARTS=8", n: 3, of: 8},
 		{env: "CI_NODE_INDEX=3 CI_NODE_TOTAL=8", n: 3, of: 8},
 		{env: "CIRCLE_NODE_INDEX=0 CIRCLE_NODE_TOTAL=1", n: 1, of: 1},
 		{env: "BUILDKITE_PARALLEL_JOB=7 BUILDKITE_PARALLEL_JOB_COUNT=8", n: 8, of: 8},

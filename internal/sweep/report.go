@@ -7,17 +7,15 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime/debug"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst/sched"
 
 	"github.com/dstkit/dst/internal/journal"
-	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // How much of a failing test is shown: all seeds are named, with the command
@@ -35,7 +33,7 @@ const (
 // found out. Seeds is the flag that asks for it, and plan what it followed, if anything.
 func (r *runner) tell(t *testing.T, w *Outcome, seeds string, plan *sched.Plan) {
 	t.Helper()
-	first := fmt.Sprintf("seed %d failed at %s of virtual time: %s", w.Seed(), journal.Since(w.Failures[0].At), head(w.Failures[0].Text, inlineFailed))
+	first := fmt.Sprintf("seed %d failed at %s of virtual time: %s", w.Seed(), journal.Since(w.Failures[0].At), text.Printable(head(w.Failures[0].Text, inlineFailed)))
 	text := first + "\n" + r.describe(t, w, seeds)
 	log := w.Journal.Tail(max(screenful-2-strings.Count(text, "\n"), 3))
 	var f *found
@@ -57,13 +55,14 @@ func (r *runner) tell(t *testing.T, w *Outcome, seeds string, plan *sched.Plan) 
 
 // say says something about the test at once: package testing keeps what a test says until it
 // has ended, unless it is verbose.
-func (r *runner) say(text string, log func(...any)) {
+func (r *runner) say(message string, log func(...any)) {
 	r.progress.clear()
+	message = text.Printable(message)
 	if testing.Verbose() {
-		log(text)
+		log(message)
 		return
 	}
-	fmt.Fprintf(os.Stdout, "%s: %s\n", r.t.Name(), strings.ReplaceAll(text, "\n", "\n    "))
+	fmt.Printf("%s: %s\n", r.t.Name(), strings.ReplaceAll(message, "\n", "\n    "))
 }
 
 // rerun returns the command that runs the test again, under the seeds that a flag asks for.
@@ -155,7 +154,7 @@ func (r *runner) reportText(w *Outcome, seeds string) string {
 // has enough of them.
 func (r *runner) write(t *testing.T, w *Outcome, seeds string) (path string, err error) {
 	return r.writeReport(t, w, seeds, ".txt", func(f *os.File) error {
-		_, err := f.WriteString(r.reportText(w, seeds))
+		_, err := f.WriteString(text.Printable(r.reportText(w, seeds)))
 		return err
 	})
 }
@@ -175,7 +174,7 @@ func (r *runner) writeReport(t *testing.T, w *Outcome, seeds, ext string, write 
 	if seeds == keptSeeds {
 		kind = "kept"
 	}
-	path = filepath.Join(dir, fileName(fmt.Sprintf("%s_%s=%d%s", r.t.Name(), kind, w.Seed(), ext)))
+	path = filepath.Join(dir, fmt.Sprintf("%s_%s=%d%s", outputName(r.t.Name(), r.call), kind, w.Seed(), ext))
 	if err := writeFile(path, write); err != nil {
 		return "", err
 	}
@@ -211,96 +210,3 @@ func removeReports(dir string, before time.Time) {
 		}
 	}
 }
-
-// fileName makes a name of a test or package one of a file.
-func fileName(name string) string {
-	name = strings.Map(func(c rune) rune {
-		if c <= ' ' || c > '~' || strings.ContainsRune(`/\:*?"<>|`, c) {
-			return '_'
-		}
-		return c
-	}, name)
-	if len(name) > 200 { // file systems take 255 bytes
-		name = name[:100] + "…" + name[len(name)-90:]
-	}
-	return name
-}
-
-// command returns the command that runs the test again, up to the seeds: as these tests
-// were run, if that is known.
-func (r *runner) command() string {
-	run := rerun.Word(runPattern(r.t.Name()))
-	var words []string
-	if f := flag.Lookup("test.paniconexit0"); f == nil || f.Value.String() != "true" { // go test sets it
-		words = []string{rerun.Word(os.Args[0]), "-test.run=" + run}
-	} else {
-		words = []string{runBy()}
-		for _, f := range buildInfo().flags {
-			words = append(words, rerun.Word(f))
-		}
-		words = append(words, "-run", run, rerun.Word(PackagePath()))
-	}
-	if r.c.Expect != nil { // go test hides the output of a test that passes
-		words = append(words, "-test.v")
-	}
-	if r.checked {
-		words = append(words, "-dst.check")
-	}
-	if r.scheduled {
-		words = append(words, "-dst.schedule="+r.c.Schedule)
-	}
-	return strings.Join(words, " ")
-}
-
-// runBy returns the command by which go test runs, as the dst command says.
-func runBy() string {
-	if command, ok := syscall.Getenv(rerun.Variable); ok { // package os would have go test remember it
-		return command
-	}
-	return rerun.Default
-}
-
-// What the test binary knows of its build.
-type buildFacts struct {
-	pkg   string   // import path, or "." if it is not known
-	flags []string // that a rerun needs, beside those of the dst command
-}
-
-var buildInfo = sync.OnceValue(func() buildFacts {
-	facts := buildFacts{pkg: "."}
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return facts
-	}
-	// A test of a package main has the package's own path, another one ends in ".test".
-	if pkg := strings.TrimSuffix(info.Path, ".test"); pkg != "" && pkg != "command-line-arguments" {
-		facts.pkg = pkg
-	}
-	for _, s := range info.Settings {
-		switch s.Key {
-		case "-race":
-			if s.Value == "true" {
-				facts.flags = append(facts.flags, "-race")
-			}
-		case "-tags":
-			var own []string
-			for tag := range strings.SplitSeq(s.Value, ",") {
-				switch tag {
-				case "dst", "dstsim", "netgo", "osusergo", "":
-				default:
-					own = append(own, tag)
-				}
-			}
-			if len(own) > 0 && runBy() == rerun.Plain {
-				own = []string{s.Value} // they stand in for those of the environment
-			}
-			if len(own) > 0 {
-				facts.flags = append(facts.flags, "-tags="+strings.Join(own, ","))
-			}
-		}
-	}
-	return facts
-})
-
-// PackagePath returns the import path of the package under test.
-func PackagePath() string { return buildInfo().pkg }

@@ -16,6 +16,14 @@ func TestCommand(t *testing.T) {
 	t.Setenv("DST_COMMAND", "go tool dst test")
 	byGo := flag.Lookup("test.paniconexit0").Value
 	defer byGo.Set(byGo.String())
+	short := flag.Lookup("test.short").Value
+	setShort := func(value string) {
+		if err := short.Set(value); err != nil {
+			t.Fatal(err)
+		}
+	}
+	defer setShort(short.String())
+	setShort("false")
 	t.Run("sub (1)", func(t *testing.T) {
 		r := &runner{t: t, checked: true, scheduled: true, c: Options{Schedule: "uniform"}}
 		byGo.Set("true")

@@ -7,7 +7,6 @@
 package sweep
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"regexp"
@@ -50,27 +49,33 @@ func Run(t *testing.T, sim Simulation, o Options) {
 		}
 		return
 	}
+	if o.Expect == nil {
+		r.loadSaved(t)
+	}
+	switch {
+	case !r.verifies:
+	case len(r.saved) > 0:
+		spans = r.freshSeeds()
+	default:
+		notice("-dst.verify: tests without saved failures have nothing to verify, and ran their usual seeds")
+	}
+	r.sweep = sweeps.begin(t.Name(), r.command(), spans)
+	nextSaved := r.resume(t)
+	t.Cleanup(func() { sweeps.set(r.sweep, over, r.sweep.seed) })
 	if r.mutates && o.Expect == nil {
 		r.runMutations(t, spans)
 		return
 	}
-	if r.verifies && o.Expect == nil {
-		spans = r.verify(t)
-	}
-	r.sweep = sweeps.begin(t.Name(), r.command(), spans)
-	if r.sweep.state == over {
-		t.Skip("dst: this test had ended before a seed of another one ended the test process")
-	}
-	t.Cleanup(func() { sweeps.set(r.sweep, over, r.sweep.seed) })
 	if o.Expect == nil { // failing runs end early, so they miss probes
 		defer r.tellProbes(t)
 	}
-	if o.Expect == nil && (r.fresh > 0 || count(spans) != 1) && r.sweep.state == begins {
-		r.runKept(t)
+	if !askedOneSeed() || r.verifies {
+		r.runSaved(t, nextSaved)
 	}
 	if err := r.plan(); err != nil {
 		t.Fatalf("dst: %v", err)
 	}
+	defer r.saveRates(t)
 	defer r.dismiss()
 	defer r.progress.clear()
 	for seed := range eachSeed(r.sweep.left()) {
@@ -84,7 +89,6 @@ func Run(t *testing.T, sim Simulation, o Options) {
 		r.next(t, seed)
 		r.progress.show(r.sweep)
 	}
-	r.rateFound()
 	r.summarize(t)
 	r.conclude(t)
 }
@@ -93,13 +97,16 @@ func Run(t *testing.T, sim Simulation, o Options) {
 func (r *runner) conclude(t *testing.T) {
 	t.Helper()
 	switch {
+	case len(r.sweep.seeds) == 0 && len(r.saved) == 0:
+		notice("tests with no seeds to run and no saved failures were skipped")
+		fallthrough
 	case r.skipped > 0 && r.skipped == r.ran:
 		r.flags.set(Verdict{failed: t.Failed(), skipped: true})
 	case r.c.Expect != nil && r.ran > 0:
 		r.checkExpected(t)
 	case t.Failed():
-	case r.fresh > 0:
-		r.say(fmt.Sprintf("no failure that was kept came back, nor under %d fresh seeds: with 95 %% confidence they are gone", r.fresh), t.Log)
+	case r.rarest != nil && r.ran == count(r.sweep.seeds):
+		r.notice(t, r.rarest.verified())
 	case r.requested && r.ran > 1:
 		r.say(fmt.Sprintf("%d of %d seeds passed", r.ran-r.skipped, r.ran), t.Log)
 	}
@@ -125,8 +132,11 @@ func (r *runner) next(t *testing.T, seed uint64) {
 
 // stops tells what keeps the next seed from running, or "".
 func (r *runner) stops() string {
-	if f := flag.Lookup("test.failfast"); r.failed > 0 && f != nil && f.Value.String() == "true" {
+	if r.failed > 0 && testFlag("failfast") == "true" {
 		return "by -failfast"
+	}
+	if r.sweep.crashes >= maxCrashes {
+		return fmt.Sprintf("after %d seeds ended the test process", maxCrashes)
 	}
 	if r.runaway {
 		return "after a seed exceeded a resource limit"
@@ -150,7 +160,8 @@ type runner struct {
 	flags     *Flags // of t
 	sweep     *sweep
 	longest   time.Duration     // that a seed took
-	fresh     uint64            // seeds that -dst.verify runs
+	saved     []*saved          // the failures that earlier sweeps saved
+	rarest    *rate             // that -dst.verify has to rule out, or nil
 	spare     time.Duration     // for making failures smaller
 	reruns    bool              // failures may be run again
 	stop      []time.Duration   // at which a debugger is to stop
@@ -182,7 +193,7 @@ func (r *runner) run(t *testing.T, seed uint64) {
 	defer running.Unlock()
 	sweeps.set(r.sweep, runs, seed)
 	start := time.Now() //dst:ignore wallclock outside of worlds
-	w, skipped, logged := r.judge(t, seed)
+	w, skipped, logged := r.judge(t, seed, nil)
 	r.longest = max(r.longest, time.Since(start)) //dst:ignore wallclock outside of worlds
 	sweeps.probed(r.sweep, w.Probes)
 	r.ran++
@@ -198,7 +209,7 @@ func (r *runner) run(t *testing.T, seed uint64) {
 	sweeps.set(r.sweep, pauses, seed)
 	r.line(t, w, skipped)
 	if w.CaptureErr != nil {
-		t.Log(w.CaptureErr)
+		r.notice(t, w.CaptureErr.Error())
 	}
 	switch {
 	case len(w.Failures) > 0 && r.settled(w):
@@ -236,8 +247,9 @@ func (r *runner) line(t *testing.T, w *Outcome, skipped bool) {
 }
 
 // judge runs the world of a seed, and finds what is wrong with it. Skipped reports whether
-// the test is not for this seed, and logged is what it wrote to its log.
-func (r *runner) judge(t *testing.T, seed uint64) (w *Outcome, skipped bool, logged string) {
+// the test is not for this seed, and logged is what it wrote to its log. Plan is that of a saved
+// failure, or nil.
+func (r *runner) judge(t *testing.T, seed uint64, plan *sched.Plan) (w *Outcome, skipped bool, logged string) {
 	if r.c.Expect != nil { // what t.Error logs has to be captured to be matched
 		defer r.flags.silence()()
 	}
@@ -247,7 +259,15 @@ func (r *runner) judge(t *testing.T, seed uint64) (w *Outcome, skipped bool, log
 	captures, _ := capturing.value()
 	events, _ := recording.value()
 	other, _ := comparing.value()
+	seeds := seedFlag(seed)
+	if plan != nil { // these files are about the seed's own run
+		seeds, traces, captures, other = keptSeeds, "", "", ""
+	}
+	if r.bytes != nil { // the inputs of a fuzz test share seeds and names
+		traces, captures, events, other = "", "", "", ""
+	}
 	w, skipped, logged = r.once(t, seed, Request{
+		Plan:  plan,
 		Trace: twice || traces != "", Events: events != "" || other != "", Packets: captures != "", Stop: r.stop, Live: r.level >= 2,
 	})
 	if r.excuse(w); w.expected != nil {
@@ -257,7 +277,7 @@ func (r *runner) judge(t *testing.T, seed uint64) (w *Outcome, skipped bool, log
 		return w, skipped, logged
 	}
 	if twice {
-		other := r.again(t, seed, Request{Trace: true}) // a capture changes nothing, and this shows it
+		other := r.again(t, seed, Request{Plan: plan, Trace: true}) // a capture changes nothing, and this shows it
 		w.compare(other)
 	}
 	if traces != "" {
@@ -270,7 +290,7 @@ func (r *runner) judge(t *testing.T, seed uint64) (w *Outcome, skipped bool, log
 		r.compareEvents(t, other, w)
 	}
 	if events != "" {
-		r.writeEvents(events, w, seedFlag(seed))
+		r.writeEvents(events, w, seeds)
 	}
 	return w, skipped, logged
 }
@@ -322,14 +342,14 @@ func (w *Outcome) exited() bool { return !w.Returned && len(w.Failures) == 0 }
 // compare fails the seed if the other run of it differs.
 func (w *Outcome) compare(other *Outcome) {
 	if d := w.Trace().Diff(other.Trace()); d != nil {
-		w.parted(d)
+		w.parted(d, "")
 	} else if a, b := w.Fingerprint(), other.Fingerprint(); a != b {
 		w.Fail(fmt.Sprintf("two runs of one seed have the fingerprints %#x and %#x, though their steps are the same", a, b), "")
 	}
 }
 
-func (w *Outcome) parted(d *sched.Divergence) {
+func (w *Outcome) parted(d *sched.Divergence, note string) {
 	text, rest, _ := strings.Cut(d.Error(), "\n")
-	w.Fail(text, strings.TrimPrefix(rest, "\n"))
+	w.Fail(text+note, strings.TrimPrefix(rest, "\n"))
 	w.Failures[len(w.Failures)-1].whole = true
 }

@@ -3,6 +3,7 @@ package sweep
 import (
 	"fmt"
 	"iter"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -110,21 +111,18 @@ func union(spans []span) []span {
 // askedSeeds returns the seeds that the person who runs the tests asked for; nil
 // if nobody asked. A flag wins over the environment, and one seed over several.
 func askedSeeds() ([]span, error) {
-	one, many := &seedSetting, &seedsSetting
-	if many.given && !one.given {
-		one = nil
-	}
-	if one != nil {
-		if text, source := one.value(); text != "" {
-			n, err := parseSeed(text)
-			if err != nil {
-				return nil, fmt.Errorf("%s: %w", source, err)
-			}
-			return []span{{n, n}}, nil
-		} else if one.given {
+	if askedOneSeed() {
+		text, source := seedSetting.value()
+		if text == "" {
 			return nil, fmt.Errorf("%s: no seed is given; write -dst.seed=42", source)
 		}
+		n, err := parseSeed(text)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", source, err)
+		}
+		return []span{{n, n}}, nil
 	}
+	many := &seedsSetting
 	text, source := many.value()
 	if text == "" {
 		if many.given {
@@ -135,11 +133,27 @@ func askedSeeds() ([]span, error) {
 	if text == "kept" {
 		return []span{}, nil // they run in any case
 	}
+	grouped, joined := thousands.MatchString(text), strings.ReplaceAll(text, ",", "")
+	if grouped && strings.Contains(text, ",0") {
+		return nil, fmt.Errorf("%s: expected numbers without thousands separators, since commas separate seeds; write %s", source, joined)
+	}
 	spans, err := parseSeeds(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", source, err)
 	}
+	if grouped {
+		notice(fmt.Sprintf("%s is a list of %s; if the commas are thousands separators, write %s", source, plural(count(spans), "seed"), joined))
+	}
 	return spans, nil
+}
+
+// thousands matches a count or a range in which the commas could be thousands separators.
+var thousands = regexp.MustCompile(`(^|-)[1-9]\d{0,2}(,\d{2,3})*,\d{3}($|-)`)
+
+// askedOneSeed reports whether -dst.seed or its variable chooses the seeds.
+func askedOneSeed() bool {
+	text, _ := seedSetting.value()
+	return seedSetting.given || text != "" && !seedsSetting.given
 }
 
 // eachSeed yields the seeds of spans in order.

@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -142,10 +141,10 @@ const maxSmaller = 3
 
 // found is what failures of one cause have in common.
 type found struct {
-	seeds int    // that failed
-	left  int    // decisions in the smallest run so far
-	kept  string // the file that keeps the smaller run, or ""
-	plan  string // of that file, but for its first lines
+	seeds   int    // that failed
+	left    int    // decisions in the smallest run so far
+	saved   *saved // the regression case, or nil
+	created bool   // by this sweep
 }
 
 // foundAs returns what the failure of a run has in common with those before it, and counts it.
@@ -177,23 +176,11 @@ func (r *runner) smaller(t *testing.T, w *Outcome, f *found) (s *smaller, why st
 	if s == nil || s.left >= f.left {
 		return s, why // what fails in the same way need not have the same reason
 	}
-	if f.kept != "" {
-		os.Remove(f.kept)
-	}
 	if f.left = s.left; r.bytes == nil && r.c.Expect == nil { // go saves fuzz inputs itself
-		s.keepErr = r.keep(f, s)
+		s.keepErr = r.save(t, f, s)
 		s.kept = s.keepErr == nil
 	}
 	return s, ""
-}
-
-// rateFound is called when all seeds have run.
-func (r *runner) rateFound() {
-	for _, f := range r.found {
-		if f.kept != "" {
-			r.rate(f) // it could be written before
-		}
-	}
 }
 
 // drawn returns in which part of the steps the schedule is not calm.

@@ -4,7 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,11 +26,7 @@ func stopTimes() ([]time.Duration, error) {
 
 // debug returns the command that runs the test under Delve, in a shell of dstrewrite env.
 func (r *runner) debug(seeds string) string {
-	var pattern []string
-	for part := range strings.SplitSeq(r.t.Name(), "/") {
-		pattern = append(pattern, "^"+regexp.QuoteMeta(part)+"$")
-	}
-	run := "-test.run=" + rerun.Word(strings.Join(pattern, "/"))
+	run := strings.Join(slices.Concat([]string{"-test.run=" + rerun.Word(runPattern(r.t.Name()))}, r.modes("-test."), r.runFlags()), " ")
 	if f := flag.Lookup("test.paniconexit0"); f == nil || f.Value.String() != "true" { // see command
 		return fmt.Sprintf("dlv exec %s -- %s %s", rerun.Word(os.Args[0]), run, seeds)
 	}

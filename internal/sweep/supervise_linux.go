@@ -16,6 +16,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -32,10 +33,7 @@ const (
 	alone     = "none"
 )
 
-const (
-	maxCrashes = 10          // seeds that may end the process, until the sweeps end
-	leastTime  = time.Second // of go test's -timeout, for another process
-)
+const leastTime = time.Second // of go test's -timeout, for another process
 
 // stops are the signals by which somebody ends the tests.
 var stops = []os.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM}
@@ -44,6 +42,7 @@ func init() {
 	if !sched.Available() || !testing.Testing() {
 		return
 	}
+	defer func() { _ = os.Unsetenv(rerun.Notices) }() // programs that the tests start print their own
 	switch path := os.Getenv(recordVar); path {
 	case "":
 	case alone:
@@ -71,6 +70,7 @@ func init() {
 func supervised(path string) {
 	err := sweeps.open(path)
 	if err == nil {
+		sweeps.followTests()
 		var f *os.File
 		if f, err = os.Create(crashPath(path)); err == nil {
 			err = debug.SetCrashOutput(f, debug.CrashOptions{})
@@ -95,7 +95,7 @@ func supervise(path string) {
 		}
 	}
 	began := realTime()
-	for crashes := 0; ; {
+	for crashes, kills := 0, 0; ; {
 		args, _ := argsAfter(realTime() - began)
 		status, stopped, err := runTests(args, signals)
 		if err != nil {
@@ -109,28 +109,28 @@ func supervise(path string) {
 		if err := r.open(path); err != nil {
 			fmt.Fprintf(os.Stderr, "dst: what the sweep found is lost: %v\n", err)
 		}
-		running := slices.IndexFunc(r.before, func(s *sweep) bool { return s.state == runs })
+		running := slices.IndexFunc(r.before, func(s *sweep) bool { return s.state == runs || s.state == replays })
 		// Something else may have killed it while workers ran the seeds.
 		between := status.Signaled() && slices.ContainsFunc(r.before, func(s *sweep) bool { return s.state == pauses && len(s.left()) > 0 })
 		if _, left := argsAfter(realTime() - began); (running >= 0 || between) && !stopped && left > leastTime {
 			crashes++
 			if running >= 0 {
 				s := r.before[running]
-				r.fail(s, s.seed)
-				r.set(s, pauses, s.seed)
+				what, seeds := r.crash(s)
 				why := how(status)
 				text, _ := os.ReadFile(crashPath(path))
 				if first, _, _ := strings.Cut(string(text), "\n"); first != "" {
 					why += ": " + first
 				}
-				fmt.Fprintf(os.Stderr, "\n%s: the test process ended while seed %d ran: %s\n    rerun: %s -dst.seed=%d\n", s.test, s.seed, why, s.command, s.seed)
-				if report := s.crashReport(path, text); report != "" {
+				fmt.Fprintf(os.Stderr, "\n%s: the test process ended while %s ran: %s\n    rerun: %s %s\n", s.test, what, why, s.command, seeds)
+				if report := s.crashReport(path, what, seeds, text); report != "" {
 					fmt.Fprintf(os.Stderr, "    report: %s\n", report)
 				}
 			} else {
+				kills++
 				fmt.Fprintf(os.Stderr, "\ndst: the test process ended between two seeds: %s\n", how(status))
 			}
-			if crashes < maxCrashes && !slices.Contains(args, "-test.failfast=true") {
+			if kills < maxCrashes {
 				continue
 			}
 		}
@@ -138,8 +138,17 @@ func supervise(path string) {
 		if !stopped && running < 0 && crashes == 0 || !r.tellAll(path, stopped) {
 			os.Remove(path)
 		}
-		exit(status, crashes > 0)
+		if status == 0 && !slices.ContainsFunc(args, selectsTests) {
+			noticeUnclaimed(r.before)
+		}
+		exit(status, crashes > 0 || running >= 0)
 	}
+}
+
+// selectsTests reports whether an argument of the test binary may keep tests from running.
+func selectsTests(arg string) bool {
+	name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
+	return slices.Contains([]string{"test.run", "test.skip", "test.short", "test.list", "test.fuzz"}, name)
 }
 
 // tellAll tells how far the sweeps have come. Who stopped the tests may not see what they
@@ -257,12 +266,12 @@ func exit(status syscall.WaitStatus, failed bool) {
 // crashReport writes a report of the seed that ended the process, with what the runtime said of
 // it, and returns its path: ""
 // if there is nothing to tell.
-func (s *sweep) crashReport(record string, text []byte) string {
+func (s *sweep) crashReport(record, what, seeds string, text []byte) string {
 	if len(text) == 0 {
 		return ""
 	}
-	path := filepath.Join(filepath.Dir(record), fileName(fmt.Sprintf("%s_seed=%d.txt", s.test, s.seed)))
-	text = fmt.Appendf(nil, "%s\nthe test process ended while seed %d ran\nrerun: %s -dst.seed=%d\n\n%s", s.test, s.seed, s.command, s.seed, text)
+	path := filepath.Join(filepath.Dir(record), outputName(s.test, s.call)+"_"+strings.TrimPrefix(seeds, "-dst.")+".txt")
+	text = fmt.Appendf(nil, "%s\nthe test process ended while %s ran\nrerun: %s %s\n\n%s", s.test, what, s.command, seeds, text)
 	if os.WriteFile(path, text, 0o600) != nil {
 		return ""
 	}

@@ -22,6 +22,7 @@ type sweep struct {
 	failed  []uint64 // in the order in which they did
 	at      int64    // where its state is in the record
 	tallies []*tally // of probes
+	crashes int      // runs that ended the test process
 }
 
 type state int
@@ -31,11 +32,15 @@ const (
 	runs                // a seed runs
 	pauses              // a seed has ended
 	over                // the test has ended
+
+	crashed       // the process ended while the seed ran, and its subtest has no result yet
+	replays       // a saved failure runs; the field seed is its index
+	replayCrashed // the process ended while that saved failure ran
 )
 
 // left returns the seeds that have not run to their end.
 func (s *sweep) left() []span {
-	if s.state == begins {
+	if s.state == begins || s.state == replays || s.state == replayCrashed {
 		return s.seeds
 	}
 	if s.state == runs {
@@ -121,6 +126,8 @@ type record struct {
 	sweeps int
 	calls  map[string]int     // of Run, by the names of their tests
 	tests  map[*testing.T]int // calls of Run, of tests that run
+	events map[string]int     // runs in each event file
+	ended  map[string][]bool  // whether tests of earlier processes failed, for each run under -count
 }
 
 // sweeps is the record of this process.
@@ -137,7 +144,8 @@ func (r *record) open(path string) error {
 		return err
 	}
 	r.f, r.end = f, int64(len(text))
-	r.before = readSweeps(string(text))
+	r.calls, r.events, r.ended = map[string]int{}, map[string]int{}, map[string][]bool{}
+	r.before = r.readSweeps(string(text))
 	r.sweeps = len(r.before)
 	return nil
 }
@@ -189,7 +197,7 @@ func (r *record) set(s *sweep, to state, seed uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s.state, s.seed = to, seed
-	if r.f != nil {
+	if r.f != nil && s.at > 0 { // fuzz inputs are not in the record
 		r.f.WriteAt([]byte(s.stateLine()), s.at)
 	}
 }
@@ -200,6 +208,9 @@ func (s *sweep) stateLine() string { return fmt.Sprintf("state %d %020d\n", s.st
 func (r *record) fail(s *sweep, seed uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if n := len(s.failed); n > 0 && s.failed[n-1] == seed {
+		return // it ended the process while it was minimized
+	}
 	s.failed = append(s.failed, seed)
 	r.add("failed %s %d %d\n", s.test, s.call, seed)
 }
@@ -213,7 +224,7 @@ func (r *record) add(format string, args ...any) {
 }
 
 // readSweeps reads a record.
-func readSweeps(text string) (list []*sweep) {
+func (r *record) readSweeps(text string) (list []*sweep) {
 	at := 0
 	var last *tally
 	for line := range strings.Lines(text) {
@@ -230,9 +241,15 @@ func readSweeps(text string) (list []*sweep) {
 			n, _ := strconv.Atoi(word[1])
 			s.state = state(n)
 			s.seed, _ = strconv.ParseUint(word[2], 10, 64)
-		case word[0] == "failed" && len(word) == 4:
+		case word[0] == "events" && len(word) == 2:
+			r.events[word[1]]++
+		case word[0] == "ended" && len(word) == 3:
+			r.readEnded(word[1], word[2] == "true", list)
+		case (word[0] == "failed" || word[0] == "crashed") && len(word) == 4:
 			i := slices.IndexFunc(list, func(s *sweep) bool { return s.test == word[1] && fmt.Sprint(s.call) == word[2] })
-			if seed, err := strconv.ParseUint(word[3], 10, 64); i >= 0 && err == nil {
+			if i >= 0 && word[0] == "crashed" {
+				list[i].crashes++
+			} else if seed, err := strconv.ParseUint(word[3], 10, 64); i >= 0 && err == nil {
 				list[i].failed = append(list[i].failed, seed)
 			}
 		default:

@@ -88,7 +88,8 @@ func measured() bool {
 		}
 	}
 	text, _ := recording.value() // one process writes the file of events
-	return text != ""
+	other, _ := comparing.value()
+	return text != "" || other != ""
 }
 
 // filtered reports whether -run or -skip may be about the seeds of a test.

@@ -143,7 +143,6 @@ func TestSmaller(t *testing.T) {
 	if r := run("SURE=1", "-dst.verify").Says(t, "no failure that was kept came back, nor under "); r.Failed {
 		t.Errorf("nothing is lost any more, and yet:\n%s", r.Out)
 	}
-	child.Run(t, "lossy", "-dst.verify").Has(t, "nothing is kept in ")
 	if err := os.WriteFile(path, []byte("keep gravity"), 0o644); err != nil {
 		t.Fatal(err)
 	}
