@@ -12,14 +12,14 @@ func TestReadme(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	source, err := os.ReadFile("examples/testdata/lostwrite/lost_test.go")
+	source, err := os.ReadFile("examples/udpservice/partition_sim_test.go")
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, code, _ := strings.Cut(string(readme), "```go\n//go:build dst\n\n")
 	code, _, _ = strings.Cut(code, "```")
 	_, body, _ := strings.Cut(string(source), "\nfunc Test")
-	if want := strings.Replace("func Test"+body, "}, dst.Seeds(200))", "})", 1); code != want {
-		t.Errorf("README.md has\n%s\nwant the test of examples/testdata/lostwrite:\n%s", code, want)
+	if want := "func Test" + body; code != want {
+		t.Errorf("README.md has\n%s\nwant the test of examples/udpservice:\n%s", code, want)
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/examples/internal/alone"
 	"github.com/dstkit/dst/examples/udpservice/client"
 	"github.com/dstkit/dst/examples/udpservice/reliable"
 	"github.com/dstkit/dst/simnet"
@@ -176,14 +175,15 @@ func (s *reliableStore) whole() error {
 
 // run is a whole run: clients put while there are faults, and in the end all has to be well. It
 // returns how many crashes there were.
-func (s *reliableStore) run(eventually func(what string, within time.Duration, f func() error)) (crashes int) {
+func (s *reliableStore) run() (crashes int) {
+	s.w.Always("no replica goes back", s.check)
 	s.w.Net().SetDefault(simnet.Link{
 		Latency:   simnet.Uniform(time.Millisecond, 50*time.Millisecond),
 		Loss:      0.05,
 		Duplicate: 0.02,
 		Reorder:   0.1,
 	})
-	eventually("all are ready", calmMax, s.ready)
+	s.w.Eventually("all are ready", calmMax, s.ready)
 	s.left.Store(writers)
 	for i := range writers {
 		s.w.Host(fmt.Sprint("client", i)).Go(func() { s.write(i) })
@@ -193,7 +193,7 @@ func (s *reliableStore) run(eventually func(what string, within time.Duration, f
 
 	s.stop.Store(true)
 	s.w.Net().SetDefault(simnet.Link{Latency: simnet.Uniform(time.Millisecond, 10*time.Millisecond)})
-	eventually("replicas agree and hold what was acknowledged", calmMax, s.whole)
+	s.w.Eventually("replicas agree and hold what was acknowledged", calmMax, s.whole)
 	return f.Count(dst.Crashes | dst.PowerLosses | dst.RestartStorm)
 }
 
@@ -203,8 +203,7 @@ func TestReliable(t *testing.T) {
 	runs, crashes, acks := 0, 0, 0
 	dst.Run(t, func(w *dst.World) {
 		s := startReliable(w, reliable.NoFlaw)
-		w.Always("no replica goes back", s.check)
-		crashes += s.run(w.Eventually)
+		crashes += s.run()
 		runs++
 		s.mu.Lock()
 		acks += s.acks
@@ -220,41 +219,8 @@ func TestReliable(t *testing.T) {
 func TestFlaws(t *testing.T) {
 	for _, flaw := range reliable.Flaws {
 		t.Run(strings.ReplaceAll(string(flaw), " ", "_"), func(t *testing.T) {
-			runs, found, first := 0, 0, uint64(0)
-			dst.Run(t, func(w *dst.World) {
-				var wrong atomic.Pointer[error] // what was found first
-				s := startReliable(w, flaw)
-				w.Always("no replica goes back", func() error {
-					if err := s.check(); err != nil {
-						wrong.CompareAndSwap(nil, &err)
-					}
-					return nil
-				})
-				s.run(func(what string, within time.Duration, f func() error) {
-					for end := w.Elapsed() + within; wrong.Load() == nil; time.Sleep(20 * time.Millisecond) {
-						err := f()
-						if err == nil {
-							return
-						}
-						if w.Elapsed() > end {
-							wrong.Store(&err)
-						}
-					}
-				})
-				if runs++; wrong.Load() == nil {
-					return
-				}
-				if found++; found == 1 {
-					first = w.Seed()
-				}
-				if alone.Seed() {
-					w.Failf("%v", *wrong.Load())
-				}
-			}, dst.Seeds(20))
-			t.Logf("found under %d of %d seeds, first under %d", found, runs, first)
-			if runs >= 100 && found == 0 {
-				t.Error("nothing was seen: the test tests nothing")
-			}
+			dst.Run(t, func(w *dst.World) { startReliable(w, flaw).run() },
+				dst.Seeds(500), dst.ExpectFailure("no replica goes back|replicas agree"))
 		})
 	}
 }

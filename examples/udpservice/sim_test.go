@@ -114,9 +114,8 @@ func TestNaiveCalm(t *testing.T) {
 	}, dst.Seeds(50))
 }
 
-// On a real one its replicas part, under most seeds.
+// On a network that drops and reorders packets, its replicas diverge.
 func TestNaiveParts(t *testing.T) {
-	runs, parted, first := 0, 0, uint64(0)
 	dst.Run(t, func(w *dst.World) {
 		w.Net().SetDefault(simnet.Link{
 			Latency: simnet.Uniform(time.Millisecond, 100*time.Millisecond),
@@ -125,16 +124,8 @@ func TestNaiveParts(t *testing.T) {
 		})
 		s := startNaive(w)
 		s.write(w, 2, 8)
-		runs++
 		if err := s.agree(); err != nil {
-			if parted++; parted == 1 {
-				first = w.Seed()
-			}
-			w.Logf("replicas part: %v", err)
+			w.Failf("replicas diverge: %v", err)
 		}
-	}, dst.Seeds(200))
-	t.Logf("replicas parted under %d of %d seeds, first under %d", parted, runs, first)
-	if runs >= 50 && parted*2 <= runs { // fewer seeds, as when one is run again, prove nothing
-		t.Errorf("replicas parted under %d of %d seeds: want more than half", parted, runs)
-	}
+	}, dst.ExpectFailure("replicas diverge"))
 }

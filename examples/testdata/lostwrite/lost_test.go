@@ -1,6 +1,6 @@
 //go:build dst
 
-// Package lostwrite is the README's first example, a test that fails: the store under test
+// Package lostwrite is the example of docs/failures.md, a test that fails: the store under test
 // tells a client that it has a value, and forgets about replicas that did not hear of it. The
 // folder's name keeps it out of ./...
 package lostwrite
