@@ -8,6 +8,7 @@ package sweep
 
 import (
 	"fmt"
+	"iter"
 	"os"
 	"regexp"
 	"strconv"
@@ -78,10 +79,10 @@ func Run(t *testing.T, sim Simulation, o Options) {
 	defer r.saveRates(t)
 	defer r.dismiss()
 	defer r.progress.clear()
-	for seed := range eachSeed(r.sweep.left()) {
-		if r.matched > 0 && !r.exhaustive {
-			break
-		}
+	// A range loop would put the iterator between t.Helper's frames and the user's call of Run.
+	next, stop := iter.Pull(eachSeed(r.sweep.left()))
+	defer stop()
+	for seed, ok := next(); ok && (r.matched == 0 || r.exhaustive); seed, ok = next() {
 		if why := r.stops(); why != "" {
 			t.Errorf("dst: stopped %s\n%s", why, r.sweep)
 			return

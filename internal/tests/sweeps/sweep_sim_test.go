@@ -45,6 +45,9 @@ func init() {
 	}
 }
 
+// underWay reports whether line is the third failure of the child "sweep".
+func underWay(line string) bool { return strings.HasPrefix(line, "TestChild: seed 17 failed at ") }
+
 // Whatever ends a sweep, each seed that had failed is told, and how to go on.
 func TestSweepIsCutOff(t *testing.T) {
 	for name, cut := range map[string]struct {
@@ -58,25 +61,23 @@ func TestSweepIsCutOff(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			cmd := child.Command(t, "sweep", nil, "-test.timeout="+cut.timeout)
-			var out bytes.Buffer
-			cmd.Stdout, cmd.Stderr = &out, &out
-			if err := cmd.Start(); err != nil {
-				t.Fatal(err)
-			}
-			if cut.signal != 0 {
-				time.AfterFunc(3*time.Second, func() { cmd.Process.Signal(cut.signal) })
-			}
-			err := cmd.Wait()
-			r := child.Result{Out: out.String(), Failed: err != nil}
+			var out, errs strings.Builder
+			cmd.Stderr = &errs
+			err := child.Lines(t, cmd, func(line string) {
+				out.WriteString(line + "\n")
+				if cut.signal != 0 && underWay(line) {
+					if err := cmd.Process.Signal(cut.signal); err != nil {
+						t.Error(err)
+					}
+				}
+			})
+			r := child.Result{Out: out.String() + errs.String(), Failed: err != nil}
 			r.Has(t, "of seeds 1-1000000").HasNot(t, "panic:")
 			m := regexp.MustCompile(`-dst\.seeds=(\d+)-1000000\n`).FindStringSubmatch(r.Out)
 			if m == nil {
 				t.Fatalf("not told how to go on:\n%s", r.Out)
 			}
 			next, _ := strconv.Atoi(m[1])
-			if next < 10 {
-				t.Fatalf("cut off at seed %d; this test wants a faster machine, or more time", next)
-			}
 			for seed := 3; seed < next; seed += 7 {
 				r.Says(t, fmt.Sprintf("seed %d failed at ", seed))
 			}
@@ -157,16 +158,25 @@ func TestSweepIsNotRead(t *testing.T) {
 	cmd := child.Command(t, "sweep", []string{"TMPDIR=" + tmp})
 	cmd.Stdin = end
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
-	if err := cmd.Start(); err != nil {
-		t.Fatal(err)
-	}
-	end.Close()
-	time.Sleep(3 * time.Second)
-	io.WriteString(terminal, "\x03") // Ctrl-C
-	shown, _ := io.ReadAll(terminal)
-	if err := cmd.Wait(); err == nil {
+	screen := make(chan []byte, 1)
+	go func() {
+		text, _ := io.ReadAll(terminal) // it ends with EIO
+		screen <- text
+	}()
+	err := child.Lines(t, cmd, func(line string) {
+		if underWay(line) {
+			if _, err := io.WriteString(terminal, "\x03"); err != nil { // Ctrl-C
+				t.Error(err)
+			}
+		}
+	})
+	if err == nil {
 		t.Error("did not fail")
 	}
+	if err := end.Close(); err != nil {
+		t.Fatal(err)
+	}
+	shown := <-screen
 	list, _ := filepath.Glob(filepath.Join(tmp, "dst-*", "*", "sweep-*.txt"))
 	if len(list) != 1 {
 		t.Fatalf("the summary is in %q, want one file", list)

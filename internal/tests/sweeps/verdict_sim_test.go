@@ -103,3 +103,7 @@ func TestEventsSurviveCrash(t *testing.T) {
 func TestMutateFailingTest(t *testing.T) {
 	child.Run(t, "lose", "-dst.seed=14", "-dst.mutate").Has(t, "seed 14 fails without a mutation").HasNot(t, "noticed under")
 }
+
+func TestFailureNamesCallOfRun(t *testing.T) {
+	child.Run(t, "lose", "-dst.seed=14").Has(t, " saved_sim_test.go:")
+}
