@@ -133,6 +133,10 @@ func (d *DNS) parse(call, line string) dnsRecord {
 //	example.com MX 10 mail
 //	example.com TXT "v=spf1 -all"
 //
+// @ and names without a dot are relative to [Domain]. Unlike in a zone file, a name with a dot is
+// always absolute. A byte order mark, comments and line endings are ignored. Each argument is one
+// complete record: directives such as $ORIGIN, parentheses and omitted names are refused.
+//
 // Answers have the records of a name in the order in which they were added. A record that
 // is there already gets the TTL. A string of a TXT record that is longer than 255 bytes is split.
 // Add panics if a line is not a record, or if a CNAME would not be its name's only one.

@@ -92,7 +92,7 @@ func (n dnsName) String() string {
 	for n != rootName {
 		for _, c := range []byte(n.label()) {
 			switch {
-			case c == '.' || c == '\\' || c == '"' || c == ';':
+			case c == '.' || c == '\\' || c == '"' || c == ';' || c == '(' || c == ')' || c == '$':
 				b.WriteByte('\\')
 				b.WriteByte(c)
 			case c <= ' ' || c >= 0x7f:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -73,26 +74,38 @@ func (t dnsType) meta() bool {
 type word struct {
 	text   string // with its escapes
 	quoted bool
+	spaced bool // a space or tab precedes it
 }
 
-// words splits a line of a master file. A comment ends it.
+// bom is the byte order mark with which some editors begin a file.
+const bom = "\ufeff"
+
+// words splits a line of a master file. Comments, and blank lines around it, are ignored.
 func words(line string) (all []word, err error) {
+	line = strings.TrimPrefix(line, bom)
+	comment, ended := false, false
 	for i := 0; i < len(line); {
 		switch c := line[i]; {
-		case c == ' ' || c == '\t':
+		case c == '\n' || c == '\r':
+			comment, ended = false, len(all) > 0
 			i++
 			continue
-		case c == ';':
-			return all, nil
-		case c == '\n' || c == '(' || c == ')':
-			return nil, fmt.Errorf("it has %q: a record is one line", c)
+		case comment || c == ';' || isBlank(c):
+			comment = comment || c == ';'
+			i++
+			continue
+		case ended:
+			return nil, errors.New("a record is one line; pass each record as a separate argument")
+		case c == '(' || c == ')':
+			return nil, fmt.Errorf("it has %q: a record is one line; remove the parentheses, or quote them", c)
 		}
+		spaced := i > 0 && isBlank(line[i-1])
 		quoted := line[i] == '"'
 		if quoted {
 			i++
 		}
 		start := i
-		for i < len(line) && (quoted && line[i] != '"' || !quoted && !strings.ContainsRune(" \t;\"", rune(line[i]))) {
+		for i < len(line) && (quoted && line[i] != '"' || !quoted && !strings.ContainsRune(" \t\r\n;()\"", rune(line[i]))) {
 			if line[i] == '\\' {
 				i++
 			}
@@ -101,7 +114,7 @@ func words(line string) (all []word, err error) {
 		if i > len(line) {
 			return nil, errors.New("a backslash ends it")
 		}
-		all = append(all, word{line[start:i], quoted})
+		all = append(all, word{line[start:i], quoted, spaced})
 		if quoted {
 			if i == len(line) {
 				return nil, errors.New("a quote is not closed")
@@ -122,23 +135,46 @@ func parseRecord(line string) (r dnsRecord, err error) {
 	if err != nil {
 		return r, err
 	}
-	if len(w) < 3 {
+	switch {
+	case len(w) > 0 && !w[0].quoted && strings.HasPrefix(w[0].text, "$"):
+		return r, fmt.Errorf("the directive %s is not supported; write the full name and the TTL in each record", w[0].text)
+	case len(w) > 0 && w[0].spaced && nameless(w):
+		return r, errors.New("it begins with white space and has no name; records do not inherit the previous name, so begin the line with one")
+	case len(w) < 3:
 		return r, errors.New("want a name, a type and data, such as \"db 30 A 10.0.0.1\"")
 	}
-	if r.name, err = absolute(w[0].text); err != nil {
+	name, err := recordName(w[0].text)
+	if err != nil {
 		return r, err
 	}
-	w = w[1:]
+	r, err = parseFields(w[1:])
+	r.name = name
+	return r, err
+}
+
+// nameless reports whether the words of an indented line are a record without a name, as they are
+// in a zone file. Otherwise the indentation means nothing, as in a Go string literal.
+func nameless(w []word) bool {
+	first := strings.ToUpper(w[0].text)
+	ttl := first != "" && isDigit(first[0]) && strings.Trim(first, "0123456789SMHDW") == ""
+	class := slices.Contains([]string{"IN", "CH", "CS", "HS", "CLASS1"}, first)
+	_, err := parseFields(w)
+	return ttl || class || err == nil
+}
+
+// parseFields reads what follows the name of a record: at least one word.
+func parseFields(w []word) (r dnsRecord, err error) {
+	hasTTL := false
 	r.class, r.ttl = classIN, defaultRecordTTL
 	for range 2 { // in either order
 		if len(w) > 1 && strings.EqualFold(w[0].text, "IN") {
 			w = w[1:]
-		} else if len(w) > 1 && w[0].text != "" && isDigit(w[0].text[0]) {
+		} else if !hasTTL && len(w) > 1 && w[0].text != "" && isDigit(w[0].text[0]) {
 			ttl, err := strconv.ParseUint(w[0].text, 10, 31)
 			if err != nil {
 				return r, fmt.Errorf("the TTL is %q, want seconds, at most %d", w[0].text, 1<<31-1)
 			}
-			r.ttl = uint32(ttl)
+			r.ttl, hasTTL = uint32(ttl), true
 			w = w[1:]
 		}
 	}
@@ -154,10 +190,33 @@ func parseRecord(line string) (r dnsRecord, err error) {
 	return r, err
 }
 
-// absolute returns the name that a test means: one without any dot is of the
-// hosts' domain.
+// recordName is absolute for a name in a record, which cannot be empty.
+func recordName(s string) (dnsName, error) {
+	if s == "" {
+		return "", errors.New(`a name is empty; the root is written "."`)
+	}
+	return absolute(s)
+}
+
+// absolute returns the name that a test means: @ is the hosts' domain, and a name without a dot is
+// in that domain. Invisible characters must be escaped, since they are almost always mistakes.
 func absolute(s string) (dnsName, error) {
-	if s != "" && !strings.Contains(s, ".") {
+	dotted, escaped := false, false
+	for i, c := range s {
+		switch {
+		case escaped:
+			escaped = false
+		case c == '\\':
+			escaped = true
+		case c == '.':
+			dotted = true
+		case !strconv.IsPrint(c) || c == ' ' && (i == 0 || i == len(s)-1):
+			return "", fmt.Errorf(`%q is not a domain name: it has the invisible character %U; remove it, or write its bytes as \DDD`, s, c)
+		}
+	}
+	if s == "@" {
+		s = Domain
+	} else if s != "" && !dotted && !escaped {
 		s += "." + Domain
 	}
 	return parseName(s)
@@ -179,6 +238,8 @@ var forms = map[dnsType]struct{ form, example string }{
 func parseData(typ dnsType, w []word) (string, error) {
 	f, ok := forms[typ]
 	switch {
+	case (ok || typ == typeTXT) && len(w) > 0 && !w[0].quoted && w[0].text == `\#`:
+		return "", fmt.Errorf(`\# is supported only for unknown types; write the data of %v in its usual form`, typ)
 	case typ == typeA || typ == typeAAAA:
 		if len(w) == 1 {
 			if a, err := netip.ParseAddr(w[0].text); err == nil && a.Is4() == (typ == typeA) && a.Zone() == "" {
@@ -207,7 +268,7 @@ func parseData(typ dnsType, w []word) (string, error) {
 func appendPart(b []byte, kind rune, text string) ([]byte, error) {
 	switch kind {
 	case 'n':
-		n, err := absolute(text)
+		n, err := recordName(text)
 		return append(b, n...), err
 	case 's':
 		return appendText(b, text)

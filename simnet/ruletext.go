@@ -233,7 +233,8 @@ func (e *RuleError) Error() string {
 //	ports   = range { "," range }
 //	range   = number [ "-" number ]
 //
-// Words are separated by spaces; a range has none. A duration is written as in Go, such
+// A byte order mark and white space around the line are ignored.
+// Words are separated by spaces or tabs; a range has none. A duration is written as in Go, such
 // as 200ms; nth is 1st, 2nd, 3rd, and so on; a percentage is 10% or 0.5%. A host
 // whose name is a word of the grammar must be quoted. Without "which", the
 // rule is for all packets of its kind. The kind syn is SYN without ACK, "tcp data" is for
@@ -244,7 +245,8 @@ func (e *RuleError) Error() string {
 // A percentage and a delay that varies draw from the stream "net", and only for
 // packets that match. The error is a [*RuleError].
 func ParseRule(text string) (*Rule, error) {
-	p := &ruleParser{text: text}
+	text = strings.TrimRight(text, " \t\r\n")
+	p := &ruleParser{text: text, at: len(text) - len(strings.TrimLeft(text, bom+" \t\r\n"))}
 	p.next()
 	r := &Rule{first: 1, last: never, percent: 100, over: -1}
 	if p.rule(r); p.err != nil {
@@ -264,15 +266,17 @@ type ruleParser struct {
 // next moves on to the next word.
 func (p *ruleParser) next() {
 	p.at += len(p.word)
-	for p.at < len(p.text) && p.text[p.at] == ' ' {
+	for p.at < len(p.text) && isBlank(p.text[p.at]) {
 		p.at++
 	}
 	end := p.at
-	for end < len(p.text) && p.text[end] != ' ' {
+	for end < len(p.text) && !isBlank(p.text[end]) {
 		end++
 	}
 	p.word = p.text[p.at:end]
 }
+
+func isBlank(c byte) bool { return c == ' ' || c == '\t' }
 
 // fail reports that something else was expected at an offset within the word.
 func (p *ruleParser) fail(offset int, expected string) {

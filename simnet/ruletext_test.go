@@ -91,7 +91,6 @@ func TestParseRuleErrors(t *testing.T) {
 		{"drop over 5", 12, "", "bytes"},
 		{"drop of every flow", 9, "every", "of each flow"},
 		{"drop first 0", 12, "0", "how many"},
-		{"drop udp\tto a", 6, "udp\tto", "a kind"},
 	} {
 		r, err := ParseRule(c.text)
 		var e *RuleError
@@ -182,4 +181,16 @@ func FuzzParseRule(f *testing.F) {
 			t.Fatalf("%q: %+v", text, err)
 		}
 	})
+}
+
+func TestRuleWhiteSpace(t *testing.T) {
+	const want = "drop udp to a"
+	for _, text := range []string{want + "\r\n", "\ufeff" + want, "\n\n\tdrop udp\tto a\n\n"} {
+		if r, err := ParseRule(text); err != nil || r.String() != want {
+			t.Errorf("%q: got %v, %v; want %s", text, r, err, want)
+		}
+	}
+	if r, err := ParseRule("drop to\naccept"); err == nil {
+		t.Errorf("two lines are accepted as %v", r)
+	}
 }
