@@ -32,6 +32,8 @@ type World struct {
 	places   map[uint32]string // names in the trace of what is no machine; see Name
 	limit    int64             // virtual time at which the run is stopped
 
+	beforeJump []func(to int64) // see BeforeJump
+
 	started   bool         // Run was called
 	done      bool         // the main goroutine has ended
 	problem   error        // what stopped the run, if not its end
@@ -214,7 +216,17 @@ func (w *World) nextDue() int64 {
 }
 
 // jump moves the clock to t, unless it is past that: time that passes while nobody runs.
-func (w *World) jump(t int64) { w.rt.now = max(w.rt.now, t) }
+func (w *World) jump(t int64) {
+	for _, f := range w.beforeJump {
+		f(t)
+	}
+	w.rt.now = max(w.rt.now, t)
+}
+
+// BeforeJump calls f in kernel context whenever all goroutines are blocked and the clock is about
+// to advance. Unlike a periodic event, it does not keep an idle world running. F must not schedule
+// events or wake goroutines.
+func (w *World) BeforeJump(f func(to int64)) { w.beforeJump = append(w.beforeJump, f) }
 
 // fireDue runs the events that are due, in order, and those that they queue for now.
 func (w *World) fireDue() {

@@ -86,6 +86,7 @@ func (d *Disk) lose(c chooser) {
 	d.off = false
 	files := d.dirtyFiles()
 	risk := d.atRisk(files)
+	d.expire() // after atRisk, so that the observer learns that old writes were kept
 	end := d.seq()
 	durable := end
 	c.about(d.root)

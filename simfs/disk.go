@@ -49,6 +49,10 @@ type Disk struct {
 	arena     []byte   // memory for the data in logs
 	arenaSize int
 
+	metadataAge, dataAge time.Duration // see SetWriteback
+	pulls                bool          // pullStores is registered with the world
+	nextPull             int64         // when it is due
+
 	maxPages, used int64 // limit of space; 0 is none
 	maxLive, live  int64 // limit of inodes
 	system         []presetFill
@@ -65,6 +69,7 @@ type Disk struct {
 // from the host's stream "rand".
 func New(w *sched.World, host string) *Disk {
 	d := &Disk{world: w, host: host, key: sched.Thing(host).Key(), random: w.HostStream("rand", host), born: w.Now()}
+	d.metadataAge, d.dataAge = commitInterval, dirtyExpiry+flushInterval
 	d.root = d.newInode(Directory, 0o755)
 	d.root.parent = d.root
 	d.root.nlink = 2

@@ -61,14 +61,16 @@
 //     temporary file, rename" without fsync gives the old or the new content; the
 //     first without the rename may leave anything from nothing on.
 //   - Truncating into a page, or clearing a part of one, writes that page.
+//   - Without any sync, metadata is durable after 5 seconds (the journal's commit interval) and
+//     data after 35 (pages expire after 30, and the flusher runs every 5). A store through a
+//     mapping can take 5 seconds longer. [Disk.SetWriteback] changes these ages.
 //
 // The sources are the kernel's Documentation/filesystems/ext4/ and
 // Documentation/admin-guide/ext4.rst (data=ordered, delalloc, auto_da_alloc), fsync(2),
 // and T. S. Pillai and others, "All File Systems Are Not Created Equal", OSDI 2014
 // (table 1: what ext4-ordered persists atomically and in order). Where ext4 may do
 // worse than these say, as with zeroes at the end of a block that was appended to,
-// the model does what they say. It has no flusher: what was not synced may be lost
-// however old it is, as on a device that is slow to write back.
+// the model does what they say.
 //
 // # The model Any
 //
@@ -77,7 +79,7 @@
 // separately: each change of a name (a rename is two), each change of mode, and each page of a
 // write, which can also be there in part, up to or from some byte. A file has any of the sizes
 // that it had since its last sync. If a directory ends up with two names, it keeps one; files
-// without a name are gone.
+// without a name are gone. POSIX sets no deadline, so a change can be lost however old it is.
 //
 // # Logs
 //

@@ -290,6 +290,7 @@ func (n *Inode) failWriteBack() {
 	if n.memory != nil {
 		n.memory.Pull(0, n.data.size)
 	}
+	n.expire()
 	n.disk.commit(n.metaSeq)
 	for i := range n.log {
 		if o := &n.log[i]; o.kind != opWrite {
@@ -377,6 +378,7 @@ func (d *Disk) DropCaches() {
 	sched.Enter()
 	defer sched.Leave()
 	for _, n := range d.dirtyFiles() {
+		n.expire()
 		if n.tainted && len(n.log) == 0 {
 			n.reload()
 		}

@@ -301,5 +301,9 @@ func (n *Inode) SetMemory(m Memory) {
 	n.memory = m
 	if m != nil {
 		n.markDirty()
+		if d := n.disk; !d.pulls {
+			d.pulls = true
+			d.world.BeforeJump(d.pullStores)
+		}
 	}
 }

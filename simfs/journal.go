@@ -26,6 +26,7 @@ type record struct {
 	uid, gid    uint32
 	stamps      [4]stamp // the times of the inodes concerned, before
 	stamped     int
+	when        int64 // by the world's clock
 }
 
 // A stamp is the times of an inode.
@@ -53,6 +54,7 @@ func (d *Disk) record(r record) *record {
 	if len(d.journal) >= maxJournal {
 		d.commit(d.committed + maxJournal/2)
 	}
+	r.when = d.world.Now()
 	d.journal = append(d.journal, r)
 	return &d.journal[len(d.journal)-1]
 }

@@ -24,6 +24,7 @@ type op struct {
 	data      []byte
 	size      int64  // of the file afterwards
 	at        uint64 // the number of the journal's last record then, which may be its own
+	when      int64  // by the world's clock
 }
 
 func (o *op) apply(c *content) {
@@ -49,7 +50,7 @@ func (n *Inode) logOp(o op) {
 		n.writeBack(MaxLog / 2)
 	}
 	n.markDirty()
-	o.size, o.at = n.data.size, n.disk.seq()
+	o.size, o.at, o.when = n.data.size, n.disk.seq(), n.disk.world.Now()
 	if o.extends || o.allocates {
 		n.delayed = true
 	}
@@ -151,6 +152,7 @@ func (n *Inode) sync(dataOnly bool) {
 	if n.memory != nil {
 		n.memory.Pull(0, n.data.size)
 	}
+	n.expire()
 	d := n.disk
 	if d.model == Any {
 		n.synSeq = d.seq()
