@@ -12,19 +12,19 @@ import (
 	"unsafe"
 
 	"github.com/dstkit/dst/internal/netns"
+	"github.com/dstkit/dst/internal/transcript"
 	"github.com/dstkit/dst/sched"
 )
 
 // Differential tests run one body twice: on Linux, with the machine's own sockets on its
 // loopback interface, and with the model. What Linux does is what the model has to do.
+// The bodies state the expected values, so only a live run (package transcript) needs Linux.
 
 // A system is what the body runs on: Linux or the model.
 type system struct {
 	*testing.T
 	open func(family int) socket
 	real bool // Linux
-
-	alone bool // no other programs, and no interface but loopback; real only
 }
 
 type socket interface {
@@ -49,23 +49,23 @@ const (
 	inet6 = syscall.AF_INET6
 )
 
+// onLinux runs f as a subtest in a new network namespace, if this is a live run.
+func onLinux(t *testing.T, f func(t *testing.T)) {
+	if transcript.Live(t) {
+		t.Run("machine", func(t *testing.T) {
+			defer netns.Enter(t)()
+			f(t)
+		})
+	}
+}
+
 // differential runs body on Linux and with the model.
 func differential(t *testing.T, body func(a *system)) {
-	t.Run("machine", func(t *testing.T) {
-		leave, alone := netns.Enter(t)
-		defer leave()
-		if fd, err := syscall.Socket(inet6, syscall.SOCK_DGRAM|syscall.SOCK_CLOEXEC, 0); err != nil {
-			t.Skipf("no IPv6 here: %v", err)
-		} else {
-			defer syscall.Close(fd)
-			if err := syscall.Bind(fd, &syscall.SockaddrInet6{Addr: netip.IPv6Loopback().As16()}); err != nil {
-				t.Skipf("no IPv6 here: %v", err)
-			}
-		}
-		body(&system{T: t, real: true, alone: alone, open: func(family int) socket {
+	onLinux(t, func(t *testing.T) {
+		body(&system{T: t, real: true, open: func(family int) socket {
 			fd, err := syscall.Socket(family, syscall.SOCK_DGRAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
 			if err != nil {
-				t.Skipf("no such sockets here: %v", err)
+				t.Fatalf("socket: %v", err)
 			}
 			s := &realSocket{fd: fd, family: family}
 			t.Cleanup(s.close)

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/transcript"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -184,12 +185,15 @@ func lookups(r *net.Resolver, control func(func(d *simnet.DNS))) (said []string)
 // std's resolver is told the same by the server on real sockets and by the one in the
 // simulation.
 func TestDNSDifferential(t *testing.T) {
-	l := &loopback{d: simnet.NewDNS()}
-	real := lookups(l.listen(t), func(f func(*simnet.DNS)) {
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		f(l.d)
-	})
+	onLinux := func() []string {
+		l := &loopback{d: simnet.NewDNS()}
+		return lookups(l.listen(t), func(f func(*simnet.DNS)) {
+			l.mu.Lock()
+			defer l.mu.Unlock()
+			f(l.d)
+		})
+	}
+	want := transcript.Linux(t, onLinux)
 	dst.Run(t, func(w *dst.World) {
 		var simulated []string
 		w.Host("a").Do(func() {
@@ -198,20 +202,11 @@ func TestDNSDifferential(t *testing.T) {
 		if len(simulated) < 150 {
 			w.Failf("%d lines", len(simulated))
 		}
-		for i := range max(len(real), len(simulated)) {
-			var x, y string
-			if i < len(real) {
-				x = real[i]
-			}
-			if i < len(simulated) {
-				y = simulated[i]
-			}
-			if x != y {
-				w.Failf("line %d: on the machine\n%s\nsimulated\n%s", i, x, y)
-			}
+		if err := want.Check(simulated); err != nil {
+			w.Failf("%v", err)
 		}
-		if !slices.ContainsFunc(real, func(s string) bool { return strings.HasPrefix(s, "CNAME of alias.example.: Two.Example.") }) {
-			w.Failf("%s", strings.Join(real, "\n"))
+		if !slices.ContainsFunc(simulated, func(s string) bool { return strings.HasPrefix(s, "CNAME of alias.example.: Two.Example.") }) {
+			w.Failf("%s", strings.Join(simulated, "\n"))
 		}
 	}, dst.Seeds(2))
 }

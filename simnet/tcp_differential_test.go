@@ -10,7 +10,6 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/netns"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -42,14 +41,12 @@ type stream interface {
 }
 
 func differentialTCP(t *testing.T, body func(a *tcpSystem)) {
-	t.Run("machine", func(t *testing.T) {
-		leave, alone := netns.Enter(t)
-		defer leave()
-		a := &system{T: t, real: true, alone: alone}
+	onLinux(t, func(t *testing.T) {
+		a := &system{T: t, real: true}
 		body(&tcpSystem{system: a, open: func(family int) stream {
 			fd, err := syscall.Socket(family, syscall.SOCK_STREAM|syscall.SOCK_NONBLOCK|syscall.SOCK_CLOEXEC, 0)
 			if err != nil {
-				t.Skipf("no such sockets here: %v", err)
+				t.Fatalf("socket: %v", err)
 			}
 			s := &realStream{realSocket{fd: fd, family: family}}
 			t.Cleanup(s.close)

@@ -4,10 +4,13 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"sort"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/dstkit/dst/internal/transcript"
 )
 
 // TestConformance runs the quick packages; with DST_CONFORMANCE=all, all those
@@ -54,7 +57,15 @@ func TestConformance(t *testing.T) {
 	for _, pkg := range pkgs {
 		t.Run(pkg, func(t *testing.T) {
 			// Twice costs little for the quick ones, and shows what is not deterministic.
-			r, err := b.Run(pkg, Settings{Seed: 1, Parallel: runtime.GOMAXPROCS(0), Limit: 3 * time.Minute, Twice: !all, Skip: External(pkg, list)})
+			s := Settings{Seed: 1, Parallel: runtime.GOMAXPROCS(0), Limit: 3 * time.Minute, Twice: !all, Skip: External(pkg, list)}
+			var r *Result
+			var err error
+			if all {
+				r, err = b.Run(pkg, s)
+			} else {
+				r = passingOnLinux(t, b, pkg, s)
+				err = b.runSimulated(r, s)
+			}
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -69,6 +80,38 @@ func TestConformance(t *testing.T) {
 			}
 		})
 	}
+}
+
+// passingOnLinux returns the tests of pkg that must pass in simulation. The transcript names the
+// others, so a test that a later Go release adds is not left out.
+func passingOnLinux(t *testing.T, b *Builder, pkg string, s Settings) *Result {
+	const notPassed = "skipped or failed: "
+	linux := transcript.Linux(t, func() (lines []string) {
+		r, err := b.runReal(pkg, s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range slices.Concat(r.RealSkipped, r.RealFailed) {
+			lines = append(lines, notPassed+name)
+		}
+		slices.Sort(lines)
+		return lines
+	})
+	bin, err := b.Real(pkg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := b.exec(bin, pkg, s.Limit, nil, "-test.list=^(Test|Example|Fuzz)")
+	r := &Result{Package: pkg}
+	for name := range strings.FieldsSeq(out) {
+		if !slices.Contains(s.Skip, name) && !slices.Contains(linux.Lines, notPassed+name) {
+			r.Tests = append(r.Tests, Test{Name: name})
+		}
+	}
+	if err != nil || len(r.Tests) == 0 {
+		t.Fatalf("expected a list of tests, found %q, %v", out, err)
+	}
+	return r
 }
 
 func TestOutcomes(t *testing.T) {

@@ -45,6 +45,8 @@ type Result struct {
 	RealSkipped  []string
 	RealSubtests int // that passed
 	SimSubtests  int // of those
+
+	subtests map[string]bool // that passed on the real machine
 }
 
 // Passed returns how many of the tests passed in simulation.
@@ -60,11 +62,16 @@ func (r *Result) Passed() int {
 
 // Run builds and runs the tests of a package.
 func (b *Builder) Run(pkg string, s Settings) (*Result, error) {
-	realBin, err := b.Real(pkg)
+	r, err := b.runReal(pkg, s)
 	if err != nil {
 		return nil, err
 	}
-	simBin, err := b.Simulated(pkg)
+	return r, b.runSimulated(r, s)
+}
+
+// runReal runs the tests of a package on the real machine.
+func (b *Builder) runReal(pkg string, s Settings) (*Result, error) {
+	realBin, err := b.Real(pkg)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +87,7 @@ func (b *Builder) Run(pkg string, s Settings) (*Result, error) {
 	if len(names) == 0 {
 		return nil, fmt.Errorf("the tests of package %s do not run on this machine:\n%s", pkg, tail(out, 2000))
 	}
-	r := &Result{Package: pkg, RealSubtests: len(subtests)}
+	r := &Result{Package: pkg, RealSubtests: len(subtests), subtests: subtests}
 	for _, name := range names {
 		switch of[name] {
 		case Pass:
@@ -91,6 +98,15 @@ func (b *Builder) Run(pkg string, s Settings) (*Result, error) {
 			r.RealFailed = append(r.RealFailed, name)
 		}
 	}
+	return r, nil
+}
+
+// runSimulated runs r.Tests in simulated hosts, and fills in their outcomes.
+func (b *Builder) runSimulated(r *Result, s Settings) error {
+	simBin, err := b.Simulated(r.Package)
+	if err != nil {
+		return err
+	}
 	var wg sync.WaitGroup
 	var mu sync.Mutex
 	turns := make(chan bool, max(s.Parallel, 1))
@@ -99,18 +115,18 @@ func (b *Builder) Run(pkg string, s Settings) (*Result, error) {
 			turns <- true
 			defer func() { <-turns }()
 			t := &r.Tests[i]
-			passed := b.simulate(simBin, pkg, t, s)
+			passed := b.simulate(simBin, r.Package, t, s)
 			mu.Lock()
 			defer mu.Unlock()
 			for _, name := range passed {
-				if subtests[name] {
+				if r.subtests[name] {
 					r.SimSubtests++
 				}
 			}
 		})
 	}
 	wg.Wait()
-	return r, nil
+	return nil
 }
 
 // simulate runs one test, and returns how many subtests passed.

@@ -3,20 +3,23 @@
 package kernel
 
 import (
+	"cmp"
 	"fmt"
-	"strings"
+	"math/rand/v2"
 	"syscall"
 	"testing"
 	"unsafe"
 
+	"golang.org/x/sys/unix"
+
+	"github.com/dstkit/dst/internal/transcript"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
 
 // A side takes system calls: the real kernel, or a simulated process. A
 // differential test makes the same calls on both sides, and their answers have
-// to be the same. So the expected values are not written down anywhere: Linux
-// is asked for them each time the test runs.
+// to be the same. The results of Linux come from package transcript.
 type side struct {
 	t   testing.TB
 	p   *Process // nil: the real kernel
@@ -108,7 +111,7 @@ func (a *side) open(name string, trap uintptr, args ...any) int {
 	return int(r)
 }
 
-func errname(errno syscall.Errno) string { return fmt.Sprintf("errno %d (%v)", int(errno), errno) }
+func errname(errno syscall.Errno) string { return cmp.Or(unix.ErrnoName(errno), errno.Error()) }
 
 func (a *side) logf(format string, args ...any) { a.log = append(a.log, fmt.Sprintf(format, args...)) }
 
@@ -120,31 +123,69 @@ func (a *side) settle() {
 	}
 }
 
-// onBoth runs f on both sides and compares their logs, line by line.
-func onBoth(t *testing.T, f func(a *side)) {
+// onBoth compares the log of f in a simulated process with its log on Linux.
+func onBoth(t *testing.T, f func(a *side), changes ...transcript.Change) {
 	t.Helper()
-	machine := &side{t: t}
-	f(machine)
-	for _, fd := range machine.fds {
-		syscall.Close(fd)
+	transcript.Compare(t, func() []string { return onLinux(t, f) }, simulated(t, f), changes...)
+}
+
+// onBothAs is onBoth in a subtest.
+func onBothAs(t *testing.T, name string, f func(a *side)) {
+	t.Run(name, func(t *testing.T) { onBoth(t, f) })
+}
+
+// onBothSeeded is onBoth for random calls, with a subtest for each seed.
+func onBothSeeded(t *testing.T, seeds uint64, calls func(a *side, r *rand.Rand)) {
+	for seed := range seeds {
+		f := func(a *side) { calls(a, rand.New(rand.NewPCG(seed, 1))) }
+		ok := t.Run(fmt.Sprintf("%03d", seed), func(t *testing.T) {
+			transcript.CompareDigest(t, func() []string { return onLinux(t, f) }, simulated(t, f))
+		})
+		if !ok && !transcript.Live(t) {
+			return // more hashes would tell nothing new
+		}
 	}
+}
+
+// onLinux returns the log of f on the real kernel.
+func onLinux(t *testing.T, f func(a *side)) []string {
+	a := &side{t: t}
+	f(a)
+	for _, fd := range a.fds {
+		_ = syscall.Close(fd) // f may have closed it
+	}
+	return a.log
+}
+
+// simulated returns the log of f in a new simulated process.
+func simulated(t *testing.T, f func(a *side)) []string {
 	p, w := newProcess(t, Options{})
-	ours := &side{t: t, p: p, w: w}
-	f(ours)
-	for i := range max(len(machine.log), len(ours.log)) {
-		line := func(log []string) string {
-			if i < len(log) {
-				return log[i]
-			}
-			return "(nothing)"
-		}
-		if m, o := line(machine.log), line(ours.log); m != o {
-			t.Errorf("step %d:\n\tLinux:      %s\n\tsimulation: %s", i, m, o)
+	p.k.Unsupported = func(*sched.Machine, string, string) {} // the log has the errno
+	a := &side{t: t, p: p, w: w}
+	f(a)
+	return a.log
+}
+
+// openFlags formats the flags of open(2), with names for those whose values depend on the
+// architecture.
+func openFlags(flags int) string {
+	var names string
+	for _, f := range []struct {
+		bit  int
+		name string
+	}{{syscall.O_DIRECT, "DIRECT"}, {syscall.O_DIRECTORY, "DIRECTORY"}, {largeFile, "LARGEFILE"}, {syscall.O_NOFOLLOW, "NOFOLLOW"}} {
+		if flags&f.bit != 0 {
+			flags &^= f.bit
+			names += "|" + f.name
 		}
 	}
-	if testing.Verbose() {
-		t.Log(strings.Join(ours.log, "\n"))
-	}
+	return fmt.Sprintf("%#o%s", flags, names)
+}
+
+// fileFlags logs the flags of an open file.
+func (a *side) fileFlags(fd int) {
+	flags, errno := a.sys(syscall.SYS_FCNTL, fd, syscall.F_GETFL, 0)
+	a.logf("F_GETFL: %s, %v", openFlags(int(flags)), errno)
 }
 
 func ptr[T any](v *T) unsafe.Pointer { return unsafe.Pointer(v) }

@@ -5,8 +5,8 @@ package kernel
 import (
 	"bytes"
 	"fmt"
-	"os"
-	"path/filepath"
+	"math/rand/v2"
+	"slices"
 	"sort"
 	"strings"
 	"syscall"
@@ -14,430 +14,267 @@ import (
 	"unsafe"
 
 	"pgregory.net/rapid"
+
+	"github.com/dstkit/dst/internal/transcript"
 )
 
-// A twin is a directory of the real machine and one of a simulated disk, to
-// which the same calls go.
-type twin struct {
-	t     *rapid.T
-	real  *side
-	ours  *side
-	dirs  [2]int // descriptors of the two
-	files [][2]int
-	paths []string
-	in    [2]*notified
-	maps  []twinMap
+// A fileWalk makes random calls in a directory of one side, and logs their results.
+type fileWalk struct {
+	*side
+	r     *rand.Rand // of the current step
+	root  string
+	dir   int // descriptor of root
+	files []int
+	in    *notified
+	maps  []walkMap
 
 	reserved bool // space was reserved: how much of it counts as data is the file system's choice
 	linked   bool // a file has had several names: which of them inotify reports is the file system's choice
+	unnamed  bool // O_TMPFILE was used: Linux delays the events of its directory's removal, the simulator does not
 }
-
-func (w *twin) arms() [2]*side { return [2]*side{w.real, w.ours} }
-
-// both makes a call on both sides and compares results and errnos. Arguments
-// are ints, pointers, or functions that return one for each side.
-func (w *twin) both(name string, trap uintptr, args ...any) (uintptr, syscall.Errno) {
-	var r [2]uintptr
-	var errno [2]syscall.Errno
-	for i, a := range w.arms() {
-		mine := make([]any, len(args))
-		for k, v := range args {
-			if f, ok := v.(func(side int) any); ok {
-				v = f(i)
-			}
-			mine[k] = v
-		}
-		r[i], errno[i] = a.sys(trap, mine...)
-	}
-	if errno[0] != errno[1] || errno[0] == 0 && r[0] != r[1] {
-		w.t.Fatalf("%s: Linux says %d, %v; the simulation %d, %v", name, int(r[0]), errno[0], int(r[1]), errno[1])
-	}
-	return r[0], errno[0]
-}
-
-func (w *twin) notifier() any { return func(side int) any { return w.in[side].fd } }
-
-func (w *twin) dir() any { return func(side int) any { return w.dirs[side] } }
 
 // The names are few, so that calls often concern the same file. Some lead
 // through directories and links.
 var modelNames = []string{"a", "b", "c", "d", "d/a", "d/b", "d/e", "d/e/a", "l", "l/a", "m", ".", "..", "d/..", "a/", "d/", "l/", "a/b", "d/.", "./c", "d//a", "d/../b"}
 
-func (w *twin) path() string { return rapid.SampledFrom(modelNames).Draw(w.t, "path") }
+func pick[T any](r *rand.Rand, from ...T) T { return from[r.IntN(len(from))] }
 
-func (w *twin) file() (any, bool) {
-	if len(w.files) == 0 {
-		return nil, false
-	}
-	f := w.files[rapid.IntRange(0, len(w.files)-1).Draw(w.t, "file")]
-	return func(side int) any { return f[side] }, true
-}
+// path prefers the first names, which are the most likely to exist.
+func (w *fileWalk) path() string { return pick(w.r, modelNames[:pick(w.r, 4, len(modelNames))]...) }
 
 // content makes bytes that show where they were written.
-func (w *twin) content() []byte {
-	n := rapid.OneOf(rapid.IntRange(0, 20), rapid.IntRange(0, 9000)).Draw(w.t, "length")
-	return bytes.Repeat([]byte{byte(rapid.IntRange('a', 'z').Draw(w.t, "letter"))}, n)
+func (w *fileWalk) content() []byte {
+	return bytes.Repeat([]byte{byte('a' + w.r.IntN(26))}, w.r.IntN(pick(w.r, 21, 9001)))
 }
 
-func (w *twin) offset() int {
-	return rapid.OneOf(rapid.IntRange(-1, 40), rapid.IntRange(0, 20000), rapid.SampledFrom([]int{4095, 4096, 4097, 8192})).Draw(w.t, "offset")
+func (w *fileWalk) offset() int {
+	return pick(w.r, w.r.IntN(3)-1, w.r.IntN(41), w.r.IntN(20001), pick(w.r, 4095, 4096, 4097, 8192))
 }
 
-// buffers returns one buffer for each side, and a function that compares them.
-func (w *twin) buffers(n int) (any, [2][]byte) {
-	b := [2][]byte{make([]byte, max(1, n)), make([]byte, max(1, n))}
-	return func(side int) any { return bytesPtr(b[side]) }, b
+func (w *fileWalk) fstat(fd int) (st syscall.Stat_t) {
+	w.do("fstat", syscall.SYS_FSTAT, fd, ptr(&st))
+	return st
 }
 
-func (w *twin) same(what string, b [2][]byte, n uintptr) {
-	if !bytes.Equal(b[0][:n], b[1][:n]) {
-		w.t.Fatalf("%s: Linux has %.80q, the simulation %.80q", what, b[0][:n], b[1][:n])
+func (w *fileWalk) openFile() {
+	path, flags := w.path(), w.r.IntN(3)|pick(w.r, 0, syscall.O_CREAT)
+	for _, f := range []int{syscall.O_EXCL, syscall.O_TRUNC, syscall.O_APPEND, syscall.O_NOFOLLOW, syscall.O_DIRECTORY, oPath, syscall.O_SYNC, oTmpfile | syscall.O_DIRECTORY, syscall.O_NOATIME} {
+		if w.r.IntN(8) == 0 {
+			flags |= f
+		}
+	}
+	if flags&syscall.O_CREAT == 0 {
+		flags &^= syscall.O_EXCL // undefined
+	}
+	if fd := w.open("open "+path+" "+openFlags(flags), syscall.SYS_OPENAT, w.dir, cstr(path), flags|syscall.O_NONBLOCK, 0o666); fd >= 0 {
+		w.files = append(w.files, fd)
+		w.unnamed = w.unnamed || flags&oTmpfile != 0
 	}
 }
 
-func (w *twin) actions() map[string]func(*rapid.T) {
-	const creat, excl, trunc = syscall.O_CREAT, syscall.O_EXCL, syscall.O_TRUNC
-	return map[string]func(*rapid.T){
-		"open": func(t *rapid.T) {
-			w.t = t
-			if len(w.files) > 12 {
-				t.Skip()
+// call is do with the call's variable arguments in the log.
+func (w *fileWalk) call(name string, trap uintptr, args ...any) uintptr {
+	for i, arg := range args {
+		switch v := arg.(type) {
+		case int:
+			name += fmt.Sprint(" ", v)
+		case string:
+			name += " " + strings.TrimPrefix(v, w.root)
+			args[i] = cstr(v)
+		case walkFD:
+			if n := slices.Index(w.files, int(v)); n >= 0 {
+				name += fmt.Sprint(" file", n)
 			}
-			path := w.path()
-			flags := rapid.SampledFrom([]int{0, 1, 2}).Draw(t, "access")
-			for _, f := range []int{creat, excl, trunc, syscall.O_APPEND, syscall.O_NOFOLLOW, syscall.O_DIRECTORY, oPath, syscall.O_SYNC, oTmpfile | syscall.O_DIRECTORY, syscall.O_NOATIME} {
-				odds := 7
-				if f == creat {
-					odds = 1
-				}
-				if rapid.IntRange(0, odds).Draw(t, "flag") == 0 {
-					flags |= f
-				}
-			}
-			if flags&(excl|creat) == excl {
-				flags &^= excl // undefined
-			}
-			w.open(path, flags)
-		},
-		"close": func(t *rapid.T) {
-			w.t = t
-			if len(w.files) == 0 {
-				t.Skip()
-			}
-			i := rapid.IntRange(0, len(w.files)-1).Draw(t, "file")
-			f := w.files[i]
-			w.both("close", syscall.SYS_CLOSE, func(side int) any { return f[side] })
-			w.files = append(w.files[:i], w.files[i+1:]...)
-		},
-		"write": func(t *rapid.T) {
-			w.t = t
-			f, ok := w.file()
-			if !ok {
-				t.Skip()
-			}
-			b := w.content()
-			switch rapid.IntRange(0, 2).Draw(t, "how") {
-			case 0:
-				w.both("write", syscall.SYS_WRITE, f, bytesPtr(append(b, 0)), len(b))
-			case 1:
-				off := w.offset()
-				w.both(fmt.Sprint("pwrite at ", off), syscall.SYS_PWRITE64, f, bytesPtr(append(b, 0)), len(b), off)
-			default:
-				b = append(b, "xyz"...)
-				v := []syscall.Iovec{{Base: &b[0], Len: 1}, {Base: &b[1], Len: uint64(len(b) - 1)}}
-				off := w.offset()
-				w.both("pwritev2", sysPWRITEV2, f, ptr(&v[0]), 2, off, 0, rapid.SampledFrom([]int{0, rwfDsync, rwfAppend, 0x100000}).Draw(t, "rwf"))
-			}
-		},
-		"read": func(t *rapid.T) {
-			w.t = t
-			f, ok := w.file()
-			if !ok {
-				t.Skip()
-			}
-			n := rapid.IntRange(0, 9000).Draw(t, "n")
-			p, b := w.buffers(n)
-			if rapid.Bool().Draw(t, "positioned") {
-				if got, errno := w.both("pread", syscall.SYS_PREAD64, f, p, n, w.offset()); errno == 0 {
-					w.same("pread", b, got)
-				}
-			} else if got, errno := w.both("read", syscall.SYS_READ, f, p, n); errno == 0 {
-				w.same("read", b, got)
-			}
-		},
-		"seek": func(t *rapid.T) {
-			w.t = t
-			f, ok := w.file()
-			if !ok {
-				t.Skip()
-			}
-			off, whence := w.offset(), rapid.IntRange(0, 5).Draw(t, "whence")
-			if whence >= 2 {
-				// The size of a directory, and what is data there, is its file system's.
-				var st [2]syscall.Stat_t
-				w.both("fstat", syscall.SYS_FSTAT, f, func(side int) any { return ptr(&st[side]) })
-				if st[0].Mode&syscall.S_IFMT != syscall.S_IFREG || whence > 2 && w.reserved {
-					t.Skip()
-				}
-			}
-			w.both(fmt.Sprint("lseek ", off, whence), syscall.SYS_LSEEK, f, off, whence)
-		},
-		"truncate": func(t *rapid.T) {
-			w.t = t
-			size := w.offset()
-			if f, ok := w.file(); ok && rapid.Bool().Draw(t, "open") {
-				w.both("ftruncate", syscall.SYS_FTRUNCATE, f, size)
-			} else if path := w.path(); path != "" {
-				w.both("truncate "+path, syscall.SYS_TRUNCATE, func(side int) any { return cstr(w.paths[side] + "/" + path) }, size)
-			}
-		},
-		"fallocate": func(t *rapid.T) {
-			w.t = t
-			f, ok := w.file()
-			if !ok {
-				t.Skip()
-			}
-			mode := rapid.SampledFrom([]int{0, 1, 3, 2, 0x10, 0x11, 0x400}).Draw(t, "mode")
-			w.reserved = w.reserved || mode&2 == 0
-			w.both(fmt.Sprintf("fallocate %#x", mode), syscall.SYS_FALLOCATE, f, mode, w.offset(), w.offset())
-		},
-		"mkdir": func(t *rapid.T) {
-			w.t = t
-			w.both("mkdir", syscall.SYS_MKDIRAT, w.dir(), cstr(w.path()), 0o777)
-		},
-		"mknod": func(t *rapid.T) {
-			w.t = t
-			mode := rapid.SampledFrom([]int{syscall.S_IFREG | 0o644, syscall.S_IFIFO | 0o600, syscall.S_IFSOCK | 0o600}).Draw(t, "mode")
-			w.both("mknod", syscall.SYS_MKNODAT, w.dir(), cstr(w.path()), mode, 0)
-		},
-		"unlink": func(t *rapid.T) {
-			w.t = t
-			path, flags := w.path(), rapid.SampledFrom([]int{0, 0, atRemoveDir}).Draw(t, "flags")
-			w.both(fmt.Sprint("unlink ", path, " ", flags), syscall.SYS_UNLINKAT, w.dir(), cstr(path), flags)
-		},
-		"rename": func(t *rapid.T) {
-			w.t = t
-			old, new := w.path(), w.path()
-			flags := rapid.SampledFrom([]int{0, 0, 0, renameNoRepl, renameExch}).Draw(t, "flags")
-			w.both(fmt.Sprintf("rename %s %s %d", old, new, flags), sysRENAMEAT2, w.dir(), cstr(old), w.dir(), cstr(new), flags)
-		},
-		"link": func(t *rapid.T) {
-			w.t = t
-			w.linked = true
-			old, new := w.path(), w.path()
-			if f, ok := w.file(); ok && rapid.IntRange(0, 2).Draw(t, "by descriptor") == 0 {
-				w.both("link of a descriptor to "+new, syscall.SYS_LINKAT, f, cstr(""), w.dir(), cstr(new), atEmptyPath)
-				return
-			}
-			w.both(fmt.Sprintf("link %s %s", old, new), syscall.SYS_LINKAT, w.dir(), cstr(old), w.dir(), cstr(new), rapid.SampledFrom([]int{0, atFollow}).Draw(t, "flags"))
-		},
-		"symlink": func(t *rapid.T) {
-			w.t = t
-			target := rapid.SampledFrom([]string{"a", "d", "l", "../b", "d/e", "nothing", "./d/"}).Draw(t, "target")
-			path := w.path()
-			w.both("symlink "+target+" "+path, syscall.SYS_SYMLINKAT, cstr(target), w.dir(), cstr(path))
-		},
-		"chmod": func(t *rapid.T) {
-			w.t = t
-			path := w.path()
-			mode := rapid.SampledFrom([]int{0, 0o777, 0o4755, 0o2711, 0o1755}).Draw(t, "mode")
-			w.both("chmod "+path, syscall.SYS_FCHMODAT, w.dir(), cstr(path), mode)
-			w.both("chown "+path, syscall.SYS_FCHOWNAT, w.dir(), cstr(path), rapid.IntRange(-1, 3).Draw(t, "uid"), -1, rapid.SampledFrom([]int{0, atNoFollow}).Draw(t, "flags"))
-		},
-		"utimens": func(t *rapid.T) {
-			w.t = t
-			path := w.path()
-			ts := [2]syscall.Timespec{{Sec: 1, Nsec: 5}, {Sec: 1e9, Nsec: rapid.SampledFrom([]int64{0, utimeOmit, 1e9}).Draw(t, "nsec")}}
-			w.both("utimensat "+path, syscall.SYS_UTIMENSAT, w.dir(), cstr(path), ptr(&ts), rapid.SampledFrom([]int{0, atNoFollow}).Draw(t, "flags"))
-		},
-		"access": func(t *rapid.T) {
-			w.t = t
-			path, mode := w.path(), rapid.IntRange(0, 8).Draw(t, "mode")
-			w.both(fmt.Sprint("access ", path, mode), sysFACCESSAT2, w.dir(), cstr(path), mode, rapid.SampledFrom([]int{0, atNoFollow, atEaccess}).Draw(t, "flags"))
-		},
-		"copy": func(t *rapid.T) {
-			w.t = t
-			from, ok := w.file()
-			if !ok {
-				t.Skip()
-			}
-			to, _ := w.file()
-			var offs [2]int64
-			offs[0] = int64(w.offset())
-			offs[1] = offs[0]
-			w.both("copy_file_range", sysCOPYFILERANGE, from, func(side int) any { return ptr(&offs[side]) }, to, 0, w.offset(), 0)
-			if offs[0] != offs[1] {
-				t.Fatalf("copy_file_range left offsets %d", offs)
-			}
-		},
-		"sync": func(t *rapid.T) {
-			w.t = t
-			if f, ok := w.file(); ok {
-				w.both("fdatasync", syscall.SYS_FDATASYNC, f)
-				w.both("fcntl", syscall.SYS_FCNTL, f, syscall.F_GETFL, 0)
-			}
-		},
-		"mmap": func(t *rapid.T) {
-			w.t = t
-			f, ok := w.file()
-			if !ok || len(w.maps) > 4 {
-				t.Skip()
-			}
-			w.mmap(f)
-		},
-		"touch": func(t *rapid.T) {
-			w.t = t
-			if len(w.maps) == 0 {
-				t.Skip()
-			}
-			w.touch(rapid.IntRange(0, len(w.maps)-1).Draw(t, "map"))
-		},
-		"lock": func(t *rapid.T) {
-			w.t = t
-			f, ok := w.file()
-			if !ok {
-				t.Skip()
-			}
-			var st syscall.Stat_t
-			w.arms()[0].sys(syscall.SYS_FSTAT, f.(func(int) any)(0), ptr(&st))
-			if st.Mode&syscall.S_IFMT == syscall.S_IFIFO {
-				t.Skip("Linux has locks on FIFOs, and we refuse them")
-			}
-			if rapid.Bool().Draw(t, "whole") {
-				how := rapid.SampledFrom([]int{syscall.LOCK_SH, syscall.LOCK_EX, syscall.LOCK_UN, 7}).Draw(t, "how")
-				w.both(fmt.Sprint("flock ", how), syscall.SYS_FLOCK, f, how|syscall.LOCK_NB)
-				return
-			}
-			cmd := rapid.SampledFrom([]int{syscall.F_SETLK, syscall.F_GETLK, fOfdSetlk, fOfdGetlk}).Draw(t, "cmd")
-			fl := syscall.Flock_t{Type: int16(rapid.IntRange(0, 3).Draw(t, "type")), Whence: int16(rapid.IntRange(0, 3).Draw(t, "whence"))}
-			fl.Start, fl.Len = int64(rapid.IntRange(-3, 9).Draw(t, "start")), int64(rapid.IntRange(-3, 9).Draw(t, "len"))
-			fls := [2]syscall.Flock_t{fl, fl}
-			name := fmt.Sprintf("fcntl %d %+v", cmd, fl)
-			w.both(name, syscall.SYS_FCNTL, f, cmd, func(side int) any { return ptr(&fls[side]) })
-			if fls[0].Pid > 0 && fls[1].Pid > 0 {
-				fls[0].Pid, fls[1].Pid = 0, 0
-			}
-			if fls[0] != fls[1] {
-				t.Fatalf("%s: Linux returns %+v, the simulation %+v", name, fls[0], fls[1])
-			}
-		},
-		"watch": func(t *rapid.T) {
-			w.t = t
-			path := w.path()
-			mask := rapid.SampledFrom([]int{inAllEvents, inAllEvents | inExclUnlink, syscall.IN_ATTRIB | inDontFollow, syscall.IN_MOVE | inMaskAdd,
-				syscall.IN_DELETE | inOnlyDir | inMaskCreate, syscall.IN_MODIFY | inOneShot}).Draw(t, "mask")
-			w.both(fmt.Sprintf("watch %s %#x", path, mask), syscall.SYS_INOTIFY_ADD_WATCH, w.notifier(),
-				func(side int) any { return cstr(w.paths[side] + "/" + path) }, mask)
-		},
-		"unwatch": func(t *rapid.T) {
-			w.t = t
-			w.both("inotify_rm_watch", syscall.SYS_INOTIFY_RM_WATCH, w.notifier(), rapid.IntRange(0, 9).Draw(t, "watch"))
-		},
-		"": func(t *rapid.T) {
-			w.t = t
-			if real, ours := w.in[0].events(), w.in[1].events(); real != ours && !w.linked {
-				t.Fatalf("Linux reports\n%s\nthe simulation\n%s", real, ours)
-			}
-			w.compare("")
-		},
+			args[i] = int(v)
+		}
+	}
+	return w.do(name, trap, args...)
+}
+
+// A walkFD is a descriptor as an argument of call. Its number differs between the sides.
+type walkFD int
+
+// onPath makes a call that takes a path.
+func (w *fileWalk) onPath() {
+	r, dir, path := w.r, walkFD(w.dir), w.path()
+	switch r.IntN(12) {
+	case 0:
+		w.call("truncate", syscall.SYS_TRUNCATE, w.root+"/"+path, w.offset())
+	case 1:
+		w.call("mkdir", syscall.SYS_MKDIRAT, dir, path, 0o777)
+	case 2:
+		w.call("mknod", syscall.SYS_MKNODAT, dir, path, pick(r, syscall.S_IFREG|0o644, syscall.S_IFIFO|0o600, syscall.S_IFSOCK|0o600), 0)
+	case 3:
+		w.call("unlink", syscall.SYS_UNLINKAT, dir, path, pick(r, 0, 0, atRemoveDir))
+	case 4:
+		w.call("rename", sysRENAMEAT2, dir, path, dir, w.path(), pick(r, 0, 0, 0, renameNoRepl, renameExch))
+	case 5:
+		w.linked = true
+		w.call("link", syscall.SYS_LINKAT, dir, path, dir, w.path(), pick(r, 0, atFollow))
+	case 6:
+		w.call("symlink", syscall.SYS_SYMLINKAT, pick(r, "a", "d", "l", "../b", "d/e", "nothing", "./d/"), dir, path)
+	case 7:
+		w.call("chmod", syscall.SYS_FCHMODAT, dir, path, pick(r, 0, 0o777, 0o4755, 0o2711, 0o1755))
+		w.call("chown", syscall.SYS_FCHOWNAT, dir, path, r.IntN(5)-1, -1, pick(r, 0, atNoFollow))
+	case 8:
+		ts := [2]syscall.Timespec{{Sec: 1, Nsec: 5}, {Sec: 1e9, Nsec: pick[int64](r, 0, utimeOmit, 1e9)}}
+		w.call(fmt.Sprint("utimensat ", ts), syscall.SYS_UTIMENSAT, dir, path, ptr(&ts), pick(r, 0, atNoFollow))
+	case 9:
+		w.call("access", sysFACCESSAT2, dir, path, r.IntN(9), pick(r, 0, atNoFollow, atEaccess))
+	case 10:
+		// The simulator ignores IN_EXCL_UNLINK in a watch of the unlinked file itself.
+		mask := pick(r, inAllEvents, inAllEvents|inExclUnlink|inOnlyDir, syscall.IN_ATTRIB|inDontFollow, syscall.IN_MOVE|inMaskAdd,
+			syscall.IN_DELETE|inOnlyDir|inMaskCreate, syscall.IN_MODIFY|inOneShot)
+		w.call("watch", syscall.SYS_INOTIFY_ADD_WATCH, walkFD(w.in.fd), w.root+"/"+path, mask)
+	case 11:
+		w.call("unwatch", syscall.SYS_INOTIFY_RM_WATCH, walkFD(w.in.fd), r.IntN(5))
 	}
 }
 
-// A twinMap is a mapping of a file on both sides.
-type twinMap struct {
-	file     any // a descriptor of its own, since touching memory beyond the file's end is SIGBUS
-	fds      [2]int
-	addr     [2]uintptr
+// onFile makes a call on the i'th open file.
+func (w *fileWalk) onFile(i int) {
+	r, fd, f := w.r, w.files[i], walkFD(w.files[i])
+	b := w.content()
+	n := len(b)
+	b = append(b, "xyz"...)
+	switch r.IntN(14) {
+	case 0:
+		w.close(fd)
+		w.files = slices.Delete(w.files, i, i+1)
+	case 1:
+		w.call("write", syscall.SYS_WRITE, f, bytesPtr(b), n)
+	case 2:
+		w.call("pwrite", syscall.SYS_PWRITE64, f, bytesPtr(b), n, w.offset())
+	case 3:
+		v := []syscall.Iovec{{Base: &b[0], Len: 1}, {Base: &b[1], Len: uint64(len(b) - 1)}}
+		w.call("pwritev2", sysPWRITEV2, f, ptr(&v[0]), 2, w.offset(), 0, pick(r, 0, rwfDsync, rwfAppend, 0x100000))
+	case 4:
+		w.call("read", syscall.SYS_READ, f, bytesPtr(b), n)
+		w.logf("%s", runs(b))
+	case 5:
+		w.call("pread", syscall.SYS_PREAD64, f, bytesPtr(b), n, w.offset())
+		w.logf("%s", runs(b))
+	case 6:
+		// The size of a directory, and what is data there, is its file system's.
+		if whence := r.IntN(6); whence < 2 || w.fstat(fd).Mode&syscall.S_IFMT == syscall.S_IFREG && (whence == 2 || !w.reserved) {
+			w.call("lseek", syscall.SYS_LSEEK, f, w.offset(), whence)
+		}
+	case 7:
+		w.call("ftruncate", syscall.SYS_FTRUNCATE, f, w.offset())
+	case 8:
+		mode := pick(r, 0, 1, 3, 2, 0x10, 0x11, 0x400)
+		w.reserved = w.reserved || mode&2 == 0
+		w.call("fallocate", syscall.SYS_FALLOCATE, f, mode, w.offset(), w.offset())
+	case 9:
+		w.linked = true
+		w.call("link", syscall.SYS_LINKAT, f, "", walkFD(w.dir), w.path(), atEmptyPath)
+	case 10:
+		off := int64(w.offset())
+		w.call(fmt.Sprint("copy_file_range from ", off), sysCOPYFILERANGE, f, ptr(&off), walkFD(pick(r, w.files...)), 0, w.offset(), 0)
+		w.logf("offset %d", off)
+	case 11:
+		w.call("fdatasync", syscall.SYS_FDATASYNC, f)
+		w.fileFlags(fd)
+	case 12:
+		w.mapFile(fd)
+	case 13:
+		// Linux has locks on FIFOs, and the simulator refuses them.
+		if w.fstat(fd).Mode&syscall.S_IFMT != syscall.S_IFIFO {
+			w.lock(f)
+		}
+	}
+}
+
+func (w *fileWalk) lock(f walkFD) {
+	r := w.r
+	if r.IntN(2) == 0 {
+		w.call("flock", syscall.SYS_FLOCK, f, pick(r, syscall.LOCK_SH, syscall.LOCK_EX, syscall.LOCK_UN, 7)|syscall.LOCK_NB)
+		return
+	}
+	fl := syscall.Flock_t{Type: int16(r.IntN(4)), Whence: int16(r.IntN(4)), Start: r.Int64N(13) - 3, Len: r.Int64N(13) - 3}
+	w.call(fmt.Sprint("fcntl ", fl), syscall.SYS_FCNTL, f, pick(r, syscall.F_SETLK, syscall.F_GETLK, fOfdSetlk, fOfdGetlk), ptr(&fl))
+	fl.Pid = min(fl.Pid, 1)
+	w.logf("%v", fl)
+}
+
+// A walkMap is a mapping of a file.
+type walkMap struct {
+	fd       int // a descriptor of its own, since touching memory beyond the file's end is SIGBUS
+	addr     uintptr
 	off      int
 	writable bool
 }
 
-const twinMapSize = 2 * 4096
+const walkMapSize = 2 * 4096
 
-func (w *twin) mmap(f any) {
-	m := twinMap{off: rapid.IntRange(0, 2).Draw(w.t, "page") * 4096}
-	prot, flags := syscall.PROT_READ, rapid.SampledFrom([]int{syscall.MAP_SHARED, syscall.MAP_PRIVATE}).Draw(w.t, "flags")
-	if m.writable = rapid.Bool().Draw(w.t, "writable"); m.writable {
-		prot |= syscall.PROT_WRITE
-	}
-	var errno [2]syscall.Errno
-	for i, a := range w.arms() {
-		fd := f.(func(int) any)(i).(int)
-		m.addr[i], errno[i] = a.sys(syscall.SYS_MMAP, 0, twinMapSize, prot, flags, fd, m.off)
-		if errno[i] == 0 {
-			r, _ := a.sys(syscall.SYS_DUP, fd)
-			m.fds[i] = int(r)
-		}
-	}
-	if errno[0] != errno[1] {
-		w.t.Fatalf("mmap %#x %#x: Linux says %v, the simulation %v", prot, flags, errno[0], errno[1])
-	}
-	if errno[0] == 0 {
-		m.file = func(side int) any { return m.fds[side] }
-		w.maps = append(w.maps, m)
+func (w *fileWalk) mapFile(fd int) {
+	off, flags := w.r.IntN(3)*4096, pick(w.r, syscall.MAP_SHARED, syscall.MAP_PRIVATE)
+	prot := syscall.PROT_READ | pick(w.r, 0, syscall.PROT_WRITE)
+	addr, errno := w.sys(syscall.SYS_MMAP, 0, walkMapSize, prot, flags, fd, off)
+	w.logf("mmap %#x %#x at %d: %v", prot, flags, off, errno)
+	if errno == 0 {
+		w.maps = append(w.maps, walkMap{w.open("dup", syscall.SYS_DUP, fd), addr, off, prot&syscall.PROT_WRITE != 0})
 	}
 }
 
 // touch reads a mapping, or stores there, syncs it or gives it up.
-func (w *twin) touch(i int) {
-	m := &w.maps[i]
-	how := rapid.IntRange(0, 6).Draw(w.t, "how")
-	if how == 0 {
-		w.unmap(i)
-		return
-	}
-	if how == 1 {
-		w.both("msync", syscall.SYS_MSYNC, func(side int) any { return int(m.addr[side]) }, twinMapSize, rapid.SampledFrom([]int{syscall.MS_SYNC, syscall.MS_ASYNC}).Draw(w.t, "flags"))
-		return
-	}
-	var st [2]syscall.Stat_t
-	w.both("fstat", syscall.SYS_FSTAT, m.file, func(side int) any { return ptr(&st[side]) })
-	n := min(int(st[0].Size)-m.off, twinMapSize)
-	if n <= 0 || st[0].Size != st[1].Size {
-		return
-	}
-	b := [2][]byte{mem(m.addr[0], n), mem(m.addr[1], n)}
-	if how > 3 && m.writable {
-		from := rapid.IntRange(0, n-1).Draw(w.t, "from")
-		text := w.content()
-		copy(b[0][from:], text)
-		copy(b[1][from:], text)
-	}
-	w.same("a mapping", b, uintptr(n))
-}
-
-func (w *twin) unmap(i int) {
+func (w *fileWalk) touch(i int) {
 	m := w.maps[i]
-	w.both("munmap", syscall.SYS_MUNMAP, func(side int) any { return int(m.addr[side]) }, twinMapSize)
-	w.both("close", syscall.SYS_CLOSE, m.file)
-	w.maps = append(w.maps[:i], w.maps[i+1:]...)
-}
-
-// open opens a file on both sides and keeps the descriptors.
-func (w *twin) open(path string, flags int) {
-	var fds [2]int
-	var errno [2]syscall.Errno
-	for i, a := range w.arms() {
-		var r uintptr
-		r, errno[i] = a.sys(syscall.SYS_OPENAT, w.dirs[i], cstr(path), flags|syscall.O_NONBLOCK, 0o666)
-		fds[i] = int(r)
-	}
-	if errno[0] != errno[1] {
-		w.t.Fatalf("open %s %#x: Linux says %v, the simulation %v", path, flags, errno[0], errno[1])
-	}
-	if errno[0] == 0 {
-		w.files = append(w.files, fds)
+	switch how := w.r.IntN(7); how {
+	case 0:
+		w.unmap(i)
+	case 1:
+		w.do("msync", syscall.SYS_MSYNC, int(m.addr), walkMapSize, pick(w.r, syscall.MS_SYNC, syscall.MS_ASYNC))
+	default:
+		n := min(int(w.fstat(m.fd).Size)-m.off, walkMapSize)
+		if n <= 0 {
+			return
+		}
+		b := mem(m.addr, n)
+		if how > 3 && m.writable {
+			copy(b[w.r.IntN(n):], w.content())
+		}
+		w.logf("mapping: %s", runs(b))
 	}
 }
 
-// compare walks both directories.
-func (w *twin) compare(dir string) {
-	var text [2]string
-	for i, a := range w.arms() {
-		text[i] = a.tree(w.dirs[i], ".", map[uint64]int{})
+func (w *fileWalk) unmap(i int) {
+	w.do("munmap", syscall.SYS_MUNMAP, int(w.maps[i].addr), walkMapSize)
+	w.close(w.maps[i].fd)
+	w.maps = slices.Delete(w.maps, i, i+1)
+}
+
+// walkFiles takes a step for each seed, and logs the events and the directory's contents after it.
+// With a seed of its own, a step stays the same when rapid removes others.
+func walkFiles(a *side, steps []uint64) {
+	w := &fileWalk{side: a, root: "/tmp", in: a.inotify()}
+	if a.p == nil {
+		w.root = a.t.TempDir()
 	}
-	if text[0] != text[1] {
-		w.t.Fatalf("Linux has\n%s\nthe simulation\n%s", text[0], text[1])
+	for range 3 { // paths and links lead upward
+		w.root += "/root"
+		a.do("mkdir", syscall.SYS_MKDIRAT, atFDCWD, cstr(w.root), 0o755)
+	}
+	w.dir = a.open("root", syscall.SYS_OPENAT, atFDCWD, cstr(w.root), syscall.O_RDONLY|syscall.O_DIRECTORY, 0)
+	for _, seed := range steps {
+		w.r = rand.New(rand.NewPCG(seed, 1))
+		switch n := w.r.IntN(12); {
+		case n < 2:
+			w.openFile()
+		case n < 6 && len(w.files) > 0:
+			w.onFile(w.r.IntN(len(w.files)))
+		case n == 6 && len(w.maps) > 0:
+			w.touch(w.r.IntN(len(w.maps)))
+		default:
+			w.onPath()
+		}
+		if events := w.in.events(); !w.linked && !w.unnamed {
+			a.logf("events: %q", events)
+		}
+		a.logf("tree: %q", a.tree(w.dir, ".", map[uint64]int{}))
+	}
+	for len(w.maps) > 0 {
+		w.unmap(0)
 	}
 }
 
@@ -495,59 +332,47 @@ func (a *side) tree(at int, path string, seen map[uint64]int) string {
 	return b.String()
 }
 
-// runs renders bytes by how often each comes in a row.
-func runs(b []byte) string {
-	var s strings.Builder
-	for len(b) > 0 {
+// runs formats values, with x×n for n times x in a row.
+func runs[T comparable](values []T) string {
+	var parts []string
+	for len(values) > 0 {
 		n := 1
-		for n < len(b) && b[n] == b[0] {
+		for n < len(values) && values[n] == values[0] {
 			n++
 		}
-		fmt.Fprintf(&s, "%q×%d ", b[0], n)
-		b = b[n:]
+		part := fmt.Sprint(values[0])
+		if n > 1 {
+			part += fmt.Sprint("×", n)
+		}
+		parts, values = append(parts, part), values[n:]
 	}
-	return s.String()
+	return strings.Join(parts, " ")
 }
 
-// TestFilesModel makes random calls on a directory of the real machine and on
-// one of a simulated disk. Results, errnos and what is in the directories at
-// the end must be the same. A failure is reduced to the shortest sequence of
-// calls that shows it.
+// TestFilesModel makes random calls in a directory. Results, errnos, events and the directory's
+// contents must be those of ext4. A live run also tries new sequences, and minimizes a failure.
 func TestFilesModel(t *testing.T) {
-	if os.Getuid() != 0 {
-		t.Skip("Linux checks permissions that root does not meet")
-	}
-	base := t.TempDir()
-	defer syscall.Umask(syscall.Umask(0o022))
-	n := 0
-	p, _ := newProcess(t, Options{})
-	rapid.Check(t, func(rt *rapid.T) {
-		n++
-		w := &twin{t: rt, real: &side{t: t}, ours: &side{t: t, p: p}}
-		w.paths = []string{filepath.Join(base, fmt.Sprint(n)), fmt.Sprint("/tmp/", n)}
-		for i, a := range w.arms() {
-			a.sys(syscall.SYS_MKDIRAT, atFDCWD, cstr(w.paths[i]), 0o755)
-			w.paths[i] += "/root"
-			a.sys(syscall.SYS_MKDIRAT, atFDCWD, cstr(w.paths[i]), 0o755)
-			r, errno := a.sys(syscall.SYS_OPENAT, atFDCWD, cstr(w.paths[i]), syscall.O_RDONLY|syscall.O_DIRECTORY, 0)
-			if errno != 0 {
-				rt.Fatal(errno)
-			}
-			w.dirs[i] = int(r)
-			w.in[i] = a.inotify()
+	onBothSeeded(t, 100, func(a *side, r *rand.Rand) {
+		steps := make([]uint64, 60)
+		for i := range steps {
+			steps[i] = r.Uint64()
 		}
-		defer func() {
-			for len(w.maps) > 0 {
-				w.unmap(0)
-			}
-			for i, a := range w.arms() {
-				for _, f := range w.files {
-					a.sys(syscall.SYS_CLOSE, f[i])
-				}
-				a.sys(syscall.SYS_CLOSE, w.dirs[i])
-				a.sys(syscall.SYS_CLOSE, w.in[i].fd)
-			}
-		}()
-		rt.Repeat(w.actions())
+		walkFiles(a, steps)
+	})
+	if !transcript.Live(t) {
+		return
+	}
+	rapid.Check(t, func(rt *rapid.T) {
+		var steps []uint64
+		rt.Repeat(map[string]func(*rapid.T){"step": func(rt *rapid.T) { steps = append(steps, rapid.Uint64().Draw(rt, "seed")) }})
+		var want, got []string
+		t.Run("new", func(t *testing.T) { // its end frees the process and the directory
+			walk := func(a *side) { walkFiles(a, steps) }
+			want, got = onLinux(t, walk), simulated(t, walk)
+		})
+		if diff := transcript.Diff(want, got); diff != "" {
+			rt.Logf("on Linux:\n%s\n%s", strings.Join(want, "\n"), diff)
+			rt.Fatal("the simulator differs from Linux")
+		}
 	})
 }

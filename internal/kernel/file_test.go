@@ -56,8 +56,8 @@ func (a *side) list(dir int) {
 // lseek(2), rename(2) and others. TestFilesModel makes the same calls at
 // random.
 func TestFilesAsOnLinux(t *testing.T) {
-	dir := t.TempDir()
 	onBoth(t, func(a *side) {
+		dir := t.TempDir()
 		if a.p != nil {
 			dir = "/tmp/test"
 			a.sys(syscall.SYS_MKDIRAT, atFDCWD, cstr(dir), 0o755)
@@ -66,7 +66,7 @@ func TestFilesAsOnLinux(t *testing.T) {
 		}
 		d := a.open("open dir", syscall.SYS_OPENAT, atFDCWD, cstr(dir), syscall.O_RDONLY|syscall.O_DIRECTORY|syscall.O_CLOEXEC, 0)
 		openat := func(path string, flags, mode int) int {
-			return a.open(fmt.Sprintf("openat %.20q %#o", path, flags), syscall.SYS_OPENAT, d, cstr(path), flags, mode)
+			return a.open(fmt.Sprintf("openat %.20q %s", path, openFlags(flags)), syscall.SYS_OPENAT, d, cstr(path), flags, mode)
 		}
 		const rw = syscall.O_RDWR
 		openat("nothing", 0, 0)
@@ -82,7 +82,7 @@ func TestFilesAsOnLinux(t *testing.T) {
 		openat(strings.Repeat("n", 255), rw|syscall.O_CREAT, 0o600)
 		openat(strings.Repeat("n/", 2100), 0, 0)
 		openat(".", rw, 0)
-		a.do("F_GETFL", syscall.SYS_FCNTL, f, syscall.F_GETFL, 0)
+		a.fileFlags(f)
 		a.do("open null", syscall.SYS_OPENAT, d, 0, 0, 0)
 
 		buf := make([]byte, 10000)

@@ -180,7 +180,7 @@ func TestFileCallsAsOnLinux(t *testing.T) {
 		dir, d := a.arena(t)
 		const rw, creat = syscall.O_RDWR, syscall.O_CREAT
 		openat := func(path string, flags int) int {
-			return a.open(fmt.Sprintf("open %s %#x", path, flags), syscall.SYS_OPENAT, d, cstr(path), flags, 0o644)
+			return a.open(fmt.Sprintf("open %s %s", path, openFlags(flags)), syscall.SYS_OPENAT, d, cstr(path), flags, 0o644)
 		}
 		// O_DIRECT: whole sectors. What memory it takes depends on the device: ours is strict.
 		f := openat("f", rw|creat|syscall.O_DIRECT)
@@ -251,7 +251,7 @@ func TestFileCallsAsOnLinux(t *testing.T) {
 		a.do("read of a path", syscall.SYS_READ, path, bytesPtr(buf), 1)
 		a.do("fsync of a path", syscall.SYS_FSYNC, path)
 		a.do("fchmod of a path", syscall.SYS_FCHMOD, path, 0o777)
-		a.do("getfl", syscall.SYS_FCNTL, path, syscall.F_GETFL, 0)
+		a.fileFlags(path)
 		a.do("lseek", syscall.SYS_LSEEK, path, 0, 0)
 		link := openat("sub/out", oPath|syscall.O_NOFOLLOW)
 		n, errno := a.sys(syscall.SYS_READLINKAT, link, cstr(""), bytesPtr(buf), len(buf))

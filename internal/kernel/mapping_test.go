@@ -5,12 +5,14 @@ package kernel
 import (
 	"fmt"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/transcript"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -313,11 +315,18 @@ func TestMappingPlaces(t *testing.T) {
 func TestSecondResult(t *testing.T) {
 	p, _ := newProcess(t, Options{})
 	for _, args := range [][3]uintptr{{1, syscall.F_GETFL, 7}, {1, syscall.F_GETFL, 4097}, {1 << 30, syscall.F_GETFL, 9}} {
-		_, real, _ := syscall.Syscall(syscall.SYS_FCNTL, args[0], args[1], args[2])
+		// The register is that of an argument, which one depends on the architecture.
+		want := map[string]uintptr{"amd64": args[2], "arm64": args[1]}[runtime.GOARCH]
+		if args[0] != 1 {
+			want = 0 // the call fails
+		}
+		if transcript.Live(t) {
+			_, want, _ = syscall.Syscall(syscall.SYS_FCNTL, args[0], args[1], args[2])
+		}
 		c := Call{Trap: syscall.SYS_FCNTL}
 		copy(c.Arg[:], args[:])
-		if _, ours, _, _ := p.Syscall(&c); ours != real {
-			t.Errorf("%v: Linux leaves %d, the simulation %d", args, real, ours)
+		if _, ours, _, _ := p.Syscall(&c); ours != want {
+			t.Errorf("%v: Linux leaves %d, the simulation %d", args, want, ours)
 		}
 	}
 }

@@ -5,7 +5,6 @@ package kernel
 import (
 	"fmt"
 	"net/netip"
-	"os"
 	"strings"
 	"syscall"
 	"testing"
@@ -209,9 +208,6 @@ func TestControlMessages(t *testing.T) {
 					level, tos, ttl = syscall.IPPROTO_IPV6, syscall.IPV6_TCLASS, syscall.IPV6_HOPLIMIT
 				}
 				marks := []cmsg{{syscall.SOL_SOCKET, syscall.SO_MARK, int32(1)}}
-				if os.Geteuid() != 0 { // a host's process is root
-					marks = nil
-				}
 				for _, m := range append(marks, []cmsg{
 					{level, tos, int32(3)}, {level, tos, int32(0x2e << 2)}, {level, tos, byte(1)}, {level, tos, int32(256)}, {level, tos, int32(-1)},
 					{level, tos, uint16(1)}, {level, ttl, int32(3)}, {level, ttl, int32(0)}, {level, ttl, int32(256)}, {level, ttl, int32(-1)},
@@ -256,9 +252,6 @@ func TestControlMessages(t *testing.T) {
 
 // UDP_SEGMENT and UDP_GRO.
 func TestSegments(t *testing.T) {
-	if os.Geteuid() != 0 {
-		t.Skip("needs root: SO_RCVBUFFORCE, since the datagrams of a send need more room than a user may ask for")
-	}
 	big := strings.Repeat("x", 60000)
 	for _, family := range []int{syscall.AF_INET, syscall.AF_INET6} {
 		for _, gro := range []int{0, 1} {
@@ -272,7 +265,7 @@ func TestSegments(t *testing.T) {
 						for range 200 {
 							before := len(a.log)
 							a.receive(r, 70000, 100, 0)
-							if strings.Contains(a.log[before], "errno") {
+							if strings.Contains(a.log[before], "EAGAIN") {
 								return
 							}
 						}

@@ -3,11 +3,13 @@
 package kernel
 
 import (
+	"encoding/binary"
 	"fmt"
 	"syscall"
 	"testing"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/transcript"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -23,13 +25,12 @@ var socketKinds = []struct {
 }
 
 // tryOption reads an option, sets it to several values, of several sizes, and
-// reads each back.
-func (a *side) tryOption(kind string, family, typ, level, name int) {
-	label := fmt.Sprintf("%s %d/%d", kind, level, name)
+// reads each back. It returns the results, where "=x" means that the option was set and then
+// read as x, and "=" that it was read as it was set.
+func (a *side) tryOption(family, typ, level, name int) string {
 	r, errno := a.sys(syscall.SYS_SOCKET, family, typ, 0)
 	if errno != 0 {
-		a.logf("%s: socket: %v", label, errno)
-		return
+		a.t.Fatalf("socket: %v", errno)
 	}
 	fd := int(r)
 	defer a.sys(syscall.SYS_CLOSE, fd)
@@ -43,25 +44,60 @@ func (a *side) tryOption(kind string, family, typ, level, name int) {
 		if n < 0 || n > 64 {
 			return fmt.Sprint("length ", n)
 		}
-		return fmt.Sprintf("%x", buf[:n])
-	}
-	a.logf("%s: get %s, as a byte %s", label, get(4), get(1))
-	for _, v := range []int32{0, 1, 2, 3, -1, -2, 5, 6, 7, 64, 255, 256, 1000, 100000, 1 << 30} {
-		_, errno := a.sys(syscall.SYS_SETSOCKOPT, fd, level, name, unsafe.Pointer(&v), 4)
-		if errno != 0 {
-			a.logf("%s: set %d: %s", label, v, errname(errno))
-		} else {
-			a.logf("%s: set %d: %s", label, v, get(4))
+		if n == 4 {
+			return fmt.Sprint(int32(binary.NativeEndian.Uint32(buf[:])))
 		}
+		return fmt.Sprintf("[%x]", buf[:n])
 	}
-	v := int64(1)
-	for _, size := range []int{0, 1, 2, 3, 8} {
-		_, errno := a.sys(syscall.SYS_SETSOCKOPT, fd, level, name, unsafe.Pointer(&v), size)
-		if errno != 0 {
-			a.logf("%s: set %d bytes: %s", label, size, errname(errno))
-		} else {
-			a.logf("%s: set %d bytes: %s", label, size, get(4))
+	set := func(v int64, size int) string {
+		if _, errno := a.sys(syscall.SYS_SETSOCKOPT, fd, level, name, ptr(&v), size); errno != 0 {
+			return errname(errno)
 		}
+		if got := get(4); got != fmt.Sprint(v) {
+			return "=" + got
+		}
+		return "="
+	}
+	initial := []string{get(4), get(1)}
+	var values, sizes []string
+	for _, v := range optionValues {
+		values = append(values, set(v, 4))
+	}
+	for _, size := range optionSizes {
+		sizes = append(sizes, set(1, size))
+	}
+	return fmt.Sprintf("get %s; set %s; sizes %s", runs(initial), runs(values), runs(sizes))
+}
+
+var (
+	optionValues = []int64{0, 1, 2, 3, -1, -2, 5, 6, 7, 64, 255, 256, 1000, 100000, 1 << 30}
+	optionSizes  = []int{0, 1, 2, 3, 8}
+)
+
+// tryOnAllKinds logs the results of tryOption, in one line for the kinds of socket that agree.
+func (a *side) tryOnAllKinds(level, name int) {
+	var results []string
+	kinds := map[string]string{}
+	for _, k := range socketKinds {
+		r := a.tryOption(k.family, k.typ, level, name)
+		if kinds[r] == "" {
+			results = append(results, r)
+		}
+		kinds[r] += " " + k.name
+	}
+	for _, r := range results {
+		a.logf("%d/%d%s: %s", level, name, kinds[r], r)
+	}
+}
+
+// udpLiteRemoved is the change to an option of UDP-Lite, which UDP sockets could read until Linux
+// dropped that protocol.
+func udpLiteRemoved(name int) transcript.Change {
+	const line = "%d/%d udp4 udp6: get %s; set ENOPROTOOPT×15; sizes EINVAL×4 ENOPROTOOPT"
+	return transcript.Change{
+		Since: transcript.Version{Major: 7, Minor: 1},
+		Old:   fmt.Sprintf(line, solUDP, name, "0 [00]"),
+		New:   fmt.Sprintf(line, solUDP, name, "ENOPROTOOPT×2"),
 	}
 }
 
@@ -69,7 +105,7 @@ func (a *side) tryOption(kind string, family, typ, level, name int) {
 // errno of an option that does not exist.
 var notModelled = map[[2]int]string{
 	{1, 26}: "SO_ATTACH_FILTER", {1, 27}: "SO_DETACH_FILTER", {1, 50}: "SO_ATTACH_BPF", {1, 51}: "SO_ATTACH_REUSEPORT_CBPF",
-	{1, 52}: "SO_ATTACH_REUSEPORT_EBPF", {1, 68}: "SO_DETACH_REUSEPORT_BPF",
+	{1, 52}: "SO_ATTACH_REUSEPORT_EBPF", {1, 68}: "SO_DETACH_REUSEPORT_BPF", {1, 53}: "SO_CNX_ADVICE",
 	{1, 37}: "SO_TIMESTAMPING", {1, 65}: "SO_TIMESTAMPING_NEW", {1, 42}: "SO_PEEK_OFF", {1, 60}: "SO_ZEROCOPY", {1, 61}: "SO_TXTIME",
 	{1, 28}: "SO_PEERNAME", {1, 48}: "SO_BPF_EXTENSIONS", {1, 66}: "SO_RCVTIMEO_NEW", {1, 67}: "SO_SNDTIMEO_NEW",
 	{1, 70}: "SO_BUSY_POLL_BUDGET", {1, 71}: "SO_NETNS_COOKIE", {1, 72}: "SO_BUF_LOCK", {1, 73}: "SO_RESERVE_MEM",
@@ -101,24 +137,20 @@ var ofTheRealMachine = map[[2]int]string{
 // TestEveryOption tries every option of a socket's levels, up to those of Linux
 // 5.15.
 func TestEveryOption(t *testing.T) {
-	if syscall.Getuid() != 0 {
-		t.Skip("a simulated process is root; here some options are not permitted")
-	}
 	levels := []struct{ level, end int }{
 		{syscall.SOL_SOCKET, 74}, {syscall.IPPROTO_IP, 51}, {syscall.IPPROTO_IPV6, 79}, {syscall.IPPROTO_TCP, 38}, {solUDP, 105}, {3, 2},
 	}
 	onBoth(t, func(a *side) {
-		for _, k := range socketKinds {
-			for _, l := range levels {
-				for name := range l.end {
-					at := [2]int{l.level, name}
-					if notModelled[at] == "" && ofTheRealMachine[at] == "" {
-						a.tryOption(k.name, k.family, k.typ, l.level, name)
-					}
+		a.logf("level/option: get 4 bytes and 1; set %d; sizes %d", optionValues, optionSizes)
+		for _, l := range levels {
+			for name := range l.end {
+				at := [2]int{l.level, name}
+				if notModelled[at] == "" && ofTheRealMachine[at] == "" {
+					a.tryOnAllKinds(l.level, name)
 				}
 			}
 		}
-	})
+	}, udpLiteRemoved(udpLiteSendCover), udpLiteRemoved(udpLiteRecvCover))
 }
 
 // TestRefusedOptions: what is not modelled is refused, and the run's report

@@ -166,8 +166,8 @@ func TestPipesAsOnLinux(t *testing.T) {
 // TestFifosAsOnLinux: each end of a FIFO waits for the other, unless it is
 // opened with O_NONBLOCK (fifo(7)).
 func TestFifosAsOnLinux(t *testing.T) {
-	dir := t.TempDir()
 	onBoth(t, func(a *side) {
+		dir := t.TempDir()
 		if a.p != nil {
 			dir = "/tmp"
 		}
@@ -328,8 +328,8 @@ func TestEpollAsOnLinux(t *testing.T) {
 		edge          = 1 << 31
 		shot          = syscall.EPOLLONESHOT
 	)
-	dir := t.TempDir()
 	onBoth(t, func(a *side) {
+		dir := t.TempDir()
 		if a.p != nil {
 			dir = "/tmp"
 		}

@@ -12,17 +12,7 @@ import (
 // TestRandomCallsAsOnLinux makes random calls on pipes, pairs of sockets,
 // event counters and epoll sets that watch them.
 func TestRandomCallsAsOnLinux(t *testing.T) {
-	seeds := uint64(200)
-	if testing.Short() {
-		seeds = 50
-	}
-	for seed := range seeds {
-		failed := t.Failed()
-		onBoth(t, func(a *side) { randomCalls(a, rand.New(rand.NewPCG(seed, 1))) })
-		if t.Failed() && !failed {
-			t.Fatalf("seed %d", seed)
-		}
-	}
+	onBothSeeded(t, 200, randomCalls)
 }
 
 func randomCalls(a *side, r *rand.Rand) {

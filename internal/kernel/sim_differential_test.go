@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/transcript"
 )
 
 // A side is where a body runs: on the real machine, or on a simulated host.
@@ -235,8 +236,8 @@ var bodies = map[string]func(a *side){
 			c, err := net.ListenPacket(x.network, x.address)
 			if err != nil {
 				text := err.Error()
-				if strings.Contains(text, "no such host") {
-					text = "no such host" // the machine's resolver may be another
+				if _, ok := errors.AsType[*net.DNSError](err); ok {
+					text = "lookup fails" // Linux is recorded without a name server
 				}
 				a.say("listen %s %s: %v", x.network, x.address, text)
 				continue
@@ -294,7 +295,6 @@ func TestPackageNetAsOnLinux(t *testing.T) {
 	for name, body := range bodies {
 		t.Run(name, func(t *testing.T) {
 			var real, sim side
-			body(&real)
 			_, err := world(0, func(boot func(string) *kernel.Process) {
 				done := make(chan bool)
 				boot("a").Go(func() { defer close(done); body(&sim) })
@@ -303,21 +303,12 @@ func TestPackageNetAsOnLinux(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for i := range max(len(real.lines), len(sim.lines)) {
-				var r, s string
-				if i < len(real.lines) {
-					r = real.lines[i]
-				}
-				if i < len(sim.lines) {
-					s = sim.lines[i]
-				}
-				if r != s {
-					t.Errorf("line %d\nreal      %s\nsimulated %s", i, r, s)
-				}
-				if strings.Contains(r+s, "UNEXPECTED") {
-					t.Errorf("line %d: %s | %s", i, r, s)
+			for _, line := range sim.lines {
+				if strings.Contains(line, "UNEXPECTED") {
+					t.Error(line)
 				}
 			}
+			transcript.Compare(t, func() []string { body(&real); return real.lines }, sim.lines)
 		})
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/transcript"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -209,41 +210,33 @@ var fileBodies = map[string]func(dir string, say func(string, ...any)) error{
 	},
 }
 
-// TestFilesAsOnLinux runs each body on a directory of the real machine and in a
+// TestPackageOSAsOnLinux runs each body on a directory of the real machine and in a
 // simulated host.
-func TestFilesAsOnLinux(t *testing.T) {
+func TestPackageOSAsOnLinux(t *testing.T) {
 	for name, body := range fileBodies {
 		t.Run(name, func(t *testing.T) {
-			var said [2][]string
-			real := t.TempDir()
-			if err := os.Mkdir(real+"/dir", 0o755); err != nil {
-				t.Fatal(err)
-			}
-			say := func(side int) func(string, ...any) {
-				return func(format string, args ...any) {
-					said[side] = append(said[side], fmt.Sprintf(format, args...))
+			run := func(root string) (lines []string, err error) {
+				if err := os.MkdirAll(root+"/dir", 0o755); err != nil {
+					return nil, err
 				}
+				err = body(root+"/dir", func(format string, args ...any) {
+					lines = append(lines, strings.ReplaceAll(fmt.Sprintf(format, args...), root, "/data"))
+				})
+				return lines, err
 			}
-			if err := body(real+"/dir", say(0)); err != nil {
-				t.Fatal("on Linux:", err)
-			}
-			onDisk(t, nil, func() error {
-				if err := os.MkdirAll("/data/dir", 0o755); err != nil {
-					return err
-				}
-				return body("/data/dir", say(1))
+			var simulated []string
+			onDisk(t, nil, func() (err error) {
+				simulated, err = run("/data")
+				return err
 			})
-			for i := range max(len(said[0]), len(said[1])) {
-				line := func(side int) string {
-					if i >= len(said[side]) {
-						return "(nothing)"
-					}
-					return strings.ReplaceAll(said[side][i], real, "/data")
+			transcript.Compare(t, func() []string {
+				t.Chdir(".") // the body may change it
+				lines, err := run(t.TempDir())
+				if err != nil {
+					t.Fatal("on Linux:", err)
 				}
-				if line(0) != line(1) {
-					t.Errorf("%d: Linux: %s; simulation: %s", i, line(0), line(1))
-				}
-			}
+				return lines
+			}, simulated)
 		})
 	}
 }

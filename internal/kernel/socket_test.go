@@ -261,7 +261,7 @@ func (a *side) option(what string, fd, level, name int) {
 // ipv6(7)). TestEveryOption goes through all numbers.
 func TestOptionsAsOnLinux(t *testing.T) {
 	for _, family := range []int{syscall.AF_INET, syscall.AF_INET6} {
-		onBoth(t, func(a *side) {
+		onBothAs(t, fmt.Sprint("family ", family), func(a *side) {
 			x := a.udp(family)
 			both := func(level, name int, values ...int) {
 				what := fmt.Sprintf("level %d option %d of family %d", level, name, family)
@@ -416,7 +416,7 @@ func TestMessagesAsOnLinux(t *testing.T) {
 		a.logf("%q", bufs[:2])
 		a.do("readv too many", syscall.SYS_READV, y, ptr(&in[0]), 2000)
 	})
-	onBoth(t, func(a *side) {
+	onBothAs(t, "IPv6", func(a *side) {
 		x := a.udp(syscall.AF_INET6)
 		a.do("bind", syscall.SYS_BIND, x, ptr(in6([16]byte{}, 0)), 28)
 		xp := a.name("getsockname", syscall.SYS_GETSOCKNAME, x)
@@ -443,7 +443,7 @@ func TestDescriptorsAsOnLinux(t *testing.T) {
 		y := a.open("dup", syscall.SYS_FCNTL, x, syscall.F_DUPFD, x)
 		rel("dup", uintptr(y))
 		fl := func(fd int) {
-			a.do("F_GETFL", syscall.SYS_FCNTL, fd, syscall.F_GETFL, 0)
+			a.fileFlags(fd)
 			a.do("F_GETFD", syscall.SYS_FCNTL, fd, syscall.F_GETFD, 0)
 		}
 		fl(x)

@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/dstkit/dst/internal/netns"
+	"github.com/dstkit/dst/internal/transcript"
 )
 
 func (a *side) tcp(family int) int {
@@ -164,8 +165,9 @@ func TestStreamsAsOnLinux(t *testing.T) {
 func TestDualStackStreamsAsOnLinux(t *testing.T) {
 	// The test binds a port of one address that was chosen for another: nobody else may
 	// have it there.
-	leave, _ := netns.Enter(t)
-	defer leave()
+	if transcript.Live(t) {
+		defer netns.Enter(t)()
+	}
 	onBoth(t, func(a *side) {
 		l := a.tcp(syscall.AF_INET6)
 		a.set("V6ONLY", l, syscall.IPPROTO_IPV6, syscall.IPV6_V6ONLY, 0)
@@ -228,7 +230,7 @@ func TestDualStackStreamsAsOnLinux(t *testing.T) {
 		}
 	})
 	// A server that restarts while connections are there.
-	onBoth(t, func(a *side) {
+	onBothAs(t, "restart", func(a *side) {
 		listen := func(port int) (fd int) {
 			fd = a.tcp(syscall.AF_INET)
 			a.set("REUSEADDR", fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1)
@@ -346,7 +348,7 @@ func TestResetsAsOnLinux(t *testing.T) {
 // TestStreamOptionsAsOnLinux sets options of TCP and reads them back (tcp(7)).
 func TestStreamOptionsAsOnLinux(t *testing.T) {
 	for _, family := range []int{syscall.AF_INET, syscall.AF_INET6} {
-		onBoth(t, func(a *side) {
+		onBothAs(t, fmt.Sprint("family ", family), func(a *side) {
 			x := a.tcp(family)
 			both := func(level, name int, values ...int) {
 				what := fmt.Sprintf("level %d option %d of family %d", level, name, family)

@@ -5,12 +5,14 @@ package kernel
 import (
 	"bytes"
 	"fmt"
-	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 	"unsafe"
+
+	"github.com/dstkit/dst/internal/transcript"
 )
 
 // socketpair makes a pair of sockets that do not block.
@@ -93,21 +95,12 @@ func (a *side) sendUnix(what string, fd int, text, to string) {
 	a.do(what, syscall.SYS_SENDTO, fd, bytesPtr([]byte(text)), len(text), syscall.MSG_NOSIGNAL, p, n)
 }
 
-// asRoot is the number of a user or group, with 0 for this process's own: a host's is root.
-func (a *side) asRoot(id int32, own int) int32 {
-	if a.p == nil && id == int32(own) {
-		return 0
-	}
-	return id
-}
-
 func (a *side) sockopt(name string, fd, opt int) {
 	var v [3]int32
 	n := int32(12)
 	_, errno := a.sys(syscall.SYS_GETSOCKOPT, fd, syscall.SOL_SOCKET, opt, ptr(&v), ptr(&n))
 	if opt == syscall.SO_PEERCRED {
 		v[0] = b2i(v[0] != 0)
-		v[1], v[2] = a.asRoot(v[1], os.Getuid()), a.asRoot(v[2], os.Getgid())
 	}
 	a.logf("%s: %v, %d bytes, %v", name, errno, n, v)
 }
@@ -116,8 +109,8 @@ func (a *side) sockopt(name string, fd, opt int) {
 // after a close, for streams and sequences of packets (unix(7)).
 func TestUnixStreamsAsOnLinux(t *testing.T) {
 	for _, kind := range []int{syscall.SOCK_STREAM, syscall.SOCK_SEQPACKET} {
-		dir := t.TempDir()
-		onBoth(t, func(a *side) {
+		onBothAs(t, fmt.Sprint("kind ", kind), func(a *side) {
+			dir := t.TempDir()
 			if a.p != nil {
 				dir = "/tmp"
 			}
@@ -306,8 +299,8 @@ func TestUnixStreamsAsOnLinux(t *testing.T) {
 // TestUnixDatagramsAsOnLinux: datagrams to names and to peers, and what a full
 // queue does to senders (unix(7)).
 func TestUnixDatagramsAsOnLinux(t *testing.T) {
-	dir := t.TempDir()
 	onBoth(t, func(a *side) {
+		dir := t.TempDir()
 		if a.p != nil {
 			dir = "/tmp"
 		}
@@ -433,7 +426,7 @@ func (a *side) message(what string, trap uintptr, fd int, text []byte, control [
 // for them, and by a call that has none (unix(7), "Ancillary messages").
 func TestRightsAsOnLinux(t *testing.T) {
 	for _, kind := range []int{syscall.SOCK_STREAM, syscall.SOCK_DGRAM, syscall.SOCK_SEQPACKET} {
-		onBoth(t, func(a *side) {
+		onBothAs(t, fmt.Sprint("kind ", kind), func(a *side) {
 			x, y := a.socketpair(kind)
 			r, w := a.pipe(syscall.O_NONBLOCK)
 			send := func(fds ...int) {
@@ -452,7 +445,7 @@ func TestRightsAsOnLinux(t *testing.T) {
 						fds = append(fds, got...)
 					} else {
 						c := (*ucred)(unsafe.Pointer(&msg.Data[0]))
-						a.logf("pid %v, uid %d, gid %d", c.pid != 0, a.asRoot(int32(c.uid), os.Getuid()), a.asRoot(int32(c.gid), os.Getgid()))
+						a.logf("pid %v, uid %d, gid %d", c.pid != 0, c.uid, c.gid)
 					}
 				}
 				a.fds = append(a.fds, fds...)
@@ -574,12 +567,21 @@ func TestUnixBuffers(t *testing.T) {
 		return total
 	}
 	for _, step := range []int{1, 100, 1000, 4000, 32768, 100000, 1000000} {
-		totals := map[bool]int{}
-		onBoth(t, func(a *side) { totals[a.p == nil] = fill(a, step) })
-		m, o := totals[true], totals[false]
-		t.Logf("by %d: %d fit on Linux, %d here", step, m, o)
-		if o < m/2 || o > m*2 {
-			t.Errorf("by %d: %d fit on Linux, %d here", step, m, o)
-		}
+		t.Run(fmt.Sprint(step), func(t *testing.T) {
+			var fit int
+			got := simulated(t, func(a *side) { fit = fill(a, step) })
+			want := transcript.Linux(t, func() []string {
+				return onLinux(t, func(a *side) { a.logf("%d", fill(a, step)) })
+			})
+			size := fmt.Sprint(fit)
+			if len(want.Lines) > len(got) {
+				if n, err := strconv.Atoi(want.Lines[len(got)]); err == nil && n/2 <= fit && fit <= n*2 {
+					size = fmt.Sprint(n)
+				}
+			}
+			if err := want.Check(append(got, size)); err != nil {
+				t.Error(err)
+			}
+		})
 	}
 }

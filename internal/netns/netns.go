@@ -19,9 +19,8 @@ import (
 // function that it returns goes back; the same goroutine has to call it. Sockets stay in
 // the namespace that they were made in.
 //
-// A process without CAP_SYS_ADMIN stays in the machine's network: then alone is false, and
-// leave does nothing.
-func Enter(t testing.TB) (leave func(), alone bool) {
+// Enter needs CAP_SYS_ADMIN, so only live comparisons with Linux call it.
+func Enter(t testing.TB) (leave func()) {
 	t.Helper()
 	runtime.LockOSThread() // a namespace is one of a thread
 	outside, err := os.Open(fmt.Sprintf("/proc/self/task/%d/ns/net", syscall.Gettid()))
@@ -31,8 +30,7 @@ func Enter(t testing.TB) (leave func(), alone bool) {
 	if err != nil {
 		outside.Close()
 		runtime.UnlockOSThread()
-		t.Logf("in the machine's network, among other programs' ports: %v", err)
-		return func() {}, false
+		t.Fatalf("cannot create a network namespace: %v; run .ci/long linux as root", err)
 	}
 	leave = func() {
 		defer outside.Close()
@@ -47,7 +45,7 @@ func Enter(t testing.TB) (leave func(), alone bool) {
 		leave()
 		t.Fatalf("the loopback interface of a new network namespace: %v", err)
 	}
-	return leave, true
+	return leave
 }
 
 // up sets an interface up (netdevice(7)). The kernel gives the loopback interface its

@@ -5,6 +5,8 @@ package netns
 import (
 	"syscall"
 	"testing"
+
+	"github.com/dstkit/dst/internal/transcript"
 )
 
 func listen(t *testing.T, port int) (int, error) {
@@ -25,15 +27,15 @@ func listen(t *testing.T, port int) (int, error) {
 
 // A port that is in use outside is free inside, and again in use outside.
 func TestEnter(t *testing.T) {
+	if !transcript.Live(t) {
+		t.Skip("needs root: runs in .ci/long linux, the only user of this package")
+	}
 	port, err := listen(t, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for range 2 {
-		leave, alone := Enter(t)
-		if !alone {
-			t.Skip("needs CAP_SYS_ADMIN")
-		}
+		leave := Enter(t)
 		_, err := listen(t, port)
 		leave()
 		if err != nil {

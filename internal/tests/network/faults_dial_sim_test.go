@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/transcript"
 )
 
 // dials are what a program asks for when it begins, or accepts.
@@ -243,7 +244,7 @@ func dialTable(t *testing.T) string {
 					}
 				})
 			}, dst.Seeds(2))
-			if !d.local {
+			if !d.local || !transcript.Live(t) {
 				return
 			}
 			a := &attempt{dir: t.TempDir(), begun: time.Now()}

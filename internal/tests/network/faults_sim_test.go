@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/transcript"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -477,7 +478,7 @@ func table(t *testing.T, network string, rows []tableRow) string {
 					}
 				}
 			}, dst.Seeds(2))
-			if r.local {
+			if r.local && transcript.Live(t) {
 				onTheMachine(t, network, r, seen)
 			}
 		})

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/net/nettest"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/transcript"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -182,7 +183,7 @@ func TestConnConforms(t *testing.T) {
 		} else if c.local != "" {
 			name += " " + c.local
 		}
-		if c.link == nil {
+		if c.link == nil && transcript.Live(t) {
 			t.Run(name+"/machine", func(t *testing.T) {
 				q := p
 				if c.network == "unix" || c.network == "unixpacket" {

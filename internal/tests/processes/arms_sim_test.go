@@ -19,6 +19,7 @@ import (
 	"unsafe"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/transcript"
 )
 
 // An arm is a program that is run by a real process and by a simulated one, and
@@ -295,14 +296,16 @@ func TestArms(t *testing.T) {
 	}
 	for _, a := range arms {
 		t.Run(a.name, func(t *testing.T) {
-			exe, err := os.Executable()
-			if err != nil {
-				t.Fatal(err)
-			}
-			cmd := exec.Command(exe, "-test.run=^TestArm$")
-			cmd.Env = append(os.Environ(), "DST_ARM="+a.name)
-			out, err := cmd.Output()
-			want := fmt.Sprint(string(out), status(err))
+			want := transcript.Linux(t, func() []string {
+				exe, err := os.Executable()
+				if err != nil {
+					t.Fatal(err)
+				}
+				cmd := exec.Command(exe, "-test.run=^TestArm$")
+				cmd.Env = append(os.Environ(), "DST_ARM="+a.name)
+				out, err := cmd.Output()
+				return []string{string(out) + status(err)}
+			})
 			dst.Run(t, func(w *dst.World) {
 				w.Program("cat", func() int {
 					if len(os.Args) > 1 {
@@ -324,8 +327,8 @@ func TestArms(t *testing.T) {
 					}
 				}
 				got.WriteString(status(h.Err()))
-				if got.String() != want {
-					w.Failf("a host does\n%s\na real process\n%s", &got, want)
+				if err := want.Check([]string{got.String()}); err != nil {
+					w.Failf("%v", err)
 				}
 			}, dst.Seeds(1), dst.AllowPanics())
 		})
