@@ -99,8 +99,8 @@ func (b *Bank[A]) ask(ops []op) iter.Seq[question] {
 				ended = max(ended, ops[n].ret)
 				n++
 			}
-			some, before := ops[:n], slices.Clone(holds)
-			if !yield(question{some, b.judge(before), withoutReads, b.text, func(err error) error { return b.say(err, some, before) }}) {
+			some := ops[:n]
+			if !yield(question{some, b.judge(holds), withoutReads, b.text, func(err error) error { return b.say(err, some, holds) }}) {
 				return
 			}
 			for _, o := range some {
@@ -114,7 +114,7 @@ func (b *Bank[A]) ask(ops []op) iter.Seq[question] {
 }
 
 // judgeSum judges a single read: the total must be right.
-func (b *Bank[A]) judgeSum(ops []op, _ *int) (verdict, []op) {
+func (b *Bank[A]) judgeSum(ops []op, _ *budget) (verdict, []op) {
 	if got := ops[0].value.(map[A]int); sum(maps.Values(got)) != sum(slices.Values(b.first)) || len(got) > len(b.accounts) {
 		return wrong, nil
 	}
@@ -167,19 +167,28 @@ func (b *Bank[A]) text(o *op) string {
 // those with an unknown outcome, took place, the balances are different. That is easier to
 // find and to understand than a history. Often one account is enough to show it.
 func (b *Bank[A]) oneRead(ops []op, first []int) error {
-	effort := searchEffort
-	for _, r := range ops {
+	effort := budget{steps: searchEffort + 4*weight(ops)}
+	holds := slices.Clone(first)
+	var running []op // the transfers that were called before the read, and are not in holds
+	for at, r := range ops {
 		if r.kind != readAll {
+			running = append(running, r)
 			continue
 		}
-		holds := slices.Clone(first)
-		var open []op
-		for _, t := range ops {
-			if t.kind == transfer && t.ret < r.call {
+		running = slices.DeleteFunc(running, func(t op) bool {
+			if t.ret < r.call {
 				t.value.(order).apply(holds)
-			} else if t.kind == transfer && t.call < r.ret {
-				open = append(open, t)
 			}
+			return t.ret < r.call
+		})
+		open := slices.Clone(running)
+		for ; at < len(ops) && ops[at].call < r.ret; at++ {
+			if effort.steps--; ops[at].kind == transfer {
+				open = append(open, ops[at])
+			}
+		}
+		if effort.steps -= len(open) * len(holds); effort.steps < 0 {
+			return nil
 		}
 		for i, a := range b.accounts {
 			touch := slices.DeleteFunc(slices.Clone(open), func(t op) bool { return t.value.(order).from != i && t.value.(order).to != i })
@@ -200,7 +209,7 @@ func (b *Bank[A]) fewReads(ops []op, first []int) error {
 	debt := true
 	free := *b
 	free.debt = &debt
-	judge := func(ops []op, effort *int) (verdict, []op) {
+	judge := func(ops []op, effort *budget) (verdict, []op) {
 		holds, between := around(ops, first)
 		return free.judge(holds)(between, effort)
 	}
@@ -235,7 +244,7 @@ func around(ops []op, first []int) (holds []int, between []op) {
 // reachable reports whether some subset of the transfers changes the balances from holds to want. It
 // also returns true if that would take too long to find out. It looks at the accounts from number
 // from on.
-func reachable(holds, want []int, from int, transfers []op, effort *int) bool {
+func reachable(holds, want []int, from int, transfers []op, effort *budget) bool {
 	states, seen := [][]int{holds}, map[string]bool{balancesKey(holds): true}
 	goal := balancesKey(want)
 	for _, t := range transfers {
@@ -243,7 +252,7 @@ func reachable(holds, want []int, from int, transfers []op, effort *int) bool {
 			return true
 		}
 		for _, s := range states {
-			if *effort--; *effort < 0 {
+			if effort.steps -= 4 + len(s); effort.steps < 0 {
 				return true
 			}
 			o := t.value.(order)
@@ -279,24 +288,40 @@ func balancesKey(holds []int) string {
 
 // judge judges a bank whose accounts hold that much at first.
 func (b *Bank[A]) judge(first []int) judge {
-	return func(ops []op, effort *int) (verdict, []op) {
-		seen := map[int]string{}
-		for _, o := range ops {
-			if o.kind == readAll {
-				seen[o.id] = balancesKey(o.items)
+	return func(ops []op, effort *budget) (verdict, []op) {
+		// Only accounts that take part get a cell, which holds the change of the balance.
+		cells := map[int]int{}
+		cell := func(account int) int {
+			if _, ok := cells[account]; !ok {
+				cells[account] = len(cells)
 			}
+			return cells[account]
 		}
-		return search(ops, effort, balancesKey(first), func(state string, o *op) (string, bool) {
-			if o.kind == readAll {
-				return state, state == seen[o.id]
+		saw := map[int]hash{} // by operation
+		for _, o := range ops {
+			if t, ok := o.value.(order); ok {
+				cell(t.from)
+				cell(t.to)
+				continue
 			}
-			t, now := o.value.(order), []byte(state)
-			from, to := now[8*t.from:8*t.from+8], now[8*t.to:8*t.to+8]
-			left := int(binary.LittleEndian.Uint64(from)) - t.amount
-			binary.LittleEndian.PutUint64(from, uint64(left))
-			binary.LittleEndian.PutUint64(to, binary.LittleEndian.Uint64(to)+uint64(t.amount))
-			return string(now), left >= 0 || *b.debt
-		}, hashText), nil
+			var h hash
+			for account, balance := range o.items {
+				if balance != first[account] {
+					h.toggle(cell(account), balance-first[account])
+				}
+			}
+			saw[o.id] = h
+		}
+		return search(ops, effort, model{len(cells), func(s *state, o *op) bool {
+			if o.kind == readAll {
+				return s.hash == saw[o.id]
+			}
+			t := o.value.(order)
+			enough := first[t.from]+s.get(cells[t.from]) >= t.amount
+			s.add(cells[t.from], -t.amount)
+			s.add(cells[t.to], t.amount)
+			return enough || *b.debt
+		}}), nil
 	}
 }
 

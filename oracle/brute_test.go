@@ -410,7 +410,7 @@ func TestWithout(t *testing.T) {
 						if len(left) == 0 {
 							break
 						}
-						effort := searchEffort
+						effort := budget{steps: searchEffort}
 						if v, _ := q.judge(left, &effort); v == wrong {
 							t.Fatalf("this is right:\n%+v\nand this, which is left of it, is not:\n%+v", rest, left)
 						}
@@ -446,7 +446,7 @@ func TestViolationIsSmall(t *testing.T) {
 					wrongs++
 					for _, one := range v.core {
 						rest := q.without(v.core, func(o *op) bool { return o.id == one.id })
-						effort := searchEffort
+						effort := budget{steps: searchEffort}
 						if len(rest) == 0 || len(rest) == len(v.core) {
 							continue
 						}

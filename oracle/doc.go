@@ -20,8 +20,9 @@
 // Linearizability: each operation must seem to take place at one moment between its call and
 // its return. So there has to be an order of all operations in which every answer is right, and
 // in which an operation that ended before another was called comes first.
-// The search for that order is that of package porcupine. If all written values are
-// distinct, most models have a faster way, so give each write a value of its own.
+// The work of the search for that order grows in proportion to the length of the history, but
+// exponentially with the number of operations that overlap. If all written values are distinct, most
+// models need no search, so give each write a value of its own.
 //
 // # Outcomes
 //

@@ -14,7 +14,7 @@ func TestZones(t *testing.T) { fast(t, "register, distinct values", judgeRegiste
 func TestStays(t *testing.T) { fast(t, "queue, distinct values", judgeQueue, searchQueue) }
 func TestRanks(t *testing.T) { fast(t, "log, distinct values", judgeLog, searchLog) }
 
-func fast(t *testing.T, name string, quick judge, slow func([]op, *int) verdict) {
+func fast(t *testing.T, name string, quick judge, slow func([]op, *budget) verdict) {
 	u := usages[slices.IndexFunc(usages, func(u usage) bool { return u.name == name })]
 	count := map[verdict]int{}
 	rapid.Check(t, func(t *rapid.T) {
@@ -35,9 +35,9 @@ func fast(t *testing.T, name string, quick judge, slow func([]op, *int) verdict)
 				ops[i].items = value
 			}
 		}
-		effort := searchEffort
+		effort := budget{steps: searchEffort}
 		want := slow(ops, &effort)
-		effort = 0 // the quick way needs none
+		effort.steps = 0 // the quick way needs none
 		if got, _ := quick(ops, &effort); got != want && want != undecided {
 			t.Fatalf("the quick way says %d, the search %d, of\n%+v", got, want, ops)
 		}
@@ -53,9 +53,6 @@ func BenchmarkCheck(b *testing.B) {
 	for _, n := range []int{100, 1000, 10000, 100000} {
 		for _, distinct := range []bool{true, false} {
 			name := fmt.Sprintf("n=%d/distinct=%t", n, distinct)
-			if !distinct && n > 10000 {
-				continue // too much memory: a bit for each operation at each step
-			}
 			b.Run(name, func(b *testing.B) {
 				ops := make([]op, 0, n)
 				holds := 0

@@ -64,16 +64,18 @@ func (l *Lock) ask(ops []op) iter.Seq[question] {
 }
 
 // judgeLock judges a lock. A state is the number of the client that holds it, or 0.
-func judgeLock(ops []op, effort *int) (verdict, []op) {
-	return search(ops, effort, 0, func(holder int, o *op) (int, bool) {
+func judgeLock(ops []op, effort *budget) (verdict, []op) {
+	return search(ops, effort, model{1, func(s *state, o *op) bool {
+		holder := s.get(0)
 		switch {
 		case o.kind == acquire:
-			return o.n, holder == 0
+			s.set(0, o.n)
+			return holder == 0
 		case holder == o.n:
-			return 0, true
+			s.set(0, 0)
 		}
-		return holder, true
-	}, hashNumber), nil
+		return true
+	}}), nil
 }
 
 // withoutHolds leaves out operations. A release stays if it may be needed: between an
@@ -84,6 +86,7 @@ func withoutHolds(ops []op, gone func(*op) bool) []op {
 		acquired    int
 	}
 	clients := map[int]client{}
+	var latest [2]int64 // the last two returns of acquisitions
 	for i := range ops {
 		if o := &ops[i]; o.kind == acquire && !gone(o) {
 			c := clients[o.n]
@@ -91,6 +94,7 @@ func withoutHolds(ops []op, gone func(*op) bool) []op {
 				c.first = o.call
 			}
 			clients[o.n] = client{c.first, max(c.last, o.ret), c.acquired + 1}
+			latest = [2]int64{max(latest[0], o.ret), max(latest[1], min(latest[0], o.ret))}
 		}
 	}
 	return slices.DeleteFunc(slices.Clone(ops), func(o op) bool {
@@ -101,11 +105,10 @@ func withoutHolds(ops []op, gone func(*op) bool) []op {
 		if own.acquired == 0 || own.first > o.ret {
 			return true
 		}
-		for n, c := range clients {
-			if c.last > max(own.first, o.call) && (n != o.n || c.acquired > 1) {
-				return false
-			}
+		other := latest[0]
+		if own.last == other && own.acquired == 1 {
+			other = latest[1]
 		}
-		return true
+		return other <= max(own.first, o.call)
 	})
 }

@@ -2,7 +2,6 @@ package oracle
 
 import (
 	"cmp"
-	"encoding/binary"
 	"iter"
 	"slices"
 )
@@ -67,18 +66,18 @@ func (l *Log[E]) ask(ops []op) iter.Seq[question] {
 				return "append " + show(o.value)
 			}
 			return "read: " + list(o, all)
-		}, nil})
+		}, nil}.byOccurrence())
 	}
 }
 
-func judgeLog(ops []op, effort *int) (verdict, []op) {
-	var longest []int // that was read
+func judgeLog(ops []op, effort *budget) (verdict, []op) {
+	longest, ok := longestRead(ops)
+	if !ok {
+		return wrong, nil // two orders
+	}
 	appends := map[int]int{}
 	distinct := true
 	for _, o := range ops {
-		if o.kind == readAll && len(o.items) > len(longest) {
-			longest = o.items
-		}
 		if o.kind == add {
 			appends[o.n]++
 			distinct = distinct && appends[o.n] == 1
@@ -93,11 +92,8 @@ func judgeLog(ops []op, effort *int) (verdict, []op) {
 			return wrong, nil // too often
 		}
 	}
-	var seen []op
+	seen := make([]op, 0, len(ops))
 	for _, o := range ops {
-		if o.kind == readAll && !slices.Equal(o.items, longest[:len(o.items)]) {
-			return wrong, nil // two orders
-		}
 		if o.kind == readAll || o.outcome == done || read[o.n] > 0 {
 			seen = append(seen, o)
 		}
@@ -113,26 +109,54 @@ func judgeLog(ops []op, effort *int) (verdict, []op) {
 			return 2*place[o.n] + 1
 		}), nil
 	}
+	if shortRead(seen) {
+		return wrong, nil
+	}
 	return searchLog(seen, effort), nil
 }
 
-func searchLog(ops []op, effort *int) verdict {
-	texts := map[int]string{}
-	for _, o := range ops {
-		if o.kind == readAll {
-			var b []byte
-			for _, n := range o.items {
-				b = binary.LittleEndian.AppendUint32(b, uint32(n))
-			}
-			texts[o.id] = string(b)
+// shortRead reports whether a read has fewer entries than had been acknowledged before its call.
+func shortRead(ops []op) bool {
+	var acks []int64
+	for i := range ops {
+		if ops[i].kind == add {
+			acks = append(acks, ops[i].ret)
 		}
 	}
-	return search(ops, effort, "", func(state string, o *op) (string, bool) {
+	slices.Sort(acks)
+	return slices.ContainsFunc(ops, func(o op) bool {
+		return o.kind == readAll && len(o.items) < len(acks) && acks[len(o.items)] < o.call
+	})
+}
+
+// searchLog keeps only the length of the log: the longest read says what each entry must be.
+func searchLog(ops []op, effort *budget) verdict {
+	longest, ok := longestRead(ops)
+	if !ok {
+		return wrong
+	}
+	return search(ops, effort, model{1, func(s *state, o *op) bool {
+		length := s.get(0)
 		if o.kind == readAll {
-			return state, state == texts[o.id]
+			return length == len(o.items)
 		}
-		return string(binary.LittleEndian.AppendUint32([]byte(state), uint32(o.n))), true
-	}, hashText)
+		s.add(0, 1)
+		return length >= len(longest) || longest[length] == o.n
+	}})
+}
+
+// longestRead returns the entries of the longest read, and whether all reads are prefixes of it.
+func longestRead(ops []op) (longest []int, ok bool) {
+	for i := range ops {
+		items := ops[i].items
+		if len(items) > len(longest) {
+			items, longest = longest, items
+		}
+		if !slices.Equal(items, longest[:len(items)]) {
+			return nil, false
+		}
+	}
+	return longest, true
 }
 
 // inOrder judges operations that can only have taken place in the order of their

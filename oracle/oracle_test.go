@@ -205,9 +205,9 @@ func TestUndecided(t *testing.T) {
 		return q.Put(n, func() error { return puts(n - 1) })
 	}
 	puts(30)
-	q.Put(30, func() error { return nil }) // so that not all are distinct
-	for n := range 15 {                    // in the order that is tried last
-		q.Take(func() (int, bool, error) { return n + 1, true, nil })
+	q.Put(30, lost)     //nolint:errcheck // it times out, so that there may be a second 30
+	for n := range 15 { // in the order that is tried last
+		q.Take(func() (int, bool, error) { return 30 - n, true, nil }) //nolint:errcheck // it succeeds
 	}
 	var u *oracle.Undecided
 	if err := q.Check(); !errors.As(err, &u) || u.Of != 46 {

@@ -2,14 +2,13 @@ package oracle
 
 import (
 	"cmp"
-	"encoding/binary"
 	"iter"
 	"slices"
 )
 
 // A Queue returns each element that was put into it once, the oldest first. Put elements that
-// are all different: if some are equal, a check of more than a few dozen operations is likely to give
-// up.
+// are all different: with equal ones, a check of a long queue with concurrent clients is likely to
+// give up.
 type Queue[E comparable] struct {
 	r      *recorder
 	client string
@@ -70,14 +69,14 @@ func (q *Queue[E]) ask(ops []op) iter.Seq[question] {
 				return "take: empty"
 			}
 			return "take: " + show(o.value)
-		}, nil})
+		}, nil}.byOccurrence())
 	}
 }
 
 // A stay is the time of an element in the queue.
 type stay struct{ put, take *op }
 
-func judgeQueue(ops []op, effort *int) (verdict, []op) {
+func judgeQueue(ops []op, effort *budget) (verdict, []op) {
 	of := map[int]*stay{}
 	puts, takes := map[int]int{}, map[int]int{}
 	distinct := true
@@ -91,7 +90,7 @@ func judgeQueue(ops []op, effort *int) (verdict, []op) {
 			takes[o.n]++
 		}
 	}
-	var seen []op
+	seen := make([]op, 0, len(ops))
 	for i, o := range ops {
 		if o.kind == take && o.n != nothing {
 			if takes[o.n] > puts[o.n] {
@@ -111,16 +110,26 @@ func judgeQueue(ops []op, effort *int) (verdict, []op) {
 	return searchQueue(seen, effort), nil
 }
 
-func searchQueue(ops []op, effort *int) verdict {
-	return search(ops, effort, "", func(state string, o *op) (string, bool) {
+// searchQueue counts takes and puts in two cells. The others hold the elements in order.
+func searchQueue(ops []op, effort *budget) verdict {
+	const takes, puts, elements = 0, 1, 2
+	return search(ops, effort, model{elements + len(ops), func(s *state, o *op) bool {
 		if o.kind == add {
-			return string(binary.LittleEndian.AppendUint32([]byte(state), uint32(o.n))), true
+			s.set(elements+s.get(puts), o.n)
+			s.add(puts, 1)
+			return true
 		}
-		if o.outcome == done && o.n == nothing || state == "" {
-			return state, state == "" && (o.outcome != done || o.n == nothing)
+		head := elements + s.get(takes)
+		oldest := s.get(head)
+		if o.outcome == done && o.n != oldest {
+			return false
 		}
-		return state[4:], o.outcome != done || binary.LittleEndian.Uint32([]byte(state[:4])) == uint32(o.n)
-	}, hashText)
+		if oldest != nothing {
+			s.set(head, nothing)
+			s.add(takes, 1)
+		}
+		return true
+	}})
 }
 
 // stays judges a queue into which each element was put once. Then only a few things can be
@@ -228,13 +237,11 @@ func overtaken(all []*stay) bool {
 func sometimesEmpty(all []*stay, empties []*op) bool {
 	there := slices.Clone(all)
 	slices.SortFunc(there, func(a, b *stay) int { return cmp.Compare(a.put.ret, b.put.ret) })
-	for _, e := range empties {
-		sure := e.call // there is something in the queue from the call until then
-		for _, s := range there {
-			if s.put.ret > sure {
-				break
-			}
-			sure = max(sure, s.taken())
+	sure := int64(0)            // there is something in the queue from e's call until then
+	for _, e := range empties { // in the order of their calls
+		sure = max(sure, e.call)
+		for ; len(there) > 0 && there[0].put.ret <= sure; there = there[1:] {
+			sure = max(sure, there[0].taken())
 		}
 		if sure > e.ret {
 			return false

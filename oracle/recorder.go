@@ -164,7 +164,7 @@ func (r *refusal) Error() string { return r.err.Error() }
 func (r *refusal) Unwrap() error { return r.err }
 
 // check answers the questions that a model has about what was recorded, unless nothing was
-// since the last time. A search waits for goroutines of its own, so clients may go on meanwhile:
+// since the last time. A search can be preempted, so clients may go on meanwhile:
 // then it looks again, since nobody may call it for what they have done (World.Always does after
 // a step only). It gives up on clients that never pause.
 func (r *recorder) check(ask func(ops []op) iter.Seq[question]) (verdict error) {

@@ -140,14 +140,8 @@ func (m *Map[K, V]) text(o *op) (text string) {
 // changes reports whether an operation on a register wrote its value, or may have.
 func (o *op) changes() bool { return o.kind == write || o.kind == swap && !o.refused }
 
-// found reports whether an operation on a register found the value with that number, if it
-// took place.
-func (o *op) found(n int) bool {
-	return o.kind == read && o.n == n || o.kind == swap && !o.refused && o.e == n
-}
-
 // judgeRegister judges a register that holds value 0 at first.
-func judgeRegister(ops []op, effort *int) (verdict, []op) {
+func judgeRegister(ops []op, effort *budget) (verdict, []op) {
 	writes, reads := map[int]int{0: 1}, map[int]int{}
 	distinct, refused := true, false
 	for _, o := range ops {
@@ -162,7 +156,7 @@ func judgeRegister(ops []op, effort *int) (verdict, []op) {
 			distinct, refused = false, refused || o.refused
 		}
 	}
-	var seen []op
+	seen := make([]op, 0, len(ops))
 	for _, o := range ops {
 		switch {
 		case o.kind == read && writes[o.n] == 0:
@@ -176,19 +170,27 @@ func judgeRegister(ops []op, effort *int) (verdict, []op) {
 	if distinct {
 		return zones(seen)
 	}
+	if core := staleRead(seen); core != nil {
+		return wrong, core
+	}
 	return searchRegister(seen, effort), nil
 }
 
-func searchRegister(ops []op, effort *int) verdict {
-	return search(ops, effort, 0, func(state int, o *op) (int, bool) {
+// searchRegister keeps the number of the value in the only cell.
+func searchRegister(ops []op, effort *budget) verdict {
+	return search(ops, effort, model{1, func(s *state, o *op) bool {
+		holds := s.get(0)
 		switch {
 		case o.refused:
-			return state, state != o.e
-		case o.kind == swap:
-			return o.n, state == o.e
+			return holds != o.e
+		case o.kind == read:
+			return holds == o.n
+		case o.kind == swap && holds != o.e:
+			return false
 		}
-		return o.n, o.kind == write || o.n == state
-	}, hashNumber)
+		s.set(0, o.n)
+		return true
+	}})
 }
 
 // A zone is the time during which the register must hold a value, if each value is written
@@ -243,44 +245,4 @@ func zones(ops []op) (verdict, []op) {
 		}
 	}
 	return right, nil
-}
-
-// withoutWrites leaves out operations on a register, and with a write all reads of its value,
-// and then the other writes of it, unless those reads can have found another one. A swap that
-// found the value counts as a write then, which could take place at any time.
-func withoutWrites(ops []op, gone func(*op) bool) (rest []op) {
-	values := map[int]bool{} // of which nothing stays
-	goes := func(o *op) bool { return gone(o) || !o.refused && values[o.n] }
-	for more := true; more; {
-		more = false
-		for i := range ops {
-			w := &ops[i]
-			if !w.changes() || !goes(w) || values[w.n] {
-				continue
-			}
-			other := w.n == 0 || slices.ContainsFunc(ops, func(x op) bool { return x.changes() && x.n == w.n && !goes(&x) })
-			values[w.n] = slices.ContainsFunc(ops, func(r op) bool {
-				return r.found(w.n) && !goes(&r) && (!other || visible(ops, w, &r))
-			})
-			more = more || values[w.n]
-		}
-	}
-	for i, o := range ops {
-		// What was refused may have been so because of a write that goes.
-		if !goes(&o) && !(o.refused && slices.ContainsFunc(ops, func(w op) bool { return w.changes() && goes(&w) && visible(ops, &w, &ops[i]) })) {
-			if o.kind == swap && values[o.e] && !o.refused {
-				o.kind = write
-			}
-			rest = append(rest, o)
-		}
-	}
-	return rest
-}
-
-// visible reports whether an operation could have found what that write wrote: it did not end
-// before, and nothing else was written between them for sure.
-func visible(ops []op, w, r *op) bool {
-	return r.ret > w.call && !slices.ContainsFunc(ops, func(x op) bool {
-		return x.changes() && w.ret < x.call && x.ret < r.call
-	})
 }

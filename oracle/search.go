@@ -1,11 +1,15 @@
 package oracle
 
-import "github.com/anishathalye/porcupine"
+import (
+	"cmp"
+	"math"
+	"slices"
+)
 
 // A judge looks for an order in which operations could have taken place one after
 // another, each between its call and its return, that explains what they returned. If
 // there is none, it may name some that are enough to see that.
-type judge func(ops []op, effort *int) (verdict, []op)
+type judge func(ops []op, effort *budget) (verdict, []op)
 
 type verdict uint8
 
@@ -15,114 +19,237 @@ const (
 	undecided
 )
 
-// searchEffort limits a search, in steps of a model. That is about a second; a limit in real time
-// would make the answer depend on the machine.
-const searchEffort = 1 << 19
+// Limits are in steps, since a limit in real time would make the verdict depend on the machine.
+const (
+	searchEffort = 1 << 22 // for a history of any length
+	effortPerOp  = 1 << 10 // in addition, while the search keeps advancing
+	maxDeadEnds  = 1 << 20 // remembered at a time, which bounds the memory
+)
 
-// search judges by any model: next returns the state that an operation leads to, and whether it
-// could take place. An operation whose outcome is not known can always
-// take place, if only at the very end, where nobody sees what it did.
-func search[S comparable](ops []op, effort *int, first S, next func(S, *op) (S, bool), hash func(S) uint64) verdict {
-	cost := 1 + len(ops)/1024 // each step keeps a bit for each operation
-	history := make([]porcupine.Operation, len(ops))
+// A budget limits searches, and records how far they got.
+type budget struct {
+	steps int   // left
+	stuck int64 // the call of the latest operation that a search could not get past
+}
+
+// A model is the sequential specification of an object.
+type model struct {
+	cells int // of its state
+	// step applies an operation, and reports whether it is possible with the result that it had.
+	// If it is not, the caller discards the changes.
+	step func(s *state, o *op) bool
+}
+
+// A tactic says when a search tries operations with an unknown outcome.
+type tactic struct {
+	eager   bool // before completed operations, rather than after them
+	horizon int  // until this many later operations have taken effect
+}
+
+// The first tactic is complete. The others can only prove a history right, but their work does not
+// double with each timeout: in practice a request takes effect soon or never.
+var tactics = []tactic{{false, math.MaxInt32}, {true, 4}, {true, 16}, {true, 256}}
+
+// search looks for an order of the operations that the model allows.
+func search(ops []op, effort *budget, m model) verdict {
+	var completed, open []*op
 	for i := range ops {
-		history[i] = porcupine.Operation{Input: &ops[i], Call: ops[i].call, Return: ops[i].ret}
+		if o := &ops[i]; o.outcome == done {
+			completed = append(completed, o)
+		} else {
+			open = append(open, o)
+		}
 	}
-	model := porcupine.Model{
-		Init: func() any { return first },
-		Step: func(state, in, _ any) (bool, any) {
-			if *effort -= cost; *effort < 0 {
-				return false, state // and so the search soon ends
-			}
-			o := in.(*op)
-			if s, ok := next(state.(S), o); ok {
-				return true, s
-			}
-			return o.outcome == unknown, state
-		},
-		Hash: func(state any) uint64 { return hash(state.(S)) },
+	byCall := func(a, b *op) int { return cmp.Compare(a.call, b.call) }
+	slices.SortFunc(completed, byCall)
+	slices.SortFunc(open, byCall)
+	total := effort.steps
+	for i, t := range tactics {
+		// The complete tactic gets half of the budget, and the others share the rest.
+		share := 2 * (len(tactics) - 1)
+		switch {
+		case i == 0:
+			share = 1 + min(len(open), 1)
+		case len(open) == 0:
+			return undecided
+		}
+		s := searcher{model: m, tactic: t, completed: completed, open: open}
+		v := s.run(total/share, searchEffort/share)
+		effort.steps -= s.steps
+		effort.stuck = max(effort.stuck, s.stuck)
+		if v == right || v == wrong && i == 0 {
+			return v
+		}
 	}
-	switch {
-	case porcupine.CheckOperations(model, history): //dst:ignore wallclock,escape it is given no limit of time, and the order does not decide what it finds
-		return right
-	case *effort < 0:
-		return undecided
+	return undecided
+}
+
+// A searcher extends an order depth first, and remembers dead ends (G. Lowe, "Testing for
+// linearizability"). The work of a step depends on how many operations overlap, not on the length
+// of the history.
+type searcher struct {
+	model
+	tactic
+	completed, open []*op // with a known and an unknown outcome, by call
+
+	state   state   // of the model
+	used    state   // a flag for each operation that is in the order, or past the horizon
+	stack   []frame // one for each operation in the order
+	pending []int   // the frames' lists of indexes into completed, one after another
+	dead    map[hash]bool
+	steps   int
+	stuck   int64
+}
+
+// A frame is a prefix of the order, with the operations that may come next.
+type frame struct {
+	state, used checkpoint
+	from, to    int // pending[from:to] may come next; sorted by return
+	called      int // completed[:called] are pending or in the order
+	lo, hi      int // open[lo:hi] may come next, unless used up
+	tried       int // choices
+}
+
+// placed returns the number of completed operations in the order.
+func (f *frame) placed() int { return f.called - (f.to - f.from) }
+
+// key identifies the prefixes that can be extended in the same ways.
+func (f *frame) key() hash {
+	return hash{f.state.hash.lo ^ f.used.hash.hi, f.state.hash.hi + f.used.hash.lo}
+}
+
+// openFlag returns the cell in used for open[i]. That for completed[i] is i.
+func (s *searcher) openFlag(i int) int { return len(s.completed) + i }
+
+// run gives up after limit steps, or after patience steps that yield no longer order.
+func (s *searcher) run(limit, patience int) verdict {
+	s.state.cells, s.used.cells = make([]int, s.cells), make([]int, len(s.completed)+len(s.open))
+	s.stack = make([]frame, 0, len(s.completed)+1)
+	s.dead = map[hash]bool{}
+	s.push(frame{})
+	longest, deadline := -1, 0
+	for len(s.stack) > 0 {
+		f := &s.stack[len(s.stack)-1]
+		if f.placed() == len(s.completed) {
+			return right
+		}
+		if f.placed() > longest {
+			longest, deadline = f.placed(), min(limit, s.steps+patience)
+			s.stuck = s.completed[s.pending[f.from]].call
+		}
+		if s.steps > deadline {
+			return undecided
+		}
+		if s.choose(f) {
+			s.push(*f)
+			continue
+		}
+		if len(s.dead) == maxDeadEnds {
+			clear(s.dead)
+		}
+		s.dead[f.key()] = true
+		s.stack = s.stack[:len(s.stack)-1]
 	}
 	return wrong
 }
 
-// hashText is FNV-1a. States that are texts hold numbers of four bytes each.
-func hashText(s string) uint64 {
-	h := uint64(0xcbf29ce484222325)
-	for i := range len(s) {
-		h = (h ^ uint64(s[i])) * 0x100000001b3
-	}
-	return h
-}
-
-func hashNumber(n int) uint64 { return uint64(n) * 0x9e3779b97f4a7c15 }
-
-// part looks for a part of the operations that is wrong by itself, if it would take too long
-// to judge all of them: the operations of half of the time, of a quarter, and so on.
-func part(ops []op, j judge, without func(ops []op, gone func(*op) bool) []op) []op {
-	effort := searchEffort
-	for size := len(ops) / 2; size > 1; size /= 2 {
-		for from := 0; from < len(ops) && effort > 0; from += (size + 1) / 2 {
-			some := map[int]bool{}
-			for _, o := range ops[from:min(from+size, len(ops))] {
-				some[o.id] = true
-			}
-			rest, share := without(ops, func(o *op) bool { return !some[o.id] }), searchEffort/64
-			if len(rest) == 0 || len(rest) == len(ops) {
-				continue
-			}
-			v, core := j(rest, &share)
-			if effort -= searchEffort/64 - share; v == wrong {
-				if core == nil {
-					core = rest
-				}
-				return core
-			}
+// push adds the frame for the current state, which follows parent, unless it is a dead end.
+func (s *searcher) push(parent frame) {
+	f := frame{from: parent.to, called: parent.called, lo: parent.lo, hi: parent.hi}
+	s.pending = s.pending[:parent.to]
+	for _, i := range s.pending[parent.from:parent.to] {
+		if s.used.get(i) == 0 {
+			s.pending = append(s.pending, i)
 		}
 	}
-	return nil
-}
-
-// shrink leaves out operations that are not needed for the contradiction: without any one of
-// those that it returns, the others would be right. The function without removes some operations
-// from a list. It must not make a right list wrong, so with a write it also removes the reads of its
-// value.
-func shrink(ops []op, j judge, without func(ops []op, gone func(*op) bool) []op) []op {
-	effort := 2 * searchEffort
-	for size := len(ops); size > 0; {
-		smaller := false
-		for from := 0; from < len(ops); {
-			some := map[int]bool{}
-			for _, o := range ops[from:min(from+size, len(ops))] {
-				some[o.id] = true
-			}
-			rest := without(ops, func(o *op) bool { return some[o.id] })
-			v, core := right, []op(nil)
-			if len(rest) > 0 && len(rest) < len(ops) && effort > 0 { // some have to stay
-				v, core = j(rest, &effort)
-			}
-			if v != wrong {
-				from += size
-				continue
-			}
-			if core != nil && len(core) < len(rest) {
-				rest = core
-			}
-			ops, smaller = rest, true
-		}
-		if size = min(size, len(ops)); size > 1 {
-			size = (size + 1) / 2
-		} else if !smaller {
+	// An operation may come next if it was called before any pending one returned.
+	inTime := func(o *op) bool { return len(s.pending) == f.from || o.call < s.completed[s.pending[f.from]].ret }
+	for ; f.called < len(s.completed) && inTime(s.completed[f.called]); f.called++ {
+		at, _ := slices.BinarySearchFunc(s.pending[f.from:], s.completed[f.called].ret, func(i int, ret int64) int {
+			return cmp.Compare(s.completed[i].ret, ret)
+		})
+		s.pending = slices.Insert(s.pending, f.from+at, f.called)
+	}
+	f.to = len(s.pending)
+	for f.hi < len(s.open) && inTime(s.open[f.hi]) {
+		f.hi++
+	}
+	for past := f.placed() - s.horizon; f.lo < f.hi; f.lo++ {
+		expired := past > 0 && s.open[f.lo].call < s.completed[past-1].call
+		if !expired && s.used.get(s.openFlag(f.lo)) == 0 {
 			break
 		}
+		s.used.set(s.openFlag(f.lo), 1)
 	}
-	return ops
+	s.steps += 1 + f.to - f.from + f.hi - parent.hi + f.lo - parent.lo
+	if f.state, f.used = s.state.checkpoint(), s.used.checkpoint(); !s.dead[f.key()] {
+		s.stack = append(s.stack, f)
+	}
 }
+
+// choose applies the frame's next possible choice, and reports whether there was one.
+func (s *searcher) choose(f *frame) bool {
+	s.state.restore(f.state)
+	s.used.restore(f.used)
+	pending, open := s.pending[f.from:f.to], f.hi-f.lo
+	choices := len(pending) + 2*open
+	if f.tried == 0 {
+		// An operation that only observes is never better placed later, so it is the only choice.
+		for _, i := range pending {
+			if s.completed[i].observes() && s.place(i) {
+				f.tried = choices
+				return true
+			}
+		}
+	}
+	for f.tried < choices {
+		c := f.tried
+		f.tried++
+		if s.eager {
+			c = (c + len(pending)) % choices
+		}
+		if c < len(pending) {
+			if i := pending[c]; !s.completed[i].observes() && s.place(i) {
+				return true
+			}
+			continue
+		}
+		// Two rounds, newest first: the operations after which the most urgent one is possible, and
+		// then the others. One that changes nothing might as well not have happened.
+		c -= len(pending)
+		i := f.hi - 1 - c%open
+		s.steps++
+		if s.used.get(s.openFlag(i)) == 0 && s.step(&s.state, s.open[i]) && s.state.hash != f.state.hash &&
+			s.possible(s.completed[pending[0]]) == (c < open) {
+			s.used.set(s.openFlag(i), 1)
+			return true
+		}
+		s.state.restore(f.state)
+	}
+	return false
+}
+
+// place appends completed[i] to the order, if that is possible.
+func (s *searcher) place(i int) bool {
+	before := s.state.checkpoint()
+	s.steps++
+	if !s.step(&s.state, s.completed[i]) {
+		s.state.restore(before)
+		return false
+	}
+	s.used.set(i, 1)
+	return true
+}
+
+// possible reports whether an operation could come next.
+func (s *searcher) possible(o *op) bool {
+	defer s.state.restore(s.state.checkpoint())
+	s.steps++
+	return s.step(&s.state, o)
+}
+
+// observes reports whether a completed operation leaves every state as it is.
+func (o *op) observes() bool { return o.kind.reads() || o.refused || o.kind == take && o.n == nothing }
 
 // numbers gives equal values equal numbers, from 0 on.
 type numbers map[any]int

@@ -1,9 +1,11 @@
 package oracle
 
 import (
+	"errors"
 	"fmt"
 	"iter"
 	"slices"
+	"sort"
 	"strings"
 )
 
@@ -57,7 +59,7 @@ func (s *Set[E]) Check() error { return s.r.check(s.ask) }
 
 func (s *Set[E]) ask(ops []op) iter.Seq[question] {
 	return func(yield func(question) bool) {
-		elements, looks := numbers{}, 0
+		elements := numbers{}
 		var all []E // by number
 		number := func(e E) int {
 			n := elements.of(e)
@@ -66,45 +68,76 @@ func (s *Set[E]) ask(ops []op) iter.Seq[question] {
 			}
 			return n
 		}
+		var looks []*op           // the calls of All
+		own := map[int][]*op{}    // by element: the operations on it
+		seenBy := map[int][]int{} // by element: the looks that returned it
 		for i := range ops {
-			if o := &ops[i]; o.kind != readAll {
-				number(o.key.(E))
+			o := &ops[i]
+			if o.kind != readAll {
+				o.n = number(o.key.(E))
+				own[o.n] = append(own[o.n], o)
 				continue
 			}
-			looks++
-			for _, e := range ops[i].value.([]E) {
-				ops[i].items = append(ops[i].items, number(e))
+			for _, e := range o.value.([]E) {
+				o.items = append(o.items, number(e))
 			}
-			slices.Sort(ops[i].items)
+			slices.Sort(o.items)
+			o.items = slices.Compact(o.items)
+			for _, n := range o.items {
+				seenBy[n] = append(seenBy[n], len(looks))
+			}
+			looks = append(looks, o)
 		}
 		text := func(o *op) string { return s.text(o, all) }
-		for n, e := range all { // each element by itself: a register that says whether it is there
-			var part []op
-			for _, o := range ops {
-				if o.kind == readAll {
-					o.kind, o.n = read, truth(slices.Contains(o.items, n))
-					o.items = []int{n}
-				} else if o.key == any(e) {
-					o.n = truth(o.value.(bool))
-				} else {
-					continue
+		for n := range all { // each element by itself: a register that says whether it is there
+			count := func(err error) error {
+				if v, ok := errors.AsType[*Violation](err); ok {
+					v.Of = len(own[n]) + len(looks)
 				}
-				part = append(part, o)
+				return err
 			}
-			if !yield(question{part, judgeRegister, withoutWrites, text, nil}) {
+			if !yield(question{asRegister(n, own[n], looks, seenBy[n]), judgeRegister, withoutWrites, text, count}) {
 				return
 			}
 		}
-		if looks == 0 || len(all) < 2 {
-			return
+		if len(looks) > 0 { // all together, since some looked at several at once
+			yield(question{ops, judgeSet, withoutElements, text, nil})
 		}
-		for i := range ops { // all together, since some looked at several at once
-			if o := &ops[i]; o.kind != readAll {
-				o.n = elements.of(o.key)
-			}
-		}
-		yield(question{ops, judgeSet, withoutElements, text, nil})
 	}
+}
+
+// asRegister returns the history of element n as that of a register. Of the looks it keeps only
+// those next to an operation on the element or to a change in what they saw, since all of them for
+// each element would be quadratic. judgeSet checks the rest.
+func asRegister(n int, own, looks []*op, seenBy []int) []op {
+	var near []int
+	for _, o := range own {
+		for _, at := range []int64{o.call, o.ret} {
+			i := sort.Search(len(looks), func(i int) bool { return looks[i].call > at })
+			near = append(near, i-1, i)
+		}
+	}
+	for j, i := range seenBy {
+		if j == 0 || j == len(seenBy)-1 || seenBy[j+1]-seenBy[j-1] > 2 {
+			near = append(near, i-1, i, i+1)
+		}
+	}
+	near = append(near, len(looks)-1)
+	slices.Sort(near)
+	near = slices.DeleteFunc(slices.Compact(near), func(i int) bool { return i < 0 || i >= len(looks) })
+	part, items := make([]op, 0, len(own)+len(near)), []int{n}
+	for _, o := range own {
+		part = append(part, *o)
+		part[len(part)-1].n = truth(o.value.(bool))
+	}
+	for _, i := range near {
+		o := *looks[i]
+		_, there := slices.BinarySearch(seenBy, i)
+		o.kind, o.n, o.items = read, truth(there), items
+		part = append(part, o)
+	}
+	sortByCall(part)
+	return part
 }
 
 func truth(b bool) int {
@@ -149,41 +182,39 @@ func list[E any](o *op, all []E) string {
 	return fmt.Sprintf("%d, among them [%s]", len(value), strings.Join(items, " "))
 }
 
-// judgeSet judges a set of which clients saw all elements at once. A state has a bit for
+// judgeSet judges a set of which clients saw all elements at once. A state has a cell for
 // each element.
-func judgeSet(ops []op, effort *int) (verdict, []op) {
+func judgeSet(ops []op, effort *budget) (verdict, []op) {
 	size := 0
+	saw := map[int]hash{}     // by operation
+	present := map[int]bool{} // the elements that a client saw
 	for _, o := range ops {
-		size = max(size, o.n/8+1)
-		for _, n := range o.items {
-			size = max(size, n/8+1)
+		size = max(size, o.n+1)
+		if o.kind == read && o.value.(bool) {
+			present[o.n] = true
 		}
-	}
-	bits := func(items []int) string {
-		b := make([]byte, size)
-		for _, n := range items {
-			b[n/8] |= 1 << (n % 8)
-		}
-		return string(b)
-	}
-	seen := map[int]string{}
-	for _, o := range ops {
 		if o.kind == readAll {
-			seen[o.id] = bits(o.items)
+			var h hash
+			for _, n := range o.items {
+				h.toggle(n, 1)
+				present[n] = true
+			}
+			saw[o.id] = h
 		}
 	}
-	return search(ops, effort, bits(nil), func(state string, o *op) (string, bool) {
-		if o.kind == readAll {
-			return state, state == seen[o.id]
+	ops = slices.DeleteFunc(slices.Clone(ops), func(o op) bool {
+		return o.outcome == unknown && o.value.(bool) && !present[o.n] // it explains nothing
+	})
+	return search(ops, effort, model{size, func(s *state, o *op) bool {
+		switch o.kind {
+		case readAll:
+			return s.hash == saw[o.id]
+		case read:
+			return s.get(o.n) == truth(o.value.(bool))
 		}
-		there := state[o.n/8]>>(o.n%8)&1 == 1
-		if o.kind == read || there == o.value.(bool) {
-			return state, there == o.value.(bool)
-		}
-		b := []byte(state)
-		b[o.n/8] ^= 1 << (o.n % 8)
-		return string(b), true
-	}, hashText), nil
+		s.set(o.n, truth(o.value.(bool)))
+		return true
+	}}), nil
 }
 
 // withoutElements leaves out operations. With one that changes something goes all that is

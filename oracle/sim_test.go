@@ -130,3 +130,20 @@ func TestViolationInAWorld(t *testing.T) {
 		}
 	}, dst.Twice())
 }
+
+// A long history with deletes is decided within a world too.
+func TestLongHistoryInAWorld(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		r := oracle.NewRegister(0)
+		for i := range 15000 {
+			value := i * min(i%10, 1)
+			written := r.Write(value, ok)
+			if _, err := r.Read(is(value, written)); err != nil {
+				w.Fatalf("%v", err)
+			}
+		}
+		if err := r.Check(); err != nil {
+			w.Failf("%v", err)
+		}
+	}, dst.Seeds(1), dst.Twice())
+}

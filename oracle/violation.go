@@ -1,7 +1,6 @@
 package oracle
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -29,7 +28,11 @@ func (v *Violation) Error() string {
 	if v.Why != "" {
 		b.WriteString(" (" + v.Why + ")")
 	}
-	for _, o := range v.Ops {
+	shown := v.Ops
+	if more := len(shown) - readable; more > 1 {
+		shown = slices.Concat(shown[:readable/2], []string{fmt.Sprintf("… %d more", more)}, shown[more+readable/2:])
+	}
+	for _, o := range shown {
 		b.WriteString("\n    " + o)
 	}
 	switch left := v.Of - len(v.Ops); {
@@ -53,7 +56,7 @@ func (u *Undecided) Error() string {
 type question struct {
 	ops     []op
 	judge   judge
-	without func(ops []op, gone func(*op) bool) []op // see shrink
+	without func(ops []op, gone func(*op) bool) []op // must not make a right history wrong
 	text    func(*op) string
 
 	say func(err error) error // finds better words for what is wrong, if it is not nil
@@ -61,19 +64,20 @@ type question struct {
 
 // answer returns nil if there is such an order, or what is wrong, in words.
 func (q question) answer() error {
-	effort := searchEffort
+	effort := budget{steps: searchEffort + effortPerOp*len(q.ops)}
 	v, core := q.judge(q.ops, &effort)
 	if v == right {
 		return nil
 	}
-	if v == undecided {
-		core = part(q.ops, q.judge, q.without)
-	} else if core == nil {
+	if v == undecided || core == nil && effort.stuck > 0 && len(q.ops) > readable {
+		core = q.part(effort.stuck)
+	}
+	if v == wrong && core == nil {
 		core = q.ops
 	}
 	err := error(&Undecided{len(q.ops)})
 	if core != nil {
-		err = violation(shrink(core, q.judge, q.without), len(q.ops), q.text, "")
+		err = violation(q.shrink(core), len(q.ops), q.text, "")
 	}
 	if q.say != nil {
 		return q.say(err)
@@ -82,7 +86,7 @@ func (q question) answer() error {
 }
 
 func violation(ops []op, of int, text func(*op) string, why string) *Violation {
-	slices.SortFunc(ops, func(a, b op) int { return cmp.Compare(a.call, b.call) })
+	sortByCall(ops)
 	v := &Violation{Of: of, Why: why, core: ops}
 	wide := 0
 	for _, o := range ops {
