@@ -38,6 +38,9 @@ var (
 )
 
 func TestStd(t *testing.T) {
+	if testing.Short() {
+		t.Skip("-short: analyzes much of the standard library")
+	}
 	pkgs, err := packages.Load(&packages.Config{Mode: packages.LoadAllSyntax}, pure...)
 	if err != nil {
 		t.Fatal(err)

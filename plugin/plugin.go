@@ -14,6 +14,7 @@ import (
 	"golang.org/x/tools/go/analysis"
 
 	"github.com/dstkit/dst/passes"
+	"github.com/dstkit/dst/passes/ignore"
 )
 
 func init() { register.Plugin("dstvet", New) }
@@ -40,7 +41,11 @@ func New(conf any) (register.LinterPlugin, error) {
 	}
 	l := &linter{passes.All()}
 	for _, name := range s.Disable {
-		i := slices.IndexFunc(l.analyzers, func(a *analysis.Analyzer) bool { return a.Name == name })
+		named := func(a *analysis.Analyzer) bool { return a.Name == name }
+		if slices.ContainsFunc(ignore.Retired, named) {
+			continue
+		}
+		i := slices.IndexFunc(l.analyzers, named)
 		if i < 0 {
 			return nil, fmt.Errorf("dstvet: the setting disable names %q, which is no analyzer, or named twice", name)
 		}

@@ -19,6 +19,7 @@
 //	-diff      print the suggested fixes as a diff
 //
 // The exit code is 0 when nothing was found, 3 when something was, 1 when a package
-// cannot be analysed, 2 for wrong usage. With -json and -sarif findings do not count; with
+// cannot be analysed or a pattern matches none, 2 for wrong usage.
+// With -json and -sarif findings do not count; with
 // -diff, 1 says that the diff is not empty. Under go vet, its exit codes hold.
 package main

@@ -48,7 +48,8 @@ func main() {
 	args := os.Args[1:]
 	if isProtocol(args) {
 		passes.AddFlags(flag.CommandLine)
-		unitchecker.Main(forUnit(args)...) //dst:ignore wallclock,escape its debug log
+		flag.String("cachekey", "", "keep cached results apart from those of runs with another `key`")
+		unitchecker.Main(withRetired(forUnit(args))...) //dst:ignore wallclock,escape its debug log
 		return
 	}
 	os.Exit(run(args, os.Stdout, os.Stderr))
@@ -138,6 +139,13 @@ func run(args []string, stdout, stderr io.Writer) int {
 		dir, q.rest = q.rest[:n], q.rest[n:]
 		vet = slices.Concat(vet[:1], dir, vet[1:])
 	}
+	warnRetired(q.rest, stderr)
+	selected := selectPackages(dir, q.rest)
+	if len(selected.unmatched) > 0 {
+		fmt.Fprintf(stderr, "dstvet: no packages match %s: check the path and the build tags\n", strings.Join(selected.unmatched, ", "))
+		return exitError
+	}
+	vet = append(vet, selected.cacheFlags()...)
 	if q.fix || q.diff {
 		vet = append(vet, "-fix")
 		if q.diff {
@@ -152,7 +160,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "dstvet: cannot read what go vet printed: %v\n", err)
 		return exitError
 	}
-	found.keepSelected(dir, q.rest)
+	found.keepSelected(selected.paths)
 	for _, e := range found.errors {
 		fmt.Fprintf(stderr, "dstvet: %s\n", e)
 		code = max(code, exitError)
@@ -161,6 +169,9 @@ func run(args []string, stdout, stderr io.Writer) int {
 	case q.json:
 		err = found.printJSON(stdout)
 	case q.sarif:
+		if code != 0 && len(found.errors) == 0 {
+			found.errors = append(found.errors, "go vet failed: some packages were not analyzed")
+		}
 		err = found.printSARIF(stdout)
 	default:
 		err = found.printText(stdout)
@@ -204,7 +215,7 @@ func help(names []string, stdout, stderr io.Writer) int {
 	}
 	for _, name := range names {
 		i := 0
-		all := passes.All()
+		all := withRetired(passes.All())
 		for i < len(all) && all[i].Name != name {
 			i++
 		}

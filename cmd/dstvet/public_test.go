@@ -11,6 +11,9 @@ import (
 
 // TestPublic finds what is known to be wrong in a public module: one seed, many crash images.
 func TestPublic(t *testing.T) {
+	if testing.Short() {
+		t.Skip("-short: downloads and analyzes a public module")
+	}
 	const want = "mem_fs.go:703:3: the order of iteration over map f.children can be seen: it draws randomness (memNode.CrashClone → rand.Rand.IntN) (mapiter)"
 	tool := filepath.Join(t.TempDir(), "dstvet")
 	if out, err := exec.Command("go", "build", "-o", tool, ".").CombinedOutput(); err != nil {

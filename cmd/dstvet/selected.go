@@ -2,33 +2,67 @@ package main
 
 import (
 	"bytes"
-	"io"
+	"crypto/sha256"
+	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/passes"
 )
 
+// A selection describes the packages that the command line names.
+type selection struct {
+	paths     []string
+	foreign   []string // those that are not in a main module
+	unmatched []string // quoted patterns, about which the go command only warns
+}
+
+var unmatchedRE = regexp.MustCompile(`(?m)^go: warning: (".*") matched no packages`)
+
+// selectPackages lists the packages. Dir is a flag -C, which comes first, and rest holds the other
+// arguments of go vet. If go list rejects them, the selection is empty, and go vet reports why.
+func selectPackages(dir, rest []string) (s selection) {
+	args := slices.Concat([]string{"list"}, dir, []string{"-e", "-find", "-f={{.ImportPath}}{{with .Module}}{{if .Main}} main{{end}}{{end}}"})
+	for i := 0; i < len(rest); i++ {
+		if rest[i] == "-c" || rest[i] == "--c" {
+			i++ // its value
+		} else if !vetFlag(rest[i]) {
+			args = append(args, rest[i])
+		}
+	}
+	var out, warnings bytes.Buffer
+	if goCommand(args, &out, &warnings) != 0 {
+		return s
+	}
+	for line := range strings.Lines(out.String()) {
+		path, main := strings.CutSuffix(strings.TrimSpace(line), " main")
+		if s.paths = append(s.paths, path); !main && path != "command-line-arguments" {
+			s.foreign = append(s.foreign, path)
+		}
+	}
+	for _, m := range unmatchedRE.FindAllStringSubmatch(warnings.String(), -1) {
+		s.unmatched = append(s.unmatched, m[1])
+	}
+	return s
+}
+
+// cacheFlags returns flags that keep go vet from reusing the empty result that it cached for a
+// foreign package as a dependency. For the main module, see [unit.takenForAll].
+func (s selection) cacheFlags() []string {
+	if len(s.foreign) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("-cachekey=%x", sha256.Sum256([]byte(strings.Join(s.foreign, " "))))}
+}
+
 // keepSelected leaves the findings of the packages that the command line names. The go
 // command prints those of others, too: what it has in its cache of a package that was
 // looked at earlier, and is now a dependency.
-//
-// Dir is a flag -C, which comes first, and rest what else go vet is told.
-func (f *findings) keepSelected(dir, rest []string) {
-	if len(f.list) == 0 {
-		return
-	}
-	args := slices.Concat([]string{"list"}, dir, []string{"-e", "-f={{.ImportPath}}"})
-	for _, a := range rest {
-		if !vetFlag(a) {
-			args = append(args, a)
-		}
-	}
-	var out bytes.Buffer
-	if goCommand(args, &out, io.Discard) != 0 {
+func (f *findings) keepSelected(selected []string) {
+	if len(selected) == 0 {
 		return // rather too many than none
 	}
-	selected := strings.Fields(out.String())
 	f.list = slices.DeleteFunc(f.list, func(d finding) bool {
 		path, _, _ := strings.Cut(d.pkg, " [") // of a package with its tests
 		return !slices.Contains(selected, path) && !slices.Contains(selected, strings.TrimSuffix(path, "_test"))
@@ -43,7 +77,7 @@ func vetFlag(arg string) bool {
 	}
 	name, _, _ = strings.Cut(strings.TrimPrefix(name, "-"), "=")
 	name, _, _ = strings.Cut(name, ".") // mapiter.sim
-	for _, a := range passes.All() {
+	for _, a := range withRetired(passes.All()) {
 		if name == a.Name {
 			return true
 		}

@@ -18,8 +18,9 @@ import (
 // A unit is the part of a go command's request that we look at: one package, with the names of its files.
 type unit struct {
 	Dir, ImportPath           string
-	ModulePath, ModuleVersion string // both are empty for std
-	VetxOnly                  bool   // a dependency, of which only facts are wanted
+	ModulePath, ModuleVersion string   // both are empty for std
+	VetxOnly                  bool     // a dependency, of which only facts are wanted
+	IgnoredFiles              []string // excluded by build constraints
 }
 
 // forUnit chooses the analyzers for a request of the go command. That most packages are dependencies, and
@@ -54,6 +55,9 @@ func (u *unit) takenForAll() bool {
 	}
 	tests, _ := filepath.Glob(filepath.Join(u.Dir, "*_test.go"))
 	return !slices.ContainsFunc(tests, func(name string) bool {
+		if first := filepath.Base(name)[0]; first == '_' || first == '.' || slices.Contains(u.IgnoredFiles, name) {
+			return false
+		}
 		f, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.PackageClauseOnly)
 		return err == nil && !strings.HasSuffix(f.Name.Name, "_test")
 	})

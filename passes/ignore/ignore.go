@@ -3,6 +3,7 @@ package ignore
 import (
 	_ "embed"
 	"fmt"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/analysis"
@@ -54,14 +55,14 @@ func run(pass *analysis.Pass) (any, error) {
 		}
 		var unknown, unused []string
 		for _, n := range d.Names {
-			if !known[n] {
+			if !known[n] && !retired(n) {
 				unknown = append(unknown, n)
 			}
 		}
 		if msg == "" && len(unknown) > 0 {
 			msg = fmt.Sprintf("//dst:ignore names %s, which is no analyzer of dstvet: expected one of %s", strings.Join(unknown, ", "), strings.Join(names, ", "))
 		}
-		if unused = idx.Unused(d); msg == "" && len(unused) > 0 {
+		if unused = slices.DeleteFunc(idx.Unused(d), retired); msg == "" && len(unused) > 0 {
 			msg = fmt.Sprintf("//dst:ignore %s is of no use: nothing is found here", strings.Join(unused, ","))
 		}
 		if msg != "" {
