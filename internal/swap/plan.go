@@ -147,7 +147,15 @@ func load(dir string, patterns []string) ([]*packages.Package, error) {
 		return nil, refused
 	}
 	if len(list) == 0 {
-		return nil, fmt.Errorf("no packages match %q", patterns)
+		return nil, fmt.Errorf("no packages match %q: check the path and the build tags", strings.Join(patterns, " "))
+	}
+	for _, pattern := range patterns {
+		// The go command only warns about a wildcard that matches nothing.
+		if len(patterns) > 1 && strings.Contains(pattern, "...") {
+			if _, err := load(dir, []string{pattern}); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return list, nil
 }
@@ -209,6 +217,9 @@ func readFolder(dir string) (*folder, error) {
 		src, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
 			return nil, err
+		}
+		if err := checkFormat(filepath.Join(dir, name), src); err != nil {
+			return nil, Refusal{err.Error()}
 		}
 		f.files[name] = src
 		f.links[name] = !e.Type().IsRegular()
@@ -327,7 +338,7 @@ func (f *folder) swap(p *Plan, tag string) (used []*dropin.Package, refused []st
 		}
 		if have, ok := f.files[twin]; !ok {
 			f.change(p, twin, "write", name, made.text)
-		} else if string(have) != string(made.text) {
+		} else if !current(have, made.text) {
 			f.change(p, twin, "update", "", made.text)
 		}
 	}
