@@ -43,7 +43,7 @@ var first = template.Must(template.New("first").Funcs(template.FuncMap{
 
 // Imports are what the test of the service imports.
 func (s *service) Imports() (list []string) {
-	std := []string{"fmt", "testing", "time"}
+	std := []string{"testing", "time"}
 	if s.Hosts[0].Addr != "" {
 		std = append(std, "net")
 		if s.Network == "udp" {
