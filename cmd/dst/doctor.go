@@ -135,8 +135,11 @@ func kernel() finding {
 	text, err := os.ReadFile("/proc/sys/kernel/osrelease")
 	release := strings.TrimSpace(string(text))
 	f := finding{"kernel", "ok", "Linux " + release, ""}
+	if err != nil {
+		return finding{"kernel", "limited", "unknown version: " + err.Error(), "mount /proc"}
+	}
 	parts := strings.SplitN(release, ".", 3)
-	if err != nil || len(parts) < 3 || runtime.GOARCH != "amd64" {
+	if len(parts) < 3 || runtime.GOARCH != "amd64" {
 		return f
 	}
 	major, _ := strconv.Atoi(parts[0])
