@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"flag"
@@ -8,6 +9,8 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"path/filepath"
+	"syscall"
 	"time"
 
 	"github.com/dstkit/dst/internal/gocmd"
@@ -16,18 +19,23 @@ import (
 
 const huntHelp = `Hunt runs the tests that there are, as they are, each under many seeds: another schedule, other
 random numbers, another moment at which it begins. It lists those that fail under some, with the
-command that shows one again. The module need not know dst. The exit status is 1 if a test is flaky.
+command that shows one again. The module need not know dst.
 Packages may be those of a module that is elsewhere: dst hunt golang.org/x/sync/...@latest.
 
-	-seeds=100   of each test, at most; those whose goroutines have nothing to choose have ten
-	-time=5m     for all of it, other than building; Ctrl-C prints what there is
-	-run=REGEXP  tests that match
+	-seeds=100   seeds for each test
+	-time=5m     stop after this long, not counting builds; Ctrl-C prints the results so far
+	-run=REGEXP  tests and subtests that match, as in go test
 	-seed=42     run them under this one seed, and say all about a failure
+	-shuffle     with -seed: run a package's tests in one process, in that seed's order
 	-json        print the result for other programs
 	-sarif=FILE  write it for code scanning
 	-junit=FILE  write it as a report of tests
-	-baseline=FILE  causes in that file are known, and no reason for an exit status of 1
-	-accept      add what is found to the baseline`
+	-baseline=FILE  findings in that file are known, and do not affect the exit status
+	-accept      add what is found to the baseline
+
+The exit status is 0 if the tests ran and nothing new was found, 1 if a test is flaky or depends on
+the order, 2 for a usage error, and 3 if the hunt is incomplete: for example, a package does not
+build, no test ran, or a test fails under every seed.`
 
 func runHunt(args []string, stdout, stderr io.Writer) error {
 	flags := flag.NewFlagSet("hunt", flag.ContinueOnError)
@@ -35,56 +43,78 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 	s := hunt.Settings{Command: gocmd.Command("hunt"), Progress: stderr}
 	flags.Uint64Var(&s.Seeds, "seeds", 100, "")
 	flags.DurationVar(&s.Time, "time", 5*time.Minute, "")
-	flags.StringVar(&s.Run, "run", "", "")
+	flags.Func("run", "", func(pattern string) (err error) {
+		s.Run, err = hunt.ParseFilter(pattern)
+		return err
+	})
+	flags.BoolVar(&s.Shuffle, "shuffle", false, "")
 	seed := flags.Uint64("seed", 0, "")
 	asJSON := flags.Bool("json", false, "")
 	sarif := flags.String("sarif", "", "")
 	junit := flags.String("junit", "", "")
-	baseline := flags.String("baseline", "", "")
-	accept := flags.Bool("accept", false, "")
-	if err := flags.Parse(args); err != nil {
-		return gocmd.UsageError(fmt.Sprintf("hunt: %v; see dst help hunt", err))
+	flags.StringVar(&s.Baseline, "baseline", "", "")
+	flags.BoolVar(&s.Accept, "accept", false, "")
+	for { // flags may follow packages, as in go test
+		if err := flags.Parse(args); err != nil {
+			return gocmd.UsageError(fmt.Sprintf("hunt: %v; see dst help hunt", err))
+		}
+		if flags.NArg() == 0 {
+			break
+		}
+		s.Patterns, args = append(s.Patterns, flags.Arg(0)), flags.Args()[1:]
 	}
-	if s.Seeds == 0 || s.Time <= 0 {
-		return gocmd.UsageError("hunt: expected -seeds and -time above 0")
-	}
-	if *accept && *baseline == "" {
-		return gocmd.UsageError("hunt: -accept needs -baseline=FILE, to which it writes")
-	}
-	if s.Patterns = flags.Args(); len(s.Patterns) == 0 {
+	if len(s.Patterns) == 0 {
 		s.Patterns = []string{"."}
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	given := map[string]bool{}
+	flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
+	s.Budget = given["time"]
+	switch {
+	case s.Seeds == 0 || s.Time <= 0:
+		return gocmd.UsageError("hunt: expected -seeds and -time above 0")
+	case s.Accept && s.Baseline == "":
+		return gocmd.UsageError("hunt: -accept needs -baseline=FILE, to which it writes")
+	case s.Shuffle && !given["seed"]:
+		return gocmd.UsageError("hunt: -shuffle needs -seed; without -seed, every hunt tries several orders")
+	case given["seed"] && (*asJSON || *sarif != "" || *junit != "" || s.Accept):
+		return gocmd.UsageError("hunt: -seed prints one run as text, so it cannot be used with -json, -sarif, -junit or -accept; for a number of seeds, use -seeds")
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	one := false
-	flags.Visit(func(f *flag.Flag) { one = one || f.Name == "seed" })
-	if one {
-		failed, err := hunt.Replay(ctx, s, *seed, stdout)
-		if err == nil && failed {
-			err = gocmd.ExitCode(1)
-		}
-		return err
+	context.AfterFunc(ctx, stop) // a second signal ends the process
+	if given["seed"] {
+		status, err := hunt.Replay(ctx, s, *seed, stdout)
+		return huntExit(status, err, stderr)
 	}
-	r, err := hunt.Run(ctx, s)
-	if err != nil {
-		return err
-	}
-	if *baseline != "" {
-		err = r.Compare(*baseline, *accept)
-	}
+	r := hunt.Run(ctx, s)
+	err := errors.Join(writeReport(*sarif, r.SARIF), writeReport(*junit, r.JUnit))
 	if *asJSON {
 		err = errors.Join(err, gocmd.PrintJSON(stdout, r))
 	} else {
-		r.Print(stdout)
+		err = errors.Join(err, r.Print(stdout))
 	}
-	if *sarif != "" {
-		err = errors.Join(err, r.SARIF(*sarif))
+	return huntExit(r.Status, err, stderr)
+}
+
+// writeReport writes a report to path, unless that is empty.
+func writeReport(path string, write func(io.Writer) error) error {
+	if path == "" {
+		return nil
 	}
-	if *junit != "" {
-		err = errors.Join(err, r.JUnit(*junit))
+	var b bytes.Buffer
+	if err := errors.Join(write(&b), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
+		return err
 	}
-	if err == nil && r.New() {
-		err = gocmd.ExitCode(1)
+	return os.WriteFile(path, b.Bytes(), 0o666)
+}
+
+// huntExit prints err, which makes a clean hunt incomplete, and returns the exit status.
+func huntExit(status hunt.Status, err error, stderr io.Writer) error {
+	if err != nil {
+		fmt.Fprintf(stderr, "%s: incomplete: %v\n", program, err)
+		if status == hunt.Clean {
+			status = hunt.Incomplete
+		}
 	}
-	return err
+	return gocmd.ExitCode(status.ExitCode())
 }

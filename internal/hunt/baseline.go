@@ -3,81 +3,140 @@ package hunt
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/text"
 )
 
-var placed = regexp.MustCompile(`^(\S+\.go):(\d+): `)
-
-// locate finds the line that a finding is about, as tests name files without their folder, and gives the
-// finding an ID. That has the text of the line rather than its number, which changes with every edit above.
-func (f *Finding) locate() {
-	f.ID = f.pkg.ImportPath + ": " + number.ReplaceAllString(f.Cause, "#")
-	m := placed.FindStringSubmatch(f.Cause)
-	if m == nil {
-		f.File, f.Line = f.pkg.find(f.Tests[0].Test)
-		return
-	}
-	f.Line, _ = strconv.Atoi(m[2])
-	f.File = filepath.Join(f.pkg.Dir, m[1])
-	if _, err := os.Stat(f.File); err != nil {
-		filepath.WalkDir(f.pkg.Module.Dir, func(path string, d fs.DirEntry, err error) error {
-			if err == nil && filepath.Base(path) == m[1] {
-				f.File = path
-				return fs.SkipAll
-			}
-			return nil
-		})
-	}
-	text, err := os.ReadFile(f.File)
-	if lines := strings.Split(string(text), "\n"); err == nil && f.Line <= len(lines) {
-		f.ID = f.pkg.ImportPath + ": " + m[1] + ": " + strings.TrimSpace(lines[f.Line-1])
-	}
-	if name, err := filepath.Rel(f.pkg.Module.Dir, f.File); err == nil {
-		f.File = name
-	}
+// A baseline is a file of known findings, one per line. Lines that start with # are comments.
+//
+// An entry of version 2 is "KIND PACKAGE TEST SITE"; see [Where.Entry]. Version 1 has no version
+// line, and its entries are "PACKAGE: TEXT"; see [Finding.ID]. Such an entry can be upgraded only
+// when its failure occurs, so it is valid in version 2 as well.
+type baseline struct {
+	path  string
+	lines []string // without the version line
 }
 
-// Compare marks the findings that a baseline has: a file with an ID a line. With accept, it adds
-// the others to the file, which need not exist then.
-func (r *Result) Compare(file string, accept bool) error {
-	text, err := os.ReadFile(file)
-	if err != nil && !(accept && errors.Is(err, os.ErrNotExist)) {
-		return fmt.Errorf("cannot read the baseline, which -accept writes: %w", err)
+const (
+	baselineVersion = 2
+	versionPrefix   = "# dst hunt baseline, version "
+)
+
+var baselineLine = regexp.MustCompile(`^($|#|\S+: \S|(flaky|order|left|undecided|simulated) \S+ \S+ \S)`)
+
+// readBaseline reads a baseline. With create, the file need not exist.
+func readBaseline(path string, create bool) (*baseline, error) {
+	data, err := os.ReadFile(path)
+	if create && errors.Is(err, os.ErrNotExist) {
+		return &baseline{path, []string{"# Known findings. Remove a line when its cause is fixed."}}, nil
 	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the baseline, which -accept writes: %w", err)
+	}
+	if data, err = text.Normalize(data); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	b := &baseline{path: path}
+	for i, line := range slices.Collect(strings.Lines(string(data))) {
+		entry := canonical(line)
+		if version, ok := strings.CutPrefix(entry, versionPrefix); ok {
+			if n, err := strconv.Atoi(version); err != nil || n > baselineVersion {
+				return nil, fmt.Errorf("%s:%d: expected a baseline of version %d or older, found version %s; upgrade dst", path, i+1, baselineVersion, version)
+			}
+			continue
+		}
+		if !baselineLine.MatchString(entry) {
+			return nil, fmt.Errorf("%s:%d: expected a baseline entry as -accept writes it, found %.60q; remove the line, or start it with #", path, i+1, entry)
+		}
+		b.lines = append(b.lines, strings.TrimSuffix(line, "\n"))
+	}
+	return b, nil
+}
+
+// mark marks the findings that the baseline has, and returns a warning for each entry of version 1
+// that matches. One that matches failures on several identical lines marks none, as any may be new.
+func (b *baseline) mark(r *Result) (warnings []string) {
 	known := map[string]bool{}
-	for line := range strings.Lines(string(text)) {
-		known[strings.TrimSpace(line)] = true
+	for _, line := range b.lines {
+		known[canonical(line)] = true
 	}
-	if len(text) == 0 {
-		text = []byte("# Causes that dst hunt -baseline knows. Remove a line when it is mended.\n")
-	} else if text[len(text)-1] != '\n' {
-		text = append(text, '\n')
-	}
-	for _, list := range r.lists() {
-		for _, f := range *list {
-			if f.Known = known[f.ID]; !f.Known && accept {
-				f.Known, known[f.ID] = true, true
-				text = append(text, f.ID+"\n"...)
-			}
+	all := r.findings()
+	for _, f := range all {
+		old := known[canonical(f.ID)]
+		unique := !slices.ContainsFunc(all, func(g *Finding) bool { return g.ID == f.ID && g.site != f.site })
+		f.Known = true
+		for i := range f.Tests {
+			w := &f.Tests[i]
+			w.Known = known[w.Entry] || old && unique
+			f.Known = f.Known && w.Known
+		}
+		warning := "This old baseline entry covers any identical line in any test. Run -accept to upgrade it:"
+		if !unique {
+			warning = "This old baseline entry matches failures on several identical lines. Review them, then run -accept:"
+		}
+		if warning += "\n    " + f.ID; old && !slices.Contains(warnings, warning) {
+			warnings = append(warnings, warning)
 		}
 	}
-	if !accept {
-		return nil
-	}
-	return os.WriteFile(file, text, 0o666)
+	return warnings
 }
 
-// New reports whether tests are flaky, or depend on their order, for a cause that the baseline does not have.
-func (r *Result) New() bool {
-	for _, f := range append(r.Flaky[:len(r.Flaky):len(r.Flaky)], r.Ordered...) {
-		if !f.Known {
-			return true
+// accept adds the findings to the file. They take the place of their entries of version 1, so that
+// they stay next to the user's comments.
+func (b *baseline) accept(r *Result) error {
+	lines := slices.Clone(b.lines)
+	index := func(entry string) int {
+		return slices.IndexFunc(lines, func(line string) bool { return canonical(line) == entry })
+	}
+	upgraded := map[string]bool{}
+	for _, f := range r.findings() {
+		old := canonical(f.ID)
+		upgraded[old] = true
+		for _, w := range f.Tests {
+			if index(w.Entry) >= 0 {
+				continue
+			}
+			at := index(old)
+			if at < 0 {
+				at = len(lines)
+			}
+			lines = slices.Insert(lines, at, w.Entry)
 		}
 	}
-	return false
+	lines = slices.DeleteFunc(lines, func(line string) bool { return upgraded[canonical(line)] })
+	data := fmt.Appendf(nil, "%s%d\n%s\n", versionPrefix, baselineVersion, strings.Join(lines, "\n"))
+	if err := replaceFile(b.path, data); err != nil {
+		return fmt.Errorf("cannot write the baseline: %w", err)
+	}
+	b.lines = lines
+	return nil
+}
+
+// replaceFile writes a file so that a failed write leaves its old contents.
+func replaceFile(path string, data []byte) error {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() {
+		return os.WriteFile(path, data, 0o666) // there are no contents to lose
+	}
+	if path, err = filepath.EvalSymlinks(path); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(filepath.Dir(path), ".baseline-")
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(data)
+	if err = errors.Join(err, f.Chmod(info.Mode()), f.Sync(), f.Close()); err == nil {
+		err = os.Rename(f.Name(), path)
+	}
+	if err != nil {
+		return errors.Join(err, os.Remove(f.Name()))
+	}
+	return nil
 }

@@ -3,18 +3,19 @@ package hunt
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/link"
+	"github.com/dstkit/dst/internal/sarif"
 	"github.com/dstkit/dst/internal/seam"
 )
 
@@ -31,20 +32,23 @@ type builder struct {
 	overlay   *link.Overlay
 }
 
-// A pkg is a package with tests, as go list has it.
+// A pkg is a package with tests or with an error, as go list has it.
 type pkg struct {
 	ImportPath, Name, Dir     string
 	TestGoFiles, XTestGoFiles []string
 	Module                    *struct{ Dir string }
-	arg                       string // names it on the command line
+	Error                     *listError
+	DepsErrors                []*listError
+	root                      sarif.Root // of its repository
+	arg                       string     // names it on the command line
 	binary                    string
 }
 
+// A listError is why go list cannot load or compile a package.
+type listError struct{ Pos, Err string }
+
 // open prepares to build what s names, and returns the packages. The builder is to be closed.
 func open(s Settings) (*builder, []*pkg, error) {
-	if _, err := regexp.Compile(s.Run); err != nil {
-		return nil, nil, fmt.Errorf("expected a regular expression, found -run %s: %w", s.Run, err)
-	}
 	dir, err := os.MkdirTemp("", "dst-hunt-")
 	if err != nil {
 		return nil, nil, err
@@ -139,9 +143,9 @@ func (b *builder) outside(dir string) (string, error) {
 	return to, nil
 }
 
-// packages returns the packages with tests that patterns name.
-func (b *builder) packages(patterns []string) (list []*pkg, err error) {
-	out, err := b.simulated("list", append([]string{"-json=ImportPath,Name,Dir,TestGoFiles,XTestGoFiles,Module"}, patterns...)...)
+// list returns the packages that args name, including broken ones.
+func (b *builder) list(args ...string) (list []*pkg, err error) {
+	out, err := b.simulated("list", append([]string{"-e", "-json=ImportPath,Name,Dir,TestGoFiles,XTestGoFiles,Module,Error,DepsErrors"}, args...)...)
 	if err != nil {
 		return nil, err
 	}
@@ -150,8 +154,29 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 		if err := d.Decode(p); err != nil {
 			return nil, err
 		}
+		if p.Error == nil && len(p.DepsErrors) > 0 {
+			p.Error = p.DepsErrors[0]
+		}
+		list = append(list, p)
+	}
+	return list, nil
+}
+
+// packages returns the packages that patterns name, except for those that compile and have no tests.
+func (b *builder) packages(patterns []string) (list []*pkg, err error) {
+	all, err := b.list(append([]string{"--"}, patterns...)...)
+	if err != nil {
+		return nil, err
+	}
+	var untested []string
+	for _, p := range all {
+		if p.Error != nil {
+			list = append(list, p)
+			continue
+		}
 		tests := append(p.TestGoFiles, p.XTestGoFiles...)
 		if len(tests) == 0 {
+			untested = append(untested, p.ImportPath)
 			continue
 		}
 		if p.ImportPath == gocmd.Module || strings.HasPrefix(p.ImportPath, gocmd.Module+"/") {
@@ -169,7 +194,17 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 			return nil, err
 		}
 		p.arg = p.ImportPath + b.version
+		if p.root = sarif.Root(b.work); b.work == "" {
+			p.root = sarif.Repository(p.Module.Dir)
+		}
 		list = append(list, p)
+	}
+	if len(untested) > 0 {
+		compiled, err := b.list(append([]string{"-export"}, untested...)...)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, slices.DeleteFunc(compiled, func(p *pkg) bool { return p.Error == nil })...)
 	}
 	if len(list) == 0 {
 		return nil, fmt.Errorf("expected packages with tests, found none in %s", strings.Join(patterns, " "))
@@ -179,7 +214,11 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 
 // build builds the tests of a package.
 func (b *builder) build(p *pkg) error {
-	p.binary = filepath.Join(b.dir, strings.ReplaceAll(p.ImportPath, "/", "-")+".test")
+	if e := p.Error; e != nil {
+		return errors.New(strings.TrimPrefix(e.Pos+": "+e.Err, ": "))
+	}
+	// The binaries of a/b and a-b have the same name, so each has its own directory.
+	p.binary = filepath.Join(b.dir, "bin", filepath.FromSlash(p.ImportPath), strings.ReplaceAll(p.ImportPath, "/", "-")+".test")
 	args := append([]string{"-c", "-o", p.binary, "-gcflags=" + gocmd.Module + "/...=-lang=" + b.lang}, link.Flags...)
 	_, err := b.simulated("test", append(args, p.ImportPath)...)
 	return err
@@ -190,7 +229,8 @@ func (b *builder) simulated(verb string, args ...string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	cmd, err := gocmd.Simulated(b.toolchain, b.tree, verb, slices.Concat(b.args, []string{"-overlay=" + overlay}, args)...)
+	// Failures and leaks are attributed to the module by the full paths in their stacks.
+	cmd, err := gocmd.Simulated(b.toolchain, b.tree, verb, slices.Concat(b.args, []string{"-overlay=" + overlay, "-trimpath=false"}, args)...)
 	if err != nil {
 		return "", err
 	}

@@ -53,7 +53,7 @@ func (b *builder) fetch(patterns []string) ([]string, error) {
 }
 
 // A download is what go mod download -json says of a module.
-type download struct{ Path, Version, Dir, GoMod string }
+type download struct{ Path, Version, Dir, GoMod, Error string }
 
 // download finds the module that a package is in: the longest path that is one.
 func (b *builder) download(pkg, version string) (m download, err error) {
@@ -65,6 +65,9 @@ func (b *builder) download(pkg, version string) (m download, err error) {
 		}
 		if first == nil {
 			first = err
+			if failed := (download{}); json.Unmarshal([]byte(out), &failed) == nil && failed.Error != "" {
+				first = errors.New(failed.Error) // with -json, it is not on standard error
+			}
 		}
 	}
 	return m, fmt.Errorf("cannot find a module with %s@%s: %w", pkg, version, first)

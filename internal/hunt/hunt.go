@@ -7,17 +7,20 @@ import (
 	"io"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 )
 
 // Settings say what to hunt for, and for how long.
 type Settings struct {
-	Patterns []string      // of packages
-	Run      string        // only tests that match
+	Patterns []string // of packages
+	Run      Filter
 	Seeds    uint64        // of each test, at most
 	Time     time.Duration // for all that is not building
+	Budget   bool          // the user chose Time, so a test that it cuts short after its first seeds is complete
+	Baseline string        // the file of known findings, or ""
+	Accept   bool          // add the findings to the baseline
+	Shuffle  bool          // Replay runs the tests of a package together, in the seed's order
 	Command  string        // how the user called for the hunt, without flags
 	Progress io.Writer
 }
@@ -26,25 +29,31 @@ type Settings struct {
 type Test struct {
 	pkg      *pkg
 	name     string
+	pattern  string // of -run, for this test and its selected subtests
 	passed   int
 	skipped  int
 	failed   []*seed
 	left     map[string]*seed // where goroutines were left waiting: the first seed
 	lefts    map[string]int   // and under how many,
 	looked   int              // of those whose test came to its end
-	forced   bool             // its goroutines have no choice of who runs next
 	lost     string           // why it did not run under all seeds
 	over     bool
 	last     uint64          // seed that it had
 	stuck    int             // rounds in which it had none
 	replayed map[string]bool // of failures that were run again: whether they came again
+
+	failsInGroup bool
 }
 
 func (t *Test) ran() int { return t.passed + t.skipped + len(t.failed) }
 
-// first is how many seeds every test has: what fails under all of them fails in simulation, and
-// a test whose goroutines run in the same order under all of them needs no others.
-// Package inhost leaves these seeds undisturbed.
+// failsFor reports whether the test has failed for a cause.
+func (t *Test) failsFor(c string) bool {
+	return slices.ContainsFunc(t.failed, func(s *seed) bool { return cause(s.failure) == c })
+}
+
+// first is the number of seeds in the first round. A test that runs out of time before it has had
+// them makes any hunt incomplete.
 const first = 10
 
 // shortest is the least real time that a test gets in a round, and longest what it has for
@@ -54,75 +63,97 @@ const (
 	longest  = time.Minute
 )
 
-// Run builds and runs the tests, until ctx ends or time is up.
-func Run(ctx context.Context, s Settings) (*Result, error) {
-	b, packages, err := open(s)
-	if err != nil {
-		return nil, err
+// Run builds and runs the tests, until ctx ends or time is up. Errors make the result incomplete,
+// so that they reach every report.
+func Run(ctx context.Context, s Settings) *Result {
+	r := &Result{settings: s, Incomplete: []Omission{}}
+	if err := r.run(ctx); err != nil {
+		r.omit(Omission{Reason: setupFailed, Message: err.Error()})
 	}
-	defer b.close()
-	return b.hunt(ctx, s, packages), nil
-}
-
-// hunt is Run for packages that are known.
-//
-//dst:ignore wallclock the hunt lasts for some real time
-func (b *builder) hunt(ctx context.Context, s Settings, packages []*pkg) *Result {
-	r := &Result{settings: s, packages: len(packages)}
-	for i, p := range packages {
-		fmt.Fprintf(s.Progress, "building %s (%d of %d)\n", p.ImportPath, i+1, len(packages))
-		names, err := []string(nil), b.build(p)
-		if err == nil {
-			names, err = p.tests(s.Run)
-		}
-		if err != nil {
-			r.Unbuilt = append(r.Unbuilt, err.Error())
-		}
-		for _, name := range names {
-			r.tests = append(r.tests, &Test{pkg: p, name: name, replayed: map[string]bool{}, left: map[string]*seed{}, lefts: map[string]int{}})
-		}
-		if ctx.Err() != nil {
-			break
-		}
-	}
-	began := time.Now()
-	ctx, cancel := context.WithTimeout(ctx, s.Time)
-	defer cancel()
-	for to := min(first, s.Seeds); ctx.Err() == nil; to = min(2*to, s.Seeds) {
-		left := r.left()
-		if len(left) == 0 {
-			break
-		}
-		spare := s.Time - time.Since(began)
-		fmt.Fprintf(s.Progress, "up to seed %d of %d tests; %d tests have failed under some; %v left\n", to, len(left), r.suspects(), spare.Round(time.Second))
-		// One that is slow goes on in the next round, when there may be more time for it.
-		limit := max(shortest, spare*time.Duration(runtime.GOMAXPROCS(0))/time.Duration(2*len(left)))
-		each(left, func(t *Test) { t.round(ctx, b.dir, to, s.Seeds, limit) })
-	}
-	// What was found is run again though time is up: it takes little.
-	again, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(longest, s.Time))
-	defer cancel()
-	each(r.tests, func(t *Test) { t.replay(again, b.dir) })
-	r.judge()
-	for _, p := range packages {
-		if r.shuffle(again, b.dir, p); again.Err() != nil {
-			break
-		}
-	}
-	r.Totals.Seconds = time.Since(began).Seconds()
-	for _, list := range r.lists() {
-		for _, f := range *list {
-			f.locate()
-		}
-	}
+	r.conclude()
 	return r
 }
 
-// each calls f with all tests, as many at a time as there are processors.
-func each(tests []*Test, f func(*Test)) {
+func (r *Result) run(ctx context.Context) (err error) {
+	s := r.settings
+	known := new(baseline)
+	if s.Baseline != "" {
+		if known, err = readBaseline(s.Baseline, s.Accept); err != nil {
+			return err
+		}
+	}
+	b, packages, err := open(s)
+	if err != nil {
+		return err
+	}
+	defer b.close()
+	r.hunt(ctx, b, packages)
+	if s.Accept {
+		err = known.accept(r)
+	}
+	r.warnings = known.mark(r)
+	return err
+}
+
+// hunt builds the packages and runs their tests.
+//
+//dst:ignore wallclock the hunt lasts for some real time
+func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) {
+	s := r.settings
+	r.packages = len(packages)
+	for i, p := range packages {
+		if ctx.Err() != nil {
+			break
+		}
+		fmt.Fprintf(s.Progress, "building %s (%d of %d)\n", p.ImportPath, i+1, len(packages))
+		tests, err := b.tests(ctx, p, s.Run)
+		if err != nil {
+			r.omit(Omission{Reason: notBuilt, Package: p.ImportPath, Message: err.Error()})
+		}
+		r.tests = append(r.tests, tests...)
+		if len(tests) > 1 {
+			r.groups = append(r.groups, &group{pkg: p})
+		}
+	}
+	began := time.Now()
+	r.rounds(ctx, b.dir)
+	if ctx.Err() != nil {
+		r.omit(Omission{Reason: interrupted, Message: "the hunt was interrupted"})
+	}
+	// What was found is run again though time is up: it takes little.
+	each(r.tests, func(t *Test) { t.replay(context.WithoutCancel(ctx), b.dir) })
+	r.judge()
+	r.Totals.Seconds = time.Since(began).Seconds()
+	r.locate()
+}
+
+// rounds doubles the seeds of every test until all have run or time is up.
+//
+//dst:ignore wallclock the hunt lasts for some real time
+func (r *Result) rounds(ctx context.Context, dir string) {
+	s := r.settings
+	end := time.Now().Add(s.Time)
+	ctx, cancel := context.WithDeadline(ctx, end)
+	defer cancel()
+	for to := min(first, s.Seeds); ctx.Err() == nil; to += min(to, s.Seeds-to) {
+		left := r.left()
+		if len(left) == 0 {
+			return
+		}
+		spare := time.Until(end)
+		fmt.Fprintf(s.Progress, "up to seed %d of %s; %d flaky so far; %v left\n", to, count(len(left), "test"), r.suspects(), spare.Round(time.Second))
+		// One that is slow goes on in the next round, when there may be more time for it.
+		limit := max(shortest, spare*time.Duration(runtime.GOMAXPROCS(0))/time.Duration(2*len(left)))
+		each(left, func(t *Test) { t.round(ctx, dir, to, s.Seeds, limit) })
+		each(r.groups, func(g *group) { g.shuffle(ctx, dir, r.tests) })
+	}
+}
+
+// each calls f with all items, as many at a time as there are processors.
+func each[T any](items []T, f func(T)) {
 	var wg sync.WaitGroup
 	turns := make(chan bool, runtime.GOMAXPROCS(0)) //dst:ignore escape a command, outside of worlds
-	for _, t := range tests {
+	for _, t := range items {
 		turns <- true
 		wg.Go(func() {
 			defer func() { <-turns }()
@@ -138,9 +169,9 @@ func (t *Test) round(ctx context.Context, dir string, to, all uint64, limit time
 	if ctx.Err() != nil || t.last >= to {
 		return
 	}
-	from := t.last + 1
-	seeds, err := t.pkg.run(ctx, dir, t.name, fmt.Sprintf("%d-%d", from, to), from == 1, limit)
-	paths := map[string]bool{}
+	turn, cancel := context.WithTimeout(ctx, limit) //dst:ignore wallclock a command, outside of worlds
+	defer cancel()
+	seeds, err := t.pkg.run(turn, dir, t.pattern, t.last+1, to)
 	for _, s := range seeds {
 		switch {
 		case s.failure != "":
@@ -161,14 +192,13 @@ func (t *Test) round(ctx context.Context, dir string, to, all uint64, limit time
 				t.left[l] = s
 			}
 		}
-		paths[s.path] = true
 		t.last = s.number
 	}
 	t.lost = ""
 	switch {
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+	case timedOut(err):
 		t.lost = outOfTime
-		if len(seeds) == 0 {
+		if len(seeds) == 0 && ctx.Err() == nil {
 			t.stuck++
 			if t.over = t.stuck > patience; t.over {
 				t.lost = fmt.Sprintf("a seed takes more than %v", limit.Round(time.Second))
@@ -179,11 +209,17 @@ func (t *Test) round(ctx context.Context, dir string, to, all uint64, limit time
 		t.lost, t.over = err.Error(), true
 		return
 	}
-	t.forced = from == 1 && to > 1 && len(paths) == 1 && t.passed > 0 && len(t.failed) == 0
-	t.over = t.forced || t.passed == 0 || t.last == all
+	// A crash or an exhausted resource limit ends the process and may take gigabytes. If every
+	// seed so far has done that, more of them would only load the machine.
+	runaway := len(t.failed) == t.ran() && !slices.ContainsFunc(t.failed, func(s *seed) bool { return !s.final })
+	t.over = runaway || t.last == all
 }
 
-const outOfTime = "there was no more time"
+const outOfTime = "out of time (see -time)"
+
+func timedOut(err error) bool {
+	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+}
 
 // patience is how many rounds a test may have without coming to the end of a seed.
 const patience = 2
@@ -196,22 +232,18 @@ func (t *Test) replay(ctx context.Context, dir string) {
 	if t.passed == 0 {
 		return
 	}
-	var again []string
-	of, want := map[string]int{}, map[uint64]string{}
+	ctx, cancel := context.WithTimeout(ctx, longest) //dst:ignore wallclock a command, outside of worlds
+	defer cancel()
+	tried := map[string]int{}
 	for _, s := range t.failed {
-		if c := cause(s.failure); of[c] < replays {
-			of[c]++
-			again = append(again, fmt.Sprintf("%d-%d", s.number, s.number)) // one number would be how many
-			want[s.number] = c
+		c := cause(s.failure)
+		if tried[c]++; t.replayed[c] || tried[c] > replays {
+			continue
 		}
-	}
-	if len(again) == 0 {
-		return
-	}
-	seeds, _ := t.pkg.run(ctx, dir, t.name, strings.Join(again, ","), false, longest) // what is missing did not come again
-	for _, s := range seeds {
-		if c := cause(s.failure); s.failure != "" && c == want[s.number] {
-			t.replayed[c] = true
+		var err error
+		if t.replayed[c], err = t.pkg.reproduces(ctx, dir, t.pattern, s); err != nil {
+			t.lost = fmt.Sprintf("cannot run seed %d again: %v", s.number, err)
+			return
 		}
 	}
 }

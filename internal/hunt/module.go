@@ -53,6 +53,8 @@ func (b *builder) module(toolkit string) error {
 		if err != nil {
 			return err
 		}
+	} else if errors.Is(err, os.ErrPermission) {
+		return err
 	} else if err := errors.Join(copyFile(file, env.GOMOD), copyFile(filepath.Join(b.dir, "go.sum"), strings.TrimSuffix(env.GOMOD, ".mod")+".sum")); err != nil {
 		return err
 	}

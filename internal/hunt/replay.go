@@ -3,6 +3,7 @@ package hunt
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -10,73 +11,101 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/text"
 )
 
 var (
-	rerunLine     = regexp.MustCompile(`^.*\brerun: `)
-	frameworkLine = regexp.MustCompile(`^\s*(=== RUN|=== NAME|--- FAIL:|--- PASS:) +InHost|^(PASS|FAIL)$|^hunt: seed=`)
-	ownPlace      = regexp.MustCompile(`\b(report|run|explain|inhost)\.go:\d+: `) // the toolkit's
+	rerunLine     = regexp.MustCompile(`^\s*rerun: `)
+	frameworkLine = regexp.MustCompile(`^\s*(=== RUN|=== NAME|--- FAIL:|--- PASS:|--- SKIP:) +InHost|^(PASS|FAIL)$|^hunt: seed=|^dst: .*\(DST_PART=1/1\)`)
+	ownPlace      = regexp.MustCompile(`^(\s*)(?:report|run|explain)\.go:\d+: |(\s)inhost\.go:\d+: `) // the toolkit's
 )
 
 // Replay runs the tests that match under one seed, and shows all that the toolkit has to say of
-// a failure. It reports whether there was one.
-func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (failed bool, err error) {
+// a failure. The error lists the work that was not done.
+func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, error) {
 	b, packages, err := open(s)
 	if err != nil {
-		return false, err
+		return Incomplete, err
 	}
 	defer b.close()
-	found := false
+	var errs []error
+	outcomes := map[Status]bool{}
 	for _, p := range packages {
-		if err := b.build(p); err != nil {
-			return false, err
+		tests, err := b.tests(ctx, p, s.Run)
+		errs = append(errs, err)
+		if s.Shuffle && len(tests) > 0 {
+			tests = []*Test{{pkg: p, name: count(len(tests), "test") + " in shuffled order", pattern: union(tests)}}
 		}
-		names, err := p.tests(s.Run)
-		if err != nil {
-			return false, err
-		}
-		for _, name := range names {
-			found = true
-			bad, err := p.show(ctx, s, name, seed, w)
-			if err != nil {
-				return false, err
+		for _, t := range tests {
+			status, err := t.show(ctx, s, seed, w)
+			if ctx.Err() != nil {
+				return Incomplete, errors.New("interrupted")
 			}
-			failed = failed || bad
+			outcomes[status], errs = true, append(errs, err)
 		}
 	}
-	if !found {
-		return false, fmt.Errorf("expected a test that matches %s, found none", s.Run)
+	if err = errors.Join(errs...); err != nil {
+		err = errors.New(text.Printable(plain(err.Error())))
 	}
-	return failed, nil
+	switch {
+	case outcomes[Failed]:
+		return Failed, err
+	case err != nil:
+		return Incomplete, err
+	case outcomes[Clean]:
+		return Clean, nil
+	case outcomes[Incomplete]:
+		return Incomplete, errors.New(allSkipped)
+	}
+	return Incomplete, errors.New(noMatch)
 }
 
-// show runs a test under one seed, for people.
-func (p *pkg) show(ctx context.Context, s Settings, test string, seed uint64, w io.Writer) (failed bool, err error) {
-	cmd := p.command(ctx, test, fmt.Sprintf("DST_SEED=%d", seed), "DST_V=2")
+// rerun returns the command that shows the tests that match a pattern under one seed.
+func (p *pkg) rerun(command, pattern string, seed uint64) string {
+	return fmt.Sprintf("%s -run %s -seed %d %s", command, rerun.Word(pattern), seed, rerun.Word(p.arg))
+}
+
+// show runs a test under one seed, for people. A test that is skipped is incomplete.
+func (t *Test) show(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, error) {
+	env := []string{fmt.Sprintf("DST_SEED=%d", seed), "DST_V=2", "DST_RECORD=none"}
+	for _, name := range []string{"DST_EVENTS", "DST_PCAP", "DST_SHRINK"} { // they do not change the outcome
+		env = append(env, name+"="+os.Getenv(name))
+	}
+	if s.Shuffle {
+		env, s.Command = append(env, shuffled), s.Command+" -shuffle"
+	}
+	cmd := t.pkg.command(ctx, t.pattern, env...)
 	out, err := cmd.StdoutPipe()
 	if err != nil {
-		return false, err
+		return Incomplete, err
 	}
-	cmd.Stderr = os.Stderr
-	fmt.Fprintf(w, "%s (%s), seed %d\n", test, p.ImportPath, seed)
+	cmd.Stderr = cmd.Stdout
+	fmt.Fprintf(w, "%s (%s), seed %d\n", t.name, t.pkg.ImportPath, seed)
 	if err := cmd.Start(); err != nil { //dst:ignore escape each test is a process
-		return false, err
+		return Incomplete, err
 	}
-	again := fmt.Sprintf("%s -run %s -seed %d %s", s.Command, rerun.Word("^"+test+"$"), seed, p.arg)
+	again := t.pkg.rerun(s.Command, t.pattern, seed)
+	status := Incomplete
 	blank := false
 	for lines := bufio.NewReader(out); ; {
 		line, err := lines.ReadString('\n')
 		line = plain(strings.TrimSuffix(line, "\n"))
+		if m := seedLine.FindStringSubmatch(line); m != nil && m[2] == "ok" {
+			status = Clean
+		}
 		if m := rerunLine.FindString(line); m != "" {
 			line = m + again
 		}
 		if !frameworkLine.MatchString(line) && !strings.Contains(line, "-dst.seeds=kept") && (err == nil && !blank || line != "") {
 			blank = line == ""
-			fmt.Fprintln(w, ownPlace.ReplaceAllString(line, ""))
+			fmt.Fprintln(w, text.Printable(ownPlace.ReplaceAllString(line, "$1$2")))
 		}
 		if err != nil {
 			break
 		}
 	}
-	return cmd.Wait() != nil, ctx.Err()
+	if cmd.Wait() != nil {
+		status = Failed
+	}
+	return status, nil
 }

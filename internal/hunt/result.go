@@ -9,15 +9,21 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
 // A Result is what a hunt has found.
 type Result struct {
-	settings Settings
-	packages int
-	tests    []*Test
+	settings  Settings
+	packages  int
+	tests     []*Test
+	groups    []*group
+	shortened int      // tests whose seeds the user's time budget cut short
+	warnings  []string // about the baseline
+
+	Status     Status     `json:"status"`
+	Incomplete []Omission `json:"incomplete"`
 
 	Flaky     []*Finding `json:"flaky"`     // fail under some seeds, and again when those are run again
 	Ordered   []*Finding `json:"ordered"`   // fail only after other tests
@@ -31,13 +37,14 @@ type Result struct {
 
 // Totals count tests by what became of them.
 type Totals struct {
-	Packages int     `json:"packages"`
-	Tests    int     `json:"tests"`
-	Clean    int     `json:"clean"`
-	Forced   int     `json:"forced"` // of the clean: nothing to choose
-	Skipped  int     `json:"skipped"`
-	Seeds    int     `json:"seeds"`
-	Seconds  float64 `json:"seconds"`
+	Packages   int     `json:"packages"`
+	Tests      int     `json:"tests"`
+	Clean      int     `json:"clean"`
+	Forced     int     `json:"forced"` // always 0; kept for programs that read it
+	Skipped    int     `json:"skipped"`
+	Unfinished int     `json:"unfinished"`
+	Seeds      int     `json:"seeds"`
+	Seconds    float64 `json:"seconds"`
 }
 
 // A Finding is a cause for which tests fail.
@@ -45,11 +52,12 @@ type Finding struct {
 	Cause string   `json:"cause"` // its first failure's
 	File  string   `json:"file,omitempty"`
 	Line  int      `json:"line,omitempty"`
-	ID    string   `json:"id"`    // stays when lines move; see Baseline
-	Known bool     `json:"known"` // the baseline has it
+	ID    string   `json:"id"`    // stays when lines move; identical lines of a file share it
+	Known bool     `json:"known"` // the baseline has it for all of its tests
 	Gaps  []string `json:"notSimulated,omitempty"`
 	Tests []Where  `json:"tests"`
 	key   string
+	site  string // the file, function and text of the line, and which such line of the function it is
 	pkg   *pkg
 }
 
@@ -62,6 +70,8 @@ type Where struct {
 	Seed     uint64 `json:"seed"` // the first that failed
 	Schedule string `json:"schedule"`
 	Rerun    string `json:"rerun"`
+	Entry    string `json:"entry"` // its line in a baseline
+	Known    bool   `json:"known"` // the baseline has it
 }
 
 func (r *Result) left() (list []*Test) {
@@ -100,13 +110,21 @@ func cause(failure string) string {
 // judge sorts out what became of the tests.
 func (r *Result) judge() {
 	r.Totals = Totals{Packages: r.packages, Tests: len(r.tests)}
+	var passed []*Test
 	for _, t := range r.tests {
 		r.Totals.Seeds += t.ran()
 		if !t.over && t.lost == "" {
 			t.lost = outOfTime
 		}
+		complete := t.lost == "" || t.lost == outOfTime && r.settings.Budget && t.ran() >= first
 		if t.lost != "" {
-			r.Unended = append(r.Unended, fmt.Sprintf("%s (%s): %s, after %d seeds", t.name, t.pkg.ImportPath, t.lost, t.ran()))
+			o := Omission{unfinished, t.pkg.ImportPath, t.name, fmt.Sprintf("%s, after %s", t.lost, count(t.ran(), "seed"))}
+			r.Unended = append(r.Unended, o.String())
+			if complete {
+				r.shortened++
+			} else {
+				r.omit(o)
+			}
 		}
 		for _, l := range slices.Sorted(maps.Keys(t.left)) {
 			if n := t.lefts[l]; n < t.looked && t.passed > 0 {
@@ -119,24 +137,34 @@ func (r *Result) judge() {
 			for _, s := range t.failed {
 				r.add(t, s)
 			}
+		case !complete:
+			r.Totals.Unfinished++
 		case t.passed > 0:
-			r.Totals.Clean++
-			if t.forced {
-				r.Totals.Forced++
-			}
+			passed = append(passed, t)
 		case t.skipped > 0:
 			r.Totals.Skipped++
 		}
 	}
-	for _, list := range r.lists() {
-		slices.SortStableFunc(*list, func(a, b *Finding) int {
+	for _, g := range r.groups {
+		r.judgeOrder(g)
+	}
+	for _, t := range passed {
+		if !t.failsInGroup {
+			r.Totals.Clean++
+		}
+	}
+	for _, k := range r.kinds() {
+		slices.SortStableFunc(k.findings, func(a, b *Finding) int {
 			return cmp.Or(cmp.Compare(len(b.Tests), len(a.Tests)), cmp.Compare(a.key, b.key))
 		})
 	}
 }
 
-func (r *Result) lists() []*[]*Finding {
-	return []*[]*Finding{&r.Flaky, &r.Ordered, &r.Left, &r.Undecided, &r.Simulated}
+func (r *Result) findings() (all []*Finding) {
+	for _, k := range r.kinds() {
+		all = append(all, k.findings...)
+	}
+	return all
 }
 
 // add adds a failure to the finding of its cause.
@@ -166,39 +194,73 @@ func (r *Result) put(list *[]*Finding, t *Test, what string, s *seed) *Where {
 			f.Gaps = append(f.Gaps, gap)
 		}
 	}
-	if n := len(f.Tests); n == 0 || f.Tests[n-1].Test != t.name {
+	if i = slices.IndexFunc(f.Tests, func(w Where) bool { return w.Test == t.name }); i < 0 {
+		i = len(f.Tests)
 		f.Tests = append(f.Tests, Where{
 			Package: t.pkg.ImportPath, Test: t.name, Ran: t.ran(), Seed: s.number, Schedule: sched.New(s.number).Strategy(),
-			Rerun: fmt.Sprintf("%s -run %s -seed %d %s", r.settings.Command, rerun.Word("^"+t.name+"$"), s.number, t.pkg.arg),
+			Rerun: t.pkg.rerun(r.settings.Command, t.pattern, s.number),
 		})
 	}
-	return &f.Tests[len(f.Tests)-1]
+	return &f.Tests[i]
 }
 
 // Print prints the result for people: what matters comes last, where they look.
-func (r *Result) Print(w io.Writer) {
-	for _, list := range []struct {
-		title string
-		lines []string
-	}{
-		{"not built", r.Unbuilt},
-		{"not run under all seeds", r.Unended},
-	} {
-		if n := len(list.lines); n > 2*listed {
-			list.lines = append(list.lines[:2*listed:2*listed], fmt.Sprintf("and %d more", n-2*listed))
-		}
-		if len(list.lines) > 0 {
-			fmt.Fprintf(w, "%s:\n    %s\n\n", list.title, strings.Join(list.lines, "\n    "))
-		}
-	}
-	printFindings(w, "fails in simulation, under every seed: what it needs may not be simulated", r.Simulated)
-	printFindings(w, "not decided by the seed: failed, but not when the same seed was run again", r.Undecided)
-	printFindings(w, "goroutines that wait for others, and are left to under some seeds", r.Left)
+func (r *Result) Print(out io.Writer) error {
+	w := new(strings.Builder)
+	printFindings(w, "fails in simulation, under every seed: it is broken, or needs something that is not simulated", r.Simulated)
+	printFindings(w, "not reproduced: failed, but not when the same seed was run again", r.Undecided)
+	printFindings(w, "goroutine leaks (some seeds)", r.Left)
 	printFindings(w, "fails after other tests, in the order that go test -shuffle makes", r.Ordered)
 	printFindings(w, "flaky by schedule", r.Flaky)
+	for _, warning := range r.warnings {
+		w.WriteString(warning + "\n\n")
+	}
+	if len(r.Incomplete) > 0 {
+		w.WriteString("incomplete:\n")
+		shown := r.Incomplete[:min(len(r.Incomplete), 4*listed)]
+		for _, o := range shown {
+			fmt.Fprintf(w, "    %s\n", strings.ReplaceAll(strings.TrimSpace(o.String()), "\n", "\n        "))
+		}
+		if n := len(r.Incomplete) - len(shown); n > 0 {
+			fmt.Fprintf(w, "    and %d more, which -json lists\n", n)
+		}
+		w.WriteString("\n")
+	}
+	if r.shortened > 0 {
+		fmt.Fprintf(w, "time ran out before %s had all %d seeds\n", count(r.shortened, "test"), r.settings.Seeds)
+	}
+	_, err := io.WriteString(out, text.Printable(w.String())+r.summary()+"\n")
+	return err
+}
+
+func (r *Result) summary() string {
 	t := r.Totals
-	fmt.Fprintf(w, "%d tests of %d packages under %d seeds in %.1f s: %d clean (%d have nothing to choose), %d flaky, %d not decided by the seed, %d fail in simulation, %d skipped\n",
-		t.Tests, t.Packages, t.Seeds, t.Seconds, t.Clean, t.Forced, tests(r.Flaky), tests(r.Undecided), tests(r.Simulated), t.Skipped)
+	var parts []string
+	for _, c := range []struct {
+		n    int
+		what string
+	}{
+		{t.Clean, "clean"}, {tests(r.Flaky), "flaky"}, {tests(r.Ordered), "order-dependent"}, {tests(r.Undecided), "not reproduced"},
+		{tests(r.Simulated), "failing in simulation"}, {t.Unfinished, "unfinished"}, {t.Skipped, "skipped"},
+	} {
+		if c.n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", c.n, c.what))
+		}
+	}
+	line := fmt.Sprintf("%s in %s, %s in %.1f s: %s", count(t.Tests, "test"), count(t.Packages, "package"), count(t.Seeds, "seed"),
+		t.Seconds, cmp.Or(strings.Join(parts, ", "), "nothing ran"))
+	if len(r.Incomplete) > 0 {
+		line += " (incomplete)"
+	}
+	return line
+}
+
+// count returns a number with its noun.
+func count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // tests counts the tests of findings.
@@ -215,26 +277,31 @@ func tests(list []*Finding) int {
 // listed bounds how many tests are shown of a cause.
 const listed = 5
 
-func printFindings(w io.Writer, title string, list []*Finding) {
+func knownNote(known bool) string {
+	if known {
+		return " (known)"
+	}
+	return ""
+}
+
+func printFindings(w *strings.Builder, title string, list []*Finding) {
 	if len(list) == 0 {
 		return
 	}
 	fmt.Fprintf(w, "%s:\n\n", title)
 	for _, f := range list {
-		known := ""
-		if f.Known {
-			known = " (known)"
-		}
-		fmt.Fprintf(w, "  %s%s\n", f.Cause, known)
+		fmt.Fprintf(w, "  %s%s\n", f.Cause, knownNote(f.Known))
 		for _, gap := range f.Gaps {
 			fmt.Fprintf(w, "    not simulated: %s\n", gap)
 		}
-		for i, t := range f.Tests {
+		// New tests come first, so that the limit does not hide them.
+		newFirst := func(a, b Where) int { return cmp.Compare(knownNote(a.Known), knownNote(b.Known)) }
+		for i, t := range slices.SortedStableFunc(slices.Values(f.Tests), newFirst) {
 			if i == listed {
 				fmt.Fprintf(w, "    and %d tests more\n", len(f.Tests)-i)
 				break
 			}
-			fmt.Fprintf(w, "    %s: %d of %d seeds, first seed %d (schedule %s)\n      rerun: %s\n", t.Test, t.Failed, t.Ran, t.Seed, t.Schedule, t.Rerun)
+			fmt.Fprintf(w, "    %s: %d of %d seeds, first seed %d (schedule %s)%s\n      rerun: %s\n", t.Test, t.Failed, t.Ran, t.Seed, t.Schedule, knownNote(t.Known && !f.Known), t.Rerun)
 		}
 		fmt.Fprintln(w)
 	}

@@ -3,7 +3,9 @@ package hunt
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -12,14 +14,17 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
+
+	"github.com/dstkit/dst/internal/text"
 )
 
 // A seed is what became of a test under one seed.
 type seed struct {
 	number  uint64
-	path    string // a hash of the order in which goroutines ran, if asked for
 	skipped bool
+	final   bool     // the last that its process ran
 	failure string   // in a line; "" if it passed
 	gaps    []string // what is not simulated, and the test asked for
 	looked  bool     // for goroutines that still waited for others after the test
@@ -29,22 +34,39 @@ type seed struct {
 
 // Lines that the test binary prints; see package dst's -dst.v and package inhost.
 var (
-	seedLine = regexp.MustCompile(`^seed=(\d+) fingerprint=\S+ steps=\d+ virtual=\S+ (ok|skip|FAIL)`)
-	huntLine = regexp.MustCompile(`^hunt: seed=(\d+) (path|left|failed)=(.*)`)
-	failLine = regexp.MustCompile(`seed (\d+) failed at \S+ of virtual time: (?:inhost\.go:\d+: )?(.*)$`)
-	gapLine  = regexp.MustCompile(`not simulated: (.*)$`)
+	seedLine  = regexp.MustCompile(`^seed=(\d+) fingerprint=\S+ steps=\d+ virtual=\S+ (ok|skip|FAIL)`)
+	huntLine  = regexp.MustCompile(`^hunt: seed=(\d+) (started|left|failed)=?(.*)`)
+	failLine  = regexp.MustCompile(`seed (\d+) failed at \S+ of virtual time: (?:inhost\.go:\d+: )?(.*)$`)
+	fatalLine = regexp.MustCompile(`(?m)^(fatal error|panic|dst): .*`)
+	gapLine   = regexp.MustCompile(`not simulated: (.*)$`)
 )
 
-// run runs a test under some seeds, in a process of its own, for as long as limit. If that ends early, the seeds that
-// are missing are not among those returned, and the error says why.
-func (p *pkg) run(ctx context.Context, dir, test, seeds string, paths bool, limit time.Duration, env ...string) ([]*seed, error) {
-	ctx, cancel := context.WithTimeout(ctx, limit) //dst:ignore wallclock a command, outside of worlds
-	defer cancel()
-	env = append(env, "DST_SEEDS="+seeds, "DST_V=1", "DST_SHRINK=0", "DST_WORKERS=0", "TMPDIR="+dir)
-	if paths {
-		env = append(env, "DST_HUNT_PATHS=1")
+// run runs the tests that match a pattern under a range of seeds. It returns the seeds that
+// finished, in order, and an error if any did not. A seed that crashes the test binary has failed,
+// and a new process continues after it.
+func (p *pkg) run(ctx context.Context, dir, pattern string, from, to uint64, env ...string) (list []*seed, err error) {
+	for next := from; next <= to; {
+		// DST_RECORD=none turns off the binary's own supervisor, which would hide a crashed seed.
+		cmd := p.command(ctx, pattern, slices.Concat(env, []string{
+			fmt.Sprintf("DST_SEEDS=%d-%d", next, to), "DST_V=1", "DST_SHRINK=0", "DST_WORKERS=0", "DST_RECORD=none", "TMPDIR=" + dir,
+		})...)
+		seeds, why := collect(ctx, cmd)
+		if len(seeds) == 0 {
+			return list, why
+		}
+		seeds[len(seeds)-1].final = true
+		for _, s := range seeds {
+			if s.number != next {
+				return list, fmt.Errorf("expected the result of seed %d, found seed %d", next, s.number)
+			}
+			list, next = append(list, s), next+1
+		}
 	}
-	cmd := p.command(ctx, test, env...)
+	return list, nil
+}
+
+// collect runs one process of the test binary. It returns either some seeds or an error.
+func collect(ctx context.Context, cmd *exec.Cmd) ([]*seed, error) {
 	out, err := cmd.StdoutPipe()
 	if err != nil {
 		return nil, err
@@ -54,44 +76,76 @@ func (p *pkg) run(ctx context.Context, dir, test, seeds string, paths bool, limi
 	if err := cmd.Start(); err != nil { //dst:ignore escape each test is a process
 		return nil, err
 	}
-	list, last := read(out)
+	list, running, last := read(out)
 	err = cmd.Wait()
-	switch {
-	case ctx.Err() != nil:
-		return list, ctx.Err()
-	case err != nil && !hasFailed(list):
-		return list, fmt.Errorf("%w: %s", err, lastLine(stderr.String()+"\n"+last))
+	why := cmd.ProcessState.String()
+	if fatal := fatalLine.FindString(stderr.String()); fatal != "" {
+		why = text.Printable(plain(fatal))
+	}
+	status, _ := cmd.ProcessState.Sys().(syscall.WaitStatus)
+	switch n := len(list); {
+	case status.Signaled(): // by the deadline, Ctrl-C or the kernel, which says nothing about the seed
+		if n > 0 && list[n-1].failure == noMessage {
+			list = list[:n-1]
+		}
+	case running != nil && err != nil && !strings.Contains(why, "test timed out after"):
+		running.failure = "the test process crashed: " + why
+		list = append(list, running)
+	}
+	if len(list) == 0 {
+		return nil, cmp.Or(ctx.Err(), fmt.Errorf("the test process ended early: %s", strings.TrimSpace(why+"\n"+last)))
 	}
 	return list, nil
 }
 
-// command returns the process that runs a test in a host.
-func (p *pkg) command(ctx context.Context, test string, env ...string) *exec.Cmd {
-	cmd := exec.CommandContext(ctx, p.binary, "-test.v=true", "-test.timeout=10m", "-test.run=^("+test+")$")
+// reproduces reports whether a seed that has failed fails again for the same cause.
+func (p *pkg) reproduces(ctx context.Context, dir, pattern string, s *seed, env ...string) (bool, error) {
+	again, err := p.run(ctx, dir, pattern, s.number, s.number, env...)
+	return err == nil && cause(again[0].failure) == cause(s.failure), err
+}
+
+// command returns the process that runs the tests that match a pattern in a host. The hunt alone
+// decides which seeds run and how, so the process inherits no DST_ variable but the resource limits,
+// and DST_PART overrides the shard variables of CI systems.
+func (p *pkg) command(ctx context.Context, pattern string, env ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, p.binary, "-test.v=true", "-test.timeout=10m", "-test.run="+pattern)
 	cmd.Dir = p.Dir
-	cmd.Env = append(os.Environ(), "PWD="+p.Dir, "DST_HUNT_MODULE="+p.Module.Dir)
-	cmd.Env = append(cmd.Env, env...)
+	inherited := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "DST_") })
+	cmd.Env = slices.Concat(inherited, []string{"PWD=" + p.Dir, "DST_HUNT_MODULE=" + p.Module.Dir, "DST_PART=1/1", "DST_LIMITS=" + os.Getenv("DST_LIMITS")}, env)
 	cmd.WaitDelay = time.Second
 	return cmd
 }
 
-// tests returns the names of the tests, fuzz tests and examples of a package that match only.
-func (p *pkg) tests(only string) ([]string, error) {
-	wanted, err := regexp.Compile(only)
-	if err != nil {
-		return nil, fmt.Errorf("expected a regular expression, found -run %s: %w", only, err)
+// tests builds a package and returns its tests, fuzz tests and examples that a filter selects.
+func (b *builder) tests(ctx context.Context, p *pkg, only Filter) (list []*Test, err error) {
+	if err := b.build(p); err != nil {
+		return nil, err
 	}
-	cmd := exec.Command(p.binary)
-	cmd.Dir, cmd.Env = p.Dir, append(os.Environ(), "DST_HUNT_LIST=1")
-	out, err := cmd.Output() //dst:ignore escape the test binary knows its tests
-	if err != nil {
-		return nil, fmt.Errorf("the test binary of %s does not start: %w", p.ImportPath, err)
+	ctx, cancel := context.WithTimeout(ctx, longest) //dst:ignore wallclock a command, outside of worlds
+	defer cancel()
+	data, err := p.command(ctx, "", "DST_HUNT_LIST=1", "DST_RECORD=none").CombinedOutput() //dst:ignore escape the test binary knows its tests
+	// Init functions may print, and may exit before the list is printed.
+	_, names, listed := strings.Cut(string(data), "\nhunt: tests=")
+	if err != nil || !listed {
+		return nil, fmt.Errorf("the test binary does not get past initialization: %w\n%.2000s",
+			cmp.Or(ctx.Err(), err, errors.New("exit status 0")), bytes.TrimSpace(data))
 	}
-	return slices.DeleteFunc(strings.Fields(string(out)), func(name string) bool { return !wanted.MatchString(name) }), nil
+	names, _, _ = strings.Cut(names, "\n")
+	seen := map[string]bool{} // packages p and p_test may have tests of the same name
+	for name := range strings.FieldsSeq(names) {
+		if pattern := only.narrow(name); pattern != "" && !seen[name] {
+			seen[name] = true
+			list = append(list, &Test{pkg: p, name: name, pattern: pattern, replayed: map[string]bool{}, left: map[string]*seed{}, lefts: map[string]int{}})
+		}
+	}
+	return list, nil
 }
 
-// read reads what the test binary prints, and returns the last line as well.
-func read(r io.Reader) (list []*seed, last string) {
+const noMessage = "failed without a word"
+
+// read reads what the test binary prints. It returns the seeds that finished, the one that had only
+// started, if any, and the last message.
+func read(r io.Reader) (list []*seed, running *seed, last string) {
 	of := map[string]*seed{}
 	number := func(n string) *seed {
 		if of[n] == nil {
@@ -104,23 +158,23 @@ func read(r io.Reader) (list []*seed, last string) {
 	lines := bufio.NewReader(r)
 	for {
 		line, err := lines.ReadString('\n')
-		line = plain(strings.TrimSuffix(line, "\n"))
-		if strings.TrimSpace(line) != "" {
-			last = line
+		line = text.Printable(plain(strings.TrimSuffix(line, "\n")))
+		if strings.TrimSpace(line) != "" && !frameworkLine.MatchString(line) {
+			last = strings.TrimSpace(ownPlace.ReplaceAllString(line, ""))
 		}
 		if m := seedLine.FindStringSubmatch(line); m != nil {
-			latest = number(m[1])
+			latest, running = number(m[1]), nil
 			latest.skipped = m[2] == "skip"
 			if m[2] == "FAIL" && latest.failure == "" {
-				latest.failure = "failed without a word"
+				latest.failure = noMessage
 			}
 			list = append(list, latest)
-		} else if m := failLine.FindStringSubmatch(line); m != nil {
-			number(m[1]).failure = m[2]
+		} else if m := failLine.FindStringSubmatch(line); m != nil && number(m[1]).failure == noMessage {
+			number(m[1]).failure = cmp.Or(m[2], noMessage)
 		} else if m := huntLine.FindStringSubmatch(line); m != nil {
 			switch s := number(m[1]); m[2] {
-			case "path":
-				s.path = m[3]
+			case "started":
+				running = s
 			case "left":
 				if s.looked = true; m[3] != "" {
 					s.left = strings.Split(m[3], ", ")
@@ -132,7 +186,7 @@ func read(r io.Reader) (list []*seed, last string) {
 			latest.gaps = append(latest.gaps, m[1])
 		}
 		if err != nil {
-			return list, last
+			return list, running, last
 		}
 	}
 }
@@ -140,17 +194,3 @@ func read(r io.Reader) (list []*seed, last string) {
 // plain names files of tests as the user does: the build gives them names that make their
 // variables each process's own.
 func plain(line string) string { return strings.ReplaceAll(line, "_test_own.go", "_test.go") }
-
-func hasFailed(list []*seed) bool {
-	for _, s := range list {
-		if s.failure != "" {
-			return true
-		}
-	}
-	return false
-}
-
-func lastLine(s string) string {
-	s = strings.TrimSpace(s)
-	return s[strings.LastIndexByte(s, '\n')+1:]
-}

@@ -124,7 +124,7 @@ func rows(t *testing.T, changed []string) (list [][]string) {
 
 // measure hunts in a module, and writes its row of the table.
 func measure(module, version string, row []string) error {
-	s := Settings{Patterns: []string{module + "/...@" + version}, Seeds: *seeds, Time: *spend, Command: "dst hunt", Progress: os.Stderr}
+	s := Settings{Patterns: []string{module + "/...@" + version}, Seeds: *seeds, Time: *spend, Budget: true, Command: "dst hunt", Progress: os.Stderr}
 	b, packages, err := open(s)
 	if err != nil {
 		return err
@@ -132,7 +132,9 @@ func measure(module, version string, row []string) error {
 	defer b.close()
 	plainly, seconds := b.plainly()
 	s.Time += time.Duration(len(plainly)) * time.Second / 3
-	r := b.hunt(context.Background(), s, packages)
+	r := &Result{settings: s}
+	r.hunt(context.Background(), b, packages)
+	r.conclude()
 	pass := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return !plainly[t.pkg.ImportPath+" "+t.name] })
 	var calm atomic.Int64
 	each(pass, func(t *Test) {
@@ -185,7 +187,9 @@ func (t *Test) calm(dir string) bool {
 	if t.passed > 0 && len(t.failed) == 0 {
 		return true
 	}
-	again, _ := t.pkg.run(context.Background(), dir, t.name, "1-3", false, longest/2, "DST_SCHEDULE=uniform")
+	ctx, cancel := context.WithTimeout(context.Background(), longest/2) //dst:ignore wallclock outside of worlds
+	defer cancel()
+	again, _ := t.pkg.run(ctx, dir, t.pattern, 1, 3, "DST_SCHEDULE=uniform")
 	passed := 0
 	for _, s := range again {
 		if s.failure == "" && !s.skipped {

@@ -7,6 +7,7 @@
 package inhost
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -24,7 +25,6 @@ import (
 const (
 	listVar   = "DST_HUNT_LIST"   // print the names of the tests
 	moduleVar = "DST_HUNT_MODULE" // the folder of the module under test
-	pathsVar  = "DST_HUNT_PATHS"  // tell in which order the goroutines of each seed ran
 	orderVar  = "DST_HUNT_ORDER"  // the tests run in an order that go test -shuffle takes from this number, or from the seed
 )
 
@@ -52,7 +52,7 @@ func init() { setMain(run) }
 // does not return.
 func run(names []string, runTest func(testing.InternalTest) int) {
 	if os.Getenv(listVar) != "" {
-		fmt.Println(strings.Join(names, "\n"))
+		fmt.Printf("\nhunt: tests=%s\n", strings.Join(names, " "))
 		os.Exit(0)
 	}
 	os.Exit(runTest(testing.InternalTest{Name: "InHost", F: inHost}))
@@ -96,19 +96,11 @@ func inHost(t *testing.T) {
 	if module != "" {
 		t.Chdir(t.TempDir()) // failures that are kept are not for the user's folder
 	}
-	paths := os.Getenv(pathsVar) != ""
-	var before *sched.World
+	subtests := strings.Contains(flag.Lookup("test.run").Value.String(), "/")
 	dst.Run(t, func(w *dst.World) {
-		runs, failedAt, looked, left = 0, nil, false, nil
-		if paths {
-			tellPath(before)
-			paths = before == nil || before.Steps() < longPath
-		}
-		if before = nil; paths {
-			before = sched.Current()
-			sched.Enter()
-			before.Record()
-			sched.Leave()
+		runs, failedAt, ended, looked, left = 0, nil, false, false, nil
+		if module != "" {
+			fmt.Printf("\nhunt: seed=%d started\n", w.Seed())
 		}
 		exe := "/usr/local/bin/" + filepath.Base(os.Args[0]) // the host's os.Executable
 		w.Program(exe, binary)
@@ -150,19 +142,22 @@ func inHost(t *testing.T) {
 			fmt.Printf("\nhunt: seed=%d failed=%s\n", w.Seed(), names)
 		}
 		switch err := h.Err(); {
+		case runs == 0 && !panicked.MatchString(text(h)):
+			w.Fatalf("the process exited during initialization; last output: %q", lastLine(text(h)))
 		case err != nil && module != "":
 			w.Fatalf("%s", reason(text(h), failedAt, module, err))
 		case err != nil:
 			w.Fatalf("%v", err)
-		case module != "" && skipped(text(h)):
+		case module == "":
+		case !ended && cutShort(text(h)):
+			w.Fatalf("the process exited with status 0 during a test")
+		case !ended && !verdict.MatchString(text(h)), skipped(text(h), subtests): // TestMain may run no tests
 			t.Skip()
 		}
 	}, dst.Seeds(1), dst.Limit(virtualLimit), dst.AllowPanics(), dst.CollectGarbage())
-	tellPath(before)
 }
 
-// undisturbed is how many seeds have no stalls: package hunt looks at the first ones for whether the
-// test's own goroutines have anything to choose.
+// undisturbed is how many seeds have no stalls, so that a short hunt sees an idle machine.
 const undisturbed = 10
 
 // stall has the host stand still at times, for up to 2 ms, as on a machine with much to do.
@@ -175,10 +170,6 @@ func stall(w *dst.World, h *dst.Host) {
 		h.Resume()
 	}
 }
-
-// longPath is how many steps make it certain that there is something to choose: to record them
-// costs more than to make them.
-const longPath = 20000
 
 // year is the time within which the host's clock begins: tests that fail at certain moments,
 // such as just before a full second or at the end of a month, do so under some seeds.
@@ -194,14 +185,7 @@ func text(h *dst.Host) string {
 	return b.String()
 }
 
-// tellPath prints a hash of the order in which the goroutines of a world ran, other than those
-// by which package testing waits: if several seeds have the same, there was nothing to choose.
-func tellPath(w *sched.World) {
-	if w == nil {
-		return
-	}
-	order := w.Trace().Order(func(function string) bool {
-		return strings.HasPrefix(function, "testing.") || strings.HasPrefix(function, "github.com/dstkit/dst")
-	})
-	fmt.Printf("\nhunt: seed=%d path=%#x\n", w.Seed(), order)
+func lastLine(output string) string {
+	output = strings.TrimSpace(output)
+	return output[strings.LastIndexByte(output, '\n')+1:]
 }

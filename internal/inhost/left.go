@@ -15,6 +15,7 @@ import (
 var (
 	hunted   string   // the folder of the module under test, if that is what runs
 	failedAt []string // see noteFailure
+	ended    bool     // testing.M.Run has returned
 	looked   bool     // for goroutines that are left
 	left     []string // see waiting
 )
@@ -52,6 +53,7 @@ func steps() uint64 {
 // look notes the goroutines that wait for others, some time after the tests have ended. Where there is a
 // TestMain it may look for itself, and not find what had that time.
 func look() {
+	ended = true
 	for f := range callers {
 		if strings.HasSuffix(f.Function, ".TestMain") {
 			return
@@ -67,5 +69,10 @@ func look() {
 	}
 	time.Sleep(patience)
 	stacks := make([]byte, 1<<20)
-	looked, left = true, waiting(string(stacks[:runtime.Stack(stacks, true)]), hunted)
+	n := runtime.Stack(stacks, true)
+	for n == len(stacks) {
+		stacks = make([]byte, 4*n)
+		n = runtime.Stack(stacks, true)
+	}
+	looked, left = true, waiting(string(stacks[:n]), hunted)
 }

@@ -9,7 +9,7 @@ import (
 
 // What package testing and the runtime write when a test fails, with -test.v.
 var (
-	skip        = regexp.MustCompile(`(?m)^\x16?--- SKIP: `)
+	verdict     = regexp.MustCompile(`(?m)--- (PASS|SKIP): (\S+) \([\d.]+s\)$`)
 	said        = regexp.MustCompile(`^ {4,}([^\s:]+\.go:\d+): ?(.*)$`)
 	panicked    = regexp.MustCompile(`(?m)^(?:panic|fatal error): .*$`)
 	frame       = regexp.MustCompile(`(?m)^(?:created by )?(\S+?)(?:\(.*\))?(?: in goroutine \d+)?\n\t(/\S+\.go:\d+)`)
@@ -19,8 +19,26 @@ var (
 	labelled    = regexp.MustCompile(`^\s+Error:\s+(.*)$`) // by package testify
 )
 
-// skipped reports whether a test that ended well was skipped.
-func skipped(output string) bool { return skip.MatchString(output) }
+// skipped reports whether tests that exited with status 0 checked nothing: they were all skipped,
+// or none matched. If the user selected subtests, a test passes only through one of its subtests.
+func skipped(output string, subtests bool) bool {
+	if strings.Contains(output, "testing: warning: no tests to run\n") {
+		return true
+	}
+	all := verdict.FindAllStringSubmatch(output, -1)
+	for i, m := range all {
+		parent := i+1 < len(all) && strings.HasPrefix(all[i+1][2], m[2]+"/")
+		if m[1] == "PASS" && (!subtests || !parent) {
+			return false
+		}
+	}
+	return len(all) > 0
+}
+
+// cutShort reports whether tests started and did not reach the final verdict.
+func cutShort(output string) bool {
+	return strings.Contains(output, "=== RUN ") && !strings.Contains(output, "\nPASS\n")
+}
 
 // failedTests names the top-level tests that failed.
 func failedTests(output string) string {

@@ -33,7 +33,7 @@ func TestReason(t *testing.T) {
 			t.Errorf("of\n%s\ngot  %q\nwant %q", tt.output, got, tt.want)
 		}
 	}
-	if !skipped("=== RUN   TestA\n--- SKIP: TestA (0.00s)\nPASS\n") || skipped("    --- SKIP: TestA/b (0.00s)\n--- PASS: TestA (0.00s)\n") {
+	if !skipped("=== RUN   TestA\n--- SKIP: TestA (0.00s)\nPASS\n", false) || skipped("    --- SKIP: TestA/b (0.00s)\n--- PASS: TestA (0.00s)\n", false) {
 		t.Error("a test is skipped if all of it is")
 	}
 }

@@ -163,7 +163,7 @@ func (o *Overlay) OwnTests(file string) error {
 	if descriptions.Match(data) {
 		return nil
 	}
-	return o.Add(file, asOwn(file)+string(data))
+	return o.Add(file, asOwn(file)+strings.TrimPrefix(string(data), "\ufeff")) // a byte order mark is valid only at the start
 }
 
 // Write returns the file that the flag -overlay takes.

@@ -1,0 +1,107 @@
+package hunt
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// flaky returns a test of testdata/baseline that passed once and failed once.
+func flaky(name, failure string) *Test {
+	dir := filepath.Join("testdata", "baseline")
+	return &Test{
+		pkg:  &pkg{ImportPath: "example.com/m", Dir: dir, Module: &struct{ Dir string }{dir}},
+		name: name, passed: 1, over: true,
+		failed: []*seed{{number: 1, failure: failure}}, replayed: map[string]bool{cause(failure): true},
+	}
+}
+
+func judged(tests ...*Test) *Result {
+	r := &Result{tests: tests}
+	r.judge()
+	r.locate()
+	return r
+}
+
+func contents(t *testing.T, path string) string {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func baselineFile(t *testing.T, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "known.txt")
+	if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func TestBaseline(t *testing.T) {
+	v1 := contents(t, "testdata/baseline/v1.txt") // written by 3efe85c
+	const v2 = "# dst hunt baseline, version 2\nflaky example.com/m TestNew m_test.go TestNew#1: t.Fatal(\"unlucky\")\n"
+	old, fresh := flaky("TestOld", "m_test.go:11: unlucky"), flaky("TestNew", "m_test.go:17: unlucky")
+	for _, c := range []struct {
+		name, file string
+		tests      []*Test
+		want       Status
+	}{
+		{"version 1", v1, []*Test{old, flaky("TestExit", "the tests ended with exit status 7")}, Clean},
+		{"version 1, identical lines", v1, []*Test{old, fresh}, Failed},
+		{"version 2", v2, []*Test{fresh}, Clean},
+		{"identical line in another function", v2, []*Test{flaky("TestNew", "m_test.go:11: unlucky")}, Failed},
+		{"identical line in the same function", v2, []*Test{flaky("TestNew", "m_test.go:20: unlucky")}, Failed},
+		{"same line in another test", v2, []*Test{fresh, flaky("TestOld", "m_test.go:17: unlucky")}, Failed},
+		{"another kind", strings.Replace(v2, "flaky", "left", 1), []*Test{fresh}, Failed},
+		{"empty", "", []*Test{fresh}, Failed},
+	} {
+		for _, file := range []string{c.file, "\ufeff" + strings.ReplaceAll(c.file, "\n", " \r\n\r\n")} {
+			b, err := readBaseline(baselineFile(t, file), false)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r := judged(c.tests...)
+			if warnings := b.mark(r); (len(warnings) > 0) != (c.file == v1) {
+				t.Errorf("%s: got warnings %q, want them for version 1 only", c.name, warnings)
+			}
+			if r.conclude(); r.Status != c.want {
+				t.Errorf("%s: got %s, want %s with %q", c.name, r.Status, c.want, file)
+			}
+		}
+	}
+}
+
+func TestAcceptUpgrades(t *testing.T) {
+	const want = `# dst hunt baseline, version 2
+# Causes that dst hunt -baseline knows. Remove a line when it is mended.
+flaky example.com/m TestOld m_test.go TestOld#1: t.Fatal("unlucky")
+example.com/m: the tests ended with exit status #
+`
+	path := baselineFile(t, contents(t, "testdata/baseline/v1.txt"))
+	for range 2 {
+		b, err := readBaseline(path, true)
+		if err == nil {
+			err = b.accept(judged(flaky("TestOld", "m_test.go:11: unlucky")))
+		}
+		if got := contents(t, path); err != nil || got != want {
+			t.Fatalf("got %v and\n%swant\n%s", err, got, want)
+		}
+	}
+}
+
+func TestBadBaseline(t *testing.T) {
+	for file, want := range map[string]string{
+		"# dst hunt baseline, version 3\nanything": ":1: expected a baseline of version 2 or older, found version 3",
+		"\n<<<<<<< HEAD\n":                         ":2: expected a baseline entry",
+		"flaky example.com/m Te":                   ":1: expected a baseline entry",
+	} {
+		if _, err := readBaseline(baselineFile(t, file), true); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", file, err, want)
+		}
+	}
+}
