@@ -7,6 +7,7 @@ import (
 	"go/scanner"
 	"go/token"
 	"regexp"
+	"strings"
 
 	"github.com/dstkit/dst/internal/text"
 )
@@ -33,7 +34,7 @@ func checkFormat(path string, src []byte) error {
 		if m := versionRE.FindStringSubmatch(comment); m != nil && m[1] != formatVersion {
 			return fmt.Errorf("%s:%d: expected swap format %s, found %s: upgrade dstrewrite", path, file.Line(pos), formatVersion, m[1])
 		}
-		if headerRE.MatchString(comment) {
+		if headerRE.MatchString(strings.Join(strings.Fields(comment), " ")) {
 			return fmt.Errorf("%s:%d: expected this comment of swap unchanged on line 1: remove what was added above it or to it", path, file.Line(pos))
 		}
 	}

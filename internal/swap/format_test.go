@@ -111,6 +111,7 @@ func TestUnreadable(t *testing.T) {
 		{swapped.replace("plain.go", "// Builds", "\n// Builds"), ".", "plain.go:2: expected this comment"},
 		{swapped.replace("plain.go", "this file.", "this file. "), ".", "plain.go:1: expected this comment"},
 		{swapped.replace("plain_dst.go", "// Code", "// A license.\n\n// Code"), ".", "plain_dst.go:3: expected this comment"},
+		{swapped.replace("plain.go", "Builds with", "Builds\u00a0with"), ".", "plain.go:1: expected this comment"},
 		{tree{"a.go": "\xff\xfep\x00"}, ".", "UTF-16"},
 		{swapped, "p/typo/...", `no packages match "p/typo/..."`},
 	} {
