@@ -7,4 +7,6 @@ package ctest
 import "C"
 
 // Add adds, in C.
+//
+//dst:ignore escape calling C is its purpose
 func Add(a, b int) int { return int(C.add(C.int(a), C.int(b))) }

@@ -153,7 +153,7 @@ func (in *Info) sites(f *Func) {
 			continue
 		}
 		for _, r := range in.through(e) {
-			source := e.obj == nil
+			source := e.obj == nil || strings.HasPrefix(e.obj.Name(), "_Cfunc_")
 			if !source {
 				_, source = Source(e.obj)
 			}
