@@ -227,7 +227,7 @@ func (r *Result) Print(out io.Writer) error {
 		w.WriteString("\n")
 	}
 	if r.shortened > 0 {
-		fmt.Fprintf(w, "time ran out before %s had all %d seeds\n", count(r.shortened, "test"), r.settings.Seeds)
+		fmt.Fprintf(w, "stopped before %s had all %d seeds\n", count(r.shortened, "test"), r.settings.Seeds)
 	}
 	_, err := io.WriteString(out, text.Printable(w.String())+r.summary()+"\n")
 	return err
