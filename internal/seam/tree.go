@@ -30,9 +30,15 @@ type Tree struct {
 	cache string
 }
 
-// CacheDir is where trees are kept.
+// CacheDir is where trees are kept: in the user's cache directory or, for a user who has no
+// writable one, in GOCACHE.
 func CacheDir() (string, error) {
 	dir, err := os.UserCacheDir()
+	if gocache := os.Getenv("GOCACHE"); filepath.IsAbs(gocache) && os.Getenv("XDG_CACHE_HOME") == "" {
+		if err != nil || os.MkdirAll(filepath.Join(dir, "dst"), 0o777) != nil {
+			dir, err = gocache, nil
+		}
+	}
 	if err != nil {
 		return "", fmt.Errorf("no folder to keep the toolchain for simulation in: %w; set XDG_CACHE_HOME", err)
 	}

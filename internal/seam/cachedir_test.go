@@ -1,0 +1,21 @@
+//go:build unix
+
+package seam
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func TestCacheDirWithoutHome(t *testing.T) {
+	gocache := t.TempDir()
+	t.Setenv("GOCACHE", gocache)
+	t.Setenv("XDG_CACHE_HOME", "")
+	for _, home := range []string{"", os.DevNull} {
+		t.Setenv("HOME", home)
+		if dir, err := CacheDir(); dir != filepath.Join(gocache, "dst") || err != nil {
+			t.Errorf("HOME=%s: CacheDir() = %q, %v; want a directory in GOCACHE", home, dir, err)
+		}
+	}
+}
