@@ -9,7 +9,7 @@ import (
 // Run runs main as the world's first goroutine. When main returns, Run destroys
 // every goroutine that is left and returns nil. If the run was stopped before
 // that, Run returns the reason: a [*DeadlockError], [*SpinError], [*EscapeError],
-// [*LimitError] or what was given to [World.Stop]. A world runs once.
+// [*LimitError], [*ResourceError] or what was given to [World.Stop]. A world runs once.
 //
 // The calling goroutine becomes the world's engine: it runs events and moves the
 // clock. It is in kernel context for as long as the world runs, since events use
@@ -26,6 +26,7 @@ func (w *World) Run(main func()) error {
 		panic("sched: Run inside of a world")
 	}
 	w.setCalm()
+	releaseMemory()
 	w.watchdog.start(w) // before rtBegin: it starts a goroutine that must not belong to the world
 	rtBegin(w.rt, w.base().rt)
 	rtEnter()
@@ -86,6 +87,9 @@ func (w *World) loop() {
 		}
 		if w.rt.escape != 0 && w.problem == nil {
 			w.problem = w.escaped()
+		}
+		if w.problem == nil && w.exceeded() {
+			w.problem = w.resourceError()
 		}
 		if w.done || w.problem != nil {
 			return

@@ -60,6 +60,7 @@ func (m *Machine) start(name string, id uint32, n int) *Process {
 	w := m.w
 	p := &Process{m: m, name: name, id: id}
 	p.rt = rtNewProcess(w.rt, id, NewStream(w.seed, "program", name, strconv.Itoa(n)).state, m.clock, unsafe.Pointer(p))
+	p.rt.machine = m.id
 	m.processes = append(m.processes, p)
 	if id != 0 {
 		w.note(KindProcess, id, uint64(n)<<8|processStarted)

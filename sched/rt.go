@@ -31,6 +31,9 @@ type rtWorld struct {
 	leaver    uint32 // the process whose goroutine escaped
 	schedule  rtSchedule
 	rng       uint64 // stream "sched"
+	maxSteps  uint64 // beyond this many steps, the engine runs next
+	maxLive   int64  // likewise for goroutines
+	crowded   bool   // maxLive was exceeded
 	looped    uint64 // steps made by loops that reach no scheduling point
 }
 
@@ -70,7 +73,10 @@ type rtProcess struct {
 	id    uint32
 	state uint32 // processRuns, processPaused or processDead
 	rng   uint64 // from which the program's own randomness follows
-	live  int64  // goroutines
+
+	machine uint32 // number of its machine
+	steps   uint64 // turns and system calls of its goroutines
+	live    int64  // goroutines
 }
 
 // An rtClock is a machine's clock, which package runtime reads.
@@ -98,6 +104,13 @@ type goroutineInfo struct {
 	left   uint32     // of a WaitGroup: how many are not done
 	_      uint32
 	pc     [stackDepth]uintptr // its stack, while it waits
+}
+
+// A heapSample is an object sampled by the heap profiler: the runtime's dstSample.
+type heapSample struct {
+	machine uint32 // that allocated it
+	size    int64
+	stack   []uintptr
 }
 
 // A useInfo is what a goroutine has done with a lock, a channel or a WaitGroup: the runtime's dstUse.

@@ -47,6 +47,9 @@ func rtLeave(sync bool)                                        {}
 func rtList(p *rtProcess, buf []goroutineInfo) int             { return 0 }
 func rtNoteUses(w *rtWorld)                                    {}
 func rtUsesOf(w *rtWorld, at uintptr, buf []useInfo) int       { return 0 }
+func rtHeap(int64) (allocated, stacks int64)                   { return 0, 0 }
+func rtCollectStopped() int64                                  { return 0 }
+func rtSamples(w *rtWorld, buf []heapSample) int               { return 0 }
 func rtHolder(w *rtWorld) (goid uint64, host uint32)           { return 0, 0 }
 
 func rtCopy(dst, src unsafe.Pointer, n uintptr) {

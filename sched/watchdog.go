@@ -5,6 +5,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/dstkit/dst/internal/limit"
 )
 
 // A run is stopped when a goroutine computes without a scheduling point for spinLimit of
@@ -14,6 +16,9 @@ const (
 	spinTick  = 250 * time.Millisecond
 	spinLimit = 10 * time.Second
 )
+
+// watchTick is how often the watchdog looks. A program can allocate gigabytes in a second.
+const watchTick = 25 * time.Millisecond
 
 // Slow returns a text about the run's longest step, if that took so long that another machine
 // might decide otherwise about stopping it; otherwise "". Reports have it, since here a
@@ -36,6 +41,10 @@ type watchdog struct {
 	err   atomic.Pointer[SpinError]
 
 	longest time.Duration // that a step took
+
+	memory  memoryGauge
+	grown   int64 // the gauge's reading when the current step was first seen
+	overdue int   // ticks since the run exceeded a resource limit
 }
 
 // watchdogs has the worlds that run, and the one goroutine that looks at all of them.
@@ -54,11 +63,12 @@ func (d *watchdog) start(w *World) {
 		watchdogs.worlds = map[*World]bool{}
 	}
 	watchdogs.worlds[w] = true
+	d.memory = newMemoryGauge()
 	if watchdogs.stop == nil {
 		watchdogs.stop = make(chan bool)
 		// The ticker is made here: what package time initialises on first use must
 		// not be contended for from outside while a world runs.
-		go watch(time.NewTicker(spinTick), watchdogs.stop) //dst:ignore wallclock it watches real time
+		go watch(time.NewTicker(watchTick), watchdogs.stop) //dst:ignore wallclock it watches real time
 	}
 }
 
@@ -71,6 +81,7 @@ func (d *watchdog) stop(w *World) {
 // Rest ends the goroutine that watches worlds, if no world runs; the next one starts it
 // again. Tests that look for leaked goroutines would find it.
 func Rest() {
+	releaseMemory()
 	watchdogs.Lock()
 	var stop chan bool
 	if len(watchdogs.worlds) == 0 {
@@ -100,9 +111,27 @@ func watch(tick *time.Ticker, stop chan bool) {
 		}
 		watchdogs.Lock()
 		for w := range watchdogs.worlds {
+			w.watchdog.enforce(w)
 			w.watchdog.look(w)
 		}
 		watchdogs.Unlock()
+	}
+}
+
+// enforce checks the memory limit, and interrupts a goroutine that keeps running beyond any limit.
+// The goroutine first gets some time to reach a scheduling point, where it holds no lock of the
+// test process.
+//
+//go:norace
+func (d *watchdog) enforce(w *World) {
+	if !w.exceeded() {
+		d.memory.check(w)
+		return
+	}
+	d.overdue++
+	most := w.limits[limit.Memory]
+	if d.overdue > int(spinTick/watchTick) || w.rt.crowded || d.memory.growth(w) > most+most/8 {
+		w.rt.spin = 1
 	}
 }
 
@@ -115,12 +144,16 @@ func (d *watchdog) look(w *World) {
 	// The compiler lets long loops yield now and then. Those steps show no progress.
 	if steps := w.rt.steps - w.rt.looped; steps != d.steps || d.since.IsZero() {
 		d.steps, d.since, d.cpu = steps, now, cpu
+		d.grown = d.memory.growth(w)
 		return
 	}
 	stuck := min(now.Sub(d.since), cpu-d.cpu)
 	d.longest = max(d.longest, stuck)
 	if d.err.Load() != nil || stuck < spinLimit {
 		return
+	}
+	if stuck < 3*spinLimit && d.memory.growth(w)-d.grown > w.limits[limit.Memory]/8 {
+		return // it is heading for the memory limit, which gives the better report
 	}
 	if goid, id := rtHolder(w.rt); goid != 0 {
 		// First the error, then the flags that make the engine look for it.

@@ -1,8 +1,11 @@
 package sched
 
 import (
+	"sync/atomic"
 	"time"
 	"unsafe"
+
+	"github.com/dstkit/dst/internal/limit"
 )
 
 // Epoch is the instant at which every world begins, and at which the clock of
@@ -22,6 +25,11 @@ const lastTime = 3 << 61
 // Its fields are used before Run, or by whoever holds the token, in kernel context. The
 // exceptions are what the watchdog looks at from outside: see there.
 type World struct {
+	// OnSpin is never called: a goroutine that spins is not interrupted in real time.
+	//
+	// Deprecated: Run returns a [*SpinError] instead.
+	OnSpin func(host string, stack string)
+
 	seed     uint64
 	rt       *rtWorld // what package runtime works with
 	queue    eventQueue
@@ -43,6 +51,9 @@ type World struct {
 	watchdog  watchdog
 	notes     bool // NoteUses was called
 
+	limits limit.Set
+	excess atomic.Pointer[ResourceError] // found by the kernel or the watchdog
+
 	strategy string      // how the next goroutine is chosen
 	calm     [][2]uint64 // steps for which it is not
 }
@@ -54,6 +65,7 @@ const DefaultLimit = 24 * time.Hour
 func New(seed uint64) *World {
 	w := &World{seed: seed, streams: map[string]*Stream{}, limit: Epoch + int64(DefaultLimit)}
 	w.rt = rtNewWorld(NewStream(seed, "sched").state)
+	w.LimitResources(limit.None())
 	w.drawStrategy()
 	w.NewMachine("").Boot()
 	return w

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
@@ -194,6 +195,7 @@ func (p *Process) fork(argv0 string, argv []string, attr *syscall.ProcAttr) (*Pr
 	}
 	c := p.m.newProcess(p.m.start(prog, p.m.lastPID+1), Options{Args: argv, Output: p.opts.Output, Executable: prog.path})
 	c.parent, c.program = p, prog
+	p.m.use(limit.Processes, 1)
 	c.cwd, c.umask, c.nofile, c.creds = dir, p.umask, p.nofile, p.creds
 	// Handlers are reset by exec, and signals that are ignored stay so
 	// (signal(7)).

@@ -406,7 +406,7 @@ func (f *file) blocking() bool { return f.flags&syscall.O_NONBLOCK == 0 }
 func (f *file) name() string {
 	switch f.kind {
 	case kindConsole:
-		return [...]string{"stdin", "stdout", "stderr"}[f.fd]
+		return [...]string{"stdin", "stdout", "stderr", reportFD: reportPath}[f.fd]
 	case kindDisk:
 		return f.path
 	case kindNetlink:

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
@@ -147,6 +148,11 @@ func (p *Process) writeFile(f *file, b []byte) (int, syscall.Errno) {
 		if f.fd == 0 {
 			return 0, syscall.EBADF
 		}
+		if f.isReport() {
+			p.report(f, b)
+			return len(b), 0
+		}
+		p.m.use(limit.Output, int64(len(b)))
 		// The output is copied in parts, as it may be longer than the buffer.
 		for done := 0; done < len(b); {
 			part := p.scratch[:min(len(b)-done, len(p.scratch))]

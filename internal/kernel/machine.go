@@ -5,6 +5,7 @@ package kernel
 import (
 	"syscall"
 
+	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -28,6 +29,9 @@ type Machine struct {
 	first   *Process   // nil while the machine is down
 	others  []*Process // that live, or are zombies, in the order of their start
 	lastPID int        // pids grow over boots, so that no log shows one pid for two processes
+
+	used      limit.Set // see usage.go
+	notStored int64     // of the bytes written, those known to take no disk space
 
 	bootIDs *sched.Stream
 	bootID  string // another one after each loss of power, by which programs know that there was one

@@ -79,6 +79,9 @@ func (p *Process) openAt(c *Call, fd uintptr, ptr unsafe.Pointer, flags int, mod
 	if errno != 0 {
 		return 0, errno
 	}
+	if p.k.Reporter != nil && path == reportPath {
+		return p.enterNew(&file{kind: kindConsole, owner: p, fd: reportFD, flags: syscall.O_WRONLY}, flags&syscall.O_CLOEXEC != 0)
+	}
 	// With O_PATH, all flags but these are ignored (open(2)).
 	if flags&oPath != 0 {
 		flags &= oPath | syscall.O_DIRECTORY | syscall.O_NOFOLLOW | syscall.O_CLOEXEC

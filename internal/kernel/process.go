@@ -32,6 +32,9 @@ type Kernel struct {
 	// context, once for each machine and thing.
 	Unsupported func(m *sched.Machine, name, detail string)
 
+	// Reporter, if set, gives every process a report file.
+	Reporter *Reporter
+
 	w   *sched.World
 	net *simnet.Network
 
@@ -292,6 +295,9 @@ func (p *Process) start() (args, env []string) {
 	}
 	sched.Enter()
 	defer sched.Leave()
+	if r := p.k.Reporter; r != nil {
+		p.env[r.Variable] = reportPath
+	}
 	for _, key := range sortedKeys(p.env) {
 		env = append(env, key+"="+p.env[key])
 	}

@@ -58,6 +58,7 @@ func serveCall(c *Call) (r1, r2, errno uintptr) {
 		// was woken.
 		if !quiet && block == nil {
 			w.Note(sched.KindSyscall, sp.ID(), outcome(trap, r1, errno))
+			p.m.account(trap, int64(r1))
 		}
 		ended := p.dead
 		sched.LeaveCall()

@@ -343,6 +343,9 @@ func truncate(n *simfs.Inode, errno syscall.Errno, size int64) (uintptr, syscall
 
 // sysFtruncate is ftruncate(2), which needs a file open for writing.
 func (p *Process) sysFtruncate(c *Call) (uintptr, syscall.Errno) {
+	if p.lookup(c.Arg[0]).isReport() {
+		return 0, 0
+	}
 	if int64(c.Arg[1]) < 0 {
 		return 0, syscall.EINVAL
 	}

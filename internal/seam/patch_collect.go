@@ -31,6 +31,9 @@ func collectPatches(release string) []Patch {
 			{In: "func (q *cleanupQueue) blockUntilEmpty(", Find: "\tstart := nanotime()\n", Replace: inProcess("return dstBlockUntilRun(timeout)") + "$0"},
 		}},
 		{File: "runtime/mheap.go", Edits: []Edit{
+			// See files/runtime/dst_heap.go.txt.
+			{Find: "\tb       *bucket\n", Replace: "$0\tdst     dstOwner\n"},
+			{In: "func setprofilebucket(", Find: "\ts.b = b\n", Replace: "$0\ts.dst = dstAllocator()\n"},
 			{In: "func internal_weak_runtime_registerWeakPointer(", Find: "\treturn ", Replace: "\tdstWeakTo(p)\n$0"},
 			{In: "func addCleanup(", Find: "func addCleanup(p unsafe.Pointer, c cleanupFn) uint64 {\n", Replace: "$0\tc = dstAddCleanup(p, c)\n"},
 			{In: "func freeSpecial(", Find: "\t\tqueuefinalizer(p, sf.fn, sf.nret, sf.fint, sf.ot)\n",

@@ -1,0 +1,35 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"syscall"
+
+	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/simfs"
+)
+
+// use adds n to the machine's use of r over all boots, and ends the run if that exceeds the limit.
+func (m *Machine) use(r limit.Resource, n int64) {
+	m.used[r] += n
+	m.sm.Uses(r, m.used[r])
+}
+
+// account charges the machine for a system call that has returned result, which is -1 on failure.
+func (m *Machine) account(trap uintptr, result int64) {
+	switch trap {
+	case syscall.SYS_WRITE, syscall.SYS_WRITEV, syscall.SYS_PWRITE64, syscall.SYS_PWRITEV, sysPWRITEV2,
+		syscall.SYS_SENDTO, syscall.SYS_SENDMSG, syscall.SYS_SENDFILE, syscall.SYS_SPLICE, sysCOPYFILERANGE:
+		m.use(limit.Writes, 1)
+		m.use(limit.Traffic, max(result, 0))
+	case sysSENDMMSG:
+		m.use(limit.Writes, max(result, 1))
+	}
+	// Measuring the disk visits every file, so it waits until the disk may have filled up.
+	most := m.k.w.ResourceLimit(limit.Disk)
+	if added := m.used[limit.Traffic] + m.fs.Created()*simfs.InodeCost; added-m.notStored > most {
+		stored := m.fs.Stored()
+		m.sm.Uses(limit.Disk, stored)
+		m.notStored = added - min(stored, most-most/16)
+	}
+}

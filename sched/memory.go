@@ -1,0 +1,89 @@
+package sched
+
+import (
+	"fmt"
+	"math"
+	"runtime"
+	"runtime/debug"
+	"sync/atomic"
+
+	"github.com/dstkit/dst/internal/limit"
+)
+
+// A memoryGauge measures by how much the test process has grown since a world began. It belongs
+// to the watchdog. Hosts cannot observe garbage collections, so measuring does not change a run.
+type memoryGauge struct {
+	base      int64 // the least memory in use since the world began
+	reachable int64 // above base, at the last collection that the gauge forced
+}
+
+func newMemoryGauge() memoryGauge {
+	allocated, stacks := rtHeap(0)
+	return memoryGauge{base: allocated + stacks}
+}
+
+// growth returns the memory in use above the base, including garbage.
+//
+//go:norace
+func (g *memoryGauge) growth(w *World) int64 {
+	allocated, stacks := rtHeap(w.rt.live)
+	g.base = min(g.base, allocated+stacks)
+	return allocated + stacks - g.base
+}
+
+// check ends the run if its reachable memory is above the limit.
+//
+//go:norace
+func (g *memoryGauge) check(w *World) {
+	most := w.limits[limit.Memory]
+	// The margin keeps a run just below the limit from collecting all the time.
+	if g.growth(w) <= max(most, g.reachable+most/4) {
+		return
+	}
+	reachable := rtCollectStopped()
+	_, stacks := rtHeap(w.rt.live)
+	if g.reachable = reachable + stacks - g.base; g.reachable > most {
+		w.exceed(&ResourceError{resource: limit.Memory, max: most})
+	}
+}
+
+// largestAllocator estimates from the heap profile which machine holds the most memory, and where
+// it was allocated.
+func (w *World) largestAllocator() (*Machine, string) {
+	samples := make([]heapSample, 1<<16)
+	samples = samples[:rtSamples(w.rt, samples)]
+	var machines ranking[uint32]
+	for _, s := range samples {
+		machines.add(s.machine, s.weight())
+	}
+	if machines.most == 0 {
+		return nil, ""
+	}
+	var stacks ranking[[stackDepth]uintptr]
+	for _, s := range samples {
+		if s.machine == machines.first {
+			var pc [stackDepth]uintptr
+			copy(pc[:], s.stack)
+			stacks.add(pc, s.weight())
+		}
+	}
+	return w.machines[machines.first], fmt.Sprintf("it holds about %d MiB of heap, of which %d MiB were allocated at\n%s",
+		machines.most>>20, stacks.most>>20, formatStack(stacks.first[:]))
+}
+
+// weight returns the bytes that s stands for: its size divided by its chance of being sampled.
+func (s heapSample) weight() int64 {
+	size := float64(s.size)
+	return int64(size / -math.Expm1(-size/float64(max(runtime.MemProfileRate, 1))))
+}
+
+// bloated is set when a run exceeds a limit.
+var bloated atomic.Bool
+
+// releaseMemory returns the memory of such a run to the operating system. Left alone, the
+// collector would first let the heap double.
+func releaseMemory() {
+	if bloated.Swap(false) {
+		debug.FreeOSMemory()
+	}
+}

@@ -1,0 +1,160 @@
+package sched
+
+import (
+	"errors"
+	"fmt"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/limit"
+)
+
+// A ResourceError reports that a run exceeded a resource limit.
+type ResourceError struct {
+	resource limit.Resource
+	max      int64
+	user     *Machine // that used the most, or nil if unknown
+	detail   string
+}
+
+var resourceMeanings = [len(limit.Set{})]string{
+	limit.Memory:     "reachable heap and stacks",
+	limit.Goroutines: "goroutines alive at once",
+	limit.Steps:      "scheduling steps",
+	limit.Disk:       "bytes stored in files",
+	limit.Writes:     "calls that send packets or write data",
+	limit.Traffic:    "bytes sent or written",
+	limit.Output:     "bytes printed to standard output and error",
+	limit.Processes:  "child processes started",
+}
+
+func (e *ResourceError) Error() string {
+	who, r := "the test process", e.resource
+	if e.user != nil {
+		if who = "host " + e.user.name; e.user.id == 0 {
+			who = "the test body"
+		}
+	}
+	return fmt.Sprintf("%s exceeded the %v limit of %s (%s); if that is intended, raise it with %s=%v=%s or dst.LimitResources(dst.Resources{%s: ...})\n%s",
+		who, r, r.Format(e.max), resourceMeanings[r], limit.Variable, r, r.Format(2*e.max), r.Field(), e.detail)
+}
+
+// LimitResources sets the limits of a world that has not begun; by default there are none.
+// The world enforces those on memory, goroutines and steps. See [Machine.Uses] for the others.
+func (w *World) LimitResources(s limit.Set) {
+	w.limits = s
+	w.rt.maxSteps, w.rt.maxLive = uint64(s[limit.Steps]), s[limit.Goroutines]+1 // and the engine
+}
+
+// ResourceLimit returns the limit on r.
+func (w *World) ResourceLimit(r limit.Resource) int64 { return w.limits[r] }
+
+// Exhausted reports whether a resource limit has ended the run.
+func (w *World) Exhausted() bool {
+	_, ok := errors.AsType[*ResourceError](w.problem)
+	return ok
+}
+
+// Uses ends the run if total is above the limit on r. It is called in kernel context.
+func (m *Machine) Uses(r limit.Resource, total int64) {
+	if total > m.w.limits[r] {
+		m.exceeds(r)
+	}
+}
+
+func (m *Machine) exceeds(r limit.Resource) {
+	if m.w.excess.Load() == nil {
+		var pc [stackDepth]uintptr
+		runtime.Callers(3, pc[:])
+		m.w.exceed(&ResourceError{r, m.w.limits[r], m, formatStack(pc[:])})
+	}
+}
+
+// exceed asks the engine to end the run with e. The watchdog calls it too.
+//
+//go:norace
+func (w *World) exceed(e *ResourceError) {
+	w.excess.CompareAndSwap(nil, e)
+	w.rt.stop = 1
+}
+
+// exceeded reports whether the run is beyond a limit. The watchdog calls it too.
+//
+//go:norace
+func (w *World) exceeded() bool {
+	return w.rt.crowded || w.rt.steps > w.rt.maxSteps || w.excess.Load() != nil
+}
+
+// resourceError describes the exceeded limit. The engine calls it.
+func (w *World) resourceError() *ResourceError {
+	bloated.Store(true)
+	if e := w.excess.Load(); e != nil {
+		if e.resource == limit.Memory {
+			e.user, e.detail = w.largestAllocator()
+		}
+		return e
+	}
+	r, use := limit.Steps, func(p *Process) int64 { return int64(p.rt.steps) }
+	if w.rt.crowded {
+		r, use = limit.Goroutines, func(p *Process) int64 { return p.rt.live }
+	}
+	top := w.base()
+	for _, m := range w.machines {
+		for _, p := range m.processes {
+			if use(p) > use(top) {
+				top = p
+			}
+		}
+	}
+	return &ResourceError{r, w.limits[r], top.m, fmt.Sprintf("it accounts for %d of the %v\n%s", use(top), r, top.commonStack())}
+}
+
+// commonStack describes where most of the process's newest goroutines are blocked.
+func (p *Process) commonStack() string {
+	infos := make([]goroutineInfo, 1000)
+	var stacks ranking[[stackDepth]uintptr]
+	for _, g := range infos[:min(len(infos), rtList(p.rt, infos))] {
+		if g.pc[0] != 0 {
+			stacks.add(g.pc, 1)
+		}
+	}
+	if stacks.most == 0 {
+		return ""
+	}
+	return "its goroutines are most often blocked at\n" + formatStack(stacks.first[:])
+}
+
+var lowLevel = []string{"runtime.", "syscall.", "internal/", "net.(*netFD)", "strings.(*Builder)"}
+
+// formatStack formats the program counters up to the first zero. It omits low-level frames at
+// the top, since failures show only the first few.
+func formatStack(pc []uintptr) string {
+	if end := slices.Index(pc, 0); end >= 0 {
+		pc = pc[:end]
+	}
+	for len(pc) > 1 {
+		name := runtime.FuncForPC(pc[0] - 1).Name()
+		if !isPlumbing(name) && !slices.ContainsFunc(lowLevel, func(p string) bool { return strings.HasPrefix(name, p) }) {
+			break
+		}
+		pc = pc[1:]
+	}
+	return formatFrames(runtime.CallersFrames(pc))
+}
+
+// A ranking finds the key with the largest sum.
+type ranking[K comparable] struct {
+	sums  map[K]int64
+	first K
+	most  int64
+}
+
+func (r *ranking[K]) add(key K, n int64) {
+	if r.sums == nil {
+		r.sums = map[K]int64{}
+	}
+	if r.sums[key] += n; r.sums[key] > r.most {
+		r.first, r.most = key, r.sums[key]
+	}
+}
