@@ -2,60 +2,71 @@ package dst
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
 
+	"github.com/dstkit/dst/internal/antithesis"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/sweep"
 )
 
-// Antithesis counts the assertions of Antithesis's SDK for Go as those of package probe: a
-// program that has them can stay as it is. They can fail a seed, and are part of the table at
-// the end of a sweep.
+// Antithesis treats the assertions of the Antithesis SDK for Go as probes (see package probe),
+// in hosts, their child processes and the test body. A false assertion fails the seed. A sweep
+// of 100 seeds or more also fails if a Sometimes was never true, or if a Reachable or Always was
+// never reached; see [AllowMissed].
 //
-// The SDK writes a line for each assertion, once when it is true and once when it is not, to
-// a file that its environment names. With this option that is the standard error of each host,
-// and [Host.Output] and the run's log do not have these lines.
+// The option sets ANTITHESIS_SDK_LOCAL_OUTPUT in every simulated process.
 func Antithesis() Option { return func(c *config) { c.antithesis = true } }
 
-const antithesisOut = "ANTITHESIS_SDK_LOCAL_OUTPUT"
-
-// antithesisKinds are the SDK's assertions, as their lines call them.
-var antithesisKinds = map[string]probing.Kind{
-	"Always": probing.Always, "AlwaysOrUnreachable": probing.Always, "Unreachable": probing.Unreachable,
-	"Sometimes": probing.Sometimes, "Reachable": probing.Reached,
+// assertion handles a line of the SDK's output from h, or from the test body if h is nil. During
+// the run it is called in kernel context.
+func (w *World) assertion(h *Host, line []byte) {
+	var record struct {
+		Assert *antithesis.Assertion `json:"antithesis_assert"`
+	}
+	if len(bytes.TrimSpace(line)) == 0 {
+		return
+	}
+	if err := json.Unmarshal(line, &record); err != nil {
+		w.keep(fmt.Sprintf("%s: expected a line of JSON in $%s, found %.100q: %v", h.subject(), antithesis.Variable, line, err), "")
+		return
+	}
+	a := record.Assert
+	if a == nil || a.AboutBuild() {
+		return
+	}
+	kind, known := a.Kind()
+	site := sweep.Site{Kind: kind, Name: a.Message}
+	switch {
+	case !known:
+		w.keep(fmt.Sprintf("%s: assertion %q has the type %q; expected always, sometimes or reachability", h.subject(), a.Message, a.Type), "")
+	case a.Hit:
+		holds := kind == probing.Reached || kind != probing.Unreachable && a.Condition
+		if _, failed := w.probe(site, holds); failed {
+			w.keep(fmt.Sprintf("%s: assert.%s does not hold: %q at %s:%d", h.subject(), cmp.Or(a.Display, a.Type), a.Message,
+				filepath.Base(a.Location.File), a.Location.Line), fmt.Sprintf("%.4000s", a.Details))
+		}
+	}
 }
 
-// fromAntithesis reports whether a line that a host wrote is the SDK's, and counts what it
-// says as package probe does. It is called in kernel context.
-func (w *World) fromAntithesis(h *Host, text []byte) bool {
-	if !bytes.HasPrefix(text, []byte(`{"antithesis_`)) || !w.antithesis {
-		return false
+// captureAssertions starts collecting the test body's assertions, before the run.
+func (w *World) captureAssertions() {
+	w.probe(sweep.Site{Kind: probing.Antithesis}, true)
+	var err error
+	if w.assertions, err = antithesis.Start(); err != nil {
+		w.warn("dst.Antithesis cannot see assertions in the test body: " + err.Error())
 	}
-	var line struct {
-		Assert struct {
-			Location struct {
-				File string `json:"file"`
-				Line int    `json:"begin_line"`
-			} `json:"location"`
-			Kind      string          `json:"display_type"`
-			Message   string          `json:"message"`
-			Hit       bool            `json:"hit"`
-			Condition bool            `json:"condition"`
-			Details   json.RawMessage `json:"details"`
-		} `json:"antithesis_assert"`
+}
+
+// checkAssertions handles the test body's assertions, after the run.
+func (w *World) checkAssertions() {
+	lines, err := w.assertions.Stop()
+	if err != nil {
+		w.keep("reading the test body's Antithesis assertions: "+err.Error(), "")
 	}
-	a := &line.Assert
-	if err := json.Unmarshal(text, &line); err != nil || !a.Hit || a.Location.File == "" { // one about the build has no file
-		return true
+	for line := range bytes.Lines(lines) {
+		w.assertion(nil, line)
 	}
-	k, ok := antithesisKinds[a.Kind]
-	if !ok {
-		return true
-	}
-	if _, failed := w.probe(sweep.Site{Kind: k, Name: a.Message}, a.Condition); failed {
-		w.fail(fmt.Sprintf("host %s: assert.%s does not hold: %q at %s:%d", h.name, a.Kind, a.Message, filepath.Base(a.Location.File), a.Location.Line), string(a.Details))
-	}
-	return true
 }

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -122,6 +124,7 @@ func (w *World) newFaults(c Chaos) *Faults {
 	f.mix = drawMix(f.draws("mix", 0), f.possible(), f.c.Until)
 	w.event(nil, "chaos: %v", f.mix)
 	w.chaos = f
+	w.probe(sweep.Site{Kind: probing.Chaos}, false)
 	f.furnish()
 	return f
 }
@@ -232,6 +235,7 @@ func (f *Faults) run() {
 		sched.Enter()
 		if !f.over {
 			f.make(k)
+			f.w.probe(sweep.Site{Kind: probing.Chaos}, len(f.counts) > 0)
 		}
 		sched.Leave()
 	}
@@ -290,6 +294,7 @@ func (f *Faults) finish(degraded bool) {
 	f.quietly(f.w.healAll)
 	if degraded {
 		f.degrade()
+		f.w.probe(sweep.Site{Kind: probing.Chaos}, len(f.broken) > 0)
 	}
 	sched.Leave()
 	close(f.calm)

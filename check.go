@@ -70,6 +70,16 @@ func (w *World) finalChecks() {
 	w.broken(checks)
 }
 
+// await adds n to the calls of Eventually in progress in p.
+func (w *World) await(p *sched.Process, n int) {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	if w.awaiting == nil {
+		w.awaiting = map[*sched.Process]int{}
+	}
+	w.awaiting[p] += n
+}
+
 // longestWait is beyond all limits.
 const longestWait = 1 << 62
 
@@ -82,6 +92,9 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	w.in()
 	pause := min(max(within/100, time.Millisecond), time.Second)
 	end := w.sw.Elapsed() + min(within, longestWait)
+	p := sched.CurrentProcess()
+	w.await(p, 1)
+	defer w.await(p, -1)
 	for {
 		err := f()
 		if err == nil {

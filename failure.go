@@ -17,8 +17,20 @@ var errStopped = errors.New("dst: stopped by a failure")
 // fail keeps a failure. It is called in kernel context.
 func (w *World) fail(text, stack string) {
 	if w.out.Returned && !w.ended.Load() {
-		return // the world is over: see settleSteps
+		// The body's deferred calls may have closed what hosts are using: see settleSteps.
+		if h := w.hostOf(sched.CurrentProcess()); h == nil || !h.startedLate {
+			w.log(h, "ignored, since the body has returned: "+text)
+			w.warn(lateFailure)
+			return
+		}
 	}
+	w.keep(text, stack)
+}
+
+const lateFailure = "a failure after the body returned was ignored (-v -dst.v=2 shows it); make the body wait for the work that it starts"
+
+// keep is like fail, but counts the failure even if the body has returned.
+func (w *World) keep(text, stack string) {
 	if r := w.out.Events; r != nil && len(w.out.Failures) == 0 && !w.ended.Load() {
 		r.Waits(w.since(), w.sw.Waits(), false)
 	}
@@ -78,7 +90,7 @@ func cutStack(stack string) string {
 		_, stack, _ = strings.Cut(rest, "\n")
 	}
 	for _, below := range []string{"\ngithub.com/dstkit/dst.(*World).main(", "\ngithub.com/dstkit/dst.(*Host).boot.", "\ngithub.com/dstkit/dst.(*Host).do.",
-		"\ngithub.com/dstkit/dst/internal/kernel.(*Process).run("} {
+		"\ngithub.com/dstkit/dst.(*Host).spawn.", "\ngithub.com/dstkit/dst/internal/kernel.(*Process).run("} {
 		if i := strings.Index(stack, below); i >= 0 {
 			stack = stack[:i+1]
 		}

@@ -33,6 +33,11 @@ type Host struct {
 	err      error   // what the last process ended with
 	waits    []*wait // that end with the process
 	onDown   func()
+
+	tasks       []*task // that the process has not finished
+	initialized bool    // the process has initialized its packages
+	signaled    bool    // the test has sent the process a signal
+	startedLate bool    // a function passed to Go started after the body had returned
 }
 
 // Host declares a host that runs main, and boots it; or returns the host of that
@@ -178,6 +183,9 @@ func (h *Host) Running() bool {
 	h.w.in()
 	sched.Enter()
 	defer sched.Leave()
+	if h.done && h.initialized {
+		h.examined()
+	}
 	return h.m.Process() != nil
 }
 
@@ -204,11 +212,12 @@ func (h *Host) OnDown(f func()) *Host {
 
 // Err returns what the host's last process ended with: nil while one runs, and
 // if it ended with status 0 or was ended by the test; what main returned; or an
-// [*ExitError].
+// [*ExitError]. Calling Err makes the test responsible for that result: see [Host.Do].
 func (h *Host) Err() error {
 	h.w.in()
 	sched.Enter()
 	defer sched.Leave()
+	h.examined()
 	return h.err
 }
 
@@ -282,6 +291,14 @@ func (h *Host) label() string {
 		return ""
 	}
 	return h.name
+}
+
+// subject names h, or the test itself if h is nil, at the start of a failure.
+func (h *Host) subject() string {
+	if h == nil {
+		return "the test"
+	}
+	return "host " + h.name
 }
 
 type hosts []*Host

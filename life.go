@@ -16,10 +16,11 @@ func (h *Host) boot() {
 	h.done, h.stopping, h.err = false, false, nil
 	h.excused = h.w.chaos != nil && h.w.chaos.spoils(h)
 	h.w.boots(h)
-	p := h.start()
+	h.initialized, h.signaled = false, false
+	h.start()
 	if main := h.main; main != nil {
 		h.mutate()
-		p.Go(func() {
+		h.spawn(&task{kind: taskMain}, func() {
 			h.remember()
 			h.returned(main())
 		})
@@ -29,6 +30,8 @@ func (h *Host) boot() {
 // down is told when the host's process has ended, however.
 func (h *Host) down() {
 	h.w.exits(h)
+	h.tasks = nil
+	h.lastOutput()
 	if h.onDown != nil {
 		h.onDown()
 	}
@@ -70,6 +73,7 @@ func (h *Host) returned(err error) {
 		h.w.fail(fmt.Sprintf("main of host %s returned an error: %v", h.name, err), "")
 	}
 	h.done, h.err = err == nil && !h.stopping, err
+	h.abandon("main returned")
 	h.m.Down()
 	leave(true)
 }
@@ -86,6 +90,9 @@ func (h *Host) exited(code int, sig syscall.Signal) {
 		h.err = &ExitError{Code: code, Signal: sig}
 	}
 	h.done = code == 0 && !h.stopping
+	if h.self() { // otherwise the test has sent a fatal signal
+		h.abandon((&ExitError{Code: code, Signal: sig}).Error())
+	}
 }
 
 // Crash ends the host's process where it stands, as kill -9 does: no deferred
@@ -241,7 +248,11 @@ func (h *Host) Signal(sig syscall.Signal) {
 	p, self := h.m.Process(), h.self()
 	if p != nil {
 		h.w.event(h, "gets signal %d (%s)", int(sig), sig)
+		h.signaled = true
 		p.Signal(sig)
+		if p != h.m.Process() {
+			h.examined()
+		}
 	}
 	leave(self && p != h.m.Process())
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/sched"
 )
@@ -18,6 +19,7 @@ const DefaultSeeds = 5
 type config struct {
 	sweep      sweep.Options
 	limit      time.Duration // of virtual time, or 0 for sched.DefaultLimit
+	resources  limit.Set
 	cgo        bool
 	panic      bool // that hosts do is no failure
 	gc         bool // is what hosts can see
@@ -55,7 +57,8 @@ func AllowCgo() Option { return func(c *config) { c.cgo, c.sweep.Cgo = true, tru
 func AllowPanics() Option { return func(c *config) { c.panic = true } }
 
 // AllowMissed lets a sweep end well though a Sometimes or Reached of package probe was true
-// under none of its seeds. That is for tests of a part, such as those without faults.
+// under none of its seeds, or [World.Chaos] injected no fault.
+// That is for tests of a part, such as those without faults.
 func AllowMissed() Option { return func(c *config) { c.sweep.Missed = true } }
 
 // CollectGarbage lets hosts see garbage collections, at points that follow from the

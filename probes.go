@@ -63,11 +63,8 @@ func hit(k probing.Kind, name string, ok bool) uint64 {
 			what = "was reached"
 		}
 		sched.Enter()
-		who := "the test"
-		if h := w.hostOf(sched.CurrentProcess()); h != nil {
-			who = "host " + h.name
-		}
-		w.fail(fmt.Sprintf("%s: probe.%v %s: %q at %s", who, k, what, name, probeCaller()), stack)
+		who := w.hostOf(sched.CurrentProcess()).subject()
+		w.keep(fmt.Sprintf("%s: probe.%v %s: %q at %s", who, k, what, name, probeCaller()), stack)
 		sched.Leave()
 	}
 	return answer
@@ -111,6 +108,9 @@ func (w *World) probe(s sweep.Site, ok bool) (answer uint64, failed bool) {
 	p.good, p.bad = p.good || ok, p.bad || !ok
 	return 0, failed
 }
+
+// warn has the sweep print message once, even if the test passes. It is called in kernel context.
+func (w *World) warn(message string) { w.probe(sweep.Site{Kind: probing.Warning, Name: message}, true) }
 
 // buggify decides whether a call fires. That depends on the seed, the site, the host and how
 // many calls it made there, and on nothing else.
@@ -163,7 +163,7 @@ func probeStack(stack string) string {
 // reached returns the sites that the world came across, in order. The first is that of the
 // world itself, if there can be others.
 func (w *World) reached() (list []sweep.Reached) {
-	if !probing.Linked && !w.antithesis {
+	if !probing.Linked && len(w.probes) == 0 {
 		return nil
 	}
 	list = append(list, sweep.Reached{Good: true})

@@ -8,8 +8,10 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/antithesis"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -20,10 +22,19 @@ type (
 )
 
 // system is what the machines of one world have in common.
-type system struct{ k *kernel.Kernel }
+type system struct {
+	w *World
+	k *kernel.Kernel
+}
 
 func (s *system) init(w *World) {
-	s.k = kernel.New(w.sw, w.net)
+	s.w, s.k = w, kernel.New(w.sw, w.net)
+	if w.antithesis {
+		s.k.Reporter = &kernel.Reporter{Variable: antithesis.Variable, Line: func(m *sched.Machine, line []byte) {
+			h, _ := m.Owner.(*Host)
+			w.assertion(h, line)
+		}}
+	}
 	s.k.Unsupported = func(m *sched.Machine, name, detail string) {
 		h, _ := m.Owner.(*Host)
 		w.event(h, "asks for what is not simulated: %s: %s", name, detail)
@@ -31,7 +42,10 @@ func (s *system) init(w *World) {
 	}
 }
 
-func (s *system) close() { s.k.Close() }
+func (s *system) close() {
+	s.k.Close()
+	s.w.conclude()
+}
 
 // machine makes the machine of a host, in kernel context.
 func (s *system) machine(h *Host) *machine {
@@ -47,10 +61,8 @@ func (h *Host) start() *process {
 		Env:    h.w.environment(h),
 		NoFile: h.maxFiles,
 		Input:  h.input,
-		Output: func(fd int, at int64, text []byte) {
-			if !h.w.fromAntithesis(h, text) {
-				h.w.out.Journal.Output(at, h.name, fd, string(text))
-			}
+		Output: func(fd int, at int64, line []byte) {
+			h.w.out.Journal.Output(at, h.name, fd, string(line))
 		},
 	})
 }
@@ -101,6 +113,9 @@ func panicked(v any, fatal bool) {
 	sched.Enter()
 	if p != nil {
 		p.End(2)
+		if w.panics && !p.Child() && h.initialized {
+			h.examined()
+		}
 	}
 	leave(true)
 }
@@ -140,8 +155,8 @@ func osExit(code int) {
 
 // live shows a line of the journal at once. It is called in kernel context,
 // where system calls are real ones.
-func live(l journal.Line, text string) {
+func live(l journal.Line, line string) {
 	var b strings.Builder
-	l.Write(&b, text)
-	write(1, b.String())
+	l.Write(&b, line)
+	write(1, text.Printable(b.String()))
 }

@@ -49,16 +49,10 @@ const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 
 // environment is what a process of a host begins with.
 func (w *World) environment(h *Host) map[string]string {
-	if !w.programs && !w.antithesis {
+	if !w.programs {
 		return h.env
 	}
-	env := map[string]string{}
-	if w.programs {
-		env["PATH"] = defaultPath
-	}
-	if w.antithesis {
-		env[antithesisOut] = "/dev/stderr"
-	}
+	env := map[string]string{"PATH": defaultPath}
 	maps.Copy(env, h.env)
 	return env
 }

@@ -56,17 +56,22 @@ func (t *wait) park(why string) {
 // ended in another way: by runtime.Goexit (and so t.FailNow), or with the host's
 // process. A panic of f is one of the host's process. Do panics if the host is
 // down.
+//
+// The seed fails if the process ends by itself before f starts, as when an init function calls
+// log.Fatal, or exits with a nonzero status while f runs. A test that expects this calls
+// [Host.Err] before the host boots again. An end caused by the test or by [World.Chaos] is
+// not a failure.
 func (h *Host) Do(f func()) {
 	h.w.in()
-	h.do(f).park("Host.Do on " + h.name)
+	h.do(newTask(taskDo), f).park("Host.Do on " + h.name)
 }
 
-func (h *Host) do(f func()) *wait {
+func (h *Host) do(job *task, f func()) *wait {
 	sched.Enter()
 	defer sched.Leave()
 	h.mustRun("Do")
 	t := h.newWait()
-	h.m.Process().Go(func() {
+	h.spawn(job, func() {
 		defer func() {
 			sched.Enter()
 			t.finish()
@@ -78,12 +83,14 @@ func (h *Host) do(f func()) *wait {
 }
 
 // Go runs f as a goroutine of the host. It panics if the host is down.
+// As with [Host.Do], the seed fails if the process ends by itself before f starts, or if f
+// exits with a nonzero status.
 func (h *Host) Go(f func()) {
 	h.w.in()
 	sched.Enter()
 	defer sched.Leave()
 	h.mustRun("Go")
-	h.m.Process().Go(f)
+	h.spawn(newTask(taskGo), f)
 }
 
 // mustRun panics if the host is down.

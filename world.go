@@ -3,9 +3,11 @@ package dst
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync/atomic"
 	"time"
 
+	"github.com/dstkit/dst/internal/antithesis"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -38,6 +40,10 @@ type World struct {
 	checks []check
 	probes map[sweep.Site]*probed // that the run came across
 
+	unfinished []unfinished
+	awaiting   map[*sched.Process]int // calls of Eventually in progress
+	assertions *antithesis.Capture    // of the body, or nil
+
 	mutation sweep.Mutation // what is wrong on purpose
 	flags    *sweep.Flags   // of the test, if any
 
@@ -67,6 +73,14 @@ func newWorld(seed uint64, c *config, how *sweep.Request) *World {
 			panic("dst: " + err.Error()) // the name was checked
 		}
 	}
+	if err := c.resolveLimits(); err != nil {
+		w.sw.Stop(err)
+		w.out.Runaway = true // no other seed would do better
+	}
+	w.sw.LimitResources(c.resources)
+	if c.antithesis {
+		w.captureAssertions()
+	}
 	w.prepare(how)
 	return w
 }
@@ -85,10 +99,35 @@ func (w *World) main(body func(*World)) {
 	}
 	sched.Leave()
 	w.sw.Settle(settleSteps)
+	sched.Enter()
+	defer sched.Leave()
+	if w.flags != nil && slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.startedLate }) {
+		w.out.Told = w.flags.Get()
+	}
+	for _, h := range w.hosts {
+		if slices.ContainsFunc(h.tasks, func(t *task) bool { return t.kind == taskGo && t.goroutine == 0 }) {
+			w.warn("the world ended before a function passed to Host.Go started; use Host.Do to wait for it")
+		}
+	}
+	for p, n := range w.awaiting { // one warning, in any order
+		if n > 0 && !p.Dead() {
+			w.warn("a call of Eventually was still waiting when the body returned, so it checked nothing")
+		}
+	}
+}
+
+// conclude adds what is known only after the run.
+func (w *World) conclude() {
+	w.out.Runaway = w.out.Runaway || w.sw.Exhausted()
+	if w.assertions != nil {
+		w.checkAssertions()
+	}
+	w.failUnfinished()
 }
 
 // settleSteps bounds for how long hosts go on when body has returned: until they wait, so
-// that one which computes without an end is found. Nothing else that they do then counts.
+// that one which computes without an end is found. Other failures then count only if they
+// come from a probe, or from a host on which a function passed to Host.Go had yet to start.
 const settleSteps = 1000
 
 // in panics unless the calling goroutine is one of the world.

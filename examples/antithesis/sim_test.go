@@ -42,7 +42,7 @@ func TestMany(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmd := exec.Command(exe, "-test.run=^TestMany$", "-dst.seeds=1-100")
-	cmd.Env = append(os.Environ(), "MANY=1", "DST_RECORD=")
+	cmd.Env = append(os.Environ(), "MANY=1", "DST_SHRINK=0", "DST_RECORD=")
 	out, err := cmd.CombinedOutput()
 	if err == nil {
 		t.Errorf("no seed failed")

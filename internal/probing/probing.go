@@ -15,10 +15,16 @@ const (
 	Reached
 	Buggify
 	Knob
+
+	// The remaining kinds are facts about a run, which a sweep adds up as it does probes.
+
+	Antithesis // the option of that name is on
+	Chaos      // World.Chaos was called; true if it injected a fault
+	Warning    // the site is a message for the user
 )
 
 func (k Kind) String() string {
-	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob"}[k]
+	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning"}[k]
 }
 
 // Linked reports whether the program has probes.

@@ -3,6 +3,7 @@ package sweep
 import (
 	"cmp"
 	"fmt"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -97,30 +98,59 @@ func readProbe(list []*sweep, last **tally, line string, at int64) {
 // enoughSeeds is how many seeds must have run before it counts that a probe was never true.
 const enoughSeeds = 100
 
+// checkChaos reports a sweep in which World.Chaos never injected a fault. Single seeds may have none.
+func (r *runner) checkChaos(t *testing.T, tl *tally) {
+	t.Helper()
+	if tl.good > 0 || r.c.Missed || t.Failed() {
+		return
+	}
+	message := fmt.Sprintf("Chaos injected no fault in %s; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)", plural(tl.reached, "seed"))
+	if tl.reached >= enoughSeeds {
+		t.Error(message)
+	} else if tl.reached > 1 {
+		r.notice(t, message)
+	}
+}
+
 // tellProbes ends a sweep with what became of probes, and fails it if one that should be
 // true sometimes never was.
 func (r *runner) tellProbes(t *testing.T) {
 	t.Helper()
 	var seeds uint64
 	var tallies []*tally
+	antithesis := false
 	for _, tl := range r.sweep.tallies {
-		if tl.Site == (Site{}) {
+		switch tl.Kind {
+		case 0:
 			seeds = tl.reached
-		} else {
+		case probing.Antithesis:
+			antithesis = true
+		case probing.Warning:
+			r.notice(t, fmt.Sprintf("in %s, %s", plural(tl.reached, "seed"), tl.Name))
+		case probing.Chaos:
+			r.checkChaos(t, tl)
+		default:
 			tallies = append(tallies, tl)
 		}
 	}
-	if seeds == 0 {
+	if seeds == 0 || !probing.Linked && !antithesis {
 		return
 	}
 	enough := seeds >= enoughSeeds
-	var unread string
+	required := map[Site]bool{}
 	if enough || testing.Verbose() {
-		var known []Site
-		known, unread = sitesInSource()
-		for _, s := range known {
-			if !slices.ContainsFunc(tallies, func(tl *tally) bool { return tl.Site == s }) {
-				tallies = append(tallies, &tally{Site: s})
+		source := sitesInSource()
+		if source.problem != "" && !r.c.Missed {
+			r.notice(t, "cannot check for probes that were never reached: "+source.problem)
+		}
+		stack := make([]uintptr, 64)
+		for _, s := range source.sitesOf(stack[:runtime.Callers(1, stack)]) {
+			if s.antithesis && !antithesis {
+				continue
+			}
+			required[s.Site] = required[s.Site] || s.required
+			if !slices.ContainsFunc(tallies, func(tl *tally) bool { return tl.Site == s.Site }) {
+				tallies = append(tallies, &tally{Site: s.Site})
 			}
 		}
 	}
@@ -132,16 +162,13 @@ func (r *runner) tellProbes(t *testing.T) {
 	fmt.Fprintf(&b, "probes in %d seeds:\n  reached      true  (a Buggify: fired; a Knob: turned)\n", seeds)
 	for _, tl := range tallies {
 		fmt.Fprintf(&b, "%9d %9d  %-11v %s\n", tl.reached, tl.good, tl.Kind, tl.Name)
-		if (tl.Kind == probing.Sometimes || tl.Kind == probing.Reached) && tl.good == 0 {
+		if (tl.Kind == probing.Sometimes || tl.Kind == probing.Reached) && tl.good == 0 || required[tl.Site] && tl.reached == 0 {
 			why := "never reached"
 			if tl.reached > 0 {
 				why = fmt.Sprintf("reached under %d, always false", tl.reached)
 			}
 			fmt.Fprintf(&missed, "\n    %v %q: %s", tl.Kind, tl.Name, why)
 		}
-	}
-	if unread != "" {
-		fmt.Fprintf(&b, "probes that were not reached are missing here: %s\n", unread)
 	}
 	if missed.Len() > 0 && !enough {
 		fmt.Fprintf(&b, "a Sometimes that was never true fails sweeps of %d seeds and more\n", enoughSeeds)

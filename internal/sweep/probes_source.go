@@ -10,52 +10,55 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 
-	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // Probes that no seed has reached have left no trace, so they are looked for in the source:
 // that of the package under test, which tests run next to, and of all packages of its module
 // that it imports, by themselves or by way of others.
 
-// sitesInSource returns the probes in the source, or tells why it cannot be read.
-var sitesInSource = sync.OnceValues(func() ([]Site, string) {
-	dir, err := os.Getwd()
-	if err != nil {
-		return nil, err.Error()
-	}
-	return readSites(dir)
-})
+// sitesInSource reads the source once.
+var sitesInSource = sync.OnceValue(func() *sourceReader { return readSites(packageDir) })
 
-func readSites(dir string) (sites []Site, problem string) {
-	root, module := dir, ""
+// packageDir is the directory in which the test binary started. Tests may change directory.
+var packageDir, _ = os.Getwd()
+
+func readSites(dir string) *sourceReader {
+	r := &sourceReader{root: dir, seen: map[string]bool{}}
 	for {
-		text, err := os.ReadFile(filepath.Join(root, "go.mod"))
+		data, err := os.ReadFile(filepath.Join(r.root, "go.mod"))
+		if up := filepath.Dir(r.root); errors.Is(err, fs.ErrNotExist) {
+			if up == r.root {
+				r.problem = "there is no go.mod above " + dir + ", where the test runs; run it in the directory of its package, as go test does"
+				return r
+			}
+			r.root = up
+			continue
+		}
 		if err == nil {
-			module = modulePath(string(text))
-			break
+			data, err = text.Normalize(data)
 		}
-		up := filepath.Dir(root)
-		if up == root || !errors.Is(err, fs.ErrNotExist) {
-			return nil, "there is no go.mod above " + dir + ", where the test runs; run it in the folder of its package, as go test does"
+		if err != nil {
+			r.problem = err.Error()
+		} else if r.module = modulePath(string(data)); r.module == "" {
+			r.problem = "expected a module directive in " + filepath.Join(r.root, "go.mod")
 		}
-		root = up
+		r.read(dir, true)
+		return r
 	}
-	r := sourceReader{root: root, module: module, seen: map[string]bool{}}
-	r.read(dir, true)
-	return r.sites, r.problem
 }
 
 // modulePath returns the path that a go.mod gives its module.
-func modulePath(text string) string {
-	for line := range strings.Lines(text) {
-		if path, ok := strings.CutPrefix(strings.TrimSpace(line), "module "); ok {
-			path, _, _ = strings.Cut(path, "//")
-			return strings.Trim(strings.TrimSpace(path), "\"`")
+func modulePath(gomod string) string {
+	for line := range strings.Lines(gomod) {
+		line, _, _ = strings.Cut(line, "//")
+		if words := strings.Fields(line); len(words) == 2 && words[0] == "module" {
+			return strings.Trim(words[1], "(\"`")
 		}
 	}
 	return ""
@@ -63,9 +66,24 @@ func modulePath(text string) string {
 
 type sourceReader struct {
 	root, module string
-	seen         map[string]bool // folders
-	sites        []Site
+	seen         map[string]bool  // folders
+	sites        []sourceSite     // outside of test files
+	tested       []*sourcePackage // the package under test and its external tests, if they have probes
 	problem      string
+}
+
+// sitesOf returns the probes that a test with the given stack is expected to cover.
+func (r *sourceReader) sitesOf(stack []uintptr) []sourceSite {
+	sites := slices.Clone(r.sites)
+	for frames := runtime.CallersFrames(stack); ; {
+		frame, more := frames.Next()
+		for _, p := range r.tested {
+			sites = append(sites, p.testSites(frame)...)
+		}
+		if !more {
+			return sites
+		}
+	}
 }
 
 // read reads a package, and those of the module that it imports; with tests, also what its
@@ -80,10 +98,12 @@ func (r *sourceReader) read(dir string, tests bool) {
 		r.problem = err.Error()
 		return
 	}
+	packages := map[string][]string{} // files by package name
+	var probed []string               // names of the packages that import probes
 	for _, f := range files {
 		name := f.Name()
 		test := strings.HasSuffix(name, "_test.go")
-		if !strings.HasSuffix(name, ".go") || test && !tests || !builtHere(name) {
+		if f.IsDir() || !strings.HasSuffix(name, ".go") || test && !tests || !builtHere(name) {
 			continue
 		}
 		tree, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.ImportsOnly|parser.ParseComments)
@@ -94,73 +114,61 @@ func (r *sourceReader) read(dir string, tests bool) {
 		if !constrained(tree) {
 			continue
 		}
+		pkg := tree.Name.Name
+		packages[pkg] = append(packages[pkg], filepath.Join(dir, name))
 		for _, spec := range tree.Imports {
-			path, _ := strconv.Unquote(spec.Path.Value)
-			if funcs := probeFuncs[path]; funcs != nil && !test {
-				r.calls(filepath.Join(dir, name), spec, funcs)
+			path := importPath(spec)
+			if probeFuncs[path] != nil && !slices.Contains(probed, pkg) {
+				probed = append(probed, pkg)
 			}
 			if below, ok := strings.CutPrefix(path, r.module); ok && (below == "" || below[0] == '/') {
 				r.read(filepath.Join(r.root, filepath.FromSlash(below)), false)
 			}
 		}
 	}
-}
-
-// A probeFunc is a function whose calls are probes: of which kind, and which argument is the site.
-type probeFunc struct {
-	kind probing.Kind
-	arg  int
-}
-
-// probeFuncs are those functions, by their packages.
-var probeFuncs = map[string]map[string]probeFunc{
-	probing.Package: {
-		"Always": {probing.Always, 1}, "Unreachable": {probing.Unreachable, 0}, "Sometimes": {probing.Sometimes, 1},
-		"Reached": {probing.Reached, 0}, "Buggify": {probing.Buggify, 0}, "Knob": {probing.Knob, 0},
-	},
-	"github.com/antithesishq/antithesis-sdk-go/assert": {
-		"Always": {probing.Always, 1}, "AlwaysOrUnreachable": {probing.Always, 1}, "Unreachable": {probing.Unreachable, 0},
-		"Sometimes": {probing.Sometimes, 1}, "Reachable": {probing.Reached, 0},
-	},
-}
-
-// calls finds the probes in a file that imports a package with such functions.
-func (r *sourceReader) calls(file string, spec *ast.ImportSpec, funcs map[string]probeFunc) {
-	tree, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution)
-	if err != nil {
-		r.problem = err.Error()
-		return
+	if tests && len(packages) == 0 && r.problem == "" {
+		r.problem = "there are no Go files in " + dir + "; run the test in the directory of its package"
 	}
-	path, _ := strconv.Unquote(spec.Path.Value)
-	name := path[strings.LastIndexByte(path, '/')+1:]
-	if spec.Name != nil {
-		name = spec.Name.Name
+	for _, pkg := range probed {
+		r.parse(packages[pkg], tests)
 	}
-	ast.Inspect(tree, func(n ast.Node) bool {
-		call, ok := n.(*ast.CallExpr)
-		if !ok {
-			return true
-		}
-		fun := call.Fun
-		if index, ok := fun.(*ast.IndexExpr); ok { // probe.Knob[int]
-			fun = index.X
-		}
-		sel, ok := fun.(*ast.SelectorExpr)
-		if !ok {
-			return true
-		}
-		f, known := funcs[sel.Sel.Name]
-		if pkg, ok := sel.X.(*ast.Ident); !ok || pkg.Name != name || !known || len(call.Args) <= f.arg {
-			return true
-		}
-		if text, ok := call.Args[f.arg].(*ast.BasicLit); ok && text.Kind == token.STRING {
-			if s, err := strconv.Unquote(text.Value); err == nil && !slices.Contains(r.sites, Site{f.kind, s}) {
-				r.sites = append(r.sites, Site{f.kind, s})
-			}
-		}
-		return true
-	})
 }
+
+// parse finds the probes in the files of one package.
+func (r *sourceReader) parse(files []string, tests bool) {
+	p := &sourcePackage{fset: token.NewFileSet()}
+	for _, file := range files {
+		tree, err := parser.ParseFile(p.fset, file, nil, 0)
+		if err != nil {
+			r.problem = err.Error()
+			continue
+		}
+		p.files = append(p.files, tree)
+	}
+	r.sites = append(r.sites, p.programSites()...)
+	if tests {
+		r.tested = append(r.tested, p)
+	}
+}
+
+// buildTags returns the tags that the flags and environment of this binary's build have set.
+var buildTags = sync.OnceValue(func() (tags []string) {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return nil
+	}
+	for _, s := range info.Settings {
+		switch {
+		case s.Key == "-tags":
+			tags = append(tags, strings.Split(s.Value, ",")...)
+		case s.Key == "-race" && s.Value == "true":
+			tags = append(tags, "race")
+		case s.Key == "CGO_ENABLED" && s.Value == "1":
+			tags = append(tags, "cgo")
+		}
+	}
+	return tags
+})
 
 // systems and processors are the names in names of files that keep them from being built
 // elsewhere, as far as they matter.
@@ -193,7 +201,7 @@ func constrained(tree *ast.File) bool {
 				case "dst", "dstsim", "netgo", "osusergo", "unix", "gc", runtime.GOOS, runtime.GOARCH:
 					return true
 				}
-				return strings.HasPrefix(tag, "go1.")
+				return strings.HasPrefix(tag, "go1.") || slices.Contains(buildTags(), tag)
 			})
 		}
 	}

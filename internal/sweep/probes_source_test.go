@@ -3,6 +3,7 @@ package sweep
 import (
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -16,7 +17,7 @@ func TestSitesInSource(t *testing.T) {
 	const head = "package p\nimport \"github.com/dstkit/dst/probe\"\n"
 	root := t.TempDir()
 	for name, text := range map[string]string{
-		"go.mod":            "// a module\nmodule example.com/m // of ours\n",
+		"go.mod":            "\ufeffmodule\texample.com/m // of ours\r\n",
 		"store/store.go":    head + "import \"example.com/m/wal\"\nfunc f() { probe.Sometimes(wal.Full(), \"full\"); probe.Reached(`re\"ached`); probe.Always(true, \"holds\") }",
 		"store/x_test.go":   head + "import (\"example.com/m/client\"; \"strings\")\nfunc g() { probe.Reached(\"by a test\") }",
 		"store/w_linux.go":  head + "func h() { probe.Knob[int](\"knob\", 1, 1, 2) }",
@@ -24,6 +25,8 @@ func TestSitesInSource(t *testing.T) {
 		"store/tag.go":      "//go:build !dst\n\n" + head + "func h() { probe.Reached(\"in ordinary builds\") }",
 		"wal/wal.go":        "package wal\nimport p \"github.com/dstkit/dst/probe\"\nfunc Full() bool { return p.Buggify(\"is full\") }",
 		"client/c.go":       head + "var probed = func(name string) { probe.Unreachable(\"client\"); probe.Reached(name) }",
+		"wal/dot.go":        "package wal\nimport . \"github.com/dstkit/dst/probe\"\nconst a = \"con\"\nfunc d() { Reached(a + \"stant\") }",
+		"store/y_test.go":   head + "func TestA() { run(func() { g() }) }\nfunc TestB() { for _, f := range []func(){g} {\nrun(f) } }",
 		"other/o.go":        head + "func f() { probe.Reached(\"elsewhere\") }",
 	} {
 		path := filepath.Join(root, name)
@@ -34,16 +37,26 @@ func TestSitesInSource(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want := []Site{{probing.Always, "holds"}, {probing.Unreachable, "client"}, {probing.Sometimes, "full"}, {probing.Reached, `re"ached`}, {probing.Buggify, "is full"}}
+	want := []Site{{probing.Always, "holds"}, {probing.Unreachable, "client"}, {probing.Sometimes, "full"}, {probing.Reached, "constant"}, {probing.Reached, `re"ached`}, {probing.Buggify, "is full"}}
 	if builtHere("x_linux.go") {
 		want = append(want, Site{probing.Knob, "knob"})
 	}
-	got, problem := readSites(filepath.Join(root, "store"))
+	source := readSites(filepath.Join(root, "store"))
+	for line, want := range map[int]int{3: 1, 5: 0} {
+		if got := source.tested[0].testSites(runtime.Frame{File: "y_test.go", Line: line}); len(got) != want {
+			t.Errorf("the call at line %d has the probes %v, want %d", line, got, want)
+		}
+	}
+	var got []Site
+	for _, s := range source.sites {
+		got = append(got, s.Site)
+	}
+	problem := source.problem
 	slices.SortFunc(got, Site.Compare)
 	if !slices.Equal(got, want) || problem != "" {
 		t.Errorf("found %v, %q, want %v", got, problem, want)
 	}
-	if got, problem := readSites(filepath.Dir(root)); got != nil || !strings.Contains(problem, "no go.mod above") {
-		t.Errorf("without a module: %v, %q", got, problem)
+	if r := readSites(filepath.Dir(root)); r.sites != nil || !strings.Contains(r.problem, "no go.mod above") {
+		t.Errorf("without a module: %v, %q", r.sites, r.problem)
 	}
 }

@@ -1,0 +1,10 @@
+//go:build !dstsim
+
+package antithesis
+
+import (
+	"errors"
+	"os"
+)
+
+func resetSDK() (**os.File, error) { return nil, errors.ErrUnsupported }

@@ -1,0 +1,161 @@
+package dst
+
+import (
+	"fmt"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/sched"
+)
+
+// A task is a function that the test gave a host to run. If the process ends by itself first,
+// checks in the function are skipped, and the seed must not pass as if they had run.
+type task struct {
+	kind      taskKind
+	caller    [1]uintptr // of Do or Go
+	goroutine uint32     // 0 until the function starts
+	index     int        // in Host.tasks
+}
+
+type taskKind int
+
+const (
+	taskMain taskKind = iota
+	taskDo
+	taskGo
+)
+
+// newTask is called directly by Do and Go, to record their caller.
+func newTask(kind taskKind) *task {
+	t := &task{kind: kind}
+	runtime.Callers(3, t.caller[:])
+	return t
+}
+
+func (t *task) String() string {
+	if t.kind == taskMain {
+		return "main"
+	}
+	f, _ := runtime.CallersFrames(t.caller[:]).Next()
+	method := [...]string{taskDo: "Do", taskGo: "Go"}[t.kind]
+	return fmt.Sprintf("%s:%d: the function passed to Host.%s", filepath.Base(f.File), f.Line, method)
+}
+
+// spawn runs f in the host's process. It is called in kernel context.
+func (h *Host) spawn(t *task, f func()) {
+	t.index = len(h.tasks)
+	h.tasks = append(h.tasks, t)
+	h.m.Process().Go(func() {
+		sched.EnterCall() // bookkeeping must not hide races between tasks
+		t.goroutine, h.initialized = sched.CurrentGoroutine(), true
+		if t.kind == taskGo && h.w.out.Returned {
+			h.startedLate = true
+		}
+		if t.kind == taskMain { // a restart has made up for earlier boots
+			h.w.unfinished = slices.DeleteFunc(h.w.unfinished, func(u unfinished) bool { return u.host == h && u.kind == taskMain })
+		}
+		sched.LeaveCall()
+		defer h.finished(t)
+		f()
+	})
+}
+
+func (h *Host) finished(t *task) {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	if last := len(h.tasks) - 1; t.index <= last && h.tasks[t.index] == t {
+		h.tasks[t.index], h.tasks[last].index = h.tasks[last], t.index
+		h.tasks = h.tasks[:last]
+	}
+}
+
+// An unfinished records a task that its process abandoned. It fails the seed at the end of the
+// run, unless the test has examined the end of that process.
+type unfinished struct {
+	host         *Host
+	boot         int
+	kind         taskKind
+	text, output string
+}
+
+// abandon is called in kernel context when the process is about to end by itself, for the given
+// reason. Its err field is already set.
+func (h *Host) abandon(reason string) {
+	if h.stopping || h.excused || len(h.w.out.Failures) > 0 {
+		return
+	}
+	var t *task
+	for _, other := range h.tasks {
+		if (t == nil || t.kind == taskMain) && h.misses(other) {
+			t = other
+		}
+	}
+	if t == nil {
+		return
+	}
+	u := unfinished{host: h, kind: t.kind, boot: h.m.Boots()}
+	what, when := "never ran", ""
+	if t.goroutine != 0 {
+		what = "did not finish"
+	} else if !h.initialized {
+		when = " during package initialization"
+	}
+	u.text = fmt.Sprintf("%v %s: host %s ended%s (%s)", t, what, h.name, when, reason)
+	h.w.unfinished = append(h.w.unfinished, u)
+}
+
+// misses reports whether ending the process now skips work that the test relies on.
+func (h *Host) misses(t *task) bool {
+	switch {
+	case t.kind == taskMain:
+		return !h.initialized && !h.w.out.Returned
+	case t.goroutine == 0 && !h.initialized:
+		return true
+	case h.err == nil: // a task that has started may have asked for the shutdown
+		return t.goroutine == 0
+	case h.w.out.Returned && !h.startedLate:
+		return false
+	case t.goroutine == sched.CurrentGoroutine() || h.main == nil:
+		return true
+	}
+	// The host's program failed. That is expected after a signal or a fault, and it takes
+	// background goroutines with it.
+	faults := h.w.chaos
+	return t.kind == taskDo && !h.signaled && (faults == nil || faults.over)
+}
+
+// lastOutput adds the end of the host's output to the record of the process that has just ended.
+func (h *Host) lastOutput() {
+	i := slices.IndexFunc(h.w.unfinished, h.ofThisBoot)
+	if i < 0 {
+		return
+	}
+	var lines []string
+	h.w.out.Journal.Written(h.name, func(_ journal.Line, text string) { lines = append(lines, text) })
+	u := &h.w.unfinished[i]
+	if n := len(lines); n > 0 {
+		u.text += fmt.Sprintf("; last output: %.200q", lines[n-1])
+	}
+	if !h.initialized {
+		u.output = "Every host initializes all packages of the test binary, with its own environment (Host.Env) and disk.\n"
+	}
+	u.output += "If the process is meant to end here, check Host.Err afterwards.\n"
+	if n := len(lines); n > 1 {
+		u.output += strings.Join(lines[max(0, n-10):], "\n")
+	}
+}
+
+func (h *Host) ofThisBoot(u unfinished) bool { return u.host == h && u.boot == h.m.Boots() }
+
+// examined notes that the test knows how the host's last process ended.
+func (h *Host) examined() { h.w.unfinished = slices.DeleteFunc(h.w.unfinished, h.ofThisBoot) }
+
+// failUnfinished fails the seed for each abandoned task, when the run has ended.
+func (w *World) failUnfinished() {
+	for _, u := range w.unfinished {
+		w.out.Fail(u.text, u.output)
+	}
+}
