@@ -22,13 +22,10 @@ type (
 )
 
 // system is what the machines of one world have in common.
-type system struct {
-	w *World
-	k *kernel.Kernel
-}
+type system struct{ k *kernel.Kernel }
 
 func (s *system) init(w *World) {
-	s.w, s.k = w, kernel.New(w.sw, w.net)
+	s.k = kernel.New(w.sw, w.net)
 	if w.antithesis {
 		s.k.Reporter = &kernel.Reporter{Variable: antithesis.Variable, Line: func(m *sched.Machine, line []byte) {
 			h, _ := m.Owner.(*Host)
@@ -42,10 +39,7 @@ func (s *system) init(w *World) {
 	}
 }
 
-func (s *system) close() {
-	s.k.Close()
-	s.w.conclude()
-}
+func (s *system) close() { s.k.Close() }
 
 // machine makes the machine of a host, in kernel context.
 func (s *system) machine(h *Host) *machine {

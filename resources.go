@@ -2,7 +2,6 @@ package dst
 
 import (
 	"os"
-	"sync"
 
 	"github.com/dstkit/dst/internal/limit"
 )
@@ -42,11 +41,9 @@ func LimitResources(r Resources) Option {
 	}
 }
 
-var askedLimits = sync.OnceValues(func() (limit.Set, error) { return limit.Parse(os.Getenv(limit.Variable)) })
-
 // resolveLimits combines the defaults, the options and the environment.
 func (c *config) resolveLimits() error {
-	asked, err := askedLimits()
+	asked, err := limit.Parse(os.Getenv(limit.Variable))
 	c.resources = limit.Defaults().With(c.resources).With(asked)
 	return err
 }

@@ -75,6 +75,9 @@ func newSimulation(t testing.TB, body func(*World), opts []Option) *simulation {
 	for _, opt := range opts {
 		opt(&s.c)
 	}
+	if err := s.c.resolveLimits(); err != nil {
+		t.Fatalf("dst: %v", err)
+	}
 	return s
 }
 
@@ -93,6 +96,7 @@ func (s *simulation) Run(seed uint64, how sweep.Request) *sweep.Outcome {
 	current.Store(nil)
 	w.out.CaptureErr = w.net.StopCaptures()
 	w.sys.close()
+	w.conclude(err)
 	if err != nil && err != errStopped {
 		if r := w.out.Events; r != nil {
 			var dead *sched.DeadlockError

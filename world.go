@@ -1,6 +1,7 @@
 package dst
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/antithesis"
+	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -73,11 +75,7 @@ func newWorld(seed uint64, c *config, how *sweep.Request) *World {
 			panic("dst: " + err.Error()) // the name was checked
 		}
 	}
-	if err := c.resolveLimits(); err != nil {
-		w.sw.Stop(err)
-		w.out.Runaway = true // no other seed would do better
-	}
-	w.sw.LimitResources(c.resources)
+	w.sw.LimitResources(limit.None().With(c.resources))
 	if c.antithesis {
 		w.captureAssertions()
 	}
@@ -116,9 +114,9 @@ func (w *World) main(body func(*World)) {
 	}
 }
 
-// conclude adds what is known only after the run.
-func (w *World) conclude() {
-	w.out.Runaway = w.out.Runaway || w.sw.Exhausted()
+// conclude adds what is known only after the run, which ended with err.
+func (w *World) conclude(err error) {
+	_, w.out.Runaway = errors.AsType[*sched.ResourceError](err)
 	if w.assertions != nil {
 		w.checkAssertions()
 	}

@@ -1,7 +1,6 @@
 package sched
 
 import (
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -49,12 +48,6 @@ func (w *World) LimitResources(s limit.Set) {
 
 // ResourceLimit returns the limit on r.
 func (w *World) ResourceLimit(r limit.Resource) int64 { return w.limits[r] }
-
-// Exhausted reports whether a resource limit has ended the run.
-func (w *World) Exhausted() bool {
-	_, ok := errors.AsType[*ResourceError](w.problem)
-	return ok
-}
 
 // Uses ends the run if total is above the limit on r. It is called in kernel context.
 func (m *Machine) Uses(r limit.Resource, total int64) {
