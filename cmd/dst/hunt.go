@@ -68,7 +68,7 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 	}
 	given := map[string]bool{}
 	flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
-	s.Budget = given["time"]
+	s.Budget = given["time"] && !given["seeds"]
 	switch {
 	case s.Seeds == 0 || s.Time <= 0:
 		return gocmd.UsageError("hunt: expected -seeds and -time above 0")

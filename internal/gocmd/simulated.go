@@ -15,12 +15,17 @@ func Simulated(t *seam.Toolchain, tree *seam.Tree, verb string, args ...string) 
 		return nil, err
 	}
 	argv := []string{verb, "-tags=" + mergeTags(l.tags, simTags[1:])}
+	var kept []string // stay in GOFLAGS, where each verb ignores the flags that it does not know
 	for _, w := range l.rest {
 		if name, _, _, _ := splitFlag(w); !strings.HasPrefix(name, "mod") {
-			argv = append(argv, w)
+			kept = append(kept, w)
 		}
 	}
+	flags, err := joinQuoted(kept)
+	if err != nil {
+		return nil, err
+	}
 	cmd := exec.Command(t.Go(), append(argv, args...)...)
-	cmd.Env = environ(append(pinned(tree), variable{"GOFLAGS", ""}, variable{"GOWORK", "off"}))
+	cmd.Env = environ(append(pinned(tree), variable{"GOFLAGS", flags}, variable{"GOWORK", "off"}))
 	return cmd, nil
 }

@@ -17,7 +17,7 @@ type Settings struct {
 	Run      Filter
 	Seeds    uint64        // of each test, at most
 	Time     time.Duration // for all that is not building
-	Budget   bool          // the user chose Time, so a test that it cuts short after its first seeds is complete
+	Budget   bool          // the user chose Time but not Seeds, so a test that it cuts short after its first seeds is complete
 	Baseline string        // the file of known findings, or ""
 	Accept   bool          // add the findings to the baseline
 	Shuffle  bool          // Replay runs the tests of a package together, in the seed's order
