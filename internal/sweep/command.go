@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/internal/rerun"
 )
 
@@ -28,6 +29,9 @@ func (r *runner) command() string {
 		}
 		words = append(words, r.modes("-")...)
 		words = append(words, "-run", run, rerun.Word(PackagePath()))
+	}
+	if limits := os.Getenv(limit.Variable); limits != "" {
+		words[0] = limit.Variable + "=" + rerun.Word(limits) + " " + words[0]
 	}
 	return strings.Join(append(words, r.runFlags()...), " ")
 }

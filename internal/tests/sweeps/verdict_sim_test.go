@@ -48,8 +48,8 @@ func FuzzDiverges(f *testing.F) {
 	if os.Getenv("DST_CHILD") == "" {
 		f.Skip("runs in processes of other tests")
 	}
-	var worlds time.Duration
-	dst.Fuzz(f, func(*dst.World) { worlds++; time.Sleep(worlds * time.Second) }, dst.Twice())
+	var delay time.Duration
+	dst.Fuzz(f, func(*dst.World) { delay += time.Second; time.Sleep(delay) }, dst.Twice())
 }
 
 func TestFuzzRunsTwice(t *testing.T) {
@@ -73,6 +73,7 @@ func TestControlCharactersAreEscaped(t *testing.T) {
 func TestRerunCommandHasTestFlags(t *testing.T) {
 	child.Run(t, "lose", "-dst.seed=14", "-test.short", "-workload", "a b").Has(t, "-test.short '-workload=a b' -dst.seed=14")
 	child.Run(t, "lose", "-dst.seed=14", "-test.short", "-test.paniconexit0").Has(t, " -short ")
+	child.RunEnv(t, "lose", []string{"DST_LIMITS=steps=off"}, "-dst.seed=14").Has(t, "rerun: DST_LIMITS=steps=off ")
 }
 
 // Each test gets one result, and the right one, however often the process is restarted.
