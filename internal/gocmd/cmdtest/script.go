@@ -38,7 +38,7 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 	if err != nil {
 		t.Fatal(err)
 	}
-	cache, err := os.UserCacheDir()
+	cache, err := seam.CacheDir()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("GOCACHE", env.GOCACHE)
 			e.Setenv("GOMODCACHE", env.GOMODCACHE)
-			e.Setenv("XDG_CACHE_HOME", cache)
+			e.Setenv("XDG_CACHE_HOME", filepath.Dir(cache))
 			e.Setenv("CGO_ENABLED", env.CGO_ENABLED)
 			e.Setenv("GOENV", "off")
 			e.Setenv("GOFLAGS", "")
