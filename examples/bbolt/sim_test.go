@@ -49,11 +49,14 @@ func TestFlaws(t *testing.T) {
 				if f == failedSync {
 					p.Kinds = dst.PowerLosses | dst.FailingDisks
 				}
-				p.Rare = f == inPlace || f == trustsPage || f == noDirSync || f == failedSync
-				if p.Rare && f != noDirSync {
+				seeds := 1000
+				switch f {
+				case noSync, twoTx:
+					seeds = 20
+				case inPlace, trustsPage, failedSync:
 					p.States = 6 // so all that a loss could leave is looked at
 				}
-				p.Broken(t, 3)
+				p.Broken(t, seeds)
 			})
 		}
 	}

@@ -34,19 +34,13 @@ type day struct {
 	flaw
 
 	mu      sync.Mutex
-	wrong   []string
 	counts  map[string]int
 	servers map[string]*server // those that run
 	left    int
 }
 
-// fault notes that something happened that must not.
-func (d *day) fault(format string, args ...any) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.wrong = append(d.wrong, fmt.Sprintf(format, args...))
-	d.w.Logf("WRONG: %s", d.wrong[len(d.wrong)-1])
-}
+// fault fails the seed because the service broke a promise.
+func (d *day) fault(format string, args ...any) { d.w.Failf("violation: "+format, args...) }
 
 func (d *day) count(what string) {
 	d.mu.Lock()
@@ -264,16 +258,13 @@ func (d *day) disturb() string {
 
 // A tally counts what happened in all runs.
 type tally struct {
-	runs, caught   int
+	runs           int
 	virtual        time.Duration
 	counts, faults map[string]int
 }
 
-func (s *tally) report(t *testing.T, f flaw) {
-	t.Logf("%d runs of %v, %d with something wrong; %v; faults %v", s.runs, s.virtual, s.caught, s.counts, s.faults)
-	if f != none && s.runs >= 100 && s.caught == 0 {
-		t.Error("the flaw was never caught")
-	}
+func (s *tally) report(t *testing.T) {
+	t.Logf("%d runs of %v; %v; faults %v", s.runs, s.virtual, s.counts, s.faults)
 }
 
 // An answer is to the question that was asked, and of one version of the zone. A
@@ -340,20 +331,12 @@ func zoneDay(w *dst.World, f flaw, s *tally) {
 	for what, n := range d.counts {
 		s.counts[what] += n
 	}
-	if len(d.wrong) > 0 {
-		s.caught++
-	}
-	if f == none {
-		for _, what := range d.wrong {
-			w.Failf("%s", what)
-		}
-	}
 }
 
 func TestZone(t *testing.T) {
 	var s tally
 	dst.Run(t, func(w *dst.World) { zoneDay(w, none, &s) }, dst.Seeds(20))
-	s.report(t, none)
+	s.report(t)
 	if s.runs >= 50 && len(s.faults) != 5 {
 		t.Errorf("of 5 kinds of faults only these happened: %v", s.faults)
 	}
@@ -366,9 +349,7 @@ func TestZoneFlaws(t *testing.T) {
 		flaw
 	}{{"applyAsRead", applyAsRead}, {"anySerial", anySerial}, {"trustAnyID", trustAnyID}, {"noTCP", noTCP}, {"neverAgain", neverAgain}} {
 		t.Run(c.name, func(t *testing.T) {
-			var s tally
-			dst.Run(t, func(w *dst.World) { zoneDay(w, c.flaw, &s) }, dst.Seeds(5))
-			s.report(t, c.flaw)
+			dst.Run(t, func(w *dst.World) { zoneDay(w, c.flaw, new(tally)) }, dst.Seeds(100), dst.ExpectFailure("violation: "))
 		})
 	}
 }

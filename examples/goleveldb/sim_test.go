@@ -43,8 +43,11 @@ func TestFlaws(t *testing.T) {
 				if f == mixed {
 					p.Unsynced = 4
 				}
-				p.Rare = f == inPlace || f == transactions
-				p.Broken(t, 3)
+				seeds := 20
+				if f == inPlace || f == transactions || f == mixed {
+					seeds = 500
+				}
+				p.Broken(t, seeds)
 			})
 		}
 	}

@@ -110,16 +110,14 @@ func deadPeer(w *dst.World, f flaw) *day {
 }
 
 func TestDeadPeer(t *testing.T) {
-	for _, c := range []struct {
-		name string
-		flaw
-	}{{"keepAlive", none}, {"noKeepAlive", noKeepAlive}} {
-		t.Run(c.name, func(t *testing.T) {
-			var s tally
-			dst.Run(t, func(w *dst.World) { s.add(deadPeer(w, c.flaw)) }, dst.Seeds(20))
-			s.report(t, c.flaw)
-		})
-	}
+	t.Run("keepAlive", func(t *testing.T) {
+		var s tally
+		dst.Run(t, func(w *dst.World) { s.add(deadPeer(w, none)) }, dst.Seeds(20))
+		s.report(t)
+	})
+	t.Run("noKeepAlive", func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { deadPeer(w, noKeepAlive) }, dst.Seeds(20), dst.ExpectFailure("violation: "))
+	})
 }
 
 // A rolling restart of the front ends, each of which stops by itself: no user sees an
@@ -174,14 +172,12 @@ func rolling(w *dst.World, f flaw) *day {
 }
 
 func TestRolling(t *testing.T) {
-	for _, c := range []struct {
-		name string
-		flaw
-	}{{"graceful", none}, {"hard", hardStop}} {
-		t.Run(c.name, func(t *testing.T) {
-			var s tally
-			dst.Run(t, func(w *dst.World) { s.add(rolling(w, c.flaw)) }, dst.Seeds(5))
-			s.report(t, c.flaw)
-		})
-	}
+	t.Run("graceful", func(t *testing.T) {
+		var s tally
+		dst.Run(t, func(w *dst.World) { s.add(rolling(w, none)) }, dst.Seeds(5))
+		s.report(t)
+	})
+	t.Run("hard", func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { rolling(w, hardStop) }, dst.Seeds(5), dst.ExpectFailure("violation: "))
+	})
 }

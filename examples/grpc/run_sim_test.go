@@ -87,7 +87,6 @@ type day struct {
 	flaw
 
 	mu    sync.Mutex
-	wrong []string            // what must not have happened
 	acked map[string]uint64   // places that users were told
 	seen  map[string][]string // what each user's watch has shown
 	left  int                 // users that are not done
@@ -99,26 +98,8 @@ func newDay(w *dst.World, f flaw) *day {
 	return &day{w: w, flaw: f, acked: map[string]uint64{}, seen: map[string][]string{}, codes: map[string]int{}}
 }
 
-// fault notes that something happened that must not.
-func (d *day) fault(format string, args ...any) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.wrong = append(d.wrong, fmt.Sprintf(format, args...))
-	d.w.Logf("WRONG: %s", d.wrong[len(d.wrong)-1])
-}
-
-// verdict fails the seed if something was wrong and the service has no flaw, and tells
-// whether something was.
-func (d *day) verdict() bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.flaw == none {
-		for _, what := range d.wrong {
-			d.w.Failf("%s", what)
-		}
-	}
-	return len(d.wrong) > 0
-}
+// fault fails the seed because the service broke a promise.
+func (d *day) fault(format string, args ...any) { d.w.Failf("violation: "+format, args...) }
 
 // call makes a call with a deadline, and checks how long it took and how it ended.
 func (d *day) call(kind string, f func(ctx context.Context) error) error {
@@ -153,7 +134,7 @@ func (d *day) ack(key string, at uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if was, ok := d.acked[key]; ok && was != at {
-		d.wrong = append(d.wrong, fmt.Sprintf("%s was noted at %d, and then at %d", key, was, at))
+		d.fault("%s was noted at %d, and then at %d", key, was, at)
 	}
 	d.acked[key] = at
 	d.acks++
@@ -315,10 +296,10 @@ func (d *day) within(most time.Duration, what string, f func() error) {
 
 // A tally counts what happened in all runs.
 type tally struct {
-	runs, caught int
-	virtual      time.Duration
-	codes        map[string]int
-	faults       map[string]int
+	runs    int
+	virtual time.Duration
+	codes   map[string]int
+	faults  map[string]int
 }
 
 func (s *tally) add(d *day) {
@@ -330,15 +311,9 @@ func (s *tally) add(d *day) {
 	for what, n := range d.codes {
 		s.codes[what] += n
 	}
-	if d.verdict() {
-		s.caught++
-	}
 }
 
-// report shows the tally. A flaw must have been caught in some of the runs.
-func (s *tally) report(t *testing.T, f flaw) {
-	t.Logf("%d runs of %v, %d with something wrong; calls %v; faults %v", s.runs, s.virtual, s.caught, s.codes, s.faults)
-	if f != none && s.runs >= 100 && s.caught == 0 {
-		t.Error("the flaw was never caught")
-	}
+// report shows the tally.
+func (s *tally) report(t *testing.T) {
+	t.Logf("%d runs of %v; calls %v; faults %v", s.runs, s.virtual, s.codes, s.faults)
 }

@@ -95,7 +95,7 @@ func journalDay(w *dst.World, f flaw, s *tally) {
 func TestJournal(t *testing.T) {
 	var s tally
 	dst.Run(t, func(w *dst.World) { journalDay(w, none, &s) }, dst.Seeds(20))
-	s.report(t, none)
+	s.report(t)
 	if s.runs >= 50 {
 		for _, kind := range []string{"put", "import", "chat"} {
 			for _, code := range []string{" OK", " Unavailable", " DeadlineExceeded"} {
@@ -120,9 +120,7 @@ func TestJournalFlaws(t *testing.T) {
 		{"resumeBehind", resumeBehind}, {"chatUnordered", chatUnordered}, {"noDeadline", noDeadline},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			var s tally
-			dst.Run(t, func(w *dst.World) { journalDay(w, c.flaw, &s) }, dst.Seeds(5))
-			s.report(t, c.flaw)
+			dst.Run(t, func(w *dst.World) { journalDay(w, c.flaw, new(tally)) }, dst.Seeds(100), dst.ExpectFailure("violation: "))
 		})
 	}
 }

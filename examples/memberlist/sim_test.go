@@ -8,12 +8,10 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/examples/internal/alone"
 	"github.com/dstkit/dst/simnet"
 	"github.com/hashicorp/memberlist"
 )
@@ -192,49 +190,32 @@ func (p plan) sweep(t *testing.T, seeds dst.Option) {
 // The oracle sees what it is there for: changes for the worse, under some of the seeds.
 func TestWorse(t *testing.T) {
 	for _, c := range []struct {
-		name   string
-		enough int // seeds, of which one shows it; 0: it is rare
+		name  string
+		seeds int // within which it must be found; 0: memberlist usually copes, and one seed must pass
 		change
 	}{
 		{"no rejoin", 2, change{noRejoin: true}},
 		{"no states merged", 1, change{boring: true}},
-		{"no suspicion", 0, change{config: func(c *memberlist.Config) { c.SuspicionMult, c.SuspicionMaxTimeoutMult = 0, 0 }}},
+		{"no suspicion", 100, change{config: func(c *memberlist.Config) { c.SuspicionMult, c.SuspicionMaxTimeoutMult = 0, 0 }}},
 		{"no second ways", 0, change{config: func(c *memberlist.Config) { c.DisableTcpPings, c.IndirectChecks = true, 0 }}},
 		{"neither", 1, change{config: func(c *memberlist.Config) {
 			c.SuspicionMult, c.SuspicionMaxTimeoutMult = 0, 0
 			c.DisableTcpPings, c.IndirectChecks = true, 0
 		}}},
 		{"no gossip", 0, change{config: func(c *memberlist.Config) { c.GossipNodes = 0 }}},
-		{"no exchange of states", 0, change{config: func(c *memberlist.Config) { c.PushPullInterval = 0 }}},
+		{"no exchange of states", 100, change{config: func(c *memberlist.Config) { c.PushPullInterval = 0 }}},
 		{"no probes", 1, change{config: func(c *memberlist.Config) { c.ProbeInterval = 0 }}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := newTally()
-			runs, caught, by := 0, 0, map[string]int{}
-			var first uint64
+			opts := []dst.Option{dst.Seeds(1)}
+			if c.seeds > 0 {
+				opts = []dst.Option{dst.Seeds(c.seeds), dst.ExpectFailure("violation: ")}
+			}
 			dst.Run(t, func(w *dst.World) {
-				err := ten.run(w, c.change, s)
-				runs++
-				if err == nil {
-					return
+				if err := ten.run(w, c.change, newTally()); err != nil {
+					w.Failf("violation: %v", err)
 				}
-				if caught++; caught == 1 {
-					first = w.Seed()
-				}
-				what, _, _ := strings.Cut(err.Error(), ":")
-				by[what]++
-				w.Logf("caught: %v", err)
-				if alone.Seed() {
-					w.Failf("%v", err)
-				}
-			}, dst.Seeds(max(1, c.enough)))
-			t.Logf("%s: caught under %d of %d seeds, first under %d", c.name, caught, runs, first)
-			for _, what := range slices.Sorted(maps.Keys(by)) {
-				t.Logf("%4d × %s", by[what], what)
-			}
-			if c.enough > 0 && runs >= c.enough && caught == 0 {
-				t.Error("nothing was seen: the test tests nothing")
-			}
+			}, opts...)
 		})
 	}
 }

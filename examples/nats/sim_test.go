@@ -7,7 +7,6 @@ import (
 	"maps"
 	"os"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -227,18 +226,11 @@ func TestOrders(t *testing.T) {
 func TestFlaws(t *testing.T) {
 	for f := none + 1; f < numFlaws; f++ {
 		t.Run(f.String(), func(t *testing.T) {
-			s, by := newTally(), map[string]int{}
 			dst.Run(t, func(w *dst.World) {
-				if err := run(w, f, s); err != nil {
-					what, _, _ := strings.Cut(err.Error(), ":")
-					by[what]++
-					w.Logf("caught: %v", err)
+				if err := run(w, f, newTally()); err != nil {
+					w.Failf("violation: %v", err)
 				}
-			}, dst.Seeds(4))
-			t.Logf("%v, in %d runs: %v", f, s.runs, by)
-			if len(by) == 0 {
-				t.Error("nothing was seen: the test tests nothing")
-			}
+			}, dst.Seeds(4), dst.ExpectFailure("violation: "))
 		})
 	}
 }

@@ -36,9 +36,11 @@ func TestFlaws(t *testing.T) {
 				continue // that is TestPower
 			}
 			t.Run(f.String()+"/"+m.String(), func(t *testing.T) {
-				p := plan(m, f)
-				p.Rare = f == noDirSync
-				p.Broken(t, 3)
+				seeds := 20
+				if f == noDirSync {
+					seeds = 1000
+				}
+				plan(m, f).Broken(t, seeds)
 			})
 		}
 	}

@@ -42,7 +42,6 @@ type day struct {
 	longest time.Duration // that a migration took
 
 	mu       sync.Mutex
-	wrong    []string
 	counts   map[string]int
 	left     int
 	accepted []*quic.Conn // of the server
@@ -52,13 +51,8 @@ func newDay(w *dst.World, f flaw) *day {
 	return &day{w: w, flaw: f, counts: map[string]int{}}
 }
 
-// fault notes that something happened that must not.
-func (d *day) fault(format string, args ...any) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.wrong = append(d.wrong, fmt.Sprintf(format, args...))
-	d.w.Logf("WRONG: %s", d.wrong[len(d.wrong)-1])
-}
+// fault fails the seed because the service broke a promise.
+func (d *day) fault(format string, args ...any) { d.w.Failf("violation: "+format, args...) }
 
 func (d *day) count(what string) {
 	d.mu.Lock()
@@ -236,11 +230,11 @@ func (d *day) done() error {
 
 // A tally counts what happened in all runs.
 type tally struct {
-	runs, caught int
-	virtual      time.Duration
-	longest      time.Duration
-	counts       map[string]int
-	net          simnet.Counters
+	runs    int
+	virtual time.Duration
+	longest time.Duration
+	counts  map[string]int
+	net     simnet.Counters
 }
 
 func (s *tally) add(d *day) {
@@ -259,24 +253,13 @@ func (s *tally) add(d *day) {
 	s.net.Duplicated += total.Duplicated
 	s.net.Reordered += total.Reordered
 	s.net.Mangled += total.Mangled
-	if len(d.wrong) > 0 {
-		s.caught++
-	}
-	if d.flaw == none {
-		for _, what := range d.wrong {
-			d.w.Failf("%s", what)
-		}
-	}
 }
 
-func (s *tally) report(t *testing.T, f flaw) {
-	t.Logf("%d runs of %v, %d with something wrong; %v; datagrams: %d sent, %d lost, %d duplicated, %d reordered, %d damaged", s.runs, s.virtual, s.caught, s.counts,
+func (s *tally) report(t *testing.T) {
+	t.Logf("%d runs of %v; %v; datagrams: %d sent, %d lost, %d duplicated, %d reordered, %d damaged", s.runs, s.virtual, s.counts,
 		s.net.Sent, s.net.Lost, s.net.Duplicated, s.net.Reordered, s.net.Mangled)
 	if s.longest > 0 {
 		t.Logf("a migration took %v at most", s.longest)
-	}
-	if f != none && s.runs >= 100 && s.caught == 0 {
-		t.Error("the flaw was never caught")
 	}
 }
 
@@ -358,9 +341,13 @@ func faultsDay(w *dst.World, f flaw) *day {
 }
 
 func sweep(t *testing.T, seeds int, f flaw, run func(*dst.World, flaw) *day) {
+	opts := []dst.Option{dst.Seeds(seeds)}
+	if f != none {
+		opts = append(opts, dst.ExpectFailure("violation: "))
+	}
 	var s tally
-	dst.Run(t, func(w *dst.World) { s.add(run(w, f)) }, dst.Seeds(seeds))
-	s.report(t, f)
+	dst.Run(t, func(w *dst.World) { s.add(run(w, f)) }, opts...)
+	s.report(t)
 }
 
 func TestLinks(t *testing.T)  { sweep(t, 10, none, linksDay) }

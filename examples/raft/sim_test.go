@@ -7,12 +7,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/examples/internal/alone"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -147,57 +145,40 @@ func sweep(t *testing.T, hosts, members int, st storage) {
 	s.report(t)
 }
 
-// flaws are tried under so many seeds, and have to be caught under one of them where
-// there are enough; zero is for those that are too rare to ask for.
+// flaws lists the planted bugs, and the number of seeds within which each must be found.
+// Zero marks a bug that is too rare for that: it runs as an ordinary test, which a long sweep may fail.
 var flaws = []struct {
 	storage
 	flaw
-	seeds, enough int
+	seeds int
 }{
-	{file, forgetsVote, 5, 5},
-	{file, forgetsLast, 20, 20},
-	{file, neverSyncs, 5, 5},
-	{file, trustsSnapshots, 5, 5},
-	{file, trustsInstalls, 1, 0},
-	{file, readsAny, 5, 5},
-	{file, readsState, 5, 5},
-	{file, readsVerify, 5, 5},
-	{bolt, forgetsVote, 3, 20},
-	{bolt, trustsPage, 3, 0},
-	{bolt, noDirSync, 3, 0},
-	{bolt, trustsSnapshots, 3, 0},
+	{file, forgetsVote, 5},
+	{file, forgetsLast, 20},
+	{file, neverSyncs, 5},
+	{file, trustsSnapshots, 5},
+	{file, trustsInstalls, 0},
+	{file, readsAny, 5},
+	{file, readsState, 5},
+	{file, readsVerify, 5},
+	{bolt, forgetsVote, 20},
+	{bolt, trustsPage, 0},
+	{bolt, noDirSync, 0},
+	{bolt, trustsSnapshots, 20},
 }
 
 // The oracle sees what it is there for: each flaw, under some of the seeds.
 func TestFlaws(t *testing.T) {
 	for _, f := range flaws {
 		t.Run(fmt.Sprintf("%v/%v", f.storage, f.flaw), func(t *testing.T) {
-			s := newTally()
-			runs, caught, by := 0, 0, map[string]int{}
-			var first uint64
+			opts := []dst.Option{dst.Seeds(3)}
+			if f.seeds > 0 {
+				opts = []dst.Option{dst.Seeds(f.seeds), dst.ExpectFailure("violation: ")}
+			}
 			dst.Run(t, func(w *dst.World) {
-				err := run(w, 5, 3, f.storage, f.flaw, s)
-				runs++
-				if err == nil {
-					return
+				if err := run(w, 5, 3, f.storage, f.flaw, newTally()); err != nil {
+					w.Failf("violation: %v", err)
 				}
-				if caught++; caught == 1 {
-					first = w.Seed()
-				}
-				what, _, _ := strings.Cut(strings.TrimPrefix(err.Error(), "panic: "), ": ")
-				by[what]++
-				w.Logf("caught: %v", err)
-				if alone.Seed() {
-					w.Failf("%s", strings.TrimPrefix(err.Error(), "panic: "))
-				}
-			}, dst.Seeds(f.seeds))
-			t.Logf("%v is caught under %d of %d seeds, first under %d", f.flaw, caught, runs, first)
-			for _, what := range slices.Sorted(maps.Keys(by)) {
-				t.Logf("%4d × %s", by[what], what)
-			}
-			if f.enough > 0 && runs >= f.enough && caught == 0 {
-				t.Error("nothing was seen: the test tests nothing")
-			}
+			}, opts...)
 		})
 	}
 }

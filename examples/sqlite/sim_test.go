@@ -218,23 +218,16 @@ func (p plan) String() string {
 	return name
 }
 
-// sweep runs a plan under each seed. With flawed, what is found is counted, and no failure.
-func (p plan) sweep(t *testing.T, flawed bool) (found int, sum tally) {
+// sweep runs a plan under each seed.
+func (p plan) sweep(t *testing.T, opts ...dst.Option) (sum tally) {
 	dst.Run(t, func(w *dst.World) {
 		s := newSite(w, p.model, p.Config)
-		err := s.run()
-		switch {
-		case err == nil:
-		case !flawed:
-			w.Fatalf("%v", err)
-		default:
-			if found++; found == 1 {
-				t.Logf("seed %d: %v", w.Seed(), err)
-			}
+		if err := s.run(); err != nil {
+			w.Fatalf("violation: %v", err)
 		}
 		sum.add(s.tally)
-	}, dst.Seeds(3))
-	return found, sum
+	}, opts...)
+	return sum
 }
 
 // All that was acknowledged, or seen, is there, whatever happens to the server.
@@ -243,7 +236,7 @@ func TestBank(t *testing.T) {
 		for _, c := range []Config{{Journal: "WAL", Sync: "FULL"}, {Journal: "DELETE", Sync: "EXTRA"}, {Journal: "TRUNCATE", Sync: "FULL"}, {Journal: "PERSIST", Sync: "FULL"}} {
 			p := plan{c, m}
 			t.Run(p.String(), func(t *testing.T) {
-				_, sum := p.sweep(t, false)
+				sum := p.sweep(t, dst.Seeds(3))
 				t.Logf("%+v", sum)
 				if n := sum.runs; n >= 20 && (sum.crashes < n || sum.losses < n || sum.stops < n/2 || sum.acked < 10*n || sum.looks < n) {
 					t.Errorf("that is too little")
@@ -259,11 +252,11 @@ func TestFlaws(t *testing.T) {
 		for _, c := range []Config{{Journal: "DELETE", Sync: "FULL"}, {Journal: "DELETE", Sync: "OFF"}, {Journal: "WAL", Sync: "NORMAL"}, {Journal: "WAL", Sync: "FULL", trusts: true}} {
 			p := plan{c, m}
 			t.Run(p.String(), func(t *testing.T) {
-				found, sum := p.sweep(t, true)
-				t.Logf("found under %d of %d seeds", found, sum.runs)
-				if rare := c.trusts; found == 0 && (sum.runs >= 20 && !rare || sum.runs >= 500) {
-					t.Error("nothing was found")
+				seeds := 20
+				if c.trusts {
+					seeds = 500
 				}
+				p.sweep(t, dst.Seeds(seeds), dst.ExpectFailure("violation: "))
 			})
 		}
 	}

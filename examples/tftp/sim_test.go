@@ -483,13 +483,13 @@ func TestInPlace(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		how  style
-	}{{"careful", careful}, {"overwrite", overwrite}, {"exclusive", exclusive}} {
+		want string // the damage that some seed must show
+	}{{"careful", careful, ""}, {"overwrite", overwrite, "stored but gone"}, {"exclusive", exclusive, "failed and left a part"}} {
 		t.Run(c.name, func(t *testing.T) {
-			var (
-				runs, puts, acked, lost, wrong int
-				partial                        int // the client has an error, and there is a part of the file
-				first                          uint64
-			)
+			opts := []dst.Option{dst.Seeds(20)}
+			if c.want != "" {
+				opts = append(opts, dst.ExpectFailure(c.want))
+			}
 			dst.Run(t, func(w *dst.World) {
 				var transfers []*transfer
 				for _, name := range clients {
@@ -501,42 +501,26 @@ func TestInPlace(t *testing.T) {
 				d.start()
 				w.Eventually("clients are done", d.longest(), d.clientsDone)
 				w.Eventually("the server is done", d.server.limit()+time.Second, d.serverDone)
-				runs++
 				for _, x := range transfers {
-					puts++
 					got, err := w.Host("server").Disk().ReadFile(files + "/" + x.name)
-					same := bytes.Equal(got, x.data)
+					var damage string
 					switch {
+					case bytes.Equal(got, x.data), x.err != nil && err != nil:
+						continue
 					case x.err != nil:
-						if err == nil && !same {
-							partial++
-						}
-						continue
-					case same:
-						acked++
-						continue
+						damage = "failed and left a part"
 					case err != nil:
-						lost++
+						damage = "stored but gone"
 					default:
-						wrong++
+						damage = "stored with other content"
 					}
-					if first == 0 {
-						first = w.Seed()
+					if c.how == careful || damage == c.want {
+						w.Failf("%s: %s", x.name, damage)
+					} else { // a careless handler does several kinds of damage
+						w.Logf("%s: %s", x.name, damage)
 					}
-					acked++
-					w.Logf("%s was stored, and is not what was sent: %v", x.name, err)
 				}
-			}, dst.Seeds(20))
-			t.Logf("%d runs, %d puts, %d succeeded; of these files %d are gone and %d have other content (first under seed %d); %d failed and left a part", runs, puts, acked, lost, wrong, first, partial)
-			if c.how == careful && lost+wrong+partial > 0 {
-				t.Error("the careful handler lost files")
-			}
-			if runs >= 20 && c.how == overwrite && lost == 0 {
-				t.Error("no file was lost: the test tests nothing")
-			}
-			if runs >= 20 && c.how == exclusive && partial == 0 {
-				t.Error("no part was left: the test tests nothing")
-			}
+			}, opts...)
 		})
 	}
 }

@@ -5,7 +5,6 @@ package wal
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"math/rand/v2"
 	"runtime/debug"
@@ -282,7 +281,7 @@ func (r *run) states(round, n int) error {
 	return nil
 }
 
-// TestWAL runs the library as it is, and with more and more care, and tells how often
+// TestWAL runs the library as it is, and with more and more care, and finds out whether
 // what was acknowledged is not there, or more than was written. With all care nothing
 // goes wrong, on the file system that the machine is most likely to have.
 func TestWAL(t *testing.T) {
@@ -290,36 +289,23 @@ func TestWAL(t *testing.T) {
 		for _, m := range outage.Models {
 			t.Run(c.String()+"/"+m.String(), func(t *testing.T) {
 				var s tally
-				caught, first, kinds := 0, uint64(0), map[string]int{}
+				opts := []dst.Option{dst.Seeds(20)}
+				switch {
+				case c == none || c == noSync:
+					opts = append(opts, dst.ExpectFailure("violation: "))
+				case c == folder || m == simfs.Any: // some of these are rare
+					opts = []dst.Option{dst.Seeds(1000), dst.ExpectFailure("violation: ")}
+				}
 				dst.Run(t, func(w *dst.World) {
 					r := &run{w: w, care: c, t: &s}
 					err := r.rounds(8, 0, true, m)
 					s.virtual += w.Elapsed()
-					if err == nil {
-						return
+					if err != nil {
+						w.Fatalf("violation: %.900v", err)
 					}
-					if (c == tail || c == checked || c == keeps) && m == simfs.Ordered {
-						w.Fatalf("%v", err)
-					}
-					if caught++; caught == 1 {
-						first = w.Seed()
-						t.Logf("seed %d: %.900v", first, err)
-					}
-					kind, rest, _ := strings.Cut(err.Error(), ": ")
-					if strings.HasPrefix(kind, "not") {
-						kind, _, _ = strings.Cut(kind+": "+rest, " (")
-					}
-					kinds[kind]++
-				}, dst.Seeds(20))
-				t.Logf("%d of %d seeds, first %d: %v", caught, s.runs, first, kinds)
-				for _, k := range slices.Sorted(maps.Keys(kinds)) {
-					t.Logf("%4d × %s", kinds[k], k)
-				}
+				}, opts...)
 				t.Logf("%+v", s)
-				if s.runs >= 20 && caught == 0 && (c == none || c == noSync) {
-					t.Error("nothing was seen: the test tests nothing")
-				}
-				if s.runs >= 20 && c == keeps && (s.losses < 2*s.runs || s.recovered < 4*s.runs || s.written < 20*s.runs) {
+				if s.runs >= 20 && c == keeps && m == simfs.Ordered && (s.losses < 2*s.runs || s.recovered < 4*s.runs || s.written < 20*s.runs) {
 					t.Error("that is too little")
 				}
 			})

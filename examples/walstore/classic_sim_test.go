@@ -22,19 +22,11 @@ func TestClassic(t *testing.T) {
 	for _, bug := range []wal.Bug{wal.NoBug, store.EarlyAck} {
 		for _, model := range models {
 			t.Run(nameOf(bug)+"/"+model.String(), func(t *testing.T) {
-				runs, lost := 0, 0
 				dst.Run(t, func(w *dst.World) {
-					runs++
 					if err := classic(w, bug, model); err != nil {
-						if lost++; bug == wal.NoBug {
-							w.Failf("%v", err)
-						}
+						w.Failf("violation: %v", err)
 					}
-				}, dst.Seeds(25))
-				t.Logf("an acknowledged put was lost under %d of %d seeds", lost, runs)
-				if bug != wal.NoBug && runs >= 25 && lost == 0 {
-					t.Error("that tests too little")
-				}
+				}, options(bug, 25)...)
 			})
 		}
 	}

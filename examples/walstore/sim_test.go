@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/examples/internal/alone"
 	"github.com/dstkit/dst/examples/walstore/store"
 	"github.com/dstkit/dst/examples/walstore/wal"
 	"github.com/dstkit/dst/simfs"
@@ -34,6 +33,15 @@ func nameOf(bug wal.Bug) string {
 	return string(bug)
 }
 
+// options runs the given number of seeds, one of which must find the bug, if there is one.
+func options(bug wal.Bug, seeds int) []dst.Option {
+	opts := []dst.Option{dst.Seeds(seeds)}
+	if bug != wal.NoBug {
+		opts = append(opts, dst.ExpectFailure("violation: "))
+	}
+	return opts
+}
+
 // enough is how many seeds it takes to find each bug, with a margin.
 const enough = 200
 
@@ -41,45 +49,42 @@ const enough = 200
 // some seeds. All of it, with the README brought up to date:
 //
 //	DST_SEEDS=500 DST_WORKERS=0 dst test -timeout 1h ./examples/walstore -run TestSeeds -update
-//
-// A seed that is asked for by itself fails if it finds the bug, and tells how.
 func TestSeeds(t *testing.T) {
-	seeds := enough
-	if testing.Short() {
-		seeds = 20
-	}
-	one := alone.Seed()
 	rows := map[wal.Bug][]string{}
 	total := 0
 	for _, bug := range bugs {
 		for _, model := range models {
 			t.Run(nameOf(bug)+"/"+model.String(), func(t *testing.T) {
-				runs, found, acks, snapshots, first, what := 0, 0, 0, 0, uint64(0), error(nil)
+				seeds := enough
+				if testing.Short() && bug == wal.NoBug {
+					seeds = 20
+				}
+				acks, snapshots := 0, 0
+				ran := map[uint64]bool{} // minimizing runs a seed many times
+				var found []uint64       // the failing seeds, for the README
 				dst.Run(t, func(w *dst.World) {
 					s := newTrial(w, bug, model)
 					err := s.test()
-					runs++
+					again := ran[w.Seed()]
+					ran[w.Seed()] = true
 					s.mu.Lock() // after a failure clients may still be at it
 					acks += len(s.acks)
 					s.mu.Unlock()
 					snapshots += s.snapshots
-					switch {
-					case err == nil:
-						return
-					case bug == wal.NoBug || one:
-						w.Failf("%v", err)
+					if err != nil {
+						if !again {
+							found = append(found, w.Seed())
+						}
+						w.Failf("violation: %v", err)
 					}
-					if found++; found == 1 {
-						first, what = w.Seed(), err
-					}
-				}, dst.Seeds(seeds))
-				t.Logf("%d puts were acknowledged and %d snapshots left; found under %d of %d seeds, the first is %d: %v", acks, snapshots, found, runs, first, what)
-				if runs >= enough && (bug == wal.NoBug && (acks < 5*runs || snapshots < runs/10) || bug != wal.NoBug && found == 0) {
-					t.Error("that tests too little")
+				}, options(bug, seeds)...)
+				runs := len(ran)
+				if runs >= enough && bug == wal.NoBug && (acks < 5*runs || snapshots < runs/10) {
+					t.Errorf("only %d acknowledged puts and %d snapshots in %d runs", acks, snapshots, runs)
 				}
-				cell := strconv.Itoa(found)
-				if found > 0 {
-					cell += fmt.Sprintf(" (%d)", first)
+				cell := strconv.Itoa(len(found))
+				if len(found) > 0 {
+					cell += fmt.Sprintf(" (%d)", found[0])
 				}
 				rows[bug], total = append(rows[bug], cell), runs
 			})
@@ -142,13 +147,13 @@ func TestSameRuns(t *testing.T) {
 		t.Fatal(err)
 	}
 	runs := func(env ...string) string {
-		cmd := exec.Command(exe, "-test.run=^TestSeeds$/^(correct|early-ack)$", "-dst.seeds=1-10", "-dst.v=1")
+		cmd := exec.Command(exe, "-test.run=^TestSeeds$/^(correct|early-ack)$", "-dst.seeds=1-10", "-dst.v=1", "-dst.shrink=0")
 		cmd.Env = append(os.Environ(), env...)
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		return strings.Join(regexp.MustCompile(`(?m)^seed=.* (ok|FAIL)$`).FindAllString(string(out), -1), "\n")
+		return strings.Join(regexp.MustCompile(`(?m)^seed=.* (ok|FAIL).*$`).FindAllString(string(out), -1), "\n")
 	}
 	one, other := runs("GOMAXPROCS=1", "GOGC=10"), runs("GOMAXPROCS=4", "GOGC=800")
 	if n := strings.Count(one, "fingerprint="); n != 40 {

@@ -38,10 +38,10 @@ func TestSweep(t *testing.T) {
 					if bug == wal.NoBug && s.states < 100 {
 						w.Failf("only %d states", s.states)
 					}
-					if (s.wrong != nil) != (bug != wal.NoBug) {
-						w.Failf("after %d states: %v", s.states, s.wrong)
+					if s.wrong != nil {
+						w.Failf("violation: after %d states: %v", s.states, s.wrong)
 					}
-				}, dst.Seeds(1))
+				}, options(bug, 1)...)
 			})
 		}
 	}

@@ -21,7 +21,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/examples/internal/alone"
 	"github.com/dstkit/dst/examples/webservice/client"
 	"github.com/dstkit/dst/examples/webservice/ledger"
 	"github.com/dstkit/dst/examples/webservice/pki"
@@ -415,7 +414,7 @@ func TestLedger(t *testing.T) {
 	}
 }
 
-// Each flaw is found, under some seeds. All of it: DST_SEEDS=20.
+// Each flaw is found, under some seeds.
 func TestFlaws(t *testing.T) {
 	for _, test := range []struct {
 		flaw  ledger.Flaw
@@ -426,24 +425,11 @@ func TestFlaws(t *testing.T) {
 		{cflaw: client.KeyATry},
 	} {
 		t.Run(strings.ReplaceAll(string(test.flaw)+string(test.cflaw), " ", "_"), func(t *testing.T) {
-			runs, found, first := 0, 0, error(nil)
 			dst.Run(t, func(w *dst.World) {
-				s := newSite(w, test.flaw, test.cflaw)
-				_, err := s.run()
-				runs++
-				if err != nil {
-					if found++; first == nil {
-						first = fmt.Errorf("seed %d: %w", w.Seed(), err)
-					}
-					if alone.Seed() {
-						w.Failf("%v", err)
-					}
+				if _, err := newSite(w, test.flaw, test.cflaw).run(); err != nil {
+					w.Failf("violation: %v", err)
 				}
-			}, dst.Seeds(4))
-			t.Logf("found under %d of %d seeds, first: %v", found, runs, first)
-			if runs >= 20 && found == 0 {
-				t.Errorf("not found under %d seeds", runs)
-			}
+			}, dst.Seeds(20), dst.ExpectFailure("violation: "))
 		})
 	}
 }
@@ -453,18 +439,19 @@ func TestFlaws(t *testing.T) {
 func TestShutdown(t *testing.T) {
 	for _, flaw := range []ledger.Flaw{ledger.None, ledger.NoShutdown} {
 		t.Run(strings.ReplaceAll(string(flaw), " ", "_"), func(t *testing.T) {
-			runs, found, stopped := 0, 0, 0
+			opts := []dst.Option{dst.Seeds(10)}
+			if flaw != ledger.None {
+				opts = append(opts, dst.ExpectFailure("violation: "))
+			}
+			runs, stopped := 0, 0
 			dst.Run(t, func(w *dst.World) {
 				runs++
 				if err := shutdown(w, flaw, &stopped); err != nil {
-					found++
-					if flaw == ledger.None || alone.Seed() {
-						w.Failf("%v", err)
-					}
+					w.Failf("violation: %v", err)
 				}
-			}, dst.Seeds(10))
-			t.Logf("%d downloads were under way; something was lost under %d of %d seeds", stopped, found, runs)
-			if runs >= 10 && (stopped < runs || flaw != ledger.None && found == 0) {
+			}, opts...)
+			t.Logf("%d downloads were under way in %d runs", stopped, runs)
+			if flaw == ledger.None && runs >= 10 && stopped < runs {
 				t.Errorf("that tests too little")
 			}
 		})

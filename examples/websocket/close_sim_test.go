@@ -146,7 +146,10 @@ func TestCloseSilent(t *testing.T) {
 func TestDeadPeer(t *testing.T) {
 	for _, f := range []flaw{none, noPing} {
 		t.Run(map[flaw]string{none: "ping", noPing: "noPing"}[f], func(t *testing.T) {
-			runs, caught := 0, 0
+			opts := []dst.Option{dst.Seeds(10)}
+			if f != none {
+				opts = append(opts, dst.ExpectFailure("the reader has not noticed"))
+			}
 			dst.Run(t, func(w *dst.World) {
 				w.Net().SetDefault(simnet.Link{Latency: simnet.Uniform(time.Millisecond, 10*time.Millisecond)})
 				w.Host("server", func() error { return serve(":80", path, f) })
@@ -167,22 +170,14 @@ func TestDeadPeer(t *testing.T) {
 				default:
 					w.Net().Cut("user0", "server")
 				}
-				runs++
 				const most = pingEvery + pingMost + 100*time.Millisecond
 				select {
 				case err := <-noticed:
 					w.Logf("noticed: %v", err)
 				case <-time.After(most):
-					caught++
-					if f == none {
-						w.Failf("the reader has not noticed within %v", most)
-					}
+					w.Failf("the reader has not noticed within %v", most)
 				}
-			}, dst.Seeds(10))
-			t.Logf("%d runs, %d with something wrong", runs, caught)
-			if f != none && runs >= 10 && caught == 0 {
-				t.Error("the flaw was never caught")
-			}
+			}, opts...)
 		})
 	}
 }

@@ -34,19 +34,15 @@ type day struct {
 	w *dst.World
 	flaw
 
-	mu    sync.Mutex
-	wrong []string
-	said  map[string][]string // IDs, by user
-	seen  map[string][]message
-	ends  map[string]int // why connections ended
-	left  int
+	mu   sync.Mutex
+	said map[string][]string // IDs, by user
+	seen map[string][]message
+	ends map[string]int // why connections ended
+	left int
 }
 
-// fault notes that something happened that must not.
-func (d *day) fault(format string, args ...any) {
-	d.wrong = append(d.wrong, fmt.Sprintf(format, args...))
-	d.w.Logf("WRONG: %s", d.wrong[len(d.wrong)-1])
-}
+// fault fails the seed because the service broke a promise.
+func (d *day) fault(format string, args ...any) { d.w.Failf("violation: "+format, args...) }
 
 // use is a user who says so many things.
 func (d *day) use(user string, count int) {
@@ -54,7 +50,7 @@ func (d *day) use(user string, count int) {
 	r := newReader(user, "ws://server:80/", d.flaw, func(m message) {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		if m.At != len(d.seen[user]) && len(d.wrong) == 0 {
+		if m.At != len(d.seen[user]) {
 			d.fault("%s saw the message at %d after %d messages", user, m.At, len(d.seen[user]))
 		}
 		d.seen[user] = append(d.seen[user], m)
@@ -209,7 +205,7 @@ func disturb(w *dst.World) string {
 
 // A tally counts what happened in all runs.
 type tally struct {
-	runs, caught int
+	runs         int
 	virtual      time.Duration
 	ends, faults map[string]int
 }
@@ -225,21 +221,10 @@ func (s *tally) add(d *day) {
 	for what, n := range d.ends {
 		s.ends[what] += n
 	}
-	if len(d.wrong) > 0 {
-		s.caught++
-	}
-	if d.flaw == none {
-		for _, what := range d.wrong {
-			d.w.Failf("%s", what)
-		}
-	}
 }
 
-func (s *tally) report(t *testing.T, f flaw) {
-	t.Logf("%d runs of %v, %d with something wrong; ends %v; faults %v", s.runs, s.virtual, s.caught, s.ends, s.faults)
-	if f != none && s.runs >= 100 && s.caught == 0 {
-		t.Error("the flaw was never caught")
-	}
+func (s *tally) report(t *testing.T) {
+	t.Logf("%d runs of %v; ends %v; faults %v", s.runs, s.virtual, s.ends, s.faults)
 }
 
 // Each reader sees the room's messages in the room's order, without a gap or a
@@ -268,7 +253,7 @@ func roomDay(w *dst.World, f flaw, s *tally) {
 func TestRoom(t *testing.T) {
 	var s tally
 	dst.Run(t, func(w *dst.World) { roomDay(w, none, &s) }, dst.Seeds(20))
-	s.report(t, none)
+	s.report(t)
 	if s.runs >= 50 && len(s.faults) != 6 {
 		t.Errorf("of 6 kinds of faults only these happened: %v", s.faults)
 	}
@@ -281,9 +266,7 @@ func TestRoomFlaws(t *testing.T) {
 		flaw
 	}{{"noIDs", noIDs}, {"subscribeLate", subscribeLate}, {"resumeAtSent", resumeAtSent}, {"unsyncedName", unsyncedName}} {
 		t.Run(c.name, func(t *testing.T) {
-			var s tally
-			dst.Run(t, func(w *dst.World) { roomDay(w, c.flaw, &s) }, dst.Seeds(5))
-			s.report(t, c.flaw)
+			dst.Run(t, func(w *dst.World) { roomDay(w, c.flaw, new(tally)) }, dst.Seeds(100), dst.ExpectFailure("violation: "))
 		})
 	}
 }

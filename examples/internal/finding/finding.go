@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/examples/internal/alone"
 )
 
 // Fixed reports whether the bug has to be gone (FIXED=1). The command .ci/long findings
@@ -17,34 +16,22 @@ import (
 // A scenario without a fix leaves out the fault that the bug needs.
 func Fixed() bool { return os.Getenv("FIXED") == "1" }
 
-// Shows passes if the scenario finds the bug under some of the seeds or, with FIXED=1,
-// under none. A seed that is asked for by itself fails if it finds it, and says how.
+// Shows passes if the scenario returns an error under some seed or, with FIXED=1, under none.
+// Any other failure, such as one while the scenario is set up, fails the test.
 func Shows(t *testing.T, seeds int, scenario func(w *dst.World) error, opts ...dst.Option) {
 	t.Helper()
 	if os.Getenv(Machine) != "" {
 		onMachine(t, scenario)
 		return
 	}
-	found, first := 0, uint64(0)
+	if !Fixed() {
+		opts = append(opts, dst.ExpectFailure("finding: "))
+	}
 	dst.Run(t, func(w *dst.World) {
-		err := scenario(w)
-		if err == nil {
-			return
-		}
-		if Fixed() || alone.Seed() {
-			w.Fatalf("%v", err)
-		}
-		if found++; found == 1 {
-			first = w.Seed()
-			t.Logf("seed %d: %v", first, err)
+		if err := scenario(w); err != nil {
+			w.Fatalf("finding: %v", err)
 		}
 	}, append(opts, dst.Seeds(seeds))...)
-	if !Fixed() && !alone.Seed() {
-		t.Logf("found under %d of the first %d seeds, first under %d", found, seeds, first)
-		if found == 0 {
-			t.Errorf("expected the bug under one of %d seeds, found it under none: if the module has a new release, it may be fixed", seeds)
-		}
-	}
 }
 
 // Holds passes if the scenario finds nothing wrong with the module under any seed, and does

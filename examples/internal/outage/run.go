@@ -33,7 +33,6 @@ type Plan struct {
 	CrashKeeps bool
 
 	Kinds  dst.Kinds // of faults; 0: Down
-	Rare   bool      // Broken may find nothing
 	States int       // again and again, recover from so many of the states that a loss of power could leave
 }
 

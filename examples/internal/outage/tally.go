@@ -3,16 +3,11 @@
 package outage
 
 import (
-	"errors"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/examples/internal/alone"
 	"github.com/dstkit/dst/examples/internal/ledger"
 )
 
@@ -71,37 +66,11 @@ func (p Plan) Sweep(t *testing.T, seeds int) {
 	}
 }
 
-// Broken runs a plan under each seed, of which some are to be found out. It returns
-// under how many what was found, by kind.
+// Broken runs a plan with a planted bug: one of the seeds must find a violation.
 func (p Plan) Broken(t *testing.T, seeds int) {
-	var tally Tally
-	kinds := map[string]int{}
-	caught, first := 0, uint64(0)
 	dst.Run(t, func(w *dst.World) {
-		err := p.Run(w, &tally)
-		if err == nil {
-			return
+		if err := p.Run(w, new(Tally)); err != nil {
+			w.Fatalf("violation: %.1500v", err)
 		}
-		if caught++; caught == 1 {
-			first = w.Seed()
-			t.Logf("seed %d: %.1500v", first, err)
-		}
-		kind := "other"
-		if v := (*ledger.Violation)(nil); errors.As(err, &v) {
-			kind = v.Kind
-		}
-		kinds[kind]++
-		w.Logf("caught: %v", err)
-		if alone.Seed() {
-			w.Failf("%.1500v", err)
-		}
-	}, dst.Seeds(seeds), dst.AllowPanics())
-	var by []string
-	for _, kind := range slices.Sorted(maps.Keys(kinds)) {
-		by = append(by, fmt.Sprintf("%d × %s", kinds[kind], kind))
-	}
-	t.Logf("caught under %d of %d seeds, first under %d: %s", caught, tally.Runs, first, strings.Join(by, ", "))
-	if tally.Runs >= 20 && caught == 0 && !p.Rare {
-		t.Error("nothing was seen: the test tests nothing")
-	}
+	}, dst.Seeds(seeds), dst.AllowPanics(), dst.ExpectFailure("violation: "))
 }
