@@ -1,7 +1,6 @@
 package dst
 
 import (
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -116,7 +115,7 @@ func (w *World) main(body func(*World)) {
 
 // conclude adds what is known only after the run, which ended with err.
 func (w *World) conclude(err error) {
-	_, w.out.Runaway = errors.AsType[*sched.ResourceError](err)
+	w.out.Runaway = sched.Exhausted(err)
 	if w.assertions != nil {
 		w.checkAssertions()
 	}

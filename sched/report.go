@@ -45,10 +45,16 @@ type SpinError struct {
 	Host  string
 	After time.Duration // real time
 	Stack string
+
+	grew int64 // bytes of memory, if it was heading for that limit
 }
 
 func (e *SpinError) Error() string {
-	return fmt.Sprintf("host %s spins: no scheduling point for %v of real time, at\n%s", hostName(e.Host), e.After, e.Stack)
+	memory := ""
+	if e.grew > 0 {
+		memory = fmt.Sprintf(", while its memory grew by %d MiB", e.grew>>20)
+	}
+	return fmt.Sprintf("host %s spins: no scheduling point for %v of real time%s, at\n%s", hostName(e.Host), e.After, memory, e.Stack)
 }
 
 // An EscapeError reports that something reached into the world from outside, or

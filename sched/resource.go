@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -48,6 +49,16 @@ func (w *World) LimitResources(s limit.Set) {
 
 // ResourceLimit returns the limit on r.
 func (w *World) ResourceLimit(r limit.Resource) int64 { return w.limits[r] }
+
+// Exhausted reports whether err, a result of [World.Run], means that the run exceeded a resource
+// limit or was stopped in a loop on its way to the memory limit.
+func Exhausted(err error) bool {
+	if spin, ok := errors.AsType[*SpinError](err); ok {
+		return spin.grew > 0
+	}
+	_, ok := errors.AsType[*ResourceError](err)
+	return ok
+}
 
 // Uses ends the run if total is above the limit on r. It is called in kernel context.
 func (m *Machine) Uses(r limit.Resource, total int64) {

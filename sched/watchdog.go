@@ -152,12 +152,14 @@ func (d *watchdog) look(w *World) {
 	if d.err.Load() != nil || stuck < spinLimit {
 		return
 	}
-	if stuck < 3*spinLimit && d.memory.growth(w)-d.grown > w.limits[limit.Memory]/8 {
-		return // it is heading for the memory limit, which gives the better report
-	}
 	if goid, id := rtHolder(w.rt); goid != 0 {
+		e := &SpinError{Host: w.nameOf(id), After: stuck.Round(time.Second), Stack: allStacks()[goid]}
+		if grew := d.memory.growth(w) - d.grown; grew > w.limits[limit.Memory]/8 {
+			e.grew = grew
+			bloated.Store(true)
+		}
 		// First the error, then the flags that make the engine look for it.
-		d.err.Store(&SpinError{Host: w.nameOf(id), After: stuck.Round(time.Second), Stack: allStacks()[goid]})
+		d.err.Store(e)
 		w.rt.spin = 1
 		w.rt.stop = 1
 	}
