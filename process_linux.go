@@ -152,5 +152,11 @@ func osExit(code int) {
 func live(l journal.Line, line string) {
 	var b strings.Builder
 	l.Write(&b, line)
-	write(1, text.Printable(b.String()))
+	// Tests that run in a host frame their results with this character, which terminals ignore.
+	const marker = "\x16"
+	parts := strings.Split(b.String(), marker)
+	for i := range parts {
+		parts[i] = text.Printable(parts[i])
+	}
+	write(1, strings.Join(parts, marker))
 }
