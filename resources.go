@@ -19,7 +19,7 @@ type Resources struct {
 
 	Disk      int64 // bytes stored at once, plus 1 KiB per file; default 640 MiB
 	Writes    int64 // system calls that send or write; default 10 million
-	Traffic   int64 // bytes sent or written to sockets, files and pipes; default 8 GiB
+	Traffic   int64 // bytes sent or written to sockets, files and pipes; default 32 GiB
 	Output    int64 // bytes printed to standard output and error; default 256 MiB
 	Processes int64 // child processes started; default 20,000
 }

@@ -58,7 +58,7 @@ const Off = math.MaxInt64 / 4
 func Defaults() Set {
 	return Set{
 		Memory: 1536 << 20, Goroutines: 150_000, Steps: 100_000_000,
-		Disk: 640 << 20, Writes: 10_000_000, Traffic: 8 << 30, Output: 256 << 20, Processes: 20_000,
+		Disk: 640 << 20, Writes: 10_000_000, Traffic: 32 << 30, Output: 256 << 20, Processes: 20_000,
 	}
 }
 
