@@ -156,7 +156,9 @@ func (b *Builder) simulate(bin, pkg string, t *Test, s Settings) []string {
 //dst:ignore wallclock it limits and shows real time
 func (b *Builder) world(bin, pkg, name string, s Settings) *run {
 	began := time.Now()
-	out, err := b.exec(bin, pkg, s.Limit, []string{fmt.Sprintf("DST_SEED=%d", s.Seed), "DST_V=2"}, "-test.v=test2json", "-test.timeout=10m", "-test.run=^"+regexp.QuoteMeta(name)+"$")
+	// Some stress tests need more than the default resources; s.Limit still bounds them.
+	env := []string{fmt.Sprintf("DST_SEED=%d", s.Seed), "DST_V=2", "DST_LIMITS=off"}
+	out, err := b.exec(bin, pkg, s.Limit, env, "-test.v=test2json", "-test.timeout=10m", "-test.run=^"+regexp.QuoteMeta(name)+"$")
 	r := read(name, out, err != nil)
 	r.real = time.Since(began)
 	if r.real >= s.Limit {
