@@ -19,7 +19,7 @@ import (
 func (r *runner) command() string {
 	run := rerun.Word(runPattern(r.t.Name()))
 	var words []string
-	if f := flag.Lookup("test.paniconexit0"); f == nil || f.Value.String() != "true" { // go test sets it
+	if testFlag("paniconexit0") != "true" { // go test sets it
 		words = []string{rerun.Word(os.Args[0]), "-test.run=" + run}
 		words = append(words, r.modes("-test.")...)
 	} else {
@@ -49,6 +49,18 @@ func (r *runner) modes(prefix string) (words []string) {
 
 // runFlags returns the other flags that change a run: the test's own, and some of dst's.
 func (r *runner) runFlags() (words []string) {
+	words = append(words, ownFlags()...)
+	if r.checked {
+		words = append(words, "-dst.check")
+	}
+	if r.scheduled {
+		words = append(words, "-dst.schedule="+r.c.Schedule)
+	}
+	return words
+}
+
+// ownFlags returns the flags on the command line that the tests themselves define.
+var ownFlags = sync.OnceValue(func() (words []string) {
 	// The arguments are parsed again because a flag.Value need not print what it was set to.
 	set := flag.NewFlagSet("", flag.ContinueOnError)
 	set.SetOutput(io.Discard)
@@ -65,14 +77,8 @@ func (r *runner) runFlags() (words []string) {
 		})
 	})
 	_ = set.Parse(startArgs) // package testing has accepted them
-	if r.checked {
-		words = append(words, "-dst.check")
-	}
-	if r.scheduled {
-		words = append(words, "-dst.schedule="+r.c.Schedule)
-	}
 	return words
-}
+})
 
 // startArgs are the arguments of the test binary, whatever the tests make of os.Args.
 var startArgs = os.Args[min(1, len(os.Args)):]

@@ -38,3 +38,11 @@ func init() {
 	flag.Var(&partition, "dst.part", "run this `part` of the seeds that were asked for: 3/8 is the third of eight (or DST_PART)")
 	flag.Var(&checking, "dst.check", "run each seed twice and compare the runs step by step (or DST_CHECK)")
 }
+
+// testFlag returns the value of the flag -test.name.
+func testFlag(name string) string {
+	if f := flag.Lookup("test." + name); f != nil {
+		return f.Value.String()
+	}
+	return ""
+}

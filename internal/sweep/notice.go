@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"strings"
@@ -48,11 +47,3 @@ func outputShown() bool { return noticeFile == "" || testFlag("v") == "true" }
 // bypassCache keeps go test from reusing the result of this run. Its cache key includes the
 // environment variables that the tests read, and this one differs for each run of the dst command.
 func bypassCache() { _ = os.Getenv(rerun.Notices) }
-
-// testFlag returns the value of the flag -test.name.
-func testFlag(name string) string {
-	if f := flag.Lookup("test." + name); f != nil {
-		return f.Value.String()
-	}
-	return ""
-}

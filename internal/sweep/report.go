@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"io/fs"
 	"os"
@@ -165,7 +164,7 @@ func (r *runner) writeReport(t *testing.T, w *Outcome, seeds, ext string, write 
 		return "", nil
 	}
 	var dir string
-	if f := flag.Lookup("test.artifacts"); f != nil && f.Value.String() == "true" {
+	if testFlag("artifacts") == "true" {
 		dir = t.ArtifactDir()
 	} else if dir, err = reportDir(); err != nil {
 		return "", err

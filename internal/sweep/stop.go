@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"flag"
 	"fmt"
 	"os"
 	"slices"
@@ -27,7 +26,7 @@ func stopTimes() ([]time.Duration, error) {
 // debug returns the command that runs the test under Delve, in a shell of dstrewrite env.
 func (r *runner) debug(seeds string) string {
 	run := strings.Join(slices.Concat([]string{"-test.run=" + rerun.Word(runPattern(r.t.Name()))}, r.modes("-test."), r.runFlags()), " ")
-	if f := flag.Lookup("test.paniconexit0"); f == nil || f.Value.String() != "true" { // see command
+	if testFlag("paniconexit0") != "true" { // see command
 		return fmt.Sprintf("dlv exec %s -- %s %s", rerun.Word(os.Args[0]), run, seeds)
 	}
 	return fmt.Sprintf("dlv test %s -- %s %s", rerun.Word(PackagePath()), run, seeds)

@@ -83,7 +83,7 @@ func (r *runner) plan() error {
 
 func measured() bool {
 	for _, name := range []string{"cpuprofile", "memprofile", "blockprofile", "mutexprofile", "trace"} {
-		if f := flag.Lookup("test." + name); f != nil && f.Value.String() != "" {
+		if testFlag(name) != "" {
 			return true
 		}
 	}
@@ -95,7 +95,7 @@ func measured() bool {
 // filtered reports whether -run or -skip may be about the seeds of a test.
 func filtered(test string) bool {
 	for _, name := range []string{"run", "skip"} {
-		if f := flag.Lookup("test." + name); f != nil && strings.Count(f.Value.String(), "/") > strings.Count(test, "/") {
+		if strings.Count(testFlag(name), "/") > strings.Count(test, "/") {
 			return true
 		}
 	}
