@@ -227,6 +227,7 @@ func (n *Inode) readFaulty(b []byte, off int64) (int, syscall.Errno) {
 		sched.CopyIn(v[:], unsafe.Pointer(&b[bit/8]))
 		v[0] ^= 1 << (bit % 8)
 		move(b[bit/8:], v[:])
+		n.tell(DiskEvent{What: Damaged, Off: off + int64(bit/8)})
 	}
 	return got, 0
 }
@@ -344,6 +345,7 @@ func (n *Inode) damage(f *Faults, before *content) {
 		if lost || astray {
 			old := &page{b: append([]byte(nil), before.at(w.index).bytes()...)}
 			n.synced.replace(w.index, old)
+			n.tell(DiskEvent{What: Damaged, Off: w.index * PageSize})
 			if pages := (n.synced.size + PageSize - 1) / PageSize; astray && pages > 1 {
 				to := (w.index + 1 + s.Int64N(pages-1)) % pages
 				b := pg.b
@@ -351,6 +353,7 @@ func (n *Inode) damage(f *Faults, before *content) {
 					b = b[:room]
 				}
 				n.synced.replace(to, &page{b: append([]byte(nil), b...)})
+				n.tell(DiskEvent{What: Damaged, Off: to * PageSize})
 			}
 			n.taint()
 			continue
@@ -360,6 +363,7 @@ func (n *Inode) damage(f *Faults, before *content) {
 			wrong := &page{b: append([]byte(nil), pg.b...)}
 			wrong.b[bit/8] ^= 1 << (bit % 8)
 			n.synced.replace(w.index, wrong)
+			n.tell(DiskEvent{What: Damaged, Off: w.index*PageSize + int64(bit/8)})
 			n.taint()
 		}
 		if s.Chance(f.BadSector) {
