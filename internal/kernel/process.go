@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/filecall"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -31,6 +32,11 @@ type Kernel struct {
 	// detail says what about it ("a Unix socket"). It is called in kernel
 	// context, once for each machine and thing.
 	Unsupported func(m *sched.Machine, name, detail string)
+
+	// ObserveFile, if set, is called when a system call on a machine's disk completes, and also when
+	// a slow disk begins to delay it. It runs in kernel context on the calling goroutine, and must
+	// not change the run. Calls on sockets, pipes, standard files, /proc and /dev are not reported.
+	ObserveFile func(m *sched.Machine, c filecall.Call)
 
 	// Reporter, if set, gives every process a report file.
 	Reporter *Reporter

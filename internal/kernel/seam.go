@@ -53,7 +53,14 @@ func serveCall(c *Call) (r1, r2, errno uintptr) {
 			sched.LeaveCall()
 			return ^uintptr(0), 0, uintptr(syscall.ESRCH)
 		}
+		var accesses []access
+		if p.k.ObserveFile != nil && !quiet {
+			accesses = p.accesses(c)
+		}
 		r1, r2, errno, block := p.Syscall(c)
+		for i := range accesses {
+			p.reportAccess(&accesses[i], r1, errno, block)
+		}
 		// A call that waits is noted once, when it is done, however often it
 		// was woken.
 		if !quiet && block == nil {
