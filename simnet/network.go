@@ -38,6 +38,10 @@ type Network struct {
 	Observe func(PacketEvent)
 	Severed func(from, to string, severed bool)
 
+	// ObserveStream, if set, is called as TCP sockets connect, send and receive. Like Trace, it
+	// runs in kernel context and must not call the network.
+	ObserveStream func(StreamEvent)
+
 	// Told, if set, is called for each link and fault that the test asks for, with a
 	// line such as "cut a > b". The line may be formatted later: the arguments
 	// do not change. It runs in kernel context and changes nothing.
@@ -146,6 +150,9 @@ func (n *Network) newStack(name string, index int, addr, addr6 netip.Addr) *Stac
 		conns: map[connection]*TCP{},
 	}
 }
+
+// World returns the world that the network belongs to.
+func (n *Network) World() *sched.World { return n.w }
 
 // Lookup returns the stack of the named host, or nil.
 func (n *Network) Lookup(name string) *Stack { return n.byName[name] }
@@ -272,6 +279,9 @@ func (n *Network) tellPacket(what Verb, from, to *Stack, p *Datagram) {
 	e.Number, e.Nth, e.Payload = p.number, p.order, p.Payload
 	if what == Sent || what == Local {
 		e.Text = n.describe(p)
+		if t := p.seg.from; p.proto == protoTCP && t != nil && len(p.Payload) > 0 {
+			e.Stream, e.Offset = t.iss, p.seg.seq-t.iss-1
+		}
 	}
 	n.Observe(e)
 }

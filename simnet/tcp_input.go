@@ -19,6 +19,9 @@ func (t *TCP) synchronize(g *segment) {
 	t.mss = max(leastMSS, min(mss, g.mss))
 	t.cwnd = 10 * t.mss
 	t.autotune()
+	if t.s.n.ObserveStream != nil {
+		t.observeOpen(g.seq)
+	}
 }
 
 // establish ends the handshake.

@@ -9,6 +9,7 @@ import (
 
 // send is the sending half of a connection.
 type send struct {
+	iss     int64 // initial sequence number
 	una     int64 // oldest byte that is not acknowledged
 	nxt     int64 // next to send; behind max while what was lost is sent again
 	max     int64 // what follows the highest byte sent
@@ -86,6 +87,9 @@ func (t *TCP) Send(payload []byte, more bool) (int, syscall.Errno) {
 		t.blen += room
 		if done += room; t.marking && done == len(payload) {
 			t.sndUp = t.base + int64(t.blen)
+		}
+		if n.ObserveStream != nil {
+			t.observeWrite(room, more || done < len(payload))
 		}
 		t.more = more
 		t.push()
@@ -340,6 +344,7 @@ func (t *TCP) start() {
 	n := t.s.n
 	n.flows++
 	iss := int64(scramble(n.w.Seed()^n.flows*0x9e3779b97f4a7c15)>>17) + 1
+	t.iss = iss
 	t.una, t.nxt, t.max, t.base = iss, iss+1, iss+1, iss+1
 	t.rto = int64(rtoInit)
 	t.since = t.s.now()

@@ -232,6 +232,9 @@ func (t *TCP) append(p *Datagram) {
 		t.rlast = p
 	}
 	t.rlen += n
+	if t.s.n.ObserveStream != nil {
+		t.observeReceive(n)
+	}
 }
 
 // keepAhead keeps a segment that came out of order.

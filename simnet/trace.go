@@ -64,6 +64,8 @@ type PacketEvent struct {
 	Nth     uint64 // which one it is of those sent on the way between these hosts
 	Payload []byte // valid during the call
 	Text    string // what a function of [Network.Describe] calls it, when it is sent
+	Stream  int64  // of a TCP segment with a payload, when it is sent: see [StreamEvent]
+	Offset  int64  // the position of the payload in Stream
 }
 
 // String returns a line such as "+1.5ms a>b udp 10.0.0.1:5>10.0.0.2:7 3B lost".

@@ -1,0 +1,37 @@
+package protocol
+
+import "net/netip"
+
+// A Name identifies a protocol.
+type Name string
+
+// The protocols of messages. A message inside TLS has the protocol of its plaintext.
+const (
+	HTTP     Name = "http"
+	HTTP2    Name = "http2"
+	GRPC     Name = "grpc"
+	DNS      Name = "dns"
+	Redis    Name = "redis"
+	Postgres Name = "postgres"
+	TLS      Name = "tls" // a handshake, an alert, or records whose plaintext is unknown
+	TCP      Name = "tcp" // one write in an unknown protocol
+)
+
+// A Message is a unit of an application protocol that was sent over TCP.
+type Message struct {
+	From, To string         // hosts
+	Src, Dst netip.AddrPort // as the sender sees them
+	Protocol Name
+	Text     string // a short name, such as "POST /charge"; empty for unreadable TCP
+	Body     string // a printable excerpt of the payload, or ""
+	Request  int    // the index of the request that this responds to, or -1
+	Size     int    // bytes, without the overhead of TLS
+
+	// Sent is the virtual time at which the program wrote the first byte. Arrived is when the last
+	// byte became readable in the receiver's open socket, or 0 if it never did.
+	Sent, Arrived int64
+
+	// Packets holds the numbers of the segments that carried the message, retransmissions
+	// included, in ascending order. It is empty if the message never left the send buffer.
+	Packets []uint64
+}
