@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"path"
 	"slices"
+	"syscall"
 )
 
 // A DiskEvent is something that happened to the content of a file: see [Disk.Observe].
@@ -45,6 +46,10 @@ const (
 	// Damaged reports silent corruption. Off is the byte with a flipped bit, or the start of a page
 	// that a lost or misdirected write left wrong.
 	Damaged
+
+	// Inspected reports that the test called [Disk.ReadFile], [Disk.Stat] or [Disk.List]. Inode is
+	// 0 if the path does not exist.
+	Inspected
 )
 
 // Observe makes the disk call f, in kernel context, for everything that happens to the content of
@@ -56,6 +61,20 @@ func (n *Inode) tell(e DiskEvent) {
 		e.File, e.Inode = n.Where(), n.ino
 		n.disk.observe(e)
 	}
+}
+
+// inspect looks up a path that the test reads, and emits Inspected.
+func (d *Disk) inspect(name string) (*Inode, syscall.Errno) {
+	n, errno := d.Lookup(d.root, name, true)
+	if d.observe != nil {
+		e := DiskEvent{What: Inspected}
+		e.File, _ = d.Locate(d.root, name, true)
+		if n != nil {
+			e.Inode = n.ino
+		}
+		d.observe(e)
+	}
+	return n, errno
 }
 
 // unsynced is something that a loss of power may take: a file's writes, or a change of a name.

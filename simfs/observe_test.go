@@ -165,3 +165,17 @@ func TestDamagedPointsAtWrongBytes(t *testing.T) {
 		}
 	}
 }
+
+func TestInspected(t *testing.T) {
+	d := agedDisk(t)
+	n := must(t, d, agedFile)
+	events := eventsOf(d, func() {
+		_, _ = d.ReadFile(agedFile)
+		_, _ = d.Stat(tempFile)
+		_, _ = d.List("var/lib/")
+	})
+	wantEvents(t, events[Inspected],
+		DiskEvent{What: Inspected, File: agedFile, Inode: n.ino},
+		DiskEvent{What: Inspected, File: tempFile},
+		DiskEvent{What: Inspected, File: "/var/lib", Inode: n.parent.ino})
+}

@@ -43,7 +43,7 @@ func (d *Disk) ReadFile(path string) ([]byte, error) {
 	sched.Enter()
 	defer sched.Leave()
 	defer d.noFaults()()
-	n, errno := d.Lookup(d.root, path, true)
+	n, errno := d.inspect(path)
 	if errno != 0 {
 		return nil, &fs.PathError{Op: "open", Path: path, Err: errno}
 	}
@@ -96,7 +96,7 @@ func (d *Disk) Stat(path string) (fs.FileInfo, error) {
 	sched.Enter()
 	defer sched.Leave()
 	defer d.noFaults()()
-	n, errno := d.Lookup(d.root, path, true)
+	n, errno := d.inspect(path)
 	if errno != 0 {
 		return nil, &fs.PathError{Op: "stat", Path: path, Err: errno}
 	}
@@ -187,7 +187,7 @@ func (d *Disk) List(path string) ([]string, error) {
 	sched.Enter()
 	defer sched.Leave()
 	defer d.noFaults()()
-	n, errno := d.Lookup(d.root, path, true)
+	n, errno := d.inspect(path)
 	if errno == 0 && n.kind != Directory {
 		errno = syscall.ENOTDIR
 	}

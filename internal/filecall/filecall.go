@@ -60,6 +60,8 @@ type Call struct {
 	// For a pending or failed call it is the requested number.
 	Size int
 
+	WriteOnly bool // the call is an open with O_WRONLY: Op is Open, Create or Truncate
+
 	Data    []byte        // the first bytes of a Write; valid until the observer returns
 	Err     syscall.Errno // 0 on success
 	Pending bool          // a slow disk delays the call, which is reported again if it completes

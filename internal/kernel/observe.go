@@ -169,6 +169,7 @@ func (a *access) decodeDetails(c *Call, kinds args) {
 			}
 		}
 	}
+	a.WriteOnly = a.Op == filecall.Open && a.flags&syscall.O_ACCMODE == syscall.O_WRONLY
 	if a.flags&(syscall.O_NOFOLLOW|syscall.O_EXCL) != 0 {
 		a.name.follow = false
 	}

@@ -34,6 +34,9 @@ func (l *callLog) add(_ *sched.Machine, c filecall.Call) {
 		}
 		line += fmt.Sprintf(" #%d", l.inodes[c.Inode])
 	}
+	if c.WriteOnly {
+		line += " write-only"
+	}
 	if c.Dir {
 		line += " dir"
 	}
@@ -162,7 +165,7 @@ write /tmp/a #1 0+5000 xxxxxxxx(256)
 write /tmp/a #1 1+4 abcd(4)
 read /tmp/a #1 5000+0
 truncate /tmp/a #1 0+6
-open /tmp/a #1
+open /tmp/a #1 write-only
 write /tmp/a #1 6+3 end(3)
 create /tmp/b #2
 read /tmp/a #1 2+7
