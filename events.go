@@ -3,8 +3,8 @@ package dst
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
+	"github.com/dstkit/dst/internal/chaos"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/story"
 	"github.com/dstkit/dst/sched"
@@ -105,26 +105,14 @@ func (w *World) exits(h *Host) {
 }
 
 // begins and ends are told of a fault of chaos.
-func (w *World) begins(x *fault) {
-	if w.out.Events == nil {
-		return
+func (w *World) begins(f chaos.Fault) {
+	if w.out.Events != nil {
+		w.out.Events.FaultLasts(f.Kind, f.Hosts, f.Number)
 	}
-	var hosts []string
-	for _, h := range x.hits {
-		hosts = append(hosts, h.name)
-	}
-	for _, way := range x.ways {
-		for _, h := range [...]*Host{way.from, way.to} {
-			if !slices.Contains(hosts, h.name) {
-				hosts = append(hosts, h.name)
-			}
-		}
-	}
-	w.out.Events.FaultLasts(x.kind.String(), hosts, x)
 }
 
-func (w *World) ends(x *fault) {
+func (w *World) ends(number int) {
 	if w.out.Events != nil {
-		w.out.Events.FaultEnds(w.since(), x)
+		w.out.Events.FaultEnds(w.since(), number)
 	}
 }

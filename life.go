@@ -14,7 +14,7 @@ const stopGrace = 10 * time.Second
 // boot starts the host's process, in kernel context. The host is down.
 func (h *Host) boot() {
 	h.done, h.stopping, h.err = false, false, nil
-	h.excused = h.w.chaos != nil && h.w.chaos.spoils(h)
+	h.excused = h.w.chaos != nil && h.w.chaos.Excuses(chaosHost{h.m, h})
 	h.w.boots(h)
 	h.initialized, h.signaled = false, false
 	h.start()
@@ -36,7 +36,7 @@ func (h *Host) down() {
 		h.onDown()
 	}
 	if h.err != nil && !h.stopping && h.w.chaos != nil {
-		h.w.chaos.revive(h)
+		h.w.chaos.Supervise(chaosHost{h.m, h})
 	}
 	for len(h.waits) > 0 {
 		h.waits[len(h.waits)-1].finish()

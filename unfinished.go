@@ -123,8 +123,7 @@ func (h *Host) misses(t *task) bool {
 	}
 	// The host's program failed. That is expected after a signal or a fault, and it takes
 	// background goroutines with it.
-	faults := h.w.chaos
-	return t.kind == taskDo && !h.signaled && (faults == nil || faults.over)
+	return t.kind == taskDo && !h.signaled && !h.w.chaos.Running()
 }
 
 // lastOutput adds the end of the host's output to the record of the process that has just ended.

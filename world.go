@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/antithesis"
+	"github.com/dstkit/dst/internal/chaos"
 	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/sched"
@@ -37,7 +38,7 @@ type World struct {
 	streams    map[string]*rand.Rand // by name
 
 	out    sweep.Outcome // what there is to tell
-	chaos  *Faults       // the last, or nil
+	chaos  *chaos.Engine // the last, or nil
 	checks []check
 	probes map[sweep.Site]*probed // that the run came across
 
@@ -246,7 +247,7 @@ func (w *World) HealAll() {
 
 func (w *World) healAll() {
 	if w.chaos != nil {
-		w.chaos.mend()
+		w.chaos.Heal()
 	}
 	w.net.Heal()
 	for _, h := range w.hosts {

@@ -1,0 +1,66 @@
+package dst
+
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/chaos"
+	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/sched"
+)
+
+// newChaos installs an engine that is ready to run.
+func (w *World) newChaos(c Chaos) *chaos.Engine {
+	sched.Enter()
+	defer sched.Leave()
+	engine, err := chaos.New(chaosWorld{w}, w.sw, w.net, w.chaos, chaos.Config{
+		Hosts: c.Hosts, Down: c.Down, Split: c.Split, Ready: c.Ready,
+		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), Degraded: c.Degraded,
+	})
+	if err != nil {
+		panic("dst: Chaos: " + err.Error())
+	}
+	w.chaos = engine
+	engine.SetDefaults()
+	return engine
+}
+
+// chaosWorld implements [chaos.World].
+type chaosWorld struct{ w *World }
+
+func (c chaosWorld) HealAll()                              { c.w.healAll() }
+func (c chaosWorld) ClocksDrift() bool                     { return c.w.spread.Drift != 0 }
+func (c chaosWorld) Logf(format string, args ...any)       { c.w.event(nil, format, args...) }
+func (c chaosWorld) Probe(injected bool)                   { c.w.probe(sweep.Site{Kind: probing.Chaos}, injected) }
+func (c chaosWorld) FaultBegan(f chaos.Fault)              { c.w.begins(f) }
+func (c chaosWorld) FaultEnded(number int)                 { c.w.ends(number) }
+func (c chaosWorld) Postponement(chaos.Host) time.Duration { return 0 }
+
+func (c chaosWorld) Hosts() (all []chaos.Host) {
+	for _, h := range c.w.hosts {
+		all = append(all, chaosHost{h.m, h})
+	}
+	return all
+}
+
+func (c chaosWorld) Kill(host chaos.Host, power bool, _ int) {
+	if h := host.(chaosHost).h; power {
+		h.m.PowerLoss(c.w.sw.Stream("disk"))
+	} else {
+		h.m.Down()
+	}
+}
+
+// chaosHost implements [chaos.Host].
+type chaosHost struct {
+	*machine
+	h *Host
+}
+
+func (c chaosHost) String() string { return c.h.name }
+func (c chaosHost) HasMain() bool  { return c.h.main != nil }
+func (c chaosHost) Running() bool  { return c.Process() != nil }
+func (c chaosHost) Done() bool     { return c.h.done }
+func (c chaosHost) Err() error     { return c.h.err }
+func (c chaosHost) Boot()          { c.h.boot() }
+func (c chaosHost) Excuse()        { c.h.excused = true }

@@ -1,0 +1,88 @@
+package chaos
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simnet"
+)
+
+// Config holds the fields of dst.Chaos, which documents them.
+type Config struct {
+	Hosts           []string
+	Down            int
+	Split, Degraded bool
+	Ready           func() error
+	Until           time.Duration
+	Kinds           Kinds
+}
+
+// configure fills in the configuration's defaults and validates it.
+func (e *Engine) configure() error {
+	c, hosts := &e.config, e.world.Hosts()
+	c.Until, c.Kinds = cmp.Or(c.Until, 30*time.Second), cmp.Or(c.Kinds, Default())
+	for _, name := range c.Hosts {
+		i := slices.Index(names(hosts), name)
+		if i < 0 {
+			return fmt.Errorf("there is no host %q; declare it first, or leave Hosts empty for all hosts with a main; known hosts: %s", name, list(hosts))
+		}
+		if slices.Contains(e.named, hosts[i]) {
+			return fmt.Errorf("host %q is named twice", name)
+		}
+		e.named = append(e.named, hosts[i])
+	}
+	switch n := len(e.targets()); {
+	case n == 0:
+		return errors.New("no host has a main; declare hosts with w.Host(name, main) first, or list the targets in Hosts")
+	case c.Down > n:
+		return fmt.Errorf("the limit Down is %d, but there are %d hosts; it is how many may be down at the same time", c.Down, n)
+	case c.Until < 0:
+		return fmt.Errorf("the duration Until is %v; it counts from the call and must not be negative", c.Until)
+	case c.Kinds&^allKinds != 0:
+		return fmt.Errorf("unknown bits %#x in Kinds; combine constants such as dst.Crashes", uint32(c.Kinds&^allKinds))
+	case c.Degraded && c.Down < 0:
+		return errors.New("with Degraded, Down hosts stay broken, but a negative Down allows none")
+	case c.Degraded && 2*e.maxDown(n) >= n:
+		return fmt.Errorf("with Degraded, %d of %d hosts stay broken, which leaves no majority; Down must be at most %d", e.maxDown(n), n, (n-1)/2)
+	case e.possible() == 0:
+		return fmt.Errorf("no selected kind (%v) is possible with Down %d of %d hosts and %d NATs; raise Down or select other Kinds", c.Kinds, c.Down, n, len(e.net.Gateways()))
+	}
+	return nil
+}
+
+// possible returns the selected kinds whose preconditions hold.
+func (e *Engine) possible() Kinds {
+	return e.config.Kinds & where(func(k *kind) bool { return k.needs == nil || k.needs(e) })
+}
+
+// targets returns the hosts that faults apply to.
+func (e *Engine) targets() []Host {
+	if e.named != nil {
+		return e.named
+	}
+	return slices.DeleteFunc(e.world.Hosts(), func(h Host) bool { return !h.HasMain() })
+}
+
+// SetDefaults gives unconfigured links and disks the behavior of a data center and an SSD.
+// Without latency, no crash could happen during a write.
+func (e *Engine) SetDefaults() {
+	const us = time.Microsecond
+	e.acting++
+	if !e.net.Linked() {
+		e.net.SetDefault(simnet.Link{Latency: simnet.Uniform(100*us, 500*us), Loss: 0.0001})
+	}
+	for _, h := range e.targets() {
+		if !e.seen[h] && !h.Disk().Ruled() {
+			h.Disk().SetFaults(simfs.Faults{
+				ReadLatency: simnet.Uniform(us, 100*us), WriteLatency: simnet.Uniform(us, 20*us),
+				MetadataLatency: simnet.Uniform(us, 50*us), SyncLatency: simnet.Uniform(500*us, 4000*us),
+			})
+		}
+		e.seen[h] = true
+	}
+	e.acting--
+}

@@ -1,0 +1,110 @@
+package chaos
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/sched"
+)
+
+// A fault is filled in by the draw function of its kind.
+type fault struct {
+	Fault
+	e         *Engine
+	key       sched.Thing   // of the fault's decision
+	index     uint64        // among the decisions with that key
+	order     []Host        // the targets in random order; a fault on one host uses the first
+	remaining time.Duration // until the engine stops
+
+	duration   time.Duration // zero if the fault does not end at a fixed time
+	plan       string        // logged instead of Text, if set
+	resource   resource      // reserved on the claimed hosts
+	claimed    []Host
+	links      []link // cut at some time during the fault
+	excuses    bool   // the claimed hosts may exit with an error
+	begin, end func() // end is optional
+
+	postponed time.Duration // in total
+	ended     bool
+}
+
+func (f *fault) Key() uint64    { return f.key.Key() }
+func (f *fault) String() string { return f.Text }
+
+// inject draws a fault and begins it, unless the limits or the run's plan exclude it.
+func (e *Engine) inject(index uint64, remaining time.Duration) {
+	e.SetDefaults()
+	e.number++
+	d := e.draws("fault", index)
+	k := e.mix.kind(d)
+	f := &fault{e: e, key: sched.Thing(fmt.Sprint("chaos ", e.nth)), index: index, remaining: remaining}
+	f.Kind, f.duration, f.order = k.name, e.mix.duration(d), e.mix.order(d, e.targets())
+	if len(f.order) > 0 {
+		k.draw(f, d)
+	}
+	if f.begin != nil && e.allows(f) && f.chosen() {
+		e.counts[k]++
+		e.begin(f)
+	}
+}
+
+// chosen makes the decision through which a plan can omit the fault.
+func (f *fault) chosen() bool {
+	return f.e.sim.Stream("chaos").On(sched.ChooseFault, f, f.index).Uint64() != 0
+}
+
+func (e *Engine) begin(f *fault) {
+	f.Number = e.number
+	e.world.Logf("fault %d: %s", f.Number, cmp.Or(f.plan, f.Text))
+	e.world.FaultBegan(f.Fault)
+	e.active = append(e.active, f)
+	for _, h := range f.claimed {
+		if e.Excuses(h) {
+			h.Excuse()
+		}
+	}
+	e.act(f.begin)
+	if f.duration > 0 {
+		f.after(f.duration, func() { e.finish(f) })
+	}
+}
+
+func (e *Engine) finish(f *fault) {
+	f.ended = true
+	e.world.FaultEnded(f.Number)
+	e.active = slices.DeleteFunc(e.active, func(other *fault) bool { return other == f })
+	if f.end != nil {
+		e.act(f.end)
+	}
+}
+
+// Heal ends all active faults.
+func (e *Engine) Heal() {
+	for len(e.active) > 0 {
+		e.finish(e.active[0])
+	}
+}
+
+// Excuses reports whether an active fault allows h to exit with an error or panic.
+func (e *Engine) Excuses(h Host) bool {
+	return slices.ContainsFunc(e.active, func(f *fault) bool { return f.excuses && slices.Contains(f.claimed, h) })
+}
+
+// after runs step after d and any postponement in the meantime, unless the fault has ended.
+func (f *fault) after(d time.Duration, step func()) {
+	before := f.postponed
+	f.e.sim.After(d, func() {
+		if f.postponed > before {
+			f.after(f.postponed-before, step)
+		} else if !f.ended {
+			f.e.act(step)
+		}
+	})
+}
+
+// describe sets the fault's text to a clause followed by its duration.
+func (f *fault) describe(format string, args ...any) {
+	f.Text = fmt.Sprintf(format, args...) + " for " + round(min(f.duration, f.remaining)).String()
+}

@@ -1,0 +1,116 @@
+package chaos
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/sched"
+)
+
+// A mix is one seed's selection of fault kinds and its pace. The zero mix has no faults.
+type mix struct {
+	kinds       []*kind
+	weights     []float64     // of each kind
+	sum         float64       // of weights
+	interval    time.Duration // mean time between faults
+	short, long time.Duration // range of fault durations
+	partition   time.Duration // maximum duration of a partition
+	victim      float64       // position in [0, 1) of the host that gets most faults; negative: none
+}
+
+func drawMix(d *sched.Stream, candidates []*kind, until time.Duration) (m mix) {
+	if d.N(32) == 0 {
+		return mix{}
+	}
+	// Few kinds find more bugs than many: each occurs more often, and none keeps the service from
+	// reaching the state in which another would hurt. So the number of kinds is log-uniform.
+	n := int(math.Exp2(d.Float64() * math.Log2(float64(len(candidates)+1))))
+	if n == 1 && d.N(2) == 1 {
+		n = min(3, len(candidates))
+	}
+	rank := map[*kind]float64{}
+	for _, k := range candidates {
+		rank[k] = d.Exp() / k.weight // the lowest n are a weighted sample
+	}
+	slices.SortStableFunc(candidates, func(a, b *kind) int { return cmp.Compare(rank[a], rank[b]) })
+	for _, k := range candidates[:n] {
+		w := math.Exp2(4*d.Float64()-2) * math.Sqrt(k.weight)
+		m.kinds, m.weights, m.sum = append(m.kinds, k), append(m.weights, w), m.sum+w
+	}
+	// An election takes milliseconds in one service and seconds in another, so the pace varies.
+	m.interval = between(d, max(until/100, time.Millisecond), max(until/6, time.Millisecond))
+	m.long = min(between(d, m.interval/8, m.interval*4), until/3)
+	m.short = m.long / 100
+	m.partition = min(between(d, m.interval/4, m.interval*8), until/3) // longer, to overlap other faults
+	// Many bugs need two faults on one host: it acknowledges a write while partitioned, then crashes.
+	if m.victim = d.Float64(); d.N(2) == 1 {
+		m.victim = -1
+	}
+	return m
+}
+
+// gap draws the time from one fault to the next. A quarter of the faults come in bursts.
+func (m mix) gap(d *sched.Stream) int64 {
+	if m.interval == 0 {
+		return math.MaxInt64 / 2
+	}
+	gap := float64(m.interval) * d.Exp()
+	if d.N(4) == 0 {
+		gap /= 50
+	}
+	return int64(gap) + 1
+}
+
+func (m mix) kind(d *sched.Stream) *kind {
+	x := d.Float64() * m.sum
+	for i, w := range m.weights {
+		if x -= w; x < 0 {
+			return m.kinds[i]
+		}
+	}
+	return m.kinds[len(m.kinds)-1]
+}
+
+func (m mix) duration(d *sched.Stream) time.Duration {
+	return max(between(d, m.short, m.long), time.Microsecond)
+}
+
+// order shuffles the hosts, and usually puts the victim first.
+func (m mix) order(d *sched.Stream, hosts []Host) []Host {
+	order := shuffled(d, hosts)
+	if d.N(4) > 0 && m.victim >= 0 && len(hosts) > 0 {
+		i := slices.Index(order, hosts[int(m.victim*float64(len(hosts)))])
+		order[0], order[i] = order[i], order[0]
+	}
+	return order
+}
+
+func (m mix) String() string {
+	if m.interval == 0 {
+		return "a fault-free run"
+	}
+	set := where(func(k *kind) bool { return slices.Contains(m.kinds, k) })
+	return fmt.Sprintf("a fault about every %v, lasting %v to %v: %v", round(m.interval), round(m.short), round(m.long), set)
+}
+
+// between draws a log-uniform duration from lo to hi.
+func between(d *sched.Stream, lo, hi time.Duration) time.Duration {
+	x := d.Float64()
+	if hi <= lo {
+		return hi
+	}
+	lo = max(lo, time.Microsecond)
+	return time.Duration(float64(lo) * math.Pow(float64(hi)/float64(lo), x))
+}
+
+func shuffled(d *sched.Stream, hosts []Host) []Host {
+	order := slices.Clone(hosts)
+	for i := len(order) - 1; i > 0; i-- {
+		j := d.N(i + 1)
+		order[i], order[j] = order[j], order[i]
+	}
+	return order
+}

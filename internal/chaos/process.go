@@ -1,0 +1,172 @@
+package chaos
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simfs"
+)
+
+func pause(f *fault, _ *sched.Stream) {
+	h := f.claim(process)
+	f.describe("%v was paused", h)
+	f.begin, f.end = h.Pause, h.Resume
+}
+
+func crash(f *fault, d *sched.Stream)     { outage(f, d, f.order[:1], false) }
+func powerLoss(f *fault, d *sched.Stream) { outage(f, d, f.order[:1], true) }
+func allAtOnce(f *fault, d *sched.Stream) { outage(f, d, f.order, d.N(4) > 0) }
+
+func killed(hosts []Host, power bool) string {
+	return list(hosts) + pick(power, " lost power", " crashed")
+}
+
+// kill kills the claimed hosts, after any postponement that the world requests, and calls then.
+func (f *fault) kill(power bool, then func()) {
+	victims := func() []Host { return slices.DeleteFunc(slices.Clone(f.claimed), Host.Done) }
+	kill := func() {
+		for _, h := range victims() {
+			f.e.world.Logf("fault %d: %s", f.Number, killed([]Host{h}, power))
+			f.e.world.Kill(h, power, f.Number)
+		}
+		then()
+	}
+	var delay time.Duration
+	for _, h := range victims() {
+		delay = max(delay, f.e.world.Postponement(h))
+	}
+	if f.postponed += delay; delay > 0 {
+		f.after(delay, kill)
+	} else {
+		kill()
+	}
+}
+
+// A crashPoint times one kill. Most bugs need a crash during or just after a write or an fsync.
+// Those windows are short, so most crash points are triggered by a disk call.
+type crashPoint struct {
+	onDisk   bool
+	class    simfs.Class   // of the triggering call
+	nth      int           // among the calls of that class, from 1
+	fraction float64       // of the call's duration that passes first; may exceed 1
+	delay    time.Duration // added to that
+	timeout  time.Duration // after which the kill happens without a trigger
+	downtime time.Duration
+}
+
+func drawCrashPoint(d *sched.Stream, m mix) crashPoint {
+	p := crashPoint{onDisk: d.N(4) > 0, class: simfs.SyncCall, nth: [...]int{1, 1, 1, 1, 2, 2, 3, 5}[d.N(8)]}
+	p.fraction, p.delay = 1.5*d.Float64(), time.Duration(d.N(300_000))
+	if d.N(4) == 0 {
+		p.class = simfs.WriteCall
+	}
+	p.timeout, p.downtime = between(d, m.interval/4, 2*m.interval), m.duration(d)
+	return p
+}
+
+func (p crashPoint) String() string {
+	when := pick(p.timeout == 0, "now", "after "+round(p.timeout).String())
+	if p.onDisk {
+		when = fmt.Sprintf("at %s %d (or %s)", pick(p.class == simfs.SyncCall, "fsync", "write"), p.nth, when)
+	}
+	return fmt.Sprintf("%s for %v", when, round(p.downtime))
+}
+
+// await calls reached once, when the first claimed host gets to p.
+func (f *fault) await(p crashPoint, reached func()) {
+	watched, calls, fired := f.claimed[0].Disk(), 0, false
+	fire := func() {
+		if !fired {
+			fired = true
+			watched.Watch(nil)
+			reached()
+		}
+	}
+	if p.onDisk {
+		watched.Watch(func(class simfs.Class, takes time.Duration) {
+			if class == p.class {
+				if calls++; calls == p.nth {
+					f.after(time.Duration(p.fraction*float64(takes))+p.delay, fire)
+				}
+			}
+		})
+	}
+	if p.timeout > 0 {
+		f.after(p.timeout, fire)
+	} else {
+		fire()
+	}
+}
+
+// outage kills hosts together and restarts them, up to four times: a faulty recovery often shows
+// only in the next one.
+func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
+	points := []crashPoint{drawCrashPoint(d, f.e.mix)}
+	for len(points) < 4 && d.N(2) == 1 {
+		points = append(points, drawCrashPoint(d, f.e.mix))
+	}
+	f.resource, f.claimed, f.duration = process, hosts, 0
+	f.Hosts, f.Kills, f.Text = names(hosts), true, killed(hosts, power)
+	verb := pick(power, "lose power", "crash")
+	var links []link
+	peers := slices.DeleteFunc(slices.Clone(f.e.targets()), func(h Host) bool { return slices.Contains(hosts, h) })
+	if d.N(6) == 0 && len(peers) > 0 { // clients may get responses that no peer knows about
+		for _, peer := range peers {
+			links = append(links, twoWay(hosts, []Host{peer})...)
+		}
+		f.Text = partitioned(hosts, peers) + " ahead of a scheduled " + pick(power, "power loss", "crash")
+		verb = "be partitioned from " + list(peers) + ", then " + verb
+	} else if !points[0].onDisk {
+		points[0].timeout = 0
+	}
+	f.plan = fmt.Sprintf("%s will %s %s", list(hosts), verb, strings.Join(names(points), ", then "))
+	cut, heal := f.cutter(links)
+
+	var next func()
+	next = func() {
+		if len(points) == 0 {
+			f.e.finish(f)
+			return
+		}
+		p := points[0]
+		points = points[1:]
+		f.e.boot(hosts...)
+		f.await(p, func() {
+			f.kill(power, func() { heal(); f.after(p.downtime, next) })
+		})
+	}
+	f.begin = func() { cut(); next() }
+	f.end = func() {
+		heal()
+		hosts[0].Disk().Watch(nil)
+		f.e.boot(hosts...)
+	}
+}
+
+// storm kills a host repeatedly, each time soon after it has started.
+func storm(f *fault, d *sched.Stream) {
+	h := f.claim(process)
+	cycles := make([]struct {
+		kill, boot time.Duration
+		power      bool
+	}, 2+d.N(6))
+	var at time.Duration
+	for i := range cycles {
+		c := &cycles[i]
+		c.kill, c.power = at, d.N(2) == 1
+		c.boot = at + between(d, 10*time.Microsecond, f.e.mix.long/8)
+		at = c.boot + between(d, 10*time.Microsecond, f.e.mix.long/8)
+	}
+	f.Kills, f.Text, f.duration = true, killed(f.claimed, cycles[0].power), cycles[len(cycles)-1].boot
+	f.plan = fmt.Sprintf("%v will crash or lose power %d times in %v", h, len(cycles), round(f.duration))
+	f.end = func() { f.e.boot(h) }
+	f.begin = func() {
+		for _, c := range cycles {
+			f.after(c.kill, func() { f.kill(c.power, func() {}) })
+			f.after(c.boot, f.end)
+		}
+	}
+}

@@ -1,0 +1,52 @@
+package chaos
+
+import (
+	"time"
+
+	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simtime"
+)
+
+// A World is the simulation that an [Engine] acts on and reports to.
+type World interface {
+	Hosts() []Host     // in order of declaration
+	ClocksDrift() bool // the test has configured clock drift
+	HealAll()          // calls [Engine.Heal], then heals the network and all hosts
+	Logf(format string, args ...any)
+	Probe(injected bool) // lets a sweep detect that no seed had a fault
+
+	FaultBegan(Fault) // directly after the fault's ChooseFault decision, before any effect
+	FaultEnded(number int)
+
+	// Postponement is called once when a kill is due. A positive result delays the kill and the
+	// rest of its fault. Hosts that are killed together share the longest delay.
+	Postponement(Host) time.Duration
+	// Kill crashes h or cuts its power, as part of the fault with the given number.
+	Kill(h Host, power bool, number int)
+}
+
+// A Host is a simulated machine. Values for the same machine must be equal.
+type Host interface {
+	String() string // the host's name
+	HasMain() bool
+	Running() bool
+	Paused() bool
+	Done() bool // the program finished successfully and must not be restarted
+	Err() error // of the last process
+	Boot()
+	Pause()
+	Resume()
+	Excuse() // allows the current process to exit with an error or panic
+	Clock() *simtime.Clock
+	Disk() *simfs.Disk
+}
+
+// A Fault describes an injected fault as it begins. If it ends early, it lasts less than Text
+// states, and a planned kill may not happen: [World.Kill] reports those that do.
+type Fault struct {
+	Number int      // unique in the world, from 1
+	Kind   string   // such as "power losses"
+	Hosts  []string // empty if the fault affects the whole network
+	Kills  bool     // the fault kills processes
+	Text   string   // a past-tense clause, such as "a was paused for 30ms"
+}
