@@ -1,6 +1,6 @@
 //go:build dst
 
-package dst_test
+package benchmarks
 
 import (
 	"io"
@@ -10,12 +10,13 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/sched"
 )
 
-// sides runs a benchmark of a client and a server on the machine's loopback
+// realAndSimulated runs a benchmark of a client and a server on the machine's loopback
 // interface, and on two hosts. Serve returns once it listens; use makes b.N
 // round trips or so.
-func sides(b *testing.B, serve func() (addr string, err error), use func(b *testing.B, addr string) error) {
+func realAndSimulated(b *testing.B, serve func() (addr string, err error), use func(b *testing.B, addr string) error) {
 	b.Run("real", func(b *testing.B) {
 		b.ReportAllocs()
 		addr, err := serve()
@@ -29,11 +30,11 @@ func sides(b *testing.B, serve func() (addr string, err error), use func(b *test
 	})
 	b.Run("sim", func(b *testing.B) {
 		b.ReportAllocs()
-		dst.RunWorlds(b, 1, func(w *dst.World) {
+		runWorlds(b, 1, func(w *dst.World) {
 			var addr string
 			var err error
 			w.Host("server").Do(func() { addr, err = serve() })
-			if err == nil { // the benchmark's clock is not for worlds: their beginning counts
+			if err == nil { // ResetTimer cannot be used in a world, so setup is included
 				w.Host("client").Do(func() { err = use(b, addr) })
 			}
 			if err != nil {
@@ -43,19 +44,19 @@ func sides(b *testing.B, serve func() (addr string, err error), use func(b *test
 	})
 }
 
-// listenAny listens on the host's own address: the machine's is the loopback's.
+// listenAny listens on the simulated server's address, or on loopback outside a simulation.
 func listenAny() (net.Listener, error) {
-	if l, err := net.Listen("tcp", "server:0"); err == nil {
-		return l, nil
+	if sched.Current() != nil {
+		return net.Listen("tcp", "server:0")
 	}
 	return net.Listen("tcp", "127.0.0.1:0")
 }
 
-// BenchmarkTCPThroughput sends pieces of 64 KB one way.
+// BenchmarkTCPThroughput sends chunks of 64 KB one way.
 func BenchmarkTCPThroughput(b *testing.B) {
-	const piece = 64 << 10
+	const chunk = 64 << 10
 	var received sync.WaitGroup
-	sides(b, func() (string, error) {
+	realAndSimulated(b, func() (string, error) {
 		l, err := listenAny()
 		if err != nil {
 			return "", err
@@ -66,18 +67,18 @@ func BenchmarkTCPThroughput(b *testing.B) {
 			c, err := l.Accept()
 			l.Close()
 			if err == nil {
-				io.CopyBuffer(struct{ io.Writer }{io.Discard}, struct{ io.Reader }{c}, make([]byte, piece))
+				_, _ = io.CopyBuffer(struct{ io.Writer }{io.Discard}, struct{ io.Reader }{c}, make([]byte, chunk)) // the sender reports errors
 				c.Close()
 			}
 		}()
 		return l.Addr().String(), nil
 	}, func(b *testing.B, addr string) error {
-		b.SetBytes(piece)
+		b.SetBytes(chunk)
 		c, err := net.Dial("tcp", addr)
 		if err != nil {
 			return err
 		}
-		data := make([]byte, piece)
+		data := make([]byte, chunk)
 		for range b.N {
 			if _, err := c.Write(data); err != nil {
 				return err
@@ -106,7 +107,7 @@ func BenchmarkHTTP(b *testing.B) {
 		conns int
 	}{{"1", 1}, {"16", 16}} {
 		b.Run(c.name, func(b *testing.B) {
-			sides(b, serve, func(b *testing.B, url string) error {
+			realAndSimulated(b, serve, func(b *testing.B, url string) error {
 				t := &http.Transport{MaxIdleConnsPerHost: c.conns}
 				client := &http.Client{Transport: t}
 				defer t.CloseIdleConnections()

@@ -1,6 +1,6 @@
 //go:build dst
 
-package dst_test
+package benchmarks
 
 import (
 	"os"
@@ -54,5 +54,5 @@ func diskWorld(w *dst.World) (lost int) {
 
 func BenchmarkDiskWorld(b *testing.B) {
 	b.ReportAllocs()
-	dst.RunWorlds(b, b.N, func(w *dst.World) { diskWorld(w) })
+	runWorlds(b, b.N, func(w *dst.World) { diskWorld(w) })
 }

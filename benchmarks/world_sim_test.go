@@ -1,6 +1,6 @@
 //go:build dst
 
-package dst_test
+package benchmarks
 
 import (
 	"errors"
@@ -20,7 +20,7 @@ import (
 func BenchmarkWorld(b *testing.B) {
 	names := []string{"a", "b", "c", "client"}
 	b.ReportAllocs()
-	dst.RunWorlds(b, b.N, func(w *dst.World) {
+	runWorlds(b, b.N, func(w *dst.World) {
 		for _, name := range names {
 			w.Host(name)
 		}
@@ -31,7 +31,7 @@ func BenchmarkWorld(b *testing.B) {
 // collection: what their stacks cost if they are too small for it.
 func BenchmarkFirstCall(b *testing.B) {
 	runtime.GC()
-	dst.RunWorlds(b, b.N, func(w *dst.World) {
+	runWorlds(b, b.N, func(w *dst.World) {
 		w.Host("a").Do(func() {
 			var all sync.WaitGroup
 			for range 100 {
@@ -43,10 +43,10 @@ func BenchmarkFirstCall(b *testing.B) {
 }
 
 // BenchmarkBoot is one start of a process: its memory, the initialization of all packages
-// of this test (most of std), main, and what the garbage collector has to do for it.
+// of this test (including net/http), main, and what the garbage collector has to do for it.
 func BenchmarkBoot(b *testing.B) {
 	b.ReportAllocs()
-	dst.RunWorlds(b, 1, func(w *dst.World) {
+	runWorlds(b, 1, func(w *dst.World) {
 		h := w.Host("a")
 		for range b.N {
 			h.Do(func() {})
@@ -57,7 +57,7 @@ func BenchmarkBoot(b *testing.B) {
 
 // BenchmarkProbe is one call of a probe on a host.
 func BenchmarkProbe(b *testing.B) {
-	dst.RunWorlds(b, 1, func(w *dst.World) {
+	runWorlds(b, 1, func(w *dst.World) {
 		w.Host("a").Do(func() {
 			for range b.N {
 				probe.Sometimes(true, "a probe in a loop")
@@ -69,7 +69,7 @@ func BenchmarkProbe(b *testing.B) {
 // BenchmarkBuggify is one call of a Buggify. Of 16 sites some are active.
 func BenchmarkBuggify(b *testing.B) {
 	sites := strings.Split("0123456789abcdef", "")
-	dst.RunWorlds(b, 1, func(w *dst.World) {
+	runWorlds(b, 1, func(w *dst.World) {
 		w.Host("a").Do(func() {
 			fired := 0
 			for i := range b.N {
@@ -85,7 +85,7 @@ func BenchmarkBuggify(b *testing.B) {
 // Nothing is left of a world when the next one begins.
 func TestNothingIsLeft(t *testing.T) {
 	worlds := func(n int) {
-		dst.RunWorlds(t, n, func(w *dst.World) {
+		runWorlds(t, n, func(w *dst.World) {
 			for _, name := range []string{"a", "b", "c"} {
 				w.Host(name, func() error {
 					go func() { select {} }()

@@ -1,6 +1,6 @@
 //go:build dst
 
-package dst_test
+package benchmarks
 
 import (
 	"fmt"
@@ -17,7 +17,7 @@ import (
 
 // BenchmarkHosts is a minute of many hosts, each of which sends a datagram to three
 // others every second, by address or by name, over links with delays. It reports what a
-// datagram costs in processor time, which should not depend on how many hosts there are, and the heap
+// datagram costs in CPU time, which should not depend on how many hosts there are, and the heap
 // that a host takes.
 func BenchmarkHosts(b *testing.B) {
 	for _, by := range []string{"address", "name"} {
@@ -32,7 +32,7 @@ func benchmarkHosts(b *testing.B, n int, names bool) {
 	var heap uint64
 	cpu := cpuTime(b)
 	b.ReportAllocs()
-	dst.RunWorlds(b, b.N, func(w *dst.World) {
+	runWorlds(b, b.N, func(w *dst.World) {
 		before := heapAlloc()
 		w.Net().SetDefault(simnet.Link{Latency: simnet.Uniform(time.Millisecond, 20*time.Millisecond)})
 		addrs := make([]string, n)
@@ -49,14 +49,7 @@ func benchmarkHosts(b *testing.B, n int, names bool) {
 				if err != nil {
 					return err
 				}
-				go func() {
-					buf := make([]byte, 100)
-					for {
-						if _, _, err := c.ReadFrom(buf); err != nil {
-							return
-						}
-					}
-				}()
+				go drain(c)
 				for range time.Tick(time.Second) {
 					for k := range peers {
 						peer, err := net.ResolveUDPAddr("udp", addrs[(i+1+k*k)%n]+":7000")
@@ -79,7 +72,7 @@ func benchmarkHosts(b *testing.B, n int, names bool) {
 	b.ReportMetric(float64(heap)/float64(n)/1024, "KiB/host")
 }
 
-// cpuTime returns the processor time that this process has taken.
+// cpuTime returns the CPU time that this process has taken.
 func cpuTime(b *testing.B) time.Duration {
 	var r syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
@@ -100,21 +93,14 @@ func heapAlloc() uint64 {
 // 100 ms. It reports how many times faster than real time that is.
 func BenchmarkIdleHour(b *testing.B) {
 	names := []string{"a", "b", "c"}
-	dst.RunWorlds(b, b.N, func(w *dst.World) {
+	runWorlds(b, b.N, func(w *dst.World) {
 		for _, name := range names {
 			w.Host(name, func() error {
 				c, err := net.ListenPacket("udp", ":7000")
 				if err != nil {
 					return err
 				}
-				go func() {
-					buf := make([]byte, 100)
-					for {
-						if _, _, err := c.ReadFrom(buf); err != nil {
-							return
-						}
-					}
-				}()
+				go drain(c)
 				var peers []*net.UDPAddr
 				for _, peer := range names {
 					if peer != name {
@@ -136,4 +122,14 @@ func BenchmarkIdleHour(b *testing.B) {
 		time.Sleep(time.Hour)
 	})
 	b.ReportMetric(float64(b.N)*float64(time.Hour)/float64(b.Elapsed()), "×real")
+}
+
+// drain discards datagrams until a read fails.
+func drain(c net.PacketConn) {
+	buf := make([]byte, 100)
+	for {
+		if _, _, err := c.ReadFrom(buf); err != nil {
+			return
+		}
+	}
 }

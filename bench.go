@@ -1,0 +1,18 @@
+package dst
+
+import (
+	"fmt"
+
+	"github.com/dstkit/dst/internal/bench"
+	"github.com/dstkit/dst/internal/sweep"
+)
+
+func init() {
+	bench.Run = func(body any, seed uint64, schedule string) error {
+		s := &simulation{body: body.(func(*World))}
+		if o := s.Run(seed, sweep.Request{Schedule: schedule}); len(o.Failures) > 0 {
+			return fmt.Errorf("seed %d: %+v", seed, o.Failures[0])
+		}
+		return nil
+	}
+}
