@@ -13,7 +13,9 @@
 //
 // # Where things are
 //
-//	syscall.go, trap_linux_*.go  the table of system calls, and which arguments are pointers
+//	calls.go, trap_linux_*.go    the table of system calls, one row each
+//	table.go, syscall.go         its columns; dispatch
+//	observe.go                   file system calls for failure reports
 //	seam.go, rt*.go, call.go     how the patched standard library gets here
 //	wait.go, poll.go             how a call waits; the runtime's network poller
 //	process.go, child.go, exit.go, identity.go, signal.go, pidfd.go
@@ -45,9 +47,10 @@
 //
 // A [Call] and what it points to may lie on the caller's stack, which moves when it
 // grows. The garbage collector adjusts pointers that are on the stack themselves,
-// but none in the heap. So a Call must never escape: the dispatch is one switch of
-// direct calls. Through a table of functions or an interface, the compiler would
-// have to assume that the Call is kept, and would put it in the heap.
+// but none in the heap. So a Call must never escape. The compiler assumes that a call
+// through a function value or an interface keeps its arguments, so the dispatch hides the
+// Call from it ([onStack]), and handlers pass it on by direct calls only.
+// TestCallDoesNotEscape checks the compiler's analysis of every function that takes one.
 //
 // The program's memory is read and written with [sched.CopyIn] and [sched.CopyOut]
 // only. The kernel has a race context of its own, so to the race detector an ordinary

@@ -216,24 +216,21 @@ func (p *Process) sysCopyFileRange(c *Call) (uintptr, syscall.Errno) {
 // on the inode and on what the call does: a read, a write, a sync, or an
 // operation on names. Calls that need no disk are not delayed. It returns 0 if
 // the call can be served now.
-func (p *Process) slow(c *Call) syscall.Errno {
+func (p *Process) slow(c *Call, spec *callSpec) syscall.Errno {
 	n, class := p.fs.Root(), simfs.MetadataCall
-	switch c.Trap {
-	case syscall.SYS_READ, syscall.SYS_PREAD64, syscall.SYS_READV, syscall.SYS_PREADV, sysPREADV2, syscall.SYS_GETDENTS64:
+	switch {
+	case spec.has(slowRead):
 		class = simfs.ReadCall
-	case syscall.SYS_WRITE, syscall.SYS_PWRITE64, syscall.SYS_WRITEV, syscall.SYS_PWRITEV, sysPWRITEV2, syscall.SYS_FALLOCATE,
-		syscall.SYS_FTRUNCATE, sysCOPYFILERANGE:
+	case spec.has(slowWrite):
 		class = simfs.WriteCall
-	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC, syscall.SYS_SYNC, sysSYNCFS:
+	case spec.has(slowSync):
 		class = simfs.SyncCall
-	case syscall.SYS_OPENAT, sysOPENAT2, sysFSTATAT, sysSTATX, syscall.SYS_MKDIRAT, syscall.SYS_UNLINKAT, syscall.SYS_RENAMEAT, sysRENAMEAT2,
-		syscall.SYS_LINKAT, syscall.SYS_SYMLINKAT, syscall.SYS_TRUNCATE:
-	default:
+	case !spec.has(slowMetadata):
 		return 0
 	}
 	// Only calls on files of the disk are slow, not those on sockets and pipes,
 	// which have the same numbers.
-	if class != simfs.MetadataCall && c.Trap != syscall.SYS_SYNC {
+	if class != simfs.MetadataCall && spec.args[0] == aFD {
 		f := p.lookup(c.Arg[0])
 		if f == nil || f.kind != kindDisk {
 			return 0

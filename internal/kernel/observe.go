@@ -35,8 +35,9 @@ type pathRef struct {
 
 // accesses returns the file operations that c is about to perform. It has no side effects.
 func (p *Process) accesses(c *Call) []access {
-	trap := c.Trap & (1<<16 - 1)
-	if trap >= uintptr(len(calls)) || calls[trap].op == 0 {
+	trap := c.Trap & trapMask
+	spec := specOf(trap)
+	if spec.op == 0 {
 		return nil
 	}
 	// The kinds of the arguments do not describe these calls fully.
@@ -61,12 +62,12 @@ func (p *Process) accesses(c *Call) []access {
 			return nil
 		}
 	}
-	a := p.decodeFiles(c, calls[trap].op, calls[trap].args)
+	a := p.decodeFiles(c, spec.op, spec.args)
 	if a.Path == "" && a.name.dir == nil {
 		return nil
 	}
-	a.mapped = trap == syscall.SYS_MMAP
-	a.decodeDetails(c, calls[trap].args)
+	a.mapped = spec.has(returnsAddress)
+	a.decodeDetails(c, spec.args)
 	p.locate(&a)
 	return []access{a}
 }
@@ -145,6 +146,9 @@ func (p *Process) decodeFiles(c *Call, op filecall.Op, kinds args) access {
 
 // decodeDetails decodes the sizes, offsets and flags of c.
 func (a *access) decodeDetails(c *Call, kinds args) {
+	if a.Op == filecall.Open {
+		a.flags = syscall.O_CREAT | syscall.O_WRONLY | syscall.O_TRUNC // creat has no flags argument
+	}
 	for i, kind := range kinds {
 		switch arg := int(c.Arg[i]); {
 		case kind == aSize:

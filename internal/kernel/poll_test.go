@@ -335,8 +335,8 @@ func TestRefusals(t *testing.T) {
 		}
 	}
 	want := []string{
-		"execve: exec by a raw system call; package os/exec can run programs", "socket: a raw IP socket", "signalfd4: signals by a descriptor",
-		"system call 511: not modelled", "ptrace: not modelled",
+		"execve: exec by a raw system call; package os/exec can run programs", "socket: a raw IP socket", "signalfd4: signal descriptors; use package os/signal",
+		"system call 511: unsupported system call", "ptrace: unsupported system call",
 	}
 	if len(got) != len(want) {
 		t.Fatalf("reported %q", got)

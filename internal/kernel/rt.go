@@ -46,6 +46,7 @@ type handler interface {
 // The hooks are installed once, for all worlds: each finds the world by the
 // calling goroutine. They return nil for a goroutine that belongs to none.
 func init() {
+	buildTables()
 	sched.SetCallText(callText)
 	rtSetTraps(&Traps)
 	rtSetKernel(serveCall)

@@ -20,7 +20,7 @@ import (
 //	syscall.Syscall, RawSyscall, …   std, patched at the beginning
 //	syscall.dstSyscall               internal/seam/files: makes a Call on the stack
 //	serveCall                        scheduling point, kernel context, waiting
-//	Process.Syscall, serve           the switch over all calls
+//	Process.Syscall, serve           finds the call's row in the table
 //	Process.sysRead, …               decodes the arguments, and does it
 
 // current returns the process of the calling goroutine, or nil if its host has
@@ -163,7 +163,7 @@ func (seamPoller) PollUnblock(ctx uintptr) {
 // differently. The address of a mapping is left out: the real machine has the
 // last word on it, so it may differ between runs that are otherwise the same.
 func outcome(trap, r1 uintptr, errno syscall.Errno) uint64 {
-	if errno != 0 || trap == syscall.SYS_MMAP || trap == syscall.SYS_MREMAP {
+	if errno != 0 || specOf(trap).has(returnsAddress) {
 		r1 = 0
 	}
 	return uint64(trap&0xffff) | uint64(uint32(r1))<<16 | uint64(errno)<<48

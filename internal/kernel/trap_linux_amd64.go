@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/filecall"
 	"github.com/dstkit/dst/simfs"
 )
 
@@ -40,57 +41,72 @@ const (
 
 type nlinkType = uint64
 
-// archCall serves the calls that only this architecture has. Most are older
-// forms of those that take the descriptor of a directory, and are served as
-// these.
-func (p *Process) archCall(c *Call) (uintptr, syscall.Errno) {
-	switch c.Trap {
-	case syscall.SYS_OPEN:
+// archCalls has the rows of [calls] for this architecture. Most are older forms of the calls that
+// take a directory descriptor.
+var archCalls = callTable{
+	syscall.SYS_OPEN: {"open", args{aPath, aOpenFlags}, filecall.Open, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.openAt(c, atCWD, c.Ptr[0], int(c.Arg[1]), uint32(c.Arg[2]), 0)
-	case syscall.SYS_CREAT:
+	}},
+	syscall.SYS_CREAT: {"creat", args{aPath}, filecall.Open, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.openAt(c, atCWD, c.Ptr[0], syscall.O_CREAT|syscall.O_WRONLY|syscall.O_TRUNC, uint32(c.Arg[1]), 0)
-	case syscall.SYS_STAT:
+	}},
+	syscall.SYS_STAT: {"stat", args{aPath, aPtr}, filecall.Stat, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.statAt(atCWD, c.Ptr[0], c.Ptr[1], 0)
-	case syscall.SYS_LSTAT:
+	}},
+	syscall.SYS_LSTAT: {"lstat", args{aName, aPtr}, filecall.Stat, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.statAt(atCWD, c.Ptr[0], c.Ptr[1], atNoFollow)
-	case syscall.SYS_ACCESS:
+	}},
+	syscall.SYS_ACCESS: {"access", args{aPath}, filecall.Stat, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.accessAt(atCWD, c.Ptr[0], int(c.Arg[1]), 0)
-	case syscall.SYS_READLINK:
+	}},
+	syscall.SYS_READLINK: {"readlink", args{aName, aPtr}, filecall.Stat, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.readlinkAt(atCWD, c.Ptr[0], c.Ptr[1], c.Arg[2])
-	case syscall.SYS_MKDIR:
+	}},
+	syscall.SYS_MKDIR: {"mkdir", args{aName}, filecall.Mkdir, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.mkdirAt(atCWD, c.Ptr[0], uint32(c.Arg[1]))
-	case syscall.SYS_MKNOD:
+	}},
+	syscall.SYS_MKNOD: {"mknod", args{aName}, filecall.Create, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.mknodAt(c, atCWD, c.Ptr[0], uint32(c.Arg[1]))
-	case syscall.SYS_RMDIR:
+	}},
+	syscall.SYS_RMDIR: {"rmdir", args{aName}, filecall.Remove, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.unlinkAt(atCWD, c.Ptr[0], atRemoveDir)
-	case syscall.SYS_UNLINK:
+	}},
+	syscall.SYS_UNLINK: {"unlink", args{aName}, filecall.Remove, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.unlinkAt(atCWD, c.Ptr[0], 0)
-	case syscall.SYS_RENAME:
+	}},
+	syscall.SYS_RENAME: {"rename", args{aName, aName}, filecall.Rename, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.renameAt(atCWD, c.Ptr[0], atCWD, c.Ptr[1], 0)
-	case syscall.SYS_LINK:
+	}},
+	syscall.SYS_LINK: {"link", args{aName, aName}, filecall.Link, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.linkAt(atCWD, c.Ptr[0], atCWD, c.Ptr[1], 0)
-	case syscall.SYS_SYMLINK:
+	}},
+	syscall.SYS_SYMLINK: {"symlink", args{aTarget, aName}, filecall.Link, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.symlinkAt(c.Ptr[0], atCWD, c.Ptr[1])
-	case syscall.SYS_CHMOD:
+	}},
+	syscall.SYS_CHMOD: {"chmod", args{aPath}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		n, errno := p.inodeAt(atCWD, c.Ptr[0], 0)
 		return chmod(n, errno, uint32(c.Arg[1]))
-	case syscall.SYS_CHOWN:
+	}},
+	syscall.SYS_CHOWN: {"chown", args{aPath}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		n, errno := p.inodeAt(atCWD, c.Ptr[0], 0)
 		return chown(n, errno, c.Arg[1], c.Arg[2])
-	case syscall.SYS_LCHOWN:
+	}},
+	syscall.SYS_LCHOWN: {"lchown", args{aName}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		n, errno := p.inodeAt(atCWD, c.Ptr[0], atNoFollow)
 		return chown(n, errno, c.Arg[1], c.Arg[2])
-	case syscall.SYS_UTIME:
-		return p.sysUtime(c)
-	case syscall.SYS_UTIMES:
+	}},
+	syscall.SYS_UTIME: {"utime", args{aPath, aPtr}, 0, 0, (*Process).sysUtime},
+	syscall.SYS_UTIMES: {"utimes", args{aPath, aPtr}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.utimes(atCWD, c.Ptr[0], c.Ptr[1])
-	case syscall.SYS_FUTIMESAT:
+	}},
+	syscall.SYS_FUTIMESAT: {"futimesat", args{aFD, aPath, aPtr}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.utimes(c.Arg[0], c.Ptr[1], c.Ptr[2])
-	case syscall.SYS_DUP2:
-		return p.sysDup3(c, false)
-	case syscall.SYS_GETPGRP:
+	}},
+	syscall.SYS_DUP2: {"dup2", args{aFD}, 0, 0, bind((*Process).sysDup3, false)},
+	syscall.SYS_GETPGRP: {"getpgrp", args{}, 0, 0, func(p *Process, _ *Call) (uintptr, syscall.Errno) {
 		return uintptr(p.pgid), 0
-	case syscall.SYS_TIME:
+	}},
+	syscall.SYS_TIME: {"time", args{aPtr}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		now := p.now() / 1e9
 		if c.Ptr[0] != nil {
 			if errno := put(c.Ptr[0], &now); errno != 0 {
@@ -98,47 +114,50 @@ func (p *Process) archCall(c *Call) (uintptr, syscall.Errno) {
 			}
 		}
 		return uintptr(now), 0
-	case syscall.SYS_PIPE:
-		return p.sysPipe(c, 0)
-	case syscall.SYS_EVENTFD:
-		return p.sysEventfd(c, 0)
-	case syscall.SYS_EPOLL_CREATE:
+	}},
+	syscall.SYS_PIPE:    {"pipe", args{aPtr}, 0, 0, bind((*Process).sysPipe, 0)},
+	syscall.SYS_EVENTFD: {"eventfd", args{}, 0, 0, bind((*Process).sysEventfd, 0)},
+	syscall.SYS_EPOLL_CREATE: {"epoll_create", args{}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		if int32(c.Arg[0]) <= 0 {
 			return 0, syscall.EINVAL
 		}
 		return p.sysEpollCreate(0)
-	case syscall.SYS_EPOLL_WAIT:
-		return p.sysEpollWait(c, false)
-	case syscall.SYS_POLL:
-		return p.sysPoll(c, false)
-	case syscall.SYS_SELECT:
-		return p.sysSelect(c, false)
-	case syscall.SYS_SIGNALFD:
-		return p.refuse(c, syscall.ENOSYS, "signals by a descriptor")
-	case syscall.SYS_INOTIFY_INIT:
+	}},
+	syscall.SYS_EPOLL_WAIT: {"epoll_wait", args{aFD, aPtr}, 0, 0, bind((*Process).sysEpollWait, false)},
+	syscall.SYS_POLL:       {"poll", args{aPtr}, 0, 0, bind((*Process).sysPoll, false)},
+	syscall.SYS_SELECT:     {"select", args{aNum, aPtr, aPtr, aPtr, aPtr}, 0, 0, bind((*Process).sysSelect, false)},
+	syscall.SYS_SIGNALFD:   {"signalfd", args{}, 0, 0, refuses(syscall.ENOSYS, noSignalfd)},
+	syscall.SYS_INOTIFY_INIT: {"inotify_init", args{}, 0, 0, func(p *Process, _ *Call) (uintptr, syscall.Errno) {
 		return p.sysInotifyInit(0)
-	case syscall.SYS_FORK, syscall.SYS_VFORK:
-		return p.refuse(c, syscall.EPERM, "fork by a raw system call; package os/exec can run programs")
-	}
-	return p.notServed(c)
-}
+	}},
+	syscall.SYS_FORK:  {"fork", args{}, 0, 0, refuses(syscall.EPERM, rawFork)},
+	syscall.SYS_VFORK: {"vfork", args{}, 0, 0, refuses(syscall.EPERM, rawFork)},
 
-// archTraps says which of their arguments are pointers, as traps does for the
-// others.
-func archTraps(t *trapTable) {
-	const p0, p1, p2, p3, p4 = 1, 2, 4, 8, 16
-	for trap, mask := range map[int]uint16{
-		syscall.SYS_OPEN: p0, syscall.SYS_CREAT: p0, syscall.SYS_STAT: p0 | p1, syscall.SYS_LSTAT: p0 | p1,
-		syscall.SYS_ACCESS: p0, syscall.SYS_READLINK: p0 | p1, syscall.SYS_MKDIR: p0, syscall.SYS_MKNOD: p0,
-		syscall.SYS_RMDIR: p0, syscall.SYS_UNLINK: p0, syscall.SYS_RENAME: p0 | p1, syscall.SYS_LINK: p0 | p1,
-		syscall.SYS_SYMLINK: p0 | p1, syscall.SYS_CHMOD: p0, syscall.SYS_CHOWN: p0, syscall.SYS_LCHOWN: p0,
-		syscall.SYS_DUP2: FirstIsFD, syscall.SYS_TIME: p0, syscall.SYS_POLL: p0, syscall.SYS_PIPE: p0,
-		syscall.SYS_SELECT: p1 | p2 | p3 | p4, syscall.SYS_EPOLL_WAIT: FirstIsFD | p1,
-		syscall.SYS_UTIME: p0 | p1, syscall.SYS_UTIMES: p0 | p1, syscall.SYS_FUTIMESAT: FirstIsFD | p1 | p2,
-		syscall.SYS_GETDENTS: FirstIsFD | p1,
-	} {
-		t[trap] = mask
-	}
+	// Not simulated.
+	syscall.SYS__SYSCTL:         {name: "_sysctl"},
+	syscall.SYS_AFS_SYSCALL:     {name: "afs_syscall"},
+	syscall.SYS_ALARM:           {name: "alarm"},
+	syscall.SYS_ARCH_PRCTL:      {name: "arch_prctl"},
+	syscall.SYS_CREATE_MODULE:   {name: "create_module"},
+	syscall.SYS_EPOLL_CTL_OLD:   {name: "epoll_ctl_old"},
+	syscall.SYS_EPOLL_WAIT_OLD:  {name: "epoll_wait_old"},
+	syscall.SYS_GET_KERNEL_SYMS: {name: "get_kernel_syms"},
+	syscall.SYS_GET_THREAD_AREA: {name: "get_thread_area"},
+	syscall.SYS_GETDENTS:        {name: "getdents", args: args{aFD, aPtr}},
+	syscall.SYS_GETPMSG:         {name: "getpmsg"},
+	syscall.SYS_IOPERM:          {name: "ioperm"},
+	syscall.SYS_IOPL:            {name: "iopl"},
+	syscall.SYS_MODIFY_LDT:      {name: "modify_ldt"},
+	syscall.SYS_PAUSE:           {name: "pause"},
+	syscall.SYS_PUTPMSG:         {name: "putpmsg"},
+	syscall.SYS_QUERY_MODULE:    {name: "query_module"},
+	syscall.SYS_SECURITY:        {name: "security"},
+	syscall.SYS_SET_THREAD_AREA: {name: "set_thread_area"},
+	syscall.SYS_SYSFS:           {name: "sysfs"},
+	syscall.SYS_TUXCALL:         {name: "tuxcall"},
+	syscall.SYS_USELIB:          {name: "uselib"},
+	syscall.SYS_USTAT:           {name: "ustat"},
+	syscall.SYS_VSERVER:         {name: "vserver"},
 }
 
 // sysUtime is utime(2), in seconds.

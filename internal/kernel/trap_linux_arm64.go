@@ -37,8 +37,21 @@ const (
 
 type nlinkType = uint32
 
-// archCall serves the calls that only this architecture has. There are none: it
-// came after the forms that take the descriptor of a directory.
-func (p *Process) archCall(c *Call) (uintptr, syscall.Errno) { return p.notServed(c) }
-
-func archTraps(t *trapTable) {}
+// archCalls has the rows of [calls] for this architecture. None of them is simulated.
+var archCalls = callTable{
+	syscall.SYS_ARCH_SPECIFIC_SYSCALL: {name: "arch_specific_syscall"},
+	syscall.SYS_BPF:                   {name: "bpf"},
+	syscall.SYS_CLOCK_ADJTIME:         {name: "clock_adjtime"},
+	syscall.SYS_EXECVEAT:              {name: "execveat"},
+	syscall.SYS_FINIT_MODULE:          {name: "finit_module"},
+	syscall.SYS_GETCPU:                {name: "getcpu"},
+	syscall.SYS_KCMP:                  {name: "kcmp"},
+	syscall.SYS_NAME_TO_HANDLE_AT:     {name: "name_to_handle_at"},
+	syscall.SYS_OPEN_BY_HANDLE_AT:     {name: "open_by_handle_at"},
+	syscall.SYS_PROCESS_VM_READV:      {name: "process_vm_readv"},
+	syscall.SYS_PROCESS_VM_WRITEV:     {name: "process_vm_writev"},
+	syscall.SYS_SCHED_GETATTR:         {name: "sched_getattr"},
+	syscall.SYS_SCHED_SETATTR:         {name: "sched_setattr"},
+	syscall.SYS_SECCOMP:               {name: "seccomp"},
+	syscall.SYS_SETNS:                 {name: "setns"},
+}

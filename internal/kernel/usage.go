@@ -3,8 +3,6 @@
 package kernel
 
 import (
-	"syscall"
-
 	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/simfs"
 )
@@ -17,12 +15,11 @@ func (m *Machine) use(r limit.Resource, n int64) {
 
 // account charges the machine for a system call that has returned result, which is -1 on failure.
 func (m *Machine) account(trap uintptr, result int64) {
-	switch trap {
-	case syscall.SYS_WRITE, syscall.SYS_WRITEV, syscall.SYS_PWRITE64, syscall.SYS_PWRITEV, sysPWRITEV2,
-		syscall.SYS_SENDTO, syscall.SYS_SENDMSG, syscall.SYS_SENDFILE, syscall.SYS_SPLICE, sysCOPYFILERANGE:
+	switch spec := specOf(trap); {
+	case spec.has(sendsBytes):
 		m.use(limit.Writes, 1)
 		m.use(limit.Traffic, max(result, 0))
-	case sysSENDMMSG:
+	case spec.has(sendsMessages):
 		m.use(limit.Writes, max(result, 1))
 	}
 	// Measuring the disk visits every file, so it waits until the disk may have filled up.

@@ -148,7 +148,7 @@ func (p *Process) mayBlockAt(c *Call, f *file, flags, done int) syscall.Errno {
 // itself passed a system call number above 16 bits.
 func (p *Process) resume(c *Call) bool {
 	i := int(c.Trap>>16) - 1
-	c.Trap &= 1<<16 - 1
+	c.Trap &= trapMask
 	if i < 0 || i >= len(p.points) || p.points[i].trap != c.Trap {
 		return false
 	}
