@@ -165,7 +165,7 @@ var commonCalls = callTable{
 	sysCOPYFILERANGE:      {"copy_file_range", args{aFD, aPtr, aFD, aPtr, aSize}, filecall.Write, slowWrite | sendsBytes, (*Process).sysCopyFileRange},
 	syscall.SYS_FLOCK:     {"flock", args{aFD}, filecall.Lock, 0, (*Process).sysFlock},
 	syscall.SYS_READAHEAD: {"readahead", args{aFD}, 0, 0, (*Process).sysReadahead},
-	syscall.SYS_CHROOT:    {"chroot", args{aPath}, 0, 0, refuses(syscall.EPERM, "another root directory")},
+	syscall.SYS_CHROOT:    {"chroot", args{aPath}, 0, 0, refuses(syscall.EPERM, "changing the root directory")},
 	syscall.SYS_GETCWD:    {"getcwd", args{aPtr}, 0, 0, (*Process).sysGetcwd},
 	syscall.SYS_CHDIR: {"chdir", args{aPath}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
 		return p.sysChdir(p.inodeAt(atCWD, c.Ptr[0], 0))
@@ -211,7 +211,7 @@ var commonCalls = callTable{
 	syscall.SYS_MLOCKALL:   {"mlockall", args{}, 0, 0, returns(0, 0)},
 	syscall.SYS_MUNLOCKALL: {"munlockall", args{}, 0, 0, returns(0, 0)},
 	syscall.SYS_MINCORE:    {"mincore", args{aNum, aNum, aPtr}, 0, 0, (*Process).sysMincore},
-	sysMEMFDCREATE:         {"memfd_create", args{aPtr}, 0, 0, refuses(syscall.ENOSYS, "a file in memory")},
+	sysMEMFDCREATE:         {"memfd_create", args{aPtr}, 0, 0, refuses(syscall.ENOSYS, "an anonymous memory file")},
 
 	// Pipes and events.
 	syscall.SYS_PIPE2: {"pipe2", args{aPtr}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
@@ -346,7 +346,7 @@ var commonCalls = callTable{
 	syscall.SYS_EXIT_GROUP: {"exit_group", args{}, 0, 0, (*Process).sysExit},
 	// Package syscall uses Process.Exec and Process.ForkExec instead. A raw call would replace or
 	// copy the test binary with all its hosts.
-	syscall.SYS_EXECVE:  {"execve", args{aPath, aPtr, aPtr}, 0, 0, refuses(syscall.EPERM, "exec by a raw system call; package os/exec can run programs")},
+	syscall.SYS_EXECVE:  {"execve", args{aPath, aPtr, aPtr}, 0, 0, refuses(syscall.EPERM, "exec as a raw system call; use package os/exec")},
 	syscall.SYS_CLONE:   {"clone", args{}, 0, 0, refuses(syscall.EPERM, rawFork)},
 	sysCLONE3:           {"clone3", args{}, 0, 0, refuses(syscall.EPERM, rawFork)},
 	syscall.SYS_UNSHARE: {"unshare", args{}, 0, 0, refuses(syscall.EPERM, rawFork)},

@@ -108,7 +108,7 @@ func (e *ExecError) Is(target error) bool {
 // refuseExec reports a program that is not registered.
 func (p *Process) refuseExec(call, name string) error {
 	if p != nil && !p.dead {
-		p.unsupported(syscall.SYS_EXECVE, 0, call+" of "+name+", which is no registered program")
+		p.unsupported(syscall.SYS_EXECVE, 0, call+" of "+name+", which is not a registered program")
 	}
 	return &ExecError{call, name}
 }
@@ -156,7 +156,7 @@ func (p *Process) fork(argv0 string, argv []string, attr *syscall.ProcAttr) (*Pr
 		sys = &syscall.SysProcAttr{}
 	}
 	if sys.Chroot != "" || sys.Ptrace || sys.Cloneflags&^syscall.CLONE_VFORK != 0 || sys.Unshareflags != 0 || sys.UseCgroupFD {
-		p.unsupported(syscall.SYS_CLONE, 1, "a process with a root directory, tracer, name spaces or cgroup of its own")
+		p.unsupported(syscall.SYS_CLONE, 1, "a child process with chroot, ptrace, namespaces or a cgroup")
 		return nil, syscall.EPERM
 	}
 	dir := p.cwd
@@ -469,7 +469,7 @@ func (p *Process) exec(argv0 string, argv, envv []string) error {
 		return p.refuseExec("exec", argv0)
 	}
 	if !p.Child() {
-		p.unsupported(syscall.SYS_EXECVE, 1, "exec by a host's first process; Host.Boot gives it another main")
+		p.unsupported(syscall.SYS_EXECVE, 1, "exec in a host's main process; use Host.Boot to run another main")
 		return syscall.EPERM
 	}
 	p.unmapAll()

@@ -169,5 +169,5 @@ func (p *Process) sysSetClock(c *Call) (uintptr, syscall.Errno) {
 		}
 		return 0, p.setHostClock(tv.Nano())
 	}
-	return p.refuse(c, syscall.EPERM, "the host's own adjustment of its clock; simtime.Clock has Drift and Slew")
+	return p.refuse(c, syscall.EPERM, "clock tuning by the host; use Drift or Slew of simtime.Clock")
 }

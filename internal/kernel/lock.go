@@ -148,7 +148,7 @@ func (s *fileState) set(l recordLock, unlock bool) {
 	s.wake()
 }
 
-const notLockable = "a lock on what is neither a regular file nor a directory"
+const notLockable = "locking a descriptor that is not a regular file or directory"
 
 // sysRecordLock serves the lock commands of fcntl(2): POSIX locks, which other
 // processes of the host respect, and OFD locks.

@@ -126,7 +126,7 @@ func (p *Process) sysMmap(c *Call) (uintptr, syscall.Errno) {
 	}
 	fixed := flags&(mapFixed|mapFixedNR) != 0
 	if fixed && !p.owns(addr, m.size) {
-		return p.refuse(c, syscall.ENOMEM, "a mapping at an address that is not the program's own")
+		return p.refuse(c, syscall.ENOMEM, "a fixed address outside the program's mappings")
 	}
 	// For a mapping of a file, the real kernel gets the memfd instead of the
 	// program's descriptor.
@@ -316,7 +316,7 @@ func (p *Process) sysMremap(c *Call) (uintptr, syscall.Errno) {
 			continue
 		}
 		if flags&^1 != 0 || size == 0 {
-			return p.refuse(c, syscall.EINVAL, "mremap to an address")
+			return p.refuse(c, syscall.EINVAL, "remapping to a fixed address")
 		}
 		moved := *m
 		m.pull()
@@ -332,7 +332,7 @@ func (p *Process) sysMremap(c *Call) (uintptr, syscall.Errno) {
 	if len(p.within(addr, old)) == 0 {
 		return 0, syscall.EFAULT
 	}
-	return p.refuse(c, syscall.EINVAL, "mremap of a part of a mapping")
+	return p.refuse(c, syscall.EINVAL, "remapping part of a mapping")
 }
 
 // remap changes the size of a mapping, where it is or else, if it may move, at
@@ -431,11 +431,11 @@ func (p *Process) sysMadvise(c *Call) (uintptr, syscall.Errno) {
 	case size == 0:
 		return 0, 0
 	case advice == remove:
-		return p.refuse(c, syscall.EOPNOTSUPP, "a hole made by madvise")
+		return p.refuse(c, syscall.EOPNOTSUPP, "punching a hole with MADV_REMOVE")
 	case p.owns(addr, size):
 		return realSyscall3(syscall.SYS_MADVISE, addr, size, uintptr(advice))
 	case advice == dontneed || advice == free:
-		return p.refuse(c, syscall.ENOMEM, "memory given back that is not a mapping of the program")
+		return p.refuse(c, syscall.ENOMEM, "releasing memory outside the program's mappings")
 	}
 	return 0, 0
 }

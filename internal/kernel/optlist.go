@@ -67,7 +67,7 @@ var optRules = []optRule{
 	{level: solSock, name: soLockFilter, on: onIP},
 	{level: solSock, name: soSelectErrQueue, on: onIP},
 	{level: solSock, name: soBusyPoll, on: onIP, form: optNumber, max: anyMax},
-	{level: solSock, name: soMaxPacingRate, on: onIP, form: optNumber, def: -1, min: anyMin, max: anyMax, missing: "SO_MAX_PACING_RATE is kept and has no effect"},
+	{level: solSock, name: soMaxPacingRate, on: onIP, form: optNumber, def: -1, min: anyMin, max: anyMax, missing: "SO_MAX_PACING_RATE is accepted but has no effect"},
 	{level: solSock, name: soIncomingCPU, on: onIP, form: optNumber, def: -1, min: anyMin, max: anyMax},
 	{level: solSock, name: soPreferBusyPoll, on: onIP},
 	{level: solSock, name: soTxRehash, on: onTCP, form: optStrict, def: 1},
@@ -81,8 +81,8 @@ var optRules = []optRule{
 	{level: solIP, name: syscall.IP_RETOPTS, on: onIP},
 	{level: solIP, name: syscall.IP_PASSSEC, on: onIP},
 	{level: solIP, name: ipRecvFragSize, on: onTCP, form: optFixed},
-	{level: solIP, name: ipCheckSum, on: onIP, missing: "IP_CHECKSUM is kept and has no effect"},
-	{level: solIP, name: ipRecvFragSize, on: onUDP, missing: "IP_RECVFRAGSIZE is kept and has no effect"},
+	{level: solIP, name: ipCheckSum, on: onIP, missing: "IP_CHECKSUM is accepted but has no effect"},
+	{level: solIP, name: ipRecvFragSize, on: onUDP, missing: "IP_RECVFRAGSIZE is accepted but has no effect"},
 	{level: solIP, name: ipRecvErr4884, on: onIP, form: optStrict},
 	{level: solIP, name: syscall.IP_MULTICAST_LOOP, on: onTCP, def: 1},
 	{level: solIP, name: ipProtocol, on: onIP, form: optFixed},
@@ -100,13 +100,13 @@ var optRules = []optRule{
 	{level: solIPv6, name: syscall.IPV6_MULTICAST_IF, on: onTCP | only6, form: optFixed},
 	{level: solIPv6, name: ip6RecvPathMTU, on: on6},
 	{level: solIPv6, name: ip6AutoFlow, on: on6, def: 1},
-	{level: solIPv6, name: ip6RecvFragSize, on: on6, missing: "IPV6_RECVFRAGSIZE is kept and has no effect"},
+	{level: solIPv6, name: ip6RecvFragSize, on: on6, missing: "IPV6_RECVFRAGSIZE is accepted but has no effect"},
 
 	{level: solTCP, name: tcpThinLinear, on: onTCP, form: optStrict},
 	{level: solTCP, name: tcpFastOpenConnect, on: onTCP, form: optStrict}, // without a cookie it changes nothing …
 	{level: solTCP, name: tcpFastOpenNoCookie, on: onTCP, form: optStrict},
 	{level: solTCP, name: tcpFastOpen, on: onTCP, form: optNumber, max: anyMax}, // … and a server gives none, by default
-	{level: solTCP, name: tcpTxDelay, on: onTCP, form: optNumber, max: 1<<30 - 1, missing: "TCP_TX_DELAY is kept and has no effect"},
+	{level: solTCP, name: tcpTxDelay, on: onTCP, form: optNumber, max: 1<<30 - 1, missing: "TCP_TX_DELAY is accepted but has no effect"},
 
 	{level: solUDP, name: udpNoCheck6Tx, on: onUDP},
 	{level: solUDP, name: udpNoCheck6Rx, on: onUDP},

@@ -51,7 +51,7 @@ func (p *Process) sysPidfdSendSignal(c *Call) (uintptr, syscall.Errno) {
 	// A siginfo_t made by the sender, as sigqueue(3) passes one: no program
 	// here could receive it, since package os/signal does not.
 	case c.Ptr[2] != nil:
-		return p.refuse(c, syscall.EPERM, "a signal with information of the sender's")
+		return p.refuse(c, syscall.EPERM, "a signal with a siginfo argument")
 	case sig < 0 || sig > 64:
 		return 0, syscall.EINVAL
 	case f.process.gone():

@@ -104,7 +104,7 @@ func (pp *pipe) attach(f *file) {
 // sysPipe is pipe2 and, with no flags, pipe.
 func (p *Process) sysPipe(c *Call, flags int) (uintptr, syscall.Errno) {
 	if flags&syscall.O_DIRECT != 0 {
-		p.unsupported(c.Trap, syscall.O_DIRECT, "a pipe of packets")
+		p.unsupported(c.Trap, syscall.O_DIRECT, "a packet-mode pipe (O_DIRECT)")
 		return 0, syscall.EINVAL
 	}
 	if flags&^(syscall.O_CLOEXEC|syscall.O_NONBLOCK) != 0 {

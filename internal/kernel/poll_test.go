@@ -335,7 +335,7 @@ func TestRefusals(t *testing.T) {
 		}
 	}
 	want := []string{
-		"execve: exec by a raw system call; package os/exec can run programs", "socket: a raw IP socket", "signalfd4: signal descriptors; use package os/signal",
+		"execve: exec as a raw system call; use package os/exec", "socket: a raw IP socket", "signalfd4: signal descriptors; use package os/signal",
 		"system call 511: unsupported system call", "ptrace: unsupported system call",
 	}
 	if len(got) != len(want) {

@@ -190,7 +190,7 @@ func (p *Process) mknodAt(c *Call, fd uintptr, pathPtr unsafe.Pointer, mode uint
 		kind = simfs.Socket
 	default:
 		if errno == 0 {
-			p.unsupported(c.Trap, 0, "a device in the file system")
+			p.unsupported(c.Trap, 0, "creating a device file")
 			errno = syscall.EPERM
 		}
 	}

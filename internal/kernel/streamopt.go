@@ -82,7 +82,7 @@ func (p *Process) setTCP(c *Call, f *file, name int, v *optval) syscall.Errno {
 		t.SetFin2(seconds)
 	case syscall.TCP_WINDOW_CLAMP:
 		if v.n != 0 {
-			p.unsupported(c.Trap, uint64(name), "TCP_WINDOW_CLAMP is kept and has no effect")
+			p.unsupported(c.Trap, uint64(name), "TCP_WINDOW_CLAMP is accepted but has no effect")
 		}
 		o.keep(syscall.IPPROTO_TCP, name, clampWindow(v.n))
 	// A socket is writable only while less than this waits to be sent.

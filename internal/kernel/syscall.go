@@ -18,7 +18,7 @@ func (p *Process) Syscall(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *
 		return ^uintptr(0), 0, syscall.ESRCH, nil
 	}
 	if c.Trap >= uintptr(len(calls)) && !p.resume(c) {
-		p.unsupported(c.Trap, 0, "there is no such call")
+		p.unsupported(c.Trap, 0, "unknown system call number")
 		return ^uintptr(0), 0, syscall.ENOSYS, nil
 	}
 	r1, errno = p.serve(c)
@@ -50,7 +50,7 @@ func (p *Process) serve(c *Call) (uintptr, syscall.Errno) {
 		// The real machine gives out numbers from 3 on, and this kernel from
 		// FirstFD on. So this descriptor was opened outside of the host, or
 		// never.
-		p.unsupported(c.Trap, 1<<32, "descriptor "+itoa(int(fd))+", which would be one of the real machine; open what a host uses on the host")
+		p.unsupported(c.Trap, 1<<32, "descriptor "+itoa(int(fd))+" was not opened on this host; open files and sockets in the host's code")
 		return 0, syscall.EBADF
 	}
 	if spec.serve == nil {

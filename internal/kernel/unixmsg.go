@@ -173,7 +173,7 @@ func (p *Process) shares(f *file) bool {
 func (p *Process) sendAncillary(c *Call, u *unixSock, b []byte, flags int, a *unixAddr, r *ancillary) (uintptr, syscall.Errno) {
 	if flags&syscall.MSG_OOB != 0 {
 		if u.kind == syscall.SOCK_STREAM {
-			p.unsupported(c.Trap, syscall.MSG_OOB, "urgent data of a Unix socket")
+			p.unsupported(c.Trap, syscall.MSG_OOB, "out-of-band data (MSG_OOB) on a Unix socket")
 		}
 		return 0, syscall.EOPNOTSUPP
 	}
