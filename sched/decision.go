@@ -42,21 +42,21 @@ const (
 // choiceTexts has for each choice its name, a text for one decision (%s is its subject, %d which
 // decision about that subject it is), and a text for n of them.
 var choiceTexts = [choices]struct{ name, one, all string }{
-	ChooseOther:      {"other", "%s: %d", "%d others"},
-	ChooseLatency:    {"latency", "%s: how long packet %d travels", "how long %d packets travel"},
-	ChooseLoss:       {"loss", "%s: packet %d is lost", "the loss of %d packets"},
-	ChooseBurst:      {"burst", "%s: a burst of losses begins or ends at packet %d", "%d beginnings and ends of bursts"},
-	ChooseCorruption: {"corruption", "%s: packet %d is damaged", "the damage of %d packets"},
-	ChooseDuplicate:  {"duplicate", "%s: packet %d is duplicated", "the duplicates of %d packets"},
-	ChooseReorder:    {"reorder", "%s: packet %d is overtaken", "%d packets that are overtaken"},
-	ChooseRule:       {"rule", "%s to packet %d", "%d packets to which rules apply"},
-	ChooseName:       {"name", "the name server fails %s, query %d", "%d failures of the name server"},
-	ChooseIO:         {"io", "%s: call %d fails", "%d failing calls of file systems"},
-	ChooseTime:       {"time", "%s: how long call %d takes", "how long %d calls of file systems take"},
-	ChooseWrite:      {"write", "%s: a page written back is damaged (%d)", "%d damaged pages"},
-	ChoosePower:      {"power", "%s: what loss of power %d takes", "what losses of power take of %d files"},
-	ChooseClock:      {"clock", "%s: its clock is wrong (%d)", "the errors of clocks (%d)"},
-	ChooseProbe:      {"probe", "%s does its worst (call %d)", "%d calls of Buggify and Knob"},
+	ChooseOther:      {"other", "%s: %d", "%d other decisions"},
+	ChooseLatency:    {"latency", "%s: latency of packet %d", "the latency of %d packets"},
+	ChooseLoss:       {"loss", "%s: packet %d dropped", "%d dropped packets"},
+	ChooseBurst:      {"burst", "%s: burst of packet loss at packet %d", "%d packets in bursts of loss"},
+	ChooseCorruption: {"corruption", "%s: packet %d corrupted", "%d corrupted packets"},
+	ChooseDuplicate:  {"duplicate", "%s: packet %d duplicated", "%d duplicated packets"},
+	ChooseReorder:    {"reorder", "%s: packet %d reordered", "%d reordered packets"},
+	ChooseRule:       {"rule", "%s to packet %d", "%d packets affected by network faults"},
+	ChooseName:       {"name", "%s's DNS query %d failed or was delayed", "%d failed or delayed DNS queries"},
+	ChooseIO:         {"io", "%s: call %d failed", "%d disk errors"},
+	ChooseTime:       {"time", "%s: latency of call %d", "the latency of %d file operations"},
+	ChooseWrite:      {"write", "%s: page write %d was corrupted", "%d corrupted disk pages"},
+	ChoosePower:      {"power", "%s: unsynced data in power loss %d", "unsynced data of up to %d files lost with the power"},
+	ChooseClock:      {"clock", "%s's clock was wrong (adjustment %d)", "%d clock errors"},
+	ChooseProbe:      {"probe", "%s fired (call %d)", "%d Buggify and Knob calls"},
 	ChooseFault:      {"fault", "%s (fault %d)", "%d faults"},
 	ChooseOperation:  {"operation", "%s %d", "%d operations"},
 }
@@ -187,6 +187,9 @@ func (ds *decisions) begin(w *World, c Choice, about Subject, d Decision) (as ui
 	d.About, d.At = about.String(), w.Now()
 	ds.made = append(ds.made, d)
 	ds.drawn = false
+	if w.observer != nil {
+		w.observer.Decided(d)
+	}
 	return d.Nth, false
 }
 
@@ -204,7 +207,7 @@ func (w *World) Decisions() []Decision {
 		return nil
 	}
 	if n := len(ds.made); n > 0 && !ds.drawn {
-		ds.made = ds.made[:n-1]
+		return ds.made[:n-1]
 	}
 	return ds.made
 }

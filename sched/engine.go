@@ -113,7 +113,7 @@ func (w *World) loop() {
 			w.problem = w.deadlock()
 			return
 		case next > w.limit:
-			w.problem = &LimitError{Limit: time.Duration(w.limit - Epoch), Goroutines: w.describe(), Waits: w.noted()}
+			w.problem = &LimitError{Limit: time.Duration(w.limit - Epoch), Goroutines: w.describe(), Waits: w.noted(), Blocked: w.Blocked()}
 			return
 		}
 		w.jump(next)

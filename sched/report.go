@@ -22,6 +22,7 @@ type Goroutine struct {
 type DeadlockError struct {
 	Goroutines []Goroutine
 	Waits      []Wait // if [World.NoteUses] was called
+	Blocked    []Wait // see [World.Blocked]
 }
 
 func (e *DeadlockError) Error() string {
@@ -33,6 +34,7 @@ type LimitError struct {
 	Limit      time.Duration
 	Goroutines []Goroutine
 	Waits      []Wait // if [World.NoteUses] was called
+	Blocked    []Wait // see [World.Blocked]
 }
 
 func (e *LimitError) Error() string {
@@ -100,7 +102,7 @@ func format(list []Goroutine) string {
 }
 
 func (w *World) deadlock() error {
-	return &DeadlockError{Goroutines: w.describe(), Waits: w.noted()}
+	return &DeadlockError{Goroutines: w.describe(), Waits: w.noted(), Blocked: w.Blocked()}
 }
 
 func (w *World) noted() []Wait {

@@ -120,7 +120,7 @@ func (p *Process) commonStack() string {
 	var stacks ranking[[stackDepth]uintptr]
 	for _, g := range infos[:min(len(infos), rtList(p.rt, infos))] {
 		if g.pc[0] != 0 {
-			stacks.add(g.pc, 1)
+			stacks.add([stackDepth]uintptr(g.pc[:]), 1)
 		}
 	}
 	if stacks.most == 0 {

@@ -103,7 +103,8 @@ type goroutineInfo struct {
 	on     [4]uintptr // locks, channels and the like that it waits for
 	left   uint32     // of a WaitGroup: how many are not done
 	_      uint32
-	pc     [stackDepth]uintptr // its stack, while it waits
+	parked int64       // when it last blocked
+	pc     [64]uintptr // its stack, while it waits
 }
 
 // A heapSample is an object sampled by the heap profiler: the runtime's dstSample.

@@ -31,8 +31,9 @@ func rtResume(p *rtProcess)                                    { p.state = proce
 func rtYieldEngine()                                           { needsSim() }
 func rtWatches()                                               { needsSim() }
 func rtWatch()                                                 { needsSim() }
-func rtPark(why string)                                        { needsSim() }
+func rtPark(why string, since int64)                           { needsSim() }
 func rtWake(g uintptr, id uint32)                              {}
+func rtInKernel() bool                                         { return false }
 func rtSelf() (g uintptr, id uint32)                           { return 0, 0 }
 func rtProcessUser() unsafe.Pointer                            { return nil }
 func rtCall(point bool) (user unsafe.Pointer, quiet, due bool) { return nil, false, false }

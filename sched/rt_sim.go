@@ -37,8 +37,9 @@ func rtResume(p *rtProcess)
 func rtYieldEngine()
 func rtWatches()
 func rtWatch()
-func rtPark(why string)
+func rtPark(why string, since int64)
 func rtWake(g uintptr, id uint32)
+func rtInKernel() bool
 func rtSelf() (g uintptr, id uint32)
 func rtProcessUser() unsafe.Pointer
 func rtCall(point bool) (user unsafe.Pointer, quiet, due bool)

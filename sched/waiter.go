@@ -26,6 +26,7 @@ func (wt *Waiter) Wait(why string) {
 	rtEnter()
 	if !wt.woken {
 		wt.g, wt.id = rtSelf()
+		since := w.rt.now
 		// While nobody else can run, this goroutine does the engine's work: it runs the
 		// events up to the one that wakes it. So a wait for a packet or a disk, the most
 		// common one, costs no switch to the engine and back.
@@ -43,7 +44,7 @@ func (wt *Waiter) Wait(why string) {
 		}
 		if !wt.woken {
 			rtLeave(false)
-			rtPark(why)
+			rtPark(why, since)
 			rtEnter()
 		} else {
 			// It did not park, but for the trace it was woken and given the token.

@@ -14,6 +14,7 @@ type Wait struct {
 	Stack   []runtime.Frame
 	Left    int // of a WaitGroup: how many are not done
 	For     []User
+	Since   int64 // the virtual time at which it blocked
 }
 
 // A User is a goroutine that another one waits for: it has the lock, or it has used the channel or
@@ -35,7 +36,12 @@ func (w *World) NoteUses() {
 
 // Waits returns the goroutines that wait for others, and for whom. It is called in kernel context.
 // A lock that was taken by TryLock, or by the standard library, is nobody's.
-func (w *World) Waits() (list []Wait) {
+func (w *World) Waits() []Wait { return w.waits(false) }
+
+// Blocked is like Waits, but includes goroutines that sleep or are blocked on I/O.
+func (w *World) Blocked() []Wait { return w.waits(true) }
+
+func (w *World) waits(all bool) (list []Wait) {
 	type place struct {
 		at uintptr
 		id uint32
@@ -50,7 +56,7 @@ func (w *World) Waits() (list []Wait) {
 			slices.SortFunc(infos, func(a, b goroutineInfo) int { return int(a.id) - int(b.id) })
 			for _, g := range infos {
 				alive[g.id] = true
-				if g.on[0] == 0 {
+				if g.on[0] == 0 && (!all || g.pc[0] == 0 || g.id == 0) {
 					continue
 				}
 				waiting, process = append(waiting, g), append(process, p)
@@ -63,7 +69,7 @@ func (w *World) Waits() (list []Wait) {
 	}
 	uses := make([]useInfo, 64)
 	for i, g := range waiting {
-		wt := Wait{Process: process[i].name, Number: g.id, State: g.reason, Left: int(g.left), Stack: framesOf(g.pc[:])}
+		wt := Wait{Process: process[i].name, Number: g.id, State: g.reason, Left: int(g.left), Since: g.parked, Stack: framesOf(g.pc[:])}
 		on := g.on[:]
 		if strings.HasPrefix(g.reason, "sync.") {
 			on = on[:1]

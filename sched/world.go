@@ -48,6 +48,7 @@ type World struct {
 	condemned []*rtProcess // killed from one of their own goroutines
 	trace     *Trace       // if recording
 	decisions *decisions   // if recording, or following a plan
+	observer  Observer     // or nil
 	watchdog  watchdog
 	notes     bool // NoteUses was called
 

@@ -1,0 +1,122 @@
+package event
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"strings"
+
+	"github.com/dstkit/dst/internal/text"
+)
+
+// Who returns the host that an event is about, or the sender and the receiver.
+func (e *Event) Who() string {
+	switch {
+	case e.To != "" && e.To != e.Host:
+		return e.Host + " > " + e.To
+	case e.Kind == Fault:
+		return cmp.Or(e.Host, "-")
+	}
+	return cmp.Or(e.Host, "test")
+}
+
+// What describes an event and its outcome.
+func (e *Event) What() string {
+	if outcome := e.Outcome(); outcome != "" {
+		return e.Label() + ": " + outcome
+	}
+	return e.Label()
+}
+
+// Label describes an event without its outcome.
+func (e *Event) Label() string {
+	switch e.Kind {
+	case Packet, Message:
+		if e.Size == 0 {
+			return cmp.Or(e.Text, strings.TrimSpace(e.Proto+" "+e.Flags))
+		}
+		return cmp.Or(e.Text, text.Count(e.Size, "byte"))
+	case Write:
+		return fmt.Sprintf("write %s to %s", text.Count(e.Size, "byte"), e.Files())
+	case Sync:
+		return "fsync " + e.Files()
+	case File:
+		return string(e.Op) + " " + e.Files()
+	case Name, Loss, Damage:
+		return e.Files()
+	case Boot:
+		return "starts"
+	case Exit:
+		return cmp.Or(e.Text, "ended")
+	case Wait:
+		return fmt.Sprintf("goroutine %d is blocked [%s]", e.Go, e.Text)
+	}
+	return e.Text
+}
+
+// Files names the file of an event, or both files of a rename or link. A short name keeps its
+// directory, since names such as "0" or "data" tend to repeat.
+func (e *Event) Files() string {
+	short := func(file string) string {
+		dir, name := path.Split(file)
+		if len(name) <= 4 {
+			return path.Join(path.Base(dir), name)
+		}
+		return text.Shorten(name, 48)
+	}
+	if e.NewFile != "" {
+		return short(e.File) + " to " + short(e.NewFile)
+	}
+	return short(e.File)
+}
+
+// Outcome returns what went wrong with an event, or "".
+func (e *Event) Outcome() string {
+	switch {
+	case e.Error != "":
+		return e.Error
+	case e.Kind == Loss:
+		return text.Count(e.Size, "byte") + " lost or reverted"
+	case e.Kind == Damage:
+		return "corrupted by the disk"
+	case e.Kind == Write && e.Fate == Torn:
+		return "torn by the power loss"
+	case e.Kind == Write && e.Fate == Lost:
+		return "lost in the power loss"
+	case e.Kind == Sync && e.Fate == "":
+		return "did not finish"
+	case e.Kind == Message && e.Fate != Delivered, e.Kind == Packet && e.Fate == "":
+		return "not delivered"
+	case e.Dropped():
+		return cmp.Or(outcomes[e.Fate], "dropped")
+	case e.Copy:
+		return "duplicate"
+	}
+	return cmp.Or(outcomes[e.Fate], string(e.Impaired))
+}
+
+var outcomes = map[Fate]string{
+	"corrupted":     "corrupted and dropped",
+	"queue-dropped": "dropped (queue full)",
+	"cut-off":       "dropped (partition)",
+	"unreachable":   "dropped (host down)",
+	"no-port":       "refused (port closed)",
+	"buffer-full":   "dropped (receive buffer full)",
+	"no-neighbour":  "dropped (no such host)",
+	"nat-dropped":   "dropped by the NAT",
+	"rejected":      "rejected",
+	Held:            "held",
+	Lied:            "ignored by the disk",
+	Failed:          "failed",
+	Gone:            "disappeared",
+	Back:            "reappeared",
+	Old:             "reverted to the file that it had replaced",
+}
+
+// String describes an event with its time and host. A nil event stands for the end of a history.
+func (e *Event) String() string {
+	if e == nil {
+		return "nothing more happens on that host"
+	}
+	return fmt.Sprintf("%s  %s  %s", text.Seconds(e.At), e.Who(), e.What())
+}

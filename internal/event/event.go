@@ -1,0 +1,204 @@
+// Package event defines what happens in a run as data. Package record produces events; diagnosis,
+// reports and event files consume them, and never recover facts from their text.
+package event
+
+import (
+	"time"
+
+	"github.com/dstkit/dst/sched"
+)
+
+// A Kind says what an event is about.
+type Kind string
+
+// The kinds of events, as event files spell them.
+const (
+	Start   Kind = "run"     // the head of a run in an event file
+	Packet  Kind = "packet"  // ends when its fate is decided
+	Message Kind = "message" // an application's message over TCP; ends when it has arrived
+	Write   Kind = "write"   // to a file; ends when it is synced or lost
+	Sync    Kind = "sync"    // of a file or directory
+	File    Kind = "file"    // any other file operation: see Op
+	Name    Kind = "name"    // a power loss undid a change to a directory
+	Loss    Kind = "loss"    // a power loss changed the content of a file
+	Damage  Kind = "damage"  // the disk silently corrupted a file
+	Boot    Kind = "boot"    // a host's process starts
+	Exit    Kind = "exit"    // a host's process ends
+	Fault   Kind = "fault"   // a fault of Chaos, if Fault is set, or a note from the simulator
+	Script  Kind = "script"  // a fault that the test injects itself
+	Cut     Kind = "cut"     // no packets pass from Host to To
+	Log     Kind = "log"     // a line of a host's output or of the test's log
+	Wait    Kind = "wait"    // a goroutine that was blocked when the run failed
+	Check   Kind = "check"   // a failure
+)
+
+// A Fate is the outcome of an event. It is empty if the run or the process ended first.
+// A packet's fate is the name of a simnet.Verb.
+type Fate string
+
+// Fates, with the kinds that have them.
+const (
+	Delivered Fate = "delivered" // Packet, Message
+	Held      Fate = "held-back" // Packet
+	Lost      Fate = "lost"      // Packet, Message, Write
+	Synced    Fate = "synced"    // Write
+	Kept      Fate = "kept"      // Write: it survived a power loss without a sync
+	Torn      Fate = "torn"      // Write
+	Done      Fate = "done"      // Sync, File
+	Lied      Fate = "lied"      // Sync
+	Failed    Fate = "failed"    // Write, Sync, File: see Error
+	Gone      Fate = "gone"      // Name
+	Back      Fate = "back"      // Name: it had been removed
+	Old       Fate = "old"       // Name: it refers to the file that had been replaced
+
+	Exited    Fate = "exited"     // Exit: by itself, successfully
+	Aborted   Fate = "aborted"    // Exit: by itself, with an error
+	Panicked  Fate = "panicked"   // Exit
+	Crashed   Fate = "crashed"    // Exit
+	PowerLost Fate = "power-lost" // Exit
+	Stopped   Fate = "stopped"    // Exit: after a signal from the test
+)
+
+// An Op is the operation of a File event.
+type Op string
+
+// The file operations other than writes and syncs.
+const (
+	Open     Op = "open"
+	Create   Op = "create"
+	Truncate Op = "truncate"
+	Read     Op = "read"
+	Rename   Op = "rename"
+	Link     Op = "link"
+	Remove   Op = "remove"
+	Mkdir    Op = "mkdir"
+	List     Op = "list"
+	Stat     Op = "stat"
+	Lock     Op = "lock"
+)
+
+// An Event is one thing that happened. Times are virtual, since the start of the run.
+type Event struct {
+	Kind Kind          `json:"kind"`
+	At   time.Duration `json:"at"`
+	End  time.Duration `json:"end,omitempty"` // 0 if it took no time or never ended
+
+	Host  string   `json:"host,omitempty"`  // where it happens, or the sender; "" is the test
+	To    string   `json:"to,omitempty"`    // the receiving host
+	Hosts []string `json:"hosts,omitempty"` // affected by a fault
+	Fault string   `json:"fault,omitempty"` // the name of a kind of Chaos fault
+
+	Fate Fate   `json:"fate,omitempty"`
+	Text string `json:"text,omitempty"`
+	Line string `json:"line,omitempty"` // in the program or the test: "node.go:151"
+
+	Proto string `json:"proto,omitempty"`
+	Flags string `json:"flags,omitempty"` // of a TCP segment
+	Src   string `json:"src,omitempty"`
+	Dst   string `json:"dst,omitempty"`
+	Nth   uint64 `json:"nth,omitempty"`  // among the packets from Host to To
+	Copy  bool   `json:"copy,omitempty"` // the network duplicated the packet
+	Body  string `json:"body,omitempty"` // an excerpt of a message's payload
+
+	Op      Op     `json:"op,omitempty"`
+	File    string `json:"file,omitempty"`
+	NewFile string `json:"newFile,omitempty"` // of Rename and Link
+	Off     int64  `json:"off,omitempty"`
+	Size    int    `json:"size,omitempty"`  // bytes sent, written, read or lost
+	Kept    int    `json:"kept,omitempty"`  // bytes of a Write, or the file's size, after a power loss
+	Error   string `json:"error,omitempty"` // of a file operation
+
+	FD int `json:"fd,omitempty"` // to which a host wrote a line
+
+	Go   uint32 `json:"go,omitempty"`   // the goroutine, by its number in the run
+	For  []User `json:"for,omitempty"`  // the goroutines that a blocked one depends on
+	Left int    `json:"left,omitempty"` // the counter of a WaitGroup
+
+	Head *Head `json:"run,omitempty"` // of Start
+
+	// The remaining fields serve diagnosis, and are not in event files.
+	Inode     uint64      `json:"-"`
+	WriteOnly bool        `json:"-"` // Open, Create
+	Injected  bool        `json:"-"` // the error is one that only a full or failing disk returns
+	Impaired  Impairment  `json:"-"` // Packet
+	Carries   []*Event    `json:"-"` // the messages in a packet
+	Request   *Event      `json:"-"` // of a response
+	Blocked   *Goroutine  `json:"-"` // Wait
+	Class     sched.Class `json:"-"` // Fault, Script
+}
+
+// An Impairment is what the network did to a packet that it did not drop.
+type Impairment string
+
+// The impairments.
+const (
+	Delayed    Impairment = "delayed"
+	Duplicated Impairment = "duplicated"
+	Corrupted  Impairment = "corrupted"
+)
+
+// Dropped reports whether e is a packet or message that will never arrive.
+func (e *Event) Dropped() bool {
+	return (e.Kind == Packet || e.Kind == Message) && e.Fate != Delivered && e.Fate != Held && e.Fate != ""
+}
+
+// IsMessage reports whether e is a unit that an application sent: a Message or a UDP datagram.
+func (e *Event) IsMessage() bool { return e.Kind == Message || e.Kind == Packet && e.Proto == "udp" }
+
+// Mutates reports whether e is an attempt to change a disk.
+func (e *Event) Mutates() bool {
+	switch e.Op {
+	case Create, Truncate, Rename, Link, Remove, Mkdir:
+		return true
+	}
+	return e.Kind == Write || e.Kind == Sync
+}
+
+// A User is a goroutine that holds a lock, or has used a channel or WaitGroup.
+type User struct {
+	Host   string `json:"host,omitempty"`
+	Go     uint32 `json:"go"`
+	Line   string `json:"line,omitempty"` // where it acquired the lock
+	Ended  bool   `json:"ended,omitempty"`
+	Killed bool   `json:"killed,omitempty"` // with its process
+}
+
+// A Head identifies a run.
+type Head struct {
+	Test        string        `json:"test"`
+	Seed        uint64        `json:"seed"`
+	Rerun       string        `json:"rerun,omitempty"`
+	Debug       string        `json:"debug,omitempty"` // Rerun under a debugger; accepts -dst.stop
+	Fingerprint string        `json:"fingerprint"`
+	Steps       uint64        `json:"steps"`
+	Schedule    string        `json:"schedule,omitempty"`
+	End         time.Duration `json:"end"`
+
+	Version int    `json:"version,omitempty"` // of the file format; absent in version 1
+	Events  int    `json:"events,omitempty"`  // how many follow in the file
+	Package string `json:"package,omitempty"`
+	Call    int    `json:"call,omitempty"`  // of Run by the test, from 0
+	Saved   bool   `json:"saved,omitempty"` // the run is a saved failure
+}
+
+// MaxEvents bounds the events that are kept of a run.
+const MaxEvents = 1 << 20
+
+// A Run holds the events of one run, ordered by At.
+type Run struct {
+	Head      Head
+	Hosts     []string
+	Events    []*Event
+	Truncated bool // there were more than MaxEvents
+
+	Effects    map[sched.Decision]*Event // the event that each random decision was about
+	Injections []*Injection              // in order, which is how a rerun refers to them
+}
+
+// An Injection is a fault that a rerun can omit although it is not a random decision: a fault that
+// the test scripts, or one of the kills that make up a Chaos fault.
+type Injection struct {
+	At    time.Duration
+	Fault *Event // Script or Fault
+	Exit  *Event // of the process that it ended, or nil
+}

@@ -1,0 +1,90 @@
+package event
+
+import (
+	"strings"
+	"time"
+	"unicode"
+)
+
+// A FailureKind says how a run failed.
+type FailureKind string
+
+// The kinds of failures.
+const (
+	FailedCheck FailureKind = "check"      // Failf, Always, a probe, t.Error
+	TimedOut    FailureKind = "timeout"    // Eventually
+	Panic       FailureKind = "panic"      // or a fatal error of the runtime
+	EarlyExit   FailureKind = "exit"       // a process ended with an error, or before its work
+	Hang        FailureKind = "hang"       // a deadlock, or the limit of virtual time
+	Runaway     FailureKind = "runaway"    // a resource limit, or a goroutine that spins
+	Escape      FailureKind = "escape"     // from the simulation
+	Race        FailureKind = "race"       // reported by the race detector
+	Divergence  FailureKind = "divergence" // two runs of a seed differ
+	ToolError   FailureKind = "error"      // dst was misused, or could not do what was requested
+)
+
+// A Failure is one thing that went wrong in a run.
+type Failure struct {
+	Kind    FailureKind   `json:"kind"`
+	At      time.Duration `json:"at"`
+	Host    string        `json:"host,omitempty"`
+	Message string        `json:"message"`          // complete, with the source line if it has one
+	Place   Frame         `json:"place,omitzero"`   // in the program or the test
+	Stack   []Frame       `json:"stack,omitempty"`  // of a panic, a probe or a blocked goroutine
+	Detail  string        `json:"detail,omitempty"` // goroutine dumps, logs or advice
+
+	// Name distinguishes failures of one kind at one place, as the name of an invariant does.
+	Name string `json:"name,omitempty"`
+	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.
+	Former string `json:"-"`
+}
+
+// A Key is equal for failures of the same check.
+type Key struct {
+	Kind  FailureKind
+	Place Frame
+	Name  string
+}
+
+// Key returns the identity of the check that failed.
+func (f *Failure) Key() Key {
+	if f.Name == "" && f.Place == (Frame{}) {
+		return Key{Kind: f.Kind, Name: Shape(f.Message)}
+	}
+	return Key{f.Kind, f.Place, f.Name}
+}
+
+// Shape returns the first line of a message without the words that contain digits, which are
+// mostly values that differ from run to run.
+func Shape(message string) string {
+	line, _, _ := strings.Cut(message, "\n")
+	var shape []string
+	for _, word := range Words(line) {
+		if !strings.ContainsFunc(word, unicode.IsDigit) {
+			shape = append(shape, word)
+		}
+	}
+	return strings.Join(shape, " ")
+}
+
+// Words splits a user's text into names and values, such as "key-17".
+func Words(s string) []string {
+	return strings.FieldsFunc(s, func(c rune) bool {
+		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' && c != '_'
+	})
+}
+
+// Topic returns the phrase with which a user's message starts, such as "two leaders" in "two
+// leaders: a and b", or "". It separates the failures of a test that reports all from one line.
+func Topic(message string) string {
+	line, _, _ := strings.Cut(message, "\n")
+	topic, _, _ := strings.Cut(line, ": ")
+	first, _, _ := strings.Cut(topic, " ")
+	switch {
+	case topic == "panic": // recovered by the test
+		return Shape(line)
+	case len(first) < 4 || strings.ContainsFunc(topic, func(c rune) bool { return c != ' ' && !unicode.IsLetter(c) }):
+		return ""
+	}
+	return topic
+}

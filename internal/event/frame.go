@@ -1,0 +1,103 @@
+package event
+
+import (
+	"fmt"
+	"path"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// A Frame is a line of source code.
+type Frame struct {
+	Function string `json:"function,omitempty"`
+	File     string `json:"file"`
+	Line     int    `json:"line"`
+}
+
+// FrameOf converts a frame of package runtime. It undoes the renaming of test files by which
+// dst hunt gives each process its own copy of their variables.
+func FrameOf(f runtime.Frame) Frame {
+	if name, ok := strings.CutSuffix(f.File, "_test_own.go"); ok {
+		f.File = name + "_test.go"
+	}
+	return Frame{f.Function, f.File, f.Line}
+}
+
+// String returns the short form "node.go:151", or "" for the zero Frame.
+func (f Frame) String() string {
+	if f.File == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s:%d", path.Base(f.File), f.Line)
+}
+
+// Func returns the function's name without the directory of its package.
+func (f Frame) Func() string { return path.Base(f.Function) }
+
+// modules returns the paths of the modules in this binary, starting with the main module.
+var modules = sync.OnceValue(func() []string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return []string{""}
+	}
+	list := []string{info.Main.Path}
+	for _, m := range info.Deps {
+		list = append(list, m.Path)
+	}
+	return list
+})
+
+func (f Frame) inModule(module string) bool {
+	rest, ok := strings.CutPrefix(strings.ReplaceAll(f.Function, "%2e", "."), module)
+	return ok && module != "" && strings.IndexAny(strings.TrimPrefix(rest, "_test"), "./") == 0
+}
+
+// InProgram reports whether f belongs to the test, the program or its dependencies, as opposed to
+// the standard library and the simulator.
+func (f Frame) InProgram() bool {
+	const dst = "github.com/dstkit/dst"
+	first, _, nested := strings.Cut(f.Function, "/")
+	switch {
+	case strings.HasSuffix(f.File, "_test.go"):
+		return true
+	case f.inModule(dst):
+		return f.inModule(dst+"/examples") || f.inModule(dst+"/benchmarks")
+	case f.inModule("golang.org/x/sys"), path.Base(f.File) == "_testmain.go":
+		return false
+	}
+	return nested && strings.Contains(first, ".") || f.inModule("main") || f.inModule("command-line-arguments") ||
+		slices.ContainsFunc(modules(), f.inModule)
+}
+
+// InMainModule reports whether a frame of the program is the user's own code.
+func (f Frame) InMainModule() bool {
+	return strings.HasSuffix(f.File, "_test.go") || f.inModule("main") || f.inModule(modules()[0])
+}
+
+// ProgramStack returns the frames of a stack that are in the program, innermost first.
+func ProgramStack(pcs []uintptr) (stack []Frame) {
+	for frames, more := runtime.CallersFrames(pcs), len(pcs) > 0; more; {
+		var f runtime.Frame
+		if f, more = frames.Next(); FrameOf(f).InProgram() {
+			stack = append(stack, FrameOf(f))
+		}
+	}
+	return stack
+}
+
+// Callers returns the [ProgramStack] of the calling goroutine.
+func Callers() []Frame {
+	pcs := make([]uintptr, 64)
+	return ProgramStack(pcs[:runtime.Callers(2, pcs)])
+}
+
+// Innermost returns the first frame of a stack, or the zero Frame.
+func Innermost(stack []Frame) Frame {
+	if len(stack) == 0 {
+		return Frame{}
+	}
+	return stack[0]
+}

@@ -1,0 +1,53 @@
+package event
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/sched"
+)
+
+// A Goroutine is the state of a blocked goroutine.
+type Goroutine struct {
+	Reason string        // as in a stack dump of the Go runtime: "chan send"
+	Since  time.Duration // when it last ran
+	Stack  []Frame       // in the program
+	Task   bool          // it runs the test's body or a function passed to Host.Do
+}
+
+// GoroutineOf converts the scheduler's view of a goroutine.
+func GoroutineOf(w *sched.Wait, task bool) *Goroutine {
+	g := &Goroutine{Reason: w.State, Since: time.Duration(w.Since - sched.Epoch), Task: task}
+	for _, f := range w.Stack {
+		if FrameOf(f).InProgram() {
+			g.Stack = append(g.Stack, FrameOf(f))
+		}
+	}
+	return g
+}
+
+// Locking reports whether g is blocked on a mutex.
+func (g *Goroutine) Locking() bool {
+	return strings.HasPrefix(g.Reason, "sync.") && strings.HasSuffix(g.Reason, "Lock")
+}
+
+// Suspicion ranks goroutines by how likely they are stuck rather than idle. An idle goroutine
+// sleeps, selects, receives or reads, and usually does so in a loop of a library.
+func (g *Goroutine) Suspicion() (rank int) {
+	if len(g.Stack) == 0 || g.Reason == "sleep" {
+		return 0
+	}
+	if g.Locking() || strings.HasPrefix(g.Reason, "chan send") {
+		rank += 3
+	} else if strings.HasPrefix(g.Reason, "sync.") {
+		rank++
+	}
+	if slices.ContainsFunc(g.Stack, Frame.InMainModule) {
+		rank += 2
+	}
+	if g.Task {
+		rank += 3
+	}
+	return rank
+}

@@ -1,0 +1,141 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// A Diagnosis says why a run failed. Except for Inevitable, everything in it is about one run: the
+// minimized run if Minimized is set, and otherwise the run that failed.
+type Diagnosis struct {
+	Headline string     `json:"headline"` // a sentence, without points in time
+	Evidence []Evidence `json:"evidence"` // most important first
+
+	Minimized bool          `json:"minimized"`
+	Complete  bool          `json:"complete"` // false if time ran out
+	Runs      int           `json:"runs"`
+	Failure   event.Failure `json:"failure"`
+
+	// Inevitable is a sentence about the time by which the seed's original run was bound to fail.
+	Inevitable string `json:"inevitable,omitempty"`
+
+	Run        *event.Run        `json:"-"`
+	Timeline   []*event.Event    `json:"-"` // the events of Run that matter, most important first
+	Values     []string          `json:"-"` // words of the failure message that occur in events
+	Difference *event.Difference `json:"-"` // from the nearest passing run, or nil
+}
+
+// Evidence is one fact about a failing run.
+type Evidence struct {
+	Topic   Topic          `json:"topic"`
+	Proof   Proof          `json:"proof"`
+	Clause  string         `json:"clause"`            // can follow "It fails because"
+	Details []string       `json:"details,omitempty"` // a line each
+	At      time.Duration  `json:"at"`
+	Events  []*event.Event `json:"-"` // that show it, most important first
+}
+
+// A Topic classifies evidence.
+type Topic string
+
+// The topics of evidence.
+const (
+	LostData Topic = "lost data"
+	Crash    Topic = "crash"
+	Network  Topic = "network"
+	Disk     Topic = "disk"
+	Fault    Topic = "fault" // of any other kind
+	Schedule Topic = "schedule"
+	Timing   Topic = "timing"
+	Workload Topic = "workload"
+	Deadlock Topic = "deadlock"
+	Blocked  Topic = "blocked"
+	Exit     Topic = "exit"
+)
+
+// A Proof says how evidence was established.
+type Proof string
+
+// The proofs.
+const (
+	Required Proof = "required" // the test passed in a rerun without it
+	Observed Proof = "observed" // it happened before the failure; nothing more is claimed
+)
+
+// Topic returns the topic of the main evidence, or "" if there is none.
+func (d *Diagnosis) Topic() Topic {
+	if len(d.Evidence) == 0 {
+		return ""
+	}
+	return d.Evidence[0].Topic
+}
+
+// Lines formats the diagnosis for a terminal, in about n lines. The timeline is cut first.
+func (d *Diagnosis) Lines(n int) []string {
+	const minRows = 3
+	lines := []string{d.Headline}
+	for i, e := range d.Evidence {
+		if rest := len(d.Evidence) - i; i > 1 && rest > 1 && len(lines)+minRows+2 >= n {
+			lines = append(lines, fmt.Sprintf("(%d more facts are on the page)", rest))
+			break
+		}
+		if i > 0 || !d.Leads() {
+			lines = append(lines, fmt.Sprintf("%s: %s", e.Proof, e.Clause))
+		}
+		for _, detail := range e.Details {
+			lines = append(lines, "    "+detail)
+		}
+	}
+	if len(d.Timeline) > 1 {
+		lines = append(lines, d.Subject()+":")
+		lines = append(lines, d.rows(max(n-len(lines), minRows))...)
+	}
+	for i := range lines {
+		lines[i] = text.OneLine(lines[i])
+	}
+	return lines
+}
+
+// Leads reports whether the headline states the first evidence. An unproven fact does not lead
+// if time ran out, since that would be a guess.
+func (d *Diagnosis) Leads() bool {
+	return len(d.Evidence) > 0 && d.Topic() != Workload && (d.Complete || d.Evidence[0].Proof == Required)
+}
+
+// Subject names the run that the diagnosis describes.
+func (d *Diagnosis) Subject() string {
+	switch {
+	case !d.Minimized:
+		return "the failing run"
+	case !d.Complete:
+		return fmt.Sprintf("partly minimized run (time ran out after %s)", text.Count(d.Runs, "rerun"))
+	}
+	return fmt.Sprintf("minimized run (%s)", text.Count(d.Runs, "rerun"))
+}
+
+// rows formats the n most important events in chronological order.
+func (d *Diagnosis) rows(n int) (rows []string) {
+	shown := d.Timeline[:min(n, len(d.Timeline))]
+	label := func(e *event.Event) string {
+		if e.Kind == event.Check {
+			return "fails"
+		}
+		return strings.TrimSuffix(text.Shorten(text.FirstLine(e.Label()), 64)+": "+e.Outcome(), ": ")
+	}
+	who, what := 0, 0
+	for _, e := range shown {
+		who, what = max(who, len(e.Who())), max(what, min(len(label(e)), 64))
+	}
+	for _, e := range d.Run.Events {
+		if slices.Contains(shown, e) {
+			row := fmt.Sprintf("%13s  %-*s  %-*s  %s", text.Seconds(e.At), who, e.Who(), what, label(e), e.Line)
+			rows = append(rows, strings.TrimRight(row, " "))
+		}
+	}
+	return rows
+}

@@ -1,0 +1,23 @@
+// Package report holds the results of sweeps and hunts as values, and renders them for a terminal.
+// Its subpackages render the same values in other formats.
+package report
+
+import "github.com/dstkit/dst/internal/event"
+
+// A Report describes one cause for which a test fails.
+type Report struct {
+	Package string   `json:"package"`
+	Test    string   `json:"test"`
+	Seed    uint64   `json:"seed"`            // the seed that is described
+	Seeds   []uint64 `json:"seeds,omitempty"` // all that failed at the same check
+	Ran     uint64   `json:"ran"`             // seeds
+
+	Failures  []event.Failure `json:"failures"` // of Seed's own run; at least one
+	Gaps      []string        `json:"notSimulated,omitempty"`
+	Diagnosis *Diagnosis      `json:"diagnosis,omitempty"`
+
+	Rerun          string `json:"rerun"`
+	RerunMinimized string `json:"rerunMinimized,omitempty"`
+	Continue       string `json:"continue,omitempty"` // the command that finishes an incomplete diagnosis
+	Debug          string `json:"debug,omitempty"`    // runs Diagnosis.Run in a debugger; accepts -dst.stop
+}

@@ -1,0 +1,31 @@
+package trial
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/sched"
+)
+
+// A Site identifies a probe by its kind and name.
+type Site struct {
+	Kind probing.Kind `json:",omitempty"`
+	Name string       `json:",omitempty"`
+}
+
+// Key makes a site the subject of random decisions.
+func (s Site) Key() uint64    { return sched.Thing(s.String()).Key() }
+func (s Site) String() string { return fmt.Sprintf("probe.%v %q", s.Kind, s.Name) }
+
+// Compare orders sites.
+func (s Site) Compare(other Site) int {
+	return cmp.Or(cmp.Compare(s.Kind, other.Kind), strings.Compare(s.Name, other.Name))
+}
+
+// A Reached is a site that a run reached. A run's list starts with the zero Site, for the run itself.
+type Reached struct {
+	Site
+	Good bool `json:",omitempty"` // the condition held, the Buggify fired or the Knob was changed
+}

@@ -1,0 +1,138 @@
+// Package trial defines one run of a test under one seed: how it is requested, and its outcome.
+// Package dst implements the [Simulation]; sweeps and diagnosis use it through these types alone.
+package trial
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/sched"
+)
+
+// A Simulation can be run under any seed.
+type Simulation interface {
+	Run(seed uint64, how Request) *Outcome
+}
+
+// A Request says how to run a seed. The zero Request is a plain run.
+type Request struct {
+	Schedule string // the scheduling strategy; "" leaves it to the seed
+	Live     bool   // print the log as it is written
+
+	Trace     bool // record steps
+	Decisions bool // record random decisions
+	Events    bool // record events
+	Packets   bool // capture packets
+
+	Plan     *sched.Plan // to follow, or nil
+	Change   Change      // to the run's injections
+	Bytes    []byte      // by which a fuzzing engine changes decisions
+	Future   uint64      // if not 0, selects new random decisions after From
+	From     time.Duration
+	Mutation Mutation
+	Stop     []time.Duration // virtual times of debugger breakpoints
+	Timeout  time.Duration   // if not 0, the real time after which the run is abandoned
+
+	// Returned, if set, is called in kernel context at each point up to which calls such as t.Error
+	// count: when the body returns, and again if work that it started ran later.
+	Returned func() `json:"-"`
+}
+
+// A Change alters the faults of a run that are no random decisions. It refers to them by their
+// position in [event.Run.Injections], counted from 1; 0 means none.
+type Change struct {
+	Omit     int
+	OmitFrom int // this injection and all later ones
+	Postpone int
+	By       time.Duration
+}
+
+// A Mutation breaks the machines in a way that no service with data can survive, so a test that
+// still passes checks too little.
+type Mutation int
+
+// The mutations.
+const (
+	None         Mutation = iota
+	NoFileSync            // fsync of files does nothing
+	NoDirSync             // fsync of directories does nothing, and entries are lost independently
+	ResetDisk             // a host that restarts has its initial disk
+	DuplicateUDP          // datagrams arrive twice
+)
+
+// An Outcome is everything that is known about a finished run.
+type Outcome struct {
+	*sched.World // its seed, steps, fingerprint, trace and decisions
+
+	Journal  journal.Journal
+	Events   *event.Run // if requested
+	Failures []event.Failure
+	Omitted  int          // failures beyond maxFailures
+	Gaps     []string     // what hosts needed that is not simulated
+	Hosts    fmt.Stringer // a line for each host, with its final state
+	Probes   []Reached
+	Noticed  int // how often a mutation made a difference
+
+	Packets    bytes.Buffer
+	CaptureErr error // why packets are missing, there or in the test's own capture
+
+	Runaway   bool // a resource limit ended the run, so repeating it is expensive
+	Abandoned bool // at Request.Timeout
+	Returned  bool // the body returned
+	Skipped   bool // by t.Skip
+	Expected  bool // the first failure matches ExpectFailure
+}
+
+// maxFailures bounds the failures that are kept. Later ones are often consequences of the first.
+const maxFailures = 20
+
+// Fail records a failure at the current time. During the run it is called in kernel context.
+func (o *Outcome) Fail(f event.Failure) {
+	if len(o.Failures) == maxFailures {
+		o.Omitted++
+		return
+	}
+	f.At = o.Elapsed()
+	o.Failures = append(o.Failures, f)
+	if o.Events != nil {
+		o.Events.Events = append(o.Events.Events, &event.Event{Kind: event.Check, At: f.At, Text: f.Message, Line: f.Place.String()})
+	}
+}
+
+// A Summary is the part of an outcome that a search needs, small enough to send between processes.
+// In the zero Summary the run has neither passed nor failed: it was skipped, abandoned or lost.
+type Summary struct {
+	Passed    bool
+	Key       event.Key // of the first failure
+	Expected  bool
+	Steps     uint64
+	Decisions []sched.Decision // up to the first failure, if recorded
+}
+
+// Summary summarizes the outcome.
+func (o *Outcome) Summary() Summary {
+	if len(o.Failures) == 0 {
+		return Summary{Passed: !o.Skipped && !o.Abandoned, Steps: o.Steps()}
+	}
+	f := &o.Failures[0]
+	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
+	return Summary{Key: f.Key(), Expected: o.Expected, Steps: o.Steps(), Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late)}
+}
+
+// A Rerunner runs one seed of a test again, without output and without affecting its verdict.
+type Rerunner interface {
+	// Run runs a request in this process.
+	Run(Request) *Outcome
+	// RunAll runs at most Width requests at the same time.
+	RunAll([]Request) []Summary
+	// Width returns how many requests can run at the same time now. It is at least 1.
+	Width() int
+}
+
+// Fatal fails the current run with f and ends it, as World.Fatalf does. Package dst sets it, for
+// the test body that dst hunt supplies.
+var Fatal func(f event.Failure)
