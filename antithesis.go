@@ -5,11 +5,11 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"path/filepath"
 
 	"github.com/dstkit/dst/internal/antithesis"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/trial"
 )
 
 // Antithesis treats the assertions of the Antithesis SDK for Go as probes (see package probe),
@@ -30,7 +30,7 @@ func (w *World) assertion(h *Host, line []byte) {
 		return
 	}
 	if err := json.Unmarshal(line, &record); err != nil {
-		w.keep(fmt.Sprintf("%s: expected a line of JSON in $%s, found %.100q: %v", h.subject(), antithesis.Variable, line, err), "")
+		w.keep(event.Failure{Kind: event.ToolError, Message: fmt.Sprintf("%s: expected a line of JSON in $%s, found %.100q: %v", h.subject(), antithesis.Variable, line, err)})
 		return
 	}
 	a := record.Assert
@@ -38,22 +38,25 @@ func (w *World) assertion(h *Host, line []byte) {
 		return
 	}
 	kind, known := a.Kind()
-	site := sweep.Site{Kind: kind, Name: a.Message}
+	site := trial.Site{Kind: kind, Name: a.Message}
 	switch {
 	case !known:
-		w.keep(fmt.Sprintf("%s: assertion %q has the type %q; expected always, sometimes or reachability", h.subject(), a.Message, a.Type), "")
+		w.keep(event.Failure{Kind: event.ToolError, Message: fmt.Sprintf("%s: assertion %q has the type %q; expected always, sometimes or reachability", h.subject(), a.Message, a.Type)})
 	case a.Hit:
 		holds := kind == probing.Reached || kind != probing.Unreachable && a.Condition
 		if _, failed := w.probe(site, holds); failed {
-			w.keep(fmt.Sprintf("%s: assert.%s does not hold: %q at %s:%d", h.subject(), cmp.Or(a.Display, a.Type), a.Message,
-				filepath.Base(a.Location.File), a.Location.Line), fmt.Sprintf("%.4000s", a.Details))
+			place := event.Frame{File: a.Location.File, Line: a.Location.Line}
+			w.keep(event.Failure{
+				Kind: event.FailedCheck, Name: a.Message, Place: place, Detail: fmt.Sprintf("%.4000s", a.Details),
+				Message: fmt.Sprintf("%s: assert.%s does not hold: %q at %v", h.subject(), cmp.Or(a.Display, a.Type), a.Message, place),
+			})
 		}
 	}
 }
 
 // captureAssertions starts collecting the test body's assertions, before the run.
 func (w *World) captureAssertions() {
-	w.probe(sweep.Site{Kind: probing.Antithesis}, true)
+	w.probe(trial.Site{Kind: probing.Antithesis}, true)
 	var err error
 	if w.assertions, err = antithesis.Start(); err != nil {
 		w.warn("dst.Antithesis cannot see assertions in the test body: " + err.Error())
@@ -64,7 +67,7 @@ func (w *World) captureAssertions() {
 func (w *World) checkAssertions() {
 	lines, err := w.assertions.Stop()
 	if err != nil {
-		w.keep("reading the test body's Antithesis assertions: "+err.Error(), "")
+		w.keep(event.Failure{Kind: event.ToolError, Message: "reading the test body's Antithesis assertions: " + err.Error()})
 	}
 	for line := range bytes.Lines(lines) {
 		w.assertion(nil, line)

@@ -4,8 +4,9 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/chaos"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -28,13 +29,22 @@ func (w *World) newChaos(c Chaos) *chaos.Engine {
 // chaosWorld implements [chaos.World].
 type chaosWorld struct{ w *World }
 
-func (c chaosWorld) HealAll()                              { c.w.healAll() }
-func (c chaosWorld) ClocksDrift() bool                     { return c.w.spread.Drift != 0 }
-func (c chaosWorld) Logf(format string, args ...any)       { c.w.event(nil, format, args...) }
-func (c chaosWorld) Probe(injected bool)                   { c.w.probe(sweep.Site{Kind: probing.Chaos}, injected) }
-func (c chaosWorld) FaultBegan(f chaos.Fault)              { c.w.begins(f) }
-func (c chaosWorld) FaultEnded(number int)                 { c.w.ends(number) }
-func (c chaosWorld) Postponement(chaos.Host) time.Duration { return 0 }
+func (c chaosWorld) HealAll()                        { c.w.healAll() }
+func (c chaosWorld) ClocksDrift() bool               { return c.w.spread.Drift != 0 }
+func (c chaosWorld) Logf(format string, args ...any) { c.w.event(nil, format, args...) }
+func (c chaosWorld) Probe(injected bool)             { c.w.probe(trial.Site{Kind: probing.Chaos}, injected) }
+
+func (c chaosWorld) FaultBegan(f chaos.Fault) {
+	if r := c.w.recorder; r != nil {
+		r.FaultBegan(f.Number, event.Event{Kind: event.Fault, Fault: f.Kind, Class: f.Class, Hosts: f.Hosts, Text: f.Text})
+	}
+}
+
+func (c chaosWorld) FaultEnded(number int) {
+	if r := c.w.recorder; r != nil {
+		r.Fault(number).End = c.w.sw.Elapsed()
+	}
+}
 
 func (c chaosWorld) Hosts() (all []chaos.Host) {
 	for _, h := range c.w.hosts {
@@ -43,11 +53,28 @@ func (c chaosWorld) Hosts() (all []chaos.Host) {
 	return all
 }
 
-func (c chaosWorld) Kill(host chaos.Host, power bool, _ int) {
-	if h := host.(chaosHost).h; power {
-		h.m.PowerLoss(c.w.sw.Stream("disk"))
-	} else {
-		h.m.Down()
+func (c chaosWorld) Postponement(host chaos.Host) time.Duration {
+	h := host.(chaosHost).h
+	h.due = c.w.injector.next()
+	return h.due.delay
+}
+
+func (c chaosWorld) Kill(host chaos.Host, power bool, number int) {
+	h := host.(chaosHost).h
+	if h.due == nil {
+		h.due = c.w.injector.next()
+	}
+	due := h.due
+	h.due, h.killer = nil, &due.Injection
+	if r := c.w.recorder; r != nil {
+		due.Fault = r.Fault(number)
+	}
+	switch {
+	case due.omit:
+	case power:
+		h.losePower()
+	default:
+		h.crash()
 	}
 }
 

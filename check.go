@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -55,7 +56,8 @@ func (w *World) watch() {
 func (w *World) broken(checks []check) bool {
 	for i := range checks {
 		if err := checks[i].f(); err != nil {
-			w.report(true, fmt.Sprintf("%q does not hold: %v", checks[i].name, err), "")
+			name := checks[i].name
+			w.report(true, event.Failure{Kind: event.FailedCheck, Name: name, Message: fmt.Sprintf("%q does not hold: %v", name, err)})
 			return true
 		}
 	}
@@ -102,7 +104,10 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		}
 		left := end - w.sw.Elapsed()
 		if left <= 0 {
-			w.fatal(fmt.Sprintf("%snot within %v: %q: %v", caller(), within, name, err))
+			failure := failedCheck(fmt.Sprintf("%q still false after %v: %v", name, within, err))
+			failure.Kind, failure.Name = event.TimedOut, event.Shape(name)
+			failure.Former = fmt.Sprintf("%v: not within %v: %q: %v", failure.Place, within, name, err)
+			w.fatal(failure)
 		}
 		time.Sleep(min(pause, left)) //dst:ignore wallclock virtual: it runs in a world
 	}

@@ -3,44 +3,65 @@ package dst
 import (
 	"errors"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"runtime"
 	"strings"
 
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
 // errStopped is what the scheduler is given when a failure ends the run.
 var errStopped = errors.New("dst: stopped by a failure")
 
+// errAbandoned ends a rerun that takes too long.
+var errAbandoned = errors.New("dst: abandoned")
+
+func init() { trial.Fatal = func(f event.Failure) { current.Load().fatal(f) } }
+
 // fail keeps a failure. It is called in kernel context.
-func (w *World) fail(text, stack string) {
+func (w *World) fail(f event.Failure) {
 	if w.out.Returned && !w.ended.Load() {
 		// The body's deferred calls may have closed what hosts are using: see settleSteps.
 		if h := w.hostOf(sched.CurrentProcess()); h == nil || !h.startedLate {
-			w.log(h, "ignored, since the body has returned: "+text)
+			w.log(h, "ignored, since the body has returned: "+f.Message)
 			w.warn(lateFailure)
 			return
 		}
 	}
-	w.keep(text, stack)
+	w.keep(f)
 }
 
 const lateFailure = "a failure after the body returned was ignored (-v -dst.v=2 shows it); make the body wait for the work that it starts"
 
 // keep is like fail, but counts the failure even if the body has returned.
-func (w *World) keep(text, stack string) {
-	if r := w.out.Events; r != nil && len(w.out.Failures) == 0 && !w.ended.Load() {
-		r.Waits(w.since(), w.sw.Waits(), false)
+func (w *World) keep(f event.Failure) {
+	if w.recorder != nil && len(w.out.Failures) == 0 && !w.ended.Load() {
+		w.noteBlocked(w.sw.Blocked())
 	}
-	w.out.Fail(text, stack)
+	w.out.Fail(f)
+}
+
+// stopFailure returns the failure for an error with which the scheduler ended the run.
+func (w *World) stopFailure(err error) event.Failure {
+	message, detail, _ := strings.Cut(err.Error(), "\n")
+	f := event.Failure{Kind: event.Runaway, Message: message, Detail: strings.TrimPrefix(detail, "\n")}
+	if e, ok := errors.AsType[*sched.DeadlockError](err); ok {
+		f.Kind, f.Stack = event.Hang, w.noteBlocked(e.Blocked)
+	} else if e, ok := errors.AsType[*sched.LimitError](err); ok {
+		f.Kind, f.Stack = event.Hang, w.noteBlocked(e.Blocked)
+	} else if e, ok := errors.AsType[*sched.EscapeError](err); ok {
+		f.Kind, f.Host = event.Escape, e.Host
+	}
+	f.Place = event.Innermost(f.Stack)
+	return f
 }
 
 // report keeps a failure and, with stop, ends the world.
-func (w *World) report(stop bool, text, stack string) {
+func (w *World) report(stop bool, f event.Failure) {
 	sched.Enter()
-	w.fail(text, stack)
+	w.fail(f)
 	if stop {
 		w.stop()
 	}
@@ -57,27 +78,26 @@ func (w *World) stop() {
 // goes on. It may be called from any goroutine of the world.
 func (w *World) Failf(format string, args ...any) {
 	w.in()
-	w.report(false, caller()+fmt.Sprintf(format, args...), "")
+	w.report(false, failedCheck(fmt.Sprintf(format, args...)))
 }
 
 // Fatalf marks the seed as failed and ends its world. The calling goroutine
 // exits: its deferred calls run as far as they do not wait.
 func (w *World) Fatalf(format string, args ...any) {
 	w.in()
-	w.fatal(caller() + fmt.Sprintf(format, args...))
+	w.fatal(failedCheck(fmt.Sprintf(format, args...)))
 }
 
-func (w *World) fatal(text string) {
-	w.report(true, text, "")
+func (w *World) fatal(f event.Failure) {
+	w.report(true, f)
 	runtime.Goexit()
 }
 
-// caller tells where the exported function that calls it was called: "x_test.go:12: ".
-func caller() string {
-	if _, file, line, ok := runtime.Caller(2); ok {
-		return fmt.Sprintf("%s:%d: ", filepath.Base(file), line)
-	}
-	return ""
+// failedCheck returns a failure at the call of the exported function that calls it.
+func failedCheck(message string) event.Failure {
+	_, file, line, _ := runtime.Caller(2)
+	place := event.FrameOf(runtime.Frame{File: file, Line: line})
+	return event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(message), Message: place.String() + ": " + message}
 }
 
 // cutStack reduces a stack of debug.Stack to what lies between the panic and

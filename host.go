@@ -7,7 +7,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/record"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simtime"
@@ -38,6 +40,12 @@ type Host struct {
 	initialized bool    // the process has initialized its packages
 	signaled    bool    // the test has sent the process a signal
 	startedLate bool    // a function passed to Go started after the body had returned
+
+	disk   *record.Host     // nil unless events were requested
+	exit   *event.Event     // why the process ends, once that is known
+	killer *event.Injection // the last attempt to end the process
+	due    *injection       // a kill that Chaos has announced
+	spared bool             // a diagnosis has omitted the kill of this process
 }
 
 // Host declares a host that runs main, and boots it; or returns the host of that
@@ -95,7 +103,9 @@ func (w *World) declare(name string) *Host {
 	h := &Host{w: w, name: name}
 	h.m = w.sys.machine(h)
 	w.hosts = append(w.hosts, h)
-	h.seen()
+	if w.recorder != nil {
+		h.disk = w.recorder.Host(name, h.m.Disk())
+	}
 	if w.spread != (simtime.Spread{}) {
 		h.m.Clock().Set(w.spread)
 	}

@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -15,7 +16,10 @@ const stopGrace = 10 * time.Second
 func (h *Host) boot() {
 	h.done, h.stopping, h.err = false, false, nil
 	h.excused = h.w.chaos != nil && h.w.chaos.Excuses(chaosHost{h.m, h})
-	h.w.boots(h)
+	h.exit, h.killer, h.spared = nil, nil, false
+	if r := h.w.recorder; r != nil {
+		r.Add(event.Event{Kind: event.Boot, Host: h.name})
+	}
 	h.initialized, h.signaled = false, false
 	h.start()
 	if main := h.main; main != nil {
@@ -29,7 +33,7 @@ func (h *Host) boot() {
 
 // down is told when the host's process has ended, however.
 func (h *Host) down() {
-	h.w.exits(h)
+	h.recordExit()
 	h.tasks = nil
 	h.lastOutput()
 	if h.onDown != nil {
@@ -66,11 +70,15 @@ func (h *Host) returned(err error) {
 	switch {
 	case err == nil:
 		h.w.event(h, "main returned")
+		h.ends(event.Exited, "returned from main")
 	case h.stopping, h.excused:
 		h.w.log(h, "main returned: "+err.Error())
 	default:
 		h.w.log(h, "main returned: "+err.Error())
-		h.w.fail(fmt.Sprintf("main of host %s returned an error: %v", h.name, err), "")
+		h.w.fail(event.Failure{Kind: event.EarlyExit, Host: h.name, Message: fmt.Sprintf("main of host %s returned an error: %v", h.name, err)})
+	}
+	if err != nil {
+		h.ends(event.Aborted, "exited with an error: "+err.Error())
 	}
 	h.done, h.err = err == nil && !h.stopping, err
 	h.abandon("main returned")
@@ -81,11 +89,19 @@ func (h *Host) returned(err error) {
 // exited is told when the process is about to end, because it asked for that or because a
 // signal does it. It is called in kernel context.
 func (h *Host) exited(code int, sig syscall.Signal) {
+	fate, text := event.Aborted, fmt.Sprintf("exited with status %d", code)
 	if sig != 0 {
 		h.w.event(h, "is ended by signal %d (%s)", int(sig), sig)
+		text = fmt.Sprintf("was killed by signal %d (%s)", int(sig), sig)
 	} else {
 		h.w.event(h, "exits with status %d", code)
 	}
+	if !h.self() {
+		fate = event.Stopped
+	} else if code == 0 {
+		fate = event.Exited
+	}
+	h.ends(fate, text)
 	if code != 0 && !h.stopping {
 		h.err = &ExitError{Code: code, Signal: sig}
 	}
@@ -101,11 +117,14 @@ func (h *Host) exited(code int, sig syscall.Signal) {
 // nothing happens.
 func (h *Host) Crash() {
 	h.w.in()
+	if running, _ := h.hasRun(); running && !h.scriptKill("crashed", h.crash) {
+		return
+	}
 	sched.Enter()
 	running, self := h.m.Process() != nil, h.self()
 	if running {
 		h.w.event(h, "crashes")
-		h.m.Down()
+		h.crash()
 	}
 	leave(running && self)
 }
@@ -116,11 +135,14 @@ func (h *Host) Crash() {
 // A host that is down, but not for this reason, loses power too.
 func (h *Host) PowerLoss() {
 	h.w.in()
+	if !h.scriptKill("lost power", h.losePower) {
+		return
+	}
 	sched.Enter()
 	running, self := h.m.Process() != nil, h.self()
 	h.w.event(h, "loses power")
 	h.done = false
-	h.m.PowerLoss(h.w.sw.Stream("disk"))
+	h.losePower()
 	leave(running && self)
 }
 
@@ -131,6 +153,9 @@ func (h *Host) PowerLoss() {
 // happens.
 func (h *Host) Stop() {
 	h.w.in()
+	if running, _ := h.hasRun(); running && !h.scriptKill("was stopped", nil) {
+		return
+	}
 	sched.Enter()
 	p, self := h.m.Process(), h.self()
 	if p == nil {
@@ -168,6 +193,9 @@ func (f fire) Fire() { f() }
 // panics if the host has no main; [Host.Boot] gives it one.
 func (h *Host) Restart() {
 	h.w.in()
+	if running, spared := h.hasRun(); spared || running && !h.scriptKill("was restarted", nil) {
+		return
+	}
 	sched.Enter()
 	if h.main == nil {
 		sched.Leave()
@@ -181,6 +209,9 @@ func (h *Host) Restart() {
 // declared without one, or to run a newer version. With nil the host is empty.
 func (h *Host) Boot(main func() error) *Host {
 	h.w.in()
+	if running, spared := h.hasRun(); running && !spared {
+		h.scriptKill("was restarted", nil) // it cannot be omitted, since main may be another one
+	}
 	sched.Enter()
 	h.w.event(h, "boots")
 	leave(h.reboot(main))
@@ -191,6 +222,7 @@ func (h *Host) Boot(main func() error) *Host {
 // in kernel context. It reports whether the calling goroutine has to exit.
 func (h *Host) reboot(main func() error) (self bool) {
 	self = h.m.Process() != nil && h.self()
+	h.ends(event.Crashed, "was killed for a restart")
 	h.m.Down()
 	h.main = main
 	h.boot()
@@ -204,7 +236,7 @@ func (h *Host) Pause() {
 	h.w.in()
 	sched.Enter()
 	defer sched.Leave()
-	if h.m.Process() != nil {
+	if h.m.Process() != nil && h.w.sw.Injects(sched.ClassPause, func() string { return h.name + " was paused" }, h.name) {
 		h.w.event(h, "is paused")
 		h.m.Pause()
 	}
@@ -221,7 +253,7 @@ func (h *Host) Resume() {
 // resume is called in kernel context.
 func (h *Host) resume() {
 	if h.m.Paused() {
-		h.w.event(h, "goes on")
+		h.w.event(h, "resumes")
 		h.m.Resume()
 	}
 }
@@ -231,7 +263,7 @@ func (h *Host) stopped(stop bool) {
 	if stop {
 		h.w.event(h, "is stopped by a signal")
 	} else {
-		h.w.event(h, "goes on")
+		h.w.event(h, "resumes")
 	}
 }
 
@@ -244,6 +276,9 @@ func (h *Host) stopped(stop bool) {
 // happens.
 func (h *Host) Signal(sig syscall.Signal) {
 	h.w.in()
+	if running, _ := h.hasRun(); running && !h.scriptKill("received the signal \""+sig.String()+"\"", nil) {
+		return
+	}
 	sched.Enter()
 	p, self := h.m.Process(), h.self()
 	if p != nil {

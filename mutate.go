@@ -1,15 +1,15 @@
 package dst
 
 import (
-	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
 
 // mutate makes the world wrong on purpose.
-func (w *World) mutate(m sweep.Mutation) {
+func (w *World) mutate(m trial.Mutation) {
 	w.mutation = m
-	if m == sweep.Twice {
+	if m == trial.DuplicateUDP {
 		w.net.Twice = func() bool { w.out.Noticed++; return true }
 	}
 }
@@ -26,12 +26,12 @@ func (h *Host) mutate() {
 		})
 	}
 	switch w.mutation {
-	case sweep.DeafFiles:
+	case trial.NoFileSync:
 		deafen(simfs.Regular)
-	case sweep.DeafFolders:
+	case trial.NoDirSync:
 		deafen(simfs.Directory)
 		h.Disk().SetModel(simfs.Any)
-	case sweep.Forgetful:
+	case trial.ResetDisk:
 		if h.first == nil || h.Disk().Snapshot().Digest() == h.first.Digest() {
 			return
 		}
@@ -42,7 +42,7 @@ func (h *Host) mutate() {
 
 // remember is called when main is about to begin.
 func (h *Host) remember() {
-	if h.w.mutation == sweep.Forgetful && h.first == nil {
+	if h.w.mutation == trial.ResetDisk && h.first == nil {
 		sched.Enter()
 		h.first = h.Disk().Snapshot()
 		sched.Leave()

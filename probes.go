@@ -3,14 +3,11 @@ package dst
 import (
 	"fmt"
 	"maps"
-	"path/filepath"
-	"runtime"
-	"runtime/debug"
 	"slices"
-	"strings"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -19,7 +16,7 @@ import (
 
 // A siteOn is a site on a host.
 type siteOn struct {
-	sweep.Site
+	trial.Site
 	host string
 }
 
@@ -54,17 +51,19 @@ func hit(k probing.Kind, name string, ok bool) uint64 {
 		return 0
 	}
 	sched.EnterCall()
-	answer, failed := w.probe(sweep.Site{Kind: k, Name: name}, ok)
+	answer, failed := w.probe(trial.Site{Kind: k, Name: name}, ok)
 	sched.LeaveCall()
 	if failed {
-		stack := probeStack(string(debug.Stack()))
 		what := "does not hold"
 		if k == probing.Unreachable {
 			what = "was reached"
 		}
 		sched.Enter()
-		who := w.hostOf(sched.CurrentProcess()).subject()
-		w.keep(fmt.Sprintf("%s: probe.%v %s: %q at %s", who, k, what, name, probeCaller()), stack)
+		h, stack := w.hostOf(sched.CurrentProcess()), event.Callers()
+		w.keep(event.Failure{
+			Kind: event.FailedCheck, Name: name, Place: event.Innermost(stack), Stack: stack,
+			Message: fmt.Sprintf("%s: probe.%v %s: %q at %v", h.subject(), k, what, name, event.Innermost(stack)),
+		})
 		sched.Leave()
 	}
 	return answer
@@ -74,7 +73,7 @@ func hit(k probing.Kind, name string, ok bool) uint64 {
 func turned(name string, value float64) {
 	w := current.Load()
 	sched.EnterCall()
-	if p := w.probes[sweep.Site{Kind: probing.Knob, Name: name}]; !p.good {
+	if p := w.probes[trial.Site{Kind: probing.Knob, Name: name}]; !p.good {
 		p.good = true
 		w.event(nil, "probe: the Knob %q is turned to %v", name, value)
 	}
@@ -83,12 +82,12 @@ func turned(name string, value float64) {
 
 // probe notes that a site was reached, in kernel context, and says what is to happen there.
 // Failed reports whether the seed fails by that; it does once a site.
-func (w *World) probe(s sweep.Site, ok bool) (answer uint64, failed bool) {
+func (w *World) probe(s trial.Site, ok bool) (answer uint64, failed bool) {
 	p := w.probes[s]
 	if p == nil {
 		p = new(probed)
 		if w.probes == nil {
-			w.probes = map[sweep.Site]*probed{}
+			w.probes = map[trial.Site]*probed{}
 		}
 		w.probes[s] = p
 		if s.Kind == probing.Buggify || s.Kind == probing.Knob {
@@ -110,11 +109,11 @@ func (w *World) probe(s sweep.Site, ok bool) (answer uint64, failed bool) {
 }
 
 // warn has the sweep print message once, even if the test passes. It is called in kernel context.
-func (w *World) warn(message string) { w.probe(sweep.Site{Kind: probing.Warning, Name: message}, true) }
+func (w *World) warn(message string) { w.probe(trial.Site{Kind: probing.Warning, Name: message}, true) }
 
 // buggify decides whether a call fires. That depends on the seed, the site, the host and how
 // many calls it made there, and on nothing else.
-func (w *World) buggify(s sweep.Site, p *probed) uint64 {
+func (w *World) buggify(s trial.Site, p *probed) uint64 {
 	if !p.active {
 		return 0
 	}
@@ -136,40 +135,16 @@ func (w *World) buggify(s sweep.Site, p *probed) uint64 {
 	return 1
 }
 
-// probeCaller returns where the probe is that the calling goroutine is at.
-func probeCaller() string {
-	pcs := make([]uintptr, 16)
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(1, pcs)])
-	for within := false; ; {
-		f, more := frames.Next()
-		if strings.HasPrefix(f.Function, probing.Package+".") {
-			within = true
-		} else if within || !more {
-			return fmt.Sprintf("%s:%d", filepath.Base(f.File), f.Line)
-		}
-	}
-}
-
-// probeStack reduces a stack to what lies between the probe and the plumbing beneath.
-func probeStack(stack string) string {
-	if i := strings.LastIndex(stack, "\n"+probing.Package+"."); i >= 0 {
-		if lines := strings.SplitN(stack[i+1:], "\n", 3); len(lines) == 3 {
-			stack = lines[2]
-		}
-	}
-	return cutStack(stack)
-}
-
 // reached returns the sites that the world came across, in order. The first is that of the
 // world itself, if there can be others.
-func (w *World) reached() (list []sweep.Reached) {
+func (w *World) reached() (list []trial.Reached) {
 	if !probing.Linked && len(w.probes) == 0 {
 		return nil
 	}
-	list = append(list, sweep.Reached{Good: true})
-	for _, at := range slices.SortedFunc(maps.Keys(w.probes), sweep.Site.Compare) {
+	list = append(list, trial.Reached{Good: true})
+	for _, at := range slices.SortedFunc(maps.Keys(w.probes), trial.Site.Compare) {
 		p := w.probes[at]
-		list = append(list, sweep.Reached{Site: at, Good: p.good && (at.Kind > probing.Unreachable || !p.bad)})
+		list = append(list, trial.Reached{Site: at, Good: p.good && (at.Kind > probing.Unreachable || !p.bad)})
 	}
 	return list
 }

@@ -9,6 +9,8 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/antithesis"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/filecall"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/text"
@@ -34,8 +36,16 @@ func (s *system) init(w *World) {
 	}
 	s.k.Unsupported = func(m *sched.Machine, name, detail string) {
 		h, _ := m.Owner.(*Host)
-		w.event(h, "asks for what is not simulated: %s: %s", name, detail)
+		w.event(h, "uses a feature that is not simulated: %s: %s", name, detail)
 		w.out.Gaps = append(w.out.Gaps, fmt.Sprintf("host %s: %s: %s", m.Name(), name, detail))
+	}
+}
+
+func (s *system) observeFiles() {
+	s.k.ObserveFile = func(m *sched.Machine, c filecall.Call) {
+		if h, ok := m.Owner.(*Host); ok {
+			h.disk.Call(c)
+		}
 	}
 }
 
@@ -89,8 +99,11 @@ func panicked(v any, fatal bool) {
 	stack := cutStack(whole)
 	sched.Enter()
 	h, p := w.hostOf(sched.CurrentProcess()), kernel.Of(sched.CurrentProcess())
+	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(value), Stack: event.Callers(), Detail: stack}
+	f.Place = event.Innermost(f.Stack)
 	if h == nil {
-		w.fail("the test itself "+what+": "+value, stack)
+		f.Message = "the test itself " + what + ": " + value
+		w.fail(f)
 		w.stop()
 		leave(true)
 	}
@@ -99,13 +112,17 @@ func panicked(v any, fatal bool) {
 		if p != nil && p.Child() {
 			who += ": program " + p.Program()
 		}
-		w.fail(who+" "+what+": "+value, stack)
+		f.Message = who + " " + what + ": " + value
+		w.fail(f)
 	}
 	sched.Leave()
 	goroutine, _, _ := strings.Cut(whole, "\n")
 	write(2, says+": "+value+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
 	sched.Enter()
 	if p != nil {
+		if !p.Child() {
+			h.ends(event.Panicked, what+": "+value)
+		}
 		p.End(2)
 		if w.panics && !p.Child() && h.initialized {
 			h.examined()

@@ -39,6 +39,7 @@ func (*process) Signal(syscall.Signal)  {}
 type system struct{}
 
 func (*system) init(*World)                                {}
+func (*system) observeFiles()                              {}
 func (*system) close()                                     {}
 func (*system) machine(*Host) *machine                     { return nil }
 func (*system) program(path string, main func() int) error { return nil }

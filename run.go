@@ -1,13 +1,14 @@
 package dst
 
 import (
-	"errors"
 	"runtime"
-	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -88,8 +89,17 @@ type simulation struct {
 }
 
 // Run makes a world and runs it to its end.
-func (s *simulation) Run(seed uint64, how sweep.Request) *sweep.Outcome {
+func (s *simulation) Run(seed uint64, how trial.Request) *trial.Outcome {
 	w := newWorld(seed, &s.c, &how)
+	if how.Timeout > 0 {
+		var late atomic.Bool
+		defer time.AfterFunc(how.Timeout, func() { late.Store(true) }).Stop() //dst:ignore wallclock outside of worlds
+		w.sw.BeforeJump(func(int64) {
+			if late.Load() {
+				w.sw.Stop(errAbandoned)
+			}
+		})
+	}
 	current.Store(w)
 	err := w.sw.Run(func() { w.main(s.body) })
 	w.ended.Store(true)
@@ -97,25 +107,12 @@ func (s *simulation) Run(seed uint64, how sweep.Request) *sweep.Outcome {
 	w.out.CaptureErr = w.net.StopCaptures()
 	w.sys.close()
 	w.conclude(err)
-	if err != nil && err != errStopped {
-		if r := w.out.Events; r != nil {
-			var dead *sched.DeadlockError
-			var late *sched.LimitError
-			if errors.As(err, &dead) {
-				r.Waits(w.since(), dead.Waits, true)
-			} else if errors.As(err, &late) {
-				r.Waits(w.since(), late.Waits, true)
-			}
-		}
-		text, rest, _ := strings.Cut(err.Error(), "\n")
-		w.fail(text, strings.TrimPrefix(rest, "\n"))
-	}
 	w.out.Probes, w.out.Hosts = w.reached(), hosts(w.hosts)
 	return &w.out
 }
 
 // prepare has a world that is about to run do what a sweep wants to know.
-func (w *World) prepare(how *sweep.Request) {
+func (w *World) prepare(how *trial.Request) {
 	if how.Live {
 		w.out.Journal.Live = live
 	}
@@ -132,10 +129,14 @@ func (w *World) prepare(how *sweep.Request) {
 		w.sw.Change(how.Bytes)
 	}
 	if how.Future != 0 {
-		w.sw.Redraw(how.From, how.Future)
+		w.sw.Redraw(sched.Epoch+int64(how.From), how.Future)
 	}
 	if how.Events {
 		w.record()
+	}
+	w.injector = injector{w: w, change: how.Change}
+	if how.Events || how.Change != (trial.Change{}) {
+		w.sw.Observe(&w.injector)
 	}
 	// Who is at the breakpoint is the simulator: the goroutines that a debugger lists then
 	// are the program's.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/sched"
 )
@@ -155,6 +156,6 @@ func (h *Host) examined() { h.w.unfinished = slices.DeleteFunc(h.w.unfinished, h
 // failUnfinished fails the seed for each abandoned task, when the run has ended.
 func (w *World) failUnfinished() {
 	for _, u := range w.unfinished {
-		w.out.Fail(u.text, u.output)
+		w.out.Fail(event.Failure{Kind: event.EarlyExit, Host: u.host.name, Message: u.text, Detail: u.output})
 	}
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/dstkit/dst/internal/antithesis"
 	"github.com/dstkit/dst/internal/chaos"
 	"github.com/dstkit/dst/internal/limit"
-	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/record"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 	"github.com/dstkit/dst/simrand"
@@ -37,17 +38,19 @@ type World struct {
 	antithesis bool                  // assertions are probes
 	streams    map[string]*rand.Rand // by name
 
-	out    sweep.Outcome // what there is to tell
+	out    trial.Outcome // what there is to tell
 	chaos  *chaos.Engine // the last, or nil
 	checks []check
-	probes map[sweep.Site]*probed // that the run came across
+	probes map[trial.Site]*probed // that the run came across
 
 	unfinished []unfinished
 	awaiting   map[*sched.Process]int // calls of Eventually in progress
 	assertions *antithesis.Capture    // of the body, or nil
 
-	mutation sweep.Mutation // what is wrong on purpose
-	flags    *sweep.Flags   // of the test, if any
+	mutation trial.Mutation // what is wrong on purpose
+	returned func()         // see trial.Request
+	injector injector
+	recorder *record.Recorder // nil unless events were requested
 
 	over  bool        // a failure has ended the world
 	ended atomic.Bool // the run is over
@@ -56,8 +59,8 @@ type World struct {
 // current is the world that runs, if any: there is one at a time.
 var current atomic.Pointer[World]
 
-func newWorld(seed uint64, c *config, how *sweep.Request) *World {
-	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.cgo, antithesis: c.antithesis, flags: how.Flags}
+func newWorld(seed uint64, c *config, how *trial.Request) *World {
+	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.cgo, antithesis: c.antithesis, returned: how.Returned}
 	w.out.World = w.sw
 	w.net = simnet.New(w.sw)
 	w.net.Told = func(format string, args ...any) { w.out.Journal.AddLate(w.sw.Now(), format, args) }
@@ -92,15 +95,15 @@ func (w *World) main(body func(*World)) {
 	w.finalChecks()
 	sched.Enter()
 	w.out.Returned, w.over = true, true
-	if w.flags != nil {
-		w.out.Told = w.flags.Get()
+	if w.returned != nil {
+		w.returned()
 	}
 	sched.Leave()
 	w.sw.Settle(settleSteps)
 	sched.Enter()
 	defer sched.Leave()
-	if w.flags != nil && slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.startedLate }) {
-		w.out.Told = w.flags.Get()
+	if w.returned != nil && slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.startedLate }) {
+		w.returned()
 	}
 	for _, h := range w.hosts {
 		if slices.ContainsFunc(h.tasks, func(t *task) bool { return t.kind == taskGo && t.goroutine == 0 }) {
@@ -116,11 +119,17 @@ func (w *World) main(body func(*World)) {
 
 // conclude adds what is known only after the run, which ended with err.
 func (w *World) conclude(err error) {
-	w.out.Runaway = sched.Exhausted(err)
+	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned
 	if w.assertions != nil {
 		w.checkAssertions()
 	}
 	w.failUnfinished()
+	if err != nil && err != errStopped && err != errAbandoned {
+		w.fail(w.stopFailure(err))
+	}
+	if w.recorder != nil {
+		w.recorder.Finish()
+	}
 }
 
 // settleSteps bounds for how long hosts go on when body has returned: until they wait, so
@@ -211,16 +220,6 @@ func (w *World) Logf(format string, args ...any) {
 
 // log adds a line to the journal, in kernel context.
 func (w *World) log(h *Host, text string) { w.out.Journal.Add(w.sw.Now(), h.label(), text) }
-
-// event adds a line of the world's own to the journal, in kernel context.
-func (w *World) event(h *Host, format string, args ...any) {
-	w.seen(h, format, args...)
-	if h != nil {
-		w.out.Journal.AddLate(w.sw.Now(), "%s "+format, append([]any{h.name}, args...))
-	} else {
-		w.out.Journal.AddLate(w.sw.Now(), format, args)
-	}
-}
 
 // hostOf returns the host that a process runs on; nil for the test itself. It is called in kernel
 // context.

@@ -33,3 +33,6 @@ func (w *World) Injects(c Class, clause func() string, hosts ...string) bool {
 
 // InKernel reports whether the calling goroutine is in kernel context, where it cannot block.
 func InKernel() bool { return rtInKernel() }
+
+// Firing reports whether an event is running, so that the current goroutine is not the one acting.
+func (w *World) Firing() bool { return w.firing }

@@ -49,6 +49,7 @@ type World struct {
 	trace     *Trace       // if recording
 	decisions *decisions   // if recording, or following a plan
 	observer  Observer     // or nil
+	firing    bool         // an event is running
 	watchdog  watchdog
 	notes     bool // NoteUses was called
 
@@ -253,7 +254,9 @@ func (w *World) fireDue() {
 		h := e.handler
 		e.handler = nil
 		w.note(KindEvent, 0, uint64(e.when))
+		w.firing = true
 		h.Fire()
+		w.firing = false
 	}
 }
 

@@ -101,6 +101,9 @@ func (d *DNS) Fail(f DNSFault) {
 			f.name = f.name.parent()
 		}
 	}
+	if !d.n.w.Injects(sched.ClassNetwork, func() string { return fmt.Sprintf("the name server failed (%v)", f) }) {
+		return
+	}
 	d.faults = append(d.faults, f)
 	// A Dist may print as an address, which differs from run to run.
 	d.told(faultDNSFail, fmt.Sprint(f.Answer, f.name, f.typ, f.Host), "dns fails: %v", f)
@@ -120,6 +123,9 @@ func (d *DNS) Recover() {
 func (d *DNS) Stop() {
 	sched.Enter()
 	defer sched.Leave()
+	if !d.n.w.Injects(sched.ClassNetwork, func() string { return "the name server was stopped" }) {
+		return
+	}
 	d.server.stop()
 	d.told(faultDNSStop, "", "dns stops")
 }

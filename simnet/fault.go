@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -46,7 +47,11 @@ func (n *Network) SetDefault(l Link) {
 	l.check("SetDefault")
 	sched.Enter()
 	defer sched.Leave()
-	n.def, n.linkSet = l, true
+	n.linkSet = true
+	if !n.w.Injects(sched.ClassLink, func() string { return fmt.Sprintf("the default link was set to %v", l) }) {
+		return
+	}
+	n.def = l
 	for _, p := range n.paths {
 		if !p.own {
 			p.link = l
@@ -64,6 +69,9 @@ func (n *Network) SetLink(a, b string, l Link) {
 	defer sched.Leave()
 	x, y := n.pair("SetLink", a, b)
 	n.linked("SetLink", x, y)
+	if !n.w.Injects(sched.ClassLink, func() string { return fmt.Sprintf("the link between %s and %s was set to %v", a, b, l) }, a, b) {
+		return
+	}
 	n.setLink(x, y, l)
 	n.setLink(y, x, l)
 	n.tell("link %s = %s %v", a, b, l)
@@ -76,6 +84,9 @@ func (n *Network) SetLinkOneWay(from, to string, l Link) {
 	defer sched.Leave()
 	f, t := n.pair("SetLinkOneWay", from, to)
 	n.linked("SetLinkOneWay", f, t)
+	if !n.w.Injects(sched.ClassLink, func() string { return fmt.Sprintf("the link from %s to %s was set to %v", from, to, l) }, from, to) {
+		return
+	}
 	n.setLink(f, t, l)
 	n.tell("link %s > %s %v", from, to, l)
 }
@@ -111,6 +122,9 @@ func (n *Network) Partition(sides ...[]string) {
 			}
 		}
 	}
+	if !n.w.Injects(sched.ClassNetwork, func() string { return partitionClause(sides) }, slices.Concat(sides...)...) {
+		return
+	}
 	alone := len(sides) == 1
 	n.tell("partition %s", fmt.Sprint(sides))
 	for _, a := range n.stacks {
@@ -130,6 +144,17 @@ func (n *Network) Partition(sides ...[]string) {
 			n.fault(faultPartition, a, b)
 		}
 	}
+}
+
+func partitionClause(sides [][]string) string {
+	var names []string
+	for _, side := range sides {
+		names = append(names, text.List(side))
+	}
+	if len(names) == 1 {
+		names = append(names, "the other hosts")
+	}
+	return "a partition separated " + strings.Join(names, " from ")
 }
 
 // leaveServer cuts a host off from the name server, even if that is not in use yet.
@@ -152,7 +177,9 @@ func (n *Network) leaveServer(s *Stack) {
 func (n *Network) Cut(from, to string) {
 	sched.Enter()
 	defer sched.Leave()
-	n.setFault("Cut", faultCut, from, to, func(p *path) { p.cut = true })
+	if n.w.Injects(sched.ClassNetwork, func() string { return "the link from " + from + " to " + to + " was cut" }, from, to) {
+		n.setFault("Cut", faultCut, from, to, func(p *path) { p.cut = true })
+	}
 }
 
 // Mend undoes Cut and Partition for the way from one host to another.
@@ -167,7 +194,9 @@ func (n *Network) Mend(from, to string) {
 func (n *Network) Hold(from, to string) {
 	sched.Enter()
 	defer sched.Leave()
-	n.setFault("Hold", faultHold, from, to, func(p *path) { p.hold = true })
+	if n.w.Injects(sched.ClassNetwork, func() string { return "packets from " + from + " to " + to + " were held" }, from, to) {
+		n.setFault("Hold", faultHold, from, to, func(p *path) { p.hold = true })
+	}
 }
 
 // Release ends Hold: the packets arrive now, in the order in which they would have
@@ -227,6 +256,9 @@ func (n *Network) Down(host string) {
 	sched.Enter()
 	defer sched.Leave()
 	s := n.host("Down", host)
+	if !n.w.Injects(sched.ClassNetwork, func() string { return host + "'s network interface went down" }, host) {
+		return
+	}
 	s.down = true
 	s.refresh()
 	n.fault(faultDown, s, nil)

@@ -60,7 +60,9 @@ func (n *Network) flap(call string, a, b *Stack, up, down Dist) *Flapping {
 	n.flaps = append(n.flaps, f)
 	n.fault(faultFlap, a, b)
 	n.tell("%s flaps: up for %v, down for %v", f.name(), up, down)
-	f.arm(up)
+	if n.w.Injects(sched.ClassNetwork, func() string { return f.name() + " flapped" }) {
+		f.arm(up)
+	}
 	return f
 }
 

@@ -75,6 +75,8 @@ type RuleCounters struct {
 
 // An activeRule is a rule with what it has counted.
 type activeRule struct {
+	omitted bool // it is consulted and counts hits, but affects no packet: see sched.World.Injects
+
 	name string
 	fn   func(*Packet) Verdict // or:
 	text *Rule
@@ -91,7 +93,7 @@ type rulePath struct {
 }
 
 func (r rulePath) Key() uint64    { return sched.Thing(r.name).Key() ^ r.p.key }
-func (r rulePath) String() string { return fmt.Sprintf("%v: rule %q applies", r.p, r.name) }
+func (r rulePath) String() string { return fmt.Sprintf("%v: rule %q applied", r.p, r.name) }
 
 type flowKey struct {
 	proto    proto
@@ -147,6 +149,7 @@ func (n *Network) addRule(call string, a *activeRule) {
 	case n.rule(a.name) != nil:
 		panic(fmt.Sprintf("simnet: %s: there is a rule %q already; remove it first", call, a.name))
 	}
+	a.omitted = !n.w.Injects(sched.ClassLink, func() string { return fmt.Sprintf("the test added the network rule %q", a.name) })
 	n.rules = append(n.rules, a)
 	n.refresh()
 	n.fault(faultRule, a.from, a.to)
@@ -239,6 +242,9 @@ func (n *Network) judge(p *path, d *Datagram) (s outcome) {
 		}
 		if a.c.Hits++; a.c.Hits == 1 && n.Told != nil {
 			n.tell("rule %q meets its first packet: %s > %s, %v %v > %v", a.name, p.from.name, p.to.name, d.proto, d.src, d.dst)
+		}
+		if a.omitted {
+			continue
 		}
 		n.ruling = a.name
 		switch v.what {

@@ -41,7 +41,9 @@ func (c *Clock) offset() time.Duration { return time.Duration(c.m.Wall() - c.m.W
 func (c *Clock) Step(d time.Duration) {
 	sched.Enter()
 	defer sched.Leave()
-	c.m.StepWall(int64(d))
+	if c.m.World().Injects(sched.ClassClock, func() string { return fmt.Sprintf("%s's clock was stepped by %v", c.m.Name(), d) }, c.m.Name()) {
+		c.m.StepWall(int64(d))
+	}
 }
 
 // Drift makes the host's clock run faster from now on by ppm parts per
@@ -54,7 +56,9 @@ func (c *Clock) Drift(ppm float64) {
 	}
 	sched.Enter()
 	defer sched.Leave()
-	c.m.SetDrift(int64(ppm * 1000))
+	if ppm == 0 || c.m.World().Injects(sched.ClassClock, func() string { return fmt.Sprintf("%s's clock drifted by %v ppm", c.m.Name(), ppm) }, c.m.Name()) {
+		c.m.SetDrift(int64(ppm * 1000))
+	}
 }
 
 // MaxSlew is the largest correction that [Clock.Slew] takes: that of adjtime(3).

@@ -14,15 +14,15 @@ func (e *Engine) degrade() {
 		name := h.String()
 		mode := [...]struct {
 			key, kind, text string // saved failures hold a hash of key
-			kills           bool
+			class           sched.Class
 			begin           func()
 		}{
-			{" stays without power", "power losses", " lost power", true, func() { e.world.Kill(h, true, e.number) }},
-			{" stays cut off", "partitions", " was partitioned from all other hosts", false, func() { e.net.Partition([]string{name}) }},
-			{" stays paused", "pauses", " was paused", false, h.Pause},
+			{" stays without power", "power losses", " lost power", sched.ClassKill, func() { e.world.Kill(h, true, e.number) }},
+			{" stays cut off", "partitions", " was partitioned from all other hosts", sched.ClassNetwork, func() { e.net.Partition([]string{name}) }},
+			{" stays paused", "pauses", " was paused", sched.ClassPause, h.Pause},
 		}[d.N(3)]
 		f := &fault{e: e, key: sched.Thing(name + mode.key), index: uint64(i), begin: mode.begin}
-		f.Fault = Fault{Kind: mode.kind, Hosts: []string{name}, Kills: mode.kills, Text: name + mode.text}
+		f.Fault = Fault{Kind: mode.kind, Hosts: []string{name}, Class: mode.class, Text: name + mode.text}
 		f.plan = f.Text + " (Degraded: until HealAll)"
 		if f.chosen() && h.Running() {
 			e.broken = append(e.broken, name)

@@ -40,7 +40,7 @@ func (e *Engine) inject(index uint64, remaining time.Duration) {
 	d := e.draws("fault", index)
 	k := e.mix.kind(d)
 	f := &fault{e: e, key: sched.Thing(fmt.Sprint("chaos ", e.nth)), index: index, remaining: remaining}
-	f.Kind, f.duration, f.order = k.name, e.mix.duration(d), e.mix.order(d, e.targets())
+	f.Kind, f.Class, f.duration, f.order = k.name, k.class, e.mix.duration(d), e.mix.order(d, e.targets())
 	if len(f.order) > 0 {
 		k.draw(f, d)
 	}

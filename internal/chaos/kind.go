@@ -6,9 +6,10 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// A kind is a class of faults.
+// A kind describes one type of fault.
 type kind struct {
 	name   string
+	class  sched.Class
 	weight float64            // higher for kinds that find more bugs
 	needs  func(*Engine) bool // a precondition for being in a run's mix, or nil
 	optIn  bool               // not in the default set
@@ -19,31 +20,31 @@ type kind struct {
 
 // kinds has one row for each bit of dst.Kinds, in order. Add rows only at the end.
 var kinds = [...]kind{
-	{name: "partitions", weight: 4, draw: partition, needs: severalHosts},
-	{name: "flapping", weight: 1, draw: flap, needs: severalHosts},
-	{name: "clogging", weight: 1, draw: clog, needs: severalHosts},
-	{name: "loss", weight: 1, draw: somePackets("drop", "dropped")},
-	{name: "duplication", weight: 1, draw: somePackets("duplicate", "duplicated")},
-	{name: "reordering", weight: 1, draw: reorder},
-	{name: "corruption", weight: 0.5, draw: somePackets("corrupt", "corrupted")},
-	{name: "slow links", weight: 1, draw: slowLink},
-	{name: "narrow links", weight: 0.5, draw: narrowLink},
-	{name: "rebinds", weight: 0.5, draw: rebind, needs: hasNAT},
-	{name: "name trouble", weight: 0.5, draw: failDNS},
-	{name: "crashes", weight: 4, draw: crash, needs: oneMayFail},
-	{name: "power losses", weight: 16, draw: powerLoss, needs: oneMayFail},
-	{name: "pauses", weight: 2, draw: pause, needs: oneMayFail},
-	{name: "restart storms", weight: 1, draw: storm, needs: oneMayFail},
-	{name: "all at once", weight: 16, draw: allAtOnce, needs: allMayFail},
-	{name: "clock steps", weight: 1, draw: clockStep},
-	{name: "clock drift", weight: 0.5, draw: clockDrift},
-	{name: "slow disks", weight: 1, draw: slowDisk},
-	{name: "full disks", weight: 0.5, draw: fullDisk},
-	{name: "failing disks", weight: 0.5, draw: failingDisk},
-	{name: "lying disks", weight: 1, draw: lyingDisk, optIn: true},
-	{name: "rotting disks", weight: 1, draw: rottingDisk, optIn: true},
-	{name: "clock jumps", weight: 1, draw: clockJump, optIn: true},
-	{name: "damaged packets", weight: 1, draw: damagePackets, optIn: true},
+	{name: "partitions", class: sched.ClassNetwork, weight: 4, draw: partition, needs: severalHosts},
+	{name: "flapping", class: sched.ClassNetwork, weight: 1, draw: flap, needs: severalHosts},
+	{name: "clogging", class: sched.ClassNetwork, weight: 1, draw: clog, needs: severalHosts},
+	{name: "loss", class: sched.ClassNetwork, weight: 1, draw: somePackets("drop", "dropped")},
+	{name: "duplication", class: sched.ClassNetwork, weight: 1, draw: somePackets("duplicate", "duplicated")},
+	{name: "reordering", class: sched.ClassNetwork, weight: 1, draw: reorder},
+	{name: "corruption", class: sched.ClassNetwork, weight: 0.5, draw: somePackets("corrupt", "corrupted")},
+	{name: "slow links", class: sched.ClassNetwork, weight: 1, draw: slowLink},
+	{name: "narrow links", class: sched.ClassNetwork, weight: 0.5, draw: narrowLink},
+	{name: "rebinds", class: sched.ClassNetwork, weight: 0.5, draw: rebind, needs: hasNAT},
+	{name: "name trouble", class: sched.ClassNetwork, weight: 0.5, draw: failDNS},
+	{name: "crashes", class: sched.ClassKill, weight: 4, draw: crash, needs: oneMayFail},
+	{name: "power losses", class: sched.ClassKill, weight: 16, draw: powerLoss, needs: oneMayFail},
+	{name: "pauses", class: sched.ClassPause, weight: 2, draw: pause, needs: oneMayFail},
+	{name: "restart storms", class: sched.ClassKill, weight: 1, draw: storm, needs: oneMayFail},
+	{name: "all at once", class: sched.ClassKill, weight: 16, draw: allAtOnce, needs: allMayFail},
+	{name: "clock steps", class: sched.ClassClock, weight: 1, draw: clockStep},
+	{name: "clock drift", class: sched.ClassClock, weight: 0.5, draw: clockDrift},
+	{name: "slow disks", class: sched.ClassDisk, weight: 1, draw: slowDisk},
+	{name: "full disks", class: sched.ClassDisk, weight: 0.5, draw: fullDisk},
+	{name: "failing disks", class: sched.ClassDisk, weight: 0.5, draw: failingDisk},
+	{name: "lying disks", class: sched.ClassDisk, weight: 1, draw: lyingDisk, optIn: true},
+	{name: "rotting disks", class: sched.ClassDisk, weight: 1, draw: rottingDisk, optIn: true},
+	{name: "clock jumps", class: sched.ClassClock, weight: 1, draw: clockJump, optIn: true},
+	{name: "damaged packets", class: sched.ClassNetwork, weight: 1, draw: damagePackets, optIn: true},
 }
 
 func severalHosts(e *Engine) bool { return len(e.targets()) > 1 }

@@ -109,7 +109,7 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 		points = append(points, drawCrashPoint(d, f.e.mix))
 	}
 	f.resource, f.claimed, f.duration = process, hosts, 0
-	f.Hosts, f.Kills, f.Text = names(hosts), true, killed(hosts, power)
+	f.Hosts, f.Text = names(hosts), killed(hosts, power)
 	verb := pick(power, "lose power", "crash")
 	var links []link
 	peers := slices.DeleteFunc(slices.Clone(f.e.targets()), func(h Host) bool { return slices.Contains(hosts, h) })
@@ -160,7 +160,7 @@ func storm(f *fault, d *sched.Stream) {
 		c.boot = at + between(d, 10*time.Microsecond, f.e.mix.long/8)
 		at = c.boot + between(d, 10*time.Microsecond, f.e.mix.long/8)
 	}
-	f.Kills, f.Text, f.duration = true, killed(f.claimed, cycles[0].power), cycles[len(cycles)-1].boot
+	f.Text, f.duration = killed(f.claimed, cycles[0].power), cycles[len(cycles)-1].boot
 	f.plan = fmt.Sprintf("%v will crash or lose power %d times in %v", h, len(cycles), round(f.duration))
 	f.end = func() { f.e.boot(h) }
 	f.begin = func() {

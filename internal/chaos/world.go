@@ -3,6 +3,7 @@ package chaos
 import (
 	"time"
 
+	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simtime"
 )
@@ -47,6 +48,6 @@ type Fault struct {
 	Number int      // unique in the world, from 1
 	Kind   string   // such as "power losses"
 	Hosts  []string // empty if the fault affects the whole network
-	Kills  bool     // the fault kills processes
-	Text   string   // a past-tense clause, such as "a was paused for 30ms"
+	Class  sched.Class
+	Text   string // a past-tense clause, such as "a was paused for 30ms"
 }

@@ -122,6 +122,7 @@ type Event struct {
 	Injected  bool        `json:"-"` // the error is one that only a full or failing disk returns
 	Impaired  Impairment  `json:"-"` // Packet
 	Carries   []*Event    `json:"-"` // the messages in a packet
+	IsRequest bool        `json:"-"` // the message calls for a response
 	Request   *Event      `json:"-"` // of a response
 	Blocked   *Goroutine  `json:"-"` // Wait
 	Class     sched.Class `json:"-"` // Fault, Script
@@ -199,6 +200,6 @@ type Run struct {
 // the test scripts, or one of the kills that make up a Chaos fault.
 type Injection struct {
 	At    time.Duration
-	Fault *Event // Script or Fault
+	Fault *Event // Script or Fault; nil for a kill that had no victim
 	Exit  *Event // of the process that it ended, or nil
 }

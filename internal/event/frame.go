@@ -10,6 +10,8 @@ import (
 	"sync"
 )
 
+const dst = "github.com/dstkit/dst"
+
 // A Frame is a line of source code.
 type Frame struct {
 	Function string `json:"function,omitempty"`
@@ -58,7 +60,6 @@ func (f Frame) inModule(module string) bool {
 // InProgram reports whether f belongs to the test, the program or its dependencies, as opposed to
 // the standard library and the simulator.
 func (f Frame) InProgram() bool {
-	const dst = "github.com/dstkit/dst"
 	first, _, nested := strings.Cut(f.Function, "/")
 	switch {
 	case strings.HasSuffix(f.File, "_test.go"):

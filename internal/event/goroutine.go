@@ -13,15 +13,19 @@ type Goroutine struct {
 	Reason string        // as in a stack dump of the Go runtime: "chan send"
 	Since  time.Duration // when it last ran
 	Stack  []Frame       // in the program
-	Task   bool          // it runs the test's body or a function passed to Host.Do
+	Task   bool          // it runs a function passed to Host.Do or Host.Go
+	Idle   bool          // it sleeps, accepts connections, or is in a call of package dst
 }
 
 // GoroutineOf converts the scheduler's view of a goroutine.
 func GoroutineOf(w *sched.Wait, task bool) *Goroutine {
 	g := &Goroutine{Reason: w.State, Since: time.Duration(w.Since - sched.Epoch), Task: task}
+	g.Idle = w.State == "sleep" || w.State == "select (no cases)"
 	for _, f := range w.Stack {
 		if FrameOf(f).InProgram() {
 			g.Stack = append(g.Stack, FrameOf(f))
+		} else if len(g.Stack) == 0 && (f.Function == "internal/poll.(*FD).Accept" || strings.HasPrefix(f.Function, dst+".")) {
+			g.Idle = true
 		}
 	}
 	return g
@@ -33,9 +37,9 @@ func (g *Goroutine) Locking() bool {
 }
 
 // Suspicion ranks goroutines by how likely they are stuck rather than idle. An idle goroutine
-// sleeps, selects, receives or reads, and usually does so in a loop of a library.
+// selects, receives or reads, and usually does so in a loop of a library.
 func (g *Goroutine) Suspicion() (rank int) {
-	if len(g.Stack) == 0 || g.Reason == "sleep" {
+	if len(g.Stack) == 0 || g.Idle {
 		return 0
 	}
 	if g.Locking() || strings.HasPrefix(g.Reason, "chan send") {

@@ -7,15 +7,15 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
-	"github.com/dstkit/dst/internal/story"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report/export"
 )
 
 // head says which run the events are of.
-func (r *runner) head(w *Outcome, seeds string) story.Head {
-	return story.Head{Test: r.t.Name(), Seed: w.Seed(), Rerun: r.rerun(seeds), Debug: r.debug(seeds), Fingerprint: fmt.Sprintf("%#016x", w.Fingerprint()),
-		Steps: w.Steps(), Schedule: fmt.Sprint(w.Strategy()), End: int64(w.Elapsed() / time.Nanosecond),
+func (r *runner) head(w *Outcome, seeds string) event.Head {
+	return event.Head{Test: r.t.Name(), Seed: w.Seed(), Rerun: r.rerun(seeds), Debug: r.debug(seeds), Fingerprint: fmt.Sprintf("%#016x", w.Fingerprint()),
+		Steps: w.Steps(), Schedule: fmt.Sprint(w.Strategy()), End: w.Elapsed(),
 		Package: PackagePath(), Call: r.call, Saved: seeds == keptSeeds}
 }
 
@@ -32,12 +32,12 @@ func (r *runner) writeEvents(path string, w *Outcome, seeds string) {
 		b := bufio.NewWriter(f)
 		switch {
 		case strings.HasSuffix(path, ".trace"):
-			err = w.Events.WriteTrace(b, runs, runs == 0)
+			err = export.Perfetto(b, w.Events, runs)
 		case strings.HasSuffix(path, ".shiviz"):
 			if runs == 0 {
-				_, err = b.WriteString(story.ShivizHeader)
+				_, err = b.WriteString(export.ShivizHeader)
 			}
-			err = errors.Join(err, w.Events.WriteShiviz(b))
+			err = errors.Join(err, export.Shiviz(b, w.Events))
 		default:
 			err = w.Events.WriteJSON(b)
 		}
@@ -56,7 +56,7 @@ func (r *runner) compareEvents(t *testing.T, path string, w *Outcome) {
 		w.Fail(fmt.Sprintf("there is nothing to compare with: %s: %v", path, err), "")
 		return
 	}
-	d := story.Compare(w.Events, other)
+	d := event.Compare(w.Events, other)
 	if d == nil {
 		r.notice(t, fmt.Sprintf("seed %d: the same happens as under seed %d of %s", w.Seed(), other.Head.Seed, path))
 		return
@@ -66,20 +66,20 @@ func (r *runner) compareEvents(t *testing.T, path string, w *Outcome) {
 
 // recorded caches event files by path, since -dst.events may overwrite the one that is compared.
 // It is guarded by running.
-var recorded = map[string][]*story.Recorder{}
+var recorded = map[string][]*event.Run{}
 
 // recordedRun returns the run in an event file that corresponds to h.
-func recordedRun(path string, h story.Head) (*story.Recorder, error) {
+func recordedRun(path string, h event.Head) (*event.Run, error) {
 	if recorded[path] == nil {
 		data, err := os.ReadFile(path)
 		if err == nil {
-			recorded[path], err = story.ParseRuns(data)
+			recorded[path], err = event.ParseRuns(data)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	return story.FindRun(recorded[path], h)
+	return event.FindRun(recorded[path], h)
 }
 
 // countEvents records that a run is added to an event file, and returns how many it had, also from

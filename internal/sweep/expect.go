@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/dstkit/dst/internal/story"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // excuse moves the failures of a run to w.expected if the test expects them. Failures that are
@@ -17,7 +17,7 @@ func (r *runner) excuse(w *Outcome) {
 
 // expects reports whether the run failed in the way that the test expects.
 func (r *runner) expects(w *Outcome) bool {
-	return r.c.Expect != nil && len(w.Failures) > 0 && r.c.Expect.MatchString(w.Failures[0].message())
+	return r.c.Expect != nil && len(w.Failures) > 0 && r.c.Expect.MatchString(message(w.Failures[0]))
 }
 
 // foundExpected counts an expected failure, and reports the first one.
@@ -29,7 +29,7 @@ func (r *runner) foundExpected(t *testing.T, w *Outcome) {
 	}
 	w.Failures = w.expected
 	seeds := seedFlag(w.Seed())
-	r.say(fmt.Sprintf("seed %d failed as expected: %s\nrerun: %s", w.Seed(), story.FirstLine(w.Failures[0].message()), r.rerun(seeds)), t.Log)
+	r.say(fmt.Sprintf("seed %d failed as expected: %s\nrerun: %s", w.Seed(), text.FirstLine(message(w.Failures[0])), r.rerun(seeds)), t.Log)
 	if r.reruns && !w.Runaway {
 		r.explain(t, w, r.foundAs(w), seeds, nil, expectedLines)
 	}

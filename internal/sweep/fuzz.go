@@ -28,7 +28,7 @@ func Fuzz(f *testing.F, sim Simulation, o Options) {
 		w, skipped, logged := r.judge(t, seed, nil)
 		switch {
 		case len(w.Failures) > 0 && !r.reruns:
-			t.Errorf("seed %d: %s", seed, text.Printable(w.Failures[0].Text+"\n"+w.Failures[0].inline()))
+			t.Errorf("seed %d: %s", seed, text.Printable(w.Failures[0].Message+"\n"+inline(w.Failures[0])))
 		case len(w.Failures) > 0:
 			r.failed++
 			r.tell(t, w, "", nil)

@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/text"
 )
 
@@ -107,7 +106,7 @@ func (r *runner) result(t *testing.T, seed uint64, j job) *result {
 	o.Expected = w.expected != nil
 	if len(w.Failures) > 0 {
 		f := w.Failures[0]
-		o.Failed = fmt.Sprintf("seed %d failed at %s of virtual time: %s", seed, journal.Since(f.At), text.Printable(f.Text))
+		o.Failed = fmt.Sprintf("seed %d failed at %s of virtual time: %s", seed, text.Seconds(f.At), text.Printable(f.Message))
 		if os.Remove(j.first) == nil {
 			fmt.Fprintf(os.NewFile(screenFD, "screen"), "%s: %s\n    rerun: %s -dst.seed=%d\n", t.Name(), o.Failed, r.command(), seed)
 		}

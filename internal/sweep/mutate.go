@@ -4,18 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-)
 
-// A Mutation makes the machines wrong on purpose, in a way that no service which keeps data
-// can survive: a test that passes all the same does not look.
-type Mutation int
-
-const (
-	None        Mutation = iota
-	DeafFiles            // fsync of files does nothing
-	DeafFolders          // fsync of folders does nothing, and names are kept or lost by themselves
-	Forgetful            // a host that boots again has the disk with which it began
-	Twice                // datagrams arrive twice
+	"github.com/dstkit/dst/internal/trial"
 )
 
 var mutations = []struct {
@@ -24,10 +14,10 @@ var mutations = []struct {
 	need string // what has to happen for it to make a difference
 	fine bool   // some services are right to survive it
 }{
-	{DeafFiles, "fsync of files does nothing", "a host's fsync", false},
-	{DeafFolders, "fsync of folders does nothing, and names in them are lost", "a host's fsync of a folder", false},
-	{Forgetful, "hosts that boot again have forgotten their files", "a restart of a host that had changed its files", false},
-	{Twice, "each datagram arrives twice", "a datagram", true},
+	{trial.NoFileSync, "fsync of files does nothing", "a host's fsync", false},
+	{trial.NoDirSync, "fsync of folders does nothing, and names in them are lost", "a host's fsync of a folder", false},
+	{trial.ResetDisk, "hosts that boot again have forgotten their files", "a restart of a host that had changed its files", false},
+	{trial.DuplicateUDP, "each datagram arrives twice", "a datagram", true},
 }
 
 // runMutations asks of each mutation whether the test notices it, and tells.
@@ -69,7 +59,7 @@ func (r *runner) notices(t *testing.T, m Mutation, spans []span) (found string, 
 		if len(r.again(t, seed, Request{}).Failures) > 0 {
 			t.Fatalf("dst: -dst.mutate needs a test that passes, but seed %d fails without a mutation\nrerun: %s", seed, r.rerun(seedFlag(seed)))
 		}
-		text, _, _ := strings.Cut(w.Failures[0].Text, "\n")
+		text, _, _ := strings.Cut(w.Failures[0].Message, "\n")
 		return fmt.Sprintf("noticed under seed %d: %s", seed, text), differs
 	}
 	return "", differs

@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"cmp"
 	"fmt"
 	"runtime"
 	"slices"
@@ -10,30 +9,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/sched"
 )
-
-// A Site is where a probe is, by its text.
-type Site struct {
-	Kind probing.Kind `json:",omitempty"`
-	Name string       `json:",omitempty"`
-}
-
-// Key and String make it what a decision is about.
-func (s Site) Key() uint64    { return sched.Thing(s.String()).Key() }
-func (s Site) String() string { return fmt.Sprintf("probe.%v %q", s.Kind, s.Name) }
-
-// Compare orders sites.
-func (s Site) Compare(other Site) int {
-	return cmp.Or(cmp.Compare(s.Kind, other.Kind), strings.Compare(s.Name, other.Name))
-}
-
-// A Reached is a site that a run came across. The first of a run is that of the world itself, ""
-// if there can be others.
-type Reached struct {
-	Site
-	Good bool `json:",omitempty"` // it was true, fired, or was turned
-}
 
 // A tally is in how many seeds of a sweep a site was reached, and in how many it was true,
 // fired, or was turned. That of the site "" counts seeds.

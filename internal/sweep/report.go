@@ -13,7 +13,6 @@ import (
 
 	"github.com/dstkit/dst/sched"
 
-	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/text"
 )
 
@@ -32,7 +31,7 @@ const (
 // found out. Seeds is the flag that asks for it, and plan what it followed, if anything.
 func (r *runner) tell(t *testing.T, w *Outcome, seeds string, plan *sched.Plan) {
 	t.Helper()
-	first := fmt.Sprintf("seed %d failed at %s of virtual time: %s", w.Seed(), journal.Since(w.Failures[0].At), text.Printable(head(w.Failures[0].Text, inlineFailed)))
+	first := fmt.Sprintf("seed %d failed at %s of virtual time: %s", w.Seed(), text.Seconds(w.Failures[0].At), text.Printable(head(w.Failures[0].Message, inlineFailed)))
 	text := first + "\n" + r.describe(t, w, seeds)
 	log := w.Journal.Tail(max(screenful-2-strings.Count(text, "\n"), 3))
 	var f *found
@@ -72,13 +71,13 @@ func (r *runner) describe(t *testing.T, w *Outcome, seeds string) string {
 	var b strings.Builder
 	full := r.failed <= fullSeeds
 	if full {
-		writeIndented(&b, w.Failures[0].inline())
+		writeIndented(&b, inline(w.Failures[0]))
 		for i, f := range w.Failures[1:] {
 			if i+1 == inlineFailed {
-				fmt.Fprintf(&b, "and %d failures more\n", len(w.Failures)-i-1+w.Unsaid)
+				fmt.Fprintf(&b, "and %d failures more\n", len(w.Failures)-i-1+w.Omitted)
 				break
 			}
-			fmt.Fprintf(&b, "then at %s: %s\n", journal.Since(f.At), f.Text)
+			fmt.Fprintf(&b, "then at %s: %s\n", text.Seconds(f.At), f.Message)
 		}
 		for _, gap := range w.Gaps {
 			fmt.Fprintf(&b, "not simulated: %s\n", gap)
@@ -128,13 +127,13 @@ func (r *runner) reportText(w *Outcome, seeds string) string {
 		fmt.Fprintf(&b, "packets: %s\n", w.captured)
 	}
 	for _, f := range w.Failures {
-		fmt.Fprintf(&b, "\nfailed at %s: %s\n%s", journal.Since(f.At), f.Text, f.Stack)
-		if f.Stack != "" && !strings.HasSuffix(f.Stack, "\n") {
+		fmt.Fprintf(&b, "\nfailed at %s: %s\n%s", text.Seconds(f.At), f.Message, f.Detail)
+		if f.Detail != "" && !strings.HasSuffix(f.Detail, "\n") {
 			b.WriteByte('\n')
 		}
 	}
-	if w.Unsaid > 0 {
-		fmt.Fprintf(&b, "\n… and %d failures more\n", w.Unsaid)
+	if w.Omitted > 0 {
+		fmt.Fprintf(&b, "\n… and %d failures more\n", w.Omitted)
 	}
 	if len(w.Gaps) > 0 {
 		b.WriteString("\nnot simulated:\n")

@@ -17,13 +17,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
-// A Simulation can be run under any seed.
-type Simulation interface {
-	Run(seed uint64, how Request) *Outcome
-}
+type Simulation = trial.Simulation
 
 // Options are what a test says about its seeds.
 type Options struct {
@@ -160,17 +159,17 @@ type runner struct {
 	skipped   uint64
 	flags     *Flags // of t
 	sweep     *sweep
-	longest   time.Duration     // that a seed took
-	saved     []*saved          // the failures that earlier sweeps saved
-	rarest    *rate             // that -dst.verify has to rule out, or nil
-	spare     time.Duration     // for making failures smaller
-	reruns    bool              // failures may be run again
-	stop      []time.Duration   // at which a debugger is to stop
-	found     map[string]*found // by their causes, the failures that were
-	call      int               // of Run by this test, from 0
-	own       uint64            // seeds that run in this process before workers have the others
-	workers   int               // at most
-	dealt     *workers          // or nil
+	longest   time.Duration        // that a seed took
+	saved     []*saved             // the failures that earlier sweeps saved
+	rarest    *rate                // that -dst.verify has to rule out, or nil
+	spare     time.Duration        // for making failures smaller
+	reruns    bool                 // failures may be run again
+	stop      []time.Duration      // at which a debugger is to stop
+	found     map[event.Key]*found // by their causes, the failures that were
+	call      int                  // of Run by this test, from 0
+	own       uint64               // seeds that run in this process before workers have the others
+	workers   int                  // at most
+	dealt     *workers             // or nil
 	progress  progress
 	causes    []*cause // of failures
 	bytes     []byte   // of a fuzzing engine
@@ -299,13 +298,14 @@ func (r *runner) judge(t *testing.T, seed uint64, plan *sched.Plan) (w *Outcome,
 // once runs a seed and finds what is wrong with it.
 func (r *runner) once(t *testing.T, seed uint64, how Request) (w *Outcome, skipped bool, logged string) {
 	before, waiting, failed := r.flags.set(Verdict{}), len(*r.flags.sub), t.Failed()
-	how.Flags, how.Schedule, how.Bytes = r.flags, r.c.Schedule, r.bytes
+	var returned Verdict
+	how.Returned, how.Schedule, how.Bytes = func() { returned = r.flags.Get() }, r.c.Schedule, r.bytes
 	reattach := r.flags.detach()
-	w = r.sim.Run(seed, how)
+	w = &Outcome{Outcome: r.sim.Run(seed, how)}
 	reattach()
 	told := r.flags.set(before)
 	if w.Returned {
-		told = w.Told
+		told = returned
 	}
 	logged = r.flags.since(before)
 	skipped = told.skipped && !told.failed && len(w.Failures) == 0
@@ -318,9 +318,10 @@ func (r *runner) once(t *testing.T, seed uint64, how Request) (w *Outcome, skipp
 	case len(w.Failures) > 0:
 	case t.Failed() && !failed: // a data race: package testing has said so
 		w.Fail("the race detector or package testing found the failure that is told above", "")
-	case w.exited() && !skipped:
+	case w.exited() && !skipped && !w.Abandoned:
 		w.Fail("body ended early, by runtime.Goexit", "")
 	}
+	w.Skipped, w.Expected = skipped, r.expects(w)
 	return w, skipped, logged
 }
 
@@ -352,5 +353,4 @@ func (w *Outcome) compare(other *Outcome) {
 func (w *Outcome) parted(d *sched.Divergence, note string) {
 	text, rest, _ := strings.Cut(d.Error(), "\n")
 	w.Fail(text+note, strings.TrimPrefix(rest, "\n"))
-	w.Failures[len(w.Failures)-1].whole = true
 }

@@ -12,8 +12,9 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/shrink"
-	"github.com/dstkit/dst/internal/story"
 	"github.com/dstkit/dst/internal/text"
 )
 
@@ -127,18 +128,18 @@ func (r *runner) replaySaved(t *testing.T, s *saved) {
 
 // save stores a minimized run as the regression case of f. It replaces an earlier sweep's file
 // only with a smaller run of the same seed and cause.
-func (r *runner) save(t *testing.T, f *found, small *smaller) error {
-	plan, err := small.plan.MarshalText()
+func (r *runner) save(t *testing.T, f *found, seed uint64, small *diagnose.Result) error {
+	plan, err := small.Plan.MarshalText()
 	if err != nil {
 		return err
 	}
-	failure := &small.world.Failures[0]
-	s := &saved{seed: small.world.Seed(), version: savedVersion, schedule: r.c.Schedule, plan: small.plan}
-	s.body = fmt.Sprintf("# %s\n%s", text.OneLine(story.FirstLine(failure.message())), plan)
+	failure := small.Failure
+	s := &saved{seed: seed, version: savedVersion, schedule: r.c.Schedule, plan: small.Plan}
+	s.body = fmt.Sprintf("# %s\n%s", text.OneLine(text.FirstLine(message(failure))), plan)
 	s.path = r.unusedPath(s.seed)
 	best, created := r.rateOf(f), true
 	for _, old := range r.saved {
-		size, same := r.reproduces(t, old, failure.cause())
+		size, same := r.reproduces(t, old, failure.Key())
 		if !same {
 			continue
 		}
@@ -146,7 +147,7 @@ func (r *runner) save(t *testing.T, f *found, small *smaller) error {
 		if old.seed != s.seed {
 			continue
 		}
-		if size <= small.left {
+		if size <= small.Size {
 			s, created = old, false
 		} else if r.owns(old) {
 			s.path, created = old.path, false
@@ -166,13 +167,13 @@ func (r *runner) save(t *testing.T, f *found, small *smaller) error {
 }
 
 // reproduces reports whether s still fails with the given cause, and how large its run is.
-func (r *runner) reproduces(t *testing.T, s *saved, cause string) (size int, ok bool) {
+func (r *runner) reproduces(t *testing.T, s *saved, cause event.Key) (size int, ok bool) {
 	if s.err != nil || r.sweep.crashes > 0 { // it may be what ended the process
 		return 0, false
 	}
 	defer r.scheduleOf(s)()
 	w := r.again(t, s.seed, Request{Plan: s.plan})
-	return shrink.Size(w.Decisions()), len(w.Failures) > 0 && w.Failures[0].cause() == cause
+	return shrink.Size(w.Decisions()), len(w.Failures) > 0 && w.Failures[0].Key() == cause
 }
 
 // unusedPath returns the path for a new saved failure of a seed.

@@ -7,14 +7,15 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // A cause is what failures of a sweep have in common that were found by the same check, at the
 // same place.
 type cause struct {
-	name  string
+	name  event.Key
 	text  string // of the first
 	first uint64 // seed
 	seeds int
@@ -22,11 +23,11 @@ type cause struct {
 
 // count counts the failure of a run among those of its cause.
 func (r *runner) count(w *Outcome) {
-	name := w.Failures[0].cause()
+	name := w.Failures[0].Key()
 	i := slices.IndexFunc(r.causes, func(c *cause) bool { return c.name == name })
 	if i < 0 {
 		i = len(r.causes)
-		text, _, _ := strings.Cut(w.Failures[0].Text, "\n")
+		text, _, _ := strings.Cut(w.Failures[0].Message, "\n")
 		r.causes = append(r.causes, &cause{name: name, text: text, first: w.Seed()})
 	}
 	r.causes[i].seeds++
@@ -35,15 +36,15 @@ func (r *runner) count(w *Outcome) {
 // settled reports whether the run failed as one did whose smallest run is known: there is nothing
 // more to learn from it.
 func (r *runner) settled(w *Outcome) bool {
-	f := r.found[w.Failures[0].cause()]
+	f := r.found[w.Failures[0].Key()]
 	return f != nil && f.left <= shrink.Few
 }
 
 // tellAgain tells of such a failure in a line.
 func (r *runner) tellAgain(t *testing.T, w *Outcome) {
 	t.Helper()
-	r.found[w.Failures[0].cause()].seeds++
-	r.say(fmt.Sprintf("seed %d failed at %s in the same way", w.Seed(), journal.Since(w.Failures[0].At)), t.Log)
+	r.found[w.Failures[0].Key()].seeds++
+	r.say(fmt.Sprintf("seed %d failed at %s in the same way", w.Seed(), text.Seconds(w.Failures[0].At)), t.Log)
 	t.Fail()
 }
 

@@ -1,9 +1,12 @@
-package story
+package export
 
 import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
 )
 
 // A slice is an event of the trace format that Chrome made and Perfetto reads.
@@ -40,7 +43,7 @@ const hostsPerRun = 100_000
 // WriteTrace writes the run for Perfetto (ui.perfetto.dev) and chrome://tracing: hosts are processes,
 // goroutines threads, and messages flows between them. Its lines are the beginning of a JSON list, which the format
 // allows to have no end, so that another run may follow: first says that there is none before it.
-func (r *Recorder) WriteTrace(w io.Writer, run int, first bool) error {
+func Perfetto(w io.Writer, r *event.Run, run int) error {
 	var err error
 	write := func(s slice) {
 		if err != nil {
@@ -51,7 +54,7 @@ func (r *Recorder) WriteTrace(w io.Writer, run int, first bool) error {
 			_, err = fmt.Fprintf(w, "%s,\n", line)
 		}
 	}
-	if first {
+	if run == 0 {
 		if _, err := io.WriteString(w, "[\n"); err != nil {
 			return err
 		}
@@ -70,11 +73,11 @@ func (r *Recorder) WriteTrace(w io.Writer, run int, first bool) error {
 		return n
 	}
 	write(slice{Name: "process_name", Phase: "M", Host: number[""], Args: map[string]any{"name": fmt.Sprintf("test, seed %d", r.Head.Seed)}})
-	for _, name := range r.Names {
+	for _, name := range r.Hosts {
 		host(name)
 	}
 	known := map[uint32]bool{}
-	row := func(e *Event, other int) int {
+	row := func(e *event.Event, other int) int {
 		if e.Go == 0 {
 			return other
 		}
@@ -85,47 +88,46 @@ func (r *Recorder) WriteTrace(w io.Writer, run int, first bool) error {
 		}
 		return n
 	}
-	up := map[string]int64{}
-	µs := func(ns int64) float64 { return float64(ns) / 1e3 }
-	lasts := func(e *Event) float64 {
+	up := map[string]time.Duration{}
+	µs := func(ns time.Duration) float64 { return float64(ns) / 1e3 }
+	lasts := func(e *event.Event) float64 {
 		if e.End == 0 {
 			return µs(max(r.Head.End-e.At, 1))
 		}
 		return µs(max(e.End-e.At, 1))
 	}
-	s := &Story{Recorder: r, Notes: make([]string, len(r.Events))}
 	for i := range r.Events {
-		e := &r.Events[i]
+		e := r.Events[i]
 		args := map[string]any{}
 		if e.Line != "" {
 			args["line"] = e.Line
 		}
 		switch e.Kind {
-		case Packet:
+		case event.Packet:
 			args["fate"] = e.Fate
-			write(slice{Name: s.What(i), Cat: e.Proto, Phase: "X", At: µs(e.At), Long: .5, Host: host(e.Host), Row: row(e, rowNetwork), Args: args})
+			write(slice{Name: e.What(), Cat: e.Proto, Phase: "X", At: µs(e.At), Long: .5, Host: host(e.Host), Row: row(e, rowNetwork), Args: args})
 			if e.Fate == "delivered" && e.To != e.Host {
-				id := run*maxEvents + i + 1
+				id := run*event.MaxEvents + i + 1
 				write(slice{Name: "message", Cat: e.Proto, Phase: "s", At: µs(e.At), Host: host(e.Host), Row: row(e, rowNetwork), Flow: id})
-				write(slice{Name: s.What(i), Cat: e.Proto, Phase: "X", At: µs(e.End), Long: .5, Host: host(e.To), Row: rowNetwork})
+				write(slice{Name: e.What(), Cat: e.Proto, Phase: "X", At: µs(e.End), Long: .5, Host: host(e.To), Row: rowNetwork})
 				write(slice{Name: "message", Cat: e.Proto, Phase: "f", Bind: "e", At: µs(e.End), Host: host(e.To), Row: rowNetwork, Flow: id})
 			}
-		case Write:
-			write(slice{Name: s.What(i), Cat: "disk", Phase: "X", At: µs(e.At), Long: .5, Host: host(e.Host), Row: row(e, rowDisk), Args: args})
-		case Sync:
-			write(slice{Name: s.What(i), Cat: "disk", Phase: "X", At: µs(e.At), Long: lasts(e), Host: host(e.Host), Row: row(e, rowDisk), Args: args})
-		case Boot:
+		case event.Write:
+			write(slice{Name: e.What(), Cat: "disk", Phase: "X", At: µs(e.At), Long: .5, Host: host(e.Host), Row: row(e, rowDisk), Args: args})
+		case event.Sync:
+			write(slice{Name: e.What(), Cat: "disk", Phase: "X", At: µs(e.At), Long: lasts(e), Host: host(e.Host), Row: row(e, rowDisk), Args: args})
+		case event.Boot:
 			up[e.Host] = e.At
-		case Exit:
+		case event.Exit:
 			write(slice{Name: "process", Phase: "X", At: µs(up[e.Host]), Long: µs(max(e.At-up[e.Host], 1)), Host: host(e.Host), Row: rowProcess})
 			delete(up, e.Host)
-		case Log:
+		case event.Log:
 			write(slice{Name: e.Text, Cat: "log", Phase: "i", Scope: "t", At: µs(e.At), Host: host(e.Host), Row: row(e, rowLog)})
-		case Fault, Check, Name:
-			write(slice{Name: s.What(i), Cat: string(e.Kind), Phase: "i", Scope: "g", At: µs(e.At), Host: host(e.Host), Row: rowProcess})
+		case event.Fault, event.Check, event.Name:
+			write(slice{Name: e.What(), Cat: string(e.Kind), Phase: "i", Scope: "g", At: µs(e.At), Host: host(e.Host), Row: rowProcess})
 		}
 	}
-	for _, name := range r.Names {
+	for _, name := range r.Hosts {
 		if at, running := up[name]; running {
 			write(slice{Name: "process", Phase: "X", At: µs(at), Long: µs(max(r.Head.End-at, 1)), Host: host(name), Row: rowProcess})
 		}

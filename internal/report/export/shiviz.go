@@ -1,4 +1,4 @@
-package story
+package export
 
 import (
 	"cmp"
@@ -8,6 +8,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // ShivizPattern is the regular expression with which ShiViz parses the log; ShivizRuns separates its
@@ -22,35 +26,34 @@ const ShivizHeader = ShivizPattern + "\n" + ShivizRuns + "\n"
 
 // WriteShiviz writes the run as a log with vector clocks, which ShiViz draws as what happened
 // before what.
-func (r *Recorder) WriteShiviz(w io.Writer) error {
+func Shiviz(w io.Writer, r *event.Run) error {
 	type moment struct {
-		at    int64
+		at    time.Duration
 		event int
 		comes bool // a packet arrives
 	}
 	var all []moment
 	for i := range r.Events {
-		e := &r.Events[i]
-		if e.Host == "" || e.Kind == Cut || e.Kind == Packet && (e.Size == 0 || e.To == e.Host) {
+		e := r.Events[i]
+		if e.Host == "" || e.Kind == event.Cut || e.Kind == event.Packet && (e.Size == 0 || e.To == e.Host) {
 			continue
 		}
 		all = append(all, moment{e.At, i, false})
-		if e.Kind == Packet && e.Fate == "delivered" {
+		if e.Kind == event.Packet && e.Fate == "delivered" {
 			all = append(all, moment{e.End, i, true})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b moment) int { return cmp.Compare(a.at, b.at) })
 	clocks := map[string]map[string]int{}
 	sent := map[int]map[string]int{}
-	s := &Story{Recorder: r, Notes: make([]string, len(r.Events))}
-	if _, err := fmt.Fprintf(w, "=== %s ===\n", r.Head.label()); err != nil {
+	if _, err := fmt.Fprintf(w, "=== %s ===\n", r.Head.Label()); err != nil {
 		return err
 	}
 	for _, m := range all {
-		e := &r.Events[m.event]
-		host, text := e.Host, s.What(m.event)
+		e := r.Events[m.event]
+		host, what := e.Host, e.What()
 		if m.comes {
-			host, text = e.To, "gets "+text
+			host, what = e.To, "gets "+what
 		}
 		clock := clocks[host]
 		if clock == nil {
@@ -64,12 +67,12 @@ func (r *Recorder) WriteShiviz(w io.Writer) error {
 			delete(sent, m.event)
 		}
 		clock[host]++
-		if e.Kind == Packet && !m.comes {
+		if e.Kind == event.Packet && !m.comes {
 			sent[m.event] = maps.Clone(clock)
 		}
 		at, err := json.Marshal(clock)
 		if err == nil {
-			_, err = fmt.Fprintf(w, "%s %s\n%s %s\n", host, at, Seconds(m.at), strings.Join(strings.Fields(text), " "))
+			_, err = fmt.Fprintf(w, "%s %s\n%s %s\n", host, at, text.Seconds(m.at), strings.Join(strings.Fields(what), " "))
 		}
 		if err != nil {
 			return err

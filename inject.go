@@ -1,0 +1,97 @@
+package dst
+
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// An injector numbers the scripted faults and the kills of a run, records them, and applies the
+// change that a diagnosis requests. It implements [sched.Observer].
+type injector struct {
+	w      *World
+	change trial.Change
+	count  int
+}
+
+// An injection is a fault that is due.
+type injection struct {
+	event.Injection
+	omit  bool
+	delay time.Duration
+}
+
+// next numbers a fault. It is called in kernel context.
+func (in *injector) next() *injection {
+	in.count++
+	c, due := in.change, &injection{Injection: event.Injection{At: in.w.sw.Elapsed()}}
+	due.omit = in.count == c.Omit || c.OmitFrom > 0 && in.count >= c.OmitFrom
+	if in.count == c.Postpone {
+		due.delay = c.By
+	}
+	if r := in.w.recorder; r != nil {
+		r.Run.Injections = append(r.Run.Injections, &due.Injection)
+	}
+	return due
+}
+
+// script is next for a fault that the calling goroutine requests.
+func (in *injector) script(class sched.Class, hosts []string, clause string) *injection {
+	due := in.next()
+	if r := in.w.recorder; r != nil && !due.omit {
+		due.Fault = r.Add(event.Event{Kind: event.Script, Class: class, Hosts: hosts, Text: clause, Line: r.Line()})
+	}
+	return due
+}
+
+func (in *injector) Injects(class sched.Class, hosts []string, clause string) bool {
+	return in.w.chaos.Acting() || !in.script(class, hosts, clause).omit
+}
+
+func (in *injector) Decided(d sched.Decision) {
+	if r := in.w.recorder; r != nil {
+		r.Decided(d)
+	}
+}
+
+// scriptKill is called before the test does something that may end the host's process, and reports
+// whether to go ahead. To postpone the kill it sleeps; a caller that is the victim or cannot sleep
+// continues instead, and kill is called later if it is not nil.
+func (h *Host) scriptKill(clause string, kill func()) bool {
+	canSleep := !sched.InKernel()
+	sched.Enter()
+	due := h.w.injector.script(sched.ClassKill, []string{h.name}, h.name+" "+clause)
+	h.killer, h.spared = &due.Injection, due.omit
+	deferred := due.delay > 0 && (!canSleep || h.self())
+	if deferred && kill != nil {
+		h.w.sw.After(due.delay, kill)
+	}
+	omit, delay := due.omit, due.delay
+	sched.Leave()
+	if delay > 0 && !deferred {
+		time.Sleep(delay) //dst:ignore wallclock virtual: it runs in a world
+	}
+	return !omit && !deferred
+}
+
+// hasRun reports whether the host has a process that has started to run, and whether that process
+// is alive only because a diagnosis omitted its kill.
+func (h *Host) hasRun() (running, spared bool) {
+	sched.Enter()
+	defer sched.Leave()
+	running = h.m.Process() != nil && h.initialized
+	return running, running && h.spared
+}
+
+// crash and losePower end the host's process, in kernel context.
+func (h *Host) crash() {
+	h.ends(event.Crashed, "crashed")
+	h.m.Down()
+}
+
+func (h *Host) losePower() {
+	h.ends(event.PowerLost, "lost power")
+	h.m.PowerLoss(h.w.sw.Stream("disk"))
+}

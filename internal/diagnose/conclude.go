@@ -1,0 +1,153 @@
+package diagnose
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
+)
+
+// gather collects the evidence, spending reruns on the most informative kinds first.
+func (q *inquiry) gather() {
+	needs := q.testDecisions()
+	q.explainInjections(needs)
+	q.explainDecisions(needs)
+	q.explainLostData(needs)
+	q.explainDiskErrors()
+	if q.scheduleMatters() {
+		q.explainSchedule()
+	}
+	q.explainExits()
+	q.explainHang()
+}
+
+func (q *inquiry) add(e report.Evidence) {
+	e.Events = slices.DeleteFunc(e.Events, func(e *event.Event) bool { return e == nil })
+	if len(e.Events) > 0 {
+		e.At = e.Events[0].At
+	}
+	q.evidence = append(q.evidence, e)
+}
+
+// covered reports whether some evidence already shows an event.
+func (q *inquiry) covered(e *event.Event) bool {
+	return slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return slices.Contains(v.Events, e) })
+}
+
+// scheduleMatters reports whether the schedule and single latencies are worth explaining. Beside a
+// random fault or a kill, they mostly decide where the fault lands.
+func (q *inquiry) scheduleMatters() bool {
+	return !slices.ContainsFunc(q.search.Made, shrink.IsFault) &&
+		!slices.ContainsFunc(q.past, func(e *event.Event) bool { return e.Fate == event.Crashed || e.Fate == event.PowerLost })
+}
+
+// rank orders evidence: proven causes, then what the failure looks like, then unproven faults.
+// A fault whose effect is unknown follows the faults, packets and calls whose effect is known.
+func rank(e report.Evidence) int {
+	required := e.Proof == report.Required && e.Topic != report.Workload
+	bare := len(e.Details) == 0 && (e.Topic == report.Crash || len(e.Events) == 0 || len(e.Events) == 1 && e.Events[0].Class != 0)
+	return slices.Index([]bool{
+		required && e.Topic == report.LostData,
+		required && e.Topic != report.Timing && !bare,
+		required && e.Topic != report.Timing,
+		e.Topic == report.Deadlock,
+		required,
+		e.Topic == report.Exit || e.Topic == report.LostData,
+		e.Topic != report.Blocked && e.Topic != report.Workload,
+		e.Topic == report.Blocked,
+		true,
+	}, true)
+}
+
+// conclude turns the evidence into a diagnosis.
+func (q *inquiry) conclude() *report.Diagnosis {
+	slices.SortStableFunc(q.evidence, func(a, b report.Evidence) int { return cmp.Compare(rank(a), rank(b)) })
+	d := &report.Diagnosis{
+		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.Runs,
+		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
+	}
+	switch {
+	case d.Leads() && d.Evidence[0].Proof == report.Required:
+		d.Headline = "It fails because " + d.Evidence[0].Clause + "."
+	case d.Leads() && (d.Topic() == report.Deadlock || d.Topic() == report.Blocked):
+		d.Headline = "It fails while " + d.Evidence[0].Clause + "."
+	case d.Leads():
+		d.Headline = "It fails after " + d.Evidence[0].Clause + "."
+	case !d.Complete:
+		d.Headline = "Time ran out before a cause was found."
+	case len(q.run.Injections) > 0:
+		d.Headline = "It fails without any random fault."
+	default:
+		d.Headline = "It fails without any fault."
+	}
+	if q.passing != nil {
+		if other := q.record(*q.passing); other != nil {
+			d.Difference = event.Compare(q.run, other)
+		}
+	}
+	return d
+}
+
+// timeline lists the events that matter: the failure, the events of the evidence in turn, and the
+// latest events that contain a value from the failure message.
+func (q *inquiry) timeline() []*event.Event {
+	list := slices.Clone(last(q.past, 1))
+	add := func(e *event.Event) {
+		if !slices.Contains(list, e) {
+			list = append(list, e)
+		}
+	}
+	for _, n := range []int{3, maxRelated} {
+		for _, v := range q.evidence {
+			for _, e := range v.Events[:min(n, len(v.Events))] {
+				add(e)
+			}
+		}
+	}
+	for _, e := range slices.Backward(last(filter(q.past, q.hasValue), maxRelated)) {
+		add(e)
+	}
+	if len(list) == 1 {
+		for _, e := range slices.Backward(last(filter(q.past, func(e *event.Event) bool { return e.Kind == event.Log }), 3)) {
+			add(e)
+		}
+	}
+	return list
+}
+
+// maxRelated bounds the events in the timeline for one fact, and for the failure's values.
+const maxRelated = 12
+
+// findValues returns the words of the failure message that look like data of the program, such as
+// "key-17", and occur in some events but not in many. They select events to show, and prove nothing.
+func (q *inquiry) findValues() (values []string) {
+	const most = 6
+	words := event.Words(strings.TrimPrefix(q.failure.Message, q.failure.Place.String()))
+	words = words[:min(len(words), 200)]
+	for i, word := range words {
+		// Where a message compares two states, the words that it repeats are those that agree.
+		repeated := len(words) > 40 && slices.Contains(words[i+1:], word) || slices.Contains(words[:i], word)
+		distinctive := strings.ContainsFunc(word, unicode.IsDigit) && (len(word) > 2 || strings.ContainsFunc(word, unicode.IsLetter))
+		if len(values) == most || repeated || !distinctive || slices.Contains(q.run.Hosts, word) {
+			continue
+		}
+		if n := len(filter(q.past, func(e *event.Event) bool { return mentions(e, word) })); 0 < n && n <= 3*maxRelated {
+			values = append(values, word)
+		}
+	}
+	return values
+}
+
+func (q *inquiry) hasValue(e *event.Event) bool {
+	return slices.ContainsFunc(q.values, func(word string) bool { return mentions(e, word) })
+}
+
+// mentions reports whether a word is in the data that a program sent, wrote or logged in e.
+func mentions(e *event.Event, word string) bool {
+	in := func(s string) bool { return strings.Contains(s, word) && slices.Contains(event.Words(s), word) }
+	return (e.IsMessage() || e.Kind == event.Write || e.Kind == event.Log) && (in(e.Text) || in(e.Body))
+}

@@ -1,0 +1,160 @@
+package diagnose
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// A need is a random decision of the minimized run, or several of one kind, with the result of a
+// rerun without it.
+type need struct {
+	choice    sched.Choice
+	decisions []sched.Decision
+	proof     report.Proof
+}
+
+// testDecisions reruns the minimized run without each of its decisions, latest first. Where a kind
+// has many, they are removed together, which says nothing about any one of them.
+func (q *inquiry) testDecisions() (needs []need) {
+	var without []trial.Request
+	add := func(c sched.Choice, removed, kept []sched.Decision) {
+		p := shrink.Only(q.search.Plan, c, kept)
+		needs, without = append(needs, need{choice: c, decisions: removed}), append(without, trial.Request{Plan: &p})
+	}
+	for _, c := range shrink.Kinds(q.search.Made) {
+		list := shrink.Of(c, q.search.Made)
+		single := len(list)
+		switch {
+		case shrink.Timing(c) && !q.scheduleMatters():
+			continue
+		case c == sched.ChooseFault:
+			single = min(single, shrink.Few)
+		case single > shrink.Few || c == sched.ChooseOperation:
+			single = 0
+		}
+		rest := len(list) - single
+		for i := len(list) - 1; i >= rest; i-- {
+			add(c, list[i:i+1], slices.Concat(list[:i], list[i+1:]))
+		}
+		if rest > 0 {
+			add(c, list[:rest], list[rest:])
+		}
+	}
+	for i := range needs {
+		needs[i].proof = q.prove(without[i:]...)
+	}
+	return needs
+}
+
+// explainDecisions says what each need did, unless the evidence about a kill or lost data does.
+func (q *inquiry) explainDecisions(needs []need) {
+	for _, n := range needs {
+		var events []*event.Event
+		for _, d := range n.decisions {
+			if e := q.run.Effects[d]; e != nil {
+				events = append(events, e)
+			}
+		}
+		v := report.Evidence{Topic: report.Fault, Clause: n.decisions[0].String()}
+		switch {
+		case n.choice == sched.ChoosePower, len(events) == 1 && slices.Contains(q.explained, events[0]):
+			continue
+		case n.choice == sched.ChooseOperation:
+			v = operations(n.decisions)
+		case len(n.decisions) > 1:
+			v = q.several(n, events)
+		case len(events) == 0:
+		case n.choice == sched.ChooseFault:
+			v = q.fault(events[0])
+		case events[0].Kind == event.Packet:
+			v = q.packet(n.choice, events[0])
+		default:
+			v = diskFault(n.choice, events[0])
+		}
+		if v.Proof = n.proof; v.Proof == report.Required || v.Topic != report.Timing {
+			q.add(v)
+		}
+	}
+}
+
+// several describes decisions that were only tested together.
+func (q *inquiry) several(n need, events []*event.Event) report.Evidence {
+	v := report.Evidence{Topic: report.Fault, Clause: "the run had " + n.choice.All(len(n.decisions)) + " (not tested one by one)"}
+	switch {
+	case n.choice == sched.ChooseLatency:
+		v.Topic, v.Clause = report.Timing, "packets had particular latencies"
+	case n.choice == sched.ChooseTime:
+		v.Topic, v.Clause = report.Timing, "file operations had particular latencies"
+	case len(events) > 0 && events[0].Kind == event.Packet:
+		v.Topic = report.Network
+		q.addTraffic(&v, events)
+	}
+	return v
+}
+
+// operations describes what is left of the calls of World.Repeat.
+func operations(list []sched.Decision) report.Evidence {
+	names := []string{text.Count(len(list), "operation")}
+	if len(list) <= shrink.Few {
+		names = nil
+		for _, d := range list {
+			names = append(names, d.String())
+		}
+	}
+	return report.Evidence{Topic: report.Workload, Clause: "the workload ran " + text.List(names)}
+}
+
+// fault describes a fault of Chaos or of the test, with what it interrupted.
+func (q *inquiry) fault(f *event.Event) report.Evidence {
+	v := report.Evidence{Topic: report.Fault, Clause: f.Text + at(f), Events: []*event.Event{f}}
+	during := filter(q.past, func(e *event.Event) bool {
+		involved := len(f.Hosts) == 0 || slices.Contains(f.Hosts, e.Host) || slices.Contains(f.Hosts, e.To)
+		return involved && max(e.At, e.End) >= f.At && (f.End == 0 || e.At <= f.End)
+	})
+	switch f.Class {
+	case sched.ClassNetwork, sched.ClassLink, sched.ClassKill:
+		v.Topic = report.Network
+		random := map[*event.Event]bool{} // these have evidence of their own
+		for _, d := range q.search.Made {
+			random[q.run.Effects[d]] = random[q.run.Effects[d]] || shrink.IsFault(d)
+		}
+		q.addTraffic(&v, filter(during, func(e *event.Event) bool {
+			return e.Kind == event.Packet && (e.Dropped() || e.Fate == event.Held || e.Impaired != "") && !random[e]
+		}))
+	case sched.ClassPause, sched.ClassClock:
+		own := filter(q.past, func(e *event.Event) bool { return isEffect(e) && slices.Contains(f.Hosts, e.Host) })
+		before := filter(own, func(e *event.Event) bool { return e.At <= f.At })
+		done, next := lastOf(before), firstOf(own[len(before):])
+		v.Clause += between(done, next)
+		v.Events = append(v.Events, done, next)
+	case sched.ClassDisk:
+		v.Topic = report.Disk
+	}
+	if f.Class != sched.ClassClock {
+		q.addUnanswered(&v, during)
+	}
+	return v
+}
+
+// at returns the source line of an event in parentheses, if it has one.
+func at(e *event.Event) string {
+	if e.Line == "" {
+		return ""
+	}
+	return " (" + e.Line + ")"
+}
+
+func firstOf(list []*event.Event) *event.Event {
+	if len(list) == 0 {
+		return nil
+	}
+	return list[0]
+}
+
+func lastOf(list []*event.Event) *event.Event { return firstOf(last(list, 1)) }

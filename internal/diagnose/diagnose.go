@@ -1,0 +1,160 @@
+// Package diagnose finds out why a run failed. It minimizes the run, records its events, and tests
+// by further reruns which faults the failure needs. It knows nothing about any particular program,
+// and calls something required only if the test passed without it.
+package diagnose
+
+import (
+	"errors"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// A Case is a failure to diagnose.
+type Case struct {
+	Runs   trial.Rerunner
+	Failed *trial.Outcome
+	Plan   *sched.Plan   // that Failed followed, or nil
+	Budget time.Duration // of real time; two runs are made even without any
+}
+
+// A Result is a diagnosis with the means to repeat the run that it describes.
+type Result struct {
+	*report.Diagnosis
+	Plan *sched.Plan
+	Size int // see [shrink.Size]
+}
+
+// ErrNotReproduced reports that a rerun differed from the run that failed.
+var ErrNotReproduced = errors.New("the same seed ran differently the second time, so the test or the program depends on " +
+	"something outside the simulation; find it with -dst.check")
+
+// An inquiry is a diagnosis in progress.
+type inquiry struct {
+	Case
+	search   shrink.Search
+	deadline time.Time     // of the current phase
+	patience time.Duration // for one rerun, which may never end without its fault
+
+	failure   event.Failure  // of the minimized run
+	run       *event.Run     // the minimized run
+	past      []*event.Event // its events up to the failure
+	values    []string       // see findValues
+	evidence  []report.Evidence
+	explained []*event.Event // faults that the evidence about a kill stands for
+	passing   *trial.Request // the nearest run that passes, or nil
+}
+
+// Diagnose explains a failure.
+//
+//dst:ignore wallclock the budget is real time, outside of worlds
+func Diagnose(c Case) (*Result, error) {
+	start := time.Now()
+	first := c.Runs.Run(trial.Request{Plan: c.Plan, Decisions: true})
+	if len(first.Failures) == 0 || first.Fingerprint() != c.Failed.Fingerprint() {
+		return nil, ErrNotReproduced
+	}
+	if c.Plan == nil {
+		c.Plan = sched.Whole()
+	}
+	q := &inquiry{Case: c, patience: max(10*time.Since(start), c.Budget/4)}
+	target := first.Summary()
+	q.search = shrink.Search{RunAll: q.runAll, Width: c.Runs.Width, Target: target, Plan: *c.Plan, Made: target.Decisions}
+
+	q.deadline = start.Add(c.Budget * 2 / 3) // the rest is for evidence
+	q.search.Minimize()
+	q.deadline = start.Add(c.Budget)
+	shown, err := q.recordMinimized()
+	if err != nil {
+		return nil, err
+	}
+	if q.scheduleMatters() && q.narrowSchedule() {
+		if shown, err = q.recordMinimized(); err != nil {
+			return nil, err
+		}
+	}
+	q.gather()
+	d := q.conclude()
+	d.Minimized = shown.Fingerprint() != first.Fingerprint()
+	q.deadline = time.Now().Add(min(time.Until(q.deadline), c.Budget/10))
+	d.Inevitable = q.inevitable()
+	return &Result{d, &q.search.Plan, shrink.Size(q.search.Made)}, nil
+}
+
+// hasTime reports whether another rerun may start, and notes if it may not.
+func (q *inquiry) hasTime() bool {
+	ok := time.Now().Before(q.deadline) //dst:ignore wallclock outside of worlds
+	q.search.Expired = q.search.Expired || !ok
+	return ok
+}
+
+func (q *inquiry) runAll(list []trial.Request) []trial.Summary {
+	if !q.hasTime() {
+		return nil
+	}
+	for i := range list {
+		list[i].Timeout = q.patience
+	}
+	return q.Runs.RunAll(list)
+}
+
+// record returns the events of a variant of the minimized run, or nil if time has run out.
+func (q *inquiry) record(req trial.Request) *event.Run {
+	if !q.hasTime() {
+		return nil
+	}
+	req.Events, req.Timeout = true, q.patience
+	return q.Runs.Run(req).Events
+}
+
+// recordMinimized makes the run under the search's plan the subject of all evidence.
+func (q *inquiry) recordMinimized() (*trial.Outcome, error) {
+	o := q.Runs.Run(trial.Request{Plan: &q.search.Plan, Events: true})
+	summary := o.Summary()
+	if !q.search.Fails(summary) {
+		return nil, ErrNotReproduced
+	}
+	q.search.Made, q.failure, q.run = summary.Decisions, o.Failures[0], o.Events
+	for i, e := range q.run.Events {
+		if e.Kind == event.Check {
+			q.past = q.run.Events[:i+1]
+			break
+		}
+	}
+	q.values = q.findValues()
+	return o, nil
+}
+
+// prove runs the first of some variants of the minimized run, and returns whether that shows what
+// it leaves out to be required. The others are likely to be requested next.
+func (q *inquiry) prove(variants ...trial.Request) report.Proof {
+	if !q.search.Run(variants[0], variants[1:]...).Passed {
+		return report.Observed
+	}
+	if q.passing == nil {
+		q.passing = &variants[0]
+	}
+	return report.Required
+}
+
+// changed returns the request for the minimized run with a change to its injections.
+func (q *inquiry) changed(c trial.Change) trial.Request {
+	return trial.Request{Plan: &q.search.Plan, Change: c}
+}
+
+// filter returns the events for which keep is true.
+func filter(events []*event.Event, keep func(*event.Event) bool) (list []*event.Event) {
+	for _, e := range events {
+		if keep(e) {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// last returns the last n elements of a list, or all if there are fewer.
+func last[T any](list []T, n int) []T { return list[max(0, len(list)-n):] }

@@ -1,0 +1,157 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/sched"
+)
+
+// diskFault describes a random decision about a file operation.
+func diskFault(c sched.Choice, e *event.Event) report.Evidence {
+	v := report.Evidence{Topic: report.Disk, Events: []*event.Event{e}}
+	switch {
+	case e.Kind == event.Damage:
+		v.Clause = fmt.Sprintf("%s's disk corrupted %s", e.Host, e.Files())
+	case c == sched.ChooseTime:
+		v.Topic, v.Clause = report.Timing, fmt.Sprintf("%s was delayed while %s", e.Host, doing(e))
+	case e.Error != "":
+		v.Clause = fmt.Sprintf("%s got %q while %s", e.Host, e.Error, doing(e))
+	case e.Fate == event.Lied:
+		v.Clause = fmt.Sprintf("%s's disk ignored an fsync of %s%s", e.Host, e.Files(), at(e))
+	default:
+		v.Clause = fmt.Sprintf("%s had a disk fault while %s", e.Host, doing(e))
+	}
+	return v
+}
+
+// explainDiskErrors adds the first error of a full or failing disk, if no decision accounts for one.
+func (q *inquiry) explainDiskErrors() {
+	list := filter(q.past, func(e *event.Event) bool { return e.Injected || e.Kind == event.Damage || e.Fate == event.Lied })
+	if len(list) > 0 && !slices.ContainsFunc(list, q.covered) {
+		v := diskFault(sched.ChooseIO, list[0])
+		v.Proof = report.Observed
+		q.add(v)
+	}
+}
+
+// A loss is a change that a power loss made to a disk, and that the program then came across.
+type loss struct {
+	change *event.Event // Loss or Name
+	origin *event.Event // the operation that was undone, or nil
+	reader *event.Event
+	score  []int // lower is more relevant
+}
+
+// explainLostData adds what power losses took from the files that were read afterwards.
+func (q *inquiry) explainLostData(needs []need) {
+	const most = 1000 // changes to look at, since each takes a pass over the events
+	var list []loss
+	for _, e := range last(filter(q.past, func(e *event.Event) bool { return e.Kind == event.Loss || e.Kind == event.Name }), most) {
+		i := slices.Index(q.past, e)
+		reader, directness := findReader(e, q.past[i+1:])
+		if reader == nil {
+			continue
+		}
+		required := slices.ContainsFunc(needs, func(n need) bool {
+			other := func(d sched.Decision) bool { return d.At != sched.Epoch+int64(e.At) }
+			return n.choice == sched.ChoosePower && n.proof == report.Required && !slices.ContainsFunc(n.decisions, other)
+		})
+		named := strings.Contains(q.failure.Message, path.Base(e.File))
+		list = append(list, loss{e, findOrigin(e, q.past[:i]), reader, []int{unless(required), unless(named), directness, -int(e.At)}})
+	}
+	if len(list) == 0 {
+		return
+	}
+	slices.SortStableFunc(list, func(a, b loss) int { return slices.Compare(a.score, b.score) })
+	first := list[0]
+	list = slices.DeleteFunc(list, func(l loss) bool { return l.change.At != first.change.At || l.change.Host != first.change.Host })
+	v := report.Evidence{Topic: report.LostData, Proof: report.Observed, Clause: first.change.Host + " lost power and " + first.String()}
+	if first.score[0] == 0 {
+		v.Proof = report.Required
+	}
+	if len(list) > 1 { // the rerun restored them all
+		v.Clause += fmt.Sprintf(", with %s to files that were read later", text.Count(len(list)-1, "more change"))
+	}
+	for i, l := range list[:min(len(list), 3)] {
+		if v.Events = append(v.Events, l.change, l.origin, l.reader); i > 0 {
+			v.Details = append(v.Details, "also "+l.String())
+		} else {
+			v.Details = append(v.Details, "seen after the restart when "+doing(l.reader))
+		}
+	}
+	q.add(v)
+}
+
+func (l loss) String() string {
+	e := l.change
+	what := e.Files() + " " + e.Outcome()
+	switch {
+	case e.Kind == event.Name && l.origin != nil:
+		return fmt.Sprintf("%s: its directory had not been synced after %s", what, doing(l.origin))
+	case e.Kind == event.Name:
+		return what
+	case e.Kept == 0:
+		what = e.Files() + " was left empty"
+	case e.Size == 0:
+		what = e.Files() + " regained old content"
+	default:
+		what = fmt.Sprintf("%s lost %s", e.Files(), text.Count(e.Size, "byte"))
+	}
+	if l.origin != nil {
+		what += ": it had not been synced after " + doing(l.origin)
+	}
+	return what
+}
+
+// findOrigin returns the last operation before a power loss that the change undid, if no
+// successful sync followed it.
+func findOrigin(change *event.Event, before []*event.Event) *event.Event {
+	for _, e := range slices.Backward(before) {
+		switch {
+		case e.Host != change.Host || e.Fate == event.Failed || !e.Mutates():
+		case e.Kind == event.Sync:
+			if e.Fate == event.Done && (change.Kind == event.Loss && e.Inode == change.Inode || change.Kind == event.Name && e.File == path.Dir(change.File)) {
+				return nil
+			}
+		case change.Kind == event.Loss:
+			if e.Inode == change.Inode && (e.Op == event.Truncate || e.Kind == event.Write && e.Fate != event.Kept) {
+				return e
+			}
+		case e.Kind == event.File && e.Op != event.Truncate && (e.File == change.File || e.NewFile == change.File):
+			return e
+		}
+	}
+	return nil
+}
+
+// findReader returns the operation that most directly observed a change before the file was
+// replaced: a read or lookup (0), an open for reading (1), or a listing of its directory (2).
+func findReader(change *event.Event, after []*event.Event) (reader *event.Event, directness int) {
+	var found [3]*event.Event
+	for _, e := range after {
+		if e.Kind != event.File || e.Host != change.Host {
+			continue
+		}
+		same := e.File == change.File || change.Kind == event.Loss && e.Inode == change.Inode || strings.HasPrefix(e.File, change.File+"/")
+		if e.Fate == event.Done && (e.NewFile == change.File || e.File == change.File && (e.Op == event.Remove || e.Op == event.Truncate && e.Size == 0)) {
+			break
+		}
+		switch {
+		case same && (e.Op == event.Read || change.Kind == event.Name && (e.Fate == event.Failed || e.Op == event.List)):
+			return e, 0
+		case same && !e.WriteOnly && (e.Op == event.Open || e.Op == event.Create || e.Op == event.Stat):
+			found[1] = cmp.Or(found[1], e)
+		case change.Kind == event.Name && e.Op == event.List && e.File == path.Dir(change.File):
+			found[2] = cmp.Or(found[2], e)
+		}
+	}
+	reader = cmp.Or(found[:]...)
+	return reader, slices.Index(found[:], reader)
+}

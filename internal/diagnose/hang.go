@@ -1,0 +1,119 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// longWait is how long a goroutine must have been blocked to be reported for a failed check.
+const longWait = 500 * time.Millisecond
+
+// explainHang adds the goroutines that were blocked when the run failed: those in a deadlock if
+// there is one, and otherwise those that look stuck rather than idle.
+func (q *inquiry) explainHang() {
+	waits := filter(q.past, func(e *event.Event) bool { return e.Kind == event.Wait })
+	slices.SortStableFunc(waits, func(a, b *event.Event) int { return cmp.Compare(b.Blocked.Suspicion(), a.Blocked.Suspicion()) })
+	byNumber := map[uint32]*event.Event{}
+	for _, e := range waits {
+		byNumber[e.Go] = e
+	}
+	hung := q.failure.Kind == event.Hang
+	var stuck []*event.Event
+	for _, e := range waits {
+		chain, deadlock := lockChain(e, byNumber)
+		if deadlock {
+			q.addBlocked(report.Deadlock, chain)
+			return
+		}
+		// A receive loop in the user's code is probably idle too. It is shown for want of anything else.
+		threshold := 3
+		if hung || len(q.evidence) == 0 && q.failure.Kind != event.Panic {
+			threshold = 2
+		}
+		joins := e.Left > 0 && event.Innermost(e.Blocked.Stack).InMainModule() // the test, waiting for its workers
+		if e.Blocked.Suspicion() < threshold || !hung && (joins || e.At-e.Blocked.Since < longWait) {
+			continue
+		}
+		for _, e := range chain {
+			if !slices.ContainsFunc(stuck, func(o *event.Event) bool { return o.Line == e.Line }) {
+				stuck = append(stuck, e)
+			}
+		}
+	}
+	if len(stuck) > 0 {
+		q.addBlocked(report.Blocked, stuck[:min(len(stuck), 4)])
+	}
+}
+
+func (q *inquiry) addBlocked(topic report.Topic, list []*event.Event) {
+	v := report.Evidence{Topic: topic, Proof: report.Observed, Clause: blocked(list[0], "blocked"), Events: list}
+	if topic == report.Deadlock {
+		v.Clause = blocked(list[0], "deadlocked")
+	}
+	for _, e := range list[1:] {
+		v.Details = append(v.Details, blocked(e, "blocked"))
+	}
+	q.add(v)
+}
+
+// lockChain follows a goroutine to the holder of the lock that it needs, and so on. It reports a
+// deadlock if the chain closes, or ends at a holder that no longer exists.
+func lockChain(e *event.Event, waits map[uint32]*event.Event) (chain []*event.Event, deadlock bool) {
+	for ; e != nil; e = waits[e.For[0].Go] {
+		if i := slices.Index(chain, e); i >= 0 {
+			return chain[i:], true
+		}
+		if chain = append(chain, e); !e.Blocked.Locking() || len(e.For) == 0 {
+			break
+		}
+		if e.For[0].Ended {
+			return last(chain, 1), true
+		}
+	}
+	return chain, false
+}
+
+// blocked says where a goroutine is blocked, on what, and who could wake it.
+func blocked(e *event.Event, state string) string {
+	g, b := e.Blocked, new(strings.Builder)
+	fmt.Fprintf(b, "goroutine %d of %s is %s on %s", e.Go, cmp.Or(e.Host, "the test"), state, g.Reason)
+	if len(g.Stack) > 0 {
+		fmt.Fprintf(b, " in %s (%s", g.Stack[0].Func(), g.Stack[0])
+		if i := slices.IndexFunc(g.Stack, event.Frame.InMainModule); i > 0 {
+			fmt.Fprintf(b, ", from %s at %s", g.Stack[i-1].Func(), g.Stack[i])
+		}
+		b.WriteString(")")
+	}
+	if d := e.At - g.Since; d >= longWait {
+		b.WriteString(" for " + text.Span(d))
+	}
+	switch {
+	case g.Locking() && len(e.For) > 0:
+		u := e.For[0]
+		holder := fmt.Sprintf("goroutine %d of %s", u.Go, cmp.Or(u.Host, "the test"))
+		if u.Go == e.Go {
+			holder = "the same goroutine"
+		}
+		fmt.Fprintf(b, "; %s acquired the lock", holder)
+		if u.Line != "" {
+			b.WriteString(" at " + u.Line)
+		}
+		if u.Killed {
+			b.WriteString(" and was killed with its process")
+		} else if u.Ended {
+			b.WriteString(" and exited")
+		}
+	case e.Left > 0:
+		fmt.Fprintf(b, "; the counter is %d", e.Left)
+	case len(e.For) > 0 && strings.HasPrefix(g.Reason, "chan") && !slices.ContainsFunc(e.For, func(u event.User) bool { return !u.Ended }):
+		b.WriteString("; the other goroutines that used the channel have exited")
+	}
+	return b.String()
+}

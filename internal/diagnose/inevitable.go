@@ -1,0 +1,44 @@
+package diagnose
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/trial"
+)
+
+// continuations is how many random futures must fail for a failure to count as inevitable.
+const continuations = 20
+
+// inevitable bisects for the time from which the original run fails however it continues. It
+// returns "" if time runs out.
+func (q *inquiry) inevitable() string {
+	doomed := func(from time.Duration) bool {
+		var list []trial.Request
+		for n := range uint64(continuations) {
+			list = append(list, trial.Request{Plan: q.Plan, From: from, Future: n + 1})
+		}
+		for i := range list {
+			if !q.search.Fails(q.search.Run(list[i], list[i+1:]...)) {
+				return false
+			}
+		}
+		return true
+	}
+	lo, hi := time.Duration(0), q.Failed.Failures[0].At
+	if doomed(0) {
+		hi = 0
+	}
+	for hi-lo > max(hi/100, time.Millisecond) {
+		if middle := (lo + hi) / 2; doomed(middle) {
+			hi = middle
+		} else {
+			lo = middle
+		}
+	}
+	if !doomed(hi) || q.search.Expired {
+		return ""
+	}
+	return fmt.Sprintf("In the original run, failure was inevitable by %s (%d of %[2]d random continuations fail).", text.Span(hi), continuations)
+}

@@ -1,0 +1,144 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/sched"
+)
+
+// name returns a noun phrase for a message or packet.
+func name(e *event.Event) string {
+	switch {
+	case e.Request != nil && e.Request.Text != "":
+		return "the response to " + name(e.Request)
+	case e.Text != "":
+		return `"` + text.Shorten(e.Text, 60) + `"`
+	case e.Kind == event.Message:
+		return fmt.Sprintf("a %d-byte message", e.Size)
+	case e.Size == 0 && e.Flags != "":
+		return "a TCP " + e.Flags
+	}
+	return fmt.Sprintf("a %d-byte %s packet", e.Size, strings.ToUpper(e.Proto))
+}
+
+// message returns the first message in a packet, or else the packet.
+func message(packet *event.Event) *event.Event { return cmp.Or(firstOf(packet.Carries), packet) }
+
+// mishap says what the network did to a packet, in terms of the message in it.
+func mishap(packet *event.Event) string {
+	m := message(packet)
+	subject := fmt.Sprintf("%s from %s to %s%s", name(m), m.Host, cmp.Or(m.To, m.Dst), at(m))
+	switch {
+	case packet.Dropped() && m.Fate == event.Delivered:
+		return fmt.Sprintf("a segment of %s was dropped, and the message took %s to arrive", subject, text.Span(m.End-m.At))
+	case packet.Fate != event.Delivered:
+		return subject + " was " + packet.Outcome()
+	case packet.Impaired == event.Duplicated || packet.Impaired == event.Corrupted:
+		return subject + " was " + string(packet.Impaired)
+	}
+	return fmt.Sprintf("%s took %s to arrive", subject, text.Span(packet.End-packet.At))
+}
+
+// packet describes a random decision about one packet.
+func (q *inquiry) packet(c sched.Choice, p *event.Event) report.Evidence {
+	v := report.Evidence{Topic: report.Network, Clause: mishap(p), Events: []*event.Event{message(p)}}
+	overtakers := filter(q.past, func(e *event.Event) bool {
+		return e.IsMessage() && e.To == p.To && e.Fate == event.Delivered && e.At > p.At && e.End < p.End
+	})
+	if p.Fate == event.Delivered && len(overtakers) > 0 {
+		o := cmp.Or(lastOf(filter(overtakers, q.hasValue)), overtakers[0])
+		v.Clause += fmt.Sprintf(" and was overtaken by %s from %s", name(o), o.Host)
+		v.Events = append(v.Events, o)
+	} else if shrink.Timing(c) {
+		v.Topic = report.Timing
+	}
+	q.addExchange(&v, message(p))
+	return v
+}
+
+// addTraffic adds the most distinctive of the packets that a fault affected: those with a value
+// from the failure message, then those whose message never arrived, then rare ones before periodic.
+func (q *inquiry) addTraffic(v *report.Evidence, packets []*event.Event) {
+	shape := func(e *event.Event) string {
+		return cmp.Or(event.Shape(cmp.Or(e.Request, e).Text), e.Label())
+	}
+	frequency, score := map[string]int{}, map[*event.Event][]int{}
+	for _, e := range filter(q.past, (*event.Event).IsMessage) {
+		frequency[shape(e)]++
+	}
+	for _, p := range packets {
+		m := message(p)
+		score[p] = []int{unless(m.IsMessage()), unless(q.hasValue(m) || q.hasValue(cmp.Or(m.Request, m))), unless(m.Dropped()), frequency[shape(m)]}
+	}
+	slices.SortStableFunc(packets, func(a, b *event.Event) int { return slices.Compare(score[a], score[b]) })
+	var shown []string
+	for _, p := range packets {
+		m := message(p)
+		if len(shown) == 2 || len(shown) > 0 && !m.IsMessage() {
+			break
+		}
+		if slices.Contains(shown, shape(m)) {
+			continue
+		}
+		line := mishap(p)
+		if len(shown) == 0 && len(packets) > 1 {
+			line += fmt.Sprintf("; %d packets were affected in all", len(packets))
+		}
+		shown, v.Details, v.Events = append(shown, shape(m)), append(v.Details, line), append(v.Events, m)
+		q.addExchange(v, m)
+	}
+}
+
+// unless returns a sort key that puts true first.
+func unless(b bool) int {
+	if b {
+		return 0
+	}
+	return 1
+}
+
+// addUnanswered adds a request among some events that arrived, but whose response did not.
+func (q *inquiry) addUnanswered(v *report.Evidence, events []*event.Event) {
+	answered := map[*event.Event]bool{}
+	for _, e := range q.run.Events {
+		answered[e.Request] = answered[e.Request] || e.Fate == event.Delivered
+	}
+	open := filter(events, func(e *event.Event) bool { return e.IsRequest && e.Fate == event.Delivered && !answered[e] })
+	if m := cmp.Or(firstOf(filter(open, q.hasValue)), lastOf(open)); m != nil && !slices.Contains(v.Events, m) {
+		q.addExchange(v, m)
+	}
+}
+
+// addExchange adds the course of the exchange that a message belongs to, if it did not complete:
+// "POST /charge → response lost → POST /charge".
+func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
+	request := cmp.Or(m.Request, m)
+	response := lastOf(filter(q.run.Events, func(e *event.Event) bool { return e.Request == request }))
+	steps := []string{text.Shorten(request.Label(), 60)}
+	switch {
+	case !request.IsRequest || request.Fate != event.Delivered || q.run.Truncated:
+		return
+	case response == nil:
+		steps = append(steps, "no response")
+	case response.Fate != event.Delivered:
+		steps = append(steps, "response lost")
+	default:
+		return
+	}
+	again := firstOf(filter(q.past, func(e *event.Event) bool {
+		return e.IsRequest && e.At > request.At && e.Host == request.Host && e.Text == request.Text && e.Body == request.Body
+	}))
+	if again != nil {
+		steps = append(steps, steps[0])
+	}
+	if line := request.Who() + ": " + strings.Join(steps, " → "); !slices.Contains(v.Details, line) {
+		v.Details, v.Events = append(v.Details, line), append(v.Events, request, response, again)
+	}
+}

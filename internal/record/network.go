@@ -1,0 +1,103 @@
+package record
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/protocol"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
+)
+
+func (r *Recorder) packet(p simnet.PacketEvent) {
+	r.tap.Packet(p)
+	e, now := r.packets[p.Number], r.world.Elapsed()
+	if e == nil {
+		e = r.Add(event.Event{
+			Kind: event.Packet, Host: p.From, To: p.To, Proto: p.Proto, Flags: p.Flags,
+			Src: p.Src.String(), Dst: p.Dst.String(), Nth: p.Nth, Size: p.Size, Text: p.Text,
+		})
+		if p.Proto == "udp" {
+			e.Text = protocol.Datagram(p)
+		} else if e.Text == "" {
+			e.Text = protocol.Printable(p.Payload)
+		}
+		// Timers and arriving packets send on the stack of whichever goroutine happens to run them.
+		if h := sched.CurrentProcess(); h != nil && h.Machine().Name() == p.From && !r.world.Firing() {
+			e.Line = r.Line()
+		} else {
+			e.Go = 0
+		}
+		if !r.Run.Truncated {
+			r.packets[p.Number] = e
+		}
+	}
+	fate := event.Fate(p.Verb.String())
+	switch p.Verb {
+	case simnet.Sent:
+		r.sent = e
+	case simnet.Duplicated, simnet.RuleDuplicated:
+		e.Impaired = event.Duplicated
+	case simnet.Mangled, simnet.RuleCorrupted:
+		e.Impaired = event.Corrupted
+	case simnet.RuleDelayed:
+		e.Impaired = event.Delayed
+	case simnet.HeldBack:
+		e.Fate, e.Impaired = event.Held, event.Delayed
+	case simnet.Local:
+		fate = event.Delivered
+		fallthrough
+	default:
+		if e.Fate == event.Delivered && (fate == event.Delivered || e.End < now) {
+			duplicate := r.Add(*e)
+			duplicate.At, duplicate.Go, duplicate.Copy = e.At, e.Go, true
+			e = duplicate
+		}
+		e.Fate, e.End = fate, now
+	}
+}
+
+func (r *Recorder) cut(from, to string, closed bool) {
+	link := [2]string{from, to}
+	if closed {
+		r.cuts[link] = r.Add(event.Event{Kind: event.Cut, Host: from, To: to})
+	} else if e := r.cuts[link]; e != nil {
+		e.End = r.world.Elapsed()
+		delete(r.cuts, link)
+	}
+}
+
+// Finish adds the messages that TCP connections carried. It is called after the run.
+func (r *Recorder) Finish() {
+	list := r.tap.Messages()
+	events := make([]*event.Event, len(list))
+	for i, m := range list {
+		e := &event.Event{
+			Kind: event.Message, At: time.Duration(m.Sent - sched.Epoch), Host: m.From, To: m.To, Proto: string(m.Protocol),
+			Src: m.Src.String(), Dst: m.Dst.String(), Text: m.Text, Body: m.Body, Size: m.Size, Fate: event.Lost,
+		}
+		for _, number := range m.Packets {
+			if p := r.packets[number]; p != nil {
+				if p.Carries = append(p.Carries, e); p.At == e.At {
+					e.Line, e.Go = p.Line, p.Go
+				}
+				if p.Fate == "" || p.Fate == event.Held {
+					e.Fate = ""
+				}
+			}
+		}
+		if m.Arrived != 0 {
+			e.Fate, e.End = event.Delivered, time.Duration(m.Arrived-sched.Epoch)
+		}
+		if m.Request >= 0 {
+			e.Request = events[m.Request]
+			e.Request.IsRequest = true
+		}
+		events[i] = e
+	}
+	r.Run.Events = append(events, r.Run.Events...)
+	slices.SortStableFunc(r.Run.Events, func(a, b *event.Event) int { return cmp.Compare(a.At, b.At) })
+	r.Run.Head.End = r.world.Elapsed()
+}

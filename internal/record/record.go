@@ -1,0 +1,101 @@
+// Package record turns what the scheduler, the network and the disks report into the events of a
+// run. Recording does not change the run.
+package record
+
+import (
+	"runtime"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/protocol"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
+)
+
+// A Recorder collects the events of one run. While the world runs, its methods are called in kernel
+// context.
+type Recorder struct {
+	Run *event.Run
+
+	world *sched.World
+	lines map[[depth]uintptr]string // by stack
+
+	tap     *protocol.Tap
+	packets map[uint64]*event.Event // by number
+	sent    *event.Event            // the packet that decisions of the network are now about
+	cuts    map[[2]string]*event.Event
+
+	faults  map[int]*event.Event        // of Chaos, by number
+	latest  sched.Decision              // the last one
+	pending map[uint32][]sched.Decision // about the file operation that a goroutine is in
+}
+
+const depth = 40 // of the stacks in which a source line is looked for
+
+// New starts recording a world that has yet to run.
+func New(w *sched.World, n *simnet.Network) *Recorder {
+	r := &Recorder{
+		Run: event.NewRun(), world: w, lines: map[[depth]uintptr]string{},
+		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
+		faults: map[int]*event.Event{}, pending: map[uint32][]sched.Decision{},
+	}
+	r.Run.Effects = map[sched.Decision]*event.Event{}
+	w.NoteUses()
+	n.Observe, n.Severed = r.packet, r.cut
+	return r
+}
+
+// Add records an event of the calling goroutine at the current time. If the run has too many, it
+// keeps only those that faults and failures consist of.
+func (r *Recorder) Add(e event.Event) *event.Event {
+	e.At, e.Go = r.world.Elapsed(), sched.CurrentGoroutine()
+	switch e.Kind {
+	case event.Packet, event.Write, event.Sync, event.File, event.Log:
+		if len(r.Run.Events) >= event.MaxEvents {
+			r.Run.Truncated = true
+			return &e
+		}
+	}
+	r.Run.Events = append(r.Run.Events, &e)
+	return &e
+}
+
+// Line returns the innermost line of the program on the caller's stack.
+func (r *Recorder) Line() string {
+	var pcs [depth]uintptr
+	n := runtime.Callers(2, pcs[:])
+	line, known := r.lines[pcs]
+	if !known {
+		line = event.Innermost(event.ProgramStack(pcs[:n])).String()
+		r.lines[pcs] = line
+	}
+	return line
+}
+
+// Decided links a random decision to the event that it is about.
+func (r *Recorder) Decided(d sched.Decision) {
+	switch r.latest = d; {
+	case sched.ChooseLatency <= d.Choice && d.Choice <= sched.ChooseRule:
+		r.Run.Effects[d] = r.sent
+	case d.Choice == sched.ChooseIO || d.Choice == sched.ChooseTime:
+		g := sched.CurrentGoroutine()
+		r.pending[g] = append(r.pending[g], d)
+	}
+}
+
+// FaultBegan records the fault of Chaos that was just decided.
+func (r *Recorder) FaultBegan(number int, e event.Event) {
+	r.faults[number] = r.Add(e)
+	r.Run.Effects[r.latest] = r.faults[number]
+}
+
+// Fault returns the event of a fault that has begun.
+func (r *Recorder) Fault(number int) *event.Event { return r.faults[number] }
+
+// Blocked records a goroutine that is blocked when the run fails.
+func (r *Recorder) Blocked(w *sched.Wait, g *event.Goroutine) {
+	e := r.Add(event.Event{Kind: event.Wait, Host: w.Process, Text: w.State, Left: w.Left, Line: event.Innermost(g.Stack).String(), Blocked: g})
+	e.Go = w.Number
+	for _, u := range w.For {
+		e.For = append(e.For, event.User{Host: u.Process, Go: u.Number, Line: event.FrameOf(u.Locked).String(), Ended: u.Ended, Killed: u.Killed})
+	}
+}

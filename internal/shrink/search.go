@@ -1,0 +1,109 @@
+package shrink
+
+import (
+	"hash/maphash"
+	"slices"
+
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// A Search reruns a failing seed. It runs each request once, and uses spare cores for the requests
+// that may come next, so a search that finishes has the same result on any number of cores.
+type Search struct {
+	RunAll func([]trial.Request) []trial.Summary // returns nil if time has run out
+	Width  func() int                            // how many requests RunAll takes
+	Target trial.Summary                         // of the run that failed
+
+	Plan    sched.Plan       // the smallest so far that fails like Target
+	Made    []sched.Decision // under Plan, up to the failure
+	Runs    int              // that were looked at
+	Expired bool             // some request was not run for lack of time
+
+	redraws uint64
+	results map[uint64]*result
+}
+
+type result struct {
+	trial.Summary
+	used bool
+}
+
+// Fails reports whether a run failed like the target.
+func (s *Search) Fails(r trial.Summary) bool {
+	return r.Key == s.Target.Key && r.Expected == s.Target.Expected
+}
+
+// Run returns the summary of a request, which must have a plan. If it has to be run, requests from
+// next run beside it. The summary is zero if time has run out.
+func (s *Search) Run(req trial.Request, next ...trial.Request) trial.Summary {
+	key := hash(req)
+	if s.results[key] == nil {
+		batch, keys := []trial.Request{req}, []uint64{key}
+		for i := 0; i < len(next) && len(batch) < s.Width(); i++ {
+			if h := hash(next[i]); s.results[h] == nil && !slices.Contains(keys, h) {
+				batch, keys = append(batch, next[i]), append(keys, h)
+			}
+		}
+		if s.results == nil {
+			s.results = map[uint64]*result{}
+		}
+		for i, r := range s.RunAll(batch) {
+			s.results[keys[i]] = &result{Summary: r}
+		}
+	}
+	r := s.results[key]
+	if r == nil {
+		s.Expired = true
+		return trial.Summary{}
+	}
+	if !r.used {
+		r.used = true
+		s.Runs++
+	}
+	return r.Summary
+}
+
+// try adopts p if its run fails like the target. Next holds the plans that may be tried after it.
+func (s *Search) try(p sched.Plan, next ...sched.Plan) bool {
+	var list []trial.Request
+	for n := range s.redraws + 1 {
+		redrawn := p
+		redrawn.Salt += n
+		list = append(list, trial.Request{Plan: &redrawn})
+	}
+	own := len(list)
+	for i := range next {
+		list = append(list, trial.Request{Plan: &next[i]})
+	}
+	for i, req := range list[:own] {
+		if r := s.Run(req, list[i+1:]...); s.Fails(r) && (i == 0 || Size(r.Decisions) < Size(s.Made)) {
+			s.Plan, s.Made = *req.Plan, r.Decisions
+			return true
+		}
+	}
+	return false
+}
+
+var seed = maphash.MakeSeed() //dst:ignore globalrand hashes are only compared
+
+// hash is equal for requests that produce the same run.
+func hash(req trial.Request) uint64 {
+	p := req.Plan
+	h := maphash.Comparable(seed, p.Kinds) + maphash.Comparable(seed, req.Change) +
+		maphash.Comparable(seed, [...]uint64{p.Salt, req.Future, uint64(req.From)})
+	for _, list := range [][]sched.Decision{p.Keep, p.Drop} {
+		h *= 31
+		for _, d := range list {
+			d.At, d.About = 0, "" // a run may reach it at another time
+			if !p.ByMark {
+				d.Mark, d.Again = 0, 0
+			}
+			h += maphash.Comparable(seed, d)
+		}
+	}
+	for _, c := range p.Calm {
+		h = h*31 + maphash.Comparable(seed, c)
+	}
+	return h
+}
