@@ -308,6 +308,9 @@ func (n *Network) event(what Verb, from, to *Stack, p *Datagram) PacketEvent {
 // entries, term 2" says more than the bytes. F gets the payload of a packet (for TCP, a segment's
 // part of the stream), and returns "" if it has no name for it. It is called only in runs that
 // are recorded, in kernel context, and must neither lock nor wait.
+//
+// HTTP, gRPC, DNS, Redis and PostgreSQL messages have names without Describe. A name from f replaces
+// that of the message in which the segment starts.
 func (n *Network) Describe(port uint16, f func(payload []byte) string) {
 	sched.Enter()
 	defer sched.Leave()

@@ -107,11 +107,7 @@ func takeHTTP(s *stream, h httpHeader, request *unit) *unit {
 		for n > 0 && s.pos < s.size() {
 			piece := min(n, s.writeAt(s.pos).end-s.pos)
 			payload := prefix(s.rest(), piece)
-			if s.follows(u) {
-				s.extend(u, piece)
-			} else {
-				u = s.take(piece, HTTP, h.text+continued, request)
-			}
+			u = s.join(u, piece, HTTP, h.text+continued, request)
 			if content && !h.encoded && u.body == "" {
 				u.body = Printable(payload)
 			}

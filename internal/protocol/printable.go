@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -24,7 +25,7 @@ func Printable(b []byte) string {
 	if !isText(s) {
 		s = strings.Join(embeddedStrings(b), " ")
 	}
-	return oneLine(redact(oneLine(squeeze(s))))
+	return oneLine(redact(cutAfter(secretWord, oneLine(squeeze(s)))))
 }
 
 // isText reports whether s is printable UTF-8. A long text may end in the middle of a character.
@@ -40,6 +41,8 @@ func isText(s string) bool {
 	}
 	return true
 }
+
+var threeLetters = regexp.MustCompile(`[A-Za-z]{3}`)
 
 // embeddedStrings returns the runs of ASCII in binary data that are unlikely to be accidental.
 func embeddedStrings(b []byte) []string {
@@ -62,13 +65,11 @@ func embeddedStrings(b []byte) []string {
 		case len(run) > 0 && int(run[0]) == len(run)-1: // the length itself is printable
 			run = run[1:]
 		case counted && noisy:
-			run, least = run[:n], 5
-		case counted && high == 0 && n == len(run):
-			least = 1
+			run, least = run[:n], min(5+len(b)/128, 12)
 		case counted:
-			run, least = run[:n], 2
-		case noisy:
-			least = 12
+			run, least = run[:n], 1
+		case noisy || !threeLetters.Match(run):
+			least = 14
 		case high == 0:
 			least = 4
 		}
@@ -90,8 +91,14 @@ func lengthBefore(b []byte, start, size int) (n int, ok bool) {
 	if n&0xe0 == 0xa0 { // a MessagePack string
 		n &= 0x1f
 	}
-	// A 1 after a zero is more often the high byte of a number.
-	if n == 1 && (start == 1 || b[start-2] == 0) {
+	// Small numbers look like lengths. In a protocol buffer, the low bits of the tag before them
+	// tell an integer from a string.
+	const integerTag, stringTag = 0, 2
+	var tag byte
+	if start > 1 {
+		tag = b[start-2]
+	}
+	if n == 1 && tag&7 != stringTag || n < 4 && tag != 0 && tag&7 == integerTag {
 		return 0, false
 	}
 	return n, n > 0 && (n == size || n == size-1)
@@ -115,7 +122,7 @@ func wordLike(run []byte) bool {
 		}
 		previous = r
 	}
-	return len(run) >= certain || 5*alphanumeric >= 2*len(run) && 7*odd <= len(run)
+	return len(run) >= certain || 5*alphanumeric >= 2*len(run) && 5*odd <= len(run)
 }
 
 // squeeze abbreviates long repetitions of one ASCII character, such as padding.
@@ -139,17 +146,23 @@ func squeeze(s string) string {
 }
 
 var (
-	secretLabel = regexp.MustCompile(`(?i:(?:password|passwd|\bpass|secret|authorization|cookie|(?:auth|access)_token|api[_-]?key)"?\s*[:=]\s*|password\s+(?:e?'|\$\w*\$))|\b(?:AUTH|PASS)\s+`)
+	secretLabel = regexp.MustCompile(`(?i:(?:password|passwd|\bpass|secret|authorization|cookie|(?:auth|access)_token|api[_-]?key)"?\s*[:=]\s*|password\s+(?:e?'|\$\w*\$))`)
+	// In an unknown format, a bare word may be a label too.
+	secretWord  = regexp.MustCompile(`\b(?:(?i:auth|password|authorization)|PASS) `)
 	urlPassword = regexp.MustCompile(`(://[^/:@\s]*:)[^/@\s]+@`)
 )
 
 // redact hides passwords in URLs, and cuts s after a label that announces a credential. Where a
 // credential ends depends on the format, which is unknown.
 func redact(s string) string {
-	if at := secretLabel.FindStringIndex(s); at != nil {
-		s = s[:at[1]] + hidden
+	return urlPassword.ReplaceAllString(cutAfter(secretLabel, s), "${1}"+hidden+"@")
+}
+
+func cutAfter(label *regexp.Regexp, s string) string {
+	if at := label.FindStringIndex(s); at != nil {
+		return s[:at[1]] + hidden
 	}
-	return urlPassword.ReplaceAllString(s, "${1}"+hidden+"@")
+	return s
 }
 
 // oneLine collapses white space, escapes control characters and cuts s to about maxText bytes.
@@ -159,4 +172,19 @@ func oneLine(s string) string {
 		return strings.Clone(s) // s may point into a large payload
 	}
 	return strings.ToValidUTF8(s[:maxText], "") + "…"
+}
+
+// quote formats one value in a list of arguments or columns.
+func quote(b []byte) string {
+	s := string(prefix(b, 2*maxText))
+	if !isText(s) {
+		return "(" + strconv.Itoa(len(b)) + "-byte value)"
+	}
+	if len(s) < len(b) {
+		s = strings.TrimSuffix(squeeze(s), "…") + "…"
+	}
+	if s == "" || strings.ContainsFunc(s, unicode.IsSpace) {
+		return strconv.Quote(redact(s))
+	}
+	return redact(s)
 }

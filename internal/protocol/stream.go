@@ -97,6 +97,15 @@ func (s *stream) extend(u *unit, n int) {
 	u.parts[len(u.parts)-1].end = s.pos
 }
 
+// join consumes n bytes as a part of u if they follow it, and otherwise as a new unit.
+func (s *stream) join(u *unit, n int, protocol Name, text string, request *unit) *unit {
+	if !s.follows(u) {
+		return s.take(n, protocol, text, request)
+	}
+	s.extend(u, n)
+	return u
+}
+
 // takeWrites consumes the rest of the stream as one unit for each write. If show is set, the units
 // are named by their readable bytes.
 func (s *stream) takeWrites(show bool) {
@@ -118,12 +127,13 @@ func prefix(b []byte, n int) []byte { return b[:min(n, len(b))] }
 // A conversation is the two directions of a connection.
 type conversation struct {
 	client, server *stream
+	plaintexts     map[recordID]plaintext
 }
 
 // decode consumes the rest of both streams. Each decoder reports whether it recognized its
 // protocol, and consumes nothing otherwise.
 func (c conversation) decode() {
-	known := c.http1() || c.dns()
+	known := c.tls() || c.http2() || c.postgres() || c.redis() || c.http1() || c.dns()
 	// What a decoder left over may be any part of a message, including a password.
 	c.client.takeWrites(!known)
 	c.server.takeWrites(!known)

@@ -23,7 +23,8 @@ type Tap struct {
 	network       *simnet.Network
 	endpoints     map[int64]*endpoint // by StreamEvent.Stream
 	clients       []*endpoint         // in the order they connected
-	bytes, events int                 // counted against the limits
+	plaintexts    map[recordID]plaintext
+	bytes, events int // counted against the limits
 }
 
 // An endpoint is one end of a connection, with the bytes that it sent.
@@ -54,8 +55,9 @@ type segment struct {
 // NewTap starts to record the connections of n, before its world runs. The caller must pass the
 // events of n.Observe to [Tap.Packet], and call [Tap.Messages] to release the Tap.
 func NewTap(n *simnet.Network) *Tap {
-	t := &Tap{network: n, endpoints: map[int64]*endpoint{}}
+	t := &Tap{network: n, endpoints: map[int64]*endpoint{}, plaintexts: map[recordID]plaintext{}}
 	n.ObserveStream = t.observe
+	setTap(n.World(), t)
 	return t
 }
 
@@ -103,6 +105,7 @@ func (t *Tap) Packet(p simnet.PacketEvent) {
 // sent. Call it once, after the run.
 func (t *Tap) Messages() []Message {
 	t.network.ObserveStream = nil
+	setTap(t.network.World(), nil)
 
 	type sent struct {
 		*unit
@@ -113,7 +116,7 @@ func (t *Tap) Messages() []Message {
 	room := maxUnits
 	for _, client := range t.clients {
 		client.room, client.peer.room = &room, &room
-		conversation{client: &client.stream, server: &client.peer.stream}.decode()
+		conversation{&client.stream, &client.peer.stream, t.plaintexts}.decode()
 		for _, e := range [...]*endpoint{client, client.peer} {
 			slices.SortStableFunc(e.segments, func(a, b segment) int { return a.start - b.start })
 			for _, u := range e.units {
@@ -121,7 +124,7 @@ func (t *Tap) Messages() []Message {
 			}
 		}
 	}
-	t.endpoints, t.clients = nil, nil
+	t.endpoints, t.clients, t.plaintexts = nil, nil, nil
 	slices.SortStableFunc(all, func(a, b sent) int { return cmp.Or(a.order-b.order, a.start()-b.start()) })
 
 	messages := make([]Message, len(all))

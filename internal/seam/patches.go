@@ -11,5 +11,6 @@ func patches(release string) []Patch {
 	list = append(list, processPatches()...)
 	list = append(list, collectPatches(release)...)
 	list = append(list, orderPatches(release)...)
+	list = append(list, tlsPatch())
 	return list
 }

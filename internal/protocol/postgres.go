@@ -1,0 +1,147 @@
+package protocol
+
+import (
+	"bytes"
+	"encoding/binary"
+	"encoding/hex"
+	"strings"
+)
+
+// The codes that start a PostgreSQL connection in place of a protocol version.
+const (
+	pgCancelRequest = 1234<<16 | 5678
+	pgSSLRequest    = 1234<<16 | 5679
+	pgGSSRequest    = 1234<<16 | 5680
+
+	maxPGStartup = 10000
+)
+
+// postgres decodes version 3 of the PostgreSQL protocol.
+func (c conversation) postgres() bool {
+	for known := false; ; known = true {
+		b := c.client.rest()
+		fields := pgFields(b)
+		size, code := fields.number(4), fields.number(4)
+		switch {
+		case size < 8 || size > min(len(b), maxPGStartup):
+			return known
+		case code == pgCancelRequest:
+			c.client.take(size, Postgres, "CancelRequest", nil)
+			return true
+		case code == pgSSLRequest && size == 8:
+			if c.negotiate("SSL", 'S') {
+				c.tls()
+				return true
+			}
+		case code == pgGSSRequest && size == 8:
+			if c.negotiate("GSSENC", 'G') {
+				return true
+			}
+		default:
+			text, ok := pgStartup(fields[:size-8])
+			if !ok || code>>16 != 3 {
+				return known
+			}
+			startup := c.client.take(size, Postgres, text, nil)
+			takePGResponses(c.server, takePGRequests(c.client, startup))
+			return true
+		}
+	}
+}
+
+// negotiate consumes a request for encryption and its response, and reports whether the server
+// accepted.
+func (c conversation) negotiate(kind string, yes byte) bool {
+	request := c.client.take(8, Postgres, kind+"Request", nil)
+	switch b := c.server.rest(); {
+	case len(b) == 0:
+	case b[0] == yes:
+		c.server.take(1, Postgres, kind+" accepted", request)
+		return true
+	case b[0] == 'N':
+		c.server.take(1, Postgres, kind+" not supported", request)
+	}
+	return false
+}
+
+// pgStartup names a startup message, which is valid only if it has a user.
+func pgStartup(fields pgFields) (text string, ok bool) {
+	parameters := map[string]string{}
+	for name := fields.text(); name != ""; name = fields.text() {
+		parameters[name] = fields.text()
+	}
+	user, ok := parameters["user"]
+	text = "startup user=" + user
+	if database := parameters["database"]; database != "" {
+		text += " database=" + database
+	}
+	return text, ok
+}
+
+// parsePG parses the message at the start of b. The size is 0 if it is incomplete, or if its type
+// is not among kinds.
+func parsePG(b []byte, kinds string) (kind byte, fields pgFields, size int) {
+	if len(b) < 5 || strings.IndexByte(kinds, b[0]) < 0 {
+		return 0, nil, 0
+	}
+	size = 1 + int(binary.BigEndian.Uint32(b[1:]))
+	if size < 5 || size > len(b) {
+		return 0, nil, 0
+	}
+	return b[0], b[5:size], size
+}
+
+// pgFields is the unread content of a message. Fields beyond its end read as empty.
+type pgFields []byte
+
+func (f *pgFields) bytes(n int) []byte {
+	b := prefix(*f, n)
+	*f = (*f)[len(b):]
+	return b
+}
+
+// number reads an integer of size bytes. One of four bytes is signed.
+func (f *pgFields) number(size int) int {
+	var n int32
+	for _, c := range f.bytes(size) {
+		n = n<<8 | int32(c)
+	}
+	return int(n)
+}
+
+func (f *pgFields) text() string {
+	s, rest, _ := bytes.Cut(*f, []byte{0})
+	*f = rest
+	return string(prefix(s, maxScan))
+}
+
+// formats reads a list of format codes.
+func (f *pgFields) formats() pgFormats { return f.bytes(2 * f.number(2)) }
+
+// pgFormats holds 16-bit format codes: none if all values are text, one for all values, or one for
+// each.
+type pgFormats []byte
+
+func (f pgFormats) binary(i int) bool { return len(f) > 0 && f[min(2*i+1, len(f)-1)] != 0 }
+
+// values reads and formats a list of parameters or columns. Binary values are shown in
+// hexadecimal, because their types are not tracked.
+func (f *pgFields) values(formats pgFormats) string {
+	const maxValues, maxHex = 16, 16
+	var values []string
+	for i, count := 0, f.number(2); i < count && len(*f) > 0; i++ {
+		size := f.number(4)
+		switch b := f.bytes(max(size, 0)); {
+		case i > maxValues:
+		case i == maxValues:
+			values = append(values, "…")
+		case size < 0:
+			values = append(values, "NULL")
+		case formats.binary(i) && size <= maxHex:
+			values = append(values, "0x"+hex.EncodeToString(b))
+		default:
+			values = append(values, quote(b))
+		}
+	}
+	return oneLine(strings.Join(values, ", "))
+}

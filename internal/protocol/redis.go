@@ -1,0 +1,77 @@
+package protocol
+
+import (
+	"regexp"
+	"strings"
+)
+
+var (
+	redisName = regexp.MustCompile(`^[A-Z][A-Z0-9._-]*$`)
+	// redisSecret matches the commands, options and settings that a credential follows.
+	redisSecret = regexp.MustCompile(`^(AUTH2?|SETUSER|REQUIREPASS|(MASTER|PRIMARY)AUTH|PASSWORDS?|.*-PASS)$`)
+)
+
+// A redisCommand is a request that waits for replies.
+type redisCommand struct {
+	*unit
+	name     string
+	channels int  // unconfirmed, if the command subscribes or unsubscribes
+	unpaired bool // from here on, replies no longer correspond to commands
+}
+
+// redis decodes the Redis protocol. Inline commands look like any line protocol, and are left out.
+func (c conversation) redis() bool {
+	var commands []redisCommand
+	for {
+		v, size := parseRESP(c.client.rest(), 0)
+		name := v.word(0)
+		if size == 0 || !v.is("*") || !redisName.MatchString(name) || !v.items[0].is("$") {
+			break
+		}
+		commands = append(commands, redisCommand{
+			unit: c.client.take(size, Redis, name+" "+v.elements(1), nil), name: name, channels: v.count - 1,
+			unpaired: name == "MONITOR" || name == "SYNC" || name == "PSYNC" || name == "CLIENT" && v.word(1) == "REPLY",
+		})
+	}
+	if len(commands) > 0 {
+		takeRedisReplies(c.server, commands)
+	}
+	return len(commands) > 0
+}
+
+func takeRedisReplies(s *stream, waiting []redisCommand) {
+	subscribed := false // in RESP2, where pushes are ordinary arrays
+	for {
+		v, size := parseRESP(s.rest(), 0)
+		if size == 0 {
+			return
+		}
+		u := s.take(size, Redis, v.String(), nil)
+		if v.is("-!") {
+			// The error for an unknown command repeats its arguments, which may be credentials.
+			u.text, _, _ = strings.Cut(u.text, ", with args")
+		}
+		if len(waiting) == 0 || waiting[0].unpaired {
+			continue
+		}
+		next, kind := &waiting[0], v.word(0)
+		push := v.is(">") || subscribed && v.is("*") && kind != "PONG"
+		confirms := strings.HasSuffix(kind, "SUBSCRIBE") && v.count == 3 && (push || kind == next.name)
+		if confirms {
+			subscribed = v.is("*") && v.word(2) != "0"
+		}
+		switch {
+		case confirms && kind == next.name:
+			u.request = next.unit
+			if next.channels--; next.channels <= 0 {
+				waiting = waiting[1:]
+			}
+		case !push:
+			u.request, waiting = next.unit, waiting[1:]
+			subscribed = subscribed && next.name != "RESET"
+			if next.name == "ACL" && !v.is("+-:") {
+				u.text = hidden // generated passwords and password hashes
+			}
+		}
+	}
+}
