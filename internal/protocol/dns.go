@@ -22,6 +22,7 @@ func Datagram(p simnet.PacketEvent) string {
 func (c conversation) dns() bool {
 	queries := map[uint16][]*unit{} // unanswered, by ID
 	for u, id := takeDNS(c.client); u != nil; u, id = takeDNS(c.client) {
+		u.awaits = true
 		queries[id] = append(queries[id], u)
 	}
 	if len(queries) == 0 {

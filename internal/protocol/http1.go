@@ -38,7 +38,9 @@ func (c conversation) http1() bool {
 			return known
 		}
 		h.length = max(h.length, 0)
-		if switched := takeHTTPResponse(c.server, h.word, takeHTTP(c.client, h, nil)); switched {
+		request := takeHTTP(c.client, h, nil)
+		request.awaits = true
+		if switched := takeHTTPResponse(c.server, h.word, request); switched {
 			c.client.takeWrites(true)
 			c.server.takeWrites(true)
 			return true

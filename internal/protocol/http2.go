@@ -223,6 +223,7 @@ func (d *http2Decoder) takeHeaders(f frame, h headers) bool {
 			half.protocol, half.name = GRPC, request.name
 		}
 		half.first = d.take(f.size, half.protocol, name, half.request)
+		half.first.awaits = method != ""
 		half.last, d.halves[f.id] = half.first, half
 	case half == nil:
 		return false

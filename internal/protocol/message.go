@@ -27,6 +27,10 @@ type Message struct {
 	Request  int    // the index of the request that this responds to, or -1
 	Size     int    // bytes, without the overhead of TLS
 
+	// IsRequest reports whether the protocol calls for a response. It is false if a response may
+	// have gone unrecognized, so a request that no message refers to was never answered.
+	IsRequest bool
+
 	// Sent is the virtual time at which the program wrote the first byte. Arrived is when the last
 	// byte became readable in the receiver's open socket, or 0 if it never did.
 	Sent, Arrived int64

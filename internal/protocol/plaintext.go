@@ -23,7 +23,7 @@ type plaintext struct {
 // decrypts. See internal/seam/files/crypto/tls.
 //
 //go:linkname tlsHook
-var tlsHook func(id recordID, contentType uint8, data []byte, more bool)
+var tlsHook func(id recordID, contentType uint8, data []byte, more bool) //nolint:unused // read by crypto/tls
 
 func init() { tlsHook = observeRecord }
 

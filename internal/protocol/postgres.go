@@ -53,6 +53,7 @@ func (c conversation) postgres() bool {
 // accepted.
 func (c conversation) negotiate(kind string, yes byte) bool {
 	request := c.client.take(8, Postgres, kind+"Request", nil)
+	request.awaits = true
 	switch b := c.server.rest(); {
 	case len(b) == 0:
 	case b[0] == yes:

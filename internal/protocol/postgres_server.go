@@ -24,6 +24,14 @@ const (
 // takePGResponses consumes what a server sends. A unit reaches up to the result of one statement
 // and includes a ReadyForQuery that follows.
 func takePGResponses(s *stream, batches []pgBatch) {
+	// A concluded batch awaits nothing: after an error, the server skips its other requests.
+	defer func() {
+		for _, batch := range batches {
+			for _, request := range batch.requests {
+				request.awaits = !batch.unsure
+			}
+		}
+	}()
 	var u *unit       // the latest unit, if more messages may join it
 	finished := false // u has its result
 	results := 0      // in the current batch

@@ -15,23 +15,25 @@ var (
 type redisCommand struct {
 	*unit
 	name     string
-	channels int  // unconfirmed, if the command subscribes or unsubscribes
-	unpaired bool // from here on, replies no longer correspond to commands
+	channels int // unconfirmed, if the command subscribes or unsubscribes
 }
 
 // redis decodes the Redis protocol. Inline commands look like any line protocol, and are left out.
 func (c conversation) redis() bool {
 	var commands []redisCommand
+	paired := true // replies still correspond to commands
 	for {
 		v, size := parseRESP(c.client.rest(), 0)
 		name := v.word(0)
 		if size == 0 || !v.is("*") || !redisName.MatchString(name) || !v.items[0].is("$") {
 			break
 		}
-		commands = append(commands, redisCommand{
-			unit: c.client.take(size, Redis, name+" "+v.elements(1), nil), name: name, channels: v.count - 1,
-			unpaired: name == "MONITOR" || name == "SYNC" || name == "PSYNC" || name == "CLIENT" && v.word(1) == "REPLY",
-		})
+		if name == "MONITOR" || name == "SYNC" || name == "PSYNC" || name == "CLIENT" && v.word(1) == "REPLY" {
+			paired = false
+		}
+		u := c.client.take(size, Redis, name+" "+v.elements(1), nil)
+		u.awaits = paired
+		commands = append(commands, redisCommand{u, name, v.count - 1})
 	}
 	if len(commands) > 0 {
 		takeRedisReplies(c.server, commands)
@@ -51,7 +53,7 @@ func takeRedisReplies(s *stream, waiting []redisCommand) {
 			// The error for an unknown command repeats its arguments, which may be credentials.
 			u.text, _, _ = strings.Cut(u.text, ", with args")
 		}
-		if len(waiting) == 0 || waiting[0].unpaired {
+		if len(waiting) == 0 || !waiting[0].awaits {
 			continue
 		}
 		next, kind := &waiting[0], v.word(0)

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"slices"
 	"sort"
 	"time"
 )
@@ -37,6 +38,7 @@ type unit struct {
 	request    *unit    // in the opposite stream, or nil
 	parts      []extent // at least one, ascending
 	size       int
+	awaits     bool // a response is due, and would be paired with this unit
 	incomplete bool // the sender never wrote the end
 }
 
@@ -137,4 +139,14 @@ func (c conversation) decode() {
 	// What a decoder left over may be any part of a message, including a password.
 	c.client.takeWrites(!known)
 	c.server.takeWrites(!known)
+	if slices.ContainsFunc(c.server.units, func(u *unit) bool { return u.protocol == TCP }) {
+		c.client.awaitNothing()
+	}
+}
+
+// awaitNothing notes that responses to s may be among bytes that were not decoded.
+func (s *stream) awaitNothing() {
+	for _, u := range s.units {
+		u.awaits = false
+	}
 }

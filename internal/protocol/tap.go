@@ -135,7 +135,7 @@ func (t *Tap) Messages() []Message {
 		// a notice of an idle timeout, is not the response to it.
 		if request, ok := index[s.request]; ok {
 			if seen := s.from.peer.arrivalOf(s.request.start() + 1); seen != 0 && seen <= m.Sent {
-				m.Request = request
+				m.Request, messages[request].IsRequest = request, true
 			}
 		}
 		messages[i], index[s.unit] = m, i
@@ -148,7 +148,7 @@ func (e *endpoint) message(u *unit) Message {
 	m := Message{
 		From: e.host, To: e.peer.host, Src: e.local, Dst: e.remote,
 		Protocol: u.protocol, Text: oneLine(u.text), Body: u.body, Request: -1, Size: u.size,
-		Sent: e.writeAt(u.start()).time, Arrived: e.arrivalOf(u.end()),
+		Sent: e.writeAt(u.start()).time, Arrived: e.arrivalOf(u.end()), IsRequest: u.awaits,
 	}
 	if u.incomplete {
 		m.Text, m.Arrived = m.Text+" (incomplete)", 0

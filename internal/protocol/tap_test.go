@@ -105,6 +105,25 @@ func TestCaptures(t *testing.T) {
 	})
 }
 
+func TestIsRequest(t *testing.T) {
+	eachCapture(t, func(t *testing.T, c capture) {
+		// A message that gets a response is already a request before the response exists.
+		all := play(c.chunks, 1).Messages()
+		for i, m := range all {
+			if m.IsRequest && (m.From == "<" || m.Protocol == TCP || m.Text == "Terminate") {
+				t.Errorf("message %d, %q, is a request", i, m.Text)
+			}
+			if m.Request >= 0 && !play(c.chunks[:m.Sent-1], 1).Messages()[m.Request].IsRequest {
+				t.Errorf("message %d is not a request before message %d", m.Request, i)
+			}
+		}
+	})
+	garbled := []chunk{{clientStream, []byte("GET / HTTP/1.1\r\n\r\n")}, {serverStream, []byte("?")}}
+	if play(garbled, 1).Messages()[0].IsRequest {
+		t.Error("a request with an unreadable response looks unanswered")
+	}
+}
+
 func TestTruncationRevealsNoPassword(t *testing.T) {
 	eachCapture(t, func(t *testing.T, c capture) {
 		for i, last := range c.chunks {

@@ -43,6 +43,9 @@ func (c conversation) tls() bool {
 	}
 	client, server := c.takeRecords(c.client), c.takeRecords(c.server)
 	conversation{&client.stream, &server.stream, c.plaintexts}.decode()
+	if server.partial {
+		client.awaitNothing()
+	}
 	client.export()
 	server.export()
 	return true
