@@ -20,4 +20,19 @@ type Report struct {
 	RerunMinimized string `json:"rerunMinimized,omitempty"`
 	Continue       string `json:"continue,omitempty"` // the command that finishes an incomplete diagnosis
 	Debug          string `json:"debug,omitempty"`    // runs Diagnosis.Run in a debugger; accepts -dst.stop
+
+	File string `json:"file,omitempty"` // the path of the text report
+	Page string `json:"page,omitempty"` // the path of the HTML page
 }
+
+// A Presenter takes over the reports of a test binary, for a tool that supplies the test itself.
+type Presenter interface {
+	// Edit may replace a report's names and commands. It is called before each rendering.
+	Edit(*Report)
+	// Show receives a finished report.
+	Show(*Report)
+}
+
+// Tool is set by dst hunt. The test binary then prints no reports, and neither saves nor replays
+// failures.
+var Tool Presenter

@@ -18,10 +18,12 @@ var (
 	recording    = setting{flag: "dst.events", env: "DST_EVENTS"}
 	comparing    = setting{flag: "dst.compare", env: "DST_COMPARE"}
 	stopping     = setting{flag: "dst.stop", env: "DST_STOP"}
+	streaming    = setting{flag: "dst.json", env: "DST_JSON"}
 	scheduling   = setting{flag: "dst.schedule", env: "DST_SCHEDULE"}
 )
 
 func init() {
+	flag.Var(&streaming, "dst.json", "append results to this `file`, as lines of JSON (or DST_JSON)")
 	flag.Var(&seedSetting, "dst.seed", "run simulations under this one `seed` (or DST_SEED)")
 	flag.Var(&seedsSetting, "dst.seeds", "run simulations under these `seeds`: 100 (the first hundred), 5-900, 1,7,9 (or DST_SEEDS)")
 	flag.Var(&verbose, "dst.v", "print a line for each seed; 2 shows the output of hosts as it comes (or DST_V)")

@@ -31,6 +31,9 @@ const (
 // found out. Seeds is the flag that asks for it, and plan what it followed, if anything.
 func (r *runner) tell(t *testing.T, w *Outcome, seeds string, plan *sched.Plan) {
 	t.Helper()
+	if r.present(t, w, seeds) {
+		return
+	}
 	first := fmt.Sprintf("seed %d failed at %s of virtual time: %s", w.Seed(), text.Seconds(w.Failures[0].At), text.Printable(head(w.Failures[0].Message, inlineFailed)))
 	text := first + "\n" + r.describe(t, w, seeds)
 	log := w.Journal.Tail(max(screenful-2-strings.Count(text, "\n"), 3))

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -76,6 +77,7 @@ func Run(t *testing.T, sim Simulation, o Options) {
 		t.Fatalf("dst: %v", err)
 	}
 	defer r.saveRates(t)
+	defer r.emitSweep()
 	defer r.dismiss()
 	defer r.progress.clear()
 	// A range loop would put the iterator between t.Helper's frames and the user's call of Run.
@@ -192,6 +194,7 @@ func (r *runner) run(t *testing.T, seed uint64) {
 	running.Lock()
 	defer running.Unlock()
 	sweeps.set(r.sweep, runs, seed)
+	r.emit(report.Entry{Started: &seed})
 	start := time.Now() //dst:ignore wallclock outside of worlds
 	w, skipped, logged := r.judge(t, seed, nil)
 	r.longest = max(r.longest, time.Since(start)) //dst:ignore wallclock outside of worlds
@@ -208,6 +211,7 @@ func (r *runner) run(t *testing.T, seed uint64) {
 	}
 	sweeps.set(r.sweep, pauses, seed)
 	r.line(t, w, skipped)
+	r.emit(report.Entry{Ended: w.result()})
 	if w.CaptureErr != nil {
 		r.notice(t, w.CaptureErr.Error())
 	}

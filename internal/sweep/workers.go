@@ -89,7 +89,8 @@ func measured() bool {
 	}
 	text, _ := recording.value() // one process writes the file of events
 	other, _ := comparing.value()
-	return text != "" || other != ""
+	stream, _ := streaming.value()
+	return stream != "" || text != "" || other != ""
 }
 
 // filtered reports whether -run or -skip may be about the seeds of a test.

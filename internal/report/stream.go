@@ -1,0 +1,87 @@
+package report
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"os"
+
+	"github.com/dstkit/dst/internal/event"
+)
+
+// StreamVersion is the format version of the results stream, which -dst.json requests. New fields
+// and new kinds of entries do not change it.
+const StreamVersion = 1
+
+// An Entry is one line of the results stream. Exactly one of its pointers is set.
+type Entry struct {
+	Version int    `json:"version"`
+	Package string `json:"package"`
+	Test    string `json:"test"`
+
+	Started *uint64 `json:"started,omitempty"` // a seed
+	Ended   *Seed   `json:"ended,omitempty"`
+	Report  *Report `json:"report,omitempty"`
+	Sweep   *Sweep  `json:"sweep,omitempty"`
+}
+
+// A Verdict says how a seed ended.
+type Verdict string
+
+// The verdicts.
+const (
+	Passed   Verdict = "passed"
+	Skipped  Verdict = "skipped"
+	Failed   Verdict = "failed"
+	Expected Verdict = "expected" // it failed as ExpectFailure requires
+	Crashed  Verdict = "crashed"  // it ended the test process
+)
+
+// A Seed is the result of one run.
+type Seed struct {
+	Seed     uint64          `json:"seed"`
+	Saved    bool            `json:"saved,omitempty"` // the run is a saved failure
+	Verdict  Verdict         `json:"verdict"`
+	Failures []event.Failure `json:"failures,omitempty"`
+	Gaps     []string        `json:"notSimulated,omitempty"`
+	Strategy string          `json:"strategy,omitempty"`
+}
+
+// A Sweep counts the seeds of one call of dst.Run.
+type Sweep struct {
+	Seeds      uint64 `json:"seeds"` // requested
+	Ran        uint64 `json:"ran"`
+	Failed     uint64 `json:"failed"` // crashed seeds included
+	Crashed    uint64 `json:"crashed"`
+	Skipped    uint64 `json:"skipped"`
+	Expected   uint64 `json:"expected"`
+	Incomplete string `json:"incomplete,omitempty"` // why the sweep stopped early
+}
+
+// Append adds an entry to a stream in a single write, so processes can share the file.
+func Append(path string, e Entry) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
+	if err != nil {
+		return err
+	}
+	e.Version = StreamVersion
+	return errors.Join(json.NewEncoder(f).Encode(e), f.Close())
+}
+
+// Read yields the entries of a stream. It ends after the first error.
+func Read(r io.Reader) iter.Seq2[Entry, error] {
+	return func(yield func(Entry, error) bool) {
+		for d := json.NewDecoder(r); ; {
+			var e Entry
+			err := d.Decode(&e)
+			if err == nil && e.Version != StreamVersion {
+				err = fmt.Errorf("expected results in format version %d, found version %d; use one version of dst for the command and the tests", StreamVersion, e.Version)
+			}
+			if errors.Is(err, io.EOF) || !yield(e, err) || err != nil {
+				return
+			}
+		}
+	}
+}
