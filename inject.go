@@ -57,15 +57,15 @@ func (in *injector) Decided(d sched.Decision) {
 }
 
 // scriptKill is called before the test does something that may end the host's process, and reports
-// whether to go ahead. To postpone the kill it sleeps; a caller that is the victim or cannot sleep
-// continues instead, and kill is called later if it is not nil.
+// whether to go ahead. If the kill is postponed, a non-nil kill is called at the exact time. The
+// caller sleeps until then, unless it is the victim or cannot sleep.
 func (h *Host) scriptKill(clause string, kill func()) bool {
 	canSleep := !sched.InKernel()
 	sched.Enter()
 	due := h.w.injector.script(sched.ClassKill, []string{h.name}, h.name+" "+clause)
 	h.killer, h.spared = &due.Injection, due.omit
 	deferred := due.delay > 0 && (!canSleep || h.self())
-	if deferred && kill != nil {
+	if due.delay > 0 && kill != nil {
 		h.w.sw.After(due.delay, kill)
 	}
 	omit, delay := due.omit, due.delay

@@ -193,7 +193,7 @@ func (f fire) Fire() { f() }
 // panics if the host has no main; [Host.Boot] gives it one.
 func (h *Host) Restart() {
 	h.w.in()
-	if running, spared := h.hasRun(); spared || running && !h.scriptKill("was restarted", nil) {
+	if running, spared := h.hasRun(); spared || running && !h.scriptKill("was restarted", h.crash) {
 		return
 	}
 	sched.Enter()
@@ -210,7 +210,7 @@ func (h *Host) Restart() {
 func (h *Host) Boot(main func() error) *Host {
 	h.w.in()
 	if running, spared := h.hasRun(); running && !spared {
-		h.scriptKill("was restarted", nil) // it cannot be omitted, since main may be another one
+		h.scriptKill("was restarted", h.crash) // it cannot be omitted, since main may be another one
 	}
 	sched.Enter()
 	h.w.event(h, "boots")

@@ -84,9 +84,13 @@ func (q *inquiry) kill(k, final int, locate bool) report.Evidence {
 	v := report.Evidence{Topic: report.Crash}
 	events := life(q.run, in.Exit)
 	done := effects(events, in.Exit.Host)
+	since := in.At // from when effects were prevented
+	if slices.ContainsFunc(done, func(e *event.Event) bool { return e.At == since || finished(e) == since }) {
+		since++
+	}
 	var missed []*event.Event
 	if locate {
-		missed = q.missedEffects(trial.Change{Postpone: k, OmitFrom: final + 1})
+		missed = q.missedEffects(trial.Change{Postpone: k, OmitFrom: final + 1}, since)
 	}
 	if decisive := lastOf(missed); decisive != nil {
 		// Other goroutines may have been writing logs or sending heartbeats at the same time.
@@ -97,7 +101,7 @@ func (q *inquiry) kill(k, final int, locate bool) report.Evidence {
 		v.Proof = report.Required
 		v.Details = []string{"the test passes if that happens later, after " + steps(missed)}
 	}
-	next := firstOf(filter(missed, func(e *event.Event) bool { return e.At >= in.At }))
+	next := firstOf(filter(missed, func(e *event.Event) bool { return e.At >= since }))
 	v.Clause = in.Exit.Host + " " + in.Exit.Text + between(lastOf(done), next)
 	if next == nil && len(done) == 0 {
 		v.Clause += at(in.Fault)
@@ -128,9 +132,9 @@ const lookahead = 5 * time.Second
 
 // missedEffects postpones a kill past more and more effects of its process until the test passes,
 // and returns the effects that the process had time for in that run. It returns nil if none passes.
-func (q *inquiry) missedEffects(c trial.Change) []*event.Event {
+func (q *inquiry) missedEffects(c trial.Change, since time.Duration) []*event.Event {
 	in := q.run.Injections[c.Postpone-1]
-	later := func(e *event.Event) bool { return finished(e) >= in.At }
+	later := func(e *event.Event) bool { return finished(e) >= since }
 	c.By = lookahead
 	run := q.record(q.changed(c))
 	if run == nil {

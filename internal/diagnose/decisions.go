@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
@@ -71,7 +72,14 @@ func (q *inquiry) explainDecisions(needs []need) {
 			v = q.several(n, events)
 		case len(events) == 0:
 		case n.choice == sched.ChooseFault:
-			v = q.fault(events[0])
+			if v = q.fault(events[0]); events[0].Class == sched.ClassKill { // it may have ended before its kill
+				v.Clause = fmt.Sprintf("Chaos aimed a fault (%s) at %s", events[0].Fault, text.List(events[0].Hosts))
+				for k, in := range q.run.Injections {
+					if in.Fault == events[0] && in.Exit != nil && in.At <= q.failure.At {
+						v.Clause = q.kill(k+1, 0, false).Clause
+					}
+				}
+			}
 		case events[0].Kind == event.Packet:
 			v = q.packet(n.choice, events[0])
 		default:

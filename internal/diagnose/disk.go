@@ -72,42 +72,40 @@ func (q *inquiry) explainLostData(needs []need) {
 	slices.SortStableFunc(list, func(a, b loss) int { return slices.Compare(a.score, b.score) })
 	first := list[0]
 	list = slices.DeleteFunc(list, func(l loss) bool { return l.change.At != first.change.At || l.change.Host != first.change.Host })
-	v := report.Evidence{Topic: report.LostData, Proof: report.Observed, Clause: first.change.Host + " lost power and " + first.String()}
+	v := report.Evidence{Topic: report.LostData, Proof: report.Observed, Clause: "a power loss on " + first.change.Host + " " + first.String()}
 	if first.score[0] == 0 {
 		v.Proof = report.Required
 	}
-	if len(list) > 1 { // the rerun restored them all
-		v.Clause += fmt.Sprintf(", with %s to files that were read later", text.Count(len(list)-1, "more change"))
-	}
+	v.Details = []string{"accessed after the restart by " + doing(first.reader)}
 	for i, l := range list[:min(len(list), 3)] {
 		if v.Events = append(v.Events, l.change, l.origin, l.reader); i > 0 {
-			v.Details = append(v.Details, "also "+l.String())
-		} else {
-			v.Details = append(v.Details, "seen after the restart when "+doing(l.reader))
+			v.Details = append(v.Details, "it also "+l.String())
 		}
+	}
+	if len(list) > 1 { // the rerun restored them all, so none is singled out
+		v.Clause = fmt.Sprintf("a power loss on %s undid %d changes that were read later; it %v", first.change.Host, len(list), first)
 	}
 	q.add(v)
 }
 
+// String returns what the power loss did, as a predicate.
 func (l loss) String() string {
-	e := l.change
-	what := e.Files() + " " + e.Outcome()
+	e, what, unsynced := l.change, "", "the file"
 	switch {
-	case e.Kind == event.Name && l.origin != nil:
-		return fmt.Sprintf("%s: its directory had not been synced after %s", what, doing(l.origin))
 	case e.Kind == event.Name:
-		return what
+		verbs := map[event.Fate]string{event.Gone: "removed ", event.Back: "brought back ", event.Old: "brought back the previous "}
+		what, unsynced = verbs[e.Fate]+e.Files(), "the directory"
 	case e.Kept == 0:
-		what = e.Files() + " was left empty"
+		what = "left " + e.Files() + " empty"
 	case e.Size == 0:
-		what = e.Files() + " regained old content"
+		what = "undid the truncation of " + e.Files()
 	default:
-		what = fmt.Sprintf("%s lost %s", e.Files(), text.Count(e.Size, "byte"))
+		what = fmt.Sprintf("destroyed %s of %s", text.Count(e.Size, "byte"), e.Files())
 	}
-	if l.origin != nil {
-		what += ": it had not been synced after " + doing(l.origin)
+	if l.origin == nil {
+		return what
 	}
-	return what
+	return fmt.Sprintf("%s: %s had not been synced after %s", what, unsynced, doing(l.origin))
 }
 
 // findOrigin returns the last operation before a power loss that the change undid, if no

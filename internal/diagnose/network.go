@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
@@ -104,41 +105,64 @@ func unless(b bool) int {
 	return 1
 }
 
-// addUnanswered adds a request among some events that arrived, but whose response did not.
+// addUnanswered adds a request among some events that arrived, but whose response did not, or only
+// after the client had sent the request again.
 func (q *inquiry) addUnanswered(v *report.Evidence, events []*event.Event) {
 	answered := map[*event.Event]bool{}
-	for _, e := range q.run.Events {
-		answered[e.Request] = answered[e.Request] || e.Fate == event.Delivered
+	for _, e := range q.past {
+		answered[e.Request] = answered[e.Request] || e.Request != nil && e.Fate == event.Delivered && e.End-e.Request.At < longWait
 	}
 	open := filter(events, func(e *event.Event) bool { return e.IsRequest && e.Fate == event.Delivered && !answered[e] })
-	if m := cmp.Or(firstOf(filter(open, q.hasValue)), lastOf(open)); m != nil && !slices.Contains(v.Events, m) {
+	if m := cmp.Or(firstOf(filter(open, q.hasValue)), firstOf(open)); m != nil && !slices.Contains(v.Events, m) {
 		q.addExchange(v, m)
 	}
 }
 
-// addExchange adds the course of the exchange that a message belongs to, if it did not complete:
+// repetition returns the next message from the same host that looks the same as m, or nil.
+func (q *inquiry) repetition(m *event.Event) *event.Event {
+	return firstOf(filter(q.past, func(e *event.Event) bool {
+		return e.IsMessage() && e.At > m.At && e.Host == m.Host && (e.To == m.To || m.IsRequest) && m.Text != "" && e.Text == m.Text && e.Body == m.Body
+	}))
+}
+
+// received returns the messages that a host had received by some time.
+func (q *inquiry) received(host string, by time.Duration) []*event.Event {
+	return filter(q.past, func(e *event.Event) bool {
+		return e.IsMessage() && e.To == host && e.Fate == event.Delivered && e.End <= by
+	})
+}
+
+// addExchange adds the course of the exchange that a message belongs to, if it went wrong:
 // "POST /charge → response lost → POST /charge".
 func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
 	request := cmp.Or(m.Request, m)
-	response := lastOf(filter(q.run.Events, func(e *event.Event) bool { return e.Request == request }))
-	steps := []string{text.Shorten(request.Label(), 60)}
+	response := lastOf(filter(q.past, func(e *event.Event) bool { return e.Request == request }))
+	if !request.IsRequest { // in an unknown protocol, m may respond to what came from the same port
+		request, response = lastOf(q.received(m.Host, m.At)), m
+		if v.Events = append(v.Events, request); request == nil || request.Src != m.Dst || !m.IsMessage() {
+			return
+		}
+	}
+	again, label, outcome := q.repetition(request), text.Shorten(request.Label(), 60), ""
 	switch {
-	case !request.IsRequest || request.Fate != event.Delivered || q.run.Truncated:
+	case request.Fate != event.Delivered || q.run.Truncated || !request.IsRequest && again == nil:
 		return
 	case response == nil:
-		steps = append(steps, "no response")
-	case response.Fate != event.Delivered:
-		steps = append(steps, "response lost")
-	default:
+		outcome = "no response"
+	case again != nil && again.At < max(response.At, response.End):
+		outcome = "no response within " + text.Span(again.At-request.At)
+	case !response.Dropped():
 		return
+	case request.IsRequest:
+		outcome = "response lost"
+	default:
+		outcome = name(response) + " lost"
 	}
-	again := firstOf(filter(q.past, func(e *event.Event) bool {
-		return e.IsRequest && e.At > request.At && e.Host == request.Host && e.Text == request.Text && e.Body == request.Body
-	}))
+	line := request.Who() + ": " + label + " → " + outcome
 	if again != nil {
-		steps = append(steps, steps[0])
+		line += " → " + label
 	}
-	if line := request.Who() + ": " + strings.Join(steps, " → "); !slices.Contains(v.Details, line) {
-		v.Details, v.Events = append(v.Details, line), append(v.Events, request, response, again)
+	if !slices.Contains(v.Details, line) {
+		v.Details, v.Events = append(v.Details, line), append(v.Events, request, again, response)
 	}
 }

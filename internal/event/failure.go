@@ -1,6 +1,7 @@
 package event
 
 import (
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -65,6 +66,19 @@ func Shape(message string) string {
 		}
 	}
 	return strings.Join(shape, " ")
+}
+
+// Gist returns the leading words of a message's [Shape], without short ones, which tend to be names.
+// One check may report several errors, and minimization must not turn one of them into another.
+func Gist(message string) string {
+	const most = 16
+	var gist []string
+	for word := range strings.FieldsSeq(Shape(message)) {
+		if len(word) > 2 && len(gist) < most && !slices.Contains(gist, word) {
+			gist = append(gist, word)
+		}
+	}
+	return strings.Join(gist, " ")
 }
 
 // Words splits a user's text into names and values, such as "key-17".

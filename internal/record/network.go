@@ -76,7 +76,7 @@ func (r *Recorder) Finish() {
 	for i, m := range list {
 		e := &event.Event{
 			Kind: event.Message, At: time.Duration(m.Sent - sched.Epoch), Host: m.From, To: m.To, Proto: string(m.Protocol),
-			Src: m.Src.String(), Dst: m.Dst.String(), Text: m.Text, Body: m.Body, Size: m.Size, Fate: event.Lost,
+			Src: m.Src.String(), Dst: m.Dst.String(), Text: m.Text, Body: m.Body, Size: m.Size, IsRequest: m.IsRequest, Fate: event.Lost,
 		}
 		for _, number := range m.Packets {
 			if p := r.packets[number]; p != nil {
@@ -93,7 +93,6 @@ func (r *Recorder) Finish() {
 		}
 		if m.Request >= 0 {
 			e.Request = events[m.Request]
-			e.Request.IsRequest = true
 		}
 		events[i] = e
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/text"
@@ -79,6 +80,9 @@ func (d *Diagnosis) Topic() Topic {
 func (d *Diagnosis) Lines(n int) []string {
 	const minRows = 3
 	lines := []string{d.Headline}
+	if d.Minimized {
+		lines = []string{d.Subject() + ":", d.Headline}
+	}
 	for i, e := range d.Evidence {
 		if rest := len(d.Evidence) - i; i > 1 && rest > 1 && len(lines)+minRows+2 >= n {
 			lines = append(lines, fmt.Sprintf("(%d more facts are on the page)", rest))
@@ -92,7 +96,6 @@ func (d *Diagnosis) Lines(n int) []string {
 		}
 	}
 	if len(d.Timeline) > 1 {
-		lines = append(lines, d.Subject()+":")
 		lines = append(lines, d.rows(max(n-len(lines), minRows))...)
 	}
 	for i := range lines {
@@ -123,13 +126,13 @@ func (d *Diagnosis) rows(n int) (rows []string) {
 	shown := d.Timeline[:min(n, len(d.Timeline))]
 	label := func(e *event.Event) string {
 		if e.Kind == event.Check {
-			return "fails"
+			return "fails: " + text.Shorten(text.FirstLine(strings.TrimPrefix(e.Text, e.Line+": ")), 54)
 		}
 		return strings.TrimSuffix(text.Shorten(text.FirstLine(e.Label()), 64)+": "+e.Outcome(), ": ")
 	}
 	who, what := 0, 0
 	for _, e := range shown {
-		who, what = max(who, len(e.Who())), max(what, min(len(label(e)), 64))
+		who, what = max(who, len(e.Who())), max(what, min(utf8.RuneCountInString(label(e)), 72))
 	}
 	for _, e := range d.Run.Events {
 		if slices.Contains(shown, e) {

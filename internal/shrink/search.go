@@ -31,7 +31,7 @@ type result struct {
 
 // Fails reports whether a run failed like the target.
 func (s *Search) Fails(r trial.Summary) bool {
-	return r.Key == s.Target.Key && r.Expected == s.Target.Expected
+	return r.Key == s.Target.Key && r.Gist == s.Target.Gist && r.Expected == s.Target.Expected
 }
 
 // Run returns the summary of a request, which must have a plan. If it has to be run, requests from

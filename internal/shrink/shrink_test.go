@@ -1,70 +1,97 @@
 package shrink
 
 import (
+	"math/rand/v2"
+	"reflect"
 	"slices"
 	"testing"
 
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
-	"pgregory.net/rapid"
 )
 
-// A run that fails if some decisions are as drawn, and only then, is left with these.
-func TestSearch(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		kinds := []sched.Choice{sched.ChooseLoss, sched.ChooseLatency, sched.ChooseFault}
-		var made, needed []sched.Decision
-		for n := range rapid.IntRange(1, 300).Draw(t, "decisions") {
-			made = append(made, sched.Decision{Choice: kinds[n%3], Nth: uint64(n)})
-		}
-		for _, i := range rapid.SliceOfNDistinct(rapid.IntRange(0, len(made)-1), 0, min(4, len(made)), rapid.ID).Draw(t, "needed") {
-			needed = append(needed, made[i])
-		}
-		step := rapid.Uint64Range(0, 10_000).Draw(t, "step")
-		anyStep := rapid.Bool().Draw(t, "any step")
-		try := func(p *sched.Plan) Result {
-			r := Result{Steps: 10_000, Fails: anyStep || !calm(p, step)}
-			for _, d := range made {
-				if p.Kinds[d.Choice] || slices.Contains(p.Keep, d) {
-					r.Made = append(r.Made, d)
-				} else if slices.Contains(needed, d) {
-					r.Fails = false
-				}
-			}
-			return r
-		}
-		s := &Search{Try: try, More: func() bool { return true }}
-		all := sched.Plan{}
-		for _, c := range kinds {
-			all.Kinds[c] = true
-		}
-		plan, last := s.Run(try(&all))
-		if !last.Fails || !try(plan).Fails {
-			t.Fatalf("the smaller run does not fail: %+v", plan)
-		}
-		if len(last.Made) != len(needed) {
-			t.Errorf("%d decisions are left, want %d: %+v", len(last.Made), len(needed), plan)
-		}
-		drawn := 0
-		for n := range uint64(10_000) {
-			if !calm(plan, n) {
-				drawn++
+var failed = event.Key{Kind: event.FailedCheck}
+
+// minimize searches a model in which a run can make the decisions in all, and the first run made
+// those in first. It also returns the number of batches.
+func minimize(all, first []sched.Decision, width int, fails func([]sched.Decision) bool) (s *Search, batches int) {
+	s = &Search{Plan: *sched.Whole(), Made: first, Target: trial.Summary{Key: failed}, Width: func() int { return width }}
+	s.RunAll = func(list []trial.Request) (results []trial.Summary) {
+		batches++
+		for _, req := range list {
+			made := slices.DeleteFunc(slices.Clone(all), func(d sched.Decision) bool {
+				return !req.Plan.Kinds[d.Choice] && !slices.Contains(req.Plan.Keep, d)
+			})
+			if fails(made) {
+				results = append(results, trial.Summary{Key: failed, Decisions: made})
+			} else {
+				results = append(results, trial.Summary{Passed: true})
 			}
 		}
-		if anyStep && drawn != 0 || !anyStep && drawn > 10_000/16+1 {
-			t.Errorf("the schedule is as drawn in %d steps, the failure needs step %d (any: %v)", drawn, step, anyStep)
+		return results
+	}
+	s.Minimize()
+	return s, batches
+}
+
+func decisions(n int, kinds ...sched.Choice) (list []sched.Decision) {
+	for i := range n {
+		list = append(list, sched.Decision{Choice: kinds[i%len(kinds)], Nth: uint64(i)})
+	}
+	return list
+}
+
+func TestFindsNeededDecisionsAtAnyWidth(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	serial, parallel := 0, 0
+	for range 50 {
+		all := decisions(4+rng.IntN(400), sched.ChooseLoss, sched.ChooseOperation, sched.ChooseFault)
+		var needed []sched.Decision
+		for _, i := range slices.Sorted(slices.Values(rng.Perm(len(all))[:rng.IntN(5)])) {
+			needed = append(needed, all[i])
 		}
+		fails := func(made []sched.Decision) bool {
+			return !slices.ContainsFunc(needed, func(d sched.Decision) bool { return !slices.Contains(made, d) })
+		}
+		one, n := minimize(all, all, 1, fails)
+		eight, m := minimize(all, all, 8, fails)
+		if !slices.Equal(one.Made, needed) {
+			t.Fatalf("kept %v, want %v", one.Made, needed)
+		}
+		if !reflect.DeepEqual(one.Plan, eight.Plan) || one.Runs != eight.Runs {
+			t.Fatalf("width 8: %+v after %d runs; width 1: %+v after %d", eight.Plan, eight.Runs, one.Plan, one.Runs)
+		}
+		serial, parallel = serial+n, parallel+m
+	}
+	if 2*parallel > serial {
+		t.Errorf("width 8 took %d batches, want at most half of %d", parallel, serial)
+	}
+}
+
+func TestIgnoresFaultsAfterTheFailure(t *testing.T) {
+	all := decisions(200, sched.ChooseFault)
+	s, _ := minimize(all, all[:150], 1, func(made []sched.Decision) bool {
+		return slices.Contains(made, all[20]) && slices.Contains(made, all[149]) || slices.Contains(made, all[180])
 	})
+	if want := []sched.Decision{all[20], all[149]}; !slices.Equal(s.Made, want) {
+		t.Errorf("kept %v, want %v", s.Made, want)
+	}
 }
 
-func calm(p *sched.Plan, step uint64) bool {
-	return slices.ContainsFunc(p.Calm, func(s [2]uint64) bool { return s[0] <= step && step < s[1] })
+func TestAnotherErrorIsAnotherFailure(t *testing.T) {
+	summary := func(message string) trial.Summary { return trial.Summary{Key: failed, Gist: event.Gist(message)} }
+	s := Search{Target: summary("get key7 from a: checksum mismatch")}
+	if !s.Fails(summary("get key12 from b: checksum mismatch")) || s.Fails(summary("get key7 from a: connection refused")) {
+		t.Error("want values to be ignored, and errors to be told apart")
+	}
 }
 
-// Without time nothing is tried, and the run is as it was.
 func TestNoTime(t *testing.T) {
-	s := &Search{Try: func(*sched.Plan) Result { t.Fatal("tried"); return Result{} }, More: func() bool { return false }}
-	plan, last := s.Run(Result{Fails: true, Made: []sched.Decision{{Choice: sched.ChooseLoss}}})
-	if !plan.Kinds[sched.ChooseLoss] || plan.Calm != nil || !last.Fails {
-		t.Errorf("%+v %+v", plan, last)
+	made := decisions(3, sched.ChooseLoss)
+	s := &Search{Plan: *sched.Whole(), Made: made, Target: trial.Summary{Key: failed}, Width: func() int { return 1 }}
+	s.RunAll = func([]trial.Request) []trial.Summary { return nil }
+	if s.Minimize(); !s.Expired || !s.Plan.Kinds[sched.ChooseLoss] || s.Plan.Calm != nil || !slices.Equal(s.Made, made) {
+		t.Errorf("the run changed: %+v", s)
 	}
 }

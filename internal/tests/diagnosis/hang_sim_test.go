@@ -1,0 +1,70 @@
+//go:build dst
+
+package diagnosis
+
+import (
+	"errors"
+	"net"
+	"sync"
+	"time"
+
+	"github.com/dstkit/dst"
+)
+
+func init() {
+	add("lock order", scenario{want: []string{"of a is deadlocked on sync.Mutex.Lock in …(@inner)…acquired the lock at @outer"}, body: func(w *dst.World) {
+		var left, right sync.Mutex
+		both := func(first, second *sync.Mutex) {
+			first.Lock() // @outer
+			defer first.Unlock()
+			time.Sleep(time.Millisecond)
+			second.Lock() // @inner
+			defer second.Unlock()
+		}
+		w.Host("a").Go(func() { both(&left, &right) })
+		w.Host("a").Go(func() { both(&right, &left) })
+		w.Eventually("done", time.Second, func() error { return errors.New("not yet") })
+	}})
+	add("killed with a lock", scenario{want: []string{"of the test is deadlocked …acquired the lock at @victim and was killed with its process"}, body: func(w *dst.World) {
+		var mu sync.Mutex
+		h := w.Host("a", func() error {
+			mu.Lock() // @victim
+			defer mu.Unlock()
+			time.Sleep(time.Minute)
+			return nil
+		})
+		time.Sleep(time.Second)
+		h.Crash()
+		mu.Lock()
+	}})
+	add("returned with a lock", scenario{want: []string{"acquired the lock at @leak and exited"}, body: func(w *dst.World) {
+		var mu sync.RWMutex
+		w.Host("a").Do(func() { mu.RLock() }) // @leak
+		mu.Lock()
+	}})
+	add("no sender", scenario{want: []string{"blocked on chan receive in …(@receive); the other goroutines that used the channel have exited"}, body: func(w *dst.World) {
+		results := make(chan int)
+		w.Host("a").Go(func() { results <- 1 })
+		<-results
+		<-results // @receive
+	}})
+	add("WaitGroup", scenario{want: []string{"blocked on sync.WaitGroup.Wait in …(@wait); the counter is 1"}, body: func(w *dst.World) {
+		var wg sync.WaitGroup
+		wg.Add(2)
+		w.Host("a").Go(wg.Done)
+		wg.Wait() // @wait
+	}})
+	add("read without a deadline", scenario{not: []string{"of server is"}, want: []string{"It fails while goroutine … of client is blocked on read…(@read) for 1m0s"}, body: func(w *dst.World) {
+		w.Host("server", func() error {
+			for l := must(net.Listen("tcp", ":80")); ; {
+				must(l.Accept())
+			}
+		})
+		time.Sleep(time.Second)
+		w.Host("client").Go(func() {
+			must(must(net.Dial("tcp", "server:80")).Read(make([]byte, 1))) // @read
+		})
+		time.Sleep(time.Minute)
+		w.Failf("no result")
+	}})
+}
