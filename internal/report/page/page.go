@@ -1,0 +1,85 @@
+// Package page renders a report as one self-contained HTML file. It embeds the report as JSON,
+// and scripts draw it. It avoids html/template, which would be initialized at each boot of a host.
+package page
+
+import (
+	"bytes"
+	"compress/gzip"
+	_ "embed"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
+)
+
+var (
+	//go:embed page.html
+	layout string
+	//go:embed summary.js
+	summaryScript string
+	//go:embed timeline.js
+	timelineScript string
+)
+
+const (
+	compressAbove = 100 << 10 // bytes of JSON
+	plainLines    = 100       // of the diagnosis, for a browser without scripts
+)
+
+// data is the input of the scripts.
+type data struct {
+	Report   *report.Report `json:"report"`
+	Seeds    []string       `json:"seeds,omitempty"` // JavaScript would round large numbers
+	Timeline *timeline      `json:"timeline,omitempty"`
+}
+
+// Write writes the page of a report. A report without a diagnosis has no timeline.
+func Write(w io.Writer, r *report.Report) error {
+	page := data{Report: r}
+	for _, seed := range r.Seeds {
+		page.Seeds = append(page.Seeds, strconv.FormatUint(seed, 10))
+	}
+	plain := []string{r.Rerun}
+	for _, f := range r.Failures {
+		plain = append(plain, f.Message)
+	}
+	if d := r.Diagnosis; d != nil && d.Run != nil {
+		page.Timeline, plain = newTimeline(d), append(plain, d.Lines(plainLines)...)
+	}
+	mediaType, encoded, err := page.encode()
+	if err != nil {
+		return err
+	}
+	_, err = strings.NewReplacer(
+		"{{title}}", escape(fmt.Sprintf("%s, seed %d", r.Test, r.Seed)),
+		"{{plain}}", escape(strings.Join(plain, "\n")),
+		"{{type}}", mediaType,
+		"{{data}}", encoded,
+		"{{script}}", summaryScript+timelineScript,
+	).WriteString(w, layout)
+	return err
+}
+
+// encode returns the content of a script element. Neither encoding contains "<".
+func (d data) encode() (mediaType, content string, err error) {
+	encoded, err := json.Marshal(d)
+	if err != nil || len(encoded) <= compressAbove {
+		return "application/json", string(encoded), err
+	}
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	_, err = z.Write(encoded)
+	err = errors.Join(err, z.Close())
+	return "application/gzip", base64.StdEncoding.EncodeToString(b.Bytes()), err
+}
+
+// escape makes s safe between tags.
+func escape(s string) string {
+	return strings.NewReplacer("&", "&amp;", "<", "&lt;").Replace(text.Printable(s))
+}

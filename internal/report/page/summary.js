@@ -1,0 +1,136 @@
+// This script loads the data and renders the summary. timeline.js follows it in the same module.
+
+const $ = id => document.getElementById(id);
+const root = document.documentElement;
+const options = new URLSearchParams(location.hash.slice(1));
+root.dataset.theme = options.get('theme') ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
+
+async function load(source) {
+	source.remove();
+	if (source.type !== 'application/gzip') return JSON.parse(source.textContent);
+	const bytes = Uint8Array.from(atob(source.textContent), c => c.charCodeAt(0));
+	return new Response(new Response(bytes).body.pipeThrough(new DecompressionStream('gzip'))).json();
+}
+
+const {report, seeds = [], timeline} = await load($('data'));
+const diagnosis = report.diagnosis, events = timeline?.rows ?? [];
+
+// Markup is the result of the html template tag, which escapes every value that is not Markup.
+class Markup extends String {}
+const html = (parts, ...values) => new Markup(parts.reduce((out, part, i) => out + render(values[i - 1]) + part));
+
+function render(value) {
+	if (value instanceof Markup) return value;
+	if (Array.isArray(value)) return value.map(render).join('');
+	if (!value && value !== 0) return '';
+	return String(value).replace(/[&<>"]/g, c => `&#${c.charCodeAt(0)};`)
+		.replace(/(?![\t\n\r])[\p{Cc}\p{Bidi_Control}]/gu, c => '\\u' + c.charCodeAt(0).toString(16).padStart(4, '0'));
+}
+
+// highlight marks the values of the failure message. It splits words as event.Words does.
+const values = new Set(timeline?.values);
+const words = s => s.split(/([\p{L}\p{Nd}_-]+)/u);
+const highlight = s => values.size ? words(s).map(word => values.has(word) ? html`<mark>${word}</mark>` : word) : s;
+
+const seconds = ns => (ns / 1e9).toFixed(6);
+const count = (n, noun) => `${n} ${noun}${n === 1 ? '' : 's'}`;
+function duration(ns) {
+	const [size, unit] = ns >= 1e9 ? [1e9, 's'] : ns >= 1e6 ? [1e6, 'ms'] : [1e3, 'µs'];
+	return `${+(ns / size).toPrecision(3)} ${unit}`;
+}
+
+const crossesHosts = e => e.host && e.to && e.to !== e.host;
+// The text of a fault names its hosts.
+const who = e => e.kind === 'fault' ? '' : crossesHosts(e) ? `${e.host} → ${e.to}` : e.host ?? 'test';
+const label = e => e.label || e.text || (e.kind === 'log' ? '' : e.kind);
+const shorten = (s, n) => s.length > n ? s.slice(0, n) + '…' : s;
+
+const section = (title, body) => String(render(body)) && html`<h2>${title}</h2>${body}`;
+const fold = (title, body) => String(render(body)) && html`<details><summary>${title}</summary>${body}</details>`;
+const command = line => line && html`<code class="command" title="Click to copy">${line}</code>`;
+const link = (rows, title) => html`<button class="link" data-rows="${rows.join()}">${title}</button>`;
+
+function failure(f) {
+	const frame = s => html`<span title="${s.file}">  ${s.function?.split('/').pop()}  ${s.file.split('/').pop()}:${s.line}</span>\n`;
+	return [
+		html`<pre>${highlight(f.message)}</pre>`,
+		f.stack && html`<pre class="note">${f.stack.map(frame)}</pre>`,
+		f.detail && fold('Details', html`<pre>${f.detail}</pre>`),
+	];
+}
+
+// lockWait draws a blocked goroutine and the holder of the lock that it needs.
+function lockWait(e) {
+	const holder = e.for?.[0], name = g => html`<b>goroutine ${g.go} of ${g.host ?? 'the test'}</b>`;
+	return holder && html`<div>${name(e)}<br>${e.line && `blocked at ${e.line}`}</div><em>→</em>
+		<div>${name(holder)} <em>${holder.killed ? 'killed' : holder.ended && 'exited'}</em><br>acquired the lock ${holder.line && `at ${holder.line}`}</div>`;
+}
+
+function evidence(v, i) {
+	const rows = timeline?.evidence[i];
+	return html`<div class="evidence ${v.proof}">
+		<span class="note"><b>${v.proof}</b>${v.proof === 'required' && ': the test passes without it'}</span>
+		<p>${highlight(v.clause)} ${rows && link(rows, count(rows.length, 'event'))}</p>
+		${v.details && html`<ul>${v.details.map(line => html`<li>${highlight(line)}</li>`)}</ul>`}
+		${v.topic === 'deadlock' && html`<div class="locks">${rows?.map(i => lockWait(events[i]))}</div>`}
+	</div>`;
+}
+
+function evidenceList() {
+	const list = diagnosis?.evidence?.map(evidence) ?? [], open = list.length > 5 ? 4 : 5;
+	return [list.slice(0, open), fold(`${list.length - open} more`, list.slice(open))];
+}
+
+// difference omits times, since the two runs have different ones.
+function difference() {
+	const here = events[timeline?.here], there = timeline?.there;
+	if (!here && !there) return '';
+	function side(e) {
+		if (!e) return `no further event of ${(here ?? there).host ?? 'the test'}`;
+		const outcome = e.outcome ?? (e.fate === 'delivered' && e.fate);
+		return html`<b>${who(e)}</b> ${shorten(label(e), 80)}${outcome && `: ${outcome}`}`;
+	}
+	return html`<dl><dt>failing</dt><dd>${side(here)} ${here && link([timeline.here], 'show')}</dd>
+		<dt>passing</dt><dd class="passing">${side(there)}</dd></dl>`;
+}
+
+// failures keeps the facts of the minimized run apart from those of the seed's original run.
+function failures() {
+	const [first, ...later] = report.failures ?? [];
+	const original = [
+		fold(count(later.length, 'later failure'), later.map(failure)),
+		diagnosis?.inevitable && html`<p class="note">${diagnosis.inevitable}</p>`,
+	];
+	if (!diagnosis?.minimized) return [
+		first && section(`Failure at ${duration(first.at)}`, [failure(first), original]),
+		section('Rerun', command(report.rerun)),
+	];
+	const f = diagnosis.failure;
+	return [
+		section(`Failure at ${duration(f.at)} of the minimized run`, failure(f)),
+		section('Rerun the original run', [command(report.rerun), first?.message !== f.message && fold('Its failure message', first && failure(first)), original]),
+		section('Rerun the minimized run', command(report.rerunMinimized)),
+	];
+}
+
+function summary() {
+	const headline = diagnosis?.headline ?? 'The test failed. There is no diagnosis.', listed = 8;
+	const notice = (...body) => html`<div class="notice">${body}</div>`;
+	return html`<p class="note"><b title="${report.package}">${document.title}</b>
+			${report.ran > 1 && seeds.length > 0 && `· ${seeds.length} of ${report.ran} seeds failed this check`}${seeds.length > 1 && seeds.length <= listed && `: ${seeds.join(', ')}`}</p>
+		<h1 class="${headline.length > 130 && 'long'}">${headline}</h1>
+		${diagnosis?.complete === false && notice('The diagnosis is incomplete because time ran out.', report.continue && [' To continue:', command(report.continue)])}
+		${timeline?.truncated && notice('The run had too many events. Its later messages, file operations and output may be missing.')}
+		<div class="columns"><div>${[section('Evidence', evidenceList()), section('First difference from a passing run', difference())]}</div><div>
+			${failures()}
+			${seeds.length > listed && fold(count(seeds.length, 'failing seed'), html`<pre>${seeds.join(', ')}</pre>`)}
+			${section('Not simulated', report.notSimulated?.map(gap => html`<p class="note">${gap}</p>`))}
+		</div></div>`;
+}
+
+$('summary').innerHTML = summary();
+document.addEventListener('click', ({target}) => {
+	if (!target.matches('.command')) return;
+	getSelection().selectAllChildren(target);
+	navigator.clipboard?.writeText(target.textContent).catch(() => {}); // the selection is the fallback
+});
