@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -14,9 +15,9 @@ import (
 // gather collects the evidence, spending reruns on the most informative kinds first.
 func (q *inquiry) gather() {
 	needs := q.testDecisions()
+	q.explainLostData(needs)
 	q.explainInjections(needs)
 	q.explainDecisions(needs)
-	q.explainLostData(needs)
 	q.explainDiskErrors()
 	if q.scheduleMatters() {
 		q.explainSchedule()
@@ -29,6 +30,12 @@ func (q *inquiry) add(e report.Evidence) {
 	e.Events = slices.DeleteFunc(e.Events, func(e *event.Event) bool { return e == nil })
 	if len(e.Events) > 0 {
 		e.At = e.Events[0].At
+	}
+	same := func(v report.Evidence) bool { return v.Clause == e.Clause && v.Proof == e.Proof }
+	if i := slices.IndexFunc(q.evidence, same); i >= 0 {
+		q.evidence[i].Repeats++
+		q.evidence[i].Events = append(q.evidence[i].Events, e.Events...)
+		return
 	}
 	q.evidence = append(q.evidence, e)
 }
@@ -66,6 +73,11 @@ func rank(e report.Evidence) int {
 // conclude turns the evidence into a diagnosis.
 func (q *inquiry) conclude() *report.Diagnosis {
 	slices.SortStableFunc(q.evidence, func(a, b report.Evidence) int { return cmp.Compare(rank(a), rank(b)) })
+	for i, v := range q.evidence {
+		if v.Repeats > 0 {
+			q.evidence[i].Clause += fmt.Sprintf(" (%d times)", v.Repeats+1)
+		}
+	}
 	d := &report.Diagnosis{
 		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.Runs,
 		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
@@ -79,8 +91,8 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		d.Headline = "It fails after " + d.Evidence[0].Clause + "."
 	case !d.Complete:
 		d.Headline = "Time ran out before a cause was found."
-	case len(q.run.Injections) > 0:
-		d.Headline = "It fails without any random fault."
+	case len(q.run.Injections) > 0 || slices.ContainsFunc(q.search.Made, shrink.IsFault):
+		d.Headline = "No rerun isolated a cause."
 	default:
 		d.Headline = "It fails without any fault."
 	}

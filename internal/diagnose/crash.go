@@ -76,10 +76,15 @@ func finished(e *event.Event) time.Duration {
 	return e.At
 }
 
-// kill describes injection k, which ended a process, by what the process had just done. With
-// locate, it also looks for the nearest later point at which the kill is harmless, and sets Proof
-// if there is one. Those reruns omit the injections after final.
-func (q *inquiry) kill(k, final int, locate bool) report.Evidence {
+// otherKill describes a kill whose exact point is not of interest.
+func otherKill(in *event.Injection) report.Evidence {
+	return report.Evidence{Topic: report.Crash, Clause: in.Exit.Host + " " + in.Exit.Text + " at another point" + at(in.Fault), Events: []*event.Event{in.Exit}}
+}
+
+// kill describes injection k, which ended a process, by what the process had just done. It looks
+// for the nearest later point at which the kill is harmless, and sets Proof if there is one. Those
+// reruns omit the injections after final.
+func (q *inquiry) kill(k, final int) report.Evidence {
 	in := q.run.Injections[k-1]
 	v := report.Evidence{Topic: report.Crash}
 	events := life(q.run, in.Exit)
@@ -88,10 +93,7 @@ func (q *inquiry) kill(k, final int, locate bool) report.Evidence {
 	if slices.ContainsFunc(done, func(e *event.Event) bool { return e.At == since || finished(e) == since }) {
 		since++
 	}
-	var missed []*event.Event
-	if locate {
-		missed = q.missedEffects(trial.Change{Postpone: k, OmitFrom: final + 1}, since)
-	}
+	missed := q.missedEffects(trial.Change{Postpone: k, OmitFrom: final + 1}, since)
 	if decisive := lastOf(missed); decisive != nil {
 		// Other goroutines may have been writing logs or sending heartbeats at the same time.
 		same := func(e *event.Event) bool { return e.Go == decisive.Go }
@@ -100,6 +102,12 @@ func (q *inquiry) kill(k, final int, locate bool) report.Evidence {
 		}
 		v.Proof = report.Required
 		v.Details = []string{"the test passes if that happens later, after " + steps(missed)}
+	} else { // a file that is never read again cannot matter
+		read := map[uint64]bool{}
+		for _, e := range q.past {
+			read[e.Inode] = read[e.Inode] || e.Host == in.Exit.Host && e.At >= in.At && e.Kind == event.File && !e.WriteOnly
+		}
+		done = filter(done, func(e *event.Event) bool { return e.IsMessage() || read[e.Inode] })
 	}
 	next := firstOf(filter(missed, func(e *event.Event) bool { return e.At >= since }))
 	v.Clause = in.Exit.Host + " " + in.Exit.Text + between(lastOf(done), next)
@@ -111,7 +119,6 @@ func (q *inquiry) kill(k, final int, locate bool) report.Evidence {
 		v.Events = append(v.Events, e)
 	}
 	q.addUnanswered(&v, filter(events, func(e *event.Event) bool { return e.To == in.Exit.Host || e.Host == in.Exit.Host }))
-	q.explained = append(q.explained, in.Fault)
 	return v
 }
 

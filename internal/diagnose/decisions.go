@@ -1,7 +1,6 @@
 package diagnose
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
@@ -71,15 +70,19 @@ func (q *inquiry) explainDecisions(needs []need) {
 		case len(n.decisions) > 1:
 			v = q.several(n, events)
 		case len(events) == 0:
-		case n.choice == sched.ChooseFault:
-			if v = q.fault(events[0]); events[0].Class == sched.ClassKill { // it may have ended before its kill
-				v.Clause = fmt.Sprintf("Chaos aimed a fault (%s) at %s", events[0].Fault, text.List(events[0].Hosts))
-				for k, in := range q.run.Injections {
-					if in.Fault == events[0] && in.Exit != nil && in.At <= q.failure.At {
-						v.Clause = q.kill(k+1, 0, false).Clause
-					}
-				}
+		case events[0].Class == sched.ClassKill:
+			i := slices.IndexFunc(q.run.Injections, func(in *event.Injection) bool {
+				return in.Fault == events[0] && in.Exit != nil && in.At <= q.failure.At
+			})
+			if i >= 0 {
+				v = otherKill(q.run.Injections[i])
+			} else if v = q.fault(events[0]); n.proof == report.Required { // by the partition that may precede a kill
+				v.Clause, v.Events = "Chaos was about to kill "+text.List(events[0].Hosts), v.Events[1:]
+			} else {
+				continue
 			}
+		case n.choice == sched.ChooseFault:
+			v = q.fault(events[0])
 		case events[0].Kind == event.Packet:
 			v = q.packet(n.choice, events[0])
 		default:

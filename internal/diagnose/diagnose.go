@@ -80,7 +80,7 @@ func Diagnose(c Case) (*Result, error) {
 	q.gather()
 	d := q.conclude()
 	d.Minimized = shown.Fingerprint() != first.Fingerprint()
-	q.deadline = time.Now().Add(min(time.Until(q.deadline), c.Budget/10))
+	q.deadline = time.Now().Add(min(time.Until(q.deadline), time.Second)) // it takes hundreds of runs, and says least
 	d.Inevitable = q.inevitable()
 	return &Result{d, &q.search.Plan, shrink.Size(q.search.Made)}, nil
 }

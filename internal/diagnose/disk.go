@@ -72,18 +72,18 @@ func (q *inquiry) explainLostData(needs []need) {
 	slices.SortStableFunc(list, func(a, b loss) int { return slices.Compare(a.score, b.score) })
 	first := list[0]
 	list = slices.DeleteFunc(list, func(l loss) bool { return l.change.At != first.change.At || l.change.Host != first.change.Host })
-	v := report.Evidence{Topic: report.LostData, Proof: report.Observed, Clause: "a power loss on " + first.change.Host + " " + first.String()}
+	v := report.Evidence{Topic: report.LostData, Proof: report.Observed, Clause: "a power loss on host " + first.change.Host + " " + first.String()}
 	if first.score[0] == 0 {
 		v.Proof = report.Required
 	}
-	v.Details = []string{"accessed after the restart by " + doing(first.reader)}
+	v.Details = []string{"accessed afterwards by " + doing(first.reader)}
 	for i, l := range list[:min(len(list), 3)] {
 		if v.Events = append(v.Events, l.change, l.origin, l.reader); i > 0 {
 			v.Details = append(v.Details, "it also "+l.String())
 		}
 	}
 	if len(list) > 1 { // the rerun restored them all, so none is singled out
-		v.Clause = fmt.Sprintf("a power loss on %s undid %d changes that were read later; it %v", first.change.Host, len(list), first)
+		v.Clause = fmt.Sprintf("a power loss on host %s undid %d changes that were read later; it %v", first.change.Host, len(list), first)
 	}
 	q.add(v)
 }

@@ -57,14 +57,17 @@ func (q *inquiry) explainInjections(needs []need) {
 		e := q.run.Effects[n.decisions[0]]
 		return e != nil && e.Kind == event.Packet
 	})
-	located := false
+	// Once the kill that did the damage is known, moving another one would only shift it.
+	located := len(q.evidence) > 0 && q.evidence[0].Proof == report.Required
 	for i, k := range numbers {
 		in := all[k-1]
 		var v report.Evidence
 		switch {
 		case in.Exit != nil:
-			// Once a crash point is known, moving an earlier kill would only shift that one.
-			v = q.kill(k, numbers[0], !located && i < 3)
+			q.explained = append(q.explained, in.Fault)
+			if v = otherKill(in); !located && i < 3 || located && q.evidence[0].At == in.At && q.evidence[0].Events[0].Host == in.Exit.Host {
+				v = q.kill(k, numbers[0])
+			}
 		case in.Fault != nil && in.Fault.Kind == event.Script && (in.Fault.Class != sched.ClassLink || !random && proof == report.Required):
 			v = q.fault(in.Fault)
 		default:

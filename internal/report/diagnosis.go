@@ -37,6 +37,7 @@ type Evidence struct {
 	Proof   Proof          `json:"proof"`
 	Clause  string         `json:"clause"`            // can follow "It fails because"
 	Details []string       `json:"details,omitempty"` // a line each
+	Repeats int            `json:"repeats,omitempty"` // how often it happened again
 	At      time.Duration  `json:"at"`
 	Events  []*event.Event `json:"-"` // that show it, most important first
 }
@@ -104,10 +105,16 @@ func (d *Diagnosis) Lines(n int) []string {
 	return lines
 }
 
-// Leads reports whether the headline states the first evidence. An unproven fact does not lead
-// if time ran out, since that would be a guess.
+// Leads reports whether the headline states the first evidence. To lead with an unproven fault, or
+// with anything unproven after time ran out, would be a guess.
 func (d *Diagnosis) Leads() bool {
-	return len(d.Evidence) > 0 && d.Topic() != Workload && (d.Complete || d.Evidence[0].Proof == Required)
+	switch d.Topic() {
+	case "", Workload:
+		return false
+	case Deadlock, Blocked, Exit, LostData, Disk:
+		return d.Complete || d.Evidence[0].Proof == Required
+	}
+	return d.Evidence[0].Proof == Required
 }
 
 // Subject names the run that the diagnosis describes.

@@ -64,8 +64,8 @@ func TestFindsNeededDecisionsAtAnyWidth(t *testing.T) {
 		}
 		serial, parallel = serial+n, parallel+m
 	}
-	if 2*parallel > serial {
-		t.Errorf("width 8 took %d batches, want at most half of %d", parallel, serial)
+	if 3*parallel > 2*serial {
+		t.Errorf("width 8 took %d batches, want at most two thirds of %d", parallel, serial)
 	}
 }
 

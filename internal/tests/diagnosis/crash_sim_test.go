@@ -60,7 +60,7 @@ func init() {
 		w.Host("a", twoFiles(pause))
 		w.Chaos(dst.Chaos{Kinds: dst.Crashes, Until: 3 * time.Second}).Wait()
 	}})
-	add("scripted crashes beside a log", scenario{want: window, not: []string{"access.log", "required:"}, body: func(w *dst.World) {
+	add("scripted crashes beside a log", scenario{want: window, not: []string{"access.log"}, body: func(w *dst.World) {
 		h := w.Host("a", twoFiles(pause))
 		for _, ms := range []time.Duration{50, 116, 50} {
 			h.Go(func() { noise(3 * time.Millisecond) })
@@ -81,18 +81,18 @@ func init() {
 		h.Restart()
 		time.Sleep(50 * time.Millisecond)
 	}})
-	add("an irrelevant crash", scenario{not: []string{"because", "required"}, want: []string{"a crashed"}, body: func(w *dst.World) {
+	add("an irrelevant crash", scenario{not: []string{"because", "required"}, want: []string{"No rerun isolated a cause.", "observed: a crashed"}, body: func(w *dst.World) {
 		h := w.Host("a", twoFiles(pause))
 		time.Sleep(5 * time.Millisecond)
 		h.Crash()
 		w.Failf("always")
 	}})
 	add("lost data", scenario{body: unsyncedState, not: []string{"access.log"}, want: []string{
-		"It fails because a power loss on a …state.json…: the file had not been synced after writing state.json (@store).",
+		"It fails because a power loss on host a …state.json…: the file had not been synced after writing state.json (@store).",
 		"reading state.json (@load)", "cannot decode the state",
 	}})
 	add("lost data without time", scenario{body: unsyncedState, budget: "1ns", not: []string{"because", "required", "access.log"}, want: []string{
-		"Time ran out before a cause was found.", "observed: a power loss on a …state.json", "-dst.shrink=",
+		"Time ran out before a cause was found.", "observed: a power loss on host a …state.json", "-dst.shrink=",
 	}})
 	add("lost rename", scenario{want: []string{"removed final: the directory had not been synced after renaming draft to final (@rename)"}, body: func(w *dst.World) {
 		h := w.Host("a")
