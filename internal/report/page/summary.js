@@ -20,7 +20,7 @@ class Markup extends String {}
 const html = (parts, ...values) => new Markup(parts.reduce((out, part, i) => out + render(values[i - 1]) + part));
 
 function render(value) {
-	if (value instanceof Markup) return value;
+	if (value instanceof Markup) return String(value);
 	if (Array.isArray(value)) return value.map(render).join('');
 	if (!value && value !== 0) return '';
 	return String(value).replace(/[&<>"]/g, c => `&#${c.charCodeAt(0)};`)
@@ -36,7 +36,7 @@ const seconds = ns => (ns / 1e9).toFixed(6);
 const count = (n, noun) => `${n} ${noun}${n === 1 ? '' : 's'}`;
 function duration(ns) {
 	const [size, unit] = ns >= 1e9 ? [1e9, 's'] : ns >= 1e6 ? [1e6, 'ms'] : [1e3, 'µs'];
-	return `${+(ns / size).toPrecision(3)} ${unit}`;
+	return `${+(ns / size).toPrecision(3)}${unit}`;
 }
 
 const crossesHosts = e => e.host && e.to && e.to !== e.host;
@@ -45,9 +45,10 @@ const who = e => e.kind === 'fault' ? '' : crossesHosts(e) ? `${e.host} → ${e.
 const label = e => e.label || e.text || (e.kind === 'log' ? '' : e.kind);
 const shorten = (s, n) => s.length > n ? s.slice(0, n) + '…' : s;
 
-const section = (title, body) => String(render(body)) && html`<h2>${title}</h2>${body}`;
-const fold = (title, body) => String(render(body)) && html`<details><summary>${title}</summary>${body}</details>`;
-const command = line => line && html`<code class="command" title="Click to copy">${line}</code>`;
+const section = (title, body) => render(body) && html`<h2>${title}</h2>${body}`;
+const fold = (title, body) => render(body) && html`<details><summary>${title}</summary>${body}</details>`;
+const unbroken = word => word.startsWith('-') && word.length < 40 ? html`<span class="flag">${word}</span>` : word;
+const command = line => line && html`<code class="command" title="Click to copy">${line.split(/( )/).map(unbroken)}</code>`;
 const link = (rows, title) => html`<button class="link" data-rows="${rows.join()}">${title}</button>`;
 
 function failure(f) {
@@ -70,7 +71,8 @@ function evidence(v, i) {
 	const rows = timeline?.evidence[i];
 	return html`<div class="evidence ${v.proof}">
 		<span class="note"><b>${v.proof}</b>${v.proof === 'required' && ': the test passes without it'}</span>
-		<p>${highlight(v.clause)} ${rows && link(rows, count(rows.length, 'event'))}</p>
+		${rows && link(rows, count(rows.length, 'event'))}
+		<p>${highlight(v.clause)}</p>
 		${v.details && html`<ul>${v.details.map(line => html`<li>${highlight(line)}</li>`)}</ul>`}
 		${v.topic === 'deadlock' && html`<div class="locks">${rows?.map(i => lockWait(events[i]))}</div>`}
 	</div>`;
@@ -86,9 +88,9 @@ function difference() {
 	const here = events[timeline?.here], there = timeline?.there;
 	if (!here && !there) return '';
 	function side(e) {
-		if (!e) return `no further event of ${(here ?? there).host ?? 'the test'}`;
-		const outcome = e.outcome ?? (e.fate === 'delivered' && e.fate);
-		return html`<b>${who(e)}</b> ${shorten(label(e), 80)}${outcome && `: ${outcome}`}`;
+		if (!e) return `${(here ?? there).host ?? 'the test'} does nothing more`;
+		const outcome = e.outcome ?? (e.kind !== 'exit' && e.fate);
+		return [who(e) && html`<b>${who(e)}</b> `, shorten(label(e), 80), outcome && `: ${outcome}`];
 	}
 	return html`<dl><dt>failing</dt><dd>${side(here)} ${here && link([timeline.here], 'show')}</dd>
 		<dt>passing</dt><dd class="passing">${side(there)}</dd></dl>`;
@@ -129,8 +131,9 @@ function summary() {
 }
 
 $('summary').innerHTML = summary();
-document.addEventListener('click', ({target}) => {
-	if (!target.matches('.command')) return;
+document.addEventListener('click', e => {
+	const target = e.target.closest('.command');
+	if (!target) return;
 	getSelection().selectAllChildren(target);
 	navigator.clipboard?.writeText(target.textContent).catch(() => {}); // the selection is the fallback
 });

@@ -5,6 +5,7 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/sched"
 )
 
 // A level is an amount of detail. Each includes the levels before it.
@@ -46,8 +47,14 @@ func newRow(e *event.Event, l level) row {
 	if label := e.Label(); label != e.Text {
 		r.Label = label
 	}
+	if armsKill(e) {
+		r.Label = "scheduled: " + e.Text
+	}
 	return r
 }
+
+// armsKill reports whether e is the decision of Chaos to kill a host. The kill is a later Exit.
+func armsKill(e *event.Event) bool { return e.Fault != "" && e.Class == sched.ClassKill }
 
 func newTimeline(d *report.Diagnosis) *timeline {
 	run := d.Run
@@ -73,7 +80,8 @@ func newTimeline(d *report.Diagnosis) *timeline {
 	for i, v := range d.Evidence {
 		t.Evidence[i] = find(v.Events...)
 	}
-	if diff := d.Difference; diff != nil {
+	// That the passing run lacks a fault is already in the evidence.
+	if diff := d.Difference; diff != nil && (diff.Here == nil || diff.Here.Kind != event.Fault && diff.Here.Kind != event.Script) {
 		if rows := find(diff.Here); rows != nil {
 			t.Here = &rows[0]
 		}
@@ -100,6 +108,9 @@ func announcements(run *event.Run) map[instant]bool {
 				set[instant{e.At, host}] = true
 			}
 		}
+		if e.Kind == event.Exit { // the notes of Chaos have no host
+			set[instant{at: e.At}] = true
+		}
 	}
 	return set
 }
@@ -111,7 +122,7 @@ func levelOf(e *event.Event, announced map[instant]bool) level {
 		return levelFaults
 	case e.IsMessage(), e.Kind == event.Write, e.Kind == event.Sync, e.Kind == event.File:
 		return levelMessages
-	case e.Kind == event.Packet, e.Kind == event.Cut, e.Kind == event.Wait,
+	case e.Kind == event.Packet, e.Kind == event.Cut, e.Kind == event.Wait, armsKill(e),
 		e.Kind == event.Fault && e.Fault == "" && announced[instant{e.At, e.Host}]:
 		return levelAll
 	}

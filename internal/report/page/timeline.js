@@ -1,14 +1,14 @@
 // This script draws the timeline: a row for each event and a lane for each host. Only the rows near
 // the viewport are in the document.
 
-const levels = ['Why', 'Faults and output', 'Messages and files', 'Every packet'];
+const levels = ['Why', 'Faults and output', 'Messages and files', 'All events'];
 const totals = levels.map((_, level) => events.reduce((n, e) => n + (e.level <= level), 0));
 const rowHeights = [2, 5, 10, 20, 26, 32], noteHeight = 20;
 const runEnd = Math.max(timeline?.end ?? 0, events.at(-1)?.at ?? 0, 1);
 
 const isTraffic = e => e.kind === 'packet' || e.kind === 'message';
 const isFile = e => Boolean(e.file);
-const isFault = e => Boolean(e.fault) || ['script', 'loss', 'damage', 'name'].includes(e.kind) || e.kind === 'exit' && e.fate !== 'exited';
+const isFault = e => e.fault && e.level < levels.length - 1 || ['script', 'loss', 'damage', 'name'].includes(e.kind) || e.kind === 'exit' && e.fate !== 'exited';
 const hostsOf = e => e.hosts ?? [e.host, e.to].filter(Boolean);
 
 // The reader's choices. selected and related are indexes of events.
@@ -29,6 +29,7 @@ function bisect(list, reached) {
 }
 const rowAt = y => bisect(rows, r => r.top >= y);
 const positionOf = index => rows.findIndex(r => r.index === index);
+const isNarrow = () => innerWidth <= 760; // as in the style sheet
 const middle = r => r.top + rowHeight / 2;
 // scrolled returns the diagram's coordinate of the top of the window.
 const scrolled = () => -$('diagram').getBoundingClientRect().top;
@@ -41,7 +42,7 @@ function findPeriods() {
 		list.push(period);
 	}
 	events.forEach((e, index) => {
-		if (e.kind === 'exit' && !down.has(e.host)) begin(down, {kind: 'down', host: e.host, from: e.at, first: index, to: Infinity});
+		if (e.kind === 'exit' && !down.has(e.host)) begin(down, {kind: 'down', host: e.host, first: index, to: Infinity});
 		if (e.kind === 'boot' && down.has(e.host)) {
 			Object.assign(down.get(e.host), {to: e.at, last: index});
 			down.delete(e.host);
@@ -49,7 +50,7 @@ function findPeriods() {
 		if (e.kind !== 'cut') return;
 		for (const host of hostsOf(e)) {
 			const open = cut.get(host), to = e.end ?? Infinity;
-			if (open?.to >= e.at) open.to = Math.max(open.to, to); else begin(cut, {kind: 'cut', host, from: e.at, first: index, to});
+			if (open?.to >= e.at) open.to = Math.max(open.to, to); else begin(cut, {kind: 'cut', host, first: index, to});
 		}
 	});
 	return list;
@@ -67,9 +68,10 @@ function layOut() {
 	$('count').textContent = query && `${rows.length} found`;
 	for (const b of $('levels').children) b.setAttribute('aria-pressed', !query && totals[b.value] === totals[view.level]);
 
-	rowHeight = rowHeights[view.zoom] ?? (rows.length <= 10 ? 32 : rows.length < 60 ? 26 : 20);
+	rowHeight = rowHeights[view.zoom] ?? (rows.length <= 10 || isNarrow() ? 32 : rows.length < 60 ? 26 : 20);
 	const pauses = Float64Array.from(rows, (r, i) => i && r.event.at - rows[i - 1].event.at);
-	const longPause = Math.max(1e7, pauses.slice().sort()[rows.length >> 1] * (rows.length > 200 ? 50 : 10));
+	const sorted = pauses.filter(Boolean).sort();
+	const longPause = Math.max(1e7, sorted[(sorted.length - 1) >> 1] * (rows.length > 200 ? 50 : 10));
 	height = 8;
 	rows.forEach((r, i) => {
 		r.notes = [];
@@ -87,12 +89,12 @@ function layOut() {
 
 // placeLanes gives each host a lane. Hosts without a visible event get one only if there are few.
 function placeLanes() {
-	const width = $('diagram').clientWidth, narrow = width < 700, busy = new Set();
+	const width = $('diagram').clientWidth, narrow = isNarrow(), busy = new Set();
 	for (const r of rows) hostsOf(r.event).forEach(host => busy.add(host));
 	const all = [...new Set([...timeline.hosts ?? [], ...busy])];
 	const hosts = narrow ? [] : all.filter(host => all.length <= 5 || busy.has(host));
 	lanesRight = width - (narrow ? 4 : 28);
-	lanesLeft = lanesRight - Math.min(hosts.length * 170, width * (hosts.length > 8 ? .5 : .38));
+	lanesLeft = lanesRight - Math.min(hosts.length * 170, Math.max(width * .33, width - 800));
 	const step = (lanesRight - lanesLeft) / hosts.length, slanted = step < 80 && hosts.some(host => host.length * 9 > step);
 	lanes = new Map(hosts.map((host, i) => [host, lanesLeft + (i + .5) * step]));
 	$('rows').style.cssText = `--lanes:${width - lanesLeft + 8}px; --time:${seconds(runEnd).length}ch; font-size:${rowHeight < 20 ? 8 : narrow ? 12 : 14}px`;
@@ -104,16 +106,17 @@ function placeLanes() {
 
 // yOfTime places a time between the rows around it. Arrivals there are spread evenly, in order.
 function yOfTime(time) {
-	const next = bisect(rows, r => r.event.at > time), a = rows[next - 1], b = rows[next];
+	const next = bisect(rows, r => r.event.at >= time), a = rows[next - 1], b = rows[next];
 	if (!a) return 0;
 	if (!b) return height;
-	const rank = t => bisect(arrivals, at => at >= t), first = rank(a.event.at);
-	return middle(a) + (b.top - a.top) * (rank(time) - first + 1) / (rank(b.event.at) - first + 1.5);
+	const rank = t => bisect(arrivals, at => at > t), first = rank(a.event.at);
+	return middle(a) + (b.top - a.top) * (rank(time) - first + .5) / (rank(b.event.at) - first + 1);
 }
 
-// yOfEvent places an event on its row or, if it is hidden, just above the next row.
+// yOfEvent places an event on its row or, if it is hidden, between the rows around it.
 function yOfEvent(index) {
-	const r = rows[bisect(rows, r => r.index >= index)];
+	const next = bisect(rows, r => r.index >= index), r = rows[next];
+	if (r?.index !== index && rows[next - 1]?.event.at === events[index].at) return middle(rows[next - 1]);
 	return !r ? height : r.index === index ? middle(r) : r.top;
 }
 
@@ -123,7 +126,8 @@ function excerpt(e) {
 		const list = words(s), i = list.findIndex(word => values.has(word)), offset = list.slice(0, i).join('').length;
 		return i < 0 ? '' : offset > 60 ? '…' + s.slice(offset - 24) : s;
 	}
-	return highlight(shorten(fromValue(label(e)) || `${label(e)} ${fromValue(e.body ?? e.text)}`.trim(), 300));
+	const data = fromValue(e.body ?? e.text).trim();
+	return highlight(shorten(fromValue(label(e)) || (data ? `${label(e)} (${data})` : label(e)), 300));
 }
 
 function drawRow(r, position) {
@@ -165,9 +169,10 @@ function drawTraffic(r, color, width) {
 }
 
 function drawSymbol(r) {
-	const e = r.event, y = middle(r), color = e.outcome || isFault(e) ? 'fault' : e.level === 0 ? 'ink' : 'faint';
+	const e = r.event, y = middle(r), strong = e.level === 0 || r.index === view.selected;
+	const color = e.outcome || isFault(e) ? 'fault' : strong ? 'ink' : 'faint';
 	if (e.kind === 'check') return stroke(`M${lanesLeft} ${y}H${lanesRight}`, 'fault', 2);
-	if (isTraffic(e) && crossesHosts(e)) return drawTraffic(r, color, e.level === 0 ? 1.8 : 1);
+	if (isTraffic(e) && crossesHosts(e)) return drawTraffic(r, color, strong ? 1.8 : 1);
 	return hostsOf(e).map(host => {
 		const x = lanes.get(host);
 		if (isFault(e)) return html`<path d="M${x - 7} ${y}l7-7l7 7l-7 7z" fill="var(--fault)"/>`;
@@ -220,7 +225,8 @@ function paintOverview() {
 	}
 	const binAt = y => ((rows[rowAt(y)] ?? rows.at(-1))?.event.at ?? 0) / runEnd * (bins.length - 1);
 	const left = binAt(scrolled() + $('bar').offsetHeight), peak = Math.log1p(Math.max(1, ...bins.map(bin => bin.activity)));
-	fill('shade', left, 0, binAt(scrolled() + innerHeight) - left + 1, 1);
+	const extent = binAt(scrolled() + innerHeight) - left + 1;
+	fill(extent < 4 ? 'pass' : 'shade', left, 0, extent, 1);
 	fill('line', 0, .8, bins.length, .04);
 	bins.forEach((bin, x) => {
 		fill('faint', x, .8, .7, -.7 * Math.log1p(bin.activity) / peak);
