@@ -1,6 +1,8 @@
+// Package export writes the events of a run in the formats of trace viewers.
 package export
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -9,128 +11,128 @@ import (
 	"github.com/dstkit/dst/internal/event"
 )
 
-// A slice is an event of the trace format that Chrome made and Perfetto reads.
-type slice struct {
-	Name  string         `json:"name"`
-	Cat   string         `json:"cat,omitempty"`
-	Phase string         `json:"ph"`
-	At    float64        `json:"ts"` // µs
-	Long  float64        `json:"dur,omitempty"`
-	Host  int            `json:"pid"`
-	Row   int            `json:"tid"`
-	Flow  int            `json:"id,omitempty"`
-	Bind  string         `json:"bp,omitempty"`
-	Scope string         `json:"s,omitempty"`
-	Args  map[string]any `json:"args,omitempty"`
+// A record is an entry in Chrome's trace event format. Its times are in microseconds.
+type record struct {
+	Name     string  `json:"name"`
+	Category string  `json:"cat,omitempty"`
+	Phase    phase   `json:"ph"`
+	At       float64 `json:"ts"`
+	Duration float64 `json:"dur,omitempty"`
+	track
+	Flow  int    `json:"id,omitempty"`
+	Bind  string `json:"bp,omitempty"` // "e" ends a flow at the enclosing slice
+	Scope string `json:"s,omitempty"`  // "g" draws an instant across all tracks, "t" on its own
+	Args  args   `json:"args,omitzero"`
 }
 
-// The rows that each host has, beside one for each goroutine that sends, writes or logs: what is not
-// done by one of them is on these.
+type track struct {
+	Process int `json:"pid"`
+	Thread  int `json:"tid"`
+}
+
+type args struct {
+	Name string     `json:"name,omitempty"`
+	Line string     `json:"line,omitempty"`
+	Fate event.Fate `json:"fate,omitempty"`
+	Body string     `json:"body,omitempty"`
+}
+
+type phase string
+
+const metadata, slice, instant, flowStart, flowEnd phase = "M", "X", "i", "s", "f"
+
 const (
-	rowProcess = iota + 1
-	rowNetwork
-	rowDisk
-	rowLog
-	rowGoroutines = 100 // and above
+	hostsPerRun  = 100_000     // separates the process IDs of the runs in a file
+	eventsPerRun = 100_000_000 // separates their flow IDs
+	minDuration  = 0.5         // keeps a slice visible
 )
 
-var rowNames = [...]string{rowProcess: "process", rowNetwork: "network", rowDisk: "disk", rowLog: "output"}
-
-// hostsPerRun is larger than the number of hosts of any run. Process numbers of several runs in one
-// file are that far apart.
-const hostsPerRun = 100_000
-
-// WriteTrace writes the run for Perfetto (ui.perfetto.dev) and chrome://tracing: hosts are processes,
-// goroutines threads, and messages flows between them. Its lines are the beginning of a JSON list, which the format
-// allows to have no end, so that another run may follow: first says that there is none before it.
-func Perfetto(w io.Writer, r *event.Run, run int) error {
-	var err error
-	write := func(s slice) {
-		if err != nil {
-			return
-		}
-		var line []byte
-		if line, err = json.Marshal(s); err == nil {
+// Perfetto writes a run for ui.perfetto.dev and chrome://tracing. Hosts are processes, goroutines
+// are threads, and messages are flows. TCP segments appear only if they were dropped. The runs of a
+// file are numbered from 0 and share one JSON array, which the format allows to stay open.
+func Perfetto(w io.Writer, r *event.Run, run int) (err error) {
+	if run == 0 {
+		_, err = io.WriteString(w, "[\n")
+	}
+	write := func(rec record) {
+		if err == nil {
+			line, _ := json.Marshal(rec) // strings and finite numbers always encode
 			_, err = fmt.Fprintf(w, "%s,\n", line)
 		}
 	}
-	if run == 0 {
-		if _, err := io.WriteString(w, "[\n"); err != nil {
-			return err
+	processes, tracks := map[string]int{}, map[[2]string]track{}
+	trackOf := func(host, thread string) track {
+		if processes[host] == 0 {
+			processes[host] = run*hostsPerRun + len(processes) + 1
+			name := fmt.Sprintf("%s, seed %d", cmp.Or(host, "test"), r.Head.Seed)
+			write(record{Name: "process_name", Phase: metadata, track: track{Process: processes[host]}, Args: args{Name: name}})
 		}
-	}
-	number := map[string]int{"": run*hostsPerRun + 1}
-	host := func(name string) int {
-		n, known := number[name]
-		if !known {
-			n = run*hostsPerRun + len(number) + 1
-			number[name] = n
-			write(slice{Name: "process_name", Phase: "M", Host: n, Args: map[string]any{"name": fmt.Sprintf("%s, seed %d", name, r.Head.Seed)}})
-			for row := rowProcess; row < len(rowNames); row++ {
-				write(slice{Name: "thread_name", Phase: "M", Host: n, Row: row, Args: map[string]any{"name": rowNames[row]}})
-			}
+		key := [2]string{host, thread}
+		if tracks[key] == (track{}) {
+			tracks[key] = track{processes[host], len(tracks) + 1}
+			write(record{Name: "thread_name", Phase: metadata, track: tracks[key], Args: args{Name: thread}})
 		}
-		return n
+		return tracks[key]
 	}
-	write(slice{Name: "process_name", Phase: "M", Host: number[""], Args: map[string]any{"name": fmt.Sprintf("test, seed %d", r.Head.Seed)}})
-	for _, name := range r.Hosts {
-		host(name)
-	}
-	known := map[uint32]bool{}
-	row := func(e *event.Event, other int) int {
-		if e.Go == 0 {
-			return other
+	for i, e := range r.Events {
+		if e.Kind == event.Cut || isSegment(e) && !e.Dropped() {
+			continue
 		}
-		n := rowGoroutines + int(e.Go)
-		if !known[e.Go] {
-			known[e.Go] = true
-			write(slice{Name: "thread_name", Phase: "M", Host: host(e.Host), Row: n, Args: map[string]any{"name": fmt.Sprintf("goroutine %d", e.Go)}})
-		}
-		return n
-	}
-	up := map[string]time.Duration{}
-	µs := func(ns time.Duration) float64 { return float64(ns) / 1e3 }
-	lasts := func(e *event.Event) float64 {
-		if e.End == 0 {
-			return µs(max(r.Head.End-e.At, 1))
-		}
-		return µs(max(e.End-e.At, 1))
-	}
-	for i := range r.Events {
-		e := r.Events[i]
-		args := map[string]any{}
-		if e.Line != "" {
-			args["line"] = e.Line
+		rec := record{
+			Name: e.What(), Category: cmp.Or(e.Proto, string(e.Kind)), Phase: slice, At: micros(e.At), Duration: minDuration,
+			track: trackOf(e.Host, threadOf(e)), Args: args{Line: e.Line, Fate: e.Fate, Body: e.Body},
 		}
 		switch e.Kind {
-		case event.Packet:
-			args["fate"] = e.Fate
-			write(slice{Name: e.What(), Cat: e.Proto, Phase: "X", At: µs(e.At), Long: .5, Host: host(e.Host), Row: row(e, rowNetwork), Args: args})
-			if e.Fate == "delivered" && e.To != e.Host {
-				id := run*event.MaxEvents + i + 1
-				write(slice{Name: "message", Cat: e.Proto, Phase: "s", At: µs(e.At), Host: host(e.Host), Row: row(e, rowNetwork), Flow: id})
-				write(slice{Name: e.What(), Cat: e.Proto, Phase: "X", At: µs(e.End), Long: .5, Host: host(e.To), Row: rowNetwork})
-				write(slice{Name: "message", Cat: e.Proto, Phase: "f", Bind: "e", At: µs(e.End), Host: host(e.To), Row: rowNetwork, Flow: id})
-			}
-		case event.Write:
-			write(slice{Name: e.What(), Cat: "disk", Phase: "X", At: µs(e.At), Long: .5, Host: host(e.Host), Row: row(e, rowDisk), Args: args})
+		case event.Packet, event.Message:
+		case event.Write, event.File:
+			rec.Category = "disk"
 		case event.Sync:
-			write(slice{Name: e.What(), Cat: "disk", Phase: "X", At: µs(e.At), Long: lasts(e), Host: host(e.Host), Row: row(e, rowDisk), Args: args})
+			rec.Category, rec.Duration = "disk", micros(max(endOf(r, i)-e.At, 1))
 		case event.Boot:
-			up[e.Host] = e.At
-		case event.Exit:
-			write(slice{Name: "process", Phase: "X", At: µs(up[e.Host]), Long: µs(max(e.At-up[e.Host], 1)), Host: host(e.Host), Row: rowProcess})
-			delete(up, e.Host)
-		case event.Log:
-			write(slice{Name: e.Text, Cat: "log", Phase: "i", Scope: "t", At: µs(e.At), Host: host(e.Host), Row: row(e, rowLog)})
-		case event.Fault, event.Check, event.Name:
-			write(slice{Name: e.What(), Cat: string(e.Kind), Phase: "i", Scope: "g", At: µs(e.At), Host: host(e.Host), Row: rowProcess})
+			rec.Name, rec.Duration = "process", micros(max(endOf(r, i)-e.At, 1))
+		case event.Fault, event.Script, event.Check:
+			rec.Phase, rec.Scope, rec.Duration = instant, "g", 0
+		default:
+			rec.Phase, rec.Scope, rec.Duration = instant, "t", 0
 		}
-	}
-	for _, name := range r.Hosts {
-		if at, running := up[name]; running {
-			write(slice{Name: "process", Phase: "X", At: µs(at), Long: µs(max(r.Head.End-at, 1)), Host: host(name), Row: rowProcess})
+		write(rec)
+		if arrives(e) {
+			flow := record{Name: "message", Category: rec.Category, Phase: flowStart, At: rec.At, track: rec.track, Flow: run*eventsPerRun + i + 1}
+			write(flow)
+			rec.At, rec.track = micros(e.End), trackOf(e.To, "network")
+			write(rec)
+			flow.Phase, flow.Bind, flow.At, flow.track = flowEnd, "e", rec.At, rec.track
+			write(flow)
 		}
 	}
 	return err
 }
+
+// threadOf names the thread on which an event is drawn.
+func threadOf(e *event.Event) string {
+	switch e.Kind {
+	case event.Packet, event.Message, event.Write, event.Sync, event.File, event.Log, event.Wait:
+		if e.Go != 0 {
+			return fmt.Sprint("goroutine ", e.Go)
+		}
+	}
+	if e.To != "" {
+		return "network"
+	}
+	return "process"
+}
+
+// endOf returns when event i ended, which is at the latest when its process or the run did.
+func endOf(r *event.Run, i int) time.Duration {
+	if end := r.Events[i].End; end != 0 {
+		return end
+	}
+	for _, e := range r.Events[i:] {
+		if e.Kind == event.Exit && e.Host == r.Events[i].Host {
+			return e.At
+		}
+	}
+	return r.Head.End
+}
+
+func micros(d time.Duration) float64 { return float64(d) / 1e3 }

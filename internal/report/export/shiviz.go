@@ -1,6 +1,7 @@
 package export
 
 import (
+	"bufio"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -14,69 +15,57 @@ import (
 	"github.com/dstkit/dst/internal/text"
 )
 
-// ShivizPattern is the regular expression with which ShiViz parses the log; ShivizRuns separates its
-// runs.
-const (
-	ShivizPattern = `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`
-	ShivizRuns    = `^=== (?<trace>.*) ===$`
-)
+// ShivizHeader starts a file with the expressions by which ShiViz parses events and separates runs.
+const ShivizHeader = `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)` + "\n^=== (?<trace>.*) ===$\n"
 
-// ShivizHeader starts a file: ShiViz takes both expressions from the first two lines of an upload.
-const ShivizHeader = ShivizPattern + "\n" + ShivizRuns + "\n"
-
-// WriteShiviz writes the run as a log with vector clocks, which ShiViz draws as what happened
-// before what.
+// Shiviz writes the events of a run's hosts, except TCP segments, as a log with vector clocks.
 func Shiviz(w io.Writer, r *event.Run) error {
-	type moment struct {
+	type step struct {
 		at    time.Duration
-		event int
-		comes bool // a packet arrives
+		host  string
+		event *event.Event
 	}
-	var all []moment
-	for i := range r.Events {
-		e := r.Events[i]
-		if e.Host == "" || e.Kind == event.Cut || e.Kind == event.Packet && (e.Size == 0 || e.To == e.Host) {
-			continue
+	var steps []step
+	for _, e := range r.Events {
+		for _, host := range e.Hosts {
+			steps = append(steps, step{e.At, host, e})
 		}
-		all = append(all, moment{e.At, i, false})
-		if e.Kind == event.Packet && e.Fate == "delivered" {
-			all = append(all, moment{e.End, i, true})
+		if e.Host != "" && e.Kind != event.Cut && !isSegment(e) {
+			steps = append(steps, step{e.At, e.Host, e})
+		}
+		if arrives(e) {
+			steps = append(steps, step{e.End, e.To, e})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b moment) int { return cmp.Compare(a.at, b.at) })
-	clocks := map[string]map[string]int{}
-	sent := map[int]map[string]int{}
-	if _, err := fmt.Fprintf(w, "=== %s ===\n", r.Head.Label()); err != nil {
-		return err
-	}
-	for _, m := range all {
-		e := r.Events[m.event]
-		host, what := e.Host, e.What()
-		if m.comes {
-			host, what = e.To, "gets "+what
+	slices.SortStableFunc(steps, func(a, b step) int { return cmp.Compare(a.at, b.at) })
+
+	type vector map[string]int
+	clocks, sent, b := map[string]vector{}, map[*event.Event]vector{}, bufio.NewWriter(w)
+	fmt.Fprintf(b, "=== %s ===\n", r.Head.Label())
+	for _, s := range steps {
+		if clocks[s.host] == nil {
+			clocks[s.host] = vector{}
 		}
-		clock := clocks[host]
-		if clock == nil {
-			clock = map[string]int{}
-			clocks[host] = clock
-		}
-		if m.comes {
-			for other, n := range sent[m.event] {
-				clock[other] = max(clock[other], n)
+		clock, what := clocks[s.host], strings.Join(strings.Fields(s.event.What()), " ")
+		clock[s.host]++
+		if sender, ok := sent[s.event]; ok {
+			for host, n := range sender {
+				clock[host] = max(clock[host], n)
 			}
-			delete(sent, m.event)
+			what = "receives " + what
+			delete(sent, s.event)
+		} else if arrives(s.event) {
+			sent[s.event] = maps.Clone(clock)
 		}
-		clock[host]++
-		if e.Kind == event.Packet && !m.comes {
-			sent[m.event] = maps.Clone(clock)
-		}
-		at, err := json.Marshal(clock)
-		if err == nil {
-			_, err = fmt.Fprintf(w, "%s %s\n%s %s\n", host, at, text.Seconds(m.at), strings.Join(strings.Fields(what), " "))
-		}
-		if err != nil {
-			return err
-		}
+		encoded, _ := json.Marshal(clock) // a vector always encodes
+		fmt.Fprintf(b, "%s %s\n%s %s\n", s.host, encoded, text.Seconds(s.at), what)
 	}
-	return nil
+	return b.Flush()
+}
+
+func isSegment(e *event.Event) bool { return e.Kind == event.Packet && e.Proto == "tcp" }
+
+// arrives reports whether e is a message that reaches another host.
+func arrives(e *event.Event) bool {
+	return e.Fate == event.Delivered && !isSegment(e) && e.To != e.Host
 }
