@@ -69,7 +69,7 @@ func examine() []finding {
 	} else {
 		list = append(list, finding{"go", "ok", t.Version + " in " + t.GOROOT, ""}, requirement(t), raceDetector(t))
 	}
-	return append(list, cache(), folder("reports", os.TempDir(), "set TMPDIR to a folder that you can write to"), kernel())
+	return append(list, cache(), folder("reports", os.TempDir(), "set TMPDIR to a writable directory"), kernel())
 }
 
 // requirement reports whether tests of the module in the working folder can import the toolkit.
@@ -78,7 +78,7 @@ func requirement(t *seam.Toolchain) finding {
 	mod, err := exec.Command(t.Go(), "env", "GOMOD").Output() //dst:ignore escape the go command knows the module
 	path := strings.TrimSpace(string(mod))
 	if err != nil || path == "" || path == os.DevNull {
-		f.State, f.Found, f.Remedy = "missing", "no go.mod here or above", "change to the folder of your module"
+		f.State, f.Found, f.Remedy = "missing", "no go.mod in this directory or any parent", "change to your module's directory"
 		return f
 	}
 	version, err := exec.Command(t.Go(), "list", "-m", "-f", "{{.Version}}", gocmd.Module).Output() //dst:ignore escape the same
@@ -107,7 +107,7 @@ func raceDetector(t *seam.Toolchain) finding {
 }
 
 func cache() finding {
-	const remedy = "set XDG_CACHE_HOME to a folder that you can write to"
+	const remedy = "set XDG_CACHE_HOME to a writable directory"
 	dir, err := seam.CacheDir()
 	if err != nil {
 		return finding{"cache", "missing", err.Error(), remedy}
@@ -145,7 +145,7 @@ func kernel() finding {
 	major, _ := strconv.Atoi(parts[0])
 	minor, _ := strconv.Atoi(parts[1])
 	if major < 5 || major == 5 && minor < 11 {
-		f.State, f.Remedy = "limited", "system calls that a dependency makes in assembly are real ones before Linux 5.11: look for them with dst vet -vettool=dstvet -sim ./..."
+		f.State, f.Remedy = "limited", "before Linux 5.11, system calls made in assembly bypass the simulator: find them with dst vet -vettool=dstvet -sim ./..."
 	}
 	return f
 }

@@ -17,21 +17,21 @@ import (
 	"github.com/dstkit/dst/internal/hunt"
 )
 
-const huntHelp = `Hunt runs the tests that there are, as they are, each under many seeds: another schedule, other
-random numbers, another moment at which it begins. It lists those that fail under some, with the
-command that shows one again. The module need not know dst.
-Packages may be those of a module that is elsewhere: dst hunt golang.org/x/sync/...@latest.
+const huntHelp = `Hunt runs existing tests, unmodified, under many seeds. A seed selects the goroutine schedule, the
+random numbers and the start time. Hunt lists the tests that fail under some seeds, each with a
+diagnosis and a command that reproduces the failure. The module need not depend on dst.
+Add a version to download and test another module: dst hunt golang.org/x/sync/...@latest.
 
-	-seeds=100   seeds for each test
-	-time=5m     stop after this long, not counting builds; Ctrl-C prints the results so far
-	-run=REGEXP  tests and subtests that match, as in go test
-	-seed=42     run them under this one seed, and say all about a failure
-	-shuffle     with -seed: run a package's tests in one process, in that seed's order
-	-json        print the result for other programs
-	-sarif=FILE  write it for code scanning
-	-junit=FILE  write it as a report of tests
-	-baseline=FILE  findings in that file are known, and do not affect the exit status
-	-accept      add what is found to the baseline
+	-seeds=100      run each test under this many seeds
+	-time=5m        stop after this long, not counting builds; Ctrl-C prints the results so far
+	-run=REGEXP     run only matching tests and subtests, as in go test
+	-seed=42        run only this seed, and print the test's output and the full diagnosis
+	-shuffle        with -seed: run a package's tests in one process, in that seed's order
+	-json           print the result as JSON
+	-sarif=FILE     write a SARIF log for code scanning
+	-junit=FILE     write a JUnit XML report
+	-baseline=FILE  treat the findings in FILE as known, so they do not affect the exit status
+	-accept         add the findings to the baseline
 
 The exit status is 0 if the tests ran and nothing new was found, 1 if a test is flaky or depends on
 the order, 2 for a usage error, and 3 if the hunt is incomplete: for example, a package does not

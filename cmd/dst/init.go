@@ -21,9 +21,9 @@ import (
 	"github.com/dstkit/dst/internal/seam"
 )
 
-const initHelp = `Init reads the package: its main, or a function such as Run or Serve, the flags and addresses
-that it has, the folder of its files. It writes a test, ` + testFile + `, that kills the service
-again and again and wants it back. With -n it prints the test instead.`
+const initHelp = `Init finds the package's entry point (main, or a function such as Run or Serve), flags, addresses
+and data directory. It writes a test, ` + testFile + `, that kills the service repeatedly
+and checks that it recovers. With -n it prints the test instead.`
 
 // testFile is what a first test is called.
 const testFile = "restart_sim_test.go"
@@ -97,7 +97,7 @@ func runInit(args []string, stdout, stderr io.Writer) error {
 	if !*dry {
 		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 		if errors.Is(err, fs.ErrExist) {
-			return fmt.Errorf("init: %s is there already; remove it, or see with -n what init would write", path)
+			return fmt.Errorf("init: %s already exists; remove it, or use -n to print the test", path)
 		}
 		if err == nil {
 			_, err = f.Write(text)

@@ -84,7 +84,7 @@ func look(t *seam.Toolchain, pattern string) (*service, error) {
 		}
 		if !p.DepOnly {
 			if s != nil {
-				return nil, fmt.Errorf("init: expected one package, found more: %s and %s", s.Path, p.ImportPath)
+				return nil, fmt.Errorf("init: expected one package, found several: %s and %s", s.Path, p.ImportPath)
 			}
 			s = &service{Package: p.Name, Path: p.ImportPath, Dir: p.Dir}
 		}
@@ -218,7 +218,7 @@ func (s *service) findRun(files []*ast.File, addr, data string) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("init: package %s has no function that could be run as a service: expected main, or one of %s that takes a context, an address, a folder or a struct of these, and returns nothing or an error",
+	return fmt.Errorf("init: package %s has no function that could be run as a service: expected main, or one of %s that takes a context, an address, a directory or a struct of these, and returns nothing or an error",
 		s.Path, strings.Join(runs, ", "))
 }
 

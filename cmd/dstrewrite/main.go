@@ -14,20 +14,20 @@ const usage = `Dstrewrite runs the go command for simulation builds.
 
 Usage:
 
-	dstrewrite build|install|list|run|test|vet [arguments of the go command]
+	dstrewrite build|install|list|run|test|vet [go command arguments]
 	dstrewrite env [-json]    print the environment in which plain go, gopls and dlv do the same
-	dstrewrite diff           print what changes in the standard library
+	dstrewrite diff           print the patches to the standard library
 	dstrewrite swap [-d | -w | -u] [-n] [-tag dst] [packages]
-	                          swap imports for the drop-in packages, in twins of your files
+	                          swap imports for the drop-in packages, in copies of your files
 	dstrewrite version        print versions, for bug reports
-	dstrewrite help           print this
+	dstrewrite help           print this help
 
 Examples:
 
 	dstrewrite test ./...                     test all packages in simulation
-	dstrewrite test -race -run TestSync .     with flags of go test
+	dstrewrite test -race -run TestSync .     with go test flags
 	go tool dstrewrite test ./...             when your go.mod has it as a tool
-	dstrewrite vet -vettool=dstvet -sim .     what stays nondeterministic in simulation
+	dstrewrite vet -vettool=dstvet -sim .     find nondeterminism that remains in simulation
 	eval "$(dstrewrite env)"                  for this shell
 
 The go command's flags and exit code pass through; the build tags dst, dstsim,

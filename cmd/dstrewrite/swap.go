@@ -18,16 +18,16 @@ import (
 
 const swapUsage = `usage: dstrewrite swap [-d | -w | -u] [-n] [-tag dst] [packages]
 
-Swap gives files that import net, time, os, math/rand and their kin a twin that
-imports the drop-in packages of dst instead, for builds with the tag.
+For each file that imports net, time, os, math/rand or a related package, swap writes
+a twin: a copy that imports dst's drop-in packages and replaces the file in tagged builds.
 
 	-w	write the twins, and mark the originals
 	-u	undo: remove the twins, and restore the originals
 	-d	print the changes as a diff
-	-n	list the changes only; with -u, those of undoing
-	-tag t	the build tag of the twins, and part of their names (dst)
+	-n	list the changes without making them; also works with -u
+	-tag t	the build tag of the twins, also used in their names (default dst)
 
-Without -w, -u and -d it does as with -n.
+The default is -n.
 `
 
 // runSwap is the command swap.
@@ -49,7 +49,7 @@ func runSwap(args []string, stdout, stderr io.Writer) error {
 		}
 	}
 	if modes > 1 {
-		return gocmd.UsageError("swap: expected one of -d, -w and -u, found more")
+		return gocmd.UsageError("swap: expected one of -d, -w and -u, found several")
 	}
 	patterns := fs.Args()
 	for _, arg := range patterns {
@@ -83,7 +83,7 @@ func runSwap(args []string, stdout, stderr io.Writer) error {
 		fmt.Fprintf(stdout, "%-7s %s\n", c.What, short(c.Path))
 	}
 	for _, left := range plan.Left {
-		fmt.Fprintf(stderr, "left alone: %s\n", short(left))
+		fmt.Fprintf(stderr, "skipped: %s\n", short(left))
 	}
 	for _, path := range plan.Missing {
 		fmt.Fprintf(stderr, "dstrewrite: module %s does not require the drop-in packages yet; add them with: go get %s\n", path, dropin.Module)

@@ -23,7 +23,7 @@ const (
 	exitFindings = 3
 )
 
-const usage = `Dstvet finds what makes a Go program differ from run to run.
+const usage = `Dstvet finds sources of nondeterminism in Go programs.
 
 Usage:
 
@@ -33,22 +33,22 @@ Usage:
 
 Flags:
 
-	-sim       report only what stays nondeterministic inside the simulator
-	-test      report what is found in _test.go files too
-	-NAME      run only this analyzer; -NAME=false, all but this one
+	-sim       report only nondeterminism that remains in simulation
+	-test      include findings in _test.go files
+	-NAME      run only this analyzer; -NAME=false disables it
 	-json      print findings as JSON
 	-sarif     print findings as SARIF 2.1.0
 	-fix       apply the suggested fixes
 	-diff      print the suggested fixes as a diff
 
-and the build flags of go vet.
+The build flags of go vet also apply.
 `
 
 func main() {
 	args := os.Args[1:]
 	if isProtocol(args) {
 		passes.AddFlags(flag.CommandLine)
-		flag.String("cachekey", "", "keep cached results apart from those of runs with another `key`")
+		flag.String("cachekey", "", "cache results separately for each `key`")
 		unitchecker.Main(withRetired(forUnit(args))...) //dst:ignore wallclock,escape its debug log
 		return
 	}
@@ -126,7 +126,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	}
 	self, err := os.Executable()
 	if err != nil {
-		fmt.Fprintf(stderr, "dstvet: cannot find myself, to be called by go vet: %v\n", err)
+		fmt.Fprintf(stderr, "dstvet: cannot find the dstvet executable to pass to go vet: %v\n", err)
 		return exitError
 	}
 	vet := []string{"vet", "-vettool=" + self}
@@ -157,7 +157,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	code := goCommand(append(append(vet, "-json"), q.rest...), &out, stderr)
 	found, err := decode(&out)
 	if err != nil {
-		fmt.Fprintf(stderr, "dstvet: cannot read what go vet printed: %v\n", err)
+		fmt.Fprintf(stderr, "dstvet: cannot parse the output of go vet: %v\n", err)
 		return exitError
 	}
 	found.keepSelected(selected.paths)

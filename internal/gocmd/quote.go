@@ -44,7 +44,7 @@ func joinQuoted(words []string) (string, error) {
 		case !strings.Contains(w, `"`):
 			quoted[i] = `"` + w + `"`
 		default:
-			return "", fmt.Errorf("GOFLAGS cannot hold %s: it has both kinds of quotes, and GOFLAGS knows no escapes; use a path without quotes", w)
+			return "", fmt.Errorf("GOFLAGS cannot hold %s: it has both kinds of quotes, and GOFLAGS has no escape syntax; use a path without quotes", w)
 		}
 	}
 	return strings.Join(quoted, " "), nil

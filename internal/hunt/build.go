@@ -180,7 +180,7 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 			continue
 		}
 		if p.ImportPath == gocmd.Module || strings.HasPrefix(p.ImportPath, gocmd.Module+"/") {
-			return nil, fmt.Errorf("%s is the toolkit's own: its tests run in no host", p.ImportPath)
+			return nil, fmt.Errorf("%s is part of dst, whose tests cannot run in a simulated host", p.ImportPath)
 		}
 		if p.Module == nil {
 			return nil, fmt.Errorf("expected a package of a module, found %s", p.ImportPath)

@@ -43,7 +43,7 @@ func (b *builder) module(toolkit string) error {
 		return b.workspace(env.GOWORK, toolkit)
 	}
 	if env.GOMOD == "" || env.GOMOD == os.DevNull {
-		return errors.New("expected a go.mod here or above, found none; change to the folder of a module, or name packages as example.com/m/...@latest")
+		return errors.New("expected a go.mod in this directory or a parent, found none; change to a module's directory, or name packages as example.com/m/...@latest")
 	}
 	file := filepath.Join(b.dir, "go.mod")
 	b.args = []string{"-mod=mod", "-modfile=" + file}
