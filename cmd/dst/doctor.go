@@ -64,8 +64,7 @@ func examine() []finding {
 	list := []finding{{"platform", "ok", platform, ""}}
 	t, err := seam.Find("")
 	if err != nil {
-		text, remedy, _ := strings.Cut(err.Error(), "; ")
-		list = append(list, finding{"go", "missing", text, remedy})
+		list = append(list, finding{"go", "missing", err.Error(), "check that go version reports Go " + strings.Join(seam.Supported(), " or ")})
 	} else {
 		list = append(list, finding{"go", "ok", t.Version + " in " + t.GOROOT, ""}, requirement(t), raceDetector(t))
 	}

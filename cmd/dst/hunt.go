@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"flag"
@@ -9,7 +8,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"syscall"
 	"time"
 
@@ -87,25 +85,13 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		return huntExit(status, err, stderr)
 	}
 	r := hunt.Run(ctx, s)
-	err := errors.Join(writeReport(*sarif, r.SARIF), writeReport(*junit, r.JUnit))
+	err := writeReports(r.CI(), *junit, *sarif)
 	if *asJSON {
 		err = errors.Join(err, gocmd.PrintJSON(stdout, r))
 	} else {
 		err = errors.Join(err, r.Print(stdout))
 	}
 	return huntExit(r.Status, err, stderr)
-}
-
-// writeReport writes a report to path, unless that is empty.
-func writeReport(path string, write func(io.Writer) error) error {
-	if path == "" {
-		return nil
-	}
-	var b bytes.Buffer
-	if err := errors.Join(write(&b), os.MkdirAll(filepath.Dir(path), 0o777)); err != nil {
-		return err
-	}
-	return os.WriteFile(path, b.Bytes(), 0o666)
 }
 
 // huntExit prints err, which makes a clean hunt incomplete, and returns the exit status.

@@ -1,6 +1,9 @@
 package gocmd
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // The flags of the go command, to tell a flag's value from the argument after a
 // flag. A test holds them against go help. True: the flag needs a value, which
@@ -124,6 +127,33 @@ func parseArgs(command string, args []string) arguments {
 		i += n
 	}
 	return a
+}
+
+// CutTestFlags removes flags with values from the arguments of go test, and returns the values by
+// name. It takes only flags that precede a package: any other may belong to the test binary.
+func CutTestFlags(args []string, names ...string) (values map[string]string, rest []string) {
+	values = map[string]string{}
+	for i := 0; i < len(args) && args[i] != "--"; i++ {
+		name, value, hasValue, isFlag := splitFlag(args[i])
+		if !isFlag {
+			return values, append(rest, args[i:]...)
+		}
+		needsValue, known := lookup("test", name)
+		start, ours := i, slices.Contains(names, name)
+		if !known && !ours || name == "args" {
+			break
+		}
+		if (needsValue || ours) && !hasValue && i+1 < len(args) {
+			i++
+			value = args[i]
+		}
+		if ours {
+			values[name] = value
+		} else {
+			rest = append(rest, args[start:i+1]...)
+		}
+	}
+	return nil, args
 }
 
 func (a arguments) with(rest []string) arguments {

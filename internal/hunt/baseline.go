@@ -10,13 +10,14 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/text"
 )
 
 // A baseline is a file of known findings, one per line. Lines that start with # are comments.
 //
-// An entry of version 2 is "KIND PACKAGE TEST SITE"; see [Where.Entry]. Version 1 has no version
-// line, and its entries are "PACKAGE: TEXT"; see [Finding.ID]. Such an entry can be upgraded only
+// An entry of version 2 is "KIND PACKAGE TEST SITE"; see [ci.Occurrence.Entry]. Version 1 has no version
+// line, and its entries are "PACKAGE: TEXT"; see [ci.Finding.ID]. Such an entry can be upgraded only
 // when its failure occurs, so it is valid in version 2 as well.
 type baseline struct {
 	path  string
@@ -69,10 +70,9 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 	all := r.findings()
 	for _, f := range all {
 		old := known[canonical(f.ID)]
-		unique := !slices.ContainsFunc(all, func(g *Finding) bool { return g.ID == f.ID && g.site != f.site })
+		unique := !slices.ContainsFunc(all, func(g *ci.Finding) bool { return g.ID == f.ID && g.Site != f.Site })
 		f.Known = true
-		for i := range f.Tests {
-			w := &f.Tests[i]
+		for _, w := range f.Tests {
 			w.Known = known[w.Entry] || old && unique
 			f.Known = f.Known && w.Known
 		}

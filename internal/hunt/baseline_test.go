@@ -8,19 +8,11 @@ import (
 )
 
 // flaky returns a test of testdata/baseline that passed once and failed once.
-func flaky(name, failure string) *Test {
-	dir := filepath.Join("testdata", "baseline")
-	return &Test{
-		pkg:  &pkg{ImportPath: "example.com/m", Dir: dir, Module: &struct{ Dir string }{dir}},
-		name: name, passed: 1, over: true,
-		failed: []*seed{{number: 1, failure: failure}}, replayed: map[string]bool{cause(failure): true},
-	}
-}
+func flaky(name string, line int, message string) *Test { return tested(name, "Fp", line, message) }
 
 func judged(tests ...*Test) *Result {
 	r := &Result{tests: tests}
 	r.judge()
-	r.locate()
 	return r
 }
 
@@ -45,18 +37,18 @@ func baselineFile(t *testing.T, text string) string {
 func TestBaseline(t *testing.T) {
 	v1 := contents(t, "testdata/baseline/v1.txt") // written by 3efe85c
 	const v2 = "# dst hunt baseline, version 2\nflaky example.com/m TestNew m_test.go TestNew#1: t.Fatal(\"unlucky\")\n"
-	old, fresh := flaky("TestOld", "m_test.go:11: unlucky"), flaky("TestNew", "m_test.go:17: unlucky")
+	old, fresh := flaky("TestOld", 11, "unlucky"), flaky("TestNew", 17, "unlucky")
 	for _, c := range []struct {
 		name, file string
 		tests      []*Test
 		want       Status
 	}{
-		{"version 1", v1, []*Test{old, flaky("TestExit", "the tests ended with exit status 7")}, Clean},
+		{"version 1", v1, []*Test{old, flaky("TestExit", 0, "the tests ended with exit status 7")}, Clean},
 		{"version 1, identical lines", v1, []*Test{old, fresh}, Failed},
 		{"version 2", v2, []*Test{fresh}, Clean},
-		{"identical line in another function", v2, []*Test{flaky("TestNew", "m_test.go:11: unlucky")}, Failed},
-		{"identical line in the same function", v2, []*Test{flaky("TestNew", "m_test.go:20: unlucky")}, Failed},
-		{"same line in another test", v2, []*Test{fresh, flaky("TestOld", "m_test.go:17: unlucky")}, Failed},
+		{"identical line in another function", v2, []*Test{flaky("TestNew", 11, "unlucky")}, Failed},
+		{"identical line in the same function", v2, []*Test{flaky("TestNew", 20, "unlucky")}, Failed},
+		{"same line in another test", v2, []*Test{fresh, flaky("TestOld", 17, "unlucky")}, Failed},
 		{"another kind", strings.Replace(v2, "flaky", "left", 1), []*Test{fresh}, Failed},
 		{"empty", "", []*Test{fresh}, Failed},
 	} {
@@ -86,7 +78,7 @@ example.com/m: the tests ended with exit status #
 	for range 2 {
 		b, err := readBaseline(path, true)
 		if err == nil {
-			err = b.accept(judged(flaky("TestOld", "m_test.go:11: unlucky")))
+			err = b.accept(judged(flaky("TestOld", 11, "unlucky")))
 		}
 		if got := contents(t, path); err != nil || got != want {
 			t.Fatalf("got %v and\n%swant\n%s", err, got, want)

@@ -2,10 +2,10 @@ package hunt
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -41,6 +41,8 @@ type pkg struct {
 	DepsErrors                []*listError
 	root                      sarif.Root // of its repository
 	arg                       string     // names it on the command line
+	command                   string     // that started the hunt
+	temp                      string     // the builder's directory
 	binary                    string
 }
 
@@ -48,46 +50,43 @@ type pkg struct {
 type listError struct{ Pos, Err string }
 
 // open prepares to build what s names, and returns the packages. The builder is to be closed.
-func open(s Settings) (*builder, []*pkg, error) {
-	dir, err := os.MkdirTemp("", "dst-hunt-")
-	if err != nil {
+func open(s Settings) (b *builder, list []*pkg, err error) {
+	b = new(builder)
+	if b.dir, err = os.MkdirTemp("", "dst-hunt-"); err != nil {
 		return nil, nil, err
 	}
-	b, patterns, err := newBuilder(dir, s.Patterns, s.Progress)
-	var list []*pkg
-	if err == nil {
-		list, err = b.packages(patterns)
-	}
-	if err != nil {
-		os.RemoveAll(dir)
+	if list, err = b.prepare(s); err != nil {
+		b.close()
 	}
 	return b, list, err
 }
 
 func (b *builder) close() { os.RemoveAll(b.dir) }
 
-// newBuilder returns a builder for the module in the working folder, or for the one whose version patterns name, and the
-// patterns that are its packages.
-func newBuilder(dir string, patterns []string, stderr io.Writer) (*builder, []string, error) {
-	t, tree, err := gocmd.Prepare("", stderr)
-	if err != nil {
-		return nil, nil, err
+// prepare links dst into the module in the working directory, or into the one that s names with a
+// version, and returns the packages.
+func (b *builder) prepare(s Settings) (list []*pkg, err error) {
+	if b.toolchain, b.tree, err = gocmd.Prepare("", s.Progress); err != nil {
+		return nil, err
 	}
-	b := &builder{toolchain: t, tree: tree, dir: dir}
-	if patterns, err = b.fetch(patterns); err != nil {
-		return nil, nil, err
+	patterns, err := b.fetch(s.Patterns)
+	if err != nil {
+		return nil, err
 	}
 	toolkit, err := b.toolkit()
 	if err == nil {
 		toolkit, err = b.outside(toolkit)
 	}
+	if err == nil {
+		b.overlay, err = link.New(b.dir, b.tree.GOROOT, toolkit)
+	}
+	if err == nil {
+		err = b.module(toolkit)
+	}
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if b.overlay, err = link.New(dir, tree.GOROOT, toolkit); err != nil {
-		return nil, nil, err
-	}
-	return b, patterns, b.module(toolkit)
+	return b.packages(patterns, s.Command)
 }
 
 // toolkit returns the folder with the source that this program was built from.
@@ -99,12 +98,8 @@ func (b *builder) toolkit() (string, error) {
 		}
 	}
 	version := gocmd.ModuleVersion()
-	out, err := b.plainGo("mod", "download", "-json", gocmd.Module+"@"+version)
-	var m struct{ Dir string }
-	if err == nil {
-		err = json.Unmarshal([]byte(out), &m)
-	}
-	if err != nil {
+	var m download
+	if err := b.goJSON(&m, "mod", "download", "-json", gocmd.Module+"@"+version); err != nil {
 		return "", fmt.Errorf("cannot find the source of %s %s: %w", gocmd.Module, version, err)
 	}
 	return m.Dir, nil
@@ -163,7 +158,7 @@ func (b *builder) list(args ...string) (list []*pkg, err error) {
 }
 
 // packages returns the packages that patterns name, except for those that compile and have no tests.
-func (b *builder) packages(patterns []string) (list []*pkg, err error) {
+func (b *builder) packages(patterns []string, command string) (list []*pkg, err error) {
 	all, err := b.list(append([]string{"--"}, patterns...)...)
 	if err != nil {
 		return nil, err
@@ -193,7 +188,7 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 		if err := b.overlay.AddPackage(p.Dir, strings.TrimSuffix(p.Name, "_test")); err != nil {
 			return nil, err
 		}
-		p.arg = p.ImportPath + b.version
+		p.arg, p.command, p.temp = p.ImportPath+b.version, command, b.dir
 		if p.root = sarif.Root(b.work); b.work == "" {
 			p.root = sarif.Repository(p.Module.Dir)
 		}
@@ -242,6 +237,12 @@ func (b *builder) plainGo(args ...string) (string, error) {
 	cmd := exec.Command(b.toolchain.Go(), args...)
 	cmd.Dir = b.work
 	return output(cmd)
+}
+
+// goJSON runs a go command and decodes its output into v, even if the command fails.
+func (b *builder) goJSON(v any, args ...string) error {
+	out, err := b.plainGo(args...)
+	return cmp.Or(err, json.Unmarshal([]byte(out), v))
 }
 
 // output runs a go command.

@@ -1,7 +1,7 @@
 package hunt
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -43,11 +43,7 @@ func (b *builder) fetch(patterns []string) ([]string, error) {
 	// A module from before there were any has a go.mod in the cache only.
 	mod := filepath.Join(b.work, "go.mod")
 	if _, err := os.Stat(mod); errors.Is(err, os.ErrNotExist) {
-		text, err := os.ReadFile(m.GoMod)
-		if err != nil {
-			return nil, err
-		}
-		return bare, os.WriteFile(mod, text, 0o666)
+		return bare, copyFile(mod, m.GoMod)
 	}
 	return bare, nil
 }
@@ -59,16 +55,13 @@ type download struct{ Path, Version, Dir, GoMod, Error string }
 func (b *builder) download(pkg, version string) (m download, err error) {
 	var first error
 	for name := pkg; name != "." && name != "/"; name = path.Dir(name) {
-		out, err := b.plainGo("mod", "download", "-json", name+"@"+version)
-		if err == nil {
-			return m, json.Unmarshal([]byte(out), &m)
+		if err = b.goJSON(&m, "mod", "download", "-json", name+"@"+version); err == nil {
+			return m, nil
 		}
-		if first == nil {
-			first = err
-			if failed := (download{}); json.Unmarshal([]byte(out), &failed) == nil && failed.Error != "" {
-				first = errors.New(failed.Error) // with -json, it is not on standard error
-			}
+		if m.Error != "" {
+			err = errors.New(m.Error) // with -json, it is not on standard error
 		}
+		first = cmp.Or(first, err)
 	}
 	return m, fmt.Errorf("cannot find a module with %s@%s: %w", pkg, version, first)
 }

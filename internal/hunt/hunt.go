@@ -2,13 +2,15 @@ package hunt
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"runtime"
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // Settings say what to hunt for, and for how long.
@@ -25,33 +27,6 @@ type Settings struct {
 	Progress io.Writer
 }
 
-// A Test is what the hunt knows of a top-level test.
-type Test struct {
-	pkg      *pkg
-	name     string
-	pattern  string // of -run, for this test and its selected subtests
-	passed   int
-	skipped  int
-	failed   []*seed
-	left     map[string]*seed // where goroutines were left waiting: the first seed
-	lefts    map[string]int   // and under how many,
-	looked   int              // of those whose test came to its end
-	lost     string           // why it did not run under all seeds
-	over     bool
-	last     uint64          // seed that it had
-	stuck    int             // rounds in which it had none
-	replayed map[string]bool // of failures that were run again: whether they came again
-
-	failsInGroup bool
-}
-
-func (t *Test) ran() int { return t.passed + t.skipped + len(t.failed) }
-
-// failsFor reports whether the test has failed for a cause.
-func (t *Test) failsFor(c string) bool {
-	return slices.ContainsFunc(t.failed, func(s *seed) bool { return cause(s.failure) == c })
-}
-
 // first is the number of seeds in the first round. A test that runs out of time before it has had
 // them makes any hunt incomplete.
 const first = 10
@@ -66,9 +41,9 @@ const (
 // Run builds and runs the tests, until ctx ends or time is up. Errors make the result incomplete,
 // so that they reach every report.
 func Run(ctx context.Context, s Settings) *Result {
-	r := &Result{settings: s, Incomplete: []Omission{}}
+	r := &Result{settings: s, Incomplete: []ci.Omission{}}
 	if err := r.run(ctx); err != nil {
-		r.omit(Omission{Reason: setupFailed, Message: err.Error()})
+		r.omit(ci.Omission{Reason: ci.ToolError, Message: err.Error()})
 	}
 	r.conclude()
 	return r
@@ -100,7 +75,7 @@ func (r *Result) run(ctx context.Context) (err error) {
 //dst:ignore wallclock the hunt lasts for some real time
 func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) {
 	s := r.settings
-	r.packages = len(packages)
+	r.Totals.Packages = len(packages)
 	for i, p := range packages {
 		if ctx.Err() != nil {
 			break
@@ -108,7 +83,7 @@ func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) {
 		fmt.Fprintf(s.Progress, "building %s (%d of %d)\n", p.ImportPath, i+1, len(packages))
 		tests, err := b.tests(ctx, p, s.Run)
 		if err != nil {
-			r.omit(Omission{Reason: notBuilt, Package: p.ImportPath, Message: err.Error()})
+			r.omit(ci.Omission{Reason: ci.NotBuilt, Package: p.ImportPath, Message: err.Error()})
 		}
 		r.tests = append(r.tests, tests...)
 		if len(tests) > 1 {
@@ -116,36 +91,57 @@ func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) {
 		}
 	}
 	began := time.Now()
-	r.rounds(ctx, b.dir)
+	r.rounds(ctx)
 	if ctx.Err() != nil {
-		r.omit(Omission{Reason: interrupted, Message: "the hunt was interrupted"})
+		r.omit(ci.Omission{Reason: ci.Interrupted, Message: "the hunt was interrupted"})
 	}
-	// What was found is run again though time is up: it takes little.
-	each(r.tests, func(t *Test) { t.replay(context.WithoutCancel(ctx), b.dir) })
-	r.judge()
+	// Failures are confirmed even if time is up, since that decides the exit status.
+	each(r.suspects(), func(t *Test) { t.confirm(context.WithoutCancel(ctx)) })
 	r.Totals.Seconds = time.Since(began).Seconds()
-	r.locate()
+	r.diagnose(ctx)
+	r.judge()
+}
+
+// suspects returns the tests that have failed under some seeds and passed under others.
+func (r *Result) suspects() []*Test {
+	return slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return len(t.failures) == 0 || t.passed == 0 })
+}
+
+// diagnose diagnoses the flaky tests within a fixed time.
+func (r *Result) diagnose(ctx context.Context) {
+	const total, perTest = 30 * time.Second, 5 * time.Second
+	ctx, cancel := context.WithTimeout(ctx, total) //dst:ignore wallclock a command, outside of worlds
+	defer cancel()
+	if tests := r.suspects(); len(tests) > 0 && ctx.Err() == nil {
+		fmt.Fprintf(r.settings.Progress, "diagnosing %s\n", text.Count(len(tests), "flaky test"))
+		each(tests, func(t *Test) { t.diagnose(ctx, min(perTest, share(total, len(tests)))) })
+	}
+}
+
+// share returns the time for each of n parallel jobs, such that together they take half of total.
+func share(total time.Duration, n int) time.Duration {
+	return total * time.Duration(runtime.GOMAXPROCS(0)) / time.Duration(2*n)
 }
 
 // rounds doubles the seeds of every test until all have run or time is up.
 //
 //dst:ignore wallclock the hunt lasts for some real time
-func (r *Result) rounds(ctx context.Context, dir string) {
+func (r *Result) rounds(ctx context.Context) {
 	s := r.settings
 	end := time.Now().Add(s.Time)
 	ctx, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
 	for to := min(first, s.Seeds); ctx.Err() == nil; to += min(to, s.Seeds-to) {
-		left := r.left()
+		left := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return t.over })
 		if len(left) == 0 {
 			return
 		}
 		spare := time.Until(end)
-		fmt.Fprintf(s.Progress, "up to seed %d of %s; %d flaky so far; %v left\n", to, count(len(left), "test"), r.suspects(), spare.Round(time.Second))
+		fmt.Fprintf(s.Progress, "up to seed %d of %s; %d flaky so far; %v left\n", to, text.Count(len(left), "test"), len(r.suspects()), spare.Round(time.Second))
 		// One that is slow goes on in the next round, when there may be more time for it.
-		limit := max(shortest, spare*time.Duration(runtime.GOMAXPROCS(0))/time.Duration(2*len(left)))
-		each(left, func(t *Test) { t.round(ctx, dir, to, s.Seeds, limit) })
-		each(r.groups, func(g *group) { g.shuffle(ctx, dir, r.tests) })
+		limit := max(shortest, share(spare, len(left)))
+		each(left, func(t *Test) { t.round(ctx, to, s.Seeds, limit) })
+		each(r.groups, func(g *group) { g.shuffle(ctx, r.tests) })
 	}
 }
 
@@ -161,89 +157,4 @@ func each[T any](items []T, f func(T)) {
 		})
 	}
 	wg.Wait()
-}
-
-// round runs a test under those seeds up to to that it has not had, of all that it is to have,
-// for as long as limit.
-func (t *Test) round(ctx context.Context, dir string, to, all uint64, limit time.Duration) {
-	if ctx.Err() != nil || t.last >= to {
-		return
-	}
-	turn, cancel := context.WithTimeout(ctx, limit) //dst:ignore wallclock a command, outside of worlds
-	defer cancel()
-	seeds, err := t.pkg.run(turn, dir, t.pattern, t.last+1, to)
-	for _, s := range seeds {
-		switch {
-		case s.failure != "":
-			t.failed = append(t.failed, s)
-		case s.skipped:
-			t.skipped++
-		default:
-			t.passed++
-		}
-		if s.looked {
-			t.looked++
-		}
-		for i, l := range s.left {
-			if slices.Contains(s.left[:i], l) {
-				continue // several goroutines there count once
-			}
-			if t.lefts[l]++; t.left[l] == nil {
-				t.left[l] = s
-			}
-		}
-		t.last = s.number
-	}
-	t.lost = ""
-	switch {
-	case timedOut(err):
-		t.lost = outOfTime
-		if len(seeds) == 0 && ctx.Err() == nil {
-			t.stuck++
-			if t.over = t.stuck > patience; t.over {
-				t.lost = fmt.Sprintf("a seed takes more than %v", limit.Round(time.Second))
-			}
-		}
-		return
-	case err != nil:
-		t.lost, t.over = err.Error(), true
-		return
-	}
-	// A crash or an exhausted resource limit ends the process and may take gigabytes. If every
-	// seed so far has done that, more of them would only load the machine.
-	runaway := len(t.failed) == t.ran() && !slices.ContainsFunc(t.failed, func(s *seed) bool { return !s.final })
-	t.over = runaway || t.last == all
-}
-
-const outOfTime = "out of time (see -time)"
-
-func timedOut(err error) bool {
-	return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
-}
-
-// patience is how many rounds a test may have without coming to the end of a seed.
-const patience = 2
-
-// replays bounds how many seeds are run again of each cause.
-const replays = 3
-
-// replay runs failures again: what the seed decides comes again.
-func (t *Test) replay(ctx context.Context, dir string) {
-	if t.passed == 0 {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, longest) //dst:ignore wallclock a command, outside of worlds
-	defer cancel()
-	tried := map[string]int{}
-	for _, s := range t.failed {
-		c := cause(s.failure)
-		if tried[c]++; t.replayed[c] || tried[c] > replays {
-			continue
-		}
-		var err error
-		if t.replayed[c], err = t.pkg.reproduces(ctx, dir, t.pattern, s); err != nil {
-			t.lost = fmt.Sprintf("cannot run seed %d again: %v", s.number, err)
-			return
-		}
-	}
 }

@@ -11,49 +11,36 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/text"
 )
 
-var placed = regexp.MustCompile(`^(\S+\.go):(\d+): `)
-
-// locate gives each finding its place and its baseline entries.
-func (r *Result) locate() {
-	for _, k := range r.kinds() {
-		for _, f := range k.findings {
-			f.locate()
-			for i, w := range f.Tests {
-				f.Tests[i].Entry = canonical(strings.Join([]string{k.name, w.Package, w.Test, f.site}, " "))
-			}
-		}
+// finding returns the finding for a failure, named in ways that survive edits elsewhere in the file.
+// A failure with no line in the module is placed at its test and named by its message.
+func (p *pkg) finding(test string, failure *event.Failure) *ci.Finding {
+	f := &ci.Finding{Cause: failure.Message, Site: number.ReplaceAllString(failure.Message, "#")}
+	f.ID = p.ImportPath + ": " + f.Site
+	f.File, f.Line = p.find(test)
+	if namesPlace(failure) {
+		p.locate(f, filepath.Base(failure.Place.File), failure.Place.Line)
 	}
+	f.Artifact = p.root.Artifact(filepath.Join(p.Module.Dir, f.File))
+	return f
 }
 
-// locate finds the source line of a finding, and names it in ways that survive edits elsewhere in
-// the file. A finding with no line in the module is placed at its first test and named by its
-// message.
-func (f *Finding) locate() {
-	message := number.ReplaceAllString(f.Cause, "#")
-	f.ID, f.site = f.pkg.ImportPath+": "+message, message
-	f.File, f.Line = f.pkg.find(f.Tests[0].Test)
-	m := placed.FindStringSubmatch(f.Cause)
-	if m == nil {
-		return
-	}
-	path := f.pkg.source(m[1])
+// locate moves a finding to a source line, unless that belongs to a dependency.
+func (p *pkg) locate(f *ci.Finding, file string, line int) {
+	path := p.source(file)
 	data, err := os.ReadFile(path)
-	if err != nil {
-		return // a file of a dependency
-	}
 	lines := strings.Split(string(data), "\n")
-	line, err := strconv.Atoi(m[2])
 	if err != nil || line < 1 || line > len(lines) {
 		return
 	}
-	f.File, f.Line = f.pkg.relative(path), line
-	f.ID = f.pkg.ImportPath + ": " + m[1] + ": " + strings.TrimSpace(lines[line-1])
+	f.File, f.Line = p.relative(path), line
+	f.ID = p.ImportPath + ": " + file + ": " + strings.TrimSpace(lines[line-1])
 
 	function, start := enclosing(data, line)
 	code, nth := canonical(lines[line-1]), 0
@@ -62,7 +49,7 @@ func (f *Finding) locate() {
 			nth++
 		}
 	}
-	f.site = fmt.Sprintf("%s %s#%d: %s", filepath.ToSlash(f.File), function, nth, code)
+	f.Site = fmt.Sprintf("%s %s#%d: %s", filepath.ToSlash(f.File), function, nth, code)
 }
 
 // canonical removes differences in spacing, and escapes control characters.

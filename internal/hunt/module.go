@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -31,12 +30,8 @@ func (b *builder) module(toolkit string) error {
 	if err := b.overlay.Add(filepath.Join(toolkit, "go.mod"), "module "+gocmd.Module+"\n\ngo 1.17\n"); err != nil {
 		return err
 	}
-	out, err := b.plainGo("env", "-json", "GOMOD", "GOWORK")
 	var env struct{ GOMOD, GOWORK string }
-	if err == nil {
-		err = json.Unmarshal([]byte(out), &env)
-	}
-	if err != nil {
+	if err := b.goJSON(&env, "env", "-json", "GOMOD", "GOWORK"); err != nil {
 		return err
 	}
 	if env.GOWORK != "" && env.GOWORK != "off" {
@@ -81,16 +76,12 @@ type replacement struct {
 
 // workspace writes a go.work that is the user's and uses the toolkit.
 func (b *builder) workspace(file, toolkit string) error {
-	out, err := b.plainGo("work", "edit", "-json", file)
 	var work struct {
 		Go      string
 		Use     []struct{ DiskPath string }
 		Replace []replacement
 	}
-	if err == nil {
-		err = json.Unmarshal([]byte(out), &work)
-	}
-	if err != nil {
+	if err := b.goJSON(&work, "work", "edit", "-json", file); err != nil {
 		return err
 	}
 	absolute := func(path string) string {
@@ -127,15 +118,11 @@ var (
 // folder, to which the overlay adds a go.mod. So the build takes what the user's takes, and needs
 // no network.
 func (b *builder) vendor(file, to, dir, modules string) error {
-	out, err := b.plainGo("mod", "edit", "-json", file)
 	var mod struct {
 		Module struct{ Path string }
 		Go     string
 	}
-	if err == nil {
-		err = json.Unmarshal([]byte(out), &mod)
-	}
-	if err != nil {
+	if err := b.goJSON(&mod, "mod", "edit", "-json", file); err != nil {
 		return err
 	}
 	var text strings.Builder

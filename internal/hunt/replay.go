@@ -1,27 +1,21 @@
 package hunt
 
 import (
-	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"regexp"
-	"strings"
 
+	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/text"
 )
 
-var (
-	rerunLine     = regexp.MustCompile(`^\s*rerun: `)
-	frameworkLine = regexp.MustCompile(`^\s*(=== RUN|=== NAME|--- FAIL:|--- PASS:|--- SKIP:) +InHost|^(PASS|FAIL)$|^hunt: seed=|^dst: .*\(DST_PART=1/1\)`)
-	ownPlace      = regexp.MustCompile(`^(\s*)(?:report|run|explain)\.go:\d+: |(\s)inhost\.go:\d+: `) // the toolkit's
-)
-
-// Replay runs the tests that match under one seed, and shows all that the toolkit has to say of
-// a failure. The error lists the work that was not done.
+// Replay runs the selected tests under one seed, and prints their output and the report of each
+// failure. The error lists the work that was not done.
 func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, error) {
 	b, packages, err := open(s)
 	if err != nil {
@@ -34,10 +28,10 @@ func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, 
 		tests, err := b.tests(ctx, p, s.Run)
 		errs = append(errs, err)
 		if s.Shuffle && len(tests) > 0 {
-			tests = []*Test{{pkg: p, name: count(len(tests), "test") + " in shuffled order", pattern: union(tests)}}
+			tests = []*Test{{pkg: p, name: text.Count(len(tests), "test") + " in shuffled order", pattern: union(tests)}}
 		}
 		for _, t := range tests {
-			status, err := t.show(ctx, s, seed, w)
+			status, err := t.show(ctx, s.Shuffle, seed, w)
 			if ctx.Err() != nil {
 				return Incomplete, errors.New("interrupted")
 			}
@@ -45,7 +39,7 @@ func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, 
 		}
 	}
 	if err = errors.Join(errs...); err != nil {
-		err = errors.New(text.Printable(plain(err.Error())))
+		err = errors.New(printable(err.Error()))
 	}
 	switch {
 	case outcomes[Failed]:
@@ -60,52 +54,50 @@ func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, 
 	return Incomplete, errors.New(noMatch)
 }
 
-// rerun returns the command that shows the tests that match a pattern under one seed.
-func (p *pkg) rerun(command, pattern string, seed uint64) string {
-	return fmt.Sprintf("%s -run %s -seed %d %s", command, rerun.Word(pattern), seed, rerun.Word(p.arg))
+// rerun returns the command that replays a request under one seed.
+func (p *pkg) rerun(req wire.Request, seed uint64) string {
+	command := p.command
+	if req.Shuffle {
+		command += " -shuffle"
+	}
+	return fmt.Sprintf("%s -run %s -seed %d %s", command, rerun.Word(req.Pattern), seed, rerun.Word(p.arg))
 }
 
-// show runs a test under one seed, for people. A test that is skipped is incomplete.
-func (t *Test) show(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, error) {
-	env := []string{fmt.Sprintf("DST_SEED=%d", seed), "DST_V=2", "DST_RECORD=none"}
+// show replays one test. A test that is skipped is incomplete.
+func (t *Test) show(ctx context.Context, shuffle bool, seed uint64, w io.Writer) (Status, error) {
+	env := []string{fmt.Sprintf("DST_SEED=%d", seed), "DST_V=2"}
 	for _, name := range []string{"DST_EVENTS", "DST_PCAP", "DST_SHRINK"} { // they do not change the outcome
 		env = append(env, name+"="+os.Getenv(name))
 	}
-	if s.Shuffle {
-		env, s.Command = append(env, shuffled), s.Command+" -shuffle"
-	}
-	cmd := t.pkg.command(ctx, t.pattern, env...)
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return Incomplete, err
-	}
-	cmd.Stderr = cmd.Stdout
+	req := wire.Request{Test: t.name, Pattern: t.pattern, Shuffle: shuffle}
+	req.Rerun = t.pkg.rerun(req, seed)
 	fmt.Fprintf(w, "%s (%s), seed %d\n", t.name, t.pkg.ImportPath, seed)
-	if err := cmd.Start(); err != nil { //dst:ignore escape each test is a process
-		return Incomplete, err
+	out := &lineWriter{w: w}
+	proc := t.pkg.exec(ctx, req, out, env...)
+	fmt.Fprint(w, printable(string(out.partial)))
+	switch {
+	case len(proc.seeds) == 0 || proc.err != nil && proc.seeds[0].failure == nil:
+		return Failed, proc.failed("the test process failed")
+	case proc.seeds[0].verdict == report.Passed:
+		return Clean, nil
+	case proc.seeds[0].verdict == report.Skipped:
+		return Incomplete, nil
+	case !proc.reported: // it crashed
+		fmt.Fprint(w, printable(proc.output.String()))
 	}
-	again := t.pkg.rerun(s.Command, t.pattern, seed)
-	status := Incomplete
-	blank := false
-	for lines := bufio.NewReader(out); ; {
-		line, err := lines.ReadString('\n')
-		line = plain(strings.TrimSuffix(line, "\n"))
-		if m := seedLine.FindStringSubmatch(line); m != nil && m[2] == "ok" {
-			status = Clean
-		}
-		if m := rerunLine.FindString(line); m != "" {
-			line = m + again
-		}
-		if !frameworkLine.MatchString(line) && !strings.Contains(line, "-dst.seeds=kept") && (err == nil && !blank || line != "") {
-			blank = line == ""
-			fmt.Fprintln(w, text.Printable(ownPlace.ReplaceAllString(line, "$1$2")))
-		}
-		if err != nil {
-			break
-		}
-	}
-	if cmd.Wait() != nil {
-		status = Failed
-	}
-	return status, nil
+	return Failed, nil
+}
+
+// A lineWriter passes complete lines through [printable].
+type lineWriter struct {
+	w       io.Writer
+	partial []byte
+}
+
+func (l *lineWriter) Write(data []byte) (int, error) {
+	l.partial = append(l.partial, data...)
+	end := bytes.LastIndexByte(l.partial, '\n') + 1
+	_, err := io.WriteString(l.w, printable(string(l.partial[:end])))
+	l.partial = l.partial[end:]
+	return len(data), err
 }

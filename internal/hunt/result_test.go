@@ -1,61 +1,61 @@
 package hunt
 
 import (
+	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
 )
 
-const binaryOutput = `=== RUN   InHost
-=== RUN   InHost/seed=1
-seed=1 fingerprint=0x01 steps=19 virtual=18.551µs ok
-
-hunt: seed=2 started
-=== RUN   InHost/seed=2
-seed=2 fingerprint=0x02 steps=12 virtual=5.1s FAIL
-    report.go:61: seed 2 failed at 5.100000s of virtual time: inhost.go:117: a_test_own.go:9: got 7, want 8
-        not simulated: socket(AF_PACKET)
-    inhost.go:97: seed=3 is next
-seed=3 fingerprint=0x03 steps=12 virtual=5.1s skip
-hunt: seed=4 started
-`
-
 func TestRead(t *testing.T) {
-	list, running, _ := read(strings.NewReader(binaryOutput))
-	if len(list) != 3 || running == nil || running.number != 4 {
-		t.Fatalf("got %d seeds and %+v running, want 3 and seed 4", len(list), running)
+	const stream = `{"Tests":["TestA"]}
+{"started":2}
+{"Facts":{"FailedTests":["TestA"]}}
+{"ended":{"seed":2,"verdict":"failed","failures":[{"message":"got \u001b\nwant 8"}],"notSimulated":["socket"]}}
+{"Facts":{}}
+{"started":3}
+{"ended":{"se`
+	var proc process
+	if running := proc.read(strings.NewReader(stream)); len(proc.seeds) != 1 || running == nil || running.number != 3 {
+		t.Fatalf("got %d seeds and %+v running, want 1 and seed 3", len(proc.seeds), running)
 	}
-	if s := list[0]; s.number != 1 || s.failure != "" || s.skipped {
-		t.Errorf("seed 1 is %+v", s)
-	}
-	if s := list[1]; s.failure != "a_test.go:9: got 7, want 8" || len(s.gaps) != 1 || s.gaps[0] != "socket(AF_PACKET)" {
+	if s := proc.seeds[0]; s.number != 2 || s.failure.Message != `got \x1b` || len(s.gaps) != 1 || len(s.FailedTests) != 1 {
 		t.Errorf("seed 2 is %+v", s)
 	}
-	if s := list[2]; !s.skipped {
-		t.Errorf("seed 3 is %+v", s)
+}
+
+// tested returns a finished test of testdata/baseline with a seed for each letter of verdicts:
+// p passed, s was skipped, f failed, and F failed reproducibly. Line 0 is no place.
+func tested(name, verdicts string, line int, message string) *Test {
+	dir := filepath.Join("testdata", "baseline")
+	t := &Test{pkg: &pkg{ImportPath: "example.com/m", Dir: dir, Module: &struct{ Dir string }{dir}}, name: name, over: true}
+	failure := &event.Failure{Message: message}
+	if line > 0 {
+		failure.Place = event.Frame{File: "m_test.go", Line: line}
+		failure.Message = failure.Place.String() + ": " + message
 	}
+	for _, v := range verdicts {
+		s := &seed{number: t.ran + 1, verdict: map[rune]report.Verdict{'p': report.Passed, 's': report.Skipped}[v]}
+		if s.verdict == "" {
+			s.verdict, s.failure = report.Failed, failure
+		}
+		if t.add(s); v == 'F' {
+			t.failures[0].reproduced = true
+		}
+	}
+	return t
 }
 
 // TestJudge has tests that fail at one line under some seeds, under others there but not again,
 // and under all.
 func TestJudge(t *testing.T) {
-	p := &pkg{ImportPath: "m"}
-	failed := func(numbers ...uint64) (list []*seed) {
-		for _, n := range numbers {
-			list = append(list, &seed{number: n, failure: "a_test.go:9: got " + strings.Repeat("x", int(n))})
-		}
-		return list
-	}
-	again := map[string]bool{"a_test.go:9: ": true}
-	r := &Result{tests: []*Test{
-		{pkg: p, name: "TestA", passed: 8, failed: failed(3, 4), replayed: again, over: true},
-		{pkg: p, name: "TestB", passed: 9, failed: failed(7), replayed: again, over: true},
-		{pkg: p, name: "TestC", passed: 9, failed: failed(5), over: true},
-		{pkg: p, name: "TestD", failed: failed(1, 2), over: true},
-		{pkg: p, name: "TestE", passed: 3},
-		{pkg: p, name: "TestF", skipped: 10, over: true},
-	}}
-	r.judge()
-	if len(r.Flaky) != 1 || len(r.Flaky[0].Tests) != 2 || r.Flaky[0].Cause != "a_test.go:9: got xxx" {
+	unfinished := tested("TestE", "ppp", 0, "")
+	unfinished.over = false
+	r := judged(tested("TestA", "ppFFpppppp", 9, "got xxx"), tested("TestB", "pF", 9, "got y"), tested("TestC", "pf", 9, "got z"),
+		tested("TestD", "ff", 9, "got z"), unfinished, tested("TestF", "ss", 0, ""))
+	if len(r.Flaky) != 1 || len(r.Flaky[0].Tests) != 2 || r.Flaky[0].Cause != "m_test.go:9: got xxx" {
 		t.Fatalf("flaky: %+v, want one cause of two tests", r.Flaky)
 	}
 	if w := r.Flaky[0].Tests[0]; w.Test != "TestA" || w.Failed != 2 || w.Ran != 10 || w.Seed != 3 {

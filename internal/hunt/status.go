@@ -1,10 +1,11 @@
 package hunt
 
 import (
-	"fmt"
 	"slices"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/sarif"
 )
 
 // A Status is the overall outcome of a hunt.
@@ -29,82 +30,60 @@ func (s Status) ExitCode() int {
 	}
 }
 
-// A Reason classifies an [Omission].
-type Reason string
-
-const (
-	setupFailed   Reason = "error"
-	notBuilt      Reason = "not-built"
-	noTests       Reason = "no-tests"
-	unfinished    Reason = "unfinished"
-	interrupted   Reason = "interrupted"
-	alwaysFails   Reason = "always-fails"
-	notReproduced Reason = "not-reproduced"
-)
-
-// An Omission is requested work that the hunt did not do.
-type Omission struct {
-	Reason  Reason `json:"reason"`
-	Package string `json:"package,omitempty"`
-	Test    string `json:"test,omitempty"`
-	Message string `json:"message"`
-}
-
-func (o Omission) String() string {
-	switch {
-	case o.Test != "":
-		return fmt.Sprintf("%s (%s): %s", o.Test, o.Package, o.Message)
-	case o.Package != "":
-		return o.Package + ": " + o.Message
-	}
-	return o.Message
-}
-
-func (r *Result) omit(o Omission) {
-	o.Message = text.Printable(plain(o.Message))
+func (r *Result) omit(o ci.Omission) {
+	o.Message = printable(o.Message)
 	r.Incomplete = append(r.Incomplete, o)
-	if o.Reason == notBuilt {
+	if o.Reason == ci.NotBuilt {
 		r.Unbuilt = append(r.Unbuilt, o.Message)
 	}
 }
 
-// A kind is one of the lists of findings.
-type kind struct {
-	name     string // in baselines and as a SARIF rule
-	findings []*Finding
-	fails    bool   // a new finding fails the hunt
-	omits    Reason // a new finding makes the hunt incomplete
-	prefix   string // of the cause in messages
+const manual = "https://" + gocmd.Module + "/blob/main/docs/hunting.md"
+
+// kinds returns the lists of findings. Baselines name a kind by its rule's ID.
+func (r *Result) kinds() []ci.Kind {
+	return []ci.Kind{
+		{Findings: r.Flaky, Rule: sarif.Rule{ID: "flaky", Level: sarif.Error, URL: manual, Title: "A test fails under some schedules",
+			Help: "The test passes under some seeds and fails reproducibly under others, so the test or the code depends on " +
+				"goroutine order, random numbers, map order or the time. The command in the message reproduces the failure."}},
+		{Findings: r.Ordered, Prefix: "after other tests: ", Rule: sarif.Rule{ID: "order", Level: sarif.Error, URL: manual, Title: "A test fails after other tests",
+			Help: "The test passes alone and fails in one process with other tests of its package. Look for state that they share, " +
+				"such as package variables or files. The command in the message reproduces the failure."}},
+		{Findings: r.Left, Rule: sarif.Rule{ID: "left", Level: sarif.Warning, URL: manual, Title: "Goroutines leak under some schedules",
+			Help: "Under some seeds, a goroutine was still blocked on this line ten seconds after the test. " +
+				"Check that it can exit when its peer has gone."}},
+		{Findings: r.Undecided, Prefix: "not reproduced: ", Omits: ci.NotReproduced, Rule: sarif.Rule{ID: "undecided"}},
+		{Findings: r.Simulated, Prefix: "fails under every seed: ", Omits: ci.AlwaysFails, Rule: sarif.Rule{ID: "simulated"}},
+	}
 }
 
-func (r *Result) kinds() []kind {
-	return []kind{
-		{name: "flaky", findings: r.Flaky, fails: true},
-		{name: "order", findings: r.Ordered, fails: true, prefix: "after other tests: "},
-		{name: "left", findings: r.Left},
-		{name: "undecided", findings: r.Undecided, omits: notReproduced, prefix: "not reproduced: "},
-		{name: "simulated", findings: r.Simulated, omits: alwaysFails, prefix: "fails under every seed: "},
+// CI returns the result for the JUnit and SARIF renderers.
+func (r *Result) CI() *ci.Run {
+	run := &ci.Run{Tool: "dst hunt", Kinds: r.kinds(), Incomplete: r.Incomplete}
+	for _, t := range r.tests {
+		run.Tests = append(run.Tests, ci.Test{Package: t.pkg.ImportPath, Name: t.name, Skipped: t.passed == 0})
 	}
+	return run
 }
 
 // conclude sets the status, once the baseline has been applied.
 func (r *Result) conclude() {
 	failed := false
 	for _, k := range r.kinds() {
-		for _, f := range k.findings {
+		for _, f := range k.Findings {
 			for _, w := range f.Tests {
 				switch {
 				case w.Known:
-				case k.fails:
+				case k.Level == sarif.Error:
 					failed = true
-				case k.omits != "":
-					r.omit(Omission{k.omits, w.Package, w.Test, k.prefix + f.Cause})
+				case k.Omits != "":
+					r.omit(ci.Omission{Reason: k.Omits, Package: w.Package, Test: w.Test, Message: k.Prefix + f.Cause})
 				}
 			}
 		}
 	}
 	if len(r.Incomplete) == 0 && !slices.ContainsFunc(r.tests, func(t *Test) bool { return t.passed > 0 }) {
-		r.omit(Omission{Reason: noTests, Message: r.whyNoTests()})
+		r.omit(ci.Omission{Reason: ci.NoTests, Message: r.whyNoTests()})
 	}
 	switch {
 	case failed:

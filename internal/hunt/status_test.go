@@ -4,32 +4,33 @@ import (
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/dstkit/dst/internal/report/ci"
 )
 
 func TestIncomplete(t *testing.T) {
-	p := flaky("", "").pkg
-	clean := Test{passed: 100, over: true}
-	failed := []*seed{{number: 1, failure: "</error> \x1b[2J"}}
+	with := func(verdicts string) Test { return *tested("TestA", verdicts, 0, "</error> \x1b[2J") }
+	clean := with("pp")
 	for _, c := range []struct {
 		name   string
 		budget bool
 		tests  []Test
-		want   Reason
+		want   ci.Reason
 	}{
-		{"some skipped", false, []Test{clean, {skipped: 100, over: true}}, ""},
-		{"all skipped", false, []Test{{skipped: 100, over: true}}, noTests},
-		{"no match", false, nil, noTests},
-		{"zero seeds", true, []Test{clean, {}}, unfinished},
-		{"the user's time is up", true, []Test{{passed: 40}}, ""},
-		{"the default time is up", false, []Test{{passed: 40}}, unfinished},
-		{"killed", true, []Test{{passed: 40, over: true, lost: "signal: killed"}}, unfinished},
-		{"always fails", false, []Test{clean, {failed: failed, over: true}}, alwaysFails},
-		{"not reproduced", false, []Test{{passed: 99, failed: failed, over: true}}, notReproduced},
+		{"some skipped", false, []Test{clean, with("ss")}, ""},
+		{"all skipped", false, []Test{with("ss")}, ci.NoTests},
+		{"no match", false, nil, ci.NoTests},
+		{"zero seeds", true, []Test{clean, {}}, ci.Unfinished},
+		{"the user's time is up", true, []Test{{ran: 40, passed: 40}}, ""},
+		{"the default time is up", false, []Test{{ran: 40, passed: 40}}, ci.Unfinished},
+		{"killed", true, []Test{{ran: 40, passed: 40, over: true, lost: "signal: killed"}}, ci.Unfinished},
+		{"always fails", false, []Test{with("ff"), clean}, ci.AlwaysFails},
+		{"not reproduced", false, []Test{with("pf")}, ci.NotReproduced},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := &Result{settings: Settings{Budget: c.budget}}
 			for i, test := range c.tests {
-				test.pkg, test.name = p, "Test"+string(rune('A'+i))
+				test.pkg, test.name = clean.pkg, "Test"+string(rune('A'+i))
 				r.tests = append(r.tests, &test)
 			}
 			r.judge()
@@ -39,7 +40,7 @@ func TestIncomplete(t *testing.T) {
 				t.Fatalf("got %s %v, want reason %q", r.Status, r.Incomplete, c.want)
 			}
 			var b strings.Builder
-			if err := errors.Join(r.JUnit(&b), r.SARIF(&b), r.Print(&b)); err != nil {
+			if err := errors.Join(r.CI().JUnit(&b), r.CI().SARIF(&b), r.Print(&b)); err != nil {
 				t.Fatal(err)
 			}
 			for _, mark := range []string{`errors="1"`, `<error message="incomplete: `, `"executionSuccessful": false`, "(incomplete)"} {

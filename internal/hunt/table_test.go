@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/report"
 )
 
 var (
@@ -138,7 +139,7 @@ func measure(module, version string, row []string) error {
 	pass := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return !plainly[t.pkg.ImportPath+" "+t.name] })
 	var calm atomic.Int64
 	each(pass, func(t *Test) {
-		if t.calm(b.dir) {
+		if t.calm() {
 			calm.Add(1)
 		} else {
 			fmt.Fprintf(os.Stderr, "%s (%s) passes plainly, and not in calm seeds\n", t.name, t.pkg.ImportPath)
@@ -183,16 +184,16 @@ func (b *builder) plainly() (passed map[string]bool, seconds float64) {
 }
 
 // calm reports whether a test passes under calm seeds: their goroutines go on until they wait.
-func (t *Test) calm(dir string) bool {
-	if t.passed > 0 && len(t.failed) == 0 {
+func (t *Test) calm() bool {
+	if t.passed > 0 && len(t.failures) == 0 {
 		return true
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), longest/2) //dst:ignore wallclock outside of worlds
 	defer cancel()
-	again, _ := t.pkg.run(ctx, dir, t.pattern, 1, 3, "DST_SCHEDULE=uniform")
+	again, _ := t.pkg.run(ctx, t.request(), 1, 3, "DST_SCHEDULE=uniform")
 	passed := 0
 	for _, s := range again {
-		if s.failure == "" && !s.skipped {
+		if s.verdict == report.Passed {
 			passed++
 		}
 	}

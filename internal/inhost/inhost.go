@@ -7,26 +7,44 @@
 package inhost
 
 import (
+	"cmp"
+	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 	_ "unsafe" // for linkname
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
-// Variables by which dst hunt says what it wants. Conformance tests have none of them.
-const (
-	listVar   = "DST_HUNT_LIST"   // print the names of the tests
-	moduleVar = "DST_HUNT_MODULE" // the folder of the module under test
-	orderVar  = "DST_HUNT_ORDER"  // the tests run in an order that go test -shuffle takes from this number, or from the seed
+// All simulated processes share the variables of this package.
+var (
+	request wire.Request // zero in a conformance run
+	stream  int          // the descriptor of the results stream
+	current seedState
 )
+
+// A seedState is what is known about the tests of the running seed.
+type seedState struct {
+	wire.Facts
+	runs     int           // of the test binary
+	failedAt []event.Frame // the stack of the first failure
+	ended    bool          // testing.M.Run has returned
+}
+
+func hunting() bool { return request.Module != "" }
 
 // virtualLimit ends a test that waits for ever with something pending: just
 // before package testing's own limit in the host, whose report has no hosts.
@@ -51,26 +69,58 @@ func init() { setMain(run) }
 // run is called where the binary's main function is about to run its tests, and
 // does not return.
 func run(names []string, runTest func(testing.InternalTest) int) {
-	if os.Getenv(listVar) != "" {
-		fmt.Printf("\nhunt: tests=%s\n", strings.Join(names, " "))
-		os.Exit(0)
+	if value := os.Getenv(wire.Variable); value != "" {
+		var err error
+		stream, err = syscall.Open(os.Getenv("DST_JSON"), syscall.O_WRONLY|syscall.O_APPEND|syscall.O_CLOEXEC, 0)
+		must(errors.Join(err, json.Unmarshal([]byte(value), &request)))
+		if send(wire.Line{Tests: append([]string{}, names...)}); request.List {
+			os.Exit(0)
+		}
+		// Standard output and -test.v are for the tests in the host, not for the one around them.
+		report.Tool, os.Stdout = presenter{os.Stdout}, os.Stderr
+		flag.Parse()
+		must(flag.Set("test.v", "false"))
 	}
 	os.Exit(runTest(testing.InternalTest{Name: "InHost", F: inHost}))
 }
 
+// send adds a line to the results stream. In a world it is called in kernel context.
+func send(line wire.Line) {
+	data, err := json.Marshal(line)
+	must(err)
+	_, err = syscall.Write(stream, append(data, '\n'))
+	must(err)
+}
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+// A presenter prints reports with the names and commands of dst hunt.
+type presenter struct{ stdout *os.File }
+
+func (presenter) Edit(r *report.Report) {
+	r.Package, r.Test, r.Rerun, r.RerunMinimized, r.Debug = request.Package, request.Test, request.Rerun, "", ""
+	if r.Continue != "" {
+		r.Continue = "DST_SHRINK=10m " + r.Rerun
+	}
+}
+
+func (p presenter) Show(r *report.Report) { fmt.Fprintf(p.stdout, "\n%s\n", r.Block()) }
+
 // maxRuns bounds a test that runs itself, and does not see that it is the child.
 const maxRuns = 100
 
-var runs int // of all processes of a seed, which share this package
-
 // binary is the main function of the test binary.
 func binary() int {
-	if runs++; runs > maxRuns {
+	if current.runs++; current.runs > maxRuns {
 		fmt.Fprintf(os.Stderr, "the test has run itself %d times\n", maxRuns)
 		return 1
 	}
-	if hunted != "" && runs == 1 {
-		notify(noteFailure, look)
+	if hunting() && current.runs == 1 {
+		notify(func() { current.failedAt = callers() }, checkLeaks)
 	}
 	testMain()
 	return 0
@@ -78,83 +128,73 @@ func binary() int {
 
 func inHost(t *testing.T) {
 	dir, err := os.Getwd()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(err)
 	var disk files
 	disk.addMachine()
-	module := os.Getenv(moduleVar)
-	hunted = module
-	if module == "" {
-		err = disk.addStd(dir)
+	if hunting() {
+		err = disk.addModule(dir, request.Module)
 	} else {
-		err = disk.addModule(dir, module)
+		err = disk.addStd(dir)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	if module != "" {
-		t.Chdir(t.TempDir()) // failures that are kept are not for the user's folder
-	}
-	subtests := strings.Contains(flag.Lookup("test.run").Value.String(), "/")
 	dst.Run(t, func(w *dst.World) {
-		runs, failedAt, ended, looked, left = 0, nil, false, false, nil
-		if module != "" {
-			fmt.Printf("\nhunt: seed=%d started\n", w.Seed())
-		}
+		current = seedState{}
 		exe := "/usr/local/bin/" + filepath.Base(os.Args[0]) // the host's os.Executable
 		w.Program(exe, binary)
 		for _, p := range programs {
 			w.Program(p.path, p.main)
 		}
-		h := w.Host("test").Env("HOME=/root", "USER=root", "PATH=/usr/bin:/bin", "PWD="+dir)
+		h := w.Host(hostName).Env("HOME=/root", "USER=root", "PATH=/usr/bin:/bin", "PWD="+dir)
 		args := append([]string{exe}, os.Args[1:]...)
-		if order := os.Getenv(orderVar); order == "seed" {
-			args = append(args, fmt.Sprintf("-test.shuffle=%d", w.Seed()))
-		} else if order != "" {
-			args = append(args, "-test.shuffle="+order)
+		if request.Shuffle {
+			args = append(args, fmt.Sprintf("-test.shuffle=%d", cmp.Or(request.Order, w.Seed())))
 		}
 		h.Args(args...)
-		if module != "" {
+		if hunting() {
 			h.Clock().Step(time.Duration(w.Stream("begin").Int64N(int64(year))))
 		}
 		if err := disk.give(h); err != nil {
-			w.Fatalf("%v", err)
+			trial.Fatal(failure(event.ToolError, event.Frame{}, err.Error()))
 		}
-		if module != "" && w.Seed() > undisturbed && w.Stream("stalls").IntN(3) == 2 {
+		if hunting() && w.Seed() > undisturbed && w.Stream("stalls").IntN(3) == 2 {
 			go stall(w, h)
 		}
 		h.Do(func() {
-			if err := os.Chdir(dir); err != nil {
-				panic(err)
-			}
-			if module != "" && w.Stream("hunt").IntN(3) == 2 {
+			must(os.Chdir(dir))
+			if hunting() && w.Stream("hunt").IntN(3) == 2 {
 				sched.Enter()
 				kernel.Of(sched.CurrentProcess()).NoticeLate()
 				sched.Leave()
 			}
 			binary()
 		})
-		if looked {
-			fmt.Printf("\nhunt: seed=%d left=%s\n", w.Seed(), strings.Join(left, ", "))
-		}
-		if names := failedTests(text(h)); os.Getenv(orderVar) != "" && h.Err() != nil && names != "" {
-			fmt.Printf("\nhunt: seed=%d failed=%s\n", w.Seed(), names)
-		}
-		switch err := h.Err(); {
-		case runs == 0 && !panicked.MatchString(text(h)):
-			w.Fatalf("the process exited during initialization; last output: %q", lastLine(text(h)))
-		case err != nil && module != "":
-			w.Fatalf("%s", reason(text(h), failedAt, module, err))
-		case err != nil:
-			w.Fatalf("%v", err)
-		case module == "":
-		case !ended && cutShort(text(h)):
-			w.Fatalf("the process exited with status 0 during a test")
-		case !ended && !verdict.MatchString(text(h)), skipped(text(h), subtests): // TestMain may run no tests
-			t.Skip()
-		}
+		conclude(t, text(h), h.Err())
 	}, dst.Seeds(1), dst.Limit(virtualLimit), dst.AllowPanics(), dst.CollectGarbage())
+}
+
+// conclude fails or skips the seed, according to the host's output and exit status.
+func conclude(t *testing.T, output string, exit error) {
+	if hunting() {
+		current.FailedTests = failedTests(output)
+		sched.Enter()
+		send(wire.Line{Facts: &current.Facts})
+		sched.Leave()
+	}
+	switch {
+	case current.runs == 0 && !panicked.MatchString(output):
+		trial.Fatal(exited(fmt.Sprintf("the process exited during initialization; last output: %q", lastLine(output))))
+	case exit != nil && hunting():
+		trial.Fatal(reason(output, current.failedAt, request.Module, exit))
+	case exit != nil:
+		trial.Fatal(exited(exit.Error()))
+	case !hunting():
+	case !current.ended && cutShort(output):
+		trial.Fatal(exited("the process exited with status 0 during a test"))
+	case !current.ended && !verdict.MatchString(output), skipped(output, strings.Contains(request.Pattern, "/")): // TestMain may run no tests
+		t.Skip()
+	}
 }
 
 // undisturbed is how many seeds have no stalls, so that a short hunt sees an idle machine.

@@ -3,16 +3,23 @@ package inhost
 import (
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/event"
 )
+
+// hostName names the host that runs the tests.
+const hostName = "test"
 
 // What package testing and the runtime write when a test fails, with -test.v.
 var (
 	verdict     = regexp.MustCompile(`(?m)--- (PASS|SKIP): (\S+) \([\d.]+s\)$`)
-	said        = regexp.MustCompile(`^ {4,}([^\s:]+\.go:\d+): ?(.*)$`)
+	said        = regexp.MustCompile(`^ {4,}([^\s:]+\.go):(\d+): ?(.*)$`)
 	panicked    = regexp.MustCompile(`(?m)^(?:panic|fatal error): .*$`)
-	frame       = regexp.MustCompile(`(?m)^(?:created by )?(\S+?)(?:\(.*\))?(?: in goroutine \d+)?\n\t(/\S+\.go:\d+)`)
+	frame       = regexp.MustCompile(`(?m)^(?:created by )?(\S+?)(?:\(.*\))?(?: in goroutine \d+)?\n\t(/\S+\.go):(\d+)`)
 	runtimeFile = regexp.MustCompile(`(?m)^\t(/\S+/src/)runtime/`) // where the Go installation is
 	failedTest  = regexp.MustCompile(`(?m)^\x16?--- FAIL: (\S+)`)
 	blocked     = regexp.MustCompile(`^goroutine \d+ \[(chan send|chan receive|select|sync\.[^],]+)[^]]*\]:\n`)
@@ -41,89 +48,99 @@ func cutShort(output string) bool {
 }
 
 // failedTests names the top-level tests that failed.
-func failedTests(output string) string {
-	var names []string
+func failedTests(output string) (names []string) {
 	for _, m := range failedTest.FindAllStringSubmatch(output, -1) {
 		names = append(names, m[1])
 	}
-	return strings.Join(names, ",")
+	return names
 }
 
-// waiting lists the goroutines that wait for others in code of the module in a folder: where, and for what.
-func waiting(stacks, module string) (list []string) {
-	for _, g := range strings.Split(stacks, "\n\n") {
-		m := blocked.FindStringSubmatch(g)
-		if m == nil {
-			continue
-		}
-		for _, f := range frame.FindAllStringSubmatch(g, -1) {
-			if strings.HasPrefix(f[2], module+"/") {
-				list = append(list, filepath.Base(f[2])+": "+m[1])
-				break
-			}
+// failure returns a failure of the tests. Baselines of dst hunt contain its message.
+func failure(kind event.FailureKind, place event.Frame, message string) event.Failure {
+	if place.File != "" {
+		message = place.String() + ": " + message
+	}
+	return event.Failure{Kind: kind, Host: hostName, Place: place, Message: message}
+}
+
+func exited(message string) event.Failure { return failure(event.EarlyExit, event.Frame{}, message) }
+
+// parseFrame converts a position that a regular expression has matched.
+func parseFrame(function, file, line string) event.Frame {
+	n, _ := strconv.Atoi(line)
+	return event.FrameOf(runtime.Frame{Function: function, File: file, Line: n})
+}
+
+// parseStack parses a stack dump. Unlike runtime.Callers, a dump includes the go statement, which
+// may be a goroutine's only line in the module.
+func parseStack(dump string) (stack []event.Frame) {
+	for _, m := range frame.FindAllStringSubmatch(dump, -1) {
+		stack = append(stack, parseFrame(m[1], m[2], m[3]))
+	}
+	return stack
+}
+
+// inModule returns the innermost frame in a module's directory, or the zero Frame.
+func inModule(stack []event.Frame, module string) event.Frame {
+	return event.Innermost(slices.DeleteFunc(slices.Clone(stack), func(f event.Frame) bool { return !strings.HasPrefix(f.File, module+"/") }))
+}
+
+// leaks returns the goroutines of a module that a dump shows blocked on a channel or a lock.
+func leaks(dump, module string) (list []event.Failure) {
+	for g := range strings.SplitSeq(dump, "\n\n") {
+		if m, place := blocked.FindStringSubmatch(g), inModule(parseStack(g), module); m != nil && place.File != "" {
+			list = append(list, failure(event.Hang, place, m[1]))
 		}
 	}
 	return list
 }
 
-// reason tells in a line why the tests failed that wrote output, and whose process ended with
-// err: the place in the user's code, and what was said there. At is the stack of the first failure,
-// as far as there is one, and module the folder of the module under test.
-func reason(output string, at []string, module string, err error) string {
+// reason returns the failure of tests that wrote output and exited with an error. The stack is
+// that of their first call of Fail, if any.
+func reason(output string, stack []event.Frame, module string, exit error) event.Failure {
 	if i := panicked.FindStringIndex(output); i != nil {
-		return place(output[i[1]:]) + strings.TrimSuffix(output[i[0]:i[1]], " [recovered]")
+		return failure(event.Panic, panicPlace(output[i[1]:]), strings.TrimSuffix(output[i[0]:i[1]], " [recovered]"))
 	}
-	if text := saidAt(output, at, module); text != "" {
-		return text
+	if place, message := firstError(output, stack, module); place.File != "" {
+		return failure(event.FailedCheck, place, message)
 	}
 	if strings.Contains(output, "\ngot:\n") {
-		return "the example's output is not what its comment says"
+		return failure(event.FailedCheck, event.Frame{}, "the example's output is not what its comment says")
 	}
-	if _, after, ok := strings.Cut(output, "\nPASS\n"); ok { // TestMain looked at what they left
+	if _, after, ok := strings.Cut(output, "\nPASS\n"); ok { // a check in TestMain failed
 		if line, _, _ := strings.Cut(strings.TrimSpace(after), "\n"); line != "" {
-			return "after the tests: " + line
+			return failure(event.FailedCheck, event.Frame{}, "after the tests: "+line)
 		}
 	}
-	return "the tests ended with " + err.Error()
+	return exited("the tests ended with " + exit.Error())
 }
 
-// saidAt returns the first message that has one of some places. Others were logged, or come from
-// a test that failed later. If there is none, the innermost place in the module must do.
-func saidAt(output string, at []string, module string) string {
+// firstError returns the first message that was logged from a line of the stack. Other messages
+// come from t.Log or from later failures.
+func firstError(output string, stack []event.Frame, module string) (place event.Frame, message string) {
 	lines := strings.Split(output, "\n")
 	for i, line := range lines {
 		m := said.FindStringSubmatch(line)
-		if m == nil || !slices.ContainsFunc(at, func(place string) bool { return filepath.Base(place) == m[1] }) {
+		at := slices.IndexFunc(stack, func(f event.Frame) bool { return m != nil && f.String() == parseFrame("", m[1], m[2]).String() })
+		if at < 0 {
 			continue
 		}
-		text := m[1] + ": " + m[2]
-		for j := i + 1; m[2] == "" && j < len(lines) && strings.HasPrefix(lines[j], "     "); j++ {
+		for j := i + 1; m[3] == "" && j < len(lines) && strings.HasPrefix(lines[j], "     "); j++ {
 			if e := labelled.FindStringSubmatch(lines[j]); e != nil {
-				return text + e[1]
+				return stack[at], e[1]
 			}
 		}
-		return text
+		return stack[at], m[3]
 	}
-	for _, place := range at {
-		if strings.HasPrefix(place, module+"/") {
-			return filepath.Base(place) + ": failed without a message"
-		}
-	}
-	return ""
+	return inModule(stack, module), "failed without a message"
 }
 
-// place finds the first line of stacks that is neither the Go installation's nor the toolkit's, nor
-// that of the main function that the go command makes.
-func place(stack string) string {
-	std := "/none"
-	if m := runtimeFile.FindStringSubmatch(stack); m != nil {
-		std = m[1]
-	}
-	for _, m := range frame.FindAllStringSubmatch(stack, -1) {
-		line := filepath.Base(m[2])
-		if !strings.HasPrefix(m[2], std) && !strings.HasPrefix(m[1], "github.com/dstkit/dst") && !strings.HasPrefix(line, "_testmain.go:") {
-			return line + ": "
-		}
-	}
-	return ""
+// panicPlace returns the first frame of a dump outside the standard library, dst and the generated
+// main function.
+func panicPlace(dump string) event.Frame {
+	std := runtimeFile.FindStringSubmatch(dump)
+	return event.Innermost(slices.DeleteFunc(parseStack(dump), func(f event.Frame) bool {
+		return std != nil && strings.HasPrefix(f.File, std[1]) ||
+			strings.HasPrefix(f.Function, "github.com/dstkit/dst") || filepath.Base(f.File) == "_testmain.go"
+	}))
 }

@@ -9,10 +9,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/dstkit/dst/internal/event"
 )
 
 func TestReason(t *testing.T) {
-	at := []string{"/assert/assert.go:3", "/m/a_test.go:9"}
+	at := []event.Frame{{File: "/assert/assert.go", Line: 3}, {File: "/m/a_test.go", Line: 9}}
 	for _, tt := range []struct{ output, want string }{
 		{"=== RUN   TestA\n    a_test.go:7: logged\n    a_test.go:9: want 2\n    a_test.go:12: logged\n--- FAIL: TestA (0.00s)\nFAIL\n", "a_test.go:9: want 2"},
 		{"--- FAIL: TestA (0.00s)\n    a_test.go:7: logged\nFAIL\n", "a_test.go:9: failed without a message"},
@@ -29,7 +31,7 @@ func TestReason(t *testing.T) {
 		if !strings.Contains(tt.output, "FAIL: TestA") {
 			at = nil
 		}
-		if got := reason(tt.output, at, "/m", errors.New("exit status 3")); got != tt.want {
+		if got := reason(tt.output, at, "/m", errors.New("exit status 3")).Message; got != tt.want {
 			t.Errorf("of\n%s\ngot  %q\nwant %q", tt.output, got, tt.want)
 		}
 	}
@@ -38,7 +40,7 @@ func TestReason(t *testing.T) {
 	}
 }
 
-func TestWaiting(t *testing.T) {
+func TestLeaks(t *testing.T) {
 	const stacks = `goroutine 1 [running]:
 example.com/m.TestA(0x1)
 	/m/a_test.go:7 +0x1
@@ -60,7 +62,7 @@ created by example.com/m.New in goroutine 1
 	/m/queue.go:13 +0x1
 `
 	want := []string{"queue.go:31: chan send", "queue.go:13: sync.Mutex.Lock"}
-	if got := waiting(stacks, "/m"); !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+	if got := leaks(stacks, "/m"); !slices.EqualFunc(got, want, func(f event.Failure, s string) bool { return f.Message == s }) {
+		t.Errorf("got %+v, want %q", got, want)
 	}
 }

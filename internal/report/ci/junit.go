@@ -1,4 +1,4 @@
-package hunt
+package ci
 
 import (
 	"cmp"
@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
+
+	"github.com/dstkit/dst/internal/sarif"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // Elements of JUnit's XML, as CI systems read it.
@@ -24,13 +26,13 @@ type (
 		Cases    []testcase `xml:"testcase"`
 	}
 	testcase struct {
-		Package string `xml:"classname,attr"`
-		Name    string `xml:"name,attr"`
-		Failure *said  `xml:"failure,omitempty"`
-		Error   *said  `xml:"error,omitempty"`
-		Skipped *said  `xml:"skipped,omitempty"`
+		Package string   `xml:"classname,attr"`
+		Name    string   `xml:"name,attr"`
+		Failure *outcome `xml:"failure,omitempty"`
+		Error   *outcome `xml:"error,omitempty"`
+		Skipped *outcome `xml:"skipped,omitempty"`
 	}
-	said struct {
+	outcome struct {
 		Message string `xml:"message,attr"`
 		Type    Reason `xml:"type,attr,omitempty"`
 		Text    string `xml:",chardata"`
@@ -40,14 +42,14 @@ type (
 // JUnit writes a test report. A new finding is a failure, an omission is an error, and a test
 // whose findings are all known counts as skipped. An omission that belongs to no test gets a test
 // case of its own.
-func (r *Result) JUnit(w io.Writer) error {
+func (r *Run) JUnit(w io.Writer) error {
 	var all suites
-	for _, t := range r.tests {
+	for _, t := range r.Tests {
 		all.add(r.testcase(t))
 	}
 	for _, o := range r.Incomplete {
 		if o.Test == "" {
-			all.add(testcase{Package: cmp.Or(o.Package, "dst hunt"), Name: "[" + string(o.Reason) + "]", Error: o.element()})
+			all.add(testcase{Package: cmp.Or(o.Package, r.Tool), Name: "[" + string(o.Reason) + "]", Error: o.element()})
 		}
 	}
 	data, err := xml.MarshalIndent(all, "", "  ")
@@ -58,9 +60,8 @@ func (r *Result) JUnit(w io.Writer) error {
 	return err
 }
 
-func (o Omission) element() *said {
-	headline, _, _ := strings.Cut(o.Message, "\n")
-	return &said{Message: "incomplete: " + headline, Type: o.Reason, Text: o.Message}
+func (o Omission) element() *outcome {
+	return &outcome{Message: "incomplete: " + text.FirstLine(o.Message), Type: o.Reason, Text: o.Message}
 }
 
 func (all *suites) add(c testcase) {
@@ -82,29 +83,30 @@ func (all *suites) add(c testcase) {
 }
 
 // testcase returns a test with its most serious outcome.
-func (r *Result) testcase(t *Test) testcase {
-	c := testcase{Package: t.pkg.ImportPath, Name: t.name}
-	var known *said
-	for _, k := range r.kinds() {
-		for _, f := range k.findings {
-			i := slices.IndexFunc(f.Tests, func(w Where) bool { return w.Package == c.Package && w.Test == c.Name })
-			if i < 0 || !k.fails && k.omits == "" {
-				continue
-			}
-			w := f.Tests[i]
-			detail := fmt.Sprintf("%d of %d seeds, first seed %d\nrerun: %s\n", w.Failed, w.Ran, w.Seed, w.Rerun)
-			if w.Known {
-				known = &said{Message: "known: " + k.prefix + f.Cause, Text: detail}
-			} else if k.fails {
-				c.Failure = &said{Message: k.prefix + f.Cause, Text: detail}
-				return c
+func (r *Run) testcase(t Test) testcase {
+	c := testcase{Package: t.Package, Name: t.Name}
+	var known *outcome
+	for _, k := range r.Kinds {
+		for _, f := range k.Findings {
+			for _, o := range f.Tests {
+				switch {
+				case o.Package != t.Package || o.Test != t.Name || k.Level == sarif.Warning:
+				case o.Known:
+					known = &outcome{Message: "known: " + k.Prefix + f.Cause, Text: o.Summary()}
+				case k.Level == sarif.Error:
+					c.Failure = cmp.Or(c.Failure, &outcome{Message: k.Prefix + f.Cause})
+					c.Failure.Text += f.Cause + "\n" + o.Summary() + "\n"
+				}
 			}
 		}
 	}
+	if c.Failure != nil {
+		return c
+	}
 	if i := slices.IndexFunc(r.Incomplete, func(o Omission) bool { return o.Package == c.Package && o.Test == c.Name }); i >= 0 {
 		c.Error = r.Incomplete[i].element()
-	} else if known != nil || t.passed == 0 {
-		c.Skipped = cmp.Or(known, &said{Message: "skipped"})
+	} else if known != nil || t.Skipped {
+		c.Skipped = cmp.Or(known, &outcome{Message: "skipped"})
 	}
 	return c
 }

@@ -1,0 +1,46 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/sarif"
+)
+
+// runTest runs go test, and writes the reports that -junit and -sarif request.
+func runTest(args []string, stderr io.Writer) error {
+	files, args := gocmd.CutTestFlags(args, "junit", "sarif")
+	if len(files) == 0 {
+		return program.Forward("test", args, stderr)
+	}
+	if os.Getenv("DST_JSON") != "" || slices.ContainsFunc(args, func(a string) bool { return strings.HasPrefix(strings.TrimLeft(a, "-"), "dst.json") }) {
+		return gocmd.UsageError("test: -junit and -sarif cannot be used with -dst.json or DST_JSON")
+	}
+	dir, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	stream, err := os.CreateTemp("", "dst-results-")
+	if err != nil {
+		return err
+	}
+	defer func() { _, _ = stream.Close(), os.Remove(stream.Name()) }() // a leftover is harmless
+	write := func(status error) error {
+		return writeReports(ci.Sweeps(stream, sarif.Repository(dir), status), files["junit"], files["sarif"])
+	}
+	// Writing first ensures that an earlier run's reports do not survive if this process is killed.
+	path, err := filepath.Abs(stream.Name())
+	if err = errors.Join(err, write(errors.New("it did not finish")), os.Setenv("DST_JSON", path)); err != nil {
+		return err
+	}
+	// Sweeps read the variable, whose value is new, so go test does not take them from its cache.
+	status := program.Forward("test", args, stderr)
+	return cmp.Or(write(status), status)
+}

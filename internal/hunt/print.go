@@ -1,0 +1,107 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// Print prints the result for a terminal, with the most important findings last.
+func (r *Result) Print(out io.Writer) error {
+	w := new(strings.Builder)
+	printFindings(w, "fails in simulation, under every seed: the test is broken or needs something that is not simulated", r.Simulated)
+	printFindings(w, "not reproduced: failed, but not when the same seed was run again", r.Undecided)
+	printFindings(w, "goroutine leaks (some seeds)", r.Left)
+	printFindings(w, "order-dependent (fails after other tests, as with go test -shuffle)", r.Ordered)
+	printFindings(w, "flaky by schedule", r.Flaky)
+	for _, warning := range r.warnings {
+		w.WriteString(warning + "\n\n")
+	}
+	if len(r.Incomplete) > 0 {
+		w.WriteString("incomplete:\n")
+		shown := r.Incomplete[:min(len(r.Incomplete), 4*listed)]
+		for _, o := range shown {
+			fmt.Fprintf(w, "    %s\n", strings.ReplaceAll(strings.TrimSpace(o.String()), "\n", "\n        "))
+		}
+		if n := len(r.Incomplete) - len(shown); n > 0 {
+			fmt.Fprintf(w, "    and %d more, which -json lists\n", n)
+		}
+		w.WriteString("\n")
+	}
+	if r.shortened > 0 {
+		fmt.Fprintf(w, "stopped before %s had all %d seeds\n", text.Count(r.shortened, "test"), r.settings.Seeds)
+	}
+	_, err := io.WriteString(out, text.Printable(w.String())+r.summary()+"\n")
+	return err
+}
+
+func (r *Result) summary() string {
+	t := r.Totals
+	var parts []string
+	for _, c := range []struct {
+		n    int
+		what string
+	}{
+		{t.Clean, "clean"}, {tests(r.Flaky), "flaky"}, {tests(r.Ordered), "order-dependent"}, {tests(r.Undecided), "not reproduced"},
+		{tests(r.Simulated), "failing in simulation"}, {t.Unfinished, "unfinished"}, {t.Skipped, "skipped"},
+	} {
+		if c.n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", c.n, c.what))
+		}
+	}
+	line := fmt.Sprintf("%s in %s, %s in %.1f s: %s", text.Count(t.Tests, "test"), text.Count(t.Packages, "package"), text.Count(t.Seeds, "seed"),
+		t.Seconds, cmp.Or(strings.Join(parts, ", "), "nothing ran"))
+	if len(r.Incomplete) > 0 {
+		line += " (incomplete)"
+	}
+	return line
+}
+
+// tests counts the tests of findings.
+func tests(list []*ci.Finding) int {
+	all := map[string]bool{}
+	for _, f := range list {
+		for _, t := range f.Tests {
+			all[t.Package+" "+t.Test] = true
+		}
+	}
+	return len(all)
+}
+
+// listed bounds how many tests are shown of a cause.
+const listed = 5
+
+func knownNote(known bool) string {
+	if known {
+		return " (known)"
+	}
+	return ""
+}
+
+func printFindings(w *strings.Builder, title string, list []*ci.Finding) {
+	if len(list) == 0 {
+		return
+	}
+	fmt.Fprintf(w, "%s:\n\n", title)
+	for _, f := range list {
+		fmt.Fprintf(w, "  %s%s\n", f.Cause, knownNote(f.Known))
+		for _, gap := range f.Gaps {
+			fmt.Fprintf(w, "    not simulated: %s\n", gap)
+		}
+		// New tests come first, so that the limit does not hide them.
+		newFirst := func(a, b *ci.Occurrence) int { return cmp.Compare(knownNote(a.Known), knownNote(b.Known)) }
+		for i, t := range slices.SortedStableFunc(slices.Values(f.Tests), newFirst) {
+			if i == listed {
+				fmt.Fprintf(w, "    and %s\n", text.Count(len(f.Tests)-i, "more test"))
+				break
+			}
+			fmt.Fprintf(w, "   %s %s\n", knownNote(t.Known && !f.Known), strings.ReplaceAll(t.Summary(), "\n", "\n      "))
+		}
+		fmt.Fprintln(w)
+	}
+}

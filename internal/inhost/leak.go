@@ -1,0 +1,62 @@
+//go:build dstsim
+
+package inhost
+
+import (
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/sched"
+)
+
+// callers returns the stack of the calling goroutine, including frames of the standard library.
+func callers() (stack []event.Frame) {
+	pc := make([]uintptr, 64)
+	for frames := runtime.CallersFrames(pc[:runtime.Callers(3, pc)]); ; {
+		f, more := frames.Next()
+		if stack = append(stack, event.FrameOf(f)); !more {
+			return stack
+		}
+	}
+}
+
+// patience is how long goroutines may take to end after the tests.
+const patience = 10 * time.Second
+
+// busy is more steps than goroutines that wait make in a thousandth of that time. One that never
+// waits would make millions in all of it, for nothing.
+const busy = 2000
+
+func steps() uint64 {
+	sched.Enter()
+	defer sched.Leave()
+	return sched.Current().Steps()
+}
+
+// checkLeaks records the goroutines that are still blocked some time after the tests have ended.
+// It leaves that to TestMain if there is one, since the delay would hide leaks from its own check.
+func checkLeaks() {
+	current.ended = true
+	if slices.ContainsFunc(callers(), func(f event.Frame) bool { return strings.HasSuffix(f.Function, ".TestMain") }) {
+		return
+	}
+	if runtime.NumGoroutine() == 1 {
+		current.LeaksChecked = true
+		return
+	}
+	before := steps()
+	if time.Sleep(patience / 1000); steps()-before > busy {
+		return
+	}
+	time.Sleep(patience)
+	stacks := make([]byte, 1<<20)
+	n := runtime.Stack(stacks, true)
+	for n == len(stacks) {
+		stacks = make([]byte, 4*n)
+		n = runtime.Stack(stacks, true)
+	}
+	current.LeaksChecked, current.Leaks = true, leaks(string(stacks[:n]), request.Module)
+}

@@ -1,0 +1,101 @@
+// Package ci renders the reports of sweeps and hunts for CI systems, as JUnit XML and SARIF.
+// It is not linked into test binaries.
+package ci
+
+import (
+	"fmt"
+
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/sarif"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// A Run holds the results of one command.
+type Run struct {
+	Tool       string
+	Tests      []Test
+	Kinds      []Kind // most serious first
+	Incomplete []Omission
+}
+
+// A Test is a test that was selected to run.
+type Test struct {
+	Package, Name string
+	Skipped       bool
+}
+
+// A Kind is a class of findings. They fail their tests if the rule's level is [sarif.Error].
+// Without a level they are not defects of the code under test, and SARIF leaves them out.
+type Kind struct {
+	sarif.Rule
+	Prefix   string // of the cause in messages
+	Omits    Reason // if set, a new finding makes the run incomplete
+	Findings []*Finding
+}
+
+// A Finding is one cause for which tests of a package fail.
+type Finding struct {
+	Cause string        `json:"cause"` // the message of the first failure
+	File  string        `json:"file,omitempty"`
+	Line  int           `json:"line,omitempty"`
+	ID    string        `json:"id"`    // stays when lines move; identical lines of a file share it
+	Known bool          `json:"known"` // the baseline has it for all of its tests
+	Gaps  []string      `json:"notSimulated,omitempty"`
+	Tests []*Occurrence `json:"tests"`
+
+	Site     string         `json:"-"` // like ID, but unique in the package
+	Artifact sarif.Artifact `json:"-"` // File in its repository
+}
+
+// An Occurrence is the report of a finding in one test.
+type Occurrence struct {
+	report.Report
+	Failed   int    `json:"failed"` // seeds
+	Schedule string `json:"schedule"`
+	Entry    string `json:"entry"` // its line in a baseline
+	Known    bool   `json:"known"` // the baseline has it
+}
+
+// Summary returns the failure rate, the headline and the rerun command, a line each.
+func (o *Occurrence) Summary() string {
+	s := fmt.Sprintf("%s: %d of %s, first seed %d", o.Test, o.Failed, text.Count(o.Ran, "seed"), o.Seed)
+	if o.Schedule != "" {
+		s += " (schedule " + o.Schedule + ")"
+	}
+	if o.Diagnosis != nil {
+		s += "\n" + text.OneLine(o.Diagnosis.Headline)
+	}
+	return s + "\nrerun: " + o.Rerun
+}
+
+// A Reason classifies an [Omission].
+type Reason string
+
+// The reasons.
+const (
+	ToolError     Reason = "error"
+	NotBuilt      Reason = "not-built"
+	NoTests       Reason = "no-tests"
+	Unfinished    Reason = "unfinished"
+	Interrupted   Reason = "interrupted"
+	AlwaysFails   Reason = "always-fails"
+	NotReproduced Reason = "not-reproduced"
+)
+
+// An Omission is requested work that was not done.
+type Omission struct {
+	Reason  Reason `json:"reason"`
+	Package string `json:"package,omitempty"`
+	Test    string `json:"test,omitempty"`
+	Message string `json:"message"`
+}
+
+func (o Omission) String() string {
+	switch {
+	case o.Test != "":
+		return fmt.Sprintf("%s (%s): %s", o.Test, o.Package, o.Message)
+	case o.Package != "":
+		return o.Package + ": " + o.Message
+	}
+	return o.Message
+}

@@ -1,0 +1,34 @@
+package ci
+
+import (
+	"fmt"
+	"io"
+
+	"github.com/dstkit/dst/internal/sarif"
+)
+
+// SARIF writes a log for code scanning.
+func (r *Run) SARIF(w io.Writer) error {
+	run := sarif.Run{Tool: r.Tool, URL: r.Kinds[0].URL}
+	for _, o := range r.Incomplete {
+		run.Incomplete = append(run.Incomplete, "incomplete: "+o.String())
+	}
+	for _, k := range r.Kinds {
+		if k.Level == "" {
+			continue
+		}
+		run.Rules = append(run.Rules, k.Rule)
+		for _, f := range k.Findings {
+			message := fmt.Sprintf("%s: %.500s", k.Title, f.Cause) // leave room for the commands
+			for _, o := range f.Tests {
+				message += "\n" + o.Summary()
+			}
+			run.Results = append(run.Results, sarif.Result{
+				Rule: k.ID, Message: message, Known: &f.Known,
+				Fingerprints: map[string]string{"cause/v1": f.ID, "cause/v2": f.Tests[0].Package + " " + f.Site},
+				Location:     sarif.Location{Artifact: f.Artifact, Region: sarif.Region{StartLine: f.Line}},
+			})
+		}
+	}
+	return run.Write(w)
+}

@@ -1,0 +1,77 @@
+package ci
+
+import (
+	"cmp"
+	"io"
+	"path/filepath"
+	"slices"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/sarif"
+	"github.com/dstkit/dst/internal/text"
+)
+
+var sweepRule = sarif.Rule{
+	ID: "simulation", Level: sarif.Error, Title: "A simulation test fails", URL: "https://github.com/dstkit/dst/blob/main/docs/failures.md",
+	Help: "The test fails under at least one seed. The command in the message reproduces the failure.",
+}
+
+// Sweeps returns the results of dst test, given its results stream and the error of go test.
+func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
+	r := &Run{Tool: "dst test"}
+	var findings []*Finding
+	unfinished := map[int]bool{} // by index in r.Tests
+	for e, err := range report.Read(stream) {
+		if err != nil {
+			r.omit(ToolError, Test{}, "cannot read the results: "+err.Error())
+			break
+		}
+		i := slices.IndexFunc(r.Tests, func(t Test) bool { return t.Package == e.Package && t.Name == e.Test })
+		if i < 0 {
+			i, r.Tests = len(r.Tests), append(r.Tests, Test{e.Package, e.Test, true})
+		}
+		switch unfinished[i] = e.Sweep == nil; {
+		case e.Ended != nil && e.Ended.Verdict != report.Skipped:
+			r.Tests[i].Skipped = false
+		case e.Report != nil:
+			findings = append(findings, findingOf(e.Report, root))
+		case e.Sweep != nil && e.Sweep.Incomplete != "":
+			r.omit(Unfinished, r.Tests[i], e.Sweep.Incomplete)
+		}
+	}
+	for i, t := range r.Tests {
+		if unfinished[i] && status != nil {
+			r.omit(Unfinished, t, "the test process ended during the sweep")
+		}
+	}
+	if status != nil && len(findings) == 0 {
+		r.omit(ToolError, Test{}, "go test failed; see its output: "+status.Error())
+	} else if len(r.Tests) == 0 {
+		r.omit(NoTests, Test{}, "no simulation test ran")
+	}
+	r.Kinds = []Kind{{Rule: sweepRule, Findings: findings}}
+	return r
+}
+
+func (r *Run) omit(reason Reason, t Test, message string) {
+	r.Incomplete = append(r.Incomplete, Omission{reason, t.Package, t.Name, message})
+}
+
+// findingOf places a report at the innermost line of its failure in the repository, or at go.mod.
+func findingOf(r *report.Report, root sarif.Root) *Finding {
+	first := r.Failures[0]
+	f := &Finding{
+		Cause: text.Printable(text.FirstLine(first.Message)), Tests: []*Occurrence{{Report: *r, Failed: max(len(r.Seeds), 1)}},
+		Site:     r.Test + " " + cmp.Or(first.Name, event.Shape(first.Message)),
+		Artifact: root.Artifact(filepath.Join(string(root), "go.mod")), Line: 1,
+	}
+	f.ID = r.Package + ": " + f.Site
+	for _, frame := range append([]event.Frame{first.Place}, first.Stack...) {
+		if a := root.Artifact(frame.File); a.Base != "" {
+			f.Artifact, f.Line = a, frame.Line
+			break
+		}
+	}
+	return f
+}
