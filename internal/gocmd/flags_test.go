@@ -158,3 +158,19 @@ func TestQuoted(t *testing.T) {
 		t.Errorf("the shell reads %q (%v)", out, err)
 	}
 }
+
+func TestCutTestFlags(t *testing.T) {
+	for _, c := range []struct{ args, value, rest string }{
+		{"-C dir -junit a -v ./p -junit b", "a", "-C dir -v ./p -junit b"},
+		{"--junit=a -run -junit .", "a", "-run -junit ."},
+		{"-junit a", "", "-junit a"},
+		{"-junit", "", "-junit"},
+		{"-args -junit a b", "", "-args -junit a b"},
+		{"-own -junit a b", "", "-own -junit a b"},
+	} {
+		values, rest := CutTestFlags(strings.Fields(c.args), "junit")
+		if values["junit"] != c.value || strings.Join(rest, " ") != c.rest {
+			t.Errorf("%s: got %q and %q, want %q and %q", c.args, values, rest, c.value, c.rest)
+		}
+	}
+}
