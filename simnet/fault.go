@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -149,7 +148,7 @@ func (n *Network) Partition(sides ...[]string) {
 func partitionClause(sides [][]string) string {
 	var names []string
 	for _, side := range sides {
-		names = append(names, text.List(side))
+		names = append(names, strings.Join(side, ", "))
 	}
 	if len(names) == 1 {
 		names = append(names, "the other hosts")
