@@ -45,7 +45,7 @@ func (h *Host) ends(fate event.Fate, text string) {
 	case h.stopping && fate != event.Panicked:
 		h.exit.Fate, h.exit.Text = event.Stopped, "was stopped"
 	default:
-		h.exit.Line, h.killer = h.w.recorder.Line(), nil
+		*h.exit, h.killer = h.w.recorder.Locate(*h.exit), nil
 	}
 }
 

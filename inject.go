@@ -41,7 +41,7 @@ func (in *injector) next() *injection {
 func (in *injector) script(class sched.Class, hosts []string, clause string) *injection {
 	due := in.next()
 	if r := in.w.recorder; r != nil && !due.omit {
-		due.Fault = r.Add(event.Event{Kind: event.Script, Class: class, Hosts: hosts, Text: clause, Line: r.Line()})
+		due.Fault = r.Add(r.Locate(event.Event{Kind: event.Script, Class: class, Hosts: hosts, Text: clause}))
 	}
 	return due
 }

@@ -222,7 +222,10 @@ func (h *Host) Boot(main func() error) *Host {
 // in kernel context. It reports whether the calling goroutine has to exit.
 func (h *Host) reboot(main func() error) (self bool) {
 	self = h.m.Process() != nil && h.self()
-	h.ends(event.Crashed, "was killed for a restart")
+	if !h.initialized {
+		h.ends(event.Exited, "was replaced before it ran")
+	}
+	h.ends(event.Crashed, "was killed")
 	h.m.Down()
 	h.main = main
 	h.boot()

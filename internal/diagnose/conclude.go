@@ -34,7 +34,6 @@ func (q *inquiry) add(e report.Evidence) {
 	same := func(v report.Evidence) bool { return v.Clause == e.Clause && v.Proof == e.Proof }
 	if i := slices.IndexFunc(q.evidence, same); i >= 0 {
 		q.evidence[i].Repeats++
-		q.evidence[i].Events = append(q.evidence[i].Events, e.Events...)
 		return
 	}
 	q.evidence = append(q.evidence, e)
@@ -56,10 +55,9 @@ func (q *inquiry) scheduleMatters() bool {
 // A fault whose effect is unknown follows the faults, packets and calls whose effect is known.
 func rank(e report.Evidence) int {
 	required := e.Proof == report.Required && e.Topic != report.Workload
-	bare := len(e.Details) == 0 && (e.Topic == report.Crash || len(e.Events) == 0 || len(e.Events) == 1 && e.Events[0].Class != 0)
 	return slices.Index([]bool{
 		required && e.Topic == report.LostData,
-		required && e.Topic != report.Timing && !bare,
+		required && e.Topic != report.Timing && !e.Vague,
 		required && e.Topic != report.Timing,
 		e.Topic == report.Deadlock,
 		required,
@@ -72,7 +70,10 @@ func rank(e report.Evidence) int {
 
 // conclude turns the evidence into a diagnosis.
 func (q *inquiry) conclude() *report.Diagnosis {
-	slices.SortStableFunc(q.evidence, func(a, b report.Evidence) int { return cmp.Compare(rank(a), rank(b)) })
+	// Of two required faults the later one comes first: the earlier may only set the timing.
+	slices.SortStableFunc(q.evidence, func(a, b report.Evidence) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.At, a.At))
+	})
 	for i, v := range q.evidence {
 		if v.Repeats > 0 {
 			q.evidence[i].Clause += fmt.Sprintf(" (%d times)", v.Repeats+1)
@@ -98,10 +99,18 @@ func (q *inquiry) conclude() *report.Diagnosis {
 	}
 	if q.passing != nil {
 		if other := q.record(*q.passing); other != nil {
-			d.Difference = event.Compare(q.run, other)
+			d.Difference = event.Compare(withoutFaults(q.run), withoutFaults(other))
 		}
 	}
 	return d
+}
+
+// withoutFaults returns what the program did in a run. That a run without a fault lacks that fault
+// is no difference worth showing.
+func withoutFaults(r *event.Run) *event.Run {
+	program := *r
+	program.Events = filter(r.Events, func(e *event.Event) bool { return e.Kind != event.Fault && e.Kind != event.Script })
+	return &program
 }
 
 // timeline lists the events that matter: the failure, the events of the evidence in turn, and the

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
@@ -78,48 +79,70 @@ func finished(e *event.Event) time.Duration {
 
 // otherKill describes a kill whose exact point is not of interest.
 func otherKill(in *event.Injection) report.Evidence {
-	return report.Evidence{Topic: report.Crash, Clause: in.Exit.Host + " " + in.Exit.Text + " at another point" + at(in.Fault), Events: []*event.Event{in.Exit}}
+	return report.Evidence{Topic: report.Crash, Vague: true, Clause: in.Exit.Host + " " + in.Exit.Text + " at another point" + at(in.Fault)}
 }
 
 // kill describes injection k, which ended a process, by what the process had just done. It looks
 // for the nearest later point at which the kill is harmless, and sets Proof if there is one. Those
-// reruns omit the injections after final.
-func (q *inquiry) kill(k, final int) report.Evidence {
+// reruns omit the injections after final. Lost is the data that the kill destroyed, or nil.
+func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	in := q.run.Injections[k-1]
-	v := report.Evidence{Topic: report.Crash}
+	host, v := in.Exit.Host, report.Evidence{Topic: report.Crash, Events: []*event.Event{in.Exit}}
 	events := life(q.run, in.Exit)
-	done := effects(events, in.Exit.Host)
+	done := effects(events, host)
 	since := in.At // from when effects were prevented
 	if slices.ContainsFunc(done, func(e *event.Event) bool { return e.At == since || finished(e) == since }) {
 		since++
 	}
-	missed := q.missedEffects(trial.Change{Postpone: k, OmitFrom: final + 1}, since)
-	if decisive := lastOf(missed); decisive != nil {
-		// Other goroutines may have been writing logs or sending heartbeats at the same time.
-		same := func(e *event.Event) bool { return e.Go == decisive.Go }
-		if missed = filter(missed, same); slices.ContainsFunc(done, same) {
-			done = filter(done, same)
-		}
-		v.Proof = report.Required
-		v.Details = []string{"the test passes if that happens later, after " + steps(missed)}
-	} else { // a file that is never read again cannot matter
-		read := map[uint64]bool{}
-		for _, e := range q.past {
-			read[e.Inode] = read[e.Inode] || e.Host == in.Exit.Host && e.At >= in.At && e.Kind == event.File && !e.WriteOnly
-		}
-		done = filter(done, func(e *event.Event) bool { return e.IsMessage() || read[e.Inode] })
+	// Only a sync saves data. After any other effect, a power loss is harmless by luck.
+	missed, decided := q.missedEffects(trial.Change{Postpone: k, OmitFrom: final + 1}, func(e *event.Event) bool {
+		return finished(e) >= since && (lost == nil || e.Kind == event.Sync)
+	})
+	var actor *event.Event
+	if lost != nil {
+		actor = firstOf(filter(lost.Events, isEffect))
+	} else if decided {
+		actor = lastOf(missed)
+	}
+	done = q.relevant(done, actor, in)
+	previous := lastOf(done)
+	if decided && len(missed) > 0 {
+		missed = filter(missed, func(e *event.Event) bool { return e.Go == lastOf(missed).Go })
+		v.Proof, v.Details = report.Required, []string{"the test passes if that happens later, after " + steps(missed)}
+	} else {
+		missed = filter(missed, func(e *event.Event) bool { return lost == nil && (previous == nil || e.Go == previous.Go) })
 	}
 	next := firstOf(filter(missed, func(e *event.Event) bool { return e.At >= since }))
-	v.Clause = in.Exit.Host + " " + in.Exit.Text + between(lastOf(done), next)
-	if next == nil && len(done) == 0 {
-		v.Clause += at(in.Fault)
+	v.Clause = host + " " + in.Exit.Text + cmp.Or(between(previous, next), at(in.Fault))
+	// An interrupted update often starts in another file, or in another call of the user's.
+	earlier := lastOf(filter(done, func(e *event.Event) bool {
+		return e.Kind != event.Sync && (decided || e.Mutates()) && (e.Inode != previous.Inode || e.Via != previous.Via || e.To != previous.To)
+	}))
+	if earlier != nil && lost == nil && (next == nil || doing(earlier) != doing(next)) {
+		v.Details = append(v.Details, "it had already finished "+doing(earlier))
 	}
-	v.Events = []*event.Event{in.Exit}
-	for _, e := range slices.Backward(last(done, 3)) {
-		v.Events = append(v.Events, e)
-	}
-	q.addUnanswered(&v, filter(events, func(e *event.Event) bool { return e.To == in.Exit.Host || e.Host == in.Exit.Host }))
+	v.Vague = !decided
+	v.Events = append(v.Events, previous, earlier)
+	q.addUnanswered(&v, filter(events, func(e *event.Event) bool { return e.To == host || e.Host == host }), lastOf)
+	v.Events = append(v.Events, last(done, 3)...)
 	return v
+}
+
+// relevant leaves out the effects that are beside the point, such as logs and heartbeats: those of
+// other goroutines than the actor's, or without an actor, changes to files that nothing reads again.
+func (q *inquiry) relevant(done []*event.Event, actor *event.Event, in *event.Injection) []*event.Event {
+	if actor != nil {
+		// Requests are often sent by a goroutine of the client library.
+		own := filter(done, func(e *event.Event) bool { return e.Go == actor.Go || e.IsRequest && e.Via == "" })
+		if len(own) > 0 {
+			return own
+		}
+	}
+	read := map[string]bool{}
+	for _, e := range q.past {
+		read[e.File] = read[e.File] || e.Host == in.Exit.Host && e.At >= in.At && e.Kind == event.File && (!e.WriteOnly || e.Error != "")
+	}
+	return filter(done, func(e *event.Event) bool { return e.IsMessage() || read[cmp.Or(e.NewFile, e.File)] })
 }
 
 // steps lists effects without repetitions, and leaves out the middle of a long list.
@@ -137,57 +160,40 @@ func steps(list []*event.Event) string {
 // lookahead is how far a kill is postponed to see what its process would have done.
 const lookahead = 5 * time.Second
 
-// missedEffects postpones a kill past more and more effects of its process until the test passes,
-// and returns the effects that the process had time for in that run. It returns nil if none passes.
-func (q *inquiry) missedEffects(c trial.Change, since time.Duration) []*event.Event {
+// oneStep exceeds the virtual time of a scheduling step, which a kill cannot interrupt.
+const oneStep = 2 * time.Microsecond
+
+// missedEffects postpones a kill past more and more candidates among the effects of its process,
+// until it finds one that decides the outcome: the test passes if the kill comes just after it, but
+// not just before. It returns the candidates up to that one, or else all that lie ahead.
+func (q *inquiry) missedEffects(c trial.Change, candidate func(*event.Event) bool) (list []*event.Event, decided bool) {
 	in := q.run.Injections[c.Postpone-1]
-	later := func(e *event.Event) bool { return finished(e) >= since }
-	c.By = lookahead
-	run := q.record(q.changed(c))
+	until := func(t time.Duration) trial.Request {
+		c.By = t - in.At
+		return q.changed(c)
+	}
+	run := q.record(until(in.At + lookahead))
 	if run == nil {
-		return nil
+		return nil, false
 	}
-	var variants []trial.Request
-	upcoming := filter(effects(run.Events, in.Exit.Host), later)
-	for i := 0; i < min(len(upcoming), 100) && finished(upcoming[i]) < in.At+lookahead; i += max(1, i/2) {
-		c.By = finished(upcoming[i]) - in.At + 1
-		variants = append(variants, q.changed(c))
-	}
-	for i := range variants {
-		if q.prove(variants[i:]...) != report.Required {
+	upcoming := filter(effects(run.Events, in.Exit.Host), func(e *event.Event) bool { return candidate(e) && finished(e) < in.At+lookahead })
+	slices.SortStableFunc(upcoming, func(a, b *event.Event) int { return cmp.Compare(finished(a), finished(b)) })
+	after := func(i int) trial.Request { return until(finished(upcoming[min(i, len(upcoming)-1)]) + 1) }
+	step := func(i int) int { return i + max(1, i/3) }
+	for lo, hi := 0, 0; lo < min(len(upcoming), 300); lo, hi = hi+1, step(hi) {
+		if !q.search.Run(after(hi), after(step(hi)), after(step(step(hi)))).Passed {
 			continue
 		}
-		// The test may have passed only because it ended before the kill.
-		if run = q.record(variants[i]); run == nil || len(run.Injections) < c.Postpone || run.Injections[c.Postpone-1].Exit == nil {
+		i := lo + sort.Search(min(hi, len(upcoming)-1)-lo, func(n int) bool { return q.search.Run(after(lo + n)).Passed })
+		if t := finished(upcoming[i]) - oneStep; t > in.At && q.search.Run(until(t)).Passed {
 			break
 		}
-		q.passing = &variants[i]
-		return filter(effects(life(run, run.Injections[c.Postpone-1].Exit), in.Exit.Host), later)
+		// The test may have passed only because it ended before the kill.
+		if run = q.record(after(i)); run == nil || len(run.Injections) < c.Postpone || run.Injections[c.Postpone-1].Exit == nil {
+			break
+		}
+		q.passing = new(after(i))
+		return filter(effects(life(run, run.Injections[c.Postpone-1].Exit), in.Exit.Host), candidate), true
 	}
-	return nil
-}
-
-// maxOutput is how many lines are shown of a host that exited.
-const maxOutput = 3
-
-// explainExits adds the last output of the hosts whose processes most recently ended with an error.
-func (q *inquiry) explainExits() {
-	var hosts []string
-	for _, e := range slices.Backward(q.run.Events) {
-		if e.Fate != event.Aborted && e.Fate != event.Panicked || e.At > q.failure.At || slices.Contains(hosts, e.Host) || len(hosts) == 2 {
-			continue
-		}
-		if e.Host == q.failure.Host && q.failure.Kind != event.EarlyExit { // the failure itself says why
-			continue
-		}
-		hosts = append(hosts, e.Host)
-		v := report.Evidence{Topic: report.Exit, Proof: report.Observed, Clause: e.Host + " " + text.Shorten(text.FirstLine(e.Text), 200) + at(e), Events: []*event.Event{e}}
-		if e.Fate == event.Aborted {
-			output := filter(life(q.run, e), func(o *event.Event) bool { return o.Host == e.Host && o.FD != 0 && strings.TrimSpace(o.Text) != "" })
-			for _, line := range last(output, maxOutput) {
-				v.Details = append(v.Details, "last output: "+text.Shorten(line.Text, 200))
-			}
-		}
-		q.add(v)
-	}
+	return upcoming, false
 }

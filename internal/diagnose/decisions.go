@@ -96,7 +96,7 @@ func (q *inquiry) explainDecisions(needs []need) {
 
 // several describes decisions that were only tested together.
 func (q *inquiry) several(n need, events []*event.Event) report.Evidence {
-	v := report.Evidence{Topic: report.Fault, Clause: "the run had " + n.choice.All(len(n.decisions)) + " (not tested one by one)"}
+	v := report.Evidence{Topic: report.Fault, Vague: true, Clause: "the run had " + n.choice.All(len(n.decisions)) + " (not tested one by one)"}
 	switch {
 	case n.choice == sched.ChooseLatency:
 		v.Topic, v.Clause = report.Timing, "packets had particular latencies"
@@ -136,20 +136,25 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 			random[q.run.Effects[d]] = random[q.run.Effects[d]] || shrink.IsFault(d)
 		}
 		q.addTraffic(&v, filter(during, func(e *event.Event) bool {
-			return e.Kind == event.Packet && (e.Dropped() || e.Fate == event.Held || e.Impaired != "") && !random[e]
+			return e.Kind == event.Packet && (e.Dropped() || e.Fate == event.Held || e.Impaired != "") && !random[e] && !e.Copy && e.Fate != event.Refused
 		}))
 	case sched.ClassPause, sched.ClassClock:
 		own := filter(q.past, func(e *event.Event) bool { return isEffect(e) && slices.Contains(f.Hosts, e.Host) })
 		before := filter(own, func(e *event.Event) bool { return e.At <= f.At })
 		done, next := lastOf(before), firstOf(own[len(before):])
-		v.Clause += between(done, next)
-		v.Events = append(v.Events, done, next)
+		if f.Class == sched.ClassPause {
+			v.Clause += between(done, next)
+			v.Events = append(v.Events, done, next)
+		} else if slices.Contains(during, next) {
+			v.Details, v.Events = []string{"the host's next action was " + doing(next)}, append(v.Events, next)
+		}
 	case sched.ClassDisk:
 		v.Topic = report.Disk
 	}
-	if f.Class != sched.ClassClock {
-		q.addUnanswered(&v, during)
+	if f.Class == sched.ClassPause || f.Class == sched.ClassDisk {
+		q.addUnanswered(&v, during, firstOf)
 	}
+	v.Vague = len(v.Events) == 1
 	return v
 }
 
@@ -157,6 +162,9 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 func at(e *event.Event) string {
 	if e.Line == "" {
 		return ""
+	}
+	if e.Via != "" {
+		return " (" + e.Line + " via " + e.Via + ")"
 	}
 	return " (" + e.Line + ")"
 }

@@ -105,6 +105,9 @@ func (l loss) String() string {
 	if l.origin == nil {
 		return what
 	}
+	if l.origin.Kind == event.Write && l.origin.File == e.File {
+		return fmt.Sprintf("%s: the write%s had not been synced", what, at(l.origin))
+	}
 	return fmt.Sprintf("%s: %s had not been synced after %s", what, unsynced, doing(l.origin))
 }
 

@@ -47,7 +47,7 @@ func (q *inquiry) explainHang() {
 			}
 		}
 	}
-	if len(stuck) > 0 {
+	if exited := slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Exit }); len(stuck) > 0 && (hung || !exited) {
 		q.addBlocked(report.Blocked, stuck[:min(len(stuck), 4)])
 	}
 }
@@ -84,6 +84,9 @@ func lockChain(e *event.Event, waits map[uint32]*event.Event) (chain []*event.Ev
 func blocked(e *event.Event, state string) string {
 	g, b := e.Blocked, new(strings.Builder)
 	fmt.Fprintf(b, "goroutine %d of %s is %s on %s", e.Go, cmp.Or(e.Host, "the test"), state, g.Reason)
+	if g.Call != "" {
+		b.WriteString(", calling " + g.Call)
+	}
 	if len(g.Stack) > 0 {
 		fmt.Fprintf(b, " in %s (%s", g.Stack[0].Func(), g.Stack[0])
 		if i := slices.IndexFunc(g.Stack, event.Frame.InMainModule); i > 0 {

@@ -57,23 +57,31 @@ func (q *inquiry) explainInjections(needs []need) {
 		e := q.run.Effects[n.decisions[0]]
 		return e != nil && e.Kind == event.Packet
 	})
-	// Once the kill that did the damage is known, moving another one would only shift it.
-	located := len(q.evidence) > 0 && q.evidence[0].Proof == report.Required
+	var lost *report.Evidence
+	if len(q.evidence) > 0 && q.evidence[0].Proof == report.Required {
+		lost = new(q.evidence[0])
+	}
+	located := lost != nil // once the kill that did the damage is known, moving another only shifts it
 	for i, k := range numbers {
 		in := all[k-1]
 		var v report.Evidence
 		switch {
-		case in.Exit != nil:
-			q.explained = append(q.explained, in.Fault)
-			if v = otherKill(in); !located && i < 3 || located && q.evidence[0].At == in.At && q.evidence[0].Events[0].Host == in.Exit.Host {
-				v = q.kill(k, numbers[0])
-			}
-		case in.Fault != nil && in.Fault.Kind == event.Script && (in.Fault.Class != sched.ClassLink || !random && proof == report.Required):
-			v = q.fault(in.Fault)
-		default:
+		case in.Exit == nil && (in.Fault == nil || in.Fault.Kind != event.Script):
 			continue
+		case in.Exit == nil:
+			// A link setting is background, unless it acts by itself or is all there is.
+			v = q.fault(in.Fault)
+			if in.Fault.Class == sched.ClassLink && (random || len(v.Details) == 0 && (i > 0 || proof != report.Required)) {
+				continue
+			}
+		case lost != nil && lost.At == in.At && lost.Events[0].Host == in.Exit.Host:
+			v = q.kill(k, numbers[0], lost)
+		case !located && i < 3:
+			v = q.kill(k, numbers[0], nil)
+		default:
+			v = otherKill(in)
 		}
-		if v.Proof == report.Required {
+		if q.explained = append(q.explained, in.Fault); v.Proof == report.Required {
 			located = true
 		} else {
 			v.Proof = proof

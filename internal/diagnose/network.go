@@ -33,15 +33,20 @@ func name(e *event.Event) string {
 func message(packet *event.Event) *event.Event { return cmp.Or(firstOf(packet.Carries), packet) }
 
 // mishap says what the network did to a packet, in terms of the message in it.
-func mishap(packet *event.Event) string {
+func (q *inquiry) mishap(packet *event.Event) string {
 	m := message(packet)
 	subject := fmt.Sprintf("%s from %s to %s%s", name(m), m.Host, cmp.Or(m.To, m.Dst), at(m))
 	switch {
 	case packet.Dropped() && m.Fate == event.Delivered:
 		return fmt.Sprintf("a segment of %s was dropped, and the message took %s to arrive", subject, text.Span(m.End-m.At))
+	case packet.Fate == "":
+		return subject + " was still in flight after " + text.Span(q.failure.At-packet.At)
 	case packet.Fate != event.Delivered:
 		return subject + " was " + packet.Outcome()
 	case packet.Impaired == event.Duplicated || packet.Impaired == event.Corrupted:
+		if m != packet {
+			subject = "a segment of " + subject
+		}
 		return subject + " was " + string(packet.Impaired)
 	}
 	return fmt.Sprintf("%s took %s to arrive", subject, text.Span(packet.End-packet.At))
@@ -49,9 +54,9 @@ func mishap(packet *event.Event) string {
 
 // packet describes a random decision about one packet.
 func (q *inquiry) packet(c sched.Choice, p *event.Event) report.Evidence {
-	v := report.Evidence{Topic: report.Network, Clause: mishap(p), Events: []*event.Event{message(p)}}
+	v := report.Evidence{Topic: report.Network, Clause: q.mishap(p), Events: []*event.Event{message(p)}}
 	overtakers := filter(q.past, func(e *event.Event) bool {
-		return e.IsMessage() && e.To == p.To && e.Fate == event.Delivered && e.At > p.At && e.End < p.End
+		return e.IsMessage() && e.To == p.To && (p.Proto == "udp" || e.Src != p.Src) && e.Fate == event.Delivered && e.At > p.At && e.End < p.End
 	})
 	if p.Fate == event.Delivered && len(overtakers) > 0 {
 		o := cmp.Or(lastOf(filter(overtakers, q.hasValue)), overtakers[0])
@@ -88,9 +93,9 @@ func (q *inquiry) addTraffic(v *report.Evidence, packets []*event.Event) {
 		if slices.Contains(shown, shape(m)) {
 			continue
 		}
-		line := mishap(p)
+		line := q.mishap(p)
 		if len(shown) == 0 && len(packets) > 1 {
-			line += fmt.Sprintf("; %d packets were affected in all", len(packets))
+			line += fmt.Sprintf(", one of %d affected packets", len(packets))
 		}
 		shown, v.Details, v.Events = append(shown, shape(m)), append(v.Details, line), append(v.Events, m)
 		q.addExchange(v, m)
@@ -107,13 +112,13 @@ func unless(b bool) int {
 
 // addUnanswered adds a request among some events that arrived, but whose response did not, or only
 // after the client had sent the request again.
-func (q *inquiry) addUnanswered(v *report.Evidence, events []*event.Event) {
+func (q *inquiry) addUnanswered(v *report.Evidence, events []*event.Event, pick func([]*event.Event) *event.Event) {
 	answered := map[*event.Event]bool{}
 	for _, e := range q.past {
 		answered[e.Request] = answered[e.Request] || e.Request != nil && e.Fate == event.Delivered && e.End-e.Request.At < longWait
 	}
 	open := filter(events, func(e *event.Event) bool { return e.IsRequest && e.Fate == event.Delivered && !answered[e] })
-	if m := cmp.Or(firstOf(filter(open, q.hasValue)), firstOf(open)); m != nil && !slices.Contains(v.Events, m) {
+	if m := cmp.Or(pick(filter(open, q.hasValue)), pick(open)); m != nil {
 		q.addExchange(v, m)
 	}
 }
@@ -136,10 +141,11 @@ func (q *inquiry) received(host string, by time.Duration) []*event.Event {
 // "POST /charge → response lost → POST /charge".
 func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
 	request := cmp.Or(m.Request, m)
-	response := lastOf(filter(q.past, func(e *event.Event) bool { return e.Request == request }))
+	parts := filter(q.past, func(e *event.Event) bool { return e.Request == request })
+	response := lastOf(parts)
 	if !request.IsRequest { // in an unknown protocol, m may respond to what came from the same port
 		request, response = lastOf(q.received(m.Host, m.At)), m
-		if v.Events = append(v.Events, request); request == nil || request.Src != m.Dst || !m.IsMessage() {
+		if v.Events = append(v.Events, request); request == nil || request.IsRequest || request.Src != m.Dst || !m.IsMessage() {
 			return
 		}
 	}
@@ -149,7 +155,11 @@ func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
 		return
 	case response == nil:
 		outcome = "no response"
-	case again != nil && again.At < max(response.At, response.End):
+	case len(parts) > 1 && parts[0].Fate == event.Delivered:
+		if outcome = "response interrupted"; !response.Dropped() {
+			return
+		}
+	case request.IsRequest && again != nil && again.At < max(response.At, response.End):
 		outcome = "no response within " + text.Span(again.At-request.At)
 	case !response.Dropped():
 		return
@@ -158,11 +168,11 @@ func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
 	default:
 		outcome = name(response) + " lost"
 	}
-	line := request.Who() + ": " + label + " → " + outcome
+	line := request.Host + " to " + request.To + ": " + label + " → " + outcome
 	if again != nil {
 		line += " → " + label
 	}
-	if !slices.Contains(v.Details, line) {
+	if !slices.ContainsFunc(append(slices.Clip(q.evidence), *v), func(v report.Evidence) bool { return slices.Contains(v.Details, line) }) {
 		v.Details, v.Events = append(v.Details, line), append(v.Events, request, again, response)
 	}
 }

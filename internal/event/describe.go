@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/sched"
 )
 
 // Who returns the host that an event is about, or the sender and the receiver.
@@ -44,6 +45,10 @@ func (e *Event) Label() string {
 		return string(e.Op) + " " + e.Files()
 	case Name, Loss, Damage:
 		return e.Files()
+	case Fault:
+		if e.Class == sched.ClassKill { // the Exit event says whether and when it happened
+			return "scheduled: " + e.Text
+		}
 	case Boot:
 		return "starts"
 	case Exit:
@@ -100,7 +105,7 @@ var outcomes = map[Fate]string{
 	"queue-dropped": "dropped (queue full)",
 	"cut-off":       "dropped (partition)",
 	"unreachable":   "dropped (host down)",
-	"no-port":       "refused (port closed)",
+	Refused:         "refused (port closed)",
 	"buffer-full":   "dropped (receive buffer full)",
 	"no-neighbour":  "dropped (no such host)",
 	"nat-dropped":   "dropped by the NAT",

@@ -40,6 +40,7 @@ type Fate string
 const (
 	Delivered Fate = "delivered" // Packet, Message
 	Held      Fate = "held-back" // Packet
+	Refused   Fate = "no-port"   // Packet
 	Lost      Fate = "lost"      // Packet, Message, Write
 	Synced    Fate = "synced"    // Write
 	Kept      Fate = "kept"      // Write: it survived a power loss without a sync
@@ -91,6 +92,7 @@ type Event struct {
 	Fate Fate   `json:"fate,omitempty"`
 	Text string `json:"text,omitempty"`
 	Line string `json:"line,omitempty"` // in the program or the test: "node.go:151"
+	Via  string `json:"via,omitempty"`  // if Line is in a dependency, the user's line that led to it
 
 	Proto string `json:"proto,omitempty"`
 	Flags string `json:"flags,omitempty"` // of a TCP segment
@@ -144,7 +146,10 @@ func (e *Event) Dropped() bool {
 }
 
 // IsMessage reports whether e is a unit that an application sent: a Message or a UDP datagram.
-func (e *Event) IsMessage() bool { return e.Kind == Message || e.Kind == Packet && e.Proto == "udp" }
+// The hellos and alerts of TLS do not count.
+func (e *Event) IsMessage() bool {
+	return e.Kind == Message && e.Proto != "tls" || e.Kind == Packet && e.Proto == "udp"
+}
 
 // Mutates reports whether e is an attempt to change a disk.
 func (e *Event) Mutates() bool {

@@ -83,9 +83,13 @@ func Gist(message string) string {
 
 // Words splits a user's text into names and values, such as "key-17".
 func Words(s string) []string {
-	return strings.FieldsFunc(s, func(c rune) bool {
-		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && c != '-' && c != '_'
+	words := strings.FieldsFunc(s, func(c rune) bool {
+		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("-_.", c)
 	})
+	for i := range words {
+		words[i] = strings.Trim(words[i], ".")
+	}
+	return words
 }
 
 // Topic returns the phrase with which a user's message starts, such as "two leaders" in "two

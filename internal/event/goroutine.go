@@ -13,6 +13,7 @@ type Goroutine struct {
 	Reason string        // as in a stack dump of the Go runtime: "chan send"
 	Since  time.Duration // when it last ran
 	Stack  []Frame       // in the program
+	Call   string        // the function of the standard library that the program called, such as an HTTP request
 	Task   bool          // it runs a function passed to Host.Do or Host.Go
 	Idle   bool          // it sleeps, accepts connections, or is in a call of package dst
 }
@@ -24,9 +25,13 @@ func GoroutineOf(w *sched.Wait, task bool) *Goroutine {
 	for _, f := range w.Stack {
 		if FrameOf(f).InProgram() {
 			g.Stack = append(g.Stack, FrameOf(f))
-		} else if len(g.Stack) == 0 && (f.Function == "internal/poll.(*FD).Accept" || strings.HasPrefix(f.Function, dst+".")) {
-			g.Idle = true
+		} else if len(g.Stack) == 0 {
+			g.Idle = g.Idle || f.Function == "internal/poll.(*FD).Accept" || strings.HasPrefix(f.Function, dst+".")
+			g.Call = FrameOf(f).Func()
 		}
+	}
+	if strings.HasPrefix(g.Call, "runtime.") || strings.HasPrefix(g.Call, "sync.") { // Reason says as much
+		g.Call = ""
 	}
 	return g
 }

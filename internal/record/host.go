@@ -34,7 +34,7 @@ func (h *Host) Call(c filecall.Call) {
 	if c.Pending && c.Op != filecall.Sync { // it has no effect yet
 		return
 	}
-	e := &event.Event{Host: h.name, File: c.Path, NewFile: c.To, Inode: c.Inode, Off: c.Off, Size: c.Size, WriteOnly: c.WriteOnly, Line: r.Line()}
+	e := new(r.Locate(event.Event{Host: h.name, File: c.Path, NewFile: c.To, Inode: c.Inode, Off: c.Off, Size: c.Size, WriteOnly: c.WriteOnly}))
 	switch p := h.previous; {
 	case c.Op == filecall.Sync:
 		if e.Kind = event.Sync; h.syncing[g] == nil {
@@ -93,7 +93,8 @@ func (h *Host) disk(d simfs.DiskEvent) {
 	case simfs.ContentLost:
 		e.Kind, e.Size, e.Kept = event.Loss, d.Size, int(d.After)
 	case simfs.Inspected:
-		e.Kind, e.Op, e.Fate, e.Line = event.File, event.Read, event.Done, r.Line()
+		e = r.Locate(e)
+		e.Kind, e.Op, e.Fate = event.File, event.Read, event.Done
 	case simfs.Damaged:
 		e.Kind = event.Damage
 	}

@@ -26,7 +26,7 @@ func (r *Recorder) packet(p simnet.PacketEvent) {
 		}
 		// Timers and arriving packets send on the stack of whichever goroutine happens to run them.
 		if h := sched.CurrentProcess(); h != nil && h.Machine().Name() == p.From && !r.world.Firing() {
-			e.Line = r.Line()
+			*e = r.Locate(*e)
 		} else {
 			e.Go = 0
 		}
@@ -81,7 +81,7 @@ func (r *Recorder) Finish() {
 		for _, number := range m.Packets {
 			if p := r.packets[number]; p != nil {
 				if p.Carries = append(p.Carries, e); p.At == e.At {
-					e.Line, e.Go = p.Line, p.Go
+					e.Line, e.Via, e.Go = p.Line, p.Via, p.Go
 				}
 				if p.Fate == "" || p.Fate == event.Held {
 					e.Fate = ""

@@ -4,6 +4,7 @@ package record
 
 import (
 	"runtime"
+	"slices"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/protocol"
@@ -17,7 +18,7 @@ type Recorder struct {
 	Run *event.Run
 
 	world *sched.World
-	lines map[[depth]uintptr]string // by stack
+	lines map[[depth]uintptr][2]string // by stack
 
 	tap     *protocol.Tap
 	packets map[uint64]*event.Event // by number
@@ -29,12 +30,12 @@ type Recorder struct {
 	pending map[uint32][]sched.Decision // about the file operation that a goroutine is in
 }
 
-const depth = 40 // of the stacks in which a source line is looked for
+const depth = 64 // of the stacks in which a source line is looked for
 
 // New starts recording a world that has yet to run.
 func New(w *sched.World, n *simnet.Network) *Recorder {
 	r := &Recorder{
-		Run: event.NewRun(), world: w, lines: map[[depth]uintptr]string{},
+		Run: event.NewRun(), world: w, lines: map[[depth]uintptr][2]string{},
 		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
 		faults: map[int]*event.Event{}, pending: map[uint32][]sched.Decision{},
 	}
@@ -59,16 +60,21 @@ func (r *Recorder) Add(e event.Event) *event.Event {
 	return &e
 }
 
-// Line returns the innermost line of the program on the caller's stack.
-func (r *Recorder) Line() string {
+// Locate returns e with the source lines from the caller's stack.
+func (r *Recorder) Locate(e event.Event) event.Event {
 	var pcs [depth]uintptr
 	n := runtime.Callers(2, pcs[:])
-	line, known := r.lines[pcs]
+	lines, known := r.lines[pcs]
 	if !known {
-		line = event.Innermost(event.ProgramStack(pcs[:n])).String()
-		r.lines[pcs] = line
+		stack := event.ProgramStack(slices.Clone(pcs[:n]))
+		lines[0] = event.Innermost(stack).String()
+		if i := slices.IndexFunc(stack, event.Frame.InMainModule); i > 0 {
+			lines[1] = stack[i].String()
+		}
+		r.lines[pcs] = lines
 	}
-	return line
+	e.Line, e.Via = lines[0], lines[1]
+	return e
 }
 
 // Decided links a random decision to the event that it is about.

@@ -37,6 +37,7 @@ type Evidence struct {
 	Proof   Proof          `json:"proof"`
 	Clause  string         `json:"clause"`            // can follow "It fails because"
 	Details []string       `json:"details,omitempty"` // a line each
+	Vague   bool           `json:"-"`                 // it names a fault, but not the operation that the fault broke
 	Repeats int            `json:"repeats,omitempty"` // how often it happened again
 	At      time.Duration  `json:"at"`
 	Events  []*event.Event `json:"-"` // that show it, most important first

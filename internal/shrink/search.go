@@ -4,6 +4,7 @@ import (
 	"hash/maphash"
 	"slices"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -20,6 +21,7 @@ type Search struct {
 	Runs    int              // that were looked at
 	Expired bool             // some request was not run for lack of time
 
+	exact   bool // the values in the message must stay the same too
 	redraws uint64
 	results map[uint64]*result
 }
@@ -31,7 +33,8 @@ type result struct {
 
 // Fails reports whether a run failed like the target.
 func (s *Search) Fails(r trial.Summary) bool {
-	return r.Key == s.Target.Key && r.Gist == s.Target.Gist && r.Expected == s.Target.Expected
+	return r.Key == s.Target.Key && r.Expected == s.Target.Expected &&
+		(r.Message == s.Target.Message || !s.exact && event.Gist(r.Message) == event.Gist(s.Target.Message))
 }
 
 // Run returns the summary of a request, which must have a plan. If it has to be run, requests from

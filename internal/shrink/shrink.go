@@ -63,16 +63,39 @@ func (s *Search) Minimize() {
 	for c := range s.Plan.Kinds {
 		s.Plan.Kinds[c] = s.Plan.Kinds[c] && len(Of(sched.Choice(c), s.Made)) > 0
 	}
-	s.removeNoise()
+	// A report is clearest if it is about the very key or request that the seed's message names.
+	if s.exact = s.faults() > 0; s.exact {
+		s.pass(true)
+		s.exact = false
+	}
+	loose := s.faults() == 0 || s.faults() > exactFaults
 	for before := -1; before != Size(s.Made) && !s.Expired; {
 		before = Size(s.Made)
-		for _, c := range Kinds(s.Made) {
+		if s.pass(loose); before == Size(s.Made) && s.faults() > Few && s.redraws == 0 {
+			s.redraws, before = redraws, -1
+		}
+	}
+}
+
+// exactFaults is how many faults may stay in order to keep the message as it was.
+const exactFaults = 3
+
+func (s *Search) faults() int {
+	return len(slices.DeleteFunc(slices.Clone(s.Made), func(d sched.Decision) bool { return !IsFault(d) }))
+}
+
+// pass reduces each kind of decision once. Without retime it leaves timing and the schedule alone.
+func (s *Search) pass(retime bool) {
+	if retime = retime || s.faults() == 0; retime {
+		s.removeNoise()
+		defer s.removeNoise()
+	}
+	for _, c := range Kinds(s.Made) {
+		if retime || !Timing(c) {
 			s.reduce(c)
 		}
-		s.removeNoise()
-		faults := slices.DeleteFunc(slices.Clone(s.Made), func(d sched.Decision) bool { return !IsFault(d) })
-		if before == Size(s.Made) && len(faults) > Few && s.redraws == 0 {
-			s.redraws, before = redraws, -1
+		if s.exact && len(Of(c, s.Made)) > exactFaults && !Timing(c) {
+			return
 		}
 	}
 }
@@ -94,6 +117,8 @@ func (s *Search) reduce(c sched.Choice) {
 		// Beside a fault, timing mostly decides where the fault lands. Single latencies explain nothing.
 		s.try(Only(s.Plan, c, nil))
 		return
+	case s.exact:
+		most = exactFaults
 	case Timing(c):
 		most = Few
 	}

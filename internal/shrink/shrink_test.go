@@ -80,7 +80,7 @@ func TestIgnoresFaultsAfterTheFailure(t *testing.T) {
 }
 
 func TestAnotherErrorIsAnotherFailure(t *testing.T) {
-	summary := func(message string) trial.Summary { return trial.Summary{Key: failed, Gist: event.Gist(message)} }
+	summary := func(message string) trial.Summary { return trial.Summary{Key: failed, Message: message} }
 	s := Search{Target: summary("get key7 from a: checksum mismatch")}
 	if !s.Fails(summary("get key12 from b: checksum mismatch")) || s.Fails(summary("get key7 from a: connection refused")) {
 		t.Error("want values to be ignored, and errors to be told apart")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -108,7 +109,7 @@ func (o *Outcome) Fail(f event.Failure) {
 type Summary struct {
 	Passed    bool
 	Key       event.Key // of the first failure
-	Gist      string    // of its message
+	Message   string    // its first line
 	Expected  bool
 	Steps     uint64
 	Decisions []sched.Decision // up to the first failure, if recorded
@@ -121,7 +122,7 @@ func (o *Outcome) Summary() Summary {
 	}
 	f := &o.Failures[0]
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
-	return Summary{Key: f.Key(), Gist: event.Gist(f.Message), Expected: o.Expected, Steps: o.Steps(), Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late)}
+	return Summary{Key: f.Key(), Message: text.FirstLine(f.Message), Expected: o.Expected, Steps: o.Steps(), Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late)}
 }
 
 // A Rerunner runs one seed of a test again, without output and without affecting its verdict.

@@ -88,7 +88,7 @@ func init() {
 		w.Failf("always")
 	}})
 	add("lost data", scenario{body: unsyncedState, not: []string{"access.log"}, want: []string{
-		"It fails because a power loss on host a …state.json…: the file had not been synced after writing state.json (@store).",
+		"It fails because a power loss on host a …state.json…: the write (@store) had not been synced.",
 		"reading state.json (@load)", "cannot decode the state",
 	}})
 	add("lost data without time", scenario{body: unsyncedState, budget: "1ns", not: []string{"because", "required", "access.log"}, want: []string{

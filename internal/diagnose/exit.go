@@ -1,0 +1,42 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// maxOutput is how many lines are shown of a host that exited.
+const maxOutput = 3
+
+// explainExits adds the last output of the hosts whose processes most recently ended with an error.
+func (q *inquiry) explainExits() {
+	var hosts []string
+	for _, e := range slices.Backward(q.run.Events) {
+		if e.Fate != event.Aborted && e.Fate != event.Panicked || e.At > q.failure.At || slices.Contains(hosts, e.Host) || len(hosts) == 2 {
+			continue
+		}
+		if e.Host == q.failure.Host && q.failure.Kind != event.EarlyExit { // the failure itself says why
+			continue
+		}
+		hosts = append(hosts, e.Host)
+		v := report.Evidence{Topic: report.Exit, Proof: report.Observed, Clause: e.Host + " " + text.Shorten(text.FirstLine(e.Text), 200) + at(e), Events: []*event.Event{e}}
+		if e.Fate == event.Aborted {
+			output := filter(life(q.run, e), func(o *event.Event) bool { return o.Host == e.Host && o.FD != 0 && strings.TrimSpace(o.Text) != "" })
+			for _, line := range last(output, maxOutput) {
+				v.Details = append(v.Details, "last output: "+text.Shorten(line.Text, 200))
+			}
+		}
+		files := filter(life(q.run, e), func(o *event.Event) bool { return o.Host == e.Host && o.File != "" })
+		if f := lastOf(files); f != nil && f.Error != "" && (e.Line == "" || f.Line != e.Line) { // not the logger's own
+			v.Details, v.Events = append(v.Details, fmt.Sprintf("last file operation: %s: %s", doing(f), f.Error)), append(v.Events, f)
+		}
+		if e.Host != q.failure.Host || len(v.Details) > 0 || len(q.evidence) == 0 {
+			q.add(v)
+		}
+	}
+}
