@@ -27,5 +27,5 @@ func ExpectFailure(pattern string) Option {
 	if err != nil {
 		panic(fmt.Sprintf("dst: ExpectFailure(%q): %v; use regexp.QuoteMeta to match literal text", pattern, err))
 	}
-	return func(c *config) { c.sweep.Expect = re }
+	return func(c *config) { c.harness.Expect = re }
 }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dstkit/dst/internal/harness"
 	"github.com/dstkit/dst/internal/limit"
-	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -17,7 +17,7 @@ type Option func(*config)
 const DefaultSeeds = 5
 
 type config struct {
-	sweep      sweep.Options
+	harness    harness.Options
 	limit      time.Duration // of virtual time, or 0 for sched.DefaultLimit
 	resources  limit.Set
 	cgo        bool
@@ -32,7 +32,7 @@ func Seeds(n int) Option {
 	if n <= 0 {
 		panic(fmt.Sprintf("dst: Seeds(%d): want at least 1", n))
 	}
-	return func(c *config) { c.sweep.Seeds = uint64(n) }
+	return func(c *config) { c.harness.Seeds = uint64(n) }
 }
 
 // Limit sets the virtual time after which a run is stopped and its seed fails:
@@ -47,7 +47,7 @@ func Limit(d time.Duration) Option {
 // AllowCgo lets hosts call C. Without it such a call ends the run as an escape, since
 // the simulator does not see what C does: threads, files, sockets and waiting there
 // are real, and a seed's run is the same one only if C computes and nothing else.
-func AllowCgo() Option { return func(c *config) { c.cgo, c.sweep.Cgo = true, true } }
+func AllowCgo() Option { return func(c *config) { c.cgo, c.harness.Cgo = true, true } }
 
 // AllowPanics lets hosts panic: a process that does ends with status 2, and the seed
 // goes on. That is for programs that are meant to crash, such as one that runs itself
@@ -59,7 +59,7 @@ func AllowPanics() Option { return func(c *config) { c.panic = true } }
 // AllowMissed lets a sweep end well though a Sometimes or Reached of package probe was true
 // under none of its seeds, or [World.Chaos] injected no fault.
 // That is for tests of a part, such as those without faults.
-func AllowMissed() Option { return func(c *config) { c.sweep.Missed = true } }
+func AllowMissed() Option { return func(c *config) { c.harness.Missed = true } }
 
 // CollectGarbage lets hosts see garbage collections, at points that follow from the
 // seed: a process sees one when it calls [runtime.GC] or [debug.FreeOSMemory], and at
@@ -78,7 +78,7 @@ func CollectGarbage() Option { return func(c *config) { c.gc = true } }
 // and DST_CHECK=1 do for all tests. A seed whose runs differ fails, with the
 // first step at which they part: something in the program does not follow from
 // the seed. Body is called twice for each seed then.
-func Twice() Option { return func(c *config) { c.sweep.Twice = true } }
+func Twice() Option { return func(c *config) { c.harness.Twice = true } }
 
 // Schedule has all seeds choose who runs next in the way of that name, rather than each in
 // one that it draws: see docs/schedules.md for what there is. -dst.schedule=NAME and
@@ -87,5 +87,5 @@ func Schedule(name string) Option {
 	if err := sched.CheckStrategy(name); err != nil {
 		panic("dst: Schedule: " + err.Error())
 	}
-	return func(c *config) { c.sweep.Schedule = name }
+	return func(c *config) { c.harness.Schedule = name }
 }

@@ -6,8 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/harness"
 	"github.com/dstkit/dst/internal/rerun"
-	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/testbin"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -44,7 +45,7 @@ func Run(t *testing.T, body func(w *World), opts ...Option) {
 	t.Helper()
 	s := newSimulation(t, body, opts)
 	defer sched.Rest()
-	sweep.Run(t, s, s.c.sweep)
+	harness.Run(t, s, s.c.harness)
 }
 
 // Fuzz is [Run] for go's fuzzing engine, with which `go tool dst test -fuzz=FuzzStore ./store` looks
@@ -61,7 +62,7 @@ func Fuzz(f *testing.F, body func(w *World), opts ...Option) {
 	f.Helper()
 	s := newSimulation(f, body, opts)
 	defer sched.Rest()
-	sweep.Fuzz(f, s, s.c.sweep)
+	harness.Fuzz(f, s, s.c.harness)
 }
 
 func newSimulation(t testing.TB, body func(*World), opts []Option) *simulation {
@@ -70,9 +71,9 @@ func newSimulation(t testing.TB, body func(*World), opts []Option) *simulation {
 		t.Fatalf("dst: Run was called inside of a world (seed %d); worlds do not nest: call Run from the test itself", sw.Seed())
 	}
 	if !sched.Available() {
-		t.Fatal(noSimulator(sweep.PackagePath()))
+		t.Fatal(noSimulator(testbin.Package()))
 	}
-	s := &simulation{body: body, c: config{sweep: sweep.Options{Seeds: DefaultSeeds}}}
+	s := &simulation{body: body, c: config{harness: harness.Options{Seeds: DefaultSeeds}}}
 	for _, opt := range opts {
 		opt(&s.c)
 	}

@@ -6,24 +6,35 @@ import "github.com/dstkit/dst/internal/event"
 
 // A Report describes one cause for which a test fails.
 type Report struct {
-	Package string   `json:"package"`
-	Test    string   `json:"test"`
-	Seed    uint64   `json:"seed"`            // the seed that is described
-	Seeds   []uint64 `json:"seeds,omitempty"` // all that failed at the same check
-	Ran     uint64   `json:"ran"`             // seeds
+	Package  string   `json:"package"`
+	Test     string   `json:"test"`
+	Seed     uint64   `json:"seed"`            // the seed that is described
+	Seeds    []uint64 `json:"seeds,omitempty"` // all that failed at the same check, in its first report
+	Ran      uint64   `json:"ran"`             // seeds
+	Saved    string   `json:"saved,omitempty"` // the name of the saved failure that ran instead of Seed
+	Expected bool     `json:"-"`               // by ExpectFailure
 
-	Failures  []event.Failure `json:"failures"` // of Seed's own run; at least one
+	Failures  []event.Failure `json:"failures"`          // of Seed's own run; at least one
+	Omitted   int             `json:"omitted,omitempty"` // further failures
 	Gaps      []string        `json:"notSimulated,omitempty"`
 	Diagnosis *Diagnosis      `json:"diagnosis,omitempty"`
+
+	Explanation []string `json:"explanation,omitempty"` // Diagnosis.Lines, whose timeline JSON would lose
+	LogTail     string   `json:"logTail,omitempty"`
+	Notes       []string `json:"notes,omitempty"` // caveats, and what dst could not do
 
 	Rerun          string `json:"rerun"`
 	RerunMinimized string `json:"rerunMinimized,omitempty"`
 	Continue       string `json:"continue,omitempty"` // the command that finishes an incomplete diagnosis
 	Debug          string `json:"debug,omitempty"`    // runs Diagnosis.Run in a debugger; accepts -dst.stop
 
-	File string `json:"file,omitempty"` // the path of the text report
-	Page string `json:"page,omitempty"` // the path of the HTML page
+	File    string `json:"file,omitempty"`    // the path of the text report
+	Page    string `json:"page,omitempty"`    // the path of the HTML page
+	Packets string `json:"packets,omitempty"` // the path of the packet capture
 }
+
+// Key identifies the check that failed.
+func (r *Report) Key() event.Key { return r.Failures[0].Key() }
 
 // A Presenter takes over the reports of a test binary, for a tool that supplies the test itself.
 type Presenter interface {

@@ -7,8 +7,10 @@ import (
 	"io"
 	"iter"
 	"os"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/trial"
 )
 
 // StreamVersion is the format version of the results stream, which -dst.json requests. New fields
@@ -47,6 +49,25 @@ type Seed struct {
 	Failures []event.Failure `json:"failures,omitempty"`
 	Gaps     []string        `json:"notSimulated,omitempty"`
 	Strategy string          `json:"strategy,omitempty"`
+
+	Fingerprint uint64        `json:"fingerprint,string"`
+	Steps       uint64        `json:"steps"`
+	Elapsed     time.Duration `json:"elapsed"` // virtual time
+}
+
+// SeedOf returns the result of a run.
+func SeedOf(o *trial.Outcome, saved bool) Seed {
+	s := Seed{Seed: o.Seed(), Saved: saved, Verdict: Passed, Failures: o.Failures, Gaps: o.Gaps, Strategy: o.Strategy()}
+	s.Fingerprint, s.Steps, s.Elapsed = o.Fingerprint(), o.Steps(), o.Elapsed()
+	switch {
+	case o.Expected:
+		s.Verdict = Expected
+	case len(o.Failures) > 0:
+		s.Verdict = Failed
+	case o.Skipped:
+		s.Verdict = Skipped
+	}
+	return s
 }
 
 // A Sweep counts the seeds of one call of dst.Run.
@@ -58,6 +79,21 @@ type Sweep struct {
 	Skipped    uint64 `json:"skipped"`
 	Expected   uint64 `json:"expected"`
 	Incomplete string `json:"incomplete,omitempty"` // why the sweep stopped early
+}
+
+// Add counts a seed.
+func (s *Sweep) Add(v Verdict) {
+	switch s.Ran++; v {
+	case Crashed:
+		s.Crashed++
+		s.Failed++
+	case Failed:
+		s.Failed++
+	case Skipped:
+		s.Skipped++
+	case Expected:
+		s.Expected++
+	}
 }
 
 // Append adds an entry to a stream in a single write, so processes can share the file.

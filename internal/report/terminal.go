@@ -2,16 +2,171 @@ package report
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/trial"
 )
 
-// Block formats the report for a terminal.
-func (r *Report) Block() string {
-	lines := []string{fmt.Sprintf("seed %d failed: %s", r.Seed, r.Failures[0].Message)}
-	if r.Diagnosis != nil {
-		lines = append(lines, r.Diagnosis.Lines(12)...)
+// Limits of the terminal output.
+const (
+	fullBlocks      = 5 // reports of a test that are shown in full
+	listedSeeds     = 12
+	listedFailures  = 3 // of one run
+	stackFrames     = 4
+	messageLines    = 8
+	detailLines     = 12
+	divergenceLines = 48
+)
+
+// Blocks formats the reports of a test. Those shown in full come last, to stay on the screen.
+func Blocks(reports []*Report) string {
+	var b strings.Builder
+	full := min(len(reports), fullBlocks)
+	for _, r := range reports[full:] {
+		fmt.Fprintf(&b, "%s (%s)\n", text.OneLine(text.FirstLine(r.title(false))), text.Count(max(len(r.Seeds), 1), "seed"))
 	}
-	return text.Printable(strings.Join(append(lines, "rerun: "+r.Rerun), "\n"))
+	for _, r := range reports[:full] {
+		fmt.Fprintln(&b, r.Block())
+	}
+	return b.String()
+}
+
+// Announcement formats a failure that has yet to be diagnosed.
+func (r *Report) Announcement() string {
+	b := block{r.title(false)}
+	b.add("rerun: ", r.Rerun)
+	b.add("report: ", r.File)
+	return b.String()
+}
+
+// Block formats the report for a terminal. Lines after the first are indented.
+func (r *Report) Block() string {
+	// Times of the original run must not appear beside the timeline of a minimized one.
+	timed := r.Diagnosis == nil || !r.Diagnosis.Minimized
+	b := block{r.title(timed)}
+	b.add("", indent(r.detail()))
+	shown := min(len(r.Failures), listedFailures)
+	for _, f := range r.Failures[1:shown] {
+		if timed {
+			b.add("then at "+text.Seconds(f.At)+": ", head(f.Message, listedFailures))
+		} else {
+			b.add("then: ", head(f.Message, listedFailures))
+		}
+	}
+	if n := len(r.Failures) - shown + r.Omitted; n > 0 {
+		b.add("and ", text.Count(n, "more failure"))
+	}
+	if slices.ContainsFunc(r.Seeds, func(seed uint64) bool { return seed != r.Seed || r.Saved != "" }) {
+		b.add(text.Count(len(r.Seeds), "seed")+" failed at the same check: ", ListSeeds(r.Seeds, listedSeeds))
+	}
+	b = append(b, r.Explanation...)
+	if r.Diagnosis == nil {
+		b.add("end of the log:\n", indent(r.LogTail))
+	}
+	b = append(b, r.Notes...)
+	for _, gap := range r.Gaps {
+		b.add("possibly unrelated, not simulated: ", gap)
+	}
+	b.add("rerun: ", r.Rerun)
+	b.add("rerun minimized: ", r.RerunMinimized)
+	b.add("continue minimizing: ", r.Continue)
+	b.add("packets: ", r.Packets)
+	b.add("report: ", r.File)
+	b.add("page: ", r.Page)
+	return b.String()
+}
+
+func (r *Report) title(timed bool) string {
+	f, subject, how := r.Failures[0], fmt.Sprintf("seed %d", r.Seed), ""
+	if r.Saved != "" {
+		subject = "regression case " + r.Saved
+	}
+	if r.Expected {
+		how = " as expected"
+	} else if timed {
+		how = " at " + text.Seconds(f.At) + " of virtual time"
+	}
+	return fmt.Sprintf("%s failed%s: %s", subject, how, head(f.Message, messageLines))
+}
+
+// detail returns the start of the first failure's stack or other details.
+func (r *Report) detail() (lines string) {
+	switch f := r.Failures[0]; {
+	case f.Kind == event.Divergence:
+		return head(f.Detail, divergenceLines)
+	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck):
+		for _, frame := range f.Stack {
+			lines += fmt.Sprintf("%s  %v\n", frame.Func(), frame)
+		}
+		return head(lines, stackFrames)
+	case r.Diagnosis != nil && slices.ContainsFunc(r.Diagnosis.Evidence, func(e Evidence) bool { return e.Topic == Exit || e.Topic == Blocked || e.Topic == Deadlock }):
+		return "" // the evidence has the part that matters
+	default:
+		return head(f.Detail, detailLines)
+	}
+}
+
+// Text formats the report as a file, with everything that is known about the original run.
+func (r *Report) Text(o *trial.Outcome) string {
+	b := block{r.Test, fmt.Sprintf("seed %d, fingerprint %#016x, %d steps, %v of virtual time, schedule %s", r.Seed, o.Fingerprint(), o.Steps(), o.Elapsed(), o.Strategy())}
+	b.add("rerun: ", r.Rerun)
+	b.add("packets: ", r.Packets)
+	b.add("page: ", r.Page)
+	b.add("\ndiagnosis:\n", indent(strings.Join(r.Explanation, "\n")))
+	for _, f := range r.Failures {
+		b.add("\nthe original run failed at "+text.Seconds(f.At)+": ", f.Message+"\n"+f.Detail)
+		for i := 0; f.Detail == "" && i < len(f.Stack); i++ {
+			b.add("    ", fmt.Sprintf("%s  %s:%d", f.Stack[i].Func(), f.Stack[i].File, f.Stack[i].Line))
+		}
+	}
+	if r.Omitted > 0 {
+		b.add("\n… and ", text.Count(r.Omitted, "more failure"))
+	}
+	b.add("\nnot simulated:\n", indent(strings.Join(r.Gaps, "\n")))
+	b.add("\nhosts:\n", o.Hosts.String())
+	b.add("\nlog (virtual time, host, text; - is the test):\n", o.Journal.Tail(o.Journal.Len()))
+	return text.Printable(strings.Join(b, "\n") + "\n")
+}
+
+// ListSeeds formats the first n of some seeds.
+func ListSeeds(seeds []uint64, n int) string {
+	var words []string
+	for _, seed := range seeds[:min(n, len(seeds))] {
+		words = append(words, strconv.FormatUint(seed, 10))
+	}
+	if len(seeds) > n {
+		words = append(words, "…")
+	}
+	return strings.Join(words, ", ")
+}
+
+// A block is a title followed by the lines that belong to it.
+type block []string
+
+// add adds a labelled value, unless it is blank.
+func (b *block) add(label, value string) {
+	if strings.TrimSpace(value) != "" {
+		*b = append(*b, label+strings.TrimSuffix(value, "\n"))
+	}
+}
+
+func (b block) String() string {
+	return text.Printable(strings.TrimSpace(indent(strings.Join(b, "\n"))))
+}
+
+func indent(s string) string {
+	return "    " + strings.ReplaceAll(strings.TrimSuffix(s, "\n"), "\n", "\n    ")
+}
+
+// head returns about the first n lines of s, and says how many it omits.
+func head(s string, n int) string {
+	lines := strings.Split(strings.TrimSuffix(s, "\n"), "\n")
+	if len(lines) > n+1 {
+		lines = append(lines[:n], fmt.Sprintf("… %d more lines", len(lines)-n))
+	}
+	return strings.Join(lines, "\n")
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/testbin"
 )
 
 // A progress is a line on the terminal that tells how far a long sweep has come.
@@ -26,20 +27,20 @@ const (
 // print, so the dst command says which one that is.
 var terminal = sync.OnceValue(func() *os.File {
 	if path, ok := syscall.Getenv(rerun.Terminal); ok && path != "" {
-		if f, err := os.OpenFile(path, os.O_WRONLY, 0); err == nil && isTerminal(f) {
+		if f, err := os.OpenFile(path, os.O_WRONLY, 0); err == nil && testbin.IsTerminal(f) {
 			return f
 		}
 		return nil
 	}
-	if isTerminal(os.Stdout) && isTerminal(os.Stderr) {
+	if testbin.IsTerminal(os.Stdout) && testbin.IsTerminal(os.Stderr) {
 		return os.NewFile(os.Stderr.Fd(), "terminal") // one that no test waits for
 	}
 	return nil
 })
 
-// show tells how far the sweep has come.
-func (p *progress) show(s *sweep) {
-	now := time.Now() //dst:ignore wallclock outside of worlds
+// ShowProgress updates the progress line after a seed.
+func (s *Sweep) ShowProgress() {
+	p, now := &s.progress, time.Now() //dst:ignore wallclock outside of worlds
 	if p.began.IsZero() {
 		p.began = now
 	}
@@ -51,9 +52,9 @@ func (p *progress) show(s *sweep) {
 	fmt.Fprintf(terminal(), "\r\x1b[K%s", p.text(s, now))
 }
 
-func (p *progress) text(s *sweep, now time.Time) string {
-	all, left := count(s.seeds), count(s.left())
-	text := fmt.Sprintf("%s: %d of %d seeds", s.test, all-left, all)
+func (p *progress) text(s *Sweep, now time.Time) string {
+	all, left := s.Seeds.Len(), s.Left().Len()
+	text := fmt.Sprintf("%s: %d of %d seeds", s.Test.Name, all-left, all)
 	if n := len(s.failed); n > 0 {
 		text += fmt.Sprintf(", %d failed", n)
 	}
@@ -65,9 +66,9 @@ func (p *progress) text(s *sweep, now time.Time) string {
 	return text
 }
 
-// clear removes the line, for others to print.
-func (p *progress) clear() {
-	if p.shown {
+// ClearProgress removes the progress line before other output.
+func (s *Sweep) ClearProgress() {
+	if p := &s.progress; p.shown {
 		fmt.Fprint(terminal(), "\r\x1b[K")
 		p.shown = false
 	}

@@ -1,16 +1,60 @@
 package sweep
 
 import (
+	"cmp"
 	"fmt"
-	"iter"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/setting"
+	"github.com/dstkit/dst/internal/testbin"
 )
 
-// A span is the seeds from lo to hi, both included.
-type span struct{ lo, hi uint64 }
+// A Span is the seeds from Lo to Hi, inclusive.
+type Span struct{ Lo, Hi uint64 }
+
+// Seeds is a set of seeds, as disjoint spans in ascending order.
+type Seeds []Span
+
+// Len returns the number of seeds.
+func (s Seeds) Len() (n uint64) {
+	for _, r := range s {
+		n += r.Hi - r.Lo + 1
+	}
+	return n
+}
+
+// slice returns the seeds at the positions from ≤ i < to. It never returns nil.
+func (s Seeds) slice(from, to uint64) Seeds {
+	list, at := Seeds{}, uint64(0)
+	for _, r := range s {
+		n := r.Hi - r.Lo + 1
+		if lo, hi := max(from, at), min(to, at+n); lo < hi {
+			list = append(list, Span{r.Lo + lo - at, r.Lo + hi - at - 1})
+		}
+		at += n
+	}
+	return list
+}
+
+// At returns the seed at a position, if there is one.
+func (s Seeds) At(i uint64) (seed uint64, ok bool) {
+	if one := s.slice(i, i+1); len(one) > 0 {
+		return one[0].Lo, true
+	}
+	return 0, false
+}
+
+// String formats the seeds as -dst.seeds accepts them.
+func (s Seeds) String() string {
+	var words []string
+	for _, r := range s {
+		words = append(words, fmt.Sprintf("%d-%d", r.Lo, r.Hi))
+	}
+	return strings.Join(words, ",")
+}
 
 // maxSeeds bounds how many seeds can be asked for. Seeds are counted, never
 // kept, so this is about what a number can hold.
@@ -18,8 +62,8 @@ const maxSeeds = 1 << 63
 
 const seedsHelp = "write a count such as 100 (seeds 1 to 100), a range such as 5-900, a list such as 1,7,9, or both: 1-3,9"
 
-// parseSeed reads a seed: decimal, or hexadecimal after 0x.
-func parseSeed(text string) (uint64, error) {
+// ParseSeed reads a seed: decimal, or hexadecimal after 0x.
+func ParseSeed(text string) (uint64, error) {
 	digits, base := text, 10
 	if len(text) > 2 && (text[:2] == "0x" || text[:2] == "0X") {
 		digits, base = text[2:], 16
@@ -33,74 +77,59 @@ func parseSeed(text string) (uint64, error) {
 
 // parseSeeds reads a set of seeds: a count, or a list of seeds and ranges. Each
 // seed comes once, in ascending order.
-func parseSeeds(text string) ([]span, error) {
+func parseSeeds(text string) (Seeds, error) {
 	if !strings.ContainsAny(text, ",-") {
-		n, err := parseSeed(text)
+		n, err := ParseSeed(text)
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("%q is not a number of seeds; %s", text, seedsHelp)
 		case n == 0:
-			return nil, fmt.Errorf("0 seeds are none; %s", seedsHelp)
+			return nil, fmt.Errorf("expected at least 1 seed; %s", seedsHelp)
 		case n > maxSeeds:
-			return nil, fmt.Errorf("%s are too many seeds, at most 2^63 can be asked for; %s", text, seedsHelp)
+			return nil, fmt.Errorf("%s are too many seeds, the limit is 2^63; %s", text, seedsHelp)
 		}
-		return []span{{1, n}}, nil
+		return Seeds{{1, n}}, nil
 	}
-	var spans []span
+	var spans Seeds
 	for part := range strings.SplitSeq(text, ",") {
 		part = strings.TrimSpace(part)
 		if part == "" {
-			return nil, fmt.Errorf("a part is empty (look for a comma too many); %s", seedsHelp)
+			return nil, fmt.Errorf("the list has an empty item; %s", seedsHelp)
 		}
 		lo, hi, isRange := strings.Cut(part, "-")
-		var s span
-		var err error
-		if s.lo, err = parseSeed(strings.TrimSpace(lo)); err != nil {
-			return nil, inPart(part, err)
+		if !isRange {
+			hi = lo
 		}
-		s.hi = s.lo
-		if isRange {
-			if s.hi, err = parseSeed(strings.TrimSpace(hi)); err != nil {
-				return nil, inPart(part, err)
-			}
+		first, err1 := ParseSeed(strings.TrimSpace(lo))
+		last, err2 := ParseSeed(strings.TrimSpace(hi))
+		if err := cmp.Or(err1, err2); err != nil {
+			return nil, fmt.Errorf("in %q: %w; %s", part, err, seedsHelp)
 		}
-		if s.hi < s.lo {
+		if last < first {
 			return nil, fmt.Errorf("the range %q ends before it begins; %s", part, seedsHelp)
 		}
-		spans = append(spans, s)
+		spans = append(spans, Span{first, last})
 	}
 	spans = union(spans)
 	var n uint64
 	for _, s := range spans {
-		d := s.hi - s.lo
+		d := s.Hi - s.Lo
 		if d >= maxSeeds-n {
-			return nil, fmt.Errorf("%q are too many seeds, at most 2^63 can be asked for; %s", text, seedsHelp)
+			return nil, fmt.Errorf("%q are too many seeds, the limit is 2^63; %s", text, seedsHelp)
 		}
 		n += d + 1
 	}
 	return spans, nil
 }
 
-func inPart(part string, err error) error {
-	return fmt.Errorf("in %q: %w; %s", part, err, seedsHelp)
-}
-
 // union sorts spans and joins those that touch.
-func union(spans []span) []span {
-	slices.SortFunc(spans, func(a, b span) int {
-		switch {
-		case a.lo < b.lo:
-			return -1
-		case a.lo > b.lo:
-			return 1
-		}
-		return 0
-	})
+func union(spans Seeds) Seeds {
+	slices.SortFunc(spans, func(a, b Span) int { return cmp.Compare(a.Lo, b.Lo) })
 	joined := spans[:1]
 	for _, s := range spans[1:] {
 		last := &joined[len(joined)-1]
-		if s.lo <= last.hi || s.lo == last.hi+1 {
-			last.hi = max(last.hi, s.hi)
+		if s.Lo <= last.Hi || s.Lo == last.Hi+1 {
+			last.Hi = max(last.Hi, s.Hi)
 		} else {
 			joined = append(joined, s)
 		}
@@ -108,30 +137,29 @@ func union(spans []span) []span {
 	return joined
 }
 
-// askedSeeds returns the seeds that the person who runs the tests asked for; nil
-// if nobody asked. A flag wins over the environment, and one seed over several.
-func askedSeeds() ([]span, error) {
-	if askedOneSeed() {
-		text, source := seedSetting.value()
+// Requested returns the seeds that the user requested, or nil. A flag overrides the environment,
+// and one seed overrides several.
+func Requested(set *setting.Settings) (Seeds, error) {
+	if OneSeed(set) {
+		text, source := set.Seed.Text, set.Seed.Source
 		if text == "" {
 			return nil, fmt.Errorf("%s: no seed is given; write -dst.seed=42", source)
 		}
-		n, err := parseSeed(text)
+		n, err := ParseSeed(text)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", source, err)
 		}
-		return []span{{n, n}}, nil
+		return Seeds{{n, n}}, nil
 	}
-	many := &seedsSetting
-	text, source := many.value()
+	text, source := set.Seeds.Text, set.Seeds.Source
 	if text == "" {
-		if many.given {
+		if set.Seeds.Flag {
 			return nil, fmt.Errorf("%s: no seeds are given; %s", source, seedsHelp)
 		}
 		return nil, nil
 	}
 	if text == "kept" {
-		return []span{}, nil // they run in any case
+		return Seeds{}, nil // they run in any case
 	}
 	grouped, joined := thousands.MatchString(text), strings.ReplaceAll(text, ",", "")
 	if grouped && strings.Contains(text, ",0") {
@@ -142,7 +170,7 @@ func askedSeeds() ([]span, error) {
 		return nil, fmt.Errorf("%s: %w", source, err)
 	}
 	if grouped {
-		notice(fmt.Sprintf("%s is a list of %s; if the commas are thousands separators, write %s", source, plural(count(spans), "seed"), joined))
+		testbin.Notice(fmt.Sprintf("%s is a list of %d seeds; if the commas are thousands separators, write %s", source, spans.Len(), joined))
 	}
 	return spans, nil
 }
@@ -150,27 +178,7 @@ func askedSeeds() ([]span, error) {
 // thousands matches a count or a range in which the commas could be thousands separators.
 var thousands = regexp.MustCompile(`(^|-)[1-9]\d{0,2}(,\d{2,3})*,\d{3}($|-)`)
 
-// askedOneSeed reports whether -dst.seed or its variable chooses the seeds.
-func askedOneSeed() bool {
-	text, _ := seedSetting.value()
-	return seedSetting.given || text != "" && !seedsSetting.given
+// OneSeed reports whether -dst.seed or its variable selects the seeds.
+func OneSeed(set *setting.Settings) bool {
+	return set.Seed.Flag || set.Seed.Text != "" && !set.Seeds.Flag
 }
-
-// eachSeed yields the seeds of spans in order.
-func eachSeed(spans []span) iter.Seq[uint64] {
-	return func(yield func(uint64) bool) {
-		for _, s := range spans {
-			for seed := s.lo; ; seed++ {
-				if !yield(seed) {
-					return
-				}
-				if seed == s.hi { // which may be the largest uint64
-					break
-				}
-			}
-		}
-	}
-}
-
-// seedFlag returns the flag that runs one seed.
-func seedFlag(seed uint64) string { return "-dst.seed=" + strconv.FormatUint(seed, 10) }

@@ -4,6 +4,10 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/dstkit/dst/internal/artifact"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
 )
 
 // What one process records of its sweeps, the next one goes on with.
@@ -12,18 +16,25 @@ func TestRecord(t *testing.T) {
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	var first, second record
+	first, second := newRecord(), newRecord()
 	if err := first.open(path); err != nil {
 		t.Fatal(err)
 	}
-	a := first.begin("TestA", "go test -run 'A b'", []span{{1, 10}, {20, 29}})
-	b := first.begin("TestB/x", "go test", []span{{5, 5}})
-	again := first.begin("TestA", "go test", []span{{1, 3}})
-	first.set(b, runs, 5)
-	first.set(a, runs, 9)
-	first.fail(a, 9)
-	first.set(a, pauses, 9)
-	first.set(a, runs, 22)
+	begin := func(test, command string, seeds Seeds) *Sweep {
+		return first.begin(Plan{Test: artifact.Test{Name: test}, Command: command, Seeds: seeds})
+	}
+	a := begin("TestA", "go test -run 'A b'", Seeds{{1, 10}, {20, 29}})
+	begin("TestB/x", "go test", Seeds{{5, 5}}).Start(Run{Seed: 5})
+	begin("TestA", "go test", Seeds{{1, 3}})
+	a.End(&Result{Run: report.Seed{Seed: 9, Verdict: report.Failed, Failures: make([]event.Failure, 1)}})
+	size := first.size.Load()
+	for range 11 {
+		a.End(new(Result))
+	}
+	a.Start(Run{Seed: 22})
+	if first.size.Load() != size {
+		t.Error("the record grows with passing seeds")
+	}
 
 	if err := second.open(path); err != nil {
 		t.Fatal(err)
@@ -31,20 +42,19 @@ func TestRecord(t *testing.T) {
 	for _, want := range []struct {
 		test, text string
 	}{
-		{"TestA", "TestA: 12 of seeds 1-10,20-29 ran, 1 failed: 9; seed 22 was running\n    go on: go test -run 'A b' -dst.seeds=22-29"},
-		{"TestB/x", "TestB/x: 0 of seeds 5-5 ran; seed 5 was running\n    go on: go test -dst.seeds=5-5"},
-		{"TestA", "TestA: 0 of seeds 1-3 ran\n    go on: go test -dst.seeds=1-3"},
+		{"TestA", "TestA: 12 of seeds 1-10,20-29 ran, 1 failed: 9; seed 22 was running\n    remaining seeds: go test -run 'A b' -dst.seeds=22-29"},
+		{"TestB/x", "TestB/x: 0 of seeds 5-5 ran; seed 5 was running\n    remaining seeds: go test -dst.seeds=5-5"},
+		{"TestA", "TestA: 0 of seeds 1-3 ran\n    remaining seeds: go test -dst.seeds=1-3"},
 	} {
-		s := second.begin(want.test, "", nil)
+		s := second.begin(Plan{Test: artifact.Test{Name: want.test}})
 		if got := s.String(); got != want.text {
 			t.Errorf("got\n%s\nwant\n%s", got, want.text)
 		}
 	}
-	if again.call != 1 {
-		t.Errorf("the second call of Run by TestA has number %d", again.call)
+	for range 8 {
+		second.sweeps[0].End(new(Result))
 	}
-	second.set(second.before[0], pauses, 29)
-	if left := second.before[0].left(); left != nil {
+	if left := second.sweeps[0].Left(); len(left) > 0 {
 		t.Errorf("%v are left after the last seed", left)
 	}
 }

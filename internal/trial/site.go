@@ -3,6 +3,7 @@ package trial
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/probing"
@@ -28,4 +29,32 @@ func (s Site) Compare(other Site) int {
 type Reached struct {
 	Site
 	Good bool `json:",omitempty"` // the condition held, the Buggify fired or the Knob was changed
+}
+
+// A Tally counts the seeds that reached a site, and those in which it was good.
+type Tally struct {
+	Site
+	Reached, Good uint64
+}
+
+// Tallies are the tallies of a sweep.
+type Tallies []*Tally
+
+// Of returns the tally of a site, which it adds if needed.
+func (t *Tallies) Of(site Site) *Tally {
+	if i := slices.IndexFunc(*t, func(n *Tally) bool { return n.Site == site }); i >= 0 {
+		return (*t)[i]
+	}
+	*t = append(*t, &Tally{Site: site})
+	return (*t)[len(*t)-1]
+}
+
+// Add counts the sites of one seed.
+func (t *Tallies) Add(sites []Reached) {
+	for _, r := range sites {
+		n := t.Of(r.Site)
+		if n.Reached++; r.Good {
+			n.Good++
+		}
+	}
 }

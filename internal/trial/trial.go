@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -29,7 +30,7 @@ type Request struct {
 	Events    bool // record events
 	Packets   bool // capture packets
 
-	Plan     *sched.Plan // to follow, or nil
+	Plan     *sched.Plan `json:"-"` // to follow, or nil
 	Change   Change      // to the run's injections
 	Bytes    []byte      // by which a fuzzing engine changes decisions
 	Future   uint64      // if not 0, selects new random decisions after From
@@ -93,14 +94,29 @@ const maxFailures = 20
 
 // Fail records a failure at the current time. During the run it is called in kernel context.
 func (o *Outcome) Fail(f event.Failure) {
+	f.At = o.Elapsed()
+	o.FailAt(f)
+}
+
+// Diverged records that another run of the seed differed. The note is added to the message.
+func (o *Outcome) Diverged(difference error, note string) {
+	message, detail, _ := strings.Cut(difference.Error(), "\n")
+	o.Fail(event.Failure{Kind: event.Divergence, Message: message + note, Detail: strings.TrimPrefix(detail, "\n")})
+}
+
+// FailAt records a failure at f.At, which must not precede an earlier failure.
+func (o *Outcome) FailAt(f event.Failure) {
 	if len(o.Failures) == maxFailures {
 		o.Omitted++
 		return
 	}
-	f.At = o.Elapsed()
 	o.Failures = append(o.Failures, f)
 	if o.Events != nil {
-		o.Events.Events = append(o.Events.Events, &event.Event{Kind: event.Check, At: f.At, Text: f.Message, Line: f.Place.String()})
+		i := len(o.Events.Events)
+		for i > 0 && o.Events.Events[i-1].At > f.At {
+			i--
+		}
+		o.Events.Events = slices.Insert(o.Events.Events, i, &event.Event{Kind: event.Check, At: f.At, Text: f.Message, Line: f.Place.String()})
 	}
 }
 

@@ -125,7 +125,7 @@ func TestAlwaysSeesEveryStep(t *testing.T) {
 }
 
 func TestEventually(t *testing.T) {
-	child.Run(t, "eventually").Has(t, "seed 1 failed at 10.0", "check_sim_test.go:", `: not within 10s: "replicas agree": differ at call 101`, "deferred").HasNot(t, "the body went on")
+	child.Run(t, "eventually").Has(t, "seed 1 failed at 10.0", "check_sim_test.go:", `: "replicas agree" still false after 10s: differ at call 101`, "deferred").HasNot(t, "the body went on")
 	child.Run(t, "fatalf").Has(t, "check_sim_test.go:", "from a host: 7").HasNot(t, "the body went on")
 	dst.Run(t, func(w *dst.World) {
 		var ready atomic.Bool

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/story"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/simnet"
 )
@@ -73,7 +73,7 @@ func TestEvents(t *testing.T) {
 	if a, b := fingerprints.FindAllString(with.Out, -1), fingerprints.FindAllString(without.Out, -1); len(a) != 20 || strings.Join(a, "\n") != strings.Join(b, "\n") {
 		t.Errorf("recording changes the runs:\n%s\n%s", strings.Join(a, "\n"), strings.Join(b, "\n"))
 	}
-	fates := map[string]int{}
+	fates := map[event.Fate]int{}
 	runs, failed := 0, 0
 	f, err := os.Open(path)
 	if err != nil {
@@ -81,21 +81,21 @@ func TestEvents(t *testing.T) {
 	}
 	defer f.Close()
 	for d := json.NewDecoder(f); d.More(); {
-		var e story.Event
+		var e event.Event
 		if err := d.Decode(&e); err != nil {
 			t.Fatal(err)
 		}
 		switch {
-		case e.Kind == story.Run:
+		case e.Kind == "run":
 			runs++
-		case e.Kind == story.Check:
+		case e.Kind == event.Check:
 			failed++
-		case e.Kind == story.Packet && e.Text == "value 4-17":
-			if e.Host != "client" || e.To != "server" || e.Fate != "delivered" || e.End-e.At != int64(time.Millisecond) || !strings.HasPrefix(e.Line, "events_sim_test.go:") {
+		case e.Kind == event.Packet && e.Text == "value 4-17":
+			if e.Host != "client" || e.To != "server" || e.Fate != "delivered" || e.End-e.At != time.Millisecond || !strings.HasPrefix(e.Line, "events_sim_test.go:") {
 				t.Errorf("a packet is wrong: %+v", e)
 			}
 			fates["sent"]++
-		case e.Kind == story.Write && e.Text == "value 4-17":
+		case e.Kind == event.Write && e.Text == "value 4-17":
 			if e.Host != "server" || e.File != "/root/log" || e.Size != 10 || !strings.HasPrefix(e.Line, "events_sim_test.go:") {
 				t.Errorf("a write is wrong: %+v", e)
 			}
@@ -111,17 +111,18 @@ func TestEvents(t *testing.T) {
 func TestCompareEvents(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "events")
 	child.Run(t, "unsynced", "-dst.seed=3", "-dst.events="+path).Has(t, "but acknowledged 4-17")
-	child.Run(t, "unsynced", "-dst.seed=3", "-dst.compare="+path).Says(t, "seed 3: the same happens as under seed 3 of ")
-	child.Run(t, "unsynced", "-dst.seed=2", "-dst.compare="+path).Says(t, "seed 2 does first what seed 3 of ", "here:  At 0.00", "there: At 0.00")
+	child.Run(t, "unsynced", "-dst.seed=3", "-dst.compare="+path).Says(t, "seed 3 has the same events as seed 3 of ")
+	child.Run(t, "unsynced", "-dst.seed=2", "-dst.compare="+path).Says(t, "seed 2 first differs from seed 3 of ", "here:  0.00", "there: 0.00")
 	child.Run(t, "unsynced", "-dst.seed=2", "-dst.compare="+path+"x").Has(t, "there is nothing to compare with: ")
 	child.Run(t, "unsynced", "-dst.stop=soon").Has(t, "-dst.stop=soon: expected a duration")
 }
 
 // A failure that is run again gets a headline that is true, on the terminal and on a page.
 func TestStory(t *testing.T) {
-	const headline = "It fails because server lost power at 2.09 ms, and with it 10 bytes in log that were not synced. It had sent “have value 4-17” to client before that."
-	r := child.RunIn(t, t.TempDir(), "unsynced", nil, "-dst.seed=3", "-dst.shrink=1m").Has(t, "seed 3: "+headline, "server > client  have value 4-17", "the smaller run: ", "page: ")
-	told, _, _ := strings.Cut(r.Out, "--- FAIL")
+	const headline = "It fails because a power loss on host server removed root/log: the directory had not been synced"
+	r := child.RunIn(t, t.TempDir(), "unsynced", nil, "-dst.seed=3", "-dst.shrink=1m").Has(t, headline, `after sending "have value 4-17" to client`, "create root/log", "rerun minimized: ", "page: ")
+	r.HasNot(t, "failed at") // the time of the original run
+	_, told, _ := strings.Cut(strings.TrimSuffix(r.Out, "FAIL\n"), "1 of 1 seed failed\n")
 	if n := strings.Count(told, "\n"); n > 15 {
 		t.Errorf("a seed takes %d lines, want 15 at most:\n%s", n, told)
 	}

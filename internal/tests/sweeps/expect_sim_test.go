@@ -51,7 +51,7 @@ func TestExpectFailure(t *testing.T) {
 	}
 	run("Failf", "-dst.seeds=10", "-dst.part=1/2").Passes(t).Says(t, "seed 7 failed as expected")
 	run("fixed").Has(t, "expected a failure matching `write \\d is lost`, found none in 10 seeds")
-	run("other").Has(t, "seed 7 failed at ", "something else", "found none")
+	run("other").Has(t, "seed 7 failed: ", "something else", "found none")
 	run("diverges", "-dst.check").Has(t, "seed 7 failed at ")
 	if files, err := os.ReadDir(dir); len(files) > 0 || err != nil {
 		t.Errorf("the test left %v in its directory (%v)", files, err)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -33,9 +34,12 @@ func init() {
 func FuzzLose(f *testing.F) { dst.Fuzz(f, lose) }
 
 // oldProject returns a project that holds the files of format version 1.
-func oldProject(t *testing.T, child string) project {
+func oldProject(t *testing.T, child string) project { return releasedProject(t, child, "v1") }
+
+// releasedProject returns a project that holds the files that a release wrote.
+func releasedProject(t *testing.T, child, version string) project {
 	p := newProject(t, child)
-	if err := os.CopyFS(p.dir, os.DirFS("testdata/v1")); err != nil {
+	if err := os.CopyFS(p.dir, os.DirFS("testdata/"+version)); err != nil {
 		t.Fatal(err)
 	}
 	return p
@@ -52,7 +56,7 @@ func firstLines(text string, n int) string {
 func TestSavedFailureFormats(t *testing.T) {
 	old, current := oldProject(t, "lose"), newProject(t, "lose")
 	current.run("-dst.seeds=500").Has(t)
-	for _, p := range []project{old, current} {
+	for _, p := range []project{old, releasedProject(t, "lose", "v2"), current} {
 		text := p.read(saved14)
 		for _, text := range []string{text, edited(text)} {
 			p.write(saved14, text)
@@ -104,21 +108,21 @@ func TestTraceFormats(t *testing.T) {
 func TestEventFormats(t *testing.T) {
 	const name, compare = "events.jsonl", "-dst.compare=events.jsonl"
 	p := oldProject(t, "lose")
-	p.run("-dst.seed=1", compare).Passes(t).Says(t, "the same happens")
+	p.run("-dst.seed=1", compare).Passes(t).Says(t, "the same events")
 	p.run("-dst.seed=1", "-dst.events="+name).Passes(t)
 	text := p.read(name)
 	p.write(name, edited(text))
-	p.run("-dst.seed=1", compare).Passes(t).Says(t, "the same happens")
+	p.run("-dst.seed=1", compare).Passes(t).Says(t, "the same events")
 	p.write(name, firstLines(text, 3))
 	p.run("-dst.seed=1", compare).Has(t, "truncated")
-	p.write(name, strings.Replace(text, `"version":2`, `"version":99`, 1))
+	p.write(name, regexp.MustCompile(`"version":\d+`).ReplaceAllString(text, `"version":99`))
 	p.run("-dst.seed=1", compare).Has(t, "found version 99")
 }
 
 func TestCompareWithSameTest(t *testing.T) {
 	p := newProject(t, "two-outputs")
 	p.run("-dst.events=e").Passes(t)
-	if r := p.run("-dst.compare=e").Passes(t); strings.Count(r.Out, "the same happens") != 8 {
+	if r := p.run("-dst.compare=e").Passes(t); strings.Count(r.Out, "the same events") != 8 {
 		t.Errorf("want 8 runs that equal their own recordings:\n%s", r.Out)
 	}
 	p.child = "idle"
@@ -133,4 +137,13 @@ func TestShivizHeader(t *testing.T) {
 	if strings.LastIndex(text, header) != 0 || strings.Count(text, "=== TestChild/a seed 1 ===") != 1 {
 		t.Errorf("want the two header lines once, and a different label for each run:\n%s", text)
 	}
+}
+
+func TestVersion2Files(t *testing.T) {
+	p := releasedProject(t, "lose", "v2")
+	p.run("-dst.seed=1", "-dst.compare=events.jsonl").Passes(t).Says(t, "the same events")
+	// The trace is that of "idle".
+	p.run("-dst.seed=1", "-dst.trace=traces").Has(t, "the earlier run is in traces/", "boots, incarnation 1")
+	p.child = "idle"
+	p.run("-dst.seed=1", "-dst.trace=traces").Passes(t)
 }

@@ -46,5 +46,5 @@ func TestFuzz(t *testing.T) {
 	if kept, _ := filepath.Glob(filepath.Join(dir, "testdata/fuzz/FuzzLosses/*")); len(kept) != 1 {
 		t.Fatalf("want one input that fails, found %q", kept)
 	}
-	run("-test.run=FuzzLosses").Has(t, "client > server: packet 1 is lost; client > server: packet 3 is lost (", "-test.run='^FuzzLosses$/^").HasNot(t, "-dst.seed")
+	run("-test.run=FuzzLosses").Has(t, "UDP packet from client to server", "was dropped (2 times)", "-test.run='^FuzzLosses$/^").HasNot(t, "-dst.seed")
 }

@@ -81,9 +81,9 @@ func TestProbesOfASweep(t *testing.T) {
 			fmt.Sprintf("%9d %9d  Reached     even seeds\n", even, even),
 		}
 	}
-	const missed = "this was true:\n            Sometimes \"the seed is 0\": reached under"
-	child.Run(t, "probes").Has(t, missed+" 120, always false").Has(t, table(120, 12, 60)...)
-	child.RunEnv(t, "probes", []string{"DST_CRASH=1"}).Has(t, "seed 51 ran: exit status 1", missed+" 119, always false").Has(t, table(119, 12, 60)...)
+	const missed = "seeds:\n            Sometimes \"the seed is 0\": reached under"
+	child.Run(t, "probes").Has(t, "never true in 120 "+missed+" 120, always false").Has(t, table(120, 12, 60)...)
+	child.RunEnv(t, "probes", []string{"DST_CRASH=1"}).Has(t, "seed 51 ran: exit status 1", "never true in 119 "+missed+" 119, always false").Has(t, table(119, 12, 60)...)
 	child.Run(t, "probes-few", "-test.v").Passes(t).Says(t, "a Sometimes that was never true fails sweeps of 100 seeds and more").Says(t, table(99, 9, 49)...)
 	child.Run(t, "probes-few", "-dst.seed=1").Passes(t)
 	child.Run(t, "probes-allowed").Passes(t)
@@ -102,8 +102,8 @@ func TestProbeFails(t *testing.T) {
 // What a Buggify did is a decision like others: a smaller run has the calls that matter.
 func TestProbesInSmallerRuns(t *testing.T) {
 	r := child.RunIn(t, t.TempDir(), "probes-smaller", nil, "-dst.shrink=1m")
-	r.Has(t, "it fired too often", "without any one of these it does not fail").HasNot(t, `probe.Buggify "harmless" does`)
-	_, left, _ := strings.Cut(r.Out, "without any one of these it does not fail so: ")
+	r.Has(t, "it fired too often", "required: ").HasNot(t, `probe.Buggify "harmless" fired`)
+	_, left, _ := strings.Cut(r.Out, "required:  so: ")
 	left, _, _ = strings.Cut(left, "\n")
 	if n := strings.Count(left, `a: probe.Buggify "harmful" does its worst (call `); n != 2 {
 		t.Errorf("%d calls are left, want 2:\n%s", n, r.Out)

@@ -158,11 +158,11 @@ func init() {
 
 // Many failures stay readable: all seeds are named, few in full.
 func TestManyFailures(t *testing.T) {
-	r := child.Run(t, "many").Has(t, "seed 1 failed", "and 27 failures more", "seed 200 failed", "-dst.seed=200\n")
-	if n := strings.Count(r.Out, "chatter"); n != 5 {
+	r := child.Run(t, "many", "-test.v").Has(t, "seed 1 failed", "and 27 more failures", "seed 200 failed", "-dst.seed=200\n")
+	if n := strings.Count(r.Out, "chatter"); n != 1 {
 		t.Errorf("output is shown of %d seeds", n)
 	}
-	if n := strings.Count(r.Out, "report: "); n != 100 {
+	if n := strings.Count(r.Out, "report: "); n != 100+1 { // the first is repeated in the block
 		t.Errorf("%d seeds have a report", n)
 	}
 }
@@ -201,7 +201,7 @@ func init() {
 func TestTesting(t *testing.T) {
 	child.Run(t, "fatal", "-test.v").Has(t, "stop of 2", "deferred 1", "deferred 2", "deferred 4", "after Run",
 		"--- PASS: TestChild/seed=1", "--- FAIL: TestChild/seed=2", "--- FAIL: TestChild/seed=3", "--- PASS: TestChild/seed=4")
-	child.Run(t, "error").Has(t, "bad value", "--- FAIL: TestChild/seed=1", "t.Error, t.Fail or the like was called", "went on")
+	child.Run(t, "error").Has(t, "bad value", "--- FAIL: TestChild/seed=1", "of virtual time: run_sim_test.go:", "went on")
 	child.Run(t, "skip", "-test.v").Passes(t).Says(t, "not here", "--- SKIP: TestChild/seed=1", "--- SKIP: TestChild (")
 	child.Run(t, "hostfatal").Has(t, "on the host", "the body goes on, and a runs: true")
 }
@@ -241,7 +241,7 @@ func TestStopped(t *testing.T) {
 	child.Run(t, "deadlock").Has(t, "seed 1 failed at 0.0", "deadlock: every goroutine waits and no event is pending", "chan receive", "rerun: ")
 	child.Run(t, "limit").Has(t, "still running after 1m0s of virtual time", "sleep", "rerun: ")
 	child.Run(t, "escape").Has(t, "escape: a goroutine outside of the simulation", "rerun: ")
-	child.Run(t, "bodypanic").Has(t, "the test itself panicked: seed 1 is bad", "run_sim_test.go:", "before", "seed 2 is bad", "--- FAIL: TestChild/seed=2").HasNot(t, "dst.panicked")
+	child.Run(t, "bodypanic", "-test.v").Has(t, "the test itself panicked: seed 1 is bad", "run_sim_test.go:", "before", "seed 2 is bad", "--- FAIL: TestChild/seed=2").HasNot(t, "dst.panicked")
 }
 
 func init() {

@@ -125,7 +125,7 @@ func TestSmaller(t *testing.T) {
 		return child.RunIn(t, dir, "lossy", []string{env}, args...)
 	}
 	first := run("", "-dst.shrink=1m")
-	first.Has(t, ": It fails because ", " from a to server was lost at ", "a's operation ", " is lost", "without any one of these it does not fail so", "-dst.seeds=kept")
+	first.Has(t, "It fails because ", " from a to server ", "was dropped", "a's operation ", " is lost", "required: ", "-dst.seeds=kept")
 	kept, _ := filepath.Glob(filepath.Join(dir, "testdata/dst/TestChild/*"))
 	if len(kept) != 1 {
 		t.Fatalf("want one failure that is kept, found %q; output:\n%s", kept, first.Out)
@@ -140,7 +140,7 @@ func TestSmaller(t *testing.T) {
 		t.Errorf("the packet that was lost is not sent any more, and yet:\n%s", r.Out)
 	}
 	run("", "-dst.verify", "-dst.shrink=0").Has(t, "TestChild/kept="+seed)
-	if r := run("SURE=1", "-dst.verify").Says(t, "no failure that was kept came back, nor under "); r.Failed {
+	if r := run("SURE=1", "-dst.verify").Says(t, "no saved failure recurred and "); r.Failed {
 		t.Errorf("nothing is lost any more, and yet:\n%s", r.Out)
 	}
 	if err := os.WriteFile(path, []byte("keep gravity"), 0o644); err != nil {
@@ -151,12 +151,12 @@ func TestSmaller(t *testing.T) {
 
 // A test that does not look at what it is about is told so.
 func TestMutations(t *testing.T) {
-	const lies, forgets = "fsync of files does nothing: ", "hosts that boot again have forgotten their files: "
+	const lies, forgets = "fsync of files does nothing: ", "restarted hosts lose their files: "
 	child.RunEnv(t, "disk", []string{"LOOKS=1"}, "-dst.mutate", "-dst.seeds=20").Passes(t).Says(t, lies+"noticed under seed ", forgets+"noticed under seed 1: ", "each datagram arrives twice: made no difference")
 	child.Run(t, "disk", "-dst.mutate", "-dst.seeds=20").Passes(t).Says(t, lies+"NOT NOTICED", forgets+"NOT NOTICED")
 }
 
 func TestNotSmaller(t *testing.T) {
-	child.Run(t, "forgetful", "-dst.shrink=1m").Has(t, "the third time", "something that the test or the program uses is not part of the simulation").HasNot(t, "does not fail so")
+	child.Run(t, "forgetful", "-dst.shrink=1m").Has(t, "the third time", "depends on something outside the simulation").HasNot(t, "It fails", "minimized")
 	child.Run(t, "forgetful", "-dst.shrink=soon").Has(t, "-dst.shrink=soon: expected a duration such as 30s, or 0")
 }

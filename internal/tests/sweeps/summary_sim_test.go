@@ -4,6 +4,7 @@ package sweeps
 
 import (
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/dstkit/dst"
@@ -23,16 +24,40 @@ func init() {
 	}
 }
 
-// A sweep ends with its failures by their causes. When there is nothing more to learn from one,
-// the others like it are a line each.
+// Each check is announced once and gets one block.
 func TestSummary(t *testing.T) {
-	r := child.RunIn(t, t.TempDir(), "summary", []string{"DST_SHRINK=5s"})
-	r.Has(t, "seed 3 failed at ", "one of ten", "seed 13 failed at ", "seed 43 failed at ",
-		"6 of 50 seeds failed:\n", "     5, first seed 3: ", "     1, first seed 25: ")
-	if n := strings.Count(r.Out, "in the same way\n"); n != 4 {
-		t.Errorf("%d failures are like the one before, want 4:\n%s", n, r.Out)
+	r := newProject(t, "summary").run().Has(t, "TestChild: seed 3 failed: ", "TestChild: seed 25 failed: ")
+	_, blocks, _ := strings.Cut(r.Out, "6 of 50 seeds failed\n")
+	child.Result{Out: blocks}.Says(t, "one of ten", "a rare one", "5 seeds failed at the same check: 3, 13, 23, 33, 43\n")
+	if strings.Count(r.Out, "rerun: ") != 4 || strings.Count(blocks, "page: ") != 2 {
+		t.Errorf("want two announcements and two blocks:\n%s", r.Out)
 	}
-	if n := strings.Count(r.Out, "rerun: ") + strings.Count(r.Out, "the smaller run: "); n != 4 { // of two causes
-		t.Errorf("%d commands for reruns, want 4:\n%s", n, r.Out)
+}
+
+func TestExplanationIsOnLastScreen(t *testing.T) {
+	for _, v := range []string{"false", "true", "test2json"} {
+		r := newProject(t, "many").run("-test.v="+v).Has(t).HasNot(t, "output.go:", "harness.go:", "cause.go:")
+		if n := strings.Count(r.Out, "--- FAIL: TestChild/seed="); n != 200 {
+			t.Errorf("-v=%s: %d subtests failed, want 200", v, n)
+		}
+		lines := strings.Split(r.Out, "\n")
+		child.Result{Out: strings.Join(lines[max(len(lines)-24, 0):], "\n")}.Says(t, "200 of 200 seeds failed", "failure 0", "It fails", "page: ")
 	}
+}
+
+// A diagnosis is printed at the end of its sweep, even if another process made it.
+func TestDiagnosisSurvives(t *testing.T) {
+	newProject(t, "fails-then-crashes").run().Has(t, "It fails", "same check: 1, 4\n", "3 of 5 seeds failed")
+
+	cmd := child.Command(t, "sweep", nil, "-dst.v", "-dst.shrink=1ms")
+	var stderr strings.Builder
+	cmd.Dir, cmd.Stderr = t.TempDir(), &stderr
+	err := child.Lines(t, cmd, func(line string) {
+		if underWay(line) {
+			if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
+				t.Error(err)
+			}
+		}
+	})
+	child.Result{Out: stderr.String(), Failed: err != nil}.Has(t, "one of seven", "same check: 3, 10, 17", "page: ", "remaining seeds: ")
 }

@@ -27,6 +27,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/simnet"
 )
@@ -45,8 +46,8 @@ func init() {
 	}
 }
 
-// underWay reports whether line is the third failure of the child "sweep".
-func underWay(line string) bool { return strings.HasPrefix(line, "TestChild: seed 17 failed at ") }
+// underWay reports whether line is the third failure of the child "sweep", under -dst.v.
+func underWay(line string) bool { return strings.HasPrefix(line, "seed=17 ") }
 
 // Whatever ends a sweep, each seed that had failed is told, and how to go on.
 func TestSweepIsCutOff(t *testing.T) {
@@ -60,7 +61,7 @@ func TestSweepIsCutOff(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			cmd := child.Command(t, "sweep", nil, "-test.timeout="+cut.timeout)
+			cmd := child.Command(t, "sweep", nil, "-dst.v", "-test.timeout="+cut.timeout)
 			var out, errs strings.Builder
 			cmd.Stderr = &errs
 			err := child.Lines(t, cmd, func(line string) {
@@ -72,15 +73,17 @@ func TestSweepIsCutOff(t *testing.T) {
 				}
 			})
 			r := child.Result{Out: out.String() + errs.String(), Failed: err != nil}
-			r.Has(t, "of seeds 1-1000000").HasNot(t, "panic:")
+			r.Has(t, "of seeds 1-1000000", "seed 3 failed at ").HasNot(t, "panic:")
 			m := regexp.MustCompile(`-dst\.seeds=(\d+)-1000000\n`).FindStringSubmatch(r.Out)
 			if m == nil {
 				t.Fatalf("not told how to go on:\n%s", r.Out)
 			}
 			next, _ := strconv.Atoi(m[1])
+			var failed []uint64
 			for seed := 3; seed < next; seed += 7 {
-				r.Says(t, fmt.Sprintf("seed %d failed at ", seed))
+				failed = append(failed, uint64(seed))
 			}
+			r.Says(t, fmt.Sprintf("%d failed: %s", len(failed), report.ListSeeds(failed, 100)))
 		})
 	}
 }
@@ -155,7 +158,7 @@ func TestSweepIsNotRead(t *testing.T) {
 	signal.Notify(heard, os.Interrupt)
 	defer signal.Stop(heard)
 	tmp := t.TempDir()
-	cmd := child.Command(t, "sweep", []string{"TMPDIR=" + tmp})
+	cmd := child.Command(t, "sweep", []string{"TMPDIR=" + tmp}, "-dst.v")
 	cmd.Stdin = end
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	screen := make(chan []byte, 1)
@@ -183,7 +186,7 @@ func TestSweepIsNotRead(t *testing.T) {
 	}
 	kept, _ := os.ReadFile(list[0])
 	for where, text := range map[string]string{"terminal": string(shown), "file": string(kept)} {
-		if !strings.Contains(text, "failed: 3, 10, ") || !strings.Contains(text, "go on: ") {
+		if !strings.Contains(text, "failed: 3, 10, ") || !strings.Contains(text, "remaining seeds: ") {
 			t.Errorf("the %s has no summary:\n%s", where, text)
 		}
 	}
@@ -313,10 +316,10 @@ func TestSkipAndFail(t *testing.T) {
 	}
 	child.Run(t, "on-skip-all", "-test.v").Passes(t).Says(t, "--- SKIP: TestChild (", "--- SKIP: TestChild/seed=5")
 	for _, name := range []string{"fail-host", "fail-body", "fail-error"} {
-		child.Run(t, "on-"+name).Has(t, "value 2 is bad", "value 4 is bad", "seed 2 failed", "seed 4 failed", "after Run: false true").
+		child.Run(t, "on-"+name).Has(t, "value 2 is bad", "value 4 is bad", "seed 2 failed", "same check: 2, 4\n", "after Run: false true").
 			HasNot(t, "seed 1 failed", "seed 3 failed", "seed 5 failed")
 	}
-	child.Run(t, "on-fail-exit").Has(t, "seed 2 failed", "seed 4 failed", "body ended early", "after Run: false true").HasNot(t, "seed 3 failed")
+	child.Run(t, "on-fail-exit").Has(t, "seed 2 failed", "same check: 2, 4\n", "body ended early", "after Run: false true").HasNot(t, "seed 3 failed")
 }
 
 // A folder in the temporary one that others could have made, or can write to, is not used.

@@ -61,7 +61,7 @@ func init() {
 func TestWorkers(t *testing.T) {
 	for _, v := range []string{"-test.v=false", "-test.v"} {
 		said := func(workers string) (out string, here string) {
-			r := child.Run(t, "dealt", v, "-dst.v", "-dst.seeds=1-60", "-dst.workers="+workers).Has(t, "seed 41 failed", "seed 42 failed")
+			r := child.Run(t, "dealt", v, "-dst.v", "-dst.seeds=1-60", "-dst.workers="+workers).Has(t, "seed 41 failed", "same check: 41, 42\n")
 			var b strings.Builder
 			for line := range strings.Lines(r.Out) {
 				switch word := strings.Fields(line + " -"); {
@@ -115,13 +115,13 @@ func init() {
 
 // Something else may end the test's process while workers run the seeds. The sweep goes on.
 func TestKilledSweep(t *testing.T) {
-	cmd := child.Command(t, "dealt-killed", nil, "-dst.seeds=20000", "-dst.workers=2")
+	cmd := child.Command(t, "dealt-killed", nil, "-dst.seeds=20000", "-dst.v", "-dst.workers=2")
 	var errors strings.Builder
 	cmd.Stderr = &errors
 	pid, failed := 0, map[string]int{}
 	child.Lines(t, cmd, func(line string) {
 		fmt.Sscanf(line, "test process: %d", &pid)
-		if seed, _, ok := strings.Cut(line, " failed at "); ok && strings.HasPrefix(seed, "TestChild: ") {
+		if seed, _, ok := strings.Cut(line, " fingerprint="); ok && strings.HasSuffix(line, " FAIL") {
 			if failed[seed]++; len(failed) == 50 && pid > 0 {
 				syscall.Kill(pid, syscall.SIGKILL)
 				pid = -1
@@ -144,7 +144,7 @@ func init() {
 
 // A test that cannot run twice at once runs all seeds by itself, and says so.
 func TestWorkersThatFail(t *testing.T) {
-	r := child.Run(t, "dealt-alone", "-dst.seeds=60").Passes(t).Says(t, "TestChild goes on with fewer workers")
+	r := child.Run(t, "dealt-alone", "-dst.seeds=60").Passes(t).Says(t, "TestChild: continuing with fewer workers")
 	if n := strings.Count(r.Out, "runs "); n != 60 {
 		t.Errorf("%d seeds ran, want 60:\n%s", n, r.Out)
 	}
@@ -189,7 +189,7 @@ func TestFirstFailureAtOnce(t *testing.T) {
 		if strings.Contains(line, "rerun: ") {
 			reruns++
 		}
-		if strings.HasPrefix(line, "TestChild: seed 7 failed at") {
+		if strings.Contains(line, " seed 7 failed") {
 			if times++; times == 1 {
 				if err := os.WriteFile(told, nil, 0o644); err != nil {
 					t.Fatal(err)

@@ -1,0 +1,81 @@
+// Package artifact names and writes the files about a run: reports, traces, packet captures and
+// events.
+package artifact
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/dstkit/dst/internal/testbin"
+	"github.com/dstkit/dst/internal/trial"
+)
+
+// Write writes a file atomically, and creates its directory if needed.
+func Write(path string, mode fs.FileMode, write func(io.Writer) error) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		return err
+	}
+	f, err := os.CreateTemp(filepath.Dir(path), ".dst-*")
+	if err != nil {
+		return err
+	}
+	_ = f.Chmod(mode) // some file systems have no modes
+	if err = errors.Join(write(f), f.Close()); err == nil {
+		err = os.Rename(f.Name(), path)
+	}
+	if err != nil {
+		return errors.Join(err, os.Remove(f.Name()))
+	}
+	return nil
+}
+
+// WriteString is like [Write] for content that is in memory.
+func WriteString(path string, mode fs.FileMode, content string) error {
+	return Write(path, mode, func(w io.Writer) error {
+		_, err := io.WriteString(w, content)
+		return err
+	})
+}
+
+// WritePackets writes the packets of a run to a file in dir, and returns its path.
+func (t Test) WritePackets(dir string, o *trial.Outcome) (string, error) {
+	path := filepath.Join(dir, fmt.Sprintf("%s_seed=%d.pcapng", inPackage(t.OutputName()), o.Seed()))
+	if err := WriteString(path, 0o600, o.Packets.String()); err != nil {
+		return "", fmt.Errorf("the packets cannot be written: %w", err)
+	}
+	return path, nil
+}
+
+// ReportDir returns the directory for this package's reports. The temporary directory may be
+// shared, so a subdirectory that other users created or can access is not used.
+var ReportDir = sync.OnceValues(func() (string, error) {
+	const retention = 14 * 24 * time.Hour
+	top := filepath.Join(os.TempDir(), fmt.Sprintf("dst-%d", os.Getuid()))
+	err := os.Mkdir(top, 0o700)
+	if errors.Is(err, fs.ErrExist) && !testbin.IsPrivateDir(top) {
+		top, err = os.MkdirTemp("", "dst-*")
+	}
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return "", err
+	}
+	dir := filepath.Join(top, FileName(testbin.Package()))
+	removeReports(dir, time.Now().Add(-retention)) //dst:ignore wallclock outside of worlds
+	return dir, os.MkdirAll(dir, 0o700)
+})
+
+// removeReports removes old reports and pages, as far as it can.
+func removeReports(dir string, before time.Time) {
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		info, err := e.Info()
+		if ext := filepath.Ext(e.Name()); err == nil && info.Mode().IsRegular() && (ext == ".txt" || ext == ".html") && info.ModTime().Before(before) {
+			_ = os.Remove(filepath.Join(dir, e.Name()))
+		}
+	}
+}

@@ -1,0 +1,88 @@
+// Package coverage checks that a sweep reached the probes of the program under test.
+package coverage
+
+import (
+	"fmt"
+	"runtime"
+	"slices"
+	"testing"
+
+	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/trial"
+)
+
+// enoughSeeds is how many seeds must have run before a probe that was never true fails the test.
+const enoughSeeds = 100
+
+// Check logs the probes of a sweep, and fails t if one that should be true sometimes never was. It
+// must be called below dst.Run, whose caller determines which probes in test files count.
+func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string)) {
+	t.Helper()
+	var seeds uint64
+	var probes trial.Tallies
+	antithesis := false
+	for _, n := range all {
+		switch n.Kind {
+		case 0:
+			seeds = n.Reached
+		case probing.Antithesis:
+			antithesis = true
+		case probing.Warning:
+			warn(fmt.Sprintf("in %s, %s", text.Count(n.Reached, "seed"), n.Name))
+		case probing.Chaos:
+			const idle = "Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)"
+			switch {
+			case n.Good > 0 || allowMissed || t.Failed():
+			case n.Reached >= enoughSeeds:
+				t.Errorf(idle, n.Reached)
+			case n.Reached > 1: // a single seed may well have no fault
+				warn(fmt.Sprintf(idle, n.Reached))
+			}
+		default:
+			probes = append(probes, n)
+		}
+	}
+	if seeds == 0 || !probing.Linked && !antithesis {
+		return
+	}
+	required := map[trial.Site]bool{}
+	if seeds >= enoughSeeds || testing.Verbose() {
+		source := sitesInSource()
+		if source.problem != "" && !allowMissed {
+			warn("cannot check for probes that were never reached: " + source.problem)
+		}
+		stack := make([]uintptr, 64)
+		for _, s := range source.sitesOf(stack[:runtime.Callers(1, stack)]) {
+			if !s.antithesis || antithesis {
+				required[s.Site] = required[s.Site] || s.required
+				probes.Of(s.Site)
+			}
+		}
+	}
+	if len(probes) == 0 {
+		return
+	}
+	rows, missed := table(probes, required)
+	if missed != "" && seeds < enoughSeeds {
+		rows += fmt.Sprintf("\na Sometimes that was never true fails sweeps of %d seeds and more", enoughSeeds)
+	}
+	t.Logf("probes in %d seeds:\n  reached      true  (Buggify: fired; Knob: changed)%s", seeds, rows)
+	if missed != "" && seeds >= enoughSeeds && !allowMissed {
+		t.Errorf("probes that were never true in %d seeds:%s\nAdd faults, load or time to the test, or use dst.AllowMissed() if other tests cover them", seeds, missed)
+	}
+}
+
+// table formats a row for each probe, and one for each missed probe. Rows start with a newline.
+func table(probes trial.Tallies, required map[trial.Site]bool) (rows, missed string) {
+	slices.SortFunc(probes, func(a, b *trial.Tally) int { return a.Compare(b.Site) })
+	for _, n := range probes {
+		rows += fmt.Sprintf("\n%9d %9d  %-11v %s", n.Reached, n.Good, n.Kind, n.Name)
+		if required[n.Site] && n.Reached == 0 {
+			missed += fmt.Sprintf("\n    %v %q: never reached", n.Kind, n.Name)
+		} else if (n.Kind == probing.Sometimes || n.Kind == probing.Reached) && n.Good == 0 {
+			missed += fmt.Sprintf("\n    %v %q: reached under %d, always false", n.Kind, n.Name, n.Reached)
+		}
+	}
+	return rows, missed
+}

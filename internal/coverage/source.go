@@ -1,0 +1,190 @@
+package coverage
+
+import (
+	"errors"
+	"go/ast"
+	"go/build/constraint"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/dstkit/dst/internal/testbin"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// Probes that no seed has reached have left no trace, so they are looked for in the source:
+// that of the package under test, which tests run next to, and of all packages of its module
+// that it imports, directly or indirectly.
+
+// sitesInSource reads the source once.
+var sitesInSource = sync.OnceValue(func() *sourceReader { return readSites(testbin.Dir) })
+
+func readSites(dir string) *sourceReader {
+	r := &sourceReader{root: dir, seen: map[string]bool{}}
+	for {
+		data, err := os.ReadFile(filepath.Join(r.root, "go.mod"))
+		if up := filepath.Dir(r.root); errors.Is(err, fs.ErrNotExist) {
+			if up == r.root {
+				r.problem = "there is no go.mod above " + dir + ", where the test runs; run it in the directory of its package, as go test does"
+				return r
+			}
+			r.root = up
+			continue
+		}
+		if err == nil {
+			data, err = text.Normalize(data)
+		}
+		if err != nil {
+			r.problem = err.Error()
+		} else if r.module = modulePath(string(data)); r.module == "" {
+			r.problem = "expected a module directive in " + filepath.Join(r.root, "go.mod")
+		}
+		r.read(dir, true)
+		return r
+	}
+}
+
+// modulePath returns the path that a go.mod gives its module.
+func modulePath(gomod string) string {
+	for line := range strings.Lines(gomod) {
+		line, _, _ = strings.Cut(line, "//")
+		if words := strings.Fields(line); len(words) == 2 && words[0] == "module" {
+			return strings.Trim(words[1], "(\"`")
+		}
+	}
+	return ""
+}
+
+type sourceReader struct {
+	root, module string
+	seen         map[string]bool  // directories
+	sites        []sourceSite     // outside of test files
+	tested       []*sourcePackage // the package under test and its external tests, if they have probes
+	problem      string
+}
+
+// sitesOf returns the probes that a test with the given stack is expected to cover.
+func (r *sourceReader) sitesOf(stack []uintptr) []sourceSite {
+	sites := slices.Clone(r.sites)
+	for frames := runtime.CallersFrames(stack); ; {
+		frame, more := frames.Next()
+		for _, p := range r.tested {
+			sites = append(sites, p.testSites(frame)...)
+		}
+		if !more {
+			return sites
+		}
+	}
+}
+
+// read reads a package, and those of the module that it imports; with tests, also what its
+// tests import.
+func (r *sourceReader) read(dir string, tests bool) {
+	if r.seen[dir] {
+		return
+	}
+	r.seen[dir] = true
+	files, err := os.ReadDir(dir)
+	if err != nil {
+		r.problem = err.Error()
+		return
+	}
+	packages := map[string][]string{} // files by package name
+	var probed []string               // names of the packages that import probes
+	for _, f := range files {
+		name := f.Name()
+		test := strings.HasSuffix(name, "_test.go")
+		if f.IsDir() || !strings.HasSuffix(name, ".go") || test && !tests || !builtHere(name) {
+			continue
+		}
+		tree, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.ImportsOnly|parser.ParseComments)
+		if err != nil {
+			r.problem = err.Error()
+			continue
+		}
+		if !constrained(tree) {
+			continue
+		}
+		pkg := tree.Name.Name
+		packages[pkg] = append(packages[pkg], filepath.Join(dir, name))
+		for _, spec := range tree.Imports {
+			path := importPath(spec)
+			if probeFuncs[path] != nil && !slices.Contains(probed, pkg) {
+				probed = append(probed, pkg)
+			}
+			if below, ok := strings.CutPrefix(path, r.module); ok && (below == "" || below[0] == '/') {
+				r.read(filepath.Join(r.root, filepath.FromSlash(below)), false)
+			}
+		}
+	}
+	if tests && len(packages) == 0 && r.problem == "" {
+		r.problem = "there are no Go files in " + dir + "; run the test in the directory of its package"
+	}
+	for _, pkg := range probed {
+		r.parse(packages[pkg], tests)
+	}
+}
+
+// parse finds the probes in the files of one package.
+func (r *sourceReader) parse(files []string, tests bool) {
+	p := &sourcePackage{fset: token.NewFileSet()}
+	for _, file := range files {
+		tree, err := parser.ParseFile(p.fset, file, nil, 0)
+		if err != nil {
+			r.problem = err.Error()
+			continue
+		}
+		p.files = append(p.files, tree)
+	}
+	r.sites = append(r.sites, p.programSites()...)
+	if tests {
+		r.tested = append(r.tested, p)
+	}
+}
+
+// The suffixes of file names that restrict a file to other platforms.
+var (
+	systems       = []string{"aix", "android", "darwin", "dragonfly", "freebsd", "illumos", "ios", "js", "netbsd", "openbsd", "plan9", "solaris", "wasip1", "windows"}
+	architectures = []string{"386", "amd64", "arm", "arm64", "loong64", "mips", "mips64", "mips64le", "mipsle", "ppc64", "ppc64le", "riscv64", "s390x", "wasm"}
+)
+
+// builtHere reports whether a file of that name is part of builds for this machine.
+func builtHere(name string) bool {
+	words := strings.Split(strings.TrimSuffix(strings.TrimSuffix(name, ".go"), "_test"), "_")
+	for _, word := range words[max(1, len(words)-2):] {
+		if slices.Contains(systems, word) && word != runtime.GOOS || slices.Contains(architectures, word) && word != runtime.GOARCH {
+			return false
+		}
+	}
+	return !strings.HasPrefix(name, "_") && !strings.HasPrefix(name, ".")
+}
+
+// constrained reports whether a file is part of simulation builds, by its //go:build line.
+func constrained(tree *ast.File) bool {
+	for _, group := range tree.Comments {
+		for _, c := range group.List {
+			if c.Pos() > tree.Package || !constraint.IsGoBuild(c.Text) {
+				continue
+			}
+			expr, err := constraint.Parse(c.Text)
+			return err != nil || expr.Eval(func(tag string) bool {
+				switch tag {
+				case "dst", "dstsim", "netgo", "osusergo", "unix", "gc", runtime.GOOS, runtime.GOARCH:
+					return true
+				case "race":
+					return testbin.BuildSetting("-race") == "true"
+				case "cgo":
+					return testbin.BuildSetting("CGO_ENABLED") == "1"
+				}
+				return strings.HasPrefix(tag, "go1.") || slices.Contains(strings.Split(testbin.BuildSetting("-tags"), ","), tag)
+			})
+		}
+	}
+	return true
+}

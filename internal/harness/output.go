@@ -1,0 +1,142 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/dstkit/dst/internal/artifact"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/page"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/testbin"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/trial"
+)
+
+// say prints a message at once. Without -v, package testing would hold it until the test ends.
+func (h *harness) say(t *testing.T, message string) {
+	h.sweep.ClearProgress()
+	switch {
+	case report.Tool != nil:
+	case testing.Verbose():
+		fmt.Fprintln(t.Output(), message)
+	default:
+		fmt.Printf("%s: %s\n", h.test.Name, message)
+	}
+}
+
+// notice shows a message about the test, even if it passes.
+func (h *harness) notice(message string) {
+	if testing.Verbose() || testbin.OutputShown() {
+		h.say(h.t, strings.ReplaceAll(text.Printable(message), "\n", "\n    "))
+	}
+	if !testbin.OutputShown() {
+		testbin.Notice(fmt.Sprintf("%s %s: %s", testbin.Package(), h.test.Name, message))
+	}
+}
+
+// print prints between two runs, since a parallel test's world must not block on os.Stdout.
+func (h *harness) print(output string) {
+	if output != "" {
+		running.Lock()
+		defer running.Unlock()
+		h.sweep.ClearProgress()
+		fmt.Print(output)
+	}
+}
+
+var verdictWords = map[report.Verdict]string{report.Passed: "ok", report.Failed: "FAIL", report.Skipped: "skip", report.Expected: "ok (expected failure)"}
+
+// printLine prints a seed's line for -dst.v.
+func (h *harness) printLine(t *testing.T, r *run) {
+	if h.set.Verbose < 1 || r.file != nil || h.fuzzing {
+		return
+	}
+	o, verdict := r.out, verdictWords[r.result.Run.Verdict]
+	if doubts := h.doubts(o); doubts != "" {
+		verdict += " (" + doubts + ")"
+	}
+	fmt.Printf("seed=%d fingerprint=%#016x steps=%d virtual=%v %s\n", r.Seed, o.Fingerprint(), o.Steps(), o.Elapsed(), verdict)
+	for _, gap := range o.Gaps {
+		fmt.Fprintln(t.Output(), "not simulated:", gap)
+	}
+}
+
+// doubts returns why the seed may run differently on another machine, or "".
+func (h *harness) doubts(o *trial.Outcome) string {
+	reasons := o.Slow()
+	if h.opts.Cgo {
+		reasons = strings.TrimPrefix(reasons+"; hosts may call C", "; ")
+	}
+	if reasons == "" {
+		return ""
+	}
+	return "may differ elsewhere: " + reasons
+}
+
+// writeFiles writes a report as text and, if it has a diagnosis, as a page.
+func (h *harness) writeFiles(t *testing.T, r *run, rep *report.Report) {
+	if report.Tool != nil {
+		report.Tool.Edit(rep)
+	}
+	dir, err := artifact.ReportDir()
+	if testbin.Flag("artifacts") == "true" {
+		dir, err = t.ArtifactDir(), nil
+	}
+	base := filepath.Join(dir, h.test.OutputName()+"_"+r.Subtest())
+	if err == nil && rep.Diagnosis != nil {
+		rep.Page = base + ".html"
+		err = writePage(rep)
+	}
+	if err == nil && !rep.Expected {
+		rep.File = base + ".txt"
+		err = artifact.WriteString(rep.File, 0o600, rep.Text(r.out))
+	}
+	if err != nil {
+		rep.File, rep.Page = "", ""
+		rep.Notes = slices.Compact(append(rep.Notes, "cannot write the report: "+err.Error()))
+	}
+}
+
+func writePage(rep *report.Report) error {
+	if rep.Page == "" || rep.Diagnosis.Run == nil { // the events did not survive a crash
+		return nil
+	}
+	return artifact.Write(rep.Page, 0o600, func(w io.Writer) error { return page.Write(w, rep) })
+}
+
+// finish completes and presents the reports. Stopped says why the sweep ended early, or is "".
+func (h *harness) finish(stopped string) {
+	h.t.Helper()
+	s := h.sweep
+	s.Summarize()
+	var err error
+	for _, rep := range s.Reports {
+		err = errors.Join(err, h.saveRate(rep), writePage(rep))
+		if report.Tool != nil {
+			report.Tool.Show(rep)
+		}
+	}
+	if s.Phase < sweep.Finished {
+		s.Finish(stopped)
+	}
+	if err = errors.Join(err, s.Err); err != nil {
+		h.t.Errorf("dst: cannot write the results: %v", err)
+	}
+	if len(s.Reports) == 0 || report.Tool != nil {
+		return
+	}
+	// Under -v the results of all subtests follow the log, and only buffered output follows them.
+	if testbin.Flag("v") == "true" {
+		defer h.state.buffer()()
+	}
+	if s.Count.Failed > 0 && !h.fuzzing {
+		h.t.Logf("%d of %s failed", s.Count.Failed, text.Count(s.Count.Ran, "seed"))
+	}
+	fmt.Fprint(h.t.Output(), report.Blocks(s.Reports))
+}

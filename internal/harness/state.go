@@ -1,0 +1,106 @@
+package harness
+
+import (
+	"io"
+	"reflect"
+	"sync"
+	"testing"
+	"unsafe"
+)
+
+// A testState points at private fields of a testing.T. A body calls t.Error and t.Skip on the test
+// that called Run, and package testing never resets their effects, so the harness has to.
+type testState struct {
+	mu                        *sync.RWMutex
+	failed, skipped, finished *bool
+	output                    *[]byte
+	parallel                  *[]*testing.T   // subtests that wait for the test to end
+	chatty                    *unsafe.Pointer // prints the log at once, under -v
+	parent, writer            *unsafe.Pointer
+
+	otherParent, otherWriter unsafe.Pointer // see isolate
+	tap                      *tap
+}
+
+// A status is a snapshot of a testState.
+type status struct {
+	failed, skipped, finished bool
+	logged                    int // bytes
+}
+
+// field returns a pointer to a private field of the struct that p points to.
+func field[T any](p reflect.Value, name string) *T {
+	return (*T)(p.Elem().FieldByName(name).Addr().UnsafePointer())
+}
+
+func stateOf(t *testing.T) *testState {
+	v, standIn := reflect.ValueOf(t), reflect.ValueOf(new(testing.T))
+	allocate := func(name string) reflect.Value { return reflect.New(v.Elem().FieldByName(name).Type().Elem()) }
+	writer, printer := allocate("o"), allocate("chatty")
+	s := &testState{
+		mu: field[sync.RWMutex](v, "mu"), output: field[[]byte](v, "output"), parallel: field[[]*testing.T](v, "sub"),
+		failed: field[bool](v, "failed"), skipped: field[bool](v, "skipped"), finished: field[bool](v, "finished"),
+		chatty: field[unsafe.Pointer](v, "chatty"), parent: field[unsafe.Pointer](v, "parent"), writer: field[unsafe.Pointer](v, "o"),
+		otherParent: unsafe.Pointer(field[byte](standIn, "common")), otherWriter: writer.UnsafePointer(),
+		tap: &tap{log: t.Output(), mu: field[sync.RWMutex](standIn, "mu"), partial: field[[]byte](writer, "partial")},
+	}
+	// The other writer belongs to the stand-in, a verbose test that prints to the tap.
+	*field[unsafe.Pointer](writer, "c") = s.otherParent
+	*field[unsafe.Pointer](standIn, "chatty") = printer.UnsafePointer()
+	*field[io.Writer](printer, "w") = s.tap
+	return s
+}
+
+func (s *testState) get() status {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return status{*s.failed, *s.skipped, *s.finished, len(*s.output)}
+}
+
+// set sets the flags and returns the previous status.
+func (s *testState) set(to status) status {
+	was := s.get()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	*s.failed, *s.skipped, *s.finished = to.failed, to.skipped, to.finished
+	return was
+}
+
+// since returns the log that was buffered after a snapshot.
+func (s *testState) since(then status) string {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return string((*s.output)[min(then.logged, len(*s.output)):])
+}
+
+// rewind restores a snapshot, including the buffered log.
+func (s *testState) rewind(to status) {
+	s.set(to)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	*s.output = (*s.output)[:min(to.logged, len(*s.output))]
+}
+
+// buffer makes the test buffer its log even under -v, until restore is called.
+func (s *testState) buffer() (restore func()) {
+	was := *s.chatty
+	*s.chatty = nil
+	return func() { *s.chatty = was }
+}
+
+// isolate passes the log through the tap, and keeps t.Fail from marking the enclosing tests. A
+// failure may be expected or provoked, and those marks cannot be undone: parallel tests set them too.
+func (s *testState) isolate() (restore func()) {
+	swap := func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		*s.parent, s.otherParent = s.otherParent, *s.parent
+		*s.writer, s.otherWriter = s.otherWriter, *s.writer
+	}
+	s.tap.first = loggedError{}
+	swap()
+	return func() {
+		swap()
+		s.tap.flush()
+	}
+}

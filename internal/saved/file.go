@@ -1,0 +1,133 @@
+package saved
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/dstkit/dst/internal/artifact"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/sched"
+)
+
+// A saved failure is a text file:
+//
+//	dst saved failure 2
+//	# under 12 of 500 seeds
+//	# the message of the failure
+//	the lines of a sched.Plan
+//	schedule pos
+//	end
+//
+// The rate and the schedule are optional. Version 1 has only the two comments and the plan.
+const (
+	version        = 2
+	headerLine     = "dst saved failure %d"
+	rateLine       = "# under %d of %d seeds"
+	schedulePrefix = "schedule "
+	endLine        = "end"
+)
+
+// A Failure is a minimized run that is stored beside its test.
+type Failure struct {
+	Path     string
+	Shared   bool // other tests may use its directory, so it must not be changed
+	Seed     uint64
+	Version  int
+	Rate     Rate
+	Schedule string // that the run was made to use, or ""
+	Plan     *sched.Plan
+	body     string // the message and the plan, as they are in the file
+
+	Err     error // why the file cannot be used
+	Suspect error // why the file may be incomplete, which matters only if its run passes
+}
+
+// read reads a saved failure. Errors are in the result.
+func read(path string, seed uint64) *Failure {
+	s := &Failure{Path: path, Seed: seed, Version: 1, Plan: new(sched.Plan)}
+	data, err := os.ReadFile(path)
+	if err == nil {
+		data, err = text.Normalize(data)
+	}
+	if err == nil {
+		err = s.parse(string(data))
+	}
+	s.Err = err
+	return s
+}
+
+func (s *Failure) parse(content string) error {
+	lines := strings.Split(content, "\n")
+	ended, hasPlan, first := false, false, true
+	for i, line := range lines {
+		line = strings.TrimSpace(line)
+		lines[i] = "" // the plan's parser gets its own lines only, with their numbers unchanged
+		var r Rate
+		switch {
+		case line == "":
+			continue
+		case first && scans(fmt.Sscanf(line, headerLine, &s.Version)):
+			if s.Version > version {
+				return fmt.Errorf("expected format version %d or older, found version %d, which needs a newer dst", version, s.Version)
+			}
+		case s.body == "" && scans(fmt.Sscanf(line, rateLine, &r.Failed, &r.Ran)):
+			if r.Failed == 0 || r.Failed > r.Ran {
+				return fmt.Errorf("line %d: expected a rate such as 12 of 500 seeds, found %q", i+1, line)
+			}
+			s.Rate = r
+		case strings.HasPrefix(line, schedulePrefix):
+			s.Schedule = strings.TrimSpace(strings.TrimPrefix(line, schedulePrefix))
+			if err := sched.CheckStrategy(s.Schedule); err != nil {
+				return fmt.Errorf("line %d: %w", i+1, err)
+			}
+		case line == endLine:
+			ended = true
+		default:
+			lines[i] = line
+			s.body += line + "\n"
+			hasPlan = hasPlan || line[0] != '#'
+		}
+		first = false
+	}
+	switch {
+	case first:
+		return errors.New("the file is empty or truncated")
+	case ended:
+	case s.Version > 1:
+		return fmt.Errorf("expected the last line %q: the file is truncated", endLine)
+	case !hasPlan || !strings.HasSuffix(strings.TrimRight(content, " \t"), "\n"):
+		s.Suspect = fmt.Errorf("the file looks truncated (if it is complete, add the line %q)", endLine)
+	}
+	return s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
+}
+
+// scans reports whether a call of fmt.Sscanf matched.
+func scans(_ int, err error) bool { return err == nil }
+
+// Write stores the failure in the current format.
+func (s *Failure) Write() error {
+	var b strings.Builder
+	fmt.Fprintf(&b, headerLine+"\n", version)
+	if s.Rate.measured() {
+		fmt.Fprintf(&b, rateLine+"\n", s.Rate.Failed, s.Rate.Ran)
+	}
+	b.WriteString(s.body)
+	if s.Schedule != "" {
+		b.WriteString(schedulePrefix + s.Schedule + "\n")
+	}
+	b.WriteString(endLine + "\n")
+	return artifact.WriteString(s.Path, 0o644, b.String())
+}
+
+// Replace stores another run in the file.
+func (s *Failure) Replace(plan *sched.Plan, schedule, message string) error {
+	lines, err := plan.MarshalText()
+	if err != nil {
+		return err
+	}
+	s.Version, s.Plan, s.Schedule = version, plan, schedule
+	s.body = fmt.Sprintf("# %s\n%s", text.OneLine(text.FirstLine(message)), lines)
+	return s.Write()
+}

@@ -1,0 +1,132 @@
+// Package setting defines the -dst flags of a test binary and their environment variables.
+package setting
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/sched"
+)
+
+// Unset is the value of a number or duration that the user did not set.
+const Unset = -1
+
+// Settings are the user's choices. The flags of the same names describe them.
+type Settings struct {
+	Seed, Seeds, Part Value // parsed by package sweep
+
+	Verbose, Workers                             int
+	Check, Mutate, Verify                        bool
+	Shrink, Stop                                 time.Duration
+	Schedule, Trace, Pcap, Events, Compare, JSON string
+}
+
+// A Value is the text of one setting.
+type Value struct {
+	Text   string
+	Source string // for errors: "-dst.seed=7" or "DST_SEED=7"
+	Flag   bool   // it is from the command line
+}
+
+// flags holds the flags that were given. They are parsed when a test runs, so that an error is
+// not buried under the usage of all flags.
+var flags = map[string]string{}
+
+// An option is the [flag.Value] of an entry of flags.
+type option struct {
+	name string
+	bare bool // it needs no argument
+}
+
+func (o option) String() string        { return flags[o.name] }
+func (o option) Set(text string) error { flags[o.name] = text; return nil }
+func (o option) IsBoolFlag() bool      { return o.bare }
+
+func init() {
+	for name, usage := range map[string]string{
+		"seed":     "run only this `seed`",
+		"seeds":    "run these `seeds`: 100 (the first hundred), 5-900, 1,7,9, or kept (only saved failures)",
+		"part":     "run this `shard` of the requested seeds: 3/8 is the third of eight",
+		"workers":  "run sweeps and minimize failures in `n` processes; 0 uses only the test process",
+		"schedule": "use this scheduling `strategy` for every seed",
+		"shrink":   "limit the diagnosis of each test's failures to this `duration`; 0 disables it",
+		"stop":     "stop at a debugger breakpoint at this virtual `time`, such as 3.239ms",
+		"trace":    "save each seed's trace in this `directory`, or compare it with the trace saved there",
+		"pcap":     "write each seed's packets to this `directory`, for Wireshark and tcpdump",
+		"events":   "write each seed's events to this `file`, as JSON lines",
+		"compare":  "print the first difference from the run that -dst.events wrote to this `file`",
+		"json":     "append results to this `file`, as JSON lines",
+		"v":        "print a line for each seed; -dst.v=2 also streams the output of hosts",
+		"check":    "run each seed twice and compare the runs step by step",
+		"mutate":   "report whether the test detects planted faults, such as an fsync that does nothing",
+		"verify":   "confirm a fix with the saved failures and enough fresh seeds",
+	} {
+		flag.Var(option{name, !strings.Contains(usage, "`")}, "dst."+name, usage+" (or "+variable(name)+")")
+	}
+}
+
+func variable(name string) string { return "DST_" + strings.ToUpper(name) }
+
+// lookup returns a setting. A flag overrides the environment.
+func lookup(name string) Value {
+	if text, ok := flags[name]; ok {
+		return Value{strings.TrimSpace(text), "-dst." + name + "=" + text, true}
+	}
+	text := os.Getenv(variable(name))
+	return Value{strings.TrimSpace(text), variable(name) + "=" + text, false}
+}
+
+// Load reads and checks the settings.
+func Load() (Settings, error) {
+	var err error
+	const onOrOff = "true, false or a number"
+	s := Settings{
+		Seed: lookup("seed"), Seeds: lookup("seeds"), Part: lookup("part"),
+		Schedule: lookup("schedule").Text, Trace: lookup("trace").Text, Pcap: lookup("pcap").Text,
+		Events: lookup("events").Text, Compare: lookup("compare").Text, JSON: lookup("json").Text,
+
+		Verbose: number(&err, "v", level, onOrOff),
+		Check:   number(&err, "check", level, onOrOff) > 0,
+		Mutate:  number(&err, "mutate", level, onOrOff) > 0,
+		Verify:  number(&err, "verify", level, onOrOff) > 0,
+		Workers: number(&err, "workers", strconv.Atoi, "a number of processes, or 0 to use only the test process"),
+		Shrink:  number(&err, "shrink", time.ParseDuration, "a duration such as 30s, or 0 to disable diagnosis"),
+		Stop:    number(&err, "stop", time.ParseDuration, "a duration since the start of the run, such as 3.239ms"),
+	}
+	if s.Workers > 1024 {
+		return s, fmt.Errorf("%s: expected a number of processes up to 1024", lookup("workers").Source)
+	}
+	if s.Schedule != "" {
+		if err := sched.CheckStrategy(s.Schedule); err != nil {
+			return s, fmt.Errorf("%s: %w", lookup("schedule").Source, err)
+		}
+	}
+	return s, err
+}
+
+// number parses a setting that cannot be negative, and sets *failed if it is invalid.
+func number[N int | time.Duration](failed *error, name string, parse func(string) (N, error), expected string) N {
+	v := lookup(name)
+	if v.Text == "" {
+		return Unset
+	}
+	n, err := parse(v.Text)
+	if err != nil || n < 0 {
+		*failed = fmt.Errorf("%s: expected %s", v.Source, expected)
+	}
+	return n
+}
+
+// level parses a number, or a boolean as 0 or 1.
+func level(text string) (int, error) {
+	if on, err := strconv.ParseBool(text); err != nil {
+		return strconv.Atoi(text)
+	} else if on {
+		return 1, nil
+	}
+	return 0, nil
+}

@@ -1,0 +1,145 @@
+package sweep
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/setting"
+	"github.com/dstkit/dst/internal/testbin"
+)
+
+const (
+	fewSeeds = 10  // are not worth a process
+	runAhead = 128 // seeds queued for each worker; their jobs fit into the smallest pipe
+	maxLost  = 3   // consecutive workers that end without a result, after which none is replaced
+)
+
+// distributing is held by the one test whose seeds run in workers, so that parallel tests do not
+// start more processes than there are cores.
+var distributing sync.Mutex
+
+// A Pool owns the worker processes of a sweep.
+type Pool struct {
+	sweep   *Sweep
+	size    int
+	local   uint64    // the seeds before this position run in the test process
+	ahead   []*worker // the seed at position i is queued at ahead[i%size]; nil if not started
+	token   *os.File  // see tokenFD
+	lost    int       // see maxLost
+	exiting sync.WaitGroup
+}
+
+// NewPool returns a pool without processes. The test process runs as many seeds as it does by
+// default, so that the checks that follow dst.Run see as much as they do without a sweep.
+func NewPool(s *Sweep, set *setting.Settings, byDefault uint64) *Pool {
+	p := &Pool{sweep: s, size: runtime.GOMAXPROCS(0), local: s.Done + byDefault} //dst:ignore escape outside of worlds
+	if set.Workers != setting.Unset {
+		p.size, p.local = set.Workers, s.Done+min(byDefault, s.Left().Len()/uint64(set.Workers+1))
+	}
+	// Workers need a supervisor, and go test measures only this process.
+	profiles := []string{"cpuprofile", "memprofile", "blockprofile", "mutexprofile", "trace"}
+	if s.record == nil || s.record.file == nil || testing.CoverMode() != "" || slices.ContainsFunc(profiles, func(name string) bool { return testbin.Flag(name) != "" }) {
+		p.size = 0
+	}
+	filtered := max(strings.Count(testbin.Flag("run"), "/"), strings.Count(testbin.Flag("skip"), "/")) > strings.Count(s.Test.Name, "/")
+	if p.size == 0 || filtered || set.Events != "" || set.Compare != "" {
+		p.local = math.MaxUint64
+	}
+	return p
+}
+
+// Next returns a worker's result for the sweep's next seed, or nil if the seed has to run in this
+// process. A seed that ended its worker has to, so that the supervisor reports the crash.
+func (p *Pool) Next(warn func(string)) *Result {
+	at, size := p.sweep.Done, uint64(p.size)
+	if at < p.local || p.ahead == nil && !p.start() {
+		return nil
+	}
+	w := p.ahead[at%size]
+	if w == nil {
+		return nil
+	}
+	if r := w.receive(); r != nil {
+		p.lost = 0
+		p.queue(w, at+runAhead*size)
+		return r
+	}
+	p.dismiss(w)
+	p.ahead[at%size] = nil
+	if p.lost++; p.lost < maxLost {
+		p.startAt(at + size)
+	} else if p.lost == maxLost {
+		warn("continuing with fewer workers, since they exit before running a seed; can two processes of this test run at once?")
+	}
+	return nil
+}
+
+// start starts the workers that run seeds ahead of the sweep, and reports whether it did.
+func (p *Pool) start() bool {
+	if p.sweep.Left().Len() <= fewSeeds || !distributing.TryLock() {
+		return false
+	}
+	token, fill, err := os.Pipe()
+	if err == nil && len(p.sweep.Reports) == 0 {
+		fmt.Fprint(fill, "!")
+	}
+	closeAll(fill)
+	p.token, p.ahead = token, make([]*worker, p.size)
+	for i := range uint64(p.size) {
+		p.startAt(p.sweep.Done + i)
+	}
+	return true
+}
+
+// startAt starts the worker whose first seed is at the given position.
+func (p *Pool) startAt(at uint64) {
+	w, size := startWorker(p.sweep.Test, p.token), uint64(p.size)
+	p.ahead[at%size] = w
+	for i := range uint64(runAhead) {
+		p.queue(w, at+i*size)
+	}
+}
+
+func (p *Pool) queue(w *worker, at uint64) {
+	if seed, ok := p.sweep.Seeds.At(at); ok {
+		w.send(Job{Seed: seed}.encode())
+	}
+}
+
+// stop dismisses the workers that run ahead. Next starts new ones.
+func (p *Pool) stop() {
+	if p.ahead != nil {
+		p.dismiss(p.ahead...)
+		closeAll(p.token)
+		p.ahead = nil
+		distributing.Unlock()
+	}
+}
+
+// dismiss makes workers exit after their current job, with some time for the test's cleanups.
+func (p *Pool) dismiss(workers ...*worker) {
+	for _, w := range workers {
+		if w == nil {
+			continue
+		}
+		if closeAll(w.jobs, w.results); w.process != nil {
+			p.exiting.Go(func() {
+				defer time.AfterFunc(5*time.Second, func() { _ = w.process.Kill() }).Stop() //dst:ignore wallclock outside of worlds
+				_, _ = w.process.Wait()
+			})
+		}
+	}
+}
+
+// Close ends all workers and waits for them.
+func (p *Pool) Close() {
+	p.stop()
+	p.exiting.Wait()
+}

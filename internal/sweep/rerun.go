@@ -1,0 +1,85 @@
+package sweep
+
+import (
+	"cmp"
+
+	"github.com/dstkit/dst/internal/trial"
+)
+
+// A Rerunner reruns a failed seed in this process and in workers. It uses a worker only after that
+// has reproduced the failure, and never waits for one to start.
+type Rerunner struct {
+	pool   *Pool
+	failed *trial.Outcome
+	base   trial.Request
+	local  func(trial.Request) *trial.Outcome
+
+	all, trusted []*worker
+	responded    chan *worker // their first result can be read
+}
+
+var _ trial.Rerunner = (*Rerunner)(nil)
+
+// Rerunner gives the pool's cores to the reruns of a failure, until the result is closed. Base is
+// the request that reproduces the failure, and local runs a request in this process.
+func (p *Pool) Rerunner(failed *trial.Outcome, base trial.Request, local func(trial.Request) *trial.Outcome) *Rerunner {
+	p.stop()
+	r := &Rerunner{pool: p, failed: failed, base: base, local: local, responded: make(chan *worker, p.size)}
+	for range p.size - 1 {
+		r.start()
+	}
+	return r
+}
+
+func (r *Rerunner) start() {
+	w, job := startWorker(r.pool.sweep.Test, nil), r.job(r.base)
+	r.all = append(r.all, w)
+	// This runs beside a world, so it must not share locks with the test, as encoding/json would.
+	r.pool.exiting.Go(func() {
+		w.send(job)
+		_, _ = w.lines.Peek(1)
+		r.responded <- w
+	})
+}
+
+func (r *Rerunner) job(req trial.Request) []byte {
+	req.Schedule = cmp.Or(req.Schedule, r.base.Schedule)
+	return Job{r.failed.Seed(), &req}.encode()
+}
+
+// Width counts this process and the workers that have reproduced the failure so far.
+func (r *Rerunner) Width() int {
+	for len(r.responded) > 0 {
+		w := <-r.responded
+		if got := w.receive(); got != nil && got.Run.Fingerprint == r.failed.Fingerprint() && got.Summary.Key == r.failed.Failures[0].Key() {
+			r.trusted = append(r.trusted, w)
+		}
+	}
+	return 1 + len(r.trusted)
+}
+
+// Run runs a request in this process.
+func (r *Rerunner) Run(req trial.Request) *trial.Outcome { return r.local(req) }
+
+// RunAll runs the first request in this process and the others in workers. A request that ends its
+// worker has the zero Summary, and the worker is replaced.
+func (r *Rerunner) RunAll(list []trial.Request) []trial.Summary {
+	workers := r.trusted[:len(list)-1]
+	r.trusted = r.trusted[len(workers):]
+	for i, w := range workers {
+		w.send(r.job(list[i+1]))
+	}
+	summaries := make([]trial.Summary, len(list))
+	summaries[0] = r.Run(list[0]).Summary()
+	for i, w := range workers {
+		if got := w.receive(); got != nil {
+			summaries[i+1], r.trusted = got.Summary, append(r.trusted, w)
+		} else {
+			r.start()
+		}
+	}
+	return summaries
+}
+
+// Close dismisses the workers.
+func (r *Rerunner) Close() { r.pool.dismiss(r.all...) }

@@ -1,0 +1,73 @@
+package sweep
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// Together, the parts are all seeds, each once and in order.
+func TestPick(t *testing.T) {
+	for _, text := range []string{"1", "7", "100000", "5-9,20,30-41", "0,18446744073709551615"} {
+		seeds, err := parseSeeds(text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for of := uint64(1); of <= 9; of++ {
+			var all Seeds
+			least, most := seeds.Len(), uint64(0)
+			for n := uint64(1); n <= of; n++ {
+				mine := shard{n, of, ""}.pick(seeds)
+				if mine == nil {
+					t.Errorf("seeds %s, part %d of %d: nil means that nobody asked for seeds", text, n, of)
+				}
+				least, most = min(least, mine.Len()), max(most, mine.Len())
+				all = append(all, mine...)
+			}
+			if all.Len() != seeds.Len() || !slices.Equal(union(all), seeds) || most-least > 1 {
+				t.Errorf("seeds %s in %d parts of %d to %d: %v", text, of, least, most, all)
+			}
+		}
+	}
+}
+
+func TestAskedPart(t *testing.T) {
+	for _, tt := range []struct {
+		env       string
+		n, of     uint64
+		doubt     string
+		err       string
+		partition string
+	}{
+		{env: "", n: 1, of: 1},
+		{env: "TEST_SHARD_INDEX=2 TEST_TOTAL_SHARDS=8", n: 1, of: 1, doubt: "Bazel's shards"},
+		{env: "TEST_SHARD_INDEX=2 TEST_TOTAL_SHARDS=8 DST_PARTS=8", n: 3, of: 8},
+		{env: "CI_NODE_INDEX=3 CI_NODE_TOTAL=8", n: 3, of: 8},
+		{env: "CIRCLE_NODE_INDEX=0 CIRCLE_NODE_TOTAL=1", n: 1, of: 1},
+		{env: "BUILDKITE_PARALLEL_JOB=7 BUILDKITE_PARALLEL_JOB_COUNT=8", n: 8, of: 8},
+		{env: "JOB_COMPLETION_INDEX=2 DST_PARTS=8", n: 3, of: 8},
+		{env: "TEST_RUN_NUMBER=1 DST_PARTS=8", n: 1, of: 8},
+		{env: "JOB_COMPLETION_INDEX=2", n: 1, of: 1, doubt: "Kubernetes: JOB_COMPLETION_INDEX=2"},
+		{env: "JOB_COMPLETION_INDEX=8 DST_PARTS=8", err: "JOB_COMPLETION_INDEX=8 is beyond DST_PARTS=8"},
+		{env: "DST_PARTS=8", err: "nothing says which one this is"},
+		{env: "CI_NODE_INDEX=1 CI_NODE_TOTAL=8", partition: "2/3", n: 2, of: 3},
+		{partition: "0/3", err: "-dst.part=0/3: expected a shard such as 3/8"},
+		{partition: "4/3", err: "-dst.part=4/3: expected"},
+		{partition: "3", err: "-dst.part=3: expected"},
+	} {
+		env := map[string]string{}
+		for _, v := range strings.Fields(tt.env) {
+			name, value, _ := strings.Cut(v, "=")
+			env[name] = value
+		}
+		p, doubt, err := findShard(value("part", tt.partition, nil), func(name string) (string, bool) { v, ok := env[name]; return v, ok })
+		switch {
+		case tt.err != "":
+			if err == nil || !strings.Contains(err.Error(), tt.err) {
+				t.Errorf("%s %s: error %v, want %s", tt.env, tt.partition, err, tt.err)
+			}
+		case err != nil || p.n != tt.n || p.of != tt.of || (doubt != "") != (tt.doubt != "") || !strings.Contains(doubt, tt.doubt):
+			t.Errorf("%s %s: part %d of %d, %q, %v; want %d of %d, %q", tt.env, tt.partition, p.n, p.of, doubt, err, tt.n, tt.of, tt.doubt)
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package sweep
+
+import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/artifact"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/testbin"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// A Job is a run that is requested from a worker.
+type Job struct {
+	Seed  uint64
+	Rerun *trial.Request `json:",omitzero"` // nil for a seed's first run
+}
+
+// A Result is what a job returns.
+type Result struct {
+	Run       report.Seed
+	Probes    []trial.Reached `json:",omitzero"`
+	Took      time.Duration
+	Output    []byte `json:",omitzero"` // that the worker printed
+	Announced bool   `json:",omitzero"` // the worker has shown the failure to the user
+
+	Summary trial.Summary `json:",omitzero"` // of a rerun
+}
+
+// A message is a job on its way to a worker.
+type message struct {
+	Job
+	Plan *planFields `json:",omitzero"`
+}
+
+// planFields is encoded field by field, since the text form of a plan omits some.
+type planFields sched.Plan
+
+// workVar holds the [artifact.Test] that a worker serves, as JSON.
+const workVar = "DST_WORK"
+
+// A worker's descriptors. Its standard output and error go to a file, to be shown in seed order.
+const (
+	jobsFD = 3 + iota
+	resultsFD
+	screenFD // the standard output of the test process
+	tokenFD  // a pipe with at most one byte, which entitles its reader to use the screen
+)
+
+// stdout is the standard output, even if tests replace os.Stdout.
+var stdout = os.Stdout
+
+// Assignment returns the call of dst.Run that this process serves, if it is a worker.
+func Assignment() (t artifact.Test, ok bool) {
+	value, ok := syscall.Getenv(workVar) // os.Getenv would make it part of go test's cache key
+	return t, ok && json.Unmarshal([]byte(value), &t) == nil
+}
+
+// Serve runs jobs in a worker until it is dismissed. The first announcement that any worker of a
+// sweep returns is printed at once, ahead of its turn.
+func Serve(run func(Job) (r *Result, announcement string)) {
+	jobs, results := json.NewDecoder(os.NewFile(jobsFD, "jobs")), json.NewEncoder(os.NewFile(resultsFD, "results"))
+	screen, token := os.NewFile(screenFD, "screen"), os.NewFile(tokenFD, "token")
+	takeOutput()
+	for m := (message{}); jobs.Decode(&m) == nil; m = (message{}) {
+		if m.Rerun != nil {
+			m.Rerun.Plan = (*sched.Plan)(m.Plan)
+		}
+		r, announcement := run(m.Job)
+		if announcement != "" {
+			if n, _ := token.Read(make([]byte, 1)); n > 0 {
+				fmt.Fprintln(screen, announcement)
+				r.Announced = true
+			}
+		}
+		if output := takeOutput(); m.Rerun == nil {
+			r.Output = output
+		}
+		if results.Encode(r) != nil {
+			return
+		}
+	}
+}
+
+// takeOutput returns what a worker has printed, and empties the file.
+func takeOutput() []byte {
+	size, err := stdout.Seek(0, io.SeekEnd)
+	if err != nil || size == 0 {
+		return nil
+	}
+	output := make([]byte, size)
+	n, _ := stdout.ReadAt(output, 0)
+	_ = stdout.Truncate(0) // at worst, output is repeated
+	return output[:n]
+}
+
+// A worker is another process of the test binary that runs jobs in order. One that failed to start
+// behaves like one that crashed: it returns no results.
+type worker struct {
+	process       *os.Process
+	jobs, results *os.File
+	lines         *bufio.Reader // of results
+}
+
+// startWorker starts a worker for a call of dst.Run. A worker for reruns needs no token.
+func startWorker(t artifact.Test, token *os.File) *worker {
+	jobsIn, jobs, err1 := os.Pipe()
+	results, resultsOut, err2 := os.Pipe()
+	path, err3 := tempFile("output-*")
+	output, err4 := os.OpenFile(path, os.O_RDWR|os.O_APPEND, 0)
+	defer closeAll(jobsIn, resultsOut, output)
+	w := &worker{jobs: jobs, results: results, lines: bufio.NewReader(results)}
+	if test, err := json.Marshal(t); errors.Join(err, err1, err2, err3, err4, os.Remove(path)) == nil {
+		env := append(os.Environ(), workVar+"="+string(test))
+		w.process, _ = testbin.Start(workerArgs(t.Name), env, os.Stdin, output, output, jobsIn, resultsOut, stdout, cmp.Or(token, output))
+	}
+	return w
+}
+
+// closeAll closes files that have nothing to flush.
+func closeAll(files ...*os.File) {
+	for _, f := range files {
+		_ = f.Close()
+	}
+}
+
+// workerArgs returns this process's arguments, restricted to one test.
+func workerArgs(test string) []string {
+	flags := testbin.Args[:max(len(testbin.Args)-flag.NArg(), 1)]
+	if last := len(flags) - 1; flags[last] == "--" {
+		flags = flags[:last]
+	}
+	return slices.Concat(flags, []string{
+		"-test.run=" + testbin.RunPattern(test), "-test.skip=", "-test.list=", "-test.bench=", "-test.fuzz=", "-test.v=" + strconv.FormatBool(testing.Verbose()),
+		"-test.count=1", "-test.cpu=", "-test.failfast=false", "-test.timeout=0", "-test.testlogfile=", "--",
+	}, flag.Args())
+}
+
+func (j Job) encode() []byte {
+	m := message{Job: j}
+	if j.Rerun != nil {
+		m.Plan = (*planFields)(j.Rerun.Plan)
+	}
+	data, _ := json.Marshal(m) // jobs hold plain data
+	return data
+}
+
+// send queues an encoded job. If the worker has ended, receive reports it.
+func (w *worker) send(job []byte) { _, _ = w.jobs.Write(job) }
+
+// receive waits for the next result. It returns nil if the worker has ended.
+func (w *worker) receive() (r *Result) {
+	if line, err := w.lines.ReadBytes('\n'); err != nil || json.Unmarshal(line, &r) != nil {
+		return nil
+	}
+	return r
+}

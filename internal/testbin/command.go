@@ -1,0 +1,101 @@
+package testbin
+
+import (
+	"flag"
+	"io"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/setting"
+)
+
+// Commands run one test again. A flag that selects seeds can be appended.
+type Commands struct {
+	Rerun string // in the way that this binary was started
+	Debug string // under Delve, in the environment that dst env prints
+}
+
+// CommandsFor returns the commands for a test. Verbose adds -v, without which go test hides the
+// output of a test that passes.
+func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
+	modes, flags := "", ownFlags()
+	if testing.Short() {
+		modes += " -short"
+	}
+	if verbose {
+		modes += " -v"
+	}
+	if set.Check {
+		flags += " -dst.check"
+	}
+	if set.Schedule != "" {
+		flags += " -dst.schedule=" + set.Schedule
+	}
+	run, binary, pkg := rerun.Word(RunPattern(test)), rerun.Word(Args[0]), rerun.Word(Package())
+	args := " -test.run=" + run + strings.ReplaceAll(modes, "-", "-test.") + flags
+	c := Commands{binary + args, "dlv exec " + binary + " --" + args}
+	if Flag("paniconexit0") == "true" { // go test sets it
+		c = Commands{goTest() + modes + " -run " + run + " " + pkg + flags, "dlv test " + pkg + " --" + args}
+	}
+	if limits := os.Getenv(limit.Variable); limits != "" {
+		c.Rerun = limit.Variable + "=" + rerun.Word(limits) + " " + c.Rerun
+	}
+	return c
+}
+
+// RunPattern returns the value of -run that selects only the given test.
+func RunPattern(test string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
+}
+
+// ownFlags returns the flags given that the tests themselves define, each after a space.
+var ownFlags = sync.OnceValue(func() (words string) {
+	// The arguments are parsed again because a flag.Value need not print what it was set to.
+	set := flag.NewFlagSet("", flag.ContinueOnError)
+	set.SetOutput(io.Discard)
+	flag.VisitAll(func(f *flag.Flag) {
+		define := set.Func
+		if b, ok := f.Value.(interface{ IsBoolFlag() bool }); ok && b.IsBoolFlag() {
+			define = set.BoolFunc
+		}
+		define(f.Name, "", func(value string) error {
+			if !strings.HasPrefix(f.Name, "test.") && !strings.HasPrefix(f.Name, "dst.") {
+				words += " " + rerun.Word("-"+f.Name+"="+value)
+			}
+			return nil
+		})
+	})
+	_ = set.Parse(Args[1:]) // package testing has accepted them
+	return words
+})
+
+// Args is the command line of the binary, even if tests replace os.Args.
+var Args = os.Args
+
+// goTest returns the command that built and ran this binary, with its build flags.
+func goTest() string {
+	command, ok := syscall.Getenv(rerun.Variable) // os.Getenv would make it part of go test's cache key
+	if !ok {
+		command = rerun.Default
+	}
+	tags := slices.DeleteFunc(strings.Split(BuildSetting("-tags"), ","), func(tag string) bool {
+		return slices.Contains([]string{"dst", "dstsim", "netgo", "osusergo", ""}, tag)
+	})
+	if len(tags) > 0 && command == rerun.Plain {
+		tags = []string{BuildSetting("-tags")} // the flag overrides the tags in the environment
+	}
+	if BuildSetting("-race") == "true" {
+		command += " -race"
+	}
+	if len(tags) > 0 {
+		command += " " + rerun.Word("-tags="+strings.Join(tags, ","))
+	}
+	return command
+}

@@ -1,0 +1,37 @@
+package testbin
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+
+	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// noticeFile is the file that [rerun.Notices] names, or "" if the dst command did not start the tests.
+var noticeFile = os.Getenv(rerun.Notices)
+
+// noticed holds the notices that this process has given.
+var noticed sync.Map
+
+// Notice shows a message once, where the user sees it even if all tests pass.
+func Notice(message string) {
+	if _, again := noticed.LoadOrStore(message, true); again {
+		return
+	}
+	BypassCache() // a cached result would not repeat the notice
+	message = "dst: " + strings.ReplaceAll(text.Printable(message), "\n", "\n    ")
+	if OutputShown() || rerun.AddNotice(noticeFile, message) != nil {
+		fmt.Println(message)
+	}
+}
+
+// OutputShown reports whether the standard output is the best way to the user. With -json it is
+// not: the tools that read it hide the output of passing tests too.
+func OutputShown() bool { return noticeFile == "" || Flag("v") == "true" }
+
+// BypassCache keeps go test from reusing the result of this run. Its cache key includes the
+// environment variables that the tests read, and this one differs for each run of the dst command.
+func BypassCache() { _ = os.Getenv(rerun.Notices) }

@@ -1,0 +1,16 @@
+//go:build !linux
+
+package testbin
+
+import (
+	"errors"
+	"os"
+)
+
+// Simulations do not run on this platform, so these are never called.
+
+func Start(args, env []string, files ...*os.File) (*os.Process, error) {
+	return nil, errors.ErrUnsupported
+}
+func IsTerminal(*os.File) bool { return false }
+func IsPrivateDir(string) bool { return false }

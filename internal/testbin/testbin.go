@@ -1,0 +1,46 @@
+// Package testbin describes the running test binary: how it was built and started, the commands
+// that run one of its tests again, and how a message reaches its user.
+package testbin
+
+import (
+	"cmp"
+	"flag"
+	"os"
+	"runtime/debug"
+	"strings"
+	"sync"
+)
+
+// Dir is the directory in which the binary started. Tests may change directory.
+var Dir, _ = os.Getwd()
+
+var buildInfo = sync.OnceValue(func() *debug.BuildInfo {
+	info, _ := debug.ReadBuildInfo()
+	return cmp.Or(info, new(debug.BuildInfo))
+})
+
+// Package returns the import path of the package under test, or "." if it is unknown.
+func Package() string {
+	if pkg := strings.TrimSuffix(buildInfo().Path, ".test"); pkg != "" && pkg != "command-line-arguments" {
+		return pkg
+	}
+	return "."
+}
+
+// BuildSetting returns the value of a [debug.BuildSetting], or "".
+func BuildSetting(key string) string {
+	for _, s := range buildInfo().Settings {
+		if s.Key == key {
+			return s.Value
+		}
+	}
+	return ""
+}
+
+// Flag returns the value of the flag -test.name.
+func Flag(name string) string {
+	if f := flag.Lookup("test." + name); f != nil {
+		return f.Value.String()
+	}
+	return ""
+}
