@@ -238,6 +238,9 @@ type Plan struct {
 	Calm   [][2]uint64   // steps, half-open, in which the schedule is calm: see [World.Calm]
 	Drop   []Decision    // calm, though their kinds are kept; not part of the text
 
+	Deviations []Deviation // apply during the steps in Calm
+	Focus      Focus       // not part of the text
+
 	kept map[Decision]uint64 // Keep's numbers, by identity
 }
 
@@ -249,6 +252,7 @@ func (w *World) Follow(p *Plan) {
 	}
 	w.RecordDecisions()
 	w.decisions.plan = p
+	w.script = p.script()
 	for _, c := range p.Calm {
 		w.Calm(c[0], c[1])
 	}
@@ -325,6 +329,9 @@ func (p *Plan) MarshalText() ([]byte, error) {
 	for _, s := range p.Calm {
 		fmt.Fprintf(&b, "calm %d %d\n", s[0], s[1])
 	}
+	for _, d := range p.Deviations {
+		fmt.Fprintln(&b, d.line())
+	}
 	return []byte(b.String()), nil
 }
 
@@ -359,6 +366,12 @@ func (p *Plan) UnmarshalText(data []byte) error {
 			p.Salt = n[0]
 		case slices.Equal(f, []string{"by", "mark"}):
 			p.ByMark = true
+		case f[0] == "deviate":
+			d, err := parseDeviation(f)
+			if err != nil {
+				return fmt.Errorf("line %d: %w", i+1, err)
+			}
+			p.Deviations = append(p.Deviations, d)
 		case f[0] == "calm" && len(f) == 3:
 			n, err := numbers(f[1:])
 			if err != nil {

@@ -26,6 +26,7 @@ func (w *World) Run(main func()) error {
 		panic("sched: Run inside of a world")
 	}
 	w.setCalm()
+	w.rt.schedule.script = w.script
 	releaseMemory()
 	w.watchdog.start(w) // before rtBegin: it starts a goroutine that must not belong to the world
 	rtBegin(w.rt, w.base().rt)

@@ -50,6 +50,8 @@ type rtSchedule struct {
 	epoch  uint32   // all ranks are drawn anew after 1<<epoch decisions
 	turned uint32   // entries of turns that were used
 	_      uint32
+
+	script *rtScript // deviations from the default schedule, or nil
 }
 
 const stackDepth = 24 // of a recorded step

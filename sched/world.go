@@ -58,6 +58,7 @@ type World struct {
 
 	strategy string      // how the next goroutine is chosen
 	calm     [][2]uint64 // steps for which it is not
+	script   *rtScript   // of the plan, or nil
 }
 
 // DefaultLimit is the virtual time after which a run is stopped.

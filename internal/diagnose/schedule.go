@@ -1,24 +1,155 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
 )
 
-// narrowSchedule reduces the part of the run in which the schedule is not the default one. It
-// reports whether it changed the search's plan.
-func (q *inquiry) narrowSchedule() bool { return false }
+const (
+	otherSchedules = 12 // tried in search of one that passes
+	confirmations  = 4  // needed under other random numbers, in three times as many attempts
+)
+
+// narrowSchedule reduces the failing schedule to a few deviations from the default one. It reports
+// whether the search's plan may have changed.
+func (q *inquiry) narrowSchedule() bool {
+	if hasDefaultSchedule(q.search.Plan) && len(q.search.Plan.Deviations) == 0 {
+		return false
+	}
+	end := q.deadline
+	q.deadline = end.Add(-time.Until(end) / 3) //dst:ignore wallclock the rest is for evidence
+	n := narrowing{q, q.search.Plan, q.search.Fails}
+	n.narrow()
+	if r := q.search.Run(trial.Request{Plan: new(n.plan)}); q.search.Fails(r) {
+		q.search.Plan, q.search.Made = n.plan, r.Decisions
+		q.search.Minimize() // some decisions were needed only to keep the random schedule in place
+		n.plan = q.search.Plan
+	}
+	n.sharpen()
+	q.search.Plan, q.deadline = n.plan, end
+	return true
+}
 
 // explainSchedule adds evidence about the order of goroutines.
 func (q *inquiry) explainSchedule() {
-	p := q.search.Plan
-	if slices.Equal(p.Calm, shrink.DefaultSchedule()) {
+	n := narrowing{q, q.search.Plan, q.search.Fails}
+	if hasDefaultSchedule(n.plan) && len(n.plan.Deviations) == 0 {
+		q.explainDefaultSchedule()
 		return
 	}
-	if p.Calm = shrink.DefaultSchedule(); q.prove(trial.Request{Plan: &p}) == report.Required {
-		q.add(report.Evidence{Topic: report.Schedule, Proof: report.Required, Clause: "goroutines ran in a particular order"})
+	before := len(q.evidence)
+	for _, r := range slices.Backward(n.races()) {
+		if q.independentOfNoise(n.plan, r.other, r.At) && q.prove(trial.Request{Plan: &r.other}) == report.Required {
+			q.addRace(r)
+		}
 	}
+	p := n.defaultFrom(0)
+	if len(q.evidence) == before {
+		p.Deviations = nil
+	}
+	if q.prove(trial.Request{Plan: &p}) == report.Required {
+		q.add(report.Evidence{
+			Topic: report.Timing, Proof: report.Required,
+			Clause: "the run had a particular schedule, which also affects timing, map order and random numbers",
+		})
+	}
+}
+
+// explainDefaultSchedule looks for a schedule that passes, if nothing else explains the failure.
+func (q *inquiry) explainDefaultSchedule() {
+	if slices.ContainsFunc(q.evidence, func(e report.Evidence) bool {
+		return e.Proof == report.Required && e.Topic != report.Timing && e.Topic != report.Workload
+	}) {
+		return
+	}
+	var others []trial.Request
+	for salt := range uint64(otherSchedules) {
+		p := q.search.Plan
+		p.Calm, p.Salt = nil, p.Salt+salt
+		others = append(others, trial.Request{Plan: &p})
+	}
+	for len(others) > 0 && !q.search.Run(others[0], others[1:]...).Passed {
+		others = others[1:]
+	}
+	if len(others) == 0 {
+		return
+	}
+	n := narrowing{q, *others[0].Plan, func(s trial.Summary) bool { return s.Passed }}
+	n.narrow()
+	if n.plan.Calm, n.plan.Salt = shrink.DefaultSchedule(), q.search.Plan.Salt; !n.try(n.plan) {
+		return
+	}
+	n.sharpen()
+	// Only the earliest deviation departs from the failing run itself.
+	races := n.races()
+	if len(races) > 0 && len(races) == len(n.plan.Deviations) && q.independentOfNoise(q.search.Plan, n.plan, races[0].At) {
+		q.prove(trial.Request{Plan: &n.plan})
+		q.addDefaultRace(races[0], len(races)-1)
+	}
+}
+
+// A race is what a deviation changes: the order of two operations, or the case of a select.
+type race struct {
+	sched.Deviation
+	contested operation  // of the goroutine that deviates
+	rival     operation  // that has to overtake contested; for a select, the select itself
+	until     *operation // that ends the delay, or nil
+	began     int64      // virtual time
+	other     sched.Plan // the nearest plan with another outcome
+}
+
+// races describes the deviations in chronological order, omitting those that it cannot.
+func (n *narrowing) races() (list []race) {
+	for i, d := range n.plan.Deviations {
+		contested, ok := n.contested(i)
+		run := n.focused(n.plan, sched.Focus{At: d.At, Log: true})
+		ops := run.Operations()
+		if j := indexAt(ops, d.At); d.Case != 0 {
+			ops = ops[max(j, 0) : j+1]
+		} else if j >= 0 {
+			ops = ops[:j]
+		}
+		if !ok || len(ops) == 0 {
+			continue
+		}
+		// The rival is the operation before which the delay must not end.
+		until := func(j int) sched.Plan { return replace(n.plan, i, sched.Deviation{At: d.At, Until: ops[j].At}) }
+		j := n.boundary(len(ops)-1, -1, until)
+		if d.Case == 0 && !n.wanted(n.search.Run(trial.Request{Plan: new(until(j))})) {
+			continue // it lies beyond the log, or only the time that passes matters
+		}
+		r := race{d, operationOf(run, contested), operationOf(run, ops[j]), nil, ops[0].When, replace(n.plan, i)}
+		if k := indexAt(ops, d.Until); k >= 0 {
+			r.until = new(operationOf(run, ops[k]))
+		}
+		if j > 0 && n.search.Run(trial.Request{Plan: new(until(j - 1))}).Passed {
+			r.other = until(j - 1)
+		}
+		list = append(list, r)
+	}
+	slices.SortStableFunc(list, func(a, b race) int { return cmp.Compare(a.began, b.began) })
+	return list
+}
+
+// independentOfNoise reports whether two plans, which differ from a position on, still fail and pass
+// when the program gets other random numbers from there. Reordering goroutines changes those too.
+// It returns false once time has run out, so the result of an unfinished search is never reported.
+func (q *inquiry) independentOfNoise(failing, passing sched.Plan, at sched.Position) bool {
+	confirmed := 0
+	for noise := uint64(1); noise <= 3*confirmations && confirmed < confirmations; noise++ {
+		f := sched.Focus{At: at, Noise: noise}
+		if q.search.Fails(q.focused(passing, f).Summary()) {
+			return false
+		}
+		if q.search.Fails(q.focused(failing, f).Summary()) {
+			confirmed++
+		}
+	}
+	return confirmed == confirmations
 }

@@ -31,7 +31,7 @@ func (r *Run) histories(old bool) map[string][]*Event {
 	hosts := map[string][]*Event{}
 	for _, e := range r.Events {
 		stable := slices.Contains([]Kind{Packet, Write, Name, Boot, Exit, Log}, e.Kind)
-		if stable || !old && e.Kind != Cut && e.Kind != Check && e.Kind != Wait {
+		if stable || !old && e.Kind != Cut && e.Kind != Check && e.Kind != Wait && e.Kind != Switch {
 			hosts[e.Host] = append(hosts[e.Host], e)
 		}
 	}

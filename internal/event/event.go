@@ -29,6 +29,7 @@ const (
 	Cut     Kind = "cut"     // no packets pass from Host to To
 	Log     Kind = "log"     // a line of a host's output or of the test's log
 	Wait    Kind = "wait"    // a goroutine that was blocked when the run failed
+	Switch  Kind = "switch"  // a scheduling decision that the failure needs; added by diagnosis
 	Check   Kind = "check"   // a failure
 )
 

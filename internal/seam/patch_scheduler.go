@@ -68,6 +68,7 @@ func schedulerPatches() []Patch {
 		}},
 		{File: "runtime/select.go", Edits: []Edit{
 			{Find: "cheaprandn(uint32(norder + 1))", Replace: "dstSelect(uint32(norder + 1))"},
+			{In: "func selectgo(", Find: "\tfor _, casei := range pollorder {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstSelecting(scases, pollorder, nsends)\n\t}\n$0"},
 			// A select queues at its channels, and sets their timers, in the order in
 			// which it locks them. That of addresses depends on the garbage collector.
 			{In: "func (c *hchan) sortkey()", Find: "\treturn uintptr(unsafe.Pointer(c))\n", Replace: "\treturn c.dst\n"},

@@ -105,6 +105,9 @@ func hash(req trial.Request) uint64 {
 			h += maphash.Comparable(seed, d)
 		}
 	}
+	for _, d := range p.Deviations {
+		h = h*31 + maphash.Comparable(seed, d)
+	}
 	for _, c := range p.Calm {
 		h = h*31 + maphash.Comparable(seed, c)
 	}

@@ -144,7 +144,7 @@ func (s *Search) bisect(c sched.Choice, list []sched.Decision, most int) {
 	var needed []sched.Decision
 	prefix := func(n int) sched.Plan { return Only(s.Plan, c, slices.Concat(list[:n], needed)) }
 	ahead := func(lo, hi int) (plans []sched.Plan) {
-		for _, n := range midpoints(lo, hi, s.Width()) {
+		for _, n := range Midpoints(lo, hi, s.Width()) {
 			plans = append(plans, prefix(n))
 		}
 		return plans
@@ -173,8 +173,8 @@ func (s *Search) bisect(c sched.Choice, list []sched.Decision, most int) {
 	}
 }
 
-// midpoints returns the first n points that a bisection of (lo, hi) may visit, breadth first.
-func midpoints(lo, hi, n int) (points []int) {
+// Midpoints returns the first n points that a bisection of (lo, hi) may visit, breadth first.
+func Midpoints(lo, hi, n int) (points []int) {
 	for queue := [][2]int{{lo, hi}}; len(queue) > 0 && len(points) < n; queue = queue[1:] {
 		if lo, hi := queue[0][0], queue[0][1]; hi-lo > 1 {
 			middle := (lo + hi) / 2

@@ -1,0 +1,103 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// An operation is a scheduler's operation with its place in the program.
+type operation struct {
+	sched.Operation
+	host  string
+	stack []event.Frame
+}
+
+func operationOf(run *trial.Outcome, o sched.Operation) operation {
+	return operation{o, run.HostOf(&o), event.ProgramStack(o.Stack())}
+}
+
+func (o operation) who() string {
+	return fmt.Sprintf("goroutine %d of %s", o.Go, cmp.Or(o.host, "the test"))
+}
+
+// where names the function and line, with the caller, since the function may be a mere wrapper.
+func (o operation) where() string {
+	if len(o.stack) == 0 {
+		return "code outside the program"
+	}
+	s := fmt.Sprintf("%s at %s", o.stack[0].Func(), o.stack[0])
+	if len(o.stack) > 1 {
+		s += fmt.Sprintf(" (from %s)", o.stack[1])
+	}
+	return s
+}
+
+// did is the predicate of a sentence about o, with a verb for a goroutine that is already running.
+func (o operation) did(verb string) string {
+	switch {
+	case o.At.Wake != 0:
+		return "resumed in " + o.where()
+	case o.At.Op != 0:
+		return verb + " " + o.where()
+	case len(o.stack) == 0:
+		return "started"
+	}
+	return "started " + o.where()
+}
+
+func (o operation) chose(taken, ready sched.Case) string {
+	return fmt.Sprintf("%s chose %s of a select in %s, although %s was ready too", o.who(), taken, o.where(), ready)
+}
+
+// addRace adds the evidence that the failure needs a deviation.
+func (q *inquiry) addRace(r race) {
+	v, late := report.Evidence{Topic: report.Schedule, Proof: report.Required}, r.contested
+	switch {
+	case r.Case != 0:
+		v.Clause = late.chose(r.Case, late.Case)
+	case r.At.Resumes() || r.At != late.At:
+		v.Clause = fmt.Sprintf("%s %s before %s %s", r.rival.who(), r.rival.did("ran"), late.who(), late.did("reached"))
+	default:
+		v.Clause = fmt.Sprintf("%s was preempted in %s, and %s %s first", late.who(), late.where(), r.rival.who(), r.rival.did("ran"))
+		v.Events = append(v.Events, q.addRow(late, "is preempted"))
+	}
+	if r.until != nil {
+		v.Details = []string{fmt.Sprintf("%s continued right after %s %s", late.who(), r.until.who(), r.until.did("ran"))}
+	}
+	v.Events = append(v.Events, q.addRow(r.rival, "runs"))
+	q.add(v)
+}
+
+// addDefaultRace adds the evidence that a deviation, along with some others, avoids the failure.
+func (q *inquiry) addDefaultRace(r race, others int) {
+	v, early := report.Evidence{Topic: report.Schedule, Proof: report.Required}, r.contested
+	// The rival comes from the passing run, where its goroutine may have another number.
+	v.Clause = fmt.Sprintf("%s %s before another goroutine %s", early.who(), early.did("ran"), r.rival.did("reached"))
+	if r.Case != 0 {
+		v.Clause = early.chose(early.Case, r.Case)
+	}
+	if others > 0 {
+		v.Details = []string{"the passing run also needs " + text.Count(others, "later change") + " to the schedule"}
+	}
+	q.add(v)
+}
+
+// addRow inserts an event for an operation into the minimized run, before the failure.
+func (q *inquiry) addRow(o operation, verb string) *event.Event {
+	e := &event.Event{
+		Kind: event.Switch, At: time.Duration(o.When - sched.Epoch), Host: o.host, Go: o.Go,
+		Text: fmt.Sprintf("goroutine %d %s", o.Go, verb), Line: event.Innermost(o.stack).String(),
+	}
+	i := slices.IndexFunc(q.past, func(p *event.Event) bool { return p.At > e.At || p.Kind == event.Check })
+	q.run.Events = slices.Insert(q.run.Events, i, e)
+	q.past = q.run.Events[:len(q.past)+1]
+	return e
+}
