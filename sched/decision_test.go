@@ -103,3 +103,20 @@ func TestPlanText(t *testing.T) {
 		}
 	}
 }
+
+func TestDeviationText(t *testing.T) {
+	want := Plan{Deviations: []Deviation{{At: Position{1 << 63, 2, 3}, Until: Position{4, 5, 6}}, {At: Position{7, 8, 0}, Case: -2}}}
+	text, err := want.MarshalText()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got Plan
+	if err := got.UnmarshalText(text); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("%s: got %v, %v", text, got, err)
+	}
+	for _, bad := range []string{"deviate", "deviate 1 -2 3 until 0 0 0 case 0", "deviate 1 2 3 until 0 0 0 case 0 1"} {
+		if got.UnmarshalText([]byte(bad)) == nil {
+			t.Errorf("%q was accepted", bad)
+		}
+	}
+}

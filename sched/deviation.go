@@ -103,12 +103,13 @@ type rtScript struct {
 	step       uint64
 	at         Position
 	noise      uint64
-	_          bool // the focus has begun
+	_          uint64 // operations performed
+	_          bool   // the focus has begun
 }
 
 type rtDeviation struct {
 	Deviation
-	_ uint64 // the step at which the delay expires
+	_ uint64 // the count of operations at which the delay expires
 	_ bool   // Until has been performed
 }
 

@@ -175,3 +175,22 @@ func TestWatcherIsLeftAlone(t *testing.T) {
 		}
 	}
 }
+
+func TestLoggingOperationsKeepsTheRun(t *testing.T) {
+	for seed := range uint64(50) {
+		p := sched.Plan{Calm: [][2]uint64{{seed, 2 * seed}}}
+		want, plain := runCrowd(t, seed, func(w *sched.World) { w.Follow(&p) })
+		p.Focus.Log = true
+		got, logged := runCrowd(t, seed, func(w *sched.World) { w.Follow(&p) })
+		if got != want || logged.Fingerprint() != plain.Fingerprint() {
+			t.Errorf("seed %d: logging changed the run:\n%s\n%s", seed, want, got)
+		}
+		seen := map[sched.Position]bool{}
+		for _, o := range logged.Operations() {
+			seen[o.At] = true
+		}
+		if n := len(logged.Operations()); n == 0 || n != len(seen) {
+			t.Errorf("seed %d: %d operations at %d positions", seed, n, len(seen))
+		}
+	}
+}

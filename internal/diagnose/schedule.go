@@ -12,6 +12,7 @@ import (
 )
 
 const (
+	maxRaces       = 3  // reported: the latest of those with most lines in the program
 	otherSchedules = 12 // tried in search of one that passes
 	confirmations  = 4  // needed under other random numbers, in three times as many attempts
 )
@@ -44,7 +45,9 @@ func (q *inquiry) explainSchedule() {
 		return
 	}
 	before := len(q.evidence)
-	for _, r := range slices.Backward(n.races()) {
+	races := n.races()
+	slices.SortStableFunc(races, func(a, b race) int { return cmp.Compare(a.lines(), b.lines()) })
+	for _, r := range slices.Backward(last(races, maxRaces)) {
 		if q.independentOfNoise(n.plan, r.other, r.At) && q.prove(trial.Request{Plan: &r.other}) == report.Required {
 			q.addRace(r)
 		}
@@ -104,10 +107,12 @@ type race struct {
 	other     sched.Plan // the nearest plan with another outcome
 }
 
+func (r race) lines() int { return min(len(r.contested.stack), 1) + min(len(r.rival.stack), 1) }
+
 // races describes the deviations in chronological order, omitting those that it cannot.
 func (n *narrowing) races() (list []race) {
 	for i, d := range n.plan.Deviations {
-		contested, ok := n.contested(i)
+		contested, ok := n.contested(i, false)
 		run := n.focused(n.plan, sched.Focus{At: d.At, Log: true})
 		ops := run.Operations()
 		if j := indexAt(ops, d.At); d.Case != 0 {

@@ -132,10 +132,11 @@ func (n *narrowing) prune() {
 
 // contested returns the operation that deviation i is about, as it is in the run without it. For a
 // delay, that is the last operation of the goroutine at which the delay still has its effect.
-func (n *narrowing) contested(i int) (sched.Operation, bool) {
+// Unless anyTurn is set, it is the delayed operation itself or in the turn that this one starts.
+func (n *narrowing) contested(i int, anyTurn bool) (sched.Operation, bool) {
 	d := n.plan.Deviations[i]
 	own := slices.DeleteFunc(n.focused(replace(n.plan, i), sched.Focus{At: d.At, Log: true}).Operations(), func(o sched.Operation) bool {
-		return o.At.Goroutine != d.At.Goroutine || d.Case != 0 && o.At != d.At
+		return o.At != d.At && o.Turn != d.At && (!anyTurn || d.Case != 0 || o.At.Goroutine != d.At.Goroutine)
 	})
 	if len(own) == 0 {
 		return sched.Operation{}, false
@@ -152,9 +153,15 @@ func (n *narrowing) moved(i int, to sched.Position) sched.Plan {
 // sharpen moves each delay to its contested operation. If late wake-up is enough, it does not
 // preempt the goroutine.
 func (n *narrowing) sharpen() {
+	for i, d := range slices.Backward(n.plan.Deviations) {
+		if u := d.Until; u != (sched.Position{}) { // the end of a delay may hide a second preemption
+			next := sched.Position{Goroutine: u.Goroutine, Op: u.Op + 1}
+			n.try(replace(n.plan, i, sched.Deviation{At: d.At}, sched.Deviation{At: next}))
+		}
+	}
 	turns := map[sched.Position]sched.Position{}
 	for i := range n.plan.Deviations {
-		if o, ok := n.contested(i); ok && n.try(n.moved(i, o.At)) {
+		if o, ok := n.contested(i, true); ok && n.try(n.moved(i, o.At)) {
 			turns[o.At] = o.Turn
 		}
 	}

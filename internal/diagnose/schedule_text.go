@@ -3,7 +3,9 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
+	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -31,13 +33,27 @@ func (o operation) who() string {
 // where names the function and line, with the caller, since the function may be a mere wrapper.
 func (o operation) where() string {
 	if len(o.stack) == 0 {
-		return "code outside the program"
+		return o.library()
 	}
 	s := fmt.Sprintf("%s at %s", o.stack[0].Func(), o.stack[0])
 	if len(o.stack) > 1 {
 		s += fmt.Sprintf(" (from %s)", o.stack[1])
 	}
 	return s
+}
+
+// library names the innermost function above the runtime and the system call layer, for a goroutine
+// that has no frame in the program, such as one that dials for net/http.
+func (o operation) library() string {
+	for frames, more := runtime.CallersFrames(o.Stack()), true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		pkg, _, _ := strings.Cut(f.Function, ".")
+		if root, _, _ := strings.Cut(pkg, "/"); !slices.Contains([]string{"", "runtime", "syscall", "sync", "internal", "github"}, root) {
+			return event.FrameOf(f).Func()
+		}
+	}
+	return "code outside the program"
 }
 
 // did is the predicate of a sentence about o, with a verb for a goroutine that is already running.
@@ -63,7 +79,7 @@ func (q *inquiry) addRace(r race) {
 	switch {
 	case r.Case != 0:
 		v.Clause = late.chose(r.Case, late.Case)
-	case r.At.Resumes() || r.At != late.At:
+	case r.At.Resumes():
 		v.Clause = fmt.Sprintf("%s %s before %s %s", r.rival.who(), r.rival.did("ran"), late.who(), late.did("reached"))
 	default:
 		v.Clause = fmt.Sprintf("%s was preempted in %s, and %s %s first", late.who(), late.where(), r.rival.who(), r.rival.did("ran"))

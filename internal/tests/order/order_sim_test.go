@@ -14,6 +14,8 @@ import (
 
 const source = "programs_sim_test.go"
 
+var diagnosing = []string{"DST_SHRINK=50s"}
+
 // In a clause, G stands for a goroutine, F for a function, and @label for a line of the source.
 var cases = map[string]struct {
 	program func(*dst.World) bool
@@ -34,7 +36,9 @@ var cases = map[string]struct {
 	"always":          {after(func() bool { return false }), nil},
 }
 
-func TestChild(t *testing.T) {
+func TestChild(t *testing.T) { child.Main(t) }
+
+func init() {
 	for name, c := range cases {
 		child.Tests[name] = func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) {
@@ -45,7 +49,6 @@ func TestChild(t *testing.T) {
 			})
 		}
 	}
-	child.Main(t)
 }
 
 func wantClauses(t *testing.T, out string, clauses []string) {
@@ -67,7 +70,7 @@ func TestDiagnosis(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			for _, seeds := range []string{"1-100", "101-200", "201-300"} {
-				r := child.RunIn(t, t.TempDir(), name, nil, "-dst.seeds="+seeds).Has(t, "It fails")
+				r := child.RunIn(t, t.TempDir(), name, diagnosing, "-dst.seeds="+seeds).Has(t, "It fails")
 				wantClauses(t, r.Out, c.clauses)
 				if c.clauses == nil {
 					r.HasNot(t, "because goroutine", "required: goroutine")
@@ -83,7 +86,7 @@ func TestDiagnosis(t *testing.T) {
 func TestSavedDeviationsReplay(t *testing.T) {
 	for _, name := range []string{"two preemptions", "select"} {
 		dir := t.TempDir()
-		child.RunIn(t, dir, name, nil, "-dst.seeds=100")
-		wantClauses(t, child.RunIn(t, dir, name, nil, "-dst.seeds=kept").Out, cases[name].clauses)
+		child.RunIn(t, dir, name, diagnosing, "-dst.seeds=100")
+		wantClauses(t, child.RunIn(t, dir, name, diagnosing, "-dst.seeds=kept").Out, cases[name].clauses)
 	}
 }
