@@ -58,7 +58,7 @@ func (q *inquiry) explainSchedule() {
 	}
 	if q.prove(trial.Request{Plan: &p}) == report.Required {
 		q.add(report.Evidence{
-			Topic: report.Timing, Proof: report.Required,
+			Topic: report.Timing, Proof: report.Required, Vague: true,
 			Clause: "the run had a particular schedule, which also affects timing, map order and random numbers",
 		})
 	}

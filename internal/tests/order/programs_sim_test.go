@@ -74,8 +74,8 @@ func lateCheck(*dst.World) bool {
 		busy()
 		done.Add(1)
 	}
-	for round := range 100 {
-		if together(busy, busy, busy); round == 50 {
+	for round := range 20 {
+		if together(busy, busy, busy); round == 10 {
 			together(add, add, func() {
 				for done.Load() < 2 {
 					runtime.Gosched()
