@@ -120,3 +120,13 @@ func TestDeviationText(t *testing.T) {
 		}
 	}
 }
+
+func TestDecisionsCanBeReadTwice(t *testing.T) {
+	w := New(1)
+	w.RecordDecisions()
+	w.Stream("net").On(ChooseLatency, Thing("a > b"), 0).Uint64()
+	w.Stream("net").On(ChooseLoss, Thing("a > b"), 0).Chance(0)
+	if first, second := len(w.Decisions()), len(w.Decisions()); first != 1 || second != 1 {
+		t.Errorf("got %d decisions, then %d; want 1 both times", first, second)
+	}
+}

@@ -61,7 +61,9 @@ func rank(e report.Evidence) int {
 		required && e.Topic != report.Timing,
 		e.Topic == report.Deadlock,
 		required,
-		e.Topic == report.Exit || e.Topic == report.LostData,
+		e.Topic == report.LostData || e.Topic == report.Disk && !e.Vague,
+		e.Topic == report.Exit,
+		e.Topic == report.Blocked && !e.Vague,
 		e.Topic != report.Blocked && e.Topic != report.Workload,
 		e.Topic == report.Blocked,
 		true,
@@ -74,6 +76,9 @@ func (q *inquiry) conclude() *report.Diagnosis {
 	slices.SortStableFunc(q.evidence, func(a, b report.Evidence) int {
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.At, a.At))
 	})
+	if len(q.evidence) > 0 && q.evidence[0].Proof == report.Required && q.evidence[0].Topic != report.Timing {
+		q.evidence = slices.DeleteFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Timing })
+	}
 	for i, v := range q.evidence {
 		if v.Repeats > 0 {
 			q.evidence[i].Clause += fmt.Sprintf(" (%d times)", v.Repeats+1)
@@ -83,19 +88,21 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.Runs,
 		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
 	}
-	switch {
-	case d.Leads() && d.Evidence[0].Proof == report.Required:
+	switch d.Leads = q.leads(); {
+	case d.Leads && d.Evidence[0].Proof == report.Required:
 		d.Headline = "It fails because " + d.Evidence[0].Clause + "."
-	case d.Leads() && (d.Topic() == report.Deadlock || d.Topic() == report.Blocked):
+	case d.Leads && (d.Topic() == report.Deadlock || d.Topic() == report.Blocked):
 		d.Headline = "It fails while " + d.Evidence[0].Clause + "."
-	case d.Leads():
+	case d.Leads:
 		d.Headline = "It fails after " + d.Evidence[0].Clause + "."
 	case !d.Complete:
 		d.Headline = "Time ran out before a cause was found."
-	case len(q.run.Injections) > 0 || slices.ContainsFunc(q.search.Made, shrink.IsFault):
+	case q.fragile():
+		d.Headline = "No single cause was isolated: the failure depends on many faults, or on their exact timing."
+	case len(q.explained) > 0 || q.search.Faults() > 0:
 		d.Headline = "No rerun isolated a cause."
 	default:
-		d.Headline = "It fails without any fault."
+		d.Headline = "It fails without any random fault."
 	}
 	if q.passing != nil {
 		if other := q.record(*q.passing); other != nil {
@@ -103,6 +110,27 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		}
 	}
 	return d
+}
+
+// fragile reports whether many faults are left. Removing any one of them changes the rest of the
+// run, so that the test may then pass by luck.
+func (q *inquiry) fragile() bool { return q.search.Faults() > 2*shrink.Few }
+
+// leads reports whether the first evidence is strong enough for the headline.
+func (q *inquiry) leads() bool {
+	if len(q.evidence) == 0 {
+		return false
+	}
+	v := q.evidence[0]
+	switch v.Topic {
+	case report.Workload:
+		return false
+	case report.Deadlock, report.Blocked, report.Exit, report.LostData, report.Disk:
+		if !v.Vague { // these are worth stating without a proof, unless a search might still find more
+			return v.Proof == report.Required || !q.search.Expired
+		}
+	}
+	return v.Proof == report.Required && (!q.fragile() || v.Topic == report.Crash && !v.Vague)
 }
 
 // withoutFaults returns what the program did in a run. That a run without a fault lacks that fault

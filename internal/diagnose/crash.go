@@ -104,7 +104,9 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	} else if decided {
 		actor = lastOf(missed)
 	}
-	done = q.relevant(done, actor, in)
+	if done = sameGoroutine(done, actor); lost != nil || !decided {
+		done = q.noticed(done, in)
+	}
 	previous := lastOf(done)
 	if decided && len(missed) > 0 {
 		missed = filter(missed, func(e *event.Event) bool { return e.Go == lastOf(missed).Go })
@@ -128,16 +130,18 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	return v
 }
 
-// relevant leaves out the effects that are beside the point, such as logs and heartbeats: those of
-// other goroutines than the actor's, or without an actor, changes to files that nothing reads again.
-func (q *inquiry) relevant(done []*event.Event, actor *event.Event, in *event.Injection) []*event.Event {
-	if actor != nil {
-		// Requests are often sent by a goroutine of the client library.
-		own := filter(done, func(e *event.Event) bool { return e.Go == actor.Go || e.IsRequest && e.Via == "" })
-		if len(own) > 0 {
-			return own
-		}
+// sameGoroutine leaves out the effects of other goroutines than the actor's, such as logs and
+// heartbeats. It keeps requests that a client library may have sent on the actor's behalf.
+func sameGoroutine(done []*event.Event, actor *event.Event) []*event.Event {
+	own := filter(done, func(e *event.Event) bool { return actor != nil && (e.Go == actor.Go || e.IsRequest && e.Via == "") })
+	if len(own) == 0 {
+		return done
 	}
+	return own
+}
+
+// noticed leaves out the changes to files that nothing looks at after a kill.
+func (q *inquiry) noticed(done []*event.Event, in *event.Injection) []*event.Event {
 	read := map[string]bool{}
 	for _, e := range q.past {
 		read[e.File] = read[e.File] || e.Host == in.Exit.Host && e.At >= in.At && e.Kind == event.File && (!e.WriteOnly || e.Error != "")

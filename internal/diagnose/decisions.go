@@ -104,7 +104,9 @@ func (q *inquiry) several(n need, events []*event.Event) report.Evidence {
 		v.Topic, v.Clause = report.Timing, "file operations had particular latencies"
 	case len(events) > 0 && events[0].Kind == event.Packet:
 		v.Topic = report.Network
-		q.addTraffic(&v, events)
+		if n.proof == report.Required && n.choice != sched.ChooseDuplicate && n.choice != sched.ChooseReorder {
+			q.addTraffic(&v, events)
+		}
 	}
 	return v
 }
@@ -131,13 +133,7 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 	switch f.Class {
 	case sched.ClassNetwork, sched.ClassLink, sched.ClassKill:
 		v.Topic = report.Network
-		random := map[*event.Event]bool{} // these have evidence of their own
-		for _, d := range q.search.Made {
-			random[q.run.Effects[d]] = random[q.run.Effects[d]] || shrink.IsFault(d)
-		}
-		q.addTraffic(&v, filter(during, func(e *event.Event) bool {
-			return e.Kind == event.Packet && (e.Dropped() || e.Fate == event.Held || e.Impaired != "") && !random[e] && !e.Copy && e.Fate != event.Refused
-		}))
+		q.addTraffic(&v, q.affected(f, during))
 	case sched.ClassPause, sched.ClassClock:
 		own := filter(q.past, func(e *event.Event) bool { return isEffect(e) && slices.Contains(f.Hosts, e.Host) })
 		before := filter(own, func(e *event.Event) bool { return e.At <= f.At })

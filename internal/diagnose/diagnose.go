@@ -45,7 +45,7 @@ type inquiry struct {
 	past      []*event.Event // its events up to the failure
 	values    []string       // see findValues
 	evidence  []report.Evidence
-	explained []*event.Event // faults that the evidence about a kill stands for
+	explained []*event.Event // the faults of the injections that have evidence
 	passing   *trial.Request // the nearest run that passes, or nil
 }
 

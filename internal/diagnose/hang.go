@@ -13,7 +13,10 @@ import (
 )
 
 // longWait is how long a goroutine must have been blocked to be reported for a failed check.
-const longWait = 500 * time.Millisecond
+const longWait = 900 * time.Millisecond
+
+// suspicious is the suspicion from which a goroutine is more likely stuck than idle.
+const suspicious = 3
 
 // explainHang adds the goroutines that were blocked when the run failed: those in a deadlock if
 // there is one, and otherwise those that look stuck rather than idle.
@@ -33,9 +36,10 @@ func (q *inquiry) explainHang() {
 			return
 		}
 		// A receive loop in the user's code is probably idle too. It is shown for want of anything else.
-		threshold := 3
-		if hung || len(q.evidence) == 0 && q.failure.Kind != event.Panic {
-			threshold = 2
+		threshold := suspicious
+		inLibrary := !event.Innermost(e.Blocked.Stack).InMainModule() && e.At-e.Blocked.Since >= 10*longWait
+		if hung || (len(q.evidence) == 0 || inLibrary) && q.failure.Kind != event.Panic {
+			threshold--
 		}
 		joins := e.Left > 0 && event.Innermost(e.Blocked.Stack).InMainModule() // the test, waiting for its workers
 		if e.Blocked.Suspicion() < threshold || !hung && (joins || e.At-e.Blocked.Since < longWait) {
@@ -54,6 +58,7 @@ func (q *inquiry) explainHang() {
 
 func (q *inquiry) addBlocked(topic report.Topic, list []*event.Event) {
 	v := report.Evidence{Topic: topic, Proof: report.Observed, Clause: blocked(list[0], "blocked"), Events: list}
+	v.Vague = q.failure.Kind != event.Hang && list[0].Blocked.Suspicion() < suspicious
 	if topic == report.Deadlock {
 		v.Clause = blocked(list[0], "deadlocked")
 	}

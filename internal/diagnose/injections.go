@@ -48,6 +48,11 @@ func (q *inquiry) explainInjections(needs []need) {
 	all := slices.DeleteFunc(slices.Clone(q.run.Injections), func(in *event.Injection) bool { return in.At > q.failure.At })
 	numbers, proof := q.testInjections(len(all)), report.Required
 	if len(numbers) == 0 {
+		// Host.Boot kills even in a rerun, so a kill cannot be ruled out.
+		kills := slices.ContainsFunc(all, func(in *event.Injection) bool { return in.Exit != nil })
+		if len(all) == 0 || !kills && q.search.Fails(q.search.Run(q.changed(trial.Change{OmitFrom: 1}))) {
+			return
+		}
 		proof = report.Observed
 		for k := len(all); k > 0 && len(numbers) < 2; k-- {
 			numbers = append(numbers, k)
@@ -73,6 +78,8 @@ func (q *inquiry) explainInjections(needs []need) {
 			v = q.fault(in.Fault)
 			if in.Fault.Class == sched.ClassLink && (random || len(v.Details) == 0 && (i > 0 || proof != report.Required)) {
 				continue
+			} else if in.Fault.Class == sched.ClassLink && v.Vague {
+				v.Topic = report.Timing
 			}
 		case lost != nil && lost.At == in.At && lost.Events[0].Host == in.Exit.Host:
 			v = q.kill(k, numbers[0], lost)

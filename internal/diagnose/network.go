@@ -62,11 +62,33 @@ func (q *inquiry) packet(c sched.Choice, p *event.Event) report.Evidence {
 		o := cmp.Or(lastOf(filter(overtakers, q.hasValue)), overtakers[0])
 		v.Clause += fmt.Sprintf(" and was overtaken by %s from %s", name(o), o.Host)
 		v.Events = append(v.Events, o)
-	} else if shrink.Timing(c) {
+	} else if shrink.Timing(c) || p.Proto == "tcp" && p.Impaired == event.Duplicated { // TCP hides duplicates
 		v.Topic = report.Timing
 	}
+	v.Vague = !message(p).IsMessage()
 	q.addExchange(&v, message(p))
 	return v
+}
+
+// affected returns the packets that were dropped or impaired during a fault. If the fault cut links,
+// only those links count. Packets hit by a random decision have evidence of their own.
+func (q *inquiry) affected(f *event.Event, during []*event.Event) []*event.Event {
+	random := map[*event.Event]bool{}
+	for _, d := range q.search.Made {
+		random[q.run.Effects[d]] = random[q.run.Effects[d]] || shrink.IsFault(d)
+	}
+	cuts := filter(during, func(e *event.Event) bool { return e.Kind == event.Cut && e.At >= f.At && e.At <= max(f.At, f.End) })
+	return filter(during, func(e *event.Event) bool {
+		if e.Kind != event.Packet || random[e] || e.Copy || e.Fate == event.Refused {
+			return false
+		}
+		if len(cuts) == 0 || cuts[0].At != f.At {
+			return e.Dropped() || e.Impaired != ""
+		}
+		return e.Dropped() && slices.ContainsFunc(cuts, func(c *event.Event) bool {
+			return c.Host == e.Host && c.To == e.To && e.End >= c.At && (c.End == 0 || e.End <= c.End)
+		})
+	})
 }
 
 // addTraffic adds the most distinctive of the packets that a fault affected: those with a value
@@ -113,12 +135,15 @@ func unless(b bool) int {
 // addUnanswered adds a request among some events that arrived, but whose response did not, or only
 // after the client had sent the request again.
 func (q *inquiry) addUnanswered(v *report.Evidence, events []*event.Event, pick func([]*event.Event) *event.Event) {
+	const prompt = 50 * time.Millisecond // below the usual timeouts
 	answered := map[*event.Event]bool{}
 	for _, e := range q.past {
-		answered[e.Request] = answered[e.Request] || e.Request != nil && e.Fate == event.Delivered && e.End-e.Request.At < longWait
+		answered[e.Request] = answered[e.Request] || e.Request != nil && e.Fate == event.Delivered && e.End-e.Request.At < prompt
 	}
 	open := filter(events, func(e *event.Event) bool { return e.IsRequest && e.Fate == event.Delivered && !answered[e] })
-	if m := cmp.Or(pick(filter(open, q.hasValue)), pick(open)); m != nil {
+	open = last(open, 100)
+	repeated := filter(open, func(e *event.Event) bool { return q.repetition(e) != nil })
+	if m := cmp.Or(pick(filter(open, q.hasValue)), pick(repeated), pick(open)); m != nil {
 		q.addExchange(v, m)
 	}
 }

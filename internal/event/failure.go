@@ -92,8 +92,8 @@ func Words(s string) []string {
 	return words
 }
 
-// Topic returns the phrase with which a user's message starts, such as "two leaders" in "two
-// leaders: a and b", or "". It separates the failures of a test that reports all from one line.
+// Topic returns the phrase with which a user's message starts, such as "lost write" in "lost
+// write: x=1", or "". It separates the failures of a test that reports all from one line.
 func Topic(message string) string {
 	line, _, _ := strings.Cut(message, "\n")
 	topic, _, _ := strings.Cut(line, ": ")

@@ -37,7 +37,13 @@ func (f Frame) String() string {
 }
 
 // Func returns the function's name without the directory of its package.
-func (f Frame) Func() string { return path.Base(f.Function) }
+func (f Frame) Func() string {
+	dir, name := path.Split(f.Function)
+	if pkg, rest, _ := strings.Cut(name, "."); dir != "" && strings.TrimRight(pkg, "0123456789") == "v" { // a major version
+		return path.Base(dir) + "." + rest
+	}
+	return name
+}
 
 // modules returns the paths of the modules in this binary, starting with the main module.
 var modules = sync.OnceValue(func() []string {

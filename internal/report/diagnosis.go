@@ -16,6 +16,7 @@ import (
 type Diagnosis struct {
 	Headline string     `json:"headline"` // a sentence, without points in time
 	Evidence []Evidence `json:"evidence"` // most important first
+	Leads    bool       `json:"leads"`    // the headline states the first evidence
 
 	Minimized bool          `json:"minimized"`
 	Complete  bool          `json:"complete"` // false if time ran out
@@ -90,7 +91,7 @@ func (d *Diagnosis) Lines(n int) []string {
 			lines = append(lines, fmt.Sprintf("(%d more facts are on the page)", rest))
 			break
 		}
-		if i > 0 || !d.Leads() {
+		if i > 0 || !d.Leads {
 			lines = append(lines, fmt.Sprintf("%s: %s", e.Proof, e.Clause))
 		}
 		for _, detail := range e.Details {
@@ -104,18 +105,6 @@ func (d *Diagnosis) Lines(n int) []string {
 		lines[i] = text.OneLine(lines[i])
 	}
 	return lines
-}
-
-// Leads reports whether the headline states the first evidence. To lead with an unproven fault, or
-// with anything unproven after time ran out, would be a guess.
-func (d *Diagnosis) Leads() bool {
-	switch d.Topic() {
-	case "", Workload:
-		return false
-	case Deadlock, Blocked, Exit, LostData, Disk:
-		return d.Complete || d.Evidence[0].Proof == Required
-	}
-	return d.Evidence[0].Proof == Required
 }
 
 // Subject names the run that the diagnosis describes.

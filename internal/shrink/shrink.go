@@ -64,14 +64,14 @@ func (s *Search) Minimize() {
 		s.Plan.Kinds[c] = s.Plan.Kinds[c] && len(Of(sched.Choice(c), s.Made)) > 0
 	}
 	// A report is clearest if it is about the very key or request that the seed's message names.
-	if s.exact = s.faults() > 0; s.exact {
+	if s.exact = s.Faults() > 0; s.exact {
 		s.pass(true)
 		s.exact = false
 	}
-	loose := s.faults() == 0 || s.faults() > exactFaults
+	loose := s.Faults() > exactFaults
 	for before := -1; before != Size(s.Made) && !s.Expired; {
 		before = Size(s.Made)
-		if s.pass(loose); before == Size(s.Made) && s.faults() > Few && s.redraws == 0 {
+		if s.pass(loose); before == Size(s.Made) && s.Faults() > Few && s.redraws == 0 {
 			s.redraws, before = redraws, -1
 		}
 	}
@@ -80,14 +80,16 @@ func (s *Search) Minimize() {
 // exactFaults is how many faults may stay in order to keep the message as it was.
 const exactFaults = 3
 
-func (s *Search) faults() int {
+// Faults counts the faults in the smallest run so far.
+func (s *Search) Faults() int {
 	return len(slices.DeleteFunc(slices.Clone(s.Made), func(d sched.Decision) bool { return !IsFault(d) }))
 }
 
 // pass reduces each kind of decision once. Without retime it leaves timing and the schedule alone.
 func (s *Search) pass(retime bool) {
-	if retime = retime || s.faults() == 0; retime {
+	if retime = retime || s.Faults() == 0; retime {
 		s.removeNoise()
+		s.removeKinds()
 		defer s.removeNoise()
 	}
 	for _, c := range Kinds(s.Made) {
@@ -109,6 +111,32 @@ func (s *Search) removeNoise() {
 	_ = s.try(both, ordered, untimed) || s.try(ordered, untimed) || s.try(untimed)
 }
 
+// removeKinds tries without the kinds of packet faults of which there are many: first without all
+// of them, then without each. They disturb the timing of the whole run, so other timings get a try.
+func (s *Search) removeKinds() {
+	kinds := slices.DeleteFunc(Kinds(s.Made), func(c sched.Choice) bool {
+		return c < sched.ChooseLoss || c > sched.ChooseRule || len(Of(c, s.Made)) <= Few
+	})
+	if len(kinds) == 0 {
+		return
+	}
+	if !s.exact {
+		defer func(was uint64) { s.redraws = was }(s.redraws)
+		s.redraws = redraws
+	}
+	none := s.Plan
+	for _, c := range kinds {
+		none = Only(none, c, nil)
+	}
+	if !s.try(none) {
+		for _, c := range kinds {
+			s.try(Only(s.Plan, c, nil))
+		}
+	}
+	s.redraws = 0
+	s.removeNoise()
+}
+
 // reduce looks for the decisions of one kind that the failure needs.
 func (s *Search) reduce(c sched.Choice) {
 	own, most := Of(c, s.Made), 2*Few
@@ -119,7 +147,7 @@ func (s *Search) reduce(c sched.Choice) {
 		return
 	case s.exact:
 		most = exactFaults
-	case Timing(c):
+	case Timing(c), c != sched.ChooseFault && c != sched.ChooseOperation && len(own) > 10*Few:
 		most = Few
 	}
 	// When packets before it are gone, a packet is best found by its content. If that changes from
