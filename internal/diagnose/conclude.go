@@ -10,6 +10,7 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/internal/trial"
 )
 
 // gather collects the evidence, spending reruns on the most informative kinds first.
@@ -45,10 +46,14 @@ func (q *inquiry) covered(e *event.Event) bool {
 }
 
 // scheduleMatters reports whether the schedule and single latencies are worth explaining. Beside a
-// random fault or a kill, they mostly decide where the fault lands.
+// kill or many faults, they mostly decide where those land.
 func (q *inquiry) scheduleMatters() bool {
-	return !slices.ContainsFunc(q.search.Made, shrink.IsFault) &&
-		!slices.ContainsFunc(q.past, func(e *event.Event) bool { return e.Fate == event.Crashed || e.Fate == event.PowerLost })
+	if q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, func(e *event.Event) bool { return e.Fate == event.Crashed || e.Fate == event.PowerLost }) {
+		return false
+	}
+	p := q.search.Plan
+	p.Calm, p.Deviations = shrink.DefaultSchedule(), nil
+	return q.search.Faults() == 0 || q.search.Run(trial.Request{Plan: &p}).Passed
 }
 
 // rank orders evidence: proven causes, then what the failure looks like, then unproven faults.
