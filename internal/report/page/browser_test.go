@@ -104,7 +104,7 @@ func TestPageInBrowser(t *testing.T) {
 		{`all('#lanes .dropped').length`, "1"},
 		{`press('j'), text('#details').match(/amount=12|dst debug \S+/g)`, "amount=12,dst debug -dst.stop=1000000000ns"},
 		{`all('.evidence .link')[1].click(), text('.selected')`, file},
-		{`press('a'), press('k'), text('.selected')`, "1.000000 a → b segment 90 bytes"},
+		{`press('a'), press('k'), text('.selected')`, "1.000000 a → b segment of POST /charge"},
 		{`press('j'), press('k'), text('.selected time')`, "1.000000"},
 		{`press('f'), text('.selected')`, unknown},
 		{`press('Escape'), all('#details')[0].hidden`, "true"},

@@ -52,12 +52,16 @@ func Write(w io.Writer, r *report.Report) error {
 	if d := r.Diagnosis; d != nil && d.Run != nil {
 		page.Timeline, plain = newTimeline(d), append(plain, d.Lines(plainLines)...)
 	}
+	title := fmt.Sprintf("%s, seed %d", r.Test, r.Seed)
+	if r.Saved != "" {
+		title = r.Test + ", saved failure " + r.Saved
+	}
 	mediaType, encoded, err := page.encode()
 	if err != nil {
 		return err
 	}
 	_, err = strings.NewReplacer(
-		"{{title}}", escape(fmt.Sprintf("%s, seed %d", r.Test, r.Seed)),
+		"{{title}}", escape(title),
 		"{{plain}}", escape(strings.Join(plain, "\n")),
 		"{{type}}", mediaType,
 		"{{data}}", encoded,

@@ -20,6 +20,7 @@ func retry() *report.Report {
 		{Kind: event.Message, At: 2e9, Host: "b", To: "a", Text: "200 OK", Body: "order-1", Fate: event.Lost},
 		{Kind: event.Check, At: 3e9, Text: "order-1 was charged twice"},
 	}
+	events[1].Carries = events[:1]
 	return &report.Report{
 		Test: "TestX", Seed: 7, Seeds: []uint64{7, math.MaxUint64}, Ran: 20,
 		Failures: []event.Failure{{At: 77e9, Message: "order-9 was charged twice"}},
@@ -87,7 +88,8 @@ func hostile() *report.Report {
 	e := &event.Event{Kind: s, Host: s, To: "__proto__", Text: s, Body: s, Line: s, File: s, Error: s, For: []event.User{{Host: s, Line: s}}}
 	events := []*event.Event{e}
 	return &report.Report{
-		Package: s, Test: s, Failures: []event.Failure{f, f}, Gaps: []string{s}, Rerun: s, RerunMinimized: s, Continue: s, Debug: s,
+		Package: s, Test: s, Failures: []event.Failure{f, f}, Gaps: []string{s}, Notes: []string{s}, Saved: s,
+		Rerun: s, RerunMinimized: s, Continue: s, Debug: s,
 		Diagnosis: &report.Diagnosis{
 			Headline: s, Failure: f, Inevitable: s, Minimized: true, Values: []string{"amp", "34", "("},
 			Evidence: []report.Evidence{{Topic: report.Deadlock, Clause: s, Details: []string{s}, Events: events}},

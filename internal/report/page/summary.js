@@ -29,7 +29,7 @@ function render(value) {
 
 // highlight marks the values of the failure message. It splits words as event.Words does.
 const values = new Set(timeline?.values);
-const words = s => s.split(/([\p{L}\p{Nd}_-]+)/u);
+const words = s => s.split(/([\p{L}\p{Nd}_-]+(?:\.+[\p{L}\p{Nd}_-]+)*)/u);
 const highlight = s => values.size ? words(s).map(word => values.has(word) ? html`<mark>${word}</mark>` : word) : s;
 
 const seconds = ns => (ns / 1e9).toFixed(6);
@@ -69,11 +69,12 @@ function lockWait(e) {
 
 function evidence(v, i) {
 	const rows = timeline?.evidence[i];
+	const list = v.details && html`<ul>${v.details.map(line => html`<li>${highlight(line)}</li>`)}</ul>`;
 	return html`<div class="evidence ${v.proof}">
 		<span class="note"><b>${v.proof}</b>${v.proof === 'required' && ': the test passes without it'}</span>
 		${rows && link(rows, count(rows.length, 'event'))}
 		<p>${highlight(v.clause)}</p>
-		${v.details && html`<ul>${v.details.map(line => html`<li>${highlight(line)}</li>`)}</ul>`}
+		${i < 2 ? list : fold('Details', list)}
 		${v.topic === 'deadlock' && html`<div class="locks">${rows?.map(i => lockWait(events[i]))}</div>`}
 	</div>`;
 }
@@ -100,7 +101,7 @@ function difference() {
 function failures() {
 	const [first, ...later] = report.failures ?? [];
 	const original = [
-		fold(count(later.length, 'later failure'), later.map(failure)),
+		fold(count(later.length + (report.omitted ?? 0), 'later failure'), [later.map(failure), report.omitted && `${report.omitted} not shown`]),
 		diagnosis?.inevitable && html`<p class="note">${diagnosis.inevitable}</p>`,
 	];
 	if (!diagnosis?.minimized) return [
@@ -116,16 +117,17 @@ function failures() {
 }
 
 function summary() {
-	const headline = diagnosis?.headline ?? 'The test failed. There is no diagnosis.', listed = 8;
+	const headline = diagnosis?.headline ?? 'The test failed. There is no diagnosis.';
+	const listed = seeds.slice(0, 12).join(', ') + (seeds.length > 12 ? ', …' : '');
 	const notice = (...body) => html`<div class="notice">${body}</div>`;
 	return html`<p class="note"><b title="${report.package}">${document.title}</b>
-			${report.ran > 1 && seeds.length > 0 && `· ${seeds.length} of ${report.ran} seeds failed this check`}${seeds.length > 1 && seeds.length <= listed && `: ${seeds.join(', ')}`}</p>
+			${report.ran > 1 && seeds.length > 0 && `· ${seeds.length} of ${report.ran} seeds failed this check`}${seeds.length > 1 && html`: <span title="${seeds.join(', ')}">${listed}</span>`}</p>
 		<h1 class="${headline.length > 130 && 'long'}">${headline}</h1>
 		${diagnosis?.complete === false && notice('The diagnosis is incomplete because time ran out.', report.continue && [' To continue:', command(report.continue)])}
 		${timeline?.truncated && notice('The run had too many events. Its later messages, file operations and output may be missing.')}
 		<div class="columns"><div>${[section('Evidence', evidenceList()), section('First difference from a passing run', difference())]}</div><div>
 			${failures()}
-			${seeds.length > listed && fold(count(seeds.length, 'failing seed'), html`<pre>${seeds.join(', ')}</pre>`)}
+			${section('Notes', report.notes?.map(note => html`<p class="note">${note}</p>`))}
 			${section('Not simulated', report.notSimulated?.map(gap => html`<p class="note">${gap}</p>`))}
 		</div></div>`;
 }

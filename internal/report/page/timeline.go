@@ -44,11 +44,10 @@ type row struct {
 
 func newRow(e *event.Event, l level) row {
 	r := row{Event: e, Level: l, Outcome: e.Outcome(), Dropped: e.Dropped()}
-	if label := e.Label(); label != e.Text {
+	if len(e.Carries) > 0 {
+		r.Label = "segment of " + e.Carries[0].Label()
+	} else if label := e.Label(); label != e.Text {
 		r.Label = label
-	}
-	if armsKill(e) {
-		r.Label = "scheduled: " + e.Text
 	}
 	return r
 }
@@ -80,8 +79,7 @@ func newTimeline(d *report.Diagnosis) *timeline {
 	for i, v := range d.Evidence {
 		t.Evidence[i] = find(v.Events...)
 	}
-	// That the passing run lacks a fault is already in the evidence.
-	if diff := d.Difference; diff != nil && (diff.Here == nil || diff.Here.Kind != event.Fault && diff.Here.Kind != event.Script) {
+	if diff := d.Difference; diff != nil {
 		if rows := find(diff.Here); rows != nil {
 			t.Here = &rows[0]
 		}
@@ -122,7 +120,7 @@ func levelOf(e *event.Event, announced map[instant]bool) level {
 		return levelFaults
 	case e.IsMessage(), e.Kind == event.Write, e.Kind == event.Sync, e.Kind == event.File:
 		return levelMessages
-	case e.Kind == event.Packet, e.Kind == event.Cut, e.Kind == event.Wait, armsKill(e),
+	case e.Kind == event.Packet, e.Kind == event.Message, e.Kind == event.Cut, e.Kind == event.Wait, armsKill(e),
 		e.Kind == event.Fault && e.Fault == "" && announced[instant{e.At, e.Host}]:
 		return levelAll
 	}

@@ -60,7 +60,7 @@ const periods = findPeriods();
 
 function layOut() {
 	const query = $('search').value.trim().toLowerCase();
-	const matches = e => [who(e), label(e), e.outcome, e.line, e.text, e.body, e.file, e.newFile].join(' ').toLowerCase().includes(query);
+	const matches = e => [who(e), label(e), e.outcome, e.line, e.via, e.text, e.body, e.file, e.newFile].join(' ').toLowerCase().includes(query);
 	const related = new Set(view.related);
 	rows = [];
 	events.forEach((event, index) => {
@@ -111,7 +111,7 @@ function yOfTime(time) {
 	if (!a) return 0;
 	if (!b) return height;
 	const rank = t => bisect(arrivals, at => at > t), first = rank(a.event.at);
-	return middle(a) + (b.top - a.top) * (rank(time) - first + .5) / (rank(b.event.at) - first + 1);
+	return middle(a) + (b.top - a.top) * (rank(time) - first + .2) / (rank(b.event.at) - first + 1);
 }
 
 // yOfEvent places an event on its row or, if it is hidden, between the rows around it.
@@ -137,7 +137,6 @@ function drawRow(r, position) {
 	while (same < time.length && time[same] === previous[same]) same++;
 	const content = e.kind === 'check' ? html`<em><b>failure</b></em> <span>${highlight(shorten(label(e), 300))}</span>` : [
 		who(e) && html`<b>${who(e)}</b> `,
-		e.proto === 'tcp' && e.kind === 'packet' && e.size && html`<small>segment</small> `,
 		html`<span>${isFault(e) && !e.outcome ? html`<em>${excerpt(e)}</em>` : excerpt(e)}</span>`,
 		e.outcome && html` <em>${e.outcome}</em>`,
 		e.line && html` <code>${e.line}</code>`,
@@ -241,11 +240,11 @@ function details(e) {
 		host: hostsOf(e).join(e.to ? ' → ' : ', '),
 		[e.kind === 'file' ? 'operation' : e.kind]: highlight(label(e)),
 		outcome: [e.outcome ?? e.fate, e.end > e.at && `${e.fate ? '' : 'ended'} after ${duration(e.end - e.at)}`],
-		data: highlight(e.body ?? (e.kind === 'write' && e.text || '')),
+		data: highlight(e.body ?? (e.size && e.label && e.text || '')),
 		addresses: e.src && `${e.src} → ${e.dst} (${[e.proto, e.flags].filter(Boolean).join(' ')})`,
 		path: [e.file, e.newFile && ` → ${e.newFile}`],
 		size: e.size && [count(e.size, 'byte'), e.off && ` at offset ${e.off}`],
-		source: [e.line, e.line && e.go && `, goroutine ${e.go}`],
+		source: [e.line, e.via && `, called from ${e.via}`, e.line && e.go && `, goroutine ${e.go}`],
 		debugger: report.debug && command(`${report.debug} -dst.stop=${e.at}ns`),
 	};
 	return html`<dl>${Object.entries(fields).map(([name, value]) => render(value) && html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>
