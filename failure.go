@@ -18,7 +18,14 @@ var errStopped = errors.New("dst: stopped by a failure")
 // errAbandoned ends a rerun that takes too long.
 var errAbandoned = errors.New("dst: abandoned")
 
-func init() { trial.Fatal = func(f event.Failure) { current.Load().fatal(f) } }
+func init() {
+	trial.Fatal = func(f event.Failure) { current.Load().fatal(f) }
+	trial.Failing = func() {
+		sched.EnterCall()
+		defer sched.LeaveCall()
+		current.Load().failing()
+	}
+}
 
 // fail keeps a failure. It is called in kernel context.
 func (w *World) fail(f event.Failure) {
@@ -37,10 +44,16 @@ const lateFailure = "a failure after the body returned was ignored (-v -dst.v=2 
 
 // keep is like fail, but counts the failure even if the body has returned.
 func (w *World) keep(f event.Failure) {
-	if w.recorder != nil && len(w.out.Failures) == 0 && !w.ended.Load() {
+	w.failing()
+	w.out.Fail(f)
+}
+
+// failing records the blocked goroutines at the first failure. It is called in kernel context.
+func (w *World) failing() {
+	if w.recorder != nil && !w.failed && !w.ended.Load() {
 		w.noteBlocked(w.sw.Blocked())
 	}
-	w.out.Fail(f)
+	w.failed = true
 }
 
 // stopFailure returns the failure for an error with which the scheduler ended the run.

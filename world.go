@@ -52,8 +52,9 @@ type World struct {
 	injector injector
 	recorder *record.Recorder // nil unless events were requested
 
-	over  bool        // a failure has ended the world
-	ended atomic.Bool // the run is over
+	failed bool        // see failing
+	over   bool        // a failure has ended the world
+	ended  atomic.Bool // the run is over
 }
 
 // current is the world that runs, if any: there is one at a time.

@@ -13,7 +13,7 @@ type Difference struct{ Here, There *Event }
 // history with the same host's in the other run, and ignores times, which nearly always differ.
 // If the other run comes from an older event file, only what that format recorded is compared.
 func Compare(here, there *Run) (first *Difference) {
-	old := there.Head.Version != fileVersion
+	old := there.older
 	a, b := here.histories(old), there.histories(old)
 	for _, host := range slices.Concat([]string{""}, here.Hosts, there.Hosts) {
 		x, y := append(a[host], nil), append(b[host], nil)

@@ -197,6 +197,7 @@ type Run struct {
 	Hosts     []string
 	Events    []*Event
 	Truncated bool // there were more than MaxEvents
+	older     bool // it was read from a file in an earlier format
 
 	Effects    map[sched.Decision]*Event // the event that each random decision was about
 	Injections []*Injection              // in order, which is how a rerun refers to them

@@ -8,7 +8,7 @@ import (
 
 func TestCompare(t *testing.T) {
 	run := func(events ...*Event) *Run {
-		r := NewRun()
+		r := new(Run)
 		r.Hosts, r.Events = []string{"a", "b"}, events
 		return r
 	}
@@ -34,7 +34,7 @@ func TestCompare(t *testing.T) {
 		t.Errorf("got %v, want the extra read", d)
 	}
 	older := run(sent)
-	older.Head.Version = 2
+	older.older = true
 	if d := Compare(run(sent, read), older); d != nil {
 		t.Errorf("version 2 has no reads, but got %v", d)
 	}

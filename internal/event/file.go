@@ -16,9 +16,6 @@ import (
 // scripted faults.
 const fileVersion = 3
 
-// NewRun returns a run without events.
-func NewRun() *Run { return &Run{Head: Head{Version: fileVersion}} }
-
 // WriteJSON writes the run as lines of JSON: its head, and each event.
 func (r *Run) WriteJSON(w io.Writer) error {
 	enc := json.NewEncoder(w)
@@ -52,7 +49,7 @@ func ParseRuns(data []byte) ([]*Run, error) {
 		case e.Head != nil && e.Head.Version > fileVersion:
 			return nil, fmt.Errorf("expected format version %d or older, found version %d; update dst", fileVersion, e.Head.Version)
 		case e.Head != nil:
-			runs = append(runs, &Run{Head: *e.Head, Hosts: e.Hosts})
+			runs = append(runs, &Run{Head: *e.Head, Hosts: e.Hosts, older: e.Head.Version < fileVersion})
 		case len(runs) > 0:
 			r := runs[len(runs)-1]
 			r.Events = append(r.Events, &e)

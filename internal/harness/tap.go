@@ -43,6 +43,7 @@ func (t *tap) Write(p []byte) (int, error) {
 	case e.message == nil:
 		stack := make([]uintptr, 64)
 		if stack = stack[:runtime.Callers(2, stack)]; callsError(stack) {
+			trial.Failing()
 			*e = loggedError{message: bytes.Clone(line), at: w.Elapsed(), stack: stack}
 		}
 	case bytes.HasPrefix(line, indentation):

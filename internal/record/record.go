@@ -35,11 +35,10 @@ const depth = 64 // of the stacks in which a source line is looked for
 // New starts recording a world that has yet to run.
 func New(w *sched.World, n *simnet.Network) *Recorder {
 	r := &Recorder{
-		Run: event.NewRun(), world: w, lines: map[[depth]uintptr][2]string{},
+		Run: &event.Run{Effects: map[sched.Decision]*event.Event{}}, world: w, lines: map[[depth]uintptr][2]string{},
 		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
 		faults: map[int]*event.Event{}, pending: map[uint32][]sched.Decision{},
 	}
-	r.Run.Effects = map[sched.Decision]*event.Event{}
 	w.NoteUses()
 	n.Observe, n.Severed = r.packet, r.cut
 	return r

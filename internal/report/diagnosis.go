@@ -81,13 +81,13 @@ func (d *Diagnosis) Topic() Topic {
 
 // Lines formats the diagnosis for a terminal, in about n lines. The timeline is cut first.
 func (d *Diagnosis) Lines(n int) []string {
-	const minRows = 3
+	const minRows = 4
 	lines := []string{d.Headline}
 	if d.Minimized {
 		lines = []string{d.Subject() + ":", d.Headline}
 	}
 	for i, e := range d.Evidence {
-		if rest := len(d.Evidence) - i; i > 1 && rest > 1 && len(lines)+minRows+2 >= n {
+		if rest := len(d.Evidence) - i; i > 1 && rest > 1 && len(lines) >= n {
 			lines = append(lines, fmt.Sprintf("(%d more facts are on the page)", rest))
 			break
 		}

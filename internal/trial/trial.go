@@ -154,3 +154,7 @@ type Rerunner interface {
 // Fatal fails the current run with f and ends it, as World.Fatalf does. Package dst sets it, for
 // the test body that dst hunt supplies.
 var Fatal func(f event.Failure)
+
+// Failing records the blocked goroutines of the current run, at the moment of a failure that is
+// reported through package testing and reaches the outcome only later. Package dst sets it.
+var Failing func()

@@ -140,7 +140,7 @@ func TestNoDiagnosisInBrowser(t *testing.T) {
 
 func TestLargeRunInBrowser(t *testing.T) {
 	const messages = 100_000
-	run := event.NewRun()
+	run := new(event.Run)
 	for i := range messages {
 		at := time.Duration(i) * time.Millisecond
 		run.Events = append(run.Events, &event.Event{

@@ -68,7 +68,7 @@ func TestLevels(t *testing.T) {
 		{event.Event{Kind: event.Packet, Proto: "udp"}, levelMessages},
 		{event.Event{Kind: event.Packet, Proto: "tcp"}, levelAll},
 	}
-	run := event.NewRun()
+	run := new(event.Run)
 	for _, c := range cases {
 		run.Events = append(run.Events, &c.Event)
 	}

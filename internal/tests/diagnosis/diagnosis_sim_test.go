@@ -30,8 +30,14 @@ var scenarios = map[string]scenario{}
 
 func add(name string, s scenario) {
 	scenarios[name] = s
-	child.Tests[name] = func(t *testing.T) { dst.Run(t, s.body, dst.Seeds(300)) }
+	child.Tests[name] = func(t *testing.T) {
+		childTest = t
+		dst.Run(t, s.body, dst.Seeds(300))
+	}
 }
+
+// childTest is the test that runs a scenario.
+var childTest *testing.T
 
 func TestChild(t *testing.T) { child.Main(t) }
 

@@ -65,6 +65,6 @@ func init() {
 			must(must(net.Dial("tcp", "server:80")).Read(make([]byte, 1))) // @read
 		})
 		time.Sleep(time.Minute)
-		w.Failf("no result")
+		childTest.Fatal("no result")
 	}})
 }
