@@ -43,12 +43,13 @@
 //	-dst.seeds=5-900   DST_SEEDS=5-900    from 5 to 900
 //	-dst.seeds=1,7,9   DST_SEEDS=1-3,9    these
 //	-dst.check         DST_CHECK=1        each twice, comparing the runs ([Twice])
-//	-dst.workers=4     DST_WORKERS=4      in so many processes (by default, as many as processors)
-//	-dst.part=3/8      DST_PART=3/8       the third of eight parts of them, on several machines
-//	-dst.schedule=pos  DST_SCHEDULE=pos   choosing who runs next in this way ([Schedule])
-//	-dst.shrink=1m     DST_SHRINK=1m      making failures smaller for so long; 0 for not at all
-//	-dst.verify        DST_VERIFY=1       those kept of earlier failures, and enough others to say that they are gone
-//	-dst.mutate        DST_MUTATE=1       to see whether the test would notice disks that lie and hosts that forget
+//	-dst.workers=4     DST_WORKERS=4      use this many processes (default: one for each core)
+//	-dst.part=3/8      DST_PART=3/8       run the third of eight shards
+//	-dst.schedule=pos  DST_SCHEDULE=pos   use this scheduling strategy ([Schedule])
+//	-dst.shrink=1m     DST_SHRINK=1m      limit the diagnosis of each test's failures; 0 disables it
+//	-dst.verify        DST_VERIFY=1       confirm a fix with the saved failures and enough fresh seeds
+//	-dst.mutate        DST_MUTATE=1       report whether the test detects planted faults
+//	-dst.json=FILE     DST_JSON=FILE      append results to FILE, as JSON lines
 //	-dst.pcap=DIR      DST_PCAP=DIR       write the packets of each to a file in DIR, for Wireshark and tcpdump
 //	-dst.trace=DIR     DST_TRACE=DIR      keep the trace of each in DIR, and compare it with the one there
 //	-dst.v             DST_V=1            a line for each seed on standard output
@@ -62,11 +63,11 @@
 //
 // # Failures
 //
-// A failed seed says at once what failed, at which virtual time, how to run that
-// seed again, and where its report lies: a file with everything that hosts wrote, the
-// faults, and the stacks. With go test's -artifacts the report is one of the
-// test's artifacts, otherwise it is in a folder dst-… of [os.TempDir]. Of many
-// failed seeds, the first few are shown in full.
+// The first failure of each check is printed at once, with the command that reruns it. Run then
+// minimizes and diagnoses it. The test's output ends with one block for each cause: the failure,
+// the seeds that failed at the same check, the explanation, and the paths of a text report and an
+// HTML page. With go test's -artifacts these files are artifacts of the test; otherwise they are
+// in a directory dst-… of [os.TempDir].
 //
 // A test that has to find a bug, such as a planted one, says so with [ExpectFailure].
 //

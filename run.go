@@ -34,8 +34,8 @@ func noSimulator(pkg string) string {
 // [World.Failf] and the like, by a panic, by a host's main that returns an error,
 // by a deadlock, and by all that fails a test. What is called of t, such as t.Fatal
 // and t.Skip, is for the seed that runs, and the next one follows; it ends the
-// goroutine that calls it, be that body or one of a host. Prefer [World.Failf] to
-// t.Errorf, which does not know the virtual time.
+// goroutine that calls it, be that body or one of a host. The first message of
+// t.Error or t.Fatal becomes the seed's failure.
 //
 // Run fails the test at once if the binary has no simulator in it (it was not
 // built by the dst command), if it is called inside of a world, and if the seeds asked

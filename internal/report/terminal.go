@@ -13,13 +13,13 @@ import (
 
 // Limits of the terminal output.
 const (
-	fullBlocks      = 5 // reports of a test that are shown in full
-	listedSeeds     = 12
-	listedFailures  = 3 // of one run
-	stackFrames     = 4
-	messageLines    = 8
-	detailLines     = 12
-	divergenceLines = 48
+	fullBlocks     = 5 // reports of a test that are shown in full
+	listedSeeds    = 12
+	listedFailures = 3 // of one run
+	stackFrames    = 4
+	messageLines   = 8
+	detailLines    = 12
+	findingLines   = 48 // of a detail that is itself the finding
 )
 
 // Blocks formats the reports of a test. Those shown in full come last, to stay on the screen.
@@ -96,8 +96,8 @@ func (r *Report) title(timed bool) string {
 // detail returns the start of the first failure's stack or other details.
 func (r *Report) detail() (lines string) {
 	switch f := r.Failures[0]; {
-	case f.Kind == event.Divergence:
-		return head(f.Detail, divergenceLines)
+	case f.Kind == event.Divergence, f.Kind == event.Escape:
+		return head(f.Detail, findingLines)
 	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck):
 		for _, frame := range f.Stack {
 			lines += fmt.Sprintf("%s  %v\n", frame.Func(), frame)
