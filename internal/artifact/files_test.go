@@ -20,9 +20,9 @@ func TestFileName(t *testing.T) {
 
 func TestRemoveReports(t *testing.T) {
 	dir, now := t.TempDir(), time.Now()
-	for name, age := range map[string]time.Duration{"old.txt": 2, "old.html": 2, "new.txt": 0, "old.other": 2} {
+	for name, age := range map[string]time.Duration{"old.txt": 2 * time.Hour, "old.html": 2 * time.Hour, "new.txt": 0, "old.other": 2 * time.Hour} {
 		path := filepath.Join(dir, name)
-		if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Chtimes(path, now, now.Add(-age*time.Hour))); err != nil {
+		if err := errors.Join(os.WriteFile(path, nil, 0o600), os.Chtimes(path, now, now.Add(-age))); err != nil {
 			t.Fatal(err)
 		}
 	}

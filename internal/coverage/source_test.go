@@ -38,7 +38,7 @@ func TestSitesInSource(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want := []trial.Site{{Kind: probing.Always, Name: "holds"}, {Kind: probing.Unreachable, Name: "client"}, {Kind: probing.Sometimes, Name: "full"}, {Kind: probing.Reached, Name: "constant"}, {probing.Reached, `re"ached`}, {Kind: probing.Buggify, Name: "is full"}}
+	want := []trial.Site{{Kind: probing.Always, Name: "holds"}, {Kind: probing.Unreachable, Name: "client"}, {Kind: probing.Sometimes, Name: "full"}, {Kind: probing.Reached, Name: "constant"}, {Kind: probing.Reached, Name: `re"ached`}, {Kind: probing.Buggify, Name: "is full"}}
 	if builtHere("x_linux.go") {
 		want = append(want, trial.Site{Kind: probing.Knob, Name: "knob"})
 	}
