@@ -107,7 +107,7 @@ func (f *fakeWorld) Postponement(chaos.Host) time.Duration {
 }
 
 func (f *fakeWorld) Kill(h chaos.Host, _ bool, number int) {
-	if fault := f.active[number]; !fault.Kills || !slices.Contains(fault.Hosts, h.String()) || !f.engine.Acting() {
+	if fault := f.active[number]; fault.Class != sched.ClassKill || !slices.Contains(fault.Hosts, h.String()) || !f.engine.Acting() {
 		f.t.Errorf("%v was killed by %+v; acting: %v", h, fault, f.engine.Acting())
 	}
 	h.(*fakeHost).down = true
