@@ -150,7 +150,7 @@ func (c *cluster) restored(was, now state) {
 	}
 }
 
-// voted is told of a host's vote. A failing seed's story needs it to tell how there came to be two leaders.
+// voted logs a host's vote, so that a report shows how there came to be two leaders.
 func (c *cluster) voted(term uint64, candidate string) {
 	for _, s := range c.servers {
 		if string(s.Address) == candidate {
