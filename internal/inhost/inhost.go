@@ -81,7 +81,7 @@ func run(names []string, runTest func(testing.InternalTest) int) {
 		flag.Parse()
 		must(flag.Set("test.v", "false"))
 	}
-	os.Exit(runTest(testing.InternalTest{Name: "InHost", F: inHost}))
+	os.Exit(runTest(testing.InternalTest{Name: cmp.Or(request.Test, "InHost"), F: inHost}))
 }
 
 // send adds a line to the results stream. In a world it is called in kernel context.
