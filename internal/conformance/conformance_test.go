@@ -131,13 +131,12 @@ const processOutput = "=== RUN   InHost\n" +
 	"    0.000003s test     === RUN   TestA\n" +
 	"    0.000004s test         a_test.go:7: seven\n" +
 	"    0.000005s test     \x16--- FAIL: TestA (0.00s)\n" +
-	"    0.000006s -        test exits with status 1\n" +
-	"seed=1 fingerprint=0x1f steps=6 virtual=5.404µs FAIL\n" +
-	"    inhost.go:44: seed 1 failed at 0.000006s of virtual time: inhost.go:60: exit status 1\n" +
-	"        not simulated: host test: socket: a raw IP socket\n"
+	"    0.000006s -        test exits with status 1\n"
+
+const results = `{"version":1,"ended":{"fingerprint":"31","steps":6,"elapsed":5404,"notSimulated":["host test: socket: a raw IP socket"]}}`
 
 func TestRead(t *testing.T) {
-	r := read("TestA", processOutput, true)
+	r := read("TestA", processOutput, strings.NewReader(results), true)
 	if r.outcome != Fail || r.fingerprint != "0x1f" || r.steps != 6 || r.virtual != 5404*time.Nanosecond {
 		t.Errorf("read: %+v", r)
 	}
@@ -146,10 +145,10 @@ func TestRead(t *testing.T) {
 	}
 	// The test passes, but its process does not.
 	ok := "    0.000005s test     \x16--- PASS: TestA (0.00s)\n"
-	if r := read("TestA", ok, true); r.outcome != Fail {
+	if r := read("TestA", ok, strings.NewReader(""), true); r.outcome != Fail {
 		t.Errorf("outcome of a process that failed: %s, want fail", r.outcome)
 	}
-	if r := read("TestA", ok, false); r.outcome != Pass {
+	if r := read("TestA", ok, strings.NewReader(""), false); r.outcome != Pass {
 		t.Errorf("outcome: %s, want pass", r.outcome)
 	}
 }

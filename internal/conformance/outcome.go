@@ -1,12 +1,18 @@
 package conformance
 
 import (
+	"cmp"
+	"fmt"
+	"io"
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // An Outcome is what became of a test.
@@ -54,72 +60,45 @@ type run struct {
 	output      string
 }
 
+// Messages of the Go runtime, and those of t.Error, t.Skip and the like.
 var (
-	// A line of the host's, in what -dst.v=2 shows: virtual time, host, text.
-	hostLine  = regexp.MustCompile(`^ *\d+\.\d{6}s test {5}`)
-	worldLine = regexp.MustCompile(`(?m)^seed=\d+ fingerprint=(0x[0-9a-f]+) steps=(\d+) virtual=(\S+) (ok|skip|FAIL)`)
-	failLine  = regexp.MustCompile(`(?m)^.*seed \d+ failed at \S+ of virtual time: (.*)$`)
-	gapLine   = regexp.MustCompile(`(?m)^.*not simulated: (.*)$`)
-	panicLine = regexp.MustCompile(`(?m)^(panic|fatal error|SIGQUIT): .*$`)
+	panicLine = regexp.MustCompile(`(?m)\b(panic|fatal error|SIGQUIT): .*$`)
+	said      = regexp.MustCompile(`(?m) {4}(\w+_test\.go:\d+: .*)$`)
 )
 
-const continued = 23 // columns before the text of a host's further lines
-
-// read makes a run of the output of a process that ran the test name.
-func read(name, output string, failed bool) *run {
-	r := &run{outcome: None, output: output}
-	var host strings.Builder
-	for line := range strings.SplitAfterSeq(output, "\n") {
-		if m := hostLine.FindString(line); m != "" {
-			host.WriteString(line[len(m):])
-		} else if len(line) > continued && strings.TrimLeft(line[:continued], " ") == "" {
-			host.WriteString(line[continued:])
-		}
+// read returns the run of the named test, given the output and the results stream of its process.
+func read(name, output string, stream io.Reader, failed bool) *run {
+	seed := new(report.Seed)
+	for e := range report.Read(stream) { // a process that crashed has no result
+		seed = cmp.Or(e.Ended, seed)
 	}
-	_, of, subtests := outcomes(host.String())
-	if o, ok := of[name]; ok {
-		r.outcome = o
-		r.subtests = slices.Sorted(maps.Keys(subtests))
+	r := &run{outcome: None, output: output, fingerprint: fmt.Sprintf("%#x", seed.Fingerprint), steps: int(seed.Steps), virtual: seed.Elapsed}
+	r.interrupted = slices.ContainsFunc(seed.Failures, func(f event.Failure) bool { return f.Kind == event.Escape && f.Host == "" })
+	if _, of, subtests := outcomes(output); of[name] != "" {
+		r.outcome, r.subtests = of[name], slices.Sorted(maps.Keys(subtests))
 	}
-	if m := worldLine.FindStringSubmatch(output); m != nil {
-		r.fingerprint = m[1]
-		r.steps, _ = strconv.Atoi(m[2])
-		r.virtual, _ = time.ParseDuration(m[3])
-	}
-	r.interrupted = strings.Contains(output, "of virtual time: escape: a goroutine outside of the simulation woke one inside")
-	if failed && r.outcome != Fail {
+	if failed {
 		r.outcome = Fail
 	}
 	if r.outcome != Pass {
-		r.why = reason(host.String(), output)
+		r.why = reason(output, seed)
 	}
 	return r
 }
 
-// said is a line that a test wrote by t.Error, t.Skip and the like.
-var said = regexp.MustCompile(`(?m)^ {4,}(\w+\.go:\d+: .*)$`)
-
-// reason tells in a line why a test did not pass.
-func reason(host, output string) string {
+// reason returns a line that explains why a test did not pass.
+func reason(output string, seed *report.Seed) string {
 	var parts []string
-	for _, m := range said.FindAllStringSubmatch(host, 2) {
+	for _, m := range said.FindAllStringSubmatch(output, 2) {
 		parts = append(parts, m[1])
 	}
-	if m := failLine.FindStringSubmatch(output); m != nil && !strings.Contains(m[1], "exit status") {
-		parts = append(parts, m[1])
-	} else if m := panicLine.FindString(host + "\n" + output); m != "" {
+	if m := panicLine.FindString(output); m != "" {
 		parts = append(parts, m)
+	} else if len(seed.Failures) > 0 {
+		parts = append(parts, text.FirstLine(seed.Failures[0].Message))
 	}
-	seen := map[string]bool{}
-	for _, m := range gapLine.FindAllStringSubmatch(output, -1) {
-		if !seen[m[1]] {
-			seen[m[1]] = true
-			parts = append(parts, "not simulated: "+m[1])
-		}
+	for _, gap := range seed.Gaps {
+		parts = append(parts, "not simulated: "+gap)
 	}
-	s := strings.Join(parts, "; ")
-	if len(s) > 400 {
-		s = s[:400] + "…"
-	}
-	return s
+	return text.Shorten(strings.Join(slices.Compact(parts), "; "), 400)
 }

@@ -156,10 +156,15 @@ func (b *Builder) simulate(bin, pkg string, t *Test, s Settings) []string {
 //dst:ignore wallclock it limits and shows real time
 func (b *Builder) world(bin, pkg, name string, s Settings) *run {
 	began := time.Now()
+	stream, err := os.CreateTemp(b.Dir, "results-")
+	if err != nil {
+		return &run{outcome: None, why: err.Error()}
+	}
+	defer func() { _ = stream.Close() }() // it is only read
 	// Some stress tests need more than the default resources; s.Limit still bounds them.
-	env := []string{fmt.Sprintf("DST_SEED=%d", s.Seed), "DST_V=2", "DST_LIMITS=off"}
+	env := []string{fmt.Sprintf("DST_SEED=%d", s.Seed), "DST_V=2", "DST_LIMITS=off", "DST_SHRINK=0", "DST_JSON=" + stream.Name()}
 	out, err := b.exec(bin, pkg, s.Limit, env, "-test.v=test2json", "-test.timeout=10m", "-test.run=^"+regexp.QuoteMeta(name)+"$")
-	r := read(name, out, err != nil)
+	r := read(name, out, stream, err != nil)
 	r.real = time.Since(began)
 	if r.real >= s.Limit {
 		r.why = fmt.Sprintf("did not end within %v of real time; %s", s.Limit, r.why)
