@@ -92,7 +92,7 @@ func defaultSteps(p *sched.Plan) (n uint64) {
 	for _, steps := range p.Calm {
 		n += min(steps[1], horizon) - min(steps[0], horizon)
 	}
-	return n
+	return n - min(n, uint64(len(p.Deviations)))
 }
 
 // rate returns how often a report's check has failed. A list of seeds is no sample: they were

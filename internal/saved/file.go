@@ -13,7 +13,7 @@ import (
 
 // A saved failure is a text file:
 //
-//	dst saved failure 2
+//	dst saved failure 3
 //	# under 12 of 500 seeds
 //	# the message of the failure
 //	the lines of a sched.Plan
@@ -21,8 +21,9 @@ import (
 //	end
 //
 // The rate and the schedule are optional. Version 1 has only the two comments and the plan.
+// Plans of version 2 have no "deviate" lines.
 const (
-	version        = 2
+	version        = 3
 	headerLine     = "dst saved failure %d"
 	rateLine       = "# under %d of %d seeds"
 	schedulePrefix = "schedule "

@@ -87,6 +87,8 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 		}
 		if output := takeOutput(); m.Rerun == nil {
 			r.Output = output
+		} else if m.Rerun.Future != 0 {
+			r.Summary.Decisions = nil // no plan reproduces them, and decoding them can cost as much as a run
 		}
 		if results.Encode(r) != nil {
 			return

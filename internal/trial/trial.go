@@ -128,7 +128,7 @@ type Summary struct {
 	Message   string    // its first line
 	Expected  bool
 	Steps     uint64
-	Decisions []sched.Decision // up to the first failure, if recorded
+	Decisions []sched.Decision // up to the first failure, if recorded; may be omitted for a Future
 }
 
 // Summary summarizes the outcome.
