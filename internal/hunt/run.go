@@ -23,11 +23,12 @@ import (
 
 // A seed is the result of a test under one seed.
 type seed struct {
-	number  uint64
-	verdict report.Verdict
-	failure *event.Failure // the first, or nil
-	gaps    []string
-	final   bool // the last that its process ran
+	number      uint64
+	verdict     report.Verdict
+	fingerprint uint64
+	failure     *event.Failure // the first, or nil
+	gaps        []string
+	final       bool // the last that its process ran
 	wire.Facts
 	diagnosis *report.Diagnosis
 }
@@ -115,7 +116,7 @@ func (proc *process) read(stream io.Reader) (running *seed) {
 		case line.Facts != nil:
 			running.Facts = *line.Facts
 		case line.Ended != nil:
-			running.verdict, running.gaps = line.Ended.Verdict, line.Ended.Gaps
+			running.verdict, running.gaps, running.fingerprint = line.Ended.Verdict, line.Ended.Gaps, line.Ended.Fingerprint
 			if all := line.Ended.Failures; len(all) > 0 {
 				running.failure = &all[0]
 				all[0].Message, all[0].Detail = printable(text.FirstLine(all[0].Message)), ""

@@ -34,8 +34,9 @@ type Test struct {
 // A tally collects the seeds under which a test fails for one cause.
 type tally struct {
 	ci.Occurrence
-	cause      string
-	reproduced bool
+	cause       string
+	fingerprint uint64 // of the first seed
+	reproduced  bool
 }
 
 var number = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
@@ -56,7 +57,7 @@ func namesPlace(f *event.Failure) bool { return strings.HasPrefix(f.Message, f.P
 func (t *Test) count(list *[]*tally, s *seed, f *event.Failure) *tally {
 	c := find(*list, f)
 	if c == nil {
-		c = &tally{cause: cause(f)}
+		c = &tally{cause: cause(f), fingerprint: s.fingerprint}
 		c.Schedule = sched.New(s.number).Strategy()
 		c.Report = report.Report{
 			Package: t.pkg.ImportPath, Test: t.name, Seed: s.number, Failures: []event.Failure{*f},
@@ -157,7 +158,11 @@ func (t *Test) confirm(ctx context.Context) {
 func (t *Test) diagnose(ctx context.Context, budget time.Duration) {
 	env := fmt.Sprint("DST_SHRINK=", budget/time.Duration(len(t.failures)))
 	for _, c := range t.failures {
-		if again, err := t.pkg.run(ctx, t.request(), c.Seed, c.Seed, env); err == nil && c.reproduced {
+		switch again, err := t.pkg.run(ctx, t.request(), c.Seed, c.Seed, env); {
+		case err != nil:
+		case again[0].fingerprint != c.fingerprint:
+			c.Notes = []string{"Runs of this seed differ, so the rerun may pass. Look for iteration over a map with pointer keys (dstvet -sim)."}
+		default:
 			c.Diagnosis = again[0].diagnosis
 		}
 	}

@@ -120,10 +120,15 @@ func binary() int {
 		return 1
 	}
 	if hunting() && current.runs == 1 {
-		notify(func() { current.failedAt = callers() }, checkLeaks)
+		notify(noteFailure, checkLeaks)
 	}
 	testMain()
 	return 0
+}
+
+func noteFailure() {
+	current.failedAt = callers()
+	trial.Failing()
 }
 
 func inHost(t *testing.T) {

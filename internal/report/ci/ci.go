@@ -65,6 +65,9 @@ func (o *Occurrence) Summary() string {
 	if o.Diagnosis != nil {
 		s += "\n" + text.OneLine(o.Diagnosis.Headline)
 	}
+	for _, note := range o.Notes {
+		s += "\n" + text.OneLine(note)
+	}
 	return s + "\nrerun: " + o.Rerun
 }
 
