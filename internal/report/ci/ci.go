@@ -59,7 +59,9 @@ type Occurrence struct {
 // Summary returns the failure rate, the headline and the rerun command, a line each.
 func (o *Occurrence) Summary() string {
 	s := fmt.Sprintf("%s: %d of %s, first seed %d", o.Test, o.Failed, text.Count(o.Ran, "seed"), o.Seed)
-	if o.Schedule != "" {
+	if o.Saved != "" {
+		s = o.Test + ": regression case " + o.Saved
+	} else if o.Schedule != "" {
 		s += " (schedule " + o.Schedule + ")"
 	}
 	if o.Diagnosis != nil {
