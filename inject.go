@@ -31,7 +31,7 @@ func (in *injector) next() *injection {
 	if in.count == c.Postpone {
 		due.delay = c.By
 	}
-	if r := in.w.recorder; r != nil {
+	if r := in.w.recorder; r != nil && !in.w.failed {
 		r.Run.Injections = append(r.Run.Injections, &due.Injection)
 	}
 	return due

@@ -174,6 +174,7 @@ func (h *Host) Stop() {
 	h.w.sw.Schedule(&e, h.w.sw.Now()+int64(stopGrace), fire(func() {
 		if h.m.Process() == p {
 			h.w.event(h, "has not ended %v after SIGTERM, and is killed", stopGrace)
+			h.ends(event.Stopped, fmt.Sprintf("outlasted SIGTERM by %v and was killed", stopGrace))
 			h.m.Down()
 		}
 	}))
@@ -225,6 +226,7 @@ func (h *Host) reboot(main func() error) (self bool) {
 	if !h.initialized {
 		h.ends(event.Exited, "was replaced before it ran")
 	}
+	h.w.out.Forced = h.w.out.Forced || h.spared
 	h.ends(event.Crashed, "was killed")
 	h.m.Down()
 	h.main = main

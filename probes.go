@@ -1,6 +1,7 @@
 package dst
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -20,8 +21,8 @@ type siteOn struct {
 	host string
 }
 
-func (s siteOn) Key() uint64    { return sched.Thing(s.String()).Key() }
-func (s siteOn) String() string { return s.host + ": " + s.Site.String() }
+func (s siteOn) Key() uint64    { return sched.Thing(s.host + ": " + s.Site.String()).Key() }
+func (s siteOn) String() string { return cmp.Or(s.host, "the test") + "'s " + s.Site.String() }
 
 // A probed is what a world knows of a site.
 type probed struct {

@@ -2,7 +2,6 @@ package dst
 
 import (
 	"runtime"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -93,13 +92,7 @@ type simulation struct {
 func (s *simulation) Run(seed uint64, how trial.Request) *trial.Outcome {
 	w := newWorld(seed, &s.c, &how)
 	if how.Timeout > 0 {
-		var late atomic.Bool
-		defer time.AfterFunc(how.Timeout, func() { late.Store(true) }).Stop() //dst:ignore wallclock outside of worlds
-		w.sw.BeforeJump(func(int64) {
-			if late.Load() {
-				w.sw.Stop(errAbandoned)
-			}
-		})
+		defer time.AfterFunc(how.Timeout, func() { w.sw.Interrupt(errAbandoned) }).Stop() //dst:ignore wallclock outside of worlds
 	}
 	current.Store(w)
 	err := w.sw.Run(func() { w.main(s.body) })

@@ -68,6 +68,14 @@ func (w *World) Stop(err error) {
 	w.rt.stop = 1
 }
 
+// Interrupt is like Stop, for a goroutine outside of the world. The run ends at its next step.
+//
+//go:norace
+func (w *World) Interrupt(err error) {
+	w.interrupt.Store(&err)
+	w.rt.stop = 1
+}
+
 // loop is the engine: it runs what is due, gives the token away, and moves the
 // clock when nobody can run. The runtime gives the token back to the engine when an
 // event or a timer is due, when no goroutine can run, and when stop is set.
@@ -91,6 +99,9 @@ func (w *World) loop() {
 		}
 		if w.problem == nil && w.exceeded() {
 			w.problem = w.resourceError()
+		}
+		if err := w.interrupt.Load(); err != nil && !w.done {
+			w.Stop(*err)
 		}
 		if w.done || w.problem != nil {
 			return

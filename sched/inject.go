@@ -10,7 +10,8 @@ const (
 	ClassKill
 	ClassPause
 	ClassClock
-	ClassDisk
+	ClassDisk // errors, latency and space
+	ClassFile // the test damages a file
 )
 
 // An Observer follows the faults of a run in order to diagnose it. Its methods are called in kernel

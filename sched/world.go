@@ -53,6 +53,8 @@ type World struct {
 	watchdog  watchdog
 	notes     bool // NoteUses was called
 
+	interrupt atomic.Pointer[error]
+
 	limits limit.Set
 	excess atomic.Pointer[ResourceError] // found by the kernel or the watchdog
 

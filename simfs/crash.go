@@ -61,6 +61,7 @@ func (d *Disk) Crash() {}
 func (d *Disk) SyncAll() {
 	for _, n := range slices.Clone(d.dirtyFiles()) {
 		n.sync(false)
+		n.tell(DiskEvent{What: Synced})
 	}
 	d.commit(d.seq())
 	for _, n := range d.all() {

@@ -69,6 +69,9 @@ func (d *Disk) SetFaults(f Faults, patterns ...string) {
 			panic(fmt.Sprintf("simfs: SetFaults: the chance %v is not within 0 and 1", chance))
 		}
 	}
+	if f != (Faults{}) && !d.injects(sched.ClassDisk, "was made slow or faulty") {
+		return
+	}
 	key := strings.Join(patterns, "\x00")
 	kept := d.rules[:0]
 	for _, r := range d.rules {

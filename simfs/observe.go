@@ -5,6 +5,8 @@ import (
 	"path"
 	"slices"
 	"syscall"
+
+	"github.com/dstkit/dst/sched"
 )
 
 // A DiskEvent is something that happened to the content of a file: see [Disk.Observe].
@@ -223,4 +225,9 @@ func (c *content) byteAt(off int64) byte {
 		return b[off%PageSize]
 	}
 	return 0
+}
+
+// injects is [sched.World.Injects] for a fault of this disk.
+func (d *Disk) injects(c sched.Class, predicate string) bool {
+	return d.world.Injects(c, func() string { return d.host + "'s disk " + predicate }, d.host)
 }

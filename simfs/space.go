@@ -15,6 +15,9 @@ func (d *Disk) SetSize(bytes, inodes int64) {
 	}
 	sched.Enter()
 	defer sched.Leave()
+	if bytes|inodes != 0 && !d.injects(sched.ClassDisk, "was limited in size") {
+		return
+	}
 	d.maxPages, d.maxLive = (bytes+PageSize-1)/PageSize, inodes
 	d.recount()
 }

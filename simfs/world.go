@@ -122,7 +122,7 @@ func (d *Disk) Truncate(path string, size int64) error {
 	defer sched.Leave()
 	defer d.noFaults()()
 	n, errno := d.Lookup(d.root, path, true)
-	if errno == 0 {
+	if errno == 0 && d.injects(sched.ClassFile, "had "+path+" truncated by the test") {
 		if errno = n.Truncate(size); errno == 0 {
 			n.sync(false)
 		}

@@ -75,7 +75,9 @@ func (c *Clock) Slew(d time.Duration) {
 	}
 	sched.Enter()
 	defer sched.Leave()
-	c.m.Slew(int64(d))
+	if d == 0 || c.m.World().Injects(sched.ClassClock, func() string { return fmt.Sprintf("%s's clock was slewed by %v", c.m.Name(), d) }, c.m.Name()) {
+		c.m.Slew(int64(d))
+	}
 }
 
 // Slewing returns how much is left of a correction by Slew.

@@ -17,7 +17,7 @@ import (
 func (q *inquiry) gather() {
 	needs := q.testDecisions()
 	q.explainLostData(needs)
-	q.explainInjections(needs)
+	q.explainInjections()
 	q.explainDecisions(needs)
 	q.explainDiskErrors()
 	if q.scheduleMatters() {
@@ -48,7 +48,7 @@ func (q *inquiry) covered(e *event.Event) bool {
 // scheduleMatters reports whether the schedule and single latencies are worth explaining. Beside a
 // kill or many faults, they mostly decide where those land.
 func (q *inquiry) scheduleMatters() bool {
-	if q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, func(e *event.Event) bool { return e.Fate == event.Crashed || e.Fate == event.PowerLost }) {
+	if q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, isKill) {
 		return false
 	}
 	p := q.search.Plan
@@ -98,6 +98,8 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		d.Headline = "It fails because " + d.Evidence[0].Clause + "."
 	case d.Leads && (d.Topic() == report.Deadlock || d.Topic() == report.Blocked):
 		d.Headline = "It fails while " + d.Evidence[0].Clause + "."
+	case d.Leads && d.Topic() == report.Crash:
+		d.Headline = "Before the failure, " + d.Evidence[0].Clause + "."
 	case d.Leads:
 		d.Headline = "It fails after " + d.Evidence[0].Clause + "."
 	case !d.Complete:
@@ -130,6 +132,10 @@ func (q *inquiry) leads() bool {
 	switch v.Topic {
 	case report.Workload:
 		return false
+	case report.Crash:
+		if len(q.explained) == 1 && q.search.Faults() == 0 && !q.search.Expired { // the only candidate
+			return true
+		}
 	case report.Deadlock, report.Blocked, report.Exit, report.LostData, report.Disk:
 		if !v.Vague { // these are worth stating without a proof, unless a search might still find more
 			return v.Proof == report.Required || !q.search.Expired
@@ -166,7 +172,7 @@ func (q *inquiry) timeline() []*event.Event {
 		add(e)
 	}
 	if len(list) == 1 {
-		for _, e := range slices.Backward(last(filter(q.past, func(e *event.Event) bool { return e.Kind == event.Log }), 3)) {
+		for _, e := range slices.Backward(last(filter(q.past, func(e *event.Event) bool { return e.Kind == event.Log || e.Dropped() }), 3)) {
 			add(e)
 		}
 	}

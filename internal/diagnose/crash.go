@@ -47,7 +47,9 @@ func between(done, next *event.Event) string {
 	case done != nil:
 		parts = append(parts, " after "+doing(done))
 	}
-	if next != nil {
+	if next != nil && done != nil && doing(next) == doing(done) {
+		parts = append(parts, " before doing so again")
+	} else if next != nil {
 		parts = append(parts, " before "+doing(next))
 	}
 	return strings.Join(parts, ",")
@@ -78,9 +80,17 @@ func finished(e *event.Event) time.Duration {
 }
 
 // otherKill describes a kill whose exact point is not of interest.
-func otherKill(in *event.Injection) report.Evidence {
-	return report.Evidence{Topic: report.Crash, Vague: true, Clause: in.Exit.Host + " " + in.Exit.Text + " at another point" + at(in.Fault)}
+func (q *inquiry) otherKill(in *event.Injection) report.Evidence {
+	clause := in.Exit.Host + " " + in.Exit.Text
+	if slices.ContainsFunc(q.past, func(e *event.Event) bool {
+		return e.Kind == event.Exit && e.Host == in.Exit.Host && e != in.Exit && q.covered(e)
+	}) {
+		clause += " at another point"
+	}
+	return report.Evidence{Topic: report.Crash, Vague: true, Clause: clause + at(in.Fault)}
 }
+
+func isKill(e *event.Event) bool { return e.Fate == event.Crashed || e.Fate == event.PowerLost }
 
 // kill describes injection k, which ended a process, by what the process had just done. It looks
 // for the nearest later point at which the kill is harmless, and sets Proof if there is one. Those
@@ -123,11 +133,28 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	if earlier != nil && lost == nil && (next == nil || doing(earlier) != doing(next)) {
 		v.Details = append(v.Details, "it had already finished "+doing(earlier))
 	}
-	v.Vague = !decided
+	if v.Vague = !decided; lost == nil && (!decided || next != nil && next.IsMessage()) {
+		q.addAftermath(&v, in.Exit, lastOf(filter(done, (*event.Event).Mutates)))
+	}
 	v.Events = append(v.Events, previous, earlier)
 	q.addUnanswered(&v, filter(events, func(e *event.Event) bool { return e.To == host || e.Host == host }), lastOf)
 	v.Events = append(v.Events, last(done, 3)...)
 	return v
+}
+
+// addAftermath adds what did not reach a host while it was down, and where its next process came
+// across the last change that the killed one made.
+func (q *inquiry) addAftermath(v *report.Evidence, exit, change *event.Event) {
+	after := filter(q.past, func(e *event.Event) bool { return max(e.At, e.End) >= exit.At })
+	boot := firstOf(filter(after, func(e *event.Event) bool { return e.Kind == event.Boot && e.Host == exit.Host }))
+	q.addTraffic(v, filter(after, func(e *event.Event) bool {
+		return e.Kind == event.Packet && e.To == exit.Host && e.Dropped() && (e.Size > 0 || e.Flags == "SYN") && (boot == nil || e.End <= boot.At)
+	}))
+	if reader := firstOf(filter(after, func(e *event.Event) bool {
+		return change != nil && e.Kind == event.File && e.Host == exit.Host && e.File == cmp.Or(change.NewFile, change.File)
+	})); reader != nil {
+		v.Details, v.Events = append(v.Details, "accessed afterwards by "+doing(reader)), append(v.Events, reader)
+	}
 }
 
 // sameGoroutine leaves out the effects of other goroutines than the actor's, such as logs and

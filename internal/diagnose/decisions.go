@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
@@ -72,10 +73,10 @@ func (q *inquiry) explainDecisions(needs []need) {
 		case len(events) == 0:
 		case events[0].Class == sched.ClassKill:
 			i := slices.IndexFunc(q.run.Injections, func(in *event.Injection) bool {
-				return in.Fault == events[0] && in.Exit != nil && in.At <= q.failure.At
+				return in.Fault == events[0] && in.Exit != nil
 			})
 			if i >= 0 {
-				v = otherKill(q.run.Injections[i])
+				v = q.otherKill(q.run.Injections[i])
 			} else if v = q.fault(events[0]); n.proof == report.Required { // by the partition that may precede a kill
 				v.Clause, v.Events = "Chaos was about to kill "+text.List(events[0].Hosts), v.Events[1:]
 			} else {
@@ -109,6 +110,17 @@ func (q *inquiry) several(n need, events []*event.Event) report.Evidence {
 		}
 	}
 	return v
+}
+
+// random returns the events that a random fault hit. They have evidence of their own.
+func (q *inquiry) random() map[*event.Event]bool {
+	set := map[*event.Event]bool{}
+	for _, d := range q.search.Made {
+		if shrink.IsFault(d) {
+			set[q.run.Effects[d]] = true
+		}
+	}
+	return set
 }
 
 // operations describes what is left of the calls of World.Repeat.
@@ -146,8 +158,14 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 		}
 	case sched.ClassDisk:
 		v.Topic = report.Disk
+		slow := func(e *event.Event) bool { return e.Kind == event.Sync && cmp.Or(e.End, q.failure.At)-e.At > prompt }
+		if e := firstOf(filter(during, isDiskError)); e != nil && !q.random()[e] {
+			v.Details, v.Events = []string{diskFault(sched.ChooseIO, e).Clause}, append(v.Events, e)
+		} else if s := lastOf(filter(during, slow)); e == nil && s != nil && !slices.ContainsFunc(during, isKill) {
+			v.Details, v.Events = []string{doing(s) + " took at least " + text.Span(cmp.Or(s.End, q.failure.At)-s.At)}, append(v.Events, s)
+		}
 	}
-	if f.Class == sched.ClassPause || f.Class == sched.ClassDisk {
+	if f.Class == sched.ClassPause || f.Class == sched.ClassDisk && len(v.Details) > 0 {
 		q.addUnanswered(&v, during, firstOf)
 	}
 	v.Vague = len(v.Events) == 1

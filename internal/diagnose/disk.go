@@ -31,9 +31,13 @@ func diskFault(c sched.Choice, e *event.Event) report.Evidence {
 	return v
 }
 
+func isDiskError(e *event.Event) bool {
+	return e.Injected || e.Kind == event.Damage || e.Fate == event.Lied
+}
+
 // explainDiskErrors adds the first error of a full or failing disk, if no decision accounts for one.
 func (q *inquiry) explainDiskErrors() {
-	list := filter(q.past, func(e *event.Event) bool { return e.Injected || e.Kind == event.Damage || e.Fate == event.Lied })
+	list := filter(q.past, isDiskError)
 	if len(list) > 0 && !slices.ContainsFunc(list, q.covered) {
 		v := diskFault(sched.ChooseIO, list[0])
 		v.Proof = report.Observed
@@ -64,7 +68,7 @@ func (q *inquiry) explainLostData(needs []need) {
 			return n.choice == sched.ChoosePower && n.proof == report.Required && !slices.ContainsFunc(n.decisions, other)
 		})
 		named := strings.Contains(q.failure.Message, path.Base(e.File))
-		list = append(list, loss{e, findOrigin(e, q.past[:i]), reader, []int{unless(required), unless(named), directness, -int(e.At)}})
+		list = append(list, loss{e, findOrigin(e, q.past[:i]), reader, []int{unless(required), unless(named), directness, -int(e.At), -int(reader.At)}})
 	}
 	if len(list) == 0 {
 		return
@@ -105,22 +109,28 @@ func (l loss) String() string {
 	if l.origin == nil {
 		return what
 	}
+	if l.origin.Kind == event.Sync {
+		return fmt.Sprintf("%s: %s had no effect (%s)", what, doing(l.origin), l.origin.Outcome())
+	}
 	if l.origin.Kind == event.Write && l.origin.File == e.File {
 		return fmt.Sprintf("%s: the write%s had not been synced", what, at(l.origin))
 	}
 	return fmt.Sprintf("%s: %s had not been synced after %s", what, unsynced, doing(l.origin))
 }
 
-// findOrigin returns the last operation before a power loss that the change undid, if no
-// successful sync followed it.
+// findOrigin returns the last operation before a power loss that the change undid, or the sync that
+// should have saved it but failed or lied. It returns nil if the program's calls do not explain it.
 func findOrigin(change *event.Event, before []*event.Event) *event.Event {
 	for _, e := range slices.Backward(before) {
+		syncs := e.Kind == event.Sync && e.Fate != "" &&
+			(change.Kind == event.Loss && e.Inode == change.Inode || change.Kind == event.Name && e.File == path.Dir(change.File))
 		switch {
-		case e.Host != change.Host || e.Fate == event.Failed || !e.Mutates():
-		case e.Kind == event.Sync:
-			if e.Fate == event.Done && (change.Kind == event.Loss && e.Inode == change.Inode || change.Kind == event.Name && e.File == path.Dir(change.File)) {
-				return nil
-			}
+		case e.Host != change.Host:
+		case syncs && e.Fate != event.Done:
+			return e
+		case syncs, change.Kind == event.Loss && e.Inode == change.Inode && e.Fate == event.Synced:
+			return nil
+		case e.Fate == event.Failed || !e.Mutates():
 		case change.Kind == event.Loss:
 			if e.Inode == change.Inode && (e.Op == event.Truncate || e.Kind == event.Write && e.Fate != event.Kept) {
 				return e

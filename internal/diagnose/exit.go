@@ -25,6 +25,9 @@ func (q *inquiry) explainExits() {
 		}
 		hosts = append(hosts, e.Host)
 		v := report.Evidence{Topic: report.Exit, Proof: report.Observed, Clause: e.Host + " " + text.Shorten(text.FirstLine(e.Text), 200) + at(e), Events: []*event.Event{e}}
+		v.Vague = slices.ContainsFunc(q.past, func(b *event.Event) bool { // it has recovered since
+			return b.Kind == event.Boot && b.Host == e.Host && b.At > e.At && q.failure.At-b.At > longWait
+		})
 		if e.Fate == event.Aborted {
 			output := filter(life(q.run, e), func(o *event.Event) bool { return o.Host == e.Host && o.FD != 0 && strings.TrimSpace(o.Text) != "" })
 			for _, line := range last(output, maxOutput) {

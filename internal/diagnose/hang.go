@@ -31,7 +31,12 @@ func (q *inquiry) explainHang() {
 	var stuck []*event.Event
 	for _, e := range waits {
 		chain, deadlock := lockChain(e, byNumber)
-		if deadlock {
+		if deadlock && (hung || !chain[0].For[0].Ended) { // a lock may be released by another goroutine
+			if self := chain[0]; len(chain) == 1 { // a second RLock blocks only behind a writer
+				chain = append(chain, last(filter(waits, func(w *event.Event) bool {
+					return w.Blocked.Reason != self.Blocked.Reason && w.Blocked.Locking() && slices.Contains(w.For, self.For[0])
+				}), 1)...)
+			}
 			q.addBlocked(report.Deadlock, chain)
 			return
 		}
@@ -51,14 +56,15 @@ func (q *inquiry) explainHang() {
 			}
 		}
 	}
-	if exited := slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Exit }); len(stuck) > 0 && (hung || !exited) {
+	if exited := slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Exit && !v.Vague }); len(stuck) > 0 && (hung || !exited) {
 		q.addBlocked(report.Blocked, stuck[:min(len(stuck), 4)])
 	}
 }
 
 func (q *inquiry) addBlocked(topic report.Topic, list []*event.Event) {
 	v := report.Evidence{Topic: topic, Proof: report.Observed, Clause: blocked(list[0], "blocked"), Events: list}
-	v.Vague = q.failure.Kind != event.Hang && list[0].Blocked.Suspicion() < suspicious
+	g, kind := list[0].Blocked, q.failure.Kind
+	v.Vague = kind != event.Hang && !g.Task && !g.Locking() && (kind != event.TimedOut || g.Suspicion() < suspicious)
 	if topic == report.Deadlock {
 		v.Clause = blocked(list[0], "deadlocked")
 	}

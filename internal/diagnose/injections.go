@@ -44,24 +44,16 @@ func (q *inquiry) testInjections(n int) (required []int) {
 }
 
 // explainInjections adds evidence about kills and about the test's scripted faults.
-func (q *inquiry) explainInjections(needs []need) {
-	all := slices.DeleteFunc(slices.Clone(q.run.Injections), func(in *event.Injection) bool { return in.At > q.failure.At })
-	numbers, proof := q.testInjections(len(all)), report.Required
-	if len(numbers) == 0 {
-		// Host.Boot kills even in a rerun, so a kill cannot be ruled out.
-		kills := slices.ContainsFunc(all, func(in *event.Injection) bool { return in.Exit != nil })
-		if len(all) == 0 || !kills && q.search.Fails(q.search.Run(q.changed(trial.Change{OmitFrom: 1}))) {
-			return
-		}
-		proof = report.Observed
+func (q *inquiry) explainInjections() {
+	all := q.run.Injections
+	numbers, proof, needless := q.testInjections(len(all)), report.Required, false
+	if len(numbers) == 0 && len(all) > 0 {
+		without := q.search.Run(q.changed(trial.Change{OmitFrom: 1}))
+		proof, needless = report.Observed, q.search.Fails(without) && !without.Forced
 		for k := len(all); k > 0 && len(numbers) < 2; k-- {
 			numbers = append(numbers, k)
 		}
 	}
-	random := slices.ContainsFunc(needs, func(n need) bool {
-		e := q.run.Effects[n.decisions[0]]
-		return e != nil && e.Kind == event.Packet
-	})
 	var lost *report.Evidence
 	if len(q.evidence) > 0 && q.evidence[0].Proof == report.Required {
 		lost = new(q.evidence[0])
@@ -74,21 +66,24 @@ func (q *inquiry) explainInjections(needs []need) {
 		case in.Exit == nil && (in.Fault == nil || in.Fault.Kind != event.Script):
 			continue
 		case in.Exit == nil:
-			// A link setting is background, unless it acts by itself or is all there is.
-			v = q.fault(in.Fault)
-			if in.Fault.Class == sched.ClassLink && (random || len(v.Details) == 0 && (i > 0 || proof != report.Required)) {
-				continue
-			} else if in.Fault.Class == sched.ClassLink && v.Vague {
-				v.Topic = report.Timing
+			// A setting is background, unless it acts by itself or is all there is.
+			if v = q.fault(in.Fault); v.Vague && (in.Fault.Class == sched.ClassLink || in.Fault.Class == sched.ClassDisk) {
+				if v.Topic = report.Timing; proof != report.Required {
+					continue
+				}
 			}
 		case lost != nil && lost.At == in.At && lost.Events[0].Host == in.Exit.Host:
 			v = q.kill(k, numbers[0], lost)
 		case !located && i < 3:
 			v = q.kill(k, numbers[0], nil)
 		default:
-			v = otherKill(in)
+			v = q.otherKill(in)
 		}
-		if q.explained = append(q.explained, in.Fault); v.Proof == report.Required {
+		// A test that inspects the disk sees an unfinished update with or without the kill.
+		if needless && (v.Topic != report.Crash || v.Vague || !slices.ContainsFunc(v.Events, func(e *event.Event) bool { return e != nil && e.Mutates() })) {
+			continue
+		}
+		if q.explained = append(q.explained, in.Fault); v.Proof == report.Required && !needless {
 			located = true
 		} else {
 			v.Proof = proof

@@ -14,6 +14,9 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
+// prompt is a duration below the usual timeouts.
+const prompt = 50 * time.Millisecond
+
 // name returns a noun phrase for a message or packet.
 func name(e *event.Event) string {
 	switch {
@@ -71,22 +74,22 @@ func (q *inquiry) packet(c sched.Choice, p *event.Event) report.Evidence {
 }
 
 // affected returns the packets that were dropped or impaired during a fault. If the fault cut links,
-// only those links count. Packets hit by a random decision have evidence of their own.
+// only those links count.
 func (q *inquiry) affected(f *event.Event, during []*event.Event) []*event.Event {
-	random := map[*event.Event]bool{}
-	for _, d := range q.search.Made {
-		random[q.run.Effects[d]] = random[q.run.Effects[d]] || shrink.IsFault(d)
-	}
+	random := q.random()
 	cuts := filter(during, func(e *event.Event) bool { return e.Kind == event.Cut && e.At >= f.At && e.At <= max(f.At, f.End) })
 	return filter(during, func(e *event.Event) bool {
 		if e.Kind != event.Packet || random[e] || e.Copy || e.Fate == event.Refused {
 			return false
 		}
-		if len(cuts) == 0 || cuts[0].At != f.At {
-			return e.Dropped() || e.Impaired != ""
+		hit := e.Dropped() || e.Impaired != ""
+		if e.Fate == event.Unreachable { // a host without power, or an interface that is down
+			return f.Class == sched.ClassNetwork && slices.Equal(f.Hosts, []string{e.To})
+		} else if e.Fate != event.CutOff && (len(cuts) == 0 || cuts[0].At != f.At) {
+			return hit
 		}
-		return e.Dropped() && slices.ContainsFunc(cuts, func(c *event.Event) bool {
-			return c.Host == e.Host && c.To == e.To && e.End >= c.At && (c.End == 0 || e.End <= c.End)
+		return hit && len(f.Hosts) > 0 && slices.ContainsFunc(cuts, func(c *event.Event) bool {
+			return c.Host == e.Host && c.To == e.To && max(e.At, e.End) >= c.At && (c.End == 0 || e.At <= c.End)
 		})
 	})
 }
@@ -135,7 +138,6 @@ func unless(b bool) int {
 // addUnanswered adds a request among some events that arrived, but whose response did not, or only
 // after the client had sent the request again.
 func (q *inquiry) addUnanswered(v *report.Evidence, events []*event.Event, pick func([]*event.Event) *event.Event) {
-	const prompt = 50 * time.Millisecond // below the usual timeouts
 	answered := map[*event.Event]bool{}
 	for _, e := range q.past {
 		answered[e.Request] = answered[e.Request] || e.Request != nil && e.Fate == event.Delivered && e.End-e.Request.At < prompt

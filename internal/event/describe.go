@@ -103,8 +103,8 @@ func (e *Event) Outcome() string {
 var outcomes = map[Fate]string{
 	"corrupted":     "corrupted and dropped",
 	"queue-dropped": "dropped (queue full)",
-	"cut-off":       "dropped (partition)",
-	"unreachable":   "dropped (host down)",
+	CutOff:          "dropped (partition)",
+	Unreachable:     "dropped (host down)",
 	Refused:         "refused (port closed)",
 	"buffer-full":   "dropped (receive buffer full)",
 	"no-neighbour":  "dropped (no such host)",

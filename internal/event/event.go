@@ -39,19 +39,21 @@ type Fate string
 
 // Fates, with the kinds that have them.
 const (
-	Delivered Fate = "delivered" // Packet, Message
-	Held      Fate = "held-back" // Packet
-	Refused   Fate = "no-port"   // Packet
-	Lost      Fate = "lost"      // Packet, Message, Write
-	Synced    Fate = "synced"    // Write
-	Kept      Fate = "kept"      // Write: it survived a power loss without a sync
-	Torn      Fate = "torn"      // Write
-	Done      Fate = "done"      // Sync, File
-	Lied      Fate = "lied"      // Sync
-	Failed    Fate = "failed"    // Write, Sync, File: see Error
-	Gone      Fate = "gone"      // Name
-	Back      Fate = "back"      // Name: it had been removed
-	Old       Fate = "old"       // Name: it refers to the file that had been replaced
+	Delivered   Fate = "delivered"   // Packet, Message
+	Held        Fate = "held-back"   // Packet
+	CutOff      Fate = "cut-off"     // Packet
+	Unreachable Fate = "unreachable" // Packet
+	Refused     Fate = "no-port"     // Packet
+	Lost        Fate = "lost"        // Packet, Message, Write
+	Synced      Fate = "synced"      // Write
+	Kept        Fate = "kept"        // Write: it survived a power loss without a sync
+	Torn        Fate = "torn"        // Write
+	Done        Fate = "done"        // Sync, File
+	Lied        Fate = "lied"        // Sync
+	Failed      Fate = "failed"      // Write, Sync, File: see Error
+	Gone        Fate = "gone"        // Name
+	Back        Fate = "back"        // Name: it had been removed
+	Old         Fate = "old"         // Name: it refers to the file that had been replaced
 
 	Exited    Fate = "exited"     // Exit: by itself, successfully
 	Aborted   Fate = "aborted"    // Exit: by itself, with an error
@@ -200,7 +202,7 @@ type Run struct {
 	older     bool // it was read from a file in an earlier format
 
 	Effects    map[sched.Decision]*Event // the event that each random decision was about
-	Injections []*Injection              // in order, which is how a rerun refers to them
+	Injections []*Injection              // up to the failure; a rerun refers to them by position
 }
 
 // An Injection is a fault that a rerun can omit although it is not a random decision: a fault that

@@ -84,6 +84,7 @@ type Outcome struct {
 
 	Runaway   bool // a resource limit ended the run, so repeating it is expensive
 	Abandoned bool // at Request.Timeout
+	Forced    bool // Host.Boot killed a process that Request.Change was to spare
 	Returned  bool // the body returned
 	Skipped   bool // by t.Skip
 	Expected  bool // the first failure matches ExpectFailure
@@ -127,6 +128,7 @@ type Summary struct {
 	Key       event.Key // of the first failure
 	Message   string    // its first line
 	Expected  bool
+	Forced    bool
 	Steps     uint64
 	Decisions []sched.Decision // up to the first failure, if recorded; may be omitted for a Future
 }
@@ -138,7 +140,7 @@ func (o *Outcome) Summary() Summary {
 	}
 	f := &o.Failures[0]
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
-	return Summary{Key: f.Key(), Message: text.FirstLine(f.Message), Expected: o.Expected, Steps: o.Steps(), Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late)}
+	return Summary{Key: f.Key(), Message: text.FirstLine(f.Message), Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late)}
 }
 
 // A Rerunner runs one seed of a test again, without output and without affecting its verdict.

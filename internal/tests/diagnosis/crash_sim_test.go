@@ -7,6 +7,7 @@ import (
 	"log"
 	"os"
 	"os/exec"
+	"runtime"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -81,11 +82,48 @@ func init() {
 		h.Restart()
 		time.Sleep(50 * time.Millisecond)
 	}})
-	add("an irrelevant crash", scenario{not: []string{"because", "required"}, want: []string{"No rerun isolated a cause.", "observed: a crashed"}, body: func(w *dst.World) {
+	add("an irrelevant crash", scenario{not: []string{"because", "crashed"}, want: []string{"It fails without any random fault."}, body: func(w *dst.World) {
 		h := w.Host("a", twoFiles(pause))
 		time.Sleep(5 * time.Millisecond)
 		h.Crash()
 		w.Failf("always")
+	}})
+	add("waiting for a postponed crash cures the failure", scenario{not: []string{"because"}, body: func(w *dst.World) {
+		h := w.Host("a", twoFiles(pause))
+		time.Sleep(5 * time.Millisecond)
+		if h.Crash(); w.Elapsed() < 10*time.Millisecond {
+			w.Failf("too early")
+		}
+	}})
+	add("a rerun never ends", scenario{budget: "1s", not: []string{"because"}, body: func(w *dst.World) {
+		h := w.Host("a", twoFiles(pause))
+		time.Sleep(time.Millisecond)
+		for h.Crash(); h.Running(); {
+			runtime.Gosched()
+		}
+		w.Failf("down")
+	}})
+	add("lying disk", scenario{want: []string{"syncing table (@fsync) had no effect"}, not: []string{"had not been synced"}, body: func(w *dst.World) {
+		h := w.Host("a")
+		check(h.Disk().WriteFile("/table", nil))
+		h.Disk().SetFaults(simfs.Faults{LyingSync: 1})
+		h.Do(func() {
+			f := appendTo("/table")
+			must(f.WriteString("row"))
+			check(f.Sync()) // @fsync
+		})
+		if h.PowerLoss(); string(must(h.Disk().ReadFile("/table"))) != "row" {
+			w.Failf("missing")
+		}
+	}})
+	add("full disk", scenario{want: []string{"It fails because a's disk was limited in size", `"no space left on device" while writing large`}, body: func(w *dst.World) {
+		h := w.Host("a")
+		h.Disk().SetSize(1<<20, 0)
+		h.Do(func() {
+			if os.WriteFile("/large", make([]byte, 2<<20), 0o600) != nil {
+				w.Failf("not stored")
+			}
+		})
 	}})
 	add("lost data", scenario{body: unsyncedState, not: []string{"access.log"}, want: []string{
 		"It fails because a power loss on host a …state.json…: the write (@store) had not been synced.",

@@ -42,6 +42,14 @@ func init() {
 		w.Host("a").Do(func() { mu.RLock() }) // @leak
 		mu.Lock()
 	}})
+	add("a lock is handed over", scenario{not: []string{"deadlocked", "It fails while"}, body: func(w *dst.World) {
+		var mu sync.Mutex
+		w.Host("a").Do(func() { mu.Lock() })
+		w.Host("a").Go(func() { mu.Lock() })
+		time.AfterFunc(time.Second, mu.Unlock)
+		time.Sleep(time.Millisecond)
+		w.Failf("unrelated")
+	}})
 	add("no sender", scenario{want: []string{"blocked on chan receive in …(@receive); the other goroutines that used the channel have exited"}, body: func(w *dst.World) {
 		results := make(chan int)
 		w.Host("a").Go(func() { results <- 1 })
