@@ -109,7 +109,7 @@ func (q *inquiry) conclude() *report.Diagnosis {
 	case len(q.explained) > 0 || q.search.Faults() > 0:
 		d.Headline = "No rerun isolated a cause."
 	default:
-		d.Headline = "It fails without any random fault."
+		d.Headline = "It fails without any random fault. No other cause was found."
 	}
 	if q.passing != nil {
 		if other := q.record(*q.passing); other != nil {

@@ -168,7 +168,11 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 	if f.Class == sched.ClassPause || f.Class == sched.ClassDisk && len(v.Details) > 0 {
 		q.addUnanswered(&v, during, firstOf)
 	}
-	v.Vague = len(v.Events) == 1
+	if v.Vague = len(v.Events) == 1; v.Vague && v.Topic == report.Network && q.search.Faults() <= 1 { // perhaps a slow link
+		q.addTraffic(&v, filter(during, func(e *event.Event) bool {
+			return e.Kind == event.Packet && !e.Dropped() && cmp.Or(e.End, q.failure.At)-e.At > prompt
+		}))
+	}
 	return v
 }
 

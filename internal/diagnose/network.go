@@ -77,7 +77,10 @@ func (q *inquiry) packet(c sched.Choice, p *event.Event) report.Evidence {
 // only those links count.
 func (q *inquiry) affected(f *event.Event, during []*event.Event) []*event.Event {
 	random := q.random()
-	cuts := filter(during, func(e *event.Event) bool { return e.Kind == event.Cut && e.At >= f.At && e.At <= max(f.At, f.End) })
+	cuts := filter(during, func(e *event.Event) bool { // another fault may have cut the same link first
+		own := e.At >= f.At || slices.Contains(f.Hosts, e.Host) && slices.Contains(f.Hosts, e.To)
+		return e.Kind == event.Cut && f.Class != sched.ClassLink && own && e.At <= max(f.At, f.End)
+	})
 	return filter(during, func(e *event.Event) bool {
 		if e.Kind != event.Packet || random[e] || e.Copy || e.Fate == event.Refused {
 			return false
@@ -85,7 +88,7 @@ func (q *inquiry) affected(f *event.Event, during []*event.Event) []*event.Event
 		hit := e.Dropped() || e.Impaired != ""
 		if e.Fate == event.Unreachable { // a host without power, or an interface that is down
 			return f.Class == sched.ClassNetwork && slices.Equal(f.Hosts, []string{e.To})
-		} else if e.Fate != event.CutOff && (len(cuts) == 0 || cuts[0].At != f.At) {
+		} else if e.Fate != event.CutOff && (len(cuts) == 0 || cuts[0].At > f.At) {
 			return hit
 		}
 		return hit && len(f.Hosts) > 0 && slices.ContainsFunc(cuts, func(c *event.Event) bool {
