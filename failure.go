@@ -65,7 +65,7 @@ func (w *World) stopFailure(err error) event.Failure {
 	} else if e, ok := errors.AsType[*sched.LimitError](err); ok {
 		f.Kind, f.Stack = event.Hang, w.noteBlocked(e.Blocked)
 	} else if e, ok := errors.AsType[*sched.EscapeError](err); ok {
-		f.Kind, f.Host = event.Escape, e.Host
+		f.Kind, f.Host, f.Name = event.Escape, e.Host, e.Stack
 	}
 	f.Place = event.Innermost(f.Stack)
 	return f

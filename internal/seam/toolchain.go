@@ -29,7 +29,7 @@ type Toolchain struct {
 func Find(dir string) (*Toolchain, error) {
 	gocmd, err := exec.LookPath("go")
 	if err != nil {
-		return nil, fmt.Errorf("expected a go command in PATH, found none (%w); install Go, or add its bin folder to PATH", err)
+		return nil, fmt.Errorf("expected a go command in PATH, found none (%w); install Go, or add its bin directory to PATH", err)
 	}
 	cmd := exec.Command(gocmd, "env", "-json", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOMODCACHE", "GOCACHE", "GOFLAGS")
 	cmd.Dir = dir

@@ -40,7 +40,7 @@ func CacheDir() (string, error) {
 		}
 	}
 	if err != nil {
-		return "", fmt.Errorf("no folder to keep the toolchain for simulation in: %w; set XDG_CACHE_HOME", err)
+		return "", fmt.Errorf("no directory for the simulation toolchain: %w; set XDG_CACHE_HOME", err)
 	}
 	return filepath.Join(dir, "dst"), nil
 }
@@ -222,7 +222,7 @@ func cacheError(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("cannot keep the toolchain for simulation in the cache folder: %w (XDG_CACHE_HOME sets where it lies)", err)
+	return fmt.Errorf("cannot store the simulation toolchain in the cache directory: %w (XDG_CACHE_HOME sets its location)", err)
 }
 
 func digest(s string) string {
