@@ -69,7 +69,7 @@ func (h *harness) reportFailure(t *testing.T, r *run) {
 		h.writeFiles(t, r, rep)
 	}
 	if first {
-		at, h.cases[rep] = len(s.Reports), r.file
+		at = len(s.Reports)
 		s.SetReport(at, rep)
 	}
 	if first && !r.result.Announced || testing.Verbose() {

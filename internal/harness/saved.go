@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/saved"
+	"github.com/dstkit/dst/internal/setting"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/sched"
@@ -47,26 +48,33 @@ func (h *harness) replay(f *saved.Failure) {
 }
 
 // save stores a minimized run as the regression case of a report, which is to be at index at of the
-// sweep's reports. An earlier sweep's file is replaced only by a smaller run of its seed and check.
+// sweep's reports. An earlier sweep's file is replaced only by a smaller run of its seed and failure.
 func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) error {
 	h.sweep.Enter(sweep.Diagnosing)
 	defer h.sweep.Enter(sweep.Idle)
 	f, size, rate := saved.New(h.test, r.Seed), math.MaxInt, h.rate(rep)
 	if r.file != nil {
+		if !r.file.Describes(rep.Failures[0].Message) {
+			return nil
+		}
 		f, size = r.file, shrink.Size(r.out.Summary().Decisions)
 	}
 	for _, old := range h.saved {
 		if r.file != nil || old.Err != nil || h.sweep.Crashes > 0 { // it may be what ended the process
 			continue
 		}
-		if got := h.rerun(old.Seed, h.request(input{file: old})).Summary(); got.Key == rep.Key() {
+		if got := h.rerun(old.Seed, h.request(input{file: old})).Summary(); got.Key == rep.Key() && old.Describes(got.Message) {
 			if rate.Improve(old.Rate); old.Seed == r.Seed {
 				f, size = old, shrink.Size(got.Decisions)
 			}
 		}
 	}
 	kept := " " + sweep.KeptFlag
-	if !f.Shared && (d.Size < size || d.Size == size && defaultSteps(d.Plan) > defaultSteps(f.Plan)) {
+	better := d.Size < size && r.file == nil
+	if h.set.Shrink != setting.Unset { // files under version control are refined only on request
+		better = d.Size < size || d.Size == size && defaultSteps(d.Plan) > defaultSteps(f.Plan)
+	}
+	if better && !f.Shared {
 		f.Rate.Improve(rate)
 		if err := f.Replace(d.Plan, h.request(r.input).Schedule, d.Failure.Message); err != nil {
 			return err
@@ -107,7 +115,7 @@ func (h *harness) rate(rep *report.Report) saved.Rate {
 // saveRate updates a report's regression case if this sweep has a larger sample.
 func (h *harness) saveRate(rep *report.Report) error {
 	f := h.cases[rep]
-	if f == nil || f.Shared || rep.Diagnosis == nil || !f.Rate.Improve(h.rate(rep)) {
+	if f == nil || f.Shared || !f.Rate.Improve(h.rate(rep)) {
 		return nil
 	}
 	f.Schedule = h.request(input{file: f}).Schedule

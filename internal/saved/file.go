@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/artifact"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
@@ -107,6 +108,14 @@ func (s *Failure) parse(content string) error {
 // scans reports whether a call of fmt.Sscanf matched.
 func scans(_ int, err error) bool { return err == nil }
 
+// Describes reports whether the file was saved for a failure with about this message. While an
+// unrelated bug fails its run, minimizing that run would discard what the file is meant to test.
+func (s *Failure) Describes(message string) bool {
+	return event.Gist(s.body) == event.Gist(comment(message))
+}
+
+func comment(message string) string { return "# " + text.OneLine(text.FirstLine(message)) + "\n" }
+
 // Write stores the failure in the current format.
 func (s *Failure) Write() error {
 	var b strings.Builder
@@ -129,6 +138,6 @@ func (s *Failure) Replace(plan *sched.Plan, schedule, message string) error {
 		return err
 	}
 	s.Version, s.Plan, s.Schedule = version, plan, schedule
-	s.body = fmt.Sprintf("# %s\n%s", text.OneLine(text.FirstLine(message)), lines)
+	s.body = comment(message) + string(lines)
 	return s.Write()
 }

@@ -23,6 +23,12 @@ func init() {
 		dst.Run(t, func(*dst.World) {})
 		dst.Run(t, lose)
 	}
+	child.Tests["lose-and-break"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			lose(w)
+			w.Failf("an unrelated mistake")
+		})
+	}
 	child.Tests["lose-schedule"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			if sched.Current().Strategy() == "uniform" {
@@ -136,4 +142,16 @@ func TestFilesBesideSavedFailures(t *testing.T) {
 	p.run("FIXED=1").Passes(t).HasNot(t, "testdata")
 	p.write(saved14+".txt", p.read(saved14))
 	p.run("FIXED=1").Passes(t).Says(t, saved14+".txt did not run")
+}
+
+// While another bug fails every run, a regression case can be minimized to nothing.
+func TestUnrelatedFailureKeepsSavedFailure(t *testing.T) {
+	for _, seeds := range []string{"-dst.seeds=kept", "-dst.seed=14", "-dst.seeds=600"} {
+		p := releasedProject(t, "lose-and-break", "v2")
+		before := p.read(saved14)
+		p.run("FIXED=1", seeds).Has(t, "an unrelated mistake")
+		if after := p.read(saved14); after != before {
+			t.Errorf("%s changed the saved failure to\n%s", seeds, after)
+		}
+	}
 }

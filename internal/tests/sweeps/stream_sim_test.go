@@ -140,6 +140,9 @@ func TestContinueMinimizing(t *testing.T) {
 	p := newProject(t, "lose")
 	p.run("-dst.seed=14", "-dst.shrink=1ns").Has(t, "continue minimizing: ", "-dst.seeds=kept -dst.shrink=5m\n")
 	partial := p.read(saved14)
+	if p.run("DST_SHRINK=").Has(t); p.read(saved14) != partial {
+		t.Error("a run without flags rewrote the saved failure")
+	}
 	p.run("-dst.seeds=kept").Has(t, "It fails because").HasNot(t, "continue minimizing")
 	if p.read(saved14) == partial {
 		t.Errorf("the saved failure is still\n%s", partial)
