@@ -116,7 +116,11 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		}
 		return
 	}
-	h.begin(sweep.Begin, h.chooseSeeds())
+	seeds := h.chooseSeeds()
+	if opts.Expect != nil && seeds.Len() <= opts.Seeds && h.set.Workers == setting.Unset {
+		h.set.Workers = 0 // they repeat the test's setup and cleanup, which could fail a passing test
+	}
+	h.begin(sweep.Begin, seeds)
 	defer h.pool.Close()
 	s := h.sweep
 	t.Cleanup(func() { s.Enter(sweep.Over) })

@@ -57,3 +57,22 @@ func TestExpectFailure(t *testing.T) {
 		t.Errorf("the test left %v in its directory (%v)", files, err)
 	}
 }
+
+func init() {
+	child.Tests["expect-fixture"] = func(t *testing.T) {
+		if err := os.MkdirAll("fixture", 0o700); err != nil {
+			t.Fatal(err)
+		}
+		defer func() {
+			if err := os.Remove("fixture"); err != nil {
+				t.Error(err)
+			}
+		}()
+		dst.Run(t, func(w *dst.World) { w.Failf("planted") }, dst.ExpectFailure("planted"))
+	}
+}
+
+// A worker would run the test's cleanup too.
+func TestExpectedFailureStartsNoWorkers(t *testing.T) {
+	newProject(t, "expect-fixture").run("-test.v", "GOMAXPROCS=2").Passes(t).Says(t, "It fails")
+}
