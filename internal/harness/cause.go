@@ -19,6 +19,7 @@ import (
 
 const (
 	maxReports = 100 // of a test, and failed seeds that get a report file
+	maxListed  = 3   // failed seeds whose subtests and logs are shown without -v
 	maxChecks  = 3   // of a test that are diagnosed
 	maxSamples = 3   // seeds that are diagnosed for one check
 

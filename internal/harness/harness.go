@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -230,10 +231,11 @@ func (h *harness) nextSeed() {
 	in := input{Run: sweep.Run{Seed: seed}}
 	remote := h.pool.Next(func(warning string) { h.print(h.test.Name + ": " + warning + "\n") })
 	if remote == nil || remote.Run.Verdict == report.Failed || remote.Run.Verdict == report.Expected && h.sweep.Count.Expected == 0 {
-		h.t.Run(in.Subtest(), func(t *testing.T) {
-			t.Helper()
-			h.runTest(t, in, remote)
-		})
+		before, reports := h.state.get(), slices.Clone(h.sweep.Reports)
+		passed := h.t.Run(in.Subtest(), func(t *testing.T) { h.runTest(t, in, remote) })
+		if !passed && !testing.Verbose() && h.sweep.Count.Failed > maxListed && slices.Equal(reports, h.sweep.Reports) && len(reports) < maxReports {
+			h.state.dropLog(before) // the block of an earlier seed counts this one
+		}
 		return
 	}
 	h.longest = max(h.longest, remote.Took)

@@ -135,8 +135,8 @@ func (h *harness) finish(stopped string) {
 	if testbin.Flag("v") == "true" {
 		defer h.state.buffer()()
 	}
-	if s.Count.Failed > 0 && !h.fuzzing {
-		h.t.Logf("%d of %s failed", s.Count.Failed, text.Count(s.Count.Ran, "seed"))
+	if s.Count.Failed > 0 && s.Count.Ran > 1 {
+		h.t.Logf("%d of %d seeds failed", s.Count.Failed, s.Count.Ran)
 	}
 	fmt.Fprint(h.t.Output(), report.Blocks(s.Reports))
 }

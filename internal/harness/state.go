@@ -76,6 +76,11 @@ func (s *testState) since(then status) string {
 // rewind restores a snapshot, including the buffered log.
 func (s *testState) rewind(to status) {
 	s.set(to)
+	s.dropLog(to)
+}
+
+// dropLog discards what was buffered after a snapshot, including the results of subtests.
+func (s *testState) dropLog(to status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	*s.output = (*s.output)[:min(to.logged, len(*s.output))]

@@ -49,15 +49,19 @@ func (r *Report) Block() string {
 	timed := r.Diagnosis == nil || !r.Diagnosis.Minimized
 	b := block{r.title(timed)}
 	b.add("", indent(r.detail()))
-	shown := min(len(r.Failures), listedFailures)
-	for _, f := range r.Failures[1:shown] {
+	shown := []string{r.Failures[0].Message}
+	for _, f := range r.Failures {
+		if len(shown) == listedFailures || slices.Contains(shown, f.Message) {
+			continue
+		}
+		shown = append(shown, f.Message)
 		if timed {
 			b.add("then at "+text.Seconds(f.At)+": ", head(f.Message, listedFailures))
 		} else {
 			b.add("then: ", head(f.Message, listedFailures))
 		}
 	}
-	if n := len(r.Failures) - shown + r.Omitted; n > 0 {
+	if n := len(r.Failures) - len(shown) + r.Omitted; n > 0 {
 		b.add("and ", text.Count(n, "more failure"))
 	}
 	if slices.ContainsFunc(r.Seeds, func(seed uint64) bool { return seed != r.Seed || r.Saved != "" }) {

@@ -122,7 +122,7 @@ func TestStory(t *testing.T) {
 	const headline = "It fails because a power loss on host server removed root/log: the directory had not been synced"
 	r := child.RunIn(t, t.TempDir(), "unsynced", nil, "-dst.seed=3", "-dst.shrink=1m").Has(t, headline, `after sending "have value 4-17" to client`, "create root/log", "rerun minimized: ", "page: ")
 	r.HasNot(t, "failed at") // the time of the original run
-	_, told, _ := strings.Cut(strings.TrimSuffix(r.Out, "FAIL\n"), "1 of 1 seed failed\n")
+	told := strings.TrimSuffix(r.Out[max(strings.LastIndex(r.Out, "seed 3 failed"), 0):], "FAIL\n")
 	if n := strings.Count(told, "\n"); n > 15 {
 		t.Errorf("a seed takes %d lines, want 15 at most:\n%s", n, told)
 	}

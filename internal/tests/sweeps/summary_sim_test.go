@@ -35,10 +35,10 @@ func TestSummary(t *testing.T) {
 }
 
 func TestExplanationIsOnLastScreen(t *testing.T) {
-	for _, v := range []string{"false", "true", "test2json"} {
+	for v, want := range map[string]int{"false": 3, "true": 200, "test2json": 200} {
 		r := newProject(t, "many").run("-test.v="+v).Has(t).HasNot(t, "output.go:", "harness.go:", "cause.go:")
-		if n := strings.Count(r.Out, "--- FAIL: TestChild/seed="); n != 200 {
-			t.Errorf("-v=%s: %d subtests failed, want 200", v, n)
+		if n := strings.Count(r.Out, "--- FAIL: TestChild/seed="); n != want {
+			t.Errorf("-v=%s: %d subtests failed, want %d", v, n, want)
 		}
 		lines := strings.Split(r.Out, "\n")
 		child.Result{Out: strings.Join(lines[max(len(lines)-24, 0):], "\n")}.Says(t, "200 of 200 seeds failed", "failure 0", "It fails", "page: ")

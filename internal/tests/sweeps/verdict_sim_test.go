@@ -106,5 +106,5 @@ func TestMutateFailingTest(t *testing.T) {
 }
 
 func TestFailureNamesCallOfRun(t *testing.T) {
-	child.Run(t, "lose", "-dst.seed=14").Has(t, " saved_sim_test.go:")
+	child.Run(t, "lose", "-dst.seeds=14").Has(t, " saved_sim_test.go:")
 }

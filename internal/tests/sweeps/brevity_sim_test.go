@@ -1,0 +1,42 @@
+//go:build dst
+
+package sweeps
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+func init() {
+	child.Tests["repeated-failure"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			for _, message := range []string{"stale", "stale", "stale", "lost", "lost"} {
+				w.Failf("%s", message)
+			}
+		}, dst.Seeds(1))
+	}
+	child.Tests["many-errors"] = func(t *testing.T) {
+		t.Log("set up")
+		dst.Run(t, func(w *dst.World) {
+			if t.Logf("log of %d.", w.Seed()); w.Seed() == 50 {
+				t.Fatal("rare")
+			}
+			t.Error("common")
+		}, dst.Seeds(60))
+	}
+}
+
+func TestRepeatedFailuresAreCounted(t *testing.T) {
+	r := newProject(t, "repeated-failure").run().Has(t, ": lost\n", "and 3 more failures").HasNot(t, "1 of 1")
+	if n := strings.Count(r.Out, "then: "); n != 1 {
+		t.Errorf("%d later failures are listed, want 1:\n%s", n, r.Out)
+	}
+}
+
+func TestOnlyFirstFailedSeedsAreListed(t *testing.T) {
+	child.Run(t, "many-errors").Has(t, "set up", "log of 3.", "TestChild/seed=3 ", "log of 50.", "TestChild/seed=50 ", "60 of 60 seeds failed").
+		HasNot(t, "log of 4.", "TestChild/seed=4 ", "TestChild/seed=51 ")
+}
