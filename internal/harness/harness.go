@@ -226,7 +226,6 @@ func (h *harness) resume() {
 // nextSeed runs the next seed, or takes its result from a worker. A seed that fails in a worker
 // runs again in this process, so reporting needs to know nothing about workers.
 func (h *harness) nextSeed() {
-	h.t.Helper()
 	seed, _ := h.sweep.Seeds.At(h.sweep.Done)
 	in := input{Run: sweep.Run{Seed: seed}}
 	remote := h.pool.Next(func(warning string) { h.print(h.test.Name + ": " + warning + "\n") })
@@ -245,10 +244,9 @@ func (h *harness) nextSeed() {
 		return
 	}
 	h.t.Run(in.Subtest(), func(t *testing.T) {
-		t.Helper()
 		h.print(string(remote.Output))
 		if remote.Run.Verdict == report.Skipped {
-			t.Skip(skipMessage)
+			skip(t, "")
 		}
 	})
 }

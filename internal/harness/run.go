@@ -20,7 +20,12 @@ import (
 // running is held while a world runs.
 var running sync.Mutex
 
-const skipMessage = "t.Skip was called under this seed"
+// skip skips the subtest of a run. It prints no source line, which would take a call of t.Helper
+// at every level for every seed.
+func skip(t *testing.T, logged string) {
+	fmt.Fprint(t.Output(), "t.Skip was called under this seed\n", logged)
+	t.SkipNow()
+}
 
 // An input determines a run: a seed, possibly with a saved plan or the bytes of a fuzzing engine.
 type input struct {
@@ -189,7 +194,6 @@ func (h *harness) flag(in input) string {
 // runTest runs an input as the test t and reports the result. Remote is its result in a worker,
 // or nil.
 func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *trial.Outcome {
-	t.Helper()
 	running.Lock()
 	defer running.Unlock()
 	h.sweep.Start(in.Run)
@@ -217,7 +221,7 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *trial.O
 	case report.Expected:
 		h.reportExpected(t, r)
 	case report.Skipped:
-		t.Skip(skipMessage + "\n" + r.logged)
+		skip(t, r.logged)
 	}
 	return o
 }

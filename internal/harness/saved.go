@@ -23,10 +23,8 @@ func (h *harness) saves() bool { return h.opts.Expect == nil && !h.fuzzing && re
 
 // replay runs a saved failure as a subtest.
 func (h *harness) replay(f *saved.Failure) {
-	h.t.Helper()
 	in := input{Run: sweep.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
 	h.t.Run(in.Subtest(), func(t *testing.T) {
-		t.Helper()
 		defer func() {
 			if err := cmp.Or(f.Err, f.Suspect); err != nil && !t.Failed() {
 				t.Fail()

@@ -96,8 +96,8 @@ func (r *record) write(e entry, s *slot) {
 	if r == nil || r.file == nil {
 		return
 	}
-	line, _ := json.Marshal(e) // entries hold plain data
-	line = append([]byte{'\n'}, line...)
+	line, _ := json.Marshal(&e) // entries hold plain data
+	line = append(append(make([]byte, 0, s.size), '\n'), line...)
 	if len(line) > s.size {
 		s.size = len(line) + len(line)/8
 		s.at = r.size.Add(int64(s.size)) - int64(s.size)

@@ -18,8 +18,6 @@ type Rerunner struct {
 	responded    chan *worker // their first result can be read
 }
 
-var _ trial.Rerunner = (*Rerunner)(nil)
-
 // Rerunner gives the pool's cores to the reruns of a failure, until the result is closed. Base is
 // the request that reproduces the failure, and local runs a request in this process.
 func (p *Pool) Rerunner(failed *trial.Outcome, base trial.Request, local func(trial.Request) *trial.Outcome) *Rerunner {
@@ -44,7 +42,7 @@ func (r *Rerunner) start() {
 
 func (r *Rerunner) job(req trial.Request) []byte {
 	req.Schedule = cmp.Or(req.Schedule, r.base.Schedule)
-	return Job{r.failed.Seed(), &req}.encode()
+	return Job{r.failed.Seed(), &req, (*planFields)(req.Plan)}.encode()
 }
 
 // Width counts this process and the workers that have reproduced the failure so far.

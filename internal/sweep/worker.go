@@ -26,6 +26,7 @@ import (
 type Job struct {
 	Seed  uint64
 	Rerun *trial.Request `json:",omitzero"` // nil for a seed's first run
+	Plan  *planFields    `json:",omitzero"` // carries Rerun.Plan
 }
 
 // A Result is what a job returns.
@@ -37,12 +38,6 @@ type Result struct {
 	Announced bool   `json:",omitzero"` // the worker has shown the failure to the user
 
 	Summary trial.Summary `json:",omitzero"` // of a rerun
-}
-
-// A message is a job on its way to a worker.
-type message struct {
-	Job
-	Plan *planFields `json:",omitzero"`
 }
 
 // planFields is encoded field by field, since the text form of a plan omits some.
@@ -74,20 +69,20 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 	jobs, results := json.NewDecoder(os.NewFile(jobsFD, "jobs")), json.NewEncoder(os.NewFile(resultsFD, "results"))
 	screen, token := os.NewFile(screenFD, "screen"), os.NewFile(tokenFD, "token")
 	takeOutput()
-	for m := (message{}); jobs.Decode(&m) == nil; m = (message{}) {
-		if m.Rerun != nil {
-			m.Rerun.Plan = (*sched.Plan)(m.Plan)
+	for j := (Job{}); jobs.Decode(&j) == nil; j = (Job{}) {
+		if j.Rerun != nil {
+			j.Rerun.Plan = (*sched.Plan)(j.Plan)
 		}
-		r, announcement := run(m.Job)
+		r, announcement := run(j)
 		if announcement != "" {
 			if n, _ := token.Read(make([]byte, 1)); n > 0 {
 				fmt.Fprintln(screen, announcement)
 				r.Announced = true
 			}
 		}
-		if output := takeOutput(); m.Rerun == nil {
+		if output := takeOutput(); j.Rerun == nil {
 			r.Output = output
-		} else if m.Rerun.Future != 0 {
+		} else if j.Rerun.Future != 0 {
 			r.Summary.Decisions = nil // no plan reproduces them, and decoding them can cost as much as a run
 		}
 		if results.Encode(r) != nil {
@@ -151,11 +146,7 @@ func workerArgs(test string) []string {
 }
 
 func (j Job) encode() []byte {
-	m := message{Job: j}
-	if j.Rerun != nil {
-		m.Plan = (*planFields)(j.Rerun.Plan)
-	}
-	data, _ := json.Marshal(m) // jobs hold plain data
+	data, _ := json.Marshal(j) // jobs hold plain data
 	return data
 }
 
