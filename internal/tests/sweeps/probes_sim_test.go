@@ -103,7 +103,7 @@ func TestProbeFails(t *testing.T) {
 func TestProbesInSmallerRuns(t *testing.T) {
 	r := child.RunIn(t, t.TempDir(), "probes-smaller", nil, "-dst.shrink=1m")
 	r.Has(t, "it fired too often", "required: ").HasNot(t, `probe.Buggify "harmless" fired`)
-	if n := strings.Count(r.Out, `a: probe.Buggify "harmful" fired (call `); n != 2 {
+	if n := strings.Count(r.Out, `a's probe.Buggify "harmful" fired (call `); n != 2 {
 		t.Errorf("%d calls are left, want 2:\n%s", n, r.Out)
 	}
 }
