@@ -3,6 +3,7 @@ package chaos
 import (
 	"time"
 
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -20,7 +21,7 @@ func (f *fault) shiftClock(d *sched.Stream, step time.Duration) {
 	if behind {
 		step = -step
 	}
-	f.describe("%v's clock was %v %s", h, round(step.Abs()), pick(behind, "behind", "ahead"))
+	f.describe("%v's clock was %v %s", h, text.Span(step.Abs()), pick(behind, "behind", "ahead"))
 	f.begin = func() { h.Clock().Step(step) }
 	f.end = func() { h.Clock().Step(-step) }
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -26,7 +27,7 @@ func slowDisk(f *fault, d *sched.Stream) {
 	_, latency := drawDisk(d)
 	sync, other := simnet.Uniform(0, latency), simnet.Uniform(0, latency/50)
 	bad := simfs.Faults{ReadLatency: other, WriteLatency: other, MetadataLatency: other, SyncLatency: sync}
-	f.disturb(bad, "was slow (up to %v per fsync)", round(latency))
+	f.disturb(bad, "was slow (up to %v per fsync)", text.Span(latency))
 }
 
 func fullDisk(f *fault, d *sched.Stream) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -106,5 +107,5 @@ func (f *fault) after(d time.Duration, step func()) {
 
 // describe sets the fault's text to a clause followed by its duration.
 func (f *fault) describe(format string, args ...any) {
-	f.Text = fmt.Sprintf(format, args...) + " for " + round(min(f.duration, f.remaining)).String()
+	f.Text = fmt.Sprintf(format, args...) + " for " + text.Span(min(f.duration, f.remaining))
 }

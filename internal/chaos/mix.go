@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -93,7 +94,7 @@ func (m mix) String() string {
 		return "a fault-free run"
 	}
 	set := where(func(k *kind) bool { return slices.Contains(m.kinds, k) })
-	return fmt.Sprintf("a fault about every %v, lasting %v to %v: %v", round(m.interval), round(m.short), round(m.long), set)
+	return fmt.Sprintf("a fault about every %v, lasting %v to %v: %v", text.Span(m.interval), text.Span(m.short), text.Span(m.long), set)
 }
 
 // between draws a log-uniform duration from lo to hi.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -55,13 +56,13 @@ func somePackets(action, participle string) func(*fault, *sched.Stream) {
 func reorder(f *fault, d *sched.Stream) {
 	percent, delay := drawSeverity(f, d)
 	packets := f.rule(d, fmt.Sprintf("delay 0s-%v %v%%", delay, percent))
-	f.describe("%.3g%% of %s were delayed by up to %v", percent, packets, round(delay))
+	f.describe("%.3g%% of %s were delayed by up to %v", percent, packets, text.Span(delay))
 }
 
 func slowLink(f *fault, d *sched.Stream) {
 	_, delay := drawSeverity(f, d)
 	packets := f.rule(d, fmt.Sprintf("delay %v", delay/2))
-	f.describe("%s were delayed by %v", packets, round(delay/2))
+	f.describe("%s were delayed by %v", packets, text.Span(delay/2))
 }
 
 func damagePackets(f *fault, d *sched.Stream) {
@@ -95,7 +96,7 @@ func failDNS(f *fault, d *sched.Stream) {
 		{Answer: simnet.DNSServFail}, {Answer: simnet.DNSRefused}, {Answer: simnet.DNSSilent},
 		{Answer: simnet.DNSTruncated}, {Delay: simnet.Constant(delay)},
 	}[mode]
-	result := [...]string{"got SERVFAIL", "were refused", "got no response", "got truncated responses", "were delayed by " + round(delay).String()}[mode]
+	result := [...]string{"got SERVFAIL", "were refused", "got no response", "got truncated responses", "were delayed by " + text.Span(delay)}[mode]
 	bad.Chance = 0.5 * float64(d.N(2)) // zero means always
 	f.describe("%sDNS queries %s", pick(bad.Chance > 0, "50% of ", ""), result)
 	f.begin = func() { f.e.net.DNS().Fail(bad) }

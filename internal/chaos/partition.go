@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -143,7 +144,7 @@ func clog(f *fault, d *sched.Stream) {
 	}
 	f.Hosts = names(f.order)
 	f.Text = pick(m == 1, partitioned(leaving, f.order[m:]), "a rolling partition of "+list(leaving)+" began")
-	f.plan = fmt.Sprintf("%s will be partitioned, then %s reconnected, in steps of %v", list(leaving), list(returning), round(step))
+	f.plan = fmt.Sprintf("%s will be partitioned, then %s reconnected, in steps of %v", list(leaving), list(returning), text.Span(step))
 	f.begin = func() {
 		for i := range m {
 			f.after(step*time.Duration(i), cut[leaving[i]])

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
@@ -68,11 +69,11 @@ func drawCrashPoint(d *sched.Stream, m mix) crashPoint {
 }
 
 func (p crashPoint) String() string {
-	when := pick(p.timeout == 0, "now", "after "+round(p.timeout).String())
+	when := pick(p.timeout == 0, "now", "after "+text.Span(p.timeout))
 	if p.onDisk {
 		when = fmt.Sprintf("at %s %d (or %s)", pick(p.class == simfs.SyncCall, "fsync", "write"), p.nth, when)
 	}
-	return fmt.Sprintf("%s for %v", when, round(p.downtime))
+	return fmt.Sprintf("%s for %v", when, text.Span(p.downtime))
 }
 
 // await calls reached once, when the first claimed host gets to p.
@@ -161,7 +162,7 @@ func storm(f *fault, d *sched.Stream) {
 		at = c.boot + between(d, 10*time.Microsecond, f.e.mix.long/8)
 	}
 	f.Text, f.duration = killed(f.claimed, cycles[0].power), cycles[len(cycles)-1].boot
-	f.plan = fmt.Sprintf("%v will crash or lose power %d times in %v", h, len(cycles), round(f.duration))
+	f.plan = fmt.Sprintf("%v will crash or lose power %d times in %v", h, len(cycles), text.Span(f.duration))
 	f.end = func() { f.e.boot(h) }
 	f.begin = func() {
 		for _, c := range cycles {

@@ -2,8 +2,8 @@ package chaos
 
 import (
 	"fmt"
-	"strings"
-	"time"
+
+	"github.com/dstkit/dst/internal/text"
 )
 
 func names[T fmt.Stringer](items []T) (all []string) {
@@ -14,13 +14,7 @@ func names[T fmt.Stringer](items []T) (all []string) {
 }
 
 // list returns a text such as "a, b and c".
-func list(hosts []Host) string {
-	all := names(hosts)
-	if last := len(all) - 1; last > 0 {
-		return strings.Join(all[:last], ", ") + " and " + all[last]
-	}
-	return strings.Join(all, "")
-}
+func list(hosts []Host) string { return text.List(names(hosts)) }
 
 func partitioned(side, rest []Host) string {
 	return list(side) + pick(len(side) == 1, " was", " were") + " partitioned from " + list(rest)
@@ -31,13 +25,4 @@ func pick(condition bool, yes, no string) string {
 		return yes
 	}
 	return no
-}
-
-// round keeps three significant digits.
-func round(d time.Duration) time.Duration {
-	unit := time.Duration(1)
-	for d/unit >= 1000 {
-		unit *= 10
-	}
-	return d.Round(unit)
 }
