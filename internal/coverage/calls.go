@@ -5,10 +5,11 @@ import (
 	"go/token"
 	"path"
 	"path/filepath"
-	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/trial"
 )
@@ -52,15 +53,6 @@ type sourceSite struct {
 type sourcePackage struct {
 	fset  *token.FileSet
 	files []*ast.File
-}
-
-func (p *sourcePackage) fileOf(n ast.Node) *ast.File {
-	for _, f := range p.files {
-		if f.FileStart <= n.Pos() && n.Pos() <= f.FileEnd {
-			return f
-		}
-	}
-	panic("coverage: node of another package")
 }
 
 func (p *sourcePackage) inTest(n ast.Node) bool {
@@ -123,7 +115,8 @@ func (p *sourcePackage) site(n ast.Node) (sourceSite, bool) {
 			qualifier, name = x.Name, fun.Sel.Name
 		}
 	}
-	for _, spec := range p.fileOf(n).Imports {
+	file := slices.IndexFunc(p.files, func(f *ast.File) bool { return f.FileStart <= n.Pos() && n.Pos() <= f.FileEnd })
+	for _, spec := range p.files[file].Imports {
 		pkg := importPath(spec)
 		local := path.Base(pkg)
 		if spec.Name != nil {
@@ -156,7 +149,7 @@ func (p *sourcePackage) programSites() (sites []sourceSite) {
 
 // testSites returns the probes in test files that belong to the call at frame: those in its
 // arguments, and in the functions and variables that these name. Other tests have their own.
-func (p *sourcePackage) testSites(frame runtime.Frame) (sites []sourceSite) {
+func (p *sourcePackage) testSites(frame event.Frame) (sites []sourceSite) {
 	seen := map[ast.Node]bool{}
 	var visit func(ast.Node) bool
 	visit = func(n ast.Node) bool {

@@ -3,10 +3,10 @@ package coverage
 
 import (
 	"fmt"
-	"runtime"
 	"slices"
 	"testing"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/internal/trial"
@@ -52,8 +52,7 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 		if source.problem != "" && !allowMissed {
 			warn("cannot check for probes that were never reached: " + source.problem)
 		}
-		stack := make([]uintptr, 64)
-		for _, s := range source.sitesOf(stack[:runtime.Callers(1, stack)]) {
+		for _, s := range source.sitesOf(event.Callers()) {
 			if !s.antithesis || antithesis {
 				required[s.Site] = required[s.Site] || s.required
 				probes.Of(s.Site)
@@ -67,7 +66,7 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 	if missed != "" && seeds < enoughSeeds {
 		rows += fmt.Sprintf("\na Sometimes that was never true fails sweeps of %d seeds and more", enoughSeeds)
 	}
-	t.Logf("probes in %d seeds:\n  reached      true  (Buggify: fired; Knob: changed)%s", seeds, rows)
+	t.Logf("probes in %s:\n  reached      true  (Buggify: fired; Knob: changed)%s", text.Count(seeds, "seed"), rows)
 	if missed != "" && seeds >= enoughSeeds && !allowMissed {
 		t.Errorf("probes that were never true in %d seeds:%s\nAdd faults, load or time to the test, or use dst.AllowMissed() if other tests cover them", seeds, missed)
 	}

@@ -9,11 +9,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/testbin"
 	"github.com/dstkit/dst/internal/text"
 )
@@ -70,17 +72,14 @@ type sourceReader struct {
 }
 
 // sitesOf returns the probes that a test with the given stack is expected to cover.
-func (r *sourceReader) sitesOf(stack []uintptr) []sourceSite {
+func (r *sourceReader) sitesOf(stack []event.Frame) []sourceSite {
 	sites := slices.Clone(r.sites)
-	for frames := runtime.CallersFrames(stack); ; {
-		frame, more := frames.Next()
+	for _, frame := range stack {
 		for _, p := range r.tested {
 			sites = append(sites, p.testSites(frame)...)
 		}
-		if !more {
-			return sites
-		}
 	}
+	return sites
 }
 
 // read reads a package, and those of the module that it imports; with tests, also what its
@@ -100,7 +99,7 @@ func (r *sourceReader) read(dir string, tests bool) {
 	for _, f := range files {
 		name := f.Name()
 		test := strings.HasSuffix(name, "_test.go")
-		if f.IsDir() || !strings.HasSuffix(name, ".go") || test && !tests || !builtHere(name) {
+		if f.IsDir() || test && !tests || !builtHere(name) {
 			continue
 		}
 		tree, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, name), nil, parser.ImportsOnly|parser.ParseComments)
@@ -148,21 +147,16 @@ func (r *sourceReader) parse(files []string, tests bool) {
 	}
 }
 
-// The suffixes of file names that restrict a file to other platforms.
-var (
-	systems       = []string{"aix", "android", "darwin", "dragonfly", "freebsd", "illumos", "ios", "js", "netbsd", "openbsd", "plan9", "solaris", "wasip1", "windows"}
-	architectures = []string{"386", "amd64", "arm", "arm64", "loong64", "mips", "mips64", "mips64le", "mipsle", "ppc64", "ppc64le", "riscv64", "s390x", "wasm"}
-)
+// platformSuffix matches the end of a file name, with the system and architecture that it requires.
+var platformSuffix = regexp.MustCompile(
+	`(?:_(aix|android|darwin|dragonfly|freebsd|illumos|ios|js|linux|netbsd|openbsd|plan9|solaris|wasip1|windows))?` +
+		`(?:_(386|amd64|arm|arm64|loong64|mips|mips64|mips64le|mipsle|ppc64|ppc64le|riscv64|s390x|wasm))?(?:_test)?\.go$`)
 
-// builtHere reports whether a file of that name is part of builds for this machine.
+// builtHere reports whether name is that of a Go file in builds for this machine.
 func builtHere(name string) bool {
-	words := strings.Split(strings.TrimSuffix(strings.TrimSuffix(name, ".go"), "_test"), "_")
-	for _, word := range words[max(1, len(words)-2):] {
-		if slices.Contains(systems, word) && word != runtime.GOOS || slices.Contains(architectures, word) && word != runtime.GOARCH {
-			return false
-		}
-	}
-	return !strings.HasPrefix(name, "_") && !strings.HasPrefix(name, ".")
+	m := platformSuffix.FindStringSubmatch(name)
+	return m != nil && name[0] != '_' && name[0] != '.' &&
+		(m[1] == "" || m[1] == runtime.GOOS) && (m[2] == "" || m[2] == runtime.GOARCH)
 }
 
 // constrained reports whether a file is part of simulation builds, by its //go:build line.

@@ -3,11 +3,11 @@ package coverage
 import (
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/trial"
 )
@@ -26,7 +26,7 @@ func TestSitesInSource(t *testing.T) {
 		"store/tag.go":      "//go:build !dst\n\n" + head + "func h() { probe.Reached(\"in ordinary builds\") }",
 		"wal/wal.go":        "package wal\nimport p \"github.com/dstkit/dst/probe\"\nfunc Full() bool { return p.Buggify(\"is full\") }",
 		"client/c.go":       head + "var probed = func(name string) { probe.Unreachable(\"client\"); probe.Reached(name) }",
-		"wal/dot.go":        "package wal\nimport . \"github.com/dstkit/dst/probe\"\nconst a = \"con\"\nfunc d() { Reached(a + \"stant\") }",
+		"wal/a_js_dot.go":   "package wal\nimport . \"github.com/dstkit/dst/probe\"\nconst a = \"con\"\nfunc d() { Reached(a + \"stant\") }",
 		"store/y_test.go":   head + "func TestA() { run(func() { g() }) }\nfunc TestB() { for _, f := range []func(){g} {\nrun(f) } }",
 		"other/o.go":        head + "func f() { probe.Reached(\"elsewhere\") }",
 	} {
@@ -44,7 +44,7 @@ func TestSitesInSource(t *testing.T) {
 	}
 	source := readSites(filepath.Join(root, "store"))
 	for line, want := range map[int]int{3: 1, 5: 0} {
-		if got := source.tested[0].testSites(runtime.Frame{File: "y_test.go", Line: line}); len(got) != want {
+		if got := source.tested[0].testSites(event.Frame{File: "y_test.go", Line: line}); len(got) != want {
 			t.Errorf("the call at line %d has the probes %v, want %d", line, got, want)
 		}
 	}
