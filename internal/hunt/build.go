@@ -49,23 +49,14 @@ type pkg struct {
 // A listError is why go list cannot load or compile a package.
 type listError struct{ Pos, Err string }
 
-// open prepares to build what s names, and returns the packages. The builder is to be closed.
-func open(s Settings) (b *builder, list []*pkg, err error) {
-	b = new(builder)
-	if b.dir, err = os.MkdirTemp("", "dst-hunt-"); err != nil {
-		return nil, nil, err
-	}
-	if list, err = b.prepare(s); err != nil {
-		b.close()
-	}
-	return b, list, err
-}
-
 func (b *builder) close() { os.RemoveAll(b.dir) }
 
-// prepare links dst into the module in the working directory, or into the one that s names with a
-// version, and returns the packages.
-func (b *builder) prepare(s Settings) (list []*pkg, err error) {
+// open links dst into the module in the working directory, or into the one that s names with a
+// version, and returns the packages. The builder must be closed even if open fails.
+func (b *builder) open(s Settings) (list []*pkg, err error) {
+	if b.dir, err = os.MkdirTemp("", "dst-hunt-"); err != nil {
+		return nil, err
+	}
 	if b.toolchain, b.tree, err = gocmd.Prepare("", s.Progress); err != nil {
 		return nil, err
 	}
@@ -74,9 +65,6 @@ func (b *builder) prepare(s Settings) (list []*pkg, err error) {
 		return nil, err
 	}
 	toolkit, err := b.toolkit()
-	if err == nil {
-		toolkit, err = b.outside(toolkit)
-	}
 	if err == nil {
 		b.overlay, err = link.New(b.dir, b.tree.GOROOT, toolkit)
 	}
@@ -94,7 +82,7 @@ func (b *builder) toolkit() (string, error) {
 	if _, file, _, ok := runtime.Caller(0); ok {
 		dir := filepath.Join(filepath.Dir(file), "..", "..")
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return dir, nil
+			return b.outside(dir)
 		}
 	}
 	version := gocmd.ModuleVersion()
@@ -102,7 +90,7 @@ func (b *builder) toolkit() (string, error) {
 	if err := b.goJSON(&m, "mod", "download", "-json", gocmd.Module+"@"+version); err != nil {
 		return "", fmt.Errorf("cannot find the source of %s %s: %w", gocmd.Module, version, err)
 	}
-	return m.Dir, nil
+	return b.outside(m.Dir)
 }
 
 // outside returns the folder dir, or a copy if it lies in the module cache: the go command lets

@@ -57,11 +57,12 @@ func (r *Result) run(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	b, packages, err := open(s)
+	b := new(builder)
+	defer b.close()
+	packages, err := b.open(s)
 	if err != nil {
 		return err
 	}
-	defer b.close()
 	r.hunt(ctx, b, packages)
 	if s.Accept {
 		err = known.accept(r)

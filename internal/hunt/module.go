@@ -1,32 +1,31 @@
 package hunt
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"go/version"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
+
+	"golang.org/x/mod/modfile"
 
 	"github.com/dstkit/dst/internal/gocmd"
 )
-
-var goLine = regexp.MustCompile(`(?m)^go (1\.\d+).*$`)
 
 // module has builds of the user's module link the toolkit. That takes part in the build without
 // requirements of its own, and as if written in a Go version that asks none of other modules
 // (before 1.21): so it changes neither what the module depends on nor what the module's code
 // means. The go.mod or go.work that requires it is a copy.
 func (b *builder) module(toolkit string) error {
-	own, err := os.ReadFile(filepath.Join(toolkit, "go.mod"))
+	own, err := parseFile(filepath.Join(toolkit, "go.mod"), modfile.Parse)
 	if err != nil {
 		return err
 	}
-	m := goLine.FindSubmatch(own)
-	if m == nil {
-		return fmt.Errorf("expected a version of Go in %s, found none", filepath.Join(toolkit, "go.mod"))
-	}
-	b.lang = "go" + string(m[1])
+	b.lang = version.Lang("go" + own.Go.Version)
 	if err := b.overlay.Add(filepath.Join(toolkit, "go.mod"), "module "+gocmd.Module+"\n\ngo 1.17\n"); err != nil {
 		return err
 	}
@@ -40,21 +39,34 @@ func (b *builder) module(toolkit string) error {
 	if env.GOMOD == "" || env.GOMOD == os.DevNull {
 		return errors.New("expected a go.mod in this directory or a parent, found none; change to a module's directory, or name packages as example.com/m/...@latest")
 	}
-	file := filepath.Join(b.dir, "go.mod")
-	b.args = []string{"-mod=mod", "-modfile=" + file}
-	vendored := filepath.Join(filepath.Dir(env.GOMOD), "vendor", "modules.txt")
-	if text, err := os.ReadFile(vendored); err == nil {
-		err = b.vendor(env.GOMOD, file, filepath.Dir(vendored), string(text))
-		if err != nil {
-			return err
-		}
-	} else if errors.Is(err, os.ErrPermission) {
-		return err
-	} else if err := errors.Join(copyFile(file, env.GOMOD), copyFile(filepath.Join(b.dir, "go.sum"), strings.TrimSuffix(env.GOMOD, ".mod")+".sum")); err != nil {
+	mod, err := parseFile(env.GOMOD, modfile.Parse)
+	if err != nil {
 		return err
 	}
-	_, err = b.plainGo("mod", "edit", "-require="+gocmd.Module+"@v0.0.0", "-replace="+gocmd.Module+"="+toolkit, file)
-	return err
+	if err := b.vendor(mod, filepath.Join(filepath.Dir(env.GOMOD), "vendor")); err != nil {
+		return err
+	}
+	if err := require(mod, gocmd.Module, "v0.0.0", toolkit); err != nil {
+		return err
+	}
+	mod.Cleanup()
+	file, sums := filepath.Join(b.dir, "go.mod"), strings.TrimSuffix(env.GOMOD, ".mod")+".sum"
+	b.args = []string{"-mod=mod", "-modfile=" + file}
+	return errors.Join(os.WriteFile(file, modfile.Format(mod.Syntax), 0o666), copyFile(filepath.Join(b.dir, "go.sum"), sums))
+}
+
+// parseFile reads a go.mod or go.work file.
+func parseFile[F modfile.File | modfile.WorkFile](path string, parse func(string, []byte, modfile.VersionFixer) (*F, error)) (*F, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return parse(path, data, nil)
+}
+
+// require makes mod depend on the module in dir.
+func require(mod *modfile.File, path, version, dir string) error {
+	return errors.Join(mod.AddRequire(path, version), mod.AddReplace(path, "", dir, ""))
 }
 
 // copyFile copies a text, if there is one.
@@ -69,81 +81,47 @@ func copyFile(to, from string) error {
 	return os.WriteFile(to, text, 0o666)
 }
 
-// A replacement is one of a go.mod or go.work, as go mod edit -json has it.
-type replacement struct {
-	Old, New struct{ Path, Version string }
-}
-
 // workspace writes a go.work that is the user's and uses the toolkit.
 func (b *builder) workspace(file, toolkit string) error {
-	var work struct {
-		Go      string
-		Use     []struct{ DiskPath string }
-		Replace []replacement
-	}
-	if err := b.goJSON(&work, "work", "edit", "-json", file); err != nil {
+	work, err := parseFile(file, modfile.ParseWork)
+	if err != nil {
 		return err
 	}
-	absolute := func(path string) string {
-		if filepath.IsAbs(path) {
-			return path
+	// The copy is in another directory, so the path that ends a directive must be absolute.
+	resolve := func(line *modfile.Line, path string) {
+		if !filepath.IsAbs(path) {
+			line.Token[len(line.Token)-1] = modfile.AutoQuote(filepath.Join(filepath.Dir(file), path))
 		}
-		return filepath.Join(filepath.Dir(file), path)
 	}
-	var text strings.Builder
-	if work.Go != "" {
-		fmt.Fprintf(&text, "go %s\n", work.Go)
-	}
-	fmt.Fprintf(&text, "use %q\n", toolkit)
 	for _, u := range work.Use {
-		fmt.Fprintf(&text, "use %q\n", absolute(u.DiskPath))
+		resolve(u.Syntax, u.Path)
 	}
 	for _, r := range work.Replace {
 		if r.New.Version == "" {
-			r.New.Path = absolute(r.New.Path)
+			resolve(r.Syntax, r.New.Path)
 		}
-		fmt.Fprintf(&text, "replace %s %s => %q %s\n", r.Old.Path, r.Old.Version, r.New.Path, r.New.Version)
 	}
+	work.AddNewUse(toolkit, "")
 	own := filepath.Join(b.dir, "go.work")
 	b.env = []string{"GOWORK=" + own}
-	return errors.Join(os.WriteFile(own, []byte(text.String()), 0o666), copyFile(own+".sum", file+".sum"))
+	return errors.Join(os.WriteFile(own, modfile.Format(work.Syntax), 0o666), copyFile(own+".sum", file+".sum"))
 }
 
-var (
-	vendoredModule = regexp.MustCompile(`^# (\S+) (v\S+)`)
-	vendoredGo     = regexp.MustCompile(`^## .*\bgo (\d\S*)`)
-)
+// vendored matches a module in vendor/modules.txt: its path, its version and its Go version, if any.
+var vendored = regexp.MustCompile(`(?m)^# (\S+) (v\S+).*(?:\n## .*\bgo (\d\S*))?`)
 
-// vendor writes a go.mod for a module with a vendor folder: each module there is replaced by its
-// folder, to which the overlay adds a go.mod. So the build takes what the user's takes, and needs
-// no network.
-func (b *builder) vendor(file, to, dir, modules string) error {
-	var mod struct {
-		Module struct{ Path string }
-		Go     string
+// vendor replaces the requirements of mod by the modules in a vendor directory, if there is one.
+// The overlay adds a go.mod to each, so the build uses the user's sources and needs no network.
+func (b *builder) vendor(mod *modfile.File, dir string) error {
+	list, err := os.ReadFile(filepath.Join(dir, "modules.txt"))
+	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
+		return nil
 	}
-	if err := b.goJSON(&mod, "mod", "edit", "-json", file); err != nil {
-		return err
-	}
-	var text strings.Builder
-	fmt.Fprintf(&text, "module %s\n\ngo %s\n", mod.Module.Path, mod.Go)
-	lines := strings.Split(modules, "\n")
-	for i, line := range lines {
-		m := vendoredModule.FindStringSubmatch(line)
-		if m == nil {
-			continue
-		}
-		version := "1.16" // of Go; what does not say has none newer
-		if i+1 < len(lines) {
-			if g := vendoredGo.FindStringSubmatch(lines[i+1]); g != nil {
-				version = g[1]
-			}
-		}
+	mod.SetRequire(nil)
+	for _, m := range vendored.FindAllStringSubmatch(string(list), -1) {
 		path := filepath.Join(dir, filepath.FromSlash(m[1]))
-		if err := b.overlay.Add(filepath.Join(path, "go.mod"), "module "+m[1]+"\n\ngo "+version+"\n"); err != nil {
-			return err
-		}
-		fmt.Fprintf(&text, "require %s %s\nreplace %s => %q\n", m[1], m[2], m[1], path)
+		gomod := fmt.Sprintf("module %s\n\ngo %s\n", m[1], cmp.Or(m[3], "1.16")) // the go command's default
+		err = errors.Join(err, b.overlay.Add(filepath.Join(path, "go.mod"), gomod), require(mod, m[1], m[2], path))
 	}
-	return os.WriteFile(to, []byte(text.String()), 0o666)
+	return err
 }

@@ -69,7 +69,7 @@ func (g *group) run(ctx context.Context) error {
 		same := func(f orderFailure) bool {
 			return f.failure.Message == s.failure.Message && slices.Equal(f.FailedTests, s.FailedTests)
 		}
-		if i := slices.IndexFunc(g.failures, same); i >= 0 {
+		if slices.ContainsFunc(g.failures, same) {
 			g.failures = append(g.failures, orderFailure{seed: s}) // it counts, and needs no confirmation
 			continue
 		}

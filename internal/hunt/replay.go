@@ -17,11 +17,12 @@ import (
 // Replay runs the selected tests under one seed, and prints their output and the report of each
 // failure. The error lists the work that was not done.
 func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, error) {
-	b, packages, err := open(s)
+	b := new(builder)
+	defer b.close()
+	packages, err := b.open(s)
 	if err != nil {
 		return Incomplete, err
 	}
-	defer b.close()
 	var errs []error
 	outcomes := map[Status]bool{}
 	for _, p := range packages {

@@ -68,14 +68,14 @@ func (r *Result) CI() *ci.Run {
 
 // conclude sets the status, once the baseline has been applied.
 func (r *Result) conclude() {
-	failed := false
+	r.Status = Clean
 	for _, k := range r.kinds() {
 		for _, f := range k.Findings {
 			for _, w := range f.Tests {
 				switch {
 				case w.Known:
 				case k.Level == sarif.Error:
-					failed = true
+					r.Status = Failed
 				case k.Omits != "":
 					r.omit(ci.Omission{Reason: k.Omits, Package: w.Package, Test: w.Test, Message: k.Prefix + f.Cause})
 				}
@@ -85,13 +85,8 @@ func (r *Result) conclude() {
 	if len(r.Incomplete) == 0 && !slices.ContainsFunc(r.tests, func(t *Test) bool { return t.passed > 0 }) {
 		r.omit(ci.Omission{Reason: ci.NoTests, Message: r.whyNoTests()})
 	}
-	switch {
-	case failed:
-		r.Status = Failed
-	case len(r.Incomplete) > 0:
+	if r.Status == Clean && len(r.Incomplete) > 0 {
 		r.Status = Incomplete
-	default:
-		r.Status = Clean
 	}
 }
 

@@ -126,11 +126,12 @@ func rows(t *testing.T, changed []string) (list [][]string) {
 // measure hunts in a module, and writes its row of the table.
 func measure(module, version string, row []string) error {
 	s := Settings{Patterns: []string{module + "/...@" + version}, Seeds: *seeds, Time: *spend, Budget: true, Command: "dst hunt", Progress: os.Stderr}
-	b, packages, err := open(s)
+	b := new(builder)
+	defer b.close()
+	packages, err := b.open(s)
 	if err != nil {
 		return err
 	}
-	defer b.close()
 	plainly, seconds := b.plainly()
 	s.Time += time.Duration(len(plainly)) * time.Second / 3
 	r := &Result{settings: s}
