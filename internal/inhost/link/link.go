@@ -85,20 +85,20 @@ type Overlay struct {
 // import. Goroot is that of simulation builds. What the overlay needs is written to dir.
 func New(dir, goroot, toolkit string) (*Overlay, error) {
 	o := &Overlay{dir: dir, replace: map[string]string{}}
-	inhost := filepath.Join(toolkit, "internal", "inhost")
-	own, err := sources(inhost)
-	if err != nil {
+	const forward = "package inhost\n\nimport _ \"" + gocmd.Module + "/internal/inhost\"\n"
+	if err := o.Add(filepath.Join(toolkit, "inhost", "inhost.go"), forward); err != nil {
 		return nil, err
-	}
-	for _, file := range own {
-		o.replace[filepath.Join(toolkit, "inhost", filepath.Base(file))] = file
 	}
 	testing := filepath.Join(goroot, "src", "testing")
-	files, err := sources(testing)
+	files, err := os.ReadDir(testing)
 	if err != nil {
 		return nil, err
 	}
-	for _, file := range files {
+	for _, f := range files {
+		file := filepath.Join(testing, f.Name())
+		if !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go") {
+			continue
+		}
 		data, err := os.ReadFile(file)
 		if err != nil {
 			return nil, err
@@ -116,27 +116,10 @@ func New(dir, goroot, toolkit string) (*Overlay, error) {
 	return o, o.Add(filepath.Join(testing, "dst_main_own.go"), testingFile)
 }
 
-// sources returns the Go files of a folder that are no tests.
-func sources(dir string) (list []string, err error) {
-	all, err := filepath.Glob(filepath.Join(dir, "*.go"))
-	for _, file := range all {
-		if !strings.HasSuffix(file, "_test.go") {
-			list = append(list, file)
-		}
-	}
-	if err == nil && len(list) == 0 {
-		err = fmt.Errorf("expected Go files in %s, found none", dir)
-	}
-	return list, err
-}
-
-// OwnSuffix ends the names of files whose variables each process has for itself: the compiler
-// goes by that.
-const OwnSuffix = "_own.go"
-
-// asOwn has the compiler see a file under such a name.
+// asOwn returns a directive that renames a file to end in _own.go. The compiler gives each process
+// its own copy of the variables in such files.
 func asOwn(file string) string {
-	return "//line " + strings.TrimSuffix(file, ".go") + OwnSuffix + ":1\n"
+	return "//line " + strings.TrimSuffix(file, ".go") + "_own.go:1\n"
 }
 
 // Add has the go command find text in a file.
