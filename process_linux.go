@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -117,11 +118,15 @@ func panicked(v any, fatal bool) {
 	}
 	sched.Leave()
 	goroutine, _, _ := strings.Cut(whole, "\n")
-	write(2, says+": "+value+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
+	f.Message = says + ": " + value
+	write(2, f.Message+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
 	sched.Enter()
 	if p != nil {
 		if !p.Child() {
 			h.ends(event.Panicked, what+": "+value)
+			if trial.Panicked != nil {
+				trial.Panicked(f)
+			}
 		}
 		p.End(2)
 		if w.panics && !p.Child() && h.initialized {

@@ -1,7 +1,7 @@
 //go:build dstsim
 
 // Package inhost runs the tests of the binary that it is linked into as the
-// program of a simulated host. The overlay of package link makes it
+// program of a simulated host. The overlay of package link imports it from
 // github.com/dstkit/dst/inhost, as tests of other modules may not import
 // what is internal to this one.
 package inhost
@@ -39,9 +39,10 @@ var (
 // A seedState is what is known about the tests of the running seed.
 type seedState struct {
 	wire.Facts
-	runs     int           // of the test binary
-	failedAt []event.Frame // the stack of the first failure
-	ended    bool          // testing.M.Run has returned
+	runs     int            // of the test binary
+	failedAt []event.Frame  // the stack of the first failure
+	panic    *event.Failure // that ended the process
+	ended    bool           // testing.M.Run has returned
 }
 
 func hunting() bool { return request.Module != "" }
@@ -81,6 +82,7 @@ func run(names []string, runTest func(testing.InternalTest) int) {
 		flag.Parse()
 		must(flag.Set("test.v", "false"))
 	}
+	trial.Panicked = func(f event.Failure) { current.panic = &f }
 	os.Exit(runTest(testing.InternalTest{Name: cmp.Or(request.Test, "InHost"), F: inHost}))
 }
 
@@ -188,7 +190,9 @@ func conclude(t *testing.T, output string, exit error) {
 		sched.Leave()
 	}
 	switch {
-	case current.runs == 0 && !panicked.MatchString(output):
+	case current.panic != nil && hunting():
+		trial.Fatal(panicFailure(current.panic.Message, current.panic.Detail))
+	case current.runs == 0 && current.panic == nil && !panicked.MatchString(output):
 		trial.Fatal(exited(fmt.Sprintf("the process exited during initialization; last output: %q", lastLine(output))))
 	case exit != nil && hunting():
 		trial.Fatal(reason(output, current.failedAt, request.Module, exit))

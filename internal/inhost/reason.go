@@ -98,8 +98,8 @@ func leaks(dump, module string) (list []event.Failure) {
 // reason returns the failure of tests that wrote output and exited with an error. The stack is
 // that of their first call of Fail, if any.
 func reason(output string, stack []event.Frame, module string, exit error) event.Failure {
-	if i := panicked.FindStringIndex(output); i != nil {
-		return failure(event.Panic, panicPlace(output[i[1]:]), strings.TrimSuffix(output[i[0]:i[1]], " [recovered]"))
+	if i := panicked.FindStringIndex(output); i != nil { // the tests printed a panic that they survived
+		return panicFailure(output[i[0]:i[1]], output[i[1]:])
 	}
 	if place, message := firstError(output, stack, module); place.File != "" {
 		return failure(event.FailedCheck, place, message)
@@ -135,12 +135,14 @@ func firstError(output string, stack []event.Frame, module string) (place event.
 	return inModule(stack, module), "failed without a message"
 }
 
-// panicPlace returns the first frame of a dump outside the standard library, dst and the generated
-// main function.
-func panicPlace(dump string) event.Frame {
+// panicFailure places a panic at the first frame of its traceback outside the standard library, dst
+// and the generated main function.
+func panicFailure(message, dump string) event.Failure {
+	message, _, _ = strings.Cut(message, "\n")
 	std := runtimeFile.FindStringSubmatch(dump)
-	return event.Innermost(slices.DeleteFunc(parseStack(dump), func(f event.Frame) bool {
+	place := event.Innermost(slices.DeleteFunc(parseStack(dump), func(f event.Frame) bool {
 		return std != nil && strings.HasPrefix(f.File, std[1]) ||
 			strings.HasPrefix(f.Function, "github.com/dstkit/dst") || filepath.Base(f.File) == "_testmain.go"
 	}))
+	return failure(event.Panic, place, strings.TrimSuffix(message, " [recovered]"))
 }
