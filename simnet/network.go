@@ -47,6 +47,9 @@ type Network struct {
 	// do not change. It runs in kernel context and changes nothing.
 	Told func(format string, args ...any)
 
+	// RuleAdded, if set, is called in kernel context with the name of each new rule.
+	RuleAdded func(name string)
+
 	// Twice, if set, is asked for each datagram whether it arrives twice.
 	Twice func() bool
 

@@ -150,6 +150,9 @@ func (n *Network) addRule(call string, a *activeRule) {
 		panic(fmt.Sprintf("simnet: %s: there is a rule %q already; remove it first", call, a.name))
 	}
 	a.omitted = !n.w.Injects(sched.ClassLink, func() string { return fmt.Sprintf("the test added the network rule %q", a.name) })
+	if n.RuleAdded != nil {
+		n.RuleAdded(a.name)
+	}
 	n.rules = append(n.rules, a)
 	n.refresh()
 	n.fault(faultRule, a.from, a.to)

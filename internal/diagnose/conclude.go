@@ -64,7 +64,7 @@ func rank(e report.Evidence) int {
 		required && e.Topic == report.LostData,
 		required && e.Topic != report.Timing && !e.Vague,
 		required && e.Topic != report.Timing,
-		e.Topic == report.Deadlock,
+		e.Topic == report.Deadlock || e.Topic == report.Crash && !e.Vague,
 		required,
 		e.Topic == report.LostData || e.Topic == report.Disk && !e.Vague,
 		e.Topic == report.Exit,
@@ -133,7 +133,7 @@ func (q *inquiry) leads() bool {
 	case report.Workload:
 		return false
 	case report.Crash:
-		if len(q.explained) == 1 && q.search.Faults() == 0 && !q.search.Expired { // the only candidate
+		if (!v.Vague || len(q.explained) == 1) && q.search.Faults() == 0 && !q.search.Expired { // the only candidate
 			return true
 		}
 	case report.Deadlock, report.Blocked, report.Exit, report.LostData, report.Disk:

@@ -176,14 +176,16 @@ func (q *inquiry) noticed(done []*event.Event, in *event.Injection) []*event.Eve
 	return filter(done, func(e *event.Event) bool { return e.IsMessage() || read[cmp.Or(e.NewFile, e.File)] })
 }
 
-// steps lists effects without repetitions, and leaves out the middle of a long list.
+// steps lists effects, and leaves out the middle of a long list.
 func steps(list []*event.Event) string {
 	var names []string
 	for _, e := range list {
 		names = append(names, doing(e))
 	}
-	if names = slices.Compact(names); len(names) > 3 {
-		names = []string{names[0], fmt.Sprintf("%d other steps", len(names)-2), names[len(names)-1]}
+	if n := len(names); n > 1 && len(slices.Compact(slices.Clone(names))) == 1 {
+		return fmt.Sprintf("%s %d times", names[0], n)
+	} else if n > 3 {
+		names = []string{names[0], fmt.Sprintf("%d other steps", n-2), names[n-1]}
 	}
 	return text.List(names)
 }

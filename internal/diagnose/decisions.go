@@ -97,7 +97,7 @@ func (q *inquiry) explainDecisions(needs []need) {
 
 // several describes decisions that were only tested together.
 func (q *inquiry) several(n need, events []*event.Event) report.Evidence {
-	v := report.Evidence{Topic: report.Fault, Vague: true, Clause: "the run had " + n.choice.All(len(n.decisions)) + " (not tested one by one)"}
+	v := report.Evidence{Topic: report.Fault, Vague: true, Clause: "the run included a group of " + n.choice.All(len(n.decisions)) + ", tested only together"}
 	switch {
 	case n.choice == sched.ChooseLatency:
 		v.Topic, v.Clause = report.Timing, "packets had particular latencies"
@@ -138,6 +138,9 @@ func operations(list []sched.Decision) report.Evidence {
 // fault describes a fault of Chaos or of the test, with what it interrupted.
 func (q *inquiry) fault(f *event.Event) report.Evidence {
 	v := report.Evidence{Topic: report.Fault, Clause: f.Text + at(f), Events: []*event.Event{f}}
+	if f.Kind == event.Fault && (f.End == 0 || f.End > q.failure.At) { // its text has the planned duration
+		v.Clause += " (not yet over at the failure)"
+	}
 	during := filter(q.past, func(e *event.Event) bool {
 		involved := len(f.Hosts) == 0 || slices.Contains(f.Hosts, e.Host) || slices.Contains(f.Hosts, e.To)
 		return involved && max(e.At, e.End) >= f.At && (f.End == 0 || e.At <= f.End)
@@ -168,9 +171,9 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 	if f.Class == sched.ClassPause || f.Class == sched.ClassDisk && len(v.Details) > 0 {
 		q.addUnanswered(&v, during, firstOf)
 	}
-	if v.Vague = len(v.Events) == 1; v.Vague && v.Topic == report.Network && q.search.Faults() <= 1 { // perhaps a slow link
+	if v.Vague = len(v.Events) == 1; v.Vague && v.Topic == report.Network && !f.ByRule && q.search.Faults() <= 1 { // perhaps a slow link
 		q.addTraffic(&v, filter(during, func(e *event.Event) bool {
-			return e.Kind == event.Packet && !e.Dropped() && cmp.Or(e.End, q.failure.At)-e.At > prompt
+			return e.Kind == event.Packet && e.At >= f.At && !e.Dropped() && e.Impaired == "" && cmp.Or(e.End, q.failure.At)-e.At > prompt
 		}))
 	}
 	return v

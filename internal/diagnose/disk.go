@@ -132,7 +132,7 @@ func findOrigin(change *event.Event, before []*event.Event) *event.Event {
 			return nil
 		case e.Fate == event.Failed || !e.Mutates():
 		case change.Kind == event.Loss:
-			if e.Inode == change.Inode && (e.Op == event.Truncate || e.Kind == event.Write && e.Fate != event.Kept) {
+			if e.Inode == change.Inode && (e.Op == event.Truncate && e.Size != change.Kept || e.Kind == event.Write && e.Fate != event.Kept) {
 				return e
 			}
 		case e.Kind == event.File && e.Op != event.Truncate && (e.File == change.File || e.NewFile == change.File):

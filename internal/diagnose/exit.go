@@ -30,16 +30,25 @@ func (q *inquiry) explainExits() {
 		})
 		if e.Fate == event.Aborted {
 			output := filter(life(q.run, e), func(o *event.Event) bool { return o.Host == e.Host && o.FD != 0 && strings.TrimSpace(o.Text) != "" })
+			// Other goroutines may log between an error and the exit.
+			if line := lastOf(filter(last(output, 10*maxOutput), looksLikeError)); line != nil && !slices.Contains(last(output, maxOutput), line) {
+				v.Details = []string{"earlier output: " + text.Shorten(line.Text, 200)}
+			}
 			for _, line := range last(output, maxOutput) {
 				v.Details = append(v.Details, "last output: "+text.Shorten(line.Text, 200))
 			}
 		}
 		files := filter(life(q.run, e), func(o *event.Event) bool { return o.Host == e.Host && o.File != "" })
-		if f := lastOf(files); f != nil && f.Error != "" && (e.Line == "" || f.Line != e.Line) { // not the logger's own
+		if f := lastOf(files); f != nil && f.Error != "" && len(v.Details) == 0 && !q.covered(f) && f.Go == e.Go {
 			v.Details, v.Events = append(v.Details, fmt.Sprintf("last file operation: %s: %s", doing(f), f.Error)), append(v.Events, f)
 		}
 		if e.Host != q.failure.Host || len(v.Details) > 0 || len(q.evidence) == 0 {
 			q.add(v)
 		}
 	}
+}
+
+func looksLikeError(line *event.Event) bool {
+	s := strings.ToLower(line.Text)
+	return strings.Contains(s, "err") || strings.Contains(s, "fail") || strings.Contains(s, "fatal")
 }

@@ -47,7 +47,8 @@ func (q *inquiry) explainHang() {
 			threshold--
 		}
 		joins := e.Left > 0 && event.Innermost(e.Blocked.Stack).InMainModule() // the test, waiting for its workers
-		if e.Blocked.Suspicion() < threshold || !hung && (joins || e.At-e.Blocked.Since < longWait) {
+		internal := len(q.evidence) > 0 && !e.Blocked.Locking() && !slices.ContainsFunc(e.Blocked.Stack, event.Frame.InMainModule)
+		if e.Blocked.Suspicion() < threshold || !hung && (joins || internal || e.At-e.Blocked.Since < longWait) {
 			continue
 		}
 		for _, e := range chain {

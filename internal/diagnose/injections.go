@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 
@@ -43,34 +44,46 @@ func (q *inquiry) testInjections(n int) (required []int) {
 	return required
 }
 
+// isSetting reports whether a scripted fault configures a link or a disk. That is background, unless
+// it has an effect of its own.
+func isSetting(f *event.Event) bool {
+	return f != nil && (f.Class == sched.ClassLink || f.Class == sched.ClassDisk)
+}
+
+// unproven returns the latest injections after number n, which no rerun has shown to be required,
+// if they are worth a look. Needless reports that the run failed in the same way without them.
+func (q *inquiry) unproven(n int) (numbers []int, needless bool) {
+	all := q.run.Injections
+	if n == len(all) {
+		return nil, false
+	}
+	without := q.search.Run(q.changed(trial.Change{OmitFrom: n + 1}))
+	needless = q.search.Fails(without) && !without.Forced
+	for k := len(all); k > n && len(numbers) < 2 && (n == 0 || !needless || isSetting(all[n-1].Fault)); k-- {
+		numbers = append(numbers, k)
+	}
+	return numbers, needless
+}
+
 // explainInjections adds evidence about kills and about the test's scripted faults.
 func (q *inquiry) explainInjections() {
-	all := q.run.Injections
-	numbers, proof, needless := q.testInjections(len(all)), report.Required, false
-	if len(numbers) == 0 && len(all) > 0 {
-		without := q.search.Run(q.changed(trial.Change{OmitFrom: 1}))
-		proof, needless = report.Observed, q.search.Fails(without) && !without.Forced
-		for k := len(all); k > 0 && len(numbers) < 2; k-- {
-			numbers = append(numbers, k)
-		}
-	}
+	required := q.testInjections(len(q.run.Injections))
+	numbers, needless := q.unproven(cmp.Or(required...))
+	numbers = append(numbers, required...)
 	var lost *report.Evidence
 	if len(q.evidence) > 0 && q.evidence[0].Proof == report.Required {
 		lost = new(q.evidence[0])
 	}
 	located := lost != nil // once the kill that did the damage is known, moving another only shifts it
 	for i, k := range numbers {
-		in := all[k-1]
+		in := q.run.Injections[k-1]
 		var v report.Evidence
 		switch {
 		case in.Exit == nil && (in.Fault == nil || in.Fault.Kind != event.Script):
 			continue
 		case in.Exit == nil:
-			// A setting is background, unless it acts by itself or is all there is.
-			if v = q.fault(in.Fault); v.Vague && (in.Fault.Class == sched.ClassLink || in.Fault.Class == sched.ClassDisk) {
-				if v.Topic = report.Timing; proof != report.Required {
-					continue
-				}
+			if v = q.fault(in.Fault); v.Vague && isSetting(in.Fault) {
+				v.Topic = report.Timing
 			}
 		case lost != nil && lost.At == in.At && lost.Events[0].Host == in.Exit.Host:
 			v = q.kill(k, numbers[0], lost)
@@ -79,15 +92,18 @@ func (q *inquiry) explainInjections() {
 		default:
 			v = q.otherKill(in)
 		}
-		// A test that inspects the disk sees an unfinished update with or without the kill.
-		if needless && (v.Topic != report.Crash || v.Vague || !slices.ContainsFunc(v.Events, func(e *event.Event) bool { return e != nil && e.Mutates() })) {
+		found := v.Proof == report.Required
+		switch {
+		case slices.Contains(required, k), found && !needless:
+			v.Proof = report.Required
+		case found && slices.ContainsFunc(v.Events, func(e *event.Event) bool { return e != nil && e.Mutates() }):
+			v.Proof = report.Observed // a test that inspects the disk sees an unfinished update without the kill too
+		case needless || v.Topic == report.Timing:
 			continue
+		default:
+			v.Proof = report.Observed
 		}
-		if q.explained = append(q.explained, in.Fault); v.Proof == report.Required && !needless {
-			located = true
-		} else {
-			v.Proof = proof
-		}
+		located, q.explained = located || found, append(q.explained, in.Fault)
 		q.add(v)
 	}
 }

@@ -42,6 +42,8 @@ func (q *inquiry) mishap(packet *event.Event) string {
 	switch {
 	case packet.Dropped() && m.Fate == event.Delivered:
 		return fmt.Sprintf("a segment of %s was dropped, and the message took %s to arrive", subject, text.Span(m.End-m.At))
+	case m.Partial && packet.Dropped():
+		return subject + " was cut short: a part of it was " + packet.Outcome()
 	case packet.Fate == "":
 		return subject + " was still in flight after " + text.Span(q.failure.At-packet.At)
 	case packet.Fate != event.Delivered:
@@ -73,25 +75,28 @@ func (q *inquiry) packet(c sched.Choice, p *event.Event) report.Evidence {
 	return v
 }
 
-// affected returns the packets that were dropped or impaired during a fault. If the fault cut links,
-// only those links count.
+// affected returns the packets that a fault dropped or impaired: through its rules, on the links
+// that it cut or set, or at the interface that it took down.
 func (q *inquiry) affected(f *event.Event, during []*event.Event) []*event.Event {
 	random := q.random()
 	cuts := filter(during, func(e *event.Event) bool { // another fault may have cut the same link first
 		own := e.At >= f.At || slices.Contains(f.Hosts, e.Host) && slices.Contains(f.Hosts, e.To)
-		return e.Kind == event.Cut && f.Class != sched.ClassLink && own && e.At <= max(f.At, f.End)
+		return e.Kind == event.Cut && own && e.At <= max(f.At, f.End)
 	})
 	return filter(during, func(e *event.Event) bool {
 		if e.Kind != event.Packet || random[e] || e.Copy || e.Fate == event.Refused {
 			return false
 		}
-		hit := e.Dropped() || e.Impaired != ""
-		if e.Fate == event.Unreachable { // a host without power, or an interface that is down
-			return f.Class == sched.ClassNetwork && slices.Equal(f.Hosts, []string{e.To})
-		} else if e.Fate != event.CutOff && (len(cuts) == 0 || cuts[0].At > f.At) {
-			return hit
+		switch {
+		case f.ByRule:
+			return slices.Contains(e.HitBy, f)
+		case e.Fate == event.Unreachable:
+			return f.Kind == event.Script && len(cuts) == 0 && slices.Equal(f.Hosts, []string{e.To})
+		case f.Class == sched.ClassLink:
+			return e.At >= f.At && e.Fate != event.CutOff && e.HitBy == nil && (e.Dropped() || e.Impaired == event.Duplicated)
 		}
-		return hit && len(f.Hosts) > 0 && slices.ContainsFunc(cuts, func(c *event.Event) bool {
+		held := e.Impaired == event.Delayed && e.HitBy == nil
+		return (e.Fate == event.CutOff || held) && len(f.Hosts) > 0 && slices.ContainsFunc(cuts, func(c *event.Event) bool {
 			return c.Host == e.Host && c.To == e.To && max(e.At, e.End) >= c.At && (c.End == 0 || e.At <= c.End)
 		})
 	})
@@ -123,7 +128,7 @@ func (q *inquiry) addTraffic(v *report.Evidence, packets []*event.Event) {
 		}
 		line := q.mishap(p)
 		if len(shown) == 0 && len(packets) > 1 {
-			line += fmt.Sprintf(", one of %d affected packets", len(packets))
+			line += ", among other packets"
 		}
 		shown, v.Details, v.Events = append(shown, shape(m)), append(v.Details, line), append(v.Events, m)
 		q.addExchange(v, m)
@@ -200,7 +205,7 @@ func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
 	}
 	line := request.Host + " to " + request.To + ": " + label + " → " + outcome
 	if again != nil {
-		line += " → " + label
+		line, v.Vague = line+" → "+label, false
 	}
 	if !slices.ContainsFunc(append(slices.Clip(q.evidence), *v), func(v report.Evidence) bool { return slices.Contains(v.Details, line) }) {
 		v.Details, v.Events = append(v.Details, line), append(v.Events, request, again, response)

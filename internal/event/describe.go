@@ -85,11 +85,13 @@ func (e *Event) Outcome() string {
 	case e.Kind == Damage:
 		return "corrupted by the disk"
 	case e.Kind == Write && e.Fate == Torn:
-		return "torn by the power loss"
+		return "not intact after the power loss" // the bytes that match may be old ones
 	case e.Kind == Write && e.Fate == Lost:
 		return "lost in the power loss"
 	case e.Kind == Sync && e.Fate == "":
 		return "did not finish"
+	case e.Partial && e.Fate != Delivered:
+		return "not delivered in full"
 	case e.Kind == Message && e.Fate != Delivered, e.Kind == Packet && e.Fate == "":
 		return "not delivered"
 	case e.Dropped():

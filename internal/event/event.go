@@ -126,6 +126,9 @@ type Event struct {
 	WriteOnly bool        `json:"-"` // Open, Create
 	Injected  bool        `json:"-"` // the error is one that only a full or failing disk returns
 	Impaired  Impairment  `json:"-"` // Packet
+	HitBy     []*Event    `json:"-"` // Packet: the faults whose rules applied to it
+	ByRule    bool        `json:"-"` // Fault, Script: it acts through rules
+	Partial   bool        `json:"-"` // Message: some of it arrived
 	Carries   []*Event    `json:"-"` // the messages in a packet
 	IsRequest bool        `json:"-"` // the message calls for a response
 	Request   *Event      `json:"-"` // of a response

@@ -59,6 +59,15 @@ func TestInProgram(t *testing.T) {
 	}
 }
 
+func TestInlinedClosureOfStandardLibrary(t *testing.T) {
+	if goroot() == "" {
+		t.Skip("built with -trimpath")
+	}
+	if (Frame{Function: "main.run.StripPrefix.func1", File: goroot() + "net/http/server.go"}).InProgram() {
+		t.Error("a line of net/http counts as the program's")
+	}
+}
+
 func TestMessageParts(t *testing.T) {
 	if got, want := Words(`got "key-17" from 10.0.0.1.`), []string{"got", "key-17", "from", "10.0.0.1"}; !slices.Equal(got, want) {
 		t.Errorf("got the words %q, want %q", got, want)

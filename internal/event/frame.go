@@ -58,6 +58,13 @@ var modules = sync.OnceValue(func() []string {
 	return list
 })
 
+// goroot returns the directory of the standard library's sources, or "" under -trimpath.
+var goroot = sync.OnceValue(func() string {
+	pcs := make([]uintptr, 1)
+	f, _ := runtime.CallersFrames(pcs[:runtime.Callers(0, pcs)]).Next()
+	return f.File[:max(0, strings.LastIndex(f.File, "runtime/"))]
+})
+
 func (f Frame) inModule(module string) bool {
 	rest, ok := strings.CutPrefix(strings.ReplaceAll(f.Function, "%2e", "."), module)
 	return ok && module != "" && strings.IndexAny(strings.TrimPrefix(rest, "_test"), "./") == 0
@@ -70,6 +77,8 @@ func (f Frame) InProgram() bool {
 	switch {
 	case strings.HasSuffix(f.File, "_test.go"):
 		return true
+	case goroot() != "" && strings.HasPrefix(f.File, goroot()): // an inlined closure is named after its caller
+		return false
 	case f.inModule(dst):
 		return f.inModule(dst+"/examples") || f.inModule(dst+"/benchmarks")
 	case f.inModule("golang.org/x/sys"), path.Base(f.File) == "_testmain.go":
@@ -81,7 +90,7 @@ func (f Frame) InProgram() bool {
 
 // InMainModule reports whether a frame of the program is the user's own code.
 func (f Frame) InMainModule() bool {
-	return strings.HasSuffix(f.File, "_test.go") || f.inModule("main") || f.inModule(modules()[0])
+	return strings.HasSuffix(f.File, "_test.go") || !strings.Contains(f.File, "@v") && (f.inModule("main") || f.inModule(modules()[0]))
 }
 
 // ProgramStack returns the frames of a stack that are in the program, innermost first.

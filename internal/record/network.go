@@ -34,6 +34,9 @@ func (r *Recorder) packet(p simnet.PacketEvent) {
 			r.packets[p.Number] = e
 		}
 	}
+	if p.Rule != "" {
+		e.HitBy = append(e.HitBy, r.rules[p.Rule])
+	}
 	fate := event.Fate(p.Verb.String())
 	switch p.Verb {
 	case simnet.Sent:
@@ -83,6 +86,7 @@ func (r *Recorder) Finish() {
 				if p.Carries = append(p.Carries, e); p.At == e.At {
 					e.Line, e.Via, e.Go = p.Line, p.Via, p.Go
 				}
+				e.Partial = e.Partial || p.Fate == event.Delivered && p.Size < m.Size
 				if p.Fate == "" || p.Fate == event.Held {
 					e.Fate = ""
 				}

@@ -26,6 +26,8 @@ type Recorder struct {
 	cuts    map[[2]string]*event.Event
 
 	faults  map[int]*event.Event        // of Chaos, by number
+	fault   *event.Event                // the last one, of Chaos or the test
+	rules   map[string]*event.Event     // the fault behind each rule
 	latest  sched.Decision              // the last one
 	pending map[uint32][]sched.Decision // about the file operation that a goroutine is in
 }
@@ -37,10 +39,11 @@ func New(w *sched.World, n *simnet.Network) *Recorder {
 	r := &Recorder{
 		Run: &event.Run{Effects: map[sched.Decision]*event.Event{}}, world: w, lines: map[[depth]uintptr][2]string{},
 		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
-		faults: map[int]*event.Event{}, pending: map[uint32][]sched.Decision{},
+		faults: map[int]*event.Event{}, rules: map[string]*event.Event{}, fault: new(event.Event), pending: map[uint32][]sched.Decision{},
 	}
 	w.NoteUses()
 	n.Observe, n.Severed = r.packet, r.cut
+	n.RuleAdded = func(name string) { r.rules[name], r.fault.ByRule = r.fault, true }
 	return r
 }
 
@@ -54,6 +57,9 @@ func (r *Recorder) Add(e event.Event) *event.Event {
 			r.Run.Truncated = true
 			return &e
 		}
+	}
+	if e.Class != 0 {
+		r.fault = &e
 	}
 	r.Run.Events = append(r.Run.Events, &e)
 	return &e

@@ -12,6 +12,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simnet"
 )
 
 func appendTo(path string) *os.File {
@@ -69,6 +70,15 @@ func init() {
 			h.Crash()
 			h.Restart()
 		}
+	}})
+	add("a slow disk only places the crash", scenario{want: window, not: []string{"made slow"}, body: func(w *dst.World) {
+		main := twoFiles(func() {})
+		h := w.Host("a", main)
+		h.Disk().SetFaults(simfs.Faults{WriteLatency: simnet.Constant(10 * time.Millisecond)})
+		time.Sleep(15 * time.Millisecond)
+		h.Crash()
+		h.Boot(main)
+		time.Sleep(time.Second)
 	}})
 	add("a host crashes itself", scenario{want: window, body: func(w *dst.World) {
 		first := true

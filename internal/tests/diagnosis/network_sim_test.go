@@ -43,6 +43,10 @@ func init() {
 		w.Net().Rule("lossy", "drop 30%")
 		twoUpdates(w, func() {})
 	}})
+	add("overlapping rules", scenario{want: []string{`the network rule "drop"`, `"set new" from a to b (@new) was dropped`}, not: []string{"took", "among"}, body: func(w *dst.World) {
+		w.Net().Rule("slow", "delay 100ms")
+		twoUpdates(w, func() { w.Net().Rule("drop", "drop") })
+	}})
 	add("reordering", scenario{want: []string{`It fails because "set old" from a to b (@old) took … was overtaken by "set new"`}, body: func(w *dst.World) {
 		w.Net().SetDefault(simnet.Link{Latency: simnet.Uniform(time.Millisecond, 50*time.Millisecond)})
 		twoUpdates(w, func() {})
