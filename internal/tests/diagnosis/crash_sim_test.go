@@ -64,9 +64,9 @@ func init() {
 	}})
 	add("scripted crashes beside a log", scenario{want: window, not: []string{"access.log"}, body: func(w *dst.World) {
 		h := w.Host("a", twoFiles(pause))
-		for _, ms := range []time.Duration{50, 116, 50} {
+		for _, ms := range []int{50, 116, 50} {
 			h.Go(func() { noise(3 * time.Millisecond) })
-			time.Sleep(ms * time.Millisecond)
+			time.Sleep(time.Duration(ms) * time.Millisecond)
 			h.Crash()
 			h.Restart()
 		}
