@@ -35,10 +35,14 @@ func (s *system) init(w *World) {
 			w.assertion(h, line)
 		}}
 	}
+	listed := map[[2]string]bool{} // gaps; only the log has them for every host
 	s.k.Unsupported = func(m *sched.Machine, name, detail string) {
 		h, _ := m.Owner.(*Host)
 		w.event(h, "uses a feature that is not simulated: %s: %s", name, detail)
-		w.out.Gaps = append(w.out.Gaps, fmt.Sprintf("host %s: %s: %s", m.Name(), name, detail))
+		if gap := [2]string{name, detail}; !listed[gap] {
+			listed[gap] = true
+			w.out.Gaps = append(w.out.Gaps, fmt.Sprintf("host %s: %s: %s", m.Name(), name, detail))
+		}
 	}
 }
 

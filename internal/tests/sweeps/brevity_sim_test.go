@@ -4,6 +4,7 @@ package sweeps
 
 import (
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/dstkit/dst"
@@ -15,6 +16,16 @@ func init() {
 		dst.Run(t, func(w *dst.World) {
 			for _, message := range []string{"stale", "stale", "stale", "lost", "lost"} {
 				w.Failf("%s", message)
+			}
+		}, dst.Seeds(1))
+	}
+	child.Tests["same-gap"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			for _, name := range []string{"a", "b"} {
+				w.Host(name).Do(func() {
+					_, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_RAW, syscall.IPPROTO_TCP)
+					w.Failf("%v", err)
+				})
 			}
 		}, dst.Seeds(1))
 	}
@@ -39,4 +50,8 @@ func TestRepeatedFailuresAreCounted(t *testing.T) {
 func TestOnlyFirstFailedSeedsAreListed(t *testing.T) {
 	child.Run(t, "many-errors").Has(t, "set up", "log of 3.", "TestChild/seed=3 ", "log of 50.", "TestChild/seed=50 ", "60 of 60 seeds failed").
 		HasNot(t, "log of 4.", "TestChild/seed=4 ", "TestChild/seed=51 ")
+}
+
+func TestGapIsListedOnce(t *testing.T) {
+	child.Run(t, "same-gap").Has(t, "not simulated: host a: socket").HasNot(t, "not simulated: host b")
 }
