@@ -59,9 +59,13 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 	before, parallel := h.state.set(status{}), len(*h.state.parallel)
 	var atReturn status
 	req.Returned = func() { atReturn = h.state.get() }
-	restore := h.state.isolate()
+	var log tap
+	restore := h.state.isolate(log.filter)
 	o = h.sim.Run(seed, req)
 	restore()
+	for _, line := range log.held {
+		fmt.Fprint(h.t.Output(), string(line))
+	}
 	after := h.state.set(before)
 	if o.Returned {
 		after = atReturn
@@ -73,7 +77,7 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 	}
 	switch {
 	case after.failed:
-		h.state.tap.fail(o, logged)
+		log.fail(o, logged)
 	case len(o.Failures) > 0:
 	case after.skipped:
 		o.Skipped = true

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"io"
 	"reflect"
 	"sync"
 	"testing"
@@ -16,10 +15,10 @@ type testState struct {
 	output                    *[]byte
 	parallel                  *[]*testing.T   // subtests that wait for the test to end
 	chatty                    *unsafe.Pointer // prints the log at once, under -v
-	parent, writer            *unsafe.Pointer
+	parent                    *unsafe.Pointer
+	tap                       *func([]byte) []byte // added by package seam
 
-	otherParent, otherWriter unsafe.Pointer // see isolate
-	tap                      *tap
+	standIn unsafe.Pointer // an unused test; see isolate
 }
 
 // A status is a snapshot of a testState.
@@ -34,21 +33,13 @@ func field[T any](p reflect.Value, name string) *T {
 }
 
 func stateOf(t *testing.T) *testState {
-	v, standIn := reflect.ValueOf(t), reflect.ValueOf(new(testing.T))
-	allocate := func(name string) reflect.Value { return reflect.New(v.Elem().FieldByName(name).Type().Elem()) }
-	writer, printer := allocate("o"), allocate("chatty")
-	s := &testState{
+	v := reflect.ValueOf(t)
+	return &testState{
 		mu: field[sync.RWMutex](v, "mu"), output: field[[]byte](v, "output"), parallel: field[[]*testing.T](v, "sub"),
 		failed: field[bool](v, "failed"), skipped: field[bool](v, "skipped"), finished: field[bool](v, "finished"),
-		chatty: field[unsafe.Pointer](v, "chatty"), parent: field[unsafe.Pointer](v, "parent"), writer: field[unsafe.Pointer](v, "o"),
-		otherParent: unsafe.Pointer(field[byte](standIn, "common")), otherWriter: writer.UnsafePointer(),
-		tap: &tap{log: t.Output(), mu: field[sync.RWMutex](standIn, "mu"), partial: field[[]byte](writer, "partial")},
+		chatty: field[unsafe.Pointer](v, "chatty"), parent: field[unsafe.Pointer](v, "parent"), tap: field[func([]byte) []byte](v, "dstTap"),
+		standIn: unsafe.Pointer(field[byte](reflect.ValueOf(new(testing.T)), "common")),
 	}
-	// The other writer belongs to the stand-in, a verbose test that prints to the tap.
-	*field[unsafe.Pointer](writer, "c") = s.otherParent
-	*field[unsafe.Pointer](standIn, "chatty") = printer.UnsafePointer()
-	*field[io.Writer](printer, "w") = s.tap
-	return s
 }
 
 func (s *testState) get() status {
@@ -93,19 +84,15 @@ func (s *testState) buffer() (restore func()) {
 	return func() { *s.chatty = was }
 }
 
-// isolate passes the log through the tap, and keeps t.Fail from marking the enclosing tests. A
+// isolate passes the log through a tap, and keeps t.Fail from marking the enclosing tests. A
 // failure may be expected or provoked, and those marks cannot be undone: parallel tests set them too.
-func (s *testState) isolate() (restore func()) {
+func (s *testState) isolate(tap func([]byte) []byte) (restore func()) {
 	swap := func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		*s.parent, s.otherParent = s.otherParent, *s.parent
-		*s.writer, s.otherWriter = s.otherWriter, *s.writer
+		*s.parent, s.standIn = s.standIn, *s.parent
+		*s.tap, tap = tap, *s.tap
 	}
-	s.tap.first = loggedError{}
 	swap()
-	return func() {
-		swap()
-		s.tap.flush()
-	}
+	return swap
 }

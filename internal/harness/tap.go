@@ -2,12 +2,10 @@ package harness
 
 import (
 	"bytes"
-	"io"
 	"path"
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -15,14 +13,11 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// A tap forwards a test's log and notes the first message of t.Error or t.Fatal, which the log
+// A tap watches the log of a run and notes the first message of t.Error or t.Fatal, which the log
 // itself does not distinguish from those of t.Log.
 type tap struct {
-	log     io.Writer
-	mu      *sync.RWMutex // package testing holds it during Write
-	held    []byte        // lines that have yet to be forwarded
-	partial *[]byte       // an unfinished line that package testing holds back
-	first   loggedError
+	held  [][]byte // lines that have yet to be printed
+	first loggedError
 }
 
 type loggedError struct {
@@ -35,9 +30,8 @@ type loggedError struct {
 // indentation precedes each line of a log, and once more each continuation line of a message.
 var indentation = []byte("    ")
 
-// Write receives one line.
-func (t *tap) Write(p []byte) (int, error) {
-	line := bytes.TrimPrefix(p, indentation)
+// filter receives a line while package testing holds the test's lock, and returns what to print now.
+func (t *tap) filter(line []byte) []byte {
 	switch e, w := &t.first, sched.Current(); {
 	case w == nil || e.complete:
 	case e.message == nil:
@@ -52,23 +46,11 @@ func (t *tap) Write(p []byte) (int, error) {
 		e.complete = true
 	}
 	// Under -v a host would print to its simulated standard output, which would change the run.
-	if t.held = append(t.held, line...); sched.CurrentProcess() == nil {
-		t.forward()
+	if t.held = append(t.held, bytes.Clone(line)); sched.CurrentProcess() != nil {
+		return nil
 	}
-	return len(p), nil
-}
-
-func (t *tap) forward() {
-	_, _ = t.log.Write(t.held) // a test's log returns no errors
-	t.held = nil
-}
-
-// flush forwards the rest of a run's log.
-func (t *tap) flush() {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.held, *t.partial = append(t.held, *t.partial...), nil
-	t.forward()
+	line, t.held = bytes.Join(t.held, indentation), nil
+	return line
 }
 
 // callsError reports whether a stack is logging the message of a failure.

@@ -84,6 +84,10 @@ func processPatches() []Patch {
 			{In: "func (t *T) Run(", Find: "\tvar pc [",
 				Replace: "\tif ended, failed := t.dstEndedBefore(testName); ended {\n\t\treturn !failed\n\t}\n$0"},
 			{In: "func (t *T) report(", Find: "\tdstr := ", Replace: "\tdefer t.dstReported()\n$0"},
+			// Package harness sees each line of a test's log, and may hold it back.
+			{In: "type common struct {", Find: "type common struct {\n", Replace: "$0\tdstTap func(line []byte) []byte\n"},
+			{Find: "\t\to.writeLine(line",
+				Replace: "\t\tif o.c.dstTap != nil {\n\t\t\tif line = o.c.dstTap(line); line == nil {\n\t\t\t\tcontinue\n\t\t\t}\n\t\t}\n$0"},
 		}},
 		// Package os checks once whether the system has descriptors of processes (pidfd). Hosts
 		// have them, the real machine may not. But os.FindProcess gets none on a host: only a

@@ -48,6 +48,19 @@ func init() {
 			time.Sleep(time.Hour)
 		})
 	}
+	child.Tests["concurrent-logs"] = func(t *testing.T) {
+		out := t.Output()
+		dst.Run(t, func(w *dst.World) {
+			for i := range 3 {
+				w.Host("a").Go(func() {
+					t.Log("logged", i)
+					time.Sleep(time.Millisecond)
+					fmt.Fprintln(out, "written", i)
+				})
+			}
+			time.Sleep(time.Second)
+		}, dst.Seeds(100))
+	}
 	child.Tests["two-causes"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			got := collect(w)
@@ -166,5 +179,14 @@ func TestDiagnosisIsIndependentOfWorkers(t *testing.T) {
 	}
 	if name := fmt.Sprint("testdata/dst/TestChild/", a[0].Seed); alone.read(name) != parallel.read(name) {
 		t.Error("the saved failures differ")
+	}
+}
+
+// Logging neither depends on -v nor looks like a data race.
+func TestLogsOfHosts(t *testing.T) {
+	quiet := child.Run(t, "concurrent-logs", "-dst.v").Passes(t)
+	verbose := child.Run(t, "concurrent-logs", "-dst.v", "-test.v").Passes(t).Says(t, strings.Split(quiet.Out, "\n")[0])
+	if n := strings.Count(verbose.Out, ": logged ") + strings.Count(verbose.Out, "\n    written "); n != 600 {
+		t.Errorf("got %d lines of the log, want 600", n)
 	}
 }
