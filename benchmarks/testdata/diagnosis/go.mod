@@ -5,28 +5,58 @@ go 1.26.0
 require (
 	github.com/DataDog/datadog-go/v5 v5.6.0
 	github.com/VictoriaMetrics/fastcache v1.13.2
+	github.com/asaskevich/EventBus v0.0.0-20200907212545-49d423059eef
+	github.com/beevik/ntp v1.4.3
+	github.com/cavaliergopher/grab/v3 v3.0.1
 	github.com/dstkit/dst v0.0.0
+	github.com/emersion/go-maildir v0.6.0
 	github.com/emersion/go-smtp v0.21.3
+	github.com/emersion/go-webdav v0.6.0
 	github.com/fluent/fluent-logger-golang v1.9.0
+	github.com/gammazero/workerpool v1.1.3
 	github.com/go-resty/resty/v2 v2.16.5
+	github.com/go-stomp/stomp/v3 v3.1.3
 	github.com/gomodule/redigo v1.9.3
+	github.com/gorilla/sessions v1.4.0
 	github.com/gosnmp/gosnmp v1.38.0
 	github.com/grandecola/bigqueue v0.2.0
+	github.com/hashicorp/go-retryablehttp v0.7.7
 	github.com/inbucket/inbucket/v3 v3.2.0
 	github.com/jellydator/ttlcache/v3 v3.1.0
 	github.com/jlaffaye/ftp v0.2.0
 	github.com/johannesboyne/gofakes3 v1.0.0
+	github.com/joho/godotenv v1.5.1
 	github.com/knadh/smtppool/v2 v2.1.2
 	github.com/leandro-lugaresi/hub v1.1.2
+	github.com/looplab/fsm v1.0.2
 	github.com/natefinch/atomic v1.0.1
+	github.com/nsqio/go-diskqueue v1.1.0
+	github.com/nsqio/go-nsq v1.1.0
+	github.com/nsqio/nsq v1.3.0
 	github.com/nxadm/tail v1.4.11
 	github.com/patrickmn/go-cache v2.1.0+incompatible
+	github.com/philippgille/chromem-go v0.7.0
 	github.com/quickfixgo/quickfix v0.9.10
+	github.com/radovskyb/watcher v1.0.7
+	github.com/rosedblabs/wal v1.3.8
+	github.com/segmentio/ksuid v1.0.4
 	github.com/simonvetter/modbus v1.6.4
+	github.com/sourcegraph/jsonrpc2 v0.2.0
 	github.com/tidwall/redcon v1.6.4
 	github.com/tus/tusd/v2 v2.6.0
 	goftp.io/server/v2 v2.0.1
+	gopkg.in/mcuadros/go-syslog.v2 v2.3.0
 	gopkg.in/natefinch/lumberjack.v2 v2.2.1
+)
+
+require (
+	github.com/blang/semver v3.5.1+incompatible // indirect
+	github.com/bmizerany/perks v0.0.0-20141205001514-d9a9656a3a4b // indirect
+	github.com/gammazero/deque v0.2.0 // indirect
+	github.com/gorilla/securecookie v1.1.2 // indirect
+	github.com/hashicorp/go-cleanhttp v0.5.2 // indirect
+	github.com/julienschmidt/httprouter v1.3.0 // indirect
+	github.com/valyala/bytebufferpool v1.0.0 // indirect
 )
 
 require (
