@@ -93,55 +93,14 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.Runs,
 		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
 	}
-	switch d.Leads = q.leads(); {
-	case d.Leads && d.Evidence[0].Proof == report.Required:
-		d.Headline = "It fails because " + d.Evidence[0].Clause + "."
-	case d.Leads && (d.Topic() == report.Deadlock || d.Topic() == report.Blocked):
-		d.Headline = "It fails while " + d.Evidence[0].Clause + "."
-	case d.Leads && d.Topic() == report.Crash:
-		d.Headline = "Before the failure, " + d.Evidence[0].Clause + "."
-	case d.Leads:
-		d.Headline = "It fails after " + d.Evidence[0].Clause + "."
-	case !d.Complete:
-		d.Headline = "Time ran out before a cause was found."
-	case q.fragile():
-		d.Headline = "No single cause was isolated: the failure depends on many faults, or on their exact timing."
-	case len(q.explained) > 0 || q.search.Faults() > 0:
-		d.Headline = "No rerun isolated a cause."
-	default:
-		d.Headline = "It fails without any random fault. No other cause was found."
-	}
+	d.Leads = q.leads()
+	d.Headline = q.headline(d)
 	if q.passing != nil {
 		if other := q.record(*q.passing); other != nil {
 			d.Difference = event.Compare(withoutFaults(q.run), withoutFaults(other))
 		}
 	}
 	return d
-}
-
-// fragile reports whether many faults are left. Removing any one of them changes the rest of the
-// run, so that the test may then pass by luck.
-func (q *inquiry) fragile() bool { return q.search.Faults() > 2*shrink.Few }
-
-// leads reports whether the first evidence is strong enough for the headline.
-func (q *inquiry) leads() bool {
-	if len(q.evidence) == 0 {
-		return false
-	}
-	v := q.evidence[0]
-	switch v.Topic {
-	case report.Workload:
-		return false
-	case report.Crash:
-		if (!v.Vague || len(q.explained) == 1) && q.search.Faults() == 0 && !q.search.Expired { // the only candidate
-			return true
-		}
-	case report.Deadlock, report.Blocked, report.Exit, report.LostData, report.Disk:
-		if !v.Vague { // these are worth stating without a proof, unless a search might still find more
-			return v.Proof == report.Required || !q.search.Expired
-		}
-	}
-	return v.Proof == report.Required && (!q.fragile() || v.Topic == report.Crash && !v.Vague)
 }
 
 // withoutFaults returns what the program did in a run. That a run without a fault lacks that fault

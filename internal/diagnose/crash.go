@@ -28,6 +28,8 @@ var gerunds = map[event.Op]string{
 // doing describes a message or file operation as in "writing a.json (store.go:88)".
 func doing(e *event.Event) string {
 	switch {
+	case e.Partial: // the event is its first write, and there may be more
+		return "starting to send " + name(e) + " to " + e.To + at(e)
 	case e.IsMessage():
 		return "sending " + name(e) + " to " + cmp.Or(e.To, e.Dst) + at(e)
 	case e.Kind == event.Write:
@@ -85,7 +87,7 @@ func (q *inquiry) otherKill(in *event.Injection) report.Evidence {
 	if slices.ContainsFunc(q.past, func(e *event.Event) bool {
 		return e.Kind == event.Exit && e.Host == in.Exit.Host && e != in.Exit && q.covered(e)
 	}) {
-		clause += " at another point"
+		clause += " at another point, which may only set the timing"
 	}
 	return report.Evidence{Topic: report.Crash, Vague: true, Clause: clause + at(in.Fault)}
 }
@@ -135,6 +137,11 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	}
 	if v.Vague = !decided; lost == nil && (!decided || next != nil && next.IsMessage()) {
 		q.addAftermath(&v, in.Exit, lastOf(filter(done, (*event.Event).Mutates)))
+	}
+	if previous != nil && previous.IsMessage() && previous.Text == "" { // what it answers may say more
+		if m := lastOf(q.received(host, previous.At)); m != nil && m.Text != "" && m.Src == previous.Dst {
+			v.Details = append(v.Details, "before sending that, it had received "+name(m))
+		}
 	}
 	v.Events = append(v.Events, previous, earlier)
 	q.addUnanswered(&v, filter(events, func(e *event.Event) bool { return e.To == host || e.Host == host }), lastOf)

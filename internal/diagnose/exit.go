@@ -35,7 +35,11 @@ func (q *inquiry) explainExits() {
 				v.Details = []string{"earlier output: " + text.Shorten(line.Text, 200)}
 			}
 			for _, line := range last(output, maxOutput) {
-				v.Details = append(v.Details, "last output: "+text.Shorten(line.Text, 200))
+				label := "earlier output: "
+				if line == lastOf(output) {
+					label = "last output: "
+				}
+				v.Details = append(v.Details, label+text.Shorten(line.Text, 200))
 			}
 		}
 		files := filter(life(q.run, e), func(o *event.Event) bool { return o.Host == e.Host && o.File != "" })

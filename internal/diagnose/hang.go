@@ -99,13 +99,7 @@ func blocked(e *event.Event, state string) string {
 	if g.Call != "" {
 		b.WriteString(", calling " + g.Call)
 	}
-	if len(g.Stack) > 0 {
-		fmt.Fprintf(b, " in %s (%s", g.Stack[0].Func(), g.Stack[0])
-		if i := slices.IndexFunc(g.Stack, event.Frame.InMainModule); i > 0 {
-			fmt.Fprintf(b, ", from %s at %s", g.Stack[i-1].Func(), g.Stack[i])
-		}
-		b.WriteString(")")
-	}
+	b.WriteString(blockedIn(g))
 	if d := e.At - g.Since; d >= longWait {
 		b.WriteString(" for " + text.Span(d))
 	}
@@ -131,4 +125,18 @@ func blocked(e *event.Event, state string) string {
 		b.WriteString("; the other goroutines that used the channel have exited")
 	}
 	return b.String()
+}
+
+// blockedIn names the innermost function of the program, and the user's call that led there.
+func blockedIn(g *event.Goroutine) string {
+	if len(g.Stack) == 0 {
+		return ""
+	}
+	via := ""
+	if i := slices.IndexFunc(g.Stack, event.Frame.InMainModule); i == 1 {
+		via = fmt.Sprintf(" via %s", g.Stack[i])
+	} else if i > 1 {
+		via = fmt.Sprintf(" via %s at %s", g.Stack[i-1].Func(), g.Stack[i])
+	}
+	return fmt.Sprintf(" in %s (%s%s)", g.Stack[0].Func(), g.Stack[0], via)
 }

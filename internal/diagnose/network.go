@@ -41,18 +41,19 @@ func (q *inquiry) mishap(packet *event.Event) string {
 	subject := fmt.Sprintf("%s from %s to %s%s", name(m), m.Host, cmp.Or(m.To, m.Dst), at(m))
 	switch {
 	case packet.Dropped() && m.Fate == event.Delivered:
-		return fmt.Sprintf("a segment of %s was dropped, and the message took %s to arrive", subject, text.Span(m.End-m.At))
-	case m.Partial && packet.Dropped():
+		return fmt.Sprintf("%s took %s to arrive after a segment was dropped", subject, text.Span(m.End-m.At))
+	case packet.Dropped() && m.Partial:
 		return subject + " was cut short: a part of it was " + packet.Outcome()
+	case packet.Dropped():
+		return subject + " was " + packet.Outcome()
+	case m != packet && (packet.Size < m.Size || packet.At != m.At || packet.End != m.End || packet.Impaired == event.Duplicated):
+		subject = "a segment of " + subject // what follows does not hold for the whole message
+	}
+	switch {
 	case packet.Fate == "":
 		return subject + " was still in flight after " + text.Span(q.failure.At-packet.At)
-	case packet.Fate != event.Delivered:
+	case packet.Fate == event.Held || packet.Impaired == event.Duplicated || packet.Impaired == event.Corrupted:
 		return subject + " was " + packet.Outcome()
-	case packet.Impaired == event.Duplicated || packet.Impaired == event.Corrupted:
-		if m != packet {
-			subject = "a segment of " + subject
-		}
-		return subject + " was " + string(packet.Impaired)
 	}
 	return fmt.Sprintf("%s took %s to arrive", subject, text.Span(packet.End-packet.At))
 }
@@ -190,7 +191,7 @@ func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
 		return
 	case response == nil:
 		outcome = "no response"
-	case len(parts) > 1 && parts[0].Fate == event.Delivered:
+	case len(parts) > 1 && parts[0].Fate == event.Delivered, response.Partial && response.Dropped():
 		if outcome = "response interrupted"; !response.Dropped() {
 			return
 		}

@@ -64,7 +64,7 @@ func (e *Event) Label() string {
 func (e *Event) Files() string {
 	short := func(file string) string {
 		dir, name := path.Split(file)
-		if len(name) <= 4 {
+		if len(name) <= 4 || path.Base(e.File) == path.Base(e.NewFile) {
 			return path.Join(path.Base(dir), name)
 		}
 		return text.Shorten(name, 48)

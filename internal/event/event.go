@@ -128,7 +128,7 @@ type Event struct {
 	Impaired  Impairment  `json:"-"` // Packet
 	HitBy     []*Event    `json:"-"` // Packet: the faults whose rules applied to it
 	ByRule    bool        `json:"-"` // Fault, Script: it acts through rules
-	Partial   bool        `json:"-"` // Message: some of it arrived
+	Partial   bool        `json:"-"` // Message: a segment with only a part of it arrived
 	Carries   []*Event    `json:"-"` // the messages in a packet
 	IsRequest bool        `json:"-"` // the message calls for a response
 	Request   *Event      `json:"-"` // of a response

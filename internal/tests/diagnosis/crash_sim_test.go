@@ -162,7 +162,7 @@ func init() {
 			}
 		})
 	}})
-	add("exit", scenario{want: []string{"It fails after server exited with status 1 (@fatal).", "last output: …open config.yml: no such file"}, body: func(w *dst.World) {
+	add("exit", scenario{want: []string{"It fails after server exited with status 1 (@fatal); last output: …open config.yml: no such file"}, body: func(w *dst.World) {
 		h := w.Host("server", func() error {
 			_ = exec.Command("/sbin/ip", "route").Run() // harmless, although it is not simulated
 			_, err := os.ReadFile("config.yml")

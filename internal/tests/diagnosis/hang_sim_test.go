@@ -25,7 +25,7 @@ func init() {
 		w.Host("a").Go(func() { both(&right, &left) })
 		w.Eventually("done", time.Second, func() error { return errors.New("not yet") })
 	}})
-	add("killed with a lock", scenario{want: []string{"of the test is deadlocked …acquired the lock at @victim and was killed with its process"}, body: func(w *dst.World) {
+	add("killed with a lock", scenario{want: []string{"a crashed …A goroutine is left blocked in ", "of the test is deadlocked …acquired the lock at @victim and was killed with its process"}, body: func(w *dst.World) {
 		var mu sync.Mutex
 		h := w.Host("a", func() error {
 			mu.Lock() // @victim

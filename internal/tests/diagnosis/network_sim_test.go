@@ -3,6 +3,7 @@
 package diagnosis
 
 import (
+	"io"
 	"net"
 	"net/http"
 	"time"
@@ -52,7 +53,7 @@ func init() {
 		twoUpdates(w, func() {})
 	}})
 	add("scripted partition", scenario{not: []string{"clock"}, want: []string{
-		"It fails because a partition separated a from b (@partition).", `"set new" from a to b (@new) was dropped`,
+		`It fails because a partition separated a from b (@partition); "set new" from a to b (@new) was dropped`,
 	}, body: func(w *dst.World) {
 		twoUpdates(w, func() {
 			w.Host("b").Clock().Step(time.Hour)
@@ -80,6 +81,22 @@ func init() {
 		if len(charges) > 1 {
 			w.Failf("charged twice")
 		}
+	}})
+	add("pause in a long message", scenario{want: []string{"a was paused …after starting to send "}, body: func(w *dst.World) {
+		w.Net().SetDefault(simnet.Link{Latency: simnet.Constant(10 * time.Millisecond)})
+		h := w.Host("a", func() error {
+			return http.ListenAndServe(":80", http.HandlerFunc(func(out http.ResponseWriter, _ *http.Request) {
+				_, _ = out.Write(make([]byte, 1<<20)) // the client checks
+			}))
+		})
+		time.Sleep(time.Second)
+		w.Host("b").Do(func() {
+			response := must((&http.Client{Timeout: time.Minute}).Get("http://a/"))
+			h.Pause()
+			if _, err := io.ReadAll(response.Body); err != nil {
+				w.Failf("incomplete")
+			}
+		})
 	}})
 	// This seed has more than a hundred faults, and any one of its pauses is enough.
 	add("many faults", scenario{seed: 37, want: []string{"It fails because a was paused for "}, not: []string{"required:", "observed:"}, body: func(w *dst.World) {
