@@ -47,7 +47,7 @@ func New(conf any) (register.LinterPlugin, error) {
 		}
 		i := slices.IndexFunc(l.analyzers, named)
 		if i < 0 {
-			return nil, fmt.Errorf("dstvet: the setting disable names %q, which is no analyzer, or named twice", name)
+			return nil, fmt.Errorf("dstvet: the setting disable names %q, which is not an analyzer, or named twice", name)
 		}
 		l.analyzers = slices.Delete(l.analyzers, i, i+1)
 	}

@@ -384,7 +384,7 @@ func (p *Plan) UnmarshalText(data []byte) error {
 				c++
 			}
 			if c == choices {
-				return fmt.Errorf("line %d: %q is no kind of decision", i+1, f[1])
+				return fmt.Errorf("line %d: %q is not a kind of decision", i+1, f[1])
 			}
 			if f[0] == "all" {
 				p.Kinds[c] = true

@@ -82,7 +82,7 @@ func CheckStrategy(name string) error {
 func find(name string) (*strategy, error) {
 	i := slices.IndexFunc(strategies, func(s strategy) bool { return s.name == name })
 	if i < 0 {
-		return nil, fmt.Errorf("%q is no schedule; there are %s", name, strings.Join(Strategies(), ", "))
+		return nil, fmt.Errorf("%q is not a schedule; expected one of %s", name, strings.Join(Strategies(), ", "))
 	}
 	return &strategies[i], nil
 }

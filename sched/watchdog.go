@@ -29,7 +29,7 @@ func (w *World) Slow() string {
 	if w.watchdog.longest < spinLimit/5 {
 		return ""
 	}
-	return fmt.Sprintf("a step took %v of processor time, and is stopped after %v", w.watchdog.longest.Round(spinTick), spinLimit)
+	return fmt.Sprintf("a step took %v of CPU time, and is stopped after %v", w.watchdog.longest.Round(spinTick), spinLimit)
 }
 
 // A watchdog looks at one world from outside. The lock of watchdogs protects its fields, but

@@ -114,7 +114,7 @@ func (f *Flapping) Stop() {
 	defer sched.Leave()
 	if f.end() {
 		f.n.fault(faultSteady, f.a, f.b)
-		f.n.tell("%s flaps no more", f.name())
+		f.n.tell("%s stops flapping", f.name())
 	}
 }
 

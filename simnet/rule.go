@@ -244,7 +244,7 @@ func (n *Network) judge(p *path, d *Datagram) (s outcome) {
 			continue
 		}
 		if a.c.Hits++; a.c.Hits == 1 && n.Told != nil {
-			n.tell("rule %q meets its first packet: %s > %s, %v %v > %v", a.name, p.from.name, p.to.name, d.proto, d.src, d.dst)
+			n.tell("rule %q matches its first packet: %s > %s, %v %v > %v", a.name, p.from.name, p.to.name, d.proto, d.src, d.dst)
 		}
 		if a.omitted {
 			continue

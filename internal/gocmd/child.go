@@ -15,7 +15,7 @@ import (
 // runTests runs go test, and then prints the notices that the test binaries left for the user.
 func runTests(argv []string, vars []variable, stderr io.Writer) error {
 	// The name is part of go test's cache key. Its random part repeats if dst is a simulation build.
-	f, err := os.CreateTemp("", fmt.Sprintf("dst-notices-%d-*", os.Getpid())) //dst:ignore escape outside of worlds
+	f, err := os.CreateTemp("", fmt.Sprintf("dst-notices-%d-*", os.Getpid()))
 	if err != nil {
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}

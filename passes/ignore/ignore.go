@@ -60,7 +60,7 @@ func run(pass *analysis.Pass) (any, error) {
 			}
 		}
 		if msg == "" && len(unknown) > 0 {
-			msg = fmt.Sprintf("//dst:ignore names %s, which is no analyzer of dstvet: expected one of %s", strings.Join(unknown, ", "), strings.Join(names, ", "))
+			msg = fmt.Sprintf("//dst:ignore names %s, which is not an analyzer of dstvet: expected one of %s", strings.Join(unknown, ", "), strings.Join(names, ", "))
 		}
 		if unused = slices.DeleteFunc(idx.Unused(d), retired); msg == "" && len(unused) > 0 {
 			msg = fmt.Sprintf("//dst:ignore %s is of no use: nothing is found here", strings.Join(unused, ","))

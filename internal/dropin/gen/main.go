@@ -38,7 +38,7 @@ func run() error {
 		return strings.HasSuffix(filepath.ToSlash(dir), "/"+p.Dir)
 	})
 	if i < 0 {
-		return fmt.Errorf("%s: expected the folder of a drop-in package", dir)
+		return fmt.Errorf("%s: expected the directory of a drop-in package", dir)
 	}
 	files, err := Files(dropin.Load("linux"), dropin.Packages[i], ".")
 	if err != nil {

@@ -392,7 +392,7 @@ func TestSlowStep(t *testing.T) {
 		t.Skip("computes for seconds")
 	}
 	r := child.Run(t, "slow", "-dst.v", "-test.timeout=10m").Passes(t)
-	if lines := regexp.MustCompile(`(?m)^seed=(\d) .* ok \(may differ elsewhere: a step took \S+ of processor time, .*\)$`).FindAllStringSubmatch(r.Out, -1); len(lines) != 1 || lines[0][1] != "2" {
+	if lines := regexp.MustCompile(`(?m)^seed=(\d) .* ok \(may differ elsewhere: a step took \S+ of CPU time, .*\)$`).FindAllStringSubmatch(r.Out, -1); len(lines) != 1 || lines[0][1] != "2" {
 		t.Errorf("want a note on seed 2 alone:\n%s", r.Out)
 	}
 }

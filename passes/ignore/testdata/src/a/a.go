@@ -49,7 +49,7 @@ func a() {}
 //dst:ignore wallclock // want `//dst:ignore wallclock needs a reason`
 func b() time.Time { return time.Now() }
 
-//dst:ignore clock,wallclock a reason // want `//dst:ignore names clock, which is no analyzer of dstvet`
+//dst:ignore clock,wallclock a reason // want `//dst:ignore names clock, which is not an analyzer of dstvet`
 func c() time.Time { return time.Now() }
 
 //dst:ignored is another word
