@@ -1,0 +1,128 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+)
+
+// hunt runs dst hunt on the module's own test.
+func (w *workspace) hunt(ctx context.Context, b *bug, v version, output string) (r *result, err error) {
+	dir, err := w.download(ctx, b, v)
+	if err != nil {
+		return nil, err
+	}
+	// A hunt does not stop at a failure, so short hunts come first where one is expected. Each
+	// starts at seed 1 and has the whole budget.
+	stages := []uint64{20, 200, maxSeeds}
+	if v == fixed {
+		stages = []uint64{maxSeeds}
+	}
+	for _, seeds := range stages {
+		j := job{
+			dir: dir, budget: maxCPU, output: filepath.Join(output, fmt.Sprint(seeds)),
+			args: []string{w.dst, "hunt", "-json", "-time=24h", fmt.Sprint("-seeds=", seeds), "-run=" + runPattern(b.Test), b.Package},
+		}
+		stdout, cpu, err := j.run(ctx)
+		if err == nil {
+			r, err = parseHunt(stdout, b.Failure)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%w; see %s.*", err, j.output)
+		}
+		r.CPU = cpu
+		if r.found() || r.Seeds < seeds || cpu >= maxCPU {
+			break
+		}
+	}
+	return r, nil
+}
+
+// runPattern returns the -run pattern that selects exactly one test or subtest.
+func runPattern(test string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
+}
+
+// download returns a directory in which the module's test builds without network access.
+func (w *workspace) download(ctx context.Context, b *bug, v version) (string, error) {
+	var cached struct{ Dir, GoMod string }
+	if err := goJSON(ctx, w.dir, &cached, "mod", "download", "-json", b.moduleAt(v)); err != nil {
+		return "", err
+	}
+	dir, err := w.copySource(cached.Dir, b.moduleAt(v))
+	if err != nil {
+		return "", err
+	}
+	// The cache has a go.mod even for a release that predates modules.
+	data, err := os.ReadFile(cached.GoMod)
+	if err != nil {
+		return "", err
+	}
+	if err := os.WriteFile(filepath.Join(dir, "go.mod"), data, 0o666); err != nil {
+		return "", err
+	}
+	var mod struct {
+		Replace []struct {
+			Old, New struct{ Path, Version string }
+		}
+	}
+	if err := goJSON(ctx, dir, &mod, "mod", "edit", "-json"); err != nil {
+		return "", err
+	}
+	var edits []string
+	for _, r := range mod.Replace {
+		if r.New.Version == "" { // a directory of the repository that the download lacks
+			edits = append(edits, "-dropreplace="+r.Old.Path)
+		}
+	}
+	return dir, editModule(ctx, dir, b, "", edits...)
+}
+
+// A huntReport is the part of the output of dst hunt -json that the benchmark needs from any release.
+type huntReport struct {
+	Flaky, Undecided, Simulated []struct {
+		Cause string
+		Tests []struct {
+			Seed  uint64
+			Stall time.Duration
+		}
+	}
+	Unbuilt    []string
+	Incomplete []struct{ Reason, Message string }
+	Totals     struct{ Seeds, Skipped uint64 }
+}
+
+// parseHunt judges a hunt. The reported failure counts only if the hunt lists it as flaky.
+func parseHunt(data []byte, reported *regexp.Regexp) (*result, error) {
+	var h huntReport
+	if err := json.Unmarshal(data, &h); err != nil {
+		return nil, fmt.Errorf("expected JSON from dst hunt: %w", err)
+	}
+	if len(h.Unbuilt) > 0 {
+		return nil, errors.New(h.Unbuilt[0])
+	}
+	for _, omission := range h.Incomplete {
+		if omission.Reason == "error" {
+			return nil, errors.New(omission.Message)
+		}
+	}
+	r := &result{Seeds: h.Totals.Seeds}
+	r.Unusable = r.Seeds == 0 || h.Totals.Skipped > 0 || len(h.Simulated) > 0
+	for _, f := range h.Flaky {
+		for _, t := range f.Tests {
+			r.addFailure(reported, f.Cause, t.Seed, t.Stall)
+		}
+	}
+	for _, f := range slices.Concat(h.Undecided, h.Simulated) {
+		r.Unusable = r.Unusable || reported.MatchString(f.Cause)
+		r.addOther(f.Cause)
+	}
+	return r, nil
+}

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"slices"
+	"time"
+)
+
+// A job runs third-party code in its own network and PID namespaces, within a CPU budget.
+type job struct {
+	dir    string
+	args   []string
+	env    []string
+	budget time.Duration
+	output string // the path of the output files, without .stdout and .stderr
+}
+
+const (
+	sampleInterval = 50 * time.Millisecond
+	graceCPU       = time.Minute // for an interrupted job to confirm and print its results
+	jobTimeout     = time.Hour   // ends a job that hangs without using CPU time
+)
+
+// unshareArgs returns the arguments of unshare(1) that isolate a command.
+func unshareArgs(command ...string) []string {
+	args := []string{"--net", "--pid", "--mount-proc", "--kill-child"}
+	if os.Geteuid() != 0 {
+		args = append(args, "--map-current-user")
+	}
+	return append(args, command...)
+}
+
+// run returns the job's standard output and its CPU time without builds. It interrupts the job when
+// the budget is spent. The exit status is ignored, since tests are expected to fail.
+//
+//dst:ignore wallclock a command, outside of worlds
+func (j *job) run(ctx context.Context) ([]byte, time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, jobTimeout)
+	defer cancel()
+	var stdout, stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, "unshare", unshareArgs(j.args...)...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = j.dir, &stdout, &stderr
+	cmd.Env = slices.Concat(environment(), j.env, []string{"GOPROXY=off"})
+	if err := cmd.Start(); err != nil { //dst:ignore escape a command, outside of worlds
+		return nil, 0, err
+	}
+	done := make(chan error, 1)
+	go func() { done <- cmd.Wait() }()
+
+	var m meter
+	interrupted := false
+	for {
+		select {
+		case <-done:
+			m.add(sample{cpu: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()})
+			return stdout.Bytes(), m.used.Round(time.Millisecond), errors.Join(ctx.Err(),
+				os.WriteFile(j.output+".stdout", stdout.Bytes(), 0o666),
+				os.WriteFile(j.output+".stderr", stderr.Bytes(), 0o666))
+		case <-time.After(sampleInterval):
+		}
+		tree := descendants(os.DirFS("/proc"), cmd.Process.Pid)
+		if len(tree) == 0 {
+			continue
+		}
+		m.add(sampleOf(tree))
+		if m.used >= j.budget+graceCPU {
+			cancel()
+		} else if m.used >= j.budget && !interrupted {
+			// unshare does not forward signals to its child.
+			if child, err := os.FindProcess(tree[0].pid); err == nil {
+				interrupted = child.Signal(os.Interrupt) == nil
+			}
+		}
+	}
+}

@@ -1,0 +1,120 @@
+// Recall measures how many publicly reported bugs dst finds. Run it from the repository root:
+//
+//	go run ./benchmarks/recall [-dst DIR] [-run REGEXP] [-versions buggy,fixed] [-column NAME]
+//
+// docs/recall.md describes the method and holds the results.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+const (
+	casesDir = "benchmarks/recall/testdata"
+	pageFile = "docs/recall.md"
+)
+
+var (
+	checkoutFlag = flag.String("dst", ".", "measure the dst checkout in this `directory`")
+	runFlag      = flag.String("run", "", "run the cases whose kind/name matches this `regexp`")
+	versionsFlag = flag.String("versions", "buggy,fixed", "run this `list` of versions")
+	columnFlag   = flag.String("column", "", "record the results in the `column` before or after")
+	tableFlag    = flag.Bool("table", false, "only rewrite the table from the recorded results")
+	workFlag     = flag.String("work", "", "keep sources and raw output in this `directory` (default: in the user cache)")
+)
+
+func main() {
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	if err := run(ctx); err != nil {
+		fmt.Fprintln(os.Stderr, "recall:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context) error {
+	if flag.NArg() > 0 {
+		return fmt.Errorf("expected only flags, found %q; select cases with -run", flag.Arg(0))
+	}
+	if *tableFlag {
+		return writeTable()
+	}
+	col := column(*columnFlag)
+	if col != "" && col != before && col != after {
+		return fmt.Errorf("expected -column before or after, found %q", col)
+	}
+	versions, err := parseVersions(*versionsFlag)
+	if err != nil {
+		return err
+	}
+	bugs, err := selectBugs(*runFlag)
+	if err != nil {
+		return err
+	}
+	w, err := newWorkspace(ctx, *checkoutFlag, *workFlag)
+	if err != nil {
+		return err
+	}
+	fmt.Println("raw output is in", filepath.Join(w.dir, "output"))
+
+	var errs []error
+	for _, b := range bugs {
+		for _, v := range versions {
+			r, err := w.measure(ctx, b, v)
+			if ctx.Err() != nil {
+				return errors.New("interrupted")
+			}
+			if err == nil && col != "" {
+				err = errors.Join(b.record(col, v, r), writeTable())
+			}
+			if err != nil {
+				fmt.Printf("%s %s: %v\n", b.name, v, err)
+				errs = append(errs, fmt.Errorf("%s %s has no result", b.name, v))
+				continue
+			}
+			fmt.Printf("%s %s: %s\n", b.name, v, r.summary(v))
+			for _, other := range r.Others {
+				fmt.Printf("\tother failure: %q\n", other)
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+func parseVersions(list string) (versions []version, err error) {
+	for name := range strings.SplitSeq(list, ",") {
+		v := version(name)
+		if v != buggy && v != fixed {
+			return nil, fmt.Errorf("expected buggy or fixed in -versions, found %q", v)
+		}
+		versions = append(versions, v)
+	}
+	return versions, nil
+}
+
+func selectBugs(pattern string) ([]*bug, error) {
+	wanted, err := regexp.Compile(pattern)
+	if err != nil {
+		return nil, fmt.Errorf("-run: %w", err)
+	}
+	bugs, err := loadBugs(casesDir)
+	if err != nil {
+		return nil, err
+	}
+	bugs = slices.DeleteFunc(bugs, func(b *bug) bool { return !wanted.MatchString(string(b.Kind) + "/" + b.name) })
+	if len(bugs) == 0 {
+		return nil, fmt.Errorf("no case in %s matches -run %q", casesDir, pattern)
+	}
+	return bugs, nil
+}

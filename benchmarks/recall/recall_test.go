@@ -1,0 +1,152 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+)
+
+var lost = regexp.MustCompile("lost")
+
+func writeFile(t *testing.T, file, content string) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, []byte(content), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestPageIsCurrent(t *testing.T) {
+	bugs, err := loadBugs("testdata")
+	if err != nil {
+		t.Fatal(err)
+	}
+	page, err := os.ReadFile("../../" + pageFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(string(page), tableBegin+tables(bugs)+tableEnd) {
+		t.Errorf("%s differs from the recorded results; run go run ./benchmarks/recall -table", pageFile)
+	}
+}
+
+func TestHuntVerdicts(t *testing.T) {
+	for _, tt := range []struct {
+		fields  string
+		version version
+		want    string
+	}{
+		{`"flaky":null`, buggy, "missed in 20 seeds, 0.0 s"},
+		{`"flaky":null`, fixed, "gone in 20 seeds, 0.0 s"},
+		{`"flaky":[{"cause":"late","tests":[{"seed":3}]}]`, buggy, "missed in 20 seeds, 0.0 s †"},
+		{`"flaky":[{"cause":"lost","tests":[{"seed":3}]}]`, fixed, "still fails: seed 3, 0.0 s"},
+		{`"flaky":[{"cause":"lost","tests":[{"seed":9},{"seed":3,"stall":2000000}]}]`, buggy, "seed 3, 0.0 s, stall 2ms"},
+		{`"undecided":[{"cause":"lost","tests":[{"seed":3}]}]`, fixed, "no verdict in 20 seeds, 0.0 s †"},
+		{`"simulated":[{"cause":"lost","tests":[{"seed":1}]}]`, buggy, "no verdict in 20 seeds, 0.0 s †"},
+		{`"totals":{"skipped":1}`, fixed, "no verdict in 20 seeds, 0.0 s"},
+		{`"totals":{"seeds":0}`, fixed, "no verdict in 0 seeds, 0.0 s"},
+		{`"unbuilt":["syntax error"]`, fixed, "syntax error"},
+		{`"incomplete":[{"reason":"error","message":"no go.mod"}]`, fixed, "no go.mod"},
+	} {
+		r, err := parseHunt([]byte(`{"totals":{"seeds":20},`+tt.fields+`}`), lost)
+		got := r.summary(tt.version)
+		if err != nil {
+			got = err.Error()
+		}
+		if got != tt.want {
+			t.Errorf("%s: got %q, want %q", tt.fields, got, tt.want)
+		}
+	}
+}
+
+func TestSweepVerdicts(t *testing.T) {
+	stream := filepath.Join(t.TempDir(), "stream")
+	check := func(stdout string) {
+		t.Helper()
+		seeds, err := readSeeds(stream, []byte(stdout))
+		r := &result{Unusable: true}
+		r.addSeeds(lost, seeds)
+		if err != nil || r.Seed != 3 || r.Seeds != 3 || r.Unusable || fmt.Sprint(r.Others) != "[late]" {
+			t.Errorf("got %+v, %v; want seed 3 of 3 and one other failure", r, err)
+		}
+	}
+	check(`seed=1 fingerprint=0x1 steps=5 virtual=1s ok
+seed=2 fingerprint=0x2 steps=5 virtual=1s FAIL
+    a_test.go:9: seed 2 failed at 1s of virtual time: late
+        the end of the log: lost
+seed=3 fingerprint=0x3 steps=5 virtual=1s FAIL
+    a_test.go:9: seed 3 failed at 1s of virtual time: lost
+`)
+	writeFile(t, stream, `{"ended":{"seed":1,"verdict":"passed"}}
+{"ended":{"seed":2,"verdict":"failed","failures":[{"message":"late"}]}}
+{"ended":{"seed":3,"verdict":"failed","failures":[{"message":"lost"}]}}
+{"started":4}
+`)
+	check("")
+}
+
+const validCase = `{"kind":"hunt","module":"m","buggy":"v1","fixed":"v2","package":".","test":"T",
+	"link":"l","cause":"c","failure":"lost"}`
+
+func TestInvalidCases(t *testing.T) {
+	for _, tt := range []struct{ old, replacement, want string }{
+		{`"hunt"`, `"fuzz"`, "expected kind"},
+		{`"v2"`, `""`, "required"},
+		{`"link"`, `"url"`, "unknown field"},
+		{`"lost"`, `"("`, "missing closing )"},
+		{`"lost"`, `"lost|"`, "empty message"},
+	} {
+		root := t.TempDir()
+		writeFile(t, filepath.Join(root, "a", "case.json"), strings.Replace(validCase, tt.old, tt.replacement, 1))
+		if _, err := loadBugs(root); !strings.Contains(fmt.Sprint(err), tt.want) {
+			t.Errorf("%s: got error %v, want %q", tt.replacement, err, tt.want)
+		}
+	}
+}
+
+func TestTotals(t *testing.T) {
+	root := t.TempDir()
+	for name, fix := range map[string]*result{"a": {}, "b": {Seed: 7}, "c": {Unusable: true}, "d": nil, "heldout/e": {}} {
+		b := &bug{dir: filepath.Join(root, name)}
+		writeFile(t, filepath.Join(b.dir, "case.json"), validCase)
+		for v, r := range map[version]*result{buggy: {Seed: 1}, fixed: fix} {
+			if err := b.record(after, v, r); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	bugs, err := loadBugs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := "| Flaky tests | not run | 4 of 4 | 1 of 4 (1 not run) |\n| Held-out cases | not run | 1 of 1 | 1 of 1 |\n"
+	if got := tables(bugs); !strings.Contains(got, want) {
+		t.Errorf("got\n%s\nwant the totals\n%s", got, want)
+	}
+}
+
+func TestMeterExcludesBuilds(t *testing.T) {
+	stat := func(name string, parent, own, reaped int) *fstest.MapFile {
+		return &fstest.MapFile{Data: fmt.Appendf(nil, "0 (%s) S %d 0 0 0 0 0 0 0 0 0 %d 0 0 %d 20", name, parent, own, reaped)}
+	}
+	var m meter
+	for _, proc := range []fstest.MapFS{
+		{"3/stat": stat("dst", 2, 1, 0), "4/stat": stat("go", 3, 900, 0)},
+		{"3/stat": stat("dst", 2, 1, 1000)},
+		{"3/stat": stat("dst", 2, 1, 1000), "5/stat": stat("a) b.test", 3, 50, 0), "6/stat": stat("go", 1, 70, 0)},
+		{"3/stat": stat("dst", 2, 1, 1000)}, // the test exits during the sample
+		{"3/stat": stat("dst", 2, 1, 1100)},
+	} {
+		m.add(sampleOf(descendants(proc, 2)))
+	}
+	if m.used != time.Second {
+		t.Errorf("used %v, want 1s", m.used)
+	}
+}

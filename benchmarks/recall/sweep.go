@@ -1,0 +1,106 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strconv"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+)
+
+// sweep runs the case's simulation test in growing batches of seeds, until the reported failure
+// occurs or the budget is spent.
+func (w *workspace) sweep(ctx context.Context, b *bug, v version, output string) (*result, error) {
+	dir, err := w.copySource(b.dir, filepath.Join(b.name, string(v)))
+	if err != nil {
+		return nil, err
+	}
+	err = editModule(ctx, dir, b, "dst,"+string(v),
+		"-replace=github.com/dstkit/dst="+w.checkout, "-replace="+b.Module+"="+b.moduleAt(v))
+	if err != nil {
+		return nil, err
+	}
+	binary := filepath.Join(dir, "case.test")
+	if _, err := execute(ctx, dir, w.dst, "test", "-c", "-vet=off", "-tags="+string(v), "-o", binary, b.Package); err != nil {
+		return nil, err
+	}
+	r := &result{Unusable: true}
+	for !r.found() && r.Seeds < maxSeeds && r.CPU < maxCPU {
+		batch := fmt.Sprintf("%d-%d", r.Seeds+1, min(r.Seeds+r.Seeds/2+5, maxSeeds))
+		stream := filepath.Join(output, batch+".json")
+		j := job{
+			dir: filepath.Join(dir, b.Package), budget: maxCPU - r.CPU, output: filepath.Join(output, batch),
+			args: []string{binary, "-test.v", "-test.run=" + runPattern(b.Test)},
+			env:  []string{"DST_SEEDS=" + batch, "DST_JSON=" + stream, "DST_V=1", "DST_SHRINK=0", "DST_WORKERS=0", "TMPDIR=" + output},
+		}
+		stdout, cpu, err := j.run(ctx)
+		if err != nil {
+			return nil, err
+		}
+		r.CPU += cpu
+		seeds, err := readSeeds(stream, stdout)
+		if err != nil {
+			return nil, err
+		}
+		if len(seeds) == 0 && r.CPU < maxCPU {
+			return nil, fmt.Errorf("%s finished none of the seeds %s; see %s.*", b.Test, batch, j.output)
+		}
+		r.addSeeds(b.Failure, seeds)
+	}
+	return r, nil
+}
+
+func (r *result) addSeeds(reported *regexp.Regexp, seeds []report.Seed) {
+	for _, s := range seeds {
+		r.Seeds++
+		r.Unusable = r.Unusable && s.Verdict != report.Passed
+		if len(s.Failures) > 0 {
+			r.addFailure(reported, s.Failures[0].Message, s.Seed, 0)
+		}
+	}
+}
+
+// readSeeds returns the seeds that finished, from the results stream if the test wrote one.
+func readSeeds(stream string, stdout []byte) (seeds []report.Seed, err error) {
+	data, err := os.ReadFile(stream)
+	if errors.Is(err, fs.ErrNotExist) {
+		return legacySeeds(stdout), nil
+	}
+	for line := range bytes.Lines(data) {
+		var e report.Entry
+		if err := json.Unmarshal(line, &e); err != nil {
+			return nil, fmt.Errorf("%s: %w", stream, err)
+		}
+		if e.Ended != nil {
+			seeds = append(seeds, *e.Ended)
+		}
+	}
+	return seeds, err
+}
+
+var (
+	legacyVerdict = regexp.MustCompile(`(?m)^seed=(\d+) fingerprint=\S+ steps=\d+ virtual=\S+ (ok|skip|FAIL)`)
+	legacyFailure = regexp.MustCompile(`seed (\d+) failed at \S+ of virtual time: (.*)`)
+)
+
+// legacySeeds parses the verbose output of revision 3efe85c, which has no results stream.
+func legacySeeds(stdout []byte) (seeds []report.Seed) {
+	failures := map[string][]event.Failure{}
+	for _, m := range legacyFailure.FindAllStringSubmatch(string(stdout), -1) {
+		failures[m[1]] = []event.Failure{{Message: m[2]}}
+	}
+	verdicts := map[string]report.Verdict{"ok": report.Passed, "skip": report.Skipped, "FAIL": report.Failed}
+	for _, m := range legacyVerdict.FindAllStringSubmatch(string(stdout), -1) {
+		seed, _ := strconv.ParseUint(m[1], 10, 64) // the pattern admits only digits
+		seeds = append(seeds, report.Seed{Seed: seed, Verdict: verdicts[m[2]], Failures: failures[m[1]]})
+	}
+	return seeds
+}

@@ -1,0 +1,107 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"path"
+	"strings"
+)
+
+const (
+	tableBegin = "<!-- table: go run ./benchmarks/recall -table -->\n"
+	tableEnd   = "<!-- end of table -->\n"
+)
+
+// writeTable updates the page from the recorded results.
+func writeTable() error {
+	bugs, err := loadBugs(casesDir)
+	if err != nil {
+		return err
+	}
+	page, err := os.ReadFile(pageFile)
+	if err != nil {
+		return err
+	}
+	head, rest, _ := strings.Cut(string(page), tableBegin)
+	_, tail, ok := strings.Cut(rest, tableEnd)
+	if !ok {
+		return fmt.Errorf("expected the lines %q and %q in %s", tableBegin, tableEnd, pageFile)
+	}
+	return os.WriteFile(pageFile, []byte(head+tableBegin+tables(bugs)+tableEnd+tail), 0o666)
+}
+
+// tables renders the totals, followed by a table for each set of cases.
+func tables(bugs []*bug) string {
+	var flaky, faults, heldOut []*bug
+	for _, b := range bugs {
+		switch {
+		case b.heldOut():
+			heldOut = append(heldOut, b)
+		case b.Kind == hunt:
+			flaky = append(flaky, b)
+		default:
+			faults = append(faults, b)
+		}
+	}
+	var totals, details strings.Builder
+	totals.WriteString(header("cases", "found at 3efe85c", "found now", "found now, and gone in the fixed version"))
+	addSet := func(title string, set []*bug) {
+		if len(set) == 0 {
+			return
+		}
+		details.WriteString("\n### " + title + "\n\n" + header("case", "buggy → fixed", "cause", "at 3efe85c", "now", "fixed version, now"))
+		var foundBefore, foundAfter, confirmed score
+		for _, b := range set {
+			old, now, fix := b.results[before][buggy], b.results[after][buggy], b.results[after][fixed]
+			foundBefore.add(old != nil, old.found())
+			foundAfter.add(now != nil, now.found())
+			confirmed.add(now != nil && (fix != nil || !now.found()), now.found() && fix.absent())
+			details.WriteString(row(fmt.Sprintf("[%s](%s)", path.Base(b.name), b.Link),
+				shortVersion(b.Buggy)+" → "+shortVersion(b.Fixed), escapeMarkdown.Replace(b.Cause),
+				old.summary(buggy), now.summary(buggy), fix.summary(fixed)))
+		}
+		totals.WriteString(row(title, foundBefore.String(), foundAfter.String(), confirmed.String()))
+	}
+	addSet("Flaky tests", flaky)
+	addSet("Network and crash bugs", faults)
+	addSet("Held-out cases", heldOut)
+	return totals.String() + details.String()
+}
+
+// A score counts the cases of a set. Cases without a result stay in the total.
+type score struct{ hits, unmeasured, total int }
+
+func (s *score) add(measured, hit bool) {
+	s.total++
+	if !measured {
+		s.unmeasured++
+	} else if hit {
+		s.hits++
+	}
+}
+
+func (s *score) String() string {
+	switch s.unmeasured {
+	case 0:
+		return fmt.Sprintf("%d of %d", s.hits, s.total)
+	case s.total:
+		return "not run"
+	}
+	return fmt.Sprintf("%d of %d (%d not run)", s.hits, s.total, s.unmeasured)
+}
+
+var escapeMarkdown = strings.NewReplacer("|", `\|`, "*", `\*`, "<", "&lt;", "\n", " ")
+
+// shortVersion abbreviates a pseudo-version to its commit.
+func shortVersion(v string) string {
+	if parts := strings.Split(v, "-"); len(parts) == 3 {
+		return fmt.Sprintf("%.7s", parts[2])
+	}
+	return v
+}
+
+func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
+
+func header(cells ...string) string {
+	return row(cells...) + strings.Repeat("|---", len(cells)) + "|\n"
+}
