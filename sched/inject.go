@@ -10,8 +10,10 @@ const (
 	ClassKill
 	ClassPause
 	ClassClock
-	ClassDisk // errors, latency and space
-	ClassFile // the test damages a file
+	ClassDisk       // errors, latency and space
+	ClassFile       // the test damages a file
+	ClassConnection // breaks one TCP connection
+	ClassShutdown   // a SIGTERM from Chaos
 )
 
 // An Observer follows the faults of a run in order to diagnose it. Its methods are called in kernel

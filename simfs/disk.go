@@ -59,6 +59,7 @@ type Disk struct {
 	rules          []*rule
 	trouble        *Faults                    // see Disturb; or nil
 	watch          func(Class, time.Duration) // see Watch; or nil
+	called         uint8                      // a bit for each Class: see Used
 	faulty         bool                       // there are rules or trouble: off the fast path
 	deaf           func(Kind) bool            // see Deafen
 	observe        func(DiskEvent)            // see Observe

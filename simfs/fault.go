@@ -180,8 +180,11 @@ func (d *Disk) Delay(n *Inode, class Class) time.Duration {
 	if class == SyncCall && t > 0 {
 		n.tell(DiskEvent{What: SyncBegins, Took: int64(t)})
 	}
-	if d.watch != nil && n.kind != Device && n.kind != Generated {
-		d.watch(class, t)
+	if n.kind != Device && n.kind != Generated {
+		d.called |= 1 << class
+		if d.watch != nil {
+			d.watch(class, t)
+		}
 	}
 	return t
 }

@@ -34,6 +34,10 @@ func (d *Disk) Watch(f func(c Class, takes time.Duration)) {
 	d.watch = f
 }
 
+// Used reports whether a program has made a call of the given class on a file while the disk was
+// [Disk.Slow]. It is called in kernel context.
+func (d *Disk) Used(c Class) bool { return d.called&(1<<c) != 0 }
+
 // over returns the combination of t and f.
 func (t *Faults) over(f *Faults) *Faults {
 	return &Faults{

@@ -18,7 +18,7 @@ type Counters struct {
 	BurstLost   uint64 // lost on the link in bursts
 	Corrupted   uint64 // dropped by the checksum
 	QueueDrops  uint64 // the queue of the link, or of a host's line, was full
-	RuleDrops   uint64 // dropped or rejected by a rule
+	RuleDrops   uint64 // dropped or rejected by a rule, or on a broken Connection
 	Cut         uint64 // the way was cut, partitioned, or down by Flap
 	Unreachable uint64 // the receiver's interface was down or its machine off
 	InFlight    uint64 // on their way now

@@ -222,7 +222,7 @@ func (n *Network) setFault(call string, kind faultKind, from, to string, set fun
 // Heal ends all faults: partitions and cuts are mended, held packets are released (in
 // order of arrival on each way, one way after the other), interfaces that are down come up,
 // flapping ends, rules are removed, and the name server recovers. Links, lines and DNS
-// records keep their settings, and NATs their mappings.
+// records keep their settings, and NATs their mappings. A broken [Connection] stays broken.
 func (n *Network) Heal() {
 	sched.Enter()
 	defer sched.Leave()

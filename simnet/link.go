@@ -221,6 +221,10 @@ func (p *path) transmit(d *Datagram) {
 	d.order = p.order
 	n := p.n
 	n.note(Sent, p.from, p.to, d)
+	n.ruling = "" // set for the RST of Connection.Reset
+	if n.Transferred != nil {
+		n.transfer(p.from, d, false)
+	}
 	if !p.clear && p.severed() || d.severed {
 		p.drop(&p.c.Cut, CutOff, d)
 		return
@@ -362,6 +366,9 @@ func (p *path) arrive(d *Datagram) {
 		p.heldLast = d
 		return
 	}
+	if p.n.broken > 0 && p.intercept(d) {
+		return
+	}
 	if !p.to.up || !p.to.on {
 		p.drop(&p.c.Unreachable, Unreachable, d)
 		return
@@ -385,6 +392,9 @@ func (p *path) arrive(d *Datagram) {
 		p.newest = d.order
 	}
 	p.n.note(Delivered, p.from, p.to, d)
+	if p.n.Transferred != nil {
+		p.n.transfer(p.to, d, true)
+	}
 	d.path = nil
 	if p.to.gateway != nil {
 		p.to.gateway.forward(d, p.from)
@@ -454,4 +464,5 @@ const (
 	faultSteady
 	faultFlapDown
 	faultFlapUp
+	faultConnection
 )

@@ -202,6 +202,9 @@ func (t *TCP) incoming(p *Datagram) {
 	c.laddr = p.dst.Addr()
 	c.has4, c.has6 = c.laddr.Is4(), !c.laddr.Is4()
 	c.peer = g.from
+	if c.conn = p.connection(); c.conn != nil {
+		c.conn.server, c.conn.Server = c, s.name // a NAT may have forwarded the SYN
+	}
 	s.sockets.add(c)
 	c.join(p.dst.Port())
 	c.hash()

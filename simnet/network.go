@@ -50,6 +50,10 @@ type Network struct {
 	// RuleAdded, if set, is called in kernel context with the name of each new rule.
 	RuleAdded func(name string)
 
+	// Transferred, if set, is called in kernel context as hosts send and receive packets, and must
+	// not change the network. Chaos sets it to time its faults.
+	Transferred func(Transfer)
+
 	// Twice, if set, is asked for each datagram whether it arrives twice.
 	Twice func() bool
 
@@ -72,6 +76,7 @@ type Network struct {
 	depth            int           // of tcpEnter
 	inbox, inboxLast *Datagram     // segments that arrived between tcpEnter and tcpLeave
 	flows            uint64        // TCP connections begun
+	broken           int           // connections that were reset or black-holed
 	bursts           uint64        // UDP_SEGMENT sends
 	rules            []*activeRule // in the order in which they are asked
 	ruling           string        // the rule that a packet's event is due to

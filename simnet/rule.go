@@ -260,17 +260,8 @@ func (n *Network) judge(p *path, d *Datagram) (s outcome) {
 		case corrupt:
 			s.corrupt = true
 			n.note(RuleCorrupted, p.from, p.to, d)
-		case drop:
-			p.drop(&p.c.RuleDrops, RuleDropped, d)
-			s.gone = true
-		case reject:
-			answer := n.rejection(d, v)
-			p.drop(&p.c.RuleDrops, Rejected, d)
-			n.ruling = ""
-			if answer != nil {
-				answer.answer = true
-				n.path(p.to, p.from).transmit(answer)
-			}
+		case drop, reject:
+			p.discard(d, v)
 			s.gone = true
 		}
 		n.ruling = ""
@@ -279,6 +270,21 @@ func (n *Network) judge(p *path, d *Datagram) (s outcome) {
 		}
 	}
 	return s
+}
+
+// discard drops or rejects a packet on behalf of the rule in Network.ruling, which it clears.
+func (p *path) discard(d *Datagram, v Verdict) {
+	var response *Datagram
+	verb := RuleDropped
+	if v.what == reject {
+		verb, response = Rejected, p.n.rejection(d, v)
+	}
+	p.drop(&p.c.RuleDrops, verb, d)
+	p.n.ruling = ""
+	if response != nil {
+		response.answer = true
+		p.n.path(p.to, p.from).transmit(response)
+	}
 }
 
 // rejection makes the answer to a packet that is rejected, if it may have one.

@@ -94,6 +94,8 @@ type TCP struct {
 	route route  // to the peer
 	gen   uint64 // of the network, when the route was found
 	peer  *TCP   // the socket that probably receives what this one sends
+
+	conn *Connection // shared with the peer; nil within a host
 }
 
 // state is a connection's state, with the names of RFC 9293 and the numbers

@@ -89,6 +89,7 @@ func (t *TCP) open(r route, port uint16) syscall.Errno {
 	t.has4, t.has6 = r.src.Is4(), !r.src.Is4()
 	t.local, t.remote = netip.AddrPortFrom(r.src, t.port), remote
 	t.route, t.gen = r, t.s.n.gen
+	t.conn = t.newConnection()
 	t.err, t.soft = 0, 0
 	t.shutR, t.shutW = false, false
 	t.connecting = true
