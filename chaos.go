@@ -9,11 +9,19 @@ import (
 )
 
 // Chaos selects and limits the faults that [World.Chaos] injects. The zero value injects
-// [Survivable] faults into all hosts with a main for 30 seconds.
+// [DefaultKinds] of faults into all hosts with a main for 30 seconds.
 type Chaos struct {
 	// Hosts names the target hosts. The default is every host with a main, including hosts
-	// declared later. Other hosts, such as clients, are not partitioned from the targets.
+	// declared later, except those in NetworkOnly.
 	Hosts []string
+
+	// NetworkOnly names dependencies and clients that get network faults but never go down. They
+	// may be partitioned from the targets, which does not count toward Down. Hosts in neither list
+	// are not partitioned, and their connections are not broken.
+	//
+	// Nil means the hosts with a main that are not targets or, for a single target without such
+	// hosts, all others. With nil, any connection of a target may break.
+	NetworkOnly []string
 
 	// Down is how many hosts may be down, paused, or partitioned from the majority at once.
 	// Zero means a minority, but at least one; a negative value means none. If it covers all
@@ -31,7 +39,7 @@ type Chaos struct {
 	// Until is how long faults are injected, in virtual time from the call. Zero means 30 seconds.
 	Until time.Duration
 
-	// Kinds is the set from which each seed picks its fault kinds. Zero means [Survivable].
+	// Kinds is the set from which each seed picks its fault kinds. Zero means [DefaultKinds].
 	Kinds Kinds
 
 	// Degraded leaves Down hosts broken at the end, so that the healthy majority has to make
@@ -41,8 +49,8 @@ type Chaos struct {
 
 // Kinds is a set of fault kinds for [World.Chaos]:
 //
-//	dst.Survivable | dst.LyingDisks // the default kinds, and disks that ignore fsync
-//	dst.Survivable &^ dst.Pauses    // the default kinds except pauses
+//	dst.DefaultKinds | dst.LyingDisks // the default kinds, and disks that ignore fsync
+//	dst.DefaultKinds &^ dst.Pauses    // the default kinds except pauses
 type Kinds uint32
 
 const (
@@ -55,7 +63,7 @@ const (
 	Corruption                     // packets are corrupted and fail their checksum
 	SlowLinks                      // packets are delayed
 	NarrowLinks                    // a host's uplink is limited to between 50 kbit/s and 6.4 Mbit/s
-	Rebinds                        // a NAT drops its mappings
+	Rebinds                        // a NAT drops its mappings; the same kind as Resets
 	NameTrouble                    // the DNS server fails, is slow, or does not respond
 	Crashes                        // a process is killed and restarted
 	PowerLosses                    // a machine loses power, and possibly unsynced data
@@ -68,14 +76,26 @@ const (
 	FullDisks                      // writes fail with ENOSPC
 	FailingDisks                   // reads, writes or fsyncs fail with EIO
 
-	// These are not in Survivable, because only some services promise to survive them.
+	// These are not in DefaultKinds, because only some services promise to survive them.
 	LyingDisks     // fsync succeeds without persisting anything
 	RottingDisks   // data read back differs from the data written
 	ClockJumps     // a wall clock steps by up to a day
 	DamagedPackets // a payload bit is flipped, and the checksum still matches
 
-	// Survivable holds the kinds that a correct service survives, however often they occur. A
+	BlackHoles // one TCP connection silently drops all packets, even after healing
+	Restarts   // a process gets SIGTERM, and SIGKILL 10 seconds later, and is restarted
+	Stalls     // goroutines are descheduled and timers fire late, as on a busy machine
+
+	// Resets is a firewall, load balancer or NAT losing its state: one TCP connection is reset, or
+	// a NAT drops all its mappings.
+	Resets = Rebinds
+
+	// DefaultKinds holds the kinds that a correct service survives, however often they occur. A
 	// process whose disk is full or failing may exit with an error or panic, and is restarted.
+	// It includes unassigned bits, so that later versions can add kinds without changing its value.
+	DefaultKinds = Survivable | BlackHoles | Restarts | Stalls | Kinds(chaos.Reserved)
+
+	// Survivable is DefaultKinds without BlackHoles, Restarts, Stalls and any later additions.
 	Survivable = LyingDisks - 1
 )
 
@@ -107,19 +127,19 @@ func (w *World) Chaos(c Chaos) *Faults {
 	return &Faults{w: w, engine: engine}
 }
 
-// Wait blocks until fault injection has ended.
+// Wait blocks until fault injection has ended, and any host that was shutting down has restarted.
 func (f *Faults) Wait() {
 	f.w.in()
 	f.engine.Wait()
 }
 
-// Stop ends fault injection early, as if Until had passed. After the end it does nothing.
+// Stop ends fault injection early, as if Until had passed, and then blocks like [Faults.Wait].
 func (f *Faults) Stop() {
 	f.w.in()
 	f.engine.Stop()
 }
 
-// Count returns how many faults of the given kinds have been injected so far.
+// Count returns how many faults of the given kinds have been injected so far. [Stalls] do not count.
 func (f *Faults) Count(k Kinds) (n int) {
 	f.w.in()
 	sched.Enter()

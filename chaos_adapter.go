@@ -15,7 +15,7 @@ func (w *World) newChaos(c Chaos) *chaos.Engine {
 	sched.Enter()
 	defer sched.Leave()
 	engine, err := chaos.New(chaosWorld{w}, w.sw, w.net, w.chaos, chaos.Config{
-		Hosts: c.Hosts, Down: c.Down, Split: c.Split, Ready: c.Ready,
+		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Down: c.Down, Split: c.Split, Ready: c.Ready,
 		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), Degraded: c.Degraded,
 	})
 	if err != nil {
@@ -90,4 +90,6 @@ func (c chaosHost) Running() bool  { return c.Process() != nil }
 func (c chaosHost) Done() bool     { return c.h.done }
 func (c chaosHost) Err() error     { return c.h.err }
 func (c chaosHost) Boot()          { c.h.boot() }
+func (c chaosHost) Terminate()     { c.h.killer = nil; c.h.terminate() }
+func (c chaosHost) SetStalls(bool) {}
 func (c chaosHost) Excuse()        { c.h.excused = true }

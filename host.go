@@ -35,6 +35,7 @@ type Host struct {
 	err      error   // what the last process ended with
 	waits    []*wait // that end with the process
 	onDown   func()
+	grace    sched.Event // kills a process that outlasts SIGTERM
 
 	tasks       []*task // that the process has not finished
 	initialized bool    // the process has initialized its packages

@@ -22,6 +22,9 @@ func (h *Host) boot() {
 	}
 	h.initialized, h.signaled = false, false
 	h.start()
+	if h.w.chaos != nil {
+		h.w.chaos.UpdateStalls(chaosHost{h.m, h})
+	}
 	if main := h.main; main != nil {
 		h.mutate()
 		h.spawn(&task{kind: taskMain}, func() {
@@ -33,14 +36,15 @@ func (h *Host) boot() {
 
 // down is told when the host's process has ended, however.
 func (h *Host) down() {
+	h.w.sw.Cancel(&h.grace)
 	h.recordExit()
 	h.tasks = nil
 	h.lastOutput()
 	if h.onDown != nil {
 		h.onDown()
 	}
-	if h.err != nil && !h.stopping && h.w.chaos != nil {
-		h.w.chaos.Supervise(chaosHost{h.m, h})
+	if h.w.chaos != nil {
+		h.w.chaos.Exited(chaosHost{h.m, h}, h.err != nil && !h.stopping)
 	}
 	for len(h.waits) > 0 {
 		h.waits[len(h.waits)-1].finish()
@@ -163,26 +167,30 @@ func (h *Host) Stop() {
 		return
 	}
 	h.w.event(h, "is stopped")
-	h.stopping = true
-	p.Signal(syscall.SIGTERM)
-	if h.m.Process() != p { // nothing handles the signal
+	if h.terminate(); h.m.Process() != p { // nothing handles the signal
 		leave(self)
 		return
 	}
 	t := h.newWait()
-	var e sched.Event
-	h.w.sw.Schedule(&e, h.w.sw.Now()+int64(stopGrace), fire(func() {
-		if h.m.Process() == p {
-			h.w.event(h, "has not ended %v after SIGTERM, and is killed", stopGrace)
-			h.ends(event.Stopped, fmt.Sprintf("outlasted SIGTERM by %v and was killed", stopGrace))
-			h.m.Down()
-		}
-	}))
 	sched.Leave()
 	t.park("Host.Stop of " + h.name)
-	sched.Enter()
-	h.w.sw.Cancel(&e)
-	sched.Leave()
+}
+
+// terminate sends SIGTERM to the running process, and kills it if it outlasts the grace period.
+// It is called in kernel context.
+func (h *Host) terminate() {
+	if !h.stopping {
+		h.w.sw.Schedule(&h.grace, h.w.sw.Now()+int64(stopGrace), fire(func() {
+			h.w.event(h, "has not ended %v after SIGTERM, and is killed", stopGrace)
+			h.ends(event.Stopped, fmt.Sprintf("outlasted SIGTERM by %v and was killed", stopGrace))
+			if h.exit != nil {
+				h.exit.Overdue = true
+			}
+			h.m.Down()
+		}))
+	}
+	h.stopping = true
+	h.m.Process().Signal(syscall.SIGTERM)
 }
 
 type fire func()

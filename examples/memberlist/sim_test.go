@@ -77,7 +77,7 @@ func newTally() *tally { return &tally{longest: map[string]time.Duration{}} }
 // disturb lets the network and the hosts fail, and hosts say something meanwhile.
 func (c *cluster) disturb(p plan, s *tally) {
 	// Notes are ordered by their author's clock, which must not go back.
-	chaos := c.w.Chaos(dst.Chaos{Down: p.hosts / 2, Split: true, Until: p.lasts, Kinds: dst.Survivable &^ dst.ClockSteps})
+	chaos := c.w.Chaos(dst.Chaos{Down: p.hosts / 2, Split: true, Until: p.lasts, Kinds: dst.DefaultKinds &^ dst.ClockSteps})
 	for end := c.w.Elapsed() + p.lasts; c.w.Elapsed() < end; time.Sleep(time.Duration(c.w.Rand().Int64N(int64(p.lasts / 5)))) {
 		c.talk()
 		s.notes++

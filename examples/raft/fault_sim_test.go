@@ -26,7 +26,7 @@ func (f change) String() string { return [...]string{"remove", "add", "transfer"
 func (c *cluster) disturb(lasts time.Duration) {
 	rng := c.w.Rand()
 	// What raft makes of a disk that fails is to panic.
-	chaos := c.w.Chaos(dst.Chaos{Down: len(c.names), Split: true, Until: lasts, Kinds: dst.Survivable &^ (dst.FullDisks | dst.FailingDisks)})
+	chaos := c.w.Chaos(dst.Chaos{Down: len(c.names), Split: true, Until: lasts, Kinds: dst.DefaultKinds &^ (dst.FullDisks | dst.FailingDisks)})
 	for end := c.w.Elapsed() + lasts - 3*time.Second; c.w.Elapsed() < end; {
 		time.Sleep(time.Duration(rng.Int64N(int64(3 * time.Second))))
 		if leader := c.leader(); leader >= 0 {

@@ -14,6 +14,7 @@ import (
 // Config holds the fields of dst.Chaos, which documents them.
 type Config struct {
 	Hosts           []string
+	NetworkOnly     []string
 	Down            int
 	Split, Degraded bool
 	Ready           func() error
@@ -22,20 +23,18 @@ type Config struct {
 }
 
 // configure fills in the configuration's defaults and validates it.
-func (e *Engine) configure() error {
-	c, hosts := &e.config, e.world.Hosts()
+func (e *Engine) configure() (err error) {
+	c := &e.config
 	c.Until, c.Kinds = cmp.Or(c.Until, 30*time.Second), cmp.Or(c.Kinds, Default())
-	for _, name := range c.Hosts {
-		i := slices.Index(names(hosts), name)
-		if i < 0 {
-			return fmt.Errorf("there is no host %q; declare it first, or leave Hosts empty for all hosts with a main; known hosts: %s", name, list(hosts))
-		}
-		if slices.Contains(e.named, hosts[i]) {
-			return fmt.Errorf("host %q is named twice", name)
-		}
-		e.named = append(e.named, hosts[i])
+	if e.named, err = e.resolve("Hosts", c.Hosts); err != nil {
+		return err
+	}
+	if e.namedNetworkOnly, err = e.resolve("NetworkOnly", c.NetworkOnly); err != nil {
+		return err
 	}
 	switch n := len(e.targets()); {
+	case n == 0 && len(c.NetworkOnly) > 0:
+		return errors.New("no host outside NetworkOnly has a main; list a target in Hosts, and set Down to -1 if no host may go down")
 	case n == 0:
 		return errors.New("no host has a main; declare hosts with w.Host(name, main) first, or list the targets in Hosts")
 	case c.Down > n:
@@ -48,24 +47,18 @@ func (e *Engine) configure() error {
 		return errors.New("with Degraded, Down hosts stay broken, but a negative Down allows none")
 	case c.Degraded && 2*e.maxDown(n) >= n:
 		return fmt.Errorf("with Degraded, %d of %d hosts stay broken, which leaves no majority; Down must be at most %d", e.maxDown(n), n, (n-1)/2)
-	case e.possible() == 0:
-		return fmt.Errorf("no selected kind (%v) is possible with Down %d of %d hosts and %d NATs; raise Down or select other Kinds", c.Kinds, c.Down, n, len(e.net.Gateways()))
+	case len(e.possible()) == 0 && !e.stalls():
+		return fmt.Errorf("no selected kind (%v) is possible with Down %d of %d hosts; raise Down or select other Kinds", c.Kinds, c.Down, n)
 	}
 	return nil
 }
 
-// possible returns the selected kinds whose preconditions hold.
-func (e *Engine) possible() Kinds {
-	return e.config.Kinds & where(func(k *kind) bool { return k.needs == nil || k.needs(e) })
+// possible returns the selected kinds that can be drawn and whose preconditions hold.
+func (e *Engine) possible() []*kind {
+	return slices.DeleteFunc(e.config.Kinds.rows(), func(k *kind) bool { return k.draw == nil || k.needs != nil && !k.needs(e) })
 }
 
-// targets returns the hosts that faults apply to.
-func (e *Engine) targets() []Host {
-	if e.named != nil {
-		return e.named
-	}
-	return slices.DeleteFunc(e.world.Hosts(), func(h Host) bool { return !h.HasMain() })
-}
+func (e *Engine) stalls() bool { return e.config.Kinds&(1<<stallsBit) != 0 }
 
 // SetDefaults gives unconfigured links and disks the behavior of a data center and an SSD.
 // Without latency, no crash could happen during a write.

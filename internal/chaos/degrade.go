@@ -22,7 +22,7 @@ func (e *Engine) degrade() {
 			{" stays paused", "pauses", " was paused", sched.ClassPause, h.Pause},
 		}[d.N(3)]
 		f := &fault{e: e, key: sched.Thing(name + mode.key), index: uint64(i), begin: mode.begin}
-		f.Fault = Fault{Kind: mode.kind, Hosts: []string{name}, Class: mode.class, Text: name + mode.text}
+		f.Fault = Fault{Number: e.number, Kind: mode.kind, Hosts: []string{name}, Class: mode.class, Text: name + mode.text}
 		f.plan = f.Text + " (Degraded: until HealAll)"
 		if f.chosen() && h.Running() {
 			e.broken = append(e.broken, name)

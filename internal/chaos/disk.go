@@ -17,6 +17,9 @@ func drawDisk(d *sched.Stream) (chance float64, latency time.Duration) {
 
 // disturb makes f apply bad to a host's disk. The format continues "a's disk ".
 func (f *fault) disturb(bad simfs.Faults, format string, args ...any) {
+	if !f.e.blind() {
+		f.prefer(usesDisk)
+	}
 	h := f.claim(disk)
 	f.describe("%v's disk %s", h, fmt.Sprintf(format, args...))
 	f.begin = func() { h.Disk().Disturb(bad) }

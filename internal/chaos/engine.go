@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/journal"
@@ -12,14 +11,15 @@ import (
 
 // An Engine injects the faults of one call of dst.World.Chaos.
 type Engine struct {
-	world      World
-	sim        *sched.World
-	net        *simnet.Network
-	config     Config
-	named      []Host // config.Hosts, resolved
-	nth        int    // among the world's engines, from 1
-	mix        mix
-	start, end int64 // virtual time
+	world            World
+	sim              *sched.World
+	net              *simnet.Network
+	config           Config
+	named            []Host // config.Hosts, resolved
+	namedNetworkOnly []Host // config.NetworkOnly, resolved
+	nth              int    // among the world's engines, from 1
+	mix              mix
+	start, end       int64 // virtual time
 
 	stopped    bool
 	done       chan struct{} // closed once stopped
@@ -27,10 +27,12 @@ type Engine struct {
 	number     int           // of the last fault drawn
 	active     []*fault
 	counts     map[*kind]int
-	cuts       map[link]int  // how many faults are cutting each link
-	seen       map[Host]bool // by SetDefaults
-	recovering map[Host]bool // restarted, and not yet known to be ready
-	broken     []string      // by degrade
+	cuts       map[link]int        // how many faults are cutting each link
+	seen       map[Host]bool       // by SetDefaults
+	recovering map[Host]bool       // restarted, and not yet known to be ready
+	stopping   map[Host]func()     // after SIGTERM: what to do once the process has ended
+	traffic    map[string]*traffic // by host
+	broken     []string            // by degrade
 }
 
 // New validates c and draws the run's mix of faults. Previous is the world's last engine, or nil.
@@ -41,17 +43,25 @@ func New(w World, sim *sched.World, net *simnet.Network, previous *Engine, c Con
 	e := &Engine{
 		world: w, sim: sim, net: net, config: c, nth: 1, done: make(chan struct{}),
 		counts: map[*kind]int{}, cuts: map[link]int{}, seen: map[Host]bool{}, recovering: map[Host]bool{},
+		stopping: map[Host]func(){}, traffic: map[string]*traffic{},
 	}
 	if previous != nil { // the faults that degrade left are still active
 		e.nth, e.number, e.active = previous.nth+1, previous.number, previous.active
+		e.stopping = previous.stopping
 	}
 	if err := e.configure(); err != nil {
 		return nil, err
 	}
 	e.start, e.end = sim.Now(), sim.Now()+int64(e.config.Until)
-	e.mix = drawMix(e.draws("mix", 0), e.possible().rows(), e.config.Until)
-	w.Logf("chaos: %v", e.mix)
-	w.Probe(false)
+	e.mix = drawMix(e.draws("mix", 0), e.possible(), everything, e.config.Until)
+	e.mix.selection = selection{} // see adaptMix
+	onlyStalls := len(e.possible()) == 0
+	w.Logf("chaos: %s", pick(onlyStalls, "only stalls", e.mix.String()))
+	w.Probe(onlyStalls)
+	net.Transferred = e.transferred
+	for _, h := range w.Hosts() {
+		e.UpdateStalls(h)
+	}
 	return e, nil
 }
 
@@ -72,11 +82,10 @@ func (e *Engine) Run() {
 		sched.Enter()
 		if !e.stopped {
 			e.inject(index, time.Duration(e.end-at))
-			e.world.Probe(len(e.counts) > 0)
 		}
 		sched.Leave()
 	}
-	e.Stop()
+	e.stop()
 }
 
 // sleep blocks until a virtual time and reports whether the engine is still running.
@@ -104,14 +113,22 @@ func (e *Engine) pollReady() {
 	}
 }
 
-// Stop ends fault injection and heals the world.
+// Stop ends fault injection, heals the world, and waits for shutdowns in progress.
 func (e *Engine) Stop() {
+	e.stop()
+	e.awaitShutdowns()
+}
+
+func (e *Engine) stop() {
 	sched.Enter()
 	if e.stopped {
 		sched.Leave()
 		return
 	}
-	e.stopped = true
+	e.stopped, e.net.Transferred = true, nil
+	for _, h := range e.world.Hosts() {
+		e.UpdateStalls(h)
+	}
 	e.world.Logf("chaos ended (faults injected: %d); healing the network and all hosts", e.Count(allKinds))
 	e.act(e.world.HealAll)
 	if e.config.Degraded {
@@ -121,8 +138,11 @@ func (e *Engine) Stop() {
 	close(e.done)
 }
 
-// Wait blocks until the engine has stopped.
-func (e *Engine) Wait() { <-e.done }
+// Wait blocks until the engine has stopped and no shutdown is in progress.
+func (e *Engine) Wait() {
+	<-e.done
+	e.awaitShutdowns()
+}
 
 // Running reports whether e, which may be nil, has yet to stop.
 func (e *Engine) Running() bool { return e != nil && !e.stopped }
@@ -160,9 +180,25 @@ func (e *Engine) boot(hosts ...Host) {
 	}
 }
 
-// Supervise schedules the restart of a host whose process has exited with an error.
-func (e *Engine) Supervise(h Host) {
-	if e.stopped || !slices.Contains(e.targets(), h) {
+// UpdateStalls turns a host's stalls on or off. The world calls it at each boot, which may add a
+// target or remove one.
+func (e *Engine) UpdateStalls(h Host) {
+	if e.stalls() {
+		h.SetStalls(!e.stopped && e.isTarget(h))
+	}
+}
+
+// Exited is called when a host's process has ended. It schedules the restart after a shutdown, or
+// if the process failed with an error.
+func (e *Engine) Exited(h Host, failed bool) {
+	if next := e.stopping[h]; next != nil {
+		e.stopping[h] = nil // still pending: the host cannot boot while its process is torn down
+		e.sim.After(0, func() {
+			delete(e.stopping, h)
+			e.act(next)
+		})
+	}
+	if !failed || e.stopped || !e.isTarget(h) {
 		return
 	}
 	e.sim.After(min(100*time.Millisecond, e.mix.interval/4), func() {

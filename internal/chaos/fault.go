@@ -14,6 +14,7 @@ import (
 type fault struct {
 	Fault
 	e         *Engine
+	kind      *kind         // nil for the faults of degrade
 	key       sched.Thing   // of the fault's decision
 	index     uint64        // among the decisions with that key
 	order     []Host        // the targets in random order; a fault on one host uses the first
@@ -34,20 +35,34 @@ type fault struct {
 func (f *fault) Key() uint64    { return f.key.Key() }
 func (f *fault) String() string { return f.Text }
 
-// inject draws a fault and begins it, unless the limits or the run's plan exclude it.
+// inject draws a fault and attempts it.
 func (e *Engine) inject(index uint64, remaining time.Duration) {
 	e.SetDefaults()
+	if e.adaptMix(); len(e.mix.kinds) == 0 {
+		return
+	}
 	e.number++
 	d := e.draws("fault", index)
 	k := e.mix.kind(d)
-	f := &fault{e: e, key: sched.Thing(fmt.Sprint("chaos ", e.nth)), index: index, remaining: remaining}
-	f.Kind, f.Class, f.duration, f.order = k.name, k.class, e.mix.duration(d), e.mix.order(d, e.targets())
-	if len(f.order) > 0 {
-		k.draw(f, d)
+	f := &fault{e: e, kind: k, key: sched.Thing(fmt.Sprint("chaos ", e.nth)), index: index, remaining: remaining}
+	f.Fault = Fault{Number: e.number, Kind: k.name, Class: k.class}
+	f.duration, f.order = e.mix.duration(d), e.mix.order(d, e.targets())
+	if len(f.order) == 0 {
+		return
 	}
+	if k.class == sched.ClassNetwork {
+		f.involveNetworkOnly()
+	}
+	k.draw(f, d)
+	e.attempt(f)
+}
+
+// attempt begins a fault, unless it is incomplete or the limits or the run's plan exclude it.
+func (e *Engine) attempt(f *fault) {
 	if f.begin != nil && e.allows(f) && f.chosen() {
-		e.counts[k]++
+		e.counts[f.kind]++
 		e.begin(f)
+		e.world.Probe(true)
 	}
 }
 
@@ -57,7 +72,6 @@ func (f *fault) chosen() bool {
 }
 
 func (e *Engine) begin(f *fault) {
-	f.Number = e.number
 	e.world.Logf("fault %d: %s", f.Number, cmp.Or(f.plan, f.Text))
 	e.world.FaultBegan(f.Fault)
 	e.active = append(e.active, f)

@@ -8,62 +8,75 @@ import (
 
 // A kind describes one type of fault.
 type kind struct {
-	name   string
-	class  sched.Class
-	weight float64            // higher for kinds that find more bugs
-	needs  func(*Engine) bool // a precondition for being in a run's mix, or nil
-	optIn  bool               // not in the default set
+	bit        uint8 // in dst.Kinds
+	name       string
+	class      sched.Class
+	weight     float64            // higher for kinds that find more bugs
+	diskWeight float64            // replaces weight, if set, once a target has written to its disk
+	affects    usage              // what a workload must use for the kind to have an effect
+	needs      func(*Engine) bool // a precondition for being in a run's mix, or nil
+	optIn      bool               // not in the default set
 
 	// draw fills in a fault without changing the world. It leaves begin nil to skip the fault.
+	// A kind without draw is not part of the mix.
 	draw func(*fault, *sched.Stream)
 }
 
-// kinds has one row for each bit of dst.Kinds, in order. Add rows only at the end.
+const stallsBit = 27
+
+// kinds lists the kinds in the order of their bits.
 var kinds = [...]kind{
-	{name: "partitions", class: sched.ClassNetwork, weight: 4, draw: partition, needs: severalHosts},
-	{name: "flapping", class: sched.ClassNetwork, weight: 1, draw: flap, needs: severalHosts},
-	{name: "clogging", class: sched.ClassNetwork, weight: 1, draw: clog, needs: severalHosts},
-	{name: "loss", class: sched.ClassNetwork, weight: 1, draw: somePackets("drop", "dropped")},
-	{name: "duplication", class: sched.ClassNetwork, weight: 1, draw: somePackets("duplicate", "duplicated")},
-	{name: "reordering", class: sched.ClassNetwork, weight: 1, draw: reorder},
-	{name: "corruption", class: sched.ClassNetwork, weight: 0.5, draw: somePackets("corrupt", "corrupted")},
-	{name: "slow links", class: sched.ClassNetwork, weight: 1, draw: slowLink},
-	{name: "narrow links", class: sched.ClassNetwork, weight: 0.5, draw: narrowLink},
-	{name: "rebinds", class: sched.ClassNetwork, weight: 0.5, draw: rebind, needs: hasNAT},
-	{name: "name trouble", class: sched.ClassNetwork, weight: 0.5, draw: failDNS},
-	{name: "crashes", class: sched.ClassKill, weight: 4, draw: crash, needs: oneMayFail},
-	{name: "power losses", class: sched.ClassKill, weight: 16, draw: powerLoss, needs: oneMayFail},
-	{name: "pauses", class: sched.ClassPause, weight: 2, draw: pause, needs: oneMayFail},
-	{name: "restart storms", class: sched.ClassKill, weight: 1, draw: storm, needs: oneMayFail},
-	{name: "all at once", class: sched.ClassKill, weight: 16, draw: allAtOnce, needs: allMayFail},
-	{name: "clock steps", class: sched.ClassClock, weight: 1, draw: clockStep},
-	{name: "clock drift", class: sched.ClassClock, weight: 0.5, draw: clockDrift},
-	{name: "slow disks", class: sched.ClassDisk, weight: 1, draw: slowDisk},
-	{name: "full disks", class: sched.ClassDisk, weight: 0.5, draw: fullDisk},
-	{name: "failing disks", class: sched.ClassDisk, weight: 0.5, draw: failingDisk},
-	{name: "lying disks", class: sched.ClassDisk, weight: 1, draw: lyingDisk, optIn: true},
-	{name: "rotting disks", class: sched.ClassDisk, weight: 1, draw: rottingDisk, optIn: true},
-	{name: "clock jumps", class: sched.ClassClock, weight: 1, draw: clockJump, optIn: true},
-	{name: "damaged packets", class: sched.ClassNetwork, weight: 1, draw: damagePackets, optIn: true},
+	{bit: 0, name: "partitions", class: sched.ClassNetwork, weight: 4, draw: partition, needs: severalHosts, affects: cuttable},
+	{bit: 1, name: "flapping", class: sched.ClassNetwork, weight: 1, draw: flap, needs: severalHosts, affects: cuttable},
+	{bit: 2, name: "clogging", class: sched.ClassNetwork, weight: 1, draw: clog, needs: severalHosts, affects: cuttable},
+	{bit: 3, name: "loss", class: sched.ClassNetwork, weight: 1, draw: somePackets("drop", "dropped"), affects: network},
+	{bit: 4, name: "duplication", class: sched.ClassNetwork, weight: 1, draw: somePackets("duplicate", "duplicated"), affects: datagrams},
+	{bit: 5, name: "reordering", class: sched.ClassNetwork, weight: 1, draw: reorder, affects: network},
+	{bit: 6, name: "corruption", class: sched.ClassNetwork, weight: 0.5, draw: somePackets("corrupt", "corrupted"), affects: network},
+	{bit: 7, name: "slow links", class: sched.ClassNetwork, weight: 1, draw: slowLink, affects: network},
+	{bit: 8, name: "narrow links", class: sched.ClassNetwork, weight: 0.5, draw: narrowLink, affects: network},
+	{bit: 9, name: "rebinds", class: sched.ClassNetwork, weight: 0.5, draw: rebind, needs: hasNAT},
+	{bit: 9, name: "resets", class: sched.ClassConnection, weight: 6, draw: reset, affects: network | tcp},
+	{bit: 10, name: "name trouble", class: sched.ClassNetwork, weight: 0.5, draw: failDNS, affects: dns},
+	{bit: 11, name: "crashes", class: sched.ClassKill, weight: 4, draw: crash, needs: oneMayFail},
+	{bit: 12, name: "power losses", class: sched.ClassKill, weight: 3, diskWeight: 16, draw: powerLoss, needs: oneMayFail},
+	{bit: 13, name: "pauses", class: sched.ClassPause, weight: 2, draw: pause, needs: oneMayFail},
+	{bit: 14, name: "restart storms", class: sched.ClassKill, weight: 1, draw: storm, needs: oneMayFail},
+	{bit: 15, name: "all at once", class: sched.ClassKill, weight: 3, diskWeight: 16, draw: allAtOnce, needs: allMayFail},
+	{bit: 16, name: "clock steps", class: sched.ClassClock, weight: 1, draw: clockStep},
+	{bit: 17, name: "clock drift", class: sched.ClassClock, weight: 0.5, draw: clockDrift},
+	{bit: 18, name: "slow disks", class: sched.ClassDisk, weight: 1, draw: slowDisk, affects: diskAccess},
+	{bit: 19, name: "full disks", class: sched.ClassDisk, weight: 0.5, draw: fullDisk, affects: diskWrites},
+	{bit: 20, name: "failing disks", class: sched.ClassDisk, weight: 0.5, draw: failingDisk, affects: diskAccess},
+	{bit: 21, name: "lying disks", class: sched.ClassDisk, weight: 1, draw: lyingDisk, optIn: true, affects: diskWrites},
+	{bit: 22, name: "rotting disks", class: sched.ClassDisk, weight: 1, draw: rottingDisk, optIn: true, affects: diskAccess},
+	{bit: 23, name: "clock jumps", class: sched.ClassClock, weight: 1, draw: clockJump, optIn: true},
+	{bit: 24, name: "damaged packets", class: sched.ClassNetwork, weight: 1, draw: damagePackets, optIn: true, affects: network},
+	{bit: 25, name: "black holes", class: sched.ClassConnection, weight: 3, draw: blackHole, affects: network | tcp},
+	{bit: 26, name: "restarts", class: sched.ClassShutdown, weight: 3, draw: restart, needs: oneMayFail},
+	{bit: stallsBit, name: "stalls"},
 }
 
-func severalHosts(e *Engine) bool { return len(e.targets()) > 1 }
-func hasNAT(e *Engine) bool       { return len(e.net.Gateways()) > 0 }
-func oneMayFail(e *Engine) bool   { return e.config.Down >= 0 }
-func allMayFail(e *Engine) bool   { return severalHosts(e) && e.config.Down == len(e.targets()) }
+func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }
+func severalTargets(e *Engine) bool { return len(e.targets()) > 1 }
+func hasNAT(e *Engine) bool         { return len(e.net.Gateways()) > 0 }
+func oneMayFail(e *Engine) bool     { return e.config.Down >= 0 }
+func allMayFail(e *Engine) bool     { return severalTargets(e) && e.config.Down == len(e.targets()) }
 
-// Kinds is a set of fault kinds: bit i selects row i of the table.
+// Kinds is a set of fault kinds, with the bits of dst.Kinds.
 type Kinds uint32
 
-const allKinds Kinds = 1<<len(kinds) - 1
+// Reserved holds the bits of the default set that no kind has yet.
+const Reserved Kinds = 7 << 28
+
+const allKinds Kinds = 1<<31 - 1
 
 // Default returns the kinds that are used if a test selects none.
-func Default() Kinds { return where(func(k *kind) bool { return !k.optIn }) }
-
-func where(match func(*kind) bool) (set Kinds) {
-	for i := range kinds {
-		if match(&kinds[i]) {
-			set |= 1 << i
+func Default() Kinds {
+	set := Reserved
+	for _, k := range allKinds.rows() {
+		if !k.optIn {
+			set |= 1 << k.bit
 		}
 	}
 	return set
@@ -71,7 +84,7 @@ func where(match func(*kind) bool) (set Kinds) {
 
 func (set Kinds) rows() (rows []*kind) {
 	for i := range kinds {
-		if set&(1<<i) != 0 {
+		if set&(1<<kinds[i].bit) != 0 {
 			rows = append(rows, &kinds[i])
 		}
 	}
@@ -82,7 +95,16 @@ func (set Kinds) String() string {
 	if set == 0 {
 		return "none"
 	}
-	return strings.Join(names(set.rows()), ", ")
+	return join(set.rows())
+}
+
+func join(rows []*kind) string { return strings.Join(names(rows), ", ") }
+
+func (k *kind) weightFor(used usage) float64 {
+	if used&diskWrites != 0 {
+		return max(k.weight, k.diskWeight)
+	}
+	return k.weight
 }
 
 func (k *kind) String() string { return k.name }

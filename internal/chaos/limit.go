@@ -34,7 +34,9 @@ func (e *Engine) maxDown(n int) int { return max(0, cmp.Or(e.config.Down, max(1,
 
 // allows reports whether adding f to everything that is already broken stays within the limits.
 func (e *Engine) allows(f *fault) bool {
-	available := func(h Host, r resource) bool { return h.Running() && !h.Paused() && !e.holds(h, r) }
+	available := func(h Host, r resource) bool {
+		return h.Running() && !h.Paused() && !e.holds(h, r) && e.stopping[h] == nil
+	}
 	if slices.ContainsFunc(f.claimed, func(h Host) bool { return !available(h, f.resource) }) {
 		return false
 	}

@@ -13,16 +13,21 @@ import (
 
 // A mix is one seed's selection of fault kinds and its pace. The zero mix has no faults.
 type mix struct {
-	kinds       []*kind
-	weights     []float64     // of each kind
-	sum         float64       // of weights
+	selection
 	interval    time.Duration // mean time between faults
 	short, long time.Duration // range of fault durations
 	partition   time.Duration // maximum duration of a partition
 	victim      float64       // position in [0, 1) of the host that gets most faults; negative: none
 }
 
-func drawMix(d *sched.Stream, candidates []*kind, until time.Duration) (m mix) {
+// A selection holds the kinds of a mix.
+type selection struct {
+	kinds   []*kind
+	weights []float64 // of each kind
+	sum     float64   // of weights
+}
+
+func drawMix(d *sched.Stream, candidates []*kind, used usage, until time.Duration) (m mix) {
 	if d.N(32) == 0 {
 		return mix{}
 	}
@@ -34,11 +39,11 @@ func drawMix(d *sched.Stream, candidates []*kind, until time.Duration) (m mix) {
 	}
 	rank := map[*kind]float64{}
 	for _, k := range candidates {
-		rank[k] = d.Exp() / k.weight // the lowest n are a weighted sample
+		rank[k] = d.Exp() / k.weightFor(used) // the lowest n are a weighted sample
 	}
 	slices.SortStableFunc(candidates, func(a, b *kind) int { return cmp.Compare(rank[a], rank[b]) })
-	for _, k := range candidates[:n] {
-		w := math.Exp2(4*d.Float64()-2) * math.Sqrt(k.weight)
+	for _, k := range candidates[:min(n, len(candidates))] {
+		w := math.Exp2(4*d.Float64()-2) * math.Sqrt(k.weightFor(used))
 		m.kinds, m.weights, m.sum = append(m.kinds, k), append(m.weights, w), m.sum+w
 	}
 	// An election takes milliseconds in one service and seconds in another, so the pace varies.
@@ -79,6 +84,9 @@ func (m mix) duration(d *sched.Stream) time.Duration {
 	return max(between(d, m.short, m.long), time.Microsecond)
 }
 
+// patience draws how long a fault waits for the call or message that it is aimed at.
+func (m mix) patience(d *sched.Stream) time.Duration { return between(d, m.interval/4, 2*m.interval) }
+
 // order shuffles the hosts, and usually puts the victim first.
 func (m mix) order(d *sched.Stream, hosts []Host) []Host {
 	order := shuffled(d, hosts)
@@ -93,8 +101,7 @@ func (m mix) String() string {
 	if m.interval == 0 {
 		return "a fault-free run"
 	}
-	set := where(func(k *kind) bool { return slices.Contains(m.kinds, k) })
-	return fmt.Sprintf("a fault about every %v, lasting %v to %v: %v", text.Span(m.interval), text.Span(m.short), text.Span(m.long), set)
+	return fmt.Sprintf("a fault about every %v, lasting %v to %v", text.Span(m.interval), text.Span(m.short), text.Span(m.long))
 }
 
 // between draws a log-uniform duration from lo to hi.

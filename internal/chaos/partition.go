@@ -55,6 +55,9 @@ func (f *fault) cutter(links []link) (cut, heal func()) {
 
 // minority draws how many hosts to partition from the rest.
 func (f *fault) minority(d *sched.Stream) int {
+	if !f.e.isTarget(f.order[0]) {
+		return 1
+	}
 	most := len(f.order) / 2
 	if !f.e.config.Split {
 		most = min(most, f.e.maxDown(len(f.order)))
@@ -71,13 +74,14 @@ func partition(f *fault, d *sched.Stream) {
 	f.duration = between(d, f.e.mix.partition/10, f.e.mix.partition)
 	shape, m, sender, outbound := d.N(8), f.minority(d), d.N(2), d.N(2) == 1
 	a, b := hosts[:m], hosts[m:]
+	amongTargets := f.e.isTarget(hosts[0])
 	var links []link
 	switch {
-	case shape == 0 && n > 2:
+	case shape == 0 && n > 2 && amongTargets:
 		a, b = hosts[1:(n+1)/2], hosts[(n+1)/2:]
 		links = twoWay(a, b)
 		f.describe("%s, with %v as a bridge,", partitioned(a, b), hosts[0])
-	case shape == 1 && n > 3:
+	case shape == 1 && n > 3 && amongTargets:
 		for i, from := range hosts {
 			for j, to := range hosts {
 				if distance := (i - j + n) % n; distance > 1 && distance < n-1 {
@@ -94,7 +98,7 @@ func partition(f *fault, d *sched.Stream) {
 		}
 		links = oneWay(a, b)
 		f.describe("a one-way partition blocked packets from %s to %s", list(a), list(b))
-	case shape == 4 && f.e.config.Split:
+	case shape == 4 && f.e.config.Split && amongTargets:
 		for i := range hosts {
 			links = append(links, twoWay(hosts[i:i+1], hosts[i+1:])...)
 		}

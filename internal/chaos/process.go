@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simnet"
 )
 
 func pause(f *fault, _ *sched.Stream) {
@@ -46,16 +47,17 @@ func (f *fault) kill(power bool, then func()) {
 	}
 }
 
-// A crashPoint times one kill. Most bugs need a crash during or just after a write or an fsync.
-// Those windows are short, so most crash points are triggered by a disk call.
+// A crashPoint times one kill. Most bugs need a crash during or just after a write, an fsync or
+// a message. Those windows are short, so most crash points are triggered by one of them.
 type crashPoint struct {
-	onDisk   bool
-	class    simfs.Class   // of the triggering call
-	nth      int           // among the calls of that class, from 1
-	fraction float64       // of the call's duration that passes first; may exceed 1
-	delay    time.Duration // added to that
-	timeout  time.Duration // after which the kill happens without a trigger
-	downtime time.Duration
+	onDisk    bool
+	onMessage bool
+	class     simfs.Class   // of the triggering call
+	nth       int           // among the calls of that class, from 1
+	fraction  float64       // of the call's duration that passes first; may exceed 1
+	delay     time.Duration // added to that
+	timeout   time.Duration // after which the kill happens without a trigger
+	downtime  time.Duration
 }
 
 func drawCrashPoint(d *sched.Stream, m mix) crashPoint {
@@ -64,20 +66,27 @@ func drawCrashPoint(d *sched.Stream, m mix) crashPoint {
 	if d.N(4) == 0 {
 		p.class = simfs.WriteCall
 	}
-	p.timeout, p.downtime = between(d, m.interval/4, 2*m.interval), m.duration(d)
+	p.timeout, p.downtime = m.patience(d), m.duration(d)
 	return p
 }
 
 func (p crashPoint) String() string {
 	when := pick(p.timeout == 0, "now", "after "+text.Span(p.timeout))
+	var triggers []string
 	if p.onDisk {
-		when = fmt.Sprintf("at %s %d (or %s)", pick(p.class == simfs.SyncCall, "fsync", "write"), p.nth, when)
+		triggers = append(triggers, fmt.Sprint(pick(p.class == simfs.SyncCall, "fsync ", "write "), p.nth))
+	}
+	if p.onMessage {
+		triggers = append(triggers, "a message")
+	}
+	if len(triggers) > 0 {
+		when = fmt.Sprintf("at %s (or %s)", strings.Join(triggers, " or "), when)
 	}
 	return fmt.Sprintf("%s for %v", when, text.Span(p.downtime))
 }
 
 // await calls reached once, when the first claimed host gets to p.
-func (f *fault) await(p crashPoint, reached func()) {
+func (f *fault) await(d *sched.Stream, p crashPoint, reached func()) {
 	watched, calls, fired := f.claimed[0].Disk(), 0, false
 	fire := func() {
 		if !fired {
@@ -95,10 +104,28 @@ func (f *fault) await(p crashPoint, reached func()) {
 			}
 		})
 	}
-	if p.timeout > 0 {
+	switch {
+	case p.onMessage:
+		f.atMessage(d, f.claimed[0], p.timeout, anyPacket, func(*simnet.Connection) { fire() })
+	case p.timeout > 0:
 		f.after(p.timeout, fire)
-	} else {
+	default:
 		fire()
+	}
+}
+
+// aimAtMessages moves some crash points of a host that uses the network to its messages. If it has
+// not written to its disk, all points that wait for a disk call also wait for a message.
+func (f *fault) aimAtMessages(points []crashPoint) {
+	h, d := f.claimed[0], f.e.draws("crash at message", f.index)
+	communicates := len(f.e.trafficOf(h.String()).latest) > 0
+	for i := range points {
+		switch p := &points[i]; {
+		case !writesDisk(h):
+			p.onMessage = p.onDisk
+		case communicates && d.N(4) == 0:
+			p.onMessage, p.onDisk = true, false
+		}
 	}
 }
 
@@ -111,6 +138,7 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 	}
 	f.resource, f.claimed, f.duration = process, hosts, 0
 	f.Hosts, f.Text = names(hosts), killed(hosts, power)
+	f.aimAtMessages(points)
 	verb := pick(power, "lose power", "crash")
 	var links []link
 	peers := slices.DeleteFunc(slices.Clone(f.e.targets()), func(h Host) bool { return slices.Contains(hosts, h) })
@@ -120,7 +148,7 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 		}
 		f.Text = partitioned(hosts, peers) + " ahead of a scheduled " + pick(power, "power loss", "crash")
 		verb = "be partitioned from " + list(peers) + ", then " + verb
-	} else if !points[0].onDisk {
+	} else if !points[0].onDisk && !points[0].onMessage {
 		points[0].timeout = 0
 	}
 	f.plan = fmt.Sprintf("%s will %s %s", list(hosts), verb, strings.Join(names(points), ", then "))
@@ -135,7 +163,7 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 		p := points[0]
 		points = points[1:]
 		f.e.boot(hosts...)
-		f.await(p, func() {
+		f.await(d, p, func() {
 			f.kill(power, func() { heal(); f.after(p.downtime, next) })
 		})
 	}

@@ -35,6 +35,8 @@ type Host interface {
 	Done() bool // the program finished successfully and must not be restarted
 	Err() error // of the last process
 	Boot()
+	Terminate() // sends SIGTERM, and SIGKILL after a grace period
+	SetStalls(on bool)
 	Pause()
 	Resume()
 	Excuse() // allows the current process to exit with an error or panic

@@ -59,9 +59,13 @@ func between(done, next *event.Event) string {
 
 // life returns the events of a run during the life of the process that exit ended.
 func life(run *event.Run, exit *event.Event) []*event.Event {
-	events := run.Events[:slices.Index(run.Events, exit)+1]
+	return sinceBoot(run.Events[:slices.Index(run.Events, exit)+1], exit.Host)
+}
+
+// sinceBoot returns the events from a host's last boot on.
+func sinceBoot(events []*event.Event, host string) []*event.Event {
 	for i, e := range slices.Backward(events) {
-		if e.Kind == event.Boot && e.Host == exit.Host {
+		if e.Kind == event.Boot && e.Host == host {
 			return events[i:]
 		}
 	}

@@ -137,6 +137,12 @@ func operations(list []sched.Decision) report.Evidence {
 
 // fault describes a fault of Chaos or of the test, with what it interrupted.
 func (q *inquiry) fault(f *event.Event) report.Evidence {
+	switch f.Class {
+	case sched.ClassConnection:
+		return q.brokenConnection(f)
+	case sched.ClassShutdown:
+		return q.shutdown(f)
+	}
 	v := report.Evidence{Topic: report.Fault, Clause: f.Text + at(f), Events: []*event.Event{f}}
 	if f.Kind == event.Fault && (f.End == 0 || f.End > q.failure.At) { // its text has the planned duration
 		v.Clause += " (not yet over at the failure)"

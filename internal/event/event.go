@@ -129,6 +129,7 @@ type Event struct {
 	HitBy     []*Event    `json:"-"` // Packet: the faults whose rules applied to it
 	ByRule    bool        `json:"-"` // Fault, Script: it acts through rules
 	Partial   bool        `json:"-"` // Message: a segment with only a part of it arrived
+	Overdue   bool        `json:"-"` // Exit: killed at the end of the grace period after SIGTERM
 	Carries   []*Event    `json:"-"` // the messages in a packet
 	IsRequest bool        `json:"-"` // the message calls for a response
 	Request   *Event      `json:"-"` // of a response

@@ -19,7 +19,7 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-const everyKind = dst.Survivable | dst.LyingDisks | dst.RottingDisks | dst.ClockJumps | dst.DamagedPackets
+const everyKind = dst.DefaultKinds | dst.LyingDisks | dst.RottingDisks | dst.ClockJumps | dst.DamagedPackets
 
 // chatter is a service that talks to all others, looks names up, and writes what it did to its disk.
 func chatter(name string, others []string, pause time.Duration) func() error {
@@ -106,6 +106,12 @@ func TestChaosLimits(t *testing.T) {
 		n := 1 + int(w.Seed()%5)
 		names := chatting(w, n, 200*time.Millisecond)
 		w.Host("client")
+		w.Host("server").Go(func() { serve(echo)() })
+		w.Host("a").Go(func() {
+			for ; ; time.Sleep(time.Second) {
+				net.Dial("tcp", "server:7")
+			}
+		})
 		w.Net().NAT("nat", simnet.NAT{}, "client")
 		c := dst.Chaos{Until: 10 * time.Second, Kinds: everyKind, Down: int(w.Seed()/5) % (n + 1), Split: w.Seed()%3 == 0}
 		limit := c.Down
@@ -134,7 +140,7 @@ func TestChaosLimits(t *testing.T) {
 	}, dst.Seeds(fewer(60)))
 	t.Logf("hosts broken at once, in how many runs: %v", worst)
 	for i := range 32 {
-		if k := dst.Kinds(1 << i); k&everyKind != 0 {
+		if k := dst.Kinds(1 << i); k < dst.Stalls {
 			t.Logf("%6d %v", counts[k], k)
 			if runs >= 60 && counts[k] == 0 {
 				t.Errorf("%v occurred in none of %d runs", k, runs)
@@ -260,6 +266,9 @@ func TestChaosRefuses(t *testing.T) {
 		chatting(w, 3, time.Second)
 		refused(dst.Chaos{Hosts: []string{"a", "d"}}, `no host "d"; declare it first`)
 		refused(dst.Chaos{Hosts: []string{"a", "a"}}, "named twice")
+		refused(dst.Chaos{NetworkOnly: []string{"d"}}, "leave NetworkOnly unset")
+		refused(dst.Chaos{Hosts: []string{"a"}, NetworkOnly: []string{"a"}}, "in both Hosts and NetworkOnly")
+		refused(dst.Chaos{NetworkOnly: []string{"a", "b", "c"}}, "list a target in Hosts")
 		refused(dst.Chaos{Down: 4}, "there are 3 hosts")
 		refused(dst.Chaos{Until: -1}, "must not be negative")
 		refused(dst.Chaos{Kinds: 1 << 31}, "unknown bits 0x80000000")

@@ -172,8 +172,8 @@ func TestDegradedFaultEndsWhenHealed(t *testing.T) {
 }
 
 func TestKindsMatchTheEngine(t *testing.T) {
-	if got := dst.Kinds(chaos.Default()); got != dst.Survivable {
-		t.Errorf("default kinds: %v, want %v", got, dst.Survivable)
+	if got := dst.Kinds(chaos.Default()); got != dst.DefaultKinds {
+		t.Errorf("default kinds: %v, want %v", got, dst.DefaultKinds)
 	}
 	if extra := (^everyKind).String(); extra != "" {
 		t.Errorf("kinds missing from everyKind: %s", extra)

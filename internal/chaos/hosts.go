@@ -1,0 +1,75 @@
+package chaos
+
+import (
+	"fmt"
+	"slices"
+)
+
+// resolve returns the hosts with the names in a field of the configuration.
+func (e *Engine) resolve(field string, wanted []string) (found []Host, err error) {
+	hosts := e.world.Hosts()
+	for _, name := range wanted {
+		i := slices.Index(names(hosts), name)
+		switch {
+		case i < 0:
+			return nil, fmt.Errorf("there is no host %q; declare it first, or leave %s unset for the default; known hosts: %s", name, field, list(hosts))
+		case slices.Contains(found, hosts[i]):
+			return nil, fmt.Errorf("host %q is named twice", name)
+		case slices.Contains(e.named, hosts[i]):
+			return nil, fmt.Errorf("host %q is in both Hosts and NetworkOnly; keep it in Hosts only if it may crash", name)
+		}
+		found = append(found, hosts[i])
+	}
+	return found, nil
+}
+
+// targets returns the hosts that all kinds of faults apply to.
+func (e *Engine) targets() []Host {
+	if e.named != nil {
+		return e.named
+	}
+	return slices.DeleteFunc(e.world.Hosts(), func(h Host) bool { return !e.isTarget(h) })
+}
+
+func (e *Engine) isTarget(h Host) bool {
+	if e.named != nil {
+		return slices.Contains(e.named, h)
+	}
+	return h.HasMain() && !slices.Contains(e.namedNetworkOnly, h)
+}
+
+// networkOnly returns the hosts that may be partitioned from the targets, but never go down. Hosts
+// without a main often run the test's checks, so they are the default only for a lone target.
+func (e *Engine) networkOnly() []Host {
+	if e.config.NetworkOnly != nil {
+		return e.namedNetworkOnly
+	}
+	others := slices.DeleteFunc(e.world.Hosts(), e.isTarget)
+	if severalTargets(e) || slices.ContainsFunc(others, Host.HasMain) {
+		return slices.DeleteFunc(others, func(h Host) bool { return !h.HasMain() })
+	}
+	return others
+}
+
+// spares reports whether the test has exempted a host's connections by omitting it from NetworkOnly.
+func (e *Engine) spares(host string) bool {
+	listed := e.config.NetworkOnly
+	return listed != nil && !slices.Contains(listed, host) && !slices.Contains(names(e.targets()), host)
+}
+
+// mayIsolate reports whether a partition may separate a target from the other targets.
+func (e *Engine) mayIsolate() bool { return severalTargets(e) && (e.config.Split || oneMayFail(e)) }
+
+// involveNetworkOnly turns half of the network faults, and the partitions that are impossible among
+// the targets, on a network-only host. That host leads the order, followed by one target or all.
+func (f *fault) involveNetworkOnly() {
+	others, d := f.e.networkOnly(), f.e.draws("network only", f.index)
+	forced := f.kind.affects == cuttable && !f.e.mayIsolate()
+	if len(others) == 0 || d.N(2) == 0 && !forced {
+		return
+	}
+	if d.N(2) == 0 {
+		f.order = f.order[:1]
+	}
+	f.order = slices.Insert(f.order, 0, others[d.N(len(others))])
+}

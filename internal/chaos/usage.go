@@ -1,0 +1,84 @@
+package chaos
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/simfs"
+)
+
+// A usage is a set of facilities that a workload uses. Faults in the others would have no effect.
+type usage uint8
+
+const (
+	network    usage = 1 << iota
+	cuttable         // links that the limits allow a partition to cut
+	tcp              // connections
+	datagrams        // TCP hides duplicates
+	dns              // the name server
+	diskAccess       // reads or writes
+	diskWrites
+
+	everything = ^usage(0)
+)
+
+// usage returns what the targets have used so far.
+func (e *Engine) usage() (used usage) {
+	add := func(u usage, condition bool) {
+		if condition {
+			used |= u
+		}
+	}
+	targets := e.targets()
+	for _, h := range targets {
+		add(tcp, e.usesTCP(h))
+		add(diskAccess, usesDisk(h))
+		add(diskWrites, writesDisk(h))
+	}
+	hosts := e.world.Hosts()
+	add(dns, e.net.Named())
+	add(network, len(hosts) > 1 || e.net.Named())
+	add(cuttable, e.mayIsolate() || len(targets) > 2 || len(e.networkOnly()) > 0)
+	for _, h := range hosts {
+		add(datagrams, e.net.HostCounters(h.String()).InDatagrams > 0)
+	}
+	return used
+}
+
+func (e *Engine) usesTCP(h Host) bool {
+	c := e.net.HostCounters(h.String())
+	return c.ActiveOpens+c.PassiveOpens > 0
+}
+
+func usesDisk(h Host) bool { return writesDisk(h) || h.Disk().Used(simfs.ReadCall) }
+
+// writesDisk is also true of a disk that does not track its calls.
+func writesDisk(h Host) bool {
+	d := h.Disk()
+	return !d.Slow() || d.Used(simfs.WriteCall) || d.Used(simfs.SyncCall)
+}
+
+// prefer moves the first suitable host, if there is one, to the front of the fault's order.
+func (f *fault) prefer(suitable func(Host) bool) {
+	if i := slices.IndexFunc(f.order, suitable); i > 0 {
+		f.order[0], f.order[i] = f.order[i], f.order[0]
+	}
+}
+
+// blind reports whether this is one of the few seeds that ignore usage, so that a fault can also
+// hit the very first use of a facility.
+func (e *Engine) blind() bool { return e.draws("blind", 0).N(16) == 0 }
+
+// adaptMix selects the run's kinds among those that can have an effect. The selection changes only
+// when the workload starts to use another facility.
+func (e *Engine) adaptMix() {
+	used := e.usage()
+	candidates := slices.DeleteFunc(e.possible(), func(k *kind) bool { return k.affects&^used != 0 })
+	if len(candidates) == 0 || e.blind() {
+		candidates, used = e.possible(), everything
+	}
+	selected := drawMix(e.draws("mix", 0), candidates, used, e.config.Until).selection
+	if !slices.Equal(selected.kinds, e.mix.kinds) {
+		e.world.Logf("chaos: selected %s", join(selected.kinds))
+	}
+	e.mix.selection = selected
+}
