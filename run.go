@@ -102,6 +102,9 @@ func (s *simulation) Run(seed uint64, how trial.Request) *trial.Outcome {
 	w.sys.close()
 	w.conclude(err)
 	w.out.Probes, w.out.Hosts = w.reached(), hosts(w.hosts)
+	if trial.Finished != nil {
+		trial.Finished(&w.out)
+	}
 	return &w.out
 }
 
