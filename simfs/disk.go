@@ -217,6 +217,9 @@ func (d *Disk) Open(at *Inode, path string, f OpenFlags, mode uint32) (*Inode, s
 	case n.kind == Socket && !f.PathOnly:
 		return nil, syscall.ENXIO
 	}
+	if errno := n.fetch(); errno != 0 {
+		return nil, errno
+	}
 	if !f.PathOnly && n.kind != Fifo { // whose opening may have to wait
 		n.Happened(EventOpen)
 	}

@@ -10,6 +10,9 @@ import (
 // ReadAt copies the file's bytes at off into b, and returns how many there were; 0 is
 // the end of the file. It also reads devices. The buffer may be the program's memory.
 func (n *Inode) ReadAt(b []byte, off int64) (int, syscall.Errno) {
+	if errno := n.fetch(); errno != 0 {
+		return 0, errno
+	}
 	switch n.kind {
 	case Regular:
 		if n.memory != nil {
@@ -152,6 +155,9 @@ func (n *Inode) Truncate(size int64) syscall.Errno {
 		return syscall.EINVAL
 	case size > MaxSize:
 		return syscall.EFBIG
+	}
+	if errno := n.fetch(); errno != 0 {
+		return errno
 	}
 	if n.memory != nil {
 		n.memory.Pull(0, max(size, n.data.size))

@@ -58,6 +58,8 @@ type Inode struct {
 	badMedium    map[int64]bool // pages that the cache still has, but the medium cannot be read at
 	memory       Memory         // behind mappings of the file, or nil
 
+	unread func(content []byte) syscall.Errno // see PresetFile; nil once it has succeeded
+
 	// Directories.
 	entries map[string]*Inode
 	names   []string // the entries' names, sorted; nil when it must be made again

@@ -26,10 +26,7 @@ func (d *Disk) addPreset(name string, fill func(dir *Inode)) {
 	if dir == nil {
 		dir = d.root.PresetDir(name, 0o755)
 	}
-	dir.presets = append(dir.presets, fill)
-	if dir.loaded {
-		dir.load()
-	}
+	dir.PresetEntries(fill)
 }
 
 // load fills the directory with what it begins with.

@@ -1,0 +1,41 @@
+package simfs
+
+import (
+	"slices"
+	"syscall"
+)
+
+// PresetEntries sets a function that adds entries to the directory when it is first used, or at
+// once if it has been used.
+func (n *Inode) PresetEntries(fill func(dir *Inode)) {
+	n.presets = append(n.presets, fill)
+	if n.loaded {
+		n.load()
+	}
+}
+
+// PresetFile puts a regular file into a directory that is being filled. Read supplies its content
+// when it is first opened, read or truncated; if read fails, so does that call.
+func (n *Inode) PresetFile(name string, mode uint32, size int64, read func(content []byte) syscall.Errno) {
+	child := n.disk.newInode(Regular, mode)
+	child.data.size, child.synced.size, child.unread = size, size, read
+	n.preset(name, child)
+}
+
+// fetch reads the content of a file of [Inode.PresetFile], unless it has been read.
+func (n *Inode) fetch() syscall.Errno {
+	if n.unread == nil {
+		return 0
+	}
+	data := make([]byte, n.data.size)
+	if errno := n.unread(data); errno != 0 {
+		return errno
+	}
+	for part := range slices.Chunk(data, PageSize) {
+		n.data.pages = append(n.data.pages, &page{b: part})
+	}
+	n.synced.share(&n.data)
+	n.unread, n.system = nil, false
+	n.disk.recount()
+	return 0
+}
