@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -8,6 +9,8 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -22,8 +25,9 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 
 	-seeds=100      run each test under this many seeds
 	-time=5m        stop after this long, not counting builds; Ctrl-C prints the results so far
-	-run=REGEXP     run only matching tests and subtests, as in go test
+	-env=NAME=VALUE set a variable for the tests, which inherit none; -env=NAME passes on its value
 	-seed=42        run only this seed, and print the test's output and the full diagnosis
+	-focus=NAME     with -seed: report only the failure of this test or subtest
 	-shuffle        with -seed: run a package's tests in one process, in that seed's order
 	-json           print the result as JSON
 	-sarif=FILE     write a SARIF log for code scanning
@@ -31,9 +35,13 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	-baseline=FILE  treat the findings in FILE as known, so they do not affect the exit status
 	-accept         add the findings to the baseline
 
-The exit status is 0 if the tests ran and nothing new was found, 1 if a test is flaky or depends on
-the order, 2 for a usage error, and 3 if the hunt is incomplete: for example, a package does not
-build, no test ran, or a test fails under every seed.`
+These flags work as in go test, also in GOFLAGS: -run, -skip, -short, -count, -cpu, -parallel,
+-failfast, -timeout (in virtual time), -C, -race, -tags and the other build flags. Flags that the
+tests define go after the packages or after -args.
+
+The exit status is 0 if the tests ran and nothing new was found, 1 if a test is flaky, depends on
+the order or has a data race, 2 for a usage error, and 3 if the hunt is incomplete: for example, a
+package does not build, no test ran, or a test fails under every seed.`
 
 func runHunt(args []string, stdout, stderr io.Writer) error {
 	flags := flag.NewFlagSet("hunt", flag.ContinueOnError)
@@ -41,25 +49,27 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 	s := hunt.Settings{Command: gocmd.Command("hunt"), Progress: stderr}
 	flags.Uint64Var(&s.Seeds, "seeds", 100, "")
 	flags.DurationVar(&s.Time, "time", 5*time.Minute, "")
-	flags.Func("run", "", func(pattern string) (err error) {
-		s.Run, err = hunt.ParseFilter(pattern)
+	flags.Func("env", "", func(v string) error {
+		s.Env = append(s.Env, v)
+		return checkVariable(v)
+	})
+	flags.StringVar(&s.Focus, "focus", "", "")
+	flags.BoolFunc("shuffle", "", func(value string) (err error) {
+		if value != "on" && value != "off" { // those of go test: every hunt tries several orders
+			s.Shuffle, err = strconv.ParseBool(value)
+		}
 		return err
 	})
-	flags.BoolVar(&s.Shuffle, "shuffle", false, "")
 	seed := flags.Uint64("seed", 0, "")
 	asJSON := flags.Bool("json", false, "")
 	sarif := flags.String("sarif", "", "")
 	junit := flags.String("junit", "", "")
 	flags.StringVar(&s.Baseline, "baseline", "", "")
 	flags.BoolVar(&s.Accept, "accept", false, "")
-	for { // flags may follow packages, as in go test
-		if err := flags.Parse(args); err != nil {
-			return gocmd.UsageError(fmt.Sprintf("hunt: %v; see dst help hunt", err))
-		}
-		if flags.NArg() == 0 {
-			break
-		}
-		s.Patterns, args = append(s.Patterns, flags.Arg(0)), flags.Args()[1:]
+	line, err := gocmd.ParseTestLine(args, flags)
+	s.Flags, s.Patterns, s.Args = line.Flags, line.Packages, line.Args
+	if err = cmp.Or(err, s.Flags.Check(), changeDir(s.Flags.Value("C"))); err != nil {
+		return gocmd.UsageError(fmt.Sprintf("hunt: %v; see dst help hunt", err))
 	}
 	if len(s.Patterns) == 0 {
 		s.Patterns = []string{"."}
@@ -74,6 +84,8 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		return gocmd.UsageError("hunt: -accept needs -baseline=FILE, to which it writes")
 	case s.Shuffle && !given["seed"]:
 		return gocmd.UsageError("hunt: -shuffle needs -seed; without -seed, every hunt tries several orders")
+	case s.Focus != "" && !given["seed"]:
+		return gocmd.UsageError("hunt: -focus needs -seed; to select subtests, use -run")
 	case given["seed"] && (*asJSON || *sarif != "" || *junit != "" || s.Accept):
 		return gocmd.UsageError("hunt: -seed prints one run as text, so it cannot be used with -json, -sarif, -junit or -accept; for a number of seeds, use -seeds")
 	}
@@ -85,13 +97,30 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		return huntExit(status, err, stderr)
 	}
 	r := hunt.Run(ctx, s)
-	err := writeReports(r.CI(), *junit, *sarif)
+	err = writeReports(r.CI(), *junit, *sarif)
 	if *asJSON {
 		err = errors.Join(err, gocmd.PrintJSON(stdout, r))
 	} else {
 		err = errors.Join(err, r.Print(stdout))
 	}
 	return huntExit(r.Status, err, stderr)
+}
+
+// checkVariable checks a value of -env.
+func checkVariable(v string) error {
+	name, _, hasValue := strings.Cut(v, "=")
+	if _, set := os.LookupEnv(name); name == "" || !hasValue && !set {
+		return errors.New("expected NAME=value, or the name of a variable that is set")
+	}
+	return nil
+}
+
+// changeDir applies -C.
+func changeDir(dir string) error {
+	if dir == "" {
+		return nil
+	}
+	return os.Chdir(dir)
 }
 
 // huntExit prints err, which makes a clean hunt incomplete, and returns the exit status.

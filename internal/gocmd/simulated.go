@@ -1,31 +1,21 @@
 package gocmd
 
 import (
+	"fmt"
 	"os/exec"
-	"strings"
 
 	"github.com/dstkit/dst/internal/seam"
 )
 
-// Simulated returns a go command that builds for simulation, as the user's GOFLAGS say, but
-// without what lies in files for simulation only (tag dst). Flags follow the verb.
-func Simulated(t *seam.Toolchain, tree *seam.Tree, verb string, args ...string) (*exec.Cmd, error) {
-	l, err := parseGoflags(t.GOFLAGS)
+// Simulated returns a go command that builds for simulation with the user's tags, but without the
+// files that are for simulation only (tag dst). It ignores GOFLAGS; see [TestFlagsIn].
+func Simulated(t *seam.Toolchain, tree *seam.Tree, verb, tags string, args ...string) (*exec.Cmd, error) {
+	list, err := splitTags(tags)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("cannot read -tags %q: %w", tags, err)
 	}
-	argv := []string{verb, "-tags=" + mergeTags(l.tags, simTags[1:])}
-	var kept []string // stay in GOFLAGS, where each verb ignores the flags that it does not know
-	for _, w := range l.rest {
-		if name, _, _, _ := splitFlag(w); !strings.HasPrefix(name, "mod") {
-			kept = append(kept, w)
-		}
-	}
-	flags, err := joinQuoted(kept)
-	if err != nil {
-		return nil, err
-	}
-	cmd := exec.Command(t.Go(), append(argv, args...)...)
-	cmd.Env = environ(append(pinned(tree), variable{"GOFLAGS", flags}, variable{"GOWORK", "off"}))
+	cmd := exec.Command(t.Go(), append([]string{verb, "-tags=" + mergeTags(list, simTags[1:])}, args...)...)
+	// An empty GOFLAGS would not override the value of go env -w.
+	cmd.Env = environ(append(pinned(tree), variable{"GOFLAGS", "-buildvcs=false"}, variable{"GOWORK", "off"}))
 	return cmd, nil
 }

@@ -29,7 +29,12 @@ const (
 	versionPrefix   = "# dst hunt baseline, version "
 )
 
-var baselineLine = regexp.MustCompile(`^($|#|\S+: \S|(flaky|order|left|undecided|simulated) \S+ \S+ \S)`)
+var baselineLine = regexp.MustCompile(`^($|#|\S+: \S|(flaky|race|order|left|undecided|simulated) \S+ \S+ \S)`)
+
+// entry returns the line of version 2 for an occurrence of a finding.
+func entry(kind string, o *ci.Occurrence, f *ci.Finding) string {
+	return canonical(strings.Join([]string{kind, o.Package, o.Test, f.Site}, " "))
+}
 
 // readBaseline reads a baseline. With create, the file need not exist.
 func readBaseline(path string, create bool) (*baseline, error) {
@@ -67,13 +72,17 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 	for _, line := range b.lines {
 		known[canonical(line)] = true
 	}
-	all := r.findings()
+	all, outdated := r.findings(), r.outdated()
 	for _, f := range all {
 		old := known[canonical(f.ID)]
 		unique := !slices.ContainsFunc(all, func(g *ci.Finding) bool { return g.ID == f.ID && g.Site != f.Site })
 		f.Known = true
 		for _, w := range f.Tests {
 			w.Known = known[w.Entry] || old && unique
+			if i := slices.IndexFunc(outdated[w], func(e string) bool { return known[e] }); i >= 0 && !w.Known {
+				w.Known = true
+				warnings = merge(warnings, []string{"This old baseline entry may cover several findings. Run -accept to upgrade it:\n    " + outdated[w][i]})
+			}
 			f.Known = f.Known && w.Known
 		}
 		warning := "This old baseline entry covers any identical line in any test. Run -accept to upgrade it:"
@@ -87,22 +96,25 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 	return warnings
 }
 
-// accept adds the findings to the file. They take the place of their entries of version 1, so that
+// accept adds the findings to the file. They take the place of their older entries, so that
 // they stay next to the user's comments.
 func (b *baseline) accept(r *Result) error {
 	lines := slices.Clone(b.lines)
 	index := func(entry string) int {
 		return slices.IndexFunc(lines, func(line string) bool { return canonical(line) == entry })
 	}
-	upgraded := map[string]bool{}
+	upgraded, outdated := map[string]bool{}, r.outdated()
 	for _, f := range r.findings() {
 		old := canonical(f.ID)
 		upgraded[old] = true
 		for _, w := range f.Tests {
+			at := index(old)
+			for _, e := range outdated[w] {
+				upgraded[e], at = true, max(at, index(e))
+			}
 			if index(w.Entry) >= 0 {
 				continue
 			}
-			at := index(old)
 			if at < 0 {
 				at = len(lines)
 			}

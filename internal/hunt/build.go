@@ -3,6 +3,7 @@ package hunt
 import (
 	"bytes"
 	"cmp"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -30,18 +31,22 @@ type builder struct {
 	env       []string
 	lang      string // Go version that the toolkit is written in
 	overlay   *link.Overlay
+	settings  Settings // with the flags of GOFLAGS
+	trees     []string // directories of the workspace, its modules and their replacements
 }
 
 // A pkg is a package with tests or with an error, as go list has it.
 type pkg struct {
 	ImportPath, Name, Dir     string
 	TestGoFiles, XTestGoFiles []string
+	TestImports, XTestImports []string
 	Module                    *struct{ Dir string }
 	Error                     *listError
 	DepsErrors                []*listError
 	root                      sarif.Root // of its repository
 	arg                       string     // names it on the command line
-	command                   string     // that started the hunt
+	settings                  Settings   // the builder's
+	trees                     []string   // directories that its tests can read
 	temp                      string     // the builder's directory
 	binary                    string
 }
@@ -54,10 +59,16 @@ func (b *builder) close() { os.RemoveAll(b.dir) }
 // open links dst into the module in the working directory, or into the one that s names with a
 // version, and returns the packages. The builder must be closed even if open fails.
 func (b *builder) open(s Settings) (list []*pkg, err error) {
-	if b.dir, err = os.MkdirTemp("", "dst-hunt-"); err != nil {
+	// The tests of a downloaded module see this path, so its length must not vary.
+	dir, err := filepath.Abs(filepath.Join(os.TempDir(), "dst-hunt-"+rand.Text()[:12]))
+	if err = cmp.Or(err, os.Mkdir(dir, 0o700)); err != nil {
 		return nil, err
 	}
+	b.dir, b.settings = dir, s
 	if b.toolchain, b.tree, err = gocmd.Prepare("", s.Progress); err != nil {
+		return nil, err
+	}
+	if b.settings.Flags, err = s.Flags.withDefaults(b.toolchain.GOFLAGS); err != nil {
 		return nil, err
 	}
 	patterns, err := b.fetch(s.Patterns)
@@ -68,13 +79,16 @@ func (b *builder) open(s Settings) (list []*pkg, err error) {
 	if err == nil {
 		b.overlay, err = link.New(b.dir, b.tree.GOROOT, toolkit)
 	}
+	if file := b.settings.Flags.Value("overlay"); err == nil && file != "" {
+		err = b.overlay.Include(file)
+	}
 	if err == nil {
 		err = b.module(toolkit)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return b.packages(patterns, s.Command)
+	return b.packages(patterns)
 }
 
 // toolkit returns the folder with the source that this program was built from.
@@ -128,12 +142,12 @@ func (b *builder) outside(dir string) (string, error) {
 
 // list returns the packages that args name, including broken ones.
 func (b *builder) list(args ...string) (list []*pkg, err error) {
-	out, err := b.simulated("list", append([]string{"-e", "-json=ImportPath,Name,Dir,TestGoFiles,XTestGoFiles,Module,Error,DepsErrors"}, args...)...)
+	out, err := b.simulated("list", append([]string{"-e", "-json=ImportPath,Name,Dir,TestGoFiles,XTestGoFiles,TestImports,XTestImports,Module,Error,DepsErrors"}, args...)...)
 	if err != nil {
 		return nil, err
 	}
 	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
-		p := new(pkg)
+		p := &pkg{settings: b.settings}
 		if err := d.Decode(p); err != nil {
 			return nil, err
 		}
@@ -146,7 +160,7 @@ func (b *builder) list(args ...string) (list []*pkg, err error) {
 }
 
 // packages returns the packages that patterns name, except for those that compile and have no tests.
-func (b *builder) packages(patterns []string, command string) (list []*pkg, err error) {
+func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 	all, err := b.list(append([]string{"--"}, patterns...)...)
 	if err != nil {
 		return nil, err
@@ -173,13 +187,15 @@ func (b *builder) packages(patterns []string, command string) (list []*pkg, err 
 				return nil, err
 			}
 		}
-		if err := b.overlay.AddPackage(p.Dir, strings.TrimSuffix(p.Name, "_test")); err != nil {
+		name := strings.TrimSuffix(p.Name, "_test")
+		if err := errors.Join(b.overlay.AddPackage(p.Dir, name), b.overlay.ReportSpecs(p.Dir, name, slices.Concat(p.TestImports, p.XTestImports))); err != nil {
 			return nil, err
 		}
-		p.arg, p.command, p.temp = p.ImportPath+b.version, command, b.dir
+		p.arg, p.temp = p.ImportPath+b.version, b.dir
 		if p.root = sarif.Root(b.work); b.work == "" {
 			p.root = sarif.Repository(p.Module.Dir)
 		}
+		p.trees = outermost(append([]string{p.Module.Dir, string(p.root)}, b.trees...))
 		list = append(list, p)
 	}
 	if len(untested) > 0 {
@@ -193,6 +209,16 @@ func (b *builder) packages(patterns []string, command string) (list []*pkg, err 
 		return nil, fmt.Errorf("expected packages with tests, found none in %s", strings.Join(patterns, " "))
 	}
 	return list, nil
+}
+
+// outermost returns the directories that do not lie in one of the others.
+func outermost(dirs []string) (list []string) {
+	for _, dir := range slices.Sorted(slices.Values(dirs)) {
+		if !slices.ContainsFunc(list, func(outer string) bool { return within(dir, outer) }) {
+			list = append(list, dir)
+		}
+	}
+	return list
 }
 
 // build builds the tests of a package.
@@ -212,8 +238,9 @@ func (b *builder) simulated(verb string, args ...string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	// Failures and leaks are attributed to the module by the full paths in their stacks.
-	cmd, err := gocmd.Simulated(b.toolchain, b.tree, verb, slices.Concat(b.args, []string{"-overlay=" + overlay, "-trimpath=false"}, args)...)
+	flags := b.settings.Flags
+	args = slices.Concat(flags.args(forBuild, forBuildOnce), b.args, []string{"-overlay=" + overlay}, args)
+	cmd, err := gocmd.Simulated(b.toolchain, b.tree, verb, flags.Value("tags"), args...)
 	if err != nil {
 		return "", err
 	}

@@ -3,5 +3,5 @@
 //
 // Each package's test binary is built as a simulation build into which package inhost is linked.
 // Each top-level test then runs as the program of a simulated host, in a world of its own for
-// each seed. Seeds come in rounds, so that every test has had some of them when time is up.
+// each seed. The tests share the CPU time, so that each has had some seeds when time is up.
 package hunt

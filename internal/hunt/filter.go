@@ -3,6 +3,7 @@ package hunt
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -19,6 +20,9 @@ type branch struct {
 // ParseFilter parses the value of -run.
 func ParseFilter(pattern string) (Filter, error) {
 	var f Filter
+	if pattern == "" {
+		return nil, nil
+	}
 	for _, alternative := range split(pattern, '|') {
 		for depth, level := range split(alternative, '/') {
 			re, err := regexp.Compile(strings.Map(underscore, level))
@@ -78,6 +82,12 @@ func (f Filter) narrow(test string) string {
 		parts = append(parts, whole+b.subtests)
 	}
 	return strings.Join(parts, "|")
+}
+
+// excludes reports whether f, as the value of -skip, excludes a whole top-level test.
+func (f Filter) excludes(test string) bool {
+	i := slices.IndexFunc(f, func(b branch) bool { return b.top.MatchString(test) })
+	return i >= 0 && f[i].subtests == ""
 }
 
 // union returns the -run pattern that selects all of the tests.

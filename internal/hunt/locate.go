@@ -6,7 +6,6 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -25,22 +24,21 @@ func (p *pkg) finding(test string, failure *event.Failure) *ci.Finding {
 	f.ID = p.ImportPath + ": " + f.Site
 	f.File, f.Line = p.find(test)
 	if namesPlace(failure) {
-		p.locate(f, filepath.Base(failure.Place.File), failure.Place.Line)
+		p.locate(f, failure.Place.File, failure.Place.Line)
 	}
 	f.Artifact = p.root.Artifact(filepath.Join(p.Module.Dir, f.File))
 	return f
 }
 
 // locate moves a finding to a source line, unless that belongs to a dependency.
-func (p *pkg) locate(f *ci.Finding, file string, line int) {
-	path := p.source(file)
+func (p *pkg) locate(f *ci.Finding, path string, line int) {
 	data, err := os.ReadFile(path)
 	lines := strings.Split(string(data), "\n")
-	if err != nil || line < 1 || line > len(lines) {
+	if err != nil || !within(path, p.Module.Dir) || line < 1 || line > len(lines) {
 		return
 	}
 	f.File, f.Line = p.relative(path), line
-	f.ID = p.ImportPath + ": " + file + ": " + strings.TrimSpace(lines[line-1])
+	f.ID = p.ImportPath + ": " + filepath.Base(path) + ": " + strings.TrimSpace(lines[line-1])
 
 	function, start := enclosing(data, line)
 	code, nth := canonical(lines[line-1]), 0
@@ -77,24 +75,6 @@ func enclosing(source []byte, line int) (name string, start int) {
 	return "", 1
 }
 
-// source returns the path of a file that a test has named without its directory: the package's
-// own, or else the first of that name in the module.
-func (p *pkg) source(name string) string {
-	found := filepath.Join(p.Dir, name)
-	if _, err := os.Stat(found); err == nil {
-		return found
-	}
-	// The callback returns no errors: an unreadable directory was not part of the build.
-	_ = filepath.WalkDir(p.Module.Dir, func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.Name() == name {
-			found = path
-			return fs.SkipAll
-		}
-		return nil
-	})
-	return found
-}
-
 // find returns the file, relative to the module, and the line where a test is declared.
 func (p *pkg) find(test string) (file string, line int) {
 	declared := regexp.MustCompile(`(?m)^func ` + regexp.QuoteMeta(test) + `\(`)
@@ -106,6 +86,12 @@ func (p *pkg) find(test string) (file string, line int) {
 		}
 	}
 	return "go.mod", 1
+}
+
+// within reports whether path is dir or lies below it.
+func within(path, dir string) bool {
+	rel, err := filepath.Rel(dir, path)
+	return err == nil && filepath.IsLocal(rel)
 }
 
 // relative returns a path in the module without the module's directory.

@@ -39,18 +39,24 @@ func (b *builder) module(toolkit string) error {
 	if env.GOMOD == "" || env.GOMOD == os.DevNull {
 		return errors.New("expected a go.mod in this directory or a parent, found none; change to a module's directory, or name packages as example.com/m/...@latest")
 	}
-	mod, err := parseFile(env.GOMOD, modfile.Parse)
+	root, original := filepath.Dir(env.GOMOD), cmp.Or(b.settings.Flags.Value("modfile"), env.GOMOD)
+	mod, err := parseFile(original, modfile.Parse)
 	if err != nil {
 		return err
 	}
-	if err := b.vendor(mod, filepath.Join(filepath.Dir(env.GOMOD), "vendor")); err != nil {
-		return err
+	b.addReplacements(root, mod.Replace)
+	vendored, err := b.vendor(root, false)
+	if len(vendored) > 0 {
+		mod.SetRequire(nil)
 	}
-	if err := require(mod, gocmd.Module, "v0.0.0", toolkit); err != nil {
+	for _, m := range append(vendored, localModule{gocmd.Module, "v0.0.0", toolkit}) {
+		err = errors.Join(err, mod.AddRequire(m.path, m.version), mod.AddReplace(m.path, "", m.dir, ""))
+	}
+	if err != nil {
 		return err
 	}
 	mod.Cleanup()
-	file, sums := filepath.Join(b.dir, "go.mod"), strings.TrimSuffix(env.GOMOD, ".mod")+".sum"
+	file, sums := filepath.Join(b.dir, "go.mod"), strings.TrimSuffix(original, ".mod")+".sum"
 	b.args = []string{"-mod=mod", "-modfile=" + file}
 	return errors.Join(os.WriteFile(file, modfile.Format(mod.Syntax), 0o666), copyFile(filepath.Join(b.dir, "go.sum"), sums))
 }
@@ -64,9 +70,21 @@ func parseFile[F modfile.File | modfile.WorkFile](path string, parse func(string
 	return parse(path, data, nil)
 }
 
-// require makes mod depend on the module in dir.
-func require(mod *modfile.File, path, version, dir string) error {
-	return errors.Join(mod.AddRequire(path, version), mod.AddReplace(path, "", dir, ""))
+// addReplacements lets the tests read the directories that replace modules.
+func (b *builder) addReplacements(root string, list []*modfile.Replace) {
+	for _, r := range list {
+		if r.New.Version == "" && r.Old.Path != gocmd.Module {
+			b.trees = append(b.trees, absolute(root, r.New.Path))
+		}
+	}
+}
+
+// absolute resolves a path in a go.mod or go.work file in the directory root.
+func absolute(root, path string) string {
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path)
+	}
+	return filepath.Join(root, path)
 }
 
 // copyFile copies a text, if there is one.
@@ -87,41 +105,73 @@ func (b *builder) workspace(file, toolkit string) error {
 	if err != nil {
 		return err
 	}
+	root := filepath.Dir(file)
+	b.trees = append(b.trees, root)
+	b.addReplacements(root, work.Replace)
 	// The copy is in another directory, so the path that ends a directive must be absolute.
 	resolve := func(line *modfile.Line, path string) {
-		if !filepath.IsAbs(path) {
-			line.Token[len(line.Token)-1] = modfile.AutoQuote(filepath.Join(filepath.Dir(file), path))
-		}
-	}
-	for _, u := range work.Use {
-		resolve(u.Syntax, u.Path)
+		line.Token[len(line.Token)-1] = modfile.AutoQuote(absolute(root, path))
 	}
 	for _, r := range work.Replace {
 		if r.New.Version == "" {
 			resolve(r.Syntax, r.New.Path)
 		}
 	}
+	used := map[string]bool{gocmd.Module: true}
+	for _, u := range work.Use {
+		dir := absolute(root, u.Path)
+		gomod, err := os.ReadFile(filepath.Join(dir, "go.mod"))
+		if path := modfile.ModulePath(gomod); path == gocmd.Module {
+			err = work.DropUse(u.Path)
+		} else {
+			resolve(u.Syntax, u.Path)
+			used[path], b.trees = true, append(b.trees, dir)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	vendored, err := b.vendor(root, true)
+	for _, m := range vendored {
+		if !used[m.path] { // a module of the workspace cannot be replaced at all versions
+			m.version = ""
+		}
+		err = errors.Join(err, work.AddReplace(m.path, m.version, m.dir, ""))
+	}
+	if err != nil {
+		return err
+	}
+	work.Cleanup()
 	work.AddNewUse(toolkit, "")
 	own := filepath.Join(b.dir, "go.work")
 	b.env = []string{"GOWORK=" + own}
 	return errors.Join(os.WriteFile(own, modfile.Format(work.Syntax), 0o666), copyFile(own+".sum", file+".sum"))
 }
 
-// vendored matches a module in vendor/modules.txt: its path, its version and its Go version, if any.
-var vendored = regexp.MustCompile(`(?m)^# (\S+) (v\S+).*(?:\n## .*\bgo (\d\S*))?`)
+// vendoredLine matches a module in vendor/modules.txt: its path, its version and its Go version, if any.
+var vendoredLine = regexp.MustCompile(`(?m)^# (\S+) (v\S+).*(?:\n## .*\bgo (\d\S*))?`)
 
-// vendor replaces the requirements of mod by the modules in a vendor directory, if there is one.
+// A localModule is a module whose source is in a directory.
+type localModule struct{ path, version, dir string }
+
+// vendor returns the modules in the vendor directory of a module or workspace, if the build uses one.
 // The overlay adds a go.mod to each, so the build uses the user's sources and needs no network.
-func (b *builder) vendor(mod *modfile.File, dir string) error {
-	list, err := os.ReadFile(filepath.Join(dir, "modules.txt"))
+func (b *builder) vendor(root string, workspace bool) (modules []localModule, err error) {
+	if mode := b.settings.Flags.Value("mod"); mode == "mod" || mode == "readonly" {
+		return nil, nil
+	}
+	list, err := os.ReadFile(filepath.Join(root, "vendor", "modules.txt"))
 	if errors.Is(err, os.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) {
-		return nil
+		return nil, nil
 	}
-	mod.SetRequire(nil)
-	for _, m := range vendored.FindAllStringSubmatch(string(list), -1) {
-		path := filepath.Join(dir, filepath.FromSlash(m[1]))
+	if err != nil || strings.HasPrefix(string(list), "## workspace") != workspace {
+		return nil, err
+	}
+	for _, m := range vendoredLine.FindAllStringSubmatch(string(list), -1) {
+		dir := filepath.Join(root, "vendor", filepath.FromSlash(m[1]))
 		gomod := fmt.Sprintf("module %s\n\ngo %s\n", m[1], cmp.Or(m[3], "1.16")) // the go command's default
-		err = errors.Join(err, b.overlay.Add(filepath.Join(path, "go.mod"), gomod), require(mod, m[1], m[2], path))
+		err = errors.Join(err, b.overlay.Add(filepath.Join(dir, "go.mod"), gomod))
+		modules = append(modules, localModule{m[1], m[2], dir})
 	}
-	return err
+	return modules, err
 }

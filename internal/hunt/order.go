@@ -3,12 +3,10 @@ package hunt
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
-	"github.com/dstkit/dst/internal/rerun"
 )
 
 const (
@@ -21,7 +19,7 @@ type group struct {
 	pkg      *pkg
 	tests    []*Test
 	failures []orderFailure
-	done     bool
+	begun    bool
 	err      error // why the group did not run in all orders
 }
 
@@ -32,32 +30,24 @@ type orderFailure struct {
 	reproduced bool     // the same seed failed again
 }
 
-// shuffle runs the group in several orders, once each of the package's tests has had its first
-// seeds. It does not wait for the last round, when the time may be used up.
-func (g *group) shuffle(ctx context.Context, all []*Test) {
-	if g.done {
-		return
+// begin reports whether the group is to run now, and selects its tests. That is once each of the
+// package's tests has had its first seeds, since at the end the time may be used up.
+func (g *group) begin(all []*Test) bool {
+	if g.begun || slices.ContainsFunc(all, func(t *Test) bool { return t.pkg == g.pkg && !t.over && t.ran < first }) {
+		return false
 	}
-	g.tests = nil
 	for _, t := range all {
-		switch {
-		case t.pkg != g.pkg:
-		case !t.over && t.ran < first:
-			g.err = context.DeadlineExceeded
-			return
-		case t.passed > 0 && len(t.failures) == 0:
+		if t.pkg == g.pkg && t.covered == nil && t.passed > 0 && len(t.failed)+len(t.raced) == 0 {
 			g.tests = append(g.tests, t)
 		}
 	}
-	if g.err = nil; len(g.tests) > 1 {
-		g.err = g.run(ctx)
-	}
-	g.done = true
+	g.begun, g.err = true, nil
+	return len(g.tests) > 1
 }
 
 // request returns the request to run the group in the order of one seed, or with 0, of each seed.
 func (g *group) request(order uint64) wire.Request {
-	return wire.Request{Pattern: union(g.tests), Shuffle: true, Order: order}
+	return wire.Request{Pattern: union(g.tests), Skip: g.tests[0].skip, Shuffle: true, Order: order}
 }
 
 func (g *group) run(ctx context.Context) error {
@@ -67,7 +57,7 @@ func (g *group) run(ctx context.Context) error {
 			continue
 		}
 		same := func(f orderFailure) bool {
-			return f.failure.Message == s.failure.Message && slices.Equal(f.FailedTests, s.FailedTests)
+			return f.failure.Message == s.failure.Message && slices.Equal(f.failedTests(), s.failedTests())
 		}
 		if slices.ContainsFunc(g.failures, same) {
 			g.failures = append(g.failures, orderFailure{seed: s}) // it counts, and needs no confirmation
@@ -75,8 +65,8 @@ func (g *group) run(ctx context.Context) error {
 		}
 		others, otherErr := g.pkg.run(ctx, g.request(s.number), orders+1, orders+confirmations)
 		reproduced, againErr := g.pkg.reproduces(ctx, g.request(0), s.number, s.failure)
-		always := slices.DeleteFunc(slices.Clone(s.FailedTests), func(name string) bool {
-			return otherErr != nil || slices.ContainsFunc(others, func(o *seed) bool { return !slices.Contains(o.FailedTests, name) })
+		always := slices.DeleteFunc(s.failedTests(), func(name string) bool {
+			return otherErr != nil || slices.ContainsFunc(others, func(o *seed) bool { return !slices.Contains(o.failedTests(), name) })
 		})
 		g.failures = append(g.failures, orderFailure{s, always, reproduced})
 		err = errors.Join(err, otherErr, againErr)
@@ -98,22 +88,23 @@ func (r *Result) checkShuffled(g *group) {
 // attribute gives the tests of a group those of its failures that occur in no test alone.
 func (g *group) attribute() {
 	for _, f := range g.failures {
-		if slices.ContainsFunc(g.tests, func(t *Test) bool { return find(t.failures, f.failure) != nil }) {
+		same := func(c *tally) bool { return c.cause == cause(f.failure) }
+		if slices.ContainsFunc(g.tests, func(t *Test) bool { return slices.ContainsFunc(slices.Concat(t.failures, t.races), same) }) {
 			continue
 		}
 		// A crash or a hang may name no test. The group's first one stands for it then.
-		failed := slices.DeleteFunc(slices.Clone(g.tests), func(t *Test) bool { return !slices.Contains(f.FailedTests, t.name) })
+		failed := slices.DeleteFunc(slices.Clone(g.tests), func(t *Test) bool { return !slices.Contains(f.failedTests(), t.name) })
 		if len(failed) == 0 {
 			failed = g.tests[:1]
 		}
 		for _, t := range failed {
-			c := t.count(&t.inGroup, f.seed, f.failure)
+			c := t.count(&t.inGroup, t.name, sample{f.seed, wire.Case{Name: t.name, Failure: f.failure, Former: f.former()}})
 			if c.reproduced = c.reproduced || f.reproduced || len(f.always) > 0; c.Failed > 1 {
 				continue
 			}
 			c.Rerun = g.pkg.rerun(g.request(0), f.number)
 			if slices.Contains(f.always, t.name) && g.pkg.arg == g.pkg.ImportPath { // go test takes no version
-				c.Rerun = fmt.Sprintf("go test -shuffle=%d %s", f.number, rerun.Word(g.pkg.arg))
+				c.Rerun = g.pkg.plainShuffle(g.request(0), f.number)
 			}
 		}
 	}

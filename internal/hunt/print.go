@@ -18,6 +18,7 @@ func (r *Result) Print(out io.Writer) error {
 	printFindings(w, "not reproduced: failed, but not when the same seed was run again", r.Undecided)
 	printFindings(w, "goroutine leaks (some seeds)", r.Left)
 	printFindings(w, "order-dependent (fails after other tests, as with go test -shuffle)", r.Ordered)
+	printFindings(w, "data races", r.Races)
 	printFindings(w, "flaky by schedule", r.Flaky)
 	for _, warning := range r.warnings {
 		w.WriteString(warning + "\n\n")
@@ -47,7 +48,8 @@ func (r *Result) summary() string {
 		n    int
 		what string
 	}{
-		{t.Clean, "clean"}, {tests(r.Flaky), "flaky"}, {tests(r.Ordered), "order-dependent"}, {tests(r.Undecided), "not reproduced"},
+		{t.Clean, "clean"}, {tests(r.Flaky), "flaky"}, {tests(r.Races), "with a data race"},
+		{tests(r.Ordered), "order-dependent"}, {tests(r.Undecided), "not reproduced"},
 		{tests(r.Simulated), "failing in simulation"}, {t.Unfinished, "unfinished"}, {t.Skipped, "skipped"},
 	} {
 		if c.n > 0 {

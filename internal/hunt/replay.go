@@ -8,9 +8,7 @@ import (
 	"io"
 	"os"
 
-	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/text"
 )
 
@@ -26,13 +24,13 @@ func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, 
 	var errs []error
 	outcomes := map[Status]bool{}
 	for _, p := range packages {
-		tests, err := b.tests(ctx, p, s.Run)
+		tests, err := b.tests(ctx, p)
 		errs = append(errs, err)
 		if s.Shuffle && len(tests) > 0 {
-			tests = []*Test{{pkg: p, name: text.Count(len(tests), "test") + " in shuffled order", pattern: union(tests)}}
+			tests = []*Test{{pkg: p, name: text.Count(len(tests), "test") + " in shuffled order", pattern: union(tests), skip: tests[0].skip}}
 		}
 		for _, t := range tests {
-			status, err := t.show(ctx, s.Shuffle, seed, w)
+			status, err := t.show(ctx, seed, w)
 			if ctx.Err() != nil {
 				return Incomplete, errors.New("interrupted")
 			}
@@ -49,28 +47,22 @@ func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, 
 		return Incomplete, err
 	case outcomes[Clean]:
 		return Clean, nil
+	case outcomes[Incomplete] && s.Focus != "":
+		return Incomplete, fmt.Errorf("expected %q to run, but it was skipped or not reached; -focus takes a full name, as in a finding", s.Focus)
 	case outcomes[Incomplete]:
 		return Incomplete, errors.New(allSkipped)
 	}
 	return Incomplete, errors.New(noMatch)
 }
 
-// rerun returns the command that replays a request under one seed.
-func (p *pkg) rerun(req wire.Request, seed uint64) string {
-	command := p.command
-	if req.Shuffle {
-		command += " -shuffle"
-	}
-	return fmt.Sprintf("%s -run %s -seed %d %s", command, rerun.Word(req.Pattern), seed, rerun.Word(p.arg))
-}
-
 // show replays one test. A test that is skipped is incomplete.
-func (t *Test) show(ctx context.Context, shuffle bool, seed uint64, w io.Writer) (Status, error) {
+func (t *Test) show(ctx context.Context, seed uint64, w io.Writer) (Status, error) {
 	env := []string{fmt.Sprintf("DST_SEED=%d", seed), "DST_V=2"}
 	for _, name := range []string{"DST_EVENTS", "DST_PCAP", "DST_SHRINK"} { // they do not change the outcome
 		env = append(env, name+"="+os.Getenv(name))
 	}
-	req := wire.Request{Test: t.name, Pattern: t.pattern, Shuffle: shuffle}
+	req := t.request()
+	req.Shuffle, req.Focus = t.pkg.settings.Shuffle, t.pkg.settings.Focus
 	req.Rerun = t.pkg.rerun(req, seed)
 	fmt.Fprintf(w, "%s (%s), seed %d\n", t.name, t.pkg.ImportPath, seed)
 	out := &lineWriter{w: w}

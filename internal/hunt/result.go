@@ -3,7 +3,6 @@ package hunt
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/text"
@@ -14,13 +13,14 @@ type Result struct {
 	settings  Settings
 	tests     []*Test
 	groups    []*group
-	shortened int      // tests whose seeds the user's time budget cut short
-	warnings  []string // about the baseline
+	shortened int // tests whose seeds the user's time budget cut short
+	warnings  []string
 
 	Status     Status        `json:"status"`
 	Incomplete []ci.Omission `json:"incomplete"`
 
 	Flaky     []*ci.Finding `json:"flaky"`     // fail under some seeds, and again when those are run again
+	Races     []*ci.Finding `json:"races"`     // reports of the race detector
 	Ordered   []*ci.Finding `json:"ordered"`   // fail only after other tests
 	Left      []*ci.Finding `json:"left"`      // goroutines that still wait for others after the test, under some seeds
 	Undecided []*ci.Finding `json:"undecided"` // fail, but not again under the same seed
@@ -44,15 +44,16 @@ type Totals struct {
 
 // judge classifies the tests and their failures.
 func (r *Result) judge() {
-	r.Totals.Tests = len(r.tests)
 	for _, g := range r.groups {
 		g.attribute()
 	}
 	for _, t := range r.tests {
 		r.Totals.Seeds += int(t.ran)
-		r.addFindings(t)
+		if r.addFindings(t); t.covered == nil {
+			r.Totals.Tests++
+		}
 		switch complete := r.checkComplete(t); {
-		case len(t.failures) > 0:
+		case len(t.failures)+len(t.races) > 0 || t.covered != nil:
 		case !complete:
 			r.Totals.Unfinished++
 		case t.passed == 0:
@@ -70,7 +71,7 @@ func (r *Result) judge() {
 		})
 		for _, f := range k.Findings {
 			for _, o := range f.Tests {
-				o.Entry = canonical(strings.Join([]string{k.ID, o.Package, o.Test, f.Site}, " "))
+				o.Entry = entry(k.ID, o, f)
 			}
 		}
 	}
@@ -103,13 +104,16 @@ func (r *Result) addFindings(t *Test) {
 	}
 	for _, c := range t.failures {
 		switch {
-		case t.passed == 0:
+		case c.always:
 			add(&r.Simulated, c, t.ran)
 		case c.reproduced:
 			add(&r.Flaky, c, t.ran)
 		default:
 			add(&r.Undecided, c, t.ran)
 		}
+	}
+	for _, c := range t.races {
+		add(&r.Races, c, t.ran)
 	}
 	for _, c := range t.inGroup {
 		if c.reproduced {
@@ -129,5 +133,5 @@ func (r *Result) addFindings(t *Test) {
 func key(o *ci.Occurrence) string { return o.Package + " " + cause(&o.Failures[0]) }
 
 func (r *Result) findings() []*ci.Finding {
-	return slices.Concat(r.Flaky, r.Ordered, r.Left, r.Undecided, r.Simulated)
+	return slices.Concat(r.Flaky, r.Races, r.Ordered, r.Left, r.Undecided, r.Simulated)
 }

@@ -12,7 +12,7 @@ import (
 func TestRead(t *testing.T) {
 	const stream = `{"Tests":["TestA"]}
 {"started":2}
-{"Facts":{"FailedTests":["TestA"]}}
+{"Facts":{"Cases":[{"Name":"TestA/b","Failure":{}}]}}
 {"ended":{"seed":2,"verdict":"failed","failures":[{"message":"got \u001b\nwant 8"}],"notSimulated":["socket"]}}
 {"Facts":{}}
 {"started":3}
@@ -21,7 +21,7 @@ func TestRead(t *testing.T) {
 	if running := proc.read(strings.NewReader(stream)); len(proc.seeds) != 1 || running == nil || running.number != 3 {
 		t.Fatalf("got %d seeds and %+v running, want 1 and seed 3", len(proc.seeds), running)
 	}
-	if s := proc.seeds[0]; s.number != 2 || s.failure.Message != `got \x1b` || len(s.gaps) != 1 || len(s.FailedTests) != 1 {
+	if s := proc.seeds[0]; s.number != 2 || s.failure.Message != `got \x1b` || len(s.gaps) != 1 || len(s.failedTests()) != 1 {
 		t.Errorf("seed 2 is %+v", s)
 	}
 }
@@ -33,7 +33,7 @@ func tested(name, verdicts string, line int, message string) *Test {
 	t := &Test{pkg: &pkg{ImportPath: "example.com/m", Dir: dir, Module: &struct{ Dir string }{dir}}, name: name, over: true}
 	failure := &event.Failure{Message: message}
 	if line > 0 {
-		failure.Place = event.Frame{File: "m_test.go", Line: line}
+		failure.Place = event.Frame{File: filepath.Join(dir, "m_test.go"), Line: line}
 		failure.Message = failure.Place.String() + ": " + message
 	}
 	for _, v := range verdicts {
@@ -41,9 +41,10 @@ func tested(name, verdicts string, line int, message string) *Test {
 		if s.verdict == "" {
 			s.verdict, s.failure = report.Failed, failure
 		}
-		if t.add(s); v == 'F' {
-			t.failures[0].reproduced = true
-		}
+		t.add(s)
+	}
+	if t.classify(); strings.Contains(verdicts, "F") {
+		t.failures[0].reproduced = true
 	}
 	return t
 }

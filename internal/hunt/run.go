@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,44 +22,40 @@ import (
 	"github.com/dstkit/dst/internal/text"
 )
 
-// A seed is the result of a test under one seed.
-type seed struct {
-	number      uint64
-	verdict     report.Verdict
-	fingerprint uint64
-	failure     *event.Failure // the first, or nil
-	gaps        []string
-	final       bool // the last that its process ran
-	wire.Facts
-	diagnosis *report.Diagnosis
-}
-
 // A process is a finished run of a test binary.
 type process struct {
 	tests    []string // nil if it did not get past initialization
 	seeds    []*seed  // that ended
 	reported bool
+	cpu      time.Duration
 	output   bytes.Buffer
 	err      error
 }
 
 // run runs tests under a range of seeds. It returns the seeds that finished, in order, and an
-// error if any did not. After a seed that crashes the test binary, a new process continues.
-func (p *pkg) run(ctx context.Context, req wire.Request, from, to uint64, env ...string) (list []*seed, err error) {
+// error if any did not.
+func (p *pkg) run(ctx context.Context, req wire.Request, from, to uint64, env ...string) ([]*seed, error) {
+	b := p.runBatch(ctx, req, from, to, env...)
+	return b.seeds, b.err
+}
+
+// runBatch is like run. After a seed that ends the test binary, a new process continues.
+func (p *pkg) runBatch(ctx context.Context, req wire.Request, from, to uint64, env ...string) (b batch) {
 	for next := from; next <= to; {
 		proc := p.exec(ctx, req, nil, append([]string{fmt.Sprintf("DST_SEEDS=%d-%d", next, to), "DST_SHRINK=0", "TMPDIR=" + p.temp}, env...)...)
-		if len(proc.seeds) == 0 {
-			return list, cmp.Or(ctx.Err(), proc.failed("the test process ended early"))
+		if b.cpu += proc.cpu; len(proc.seeds) == 0 {
+			b.err = cmp.Or(ctx.Err(), proc.failed("the test process ended early"))
+			return b
 		}
-		proc.seeds[len(proc.seeds)-1].final = true
 		for _, s := range proc.seeds {
 			if s.number != next {
-				return list, fmt.Errorf("expected the result of seed %d, found seed %d", next, s.number)
+				b.err = fmt.Errorf("expected the result of seed %d, found seed %d", next, s.number)
+				return b
 			}
-			list, next = append(list, s), next+1
+			b.seeds, next = append(b.seeds, s), next+1
 		}
 	}
-	return list, nil
+	return b
 }
 
 // runtimeCrash matches the line with which the Go runtime ends a process.
@@ -70,31 +67,42 @@ var runtimeCrash = regexp.MustCompile(`(?m)^(fatal error|panic): .*`)
 // resource limits. DST_PART overrides the shard variables of CI systems, and DST_RECORD turns off
 // the binary's own supervisor.
 func (p *pkg) exec(ctx context.Context, req wire.Request, stdout io.Writer, env ...string) *process {
-	stream, err := os.CreateTemp(p.temp, "results-")
+	dir, err := os.MkdirTemp(p.temp, "run-")
 	if err != nil {
 		return &process{err: err}
 	}
-	defer func() { _, _ = stream.Close(), os.Remove(stream.Name()) }() // the builder removes leftovers
-	req.Module, req.Package = p.Module.Dir, p.ImportPath
-	request, _ := json.Marshal(req) // plain data always encodes
+	defer func() { _ = os.RemoveAll(dir) }() // the builder removes leftovers
+	stream, err := os.Create(filepath.Join(dir, "results"))
+	if err != nil {
+		return &process{err: err}
+	}
+	defer func() { _ = stream.Close() }()
+	s := p.settings
+	req.Module, req.Package, req.Trees, req.RaceLog = p.Module.Dir, p.ImportPath, p.trees, filepath.Join(dir, "race")
+	req.Args, req.Env = append(s.Flags.testArgs(), s.Args...), inherited(s.Env...)
+	req.Timeout, _ = time.ParseDuration(s.Flags.Value("timeout")) // 0 if there is none
+	request, _ := json.Marshal(req)                               // plain data always encodes
 
 	proc := new(process)
-	cmd := exec.CommandContext(ctx, p.binary, "-test.v=true", "-test.timeout=10m", "-test.run="+req.Pattern)
+	cmd := exec.CommandContext(ctx, p.binary, "-test.timeout=0")
 	cmd.Dir, cmd.WaitDelay = p.Dir, time.Second
 	cmd.Stdout, cmd.Stderr = cmp.Or[io.Writer](stdout, &proc.output), &proc.output
-	cmd.Env = slices.Concat(slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
+	// Packages are initialized in the real process too, and may need the variables there.
+	cmd.Env = slices.Concat(slices.DeleteFunc(append(os.Environ(), req.Env...), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
 		"PWD=" + p.Dir, wire.Variable + "=" + string(request), "DST_JSON=" + stream.Name(),
 		"DST_PART=1/1", "DST_WORKERS=0", "DST_RECORD=none", "DST_LIMITS=" + os.Getenv("DST_LIMITS"),
+		`GORACE=atexit_sleep_ms=0 log_path="` + req.RaceLog + `"`,
 	}, env)
 	proc.err = cmd.Run() //dst:ignore escape each test is a process
+	if state := cmd.ProcessState; state != nil {
+		proc.cpu = state.UserTime() + state.SystemTime()
+	}
 
 	// A signal comes from the deadline, Ctrl-C or the kernel, and says nothing about the seed.
 	if s := proc.read(stream); s != nil && cmd.ProcessState.ExitCode() > 0 {
 		why := cmp.Or(runtimeCrash.FindString(proc.output.String()), cmd.ProcessState.String())
-		if !strings.Contains(why, "test timed out after") {
-			s.verdict, s.failure = report.Crashed, &event.Failure{Kind: event.Panic, Message: "the test process crashed: " + printable(why)}
-			proc.seeds = append(proc.seeds, s)
-		}
+		s.verdict, s.failure = report.Crashed, &event.Failure{Kind: event.Panic, Message: "the test process crashed: " + printable(why)}
+		proc.seeds = append(proc.seeds, s)
 	}
 	return proc
 }
@@ -116,11 +124,7 @@ func (proc *process) read(stream io.Reader) (running *seed) {
 		case line.Facts != nil:
 			running.Facts = *line.Facts
 		case line.Ended != nil:
-			running.verdict, running.gaps, running.fingerprint = line.Ended.Verdict, line.Ended.Gaps, line.Ended.Fingerprint
-			if all := line.Ended.Failures; len(all) > 0 {
-				running.failure = &all[0]
-				all[0].Message, all[0].Detail = printable(text.FirstLine(all[0].Message)), ""
-			}
+			running.end(line.Ended)
 			proc.seeds, running = append(proc.seeds, running), nil
 		}
 	}
@@ -137,8 +141,14 @@ func (p *pkg) reproduces(ctx context.Context, req wire.Request, number uint64, f
 	return err == nil && again[0].failure != nil && cause(again[0].failure) == cause(f), err
 }
 
-// tests builds a package and returns its tests, fuzz tests and examples that a filter selects.
-func (b *builder) tests(ctx context.Context, p *pkg, only Filter) (list []*Test, err error) {
+// tests builds a package and returns its tests, fuzz tests and examples that -run and -skip select.
+func (b *builder) tests(ctx context.Context, p *pkg) (list []*Test, err error) {
+	flags := p.settings.Flags
+	only, runErr := ParseFilter(flags.Value("run"))
+	skip, skipErr := ParseFilter(flags.Value("skip"))
+	if err := errors.Join(runErr, skipErr); err != nil {
+		return nil, err
+	}
 	if err := b.build(p); err != nil {
 		return nil, err
 	}
@@ -150,8 +160,8 @@ func (b *builder) tests(ctx context.Context, p *pkg, only Filter) (list []*Test,
 	}
 	for i, name := range proc.tests {
 		// Packages p and p_test may have tests of the same name.
-		if pattern := only.narrow(name); pattern != "" && !slices.Contains(proc.tests[:i], name) {
-			list = append(list, &Test{pkg: p, name: name, pattern: pattern})
+		if pattern := only.narrow(name); pattern != "" && !skip.excludes(name) && !slices.Contains(proc.tests[:i], name) {
+			list = append(list, &Test{pkg: p, name: name, pattern: pattern, skip: flags.Value("skip")})
 		}
 	}
 	return list, nil

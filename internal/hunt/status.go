@@ -14,7 +14,7 @@ type Status string
 // The outcomes. Failed takes precedence over Incomplete.
 const (
 	Clean      Status = "clean"      // the requested work ran and found nothing new
-	Failed     Status = "failed"     // a test is flaky or order-dependent, and not in the baseline
+	Failed     Status = "failed"     // a test is flaky, order-dependent or has a data race, and is not in the baseline
 	Incomplete Status = "incomplete" // some of the requested work was not done
 )
 
@@ -46,6 +46,9 @@ func (r *Result) kinds() []ci.Kind {
 		{Findings: r.Flaky, Rule: sarif.Rule{ID: "flaky", Level: sarif.Error, URL: manual, Title: "A test fails under some schedules",
 			Help: "The test passes under some seeds and fails reproducibly under others, so the test or the code depends on " +
 				"goroutine order, random numbers, map order or the time. The command in the message reproduces the failure."}},
+		{Findings: r.Races, Rule: sarif.Rule{ID: "race", Level: sarif.Error, URL: manual, Title: "A test has a data race",
+			Help: "Two goroutines access the same memory without synchronization, and at least one of them writes. " +
+				"The command in the message prints the report of the race detector."}},
 		{Findings: r.Ordered, Prefix: "after other tests: ", Rule: sarif.Rule{ID: "order", Level: sarif.Error, URL: manual, Title: "A test fails after other tests",
 			Help: "The test passes alone and fails in one process with other tests of its package. Look for state that they share, " +
 				"such as package variables or files. The command in the message reproduces the failure."}},
@@ -61,7 +64,14 @@ func (r *Result) kinds() []ci.Kind {
 func (r *Result) CI() *ci.Run {
 	run := &ci.Run{Tool: "dst hunt", Kinds: r.kinds(), Incomplete: r.Incomplete}
 	for _, t := range r.tests {
-		run.Tests = append(run.Tests, ci.Test{Package: t.pkg.ImportPath, Name: t.name, Skipped: t.passed == 0})
+		if t.covered == nil {
+			run.Tests = append(run.Tests, ci.Test{Package: t.pkg.ImportPath, Name: t.name, Skipped: !t.checked()})
+		}
+		for _, c := range slices.Concat(t.failures, t.races) {
+			if subtest := (ci.Test{Package: c.Package, Name: c.Name()}); c.Subtest != "" && !slices.Contains(run.Tests, subtest) {
+				run.Tests = append(run.Tests, subtest)
+			}
+		}
 	}
 	return run
 }
@@ -77,12 +87,12 @@ func (r *Result) conclude() {
 				case k.Level == sarif.Error:
 					r.Status = Failed
 				case k.Omits != "":
-					r.omit(ci.Omission{Reason: k.Omits, Package: w.Package, Test: w.Test, Message: k.Prefix + f.Cause})
+					r.omit(ci.Omission{Reason: k.Omits, Package: w.Package, Test: w.Test, Subtest: w.Subtest, Message: k.Prefix + f.Cause})
 				}
 			}
 		}
 	}
-	if len(r.Incomplete) == 0 && !slices.ContainsFunc(r.tests, func(t *Test) bool { return t.passed > 0 }) {
+	if len(r.Incomplete) == 0 && !slices.ContainsFunc(r.tests, (*Test).checked) {
 		r.omit(ci.Omission{Reason: ci.NoTests, Message: r.whyNoTests()})
 	}
 	if r.Status == Clean && len(r.Incomplete) > 0 {

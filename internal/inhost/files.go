@@ -92,31 +92,6 @@ func (l *files) addZone(zones string) error {
 	return err
 }
 
-// addModule adds the package in dir, with what lies beneath it, and the files and test data
-// of the folders above it, up to that of its module.
-func (l *files) addModule(dir, module string) error {
-	if err := l.addTree(dir, isVisible); err != nil {
-		return err
-	}
-	for dir != module && dir != filepath.Dir(dir) {
-		dir = filepath.Dir(dir)
-		if err := l.addFolder(dir); err != nil {
-			return err
-		}
-		data := filepath.Join(dir, "testdata")
-		if _, err := os.Stat(data); err != nil {
-			continue
-		}
-		if err := l.addTree(data, isVisible); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// isVisible leaves out folders such as .git.
-func isVisible(path string) bool { return !strings.HasPrefix(filepath.Base(path), ".") }
-
 // addFolder adds the files that lie in dir itself.
 func (l *files) addFolder(dir string) error {
 	return l.addTree(dir, func(string) bool { return false })

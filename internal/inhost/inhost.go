@@ -10,7 +10,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -34,16 +33,10 @@ var (
 	request wire.Request // zero in a conformance run
 	stream  int          // the descriptor of the results stream
 	current seedState
-)
 
-// A seedState is what is known about the tests of the running seed.
-type seedState struct {
-	wire.Facts
-	runs     int            // of the test binary
-	failedAt []event.Frame  // the stack of the first failure
-	panic    *event.Failure // that ended the process
-	ended    bool           // testing.M.Run has returned
-}
+	stdout    *os.File // of the real process
+	testNames []string // of the top-level tests
+)
 
 func hunting() bool { return request.Module != "" }
 
@@ -55,12 +48,6 @@ const virtualLimit = 9 * time.Minute
 //
 //go:linkname setMain testing.dstSetMain
 func setMain(f func(names []string, runTest func(testing.InternalTest) int))
-
-// notify is defined there, too: failed is called where a test of the process fails first, and
-// ended when all have ended.
-//
-//go:linkname notify testing.dstNotify
-func notify(failed, ended func())
 
 //go:linkname testMain main.main
 func testMain()
@@ -77,16 +64,15 @@ func run(names []string, runTest func(testing.InternalTest) int) {
 		if send(wire.Line{Tests: append([]string{}, names...)}); request.List {
 			os.Exit(0)
 		}
-		// Standard output and -test.v are for the tests in the host, not for the one around them.
-		report.Tool, os.Stdout = presenter{os.Stdout}, os.Stderr
-		flag.Parse()
-		must(flag.Set("test.v", "false"))
+		// Standard output is for the tests in the host, not for the one around them.
+		stdout, os.Stdout = os.Stdout, os.Stderr
+		testNames, report.Tool, trial.Finished = names, presenter{}, current.finish
 	}
 	trial.Panicked = func(f event.Failure) { current.panic = &f }
 	os.Exit(runTest(testing.InternalTest{Name: cmp.Or(request.Test, "InHost"), F: inHost}))
 }
 
-// send adds a line to the results stream. In a world it is called in kernel context.
+// send adds a line to the results stream.
 func send(line wire.Line) {
 	data, err := json.Marshal(line)
 	must(err)
@@ -101,7 +87,7 @@ func must(err error) {
 }
 
 // A presenter prints reports with the names and commands of dst hunt.
-type presenter struct{ stdout *os.File }
+type presenter struct{}
 
 func (presenter) Edit(r *report.Report) {
 	r.Package, r.Test, r.Rerun, r.RerunMinimized, r.Debug = request.Package, request.Test, request.Rerun, "", ""
@@ -110,27 +96,24 @@ func (presenter) Edit(r *report.Report) {
 	}
 }
 
-func (p presenter) Show(r *report.Report) { fmt.Fprintf(p.stdout, "\n%s\n", r.Block()) }
+func (presenter) Show(r *report.Report) { fmt.Fprintf(stdout, "\n%s\n", r.Block()) }
 
 // maxRuns bounds a test that runs itself, and does not see that it is the child.
 const maxRuns = 100
 
 // binary is the main function of the test binary.
 func binary() int {
-	if current.runs++; current.runs > maxRuns {
+	var runs int
+	record(func() { current.runs++; runs = current.runs })
+	if runs > maxRuns {
 		fmt.Fprintf(os.Stderr, "the test has run itself %d times\n", maxRuns)
 		return 1
 	}
-	if hunting() && current.runs == 1 {
-		notify(noteFailure, checkLeaks)
+	if hunting() && runs == 1 {
+		observe(observer{})
 	}
 	testMain()
 	return 0
-}
-
-func noteFailure() {
-	current.failedAt = callers()
-	trial.Failing()
 }
 
 func inHost(t *testing.T) {
@@ -138,9 +121,7 @@ func inHost(t *testing.T) {
 	must(err)
 	var disk files
 	disk.addMachine()
-	if hunting() {
-		err = disk.addModule(dir, request.Module)
-	} else {
+	if !hunting() {
 		err = disk.addStd(dir)
 	}
 	if err != nil {
@@ -154,17 +135,19 @@ func inHost(t *testing.T) {
 			w.Program(p.path, p.main)
 		}
 		h := w.Host(hostName).Env("HOME=/root", "USER=root", "PATH=/usr/bin:/bin", "PWD="+dir)
-		args := append([]string{exe}, os.Args[1:]...)
-		if request.Shuffle {
-			args = append(args, fmt.Sprintf("-test.shuffle=%d", cmp.Or(request.Order, w.Seed())))
-		}
-		h.Args(args...)
+		h.Env(request.Env...).Args(append([]string{exe}, arguments(w.Seed())...)...)
 		if hunting() {
 			h.Clock().Step(time.Duration(w.Stream("begin").Int64N(int64(year))))
 		}
 		if err := disk.give(h); err != nil {
 			trial.Fatal(failure(event.ToolError, event.Frame{}, err.Error()))
 		}
+		hostDisk := h.Disk()
+		sched.Enter()
+		for _, tree := range request.Trees {
+			mirror{hostDisk.Root()}.addTree(tree)
+		}
+		sched.Leave()
 		if hunting() && w.Seed() > undisturbed && w.Stream("stalls").IntN(3) == 2 {
 			go stall(w, h)
 		}
@@ -177,33 +160,23 @@ func inHost(t *testing.T) {
 			}
 			binary()
 		})
-		conclude(t, text(h), h.Err())
-	}, dst.Seeds(1), dst.Limit(virtualLimit), dst.AllowPanics(), dst.CollectGarbage())
+		current.conclude(t, output(h), h.Err())
+	}, dst.Seeds(1), dst.Limit(max(virtualLimit, request.Timeout/10*9)), dst.AllowPanics(), dst.CollectGarbage())
 }
 
-// conclude fails or skips the seed, according to the host's output and exit status.
-func conclude(t *testing.T, output string, exit error) {
-	if hunting() {
-		current.FailedTests = failedTests(output)
-		sched.Enter()
-		send(wire.Line{Facts: &current.Facts})
-		sched.Leave()
+// arguments returns the arguments of the tests in the host.
+func arguments(seed uint64) []string {
+	if !hunting() {
+		return os.Args[1:]
 	}
-	switch {
-	case current.panic != nil && hunting():
-		trial.Fatal(panicFailure(current.panic.Message, current.panic.Detail))
-	case current.runs == 0 && current.panic == nil && !panicked.MatchString(output):
-		trial.Fatal(exited(fmt.Sprintf("the process exited during initialization; last output: %q", lastLine(output))))
-	case exit != nil && hunting():
-		trial.Fatal(reason(output, current.failedAt, request.Module, exit))
-	case exit != nil:
-		trial.Fatal(exited(exit.Error()))
-	case !hunting():
-	case !current.ended && cutShort(output):
-		trial.Fatal(exited("the process exited with status 0 during a test"))
-	case !current.ended && !verdict.MatchString(output), skipped(output, strings.Contains(request.Pattern, "/")): // TestMain may run no tests
-		t.Skip()
+	args := []string{"-test.v=true", "-test.timeout=10m", "-test.run=" + request.Pattern}
+	if request.Skip != "" {
+		args = append(args, "-test.skip="+request.Skip)
 	}
+	if request.Shuffle {
+		args = append(args, fmt.Sprintf("-test.shuffle=%d", cmp.Or(request.Order, seed)))
+	}
+	return append(args, request.Args...)
 }
 
 // undisturbed is how many seeds have no stalls, so that a short hunt sees an idle machine.
@@ -224,8 +197,8 @@ func stall(w *dst.World, h *dst.Host) {
 // such as just before a full second or at the end of a month, do so under some seeds.
 const year = 365 * 24 * time.Hour
 
-// text is what a host wrote.
-func text(h *dst.Host) string {
+// output is what a host wrote.
+func output(h *dst.Host) string {
 	var b strings.Builder
 	for _, line := range h.Output() {
 		b.WriteString(line.Text)

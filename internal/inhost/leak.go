@@ -12,10 +12,10 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// callers returns the stack of the calling goroutine, including frames of the standard library.
+// callers returns the stack from the caller of the function that has called the observer.
 func callers() (stack []event.Frame) {
 	pc := make([]uintptr, 64)
-	for frames := runtime.CallersFrames(pc[:runtime.Callers(3, pc)]); ; {
+	for frames := runtime.CallersFrames(pc[:runtime.Callers(4, pc)]); ; {
 		f, more := frames.Next()
 		if stack = append(stack, event.FrameOf(f)); !more {
 			return stack
@@ -36,20 +36,18 @@ func steps() uint64 {
 	return sched.Current().Steps()
 }
 
-// checkLeaks records the goroutines that are still blocked some time after the tests have ended.
+// checkLeaks returns the goroutines that are still blocked some time after the tests have ended.
 // It leaves that to TestMain if there is one, since the delay would hide leaks from its own check.
-func checkLeaks() {
-	current.ended = true
+func checkLeaks() (list []event.Failure, checked bool) {
 	if slices.ContainsFunc(callers(), func(f event.Frame) bool { return strings.HasSuffix(f.Function, ".TestMain") }) {
-		return
+		return nil, false
 	}
 	if runtime.NumGoroutine() == 1 {
-		current.LeaksChecked = true
-		return
+		return nil, true
 	}
 	before := steps()
 	if time.Sleep(patience / 1000); steps()-before > busy {
-		return
+		return nil, false
 	}
 	time.Sleep(patience)
 	stacks := make([]byte, 1<<20)
@@ -58,5 +56,5 @@ func checkLeaks() {
 		stacks = make([]byte, 4*n)
 		n = runtime.Stack(stacks, true)
 	}
-	current.LeaksChecked, current.Leaks = true, leaks(string(stacks[:n]), request.Module)
+	return leaks(string(stacks[:n]), request.Module), true
 }

@@ -1,6 +1,8 @@
 package inhost
 
 import (
+	"cmp"
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -9,51 +11,21 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // hostName names the host that runs the tests.
 const hostName = "test"
 
-// What package testing and the runtime write when a test fails, with -test.v.
+// What package testing and the runtime write when a test fails.
 var (
-	verdict     = regexp.MustCompile(`(?m)--- (PASS|SKIP): (\S+) \([\d.]+s\)$`)
-	said        = regexp.MustCompile(`^ {4,}([^\s:]+\.go):(\d+): ?(.*)$`)
 	panicked    = regexp.MustCompile(`(?m)^(?:panic|fatal error): .*$`)
 	frame       = regexp.MustCompile(`(?m)^(?:created by )?(\S+?)(?:\(.*\))?(?: in goroutine \d+)?\n\t(/\S+\.go):(\d+)`)
 	runtimeFile = regexp.MustCompile(`(?m)^\t(/\S+/src/)runtime/`) // where the Go installation is
-	failedTest  = regexp.MustCompile(`(?m)^\x16?--- FAIL: (\S+)`)
 	blocked     = regexp.MustCompile(`^goroutine \d+ \[(chan send|chan receive|select|sync\.[^],]+)[^]]*\]:\n`)
-	labelled    = regexp.MustCompile(`^\s+Error:\s+(.*)$`) // by package testify
+	labelled    = regexp.MustCompile(`(?m)^\s+Error:[ \t]+(.*)$`) // by package testify
+	badFlag     = regexp.MustCompile(`(?m)^(flag provided but not defined: |flag needs an argument: |invalid .*value .* for (flag )?-).*`)
 )
-
-// skipped reports whether tests that exited with status 0 checked nothing: they were all skipped,
-// or none matched. If the user selected subtests, a test passes only through one of its subtests.
-func skipped(output string, subtests bool) bool {
-	if strings.Contains(output, "testing: warning: no tests to run\n") {
-		return true
-	}
-	all := verdict.FindAllStringSubmatch(output, -1)
-	for i, m := range all {
-		parent := i+1 < len(all) && strings.HasPrefix(all[i+1][2], m[2]+"/")
-		if m[1] == "PASS" && (!subtests || !parent) {
-			return false
-		}
-	}
-	return len(all) > 0
-}
-
-// cutShort reports whether tests started and did not reach the final verdict.
-func cutShort(output string) bool {
-	return strings.Contains(output, "=== RUN ") && !strings.Contains(output, "\nPASS\n")
-}
-
-// failedTests names the top-level tests that failed.
-func failedTests(output string) (names []string) {
-	for _, m := range failedTest.FindAllStringSubmatch(output, -1) {
-		names = append(names, m[1])
-	}
-	return names
-}
 
 // failure returns a failure of the tests. Baselines of dst hunt contain its message.
 func failure(kind event.FailureKind, place event.Frame, message string) event.Failure {
@@ -95,17 +67,88 @@ func leaks(dump, module string) (list []event.Failure) {
 	return list
 }
 
-// reason returns the failure of tests that wrote output and exited with an error. The stack is
-// that of their first call of Fail, if any.
-func reason(output string, stack []event.Frame, module string, exit error) event.Failure {
-	if i := panicked.FindStringIndex(output); i != nil { // the tests printed a panic that they survived
-		return panicFailure(output[i[0]:i[1]], output[i[1]:])
+// userLine is like inModule, but ignores vendored dependencies.
+func userLine(stack []event.Frame, module string) event.Frame {
+	vendored := func(f event.Frame) bool { return strings.HasPrefix(f.File, module+"/vendor/") }
+	return inModule(slices.DeleteFunc(slices.Clone(stack), vendored), module)
+}
+
+const noMessage = "failed without a message"
+
+// reason returns the failure of a case that called Fail. If package testing places it in a
+// dependency, it moves to the user's line, and former is the failure at the original place.
+func (c *testCase) reason(module string) (f, former *event.Failure) {
+	if strings.HasPrefix(c.Name, "Example") {
+		return new(failure(event.FailedCheck, event.Frame{}, "the example's output is not what its comment says")), nil
 	}
-	if place, message := firstError(output, stack, module); place.File != "" {
-		return failure(event.FailedCheck, place, message)
+	entry := c.errorEntry(module)
+	message := text.FirstLine(entry.message)
+	if m := labelled.FindStringSubmatch(entry.message); message == "" && m != nil {
+		message = m[1]
 	}
-	if strings.Contains(output, "\ngot:\n") {
-		return failure(event.FailedCheck, event.Frame{}, "the example's output is not what its comment says")
+	former = new(failure(event.FailedCheck, entry.place, message))
+	if message == "" { // Gomega starts with a line break
+		message = unfold(entry.message)
+	}
+	place := cmp.Or(userLine(append([]event.Frame{entry.place}, c.failedAt...), module), entry.place)
+	if f = new(failure(event.FailedCheck, place, message)); f.Message == former.Message {
+		former = nil
+	}
+	return f, former
+}
+
+// errorEntry returns the message that belongs to the call of Fail: the latest from a line of its
+// stack. Other messages come from t.Log.
+func (c *testCase) errorEntry(module string) logEntry {
+	for _, entry := range slices.Backward(c.log) {
+		if slices.Contains(c.failedAt, entry.place) {
+			return entry
+		}
+	}
+	place := inModule(c.failedAt, module)
+	logs := func(f event.Frame) bool {
+		return strings.HasPrefix(f.Function, "testing.(*common).Error") || strings.HasPrefix(f.Function, "testing.(*common).Fatal")
+	}
+	if len(c.log) > 0 && slices.ContainsFunc(c.failedAt, logs) { // the whole stack consists of helpers
+		last := c.log[len(c.log)-1]
+		return logEntry{cmp.Or(place, last.place), last.message}
+	}
+	return logEntry{place, noMessage}
+}
+
+// reason returns the failure of a spec.
+func (s *Spec) reason(module string) event.Failure {
+	place := event.FrameOf(runtime.Frame{File: s.File, Line: s.Line})
+	place = cmp.Or(userLine(append([]event.Frame{place}, parseStack(s.Stack)...), module), place)
+	f := failure(event.FailedCheck, place, unfold(s.Message))
+	if f.Detail = s.Message; s.Panic != "" {
+		f = failure(event.Panic, place, "panic: "+unfold(s.Panic))
+		f.Detail = s.Stack
+	}
+	return f
+}
+
+// unfold returns the start of a message of several lines as one line.
+func unfold(message string) string {
+	return fmt.Sprintf("%.200s", strings.Join(strings.Fields(message), " "))
+}
+
+// printedPanic returns the first panic in the output, or nil.
+func printedPanic(output string) *event.Failure {
+	i := panicked.FindStringIndex(output)
+	if i == nil {
+		return nil
+	}
+	return new(panicFailure(output[i[0]:i[1]], output[i[1]:]))
+}
+
+// exitReason returns the failure of a process whose exit status no failed test explains.
+func exitReason(output string, exit error) event.Failure {
+	if f := printedPanic(output); f != nil {
+		return *f
+	}
+	if line := badFlag.FindString(output); line != "" && !strings.Contains(output, "=== RUN ") {
+		return failure(event.ToolError, event.Frame{}, "the test binary rejects its arguments: "+line)
 	}
 	if _, after, ok := strings.Cut(output, "\nPASS\n"); ok { // a check in TestMain failed
 		if line, _, _ := strings.Cut(strings.TrimSpace(after), "\n"); line != "" {
@@ -113,26 +156,6 @@ func reason(output string, stack []event.Frame, module string, exit error) event
 		}
 	}
 	return exited("the tests ended with " + exit.Error())
-}
-
-// firstError returns the first message that was logged from a line of the stack. Other messages
-// come from t.Log or from later failures.
-func firstError(output string, stack []event.Frame, module string) (place event.Frame, message string) {
-	lines := strings.Split(output, "\n")
-	for i, line := range lines {
-		m := said.FindStringSubmatch(line)
-		at := slices.IndexFunc(stack, func(f event.Frame) bool { return m != nil && f.String() == parseFrame("", m[1], m[2]).String() })
-		if at < 0 {
-			continue
-		}
-		for j := i + 1; m[3] == "" && j < len(lines) && strings.HasPrefix(lines[j], "     "); j++ {
-			if e := labelled.FindStringSubmatch(lines[j]); e != nil {
-				return stack[at], e[1]
-			}
-		}
-		return stack[at], m[3]
-	}
-	return inModule(stack, module), "failed without a message"
 }
 
 // panicFailure places a panic at the first frame of its traceback outside the standard library, dst

@@ -5,38 +5,58 @@
 package inhost
 
 import (
+	"cmp"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
 )
 
 func TestReason(t *testing.T) {
-	at := []event.Frame{{File: "/assert/assert.go", Line: 3}, {File: "/m/a_test.go", Line: 9}}
+	library, user, other := event.Frame{File: "/assert/assert.go", Line: 3}, event.Frame{File: "/m/a_test.go", Line: 9}, event.Frame{File: "/m/b/a_test.go", Line: 9}
+	for _, tt := range []struct {
+		log          []logEntry
+		want, former string
+	}{
+		{[]logEntry{{user, "want 2\ngot 1\n"}, {other, "logged\n"}}, "a_test.go:9: want 2", ""},
+		{[]logEntry{{other, "logged\n"}}, "a_test.go:9: failed without a message", ""},
+		{[]logEntry{{user, "\n    \tError Trace:\t/m/a_test.go:9\n    \tError:      \tNot equal: \n"}}, "a_test.go:9: Not equal: ", ""},
+		{[]logEntry{{library, "\n    Expected\n        1\n"}}, "a_test.go:9: Expected 1", "assert.go:3: "},
+	} {
+		c := testCase{log: tt.log, failedAt: []event.Frame{library, user}}
+		if got, former := c.reason("/m"); got.Message != tt.want || cmp.Or(former, new(event.Failure)).Message != tt.former {
+			t.Errorf("%+v: got %q and %+v, want %q and %q", tt.log, got.Message, former, tt.want, tt.former)
+		}
+	}
+}
+
+func TestExitReason(t *testing.T) {
 	for _, tt := range []struct{ output, want string }{
-		{"=== RUN   TestA\n    a_test.go:7: logged\n    a_test.go:9: want 2\n    a_test.go:12: logged\n--- FAIL: TestA (0.00s)\nFAIL\n", "a_test.go:9: want 2"},
-		{"--- FAIL: TestA (0.00s)\n    a_test.go:7: logged\nFAIL\n", "a_test.go:9: failed without a message"},
-		{"=== RUN   TestA\n    a_test.go:9: \n        \tError Trace:\t/m/a_test.go:9\n        \tError:      \tNot equal: \n--- FAIL: TestA (0.00s)\n", "a_test.go:9: Not equal: "},
 		{"panic: send on closed channel\n\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:860 +0x1\nexample.com/m.(*Queue).Put(...)\n\t/src/m/queue.go:21 +0x2\n",
 			"queue.go:21: panic: send on closed channel"},
 		{"fatal error: all goroutines are asleep - deadlock!\n\ngoroutine 1 [chan receive]:\nmain.main()\n\t/tmp/_testmain.go:132 +0x1\n\ngoroutine 7 [chan receive]:\nexample.com/m.TestA(0x1)\n\t/m/a_test.go:8 +0x2\n",
 			"a_test.go:8: fatal error: all goroutines are asleep - deadlock!"},
 		{"=== RUN   TestA\n--- PASS: TestA (0.00s)\nPASS\ngoleak: found unexpected goroutines:\n[…]\n", "after the tests: goleak: found unexpected goroutines:"},
-		{"=== RUN   ExampleA\n--- FAIL: ExampleA (0.00s)\ngot:\n1\nwant:\n2\n", "the example's output is not what its comment says"},
 		{"=== RUN   TestA\n", "the tests ended with exit status 3"},
 	} {
-		at := at
-		if !strings.Contains(tt.output, "FAIL: TestA") {
-			at = nil
-		}
-		if got := reason(tt.output, at, "/m", errors.New("exit status 3")).Message; got != tt.want {
+		if got := exitReason(tt.output, errors.New("exit status 3")).Message; got != tt.want {
 			t.Errorf("of\n%s\ngot  %q\nwant %q", tt.output, got, tt.want)
 		}
 	}
-	if !skipped("=== RUN   TestA\n--- SKIP: TestA (0.00s)\nPASS\n", false) || skipped("    --- SKIP: TestA/b (0.00s)\n--- PASS: TestA (0.00s)\n", false) {
-		t.Error("a test is skipped if all of it is")
+}
+
+func TestBlameParallelSubtests(t *testing.T) {
+	var l caseLog
+	for _, name := range []string{"TestA", "TestA/x", "TestA/x/1", "TestA/x/10"} {
+		l.start(name)
+	}
+	if got := l.innermost().Name; got != "TestA/x" {
+		t.Errorf("got %s, want the parent of the two running subtests", got)
+	}
+	l.end("TestA/x/1", false, false, 0)
+	if got := l.innermost().Name; got != "TestA/x/10" {
+		t.Errorf("got %s, want the only running subtest", got)
 	}
 }
 

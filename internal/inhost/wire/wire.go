@@ -2,6 +2,8 @@
 package wire
 
 import (
+	"time"
+
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -16,6 +18,14 @@ type Request struct {
 	Pattern string // for -test.run
 	Shuffle bool
 	Order   uint64 // for -test.shuffle; 0 means the seed
+	Skip    string // for -test.skip
+	Focus   string // the only case whose failure fails the seed, or "" for all
+
+	Args    []string      // further arguments of the tests
+	Env     []string      // further variables of the host, as NAME=value
+	Timeout time.Duration // the value of -test.timeout in Args, if any
+	Trees   []string      // real directories that the host can read
+	RaceLog string        // log_path of the race detector
 
 	Package, Test, Rerun string // for reports
 }
@@ -24,12 +34,24 @@ type Request struct {
 type Line struct {
 	report.Entry
 	Tests []string `json:",omitzero"` // all in the binary; sent first
-	Facts *Facts   // about the running seed, if its host exits
+	Facts *Facts   // about the running seed, unless it crashes the test binary
 }
 
 // Facts describe the state in which the tests of one seed ended.
 type Facts struct {
-	FailedTests  []string
+	Cases        []Case
+	Races        []Case // one for each report of the race detector
 	LeaksChecked bool
 	Leaks        []event.Failure
+	Unset        []string // environment variables that the tests read and the host lacks
+}
+
+// A Case is the result of a test, a subtest or a Ginkgo spec, regardless of its own subtests.
+// If it has neither passed nor failed, it was skipped or did not end.
+type Case struct {
+	Name    string         // starts with the top-level test
+	Passed  bool           `json:",omitempty"`
+	Failure *event.Failure `json:",omitempty"` // the first
+	Former  *event.Failure `json:",omitempty"` // as earlier releases reported it, if that differs
+	Fatal   bool           `json:",omitempty"` // the process ended during the case
 }

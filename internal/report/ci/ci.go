@@ -50,15 +50,26 @@ type Finding struct {
 // An Occurrence is the report of a finding in one test.
 type Occurrence struct {
 	report.Report
-	Failed   int    `json:"failed"` // seeds
+	Subtest  string `json:"subtest,omitempty"` // the rest of the name, after Test and a slash
+	Failed   int    `json:"failed"`            // seeds
 	Schedule string `json:"schedule"`
 	Entry    string `json:"entry"` // its line in a baseline
 	Known    bool   `json:"known"` // the baseline has it
 }
 
+// Name returns the full name of the test or subtest.
+func (o *Occurrence) Name() string { return fullName(o.Test, o.Subtest) }
+
+func fullName(test, subtest string) string {
+	if subtest == "" {
+		return test
+	}
+	return test + "/" + subtest
+}
+
 // Summary returns the failure rate, the headline and the rerun command, a line each.
 func (o *Occurrence) Summary() string {
-	s := fmt.Sprintf("%s: %d of %s, first seed %d", o.Test, o.Failed, text.Count(o.Ran, "seed"), o.Seed)
+	s := fmt.Sprintf("%s: %d of %s, first seed %d", o.Name(), o.Failed, text.Count(o.Ran, "seed"), o.Seed)
 	if o.Saved != "" {
 		s = o.Test + ": regression case " + o.Saved
 	} else if o.Schedule != "" {
@@ -92,13 +103,14 @@ type Omission struct {
 	Reason  Reason `json:"reason"`
 	Package string `json:"package,omitempty"`
 	Test    string `json:"test,omitempty"`
+	Subtest string `json:"subtest,omitempty"`
 	Message string `json:"message"`
 }
 
 func (o Omission) String() string {
 	switch {
 	case o.Test != "":
-		return fmt.Sprintf("%s (%s): %s", o.Test, o.Package, o.Message)
+		return fmt.Sprintf("%s (%s): %s", fullName(o.Test, o.Subtest), o.Package, o.Message)
 	case o.Package != "":
 		return o.Package + ": " + o.Message
 	}

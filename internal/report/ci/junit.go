@@ -90,7 +90,7 @@ func (r *Run) testcase(t Test) testcase {
 		for _, f := range k.Findings {
 			for _, o := range f.Tests {
 				switch {
-				case o.Package != t.Package || o.Test != t.Name || k.Level == sarif.Warning:
+				case o.Package != t.Package || o.Name() != t.Name || k.Level == sarif.Warning:
 				case o.Known:
 					known = &outcome{Message: "known: " + k.Prefix + f.Cause, Text: o.Summary()}
 				case k.Level == sarif.Error:
@@ -103,7 +103,7 @@ func (r *Run) testcase(t Test) testcase {
 	if c.Failure != nil {
 		return c
 	}
-	if i := slices.IndexFunc(r.Incomplete, func(o Omission) bool { return o.Package == c.Package && o.Test == c.Name }); i >= 0 {
+	if i := slices.IndexFunc(r.Incomplete, func(o Omission) bool { return o.Package == c.Package && fullName(o.Test, o.Subtest) == c.Name }); i >= 0 {
 		c.Error = r.Incomplete[i].element()
 	} else if known != nil || t.Skipped {
 		c.Skipped = cmp.Or(known, &outcome{Message: "skipped"})

@@ -55,7 +55,7 @@ func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 }
 
 func (r *Run) omit(reason Reason, t Test, message string) {
-	r.Incomplete = append(r.Incomplete, Omission{reason, t.Package, t.Name, message})
+	r.Incomplete = append(r.Incomplete, Omission{Reason: reason, Package: t.Package, Test: t.Name, Message: message})
 }
 
 // findingOf places a report at the innermost line of its failure in the repository, or at go.mod.

@@ -1,0 +1,58 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/rerun"
+)
+
+// rerun returns the command that replays a request under one seed.
+func (p *pkg) rerun(req wire.Request, seed uint64) string {
+	var args []string
+	for _, v := range p.settings.Env {
+		args = append(args, "-env", v)
+	}
+	if req.Shuffle {
+		args = append(args, "-shuffle")
+	}
+	args = append(args, "-run", req.Pattern)
+	if req.Focus != "" {
+		args = append(args, "-focus", req.Focus)
+	}
+	return p.command(nil, p.settings.Command, req, append(args, "-seed", fmt.Sprint(seed)))
+}
+
+// plainShuffle returns the go test command that runs the package's tests in a seed's order.
+func (p *pkg) plainShuffle(req wire.Request, seed uint64) string {
+	return p.command(p.settings.Env, "go test", req, []string{fmt.Sprint("-shuffle=", seed)})
+}
+
+// command returns a shell command with the user's flags and arguments. It includes what the
+// environment contributes to the build, so that it works in another shell.
+func (p *pkg) command(env []string, program string, req wire.Request, own []string) string {
+	var words, args []string
+	for _, v := range slices.Concat(inherited("CGO_ENABLED", "GOEXPERIMENT", "GOWORK", "DST_LIMITS"), env) {
+		if name, value, _ := strings.Cut(v, "="); value != "" {
+			words = append(words, rerun.Word(name)+"="+rerun.Word(value))
+		}
+	}
+	flags := p.settings.Flags
+	if dir := flags.Value("C"); dir != "" { // the go command needs it first
+		args = append(args, "-C", dir)
+	}
+	args = append(args, flags.without("C", "run", "skip").args(interpreted, forBuild, forTests)...)
+	if req.Skip != "" {
+		args = append(args, "-skip", req.Skip)
+	}
+	if args = append(append(args, own...), p.arg); len(p.settings.Args) > 0 {
+		args = append(append(args, "-args"), p.settings.Args...)
+	}
+	words = append(words, program)
+	for _, arg := range args {
+		words = append(words, rerun.Word(arg))
+	}
+	return strings.Join(words, " ")
+}

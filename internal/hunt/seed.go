@@ -1,0 +1,74 @@
+package hunt
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// A seed is the result of a test under one seed.
+type seed struct {
+	number      uint64
+	verdict     report.Verdict
+	fingerprint uint64
+	stall       time.Duration  // the longest
+	failure     *event.Failure // the first, or nil
+	failedCases int
+	gaps        []string
+	wire.Facts
+	diagnosis *report.Diagnosis
+}
+
+// end records the outcome of the run.
+func (s *seed) end(result *report.Seed) {
+	s.verdict, s.gaps, s.fingerprint = result.Verdict, result.Gaps, result.Fingerprint
+	if len(result.Failures) > 0 {
+		s.failure = &result.Failures[0]
+	}
+	abridge(s.failure)
+	for _, c := range slices.Concat(s.Cases, s.Races) {
+		abridge(c.Failure)
+		abridge(c.Former)
+	}
+}
+
+// abridge reduces a failure, if any, to one printable line.
+func abridge(f *event.Failure) {
+	if f != nil {
+		f.Message, f.Detail = printable(text.FirstLine(f.Message)), ""
+	}
+}
+
+// results returns the cases of a top-level test. A failure that belongs to none of them, such as a
+// crash of the test binary, is that of the test.
+func (s *seed) results(test string) []wire.Case {
+	if s.failure == nil || len(s.failedTests()) > 0 {
+		return s.Cases
+	}
+	return []wire.Case{{Name: test, Failure: s.failure, Fatal: true}}
+}
+
+// failedTests returns the sorted names of the top-level tests that failed.
+func (s *seed) failedTests() (names []string) {
+	for _, c := range slices.Concat(s.Cases, s.Races) {
+		if top, _, _ := strings.Cut(c.Name, "/"); c.Failure != nil {
+			names = append(names, top)
+		}
+	}
+	return merge(names, nil)
+}
+
+// former returns the [wire.Case.Former] of the first failure.
+func (s *seed) former() *event.Failure {
+	for _, c := range s.Cases {
+		if c.Failure != nil && cause(c.Failure) == cause(s.failure) {
+			return c.Former
+		}
+	}
+	return nil
+}

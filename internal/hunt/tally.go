@@ -1,0 +1,120 @@
+package hunt
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/sched"
+)
+
+// A sample is the failure of a case under one seed.
+type sample struct {
+	*seed
+	wire.Case
+}
+
+// A tally collects the seeds under which a test or subtest fails for one cause.
+type tally struct {
+	ci.Occurrence
+	test       *Test
+	cause      string
+	samples    []sample // one for each seed
+	always     bool     // no seed avoids a failure
+	reproduced bool
+}
+
+var number = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
+
+// cause returns the key by which failures are grouped: the place, or the message without numbers.
+// Baselines depend on it, so it cannot be [event.Failure.Key].
+func cause(f *event.Failure) string {
+	if namesPlace(f) {
+		return f.Place.String() + ": " + f.Place.File
+	}
+	return number.ReplaceAllString(f.Message, "#")
+}
+
+// namesPlace reports whether a failure's message starts with its place. That of a hang does not.
+func namesPlace(f *event.Failure) bool { return strings.HasPrefix(f.Message, f.Place.String()+": ") }
+
+// count adds a sample to the tally of the named case and the sample's cause in a list.
+func (t *Test) count(list *[]*tally, name string, s sample) *tally {
+	key, subtest := cause(s.Failure), strings.TrimPrefix(strings.TrimPrefix(name, t.name), "/")
+	i := slices.IndexFunc(*list, func(c *tally) bool { return c.Subtest == subtest && c.cause == key })
+	if i < 0 {
+		c := &tally{test: t, cause: key}
+		c.Package, c.Test, c.Subtest = t.pkg.ImportPath, t.name, subtest
+		i, *list = len(*list), append(*list, c)
+	}
+	c := (*list)[i]
+	if c.Failed > 0 && c.Seeds[c.Failed-1] == s.number { // several goroutines may leak on one line
+		return c
+	}
+	if c.Failed == 0 || s.stall < c.samples[0].stall {
+		c.samples = slices.Insert(c.samples, 0, s)
+		c.show(s)
+	} else {
+		c.samples = append(c.samples, s)
+	}
+	c.Seeds, c.Failed, c.Gaps = append(c.Seeds, s.number), c.Failed+1, merge(c.Gaps, s.gaps)
+	return c
+}
+
+// show makes a sample the one that the report describes.
+func (c *tally) show(s sample) {
+	c.Seed, c.Schedule, c.Failures = s.number, sched.New(s.number).Strategy(), []event.Failure{*s.Failure}
+	c.Rerun = c.test.pkg.rerun(c.request(s), s.number)
+}
+
+// request returns the request under which a sample's failure is that of its seed. Selecting the
+// subtest with -run would not do: without its siblings the seed has another schedule.
+func (c *tally) request(s sample) wire.Request {
+	req := c.test.request()
+	if s.Name != req.Test || s.failedCases > 1 {
+		req.Focus = s.Name
+	}
+	return req
+}
+
+// best returns a few samples to run again, starting with the shortest stalls.
+func (c *tally) best() []sample {
+	const most = 3
+	list := slices.SortedStableFunc(slices.Values(c.samples), func(a, b sample) int { return cmp.Compare(a.stall, b.stall) })
+	return list[:min(len(list), most)]
+}
+
+// classify sorts the failures and races of all seeds so far into tallies.
+func (t *Test) classify() {
+	t.failures, t.races = nil, nil
+	fatal := map[string]uint64{} // seeds by cause; which subtest a crash interrupts may vary
+	for _, s := range t.failed {
+		if t.count(&t.failures, t.stableName(s.Name), s); s.Fatal {
+			fatal[cause(s.Failure)]++
+		}
+	}
+	for _, s := range t.raced {
+		t.count(&t.races, t.stableName(s.Name), s)
+	}
+	for _, c := range t.failures {
+		c.always = t.passed == 0 && t.cases[c.Name()].passed == 0 || uint64(c.Failed) == t.ran || fatal[c.cause] == t.ran
+	}
+}
+
+// stableName returns the name of a case, or of its nearest ancestor if only one seed has it: a name
+// may contain a port or a random number.
+func (t *Test) stableName(name string) string {
+	for t.ran > 1 && t.cases[name].ran < 2 && strings.Contains(name, "/") {
+		name = name[:strings.LastIndexByte(name, '/')]
+	}
+	return name
+}
+
+// suspects returns the tallies of failures that only some seeds have.
+func (t *Test) suspects() []*tally {
+	return slices.DeleteFunc(slices.Clone(t.failures), func(c *tally) bool { return c.always })
+}

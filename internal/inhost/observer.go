@@ -1,0 +1,104 @@
+//go:build dstsim
+
+package inhost
+
+import (
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	_ "unsafe" // for linkname
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// A testObserver receives the events of package testing, as package link patches it.
+type testObserver = interface {
+	Started(test string)
+	Logged(test string, at runtime.Frame, message string)
+	Failed(test string)
+	Ended(test string, skipped, hasSubtests bool, races int)
+	AllEnded()
+	Getenv(name string)
+}
+
+// observe installs an observer in the calling process.
+//
+//go:linkname observe testing.dstObserve
+func observe(testObserver)
+
+// An observer records the events in the state of the running seed.
+type observer struct{}
+
+// record calls f in kernel context. Unlike a lock, that hides no data race between tests.
+func record(f func()) {
+	sched.EnterCall()
+	f()
+	sched.LeaveCall()
+}
+
+func (observer) Started(test string) {
+	record(func() {
+		// Tests of test helpers make up tests that are meant to fail.
+		if top, _, _ := strings.Cut(test, "/"); slices.Contains(testNames, top) {
+			current.start(test)
+		}
+	})
+}
+
+func (observer) Logged(test string, at runtime.Frame, message string) {
+	record(func() { current.log(test, logEntry{event.FrameOf(at), message}) })
+}
+
+func (observer) Failed(test string) {
+	stack := callers()
+	record(func() { current.fail(test, stack) })
+	if request.Focus == "" || request.Focus == test {
+		trial.Failing()
+	}
+}
+
+func (observer) Ended(test string, skipped, hasSubtests bool, races int) {
+	record(func() { current.end(test, skipped, hasSubtests, races) })
+	exitAfterFocus()
+}
+
+func (observer) AllEnded() {
+	record(func() { current.allEnded = true })
+	leaks, checked := checkLeaks()
+	record(func() { current.leaks, current.leaksChecked = leaks, checked })
+}
+
+func (observer) Getenv(name string) {
+	record(func() {
+		if _, set := kernel.Of(sched.CurrentProcess()).Env()[name]; !set && !slices.Contains(current.unset, name) {
+			current.unset = append(current.unset, name)
+		}
+	})
+}
+
+// ReportSpec records the result of a Ginkgo spec as that of a subtest.
+func ReportSpec(s Spec) {
+	record(func() {
+		if !kernel.Of(sched.CurrentProcess()).Child() {
+			current.addSpec(s)
+		}
+	})
+	exitAfterFocus()
+}
+
+// exitAfterFocus ends the tests once the subtest in focus has failed and ended, so that later
+// subtests stay out of its diagnosis.
+func exitAfterFocus() {
+	var done bool
+	record(func() {
+		c := current.byName[request.Focus]
+		done = c != nil && c.Name != request.Test && !c.running && c.failed()
+	})
+	if done {
+		os.Exit(1)
+	}
+}

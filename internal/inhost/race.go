@@ -1,0 +1,31 @@
+package inhost
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+)
+
+// parseRaces returns a failure for each report in the race detector's log. It is placed at the
+// access that comes first in the source, since their order in time depends on the seed.
+func parseRaces(log, module string) (races []event.Failure) {
+	for _, report := range strings.Split(log, "WARNING: DATA RACE\n")[1:] {
+		// Without its indentation, a report has the format of a traceback.
+		stacks := strings.Split(strings.NewReplacer("\n      ", "\n\t", "\n  ", "\n").Replace(report), "\n\n")
+		var places []event.Frame
+		for _, access := range stacks[:min(2, len(stacks))] {
+			if stack := parseStack(access); len(stack) > 0 {
+				places = append(places, cmp.Or(userLine(stack, module), stack[0]))
+			}
+		}
+		slices.SortFunc(places, func(a, b event.Frame) int { return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) })
+		message := "data race"
+		if len(places) == 2 {
+			message += " with " + places[1].String()
+		}
+		races = append(races, failure(event.Race, event.Innermost(places), message))
+	}
+	return races
+}

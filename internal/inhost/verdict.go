@@ -1,0 +1,112 @@
+//go:build dstsim
+
+package inhost
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/trial"
+)
+
+// A seedState is what is known about the tests of the running seed.
+type seedState struct {
+	caseLog
+	runs         int            // of the test binary
+	panic        *event.Failure // that ended the process
+	leaks        []event.Failure
+	leaksChecked bool
+	unset        []string // see wire.Facts
+	concluded    bool
+}
+
+// conclude fails or skips the seed, according to the host's output and exit status.
+func (s *seedState) conclude(t *testing.T, output string, exit error) {
+	s.concluded = true
+	if exit != nil || !s.allEnded { // TestMain may forgive failures
+		s.explain(request.Module)
+		s.notePrintedPanic(output)
+	}
+	if f := s.processFailure(output, exit); f != nil {
+		s.blame(*f, request.Test)
+	}
+	if f := s.first(request.Focus); f != nil {
+		trial.Fatal(*f)
+	}
+	if c := s.byName[request.Focus]; request.Focus != "" {
+		if c == nil || !c.Passed {
+			t.Skip()
+		}
+	} else if hunting() && s.skipped(strings.Contains(request.Pattern, "/")) {
+		t.Skip()
+	}
+}
+
+// notePrintedPanic makes a panic in the output, such as that of a child process, the reason for
+// which a test failed. In a suite it may belong to any subtest, so there only baselines use it.
+func (s *seedState) notePrintedPanic(output string) {
+	if len(s.failures) == 0 || s.panic != nil {
+		return
+	}
+	if f, c := printedPanic(output), s.failures[0]; f != nil && len(s.cases) == 1 {
+		c.Failure = f
+	} else if f != nil {
+		c.Former = f
+	}
+}
+
+// processFailure returns why the process failed, unless the failures of its tests explain that.
+func (s *seedState) processFailure(output string, exit error) *event.Failure {
+	switch {
+	case s.panic != nil && hunting():
+		return new(panicFailure(s.panic.Message, s.panic.Detail))
+	case s.runs == 0 && s.panic == nil && printedPanic(output) == nil:
+		return new(exited(fmt.Sprintf("the process exited during initialization; last output: %q", lastLine(output))))
+	case exit != nil && !hunting():
+		return new(exited(exit.Error()))
+	case s.allEnded && (s.first("") != nil || len(s.raced) > 0 || strings.Contains(output, "testing: race detected outside")):
+		return nil
+	case exit != nil:
+		return new(exitReason(output, exit))
+	case !s.allEnded && len(s.cases) > 0:
+		return new(exited("the process exited with status 0 during a test"))
+	}
+	return nil
+}
+
+// finish sends the facts of a run whose world has ended.
+func (s *seedState) finish(o *trial.Outcome) {
+	if !s.concluded && len(o.Failures) > 0 { // the simulator stopped the run
+		s.explain(request.Module)
+		s.blame(o.Failures[0], request.Test)
+	}
+	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset}
+	for _, c := range s.cases {
+		c.Passed = c.Passed && c.Failure == nil
+		facts.Cases = append(facts.Cases, c.Case)
+	}
+	send(wire.Line{Facts: &facts})
+}
+
+// races prints the reports of the race detector, adds them to the outcome and returns them.
+func (s *seedState) races(o *trial.Outcome) (list []wire.Case) {
+	log, err := os.ReadFile(fmt.Sprint(request.RaceLog, ".", os.Getpid()))
+	if err != nil { // the first report creates the file
+		return nil
+	}
+	fmt.Fprintf(stdout, "%s", log)
+	o.Runaway = true // ends the sweep: the detector reports a race only once in a process
+	for i, f := range parseRaces(string(log), request.Module) {
+		c := wire.Case{Name: request.Test, Failure: &f}
+		if i < len(s.raced) {
+			c.Name = s.raced[i]
+		}
+		o.Fail(f)
+		list = append(list, c)
+	}
+	return list
+}
