@@ -17,10 +17,6 @@
 //     stacks, and finalizers and cleanups that do more than release something: when they run is up
 //     to the garbage collector.
 //
-// The simulator takes care of the last item, and of the system call instructions of amd64, so with
-// -sim they are not reported. Two more things are, since they decide the order of packets and of
-// goroutines: loops that close, stop or cancel everything in such a map, and calls of other modules
-// that iterate over such a map, with the chain of calls and the place:
-//
-//	goes over a map in the order of addresses: open → mvcc.New → … → range wg.watchers (watcher_group.go:243)
+// With -sim, it omits what follows from the seed in a simulation: map order, pointers printed by
+// fmt, the last item, and the system call instructions of amd64.
 package escape

@@ -34,7 +34,6 @@ func run(pass *analysis.Pass) (any, error) {
 		{Kind: effect.Cgo, Level: report.Always, Does: "calls C, which the simulator does not see"},
 		{Kind: effect.Syscall, Level: report.Always, Does: "makes system calls that the simulator does not see"},
 		{Kind: effect.Trapped, Does: "makes system calls that only a simulation on amd64 sees"},
-		{Kind: effect.Address, Level: report.Simulation, Does: "goes over a map in the order of addresses"},
 	} {
 		c.Report(pass, rep, fx.Info)
 	}
@@ -42,15 +41,12 @@ func run(pass *analysis.Pass) (any, error) {
 		if !l.PointerKeys {
 			continue // mapiter's
 		}
-		seen, level := l.Seen[0], report.Always
-		if l.Ends {
-			level = report.Simulation
-		}
+		seen := l.Seen[0]
 		msg := "the order of iteration over map " + l.Name + " depends on addresses, its keys being or holding pointers, and can be seen: " + seen.What
 		if seen.Chain != "" {
 			msg += " (" + effect.Link(l.Func.Name, seen.Chain) + ")"
 		}
-		rep.Report(analysis.Diagnostic{Pos: l.Node.Pos(), End: l.HeadEnd, Message: msg}, level)
+		rep.Report(analysis.Diagnostic{Pos: l.Node.Pos(), End: l.HeadEnd, Message: msg}, report.Production)
 	}
 	for _, f := range fx.Funcs {
 		if !f.Holds() {

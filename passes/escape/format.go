@@ -35,7 +35,7 @@ func (c *checker) format(call *ast.CallExpr, fn *types.Func) {
 	}
 	for _, a := range call.Args[n-1:] {
 		if what := c.address(a); what != "" {
-			c.found(a, report.Always, "prints "+what+": addresses differ from run to run")
+			c.found(a, report.Production, "prints "+what+": addresses differ from run to run")
 		}
 	}
 }
@@ -69,10 +69,10 @@ func (c *checker) verbs(call *ast.CallExpr, format string, args []ast.Expr) {
 		}
 		switch format[i] {
 		case 'p':
-			c.found(args[arg], report.Always, "prints an address (%p): addresses differ from run to run")
+			c.found(args[arg], report.Production, "prints an address (%p): addresses differ from run to run")
 		case 'v', 'd', 'x', 'X':
 			if what := c.address(args[arg]); what != "" {
-				c.found(args[arg], report.Always, "prints "+what+": addresses differ from run to run")
+				c.found(args[arg], report.Production, "prints "+what+": addresses differ from run to run")
 			}
 		}
 		arg++

@@ -31,5 +31,5 @@
 // may repeat; predicates and callbacks of which only the result counts.
 //
 // In a simulation the order follows from the seed, so with -sim nothing is reported.
-// Maps keyed by pointers, whose order depends on addresses even there, are for the escape analyzer.
+// Maps keyed by pointers cannot be sorted by key; the escape analyzer reports those.
 package mapiter

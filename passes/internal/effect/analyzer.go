@@ -72,14 +72,8 @@ func New(pass *analysis.Pass) *Info {
 	return in
 }
 
-// Add notes an effect that a function has by a statement of its own, where it is told.
-func (in *Info) Add(f *Func, r Reach) {
-	f.edges = append(f.edges, edge{own: r, runs: true, elsewhere: true})
-}
-
-// Export spreads what was added, finds the sites, and exports what importers may see.
+// Export finds the sites, and exports what importers may see.
 func (in *Info) Export() {
-	in.solve()
 	fact := &Fact{Module: in.mod}
 	for _, f := range in.Funcs {
 		in.sites(f)

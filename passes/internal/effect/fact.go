@@ -21,7 +21,6 @@ const (
 	Cgo                 // calls C
 	Syscall             // has a system call instruction of its own
 	Trapped             // the same on amd64, where the simulator traps it
-	Address             // iterates over a map in the order of addresses, and that has an effect
 )
 
 // A Reach is the chain of calls by which a function reaches an effect.
@@ -53,13 +52,13 @@ func (s *Summary) To(k Kind) (Reach, bool) {
 }
 
 // exported returns what importers may see: what std writes is in the table for std, as far as it
-// can be seen at all, and what it does in the order of addresses the simulator takes care of.
+// can be seen at all.
 func (s *Summary) exported(std bool) Summary {
 	out := Summary{Reach: s.Reach, Writes: s.Writes, How: s.How, Sorts: s.Sorts}
 	if std {
 		out.Reach = nil
 		for _, r := range s.Reach {
-			if r.Kind != Visible && r.Kind != Address {
+			if r.Kind != Visible {
 				out.Reach = append(out.Reach, r)
 			}
 		}

@@ -15,7 +15,7 @@ type edge struct {
 	runs  bool         // whoever runs the function comes here (not only a closure that it makes)
 	value bool         // obj is not called
 
-	elsewhere bool // told by others: the mention is another function's, or a loop's
+	elsewhere bool // told by others: the mention is another function's
 }
 
 // An argCall is a static call some of whose arguments may be changed by the callee.

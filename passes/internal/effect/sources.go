@@ -84,9 +84,6 @@ func IsStd(path string) bool {
 var ends = set("Close", "close", "Stop", "stop", "Cancel", "cancel", "Shutdown", "shutdown", "Kill", "kill", "Abort", "abort",
 	"CloseAll", "closeAll", "Destroy", "destroy", "CloseNow", "CloseWithError", "SetDeadline", "SetReadDeadline", "SetWriteDeadline")
 
-// Ends reports whether a function shuts one thing down, by its name. Others may notice.
-func Ends(name string) bool { return ends[name] }
-
 // quiet lists names of methods that nobody notices the order of.
 var quiet = set("Unlock", "RUnlock", "Lock", "RLock", "Done", "Wait", "Release", "release", "Free", "free", "Reset", "reset")
 

@@ -26,7 +26,6 @@ type loopBody struct {
 
 	taken    map[types.Object]bool // outer variables that serve one iteration at a time
 	seen     []Seen
-	ends     []Seen // what shuts the entries down: their order is nobody's business, but a simulation's
 	mutates  bool
 	appends  []target // outer slices that the loop fills
 	partial  []write  // changes that are incomplete when the loop stops early
@@ -450,8 +449,7 @@ func (b *loopBody) callback(call *ast.CallExpr, p place) {
 	case !ok:
 	case b.isEntryVar(obj) && len(call.Args) > 0 && !effect.IsTeardown(id.Name):
 		b.see(call.Pos(), "it calls "+id.Name+", which is each entry in turn", "")
-	case b.isEntryVar(obj):
-		b.ends = append(b.ends, Seen{call.Pos(), "it calls " + id.Name, ""})
+	case b.isEntryVar(obj): // a teardown, such as cancel()
 	case b.argsDep(call) && isParam(b.stack, b.pass.TypesInfo, obj):
 		b.see(call.Pos(), "it hands the entries to "+id.Name, "")
 	}
@@ -513,10 +511,6 @@ func (b *loopBody) call(call *ast.CallExpr, p place) {
 			if b.outer(call.Args[0]) {
 				b.partial = append(b.partial, write{call.Pos(), p.block})
 			}
-		case "close":
-			if b.dep(call) {
-				b.ends = append(b.ends, Seen{call.Pos(), "it closes " + types.ExprString(call.Args[0]), ""})
-			}
 		case "print", "println":
 			if b.argsDep(call) {
 				b.see(call.Pos(), "it prints", "")
@@ -534,9 +528,6 @@ func (b *loopBody) call(call *ast.CallExpr, p place) {
 
 func (b *loopBody) static(call *ast.CallExpr, fn *types.Func, p place) {
 	if effect.IsTeardown(fn.Name()) {
-		if effect.Ends(fn.Name()) && b.dep(call) {
-			b.ends = append(b.ends, Seen{call.Pos(), "it calls " + effect.Name(fn), ""})
-		}
 		return
 	}
 	if isMethodOf(fn, "sync", "Map", "Delete") || isMethodOf(fn, "sync", "Map", "Store") {

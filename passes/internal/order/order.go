@@ -4,11 +4,9 @@
 package order
 
 import (
-	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
-	"path/filepath"
 	"reflect"
 
 	"golang.org/x/tools/go/analysis"
@@ -25,7 +23,6 @@ type Loop struct {
 	Func        *effect.Func
 	PointerKeys bool   // keys are pointers or hold some: the order depends on addresses
 	Mutates     bool   // the body inserts into the map or deletes from it
-	Ends        bool   // it only closes the entries, stops them or the like, in the order of addresses
 	Seen        []Seen // at least one
 }
 
@@ -64,12 +61,6 @@ func run(pass *analysis.Pass) (any, error) {
 			}
 			return true
 		})
-	}
-	for _, l := range res.Loops {
-		if l.PointerKeys {
-			at := pass.Fset.Position(l.Node.Pos())
-			res.Add(l.Func, effect.Reach{Kind: effect.Address, Runs: true, Path: fmt.Sprintf("range %s (%s:%d)", l.Name, filepath.Base(at.Filename), at.Line)})
-		}
 	}
 	res.Export()
 	return res, nil
@@ -220,9 +211,6 @@ func (v *finder) judge(l *Loop, b *loopBody, stack []ast.Node) *Loop {
 	b.run()
 	l.Mutates = b.mutates
 	l.Seen = b.seen
-	if len(l.Seen) == 0 && l.PointerKeys {
-		l.Ends, l.Seen = true, b.ends
-	}
 	if len(l.Seen) == 0 {
 		return nil
 	}

@@ -27,7 +27,6 @@ type Level int
 const (
 	Production Level = iota // the simulator makes it follow from the seed
 	Always
-	Simulation // in production it is nobody's business
 )
 
 // A Reporter reports the findings of one pass over one package.
@@ -52,7 +51,7 @@ func (r *Reporter) Report(d analysis.Diagnostic, at Level) {
 	if r.idx.generated[r.pass.Fset.File(d.Pos)] || r.Ignored(d.Pos) {
 		return
 	}
-	if Sim && at == Production || !Sim && at == Simulation || !Tests && inTest(r.pass.Fset, d.Pos) {
+	if Sim && at == Production || !Tests && inTest(r.pass.Fset, d.Pos) {
 		return
 	}
 	r.pass.Report(d)

@@ -2,12 +2,12 @@ package sim
 
 import (
 	"fmt"
-	"lib"
-	"net"
+	"hash/maphash"
 	"os/exec"
 	"runtime"
 	"runtime/debug"
 	"strconv"
+	"unsafe"
 )
 
 var workers = runtime.NumCPU() // the host's
@@ -18,45 +18,19 @@ func armCall() int // want `makes system calls that the simulator does not see: 
 
 func run() error { return exec.Command("ls").Run() } // want `runs another program`
 
-func iterate(m map[*int]int) {
-	for p := range m { // want `depends on addresses`
-		fmt.Println(*p)
+func iterate(m map[*int]int) { // the order and the text follow from the seed
+	for p := range m {
+		fmt.Printf("%p %v\n", p, p)
+		fmt.Println(p)
 	}
 }
 
-// In production nobody cares which connection is closed first.
-func closeAll(conns map[net.Conn]bool) {
-	for c := range conns { // want `depends on addresses, .*: it calls net.Conn.Close`
-		c.Close()
-	}
+func number(p *int) {
+	fmt.Println(uintptr(unsafe.Pointer(p))) // want `prints an address`
 }
 
-func wakeAll(waiting map[chan int]bool) {
-	for ch := range waiting { // want `depends on addresses, .*: it closes ch`
-		close(ch)
-	}
-}
-
-func closeNamed(conns map[string]net.Conn) { // the seed decides
-	for _, c := range conns {
-		c.Close()
-	}
-}
-
-func unlockAll(conns map[*lib.Server]bool) { // nobody notices
-	for c := range conns {
-		c.Lock()
-	}
-}
-
-func serve() *lib.Server {
-	s := lib.Listen() // want `goes over a map in the order of addresses: serve → lib.Listen → lib.Server.loop → range s.conns \(lib.go:25\)`
-	s.Shutdown()      // want `serve → lib.Server.Shutdown → range s.conns \(lib.go:31\)`
-	return s
-}
-
-func serveIgnored() *lib.Server {
-	return lib.Listen() //dst:ignore escape no simulated host serves
+func hash(seed maphash.Seed, p *int) uint64 {
+	return maphash.Comparable(seed, p) // want `hashes an address`
 }
 
 func finalize(p *int) { // finalizers run never, or at the same point of each run
