@@ -39,7 +39,7 @@ var kinds = [...]kind{
 	{bit: 9, name: "resets", class: sched.ClassConnection, weight: 6, draw: reset, affects: network | tcp},
 	{bit: 10, name: "name trouble", class: sched.ClassNetwork, weight: 0.5, draw: failDNS, affects: dns},
 	{bit: 11, name: "crashes", class: sched.ClassKill, weight: 4, draw: crash, needs: oneMayFail},
-	{bit: 12, name: "power losses", class: sched.ClassKill, weight: 3, diskWeight: 16, draw: powerLoss, needs: oneMayFail},
+	{bit: 12, name: "power losses", class: sched.ClassKill, weight: 6, diskWeight: 16, draw: powerLoss, needs: oneMayFail},
 	{bit: 13, name: "pauses", class: sched.ClassPause, weight: 2, draw: pause, needs: oneMayFail},
 	{bit: 14, name: "restart storms", class: sched.ClassKill, weight: 1, draw: storm, needs: oneMayFail},
 	{bit: 15, name: "all at once", class: sched.ClassKill, weight: 3, diskWeight: 16, draw: allAtOnce, needs: allMayFail},

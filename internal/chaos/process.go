@@ -138,17 +138,19 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 	}
 	f.resource, f.claimed, f.duration = process, hosts, 0
 	f.Hosts, f.Text = names(hosts), killed(hosts, power)
-	f.aimAtMessages(points)
 	verb := pick(power, "lose power", "crash")
 	var links []link
 	peers := slices.DeleteFunc(slices.Clone(f.e.targets()), func(h Host) bool { return slices.Contains(hosts, h) })
-	if d.N(6) == 0 && len(peers) > 0 { // clients may get responses that no peer knows about
+	// During a partition, clients may get responses that no peer knows about. Without a disk, that is
+	// the main way to lose acknowledged data.
+	if odds := d.N(6); len(peers) > 0 && (odds == 0 || odds == 1 && !writesDisk(hosts[0])) {
+		f.aimAtMessages(points[1:]) // a message would cut the partition short
 		for _, peer := range peers {
 			links = append(links, twoWay(hosts, []Host{peer})...)
 		}
 		f.Text = partitioned(hosts, peers) + " ahead of a scheduled " + pick(power, "power loss", "crash")
 		verb = "be partitioned from " + list(peers) + ", then " + verb
-	} else if !points[0].onDisk && !points[0].onMessage {
+	} else if f.aimAtMessages(points); !points[0].onDisk && !points[0].onMessage {
 		points[0].timeout = 0
 	}
 	f.plan = fmt.Sprintf("%s will %s %s", list(hosts), verb, strings.Join(names(points), ", then "))
