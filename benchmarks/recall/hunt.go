@@ -26,6 +26,9 @@ func (w *workspace) hunt(ctx context.Context, b *bug, v version, output string) 
 		stages = []uint64{maxSeeds}
 	}
 	for _, seeds := range stages {
+		if r != nil && r.CPU < 500*time.Millisecond && seeds < maxSeeds {
+			continue // linking once more would cost more than it can save
+		}
 		j := job{
 			dir: dir, budget: maxCPU, output: filepath.Join(output, fmt.Sprint(seeds)),
 			args: []string{w.dst, "hunt", "-json", "-time=24h", fmt.Sprint("-seeds=", seeds), "-run=" + runPattern(b.Test), b.Package},
@@ -90,8 +93,9 @@ type huntReport struct {
 	Flaky, Undecided, Simulated []struct {
 		Cause string
 		Tests []struct {
-			Seed  uint64
-			Stall time.Duration
+			Seed      uint64
+			Seeds     []uint64 // all that failed, in releases where Seed may not be the first
+			Diagnosis struct{ Stall time.Duration }
 		}
 	}
 	Unbuilt    []string
@@ -117,7 +121,7 @@ func parseHunt(data []byte, reported *regexp.Regexp) (*result, error) {
 	r.Unusable = r.Seeds == 0 || h.Totals.Skipped > 0 || len(h.Simulated) > 0
 	for _, f := range h.Flaky {
 		for _, t := range f.Tests {
-			r.addFailure(reported, f.Cause, t.Seed, t.Stall)
+			r.addFailure(reported, f.Cause, slices.Min(append(t.Seeds, t.Seed)), t.Diagnosis.Stall)
 		}
 	}
 	for _, f := range slices.Concat(h.Undecided, h.Simulated) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"slices"
@@ -34,6 +35,17 @@ func unshareArgs(command ...string) []string {
 	return append(args, command...)
 }
 
+// isolatedChild returns the ID of the process that unshare has started, or 0 until its namespaces
+// are set up.
+func isolatedChild(unshare int) int {
+	for _, p := range processes(os.DirFS("/proc")) {
+		if p.parent == unshare && p.name != "unshare" {
+			return p.pid
+		}
+	}
+	return 0
+}
+
 // run returns the job's standard output and its CPU time without builds. It interrupts the job when
 // the budget is spent. The exit status is ignored, since tests are expected to fail.
 //
@@ -52,7 +64,7 @@ func (j *job) run(ctx context.Context) ([]byte, time.Duration, error) {
 	go func() { done <- cmd.Wait() }()
 
 	var m meter
-	interrupted := false
+	pid, interrupted := 0, false
 	for {
 		select {
 		case <-done:
@@ -62,16 +74,18 @@ func (j *job) run(ctx context.Context) ([]byte, time.Duration, error) {
 				os.WriteFile(j.output+".stderr", stderr.Bytes(), 0o666))
 		case <-time.After(sampleInterval):
 		}
-		tree := descendants(os.DirFS("/proc"), cmd.Process.Pid)
-		if len(tree) == 0 {
-			continue
+		if pid == 0 {
+			if pid = isolatedChild(cmd.Process.Pid); pid == 0 {
+				continue
+			}
 		}
-		m.add(sampleOf(tree))
+		// The namespace's own /proc lists exactly the job's processes.
+		m.add(sampleOf(processes(os.DirFS(fmt.Sprintf("/proc/%d/root/proc", pid)))))
 		if m.used >= j.budget+graceCPU {
 			cancel()
 		} else if m.used >= j.budget && !interrupted {
 			// unshare does not forward signals to its child.
-			if child, err := os.FindProcess(tree[0].pid); err == nil {
+			if child, err := os.FindProcess(pid); err == nil {
 				interrupted = child.Signal(os.Interrupt) == nil
 			}
 		}

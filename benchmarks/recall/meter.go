@@ -14,22 +14,17 @@ type process struct {
 	cpu         time.Duration // including the children that it has waited for
 }
 
-// descendants returns the processes below root, parents first.
-func descendants(proc fs.FS, root int) []process {
-	children := map[int][]process{}
+// processes lists the processes of a proc file system.
+func processes(proc fs.FS) (list []process) {
 	entries, _ := fs.ReadDir(proc, ".") // a later sample makes up for a failed one
 	for _, e := range entries {
 		if pid, err := strconv.Atoi(e.Name()); err == nil {
 			if p, ok := readProcess(proc, pid); ok {
-				children[p.parent] = append(children[p.parent], p)
+				list = append(list, p)
 			}
 		}
 	}
-	tree := children[root]
-	for i := 0; i < len(tree); i++ {
-		tree = append(tree, children[tree[i].pid]...)
-	}
-	return tree
+	return list
 }
 
 // readProcess parses proc_pid_stat(5). It reports false if the process has exited.

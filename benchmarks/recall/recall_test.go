@@ -47,7 +47,7 @@ func TestHuntVerdicts(t *testing.T) {
 		{`"flaky":null`, fixed, "gone in 20 seeds, 0.0 s"},
 		{`"flaky":[{"cause":"late","tests":[{"seed":3}]}]`, buggy, "missed in 20 seeds, 0.0 s †"},
 		{`"flaky":[{"cause":"lost","tests":[{"seed":3}]}]`, fixed, "still fails: seed 3, 0.0 s"},
-		{`"flaky":[{"cause":"lost","tests":[{"seed":9},{"seed":3,"stall":2000000}]}]`, buggy, "seed 3, 0.0 s, stall 2ms"},
+		{`"flaky":[{"cause":"lost","tests":[{"seed":9},{"seed":12,"seeds":[3,12],"diagnosis":{"stall":2000000}}]}]`, buggy, "seed 3, 0.0 s, stall 2ms"},
 		{`"undecided":[{"cause":"lost","tests":[{"seed":3}]}]`, fixed, "no verdict in 20 seeds, 0.0 s †"},
 		{`"simulated":[{"cause":"lost","tests":[{"seed":1}]}]`, buggy, "no verdict in 20 seeds, 0.0 s †"},
 		{`"totals":{"skipped":1}`, fixed, "no verdict in 20 seeds, 0.0 s"},
@@ -140,11 +140,11 @@ func TestMeterExcludesBuilds(t *testing.T) {
 	for _, proc := range []fstest.MapFS{
 		{"3/stat": stat("dst", 2, 1, 0), "4/stat": stat("go", 3, 900, 0)},
 		{"3/stat": stat("dst", 2, 1, 1000)},
-		{"3/stat": stat("dst", 2, 1, 1000), "5/stat": stat("a) b.test", 3, 50, 0), "6/stat": stat("go", 1, 70, 0)},
+		{"3/stat": stat("dst", 2, 1, 1000), "5/stat": stat("a) b.test", 3, 50, 0)},
 		{"3/stat": stat("dst", 2, 1, 1000)}, // the test exits during the sample
 		{"3/stat": stat("dst", 2, 1, 1100)},
 	} {
-		m.add(sampleOf(descendants(proc, 2)))
+		m.add(sampleOf(processes(proc)))
 	}
 	if m.used != time.Second {
 		t.Errorf("used %v, want 1s", m.used)
