@@ -12,7 +12,6 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
-	"syscall"
 )
 
 // treeFormat is part of every tree's key. Raise it when the layout of trees changes.
@@ -230,24 +229,12 @@ func digest(s string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// FirstBuild reports whether a build that starts now has to compile the standard library, which
-// takes a while: no build with this tree and this build cache was started before, or the first
-// one still runs. It notes that this one has started. With the race detector the standard library
-// is another one.
+// FirstBuild reports whether this is the first build with this tree, build cache and race setting,
+// and so has to compile the standard library. Of concurrent builds, exactly one is the first.
 func (tree *Tree) FirstBuild(gocache string, race bool) bool {
 	mark := filepath.Join(tree.cache, "built", tree.Key, digest(gocache)[:16]+"-race="+strconv.FormatBool(race))
-	if first, err := os.ReadFile(mark); err == nil {
-		pid, err := strconv.Atoi(strings.TrimSpace(string(first)))
-		return err == nil && pid != os.Getpid() && alive(pid)
-	}
-	// Failing to note it repeats a message, nothing worse. The go command takes this process's place.
-	_ = keep(mark, []byte(strconv.Itoa(os.Getpid())+"\n"))
-	return true
-}
-
-func alive(pid int) bool {
-	p, err := os.FindProcess(pid)
-	return err == nil && p.Signal(syscall.Signal(0)) == nil
+	// If the marker cannot be created, the only effect is a repeated message.
+	return os.MkdirAll(filepath.Dir(mark), 0o750) != nil || !os.IsExist(os.Mkdir(mark, 0o750))
 }
 
 var exeSuffix = map[string]string{"windows": ".exe"}[runtime.GOOS]

@@ -276,21 +276,15 @@ func TestFirstBuild(t *testing.T) {
 		}
 	}
 
-	// Builds that begin while the first one runs wait for the same compiler.
-	first := exec.Command("sleep", "100")
-	must(t, first.Start())
-	mark, err := filepath.Glob(filepath.Join(o.cache, "built", "*", "*-race=true"))
-	must(t, err)
-	for _, m := range mark {
-		must(t, os.WriteFile(m, []byte(strconv.Itoa(first.Process.Pid)+"\n"), 0o666))
+	// Older releases wrote a process ID into the marker. A live process with that ID means nothing.
+	marks, err := filepath.Glob(filepath.Join(o.cache, "built", "*", "*-race=true"))
+	if err != nil || len(marks) != 1 {
+		t.Fatalf("markers: %q, %v", marks, err)
 	}
-	if len(mark) != 1 || !o.FirstBuild("/a", true) {
-		t.Errorf("%q: a build beside the first one says nothing", mark)
-	}
-	must(t, first.Process.Kill())
-	first.Wait()
+	must(t, os.Remove(marks[0]))
+	must(t, os.WriteFile(marks[0], []byte(strconv.Itoa(os.Getppid())+"\n"), 0o600))
 	if o.FirstBuild("/a", true) {
-		t.Error("the first build has ended, and is announced again")
+		t.Error("a later build is reported as the first")
 	}
 }
 
