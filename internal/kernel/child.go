@@ -130,10 +130,10 @@ func (p *Process) ForkExec(argv0 string, argv []string, attr *syscall.ProcAttr) 
 	c, err := p.fork(argv0, argv, attr)
 	errno, _ := err.(syscall.Errno)
 	if c == nil {
-		p.k.w.Note(sched.KindSyscall, p.sp.ID(), outcome(syscall.SYS_EXECVE, 0, max(errno, syscall.EPERM)))
+		p.k.w.Note(sched.KindSyscall, p.sp.ID(), outcome(&Call{Trap: syscall.SYS_EXECVE}, 0, max(errno, syscall.EPERM)))
 		return 0, err
 	}
-	p.k.w.Note(sched.KindSyscall, p.sp.ID(), outcome(syscall.SYS_EXECVE, uintptr(c.pid), 0))
+	p.k.w.Note(sched.KindSyscall, p.sp.ID(), outcome(&Call{Trap: syscall.SYS_EXECVE}, uintptr(c.pid), 0))
 	// The child begins when the scheduler chooses it, which may be before or
 	// after this returns to the parent, as on a real machine.
 	c.Go(func() { c.run(c.program.main) })

@@ -61,7 +61,7 @@ func installMachine(proc *simfs.Inode, top func(dir *simfs.Inode, file string, g
 	fixed(proc, "meminfo", mem.String())
 	var cpus strings.Builder
 	for i := range processors {
-		fmt.Fprintf(&cpus, "processor\t: %d\nvendor_id\t: simulated\nmodel name\t: simulated %s\ncpu MHz\t\t: 2000.000\nphysical id\t: 0\nsiblings\t: %d\ncore id\t\t: %d\ncpu cores\t: %d\nflags\t\t: fpu\n\n", i, utsMachine, processors, i, processors)
+		fmt.Fprintf(&cpus, "processor\t: %d\nvendor_id\t: simulated\nmodel name\t: simulated\ncpu MHz\t\t: 2000.000\nphysical id\t: 0\nsiblings\t: %d\ncore id\t\t: %d\ncpu cores\t: %d\nflags\t\t: fpu\n\n", i, processors, i, processors)
 	}
 	fixed(proc, "cpuinfo", cpus.String())
 }

@@ -64,7 +64,7 @@ func serveCall(c *Call) (r1, r2, errno uintptr) {
 		// A call that waits is noted once, when it is done, however often it
 		// was woken.
 		if !quiet && block == nil {
-			w.Note(sched.KindSyscall, sp.ID(), outcome(trap, r1, errno))
+			w.Note(sched.KindSyscall, sp.ID(), outcome(c, r1, errno))
 			p.m.account(trap, int64(r1))
 		}
 		ended := p.dead
@@ -156,24 +156,4 @@ func (seamPoller) PollUnblock(ctx uintptr) {
 	sched.EnterCall()
 	PollUnblock(ctx)
 	sched.LeaveCall()
-}
-
-// outcome is what the trace keeps of a system call: its number, its result and
-// its errno, so that the traces of two runs differ where a call answers
-// differently. The address of a mapping is left out: the real machine has the
-// last word on it, so it may differ between runs that are otherwise the same.
-func outcome(trap, r1 uintptr, errno syscall.Errno) uint64 {
-	if errno != 0 || specOf(trap).has(returnsAddress) {
-		r1 = 0
-	}
-	return uint64(trap&0xffff) | uint64(uint32(r1))<<16 | uint64(errno)<<48
-}
-
-// callText renders an outcome.
-func callText(what uint64) string {
-	name := Name(uintptr(what & 0xffff))
-	if errno := syscall.Errno(what >> 48); errno != 0 {
-		return name + ": " + errno.Error()
-	}
-	return fmt.Sprintf("%s = %d", name, int32(what>>16))
 }

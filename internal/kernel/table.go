@@ -37,7 +37,15 @@ func buildTables() {
 		}
 		calls[trap], Traps[trap] = spec, spec.trapBits()
 	}
+	for _, call := range legacyCalls {
+		calls[call.trap].traits = calls[call.successor].traits
+	}
+	buildTraceIDs()
 }
+
+// A legacyCall is a system call that newer architectures lack, where libraries use its successor.
+// It has the successor's traits and traceID, so that either call gives the same run.
+type legacyCall struct{ trap, successor uintptr }
 
 var unknownCall callSpec
 

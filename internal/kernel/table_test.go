@@ -24,6 +24,14 @@ func TestOneRowPerCall(t *testing.T) {
 	}
 }
 
+func TestSimulatedCallsHaveTraceIDs(t *testing.T) {
+	for trap, spec := range &calls {
+		if spec.serve != nil && traceIDs[trap] == 0 {
+			t.Errorf("%s is neither in commonCalls nor in legacyCalls", spec.name)
+		}
+	}
+}
+
 // TestCallDoesNotEscape checks the assumption behind onStack: no function keeps a Call or its pointers.
 func TestCallDoesNotEscape(t *testing.T) {
 	out, err := exec.Command("go", "build", "-gcflags=-m", ".").CombinedOutput()

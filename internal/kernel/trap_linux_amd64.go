@@ -130,6 +130,10 @@ var archCalls = callTable{
 	syscall.SYS_INOTIFY_INIT: {"inotify_init", args{}, 0, 0, func(p *Process, _ *Call) (uintptr, syscall.Errno) {
 		return p.sysInotifyInit(0)
 	}},
+	syscall.SYS_PAUSE: {"pause", args{}, 0, 0, func(p *Process, c *Call) (uintptr, syscall.Errno) {
+		c.Arg = [6]uintptr{} // ppoll without descriptors or a timeout
+		return p.sysPoll(c, true)
+	}},
 	syscall.SYS_FORK:  {"fork", args{}, 0, 0, refuses(syscall.EPERM, rawFork)},
 	syscall.SYS_VFORK: {"vfork", args{}, 0, 0, refuses(syscall.EPERM, rawFork)},
 
@@ -148,7 +152,6 @@ var archCalls = callTable{
 	syscall.SYS_IOPERM:          {name: "ioperm"},
 	syscall.SYS_IOPL:            {name: "iopl"},
 	syscall.SYS_MODIFY_LDT:      {name: "modify_ldt"},
-	syscall.SYS_PAUSE:           {name: "pause"},
 	syscall.SYS_PUTPMSG:         {name: "putpmsg"},
 	syscall.SYS_QUERY_MODULE:    {name: "query_module"},
 	syscall.SYS_SECURITY:        {name: "security"},
@@ -158,6 +161,42 @@ var archCalls = callTable{
 	syscall.SYS_USELIB:          {name: "uselib"},
 	syscall.SYS_USTAT:           {name: "ustat"},
 	syscall.SYS_VSERVER:         {name: "vserver"},
+}
+
+var legacyCalls = []legacyCall{
+	{syscall.SYS_OPEN, syscall.SYS_OPENAT},
+	{syscall.SYS_CREAT, syscall.SYS_OPENAT},
+	{syscall.SYS_STAT, syscall.SYS_NEWFSTATAT},
+	{syscall.SYS_LSTAT, syscall.SYS_NEWFSTATAT},
+	{syscall.SYS_ACCESS, syscall.SYS_FACCESSAT},
+	{syscall.SYS_READLINK, syscall.SYS_READLINKAT},
+	{syscall.SYS_MKDIR, syscall.SYS_MKDIRAT},
+	{syscall.SYS_MKNOD, syscall.SYS_MKNODAT},
+	{syscall.SYS_RMDIR, syscall.SYS_UNLINKAT},
+	{syscall.SYS_UNLINK, syscall.SYS_UNLINKAT},
+	{syscall.SYS_RENAME, syscall.SYS_RENAMEAT},
+	{syscall.SYS_LINK, syscall.SYS_LINKAT},
+	{syscall.SYS_SYMLINK, syscall.SYS_SYMLINKAT},
+	{syscall.SYS_CHMOD, syscall.SYS_FCHMODAT},
+	{syscall.SYS_CHOWN, syscall.SYS_FCHOWNAT},
+	{syscall.SYS_LCHOWN, syscall.SYS_FCHOWNAT},
+	{syscall.SYS_UTIME, syscall.SYS_UTIMENSAT},
+	{syscall.SYS_UTIMES, syscall.SYS_UTIMENSAT},
+	{syscall.SYS_FUTIMESAT, syscall.SYS_UTIMENSAT},
+	{syscall.SYS_DUP2, syscall.SYS_DUP3},
+	{syscall.SYS_GETPGRP, syscall.SYS_GETPGID},
+	{syscall.SYS_TIME, syscall.SYS_GETTIMEOFDAY},
+	{syscall.SYS_PIPE, syscall.SYS_PIPE2},
+	{syscall.SYS_EVENTFD, syscall.SYS_EVENTFD2},
+	{syscall.SYS_EPOLL_CREATE, syscall.SYS_EPOLL_CREATE1},
+	{syscall.SYS_EPOLL_WAIT, syscall.SYS_EPOLL_PWAIT},
+	{syscall.SYS_POLL, syscall.SYS_PPOLL},
+	{syscall.SYS_PAUSE, syscall.SYS_PPOLL},
+	{syscall.SYS_SELECT, syscall.SYS_PSELECT6},
+	{syscall.SYS_SIGNALFD, syscall.SYS_SIGNALFD4},
+	{syscall.SYS_INOTIFY_INIT, syscall.SYS_INOTIFY_INIT1},
+	{syscall.SYS_FORK, syscall.SYS_CLONE},
+	{syscall.SYS_VFORK, syscall.SYS_CLONE},
 }
 
 // sysUtime is utime(2), in seconds.

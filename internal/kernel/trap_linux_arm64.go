@@ -37,6 +37,8 @@ const (
 
 type nlinkType = uint32
 
+var legacyCalls []legacyCall
+
 // archCalls has the rows of [calls] for this architecture. None of them is simulated.
 var archCalls = callTable{
 	syscall.SYS_ARCH_SPECIFIC_SYSCALL: {name: "arch_specific_syscall"},
