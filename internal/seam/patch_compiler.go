@@ -16,7 +16,7 @@ func compilerPatches() []Patch {
 			{In: "func (s *state) stmt(", Find: "\t\tif n.Post != nil {\n\t\t\ts.stmt(n.Post)\n\t\t}\n", Replace: "$0\t\ts.dstTurn(counter)\n"},
 			{In: "func (s *state) stmt(", Find: "\t\t// first, jump to condition test\n", Replace: "\t\tcounter := s.dstCounter(n)\n$0"},
 			{In: "func buildssa(", Find: "\ts.stmtList(fn.Body)\n", Replace: "\ts.dstStart()\n$0"},
-			{In: "func (s *state) stmt(", Find: "\tcase ir.OGOTO:\n", Replace: "$0\t\ts.dstJump()\n"},
+			{In: "func (s *state) stmt(", Find: "\tcase ir.OGOTO:\n", Replace: "$0\t\ts.dstJump(n)\n"},
 		}},
 		// A call that synchronises may be a scheduling point. What is inlined later keeps that.
 		{File: "cmd/compile/internal/ir/expr.go", Edits: []Edit{
