@@ -9,6 +9,7 @@ func processPatches() []Patch {
 	return []Patch{
 		{File: "runtime/panic.go", Edits: []Edit{
 			{In: "func gopanic(", Find: "debug.panicnil.Load() != 1", Replace: "!dstPanicnil()"},
+			{In: "func gopanic(", Find: "panicnil.IncNonDefault()", Replace: "dstCountNilPanic()"},
 			{In: "func fatalpanic(", Find: "\tvar docrash bool\n", Replace: "$0\tif msgs != nil {\n\t\tdstPanicked(msgs.arg, false)\n\t}\n"},
 			{In: "func throw(", Find: "\t\tprint(\"\\n\")\n", Replace: "$0\t\tdstWhy(s)\n"},
 			{In: "func fatal(", Find: "\t\tprint(\"\\n\")\n", Replace: "$0\t\tdstWhy(s)\n"},
@@ -38,10 +39,10 @@ func processPatches() []Patch {
 			{In: "func goroutineProfileWithLabels(", Find: "\treturn goroutineProfileWithLabelsConcurrent(p, labels)\n",
 				Replace: inProcess("return dstGoroutineProfile(p, labels)") + "$0"},
 		}},
-		// They have no statistics of memory: see files/runtime/dst_stats.go.txt.
+		// They have no statistics of memory: see files/runtime/dst_stats.go.txt and dst_cycles.go.txt.
 		{File: "runtime/mstats.go", Edits: []Edit{
-			{In: "func ReadMemStats(", Find: "\tstw := stopTheWorld", Replace: inProcess("*m = MemStats{EnableGC: true}", "return") + "$0"},
-			{In: "func readGCStats(", Find: "\tsystemstack(func() {\n", Replace: inProcess("*pauses = append((*pauses)[:0], 0, 0, 0)", "return") + "$0"},
+			{In: "func ReadMemStats(", Find: "\tstw := stopTheWorld", Replace: inProcess("dstOwnCycles().memStats(m)", "return") + "$0"},
+			{In: "func readGCStats(", Find: "\tsystemstack(func() {\n", Replace: inProcess("*pauses = dstOwnCycles().gcStats(*pauses)", "return") + "$0"},
 		}},
 		{File: "runtime/metrics.go", Edits: []Edit{
 			{In: "func readMetrics(", Find: "\tmetricsUnlock()\n", Replace: "$0" + inProcess("dstMetrics(unsafe.Slice((*metricSample)(samplesp), len))")},

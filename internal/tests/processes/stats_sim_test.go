@@ -68,3 +68,45 @@ func TestMemoryStatistics(t *testing.T) {
 		t.Errorf("the test has a GC percentage of %d, which hosts set", got)
 	}
 }
+
+func TestForcedCollectionsAreCounted(t *testing.T) {
+	body := func(w *dst.World) {
+		h := w.Host("a")
+		for range 2 { // each process counts from zero
+			h.Do(func() { checkCollections(w) })
+			h.Boot(nil)
+		}
+	}
+	dst.Run(t, body, dst.Seeds(1))
+	dst.Run(t, body, dst.Seeds(1), dst.CollectGarbage())
+}
+
+// checkCollections forces two collections, an hour apart, and checks all statistics about them.
+func checkCollections(w *dst.World) {
+	runtime.GC()
+	time.Sleep(time.Hour)
+	debug.FreeOSMemory()
+
+	var gc debug.GCStats
+	debug.ReadGCStats(&gc)
+	if gc.NumGC != 2 || len(gc.Pause) != 2 || gc.PauseTotal != gc.Pause[0]+gc.Pause[1] ||
+		time.Since(gc.LastGC).Abs() > time.Second || gc.PauseEnd[0].Sub(gc.PauseEnd[1]) < time.Hour {
+		w.Failf("GCStats: %+v", gc)
+	}
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	if m.NumGC != 2 || m.NumForcedGC != 2 || m.LastGC != uint64(gc.LastGC.UnixNano()) || m.PauseEnd[1] != m.LastGC {
+		w.Failf("MemStats: NumGC %d, NumForcedGC %d, LastGC %d, PauseEnd %d", m.NumGC, m.NumForcedGC, m.LastGC, m.PauseEnd[:3])
+	}
+	samples := []metrics.Sample{
+		{Name: "/gc/cycles/forced:gc-cycles"}, {Name: "/gc/cycles/total:gc-cycles"}, {Name: "/sched/pauses/total/gc:seconds"},
+	}
+	metrics.Read(samples)
+	var pauses uint64
+	for _, n := range samples[2].Value.Float64Histogram().Counts {
+		pauses += n
+	}
+	if forced, total := samples[0].Value.Uint64(), samples[1].Value.Uint64(); forced != 2 || total != 2 || pauses != 4 {
+		w.Failf("metrics: %d forced cycles, %d in total, %d pauses; want 2, 2, 4", forced, total, pauses)
+	}
+}
