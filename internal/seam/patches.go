@@ -12,5 +12,7 @@ func patches(release string) []Patch {
 	list = append(list, collectPatches(release)...)
 	list = append(list, orderPatches(release)...)
 	list = append(list, tlsPatch())
+	list = append(list, linknamePatch())
+	list = append(list, portablePatches(release)...)
 	return list
 }
