@@ -82,9 +82,10 @@ const (
 	ClockJumps     // a wall clock steps by up to a day
 	DamagedPackets // a payload bit is flipped, and the checksum still matches
 
-	BlackHoles // one TCP connection silently drops all packets, even after healing
-	Restarts   // a process gets SIGTERM, and SIGKILL 10 seconds later, and is restarted
-	Stalls     // goroutines are descheduled and timers fire late, as on a busy machine
+	BlackHoles       // one TCP connection silently drops all packets, even after healing
+	Restarts         // a process gets SIGTERM, and SIGKILL 10 seconds later, and is restarted
+	Stalls           // goroutines are descheduled and timers fire late, as on a busy machine
+	InterfaceOutages // a host's interface is down: no host reaches it, and its sends fail with ENETUNREACH
 
 	// Resets is a firewall, load balancer or NAT losing its state: one TCP connection is reset, or
 	// a NAT drops all its mappings.
@@ -93,9 +94,10 @@ const (
 	// DefaultKinds holds the kinds that a correct service survives, however often they occur. A
 	// process whose disk is full or failing may exit with an error or panic, and is restarted.
 	// It includes unassigned bits, so that later versions can add kinds without changing its value.
-	DefaultKinds = Survivable | BlackHoles | Restarts | Stalls | Kinds(chaos.Reserved)
+	DefaultKinds = Survivable | BlackHoles | Restarts | Stalls | InterfaceOutages | Kinds(chaos.Reserved)
 
-	// Survivable is DefaultKinds without BlackHoles, Restarts, Stalls and any later additions.
+	// Survivable is DefaultKinds without BlackHoles, Restarts, Stalls, InterfaceOutages and any
+	// later additions.
 	Survivable = LyingDisks - 1
 )
 

@@ -119,6 +119,19 @@ func (f *fault) after(d time.Duration, step func()) {
 	})
 }
 
+// prolong usually returns d, but sometimes up to two thirds of the run, to outlast failure detectors,
+// leases and retry budgets. Only a quarter of the seeds do so, because a long outage blocks others.
+func (f *fault) prolong(d time.Duration) time.Duration {
+	if f.e.draws("long outages", 0).N(4) > 0 {
+		return d
+	}
+	draws, until := f.e.draws("long outage", f.index), f.e.config.Until
+	if draws.N(3) > 0 {
+		return d
+	}
+	return max(d, between(draws, until/6, until/3*2))
+}
+
 // describe sets the fault's text to a clause followed by its duration.
 func (f *fault) describe(format string, args ...any) {
 	f.Text = fmt.Sprintf(format, args...) + " for " + text.Span(min(f.duration, f.remaining))

@@ -42,7 +42,7 @@ var kinds = [...]kind{
 	{bit: 12, name: "power losses", class: sched.ClassKill, weight: 6, diskWeight: 16, draw: powerLoss, needs: oneMayFail},
 	{bit: 13, name: "pauses", class: sched.ClassPause, weight: 2, draw: pause, needs: oneMayFail},
 	{bit: 14, name: "restart storms", class: sched.ClassKill, weight: 1, draw: storm, needs: oneMayFail},
-	{bit: 15, name: "all at once", class: sched.ClassKill, weight: 3, diskWeight: 16, draw: allAtOnce, needs: allMayFail},
+	{bit: 15, name: "all at once", class: sched.ClassKill, weight: 3, diskWeight: 32, draw: allAtOnce, needs: allMayFail},
 	{bit: 16, name: "clock steps", class: sched.ClassClock, weight: 1, draw: clockStep},
 	{bit: 17, name: "clock drift", class: sched.ClassClock, weight: 0.5, draw: clockDrift},
 	{bit: 18, name: "slow disks", class: sched.ClassDisk, weight: 1, draw: slowDisk, affects: diskAccess},
@@ -55,6 +55,7 @@ var kinds = [...]kind{
 	{bit: 25, name: "black holes", class: sched.ClassConnection, weight: 3, draw: blackHole, affects: network | tcp},
 	{bit: 26, name: "restarts", class: sched.ClassShutdown, weight: 3, draw: restart, needs: oneMayFail},
 	{bit: stallsBit, name: "stalls"},
+	{bit: 28, name: "interface outages", class: sched.ClassNetwork, weight: 2, draw: unplug, affects: network},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }
@@ -67,7 +68,7 @@ func allMayFail(e *Engine) bool     { return severalTargets(e) && e.config.Down 
 type Kinds uint32
 
 // Reserved holds the bits of the default set that no kind has yet.
-const Reserved Kinds = 7 << 28
+const Reserved Kinds = 3 << 29
 
 const allKinds Kinds = 1<<31 - 1
 

@@ -71,7 +71,7 @@ func partition(f *fault, d *sched.Stream) {
 	if n < 2 { // hosts can lose their main after the mix is drawn
 		return
 	}
-	f.duration = between(d, f.e.mix.partition/10, f.e.mix.partition)
+	f.duration = f.partitionDuration(d)
 	shape, m, sender, outbound := d.N(8), f.minority(d), d.N(2), d.N(2) == 1
 	a, b := hosts[:m], hosts[m:]
 	amongTargets := f.e.isTarget(hosts[0])
@@ -109,6 +109,19 @@ func partition(f *fault, d *sched.Stream) {
 	}
 	f.Hosts = names(slices.Concat(a, b))
 	f.begin, f.end = f.cutter(links)
+}
+
+func (f *fault) partitionDuration(d *sched.Stream) time.Duration {
+	return f.prolong(between(d, f.e.mix.partition/10, f.e.mix.partition))
+}
+
+// unplug takes a host's interface down. Unlike in a partition, its sends fail with ENETUNREACH.
+func unplug(f *fault, d *sched.Stream) {
+	host := f.claim(uplink).String()
+	f.duration, f.links = f.partitionDuration(d), twoWay(f.order[:1], f.order[1:])
+	f.describe("%s's network interface was down", host)
+	f.begin = func() { f.e.net.Down(host) }
+	f.end = func() { f.e.net.Up(host) }
 }
 
 // flap repeatedly partitions a host and reconnects it.

@@ -14,6 +14,7 @@ import (
 
 func pause(f *fault, _ *sched.Stream) {
 	h := f.claim(process)
+	f.duration = f.prolong(f.duration)
 	f.describe("%v was paused", h)
 	f.begin, f.end = h.Pause, h.Resume
 }

@@ -11,7 +11,7 @@ import (
 // restart sends SIGTERM to a host, and boots it some time after its process has ended. Healing does
 // not cut the shutdown short, because the program is entitled to its grace period.
 func restart(f *fault, d *sched.Stream) {
-	e, h, downtime := f.e, f.claim(process), f.duration
+	e, h, downtime := f.e, f.claim(process), f.prolong(f.duration)
 	f.Text, f.duration = h.String()+" received SIGTERM", 0
 	f.end = func() { e.boot(h) }
 	exited := func() {

@@ -92,7 +92,7 @@ func (q *inquiry) affected(f *event.Event, during []*event.Event) []*event.Event
 		case f.ByRule:
 			return slices.Contains(e.HitBy, f)
 		case e.Fate == event.Unreachable:
-			return f.Kind == event.Script && len(cuts) == 0 && slices.Equal(f.Hosts, []string{e.To})
+			return (f.Kind == event.Script || f.Class == sched.ClassNetwork) && len(cuts) == 0 && slices.Equal(f.Hosts, []string{cmp.Or(e.To, e.Host)})
 		case f.Class == sched.ClassLink:
 			return e.At >= f.At && e.Fate != event.CutOff && e.HitBy == nil && (e.Dropped() || e.Impaired == event.Duplicated)
 		}

@@ -140,7 +140,7 @@ func TestChaosLimits(t *testing.T) {
 	}, dst.Seeds(fewer(60)))
 	t.Logf("hosts broken at once, in how many runs: %v", worst)
 	for i := range 32 {
-		if k := dst.Kinds(1 << i); k < dst.Stalls {
+		if k := dst.Kinds(1 << i); k != dst.Stalls && k.String() != "" {
 			t.Logf("%6d %v", counts[k], k)
 			if runs >= 60 && counts[k] == 0 {
 				t.Errorf("%v occurred in none of %d runs", k, runs)

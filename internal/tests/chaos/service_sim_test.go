@@ -107,6 +107,7 @@ func TestNetworkOnly(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			var got outcomes
+			tc.config.Kinds = dst.Partitions | dst.Flapping | dst.Crashes | dst.Restarts | dst.Pauses
 			dst.Run(t, func(w *dst.World) {
 				for _, name := range tc.mains {
 					w.Host(name, serve(echo))
@@ -126,6 +127,27 @@ func TestNetworkOnly(t *testing.T) {
 			got.require(t, tc.cut...)
 		})
 	}
+}
+
+func TestInterfaceOutagesFailSends(t *testing.T) {
+	var got outcomes
+	dst.Run(t, func(w *dst.World) {
+		w.Host("server", serve(echo))
+		w.Host("client")
+		f := w.Chaos(dst.Chaos{Kinds: dst.InterfaceOutages})
+		w.Host("server").Do(func() {
+			for lastUp := w.Elapsed(); w.Elapsed() < 30*time.Second; time.Sleep(200 * time.Millisecond) {
+				if _, err := net.Dial("udp4", "client:7"); !errors.Is(err, syscall.ENETUNREACH) {
+					lastUp = w.Elapsed()
+				} else if w.Elapsed()-lastUp > 11*time.Second {
+					got.add("long outage")
+				}
+			}
+		})
+		f.Wait()
+		w.Host("client").Do(func() { dial(w) })
+	}, dst.Seeds(40))
+	got.require(t, "long outage")
 }
 
 func TestUnlistedHostKeepsItsConnections(t *testing.T) {

@@ -54,6 +54,7 @@ func init() {
 	add("scripted reset", scenario{body: lostResponse(0, nil), want: []string{connection + "was reset (@scriptedReset); …POST /charge"}})
 	add("reset", scenario{body: lostResponse(dst.Resets, nil), want: []string{connection + "…POST /charge"}})
 	add("black hole", scenario{body: lostResponse(dst.BlackHoles, nil), want: []string{connection + `was black-holed; the response to "POST /charge"…dropped`}})
+	add("interface outage", scenario{body: lostResponse(dst.InterfaceOutages, nil), want: []string{"It fails because …'s network interface was down for …POST /charge"}})
 	add("SIGTERM without a handler", scenario{body: lostResponse(dst.Restarts, nil), want: []string{sigterm + ` after "POST /charge" arrived…no handler`, "POST /charge → no response"}})
 	add("exit without draining", scenario{body: lostResponse(dst.Restarts, func() { os.Exit(143) }), want: []string{sigterm + "…it ended … later", "without a receipt"}})
 	add("panic during shutdown", scenario{body: lostResponse(dst.Restarts, func() { panic("closed twice") }), want: []string{sigterm + "…still shutting down", "closed twice"}})
