@@ -36,6 +36,7 @@ const (
 	ChooseProbe     // what a Buggify or a Knob of the program does
 	ChooseFault     // a fault of the test's: whether it happens, and how
 	ChooseOperation // an operation of the test's workload
+	ChooseStall     // a goroutine is stalled; see [Plan.Stalls]
 	choices
 )
 
@@ -59,6 +60,7 @@ var choiceTexts = [choices]struct{ name, one, all string }{
 	ChooseProbe:      {"probe", "%s fired (call %d)", "%d Buggify and Knob calls"},
 	ChooseFault:      {"fault", "%s (fault %d)", "%d faults"},
 	ChooseOperation:  {"operation", "%s %d", "%d operations"},
+	ChooseStall:      {"stall", "a goroutine of %s was stalled (visit %d of a site)", "%d stalls"},
 }
 
 func (c Choice) String() string { return choiceTexts[c].name }
@@ -130,6 +132,8 @@ type Decision struct {
 	Again  uint64 // how many decisions with this mark came before
 	About  string // the subject, for people
 	At     int64  // virtual time
+
+	Delay time.Duration // of a stall; a plan that keeps the decision may change it
 }
 
 // identity returns the decision without what does not identify it, as a key for maps.
@@ -173,12 +177,12 @@ func (ds *decisions) begin(w *World, c Choice, about Subject, d Decision) (as ui
 	if p := ds.plan; p != nil && len(p.Drop) > 0 && slices.ContainsFunc(p.Drop, func(o Decision) bool { return o.identity(p.ByMark) == d.identity(p.ByMark) }) {
 		return 0, true
 	}
-	if p := ds.plan; p != nil && !p.Kinds[c] {
-		as, ok := p.kept[d.identity(p.ByMark)]
+	if p := ds.plan; p != nil && !p.KeepsAll(c) {
+		kept, ok := p.kept[d.identity(p.ByMark)]
 		if !ok {
 			return 0, true
 		}
-		d.Nth = as
+		d.Nth = kept.Nth
 	}
 	// Most decisions have no effect: no loss, no fault. Those are dropped as soon as the next begins.
 	if n := len(ds.made); n > 0 && !ds.drawn {
@@ -231,24 +235,39 @@ func (w *World) Missing() (list []Decision) {
 // A Plan says which random decisions a run makes as the seed says. All others are drawn as zero:
 // no fault, no delay.
 type Plan struct {
-	Kinds  [choices]bool // all decisions of these kinds are kept …
-	Keep   []Decision    // … and these
-	ByMark bool          // identify those by their marks, where they have one, instead of by their numbers
-	Salt   uint64        // if not 0: draw the schedule and what the network and disks do anew, but no faults and operations
-	Calm   [][2]uint64   // steps, half-open, in which the schedule is calm: see [World.Calm]
-	Drop   []Decision    // calm, though their kinds are kept; not part of the text
+	Kinds  [ChooseStall]bool // all decisions of these kinds are kept …
+	Stalls bool              // … and all stalls …
+	Keep   []Decision        // … and these
+	ByMark bool              // identify those by their marks, where they have one, instead of by their numbers
+	Salt   uint64            // if not 0: draw the schedule and what the network and disks do anew, but no faults and operations
+	Calm   [][2]uint64       // steps, half-open, in which the schedule is calm: see [World.Calm]
+	Drop   []Decision        // calm, though their kinds are kept; not part of the text
 
 	Deviations []Deviation // apply during the steps in Calm
 	Focus      Focus       // not part of the text
 
-	kept map[Decision]uint64 // Keep's numbers, by identity
+	kept map[Decision]Decision // Keep, by identity
+}
+
+// KeepsAll reports whether the plan keeps all decisions of a kind.
+func (p *Plan) KeepsAll(c Choice) bool { return *p.kind(c) }
+
+// KeepAll says whether the plan keeps all decisions of a kind, or only those in Keep.
+func (p *Plan) KeepAll(c Choice, all bool) { *p.kind(c) = all }
+
+// kind hides that Kinds cannot grow, since its length is part of the API.
+func (p *Plan) kind(c Choice) *bool {
+	if c == ChooseStall {
+		return &p.Stalls
+	}
+	return &p.Kinds[c]
 }
 
 // Follow makes the world follow a plan. It is called before Run.
 func (w *World) Follow(p *Plan) {
-	p.kept = map[Decision]uint64{}
+	p.kept = map[Decision]Decision{}
 	for _, d := range p.Keep {
-		p.kept[d.identity(p.ByMark)] = d.Nth
+		p.kept[d.identity(p.ByMark)] = d
 	}
 	w.RecordDecisions()
 	w.decisions.plan = p
@@ -303,8 +322,8 @@ func (w *World) Redraw(from int64, salt uint64) {
 // Whole returns a plan that makes nothing calm.
 func Whole() *Plan {
 	p := new(Plan)
-	for c := range p.Kinds {
-		p.Kinds[c] = true
+	for c := range choices {
+		p.KeepAll(c, true)
 	}
 	return p
 }
@@ -312,13 +331,17 @@ func Whole() *Plan {
 // MarshalText writes the plan as lines that [Plan.UnmarshalText] reads. What follows a # is for people.
 func (p *Plan) MarshalText() ([]byte, error) {
 	var b strings.Builder
-	for c, on := range p.Kinds {
-		if on {
-			fmt.Fprintf(&b, "all %v\n", Choice(c))
+	for c := range choices {
+		if p.KeepsAll(c) {
+			fmt.Fprintf(&b, "all %v\n", c)
 		}
 	}
 	for _, d := range p.Keep {
-		fmt.Fprintf(&b, "keep %v %#x %d %#x %d # %s, at %v\n", d.Choice, d.Key, d.Nth, d.Mark, d.Again, text.OneLine(d.String()), time.Duration(d.At-Epoch))
+		rest := fmt.Sprintf("%#x %d", d.Mark, d.Again)
+		if d.Choice == ChooseStall {
+			rest = "for " + strings.Replace(d.Delay.String(), "µ", "u", 1)
+		}
+		fmt.Fprintf(&b, "keep %v %#x %d %s # %s, at %v\n", d.Choice, d.Key, d.Nth, rest, text.OneLine(d.String()), time.Duration(d.At-Epoch))
 	}
 	if p.ByMark {
 		b.WriteString("by mark\n")
@@ -387,15 +410,22 @@ func (p *Plan) UnmarshalText(data []byte) error {
 				return fmt.Errorf("line %d: %q is not a kind of decision", i+1, f[1])
 			}
 			if f[0] == "all" {
-				p.Kinds[c] = true
+				p.KeepAll(c, true)
 				break
+			}
+			var delay time.Duration
+			if c == ChooseStall {
+				if delay, err = time.ParseDuration(f[5]); err != nil || f[4] != "for" || delay <= 0 || delay > 10*DefaultLimit {
+					return fmt.Errorf(`line %d: expected "keep stall KEY N for DURATION", with a duration such as 12ms, found %q`, i+1, line)
+				}
+				f = f[:4]
 			}
 			n, err := numbers(f[2:])
 			if err != nil {
 				return err
 			}
 			about, _, _ = strings.Cut(strings.TrimSpace(about), ", at ")
-			p.Keep = append(p.Keep, Decision{Choice: c, Key: n[0], Nth: n[1], Mark: n[2], Again: n[3], About: about})
+			p.Keep = append(p.Keep, Decision{Choice: c, Key: n[0], Nth: n[1], Mark: n[2], Again: n[3], About: about, Delay: delay})
 		default:
 			return bad
 		}

@@ -3,6 +3,7 @@ package sched
 import (
 	"reflect"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 )
@@ -56,7 +57,7 @@ func TestPlan(t *testing.T) {
 	if calm, made := run(&Plan{}); len(calm) != 0 || len(made) != 0 {
 		t.Errorf("a calm run lost %v and made %v", calm, made)
 	}
-	if all, _ := run(&Plan{Kinds: [choices]bool{ChooseLoss: true}}); !reflect.DeepEqual(all, lost) {
+	if all, _ := run(&Plan{Kinds: [ChooseStall]bool{ChooseLoss: true}}); !reflect.DeepEqual(all, lost) {
 		t.Errorf("lost %v, want %v", all, lost)
 	}
 	one := Decision{Choice: ChooseLoss, Key: Thing("a > b").Key(), Nth: uint64(lost[1])}
@@ -70,12 +71,15 @@ func TestPlanText(t *testing.T) {
 		var p, got Plan
 		p.Salt = rapid.Uint64().Draw(t, "salt")
 		p.ByMark = rapid.Bool().Draw(t, "by mark")
-		for c := range p.Kinds {
-			p.Kinds[c] = rapid.Bool().Draw(t, "all")
+		for c := range choices {
+			p.KeepAll(c, rapid.Bool().Draw(t, "all"))
 		}
 		for range rapid.IntRange(0, 5).Draw(t, "kept") {
 			p.Keep = append(p.Keep, Decision{Choice: Choice(rapid.IntRange(0, int(choices)-1).Draw(t, "kind")),
 				Key: rapid.Uint64().Draw(t, "key"), Nth: rapid.Uint64().Draw(t, "nth"), Mark: rapid.Uint64().Draw(t, "mark"), Again: rapid.Uint64().Draw(t, "again"), About: rapid.StringMatching(`[a-z >]*`).Draw(t, "about")})
+			if d := &p.Keep[len(p.Keep)-1]; d.Choice == ChooseStall {
+				d.Mark, d.Again, d.Delay = 0, 0, time.Duration(rapid.Int64Range(1, int64(time.Hour)).Draw(t, "delay"))
+			}
 		}
 		for range rapid.IntRange(0, 3).Draw(t, "calm") {
 			p.Calm = append(p.Calm, [2]uint64{rapid.Uint64().Draw(t, "from"), rapid.Uint64().Draw(t, "to")})

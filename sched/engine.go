@@ -113,7 +113,7 @@ func (w *World) loop() {
 		// What is due comes before anybody runs, so that no goroutine sees a time at
 		// which something should have happened already.
 		w.fireDue()
-		rtTimers()
+		w.fireTimers()
 		if w.rt.runnable > 0 {
 			rtYieldEngine()
 			continue
@@ -158,7 +158,7 @@ func (w *World) runDue() {
 		w.trace.drain(w.rt)
 	}
 	w.fireDue()
-	rtTimers()
+	w.fireTimers()
 	rtLeave(false)
 }
 

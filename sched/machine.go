@@ -14,6 +14,7 @@ type Machine struct {
 	boots     int
 	clock     *rtClock // which package runtime reads, too
 	rate      rate
+	stalls    bool       // its goroutines may stall
 	processes []*Process // that live, in the order of their start
 
 	// Stepped, if set, is called in kernel context when the wall clock was stepped, by d
@@ -39,6 +40,7 @@ func (w *World) NewMachine(name string) *Machine {
 	}
 	m := &Machine{w: w, name: name, id: uint32(len(w.machines)), clock: &rtClock{mono0: w.rt.now, base: w.rt.now}}
 	w.machines = append(w.machines, m)
+	m.stalls = w.stalls.everywhere
 	return m
 }
 

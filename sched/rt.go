@@ -49,7 +49,9 @@ type rtSchedule struct {
 	races  uint32   // nonzero: a rank changes when another goroutine uses the object that this one is about to use
 	epoch  uint32   // all ranks are drawn anew after 1<<epoch decisions
 	turned uint32   // entries of turns that were used
-	_      uint32
+
+	unlocks  bool // Unlock is a scheduling point too, which only TryLock and data races can detect
+	isolated bool // no lock is shared between processes
 
 	script *rtScript // deviations from the default schedule, or nil
 }
@@ -78,6 +80,7 @@ type rtProcess struct {
 
 	machine uint32 // number of its machine
 	steps   uint64 // turns and system calls of its goroutines
+	woken   uint64 // by timers and by the kernel
 	live    int64  // goroutines
 }
 

@@ -33,6 +33,9 @@ func rtWatches()                                               { needsSim() }
 func rtWatch()                                                 { needsSim() }
 func rtPark(why string, since int64)                           { needsSim() }
 func rtWake(g uintptr, id uint32)                              {}
+func rtWoke()                                                  {}
+func rtSetStalls(*rtWorld, *rtStalls)                          {}
+func rtUnstall(*rtWorld, uintptr, uint32)                      {}
 func rtInKernel() bool                                         { return false }
 func rtSelf() (g uintptr, id uint32)                           { return 0, 0 }
 func rtProcessUser() unsafe.Pointer                            { return nil }

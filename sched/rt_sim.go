@@ -39,6 +39,9 @@ func rtWatches()
 func rtWatch()
 func rtPark(why string, since int64)
 func rtWake(g uintptr, id uint32)
+func rtWoke()
+func rtSetStalls(w *rtWorld, s *rtStalls)
+func rtUnstall(w *rtWorld, g uintptr, id uint32)
 func rtInKernel() bool
 func rtSelf() (g uintptr, id uint32)
 func rtProcessUser() unsafe.Pointer

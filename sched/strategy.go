@@ -60,6 +60,7 @@ func (w *World) use(s *strategy) {
 	w.strategy = s.name
 	w.rt.schedule = rtSchedule{key: NewStream(w.seed, "schedule").state, turnAt: never64}
 	s.draw(&w.rt.schedule, NewStream(w.seed, "strategy", s.name))
+	w.rt.schedule.unlocks = w.rt.schedule.key%4 == 0
 	w.rt.schedule.given = w.rt.schedule.rule
 }
 

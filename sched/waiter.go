@@ -38,9 +38,10 @@ func (wt *Waiter) Wait(why string) {
 			w.jump(next)
 			w.fireDue()
 			if wt.woken {
+				w.noticeWakeups()
 				break
 			}
-			rtTimers()
+			w.fireTimers()
 		}
 		if !wt.woken {
 			rtLeave(false)
@@ -55,6 +56,7 @@ func (wt *Waiter) Wait(why string) {
 	}
 	wt.woken = false
 	rtLeave(false)
+	rtWoke()
 }
 
 // Wake makes the goroutine runnable, or lets the next Wait return at once. It

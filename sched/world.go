@@ -61,6 +61,7 @@ type World struct {
 	strategy string      // how the next goroutine is chosen
 	calm     [][2]uint64 // steps for which it is not
 	script   *rtScript   // of the plan, or nil
+	stalls   stalls
 }
 
 // DefaultLimit is the virtual time after which a run is stopped.
@@ -72,6 +73,7 @@ func New(seed uint64) *World {
 	w.rt = rtNewWorld(NewStream(seed, "sched").state)
 	w.LimitResources(limit.None())
 	w.drawStrategy()
+	w.stalls.bound = DefaultMaxStall
 	w.NewMachine("").Boot()
 	return w
 }
@@ -223,13 +225,23 @@ func (w *World) rearm() {
 	}
 }
 
-// nextDue returns when the next event or timer is due.
+// nextDue returns when the next event or timer is due. It is called when no goroutine can run.
 func (w *World) nextDue() int64 {
 	next := w.rt.nextEvent
 	if t := rtNextTimer(); t != 0 && t < next {
 		next = t
 	}
+	if len(w.stalls.active) > 0 {
+		return w.releaseIdle(next)
+	}
 	return next
+}
+
+// fireTimers runs the timers of package time that are due.
+func (w *World) fireTimers() {
+	if rtTimers(); len(w.stalls.active) > 0 {
+		w.noticeWakeups()
+	}
 }
 
 // jump moves the clock to t, unless it is past that: time that passes while nobody runs.

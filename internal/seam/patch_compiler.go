@@ -18,27 +18,6 @@ func compilerPatches() []Patch {
 			{In: "func buildssa(", Find: "\ts.stmtList(fn.Body)\n", Replace: "\ts.dstStart()\n$0"},
 			{In: "func (s *state) stmt(", Find: "\tcase ir.OGOTO:\n", Replace: "$0\t\ts.dstJump(n)\n"},
 		}},
-		// A call that synchronises may be a scheduling point. What is inlined later keeps that.
-		{File: "cmd/compile/internal/ir/expr.go", Edits: []Edit{
-			{In: "type CallExpr struct {", Find: "\tIsDDD         bool\n", Replace: "$0\tDstSync       uint8 // how it synchronises: see package dst\n"},
-		}},
-		{File: "cmd/compile/internal/ir/stmt.go", Edits: []Edit{
-			{In: "type InlineMarkStmt struct {", Find: "\tIndex int64\n", Replace: "$0\n\tDstSync uint8 // that of the call\n\tDstAt   *Name // has what was its first argument\n"},
-		}},
-		{File: "cmd/compile/internal/noder/writer.go", Edits: []Edit{
-			{In: "func (w *writer) expr(", Find: "\t\tw.Code(exprCall)\n", Replace: "$0\t\tw.Len(w.dstSync(expr))\n"},
-		}},
-		{File: "cmd/compile/internal/noder/reader.go", Edits: []Edit{
-			{In: "func (r *reader) expr()", Find: "\t\tvar fun ir.Node\n", Replace: "\t\tdstSync := uint8(r.Len())\n$0"},
-			{In: "func (r *reader) expr()", Find: "\t\tn := typecheck.Call(pos, fun, args, dots)\n", Replace: "$0\t\tif call, ok := n.(*ir.CallExpr); ok {\n\t\t\tcall.DstSync = dstSync\n\t\t}\n"},
-			{In: "func unifiedInlineCall(", Find: "\tinit.Append(ir.NewInlineMarkStmt(call.Pos().WithIsStmt(), int64(r.inlTreeIndex)))\n",
-				Replace: "\tmark := ir.NewInlineMarkStmt(call.Pos().WithIsStmt(), int64(r.inlTreeIndex))\n\tif mark.DstSync = call.DstSync; mark.DstSync != 0 && len(inlvars) > 0 && !ir.IsBlank(inlvars[0]) {\n\t\tmark.DstAt = inlvars[0]\n\t}\n\tinit.Append(mark)\n"},
-		}},
-		{File: "cmd/compile/internal/ssagen/ssa.go", Edits: []Edit{
-			{In: "func (s *state) stmt(", Find: "\t\ts.newValue1I(ssa.OpInlMark, types.TypeVoid, n.Index, s.mem())\n", Replace: "$0\t\ts.dstInlined(n)\n"},
-			{In: "func (s *state) intrinsicCall(", Find: "\tv := findIntrinsic(", Replace: "\ts.dstSync(n)\n$0"},
-			{In: "func (s *state) call(", Find: "\ts.prevCall = nil\n", Replace: "\tif k == callNormal {\n\t\ts.dstSync(n)\n\t}\n$0"},
-		}},
 		{File: "cmd/compile/internal/staticdata/data.go", Edits: []Edit{
 			// What a variable of type []byte leads to is no constant.
 			{Find: "\nimport (\n", Replace: "$0\t\"cmd/compile/internal/dst\"\n"},
@@ -61,7 +40,7 @@ func compilerPatches() []Patch {
 		}},
 		{File: "cmd/compile/internal/gc/obj.go", Edits: []Edit{
 			{Find: "\nimport (\n", Replace: "$0\t\"cmd/compile/internal/dst\"\n"},
-			{In: "func ggloblnod(", Find: "\tflags := 0\n", Replace: "\tif dst.Own(nam) {\n\t\ts.Set(obj.AttrDstOwn, true)\n\t}\n$0"},
+			{In: "func ggloblnod(", Find: "\tflags := 0\n", Replace: "\tif dst.Copied(nam) {\n\t\ts.Set(obj.AttrDstOwn, true)\n\t}\n$0"},
 		}},
 		{File: "cmd/internal/obj/objfile.go", Edits: []Edit{
 			{In: "func (w *writer) Sym(", Find: "\tflag2 := uint8(0)\n", Replace: "\tif s.DstOwn() {\n\t\tflag |= 1 << 7 // none of those in package goobj\n\t}\n$0"},

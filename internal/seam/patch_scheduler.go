@@ -79,9 +79,9 @@ func schedulerPatches() []Patch {
 		{File: "runtime/chan.go", Edits: []Edit{
 			{In: "type hchan struct {", Find: "\tbubble   *synctestBubble\n", Replace: "$0\tdst      uintptr // how many channels were made before it, and itself\n"},
 			{In: "func makechan(", Find: "\tlockInit(&c.lock, lockRankHchan)\n", Replace: "\tc.dst = dstChans.Add(1)\n$0"},
-			{In: "func chansend(", Find: "\tif debugChan {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, block)\n\t}\n$0"},
-			{In: "func chanrecv(", Find: "\tif debugChan {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, block)\n\t}\n$0"},
-			{In: "func closechan(", Find: "\tif c.bubble != nil && getg().bubble != c.bubble {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, false)\n\t}\n$0"},
+			{In: "func chansend(", Find: "\tif debugChan {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, dstSend, block)\n\t}\n$0"},
+			{In: "func chanrecv(", Find: "\tif debugChan {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, dstReceive, block)\n\t}\n$0"},
+			{In: "func closechan(", Find: "\tif c.bubble != nil && getg().bubble != c.bubble {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, dstClose, false)\n\t}\n$0"},
 		}},
 		{File: "runtime/sema.go", Edits: []Edit{
 			// The runtime's own semaphores are not the program's.

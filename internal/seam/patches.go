@@ -6,6 +6,8 @@ func patches(release string) []Patch {
 	list = append(list, memoryPatches()...)
 	list = append(list, schedulerPatches()...)
 	list = append(list, clockPatches()...)
+	list = append(list, syncPatches()...)
+	list = append(list, costPatches()...)
 	list = append(list, randomPatches(release)...)
 	list = append(list, kernelPatches()...)
 	list = append(list, processPatches()...)

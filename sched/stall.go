@@ -1,0 +1,211 @@
+package sched
+
+import (
+	"slices"
+	"time"
+)
+
+// DefaultMaxStall is the usual bound on stalls. docs/schedules.md says how it was chosen.
+const DefaultMaxStall = 50 * time.Millisecond
+
+// A Moment says what a goroutine was doing when it was stalled.
+type Moment uint8
+
+// The moments of a stall.
+const (
+	Running  Moment = iota // about to synchronize, use the clock or make a system call
+	Waking                 // from a sleep, a receive, a select or a blocking system call
+	Starting               // before its function is called
+	moments
+)
+
+// A Stall is a period in which a goroutine could run but does not, as if the operating system had
+// given its core to another program.
+type Stall struct {
+	Moment Moment
+	Start  uintptr // for Starting, the entry of the goroutine's function
+}
+
+// A stallPoint is a goroutine's arrival at a site where it may stall.
+type stallPoint struct {
+	site, goroutine uint64 // the same in every build of the program
+	timer           int64  // when the last timer that the goroutine set is due
+	start           uintptr
+	moment          Moment
+}
+
+// An rtStalls selects the sites at which the runtime calls decide, in kernel context: those whose
+// hash under key has none of the bits in their moment's mask.
+type rtStalls struct {
+	key    uint64
+	masks  [moments]uint64
+	decide func(stallPoint) bool
+}
+
+// stalls holds the state of a world's stalls.
+type stalls struct {
+	bound      time.Duration
+	everywhere bool
+	observe    func(Stall) (ended func())
+	drawn      bool      // the seed has chosen mix
+	mix        *stallMix // nil if the seed has no stalls
+
+	active []*stall
+	budget stallBudget
+	visits map[uint64]uint64 // of a site by a goroutine, while decisions are recorded
+}
+
+// A stall is in progress. Its event ends it.
+type stall struct {
+	Event
+	process  *Process
+	g        uintptr
+	id       uint32
+	decision int // index in decisions.made, if decisions are recorded
+	ended    func()
+
+	// If woken is not 0, the stall ends margin after the process's counter reaches it.
+	woken  uint64
+	margin int64
+}
+
+// SetMaxStall lets the goroutines of all machines and of the test stall. Together, stalls take at
+// most d plus a tenth of the time between them. Zero disables stalls, even those that
+// [Machine.SetStalls] enables. It is called before Run, and before machines are declared.
+func (w *World) SetMaxStall(d time.Duration) {
+	w.stalls.bound, w.stalls.everywhere = min(d, DefaultLimit), true
+	w.machines[0].SetStalls(true)
+}
+
+// SetStalls says whether goroutines of the machine may stall. Under some seeds none does. It is
+// called before Run or in kernel context.
+func (m *Machine) SetStalls(on bool) {
+	w, s := m.w, &m.w.stalls
+	if m.stalls = on || s.everywhere; !m.stalls {
+		for _, st := range s.active {
+			if st.process.m == m {
+				st.endBy(w.rt.now)
+			}
+		}
+		return
+	}
+	if !s.drawn && s.bound > 0 {
+		if s.drawn, s.mix = true, drawStallMix(NewStream(w.seed, "stalls"), s.everywhere); s.mix != nil {
+			s.budget, s.visits = newStallBudget(s.bound, w.rt.now), map[uint64]uint64{}
+			rtSetStalls(w.rt, &rtStalls{s.mix.key, s.mix.masks, w.decideStall})
+		}
+	}
+}
+
+// EndStalls makes all stalled goroutines runnable, and disables stalls on all machines. It is
+// called in kernel context.
+func (w *World) EndStalls() {
+	for _, m := range w.machines {
+		m.stalls = false
+	}
+	for len(w.stalls.active) > 0 {
+		w.Cancel(&w.stalls.active[0].Event)
+		w.stalls.active[0].Fire()
+	}
+}
+
+// Isolate declares that no process shares a lock with another or with the test, so goroutines may
+// stall or be killed while they hold one. It is called before any host runs.
+func (w *World) Isolate() { w.rt.schedule.isolated = true }
+
+// ObserveStalls calls began on each goroutine that is about to stall, after its decision was
+// recorded, and the result of began when that stall ends. Both run in kernel context.
+func (w *World) ObserveStalls(began func(Stall) (ended func())) { w.stalls.observe = began }
+
+// Stalled returns the virtual time during which at least one goroutine was stalled.
+func (w *World) Stalled() time.Duration {
+	b := w.stalls.budget
+	b.advance(w.rt.now, len(w.stalls.active) > 0)
+	return time.Duration(b.spent)
+}
+
+// decideStall reports whether the calling goroutine stalls, and if so schedules the end.
+func (w *World) decideStall(at stallPoint) bool {
+	s, p, ds := &w.stalls, CurrentProcess(), w.decisions
+	if !p.m.stalls {
+		return false
+	}
+	s.budget.advance(w.rt.now, len(s.active) > 0)
+	d := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}
+	if ds != nil {
+		s.visits[d.Key]++
+		d.Nth = s.visits[d.Key]
+	}
+	var length stallLength
+	if ds != nil && ds.plan != nil && !ds.plan.Stalls {
+		length.most = int64(ds.plan.kept[d].Delay)
+	} else {
+		length = s.mix.draw(p.m, at, &s.budget)
+	}
+	if length.most <= 0 {
+		return false
+	}
+	st := &stall{process: p, margin: length.margin}
+	if ds != nil {
+		if _, dropped := ds.begin(w, ChooseStall, Thing(hostName(p.name)), d); dropped {
+			return false
+		}
+		st.decision, ds.drawn = len(ds.made)-1, true
+		ds.made[st.decision].Delay = time.Duration(length.most)
+	}
+	if length.wakeups > 0 {
+		st.woken = p.rt.woken + length.wakeups
+	}
+	if s.observe != nil {
+		st.ended = s.observe(Stall{at.moment, at.start})
+	}
+	st.g, st.id = rtSelf()
+	s.active = append(s.active, st)
+	w.note(KindFault, p.id, uint64(st.id))
+	w.Schedule(&st.Event, w.rt.now+length.most, st)
+	return true
+}
+
+// endBy shortens the stall so that it ends at the given time, or earlier.
+func (st *stall) endBy(when int64) {
+	w := st.process.m.w
+	if st.woken = 0; when >= st.when {
+		return
+	}
+	if w.Schedule(&st.Event, when, st); w.decisions != nil {
+		d := &w.decisions.made[st.decision]
+		d.Delay = time.Duration(when - d.At)
+	}
+}
+
+// Fire ends the stall.
+func (st *stall) Fire() {
+	w := st.process.m.w
+	w.stalls.budget.advance(w.rt.now, true)
+	w.stalls.active = slices.DeleteFunc(w.stalls.active, func(other *stall) bool { return other == st })
+	if st.ended != nil {
+		st.ended()
+	}
+	rtUnstall(w.rt, st.g, st.id)
+}
+
+// noticeWakeups schedules the end of the stalls that have waited for a timer or packet.
+func (w *World) noticeWakeups() {
+	for _, st := range w.stalls.active {
+		if st.woken != 0 && st.process.rt.woken >= st.woken {
+			st.endBy(w.rt.now + st.margin)
+		}
+	}
+}
+
+// releaseIdle is called when nothing else happens until next. If a stall would wait in vain for a
+// wakeup, it ends now, which saves the budget for others. The result is the new value of next.
+func (w *World) releaseIdle(next int64) int64 {
+	for _, st := range slices.Backward(w.stalls.active) {
+		if st.woken != 0 && st.when <= next {
+			st.endBy(w.rt.now)
+			return w.rt.now
+		}
+	}
+	return next
+}
