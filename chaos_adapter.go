@@ -91,5 +91,5 @@ func (c chaosHost) Done() bool     { return c.h.done }
 func (c chaosHost) Err() error     { return c.h.err }
 func (c chaosHost) Boot()          { c.h.boot() }
 func (c chaosHost) Terminate()     { c.h.killer = nil; c.h.terminate() }
-func (c chaosHost) SetStalls(bool) {}
+func (c chaosHost) SetStalls(on bool) { c.h.chaosStalls(on) }
 func (c chaosHost) Excuse()        { c.h.excused = true }

@@ -45,6 +45,7 @@
 //	-dst.check         DST_CHECK=1        each twice, comparing the runs ([Twice])
 //	-dst.workers=4     DST_WORKERS=4      use this many processes (default: one for each core)
 //	-dst.part=3/8      DST_PART=3/8       run the third of eight shards
+//	-dst.stalls        DST_STALLS=1       stall goroutines as a busy machine does ([MaxStall])
 //	-dst.schedule=pos  DST_SCHEDULE=pos   use this scheduling strategy ([Schedule])
 //	-dst.shrink=1m     DST_SHRINK=1m      limit the diagnosis of each test's failures; 0 disables it
 //	-dst.verify        DST_VERIFY=1       confirm a fix with the saved failures and enough fresh seeds

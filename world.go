@@ -79,6 +79,9 @@ func newWorld(seed uint64, c *config, how *trial.Request) *World {
 			panic("dst: " + err.Error()) // the name was checked
 		}
 	}
+	if how.Stalls.Set {
+		w.sw.SetMaxStall(how.Stalls.Max)
+	}
 	w.sw.LimitResources(limit.None().With(c.resources))
 	if c.antithesis {
 		w.captureAssertions()
@@ -96,6 +99,7 @@ func (w *World) main(body func(*World)) {
 	w.finalChecks()
 	sched.Enter()
 	w.out.Returned, w.over = true, true
+	w.sw.EndStalls()
 	if w.returned != nil {
 		w.returned()
 	}

@@ -63,7 +63,7 @@ func rank(e report.Evidence) int {
 	return slices.Index([]bool{
 		required && e.Topic == report.LostData,
 		required && e.Topic != report.Timing && !e.Vague,
-		required && e.Topic != report.Timing,
+		required && e.Topic != report.Timing && e.Topic != report.Stall,
 		e.Topic == report.Deadlock || e.Topic == report.Crash && !e.Vague,
 		required,
 		e.Topic == report.LostData || e.Topic == report.Disk && !e.Vague,
@@ -90,7 +90,7 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		}
 	}
 	d := &report.Diagnosis{
-		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.Runs,
+		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.Runs, Stall: shrink.Stalled(q.search.Made),
 		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
 	}
 	d.Leads = q.leads()
@@ -107,7 +107,9 @@ func (q *inquiry) conclude() *report.Diagnosis {
 // is no difference worth showing.
 func withoutFaults(r *event.Run) *event.Run {
 	program := *r
-	program.Events = filter(r.Events, func(e *event.Event) bool { return e.Kind != event.Fault && e.Kind != event.Script })
+	program.Events = filter(r.Events, func(e *event.Event) bool {
+		return e.Kind != event.Fault && e.Kind != event.Script && e.Kind != event.Stall
+	})
 	return &program
 }
 

@@ -70,6 +70,8 @@ func (q *inquiry) explainDecisions(needs []need) {
 			v = operations(n.decisions)
 		case len(n.decisions) > 1:
 			v = q.several(n, events)
+		case n.choice == sched.ChooseStall:
+			v = q.stall(n.decisions[0])
 		case len(events) == 0:
 		case events[0].Class == sched.ClassKill:
 			i := slices.IndexFunc(q.run.Injections, func(in *event.Injection) bool {
@@ -101,6 +103,8 @@ func (q *inquiry) several(n need, events []*event.Event) report.Evidence {
 	switch {
 	case n.choice == sched.ChooseLatency:
 		v.Topic, v.Clause = report.Timing, "packets had particular latencies"
+	case n.choice == sched.ChooseStall:
+		v.Topic, v.Clause = report.Timing, "the run had "+n.choice.All(len(n.decisions))+" that took "+text.Span(shrink.Stalled(n.decisions))+" in all"
 	case n.choice == sched.ChooseTime:
 		v.Topic, v.Clause = report.Timing, "file operations had particular latencies"
 	case len(events) > 0 && events[0].Kind == event.Packet:

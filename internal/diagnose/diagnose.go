@@ -72,7 +72,8 @@ func Diagnose(c Case) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	if q.scheduleMatters() && q.narrowSchedule() {
+	if q.scheduleMatters() && q.narrowSchedule() || shrink.Stalled(q.search.Made) > 0 {
+		q.search.ShortenStalls()
 		if shown, err = q.recordMinimized(); err != nil {
 			return nil, err
 		}

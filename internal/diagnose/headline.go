@@ -15,7 +15,7 @@ func (q *inquiry) headline(d *report.Diagnosis) string {
 		return "Time ran out before a cause was found."
 	case q.fragile():
 		return "No single cause was isolated: the failure depends on many faults, or on their exact timing."
-	case len(q.explained) > 0 || q.search.Faults() > 0:
+	case len(q.explained) > 0 || q.search.Faults() > 0 || d.Stall > 0:
 		return "No rerun isolated a cause."
 	}
 	return "It fails without any random fault. No other cause was found."

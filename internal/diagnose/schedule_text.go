@@ -30,22 +30,25 @@ func (o operation) who() string {
 	return fmt.Sprintf("goroutine %d of %s", o.Go, cmp.Or(o.host, "the test"))
 }
 
-// where names the function and line, with the caller, since the function may be a mere wrapper.
-func (o operation) where() string {
-	if len(o.stack) == 0 {
-		return o.library()
+func (o operation) where() string { return place(o.Stack()) }
+
+// place names the function and line, with the caller, since the function may be a mere wrapper.
+func place(pcs []uintptr) string {
+	stack := event.ProgramStack(pcs)
+	if len(stack) == 0 {
+		return library(pcs)
 	}
-	s := fmt.Sprintf("%s at %s", o.stack[0].Func(), o.stack[0])
-	if len(o.stack) > 1 {
-		s += fmt.Sprintf(" (from %s)", o.stack[1])
+	s := fmt.Sprintf("%s at %s", stack[0].Func(), stack[0])
+	if len(stack) > 1 {
+		s += fmt.Sprintf(" (from %s)", stack[1])
 	}
 	return s
 }
 
 // library names the innermost function above the runtime and the system call layer, for a goroutine
 // that has no frame in the program, such as one that dials for net/http.
-func (o operation) library() string {
-	for frames, more := runtime.CallersFrames(o.Stack()), true; more; {
+func library(pcs []uintptr) string {
+	for frames, more := runtime.CallersFrames(pcs), true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()
 		pkg, _, _ := strings.Cut(f.Function, ".")

@@ -30,6 +30,7 @@ const (
 	Log     Kind = "log"     // a line of a host's output or of the test's log
 	Wait    Kind = "wait"    // a goroutine that was blocked when the run failed
 	Switch  Kind = "switch"  // a scheduling decision that the failure needs; added by diagnosis
+	Stall   Kind = "stall"   // a goroutine could run but did not
 	Check   Kind = "check"   // a failure
 )
 
@@ -134,7 +135,15 @@ type Event struct {
 	IsRequest bool        `json:"-"` // the message calls for a response
 	Request   *Event      `json:"-"` // of a response
 	Blocked   *Goroutine  `json:"-"` // Wait
+	Stall     *StallSite  `json:"-"` // Stall
 	Class     sched.Class `json:"-"` // Fault, Script
+}
+
+// A StallSite says where a goroutine was stalled.
+type StallSite struct {
+	Moment sched.Moment
+	Stack  []uintptr
+	Step   uint64 // of the run
 }
 
 // An Impairment is what the network did to a packet that it did not drop.

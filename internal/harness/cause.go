@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -150,7 +149,7 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 	defer h.sweep.Enter(sweep.Idle)
 	start, base := time.Now(), h.request(r.input)
 	runs := h.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
-		req.Schedule, req.Bytes = cmp.Or(req.Schedule, base.Schedule), base.Bytes
+		req.Mode, req.Bytes = base.Mode, base.Bytes
 		o := h.rerun(r.Seed, req)
 		h.label(r.input, o)
 		return o

@@ -38,11 +38,11 @@ func init() {
 
 // Options are a test's own choices.
 type Options struct {
-	Seeds    uint64 // to run by default
-	Twice    bool   // run each seed twice and compare the runs
-	Missed   bool   // probes that were never true do not fail the test
-	Cgo      bool   // hosts may call C, so runs may differ between machines
-	Schedule string // the scheduling strategy; "" leaves it to the seed
+	Seeds  uint64 // to run by default
+	Twice  bool   // run each seed twice and compare the runs
+	Missed bool   // probes that were never true do not fail the test
+	Cgo    bool   // hosts may call C, so runs may differ between machines
+	trial.Mode
 
 	Expect *regexp.Regexp // the failure that some seed must have, or nil
 }
@@ -89,6 +89,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 		set.JSON = filepath.Join(testbin.Dir, set.JSON)
 	}
 	opts.Schedule, opts.Twice = cmp.Or(set.Schedule, opts.Schedule), opts.Twice || set.Check
+	opts.Stalls = cmp.Or(set.Stalls, opts.Stalls)
 	count, _ := calls.LoadOrStore(t, new(atomic.Int32))
 	t.Cleanup(func() { calls.Delete(t) })
 	return &harness{

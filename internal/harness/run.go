@@ -46,11 +46,11 @@ type run struct {
 // request returns the request that reproduces an input.
 func (h *harness) request(in input) trial.Request {
 	if in.file == nil {
-		return trial.Request{Schedule: h.opts.Schedule, Bytes: in.bytes}
+		return trial.Request{Mode: h.opts.Mode, Bytes: in.bytes}
 	} else if in.file.Version == 1 { // has no schedule
-		return trial.Request{Schedule: h.opts.Schedule, Plan: in.file.Plan}
+		return trial.Request{Mode: h.opts.Mode, Plan: in.file.Plan}
 	}
-	return trial.Request{Schedule: in.file.Schedule, Plan: in.file.Plan}
+	return trial.Request{Mode: in.file.Mode, Plan: in.file.Plan}
 }
 
 // execute runs a seed; every run goes through it. What the body reports through testing.T becomes

@@ -74,7 +74,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 	}
 	if better && !f.Shared {
 		f.Rate.Improve(rate)
-		if err := f.Replace(d.Plan, h.request(r.input).Schedule, d.Failure.Message); err != nil {
+		if err := f.Replace(d.Plan, h.request(r.input).Mode, d.Failure.Message); err != nil {
 			return err
 		}
 		rep.Debug = h.commands.Debug + kept
@@ -116,6 +116,6 @@ func (h *harness) saveRate(rep *report.Report) error {
 	if f == nil || f.Shared || !f.Rate.Improve(h.rate(rep)) {
 		return nil
 	}
-	f.Schedule = h.request(input{file: f}).Schedule
+	f.Mode = h.request(input{file: f}).Mode
 	return f.Write()
 }

@@ -3,6 +3,7 @@
 package record
 
 import (
+	"fmt"
 	"runtime"
 	"slices"
 
@@ -42,6 +43,7 @@ func New(w *sched.World, n *simnet.Network) *Recorder {
 		faults: map[int]*event.Event{}, rules: map[string]*event.Event{}, fault: new(event.Event), pending: map[uint32][]sched.Decision{},
 	}
 	w.NoteUses()
+	w.ObserveStalls(r.stall)
 	n.Observe, n.Severed = r.packet, r.cut
 	n.RuleAdded = func(name string) { r.rules[name], r.fault.ByRule = r.fault, true }
 	return r
@@ -91,6 +93,21 @@ func (r *Recorder) Decided(d sched.Decision) {
 		g := sched.CurrentGoroutine()
 		r.pending[g] = append(r.pending[g], d)
 	}
+}
+
+// stall records that the calling goroutine is about to stall.
+func (r *Recorder) stall(s sched.Stall) (ended func()) {
+	stack := []uintptr{s.Start + 1} // like a return address
+	if s.Moment != sched.Starting {
+		stack = make([]uintptr, depth)
+		stack = stack[:runtime.Callers(1, stack)]
+	}
+	e := r.Add(event.Event{
+		Kind: event.Stall, Host: sched.CurrentProcess().Machine().Name(), Text: fmt.Sprintf("goroutine %d is stalled", sched.CurrentGoroutine()),
+		Line: event.Innermost(event.ProgramStack(stack)).String(), Stall: &event.StallSite{Moment: s.Moment, Stack: stack, Step: r.world.Steps()},
+	})
+	r.Run.Effects[r.latest] = e
+	return func() { e.End = r.world.Elapsed() }
 }
 
 // FaultBegan records the fault of Chaos that was just decided.

@@ -23,6 +23,9 @@ type Diagnosis struct {
 	Runs      int           `json:"runs"`
 	Failure   event.Failure `json:"failure"`
 
+	// Stall is the least time for which goroutines had to be stalled, as far as the search got.
+	Stall time.Duration `json:"stall,omitempty"`
+
 	// Inevitable is a sentence about the time by which the seed's original run was bound to fail.
 	Inevitable string `json:"inevitable,omitempty"`
 
@@ -55,6 +58,7 @@ const (
 	Disk     Topic = "disk"
 	Fault    Topic = "fault" // of any other kind
 	Schedule Topic = "schedule"
+	Stall    Topic = "stall"
 	Timing   Topic = "timing"
 	Workload Topic = "workload"
 	Deadlock Topic = "deadlock"

@@ -52,13 +52,14 @@ type Seed struct {
 
 	Fingerprint uint64        `json:"fingerprint,string"`
 	Steps       uint64        `json:"steps"`
-	Elapsed     time.Duration `json:"elapsed"` // virtual time
+	Elapsed     time.Duration `json:"elapsed"`           // virtual time
+	Stalled     time.Duration `json:"stalled,omitempty"` // the part of it in which a goroutine was stalled
 }
 
 // SeedOf returns the result of a run.
 func SeedOf(o *trial.Outcome, saved bool) Seed {
 	s := Seed{Seed: o.Seed(), Saved: saved, Verdict: Passed, Failures: o.Failures, Gaps: o.Gaps, Strategy: o.Strategy()}
-	s.Fingerprint, s.Steps, s.Elapsed = o.Fingerprint(), o.Steps(), o.Elapsed()
+	s.Fingerprint, s.Steps, s.Elapsed, s.Stalled = o.Fingerprint(), o.Steps(), o.Elapsed(), o.Stalled()
 	switch {
 	case o.Expected:
 		s.Verdict = Expected

@@ -5,42 +5,46 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/artifact"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
 // A saved failure is a text file:
 //
-//	dst saved failure 3
+//	dst saved failure 4
 //	# under 12 of 500 seeds
 //	# the message of the failure
 //	the lines of a sched.Plan
 //	schedule pos
+//	stalls 50ms
 //	end
 //
-// The rate and the schedule are optional. Version 1 has only the two comments and the plan.
-// Plans of version 2 have no "deviate" lines.
+// The rate, the schedule and the bound on stalls are optional. Version 1 has only the two comments
+// and the plan. Version 3 adds "deviate" lines to plans, and version 4 stalls.
 const (
-	version        = 3
+	version        = 4
 	headerLine     = "dst saved failure %d"
 	rateLine       = "# under %d of %d seeds"
 	schedulePrefix = "schedule "
+	stallsPrefix   = "stalls "
 	endLine        = "end"
 )
 
 // A Failure is a minimized run that is stored beside its test.
 type Failure struct {
-	Path     string
-	Shared   bool // other tests may use its directory, so it must not be changed
-	Seed     uint64
-	Version  int
-	Rate     Rate
-	Schedule string // that the run was made to use, or ""
-	Plan     *sched.Plan
-	body     string // the message and the plan, as they are in the file
+	Path       string
+	Shared     bool // other tests may use its directory, so it must not be changed
+	Seed       uint64
+	Version    int
+	Rate       Rate
+	trial.Mode // that the run was made to use
+	Plan       *sched.Plan
+	body       string // the message and the plan, as they are in the file
 
 	Err     error // why the file cannot be used
 	Suspect error // why the file may be incomplete, which matters only if its run passes
@@ -83,6 +87,11 @@ func (s *Failure) parse(content string) error {
 			s.Schedule = strings.TrimSpace(strings.TrimPrefix(line, schedulePrefix))
 			if err := sched.CheckStrategy(s.Schedule); err != nil {
 				return fmt.Errorf("line %d: %w", i+1, err)
+			}
+		case strings.HasPrefix(line, stallsPrefix):
+			d, err := time.ParseDuration(strings.TrimSpace(strings.TrimPrefix(line, stallsPrefix)))
+			if s.Stalls = trial.StallsUpTo(d); err != nil || d < 0 {
+				return fmt.Errorf(`line %d: expected a bound such as "stalls 50ms", found %q`, i+1, line)
 			}
 		case line == endLine:
 			ended = true
@@ -127,17 +136,20 @@ func (s *Failure) Write() error {
 	if s.Schedule != "" {
 		b.WriteString(schedulePrefix + s.Schedule + "\n")
 	}
+	if s.Stalls.Set {
+		b.WriteString(stallsPrefix + s.Stalls.Max.String() + "\n")
+	}
 	b.WriteString(endLine + "\n")
 	return artifact.WriteString(s.Path, 0o644, b.String())
 }
 
 // Replace stores another run in the file.
-func (s *Failure) Replace(plan *sched.Plan, schedule, message string) error {
+func (s *Failure) Replace(plan *sched.Plan, mode trial.Mode, message string) error {
 	lines, err := plan.MarshalText()
 	if err != nil {
 		return err
 	}
-	s.Version, s.Plan, s.Schedule = version, plan, schedule
+	s.Version, s.Plan, s.Mode = version, plan, mode
 	s.body = comment(message) + string(lines)
 	return s.Write()
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -23,6 +24,7 @@ type Settings struct {
 	Check, Mutate, Verify                        bool
 	Shrink, Stop                                 time.Duration
 	Schedule, Trace, Pcap, Events, Compare, JSON string
+	Stalls                                       trial.Stalls
 }
 
 // A Value is the text of one setting.
@@ -61,6 +63,7 @@ func init() {
 		"compare":  "print the first difference from the run that -dst.events wrote to this `file`",
 		"json":     "append results to this `file`, as JSON lines",
 		"v":        "print a line for each seed; -dst.v=2 also streams the output of hosts",
+		"stalls":   "stall goroutines as a busy machine does; -dst.stalls=200ms sets the bound, and 0 disables all stalls",
 		"check":    "run each seed twice and compare the runs step by step",
 		"mutate":   "report whether the test detects planted faults, such as an fsync that does nothing",
 		"verify":   "confirm a fix with the saved failures and enough fresh seeds",
@@ -96,6 +99,9 @@ func Load() (Settings, error) {
 		Workers: number(&err, "workers", strconv.Atoi, "a number of processes, or 0 to use only the test process"),
 		Shrink:  number(&err, "shrink", time.ParseDuration, "a duration such as 30s, or 0 to disable diagnosis"),
 		Stop:    number(&err, "stop", time.ParseDuration, "a duration since the start of the run, such as 3.239ms"),
+	}
+	if d := number(&err, "stalls", trial.ParseMaxStall, "true, false or a bound such as 200ms"); d != Unset {
+		s.Stalls = trial.StallsUpTo(d)
 	}
 	if s.Workers > 1024 {
 		return s, fmt.Errorf("%s: expected a number of processes up to 1024", lookup("workers").Source)

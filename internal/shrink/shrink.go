@@ -22,8 +22,10 @@ func DefaultSchedule() [][2]uint64 { return [][2]uint64{{0, 1 << 63}} }
 // Timing reports whether decisions of a kind only choose how long something takes.
 func Timing(c sched.Choice) bool { return c == sched.ChooseLatency || c == sched.ChooseTime }
 
-// IsFault reports whether a decision is neither timing nor an operation of the workload.
-func IsFault(d sched.Decision) bool { return !Timing(d.Choice) && d.Choice != sched.ChooseOperation }
+// IsFault reports whether a decision is not timing, a stall or an operation of the workload.
+func IsFault(d sched.Decision) bool {
+	return !Timing(d.Choice) && d.Choice != sched.ChooseStall && d.Choice != sched.ChooseOperation
+}
 
 // Size counts decisions, with all timing as one.
 func Size(made []sched.Decision) int {
@@ -38,7 +40,7 @@ func Of(c sched.Choice, made []sched.Decision) []sched.Decision {
 
 // Only returns p with no decisions of kind c other than those in keep.
 func Only(p sched.Plan, c sched.Choice, keep []sched.Decision) sched.Plan {
-	p.Kinds[c] = false
+	p.KeepAll(c, false)
 	p.Keep = append(slices.DeleteFunc(slices.Clone(p.Keep), func(d sched.Decision) bool { return d.Choice == c }), keep...)
 	return p
 }
@@ -48,7 +50,7 @@ func Kinds(made []sched.Decision) []sched.Choice {
 	all := []sched.Choice{
 		sched.ChooseFault, sched.ChoosePower, sched.ChooseProbe, sched.ChooseClock, sched.ChooseWrite, sched.ChooseIO,
 		sched.ChooseName, sched.ChooseRule, sched.ChooseReorder, sched.ChooseDuplicate, sched.ChooseCorruption,
-		sched.ChooseBurst, sched.ChooseLoss, sched.ChooseOperation, sched.ChooseTime, sched.ChooseLatency,
+		sched.ChooseBurst, sched.ChooseLoss, sched.ChooseStall, sched.ChooseOperation, sched.ChooseTime, sched.ChooseLatency,
 	}
 	return slices.DeleteFunc(all, func(c sched.Choice) bool {
 		return !slices.ContainsFunc(made, func(d sched.Decision) bool { return d.Choice == c })
@@ -63,18 +65,26 @@ func (s *Search) Minimize() {
 	for c := range s.Plan.Kinds {
 		s.Plan.Kinds[c] = s.Plan.Kinds[c] && len(Of(sched.Choice(c), s.Made)) > 0
 	}
+	// Drawn stalls depend on each other through their budget. Listed ones do not.
+	stalls := Of(sched.ChooseStall, s.Made)
+	if none, listed := Only(s.Plan, sched.ChooseStall, nil), Only(s.Plan, sched.ChooseStall, stalls); len(stalls) == 0 {
+		s.Plan = none
+	} else if !s.try(none, listed) {
+		s.try(listed)
+	}
 	// A report is clearest if it is about the very key or request that the seed's message names.
 	if s.exact = s.Faults() > 0; s.exact {
 		s.pass(true)
 		s.exact = false
 	}
-	loose := s.Faults() > exactFaults
+	loose := s.Faults() > exactFaults || len(Of(sched.ChooseStall, s.Made)) > 0
 	for before := -1; before != Size(s.Made) && !s.Expired; {
 		before = Size(s.Made)
 		if s.pass(loose); before == Size(s.Made) && s.Faults() > Few && s.redraws == 0 {
 			s.redraws, before = redraws, -1
 		}
 	}
+	s.mergeStalls()
 }
 
 // exactFaults is how many faults may stay in order to keep the message as it was.
@@ -111,10 +121,14 @@ func (s *Search) removeNoise() {
 	_ = s.try(both, ordered, untimed) || s.try(ordered, untimed) || s.try(untimed)
 }
 
-// removeKinds tries without the kinds of packet faults of which there are many: first without all
-// of them, then without each. They disturb the timing of the whole run, so other timings get a try.
+// removeKinds tries without stalls and the kinds of packet faults of which there are many: first
+// without all of them, then without each. They disturb the timing of the whole run, so other timings
+// get a try.
 func (s *Search) removeKinds() {
 	kinds := slices.DeleteFunc(Kinds(s.Made), func(c sched.Choice) bool {
+		if c == sched.ChooseStall {
+			return false
+		}
 		return c < sched.ChooseLoss || c > sched.ChooseRule || len(Of(c, s.Made)) <= Few
 	})
 	if len(kinds) == 0 {
@@ -145,6 +159,8 @@ func (s *Search) reduce(c sched.Choice) {
 		// Beside a fault, timing mostly decides where the fault lands. Single latencies explain nothing.
 		s.try(Only(s.Plan, c, nil))
 		return
+	case c == sched.ChooseStall && s.Faults() > 0:
+		most = 1
 	case s.exact:
 		most = exactFaults
 	case Timing(c), c != sched.ChooseFault && c != sched.ChooseOperation && len(own) > 10*Few:
@@ -196,7 +212,7 @@ func (s *Search) bisect(c sched.Choice, list []sched.Decision, most int) {
 		}
 		list, needed = list[:hi-1], slices.Concat(list[hi-1:hi], needed)
 	}
-	if s.Plan.Kinds[c] { // list them, so that a changed program does not get others
+	if s.Plan.KeepsAll(c) { // list them, so that a changed program does not get others
 		s.try(prefix(0))
 	}
 }

@@ -1,8 +1,6 @@
 package sweep
 
 import (
-	"cmp"
-
 	"github.com/dstkit/dst/internal/trial"
 )
 
@@ -41,7 +39,7 @@ func (r *Rerunner) start() {
 }
 
 func (r *Rerunner) job(req trial.Request) []byte {
-	req.Schedule = cmp.Or(req.Schedule, r.base.Schedule)
+	req.Mode = r.base.Mode
 	return Job{r.failed.Seed(), &req, (*planFields)(req.Plan)}.encode()
 }
 

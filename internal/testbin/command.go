@@ -38,6 +38,9 @@ func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
 	if set.Schedule != "" {
 		flags += " -dst.schedule=" + set.Schedule
 	}
+	if set.Stalls.Set {
+		flags += " -dst.stalls=" + set.Stalls.Max.String()
+	}
 	run, binary, pkg := rerun.Word(RunPattern(test)), rerun.Word(Args[0]), rerun.Word(Package())
 	args := " -test.run=" + run + strings.ReplaceAll(modes, "-", "-test.") + flags
 	c := Commands{binary + args, "dlv exec " + binary + " --" + args}

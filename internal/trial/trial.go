@@ -22,8 +22,8 @@ type Simulation interface {
 
 // A Request says how to run a seed. The zero Request is a plain run.
 type Request struct {
-	Schedule string // the scheduling strategy; "" leaves it to the seed
-	Live     bool   // print the log as it is written
+	Mode
+	Live bool // print the log as it is written
 
 	Trace     bool // record steps
 	Decisions bool // record random decisions

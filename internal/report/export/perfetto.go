@@ -90,7 +90,7 @@ func Perfetto(w io.Writer, r *event.Run, run int) (err error) {
 			rec.Category, rec.Duration = "disk", micros(max(endOf(r, i)-e.At, 1))
 		case event.Boot:
 			rec.Name, rec.Duration = "process", micros(max(endOf(r, i)-e.At, 1))
-		case event.Fault, event.Script, event.Check:
+		case event.Fault, event.Script, event.Stall, event.Check:
 			rec.Phase, rec.Scope, rec.Duration = instant, "g", 0
 		default:
 			rec.Phase, rec.Scope, rec.Duration = instant, "t", 0

@@ -9,7 +9,7 @@ const runEnd = Math.max(timeline?.end ?? 0, events.at(-1)?.at ?? 0, 1);
 const isTraffic = e => e.kind === 'packet' || e.kind === 'message';
 const isFile = e => Boolean(e.file);
 // A fault on the last level only schedules a kill.
-const isFault = e => e.fault && e.level < levels.length - 1 || ['script', 'loss', 'damage', 'name'].includes(e.kind) || e.kind === 'exit' && e.fate !== 'exited';
+const isFault = e => e.fault && e.level < levels.length - 1 || ['script', 'stall', 'loss', 'damage', 'name'].includes(e.kind) || e.kind === 'exit' && e.fate !== 'exited';
 const hostsOf = e => e.hosts ?? [e.host, e.to].filter(Boolean);
 
 // The reader's choices. selected and related are indexes of events.

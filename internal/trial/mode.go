@@ -1,0 +1,33 @@
+package trial
+
+import (
+	"strconv"
+	"time"
+
+	"github.com/dstkit/dst/sched"
+)
+
+// A Mode holds the settings that determine a run, besides its seed and plan.
+type Mode struct {
+	Schedule string // the scheduling strategy; "" leaves it to the seed
+	Stalls   Stalls
+}
+
+// Stalls says which goroutines stall. In the zero value, that is left to Chaos.
+type Stalls struct {
+	Set bool // all may stall, for up to Max
+	Max time.Duration
+}
+
+// StallsUpTo returns the setting for a bound on stalls. Zero disables them.
+func StallsUpTo(d time.Duration) Stalls { return Stalls{true, d} }
+
+// ParseMaxStall parses a bound on stalls: a duration, or a boolean for the default bound or none.
+func ParseMaxStall(text string) (time.Duration, error) {
+	if on, err := strconv.ParseBool(text); err != nil {
+		return time.ParseDuration(text)
+	} else if on {
+		return sched.DefaultMaxStall, nil
+	}
+	return 0, nil
+}
