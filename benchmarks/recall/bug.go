@@ -47,6 +47,7 @@ type bug struct {
 	Buggy   string         `json:"buggy"`
 	Fixed   string         `json:"fixed"`
 	Require []string       `json:"require"` // module@version, for dependencies that go.mod does not pin
+	Omit    []string       `json:"omit"`    // files of other tests that no longer compile
 	Package string         `json:"package"` // a relative directory
 	Test    string         `json:"test"`
 	Link    string         `json:"link"`

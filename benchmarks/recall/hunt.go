@@ -63,6 +63,14 @@ func (w *workspace) download(ctx context.Context, b *bug, v version) (string, er
 	if err != nil {
 		return "", err
 	}
+	for _, file := range b.Omit {
+		if !filepath.IsLocal(file) {
+			return "", fmt.Errorf("expected a file of the module in omit, found %q", file)
+		}
+		if err := os.Remove(filepath.Join(dir, file)); err != nil {
+			return "", err
+		}
+	}
 	// The cache has a go.mod even for a release that predates modules.
 	data, err := os.ReadFile(cached.GoMod)
 	if err != nil {
