@@ -101,9 +101,9 @@ type huntReport struct {
 	Flaky, Undecided, Simulated []struct {
 		Cause string
 		Tests []struct {
-			Seed      uint64
-			Seeds     []uint64 // all that failed, in releases where Seed may not be the first
-			Diagnosis struct{ Stall time.Duration }
+			Seed  uint64
+			Seeds []uint64 // all that failed, in releases where Seed may not be the first
+			Stall time.Duration
 		}
 	}
 	Unbuilt    []string
@@ -129,7 +129,7 @@ func parseHunt(data []byte, reported *regexp.Regexp) (*result, error) {
 	r.Unusable = r.Seeds == 0 || h.Totals.Skipped > 0 || len(h.Simulated) > 0
 	for _, f := range h.Flaky {
 		for _, t := range f.Tests {
-			r.addFailure(reported, f.Cause, slices.Min(append(t.Seeds, t.Seed)), t.Diagnosis.Stall)
+			r.addFailure(reported, f.Cause, slices.Min(append(t.Seeds, t.Seed)), t.Stall)
 		}
 	}
 	for _, f := range slices.Concat(h.Undecided, h.Simulated) {

@@ -47,7 +47,7 @@ func TestHuntVerdicts(t *testing.T) {
 		{`"flaky":null`, fixed, "gone in 20 seeds, 0.0 s"},
 		{`"flaky":[{"cause":"late","tests":[{"seed":3}]}]`, buggy, "missed in 20 seeds, 0.0 s †"},
 		{`"flaky":[{"cause":"lost","tests":[{"seed":3}]}]`, fixed, "still fails: seed 3, 0.0 s"},
-		{`"flaky":[{"cause":"lost","tests":[{"seed":9},{"seed":12,"seeds":[3,12],"diagnosis":{"stall":2000000}}]}]`, buggy, "seed 3, 0.0 s, stall 2ms"},
+		{`"flaky":[{"cause":"lost","tests":[{"seed":9},{"seed":12,"seeds":[3,12],"stall":2000000}]}]`, buggy, "seed 3, 0.0 s, stall 2ms"},
 		{`"undecided":[{"cause":"lost","tests":[{"seed":3}]}]`, fixed, "no verdict in 20 seeds, 0.0 s †"},
 		{`"simulated":[{"cause":"lost","tests":[{"seed":1}]}]`, buggy, "no verdict in 20 seeds, 0.0 s †"},
 		{`"totals":{"skipped":1}`, fixed, "no verdict in 20 seeds, 0.0 s"},
