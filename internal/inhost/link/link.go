@@ -123,7 +123,11 @@ func (o *Overlay) OwnTests(file string) error {
 	if descriptions.Match(data) {
 		return nil
 	}
-	return o.Add(file, asOwn(file)+strings.TrimPrefix(string(data), "\ufeff")) // a byte order mark is valid only at the start
+	source := strings.TrimPrefix(string(data), "\ufeff") // a byte order mark is valid only at the start
+	if source, err = o.reportGinkgo1(filepath.Dir(file), source); err != nil {
+		return err
+	}
+	return o.Add(file, asOwn(file)+source)
 }
 
 // Write returns the file that the flag -overlay takes.
