@@ -25,7 +25,7 @@ func (t *Test) confirm(ctx context.Context) {
 			}
 			same := func(r wire.Case) bool { return r.Name == s.Name && r.Failure != nil && cause(r.Failure) == c.cause }
 			if c.reproduced = slices.ContainsFunc(again.results(t.name), same); again.fingerprint != s.fingerprint {
-				c.Notes = []string{"Runs of one seed differ, so the rerun may pass. Look for what is not simulated (dstvet -sim)."}
+				c.Notes = []string{"Runs of one seed differ, so the rerun may pass. Look for state that outlives a run, or an address used as a number (dstvet -sim)."}
 			}
 			if c.reproduced {
 				c.show(s)
