@@ -16,6 +16,7 @@ import (
 
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/hunt"
+	"github.com/dstkit/dst/internal/trial"
 )
 
 const huntHelp = `Hunt runs existing tests, unmodified, under many seeds. A seed selects the goroutine schedule, the
@@ -25,6 +26,7 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 
 	-seeds=100      run each test under this many seeds
 	-time=5m        stop after this long, not counting builds; Ctrl-C prints the results so far
+	-stalls=200ms   change the bound on stalls of goroutines; 0 disables them (or DST_STALLS)
 	-env=NAME=VALUE set a variable for the tests, which inherit none; -env=NAME passes on its value
 	-seed=42        run only this seed, and print the test's output and the full diagnosis
 	-focus=NAME     with -seed: report only the failure of this test or subtest
@@ -53,6 +55,10 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		s.Env = append(s.Env, v)
 		return checkVariable(v)
 	})
+	flags.Func("stalls", "", func(value string) (err error) {
+		s.Stalls, err = parseStalls(value)
+		return err
+	})
 	flags.StringVar(&s.Focus, "focus", "", "")
 	flags.BoolFunc("shuffle", "", func(value string) (err error) {
 		if value != "on" && value != "off" { // those of go test: every hunt tries several orders
@@ -70,6 +76,11 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 	s.Flags, s.Patterns, s.Args = line.Flags, line.Packages, line.Args
 	if err = cmp.Or(err, s.Flags.Check(), changeDir(s.Flags.Value("C"))); err != nil {
 		return gocmd.UsageError(fmt.Sprintf("hunt: %v; see dst help hunt", err))
+	}
+	if value := strings.TrimSpace(os.Getenv("DST_STALLS")); value != "" && !s.Stalls.Set {
+		if s.Stalls, err = parseStalls(value); err != nil {
+			return gocmd.UsageError(fmt.Sprintf("hunt: invalid value %q for DST_STALLS: %v", value, err))
+		}
 	}
 	if len(s.Patterns) == 0 {
 		s.Patterns = []string{"."}
@@ -104,6 +115,14 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		err = errors.Join(err, r.Print(stdout))
 	}
 	return huntExit(r.Status, err, stderr)
+}
+
+func parseStalls(value string) (trial.Stalls, error) {
+	bound, err := trial.ParseMaxStall(value)
+	if err != nil || bound < 0 {
+		return trial.Stalls{}, errors.New("expected a duration such as 200ms, 0 for no stalls, or 1 for the default")
+	}
+	return trial.StallsUpTo(bound), nil
 }
 
 // checkVariable checks a value of -env.

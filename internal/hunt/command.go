@@ -15,6 +15,9 @@ func (p *pkg) rerun(req wire.Request, seed uint64) string {
 	for _, v := range p.settings.Env {
 		args = append(args, "-env", v)
 	}
+	if req.Stalls.Set {
+		args = append(args, fmt.Sprint("-stalls=", req.Stalls.Max))
+	}
 	if req.Shuffle {
 		args = append(args, "-shuffle")
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/trial"
 )
 
 // Settings say what to hunt for, and for how long.
@@ -20,6 +21,7 @@ type Settings struct {
 	Seeds    uint64        // of each test, at most
 	Time     time.Duration // for all that is not building
 	Budget   bool          // the user chose Time but not Seeds, so a test that it cuts short after its first seeds is complete
+	Stalls   trial.Stalls  // if not set, the default bound applies
 	Baseline string        // the file of known findings, or ""
 	Accept   bool          // add the findings to the baseline
 	Shuffle  bool          // Replay runs the tests of a package together, in the seed's order

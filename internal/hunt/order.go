@@ -7,6 +7,7 @@ import (
 
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/trial"
 )
 
 const (
@@ -46,8 +47,9 @@ func (g *group) begin(all []*Test) bool {
 }
 
 // request returns the request to run the group in the order of one seed, or with 0, of each seed.
+// It has no stalls, whose failures would be mistaken for effects of the order.
 func (g *group) request(order uint64) wire.Request {
-	return wire.Request{Pattern: union(g.tests), Skip: g.tests[0].skip, Shuffle: true, Order: order}
+	return wire.Request{Pattern: union(g.tests), Skip: g.tests[0].skip, Shuffle: true, Order: order, Stalls: trial.StallsUpTo(0)}
 }
 
 func (g *group) run(ctx context.Context) error {

@@ -11,7 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/text"
 )
 
-// Print prints the result for a terminal, with the most important findings last.
+// Print prints the result for a terminal, with the most important kind of findings last.
 func (r *Result) Print(out io.Writer) error {
 	w := new(strings.Builder)
 	printFindings(w, "fails in simulation, under every seed: the test is broken or needs something that is not simulated", r.Simulated)

@@ -2,7 +2,9 @@ package hunt
 
 import (
 	"cmp"
+	"math"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/text"
@@ -66,15 +68,29 @@ func (r *Result) judge() {
 		r.checkShuffled(g)
 	}
 	for _, k := range r.kinds() {
-		slices.SortStableFunc(k.Findings, func(a, b *ci.Finding) int {
-			return cmp.Or(cmp.Compare(len(b.Tests), len(a.Tests)), cmp.Compare(key(a.Tests[0]), key(b.Tests[0])))
-		})
+		rank(k.Findings)
 		for _, f := range k.Findings {
 			for _, o := range f.Tests {
 				o.Entry = entry(k.ID, o, f)
 			}
 		}
 	}
+}
+
+// rank sorts findings and their tests by the stall that they need, since a real machine has short
+// stalls more often than long ones. Unknown stalls come last.
+func rank(findings []*ci.Finding) {
+	unknown := new(time.Duration(math.MaxInt64))
+	byStall := func(a, b *ci.Occurrence) int {
+		return cmp.Compare(*cmp.Or(a.Stall, unknown), *cmp.Or(b.Stall, unknown))
+	}
+	for _, f := range findings {
+		slices.SortStableFunc(f.Tests, byStall)
+		f.Stall = f.Tests[0].Stall
+	}
+	slices.SortStableFunc(findings, func(a, b *ci.Finding) int {
+		return cmp.Or(byStall(a.Tests[0], b.Tests[0]), cmp.Compare(len(b.Tests), len(a.Tests)), cmp.Compare(key(a.Tests[0]), key(b.Tests[0])))
+	})
 }
 
 // checkComplete reports whether a test ran as requested, and records an omission if not.

@@ -16,7 +16,7 @@ type seed struct {
 	number      uint64
 	verdict     report.Verdict
 	fingerprint uint64
-	stall       time.Duration  // the longest
+	stall       time.Duration  // for which goroutines were stalled
 	failure     *event.Failure // the first, or nil
 	failedCases int
 	gaps        []string
@@ -26,7 +26,7 @@ type seed struct {
 
 // end records the outcome of the run.
 func (s *seed) end(result *report.Seed) {
-	s.verdict, s.gaps, s.fingerprint = result.Verdict, result.Gaps, result.Fingerprint
+	s.verdict, s.gaps, s.fingerprint, s.stall = result.Verdict, result.Gaps, result.Fingerprint, result.Stalled
 	if len(result.Failures) > 0 {
 		s.failure = &result.Failures[0]
 	}

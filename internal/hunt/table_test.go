@@ -191,7 +191,7 @@ func (t *Test) calm() bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), longest/2) //dst:ignore wallclock outside of worlds
 	defer cancel()
-	again, _ := t.pkg.run(ctx, t.request(), 1, 3, "DST_SCHEDULE=uniform")
+	again, _ := t.pkg.run(ctx, t.request(), 1, 3, "DST_SCHEDULE=uniform", "DST_STALLS=0")
 	passed := 0
 	for _, s := range again {
 		if s.verdict == report.Passed {

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/inhost/wire"
@@ -23,9 +24,10 @@ type tally struct {
 	ci.Occurrence
 	test       *Test
 	cause      string
-	samples    []sample // one for each seed
+	samples    []sample // one for each seed; the first has the shortest stalls
 	always     bool     // no seed avoids a failure
 	reproduced bool
+	diverged   bool // two runs of a seed differed
 }
 
 var number = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
@@ -102,6 +104,11 @@ func (t *Test) classify() {
 	}
 	for _, c := range t.failures {
 		c.always = t.passed == 0 && t.cases[c.Name()].passed == 0 || uint64(c.Failed) == t.ran || fatal[c.cause] == t.ran
+	}
+	for _, c := range slices.Concat(t.suspects(), t.races) {
+		if c.samples[0].stall == 0 {
+			c.Stall = new(time.Duration)
+		}
 	}
 }
 

@@ -38,7 +38,7 @@ type Test struct {
 type caseCount struct{ ran, passed, fatal uint64 }
 
 func (t *Test) request() wire.Request {
-	return wire.Request{Test: t.name, Pattern: t.pattern, Skip: t.skip}
+	return wire.Request{Test: t.name, Pattern: t.pattern, Skip: t.skip, Stalls: t.pkg.settings.Stalls}
 }
 
 // add records the result of the next seed.

@@ -148,9 +148,6 @@ func inHost(t *testing.T) {
 			mirror{hostDisk.Root()}.addTree(tree)
 		}
 		sched.Leave()
-		if hunting() && w.Seed() > undisturbed && w.Stream("stalls").IntN(3) == 2 {
-			go stall(w, h)
-		}
 		h.Do(func() {
 			must(os.Chdir(dir))
 			if hunting() && w.Stream("hunt").IntN(3) == 2 {
@@ -161,7 +158,7 @@ func inHost(t *testing.T) {
 			binary()
 		})
 		current.conclude(t, output(h), h.Err())
-	}, dst.Seeds(1), dst.Limit(max(virtualLimit, request.Timeout/10*9)), dst.AllowPanics(), dst.CollectGarbage())
+	}, dst.Seeds(1), dst.Limit(max(virtualLimit, request.Timeout/10*9)), dst.MaxStall(maxStall()), dst.AllowPanics(), dst.CollectGarbage())
 }
 
 // arguments returns the arguments of the tests in the host.
@@ -179,18 +176,12 @@ func arguments(seed uint64) []string {
 	return append(args, request.Args...)
 }
 
-// undisturbed is how many seeds have no stalls, so that a short hunt sees an idle machine.
-const undisturbed = 10
-
-// stall has the host stand still at times, for up to 2 ms, as on a machine with much to do.
-func stall(w *dst.World, h *dst.Host) {
-	s := w.Stream("stalls")
-	for range 20 {
-		time.Sleep(time.Duration(s.Int64N(int64(time.Millisecond) << s.IntN(10))))
-		h.Pause()
-		time.Sleep(time.Duration(s.Int64N(int64(2 * time.Millisecond))))
-		h.Resume()
+// maxStall returns the bound on stalls. Conformance runs have none.
+func maxStall() time.Duration {
+	if hunting() && !request.Stalls.Set {
+		return sched.DefaultMaxStall
 	}
+	return request.Stalls.Max
 }
 
 // year is the time within which the host's clock begins: tests that fail at certain moments,

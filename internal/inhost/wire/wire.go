@@ -6,6 +6,7 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/trial"
 )
 
 // Variable is the environment variable that holds the [Request]. Conformance runs have none.
@@ -17,9 +18,10 @@ type Request struct {
 	Module  string // the directory of the module under test
 	Pattern string // for -test.run
 	Shuffle bool
-	Order   uint64 // for -test.shuffle; 0 means the seed
-	Skip    string // for -test.skip
-	Focus   string // the only case whose failure fails the seed, or "" for all
+	Order   uint64       // for -test.shuffle; 0 means the seed
+	Skip    string       // for -test.skip
+	Focus   string       // the only case whose failure fails the seed, or "" for all
+	Stalls  trial.Stalls // if not set, the default bound applies
 
 	Args    []string      // further arguments of the tests
 	Env     []string      // further variables of the host, as NAME=value

@@ -4,6 +4,7 @@ package ci
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sarif"
@@ -43,6 +44,8 @@ type Finding struct {
 	Gaps  []string      `json:"notSimulated,omitempty"`
 	Tests []*Occurrence `json:"tests"`
 
+	Stall *time.Duration `json:"stall,omitempty"` // the smallest of its tests
+
 	Site     string         `json:"-"` // like ID, but unique in the package
 	Artifact sarif.Artifact `json:"-"` // File in its repository
 }
@@ -55,6 +58,9 @@ type Occurrence struct {
 	Schedule string `json:"schedule"`
 	Entry    string `json:"entry"` // its line in a baseline
 	Known    bool   `json:"known"` // the baseline has it
+
+	// Stall is the smallest stall with which the failure was seen: 0 for none, nil if unknown.
+	Stall *time.Duration `json:"stall,omitempty"`
 }
 
 // Name returns the full name of the test or subtest.
@@ -69,12 +75,17 @@ func fullName(test, subtest string) string {
 
 // Summary returns the failure rate, the headline and the rerun command, a line each.
 func (o *Occurrence) Summary() string {
-	s := fmt.Sprintf("%s: %d of %s, first seed %d", o.Name(), o.Failed, text.Count(o.Ran, "seed"), o.Seed)
+	which := "first seed"
+	if len(o.Seeds) > 0 && o.Seed != o.Seeds[0] {
+		which = "such as seed"
+	}
+	s := fmt.Sprintf("%s: %d of %s, %s %d", o.Name(), o.Failed, text.Count(o.Ran, "seed"), which, o.Seed)
 	if o.Saved != "" {
 		s = o.Test + ": regression case " + o.Saved
 	} else if o.Schedule != "" {
 		s += " (schedule " + o.Schedule + ")"
 	}
+	s += o.stallNote()
 	if o.Diagnosis != nil {
 		s += "\n" + text.OneLine(o.Diagnosis.Headline)
 	}
@@ -82,6 +93,18 @@ func (o *Occurrence) Summary() string {
 		s += "\n" + text.OneLine(note)
 	}
 	return s + "\nrerun: " + o.Rerun
+}
+
+func (o *Occurrence) stallNote() string {
+	switch {
+	case o.Stall == nil:
+		return ""
+	case *o.Stall == 0:
+		return "; needs no stall"
+	case o.Diagnosis != nil && !o.Diagnosis.Complete:
+		return "; needs a stall of " + text.Span(*o.Stall) + " or less"
+	}
+	return "; needs a stall of " + text.Span(*o.Stall)
 }
 
 // A Reason classifies an [Omission].

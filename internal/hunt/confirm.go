@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // confirm runs failing seeds again, to check that the seed decides the failure.
@@ -25,6 +24,7 @@ func (t *Test) confirm(ctx context.Context) {
 			}
 			same := func(r wire.Case) bool { return r.Name == s.Name && r.Failure != nil && cause(r.Failure) == c.cause }
 			if c.reproduced = slices.ContainsFunc(again.results(t.name), same); again.fingerprint != s.fingerprint {
+				c.diverged = true
 				c.Notes = []string{"Runs of one seed differ, so the rerun may pass. Look for state that outlives a run, or an address used as a number (dstvet -sim)."}
 			}
 			if c.reproduced {
@@ -44,25 +44,4 @@ func (t *Test) runAgain(ctx context.Context, req wire.Request, number uint64, di
 		return nil, err
 	}
 	return seeds[0], nil
-}
-
-// diagnose diagnoses the flaky tests within a fixed time.
-func (r *Result) diagnose(ctx context.Context) {
-	const total, perTest = 30 * time.Second, 5 * time.Second
-	ctx, cancel := context.WithTimeout(ctx, total) //dst:ignore wallclock a command, outside of worlds
-	defer cancel()
-	var all []*tally
-	for _, t := range r.tests {
-		all = append(all, slices.DeleteFunc(t.suspects(), func(c *tally) bool { return !c.reproduced || c.Notes != nil })...)
-	}
-	if len(all) == 0 || ctx.Err() != nil {
-		return
-	}
-	fmt.Fprintf(r.settings.Progress, "diagnosing %s\n", text.Count(len(all), "failure"))
-	each(all, func(c *tally) {
-		s := c.best()[0]
-		if again, err := c.test.runAgain(ctx, c.request(s), s.number, min(perTest, share(total, len(all)))); err == nil {
-			c.Diagnosis = again.diagnosis
-		}
-	})
 }
