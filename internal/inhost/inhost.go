@@ -22,7 +22,6 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
@@ -129,6 +128,7 @@ func inHost(t *testing.T) {
 	}
 	dst.Run(t, func(w *dst.World) {
 		current = seedState{}
+		record(sched.Current().Isolate)                      // each process has its own test variables and package testing
 		exe := "/usr/local/bin/" + filepath.Base(os.Args[0]) // the host's os.Executable
 		w.Program(exe, binary)
 		for _, p := range programs {
@@ -150,11 +150,6 @@ func inHost(t *testing.T) {
 		sched.Leave()
 		h.Do(func() {
 			must(os.Chdir(dir))
-			if hunting() && w.Stream("hunt").IntN(3) == 2 {
-				sched.Enter()
-				kernel.Of(sched.CurrentProcess()).NoticeLate()
-				sched.Leave()
-			}
 			binary()
 		})
 		current.conclude(t, output(h), h.Err())

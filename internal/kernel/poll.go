@@ -5,7 +5,6 @@ package kernel
 import (
 	"math"
 	"syscall"
-	"time"
 
 	"github.com/dstkit/dst/sched"
 )
@@ -71,7 +70,6 @@ type pollHalf struct {
 	deadline int64 // virtual time; 0: none, negative: past
 	waiter   sched.Waiter
 	event    sched.Event // at the deadline
-	notice   sched.Event // when a late poller notices readiness
 	reason   string      // "read udp4 10.0.0.1:53", for reports; made when first needed
 }
 
@@ -188,7 +186,6 @@ func (pd *pollDesc) release() {
 	}
 	for i := range pd.half {
 		pd.k.w.Cancel(&pd.half[i].event)
-		pd.k.w.Cancel(&pd.half[i].notice)
 		pd.half[i].waiter = sched.Waiter{}
 		pd.half[i].reason = ""
 	}
@@ -383,7 +380,6 @@ func PollUnblock(ctx uintptr) {
 	for i := range pd.half {
 		h := &pd.half[i]
 		pd.k.w.Cancel(&h.event)
-		pd.k.w.Cancel(&h.notice)
 		// The goroutine was woken by readiness but has not run. In some runs
 		// (see New) the close wins, and it is told that the descriptor is
 		// closed, as if the poller had not asked epoll in time.
@@ -398,41 +394,12 @@ func PollUnblock(ctx uintptr) {
 func (pd *pollDesc) update() {
 	r, w := pd.f.ready()
 	if r {
-		pd.noticed(&pd.half[0])
+		pd.half[0].unblock(true)
 	}
 	if w {
-		pd.noticed(&pd.half[1])
+		pd.half[1].unblock(true)
 	}
 }
-
-// latest is how long a late poller may take to notice that a descriptor is ready.
-const latest = 2 * time.Millisecond
-
-// noticed notes readiness, now or later. Descriptors are ready for real ones some time before their poller is called, or has
-// come to them. Goroutines that wait do not see it meanwhile; those that just try do.
-func (pd *pollDesc) noticed(h *pollHalf) {
-	s := pd.k.late
-	if s == nil || h.state != pollWait {
-		h.unblock(true)
-		return
-	}
-	if h.notice.Queued() {
-		return
-	}
-	if s.Chance(0.8) {
-		h.unblock(true)
-		return
-	}
-	pd.k.w.Schedule(&h.notice, pd.k.w.Now()+s.Int64N(int64(latest)), (*belated)(h))
-}
-
-// belated is what a late poller comes to.
-type belated pollHalf
-
-func (n *belated) Fire() { (*pollHalf)(n).unblock(true) }
-
-// NoticeLate has the poller of p's world be late at times. It is called in kernel context.
-func (p *Process) NoticeLate() { p.k.late = p.k.w.Stream("late poller") }
 
 // changed is called whenever the file's readiness may have changed. Too often
 // is harmless: whoever is woken tries again. Not often enough is a goroutine

@@ -52,10 +52,9 @@ type Kernel struct {
 	programs []*program
 	reported map[gap]bool // gaps that Unsupported was told of
 
-	late      *sched.Stream // draws when the poller notices that descriptors are ready; nil: at once
-	mapAt     uintptr       // where the next mapping goes: see place
-	deadMaps  []mapping     // of processes that died; their addresses stay taken
-	lazy      bool          // the poller misses a readiness that comes just before its descriptor is closed
+	mapAt     uintptr   // where the next mapping goes: see place
+	deadMaps  []mapping // of processes that died; their addresses stay taken
+	lazy      bool      // the poller misses a readiness that comes just before its descriptor is closed
 	polls     []*pollDesc
 	freePolls []*pollDesc
 	buffers   *buffers
