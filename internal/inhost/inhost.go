@@ -148,6 +148,7 @@ func inHost(t *testing.T) {
 			mirror{hostDisk.Root()}.addTree(tree)
 		}
 		sched.Leave()
+		record(sched.Current().EndStalls) // until the first test starts
 		h.Do(func() {
 			must(os.Chdir(dir))
 			binary()

@@ -44,6 +44,9 @@ func (observer) Started(test string) {
 	record(func() {
 		// Tests of test helpers make up tests that are meant to fail.
 		if top, _, _ := strings.Cut(test, "/"); slices.Contains(testNames, top) {
+			if len(current.cases) == 0 { // any earlier, start-up would use up the budget for stalls
+				sched.CurrentProcess().Machine().SetStalls(true)
+			}
 			current.start(test)
 		}
 	})
