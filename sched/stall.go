@@ -24,6 +24,7 @@ const (
 type Stall struct {
 	Moment Moment
 	Start  uintptr // for Starting, the entry of the goroutine's function
+	Whole  bool    // the other goroutines of the process stall too, as under a CPU quota
 }
 
 // A stallPoint is a goroutine's arrival at a site where it may stall.
@@ -50,6 +51,7 @@ type stalls struct {
 	drawn      bool      // the seed has chosen mix
 	mix        *stallMix // nil if the seed has no stalls
 
+	rt     rtStalls
 	active []*stall
 	budget stallBudget
 	visits map[uint64]uint64 // of a site by a goroutine, while decisions are recorded
@@ -59,14 +61,25 @@ type stalls struct {
 type stall struct {
 	Event
 	process  *Process
-	g        uintptr
-	id       uint32
+	held     []heldGoroutine
 	decision int // index in decisions.made, if decisions are recorded
 	ended    func()
 
 	// If woken is not 0, the stall ends margin after the process's counter reaches it.
 	woken  uint64
 	margin int64
+}
+
+type heldGoroutine struct {
+	g  uintptr
+	id uint32
+}
+
+// hold adds the calling goroutine to the stall.
+func (st *stall) hold() {
+	g, id := rtSelf()
+	st.held = append(st.held, heldGoroutine{g, id})
+	st.process.m.w.note(KindFault, st.process.id, uint64(id))
 }
 
 // SetMaxStall lets the goroutines of all machines and of the test stall. Together, stalls take at
@@ -92,7 +105,8 @@ func (m *Machine) SetStalls(on bool) {
 	if !s.drawn && s.bound > 0 {
 		if s.drawn, s.mix = true, drawStallMix(NewStream(w.seed, "stalls"), s.everywhere); s.mix != nil {
 			s.budget, s.visits = newStallBudget(s.bound, w.rt.now), map[uint64]uint64{}
-			rtSetStalls(w.rt, &rtStalls{s.mix.key, s.mix.masks, w.decideStall})
+			s.rt = rtStalls{s.mix.key, s.mix.masks, w.decideStall}
+			rtSetStalls(w.rt, &s.rt)
 		}
 	}
 }
@@ -124,29 +138,41 @@ func (w *World) Stalled() time.Duration {
 	return time.Duration(b.spent)
 }
 
-// decideStall reports whether the calling goroutine stalls, and if so schedules the end.
+// decideStall reports whether the calling goroutine stalls.
 func (w *World) decideStall(at stallPoint) bool {
 	s, p, ds := &w.stalls, CurrentProcess(), w.decisions
 	if !p.m.stalls {
 		return false
 	}
-	s.budget.advance(w.rt.now, len(s.active) > 0)
-	d := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}
-	if ds != nil {
+	d, enabled := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}, s.mix.enables(at)
+	if ds != nil && enabled {
 		s.visits[d.Key]++
 		d.Nth = s.visits[d.Key]
 	}
+	for _, st := range s.active {
+		if s.mix.whole && st.process == p {
+			st.hold()
+			return true
+		}
+	}
+	if !enabled {
+		return false
+	}
+	s.budget.advance(w.rt.now, len(s.active) > 0)
 	var length stallLength
 	if ds != nil && ds.plan != nil && !ds.plan.Stalls {
 		length.most = int64(ds.plan.kept[d].Delay)
 	} else {
 		length = s.mix.draw(p.m, at, &s.budget)
 	}
-	if length.most <= 0 {
-		return false
-	}
-	st := &stall{process: p, margin: length.margin}
-	if ds != nil {
+	return length.most > 0 && w.beginStall(p, d, at, length)
+}
+
+// beginStall records a stall of the calling goroutine and schedules its end. It returns false if
+// the plan drops the decision.
+func (w *World) beginStall(p *Process, d Decision, at stallPoint, length stallLength) bool {
+	s, st := &w.stalls, &stall{process: p, margin: length.margin}
+	if ds := w.decisions; ds != nil {
 		if _, dropped := ds.begin(w, ChooseStall, Thing(hostName(p.name)), d); dropped {
 			return false
 		}
@@ -157,11 +183,12 @@ func (w *World) decideStall(at stallPoint) bool {
 		st.woken = p.rt.woken + length.wakeups
 	}
 	if s.observe != nil {
-		st.ended = s.observe(Stall{at.moment, at.start})
+		st.ended = s.observe(Stall{at.moment, at.start, s.mix.whole})
 	}
-	st.g, st.id = rtSelf()
-	s.active = append(s.active, st)
-	w.note(KindFault, p.id, uint64(st.id))
+	if s.active = append(s.active, st); s.mix.whole {
+		clear(s.rt.masks[:]) // the other goroutines stop at any site
+	}
+	st.hold()
 	w.Schedule(&st.Event, w.rt.now+length.most, st)
 	return true
 }
@@ -186,7 +213,12 @@ func (st *stall) Fire() {
 	if st.ended != nil {
 		st.ended()
 	}
-	rtUnstall(w.rt, st.g, st.id)
+	if len(w.stalls.active) == 0 {
+		w.stalls.rt.masks = w.stalls.mix.masks
+	}
+	for _, h := range st.held {
+		rtUnstall(w.rt, h.g, h.id)
+	}
 }
 
 // noticeWakeups schedules the end of the stalls that have waited for a timer or packet.

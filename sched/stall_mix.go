@@ -54,6 +54,7 @@ type stallMix struct {
 	masks [moments]uint64
 	aimed float64 // the share of stalls that last until just after a timer or packet
 	long  float64 // the share of the others that use all credit
+	whole bool    // a stall affects all goroutines of a process
 	sites map[uint64]siteVisits
 }
 
@@ -81,8 +82,14 @@ func drawStallMix(r *Stream, requested bool) *stallMix {
 	if r.N(8) == 0 { // threads wait for a core, but are not preempted
 		m.masks = [moments]uint64{Running: math.MaxUint64, Waking: m.masks[Waking] >> 1, Starting: m.masks[Starting] >> 1}
 	}
+	if r.N(8) == 0 {
+		m.whole, m.aimed = true, 0
+	}
 	return m
 }
+
+// enables reports whether a stall may begin at a site. The runtime makes the same test.
+func (m *stallMix) enables(at stallPoint) bool { return mix(at.site^m.key)&m.masks[at.moment] == 0 }
 
 // A stallLength says when a stall ends. The zero value means no stall.
 type stallLength struct {

@@ -25,6 +25,9 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 		sched.Waking:   "%s woke up %s late in %s",
 		sched.Starting: "%s started %s late in %s",
 	}[e.Stall.Moment]
+	if e.Stall.Whole {
+		format = "the whole process was stalled for %[2]s, while %[1]s was in %[3]s"
+	}
 	v := report.Evidence{
 		Topic: report.Stall, Clause: fmt.Sprintf(format, who, text.Span(d.Delay), place(e.Stall.Stack)), Events: []*event.Event{e},
 		Vague: q.search.Faults() > 0 || slices.ContainsFunc(q.past, isKill), // it may only decide where a fault lands
@@ -34,6 +37,9 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 	list[slices.Index(list, d)].Delay = shorter
 	if shorter > 0 && q.search.Run(trial.Request{Plan: new(shrink.Only(q.search.Plan, sched.ChooseStall, list))}).Passed {
 		v.Details = []string{"the test passes with a stall of " + text.Span(shorter)}
+	}
+	if e.Stall.Whole {
+		return v
 	}
 	if rival, ok := q.overtaker(e, shorter, d.Delay); ok {
 		v.Clause += fmt.Sprintf(", while %s %s", rival.who(), rival.did("ran"))

@@ -141,7 +141,7 @@ type Event struct {
 
 // A StallSite says where a goroutine was stalled.
 type StallSite struct {
-	Moment sched.Moment
+	sched.Stall
 	Stack  []uintptr
 	Step   uint64 // of the run
 }

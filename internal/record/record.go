@@ -104,9 +104,11 @@ func (r *Recorder) stall(s sched.Stall) (ended func()) {
 	}
 	e := r.Add(event.Event{
 		Kind: event.Stall, Host: sched.CurrentProcess().Machine().Name(), Text: fmt.Sprintf("goroutine %d is stalled", sched.CurrentGoroutine()),
-		Line: event.Innermost(event.ProgramStack(stack)).String(), Stall: &event.StallSite{Moment: s.Moment, Stack: stack, Step: r.world.Steps()},
+		Line: event.Innermost(event.ProgramStack(stack)).String(), Stall: &event.StallSite{Stall: s, Stack: stack, Step: r.world.Steps()},
 	})
-	r.Run.Effects[r.latest] = e
+	if r.Run.Effects[r.latest] = e; s.Whole {
+		e.Text = "the process is stalled"
+	}
 	return func() { e.End = r.world.Elapsed() }
 }
 

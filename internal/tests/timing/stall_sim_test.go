@@ -50,6 +50,19 @@ func TestOnlyStallsLoseRacesWithTime(t *testing.T) {
 			time.Sleep(time.Hour)
 			return time.Since(<-time.After(time.Second)) > 10*time.Millisecond
 		},
+		"whole process": func() bool {
+			var wg sync.WaitGroup
+			var late atomic.Int32
+			for range 50 {
+				wg.Go(func() {
+					if time.Since(<-time.After(time.Millisecond)) > 10*time.Millisecond {
+						late.Add(1)
+					}
+				})
+			}
+			wg.Wait()
+			return late.Load() > 45
+		},
 		"timeout and result both ready": func() bool {
 			result := make(chan bool, 1)
 			result <- true
