@@ -35,12 +35,23 @@ func (profile) WriteTo(...any) {}
 
 func noProfile(any) profile { return profile{} }
 
-func TestMeasure(t *testing.T) {
-	var all []schedules.Program
+func programs() (all []schedules.Program) {
 	for _, name := range slices.Sorted(maps.Keys(cmds)) {
 		all = append(all, schedules.Program{Name: name, Run: func() error { cmds[name](); return nil }})
 	}
-	schedules.Measure(os.Stdout, all, *measure)
+	return all
+}
+
+func TestMeasure(t *testing.T) { schedules.Measure(os.Stdout, programs(), *measure) }
+
+func TestRecall(t *testing.T) {
+	for _, strategy := range []string{"default", schedules.Hunt} {
+		missed := schedules.Missed(programs(), strategy, 20)
+		found := len(cmds) - len(missed)
+		if t.Logf("%s: found %d of %d, missed %v", strategy, found, len(cmds), missed); found < 60 {
+			t.Errorf("want at least 60")
+		}
+	}
 }
 `
 

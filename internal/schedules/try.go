@@ -27,7 +27,10 @@ func Try(p Program, strategy string, seed uint64) (problem error, steps uint64) 
 		sched.Exit()
 	}, func(int) {})
 	w := sched.New(seed)
-	if strategy != mix {
+	if strategy == Hunt {
+		w.SetMaxStall(sched.DefaultMaxStall)
+		w.Isolate()
+	} else if strategy != mix {
 		if err := w.SetStrategy(strategy); err != nil {
 			panic(err)
 		}
@@ -36,6 +39,9 @@ func Try(p Program, strategy string, seed uint64) (problem error, steps uint64) 
 		if problem = p.Run(); problem != nil {
 			return
 		}
+		sched.Enter()
+		w.EndStalls() // a goroutine that waits for a stalled one has not leaked
+		sched.Leave()
 		for range 10 {
 			if sched.CurrentProcess().Goroutines() == 2 { // this one, and the engine
 				return
