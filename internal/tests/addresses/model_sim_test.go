@@ -22,7 +22,9 @@ import (
 // distinct results.
 func replay(t *testing.T, seeds int, body func(w *dst.World, mirrored bool) string) int {
 	t.Helper()
-	t.Setenv("DST_PART", "1/1") // all seeds in this process
+	t.Setenv("DST_PART", "1/1")
+	t.Setenv("DST_WORKERS", "0") // all seeds in this process
+	t.Setenv("DST_SHRINK", "0")  // a minimized run differs from the first one anyway
 	results := map[uint64]string{}
 	for _, mirrored := range []bool{false, true} {
 		dst.Run(t, func(w *dst.World) {
@@ -39,21 +41,21 @@ func replay(t *testing.T, seeds int, body func(w *dst.World, mirrored bool) stri
 
 // A subject is a map under test.
 type subject[K comparable] interface {
-	store(key K, value int)
-	remove(key K)
-	clear()
-	clone()
-	all() iter.Seq2[K, int]
+	Store(key K, value int)
+	Remove(key K)
+	Clear()
+	Clone()
+	All() iter.Seq2[K, int]
 }
 
 type builtin[K comparable] struct{ m map[K]int }
 
-func (b *builtin[K]) store(key K, value int) { b.m[key] = value }
-func (b *builtin[K]) remove(key K)           { delete(b.m, key) }
-func (b *builtin[K]) clear()                 { clear(b.m) }
-func (b *builtin[K]) all() iter.Seq2[K, int] { return maps.All(b.m) }
+func (b *builtin[K]) Store(key K, value int) { b.m[key] = value }
+func (b *builtin[K]) Remove(key K)           { delete(b.m, key) }
+func (b *builtin[K]) Clear()                 { clear(b.m) }
+func (b *builtin[K]) All() iter.Seq2[K, int] { return maps.All(b.m) }
 
-func (b *builtin[K]) clone() {
+func (b *builtin[K]) Clone() {
 	original := b.m
 	b.m = maps.Clone(original)
 	clear(original) // must not affect the clone
@@ -64,14 +66,14 @@ type large [20]int
 
 type reflected[K comparable] struct{ m reflect.Value }
 
-func (r reflected[K]) store(key K, value int) {
+func (r reflected[K]) Store(key K, value int) {
 	r.m.SetMapIndex(reflect.ValueOf(key), reflect.ValueOf(large{value}))
 }
-func (r reflected[K]) remove(key K) { r.m.SetMapIndex(reflect.ValueOf(key), reflect.Value{}) }
-func (r reflected[K]) clear()       { r.m.Clear() }
-func (r reflected[K]) clone()       {}
+func (r reflected[K]) Remove(key K) { r.m.SetMapIndex(reflect.ValueOf(key), reflect.Value{}) }
+func (r reflected[K]) Clear()       { r.m.Clear() }
+func (r reflected[K]) Clone()       {}
 
-func (r reflected[K]) all() iter.Seq2[K, int] {
+func (r reflected[K]) All() iter.Seq2[K, int] {
 	return func(yield func(K, int) bool) {
 		for it := r.m.MapRange(); it.Next(); {
 			if key, _ := reflect.TypeAssert[K](it.Key()); !yield(key, int(it.Value().Index(0).Int())) {
@@ -83,10 +85,10 @@ func (r reflected[K]) all() iter.Seq2[K, int] {
 
 type concurrent[K comparable] struct{ m sync.Map }
 
-func (c *concurrent[K]) clear() { c.m.Clear() }
-func (c *concurrent[K]) clone() {}
+func (c *concurrent[K]) Clear() { c.m.Clear() }
+func (c *concurrent[K]) Clone() {}
 
-func (c *concurrent[K]) store(key K, value int) {
+func (c *concurrent[K]) Store(key K, value int) {
 	if value%2 == 0 {
 		c.m.Store(key, value)
 	} else if old, loaded := c.m.LoadOrStore(key, value); loaded {
@@ -96,7 +98,7 @@ func (c *concurrent[K]) store(key K, value int) {
 	c.m.CompareAndDelete(key, -1)
 }
 
-func (c *concurrent[K]) remove(key K) {
+func (c *concurrent[K]) Remove(key K) {
 	old, _ := c.m.Load(key)
 	if value, _ := old.(int); value%2 == 0 {
 		c.m.Delete(key)
@@ -105,7 +107,7 @@ func (c *concurrent[K]) remove(key K) {
 	}
 }
 
-func (c *concurrent[K]) all() iter.Seq2[K, int] {
+func (c *concurrent[K]) All() iter.Seq2[K, int] {
 	return func(yield func(K, int) bool) {
 		for k, v := range c.m.Range {
 			key, _ := k.(K)
@@ -137,10 +139,10 @@ func (m *model[K]) mutate() {
 	}
 	if m.w.Rand().IntN(3) > 0 {
 		m.values[i] = i + len(m.keys)*m.w.Rand().IntN(1000)
-		m.subject.store(key, m.values[i])
+		m.subject.Store(key, m.values[i])
 		return
 	}
-	m.subject.remove(key)
+	m.subject.Remove(key)
 	delete(m.values, i)
 	delete(m.pending, i)
 	if !m.syncMap {
@@ -148,8 +150,8 @@ func (m *model[K]) mutate() {
 	}
 }
 
-func (m *model[K]) clear() {
-	m.subject.clear()
+func (m *model[K]) Clear() {
+	m.subject.Clear()
 	clear(m.values)
 	clear(m.pending)
 	clear(m.visited)
@@ -161,7 +163,7 @@ func (m *model[K]) iterate(mutations int) {
 	for i := range m.values {
 		m.pending[i] = true
 	}
-	for key, value := range m.subject.all() {
+	for key, value := range m.subject.All() {
 		i := value % len(m.keys)
 		if want, present := m.values[i]; !present || value != want || m.visited[i] {
 			m.w.Fatalf("entry %d: value %d, want %d; present %t, already visited %t", i, value, want, present, m.visited[i])
@@ -176,7 +178,7 @@ func (m *model[K]) iterate(mutations int) {
 			m.mutate()
 		}
 		if !m.syncMap && m.w.Rand().IntN(4*len(m.keys)) == 0 {
-			m.clear()
+			m.Clear()
 			m.mutate()
 		}
 	}
@@ -193,9 +195,9 @@ func (m *model[K]) run() {
 		m.iterate(m.w.Rand().IntN(4))
 		switch m.w.Rand().IntN(6) {
 		case 0:
-			m.clear()
+			m.Clear()
 		case 1, 2:
-			m.subject.clone()
+			m.subject.Clone()
 		}
 	}
 }
@@ -260,7 +262,7 @@ func fill(n int) (map[*int]int, *concurrent[*int]) {
 	plain, synced := map[*int]int{}, new(concurrent[*int])
 	for i := range n {
 		plain[&i] = i
-		synced.store(&i, i)
+		synced.Store(&i, i)
 	}
 	return plain, synced
 }
@@ -275,9 +277,9 @@ func values(all iter.Seq2[*int, int]) (list []int) {
 func TestOrderVariesWithSeed(t *testing.T) {
 	for name, order := range map[string]func() []int{
 		"map":           func() []int { m, _ := fill(12); return values(maps.All(m)) },
-		"sync.Map":      func() []int { _, m := fill(4); return values(m.all()) },
+		"sync.Map":      func() []int { _, m := fill(4); return values(m.All()) },
 		"init map":      func() []int { return values(maps.All(initMap)) },
-		"init sync.Map": func() []int { return values(initSyncMap.all()) },
+		"init sync.Map": func() []int { return values(initSyncMap.All()) },
 		"stack map": func() (list []int) {
 			m := map[*int]int{}
 			for i := range 8 {
@@ -331,7 +333,7 @@ func TestSyncMapInParallel(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if got, want := values(c.all()), slices.Repeat([]int{workers * increments / counters}, counters); !slices.Equal(got, want) {
+	if got, want := values(c.All()), slices.Repeat([]int{workers * increments / counters}, counters); !slices.Equal(got, want) {
 		t.Errorf("counters are %v, want %v", got, want)
 	}
 }

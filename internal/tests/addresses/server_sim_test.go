@@ -128,7 +128,7 @@ func TestChild(t *testing.T) { child.Main(t) }
 func TestShutdownReplays(t *testing.T) {
 	seeds := *shutdownSeeds
 	run := func(gogc string) []string {
-		env := []string{gogc, fmt.Sprint("DST_SEEDS=", seeds)}
+		env := []string{gogc, "DST_WORKERS=0", fmt.Sprint("DST_SEEDS=", seeds)}
 		out := child.RunEnv(t, "shutdown", env, "-test.v", "-test.timeout=20m").Passes(t).Out
 		results := regexp.MustCompile(`result of seed .*`).FindAllString(out, -1)
 		if len(results) != seeds {
