@@ -21,8 +21,8 @@ type Exception struct {
 // whether they pass for real depends on where they run.
 func (e *Exception) External() bool { return strings.HasPrefix(e.Reason, "internet: ") }
 
-// Parts tells whether the test passes, but in its own way in each process: it iterates
-// over a map whose keys are pointers, say.
+// Parts tells whether the test passes, but in its own way in each process: for example,
+// it uses an address as a number.
 func (e *Exception) Parts() bool { return strings.HasPrefix(e.Reason, "parts: ") }
 
 // Exceptions returns what exceptions.txt lists for a release.
