@@ -61,10 +61,8 @@ func (d *day) disturb() string {
 	}
 }
 
-// Whatever happens, a call ends by its deadline; what it acknowledged is in the journal,
-// once, where it said; and who watches sees the journal, in its order, without a gap or a
-// repetition. When all is well again, so are all calls, within a bound.
-func journalDay(w *dst.World, f flaw, s *tally) {
+// startDay starts the servers and the users' workloads.
+func startDay(w *dst.World, f flaw) *day {
 	d := newDay(w, f)
 	w.Net().SetDefault(usual)
 	start(w, f)
@@ -79,6 +77,24 @@ func journalDay(w *dst.World, f flaw, s *tally) {
 			d.use(user, c, 20)
 		})
 	}
+	return d
+}
+
+// TestJournalChaos checks the same guarantees as TestJournal under the faults of Chaos.
+func TestJournalChaos(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		d := startDay(w, none)
+		w.Chaos(dst.Chaos{NetworkOnly: users, Until: 10 * time.Second}).Wait()
+		d.within(time.Minute, "all is noted and seen", d.settled)
+		d.check()
+	}, dst.Seeds(20))
+}
+
+// Whatever happens, a call ends by its deadline; what it acknowledged is in the journal,
+// once, where it said; and who watches sees the journal, in its order, without a gap or a
+// repetition. When all is well again, so are all calls, within a bound.
+func journalDay(w *dst.World, f flaw, s *tally) {
+	d := startDay(w, f)
 	for range 6 {
 		time.Sleep(time.Duration(w.Rand().Int64N(int64(2 * time.Second))))
 		if s.faults == nil {

@@ -106,10 +106,10 @@ func TestChaosLimits(t *testing.T) {
 		n := 1 + int(w.Seed()%5)
 		names := chatting(w, n, 200*time.Millisecond)
 		w.Host("client")
-		w.Host("server").Go(func() { serve(echo)() })
+		w.Host("server").Go(func() { _ = serve(echo)() })
 		w.Host("a").Go(func() {
 			for ; ; time.Sleep(time.Second) {
-				net.Dial("tcp", "server:7")
+				_, _ = net.Dial("tcp", "server:7")
 			}
 		})
 		w.Net().NAT("nat", simnet.NAT{}, "client")

@@ -25,14 +25,14 @@ func serve(handle func(net.Conn)) func() error {
 		for err == nil {
 			var c net.Conn
 			if c, err = l.Accept(); err == nil {
-				go func() { handle(c); c.Close() }()
+				go func() { handle(c); _ = c.Close() }()
 			}
 		}
 		return err
 	}
 }
 
-func echo(c net.Conn) { io.Copy(c, c) }
+func echo(c net.Conn) { _, _ = io.Copy(c, c) }
 
 func dial(w *dst.World) net.Conn {
 	c, err := net.Dial("tcp", "server:7")
@@ -126,7 +126,7 @@ func TestConnectionsBreakAtAnyMoment(t *testing.T) {
 						return
 					}
 					if received.Add(int64(n)) == size {
-						c.Write(b[:1])
+						_, _ = c.Write(b[:1])
 					}
 				}
 			}))
@@ -136,9 +136,9 @@ func TestConnectionsBreakAtAnyMoment(t *testing.T) {
 				if err != nil {
 					return "handshake", err
 				}
-				defer c.Close()
+				defer func() { _ = c.Close() }()
 				time.Sleep(100 * time.Millisecond)
-				c.SetDeadline(time.Now().Add(time.Second))
+				_ = c.SetDeadline(time.Now().Add(time.Second))
 				err = call(c, fmt.Sprintf("%*s", size, ""))
 				switch received.Load() {
 				case 0:

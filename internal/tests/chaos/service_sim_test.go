@@ -26,10 +26,10 @@ func TestCrashesFindRareMessages(t *testing.T) {
 		w.Host("worker", func() error {
 			c := dial(w)
 			for i := 1; ; i++ {
-				call(c, "heartbeat")
+				_ = call(c, "heartbeat")
 				if time.Sleep(10 * time.Millisecond); i%100 == 0 {
 					committing.Store(true)
-					call(c, "commit")
+					_ = call(c, "commit")
 					committing.Store(false)
 					time.Sleep(10 * time.Millisecond)
 				}

@@ -40,7 +40,7 @@ func lostResponse(kinds dst.Kinds, onTerm func()) func(*dst.World) {
 			for client := (http.Client{Timeout: time.Second}); w.Elapsed() < 6*time.Second; time.Sleep(300 * time.Millisecond) {
 				handled.Store(false)
 				if response, err := client.Post("http://api/charge", "", nil); err == nil {
-					response.Body.Close()
+					_ = response.Body.Close()
 				} else if handled.Load() {
 					w.Fatalf("charged without a receipt")
 				}
