@@ -35,6 +35,11 @@ func iterateMaps() {
 	observeOrder(strconv.Itoa)
 	observeOrder(func(i int) pair { return pair{int16(i), strconv.Itoa(i)} })
 	observeOrder(func(i int) any { return i })
+
+	pairs := make([]pair, 2000)
+	observeOrder(func(i int) *pair { return &pairs[i] })
+	observeOrder(func(i int) any { return &pairs[i] })
+	observe(&pairs[0].id, &pairs[1].id)
 }
 
 // observeOrder observes the iteration order of maps that have grown and had entries deleted.
