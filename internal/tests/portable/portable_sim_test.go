@@ -35,6 +35,7 @@ func init() {
 	child.Tests["workloads"] = func(t *testing.T) {
 		for _, workload := range workloads {
 			t.Run(workload.name, func(t *testing.T) { dst.Run(t, workload.body) })
+			t.Run(workload.name+"_stalls", func(t *testing.T) { dst.Run(t, workload.body, dst.MaxStall(50*time.Millisecond)) })
 		}
 	}
 }
@@ -49,8 +50,8 @@ func TestWithoutCPUFeatures(t *testing.T) {
 		return regexp.MustCompile(`fingerprint=\w+`).FindAllString(r.Passes(t).Out, -1)
 	}
 	with, without := fingerprints(""), fingerprints("cpu.all=off")
-	if len(with) != len(workloads) || !slices.Equal(with, without) {
-		t.Errorf("want %d equal fingerprints\nwith CPU features: %s\nwithout: %s", len(workloads), with, without)
+	if len(with) != 2*len(workloads) || !slices.Equal(with, without) {
+		t.Errorf("want %d equal fingerprints\nwith CPU features: %s\nwithout: %s", 2*len(workloads), with, without)
 	}
 }
 
