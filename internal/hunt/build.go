@@ -54,13 +54,13 @@ type pkg struct {
 // A listError is why go list cannot load or compile a package.
 type listError struct{ Pos, Err string }
 
-func (b *builder) close() { os.RemoveAll(b.dir) }
+func (b *builder) close() { _ = os.RemoveAll(b.dir) } // a leftover is harmless
 
 // open links dst into the module in the working directory, or into the one that s names with a
 // version, and returns the packages. The builder must be closed even if open fails.
 func (b *builder) open(s Settings) (list []*pkg, err error) {
 	// The tests of a downloaded module see this path, so its length must not vary.
-	dir, err := filepath.Abs(filepath.Join(os.TempDir(), "dst-hunt-"+rand.Text()[:12]))
+	dir, err := filepath.Abs(filepath.Join(os.TempDir(), "dst-hunt-"+rand.Text()[:12])) //dst:ignore globalrand a command, outside of worlds
 	if err = cmp.Or(err, os.Mkdir(dir, 0o700)); err != nil {
 		return nil, err
 	}
