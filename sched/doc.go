@@ -17,6 +17,7 @@
 // Each seed draws a strategy, a way to choose who is next ([World.Strategy], [World.SetStrategy]).
 // With most strategies, synchronisation that does not block (an atomic operation, a free lock)
 // is a scheduling point too. [World.Calm] makes the schedule of some steps as plain as it can be.
+// [World.SetMaxStall] lets virtual time pass while a goroutine is runnable.
 //
 // # Time
 //

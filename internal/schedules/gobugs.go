@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 )
 
-// GoBugs is where a Go installation has 64 blocking bugs of public programs: the tests of
+// GoBugs is where a Go installation has 63 blocking bugs of public programs: the tests of
 // its own profile of leaked goroutines.
 const GoBugs = "src/runtime/testdata/testgoroutineleakprofile/goker"
 
