@@ -25,6 +25,7 @@ func randomPatches(release string) []Patch {
 			{In: "func legacy_fastrand()", Find: "uint32(rand())", Replace: "uint32(dst_rand())"},
 			{In: "func legacy_fastrand64()", Find: "\treturn rand()\n", Replace: "\treturn dst_rand()\n"},
 		}},
+		{File: "runtime/alg.go", Edits: []Edit{{Find: "uintptr(rand())", Replace: "uintptr(dstNaN())", Count: 2}}},
 		// The order of Range follows the seed of the map's hash.
 		{File: "internal/sync/hashtriemap.go", Edits: []Edit{
 			{In: "func (ht *HashTrieMap[K, V]) initSlow()", Find: "uintptr(runtime_rand())", Replace: "uintptr(0x5eed)"},
