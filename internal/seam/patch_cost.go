@@ -6,7 +6,7 @@ func costPatches() []Patch {
 	const payIfBlocking = "$0\tif block {\n\t\tdstPay()\n\t}\n"
 	return []Patch{
 		{File: "cmd/compile/internal/ir/stmt.go", Edits: []Edit{
-			{Find: "\tDistinctVars bool\n", Replace: "$0\tDstCost int8 // see noder's dstLoopCost\n", Count: 2},
+			{Find: "\tDistinctVars bool\n", Replace: "$0\tDstCost int8 // see dst.Polls\n", Count: 2},
 		}},
 		{File: "cmd/compile/internal/noder/writer.go", Edits: []Edit{
 			{Find: "\tw.Sync(pkgbits.SyncForStmt)\n", Replace: "$0\tw.Int(w.dstLoopCost(stmt))\n"},

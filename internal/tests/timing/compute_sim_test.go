@@ -30,7 +30,7 @@ func sum(n int) (total int) {
 	return total
 }
 
-var block, numbers = make([]byte, 1<<17), make([]int, 4000)
+var block, numbers = make([]byte, 1<<17), make([]int, 8000)
 
 // Each of these takes some tens of microseconds on a real machine.
 var work = map[string]func(){
@@ -118,4 +118,81 @@ func TestSharedSetupIsFree(t *testing.T) {
 	}, dst.Seeds(2), dst.Twice()) != 0 {
 		t.Error("the first run paid for filling a cache")
 	}
+}
+
+func TestEndlessLoopsEndWithoutEstimate(t *testing.T) {
+	for name, loop := range map[string]func(work func()){
+		"clock": func(work func()) {
+			for end := time.Now().Add(time.Second); time.Now().Before(end); {
+				work()
+			}
+		},
+		"flag": func(work func()) {
+			var stop atomic.Bool
+			time.AfterFunc(time.Second, func() { stop.Store(true) })
+			for !stop.Load() {
+				work()
+			}
+		},
+		"select": func(work func()) {
+			for done := time.After(time.Second); ; {
+				select {
+				case <-done:
+					return
+				default:
+					work()
+				}
+			}
+		},
+	} {
+		dst.Run(t, func(w *dst.World) {
+			n := 0
+			loop(func() {
+				if n++; n > 20_000 {
+					w.Fatalf("%s: only %v have passed after %d rounds", name, w.Elapsed(), n)
+				}
+			})
+		}, dst.Seeds(1))
+	}
+}
+
+func TestWorkMeetsRealisticTimeouts(t *testing.T) {
+	for name, late := range map[string]func() bool{
+		"a finite loop that polls": func() bool {
+			ctx, cancel := context.WithTimeout(context.Background(), 10*time.Millisecond)
+			defer cancel()
+			for n := 0; ctx.Err() == nil; n++ {
+				if hide(n) == 100_000 {
+					return false
+				}
+			}
+			return true
+		},
+		"work before the timeout began": func() bool {
+			go time.Sleep(time.Hour)
+			sum(20_000_000)
+			start := time.Now()
+			time.Sleep(time.Millisecond)
+			return time.Since(start) > 2*time.Millisecond
+		},
+	} {
+		if count(t, late, dst.Seeds(2)) != 0 {
+			t.Errorf("%s timed out", name)
+		}
+	}
+}
+
+func TestHostsComputeInParallel(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		done := make(chan int)
+		for _, name := range "abcdefgh" {
+			w.Host(string(name)).Go(func() { done <- sum(5_000_000) })
+		}
+		for range 8 {
+			<-done
+		}
+		if d := w.Elapsed(); d < 3*time.Millisecond || d > 6*time.Millisecond {
+			w.Failf("5ms of work on each host took %v", d)
+		}
+	}, dst.Seeds(2))
 }
