@@ -62,6 +62,7 @@ func rank(e report.Evidence) int {
 	required := e.Proof == report.Required && e.Topic != report.Workload
 	return slices.Index([]bool{
 		required && e.Topic == report.LostData,
+		required && e.Topic == report.Stall && !e.Vague,
 		required && e.Topic != report.Timing && !e.Vague,
 		required && e.Topic != report.Timing && e.Topic != report.Stall,
 		e.Topic == report.Deadlock || e.Topic == report.Crash && !e.Vague,

@@ -33,37 +33,56 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 		Vague: q.search.Faults() > 0 || slices.ContainsFunc(q.past, isKill), // it may only decide where a fault lands
 	}
 	shorter := shrink.Shorter(d.Delay)
-	list := shrink.Of(sched.ChooseStall, q.search.Made)
-	list[slices.Index(list, d)].Delay = shorter
-	if shorter > 0 && q.search.Run(trial.Request{Plan: new(shrink.Only(q.search.Plan, sched.ChooseStall, list))}).Passed {
+	if shorter > 0 && q.withStall(d, shorter).Passed {
 		v.Details = []string{"the test passes with a stall of " + text.Span(shorter)}
 	}
 	if e.Stall.Whole {
 		return v
 	}
-	if rival, ok := q.overtaker(e, shorter, d.Delay); ok {
+	if rival, ok := q.overtaker(d, e); ok {
 		v.Clause += fmt.Sprintf(", while %s %s", rival.who(), rival.did("ran"))
 		v.Events = append(v.Events, q.addRow(rival, "runs"))
 	}
 	return v
 }
 
-// overtaker returns an operation of the program that happens during a stall, but would not during
-// a shorter one. It prefers the stalled goroutine's host.
-func (q *inquiry) overtaker(stall *event.Event, shorter, length time.Duration) (found operation, ok bool) {
+// withStall runs the minimized run with another length for one stall.
+func (q *inquiry) withStall(d sched.Decision, length time.Duration) trial.Summary {
+	list := shrink.Of(sched.ChooseStall, q.search.Made)
+	list[slices.Index(list, d)].Delay = length
+	return q.search.Run(trial.Request{Plan: new(shrink.Only(q.search.Plan, sched.ChooseStall, list))})
+}
+
+// overtaker returns the operation of the program that a stall has to outlast.
+func (q *inquiry) overtaker(d sched.Decision, stall *event.Event) (operation, bool) {
+	const slack = 2 * time.Microsecond // a goroutine resumes a step or two after its stall
+	passes, fails := shrink.Shorter(d.Delay), d.Delay
+	offset := func(o operation) time.Duration { return time.Duration(o.When - d.At) }
+	var rivals []operation
 	run := q.focused(q.search.Plan, sched.Focus{Step: stall.Stall.Step, Log: true})
 	for _, o := range run.Operations() {
-		at := time.Duration(o.When - sched.Epoch)
-		if at < stall.At+shorter {
-			continue
-		}
-		if o.Go == stall.Go && at >= stall.At+length || at > q.failure.At {
+		at := time.Duration(o.When - d.At)
+		if o.Go == stall.Go && at >= fails || stall.At+at > q.failure.At {
 			break
 		}
-		next := operationOf(run, o)
-		if len(next.stack) > 0 && o.Go != stall.Go && (!ok || next.host == stall.Host && found.host != stall.Host) {
-			found, ok = next, true
+		if at >= passes && o.Go != stall.Go {
+			rivals = append(rivals, operationOf(run, o))
 		}
 	}
-	return found, ok
+	rivals = slices.DeleteFunc(rivals, func(o operation) bool { return len(o.stack) == 0 })
+	for fails-passes > slack && slices.ContainsFunc(rivals, func(o operation) bool { return o.Turn != rivals[0].Turn }) {
+		switch middle := (passes + fails) / 2; {
+		case q.search.Fails(q.withStall(d, middle)):
+			fails = middle
+		case q.search.Expired:
+			return operation{}, false
+		default:
+			passes = middle
+		}
+		rivals = slices.DeleteFunc(rivals, func(o operation) bool { return offset(o) < passes || offset(o) > fails+slack })
+	}
+	if len(rivals) == 0 {
+		return operation{}, false
+	}
+	return rivals[0], true
 }

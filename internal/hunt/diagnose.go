@@ -66,6 +66,6 @@ func (c *tally) diagnose(ctx context.Context, s sample, budget time.Duration) {
 	}
 	if d := again.diagnosis; c.Diagnosis == nil || d.Stall < *c.Stall {
 		c.show(s)
-		c.Diagnosis, c.Stall = d, new(min(d.Stall, s.stall))
+		c.Diagnosis, c.Stall = d, &d.Stall
 	}
 }
