@@ -247,6 +247,7 @@ func (h *Host) reboot(main func() error) (self bool) {
 // process finds all that when it goes on. A host that is down does not notice.
 func (h *Host) Pause() {
 	h.w.in()
+	h.w.releaseLocks()
 	sched.Enter()
 	defer sched.Leave()
 	if h.m.Process() != nil && h.w.sw.Injects(sched.ClassPause, func() string { return h.name + " was paused" }, h.name) {

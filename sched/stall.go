@@ -33,6 +33,7 @@ type stallPoint struct {
 	timer           int64  // when the last timer that the goroutine set is due
 	start           uintptr
 	moment          Moment
+	locked          bool // the goroutine holds a lock
 }
 
 // An rtStalls selects the sites at which the runtime calls decide, in kernel context: those whose
@@ -47,6 +48,8 @@ type rtStalls struct {
 type stalls struct {
 	bound      time.Duration
 	everywhere bool
+	underLocks bool
+	unlocked   int64 // when the last stall under a lock ended
 	observe    func(Stall) (ended func())
 	drawn      bool      // the seed has chosen mix
 	mix        *stallMix // nil if the seed has no stalls
@@ -60,6 +63,7 @@ type stalls struct {
 // A stall is in progress. Its event ends it.
 type stall struct {
 	Event
+	locked   bool // one of its goroutines holds a lock
 	process  *Process
 	held     []heldGoroutine
 	decision int // index in decisions.made, if decisions are recorded
@@ -76,7 +80,8 @@ type heldGoroutine struct {
 }
 
 // hold adds the calling goroutine to the stall.
-func (st *stall) hold() {
+func (st *stall) hold(at stallPoint) {
+	st.locked = st.locked || at.locked
 	g, id := rtSelf()
 	st.held = append(st.held, heldGoroutine{g, id})
 	st.process.m.w.note(KindFault, st.process.id, uint64(id))
@@ -86,7 +91,7 @@ func (st *stall) hold() {
 // most d plus a tenth of the time between them. Zero disables stalls, even those that
 // [Machine.SetStalls] enables. It is called before Run, and before machines are declared.
 func (w *World) SetMaxStall(d time.Duration) {
-	w.stalls.bound, w.stalls.everywhere = min(d, DefaultLimit), true
+	w.stalls.bound, w.stalls.everywhere, w.stalls.underLocks = min(d, DefaultLimit), true, true
 	w.machines[0].SetStalls(true)
 }
 
@@ -123,8 +128,27 @@ func (w *World) EndStalls() {
 	}
 }
 
-// Isolate declares that no process shares a lock with another or with the test, so goroutines may
-// stall or be killed while they hold one. It is called before any host runs.
+// MayStall reports whether stalls were enabled, and the seed is one that has them.
+func (w *World) MayStall() bool { return w.stalls.mix != nil }
+
+// StallUnderLocks says whether goroutines may stall while they hold a lock, as they do after
+// SetMaxStall. If their process were killed then, a lock that it shares with the test would stay
+// held. Turning this off ends such stalls, and the result is how long a kill should wait for their
+// locks to be released. It is called in kernel context.
+func (w *World) StallUnderLocks(on bool) time.Duration {
+	s := &w.stalls
+	s.underLocks = on
+	for _, st := range s.active {
+		if st.locked && !on {
+			st.endBy(w.rt.now)
+			s.unlocked = w.rt.now
+		}
+	}
+	return max(0, time.Millisecond-time.Duration(w.rt.now-s.unlocked))
+}
+
+// Isolate declares that no process shares a lock with another or with the test, so critical
+// sections get no protection from the scheduler. It is called before any host runs.
 func (w *World) Isolate() { w.rt.schedule.isolated = true }
 
 // ObserveStalls calls began on each goroutine that is about to stall, after its decision was
@@ -141,7 +165,7 @@ func (w *World) Stalled() time.Duration {
 // decideStall reports whether the calling goroutine stalls.
 func (w *World) decideStall(at stallPoint) bool {
 	s, p, ds := &w.stalls, CurrentProcess(), w.decisions
-	if !p.m.stalls {
+	if !p.m.stalls || at.locked && !s.underLocks {
 		return false
 	}
 	d, enabled := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}, s.mix.enables(at)
@@ -151,7 +175,7 @@ func (w *World) decideStall(at stallPoint) bool {
 	}
 	for _, st := range s.active {
 		if s.mix.whole && st.process == p {
-			st.hold()
+			st.hold(at)
 			return true
 		}
 	}
@@ -188,7 +212,7 @@ func (w *World) beginStall(p *Process, d Decision, at stallPoint, length stallLe
 	if s.active = append(s.active, st); s.mix.whole {
 		clear(s.rt.masks[:]) // the other goroutines stop at any site
 	}
-	st.hold()
+	st.hold(at)
 	w.Schedule(&st.Event, w.rt.now+length.most, st)
 	return true
 }
@@ -210,6 +234,9 @@ func (st *stall) Fire() {
 	w := st.process.m.w
 	w.stalls.budget.advance(w.rt.now, true)
 	w.stalls.active = slices.DeleteFunc(w.stalls.active, func(other *stall) bool { return other == st })
+	if st.locked {
+		w.stalls.unlocked = w.rt.now
+	}
 	if st.ended != nil {
 		st.ended()
 	}

@@ -58,8 +58,6 @@ func (e *Engine) possible() []*kind {
 	return slices.DeleteFunc(e.config.Kinds.rows(), func(k *kind) bool { return k.draw == nil || k.needs != nil && !k.needs(e) })
 }
 
-func (e *Engine) stalls() bool { return e.config.Kinds&(1<<stallsBit) != 0 }
-
 // SetDefaults gives unconfigured links and disks the behavior of a data center and an SSD.
 // Without latency, no crash could happen during a write.
 func (e *Engine) SetDefaults() {

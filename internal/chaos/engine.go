@@ -62,6 +62,7 @@ func New(w World, sim *sched.World, net *simnet.Network, previous *Engine, c Con
 	for _, h := range w.Hosts() {
 		e.UpdateStalls(h)
 	}
+	e.chooseLockStalls()
 	return e, nil
 }
 
@@ -177,14 +178,6 @@ func (e *Engine) boot(hosts ...Host) {
 				e.recovering[h] = true
 			}
 		}
-	}
-}
-
-// UpdateStalls turns a host's stalls on or off. The world calls it at each boot, which may add a
-// target or remove one.
-func (e *Engine) UpdateStalls(h Host) {
-	if e.stalls() {
-		h.SetStalls(!e.stopped && e.isTarget(h))
 	}
 }
 

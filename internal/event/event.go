@@ -142,8 +142,8 @@ type Event struct {
 // A StallSite says where a goroutine was stalled.
 type StallSite struct {
 	sched.Stall
-	Stack  []uintptr
-	Step   uint64 // of the run
+	Stack []uintptr
+	Step  uint64 // of the run
 }
 
 // An Impairment is what the network did to a packet that it did not drop.

@@ -55,6 +55,7 @@ func syncPatches() []Patch {
 			{In: "func newproc(", Find: "\t\tnewg := newproc1(fn, gp, pc, false, waitReasonZero)\n", Replace: "$0\t\tdstStartsWith(newg, gp, fn)\n"},
 		}},
 		{File: "runtime/time.go", Edits: []Edit{
+			{In: "func newTimer(", Find: "\treturn t\n", Replace: "\tif c == nil {\n\t\tdstArmed()\n\t}\n$0"},
 			{In: "func timeSleep(", Find: "\t\tgopark(nil, nil, waitReasonSleep, traceBlockSleep, 1)\n", Replace: "$0\t\tdst_woke()\n"},
 		}},
 		{File: "runtime/chan.go", Edits: []Edit{

@@ -134,7 +134,7 @@ func TestRaces(t *testing.T) {
 	}
 }
 
-// Goroutines interleave under the lock, but a crash never sees that.
+// Goroutines interleave and stall under the lock, but a crash never sees that.
 func TestCriticalSectionsComplete(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		var mu sync.RWMutex

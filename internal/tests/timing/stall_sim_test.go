@@ -40,6 +40,12 @@ func TestOnlyStallsLoseRacesWithTime(t *testing.T) {
 			}
 			return checkThenAct()
 		},
+		"under a lock": func() bool {
+			var mu sync.Mutex
+			mu.Lock()
+			defer mu.Unlock()
+			return checkThenAct()
+		},
 		"late start": func() bool {
 			var started atomic.Bool
 			go started.Store(true)

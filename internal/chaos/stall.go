@@ -1,0 +1,33 @@
+package chaos
+
+import "github.com/dstkit/dst/sched"
+
+func (e *Engine) stalls() bool { return e.config.Kinds&(1<<stallsBit) != 0 }
+
+// UpdateStalls turns a host's stalls on or off. The world calls it at each boot, which may add a
+// target or remove one.
+func (e *Engine) UpdateStalls(h Host) {
+	if e.stalls() {
+		h.SetStalls(!e.stopped && e.isTarget(h))
+	}
+}
+
+// chooseLockStalls decides whether goroutines may stall while they hold a lock. A process must not
+// end or pause then, since the test may share the lock. So a quarter of the seeds with stalls give
+// up the kinds that can do that.
+func (e *Engine) chooseLockStalls() {
+	if !e.sim.MayStall() {
+		return
+	}
+	var harmless Kinds
+	for _, k := range e.possible() {
+		if k.class == sched.ClassNetwork || k.class == sched.ClassConnection || k.class == sched.ClassClock {
+			harmless |= 1 << k.bit
+		}
+	}
+	on := e.config.Down < 0 || len(e.possible()) == 0
+	if !on && harmless != 0 && !e.config.Degraded && e.draws("lock stalls", 0).N(4) == 0 {
+		on, e.config.Kinds = true, e.config.Kinds&(harmless|1<<stallsBit)
+	}
+	e.sim.StallUnderLocks(on)
+}
