@@ -64,11 +64,11 @@ func (t *Test) add(s *seed) {
 			t.raced = append(t.raced, sample{s, c})
 		}
 	}
-	if s.LeaksChecked {
+	if s.LeaksChecked && s.verdict != report.Failed { // t.Fatal skips the rest of the test
 		t.leaksChecked++
-	}
-	for _, leak := range s.Leaks {
-		t.count(&t.leaks, t.name, sample{s, wire.Case{Name: t.name, Failure: &leak}})
+		for _, leak := range s.Leaks {
+			t.count(&t.leaks, t.name, sample{s, wire.Case{Name: t.name, Failure: &leak}})
+		}
 	}
 	s.Cases = nil // samples keep the seed, and a suite may have thousands of cases
 }

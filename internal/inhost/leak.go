@@ -45,6 +45,7 @@ func checkLeaks() (list []event.Failure, checked bool) {
 	if runtime.NumGoroutine() == 1 {
 		return nil, true
 	}
+	record(sched.Current().EndStalls) // a stalled goroutine does not look blocked
 	before := steps()
 	if time.Sleep(patience / 1000); steps()-before > busy {
 		return nil, false
