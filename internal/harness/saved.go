@@ -42,6 +42,9 @@ func (h *harness) replay(f *saved.Failure) {
 			h.notice(fmt.Sprintf("%s is out of date and tests nothing: its run no longer reaches %q; %s", f.Path, missing[0].About, advice))
 			t.SkipNow()
 		}
+		if f.Redrawn() && !t.Failed() {
+			h.notice(f.Path + " is from an older dst, which drew other faults and schedules, so its pass does not show a fix; check that with -dst.verify, then remove the file")
+		}
 	})
 }
 

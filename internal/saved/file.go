@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -121,6 +122,14 @@ func scans(_ int, err error) bool { return err == nil }
 // unrelated bug fails its run, minimizing that run would discard what the file is meant to test.
 func (s *Failure) Describes(message string) bool {
 	return event.Gist(s.body) == event.Gist(comment(message))
+}
+
+// Redrawn reports whether the file refers to faults of Chaos or to scheduling points that this
+// version numbers differently, so that its run may no longer be the one that failed.
+func (s *Failure) Redrawn() bool {
+	const since = 4
+	isFault := func(d sched.Decision) bool { return d.Choice == sched.ChooseFault }
+	return s.Version < since && (len(s.Plan.Deviations) > 0 || s.Plan.Kinds[sched.ChooseFault] || slices.ContainsFunc(s.Plan.Keep, isFault))
 }
 
 func comment(message string) string { return "# " + text.OneLine(text.FirstLine(message)) + "\n" }
