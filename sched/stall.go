@@ -25,6 +25,7 @@ type Stall struct {
 	Moment Moment
 	Start  uintptr // for Starting, the entry of the goroutine's function
 	Whole  bool    // the other goroutines of the process stall too, as under a CPU quota
+	Locked bool    // the goroutine holds a lock
 }
 
 // A stallPoint is a goroutine's arrival at a site where it may stall.
@@ -207,7 +208,7 @@ func (w *World) beginStall(p *Process, d Decision, at stallPoint, length stallLe
 		st.woken = p.rt.woken + length.wakeups
 	}
 	if s.observe != nil {
-		st.ended = s.observe(Stall{at.moment, at.start, s.mix.whole})
+		st.ended = s.observe(Stall{at.moment, at.start, s.mix.whole, at.locked})
 	}
 	if s.active = append(s.active, st); s.mix.whole {
 		clear(s.rt.masks[:]) // the other goroutines stop at any site

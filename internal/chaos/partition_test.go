@@ -23,7 +23,7 @@ func TestPartitionShapes(t *testing.T) {
 			hosts = append(hosts, &fakeHost{name: string(rune('a' + i))})
 		}
 		for k := range uint64(300) {
-			e := &Engine{sim: sched.New(1), config: Config{Down: n / 2, Split: k%2 == 0}}
+			e := &Engine{sim: sched.New(1), named: hosts, config: Config{Down: n / 2, Split: k%2 == 0}}
 			d := e.draws("test", k)
 			order := shuffled(d, hosts)
 			f := &fault{e: e, order: order}

@@ -25,13 +25,18 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 		sched.Waking:   "%s woke up %s late in %s",
 		sched.Starting: "%s started %s late in %s",
 	}[e.Stall.Moment]
+	if e.Stall.Locked {
+		format += ", holding a lock"
+	}
 	if e.Stall.Whole {
 		format = "the whole process was stalled for %[2]s, while %[1]s was in %[3]s"
 	}
 	v := report.Evidence{
 		Topic: report.Stall, Clause: fmt.Sprintf(format, who, text.Span(d.Delay), place(e.Stall.Stack)), Events: []*event.Event{e},
-		Vague: q.search.Faults() > 0 || slices.ContainsFunc(q.past, isKill), // it may only decide where a fault lands
 	}
+	// Beside a fault or a longer stall, this one may only set the timing.
+	v.Vague = q.search.Faults() > 0 || slices.ContainsFunc(q.past, isKill) ||
+		slices.ContainsFunc(q.search.Made, func(other sched.Decision) bool { return other.Delay > d.Delay })
 	shorter := shrink.Shorter(d.Delay)
 	if shorter > 0 && q.withStall(d, shorter).Passed {
 		v.Details = []string{"the test passes with a stall of " + text.Span(shorter)}
