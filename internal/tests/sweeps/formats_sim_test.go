@@ -56,7 +56,7 @@ func firstLines(text string, n int) string {
 func TestSavedFailureFormats(t *testing.T) {
 	old, current := oldProject(t, "lose"), newProject(t, "lose")
 	current.run("-dst.seeds=500").Has(t)
-	for _, p := range []project{old, releasedProject(t, "lose", "v2"), current} {
+	for _, p := range []project{old, releasedProject(t, "lose", "v2"), releasedProject(t, "lose", "v3"), current} {
 		text := p.read(saved14)
 		for _, text := range []string{text, edited(text)} {
 			p.write(saved14, text)
@@ -71,6 +71,21 @@ func TestSavedFailureFormats(t *testing.T) {
 	current.write(saved14, "dst saved failure 99\nend\n")
 	current.run().Has(t, "found version 99")
 	oldProject(t, "lose-names").run().Has(t, "--- FAIL: TestChild/写入/kept=14").HasNot(t, "remove the file")
+}
+
+func TestOlderScheduleShowsNoFix(t *testing.T) {
+	p := releasedProject(t, "lose", "v3")
+	p.run("FIXED=1").Passes(t).HasNot(t, "older dst")
+	p.write(saved14, strings.Replace(p.read(saved14), "\nend\n", "\ndeviate 1 2 0 until 0 0 0 case 0\nend\n", 1))
+	p.run("FIXED=1").Passes(t).Says(t, "older dst", "-dst.verify")
+}
+
+func TestDamagedStalls(t *testing.T) {
+	p := releasedProject(t, "lose", "v3")
+	for _, line := range []string{"stalls 50", "stalls -1s", "keep stall 0x1 1 for 12", "keep stall 0x1 1 0x0 0"} {
+		p.write(saved14, "dst saved failure 4\n"+line+"\nend\n")
+		p.run("FIXED=1").Has(t, "line 2: expected", line)
+	}
 }
 
 func TestFuzzInputFormat(t *testing.T) {

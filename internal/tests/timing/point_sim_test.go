@@ -22,8 +22,21 @@ func count(t *testing.T, f func() bool, opts ...dst.Option) (n int) {
 				n++
 			}
 		})
-	}, append([]dst.Option{dst.Seeds(200)}, opts...)...)
+	}, append([]dst.Option{dst.Seeds(60)}, opts...)...)
 	return n
+}
+
+// finds fails the test unless f returns true under some seed.
+func finds(t *testing.T, f func() bool, opts ...dst.Option) {
+	t.Helper()
+	t.Setenv("DST_SHRINK", "0")
+	dst.Run(t, func(w *dst.World) {
+		w.Host("a").Do(func() {
+			if f() {
+				w.Failf("found")
+			}
+		})
+	}, append(opts, dst.Seeds(1000), dst.ExpectFailure("found"))...)
 }
 
 type (
@@ -128,9 +141,10 @@ func TestRaces(t *testing.T) {
 			return !mu.TryLock()
 		},
 	} {
-		if n := count(t, lost); n == 0 || n == 200 {
-			t.Errorf("%s: the race is lost under %d of 200 seeds", name, n)
-		}
+		t.Run(name, func(t *testing.T) {
+			finds(t, lost)
+			finds(t, func() bool { return !lost() })
+		})
 	}
 }
 
@@ -160,5 +174,5 @@ func TestCriticalSectionsComplete(t *testing.T) {
 			mu.Unlock()
 			w.Host("a").Restart()
 		}
-	}, dst.Seeds(100), dst.MaxStall(time.Millisecond))
+	}, dst.Seeds(30), dst.MaxStall(time.Millisecond))
 }

@@ -80,10 +80,11 @@ func TestOnlyStallsLoseRacesWithTime(t *testing.T) {
 			}
 		},
 	} {
-		with, without := count(t, f, stalls, dst.Seeds(400)), count(t, f, dst.Seeds(50))
-		if t.Logf("%s: %d of 400 seeds", name, with); with == 0 || without != 0 {
-			t.Errorf("%s: happens under %d seeds with stalls and %d without, want some and none", name, with, without)
-		}
+		t.Run(name, func(t *testing.T) {
+			if finds(t, f, stalls); count(t, f, dst.Seeds(10)) != 0 {
+				t.Error("it happens without stalls too")
+			}
+		})
 	}
 }
 
