@@ -19,6 +19,7 @@ import (
 
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/sched"
 )
 
 var (
@@ -43,6 +44,7 @@ const (
 	columnPlain
 	columnCalm
 	columnSeconds
+	columnStalls
 	columnSeeds
 	columnCost
 	columnClean
@@ -149,6 +151,7 @@ func measure(module, version string, row []string) error {
 	took := r.Totals.Seconds
 	copy(row[columnTests:columnRemark], []string{
 		strconv.Itoa(r.Totals.Tests), strconv.Itoa(len(pass)), strconv.Itoa(int(calm.Load())), fmt.Sprintf("%.1f", seconds),
+		sched.DefaultMaxStall.String(),
 		strconv.Itoa(r.Totals.Seeds), fmt.Sprintf("%.0f", took*1000/float64(max(1, r.Totals.Seeds))),
 		strconv.Itoa(r.Totals.Clean), strconv.Itoa(tests(r.Flaky)),
 	})
