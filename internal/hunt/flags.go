@@ -72,6 +72,12 @@ func checkValue(f gocmd.Flag) (err error) {
 		if n, err := strconv.Atoi(f.Value); err != nil || n < 1 {
 			return errors.New("expected a number above 0")
 		}
+	case "cpu":
+		for field := range strings.FieldsSeq(strings.ReplaceAll(f.Value, ",", " ")) {
+			if n, err := strconv.Atoi(field); err != nil || n < 1 {
+				return errors.New("expected numbers above 0, separated by commas")
+			}
+		}
 	case "mod":
 		if !slices.Contains([]string{"", "mod", "readonly", "vendor"}, f.Value) {
 			return errors.New("expected mod, readonly or vendor")
