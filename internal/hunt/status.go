@@ -87,7 +87,7 @@ func (r *Result) conclude() {
 				case k.Level == sarif.Error:
 					r.Status = Failed
 				case k.Omits != "":
-					r.omit(ci.Omission{Reason: k.Omits, Package: w.Package, Test: w.Test, Subtest: w.Subtest, Message: k.Prefix + f.Cause})
+					r.omit(ci.Omission{Reason: k.Omits, Package: w.Package, Test: w.Test, Subtest: w.Subtest, Message: k.Prefix + w.Failures[0].Message})
 				}
 			}
 		}
