@@ -17,8 +17,9 @@ const (
 	shortestTurn = 100 * time.Millisecond
 	longestTurn  = 5 * time.Second
 
-	margin    = 4 // how many times longer than expected a turn may take
-	outOfTime = "out of time (see -time)"
+	shortestLimit = time.Second
+	margin        = 4 // how many times longer than expected a turn may take
+	outOfTime     = "out of time (see -time)"
 )
 
 // A cost describes the time that a test takes.
@@ -26,7 +27,17 @@ type cost struct {
 	spent   time.Duration // CPU time of all its turns
 	perSeed time.Duration // real time, in its last turn that finished a seed
 	retry   time.Duration // the limit for the next turn if the last one finished no seed, or 0
+	overrun time.Duration // the longest real time for which its next seed has run without ending
 	busy    bool          // it has a turn now
+}
+
+// slow reports whether a seed of the test exceeds the shortest limit of a turn.
+func (c cost) slow() bool { return max(c.perSeed, c.retry) > shortestLimit }
+
+// stuck reports whether the next seed takes so much longer than earlier ones that it may never end.
+func (c cost) stuck() bool {
+	const factor = 20
+	return c.perSeed > 0 && c.overrun > max(2*shortestLimit, factor*c.perSeed)
 }
 
 // A turn runs the seeds of a test up to a number, for a limited real time.
@@ -52,7 +63,14 @@ func (r *Result) nextTurn(left time.Duration) (turn, bool) {
 		if t.ran == 0 && (t.retry == 0 || t.retry <= s.Time/4 && left > s.Time/2) {
 			return t.retry - s.Time
 		}
-		return t.spent + max(t.perSeed, t.retry)
+		next := t.spent + max(t.perSeed, t.retry)
+		if t.ran < first && !t.slow() { // without its first seeds, a test is unfinished
+			next /= first
+		}
+		if t.ran < first && t.passed == 0 && len(t.failed) > 0 { // more seeds tell flaky from broken
+			next /= first
+		}
+		return next
 	}
 	t := slices.MinFunc(ready, func(a, b *Test) int { return cmp.Compare(rank(a), rank(b)) })
 	fair := share(left, len(ready))
@@ -63,15 +81,29 @@ func (r *Result) nextTurn(left time.Duration) (turn, bool) {
 	if seeds = min(seeds, s.Seeds-t.ran); t.ran < first {
 		seeds = min(seeds, first-t.ran)
 	}
-	limit := max(time.Second, min(fair, s.Time/8), t.retry, margin*t.perSeed*time.Duration(seeds))
+	limit := max(shortestLimit, min(fair, s.Time/8), t.retry, margin*t.perSeed*time.Duration(seeds))
+	if len(r.tests) == 1 || t.retry > 0 && r.active() <= runtime.GOMAXPROCS(0) { //dst:ignore escape a command, outside of worlds
+		limit = max(limit, left) // no other test waits for the core
+	}
 	return turn{t, t.ran + seeds, limit}, true
+}
+
+// active counts the tests that need more seeds.
+func (r *Result) active() (n int) {
+	for _, t := range r.tests {
+		if !t.over {
+			n++
+		}
+	}
+	return n
 }
 
 // A batch is the result of running a range of seeds.
 type batch struct {
-	seeds []*seed // that finished, in order
-	cpu   time.Duration
-	err   error // why some did not
+	seeds   []*seed // that finished, in order
+	cpu     time.Duration
+	err     error         // why some did not
+	overrun time.Duration // real time of the seed that was stopped, if any
 }
 
 // finishTurn records the result of a turn that took some real time.
@@ -82,8 +114,9 @@ func (r *Result) finishTurn(turn turn, b batch, took time.Duration) {
 	}
 	t.busy, t.spent, t.retry = false, t.spent+b.cpu, margin*turn.limit
 	if len(b.seeds) > 0 {
-		t.perSeed, t.retry = took/time.Duration(len(b.seeds)), 0
+		t.perSeed, t.retry, t.overrun = max(1, (took-b.overrun)/time.Duration(len(b.seeds))), 0, 0
 	}
+	t.overrun = max(t.overrun, b.overrun)
 	if b.err != nil {
 		if !timedOut(b.err) {
 			t.lost, t.over = b.err.Error(), true
@@ -113,8 +146,11 @@ func (r *Result) nextJob(ctx context.Context) job {
 	}
 	end, _ := ctx.Deadline()
 	turn, ok := r.nextTurn(time.Until(end))
-	for _, g := range r.groups {
-		if (!ok || turn.test.ran > 0) && g.begin(r.tests) {
+	for _, whole := range r.groups {
+		if ok && turn.test.ran == 0 && turn.test.retry == 0 { // first seeds have priority
+			break
+		}
+		if g := whole.begin(r.tests); g != nil {
 			return func() func() {
 				err := g.run(ctx)
 				return func() { g.err = err }
@@ -167,17 +203,15 @@ func (r *Result) runSeeds(ctx context.Context) {
 }
 
 func (r *Result) showProgress(left time.Duration) {
-	var seeds, active, failing uint64
+	var seeds, failing uint64
 	for _, t := range r.tests {
-		if seeds += t.ran; !t.over {
-			active++
-		}
+		seeds += t.ran
 		if len(t.failed)+len(t.raced) > 0 {
 			failing++
 		}
 	}
 	fmt.Fprintf(r.settings.Progress, "running %s; %s and %s so far; %v left\n",
-		text.Count(active, "test"), text.Count(seeds, "seed"), text.Count(failing, "failing test"), left.Round(time.Second))
+		text.Count(r.active(), "test"), text.Count(seeds, "seed"), text.Count(failing, "failing test"), left.Round(time.Second))
 }
 
 // share returns the time for each of n parallel jobs, such that together they take half of total.

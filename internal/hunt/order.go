@@ -21,7 +21,8 @@ type group struct {
 	tests    []*Test
 	failures []orderFailure
 	begun    bool
-	err      error // why the group did not run in all orders
+	err      error  // why the group did not run in all orders
+	fallback *group // the fast tests, whose failures count if this group gets no result
 }
 
 // An orderFailure is a seed under which a group fails.
@@ -31,19 +32,28 @@ type orderFailure struct {
 	reproduced bool     // the same seed failed again
 }
 
-// begin reports whether the group is to run now, and selects its tests. That is once each of the
-// package's tests has had its first seeds, since at the end the time may be used up.
-func (g *group) begin(all []*Test) bool {
-	if g.begun || slices.ContainsFunc(all, func(t *Test) bool { return t.pkg == g.pkg && !t.over && t.ran < first }) {
-		return false
+// begin selects the tests of the group that is to run now, and returns it or nil. That is g once each
+// of the package's tests has had its first seeds, since at the end the time may be used up. Slow
+// tests may never get that far, so while g waits only for those, its fallback runs without them.
+func (g *group) begin(all []*Test) *group {
+	pending := func(t *Test) bool { return t.pkg == g.pkg && !t.over && t.ran < first }
+	if g.begun || slices.ContainsFunc(all, func(t *Test) bool { return pending(t) && (!t.slow() || g.fallback != nil) }) {
+		return nil
+	}
+	next := g
+	if slices.ContainsFunc(all, pending) {
+		g.fallback = &group{pkg: g.pkg}
+		next = g.fallback
 	}
 	for _, t := range all {
-		if t.pkg == g.pkg && t.covered == nil && t.passed > 0 && len(t.failed)+len(t.raced) == 0 {
-			g.tests = append(g.tests, t)
+		if t.pkg == g.pkg && !pending(t) && t.covered == nil && t.passed > 0 && len(t.failed)+len(t.raced) == 0 {
+			next.tests = append(next.tests, t)
 		}
 	}
-	g.begun, g.err = true, nil
-	return len(g.tests) > 1
+	if next.begun, next.err = true, nil; len(next.tests) < 2 {
+		return nil
+	}
+	return next
 }
 
 // request returns the request to run the group in the order of one seed, or with 0, of each seed.
@@ -89,6 +99,9 @@ func (r *Result) checkShuffled(g *group) {
 
 // attribute gives the tests of a group those of its failures that occur in no test alone.
 func (g *group) attribute() {
+	if g.err != nil && len(g.failures) == 0 && g.fallback != nil {
+		g.fallback.attribute()
+	}
 	for _, f := range g.failures {
 		same := func(c *tally) bool { return c.cause == cause(f.failure) }
 		if slices.ContainsFunc(g.tests, func(t *Test) bool { return slices.ContainsFunc(slices.Concat(t.failures, t.races), same) }) {

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"time"
@@ -99,8 +100,12 @@ func (r *Result) checkComplete(t *Test) bool {
 		return true
 	}
 	o := ci.Omission{Reason: ci.Unfinished, Package: t.pkg.ImportPath, Test: t.name, Message: cmp.Or(t.lost, outOfTime) + ", after " + text.Count(t.ran, "seed")}
+	if t.lost == "" && t.stuck() {
+		o.Message += fmt.Sprintf("; seed %d was still running after %v, much longer than the others, and may never end\nrerun: %s",
+			t.ran+1, t.overrun.Round(time.Second), t.pkg.rerun(t.request(), t.ran+1))
+	}
 	r.Unended = append(r.Unended, o.String())
-	if t.lost == "" && r.settings.Budget && t.ran >= first {
+	if t.lost == "" && !t.stuck() && r.settings.Budget && t.ran >= first {
 		r.shortened++
 		return true
 	}

@@ -28,6 +28,7 @@ type process struct {
 	seeds    []*seed  // that ended
 	reported bool
 	cpu      time.Duration
+	overrun  time.Duration // real time of the seed that a signal ended
 	output   bytes.Buffer
 	err      error
 }
@@ -43,6 +44,7 @@ func (p *pkg) run(ctx context.Context, req wire.Request, from, to uint64, env ..
 func (p *pkg) runBatch(ctx context.Context, req wire.Request, from, to uint64, env ...string) (b batch) {
 	for next := from; next <= to; {
 		proc := p.exec(ctx, req, nil, append([]string{fmt.Sprintf("DST_SEEDS=%d-%d", next, to), "DST_SHRINK=0", "TMPDIR=" + p.temp}, env...)...)
+		b.overrun += proc.overrun
 		if b.cpu += proc.cpu; len(proc.seeds) == 0 {
 			b.err = cmp.Or(ctx.Err(), proc.failed("the test process ended early"))
 			return b
@@ -103,6 +105,8 @@ func (p *pkg) exec(ctx context.Context, req wire.Request, stdout io.Writer, env 
 		why := cmp.Or(runtimeCrash.FindString(proc.output.String()), cmd.ProcessState.String())
 		s.verdict, s.failure = report.Crashed, &event.Failure{Kind: event.Panic, Message: "the test process crashed: " + printable(why)}
 		proc.seeds = append(proc.seeds, s)
+	} else if info, err := stream.Stat(); s != nil && err == nil { // the last write announced the seed
+		proc.overrun = time.Since(info.ModTime()) //dst:ignore wallclock a command, outside of worlds
 	}
 	return proc
 }
