@@ -38,24 +38,25 @@ func (b *stallBudget) advance(now int64, stalled bool) {
 	b.at = now
 }
 
-// take reports whether another stall may begin.
-func (b *stallBudget) take() bool {
+// take reports whether another stall may begin, which then books some time.
+func (b *stallBudget) take(spacing int64) bool {
 	if b.credit < min(minStall, b.bound) || b.booked > b.at+stallBurst*stallSpacing {
 		return false
 	}
-	b.booked = max(b.booked, b.at) + stallSpacing
+	b.booked = max(b.booked, b.at) + spacing
 	return true
 }
 
 // A stallMix is one seed's choice of where goroutines stall and for how long. Each seed enables
 // a random subset of the sites, so a site that runs once has the same chance as one in a hot loop.
 type stallMix struct {
-	key   uint64
-	masks [moments]uint64
-	aimed float64 // the share of stalls that last until just after a timer or packet
-	long  float64 // the share of the others that use all credit
-	whole bool    // a stall affects all goroutines of a process
-	sites map[uint64]siteVisits
+	key    uint64
+	masks  [moments]uint64
+	aimed  float64 // the share of stalls that last until just after a timer or packet
+	long   float64 // the share of the others that use all credit
+	whole  bool    // a stall affects all goroutines of a process
+	jitter bool    // stalls are short, and frequent at all sites
+	sites  map[uint64]siteVisits
 }
 
 // siteVisits counts the recent visits of a site on one machine.
@@ -85,6 +86,10 @@ func drawStallMix(r *Stream, requested bool) *stallMix {
 	if r.N(8) == 0 {
 		m.whole, m.aimed = true, 0
 	}
+	if r.N(4) == 0 && requested {
+		m.jitter, m.whole = true, false
+		m.masks = [moments]uint64{Running: [...]uint64{3, math.MaxUint64}[r.N(2)]}
+	}
 	return m
 }
 
@@ -113,10 +118,16 @@ func (m *stallMix) draw(machine *Machine, at stallPoint, budget *stallBudget) st
 	if ds := machine.w.decisions; ds != nil {
 		r.state ^= ds.salt ^ ds.change(r.state)
 	}
-	if !r.Chance(1/float64(v.recent+1)) || !budget.take() {
+	chance, spacing := 1/float64(v.recent+1), stallSpacing
+	if m.jitter {
+		chance, spacing = 16/float64(v.recent+64), stallSpacing/4
+	}
+	if !r.Chance(chance) || !budget.take(spacing) {
 		return stallLength{}
 	}
 	switch {
+	case m.jitter:
+		return stallLength{most: min(logUniform(&r, budget.bound>>10+1, budget.bound>>4+1), budget.credit)}
 	case r.Chance(m.aimed):
 		margin := logUniform(&r, minStall, 100*minStall)
 		if own := at.timer - now; own > 0 && own+margin <= budget.credit && r.N(2) == 0 {
