@@ -29,7 +29,9 @@ func (h *Host) boot() {
 		h.mutate()
 		h.spawn(&task{kind: taskMain}, func() {
 			h.remember()
-			h.returned(main())
+			err := main()
+			h.w.sw.FinishCriticalSections()
+			h.returned(err)
 		})
 	}
 }
@@ -247,7 +249,7 @@ func (h *Host) reboot(main func() error) (self bool) {
 // process finds all that when it goes on. A host that is down does not notice.
 func (h *Host) Pause() {
 	h.w.in()
-	h.w.releaseLocks()
+	h.w.sw.FinishCriticalSections()
 	sched.Enter()
 	defer sched.Leave()
 	if h.m.Process() != nil && h.w.sw.Injects(sched.ClassPause, func() string { return h.name + " was paused" }, h.name) {

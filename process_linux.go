@@ -99,6 +99,8 @@ func panicked(v any, fatal bool) {
 	what, says := "panicked", "panic"
 	if fatal {
 		what, says = "had a fatal error", "fatal error"
+	} else {
+		w.sw.FinishCriticalSections()
 	}
 	value, whole := fmt.Sprint(v), string(debug.Stack())
 	stack := cutStack(whole)
@@ -154,6 +156,7 @@ func write(fd int, text string) {
 // osExit is called on a goroutine of a host that calls os.Exit; it does not
 // return then. With a negative code, the standard output or error is a broken pipe.
 func osExit(code int) {
+	sched.Current().FinishCriticalSections()
 	w := current.Load()
 	if w == nil || w.sw != sched.Current() {
 		return

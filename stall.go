@@ -27,15 +27,3 @@ func MaxStall(d time.Duration) Option {
 
 // chaosStalls turns the stalls of Chaos on or off, in kernel context.
 func (h *Host) chaosStalls(on bool) { h.w.sw.Machines()[slices.Index(h.w.hosts, h)].SetStalls(on) }
-
-// releaseLocks is called before the test kills or pauses a host, which must not catch a goroutine
-// that is stalled under a lock.
-func (w *World) releaseLocks() {
-	canSleep := !sched.InKernel()
-	sched.Enter()
-	wait := w.sw.StallUnderLocks(false)
-	sched.Leave()
-	if wait > 0 && canSleep {
-		time.Sleep(wait) //dst:ignore wallclock virtual: it runs in a world
-	}
-}

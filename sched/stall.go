@@ -132,26 +132,6 @@ func (w *World) EndStalls() {
 // MayStall reports whether stalls were enabled, and the seed is one that has them.
 func (w *World) MayStall() bool { return w.stalls.mix != nil }
 
-// StallUnderLocks says whether goroutines may stall while they hold a lock, as they do after
-// SetMaxStall. If their process were killed then, a lock that it shares with the test would stay
-// held. Turning this off ends such stalls, and the result is how long a kill should wait for their
-// locks to be released. It is called in kernel context.
-func (w *World) StallUnderLocks(on bool) time.Duration {
-	s := &w.stalls
-	s.underLocks = on
-	for _, st := range s.active {
-		if st.locked && !on {
-			st.endBy(w.rt.now)
-			s.unlocked = w.rt.now
-		}
-	}
-	return max(0, time.Millisecond-time.Duration(w.rt.now-s.unlocked))
-}
-
-// Isolate declares that no process shares a lock with another or with the test, so critical
-// sections get no protection from the scheduler. It is called before any host runs.
-func (w *World) Isolate() { w.rt.schedule.isolated = true }
-
 // ObserveStalls calls began on each goroutine that is about to stall, after its decision was
 // recorded, and the result of began when that stall ends. Both run in kernel context.
 func (w *World) ObserveStalls(began func(Stall) (ended func())) { w.stalls.observe = began }

@@ -3,6 +3,7 @@
 package timing
 
 import (
+	"os"
 	"reflect"
 	"sync"
 	"sync/atomic"
@@ -175,4 +176,26 @@ func TestCriticalSectionsComplete(t *testing.T) {
 			w.Host("a").Restart()
 		}
 	}, dst.Seeds(30), dst.MaxStall(time.Millisecond))
+}
+
+func TestExitCompletesCriticalSections(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		var mu sync.Mutex
+		var n atomic.Int32
+		w.Host("a", func() error {
+			go func() {
+				mu.Lock()
+				defer mu.Unlock()
+				n.Add(1)
+				n.Add(1)
+			}()
+			if n.Load(); w.Seed()%2 == 0 {
+				os.Exit(0)
+			}
+			return nil
+		})
+		if time.Sleep(time.Second); !mu.TryLock() {
+			w.Failf("the process ended in a critical section")
+		}
+	}, dst.Seeds(100), stalls)
 }
