@@ -47,7 +47,7 @@ func TestFlaws(t *testing.T) {
 			t.Run(f.String()+"/"+m.String(), func(t *testing.T) {
 				p := plan(m, f, bbolt.Options{})
 				if f == failedSync {
-					p.Kinds = dst.PowerLosses | dst.FailingDisks
+					p.Kinds = dst.FailingDisks // the states below stand in for power losses
 				}
 				seeds := 1000
 				switch f {
