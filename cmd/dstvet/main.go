@@ -49,7 +49,7 @@ func main() {
 	if isProtocol(args) {
 		passes.AddFlags(flag.CommandLine)
 		flag.String("cachekey", "", "cache results separately for each `key`")
-		unitchecker.Main(withRetired(forUnit(args))...) //dst:ignore wallclock,escape its debug log
+		unitchecker.Main(withRetired(forUnit(args))...) //dst:ignore wallclock its debug log
 		return
 	}
 	os.Exit(run(args, os.Stdout, os.Stderr))
