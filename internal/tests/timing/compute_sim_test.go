@@ -36,8 +36,8 @@ var block, numbers = make([]byte, 1<<17), make([]int, 8000)
 var work = map[string]func(){
 	"hash":      func() { sha256.Sum256(block) },
 	"interface": func() { sha256.New().Write(block) },
-	"loop":      func() { sum(50_000) },
-	"recursion": func() { fibonacci(21) },
+	"loop":      func() { _ = sum(50_000) },
+	"recursion": func() { _ = fibonacci(21) },
 	"generic":   func() { slices.Sort(numbers) },
 	"any":       func() { sort.Slice(numbers, func(i, j int) bool { return i < j }) },
 	"result":    func() { _, _ = json.Marshal(&numbers) },
@@ -97,7 +97,7 @@ func TestWorkTakesTime(t *testing.T) {
 
 func TestWorkDoesNotFreezeOtherHosts(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		w.Host("busy").Go(func() { time.Sleep(time.Millisecond); sum(20_000_000) })
+		w.Host("busy").Go(func() { time.Sleep(time.Millisecond); _ = sum(20_000_000) })
 		w.Host("idle").Do(func() {
 			for range 10 {
 				start := time.Now()
@@ -170,7 +170,7 @@ func TestWorkMeetsRealisticTimeouts(t *testing.T) {
 		},
 		"work before the timeout began": func() bool {
 			go time.Sleep(time.Hour)
-			sum(20_000_000)
+			_ = sum(20_000_000)
 			start := time.Now()
 			time.Sleep(time.Millisecond)
 			return time.Since(start) > 2*time.Millisecond
