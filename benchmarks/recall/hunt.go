@@ -9,8 +9,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
+
+	"github.com/dstkit/dst/internal/rerun"
 )
 
 // hunt runs dst hunt on the module's own test.
@@ -31,7 +32,7 @@ func (w *workspace) hunt(ctx context.Context, b *bug, v version, output string) 
 		}
 		j := job{
 			dir: dir, budget: maxCPU, output: filepath.Join(output, fmt.Sprint(seeds)),
-			args: []string{w.dst, "hunt", "-json", "-time=24h", fmt.Sprint("-seeds=", seeds), "-run=" + runPattern(b.Test), b.Package},
+			args: []string{w.dst, "hunt", "-json", "-time=24h", fmt.Sprint("-seeds=", seeds), "-run=" + rerun.RunPattern(b.Test), b.Package},
 		}
 		stdout, cpu, err := j.run(ctx)
 		if err == nil {
@@ -46,11 +47,6 @@ func (w *workspace) hunt(ctx context.Context, b *bug, v version, output string) 
 		}
 	}
 	return r, nil
-}
-
-// runPattern returns the -run pattern that selects exactly one test or subtest.
-func runPattern(test string) string {
-	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 
 // download returns a directory in which the module's test builds without network access.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/rerun"
 )
 
 // sweep runs the case's simulation test in growing batches of seeds, until the reported failure
@@ -38,7 +39,7 @@ func (w *workspace) sweep(ctx context.Context, b *bug, v version, output string)
 		stream := filepath.Join(output, batch+".json")
 		j := job{
 			dir: filepath.Join(dir, b.Package), budget: maxCPU - r.CPU, output: filepath.Join(output, batch),
-			args: []string{binary, "-test.v", "-test.run=" + runPattern(b.Test)},
+			args: []string{binary, "-test.v", "-test.run=" + rerun.RunPattern(b.Test)},
 			env:  []string{"DST_SEEDS=" + batch, "DST_JSON=" + stream, "DST_V=1", "DST_SHRINK=0", "DST_WORKERS=0", "TMPDIR=" + output},
 		}
 		stdout, cpu, err := j.run(ctx)

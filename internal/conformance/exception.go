@@ -21,7 +21,7 @@ type Exception struct {
 // whether they pass for real depends on where they run.
 func (e *Exception) External() bool { return strings.HasPrefix(e.Reason, "internet: ") }
 
-// Parts tells whether the test passes, but in its own way in each process: for example,
+// Parts reports whether the test passes, but in its own way in each process: for example,
 // it uses an address as a number.
 func (e *Exception) Parts() bool { return strings.HasPrefix(e.Reason, "parts: ") }
 

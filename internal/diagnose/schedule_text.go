@@ -26,8 +26,10 @@ func operationOf(run *trial.Outcome, o sched.Operation) operation {
 	return operation{o, run.HostOf(&o), event.ProgramStack(o.Stack())}
 }
 
-func (o operation) who() string {
-	return fmt.Sprintf("goroutine %d of %s", o.Go, cmp.Or(o.host, "the test"))
+func (o operation) who() string { return goroutineName(o.Go, o.host) }
+
+func goroutineName(number uint32, host string) string {
+	return fmt.Sprintf("goroutine %d of %s", number, cmp.Or(host, "the test"))
 }
 
 func (o operation) where() string { return place(o.Stack()) }

@@ -1,7 +1,6 @@
 package diagnose
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -19,7 +18,7 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 	begun := d
 	begun.Delay = 0 // not yet known when the decision was recorded
 	e := q.run.Effects[begun]
-	who := fmt.Sprintf("goroutine %d of %s", e.Go, cmp.Or(e.Host, "the test"))
+	who := goroutineName(e.Go, e.Host)
 	format := map[sched.Moment]string{
 		sched.Running:  "%s was stalled for %s in %s",
 		sched.Waking:   "%s woke up %s late in %s",

@@ -2,11 +2,11 @@ package hunt
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/rerun"
 
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
@@ -104,7 +104,7 @@ func (t *Test) remainder() *Test {
 	for _, name := range slices.Sorted(maps.Keys(t.cases)) {
 		n := t.cases[name]
 		if name != t.name && n.fatal == n.ran && 2*n.ran > t.ran {
-			rest.skip = strings.TrimPrefix(t.skip+"|^"+strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^")+"$", "|")
+			rest.skip = strings.TrimPrefix(t.skip+"|"+rerun.RunPattern(name), "|")
 		}
 		rest.covered[name] = rest.covered[name] || n.passed > 0
 	}

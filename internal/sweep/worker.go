@@ -17,6 +17,7 @@ import (
 
 	"github.com/dstkit/dst/internal/artifact"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/testbin"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
@@ -140,7 +141,7 @@ func workerArgs(test string) []string {
 		flags = flags[:last]
 	}
 	return slices.Concat(flags, []string{
-		"-test.run=" + testbin.RunPattern(test), "-test.skip=", "-test.list=", "-test.bench=", "-test.fuzz=", "-test.v=" + strconv.FormatBool(testing.Verbose()),
+		"-test.run=" + rerun.RunPattern(test), "-test.skip=", "-test.list=", "-test.bench=", "-test.fuzz=", "-test.v=" + strconv.FormatBool(testing.Verbose()),
 		"-test.count=1", "-test.cpu=", "-test.failfast=false", "-test.timeout=0", "-test.testlogfile=", "--",
 	}, flag.Args())
 }

@@ -4,7 +4,6 @@ import (
 	"flag"
 	"io"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -41,7 +40,7 @@ func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
 	if set.Stalls.Set {
 		flags += " -dst.stalls=" + set.Stalls.Max.String()
 	}
-	run, binary, pkg := rerun.Word(RunPattern(test)), rerun.Word(Args[0]), rerun.Word(Package())
+	run, binary, pkg := rerun.Word(rerun.RunPattern(test)), rerun.Word(Args[0]), rerun.Word(Package())
 	args := " -test.run=" + run + strings.ReplaceAll(modes, "-", "-test.") + flags
 	c := Commands{binary + args, "dlv exec " + binary + " --" + args}
 	if Flag("paniconexit0") == "true" { // go test sets it
@@ -51,11 +50,6 @@ func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
 		c.Rerun = limit.Variable + "=" + rerun.Word(limits) + " " + c.Rerun
 	}
 	return c
-}
-
-// RunPattern returns the value of -run that selects only the given test.
-func RunPattern(test string) string {
-	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }
 
 // ownFlags returns the flags given that the tests themselves define, each after a space.
