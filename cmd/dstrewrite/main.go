@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/programs"
 	"github.com/dstkit/dst/internal/seam"
 )
 
@@ -56,6 +57,8 @@ func dispatch(args []string, stdout, stderr io.Writer) error {
 	case "help", "-h", "-help", "--help":
 		_, err := io.WriteString(stdout, usage)
 		return err
+	case programs.Verb:
+		return programs.Serve(os.Stdin, stdout, stderr)
 	case "env":
 		return program.Env(rest, stdout, stderr)
 	case "diff":

@@ -42,7 +42,11 @@ func (p Program) Env(args []string, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	vars := append(pinned(tree), variable{"GOFLAGS", flags}, variable{rerun.Variable, rerun.Plain})
+	self, err := cachedExecutable()
+	if err != nil {
+		return err
+	}
+	vars := append(pinned(tree, self), variable{"GOFLAGS", flags}, variable{rerun.Variable, rerun.Plain})
 	if *asJSON {
 		m := make(map[string]string)
 		for _, v := range vars {

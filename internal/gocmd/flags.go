@@ -59,6 +59,7 @@ type arguments struct {
 	tags  *string  // value of the last -tags, nil when there is none
 	race  bool
 	rest  []string // everything else, as it was
+	flags []Flag   // all that the go command knows
 }
 
 // parseArgs finds the flags of the go command as that command does itself.
@@ -108,6 +109,10 @@ func parseArgs(command string, args []string) arguments {
 			}
 			value = args[i+1]
 			n = 2
+		}
+		if known {
+			f, _ := testFlag(name, value, hasValue || needsValue)
+			a.flags = append(a.flags, f)
 		}
 		switch {
 		case !known:

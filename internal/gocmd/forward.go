@@ -49,7 +49,7 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 		}
 		fmt.Fprintf(stderr, "%s: compiling the standard library of %s for simulation%s (once per Go version; then it comes from the build cache)\n", p, t.Version, with)
 	}
-	vars := append(pinned(tree), variable{rerun.Variable, testCommand(a.chdir)}, variable{rerun.Terminal, terminal()})
+	vars := append(pinned(tree, executable()), variable{rerun.Variable, testCommand(a.chdir)}, variable{rerun.Terminal, terminal()})
 	if command == "test" {
 		return runTests(argv, vars, stderr)
 	}
@@ -106,8 +106,8 @@ func terminal() string {
 type variable struct{ name, value string }
 
 // pinned is the environment in which every go command uses the toolchain for simulation.
-func pinned(tree *seam.Tree) []variable {
-	vars := []variable{{"GOROOT", tree.GOROOT}, {"GOTOOLCHAIN", "local"}}
+func pinned(tree *seam.Tree, self string) []variable {
+	vars := []variable{{"GOROOT", tree.GOROOT}, {"GOTOOLCHAIN", "local"}, {executableVariable, self}}
 	bin := filepath.Join(tree.GOROOT, "bin")
 	if found, err := exec.LookPath("go"); err != nil || filepath.Dir(found) != bin {
 		vars = append(vars, variable{"PATH", bin + string(os.PathListSeparator) + os.Getenv("PATH")})

@@ -16,6 +16,6 @@ func Simulated(t *seam.Toolchain, tree *seam.Tree, verb, tags string, args ...st
 	}
 	cmd := exec.Command(t.Go(), append([]string{verb, "-tags=" + mergeTags(list, simTags[1:])}, args...)...)
 	// An empty GOFLAGS would not override the value of go env -w.
-	cmd.Env = environ(append(pinned(tree), variable{"GOFLAGS", "-buildvcs=false"}, variable{"GOWORK", "off"}))
+	cmd.Env = environ(append(pinned(tree, executable()), variable{"GOFLAGS", "-buildvcs=false"}, variable{"GOWORK", "off"}))
 	return cmd, nil
 }

@@ -1,0 +1,111 @@
+package gocmd
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// An Invocation is a running go command.
+type Invocation struct {
+	Go    string   // the executable
+	Dir   string   // the working directory, after -C
+	Env   []string // the environment that it was started with
+	Args  []string // the arguments after the verb
+	Flags []Flag   // those of GOFLAGS, then those of Args
+}
+
+var parentLine = regexp.MustCompile(`(?m)^PPid:\s*(\d+)$`)
+
+// Ancestor returns the nearest go command among the ancestors of this process.
+func Ancestor() (*Invocation, error) {
+	// Process IDs come from /proc, which may belong to an outer PID namespace.
+	for proc := "/proc/self"; ; {
+		status, err := os.ReadFile(proc + "/status")
+		parent := parentLine.FindSubmatch(status)
+		if err != nil || parent == nil {
+			return nil, errors.New("expected the go command among the parent processes in /proc, found none; build with dst test, or with go test under dst env")
+		}
+		proc = "/proc/" + string(parent[1])
+		exe, _ := os.Readlink(proc + "/exe") // fails for a process of another user
+		argv, err := readStrings(proc + "/cmdline")
+		if err != nil || filepath.Base(exe) != "go" {
+			continue
+		}
+		if verb, args := cutVerb(argv[1:]); Known(verb) || verb == "tool" && !slices.Contains(args, "link") {
+			return readInvocation(proc, exe, verb, args)
+		}
+	}
+}
+
+// cutVerb splits the arguments of the go command, which accepts -C before the verb too.
+func cutVerb(args []string) (verb string, rest []string) {
+	for i := 0; i < len(args); i++ {
+		_, _, hasValue, isFlag := splitFlag(args[i])
+		if !isFlag {
+			return args[i], args[i+1:]
+		}
+		if !hasValue {
+			i++
+		}
+	}
+	return "", nil
+}
+
+func readInvocation(proc, exe, verb string, args []string) (*Invocation, error) {
+	env, envErr := readStrings(proc + "/environ")
+	dir, dirErr := os.Readlink(proc + "/cwd")
+	// The go command exports its settings to its tools, including those of go env -w.
+	flags, flagsErr := TestFlagsIn(os.Getenv("GOFLAGS"))
+	if err := errors.Join(envErr, dirErr, flagsErr); err != nil {
+		return nil, err
+	}
+	inv := &Invocation{Go: exe, Dir: dir, Env: env, Args: args, Flags: append(flags, parseArgs(verb, args).flags...)}
+	// Like os.Getwd, keep the symbolic links in PWD: file names are part of compiled packages.
+	if resolved, err := filepath.EvalSymlinks(inv.Getenv("PWD")); err == nil && resolved == dir {
+		inv.Dir = inv.Getenv("PWD")
+	}
+	return inv, nil
+}
+
+// readStrings reads a file of strings that each end in a zero byte.
+func readStrings(file string) ([]string, error) {
+	data, err := os.ReadFile(file)
+	return strings.Split(strings.TrimSuffix(string(data), "\x00"), "\x00"), err
+}
+
+// Getenv returns the value of a variable of the command's environment.
+func (inv *Invocation) Getenv(name string) string {
+	for _, entry := range inv.Env {
+		if value, ok := strings.CutPrefix(entry, name+"="); ok {
+			return value
+		}
+	}
+	return ""
+}
+
+// Flag returns the last value of a flag, or "" if it is not set.
+func (inv *Invocation) Flag(name string) string {
+	for _, f := range slices.Backward(inv.Flags) {
+		if f.Name == name {
+			return f.Value
+		}
+	}
+	return ""
+}
+
+// Covers reports whether the command instruments packages for coverage.
+func (inv *Invocation) Covers() (on bool) {
+	for _, f := range inv.Flags {
+		switch f.Name {
+		case "cover":
+			on = isTrue(f.Value)
+		case "covermode", "coverpkg", "coverprofile":
+			on = true
+		}
+	}
+	return on
+}

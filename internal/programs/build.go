@@ -1,0 +1,107 @@
+package programs
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/dstkit/dst/internal/gocmd"
+)
+
+// A builder compiles the programs of one binary.
+type builder struct {
+	parent *gocmd.Invocation // builds the test
+	test   source            // where the parent runs
+	temp   string            // removed after the build
+}
+
+// A source is a module in which the go command builds programs.
+type source struct {
+	dir     string // the module's root
+	work    string // its go.work file, or ""
+	version string // a module version or a git commit; "" for the user's working tree
+	wrapper bool   // the module is ours, and requires the program's
+}
+
+// A target is a program that has been found.
+type target struct {
+	source source
+	path   string // import path
+}
+
+// build compiles the programs that the calls name, in the order of their first names.
+func build(parent *gocmd.Invocation, calls []Call) ([]Program, error) {
+	temp, err := os.MkdirTemp("", "dst-programs-")
+	if err != nil {
+		return nil, fmt.Errorf("%w; set TMPDIR to a writable directory", err)
+	}
+	defer func() { _ = os.RemoveAll(temp) }() // a leftover is harmless
+	b := &builder{parent: parent, temp: temp}
+	b.test = b.testSource()
+
+	targets, callers, err := b.resolveAll(calls)
+	if err != nil {
+		return nil, err
+	}
+	paths := map[source][]string{}
+	for _, t := range targets {
+		paths[t.source] = append(paths[t.source], t.path)
+	}
+	var list []Program
+	var errs []error
+	compiled := map[source]graph{}
+	for _, t := range targets {
+		first := callers[t][0]
+		if compiled[t.source] == nil {
+			if compiled[t.source], err = b.compile(t.source, paths[t.source]); err != nil {
+				return nil, errors.Join(append(errs, first.wrap(err))...)
+			}
+		}
+		p, err := compiled[t.source].program(t)
+		if err != nil {
+			errs = append(errs, first.wrap(err))
+		}
+		for _, c := range callers[t] {
+			p.Names = append(p.Names, c.Name)
+		}
+		list = append(list, p)
+	}
+	return list, errors.Join(errs...)
+}
+
+// resolveAll returns the distinct programs, and for each the first call of each of its names.
+func (b *builder) resolveAll(calls []Call) (targets []target, callers map[target][]Call, err error) {
+	calls = slices.SortedFunc(slices.Values(calls), func(x, y Call) int {
+		return cmp.Or(cmp.Compare(x.Name, y.Name), cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line))
+	})
+	calls = slices.CompactFunc(calls, func(x, y Call) bool { return x.Name == y.Name && x.Package == y.Package })
+	callers = map[target][]Call{}
+	var (
+		errs     []error
+		previous Call
+		meaning  target // of previous
+	)
+	for _, c := range calls {
+		switch t, err := b.resolve(c); {
+		case err != nil:
+			errs = append(errs, c.wrap(err))
+		case c.Name != previous.Name:
+			if callers[t] == nil {
+				targets = append(targets, t)
+			}
+			callers[t] = append(callers[t], c)
+			previous, meaning = c, t
+		case t != meaning:
+			errs = append(errs, c.wrap(fmt.Errorf("expected a name to mean one program in a test binary, found %s here and %s at %s:%d; use import paths",
+				t.path, meaning.path, previous.File, previous.Line)))
+		}
+	}
+	return targets, callers, errors.Join(errs...)
+}
+
+// compile compiles packages of one source, and their dependencies.
+func (b *builder) compile(s source, paths []string) (graph, error) {
+	return b.command(s).list(paths, "-deps", "-export")
+}

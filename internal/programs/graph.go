@@ -1,0 +1,137 @@
+package programs
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/gocmd"
+)
+
+// A graph holds the output of go list by import path.
+type graph map[string]*listedPackage
+
+type listedPackage struct {
+	ImportPath, Name, Dir  string
+	Export, DefaultGODEBUG string
+	Standard               bool
+	Deps                   []string
+	Module                 *listedModule
+	Error                  *struct{ Pos, Err string }
+
+	covered bool
+}
+
+type listedModule struct {
+	Path, Version, Sum, GoVersion string
+	Main                          bool
+	Replace                       *listedModule
+}
+
+// list runs go list. Packages that fail to load or compile are part of the result.
+func (c *goCommand) list(paths []string, flags ...string) (graph, error) {
+	const fields = "-json=ImportPath,Name,Dir,Export,DefaultGODEBUG,Standard,Deps,Module,Error"
+	out, err := c.run(slices.Concat([]string{"list", "-e", fields}, c.flags, flags, []string{"--"}, paths)...)
+	if err != nil {
+		return nil, err
+	}
+	g := graph{}
+	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
+		p := new(listedPackage)
+		if err := d.Decode(p); err != nil {
+			return nil, fmt.Errorf("cannot read the output of go list: %w", err)
+		}
+		g[p.ImportPath] = p
+	}
+	return g, nil
+}
+
+// simulator reports whether p is one of dst's libraries.
+func (p *listedPackage) simulator() bool {
+	return p.Name != "main" && within(p.ImportPath, gocmd.Module) &&
+		!within(p.ImportPath, gocmd.Module+"/examples") && !within(p.ImportPath, gocmd.Module+"/testdata")
+}
+
+func (p *listedPackage) shared() bool { return p.Standard && p.Name != "main" || p.simulator() }
+
+// closure returns the dependencies of a main package and then the package, or their errors.
+func (g graph) closure(path string) ([]*listedPackage, error) {
+	main := g[path]
+	switch {
+	case main == nil:
+		return nil, fmt.Errorf("expected a main package, found no package %s; check the name", path)
+	case main.Name == "" && main.Error != nil:
+		return nil, fmt.Errorf("expected a main package, found none: %s", main.problem())
+	case main.Name != "main":
+		return nil, fmt.Errorf("expected a main package, found package %s in %s; name the directory that has func main", main.Name, main.Dir)
+	}
+	var list []*listedPackage
+	var problems []string
+	for _, dep := range append(slices.Clip(main.Deps), path) {
+		if p := g[dep]; p != nil && dep != "unsafe" {
+			list = append(list, p)
+			if p.Error != nil {
+				problems = append(problems, p.problem())
+			}
+		}
+	}
+	if problems != nil {
+		return nil, fmt.Errorf("cannot build %s:\n%s", path, strings.Join(problems, "\n"))
+	}
+	return list, nil
+}
+
+// problem returns the package's error as go build prints it.
+func (p *listedPackage) problem() string {
+	return strings.TrimSpace(strings.TrimPrefix(p.Error.Pos+": "+p.Error.Err, ": "))
+}
+
+// program describes a compiled target to the linker.
+func (g graph) program(t target) (Program, error) {
+	list, err := g.closure(t.path)
+	if err != nil {
+		return Program{}, err
+	}
+	program := Program{Path: t.path, GODEBUG: g[t.path].DefaultGODEBUG, BuildInfo: buildInfo(g[t.path], list).String()}
+	for _, p := range list {
+		program.Packages = append(program.Packages, Package{Path: p.ImportPath, Archive: p.Export, Shared: p.shared()})
+		if p.covered {
+			program.Covered = append(program.Covered, p.ImportPath)
+		}
+	}
+	program.Packages[len(list)-1].Path = "main"
+	return program, nil
+}
+
+// buildInfo returns the modules of a program. A program may log them, so they leave out all that
+// depends on the machine: build settings and the directories that replace modules.
+func buildInfo(main *listedPackage, closure []*listedPackage) *debug.BuildInfo {
+	info := &debug.BuildInfo{Path: main.ImportPath}
+	if m := main.Module; m != nil {
+		info.Main = *m.info()
+		if r := info.Main.Replace; r != nil && r.Path == m.Path { // pinned by a wrapper module
+			info.Main = *r
+		}
+	}
+	seen := map[string]bool{info.Main.Path: true}
+	for _, p := range closure {
+		if m := p.Module; m != nil && !seen[m.Path] {
+			seen[m.Path] = true
+			info.Deps = append(info.Deps, m.info())
+		}
+	}
+	slices.SortFunc(info.Deps, func(x, y *debug.Module) int { return cmp.Compare(x.Path, y.Path) })
+	return info
+}
+
+func (m *listedModule) info() *debug.Module {
+	info := &debug.Module{Path: m.Path, Version: cmp.Or(m.Version, "(devel)"), Sum: m.Sum}
+	if m.Replace != nil && m.Replace.Version != "" {
+		info.Replace = m.Replace.info()
+	}
+	return info
+}

@@ -1,0 +1,63 @@
+package programs
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+
+	"github.com/dstkit/dst/internal/gocmd"
+)
+
+// Verb is the argument with which the linker runs the dst command.
+const Verb = "link-programs"
+
+// A Request lists the calls of dst.Main in the binary that is being linked.
+type Request struct{ Calls []Call }
+
+// A Call is a call of dst.Main.
+type Call struct {
+	Name    string // the first argument
+	Package string // the caller, as in the compiler's -p flag
+	File    string // absolute, or as shortened by -trimpath
+	Line    int
+}
+
+// A Program is a compiled main package.
+type Program struct {
+	Names     []string  // every Call.Name that means this program
+	Path      string    // the import path
+	Packages  []Package // the main package and all its dependencies, except unsafe
+	GODEBUG   string    // the default settings
+	BuildInfo string    // in the format of debug.BuildInfo; the same on every machine
+	Covered   []string  // import paths of the packages that are instrumented for coverage
+}
+
+// A Package is a compiled package of a program.
+type Package struct {
+	Path    string // as object files refer to it: "main" for the main package
+	Archive string // a file in the go command's build cache
+	Shared  bool   // the test and all programs use one copy
+}
+
+// Serve answers one request of the linker, which shows stderr to the user.
+func Serve(stdin io.Reader, stdout, stderr io.Writer) error {
+	parent, err := gocmd.Ancestor()
+	if err != nil {
+		return fmt.Errorf("cannot build the programs of dst.Main: %w", err)
+	}
+	var req Request
+	if err := json.NewDecoder(stdin).Decode(&req); err != nil {
+		return fmt.Errorf("%s: expected the linker's request on standard input: %w", Verb, err)
+	}
+	list, err := build(parent, req.Calls)
+	if err != nil {
+		fmt.Fprintln(stderr, err)
+		return gocmd.ExitCode(1)
+	}
+	return json.NewEncoder(stdout).Encode(list)
+}
+
+// wrap adds the position and the text of the call to an error.
+func (c Call) wrap(err error) error {
+	return fmt.Errorf("%s:%d: dst.Main(%q): %w", c.File, c.Line, c.Name, err)
+}
