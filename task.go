@@ -98,12 +98,16 @@ func (h *Host) mustRun(call string) {
 	if h.m.Process() != nil {
 		return
 	}
-	why := "it was crashed or stopped"
+	panic(fmt.Sprintf("dst: %s on host %q, which is down (%s); Restart it first", call, h.name, h.whyDown()))
+}
+
+// whyDown explains why the host has no process.
+func (h *Host) whyDown() string {
 	switch {
 	case h.done:
-		why = "its process has ended"
+		return "its process has ended"
 	case h.err != nil:
-		why = "its process ended with: " + h.err.Error()
+		return "its process ended with: " + h.err.Error()
 	}
-	panic(fmt.Sprintf("dst: %s on host %q, which is down (%s); Restart it first", call, h.name, why))
+	return "it was crashed or stopped"
 }

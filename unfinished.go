@@ -133,19 +133,28 @@ func (h *Host) lastOutput() {
 	if i < 0 {
 		return
 	}
-	var lines []string
-	h.w.out.Journal.Written(h.name, func(_ journal.Line, text string) { lines = append(lines, text) })
+	last, tail := h.outputTail()
 	u := &h.w.unfinished[i]
-	if n := len(lines); n > 0 {
-		u.text += fmt.Sprintf("; last output: %.200q", lines[n-1])
-	}
+	u.text += last
 	if !h.initialized {
 		u.output = "Every host initializes all packages of the test binary, with its own environment (Host.Env) and disk.\n"
 	}
-	u.output += "If the process is meant to end here, check Host.Err afterwards.\n"
-	if n := len(lines); n > 1 {
-		u.output += strings.Join(lines[max(0, n-10):], "\n")
+	u.output += "If the process is meant to end here, check Host.Err afterwards.\n" + tail
+}
+
+// outputTail returns a clause that quotes the host's last line of output, for a failure's message,
+// and its last few lines if there are several. It is called in kernel context.
+func (h *Host) outputTail() (last, tail string) {
+	var lines []string
+	h.w.out.Journal.Written(h.name, func(_ journal.Line, text string) { lines = append(lines, text) })
+	n := len(lines)
+	if n > 0 {
+		last = fmt.Sprintf("; last output: %.200q", lines[n-1])
 	}
+	if n > 1 {
+		tail = strings.Join(lines[max(0, n-10):], "\n")
+	}
+	return last, tail
 }
 
 func (h *Host) ofThisBoot(u unfinished) bool { return u.host == h && u.boot == h.m.Boots() }
