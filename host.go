@@ -59,9 +59,10 @@ type Host struct {
 // when Host returns, so that what is set then ([Host.Env], [Host.Args], files on
 // [Host.Disk]) is there when it does.
 //
-// Hosts get addresses in the order of their declaration. A name is made of
-// letters, digits and hyphens, at most 63 (RFC 1123), and not "dns", which is the
-// network's name server ([simnet.NameServer]). Host panics if the name is none, or if the host has a main already.
+// Hosts get addresses in the order of their declaration. A name is a label of up to 63 letters,
+// digits and hyphens (RFC 1123), or a lowercase domain name such as "db.example.com". The name
+// "dns" is taken by the network's name server ([simnet.NameServer]). Host panics if the name is
+// invalid, or if the host has a main already.
 func (w *World) Host(name string, main ...func() error) *Host {
 	w.in()
 	if len(main) > 1 {
@@ -113,8 +114,28 @@ func (w *World) declare(name string) *Host {
 	return h
 }
 
-// checkName tells what keeps name from being a host's name, or "".
+// checkName returns why name is not a valid host name, or "".
 func checkName(name string) string {
+	if !strings.Contains(name, ".") {
+		return checkLabel(name)
+	}
+	// Faults and World.Host compare names exactly, so each domain name has one spelling.
+	if canonical := strings.ToLower(strings.TrimSuffix(name, ".")); canonical != name && canonical != "" {
+		return fmt.Sprintf("expected a domain name in lower case without a final dot, such as %q, found %q", canonical, name)
+	}
+	for label := range strings.SplitSeq(name, ".") {
+		if label == "" {
+			return fmt.Sprintf("the name %q has an empty label; remove the extra dot", name)
+		}
+		if err := checkLabel(label); err != "" {
+			return fmt.Sprintf("in %q, %s", name, err)
+		}
+	}
+	return ""
+}
+
+// checkLabel is checkName for a name without dots.
+func checkLabel(name string) string {
 	const rules = "; a name is letters, digits and hyphens, at most 63, and begins and ends with a letter or digit"
 	if name == "" {
 		return "a host needs a name" + rules

@@ -94,7 +94,7 @@ func (d *DNS) records() *zone {
 
 // addHost adds the records of a host's own, where no CNAME is in the way.
 func (d *DNS) addHost(s *Stack) {
-	name, err := parseName(s.name + "." + Domain)
+	name, err := parseName(qualified(s.name))
 	if err != nil {
 		return // such as a..b
 	}

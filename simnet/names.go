@@ -12,9 +12,11 @@ func checkName(name string) string {
 	switch {
 	case name == "":
 		return "a host needs a name"
-	case len(name) > 63:
+	case len(name) > 253:
+		return fmt.Sprintf("host name %q is longer than 253 bytes", name)
+	case len(name) > 63 && !strings.Contains(name, "."):
 		return fmt.Sprintf("host name %q is longer than 63 bytes", name)
-	case strings.EqualFold(name, NameServer):
+	case strings.EqualFold(qualified(name), qualified(NameServer)):
 		return fmt.Sprintf("%q is the network's name server, see Network.DNS; give the host another name", name)
 	case strings.EqualFold(name, "localhost"):
 		return `a host cannot be called "localhost"`
@@ -34,6 +36,14 @@ func checkName(name string) string {
 		return fmt.Sprintf("host name %q looks like an address", name)
 	}
 	return ""
+}
+
+// qualified returns a host's domain name. A name with a dot is already absolute.
+func qualified(host string) string {
+	if strings.Contains(host, ".") {
+		return host
+	}
+	return host + "." + Domain
 }
 
 // EtcHosts returns the content of /etc/hosts on the named host: localhost and
