@@ -69,7 +69,9 @@ func (w *World) finalChecks() {
 	sched.Enter()
 	checks := w.checks
 	sched.Leave()
-	w.broken(checks)
+	if !w.broken(checks) {
+		w.checkWorkloads()
+	}
 }
 
 // await adds n to the calls of Eventually in progress in p.

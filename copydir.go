@@ -67,7 +67,7 @@ func (h *Host) copyFile(from, to string, info fs.FileInfo) error {
 		return fmt.Errorf("%s: expected a regular file or a directory, found mode %v", from, info.Mode())
 	}
 	if most := h.w.sw.ResourceLimit(limit.Disk); info.Size() > most {
-		return fmt.Errorf("%s exceeds the disk limit of %d bytes; copy less, or raise it with -dst.limits", from, most)
+		return fmt.Errorf("%s exceeds the disk limit of %d bytes; copy less, or raise it with dst.LimitResources", from, most)
 	}
 	data, err := os.ReadFile(from)
 	if err != nil {

@@ -42,6 +42,8 @@ type Host struct {
 	signaled    bool    // the test has sent the process a signal
 	startedLate bool    // a function passed to Go started after the body had returned
 
+	workloads []*Clients
+
 	disk   *record.Host     // nil unless events were requested
 	exit   *event.Event     // why the process ends, once that is known
 	killer *event.Injection // the last attempt to end the process

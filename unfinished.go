@@ -1,6 +1,7 @@
 package dst
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"runtime"
@@ -16,6 +17,7 @@ import (
 // checks in the function are skipped, and the seed must not pass as if they had run.
 type task struct {
 	kind      taskKind
+	method    string     // that started it, if not Do or Go
 	caller    [1]uintptr // of Do or Go
 	goroutine uint32     // 0 until the function starts
 	index     int        // in Host.tasks
@@ -41,7 +43,7 @@ func (t *task) String() string {
 		return "main"
 	}
 	f, _ := runtime.CallersFrames(t.caller[:]).Next()
-	method := [...]string{taskDo: "Do", taskGo: "Go"}[t.kind]
+	method := cmp.Or(t.method, [...]string{taskDo: "Do", taskGo: "Go"}[t.kind])
 	return fmt.Sprintf("%s:%d: the function passed to Host.%s", filepath.Base(f.File), f.Line, method)
 }
 

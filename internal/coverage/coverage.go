@@ -30,6 +30,10 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 			antithesis = true
 		case probing.Warning:
 			warn(fmt.Sprintf("in %s, %s", text.Count(n.Reached, "seed"), n.Name))
+		case probing.Operation:
+			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
+				warn(fmt.Sprintf("operation %q never succeeded in %d seeds (-v -dst.v=2 shows its errors)", n.Name, n.Reached))
+			}
 		case probing.Chaos:
 			const idle = "Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)"
 			switch {

@@ -127,7 +127,7 @@ func (q *inquiry) random() map[*event.Event]bool {
 	return set
 }
 
-// operations describes what is left of the calls of World.Repeat.
+// operations describes what is left of the calls of World.Repeat and Host.Clients.
 func operations(list []sched.Decision) report.Evidence {
 	names := []string{text.Count(len(list), "operation")}
 	if len(list) <= shrink.Few {

@@ -21,10 +21,11 @@ const (
 	Antithesis // the option of that name is on
 	Chaos      // World.Chaos was called; true if it injected a fault
 	Warning    // the site is a message for the user
+	Operation  // an operation of Host.Clients ran; true if it succeeded
 )
 
 func (k Kind) String() string {
-	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning"}[k]
+	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning", "Operation"}[k]
 }
 
 // Linked reports whether the program has probes.

@@ -1,0 +1,152 @@
+package dst
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/sched"
+)
+
+// Clients controls the workload that [Host.Clients] started.
+type Clients struct {
+	h       *Host
+	load    Workload
+	ops     []*operation
+	weights int           // the sum over ops
+	nth     int           // among the world's workloads, from 0
+	origin  *task         // the call of Host.Clients
+	start   time.Duration // since the world began
+	running sync.WaitGroup
+
+	// These fields are used in kernel context.
+	end      time.Duration // Stop makes it earlier
+	overtime time.Duration // until when Chaos excuses the lack of a success
+	vouched  bool          // an operation succeeded, or minimization dropped one that might have
+}
+
+// An operation is an Op with its results, which are used in kernel context.
+type operation struct {
+	Op
+	succeeded, failed int
+	lastError         string
+}
+
+// Clients starts concurrent clients on the host and returns at once; [Clients.Wait] blocks until
+// they finish. Each client runs one operation at a time, chosen at random by weight. When a seed
+// fails, minimization drops the operations that the failure does not need.
+//
+// The seed fails if no operation succeeds, because its checks would then hold trivially. Since
+// [World.Chaos] can keep a correct service unavailable, clients without any success keep trying
+// until about 30 seconds after it ends, for at most 10 extra minutes.
+//
+// Operations fail while the host is down, and resume when it boots. Clients must be called from the
+// test's body. It panics if the host is down, or if load or ops are invalid.
+func (h *Host) Clients(load Workload, ops ...Op) *Clients {
+	h.w.in()
+	c := h.newClients(newTask(taskDo), load, ops)
+	for client := range c.load.Clients {
+		c.running.Go(func() { c.runClient(client) })
+	}
+	return c
+}
+
+func (h *Host) newClients(origin *task, load Workload, ops []Op) *Clients {
+	sched.Enter()
+	defer sched.Leave()
+	if caller := h.w.hostOf(sched.CurrentProcess()); caller != nil {
+		panic(fmt.Sprintf("dst: Clients was called by host %q; call it from the test's body", caller.name))
+	}
+	h.mustRun("Clients")
+	load, err := load.withDefaults()
+	if err := cmp.Or(err, checkOps(ops)); err != nil {
+		panic("dst: Clients: " + err.Error())
+	}
+	now := h.w.sw.Elapsed()
+	c := &Clients{h: h, load: load, nth: len(h.w.workloads()), origin: origin, start: now, end: now + load.Until}
+	for _, op := range ops {
+		op.Weight = cmp.Or(op.Weight, 1)
+		c.ops, c.weights = append(c.ops, &operation{Op: op}), c.weights+op.Weight
+	}
+	h.workloads = append(h.workloads, c)
+	// A process's first goroutine gets special random numbers, so it must not be an operation.
+	origin.method = "Clients"
+	h.do(origin, func() {})
+	return c
+}
+
+// workloads returns the results of all calls of Host.Clients.
+func (w *World) workloads() (all []*Clients) {
+	sched.Enter()
+	defer sched.Leave()
+	for _, h := range w.hosts {
+		all = append(all, h.workloads...)
+	}
+	return all
+}
+
+// Wait blocks until all clients have finished. If no operation succeeded, the seed ends as with
+// [World.Fatalf].
+func (c *Clients) Wait() {
+	c.h.w.in()
+	c.running.Wait()
+	if f, failed := c.noSuccess(); failed {
+		c.h.w.fatal(f)
+	}
+}
+
+// Stop ends the workload early, as if Until had passed, and then blocks like [Clients.Wait].
+func (c *Clients) Stop() {
+	c.h.w.in()
+	sched.Enter()
+	c.end = min(c.end, c.h.w.sw.Elapsed())
+	sched.Leave()
+	c.Wait()
+}
+
+// Succeeded returns how often the named operation has returned nil so far. It panics if the
+// workload has no such operation.
+func (c *Clients) Succeeded(name string) int {
+	c.h.w.in()
+	sched.Enter()
+	defer sched.Leave()
+	i := slices.IndexFunc(c.ops, func(op *operation) bool { return op.Name == name })
+	if i < 0 {
+		panic(fmt.Sprintf("dst: Succeeded: expected the Name of an Op, such as %q, found %q", c.ops[0].Name, name))
+	}
+	return c.ops[i].succeeded
+}
+
+// checkWorkloads runs when the body has returned, for the workloads that it did not wait for.
+func (w *World) checkWorkloads() {
+	for _, c := range w.workloads() {
+		if f, failed := c.noSuccess(); failed {
+			f.Message += "; the body returned without calling Clients.Wait"
+			w.report(true, f)
+		}
+	}
+}
+
+// noSuccess returns a failure if no operation has succeeded.
+func (c *Clients) noSuccess() (f event.Failure, failed bool) {
+	sched.Enter()
+	defer sched.Leave()
+	if c.vouched {
+		return f, false
+	}
+	var errs []string
+	for _, op := range c.ops {
+		if op.failed > 0 {
+			errs = append(errs, fmt.Sprintf("%q failed %s, last with: %s", op.Name, text.Count(op.failed, "time"), op.lastError))
+		}
+	}
+	f = event.Failure{Kind: event.FailedCheck, Name: "no operation succeeded"}
+	f.Place = event.Innermost(event.ProgramStack(c.origin.caller[:]))
+	f.Message = fmt.Sprintf("%v: %s: %s", f.Place, f.Name, cmp.Or(strings.Join(errs, "; "), "none has finished"))
+	return f, true
+}

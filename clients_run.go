@@ -1,0 +1,165 @@
+package dst
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+const (
+	recoveryTime   = 30 * time.Second // after Chaos, for a workload's first success
+	maxOvertime    = 10 * time.Minute
+	idsPerWorkload = 1_000_000_000
+)
+
+// A turn is one client's operation in one round. It depends only on the seed and on those two
+// numbers, so dropping a turn changes no other. It implements [sched.Subject].
+type turn struct {
+	Call
+	op *operation
+	at time.Duration // since the world began
+}
+
+func (t turn) Key() uint64    { return sched.Thing(t.op.Name).Key() }
+func (t turn) String() string { return fmt.Sprintf("client %d's %q with ID", t.Client, t.op.Name) }
+
+// runClient takes a client's turns. It runs outside the host, where faults cannot stop it.
+func (c *Clients) runClient(client int) {
+	done := make(chan struct{})
+	var busyUntil time.Duration
+	for round := 0; ; round++ {
+		t := c.draw(client, round)
+		if !c.sleepUntil(t.at) {
+			return
+		}
+		// A goroutine's random numbers depend on how many goroutines its parent started before it,
+		// so even a skipped turn gets one.
+		go func() {
+			if t.at >= busyUntil && c.chosen(t) {
+				c.perform(t)
+				busyUntil = c.h.w.sw.Elapsed()
+			}
+			done <- struct{}{}
+		}()
+		<-done
+	}
+}
+
+func (c *Clients) draw(client, round int) turn {
+	sched.Enter()
+	defer sched.Leave()
+	firstID := c.nth*idsPerWorkload + round*c.load.Clients + 1
+	t := turn{Call: Call{Client: client, ID: firstID + client}, at: c.start + time.Duration(round)*c.load.Interval}
+	s := c.h.w.sw.Stream("clients")
+	// The first round is never spread out, so that it fits into any Until.
+	spread := round > 0 && s.On(sched.ChooseOther, sched.Thing("round"), uint64(firstID)).N(2) == 1
+	n := s.On(sched.ChooseOther, sched.Thing("turn"), uint64(t.ID)).N(c.weights)
+	for _, t.op = range c.ops {
+		if n -= t.op.Weight; n < 0 {
+			break
+		}
+	}
+	if spread {
+		t.at += time.Duration(s.Int64N(int64(c.load.Interval)))
+	}
+	return t
+}
+
+// sleepUntil blocks until a turn is due, and reports whether the workload lasts that long.
+func (c *Clients) sleepUntil(at time.Duration) bool {
+	for {
+		end := c.deadline()
+		left := min(at, end) - c.h.w.sw.Elapsed()
+		if left <= 0 {
+			return at < end
+		}
+		// The deadline may change in the meantime.
+		time.Sleep(min(left, time.Second)) //dst:ignore wallclock virtual: it runs in a world
+	}
+}
+
+// deadline returns when clients stop starting operations, as far as is known now.
+func (c *Clients) deadline() time.Duration {
+	sched.Enter()
+	defer sched.Leave()
+	if c.h.w.chaos.Running() {
+		c.overtime = c.h.w.sw.Elapsed() + 2*c.load.Timeout + recoveryTime
+	}
+	if c.vouched {
+		return c.end
+	}
+	return max(c.end, min(c.overtime, c.end+maxOvertime))
+}
+
+// chosen makes the decision through which minimization can drop a turn.
+func (c *Clients) chosen(t turn) bool {
+	sched.Enter()
+	defer sched.Leave()
+	keep := c.h.w.sw.Stream("clients").On(sched.ChooseOperation, t, uint64(t.ID)).Uint64() != 0
+	c.vouched = c.vouched || !keep
+	return keep
+}
+
+// An attempt is an operation in progress. Its fields are used in kernel context.
+type attempt struct {
+	succeeded bool
+	problem   string
+	giveUp    sched.Event
+}
+
+// perform runs a turn's operation on the host, and counts its result.
+func (c *Clients) perform(t turn) {
+	var a attempt
+	if pending := c.begin(t, &a); pending != nil {
+		pending.park("an operation of Host.Clients on " + c.h.name)
+	}
+	sched.Enter()
+	defer sched.Leave()
+	w := c.h.w
+	w.sw.Cancel(&a.giveUp)
+	w.probe(trial.Site{Kind: probing.Operation, Name: t.op.Name}, a.succeeded)
+	if a.succeeded {
+		t.op.succeeded++
+		c.vouched = true
+		return
+	}
+	t.op.failed++
+	t.op.lastError = a.problem
+	w.log(c.h, fmt.Sprintf("%v %d failed: %s", t, t.ID, a.problem))
+}
+
+// begin starts a turn's operation. It returns nil if the host is down.
+func (c *Clients) begin(t turn, a *attempt) *wait {
+	sched.Enter()
+	defer sched.Leave()
+	if c.h.m.Process() == nil {
+		a.problem = "the client's host is down"
+		return nil
+	}
+	a.problem = "its goroutine or process exited"
+	pending := c.h.do(&task{kind: taskDo, method: c.origin.method, caller: c.origin.caller}, func() {
+		ctx, cancel := context.WithTimeout(context.Background(), c.load.Timeout) //dst:ignore wallclock virtual: it runs in a world
+		defer cancel()
+		a.returned(t.op.Do(ctx, t.Call))
+	})
+	sw, patience := c.h.w.sw, 2*c.load.Timeout
+	sw.Schedule(&a.giveUp, sw.Now()+int64(patience), fire(func() {
+		a.problem = fmt.Sprintf("still running after %v", patience)
+		pending.finish()
+	}))
+	return pending
+}
+
+func (a *attempt) returned(err error) {
+	problem := ""
+	if err != nil {
+		problem = err.Error() // the user's code must not run in kernel context
+	}
+	sched.Enter()
+	defer sched.Leave()
+	a.succeeded, a.problem = err == nil, problem
+}
