@@ -37,6 +37,9 @@ type Host struct {
 	onDown   func()
 	grace    sched.Event // kills a process that outlasts SIGTERM
 
+	pkg       *mainPackage // if main is a result of Main
+	companion *process     // see processFor
+
 	tasks       []*task // that the process has not finished
 	initialized bool    // the process has initialized its packages
 	signaled    bool    // the test has sent the process a signal
@@ -205,7 +208,7 @@ func (h *Host) Args(args ...string) *Host {
 	sched.Enter()
 	defer sched.Leave()
 	h.args = append([]string{}, args...)
-	if p := h.m.Process(); p != nil && len(args) > 0 {
+	if p := h.m.Process(); p != nil && len(args) > 0 && (h.pkg == nil || len(h.pkg.args) == 0) {
 		p.SetArgs(h.args)
 	}
 	return h

@@ -21,11 +21,15 @@ func (h *Host) boot() {
 		r.Add(event.Event{Kind: event.Boot, Host: h.name})
 	}
 	h.initialized, h.signaled = false, false
-	h.start()
+	main, p := h.main, h.start()
+	if h.pkg, h.companion = mainPackageOf(main), nil; h.pkg != nil {
+		h.pkg.load(h.w, p, h.args)
+		main = h.pkg.run
+	}
 	if h.w.chaos != nil {
 		h.w.chaos.UpdateStalls(chaosHost{h.m, h})
 	}
-	if main := h.main; main != nil {
+	if main != nil {
 		h.mutate()
 		h.spawn(&task{kind: taskMain}, func() {
 			h.remember()

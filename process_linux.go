@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/antithesis"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/filecall"
+	_ "github.com/dstkit/dst/internal/hostdeps" // the linker looks for it
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/text"
@@ -75,6 +76,9 @@ func (h *Host) start() *process {
 		},
 	})
 }
+
+// currentProcess returns the process of the calling goroutine, in kernel context.
+func currentProcess() *process { return kernel.Of(sched.CurrentProcess()) }
 
 // program registers a program, in kernel context.
 func (s *system) program(path string, main func() int) error { return s.k.Register(path, main) }
@@ -156,11 +160,11 @@ func write(fd int, text string) {
 // osExit is called on a goroutine of a host that calls os.Exit; it does not
 // return then. With a negative code, the standard output or error is a broken pipe.
 func osExit(code int) {
-	sched.Current().FinishCriticalSections()
 	w := current.Load()
 	if w == nil || w.sw != sched.Current() {
 		return
 	}
+	w.sw.FinishCriticalSections()
 	sched.Enter()
 	p := kernel.Of(sched.CurrentProcess())
 	switch {

@@ -6,6 +6,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -35,6 +36,15 @@ func (*process) Go(f func())            {}
 func (*process) SetArgs(args []string)  {}
 func (*process) SetInput(b []byte)      {}
 func (*process) Signal(syscall.Signal)  {}
+
+func (*process) Child() bool              { return false }
+func (*process) ForwardSignals(*process)  {}
+func (*process) Load(*linked.Program)     {}
+func (*process) StartCompanion() *process { return nil }
+
+func (*process) StartChild(string, []string, func(int, syscall.Signal)) *process { return nil }
+
+func currentProcess() *process { return nil }
 
 type system struct{}
 

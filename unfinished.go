@@ -51,14 +51,15 @@ func (t *task) String() string {
 func (h *Host) spawn(t *task, f func()) {
 	t.index = len(h.tasks)
 	h.tasks = append(h.tasks, t)
-	h.m.Process().Go(func() {
+	h.processFor(t).Go(func() {
 		sched.EnterCall() // bookkeeping must not hide races between tasks
-		t.goroutine, h.initialized = sched.CurrentGoroutine(), true
+		t.goroutine = sched.CurrentGoroutine()
+		h.initialized = h.initialized || t.kind == taskMain || h.pkg == nil
 		if t.kind == taskGo && h.w.out.Returned {
 			h.startedLate = true
 		}
 		if t.kind == taskMain { // a restart has made up for earlier boots
-			h.w.unfinished = slices.DeleteFunc(h.w.unfinished, func(u unfinished) bool { return u.host == h && u.kind == taskMain })
+			h.w.unfinished = slices.DeleteFunc(h.w.unfinished, func(u unfinished) bool { return u.host == h && u.retried })
 		}
 		sched.LeaveCall()
 		defer h.finished(t)
@@ -80,7 +81,7 @@ func (h *Host) finished(t *task) {
 type unfinished struct {
 	host         *Host
 	boot         int
-	kind         taskKind
+	retried      bool // a later boot that reaches main makes up for it
 	text, output string
 }
 
@@ -99,7 +100,7 @@ func (h *Host) abandon(reason string) {
 	if t == nil {
 		return
 	}
-	u := unfinished{host: h, kind: t.kind, boot: h.m.Boots()}
+	u := unfinished{host: h, retried: t.kind == taskMain && !h.initialized, boot: h.m.Boots()}
 	what, when := "never ran", ""
 	if t.goroutine != 0 {
 		what = "did not finish"
@@ -107,6 +108,9 @@ func (h *Host) abandon(reason string) {
 		when = " during package initialization"
 	}
 	u.text = fmt.Sprintf("%v %s: host %s ended%s (%s)", t, what, h.name, when, reason)
+	if t.kind == taskMain && h.initialized {
+		u.text = fmt.Sprintf("program %s on host %s failed (%s)", h.pkg.name, h.name, reason)
+	}
 	h.w.unfinished = append(h.w.unfinished, u)
 }
 
@@ -114,7 +118,9 @@ func (h *Host) abandon(reason string) {
 func (h *Host) misses(t *task) bool {
 	switch {
 	case t.kind == taskMain:
-		return !h.initialized && !h.w.out.Returned
+		// For a main package, the exit status takes the place of the error that a function returns.
+		failed := h.pkg != nil && h.err != nil && !h.signaled && !h.w.chaos.Running()
+		return (failed || !h.initialized) && !h.w.out.Returned
 	case t.goroutine == 0 && !h.initialized:
 		return true
 	case h.err == nil: // a task that has started may have asked for the shutdown
@@ -138,8 +144,9 @@ func (h *Host) lastOutput() {
 	last, tail := h.outputTail()
 	u := &h.w.unfinished[i]
 	u.text += last
-	if !h.initialized {
-		u.output = "Every host initializes all packages of the test binary, with its own environment (Host.Env) and disk.\n"
+	if !h.initialized && h.pkg == nil {
+		u.output = "Every host initializes all packages of the test binary, with its own environment (Host.Env) and disk.\n" +
+			"With dst.Main, a host initializes only those of its program.\n"
 	}
 	u.output += "If the process is meant to end here, check Host.Err afterwards.\n" + tail
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"unsafe"
+
+	"github.com/dstkit/dst/internal/linked"
 )
 
 const (
@@ -47,6 +49,7 @@ type Process struct {
 	id   uint32
 	rt   *rtProcess
 
+	program     int       // see [linked.Program.Index]
 	begun, done bool      // the initialization of packages has begun, is done
 	waiting     []*Waiter // goroutines that wait until it is done
 
@@ -80,8 +83,12 @@ func (p *Process) Machine() *Machine { return p.m }
 // World returns the world that the process belongs to.
 func (p *Process) World() *World { return p.m.w }
 
+// Load makes the process initialize the packages of a program instead of those of the test.
+// The simulated kernel calls it before the first call of Go.
+func (p *Process) Load(program *linked.Program) { p.program = program.Index }
+
 // Go starts f as a goroutine of the process. It may be called in kernel context or out of it.
-// The first goroutine initializes all packages for the process, as a real one does before
+// The first goroutine initializes the packages of the process, as a real one does before
 // main; others that are started meanwhile wait until that is done.
 func (p *Process) Go(f func()) {
 	if p.id == 0 {
@@ -114,7 +121,7 @@ func (p *Process) initialize() {
 	default:
 		p.begun = true
 		Leave()
-		rtInit()
+		rtInit(p.program)
 		Enter()
 		p.done = true
 		for _, wt := range p.waiting {

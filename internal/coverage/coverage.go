@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/internal/trial"
@@ -21,6 +22,7 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 	t.Helper()
 	var seeds uint64
 	var probes trial.Tallies
+	var programs []*linked.Program
 	antithesis := false
 	for _, n := range all {
 		switch n.Kind {
@@ -28,6 +30,10 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 			seeds = n.Reached
 		case probing.Antithesis:
 			antithesis = true
+		case probing.Program:
+			if p := linked.Lookup(n.Name); p != nil && !p.Versioned() {
+				programs = append(programs, p)
+			}
 		case probing.Warning:
 			warn(fmt.Sprintf("in %s, %s", text.Count(n.Reached, "seed"), n.Name))
 		case probing.Operation:
@@ -52,11 +58,18 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 	}
 	required := map[trial.Site]bool{}
 	if seeds >= enoughSeeds || testing.Verbose() {
-		source := sitesInSource()
-		if source.problem != "" && !allowMissed {
-			warn("cannot check for probes that were never reached: " + source.problem)
+		sources := []*sourceReader{sitesInSource()}
+		for _, p := range programs {
+			sources = append(sources, programSites(p))
 		}
-		for _, s := range source.sitesOf(event.Callers()) {
+		var sites []sourceSite
+		for _, source := range sources {
+			if source.problem != "" && !allowMissed {
+				warn("cannot check for probes that were never reached: " + source.problem)
+			}
+			sites = append(sites, source.sitesOf(event.Callers())...)
+		}
+		for _, s := range sites {
 			if !s.antithesis || antithesis {
 				required[s.Site] = required[s.Site] || s.required
 				probes.Of(s.Site)

@@ -16,6 +16,7 @@ import (
 	"sync"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/internal/testbin"
 	"github.com/dstkit/dst/internal/text"
 )
@@ -27,7 +28,18 @@ import (
 // sitesInSource reads the source once.
 var sitesInSource = sync.OnceValue(func() *sourceReader { return readSites(testbin.Dir) })
 
-func readSites(dir string) *sourceReader {
+func readSites(dir string) *sourceReader { return readModule(dir, true) }
+
+// programSites reads the source of a program of dst.Main.
+func programSites(p *linked.Program) *sourceReader {
+	if dir := p.Dir(); filepath.IsAbs(dir) {
+		return readModule(dir, false)
+	}
+	return &sourceReader{problem: "the directory of " + p.Path + " is unknown; build without -trimpath"}
+}
+
+// readModule reads the package in dir, with or without its tests, and its imports from the same module.
+func readModule(dir string, tests bool) *sourceReader {
 	r := &sourceReader{root: dir, seen: map[string]bool{}}
 	for {
 		data, err := os.ReadFile(filepath.Join(r.root, "go.mod"))
@@ -47,7 +59,7 @@ func readSites(dir string) *sourceReader {
 		} else if r.module = modulePath(string(data)); r.module == "" {
 			r.problem = "expected a module directive in " + filepath.Join(r.root, "go.mod")
 		}
-		r.read(dir, true)
+		r.read(dir, tests)
 		return r
 	}
 }

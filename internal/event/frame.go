@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/dstkit/dst/internal/linked"
 )
 
 const dst = "github.com/dstkit/dst"
@@ -45,18 +47,20 @@ func (f Frame) Func() string {
 	return name
 }
 
-// modules returns the paths of the modules in this binary, starting with the main module.
-var modules = sync.OnceValue(func() []string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return []string{""}
+// modules are the paths of the modules in this binary.
+var modules = func() (list []string) {
+	add := func(info *debug.BuildInfo) {
+		list = append(list, info.Main.Path)
+		for _, m := range info.Deps {
+			list = append(list, m.Path)
+		}
 	}
-	list := []string{info.Main.Path}
-	for _, m := range info.Deps {
-		list = append(list, m.Path)
+	add(linked.TestBuild)
+	for _, p := range linked.Programs {
+		add(p.Build)
 	}
 	return list
-})
+}()
 
 // goroot returns the directory of the standard library's sources, or "" under -trimpath.
 var goroot = sync.OnceValue(func() string {
@@ -85,12 +89,13 @@ func (f Frame) InProgram() bool {
 		return false
 	}
 	return nested && strings.Contains(first, ".") || f.inModule("main") || f.inModule("command-line-arguments") ||
-		slices.ContainsFunc(modules(), f.inModule)
+		slices.ContainsFunc(modules, f.inModule)
 }
 
 // InMainModule reports whether a frame of the program is the user's own code.
 func (f Frame) InMainModule() bool {
-	return strings.HasSuffix(f.File, "_test.go") || !strings.Contains(f.File, "@v") && (f.inModule("main") || f.inModule(modules()[0]))
+	return strings.HasSuffix(f.File, "_test.go") || !strings.Contains(f.File, "@v") && (f.inModule("main") || f.inModule(modules[0])) ||
+		slices.ContainsFunc(linked.Programs, func(p *linked.Program) bool { return f.inModule("main") || f.inModule(p.Build.Main.Path) })
 }
 
 // ProgramStack returns the frames of a stack that are in the program, innermost first.

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
@@ -193,17 +192,10 @@ func (p *Process) fork(argv0 string, argv []string, attr *syscall.ProcAttr) (*Pr
 	if sys.PidFD != nil && uint64(p.opened) >= p.nofile.cur {
 		return nil, syscall.EMFILE
 	}
-	c := p.m.newProcess(p.m.start(prog, p.m.lastPID+1), Options{Args: argv, Output: p.opts.Output, Executable: prog.path})
-	c.parent, c.program = p, prog
-	p.m.use(limit.Processes, 1)
-	c.cwd, c.umask, c.nofile, c.creds = dir, p.umask, p.nofile, p.creds
-	// Handlers are reset by exec, and signals that are ignored stay so
-	// (signal(7)).
-	c.signals.began = p.signals.inherited()
-	c.signals.ignored = c.signals.began
+	c := p.spawn(prog, argv, files)
+	c.parent, c.program, c.cwd = p, prog, dir
 	// A child is in its parent's group, unless the parent asks for another one
 	// (Setpgid) or for a session (Setsid), which has a group of its own.
-	c.pgid = p.pgid
 	if sys.Setsid || sys.Setpgid && sys.Pgid == 0 || sys.Foreground && sys.Pgid == 0 {
 		c.pgid = c.pid
 	} else if sys.Setpgid {
@@ -214,27 +206,8 @@ func (p *Process) fork(argv0 string, argv []string, attr *syscall.ProcAttr) (*Pr
 	}
 	// The child gets the environment that attr has and nothing of its parent's:
 	// package os/exec has put it together.
-	c.env = map[string]string{}
-	for _, v := range attr.Env {
-		if key, value, ok := strings.Cut(v, "="); ok && key != "" {
-			c.env[key] = value
-		}
-	}
-	// The child's descriptors refer to the same open file descriptions, with
-	// one offset and one set of flags (fork(2)). They are numbered from 0 as
-	// attr.Files has them.
-	for i, f := range files {
-		if i >= len(c.std) {
-			c.std = append(c.std, slot{})
-		}
-		if f != nil {
-			f.refs++
-			c.std[i].f = f
-			c.opened++
-		}
-	}
+	c.setEnv(attr.Env)
 	p.children = append(p.children, c)
-	p.m.others = append(p.m.others, c)
 	if sys.PidFD != nil {
 		fd, _ := p.newPidfd(c, 0) // there is room
 		*sys.PidFD = int(fd)
@@ -485,12 +458,7 @@ func (p *Process) exec(argv0 string, argv, envv []string) error {
 	if len(argv) == 0 {
 		p.args = []string{""}
 	}
-	clear(p.env)
-	for _, v := range envv {
-		if key, value, ok := strings.Cut(v, "="); ok && key != "" {
-			p.env[key] = value
-		}
-	}
+	p.setEnv(envv)
 	// The Go runtime of the new program catches every signal again, but for
 	// SIGHUP and SIGINT if they were ignored: see inherited.
 	began := p.signals.inherited()

@@ -57,6 +57,9 @@ func (p *Process) exit(code int, sig syscall.Signal) {
 		// for anybody.
 		if !m.first.dead {
 			p.becomeZombie()
+			if p.ended != nil {
+				p.ended(code, sig)
+			}
 		}
 		return
 	}

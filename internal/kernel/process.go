@@ -170,6 +170,9 @@ type Process struct {
 
 	maps []mapping // by address
 
+	ended      func(code int, sig syscall.Signal) // see StartChild
+	foreground *Process                           // see ForwardSignals
+
 	parent     *Process   // nil: the first, or one whose parent has ended
 	children   []*Process // alive or zombies, in the order of their start
 	childExits *file      // never opened: a file for wait4 to wait for

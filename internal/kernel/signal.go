@@ -150,7 +150,7 @@ func (p *Process) Signal(sig syscall.Signal) { p.signal(sig, false) }
 // standard error, which ends a Go program; on other descriptors the write only
 // returns EPIPE.
 func (p *Process) signal(sig syscall.Signal, broken bool) {
-	if p.dead || sig <= 0 || sig >= 64 {
+	if p.dead || sig <= 0 || sig >= 64 || p.forward(sig) {
 		return
 	}
 	bit := uint64(1) << sig

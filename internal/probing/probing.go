@@ -22,10 +22,11 @@ const (
 	Chaos      // World.Chaos was called; true if it injected a fault
 	Warning    // the site is a message for the user
 	Operation  // an operation of Host.Clients ran; true if it succeeded
+	Program    // the site is an argument of dst.Main that a host ran
 )
 
 func (k Kind) String() string {
-	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning", "Operation"}[k]
+	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning", "Operation", "Program"}[k]
 }
 
 // Linked reports whether the program has probes.

@@ -21,7 +21,7 @@ func compilerPatches() []Patch {
 		{File: "cmd/compile/internal/staticdata/data.go", Edits: []Edit{
 			// What a variable of type []byte leads to is no constant.
 			{Find: "\nimport (\n", Replace: "$0\t\"cmd/compile/internal/dst\"\n"},
-			{In: "func slicedata(", Find: "\tobjw.Global(lsym, int32(off), obj.NOPTR|obj.LOCAL)\n", Replace: "$0\tif !dst.SharedAt(pos) {\n\t\tlsym.Set(obj.AttrDstOwn, true)\n\t}\n"},
+			{In: "func slicedata(", Find: "\tobjw.Global(lsym, int32(off), obj.NOPTR|obj.LOCAL)\n", Replace: "$0\tdst.MarkData(lsym, pos)\n"},
 		}},
 		{File: "cmd/compile/internal/staticinit/sched.go", Edits: []Edit{
 			{In: "func StaticName(", Find: "\tn.Linksym().Set(obj.AttrStatic, true)\n", Replace: "$0\tif DstShared {\n\t\tn.Linksym().Set(obj.AttrDstShared, true)\n\t}\n"},
@@ -40,7 +40,7 @@ func compilerPatches() []Patch {
 		}},
 		{File: "cmd/compile/internal/gc/obj.go", Edits: []Edit{
 			{Find: "\nimport (\n", Replace: "$0\t\"cmd/compile/internal/dst\"\n"},
-			{In: "func ggloblnod(", Find: "\tflags := 0\n", Replace: "\tif dst.Copied(nam) {\n\t\ts.Set(obj.AttrDstOwn, true)\n\t}\n$0"},
+			{In: "func ggloblnod(", Find: "\tflags := 0\n", Replace: "\tdst.MarkVariable(s, nam)\n$0"},
 		}},
 		{File: "cmd/internal/obj/objfile.go", Edits: []Edit{
 			{In: "func (w *writer) Sym(", Find: "\tflag2 := uint8(0)\n", Replace: "\tif s.DstOwn() {\n\t\tflag |= 1 << 7 // none of those in package goobj\n\t}\n$0"},
@@ -49,12 +49,12 @@ func compilerPatches() []Patch {
 			{In: "func (versionFlag) Set(", Find: "\tfmt.Printf(\"%s version %s%s\\n\", name, buildcfg.Version, p)\n", Replace: "\tfmt.Printf(\"%s version %s%s dst=%s\\n\", name, buildcfg.Version, p, dstKey)\n"},
 		}},
 		{File: "cmd/link/internal/loader/loader.go", Edits: []Edit{
-			{In: "func (st *loadState) preloadSyms(", Find: "\t\tif osym.Local() {\n", Replace: "\t\tif osym.Flag()&dstOwnFlag != 0 {\n\t\t\tDstOwn[gi] = true\n\t\t}\n$0"},
+			{In: "func (st *loadState) preloadSyms(", Find: "\t\tif osym.Local() {\n", Replace: "\t\tr.dstNoteOwn(gi, osym)\n$0"},
 		}},
 		{File: "cmd/link/internal/ld/data.go", Edits: []Edit{
 			{In: "func (ctxt *Link) dodata(", Find: "\t\tst := state.symType(s)\n", Replace: "\t\tst := state.dstPlace(s, state.symType(s))\n"},
 			{In: "func (p *GCProg) AddSym(", Find: "\tldr := p.ctxt.loader\n", Replace: "\tif dstFlat[s] {\n\t\treturn\n\t}\n$0"},
-			{In: "func (state *dodataState) dodataSect(", Find: "\t// Set alignment, construct result\n", Replace: "\tdstSort(ldr, symn, sl)\n\n$0"},
+			{In: "func (state *dodataState) dodataSect(", Find: "\t// Set alignment, construct result\n", Replace: "\tdstSort(symn, sl)\n\n$0"},
 		}},
 	}
 }

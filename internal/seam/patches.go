@@ -4,6 +4,7 @@ package seam
 func patches(release string) []Patch {
 	list := compilerPatches()
 	list = append(list, memoryPatches()...)
+	list = append(list, programPatches()...)
 	list = append(list, schedulerPatches()...)
 	list = append(list, clockPatches()...)
 	list = append(list, syncPatches()...)

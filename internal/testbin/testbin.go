@@ -3,33 +3,27 @@
 package testbin
 
 import (
-	"cmp"
 	"flag"
 	"os"
-	"runtime/debug"
 	"strings"
-	"sync"
+
+	"github.com/dstkit/dst/internal/linked"
 )
 
 // Dir is the directory in which the binary started. Tests may change directory.
 var Dir, _ = os.Getwd()
 
-var buildInfo = sync.OnceValue(func() *debug.BuildInfo {
-	info, _ := debug.ReadBuildInfo()
-	return cmp.Or(info, new(debug.BuildInfo))
-})
-
 // Package returns the import path of the package under test, or "." if it is unknown.
 func Package() string {
-	if pkg := strings.TrimSuffix(buildInfo().Path, ".test"); pkg != "" && pkg != "command-line-arguments" {
+	if pkg := strings.TrimSuffix(linked.TestBuild.Path, ".test"); pkg != "" && pkg != "command-line-arguments" {
 		return pkg
 	}
 	return "."
 }
 
-// BuildSetting returns the value of a [debug.BuildSetting], or "".
+// BuildSetting returns the value of a [runtime/debug.BuildSetting], or "".
 func BuildSetting(key string) string {
-	for _, s := range buildInfo().Settings {
+	for _, s := range linked.TestBuild.Settings {
 		if s.Key == key {
 			return s.Value
 		}

@@ -1,0 +1,5 @@
+//go:build !dstsim
+
+package linked
+
+func load() []*Program { return nil }

@@ -1,0 +1,131 @@
+package dst
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"syscall"
+	"unsafe"
+
+	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// Main returns a function that runs an unmodified main package with the given arguments:
+//
+//	api := w.Host("api", dst.Main("../cmd/api", "-listen=:8080"))
+//	api.Boot(dst.Main("example.com/shop/cmd/api@v1.4.0", "-listen=:8080"))
+//
+// The package is an import path, or a directory relative to the calling file. It may end in @ and a
+// git revision of the current repository or a module version. It must be a constant, because the
+// program is built, with the dependencies of its own go.mod, when the test is linked.
+//
+// Each process initializes the program's packages and no others. It shares no variables with the
+// test, even those of a package that both import. If args is empty, [Host.Args] applies.
+//
+// As a host's main, the program is the host's process; [Host.Do] and [Host.Go] use a second process
+// beside it. The seed fails if the program exits with a nonzero status, unless the test has
+// signaled it, [World.Chaos] is running, or the test calls [Host.Err] before the next boot.
+//
+// Code on a host can also call the function, to run a migration or a command-line client. The
+// program then runs as a child process with the caller's environment, directory and standard files,
+// and the function returns nil or an [*ExitError]. While a host's main or a [World.Program] waits
+// for it, the child receives that process's signals. In a World.Program, empty args stand for the
+// caller's own.
+func Main(pkg string, args ...string) func() error {
+	return (&mainPackage{name: pkg, program: linked.Lookup(pkg), args: slices.Clone(args)}).runChild
+}
+
+// A mainPackage is the receiver of the function that Main returns.
+type mainPackage struct {
+	name    string
+	program *linked.Program // nil if it was not linked
+	args    []string
+}
+
+// mainPackageOf returns the package that main runs, or nil if main is not a result of Main. A host
+// has to know before it initializes a process, so it cannot find out by calling main.
+func mainPackageOf(main func() error) *mainPackage {
+	type methodValue struct {
+		code     uintptr
+		receiver *mainPackage
+	}
+	model := (*mainPackage)(nil).runChild
+	got, want := *(**methodValue)(unsafe.Pointer(&main)), *(**methodValue)(unsafe.Pointer(&model))
+	if got == nil || got.code != want.code || got.receiver.program == nil {
+		return nil
+	}
+	return got.receiver
+}
+
+// load prepares a new process to run the program. If Main was given no arguments, it uses
+// inherited, which starts with a program name. It is called in kernel context.
+func (m *mainPackage) load(w *World, p *process, inherited []string) {
+	if len(m.args) > 0 || len(inherited) == 0 {
+		inherited = append([]string{m.program.Command()}, m.args...)
+	}
+	p.SetArgs(inherited)
+	p.Load(m.program)
+	w.probe(trial.Site{Kind: probing.Program, Name: m.name}, true)
+}
+
+// run is the main function of a host whose process has loaded the program.
+func (m *mainPackage) run() error {
+	m.program.Main()
+	return nil
+}
+
+// runChild runs the program as a child of the calling process, and waits for it.
+func (m *mainPackage) runChild() error {
+	if !sched.OnHost() {
+		panic(fmt.Sprintf("dst: the result of Main(%q) was called outside of a host; pass it to World.Host, or call it in Host.Do", m.name))
+	}
+	if m.program == nil {
+		panic(fmt.Sprintf("dst: Main(%q): the program is not in this test binary; call dst.Main directly, not through a function value", m.name))
+	}
+	var (
+		w         = current.Load()
+		args, env = os.Args, os.Environ()
+		result    error
+	)
+	sched.Enter()
+	h, parent := w.hostOf(sched.CurrentProcess()), currentProcess()
+	ended := h.newWait()
+	child := parent.StartChild(m.program.Command(), env, func(code int, sig syscall.Signal) {
+		if code != 0 {
+			result = &ExitError{Code: code, Signal: sig}
+		}
+		ended.finish()
+	})
+	switch {
+	case parent.Child():
+		parent.ForwardSignals(child)
+	case slices.ContainsFunc(h.tasks, func(t *task) bool { return t.kind == taskMain && t.goroutine == sched.CurrentGoroutine() }):
+		parent.ForwardSignals(child)
+		args = h.args
+	default:
+		args = nil
+	}
+	m.load(w, child, args)
+	child.Go(func() {
+		m.program.Main()
+		os.Exit(0)
+	})
+	sched.Leave()
+	ended.park("the program " + m.name)
+	return result
+}
+
+// processFor returns the process in which a task runs. The test's functions cannot run in that of a
+// main package, which has not initialized the test's packages. It is called in kernel context.
+func (h *Host) processFor(t *task) *process {
+	if t.kind == taskMain || h.pkg == nil {
+		return h.m.Process()
+	}
+	if h.companion == nil {
+		h.companion = h.m.Process().StartCompanion()
+	}
+	return h.companion
+}

@@ -1,0 +1,4 @@
+package lib
+
+// Computed reads a variable from assembly.
+func Computed() int64
