@@ -109,6 +109,7 @@ func (w *World) declare(name string) *Host {
 	}
 	h := &Host{w: w, name: name}
 	h.m = w.sys.machine(h)
+	h.m.Disk().Preset("etc", installRoots)
 	w.hosts = append(w.hosts, h)
 	if w.recorder != nil {
 		h.disk = w.recorder.Host(name, h.m.Disk())
