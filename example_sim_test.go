@@ -13,7 +13,8 @@ func TestExamples(t *testing.T) {
 	for _, e := range []struct {
 		name string
 		body func(*dst.World)
-	}{{"Run", neverBack}, {"names", moves}, {"World_Program", converts}, {"World_Clocks", disagree}} {
+	}{{"Run", neverBack}, {"names", moves}, {"World_Program", converts}, {"World_Clocks", disagree},
+		{"World_HTTPS", callsAPI}, {"Host_Clients", servesFiles}} {
 		t.Run(e.name, func(t *testing.T) { dst.Run(t, e.body, dst.Seeds(20)) })
 	}
 }
