@@ -174,10 +174,15 @@ func (e *Engine) boot(hosts ...Host) {
 	for _, h := range hosts {
 		if !h.Running() && !h.Done() {
 			h.Boot()
-			if e.config.Ready != nil {
-				e.recovering[h] = true
-			}
+			e.booted(h)
 		}
+	}
+}
+
+// booted makes h count as down until the test's Ready function succeeds.
+func (e *Engine) booted(h Host) {
+	if e.config.Ready != nil {
+		e.recovering[h] = true
 	}
 }
 

@@ -34,25 +34,33 @@ func (e *Engine) maxDown(n int) int { return max(0, cmp.Or(e.config.Down, max(1,
 
 // allows reports whether adding f to everything that is already broken stays within the limits.
 func (e *Engine) allows(f *fault) bool {
-	available := func(h Host, r resource) bool {
-		return h.Running() && !h.Paused() && !e.holds(h, r) && e.stopping[h] == nil
-	}
-	if slices.ContainsFunc(f.claimed, func(h Host) bool { return !available(h, f.resource) }) {
+	if slices.ContainsFunc(f.claimed, func(h Host) bool { return !e.available(h, f.resource) }) {
 		return false
 	}
 	if f.resource != process && len(f.links) == 0 {
 		return true
 	}
+	down, n := e.downWith(f)
+	return down <= e.maxDown(n)
+}
+
+// available reports whether a fault may claim a resource of h.
+func (e *Engine) available(h Host, r resource) bool {
+	return h.Running() && !h.Paused() && !e.holds(h, r) && e.stopping[h] == nil
+}
+
+// downWith returns how many of the n targets would count as down if f began.
+func (e *Engine) downWith(f *fault) (down, n int) {
 	hosts := slices.DeleteFunc(slices.Clone(e.targets()), Host.Done)
-	n := len(hosts)
+	n = len(hosts)
 	up := slices.DeleteFunc(hosts, func(h Host) bool {
-		return !available(h, process) || e.recovering[h] || f.holds(h, process)
+		return !e.available(h, process) || e.recovering[h] || f.holds(h, process)
 	})
-	down := n - len(up)
+	down = n - len(up)
 	if !e.config.Split {
 		down += e.isolated(f, up, n)
 	}
-	return down <= e.maxDown(n)
+	return down, n
 }
 
 // isolated counts the hosts in up that, with f, could not exchange packets with a majority of all
