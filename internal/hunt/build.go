@@ -80,7 +80,7 @@ func (b *builder) open(s Settings) (list []*pkg, err error) {
 		b.overlay, err = link.New(b.dir, b.tree.GOROOT, toolkit)
 	}
 	if file := b.settings.Flags.Value("overlay"); err == nil && file != "" {
-		err = b.overlay.Include(file)
+		err = b.overlay.Include(".", file)
 	}
 	if err == nil {
 		err = b.module(toolkit)
@@ -113,31 +113,8 @@ func (b *builder) outside(dir string) (string, error) {
 	if !strings.HasPrefix(dir, b.toolchain.GOMODCACHE+string(filepath.Separator)) {
 		return dir, nil
 	}
-	cache, err := seam.CacheDir()
-	if err != nil {
-		return "", err
-	}
-	to := filepath.Join(cache, "source", filepath.Base(dir)) // has the version
-	if _, err := os.Stat(to); err == nil {
-		return to, nil
-	}
-	if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
-		return "", err
-	}
-	temp, err := os.MkdirTemp(filepath.Dir(to), ".copy-")
-	if err != nil {
-		return "", err
-	}
-	defer os.RemoveAll(temp)
-	if err := os.CopyFS(temp, os.DirFS(dir)); err != nil {
-		return "", err
-	}
-	if err := os.Rename(temp, to); err != nil {
-		if _, there := os.Stat(to); there != nil { // or another process was faster
-			return "", err
-		}
-	}
-	return to, nil
+	name := "source/" + filepath.Base(dir) // has the version
+	return gocmd.Cached(name, func(to string) error { return os.CopyFS(to, os.DirFS(dir)) })
 }
 
 // list returns the packages that args name, including broken ones.

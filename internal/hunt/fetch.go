@@ -8,6 +8,8 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+
+	"github.com/dstkit/dst/internal/modcopy"
 )
 
 // fetch lets patterns name packages of a module that is not here, as for go install:
@@ -43,7 +45,7 @@ func (b *builder) fetch(patterns []string) ([]string, error) {
 	// A module from before there were any has a go.mod in the cache only.
 	mod := filepath.Join(b.work, "go.mod")
 	if _, err := os.Stat(mod); errors.Is(err, os.ErrNotExist) {
-		return bare, copyFile(mod, m.GoMod)
+		return bare, modcopy.File(mod, m.GoMod)
 	}
 	return bare, nil
 }
