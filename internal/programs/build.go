@@ -12,9 +12,10 @@ import (
 
 // A builder compiles the programs of one binary.
 type builder struct {
-	parent *gocmd.Invocation // builds the test
-	test   source            // where the parent runs
-	temp   string            // removed after the build
+	parent  *gocmd.Invocation // builds the test
+	test    source            // where the parent runs
+	profile string            // the test's profile for profile-guided optimization, or "off"
+	temp    string            // removed after the build
 }
 
 // A source is a module in which the go command builds programs.
@@ -22,7 +23,7 @@ type source struct {
 	dir     string // the module's root
 	work    string // its go.work file, or ""
 	version string // a module version or a git commit; "" for the user's working tree
-	wrapper bool   // the module is ours, and requires the program's
+	wraps   string // in a wrapper module, the package that it was written for
 }
 
 // A target is a program that has been found.
@@ -31,15 +32,29 @@ type target struct {
 	path   string // import path
 }
 
-// build compiles the programs that the calls name, in the order of their first names.
-func build(parent *gocmd.Invocation, calls []Call) ([]Program, error) {
-	temp, err := os.MkdirTemp("", "dst-programs-")
+func newBuilder(parent *gocmd.Invocation) (*builder, error) {
+	temp, err := os.MkdirTemp(gocmd.Absolute(parent.Dir, os.TempDir()), "dst-programs-")
 	if err != nil {
 		return nil, fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}
-	defer func() { _ = os.RemoveAll(temp) }() // a leftover is harmless
-	b := &builder{parent: parent, temp: temp}
+	b := &builder{parent: parent, temp: temp, profile: "off"}
 	b.test = b.testSource()
+	return b, nil
+}
+
+func (b *builder) close() { _ = os.RemoveAll(b.temp) } // a leftover is harmless
+
+// build compiles the programs that the calls name, in the order of their first names.
+func build(parent *gocmd.Invocation, calls []Call) ([]Program, error) {
+	b, err := newBuilder(parent)
+	if err != nil {
+		return nil, err
+	}
+	defer b.close()
+	if calls, err = b.locate(calls); err != nil {
+		return nil, err
+	}
+	b.profile = b.testProfile(calls)
 
 	targets, callers, err := b.resolveAll(calls)
 	if err != nil {
@@ -76,7 +91,7 @@ func (b *builder) resolveAll(calls []Call) (targets []target, callers map[target
 	calls = slices.SortedFunc(slices.Values(calls), func(x, y Call) int {
 		return cmp.Or(cmp.Compare(x.Name, y.Name), cmp.Compare(x.File, y.File), cmp.Compare(x.Line, y.Line))
 	})
-	calls = slices.CompactFunc(calls, func(x, y Call) bool { return x.Name == y.Name && x.Package == y.Package })
+	calls = slices.CompactFunc(calls, func(x, y Call) bool { return x.Name == y.Name && x.dir == y.dir })
 	callers = map[target][]Call{}
 	var (
 		errs     []error
@@ -103,5 +118,19 @@ func (b *builder) resolveAll(calls []Call) (targets []target, callers map[target
 
 // compile compiles packages of one source, and their dependencies.
 func (b *builder) compile(s source, paths []string) (graph, error) {
-	return b.command(s).list(paths, "-deps", "-export")
+	c, err := b.buildCommand(s)
+	if err != nil {
+		return nil, err
+	}
+	covered, err := b.cover(c, s, paths)
+	if err != nil {
+		return nil, err
+	}
+	g, err := c.list(paths, "-deps", "-export")
+	for _, path := range covered {
+		if p := g[path]; p != nil {
+			p.covered = true
+		}
+	}
+	return g, err
 }

@@ -3,9 +3,15 @@ package programs
 import (
 	"cmp"
 	"errors"
+	"fmt"
+	gobuild "go/build"
+	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/gocmd"
 )
 
 // A goCommand runs the test's go command in a module.
@@ -16,28 +22,84 @@ type goCommand struct {
 	flags []string // build flags
 }
 
-// command returns the go command for a source, with the build flags of the test.
+// command returns the go command for a source, without flags.
 func (b *builder) command(s source) *goCommand {
 	// The flags of GOFLAGS become arguments. An empty value would not override go env -w.
-	env := slices.Concat(b.parent.Env, []string{"GOFLAGS=-buildvcs=false", "PWD=" + s.dir, "GOWORK=" + cmp.Or(s.work, "off")})
-	c := &goCommand{path: b.parent.Go, dir: s.dir, env: env, flags: []string{"-pgo=off"}}
-	for _, f := range b.parent.Flags {
-		switch f.Name {
-		case "asan", "asmflags", "buildmode", "gcflags", "installsuffix", "modcacherw", "msan", "p", "race", "tags", "toolexec", "trimpath":
-			c.flags = append(c.flags, f.String())
+	env := []string{"GOFLAGS=-buildvcs=false", "PWD=" + s.dir, "GOWORK=" + cmp.Or(s.work, "off")}
+	return &goCommand{path: b.parent.Go, dir: s.dir, env: slices.Concat(b.parent.Env, env)}
+}
+
+// buildCommand returns a go command that compiles shared packages as the test's build does.
+func (b *builder) buildCommand(s source) (*goCommand, error) {
+	dir, err := os.MkdirTemp(b.temp, "")
+	if err != nil {
+		return nil, err
+	}
+	overlay := gocmd.NewOverlay(dir)
+	if file := b.parent.Flag("overlay"); file != "" {
+		if err := overlay.Include(b.parent.Dir, file); err != nil {
+			return nil, err
 		}
 	}
-	if s.wrapper {
-		c.flags = append(c.flags, "-mod=mod")
+	modules, err := b.moduleFiles(s, dir, overlay)
+	if err != nil {
+		return nil, err
 	}
-	return c
+	file, err := overlay.Write()
+	c := b.command(s)
+	c.env = append(c.env, modules.Env...)
+	c.flags = slices.Concat(b.inheritedFlags(s.dir), modules.Flags, []string{"-overlay=" + file, "-pgo=" + b.profile})
+	return c, err
+}
+
+// inheritedFlags returns the test's build flags that apply in every module, for a command in dir.
+func (b *builder) inheritedFlags(dir string) (flags []string) {
+	for _, f := range b.parent.Flags {
+		switch f.Name {
+		case "asmflags", "gcflags":
+			if pattern, value, ok := strings.Cut(strings.TrimSpace(f.Value), "="); ok && gobuild.IsLocalImport(pattern) {
+				f.Value = "./" + relative(dir, filepath.Join(b.parent.Dir, pattern)) + "=" + value
+			}
+			fallthrough
+		case "asan", "buildmode", "installsuffix", "modcacherw", "msan", "p", "race", "tags", "toolexec", "trimpath":
+			flags = append(flags, f.String())
+		}
+	}
+	return flags
+}
+
+// testProfile returns the -pgo flag that has the same effect on shared packages as the test's.
+func (b *builder) testProfile(calls []Call) string {
+	switch flag := b.parent.Flag("pgo"); flag {
+	case "off":
+	case "", "auto":
+		for _, c := range calls {
+			if file := filepath.Join(c.dir, "default.pgo"); exists(file) {
+				if p, err := b.find(b.test, c.dir); err == nil && p.Name == "main" {
+					return file
+				}
+			}
+		}
+	default:
+		return gocmd.Absolute(b.parent.Dir, flag)
+	}
+	return "off"
 }
 
 // run runs the command without the build flags.
 func (c *goCommand) run(args ...string) ([]byte, error) {
 	cmd := exec.Command(c.path, args...)
 	cmd.Dir, cmd.Env = c.dir, c.env
-	return output(cmd)
+	out, err := output(cmd)
+	return out, explainGoVersion(err)
+}
+
+// explainGoVersion adds advice to the go command's error about a go line that is too new.
+func explainGoVersion(err error) error {
+	if err != nil && strings.Contains(err.Error(), "requires go >= ") {
+		return fmt.Errorf("%w; programs are built with the test's toolchain, so raise the go line of the test's module", err)
+	}
+	return err
 }
 
 // output runs a command and returns its standard output. The error is what the command printed.

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -27,9 +29,10 @@ type listedPackage struct {
 }
 
 type listedModule struct {
-	Path, Version, Sum, GoVersion string
-	Main                          bool
-	Replace                       *listedModule
+	Path, Version, Sum string
+	GoVersion          string
+	Main               bool
+	Replace            *listedModule
 }
 
 // list runs go list. Packages that fail to load or compile are part of the result.
@@ -50,6 +53,19 @@ func (c *goCommand) list(paths []string, flags ...string) (graph, error) {
 	return g, nil
 }
 
+// find looks up one package. If it does not exist, the result has no Name.
+func (b *builder) find(s source, pkg string) (*listedPackage, error) {
+	c, err := b.buildCommand(s)
+	if err != nil {
+		return nil, err
+	}
+	g, err := c.list([]string{pkg}, "-find")
+	if paths := slices.Sorted(maps.Keys(g)); len(paths) == 1 {
+		return g[paths[0]], nil
+	}
+	return new(listedPackage), err
+}
+
 // simulator reports whether p is one of dst's libraries.
 func (p *listedPackage) simulator() bool {
 	return p.Name != "main" && within(p.ImportPath, gocmd.Module) &&
@@ -59,7 +75,8 @@ func (p *listedPackage) simulator() bool {
 func (p *listedPackage) shared() bool { return p.Standard && p.Name != "main" || p.simulator() }
 
 // closure returns the dependencies of a main package and then the package, or their errors.
-func (g graph) closure(path string) ([]*listedPackage, error) {
+func (g graph) closure(t target) ([]*listedPackage, error) {
+	path := t.path
 	main := g[path]
 	switch {
 	case main == nil:
@@ -70,19 +87,34 @@ func (g graph) closure(path string) ([]*listedPackage, error) {
 		return nil, fmt.Errorf("expected a main package, found package %s in %s; name the directory that has func main", main.Name, main.Dir)
 	}
 	var list []*listedPackage
-	var problems []string
-	for _, dep := range append(slices.Clip(main.Deps), path) {
-		if p := g[dep]; p != nil && dep != "unsafe" {
+	for _, dep := range main.Deps {
+		if p := g[dep]; p != nil && p != main && dep != "unsafe" {
 			list = append(list, p)
-			if p.Error != nil {
-				problems = append(problems, p.problem())
-			}
 		}
 	}
-	if problems != nil {
-		return nil, fmt.Errorf("cannot build %s:\n%s", path, strings.Join(problems, "\n"))
+	list = append(list, main)
+	if problems := rootProblems(list); problems != nil {
+		where := " in " + t.source.dir // file names in the errors are relative to it
+		if t.source.wraps != "" {
+			where = ""
+		}
+		return nil, fmt.Errorf("cannot build %s%s:\n%s", path, where, strings.Join(problems, "\n"))
 	}
 	return list, nil
+}
+
+// rootProblems returns the errors of packages, except those that follow from a broken dependency.
+func rootProblems(list []*listedPackage) (problems []string) {
+	broken := slices.DeleteFunc(slices.Clone(list), func(p *listedPackage) bool { return p.Error == nil })
+	for _, p := range broken {
+		causes := func(dep *listedPackage) bool { // in an import cycle, neither is the cause
+			return slices.Contains(p.Deps, dep.ImportPath) && !slices.Contains(dep.Deps, p.ImportPath)
+		}
+		if !slices.ContainsFunc(broken, causes) {
+			problems = append(problems, p.problem())
+		}
+	}
+	return problems
 }
 
 // problem returns the package's error as go build prints it.
@@ -92,9 +124,12 @@ func (p *listedPackage) problem() string {
 
 // program describes a compiled target to the linker.
 func (g graph) program(t target) (Program, error) {
-	list, err := g.closure(t.path)
+	list, err := g.closure(t)
 	if err != nil {
 		return Program{}, err
+	}
+	if m := g[t.path].Module; t.source.version != "" && m != nil && m.Path == gocmd.Module && slices.ContainsFunc(list, (*listedPackage).simulator) {
+		return Program{}, errors.New("expected one version of the simulator, found a program that is part of another; remove the @version")
 	}
 	program := Program{Path: t.path, GODEBUG: g[t.path].DefaultGODEBUG, BuildInfo: buildInfo(g[t.path], list).String()}
 	for _, p := range list {

@@ -20,6 +20,8 @@ type Call struct {
 	Package string // the caller, as in the compiler's -p flag
 	File    string // absolute, or as shortened by -trimpath
 	Line    int
+
+	dir string // the absolute directory of File
 }
 
 // A Program is a compiled main package.

@@ -5,16 +5,15 @@ import (
 	"errors"
 	"fmt"
 	gobuild "go/build"
-	"iter"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/module"
+
+	"github.com/dstkit/dst/internal/gocmd"
 )
 
 // parseName splits the argument of dst.Main into a package and a version, which may be "".
@@ -45,110 +44,86 @@ func (b *builder) resolve(c Call) (target, error) {
 	if err != nil {
 		return target{}, err
 	}
-	from, err := b.callerDir(c)
-	if err != nil {
-		return target{}, err
-	}
-	dir := filepath.Join(from, pkg)
+	dir := filepath.Join(c.dir, pkg)
 	if !gobuild.IsLocalImport(pkg) {
-		dir = cmp.Or(enclosed(pkg, b.parent.Dir), enclosed(pkg, from))
+		dir = cmp.Or(enclosed(pkg, b.parent.Dir), enclosed(pkg, c.dir))
 	}
-	t := target{b.test, pkg}
+	switch {
+	case version != "":
+		return b.resolveVersion(pkg, dir, version)
+	case dir == "":
+		return target{b.test, pkg}, nil
+	}
+	root, path := importPath(dir)
+	if root == "" {
+		return target{}, fmt.Errorf("expected a main package in a module, found no go.mod in %s or above; check the name, which is relative to this file", dir)
+	}
+	t := target{b.localSource(root), path}
+	if hasGoFiles(dir) {
+		return t, nil
+	}
+	// The package may exist only in an overlay, or in a required module with a longer path.
+	if !gobuild.IsLocalImport(pkg) {
+		t.source = b.test
+	}
+	if p, err := b.find(t.source, path); err != nil || p.Name != "" {
+		return t, err
+	}
+	found := "no directory"
+	if info, err := os.Stat(dir); err == nil && info.IsDir() {
+		found = "no Go files in"
+	}
+	return target{}, fmt.Errorf("expected a main package, found %s %s; use its import path, or its directory relative to this file", found, dir)
+}
+
+func hasGoFiles(dir string) bool {
+	entries, _ := os.ReadDir(dir) // it may not exist
+	return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return strings.HasSuffix(e.Name(), ".go") })
+}
+
+// resolveVersion finds a package at a git revision or else at a module version. Dir is the place
+// of the package in the working tree, or "" if that is unknown.
+func (b *builder) resolveVersion(pkg, dir, version string) (target, error) {
+	t, gitErr := b.revision(pkg, dir, version)
+	if _, notInGit := errors.AsType[notInGitError](gitErr); !notInGit {
+		return t, gitErr
+	}
 	if dir != "" {
-		root, path := importPath(dir)
-		if root == "" {
-			return target{}, fmt.Errorf("expected a go.mod in %s or a parent, found none", dir)
-		}
-		t = target{source{dir: root, work: b.workspace(root)}, path}
+		_, pkg = importPath(dir)
 	}
-	if version != "" {
-		return b.moduleVersion(t.path, version)
+	if pkg == "" || strings.ContainsAny(version, "~^/:@ ") { // only git has this syntax
+		return target{}, gitErr
 	}
-	return t, nil
+	t, err := b.moduleVersion(pkg, version)
+	if err != nil && dir != "" {
+		err = fmt.Errorf("%w\nAs a module version: %w", gitErr, err)
+	}
+	return t, err
 }
 
 var versionSuffix = regexp.MustCompile(`@[^/]*`)
 
-// callerDir returns the directory of the file that has the call.
-func (b *builder) callerDir(c Call) (string, error) {
-	if filepath.IsAbs(c.File) {
-		return filepath.Dir(c.File), nil
+// locate returns the calls with their directories. Under -trimpath, the directory in a file's name
+// is replaced by the import path, with the module's version if it has one.
+func (b *builder) locate(calls []Call) (located []Call, err error) {
+	dirs := map[string]string{}
+	if i := slices.IndexFunc(b.parent.Args, func(arg string) bool { return strings.HasSuffix(arg, ".go") }); i >= 0 {
+		dir := filepath.Dir(gocmd.Absolute(b.parent.Dir, b.parent.Args[i]))
+		dirs["."], dirs["command-line-arguments"] = dir, dir
 	}
-	pkg := versionSuffix.ReplaceAllString(path.Dir(c.File), "")
-	g, err := b.command(b.test).list([]string{pkg}, "-find")
-	if err != nil {
-		return "", err
-	}
-	if g[pkg] == nil || g[pkg].Dir == "" {
-		return "", fmt.Errorf("cannot find the directory of %s; build without -trimpath", c.File)
-	}
-	return g[pkg].Dir, nil
-}
-
-func (b *builder) testSource() source {
-	root, _ := importPath(b.parent.Dir)
-	root = cmp.Or(root, b.parent.Dir)
-	return source{dir: root, work: b.workspace(root)}
-}
-
-// workspace returns the go.work file that applies in a directory, or "".
-func (b *builder) workspace(dir string) string {
-	if file := b.parent.Getenv("GOWORK"); file != "" {
-		return file
-	}
-	for dir := range upward(dir) {
-		if file := filepath.Join(dir, "go.work"); exists(file) {
-			return file
-		}
-	}
-	return ""
-}
-
-// enclosed returns the directory of a package in one of the modules that contain from, or "".
-func enclosed(pkg, from string) string {
-	for root := range upward(from) {
-		if mod := modulePath(root); mod != "" && within(pkg, mod) {
-			dir := filepath.Join(root, pkg[len(mod):])
-			if _, path := importPath(dir); path == pkg && exists(dir) {
-				return dir
+	for _, c := range calls {
+		if c.dir = filepath.Dir(c.File); !filepath.IsAbs(c.dir) {
+			pkg := versionSuffix.ReplaceAllString(c.dir, "")
+			if dirs[pkg] == "" {
+				p, err := b.find(b.test, pkg)
+				if err != nil || p.Dir == "" {
+					return nil, c.wrap(cmp.Or(err, errors.New("cannot find the directory of this file; build without -trimpath")))
+				}
+				dirs[pkg] = p.Dir
 			}
+			c.dir = dirs[pkg]
 		}
+		located = append(located, c)
 	}
-	return ""
-}
-
-// importPath returns the root of the module that contains dir, and the import path of dir.
-// Both are "" outside of modules.
-func importPath(dir string) (root, pkg string) {
-	for root := range upward(dir) {
-		if mod := modulePath(root); mod != "" {
-			return root, path.Join(mod, dir[len(root):])
-		}
-	}
-	return "", ""
-}
-
-// modulePath returns the path of the module whose root is dir, or "".
-func modulePath(dir string) string {
-	data, _ := os.ReadFile(filepath.Join(dir, "go.mod")) // most directories have none
-	return modfile.ModulePath(data)
-}
-
-// upward yields a directory and then its parents.
-func upward(dir string) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		for d := dir; yield(d) && d != filepath.Dir(d); {
-			d = filepath.Dir(d)
-		}
-	}
-}
-
-// within reports whether a file or import path is root or lies below it.
-func within(path, root string) bool {
-	return strings.HasPrefix(path+"/", strings.TrimSuffix(root, "/")+"/")
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
+	return located, nil
 }

@@ -7,15 +7,30 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/seam"
 )
 
-// An Invocation is a running go command.
+// An Invocation is a go command with its settings.
 type Invocation struct {
 	Go    string   // the executable
 	Dir   string   // the working directory, after -C
 	Env   []string // the environment that it was started with
 	Args  []string // the arguments after the verb
 	Flags []Flag   // those of GOFLAGS, then those of Args
+
+	ModCache string // the effective GOMODCACHE
+}
+
+// NewInvocation returns the go command that dst test would run in dir, without arguments.
+func NewInvocation(t *seam.Toolchain, tree *seam.Tree, dir string) (*Invocation, error) {
+	dir, dirErr := filepath.Abs(dir)
+	merged, mergeErr := goflags(t.GOFLAGS)
+	flags, flagsErr := TestFlagsIn(merged)
+	if err := errors.Join(dirErr, mergeErr, flagsErr); err != nil {
+		return nil, err
+	}
+	return &Invocation{Go: t.Go(), Dir: dir, Env: environ(pinned(tree, executable())), Flags: flags, ModCache: t.GOMODCACHE}, nil
 }
 
 var parentLine = regexp.MustCompile(`(?m)^PPid:\s*(\d+)$`)
@@ -63,7 +78,8 @@ func readInvocation(proc, exe, verb string, args []string) (*Invocation, error) 
 	if err := errors.Join(envErr, dirErr, flagsErr); err != nil {
 		return nil, err
 	}
-	inv := &Invocation{Go: exe, Dir: dir, Env: env, Args: args, Flags: append(flags, parseArgs(verb, args).flags...)}
+	flags = append(flags, parseArgs(verb, args).flags...)
+	inv := &Invocation{Go: exe, Dir: dir, Env: env, Args: args, Flags: flags, ModCache: os.Getenv("GOMODCACHE")}
 	// Like os.Getwd, keep the symbolic links in PWD: file names are part of compiled packages.
 	if resolved, err := filepath.EvalSymlinks(inv.Getenv("PWD")); err == nil && resolved == dir {
 		inv.Dir = inv.Getenv("PWD")
