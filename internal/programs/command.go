@@ -94,9 +94,12 @@ func (c *goCommand) run(args ...string) ([]byte, error) {
 	return out, explainGoVersion(err)
 }
 
-// explainGoVersion adds advice to the go command's error about a go line that is too new.
+// needsNewerGo is part of the go command's errors about a go line that is too new.
+const needsNewerGo = "requires go >= "
+
+// explainGoVersion adds advice to such an error.
 func explainGoVersion(err error) error {
-	if err != nil && strings.Contains(err.Error(), "requires go >= ") {
+	if err != nil && strings.Contains(err.Error(), needsNewerGo) {
 		return fmt.Errorf("%w; programs are built with the test's toolchain, so raise the go line of the test's module", err)
 	}
 	return err

@@ -66,6 +66,19 @@ func (b *builder) find(s source, pkg string) (*listedPackage, error) {
 	return new(listedPackage), err
 }
 
+// load returns the packages of a program without compiling them.
+func (b *builder) load(t target) ([]*listedPackage, error) {
+	c, err := b.buildCommand(t.source)
+	if err != nil {
+		return nil, err
+	}
+	g, err := c.list([]string{t.path}, "-deps")
+	if err != nil {
+		return nil, err
+	}
+	return g.closure(t)
+}
+
 // simulator reports whether p is one of dst's libraries.
 func (p *listedPackage) simulator() bool {
 	return p.Name != "main" && within(p.ImportPath, gocmd.Module) &&

@@ -45,15 +45,7 @@ func (b *builder) moduleVersion(pkg, version string) (target, error) {
 			return err
 		}
 		// Complete go.mod and go.sum before other processes can see them.
-		t := target{source{dir: dir, wraps: pkg}, pkg}
-		c, err := b.buildCommand(t.source)
-		if err != nil {
-			return err
-		}
-		g, err := c.list([]string{pkg}, "-deps")
-		if err == nil {
-			_, err = g.closure(t)
-		}
+		_, err = b.load(target{source{dir: dir, wraps: pkg}, pkg})
 		return err
 	})
 	return target{source{dir: dir, version: version, wraps: pkg}, pkg}, err
@@ -74,8 +66,10 @@ func (b *builder) download(pkg, version string) (download, error) {
 		var m download
 		out, err := b.command(source{dir: b.temp}).run("mod", "download", "-json", name+"@"+version)
 		switch err = cmp.Or(err, json.Unmarshal(out, &m)); {
+		case strings.Contains(m.Error, needsNewerGo):
+			return m, explainGoVersion(errors.New(m.Error))
 		case err != nil:
-			attempts = append(attempts, explainGoVersion(errors.New(cmp.Or(m.Error, err.Error()))).Error())
+			attempts = append(attempts, cmp.Or(m.Error, err.Error()))
 		case hasGoFiles(filepath.Join(m.Dir, pkg[len(name):])):
 			return m, nil
 		case noPackage == nil:
