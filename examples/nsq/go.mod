@@ -1,0 +1,18 @@
+module github.com/dstkit/dst/examples/nsq
+
+go 1.26.0
+
+require (
+	github.com/dstkit/dst v0.0.0
+	github.com/nsqio/go-nsq v1.1.0
+)
+
+require (
+	github.com/golang/snappy v0.0.1 // indirect
+	github.com/rogpeppe/go-internal v1.16.0 // indirect
+	golang.org/x/mod v0.44.0 // indirect
+)
+
+replace github.com/dstkit/dst => ../..
+
+tool github.com/dstkit/dst/cmd/dst
