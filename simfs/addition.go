@@ -21,3 +21,16 @@ func (n *Inode) PresetAddition(path string, gen func() []byte) {
 		child.PresetEntries(func(child *Inode) { child.PresetAddition(rest, gen) })
 	}
 }
+
+// unchangedAddition reports whether n is a directory of PresetAddition with only system files in it.
+func (n *Inode) unchangedAddition() bool {
+	if n.ino < firstAddition || !n.IsDir() {
+		return false
+	}
+	for _, child := range n.entries {
+		if !child.system && !child.unchangedAddition() {
+			return false
+		}
+	}
+	return true
+}

@@ -205,7 +205,7 @@ func (d *Disk) digest(sums pageSums) uint64 {
 		}
 		for _, name := range dir.Names() {
 			n := dir.entries[name]
-			if n == nil || n.system {
+			if n == nil || n.system || n.unchangedAddition() {
 				continue
 			}
 			number, again := numbers[n]

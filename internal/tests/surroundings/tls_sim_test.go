@@ -137,8 +137,12 @@ func TestCertificateNames(t *testing.T) {
 func TestRootsAndSnapshots(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		a, b := w.Host("a").Disk(), w.Host("b").Disk()
-		roots := must(a.ReadFile(dst.CAFile))
+		must(a.List("/"))
 		before := a.Snapshot().Digest()
+		roots := must(a.ReadFile(dst.CAFile))
+		if a.Snapshot().Digest() != before {
+			t.Error("reading the roots changed the digest")
+		}
 		check(a.WriteFile("/etc/ssl/certs/own.pem", nil))
 		if a.Snapshot().Digest() == before {
 			t.Error("a new file did not change the digest")
