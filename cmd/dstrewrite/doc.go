@@ -39,7 +39,8 @@
 //
 // Env prints the variables with which plain go commands, and tools that run them, make
 // simulation builds: GOROOT, GOTOOLCHAIN and PATH, so that they all use that copy, and
-// GOFLAGS with the tags. A -tags flag given to plain go replaces those in GOFLAGS: name dst,
+// GOFLAGS with the tags. DST_EXECUTABLE is a copy of this command, with which the linker builds the
+// programs of dst.Main. A -tags flag given to plain go replaces those in GOFLAGS: name dst,
 // dstsim, netgo and osusergo there too.
 //
 // # Swap
