@@ -22,7 +22,8 @@ func Cached(name string, fill func(dir string) error) (string, error) {
 	}
 	var temp string
 	if err = os.MkdirAll(filepath.Dir(dir), 0o777); err == nil {
-		temp, err = os.MkdirTemp(filepath.Dir(dir), "incomplete-")
+		// The random part of the name repeats if this is a simulation build.
+		temp, err = os.MkdirTemp(filepath.Dir(dir), fmt.Sprintf("incomplete-%d-", os.Getpid()))
 	}
 	if err != nil {
 		return "", fmt.Errorf("cannot write to dst's cache: %w; set XDG_CACHE_HOME to a writable directory", err)

@@ -95,7 +95,7 @@ func (g graph) closure(t target) ([]*listedPackage, error) {
 	case main == nil:
 		return nil, fmt.Errorf("expected a main package, found no package %s; check the name", path)
 	case main.Name == "" && main.Error != nil:
-		return nil, fmt.Errorf("expected a main package, found none: %s", main.problem())
+		return nil, fmt.Errorf("expected a main package, found none: %s", main.Error.Err)
 	case main.Name != "main":
 		return nil, fmt.Errorf("expected a main package, found package %s in %s; name the directory that has func main", main.Name, main.Dir)
 	}
@@ -132,6 +132,9 @@ func rootProblems(list []*listedPackage) (problems []string) {
 
 // problem returns the package's error as go build prints it.
 func (p *listedPackage) problem() string {
+	if p.simulator() && p.Dir == "" {
+		return fmt.Sprintf("expected %s in the test's copy of dst, found none; if the test's module is vendored, import the package in a test and run go mod vendor", p.ImportPath)
+	}
 	return strings.TrimSpace(strings.TrimPrefix(p.Error.Pos+": "+p.Error.Err, ": "))
 }
 
