@@ -63,6 +63,10 @@ func (h *Host) scriptKill(clause string, kill func()) bool {
 	h.w.sw.FinishCriticalSections()
 	canSleep := !sched.InKernel()
 	sched.Enter()
+	if h.w.recorder == nil && h.w.injector.change == (trial.Change{}) { // nothing needs its number
+		sched.Leave()
+		return true
+	}
 	due := h.w.injector.script(sched.ClassKill, []string{h.name}, h.name+" "+clause)
 	h.killer, h.spared = &due.Injection, due.omit
 	deferred := due.delay > 0 && (!canSleep || h.self())

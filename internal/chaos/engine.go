@@ -19,7 +19,8 @@ type Engine struct {
 	namedNetworkOnly []Host // config.NetworkOnly, resolved
 	nth              int    // among the world's engines, from 1
 	mix              mix
-	start, end       int64 // virtual time
+	adapted          mixInput // of the last adaptMix
+	start, end       int64    // virtual time
 
 	stopped    bool
 	done       chan struct{} // closed once stopped

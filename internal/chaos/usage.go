@@ -68,11 +68,21 @@ func (f *fault) prefer(suitable func(Host) bool) {
 // hit the very first use of a facility.
 func (e *Engine) blind() bool { return e.draws("blind", 0).N(16) == 0 }
 
+// A mixInput is what the selection of kinds depends on, apart from the seed.
+type mixInput struct {
+	used     usage
+	possible []*kind
+}
+
 // adaptMix selects the run's kinds among those that can have an effect. The selection changes only
 // when the workload starts to use another facility.
 func (e *Engine) adaptMix() {
-	used := e.usage()
-	candidates := slices.DeleteFunc(e.possible(), func(k *kind) bool { return k.affects&^used != 0 })
+	used, possible := e.usage(), e.possible()
+	if e.adapted.possible != nil && used == e.adapted.used && slices.Equal(possible, e.adapted.possible) {
+		return
+	}
+	e.adapted = mixInput{used, possible}
+	candidates := slices.DeleteFunc(slices.Clone(possible), func(k *kind) bool { return k.affects&^used != 0 })
 	if len(candidates) == 0 || e.blind() {
 		candidates, used = e.possible(), everything
 	}
