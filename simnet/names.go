@@ -52,15 +52,15 @@ func (n *Network) EtcHosts(host string) []byte {
 	if n.etcHostsOf == len(n.stacks) && n.etcHosts != nil {
 		return n.etcHosts
 	}
-	var b strings.Builder
-	b.WriteString("127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n")
+	b := make([]byte, 0, 64+48*len(n.stacks))
+	b = append(b, "127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n"...)
 	for _, s := range n.stacks {
-		fmt.Fprintf(&b, "%v\t%s\n", s.addr, s.name)
+		b = append(s.addr.AppendTo(b), "\t"+s.name+"\n"...)
 	}
 	for _, s := range n.stacks {
-		fmt.Fprintf(&b, "%v\t%s\n", s.addr6, s.name)
+		b = append(s.addr6.AppendTo(b), "\t"+s.name+"\n"...)
 	}
-	n.etcHosts, n.etcHostsOf = []byte(b.String()), len(n.stacks)
+	n.etcHosts, n.etcHostsOf = b, len(n.stacks)
 	return n.etcHosts
 }
 
@@ -70,9 +70,9 @@ func (n *Network) EtcHostname(host string) []byte { return []byte(host + "\n") }
 // EtcResolvConf returns the content of /etc/resolv.conf: the network's name
 // server, and the hosts' domain to search. Timeouts are the resolver's own: 5
 // seconds, twice.
-func (n *Network) EtcResolvConf(host string) []byte {
-	return fmt.Appendf(nil, "nameserver %v\nsearch %s\n", nameServer4, Domain)
-}
+func (n *Network) EtcResolvConf(host string) []byte { return []byte(resolvConf) }
+
+var resolvConf = fmt.Sprintf("nameserver %v\nsearch %s\n", nameServer4, Domain)
 
 // EtcNsswitchConf returns the content of /etc/nsswitch.conf: /etc/hosts comes
 // first, then the name server.

@@ -33,8 +33,7 @@ type Machine struct {
 	used      limit.Set // see usage.go
 	notStored int64     // of the bytes written, those known to take no disk space
 
-	bootIDs *sched.Stream
-	bootID  string // another one after each loss of power, by which programs know that there was one
+	powerLosses int
 
 	steps            int    // times that the wall clock was set, for timerfds
 	hostname         string // if it was set
@@ -61,8 +60,6 @@ func (k *Kernel) NewMachine(name string, owner any) *Machine {
 	m.fs = simfs.New(k.w, name)
 	m.clock = simtime.Of(m.sm)
 	m.fs.SetClock(m.sm.Wall)
-	m.bootIDs = sched.NewStream(k.w.Seed(), "boot_id", name)
-	m.bootID = uuid(m.bootIDs)
 	m.install()
 	k.machines = append(k.machines, m)
 	m.sm.Stepped = m.stepped
@@ -126,7 +123,16 @@ func (m *Machine) PowerLoss(s *sched.Stream) {
 	m.fs.PowerOff()
 	m.Down()
 	m.fs.PowerLoss(s)
-	m.bootID = uuid(m.bootIDs)
+	m.powerLosses++
+}
+
+// bootID returns a UUID that changes at each power loss, by which programs know that there was one.
+func (m *Machine) bootID() string {
+	ids := sched.NewStream(m.k.w.Seed(), "boot_id", m.Name())
+	for range m.powerLosses {
+		uuid(ids)
+	}
+	return uuid(ids)
 }
 
 // Paused reports whether the first process is paused.

@@ -45,7 +45,12 @@ func installMachine(proc *simfs.Inode, top func(dir *simfs.Inode, file string, g
 	fixed(proc, "version", "Linux version 6.1.0 (dst) #1 SMP\n")
 	fixed(proc, "filesystems", "nodev\tproc\nnodev\ttmpfs\n\text4\n")
 	fixed(proc, "swaps", "Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority\n")
-	// Libraries that size caches read MemTotal and MemAvailable.
+	proc.PresetGenerated("meminfo", meminfo)
+	proc.PresetGenerated("cpuinfo", cpuinfo)
+}
+
+// meminfo is /proc/meminfo. Libraries that size caches read MemTotal and MemAvailable.
+func meminfo() []byte {
 	var mem strings.Builder
 	for _, m := range []struct {
 		name string
@@ -58,12 +63,16 @@ func installMachine(proc *simfs.Inode, top func(dir *simfs.Inode, file string, g
 	} {
 		fmt.Fprintf(&mem, "%-16s%8d kB\n", m.name+":", m.kb)
 	}
-	fixed(proc, "meminfo", mem.String())
+	return []byte(mem.String())
+}
+
+// cpuinfo is /proc/cpuinfo.
+func cpuinfo() []byte {
 	var cpus strings.Builder
 	for i := range processors {
 		fmt.Fprintf(&cpus, "processor\t: %d\nvendor_id\t: simulated\nmodel name\t: simulated\ncpu MHz\t\t: 2000.000\nphysical id\t: 0\nsiblings\t: %d\ncore id\t\t: %d\ncpu cores\t: %d\nflags\t\t: fpu\n\n", i, processors, i, processors)
 	}
-	fixed(proc, "cpuinfo", cpus.String())
+	return []byte(cpus.String())
 }
 
 // hundredths renders nanoseconds as seconds with two decimals.

@@ -35,6 +35,8 @@ func (m *Machine) install() {
 	}
 }
 
+const somaxconnFile = "4096\n"
+
 // fixed adds a file whose content never changes.
 func fixed(dir *simfs.Inode, name, content string) {
 	dir.PresetGenerated(name, func() []byte { return []byte(content) })
@@ -77,7 +79,7 @@ func (m *Machine) installProc(proc *simfs.Inode) {
 	fixed(kernel, "pid_max", "4194304\n")
 	fixed(kernel, "threads-max", "63704\n")
 	rnd := kernel.PresetDir("random", 0o555)
-	rnd.PresetGenerated("boot_id", func() []byte { return []byte(m.bootID + "\n") })
+	rnd.PresetGenerated("boot_id", func() []byte { return []byte(m.bootID() + "\n") })
 	random := k.w.HostStream("rand", name)
 	rnd.PresetGenerated("uuid", func() []byte { return []byte(uuid(random) + "\n") })
 	files := sys.PresetDir("fs", 0o555)
@@ -94,7 +96,7 @@ func (m *Machine) installProc(proc *simfs.Inode) {
 	fixed(vm, "swappiness", "60\n")
 	net := sys.PresetDir("net", 0o555)
 	core := net.PresetDir("core", 0o555)
-	fixed(core, "somaxconn", "4096\n")
+	fixed(core, "somaxconn", somaxconnFile)
 	for _, limit := range []string{"rmem_max", "wmem_max", "rmem_default", "wmem_default"} {
 		fixed(core, limit, "212992\n")
 	}

@@ -56,13 +56,14 @@ type socket struct {
 func (s *socket) name() string {
 	if s.label == "" {
 		local, remote := s.addrs()
-		s.label = "udp " + local.String()
+		label := append(make([]byte, 0, 128), "udp "...)
 		if s.tcp != nil {
-			s.label = "tcp " + local.String()
+			copy(label, "tcp")
 		}
-		if remote.IsValid() {
-			s.label += "->" + remote.String()
+		if label = local.AppendTo(label); remote.IsValid() {
+			label = remote.AppendTo(append(label, "->"...))
 		}
+		s.label = string(label)
 	}
 	return s.label
 }
