@@ -28,6 +28,7 @@ func (w *World) Run(main func()) error {
 	w.setCalm()
 	w.rt.schedule.script = w.script
 	releaseMemory()
+	collectBetweenRuns()
 	w.watchdog.start(w) // before rtBegin: it starts a goroutine that must not belong to the world
 	rtBegin(w.rt, w.base().rt)
 	rtEnter()

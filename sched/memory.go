@@ -87,3 +87,22 @@ func releaseMemory() {
 		debug.FreeOSMemory()
 	}
 }
+
+// minGarbage is the least garbage that is worth a collection between two runs.
+const minGarbage = 32 << 20
+
+// retained is the size of the heap after the last such collection.
+var retained atomic.Int64
+
+// collectBetweenRuns frees the memory of earlier runs once there is enough of it. A collection is
+// cheap now, since no process is reachable.
+func collectBetweenRuns() {
+	heap, _ := rtHeap(0)
+	if base := retained.Load(); heap-base > max(minGarbage, base) {
+		rtCollectLazily()
+		heap, _ = rtHeap(0)
+		retained.Store(heap)
+	} else if heap < base {
+		retained.Store(heap)
+	}
+}

@@ -59,3 +59,5 @@ func rtHolder(w *rtWorld) (goid uint64, host uint32)           { return 0, 0 }
 func rtCopy(dst, src unsafe.Pointer, n uintptr) {
 	copy(unsafe.Slice((*byte)(dst), n), unsafe.Slice((*byte)(src), n))
 }
+
+func rtCollectLazily() {}

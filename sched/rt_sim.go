@@ -59,6 +59,7 @@ func rtNoteUses(w *rtWorld)
 func rtUsesOf(w *rtWorld, at uintptr, buf []useInfo) int
 func rtHeap(goroutines int64) (allocated, stacks int64)
 func rtCollectStopped() (reachable int64)
+func rtCollectLazily()
 func rtSamples(w *rtWorld, buf []heapSample) int
 func rtHolder(w *rtWorld) (goid uint64, host uint32)
 

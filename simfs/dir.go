@@ -63,7 +63,7 @@ func (n *Inode) set(name string, child *Inode) {
 	}
 	n.entries[name] = child
 	n.names = nil
-	child.parent, child.name = n, name
+	child.parent, child.name, child.original = n, name, false
 }
 
 // unset takes a name away.

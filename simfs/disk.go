@@ -56,6 +56,7 @@ type Disk struct {
 	maxPages, used int64 // limit of space; 0 is none
 	maxLive, live  int64 // limit of inodes
 	system         []presetFill
+	postponed      []string // see Pristine
 	rules          []*rule
 	trouble        *Faults                    // see Disturb; or nil
 	watch          func(Class, time.Duration) // see Watch; or nil
@@ -71,6 +72,7 @@ type Disk struct {
 func New(w *sched.World, host string) *Disk {
 	d := &Disk{world: w, host: host, key: sched.Thing(host).Key(), random: w.HostStream("rand", host), born: w.Now()}
 	d.metadataAge, d.dataAge = commitInterval, dirtyExpiry+flushInterval
+	d.system, d.postponed = make([]presetFill, 0, 4), make([]string, 0, 4)
 	d.root = d.newInode(Directory, 0o755)
 	d.root.parent = d.root
 	d.root.nlink = 2
@@ -90,6 +92,13 @@ func presetRoot(root *Inode) {
 	u.presets = append(u.presets, presetUsr)
 	v := root.PresetDir("var", 0o755)
 	v.presets = append(v.presets, presetVar)
+	d := root.disk
+	for _, s := range d.system {
+		d.addPreset(s.name, s.fill)
+	}
+	for _, path := range d.postponed {
+		d.Pristine(path)
+	}
 }
 
 func presetDev(dev *Inode) {

@@ -437,8 +437,6 @@ func (d *Disk) reset() {
 	root.names, root.presets, root.loaded = nil, nil, false
 	root.nlink, root.mode = 2, 0o755
 	root.presets = append(root.presets, presetRoot)
-	for _, s := range d.system {
-		d.addPreset(s.name, s.fill)
-	}
+	d.postponed = nil
 	d.recount()
 }

@@ -70,6 +70,8 @@ type Inode struct {
 	presets []func(dir *Inode) // make its first entries, when it is first used
 	loaded  bool
 
+	original bool // a preset has made it, and it has had no other name
+
 	target func() string // SymbolicLink
 	jump   func() *Inode // SymbolicLink: the inode that it leads to, if that does not follow from the target
 	rdev   Rdev          // Device

@@ -2,6 +2,7 @@ package simfs
 
 import (
 	"slices"
+	"strings"
 	"syscall"
 )
 
@@ -38,4 +39,25 @@ func (n *Inode) fetch() syscall.Errno {
 	n.unread, n.system = nil, false
 	n.disk.recount()
 	return 0
+}
+
+// Pristine reports whether the generated file that a new disk has at a clean, absolute path is
+// still there, unchanged and unwatched. It is called in kernel context.
+//
+// On an unused disk, it postpones the lookup until the first use. The lookup creates inodes, and
+// saved failures identify files by their inode numbers.
+func (d *Disk) Pristine(path string) bool {
+	n := d.root
+	if !n.loaded {
+		if !slices.Contains(d.postponed, path) {
+			d.postponed = append(d.postponed, path)
+		}
+		return true
+	}
+	for name := range strings.SplitSeq(path[1:], "/") {
+		if n = n.Entry(name); n == nil || !n.original || len(n.watchers) > 0 {
+			return false
+		}
+	}
+	return n.kind == Generated
 }

@@ -8,7 +8,9 @@ package simfs
 // are left alone.
 func (d *Disk) Preset(name string, fill func(dir *Inode)) {
 	d.system = append(d.system, presetFill{name, fill})
-	d.addPreset(name, fill)
+	if d.root.loaded {
+		d.addPreset(name, fill)
+	}
 }
 
 // A presetFill is what Preset was called with.
@@ -18,10 +20,6 @@ type presetFill struct {
 }
 
 func (d *Disk) addPreset(name string, fill func(dir *Inode)) {
-	if !d.root.loaded {
-		d.root.presets = append(d.root.presets, func(root *Inode) { root.disk.addPreset(name, fill) })
-		return
-	}
 	dir := d.root.Entry(name)
 	if dir == nil {
 		dir = d.root.PresetDir(name, 0o755)
@@ -48,6 +46,7 @@ func (n *Inode) preset(name string, child *Inode) bool {
 	child.atime, child.mtime, child.ctime = n.disk.born, n.disk.born, n.disk.born
 	child.system = child.kind != Directory
 	n.set(name, child)
+	child.original = true
 	child.linked(n)
 	return true
 }

@@ -118,3 +118,13 @@ func (r *route) mtu(n *Network) int {
 	}
 	return mtu
 }
+
+// ProbeRoute returns the source address for a unicast destination, or the zero value if there is no
+// route. It has the effect of connecting a UDP socket and closing it. It is called in kernel context.
+func (s *Stack) ProbeRoute(to netip.Addr) netip.Addr {
+	s.ports++
+	if r, errno := s.route(to, netip.Addr{}, 0); errno == 0 {
+		return r.src
+	}
+	return netip.Addr{}
+}

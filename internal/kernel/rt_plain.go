@@ -14,3 +14,4 @@ func rtSetStart(f func() (args, env []string))                          {}
 func rtSetForker(f func() forker)                                       {}
 func rtSetSignals(f func() handler)                                     {}
 func rtAllowC()                                                         {}
+func rtSetShortcuts(netShortcuts)                                       {}

@@ -13,11 +13,6 @@ func collectPatches(release string) []Patch {
 		{File: "runtime/mgc.go", Edits: []Edit{
 			{In: "func GC()", Find: "\tn := work.cycles.Load()\n", Replace: "\tif dstCollected() {\n\t\treturn\n\t}\n$0"},
 		}},
-		// The live heap of a world is small, and by default a program collects garbage as soon as
-		// it has allocated 4 MB. Simulations that allocate much would do little else.
-		{File: "runtime/mgcpacer.go", Edits: []Edit{
-			{Find: "(1-goexperiment.HeapMinimum512KiBInt)*(4<<20)", Replace: "(1-goexperiment.HeapMinimum512KiBInt)*(32<<20)"},
-		}},
 		{File: "runtime/mfinal.go", Edits: []Edit{
 			{In: "func SetFinalizer(", Find: "func SetFinalizer(obj any, finalizer any) {\n", Replace: "$0\tif dstNoFinalizers() {\n\t\treturn\n\t}\n"},
 			{In: "func SetFinalizer(", Find: "\t\t// switch to system stack and remove finalizer\n",

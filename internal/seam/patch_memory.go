@@ -20,13 +20,21 @@ func memoryPatches() []Patch {
 		{File: "time/zoneinfo_unix.go", Edits: []Edit{
 			{In: "func initLocal()", Find: "\ttz, ok := ", Replace: "\tif !dstInProcess() {\n\t\tlocalLoc.name = \"UTC\"\n\t\treturn\n\t}\n$0"},
 		}},
-		// Package net reads small files, such as /etc/hosts, in each process. A buffer of 64 KiB
-		// each time would be most of what a short world allocates.
-		{File: "net/parse.go", Edits: []Edit{
-			{In: "func open(", Find: "64*1024", Replace: "4*1024"},
-			// After each line, std moves the rest of the file to the front, to read more behind it.
-			// At the end of the file that is not needed.
-			{In: "func (f *file) getLineFromData(", Find: "\t\t\tcopy(data[0:], data[i:])\n", Replace: "\t\t\tif f.atEOF {\n\t\t\t\tf.data = data[i:]\n\t\t\t\treturn\n\t\t\t}\n$0"},
+		// These make the variables of a process smaller, or faster to initialize.
+		{File: "encoding/base64/base64.go", Edits: []Edit{
+			sharedValue("StdEncoding", "dstStd"), sharedValue("RawStdEncoding", "dstRawStd"),
+			sharedValue("URLEncoding", "dstURL"), sharedValue("RawURLEncoding", "dstRawURL"),
+		}},
+		{File: "internal/godebug/godebug.go", Edits: []Edit{{Find: "var cache sync.Map", Replace: "var cache dstSettings"}}},
+		{File: "math/big/natconv.go", Edits: []Edit{
+			{Find: "table [64]divisor", Replace: "table *[64]divisor"},
+			{Find: "\t\tcacheBase10.Lock()\n", Replace: "$0\t\tif cacheBase10.table == nil {\n\t\t\tcacheBase10.table = new([64]divisor)\n\t\t}\n"},
 		}},
 	}
+}
+
+// sharedValue moves the initial value of a variable to a new one, which the compiler's tables.go
+// has to list. Each process can still assign to the original.
+func sharedValue(name, table string) Edit {
+	return Edit{Find: "var " + name + " = ", Replace: "$0" + table + "\nvar " + table + " = "}
 }

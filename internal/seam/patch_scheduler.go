@@ -63,6 +63,12 @@ func schedulerPatches() []Patch {
 			{In: "func gcComputeStartingStackSize()", Find: "\tif avg < fixedStack {\n\t\tavg = fixedStack\n", Replace: "\tif avg < dstStack {\n\t\tavg = dstStack\n"},
 			{In: "func shrinkstack(", Find: "newsize < fixedStack", Replace: "newsize < dstStack"},
 		}},
+		// Each seed is a subtest. Waking another thread for it would cost two system calls, and often
+		// move the sweep to a core with cold caches.
+		{File: "testing/testing.go", Edits: []Edit{
+			{In: "func (t *T) Run(", Find: "\tgo tRunner(t, f)\n", Replace: "\tdstHandOver(true)\n$0\tdstHandOver(false)\n"},
+			{In: "func tRunner(", Find: "t.signal <- signal\n", Replace: "dstHandOver(true)\n\t\t\t$0\t\t\tdstHandOver(false)\n"},
+		}},
 		{File: "runtime/coro.go", Edits: []Edit{
 			{In: "func coroswitch_m(", Find: "\tgogo(&gnext.sched)\n", Replace: "\tdstCoro(gnext)\n$0"},
 		}},
