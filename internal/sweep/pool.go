@@ -66,6 +66,7 @@ func (p *Pool) Next(warn func(string)) *Result {
 	if w == nil {
 		return nil
 	}
+	w.awaitBatch()
 	if r := w.receive(); r != nil {
 		p.lost = 0
 		p.queue(w, at+runAhead*size)

@@ -110,16 +110,23 @@ type worker struct {
 	process       *os.Process
 	jobs, results *os.File
 	lines         *bufio.Reader // of results
+
+	lastRead  time.Time     // when awaitBatch last returned to an empty buffer
+	batchTime time.Duration // that the worker needs for a batch of results
 }
 
 // startWorker starts a worker for a call of dst.Run. A worker for reruns needs no token.
 func startWorker(t artifact.Test, token *os.File) *worker {
-	jobsIn, jobs, err1 := os.Pipe()
-	results, resultsOut, err2 := os.Pipe()
+	pipe := os.Pipe
+	if token != nil { // see awaitBatch
+		pipe = blockingPipe
+	}
+	jobsIn, jobs, err1 := pipe()
+	results, resultsOut, err2 := pipe()
 	path, err3 := tempFile("output-*")
 	output, err4 := os.OpenFile(path, os.O_RDWR|os.O_APPEND, 0)
 	defer closeAll(jobsIn, resultsOut, output)
-	w := &worker{jobs: jobs, results: results, lines: bufio.NewReader(results)}
+	w := &worker{jobs: jobs, results: results, lines: bufio.NewReaderSize(results, 4*batchBytes)}
 	if test, err := json.Marshal(t); errors.Join(err, err1, err2, err3, err4, os.Remove(path)) == nil {
 		env := append(os.Environ(), workVar+"="+string(test))
 		w.process, _ = testbin.Start(workerArgs(t.Name), env, os.Stdin, output, output, jobsIn, resultsOut, stdout, cmp.Or(token, output))
@@ -156,8 +163,28 @@ func (w *worker) send(job []byte) { _, _ = w.jobs.Write(job) }
 
 // receive waits for the next result. It returns nil if the worker has ended.
 func (w *worker) receive() (r *Result) {
-	if line, err := w.lines.ReadBytes('\n'); err != nil || json.Unmarshal(line, &r) != nil {
+	line, err := w.lines.ReadBytes('\n')
+	if err != nil || json.Unmarshal(line, &r) != nil || r == nil {
 		return nil
 	}
+	w.batchTime = min(r.Took*time.Duration(min(batchSeeds, batchBytes/len(line))), batchDelay)
 	return r
+}
+
+// A batch of results is small enough that the worker neither runs out of jobs nor fills its pipe.
+const (
+	batchSeeds = runAhead / 4
+	batchBytes = 16 << 10
+	batchDelay = 10 * time.Millisecond
+)
+
+// awaitBatch lets results accumulate before they are read. With short runs, waking this process for
+// each one would cost several percent of the sweep's CPU time.
+//
+//dst:ignore wallclock outside of worlds
+func (w *worker) awaitBatch() {
+	if w.lines.Buffered() == 0 {
+		time.Sleep(w.batchTime - time.Since(w.lastRead))
+		w.lastRead = time.Now()
+	}
 }
