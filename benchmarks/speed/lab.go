@@ -1,0 +1,105 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// A workload is a simulation test.
+type workload struct {
+	dir, test string
+	seeds     int // in each round
+}
+
+// A lab builds and runs workloads.
+type lab struct {
+	ctx    context.Context
+	commit string // of the baseline
+	temp   string // holds the binaries
+	built  int    // number of test binaries
+}
+
+func newLab(ctx context.Context, revision string) (*lab, error) {
+	if _, err := os.Stat("cmd/dst"); err != nil {
+		return nil, fmt.Errorf("run this command from the repository root: %w", err)
+	}
+	l := &lab{ctx: ctx}
+	commit, _, err := l.execute(".", "git", "rev-parse", "--verify", "--end-of-options", revision+"^{commit}")
+	if err != nil {
+		return nil, fmt.Errorf("expected a git revision for -against, found %q: %w", revision, err)
+	}
+	l.commit = strings.TrimSpace(commit)
+	l.temp, err = os.MkdirTemp("", "dst-speed-")
+	return l, err
+}
+
+func (l *lab) close() { _ = os.RemoveAll(l.temp) }
+
+// A usage is what a command and its child processes have used.
+type usage struct {
+	cpu     time.Duration
+	peakKiB int64 // resident memory of the largest process
+}
+
+// execute runs a command in dir, without the user's settings for simulations.
+//
+//dst:ignore escape a command, outside of worlds
+func (l *lab) execute(dir, name string, args ...string) (string, usage, error) {
+	cmd := exec.CommandContext(l.ctx, name, args...)
+	cmd.Dir = dir
+	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool { return strings.HasPrefix(v, "DST_") })
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		return "", usage{}, fmt.Errorf("%s: %w\n%.2000s", cmd, err, out)
+	}
+	state := cmd.ProcessState
+	return string(out), usage{state.UserTime() + state.SystemTime(), state.SysUsage().(*syscall.Rusage).Maxrss}, nil
+}
+
+// baseline returns a directory with the baseline's source. Its path is the same each time, so that
+// the build cache applies.
+func (l *lab) baseline() (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", err
+	}
+	dir, archive := filepath.Join(cache, "dst-speed", l.commit), filepath.Join(l.temp, "source.tar")
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return "", err
+	}
+	if _, _, err := l.execute(".", "git", "archive", "-o", archive, l.commit); err != nil {
+		return "", err
+	}
+	_, _, err = l.execute(dir, "tar", "-xf", archive)
+	return dir, err
+}
+
+// build compiles a workload with the dst command of its own source tree, and returns the binary.
+func (l *lab) build(tree string, w workload, flags ...string) (string, error) {
+	l.built++
+	dst, binary := filepath.Join(l.temp, "dst"), filepath.Join(l.temp, fmt.Sprint(l.built, ".test"))
+	if _, _, err := l.execute(tree, "go", "build", "-o", dst, "./cmd/dst"); err != nil {
+		return "", err
+	}
+	_, _, err := l.execute(filepath.Join(tree, w.dir), dst, append([]string{"test", "-vet=off", "-c", "-o", binary}, flags...)...)
+	return binary, err
+}
+
+// sweep runs the seeds from first to last, which must pass.
+func (l *lab) sweep(binary string, w workload, first, last int) (usage, error) {
+	out, used, err := l.execute(l.temp, binary, "-test.run=^"+w.test+"$",
+		fmt.Sprintf("-dst.seeds=%d-%d", first, last), fmt.Sprint("-dst.workers=", *workersFlag))
+	if strings.Contains(out, "no tests to run") {
+		return used, fmt.Errorf("%s has no %s; choose a later revision", w.dir, w.test)
+	}
+	return used, err
+}
