@@ -17,7 +17,8 @@
 //		})
 //	}
 //
-// The service is not written for this: it imports net, os and time, as always.
+// The service is not written for this: it imports net, os and time, as always. [Main] runs an
+// unmodified main package as a host, from the current source or from a release.
 //
 // # Running
 //
@@ -85,6 +86,7 @@
 //   - a panic or fatal error, of body or of a host; it ends the host's process,
 //     and the others go on
 //   - a main that returns an error, unless its host is being stopped
+//   - a program of [Main] that exits with a nonzero status
 //   - a deadlock: nobody can run, and nothing is going to happen
 //   - a goroutine that computes for seconds without an end, also if body does not
 //     wait for it
@@ -93,7 +95,7 @@
 //   - a network call of body itself, which belongs to no host
 //   - runs that differ, with [Twice]
 //
-// What does not: a process that ends itself by os.Exit or log.Fatal ([Host.Err]
+// What does not: a function that ends its process by os.Exit or log.Fatal ([Host.Err]
 // tells the status), and what the simulator does not model, which fails with an
 // error as on a poorer kernel, and is named in the report.
 //
