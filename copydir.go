@@ -41,7 +41,7 @@ func (h *Host) copyEntry(from, to string, parents []fs.FileInfo) error {
 	case err != nil:
 		return err
 	case !info.IsDir() && parents == nil:
-		return fmt.Errorf("%s is not a directory; use Disk().WriteFile for a single file", from)
+		return fmt.Errorf("%s is not a directory; use CopyFile for a single file", from)
 	case !info.IsDir():
 		return h.copyFile(from, to, info)
 	case slices.ContainsFunc(parents, func(p fs.FileInfo) bool { return os.SameFile(p, info) }):
