@@ -4,7 +4,7 @@
 //
 //	dst test|run|build|install|vet|list [arguments of the go command]
 //	dst hunt [-seeds N] [-time T] [-run REGEXP] [-seed N] [-json] [packages]
-//	dst init [-json] [-n] [package]
+//	dst init [-env KEY=VALUE] [-copy FILE:PATH] [-json] [-n] [package] [-- arguments]
 //	dst doctor [-json]
 //	dst env [-json]
 //	dst version [-json]

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/seam"
 )
@@ -80,9 +81,13 @@ func requirement(t *seam.Toolchain) finding {
 		f.State, f.Found, f.Remedy = "missing", "no go.mod in this directory or any parent", "change to your module's directory"
 		return f
 	}
+	if tests := firsttest.TestModuleOf(filepath.Dir(path)); tests != "" {
+		f.State, f.Found = "ok", "simulation tests in "+tests
+		return f
+	}
 	version, err := exec.Command(t.Go(), "list", "-m", "-f", "{{.Version}}", gocmd.Module).Output() //dst:ignore escape the same
 	if err != nil {
-		f.State, f.Found, f.Remedy = "missing", path+" does not require "+gocmd.Module, "run go get -tool "+gocmd.Module+"/cmd/dst"
+		f.State, f.Found, f.Remedy = "missing", path+" does not require "+gocmd.Module, "run dst init PACKAGE, which writes a separate module for simulation tests"
 		return f
 	}
 	f.State, f.Found = "ok", strings.TrimSpace(gocmd.Module+" "+string(version))

@@ -1,128 +1,144 @@
 package main
 
 import (
-	"bytes"
-	_ "embed"
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
-	"go/format"
 	"io"
-	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
-	"text/template"
 
+	"github.com/dstkit/dst/internal/firsttest"
+	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/gocmd"
-	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/seam"
+	"github.com/dstkit/dst/internal/text"
 )
 
-const initHelp = `Init finds the package's entry point (main, or a function such as Run or Serve), flags, addresses
-and data directory. It writes a test, ` + testFile + `, that kills the service repeatedly
-and checks that it recovers. With -n it prints the test instead.`
+const initHelp = `Init boots the program in the simulator, with the arguments after --, and observes which ports it
+serves, which files it misses and what it dials. It writes a test that kills the service and checks
+that it recovers, and runs that test. The package is a main package, optionally with @version, or a
+library with a function such as Run or Serve.
 
-// testFile is what a first test is called.
-const testFile = "restart_sim_test.go"
+The test goes into a separate module, ./simtest, so your go.mod does not change. If your module
+already requires dst, it goes beside the package.
 
-//go:embed testdata/first.tmpl
-var firstText string
+	-env KEY=VALUE     set a variable of the program; may be repeated
+	-copy FILE:PATH    put a file or directory on the program's disk; may be repeated
+	-n                 print the test; do not write or run it
+	-json              print the test and the observations as JSON`
 
-var first = template.Must(template.New("first").Funcs(template.FuncMap{
-	"quote": func(words []string) string {
-		var quoted []string
-		for _, w := range words {
-			quoted = append(quoted, fmt.Sprintf("%q", w))
-		}
-		return strings.Join(quoted, ", ")
-	},
-}).Parse(firstText))
-
-// Imports are what the test of the service imports.
-func (s *service) Imports() (list []string) {
-	std := []string{"testing", "time"}
-	if s.Hosts[0].Addr != "" {
-		std = append(std, "net")
-		if s.Network == "udp" {
-			std = append(std, "errors", "os")
-		}
-	}
-	if strings.Contains(s.Call, "context.") {
-		std = append(std, "context")
-	}
-	slices.Sort(std)
-	for _, path := range append(std, "", gocmd.Module, gocmd.Module+"/simnet") {
-		if path != "" {
-			path = strconv.Quote(path)
-		}
-		list = append(list, path)
-	}
-	return list
+// An initCommand is a command line of dst init.
+type initCommand struct {
+	firsttest.Options
+	asJSON, dry bool
 }
 
 func runInit(args []string, stdout, stderr io.Writer) error {
-	flags := flag.NewFlagSet("init", flag.ContinueOnError)
-	flags.SetOutput(io.Discard)
-	asJSON, dry := flags.Bool("json", false, ""), flags.Bool("n", false, "")
-	if err := flags.Parse(args); err != nil {
-		return gocmd.UsageError(fmt.Sprintf("init: %v; see dst help init", err))
+	var c initCommand
+	if err := c.parse(args); err != nil {
+		return gocmd.UsageError(text.OneLine(fmt.Sprintf("init: %v; see dst help init", err)))
 	}
-	if flags.NArg() > 1 {
-		return gocmd.UsageError(fmt.Sprintf("init: expected one package, found %q", flags.Args()))
-	}
-	pattern := "."
-	if flags.NArg() == 1 {
-		pattern = flags.Arg(0)
-	}
-	t, err := seam.Find("")
-	if err != nil {
-		return err
-	}
-	s, err := look(t, pattern)
-	if err != nil {
-		return err
-	}
-	var b bytes.Buffer
-	if err := first.Execute(&b, s); err != nil {
-		return err
-	}
-	text, err := format.Source(b.Bytes())
-	if err != nil {
-		return fmt.Errorf("init: %w\n%s", err, b.Bytes())
-	}
-	path := filepath.Join(s.Dir, testFile)
-	if !*dry {
-		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
-		if errors.Is(err, fs.ErrExist) {
-			return fmt.Errorf("init: %s already exists; remove it, or use -n to print the test", path)
-		}
-		if err == nil {
-			_, err = f.Write(text)
-			err = errors.Join(err, f.Close())
-		}
-		if err != nil {
-			return fmt.Errorf("init: %w", err)
-		}
-	}
-	run := fmt.Sprintf("%s -run TestComesBack %s", gocmd.TestCommand(), rerun.Word(pattern))
-	if *asJSON {
-		return gocmd.PrintJSON(stdout, struct {
-			File    string   `json:"file"`
-			Text    string   `json:"text"`
-			Run     string   `json:"run"`
-			Service *service `json:"service"`
-		}{path, string(text), run, s})
-	}
-	if *dry {
-		_, err := stdout.Write(text)
-		return err
-	}
-	fmt.Fprintf(stdout, "wrote %s\nrun it: %s\n", path, run)
-	if m := requirement(t); m.State != "ok" {
-		fmt.Fprintf(stderr, "dst: %s; %s\n", m.Found, m.Remedy)
+	if err := c.run(stdout, stderr); err != nil {
+		return errors.New("init: " + text.Printable(err.Error()))
 	}
 	return nil
+}
+
+func (c *initCommand) parse(args []string) error {
+	if i := slices.Index(args, "--"); i >= 0 {
+		args, c.Args = args[:i], args[i+1:]
+	}
+	flags := flag.NewFlagSet("init", flag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	flags.BoolVar(&c.asJSON, "json", false, "")
+	flags.BoolVar(&c.dry, "n", false, "")
+	flags.Func("env", "", c.addEnv)
+	flags.Func("copy", "", c.addCopy)
+	if err := flags.Parse(args); err != nil {
+		return err
+	}
+	if flags.NArg() > 1 {
+		return fmt.Errorf("expected one package, found %q; put init's flags before it, and the program's arguments after --", flags.Args())
+	}
+	c.Package = cmp.Or(flags.Arg(0), ".")
+	return nil
+}
+
+func (c *initCommand) addEnv(value string) error {
+	if strings.Index(value, "=") < 1 {
+		return errors.New("expected KEY=VALUE")
+	}
+	c.Env = append(c.Env, value)
+	return nil
+}
+
+func (c *initCommand) addCopy(value string) error {
+	i := strings.LastIndex(value, ":")
+	if i < 1 || i == len(value)-1 {
+		return errors.New("expected FILE:PATH, such as dev.yaml:/etc/app/config.yaml")
+	}
+	info, err := os.Stat(value[:i])
+	if err != nil {
+		return err
+	}
+	from, err := filepath.Abs(value[:i])
+	c.Copies = append(c.Copies, observer.Copy{From: from, To: path.Join("/", value[i+1:]), IsDir: info.IsDir()})
+	return err
+}
+
+func (c *initCommand) run(stdout, stderr io.Writer) error {
+	if _, err := seam.Find(""); err != nil {
+		return err
+	}
+	test, err := firsttest.New(c.Options, stderr)
+	if err != nil {
+		return err
+	}
+	if _, err := os.Lstat(test.File()); err == nil && !c.dry {
+		return fmt.Errorf("%s already exists; remove it, or use -n to print the test", test.File())
+	}
+	progress := stdout
+	if c.asJSON || c.dry {
+		defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
+		progress, os.Stdout = stderr, os.Stderr // go test inherits it
+	}
+	fmt.Fprintf(progress, "observing %s in the simulator\n", text.OneLine(c.Package))
+	err = test.Observe(func(dir string, args ...string) error { return testIn(dir, args, stderr) })
+	if err != nil {
+		return err
+	}
+	fmt.Fprint(progress, test.Summary())
+	source, err := test.Source()
+	if err != nil {
+		return err
+	}
+	command := gocmd.Command(append([]string{"test"}, test.Args()...)...)
+	var failure error
+	if !c.dry {
+		if err := test.Write(source, progress); err != nil {
+			return err
+		}
+		if testModules(test.Args(), stderr) != nil {
+			failure = fmt.Errorf("the service works without faults, but its new test fails: see above. To repeat it: %s", command)
+		}
+	}
+	switch {
+	case c.asJSON:
+		err = gocmd.PrintJSON(stdout, struct {
+			File    string            `json:"file"`
+			Text    string            `json:"text"`
+			Run     string            `json:"run"`
+			Service firsttest.Service `json:"service"`
+		}{test.File(), string(source), command, test.Service()})
+	case c.dry:
+		_, err = stdout.Write(source)
+	case failure == nil:
+		fmt.Fprintln(stdout, "run it:", command)
+	}
+	return cmp.Or(failure, err)
 }

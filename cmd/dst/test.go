@@ -18,7 +18,7 @@ import (
 func runTest(args []string, stderr io.Writer) error {
 	files, args := gocmd.CutTestFlags(args, "junit", "sarif")
 	if len(files) == 0 {
-		return program.Forward("test", args, stderr)
+		return testModules(args, stderr)
 	}
 	if os.Getenv("DST_JSON") != "" || slices.ContainsFunc(args, func(a string) bool { return strings.HasPrefix(strings.TrimLeft(a, "-"), "dst.json") }) {
 		return gocmd.UsageError("test: -junit and -sarif cannot be used with -dst.json or DST_JSON")
@@ -41,6 +41,6 @@ func runTest(args []string, stderr io.Writer) error {
 		return err
 	}
 	// Sweeps read the variable, whose value is new, so go test does not take them from its cache.
-	status := program.Forward("test", args, stderr)
+	status := testModules(args, stderr)
 	return cmp.Or(write(status), status)
 }

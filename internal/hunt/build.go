@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -93,18 +92,11 @@ func (b *builder) open(s Settings) (list []*pkg, err error) {
 
 // toolkit returns the folder with the source that this program was built from.
 func (b *builder) toolkit() (string, error) {
-	if _, file, _, ok := runtime.Caller(0); ok {
-		dir := filepath.Join(filepath.Dir(file), "..", "..")
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return b.outside(dir)
-		}
+	dir, err := gocmd.Source()
+	if err != nil {
+		return "", err
 	}
-	version := gocmd.ModuleVersion()
-	var m download
-	if err := b.goJSON(&m, "mod", "download", "-json", gocmd.Module+"@"+version); err != nil {
-		return "", fmt.Errorf("cannot find the source of %s %s: %w", gocmd.Module, version, err)
-	}
-	return b.outside(m.Dir)
+	return b.outside(dir)
 }
 
 // outside returns the folder dir, or a copy if it lies in the module cache: the go command lets

@@ -1,0 +1,190 @@
+// Package firsttest implements dst init: it observes a service in the simulator, and writes a test
+// from what the service did.
+package firsttest
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/simnet"
+)
+
+// Options are the user's description of a service.
+type Options struct {
+	Package string
+	Args    []string
+	Env     []string
+	Copies  []observer.Copy // with absolute paths
+}
+
+// A Test is the first simulation test of a service.
+type Test struct {
+	options Options
+	cwd     string
+	target  *target
+	place   place
+
+	seen   *observation
+	checks []check
+}
+
+// A check is a port that the test sends a request to.
+type check struct {
+	observer.Port
+	varies bool // its number differs from run to run
+}
+
+// New finds the service's package and chooses a place for its test.
+func New(options Options, progress io.Writer) (t *Test, err error) {
+	t = &Test{options: options}
+	if t.cwd, err = os.Getwd(); err != nil {
+		return nil, err
+	}
+	if t.target, err = findTarget(options.Package, progress); err != nil {
+		return nil, err
+	}
+	t.place, err = choosePlace(t.target, t.cwd)
+	return t, err
+}
+
+// File returns the absolute path of the test.
+func (t *Test) File() string { return filepath.Join(t.place.dir, TestFile) }
+
+// Args returns the arguments of dst test that run the test from the working directory.
+func (t *Test) Args() []string {
+	if t.place.separate || Enclosing(t.cwd, "go.mod") == t.place.module {
+		return []string{"-run", "TestComesBack", relative(t.cwd, t.place.dir)}
+	}
+	return []string{"-C", relative(t.cwd, t.place.dir), "-run", "TestComesBack", "."}
+}
+
+// Observe runs the service in the simulator. If no request reaches it, the error explains why.
+// The function goTest runs dst test in a directory.
+func (t *Test) Observe(goTest func(dir string, args ...string) error) error {
+	dir, err := os.MkdirTemp("", "dst-init-")
+	if err != nil {
+		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // a leftover is harmless
+	s := new(simulation)
+	if s.dir, err = filepath.Abs(dir); err != nil {
+		return err
+	}
+	if s.dir, err = filepath.EvalSymlinks(s.dir); err != nil { // relative paths lead out of it
+		return err
+	}
+	if err := s.build(t, goTest); err != nil {
+		return err
+	}
+	roots := []string{t.target.Module.Dir, t.target.Dir}
+	if t.cwd != filepath.Dir(t.cwd) { // the whole machine is no project
+		roots = slices.Insert(roots, 0, t.cwd)
+	}
+	t.seen, err = provision(observer.Plan{Env: t.options.Env, Copies: t.options.Copies}, roots,
+		func(plan observer.Plan) (*observation, error) { return s.observe(plan, 1) })
+	if err != nil {
+		return err
+	}
+	if err := t.revealDials(s); err != nil {
+		return err
+	}
+	if t.seen.serves() {
+		again, err := s.observe(t.seen.plan, 2)
+		if err != nil {
+			return err
+		}
+		t.checks = chooseChecks(t.seen.Ports, again.Ports)
+	}
+	if len(t.checks) == 0 {
+		return t.failure()
+	}
+	return nil
+}
+
+var hostName = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z]([a-z0-9-]*[a-z0-9])?$`)
+
+// revealDials finds the ports that the service would dial if the names that it looks up existed.
+func (t *Test) revealDials(s *simulation) error {
+	plan := t.seen.plan
+	for _, name := range t.seen.lookups {
+		if hostName.MatchString(name) && name != simnet.NameServer {
+			plan.Hosts = append(plan.Hosts, name)
+		}
+	}
+	if plan.Hosts == nil {
+		return nil
+	}
+	o, err := s.run(plan, 1)
+	if err != nil {
+		return err
+	}
+	for _, d := range o.dials {
+		t.seen.dials = appendNew(t.seen.dials, d)
+	}
+	return nil
+}
+
+// chooseChecks returns the ports to test, given those of two runs with different seeds. A UDP socket
+// with a varying port that does not respond is a client's.
+func chooseChecks(first, second []observer.Port) (list []check) {
+	for _, p := range first {
+		varies := len(second) > 0 && !slices.ContainsFunc(second, func(q observer.Port) bool { return q.Network == p.Network && q.Addr == p.Addr })
+		client := varies && p.Network == "udp" && p.Request.Method == observer.Deliver
+		if p.Request.Method != "" && !client {
+			list = append(list, check{p, varies})
+		}
+	}
+	return list
+}
+
+// Write writes the test with its module and data, and lists the new files on w.
+func (t *Test) Write(source []byte, w io.Writer) error {
+	wrote := func(name string) { fmt.Fprintln(w, "wrote", text.OneLine(name)) }
+	if t.place.separate {
+		isNew := !exists(t.place.module)
+		if err := prepareModule(t.place.module, t.target); err != nil {
+			return err
+		}
+		if isNew {
+			wrote(filepath.Join(t.place.module, "go.mod"))
+		}
+	}
+	for _, c := range t.seen.plan.Copies {
+		if to := t.dataPath(c); !exists(to) {
+			if err := copyData(c, to); err != nil {
+				return err
+			}
+			wrote(to)
+		}
+	}
+	if err := create(t.File(), source); err != nil {
+		return err
+	}
+	wrote(t.File())
+	return nil
+}
+
+// dataPath returns where the test reads a copy from. It cannot rely on the module cache.
+func (t *Test) dataPath(c observer.Copy) string {
+	if !t.target.Module.Main && within(c.From, t.target.Module.Dir) {
+		return filepath.Join(t.place.dir, "testdata", "disk", c.To)
+	}
+	return c.From
+}
+
+func copyData(c observer.Copy, to string) error {
+	if c.IsDir {
+		return os.CopyFS(to, os.DirFS(c.From))
+	}
+	data, err := os.ReadFile(c.From)
+	if err != nil {
+		return err
+	}
+	return create(to, data)
+}

@@ -1,0 +1,164 @@
+package firsttest
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+	"golang.org/x/mod/module"
+
+	"github.com/dstkit/dst/internal/gocmd"
+)
+
+type goEnv struct{ GOWORK, GOMODCACHE string }
+
+const moduleComment = "// Simulation tests are a module of their own, so that dst does not affect production builds.\n"
+
+func readModule(dir string) (*modfile.File, error) {
+	name := filepath.Join(dir, "go.mod")
+	data, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	return modfile.Parse(name, data, nil)
+}
+
+// prepareModule creates a separate module in dir, if there is none, and adds what a test of t needs.
+// A main package needs nothing, because dst.Main builds it in its own module.
+func prepareModule(dir string, t *target) error {
+	mod, err := readModule(dir)
+	if err == nil && t.entry == nil {
+		return nil
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		mod, err = newModule(dir, t)
+	}
+	if err != nil {
+		return err
+	}
+	imports := []string{gocmd.Module}
+	if t.entry != nil {
+		imports = append(imports, t.ImportPath)
+		if err := requireLibrary(mod, dir, t); err != nil {
+			return err
+		}
+	}
+	mod.Cleanup()
+	if err := os.WriteFile(filepath.Join(dir, "go.mod"), modfile.Format(mod.Syntax), 0o666); err != nil {
+		return err
+	}
+	// Unlike go mod tidy, this does not download what only the tests of dependencies need.
+	if _, err := runGo(dir, []string{"GOWORK=off"}, append([]string{"list", "-mod=mod", "-deps"}, imports...)...); err != nil {
+		return fmt.Errorf("cannot resolve the dependencies of the test module: %w", err)
+	}
+	if mod, err = readModule(dir); err != nil {
+		return err
+	}
+	// The go command rejects a module that lies in a workspace and is not part of it.
+	if work := Enclosing(dir, "go.work"); work != "" && work != dir {
+		return create(filepath.Join(dir, "go.work"), []byte("// This file hides the enclosing workspace.\ngo "+mod.Go.Version+"\n\nuse .\n"))
+	}
+	return nil
+}
+
+// newModule returns a go.mod that requires the dst that this command was built from.
+func newModule(dir string, t *target) (*modfile.File, error) {
+	source, err := gocmd.Source()
+	if err != nil {
+		return nil, err
+	}
+	toolkit, err := readModule(source)
+	if err != nil {
+		return nil, err
+	}
+	env, err := goJSON[goEnv]("", "env", "-json", "GOMODCACHE")
+	if err != nil {
+		return nil, err
+	}
+	name := filepath.Base(dir)
+	if t.Module.Main { // this lets tests import internal packages
+		name = path.Join(t.Module.Path, name)
+	}
+	mod, err := modfile.Parse("go.mod", fmt.Appendf(nil, "%smodule %s\n\ngo %s\n", moduleComment, modfile.AutoQuote(name), toolkit.Go.Version), nil)
+	if err = cmp.Or(err, os.MkdirAll(dir, 0o777)); err != nil {
+		return nil, err
+	}
+	if within(source, env[0].GOMODCACHE) {
+		return mod, mod.AddRequire(gocmd.Module, gocmd.ModuleVersion())
+	}
+	return mod, errors.Join(mod.AddRequire(gocmd.Module, "v0.0.0"), mod.AddReplace(gocmd.Module, "", source, ""), addSums(dir, source))
+}
+
+// requireLibrary lets the module in dir import t, with the replacements of t's module or workspace.
+func requireLibrary(mod *modfile.File, dir string, t *target) error {
+	members, err := goJSON[listedModule](t.Dir, "list", "-m", "-json")
+	if err != nil {
+		return err
+	}
+	env, err := goJSON[goEnv](t.Dir, "env", "-json", "GOWORK")
+	if err != nil {
+		return err
+	}
+	var errs []error
+	// The first replacement of a module wins. Its directory is relative to root.
+	replace := func(root string, list ...*modfile.Replace) {
+		for _, r := range list {
+			if r.New.Version == "" && !filepath.IsAbs(r.New.Path) {
+				r.New.Path = relative(dir, filepath.Join(root, r.New.Path))
+			}
+			if !slices.ContainsFunc(mod.Replace, func(have *modfile.Replace) bool { return have.Old == r.Old }) {
+				errs = append(errs, mod.AddReplace(r.Old.Path, r.Old.Version, r.New.Path, r.New.Version))
+			}
+		}
+	}
+	members = slices.DeleteFunc(members, func(m listedModule) bool { return m.Dir == dir || m.Path == mod.Module.Mod.Path })
+	for _, m := range members {
+		_, major, _ := module.SplitPathVersion(m.Path)
+		errs = append(errs, mod.AddRequire(m.Path, cmp.Or(module.PathMajorPrefix(major), "v0")+".0.0"), addSums(dir, m.Dir))
+		replace(m.Dir, &modfile.Replace{Old: module.Version{Path: m.Path}, New: module.Version{Path: "."}})
+	}
+	if data, err := os.ReadFile(env[0].GOWORK); err == nil {
+		work, err := modfile.ParseWork(env[0].GOWORK, data, nil)
+		if err != nil {
+			return err
+		}
+		replace(filepath.Dir(env[0].GOWORK), work.Replace...)
+	}
+	for _, m := range members {
+		own, err := readModule(m.Dir)
+		if err != nil {
+			return err
+		}
+		replace(m.Dir, own.Replace...)
+	}
+	return errors.Join(errs...)
+}
+
+// addSums adds the checksums of the module in from to those of the module in dir, so that the go
+// command needs no checksum database for them. Neither module has to have any.
+func addSums(dir, from string) error {
+	have, _ := os.ReadFile(filepath.Join(dir, "go.sum"))
+	more, _ := os.ReadFile(filepath.Join(from, "go.sum"))
+	lines := slices.Compact(slices.Sorted(strings.SplitSeq(string(have)+"\n"+string(more), "\n")))
+	return os.WriteFile(filepath.Join(dir, "go.sum"), []byte(strings.TrimLeft(strings.Join(lines, "\n")+"\n", "\n")), 0o666)
+}
+
+// create writes a file that must not exist yet.
+func create(name string, data []byte) error {
+	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(data)
+	return errors.Join(err, f.Close())
+}

@@ -1,0 +1,191 @@
+//go:build dst
+
+package observer
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/simnet"
+)
+
+const (
+	settleTime = 2 * time.Minute  // a program may open a port, or give up, only after a timeout
+	patience   = 10 * time.Minute // for the first port
+	maxQueries = 100
+)
+
+// Run observes the service that program returns, according to PlanFile, and writes ReportFile.
+func Run(t *testing.T, program func() func() error) {
+	var plan Plan
+	data, err := os.ReadFile(PlanFile)
+	if err = cmp.Or(err, json.Unmarshal(data, &plan)); err != nil {
+		t.Fatal(err)
+	}
+	var first *Report // a failed seed is run again
+	t.Cleanup(func() {
+		data, err := json.Marshal(first)
+		if err = cmp.Or(err, os.WriteFile(ReportFile, data, 0o600)); err != nil {
+			t.Error(err)
+		}
+	})
+	dst.Run(t, func(w *dst.World) {
+		o := &observer{w: w, plan: plan}
+		first = cmp.Or(first, &o.report)
+		o.boot(program())
+		o.watch()
+		for i := range o.report.Ports {
+			o.probe(i)
+		}
+		o.report.Survived = o.server.Running()
+		_ = o.server.Err() // an exit is a result, not a failure of this test
+	}, dst.AllowPanics())
+}
+
+type observer struct {
+	w              *dst.World
+	server, client *dst.Host
+	plan           Plan
+	report         Report
+}
+
+func (o *observer) boot(main func() error) {
+	record := o.w.Net().Observe
+	o.w.Net().Observe = func(p simnet.PacketEvent) {
+		if o.noteQuery(p); record != nil {
+			record(p)
+		}
+	}
+	o.server = o.w.Host(Server, main).Env(o.plan.Env...)
+	for _, dir := range o.plan.Dirs {
+		if err := o.server.Disk().MkdirAll(dir); err != nil {
+			o.w.Fatalf("%v", err)
+		}
+	}
+	for _, c := range o.plan.Copies {
+		if c.IsDir {
+			o.server.CopyDir(c.From, c.To)
+		} else {
+			o.server.CopyFile(c.From, c.To)
+		}
+	}
+	o.client = o.w.Host(Client)
+	for _, name := range o.plan.Hosts {
+		o.w.Host(name)
+	}
+}
+
+func (o *observer) noteQuery(p simnet.PacketEvent) {
+	if p.From != Server || p.To != simnet.NameServer || p.Proto != "udp" || len(p.Payload) < 2 {
+		return
+	}
+	query := append([]byte{0, 0}, p.Payload[2:]...)
+	known := slices.ContainsFunc(o.report.Queries, func(q []byte) bool { return bytes.Equal(q, query) })
+	if !known && len(o.report.Queries) < maxQueries {
+		o.report.Queries = append(o.report.Queries, query)
+	}
+}
+
+// watch records the ports that are open once the service has settled.
+func (o *observer) watch() {
+	since := map[dst.Listener]time.Duration{}
+	for o.server.Running() && o.w.Elapsed() < patience {
+		time.Sleep(time.Second)
+		o.report.Ports = nil
+		for _, l := range o.server.Listeners() {
+			l.Backlog = 0
+			since[l] = cmp.Or(since[l], o.w.Elapsed())
+			o.report.Ports = append(o.report.Ports, Port{Network: l.Network, Addr: l.Addr, Since: since[l]})
+		}
+		if len(o.report.Ports) > 0 && o.w.Elapsed() >= settleTime {
+			return
+		}
+	}
+}
+
+// probe finds the first request that reaches the service at a port.
+func (o *observer) probe(index int) {
+	p := &o.report.Ports[index]
+	from, hosts := o.client, []string{Server}
+	if p.Loopback() {
+		from, hosts = o.server, []string{p.Addr.Addr().String()}
+	} else if p.Network == "udp" { // unlike TCP, it does not fall back on the other address family
+		hosts = append(hosts, o.server.Addr().String(), o.w.Net().Lookup(Server).Addr6().String())
+	}
+	for _, p.Host = range hosts {
+		for _, r := range requests(p.Network) {
+			attempt := Attempt{index, r.Name}
+			if p.Request.Method != "" || !o.server.Running() || slices.Contains(o.plan.Skip, attempt) {
+				continue
+			}
+			o.report.Pending = &attempt
+			from.Do(func() { o.try(p, r) })
+			time.Sleep(time.Second) // the service may react to the end of the connection
+			if o.server.Running() {
+				o.report.Pending = nil
+			}
+		}
+		if p.Request.Method != "" {
+			return
+		}
+	}
+}
+
+// try sends a request, and records it in p if it reaches the service.
+func (o *observer) try(p *Port, r Request) {
+	switch r.Method {
+	case Get:
+		for _, r.Path = range []string{"/", "/healthz", "/health", "/ping", "/metrics"} {
+			status, err := httpGet(r.Scheme + "://" + p.Target() + r.Path)
+			if err == nil && (p.Status == 0 || status/100 < p.Status/100) {
+				p.Request, p.Status = r, status
+			}
+			if p.Status/100 == 2 {
+				return
+			}
+		}
+	case Exchange:
+		if exchange(p.Network, p.Target(), string(r.Payload)) == nil {
+			p.Request = r
+		}
+	case Deliver:
+		if deliver(o.server, p.Network, p.Target(), string(r.Payload)) == nil {
+			p.Request = r
+		}
+	}
+}
+
+// requests returns opening messages of common protocols, the most informative first.
+func requests(network string) []Request {
+	message := func(name, payload string) Request {
+		return Request{Name: name, Method: Exchange, Payload: []byte(payload)}
+	}
+	if network == "udp" {
+		return []Request{
+			message("a line of text", "PING\r\n"),
+			message("a DNS query", "\x00\x01\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x09localhost\x00\x00\x01\x00\x01"),
+			message("a STUN binding request", "\x00\x01\x00\x00\x21\x12\xa4\x42transaction1"),
+			message("a CoAP ping", "\x40\x00\x00\x01"),
+			message("an NTP request", "\x23"+strings.Repeat("\x00", 47)),
+			{Name: "a datagram", Method: Deliver, Payload: []byte("PING\r\n")},
+		}
+	}
+	return []Request{
+		message("a new connection", ""),
+		{Name: "an HTTPS request", Method: Get, Scheme: "https"}, // TLS servers may respond to plain HTTP too
+		{Name: "an HTTP request", Method: Get, Scheme: "http"},
+		message("a line of text", "PING\r\n"),
+		message("the HTTP/2 preface", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\x00\x00\x00\x04\x00\x00\x00\x00\x00"),
+		message("a Redis command", "*1\r\n$4\r\nPING\r\n"),
+		message("an MQTT CONNECT", "\x10\x0f\x00\x04MQTT\x04\x02\x00\x3c\x00\x03dst"),
+		message("a PostgreSQL SSLRequest", "\x00\x00\x00\x08\x04\xd2\x16\x2f"),
+		{Name: "a connection", Method: Deliver},
+	}
+}
