@@ -1,0 +1,38 @@
+package hostdeps
+
+import (
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const module = "github.com/dstkit/dst"
+
+// elsewhere lists the imports of package dst that need no variables in a host's process.
+var elsewhere = []string{
+	// The signatures of the functions that use them on a host refer to them.
+	"crypto/tls", "crypto/x509", "net/http", "testing",
+	// They have no per-process variables, and what hosts call of them uses only hostdeps.
+	"maps", "/simrand", "/internal/antithesis", "/internal/bench", "/internal/probing",
+	// They run in the test itself or in kernel context.
+	"/internal/harness", "/internal/pki", "/internal/record", "/internal/rerun", "/internal/testbin", "/internal/trial",
+}
+
+// A host that used the variables of any other package would access memory outside of its process.
+func TestImportsOfPackageDst(t *testing.T) {
+	list := func(args ...string) []string {
+		cmd := exec.Command("go", append([]string{"list"}, args...)...)
+		out, err := cmd.Output() //dst:ignore escape it runs outside of worlds
+		if err != nil {
+			t.Fatalf("%v: %v", cmd, err)
+		}
+		return strings.Fields(strings.ReplaceAll(string(out), module, ""))
+	}
+	known := append(list("-deps", "."), elsewhere...)
+	for _, path := range list("-f", `{{join .Imports " "}}`, module) {
+		if !slices.Contains(known, path) {
+			t.Errorf("package dst imports %s; import it in hostdeps.go, or list it here if hosts do not use it", path)
+		}
+	}
+}
