@@ -91,6 +91,9 @@ func (h *Host) abandon(reason string) {
 	if h.stopping || h.excused || len(h.w.out.Failures) > 0 {
 		return
 	}
+	if h.pkg != nil && h.err != nil && !h.signaled && h.w.chaos.Running() {
+		h.w.warn(fmt.Sprintf("program %s failed under Chaos (%s), which does not fail the seed; -dst.v=2 shows its output", h.pkg.name, reason))
+	}
 	var t *task
 	for _, other := range h.tasks {
 		if (t == nil || t.kind == taskMain) && h.misses(other) {
