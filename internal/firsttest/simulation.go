@@ -18,7 +18,7 @@ import (
 	"github.com/dstkit/dst/internal/text"
 )
 
-//go:embed observer/plan.go observer/observe.go observer/requests.go
+//go:embed observer/plan.go observer/observe_test.go observer/requests_test.go
 var observerSource embed.FS
 
 // A simulation is a test binary with the service and package observer.
@@ -47,7 +47,7 @@ func (s *simulation) build(t *Test, goTest func(dir string, args ...string) erro
 	if err != nil {
 		return err
 	}
-	if files["observer_test.go"], err = t.observerTest(dir); err != nil {
+	if files["service_test.go"], err = t.observerTest(dir); err != nil {
 		return err
 	}
 	overlay := struct{ Replace map[string]string }{map[string]string{}}

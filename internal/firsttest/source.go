@@ -171,7 +171,7 @@ func (c check) expr() (call string) {
 // withHelpers appends the functions of the observer that some declarations use. A helper may call
 // those that precede it in its file.
 func withHelpers(decls string) (string, error) {
-	source, err := observerSource.ReadFile("observer/requests.go")
+	source, err := observerSource.ReadFile("observer/requests_test.go")
 	if err != nil {
 		return "", err
 	}

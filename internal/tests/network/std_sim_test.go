@@ -340,7 +340,7 @@ func TestFirstUse(t *testing.T) {
 			return err
 		})
 		for i, name := range []string{"a", "b"} {
-			h := w.Host(name).Env("HTTP_PROXY=http://proxy-of-"+name, "SSL_CERT_FILE=/ca.pem", "ZONEINFO=/zones-of-"+name)
+			h := w.Host(name).Env("HTTP_PROXY=http://proxy-of-"+name, "SSL_CERT_FILE=/ca.pem", "SSL_CERT_DIR=/none", "ZONEINFO=/zones-of-"+name)
 			files := map[string]string{
 				"/etc/services":   fmt.Sprintf("dstport %d/tcp\n", 1001+i),
 				"/etc/mime.types": "text/x-" + name + " dstext\n",
