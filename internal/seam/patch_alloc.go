@@ -12,6 +12,9 @@ func allocPatches() []Patch {
 		{File: "runtime/mem_linux.go", Edits: []Edit{
 			{In: "func sysMapOS(", Find: "\tif debug.disablethp != 0 {\n", Replace: "\tdstMapped(v, n)\n$0"},
 		}},
+		{File: "runtime/mcache.go", Edits: []Edit{
+			{In: "func (c *mcache) refill(", Find: "\tc.alloc[spc] = s\n", Replace: "\tdstZeroSpan(s)\n$0"},
+		}},
 		{File: "runtime/mgc.go", Edits: []Edit{
 			{In: "func gcSweep(", Find: "\tif sweep.parked", Replace: "$0 && !dstSweepsLazily()"},
 		}},
