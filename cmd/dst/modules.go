@@ -39,10 +39,7 @@ func testModules(args []string, stderr io.Writer) error {
 		defer fmt.Fprintf(stderr, "dst: the simulation tests in %s did not run; add that directory to the packages\n", text.OneLine(skipped))
 	}
 	if len(groups) == 0 || len(groups) == 1 && groups[abs] != nil {
-		if firsttest.IsTestModule(current) {
-			defer isolate(current)()
-		}
-		return program.Forward("test", args, stderr)
+		return testModule(current, args, stderr)
 	}
 	var flags []string
 	for _, f := range line.Flags {
@@ -131,10 +128,18 @@ func testModulesBelow(root string) (list []string) {
 
 // testIn runs go test in a directory.
 func testIn(dir string, args []string, stderr io.Writer) error {
+	return testModule(dir, append([]string{"-C", dir}, args...), stderr)
+}
+
+// testModule runs go test with arguments that select packages of the module whose root is dir.
+func testModule(dir string, args []string, stderr io.Writer) error {
 	if firsttest.IsTestModule(dir) {
 		defer isolate(dir)()
+		if err := firsttest.CheckVersion(dir); err != nil {
+			return err
+		}
 	}
-	return program.Forward("test", append([]string{"-C", dir}, args...), stderr)
+	return program.Forward("test", args, stderr)
 }
 
 // isolate hides -mod=vendor in GOFLAGS from a separate test module that has no vendor directory. The

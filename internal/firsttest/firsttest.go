@@ -72,7 +72,7 @@ func (t *Test) Observe(goTest func(dir string, args ...string) error) error {
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a leftover is harmless
-	s := new(simulation)
+	s := &simulation{command: t.target.shortName()}
 	if s.dir, err = filepath.Abs(dir); err != nil {
 		return err
 	}

@@ -15,11 +15,15 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/rerun"
 )
 
 type goEnv struct{ GOWORK, GOMODCACHE string }
 
 const moduleComment = "// Simulation tests are a module of their own, so that dst does not affect production builds.\n"
+
+// tool lets a test module run the dst command of the version that it requires.
+const tool = gocmd.Module + "/cmd/dst"
 
 func readModule(dir string) (*modfile.File, error) {
 	name := filepath.Join(dir, "go.mod")
@@ -43,7 +47,7 @@ func prepareModule(dir string, t *target) error {
 	if err != nil {
 		return err
 	}
-	imports := []string{gocmd.Module}
+	imports := []string{gocmd.Module, tool}
 	if t.entry != nil {
 		imports = append(imports, t.ImportPath)
 		if err := requireLibrary(mod, dir, t); err != nil {
@@ -86,7 +90,7 @@ func newModule(dir string, t *target) (*modfile.File, error) {
 	if t.Module.Main { // this lets tests import internal packages
 		name = path.Join(t.Module.Path, name)
 	}
-	mod, err := modfile.Parse("go.mod", fmt.Appendf(nil, "%smodule %s\n\ngo %s\n", moduleComment, modfile.AutoQuote(name), toolkit.Go.Version), nil)
+	mod, err := modfile.Parse("go.mod", fmt.Appendf(nil, "%smodule %s\n\ngo %s\n\ntool %s\n", moduleComment, modfile.AutoQuote(name), toolkit.Go.Version, tool), nil)
 	if err = cmp.Or(err, os.MkdirAll(dir, 0o777)); err != nil {
 		return nil, err
 	}
@@ -94,6 +98,19 @@ func newModule(dir string, t *target) (*modfile.File, error) {
 		return mod, mod.AddRequire(gocmd.Module, gocmd.ModuleVersion())
 	}
 	return mod, errors.Join(mod.AddRequire(gocmd.Module, "v0.0.0"), mod.AddReplace(gocmd.Module, "", source, ""), addSums(dir, source))
+}
+
+// CheckVersion returns an error if the test module in dir requires another version of dst than that
+// of this command. The command patches the runtime, so it has to match the library.
+func CheckVersion(dir string) error {
+	list, _ := goJSON[listedModule](dir, "list", "-m", "-json", gocmd.Module) // go test reports errors
+	for _, m := range list {
+		if own := gocmd.ModuleVersion(); m.Version != "" && m.Version != own && m.Replace == nil {
+			return fmt.Errorf("expected dst %s, which %s requires, found %s; run that version with go -C %s tool dst, or require this one",
+				m.Version, filepath.Join(dir, "go.mod"), own, rerun.Word(dir))
+		}
+	}
+	return nil
 }
 
 // requireLibrary lets the module in dir import t, with the replacements of t's module or workspace.

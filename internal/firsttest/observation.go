@@ -48,9 +48,9 @@ func (o *observation) serves() bool {
 		slices.ContainsFunc(o.Ports, func(p observer.Port) bool { return p.Request.Method != "" })
 }
 
-// read completes the observation from the events of its run.
-func (o *observation) read(run *event.Run) {
-	existed := map[string]bool{}
+// read completes the observation of a command from the events of its run.
+func (o *observation) read(run *event.Run, command string) {
+	existed := map[string]bool{"/usr/local/bin/" + command: true} // profilers look for the executable
 	for _, e := range run.Events {
 		switch {
 		case e.Kind == event.Check:
@@ -78,7 +78,9 @@ func (o *observation) read(run *event.Run) {
 	for _, query := range o.Queries {
 		var m dnsmessage.Message
 		if m.Unpack(query) == nil && len(m.Questions) > 0 && m.Questions[0].Type != dnsmessage.TypePTR {
-			o.lookups = appendNew(o.lookups, strings.TrimSuffix(m.Questions[0].Name.String(), "."))
+			// The resolver also tries each name with the search domain.
+			name := strings.TrimSuffix(m.Questions[0].Name.String(), ".")
+			o.lookups = appendNew(o.lookups, strings.TrimSuffix(name, "."+simnet.Domain))
 		}
 	}
 }
@@ -104,10 +106,11 @@ func (o *observation) notePacket(e *event.Event) {
 
 // optional reports whether a path is one that the standard library tries and can do without.
 func optional(name string) bool {
-	return slices.ContainsFunc([]string{
+	return strings.HasSuffix(name, "/lib/time/zoneinfo.zip") || slices.ContainsFunc([]string{
 		"/sys", "/etc/localtime", "/etc/services", "/etc/protocols", "/etc/mdns.allow", "/etc/pki/tls/certs",
 		"/etc/mime.types", "/etc/apache/mime.types", "/etc/apache2/mime.types", "/etc/httpd/conf/mime.types",
 		"/usr/share/mime", "/usr/local/share/mime",
+		"/usr/share/zoneinfo", "/usr/share/lib/zoneinfo", "/usr/lib/locale/TZ", "/etc/zoneinfo",
 	}, func(dir string) bool { return within(name, dir) })
 }
 

@@ -23,8 +23,9 @@ var observerSource embed.FS
 
 // A simulation is a test binary with the service and package observer.
 type simulation struct {
-	dir  string             // temporary; has the binary
-	skip []observer.Attempt // the requests that have ended the service
+	command string             // the name of the service's executable
+	dir     string             // temporary; has the binary
+	skip    []observer.Attempt // the requests that have ended the service
 }
 
 // build compiles the binary without writing to the user's tree: the package exists only in an
@@ -102,6 +103,6 @@ func (s *simulation) run(plan observer.Plan, seed int) (*observation, error) {
 	if err = cmp.Or(reportErr, eventErr, err, json.Unmarshal(reportData, &o.Report)); err != nil {
 		return nil, fmt.Errorf("the simulation did not finish (%v):\n%s", cmp.Or(status, err), text.Shorten(string(output), 4000))
 	}
-	o.read(runs[0])
+	o.read(runs[0], s.command)
 	return o, nil
 }

@@ -34,6 +34,7 @@ type target struct {
 type listedModule struct {
 	Path, Version, Dir string
 	Main               bool // it is the user's
+	Replace            *listedModule
 }
 
 // findTarget resolves the argument of dst init.
