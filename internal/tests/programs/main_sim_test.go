@@ -43,7 +43,7 @@ func TestProgramsAreSeparate(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		wantOutput(w, w.Host("a", dst.Main(first, "types")), "first 2 main true", "true true")
 		wantOutput(w, w.Host("b", dst.Main(second)), "second.yml second cd <nil>")
-		wantOutput(w, w.Host("c", dst.Main(first, "identity")), "main.main github.com/dstkit/dst/testdata/mains/first")
+		wantOutput(w, w.Host("c", dst.Main(first, "identity")), "main.main github.com/dstkit/dst/testdata/mains/first false")
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"syscall"
+	"testing"
 
 	"github.com/dstkit/dst/probe"
 	"github.com/dstkit/dst/testdata/mains/lib"
@@ -39,7 +40,7 @@ func main() {
 	case "identity":
 		pc, _, _, _ := runtime.Caller(0)
 		info, _ := debug.ReadBuildInfo()
-		fmt.Println(runtime.FuncForPC(pc).Name(), info.Path)
+		fmt.Println(runtime.FuncForPC(pc).Name(), info.Path, testing.Testing())
 	case "serve":
 		signals := make(chan os.Signal, 1)
 		signal.Notify(signals, syscall.SIGTERM)
