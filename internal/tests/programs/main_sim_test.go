@@ -5,6 +5,7 @@ package programs
 import (
 	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"slices"
@@ -53,6 +54,15 @@ func TestEveryBootInitializesEveryVariable(t *testing.T) {
 		time.Sleep(time.Second)
 		h.Env("NAME=two").Restart()
 		wantOutput(w, h, "one ^one$ 1 42", "two ^two$ 1 42")
+	})
+}
+
+func TestVariableDefinedInAssembly(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a")
+		h.Do(func() { fmt.Println(lib.Defined) })
+		wantOutput(w, h, "7")
+		wantOutput(w, w.Host("b", dst.Main(first, "assembly")), "7")
 	})
 }
 

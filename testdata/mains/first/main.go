@@ -32,6 +32,8 @@ func main() {
 		fmt.Println(os.Args, *config)
 	case "variables":
 		fmt.Println(lib.ErrNamed, lib.Pattern, lib.Registered, lib.Computed())
+	case "assembly":
+		fmt.Println(lib.Defined)
 	case "types":
 		var s fmt.Stringer = slices.Clone([]record{{1}, {2}})[1]
 		fmt.Println(s, reflect.TypeOf(s).PkgPath(), reflect.SliceOf(reflect.TypeOf(s)) == reflect.TypeFor[[]record]())
