@@ -12,11 +12,11 @@
 //
 // Examples:
 //
-//	go tool dst test ./...                  all tests, in simulation
-//	go tool dst test ./store -dst.seed=42   one seed
-//	go tool dst hunt ./...                  find flaky tests
-//	go tool dst init ./cmd/server           write a first simulation test
-//	go tool dst doctor                      check this machine
+//	dst test ./...                  all tests, in simulation
+//	dst test ./store -dst.seed=42   one seed
+//	dst hunt ./...                  find flaky tests
+//	dst init ./cmd/server           write a first simulation test
+//	dst doctor                      check this machine
 //
 // The commands of the go command take its flags and arguments, and end with its exit code.
 // They use a copy of the Go installation that consists of links, with a changed compiler,
