@@ -52,6 +52,7 @@ func init() {
 	rtSetKernel(serveCall)
 	rtSetPoller(seamPoller{})
 	rtSetStart(func() (args, env []string) { return current().start() })
+	rtSetPrint(func(text []byte) { _, _ = syscall.Write(2, text) }) // println ignores errors
 	rtSetForker(func() forker { return current() })
 	rtSetSignals(func() handler {
 		if p := current(); p != nil {

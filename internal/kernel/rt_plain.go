@@ -13,5 +13,6 @@ func rtSetPoller(p fdPoller)                                            {}
 func rtSetStart(f func() (args, env []string))                          {}
 func rtSetForker(f func() forker)                                       {}
 func rtSetSignals(f func() handler)                                     {}
+func rtSetPrint(f func(text []byte))                                    {}
 func rtAllowC()                                                         {}
 func rtSetShortcuts(netShortcuts)                                       {}

@@ -15,6 +15,7 @@ func compilerPatches() []Patch {
 			{In: "func (s *state) addr(", Find: "return linksymOffset(n.Linksym(), 0)", Replace: "return s.dstAddr(n, linksymOffset(n.Linksym(), 0))"},
 			{In: "func (s *state) stmt(", Find: "\t\tif n.Post != nil {\n\t\t\ts.stmt(n.Post)\n\t\t}\n", Replace: "$0\t\ts.dstTurn(counter)\n"},
 			{In: "func (s *state) stmt(", Find: "\t\t// first, jump to condition test\n", Replace: "\t\tcounter := s.dstCounter(n)\n$0"},
+			{Find: "func callTargetLSym(callee *ir.Name) *obj.LSym {\n", Replace: "$0\tif s := dstPrinter(callee); s != nil {\n\t\treturn s\n\t}\n"},
 			{In: "func buildssa(", Find: "\ts.stmtList(fn.Body)\n", Replace: "\ts.dstStart()\n$0"},
 			{In: "func (s *state) stmt(", Find: "\tcase ir.OGOTO:\n", Replace: "$0\t\ts.dstJump(n)\n"},
 		}},
