@@ -38,6 +38,9 @@ func kernelPatches() []Patch {
 		{File: "runtime/proc.go", Edits: []Edit{
 			{In: "func execute(", Find: "\tmp := getg().m\n", Replace: "$0\tdstGate(mp, gp)\n"},
 			{In: "func newm1(", Find: "\t\tasmcgocall(_cgo_thread_start, unsafe.Pointer(&ts))\n", Replace: "\t\tgate := dstOpenGate()\n$0\t\tdstSetGate(gate)\n"},
+			// The simulator forks for dst.Command on a host's goroutine, with SIGSYS blocked.
+			{In: "func syscall_runtime_BeforeFork(", Find: "\tgp.m.locks++\n", Replace: "$0\tdstOpenGate()\n"},
+			{In: "func syscall_runtime_AfterFork(", Find: "\tgp.m.locks--\n", Replace: "\tdstGate(gp.m, gp)\n$0"},
 		}},
 		// A signal handler that is installed with the C library's sigaction returns by a system call
 		// in that library, which would be trapped.
