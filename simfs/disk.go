@@ -35,12 +35,14 @@ type Disk struct {
 	losses uint64 // how often it lost power
 	random *sched.Stream
 	clock  func() int64
+	owner  func() (uid, gid uint32)
 	root   *Inode
 	inodes uint64 // number given last
 	walks  uint64 // number of the last walk over all inodes
 	cookie uint32 // of the last rename
 	born   int64  // when it was made
 
+	inMemory  bool // see MountMemory
 	off       bool // the power is gone
 	model     Model
 	journal   []record
@@ -159,6 +161,9 @@ func (dir *Inode) make(kind Kind, mode uint32) (*Inode, syscall.Errno) {
 		d.live++
 	}
 	n := d.newInode(kind, mode)
+	if d.owner != nil {
+		n.uid, n.gid = d.owner()
+	}
 	if dir.mode&syscall.S_ISGID != 0 { // inherited
 		n.gid = dir.gid
 		if kind == Directory {
@@ -195,6 +200,8 @@ func (d *Disk) Open(at *Inode, path string, f OpenFlags, mode uint32) (*Inode, s
 		return nil, syscall.ENOENT
 	case n == nil && p.dirs:
 		return nil, syscall.EISDIR
+	case n == nil && p.readOnly():
+		return nil, syscall.EROFS
 	case n == nil:
 		if p.dir.nlink == 0 {
 			return nil, syscall.ENOENT
@@ -218,6 +225,8 @@ func (d *Disk) Open(at *Inode, path string, f OpenFlags, mode uint32) (*Inode, s
 		return nil, syscall.EISDIR
 	case n.kind != Directory && f.DirectoryOnly:
 		return nil, syscall.ENOTDIR
+	case n.external != nil && (f.Write || f.Truncate):
+		return nil, syscall.EROFS
 	case n.kind == Generated && f.Write:
 		if n.mode&0o200 == 0 {
 			return nil, syscall.EACCES

@@ -176,6 +176,9 @@ const (
 // Delay draws how long a call on the inode takes. A disk without latency draws
 // nothing.
 func (d *Disk) Delay(n *Inode, class Class) time.Duration {
+	if n.external != nil || n.disk != d {
+		return 0
+	}
 	t := d.delay(n, class)
 	if class == SyncCall && t > 0 {
 		n.tell(DiskEvent{What: SyncBegins, Took: int64(t)})

@@ -15,6 +15,9 @@ func (n *Inode) ReadAt(b []byte, off int64) (int, syscall.Errno) {
 	}
 	switch n.kind {
 	case Regular:
+		if n.external != nil {
+			return n.readExternal(b, off)
+		}
 		if n.memory != nil {
 			n.memory.Pull(off, int64(len(b)))
 		}
@@ -155,6 +158,8 @@ func (n *Inode) Truncate(size int64) syscall.Errno {
 		return syscall.EINVAL
 	case size > MaxSize:
 		return syscall.EFBIG
+	case n.external != nil:
+		return syscall.EROFS
 	}
 	if errno := n.fetch(); errno != 0 {
 		return errno
@@ -307,7 +312,7 @@ func (n *Inode) SetMemory(m Memory) {
 	n.memory = m
 	if m != nil {
 		n.markDirty()
-		if d := n.disk; !d.pulls {
+		if d := n.disk; !d.pulls && !d.inMemory {
 			d.pulls = true
 			d.world.BeforeJump(d.pullStores)
 		}

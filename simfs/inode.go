@@ -58,6 +58,9 @@ type Inode struct {
 	badMedium    map[int64]bool // pages that the cache still has, but the medium cannot be read at
 	memory       Memory         // behind mappings of the file, or nil
 
+	external External // see Mount
+	mounts   []string // the paths of the directories that are mounted here
+
 	unread func(content []byte) syscall.Errno // see PresetFile; nil once it has succeeded
 
 	// Directories.

@@ -113,6 +113,9 @@ func (n *Inode) Sync(dataOnly bool) syscall.Errno {
 	default:
 		return 0
 	}
+	if n.external != nil {
+		return 0
+	}
 	if n.disk.deaf != nil && n.disk.deaf(n.kind) {
 		n.tell(DiskEvent{What: SyncLied})
 		return 0

@@ -10,7 +10,7 @@ import (
 // link enters n into dir.
 func (d *Disk) link(dir *Inode, name string, n *Inode) {
 	name = strings.Clone(name)
-	d.record(record{kind: recAdd, dir: dir, name: name, node: n}).save(dir, n)
+	dir.disk.record(record{kind: recAdd, dir: dir, name: name, node: n}).save(dir, n)
 	fresh := n.nlink == 0 || n.kind == Directory
 	dir.set(name, n)
 	n.linked(dir)
@@ -45,6 +45,8 @@ func (d *Disk) vacant(at *Inode, path string) (place, syscall.Errno) {
 		return p, errno
 	case p.dir.nlink == 0:
 		return p, syscall.ENOENT
+	case p.readOnly():
+		return p, syscall.EROFS
 	case p.dir.listing != nil:
 		return p, syscall.EPERM
 	}
@@ -98,7 +100,7 @@ func (d *Disk) LinkInode(n *Inode, at *Inode, path string) syscall.Errno {
 		return syscall.EPERM
 	case n.nlink == 0 && !n.unnamed:
 		return syscall.ENOENT
-	case n.disk != d || p.dir.listing != nil:
+	case n.disk != p.dir.disk || n.external != nil || p.dir.listing != nil:
 		return syscall.EXDEV
 	}
 	n.selfEvent(EventAttrib)
@@ -155,6 +157,8 @@ func (d *Disk) Unlink(at *Inode, path string) syscall.Errno {
 		return syscall.ENOENT
 	case p.node.kind == Directory:
 		return syscall.EISDIR
+	case p.readOnly():
+		return syscall.EROFS
 	case p.dir.listing != nil:
 		return syscall.EPERM
 	}
@@ -176,8 +180,10 @@ func (d *Disk) Rmdir(at *Inode, path string) syscall.Errno {
 		return syscall.EINVAL
 	case p.name == "..":
 		return syscall.ENOTEMPTY
-	case p.node == d.root:
+	case p.node == d.root || p.node.disk != p.dir.disk:
 		return syscall.EBUSY
+	case p.readOnly():
+		return syscall.EROFS
 	case p.node.size() > 0:
 		return syscall.ENOTEMPTY
 	case p.dir.listing != nil:
@@ -191,7 +197,7 @@ func (d *Disk) Rmdir(at *Inode, path string) syscall.Errno {
 func (d *Disk) unlink(p place) {
 	n, dir := p.node, p.dir
 	name := strings.Clone(p.name)
-	d.record(record{kind: recRemove, dir: dir, name: name, node: n}).save(dir, n)
+	dir.disk.record(record{kind: recRemove, dir: dir, name: name, node: n}).save(dir, n)
 	dir.unset(name)
 	n.unlinked(dir)
 	dir.touch()
@@ -230,6 +236,10 @@ func (d *Disk) Rename(oldAt *Inode, oldPath string, newAt *Inode, newPath string
 		return syscall.EBUSY
 	case n == nil:
 		return syscall.ENOENT
+	case from.readOnly() || to.readOnly():
+		return syscall.EROFS
+	case n.disk != from.dir.disk || n.disk != to.dir.disk || old != nil && old.disk != n.disk:
+		return syscall.EXDEV
 	case f.NoReplace && old != nil:
 		return syscall.EEXIST
 	case f.Exchange && old == nil:
@@ -260,6 +270,7 @@ func (d *Disk) Rename(oldAt *Inode, oldPath string, newAt *Inode, newPath string
 	if errno := to.dir.makeFault(); errno != 0 {
 		return errno
 	}
+	d = n.disk // which may be mounted on this one
 	r := record{
 		kind: recRename, node: n, old: old,
 		dir: from.dir, name: strings.Clone(from.name), dir2: to.dir, name2: strings.Clone(to.name),

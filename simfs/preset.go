@@ -128,7 +128,7 @@ func (n *Inode) Hidden(name string) *Inode {
 // something already.
 func (d *Disk) Executable(path string, gen func() []byte) {
 	defer d.noFaults()()
-	if _, errno := d.Lookup(d.root, path, true); errno == 0 {
+	if n, errno := d.Lookup(d.root, path, true); errno == 0 && n.external == nil {
 		return
 	}
 	d.Generate(path, gen)

@@ -109,6 +109,9 @@ func (d *Disk) Chmod(path string, mode fs.FileMode) error {
 	defer sched.Leave()
 	defer d.noFaults()()
 	n, errno := d.Lookup(d.root, path, true)
+	if errno == 0 && n.external != nil {
+		errno = syscall.EROFS
+	}
 	if errno == 0 {
 		n.Chmod(unixMode(mode))
 		n.sync(false)
@@ -243,7 +246,7 @@ func (d *Disk) place(path string, n *Inode) {
 	if errno != 0 || dots(p.name) {
 		panic("simfs: no place for " + path)
 	}
-	if p.node != nil {
+	if p.node != nil && p.node.external == nil {
 		if p.node.kind == Directory {
 			panic("simfs: " + path + " is a directory")
 		}

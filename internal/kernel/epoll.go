@@ -92,6 +92,8 @@ func (f *file) events() (ev uint32) {
 			return epollIn
 		}
 		return 0
+	case kindSignal:
+		return f.signalEvents()
 	case kindEpoll:
 		if f.epoll.any() {
 			return epollIn

@@ -239,6 +239,7 @@ func (p *Process) slow(c *Call, spec *callSpec) syscall.Errno {
 	}
 	if d := p.fs.Delay(n, class); d > 0 {
 		errno := p.waitFor(c, nil, p.k.w.Now()+int64(d))
+		p.block.disk = true
 		if class == simfs.SyncCall {
 			p.block.syncs, p.block.began = n, p.k.w.Now()
 		}

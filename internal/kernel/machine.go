@@ -34,6 +34,7 @@ type Machine struct {
 	notStored int64     // of the bytes written, those known to take no disk space
 
 	powerLosses int
+	hasShm      bool // a guest has run here, so each boot mounts /dev/shm
 
 	steps            int    // times that the wall clock was set, for timerfds
 	hostname         string // if it was set
@@ -60,6 +61,7 @@ func (k *Kernel) NewMachine(name string, owner any) *Machine {
 	m.fs = simfs.New(k.w, name)
 	m.clock = simtime.Of(m.sm)
 	m.fs.SetClock(m.sm.Wall)
+	m.fs.SetOwner(m.creator)
 	m.install()
 	k.machines = append(k.machines, m)
 	m.sm.Stepped = m.stepped
@@ -90,6 +92,9 @@ func (m *Machine) Boot(opts Options) *Process {
 	sp := m.sm.Boot()
 	m.stack.PowerOn()
 	m.hostname, m.inotifyInstances, m.inotifyWatches = "", 0, 0
+	if m.hasShm {
+		m.fs.MountMemory()
+	}
 	p := m.newProcess(sp, opts)
 	m.first = p
 	// The standard descriptors lead to the test's log, not to files: what a
@@ -133,6 +138,14 @@ func (m *Machine) bootID() string {
 		uuid(ids)
 	}
 	return uuid(ids)
+}
+
+// creator returns the owner of a file that the calling goroutine creates on the machine's disk.
+func (m *Machine) creator() (uid, gid uint32) {
+	if p := current(); p != nil && p.m == m {
+		return p.creds.uid[1], p.creds.gid[1]
+	}
+	return 0, 0
 }
 
 // Paused reports whether the first process is paused.

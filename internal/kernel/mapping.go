@@ -145,7 +145,7 @@ func (p *Process) sysMmap(c *Call) (uintptr, syscall.Errno) {
 		// To map /dev/zero is an old way to get anonymous memory.
 		case f.node.Kind() == simfs.Device && f.node.Rdev() == simfs.RdevZero:
 			flags |= syscall.MAP_ANON
-		case f.node.Kind() != simfs.Regular:
+		case f.node.Kind() != simfs.Regular || f.node.External() != nil:
 			return 0, syscall.ENODEV
 		default:
 			s := stateOf(f.node, true)

@@ -79,7 +79,7 @@ func inodeAccess(op filecall.Op, n *simfs.Inode) access {
 // fdAccess returns an access through a descriptor. It has no Path if the file is not on the disk.
 func (p *Process) fdAccess(op filecall.Op, fd uintptr) access {
 	f := p.lookup(fd)
-	if f == nil || f.kind != kindDisk || f.node.Kind() == simfs.Device {
+	if f == nil || f.kind != kindDisk || f.node.Kind() == simfs.Device || f.node.External() != nil {
 		return access{}
 	}
 	a := inodeAccess(op, f.node)

@@ -12,6 +12,9 @@ import (
 // the same on every architecture. Zero stands for any call that commonCalls has no equivalent of.
 type traceID uint16
 
+// checksumID marks an entry with the checksum of the data that a guest has written.
+const checksumID traceID = 1<<16 - 2
+
 var (
 	traceIDs   [len(callTable{})]traceID // by system call number
 	traceNames []string                  // by traceID
@@ -71,6 +74,9 @@ func portableOpenFlags(flags uintptr) uintptr {
 
 // callText renders an outcome.
 func callText(what uint64) string {
+	if traceID(what) == checksumID {
+		return fmt.Sprintf("data with checksum %08x", uint32(what>>16))
+	}
 	name := traceNames[0]
 	if id := traceID(what); int(id) < len(traceNames) { // sched.World.Note accepts any value
 		name = traceNames[id]

@@ -202,7 +202,7 @@ var legacyCalls = []legacyCall{
 // sysUtime is utime(2), in seconds.
 func (p *Process) sysUtime(c *Call) (uintptr, syscall.Errno) {
 	n, errno := p.inodeAt(atCWD, c.Ptr[0], 0)
-	if errno != 0 {
+	if errno = changeable(n, errno); errno != 0 {
 		return 0, errno
 	}
 	times := [2]int64{p.now(), p.now()}
@@ -220,7 +220,7 @@ func (p *Process) sysUtime(c *Call) (uintptr, syscall.Errno) {
 // utimes is utimes and futimesat, in microseconds.
 func (p *Process) utimes(fd uintptr, pathPtr, ptr unsafe.Pointer) (uintptr, syscall.Errno) {
 	n, errno := p.inodeAt(fd, pathPtr, 0)
-	if errno != 0 {
+	if errno = changeable(n, errno); errno != 0 {
 		return 0, errno
 	}
 	now := syscall.NsecToTimeval(p.now())

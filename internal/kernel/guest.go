@@ -1,0 +1,189 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"slices"
+	"syscall"
+
+	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simfs"
+)
+
+// The files guest*.go are the interface to package native, which runs real executables. That package
+// has their threads, memory and signal handlers; this one has everything else about their
+// processes. All methods are called in kernel context.
+
+// A Guest is the real program of a process.
+type Guest interface {
+	// Signal delivers a signal other than SIGKILL and SIGSTOP.
+	Signal(sig syscall.Signal, from Sender)
+	// ChildEnded reports whether the child is to be reaped at once.
+	ChildEnded(child Sender, status syscall.WaitStatus) (reap bool)
+	// Pending returns the signals that a signalfd can read, with signal n in bit n-1.
+	Pending() uint64
+	// Unsupported is called when the program needs something that is not simulated.
+	Unsupported(what string)
+	// Release is called when the process ends, and Abandon when its world does.
+	Release()
+	Abandon()
+}
+
+// A Sender is the process that caused a signal. It is zero for the test.
+type Sender struct {
+	PID int
+	UID uint32
+}
+
+func (p *Process) cause() Sender { return Sender{p.pid, p.creds.uid[0]} }
+
+func (m *Machine) sender() Sender {
+	if p := current(); p != nil && p.m == m {
+		return p.cause()
+	}
+	return Sender{}
+}
+
+// nobody is the user and group that guests run as instead of root, which database servers refuse.
+const nobody = 65534
+
+// LoadNothing prepares a process that has not begun for [Process.Adopt].
+func (p *Process) LoadNothing() { p.sp.LoadNothing() }
+
+// Adopt makes g the program of the process.
+func (p *Process) Adopt(g Guest) {
+	p.guest = g
+	// C programs use descriptors as array indexes, so their numbers must be small.
+	p.high, p.std, p.base, p.lowest = slices.Clone(p.std), nil, 0, 0
+	if p.creds.uid[1] == 0 {
+		p.creds = creds{uid: [3]uint32{nobody, nobody, nobody}, gid: [3]uint32{nobody, nobody, nobody}}
+	}
+	if _, errno := p.fs.Lookup(p.cwd, "/dev/shm", true); errno != 0 {
+		p.m.hasShm = true
+		p.fs.MountMemory()
+	}
+}
+
+// Fork is fork(2), without the memory and the threads. The child runs g.
+func (p *Process) Fork(g Guest) *Process {
+	prog := &program{path: p.executable()}
+	c := p.m.newProcess(p.m.start(prog, p.m.lastPID+1), Options{Args: p.args, Output: p.opts.Output, Executable: prog.path})
+	p.m.use(limit.Processes, 1)
+	c.sp.LoadNothing()
+	c.guest, c.parent, c.program, c.env = g, p, prog, p.env
+	c.cwd, c.umask, c.nofile, c.creds, c.pgid = p.cwd, p.umask, p.nofile, p.creds, p.pgid
+	c.std, c.base, c.high, c.opened = nil, 0, slices.Clone(p.high), p.opened
+	for _, s := range c.high {
+		if s.f != nil {
+			s.f.refs++
+		}
+	}
+	p.children, p.m.others = append(p.children, c), append(p.m.others, c)
+	return c
+}
+
+// Executed is the part of execve(2) that follows the loading of the program at path.
+func (p *Process) Executed(path string, args, env []string) {
+	for i := range p.high {
+		if p.high[i].cloexec {
+			p.drop(&p.high[i])
+		}
+	}
+	p.lowest, p.opts.Executable, p.args, p.env = 0, path, args, map[string]string{}
+	p.setEnv(env)
+}
+
+// FindExecutable returns the file that execve(2) would run. For a Go function that stands in for a
+// program, the file is of kind Generated.
+func (p *Process) FindExecutable(path string) (*simfs.Inode, syscall.Errno) {
+	if _, errno := p.find(p.cwd, path); errno != 0 {
+		return nil, errno
+	}
+	return p.fs.Lookup(p.cwd, path, true)
+}
+
+// CloseRange is close_range(2). With cloexec, it only marks the descriptors.
+func (p *Process) CloseRange(first, last uint32, cloexec bool) {
+	for fd := int(first); fd <= int(last) && fd < len(p.high); fd++ {
+		if s := &p.high[fd]; !cloexec {
+			p.drop(s)
+			p.lowest = min(p.lowest, fd)
+		} else if s.f != nil {
+			s.cloexec = true
+		}
+	}
+}
+
+// NewThreadID returns a number that no process or thread of the machine has had.
+func (p *Process) NewThreadID() int {
+	p.m.use(limit.Processes, 1)
+	p.m.lastPID++
+	return p.m.lastPID
+}
+
+// Terminate ends the process by a signal's default action.
+func (p *Process) Terminate(sig syscall.Signal) { p.end(128+int(sig), sig) }
+
+// Suspend stops the process by a signal's default action.
+func (p *Process) Suspend() { p.stop(true) }
+
+// Suspended reports whether a signal or a pause has stopped the process.
+func (p *Process) Suspended() bool { return p.sp.Paused() }
+
+// Guest returns the real program of the machine's live process with the given number, or nil.
+func (p *Process) Guest(pid int) Guest {
+	if list := p.targets(pid); pid > 0 && len(list) > 0 && !list[0].dead {
+		return list[0].guest
+	}
+	return nil
+}
+
+// Machine returns the machine that the process runs on.
+func (p *Process) Machine() *Machine { return p.m }
+
+// IDs returns the real and effective user and group IDs.
+func (p *Process) IDs() (uid, euid, gid, egid uint32) {
+	return p.creds.uid[0], p.creds.uid[1], p.creds.gid[0], p.creds.gid[1]
+}
+
+// Clock reads a clock of clock_gettime(2), in nanoseconds.
+func (p *Process) Clock(id int) (int64, syscall.Errno) { return p.clock(id) }
+
+// After returns the virtual time at which d nanoseconds will have passed on the machine's clock.
+func (p *Process) After(d int64) int64 { return p.after(d) }
+
+// Random fills b with the process's random bytes.
+func (p *Process) Random(b []byte) { simfs.Fill(p.rand, b) }
+
+// Serve is [Process.Syscall], and also reports the call's file operations.
+func (p *Process) Serve(c *Call) (result uintptr, errno syscall.Errno, block *WaitPoint) {
+	var accesses []access
+	if p.k.ObserveFile != nil {
+		accesses = p.accesses(c)
+	}
+	result, _, errno, block = p.Syscall(c)
+	for i := range accesses {
+		p.reportAccess(&accesses[i], result, errno, block)
+	}
+	return result, errno, block
+}
+
+// Record adds a finished call to the trace and to the machine's resource usage. Checksum covers the
+// data that the call has written, or is zero. It makes a run diverge where the data first does.
+func (p *Process) Record(c *Call, result uintptr, errno syscall.Errno, checksum uint32) {
+	p.k.w.Note(sched.KindSyscall, p.sp.ID(), outcome(c, result, errno))
+	if checksum != 0 {
+		p.k.w.Note(sched.KindSyscall, p.sp.ID(), uint64(checksumID)|uint64(checksum)<<16)
+	}
+	if errno != 0 {
+		result = ^uintptr(0)
+	}
+	p.m.account(c.Trap, int64(result))
+}
+
+// Interruptible reports whether a signal can end the wait.
+func (wp *WaitPoint) Interruptible() bool { return !wp.disk }
+
+// Progress returns how many bytes the call has moved, and the virtual time of its timeout or 0.
+func (wp *WaitPoint) Progress() (done int, due int64) { return wp.done, wp.due }
