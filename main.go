@@ -3,6 +3,7 @@ package dst
 import (
 	"fmt"
 	"os"
+	"path"
 	"slices"
 	"syscall"
 	"unsafe"
@@ -38,15 +39,24 @@ func Main(pkg string, args ...string) func() error {
 	return (&mainPackage{name: pkg, program: linked.Lookup(pkg), args: slices.Clone(args)}).runChild
 }
 
-// A mainPackage is the receiver of the function that Main returns.
+// A mainPackage is the receiver of the function that Main or Command returns.
 type mainPackage struct {
-	name    string
-	program *linked.Program // nil if it was not linked
-	args    []string
+	name      string
+	program   *linked.Program // nil if it was not linked
+	installed bool            // it is a real executable instead
+	args      []string
 }
 
-// mainPackageOf returns the package that main runs, or nil if main is not a result of Main. A host
-// has to know before it initializes a process, so it cannot find out by calling main.
+// command returns the name of the program's executable.
+func (m *mainPackage) command() string {
+	if m.installed {
+		return m.name
+	}
+	return m.program.Command()
+}
+
+// mainPackageOf returns the package that main runs, or nil if main is not a result of Main or
+// Command. A host has to know before it initializes a process, so it cannot find out by calling main.
 func mainPackageOf(main func() error) *mainPackage {
 	type methodValue struct {
 		code     uintptr
@@ -54,7 +64,7 @@ func mainPackageOf(main func() error) *mainPackage {
 	}
 	model := (*mainPackage)(nil).runChild
 	got, want := *(**methodValue)(unsafe.Pointer(&main)), *(**methodValue)(unsafe.Pointer(&model))
-	if got == nil || got.code != want.code || got.receiver.program == nil {
+	if got == nil || got.code != want.code || got.receiver.program == nil && !got.receiver.installed {
 		return nil
 	}
 	return got.receiver
@@ -64,15 +74,22 @@ func mainPackageOf(main func() error) *mainPackage {
 // inherited, which starts with a program name. It is called in kernel context.
 func (m *mainPackage) load(w *World, p *process, inherited []string) {
 	if len(m.args) > 0 || len(inherited) == 0 {
-		inherited = append([]string{m.program.Command()}, m.args...)
+		inherited = append([]string{m.command()}, m.args...)
 	}
 	p.SetArgs(inherited)
+	if m.installed {
+		p.LoadNothing()
+		return
+	}
 	p.Load(m.program)
 	w.probe(trial.Site{Kind: probing.Program, Name: m.name}, true)
 }
 
 // run is the main function of a host whose process has loaded the program.
 func (m *mainPackage) run() error {
+	if m.installed {
+		m.runInstalled()
+	}
 	m.program.Main()
 	return nil
 }
@@ -80,9 +97,9 @@ func (m *mainPackage) run() error {
 // runChild runs the program as a child of the calling process, and waits for it.
 func (m *mainPackage) runChild() error {
 	if !sched.OnHost() {
-		panic(fmt.Sprintf("dst: the result of Main(%q) was called outside of a host; pass it to World.Host, or call it in Host.Do", m.name))
+		panic(fmt.Sprintf("dst: the function that runs %q was called outside of a host; pass it to World.Host, or call it in Host.Do", m.name))
 	}
-	if m.program == nil {
+	if m.program == nil && !m.installed {
 		panic(fmt.Sprintf("dst: Main(%q): the program is not in this test binary; call dst.Main directly, not through a function value", m.name))
 	}
 	var (
@@ -93,7 +110,7 @@ func (m *mainPackage) runChild() error {
 	sched.Enter()
 	h, parent := w.hostOf(sched.CurrentProcess()), currentProcess()
 	ended := h.newWait()
-	child := parent.StartChild(m.program.Command(), env, func(code int, sig syscall.Signal) {
+	child := parent.StartChild(path.Base(m.command()), env, func(code int, sig syscall.Signal) {
 		if code != 0 {
 			result = &ExitError{Code: code, Signal: sig}
 		}
@@ -110,7 +127,7 @@ func (m *mainPackage) runChild() error {
 	}
 	m.load(w, child, args)
 	child.Go(func() {
-		m.program.Main()
+		_ = m.run() // it returns nil
 		os.Exit(0)
 	})
 	sched.Leave()

@@ -14,6 +14,7 @@ import (
 	_ "github.com/dstkit/dst/internal/hostdeps" // the linker looks for it
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/native"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
@@ -26,7 +27,18 @@ type (
 )
 
 // system is what the machines of one world have in common.
-type system struct{ k *kernel.Kernel }
+type system struct {
+	k      *kernel.Kernel
+	native *native.System // nil until a Command runs
+}
+
+// installed returns what runs the world's installed programs. It is called in kernel context.
+func (s *system) installed(w *World) *native.System {
+	if s.native == nil {
+		s.native = native.New(w.sw, &w.out.Binaries)
+	}
+	return s.native
+}
 
 func (s *system) init(w *World) {
 	s.k = kernel.New(w.sw, w.net)
@@ -55,7 +67,12 @@ func (s *system) observeFiles() {
 	}
 }
 
-func (s *system) close() { s.k.Close() }
+func (s *system) close() {
+	s.k.Close()
+	if s.native != nil {
+		s.native.Close()
+	}
+}
 
 // machine makes the machine of a host, in kernel context.
 func (s *system) machine(h *Host) *machine {

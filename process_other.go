@@ -40,6 +40,8 @@ func (*process) Signal(syscall.Signal)  {}
 func (*process) Child() bool              { return false }
 func (*process) ForwardSignals(*process)  {}
 func (*process) Load(*linked.Program)     {}
+func (*process) LoadNothing()             {}
+func (*process) End(int)                  {}
 func (*process) StartCompanion() *process { return nil }
 
 func (*process) StartChild(string, []string, func(int, syscall.Signal)) *process { return nil }
@@ -47,6 +49,9 @@ func (*process) StartChild(string, []string, func(int, syscall.Signal)) *process
 func currentProcess() *process { return nil }
 
 type system struct{}
+
+func (s *system) installed(*World) *system { return s }
+func (*system) Run(*process, string) error { return nil }
 
 func (*system) init(*World)                                {}
 func (*system) observeFiles()                              {}

@@ -48,10 +48,15 @@ type SpinError struct {
 	After time.Duration // real time
 	Stack string
 
+	Program string // the installed program that spins, if it is not Go code
+
 	grew int64 // bytes of memory, if it was heading for that limit
 }
 
 func (e *SpinError) Error() string {
+	if e.Program != "" {
+		return fmt.Sprintf("host %s spins: %s made no system call for %v of CPU time; a busy wait for another thread is not supported, so configure the program to block\n%s", e.Host, e.Program, e.After, e.Stack)
+	}
 	memory := ""
 	if e.grew > 0 {
 		memory = fmt.Sprintf(", while its memory grew by %d MiB", e.grew>>20)
@@ -68,6 +73,9 @@ type EscapeError struct {
 }
 
 func (e *EscapeError) Error() string {
+	if e.Stack == "" && e.Host != "" {
+		return "host " + e.Host + " " + e.What
+	}
 	if e.Host != "" {
 		return "escape: host " + e.Host + " " + e.What + ", at\n" + e.Stack
 	}
@@ -77,7 +85,7 @@ func (e *EscapeError) Error() string {
 // escapes are the kinds of escapes, in the order of the runtime's dstEscape constants.
 var escapes = [...]string{
 	"a goroutine outside of the simulation woke one inside (a channel, mutex or timer made outside is shared with it)",
-	"calls C, which the simulator does not see (build with CGO_ENABLED=0, or allow it: dst.AllowCgo)",
+	"calls C, which the simulator does not see (build with CGO_ENABLED=0 and use a pure-Go driver, such as pgx, go-redis or modernc.org/sqlite; with dst.AllowCgo, C writes real files that all seeds share)",
 	"makes a system call that does not go through package syscall, and so would be one of the real machine",
 }
 

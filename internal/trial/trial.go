@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
@@ -73,9 +74,10 @@ type Outcome struct {
 	Journal  journal.Journal
 	Events   *event.Run // if requested
 	Failures []event.Failure
-	Omitted  int          // failures beyond maxFailures
-	Gaps     []string     // what hosts needed that is not simulated
-	Hosts    fmt.Stringer // a line for each host, with its final state
+	Omitted  int                // failures beyond maxFailures
+	Gaps     []string           // what hosts needed that is not simulated
+	Binaries installed.Manifest // the real files that hosts ran
+	Hosts    fmt.Stringer       // a line for each host, with its final state
 	Probes   []Reached
 	Noticed  int // how often a mutation made a difference
 

@@ -1,0 +1,250 @@
+//go:build linux && amd64
+
+package native
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"sort"
+	"syscall"
+
+	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/native/stub"
+)
+
+const pageSize = 4096
+
+// The layout of an address space.
+const (
+	lowestAddress = 0x10000
+	programBase   = 0x5555_5555_4000 // of a position-independent executable
+	mapTop        = stackTop - 128<<20
+	stackTop      = addressLimit - 1<<20
+	stackSize     = 8 << 20
+	addressLimit  = stub.Limit
+)
+
+func pageUp(n uintptr) uintptr { return (n + pageSize - 1) &^ (pageSize - 1) }
+
+// validRange reports whether a range is page-aligned and may be mapped.
+func validRange(addr, size uintptr) bool {
+	return addr%pageSize == 0 && addr >= lowestAddress && size <= addressLimit && addr <= addressLimit-size
+}
+
+// A space is an address space. It decides every address itself, so that a program's pointers are the
+// same in each run.
+type space struct {
+	real     *stub.Space
+	users    int       // processes
+	mappings []mapping // by address
+	heap     uintptr   // where the heap starts
+	brk      uintptr
+
+	// The real thread has the FP of current, and this thread pointer.
+	current *thread
+	tls     uintptr
+}
+
+// A mapping is a range of addresses that one call has mapped.
+type mapping struct {
+	start, end uintptr
+	offset     uintptr // in the object or file
+	object     *object // nil for private anonymous memory and installed files
+	file       *binary // if it shows an installed file
+	shared     bool
+	readOnly   bool // it may never become writable
+}
+
+// An object is memory that may be mapped in several places.
+type object struct {
+	id      objectID
+	refs    int                // mappings
+	file    *kernel.FileMemory // of a file of the disk
+	segment *segment
+}
+
+// An objectID identifies memory for shared futexes.
+type objectID struct{ inode, serial uint64 }
+
+func (s *System) newObject() *object {
+	s.objects++
+	return &object{id: objectID{serial: s.objects}}
+}
+
+func (o *object) hold() {
+	if o != nil {
+		o.refs++
+	}
+}
+
+func (o *object) release() {
+	if o == nil {
+		return
+	}
+	switch o.refs--; {
+	case o.refs > 0:
+	case o.file != nil:
+		o.file.Release()
+	case o.segment != nil:
+		o.segment.tidy()
+	}
+}
+
+func (s *space) fork() *space {
+	c := &space{real: s.real.Fork(), users: 1, mappings: slices.Clone(s.mappings), heap: s.heap, brk: s.brk, tls: s.tls}
+	for _, m := range c.mappings {
+		m.object.hold()
+	}
+	return c
+}
+
+// release ends one process's use of the space.
+func (s *space) release() {
+	if s.users--; s.users == 0 {
+		s.real.Kill()
+		s.forget(0, addressLimit)
+	}
+}
+
+func (s *space) abandon() {
+	for _, m := range s.mappings {
+		if m.object != nil && m.object.file != nil {
+			m.object.file.Abandon()
+		}
+	}
+}
+
+// span returns the indexes of the mappings that overlap a range.
+func (s *space) span(start, end uintptr) (first, last int) {
+	first = sort.Search(len(s.mappings), func(i int) bool { return s.mappings[i].end > start })
+	last = sort.Search(len(s.mappings), func(i int) bool { return s.mappings[i].start >= end })
+	return first, max(first, last)
+}
+
+// at returns the mapping that has addr, or nil.
+func (s *space) at(addr uintptr) *mapping {
+	if first, last := s.span(addr, addr+1); first < last {
+		return &s.mappings[first]
+	}
+	return nil
+}
+
+// covering returns the mappings of a range, and whether all of it is mapped.
+func (s *space) covering(start, size uintptr) (list []mapping, whole bool) {
+	if !validRange(start, size) {
+		return nil, false
+	}
+	first, last := s.span(start, start+size)
+	next := start
+	for _, m := range s.mappings[first:last] {
+		if m.start <= next {
+			next = m.end
+		}
+	}
+	return s.mappings[first:last], next >= start+size
+}
+
+// vacant reports whether a range may be mapped and is not.
+func (s *space) vacant(start, size uintptr) bool {
+	first, last := s.span(start, start+size)
+	return validRange(start, size) && first == last
+}
+
+// place returns the highest free range below mapTop, or 0.
+func (s *space) place(size uintptr) uintptr {
+	top := uintptr(mapTop)
+	for _, m := range slices.Backward(s.mappings) {
+		if m.end <= top && top-m.end >= size {
+			break
+		}
+		top = min(top, m.start)
+	}
+	if top < stub.Floor || top-stub.Floor < size {
+		return 0
+	}
+	return top - size
+}
+
+// record adds a mapping, in place of what is in its range.
+func (s *space) record(m mapping) {
+	m.object.hold()
+	s.forget(m.start, m.end)
+	i, _ := s.span(m.start, m.end)
+	s.mappings = slices.Insert(s.mappings, i, m)
+}
+
+// forget removes a range from the mappings, which may split one.
+func (s *space) forget(start, end uintptr) {
+	first, last := s.span(start, end)
+	if first == last {
+		return
+	}
+	var kept []mapping
+	if left := s.mappings[first]; left.start < start {
+		left.end = start
+		kept = append(kept, left)
+	}
+	if right := s.mappings[last-1]; right.end > end {
+		right.start, right.offset = end, right.offset+end-right.start
+		kept = append(kept, right)
+	}
+	for _, m := range kept {
+		m.object.hold()
+	}
+	for _, m := range s.mappings[first:last] {
+		m.object.release()
+	}
+	s.mappings = slices.Replace(s.mappings, first, last, kept...)
+}
+
+// install creates a mapping.
+func (s *space) install(m mapping, prot uintptr) {
+	var from stub.Source
+	switch {
+	case m.file != nil:
+		from = stub.Source{IsFile: true, FD: m.file.fd, Offset: m.offset, Kept: true}
+	case m.object != nil && m.object.file != nil:
+		from = stub.Source{IsFile: true, FD: m.object.file.FD(), Offset: m.offset}
+	case m.object != nil && m.object.segment != nil:
+		from = stub.Source{IsFile: true, FD: m.object.segment.fd}
+	}
+	// A shared mapping of an installed file is read-only, so a private one behaves the same.
+	s.real.Map(m.start, m.end-m.start, prot, m.shared && m.file == nil, from)
+	s.allow(m, prot)
+	s.record(m)
+}
+
+// allow prepares for code in m to run, if prot permits that.
+func (s *space) allow(m mapping, prot uintptr) {
+	if prot&syscall.PROT_EXEC != 0 && (m.file == nil || !m.file.patched) {
+		s.real.TrapTSC()
+	}
+}
+
+func (s *space) unmap(start, size uintptr) {
+	s.real.Unmap(start, size)
+	s.forget(start, start+size)
+}
+
+// setBreak is brk(2), which returns the old break if it fails.
+func (s *space) setBreak(brk uintptr) uintptr {
+	switch from, to := pageUp(s.brk), pageUp(brk); {
+	case brk < s.heap || brk > addressLimit || to > from && (!s.vacant(from, to-from) || to-s.heap > maxAllocation):
+		return s.brk
+	case to > from:
+		s.install(mapping{start: from, end: to}, syscall.PROT_READ|syscall.PROT_WRITE)
+	case to < from:
+		s.unmap(to, from-to)
+	}
+	s.brk = brk
+	return brk
+}
+
+// describe returns the file and offset of an address.
+func (s *space) describe(addr uintptr) string {
+	if m := s.at(addr); m != nil && m.file != nil {
+		return fmt.Sprintf("%s+%#x", path.Base(m.file.Path), m.offset+addr-m.start)
+	}
+	return fmt.Sprintf("%#x", addr)
+}

@@ -1,0 +1,104 @@
+package stub
+
+import "syscall"
+
+// Limit is the end of the addresses that programs may use. The stub lies there, and the real kernel
+// puts its own stack and vDSO either far above it or far below [Floor].
+const (
+	Limit = 0x6000_0000_0000
+	Floor = 0x4000_0000_0000
+)
+
+// VDSO is the address of a vDSO that reads the time of [Space.SetClock].
+const VDSO = codeAddr + pageSize
+
+const (
+	pageSize = 4096
+
+	codeAddr = Limit
+	dataAddr = codeAddr + 2*pageSize
+	slotAddr = codeAddr + 16*pageSize
+
+	// A slot is shared with the simulator. It has the mailbox, and then the signal stack.
+	slotSize = 8 * pageSize
+	maxSlots = 8192
+)
+
+// The descriptors of the stubs, which all share one table.
+const (
+	socketFD   = 0 // to the simulator, while the root starts
+	slotsFD    = 1
+	scratchFD  = 2 // at first the executable, then the last file that was lent
+	listenerFD = 3 // while the root starts
+)
+
+// waitCall is the system call that notifies the simulator. Container profiles must allow it, since
+// their errors take precedence over notifications.
+const waitCall = syscall.SYS_PAUSE
+
+// A call is a real system call for the stub to make.
+type call struct {
+	nr     uintptr
+	args   [6]uintptr
+	result uintptr
+}
+
+// A mailbox is the start of a slot.
+type mailbox struct {
+	running       uint64  // set by the simulator, and cleared by the stub when it has stopped
+	context, info uintptr // arguments of the signal handler
+	childSlot     uintptr // offset in slotsFD, for clone
+	clock         clock
+	calls         [32]call // up to rt_sigreturn or waitCall
+}
+
+type clock struct {
+	times  [2]syscall.Timespec // by clock ID
+	micros int64
+	reads  int64 // that remain until the vDSO makes a system call
+}
+
+// Registers are the general registers, in the order of struct sigcontext.
+type Registers struct {
+	R8, R9, R10, R11, R12, R13, R14, R15 uintptr
+	DI, SI, BP, BX, DX, AX, CX, SP, IP   uintptr
+	Flags                                uintptr
+}
+
+// A Context is a struct ucontext of the kernel.
+type Context struct {
+	Flags, Link uintptr
+	Stack       Stack
+	Regs        Registers
+	Segments    uint64
+	Error, Trap uint64
+	OldMask     uint64
+	Address     uintptr
+	FP          uintptr
+	_           [8]uint64
+	Mask        uint64
+}
+
+// A Stack is a stack_t.
+type Stack struct {
+	Base  uintptr
+	Flags uint32
+	_     uint32
+	Size  uintptr
+}
+
+// An Action is a struct sigaction of the kernel.
+type Action struct {
+	Handler  uintptr
+	Flags    uint64
+	Restorer uintptr
+	Mask     uint64
+}
+
+// siginfo is the part of siginfo_t that describes faults and SIGSYS.
+type siginfo struct {
+	signal, _, code, _ int32
+	address            uintptr
+	call               int32
+	arch               uint32
+}
