@@ -52,6 +52,9 @@ type World struct {
 	injector injector
 	recorder *record.Recorder // nil unless events were requested
 
+	missing  *recipe // that has ended this attempt at the run: see Host.CacheDir
+	restarts int     // for that reason
+
 	failed bool        // see failing
 	over   bool        // a failure has ended the world
 	ended  atomic.Bool // the run is over

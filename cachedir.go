@@ -1,0 +1,113 @@
+package dst
+
+import (
+	"errors"
+	"fmt"
+	"path"
+	"strings"
+
+	"github.com/dstkit/dst/internal/image"
+	"github.com/dstkit/dst/internal/image/dirtree"
+	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// CacheDir fills the directory dir, which must be empty or missing, with files that are expensive to
+// create, such as those of a new database. The files are durable at once.
+//
+// Build creates them, at dir on the host that it is passed, in a separate world with a fixed seed.
+// The result is shared by all seeds, and is kept in the user's cache directory. The key must identify
+// everything that build depends on, except for dst itself and the programs of [Command].
+//
+// Worlds do not nest, so the first time that a test process needs a directory, the current run is
+// abandoned and its body starts again. If build fails, the seed ends as with [World.Fatalf].
+func (h *Host) CacheDir(dir, key string, build func(w *World, h *Host)) *Host {
+	h.w.in()
+	r := &recipe{cacheKey{path.Join("/", dir), key}, build}
+	sched.Enter()
+	err := h.importDir(r)
+	sched.Leave()
+	for err == errNotLoaded { // without running deferred calls, which might report a failure
+		new(sched.Waiter).Wait("Host.CacheDir")
+	}
+	if err != nil {
+		h.w.fatal(failedCheck(fmt.Sprintf("cannot create %s on host %s: %v", dir, h.name, err)))
+	}
+	return h
+}
+
+// A recipe is a call of CacheDir.
+type recipe struct {
+	cacheKey
+	build func(*World, *Host)
+}
+
+type cacheKey struct{ dir, key string }
+
+// A cachedDir is the result of a recipe.
+type cachedDir struct {
+	cacheKey
+	*image.Image
+	err error
+}
+
+// maxCachedDirs bounds the directories of a run, and those that stay in memory.
+const maxCachedDirs = 32
+
+// cachedDirs are the loaded directories, oldest first. Like current, it relies on worlds running one
+// at a time.
+var cachedDirs []*cachedDir
+
+var errNotLoaded = errors.New("dst: a cached directory is not loaded")
+
+// importDir is called in kernel context.
+func (h *Host) importDir(r *recipe) error {
+	w := h.w
+	for _, c := range cachedDirs {
+		switch {
+		case c.cacheKey != r.cacheKey:
+			continue
+		case c.err != nil:
+			return c.err
+		}
+		for _, b := range c.Binaries {
+			w.out.Binaries.Add(b)
+		}
+		w.out.Binaries.Add(installed.Binary{Path: "cached" + strings.ReplaceAll(r.dir, "/", ":"), Digest: c.Digest})
+		return h.m.Disk().Import(r.dir, c.Files)
+	}
+	if w.restarts >= maxCachedDirs {
+		return fmt.Errorf("expected at most %d different keys in a run; a key must be the same each time that a seed runs", maxCachedDirs)
+	}
+	w.missing = r
+	w.sw.Stop(errNotLoaded)
+	return errNotLoaded
+}
+
+// load is called outside of worlds.
+func (r *recipe) load() {
+	c := &cachedDir{cacheKey: r.cacheKey, err: errors.New("its build function needs the same directory and key")}
+	cachedDirs = append(cachedDirs[max(0, len(cachedDirs)-maxCachedDirs+1):], c)
+	c.Image, c.err = image.Get(r.dir+"\x00"+r.key, r.run)
+}
+
+// run calls the build function in a world of its own.
+func (r *recipe) run() (files []dirtree.File, _ installed.Manifest, err error) {
+	s := &simulation{c: config{resources: limit.Defaults()}, body: func(w *World) {
+		h := w.Host("build")
+		r.build(w, h)
+		sched.Enter()
+		defer sched.Leave()
+		files, err = h.m.Disk().Export(r.dir)
+	}}
+	out := &s.run(1, trial.Request{}).out
+	if len(out.Failures) > 0 {
+		f := out.Failures[0]
+		err = errors.New(strings.TrimSpace(f.Message + "\n" + f.Detail))
+	} else if !out.Returned {
+		err = errors.New("its build function did not return")
+	}
+	return files, out.Binaries, err
+}

@@ -1,0 +1,145 @@
+// Package image caches directories that are expensive to build, such as a database's initial files.
+package image
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/image/dirtree"
+	"github.com/dstkit/dst/internal/installed"
+)
+
+// An Image is the content of a directory.
+type Image struct {
+	Files    []dirtree.File        // parents first
+	Binaries installed.Manifest // that built it
+	Digest   installed.Digest   // of Files
+}
+
+// A header is the first line of a cache file. The distinct contents of the files follow.
+type header struct {
+	Simulator string
+	Binaries  installed.Manifest
+	Digest    installed.Digest
+	Entries   []entry
+}
+
+type entry struct {
+	dirtree.File    // without Data
+	Offset, Size int
+}
+
+// maxAge is how long an unused image stays in the cache.
+const maxAge = 7 * 24 * time.Hour
+
+// Get returns the image for a key from the user's cache directory. It calls build if there is none,
+// or if that one is damaged or was built by another simulator or other binaries. Without a writable
+// cache, it always calls build.
+func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (*Image, error) {
+	path := ""
+	if cache, err := os.UserCacheDir(); err == nil && os.MkdirAll(filepath.Join(cache, "dst", "images"), 0o777) == nil {
+		path = filepath.Join(cache, "dst", "images", fmt.Sprintf("%x", sha256.Sum256([]byte(key))))
+	}
+	// The workers of a sweep start together, and one build is enough.
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o666)
+	if err == nil {
+		defer file.Close() //nolint:errcheck // a damaged file is built again
+		lock(file)
+		now := time.Now()              //dst:ignore wallclock it dates a real file
+		_ = os.Chtimes(path, now, now) // at worst, the image is removed too early
+		if im := read(path); im != nil {
+			return im, nil
+		}
+		prune(filepath.Dir(path), now.Add(-maxAge))
+	}
+	files, binaries, err := build()
+	if err != nil {
+		return nil, err
+	}
+	im := &Image{Files: files, Binaries: binaries, Digest: digest(files)}
+	if file != nil && file.Truncate(0) == nil {
+		_ = im.write(file) // a damaged file is built again
+	}
+	return im, nil
+}
+
+func digest(files []dirtree.File) installed.Digest {
+	h := sha256.New()
+	for _, f := range files {
+		fmt.Fprintf(h, "%q %d %d %d %d %d\n", f.Path, f.Kind, f.Mode, f.UID, f.GID, len(f.Data))
+		h.Write(f.Data)
+	}
+	return installed.DigestOf(h.Sum(nil))
+}
+
+func (im *Image) write(w io.Writer) error {
+	h := header{Simulator: simulator(), Binaries: im.Binaries, Digest: im.Digest}
+	var data []byte
+	offsets := map[string]int{}
+	for _, f := range im.Files {
+		offset, known := offsets[string(f.Data)]
+		if !known {
+			offset, offsets[string(f.Data)], data = len(data), len(data), append(data, f.Data...)
+		}
+		size := len(f.Data)
+		f.Data = nil
+		h.Entries = append(h.Entries, entry{f, offset, size})
+	}
+	if err := json.NewEncoder(w).Encode(h); err != nil {
+		return err
+	}
+	_, err := w.Write(data)
+	return err
+}
+
+// read returns the image in a cache file, or nil if it cannot be used.
+func read(path string) *Image {
+	content, err := os.ReadFile(path)
+	line, data, _ := bytes.Cut(content, []byte("\n"))
+	var h header
+	if err != nil || json.Unmarshal(line, &h) != nil || h.Simulator != simulator() || slices.ContainsFunc(h.Binaries, changed) {
+		return nil
+	}
+	im := &Image{Binaries: h.Binaries, Digest: h.Digest}
+	for _, e := range h.Entries {
+		if e.Offset < 0 || e.Size < 0 || e.Size > len(data)-e.Offset {
+			return nil
+		}
+		e.Data = slices.Clip(data[e.Offset:][:e.Size])
+		im.Files = append(im.Files, e.File)
+	}
+	if digest(im.Files) != h.Digest {
+		return nil
+	}
+	return im
+}
+
+// changed reports whether a real file is no longer the one that b describes.
+func changed(b installed.Binary) bool {
+	if !filepath.IsAbs(b.Path) {
+		return false // another image, whose own binaries are listed too
+	}
+	f := installed.Stat(b.Path)
+	if f == nil {
+		return true
+	}
+	d, err := f.Digest()
+	return err != nil || d != b.Digest
+}
+
+// prune removes the images that were last used before a time.
+func prune(dir string, before time.Time) {
+	entries, _ := os.ReadDir(dir) // it is only a cache
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil && info.Mode().IsRegular() && info.ModTime().Before(before) {
+			_ = os.Remove(filepath.Join(dir, e.Name()))
+		}
+	}
+}

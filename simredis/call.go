@@ -1,0 +1,33 @@
+package simredis
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"time"
+)
+
+// call runs commands on the server's own host, and returns the raw responses or an error's text.
+func (s *Server) call(commands []string) string {
+	conn, err := net.Dial("tcp", fmt.Sprint("127.0.0.1:", s.port)) //dst:ignore escape it runs on a host
+	if err != nil {
+		return err.Error()
+	}
+	defer conn.Close() //nolint:errcheck // the response has been read
+	var request []byte
+	if s.password != "" {
+		request = fmt.Appendf(request, "*2\r\n$4\r\nAUTH\r\n$%d\r\n%s\r\n", len(s.password), s.password)
+	}
+	// The server closes the connection after QUIT, so the responses need no parsing.
+	request = append(request, strings.Join(commands, "\r\n")+"\r\nQUIT\r\n"...)
+	_ = conn.SetDeadline(time.Now().Add(time.Minute)) //dst:ignore wallclock virtual: it runs in a world
+	if _, err := conn.Write(request); err != nil {
+		return err.Error()
+	}
+	response, err := io.ReadAll(conn)
+	if err != nil {
+		return err.Error()
+	}
+	return string(response)
+}

@@ -1,0 +1,173 @@
+// Package simredis runs a real Redis or Valkey server as a simulated host:
+//
+//	cache := simredis.Start(w, "cache", simredis.Options{})
+//	w.Host("api", dst.Main("../cmd/api")).Env("REDIS_URL=" + cache.URL())
+//
+// The server is the one that is installed on the machine, run by [dst.Command]. Its persistence is
+// the server's default, so a crash loses all writes since the last snapshot. The package imports no
+// client library.
+package simredis
+
+import (
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/sched"
+)
+
+// Options configure a server. The zero value gives a server with the default settings.
+type Options struct {
+	// Program is the server's name or path, as for [dst.Command]. The default is redis-server or, if
+	// that is not installed, valkey-server.
+	Program string
+
+	// Settings are the directives of the configuration file, such as "appendonly": "yes". A value
+	// has the syntax of that file, so it may be several words.
+	Settings map[string]string
+}
+
+// DataDir is the server's working directory on the host's disk.
+const DataDir = "/var/lib/redis"
+
+const configFile = "/etc/redis.conf"
+
+// baseSettings come before those of the test.
+const baseSettings = `protected-mode no
+dir ` + DataDir + `
+repl-diskless-sync-delay 0
+`
+
+// A Server is a host that runs Redis or Valkey.
+type Server struct {
+	*dst.Host
+	w *dst.World
+	config
+}
+
+// A config is the checked form of Options.
+type config struct {
+	program  string
+	port     uint16
+	password string
+	text     string
+}
+
+// Start declares a host that runs the server, and returns when it accepts connections. It must be
+// called from the test's body. If no server is installed or a setting is invalid, the seed ends as
+// with [dst.World.Fatalf].
+func Start(w *dst.World, name string, opts Options) *Server {
+	c, err := newConfig(opts)
+	if err != nil {
+		w.Fatalf("Redis on host %s: %v", name, err)
+	}
+	s := &Server{w.Host(name), w, c}
+	s.boot("")
+	return s
+}
+
+// newConfig reads the real machine. It does so in kernel context, where that takes no part in the run.
+func newConfig(opts Options) (c config, err error) {
+	sched.Enter()
+	defer sched.Leave()
+	c = config{port: 6379, password: strings.Trim(opts.Settings["requirepass"], `"`), text: baseSettings}
+	if c.password != "" {
+		c.text += "masterauth " + opts.Settings["requirepass"] + "\n"
+	}
+	for _, name := range slices.Sorted(maps.Keys(opts.Settings)) {
+		value := opts.Settings[name]
+		if name == "" || strings.ContainsAny(name, " \t\r\n#") || strings.ContainsAny(value, "\r\n") {
+			return c, fmt.Errorf("expected a setting on one line, such as \"maxmemory\": \"10mb\", found %q: %q", name, value)
+		}
+		if value == "" {
+			value = `""`
+		}
+		c.text += name + " " + value + "\n"
+	}
+	if port, set := opts.Settings["port"]; set {
+		n, err := strconv.ParseUint(port, 10, 16)
+		if c.port = uint16(n); err != nil || n == 0 {
+			return c, fmt.Errorf("expected a port from 1 to 65535, found %q", port)
+		}
+	}
+	if opts.Program != "" {
+		c.program, err = installed.Find(opts.Program)
+	} else {
+		c.program, err = installed.Find("redis-server", "valkey-server")
+	}
+	return c, err
+}
+
+// URL returns the connection URL.
+func (s *Server) URL() string {
+	u := url.URL{Scheme: "redis", Host: fmt.Sprint(s.Name(), ":", s.port)}
+	if s.password != "" {
+		u.User = url.UserPassword("", s.password)
+	}
+	return u.String()
+}
+
+// Replica declares a host that replicates s, with the same settings, and returns when it has caught
+// up.
+func (s *Server) Replica(name string) *Server {
+	r := &Server{s.w.Host(name), s.w, s.config}
+	r.boot(fmt.Sprintln("replicaof", s.Name(), s.port))
+	r.await("synchronized", "master_link_status:up", "INFO replication")
+	return r
+}
+
+// Promote makes a replica a primary, also after later restarts. It waits for a host that is down or
+// paused. Like a real promotion, it does not stop the old primary, and writes that the replica has
+// not received are lost. It must be called from the test's body.
+func (s *Server) Promote() {
+	s.configure("")
+	s.await("promoted", "role:master", "REPLICAOF NO ONE", "INFO replication")
+}
+
+// WaitReady blocks until the server has loaded its data, as it does some time after a restart.
+func (s *Server) WaitReady() {
+	s.WaitTCP(s.port)
+	s.await("ready", "\nloading:0", "INFO persistence")
+}
+
+func (s *Server) configure(more string) {
+	err := s.Disk().MkdirAll(DataDir)
+	if err == nil {
+		err = s.Disk().WriteFile(configFile, []byte(s.text+more))
+	}
+	if err != nil {
+		s.w.Fatalf("Redis on host %s: %v", s.Name(), err)
+	}
+}
+
+func (s *Server) boot(more string) {
+	s.configure(more)
+	s.w.Host(s.Name(), dst.Command(s.program, configFile)).WaitTCP(s.port)
+}
+
+// patience is how long a server may take to reach a state, in virtual time.
+const patience = 5 * time.Minute
+
+// await repeats commands until a response contains want.
+func (s *Server) await(state, want string, commands ...string) {
+	deadline := s.w.Elapsed() + patience
+	for pause := time.Millisecond; ; pause = min(2*pause, time.Second) {
+		response := "the host is down"
+		if s.Running() {
+			s.Do(func() { response = s.call(commands) })
+		}
+		if strings.Contains(response, want) {
+			return
+		}
+		if s.w.Elapsed() > deadline {
+			s.w.Fatalf("Redis on host %s is not %s after %v; %s returned %q", s.Name(), state, patience, commands[0], response)
+		}
+		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
+	}
+}
