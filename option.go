@@ -47,6 +47,9 @@ func Limit(d time.Duration) Option {
 // AllowCgo lets hosts call C. Without it such a call ends the run as an escape, since
 // the simulator does not see what C does: threads, files, sockets and waiting there
 // are real, and a seed's run is the same one only if C computes and nothing else.
+//
+// Files that C writes are real, and are shared by all hosts and seeds. Prefer a pure-Go driver,
+// and run a database server with [Command].
 func AllowCgo() Option { return func(c *config) { c.cgo, c.harness.Cgo = true, true } }
 
 // AllowPanics lets hosts panic: a process that does ends with status 2, and the seed

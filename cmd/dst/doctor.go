@@ -69,7 +69,8 @@ func examine() []finding {
 	} else {
 		list = append(list, finding{"go", "ok", t.Version + " in " + t.GOROOT, ""}, requirement(t), raceDetector(t))
 	}
-	return append(list, cache(), folder("reports", os.TempDir(), "set TMPDIR to a writable directory"), kernel())
+	list = append(list, cache(), folder("reports", os.TempDir(), "set TMPDIR to a writable directory"), kernel())
+	return append(list, commands(), server("postgres", "postgres"), server("redis", "redis-server", "valkey-server"))
 }
 
 // requirement reports whether tests of the module in the working folder can import the toolkit.

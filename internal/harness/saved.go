@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/diagnose"
@@ -15,6 +16,7 @@ import (
 	"github.com/dstkit/dst/internal/setting"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -34,7 +36,12 @@ func (h *harness) replay(f *saved.Failure) {
 		if f.Err != nil {
 			return
 		}
-		if missing := h.runTest(t, in, nil).Missing(); len(missing) > 0 && !t.Failed() && f.Suspect == nil {
+		out := h.runTest(t, in, nil)
+		if mismatch := binaryMismatch(f, out); mismatch != "" && !t.Failed() {
+			h.notice(mismatch + ", so its pass does not show a fix; install those versions, or check the fix with -dst.verify and remove the file")
+			t.SkipNow()
+		}
+		if missing := out.Missing(); len(missing) > 0 && !t.Failed() && f.Suspect == nil {
 			advice := "check the fix with -dst.verify, then remove the file"
 			if f.Shared {
 				advice = "it may belong to another test, since older versions of dst let tests share this directory"
@@ -46,6 +53,21 @@ func (h *harness) replay(f *saved.Failure) {
 			h.notice(f.Path + " is from an older dst, which drew other faults and schedules, so its pass does not show a fix; check that with -dst.verify, then remove the file")
 		}
 	})
+}
+
+// binaryMismatch says how a run's binaries differ from those of its saved failure, or returns "".
+func binaryMismatch(f *saved.Failure, out *trial.Outcome) string {
+	const listed = 4
+	if f == nil {
+		return ""
+	}
+	names := f.Binaries.Changed(out.Binaries)
+	if more := len(names) - listed; more > 0 {
+		names = append(names[:listed], fmt.Sprint(more, " more"))
+	} else if len(names) == 0 {
+		return ""
+	}
+	return f.Path + " was saved with other versions of " + strings.Join(names, ", ")
 }
 
 // save stores a minimized run as the regression case of a report, which is to be at index at of the
@@ -77,6 +99,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 	}
 	if better && !f.Shared {
 		f.Rate.Improve(rate)
+		f.Binaries = r.out.Binaries
 		if err := f.Replace(d.Plan, h.request(r.input).Mode, d.Failure.Message); err != nil {
 			return err
 		}

@@ -125,6 +125,13 @@ func (p *Process) NewThreadID() int {
 // Terminate ends the process by a signal's default action.
 func (p *Process) Terminate(sig syscall.Signal) { p.end(128+int(sig), sig) }
 
+// Log adds a line to the host's output, where Linux would write to its own log.
+func (p *Process) Log(line string) {
+	if p.opts.Output != nil {
+		p.opts.Output(2, p.k.w.Now(), []byte(line+"\n"))
+	}
+}
+
 // Suspend stops the process by a signal's default action.
 func (p *Process) Suspend() { p.stop(true) }
 

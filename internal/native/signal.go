@@ -3,6 +3,7 @@
 package native
 
 import (
+	"fmt"
 	"math/bits"
 	"slices"
 	"syscall"
@@ -249,14 +250,21 @@ func (t *thread) restartCall(allowed bool) {
 
 // fault raises the signal of a faulting instruction.
 func (t *thread) fault(stop stub.Stop) {
+	if p := t.p; !t.handles(stop.Signal) {
+		p.k.Log(fmt.Sprintf("%s[%d]: %v at %#x, in %s", p.name(), t.id, stop.Signal, stop.Address, p.space.describe(t.regs.IP)))
+	}
 	t.force(siginfo{signal: int32(stop.Signal), code: stop.Code, pid: int32(stop.Address), uid: uint32(stop.Address >> 32)})
 }
 
 // force delivers a signal that the thread cannot block or ignore.
 func (t *thread) force(info siginfo) {
-	if sig := info.number(); t.p.actions[sig].Handler <= ignore || t.mask&setOf(sig) != 0 {
-		t.p.k.Terminate(sig)
-	} else {
+	if t.handles(info.number()) {
 		t.enterHandler(info)
+	} else {
+		t.p.k.Terminate(info.number())
 	}
+}
+
+func (t *thread) handles(sig syscall.Signal) bool {
+	return t.p.actions[sig].Handler > ignore && t.mask&setOf(sig) == 0
 }

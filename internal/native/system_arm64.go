@@ -3,14 +3,11 @@
 package native
 
 import (
-	"errors"
-
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/native/stub"
 	"github.com/dstkit/dst/sched"
 )
-
-var errArchitecture = errors.New("installed programs run only on linux/amd64, not on linux/arm64")
 
 // A System runs nothing on this architecture.
 type System struct{}
@@ -19,7 +16,7 @@ type System struct{}
 func New(*sched.World, *installed.Manifest) *System { return nil }
 
 // Run returns an error.
-func (*System) Run(*kernel.Process, string) error { return errArchitecture }
+func (*System) Run(*kernel.Process, string) error { return stub.Check() }
 
 // Close does nothing.
 func (*System) Close() {}

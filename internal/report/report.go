@@ -2,7 +2,10 @@
 // Its subpackages render the same values in other formats.
 package report
 
-import "github.com/dstkit/dst/internal/event"
+import (
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/installed"
+)
 
 // A Report describes one cause for which a test fails.
 type Report struct {
@@ -18,6 +21,8 @@ type Report struct {
 	Omitted   int             `json:"omitted,omitempty"` // further failures
 	Gaps      []string        `json:"notSimulated,omitempty"`
 	Diagnosis *Diagnosis      `json:"diagnosis,omitempty"`
+
+	Binaries installed.Manifest `json:"binaries,omitempty"` // that dst.Command ran
 
 	Explanation []string `json:"explanation,omitempty"` // Diagnosis.Lines, whose timeline JSON would lose
 	LogTail     string   `json:"logTail,omitempty"`

@@ -131,6 +131,11 @@ func (r *Report) Text(o *trial.Outcome) string {
 		b.add("\n… and ", text.Count(r.Omitted, "more failure"))
 	}
 	b.add("\nnot simulated:\n", indent(strings.Join(r.Gaps, "\n")))
+	var binaries string
+	for _, binary := range r.Binaries {
+		binaries += fmt.Sprintln(binary.Digest, binary.Path)
+	}
+	b.add("\ninstalled files (the start of their SHA-256 sums):\n", indent(binaries))
 	b.add("\nhosts:\n", o.Hosts.String())
 	b.add("\nlog (virtual time, host, text; - is the test):\n", o.Journal.Tail(o.Journal.Len()))
 	return text.Printable(strings.Join(b, "\n") + "\n")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/dstkit/dst/internal/artifact"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
@@ -17,22 +18,27 @@ import (
 
 // A saved failure is a text file:
 //
-//	dst saved failure 4
+//	dst saved failure 5
 //	# under 12 of 500 seeds
 //	# the message of the failure
 //	the lines of a sched.Plan
 //	schedule pos
 //	stalls 50ms
+//	binary 5f1c2a9e0b7d4c33 "postgres"
 //	end
 //
-// The rate, the schedule and the bound on stalls are optional. Version 1 has only the two comments
-// and the plan. Version 3 adds "deviate" lines to plans, and version 4 stalls.
+// The rate, the schedule, the bound on stalls and the binaries are optional. Version 1 has only the
+// two comments and the plan. Version 3 adds "deviate" lines to plans, version 4 stalls, and version 5
+// binaries. A file without binaries is written as version 4, which more releases can read.
 const (
-	version        = 4
+	version        = 5
+	plainVersion   = 4
 	headerLine     = "dst saved failure %d"
 	rateLine       = "# under %d of %d seeds"
 	schedulePrefix = "schedule "
 	stallsPrefix   = "stalls "
+	binaryLine     = "binary %s %q"
+	binaryPrefix   = "binary "
 	endLine        = "end"
 )
 
@@ -45,7 +51,8 @@ type Failure struct {
 	Rate       Rate
 	trial.Mode // that the run was made to use
 	Plan       *sched.Plan
-	body       string // the message and the plan, as they are in the file
+	Binaries   installed.Manifest // that the run used; their paths are only names
+	body       string             // the message and the plan, as they are in the file
 
 	Err     error // why the file cannot be used
 	Suspect error // why the file may be incomplete, which matters only if its run passes
@@ -94,6 +101,12 @@ func (s *Failure) parse(content string) error {
 			if s.Stalls = trial.StallsUpTo(d); err != nil || d < 0 {
 				return fmt.Errorf(`line %d: expected a bound such as "stalls 50ms", found %q`, i+1, line)
 			}
+		case strings.HasPrefix(line, binaryPrefix):
+			var b installed.Binary
+			if !scans(fmt.Sscanf(line, binaryLine, &b.Digest, &b.Path)) || len(b.Digest) != installed.DigestSize {
+				return fmt.Errorf("line %d: expected a digest of %d digits and a quoted name, found %q", i+1, installed.DigestSize, line)
+			}
+			s.Binaries.Add(b)
 		case line == endLine:
 			ended = true
 		default:
@@ -134,10 +147,17 @@ func (s *Failure) Redrawn() bool {
 
 func comment(message string) string { return "# " + text.OneLine(text.FirstLine(message)) + "\n" }
 
+func (s *Failure) currentVersion() int {
+	if len(s.Binaries) == 0 {
+		return plainVersion
+	}
+	return version
+}
+
 // Write stores the failure in the current format.
 func (s *Failure) Write() error {
 	var b strings.Builder
-	fmt.Fprintf(&b, headerLine+"\n", version)
+	fmt.Fprintf(&b, headerLine+"\n", s.currentVersion())
 	if s.Rate.measured() {
 		fmt.Fprintf(&b, rateLine+"\n", s.Rate.Failed, s.Rate.Ran)
 	}
@@ -147,6 +167,9 @@ func (s *Failure) Write() error {
 	}
 	if s.Stalls.Set {
 		b.WriteString(stallsPrefix + s.Stalls.Max.String() + "\n")
+	}
+	for _, binary := range s.Binaries {
+		fmt.Fprintf(&b, binaryLine+"\n", binary.Digest, binary.Name())
 	}
 	b.WriteString(endLine + "\n")
 	return artifact.WriteString(s.Path, 0o644, b.String())
@@ -158,7 +181,7 @@ func (s *Failure) Replace(plan *sched.Plan, mode trial.Mode, message string) err
 	if err != nil {
 		return err
 	}
-	s.Version, s.Plan, s.Mode = version, plan, mode
+	s.Version, s.Plan, s.Mode = s.currentVersion(), plan, mode
 	s.body = comment(message) + string(lines)
 	return s.Write()
 }

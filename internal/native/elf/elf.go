@@ -38,6 +38,13 @@ type Symbol struct {
 	Value, Size uint64
 }
 
+// A Version is an Elf64_Verdef, followed by one Elf64_Verdaux.
+type Version struct {
+	Revision, Flags, Index, Names uint16
+	Hash, NamesAt, Next           uint32
+	Name, _                       uint32
+}
+
 // File types.
 const (
 	Executable = 2
@@ -67,6 +74,9 @@ const (
 	SymbolTable     = 6
 	StringTableSize = 10
 	ObjectName      = 14
+	SymbolVersions  = 0x6ffffff0
+	Versions        = 0x6ffffffc
+	VersionCount    = 0x6ffffffd
 )
 
 // GlobalFunction is a value of Symbol.Info.

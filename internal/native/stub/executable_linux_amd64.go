@@ -32,6 +32,7 @@ type startData struct {
 	stack         Stack
 	handle, reset Action
 	mask          uint64
+	name          [16]byte
 	filter        [32]syscall.SockFilter
 	program       struct{ length, filter uintptr }
 	message       struct{ name, nameLen, iov, iovLen, control, controlLen, flags uintptr }
@@ -39,6 +40,9 @@ type startData struct {
 	rights        syscall.Cmsghdr
 	rightsFD, _   int32
 }
+
+// processName is what ps(1) shows.
+const processName = "dst-native"
 
 // handled are the signals that a program's own instructions can raise.
 var handled = [...]syscall.Signal{syscall.SIGSYS, syscall.SIGSEGV, syscall.SIGBUS, syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP}
@@ -92,6 +96,8 @@ func newExecutable() *executable {
 	}
 	add(syscall.SYS_RT_SIGACTION, uintptr(syscall.SIGCHLD), addressOf(x, &d.reset), 0, 8) // it may be ignored
 	add(syscall.SYS_RT_SIGPROCMASK, setMask, addressOf(x, &d.mask), 0, 8)
+	copy(d.name[:], processName)
+	add(syscall.SYS_PRCTL, syscall.PR_SET_NAME, addressOf(x, &d.name))
 	add(syscall.SYS_PRCTL, noNewPrivs, 1)
 	add(sysSeccomp, setFilter, newListener|allowSpeculation, addressOf(x, &d.program))
 	add(syscall.SYS_SENDMSG, socketFD, addressOf(x, &d.message))

@@ -44,6 +44,17 @@ func Start() (*Root, error) {
 	return r, nil
 }
 
+// Check returns what this machine lacks for native programs, or nil.
+func Check() error {
+	r, err := Start()
+	if err != nil {
+		return err
+	}
+	defer r.Close()
+	r.NewSpace().Map(Floor, pageSize, syscall.PROT_READ|syscall.PROT_EXEC, false, Source{IsFile: true, FD: r.slotsFD})
+	return r.err
+}
+
 func (r *Root) start() (err error) {
 	if r.slotsFD, err = MemoryFile(nil); err != nil {
 		return err
@@ -67,7 +78,7 @@ func (r *Root) start() (err error) {
 		return r.err
 	}
 	// Its own session keeps the terminal's signals away.
-	self.pid, err = syscall.ForkExec(fmt.Sprint("/proc/self/fd/", scratchFD), []string{"dst-native"}, &syscall.ProcAttr{ //dst:ignore escape it is the real side of dst.Command
+	self.pid, err = syscall.ForkExec(fmt.Sprint("/proc/self/fd/", scratchFD), []string{processName}, &syscall.ProcAttr{ //dst:ignore escape it is the real side of dst.Command
 		Dir:   "/",
 		Files: []uintptr{socketFD: uintptr(sockets[1]), slotsFD: uintptr(r.slotsFD), scratchFD: uintptr(program)},
 		Sys:   &syscall.SysProcAttr{Setsid: true},

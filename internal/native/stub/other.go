@@ -1,0 +1,13 @@
+//go:build !linux || !amd64
+
+package stub
+
+import (
+	"errors"
+	"runtime"
+)
+
+// Check returns an error.
+func Check() error {
+	return errors.New("installed programs run only on linux/amd64, not on " + runtime.GOOS + "/" + runtime.GOARCH + "; use an amd64 machine")
+}

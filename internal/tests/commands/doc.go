@@ -1,0 +1,2 @@
+// Package commands tests dst.Command and Host.CacheDir.
+package commands

@@ -1,0 +1,176 @@
+//go:build dst && amd64
+
+package commands_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/native/stub"
+)
+
+// needCommands skips the test on a machine that refuses installed programs. CI checks that it does not.
+func needCommands(t *testing.T) {
+	t.Helper()
+	if err := stub.Check(); err != nil {
+		t.Skip(err)
+	}
+}
+
+// build runs a compiler with the path of its output as the last argument, and returns that path.
+func build(t *testing.T, compiler string, args ...string) string {
+	t.Helper()
+	needCommands(t)
+	if _, err := exec.LookPath(compiler); err != nil {
+		t.Skip(err)
+	}
+	path := filepath.Join(t.TempDir(), "program")
+	if out, err := exec.Command(compiler, append(args, path)...).CombinedOutput(); err != nil { //dst:ignore escape outside of worlds
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return path
+}
+
+func buildABI(t *testing.T, flags ...string) string {
+	return build(t, "cc", append(flags, "testdata/abi.c", "-w", "-pthread", "-lm", "-lrt", "-o")...)
+}
+
+// run runs a program on a host, and returns its output and result.
+func run(h *dst.Host, name string, args ...string) (output string, err error) {
+	before := len(h.Output())
+	h.Do(func() { err = dst.Command(name, args...)() })
+	for _, line := range h.Output()[before:] {
+		output += line.Text + "\n"
+	}
+	return output, err
+}
+
+// shell runs a script, which must succeed, and returns its output.
+func shell(w *dst.World, h *dst.Host, script string) string {
+	out, err := run(h, "/bin/sh", "-ec", script)
+	if err != nil {
+		w.Fatalf("%s: %v\n%s", script, err, out)
+	}
+	return out
+}
+
+// With DST_LINUX set, each case also runs on the real kernel, which shows that it is right.
+func TestManPages(t *testing.T) {
+	program := buildABI(t)
+	list, err := exec.Command(program).Output() //dst:ignore escape outside of worlds
+	if err != nil || len(list) == 0 {
+		t.Fatalf("listing the cases: %v", err)
+	}
+	for name := range strings.FieldsSeq(string(list)) {
+		t.Run(name, func(t *testing.T) {
+			if os.Getenv("DST_LINUX") != "" {
+				if out, err := exec.Command(program, name).CombinedOutput(); err != nil { //dst:ignore escape outside of worlds
+					t.Errorf("on Linux: %v: %s", err, out)
+				}
+			}
+			dst.Run(t, func(w *dst.World) {
+				if out, err := run(w.Host("a"), program, name); err != nil {
+					w.Failf("%v: %s", err, out)
+				}
+			}, dst.Seeds(5))
+		})
+	}
+}
+
+func TestGoExecutable(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles a program")
+	}
+	t.Setenv("CGO_ENABLED", "0")
+	program := build(t, "go", "build", "-C", "testdata/gosample", "-o")
+	dst.Run(t, func(w *dst.World) {
+		w.HTTPS("example.com", http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) { fmt.Fprint(rw, "hello") }))
+		if out, err := run(w.Host("a"), program, "https://example.com/"); err != nil || !strings.HasPrefix(out, "hello, runtime error: invalid memory address") {
+			w.Failf("%v: %s", err, out)
+		}
+	}, dst.Seeds(5))
+}
+
+func TestSurroundings(t *testing.T) {
+	needCommands(t)
+	t.Setenv("REAL", "leaked")
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a").Env("GREETING=hello").Stdin("input\n")
+		got := shell(w, h, `sleep 86; echo $GREETING$REAL; cat; date -u +%FT%T; uname -n; id -un; echo x >/tmp/f; stat -c %U /tmp/f; locale -a | grep -v '^C\|POSIX' || true`)
+		if want := "hello\ninput\n2026-01-01T00:01:26\na\nnobody\nnobody\n"; got != want {
+			w.Failf("got %q, want %q", got, want)
+		}
+		_, err := run(h, "sh", "-c", "kill -USR1 $$")
+		if exit, ok := errors.AsType[*dst.ExitError](err); !ok || exit.Signal != syscall.SIGUSR1 {
+			w.Failf("got %v, want SIGUSR1", err)
+		}
+	}, dst.Seeds(3))
+}
+
+func TestFaults(t *testing.T) {
+	needCommands(t)
+	const script = `trap 'echo bye; exit 0' TERM; ls /dev/shm; cat /tmp/synced; echo x >/dev/shm/x; echo kept >/tmp/synced; sync; while :; do sleep 1; echo tick; done`
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a", dst.Command("sh", "-c", "exec 2>/dev/null; "+script))
+		time.Sleep(1500 * time.Millisecond)
+		h.Pause()
+		time.Sleep(10 * time.Second)
+		h.PowerLoss()
+		h.Restart()
+		time.Sleep(500 * time.Millisecond)
+		h.Stop()
+		var got []string
+		for _, line := range h.Output() {
+			got = append(got, line.Text)
+		}
+		if want := "tick kept bye"; strings.Join(got, " ") != want || h.Err() != nil {
+			w.Failf("got %q and %v, want %q", got, h.Err(), want)
+		}
+	}, dst.Seeds(5))
+}
+
+func TestFailures(t *testing.T) {
+	program, dir := buildABI(t), t.TempDir()
+	content, err := os.ReadFile(program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	altered := func(name string, content []byte) string {
+		if err := os.WriteFile(filepath.Join(dir, name), content, 0o755); err != nil {
+			t.Fatal(err)
+		}
+		return filepath.Join(dir, name)
+	}
+	const machineAt, arm64 = 18, 183
+	truncated := altered("truncated", content[:200])
+	content[machineAt] = arm64
+	cases := map[string][]string{
+		`"no-such-program" is not in DST_PATH, PATH or the usual locations`:       {"no-such-program"},
+		`apt-get install postgresql`:                                              {dir + "/postgres"},
+		`runs program, which uses a feature that is not simulated: mount`:         {program, "-unsupported"},
+		`not simulated: a 32-bit system call`:                                     {program, "-foreign"},
+		`a program for arm64 instead of amd64`:                                    {altered("arm", content)},
+		`exec format error`:                                                       {truncated},
+		`program sh on host a failed \(exit status 3\); last output: "a problem"`: {"sh", "-c", "echo a problem; exit 3"},
+	}
+	if !testing.Short() {
+		cases[`program made no system call for 10s`] = []string{program, "-spin"}
+	}
+	for want, args := range cases { //dst:ignore maporder the cases are independent
+		t.Run(filepath.Base(args[len(args)-1]), func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				w.Host("a", dst.Command(args[0], args[1:]...))
+				time.Sleep(time.Second)
+			}, dst.Seeds(1), dst.ExpectFailure(want))
+		})
+	}
+}
