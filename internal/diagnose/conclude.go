@@ -25,6 +25,7 @@ func (q *inquiry) gather() {
 	}
 	q.explainExits()
 	q.explainHang()
+	q.explainDatabases()
 }
 
 func (q *inquiry) add(e report.Evidence) {
@@ -70,6 +71,7 @@ func rank(e report.Evidence) int {
 		e.Topic == report.LostData || e.Topic == report.Disk && !e.Vague,
 		e.Topic == report.Exit,
 		e.Topic == report.Blocked && !e.Vague,
+		e.Topic == report.Database,
 		e.Topic != report.Blocked && e.Topic != report.Workload,
 		e.Topic == report.Blocked,
 		true,
@@ -80,6 +82,9 @@ func rank(e report.Evidence) int {
 func (q *inquiry) conclude() *report.Diagnosis {
 	// Of two required faults the later one comes first: the earlier may only set the timing.
 	slices.SortStableFunc(q.evidence, func(a, b report.Evidence) int {
+		if a.Topic == report.Database && b.Topic == report.Database {
+			return 0 // they are in order
+		}
 		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.At, a.At))
 	})
 	if len(q.evidence) > 0 && q.evidence[0].Proof == report.Required && q.evidence[0].Topic != report.Timing {

@@ -133,11 +133,22 @@ type Event struct {
 	Overdue   bool        `json:"-"` // Exit: killed at the end of the grace period after SIGTERM
 	Carries   []*Event    `json:"-"` // the messages in a packet
 	IsRequest bool        `json:"-"` // the message calls for a response
+	Role      Role        `json:"-"` // Message
 	Request   *Event      `json:"-"` // of a response
 	Blocked   *Goroutine  `json:"-"` // Wait
 	Stall     *StallSite  `json:"-"` // Stall
 	Class     sched.Class `json:"-"` // Fault, Script
 }
+
+// A Role is the meaning of a message between a database and its client. It is zero for others.
+type Role uint8
+
+// The roles.
+const (
+	Command      Role = iota + 1 // an SQL statement or a Redis command to execute
+	Rejection                    // an error response of PostgreSQL
+	Cancellation                 // a request to cancel an SQL statement
+)
 
 // A StallSite says where a goroutine was stalled.
 type StallSite struct {

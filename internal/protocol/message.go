@@ -1,6 +1,10 @@
 package protocol
 
-import "net/netip"
+import (
+	"net/netip"
+
+	"github.com/dstkit/dst/internal/event"
+)
 
 // A Name identifies a protocol.
 type Name string
@@ -24,8 +28,9 @@ type Message struct {
 	Protocol Name
 	Text     string // a short name, such as "POST /charge"; empty for unreadable TCP
 	Body     string // a printable excerpt of the payload, or ""
-	Request  int    // the index of the request that this responds to, or -1
-	Size     int    // bytes, without the overhead of TLS
+	Role     event.Role
+	Request  int // the index of the request that this responds to, or -1
+	Size     int // bytes, without the overhead of TLS
 
 	// IsRequest reports whether the protocol calls for a response. It is false if a response may
 	// have gone unrecognized, so a request that no message refers to was never answered.

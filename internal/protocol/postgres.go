@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"strings"
+
+	"github.com/dstkit/dst/internal/event"
 )
 
 // The codes that start a PostgreSQL connection in place of a protocol version.
@@ -26,7 +28,7 @@ func (c conversation) postgres() bool {
 		case size < 8 || size > min(len(b), maxPGStartup):
 			return known
 		case code == pgCancelRequest:
-			c.client.take(size, Postgres, "CancelRequest", nil)
+			c.client.take(size, Postgres, "CancelRequest", nil).role = event.Cancellation
 			return true
 		case code == pgSSLRequest && size == 8:
 			if c.negotiate("SSL", 'S') {

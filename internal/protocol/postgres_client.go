@@ -3,6 +3,8 @@ package protocol
 import (
 	"cmp"
 	"regexp"
+
+	"github.com/dstkit/dst/internal/event"
 )
 
 var sqlSecret = regexp.MustCompile(`(?i)passw|secret|token|crypt`)
@@ -86,7 +88,9 @@ func takePGRequests(s *stream, startup *unit) []pgBatch {
 func (c *pgClient) takeSimple(size int, statement pgStatement) {
 	batch := &c.batches[len(c.batches)-1]
 	batch.unsure = len(batch.requests) > 0
-	batch.requests = append(batch.requests, pgRequest{c.take(size, Postgres, statement.sql, nil), statement})
+	u := c.take(size, Postgres, statement.sql, nil)
+	u.role = event.Command
+	batch.requests = append(batch.requests, pgRequest{u, statement})
 	c.batches, c.current = append(c.batches, pgBatch{}), nil
 }
 
@@ -120,7 +124,7 @@ func (c *pgClient) takeExtended(kind byte, fields pgFields, size int) {
 	case 'E':
 		name := fields.text()
 		portal := c.portals[name]
-		u.text, c.executed = cmp.Or(portal.sql, "execute portal "+name), true
+		u.text, u.role, c.executed = cmp.Or(portal.sql, "execute portal "+name), event.Command, true
 		if portal.public {
 			u.body = portal.parameters
 		}

@@ -3,6 +3,8 @@ package protocol
 import (
 	"cmp"
 	"strings"
+
+	"github.com/dstkit/dst/internal/event"
 )
 
 // pgResponseNames names a response by its first message, until a result replaces the name.
@@ -72,7 +74,7 @@ func takePGResponses(s *stream, batches []pgBatch) {
 		case 'C':
 			result = cmp.Or(fields.text(), "CommandComplete")
 		case 'E':
-			result = pgError(fields)
+			result, u.role = pgError(fields), event.Rejection
 		case 'I', 's':
 			result = pgResponseNames[kind]
 		case 'G', 'W':

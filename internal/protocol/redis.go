@@ -3,6 +3,8 @@ package protocol
 import (
 	"regexp"
 	"strings"
+
+	"github.com/dstkit/dst/internal/event"
 )
 
 var (
@@ -32,7 +34,9 @@ func (c conversation) redis() bool {
 			paired = false
 		}
 		u := c.client.take(size, Redis, name+" "+v.elements(1), nil)
-		u.awaits = paired
+		if u.awaits = paired; paired {
+			u.role = event.Command
+		}
 		commands = append(commands, redisCommand{u, name, v.count - 1})
 	}
 	if len(commands) > 0 {

@@ -1,6 +1,8 @@
 package protocol
 
 import (
+	"github.com/dstkit/dst/internal/event"
+
 	"slices"
 	"sort"
 	"time"
@@ -38,6 +40,7 @@ type unit struct {
 	request    *unit    // in the opposite stream, or nil
 	parts      []extent // at least one, ascending
 	size       int
+	role       event.Role
 	awaits     bool // a response is due, and would be paired with this unit
 	incomplete bool // the sender never wrote the end
 }

@@ -148,7 +148,7 @@ func (e *endpoint) message(u *unit) Message {
 	m := Message{
 		From: e.host, To: e.peer.host, Src: e.local, Dst: e.remote,
 		Protocol: u.protocol, Text: oneLine(u.text), Body: u.body, Request: -1, Size: u.size,
-		Sent: e.writeAt(u.start()).time, Arrived: e.arrivalOf(u.end()), IsRequest: u.awaits,
+		Sent: e.writeAt(u.start()).time, Arrived: e.arrivalOf(u.end()), IsRequest: u.awaits, Role: u.role,
 	}
 	if u.incomplete {
 		m.Text, m.Arrived = m.Text+" (incomplete)", 0

@@ -60,6 +60,7 @@ const (
 	Schedule Topic = "schedule"
 	Stall    Topic = "stall"
 	Timing   Topic = "timing"
+	Database Topic = "database"
 	Workload Topic = "workload"
 	Deadlock Topic = "deadlock"
 	Blocked  Topic = "blocked"
@@ -90,10 +91,12 @@ func (d *Diagnosis) Lines(n int) []string {
 	if d.Minimized {
 		lines = []string{d.Subject() + ":", d.Headline}
 	}
+	omitted := 0
 	for i, e := range d.Evidence {
-		if rest := len(d.Evidence) - i; i > 1 && rest > 1 && len(lines) >= n {
-			lines = append(lines, fmt.Sprintf("(%d more facts are on the page)", rest))
-			break
+		// No other fact shows what a program asked of its database.
+		if e.Topic != Database && (omitted > 0 || i > 1 && i < len(d.Evidence)-1 && len(lines) >= n) {
+			omitted++
+			continue
 		}
 		if i > 0 || !d.Leads {
 			lines = append(lines, fmt.Sprintf("%s: %s", e.Proof, e.Clause))
@@ -101,6 +104,9 @@ func (d *Diagnosis) Lines(n int) []string {
 		for _, detail := range e.Details {
 			lines = append(lines, "    "+detail)
 		}
+	}
+	if omitted > 0 {
+		lines = append(lines, fmt.Sprintf("(%d more facts are on the page)", omitted))
 	}
 	if len(d.Timeline) > 1 {
 		lines = append(lines, d.rows(max(n-len(lines), minRows))...)

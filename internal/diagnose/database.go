@@ -1,0 +1,257 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// maxTransactions bounds the search for anomalies, which compares pairs, to the end of a run.
+const maxTransactions = 5000
+
+// An anomaly is a pattern of database traffic that programs often mishandle. Messages do not show
+// which rows a statement affects, or whether the program coped, so an anomaly proves nothing.
+type anomaly struct {
+	clause     string
+	details    []string
+	statements []*statement
+}
+
+// explainDatabases adds the anomalies that are closest to the failure: one of each kind, preferring
+// those that share words with its message, and then late ones.
+func (q *inquiry) explainDatabases() {
+	const most = 4
+	var sql, redis []*transaction
+	servers := map[string]bool{}
+	for _, t := range transactionsOf(q.past) {
+		if servers[t.final().To] = true; t.final().isSQL() {
+			sql = append(sql, t)
+		} else {
+			redis = append(redis, t)
+		}
+	}
+	// A database expects to lose unsynced data. Unless a rerun shows otherwise, that is just a fault.
+	for i, v := range q.evidence {
+		if v.Topic == report.LostData && v.Proof == report.Observed && len(v.Events) > 0 && servers[v.Events[0].Host] {
+			q.evidence[i].Topic, q.evidence[i].Details = report.Fault, nil
+		}
+	}
+	sql, redis = last(sql, maxTransactions), last(redis, maxTransactions)
+	closer := func(a, b anomaly) int {
+		return cmp.Or(q.sharedWords(b)-q.sharedWords(a), cmp.Compare(b.statements[0].At, a.statements[0].At))
+	}
+	var best []anomaly
+	for _, list := range [][]anomaly{q.unfinishedWrites(sql), overwrites(sql), staleReads(sql), q.unansweredCommands(redis), expiredLocks(redis)} {
+		if len(list) > 0 {
+			best = append(best, slices.MinFunc(list, closer))
+		}
+	}
+	slices.SortStableFunc(best, closer)
+	for _, a := range best[:min(most, len(best))] {
+		v := report.Evidence{Topic: report.Database, Proof: report.Observed, Clause: a.clause, Details: a.details}
+		for _, s := range a.statements {
+			v.Events = append(v.Events, s.Event)
+		}
+		q.add(v)
+	}
+}
+
+// sharedWords counts the words of the failure message that occur in an anomaly's statements.
+func (q *inquiry) sharedWords(a anomaly) (n int) {
+	for _, word := range event.Words(strings.ToLower(strings.TrimPrefix(q.failure.Message, q.failure.Place.String()))) {
+		stem := strings.TrimSuffix(word, "s")
+		if len(stem) > 3 && slices.ContainsFunc(a.statements, func(s *statement) bool { return strings.Contains(strings.ToLower(s.Text), stem) }) {
+			n++
+		}
+	}
+	return n
+}
+
+// String quotes the statement, with the program's line instead of the driver's.
+func (s *statement) String() string {
+	return `"` + text.Shorten(s.Text, 80) + `"` + at(&event.Event{Line: cmp.Or(s.Via, s.Line)})
+}
+
+// overdue reports whether s has had no response for longer than a healthy server needs.
+func (q *inquiry) overdue(s *statement) bool {
+	return s.IsRequest && !s.answered() && q.failure.At-s.At > prompt && !q.run.Truncated
+}
+
+// unfinishedWrites finds the transactions that write, and whose client does not learn of a commit.
+func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
+	var failed []anomaly
+	for i, t := range sql {
+		writes, end := t.writes(), t.final()
+		if len(writes) == 0 {
+			continue
+		}
+		a := anomaly{statements: append([]*statement{end}, writes...)}
+		subject := fmt.Sprintf("%s's transaction on %s with %v", end.Host, end.To, writes[0])
+		same := func(u *transaction) bool {
+			return u.statements[0].At > end.At && slices.ContainsFunc(u.writes(), func(s *statement) bool { return s.Text == writes[0].Text && s.Body == writes[0].Body })
+		}
+		switch rejected := slices.IndexFunc(t.statements, func(s *statement) bool { return s.answered() && s.rejected() }); {
+		case t.commits() && q.overdue(end):
+			a.clause = "no response arrived in time for the commit of " + subject
+			if end.response != nil && !end.rejected() {
+				a.clause += ", which had succeeded"
+			}
+		case rejected >= 0:
+			a.clause = subject + " failed: " + t.statements[rejected].response.Text
+		case q.overdue(end):
+			a.clause = subject + " was abandoned before its commit"
+		default:
+			continue
+		}
+		if again := slices.IndexFunc(sql[i+1:], same); again >= 0 {
+			a.details = []string{sql[i+1+again].final().Host + " later ran that statement with the same values"}
+		}
+		if t.commits() && q.overdue(end) {
+			list = append(list, a)
+		} else {
+			failed = append(failed, a)
+		}
+	}
+	if len(list) == 0 { // a known outcome is easier to handle
+		return failed
+	}
+	return list
+}
+
+// A commit is a statement that has changed a table.
+type commit struct {
+	*statement
+	table string
+	when  time.Duration
+}
+
+func commitsOf(sql []*transaction) (list []commit) {
+	for _, t := range sql {
+		for _, s := range t.writes() {
+			for _, table := range s.writes {
+				if when := t.committed(); when != 0 {
+					list = append(list, commit{s, table, when})
+				}
+			}
+		}
+	}
+	return list
+}
+
+// lastRead returns the last query of a table that started before some time and satisfies keep.
+func lastRead(sql []*transaction, table string, before time.Duration, keep func(*statement) bool) *statement {
+	for _, t := range slices.Backward(sql) {
+		for _, s := range slices.Backward(t.statements) {
+			if s.At < before && keep(s) && s.reads(table) {
+				return s
+			}
+		}
+	}
+	return nil
+}
+
+// overwrites finds updates that follow a read of their table, with another commit in between.
+func overwrites(sql []*transaction) (list []anomaly) {
+	commits := slices.DeleteFunc(commitsOf(sql), func(c commit) bool { return !slices.Contains(c.updates, c.table) })
+	commits = last(commits, maxTransactions/10)
+	for _, write := range commits {
+		read := cmp.Or(
+			lastRead([]*transaction{write.of}, write.table, write.At, func(*statement) bool { return true }),
+			lastRead(sql, write.table, write.At, func(s *statement) bool { return s.Host == write.Host && write.At-s.At < time.Minute }))
+		if read == nil {
+			continue
+		}
+		i := slices.IndexFunc(commits, func(other commit) bool {
+			concurrent := other.of != write.of && (read.of == write.of || other.Host != write.Host)
+			return concurrent && other.table == write.table && read.End < other.when && other.when <= write.when
+		})
+		if i >= 0 {
+			list = append(list, anomaly{
+				fmt.Sprintf("%s read %v and later wrote %v", write.Host, read, write.statement),
+				[]string{fmt.Sprintf("in between, another connection from %s committed %v", commits[i].Host, commits[i].statement)},
+				[]*statement{write.statement, read, commits[i].statement},
+			})
+		}
+	}
+	return list
+}
+
+// staleReads finds queries that follow a commit to their table on another server, and went to a
+// former primary or, soon after the commit, to a replica.
+func staleReads(sql []*transaction) (list []anomaly) {
+	const lag = time.Second
+	commits := slices.DeleteFunc(commitsOf(sql), func(c commit) bool { return !c.of.final().answered() })
+	lastCommit := map[string]time.Duration{}
+	for _, c := range commits {
+		lastCommit[c.To] = max(lastCommit[c.To], c.when)
+	}
+	seen := map[string]bool{}
+	for _, write := range slices.Backward(last(commits, maxTransactions/10)) {
+		if seen[write.table] {
+			continue
+		}
+		read := lastRead(sql, write.table, math.MaxInt64, func(s *statement) bool {
+			own, wasPrimary := lastCommit[s.To]
+			return s.At > write.when && own < write.when && (wasPrimary || s.At-write.when < lag)
+		})
+		if seen[write.table] = read != nil; read != nil {
+			clause := fmt.Sprintf("%s read %v from %s, after %v had committed on %s", read.Host, read, read.To, write.statement, write.To)
+			list = append(list, anomaly{clause: clause, statements: []*statement{read, write.statement}})
+		}
+	}
+	return list
+}
+
+// redisIdle matches the commands that change no data, as far as clients commonly repeat them.
+var redisIdle = regexp.MustCompile(`^(HELLO|AUTH|CLIENT|SELECT|PING|INFO|REPLCONF|P?SUBSCRIBE|EXISTS|P?TTL|[HM]?GET(ALL)?|.?SCAN|.(CARD|LEN|RANDMEMBER|MEMBERS|(REV)?RANGE\w*))\b`)
+
+// unansweredCommands finds Redis commands that may change data, and got no response.
+func (q *inquiry) unansweredCommands(redis []*transaction) (list []anomaly) {
+	for _, t := range redis {
+		if s := t.final(); q.overdue(s) && !redisIdle.MatchString(s.Text) {
+			clause := fmt.Sprintf("%s's %v never reached %s", s.Host, s, s.To)
+			if s.Fate == event.Delivered {
+				clause = fmt.Sprintf("%s got no response to %v from %s", s.Host, s, s.To)
+			}
+			list = append(list, anomaly{clause: clause, statements: []*statement{s}})
+		}
+	}
+	return list
+}
+
+// expiredLocks finds keys that SET with NX created again, though no command in between, other than
+// another attempt, had named them.
+func expiredLocks(redis []*transaction) (list []anomaly) {
+	type lock struct{ server, key string }
+	holders := map[lock]*statement{}
+	arrived := slices.DeleteFunc(slices.Clone(redis), func(t *transaction) bool { return t.final().Fate != event.Delivered })
+	slices.SortStableFunc(arrived, func(a, b *transaction) int { return cmp.Compare(a.final().End, b.final().End) })
+	for _, t := range arrived {
+		s := t.final()
+		words := strings.Fields(s.Text)
+		if len(words) < 4 || words[0] != "SET" || !slices.ContainsFunc(words[3:], func(w string) bool { return strings.EqualFold(w, "NX") }) {
+			for _, word := range words {
+				delete(holders, lock{s.To, word})
+			}
+			continue
+		}
+		if s.response == nil || s.response.Text != "OK" {
+			continue
+		}
+		l := lock{s.To, words[1]}
+		if old := holders[l]; old != nil && old.answered() {
+			clause := fmt.Sprintf("%s got the lock %v that %s had taken %s earlier and not released", s.Host, s, old.Host, text.Span(s.End-old.End))
+			list = append(list, anomaly{clause: clause, statements: []*statement{s, old}})
+		}
+		holders[l] = s
+	}
+	return list
+}

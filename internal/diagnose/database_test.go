@@ -1,0 +1,72 @@
+package diagnose
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/protocol"
+)
+
+// explain returns the database evidence for exchanges of the form "client>server request | response",
+// 100 ms apart. A missing response is lost, and the server "redis" speaks that protocol.
+func explain(exchanges ...string) string {
+	q := &inquiry{run: new(event.Run), failure: event.Failure{At: time.Minute}}
+	for i, exchange := range exchanges {
+		hosts, rest, _ := strings.Cut(exchange, " ")
+		client, server, _ := strings.Cut(hosts, ">")
+		text, result, answered := strings.Cut(rest, " | ")
+		at, proto := time.Duration(i+1)*100*time.Millisecond, protocol.Postgres
+		if server == "redis" {
+			proto = protocol.Redis
+		}
+		request := &event.Event{
+			Kind: event.Message, At: at, End: at + 1, Fate: event.Delivered, Proto: string(proto),
+			Host: client, Src: client, To: server, Dst: server, Text: text, IsRequest: true, Role: event.Command,
+		}
+		if q.past = append(q.past, request); answered {
+			response := &event.Event{Kind: event.Message, At: at + 2, End: at + 3, Fate: event.Delivered, Text: result, Request: request}
+			if strings.HasPrefix(result, "ERROR") {
+				response.Role = event.Rejection
+			}
+			q.past = append(q.past, response)
+		}
+	}
+	q.explainDatabases()
+	var lines []string
+	for _, v := range q.evidence {
+		lines = append(append(lines, v.Clause), v.Details...)
+	}
+	return strings.Join(lines, "; ")
+}
+
+func TestDatabaseAnomalies(t *testing.T) {
+	const read, write = "SELECT n FROM public.t", "UPDATE t SET n = $1"
+	for _, c := range []struct {
+		name      string
+		exchanges []string
+		want      string
+	}{
+		{"ambiguous commit", []string{"a>db begin | BEGIN", "a>db INSERT INTO t VALUES (1) | INSERT 0 1", "a>db commit", "a>db INSERT INTO t VALUES (1) | INSERT 0 1"},
+			`no response arrived in time for the commit of a's transaction on db with "INSERT INTO t VALUES (1)"; a later ran that statement with the same values`},
+		{"error", []string{"a>db " + write + " | ERROR 40001"}, `a's transaction on db with "UPDATE t SET n = $1" failed: ERROR 40001`},
+		{"unanswered query", []string{"a>db " + read + " FOR UPDATE OF t"}, ""},
+		{"lost update", []string{"a>db " + read + " | SELECT 1", "b>db " + write + " | UPDATE 1", "a>db " + write + " | UPDATE 1"},
+			`a read "SELECT n FROM public.t" and later wrote "UPDATE t SET n = $1"; in between, another connection from b committed "UPDATE t SET n = $1"`},
+		{"failed compare-and-swap", []string{"a>db " + read + " | SELECT 1", "b>db " + write + " | UPDATE 1", "a>db " + write + " | UPDATE 0"}, ""},
+		{"rolled back", []string{"a>db " + read + " | SELECT 1", "b>db BEGIN | BEGIN", "b>db " + write + " | UPDATE 1", "b>db ROLLBACK | ROLLBACK", "a>db " + write + " | UPDATE 1"}, ""},
+		{"serial", []string{"b>db " + write + " | UPDATE 1", "a>db " + read + " | SELECT 1", "a>db " + write + " | UPDATE 1"}, ""},
+		{"stale read", []string{"a>new " + write + " | UPDATE 1", "a>old " + read + " | SELECT 1"},
+			`a read "SELECT n FROM public.t" from old, after "UPDATE t SET n = $1" had committed on new`},
+		{"read from the new primary", []string{"a>old " + write + " | UPDATE 1", "a>new DELETE FROM u | DELETE 1", "a>new " + read + " | SELECT 1"}, ""},
+		{"lost publication", []string{"a>redis GET k", "a>redis PUBLISH c m", "a>redis PING"}, `a got no response to "PUBLISH c m" from redis`},
+		{"expired lock", []string{"a>redis SET l 1 PX 5 NX | OK", "b>redis SET l 2 PX 5 NX | (nil)", "b>redis SET l 2 PX 5 NX | OK"},
+			`b got the lock "SET l 2 PX 5 NX" that a had taken 200ms earlier and not released`},
+		{"released lock", []string{"a>redis SET l 1 NX | OK", "a>redis EVALSHA f 1 l 1 | 1", "b>redis SET l 2 NX | OK"}, ""},
+	} {
+		if got := explain(c.exchanges...); got != c.want {
+			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
+		}
+	}
+}
