@@ -28,8 +28,9 @@ func (h *Host) CacheDir(dir, key string, build func(w *World, h *Host)) *Host {
 	r := &recipe{cacheKey{path.Join("/", dir), key}, build}
 	sched.Enter()
 	err := h.importDir(r)
+	abandoned := h.w.missing != nil
 	sched.Leave()
-	for err == errNotLoaded { // without running deferred calls, which might report a failure
+	if abandoned { // without running deferred calls, which might report a failure
 		new(sched.Waiter).Wait("Host.CacheDir")
 	}
 	if err != nil {

@@ -146,7 +146,7 @@ func (s *Server) boot(settings string) {
 	s.extend("postgresql.conf", settings)
 	s.w.Host(s.Name(), func() error {
 		// A power loss can leave the file empty, and the server then refuses to start.
-		_ = os.Remove(lockFile) //dst:ignore escape it runs on a host
+		_ = os.Remove(lockFile)
 		if err := s.cluster.command("postgres", "-D", DataDir)(); err != nil {
 			return fmt.Errorf("postgres: %w: %s", err, lastProblem(s.Host))
 		}

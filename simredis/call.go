@@ -10,7 +10,7 @@ import (
 
 // call runs commands on the server's own host, and returns the raw responses or an error's text.
 func (s *Server) call(commands []string) string {
-	conn, err := net.Dial("tcp", fmt.Sprint("127.0.0.1:", s.port)) //dst:ignore escape it runs on a host
+	conn, err := net.Dial("tcp", fmt.Sprint("127.0.0.1:", s.port))
 	if err != nil {
 		return err.Error()
 	}

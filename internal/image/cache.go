@@ -18,7 +18,7 @@ import (
 
 // An Image is the content of a directory.
 type Image struct {
-	Files    []dirtree.File        // parents first
+	Files    []dirtree.File     // parents first
 	Binaries installed.Manifest // that built it
 	Digest   installed.Digest   // of Files
 }
@@ -32,7 +32,7 @@ type header struct {
 }
 
 type entry struct {
-	dirtree.File    // without Data
+	dirtree.File // without Data
 	Offset, Size int
 }
 

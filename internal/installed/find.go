@@ -41,8 +41,8 @@ func Find(names ...string) (string, error) {
 }
 
 func searchPath() []string {
-	dirs := slices.Concat(filepath.SplitList(os.Getenv(PathVariable)), filepath.SplitList(os.Getenv("PATH"))) //dst:ignore env it finds real programs
-	if prefix := os.Getenv("CONDA_PREFIX"); prefix != "" {                                                    //dst:ignore env the same
+	dirs := slices.Concat(filepath.SplitList(os.Getenv(PathVariable)), filepath.SplitList(os.Getenv("PATH")))
+	if prefix := os.Getenv("CONDA_PREFIX"); prefix != "" {
 		dirs = append(dirs, filepath.Join(prefix, "bin"))
 	}
 	dirs = append(dirs, "/usr/local/bin", "/usr/bin", "/bin", "/usr/sbin", "/usr/local/pgsql/bin")

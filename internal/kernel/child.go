@@ -31,8 +31,8 @@ import (
 //	mappings              none                      none
 //	package variables     as initialised            as initialised
 
-// A program is a Go function that stands for an executable file. The code of
-// real programs cannot be simulated, so the test says what runs in their place.
+// A program is a Go function that stands for an executable file. Go code cannot
+// execute the machine's programs, so the test says what runs in their place.
 type program struct {
 	path string
 	main func() int
@@ -95,7 +95,7 @@ type ExecError struct {
 }
 
 func (e *ExecError) Error() string {
-	return fmt.Sprintf("%s of %s is refused in a simulated host: the machine's programs cannot be simulated; register a Go function in its place (World.Program)", e.Call, e.Name)
+	return fmt.Sprintf("%s of %s is refused in a simulated host: the machine's programs are not available; register a Go function in its place (World.Program), which may run one with dst.Command", e.Call, e.Name)
 }
 
 // Is makes it a permission error for package errors: services that treat a

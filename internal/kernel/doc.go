@@ -75,6 +75,8 @@
 // program. Once it has ended, it is a zombie until its parent waits for it. All
 // processes end in the same way (exit.go), and all of a machine's with its first.
 //
+// A process may run a real executable instead of Go code: see guest.go.
+//
 // What /proc tells is in rootfs.go and procfs.go.
 //
 // # Sockets
@@ -99,7 +101,7 @@
 // [file.changed], which tells the poller, epoll sets and blocked calls.
 //
 // Not there: urgent data of Unix sockets (MSG_OOB), which TCP has; pipes of packets
-// (O_DIRECT); signalfd. splice answers as for files that cannot do it. Signal masks
+// (O_DIRECT); signalfd in Go programs. splice answers as for files that cannot do it. Signal masks
 // are ignored. Simulated descriptors are greater than any number that an fd_set of
 // 1024 bits can hold, so select(2) is mostly of use for its timeout.
 //

@@ -32,6 +32,9 @@ func (p *Process) StartChild(name string, env []string, ended func(code int, sig
 func (p *Process) StartCompanion() *Process {
 	c := p.spawn(&program{path: "/usr/local/bin/test"}, nil, p.standardFiles())
 	c.pgid, c.ended = c.pid, p.end
+	if p.guest != nil {
+		c.creds = creds{} // only the guest has given up root
+	}
 	maps.Copy(c.env, p.env)
 	return c
 }

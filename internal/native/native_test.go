@@ -51,7 +51,7 @@ func TestPatchAgainstObjdump(t *testing.T) {
 		if err != nil {
 			continue
 		}
-		listing, err := exec.Command("objdump", "-d", "--no-show-raw-insn", path).Output() //dst:ignore escape outside of worlds
+		listing, err := exec.Command("objdump", "-d", "--no-show-raw-insn", path).Output()
 		if err != nil {
 			t.Fatal(err)
 		}

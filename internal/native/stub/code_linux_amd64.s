@@ -48,8 +48,8 @@ stop:
 wait:
 	MOVL $const_waitCall, AX
 	SYSCALL
-	CMPQ AX, $-38 // ENOSYS: the simulator is gone
-	JEQ  exit
+	CMPQ AX, $0 // it fails if the simulator is gone
+	JNE  exit
 	CMPQ mailbox_running(BX), $0
 	JEQ  wait
 	LEAQ (mailbox_calls-call__size)(BX), R13

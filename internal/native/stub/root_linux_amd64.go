@@ -19,8 +19,8 @@ type Root struct {
 	used     int   // slots that the file has room for
 	free     []int // slots
 	spaces   map[int]*Space
-	killed   []int        // processes that have not been reaped
-	kept     map[int]bool // descriptors that the stubs have
+	killed   []int       // processes that have not been reaped
+	kept     map[int]int // the stubs' numbers for descriptors of the simulator
 	err      error
 
 	// The arguments of system calls are here, where they do not move and need no allocation.
@@ -36,7 +36,7 @@ type Root struct {
 
 // Start starts a root. Its error says what the environment lacks.
 func Start() (*Root, error) {
-	r := &Root{listener: -1, slotsFD: -1, spaces: map[int]*Space{}, kept: map[int]bool{}}
+	r := &Root{listener: -1, slotsFD: -1, spaces: map[int]*Space{}, kept: map[int]int{}}
 	if err := r.start(); err != nil {
 		r.Close()
 		return nil, err
@@ -171,7 +171,7 @@ func (r *Root) reap() {
 // Close ends all processes.
 func (r *Root) Close() {
 	if r.self != nil {
-		for _, s := range r.spaces { //dst:ignore maporder the order has no effect on a run
+		for _, s := range r.spaces {
 			if s != r.self {
 				s.Kill()
 			}

@@ -23,13 +23,13 @@ func TestRealMachineIsUntouched(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip(err)
 	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0") //dst:ignore escape it is the test's own
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer listener.Close()                    //nolint:errcheck // it has no connections
-	bystander := exec.Command("sleep", "600") //dst:ignore escape outside of worlds
-	if err := bystander.Start(); err != nil { //dst:ignore escape the same
+	defer listener.Close() //nolint:errcheck // it has no connections
+	bystander := exec.Command("sleep", "600")
+	if err := bystander.Start(); err != nil {
 		t.Fatal(err)
 	}
 	// The script's directory is its installation, so the host can see it.
@@ -41,7 +41,7 @@ cat data; echo x >new; mkdir sub
 (: </dev/tcp/127.0.0.1/%d) 2>/dev/null || echo refused
 [ $$ = %d ] || kill -9 %[3]d 2>/dev/null || true
 `, dir, listener.Addr().(*net.TCPAddr).Port, bystander.Process.Pid)
-	for name, content := range map[string]string{"script": script, "data": "real\n"} { //dst:ignore maporder they are independent
+	for name, content := range map[string]string{"script": script, "data": "real\n"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -123,8 +123,8 @@ func TestNoProcessOutlivesAKilledTest(t *testing.T) {
 		_ = test.Kill() // it may be the owner
 	})
 	for _, pid := range left {
-		for deadline := time.Now().Add(time.Minute); len(stat(pid)) > 0 && stat(pid)[0] != "Z"; time.Sleep(time.Millisecond) { //dst:ignore wallclock outside of worlds
-			if time.Now().After(deadline) { //dst:ignore wallclock the same
+		for deadline := time.Now().Add(time.Minute); len(stat(pid)) > 0 && stat(pid)[0] != "Z"; time.Sleep(time.Millisecond) {
+			if time.Now().After(deadline) {
 				t.Fatalf("process %d is still there: %v", pid, stat(pid)[:2])
 			}
 		}

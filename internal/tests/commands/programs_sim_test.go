@@ -34,7 +34,7 @@ func build(t *testing.T, compiler string, args ...string) string {
 		t.Skip(err)
 	}
 	path := filepath.Join(t.TempDir(), "program")
-	if out, err := exec.Command(compiler, append(args, path)...).CombinedOutput(); err != nil { //dst:ignore escape outside of worlds
+	if out, err := exec.Command(compiler, append(args, path)...).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return path
@@ -66,14 +66,14 @@ func shell(w *dst.World, h *dst.Host, script string) string {
 // With DST_LINUX set, each case also runs on the real kernel, which shows that it is right.
 func TestManPages(t *testing.T) {
 	program := buildABI(t)
-	list, err := exec.Command(program).Output() //dst:ignore escape outside of worlds
+	list, err := exec.Command(program).Output()
 	if err != nil || len(list) == 0 {
 		t.Fatalf("listing the cases: %v", err)
 	}
 	for name := range strings.FieldsSeq(string(list)) {
 		t.Run(name, func(t *testing.T) {
 			if os.Getenv("DST_LINUX") != "" {
-				if out, err := exec.Command(program, name).CombinedOutput(); err != nil { //dst:ignore escape outside of worlds
+				if out, err := exec.Command(program, name).CombinedOutput(); err != nil {
 					t.Errorf("on Linux: %v: %s", err, out)
 				}
 			}
@@ -165,7 +165,7 @@ func TestFailures(t *testing.T) {
 	if !testing.Short() {
 		cases[`program made no system call for 10s`] = []string{program, "-spin"}
 	}
-	for want, args := range cases { //dst:ignore maporder the cases are independent
+	for want, args := range cases {
 		t.Run(filepath.Base(args[len(args)-1]), func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) {
 				w.Host("a", dst.Command(args[0], args[1:]...))

@@ -30,7 +30,7 @@ func init() {
 			if syscall.Umask(0o77); err == nil {
 				err = confine.Refuse(confine.Container...)
 			}
-			go confine.Storm() //dst:ignore straygo it disturbs the simulator from outside
+			go confine.Storm()
 		case "no-seccomp":
 			err = confine.Refuse(confine.Seccomp)
 		case "no-memory":
