@@ -50,7 +50,7 @@ func (h *Host) down() {
 		h.onDown()
 	}
 	if h.w.chaos != nil {
-		h.w.chaos.Exited(chaosHost{h.m, h}, h.err != nil && !h.stopping)
+		h.w.chaos.Exited(chaosHost{h.m, h}, h.err != nil && !h.stopping, h.excused)
 	}
 	for len(h.waits) > 0 {
 		h.waits[len(h.waits)-1].finish()
