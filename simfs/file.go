@@ -273,7 +273,7 @@ func (n *Inode) SeekData(off int64, hole bool) (int64, syscall.Errno) {
 		return 0, syscall.ENXIO
 	}
 	for at := off; at < size; at = (at/PageSize + 1) * PageSize {
-		if data := len(n.data.at(at/PageSize).bytes()) > 0; data != hole {
+		if data := n.external != nil || len(n.data.at(at/PageSize).bytes()) > 0; data != hole {
 			return at, 0
 		}
 	}

@@ -139,6 +139,9 @@ func (n *Inode) Stat() Attr {
 	switch n.kind {
 	case Regular:
 		a.Blocks = n.data.allocated() * (PageSize / 512)
+		if n.external != nil { // it has no holes
+			a.Blocks = (a.Size + PageSize - 1) / PageSize * (PageSize / 512)
+		}
 	case Directory:
 		a.Blocks = PageSize / 512
 	}

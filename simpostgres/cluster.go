@@ -29,7 +29,15 @@ type cluster struct {
 	port     uint16
 	sslMode  string
 	settings string // lines of postgresql.conf
+	lasting  string // those of them that are in lastingSettings
 	scripts  []script
+}
+
+// lastingSettings also apply while the schema is created. An extension may need its library, and the
+// data directory records the others: a replica refuses to start with lower values.
+var lastingSettings = []string{
+	"shared_preload_libraries", "wal_level",
+	"max_connections", "max_worker_processes", "max_wal_senders", "max_prepared_transactions", "max_locks_per_transaction",
 }
 
 // newCluster reads the real machine. It does so in kernel context, where that takes no part in the run.
@@ -49,7 +57,10 @@ func newCluster(opts Options) (*cluster, error) {
 		if name == "" || strings.ContainsAny(name, " \t\r\n=#'") {
 			return nil, fmt.Errorf("expected the name of a setting, such as \"work_mem\", found %q", name)
 		}
-		c.settings += fmt.Sprintf("%s = '%s'\n", name, strings.NewReplacer(`\`, `\\`, `'`, `''`, "\n", `\n`).Replace(value))
+		line := fmt.Sprintf("%s = '%s'\n", name, strings.NewReplacer(`\`, `\\`, `'`, `''`, "\n", `\n`).Replace(value))
+		if c.settings += line; slices.Contains(lastingSettings, name) {
+			c.lasting += line
+		}
 	}
 	if port, set := opts.Settings["port"]; set {
 		n, err := strconv.ParseUint(port, 10, 16)
@@ -80,10 +91,10 @@ func (c *cluster) psql(port uint16, database string, args ...string) func() erro
 
 // install gives a host the cluster's initial data directory.
 func (c *cluster) install(h *dst.Host) {
-	if len(c.scripts) == 0 && c.database == "postgres" {
+	if len(c.scripts) == 0 && c.database == "postgres" && c.lasting == "" {
 		h.CacheDir(DataDir, c.bin, c.initdb)
 	} else {
-		h.CacheDir(DataDir, fmt.Sprintf("%q %q %q", c.bin, c.database, c.scripts), c.applySchema)
+		h.CacheDir(DataDir, fmt.Sprintf("%q %q %q %q", c.bin, c.database, c.lasting, c.scripts), c.applySchema)
 	}
 	if c.sslMode != "disable" {
 		h.WriteCertificate(DataDir+"/server.crt", DataDir+"/server.key")
@@ -130,12 +141,12 @@ func (c *cluster) initdb(w *dst.World, h *dst.Host) {
 	s.extend("pg_hba.conf", "host all,replication all all trust\n")
 }
 
-// applySchema runs the scripts on a server with the default settings, and shuts that down.
+// applySchema runs the scripts on a temporary server.
 func (c *cluster) applySchema(w *dst.World, h *dst.Host) {
 	plain := &cluster{bin: c.bin, database: "postgres", port: defaultPort, sslMode: "disable"}
 	plain.install(h)
 	s := &Server{h, w, plain}
-	s.boot("")
+	s.boot(c.lasting)
 	run := func(database string, sc script) {
 		file := "/tmp/" + sc.name
 		if err := h.Disk().WriteFile(file, []byte(sc.text)); err != nil {

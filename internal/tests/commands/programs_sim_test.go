@@ -116,6 +116,23 @@ func TestSurroundings(t *testing.T) {
 	}, dst.Seeds(3))
 }
 
+func TestInstalledFiles(t *testing.T) {
+	needCommands(t)
+	dir := t.TempDir()
+	if err := errors.Join(os.WriteFile(dir+"/wrapper", []byte("#!/bin/sh\nbasename $0\n"), 0o755), os.Symlink("wrapper", dir+"/tool")); err != nil {
+		t.Fatal(err)
+	}
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a")
+		if out, err := run(h, dir+"/tool"); out != "tool\n" {
+			w.Failf("a script that is called through a link: got %q, %v", out, err)
+		}
+		if out := shell(w, h, "cp -L /bin/sh /tmp/copy; /tmp/copy -c 'echo copied'"); out != "copied\n" {
+			w.Failf("a copy of a program: got %q", out)
+		}
+	}, dst.Seeds(1))
+}
+
 func TestFaults(t *testing.T) {
 	needCommands(t)
 	const script = `trap 'echo bye; exit 0' TERM; ls /dev/shm; cat /tmp/synced; echo x >/dev/shm/x; echo kept >/tmp/synced; sync; while :; do sleep 1; echo tick; done`

@@ -51,7 +51,7 @@ func TestPostgres(t *testing.T) {
 		Database:   `it's "mine"/1`,
 		Migrations: fstest.MapFS{"1.sql": {Data: []byte("CREATE TABLE t (n int)")}},
 		Schema:     "INSERT INTO t VALUES (42)",
-		Settings:   map[string]string{"port": "6000", "my.setting": `a'b\c`},
+		Settings:   map[string]string{"port": "6000", "max_connections": "20", "my.setting": `a'b\c`},
 	}
 	dst.Run(t, func(w *dst.World) {
 		db := simpostgres.Start(w, "db.example.com", opts)

@@ -56,7 +56,7 @@ func firstLines(text string, n int) string {
 func TestSavedFailureFormats(t *testing.T) {
 	old, current := oldProject(t, "lose"), newProject(t, "lose")
 	current.run("-dst.seeds=500").Has(t)
-	for _, p := range []project{old, releasedProject(t, "lose", "v2"), releasedProject(t, "lose", "v3"), current} {
+	for _, p := range []project{old, releasedProject(t, "lose", "v2"), releasedProject(t, "lose", "v3"), releasedProject(t, "lose", "v4"), current} {
 		text := p.read(saved14)
 		for _, text := range []string{text, edited(text)} {
 			p.write(saved14, text)
