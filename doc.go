@@ -18,7 +18,8 @@
 //	}
 //
 // The service is not written for this: it imports net, os and time, as always. [Main] runs an
-// unmodified main package as a host, from the current source or from a release.
+// unmodified main package as a host, from the current source or from a release. [Command] runs an
+// installed program, such as a database server; see also packages simpostgres and simredis.
 //
 // # Running
 //
@@ -86,7 +87,7 @@
 //   - a panic or fatal error, of body or of a host; it ends the host's process,
 //     and the others go on
 //   - a main that returns an error, unless its host is being stopped
-//   - a program of [Main] that exits with a nonzero status
+//   - a program of [Main] or [Command] that exits with a nonzero status
 //   - a deadlock: nobody can run, and nothing is going to happen
 //   - a goroutine that computes for seconds without an end, also if body does not
 //     wait for it
