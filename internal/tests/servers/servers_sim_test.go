@@ -124,7 +124,7 @@ func TestBadOptions(t *testing.T) {
 		{"postgres", `unrecognized configuration parameter "no_such"`, postgres(simpostgres.Options{Settings: map[string]string{"no_such": "1"}})},
 		{"postgres", "expected a port", postgres(simpostgres.Options{Settings: map[string]string{"port": "0"}})},
 		{"postgres", "expected .sql files", postgres(simpostgres.Options{Migrations: fstest.MapFS{"sub/1.sql": {}}})},
-		{"redis-server", "Bad directive", redis(simredis.Options{Settings: map[string]string{"apendonly": "yes"}})},
+		{"redis-server", "not listening .* exit status 1; last output", redis(simredis.Options{Settings: map[string]string{"apendonly": "yes"}})},
 	} {
 		t.Run(strings.Fields(c.want)[0], func(t *testing.T) {
 			if c.needs != "" {
