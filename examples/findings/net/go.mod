@@ -11,7 +11,6 @@ require (
 	github.com/alicebob/miniredis/v2 v2.41.0
 	github.com/benbjohnson/clock v1.3.5
 	github.com/bep/lazycache v0.9.0
-	github.com/dgraph-io/ristretto/v2 v2.4.2
 	github.com/dstkit/dst v0.0.0
 	github.com/filecoin-project/go-clock v0.1.0
 	github.com/go-co-op/gocron/v2 v2.23.2
@@ -34,7 +33,6 @@ require (
 
 require (
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
-	github.com/dustin/go-humanize v1.0.1 // indirect
 	github.com/fatih/color v1.13.0 // indirect
 	github.com/golang/protobuf v1.5.4 // indirect
 	github.com/google/uuid v1.6.0 // indirect
@@ -55,6 +53,7 @@ require (
 	github.com/yuin/gopher-lua v1.1.1 // indirect
 	go.uber.org/atomic v1.12.0 // indirect
 	go.uber.org/multierr v1.11.0 // indirect
+	golang.org/x/mod v0.44.0 // indirect
 	golang.org/x/net v0.65.0 // indirect
 	golang.org/x/sync v0.25.0 // indirect
 	golang.org/x/sys v0.51.0 // indirect
