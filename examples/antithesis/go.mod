@@ -7,7 +7,11 @@ require (
 	github.com/dstkit/dst v0.0.0
 )
 
-require github.com/rogpeppe/go-internal v1.16.0 // indirect
+require (
+	github.com/rogpeppe/go-internal v1.16.0 // indirect
+	golang.org/x/mod v0.44.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
+)
 
 replace github.com/dstkit/dst => ../..
 

@@ -15,6 +15,7 @@ require (
 	github.com/hashicorp/logutils v1.0.0 // indirect
 	github.com/rogpeppe/go-internal v1.16.0 // indirect
 	golang.org/x/mod v0.44.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
 )
 
 replace github.com/dstkit/dst => ../..

@@ -4,7 +4,10 @@ go 1.26.0
 
 require github.com/pin/tftp/v3 v3.1.0
 
-require github.com/rogpeppe/go-internal v1.16.0 // indirect
+require (
+	github.com/rogpeppe/go-internal v1.16.0 // indirect
+	golang.org/x/mod v0.44.0 // indirect
+)
 
 require (
 	github.com/dstkit/dst v0.0.0

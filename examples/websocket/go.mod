@@ -5,6 +5,11 @@ go 1.26.0
 require github.com/dstkit/dst v0.0.0
 
 require (
+	golang.org/x/mod v0.44.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
+)
+
+require (
 	github.com/coder/websocket v1.8.13
 	github.com/rogpeppe/go-internal v1.16.0 // indirect
 )
