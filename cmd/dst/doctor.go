@@ -15,6 +15,7 @@ import (
 
 	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/platform"
 	"github.com/dstkit/dst/internal/seam"
 )
 
@@ -58,11 +59,11 @@ func runDoctor(args []string, stdout, stderr io.Writer) error {
 
 // examine looks at this machine, from what everything needs to what few do.
 func examine() []finding {
-	platform := runtime.GOOS + "/" + runtime.GOARCH
-	if platform != "linux/amd64" && platform != "linux/arm64" {
-		return []finding{{"platform", "missing", platform, "use linux on amd64 or arm64: a container, a virtual machine, or WSL on Windows"}}
+	system := runtime.GOOS + "/" + runtime.GOARCH
+	if !platform.Supported(runtime.GOOS, runtime.GOARCH) {
+		return []finding{{"platform", "missing", system, platform.Remedy(runtime.GOOS, runtime.GOARCH)}}
 	}
-	list := []finding{{"platform", "ok", platform, ""}}
+	list := []finding{{"platform", "ok", system, ""}}
 	t, err := seam.Find("")
 	if err != nil {
 		list = append(list, finding{"go", "missing", err.Error(), "check that go version reports Go " + strings.Join(seam.Supported(), " or ")})

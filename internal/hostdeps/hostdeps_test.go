@@ -14,7 +14,7 @@ var elsewhere = []string{
 	// The signatures of the functions that use them on a host refer to them.
 	"crypto/tls", "crypto/x509", "net/http", "testing",
 	// They have no per-process variables, and what hosts call of them uses only hostdeps.
-	"maps", "/simrand", "/internal/antithesis", "/internal/bench", "/internal/probing",
+	"maps", "/simrand", "/internal/antithesis", "/internal/bench", "/internal/platform", "/internal/probing",
 	// They run in the test itself or in kernel context.
 	"/internal/harness", "/internal/image", "/internal/installed", "/internal/native", "/internal/pki", "/internal/record", "/internal/rerun", "/internal/testbin", "/internal/trial",
 }

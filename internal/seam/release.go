@@ -5,7 +5,10 @@ import (
 	"go/version"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
+
+	"github.com/dstkit/dst/internal/platform"
 )
 
 // Supported lists the Go releases that the patches are made for.
@@ -27,15 +30,8 @@ func (e *ReleaseError) Error() string {
 type PlatformError struct{ GOOS, GOARCH string }
 
 func (e *PlatformError) Error() string {
-	return fmt.Sprintf("simulation builds are for linux/amd64 and linux/arm64, found GOOS=%s GOARCH=%s; unset GOOS and GOARCH or set them to one of these (elsewhere, use plain go: the packages then behave as std)",
-		e.GOOS, e.GOARCH)
-}
-
-func checkPlatform(goos, goarch string) error {
-	if goos == "linux" && (goarch == "amd64" || goarch == "arm64") {
-		return nil
-	}
-	return &PlatformError{goos, goarch}
+	return fmt.Sprintf("simulation builds are for linux/amd64 and linux/arm64, found GOOS=%s GOARCH=%s; %s",
+		e.GOOS, e.GOARCH, platform.Remedy(runtime.GOOS, runtime.GOARCH))
 }
 
 // readVersion returns the first line of the GOROOT's VERSION file, or "devel"

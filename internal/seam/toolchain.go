@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/dstkit/dst/internal/platform"
 )
 
 // A Toolchain is the Go installation that the user's go command chooses in the
@@ -43,6 +45,10 @@ func Find(dir string) (*Toolchain, error) {
 	if err := json.Unmarshal(out, &env); err != nil {
 		return nil, fmt.Errorf("cannot find the Go toolchain: expected JSON from %s env -json, found %q: %w", gocmd, out, err)
 	}
+	// This comes first because no other Go installation would help.
+	if !platform.Supported(env.GOOS, env.GOARCH) {
+		return nil, &PlatformError{env.GOOS, env.GOARCH}
+	}
 	if env.GOROOT == "" {
 		return nil, errors.New("the go command names no GOROOT; set GOROOT to a Go installation")
 	}
@@ -59,9 +65,6 @@ func Find(dir string) (*Toolchain, error) {
 	// compiler's own message about it is hard to read.
 	if number, _, _ := strings.Cut(env.GOVERSION, " "); number != v && !strings.HasPrefix(v, number+" ") {
 		return nil, fmt.Errorf("the go command %s is %s, but GOROOT %s holds %s; unset GOROOT, or put GOROOT/bin first in PATH", gocmd, env.GOVERSION, env.GOROOT, v)
-	}
-	if err := checkPlatform(env.GOOS, env.GOARCH); err != nil {
-		return nil, err
 	}
 	return &Toolchain{
 		GOROOT: filepath.Clean(env.GOROOT), Version: v, Release: release,
