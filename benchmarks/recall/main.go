@@ -2,7 +2,7 @@
 //
 //	go run ./benchmarks/recall [-dst DIR] [-run REGEXP] [-versions buggy,fixed] [-column NAME]
 //
-// docs/recall.md describes the method and holds the results.
+// README.md describes the method and holds the results; docs/measurements.md has the totals.
 package main
 
 import (
@@ -20,8 +20,9 @@ import (
 )
 
 const (
-	casesDir = "benchmarks/recall/testdata"
-	pageFile = "docs/recall.md"
+	casesDir    = "benchmarks/recall/testdata"
+	totalsPage  = "docs/measurements.md"
+	detailsPage = "benchmarks/recall/README.md"
 )
 
 var (

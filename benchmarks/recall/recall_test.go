@@ -28,12 +28,15 @@ func TestPageIsCurrent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../../" + pageFile)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if !strings.Contains(string(page), tableBegin+tables(bugs)+tableEnd) {
-		t.Errorf("%s differs from the recorded results; run go run ./benchmarks/recall -table", pageFile)
+	totals, details := tables(bugs)
+	for file, table := range map[string]string{totalsPage: totals, detailsPage: details} {
+		page, err := os.ReadFile("../../" + file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(string(page), tableBegin+table+tableEnd) {
+			t.Errorf("%s differs from the recorded results; run go run ./benchmarks/recall -table", file)
+		}
 	}
 }
 
@@ -126,9 +129,13 @@ func TestTotals(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "| Flaky tests | not run | 4 of 4 | 1 of 4 (1 not run) |\n| Held-out cases | not run | 1 of 1 | 1 of 1 |\n"
-	if got := tables(bugs); !strings.Contains(got, want) {
-		t.Errorf("got\n%s\nwant the totals\n%s", got, want)
+	want := "| Flaky tests | 4 of 4 | 1 of 4 (1 not run) |\n| Held-out cases | 1 of 1 | 1 of 1 |\n"
+	if got, details := tables(bugs); !strings.Contains(got, want) || strings.Contains(details, "baseline") {
+		t.Errorf("got\n%s%s\nwant no baseline, and the totals\n%s", got, details, want)
+	}
+	bugs[0].results[before] = map[version]*result{buggy: {Seed: 99}}
+	if _, details := tables(bugs); strings.Count(details, "baseline") != 1 || !strings.Contains(details, "| seed 99") {
+		t.Errorf("got\n%s\nwant a baseline for the first set", details)
 	}
 }
 

@@ -1,9 +1,11 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -12,26 +14,31 @@ const (
 	tableEnd   = "<!-- end of table -->\n"
 )
 
-// writeTable updates the page from the recorded results.
+// writeTable updates the pages from the recorded results.
 func writeTable() error {
 	bugs, err := loadBugs(casesDir)
 	if err != nil {
 		return err
 	}
-	page, err := os.ReadFile(pageFile)
+	totals, details := tables(bugs)
+	return errors.Join(replaceTable(totalsPage, totals), replaceTable(detailsPage, details))
+}
+
+func replaceTable(file, table string) error {
+	page, err := os.ReadFile(file)
 	if err != nil {
 		return err
 	}
 	head, rest, _ := strings.Cut(string(page), tableBegin)
 	_, tail, ok := strings.Cut(rest, tableEnd)
 	if !ok {
-		return fmt.Errorf("expected the lines %q and %q in %s", tableBegin, tableEnd, pageFile)
+		return fmt.Errorf("expected the lines %q and %q in %s", tableBegin, tableEnd, file)
 	}
-	return os.WriteFile(pageFile, []byte(head+tableBegin+tables(bugs)+tableEnd+tail), 0o666)
+	return os.WriteFile(file, []byte(head+tableBegin+table+tableEnd+tail), 0o666)
 }
 
-// tables renders the totals, followed by a table for each set of cases.
-func tables(bugs []*bug) string {
+// tables renders the totals, and a table for each set of cases.
+func tables(bugs []*bug) (totals, details string) {
 	var flaky, faults, heldOut []*bug
 	for _, b := range bugs {
 		switch {
@@ -43,29 +50,34 @@ func tables(bugs []*bug) string {
 			faults = append(faults, b)
 		}
 	}
-	var totals, details strings.Builder
-	totals.WriteString(header("cases", "found at 3efe85c", "found now", "found now, and gone in the fixed version"))
+	totals = header("cases", "found", "found, and gone in the fixed version")
 	addSet := func(title string, set []*bug) {
 		if len(set) == 0 {
 			return
 		}
-		details.WriteString("\n### " + title + "\n\n" + header("case", "buggy → fixed", "cause", "at 3efe85c", "now", "fixed version, now"))
-		var foundBefore, foundAfter, confirmed score
-		for _, b := range set {
-			old, now, fix := b.results[before][buggy], b.results[after][buggy], b.results[after][fixed]
-			foundBefore.add(old != nil, old.found())
-			foundAfter.add(now != nil, now.found())
-			confirmed.add(now != nil && (fix != nil || !now.found()), now.found() && fix.absent())
-			details.WriteString(row(fmt.Sprintf("[%s](%s)", path.Base(b.name), b.Link),
-				shortVersion(b.Buggy)+" → "+shortVersion(b.Fixed), escapeMarkdown.Replace(b.Cause),
-				old.summary(buggy), now.summary(buggy), fix.summary(fixed)))
+		columns := []string{"case", "buggy → fixed", "cause", "buggy version", "fixed version", "baseline"}
+		if !slices.ContainsFunc(set, func(b *bug) bool { return b.results[before] != nil }) {
+			columns = columns[:len(columns)-1]
 		}
-		totals.WriteString(row(title, foundBefore.String(), foundAfter.String(), confirmed.String()))
+		details += "\n### " + title + "\n\n" + header(columns...)
+		var found, confirmed score
+		for _, b := range set {
+			now, fix := b.results[after][buggy], b.results[after][fixed]
+			found.add(now != nil, now.found())
+			confirmed.add(now != nil && (fix != nil || !now.found()), now.found() && fix.absent())
+			cells := []string{
+				fmt.Sprintf("[%s](%s)", path.Base(b.name), b.Link),
+				shortVersion(b.Buggy) + " → " + shortVersion(b.Fixed), escapeMarkdown.Replace(b.Cause),
+				now.summary(buggy), fix.summary(fixed), b.results[before][buggy].summary(buggy),
+			}
+			details += row(cells[:len(columns)]...)
+		}
+		totals += row(title, found.String(), confirmed.String())
 	}
 	addSet("Flaky tests", flaky)
 	addSet("Network and crash bugs", faults)
 	addSet("Held-out cases", heldOut)
-	return totals.String() + details.String()
+	return totals, details
 }
 
 // A score counts the cases of a set. Cases without a result stay in the total.
