@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// DefaultMaxStall is the usual bound on stalls. docs/stalls.md says how it was chosen.
+// DefaultMaxStall is the usual bound on stalls. docs/measurements.md says how it was chosen.
 const DefaultMaxStall = 50 * time.Millisecond
 
 // A Moment says what a goroutine was doing when it was stalled.

@@ -4,7 +4,7 @@
 //
 //	go run ./benchmarks/speed [-against REVISION] [-run REGEXP] [-rounds N] [-workers N]
 //
-// docs/performance.md describes the method and holds the results.
+// docs/measurements.md describes the method and holds the results.
 package main
 
 import (

@@ -22,5 +22,5 @@
 // They use a copy of the Go installation that consists of links, with a changed compiler,
 // linker and standard library, and add the build tags dst, dstsim, netgo and osusergo to
 // yours. The first build with a Go version compiles the standard library, which takes a minute
-// or so. See docs/dst.md.
+// or so. See docs/reference.md.
 package main

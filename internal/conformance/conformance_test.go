@@ -14,7 +14,7 @@ import (
 )
 
 // TestConformance runs the quick packages; with DST_CONFORMANCE=all, all those
-// that docs/conformance.md promises something of.
+// that README.md promises something of.
 func TestConformance(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("simulation builds are for linux")
@@ -26,7 +26,7 @@ func TestConformance(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile(filepath.Join(module, "docs", "conformance.md"))
+	page, err := os.ReadFile("README.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -74,9 +74,9 @@ func TestConformance(t *testing.T) {
 				t.Error(problem)
 			}
 			if want, ok := promised[pkg]; !ok {
-				t.Errorf("docs/conformance.md has no row of %s for go%s", pkg, b.Toolchain.Release)
+				t.Errorf("README.md has no row of %s for go%s", pkg, b.Toolchain.Release)
 			} else if v.Percent() < want-0.05 { // the page rounds
-				t.Errorf("%.1f %% of the tests that pass for real pass in simulation, docs/conformance.md says %.1f %%", v.Percent(), want)
+				t.Errorf("%.1f %% of the tests that pass for real pass in simulation, README.md says %.1f %%", v.Percent(), want)
 			}
 		})
 	}

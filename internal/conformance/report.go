@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// A Report is the section of a Go release in docs/conformance.md: for each
+// A Report is the section of a Go release in README.md: for each
 // package its row of the table, and the list of what does not pass.
 type Report struct {
 	rows, lists map[string]string

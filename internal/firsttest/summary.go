@@ -146,7 +146,7 @@ func (t *Test) failure() error {
 		b.WriteString(",\nfor example -copy " + text.OneLine(rerun.Word("FILE:"+last(o.missing, 1)[0])))
 	}
 	if len(o.dials)+len(o.lookups) > 0 {
-		b.WriteString(".\nIf it cannot start without another service, write a test that declares both with w.Host: see docs/adopting.md")
+		b.WriteString(".\nIf it cannot start without another service, write a test that declares both with w.Host: see docs/programs.md")
 	}
 	return errors.New(b.String() + ".")
 }

@@ -23,7 +23,7 @@ import (
 )
 
 var (
-	update = flag.Bool("update", false, "hunt in the modules of the table in docs/hunting.md, and write what is found there")
+	update = flag.Bool("update", false, "hunt in the modules of the table in benchmarks/hunt/README.md, and write what is found there")
 	only   = flag.String("modules", "", "with -update: those that match, also if they have figures")
 	seeds  = flag.Uint64("seeds", 200, "with -update: of each test, at most")
 	spend  = flag.Duration("spend", time.Minute, "with -update: on the seeds of a module, besides a third of a second for each test")
@@ -32,7 +32,7 @@ var (
 )
 
 const (
-	page  = "../../docs/hunting.md"
+	page  = "../../benchmarks/hunt/README.md"
 	begin = "<!-- table: go test -run Table ./internal/hunt -update -timeout 9h -->\n"
 	end   = "<!-- end of table -->\n"
 )

@@ -7,7 +7,8 @@
 //	live    the running kernel
 //	record  the running kernel, whose results replace those in the transcript
 //
-// The last two need the environment that ".ci/long linux" sets up; see docs/conformance.md.
+// The last two need the environment that ".ci/long linux" sets up; see
+// internal/conformance/README.md.
 // Each test or subtest has one section of a transcript, so it may call one of [Linux], [Compare]
 // and [CompareDigest], once.
 package transcript
@@ -120,7 +121,7 @@ func expected(t testing.TB, onLinux func() []string, compact func([]string) []st
 
 func resultOf(t testing.TB, s section) Result {
 	if Live(t) {
-		return Result{s.lines, "Linux " + s.kernel.String(), "If the result depends on the kernel version, see docs/conformance.md."}
+		return Result{s.lines, "Linux " + s.kernel.String(), "If the result depends on the kernel version, see internal/conformance/README.md."}
 	}
 	return Result{
 		Lines:  s.lines,

@@ -22,8 +22,8 @@ var dials = []struct {
 	local bool
 	do    func(a *attempt)
 }{
-	{"TCP: dial a port where nobody listens", true, func(a *attempt) { a.dial("tcp", a.unused()) }},
-	{"TCP: dial a host name that there is not", false, func(a *attempt) { a.dial("tcp", "nobody:80") }},
+	{"TCP: dial a closed port", true, func(a *attempt) { a.dial("tcp", a.unused()) }},
+	{"TCP: dial an unknown host name", false, func(a *attempt) { a.dial("tcp", "nobody:80") }},
 	{"TCP: dial an address that no host has", false, func(a *attempt) { a.dial("tcp", "10.0.200.1:80") }},
 	{"TCP: dial an address beyond the network", false, func(a *attempt) { a.dial("tcp", "192.0.2.1:80") }},
 	{"TCP: dial IPv6 with \"tcp4\"", true, func(a *attempt) { a.dial("tcp4", "[::1]:80") }},
@@ -45,7 +45,7 @@ var dials = []struct {
 		_, err := d.DialContext(ctx, "tcp", l.Addr().String())
 		a.result(err)
 	}},
-	{"TCP: listen where somebody listens", true, func(a *attempt) {
+	{"TCP: listen on a port in use", true, func(a *attempt) {
 		l := a.listen("tcp", "127.0.0.1:0")
 		_, err := net.Listen("tcp", l.Addr().String())
 		a.result(err)
@@ -75,14 +75,14 @@ var dials = []struct {
 		a.must(syscall.Setrlimit(syscall.RLIMIT_NOFILE, &syscall.Rlimit{Cur: 3, Max: 3}))
 		a.dial("tcp", l.Addr().String())
 	}},
-	{"UDP: listen where somebody listens", true, func(a *attempt) {
+	{"UDP: listen on a port in use", true, func(a *attempt) {
 		p, err := net.ListenPacket("udp", "127.0.0.1:0")
 		a.must(err)
 		defer p.Close()
 		_, err = net.ListenPacket("udp", p.LocalAddr().String())
 		a.result(err)
 	}},
-	{"UDP: write to a port that nobody has, then read", true, func(a *attempt) {
+	{"UDP: write to a closed port, then read", true, func(a *attempt) {
 		c, err := net.Dial("udp", a.unused())
 		a.must(err)
 		defer c.Close()
@@ -105,7 +105,7 @@ var dials = []struct {
 		a.result(err)
 	}},
 	{"Unix: dial a name that is not there", true, func(a *attempt) { a.dial("unix", a.path()) }},
-	{"Unix: dial a socket that nobody has open any more", true, func(a *attempt) {
+	{"Unix: dial a closed socket", true, func(a *attempt) {
 		l := a.listen("unix", a.path())
 		l.(*net.UnixListener).SetUnlinkOnClose(false)
 		l.Close()
@@ -149,7 +149,7 @@ var dials = []struct {
 		_, err := c.Read(make([]byte, 1))
 		a.result(err)
 	}},
-	{"Unix: write, nobody reads, and a deadline passes", true, func(a *attempt) {
+	{"Unix: write without a reader, and a deadline passes", true, func(a *attempt) {
 		c, _ := a.pair()
 		c.SetWriteDeadline(time.Now().Add(10 * time.Millisecond))
 		_, err := c.Write(make([]byte, 10<<20))
@@ -227,7 +227,7 @@ func (a *attempt) pair() (c, s net.Conn) {
 
 func dialTable(t *testing.T) string {
 	var b strings.Builder
-	b.WriteString("| what | comes to |\n|---|---|\n")
+	b.WriteString("| call | result |\n|---|---|\n")
 	for _, d := range dials {
 		var text string
 		t.Run(d.name, func(t *testing.T) {

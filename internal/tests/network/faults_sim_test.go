@@ -21,7 +21,7 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-var updateTables = flag.Bool("update", false, "rewrite the tables of docs/network.md")
+var updateTables = flag.Bool("update", false, "rewrite the tables of docs/network-errors.md")
 
 // A scene is a client on one host and a server on another, with three
 // connections: on "read" both wait for bytes, on "write" the client writes now
@@ -91,7 +91,7 @@ func (s *scene) lasts() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for cell, text := range s.want {
-		if s.cells[cell] == "" && text != "waits" && text != "succeed" && text != "-" {
+		if s.cells[cell] == "" && text != "blocks" && text != "succeed" && text != "-" {
 			return true
 		}
 	}
@@ -316,7 +316,7 @@ func (s *scene) play(happen func(s *scene)) (map[string]string, error) {
 		if s.cells[cell] != "" {
 			continue
 		}
-		switch s.cells[cell] = "waits"; {
+		switch s.cells[cell] = "blocks"; {
 		case strings.HasSuffix(cell, "write"), strings.HasSuffix(cell, "writes"):
 			s.cells[cell] = "succeed"
 		}
@@ -514,7 +514,7 @@ func onTheMachine(t *testing.T, network string, r tableRow, want map[string]stri
 	}
 }
 
-// Each table of docs/network.md is what a simulation finds.
+// Each table of docs/network-errors.md is what a simulation finds.
 func TestFaultTables(t *testing.T) {
 	checkTable(t, "TCP", table(t, "tcp", append(append([]tableRow(nil), streams...), hosts...)))
 	checkTable(t, "UDP", table(t, "udp", hosts))
@@ -523,7 +523,7 @@ func TestFaultTables(t *testing.T) {
 
 // checkTable compares a table with the one in the documentation.
 func checkTable(t *testing.T, name, got string) {
-	const file = "../../../docs/network.md"
+	const file = "../../../docs/network-errors.md"
 	b, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

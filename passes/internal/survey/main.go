@@ -1,12 +1,12 @@
 //go:build linux
 
-// Survey runs dstvet over public modules, and prints the table of docs/dstvet.md: packages,
+// Survey runs dstvet over public modules, and prints the table of README.md: packages,
 // findings by analyzer, seconds of the processors, and peak memory.
 //
 //	go run ./passes/internal/survey [-sample N] [-seed S] [module@version ...]
 //
-// With -sample it prints a random sample of the modules' findings as well, to be checked by
-// hand: docs/dstvet-sample.md has one. Modules are downloaded and copied to
+// With -sample it prints a random sample of the modules' findings as well, to be
+// labelled: README.md has one. Modules are downloaded and copied to
 // a temporary folder, and compiled before they are analysed.
 package main
 
