@@ -37,12 +37,17 @@ func publishCmd(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(zip.CreateFromDir(f, module.Version{Path: path, Version: version}, source))
 	ts.Check(f.Close())
 
-	// Not into the module cache of this machine, where the next run would find it. What that has,
-	// it serves.
+	ownModuleCache(ts)
+	ts.Setenv("GOPROXY", "file://"+proxy+","+ts.Getenv("GOPROXY"))
+}
+
+// ownModuleCache keeps a script's downloads out of this machine's module cache, where the next run
+// would find them. That cache serves as a proxy instead.
+func ownModuleCache(ts *testscript.TestScript) {
 	out, err := exec.Command("go", "env", "GOMODCACHE").Output()
 	ts.Check(err)
 	cache := "file://" + filepath.Join(strings.TrimSpace(string(out)), "cache", "download")
 	ts.Setenv("GOMODCACHE", ts.MkAbs("modules"))
-	ts.Setenv("GOPROXY", "file://"+proxy+","+cache+","+ts.Getenv("PROXY"))
+	ts.Setenv("GOPROXY", cache+","+ts.Getenv("PROXY"))
 	ts.Setenv("GONOSUMDB", "*")
 }

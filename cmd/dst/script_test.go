@@ -13,5 +13,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestScript(t *testing.T) {
-	cmdtest.Run(t, map[string]func(ts *testscript.TestScript, neg bool, args []string){"publish": publishCmd})
+	cmdtest.Run(t, map[string]func(ts *testscript.TestScript, neg bool, args []string){
+		"publish": publishCmd, "reader": readerCmd, "follow": followCmd,
+	})
 }
