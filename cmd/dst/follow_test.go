@@ -79,6 +79,8 @@ func readerCmd(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Setenv("HOME", home)
 	ts.Setenv("GOPATH", filepath.Join(home, "go"))
 	ts.Setenv("GOFLAGS", "-modcacherw") // so that the test can remove what it downloads
+	ts.Setenv("GOPROXY", ts.Getenv("PROXY"))
+	ts.Setenv("GONOSUMDB", "*")
 	ts.Setenv("repo", "file://"+repo)
 	if len(args) > 0 {
 		ownModuleCache(ts)
