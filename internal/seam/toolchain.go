@@ -45,10 +45,6 @@ func Find(dir string) (*Toolchain, error) {
 	if err := json.Unmarshal(out, &env); err != nil {
 		return nil, fmt.Errorf("cannot find the Go toolchain: expected JSON from %s env -json, found %q: %w", gocmd, out, err)
 	}
-	// This comes first because no other Go installation would help.
-	if !platform.Supported(env.GOOS, env.GOARCH) {
-		return nil, &PlatformError{env.GOOS, env.GOARCH}
-	}
 	if env.GOROOT == "" {
 		return nil, errors.New("the go command names no GOROOT; set GOROOT to a Go installation")
 	}
@@ -56,6 +52,10 @@ func Find(dir string) (*Toolchain, error) {
 	v, err := readVersion(env.GOROOT)
 	if err != nil {
 		return nil, err
+	}
+	// This precedes the version checks, because no other version would help.
+	if !platform.Supported(env.GOOS, env.GOARCH) {
+		return nil, &PlatformError{env.GOOS, env.GOARCH}
 	}
 	release, ok := releaseOf(v)
 	if !ok {
