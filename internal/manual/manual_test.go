@@ -76,8 +76,8 @@ func TestResolve(t *testing.T) {
 	}
 }
 
-// Links within the repository resolve, and the README lists every page of the manual and every
-// example's index. External links are not requested, so that the test works offline.
+// Links within the repository resolve, and each page, finding and example is listed in its index.
+// External links are not requested, so that the test works offline.
 func TestLinks(t *testing.T) {
 	targets := map[string][]string{}
 	for _, page := range files(t, ".md") {
