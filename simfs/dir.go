@@ -104,7 +104,7 @@ func (n *Inode) path() (string, bool) {
 		if up == nil || n.name == "" {
 			return strings.Join(append([]string{""}, parts...), "/"), false
 		}
-		if up.find == nil && up.entries[n.name] != n {
+		if up.find == nil && !n.fallback && up.entries[n.name] != n {
 			ok = false
 		}
 		parts = append(parts, n.name)

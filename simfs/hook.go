@@ -21,6 +21,10 @@ type ownHooks struct {
 	// Runs reports whether the calling process has its executable under this name in /usr/local/bin.
 	Runs func(name string) bool
 
+	// Fallback returns the inode for a name that a directory lacks, or nil. Calls that create or
+	// change the name do not see it.
+	Fallback func(dir *Inode, name string) *Inode
+
 	Faulty func() bool // set by the disk: see [Disk.failing]
 }
 

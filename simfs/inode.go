@@ -74,6 +74,7 @@ type Inode struct {
 	loaded  bool
 
 	original bool // a preset has made it, and it has had no other name
+	fallback bool // the hook Fallback has made it, so it is not among its parent's entries
 
 	target func() string // SymbolicLink
 	jump   func() *Inode // SymbolicLink: the inode that it leads to, if that does not follow from the target

@@ -67,25 +67,35 @@ func (p *Process) sysStatx(c *Call) (uintptr, syscall.Errno) {
 }
 
 const (
-	ext4Magic     = 0xef53
+	stReadOnly    = 1
 	stValid       = 0x20
 	stRelatime    = 0x1000
 	mountFlags    = stValid | stRelatime
 	maxNameLength = 255
 )
 
-// statfs serves statfs and fstatfs. The disk calls itself ext4, because its
-// rules for what a crash leaves are those of ext4; programs choose their way of
-// syncing by the type.
+// statfs serves statfs and fstatfs.
 func (p *Process) statfs(n *simfs.Inode, errno syscall.Errno, ptr unsafe.Pointer) (uintptr, syscall.Errno) {
 	if errno != 0 {
 		return 0, errno
 	}
-	u := p.fs.Usage()
-	return 0, put(ptr, &syscall.Statfs_t{
-		Type: ext4Magic, Bsize: simfs.PageSize, Frsize: simfs.PageSize, Namelen: maxNameLength, Flags: mountFlags,
+	fs := p.m.mountOf(n)
+	var u simfs.Usage
+	switch fs {
+	case &diskMount:
+		u = p.fs.Usage()
+	case &shmMount, &devMount:
+		const pages = totalMemory / 2 / simfs.PageSize // the default of tmpfs; use is not counted
+		u = simfs.Usage{Blocks: pages, Free: pages, Inodes: pages, FreeInodes: pages}
+	}
+	st := syscall.Statfs_t{
+		Type: fs.magic, Bsize: simfs.PageSize, Frsize: simfs.PageSize, Namelen: maxNameLength, Flags: mountFlags,
 		Blocks: uint64(u.Blocks), Bfree: uint64(u.Free), Bavail: uint64(u.Free), Files: uint64(u.Inodes), Ffree: uint64(u.FreeInodes),
-	})
+	}
+	if fs == &installedMount {
+		st.Flags |= stReadOnly
+	}
+	return 0, put(ptr, &st)
 }
 
 // sysFadvise is posix_fadvise(2). Advice changes nothing here, but wrong

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/limit"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
@@ -59,8 +60,9 @@ func (p *Process) Adopt(g Guest) {
 	if p.creds.uid[1] == 0 {
 		p.creds = creds{uid: [3]uint32{nobody, nobody, nobody}, gid: [3]uint32{nobody, nobody, nobody}}
 	}
-	if _, errno := p.fs.Lookup(p.cwd, "/dev/shm", true); errno != 0 {
-		p.m.hasShm = true
+	if m := p.m; !m.hadGuest {
+		m.hadGuest, m.guestFiles = true, map[guestPath]*simfs.Inode{}
+		hook.Of(m.fs).Fallback = m.guestFile
 		p.fs.MountMemory()
 	}
 }

@@ -38,7 +38,8 @@ type Machine struct {
 	listened time.Duration // when this boot first listened on a port, or -1
 
 	powerLosses int
-	hasShm      bool // a guest has run here, so each boot mounts /dev/shm
+	hadGuest    bool                       // a guest has run here, so each boot mounts /dev/shm
+	guestFiles  map[guestPath]*simfs.Inode // those that have been used
 
 	steps            int    // times that the wall clock was set, for timerfds
 	hostname         string // if it was set
@@ -110,7 +111,7 @@ func (m *Machine) Boot(opts Options) *Process {
 	m.stack.PowerOn()
 	m.listened = -1
 	m.hostname, m.inotifyInstances, m.inotifyWatches = "", 0, 0
-	if m.hasShm {
+	if m.hadGuest {
 		m.fs.MountMemory()
 	}
 	p := m.newProcess(sp, opts)

@@ -64,11 +64,12 @@ func realSyscall3(trap, a, b, c uintptr) (uintptr, syscall.Errno) {
 
 const (
 	// Flags of mmap(2) that package syscall lacks.
-	mapFixed   = 0x10
-	mapFixedNR = 0x100000 // MAP_FIXED_NOREPLACE
-	mapType    = 0x0f
-	mapSync    = 0x03 // MAP_SHARED_VALIDATE
-	mapHuge    = 0x40000
+	mapFixed    = 0x10
+	mapFixedNR  = 0x100000 // MAP_FIXED_NOREPLACE
+	mapType     = 0x0f
+	mapValidate = 0x03 // MAP_SHARED_VALIDATE
+	mapSync     = 0x80000
+	mapHuge     = 0x40000
 )
 
 // Mappings of programs are placed between Go's heap and what the real kernel
@@ -110,7 +111,7 @@ func (p *Process) sysMmap(c *Call) (uintptr, syscall.Errno) {
 	addr, size, prot, flags, off := c.Arg[0], c.Arg[1], c.Arg[2], int(c.Arg[3]), int64(c.Arg[5])
 	m := mapping{size: pages(size), off: off}
 	switch flags & mapType {
-	case syscall.MAP_SHARED, mapSync:
+	case syscall.MAP_SHARED, mapValidate:
 		m.shared = true
 	case syscall.MAP_PRIVATE:
 	default:
@@ -132,7 +133,7 @@ func (p *Process) sysMmap(c *Call) (uintptr, syscall.Errno) {
 	// program's descriptor.
 	fd := ^uintptr(0)
 	if flags&syscall.MAP_ANON == 0 {
-		n, writable, errno := p.Mappable(c.Arg[4], m.shared && prot&syscall.PROT_WRITE != 0)
+		n, writable, errno := p.Mappable(c.Arg[4], c.Arg[3], m.shared && prot&syscall.PROT_WRITE != 0)
 		switch {
 		case errno != 0:
 			return 0, errno
@@ -175,11 +176,14 @@ func (p *Process) sysMmap(c *Call) (uintptr, syscall.Errno) {
 // Mappable checks that mmap(2) can map a descriptor, and reports whether it is open for writing.
 // That is required only with stores, which means a shared, writable mapping. The inode is nil for
 // /dev/zero, which maps anonymous memory.
-func (p *Process) Mappable(fd uintptr, stores bool) (n *simfs.Inode, writable bool, errno syscall.Errno) {
+func (p *Process) Mappable(fd, flags uintptr, stores bool) (n *simfs.Inode, writable bool, errno syscall.Errno) {
+	const knownFlags = 0x7c07f9f3 // LEGACY_MAP_MASK of Linux
 	f := p.lookup(fd)
 	switch {
 	case f == nil || f.flags&oPath != 0:
 		return nil, false, syscall.EBADF
+	case flags&mapType == mapValidate && flags&^knownFlags != 0:
+		return nil, false, syscall.EOPNOTSUPP
 	case !f.readable(), stores && !f.writable():
 		return nil, false, syscall.EACCES
 	case f.kind != kindDisk:
@@ -188,6 +192,8 @@ func (p *Process) Mappable(fd uintptr, stores bool) (n *simfs.Inode, writable bo
 		return nil, f.writable(), 0
 	case f.node.Kind() != simfs.Regular:
 		return nil, false, syscall.ENODEV
+	case flags&mapSync != 0 && !f.node.InMemory(): // ext4 refuses it even without validation
+		return nil, false, syscall.EOPNOTSUPP
 	}
 	return f.node, f.writable(), 0
 }

@@ -107,6 +107,8 @@ func (k *Kernel) installProcess(dir *simfs.Inode, get func() *Process) {
 	for _, f := range procFixed {
 		fixed(dir, f[0], f[1])
 	}
+	file("mounts", (*Process).procMounts)
+	file("mountinfo", (*Process).procMountinfo)
 	installFDs(dir, get)
 	// A process that is gone has no links to follow.
 	link := func(name string, target func(p *Process) string) {
@@ -127,8 +129,6 @@ var procFixed = [][2]string{
 	{"cgroup", "0::/\n"},
 	{"oom_score", "0\n"},
 	{"oom_score_adj", "0\n"},
-	{"mounts", "/dev/root / ext4 rw,relatime 0 0\nproc /proc proc rw,relatime 0 0\n"},
-	{"mountinfo", "21 1 8:1 / / rw,relatime - ext4 /dev/root rw\n22 21 0:20 / /proc rw,relatime - proc proc rw\n"},
 }
 
 // comm is the process's name: the first 15 characters of its program's, as

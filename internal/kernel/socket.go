@@ -420,6 +420,11 @@ func (p *Process) sysIoctl(c *Call) (uintptr, syscall.Errno) {
 			return 0, syscall.ENOTTY
 		}
 		return 0, p.interfaceRequest(req, ptr)
+	case syscall.SIOCGIFCONF:
+		if f.sock == nil {
+			return 0, syscall.ENOTTY
+		}
+		return 0, p.listInterfaces(ptr)
 	case 0x5421: // FIONBIO
 		var on int32
 		if errno := get(&on, ptr); errno != 0 {
@@ -505,6 +510,42 @@ func (p *Process) interfaceRequest(req int, ptr unsafe.Pointer) syscall.Errno {
 		return put(ptr, &r)
 	}
 	return syscall.ENODEV
+}
+
+// An Ifconf is struct ifconf, the argument of SIOCGIFCONF.
+type Ifconf struct {
+	Size   int32
+	Buffer unsafe.Pointer
+}
+
+// listInterfaces is SIOCGIFCONF, which lists the IPv4 addresses. Without a buffer, it returns the
+// size that they need.
+func (p *Process) listInterfaces(ptr unsafe.Pointer) syscall.Errno {
+	var conf Ifconf
+	if errno := get(&conf, ptr); errno != 0 {
+		return errno
+	}
+	const each = int32(unsafe.Sizeof(ifreq{}))
+	var size int32
+	for _, ifi := range p.stack.Interfaces() {
+		for _, a := range ifi.Addrs {
+			if !a.Addr().Is4() || conf.Buffer != nil && size+each > conf.Size {
+				continue
+			}
+			if conf.Buffer != nil {
+				var r ifreq
+				var raw rawSockaddr
+				raw.encode(syscall.AF_INET, netip.AddrPortFrom(a.Addr(), 0), 0)
+				copy(r.name[:], ifi.Name)
+				copy(r.data[:syscall.SizeofSockaddrInet4], bytesOf(&raw))
+				if errno := put(unsafe.Add(conf.Buffer, size), &r); errno != 0 {
+					return errno
+				}
+			}
+			size += each
+		}
+	}
+	return put(ptr, &size)
 }
 
 // address4 returns the interface's IPv4 address, if it has one.

@@ -4,6 +4,7 @@ package native
 
 import (
 	"syscall"
+	"unsafe"
 
 	"github.com/dstkit/dst/internal/kernel"
 )
@@ -24,6 +25,7 @@ const (
 	sysStatx         = 332
 	sysRseq          = 334
 	sysPidfdSignal   = 424
+	sysIOURingSetup  = 425
 	sysClone3        = 435
 	sysCloseRange    = 436
 	sysOpenat2       = 437
@@ -103,7 +105,7 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 		return t.sysCloseRange(a)
 
 	// C libraries have a fallback for each of these, since many kernels lack them.
-	case sysClone3, sysRseq, sysMembarrier, syscall.SYS_GET_MEMPOLICY:
+	case sysClone3, sysRseq, sysMembarrier, syscall.SYS_GET_MEMPOLICY, syscall.SYS_IO_SETUP, sysIOURingSetup:
 		return 0, syscall.ENOSYS
 
 	// Every thread has the default policy, and runs on the first core.
@@ -172,7 +174,9 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 			return t.readSignals(sigset(mask), blocking, a[1], a[2])
 		}
 
-	// Timers.
+	// Clocks and timers.
+	case syscall.SYS_CLOCK_GETTIME, syscall.SYS_GETTIMEOFDAY, syscall.SYS_TIME, syscall.SYS_TIMES, syscall.SYS_GETRUSAGE, syscall.SYS_SCHED_YIELD:
+		return t.sysPolled(a)
 	case syscall.SYS_ALARM:
 		return t.sysAlarm(a)
 	case syscall.SYS_SETITIMER:
@@ -217,6 +221,8 @@ func (t *thread) sysIoctl(a args) (uintptr, syscall.Errno) {
 	switch request := uint32(a[1]); {
 	case request == keepOnExec || request == closeOnExec:
 		return t.forward(syscall.SYS_FCNTL, args{a[0], syscall.F_SETFD, uintptr(request - keepOnExec)}, signature{})
+	case request == syscall.SIOCGIFCONF:
+		return t.listInterfaces(a)
 	case request == cloneFile:
 		return 0, syscall.EOPNOTSUPP // as on ext4
 	case request == nonblocking, request == syscall.TIOCINQ, request == syscall.TIOCOUTQ, request == syscall.SIOCATMARK:
@@ -227,6 +233,27 @@ func (t *thread) sysIoctl(a args) (uintptr, syscall.Errno) {
 		third = inOut(ifreqSize)
 	}
 	return t.forward(t.call, a, signature{2: third})
+}
+
+// listInterfaces is the request SIOCGIFCONF, whose argument points to a buffer.
+func (t *thread) listInterfaces(a args) (uintptr, syscall.Errno) {
+	theirs, errno := get[[2]uintptr](t, a[2])
+	if errno != 0 {
+		return 0, errno
+	}
+	size, addr := int32(theirs[0]), theirs[1]
+	var list [pageSize]byte
+	conf := kernel.Ifconf{Size: min(size, pageSize)}
+	if addr != 0 {
+		conf.Buffer = pointerTo(list[:])
+	}
+	if _, errno := t.await(&kernel.Call{Trap: t.call, Arg: a, Ptr: [6]unsafe.Pointer{2: unsafe.Pointer(&conf)}}); errno != 0 {
+		return 0, errno
+	}
+	if addr != 0 {
+		errno = t.write(addr, list[:conf.Size])
+	}
+	return 0, max(errno, put(t, a[2], conf.Size))
 }
 
 // sysFcntl is fcntl(2), whose third argument depends on the command.

@@ -23,7 +23,7 @@ func (t *thread) sysMmap(a args) (uintptr, syscall.Errno) {
 	s, addr, size, prot, flags := t.p.space, a[0], pageUp(a[1]), a[2]&allProtections, a[3]
 	kind, fixed, anonymous := flags&syscall.MAP_TYPE, flags&(syscall.MAP_FIXED|noReplace) != 0, flags&syscall.MAP_ANON != 0
 	switch {
-	case a[1] == 0, a[5]%pageSize != 0, kind == 0, kind > sharedValidate, fixed && addr%pageSize != 0:
+	case a[1] == 0, a[5]%pageSize != 0, kind == 0, kind > sharedValidate, kind == sharedValidate && anonymous, fixed && addr%pageSize != 0:
 		return 0, syscall.EINVAL
 	case size == 0, size > addressLimit, flags&syscall.MAP_HUGETLB != 0, fixed && !validRange(addr, size),
 		anonymous && size > maxAllocation && prot&syscall.PROT_WRITE != 0 && flags&syscall.MAP_NORESERVE == 0:
@@ -44,7 +44,7 @@ func (t *thread) sysMmap(a args) (uintptr, syscall.Errno) {
 	}
 	m := mapping{start: addr, end: addr + size, shared: kind != syscall.MAP_PRIVATE}
 	if !anonymous {
-		file, writable, errno := t.p.k.Mappable(a[4], m.shared && prot&syscall.PROT_WRITE != 0)
+		file, writable, errno := t.p.k.Mappable(a[4], flags, m.shared && prot&syscall.PROT_WRITE != 0)
 		m.readOnly = m.shared && !writable
 		if errno == 0 && file != nil {
 			errno = t.p.sys.back(&m, file, a[5])

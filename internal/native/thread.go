@@ -27,6 +27,8 @@ type thread struct {
 	call    uintptr // the number of the current system call
 	restart bool    // a signal has interrupted it, and SA_RESTART applies
 	copies  copies
+	stops   uint64 // calls and faults so far
+	polling polling
 
 	waiter  sched.Waiter
 	timeout sched.Event
@@ -91,7 +93,7 @@ func (t *thread) step() {
 	if yield(); !t.alive() {
 		return
 	}
-	if stop.Kind == stub.SystemCall {
+	if t.stops++; stop.Kind == stub.SystemCall {
 		t.serve()
 	} else if !t.emulate(stop) {
 		t.fault(stop)
@@ -150,6 +152,8 @@ func (t *thread) emulate(stop stub.Stop) bool {
 		leaf := x86.Describe(uint32(r.AX))
 		r.AX, r.BX, r.CX, r.DX = uintptr(leaf.EAX), uintptr(leaf.EBX), uintptr(leaf.ECX), uintptr(leaf.EDX)
 	case x86.RDTSC, x86.RDTSCP: // of a CPU at 1 GHz
+		t.call = syscall.SYS_CLOCK_GETTIME // what reports say that it waits in
+		t.poll()
 		t.p.tsc = max(t.p.tsc+1, uint64(t.p.now(clockMonotonic)))
 		if r.AX, r.DX = uintptr(uint32(t.p.tsc)), uintptr(t.p.tsc>>32); inst == x86.RDTSCP {
 			r.CX = 0

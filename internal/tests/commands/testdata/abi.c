@@ -5,6 +5,8 @@
 #include <fcntl.h>
 #include <fenv.h>
 #include <linux/futex.h>
+#include <linux/magic.h>
+#include <net/if.h>
 #include <netdb.h>
 #include <poll.h>
 #include <pthread.h>
@@ -24,7 +26,9 @@
 #include <sys/signalfd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 #include <sys/syscall.h>
+#include <sys/sysmacros.h>
 #include <sys/time.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
@@ -389,11 +393,66 @@ static void descriptors(void) {
 	CHECK(getaddrinfo("localhost", "80", NULL, &found) == 0);
 }
 
+// InnoDB does not sync a log that it can map with MAP_SYNC, or that is on the device of /dev/shm.
+static void persistent_memory(void) {
+	int fd = open("/var/tmp", O_TMPFILE | O_RDWR, 0600), unknown = 0x200000;
+	CHECK(ftruncate(fd, 4096) == 0);
+	FAILS(mmap(NULL, 4096, RW, MAP_SHARED_VALIDATE | MAP_SYNC, fd, 0), EOPNOTSUPP);
+	FAILS(mmap(NULL, 4096, RW, MAP_SHARED | MAP_SYNC, fd, 0), EOPNOTSUPP);
+	FAILS(mmap(NULL, 4096, RW, MAP_SHARED_VALIDATE | unknown, fd, 0), EOPNOTSUPP);
+	FAILS(mmap(NULL, 4096, RW, MAP_SHARED_VALIDATE | MAP_ANONYMOUS, -1, 0), EINVAL);
+	CHECK(mmap(NULL, 4096, RW, MAP_SHARED | unknown, fd, 0) != MAP_FAILED);
+	CHECK(mmap(NULL, 4096, RW, MAP_SHARED_VALIDATE | MAP_POPULATE, fd, 0) != MAP_FAILED);
+}
+
+// mounted checks that stat, statx, statfs and /proc agree about a file system that is not the disk.
+static void mounted(char *dir, char *file, long type) {
+	struct stat top, below, disk;
+	struct statx x;
+	struct statfs fs;
+	char line[4096], want[100];
+	int listed = 0;
+	CHECK(stat(dir, &top) == 0 && stat(file, &below) == 0 && stat("/var", &disk) == 0);
+	CHECK(top.st_dev == below.st_dev && top.st_dev != disk.st_dev && statfs(file, &fs) == 0 && fs.f_type == type);
+	CHECK(statx(AT_FDCWD, file, 0, STATX_BASIC_STATS, &x) == 0 && makedev(x.stx_dev_major, x.stx_dev_minor) == top.st_dev);
+	sprintf(want, " %d:%d / %s ", x.stx_dev_major, x.stx_dev_minor, dir);
+	for (FILE *f = fopen("/proc/self/mountinfo", "r"); fgets(line, sizeof line, f);) listed |= strstr(line, want) ? 1 : 0;
+	sprintf(want, " %s ", dir);
+	for (FILE *f = fopen("/proc/mounts", "r"); fgets(line, sizeof line, f);) listed |= strstr(line, want) ? 2 : 0;
+	CHECK(listed == 3);
+}
+
+static void file_systems(void) {
+	char name[] = "/dev/shm/abiXXXXXX";
+	CHECK(mkstemp(name) >= 0);
+	mounted("/dev/shm", name, TMPFS_MAGIC), unlink(name);
+	mounted("/dev", "/dev/null", TMPFS_MAGIC);
+	mounted("/proc", "/proc/self/stat", PROC_SUPER_MAGIC);
+	mounted("/sys", "/sys/devices/system/cpu/possible", SYSFS_MAGIC);
+	CHECK(sysconf(_SC_NPROCESSORS_CONF) >= sysconf(_SC_NPROCESSORS_ONLN) && access("/sys/devices/system/cpu/cpu0", R_OK) == 0);
+}
+
+static void interfaces(void) {
+	struct ifreq list[64];
+	struct ifconf size = {0}, all = {sizeof list, {.ifcu_req = list}}, one = {2 * sizeof *list - 1, {.ifcu_req = list}};
+	int fd = socket(AF_INET, SOCK_DGRAM, 0);
+	CHECK(ioctl(fd, SIOCGIFCONF, &size) == 0 && ioctl(fd, SIOCGIFCONF, &all) == 0 && all.ifc_len == size.ifc_len);
+	CHECK(strcmp(list[0].ifr_name, "lo") == 0 && ((struct sockaddr_in *)&list[0].ifr_addr)->sin_addr.s_addr == htonl(INADDR_LOOPBACK));
+	CHECK(ioctl(fd, SIOCGIFCONF, &one) == 0 && one.ifc_len == sizeof *list && one.ifc_req == list);
+}
+
 // The cases whose names start with a hyphen are not listed: they do what the simulator refuses.
 
 static void spin(void) { for (;;) count++; }
 static void unsupported(void) { syscall(SYS_mount, "a", "b", "c", 0, 0); }
 static void foreign(void) { __asm__ volatile("int $0x80" ::"a"(20)); }
+
+// polling waits for a second in each way that does not block.
+static void polling(void) {
+	for (time_t end = time(NULL) + 2; time(NULL) < end;) {}
+	for (unsigned long long end = __builtin_ia32_rdtsc() + 1e9; __builtin_ia32_rdtsc() < end;) {}
+	for (on(SIGALRM, record, 0), alarm(1); count == 0;) sched_yield();
+}
 
 // machine prints what would differ between runs on a real machine.
 static void machine(void) {
@@ -410,8 +469,10 @@ int main(int argc, char **argv) {
 	struct { char *name; void (*run)(void); } cases[] = {
 		CASE(pending_signals), CASE(handler_flags), CASE(interrupted_calls), CASE(temporary_masks), CASE(signal_descriptor),
 		CASE(faults), CASE(cpu_state), CASE(threads), CASE(thread_exits), CASE(futexes), CASE(shared_memory), CASE(mappings),
-		CASE(children), CASE(exec), CASE(timers), CASE(descriptors),
+		CASE(children), CASE(exec), CASE(timers), CASE(descriptors), CASE(persistent_memory), CASE(file_systems),
+		CASE(interfaces),
 		{"-after_exec", after_exec}, {"-spin", spin}, {"-unsupported", unsupported}, {"-foreign", foreign}, {"-machine", machine},
+		{"-polling", polling},
 	};
 	self = argv[0];
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {

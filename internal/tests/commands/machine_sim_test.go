@@ -1,0 +1,47 @@
+//go:build dst && amd64
+
+package commands_test
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/sched"
+)
+
+// At a microsecond a call, these loops would take four million steps.
+func TestPollingEndsSoon(t *testing.T) {
+	program := buildABI(t)
+	dst.Run(t, func(w *dst.World) {
+		if out, err := run(w.Host("a"), program, "-polling"); err != nil || sched.Current().Steps() > 200_000 {
+			w.Failf("%d steps: %v: %s", sched.Current().Steps(), err, out)
+		}
+	}, dst.Seeds(1))
+}
+
+func TestLocalTime(t *testing.T) {
+	needCommands(t)
+	const zone = "TZif\x00" + "\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00" +
+		"\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x01\x00\x00\x00\x04" +
+		"\x00\x00\x0e\x10\x00\x00CET\x00"
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a")
+		expect := func(script, want string) {
+			if got := shell(w, h, script); got != want {
+				w.Failf("%s: got %q, want %q", script, got, want)
+			}
+		}
+		expect("readlink /etc/localtime; TZ=:/etc/localtime date +%Z%z; TZ=EST5 date +%z", "/usr/share/zoneinfo/UTC\nUTC+0000\n-0500\n")
+		h.Do(func() {
+			if _, err := os.Lstat("/etc/localtime"); err == nil || time.Local.String() != "UTC" {
+				w.Failf("Go code sees /etc/localtime, and the zone %v", time.Local)
+			}
+		})
+		if err := h.Disk().WriteFile("/etc/localtime", []byte(zone)); err != nil {
+			w.Fatalf("%v", err)
+		}
+		expect("date +%z; mv /etc/localtime /tmp/zone; date +%z; ln -sf /tmp/zone /etc/localtime; date +%z", "+0100\n+0000\n+0100\n")
+	}, dst.Seeds(1))
+}
