@@ -325,8 +325,8 @@ func (n *Network) event(what Verb, from, to *Stack, p *Datagram) PacketEvent {
 // part of the stream), and returns "" if it has no name for it. It is called only in runs that
 // are recorded, in kernel context, and must neither lock nor wait.
 //
-// HTTP, gRPC, DNS, Redis and PostgreSQL messages have names without Describe. A name from f replaces
-// that of the message in which the segment starts.
+// HTTP, gRPC, DNS, Redis, PostgreSQL and MySQL messages have names without Describe. A name from f
+// replaces that of the message in which the segment starts.
 func (n *Network) Describe(port uint16, f func(payload []byte) string) {
 	sched.Enter()
 	defer sched.Leave()

@@ -49,7 +49,7 @@ func (q *inquiry) explainDatabases() {
 		return cmp.Or(q.sharedWords(b)-q.sharedWords(a), cmp.Compare(b.statements[0].At, a.statements[0].At))
 	}
 	var best []anomaly
-	for _, list := range [][]anomaly{q.unfinishedWrites(sql), overwrites(sql), staleReads(sql), q.unansweredCommands(redis), expiredLocks(redis)} {
+	for _, list := range [][]anomaly{q.unfinishedWrites(sql), partialCommits(sql), overwrites(sql), staleReads(sql), q.unansweredCommands(redis), expiredLocks(redis)} {
 		if len(list) > 0 {
 			best = append(best, slices.MinFunc(list, closer))
 		}
@@ -96,14 +96,16 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 		a := anomaly{statements: append([]*statement{end}, writes...)}
 		subject := fmt.Sprintf("%s's transaction on %s with %v", end.Host, end.To, writes[0])
 		same := func(u *transaction) bool {
-			return u.statements[0].At > end.At && slices.ContainsFunc(u.writes(), func(s *statement) bool { return s.Text == writes[0].Text && s.Body == writes[0].Body })
+			return u.statements[0].At > end.At && slices.ContainsFunc(u.writes(), func(s *statement) bool { return s.repeats(writes[0]) })
 		}
 		switch rejected := slices.IndexFunc(t.statements, func(s *statement) bool { return s.answered() && s.rejected() }); {
-		case t.commits() && q.overdue(end):
+		case t.commits && q.overdue(end):
 			a.clause = "no response arrived in time for the commit of " + subject
 			if end.response != nil && !end.rejected() {
 				a.clause += ", which had succeeded"
 			}
+		case t.committed() != 0:
+			continue
 		case rejected >= 0:
 			a.clause = subject + " failed: " + t.statements[rejected].response.Text
 		case q.overdue(end):
@@ -114,7 +116,7 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 		if again := slices.IndexFunc(sql[i+1:], same); again >= 0 {
 			a.details = []string{sql[i+1+again].final().Host + " later ran that statement with the same values"}
 		}
-		if t.commits() && q.overdue(end) {
+		if t.commits && q.overdue(end) {
 			list = append(list, a)
 		} else {
 			failed = append(failed, a)
@@ -137,7 +139,7 @@ func commitsOf(sql []*transaction) (list []commit) {
 	for _, t := range sql {
 		for _, s := range t.writes() {
 			for _, table := range s.writes {
-				if when := t.committed(); when != 0 {
+				if when := t.committed(); when != 0 && !s.rejected() {
 					list = append(list, commit{s, table, when})
 				}
 			}

@@ -14,7 +14,9 @@ type Difference struct{ Here, There *Event }
 // If the other run comes from an older event file, only what that format recorded is compared.
 func Compare(here, there *Run) (first *Difference) {
 	old := there.older
-	a, b := here.histories(old), there.histories(old)
+	// Older versions recorded MySQL's messages as plain TCP. Their packets are compared in any case.
+	named := here.namesMySQL() == there.namesMySQL()
+	a, b := here.histories(old, named), there.histories(old, named)
 	for _, host := range slices.Concat([]string{""}, here.Hosts, there.Hosts) {
 		x, y := append(a[host], nil), append(b[host], nil)
 		for x[0] != nil && y[0] != nil && x[0].content(old) == y[0].content(old) {
@@ -27,9 +29,16 @@ func Compare(here, there *Run) (first *Difference) {
 	return first
 }
 
-func (r *Run) histories(old bool) map[string][]*Event {
+func (r *Run) namesMySQL() bool {
+	return slices.ContainsFunc(r.Events, func(e *Event) bool { return e.Proto == "mysql" })
+}
+
+func (r *Run) histories(old, named bool) map[string][]*Event {
 	hosts := map[string][]*Event{}
 	for _, e := range r.Events {
+		if !named && e.Kind == Message && slices.Contains([]string{"mysql", "tcp", "tls"}, e.Proto) {
+			continue
+		}
 		stable := slices.Contains([]Kind{Packet, Write, Name, Boot, Exit, Log}, e.Kind)
 		if stable || !old && e.Kind != Cut && e.Kind != Check && e.Kind != Wait && e.Kind != Switch {
 			hosts[e.Host] = append(hosts[e.Host], e)

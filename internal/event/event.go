@@ -134,6 +134,7 @@ type Event struct {
 	Carries   []*Event    `json:"-"` // the messages in a packet
 	IsRequest bool        `json:"-"` // the message calls for a response
 	Role      Role        `json:"-"` // Message
+	Session   *Session    `json:"-"` // Message: a result from a MySQL server
 	Request   *Event      `json:"-"` // of a response
 	Blocked   *Goroutine  `json:"-"` // Wait
 	Stall     *StallSite  `json:"-"` // Stall
@@ -146,9 +147,16 @@ type Role uint8
 // The roles.
 const (
 	Command      Role = iota + 1 // an SQL statement or a Redis command to execute
-	Rejection                    // an error response of PostgreSQL
+	Rejection                    // an error response of an SQL server
 	Cancellation                 // a request to cancel an SQL statement
 )
+
+// A Session is the state of a MySQL connection after a result, as the server reports it.
+type Session struct {
+	InTransaction bool
+	Autocommit    bool
+	NoRows        bool // the request has not matched, changed or returned any row
+}
 
 // A StallSite says where a goroutine was stalled.
 type StallSite struct {

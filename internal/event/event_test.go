@@ -83,3 +83,16 @@ func TestMessageParts(t *testing.T) {
 		}
 	}
 }
+
+// A file of an older version has the messages of MySQL as plain TCP.
+func TestCompareUnnamedMySQL(t *testing.T) {
+	run := func(proto, text string) *Run {
+		return &Run{Hosts: []string{"a"}, Events: []*Event{{Kind: Message, Host: "a", Proto: proto, Text: text}}}
+	}
+	if d := Compare(run("mysql", "ping"), run("tcp", "")); d != nil {
+		t.Errorf("got a difference at %v, want none", d.Here)
+	}
+	if Compare(run("mysql", "ping"), run("mysql", "quit")) == nil {
+		t.Error("got no difference between two commands")
+	}
+}

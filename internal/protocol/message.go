@@ -17,6 +17,7 @@ const (
 	DNS      Name = "dns"
 	Redis    Name = "redis"
 	Postgres Name = "postgres"
+	MySQL    Name = "mysql"
 	TLS      Name = "tls" // a handshake, an alert, or records whose plaintext is unknown
 	TCP      Name = "tcp" // one write in an unknown protocol
 )
@@ -29,8 +30,9 @@ type Message struct {
 	Text     string // a short name, such as "POST /charge"; empty for unreadable TCP
 	Body     string // a printable excerpt of the payload, or ""
 	Role     event.Role
-	Request  int // the index of the request that this responds to, or -1
-	Size     int // bytes, without the overhead of TLS
+	Session  *event.Session // of a MySQL result
+	Request  int            // the index of the request that this responds to, or -1
+	Size     int            // bytes, without the overhead of TLS
 
 	// IsRequest reports whether the protocol calls for a response. It is false if a response may
 	// have gone unrecognized, so a request that no message refers to was never answered.

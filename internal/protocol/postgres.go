@@ -130,7 +130,7 @@ func (f pgFormats) binary(i int) bool { return len(f) > 0 && f[min(2*i+1, len(f)
 // values reads and formats a list of parameters or columns. Binary values are shown in
 // hexadecimal, because their types are not tracked.
 func (f *pgFields) values(formats pgFormats) string {
-	const maxValues, maxHex = 16, 16
+	const maxHex = 16
 	var values []string
 	for i, count := 0, f.number(2); i < count && len(*f) > 0; i++ {
 		size := f.number(4)

@@ -146,7 +146,7 @@ func squeeze(s string) string {
 }
 
 var (
-	secretLabel = regexp.MustCompile(`(?i:(?:password|passwd|\bpass|secret|authorization|cookie|(?:auth|access)_token|api[_-]?key)"?\s*[:=]\s*|password\s+(?:e?'|\$\w*\$))`)
+	secretLabel = regexp.MustCompile(`(?i:(?:password|passwd|\bpass|secret|authorization|cookie|(?:auth|access)_token|api[_-]?key)"?\s*[:=]\s*|password\s+(?:e?'|\$\w*\$)|identified\s+(?:(?:with|via)\s+\S+\s+)?(?:by|as|using)\s+['"])`)
 	// In an unknown format, a bare word may be a label too.
 	secretWord  = regexp.MustCompile(`\b(?:(?i:auth|password|authorization)|PASS) `)
 	urlPassword = regexp.MustCompile(`(://[^/:@\s]*:)[^/@\s]+@`)

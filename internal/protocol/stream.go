@@ -41,6 +41,7 @@ type unit struct {
 	parts      []extent // at least one, ascending
 	size       int
 	role       event.Role
+	session    *event.Session
 	awaits     bool // a response is due, and would be paired with this unit
 	incomplete bool // the sender never wrote the end
 }
@@ -138,10 +139,15 @@ type conversation struct {
 // decode consumes the rest of both streams. Each decoder reports whether it recognized its
 // protocol, and consumes nothing otherwise.
 func (c conversation) decode() {
-	known := c.tls() || c.http2() || c.postgres() || c.redis() || c.http1() || c.dns()
+	known := c.mysql() || c.tls() || c.http2() || c.postgres() || c.redis() || c.http1() || c.dns()
 	// What a decoder left over may be any part of a message, including a password.
-	c.client.takeWrites(!known)
-	c.server.takeWrites(!known)
+	c.takeRest(!known)
+}
+
+// takeRest consumes what no decoder has accounted for: see takeWrites.
+func (c conversation) takeRest(show bool) {
+	c.client.takeWrites(show)
+	c.server.takeWrites(show)
 	if slices.ContainsFunc(c.server.units, func(u *unit) bool { return u.protocol == TCP }) {
 		c.client.awaitNothing()
 	}

@@ -27,7 +27,7 @@ var alertNames = map[byte]string{
 	120: "no_application_protocol",
 }
 
-// A tunnel is the application data in one direction of a TLS connection.
+// A tunnel is the application data in one direction of a TLS or compressed connection.
 type tunnel struct {
 	stream
 	outer   *stream
@@ -36,13 +36,16 @@ type tunnel struct {
 }
 
 // tls decodes TLS records, and then the conversation inside them.
-func (c conversation) tls() bool {
+func (c conversation) tls() bool { return c.tlsAround(conversation.decode) }
+
+// tlsAround is like tls, for a protocol that has started outside the tunnel.
+func (c conversation) tlsAround(decode func(conversation)) bool {
 	b := c.client.rest()
 	if recordSize(b) <= recordHeader || b[0] != recordHandshake || b[recordHeader] != clientHello {
 		return false
 	}
 	client, server := c.takeRecords(c.client), c.takeRecords(c.server)
-	conversation{&client.stream, &server.stream, c.plaintexts}.decode()
+	decode(conversation{&client.stream, &server.stream, c.plaintexts})
 	if server.partial {
 		client.awaitNothing()
 	}
@@ -79,12 +82,7 @@ func (c conversation) takeRecords(s *stream) *tunnel {
 		}
 		switch {
 		case p.contentType == recordData && !t.partial:
-			t.data = append(t.data, p.data...)
-			if len(p.data) > 0 {
-				t.writes = append(t.writes, write{len(t.data), w.time, w.order, p.more})
-				t.records = append(t.records, extent{s.pos, s.pos + size})
-			}
-			s.pos += size
+			t.add(p.data, size, p.more)
 		case last != nil && p.contentType != recordAlert && s.writeAt(last.end()-1) == w:
 			s.extend(last, size)
 		default:
@@ -93,6 +91,17 @@ func (c conversation) takeRecords(s *stream) *tunnel {
 	}
 	t.partial = t.partial || s.pos < s.size()
 	return t
+}
+
+// add consumes a record of size bytes from the outer stream, whose content is data.
+func (t *tunnel) add(data []byte, size int, more bool) {
+	s := t.outer
+	if w := s.writeAt(s.pos); len(data) > 0 {
+		t.data = append(t.data, data...)
+		t.writes = append(t.writes, write{len(t.data), w.time, w.order, more})
+		t.records = append(t.records, extent{s.pos, s.pos + size})
+	}
+	s.pos += size
 }
 
 // name describes a record. Unless readable is set, its data may be encrypted.

@@ -1,0 +1,196 @@
+package protocol
+
+import (
+	"bytes"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+)
+
+// myFields is the unread payload of a MySQL packet. Fields beyond its end read as empty.
+type myFields []byte
+
+func (f *myFields) bytes(n int) []byte {
+	b := prefix(*f, n)
+	*f = (*f)[len(b):]
+	return b
+}
+
+// number reads an integer of size bytes.
+func (f *myFields) number(size int) (n uint64) {
+	for i, c := range f.bytes(size) {
+		n |= uint64(c) << (8 * i)
+	}
+	return n
+}
+
+// variable reads a length-encoded integer.
+func (f *myFields) variable() uint64 {
+	switch n := f.number(1); n {
+	case 0xfc:
+		return f.number(2)
+	case 0xfd:
+		return f.number(3)
+	case 0xfe:
+		return f.number(8)
+	default:
+		return n
+	}
+}
+
+// length reads a length-encoded size or count.
+func (f *myFields) length() int { return int(min(f.variable(), myMaxPayload)) }
+
+// counted reads a length-encoded string.
+func (f *myFields) counted() []byte { return f.bytes(f.length()) }
+
+// text reads a string that ends with a zero byte, or with the packet.
+func (f *myFields) text() string {
+	s, rest, _ := bytes.Cut(*f, []byte{0})
+	*f = rest
+	return string(prefix(s, maxScan))
+}
+
+// The types of values that are not strings in the binary format.
+const (
+	myTiny      = 1
+	myShort     = 2
+	myLong      = 3
+	myFloat     = 4
+	myDouble    = 5
+	myNull      = 6
+	myTimestamp = 7
+	myLongLong  = 8
+	myInt24     = 9
+	myDate      = 10
+	myTime      = 11
+	myDateTime  = 12
+	myYear      = 13
+)
+
+var myIntegerSizes = map[byte]int{myTiny: 1, myShort: 2, myYear: 2, myLong: 4, myInt24: 4, myLongLong: 8}
+
+// A myType describes a column or a parameter.
+type myType struct {
+	code     byte
+	unsigned bool
+	secret   bool // its name mentions a credential
+}
+
+// myColumnType reads a column definition. Its fields of fixed size are at the end.
+func myColumnType(definition myFields) myType {
+	const tail, unsigned = 6, 0x20 // type, flags, decimals, filler
+	names := definition.bytes(max(len(definition)-tail, 0))
+	return myType{byte(definition.number(1)), definition.number(2)&unsigned != 0, sqlSecret.Match(prefix(names, maxScan))}
+}
+
+// value reads and formats a value in the binary format.
+func (f *myFields) value(t myType) string {
+	if size := myIntegerSizes[t.code]; size > 0 {
+		n, unused := f.number(size), 64-8*size
+		if t.unsigned {
+			return strconv.FormatUint(n, 10)
+		}
+		return strconv.FormatInt(int64(n)<<unused>>unused, 10)
+	}
+	switch t.code {
+	case myNull:
+		return "NULL"
+	case myFloat:
+		return fmt.Sprint(math.Float32frombits(uint32(f.number(4))))
+	case myDouble:
+		return fmt.Sprint(math.Float64frombits(f.number(8)))
+	case myDate, myDateTime, myTimestamp:
+		v := myFields(f.counted())
+		date := fmt.Sprintf("%04d-%02d-%02d", v.number(2), v.number(1), v.number(1))
+		if len(v) == 0 {
+			return date
+		}
+		return `"` + date + " " + v.clock(0) + `"`
+	case myTime:
+		v, sign := myFields(f.counted()), ""
+		if v.number(1) != 0 {
+			sign = "-"
+		}
+		return sign + v.clock(v.number(4))
+	}
+	return quote(f.counted())
+}
+
+// clock reads and formats hours, minutes, seconds and optional microseconds.
+func (f *myFields) clock(days uint64) string {
+	s := fmt.Sprintf("%02d:%02d:%02d", 24*days+f.number(1), f.number(1), f.number(1))
+	if len(*f) > 0 {
+		s += fmt.Sprintf(".%06d", f.number(4))
+	}
+	return s
+}
+
+func bitSet(bitmap []byte, i int) bool { return i/8 < len(bitmap) && bitmap[i/8]>>(i%8)&1 != 0 }
+
+// parameters reads count values of s, which have names on a connection with query attributes.
+func (f *myFields) parameters(s *myStatement, count int, named bool) (values []string) {
+	const unsigned = 0x80
+	if count == 0 {
+		return nil
+	}
+	nulls := f.bytes((count + 7) / 8)
+	if f.number(1) != 0 {
+		for s.types = nil; len(s.types) < count && len(*f) > 0; {
+			s.types = append(s.types, myType{code: byte(f.number(1)), unsigned: f.number(1)&unsigned != 0})
+			if named {
+				f.counted()
+			}
+		}
+	}
+	for i, t := range s.types[:min(len(s.types), 8*len(nulls))] {
+		switch {
+		case s.long[uint64(i)]:
+			values = append(values, "(long value)")
+		case bitSet(nulls, i):
+			values = append(values, "NULL")
+		default:
+			values = append(values, f.value(t))
+		}
+	}
+	return values
+}
+
+// row formats the start of a row.
+func (f *myFields) row(columns []myType, binary bool) string {
+	const textNull, unusedBits = 0xfb, 2
+	var nulls []byte
+	if binary {
+		f.bytes(1)
+		nulls = f.bytes((unusedBits + len(columns) + 7) / 8)
+	}
+	var values []string
+	for i, t := range columns[:min(len(columns), maxValues+1)] {
+		value := "NULL"
+		switch {
+		case bitSet(nulls, unusedBits+i):
+		case binary:
+			value = f.value(t)
+		case len(*f) > 0 && (*f)[0] == textNull:
+			f.bytes(1)
+		default:
+			value = quote(f.counted())
+		}
+		if t.secret {
+			value = hidden
+		}
+		values = append(values, value)
+	}
+	return joinValues(values)
+}
+
+// maxValues is the number of parameters or columns that a message shows.
+const maxValues = 16
+
+func joinValues(values []string) string {
+	if len(values) > maxValues {
+		values = append(values[:maxValues:maxValues], "…")
+	}
+	return oneLine(strings.Join(values, ", "))
+}
