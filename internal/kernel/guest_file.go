@@ -74,6 +74,9 @@ func MapFile(n *simfs.Inode, stores bool) (*FileMemory, syscall.Errno) {
 // FD returns the real descriptor of the memory.
 func (f *FileMemory) FD() int { return int(f.m.s.memory.fd) }
 
+// Inode returns the file.
+func (f *FileMemory) Inode() *simfs.Inode { return f.m.s.node }
+
 // Sync is msync(2) with MS_SYNC.
 func (f *FileMemory) Sync() syscall.Errno { return f.m.s.node.Sync(false) }
 

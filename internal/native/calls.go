@@ -111,6 +111,8 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 	// Every thread has the default policy, and runs on the first core.
 	case syscall.SYS_SCHED_SETAFFINITY, syscall.SYS_SCHED_GETSCHEDULER:
 		return 0, 0
+	case syscall.SYS_SCHED_GETAFFINITY:
+		return t.sysGetaffinity(a)
 	case syscall.SYS_SCHED_GETPARAM:
 		return 0, put(t, a[1], int32(0))
 	case sysGetcpu:

@@ -83,10 +83,7 @@ func (t *thread) step() {
 	case stub.Broken:
 		p.sys.stop(fmt.Errorf("host %s cannot run %s: %w", p.k.Machine().Name(), p.name(), p.sys.root.Err()))
 	case stub.Spinning:
-		p.sys.stop(&sched.SpinError{
-			Host: p.k.Machine().Name(), After: stub.SpinLimit, Program: p.name(),
-			Stack: fmt.Sprintf("\tthread %d, in %s\n", t.id, p.space.describe(t.regs.IP)),
-		})
+		p.sys.stop(t.spinError())
 	case stub.ForeignCall:
 		p.Unsupported("a 32-bit system call")
 	}

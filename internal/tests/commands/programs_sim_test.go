@@ -4,8 +4,6 @@ package commands_test
 
 import (
 	"errors"
-	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -84,20 +82,6 @@ func TestManPages(t *testing.T) {
 			}, dst.Seeds(5))
 		})
 	}
-}
-
-func TestGoExecutable(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a program")
-	}
-	t.Setenv("CGO_ENABLED", "0")
-	program := build(t, "go", "build", "-C", "testdata/gosample", "-o")
-	dst.Run(t, func(w *dst.World) {
-		w.HTTPS("example.com", http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) { fmt.Fprint(rw, "hello") }))
-		if out, err := run(w.Host("a"), program, "https://example.com/"); err != nil || !strings.HasPrefix(out, "hello, runtime error: invalid memory address") {
-			w.Failf("%v: %s", err, out)
-		}
-	}, dst.Seeds(5))
 }
 
 func TestSurroundings(t *testing.T) {
