@@ -178,7 +178,7 @@ func (m *mainPackage) runInstalled() {
 	w, p := current.Load(), currentProcess()
 	programs := w.sys.installed(w)
 	sched.Leave()
-	err := programs.Run(p, m.name)
+	err := programs.Run(p, m.name, nil)
 	sched.Enter()
 	h := w.hostOf(sched.CurrentProcess())
 	w.fail(event.Failure{Kind: event.EarlyExit, Host: h.name, Name: m.name, Message: fmt.Sprintf("host %s cannot run %s: %v", h.name, m.name, err)}.CausedBy(err))

@@ -53,8 +53,8 @@ func currentProcess() *process { return nil }
 
 type system struct{}
 
-func (s *system) installed(*World) *system { return s }
-func (*system) Run(*process, string) error { return nil }
+func (s *system) installed(*World) *system                     { return s }
+func (*system) Run(*process, string, *linked.Executable) error { return nil }
 
 func (*system) init(*World)                                {}
 func (*system) observeFiles()                              {}

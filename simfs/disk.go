@@ -65,6 +65,8 @@ type Disk struct {
 	called         uint8   // a bit for each Class: see Used
 	faulty         bool    // there are rules or trouble: off the fast path
 
+	programs map[string]*Inode // by name: see install
+
 	test hooks
 	privateHooks
 }
@@ -76,7 +78,7 @@ func New(w *sched.World, host string) *Disk {
 	d := &Disk{world: w, host: host, key: sched.Thing(host).Key(), random: w.HostStream("rand", host), born: w.Now()}
 	d.metadataAge, d.dataAge = commitInterval, dirtyExpiry+flushInterval
 	d.system, d.postponed = make([]presetFill, 0, 4), make([]string, 0, 4)
-	d.own().Faulty = d.failing
+	d.own().Faulty, d.own().Install = d.failing, d.install
 	d.root = d.newInode(Directory, 0o755)
 	d.root.parent = d.root
 	d.root.nlink = 2
@@ -129,7 +131,7 @@ func (n *Inode) showExecutables() {
 	var found map[string]*Inode
 	n.find = func(name string) *Inode {
 		if runs := n.disk.own().Runs; runs == nil || !runs(name) {
-			return nil
+			return n.disk.programs[name]
 		}
 		if found[name] == nil {
 			file := n.disk.newInode(Generated, 0o755)

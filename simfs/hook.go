@@ -25,6 +25,9 @@ type ownHooks struct {
 	// change the name do not see it.
 	Fallback func(dir *Inode, name string) *Inode
 
+	// Install is set by the disk: see [Disk.install].
+	Install func(program External)
+
 	Faulty func() bool // set by the disk: see [Disk.failing]
 }
 

@@ -66,24 +66,46 @@ func (n *Inode) finder(dir External) func(name string) *Inode {
 		if e == nil {
 			return nil
 		}
-		child := &Inode{
-			disk: n.disk, ino: firstExternal + sched.Thing(e.Path()).Key()%firstExternal, external: e,
-			mode: 0o644, nlink: 1, system: true, loaded: true, parent: n, name: e.Path()[len(parentOf(e.Path())):],
-			atime: sched.Epoch, mtime: sched.Epoch, ctime: sched.Epoch,
-		}
-		if e.Mode()&0o100 != 0 { // the other bits depend on the umask of whoever installed it
-			child.mode = 0o755
-		}
-		switch {
-		case e.Mode().IsDir():
-			child.kind, child.nlink, child.listing, child.find = Directory, 2, e.Names, child.finder(e)
-		case e.Mode()&fs.ModeSymlink != 0:
-			child.kind, child.mode, child.target = SymbolicLink, 0o777, e.Target
-		default:
-			child.data.size = e.Size()
-		}
+		child := n.newExternal(e)
 		found[child.name] = child
 		return child
+	}
+}
+
+// newExternal returns the inode of e as a child of n.
+func (n *Inode) newExternal(e External) *Inode {
+	child := &Inode{
+		disk: n.disk, ino: firstExternal + sched.Thing(e.Path()).Key()%firstExternal, external: e,
+		mode: 0o644, nlink: 1, system: true, loaded: true, parent: n, name: e.Path()[len(parentOf(e.Path())):],
+		atime: sched.Epoch, mtime: sched.Epoch, ctime: sched.Epoch,
+	}
+	if e.Mode()&0o100 != 0 { // the other bits depend on the umask of whoever installed it
+		child.mode = 0o755
+	}
+	switch {
+	case e.Mode().IsDir():
+		child.kind, child.nlink, child.listing, child.find = Directory, 2, e.Names, child.finder(e)
+	case e.Mode()&fs.ModeSymlink != 0:
+		child.kind, child.mode, child.target = SymbolicLink, 0o777, e.Target
+	default:
+		child.data.size = e.Size()
+	}
+	return child
+}
+
+// install shows a file in /usr/local/bin, in place of an earlier one with the same name. The disk's
+// own entries take precedence. It is called in kernel context.
+func (d *Disk) install(program External) {
+	defer d.noFaults()()
+	dir, errno := d.Lookup(d.root, "/usr/local/bin", true)
+	if errno != 0 {
+		return
+	}
+	if d.programs == nil {
+		d.programs = map[string]*Inode{}
+	}
+	if n := dir.newExternal(program); d.programs[n.name] == nil || d.programs[n.name].external != program {
+		d.programs[n.name] = n
 	}
 }
 

@@ -49,6 +49,13 @@ func (m *Machine) sender() Sender {
 // nobody is the user and group that guests run as instead of root, which database servers refuse.
 const nobody = 65534
 
+// DropRoot makes a process that runs as root run as nobody.
+func (p *Process) DropRoot() {
+	if p.creds.uid[1] == 0 {
+		p.creds = creds{uid: [3]uint32{nobody, nobody, nobody}, gid: [3]uint32{nobody, nobody, nobody}}
+	}
+}
+
 // LoadNothing prepares a process that has not begun for [Process.Adopt].
 func (p *Process) LoadNothing() { p.sp.LoadNothing() }
 
@@ -57,9 +64,6 @@ func (p *Process) Adopt(g Guest) {
 	p.guest = g
 	// C programs use descriptors as array indexes, so their numbers must be small.
 	p.high, p.std, p.base, p.lowest = slices.Clone(p.std), nil, 0, 0
-	if p.creds.uid[1] == 0 {
-		p.creds = creds{uid: [3]uint32{nobody, nobody, nobody}, gid: [3]uint32{nobody, nobody, nobody}}
-	}
 	if m := p.m; !m.hadGuest {
 		m.hadGuest, m.guestFiles = true, map[guestPath]*simfs.Inode{}
 		hook.Of(m.fs).Fallback = m.guestFile

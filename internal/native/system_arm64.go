@@ -5,6 +5,7 @@ package native
 import (
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/internal/native/stub"
 	"github.com/dstkit/dst/sched"
 )
@@ -16,7 +17,7 @@ type System struct{}
 func New(*sched.World, *installed.Manifest) *System { return nil }
 
 // Run returns an error.
-func (*System) Run(*kernel.Process, string) error { return stub.Check() }
+func (*System) Run(*kernel.Process, string, *linked.Executable) error { return stub.Check() }
 
 // Close does nothing.
 func (*System) Close() {}
