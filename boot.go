@@ -18,7 +18,7 @@ type boot struct {
 	companion *process     // see processFor
 	tasks     []*task      // that the process has not finished
 	waits     []*wait      // that end with the process
-	timer     sched.Event  // kills a process that outlasts SIGTERM, or restarts one that has ended
+	timer     sched.Event  // kills a process that outlasts a planned stop, or restarts one that has ended
 
 	exit   *event.Event     // nil unless events were requested
 	killer *event.Injection // the last attempt to end the process
@@ -32,6 +32,9 @@ func (h *Host) boot() {
 	}
 	if r := h.w.recorder; r != nil {
 		r.Add(event.Event{Kind: event.Boot, Host: h.name})
+	}
+	if h.beforeBoot != nil {
+		h.beforeBoot()
 	}
 	main, p := h.main, h.start()
 	b, kind := &boot{pkg: mainPackageOf(main)}, life.Function

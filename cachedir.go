@@ -4,12 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/image"
 	"github.com/dstkit/dst/internal/image/dirtree"
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -19,13 +21,19 @@ import (
 //
 // Build creates them, at dir on the host that it is passed, in a separate world with a fixed seed.
 // The result is shared by all seeds, and is kept in the user's cache directory. The key must identify
-// everything that build depends on, except for dst itself and the programs of [Command].
+// everything that build depends on, except for dst itself and the programs of [Command]. If build runs
+// Go code on a host, as with [Host.Do], the test's init functions can affect the result, so only the
+// same test binary reuses it.
 //
 // Worlds do not nest, so the first time that a test process needs a directory, the current run is
 // abandoned and its body starts again. If build fails, the seed ends as with [World.Fatalf].
 func (h *Host) CacheDir(dir, key string, build func(w *World, h *Host)) *Host {
+	h.cacheDir(&recipe{cacheKey{path.Join("/", dir), key, "build", linked.TestBuild.Path}, build})
+	return h
+}
+
+func (h *Host) cacheDir(r *recipe) {
 	h.w.in()
-	r := &recipe{cacheKey{path.Join("/", dir), key}, build}
 	sched.Enter()
 	err := h.importDir(r)
 	abandoned := h.w.missing != nil
@@ -34,9 +42,8 @@ func (h *Host) CacheDir(dir, key string, build func(w *World, h *Host)) *Host {
 		new(sched.Waiter).Wait("Host.CacheDir")
 	}
 	if err != nil {
-		h.w.fatal(failedCheck(fmt.Sprintf("cannot create %s on host %s: %v", dir, h.name, err)))
+		h.w.fatal(failedCheck(fmt.Sprintf("cannot create %s on host %s: %v", r.dir, h.name, err)))
 	}
-	return h
 }
 
 // A recipe is a call of CacheDir.
@@ -45,7 +52,11 @@ type recipe struct {
 	build func(*World, *Host)
 }
 
-type cacheKey struct{ dir, key string }
+type cacheKey struct {
+	dir, key string
+	host     string // the name of the host that build is passed
+	test     string // the package of the test, or "" if all packages share the directory
+}
 
 // A cachedDir is the result of a recipe.
 type cachedDir struct {
@@ -90,19 +101,23 @@ func (h *Host) importDir(r *recipe) error {
 func (r *recipe) load() {
 	c := &cachedDir{cacheKey: r.cacheKey, err: errors.New("its build function needs the same directory and key")}
 	cachedDirs = append(cachedDirs[max(0, len(cachedDirs)-maxCachedDirs+1):], c)
-	c.Image, c.err = image.Get(r.dir+"\x00"+r.key, r.run)
+	c.Image, c.err = image.Get(fmt.Sprintf("%q", r.cacheKey), r.run)
 }
 
 // run calls the build function in a world of its own.
 func (r *recipe) run() (files []dirtree.File, _ installed.Manifest, err error) {
 	s := &simulation{c: config{resources: limit.Defaults()}, body: func(w *World) {
-		h := w.Host("build")
+		h := w.Host(r.host)
 		r.build(w, h)
 		sched.Enter()
 		defer sched.Leave()
 		files, err = h.m.Disk().Export(r.dir)
 	}}
-	out := &s.run(1, trial.Request{}).out
+	w := s.run(1, trial.Request{})
+	if slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.ranGo }) {
+		image.UseTestBinary()
+	}
+	out := &w.out
 	if len(out.Failures) > 0 {
 		f := out.Failures[0]
 		err = errors.New(strings.TrimSpace(f.Message + "\n" + f.Detail))

@@ -84,7 +84,7 @@ const (
 	DamagedPackets // a payload bit is flipped, and the checksum still matches
 
 	BlackHoles       // one TCP connection silently drops all packets, even after healing
-	Restarts         // a process gets SIGTERM, and SIGKILL 10 seconds later, and is restarted
+	Restarts         // a process is stopped as by [Host.Stop], and is restarted
 	Stalls           // goroutines are descheduled and timers fire late, as on a busy machine
 	InterfaceOutages // a host's interface is down: no host reaches it, and its sends fail with ENETUNREACH
 

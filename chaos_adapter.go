@@ -96,6 +96,8 @@ func (c chaosHost) Boot()          { c.h.boot() }
 func (c chaosHost) Terminate()     { c.h.current.killer = nil; c.h.terminate() }
 func (c chaosHost) Excuse()        { c.h.current.Exposure = life.BadDisk }
 
+func (c chaosHost) StopSignal() string { return c.h.stopSignalName() }
+
 func (c chaosHost) SetStalls(on bool) {
 	c.h.w.sw.Machines()[slices.Index(c.h.w.hosts, c.h)].SetStalls(on)
 }

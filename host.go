@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/record"
@@ -32,6 +33,12 @@ type Host struct {
 	service *life.Service
 	current *boot // the running process, or else the last one
 	onDown  func()
+
+	hostHooks
+	stopSignal syscall.Signal               // that starts a planned stop
+	beforeBoot func()                       // or nil
+	reason     func(output []string) string // picks the line that explains an exit, or is nil
+	ranGo      bool                         // a process has run code of the test binary
 
 	startedLate bool // a function passed to Go started after the body had returned
 
@@ -92,7 +99,8 @@ func (w *World) declare(name string) *Host {
 	if err := checkName(name); err != "" {
 		panic("dst: Host: " + err)
 	}
-	h := &Host{w: w, name: name}
+	h := &Host{w: w, name: name, stopSignal: syscall.SIGTERM}
+	*hook.Of(h) = provided{h}
 	h.m = w.sys.machine(h)
 	h.service = w.supervisor.Add(name, h.m)
 	h.m.Disk().Preset("etc", installRoots)

@@ -71,6 +71,8 @@ func (h *Host) PowerLoss() {
 // until the process has ended. A program that does not handle the signal ends at
 // once; one that is still there after ten seconds of virtual time is killed. An
 // error that main returns is no failure then. If the host is down, it stays down.
+//
+// A ready-made server gets the signal that its usual deployment sends, such as SIGINT for PostgreSQL.
 func (h *Host) Stop() {
 	h.w.in()
 	if running, _ := h.hasRun(); running && !h.scriptKill("was stopped", nil) {
@@ -93,18 +95,25 @@ func (h *Host) Stop() {
 	t.park("Host.Stop of " + h.name)
 }
 
-// terminate sends SIGTERM to the running process, and kills it if it outlasts the grace period.
+// terminate sends the stop signal to the running process, and kills it if it outlasts the grace period.
 // It is called in kernel context.
 func (h *Host) terminate() {
 	if b := h.current; !b.Stopping {
 		b.Stopping = true
 		b.Disrupt()
 		h.w.sw.Schedule(&b.timer, h.w.sw.Now()+int64(stopGrace), fire(func() {
-			h.w.event(h, "has not ended %v after SIGTERM, and is killed", stopGrace)
-			h.kill(life.Ending{Cause: life.Overdue, Text: fmt.Sprintf("outlasted SIGTERM by %v and was killed", stopGrace)})
+			h.w.event(h, "has not ended %v after %s, and is killed", stopGrace, h.stopSignalName())
+			h.kill(life.Ending{Cause: life.Overdue, Text: fmt.Sprintf("outlasted %s by %v and was killed", h.stopSignalName(), stopGrace)})
 		}))
 	}
-	h.m.Process().Signal(syscall.SIGTERM)
+	h.m.Process().Signal(h.stopSignal)
+}
+
+func (h *Host) stopSignalName() string {
+	if h.stopSignal == syscall.SIGINT {
+		return "SIGINT"
+	}
+	return "SIGTERM"
 }
 
 type fire func()

@@ -116,7 +116,9 @@ func (h *Host) outputTail() (last, tail string) {
 	var lines []string
 	h.w.out.Journal.Written(h.name, func(_ journal.Line, text string) { lines = append(lines, text) })
 	n := len(lines)
-	if n > 0 {
+	if n > 0 && h.reason != nil {
+		last = fmt.Sprintf("; last output: %.300s", h.reason(lines))
+	} else if n > 0 {
 		last = fmt.Sprintf("; last output: %.200q", lines[n-1])
 	}
 	if n > 1 {

@@ -1,48 +1,30 @@
 package simpostgres
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
 	"path"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
-	"syscall"
-	"time"
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/server/migration"
 	"github.com/dstkit/dst/sched"
 )
 
-const (
-	superuser   = "postgres"
-	defaultPort = 5432
-)
+const defaultPort = 5432
 
 // A cluster is the checked form of Options.
 type cluster struct {
+	schema
 	bin      string
-	database string
 	port     uint16
-	sslMode  string
-	settings string // lines of postgresql.conf
-	lasting  string // those of them that are in lastingSettings
-	scripts  []script
-}
-
-// lastingSettings also apply while the schema is created. An extension may need its library, and the
-// data directory records the others: a replica refuses to start with lower values.
-var lastingSettings = []string{
-	"shared_preload_libraries", "wal_level",
-	"max_connections", "max_worker_processes", "max_wal_senders", "max_prepared_transactions", "max_locks_per_transaction",
+	settings settings
 }
 
 // newCluster reads the real machine. It does so in kernel context, where that takes no part in the run.
-func newCluster(opts Options) (*cluster, error) {
+func newCluster(h *dst.Host, opts Options) (*cluster, error) {
 	sched.Enter()
 	defer sched.Leave()
 	program, err := installed.Find(filepath.Join(opts.Bin, "postgres"))
@@ -52,52 +34,56 @@ func newCluster(opts Options) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &cluster{bin: filepath.Dir(program), database: cmp.Or(opts.Database, "postgres"), sslMode: "disable"}
-	for _, name := range slices.Sorted(maps.Keys(opts.Settings)) {
-		value := opts.Settings[name]
-		if name == "" || strings.ContainsAny(name, " \t\r\n=#'") {
-			return nil, fmt.Errorf("expected the name of a setting, such as \"work_mem\", found %q", name)
-		}
-		line := fmt.Sprintf("%s = '%s'\n", name, strings.NewReplacer(`\`, `\\`, `'`, `''`, "\n", `\n`).Replace(value))
-		if c.settings += line; slices.Contains(lastingSettings, name) {
-			c.lasting += line
-		}
-	}
-	if c.port, err = server.Port(opts.Settings, defaultPort); err != nil {
+	c := &cluster{bin: filepath.Dir(program)}
+	if c.settings, err = newSettings(opts.Settings); err != nil {
 		return nil, err
 	}
-	if opts.Settings["ssl"] == "on" {
-		c.sslMode = "verify-full"
+	if c.port, err = c.settings.port(); err != nil {
+		return nil, err
 	}
-	if c.scripts, err = readMigrations(opts.Migrations); opts.Schema != "" {
-		c.scripts = append(c.scripts, script{"Schema", opts.Schema})
+	if c.catalog, err = newCatalog(opts); err != nil {
+		return nil, err
+	}
+	if c.setup, err = server.NewSetup(h, opts.Setup, opts.SetupEnv); err != nil {
+		return nil, err
+	}
+	if c.schema.settings = c.settings.forSchema(); c.setup != nil { // its arguments may hold the server's URL
+		c.schema.settings["port"], c.schema.settings["ssl"] = strconv.Itoa(int(c.port)), strconv.FormatBool(c.settings.on("ssl"))
+	}
+	if c.steps, err = migration.Read(opts.Migrations, migration.PostgreSQL); opts.Schema != "" {
+		c.steps = append(c.steps, migration.Step{File: "Schema", Script: opts.Schema})
 	}
 	return c, err
+}
+
+func (c *cluster) sslMode() string {
+	if c.settings.on("ssl") {
+		return "verify-full"
+	}
+	return "disable"
 }
 
 func (c *cluster) command(name string, args ...string) func() error {
 	return dst.Command(filepath.Join(c.bin, name), args...)
 }
 
-func (c *cluster) psql(port uint16, database string, args ...string) func() error {
-	name := "dbname='" + strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(database) + "'"
-	return c.command("psql", append([]string{
-		"--no-psqlrc", "--quiet", "--set", "ON_ERROR_STOP=1",
-		"--dbname", fmt.Sprintf("host=127.0.0.1 port=%d user=%s sslmode=disable gssencmode=disable %s", port, superuser, name),
-	}, args...)...)
-}
-
 // install gives a host the cluster's initial data directory.
 func (c *cluster) install(h *dst.Host) {
-	if len(c.scripts) == 0 && c.database == "postgres" && c.lasting == "" {
-		h.CacheDir(DataDir, c.bin, c.initdb)
-	} else {
-		h.CacheDir(DataDir, fmt.Sprintf("%q %q %q %q", c.bin, c.database, c.lasting, c.scripts), c.applySchema)
+	if c.empty() {
+		c.installEmpty(h)
+		return
 	}
-	if c.sslMode != "disable" {
-		h.WriteCertificate(DataDir+"/server.crt", DataDir+"/server.key")
+	sched.Enter() // the cost of the key would differ between machines
+	key := strconv.Quote(c.bin) + c.key()
+	sched.Leave()
+	buildHost := "build"
+	if c.setup != nil {
+		buildHost = h.Name()
 	}
+	server.CacheDir(h, DataDir, key, buildHost, c.createSchema)
 }
+
+func (c *cluster) installEmpty(h *dst.Host) { server.CacheDir(h, DataDir, c.bin, "build", c.initdb) }
 
 // baseSettings make boots and processes cheap, and do not change what clients can observe. Each
 // entry applies from a major version on.
@@ -119,13 +105,11 @@ max_files_per_process = 64
 }
 
 func (c *cluster) initdb(w *dst.World, h *dst.Host) {
-	h.Env("TZ=UTC").Do(func() {
-		initdb := c.command("initdb", "--pgdata", DataDir, "--username", superuser, "--auth", "trust",
-			"--no-locale", "--encoding", "UTF8", "--wal-segsize", "1", "--no-sync")
-		if err := initdb(); err != nil {
-			w.Fatalf("initdb: %v: %s", err, lastProblem(h))
-		}
-	})
+	initdb := c.command("initdb", "--pgdata", DataDir, "--username", initial, "--auth", "trust",
+		"--no-locale", "--encoding", "UTF8", "--wal-segsize", "1", "--no-sync")
+	if err := server.Run(h, initdb, "TZ=UTC"); err != nil {
+		w.Fatalf("initdb: %v: %s", err, lastProblem(h))
+	}
 	s := &Server{h, w, c}
 	version, _ := h.Disk().ReadFile(path.Join(DataDir, "PG_VERSION")) // initdb has succeeded
 	major, _ := strconv.Atoi(strings.TrimSpace(string(version)))      // 0 before version 10
@@ -136,35 +120,4 @@ func (c *cluster) initdb(w *dst.World, h *dst.Host) {
 		}
 	}
 	s.extend("postgresql.conf", conf)
-	s.extend("pg_hba.conf", "host all,replication all all trust\n")
-}
-
-// applySchema runs the scripts on a temporary server.
-func (c *cluster) applySchema(w *dst.World, h *dst.Host) {
-	plain := &cluster{bin: c.bin, database: "postgres", port: defaultPort, sslMode: "disable"}
-	plain.install(h)
-	s := &Server{h, w, plain}
-	s.boot(c.lasting)
-	run := func(database string, sc script) {
-		file := "/tmp/" + sc.name
-		if err := h.Disk().WriteFile(file, []byte(sc.text)); err != nil {
-			w.Fatalf("%v", err)
-		}
-		h.Do(func() {
-			if err := c.psql(defaultPort, database, "--file", file)(); err != nil {
-				w.Fatalf("%s failed: %s", sc.name, strings.TrimPrefix(lastProblem(h), "psql:/tmp/"))
-			}
-		})
-	}
-	if c.database != plain.database {
-		run(plain.database, script{"Database", `CREATE DATABASE "` + strings.ReplaceAll(c.database, `"`, `""`) + `"`})
-	}
-	for _, sc := range c.scripts {
-		run(c.database, sc)
-	}
-	// A backend that finds the catalog cache file missing writes it, which would happen in every seed.
-	run(c.database, script{"connect", ""})
-	for h.Signal(syscall.SIGINT); h.Running(); {
-		time.Sleep(10 * time.Millisecond) //dst:ignore wallclock virtual: it runs in a world
-	}
 }

@@ -3,16 +3,15 @@
 //	db := simpostgres.Start(w, "db", simpostgres.Options{Schema: schema})
 //	w.Host("api", dst.Main("../cmd/api")).Env("DATABASE_URL=" + db.URL())
 //
-// The server is the one that is installed on the machine, run by [dst.Command]. It accepts any
-// client without a password. Its settings for durability, isolation and timeouts are PostgreSQL's
-// defaults. The package imports no driver.
+// The server is the one that is installed on the machine, run by [dst.Command]. Its settings for
+// durability, isolation and timeouts are PostgreSQL's defaults. The package imports no driver.
 package simpostgres
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"net/url"
-	"os"
 	"path"
 	"strings"
 	"time"
@@ -30,24 +29,57 @@ type Options struct {
 	// Database is the name of the database. The default is "postgres".
 	Database string
 
+	// User is the name of the superuser. The default is "postgres".
+	User string
+
+	// Password is the superuser's password. The server refuses a wrong password of a role that has
+	// one here or in Roles, and trusts every other role.
+	Password string
+
+	// Roles maps the names of more login roles to their passwords, which may be empty. These roles
+	// are not superusers.
+	Roles map[string]string
+
+	// Databases maps the names of more databases to their owners, where "" means User. It may also
+	// name the owner of Database.
+	Databases map[string]string
+
 	// Settings are added to postgresql.conf, such as "synchronous_commit": "off". With
 	// "ssl": "on", the server gets a certificate that all hosts trust, and its URL requires TLS.
+	// Settings that affect what statements create, such as search_path, also apply to Migrations,
+	// Schema and Setup.
 	Settings map[string]string
 
-	// Migrations holds SQL files in its top directory, which are applied in the order of their
-	// leading numbers and then their names. Files that end in ".down.sql" and the down sections of
-	// goose, dbmate and tern are skipped. No tool's version table is written.
+	// Migrations is a directory of SQL migrations, which User applies to Database. The files, their
+	// order and their transactions follow the rules of golang-migrate, goose, sql-migrate, dbmate,
+	// tern, Atlas or Flyway. Other .sql files are psql scripts, in the order of their leading numbers.
+	// No tool's version table is written. A file that only its tool can apply is an error: see Setup.
 	Migrations fs.FS
 
 	// Schema is a psql script that runs after Migrations.
 	Schema string
+
+	// Setup is a program that runs after Schema, such as the application's own migration command:
+	//
+	//	Setup: dst.Main("../cmd/api", "migrate")
+	//
+	// It must be the result of [dst.Main], [dst.Executable] or [dst.Command]. It runs once, and again
+	// only if its build, its arguments, its environment or a file that it has read changes. It can
+	// read the checkout, relative to the test's directory or the module's root.
+	//
+	// Its environment has DATABASE_URL, PGHOST, PGPORT, PGUSER, PGPASSWORD, PGDATABASE and PGSSLMODE.
+	Setup func() error
+
+	// SetupEnv adds variables ("KEY=value") to the environment of Setup. A value can refer to earlier
+	// variables, as in "DSN=$DATABASE_URL".
+	SetupEnv []string
 }
 
 // DataDir is the server's data directory on the host's disk.
 const DataDir = "/var/lib/postgresql/data"
 
-// A Server is a host that runs PostgreSQL. [dst.Host.Stop] sends SIGTERM, on which the server waits
-// for its clients to disconnect; SIGINT starts a fast shutdown.
+// A Server is a host that runs PostgreSQL. [dst.Host.Stop] and the restarts of [dst.World.Chaos] send
+// SIGINT, as the official container image does. That is a fast shutdown, which ends all sessions.
 type Server struct {
 	*dst.Host
 	w       *dst.World
@@ -60,48 +92,31 @@ type Server struct {
 // The data directory, with the schema, is built once and cached: see [dst.Host.CacheDir]. If
 // PostgreSQL is not installed or an option is invalid, the seed ends as with [dst.World.Fatalf].
 func Start(w *dst.World, name string, opts Options) *Server {
-	c, err := newCluster(opts)
+	h := w.Host(name)
+	c, err := newCluster(h, opts)
 	if err != nil {
 		w.Fatalf("PostgreSQL on host %s: %v", name, err)
 	}
-	s := &Server{w.Host(name), w, c}
-	c.install(s.Host)
-	s.boot(c.settings)
+	s := &Server{h, w, c}
+	c.install(h)
+	s.write("pg_hba.conf", c.hba())
+	s.boot()
 	return s
 }
 
-// URL returns the connection URL for the superuser postgres.
-func (s *Server) URL() string {
-	u := url.URL{Scheme: "postgres", User: url.User(superuser), Host: fmt.Sprint(s.Name(), ":", s.cluster.port), Path: "/" + s.cluster.database}
-	return u.String() + "?sslmode=" + s.cluster.sslMode
-}
+// URL returns the connection URL for the superuser and [Options.Database].
+func (s *Server) URL() string { return s.URLFor("", "") }
 
-// Replica declares a host with a hot standby that streams from s, and returns when it accepts
-// read-only connections. Its application_name is the host's name.
-//
-// Replication is asynchronous unless s has the setting synchronous_standby_names. The replica has all
-// settings of s but that one, so that it can commit by itself once it is promoted.
-func (s *Server) Replica(name string) *Server {
-	r := &Server{s.w.Host(name), s.w, s.cluster}
-	// The cached directory is a valid base backup, since s keeps its WAL.
-	s.cluster.install(r.Host)
-	r.extend("standby.signal", "")
-	primary := fmt.Sprintf("host=%s port=%d user=%s application_name=%s", s.Name(), s.cluster.port, superuser, name)
-	r.boot(s.cluster.settings + "synchronous_standby_names = ''\nprimary_conninfo = '" + primary + "'\n")
-	return r
-}
-
-// Promote makes a replica a primary, and returns when it accepts writes. It waits for a host that is
-// down or paused. Like a real promotion, it does not stop the old primary, and commits that the
-// replica has not received are lost. It must be called from the test's body.
-func (s *Server) Promote() {
-	const promote = `DO $$ BEGIN IF pg_is_in_recovery() THEN ASSERT pg_promote(); END IF; END $$`
-	s.await("promoted", func() (promoted bool) {
-		if s.ready() {
-			s.Do(func() { promoted = s.cluster.psql(s.cluster.port, "postgres", "--command", promote)() == nil })
-		}
-		return promoted
-	})
+// URLFor returns the connection URL for a role and a database, with the role's password if the
+// options give it one. An empty role means [Options.User], and an empty database [Options.Database].
+func (s *Server) URLFor(role, database string) string {
+	c := s.cluster
+	role = cmp.Or(role, c.user)
+	u := url.URL{Scheme: "postgres", User: url.User(role), Host: fmt.Sprint(s.Name(), ":", c.port), Path: "/" + cmp.Or(database, c.database)}
+	if password := c.passwords[role]; password != "" {
+		u.User = url.UserPassword(role, password)
+	}
+	return u.String() + "?sslmode=" + c.sslMode()
 }
 
 // WaitReady blocks until the server accepts connections, as it does some time after a restart.
@@ -126,45 +141,54 @@ func (s *Server) ready() bool {
 	return len(lines) > statusLine && strings.TrimSpace(lines[statusLine]) == "ready" && s.Running()
 }
 
-// extend appends to a file in the data directory, which it creates if needed.
-func (s *Server) extend(name, text string) {
-	name = path.Join(DataDir, name)
-	old, _ := s.Disk().ReadFile(name) // any error but its absence recurs below
-	if err := s.Disk().WriteFile(name, append(old, text...)); err != nil {
+// write replaces a file in the data directory.
+func (s *Server) write(name, text string) {
+	if err := s.Disk().WriteFile(path.Join(DataDir, name), []byte(text)); err != nil {
 		s.w.Fatalf("PostgreSQL on host %s: %v", s.Name(), err)
 	}
 }
 
-// boot starts the server with more settings, and waits for it.
-func (s *Server) boot(settings string) {
-	s.extend("postgresql.conf", settings)
-	s.w.Host(s.Name(), func() error {
-		// A power loss can leave the file empty, and the server then refuses to start.
-		_ = os.Remove(lockFile)
-		if err := s.cluster.command("postgres", "-D", DataDir)(); err != nil {
-			return fmt.Errorf("postgres: %w: %s", err, lastProblem(s.Host))
-		}
-		return nil
-	})
+// extend appends to a file in the data directory, which it creates if needed.
+func (s *Server) extend(name, text string) {
+	old, _ := s.Disk().ReadFile(path.Join(DataDir, name)) // any error but its absence recurs in write
+	s.write(name, string(old)+text)
+}
+
+// boot starts the server for the first time, and waits for it.
+func (s *Server) boot() {
+	c, disk := s.cluster, s.Disk()
+	s.extend("postgresql.conf", c.settings.String())
+	if c.settings.on("ssl") {
+		s.WriteCertificate(DataDir+"/server.crt", DataDir+"/server.key")
+	}
+	// A power loss can leave the file empty, and the server then refuses to start.
+	server.BeforeBoot(s.Host, func() { _ = disk.Remove(lockFile) })
+	server.StopWithInterrupt(s.Host)
+	server.ExplainExits(s.Host, problem)
+	s.w.Host(s.Name(), c.command("postgres", "-D", DataDir))
 	s.WaitReady()
 }
 
 // lastProblem returns the host's last error message, or else its last line of output.
 func lastProblem(h *dst.Host) string {
-	lines := h.Output()
+	lines := []string{"no output"}
+	for _, l := range h.Output() {
+		lines = append(lines, l.Text)
+	}
+	return problem(lines)
+}
+
+func problem(lines []string) string {
 	for i := len(lines) - 1; i >= max(0, len(lines)-20); i-- {
 		for _, level := range []string{"ERROR: ", "FATAL: ", "PANIC: ", "error: "} {
-			if !strings.Contains(lines[i].Text, level) {
+			if !strings.Contains(lines[i], level) {
 				continue
 			}
-			if i > 0 && strings.Contains(lines[i].Text, "configuration file") { // the reason precedes it
+			if i > 0 && strings.Contains(lines[i], "configuration file") { // the reason precedes it
 				i--
 			}
-			return lines[i].Text
+			return lines[i]
 		}
 	}
-	if len(lines) == 0 {
-		return "no output"
-	}
-	return lines[len(lines)-1].Text
+	return lines[len(lines)-1]
 }

@@ -3,14 +3,14 @@ package simredis
 import (
 	"fmt"
 	"io"
-	"net"
 	"strings"
-	"time"
+
+	"github.com/dstkit/dst/internal/server"
 )
 
 // call runs commands on the server's own host, and returns the raw responses or an error's text.
 func (s *Server) call(commands []string) string {
-	conn, err := net.Dial("tcp", fmt.Sprint("127.0.0.1:", s.port))
+	conn, err := server.Dial(s.port)
 	if err != nil {
 		return err.Error()
 	}
@@ -21,7 +21,6 @@ func (s *Server) call(commands []string) string {
 	}
 	// The server closes the connection after QUIT, so the responses need no parsing.
 	request = append(request, strings.Join(commands, "\r\n")+"\r\nQUIT\r\n"...)
-	_ = conn.SetDeadline(time.Now().Add(time.Minute)) //dst:ignore wallclock virtual: it runs in a world
 	if _, err := conn.Write(request); err != nil {
 		return err.Error()
 	}

@@ -10,9 +10,7 @@ package simredis
 
 import (
 	"fmt"
-	"maps"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -29,7 +27,7 @@ type Options struct {
 	Program string
 
 	// Settings are the directives of the configuration file, such as "appendonly": "yes". A value
-	// has the syntax of that file, so it may be several words.
+	// has the syntax of that file, so it may be several words, and a word may be quoted.
 	Settings map[string]string
 }
 
@@ -76,21 +74,7 @@ func Start(w *dst.World, name string, opts Options) *Server {
 func newConfig(opts Options) (c config, err error) {
 	sched.Enter()
 	defer sched.Leave()
-	c = config{password: strings.Trim(opts.Settings["requirepass"], `"`), text: baseSettings}
-	if c.password != "" {
-		c.text += "masterauth " + opts.Settings["requirepass"] + "\n"
-	}
-	for _, name := range slices.Sorted(maps.Keys(opts.Settings)) {
-		value := opts.Settings[name]
-		if name == "" || strings.ContainsAny(name, " \t\r\n#") || strings.ContainsAny(value, "\r\n") {
-			return c, fmt.Errorf("expected a setting on one line, such as \"maxmemory\": \"10mb\", found %q: %q", name, value)
-		}
-		if value == "" {
-			value = `""`
-		}
-		c.text += name + " " + value + "\n"
-	}
-	if c.port, err = server.Port(opts.Settings, 6379); err != nil {
+	if c, err = parseSettings(opts.Settings); err != nil {
 		return c, err
 	}
 	if opts.Program != "" {
@@ -153,9 +137,7 @@ func (s *Server) await(state, want string, commands ...string) {
 	var response string
 	reached := server.Await(s.w, time.Second, func() bool {
 		response = "the host is down"
-		if s.Running() {
-			s.Do(func() { response = s.call(commands) })
-		}
+		server.Do(s.Host, func() { response = s.call(commands) })
 		return strings.Contains(response, want)
 	})
 	if !reached {

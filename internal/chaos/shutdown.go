@@ -8,11 +8,11 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-// restart sends SIGTERM to a host, and boots it some time after its process has ended. Healing does
+// restart sends the stop signal to a host, and boots it some time after its process has ended. Healing does
 // not cut the shutdown short, because the program is entitled to its grace period.
 func restart(f *fault, d *sched.Stream) {
 	e, h, downtime := f.e, f.claim(process), f.prolong(f.duration)
-	f.Text, f.duration = h.String()+" received SIGTERM", 0
+	f.Text, f.duration = h.String()+" received "+h.StopSignal(), 0
 	f.end = func() { e.boot(h) }
 	exited := func() {
 		if !f.ended {

@@ -34,7 +34,8 @@ type Host interface {
 	Paused() bool
 	Done() bool // the program has finished, and must not be restarted
 	Boot()
-	Terminate() // sends SIGTERM, and SIGKILL after a grace period
+	Terminate()         // sends the stop signal, and SIGKILL after a grace period
+	StopSignal() string // its name
 	SetStalls(on bool)
 	Pause()
 	Resume()

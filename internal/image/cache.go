@@ -22,7 +22,7 @@ type Image struct {
 	Binaries installed.Manifest // that built it
 	Digest   installed.Digest   // of Files
 
-	inputs []installed.Binary // the files that those binaries have read
+	inputs []installed.Binary // the files that those binaries have read, and what watch returned
 }
 
 // A header is the first line of a cache file. The distinct contents of the files follow.
@@ -57,10 +57,13 @@ func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (
 		}
 	}
 	im := new(Image)
-	im.inputs = installed.FilesRead(func() { im.Files, im.Binaries, err = build() })
+	others := watch(func() {
+		im.inputs = installed.FilesRead(func() { im.Files, im.Binaries, err = build() })
+	})
 	if err != nil {
 		return nil, err
 	}
+	im.inputs = append(im.inputs, others...)
 	for _, b := range im.Binaries {
 		im.inputs = append(im.inputs, inputsOf[b.Digest]...)
 	}
@@ -106,7 +109,7 @@ func read(path string) *Image {
 	content, err := os.ReadFile(path)
 	line, data, _ := bytes.Cut(content, []byte("\n"))
 	var h header
-	if err != nil || json.Unmarshal(line, &h) != nil || h.Simulator != simulator() || slices.ContainsFunc(slices.Concat(h.Binaries, h.Inputs), changed) {
+	if err != nil || json.Unmarshal(line, &h) != nil || h.Simulator != simulator() || slices.ContainsFunc(slices.Concat(h.Binaries, h.Inputs), findCheckout().changed) {
 		return nil
 	}
 	im := &Image{Binaries: h.Binaries, Digest: h.Digest, inputs: h.Inputs}
@@ -124,7 +127,13 @@ func read(path string) *Image {
 }
 
 // changed reports whether a real file is no longer the one that b describes.
-func changed(b installed.Binary) bool {
+func (c checkout) changed(b installed.Binary) bool {
+	if b.Path == testBinary {
+		return b.Digest == "" || b.Digest != executable()
+	}
+	if now, ok := c.observe(b.Path); ok {
+		return now != b.Digest
+	}
 	if !filepath.IsAbs(b.Path) {
 		return false // another image, whose own binaries are listed too
 	}

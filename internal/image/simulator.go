@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+
+	"github.com/dstkit/dst/internal/installed"
 )
 
 // simulator identifies the code that builds images. An image holds times and random numbers from its
@@ -39,15 +41,32 @@ var simulator = sync.OnceValue(func() string {
 		}
 		return add(path)
 	})
-	if executable, _ := os.Executable(); err != nil {
-		_ = add(executable) // if it fails too, only Go's version is left
+	if err != nil {
+		fmt.Fprintln(h, executable())
 	}
 	return fmt.Sprintf("%x", h.Sum(nil))
 })
 
+// testBinary is the path of the input that stands for the running executable.
+const testBinary = "test binary"
+
+// executable returns the digest of the running executable, or "" if it cannot be read.
+var executable = sync.OnceValue(func() installed.Digest {
+	name, _ := os.Executable()
+	f := installed.Stat(name)
+	if f == nil {
+		return ""
+	}
+	digest, _ := f.Digest()
+	return digest
+})
+
+// UseTestBinary makes the image that is being built depend on the running executable.
+func UseTestBinary() { observed[testBinary] = executable() }
+
 // simulates reports whether a directory of the module has code that affects a run, or leads to one.
 func simulates(dir string) bool {
-	for _, prefix := range []string{"/sim", "/sched", "/internal/kernel", "/internal/native", "/internal/installed", "/internal/seam"} {
+	for _, prefix := range []string{"/sim", "/sched", "/internal/kernel", "/internal/native", "/internal/installed", "/internal/seam", "/internal/server", "/internal/image"} {
 		if strings.HasPrefix(dir, prefix) {
 			return filepath.Base(dir) != "testdata"
 		}

@@ -4,6 +4,7 @@ package linked
 
 import (
 	"runtime/debug"
+	"strings"
 	_ "unsafe" // for go:linkname
 )
 
@@ -26,7 +27,11 @@ func load() (list []*Program) {
 		if err != nil {
 			panic("dst: the build information of " + path + ": " + err.Error())
 		}
-		list = append(list, &Program{Index: i, Names: names, Path: path, Build: info, Main: main})
+		p := &Program{Index: i, Names: names, Path: path, Build: info, Main: main}
+		if digest, ok := strings.CutPrefix(names[len(names)-1], "#"); ok { // see programs.Program
+			p.Names, p.Digest = names[:len(names)-1], digest
+		}
+		list = append(list, p)
 	}
 	return list
 }

@@ -39,6 +39,10 @@ type Step struct {
 
 	// Transaction is set if the step runs between BEGIN and COMMIT.
 	Transaction bool
+
+	// MayAutocommit is set for a Script that is to run without a transaction if it fails in one. It
+	// belongs to no known tool, and its text does not show which way it was written for.
+	MayAutocommit bool
 }
 
 // A Query is a request that starts at a line of its file.
@@ -151,6 +155,7 @@ func (r *reader) add(file string, m mode, parts ...part) {
 	case m == byClient:
 		step.Script = whole
 		step.Transaction = r.dialect == PostgreSQL && !sql.controlsTransactions && !sql.prefersAutocommit()
+		step.MayAutocommit = step.Transaction && !sql.needsTransaction
 	case sql.needsClient:
 		step.Script = whole
 	default:

@@ -1,0 +1,64 @@
+package server
+
+import (
+	"io"
+	"syscall"
+)
+
+// Dial connects from [AdminAddr] to a port of the calling host, within [Do]. A read or write fails
+// after [Timeout].
+func Dial(port uint16) (io.ReadWriteCloser, error) {
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return nil, err
+	}
+	timeout := syscall.NsecToTimeval(int64(Timeout))
+	err = syscall.SetsockoptTimeval(fd, syscall.SOL_SOCKET, syscall.SO_RCVTIMEO, &timeout)
+	if err == nil {
+		err = syscall.SetsockoptTimeval(fd, syscall.SOL_SOCKET, syscall.SO_SNDTIMEO, &timeout)
+	}
+	if err == nil {
+		err = syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 77}})
+	}
+	if err == nil {
+		err = syscall.Connect(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: int(port)})
+	}
+	if err != nil {
+		_ = syscall.Close(fd) // err says more
+		return nil, err
+	}
+	return socket(fd), nil
+}
+
+// A socket is a descriptor in blocking mode.
+type socket int
+
+func (s socket) Read(b []byte) (int, error) {
+	n, err := syscall.Read(int(s), b)
+	switch {
+	case err == syscall.EAGAIN:
+		return 0, timeoutError{}
+	case err != nil:
+		return 0, err
+	case n == 0 && len(b) > 0:
+		return 0, io.EOF
+	}
+	return n, nil
+}
+
+func (s socket) Write(b []byte) (written int, err error) {
+	for written < len(b) {
+		n, err := syscall.SendmsgN(int(s), b[written:], nil, nil, syscall.MSG_NOSIGNAL)
+		if err != nil {
+			return written, err
+		}
+		written += n
+	}
+	return written, nil
+}
+
+func (s socket) Close() error { return syscall.Close(int(s)) }
+
+type timeoutError struct{}
+
+func (timeoutError) Error() string { return "no response within " + Timeout.String() }

@@ -1,0 +1,48 @@
+package server
+
+import (
+	"syscall"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/hook"
+)
+
+// A ready-made host initializes none of the test's packages: their init functions could fail, or
+// change the run and with it a cached directory. So its main is a result of [dst.Command], and the
+// functions of this file take the place of [dst.Host.Do] and [dst.Host.CacheDir].
+
+// StopWithInterrupt makes a planned stop of the host send SIGINT instead of SIGTERM.
+func StopWithInterrupt(h *dst.Host) { (*hook.Of(h)).SetStopSignal(syscall.SIGINT) }
+
+// BeforeBoot has f called before each later boot of the host. F runs in kernel context: it may use
+// the host's disk, but must not wait.
+func BeforeBoot(h *dst.Host, f func()) { (*hook.Of(h)).BeforeBoot(f) }
+
+// ExplainExits makes a failure quote the line that reason picks from the host's output, instead of
+// the last one. Reason runs in kernel context, and is passed at least one line.
+func ExplainExits(h *dst.Host, reason func(output []string) string) {
+	(*hook.Of(h)).ExplainExits(reason)
+}
+
+// Do runs f in a new process on the host, and reports whether it returned. It returns false if the
+// host is down or goes down.
+//
+// The process initializes no packages, and shares the variables of the test's body. So f must not
+// use packages net and os, which keep state there. It can use [Dial], [Run] and package syscall.
+func Do(h *dst.Host, f func()) bool { return (*hook.Of(h)).Do(f) }
+
+// Run runs a result of [dst.Command] or [dst.Main] on the host, with only the given environment.
+// It returns nil, a [*dst.ExitError], or another error if the host is down or goes down.
+func Run(h *dst.Host, program func() error, env ...string) error {
+	return (*hook.Of(h)).Run(program, env)
+}
+
+// CacheDir is [dst.Host.CacheDir] for a directory that all test binaries share. Build is passed a
+// host with the name buildHost, which is part of the key.
+func CacheDir(h *dst.Host, dir, key, buildHost string, build func(*dst.World, *dst.Host)) {
+	(*hook.Of(h)).CacheDir(dir, key, buildHost, build)
+}
+
+// AdminAddr is the loopback address that [Dial] connects from. Other clients do not use it, so a
+// server can trust it without trusting those on 127.0.0.1.
+const AdminAddr = "127.0.0.77"

@@ -1,0 +1,103 @@
+package simpostgres
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+
+	"github.com/dstkit/dst/internal/server"
+)
+
+// A session is a trusted connection that uses the simple query protocol. Unlike psql, it sends a
+// request exactly as given, and costs no boot of a program.
+type session struct {
+	io.Writer
+	in *bufio.Reader
+}
+
+// A serverError is an ErrorResponse.
+type serverError struct {
+	text     string
+	position int // in characters of the query, from 1; or 0
+}
+
+func (e *serverError) Error() string { return e.text }
+
+// session connects from the server's own host, and calls f there.
+func (s *Server) session(user, database string, f func(session) error) (err error) {
+	if !server.Do(s.Host, func() {
+		var conn io.ReadWriteCloser
+		if conn, err = server.Dial(s.cluster.port); err != nil {
+			return
+		}
+		defer conn.Close() //nolint:errcheck // the responses have been read
+		c := session{conn, bufio.NewReader(conn)}
+		const version = "\x00\x03\x00\x00"
+		_, err = c.request("", version+"user\x00"+user+"\x00database\x00"+database+"\x00client_encoding\x00UTF8\x00statement_timeout\x000\x00\x00")
+		if err == nil {
+			err = f(c)
+			_ = c.send("X", "") // it only avoids a line in the server's log
+		}
+	}) {
+		return errors.New("the host is down")
+	}
+	return err
+}
+
+// query runs SQL, and returns the first column of the last row.
+func (c session) query(sql string) (string, error) { return c.request("Q", sql+"\x00") }
+
+func (c session) send(kind, body string) error {
+	_, err := c.Write(append(binary.BigEndian.AppendUint32([]byte(kind), uint32(4+len(body))), body...))
+	return err
+}
+
+// request sends a message, and reads until the server is ready or reports an error.
+func (c session) request(kind, body string) (value string, err error) {
+	for err = c.send(kind, body); err == nil; {
+		var header [5]byte
+		if _, err = io.ReadFull(c.in, header[:]); err != nil {
+			break
+		}
+		message := make([]byte, max(4, binary.BigEndian.Uint32(header[1:]))-4)
+		if _, err = io.ReadFull(c.in, message); err != nil {
+			break
+		}
+		switch header[0] {
+		case 'Z': // ReadyForQuery
+			return value, nil
+		case 'E':
+			return "", parseError(message)
+		case 'R': // Authentication
+			if !bytes.Equal(message, []byte{0, 0, 0, 0}) {
+				err = fmt.Errorf("expected pg_hba.conf to trust %s, found a request for a password", server.AdminAddr)
+			}
+		case 'G': // CopyInResponse
+			err = c.send("f", "there is no data\x00")
+		case 'D': // DataRow: the number of columns, and a length before each
+			if value = ""; len(message) > 6 {
+				value = string(message[6:][:max(0, int32(binary.BigEndian.Uint32(message[2:])))])
+			}
+		}
+	}
+	return "", err
+}
+
+func parseError(message []byte) *serverError {
+	fields := map[byte]string{}
+	for field := range bytes.SplitSeq(message, []byte{0}) {
+		if len(field) > 0 {
+			fields[field[0]] = string(field[1:])
+		}
+	}
+	e := &serverError{text: fmt.Sprintf("%s:  %s (SQLSTATE %s)", fields['S'], fields['M'], fields['C'])}
+	if detail := fields['D']; detail != "" {
+		e.text += ": " + detail
+	}
+	e.position, _ = strconv.Atoi(fields['P']) // most errors have none
+	return e
+}
