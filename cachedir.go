@@ -76,6 +76,7 @@ var cachedDirs []*cachedDir
 // stops the run.
 func (h *Host) importDir(r *recipe) error {
 	w := h.w
+	cachedDirs = slices.DeleteFunc(cachedDirs, func(c *cachedDir) bool { return c.cacheKey == r.cacheKey && c.Outdated() })
 	for _, c := range cachedDirs {
 		switch {
 		case c.cacheKey != r.cacheKey:

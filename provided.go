@@ -42,7 +42,7 @@ func (provided) Describe(program func() error) (hook.Program, bool) {
 	if m == nil {
 		return hook.Program{}, false
 	}
-	return hook.Program{Name: m.name, Args: m.args, Linked: m.program}, true
+	return hook.Program{Name: m.name, Args: m.args, Digest: m.digest()}, true
 }
 
 func (p provided) Do(f func()) bool {
@@ -92,3 +92,5 @@ func (p provided) child(name string, env []string, start func(*process)) error {
 	ended.park("the program " + name + " on " + h.name)
 	return result
 }
+
+func (m *mainPackage) digest() string { return "" }

@@ -1,10 +1,6 @@
 package hook
 
-import (
-	"syscall"
-
-	"github.com/dstkit/dst/internal/linked"
-)
+import "syscall"
 
 // A Host is what the ready-made servers need of a dst.Host beyond its exported methods. The type
 // parameter is the build function of dst.Host.CacheDir, whose types this package cannot import.
@@ -19,9 +15,9 @@ type Host[Build any] interface {
 	Describe(program func() error) (Program, bool)
 }
 
-// A Program describes the result of dst.Main or dst.Command.
+// A Program describes the result of dst.Main, dst.Executable or dst.Command.
 type Program struct {
 	Name   string
 	Args   []string
-	Linked *linked.Program // nil for an installed program
+	Digest string // of its build; "" for dst.Command
 }

@@ -45,7 +45,7 @@ var inputsOf = map[installed.Digest][]installed.Binary{}
 
 // Get returns the image for a key from dst's cache. It calls build if there is none, or if that one
 // is damaged or was built by another simulator or with other installed files. Without a writable
-// cache, it always calls build.
+// cache, it always calls build. After an error, the image is only good for [Image.Outdated].
 func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (*Image, error) {
 	// The workers of a sweep start together, and one build is enough.
 	file, err := cache.Open(cache.Images, fmt.Sprintf("%x", sha256.Sum256([]byte(key))))
@@ -60,10 +60,9 @@ func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (
 	others := watch(func() {
 		im.inputs = installed.FilesRead(func() { im.Files, im.Binaries, err = build() })
 	})
-	if err != nil {
-		return nil, err
+	if im.inputs = append(im.inputs, others...); err != nil {
+		return im, err
 	}
-	im.inputs = append(im.inputs, others...)
 	for _, b := range im.Binaries {
 		im.inputs = append(im.inputs, inputsOf[b.Digest]...)
 	}

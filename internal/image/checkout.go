@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/simfs"
@@ -91,6 +92,15 @@ func (c checkout) observe(input string) (installed.Digest, bool) {
 	}
 	sum := sha256.Sum256([]byte(state))
 	return installed.DigestOf(sum[:]), true
+}
+
+// Outdated reports whether the checkout has changed since the image was built. A test can cause
+// that within one process, by changing its files or its directory.
+func (im *Image) Outdated() bool {
+	c := sync.OnceValue(findCheckout)
+	return im != nil && slices.ContainsFunc(im.inputs, func(b installed.Binary) bool {
+		return (strings.HasPrefix(b.Path, lookedUp) || strings.HasPrefix(b.Path, listed)) && c().changed(b)
+	})
 }
 
 // observed holds the inputs of the build in progress that are not installed files. Builds run one

@@ -12,12 +12,11 @@ import (
 
 // A Program is a main package with a private copy of its dependencies.
 type Program struct {
-	Index  int      // in the runtime's table, where 0 is the test
-	Names  []string // the arguments of dst.Main that refer to it
-	Path   string   // import path
-	Build  *debug.BuildInfo
-	Digest string // of its compiled packages; the same in every test binary
-	Main   func() // may be called only in a process that was initialized for this program
+	Index int      // in the runtime's table, where 0 is the test
+	Names []string // the arguments of dst.Main that refer to it
+	Path  string   // import path
+	Build *debug.BuildInfo
+	Main  func() // may be called only in a process that was initialized for this program
 }
 
 // Programs are all programs of the binary.

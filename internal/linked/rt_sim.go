@@ -4,7 +4,6 @@ package linked
 
 import (
 	"runtime/debug"
-	"strings"
 	_ "unsafe" // for go:linkname
 )
 
@@ -27,11 +26,7 @@ func load() (list []*Program) {
 		if err != nil {
 			panic("dst: the build information of " + path + ": " + err.Error())
 		}
-		p := &Program{Index: i, Names: names, Path: path, Build: info, Main: main}
-		if digest, ok := strings.CutPrefix(names[len(names)-1], "#"); ok { // see programs.Program
-			p.Names, p.Digest = names[:len(names)-1], digest
-		}
-		list = append(list, p)
+		list = append(list, &Program{Index: i, Names: names, Path: path, Build: info, Main: main})
 	}
 	return list
 }

@@ -45,12 +45,10 @@ func NewSetup(h *dst.Host, program func() error, env []string) (*Setup, error) {
 			return nil, fmt.Errorf("expected KEY=value in SetupEnv, found %q", v)
 		}
 	}
-	var build string
+	build := p.Digest
 	var err error
-	if p.Linked == nil {
+	if build == "" {
 		build, err = installed.Find(p.Name)
-	} else if build = p.Linked.Digest; build == "" {
-		err = fmt.Errorf("the program %s of Setup was built by another version of the dst command; use that of the module", p.Name)
 	}
 	return &Setup{fmt.Sprintf("%q %q %q", build, p.Args, env), program, p.Args, slices.Clone(env)}, err
 }
