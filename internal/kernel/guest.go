@@ -65,7 +65,7 @@ func (p *Process) Adopt(g Guest) {
 	// C programs use descriptors as array indexes, so their numbers must be small.
 	p.high, p.std, p.base, p.lowest = slices.Clone(p.std), nil, 0, 0
 	if m := p.m; !m.hadGuest {
-		m.hadGuest, m.guestFiles = true, map[guestPath]*simfs.Inode{}
+		m.hadGuest, m.guestFiles = true, make([]*simfs.Inode, len(guestFiles))
 		hook.Of(m.fs).Fallback = m.guestFile
 		p.fs.MountMemory()
 	}

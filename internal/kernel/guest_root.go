@@ -6,26 +6,27 @@ import "github.com/dstkit/dst/simfs"
 
 // guestFiles make the files that C libraries expect, and Go's does not need. Only guests see them,
 // and only where the disk has no file of that name.
-var guestFiles = map[guestPath]func(dir *simfs.Inode) *simfs.Inode{
-	{"/", "sys"}:          makeSys,
-	{"/etc", "localtime"}: makeLocaltime,
+var guestFiles = [...]struct {
+	dir, name string
+	create    func(dir *simfs.Inode) *simfs.Inode
+}{
+	{"/", "sys", makeSys},
+	{"/etc", "localtime", makeLocaltime},
 }
-
-type guestPath struct{ dir, name string }
 
 // guestFile returns one of guestFiles, or nil.
 func (m *Machine) guestFile(dir *simfs.Inode, name string) *simfs.Inode {
 	if p := m.caller(); p == nil || p.guest == nil {
 		return nil
 	}
-	for path, create := range guestFiles {
-		if path.name != name || path.dir != dir.Where() {
+	for i, f := range &guestFiles {
+		if f.name != name || f.dir != dir.Where() {
 			continue
 		}
-		if m.guestFiles[path] == nil {
-			m.guestFiles[path] = create(dir)
+		if m.guestFiles[i] == nil {
+			m.guestFiles[i] = f.create(dir)
 		}
-		return m.guestFiles[path]
+		return m.guestFiles[i]
 	}
 	return nil
 }

@@ -38,8 +38,8 @@ type Machine struct {
 	listened time.Duration // when this boot first listened on a port, or -1
 
 	powerLosses int
-	hadGuest    bool                       // a guest has run here, so each boot mounts /dev/shm
-	guestFiles  map[guestPath]*simfs.Inode // those that have been used
+	hadGuest    bool           // a guest has run here, so each boot mounts /dev/shm
+	guestFiles  []*simfs.Inode // nil until each is used
 
 	steps            int    // times that the wall clock was set, for timerfds
 	hostname         string // if it was set

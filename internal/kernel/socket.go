@@ -425,6 +425,8 @@ func (p *Process) sysIoctl(c *Call) (uintptr, syscall.Errno) {
 			return 0, syscall.ENOTTY
 		}
 		return 0, p.listInterfaces(ptr)
+	case 0x40049502: // DFS_IOCTL_ATOMIC_WRITE_SET of Fusion-io, which MySQL tries on its data files
+		return 0, syscall.ENOTTY
 	case 0x5421: // FIONBIO
 		var on int32
 		if errno := get(&on, ptr); errno != 0 {

@@ -177,8 +177,10 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 		}
 
 	// Clocks and timers.
-	case syscall.SYS_CLOCK_GETTIME, syscall.SYS_GETTIMEOFDAY, syscall.SYS_TIME, syscall.SYS_TIMES, syscall.SYS_GETRUSAGE, syscall.SYS_SCHED_YIELD:
-		return t.sysPolled(a)
+	case syscall.SYS_CLOCK_GETTIME, syscall.SYS_GETTIMEOFDAY, syscall.SYS_TIME, syscall.SYS_TIMES, syscall.SYS_GETRUSAGE:
+		return t.sysPolled(a, readingClocks)
+	case syscall.SYS_SCHED_YIELD:
+		return t.sysPolled(a, yielding)
 	case syscall.SYS_ALARM:
 		return t.sysAlarm(a)
 	case syscall.SYS_SETITIMER:

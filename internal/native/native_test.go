@@ -41,7 +41,7 @@ func TestPatchAgainstObjdump(t *testing.T) {
 	if len(paths) == 0 {
 		t.Skip("set DST_PATCH to a pattern such as '/usr/lib/x86_64-linux-gnu/lib*.so.?'")
 	}
-	instruction := regexp.MustCompile(`(?m)^ *([0-9a-f]+):\t(rdtscp?|cpuid)\b`)
+	instruction := regexp.MustCompile(`(?m)^ *([0-9a-f]+):\t(rdtscp?|cpuid|pause)\b`)
 	for _, path := range paths {
 		original, err := os.ReadFile(path)
 		if err != nil {

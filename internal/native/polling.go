@@ -11,25 +11,35 @@ type polling struct {
 	count int64
 }
 
-// poll charges for reading a clock or for yielding. If the thread does nothing else, each step takes
-// more virtual time than the last, so that the loop soon ends. The cost has a bound, because a
-// long computation that only measures its time looks the same.
-func (t *thread) poll() {
-	const free, increment, bound = 32, 1000, 100_000 // steps, and nanoseconds
+// A tariff says how much virtual time the steps of such a loop take. After the free steps, one step
+// of each batch sleeps, by increment nanoseconds longer than in the last batch, up to bound.
+type tariff struct{ free, batch, increment, bound int64 }
+
+var (
+	// The bound is low, because a long computation that only measures its time looks the same.
+	readingClocks = tariff{32, 1, 1000, 100_000}
+	yielding      = tariff{32, 1, 1000, 1_000_000}
+	// Locks execute PAUSE thousands of times before they block.
+	pausing = tariff{0, 16, 100, 1_000_000}
+)
+
+// poll charges for one step. If the thread does nothing else, the steps take more and more virtual
+// time, so that other threads run and the loop soon ends.
+func (t *thread) poll(cost tariff) {
 	l := &t.polling
 	if l.next != t.stops {
 		l.count = 0
 	}
 	l.next = t.stops + 1
-	if l.count++; l.count > free {
-		due := t.p.sys.w.Now() + min((l.count-free)*increment, bound)
+	if l.count++; l.count > cost.free && l.count%cost.batch == 0 {
+		due := t.p.sys.w.Now() + min((l.count-cost.free)/cost.batch*cost.increment, cost.bound)
 		_ = t.sleep(due, interruptible, func() bool { return false }) // a signal is delivered afterwards
 	}
 }
 
 // sysPolled serves a call that such a loop makes.
-func (t *thread) sysPolled(a args) (uintptr, syscall.Errno) {
-	if t.poll(); t.exited {
+func (t *thread) sysPolled(a args, cost tariff) (uintptr, syscall.Errno) {
+	if t.poll(cost); t.exited {
 		return 0, syscall.EINTR
 	}
 	return t.forward(t.call, a, signatureOf(t.call))

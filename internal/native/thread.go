@@ -148,9 +148,12 @@ func (t *thread) emulate(stop stub.Stop) bool {
 	case x86.CPUID:
 		leaf := x86.Describe(uint32(r.AX))
 		r.AX, r.BX, r.CX, r.DX = uintptr(leaf.EAX), uintptr(leaf.EBX), uintptr(leaf.ECX), uintptr(leaf.EDX)
+	case x86.PAUSE: // in a busy wait, which ends only if other threads run
+		t.call = syscall.SYS_SCHED_YIELD
+		t.poll(pausing)
 	case x86.RDTSC, x86.RDTSCP: // of a CPU at 1 GHz
 		t.call = syscall.SYS_CLOCK_GETTIME // what reports say that it waits in
-		t.poll()
+		t.poll(readingClocks)
 		t.p.tsc = max(t.p.tsc+1, uint64(t.p.now(clockMonotonic)))
 		if r.AX, r.DX = uintptr(uint32(t.p.tsc)), uintptr(t.p.tsc>>32); inst == x86.RDTSCP {
 			r.CX = 0

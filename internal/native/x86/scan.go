@@ -15,9 +15,10 @@ const (
 	RDTSC
 	RDTSCP
 	CPUID
+	PAUSE
 )
 
-var encodings = [...][]byte{RDTSC: {0x0f, 0x31}, RDTSCP: {0x0f, 0x01, 0xf9}, CPUID: {0x0f, 0xa2}}
+var encodings = [...][]byte{RDTSC: {0x0f, 0x31}, RDTSCP: {0x0f, 0x01, 0xf9}, CPUID: {0x0f, 0xa2}, PAUSE: {0xf3, 0x90}}
 
 // Patch replaces the first byte of an instruction to make it raise SIGILL. It is PUSH ES, which
 // 64-bit mode lacks.
@@ -28,11 +29,8 @@ func (i Instruction) Len() int { return len(encodings[i]) }
 
 // Identify returns the instruction at the start of code, whether it is patched or not.
 func Identify(code [3]byte) Instruction {
-	if code[0] == Patch {
-		code[0] = 0x0f
-	}
-	for i := RDTSC; i <= CPUID; i++ {
-		if bytes.HasPrefix(code[:], encodings[i]) {
+	for i := RDTSC; i <= PAUSE; i++ {
+		if e := encodings[i]; (code[0] == e[0] || code[0] == Patch) && bytes.HasPrefix(code[1:], e[1:]) {
 			return i
 		}
 	}
@@ -49,7 +47,7 @@ type Function struct{ Start, End int }
 // stamp counter may be read anywhere else, complete is false.
 func Scan(code []byte, functions []Function) (sites []int, complete bool) {
 	complete = true
-	for inst := RDTSC; inst <= CPUID; inst++ {
+	for inst := RDTSC; inst <= PAUSE; inst++ {
 		for at := 0; ; at++ {
 			i := bytes.Index(code[at:], encodings[inst])
 			if i < 0 {
@@ -60,7 +58,7 @@ func Scan(code []byte, functions []Function) (sites []int, complete bool) {
 			case certain:
 				sites = append(sites, at)
 			case possible:
-				complete = complete && inst == CPUID
+				complete = complete && inst != RDTSC && inst != RDTSCP
 			}
 		}
 	}

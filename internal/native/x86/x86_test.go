@@ -42,6 +42,7 @@ func TestScan(t *testing.T) {
 		complete   bool
 	}{
 		{"instructions", "0f31 0f01f9 0fa2 c3", []Function{{0, 8}}, []int{0, 2, 5}, true},
+		{"a busy wait", "f390 b8 f390 0000 c3", []Function{{0, 8}}, []int{0}, true},
 		{"inside an immediate", "b8 0f31 0fa2 c3", []Function{{0, 6}}, nil, true},
 		{"across two instructions", "83e00f 31c0 c3", []Function{{0, 6}}, nil, true},
 		{"in a table", "c3 06 0f31", []Function{{0, 1}}, nil, true},

@@ -11,7 +11,7 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// At a microsecond a call, these loops would take four million steps.
+// At a microsecond a call, these loops would take five million steps.
 func TestPollingEndsSoon(t *testing.T) {
 	program := buildABI(t)
 	dst.Run(t, func(w *dst.World) {

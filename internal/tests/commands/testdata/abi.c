@@ -452,6 +452,7 @@ static void polling(void) {
 	for (time_t end = time(NULL) + 2; time(NULL) < end;) {}
 	for (unsigned long long end = __builtin_ia32_rdtsc() + 1e9; __builtin_ia32_rdtsc() < end;) {}
 	for (on(SIGALRM, record, 0), alarm(1); count == 0;) sched_yield();
+	for (alarm(1); count == 1;) __builtin_ia32_pause();
 }
 
 // machine prints what would differ between runs on a real machine.
