@@ -77,7 +77,8 @@ func examine() []finding {
 		list = append(list, finding{"go", "ok", t.Version + " in " + t.GOROOT, ""}, requirement(t), raceDetector(t))
 	}
 	list = append(list, cacheDir(), folder("reports", os.TempDir(), "set TMPDIR to a writable directory"), kernel())
-	return append(list, commands(), server("postgres", "postgres"), server("redis", "redis-server", "valkey-server"))
+	return append(list, commands(), server("postgres", "postgres"), server("mysql", "mysqld", "mariadbd"),
+		server("redis", "redis-server", "valkey-server"))
 }
 
 // requirement reports whether tests of the module in the working folder can import the toolkit.

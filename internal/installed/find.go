@@ -75,6 +75,8 @@ func (e *NotFoundError) Remedy() string {
 		pkg = "redis-server"
 	case strings.HasPrefix(name, "valkey-"):
 		pkg = "valkey-server"
+	case name == "mysqld", name == "mysql", strings.HasPrefix(name, "mysql_"), strings.HasPrefix(name, "mariadb"):
+		return fmt.Sprintf(`run "apt-get install mariadb-server", or "micromamba create -y -p DIR -c conda-forge mysql-server mysql-client" and set %s=DIR/bin`, PathVariable)
 	default:
 		return "install it, or add its directory to " + PathVariable
 	}

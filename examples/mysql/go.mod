@@ -1,0 +1,19 @@
+module github.com/dstkit/dst/examples/mysql
+
+go 1.26.0
+
+require (
+	github.com/dstkit/dst v0.0.0
+	github.com/go-sql-driver/mysql v1.11.0
+)
+
+require (
+	filippo.io/edwards25519 v1.2.0 // indirect
+	github.com/rogpeppe/go-internal v1.16.0 // indirect
+	golang.org/x/mod v0.44.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
+)
+
+replace github.com/dstkit/dst => ../..
+
+tool github.com/dstkit/dst/cmd/dst

@@ -1,0 +1,187 @@
+package simmysql
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/server/migration"
+)
+
+// initialSettings cannot change once the data directory exists.
+var initialSettings = []string{
+	"lower-case-table-names", "innodb-page-size", "innodb-data-file-path", "innodb-undo-tablespaces",
+	"innodb-data-home-dir", "innodb-undo-directory", "innodb-log-group-home-dir",
+}
+
+// install gives a host the data directory with the accounts and the schema.
+func (c *config) install(h *dst.Host) {
+	key := fmt.Sprintf("%q %q %t %q %q %q %q %#v", c.program, c.settings.options(), c.tls, c.user, c.database, c.passwords, c.owners, c.steps)
+	if c.setup != nil {
+		key += c.setup.Key
+	}
+	server.CacheDir(h, DataDir, key, c.buildHost, c.prepare)
+}
+
+// shell runs a script with arguments on a host, for its redirections.
+func (in installation) shell(w *dst.World, h *dst.Host, script string, args ...string) {
+	// The host sees an installation outside /usr only after dst.Command has started a program of it.
+	run(w, h, in.client, "--no-defaults", "--version")
+	run(w, h, "/bin/sh", append([]string{"-c", script, "sh"}, args...)...)
+}
+
+func run(w *dst.World, h *dst.Host, program string, args ...string) {
+	defer server.Watch(w, h, program)()
+	if err := server.Run(h, dst.Command(program, args...), "PATH=/usr/bin:/bin"); err != nil {
+		w.Fatalf("%s: %v: %s", program, err, lastProblem(h))
+	}
+}
+
+// initialize creates a data directory, and loads the time zones as the official images do.
+func (c *config) initialize(w *dst.World, h *dst.Host) {
+	options := slices.Concat([]string{"--no-defaults"}, c.baseOptions(), c.settings.options())
+	if c.mariaDB {
+		run(w, h, c.installer, append(options, "--auth-root-authentication-method=normal", "--skip-test-db")...)
+	} else {
+		run(w, h, c.program, append(options, "--initialize-insecure")...)
+	}
+	s := &Server{Host: h, w: w, config: c}
+	s.boot("--skip-log-bin")
+	const zones = "/usr/share/zoneinfo"
+	c.shell(w, h, `[ ! -d `+zones+` ] || "$1" `+zones+` 2>/dev/null | "$2" --no-defaults --socket=`+socket+` --user=root mysql`, c.zones, c.client)
+	// MariaDB also creates root for the loopback addresses and the name of the host.
+	s.must("removing accounts", "DROP USER IF EXISTS root@'127.0.0.1', root@'::1', root@"+literal(h.Name()),
+		"DELETE FROM mysql.proxies_priv WHERE Host <> 'localhost'")
+	s.shutDown()
+}
+
+// prepare creates the accounts and the schema, on a temporary server with the test's settings.
+func (c *config) prepare(w *dst.World, h *dst.Host) {
+	plain := &config{installation: c.installation, port: defaultPort, settings: c.settings.only(initialSettings...)}
+	server.CacheDir(h, DataDir, fmt.Sprintf("%q %q", c.program, plain.settings.options()), anyHost, plain.initialize)
+	s := &Server{Host: h, w: w, config: c}
+	s.boot("--read-only=0", "--loose-super-read-only=0", "--transaction-read-only=0", "--autocommit=1", "--event-scheduler=OFF",
+		"--loose-rpl-semi-sync-master-enabled=0", "--loose-rpl-semi-sync-source-enabled=0")
+	if warning := ignoredSetting(h); warning != "" {
+		w.Fatalf("expected ON or OFF in a setting: %s", warning)
+	}
+	s.createAccounts()
+	s.migrate()
+	if c.setup != nil {
+		c.setup.Run(w, h, "DATABASE_DSN="+s.DSN(), "DATABASE_URL="+s.URL(), "MYSQL_HOST="+h.Name(), fmt.Sprint("MYSQL_TCP_PORT=", c.port),
+			"MYSQL_USER="+c.user, "MYSQL_PWD="+c.passwords[c.user], "MYSQL_DATABASE="+c.database)
+	}
+	// The binary log starts with the cached directory, so that the directory can start a replica.
+	if c.logsFromStart() {
+		if s.do(func(c *session) error { return c.exec("RESET MASTER") }) != nil {
+			s.must("resetting the binary log", "RESET BINARY LOGS AND GTIDS") // MySQL 8.4 and later
+		}
+	}
+	s.shutDown()
+	_ = h.Disk().Remove(uuidFile) // MariaDB has none
+}
+
+// must runs statements, or ends the seed. They are not in the error, since they may hold passwords.
+func (s *Server) must(purpose string, queries ...string) {
+	err := s.do(func(c *session) error {
+		return c.exec(append([]string{"SET NAMES utf8mb4, sql_mode = 'NO_BACKSLASH_ESCAPES'"}, queries...)...)
+	})
+	if err != nil {
+		s.w.Fatalf("%s: %v", purpose, err)
+	}
+}
+
+func account(name string) string { return literal(name) + "@'%'" }
+
+func (s *Server) createAccounts() {
+	create := func(name, password string, grants ...string) {
+		s.must(fmt.Sprintf("creating the account %q", name),
+			append([]string{"CREATE USER " + account(name) + " IDENTIFIED BY " + literal(password)}, grants...)...)
+	}
+	create(root, s.config.passwords[root], "GRANT ALL ON *.* TO "+account(root)+" WITH GRANT OPTION")
+	create(replicationUser, replicationPassword, "GRANT REPLICATION SLAVE ON *.* TO "+account(replicationUser))
+	for _, name := range slices.Sorted(maps.Keys(s.config.passwords)) {
+		if name != root {
+			create(name, s.config.passwords[name])
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.config.owners)) {
+		queries := []string{"CREATE DATABASE IF NOT EXISTS " + identifier(name)}
+		if owner := s.config.owners[name]; owner != root {
+			pattern := strings.NewReplacer(`\`, `\\`, "_", `\_`, "%", `\%`).Replace(name)
+			queries = append(queries, "GRANT ALL ON "+identifier(pattern)+".* TO "+account(owner))
+		}
+		s.must(fmt.Sprintf("creating the database %q", name), queries...)
+	}
+}
+
+// migrate applies the steps. Their queries share one session.
+func (s *Server) migrate() {
+	err := s.do(func(c *session) error {
+		// MySQL's default collation for clients is not the one that the login asks for.
+		if err := c.exec("SET NAMES utf8mb4", "USE "+identifier(s.config.database)); err != nil {
+			return err
+		}
+		for _, step := range s.config.steps {
+			if err := s.apply(c, step); err != nil {
+				return fmt.Errorf("%s failed: %w", step.File, err)
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		s.w.Fatalf("%v", err)
+	}
+}
+
+// apply runs on the server's host. It always commits, as a tool does when it records the version.
+func (s *Server) apply(c *session, step migration.Step) error {
+	if step.Script != "" {
+		return s.runScript(step)
+	}
+	if step.Transaction {
+		if err := c.exec("BEGIN"); err != nil {
+			return err
+		}
+	}
+	for _, q := range step.Queries {
+		if err := c.exec(q.Text); err != nil {
+			return fmt.Errorf("in the request that starts at line %d: %w", q.Line, err)
+		}
+	}
+	return c.exec("COMMIT")
+}
+
+// runScript runs a step with the command-line client.
+func (s *Server) runScript(step migration.Step) error {
+	const file = "/tmp/script.sql"
+	if err := s.Disk().WriteFile(file, []byte(step.Script)); err != nil {
+		return err
+	}
+	defer server.Watch(s.w, s.Host, step.File)()
+	err := server.Run(s.Host, dst.Command("/bin/sh", "-c", `exec "$@" <`+file+` >/dev/null`, "sh", s.config.client, "--no-defaults",
+		"--socket="+socket, "--user="+root, "--default-character-set=utf8mb4", "--comments", "--database="+s.config.database))
+	if err == nil {
+		return nil
+	}
+	for _, line := range slices.Backward(s.Output()) {
+		if strings.HasPrefix(line.Text, "ERROR") {
+			return errors.New(line.Text)
+		}
+	}
+	return err
+}
+
+// shutDown stops the server, and waits longer than Host.Stop does.
+func (s *Server) shutDown() {
+	s.Signal(syscall.SIGTERM)
+	if !server.Await(s.w, 100*time.Millisecond, func() bool { return !s.Running() }) {
+		s.check(fmt.Errorf("not stopped after %v: %s", server.Timeout, lastProblem(s.Host)))
+	}
+}

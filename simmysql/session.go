@@ -1,0 +1,198 @@
+package simmysql
+
+import (
+	"bufio"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/dstkit/dst/internal/server"
+)
+
+// A session is a connection as root@localhost, which has no password, through the server's socket
+// file. Unlike the command-line client, it costs no process and sends each request unchanged.
+type session struct {
+	conn     io.Writer
+	in       *bufio.Reader
+	sequence byte
+	last     map[string]string // the last row that the latest request returned, by column
+}
+
+const (
+	maxPayload  = 1<<24 - 1 // a payload of this size continues in the next packet
+	okPacket    = 0x00
+	nullValue   = 0xfb // or, in place of a result, a request for a local file
+	eofPacket   = 0xfe
+	errorPacket = 0xff
+)
+
+// withSession calls f with a new session. It runs on the server's host.
+func withSession(f func(*session) error) error {
+	const (
+		protocol41, transactions, secureConnection = 1 << 9, 1 << 13, 1 << 15
+		multiStatements, multiResults, pluginAuth  = 1 << 16, 1 << 17, 1 << 19
+
+		utf8mb4, quit = 45, 0x01
+	)
+	conn, err := server.DialFile(socket)
+	if err != nil {
+		return err
+	}
+	defer conn.Close() //nolint:errcheck // all responses have been read
+	s := &session{conn: conn, in: bufio.NewReader(conn)}
+	login := binary.LittleEndian.AppendUint32(nil, protocol41|transactions|secureConnection|multiStatements|multiResults|pluginAuth)
+	login = append(append(login, 0, 0, 0, 0, utf8mb4), make([]byte, 23)...)
+	login = append(login, root+"\x00\x00mysql_native_password\x00"...)
+	// The first packet is the handshake. Any plugin that follows takes an empty packet for no password.
+	for {
+		p, err := s.read()
+		if err != nil {
+			return err
+		}
+		if p[0] == okPacket {
+			break
+		}
+		if err := s.write(login); err != nil {
+			return err
+		}
+		login = nil
+	}
+	err = f(s)
+	s.sequence = 0
+	_ = s.write([]byte{quit}) // without it, the server only logs a warning
+	return err
+}
+
+func (s *session) write(payload []byte) error {
+	for {
+		n := min(len(payload), maxPayload)
+		if _, err := s.conn.Write(append([]byte{byte(n), byte(n >> 8), byte(n >> 16), s.sequence}, payload[:n]...)); err != nil {
+			return err
+		}
+		if s.sequence, payload = s.sequence+1, payload[n:]; n < maxPayload {
+			return nil
+		}
+	}
+}
+
+// read returns the next payload, which is not empty. It turns an ERR packet into an error.
+func (s *session) read() (payload []byte, err error) {
+	for n := maxPayload; n == maxPayload; {
+		var header [4]byte
+		if _, err := io.ReadFull(s.in, header[:]); err != nil {
+			return nil, fmt.Errorf("reading the server's response: %w", err)
+		}
+		n, s.sequence = int(binary.LittleEndian.Uint32(header[:])&maxPayload), header[3]+1
+		payload = append(payload, make([]byte, n)...)
+		if _, err := io.ReadFull(s.in, payload[len(payload)-n:]); err != nil {
+			return nil, fmt.Errorf("reading the server's response: %w", err)
+		}
+	}
+	switch {
+	case len(payload) == 0:
+		return nil, errors.New("expected a response, found an empty packet")
+	case payload[0] == errorPacket && len(payload) > 3:
+		message := string(payload[3:])
+		if message[0] == '#' { // an SQLSTATE
+			message = message[min(6, len(message)):]
+		}
+		return nil, fmt.Errorf("ERROR %d: %s", binary.LittleEndian.Uint16(payload[1:]), message)
+	}
+	return payload, nil
+}
+
+// exec sends each query as a request, and stops at the first error.
+func (s *session) exec(queries ...string) error {
+	const query, moreResults = "\x03", 0x08
+	for _, text := range queries {
+		s.sequence, s.last = 0, nil
+		if err := s.write([]byte(query + text)); err != nil {
+			return err
+		}
+		for status := byte(moreResults); status&moreResults != 0; {
+			var err error
+			if status, err = s.readResult(); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// readResult returns the low byte of the status flags after a result.
+func (s *session) readResult() (status byte, err error) {
+	p, err := s.read()
+	if err != nil {
+		return 0, err
+	}
+	if f := fields(p[1:]); p[0] == okPacket {
+		f.number() // affected rows
+		f.number() // insert ID
+		return f.byte(), nil
+	}
+	var columns []string
+	_, err = s.readUntilEOF(func(f fields) {
+		for range 4 { // catalog, database, alias and name of the table
+			f.text()
+		}
+		columns = append(columns, f.text())
+	})
+	if err != nil {
+		return 0, err
+	}
+	return s.readUntilEOF(func(f fields) {
+		s.last = map[string]string{}
+		for _, name := range columns {
+			s.last[name] = f.text()
+		}
+	})
+}
+
+func (s *session) readUntilEOF(each func(fields)) (status byte, err error) {
+	for {
+		p, err := s.read()
+		if err != nil {
+			return 0, err
+		}
+		if p[0] == eofPacket && len(p) == 5 {
+			return p[3], nil
+		}
+		each(p)
+	}
+}
+
+// fields is the unread part of a payload. Fields beyond its end read as empty.
+type fields []byte
+
+func (f *fields) byte() (b byte) {
+	if len(*f) > 0 {
+		b, *f = (*f)[0], (*f)[1:]
+	}
+	return b
+}
+
+// number reads a length-encoded integer. NULL reads as 0.
+func (f *fields) number() (n uint64) {
+	first := f.byte()
+	if first < nullValue {
+		return uint64(first)
+	}
+	for i := range [...]int{0, 2, 3, 8, 0}[first-nullValue] {
+		n |= uint64(f.byte()) << (8 * i)
+	}
+	return n
+}
+
+func (f *fields) text() string {
+	size := f.number()
+	s := (*f)[:min(size, uint64(len(*f)))]
+	*f = (*f)[len(s):]
+	return string(s)
+}
+
+// literal quotes a string for a session with the sql_mode NO_BACKSLASH_ESCAPES.
+func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+
+func identifier(s string) string { return "`" + strings.ReplaceAll(s, "`", "``") + "`" }
