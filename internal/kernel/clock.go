@@ -44,6 +44,9 @@ func (p *Process) clock(id int) (int64, syscall.Errno) {
 	case clockMonotonic, clockMonotonicRaw, clockMonoCoarse, clockBoottime:
 		return p.m.sm.Monotonic() - sched.Epoch + uptime, 0
 	case clockProcessCPU, clockThreadCPU:
+		if p.guest != nil {
+			return p.guest.CPUTime(), 0
+		}
 		return p.k.w.Now() - sched.Epoch, 0
 	}
 	return 0, syscall.EINVAL

@@ -142,7 +142,7 @@ func (p *Process) parseControl(c *Call, s *socket, level, typ int, data []byte, 
 			return 0 // no rule looks at it
 		}
 	}
-	p.unsupported(c.Trap, uint64(level)<<32|uint64(typ), "a control message of level "+itoa(level)+", type "+itoa(typ))
+	_ = p.Lacks(c.Trap, socketOption(level), uint32(typ)) // a message has the name of its option
 	return syscall.EINVAL
 }
 

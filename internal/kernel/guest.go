@@ -24,6 +24,8 @@ type Guest interface {
 	ChildEnded(child Sender, status syscall.WaitStatus) (reap bool)
 	// Pending returns the signals that a signalfd can read, with signal n in bit n-1.
 	Pending() uint64
+	// CPUTime returns the CPU time that the program has used, in nanoseconds.
+	CPUTime() int64
 	// Unsupported is called when the program needs something that is not simulated.
 	Unsupported(what string)
 	// Release is called when the process ends, and Abandon when its world does.

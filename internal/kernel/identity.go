@@ -440,10 +440,3 @@ func (p *Process) sysAffinity(c *Call) (uintptr, syscall.Errno) {
 	mask := uint64(1<<processors - 1)
 	return 8, put(c.Ptr[2], &mask)
 }
-
-// refuse reports a call that the simulator does not model, or that no simulated
-// host may make, and returns its errno.
-func (p *Process) refuse(c *Call, errno syscall.Errno, detail string) (uintptr, syscall.Errno) {
-	p.unsupported(c.Trap, ^uint64(0), detail)
-	return 0, errno
-}

@@ -108,9 +108,9 @@ func (p *Process) sendNetlink(c *Call, s *socket, b []byte) (uintptr, syscall.Er
 		}
 		d.done()
 	default:
-		p.unsupported(c.Trap, uint64(h.Type), "netlink message "+itoa(int(h.Type)))
+		errno := p.Lacks(c.Trap, netlinkMessage, uint32(h.Type))
 		d.begin(syscall.NLMSG_ERROR, 0)
-		d.uint32(^uint32(syscall.EOPNOTSUPP) + 1)
+		d.uint32(-uint32(errno))
 		d.b = append(d.b, req[:syscall.NLMSG_HDRLEN]...)
 		d.end()
 		d.flush()

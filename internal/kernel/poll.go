@@ -428,5 +428,8 @@ func (f *file) changedBy(key uint32) {
 	for _, it := range f.watches {
 		it.notify(key)
 	}
+	if f.signaled != 0 && key&epollIn != 0 {
+		f.signalInput()
+	}
 	f.wakeAll()
 }

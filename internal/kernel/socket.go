@@ -139,14 +139,14 @@ func (p *Process) sysSocket(c *Call) (uintptr, syscall.Errno) {
 		case syscall.SOCK_RAW:
 			return refuse(syscall.EPROTONOSUPPORT, "a raw IP socket")
 		default:
-			return refuse(syscall.ESOCKTNOSUPPORT, "socket type "+itoa(s.kind))
+			return 0, p.Lacks(c.Trap, socketType, uint32(s.kind))
 		}
 	case syscall.AF_NETLINK:
 		if s.kind != syscall.SOCK_RAW && s.kind != syscall.SOCK_DGRAM {
 			return 0, syscall.ESOCKTNOSUPPORT
 		}
 		if proto != syscall.NETLINK_ROUTE {
-			return refuse(syscall.EPROTONOSUPPORT, "netlink protocol "+itoa(proto))
+			return 0, p.Lacks(c.Trap, netlinkProtocol, uint32(proto))
 		}
 		f.kind = kindNetlink
 	case syscall.AF_UNIX:
@@ -156,7 +156,7 @@ func (p *Process) sysSocket(c *Call) (uintptr, syscall.Errno) {
 	case syscall.AF_PACKET:
 		return refuse(syscall.EAFNOSUPPORT, "a packet socket")
 	default:
-		return refuse(syscall.EAFNOSUPPORT, "address family "+itoa(family))
+		return 0, p.Lacks(c.Trap, addressFamily, uint32(family))
 	}
 	s.opts.init()
 	return p.enterNew(f, typ&syscall.SOCK_CLOEXEC != 0)
@@ -356,10 +356,6 @@ func (p *Process) sysIoctl(c *Call) (uintptr, syscall.Errno) {
 	}
 	ptr := c.Ptr[2]
 	switch req := int(uint32(c.Arg[1])); req {
-	// Programs ask in this way whether a file is a terminal, to choose colours
-	// or a progress bar.
-	case syscall.TCGETS, syscall.TIOCGWINSZ, syscall.TIOCGPGRP, syscall.TCSETS:
-		return 0, syscall.ENOTTY
 	// FIONREAD is the next datagram for UDP, and all that has come for a stream
 	// (udp(7), tcp(7)).
 	case sioInq:
@@ -425,22 +421,43 @@ func (p *Process) sysIoctl(c *Call) (uintptr, syscall.Errno) {
 			return 0, syscall.ENOTTY
 		}
 		return 0, p.listInterfaces(ptr)
-	case 0x40049502: // DFS_IOCTL_ATOMIC_WRITE_SET of Fusion-io, which MySQL tries on its data files
-		return 0, syscall.ENOTTY
-	case 0x5421: // FIONBIO
-		var on int32
-		if errno := get(&on, ptr); errno != 0 {
-			return 0, errno
-		}
-		// FIONBIO is the older way to set O_NONBLOCK.
-		f.flags &^= syscall.O_NONBLOCK
-		if on != 0 {
-			f.flags |= syscall.O_NONBLOCK
-		}
-		return 0, 0
+	case fioNonblock:
+		return 0, f.setFlag(syscall.O_NONBLOCK, ptr)
+	case fioAsync:
+		return 0, f.setFlag(syscall.O_ASYNC, ptr)
 	}
-	p.unsupported(c.Trap, uint64(uint32(c.Arg[1])), "request 0x"+hexa(uint64(uint32(c.Arg[1])))+" on "+f.name())
-	return 0, syscall.ENOTTY
+	request := uint32(c.Arg[1])
+	if forTerminal(request) {
+		return 0, syscall.ENOTTY
+	}
+	return 0, p.Lacks(c.Trap, ioctlRequest, request)
+}
+
+// Requests for any file, which share their type with those for terminals.
+const (
+	fioNonblock    = 0x5421
+	fioNoCloseExec = 0x5450
+	fioCloseExec   = 0x5451
+	fioAsync       = 0x5452
+	fioSize        = 0x5460
+)
+
+// forTerminal reports whether Linux refuses a request that sysIoctl does not serve on every file
+// but a terminal.
+func forTerminal(request uint32) bool {
+	return request>>8&0xff == 'T' && request != fioNoCloseExec && request != fioCloseExec && request != fioSize
+}
+
+// setFlag sets or clears a flag of F_SETFL, as the int at ptr says.
+func (f *file) setFlag(flag int, ptr unsafe.Pointer) syscall.Errno {
+	var on int32
+	if errno := get(&on, ptr); errno != 0 {
+		return errno
+	}
+	if f.flags &^= flag; on != 0 {
+		f.flags |= flag
+	}
+	return 0
 }
 
 // hexa renders a number in hexadecimal digits.

@@ -254,8 +254,7 @@ func (p *Process) noOption(c *Call, f *file, level, name int) syscall.Errno {
 	if level == syscall.IPPROTO_TCP && f.kind != kindStream || level == solUDP && f.kind != kindUDP || level == solMPTCP || level == syscall.IPPROTO_IPV6 && f.sock.family == syscall.AF_INET {
 		return syscall.ENOPROTOOPT // Linux does not have them on this socket either
 	}
-	p.unsupported(c.Trap, uint64(uint32(level))<<32|uint64(uint32(name)), "option "+itoa(name)+" of level "+itoa(level))
-	return syscall.ENOPROTOOPT
+	return p.Lacks(c.Trap, socketOption(level), uint32(name))
 }
 
 // setSocket sets an option of level SOL_SOCKET: see socket(7). Those that are

@@ -22,8 +22,7 @@ func (p *Process) Syscall(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *
 		return ^uintptr(0), 0, syscall.ESRCH, nil
 	}
 	if c.Trap >= uintptr(len(calls)) && !p.resume(c) {
-		p.unsupported(c.Trap, 0, "unknown system call number")
-		return ^uintptr(0), 0, syscall.ENOSYS, nil
+		return ^uintptr(0), 0, p.Missing(c.Trap, "unknown system call number", syscall.ENOSYS), nil
 	}
 	r1, errno = p.serve(c)
 	// The next call, of another goroutine perhaps, must not take these for its

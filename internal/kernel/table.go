@@ -24,7 +24,7 @@ type callTable [len(trapTable{})]callSpec
 // These tables are filled once per test binary and shared by all hosts. They have no initializers,
 // because handlers refer to them, which would be an initialization cycle.
 var (
-	calls callTable // commonCalls and archCalls
+	calls callTable // commonCalls, archCalls and laterCalls
 
 	// Traps is the part of calls that the patched package syscall needs.
 	Traps trapTable
@@ -36,6 +36,9 @@ func buildTables() {
 			spec = archCalls[trap]
 		}
 		calls[trap], Traps[trap] = spec, spec.trapBits()
+	}
+	for _, call := range laterCalls {
+		calls[call.number].name = call.name
 	}
 	for _, call := range legacyCalls {
 		calls[call.trap].traits = calls[call.successor].traits

@@ -56,4 +56,13 @@ var archCalls = callTable{
 	syscall.SYS_SCHED_SETATTR:         {name: "sched_setattr"},
 	syscall.SYS_SECCOMP:               {name: "seccomp"},
 	syscall.SYS_SETNS:                 {name: "setns"},
+
+	282: {name: "userfaultfd"},
+	283: {name: "membarrier"},
+	288: {name: "pkey_mprotect"},
+	289: {name: "pkey_alloc"},
+	290: {name: "pkey_free"},
+	292: {name: "io_pgetevents"},
+	293: {name: "rseq"},
+	294: {name: "kexec_file_load"},
 }

@@ -25,8 +25,6 @@ const (
 	sysStatx         = 332
 	sysRseq          = 334
 	sysPidfdSignal   = 424
-	sysIOURingSetup  = 425
-	sysClone3        = 435
 	sysCloseRange    = 436
 	sysOpenat2       = 437
 	sysFaccessat2    = 439
@@ -69,10 +67,14 @@ func tracedAs(nr uintptr) uintptr {
 	return nr
 }
 
-// unsupported stops the run for a detail of the current call.
+// unsupported refuses a use of the current call, which usually stops the run.
 func (t *thread) unsupported(detail string) (uintptr, syscall.Errno) {
-	t.p.Unsupported(kernel.Name(t.call) + ": " + detail)
-	return 0, syscall.ENOSYS
+	return 0, t.p.k.Missing(t.call, detail, syscall.ENOSYS)
+}
+
+// lacks refuses the feature of the current call that a value selects.
+func (t *thread) lacks(s kernel.Selector, value uintptr) (uintptr, syscall.Errno) {
+	return 0, t.p.k.Lacks(t.call, s, uint32(value))
 }
 
 func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
@@ -104,21 +106,32 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 	case sysCloseRange:
 		return t.sysCloseRange(a)
 
-	// C libraries have a fallback for each of these, since many kernels lack them.
-	case sysClone3, sysRseq, sysMembarrier, syscall.SYS_GET_MEMPOLICY, syscall.SYS_IO_SETUP, sysIOURingSetup:
-		return 0, syscall.ENOSYS
-
 	// Every thread has the default policy, and runs on the first core.
-	case syscall.SYS_SCHED_SETAFFINITY, syscall.SYS_SCHED_GETSCHEDULER:
+	case syscall.SYS_SCHED_SETAFFINITY, syscall.SYS_SCHED_GETSCHEDULER, syscall.SYS_IOPRIO_GET, syscall.SYS_IOPRIO_SET:
 		return 0, 0
 	case syscall.SYS_SCHED_GETAFFINITY:
 		return t.sysGetaffinity(a)
-	case syscall.SYS_SCHED_GETPARAM:
-		return 0, put(t, a[1], int32(0))
+	case syscall.SYS_SCHED_GETPARAM, syscall.SYS_SCHED_SETPARAM, syscall.SYS_SCHED_SETSCHEDULER,
+		syscall.SYS_SCHED_GET_PRIORITY_MIN, syscall.SYS_SCHED_GET_PRIORITY_MAX, syscall.SYS_SCHED_RR_GET_INTERVAL:
+		return t.sysPolicy(a)
 	case sysGetcpu:
 		return 0, max(putIfWanted(t, a[0], uint32(0)), putIfWanted(t, a[1], uint32(0)))
 
+	// Credentials. The disk does not check permissions.
+	case syscall.SYS_CAPSET:
+		return t.sysCapset(a)
+	case syscall.SYS_GETGROUPS, syscall.SYS_SETGROUPS:
+		return t.sysGroups(a)
+	case syscall.SYS_SETFSUID:
+		_, euid, _, _ := t.p.k.IDs()
+		return uintptr(euid), 0
+	case syscall.SYS_SETFSGID:
+		_, _, _, egid := t.p.k.IDs()
+		return uintptr(egid), 0
+
 	// Memory.
+	case syscall.SYS_PERSONALITY:
+		return t.sysPersonality(a)
 	case syscall.SYS_BRK:
 		return t.p.space.setBreak(a[0]), 0
 	case syscall.SYS_MMAP:
@@ -177,7 +190,16 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 		}
 
 	// Clocks and timers.
-	case syscall.SYS_CLOCK_GETTIME, syscall.SYS_GETTIMEOFDAY, syscall.SYS_TIME, syscall.SYS_TIMES, syscall.SYS_GETRUSAGE:
+	case syscall.SYS_CLOCK_GETRES:
+		if clockID(a[0]).isCPU() {
+			return t.sysCPUClock(a)
+		}
+	case syscall.SYS_CLOCK_GETTIME:
+		if clockID(a[0]).isCPU() {
+			return t.sysCPUClock(a)
+		}
+		fallthrough
+	case syscall.SYS_GETTIMEOFDAY, syscall.SYS_TIME, syscall.SYS_TIMES, syscall.SYS_GETRUSAGE:
 		return t.sysPolled(a, readingClocks)
 	case syscall.SYS_SCHED_YIELD:
 		return t.sysPolled(a, yielding)
@@ -220,19 +242,17 @@ func (t *thread) sysCloseRange(a args) (uintptr, syscall.Errno) {
 
 // sysIoctl is ioctl(2), whose third argument depends on the request.
 func (t *thread) sysIoctl(a args) (uintptr, syscall.Errno) {
-	const nonblocking, keepOnExec, closeOnExec, cloneFile, ifreqSize = 0x5421, 0x5450, 0x5451, 0x40049409, 40
+	const nonblocking, keepOnExec, closeOnExec, async, ifreqSize = 0x5421, 0x5450, 0x5451, 0x5452, 40
 	var third param
 	switch request := uint32(a[1]); {
 	case request == keepOnExec || request == closeOnExec:
 		return t.forward(syscall.SYS_FCNTL, args{a[0], syscall.F_SETFD, uintptr(request - keepOnExec)}, signature{})
 	case request == syscall.SIOCGIFCONF:
 		return t.listInterfaces(a)
-	case request == cloneFile:
-		return 0, syscall.EOPNOTSUPP // as on ext4
-	case request == nonblocking, request == syscall.TIOCINQ, request == syscall.TIOCOUTQ, request == syscall.SIOCATMARK:
-		third = inOut(4)
-	case request>>8&0xff == 'T': // no file is a terminal, so all such requests fail alike
-		a[1] = syscall.TCGETS
+	case request == nonblocking, request == async:
+		third = in(4)
+	case request == syscall.TIOCINQ, request == syscall.TIOCOUTQ, request == syscall.SIOCATMARK:
+		third = out(4)
 	case request>>8 == syscall.SIOCGIFNAME>>8:
 		third = inOut(ifreqSize)
 	}
@@ -267,6 +287,8 @@ func (t *thread) sysFcntl(a args) (uintptr, syscall.Errno) {
 	switch a[1] = uintptr(uint32(a[1])); a[1] {
 	case syscall.F_GETLK, getOFDLock:
 		third = inOut(flockSize)
+	case syscall.F_GETOWN_EX:
+		third = out(8)
 	case syscall.F_SETLK, syscall.F_SETLKW, setOFDLock, waitOFDLock:
 		third = in(flockSize)
 	}

@@ -11,7 +11,7 @@ import (
 // forward has package kernel serve a call. Pointers that the signature does not describe are nil.
 func (t *thread) forward(nr uintptr, a args, sig signature) (uintptr, syscall.Errno) {
 	if nr >= uintptr(len(signatures)) {
-		return t.unsupported("unknown number")
+		return t.unsupported("unknown system call number")
 	}
 	c, x := kernel.Call{Trap: nr, Arg: a}, &t.copies
 	x.reset()

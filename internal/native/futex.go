@@ -3,9 +3,10 @@
 package native
 
 import (
-	"fmt"
 	"slices"
 	"syscall"
+
+	"github.com/dstkit/dst/internal/kernel"
 )
 
 // A futexKey identifies a futex: by an address in a space, or by an offset in shared memory.
@@ -78,7 +79,7 @@ func (t *thread) sysFutex(a args) (uintptr, syscall.Errno) {
 		}
 		return n, 0
 	}
-	return t.unsupported(fmt.Sprint("operation ", op))
+	return t.lacks(kernel.FutexOperation, uintptr(op))
 }
 
 // expect fails with EAGAIN unless a futex has a value.

@@ -31,7 +31,7 @@ func (t *thread) sysMmap(a args) (uintptr, syscall.Errno) {
 	case !anonymous && a[5] >= 1<<62:
 		return 0, syscall.EOVERFLOW
 	case flags&syscall.MAP_32BIT != 0 && !fixed:
-		return t.unsupported("MAP_32BIT")
+		return t.lacks(kernel.MmapFlag, syscall.MAP_32BIT)
 	case flags&noReplace != 0 && !s.vacant(addr, size):
 		return 0, syscall.EEXIST
 	case !fixed:
@@ -78,6 +78,15 @@ func (s *System) back(m *mapping, file *simfs.Inode, offset uintptr) syscall.Err
 	return 0
 }
 
+// sysPersonality is personality(2). Addresses are never randomized.
+func (t *thread) sysPersonality(a args) (uintptr, syscall.Errno) {
+	const query, noRandomization = 1<<32 - 1, 0x40000
+	if persona := uint32(a[0]); persona != query && persona&^noRandomization != 0 {
+		return t.unsupported("a persona other than ADDR_NO_RANDOMIZE")
+	}
+	return noRandomization, 0
+}
+
 // sysMunmap is munmap(2).
 func (t *thread) sysMunmap(a args) (uintptr, syscall.Errno) {
 	addr, size := a[0], pageUp(a[1])
@@ -96,8 +105,10 @@ func (t *thread) sysMremap(a args) (uintptr, syscall.Errno) {
 	switch {
 	case addr%pageSize != 0 || newSize == 0 || newSize > addressLimit || flags&(mayMove|fixed) == fixed:
 		return 0, syscall.EINVAL
-	case flags&^(mayMove|fixed) != 0 || size == 0:
-		return t.unsupported("keeping the old mapping")
+	case flags&^(mayMove|fixed) != 0:
+		return t.lacks(kernel.MremapFlag, flags&^(mayMove|fixed))
+	case size == 0:
+		return t.unsupported("duplicating a mapping")
 	case found == nil || size > found.end-addr:
 		return 0, syscall.EFAULT
 	case newSize > size && newSize-size > maxAllocation:
@@ -172,12 +183,11 @@ func (t *thread) sysMadvise(a args) (uintptr, syscall.Errno) {
 		fallthrough
 	case advice == syscall.MADV_DONTNEED:
 		t.p.space.real.Advise(a[0], size, advice)
-	case advice == syscall.MADV_REMOVE || advice == syscall.MADV_DONTFORK:
-		return t.unsupported(fmt.Sprint("advice ", advice))
-	// These are hints. The effect of MADV_FREE would depend on the real machine's free memory.
-	case advice <= syscall.MADV_WILLNEED, advice == free, advice >= syscall.MADV_DOFORK && advice <= doDump, advice >= cold && advice <= populateWrite:
+	// These are hints. The effect of MADV_FREE would depend on the real machine's free memory. A child
+	// keeps a range despite MADV_DONTFORK, where Linux would crash it for using the range.
+	case advice <= syscall.MADV_WILLNEED, advice == free, advice >= syscall.MADV_DONTFORK && advice <= doDump, advice >= cold && advice <= populateWrite:
 	default:
-		return 0, syscall.EINVAL
+		return t.lacks(kernel.MemoryAdvice, advice)
 	}
 	return 0, 0
 }

@@ -22,7 +22,7 @@ import (
 // misbehave without a report.
 func TestSignaturesCoverTheKernel(t *testing.T) {
 	// Package native serves these itself, or the kernel refuses them whatever their arguments.
-	elsewhere := strings.Fields(`execve mincore rt_sigaction rt_sigprocmask sigaltstack adjtimex getdents memfd_create
+	elsewhere := strings.Fields(`execve getgroups setgroups mincore rt_sigaction rt_sigprocmask sigaltstack adjtimex getdents memfd_create
 		getxattr setxattr listxattr removexattr fgetxattr fsetxattr flistxattr fremovexattr lgetxattr lsetxattr llistxattr lremovexattr`)
 	for nr, bits := range kernel.Traps {
 		name := kernel.Name(uintptr(nr))

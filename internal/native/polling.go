@@ -9,6 +9,7 @@ import "syscall"
 type polling struct {
 	next  uint64 // the value of thread.stops if the loop continues
 	count int64
+	spent int64 // nanoseconds, in all loops
 }
 
 // A tariff says how much virtual time the steps of such a loop take. After the free steps, one step
@@ -32,8 +33,9 @@ func (t *thread) poll(cost tariff) {
 	}
 	l.next = t.stops + 1
 	if l.count++; l.count > cost.free && l.count%cost.batch == 0 {
-		due := t.p.sys.w.Now() + min((l.count-cost.free)/cost.batch*cost.increment, cost.bound)
-		_ = t.sleep(due, interruptible, func() bool { return false }) // a signal is delivered afterwards
+		d := min((l.count-cost.free)/cost.batch*cost.increment, cost.bound)
+		l.spent += d
+		_ = t.sleep(t.p.sys.w.Now()+d, interruptible, func() bool { return false }) // a signal is delivered afterwards
 	}
 }
 

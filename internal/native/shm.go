@@ -7,6 +7,7 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/native/stub"
 )
 
@@ -147,7 +148,7 @@ func (t *thread) sysShmctl(a args) (uintptr, syscall.Errno) {
 	const remove, stat, lock, unlock, destroying = 0, 2, 11, 12, 0o1000
 	switch s, command := t.segmentWithID(a[0]), int32(a[1]); {
 	case command != remove && command != stat && command != lock && command != unlock:
-		return t.unsupported(fmt.Sprint("command ", command))
+		return t.lacks(kernel.ShmctlCommand, a[1])
 	case s == nil:
 		return 0, syscall.EINVAL
 	case command == remove:

@@ -187,10 +187,7 @@ var signatures = func() [512]signature {
 		syscall.SYS_WAIT4:             {num, inOut(4), num, inOut(rusageSize)},
 		syscall.SYS_WAITID:            {2: out(siginfoSize), 4: inOut(rusageSize)},
 		sysPidfdSignal:                {2: skip},
-		// A guest has no supplementary groups, and no privilege to set any.
-		syscall.SYS_GETGROUPS: {num, skip},
-		syscall.SYS_SETGROUPS: {num, skip},
-		syscall.SYS_CAPGET:    {inOut(8), inOut(24)},
+		syscall.SYS_CAPGET:            {inOut(8), inOut(24)},
 
 		511: {},
 	}

@@ -85,7 +85,7 @@ func (t *thread) step() {
 	case stub.Spinning:
 		p.sys.stop(t.spinError())
 	case stub.ForeignCall:
-		p.Unsupported("a 32-bit system call")
+		p.Unsupported("a 32-bit system call; use a 64-bit build of the program")
 	}
 	if yield(); !t.alive() {
 		return
@@ -168,6 +168,7 @@ func (t *thread) emulate(stop stub.Stop) bool {
 func (t *thread) end() {
 	p := t.p
 	t.exited = true
+	p.endedCPU += t.cpuTime()
 	t.leaveFutex()
 	t.releaseFutexes()
 	p.sys.w.Cancel(&t.timeout)

@@ -3,10 +3,10 @@
 package native
 
 import (
-	"fmt"
 	"slices"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -17,6 +17,7 @@ const (
 	clockRealtime  clockID = 0
 	clockMonotonic clockID = 1
 	clockBoottime  clockID = 7
+	clockTAI       clockID = 11
 	relative       clockID = -1 // a time is a duration
 )
 
@@ -62,6 +63,7 @@ type timer struct {
 	thread   int     // that gets the signal, or 0
 	event    sched.Event
 	interval int64
+	cpuLeft  int64 // if it counts CPU time
 	overruns uint32
 }
 
@@ -73,7 +75,9 @@ type setting struct{ interval, value syscall.Timespec }
 // set starts the timer, or stops it if value is 0.
 func (tm *timer) set(value, interval int64) {
 	w := tm.p.sys.w
-	if w.Cancel(&tm.event); value > 0 {
+	if w.Cancel(&tm.event); tm.clock.isCPU() {
+		tm.cpuLeft = value
+	} else if value > 0 {
 		w.Schedule(&tm.event, tm.p.k.After(value), tm)
 	}
 	tm.interval = interval
@@ -81,7 +85,7 @@ func (tm *timer) set(value, interval int64) {
 
 func (tm *timer) remaining() int64 {
 	if !tm.event.Queued() {
-		return 0
+		return tm.cpuLeft
 	}
 	return max(1, tm.event.When()-tm.p.sys.w.Now())
 }
@@ -163,12 +167,8 @@ func (t *thread) sysSetitimer(a args) (uintptr, syscall.Errno) {
 	if errno = max(intervalErrno, valueErrno); errno == 0 {
 		_, errno = t.sysGetitimer(args{a[0], a[2]})
 	}
-	switch {
-	case errno != 0:
-	case uint32(a[0]) == 0:
+	if errno == 0 && uint32(a[0]) == 0 { // the others count CPU time
 		t.p.alarm().set(value, interval)
-	case value != 0:
-		return t.unsupported("a timer of CPU time")
 	}
 	return 0, errno
 }
@@ -181,8 +181,13 @@ func (t *thread) sysTimerCreate(a args) (uintptr, syscall.Errno) {
 		signal, notify, thread int32
 	}
 	p, tm := t.p, &timer{p: t.p, clock: clockID(a[0])}
-	if tm.clock != clockRealtime && tm.clock != clockMonotonic && tm.clock != clockBoottime {
-		return t.unsupported(fmt.Sprint("clock ", tm.clock))
+	switch clock := tm.clock; {
+	case clock.isCPU():
+		if _, errno := t.cpuClock(clock); errno != 0 {
+			return 0, errno
+		}
+	case clock != clockRealtime && clock != clockMonotonic && clock != clockBoottime && clock != clockTAI:
+		return t.lacks(kernel.TimerClock, a[0])
 	}
 	for p.timer(tm.id) != nil {
 		tm.id++
@@ -232,7 +237,7 @@ func (t *thread) sysTimer(a args) (uintptr, syscall.Errno) {
 	if errno = max(errno, intervalErrno, valueErrno); errno != 0 {
 		return 0, errno
 	}
-	if a[1]&absoluteTime != 0 && value > 0 {
+	if a[1]&absoluteTime != 0 && value > 0 && !tm.clock.isCPU() {
 		value = max(1, value-p.now(tm.clock))
 	}
 	tm.set(value, interval)

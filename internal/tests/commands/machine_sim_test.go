@@ -8,8 +8,27 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/sched"
 )
+
+func init() {
+	child.Tests["optional"] = func(t *testing.T) {
+		program := os.Getenv("PROGRAM")
+		dst.Run(t, func(w *dst.World) {
+			out, err := run(w.Host("a"), program, "-optional")
+			w.Failf("the program returned %v %s", err, out)
+		}, dst.Seeds(1))
+	}
+}
+
+// A failure's report lists the refusals that may have caused it, but not those of common probes.
+func TestOptionalFeatures(t *testing.T) {
+	child.RunEnv(t, "optional", []string{"PROGRAM=" + buildABI(t)}).
+		Has(t, "the program returned <nil>").
+		Reports(t, "host a: seccomp", "prctl: PR_SET_CHILD_SUBREAPER", "setsockopt: SO_ZEROCOPY", "socket: AF_VSOCK", "futex: FUTEX_UNLOCK_PI").
+		HasNot(t, "io_uring", "rseq", "SIOCETHTOOL")
+}
 
 // At a microsecond a call, these loops would take five million steps.
 func TestPollingEndsSoon(t *testing.T) {

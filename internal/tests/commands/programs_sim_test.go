@@ -156,6 +156,9 @@ func TestFailures(t *testing.T) {
 	content[machineAt] = arm64
 	cases := map[string][]string{
 		`runs program, which uses a feature that is not simulated: mount`:         {program, "-unsupported"},
+		`ioctl: FIFREEZE; turn off the setting`:                                   {program, "-freeze"},
+		`semget: .*; select POSIX semaphores`:                                     {program, "-semaphore"},
+		`clone: CLONE_FILES; turn off`:                                            {program, "-shared_files"},
 		`not simulated: a 32-bit system call`:                                     {program, "-foreign"},
 		`a program for arm64 instead of amd64`:                                    {altered("arm", content)},
 		`exec format error`:                                                       {truncated},

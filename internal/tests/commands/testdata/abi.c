@@ -441,11 +441,79 @@ static void interfaces(void) {
 	CHECK(ioctl(fd, SIOCGIFCONF, &one) == 0 && one.ifc_len == sizeof *list && one.ifc_req == list);
 }
 
+static void signal_driven_input(void) {
+	int pair[2], enable = 1;
+	sigset_t set = mask(SIG_BLOCK, SIGIO);
+	CHECK(socketpair(AF_UNIX, SOCK_STREAM, 0, pair) == 0 && fcntl(pair[0], F_SETOWN, getpid()) == 0 && fcntl(pair[0], F_GETOWN) == getpid());
+	CHECK(write(pair[1], "x", 1) == 1);
+	FAILS(sigtimedwait(&set, NULL, &(struct timespec){0, 1000000}), EAGAIN);
+	CHECK(ioctl(pair[0], FIOASYNC, &enable) == 0 && fcntl(pair[0], F_GETFL) & O_ASYNC);
+	CHECK(write(pair[1], "y", 1) == 1 && sigtimedwait(&set, NULL, &(struct timespec){10}) == SIGIO);
+	FAILS(ioctl(pair[0], TIOCSCTTY, 0), ENOTTY);
+}
+
+static double seconds(clockid_t clock) {
+	struct timespec ts;
+	CHECK(clock_getres(clock, &ts) == 0 && clock_gettime(clock, &ts) == 0);
+	return ts.tv_sec + ts.tv_nsec / 1e9;
+}
+
+static void cpu_time(void) {
+	clockid_t thread, process;
+	timer_t timer;
+	struct itimerspec left;
+	CHECK(pthread_getcpuclockid(pthread_self(), &thread) == 0 && clock_getcpuclockid(getpid(), &process) == 0);
+	while (seconds(thread) < 0.02) {}
+	CHECK(seconds(process) >= 0.02 && seconds(CLOCK_PROCESS_CPUTIME_ID) >= 0.02);
+	// Sleeping uses none, so neither timer ends the process.
+	CHECK(timer_create(thread, NULL, &timer) == 0 && timer_settime(timer, 0, &(struct itimerspec){.it_value = {0, 200000000}}, NULL) == 0);
+	CHECK(setitimer(ITIMER_PROF, &(struct itimerval){.it_value = {0, 200000}}, NULL) == 0 && usleep(400000) == 0);
+	CHECK(timer_gettime(timer, &left) == 0 && left.it_value.tv_nsec > 0 && seconds(thread) < 0.2 && clock() < CLOCKS_PER_SEC / 5);
+}
+
+static void priorities(void) {
+	CHECK(sched_get_priority_max(SCHED_FIFO) == 99 && sched_get_priority_min(SCHED_RR) == 1 && sched_get_priority_max(SCHED_OTHER) == 0);
+	CHECK(sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0}) == 0 && sched_setparam(0, &(struct sched_param){0}) == 0);
+	FAILS(sched_setparam(0, &(struct sched_param){1}), EINVAL);
+	FAILS(sched_get_priority_max(99), EINVAL);
+	CHECK(syscall(SYS_capset, (unsigned[]){0x20080522, 0}, (unsigned[6]){0}) == 0 && syscall(SYS_setfsuid, -1) == geteuid());
+	CHECK(madvise(anonymous(4096, MAP_PRIVATE), 4096, MADV_DONTFORK) == 0 && syscall(SYS_personality, 0xffffffff) >= 0);
+}
+
 // The cases whose names start with a hyphen are not listed: they do what the simulator refuses.
 
 static void spin(void) { for (;;) count++; }
 static void unsupported(void) { syscall(SYS_mount, "a", "b", "c", 0, 0); }
+static void freeze(void) { ioctl(open("/", O_RDONLY), 0xc0045877, 0); }
+static void semaphore(void) { syscall(SYS_semget, 0, 1, 0600); }
+static void shared_files(void) { syscall(SYS_clone, CLONE_FILES | SIGCHLD, 0, 0, 0, 0); }
 static void foreign(void) { __asm__ volatile("int $0x80" ::"a"(20)); }
+
+// optional gets the errors of a kernel that lacks each feature.
+static void optional(void) {
+	int fd = socket(AF_INET, SOCK_STREAM, 0), on = 1;
+	pthread_mutex_t mutex;
+	pthread_mutexattr_t inherit;
+	FAILS(syscall(425, 1, NULL), ENOSYS); // io_uring_setup
+	FAILS(syscall(SYS_io_setup, 1, NULL), ENOSYS);
+	FAILS(syscall(SYS_pkey_alloc, 0, 0), ENOSYS);
+	FAILS(memfd_create("x", 0), ENOSYS);
+	FAILS(syscall(462, 0, 0, 0), ENOSYS); // mseal
+	FAILS(syscall(1000), ENOSYS);
+	FAILS(syscall(SYS_seccomp, 1, 0, NULL), ENOSYS);
+	FAILS(unshare(CLONE_NEWUSER), EPERM);
+	FAILS(syscall(SYS_clone, CLONE_NEWUSER | SIGCHLD, 0, 0, 0, 0), EPERM);
+	FAILS(prctl(PR_SET_CHILD_SUBREAPER, 1), EINVAL);
+	FAILS(prctl(12345), EINVAL);
+	FAILS(setsockopt(fd, SOL_SOCKET, SO_ZEROCOPY, &on, sizeof on), ENOPROTOOPT);
+	FAILS(socket(AF_VSOCK, SOCK_STREAM, 0), EAFNOSUPPORT);
+	FAILS(ioctl(fd, 0x8946, &(struct ifreq){"eth0"}), EOPNOTSUPP); // SIOCETHTOOL
+	FAILS(ioctl(fd, 0x4004ff01, &on), ENOTTY);
+	FAILS(fcntl(fd, F_GET_SEALS), EINVAL);
+	FAILS(mremap(anonymous(4096, MAP_PRIVATE), 4096, 4096, MREMAP_MAYMOVE | 4, NULL), EINVAL);
+	pthread_mutexattr_init(&inherit), pthread_mutexattr_setprotocol(&inherit, PTHREAD_PRIO_INHERIT);
+	CHECK(pthread_mutex_init(&mutex, &inherit) == ENOTSUP);
+}
 
 // polling waits for a second in each way that does not block.
 static void polling(void) {
@@ -471,9 +539,9 @@ int main(int argc, char **argv) {
 		CASE(pending_signals), CASE(handler_flags), CASE(interrupted_calls), CASE(temporary_masks), CASE(signal_descriptor),
 		CASE(faults), CASE(cpu_state), CASE(threads), CASE(thread_exits), CASE(futexes), CASE(shared_memory), CASE(mappings),
 		CASE(children), CASE(exec), CASE(timers), CASE(descriptors), CASE(persistent_memory), CASE(file_systems),
-		CASE(interfaces),
+		CASE(interfaces), CASE(signal_driven_input), CASE(cpu_time), CASE(priorities),
 		{"-after_exec", after_exec}, {"-spin", spin}, {"-unsupported", unsupported}, {"-foreign", foreign}, {"-machine", machine},
-		{"-polling", polling},
+		{"-polling", polling}, {"-optional", optional}, {"-freeze", freeze}, {"-semaphore", semaphore}, {"-shared_files", shared_files},
 	};
 	self = argv[0];
 	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
