@@ -36,28 +36,47 @@ import (
 // and the function returns nil or an [*ExitError]. While a host's main or a [World.Program] waits
 // for it, the child receives that process's signals. In a World.Program, empty args stand for the
 // caller's own.
+//
+// A program that needs cgo runs with [Executable] instead.
 func Main(pkg string, args ...string) func() error {
 	return (&mainPackage{name: pkg, program: linked.Lookup(pkg), args: slices.Clone(args)}).runChild
 }
 
-// A mainPackage is the receiver of the function that Main or Command returns.
+// A mainPackage is the receiver of the function that Main, Command or Executable returns.
 type mainPackage struct {
-	name      string
-	program   *linked.Program // nil if it was not linked
-	installed bool            // it is a real executable instead
-	args      []string
+	name       string
+	program    *linked.Program    // nil if it was not linked
+	installed  bool               // it is a real executable instead
+	executable *linked.Executable // the real executable, if dst has built it
+	missing    error              // why dst has not built that executable, or nil
+	args       []string
+}
+
+// digest returns a text that changes with the code of a program that dst has built, or else "".
+func (m *mainPackage) digest() string {
+	switch {
+	case m.executable != nil:
+		return m.executable.Digest
+	case m.program != nil:
+		return m.program.Digest()
+	}
+	return ""
 }
 
 // command returns the name of the program's executable.
 func (m *mainPackage) command() string {
-	if m.installed {
+	switch {
+	case m.executable != nil:
+		return m.executable.Command()
+	case m.installed:
 		return m.name
 	}
 	return m.program.Command()
 }
 
-// mainPackageOf returns the package that main runs, or nil if main is not a result of Main or
-// Command. A host has to know before it initializes a process, so it cannot find out by calling main.
+// mainPackageOf returns the package that main runs, or nil if main is not a result of Main,
+// Command or Executable. A host has to know before it initializes a process, so it cannot find out
+// by calling main.
 func mainPackageOf(main func() error) *mainPackage {
 	type methodValue struct {
 		code     uintptr
@@ -78,14 +97,18 @@ func (m *mainPackage) load(w *World, p *process, inherited []string) {
 		inherited = append([]string{m.command()}, m.args...)
 	}
 	p.SetArgs(inherited)
+	if _, set := p.Env()["PATH"]; !set && (!m.installed || m.executable != nil) { // for exec.LookPath(os.Args[0])
+		p.Env()["PATH"] = defaultPath
+	}
+	if m.executable != nil {
+		w.executions = append(w.executions, execution{m, p, w.sw.Now()})
+	}
 	if m.installed {
 		p.LoadNothing()
 		return
 	}
+	w.loads = append(w.loads, load{m, p.Machine()})
 	p.Load(m.program)
-	if _, set := p.Env()["PATH"]; !set { // for exec.LookPath(os.Args[0])
-		p.Env()["PATH"] = defaultPath
-	}
 	w.probe(trial.Site{Kind: probing.Program, Name: m.name}, true)
 }
 
@@ -114,8 +137,10 @@ func (m *mainPackage) runChild() error {
 	sched.Enter()
 	h, parent := w.hostOf(sched.CurrentProcess()), currentProcess()
 	ended := h.newWait()
-	child := parent.StartChild(path.Base(m.command()), env, func(code int, sig syscall.Signal) {
+	var child *process
+	child = parent.StartChild(path.Base(m.command()), env, func(code int, sig syscall.Signal) {
 		if code != 0 {
+			h.notePanic(child, code, sig)
 			result = &ExitError{Code: code, Signal: sig}
 		}
 		ended.finish()
@@ -168,6 +193,8 @@ func (h *Host) processFor(t *task) *process {
 // A seed gives the same run only with the same executable and libraries, so reports and saved
 // failures record their digests. A system call that is not simulated, a busy wait or a missing
 // program fails the seed. Command needs linux/amd64. It is not a sandbox for hostile code.
+//
+// To build a Go program from source and run it in this way, use [Executable].
 func Command(name string, args ...string) func() error {
 	return (&mainPackage{name: name, installed: true, args: slices.Clone(args)}).runChild
 }
@@ -178,7 +205,10 @@ func (m *mainPackage) runInstalled() {
 	w, p := current.Load(), currentProcess()
 	programs := w.sys.installed(w)
 	sched.Leave()
-	err := programs.Run(p, m.name, nil)
+	err := m.missing
+	if err == nil {
+		err = programs.Run(p, m.name, m.executable)
+	}
 	sched.Enter()
 	h := w.hostOf(sched.CurrentProcess())
 	w.fail(event.Failure{Kind: event.EarlyExit, Host: h.name, Name: m.name, Message: fmt.Sprintf("host %s cannot run %s: %v", h.name, m.name, err)}.CausedBy(err))

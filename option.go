@@ -50,8 +50,8 @@ func Limit(d time.Duration) Option {
 // the simulator does not see what C does: threads, files, sockets and waiting there
 // are real, and a seed's run is the same one only if C computes and nothing else.
 //
-// Files that C writes are real, and are shared by all hosts and seeds. Prefer a pure-Go driver,
-// and run a database server with [Command].
+// Files that C uses are real, and are shared by all hosts and seeds. On amd64, the test gets a
+// notice if C uses one. Run such a program with [Executable], which simulates its C code too.
 func AllowCgo() Option { return func(c *config) { c.Cgo = true } }
 
 // AllowPanics lets hosts panic: a process that does ends with status 2, and the seed

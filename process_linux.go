@@ -77,7 +77,11 @@ func (s *system) close() {
 // machine makes the machine of a host, in kernel context.
 func (s *system) machine(h *Host) *machine {
 	m := s.k.NewMachine(h.name, h)
-	m.OnExit, m.OnDown, m.OnStop = h.exited, h.down, h.stopped
+	m.OnDown, m.OnStop = h.down, h.stopped
+	m.OnExit = func(code int, sig syscall.Signal) {
+		h.notePanic(m.Process(), code, sig)
+		h.exited(code, sig)
+	}
 	m.OnExec = func(path string) {
 		h.w.event(h, "executes %s", path)
 		h.current.Began = true // an init function may have called exec
@@ -112,6 +116,9 @@ func init() {
 
 // allowC lets the hosts of the calling goroutine's world call C.
 func allowC() { kernel.AllowC() }
+
+// takeFileOfC returns a real file that C has used in the last run and the number of its host, or "".
+func takeFileOfC() (host uint32, path string) { return kernel.TakeFileOfC() }
 
 // panicked is called on a goroutine of a world whose panic nothing recovers
 // from, after its deferred calls, or that the runtime found in a state that it

@@ -43,6 +43,7 @@ func (*process) Child() bool              { return false }
 func (*process) ForwardSignals(*process)  {}
 func (*process) Load(*linked.Program)     {}
 func (*process) LoadNothing()             {}
+func (*process) Machine() *machine        { return nil }
 func (*process) Replaced() bool           { return false }
 func (*process) End(int)                  {}
 func (*process) StartCompanion() *process { return nil }
@@ -62,6 +63,7 @@ func (*system) close()                                     {}
 func (*system) machine(*Host) *machine                     { return nil }
 func (*system) program(path string, main func() int) error { return nil }
 
-func (h *Host) start() *process { return nil }
-func allowC()                   {}
-func live(journal.Line, string) {}
+func (h *Host) start() *process     { return nil }
+func takeFileOfC() (uint32, string) { return 0, "" }
+func allowC()                       {}
+func live(journal.Line, string)     {}

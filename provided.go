@@ -92,5 +92,3 @@ func (p provided) child(name string, env []string, start func(*process)) error {
 	ended.park("the program " + name + " on " + h.name)
 	return result
 }
-
-func (m *mainPackage) digest() string { return "" }

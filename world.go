@@ -35,6 +35,8 @@ type World struct {
 	hosts      []*Host               // by number minus one
 	spread     simtime.Spread        // of hosts' clocks
 	programs   bool                  // some are registered
+	loads      []load                // of programs of Main
+	executions []execution           // of programs of Executable
 	panics     bool                  // of hosts are no failures
 	cgo        bool                  // hosts may call C
 	antithesis bool                  // assertions are probes
@@ -139,6 +141,8 @@ func (w *World) conclude(err error) {
 	if err != nil && err != errStopped && err != errAbandoned {
 		w.fail(w.stopFailure(err))
 	}
+	w.noteExecutables()
+	w.noteCgo(err)
 	if w.recorder != nil {
 		w.recorder.Finish()
 	}

@@ -8,6 +8,8 @@ import (
 	"sort"
 	"strings"
 	"time"
+
+	"github.com/dstkit/dst/internal/hook"
 )
 
 // A Goroutine is one goroutine of a world, as reports show it.
@@ -85,7 +87,7 @@ func (e *EscapeError) Error() string {
 // escapes are the kinds of escapes, in the order of the runtime's dstEscape constants.
 var escapes = [...]string{
 	"a goroutine outside of the simulation woke one inside (a channel, mutex or timer made outside is shared with it)",
-	"calls C, which the simulator does not see (build with CGO_ENABLED=0 and use a pure-Go driver, such as pgx, go-redis or modernc.org/sqlite; with dst.AllowCgo, C writes real files that all seeds share)",
+	hook.CallsC,
 	"makes a system call that does not go through package syscall, and so would be one of the real machine",
 }
 

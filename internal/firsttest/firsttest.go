@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/programs"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/simnet"
 )
@@ -29,6 +30,8 @@ type Test struct {
 	cwd     string
 	target  *target
 	place   place
+	cgo     programs.CgoUse
+	runner  programs.Func // for a main package
 
 	seen   *observation
 	checks []check
@@ -49,8 +52,10 @@ func New(options Options, progress io.Writer) (t *Test, err error) {
 	if t.target, err = findTarget(options.Package, progress); err != nil {
 		return nil, err
 	}
-	t.place, err = choosePlace(t.target, t.cwd)
-	return t, err
+	if t.place, err = choosePlace(t.target, t.cwd); err != nil {
+		return nil, err
+	}
+	return t, t.chooseRunner(progress)
 }
 
 // File returns the absolute path of the test.
@@ -67,6 +72,15 @@ func (t *Test) Args() []string {
 // Observe runs the service in the simulator. If no request reaches it, the error explains why.
 // The function goTest runs dst test in a directory.
 func (t *Test) Observe(goTest func(dir string, args ...string) error) error {
+	err := t.observe(goTest)
+	if err != nil && t.runner == programs.Main && t.cgo.Package != "" { // it may have called C
+		t.runner = programs.Executable
+		return t.observe(goTest)
+	}
+	return err
+}
+
+func (t *Test) observe(goTest func(dir string, args ...string) error) error {
 	dir, err := os.MkdirTemp("", "dst-init-")
 	if err != nil {
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)

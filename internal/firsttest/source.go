@@ -29,9 +29,9 @@ const libraryName = "service"
 func (t *Test) Source() ([]byte, error) {
 	var body strings.Builder
 	err := template.Must(template.New("test").Parse(testTemplate)).Execute(&body, struct {
-		Main                        string
+		Main, Cgo                   string
 		Dependencies, Setup, Checks []string
-	}{t.mainExpr(t.place.dir), t.dependencies(), t.setup(), slices.Concat(t.waits(), t.requests("client", false), t.requests("server", true))})
+	}{t.mainExpr(t.place.dir), t.cgoPackage(), t.dependencies(), t.setup(), slices.Concat(t.waits(), t.requests("client", false), t.requests("server", true))})
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (t *Test) observerTest(dir string) ([]byte, error) {
 func (t *Test) mainExpr(dir string) string {
 	e := t.target.entry
 	if e == nil {
-		return "dst.Main(" + quote(append([]string{t.target.mainName(dir)}, t.options.Args...)...) + ")"
+		return "dst." + string(t.runner) + "(" + quote(append([]string{t.target.mainName(dir)}, t.options.Args...)...) + ")"
 	}
 	body := e.call(libraryName+".") + "\nreturn nil"
 	if e.fails {

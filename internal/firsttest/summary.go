@@ -85,6 +85,9 @@ func abridge(lines []string, n int) []string {
 func (t *Test) Summary() string {
 	var b table
 	o := t.seen
+	if pkg := t.cgoPackage(); pkg != "" {
+		b.add("cgo", pkg+" calls C, so the test uses dst.Executable: no goroutine schedules, race detector or probes")
+	}
 	for i, p := range o.Ports {
 		if at := slices.IndexFunc(t.checks, func(c check) bool { return c.Network == p.Network && c.Addr == p.Addr }); at >= 0 {
 			b.add("serves", t.checks[at].describe())

@@ -84,16 +84,21 @@ func listPackage(pkg string) (*target, error) {
 
 // downloadPackage finds a main package of another module, named as package@version.
 func downloadPackage(name string, progress io.Writer) (*target, error) {
-	toolchain, tree, err := gocmd.Prepare("", progress)
-	if err != nil {
-		return nil, err
-	}
-	invocation, err := gocmd.NewInvocation(toolchain, tree, ".")
+	invocation, err := newInvocation(progress)
 	if err != nil {
 		return nil, err
 	}
 	l, err := programs.Find(invocation, name)
 	return &target{Name: "main", ImportPath: l.Path, Dir: l.Dir, Module: listedModule{Path: l.Module, Version: l.Version, Dir: l.ModuleDir}}, err
+}
+
+// newInvocation returns the go command that dst test would run in the working directory.
+func newInvocation(progress io.Writer) (*gocmd.Invocation, error) {
+	toolchain, tree, err := gocmd.Prepare("", progress)
+	if err != nil {
+		return nil, err
+	}
+	return gocmd.NewInvocation(toolchain, tree, ".")
 }
 
 var unsafeInName = regexp.MustCompile(`^[^A-Za-z0-9]+|[^A-Za-z0-9_-]+`)

@@ -11,6 +11,16 @@ import (
 // package net and os/user in Go, as C code cannot be simulated.
 var simTags = []string{"dst", "dstsim", "netgo", "osusergo"}
 
+// OrdinaryTags returns the value of -tags for an ordinary build, given that of a simulation build.
+// It keeps netgo and osusergo, so that a program does not depend on the machine's name services.
+func OrdinaryTags(value string) (string, error) {
+	tags, err := splitTags(value)
+	if err != nil {
+		return "", fmt.Errorf("cannot read -tags %q: %w", value, err)
+	}
+	return mergeTags(slices.DeleteFunc(tags, func(tag string) bool { return slices.Contains(simTags[:2], tag) }), simTags[2:]), nil
+}
+
 // splitTags takes the value of a -tags flag apart: a list with commas, or (the
 // old way) with spaces, where a tag may be quoted.
 func splitTags(value string) ([]string, error) {

@@ -37,7 +37,7 @@ func (h *harness) newReport(r *run) *report.Report {
 	rep := &report.Report{
 		Package: testbin.Package(), Test: h.test.Name, Seed: r.Seed, Saved: r.Saved, Ran: h.sweep.Count.Ran, Expected: r.out.Expected,
 		Failures: r.out.Failures, Omitted: r.out.Omitted, Gaps: r.out.Gaps, LogTail: r.out.Journal.Tail(logLines),
-		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Binaries: r.out.Binaries,
+		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Binaries: r.out.Binaries, Notes: slices.Clone(r.out.Notes),
 	}
 	if len(rep.Binaries) > 0 {
 		rep.Notes = append(rep.Notes, fmt.Sprintf("replays with the same %s (digest %s), which the report lists", text.Count(len(rep.Binaries), "installed file"), rep.Binaries.Digest()))

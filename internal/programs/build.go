@@ -2,12 +2,14 @@ package programs
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"os"
 	"slices"
 
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/linked"
 )
 
 // A builder compiles the programs of one binary.
@@ -16,6 +18,8 @@ type builder struct {
 	test    source            // where the parent runs
 	profile string            // the test's profile for profile-guided optimization, or "off"
 	temp    string            // removed after the build
+
+	variables map[string]string // see [Request]
 }
 
 // A source is a module in which the go command builds programs.
@@ -44,18 +48,32 @@ func newBuilder(parent *gocmd.Invocation) (*builder, error) {
 
 func (b *builder) close() { _ = os.RemoveAll(b.temp) } // a leftover is harmless
 
-// build compiles the programs that the calls name, in the order of their first names.
-func build(parent *gocmd.Invocation, calls []Call) ([]Program, error) {
+// build builds everything that a request names.
+func build(parent *gocmd.Invocation, req Request) (Response, error) {
 	b, err := newBuilder(parent)
 	if err != nil {
-		return nil, err
+		return Response{}, err
 	}
 	defer b.close()
-	if calls, err = b.locate(calls); err != nil {
-		return nil, err
+	calls, err := b.locate(req.Calls)
+	if err != nil {
+		return Response{}, err
 	}
-	b.profile = b.testProfile(calls)
+	b.profile, b.variables = b.testProfile(calls), req.Variables
+	byFunc := map[Func][]Call{}
+	for _, c := range calls {
+		byFunc[c.Func] = append(byFunc[c.Func], c)
+	}
+	programs, programsErr := b.programs(byFunc[Main])
+	builds, executablesErr := b.executables(byFunc[Executable])
+	for _, p := range programs {
+		builds = append(builds, linked.Build{Names: p.Names, Path: p.Path, Digest: p.digest})
+	}
+	return Response{programs, linked.Bundle(builds)}, errors.Join(programsErr, executablesErr)
+}
 
+// programs compiles the programs that calls of dst.Main name, in the order of their first names.
+func (b *builder) programs(calls []Call) ([]Program, error) {
 	targets, callers, err := b.resolveAll(calls)
 	if err != nil {
 		return nil, err
@@ -76,14 +94,29 @@ func build(parent *gocmd.Invocation, calls []Call) ([]Program, error) {
 		}
 		p, err := compiled[t.source].program(t)
 		if err != nil {
-			errs = append(errs, first.wrap(err))
+			errs = append(errs, first.wrap(b.explainCgo(err, t, first)))
 		}
+		p.digest = b.digest(compiled[t.source], t)
 		for _, c := range callers[t] {
 			p.Names = append(p.Names, c.Name)
 		}
 		list = append(list, p)
 	}
 	return list, errors.Join(errs...)
+}
+
+// digest identifies the code of a compiled program. It is "" if the program did not compile.
+func (b *builder) digest(g graph, t target) string {
+	packages, err := g.closure(t)
+	if err != nil {
+		return ""
+	}
+	h := sha256.New()
+	fmt.Fprintf(h, "%q %q\n", g[t.path].DefaultGODEBUG, b.variableFlags(packages))
+	for _, p := range packages {
+		fmt.Fprintln(h, p.BuildID)
+	}
+	return fmt.Sprintf("%.8x", h.Sum(nil))
 }
 
 // resolveAll returns the distinct programs, and for each the first call of each of its names.

@@ -30,6 +30,16 @@ func (b *builder) command(s source) *goCommand {
 
 // buildCommand returns a go command that compiles shared packages as the test's build does.
 func (b *builder) buildCommand(s source) (*goCommand, error) {
+	c, err := b.moduleCommand(s)
+	if err != nil {
+		return nil, err
+	}
+	c.flags = slices.Concat(b.inheritedFlags(s.dir), c.flags, []string{"-pgo=" + b.profile})
+	return c, nil
+}
+
+// moduleCommand returns a go command with the flags that select the files and modules of a source.
+func (b *builder) moduleCommand(s source) (*goCommand, error) {
 	dir, err := os.MkdirTemp(b.temp, "")
 	if err != nil {
 		return nil, err
@@ -47,7 +57,7 @@ func (b *builder) buildCommand(s source) (*goCommand, error) {
 	file, err := overlay.Write()
 	c := b.command(s)
 	c.env = append(c.env, modules.Env...)
-	c.flags = slices.Concat(b.inheritedFlags(s.dir), modules.Flags, []string{"-overlay=" + file, "-pgo=" + b.profile})
+	c.flags = slices.Concat(modules.Flags, []string{"-overlay=" + file})
 	return c, err
 }
 

@@ -20,6 +20,9 @@ type graph map[string]*listedPackage
 type listedPackage struct {
 	ImportPath, Name, Dir  string
 	Export, DefaultGODEBUG string
+	BuildID                string
+	GoFiles, CgoFiles      []string
+	CXXFiles, SwigCXXFiles []string
 	Standard               bool
 	Deps                   []string
 	Module                 *listedModule
@@ -37,7 +40,7 @@ type listedModule struct {
 
 // list runs go list. Packages that fail to load or compile are part of the result.
 func (c *goCommand) list(paths []string, flags ...string) (graph, error) {
-	const fields = "-json=ImportPath,Name,Dir,Export,DefaultGODEBUG,Standard,Deps,Module,Error"
+	const fields = "-json=ImportPath,Name,Dir,Export,DefaultGODEBUG,BuildID,GoFiles,CgoFiles,CXXFiles,SwigCXXFiles,Standard,Deps,Module,Error"
 	out, err := c.run(slices.Concat([]string{"list", "-e", fields}, c.flags, flags, []string{"--"}, paths)...)
 	if err != nil {
 		return nil, err

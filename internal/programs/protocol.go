@@ -11,11 +11,30 @@ import (
 // Verb is the argument with which the linker runs the dst command.
 const Verb = "link-programs"
 
-// A Request lists the calls of dst.Main in the binary that is being linked.
-type Request struct{ Calls []Call }
+// A Request describes the binary that is being linked.
+type Request struct {
+	Calls     []Call
+	Variables map[string]string // of the linker's flag -X, by symbol name
+}
 
-// A Call is a call of dst.Main.
+// A Response is what the linker adds to the binary.
+type Response struct {
+	Programs []Program
+	Bundle   []byte // see [linked.Bundle]
+}
+
+// A Func is a function of package dst that names a program.
+type Func string
+
+// The functions.
+const (
+	Main       Func = "Main"
+	Executable Func = "Executable"
+)
+
+// A Call is a call of dst.Main or dst.Executable.
 type Call struct {
+	Func    Func
 	Name    string // the first argument
 	Package string // the caller, as in the compiler's -p flag
 	File    string // absolute, or as shortened by -trimpath
@@ -32,6 +51,8 @@ type Program struct {
 	GODEBUG   string    // the default settings
 	BuildInfo string    // in the format of debug.BuildInfo; the same on every machine
 	Covered   []string  // import paths of the packages that are instrumented for coverage
+
+	digest string // see [linked.Build]
 }
 
 // A Package is a compiled package of a program.
@@ -51,15 +72,15 @@ func Serve(stdin io.Reader, stdout, stderr io.Writer) error {
 	if err := json.NewDecoder(stdin).Decode(&req); err != nil {
 		return fmt.Errorf("%s: expected the linker's request on standard input: %w", Verb, err)
 	}
-	list, err := build(parent, req.Calls)
+	response, err := build(parent, req)
 	if err != nil {
 		fmt.Fprintln(stderr, err)
 		return gocmd.ExitCode(1)
 	}
-	return json.NewEncoder(stdout).Encode(list)
+	return json.NewEncoder(stdout).Encode(response)
 }
 
 // wrap adds the position and the text of the call to an error.
 func (c Call) wrap(err error) error {
-	return fmt.Errorf("%s:%d: dst.Main(%q): %w", c.File, c.Line, c.Name, err)
+	return fmt.Errorf("%s:%d: dst.%s(%q): %w", c.File, c.Line, c.Func, c.Name, err)
 }

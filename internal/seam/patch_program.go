@@ -51,7 +51,7 @@ func programPatches() []Patch {
 		// The go command does not know that a result depends on the programs. It does not cache the
 		// result of a test that writes no log of its inputs.
 		{File: "testing/testing.go", Edits: []Edit{
-			{Find: `if *testlog != ""`, Replace: "$0 && dstPrograms() == 1", Count: 2},
+			{Find: `if *testlog != ""`, Replace: `$0 && dstBundle() == ""`, Count: 2},
 			// A program behaves as it does when go build has built it.
 			{In: "func Testing(", Find: `testBinary == "1"`, Replace: "$0 && !dstInProgram()"},
 		}},

@@ -78,6 +78,9 @@ func Find(dir string) (*Toolchain, error) {
 // Go is the go command that belongs to the GOROOT.
 func (t *Toolchain) Go() string { return filepath.Join(t.GOROOT, "bin", "go"+exeSuffix) }
 
+// Origin returns the unpatched GOROOT that a GOROOT for simulation was made from.
+func Origin(goroot string) string { return originOf(goroot) }
+
 // originOf returns the GOROOT that a tree was made from, and any other GOROOT as it is. In a
 // shell that has evaluated "dst env", the GOROOT is a tree.
 func originOf(goroot string) string {

@@ -101,6 +101,7 @@ type Outcome struct {
 	Failures []event.Failure
 	Omitted  int                // failures beyond maxFailures
 	Gaps     []string           // what hosts needed that is not simulated
+	Notes    []string           // for the report of a failure
 	Binaries installed.Manifest // the real files that hosts ran
 	Hosts    fmt.Stringer       // a line for each host, with its final state
 	Probes   []Reached

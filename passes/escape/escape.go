@@ -31,7 +31,7 @@ func run(pass *analysis.Pass) (any, error) {
 	for _, c := range []site.Check{
 		{Kind: effect.Exec, Level: report.Always, Does: "runs another program, for which a simulation needs a stand-in"},
 		{Kind: effect.Plugin, Level: report.Always, Does: "loads a plugin, which cannot be simulated"},
-		{Kind: effect.Cgo, Level: report.Always, Does: "calls C, which the simulator does not see"},
+		{Kind: effect.Cgo, Level: report.Always, Does: "calls C, which the simulator sees only under dst.Executable"},
 		{Kind: effect.Syscall, Level: report.Always, Does: "makes system calls that the simulator does not see"},
 		{Kind: effect.Trapped, Does: "makes system calls that only a simulation on amd64 sees"},
 	} {

@@ -1,0 +1,77 @@
+package event
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A Traceback is what an ordinary Go executable prints for a panic or a fatal error.
+type Traceback struct {
+	Fatal   bool // it is not a panic
+	Message string
+	Text    string  // from the message to the end of the first stack
+	Stack   []Frame // of that goroutine, without the standard library
+}
+
+// LastTraceback returns the last crash in the lines of a program's standard error. A signal that
+// another process has sent is no crash.
+func LastTraceback(lines []string) (c Traceback, ok bool) {
+	start := -1
+	for i := len(lines) - 1; i >= 0 && start < 0; i-- {
+		if c, ok = parseCrash(lines[i]); ok {
+			start = i
+		}
+	}
+	if start < 0 {
+		return Traceback{}, false
+	}
+	if lines = lines[start:]; len(lines) > 1 && strings.HasPrefix(lines[1], "PC=") && slices.Contains(strings.Fields(lines[1]), "sigcode=0") {
+		return Traceback{}, false // SI_USER of sigaction(2)
+	}
+	first := slices.IndexFunc(lines, func(line string) bool { // goroutine 0 is the runtime's own stack
+		return strings.HasPrefix(line, "goroutine ") && !strings.HasPrefix(line, "goroutine 0 ")
+	})
+	if first < 0 { // with GOTRACEBACK=none, only details of the message follow it
+		c.Text = strings.Join(lines, "\n")
+		return c, !slices.ContainsFunc(lines[1:], func(line string) bool { return !isCrashDetail(line) })
+	}
+	end := first
+	for end < len(lines) && lines[end] != "" {
+		end++
+	}
+	c.Text, c.Stack = strings.Join(lines[:end], "\n"), parseTraceback(lines[first:end])
+	return c, true
+}
+
+func parseCrash(line string) (Traceback, bool) {
+	switch prefix, message, _ := strings.Cut(line, ": "); prefix {
+	case "panic", "fatal error":
+		return Traceback{Fatal: prefix != "panic", Message: message}, true
+	case "SIGSEGV", "SIGBUS", "SIGFPE", "SIGILL", "SIGTRAP", "SIGABRT": // usually in C
+		return Traceback{Fatal: true, Message: line}, true
+	}
+	return Traceback{}, false
+}
+
+func isCrashDetail(line string) bool {
+	return line == "" || slices.ContainsFunc([]string{"\t", "[signal ", "PC=", "signal arrived "},
+		func(prefix string) bool { return strings.HasPrefix(line, prefix) })
+}
+
+// parseTraceback reads pairs of lines: a call, and its position after a tab.
+func parseTraceback(lines []string) (stack []Frame) {
+	position := regexp.MustCompile(`^\t(.+):(\d+)( |$)`)
+	for i := 1; i < len(lines); i++ {
+		m, args := position.FindStringSubmatch(lines[i]), strings.LastIndex(lines[i-1], "(")
+		if m == nil || args < 0 || strings.HasPrefix(lines[i-1], "created by ") {
+			continue
+		}
+		line, _ := strconv.Atoi(m[2]) // it has only digits
+		if f := (Frame{Function: lines[i-1][:args], File: m[1], Line: line}); f.InProgram() && f.File != "_cgo_gotypes.go" {
+			stack = append(stack, f)
+		}
+	}
+	return stack
+}

@@ -1,0 +1,5 @@
+//go:build !dstsim
+
+package linked
+
+func bundle() string { return "" }
