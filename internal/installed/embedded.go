@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/simfs"
 )
 
 // Embedded returns the file of a program that is part of the test binary, given a real path with its
@@ -20,8 +19,8 @@ func (f *File) Embedded() bool { return f.shownAs != "" }
 // Path returns the absolute path that hosts see.
 func (f *File) Path() string { return cmp.Or(f.shownAs, f.path) }
 
-// Install makes an embedded file and the system's directories visible on a disk.
-func (f *File) Install(disk *simfs.Disk) {
-	mountSystem(disk)
-	hook.Of(disk).Install(f)
+// Install makes an embedded file and the system's directories visible.
+func (v *View) Install(f *File) {
+	v.mountSystem()
+	hook.Of(v.Disk).Install(f)
 }

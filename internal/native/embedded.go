@@ -10,7 +10,6 @@ import (
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/internal/native/stub"
-	"github.com/dstkit/dst/simfs"
 )
 
 // embedded has a file in memory for each executable that has run. The files are never closed.
@@ -20,7 +19,7 @@ var embedded struct {
 }
 
 // installEmbedded shows an executable of the test binary on a disk, and returns its path there.
-func installEmbedded(disk *simfs.Disk, x *linked.Executable) (string, error) {
+func installEmbedded(view *installed.View, x *linked.Executable) (string, error) {
 	embedded.Lock()
 	defer embedded.Unlock()
 	file := embedded.files[x]
@@ -35,6 +34,6 @@ func installEmbedded(disk *simfs.Disk, x *linked.Executable) (string, error) {
 		file = installed.Embedded(x.Command(), "/proc/self/fd/"+strconv.Itoa(fd), int64(len(x.Content)))
 		embedded.files[x] = file
 	}
-	file.Install(disk)
+	view.Install(file)
 	return file.Path(), nil
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/tests/child"
-	"github.com/dstkit/dst/sched"
 )
 
 func init() {
@@ -34,8 +33,8 @@ func TestOptionalFeatures(t *testing.T) {
 func TestPollingEndsSoon(t *testing.T) {
 	program := buildABI(t)
 	dst.Run(t, func(w *dst.World) {
-		if out, err := run(w.Host("a"), program, "-polling"); err != nil || sched.Current().Steps() > 200_000 {
-			w.Failf("%d steps: %v: %s", sched.Current().Steps(), err, out)
+		if out, err := run(w.Host("a"), program, "-polling"); err != nil || w.Steps() > 200_000 {
+			w.Failf("%d steps: %v: %s", w.Steps(), err, out)
 		}
 	}, dst.Seeds(1))
 }
