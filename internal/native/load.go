@@ -67,6 +67,7 @@ func (t *thread) mapExecutable(x *executable, base uintptr) (bias uintptr) {
 			if t.p.sys.back(&m, x.node, uintptr(segment.Offset)&^(pageSize-1)) != 0 {
 				return bias // the run has been stopped
 			}
+			m.role = roleOf(m.file, prot)
 			s.install(m, prot)
 			if start = m.end; segment.Size > segment.FileSize {
 				_ = t.write(dataEnd, make([]byte, m.end-dataEnd)) // Linux too skips a read-only segment

@@ -54,7 +54,14 @@ func (t *thread) sysMmap(a args) (uintptr, syscall.Errno) {
 		}
 	}
 	if m.shared && m.object == nil && m.file == nil {
-		m.object = t.p.sys.newObject()
+		var err error
+		if m.object, err = t.p.sys.newShared(size); err != nil {
+			t.p.sys.stop(err)
+			return 0, syscall.ENOMEM
+		}
+	}
+	if flags&syscall.MAP_DENYWRITE != 0 { // only loaders pass it
+		m.role = roleOf(m.file, prot)
 	}
 	s.install(m, prot)
 	return addr, 0
@@ -161,10 +168,7 @@ func (t *thread) sysMprotect(a args) (uintptr, syscall.Errno) {
 	case prot&syscall.PROT_WRITE != 0 && slices.ContainsFunc(list, func(m mapping) bool { return m.readOnly }):
 		return 0, syscall.EACCES
 	}
-	for _, m := range list {
-		t.p.space.allow(m, prot)
-	}
-	t.p.space.real.Protect(a[0], size, prot)
+	t.p.space.protect(list, a[0], size, prot)
 	return 0, 0
 }
 

@@ -18,7 +18,7 @@ const pageSize = 4096
 // The layout of an address space.
 const (
 	lowestAddress = 0x10000
-	programBase   = 0x5555_5555_4000 // of a position-independent executable
+	programBase   = 0x5555_5540_0000 // of a position-independent executable
 	mapTop        = stackTop - 128<<20
 	stackTop      = addressLimit - 1<<20
 	stackSize     = 8 << 20
@@ -54,6 +54,33 @@ type mapping struct {
 	file       *binary // if it shows an installed file
 	shared     bool
 	readOnly   bool // it may never become writable
+	role       role
+}
+
+// A role says which part of a loaded executable or library a mapping is, until its protection
+// changes.
+//
+// A file usually has four or five mappings, a server loads dozens of files, and each mapping adds to
+// the cost of every fork and exit. So the real process has one mapping for each role, and allows
+// accesses that would be faults on Linux.
+type role uint8
+
+const (
+	notLoaded role = iota
+	text           // code and constants, which are all executable
+	data           // variables, including those that RELRO makes read-only
+)
+
+// roleOf returns the role of a loader's mapping of a file.
+func roleOf(file *binary, prot uintptr) role {
+	switch {
+	case file == nil || file.Digest == "":
+	case prot&^syscall.PROT_EXEC == syscall.PROT_READ:
+		return text
+	case prot == syscall.PROT_READ|syscall.PROT_WRITE:
+		return data
+	}
+	return notLoaded
 }
 
 // An object is memory that may be mapped in several places.
@@ -62,6 +89,7 @@ type object struct {
 	refs    int                // mappings
 	file    *kernel.FileMemory // of a file of the disk
 	segment *segment
+	memory  *stub.HugeFile // see newShared
 }
 
 // An objectID identifies memory for shared futexes.
@@ -88,6 +116,8 @@ func (o *object) release() {
 		o.file.Release()
 	case o.segment != nil:
 		o.segment.tidy()
+	default:
+		o.recycle()
 	}
 }
 
@@ -109,8 +139,12 @@ func (s *space) release() {
 
 func (s *space) abandon() {
 	for _, m := range s.mappings {
-		if m.object != nil && m.object.file != nil {
-			m.object.file.Abandon()
+		switch o := m.object; {
+		case o == nil:
+		case o.file != nil:
+			o.file.Abandon()
+		default:
+			o.recycle()
 		}
 	}
 }
@@ -151,19 +185,24 @@ func (s *space) vacant(start, size uintptr) bool {
 	return validRange(start, size) && first == last
 }
 
-// place returns the highest free range below mapTop, or 0.
+// place returns the highest free range below mapTop, or 0. As on Linux, a range that can hold a huge
+// page is aligned for it.
 func (s *space) place(size uintptr) uintptr {
-	top := uintptr(mapTop)
+	alignment := uintptr(pageSize)
+	if size >= stub.HugePage {
+		alignment = stub.HugePage
+	}
+	start := (mapTop - size) &^ (alignment - 1)
 	for _, m := range slices.Backward(s.mappings) {
-		if m.end <= top && top-m.end >= size {
+		if m.end <= start || m.start < stub.Floor {
 			break
 		}
-		top = min(top, m.start)
+		start = min(start, (m.start-size)&^(alignment-1))
 	}
-	if top < stub.Floor || top-stub.Floor < size {
+	if start < stub.Floor || !s.vacant(start, size) {
 		return 0
 	}
-	return top - size
+	return start
 }
 
 // record adds a mapping, in place of what is in its range.
@@ -208,11 +247,33 @@ func (s *space) install(m mapping, prot uintptr) {
 		from = stub.Source{IsFile: true, FD: m.object.file.FD(), Offset: m.offset}
 	case m.object != nil && m.object.segment != nil:
 		from = stub.Source{IsFile: true, FD: m.object.segment.fd}
+	case m.object != nil && m.object.memory != nil:
+		from = stub.Source{IsFile: true, FD: m.object.memory.FD, Kept: true}
+	}
+	s.allow(m, prot)
+	if m.role == text {
+		if old := s.at(m.start); old != nil && old.role == text && old.file == m.file && old.end >= m.end && old.offset-old.start == m.offset-m.start {
+			return // the loader has mapped the whole file first
+		}
+		prot |= syscall.PROT_EXEC
 	}
 	// A shared mapping of an installed file is read-only, so a private one behaves the same.
 	s.real.Map(m.start, m.end-m.start, prot, m.shared && m.file == nil, from)
-	s.allow(m, prot)
 	s.record(m)
+}
+
+// protect changes the protection of a range, which the mappings in list cover.
+func (s *space) protect(list []mapping, start, size, prot uintptr) {
+	if m := list[0]; len(list) == 1 && m.role == data && prot == syscall.PROT_READ {
+		if offset := m.offset + start - m.start; offset == m.file.relro.start && offset+size == m.file.relro.end {
+			return
+		}
+	}
+	for i := range list {
+		s.allow(list[i], prot)
+		list[i].role = notLoaded
+	}
+	s.real.Protect(start, size, prot)
 }
 
 // allow prepares for code in m to run, if prot permits that.

@@ -58,6 +58,7 @@ const (
 	Interpreter    = 3
 	UnwindIndex    = 0x6474e550
 	Stack          = 0x6474e551
+	RELRO          = 0x6474e552
 )
 
 // Segment flags.

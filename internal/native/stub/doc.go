@@ -10,6 +10,9 @@
 // change the registers. It then waits in a seccomp notification: unlike a futex or a pipe, that can
 // wake the other side on the same core, which is several times cheaper.
 //
+// A signal costs almost as much as that switch. So a program can also jump to [Entry], where the
+// stub saves the registers itself, and the stub always resumes the program without the kernel.
+//
 // All processes are children of a root process, and are killed when it exits. The root exits when
 // the simulator's end of the notifications closes, however the simulator ends.
 //

@@ -9,8 +9,8 @@ import (
 
 // functions points to the machine code of the functions in assembly. The arrays are upper bounds.
 type functions struct {
-	start, handler                   *[512]byte
-	clockGettime, gettimeofday, time *[128]byte
+	enter, handler                                *[1024]byte
+	start, tick, clockGettime, gettimeofday, time *[128]byte
 }
 
 func machineCode(c *functions)
@@ -19,8 +19,10 @@ func machineCode(c *functions)
 type executable struct {
 	header         elf.Header
 	segments       [3]elf.Segment
-	start, handler [512]byte
-	_              [pageSize - 64 - 3*56 - 2*512]byte
+	start, tick    [128]byte
+	_              [Entry - codeAddr - 64 - 3*56 - 2*128]byte
+	enter, handler [handlerAddr - Entry]byte
+	_              [VDSO - handlerAddr - (handlerAddr - Entry)]byte
 	vdso           vdso
 	_              [pageSize - unsafe.Sizeof(vdso{})]byte
 	data           startData
@@ -28,17 +30,18 @@ type executable struct {
 
 // startData is what the root needs to set itself up.
 type startData struct {
-	calls         [24]call
-	stack         Stack
-	handle, reset Action
-	mask          uint64
-	name          [16]byte
-	filter        [32]syscall.SockFilter
-	program       struct{ length, filter uintptr }
-	message       struct{ name, nameLen, iov, iovLen, control, controlLen, flags uintptr }
-	iov           struct{ base, length uintptr }
-	rights        syscall.Cmsghdr
-	rightsFD, _   int32
+	calls               [24]call
+	stack               Stack
+	handle, tick, reset Action
+	mask, rootMask      uint64
+	interval            [2]syscall.Timeval
+	name                [16]byte
+	filter              [32]syscall.SockFilter
+	program             struct{ length, filter uintptr }
+	message             struct{ name, nameLen, iov, iovLen, control, controlLen, flags uintptr }
+	iov                 struct{ base, length uintptr }
+	rights              syscall.Cmsghdr
+	rightsFD, _         int32
 }
 
 // processName is what ps(1) shows.
@@ -50,6 +53,7 @@ var handled = [...]syscall.Signal{syscall.SIGSYS, syscall.SIGSEGV, syscall.SIGBU
 const (
 	sysSeccomp    = 317
 	sysCloseRange = 436
+	setMask       = 2 // for rt_sigprocmask
 )
 
 // addressOf returns where a field of x is in the stub's memory.
@@ -60,7 +64,7 @@ func addressOf[T any](x *executable, field *T) uintptr {
 func newExecutable() *executable {
 	var code functions
 	machineCode(&code)
-	x := &executable{start: *code.start, handler: *code.handler, vdso: newVDSO(&code)}
+	x := &executable{start: *code.start, tick: *code.tick, enter: *code.enter, handler: *code.handler, vdso: newVDSO(&code)}
 	const textSize, dataSize = dataAddr - codeAddr, uint64(unsafe.Sizeof(x.data))
 	x.header = elf.NewHeader(elf.Executable, uint64(addressOf(x, &x.start)), len(x.segments))
 	x.segments = [...]elf.Segment{
@@ -71,13 +75,16 @@ func newExecutable() *executable {
 
 	const (
 		siginfoOnStack, restorer = 0x08000004, 0x04000000
-		setMask, noNewPrivs      = 2, 38
+		restart, noDefer         = 0x10000000, 0x40000000
+		noNewPrivs               = 38
 		setFilter, newListener   = 1, 8
 		allowSpeculation         = 4 // older kernels would slow the process down for having a filter
 	)
 	d := &x.data
 	d.stack = Stack{Base: slotAddr + pageSize, Size: slotSize - pageSize}
-	d.handle = Action{Handler: addressOf(x, &x.handler), Flags: siginfoOnStack | restorer, Mask: ^uint64(0)}
+	d.handle = Action{Handler: addressOf(x, &x.handler), Flags: siginfoOnStack | restorer | noDefer}
+	d.tick = Action{Handler: addressOf(x, &x.tick), Flags: siginfoOnStack | restorer | restart}
+	d.interval = [...]syscall.Timeval{syscall.NsecToTimeval(int64(checkInterval)), syscall.NsecToTimeval(int64(checkInterval))}
 	d.mask = ^uint64(0)
 	d.program.length, d.program.filter = uintptr(copy(d.filter[:], filter())), addressOf(x, &d.filter)
 	d.iov.base, d.iov.length = addressOf(x, &d.rightsFD), 1
@@ -95,7 +102,10 @@ func newExecutable() *executable {
 		d.mask &^= 1 << (sig - 1)
 	}
 	add(syscall.SYS_RT_SIGACTION, uintptr(syscall.SIGCHLD), addressOf(x, &d.reset), 0, 8) // it may be ignored
+	add(syscall.SYS_RT_SIGACTION, uintptr(syscall.SIGALRM), addressOf(x, &d.tick), 0, 8)
+	d.rootMask = d.mask &^ (1 << (syscall.SIGALRM - 1))
 	add(syscall.SYS_RT_SIGPROCMASK, setMask, addressOf(x, &d.mask), 0, 8)
+	add(syscall.SYS_SETITIMER, 0, addressOf(x, &d.interval))
 	copy(d.name[:], processName)
 	add(syscall.SYS_PRCTL, syscall.PR_SET_NAME, addressOf(x, &d.name))
 	add(syscall.SYS_PRCTL, noNewPrivs, 1)
@@ -120,7 +130,7 @@ const archAMD64 = 0xc000003e
 var allowed = [...]uint32{
 	syscall.SYS_RT_SIGRETURN, syscall.SYS_ARCH_PRCTL, syscall.SYS_MMAP, syscall.SYS_MUNMAP, syscall.SYS_MPROTECT,
 	syscall.SYS_MREMAP, syscall.SYS_MADVISE, syscall.SYS_CLONE, syscall.SYS_PRCTL, syscall.SYS_WAIT4,
-	syscall.SYS_SENDMSG, syscall.SYS_CLOSE, syscall.SYS_EXIT_GROUP,
+	syscall.SYS_SENDMSG, syscall.SYS_CLOSE, syscall.SYS_EXIT_GROUP, syscall.SYS_RT_SIGPROCMASK,
 }
 
 // filter returns the seccomp program.

@@ -12,12 +12,17 @@ const (
 // VDSO is the address of a vDSO that reads the time of [Space.SetClock].
 const VDSO = codeAddr + pageSize
 
+// Entry is the address to which a program can jump instead of making a system call, with the return
+// address in RCX. It stops the program in the same state, without the cost of a signal.
+const Entry = codeAddr + 1024
+
 const (
 	pageSize = 4096
 
-	codeAddr = Limit
-	dataAddr = codeAddr + 2*pageSize
-	slotAddr = codeAddr + 16*pageSize
+	codeAddr    = Limit
+	handlerAddr = Entry + 1024
+	dataAddr    = codeAddr + 2*pageSize
+	slotAddr    = codeAddr + 16*pageSize
 
 	// A slot is shared with the simulator. It has the mailbox, and then the signal stack.
 	slotSize = 8 * pageSize
@@ -36,6 +41,16 @@ const (
 // their errors take precedence over notifications.
 const waitCall = syscall.SYS_PAUSE
 
+// resumeCall continues the program. It is no system call.
+const resumeCall = 1 << 16
+
+// The segment selectors of a 64-bit process.
+const userCode, userData = 0x33, 0x2b
+
+// A signal frame has xsaveMagic at the offset softwareBytes of its FP if that has the XSAVE format.
+// The size and the mask of the saved features follow.
+const softwareBytes, xsaveMagic = 464, 0x46505853
+
 // A call is a real system call for the stub to make.
 type call struct {
 	nr     uintptr
@@ -46,10 +61,10 @@ type call struct {
 // A mailbox is the start of a slot.
 type mailbox struct {
 	running       uint64  // set by the simulator, and cleared by the stub when it has stopped
-	context, info uintptr // arguments of the signal handler
+	context, info uintptr // arguments of the signal handler; info is 0 after a jump to Entry
 	childSlot     uintptr // offset in slotsFD, for clone
 	clock         clock
-	calls         [32]call // up to rt_sigreturn or waitCall
+	calls         [32]call // up to resumeCall or waitCall
 }
 
 type clock struct {

@@ -2,6 +2,7 @@ package stub
 
 import (
 	"errors"
+	"fmt"
 	"syscall"
 	"time"
 	"unsafe"
@@ -62,33 +63,47 @@ func (r *Root) exchange(s *Space) {
 	}
 }
 
-// await waits for a notification from s.
+// await waits for a notification from s. The root repeats its own at each checkInterval, so the
+// wait needs no timer.
 func (r *Root) await(s *Space) {
 	var began time.Duration // the CPU time at the first check
-	r.timeout = syscall.NsecToTimespec(int64(checkInterval))
 	for r.err == nil {
-		const in = 1
-		r.poll = pollFD{fd: int32(r.listener), events: in}
-		n, _, errno := syscall.RawSyscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&r.poll)), 1, uintptr(unsafe.Pointer(&r.timeout)), 0, 0, 0)
-		const hangUp = 0x10
-		switch {
-		case r.poll.revents&in != 0:
-			if r.receive() == s {
-				return
-			}
-		case errno != 0 && errno != syscall.EINTR:
-			r.fail(realError("ppoll", errno))
-		case n == 0 || r.poll.revents&hangUp != 0:
-			if s.move(sysProcessVMRead, make([]byte, 1), codeAddr) == syscall.ESRCH {
-				r.fail(errKilled)
-			} else if now := s.cpuTime(); began == 0 {
-				began = now
-			} else if now-began > SpinLimit && !s.spinning {
-				s.spinning = true
-				kill(s.pid, syscall.SIGTRAP)
-			}
-			r.timeout = syscall.NsecToTimespec(int64(checkInterval))
+		if (!r.polls || r.pending()) && r.receive() == s {
+			return
 		}
+		if s.move(sysProcessVMRead, make([]byte, 1), codeAddr) == syscall.ESRCH {
+			r.fail(errKilled)
+		} else if now := s.cpuTime(); began == 0 {
+			began = now
+		} else if now-began > SpinLimit && !s.spinning {
+			s.spinning = true
+			kill(s.pid, syscall.SIGTRAP)
+		}
+	}
+}
+
+// receiveEnds reports whether a wait for a notification ends when all processes have been killed,
+// as it does from Linux 6.11 on.
+func receiveEnds() bool {
+	var name syscall.Utsname
+	_ = syscall.Uname(&name) // if it fails, the version is 0
+	var major, minor int
+	_, _ = fmt.Sscanf(string(bytesOf(&name.Release)), "%d.%d", &major, &minor) // likewise
+	return major > 6 || major == 6 && minor >= 11
+}
+
+// pending waits up to checkInterval for a notification, and reports whether there is one.
+func (r *Root) pending() bool {
+	const in = 1
+	r.poll, r.timeout = pollFD{fd: int32(r.listener), events: in}, syscall.NsecToTimespec(int64(checkInterval))
+	for {
+		_, _, errno := syscall.RawSyscall6(syscall.SYS_PPOLL, uintptr(unsafe.Pointer(&r.poll)), 1, uintptr(unsafe.Pointer(&r.timeout)), 0, 0, 0)
+		if errno == syscall.EINTR {
+			continue
+		} else if errno != 0 {
+			r.fail(realError("ppoll", errno))
+		}
+		return r.poll.revents&in != 0
 	}
 }
 

@@ -22,6 +22,7 @@ type Root struct {
 	killed   []int       // processes that have not been reaped
 	kept     map[int]int // the stubs' numbers for descriptors of the simulator
 	err      error
+	polls    bool // a wait for a notification needs a timeout: see receiveEnds
 
 	// The arguments of system calls are here, where they do not move and need no allocation.
 	request  request
@@ -77,11 +78,12 @@ func (r *Root) start() (err error) {
 		closeFD(sockets[1])
 		return r.err
 	}
-	// Its own session keeps the terminal's signals away.
+	// Its own process group keeps the terminal's signals away. A session would also put it into another
+	// scheduling group, which makes each switch slower.
 	self.pid, err = syscall.ForkExec(fmt.Sprint("/proc/self/fd/", scratchFD), []string{processName}, &syscall.ProcAttr{ //dst:ignore escape it is the real side of dst.Command
 		Dir:   "/",
 		Files: []uintptr{socketFD: uintptr(sockets[1]), slotsFD: uintptr(r.slotsFD), scratchFD: uintptr(program)},
-		Sys:   &syscall.SysProcAttr{Setsid: true},
+		Sys:   &syscall.SysProcAttr{Setpgid: true},
 	})
 	closeFD(sockets[1])
 	if err != nil {
@@ -91,12 +93,15 @@ func (r *Root) start() (err error) {
 	if r.listener, err = receiveListener(sockets[0]); err != nil {
 		return err
 	}
+	r.polls = !receiveEnds()
 	// Before Linux 6.6 this fails, and switches are slower.
 	const setFlags, syncWakeUp = 0x40082104, 1
 	_, _, _ = syscall.RawSyscall(syscall.SYS_IOCTL, uintptr(r.listener), setFlags, syncWakeUp)
 	if r.await(self); r.err == nil && !self.Read(make([]byte, 1), codeAddr) {
 		return errors.New("cannot read the memory of a child process with process_vm_readv; set the sysctl kernel.yama.ptrace_scope to 1 or less, or give the container CAP_SYS_PTRACE")
 	}
+	// Only now is the root in its handler, whose frame a tick cannot overwrite.
+	self.queue(syscall.SYS_RT_SIGPROCMASK, setMask, dataAddr+unsafe.Offsetof(startData{}.rootMask), 0, 8)
 	return r.err
 }
 
@@ -137,7 +142,11 @@ func realError(call string, err error) error {
 }
 
 // NewSpace returns an empty address space.
-func (r *Root) NewSpace() *Space { return r.self.clone(0) }
+func (r *Root) NewSpace() *Space {
+	s := r.self.clone(0)
+	s.queue(syscall.SYS_RT_SIGPROCMASK, setMask, dataAddr+unsafe.Offsetof(startData{}.mask), 0, 8)
+	return s
+}
 
 // newSpace returns a space with a slot and no process.
 func (r *Root) newSpace() *Space {
@@ -190,24 +199,6 @@ func (r *Root) Close() {
 	closeFD(r.listener)
 	closeFD(r.slotsFD)
 	*r = Root{err: errors.New("the native processes have ended"), listener: -1, slotsFD: -1}
-}
-
-// MemoryFile returns a real descriptor of an anonymous file with the given content.
-func MemoryFile(content []byte) (int, error) {
-	const sysMemfdCreate, cloexec = 319, 1
-	fd, _, errno := syscall.RawSyscall(sysMemfdCreate, uintptr(unsafe.Pointer(unsafe.StringData("dst\x00"))), cloexec, 0)
-	if errno != 0 {
-		return -1, realError("memfd_create", errno)
-	}
-	for len(content) > 0 {
-		n, err := syscall.Write(int(fd), content)
-		if err != nil && err != syscall.EINTR {
-			closeFD(int(fd))
-			return -1, realError("write", err)
-		}
-		content = content[max(n, 0):]
-	}
-	return int(fd), nil
 }
 
 // closeFD closes a descriptor that has no unwritten data.
