@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/image"
 	"github.com/dstkit/dst/internal/image/dirtree"
 	"github.com/dstkit/dst/internal/installed"
@@ -42,7 +43,8 @@ func (h *Host) cacheDir(r *recipe) {
 		new(sched.Waiter).Wait("Host.CacheDir")
 	}
 	if err != nil {
-		h.w.fatal(failedCheck(fmt.Sprintf("cannot create %s on host %s: %v", r.dir, h.name, err)))
+		message, place := fmt.Sprintf("cannot create %s on host %s: %v", r.dir, h.name, err), event.Innermost(event.Callers())
+		h.w.fatal(event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(message), Message: place.String() + ": " + message})
 	}
 }
 
@@ -121,6 +123,9 @@ func (r *recipe) run() (files []dirtree.File, _ installed.Manifest, err error) {
 	out := &w.out
 	if len(out.Failures) > 0 {
 		f := out.Failures[0]
+		if r.test == "" { // a place in dst's own code tells the user nothing
+			f.Message = strings.TrimPrefix(f.Message, f.Place.String()+": ")
+		}
 		err = errors.New(strings.TrimSpace(f.Message + "\n" + f.Detail))
 	} else if !out.Returned {
 		err = errors.New("its build function did not return")

@@ -51,7 +51,7 @@ func newCluster(h *dst.Host, opts Options) (*cluster, error) {
 		c.schema.settings["port"], c.schema.settings["ssl"] = strconv.Itoa(int(c.port)), strconv.FormatBool(c.settings.on("ssl"))
 	}
 	if c.steps, err = migration.Read(opts.Migrations, migration.PostgreSQL); opts.Schema != "" {
-		c.steps = append(c.steps, migration.Step{File: "Schema", Script: opts.Schema})
+		c.steps = append(c.steps, migration.Step{File: schemaFile, Script: opts.Schema})
 	}
 	return c, err
 }

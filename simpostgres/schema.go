@@ -13,6 +13,9 @@ import (
 	"github.com/dstkit/dst/internal/server/migration"
 )
 
+// schemaFile names the step of Options.Schema.
+const schemaFile = "Schema"
+
 // A schema is everything that a cached data directory depends on.
 type schema struct {
 	catalog
@@ -119,8 +122,10 @@ func (s *Server) migrate() (err error) {
 		} else if err = s.runScript(steps[0]); err == nil {
 			steps = steps[1:]
 		}
-		if err != nil {
-			return fmt.Errorf("%s failed: %w", steps[0].File, err)
+		if err != nil && steps[0].File == schemaFile {
+			return fmt.Errorf("%s failed: %w", schemaFile, err)
+		} else if err != nil {
+			return fmt.Errorf("%s failed: %w; if the file needs its migration tool, use Options.Setup", steps[0].File, err)
 		}
 	}
 	return nil

@@ -129,6 +129,7 @@ func TestRefusals(t *testing.T) {
 		"1_undo.sql: it may undo 1_a.sql":                 {"1_a.sql": "a", "1_undo.sql": "undo"},
 		"1_a.sql: only tern can expand":                   {"tern.conf": "", "1_a.sql": "GRANT a TO {{.user}}"},
 		"2_a.sql: only tern can expand":                   {"2_a.sql": `{{ template "x/b.sql" }}`, "x/b.sql": `{{ template "x/b.sql" }}`},
+		"1_a.sql: expected exactly":                       {"tern.conf": "", "1_a.sql": "a;\n---- create\u00a0above / drop below ----\nundo;"},
 		"V1__a.sql: the value of the placeholder ${b}":    {"V1__a.sql": "-- ${a}\n'${b}'"},
 		"V1__a.sql: only Flyway can apply":                {"V1__a.sql": "a", "V1__a.sql.conf": "shouldExecute=${env}==test"},
 		"afterEachMigrateStatement.sql: only Flyway":      {"V1__a.sql": "a", "afterEachMigrateStatement.sql": "b"},

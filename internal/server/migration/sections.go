@@ -87,7 +87,7 @@ func unknownDownMarker(text string) string {
 		}
 		words := strings.FieldsFunc(strings.ToLower(line), func(c rune) bool { return !unicode.IsLetter(c) })
 		words = slices.DeleteFunc(words, func(w string) bool { return w == "migrate" || w == "migration" || w == "goose" })
-		if len(words) == 1 && slices.Contains([]string{"down", "downs", "undo"}, words[0]) && !blank(text[offset:]) {
+		if slices.Contains([]string{"down", "downs", "undo", "create above drop below"}, strings.Join(words, " ")) && !blank(text[offset:]) {
 			return line
 		}
 	}
@@ -193,6 +193,9 @@ func (s *sections) annotate(words []string) bool {
 // readTern appends the steps of a file for tern, which is a Go template.
 func (r *reader) readTern(f file) error {
 	up, _, _ := strings.Cut(f.text, ternSeparator)
+	if strings.Contains(strings.ToLower(strings.Join(strings.Fields(up), " ")), strings.Trim(ternSeparator, "- ")) {
+		return refuse(f.name, "expected exactly %q before the down section, found another spelling", ternSeparator)
+	}
 	up, err := r.include(f.name, up, 0)
 	if err != nil {
 		return err
