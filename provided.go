@@ -42,7 +42,7 @@ func (provided) Describe(program func() error) (hook.Program, bool) {
 	if m == nil {
 		return hook.Program{}, false
 	}
-	return hook.Program{Name: m.name, Args: m.args, Digest: m.digest()}, true
+	return hook.Program{Name: m.name, Args: m.args, Digest: m.digest(), Missing: m.missing}, true
 }
 
 func (p provided) Do(f func()) bool {

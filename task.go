@@ -61,7 +61,7 @@ func (h *Host) spawn(t *task, f func()) {
 	b := h.current
 	t.index = len(b.tasks)
 	b.tasks = append(b.tasks, t)
-	h.ranGo = h.ranGo || t.kind != taskMain || b.pkg == nil || !b.pkg.installed
+	h.ranGo = h.ranGo || t.kind != taskMain || b.pkg == nil || b.pkg.digest() != ""
 	h.processFor(t).Go(func() {
 		sched.EnterCall() // bookkeeping must not hide races between tasks
 		t.goroutine = sched.CurrentGoroutine()

@@ -63,8 +63,7 @@ func (c *cluster) createSchema(w *dst.World, h *dst.Host) {
 		w.Fatalf("%v", err)
 	}
 	if c.setup != nil {
-		c.setup.Run(w, h, "DATABASE_URL="+s.URL(), "PGHOST="+h.Name(), fmt.Sprint("PGPORT=", temporary.port), "PGUSER="+c.user,
-			"PGPASSWORD="+c.passwords[c.user], "PGDATABASE="+c.database, "PGSSLMODE="+temporary.sslMode())
+		c.setup.Run(w, h, s.environment()...)
 	}
 	// A backend that finds the catalog cache file missing writes it, which would happen in every seed.
 	for _, name := range slices.Sorted(maps.Keys(c.owners)) {
@@ -73,6 +72,19 @@ func (c *cluster) createSchema(w *dst.World, h *dst.Host) {
 	h.Signal(syscall.SIGINT) // unlike Stop, it has no deadline
 	s.await("stopped", func() bool { return !h.Running() })
 	s.write("postgresql.conf", string(conf))
+}
+
+// environment returns the variables with which a client finds the server.
+func (s *Server) environment() []string {
+	c := s.cluster
+	vars := []string{
+		"DATABASE_URL=" + s.URL(), "PGHOST=" + s.Name(), fmt.Sprint("PGPORT=", c.port), "PGUSER=" + c.user,
+		"PGPASSWORD=" + c.passwords[c.user], "PGDATABASE=" + c.database, "PGSSLMODE=" + c.sslMode(),
+	}
+	if c.settings.on("ssl") { // libpq does not use the system's roots by default
+		vars = append(vars, "PGSSLROOTCERT=/etc/ssl/certs/ca-certificates.crt")
+	}
+	return vars
 }
 
 // execute runs statements in a new session.

@@ -17,7 +17,8 @@ type Host[Build any] interface {
 
 // A Program describes the result of dst.Main, dst.Executable or dst.Command.
 type Program struct {
-	Name   string
-	Args   []string
-	Digest string // of its build; "" for dst.Command
+	Name    string
+	Args    []string
+	Digest  string // of its build; "" for dst.Command
+	Missing error  // why dst has not built it, or nil
 }

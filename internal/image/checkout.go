@@ -138,7 +138,7 @@ func MountCheckout(disk *simfs.Disk, arguments []string) (dir string) {
 	return mountPoint + strings.Repeat("/"+level, levels)
 }
 
-// A view is a file of the checkout as a build sees it. Directories above the checkout are empty.
+// A view is a directory of the checkout as a build sees it. Directories above the checkout are empty.
 type view struct {
 	checkout
 	name string // for find
@@ -147,35 +147,11 @@ type view struct {
 
 var _ simfs.External = view{}
 
-func (v view) Path() string   { return v.path }
-func (v view) Target() string { return "" } // find follows links
-
-func (v view) Mode() fs.FileMode {
-	if f := v.find(v.name); f != nil {
-		return f.Mode()
-	}
-	return fs.ModeDir | 0o755
-}
-
-func (v view) Size() int64 {
-	if f := v.find(v.name); f != nil {
-		return f.Size()
-	}
-	return 0
-}
-
-func (v view) ReadAt(b []byte, off int64) (int, error) {
-	f := v.find(v.name)
-	if f == nil {
-		return 0, fs.ErrNotExist
-	}
-	file, err := os.Open(f.Path()) // f.ReadAt would make the absolute path an input
-	if err != nil {
-		return 0, err
-	}
-	defer file.Close() //nolint:errcheck // it was only read
-	return file.ReadAt(b, off)
-}
+func (v view) Path() string                    { return v.path }
+func (view) Mode() fs.FileMode                 { return fs.ModeDir | 0o755 }
+func (view) Size() int64                       { return 0 }
+func (view) Target() string                    { return "" } // find follows links
+func (view) ReadAt([]byte, int64) (int, error) { return 0, fs.ErrInvalid }
 
 func (v view) Names() []string {
 	v.note(listed + v.name)
@@ -195,8 +171,13 @@ func (v view) Child(name string) simfs.External {
 		child.name = path.Dir(v.name)
 		return child
 	}
-	if v.note(lookedUp + child.name); v.find(child.name) == nil {
+	v.note(lookedUp + child.name)
+	switch f := v.find(child.name); {
+	case f == nil:
 		return nil
+	case f.Mode().IsDir():
+		return child
+	default:
+		return f // which a program can also map or execute
 	}
-	return child
 }

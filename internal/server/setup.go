@@ -21,8 +21,9 @@ type Setup struct {
 	// follows the installed files and the files of the checkout that the program reads.
 	Key string
 
-	program   func() error
-	args, env []string
+	program func() error
+	env     []string
+	paths   []string // text that may hold the absolute path of the checkout
 }
 
 // NewSetup checks the options Setup and SetupEnv of the server on h. It returns nil if there is no
@@ -45,12 +46,11 @@ func NewSetup(h *dst.Host, program func() error, env []string) (*Setup, error) {
 			return nil, fmt.Errorf("expected KEY=value in SetupEnv, found %q", v)
 		}
 	}
-	build := p.Digest
-	var err error
-	if build == "" {
+	build, err := p.Digest, p.Missing
+	if build == "" && err == nil {
 		build, err = installed.Find(p.Name)
 	}
-	return &Setup{fmt.Sprintf("%q %q %q", build, p.Args, env), program, p.Args, slices.Clone(env)}, err
+	return &Setup{fmt.Sprintf("%q %q %q", build, p.Args, env), program, slices.Clone(env), slices.Concat([]string{build}, p.Args, env)}, err
 }
 
 // Run runs the program in the world of a build, on a new host beside the server. Its environment
@@ -65,7 +65,7 @@ func (s *Setup) Run(w *dst.World, server *dst.Host, vars ...string) {
 		vars = append(slices.Clip(vars), expand(v, vars))
 	}
 	sched.Enter()
-	dir := image.MountCheckout(h.Disk(), slices.Concat(s.args, s.env))
+	dir := image.MountCheckout(h.Disk(), s.paths)
 	sched.Leave()
 	defer Watch(w, h, "Setup")()
 	var err error

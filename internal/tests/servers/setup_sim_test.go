@@ -53,6 +53,9 @@ func init() {
 }
 
 func TestSetup(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds several data directories")
+	}
 	sibling(t, "postgres", "")
 	run := func(dir, want string) string {
 		t.Helper()
@@ -81,11 +84,34 @@ func TestSetupCommand(t *testing.T) {
 	t.Chdir(root + "/b")
 	dst.Run(t, func(w *dst.World) {
 		db := simpostgres.Start(w, "db", simpostgres.Options{
-			User: "me", Password: "secret", Database: "app",
+			User: "me", Password: "secret", Database: "app", Settings: map[string]string{"ssl": "on"},
 			Setup: dst.Command(psql, "-v", "ON_ERROR_STOP=1", "-f", "../a/1.sql"), SetupEnv: []string{"HASH=$2a$PGUSERS$PGUSER@$PGHOST$"},
 		})
-		expect(w, "$2a$PGUSERSme@db$", psql, db.URL(), "-Atc", "TABLE t")
+		expect(w, "$2a$PGUSERSme@db$", psql, db.URL()+"&sslmode=require", "-Atc", "TABLE t")
 	}, dst.Seeds(1))
+}
+
+// A program in the checkout finds its files by their absolute paths.
+func TestSetupInCheckout(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds several data directories")
+	}
+	psql := sibling(t, "postgres", "psql")
+	if !strings.HasPrefix(psql, "/usr/") {
+		t.Skip("a script sees only the programs in /usr")
+	}
+	root := writeFiles(t, t.TempDir(), "go.mod", "", "1.sql", "CREATE TABLE t AS SELECT 1 AS n")
+	if err := os.WriteFile(root+"/sh", []byte(child.ReadFile(t, "/bin/sh")), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(root)
+	opts := simpostgres.Options{Setup: dst.Command("./sh", "-c", `for f in "$1"/*.sql; do "$0" -f "$f"; done`, psql, root)}
+	check := func(want string) {
+		dst.Run(t, func(w *dst.World) { expect(w, want, psql, simpostgres.Start(w, "db", opts).URL(), "-Atc", "TABLE t") }, dst.Seeds(1))
+	}
+	check("1")
+	writeFiles(t, root, "2.sql", "UPDATE t SET n = 2")
+	check("2")
 }
 
 func TestSetupFails(t *testing.T) {
