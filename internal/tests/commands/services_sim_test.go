@@ -65,7 +65,7 @@ func TestServices(t *testing.T) {
 				seeds = 20
 			}
 			fingerprints := func(env ...string) []string {
-				r := child.RunEnv(t, s.name, env, "-dst.v=1", "-dst.workers=0", fmt.Sprint("-dst.seeds=", seeds))
+				r := child.RunEnv(t, s.name, env, "-test.timeout=10m", "-dst.v=1", "-dst.workers=0", fmt.Sprint("-dst.seeds=", seeds))
 				return regexp.MustCompile(`fingerprint=\S+`).FindAllString(r.Passes(t).Out, -1)
 			}
 			if first, second := fingerprints(), fingerprints("TZ=Asia/Tokyo", "GOGC=30"); len(first) != seeds || !slices.Equal(first, second) {

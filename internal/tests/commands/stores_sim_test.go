@@ -143,7 +143,8 @@ func testMongoDB(w *dst.World) {
 	h := w.Host("mongo", dst.Command("mongod", "--dbpath=/data", "--bind_ip_all"))
 	survivesPowerLoss(w, h, 27017, func(int) string {
 		command(text("insert", "c") + "\x04documents\x00" + document("\x030\x00"+document("")) + "\x03writeConcern\x00" + document("\x08j\x00\x01"))
-		return command(text("count", "c"))
+		// Without a query, the count is an estimate that a crash resets.
+		return command(text("count", "c") + "\x03query\x00" + document("\x03_id\x00"+document("\x08$exists\x00\x01")))
 	})
 }
 
