@@ -43,6 +43,8 @@ type Disk struct {
 	cookie uint32 // of the last rename
 	born   int64  // when it was made
 
+	fallbacks uint64 // the number given last to an inode of the hook Fallback
+
 	inMemory  bool // see MountMemory
 	off       bool // the power is gone
 	model     Model

@@ -21,8 +21,8 @@ type ownHooks struct {
 	// Runs reports whether the calling process has its executable under this name in /usr/local/bin.
 	Runs func(name string) bool
 
-	// Fallback returns the inode for a name that a directory lacks, or nil. Calls that create or
-	// change the name do not see it.
+	// Fallback returns the inode for a name that a directory lacks, or nil. Only mkdir and calls
+	// that do not create or change the name see it.
 	Fallback func(dir *Inode, name string) *Inode
 
 	// Install is set by the disk: see [Disk.install].
@@ -34,6 +34,21 @@ type ownHooks struct {
 type privateHooks = hook.Private[ownHooks]
 
 func (d *Disk) own() *ownHooks { return hook.In(&d.privateHooks) }
+
+// fallback calls that hook. The inodes that it makes are numbered apart, because saved failures
+// identify files by their numbers.
+func (d *Disk) fallback(dir *Inode, name string) *Inode {
+	if d.own().Fallback == nil {
+		return nil
+	}
+	ordinary := d.inodes
+	d.inodes = max(d.fallbacks, firstFallback)
+	n := d.own().Fallback(dir, name)
+	if d.inodes, d.fallbacks = ordinary, d.inodes; n != nil {
+		n.fallback = true
+	}
+	return n
+}
 
 func (d *Disk) observed() bool { return d.own().Observe != nil || d.test.Observe != nil }
 func (d *Disk) watched() bool  { return d.own().Watch != nil || d.test.Watch != nil }

@@ -26,6 +26,7 @@ type External interface {
 const (
 	firstExternal = 1 << 60
 	firstInMemory = 1 << 61
+	firstFallback = 1 << 62
 )
 
 // Mount makes the entries of an external directory visible in the directory at path, which it

@@ -28,6 +28,9 @@ func (d *Disk) Mkdir(at *Inode, path string, mode uint32) syscall.Errno {
 	if errno != 0 {
 		return errno
 	}
+	if d.fallback(p.dir, p.name) != nil {
+		return syscall.EEXIST
+	}
 	n, errno := p.dir.make(Directory, mode)
 	if errno == 0 {
 		d.link(p.dir, p.name, n)

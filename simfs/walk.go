@@ -68,10 +68,8 @@ func (d *Disk) walk(at *Inode, path string, follow bool, resolve Resolve) (p pla
 			return p, syscall.EISDIR
 		}
 		node := at.Entry(name)
-		if node == nil && d.own().Fallback != nil && (left != "" || resolve&(entry|creating) == 0) {
-			if node = d.own().Fallback(at, name); node != nil {
-				node.fallback = true
-			}
+		if node == nil && (left != "" || resolve&(entry|creating) == 0) {
+			node = d.fallback(at, name)
 		}
 		if name == ".." && at == base && resolve&(Beneath|InRoot) != 0 {
 			if resolve&Beneath != 0 {

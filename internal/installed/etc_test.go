@@ -1,6 +1,16 @@
+//go:build linux
+
 package installed
 
-import "testing"
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simfs"
+)
 
 func TestMovedToEtc(t *testing.T) {
 	for _, c := range []struct {
@@ -18,6 +28,36 @@ func TestMovedToEtc(t *testing.T) {
 	} {
 		if got := movedToEtc(c.link, c.target); got != c.want {
 			t.Errorf("%s -> %s: got %v", c.link, c.target, got)
+		}
+	}
+}
+
+func TestLinkIntoEtc(t *testing.T) {
+	var link, target string
+	for _, pattern := range []string{"/usr/lib/python3*/sitecustomize.py", "/usr/lib/jvm/*/conf/security/java.security"} {
+		paths, _ := filepath.Glob(pattern) // the patterns are valid
+		for _, path := range paths {
+			if to, err := os.Readlink(path); err == nil && movedToEtc(path, to) && Stat(to) != nil {
+				link, target = path, to
+			}
+		}
+	}
+	if link == "" {
+		t.Skip("needs Debian's Python or JDK")
+	}
+	for _, own := range []bool{false, true} {
+		disk := simfs.New(sched.New(1), "a")
+		v := &View{disk, new(Manifest)}
+		if v.mountSystem(); own {
+			disk.Generate(target, func() []byte { return nil })
+		}
+		n, errno := disk.Lookup(disk.Root(), link, true)
+		if errno != 0 || (n.External() == nil) != own {
+			t.Fatalf("with the host's own file %v: %s is %v, %v", own, link, n, errno)
+		}
+		recorded := slices.ContainsFunc(*v.Manifest, func(b Binary) bool { return b.Path == target })
+		if _, errno := disk.Lookup(disk.Root(), target, true); recorded == own || (errno == 0) != own {
+			t.Errorf("with the host's own file %v: %s is recorded: %v; its lookup: %v", own, target, recorded, errno)
 		}
 	}
 }

@@ -26,6 +26,8 @@ type Guest interface {
 	Pending() uint64
 	// CPUTime returns the CPU time that the program has used, in nanoseconds.
 	CPUTime() int64
+	// Stack returns the addresses of the main thread's stack.
+	Stack() (start, end uintptr)
 	// Unsupported is called when the program needs something that is not simulated.
 	Unsupported(what string)
 	// Release is called when the process ends, and Abandon when its world does.

@@ -4,23 +4,22 @@ package kernel
 
 import "github.com/dstkit/dst/simfs"
 
-// guestFiles make the files that C libraries expect, and Go's does not need. Only guests see them,
-// and only where the disk has no file of that name.
+// guestFiles make the files that installed programs expect. A machine has them once a guest has run,
+// unless its disk has a file of that name.
 var guestFiles = [...]struct {
 	dir, name string
 	create    func(dir *simfs.Inode) *simfs.Inode
+	private   bool // only guests see it
 }{
-	{"/", "sys", makeSys},
-	{"/etc", "localtime", makeLocaltime},
+	{"/", "sys", makeSys, false},
+	{"/var", "run", makeVarRun, false},
+	{"/etc", "localtime", makeLocaltime, true}, // it would rename the time zone of Go code
 }
 
 // guestFile returns one of guestFiles, or nil.
 func (m *Machine) guestFile(dir *simfs.Inode, name string) *simfs.Inode {
-	if p := m.caller(); p == nil || p.guest == nil {
-		return nil
-	}
 	for i, f := range &guestFiles {
-		if f.name != name || f.dir != dir.Where() {
+		if f.name != name || f.dir != dir.Where() || f.private && !m.calledByGuest() {
 			continue
 		}
 		if m.guestFiles[i] == nil {
@@ -29,6 +28,35 @@ func (m *Machine) guestFile(dir *simfs.Inode, name string) *simfs.Inode {
 		return m.guestFiles[i]
 	}
 	return nil
+}
+
+func (m *Machine) calledByGuest() bool {
+	p := m.caller()
+	return p != nil && p.guest != nil
+}
+
+// serviceUsers are named in the packaged configurations of servers. For guests, each is another name
+// of nobody, so that a server can switch to it.
+var serviceUsers = [...]string{
+	"nogroup", "daemon", "www-data", "nginx", "haproxy", "postgres", "pgbouncer", "mysql", "redis", "valkey",
+	"memcache", "memcached", "mosquitto", "mongodb", "etcd",
+}
+
+// accounts returns the content of /etc/passwd or /etc/group, given what follows root's and nobody's names.
+func (m *Machine) accounts(root, nobody string) []byte {
+	text := "root" + root + "\nnobody" + nobody + "\n"
+	if m.calledByGuest() {
+		for _, name := range &serviceUsers {
+			text += name + nobody + "\n"
+		}
+	}
+	return []byte(text)
+}
+
+func makeVarRun(dir *simfs.Inode) *simfs.Inode {
+	links := dir.Hidden("links")
+	links.PresetSymlink("run", func() string { return "/run" })
+	return links.Entry("run")
 }
 
 // makeSys makes the part of /sys from which programs count the cores.

@@ -232,9 +232,15 @@ func (p *Process) limits() string {
 	return b.String()
 }
 
-// procMaps is /proc/pid/maps. It is empty: the addresses of the test binary are
-// those of the real machine, and would differ from run to run.
-func (p *Process) procMaps() string { return "" }
+// procMaps is /proc/pid/maps. For Go code it is empty: the addresses of the test binary would differ
+// from run to run. For a guest it has the stack, which pthread_getattr_np(3) looks up there.
+func (p *Process) procMaps() string {
+	if p.guest == nil {
+		return ""
+	}
+	start, end := p.guest.Stack()
+	return fmt.Sprintf("%-73s[stack]\n", fmt.Sprintf("%x-%x rw-p 00000000 00:00 0", start, end))
+}
 
 // installFDs adds /proc/pid/fd: a link for each descriptor. To open a link of a
 // file of the disk opens that file, even if it was renamed or removed

@@ -69,3 +69,15 @@ func TestGapsOfGoCodeHaveNames(t *testing.T) {
 		}
 	}
 }
+
+func TestPersistentMemoryIsRefused(t *testing.T) {
+	p, _ := newProcess(t, Options{})
+	a := &side{t: t, p: p}
+	fd := a.open("open", syscall.SYS_OPENAT, atFDCWD, cstr("/log"), syscall.O_RDWR|syscall.O_CREAT, 0o600)
+	const unknown = 0x200000
+	for _, flags := range []int{unix.MAP_SHARED_VALIDATE | unix.MAP_SYNC, unix.MAP_SHARED | unix.MAP_SYNC, unix.MAP_SHARED_VALIDATE | unknown} {
+		if _, errno := a.sys(syscall.SYS_MMAP, 0, 4096, syscall.PROT_WRITE, flags, fd, 0); errno != syscall.EOPNOTSUPP {
+			t.Errorf("flags %#x: got %v", flags, errno)
+		}
+	}
+}

@@ -23,7 +23,7 @@ import (
 // without any special case in it.
 func (m *Machine) install() {
 	fs := m.fs
-	fs.Preset("etc", func(etc *simfs.Inode) { installEtc(etc, m.Name(), m.k) })
+	fs.Preset("etc", func(etc *simfs.Inode) { m.installEtc(etc) })
 	fs.Preset("proc", func(proc *simfs.Inode) { m.installProc(proc) })
 	fs.Preset("dev", func(dev *simfs.Inode) {
 		dev.PresetSymlink("fd", func() string { return "/proc/self/fd" })
@@ -46,14 +46,14 @@ func fixed(dir *simfs.Inode, name, content string) {
 // installEtc makes /etc. Those that administrators edit on a real machine are
 // defaults, which a test may replace; the others are what a small container
 // has.
-func installEtc(etc *simfs.Inode, host string, k *Kernel) {
-	net := k.net
+func (m *Machine) installEtc(etc *simfs.Inode) {
+	k, net, host := m.k, m.k.net, m.Name()
 	etc.PresetDefault("hosts", func() []byte { return net.EtcHosts(host) })
 	etc.PresetDefault("hostname", func() []byte { return net.EtcHostname(host) })
 	etc.PresetDefault("resolv.conf", func() []byte { return net.EtcResolvConf(host) })
 	etc.PresetDefault("nsswitch.conf", func() []byte { return net.EtcNsswitchConf(host) })
-	fixed(etc, "passwd", "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n")
-	fixed(etc, "group", "root:x:0:\nnobody:x:65534:\n")
+	etc.PresetDefault("passwd", func() []byte { return m.accounts(":x:0:0:root:/root:/bin/sh", ":x:65534:65534:nobody:/:/bin/false") })
+	etc.PresetDefault("group", func() []byte { return m.accounts(":x:0:", ":x:65534:") })
 	fixed(etc, "os-release", "ID=linux\nNAME=Linux\nPRETTY_NAME=\"Linux\"\n")
 	etc.PresetGenerated("machine-id", func() []byte { return []byte(machineID(k.w.Seed(), host) + "\n") })
 }

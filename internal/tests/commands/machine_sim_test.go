@@ -63,3 +63,18 @@ func TestLocalTime(t *testing.T) {
 		expect("date +%z; mv /etc/localtime /tmp/zone; date +%z; ln -sf /tmp/zone /etc/localtime; date +%z", "+0100\n+0000\n+0100\n")
 	}, dst.Seeds(1))
 }
+
+func TestPackagedPathsAndUsers(t *testing.T) {
+	needCommands(t)
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a")
+		got := shell(w, h, "echo 1 >/var/run/pid; mkdir -p /var/run/a; chown postgres:nogroup /run/a; cat /var/run/pid; stat -c %U /run/a")
+		if pid, err := h.Disk().ReadFile("/var/run/pid"); got != "1\nnobody\n" || string(pid) != "1\n" {
+			w.Failf("got %q, and the file %q, %v", got, pid, err)
+		}
+		write(w, h, "/etc/passwd", "mine:x:65534:65534::/:/bin/sh\n")
+		if got := shell(w, h, "id -un"); got != "mine\n" {
+			w.Failf("with the test's /etc/passwd, the user is %q", got)
+		}
+	}, dst.Seeds(1))
+}

@@ -103,7 +103,7 @@ func testNginx(w *dst.World) {
 	proxy := testProxy(w, dst.Command("nginx", "-e", "stderr", "-c", "/etc/nginx.conf"), func(h *dst.Host, version string) {
 		write(w, h, "/var/www/static/page", page)
 		write(w, h, "/etc/nginx.conf", `
-daemon off; user www-data; pid /run/nginx.pid; error_log stderr;
+daemon off; user www-data; pid /var/run/nginx.pid; error_log stderr;
 worker_processes auto; worker_cpu_affinity auto; worker_rlimit_nofile 8192;
 thread_pool default threads=2;
 events { worker_connections 768; multi_accept on; }
@@ -135,6 +135,8 @@ func testHAProxy(w *dst.World) {
 	stopsPromptly(w, testProxy(w, dst.Command("haproxy", "-W", "-db", "-f", "/etc/haproxy.cfg"), func(h *dst.Host, version string) {
 		write(w, h, "/etc/haproxy.cfg", `
 global
+	user haproxy
+	group haproxy
 	log stdout format raw local0
 	stats socket /run/haproxy.sock mode 660 level admin expose-fd listeners
 defaults

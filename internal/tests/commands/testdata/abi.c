@@ -471,6 +471,14 @@ static void cpu_time(void) {
 	CHECK(timer_gettime(timer, &left) == 0 && left.it_value.tv_nsec > 0 && seconds(thread) < 0.2 && clock() < CLOCKS_PER_SEC / 5);
 }
 
+static void main_stack(void) {
+	pthread_attr_t attr;
+	void *low;
+	size_t size;
+	CHECK(pthread_getattr_np(pthread_self(), &attr) == 0 && pthread_attr_getstack(&attr, &low, &size) == 0);
+	CHECK((size_t)((char *)&attr - (char *)low) < size);
+}
+
 static void priorities(void) {
 	CHECK(sched_get_priority_max(SCHED_FIFO) == 99 && sched_get_priority_min(SCHED_RR) == 1 && sched_get_priority_max(SCHED_OTHER) == 0);
 	CHECK(sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0}) == 0 && sched_setparam(0, &(struct sched_param){0}) == 0);
@@ -539,7 +547,7 @@ int main(int argc, char **argv) {
 		CASE(pending_signals), CASE(handler_flags), CASE(interrupted_calls), CASE(temporary_masks), CASE(signal_descriptor),
 		CASE(faults), CASE(cpu_state), CASE(threads), CASE(thread_exits), CASE(futexes), CASE(shared_memory), CASE(mappings),
 		CASE(children), CASE(exec), CASE(timers), CASE(descriptors), CASE(persistent_memory), CASE(file_systems),
-		CASE(interfaces), CASE(signal_driven_input), CASE(cpu_time), CASE(priorities),
+		CASE(interfaces), CASE(signal_driven_input), CASE(cpu_time), CASE(main_stack), CASE(priorities),
 		{"-after_exec", after_exec}, {"-spin", spin}, {"-unsupported", unsupported}, {"-foreign", foreign}, {"-machine", machine},
 		{"-polling", polling}, {"-optional", optional}, {"-freeze", freeze}, {"-semaphore", semaphore}, {"-shared_files", shared_files},
 	};
