@@ -63,7 +63,9 @@ func (p *Process) setLimit(c *Call, resource, arg int) syscall.Errno {
 	if l.cur > l.max {
 		return syscall.EINVAL
 	}
-	if l.max > p.limit(resource).max && p.creds.uid[1] != 0 {
+	// A deployed server starts as root or with a high limit, so a guest may raise the default one.
+	mayRaise := p.creds.uid[1] == 0 || p.guest != nil && p.m.first.opts.NoFile == 0
+	if l.max > p.limit(resource).max && !mayRaise {
 		return syscall.EPERM
 	}
 	if resource != syscall.RLIMIT_NOFILE {

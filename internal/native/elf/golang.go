@@ -27,6 +27,14 @@ func (f *File) IsGo(r io.ReaderAt) bool {
 	return bytes.Contains(names[:n], []byte(".go.buildinfo\x00")) || bytes.Contains(names[:n], []byte(".gopclntab\x00"))
 }
 
+// The first byte of .gopclntab, by the release that introduced its format.
+const (
+	go12  = 0xfb
+	go116 = 0xfa
+	go118 = 0xf0
+	go120 = 0xf1
+)
+
 // A goHeader is runtime.pcHeader, which starts .gopclntab since Go 1.18.
 type goHeader struct {
 	Magic                             [8]byte
@@ -46,10 +54,16 @@ func (f *File) GoFunctions(content []byte) []Range {
 			if i < 0 {
 				break
 			}
-			if at += i; data[at] == 0xf0 || data[at] == 0xf1 {
-				if list := f.goFunctionsAt(content, s.Addr+uint64(at)); list != nil {
-					return list
-				}
+			at += i
+			var list []Range
+			switch addr := s.Addr + uint64(at); data[at] {
+			case go118, go120:
+				list = f.goFunctionsAt(content, addr)
+			case go12, go116:
+				list = f.oldGoFunctionsAt(content, addr)
+			}
+			if list != nil {
+				return list
 			}
 		}
 	}
@@ -75,6 +89,31 @@ func (f *File) goFunctionsAt(content []byte, addr uint64) []Range {
 	list := make([]Range, h.Functions)
 	for i := range h.Functions {
 		if list[i] = (Range{first + offset(i) - offset(0), first + offset(i+1) - offset(0)}); list[i].End < list[i].Start {
+			return nil
+		}
+	}
+	return list
+}
+
+// oldGoFunctionsAt is goFunctionsAt for releases before Go 1.18, whose tables have addresses instead
+// of offsets. It returns nil if those await relocation.
+func (f *File) oldGoFunctionsAt(content []byte, addr uint64) []Range {
+	const headerSize, ownAt = 64, 56 // of Go 1.16
+	word := binary.LittleEndian.Uint64
+	table := f.at(content, addr)
+	if len(table) < headerSize || !bytes.Contains(content, binary.LittleEndian.AppendUint64(nil, addr)) {
+		return nil
+	}
+	count, own := word(table[8:]), uint64(16)
+	if table[0] == go116 {
+		own = min(word(table[ownAt:]), uint64(len(table)))
+	}
+	if table = table[own:]; count >= uint64(len(table))/16 {
+		return nil
+	}
+	list := make([]Range, count)
+	for i := range list {
+		if list[i] = (Range{word(table[16*i:]), word(table[16*i+16:])}); list[i].Start == 0 || list[i].End < list[i].Start {
 			return nil
 		}
 	}

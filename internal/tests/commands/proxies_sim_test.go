@@ -135,6 +135,7 @@ func testHAProxy(w *dst.World) {
 	stopsPromptly(w, testProxy(w, dst.Command("haproxy", "-W", "-db", "-f", "/etc/haproxy.cfg"), func(h *dst.Host, version string) {
 		write(w, h, "/etc/haproxy.cfg", `
 global
+	maxconn 4096
 	user haproxy
 	group haproxy
 	log stdout format raw local0
@@ -159,8 +160,10 @@ listen front
 	}, syscall.SIGUSR2))
 }
 
+var pooledDatabase = simpostgres.Options{User: "app", Password: "secret", Database: "app", Schema: "CREATE TABLE t (n int)"}
+
 func testPgBouncer(w *dst.World) {
-	db := simpostgres.Start(w, "db", simpostgres.Options{User: "app", Password: "secret", Database: "app", Schema: "CREATE TABLE t (n int)"})
+	db := simpostgres.Start(w, "db", pooledDatabase)
 	pool := w.Host("pool").WriteCertificate("/etc/pool.pem", "/etc/pool.pem")
 	configure := func(name string) {
 		write(w, pool, "/etc/users.txt", `"app" "secret"`+"\n")

@@ -51,11 +51,12 @@ func testMemcached(w *dst.World) {
 	stopsPromptly(w, cache)
 }
 
+const mqttConnect, mqttConnected = "\x10\x0d\x00\x04MQTT\x04\x02\x00\x3c\x00\x01c", "\x20\x02\x00\x00"
+
 // testMosquitto checks that a retained message survives a power loss once the broker has saved it.
 func testMosquitto(w *dst.World, autosave bool) {
 	// Packets of MQTT 3.1.1: QoS 1 and the retain flag, for the topic "t".
 	const (
-		connect, connected    = "\x10\x0d\x00\x04MQTT\x04\x02\x00\x3c\x00\x01c", "\x20\x02\x00\x00"
 		publish, published    = "\x33\x06\x00\x01t\x00\x01", "\x40\x02\x00\x01"
 		subscribe, subscribed = "\x82\x06\x00\x01\x00\x01t\x00", "\x90\x03\x00\x01\x00"
 		retained              = "\x31\x04\x00\x01t"
@@ -69,7 +70,7 @@ func testMosquitto(w *dst.World, autosave bool) {
 	write(w, broker, "/var/lib/mosquitto/.keep", "")
 	w.Host("broker", dst.Command("mosquitto", "-c", "/etc/mosquitto.conf")).WaitTCP(1883)
 	for _, message := range []string{"a", "b"} {
-		if got := exchange(w, "broker:1883", connect+publish+message); got != connected+published {
+		if got := exchange(w, "broker:1883", mqttConnect+publish+message); got != mqttConnected+published {
 			w.Fatalf("publishing: got %q", got)
 		}
 		broker.Signal(syscall.SIGHUP)
@@ -77,7 +78,7 @@ func testMosquitto(w *dst.World, autosave bool) {
 		broker.PowerLoss()
 		broker.Restart()
 		broker.WaitTCP(1883)
-		if got := exchange(w, "broker:1883", connect+subscribe); got != connected+subscribed+retained+message {
+		if got := exchange(w, "broker:1883", mqttConnect+subscribe); got != mqttConnected+subscribed+retained+message {
 			w.Fatalf("message %s is lost: got %q", message, got)
 		}
 	}
