@@ -84,7 +84,8 @@ func TestRaisingTheFileLimit(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		const script = "ulimit -n 10000 2>/dev/null || true; ulimit -n"
 		limited := w.Host("limited").MaxFiles(100)
-		limited.Restart()
+		limited.Crash()
+		limited.Boot(nil)
 		if got := shell(w, w.Host("a"), script) + shell(w, limited, script); got != "10000\n100\n" {
 			w.Failf("got %q", got)
 		}
