@@ -1,6 +1,7 @@
 package installed
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -98,7 +99,7 @@ type Manifest []Binary
 // Add adds a binary, and keeps the manifest sorted by name.
 func (m *Manifest) Add(b Binary) {
 	compare := func(a, b Binary) int {
-		return strings.Compare(a.Name()+" "+string(a.Digest), b.Name()+" "+string(b.Digest))
+		return cmp.Or(strings.Compare(a.Name(), b.Name()), cmp.Compare(a.Digest, b.Digest))
 	}
 	if i, found := slices.BinarySearchFunc(*m, b, compare); !found {
 		*m = slices.Insert(*m, i, b)

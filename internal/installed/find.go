@@ -18,12 +18,11 @@ const PathVariable = "DST_PATH"
 // slash is a path. The directory of the result has no symbolic links; its last element may be one,
 // since some programs look at the name that they are called by.
 func Find(names ...string) (string, error) {
-	dirs := searchPath()
 	for _, name := range names {
 		candidates := []string{name}
 		if !strings.Contains(name, "/") {
 			candidates = nil
-			for _, dir := range dirs {
+			for _, dir := range searchPath() {
 				candidates = append(candidates, filepath.Join(dir, name))
 			}
 		}
