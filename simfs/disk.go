@@ -80,7 +80,7 @@ func New(w *sched.World, host string) *Disk {
 	d := &Disk{world: w, host: host, key: sched.Thing(host).Key(), random: w.HostStream("rand", host), born: w.Now()}
 	d.metadataAge, d.dataAge = commitInterval, dirtyExpiry+flushInterval
 	d.system, d.postponed = make([]presetFill, 0, 4), make([]string, 0, 4)
-	d.own().Faulty, d.own().Install = d.failing, d.install
+	d.own().Faulty, d.own().Install, d.own().Steady = d.failing, d.install, (*Inode).steady
 	d.root = d.newInode(Directory, 0o755)
 	d.root.parent = d.root
 	d.root.nlink = 2

@@ -28,6 +28,8 @@ type ownHooks struct {
 	// Install is set by the disk: see [Disk.install].
 	Install func(program External)
 
+	Steady func(*Inode) bool // set by the disk: see [Inode.steady]
+
 	Faulty func() bool // set by the disk: see [Disk.failing]
 }
 
@@ -67,4 +69,13 @@ func (d *Disk) watch(c Class, takes time.Duration) {
 func (d *Disk) deaf(k Kind) bool {
 	own := d.own().Deafen != nil && d.own().Deafen(k)
 	return d.test.Deafen != nil && d.test.Deafen(k) || own
+}
+
+// steady reports whether n is a directory or a regular file whose reads can only be slow.
+func (n *Inode) steady() bool {
+	if n.kind != Regular && n.kind != Directory || n.bad != nil || n.unread != nil || n.memory != nil {
+		return false
+	}
+	f := n.faults()
+	return n.external != nil || f.ReadError == 0 && f.ReadFlip == 0
 }

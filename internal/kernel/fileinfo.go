@@ -247,7 +247,9 @@ func (p *Process) slow(c *Call, spec *callSpec) syscall.Errno {
 		}
 		n = f.node
 	}
-	if d := p.fs.Delay(n, class); d > 0 {
+	if p.answered != nil {
+		*p.answered = append(*p.answered, diskCall{n, class})
+	} else if d := p.fs.Delay(n, class); d > 0 {
 		errno := p.waitFor(c, nil, p.k.w.Now()+int64(d))
 		p.block.disk = true
 		if class == simfs.SyncCall {

@@ -7,6 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/native/stub"
 )
 
 // args are the arguments of a system call.
@@ -38,19 +39,27 @@ const noResult = syscall.Errno(1 << 12)
 // serve serves the system call at which the thread has stopped.
 func (t *thread) serve() {
 	r := &t.regs
-	t.call, t.copies.checksum = uintptr(uint32(r.AX)), 0
-	a := args{r.DI, r.SI, r.DX, r.R10, r.R8, r.R9}
-	result, errno := t.dispatch(a)
-	switch errno {
-	case noResult:
-		errno = 0
-	case 0:
-		r.AX = result
-	default:
-		r.AX = -uintptr(errno)
+	c := stub.Call{Number: uintptr(uint32(r.AX)), Args: args{r.DI, r.SI, r.DX, r.R10, r.R8, r.R9}}
+	if result, returns := t.serveCall(c.Number, c.Args); returns {
+		r.AX, c.Result = result, result
+		t.last = c
 	}
-	t.p.k.Record(&kernel.Call{Trap: tracedAs(t.call), Arg: a}, result, errno)
+}
+
+// serveCall serves and records a call. It returns the value for RAX, unless the call has set the
+// registers itself.
+func (t *thread) serveCall(nr uintptr, a args) (result uintptr, returns bool) {
+	t.call, t.copies.checksum = nr, 0
+	result, errno := t.dispatch(a)
+	if returns = errno != noResult; !returns {
+		errno = 0
+	}
+	t.p.k.Record(&kernel.Call{Trap: tracedAs(nr), Arg: a}, result, errno)
 	t.p.k.RecordData(t.copies.checksum)
+	if errno != 0 {
+		result = -uintptr(errno)
+	}
+	return result, returns
 }
 
 // tracedAs returns the call that stands for nr in traces, which name only the calls that all

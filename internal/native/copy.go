@@ -21,14 +21,16 @@ const (
 func bytesOf[T any](v *T) []byte { return unsafe.Slice((*byte)(unsafe.Pointer(v)), unsafe.Sizeof(*v)) }
 
 func (t *thread) read(b []byte, addr uintptr) syscall.Errno {
-	if !t.p.space.real.Read(b, addr) {
+	if t.answer != nil {
+		copy(b, t.answer.Input[:])
+	} else if !t.p.space.real.Read(b, addr) {
 		return syscall.EFAULT
 	}
 	return 0
 }
 
 func (t *thread) write(addr uintptr, b []byte) syscall.Errno {
-	if !t.p.space.real.Write(addr, b) {
+	if t.answer == nil && !t.p.space.real.Write(addr, b) {
 		return syscall.EFAULT
 	}
 	return 0

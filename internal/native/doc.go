@@ -9,7 +9,8 @@
 //
 // Each thread is a goroutine of the world. It runs the program until the next system call or fault,
 // passes a scheduling point, and serves the call. Threads therefore switch only at those points, and
-// the threads of an address space can take turns on its one real thread.
+// the threads of an address space can take turns on its one real thread. A few calls, such as getpid
+// and the next read of a file, are answered ahead of time and are no such points: see shortcut.go.
 //
 // Everything here runs in kernel context, except for scheduling points and waits.
 package native

@@ -39,6 +39,9 @@ func (t *thread) forward(nr uintptr, a args, sig signature) (uintptr, syscall.Er
 
 // await makes a call until it completes or a signal interrupts it.
 func (t *thread) await(c *kernel.Call) (uintptr, syscall.Errno) {
+	if t.answer != nil {
+		return t.answered.Serve(t.p.k, c)
+	}
 	for {
 		t.p.calling = t
 		result, _, errno, block := t.p.k.Serve(c)

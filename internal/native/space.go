@@ -10,6 +10,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/native/elf"
 	"github.com/dstkit/dst/internal/native/stub"
 )
 
@@ -81,6 +82,20 @@ func roleOf(file *binary, prot uintptr) role {
 		return data
 	}
 	return notLoaded
+}
+
+// relro returns the range of m that a loader makes read-only after relocation, if there is one.
+func (m *mapping) relro() (start, size uintptr) {
+	if m.role != data {
+		return 0, 0
+	}
+	for _, s := range m.file.segments {
+		start, end := uintptr(s.Offset)&^(pageSize-1), uintptr(s.Offset+s.Size)&^(pageSize-1)
+		if s.Type == elf.RELRO && start >= m.offset && end <= m.offset+m.end-m.start {
+			return m.start + start - m.offset, end - start
+		}
+	}
+	return 0, 0
 }
 
 // An object is memory that may be mapped in several places.
@@ -264,10 +279,8 @@ func (s *space) install(m mapping, prot uintptr) {
 
 // protect changes the protection of a range, which the mappings in list cover.
 func (s *space) protect(list []mapping, start, size, prot uintptr) {
-	if m := list[0]; len(list) == 1 && m.role == data && prot == syscall.PROT_READ {
-		if offset := m.offset + start - m.start; offset == m.file.relro.start && offset+size == m.file.relro.end {
-			return
-		}
+	if at, length := list[0].relro(); at == start && length == size && prot == syscall.PROT_READ {
+		return
 	}
 	for i := range list {
 		s.allow(list[i], prot)

@@ -24,11 +24,14 @@ type thread struct {
 	fp   []byte // while another thread has the CPU state of the space
 	tls  uintptr
 
-	call    uintptr // the number of the current system call
-	restart bool    // a signal has interrupted it, and SA_RESTART applies
-	copies  copies
-	stops   uint64 // calls and faults so far
-	polling polling
+	call     uintptr // the number of the current system call
+	restart  bool    // a signal has interrupted it, and SA_RESTART applies
+	copies   copies
+	last     stub.Call    // the call from which the thread is about to return, if any
+	answer   *stub.Answer // the current call, if the stub has answered it
+	answered kernel.Answered
+	stops    uint64 // calls and faults so far
+	polling  polling
 
 	waiter  sched.Waiter
 	timeout sched.Event
@@ -87,6 +90,9 @@ func (t *thread) step() {
 	case stub.ForeignCall:
 		p.Unsupported("a 32-bit system call; use a 64-bit build of the program")
 	}
+	if t.serveAnswered(); !t.alive() {
+		return
+	}
 	if yield(); !t.alive() {
 		return
 	}
@@ -120,8 +126,9 @@ func (t *thread) compute() stub.Stop {
 	}
 	s.real.Context().Regs = t.regs
 	s.real.SetClock(t.p.now(clockRealtime), t.p.now(clockMonotonic))
+	t.offer(s.real.Shortcuts())
 	stop := s.real.Run()
-	t.regs = s.real.Context().Regs
+	t.regs, t.last = s.real.Context().Regs, stub.Call{Result: ^uintptr(0)}
 	return stop
 }
 

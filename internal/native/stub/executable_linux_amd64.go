@@ -9,28 +9,30 @@ import (
 
 // functions points to the machine code of the functions in assembly. The arrays are upper bounds.
 type functions struct {
-	enter, handler                                *[1024]byte
-	start, tick, clockGettime, gettimeofday, time *[128]byte
+	enter                                                  *[VDSO - Entry]byte
+	handler                                                *[Entry - handlerAddr]byte
+	start, tick, suspend, clockGettime, gettimeofday, time *[128]byte
 }
 
 func machineCode(c *functions)
 
 // An executable is the stub's ELF file, and its memory from codeAddr on.
 type executable struct {
-	header         elf.Header
-	segments       [3]elf.Segment
-	start, tick    [128]byte
-	_              [Entry - codeAddr - 64 - 3*56 - 2*128]byte
-	enter, handler [handlerAddr - Entry]byte
-	_              [VDSO - handlerAddr - (handlerAddr - Entry)]byte
-	vdso           vdso
-	_              [pageSize - unsafe.Sizeof(vdso{})]byte
-	data           startData
+	header      elf.Header
+	segments    [3]elf.Segment
+	start, tick [128]byte
+	_           [suspendAddr - codeAddr - 64 - 3*56 - 2*128]byte
+	suspend     [handlerAddr - suspendAddr]byte
+	handler     [Entry - handlerAddr]byte
+	enter       [VDSO - Entry]byte
+	vdso        vdso
+	_           [pageSize - unsafe.Sizeof(vdso{})]byte
+	data        startData
 }
 
 // startData is what the root needs to set itself up.
 type startData struct {
-	calls               [24]call
+	calls               [24]Call
 	stack               Stack
 	handle, tick, reset Action
 	mask, rootMask      uint64
@@ -64,7 +66,7 @@ func addressOf[T any](x *executable, field *T) uintptr {
 func newExecutable() *executable {
 	var code functions
 	machineCode(&code)
-	x := &executable{start: *code.start, tick: *code.tick, enter: *code.enter, handler: *code.handler, vdso: newVDSO(&code)}
+	x := &executable{start: *code.start, tick: *code.tick, suspend: *code.suspend, enter: *code.enter, handler: *code.handler, vdso: newVDSO(&code)}
 	const textSize, dataSize = dataAddr - codeAddr, uint64(unsafe.Sizeof(x.data))
 	x.header = elf.NewHeader(elf.Executable, uint64(addressOf(x, &x.start)), len(x.segments))
 	x.segments = [...]elf.Segment{
@@ -81,7 +83,7 @@ func newExecutable() *executable {
 		allowSpeculation         = 4 // older kernels would slow the process down for having a filter
 	)
 	d := &x.data
-	d.stack = Stack{Base: slotAddr + pageSize, Size: slotSize - pageSize}
+	d.stack = Stack{Base: slotAddr + mailboxSize, Size: slotSize - mailboxSize}
 	d.handle = Action{Handler: addressOf(x, &x.handler), Flags: siginfoOnStack | restorer | noDefer}
 	d.tick = Action{Handler: addressOf(x, &x.tick), Flags: siginfoOnStack | restorer | restart}
 	d.interval = [...]syscall.Timeval{syscall.NsecToTimeval(int64(checkInterval)), syscall.NsecToTimeval(int64(checkInterval))}
@@ -117,9 +119,9 @@ func newExecutable() *executable {
 	return x
 }
 
-func newCall(nr uintptr, args []uintptr) call {
-	c := call{nr: nr}
-	copy(c.args[:], args)
+func newCall(nr uintptr, args []uintptr) Call {
+	c := Call{Number: nr}
+	copy(c.Args[:], args)
 	return c
 }
 

@@ -1,6 +1,9 @@
 package stub
 
-import "syscall"
+import (
+	"syscall"
+	"unsafe"
+)
 
 // Limit is the end of the addresses that programs may use. The stub lies there, and the real kernel
 // puts its own stack and vDSO either far above it or far below [Floor].
@@ -14,19 +17,21 @@ const VDSO = codeAddr + pageSize
 
 // Entry is the address to which a program can jump instead of making a system call, with the return
 // address in RCX. It stops the program in the same state, without the cost of a signal.
-const Entry = codeAddr + 1024
+const Entry = codeAddr + pageSize/2
 
 const (
 	pageSize = 4096
 
 	codeAddr    = Limit
-	handlerAddr = Entry + 1024
+	handlerAddr = Entry - 1024
+	suspendAddr = handlerAddr - 128
 	dataAddr    = codeAddr + 2*pageSize
 	slotAddr    = codeAddr + 16*pageSize
 
 	// A slot is shared with the simulator. It has the mailbox, and then the signal stack.
-	slotSize = 8 * pageSize
-	maxSlots = 8192
+	mailboxSize = (unsafe.Sizeof(mailbox{}) + pageSize - 1) &^ (pageSize - 1)
+	slotSize    = mailboxSize + 7*pageSize
+	maxSlots    = 8192
 )
 
 // The descriptors of the stubs, which all share one table.
@@ -51,11 +56,11 @@ const userCode, userData = 0x33, 0x2b
 // The size and the mask of the saved features follow.
 const softwareBytes, xsaveMagic = 464, 0x46505853
 
-// A call is a real system call for the stub to make.
-type call struct {
-	nr     uintptr
-	args   [6]uintptr
-	result uintptr
+// A Call is a system call.
+type Call struct {
+	Number uintptr
+	Args   [6]uintptr
+	Result uintptr
 }
 
 // A mailbox is the start of a slot.
@@ -64,7 +69,10 @@ type mailbox struct {
 	context, info uintptr // arguments of the signal handler; info is 0 after a jump to Entry
 	childSlot     uintptr // offset in slotsFD, for clone
 	clock         clock
-	calls         [32]call // up to resumeCall or waitCall
+	answered      uintptr
+	calls         [32]Call // for the stub to make, up to resumeCall or waitCall
+	answers       [MaxAnswers]Answer
+	shortcuts     Shortcuts
 }
 
 type clock struct {

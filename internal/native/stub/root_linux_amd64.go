@@ -60,7 +60,7 @@ func (r *Root) start() (err error) {
 	if r.slotsFD, err = MemoryFile(nil); err != nil {
 		return err
 	}
-	if r.slots, err = syscall.Mmap(r.slotsFD, 0, maxSlots*slotSize, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED); err != nil {
+	if r.slots, err = syscall.Mmap(r.slotsFD, 0, int(maxSlots*slotSize), syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED); err != nil {
 		return realError("mmap", err)
 	}
 	program, err := MemoryFile(bytesOf(newExecutable()))
@@ -107,10 +107,10 @@ func (r *Root) start() (err error) {
 
 // receiveListener returns the descriptor for notifications, or why the root could not create it.
 func receiveListener(socket int) (int, error) {
-	var failed call
+	var failed Call
 	control := make([]byte, syscall.CmsgSpace(4))
 	n, controlLen, _, _, err := syscall.Recvmsg(socket, bytesOf(&failed), control, syscall.MSG_CMSG_CLOEXEC)
-	switch errno := syscall.Errno(-failed.result); {
+	switch errno := syscall.Errno(-failed.Result); {
 	case err == syscall.EINTR:
 		return receiveListener(socket)
 	case err != nil:
@@ -119,12 +119,12 @@ func receiveListener(socket int) (int, error) {
 		return int(*(*int32)(unsafe.Pointer(&control[syscall.CmsgLen(0)]))), nil
 	case n != len(bytesOf(&failed)):
 		return -1, errors.New("the helper process ended at its start; check ulimit -n and -v, and the machine's security policy")
-	case failed.nr == sysSeccomp && errno == syscall.EBUSY:
+	case failed.Number == sysSeccomp && errno == syscall.EBUSY:
 		return -1, errors.New("another supervisor already receives this process's seccomp notifications; run the test in a virtual machine, or in a container without system call interception")
-	case failed.nr == sysSeccomp || failed.nr == sysCloseRange:
+	case failed.Number == sysSeccomp || failed.Number == sysCloseRange:
 		return -1, fmt.Errorf("seccomp notifications are not available: %w; use Linux 5.9 or later without emulation, and a container profile that allows seccomp and close_range", errno)
 	default:
-		return -1, realError(fmt.Sprint("system call ", failed.nr), errno)
+		return -1, realError(fmt.Sprint("system call ", failed.Number), errno)
 	}
 }
 
@@ -153,7 +153,7 @@ func (r *Root) newSpace() *Space {
 	if len(r.free) == 0 {
 		if r.used == maxSlots {
 			r.fail(fmt.Errorf("more than %d native processes are running", maxSlots))
-		} else if err := syscall.Ftruncate(r.slotsFD, int64(r.used+1)*slotSize); err != nil {
+		} else if err := syscall.Ftruncate(r.slotsFD, int64(r.used+1)*int64(slotSize)); err != nil {
 			r.fail(realError("ftruncate", err))
 		}
 		if r.err != nil {
@@ -164,7 +164,7 @@ func (r *Root) newSpace() *Space {
 	}
 	i := r.free[len(r.free)-1]
 	r.free = r.free[:len(r.free)-1]
-	return &Space{root: r, index: i, slot: r.slots[i*slotSize:][:slotSize]}
+	return &Space{root: r, index: i, slot: r.slots[uintptr(i)*slotSize:][:slotSize]}
 }
 
 // reap waits for the killed processes. Until then their IDs cannot be reused, so a signal never

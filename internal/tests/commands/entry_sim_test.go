@@ -6,8 +6,11 @@ import (
 	"os"
 	"os/exec"
 	"testing"
+	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simnet"
 )
 
 func TestShortcutsAreInvisible(t *testing.T) {
@@ -22,4 +25,22 @@ func TestShortcutsAreInvisible(t *testing.T) {
 			w.Failf("%v: %s", err, out)
 		}
 	}, dst.Seeds(3))
+}
+
+func TestReadAheadKeepsDiskFaults(t *testing.T) {
+	program := build(t, "cc", "testdata/entry.c", "-w", "-o")
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a")
+		if err := h.Disk().WriteFile("/file", []byte("abc")); err != nil {
+			w.Fatalf("%v", err)
+		}
+		h.Disk().SetFaults(simfs.Faults{ReadLatency: simnet.Constant(50 * time.Millisecond)}, "/file")
+		if out, err := run(h, program, "/file"); err != nil || out != "50 50 50 50 \n" {
+			w.Failf("%v: the reads took %q, want 50 ms each", err, out)
+		}
+		h.Disk().SetFaults(simfs.Faults{ReadError: 1}, "/file")
+		if out, err := run(h, program, "/file"); err == nil {
+			w.Failf("no read failed: %q", out)
+		}
+	}, dst.Seeds(2))
 }
