@@ -162,6 +162,10 @@ const (
 		--innodb-data-file-path=ibdata1:5M:autoextend --innodb-temp-data-file-path=ibtmp1:5M:autoextend`
 	cheapMySQL = `--innodb-redo-log-capacity=8M --innodb-doublewrite-pages=16 --innodb-log-writer-threads=0
 		--innodb-spin-wait-pause-multiplier=1 --loose-mysqlx=0 --auto-generate-certs=0`
+
+	// During a shutdown, MySQL's event scheduler can spin without a system call, which stops the run.
+	// So it runs only where it has work: see enableEvents.
+	noEvents = "--event-scheduler=OFF"
 )
 
 // options returns the server's arguments before the test's settings.
@@ -177,5 +181,5 @@ func (in installation) baseOptions() []string {
 	if in.mariaDB {
 		return strings.Fields(imageOptions + " " + cheapOptions + " " + cheapMariaDB)
 	}
-	return strings.Fields(imageOptions + " " + cheapOptions + " " + cheapMySQL)
+	return strings.Fields(imageOptions + " " + cheapOptions + " " + cheapMySQL + " " + noEvents)
 }

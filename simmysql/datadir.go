@@ -66,7 +66,7 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 	plain := &config{installation: c.installation, port: defaultPort, settings: c.settings.only(initialSettings...)}
 	server.CacheDir(h, DataDir, fmt.Sprintf("%q %q", c.program, plain.settings.options()), anyHost, plain.initialize)
 	s := &Server{Host: h, w: w, config: c}
-	s.boot("--read-only=0", "--loose-super-read-only=0", "--transaction-read-only=0", "--autocommit=1", "--event-scheduler=OFF",
+	s.boot("--read-only=0", "--loose-super-read-only=0", "--transaction-read-only=0", "--autocommit=1", noEvents,
 		"--loose-rpl-semi-sync-master-enabled=0", "--loose-rpl-semi-sync-source-enabled=0")
 	if warning := ignoredSetting(h); warning != "" {
 		w.Fatalf("expected ON or OFF in a setting: %s", warning)
@@ -77,6 +77,7 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 		c.setup.Run(w, h, "DATABASE_DSN="+s.DSN(), "DATABASE_URL="+s.URL(), "MYSQL_HOST="+h.Name(), fmt.Sprint("MYSQL_TCP_PORT=", c.port),
 			"MYSQL_USER="+c.user, "MYSQL_PWD="+c.passwords[c.user], "MYSQL_DATABASE="+c.database)
 	}
+	s.enableEvents()
 	// The binary log starts with the cached directory, so that the directory can start a replica.
 	if c.logsFromStart() {
 		if s.do(func(c *session) error { return c.exec("RESET MASTER") }) != nil {
@@ -85,6 +86,19 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 	}
 	s.shutDown()
 	_ = h.Disk().Remove(uuidFile) // MariaDB has none
+}
+
+// enableEvents restores MySQL's default for a schema that has scheduled events.
+func (s *Server) enableEvents() {
+	if s.config.mariaDB || len(s.config.settings.only("event-scheduler")) > 0 {
+		return
+	}
+	s.check(s.do(func(c *session) error {
+		if err := c.exec("SELECT 1 FROM information_schema.events LIMIT 1"); err != nil || c.last == nil {
+			return err
+		}
+		return c.exec("SET PERSIST_ONLY event_scheduler = ON")
+	}))
 }
 
 // must runs statements, or ends the seed. They are not in the error, since they may hold passwords.

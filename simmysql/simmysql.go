@@ -150,15 +150,22 @@ func (s *Server) address() string { return fmt.Sprint(s.Name(), ":", s.config.po
 
 // WaitReady blocks until the server accepts connections, as it does some time after a restart.
 func (s *Server) WaitReady() {
-	s.WaitTCP(s.config.port)
-	s.await("ready", func(*session) error { return nil })
+	s.poll("ready", func() error {
+		// MySQL can still exit after it has begun to listen, as for an unknown setting.
+		s.WaitTCP(s.config.port)
+		return s.do(func(*session) error { return nil })
+	})
 }
 
 // await repeats step, in a new session each time, until it succeeds.
 func (s *Server) await(state string, step func(*session) error) {
+	s.poll(state, func() error { return s.do(step) })
+}
+
+func (s *Server) poll(state string, try func() error) {
 	var err error
 	reached := server.Await(s.w, time.Second, func() bool {
-		err = s.do(step)
+		err = try()
 		return err == nil
 	})
 	if !reached {
