@@ -166,6 +166,10 @@ const (
 	// During a shutdown, MySQL's event scheduler can spin without a system call, which stops the run.
 	// So it runs only where it has work: see enableEvents.
 	noEvents = "--event-scheduler=OFF"
+
+	// With O_DIRECT, the default from version 8.4 on, MySQL does not sync its doublewrite file. On a disk
+	// with a volatile cache, such as the simulated one, a power loss can then tear both copies of a page.
+	syncedPages = "--innodb-flush-method=fsync"
 )
 
 // options returns the server's arguments before the test's settings.
@@ -178,8 +182,9 @@ func (c *config) options() []string {
 }
 
 func (in installation) baseOptions() []string {
+	list := strings.Fields(imageOptions + " " + cheapOptions)
 	if in.mariaDB {
-		return strings.Fields(imageOptions + " " + cheapOptions + " " + cheapMariaDB)
+		return append(list, strings.Fields(cheapMariaDB)...)
 	}
-	return strings.Fields(imageOptions + " " + cheapOptions + " " + cheapMySQL + " " + noEvents)
+	return append(append(list, strings.Fields(cheapMySQL)...), noEvents, syncedPages)
 }

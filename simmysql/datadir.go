@@ -20,6 +20,12 @@ var initialSettings = []string{
 	"innodb-data-home-dir", "innodb-undo-directory", "innodb-log-group-home-dir",
 }
 
+// laterSettings would keep the schema from being created, or change it meanwhile.
+var laterSettings = []string{
+	"read-only", "super-read-only", "transaction-read-only", "autocommit", "grant-tables", "event-scheduler", "init-file",
+	"rpl-semi-sync-master-enabled", "rpl-semi-sync-source-enabled",
+}
+
 // install gives a host the data directory with the accounts and the schema.
 func (c *config) install(h *dst.Host) {
 	key := fmt.Sprintf("%q %q %t %q %q %q %q %#v", c.program, c.settings.options(), c.tls, c.user, c.database, c.passwords, c.owners, c.steps)
@@ -52,7 +58,7 @@ func (c *config) initialize(w *dst.World, h *dst.Host) {
 		run(w, h, c.program, append(options, "--initialize-insecure")...)
 	}
 	s := &Server{Host: h, w: w, config: c}
-	s.boot("--skip-log-bin")
+	s.boot()
 	const zones = "/usr/share/zoneinfo"
 	c.shell(w, h, `[ ! -d `+zones+` ] || "$1" `+zones+` 2>/dev/null | "$2" --no-defaults --socket=`+socket+` --user=root mysql`, c.zones, c.client)
 	// MariaDB also creates root for the loopback addresses and the name of the host.
@@ -64,10 +70,12 @@ func (c *config) initialize(w *dst.World, h *dst.Host) {
 // prepare creates the accounts and the schema, on a temporary server with the test's settings.
 func (c *config) prepare(w *dst.World, h *dst.Host) {
 	plain := &config{installation: c.installation, port: defaultPort, settings: c.settings.only(initialSettings...)}
+	plain.settings = append(plain.settings, noBinaryLog)
 	server.CacheDir(h, DataDir, fmt.Sprintf("%q %q", c.program, plain.settings.options()), anyHost, plain.initialize)
-	s := &Server{Host: h, w: w, config: c}
-	s.boot("--read-only=0", "--loose-super-read-only=0", "--transaction-read-only=0", "--autocommit=1", noEvents,
-		"--loose-rpl-semi-sync-master-enabled=0", "--loose-rpl-semi-sync-source-enabled=0")
+	temporary := *c
+	temporary.settings = c.settings.without(laterSettings...)
+	s := &Server{Host: h, w: w, config: &temporary}
+	s.boot()
 	if warning := ignoredSetting(h); warning != "" {
 		w.Fatalf("expected ON or OFF in a setting: %s", warning)
 	}
@@ -77,7 +85,9 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 		c.setup.Run(w, h, "DATABASE_DSN="+s.DSN(), "DATABASE_URL="+s.URL(), "MYSQL_HOST="+h.Name(), fmt.Sprint("MYSQL_TCP_PORT=", c.port),
 			"MYSQL_USER="+c.user, "MYSQL_PWD="+c.passwords[c.user], "MYSQL_DATABASE="+c.database)
 	}
-	s.enableEvents()
+	if !c.mariaDB && len(c.settings.only("event-scheduler")) == 0 {
+		s.enableEvents()
+	}
 	// The binary log starts with the cached directory, so that the directory can start a replica.
 	if c.logsFromStart() {
 		if s.do(func(c *session) error { return c.exec("RESET MASTER") }) != nil {
@@ -90,9 +100,6 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 
 // enableEvents restores MySQL's default for a schema that has scheduled events.
 func (s *Server) enableEvents() {
-	if s.config.mariaDB || len(s.config.settings.only("event-scheduler")) > 0 {
-		return
-	}
 	s.check(s.do(func(c *session) error {
 		if err := c.exec("SELECT 1 FROM information_schema.events LIMIT 1"); err != nil || c.last == nil {
 			return err

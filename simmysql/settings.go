@@ -23,6 +23,8 @@ type setting struct {
 
 type settings []setting
 
+var noBinaryLog = setting{option: "skip-log-bin", name: "log-bin", negated: true}
+
 func parseSetting(key, value string) (s setting, err error) {
 	s.option = strings.ReplaceAll(strings.ToLower(strings.TrimPrefix(key, "--")), "_", "-")
 	if s.option == "" || s.option[0] == '-' || strings.Trim(s.option, "abcdefghijklmnopqrstuvwxyz0123456789-.") != "" {
@@ -78,7 +80,11 @@ func (c *config) readSettings(given map[string]string) (err error) {
 func (c *config) addSetting(s setting) (err error) {
 	on, isBoolean := s.boolean()
 	switch s.name {
-	case "datadir", "socket", "daemonize", "networking", "defaults-file", "defaults-extra-file", "log-error":
+	case "networking":
+		if !on {
+			return errors.New("expected a server that accepts TCP connections; remove the setting")
+		}
+	case "datadir", "socket", "daemonize", "defaults-file", "defaults-extra-file", "log-error":
 		return errors.New("expected none, since simmysql starts the server, connects to it and reads its log; remove the setting")
 	case "port":
 		if c.port, err = server.Port(map[string]string{"port": s.value}, defaultPort); err != nil {
@@ -95,10 +101,10 @@ func (c *config) addSetting(s setting) (err error) {
 		}
 		s = setting{option: "tls-version", name: "tls-version", hasValue: true} // MySQL 8.4 has no option ssl
 	case "log-bin": // its value is a file name, so the server would take OFF for one
-		if s.negated = isBoolean && !on; s.negated {
-			s.option, s.hasValue = "skip-log-bin", false
+		if on {
+			s = setting{option: "log-bin", name: "log-bin", value: binlogName, hasValue: true}
 		} else if isBoolean {
-			s.option, s.value, s.hasValue = "log-bin", binlogName, true
+			s = noBinaryLog
 		}
 	}
 	c.settings = append(c.settings, s)

@@ -188,9 +188,8 @@ func (s *Server) check(err error) {
 	}
 }
 
-// boot starts the server for the first time, and waits for it. The options in last override the
-// test's settings.
-func (s *Server) boot(last ...string) {
+// boot starts the server for the first time, and waits for it.
+func (s *Server) boot() {
 	if s.config.hasCertificate() {
 		s.WriteCertificate(certFile, keyFile)
 	}
@@ -200,18 +199,18 @@ func (s *Server) boot(last ...string) {
 	// A machine's /run is in memory. MySQL refuses to start if a power loss has emptied this file.
 	server.BeforeBoot(s.Host, func() { _ = disk.Remove(socket + ".lock") })
 	server.ExplainExits(s.Host, problem)
-	s.w.Host(s.Name(), s.command(last...))
+	s.w.Host(s.Name(), s.command())
 	s.WaitReady()
 }
 
-func (s *Server) command(last ...string) func() error {
+func (s *Server) command() func() error {
 	c := s.config
 	defaults, overrides := s.replicationOptions()
 	own := c.settings
 	if s.role == replica {
 		own = own.without(readOnlySettings...)
 	}
-	return dst.Command(c.program, slices.Concat([]string{"--defaults-file=" + roleFile}, c.options(), defaults, own.options(), overrides, last)...)
+	return dst.Command(c.program, slices.Concat([]string{"--defaults-file=" + roleFile}, c.options(), defaults, own.options(), overrides)...)
 }
 
 // problem returns the first error since the server last started, since later ones follow from it. If
