@@ -47,13 +47,13 @@ func (c *client) call(method, path, body string, result any) error {
 	if resp.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s %s: %s: %s", method, path, resp.Status, text)
 	}
-	return json.Unmarshal(text, result)
+	return json.Unmarshal(text, &struct{ Message any }{result})
 }
 
 func (c *client) login() error {
-	var response struct{ Message struct{ Token string } }
+	var response struct{ Token string }
 	err := c.call("POST", "/api/v1/auth/login", `{"username": "shiori", "password": "gopher"}`, &response)
-	c.token = response.Message.Token
+	c.token = response.Token
 	return err
 }
 
@@ -123,5 +123,5 @@ func TestBookmarks(t *testing.T) {
 				}
 			}
 		})
-	}, dst.Seeds(50))
+	}, dst.Seeds(50), dst.ExpectFailure("the saved bookmark .* is missing"))
 }
