@@ -100,7 +100,7 @@ func (w *World) declare(name string) *Host {
 		panic("dst: Host: " + err)
 	}
 	h := &Host{w: w, name: name, stopSignal: syscall.SIGTERM}
-	*hook.Of(h) = provided{h}
+	*hook.In(&h.hostHooks) = provided{h}
 	h.m = w.sys.machine(h)
 	h.service = w.supervisor.Add(name, h.m)
 	h.m.Disk().Preset("etc", installRoots)

@@ -20,7 +20,7 @@ func (s *Server) Replica(name string) *Server {
 	r, c := &Server{s.w.Host(name), s.w, s.cluster}, s.cluster
 	// This writes out asynchronous commits, and leaves the replica little to recover.
 	s.await("checkpointed", func() bool {
-		return !s.Running() || s.Paused() || s.ready() && s.execute(c.user, c.database, "CHECKPOINT") == nil
+		return !s.Running() || s.Paused() || s.ready() && s.execute(c.user, initial, "CHECKPOINT") == nil
 	})
 	if err := r.copyData(s); err != nil {
 		s.w.Fatalf("PostgreSQL on host %s: %v", name, err)
@@ -76,7 +76,7 @@ func (s *Server) Promote() {
 func (s *Server) awaitTrue(state, sql string) {
 	s.await(state, func() bool {
 		var value string
-		return s.ready() && s.session(s.cluster.user, s.cluster.database, func(c session) (err error) {
+		return s.ready() && s.session(s.cluster.user, initial, func(c session) (err error) {
 			value, err = c.query(sql)
 			return err
 		}) == nil && value == "t"

@@ -77,8 +77,8 @@ var directories = []struct {
 	{"flyway, copy", files{"V1__a.sql": "COPY t FROM stdin;\nit's\n\\.\nb;\n"}, `tx<COPY t FROM stdin; it's \. b;> -`},
 	{"no tool", files{
 		"init.sql": "0", "1.sql": "a", "1.10_c.sql": "c", "1.9_b.sql": "b", "2_i.sql": "BEGIN; i; COMMIT;", "2_i_down.sql": "undo", "3_j.do.sql": concurrently,
-		"3_j.undo.sql": "undo", "4_thumbs_down.sql": "'{{.Name}}'", "5.down.sql": "undo", "._1.sql": "\x00",
-	}, "tx<0> tx<a> tx<b> tx<c> <BEGIN; i; COMMIT;> <" + concurrently + "> tx<'{{.Name}}'>"},
+		"3_j.undo.sql": "undo", "4_thumbs_down.sql": `'{{template "a"}}'`, "5.down.sql": "undo", "._1.sql": "\x00",
+	}, "tx<0> tx<a> tx<b> tx<c> <BEGIN; i; COMMIT;> <" + concurrently + `> tx<'{{template "a"}}'>`},
 	{"several tools", files{"1.sql": "a", "2.sql": "-- +goose Up\nb;\n", "03_c.up.sql": "c\n-- migrate:down\nundo"}, "tx<a> tx{b;} tx{c}"},
 }
 

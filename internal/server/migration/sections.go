@@ -35,13 +35,15 @@ func annotation(line string) (tool, []string) {
 
 // annotatedFor returns the tool whose annotations text has.
 func annotatedFor(text string) tool {
+	includes := false
 	for line := range strings.Lines(text) {
 		if t, _ := annotation(line); t != noTool {
 			return t
 		}
+		// Other templates may be data, such as the text of an email.
+		includes = includes || strings.Contains(line, "{{") && strings.Contains(line, `template "`) && strings.Contains(line, `.sql"`)
 	}
-	if strings.Contains(text, ternSeparator) || strings.Contains(text, ternDisableTx) ||
-		strings.Contains(text, `{{ template "`) || strings.Contains(text, `{{template "`) {
+	if includes || strings.Contains(text, ternSeparator) || strings.Contains(text, ternDisableTx) {
 		return tern
 	}
 	for _, name := range []string{"checkpoint", "txmode", "delimiter", "txtar"} {
