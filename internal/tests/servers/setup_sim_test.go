@@ -15,14 +15,8 @@ import (
 	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/simpostgres"
 	"github.com/dstkit/dst/simredis"
+	_ "github.com/dstkit/dst/testdata/guard" // for the hosts "untouched" and "setup"
 )
-
-// A server with this name, the host of its build, and that of its Setup must not run this.
-func init() {
-	if name, _ := os.Hostname(); len(os.Environ()) == 0 && (name == "setup" || name == "untouched") {
-		log.Fatal("the test's packages were initialized on host ", name)
-	}
-}
 
 func TestServersInitializeNothing(t *testing.T) {
 	sibling(t, "redis-server", "")
