@@ -13,6 +13,8 @@ linters:
     - nolintlint
     - unconvert
   settings:
+    misspell:
+      ignore-rules: [mosquitto]
     errcheck:
       exclude-functions: # diagnostics, whose write errors have nowhere to go
         - fmt.Fprint

@@ -53,8 +53,8 @@ func (p *Process) sysPrlimit(c *Call) (uintptr, syscall.Errno) {
 	return 0, 0
 }
 
-// setLimit reads a struct rlimit and sets it. Only root may raise a hard limit,
-// and nobody that of open files above fs.nr_open (getrlimit(2)).
+// setLimit reads a struct rlimit and sets it. Raising a hard limit needs privilege,
+// and nobody may raise that of open files above fs.nr_open (getrlimit(2)).
 func (p *Process) setLimit(c *Call, resource, arg int) syscall.Errno {
 	var l rlimit
 	if errno := get(&l, c.Ptr[arg]); errno != 0 {

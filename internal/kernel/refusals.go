@@ -158,8 +158,8 @@ func socketOption(level int) Selector {
 }
 
 // Lacks reports that the feature which a value selects is not simulated, and returns the call's
-// errno. A value without a name is newer than this kernel or is meant for a device, so it never
-// stops a run.
+// errno. A value without a name is taken to be newer than this kernel or meant for a device, so it
+// never stops a run.
 func (p *Process) Lacks(trap uintptr, s Selector, value uint32) syscall.Errno {
 	g := gap{trap: trap, selector: s.noun, value: uint64(value)}
 	i := slices.IndexFunc(*s.names, func(c constant) bool { return c.number == value })

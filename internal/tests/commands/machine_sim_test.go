@@ -31,6 +31,9 @@ func TestOptionalFeatures(t *testing.T) {
 
 // At a microsecond a call, these loops would take five million steps.
 func TestPollingEndsSoon(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes 100,000 steps")
+	}
 	program := buildABI(t)
 	dst.Run(t, func(w *dst.World) {
 		if out, err := run(w.Host("a"), program, "-polling"); err != nil || w.Steps() > 200_000 {

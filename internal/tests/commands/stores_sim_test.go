@@ -87,7 +87,9 @@ func testMosquitto(w *dst.World, autosave bool) {
 
 // By default, Mosquitto saves every 30 minutes.
 func TestMosquittoLosesUnsavedMessages(t *testing.T) {
-	needPrograms(t, "mosquitto")
+	if needPrograms(t, "mosquitto"); testing.Short() {
+		t.Skip("runs a server")
+	}
 	dst.Run(t, func(w *dst.World) { testMosquitto(w, false) }, dst.Seeds(1), dst.ExpectFailure("message a is lost"))
 }
 
