@@ -149,6 +149,9 @@ func (t *thread) sendSignal(pid int, tid int32, number, infoAddr uintptr) (uintp
 		return 0, syscall.EAGAIN
 	default:
 		p.send(to, info)
+		if p == t.p && to != nil && to != t && p.actions[sig].Handler > ignore {
+			t.handOver(to)
+		}
 	}
 	return 0, 0
 }

@@ -239,6 +239,27 @@ static void threads(void) {
 	CHECK(pthread_cancel(t[0]) == 0 && pthread_join(t[0], &result) == 0 && result == PTHREAD_CANCELED);
 }
 
+static volatile int polling_flag;
+
+static void *poll_until_signal(void *unused) {
+	sigset_t none;
+	sigemptyset(&none);
+	polling_flag = 1;
+	FAILS(ppoll(NULL, 0, NULL, &none), EINTR);
+	polling_flag = 0;
+	return wait_forever(NULL);
+}
+
+// The sender spins without a call until the signal has had its effect.
+static void signal_and_spin(void) {
+	pthread_t t;
+	on(SIGUSR1, record, 0), mask(SIG_BLOCK, SIGUSR1);
+	for (int i = 0; i < 10; i++) {
+		for (pthread_create(&t, NULL, poll_until_signal, NULL); !polling_flag;) sched_yield();
+		for (pthread_kill(t, SIGUSR1); polling_flag;) {}
+	}
+}
+
 static void *exit_later(void *unused) { return usleep(1000), exit(7), NULL; }
 static void *exec_shell(void *unused) { return execl("/bin/sh", "sh", "-c", "exit 9", NULL), NULL; }
 
@@ -547,7 +568,7 @@ int main(int argc, char **argv) {
 		CASE(pending_signals), CASE(handler_flags), CASE(interrupted_calls), CASE(temporary_masks), CASE(signal_descriptor),
 		CASE(faults), CASE(cpu_state), CASE(threads), CASE(thread_exits), CASE(futexes), CASE(shared_memory), CASE(mappings),
 		CASE(children), CASE(exec), CASE(timers), CASE(descriptors), CASE(persistent_memory), CASE(file_systems),
-		CASE(interfaces), CASE(signal_driven_input), CASE(cpu_time), CASE(main_stack), CASE(priorities),
+		CASE(interfaces), CASE(signal_driven_input), CASE(cpu_time), CASE(main_stack), CASE(priorities), CASE(signal_and_spin),
 		{"-after_exec", after_exec}, {"-spin", spin}, {"-unsupported", unsupported}, {"-foreign", foreign}, {"-machine", machine},
 		{"-polling", polling}, {"-optional", optional}, {"-freeze", freeze}, {"-semaphore", semaphore}, {"-shared_files", shared_files},
 	};
