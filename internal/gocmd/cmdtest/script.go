@@ -80,6 +80,8 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 			switch cond {
 			case "root":
 				return os.Getuid() == 0, nil
+			case "slow":
+				return os.Getenv("SLOW") != "", nil
 			case "sim":
 				return sched.Available(), nil
 			}
