@@ -104,13 +104,16 @@ func (o *observation) notePacket(e *event.Event) {
 	o.dials = appendNew(o.dials, d)
 }
 
-// optional reports whether a path is one that the standard library tries and can do without.
+// optional reports whether a path is one that the standard library or the dynamic linker tries and
+// can do without.
 func optional(name string) bool {
 	return strings.HasSuffix(name, "/lib/time/zoneinfo.zip") || slices.ContainsFunc([]string{
 		"/sys/", "/etc/localtime", "/etc/services", "/etc/protocols", "/etc/mdns.allow", "/etc/pki/tls/certs",
 		"/etc/mime.types", "/etc/apache/mime.types", "/etc/apache2/mime.types", "/etc/httpd/conf/mime.types",
 		"/usr/share/mime", "/usr/local/share/mime",
 		"/usr/share/zoneinfo", "/usr/share/lib/zoneinfo", "/usr/lib/locale/TZ", "/etc/zoneinfo",
+		"/etc/ld.so.preload", "/etc/ld.so.cache", "/lib", "/lib64", "/usr/lib64", "/usr/lib/x86_64-linux-gnu",
+		"/usr/lib/glibc-hwcaps", "/usr/lib/tls", "/usr/lib/x86_64",
 	}, func(dir string) bool { return within(name, dir) })
 }
 
