@@ -196,8 +196,13 @@ func (s *Server) boot() {
 	disk := s.Disk()
 	s.check(disk.MkdirAll(runDir))
 	s.setReadOnly(s.role == replica)
-	// A machine's /run is in memory. MySQL refuses to start if a power loss has emptied this file.
-	server.BeforeBoot(s.Host, func() { _ = disk.Remove(socket + ".lock") })
+	server.BeforeBoot(s.Host, func() {
+		// A machine's /run is in memory. MySQL refuses to start if a power loss has emptied this file.
+		_ = disk.Remove(socket + ".lock")
+		// After a crash, InnoDB relies on pages that the crashed process wrote but did not sync. If a
+		// power loss then tears one, the server never starts again.
+		disk.SyncAll()
+	})
 	server.ExplainExits(s.Host, problem)
 	s.w.Host(s.Name(), s.command())
 	s.WaitReady()
