@@ -8,16 +8,22 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // A workload is a simulation test.
 type workload struct {
 	dir, test string
-	seeds     int // in each round
+	seeds     int    // in each round
+	unit      string // of work, if that is not a seed; the test then has the flag -units
+	portable  bool   // the baseline gets a copy of the working tree's directory
 }
 
 // A lab builds and runs workloads.
@@ -48,6 +54,26 @@ func (l *lab) close() { _ = os.RemoveAll(l.temp) }
 type usage struct {
 	cpu     time.Duration
 	peakKiB int64 // resident memory of the largest process
+	units   int   // of a workload's work
+}
+
+// speed returns the units of work per CPU second.
+func (u usage) speed() float64 { return float64(u.units) / u.cpu.Seconds() }
+
+// pin binds the calling goroutine, and the commands that it starts, to the first core that this
+// process may use. The goroutine's thread ends with it.
+func pin() error {
+	runtime.LockOSThread()
+	var allowed, first unix.CPUSet
+	if err := unix.SchedGetaffinity(0, &allowed); err != nil {
+		return err
+	}
+	for cpu := 0; first.Count() == 0; cpu++ {
+		if allowed.IsSet(cpu) {
+			first.Set(cpu)
+		}
+	}
+	return unix.SchedSetaffinity(0, &first)
 }
 
 // execute runs a command in dir, without the user's settings for simulations.
@@ -62,7 +88,7 @@ func (l *lab) execute(dir, name string, args ...string) (string, usage, error) {
 		return "", usage{}, fmt.Errorf("%s: %w\n%.2000s", cmd, err, out)
 	}
 	state := cmd.ProcessState
-	return string(out), usage{state.UserTime() + state.SystemTime(), state.SysUsage().(*syscall.Rusage).Maxrss}, nil
+	return string(out), usage{cpu: state.UserTime() + state.SystemTime(), peakKiB: state.SysUsage().(*syscall.Rusage).Maxrss}, nil
 }
 
 // baseline returns a directory with the baseline's source. Its path is the same each time, so that
@@ -94,12 +120,24 @@ func (l *lab) build(tree string, w workload, flags ...string) (string, error) {
 	return binary, err
 }
 
-// sweep runs the seeds from first to last, which must pass.
+// sweep runs the seeds from first to last, which must pass. Each binary has a cache of its own.
 func (l *lab) sweep(binary string, w workload, first, last int) (usage, error) {
-	out, used, err := l.execute(l.temp, binary, "-test.run=^"+w.test+"$",
-		fmt.Sprintf("-dst.seeds=%d-%d", first, last), fmt.Sprint("-dst.workers=", *workersFlag))
+	unitsFile := binary + ".units"
+	args := []string{"XDG_CACHE_HOME=" + binary + ".cache", binary, "-test.run=^" + w.test + "$", fmt.Sprintf("-dst.seeds=%d-%d", first, last)}
+	if w.unit == "" {
+		args = append(args, fmt.Sprint("-dst.workers=", *workersFlag))
+	} else {
+		args = append(args, "-dst.workers=0", "-units="+unitsFile)
+	}
+	out, used, err := l.execute(l.temp, "env", args...)
 	if strings.Contains(out, "no tests to run") {
 		return used, fmt.Errorf("%s has no %s; choose a later revision", w.dir, w.test)
+	}
+	if used.units = last - first + 1; err == nil && w.unit != "" {
+		var content []byte
+		if content, err = os.ReadFile(unitsFile); err == nil {
+			used.units, err = strconv.Atoi(string(content))
+		}
 	}
 	return used, err
 }

@@ -30,6 +30,9 @@ var (
 	sleeps    = workload{dir: "internal/compare", test: "TestSleeps", seeds: 1000}
 	naiveCalm = workload{dir: "examples/udpservice", test: "TestNaiveCalm", seeds: 5000}
 	nats      = workload{dir: "examples/nats", test: "TestOrders", seeds: 15}
+	chaos     = workload{dir: "examples/databases/cost", test: "TestChaos", seeds: 20, unit: "boots", portable: true}
+	queries   = workload{dir: "examples/databases/cost", test: "TestQueries", seeds: 3, unit: "queries", portable: true}
+	idle      = workload{dir: "examples/databases/cost", test: "TestIdle", seeds: 10, unit: "idle minutes", portable: true}
 	boots     = workload{dir: "testdata/speed", test: "TestBoots", seeds: 300}
 	restarts  = workload{dir: "testdata/speed", test: "TestRestarts"}
 )
@@ -46,6 +49,9 @@ var measurements = []measurement{
 	{"speed/NaiveCalm", (*lab).speedup, naiveCalm},
 	{"speed/NATS", (*lab).speedup, nats},
 	{"speed/Sleeps", (*lab).speedup, sleeps},
+	{"postgres/Chaos", (*lab).speedup, chaos},
+	{"postgres/Queries", (*lab).speedup, queries},
+	{"postgres/Idle", (*lab).speedup, idle},
 	{"linking/Boots", (*lab).linkingCost, boots},
 	{"memory/HTTPCrash", (*lab).memory, httpCrash},
 	{"memory/NaiveCalm", (*lab).memory, naiveCalm},
@@ -72,7 +78,7 @@ func run() error {
 	}
 	selected := slices.DeleteFunc(slices.Clone(measurements), func(m measurement) bool { return !pattern.MatchString(m.name) })
 	if len(selected) == 0 {
-		return fmt.Errorf("-run %q matches no measurement; try speed, linking or memory", pattern)
+		return fmt.Errorf("-run %q matches no measurement; try speed, postgres, linking or memory", pattern)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

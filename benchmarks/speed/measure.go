@@ -3,43 +3,64 @@
 package main
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
-	"time"
+	"sync"
 )
 
-// A comparison holds the CPU times of two binaries in each round.
-type comparison [][2]time.Duration
+// A comparison holds what two binaries have used in each round.
+type comparison [][2]usage
 
-// compare gives both binaries the same new seeds in each round. They take turns to go first, so a
-// machine that speeds up or slows down favors neither.
+// compare gives both binaries the same new seeds in each round. They run at the same time on one
+// core, where they take turns every few milliseconds, so a change of the machine's speed affects both
+// alike.
 func (l *lab) compare(binaries [2]string, w workload) (comparison, error) {
+	for _, binary := range binaries { // fills the cache
+		if _, err := l.sweep(binary, w, 1, 1); err != nil {
+			return nil, err
+		}
+	}
 	c := make(comparison, *roundsFlag)
 	for round := range c {
-		for _, side := range []int{round % 2, 1 - round%2} {
-			used, err := l.sweep(binaries[side], w, round*w.seeds+1, (round+1)*w.seeds)
-			if err != nil {
-				return nil, err
-			}
-			c[round][side] = used.cpu
+		var (
+			sides sync.WaitGroup
+			errs  [2]error
+		)
+		for side, binary := range binaries {
+			sides.Go(func() {
+				if errs[side] = pin(); errs[side] == nil {
+					c[round][side], errs[side] = l.sweep(binary, w, round*w.seeds+1, (round+1)*w.seeds)
+				}
+			})
+		}
+		sides.Wait()
+		if err := errors.Join(errs[:]...); err != nil {
+			return nil, err
 		}
 	}
 	return c, nil
 }
 
-// describe returns the first binary's CPU time divided by the second one's, in total and as a range
-// over the rounds, and the speed of each.
-func (c comparison) describe(seeds int, first, second string) string {
-	var a, b float64
+// describe returns the first binary's CPU time for a unit of work divided by the second one's, in
+// total and as a range over the rounds, and the speed of each.
+func (c comparison) describe(unit, first, second string) string {
+	var total [2]usage
 	var ratios []float64
 	for _, round := range c {
-		a, b = a+round[0].Seconds(), b+round[1].Seconds()
-		ratios = append(ratios, round[0].Seconds()/round[1].Seconds())
+		for side, used := range round {
+			total[side].cpu += used.cpu
+			total[side].units += used.units
+		}
+		ratios = append(ratios, round[1].speed()/round[0].speed())
 	}
-	n := float64(seeds * len(c))
-	return fmt.Sprintf("%.2f× (rounds %.2f–%.2f); seeds per CPU second: %.1f %s, %.1f %s",
-		a/b, slices.Min(ratios), slices.Max(ratios), n/a, first, n/b, second)
+	a, b := total[0].speed(), total[1].speed()
+	return fmt.Sprintf("%.2f× (rounds %.2f–%.2f); %s per CPU second: %.1f %s, %.1f %s",
+		b/a, slices.Min(ratios), slices.Max(ratios), unit, a, first, b, second)
 }
 
 // speedup compares the baseline with the working tree.
@@ -47,6 +68,12 @@ func (l *lab) speedup(w workload) (string, error) {
 	baseline, err := l.baseline()
 	if err != nil {
 		return "", err
+	}
+	if w.portable {
+		dir := filepath.Join(baseline, w.dir)
+		if err := errors.Join(os.RemoveAll(dir), os.CopyFS(dir, os.DirFS(w.dir))); err != nil {
+			return "", err
+		}
 	}
 	var binaries [2]string
 	for i, tree := range []string{baseline, "."} {
@@ -58,7 +85,7 @@ func (l *lab) speedup(w workload) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return c.describe(w.seeds, "at "+l.commit[:7], "now"), nil
+	return c.describe(cmp.Or(w.unit, "seeds"), "at "+l.commit[:7], "now"), nil
 }
 
 // linkingCost compares a binary that also contains a large program with one that does not.
@@ -78,7 +105,7 @@ func (l *lab) linkingCost(w workload) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return c.describe(w.seeds, "with nats-server linked", "without"), nil
+	return c.describe(cmp.Or(w.unit, "seeds"), "with nats-server linked", "without"), nil
 }
 
 // memory reports the peak resident memory of sweeps of increasing length.
