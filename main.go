@@ -183,7 +183,7 @@ func (h *Host) processFor(t *task) *process {
 //
 // The unmodified executable runs on the host's network, disk and clock, and is subject to the same
 // faults as Go code. The function is used like that of [Main]: as a host's main, or called on a host
-// to run a child process. Packages simpostgres and simredis provide configured servers.
+// to run a child process. Packages simpostgres, simmysql and simredis provide configured servers.
 //
 // The name is a path on the real machine, or is looked up in $DST_PATH, $PATH and the usual
 // locations of database servers. The host can then read, but not change, the real /usr and the
