@@ -16,7 +16,8 @@ type layout struct {
 // moveSigreturn is MOV $15, RAX. Unwinders recognize a signal frame by it and the SYSCALL after it.
 const moveSigreturn = "\x48\xc7\xc0\x0f\x00\x00\x00"
 
-// inspect returns the layout of a function, which is empty unless the whole function decodes.
+// inspect returns the layout of a function, which is empty unless the whole function decodes and
+// overlaps no neighbor.
 //
 // A gap is a run of NOP or INT3 instructions that follows a jump or return, and that no branch
 // of the function leads into. The targets of an indirect jump are unknown, so a function that has
@@ -24,9 +25,12 @@ const moveSigreturn = "\x48\xc7\xc0\x0f\x00\x00\x00"
 func inspect(code []byte, functions []Function, index int) layout {
 	f, limit := functions[index], functions[index].End
 	if index+1 < len(functions) {
-		limit = max(limit, functions[index+1].Start)
+		limit = functions[index+1].Start
 	}
 	l := layout{function: index}
+	if limit < f.End || index > 0 && functions[index-1].End > f.Start {
+		return l
+	}
 	var (
 		targets  []int
 		indirect bool

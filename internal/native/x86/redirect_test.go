@@ -3,6 +3,7 @@ package x86
 import (
 	"bytes"
 	"encoding/binary"
+	"strings"
 	"testing"
 )
 
@@ -70,5 +71,18 @@ func TestRedirect(t *testing.T) {
 		} else if eax, rcx, r11, ok := follow(text, c.entry); changed != 1 || !ok || eax != c.eax || rcx != c.next || r11 != testTarget {
 			t.Errorf("%s: %d calls changed; left %v with EAX %#x, RCX %d and R11 %#x", c.name, changed, ok, eax, rcx, r11)
 		}
+	}
+}
+
+// An executable can have two tables of functions.
+func TestRedirectSkipsOverlappingFunctions(t *testing.T) {
+	original := bytes.Repeat(code(t, "b8 27000000 0f05 c3"+strings.Repeat("cc", 56)), 3)
+	text := bytes.Clone(original)
+	Redirect(text, []Function{{0, 8}, {0, 8}, {64, 72}, {128, 136}}, testTarget)
+	if !bytes.Equal(text[:64], original[:64]) {
+		t.Errorf("the function has changed to % x", text[:64])
+	}
+	if _, next, _, ok := follow(text, 64); !ok || next != 71 {
+		t.Errorf("the next function's call continues at %d, want 71", next)
 	}
 }
