@@ -172,7 +172,7 @@ func status(c *session) (map[string]string, error) {
 	err := c.exec("SHOW REPLICA STATUS")
 	names := strings.NewReplacer("Master", "Source", "Slave", "Replica")
 	columns := map[string]string{}
-	for name, value := range c.last { //dst:ignore maporder it only fills a map
+	for name, value := range c.last {
 		columns[names.Replace(name)] = value
 	}
 	return columns, err

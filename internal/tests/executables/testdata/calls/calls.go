@@ -61,15 +61,23 @@ import "C"
 import "runtime"
 
 // Create creates a file, and reports whether that worked.
+//
+//dst:ignore escape calling C is its purpose
 func Create(path string) bool { return C.create(C.CString(path)) == 0 }
 
 // Exists looks a file up.
+//
+//dst:ignore escape calling C is its purpose
 func Exists(path string) bool { return C.access(C.CString(path), C.F_OK) == 0 }
 
 // Compute returns 0, or the step that failed.
+//
+//dst:ignore escape calling C is its purpose
 func Compute() int { return int(C.compute()) }
 
 // Block makes a system call after an earlier call of C has blocked all signals.
+//
+//dst:ignore escape calling C is its purpose
 func Block() {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
@@ -78,6 +86,8 @@ func Block() {
 }
 
 // Handle makes system calls after earlier calls of C have installed and removed a crash handler.
+//
+//dst:ignore escape calling C is its purpose
 func Handle() {
 	C.handle()
 	C.unhandle()
