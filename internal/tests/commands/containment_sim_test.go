@@ -132,13 +132,15 @@ func TestNoProcessOutlivesAKilledTest(t *testing.T) {
 }
 
 func TestKilledProgramEndsTheRun(t *testing.T) {
-	out := signalAtStart(t, func(_ *os.Process, native []int) {
-		for _, pid := range native[1:] {
-			_ = syscall.Kill(pid, syscall.SIGKILL) // it may be a zombie
+	for spared := range 2 { // the first process is the root, whose ticks end the simulator's waits
+		out := signalAtStart(t, func(_ *os.Process, native []int) {
+			for _, pid := range native[spared:] {
+				_ = syscall.Kill(pid, syscall.SIGKILL) // it may be a zombie
+			}
+		})
+		if !strings.Contains(out, "was killed on the real machine") {
+			t.Errorf("the output does not explain the failure:\n%s", out)
 		}
-	})
-	if !strings.Contains(out, "was killed on the real machine") {
-		t.Errorf("the output does not explain the failure:\n%s", out)
 	}
 }
 
