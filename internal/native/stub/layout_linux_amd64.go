@@ -50,7 +50,7 @@ const waitCall = syscall.SYS_PAUSE
 const resumeCall = 1 << 16
 
 // The segment selectors of a 64-bit process.
-const userCode, userData = 0x33, 0x2b
+const userCode, userData = 0x33, 0x2b //nolint:unused // the assembly uses them
 
 // A signal frame has xsaveMagic at the offset softwareBytes of its FP if that has the XSAVE format.
 // The size and the mask of the saved features follow.

@@ -21,7 +21,7 @@ type Shortcuts struct {
 	Data     [16 << 10]byte
 }
 
-const statSize = unsafe.Sizeof(syscall.Stat_t{})
+const statSize = unsafe.Sizeof(syscall.Stat_t{}) //nolint:unused // the assembly uses it
 
 // An Offer says which [Shortcuts] apply. The stub keeps it up to date as it answers calls.
 type Offer struct {
