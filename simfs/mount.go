@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"slices"
+	"sync"
 	"syscall"
 
 	"github.com/dstkit/dst/sched"
@@ -87,22 +88,11 @@ func (n *Inode) newExternal(e External) *Inode {
 	case e.Mode().IsDir():
 		child.kind, child.nlink, child.listing, child.find = Directory, 2, e.Names, child.finder(e)
 	case e.Mode()&fs.ModeSymlink != 0:
-		child.kind, child.mode, child.target = SymbolicLink, 0o777, once(e.Target)
+		child.kind, child.mode, child.target = SymbolicLink, 0o777, sync.OnceValue(e.Target)
 	default:
 		child.data.size = e.Size()
 	}
 	return child
-}
-
-// once returns a function that calls f the first time, and then repeats its result.
-func once(f func() string) func() string {
-	var result string
-	return func() string {
-		if result == "" {
-			result = f()
-		}
-		return result
-	}
 }
 
 // install shows a file in /usr/local/bin, in place of an earlier one with the same name. The disk's

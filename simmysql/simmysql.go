@@ -233,13 +233,7 @@ func problem(lines []string) string {
 	return withoutTime(found)
 }
 
-func lastProblem(h *dst.Host) string {
-	lines := []string{"no output"}
-	for _, l := range h.Output() {
-		lines = append(lines, l.Text)
-	}
-	return problem(lines)
-}
+func lastProblem(h *dst.Host) string { return server.LastProblem(h, problem) }
 
 // withoutTime removes what precedes the severity in a line of the server's log.
 func withoutTime(line string) string {

@@ -170,13 +170,7 @@ func (s *Server) boot() {
 }
 
 // lastProblem returns the host's last error message, or else its last line of output.
-func lastProblem(h *dst.Host) string {
-	lines := []string{"no output"}
-	for _, l := range h.Output() {
-		lines = append(lines, l.Text)
-	}
-	return problem(lines)
-}
+func lastProblem(h *dst.Host) string { return server.LastProblem(h, problem) }
 
 func problem(lines []string) string {
 	for i := len(lines) - 1; i >= max(0, len(lines)-20); i-- {

@@ -8,7 +8,17 @@ import (
 // Dial connects from [AdminAddr] to a port of the calling host, within [Do]. A read or write fails
 // after [Timeout].
 func Dial(port uint16) (io.ReadWriteCloser, error) {
-	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	return dial(syscall.AF_INET, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 77}}, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: int(port)})
+}
+
+// DialFile is like [Dial], for a Unix domain socket.
+func DialFile(path string) (io.ReadWriteCloser, error) {
+	return dial(syscall.AF_UNIX, nil, &syscall.SockaddrUnix{Name: path})
+}
+
+// dial connects a stream socket. From may be nil.
+func dial(family int, from, to syscall.Sockaddr) (io.ReadWriteCloser, error) {
+	fd, err := syscall.Socket(family, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -17,11 +27,11 @@ func Dial(port uint16) (io.ReadWriteCloser, error) {
 	if err == nil {
 		err = syscall.SetsockoptTimeval(fd, syscall.SOL_SOCKET, syscall.SO_SNDTIMEO, &timeout)
 	}
-	if err == nil {
-		err = syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 77}})
+	if err == nil && from != nil {
+		err = syscall.Bind(fd, from)
 	}
 	if err == nil {
-		err = syscall.Connect(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}, Port: int(port)})
+		err = syscall.Connect(fd, to)
 	}
 	if err != nil {
 		_ = syscall.Close(fd) // err says more

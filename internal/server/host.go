@@ -24,6 +24,15 @@ func ExplainExits(h *dst.Host, reason func(output []string) string) {
 	(*hook.Of(h)).ExplainExits(reason)
 }
 
+// LastProblem returns the line that reason picks from the host's output, as for [ExplainExits].
+func LastProblem(h *dst.Host, reason func(output []string) string) string {
+	lines := []string{"no output"}
+	for _, l := range h.Output() {
+		lines = append(lines, l.Text)
+	}
+	return reason(lines)
+}
+
 // Do runs f in a new process on the host, and reports whether it returned. It returns false if the
 // host is down or goes down.
 //
