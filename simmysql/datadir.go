@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
+	"github.com/dstkit/dst/internal/server/mysql"
 )
 
 // initialSettings cannot change once the data directory exists.
@@ -62,7 +63,7 @@ func (c *config) initialize(w *dst.World, h *dst.Host) {
 	const zones = "/usr/share/zoneinfo"
 	c.shell(w, h, `[ ! -d `+zones+` ] || "$1" `+zones+` 2>/dev/null | "$2" --no-defaults --socket=`+socket+` --user=root mysql`, c.zones, c.client)
 	// MariaDB also creates root for the loopback addresses and the name of the host.
-	s.must("removing accounts", "DROP USER IF EXISTS root@'127.0.0.1', root@'::1', root@"+literal(h.Name()),
+	s.must("removing accounts", "DROP USER IF EXISTS root@'127.0.0.1', root@'::1', root@"+mysql.Literal(h.Name()),
 		"DELETE FROM mysql.proxies_priv WHERE Host <> 'localhost'")
 	s.shutDown()
 }
@@ -90,7 +91,7 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 	}
 	// The binary log starts with the cached directory, so that the directory can start a replica.
 	if c.logsFromStart() {
-		if s.do(func(c *session) error { return c.exec("RESET MASTER") }) != nil {
+		if s.do(func(c *mysql.Session) error { return c.Exec("RESET MASTER") }) != nil {
 			s.must("resetting the binary log", "RESET BINARY LOGS AND GTIDS") // MySQL 8.4 and later
 		}
 	}
@@ -100,30 +101,30 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 
 // enableEvents restores MySQL's default for a schema that has scheduled events.
 func (s *Server) enableEvents() {
-	s.check(s.do(func(c *session) error {
-		if err := c.exec("SELECT 1 FROM information_schema.events LIMIT 1"); err != nil || c.last == nil {
+	s.check(s.do(func(c *mysql.Session) error {
+		if err := c.Exec("SELECT 1 FROM information_schema.events LIMIT 1"); err != nil || c.Last == nil {
 			return err
 		}
-		return c.exec("SET PERSIST_ONLY event_scheduler = ON")
+		return c.Exec("SET PERSIST_ONLY event_scheduler = ON")
 	}))
 }
 
 // must runs statements, or ends the seed. They are not in the error, since they may hold passwords.
 func (s *Server) must(purpose string, queries ...string) {
-	err := s.do(func(c *session) error {
-		return c.exec(append([]string{"SET NAMES utf8mb4, sql_mode = 'NO_BACKSLASH_ESCAPES'"}, queries...)...)
+	err := s.do(func(c *mysql.Session) error {
+		return c.Exec(append([]string{"SET NAMES utf8mb4, sql_mode = 'NO_BACKSLASH_ESCAPES'"}, queries...)...)
 	})
 	if err != nil {
 		s.w.Fatalf("%s: %v", purpose, err)
 	}
 }
 
-func account(name string) string { return literal(name) + "@'%'" }
+func account(name string) string { return mysql.Literal(name) + "@'%'" }
 
 func (s *Server) createAccounts() {
 	create := func(name, password string, grants ...string) {
 		s.must(fmt.Sprintf("creating the account %q", name),
-			append([]string{"CREATE USER " + account(name) + " IDENTIFIED BY " + literal(password)}, grants...)...)
+			append([]string{"CREATE USER " + account(name) + " IDENTIFIED BY " + mysql.Literal(password)}, grants...)...)
 	}
 	create(root, s.config.passwords[root], "GRANT ALL ON *.* TO "+account(root)+" WITH GRANT OPTION")
 	create(replicationUser, replicationPassword, "GRANT REPLICATION SLAVE ON *.* TO "+account(replicationUser))
@@ -133,10 +134,10 @@ func (s *Server) createAccounts() {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.config.owners)) {
-		queries := []string{"CREATE DATABASE IF NOT EXISTS " + identifier(name)}
+		queries := []string{"CREATE DATABASE IF NOT EXISTS " + mysql.Identifier(name)}
 		if owner := s.config.owners[name]; owner != root {
 			pattern := strings.NewReplacer(`\`, `\\`, "_", `\_`, "%", `\%`).Replace(name)
-			queries = append(queries, "GRANT ALL ON "+identifier(pattern)+".* TO "+account(owner))
+			queries = append(queries, "GRANT ALL ON "+mysql.Identifier(pattern)+".* TO "+account(owner))
 		}
 		s.must(fmt.Sprintf("creating the database %q", name), queries...)
 	}
@@ -144,9 +145,9 @@ func (s *Server) createAccounts() {
 
 // migrate applies the steps. Their queries share one session.
 func (s *Server) migrate() {
-	err := s.do(func(c *session) error {
+	err := s.do(func(c *mysql.Session) error {
 		// MySQL's default collation for clients is not the one that the login asks for.
-		if err := c.exec("SET NAMES utf8mb4", "USE "+identifier(s.config.database)); err != nil {
+		if err := c.Exec("SET NAMES utf8mb4", "USE "+mysql.Identifier(s.config.database)); err != nil {
 			return err
 		}
 		for _, step := range s.config.steps {
@@ -162,21 +163,21 @@ func (s *Server) migrate() {
 }
 
 // apply runs on the server's host. It always commits, as a tool does when it records the version.
-func (s *Server) apply(c *session, step migration.Step) error {
+func (s *Server) apply(c *mysql.Session, step migration.Step) error {
 	if step.Script != "" {
 		return s.runScript(step)
 	}
 	if step.Transaction {
-		if err := c.exec("BEGIN"); err != nil {
+		if err := c.Exec("BEGIN"); err != nil {
 			return err
 		}
 	}
 	for _, q := range step.Queries {
-		if err := c.exec(q.Text); err != nil {
+		if err := c.Exec(q.Text); err != nil {
 			return fmt.Errorf("in the request that starts at line %d: %w", q.Line, err)
 		}
 	}
-	return c.exec("COMMIT")
+	return c.Exec("COMMIT")
 }
 
 // runScript runs a step with the command-line client.

@@ -9,6 +9,8 @@ import (
 
 	"github.com/dstkit/dst/internal/image/dirtree"
 	"github.com/dstkit/dst/sched"
+
+	"github.com/dstkit/dst/internal/server/mysql"
 )
 
 const (
@@ -102,19 +104,19 @@ func (s *Server) Replica(name string) *Server {
 	}
 	r.identify()
 	r.boot()
-	r.await("configured", func(c *session) error { return r.follow(c, s) })
+	r.await("configured", func(c *mysql.Session) error { return r.follow(c, s) })
 	r.Disk().SyncAll()
 
 	var position map[string]string
-	s.await("ready", func(c *session) error {
-		err := c.exec("SHOW MASTER STATUS")
+	s.await("ready", func(c *mysql.Session) error {
+		err := c.Exec("SHOW MASTER STATUS")
 		if err != nil {
-			err = c.exec("SHOW BINARY LOG STATUS") // MySQL 8.4 and later
+			err = c.Exec("SHOW BINARY LOG STATUS") // MySQL 8.4 and later
 		}
-		position = c.last
+		position = c.Last
 		return err
 	})
-	r.await("caught up", func(c *session) error { return r.reach(c, position["File"], position["Position"]) })
+	r.await("caught up", func(c *mysql.Session) error { return r.reach(c, position["File"], position["Position"]) })
 	return r
 }
 
@@ -146,45 +148,45 @@ func (s *Server) identify() {
 }
 
 // follow starts replication from the beginning of a server's binary log. It may be repeated.
-func (s *Server) follow(c *session, from *Server) error {
+func (s *Server) follow(c *mysql.Session, from *Server) error {
 	options := fmt.Sprintf("SOURCE_HOST = %s, SOURCE_PORT = %d, SOURCE_USER = %s, SOURCE_PASSWORD = %s, SOURCE_CONNECT_RETRY = 1",
-		literal(from.Name()), s.config.port, literal(replicationUser), literal(replicationPassword))
+		mysql.Literal(from.Name()), s.config.port, mysql.Literal(replicationUser), mysql.Literal(replicationPassword))
 	if s.config.tls {
 		options += ", SOURCE_SSL = 1"
 	}
 	if s.config.mariaDB {
-		return c.exec("SET sql_log_bin = 0", "REVOKE READ_ONLY ADMIN ON *.* FROM "+account(root), "STOP REPLICA",
+		return c.Exec("SET sql_log_bin = 0", "REVOKE READ_ONLY ADMIN ON *.* FROM "+account(root), "STOP REPLICA",
 			"CHANGE MASTER TO MASTER_USE_GTID = slave_pos, "+strings.ReplaceAll(options, "SOURCE_", "MASTER_"), "START REPLICA")
 	}
-	if err := c.exec("SELECT @@gtid_mode AS mode"); err != nil {
+	if err := c.Exec("SELECT @@gtid_mode AS mode"); err != nil {
 		return err
 	}
-	if c.last["mode"] == "ON" {
+	if c.Last["mode"] == "ON" {
 		options += ", SOURCE_AUTO_POSITION = 1"
 	}
 	// By default, MySQL gives up after ten attempts.
-	return c.exec("STOP REPLICA", "CHANGE REPLICATION SOURCE TO GET_SOURCE_PUBLIC_KEY = 1, SOURCE_RETRY_COUNT = 0, "+options, "START REPLICA")
+	return c.Exec("STOP REPLICA", "CHANGE REPLICATION SOURCE TO GET_SOURCE_PUBLIC_KEY = 1, SOURCE_RETRY_COUNT = 0, "+options, "START REPLICA")
 }
 
 // status returns the state of replication, with MySQL's names for the columns. It is empty on a
 // server that is not a replica.
-func status(c *session) (map[string]string, error) {
-	err := c.exec("SHOW REPLICA STATUS")
+func status(c *mysql.Session) (map[string]string, error) {
+	err := c.Exec("SHOW REPLICA STATUS")
 	names := strings.NewReplacer("Master", "Source", "Slave", "Replica")
 	columns := map[string]string{}
-	for name, value := range c.last {
+	for name, value := range c.Last {
 		columns[names.Replace(name)] = value
 	}
 	return columns, err
 }
 
 // reach returns an error until the replica has applied its source's log up to a position.
-func (s *Server) reach(c *session, file, position string) error {
+func (s *Server) reach(c *mysql.Session, file, position string) error {
 	wait := "SOURCE_POS_WAIT"
 	if s.config.mariaDB {
 		wait = "MASTER_POS_WAIT"
 	}
-	if err := c.exec(fmt.Sprintf("SELECT %s(%s, %s, 1) >= 0 AS reached", wait, literal(file), position)); err != nil || c.last["reached"] == "1" {
+	if err := c.Exec(fmt.Sprintf("SELECT %s(%s, %s, 1) >= 0 AS reached", wait, mysql.Literal(file), position)); err != nil || c.Last["reached"] == "1" {
 		return err
 	}
 	state, err := status(c)
@@ -202,30 +204,30 @@ func (s *Server) Promote() {
 	if s.role != replica {
 		return
 	}
-	s.await("promoted", func(c *session) error {
+	s.await("promoted", func(c *mysql.Session) error {
 		if err := drain(c); err != nil {
 			return err
 		}
-		if err := c.exec("STOP REPLICA", "RESET REPLICA ALL"); err != nil {
+		if err := c.Exec("STOP REPLICA", "RESET REPLICA ALL"); err != nil {
 			return err
 		}
 		s.Disk().SyncAll()
 		s.setReadOnly(false)
 		if s.config.mariaDB {
-			if err := c.exec("SET sql_log_bin = 0", "GRANT READ_ONLY ADMIN ON *.* TO "+account(root)); err != nil {
+			if err := c.Exec("SET sql_log_bin = 0", "GRANT READ_ONLY ADMIN ON *.* TO "+account(root)); err != nil {
 				return err
 			}
 		}
-		return c.exec("SET GLOBAL read_only = 0")
+		return c.Exec("SET GLOBAL read_only = 0")
 	})
 	s.role = promoted
 }
 
 // drain stops receiving, and waits until the replica has applied what it can. The end of what it has
 // received may be a part of a transaction, which it never applies.
-func drain(c *session) error {
+func drain(c *mysql.Session) error {
 	const interval, idleLimit = 10 * time.Millisecond, 100
-	if err := c.exec("STOP REPLICA IO_THREAD"); err != nil {
+	if err := c.Exec("STOP REPLICA IO_THREAD"); err != nil {
 		return err
 	}
 	for idle := 0; idle < idleLimit; {

@@ -10,7 +10,6 @@ package simmysql
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"io/fs"
 	"net/url"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/server/mysql"
 )
 
 // Options configure a server. The zero value gives the empty database "test" and the account root
@@ -81,7 +81,7 @@ const DataDir = "/var/lib/mysql"
 
 const (
 	runDir = "/run/mysqld"
-	socket = runDir + "/mysqld.sock"
+	socket = mysql.Socket
 )
 
 // A Server is a host that runs MariaDB or MySQL. On [dst.Host.Stop] it closes the connections of its
@@ -153,12 +153,12 @@ func (s *Server) WaitReady() {
 	s.poll("ready", func() error {
 		// MySQL can still exit after it has begun to listen, as for an unknown setting.
 		s.WaitTCP(s.config.port)
-		return s.do(func(*session) error { return nil })
+		return s.do(func(*mysql.Session) error { return nil })
 	})
 }
 
 // await repeats step, in a new session each time, until it succeeds.
-func (s *Server) await(state string, step func(*session) error) {
+func (s *Server) await(state string, step func(*mysql.Session) error) {
 	s.poll(state, func() error { return s.do(step) })
 }
 
@@ -174,12 +174,7 @@ func (s *Server) poll(state string, try func() error) {
 }
 
 // do runs f in a session on the server's host.
-func (s *Server) do(f func(*session) error) (err error) {
-	if !server.Do(s.Host, func() { err = withSession(f) }) {
-		return errors.New("the host is down")
-	}
-	return err
-}
+func (s *Server) do(f func(*mysql.Session) error) error { return mysql.Connect(s.Host, f) }
 
 // check ends the seed if err is not nil.
 func (s *Server) check(err error) {

@@ -8,6 +8,8 @@ import (
 
 	"github.com/dstkit/dst/internal/image/dirtree"
 	"github.com/dstkit/dst/sched"
+
+	"github.com/dstkit/dst/internal/server/postgres"
 )
 
 // Replica declares a host with a hot standby that streams from s. It returns when the replica accepts
@@ -76,8 +78,8 @@ func (s *Server) Promote() {
 func (s *Server) awaitTrue(state, sql string) {
 	s.await(state, func() bool {
 		var value string
-		return s.ready() && s.session(s.cluster.user, initial, func(c session) (err error) {
-			value, err = c.query(sql)
+		return s.ready() && s.session(s.cluster.user, initial, func(c postgres.Session) (err error) {
+			value, err = c.Query(sql)
 			return err
 		}) == nil && value == "t"
 	})

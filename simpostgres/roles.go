@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/server/postgres"
 )
 
 // initial is the name of the superuser and the database that initdb creates.
@@ -61,26 +62,19 @@ func checkName(kind, name string) error {
 	return nil
 }
 
-func identifier(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
-
-// literal quotes text for any value of standard_conforming_strings.
-func literal(text string) string {
-	return "E'" + strings.NewReplacer(`\`, `\\`, `'`, `''`).Replace(text) + "'"
-}
-
 // statements returns the SQL that creates the catalog, once the superuser has its name.
 func (c catalog) statements() (sql []string) {
 	for _, role := range slices.Sorted(maps.Keys(c.passwords)) {
 		if role != c.user {
-			sql = append(sql, "CREATE ROLE "+identifier(role)+" LOGIN")
+			sql = append(sql, "CREATE ROLE "+postgres.Identifier(role)+" LOGIN")
 		}
 		if password := c.passwords[role]; password != "" {
-			sql = append(sql, "ALTER ROLE "+identifier(role)+" PASSWORD "+literal(password))
+			sql = append(sql, "ALTER ROLE "+postgres.Identifier(role)+" PASSWORD "+postgres.Literal(password))
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.owners)) {
-		if owner := identifier(c.owners[name]); name != initial {
-			sql = append(sql, "CREATE DATABASE "+identifier(name)+" OWNER "+owner)
+		if owner := postgres.Identifier(c.owners[name]); name != initial {
+			sql = append(sql, "CREATE DATABASE "+postgres.Identifier(name)+" OWNER "+owner)
 		} else if c.owners[name] != c.user {
 			sql = append(sql, "ALTER DATABASE "+initial+" OWNER TO "+owner)
 		}
@@ -94,7 +88,7 @@ func (c catalog) hba() string {
 	fmt.Fprintf(&b, "host all all %s/32 trust\n", server.AdminAddr)
 	for _, role := range slices.Sorted(maps.Keys(c.passwords)) {
 		if c.passwords[role] != "" {
-			fmt.Fprintf(&b, "host all,replication %s all md5\nlocal all,replication %[1]s md5\n", identifier(role))
+			fmt.Fprintf(&b, "host all,replication %s all md5\nlocal all,replication %[1]s md5\n", postgres.Identifier(role))
 		}
 	}
 	return b.String() + "host all,replication all all trust\nlocal all,replication all trust\n"

@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
+	"github.com/dstkit/dst/internal/server/postgres"
 )
 
 // schemaFile names the step of Options.Schema.
@@ -87,11 +88,16 @@ func (s *Server) environment() []string {
 	return vars
 }
 
+// session calls f with a new session on the server's host.
+func (s *Server) session(user, database string, f func(postgres.Session) error) error {
+	return postgres.Connect(s.Host, s.cluster.port, user, database, f)
+}
+
 // execute runs statements in a new session.
 func (s *Server) execute(user, database string, statements ...string) error {
-	return s.session(user, database, func(c session) error {
+	return s.session(user, database, func(c postgres.Session) error {
 		for _, sql := range statements {
-			if _, err := c.query(sql); err != nil {
+			if _, err := c.Query(sql); err != nil {
 				return err
 			}
 		}
@@ -104,10 +110,10 @@ func (s *Server) createCatalog() (err error) {
 	sql := c.statements()
 	if c.user != initial { // a role cannot rename itself
 		const helper = "dst: renames the superuser"
-		if err = s.execute(initial, initial, "CREATE ROLE "+identifier(helper)+" SUPERUSER LOGIN"); err == nil {
-			err = s.execute(helper, initial, "ALTER ROLE "+initial+" RENAME TO "+identifier(c.user))
+		if err = s.execute(initial, initial, "CREATE ROLE "+postgres.Identifier(helper)+" SUPERUSER LOGIN"); err == nil {
+			err = s.execute(helper, initial, "ALTER ROLE "+initial+" RENAME TO "+postgres.Identifier(c.user))
 		}
-		sql = slices.Insert(sql, 0, "DROP ROLE "+identifier(helper))
+		sql = slices.Insert(sql, 0, "DROP ROLE "+postgres.Identifier(helper))
 	}
 	if err == nil && len(sql) > 0 {
 		err = s.execute(c.user, initial, sql...)
@@ -123,9 +129,9 @@ func (s *Server) createCatalog() (err error) {
 func (s *Server) migrate() (err error) {
 	for steps := s.cluster.steps; len(steps) > 0; {
 		if steps[0].Script == "" {
-			err = s.session(s.cluster.user, s.cluster.database, func(c session) error {
+			err = s.session(s.cluster.user, s.cluster.database, func(c postgres.Session) error {
 				for ; len(steps) > 0 && steps[0].Script == ""; steps = steps[1:] {
-					if err := c.apply(steps[0]); err != nil {
+					if err := apply(c, steps[0]); err != nil {
 						return err
 					}
 				}
@@ -144,16 +150,16 @@ func (s *Server) migrate() (err error) {
 }
 
 // apply sends the queries of a step. It always commits, as a tool does when it records the version.
-func (c session) apply(step migration.Step) error {
+func apply(c postgres.Session, step migration.Step) error {
 	queries := append(slices.Clip(step.Queries), migration.Query{Text: "COMMIT"})
 	if step.Transaction {
 		queries = slices.Insert(queries, 0, migration.Query{Text: "BEGIN"})
 	}
 	for _, q := range queries {
-		_, err := c.query(q.Text)
-		if e, ok := errors.AsType[*serverError](err); ok && e.position > 0 {
+		_, err := c.Query(q.Text)
+		if e, ok := errors.AsType[*postgres.Error](err); ok && e.Position > 0 {
 			text := []rune(q.Text)
-			return fmt.Errorf("%s:%d: %w", step.File, q.Line+strings.Count(string(text[:min(e.position-1, len(text))]), "\n"), err)
+			return fmt.Errorf("%s:%d: %w", step.File, q.Line+strings.Count(string(text[:min(e.Position-1, len(text))]), "\n"), err)
 		} else if err != nil {
 			return err
 		}

@@ -1,4 +1,5 @@
-package simmysql
+// Package mysql is the client with which dst administers a MariaDB or MySQL server.
+package mysql
 
 import (
 	"bufio"
@@ -8,16 +9,20 @@ import (
 	"io"
 	"strings"
 
+	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/server"
 )
 
-// A session is a connection as root@localhost, which has no password, through the server's socket
+// Socket is the server's socket file.
+const Socket = "/run/mysqld/mysqld.sock"
+
+// A Session is a connection as root@localhost, which has no password, through the server's socket
 // file. Unlike the command-line client, it costs no process and sends each request unchanged.
-type session struct {
+type Session struct {
 	conn     io.Writer
 	in       *bufio.Reader
 	sequence byte
-	last     map[string]string // the last row that the latest request returned, by column
+	Last     map[string]string // the last row that the latest request returned, by column
 }
 
 const (
@@ -28,23 +33,30 @@ const (
 	errorPacket = 0xff
 )
 
-// withSession calls f with a new session. It runs on the server's host.
-func withSession(f func(*session) error) error {
+// Connect connects from the server's own host, and calls f there.
+func Connect(h *dst.Host, f func(*Session) error) (err error) {
+	if !server.Do(h, func() { err = withSession(f) }) {
+		return errors.New("the host is down")
+	}
+	return err
+}
+
+func withSession(f func(*Session) error) error {
 	const (
 		protocol41, transactions, secureConnection = 1 << 9, 1 << 13, 1 << 15
 		multiStatements, multiResults, pluginAuth  = 1 << 16, 1 << 17, 1 << 19
 
 		utf8mb4, quit = 45, 0x01
 	)
-	conn, err := server.DialFile(socket)
+	conn, err := server.DialFile(Socket)
 	if err != nil {
 		return err
 	}
 	defer conn.Close() //nolint:errcheck // all responses have been read
-	s := &session{conn: conn, in: bufio.NewReader(conn)}
+	s := &Session{conn: conn, in: bufio.NewReader(conn)}
 	login := binary.LittleEndian.AppendUint32(nil, protocol41|transactions|secureConnection|multiStatements|multiResults|pluginAuth)
 	login = append(append(login, 0, 0, 0, 0, utf8mb4), make([]byte, 23)...)
-	login = append(login, root+"\x00\x00mysql_native_password\x00"...)
+	login = append(login, "root\x00\x00mysql_native_password\x00"...)
 	// The first packet is the handshake. Any plugin that follows takes an empty packet for no password.
 	for {
 		p, err := s.read()
@@ -65,7 +77,7 @@ func withSession(f func(*session) error) error {
 	return err
 }
 
-func (s *session) write(payload []byte) error {
+func (s *Session) write(payload []byte) error {
 	for {
 		n := min(len(payload), maxPayload)
 		if _, err := s.conn.Write(append([]byte{byte(n), byte(n >> 8), byte(n >> 16), s.sequence}, payload[:n]...)); err != nil {
@@ -78,7 +90,7 @@ func (s *session) write(payload []byte) error {
 }
 
 // read returns the next payload, which is not empty. It turns an ERR packet into an error.
-func (s *session) read() (payload []byte, err error) {
+func (s *Session) read() (payload []byte, err error) {
 	for n := maxPayload; n == maxPayload; {
 		var header [4]byte
 		if _, err := io.ReadFull(s.in, header[:]); err != nil {
@@ -103,11 +115,11 @@ func (s *session) read() (payload []byte, err error) {
 	return payload, nil
 }
 
-// exec sends each query as a request, and stops at the first error.
-func (s *session) exec(queries ...string) error {
+// Exec sends each query as a request, and stops at the first error.
+func (s *Session) Exec(queries ...string) error {
 	const query, moreResults = "\x03", 0x08
 	for _, text := range queries {
-		s.sequence, s.last = 0, nil
+		s.sequence, s.Last = 0, nil
 		if err := s.write([]byte(query + text)); err != nil {
 			return err
 		}
@@ -122,7 +134,7 @@ func (s *session) exec(queries ...string) error {
 }
 
 // readResult returns the low byte of the status flags after a result.
-func (s *session) readResult() (status byte, err error) {
+func (s *Session) readResult() (status byte, err error) {
 	p, err := s.read()
 	if err != nil {
 		return 0, err
@@ -143,14 +155,14 @@ func (s *session) readResult() (status byte, err error) {
 		return 0, err
 	}
 	return s.readUntilEOF(func(f fields) {
-		s.last = map[string]string{}
+		s.Last = map[string]string{}
 		for _, name := range columns {
-			s.last[name] = f.text()
+			s.Last[name] = f.text()
 		}
 	})
 }
 
-func (s *session) readUntilEOF(each func(fields)) (status byte, err error) {
+func (s *Session) readUntilEOF(each func(fields)) (status byte, err error) {
 	for {
 		p, err := s.read()
 		if err != nil {
@@ -192,7 +204,8 @@ func (f *fields) text() string {
 	return string(s)
 }
 
-// literal quotes a string for a session with the sql_mode NO_BACKSLASH_ESCAPES.
-func literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+// Literal quotes a string for a session with the sql_mode NO_BACKSLASH_ESCAPES.
+func Literal(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-func identifier(s string) string { return "`" + strings.ReplaceAll(s, "`", "``") + "`" }
+// Identifier quotes a name.
+func Identifier(s string) string { return "`" + strings.ReplaceAll(s, "`", "``") + "`" }

@@ -1,4 +1,5 @@
-package simpostgres
+// Package postgres is the client with which dst administers a PostgreSQL server.
+package postgres
 
 import (
 	"bufio"
@@ -8,34 +9,36 @@ import (
 	"fmt"
 	"io"
 	"strconv"
+	"strings"
 
+	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/server"
 )
 
-// A session is a trusted connection that uses the simple query protocol. Unlike psql, it sends a
+// A Session is a trusted connection that uses the simple query protocol. Unlike psql, it sends a
 // request exactly as given, and costs no boot of a program.
-type session struct {
-	io.Writer
-	in *bufio.Reader
+type Session struct {
+	out io.Writer
+	in  *bufio.Reader
 }
 
-// A serverError is an ErrorResponse.
-type serverError struct {
+// An Error is an ErrorResponse.
+type Error struct {
 	text     string
-	position int // in characters of the query, from 1; or 0
+	Position int // in characters of the query, from 1; or 0
 }
 
-func (e *serverError) Error() string { return e.text }
+func (e *Error) Error() string { return e.text }
 
-// session connects from the server's own host, and calls f there.
-func (s *Server) session(user, database string, f func(session) error) (err error) {
-	if !server.Do(s.Host, func() {
+// Connect connects from the server's own host, and calls f there.
+func Connect(h *dst.Host, port uint16, user, database string, f func(Session) error) (err error) {
+	if !server.Do(h, func() {
 		var conn io.ReadWriteCloser
-		if conn, err = server.Dial(s.cluster.port); err != nil {
+		if conn, err = server.Dial(port); err != nil {
 			return
 		}
 		defer conn.Close() //nolint:errcheck // the responses have been read
-		c := session{conn, bufio.NewReader(conn)}
+		c := Session{conn, bufio.NewReader(conn)}
 		const version = "\x00\x03\x00\x00"
 		_, err = c.request("", version+"user\x00"+user+"\x00database\x00"+database+"\x00client_encoding\x00UTF8\x00statement_timeout\x000\x00\x00")
 		if err == nil {
@@ -48,16 +51,16 @@ func (s *Server) session(user, database string, f func(session) error) (err erro
 	return err
 }
 
-// query runs SQL, and returns the first column of the last row.
-func (c session) query(sql string) (string, error) { return c.request("Q", sql+"\x00") }
+// Query runs SQL, and returns the first column of the last row.
+func (c Session) Query(sql string) (string, error) { return c.request("Q", sql+"\x00") }
 
-func (c session) send(kind, body string) error {
-	_, err := c.Write(append(binary.BigEndian.AppendUint32([]byte(kind), uint32(4+len(body))), body...))
+func (c Session) send(kind, body string) error {
+	_, err := c.out.Write(append(binary.BigEndian.AppendUint32([]byte(kind), uint32(4+len(body))), body...))
 	return err
 }
 
 // request sends a message, and reads until the server is ready or reports an error.
-func (c session) request(kind, body string) (value string, err error) {
+func (c Session) request(kind, body string) (value string, err error) {
 	for err = c.send(kind, body); err == nil; {
 		var header [5]byte
 		if _, err = io.ReadFull(c.in, header[:]); err != nil {
@@ -87,17 +90,25 @@ func (c session) request(kind, body string) (value string, err error) {
 	return "", err
 }
 
-func parseError(message []byte) *serverError {
+func parseError(message []byte) *Error {
 	fields := map[byte]string{}
 	for field := range bytes.SplitSeq(message, []byte{0}) {
 		if len(field) > 0 {
 			fields[field[0]] = string(field[1:])
 		}
 	}
-	e := &serverError{text: fmt.Sprintf("%s:  %s (SQLSTATE %s)", fields['S'], fields['M'], fields['C'])}
+	e := &Error{text: fmt.Sprintf("%s:  %s (SQLSTATE %s)", fields['S'], fields['M'], fields['C'])}
 	if detail := fields['D']; detail != "" {
 		e.text += ": " + detail
 	}
-	e.position, _ = strconv.Atoi(fields['P']) // most errors have none
+	e.Position, _ = strconv.Atoi(fields['P']) // most errors have none
 	return e
+}
+
+// Identifier quotes a name.
+func Identifier(name string) string { return `"` + strings.ReplaceAll(name, `"`, `""`) + `"` }
+
+// Literal quotes text for any value of standard_conforming_strings.
+func Literal(text string) string {
+	return "E'" + strings.NewReplacer(`\`, `\\`, `'`, `''`).Replace(text) + "'"
 }
