@@ -6,6 +6,9 @@ import "github.com/dstkit/dst/internal/hook"
 //
 //nolint:unused // hook.Of reaches them through a promoted method
 type (
-	worldHooks   = hook.Private[struct{ ObserveStalls func(Stall) (ended func()) }]
+	worldHooks = hook.Private[struct {
+		ObserveStalls func(Stall) (ended func())
+		WallOf        *Machine // if not nil, new machines start with its wall time
+	}]
 	machineHooks = hook.Private[struct{ Stepped func(d int64) }]
 )

@@ -3,6 +3,8 @@ package sched
 import (
 	"fmt"
 	"slices"
+
+	"github.com/dstkit/dst/internal/hook"
 )
 
 // A Machine is what processes run on: it has a name, a clock (clock.go), and the processes
@@ -41,6 +43,9 @@ func (w *World) NewMachine(name string) *Machine {
 		}
 	}
 	m := &Machine{w: w, name: name, id: uint32(len(w.machines)), clock: &rtClock{mono0: w.rt.now, base: w.rt.now}}
+	if like := hook.Of(w).WallOf; like != nil {
+		m.clock.wall = like.Wall() - m.Monotonic()
+	}
 	w.machines = append(w.machines, m)
 	m.stalls = w.stalls.everywhere
 	return m

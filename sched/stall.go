@@ -119,9 +119,10 @@ func (m *Machine) SetStalls(on bool) {
 	}
 }
 
-// EndStalls makes all stalled goroutines runnable, and disables stalls on all machines. It is
-// called in kernel context.
+// EndStalls makes all stalled goroutines runnable, and disables stalls on all machines, also on
+// those declared later. It is called in kernel context.
 func (w *World) EndStalls() {
+	w.stalls.everywhere = false
 	for _, m := range w.machines {
 		m.stalls = false
 	}

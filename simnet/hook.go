@@ -15,6 +15,8 @@ type hooks struct {
 	Muted bool // suppresses both Told hooks, during changes that the test has not requested
 
 	Faulty func() bool // set by the network: see [Network.faulty]
+
+	Router hook.Router // for the kernel; nil if no port is published
 }
 
 type privateHooks = hook.Private[hooks]

@@ -40,6 +40,10 @@ func (p *Process) send(c *Call, f *file, b []byte, flags int, to unsafe.Pointer,
 	if to == nil {
 		toLen = 0
 	}
+	b, errno := p.screen(c, f, b)
+	if errno != 0 {
+		return 0, errno
+	}
 	if f.kind == kindUnix {
 		return p.sendUnix(c, f.unix, b, flags, to, toLen)
 	}

@@ -44,7 +44,8 @@ type socket struct {
 	tcp      *simnet.TCP // kindStream
 	opts     options
 
-	cookie uint64 // SO_COOKIE, 0 until asked for
+	cookie uint64  // SO_COOKIE, 0 until asked for
+	detour *detour // or nil
 
 	portID  uint32   // kindNetlink: own address, 0 before bind
 	replies [][]byte // kindNetlink: datagrams to be read
@@ -305,7 +306,7 @@ func (p *Process) sysSockname(c *Call, peer bool) (uintptr, syscall.Errno) {
 		}
 		return 0, putSockaddr(c.Ptr[1], c.Ptr[2], bytesOf(&sa))
 	default:
-		addr, remote := s.addrs()
+		addr, remote := s.detour.shown(s.addrs())
 		if peer {
 			if addr = remote; !addr.IsValid() {
 				return 0, syscall.ENOTCONN

@@ -35,10 +35,14 @@ func (p *Process) connectStream(c *Call, f *file, a *sockaddr) (uintptr, syscall
 	if errno := f.sock.checkAddr(a); errno != 0 {
 		return 0, errno
 	}
-	errno := t.Connect(a.addr)
+	to, errno := p.routeTCP(c, f, a.addr)
+	if errno != 0 {
+		return 0, errno
+	}
+	errno = t.Connect(to)
 	f.forgetLabel()
 	if errno == syscall.EINPROGRESS && f.blocking() && t.Writable() {
-		errno = t.Connect(a.addr) // decided at once: over loopback, or by an error
+		errno = t.Connect(to) // decided at once: over loopback, or by an error
 	}
 	// SO_SNDTIMEO bounds a blocking connect, which then returns EINPROGRESS
 	// (socket(7)); the handshake goes on.

@@ -263,7 +263,7 @@ func (p *Process) connectUnix(c *Call, u *unixSock) syscall.Errno {
 	if u.passCred {
 		u.autobind()
 	}
-	o, errno := p.findUnix(u.kind, a.name())
+	o, errno := p.routeUnix(c, u, a.name())
 	if errno != 0 {
 		return errno
 	}
