@@ -28,6 +28,7 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	-time=5m        stop after this long, not counting builds; Ctrl-C prints the results so far
 	-stalls=200ms   change the bound on stalls of goroutines; 0 disables them (or DST_STALLS)
 	-env=NAME=VALUE set a variable for the tests, which inherit none; -env=NAME passes on its value
+	-with=LIST      run postgres, mysql or redis at the tests' localhost, or start a main package first
 	-seed=42        run only this seed, and print the test's output and the full diagnosis
 	-focus=NAME     with -seed: report only the failure of this test or subtest
 	-shuffle        with -seed: run a package's tests in one process, in that seed's order
@@ -36,6 +37,15 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	-junit=FILE     write a JUnit XML report
 	-baseline=FILE  treat the findings in FILE as known, so they do not affect the exit status
 	-accept         add the findings to the baseline
+
+Tests that use testcontainers-go or dockertest need no flag. In a value of -with, words after the
+list are options of its last server, or arguments of its last package:
+
+	dst hunt -with postgres,redis ./...
+	dst hunt -with 'postgres migrations=db/migrations' -with './cmd/api -listen :8080' ./e2e
+
+A server's options are port, user, password, database, schema (a file), migrations (a directory) and
+setup (a main package). Any other is a setting of the server itself.
 
 These flags work as in go test, also in GOFLAGS: -run, -skip, -short, -count, -cpu, -parallel,
 -failfast, -timeout (in virtual time), -C, -race, -tags and the other build flags. Flags that the
@@ -55,6 +65,7 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		s.Env = append(s.Env, v)
 		return checkVariable(v)
 	})
+	flags.Var(&s.With, "with", "")
 	flags.Func("stalls", "", func(value string) (err error) {
 		s.Stalls, err = parseStalls(value)
 		return err

@@ -74,6 +74,9 @@ func (b *builder) open(s Settings) (list []*pkg, err error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := b.settings.With.resolve(b.work, inherited(s.Env...)); err != nil {
+		return nil, err
+	}
 	toolkit, err := b.toolkit()
 	if err == nil {
 		b.overlay, err = link.New(b.dir, b.tree.GOROOT, toolkit)
@@ -134,6 +137,10 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 	if err != nil {
 		return nil, err
 	}
+	optional, err := b.optional(all)
+	if err != nil {
+		return nil, err
+	}
 	var untested []string
 	for _, p := range all {
 		if p.Error != nil {
@@ -157,7 +164,7 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 			}
 		}
 		name := strings.TrimSuffix(p.Name, "_test")
-		if err := errors.Join(b.overlay.AddPackage(p.Dir, name), b.overlay.ReportSpecs(p.Dir, name, slices.Concat(p.TestImports, p.XTestImports))); err != nil {
+		if err := errors.Join(b.overlay.AddPackage(p.Dir, name, optional[p.ImportPath]...), b.overlay.ReportSpecs(p.Dir, name, slices.Concat(p.TestImports, p.XTestImports))); err != nil {
 			return nil, err
 		}
 		p.arg, p.temp = p.ImportPath+b.version, b.dir

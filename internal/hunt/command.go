@@ -12,6 +12,9 @@ import (
 // rerun returns the command that replays a request under one seed.
 func (p *pkg) rerun(req wire.Request, seed uint64) string {
 	var args []string
+	for _, v := range p.settings.With.values {
+		args = append(args, "-with", v)
+	}
 	for _, v := range p.settings.Env {
 		args = append(args, "-env", v)
 	}

@@ -18,6 +18,7 @@ type Settings struct {
 	Flags    Flags         // of go test; checked
 	Args     []string      // for the test binaries
 	Env      []string      // for the tests: NAME=value, or NAME for the value in this process
+	With     With          // what runs beside the tests
 	Seeds    uint64        // of each test, at most
 	Time     time.Duration // for all that is not building
 	Budget   bool          // the user chose Time but not Seeds, so a test that it cuts short after its first seeds is complete
@@ -70,6 +71,7 @@ func (r *Result) run(ctx context.Context) (err error) {
 		r.warnings = known.mark(r)
 	}
 	r.warnOfVariables()
+	r.reportNotes()
 	return err
 }
 

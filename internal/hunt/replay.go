@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/text"
@@ -68,6 +69,14 @@ func (t *Test) show(ctx context.Context, seed uint64, w io.Writer) (Status, erro
 	out := &lineWriter{w: w}
 	proc := t.pkg.exec(ctx, req, out, env...)
 	fmt.Fprint(w, printable(string(out.partial)))
+	if len(proc.seeds) > 0 {
+		for _, s := range proc.seeds[0].Substitutions {
+			fmt.Fprintln(w, describe(s))
+		}
+		if refused := proc.seeds[0].Unsupported; len(refused) > 0 {
+			return Incomplete, errors.New(strings.Join(refused, "\n"))
+		}
+	}
 	switch {
 	case len(proc.seeds) == 0 || proc.err != nil && proc.seeds[0].failure == nil:
 		return Failed, proc.failed("the test process failed")

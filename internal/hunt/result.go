@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/text"
 )
@@ -31,6 +32,8 @@ type Result struct {
 	Unbuilt   []string      `json:"unbuilt"`   // packages whose tests do not build or start
 	Unended   []string      `json:"unended"`   // tests that did not run under all seeds, and why
 	Totals    Totals        `json:"totals"`
+
+	Substitutions []wire.Substitution `json:"substitutions,omitempty"`
 }
 
 // Totals count tests by what became of them.

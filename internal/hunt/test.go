@@ -27,6 +27,7 @@ type Test struct {
 	failed, raced                   []sample
 	failures, races, leaks, inGroup []*tally
 	unset                           []string // see wire.Facts
+	notes                           wire.Notes
 
 	cost
 	lost     string // why it did not run under all seeds
@@ -51,6 +52,7 @@ func (t *Test) add(s *seed) {
 	}
 	t.survived = t.survived || s.failure == nil || s.verdict != report.Crashed && s.failure.Kind != event.Runaway
 	t.unset = merge(t.unset, s.Unset)
+	t.note(s)
 	for _, c := range s.results(t.name) {
 		if c.Failure != nil {
 			s.failedCases++

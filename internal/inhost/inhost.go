@@ -22,6 +22,7 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/harness"
+	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/trial"
@@ -148,6 +149,10 @@ func inHost(t *testing.T) {
 		}
 		sched.Leave()
 		record(sched.Current().EndStalls) // until the first test starts
+		if hunting() {
+			current.stage = stage.New(w, h, &request)
+			current.stage.Prepare()
+		}
 		h.Do(func() {
 			must(os.Chdir(dir))
 			binary()

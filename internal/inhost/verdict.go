@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/trial"
 )
@@ -17,6 +18,7 @@ import (
 type seedState struct {
 	caseLog
 	run          trial.Running
+	stage        *stage.Stage
 	runs         int            // of the test binary
 	panic        *event.Failure // that ended the process
 	leaks        []event.Failure
@@ -85,7 +87,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 		s.explain(request.Module)
 		s.blame(o.Failures[0], request.Test)
 	}
-	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset}
+	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, Notes: s.stage.Notes()}
 	for _, c := range s.cases {
 		c.Passed = c.Passed && c.Failure == nil
 		facts.Cases = append(facts.Cases, c.Case)

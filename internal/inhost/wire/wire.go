@@ -28,6 +28,7 @@ type Request struct {
 	Timeout time.Duration // the value of -test.timeout in Args, if any
 	Trees   []string      // real directories that the host can read
 	RaceLog string        // log_path of the race detector
+	With    With
 
 	Package, Test, Rerun string // for reports
 }
@@ -46,6 +47,7 @@ type Facts struct {
 	LeaksChecked bool
 	Leaks        []event.Failure
 	Unset        []string // environment variables that the tests read and the host lacks
+	Notes
 }
 
 // A Case is the result of a test, a subtest or a Ginkgo spec, regardless of its own subtests.

@@ -116,6 +116,7 @@ const (
 	NotBuilt      Reason = "not-built"
 	NoTests       Reason = "no-tests"
 	Unfinished    Reason = "unfinished"
+	Unsupported   Reason = "unsupported"
 	Interrupted   Reason = "interrupted"
 	AlwaysFails   Reason = "always-fails"
 	NotReproduced Reason = "not-reproduced"

@@ -1,0 +1,56 @@
+package hunt
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/inhost/link"
+)
+
+// dockerClient matches the import paths of the Docker clients, and the modules that provide them.
+var dockerClient = regexp.MustCompile(`(?m)(testcontainers/testcontainers-go|ory(-am)?/dockertest|fsouza/go-dockerclient|(docker/docker|moby/moby)(/client\b| v))`)
+
+// optional returns the optional packages that the tests of each package need, by import path.
+func (b *builder) optional(packages []*pkg) (map[string][]link.Optional, error) {
+	needs, with := map[string][]link.Optional{}, b.settings.With
+	var candidates []string // listing the dependencies of all tests would slow every hunt
+	for _, p := range packages {
+		if len(with.Servers) > 0 {
+			needs[p.ImportPath] = []link.Optional{link.Servers}
+		}
+		if with.Docker {
+			needs[p.ImportPath] = append(needs[p.ImportPath], link.Docker)
+		} else if p.Error == nil && p.Module != nil && mayUseDocker(p.Module.Dir) {
+			candidates = append(candidates, p.ImportPath)
+		}
+	}
+	if len(candidates) == 0 {
+		return needs, nil
+	}
+	out, err := b.simulated("list", append([]string{"-e", "-test", "-json=ImportPath,Deps"}, candidates...)...)
+	for d := json.NewDecoder(strings.NewReader(out)); err == nil && d.More(); {
+		var listed struct {
+			ImportPath string
+			Deps       []string
+		}
+		err = d.Decode(&listed)
+		if path, isTest := strings.CutSuffix(listed.ImportPath, ".test"); isTest && slices.ContainsFunc(listed.Deps, dockerClient.MatchString) {
+			needs[path] = append(needs[path], link.Docker)
+		}
+	}
+	return needs, err
+}
+
+// mayUseDocker reports whether the module in dir depends on a Docker client.
+func mayUseDocker(dir string) bool {
+	for _, name := range []string{"go.mod", "go.sum"} {
+		if data, err := os.ReadFile(filepath.Join(dir, name)); err == nil && dockerClient.Match(data) {
+			return true
+		}
+	}
+	return false
+}

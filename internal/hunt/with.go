@@ -1,0 +1,242 @@
+package hunt
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/installed"
+)
+
+// With holds the values of the flag -with. It is a [flag.Value].
+type With struct {
+	wire.With
+	values []string // as given, for rerun commands
+}
+
+func (w *With) String() string { return strings.Join(w.values, "; ") }
+
+// Set adds a list of servers and main packages. The words after the list belong to its last item.
+func (w *With) Set(value string) error {
+	words, err := splitWords(value)
+	if err != nil {
+		return err
+	} else if len(words) == 0 {
+		words = []string{""}
+	}
+	items := strings.Split(words[0], ",")
+	for i, item := range items {
+		var rest []string
+		if i == len(items)-1 {
+			rest = words[1:]
+		}
+		if err := w.add(item, rest); err != nil {
+			return err
+		}
+	}
+	w.values = append(w.values, value)
+	return nil
+}
+
+func (w *With) add(item string, words []string) error {
+	switch kind := customary.Named(item); {
+	case kind != "":
+		return w.addServer(kind, item, words)
+	case item == "docker" && len(words) > 0:
+		return fmt.Errorf("expected nothing after docker, found %q", words[0])
+	case item == "docker":
+		w.Docker = true
+	case isPackage(item):
+		w.Services = append(w.Services, wire.Program{Package: item, Args: words})
+	default:
+		return fmt.Errorf("expected postgres, mysql, redis, docker or a main package such as ./cmd/api, found %q", item)
+	}
+	return nil
+}
+
+func isPackage(word string) bool {
+	return strings.ContainsAny(word, "./") && !strings.Contains(word, "://") && !strings.HasPrefix(word, "-")
+}
+
+func (w *With) addServer(kind customary.Server, name string, options []string) error {
+	s := wire.Server{Address: customary.Address{Server: kind, Host: "localhost"}, Name: name}
+	for _, option := range options {
+		key, value, ok := strings.Cut(option, "=")
+		if !ok || key == "" {
+			return fmt.Errorf("expected NAME=VALUE after %s, such as port=%d, found %q; separate servers with commas", name, kind.Port()+1, option)
+		}
+		if err := setOption(&s, key, value); err != nil {
+			return fmt.Errorf("%s %s: %w", name, key, err)
+		}
+	}
+	for _, other := range w.Servers {
+		if port := cmp.Or(s.Port, kind.Port()); port == cmp.Or(other.Port, other.Server.Port()) {
+			return fmt.Errorf("expected one server at port %d, found two; name each once, or give one of them port=", port)
+		} else if other.Name == s.Name {
+			s.Name = fmt.Sprint(name, "-", port)
+		}
+	}
+	s.Program = map[string]string{"valkey": "valkey-server", "mariadb": "mariadbd"}[name] // other names accept either product
+	w.Servers = append(w.Servers, s)
+	return nil
+}
+
+func setOption(s *wire.Server, key, value string) error {
+	if slices.Contains([]string{"user", "database", "schema", "migrations", "setup"}, key) {
+		if !s.Server.SQL() {
+			return errors.New("only postgres and mysql have this option")
+		} else if value == "" {
+			return errors.New("expected a value")
+		}
+	}
+	switch key {
+	case "port":
+		port, err := strconv.ParseUint(value, 10, 16)
+		if err != nil || port == 0 {
+			return fmt.Errorf("expected a number from 1 to 65535, found %q", value)
+		} else if s.Port != 0 {
+			s.Ports = append(s.Ports, uint16(port))
+		}
+		s.Port = cmp.Or(s.Port, uint16(port))
+	case "user":
+		s.User, s.Strict.User = value, true
+	case "password":
+		s.Password, s.Strict.Password = value, true
+	case "database":
+		s.Database, s.Strict.Database = value, true
+	case "schema":
+		s.Schema = value
+	case "migrations":
+		s.Migrations = value
+	case "setup":
+		words, err := splitWords(value)
+		if err != nil || len(words) == 0 || !isPackage(words[0]) {
+			return fmt.Errorf("expected a main package and its arguments, such as './cmd/migrate up', found %q", value)
+		}
+		s.Setup = &wire.Program{Package: words[0], Args: words[1:]}
+	default:
+		if s.Options == nil {
+			s.Options = map[string]string{}
+		}
+		s.Options[key] = value
+	}
+	return nil
+}
+
+// splitWords splits at white space outside of single or double quotes, which it removes.
+func splitWords(s string) (words []string, err error) {
+	var word *strings.Builder
+	var quote rune
+	for _, c := range s + " " {
+		switch {
+		case quote == 0 && strings.ContainsRune(" \t\r\n", c):
+			if word != nil {
+				words, word = append(words, word.String()), nil
+			}
+			continue
+		case word == nil:
+			word = new(strings.Builder)
+		}
+		switch {
+		case quote == 0 && (c == '\'' || c == '"'):
+			quote = c
+		case c == quote && quote != 0:
+			quote = 0
+		default:
+			word.WriteRune(c)
+		}
+	}
+	if quote != 0 {
+		return nil, fmt.Errorf("expected a closing %c", quote)
+	}
+	return words, nil
+}
+
+// resolve finds the servers' programs and files, and completes their addresses. Paths are relative
+// to dir. Env holds the tests' variables.
+func (w *With) resolve(dir string, env []string) error {
+	w.Servers = slices.Clone(w.Servers)
+	for i := range w.Servers {
+		s := &w.Servers[i]
+		programs := s.Server.Programs()
+		if s.Program != "" {
+			programs = []string{s.Program}
+		}
+		var err error
+		if s.Program, err = installed.Find(programs...); err == nil {
+			err = errors.Join(locate(&s.Schema, dir, "a file of SQL in schema=", false), locate(&s.Migrations, dir, "a directory in migrations=", true))
+		}
+		if err != nil {
+			return fmt.Errorf("-with %s: %w", s.Name, err)
+		}
+		if slices.IndexFunc(w.Servers, func(o wire.Server) bool { return o.Server == s.Server }) == i {
+			w.adopt(s, env)
+		}
+		s.Address = withDefaults(s.Address, s.Strict)
+	}
+	return nil
+}
+
+func locate(path *string, dir, expected string, isDir bool) (err error) {
+	if *path == "" {
+		return nil
+	}
+	given := *path
+	if !filepath.IsAbs(given) {
+		if *path, err = filepath.Abs(filepath.Join(dir, given)); err != nil {
+			return err
+		}
+	}
+	if info, err := os.Stat(*path); err != nil {
+		return fmt.Errorf("expected %s: %w", expected, err)
+	} else if info.IsDir() != isDir {
+		return fmt.Errorf("expected %s, found %s; schema= takes a file, and migrations= a directory", expected, given)
+	}
+	return nil
+}
+
+// adopt puts a server where the user's variables expect it, as far as its options leave that open.
+func (w *With) adopt(s *wire.Server, env []string) {
+	for _, v := range env {
+		name, value, _ := strings.Cut(v, "=")
+		a, ok := customary.Parse(value)
+		if kind, part := customary.Variable(name); !ok && (part == customary.Port || part == customary.HostPort || part == customary.Host) {
+			if part == customary.Port {
+				value = ":" + value
+			}
+			a, ok = customary.Parse(string(cmp.Or(kind, s.Server)) + "://" + value)
+			ok = ok && (kind != "" || s.Server.SQL())
+		}
+		taken := slices.ContainsFunc(w.Servers, func(o wire.Server) bool { return o.Name != s.Name && cmp.Or(o.Port, o.Server.Port()) == a.Port })
+		if !ok || a.Server != s.Server || taken {
+			continue
+		}
+		if !a.Local() {
+			s.Hosts = append(s.Hosts, a.Host)
+		}
+		if s.Ports = append(s.Ports, a.Port); s.Server.SQL() {
+			s.User, s.Database = cmp.Or(s.User, a.User), cmp.Or(s.Database, a.Database)
+		}
+	}
+}
+
+// withDefaults fills in the address that the customary variables describe.
+func withDefaults(a customary.Address, strict wire.Strictness) customary.Address {
+	a.Port = cmp.Or(a.Port, a.Server.Port())
+	if a.Server.SQL() {
+		// Some suites insist on "test" in the name, and some create a database with just that name.
+		a.Database = cmp.Or(a.Database, "dst_test")
+		a.User = cmp.Or(a.User, map[customary.Server]string{customary.Postgres: "postgres", customary.MySQL: "root"}[a.Server])
+		if !strict.Password {
+			a.Password = "dst"
+		}
+	}
+	return a
+}

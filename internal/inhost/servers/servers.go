@@ -1,0 +1,4 @@
+//go:build dstsim
+
+// Package servers provides the database servers of dst hunt -with.
+package servers
