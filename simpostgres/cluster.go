@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
@@ -35,6 +36,7 @@ func newCluster(h *dst.Host, opts Options) (*cluster, error) {
 		return nil, err
 	}
 	c := &cluster{bin: filepath.Dir(program)}
+	c.template = hook.Of(&opts).Template
 	if c.settings, err = newSettings(opts.Settings); err != nil {
 		return nil, err
 	}

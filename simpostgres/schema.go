@@ -23,6 +23,7 @@ type schema struct {
 	settings settings // of the temporary server
 	steps    []migration.Step
 	setup    *server.Setup // or nil
+	template string        // see [postgres.Options]
 }
 
 // empty reports whether the schema is that of initdb.
@@ -42,7 +43,7 @@ func (sc *schema) key() string {
 	if sc.setup != nil {
 		b.WriteString(sc.setup.Key)
 	}
-	return b.String()
+	return b.String() + sc.template
 }
 
 // createSchema builds the cached directory on a temporary server, which trusts all clients.
@@ -65,6 +66,12 @@ func (c *cluster) createSchema(w *dst.World, h *dst.Host) {
 	}
 	if c.setup != nil {
 		c.setup.Run(w, h, s.environment()...)
+	}
+	if c.template != "" {
+		sql := "CREATE DATABASE " + postgres.Identifier(c.template) + " IS_TEMPLATE true TEMPLATE " + postgres.Identifier(c.database)
+		if err := s.execute(c.user, "template1", sql); err != nil {
+			w.Fatalf("cannot copy the database: %v", err)
+		}
 	}
 	// A backend that finds the catalog cache file missing writes it, which would happen in every seed.
 	for _, name := range slices.Sorted(maps.Keys(c.owners)) {

@@ -17,7 +17,9 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/server/postgres"
 )
 
 // Options configure a server. The zero value gives an empty database.
@@ -73,7 +75,11 @@ type Options struct {
 	// SetupEnv adds variables ("KEY=value") to the environment of Setup. A value can refer to earlier
 	// variables, as in "DSN=$DATABASE_URL".
 	SetupEnv []string
+
+	privateOptions //nolint:unused // hook.Of reaches it through a promoted method
 }
+
+type privateOptions = hook.Private[postgres.Options] //nolint:unused // see its field
 
 // DataDir is the server's data directory on the host's disk.
 const DataDir = "/var/lib/postgresql/data"
