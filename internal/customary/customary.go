@@ -31,7 +31,7 @@ var table = map[Server]facts{
 		[]string{"postgres"}},
 	MySQL: {"MySQL", 3306, []string{"mysql", "mariadb"},
 		[]string{"/run/mysqld/mysqld.sock", "/var/run/mysqld/mysqld.sock", "/var/lib/mysql/mysql.sock", "/tmp/mysql.sock"},
-		[]string{"mariadbd", "mysqld"}},
+		[]string{"mysqld", "mariadbd"}},
 	Redis: {"Redis", 6379, []string{"redis", "valkey"},
 		[]string{"/run/redis/redis-server.sock", "/var/run/redis/redis-server.sock", "/run/redis/redis.sock", "/var/run/redis/redis.sock", "/tmp/redis.sock"},
 		[]string{"redis-server", "valkey-server"}},

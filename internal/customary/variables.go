@@ -68,7 +68,7 @@ func Variable(name string) (server Server, part Part) {
 		name = "PG_" + name[2:]
 	}
 	words := slices.DeleteFunc(strings.Split(name, "_"), func(w string) bool { return w == "" || w == "TEST" || w == "TESTS" || w == "STRING" })
-	if len(words) == 0 {
+	if len(words) == 0 || slices.Contains(words, "SENTRY") || slices.Contains(words, "UPTRACE") { // their DSN is no database's
 		return "", 0
 	}
 	for _, w := range words {

@@ -11,13 +11,7 @@ import (
 
 // rerun returns the command that replays a request under one seed.
 func (p *pkg) rerun(req wire.Request, seed uint64) string {
-	var args []string
-	for _, v := range p.settings.With.values {
-		args = append(args, "-with", v)
-	}
-	for _, v := range p.settings.Env {
-		args = append(args, "-env", v)
-	}
+	args := p.settings.surroundings()
 	if req.Stalls.Set {
 		args = append(args, fmt.Sprint("-stalls=", req.Stalls.Max))
 	}
@@ -28,16 +22,46 @@ func (p *pkg) rerun(req wire.Request, seed uint64) string {
 	if req.Focus != "" {
 		args = append(args, "-focus", req.Focus)
 	}
-	return p.command(nil, p.settings.Command, req, append(args, "-seed", fmt.Sprint(seed)))
+	return p.command(nil, p.settings.Command, req, append(args, "-seed", fmt.Sprint(seed), p.arg))
+}
+
+// surroundings returns the flags -with and -env.
+func (s *Settings) surroundings() (args []string) {
+	for _, v := range s.With.values {
+		args = append(args, "-with", v)
+	}
+	for _, v := range s.Env {
+		args = append(args, "-env", v)
+	}
+	return args
+}
+
+// commandWith returns the command of the whole hunt, with the flags that a advises.
+func (p *pkg) commandWith(a *advice) string {
+	var args, names []string
+	for _, address := range a.missing {
+		names = append(names, string(address.Server))
+	}
+	if len(names) > 0 {
+		args = []string{"-with", strings.Join(names, ",")}
+	}
+	args = append(p.settings.surroundings(), args...)
+	for _, v := range a.env {
+		args = append(args, "-env", v)
+	}
+	if pattern := p.settings.Flags.Value("run"); pattern != "" {
+		args = append(args, "-run", pattern)
+	}
+	return p.command(nil, p.settings.Command, wire.Request{Skip: p.settings.Flags.Value("skip")}, append(args, p.settings.Patterns...))
 }
 
 // plainShuffle returns the go test command that runs the package's tests in a seed's order.
 func (p *pkg) plainShuffle(req wire.Request, seed uint64) string {
-	return p.command(p.settings.Env, "go test", req, []string{fmt.Sprint("-shuffle=", seed)})
+	return p.command(p.settings.Env, "go test", req, []string{fmt.Sprint("-shuffle=", seed), p.arg})
 }
 
-// command returns a shell command with the user's flags and arguments. It includes what the
-// environment contributes to the build, so that it works in another shell.
+// command returns a shell command with the user's flags and arguments; own ends with the packages.
+// It includes what the environment contributes to the build, so that it works in another shell.
 func (p *pkg) command(env []string, program string, req wire.Request, own []string) string {
 	var words, args []string
 	for _, v := range slices.Concat(inherited("CGO_ENABLED", "GOEXPERIMENT", "GOWORK", "DST_LIMITS"), env) {
@@ -53,7 +77,7 @@ func (p *pkg) command(env []string, program string, req wire.Request, own []stri
 	if req.Skip != "" {
 		args = append(args, "-skip", req.Skip)
 	}
-	if args = append(append(args, own...), p.arg); len(p.settings.Args) > 0 {
+	if args = append(args, own...); len(p.settings.Args) > 0 {
 		args = append(append(args, "-args"), p.settings.Args...)
 	}
 	words = append(words, program)

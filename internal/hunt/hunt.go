@@ -63,7 +63,9 @@ func (r *Result) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	r.hunt(ctx, b, packages)
+	if err := r.hunt(ctx, b, packages); err != nil {
+		return err
+	}
 	if s.Accept {
 		err = known.accept(r)
 	}
@@ -71,6 +73,7 @@ func (r *Result) run(ctx context.Context) (err error) {
 		r.warnings = known.mark(r)
 	}
 	r.warnOfVariables()
+	r.adviseServers()
 	r.reportNotes()
 	return err
 }
@@ -78,7 +81,7 @@ func (r *Result) run(ctx context.Context) (err error) {
 // hunt builds the packages and runs their tests.
 //
 //dst:ignore wallclock the hunt lasts for some real time
-func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) {
+func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) error {
 	s := r.settings
 	r.Totals.Packages = len(packages)
 	for i, p := range packages {
@@ -89,6 +92,11 @@ func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) {
 		tests, err := b.tests(ctx, p)
 		if err != nil {
 			r.omit(ci.Omission{Reason: ci.NotBuilt, Package: p.ImportPath, Message: err.Error()})
+		}
+		if len(r.tests) == 0 && len(tests) > 0 {
+			if err := p.warmServers(ctx); err != nil {
+				return err
+			}
 		}
 		r.tests = append(r.tests, tests...)
 		if len(tests) > 1 {
@@ -108,6 +116,7 @@ func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) {
 	r.Totals.Seconds = time.Since(began).Seconds()
 	r.diagnose(ctx)
 	r.judge()
+	return nil
 }
 
 // each calls f with all items, as many at a time as there are processors.

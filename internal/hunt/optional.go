@@ -24,7 +24,7 @@ func (b *builder) optional(packages []*pkg) (map[string][]link.Optional, error) 
 		}
 		if with.Docker {
 			needs[p.ImportPath] = append(needs[p.ImportPath], link.Docker)
-		} else if p.Error == nil && p.Module != nil && mayUseDocker(p.Module.Dir) {
+		} else if p.Error == nil && p.Module != nil && requires(p.Module.Dir, dockerClient) {
 			candidates = append(candidates, p.ImportPath)
 		}
 	}
@@ -45,10 +45,10 @@ func (b *builder) optional(packages []*pkg) (map[string][]link.Optional, error) 
 	return needs, err
 }
 
-// mayUseDocker reports whether the module in dir depends on a Docker client.
-func mayUseDocker(dir string) bool {
+// requires reports whether the module in dir depends on one that matches.
+func requires(dir string, module *regexp.Regexp) bool {
 	for _, name := range []string{"go.mod", "go.sum"} {
-		if data, err := os.ReadFile(filepath.Join(dir, name)); err == nil && dockerClient.Match(data) {
+		if data, err := os.ReadFile(filepath.Join(dir, name)); err == nil && module.Match(data) {
 			return true
 		}
 	}

@@ -118,7 +118,7 @@ func (g *group) attribute() {
 				continue
 			}
 			c.Rerun = g.pkg.rerun(g.request(0), f.number)
-			if slices.Contains(f.always, t.name) && g.pkg.arg == g.pkg.ImportPath { // go test takes no version
+			if slices.Contains(f.always, t.name) && g.pkg.arg == g.pkg.ImportPath && len(g.pkg.settings.With.values) == 0 { // go test takes no version, and starts no server
 				c.Rerun = g.pkg.plainShuffle(g.request(0), f.number)
 			}
 		}

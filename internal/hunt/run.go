@@ -82,7 +82,7 @@ func (p *pkg) exec(ctx context.Context, req wire.Request, stdout io.Writer, env 
 	s := p.settings
 	req.Module, req.Package, req.Trees, req.RaceLog = p.Module.Dir, p.ImportPath, p.trees, filepath.Join(dir, "race")
 	req.Args, req.Env = append(s.Flags.testArgs(), s.Args...), inherited(s.Env...)
-	req.With = s.With.With
+	req.With.Servers, req.With.Services, req.With.Docker = s.With.Servers, s.With.Services, s.With.Docker
 	req.Timeout, _ = time.ParseDuration(s.Flags.Value("timeout")) // 0 if there is none
 	request, _ := json.Marshal(req)                               // plain data always encodes
 

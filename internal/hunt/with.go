@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -224,6 +225,10 @@ func (w *With) adopt(s *wire.Server, env []string) {
 		if s.Ports = append(s.Ports, a.Port); s.Server.SQL() {
 			s.User, s.Database = cmp.Or(s.User, a.User), cmp.Or(s.Database, a.Database)
 		}
+		// Redis refuses a password that it does not expect, and so does MySQL while setup runs.
+		if expects := s.Server == customary.Redis || s.Server == customary.MySQL && s.Setup != nil && s.User == a.User; expects && !s.Strict.Password && a.Password != "" {
+			s.Password, s.Strict.Password = a.Password, true
+		}
 	}
 }
 
@@ -239,4 +244,19 @@ func withDefaults(a customary.Address, strict wire.Strictness) customary.Address
 		}
 	}
 	return a
+}
+
+// warmServers starts the servers once. That builds their cached directories outside of the tests'
+// time, and reports a bad schema or setting once instead of for each test.
+func (p *pkg) warmServers(ctx context.Context) error {
+	if len(p.settings.With.Servers) == 0 {
+		return nil
+	}
+	fmt.Fprintln(p.settings.Progress, "preparing the servers")
+	seeds, err := p.run(ctx, wire.Request{With: wire.With{Warm: true}}, 1, 1)
+	if err != nil || seeds[0].failure == nil {
+		return err
+	}
+	f := seeds[0].failure
+	return fmt.Errorf("-with: %s", strings.TrimPrefix(f.Message, f.Place.String()+": ")) // the place is in dst
 }

@@ -151,7 +151,9 @@ func inHost(t *testing.T) {
 		record(sched.Current().EndStalls) // until the first test starts
 		if hunting() {
 			current.stage = stage.New(w, h, &request)
-			current.stage.Prepare()
+			if current.stage.Prepare(); request.With.Warm {
+				return
+			}
 		}
 		h.Do(func() {
 			must(os.Chdir(dir))

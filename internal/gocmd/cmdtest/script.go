@@ -15,6 +15,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/seam"
 	"github.com/dstkit/dst/sched"
 )
@@ -66,6 +67,7 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 			e.Setenv("GOTELEMETRY", "off")
 			e.Setenv("STDROOT", std.GOROOT)
 			e.Setenv("REPO", repo)
+			e.Setenv(installed.PathVariable, os.Getenv(installed.PathVariable))
 			return nil
 		},
 		Cmds: all,
@@ -73,6 +75,10 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 			if v, ok := strings.CutPrefix(cond, "toolchain:"); ok {
 				dirs, err := filepath.Glob(filepath.Join(env.GOMODCACHE, "golang.org", "toolchain@*-"+v+"."+env.GOOS+"-"+env.GOARCH))
 				return len(dirs) == 1, err
+			}
+			if name, ok := strings.CutPrefix(cond, "installed:"); ok { // and dst can run it
+				_, err := installed.Find(name)
+				return err == nil && env.GOARCH == "amd64", nil
 			}
 			if cond == "cgo" {
 				return env.CGO_ENABLED == "1", nil

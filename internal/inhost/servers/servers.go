@@ -1,4 +1,113 @@
 //go:build dstsim
 
-// Package servers provides the database servers of dst hunt -with.
+// Package servers provides the database servers of dst hunt -with. A server boots when the test
+// first connects to it, so a test that uses none pays for none.
 package servers
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/inhost/stage"
+	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/sched"
+)
+
+func init() { stage.Register(prepare) }
+
+// An instance is a server in one run. Its fields from host on are used in kernel context.
+type instance struct {
+	wire.Server
+	stage *stage.Stage
+
+	host             *dst.Host // nil until it is ready
+	chores           []chore   // the first is in progress
+	roles, databases []string  // that have been looked for
+	provided         []string  // the roles that accept any password
+	used             bool      // the initial database has had a login, or has been renamed
+}
+
+// A chore is work for which a call of the test waits.
+type chore struct{ do, retry func() }
+
+func prepare(s *stage.Stage) {
+	var addresses []customary.Address
+	for _, server := range s.Request.With.Servers {
+		in := &instance{Server: server, stage: s}
+		first := !slices.ContainsFunc(addresses, func(a customary.Address) bool { return a.Server == in.Address.Server })
+		in.publish(first)
+		if addresses = append(addresses, in.Address); s.Request.With.Warm {
+			in.start()
+		}
+	}
+	s.Setenv(customary.Variables(addresses)...)
+}
+
+// publish leads the server's ports to it. The first of its kind also gets the usual names and files.
+func (in *instance) publish(first bool) {
+	kind, s := in.Address.Server, in.stage
+	for _, port := range append([]uint16{in.Port}, in.Ports...) {
+		s.Publish(hook.Endpoint{Port: port}, in.route(hook.Endpoint{Port: in.Port}))
+	}
+	if s.Alias(in.Hosts...); !first {
+		return
+	}
+	s.Alias(kind.Names()...)
+	if kind.SQL() {
+		s.Alias("db", "database")
+	}
+	for _, path := range kind.Sockets() {
+		s.Publish(hook.Endpoint{Path: in.withPort(path)}, in.route(hook.Endpoint{Path: in.socketFile()}))
+	}
+}
+
+// withPort corrects the port in the name of PostgreSQL's socket file.
+func (in *instance) withPort(path string) string {
+	return strings.Replace(path, fmt.Sprint(".", customary.Postgres.Port()), fmt.Sprint(".", in.Port), 1)
+}
+
+func (in *instance) route(to hook.Endpoint) stage.Route {
+	return func(retry func()) hook.Route {
+		if in.host == nil {
+			in.await(in.start, retry)
+			return hook.Route{Wait: true}
+		}
+		return hook.Route{Host: in.host.Name(), To: to, Screen: in.screen()}
+	}
+}
+
+// await has the body call do, after the earlier chores, and then retry. It is called in kernel context.
+func (in *instance) await(do, retry func()) {
+	if in.chores = append(in.chores, chore{do, retry}); len(in.chores) == 1 {
+		in.stage.Go(in.work)
+	}
+}
+
+func (in *instance) work() {
+	sched.Enter()
+	defer sched.Leave()
+	for len(in.chores) > 0 {
+		c := in.chores[0]
+		outside(c.do)
+		in.chores = in.chores[1:]
+		c.retry()
+	}
+}
+
+// outside calls f outside of kernel context, and returns to that context even if f ends the goroutine.
+func outside(f func()) {
+	sched.Leave()
+	defer sched.Enter()
+	f()
+}
+
+// inside calls f in kernel context.
+func inside(f func()) {
+	sched.Enter()
+	defer sched.Leave()
+	f()
+}

@@ -10,6 +10,7 @@ type With struct {
 	Servers  []Server
 	Services []Program // that run on the test's host before the tests start
 	Docker   bool      // the stand-in is wanted, even if the tests import no known client
+	Warm     bool      // start the servers, which builds their cached directories, and run no test
 }
 
 // A Server is a database server at the test's localhost.
