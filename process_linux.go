@@ -98,6 +98,9 @@ func (h *Host) start() *process {
 		Input:  h.input,
 		Output: func(fd int, at int64, line []byte) {
 			h.w.out.Journal.Output(at, h.name, fd, string(line))
+			if h.w.hooks.Wrote != nil {
+				h.w.hooks.Wrote(h.name, line)
+			}
 		},
 	})
 }
@@ -202,6 +205,8 @@ func osExit(code int) {
 		p.BrokenPipe()
 		leave(kernel.Of(sched.CurrentProcess()) == nil)
 		return
+	case !p.Child() && w.hooks.Exiting != nil:
+		w.hooks.Exiting(w.hostOf(sched.CurrentProcess()).label(), code)
 	}
 	p.End(code & 0xff)
 	leave(true)

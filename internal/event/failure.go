@@ -1,6 +1,7 @@
 package event
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -36,6 +37,8 @@ type Failure struct {
 
 	// Name distinguishes failures of one kind at one place, as the name of an invariant does.
 	Name string `json:"name,omitempty"`
+	// Brief, if set, identifies the failure in place of Message, which then quotes further values.
+	Brief string `json:"brief,omitempty"`
 	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.
 	Former string `json:"-"`
 }
@@ -64,10 +67,16 @@ type Key struct {
 	Name  string
 }
 
+// Identity returns the line by which failures are compared.
+func (f *Failure) Identity() string {
+	line, _, _ := strings.Cut(cmp.Or(f.Brief, f.Message), "\n")
+	return line
+}
+
 // Key returns the identity of the check that failed.
 func (f *Failure) Key() Key {
 	if f.Name == "" && f.Place == (Frame{}) {
-		return Key{Kind: f.Kind, Name: Shape(f.Message)}
+		return Key{Kind: f.Kind, Name: Shape(f.Identity())}
 	}
 	return Key{f.Kind, f.Place, f.Name}
 }

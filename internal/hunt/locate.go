@@ -20,7 +20,7 @@ import (
 // finding returns the finding for a failure, named in ways that survive edits elsewhere in the file.
 // A failure with no line in the module is placed at its test and named by its message.
 func (p *pkg) finding(test string, failure *event.Failure) *ci.Finding {
-	f := &ci.Finding{Cause: failure.Message, Site: number.ReplaceAllString(failure.Message, "#")}
+	f := &ci.Finding{Cause: failure.Message, Site: number.ReplaceAllString(failure.Identity(), "#")}
 	f.ID = p.ImportPath + ": " + f.Site
 	f.File, f.Line = p.find(test)
 	if namesPlace(failure) {

@@ -69,7 +69,7 @@ func (g *group) run(ctx context.Context) error {
 			continue
 		}
 		same := func(f orderFailure) bool {
-			return f.failure.Message == s.failure.Message && slices.Equal(f.failedTests(), s.failedTests())
+			return f.failure.Identity() == s.failure.Identity() && slices.Equal(f.failedTests(), s.failedTests())
 		}
 		if slices.ContainsFunc(g.failures, same) {
 			g.failures = append(g.failures, orderFailure{seed: s}) // it counts, and needs no confirmation

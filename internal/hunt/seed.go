@@ -40,7 +40,7 @@ func (s *seed) end(result *report.Seed) {
 // abridge reduces a failure, if any, to one printable line.
 func abridge(f *event.Failure) {
 	if f != nil {
-		f.Message, f.Detail = printable(text.FirstLine(f.Message)), ""
+		f.Message, f.Brief, f.Detail = printable(text.FirstLine(f.Message)), printable(f.Brief), ""
 	}
 }
 

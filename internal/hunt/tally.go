@@ -38,7 +38,7 @@ func cause(f *event.Failure) string {
 	if namesPlace(f) {
 		return f.Place.String() + ": " + f.Place.File
 	}
-	return number.ReplaceAllString(f.Message, "#")
+	return number.ReplaceAllString(f.Identity(), "#")
 }
 
 // namesPlace reports whether a failure's message starts with its place. That of a hang does not.

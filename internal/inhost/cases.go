@@ -16,6 +16,7 @@ type testCase struct {
 	hasSubtests bool
 	log         []logEntry    // up to its first failure: the latest of each line, oldest first
 	failedAt    []event.Frame // the stack of its first call of Fail
+	printed     string        // the last output of that goroutine
 	spec        *Spec         // if it is a spec that failed
 	suite       *testCase     // the test that runs the spec
 }
@@ -69,8 +70,8 @@ func (l *caseLog) log(name string, entry logEntry) {
 	}
 }
 
-// fail records a call of Fail. The stack starts at its caller.
-func (l *caseLog) fail(name string, stack []event.Frame) {
+// fail records a call of Fail. The stack starts at its caller, whose last output printed returns.
+func (l *caseLog) fail(name string, stack []event.Frame, printed func() string) {
 	switch c := l.byName[name]; {
 	case c == nil || !c.running:
 	case slices.ContainsFunc(stack, func(f event.Frame) bool { return f.Function == "testing.(*common).checkRaces" }):
@@ -80,7 +81,7 @@ func (l *caseLog) fail(name string, stack []event.Frame) {
 			l.panicked = c
 		}
 	case !c.failed():
-		c.failedAt, l.failures = stack, append(l.failures, c)
+		c.failedAt, c.printed, l.failures = stack, printed(), append(l.failures, c)
 	}
 }
 
@@ -139,14 +140,15 @@ func (l *caseLog) explain(module string) {
 		}
 	}
 	for _, suite := range suites {
-		if f := suite.Failure; f != nil && strings.HasSuffix(f.Message, noMessage) { // it only repeats that a spec failed
+		if f := suite.Failure; f != nil && strings.HasSuffix(f.Identity(), noMessage) { // it only repeats that a spec failed
 			suite.Failure = nil
 		}
 	}
 }
 
 // blame attributes the end of the process to the case that was running, or else to the named test.
-func (l *caseLog) blame(f event.Failure, test string) {
+// Former is the failure as earlier releases reported it, or nil.
+func (l *caseLog) blame(f event.Failure, former *event.Failure, test string) {
 	c := l.panicked
 	if c == nil {
 		c = l.innermost()
@@ -155,7 +157,7 @@ func (l *caseLog) blame(f event.Failure, test string) {
 		c = l.named(test)
 	}
 	if c.Fatal = true; c.Failure == nil || f.Kind != event.EarlyExit { // an exit status says less than a message
-		c.Failure, c.Former = &f, nil
+		c.Failure, c.Former = &f, former
 	}
 	if f.Kind == event.EarlyExit {
 		l.failures = append(l.failures, c)

@@ -167,11 +167,12 @@ func inHost(t *testing.T) {
 // follow connects the state of the running seed, and the reports of a hunt, to the harness.
 func follow(o *harness.Options) {
 	o.Hooks = &trial.Hooks{
-		Starting: func(r trial.Running) { current = seedState{run: r} },
+		Starting: func(r trial.Running) { current = seedState{run: r, writes: lastWrites{}} },
 		Panicked: func(f event.Failure) { current.panic = &f },
 	}
 	if hunting() {
 		o.Tool, o.Hooks.Finished = presenter{}, current.finish
+		o.Hooks.Wrote, o.Hooks.Exiting = current.wrote, current.exiting
 	}
 }
 

@@ -57,7 +57,9 @@ func (observer) Logged(test string, at runtime.Frame, message string) {
 
 func (observer) Failed(test string) {
 	stack := callers()
-	record(func() { current.fail(test, stack) })
+	record(func() {
+		current.fail(test, stack, func() string { return current.writes.of(sched.CurrentGoroutine()) })
+	})
 	if request.Focus == "" || request.Focus == test {
 		current.run.Failing()
 	}
@@ -69,7 +71,10 @@ func (observer) Ended(test string, skipped, hasSubtests bool, races int) {
 }
 
 func (observer) AllEnded() {
-	record(func() { current.allEnded = true })
+	record(func() {
+		current.allEnded = true
+		delete(current.writes, sched.CurrentGoroutine()) // the verdict of package testing
+	})
 	leaks, checked := checkLeaks()
 	record(func() { current.leaks, current.leaksChecked = leaks, checked })
 }

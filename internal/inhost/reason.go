@@ -94,7 +94,10 @@ func (c *testCase) reason(module string) (f, former *event.Failure) {
 	if f = new(failure(event.FailedCheck, place, message)); f.Message == former.Message {
 		former = nil
 	}
-	return f, former
+	if message == noMessage && c.printed != "" { // some assertion libraries print their message
+		return new(expand(*f, noMessage+"; last output: "+c.printed)), former
+	}
+	return new(expand(*f, quote(entry.message))), former
 }
 
 // errorEntry returns the message that belongs to the call of Fail: the latest from a line of its
@@ -120,9 +123,9 @@ func (c *testCase) errorEntry(module string) logEntry {
 func (s *Spec) reason(module string) event.Failure {
 	place := event.FrameOf(runtime.Frame{File: s.File, Line: s.Line})
 	place = cmp.Or(userLine(append([]event.Frame{place}, parseStack(s.Stack)...), module), place)
-	f := failure(event.FailedCheck, place, unfold(s.Message))
+	f := expand(failure(event.FailedCheck, place, unfold(s.Message)), quote(s.Message))
 	if f.Detail = s.Message; s.Panic != "" {
-		f = failure(event.Panic, place, "panic: "+unfold(s.Panic))
+		f = expand(failure(event.Panic, place, "panic: "+unfold(s.Panic)), "panic: "+quote(s.Panic))
 		f.Detail = s.Stack
 	}
 	return f
@@ -161,11 +164,11 @@ func exitReason(output string, exit error) event.Failure {
 // panicFailure places a panic at the first frame of its traceback outside the standard library, dst
 // and the generated main function.
 func panicFailure(message, dump string) event.Failure {
-	message, _, _ = strings.Cut(message, "\n")
 	std := runtimeFile.FindStringSubmatch(dump)
 	place := event.Innermost(slices.DeleteFunc(parseStack(dump), func(f event.Frame) bool {
 		return std != nil && strings.HasPrefix(f.File, std[1]) ||
 			strings.HasPrefix(f.Function, "github.com/dstkit/dst") || filepath.Base(f.File) == "_testmain.go"
 	}))
-	return failure(event.Panic, place, strings.TrimSuffix(message, " [recovered]"))
+	brief := strings.TrimSuffix(text.FirstLine(message), " [recovered]")
+	return expand(failure(event.Panic, place, brief), quote(strings.TrimSuffix(message, " [recovered]")))
 }

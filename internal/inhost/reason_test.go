@@ -7,7 +7,9 @@ package inhost
 import (
 	"cmp"
 	"errors"
+	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
@@ -19,14 +21,35 @@ func TestReason(t *testing.T) {
 		log          []logEntry
 		want, former string
 	}{
-		{[]logEntry{{user, "want 2\ngot 1\n"}, {other, "logged\n"}}, "a_test.go:9: want 2", ""},
+		{[]logEntry{{user, "want 2\ngot 1\n"}, {other, "logged\n"}}, "a_test.go:9: want 2 got 1", ""},
 		{[]logEntry{{other, "logged\n"}}, "a_test.go:9: failed without a message", ""},
-		{[]logEntry{{user, "\n    \tError Trace:\t/m/a_test.go:9\n    \tError:      \tNot equal: \n"}}, "a_test.go:9: Not equal: ", ""},
+		{[]logEntry{{user, "\n    \tError Trace:\t/m/a_test.go:9\n    \tError:      \tNot equal: \n"}}, "a_test.go:9: Not equal:", ""},
 		{[]logEntry{{library, "\n    Expected\n        1\n"}}, "a_test.go:9: Expected 1", "assert.go:3: "},
 	} {
 		c := testCase{log: tt.log, failedAt: []event.Frame{library, user}}
 		if got, former := c.reason("/m"); got.Message != tt.want || cmp.Or(former, new(event.Failure)).Message != tt.former {
 			t.Errorf("%+v: got %q and %+v, want %q and %q", tt.log, got.Message, former, tt.want, tt.former)
+		}
+	}
+}
+
+func TestQuote(t *testing.T) {
+	testify := func(lines ...string) string {
+		return "\n\tError Trace:\t/m/a_test.go:9\n\t            \t/m/b_test.go:3\n\tError:      \t" + strings.Join(lines, "\n\t            \t") + "\n\tTest:       \tTestA\n"
+	}
+	long := strings.Repeat("x", 2*maxQuote)
+	for _, tt := range []struct{ message, want string }{
+		{testify("Not equal: ", "expected: 1", "actual  : 2", "", "Diff:", "-1", "+2") + "\tMessages:   \trow 7\n", `Not equal: expected: 1 actual : 2; Messages: row 7`},
+		{testify("Not equal: ", "expected: "+long, "actual  : "+long, "", "Diff:", " same", "-a", "+b"), `Not equal: same -a \+b`},
+		{testify("Not equal: ", "expected: "+long, "actual  : y"+long), `Not equal: expected: x+… actual : yx+…`},
+		{testify(long) + "\tMessages:   \t" + long, `x+…; Messages: x+…`},
+		{"mismatch (-want +got):\n" + strings.Repeat("  same,\n", 200) + "- a\n+ b\n", `mismatch \(-want \+got\): - a \+ b`},
+		{"\nerror:\n  values are not equal\ngot:\n  int(1)\nstack:\n  /m/a_test.go:9\n", `error: values are not equal got: int\(1\)`},
+		{"FATAL\tno database\nm.TestMain\n\t/m/a_test.go:9\n", `FATAL no database`},
+		{strings.Repeat("é\n", 9999), `(é ?)+…`},
+	} {
+		if got := quote(tt.message); !regexp.MustCompile("^"+tt.want+"$").MatchString(got) || len(got) > maxQuote+maxRemark+20 {
+			t.Errorf("of %.200q\ngot  %s\nwant %s", tt.message, got, tt.want)
 		}
 	}
 }

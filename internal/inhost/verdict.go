@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
 )
 
 // A seedState is what is known about the tests of the running seed.
@@ -21,10 +22,24 @@ type seedState struct {
 	stage        *stage.Stage
 	runs         int            // of the test binary
 	panic        *event.Failure // that ended the process
+	exit         *exitCall      // likewise
+	writes       lastWrites
 	leaks        []event.Failure
 	leaksChecked bool
 	unset        []string // see wire.Facts
 	concluded    bool
+}
+
+func (s *seedState) wrote(host string, line []byte) {
+	if host == hostName {
+		s.writes.add(sched.CurrentGoroutine(), sched.Current().Elapsed(), line)
+	}
+}
+
+func (s *seedState) exiting(host string, code int) {
+	if host == hostName {
+		s.exit = &exitCall{code, sched.CurrentGoroutine(), callers()}
+	}
 }
 
 // conclude fails or skips the seed, according to the host's output and exit status.
@@ -35,7 +50,11 @@ func (s *seedState) conclude(t *testing.T, output string, exit error) {
 		s.notePrintedPanic(output)
 	}
 	if f := s.processFailure(output, exit); f != nil {
-		s.blame(*f, request.Test)
+		var former *event.Failure
+		if s.exit != nil {
+			f, former = s.exit.explain(*f, s.writes.of(s.exit.goroutine), request.Module)
+		}
+		s.blame(*f, former, request.Test)
 	}
 	if f := s.first(request.Focus); f != nil {
 		s.run.Fatal(*f)
@@ -85,7 +104,7 @@ func (s *seedState) processFailure(output string, exit error) *event.Failure {
 func (s *seedState) finish(o *trial.Outcome) {
 	if !s.concluded && len(o.Failures) > 0 { // the simulator stopped the run
 		s.explain(request.Module)
-		s.blame(o.Failures[0], request.Test)
+		s.blame(o.Failures[0], nil, request.Test)
 	}
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, Notes: s.stage.Notes()}
 	for _, c := range s.cases {

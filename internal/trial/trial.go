@@ -12,7 +12,6 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/journal"
-	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -51,6 +50,12 @@ type Hooks struct {
 	// Panicked is called in kernel context when a host's main process panics, even if the test allows
 	// that. The message is worded as by the Go runtime, and Detail is the runtime's traceback.
 	Panicked func(event.Failure)
+
+	// Wrote is called in kernel context with each line of a host's output, which it must not keep.
+	Wrote func(host string, line []byte)
+
+	// Exiting is called in kernel context, on the goroutine with which a host's main process calls os.Exit.
+	Exiting func(host string, code int)
 
 	// Returned is called in kernel context at each point up to which calls such as t.Error count:
 	// when the body returns, and again if work that it started ran later.
@@ -168,7 +173,7 @@ func (o *Outcome) Summary() Summary {
 	}
 	f := &o.Failures[0]
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
-	return Summary{Key: f.Key(), Message: text.FirstLine(f.Message), Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late)}
+	return Summary{Key: f.Key(), Message: f.Identity(), Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late)}
 }
 
 // A Rerunner runs one seed of a test again, without output and without affecting its verdict.

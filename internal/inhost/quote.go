@@ -1,0 +1,85 @@
+package inhost
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// Bounds of a quotation, in bytes.
+const (
+	maxQuote    = 500
+	maxRemark   = 150 // the message that a test adds to an assertion
+	minLinePart = 60  // that is kept of a long line
+)
+
+var (
+	// label starts a section of a message of package testify. Further lines have a second tab.
+	label = regexp.MustCompile(`(?m)^ *\t([A-Z][A-Za-z ]*): *\t`)
+
+	// stackTrace starts the stack with which loggers and assertion libraries end a message.
+	stackTrace = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$|^\S+\n\t/\S+\.go:\d+`)
+
+	// timestamp matches the start of a line of package log or of slog's text handler.
+	timestamp = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)? |time=\S+ )`)
+)
+
+// quote returns a message as one line of bounded length.
+func quote(message string) string {
+	sections := map[string]string{}
+	bodies := label.Split(message, -1)
+	for i, m := range label.FindAllStringSubmatch(message, -1) {
+		sections[m[1]] = bodies[i+1]
+	}
+	failed, ok := sections["Error"]
+	if !ok {
+		if at := stackTrace.FindStringIndex(message); at != nil {
+			message = message[:at[0]]
+		}
+		return joinLines(message)
+	}
+	// Short values say more than their diff, and long ones less.
+	if values, diff, ok := strings.Cut(failed, "\tDiff:\n"); ok && len(values) <= maxQuote {
+		failed = values
+	} else if ok {
+		failed = text.FirstLine(values) + "\n" + diff
+	}
+	if remark := joinLines(sections["Messages"]); remark != "" {
+		return joinLines(failed) + "; Messages: " + text.Shorten(remark, maxRemark)
+	}
+	return joinLines(failed)
+}
+
+// joinLines joins the lines of a message. If they are too long, it drops the unchanged lines of a
+// diff and shortens the longest lines, so that one value does not hide the next.
+func joinLines(message string) string {
+	var lines []string
+	for line := range strings.Lines(message) {
+		if words := strings.Fields(line); len(words) > 0 {
+			lines = append(lines, strings.Join(words, " "))
+		}
+	}
+	tooLong := func() bool { return len(strings.Join(lines, " ")) > maxQuote }
+	changed := func(line string) bool { return line[0] == '-' || line[0] == '+' }
+	if len(lines) > 1 && tooLong() && slices.ContainsFunc(lines[1:], changed) {
+		lines = append(lines[:1], slices.DeleteFunc(lines[1:], func(line string) bool { return !changed(line) })...)
+	}
+	for most := maxQuote; most >= minLinePart && tooLong(); most -= most / 8 {
+		for i := range lines {
+			lines[i] = text.Shorten(lines[i], most)
+		}
+	}
+	return text.Shorten(strings.Join(lines, " "), maxQuote)
+}
+
+// expand returns f with a fuller message. The present one goes on identifying the failure, since
+// the rest of an error tends to contain values that vary between runs.
+func expand(f event.Failure, message string) event.Failure {
+	if full := failure(f.Kind, f.Place, message).Message; message != "" && full != f.Message {
+		f.Brief, f.Message = f.Identity(), full
+	}
+	return f
+}
