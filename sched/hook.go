@@ -8,6 +8,7 @@ import "github.com/dstkit/dst/internal/hook"
 type (
 	worldHooks = hook.Private[struct {
 		ObserveStalls func(Stall) (ended func())
+		Requested     func()   // set by the world, or nil: the caller sends data to a server
 		WallOf        *Machine // if not nil, new machines start with its wall time
 	}]
 	machineHooks = hook.Private[struct{ Stepped func(d int64) }]

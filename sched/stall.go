@@ -60,6 +60,7 @@ type stalls struct {
 	rt     rtStalls
 	active []*stall
 	budget stallBudget
+	late   *lateResponses    // nil until a request may be answered late
 	visits map[uint64]uint64 // of a site by a goroutine, while decisions are recorded
 }
 
@@ -96,6 +97,7 @@ func (st *stall) hold(at stallPoint) {
 func (w *World) SetMaxStall(d time.Duration) {
 	w.stalls.bound, w.stalls.everywhere, w.stalls.underLocks = min(d, DefaultLimit), true, true
 	w.machines[0].SetStalls(true)
+	hook.Of(w).Requested = w.requested
 }
 
 // SetStalls says whether goroutines of the machine may stall. Under some seeds none does. It is
@@ -152,7 +154,8 @@ func (w *World) decideStall(at stallPoint) bool {
 	if !p.m.stalls || at.locked && !s.underLocks {
 		return false
 	}
-	d, enabled := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}, s.mix.enables(at)
+	response := s.late.responded(at)
+	d, enabled := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}, response || s.mix.enables(at)
 	if ds != nil && enabled {
 		s.visits[d.Key]++
 		d.Nth = s.visits[d.Key]
@@ -170,6 +173,8 @@ func (w *World) decideStall(at stallPoint) bool {
 	var length stallLength
 	if ds != nil && ds.plan != nil && !ds.plan.Stalls {
 		length.most = int64(ds.plan.kept[d].Delay)
+	} else if response {
+		length = w.drawLateness(at)
 	} else {
 		length = s.mix.draw(p.m, at, &s.budget)
 	}
@@ -229,7 +234,7 @@ func (st *stall) Fire() {
 		}
 	}
 	if len(w.stalls.active) == 0 {
-		w.stalls.rt.masks = w.stalls.mix.masks
+		w.stalls.rt.masks = w.stalls.masks()
 	}
 	for _, h := range st.held {
 		rtUnstall(w.rt, h.g, h.id)

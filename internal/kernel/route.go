@@ -99,7 +99,13 @@ func (p *Process) routeUnix(c *Call, u *unixSock, name string) (*unixSock, sysca
 // screen returns what to send in place of b, which is the program's memory.
 func (p *Process) screen(c *Call, f *file, b []byte) ([]byte, syscall.Errno) {
 	d := f.sock.detour
-	if d == nil || d.screen == nil || len(b) == 0 {
+	if d == nil || len(b) == 0 {
+		return b, 0
+	}
+	if requested := hook.Of(p.k.w).Requested; requested != nil {
+		requested()
+	}
+	if d.screen == nil {
 		return b, 0
 	}
 	data := make([]byte, len(b))
