@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,6 +10,8 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+
+	"github.com/dstkit/dst/benchmarks/internal/lab"
 )
 
 // A kind is the way in which dst looks for a bug.
@@ -50,6 +51,7 @@ type bug struct {
 	Omit    []string       `json:"omit"`    // files of other tests that no longer compile
 	Package string         `json:"package"` // a relative directory
 	Test    string         `json:"test"`
+	Flags   []string       `json:"flags"` // of dst hunt, for the servers that the test needs
 	Link    string         `json:"link"`
 	Cause   string         `json:"cause"`
 	Failure *regexp.Regexp `json:"failure"` // matches the reported failure, in either version
@@ -78,7 +80,7 @@ func loadBugs(root string) (bugs []*bug, err error) {
 }
 
 func (b *bug) load() error {
-	if err := readJSON(filepath.Join(b.dir, "case.json"), b); err != nil {
+	if err := lab.ReadJSON(filepath.Join(b.dir, "case.json"), b); err != nil {
 		return err
 	}
 	if b.Kind != hunt && b.Kind != chaos {
@@ -95,7 +97,7 @@ func (b *bug) load() error {
 
 func (b *bug) loadResults() error {
 	b.results = map[column]map[version]*result{}
-	if err := readJSON(b.resultsFile(), &b.results); !errors.Is(err, fs.ErrNotExist) {
+	if err := lab.ReadJSON(b.resultsFile(), &b.results); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil
@@ -113,6 +115,10 @@ func (b *bug) moduleAt(v version) string {
 	return b.Module + "@" + b.Buggy
 }
 
+func (b *bug) tests(tags string) lab.Tests {
+	return lab.Tests{Packages: []string{b.Package}, Tags: tags, Require: b.Require}
+}
+
 // record saves one result and keeps the others, including those that another run has saved since.
 func (b *bug) record(col column, v version, r *result) error {
 	if err := b.loadResults(); err != nil {
@@ -127,17 +133,4 @@ func (b *bug) record(col column, v version, r *result) error {
 		return err
 	}
 	return os.WriteFile(b.resultsFile(), append(data, '\n'), 0o666)
-}
-
-func readJSON[T any](file string, into *T) error {
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return err
-	}
-	d := json.NewDecoder(bytes.NewReader(data))
-	d.DisallowUnknownFields()
-	if err := d.Decode(into); err != nil {
-		return fmt.Errorf("%s: %w", filepath.Base(file), err)
-	}
-	return nil
 }

@@ -5,18 +5,18 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/benchmarks/internal/lab"
 	"github.com/dstkit/dst/internal/rerun"
 )
 
 // hunt runs dst hunt on the module's own test.
-func (w *workspace) hunt(ctx context.Context, b *bug, v version, output string) (r *result, err error) {
-	dir, err := w.download(ctx, b, v)
+func (w workspace) hunt(ctx context.Context, b *bug, v version, output string) (r *result, err error) {
+	dir, err := w.Download(ctx, b.moduleAt(v), b.tests(""), b.Omit...)
 	if err != nil {
 		return nil, err
 	}
@@ -30,16 +30,17 @@ func (w *workspace) hunt(ctx context.Context, b *bug, v version, output string) 
 		if r != nil && r.CPU < 500*time.Millisecond && seeds < maxSeeds {
 			continue // linking once more would cost more than it can save
 		}
-		j := job{
-			dir: dir, budget: maxCPU, output: filepath.Join(output, fmt.Sprint(seeds)),
-			args: []string{w.dst, "hunt", "-json", "-time=24h", fmt.Sprint("-seeds=", seeds), "-run=" + rerun.RunPattern(b.Test), b.Package},
+		j := lab.Job{
+			Dir: dir, Budget: maxCPU, Output: filepath.Join(output, fmt.Sprint(seeds)),
+			Args: slices.Concat([]string{w.Dst, "hunt", "-json", "-time=24h", fmt.Sprint("-seeds=", seeds)}, b.Flags,
+				[]string{"-run=" + rerun.RunPattern(b.Test), b.Package}),
 		}
-		stdout, cpu, err := j.run(ctx)
+		stdout, cpu, err := j.Run(ctx)
 		if err == nil {
 			r, err = parseHunt(stdout, b.Failure)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%w; see %s.*", err, j.output)
+			return nil, fmt.Errorf("%w; see %s.*", err, j.Output)
 		}
 		r.CPU = cpu
 		if r.found() || r.Seeds < seeds || cpu >= maxCPU {
@@ -47,49 +48,6 @@ func (w *workspace) hunt(ctx context.Context, b *bug, v version, output string) 
 		}
 	}
 	return r, nil
-}
-
-// download returns a directory in which the module's test builds without network access.
-func (w *workspace) download(ctx context.Context, b *bug, v version) (string, error) {
-	var cached struct{ Dir, GoMod string }
-	if err := goJSON(ctx, w.dir, &cached, "mod", "download", "-json", b.moduleAt(v)); err != nil {
-		return "", err
-	}
-	dir, err := w.copySource(cached.Dir, b.moduleAt(v))
-	if err != nil {
-		return "", err
-	}
-	for _, file := range b.Omit {
-		if !filepath.IsLocal(file) {
-			return "", fmt.Errorf("expected a file of the module in omit, found %q", file)
-		}
-		if err := os.Remove(filepath.Join(dir, file)); err != nil {
-			return "", err
-		}
-	}
-	// The cache has a go.mod even for a release that predates modules.
-	data, err := os.ReadFile(cached.GoMod)
-	if err != nil {
-		return "", err
-	}
-	if err := os.WriteFile(filepath.Join(dir, "go.mod"), data, 0o666); err != nil {
-		return "", err
-	}
-	var mod struct {
-		Replace []struct {
-			Old, New struct{ Path, Version string }
-		}
-	}
-	if err := goJSON(ctx, dir, &mod, "mod", "edit", "-json"); err != nil {
-		return "", err
-	}
-	var edits []string
-	for _, r := range mod.Replace {
-		if r.New.Version == "" { // a directory of the repository that the download lacks
-			edits = append(edits, "-dropreplace="+r.Old.Path)
-		}
-	}
-	return dir, editModule(ctx, dir, b, "", edits...)
 }
 
 // A huntReport is the part of the output of dst hunt -json that the benchmark needs from any release.

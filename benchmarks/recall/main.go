@@ -17,6 +17,8 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+
+	"github.com/dstkit/dst/benchmarks/internal/lab"
 )
 
 const (
@@ -63,11 +65,11 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	w, err := newWorkspace(ctx, *checkoutFlag, *workFlag)
-	if err != nil {
+	var w workspace
+	if w.Workspace, err = lab.NewWorkspace(ctx, *checkoutFlag, *workFlag); err != nil {
 		return err
 	}
-	fmt.Println("raw output is in", filepath.Join(w.dir, "output"))
+	fmt.Println("raw output is in", filepath.Join(w.Dir, "output"))
 
 	var errs []error
 	for _, b := range bugs {
@@ -91,6 +93,21 @@ func run(ctx context.Context) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+// A workspace measures cases with one dst checkout.
+type workspace struct{ *lab.Workspace }
+
+// measure runs one version of a case.
+func (w workspace) measure(ctx context.Context, b *bug, v version) (*result, error) {
+	output := filepath.Join(w.Dir, "output", b.name, string(v))
+	if err := errors.Join(os.RemoveAll(output), os.MkdirAll(output, 0o777)); err != nil {
+		return nil, err
+	}
+	if b.Kind == hunt {
+		return w.hunt(ctx, b, v, output)
+	}
+	return w.sweep(ctx, b, v, output)
 }
 
 func parseVersions(list string) (versions []version, err error) {

@@ -7,8 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"testing/fstest"
-	"time"
+
+	"github.com/dstkit/dst/benchmarks/internal/lab"
 )
 
 var lost = regexp.MustCompile("lost")
@@ -34,7 +34,7 @@ func TestPageIsCurrent(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !strings.Contains(string(page), tableBegin+table+tableEnd) {
+		if !strings.Contains(string(page), lab.Marked(tableCommand, table)) {
 			t.Errorf("%s differs from the recorded results; run go run ./benchmarks/recall -table", file)
 		}
 	}
@@ -136,24 +136,5 @@ func TestTotals(t *testing.T) {
 	bugs[0].results[before] = map[version]*result{buggy: {Seed: 99}}
 	if _, details := tables(bugs); strings.Count(details, "baseline") != 1 || !strings.Contains(details, "| seed 99") {
 		t.Errorf("got\n%s\nwant a baseline for the first set", details)
-	}
-}
-
-func TestMeterExcludesBuilds(t *testing.T) {
-	stat := func(name string, parent, own, reaped int) *fstest.MapFile {
-		return &fstest.MapFile{Data: fmt.Appendf(nil, "0 (%s) S %d 0 0 0 0 0 0 0 0 0 %d 0 0 %d 20", name, parent, own, reaped)}
-	}
-	var m meter
-	for _, proc := range []fstest.MapFS{
-		{"3/stat": stat("dst", 2, 1, 0), "4/stat": stat("go", 3, 900, 0)},
-		{"3/stat": stat("dst", 2, 1, 1000)},
-		{"3/stat": stat("dst", 2, 1, 1000), "5/stat": stat("a) b.test", 3, 50, 0)},
-		{"3/stat": stat("dst", 2, 1, 1000)}, // the test exits during the sample
-		{"3/stat": stat("dst", 2, 1, 1100)},
-	} {
-		m.add(sampleOf(processes(proc)))
-	}
-	if m.used != time.Second {
-		t.Errorf("used %v, want 1s", m.used)
 	}
 }

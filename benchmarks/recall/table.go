@@ -3,16 +3,14 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/benchmarks/internal/lab"
 )
 
-const (
-	tableBegin = "<!-- table: go run ./benchmarks/recall -table -->\n"
-	tableEnd   = "<!-- end of table -->\n"
-)
+const tableCommand = "go run ./benchmarks/recall -table"
 
 // writeTable updates the pages from the recorded results.
 func writeTable() error {
@@ -21,36 +19,25 @@ func writeTable() error {
 		return err
 	}
 	totals, details := tables(bugs)
-	return errors.Join(replaceTable(totalsPage, totals), replaceTable(detailsPage, details))
-}
-
-func replaceTable(file, table string) error {
-	page, err := os.ReadFile(file)
-	if err != nil {
-		return err
-	}
-	head, rest, _ := strings.Cut(string(page), tableBegin)
-	_, tail, ok := strings.Cut(rest, tableEnd)
-	if !ok {
-		return fmt.Errorf("expected the lines %q and %q in %s", tableBegin, tableEnd, file)
-	}
-	return os.WriteFile(file, []byte(head+tableBegin+table+tableEnd+tail), 0o666)
+	return errors.Join(lab.ReplaceTable(totalsPage, tableCommand, totals), lab.ReplaceTable(detailsPage, tableCommand, details))
 }
 
 // tables renders the totals, and a table for each set of cases.
 func tables(bugs []*bug) (totals, details string) {
-	var flaky, faults, heldOut []*bug
+	var flaky, databases, faults, heldOut []*bug
 	for _, b := range bugs {
 		switch {
 		case b.heldOut():
 			heldOut = append(heldOut, b)
+		case len(b.Flags) > 0:
+			databases = append(databases, b)
 		case b.Kind == hunt:
 			flaky = append(flaky, b)
 		default:
 			faults = append(faults, b)
 		}
 	}
-	totals = header("cases", "found", "found, and gone in the fixed version")
+	totals = lab.Header("cases", "found", "found, and gone in the fixed version")
 	addSet := func(title string, set []*bug) {
 		if len(set) == 0 {
 			return
@@ -59,7 +46,7 @@ func tables(bugs []*bug) (totals, details string) {
 		if !slices.ContainsFunc(set, func(b *bug) bool { return b.results[before] != nil }) {
 			columns = columns[:len(columns)-1]
 		}
-		details += "\n### " + title + "\n\n" + header(columns...)
+		details += "\n### " + title + "\n\n" + lab.Header(columns...)
 		var found, confirmed score
 		for _, b := range set {
 			now, fix := b.results[after][buggy], b.results[after][fixed]
@@ -70,11 +57,12 @@ func tables(bugs []*bug) (totals, details string) {
 				shortVersion(b.Buggy) + " → " + shortVersion(b.Fixed), escapeMarkdown.Replace(b.Cause),
 				now.summary(buggy), fix.summary(fixed), b.results[before][buggy].summary(buggy),
 			}
-			details += row(cells[:len(columns)]...)
+			details += lab.Row(cells[:len(columns)]...)
 		}
-		totals += row(title, found.String(), confirmed.String())
+		totals += lab.Row(title, found.String(), confirmed.String())
 	}
 	addSet("Flaky tests", flaky)
+	addSet("Flaky tests that need a database", databases)
 	addSet("Network and crash bugs", faults)
 	addSet("Held-out cases", heldOut)
 	return totals, details
@@ -110,10 +98,4 @@ func shortVersion(v string) string {
 		return fmt.Sprintf("%.7s", parts[2])
 	}
 	return v
-}
-
-func row(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
-
-func header(cells ...string) string {
-	return row(cells...) + strings.Repeat("|---", len(cells)) + "|\n"
 }

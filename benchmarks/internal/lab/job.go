@@ -1,4 +1,4 @@
-package main
+package lab
 
 import (
 	"bytes"
@@ -11,13 +11,13 @@ import (
 	"time"
 )
 
-// A job runs third-party code in its own network and PID namespaces, within a CPU budget.
-type job struct {
-	dir    string
-	args   []string
-	env    []string
-	budget time.Duration
-	output string // the path of the output files, without .stdout and .stderr
+// A Job runs third-party code in its own network and PID namespaces, within a CPU budget.
+type Job struct {
+	Dir    string
+	Args   []string
+	Env    []string
+	Budget time.Duration
+	Output string // the path of the output files, without .stdout and .stderr
 }
 
 const (
@@ -46,17 +46,17 @@ func isolatedChild(unshare int) int {
 	return 0
 }
 
-// run returns the job's standard output and its CPU time without builds. It interrupts the job when
+// Run returns the job's standard output and its CPU time without builds. It interrupts the job when
 // the budget is spent. The exit status is ignored, since tests are expected to fail.
 //
 //dst:ignore wallclock a command, outside of worlds
-func (j *job) run(ctx context.Context) ([]byte, time.Duration, error) {
+func (j *Job) Run(ctx context.Context) ([]byte, time.Duration, error) {
 	ctx, cancel := context.WithTimeout(ctx, jobTimeout)
 	defer cancel()
 	var stdout, stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, "unshare", unshareArgs(j.args...)...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = j.dir, &stdout, &stderr
-	cmd.Env = slices.Concat(environment(), j.env, []string{"GOPROXY=off"})
+	cmd := exec.CommandContext(ctx, "unshare", unshareArgs(j.Args...)...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = j.Dir, &stdout, &stderr
+	cmd.Env = slices.Concat(environment(), j.Env, []string{"GOPROXY=off"})
 	if err := cmd.Start(); err != nil { //dst:ignore escape a command, outside of worlds
 		return nil, 0, err
 	}
@@ -70,8 +70,8 @@ func (j *job) run(ctx context.Context) ([]byte, time.Duration, error) {
 		case <-done:
 			m.add(sample{cpu: cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()})
 			return stdout.Bytes(), m.used.Round(time.Millisecond), errors.Join(ctx.Err(),
-				os.WriteFile(j.output+".stdout", stdout.Bytes(), 0o666),
-				os.WriteFile(j.output+".stderr", stderr.Bytes(), 0o666))
+				os.WriteFile(j.Output+".stdout", stdout.Bytes(), 0o666),
+				os.WriteFile(j.Output+".stderr", stderr.Bytes(), 0o666))
 		case <-time.After(sampleInterval):
 		}
 		if pid == 0 {
@@ -81,9 +81,9 @@ func (j *job) run(ctx context.Context) ([]byte, time.Duration, error) {
 		}
 		// The namespace's own /proc lists exactly the job's processes.
 		m.add(sampleOf(processes(os.DirFS(fmt.Sprintf("/proc/%d/root/proc", pid)))))
-		if m.used >= j.budget+graceCPU {
+		if m.used >= j.Budget+graceCPU {
 			cancel()
-		} else if m.used >= j.budget && !interrupted {
+		} else if m.used >= j.Budget && !interrupted {
 			// unshare does not forward signals to its child.
 			if child, err := os.FindProcess(pid); err == nil {
 				interrupted = child.Signal(os.Interrupt) == nil

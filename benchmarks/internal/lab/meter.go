@@ -1,4 +1,4 @@
-package main
+package lab
 
 import (
 	"io/fs"
