@@ -1,0 +1,127 @@
+// Suites measures how many integration tests of public modules pass under dst hunt, unchanged. Run
+// it as root, from the repository root:
+//
+//	go run ./benchmarks/suites [-run REGEXP] [-baseline | -seeds N | -table]
+//
+// README.md describes the method and holds the results.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/dstkit/dst/benchmarks/internal/lab"
+)
+
+const (
+	suitesDir     = "benchmarks/suites/testdata"
+	serversScript = "benchmarks/suites/servers.sh"
+	page          = "benchmarks/suites/README.md"
+
+	maxCPU = 10 * time.Minute // for a suite, without builds
+)
+
+var (
+	checkoutFlag = flag.String("dst", ".", "measure the dst checkout in this `directory`")
+	runFlag      = flag.String("run", "", "run the suites whose name matches this `regexp`")
+	baselineFlag = flag.Bool("baseline", false, "record which tests pass without dst, and do not hunt")
+	seedsFlag    = flag.Int("seeds", 3, "run each test under this `number` of seeds")
+	tableFlag    = flag.Bool("table", false, "only rewrite the tables from the recorded results")
+	workFlag     = flag.String("work", "", "keep sources and raw output in this `directory` (default: in the user cache)")
+)
+
+func main() {
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	if err := run(ctx); err != nil {
+		fmt.Fprintln(os.Stderr, "suites:", err)
+		os.Exit(1)
+	}
+}
+
+func run(ctx context.Context) error {
+	if flag.NArg() > 0 {
+		return fmt.Errorf("expected only flags, found %q; select suites with -run", flag.Arg(0))
+	}
+	wanted, err := regexp.Compile(*runFlag)
+	if err != nil {
+		return fmt.Errorf("-run: %w", err)
+	}
+	suites, err := loadSuites(suitesDir)
+	if err != nil {
+		return err
+	}
+	if *tableFlag {
+		return lab.ReplaceTable(page, tableCommand, tables(suites))
+	}
+	selected := slices.DeleteFunc(slices.Clone(suites), func(s *suite) bool { return !wanted.MatchString(s.name) })
+	if len(selected) == 0 {
+		return fmt.Errorf("no suite in %s matches -run %q", suitesDir, *runFlag)
+	}
+	if os.Geteuid() != 0 {
+		return errors.New("expected to run as root, which mounting /run and starting real servers need")
+	}
+	// C is not simulated. Dendrite then uses SQLite in Go.
+	if err := os.Setenv("CGO_ENABLED", "0"); err != nil {
+		return err
+	}
+	w, err := lab.NewWorkspace(ctx, *checkoutFlag, *workFlag)
+	if err != nil {
+		return err
+	}
+	var errs []error
+	for _, s := range selected {
+		output := filepath.Join(w.Dir, "output", s.name)
+		if err := s.measure(ctx, w, output); ctx.Err() != nil {
+			return errors.New("interrupted")
+		} else if err != nil {
+			errs = append(errs, fmt.Errorf("%s: %w; see %s", s.name, err, output))
+			continue
+		}
+		fmt.Print(s.results.counts().row(s.name))
+	}
+	return errors.Join(append(errs, lab.ReplaceTable(page, tableCommand, tables(suites)))...)
+}
+
+// measure records the baseline or a hunt, and keeps the raw output in a directory.
+func (s *suite) measure(ctx context.Context, w *lab.Workspace, output string) error {
+	tests := lab.Tests{Packages: s.Packages}
+	if s.Program != "" {
+		tests.Packages = append([]string{s.Program}, s.Packages...)
+	}
+	dir, err := w.Download(ctx, s.Module, tests)
+	if err := errors.Join(err, os.RemoveAll(filepath.Join(output, "hunt.xml")), os.MkdirAll(output, 0o777)); err != nil {
+		return err
+	}
+	r := &s.results
+	switch {
+	case *baselineFlag && s.Docker != "":
+		r.Baseline, err = s.assumedBaseline(ctx, dir)
+	case *baselineFlag:
+		r.Baseline, err = s.realBaseline(ctx, dir, filepath.Join(output, "baseline"))
+	case len(r.Baseline) == 0:
+		err = errors.New("expected a baseline; run with -baseline first")
+	default:
+		if r.Last, err = s.hunt(ctx, w.Dst, dir, filepath.Join(output, "hunt"), *seedsFlag); r.First == nil {
+			r.First, r.Last = r.Last, nil
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if len(r.Baseline) == 0 {
+		return errors.New("no test passes against real servers")
+	}
+	slices.Sort(r.Baseline)
+	return s.save()
+}
