@@ -23,18 +23,22 @@ type facts struct {
 	names    []string // of the product, as in URL schemes and host names
 	sockets  []string
 	programs []string
+	clients  []string
 }
 
 var table = map[Server]facts{
 	Postgres: {"PostgreSQL", 5432, []string{"postgres", "postgresql"},
 		[]string{"/run/postgresql/.s.PGSQL.5432", "/var/run/postgresql/.s.PGSQL.5432", "/tmp/.s.PGSQL.5432"},
-		[]string{"postgres"}},
+		[]string{"postgres"},
+		[]string{"psql", "createdb", "dropdb", "createuser", "dropuser", "pg_isready", "pg_dump", "pg_restore"}},
 	MySQL: {"MySQL", 3306, []string{"mysql", "mariadb"},
 		[]string{"/run/mysqld/mysqld.sock", "/var/run/mysqld/mysqld.sock", "/var/lib/mysql/mysql.sock", "/tmp/mysql.sock"},
-		[]string{"mysqld", "mariadbd"}},
+		[]string{"mysqld", "mariadbd"},
+		[]string{"mysql", "mysqladmin", "mysqldump", "mariadb", "mariadb-admin", "mariadb-dump"}},
 	Redis: {"Redis", 6379, []string{"redis", "valkey"},
 		[]string{"/run/redis/redis-server.sock", "/var/run/redis/redis-server.sock", "/run/redis/redis.sock", "/var/run/redis/redis.sock", "/tmp/redis.sock"},
-		[]string{"redis-server", "valkey-server"}},
+		[]string{"redis-server", "valkey-server"},
+		[]string{"redis-cli", "valkey-cli"}},
 }
 
 // Title returns the product's name, for messages.
@@ -51,6 +55,9 @@ func (s Server) Sockets() []string { return table[s].sockets }
 
 // Programs returns the names of executables, any one of which is the server.
 func (s Server) Programs() []string { return table[s].programs }
+
+// Clients returns the names of the server's command-line clients.
+func (s Server) Clients() []string { return table[s].clients }
 
 // SQL reports whether the server has roles and named databases.
 func (s Server) SQL() bool { return s == Postgres || s == MySQL }

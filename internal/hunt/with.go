@@ -179,10 +179,23 @@ func (w *With) resolve(dir string, env []string) error {
 		}
 		if slices.IndexFunc(w.Servers, func(o wire.Server) bool { return o.Server == s.Server }) == i {
 			w.adopt(s, env)
+			s.Clients = clientsOf(s)
 		}
 		s.Address = withDefaults(s.Address, s.Strict)
 	}
 	return nil
+}
+
+// clientsOf returns the clients that belong to a server's installation.
+func clientsOf(s *wire.Server) (paths []string) {
+	program, _ := filepath.EvalSymlinks(s.Program) // it has just been found
+	for _, name := range s.Server.Clients() {
+		dir := filepath.Dir(program)
+		if path, err := installed.Find(filepath.Join(dir, name), filepath.Join(dir, "..", "bin", name)); err == nil {
+			paths = append(paths, path)
+		}
+	}
+	return paths
 }
 
 func locate(path *string, dir, expected string, isDir bool) (err error) {

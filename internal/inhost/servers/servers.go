@@ -44,7 +44,7 @@ func prepare(s *stage.Stage) {
 			in.start()
 		}
 	}
-	s.Setenv(customary.Variables(addresses)...)
+	s.Setenv(append(customary.Variables(addresses), "PATH="+searchPath)...)
 }
 
 // publish leads the server's ports to it. The first of its kind also gets the usual names and files.
@@ -56,6 +56,7 @@ func (in *instance) publish(first bool) {
 	if s.Alias(in.Hosts...); !first {
 		return
 	}
+	installClients(s.World, in.Clients)
 	s.Alias(kind.Names()...)
 	if kind.SQL() {
 		s.Alias("db", "database")

@@ -19,6 +19,7 @@ type Server struct {
 	customary.Address
 	Name    string            // of its host
 	Program string            // its executable on the real machine
+	Clients []string          // the executables of its command-line clients there
 	Ports   []uint16          // further ports that lead to it
 	Hosts   []string          // further names that lead to it
 	Strict  Strictness        // what the user has fixed
