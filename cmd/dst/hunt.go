@@ -25,7 +25,8 @@ diagnosis and a command that reproduces the failure. The module need not depend 
 Add a version to download and test another module: dst hunt golang.org/x/sync/...@latest.
 
 	-seeds=100      run each test under this many seeds
-	-time=5m        stop after this long, not counting builds; Ctrl-C prints the results so far
+	-time=5m        stop after this long, not counting builds; Ctrl-C prints the results so far.
+	                Without -time and -seeds, a hunt goes on until each test has had 3 seeds
 	-stalls=200ms   change the bound on stalls of goroutines; 0 disables them (or DST_STALLS)
 	-env=NAME=VALUE set a variable for the tests, which inherit none; -env=NAME passes on its value
 	-with=LIST      run postgres, mysql or redis at the tests' localhost, or start a main package first
@@ -98,7 +99,7 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 	}
 	given := map[string]bool{}
 	flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
-	s.Budget = given["time"] && !given["seeds"]
+	s.Budget, s.Default = given["time"] && !given["seeds"], !given["time"] && !given["seeds"]
 	switch {
 	case s.Seeds == 0 || s.Time <= 0:
 		return gocmd.UsageError("hunt: expected -seeds and -time above 0")

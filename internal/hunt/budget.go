@@ -20,19 +20,39 @@ const (
 	shortestLimit = time.Second
 	margin        = 4 // how many times longer than expected a turn may take
 	outOfTime     = "out of time (see -time)"
+
+	// Tests whose seeds take at least this long get equal numbers of seeds, and faster ones equal time.
+	evenCost = 100 * time.Millisecond
+
+	// A test whose seed takes longer than this gets none after the default time.
+	overtimeCost = 15 * time.Second
+
+	// A test that has failed under this many seeds, and never passed, is taken to be broken. It stops
+	// after its first seeds, once those have cost brokenCost.
+	brokenSeeds = 5
+	brokenCost  = 2 * time.Second
 )
 
 // A cost describes the time that a test takes.
 type cost struct {
 	spent   time.Duration // CPU time of all its turns
 	perSeed time.Duration // real time, in its last turn that finished a seed
+	loading time.Duration // real time that its last turn spent on cached directories
 	retry   time.Duration // the limit for the next turn if the last one finished no seed, or 0
 	overrun time.Duration // the longest real time for which its next seed has run without ending
 	busy    bool          // it has a turn now
 }
 
-// slow reports whether a seed of the test exceeds the shortest limit of a turn.
-func (c cost) slow() bool { return max(c.perSeed, c.retry) > shortestLimit }
+// slowCost returns the cost of a seed above which a test must not hold up the others.
+func (s Settings) slowCost() time.Duration { return max(shortestLimit, s.Time/60) }
+
+func (c cost) slow(s Settings) bool { return max(c.perSeed, c.retry) > s.slowCost() }
+
+// weight returns what a seed of the test counts for when time is shared out.
+func (c cost) weight(s Settings) time.Duration {
+	perSeed := max(c.perSeed, c.retry, 1)
+	return max(min(perSeed, evenCost), perSeed/(s.slowCost()/evenCost))
+}
 
 // stuck reports whether the next seed takes so much longer than earlier ones that it may never end.
 func (c cost) stuck() bool {
@@ -47,45 +67,96 @@ type turn struct {
 	limit time.Duration
 }
 
+// owed returns the number of seeds that a test gets even after the time is up.
+func (t *Test) owed(s Settings) uint64 {
+	switch {
+	case !s.Default || max(t.perSeed, t.overrun) > overtimeCost:
+		return 0
+	case t.hopeless:
+		return brokenSeeds
+	}
+	return fewest
+}
+
+// rank orders tests by their claim to the next turn, lowest first.
+//
+// First every test gets one seed. A test that exceeds the limit of that turn gets a longer one, but
+// with priority only as long as that leaves most of the time to the others. After that, the turn goes
+// to the test whose seeds will weigh least.
+func (t *Test) rank(s Settings, left time.Duration) time.Duration {
+	if t.ran == 0 && (t.retry == 0 || t.retry <= s.Time/4 && left > s.Time/2) {
+		return t.retry - s.Time
+	}
+	next := time.Duration(t.ran+1) * t.weight(s)
+	if t.retry > 0 { // the turns that it has wasted count too
+		next = max(next, t.spent/(s.slowCost()/evenCost))
+	}
+	if t.hopeless && t.ran >= brokenSeeds {
+		return next * first
+	} else if t.hopeless { // more seeds tell flaky from broken
+		next /= first
+	}
+	if t.ran < first && !t.slow(s) { // without its first seeds, a test may be unfinished
+		next /= first
+	}
+	return next
+}
+
 // nextTurn chooses the next turn, given the time that is left. It reports false if no test can have
 // one now.
-//
-// First every test gets one seed. After that, the turn goes to the test that will have used the least
-// CPU time after its next seed. A test that exceeds the limit of a turn gets a longer one, but with
-// priority only as long as that leaves most of the time to the others.
 func (r *Result) nextTurn(left time.Duration) (turn, bool) {
 	s := r.settings
-	ready := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return t.over || t.busy })
+	ready := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return t.over || t.busy || left <= 0 && t.ran >= t.owed(s) })
 	if len(ready) == 0 {
 		return turn{}, false
 	}
-	rank := func(t *Test) time.Duration {
-		if t.ran == 0 && (t.retry == 0 || t.retry <= s.Time/4 && left > s.Time/2) {
-			return t.retry - s.Time
-		}
-		next := t.spent + max(t.perSeed, t.retry)
-		if t.ran < first && !t.slow() { // without its first seeds, a test is unfinished
-			next /= first
-		}
-		if t.ran < first && t.passed == 0 && len(t.failed) > 0 { // more seeds tell flaky from broken
-			next /= first
-		}
-		return next
-	}
-	t := slices.MinFunc(ready, func(a, b *Test) int { return cmp.Compare(rank(a), rank(b)) })
-	fair := share(left, len(ready))
+	t := slices.MinFunc(ready, func(a, b *Test) int { return cmp.Compare(a.rank(s, left), b.rank(s, left)) })
 	seeds := uint64(1)
 	if t.ran > 0 && t.retry == 0 {
-		seeds = max(1, uint64(min(max(fair, shortestTurn), longestTurn)/max(t.perSeed, 1)))
+		seeds = max(t.turnSeeds(s, ready, left), max(t.ran, t.owed(s))-t.ran)
 	}
 	if seeds = min(seeds, s.Seeds-t.ran); t.ran < first {
 		seeds = min(seeds, first-t.ran)
 	}
-	limit := max(shortestLimit, min(fair, s.Time/8), t.retry, margin*t.perSeed*time.Duration(seeds))
+	limit := max(shortestLimit, min(share(left, len(ready)), s.Time/8), t.retry, margin*t.perSeed*time.Duration(seeds))
+	if t.ran == 0 {
+		limit = max(limit, margin*min(r.typical(), s.slowCost()))
+	}
 	if len(r.tests) == 1 || t.retry > 0 && r.active() <= runtime.GOMAXPROCS(0) { //dst:ignore escape a command, outside of worlds
 		limit = max(limit, left) // no other test waits for the core
 	}
+	if t.ran < t.owed(s) { // the end of the time does not stop it
+		limit = min(limit, max(left, margin*overtimeCost))
+	}
 	return turn{t, t.ran + seeds, limit}, true
+}
+
+// turnSeeds returns the number of seeds for a test's turn, such that turns of the same weight for
+// all ready tests take half of the time that is left.
+func (t *Test) turnSeeds(s Settings, ready []*Test, left time.Duration) uint64 {
+	if left <= 0 {
+		return 1
+	}
+	var round float64 // the time of all those turns if this one has one seed
+	for _, other := range ready {
+		round += float64(max(other.perSeed, 1)) / float64(other.weight(s)) * float64(t.weight(s))
+	}
+	length := time.Duration(float64(share(left, 1)) / round * float64(t.perSeed))
+	return uint64(max(1, min(max(length, shortestTurn, min(2*t.loading, shortestLimit)), longestTurn)/t.perSeed))
+}
+
+// typical returns the median real time of a seed, as far as it is known.
+func (r *Result) typical() time.Duration {
+	var costs []time.Duration
+	for _, t := range r.tests {
+		if c := max(t.perSeed, t.overrun); c > 0 {
+			costs = append(costs, c)
+		}
+	}
+	if slices.Sort(costs); len(costs) == 0 {
+		return 0
+	}
+	return costs[(len(costs)-1)/2]
 }
 
 // active counts the tests that need more seeds.
@@ -104,6 +175,7 @@ type batch struct {
 	cpu     time.Duration
 	err     error         // why some did not
 	overrun time.Duration // real time of the seed that was stopped, if any
+	loading time.Duration // real time spent on cached directories
 }
 
 // finishTurn records the result of a turn that took some real time.
@@ -113,8 +185,9 @@ func (r *Result) finishTurn(turn turn, b batch, took time.Duration) {
 		t.add(s)
 	}
 	t.busy, t.spent, t.retry = false, t.spent+b.cpu, margin*turn.limit
+	t.loading, t.hopeless = b.loading, len(t.failed) > 0 && !t.checked() && t.remainder() == nil
 	if len(b.seeds) > 0 {
-		t.perSeed, t.retry, t.overrun = max(1, (took-b.overrun)/time.Duration(len(b.seeds))), 0, 0
+		t.perSeed, t.retry, t.overrun = max(1, (took-b.overrun-b.loading)/time.Duration(len(b.seeds))), 0, 0
 	}
 	t.overrun = max(t.overrun, b.overrun)
 	if b.err != nil {
@@ -131,42 +204,45 @@ func (r *Result) finishTurn(turn turn, b batch, took time.Duration) {
 			r.tests = append(r.tests, rest)
 		}
 	}
-	t.over = t.over || t.ran == r.settings.Seeds
+	t.over = t.over || t.ran == r.settings.Seeds || t.hopeless && t.ran >= first && t.spent >= brokenCost && r.settings.flexible()
 }
 
 // A job runs on a goroutine of its own. It returns the function that applies its result.
 type job func() (apply func())
 
-// nextJob returns the next job, or nil if there is none until another one ends.
+// nextJob returns the next job, or nil if there is none until another one ends. Jobs stop at the end
+// of the hunt's time, except for those that a default hunt owes.
 //
 //dst:ignore wallclock the hunt lasts for some real time
-func (r *Result) nextJob(ctx context.Context) job {
+func (r *Result) nextJob(ctx, timed context.Context) job {
 	if ctx.Err() != nil {
 		return nil
 	}
-	end, _ := ctx.Deadline()
-	turn, ok := r.nextTurn(time.Until(end))
+	end, _ := timed.Deadline()
+	s, left := r.settings, time.Until(end)
+	until := func(owed bool) context.Context {
+		if owed {
+			return ctx
+		}
+		return timed
+	}
+	turn, ok := r.nextTurn(left)
 	for _, whole := range r.groups {
 		if ok && turn.test.ran == 0 && turn.test.retry == 0 { // first seeds have priority
 			break
 		}
-		if g := whole.begin(r.tests); g != nil {
-			return func() func() {
-				err := g.run(ctx)
-				return func() { g.err = err }
-			}
+		if g, to := whole.next(r.tests, s, left); g != nil {
+			return g.job(ctx, until(g.owed(s)), timed, to)
 		}
 	}
 	if !ok {
 		return nil
 	}
 	t := turn.test
-	t.busy = true
+	t.busy, ctx = true, until(t.ran < t.owed(s))
 	return func() func() {
-		ctx, cancel := context.WithTimeout(ctx, turn.limit)
-		defer cancel()
 		start := time.Now()
-		b := t.pkg.runBatch(ctx, t.request(), t.ran+1, turn.to)
+		b := t.pkg.runBatch(ctx, t.request(), t.ran+1, turn.to, allow(turn.limit))
 		took := time.Since(start)
 		return func() { r.finishTurn(turn, b, took) }
 	}
@@ -178,13 +254,13 @@ func (r *Result) nextJob(ctx context.Context) job {
 func (r *Result) runSeeds(ctx context.Context) {
 	const progressInterval = 10 * time.Second
 	end := time.Now().Add(r.settings.Time)
-	ctx, cancel := context.WithDeadline(ctx, end)
+	timed, cancel := context.WithDeadline(ctx, end)
 	defer cancel()
 	results, cores := make(chan func()), runtime.GOMAXPROCS(0) //dst:ignore escape a command, outside of worlds
 	var shown time.Time
 	for running := 0; ; running-- {
 		for ; running < cores; running++ {
-			next := r.nextJob(ctx)
+			next := r.nextJob(ctx, timed)
 			if next == nil {
 				break
 			}
@@ -193,7 +269,7 @@ func (r *Result) runSeeds(ctx context.Context) {
 		if running == 0 {
 			return
 		}
-		if time.Since(shown) >= progressInterval && ctx.Err() == nil {
+		if time.Since(shown) >= progressInterval && ctx.Err() == nil && (timed.Err() == nil || r.settings.Default) {
 			shown = time.Now()
 			r.showProgress(time.Until(end))
 		}
@@ -206,12 +282,16 @@ func (r *Result) showProgress(left time.Duration) {
 	var seeds, failing uint64
 	for _, t := range r.tests {
 		seeds += t.ran
-		if len(t.failed)+len(t.raced) > 0 {
+		if t.suspect() {
 			failing++
 		}
 	}
-	fmt.Fprintf(r.settings.Progress, "running %s; %s and %s so far; %v left\n",
-		text.Count(r.active(), "test"), text.Count(seeds, "seed"), text.Count(failing, "failing test"), left.Round(time.Second))
+	rest := fmt.Sprint(left.Round(time.Second), " left")
+	if left <= 0 {
+		rest = fmt.Sprintf("going on until each has had %d seeds (-time sets a limit)", fewest)
+	}
+	fmt.Fprintf(r.settings.Progress, "running %s; %s and %s so far; %s\n",
+		text.Count(r.active(), "test"), text.Count(seeds, "seed"), text.Count(failing, "failing test"), rest)
 }
 
 // share returns the time for each of n parallel jobs, such that together they take half of total.

@@ -2,6 +2,9 @@ package hunt
 
 import (
 	"context"
+	"fmt"
+	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -48,7 +51,7 @@ func passing(n int) []*seed { return slices.Repeat([]*seed{{verdict: report.Pass
 // budgeted returns a hunt of one minute for n tests of one package.
 func budgeted(n int) *Result {
 	p := new(pkg)
-	r := &Result{settings: Settings{Seeds: 100, Time: time.Minute, Budget: true}, groups: []*group{{pkg: p, err: context.DeadlineExceeded}}}
+	r := &Result{settings: Settings{Seeds: 100, Time: time.Minute, Budget: true}, groups: []*group{{pkg: p}}}
 	for range n {
 		r.tests = append(r.tests, &Test{pkg: p})
 	}
@@ -88,16 +91,16 @@ func TestShuffleDoesNotWaitForSlowTest(t *testing.T) {
 		r.finishTurn(turn{test: test}, batch{seeds: passing(first)}, time.Millisecond)
 	}
 	r.finishTurn(turn{test: slow, limit: time.Second}, batch{err: context.DeadlineExceeded}, time.Second)
-	fast := whole.begin(r.tests)
-	if fast == nil || len(fast.tests) != 2 || whole.begin(r.tests) != nil {
-		t.Fatalf("group %+v begins, want the two fast tests, once", fast)
+	fast, _ := whole.next(r.tests, r.settings, time.Minute)
+	if fast == nil || len(fast.tests) != 2 {
+		t.Fatalf("group %+v begins, want the two fast tests", fast)
 	}
 	fast.failures = []orderFailure{{seed: &seed{failure: new(event.Failure)}}}
 	if whole.attribute(); len(r.tests[0].inGroup) != 1 {
 		t.Error("the failure among the fast tests is lost")
 	}
 	r.finishTurn(turn{test: slow}, batch{seeds: passing(first)}, time.Minute)
-	if g := whole.begin(r.tests); g == nil || len(g.tests) != 3 {
+	if g, _ := whole.next(r.tests, r.settings, time.Minute); g == nil || len(g.tests) != 3 {
 		t.Errorf("group %+v begins after the slow test's first seeds, want all three tests", g)
 	}
 }
@@ -109,5 +112,116 @@ func TestFirstSeedsComeBeforeLaterOnes(t *testing.T) {
 	r.finishTurn(turn{test: r.tests[1]}, batch{seeds: passing(1), cpu: 15 * ms}, 150*ms) // on a busy machine
 	if turn, _ := r.nextTurn(time.Second); turn.test != r.tests[1] {
 		t.Error("the test with ten seeds runs next, want the one with a single seed")
+	}
+}
+
+// play runs a hunt on two cores, in which each process spends 0.2 s on a cached directory. It
+// returns the real time that the hunt takes. A negative cost is that of a test that always fails.
+func play(r *Result, costs []time.Duration) (took time.Duration) {
+	const load, cores = 200 * time.Millisecond, 2
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cores))
+	for {
+		left := r.settings.Time - took
+		if g, to := r.groups[0].next(r.tests, r.settings, left); g != nil {
+			for _, t := range g.tests {
+				took += t.perSeed * time.Duration(to-g.ran) / cores
+			}
+			g.ran = to
+			continue
+		}
+		turn, ok := r.nextTurn(left)
+		if !ok {
+			r.Totals.Seconds = took.Seconds()
+			return took
+		}
+		if turn.test.ran >= turn.test.owed(r.settings) {
+			turn.limit = min(turn.limit, cores*left)
+		}
+		cost := costs[slices.Index(r.tests, turn.test)]
+		b := batch{cpu: cost.Abs() * time.Duration(turn.to-turn.test.ran), loading: load}
+		if b.cpu > turn.limit {
+			b.cpu, b.err, b.overrun = turn.limit, context.DeadlineExceeded, turn.limit%cost.Abs()
+		}
+		for range b.cpu / cost.Abs() {
+			s := &seed{number: turn.test.ran + uint64(len(b.seeds)) + 1, verdict: report.Passed}
+			if cost < 0 {
+				s.verdict, s.failure = report.Failed, &event.Failure{Message: "broken"}
+			}
+			b.seeds = append(b.seeds, s)
+		}
+		b.cpu += load
+		r.finishTurn(turn, b, b.cpu)
+		took += b.cpu / cores
+	}
+}
+
+// byDefault returns a hunt with the default flags for n tests of one package.
+func byDefault(n int) *Result {
+	r := budgeted(n)
+	r.settings = Settings{Seeds: 100, Time: 5 * time.Minute, Default: true}
+	return r
+}
+
+func TestSlowSuites(t *testing.T) {
+	const ms = time.Millisecond
+	for _, tt := range []struct {
+		costs   []time.Duration
+		fewest  uint64
+		longest time.Duration
+	}{
+		{slices.Repeat([]time.Duration{100 * ms}, 60), 60, 5*time.Minute + 5*time.Second},
+		{slices.Repeat([]time.Duration{100 * ms, 400 * ms, 1500 * ms}, 20), 9, 5*time.Minute + 30*time.Second},
+		{slices.Repeat([]time.Duration{100 * ms}, 300), 3, 5*time.Minute + 5*time.Second},
+		{slices.Repeat([]time.Duration{1500 * ms}, 500), 3, 27 * time.Minute},
+	} {
+		r := byDefault(len(tt.costs))
+		took := play(r, tt.costs)
+		r.judge()
+		r.conclude()
+		fewest, most := r.Totals.FewestSeeds, r.shortened.most
+		if fewest < tt.fewest || most > 2*fewest+4 || took > tt.longest || r.Status != Clean || r.groups[0].ran == 0 {
+			t.Errorf("%d tests from %v: %d to %d seeds and %d orders in %v, status %s; want from %d seeds in %v",
+				len(tt.costs), tt.costs[0], fewest, most, r.groups[0].ran, took, r.Status, tt.fewest, tt.longest)
+		}
+
+		// The advice holds, and is not far too high.
+		advised := byDefault(len(tt.costs))
+		advised.settings.Time = r.timeForAll()
+		if took := play(advised, tt.costs); advised.active() > 0 || took < advised.settings.Time/2 {
+			t.Errorf("%d tests from %v: with -time=%v, %d are unfinished after %v", len(tt.costs), tt.costs[0], advised.settings.Time, advised.active(), took)
+		}
+	}
+}
+
+func TestBrokenTestsLeaveTheTime(t *testing.T) {
+	costs := slices.Repeat([]time.Duration{-time.Second, time.Second}, 20)
+	r := byDefault(len(costs))
+	play(r, costs)
+	if broken, good := r.tests[0], r.tests[1]; broken.ran > first || good.ran < 2*broken.ran || !r.checkComplete(broken) {
+		t.Errorf("a broken test had %d seeds and a passing one %d; omissions: %v", broken.ran, good.ran, r.Incomplete)
+	}
+}
+
+func TestEndlessTestGetsNoOvertime(t *testing.T) {
+	r := byDefault(2)
+	if took := play(r, []time.Duration{time.Hour, time.Millisecond}); took > r.settings.Time+time.Minute || r.checkComplete(r.tests[0]) {
+		t.Errorf("the hunt took %v; omissions: %v", took, r.Incomplete)
+	}
+}
+
+func TestShortenedTestsAreSummarized(t *testing.T) {
+	costs := slices.Repeat([]time.Duration{time.Second}, 60)
+	r := byDefault(len(costs))
+	r.settings.Default = false // as with -seeds=100
+	for i, test := range r.tests {
+		test.name = fmt.Sprint("Test", i)
+	}
+	play(r, costs)
+	r.judge()
+	r.conclude()
+	var b strings.Builder
+	if err := r.Print(&b); err != nil || r.Status != Incomplete || len(r.Incomplete) < 60 || strings.Contains(b.String(), "Test7") ||
+		!regexp.MustCompile(`60 tests had \d+( to \d+)? of 100 seeds; -time=\w+ would`).MatchString(b.String()) {
+		t.Errorf("status %s, %d omissions, error %v:\n%s", r.Status, len(r.Incomplete), err, &b)
 	}
 }

@@ -9,10 +9,44 @@ import (
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
 
-// confirm runs failing seeds again, to check that the seed decides the failure.
-func (t *Test) confirm(ctx context.Context) {
+// confirm checks that the seeds decide the failures. It does so even if the hunt's time is up, since
+// that decides the exit status, but starts no rerun after a further fifth of that time. One test of
+// each finding comes first.
+//
+//dst:ignore wallclock a command, outside of worlds
+func (r *Result) confirm(ctx context.Context) {
+	var leading, others []*Test
+	findings := map[string]bool{}
+	for _, t := range r.tests {
+		t.classify()
+		before := len(findings)
+		for _, c := range t.suspects() {
+			findings[key(&c.Occurrence)] = true
+		}
+		if len(findings) > before {
+			leading = append(leading, t)
+		} else {
+			others = append(others, t)
+		}
+	}
+	end := time.Now().Add(max(shortestPhase, r.settings.Time/5))
+	each(slices.Concat(leading, others), func(t *Test) { t.confirm(context.WithoutCancel(ctx), end) })
+}
+
+// shortestPhase is the least time for all confirmations, and for all diagnoses.
+const shortestPhase = 30 * time.Second
+
+// confirm runs failing seeds again. Failures that have not had a rerun by the end count as
+// reproduced, as nearly all do.
+//
+//dst:ignore wallclock a command, outside of worlds
+func (t *Test) confirm(ctx context.Context, end time.Time) {
 	reruns := map[uint64]*seed{} // subtests share seeds
 	for _, c := range t.suspects() {
+		if time.Now().After(end) {
+			c.reproduced, c.Notes = true, []string{"There was no time to confirm the failure by a rerun."}
+			continue
+		}
 		for _, s := range c.best() {
 			again, err := reruns[s.number], error(nil)
 			if again == nil {
@@ -37,11 +71,9 @@ func (t *Test) confirm(ctx context.Context) {
 
 // runAgain runs one seed, and spends about so long on the diagnosis of its failure.
 func (t *Test) runAgain(ctx context.Context, req wire.Request, number uint64, diagnosis time.Duration) (*seed, error) {
-	ctx, cancel := context.WithTimeout(ctx, longest+2*diagnosis+margin*t.perSeed) //dst:ignore wallclock a command, outside of worlds
-	defer cancel()
-	seeds, err := t.pkg.run(ctx, req, number, number, fmt.Sprint("DST_SHRINK=", diagnosis))
-	if err != nil {
-		return nil, err
+	b := t.pkg.runBatch(ctx, req, number, number, allow(longest+2*diagnosis+margin*t.perSeed), fmt.Sprint("DST_SHRINK=", diagnosis))
+	if b.err != nil {
+		return nil, b.err
 	}
-	return seeds[0], nil
+	return b.seeds[0], nil
 }

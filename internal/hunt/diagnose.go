@@ -11,14 +11,17 @@ import (
 )
 
 const (
-	allDiagnoses      = 30 * time.Second // for those that no finding's rank depends on
 	shortestDiagnosis = time.Second
-	longestDiagnosis  = 5 * time.Second
-	diagnosisRuns     = 100 // that a slow test gets, within longestDiagnosis
+	longestDiagnosis  = 5 * time.Second // unless the test is slow
+	diagnosisRuns     = 100             // that a slow test gets
 )
 
-// diagnose diagnoses the flaky tests, which also finds the stall that each failure needs. A finding
-// whose seeds all had stalls gets one diagnosis in any case. The others share a fixed time.
+// diagnose diagnoses the flaky tests, which also finds the stall that each failure needs. Findings
+// whose seeds all had stalls come first, since their rank depends on it.
+//
+// Half a diagnosis says little. So with slow tests, a few findings get a whole one and the rest none.
+//
+//dst:ignore wallclock a command, outside of worlds
 func (r *Result) diagnose(ctx context.Context) {
 	var all []*tally
 	for _, t := range r.tests {
@@ -41,16 +44,22 @@ func (r *Result) diagnose(ctx context.Context) {
 			findings[finding], ranked = true, append(ranked, c)
 		}
 	}
-	budget := share(allDiagnoses, len(findings))
-	each(unranked, func(c *tally) { c.diagnose(ctx, c.samples[0], budget) })
-
-	ctx, cancel := context.WithTimeout(ctx, allDiagnoses) //dst:ignore wallclock a command, outside of worlds
-	defer cancel()
-	each(slices.Concat(ranked, further), func(c *tally) { c.diagnose(ctx, c.samples[0], budget) })
+	most, least := max(shortestPhase, r.settings.Time*2/5), min(share(shortestPhase, len(findings)), longestDiagnosis)
+	budget := func(c *tally) time.Duration {
+		return min(max(least, shortestDiagnosis, diagnosisRuns*c.test.perSeed), most/2)
+	}
+	start := time.Now()
+	diagnose := func(c *tally, s sample, phase time.Duration) {
+		if time.Since(start)+budget(c)/2 < phase {
+			c.diagnose(ctx, s, budget(c))
+		}
+	}
+	each(slices.Concat(unranked, ranked), func(c *tally) { diagnose(c, c.samples[0], most) })
+	each(further, func(c *tally) { diagnose(c, c.samples[0], shortestPhase) })
 	each(slices.Concat(unranked, further), func(c *tally) {
 		for _, s := range c.best()[1:] { // another seed may fail in a way that needs less
 			if c.Stall == nil || *c.Stall > 0 {
-				c.diagnose(ctx, s, budget)
+				diagnose(c, s, shortestPhase)
 			}
 		}
 	})
@@ -59,7 +68,6 @@ func (r *Result) diagnose(ctx context.Context) {
 // diagnose diagnoses a sample, and shows it if it is the first or needs a shorter stall.
 // An error leaves the finding as it is.
 func (c *tally) diagnose(ctx context.Context, s sample, budget time.Duration) {
-	budget = min(max(budget, shortestDiagnosis, diagnosisRuns*c.test.perSeed), longestDiagnosis)
 	again, err := c.test.runAgain(ctx, c.request(s), s.number, budget)
 	if err != nil || again.diagnosis == nil {
 		return

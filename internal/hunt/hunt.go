@@ -22,6 +22,7 @@ type Settings struct {
 	Seeds    uint64        // of each test, at most
 	Time     time.Duration // for all that is not building
 	Budget   bool          // the user chose Time but not Seeds, so a test that it cuts short after its first seeds is complete
+	Default  bool          // the user chose neither, so every test gets the fewest seeds, and is then complete
 	Stalls   trial.Stalls  // if not set, the default bound applies
 	Baseline string        // the file of known findings, or ""
 	Accept   bool          // add the findings to the baseline
@@ -31,9 +32,19 @@ type Settings struct {
 	Progress io.Writer
 }
 
-// first is the number of seeds that a test needs. If it runs out of time before it has had them,
-// any hunt is incomplete.
-const first = 10
+// The numbers of seeds that a test needs to be complete.
+const (
+	first  = 10 // under [Settings.Budget]
+	fewest = 3  // under [Settings.Default]
+)
+
+// flexible reports whether the user has left the number of seeds to the hunt.
+func (s Settings) flexible() bool { return s.Budget || s.Default }
+
+// enough reports whether a test that ran out of time is complete.
+func (s Settings) enough(t *Test) bool {
+	return s.Default && t.ran >= fewest || s.Budget && (t.ran >= first || t.hopeless && t.ran >= brokenSeeds)
+}
 
 // longest is the real time that a test binary has to start, or to run a short seed again.
 const longest = time.Minute
@@ -100,7 +111,7 @@ func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) error {
 		}
 		r.tests = append(r.tests, tests...)
 		if len(tests) > 1 {
-			r.groups = append(r.groups, &group{pkg: p, err: context.DeadlineExceeded})
+			r.groups = append(r.groups, &group{pkg: p})
 		}
 	}
 	began := time.Now()
@@ -108,11 +119,7 @@ func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) error {
 	if ctx.Err() != nil {
 		r.omit(ci.Omission{Reason: ci.Interrupted, Message: "the hunt was interrupted"})
 	}
-	// Failures are confirmed even if time is up, since that decides the exit status.
-	each(r.tests, func(t *Test) {
-		t.classify()
-		t.confirm(context.WithoutCancel(ctx))
-	})
+	r.confirm(ctx)
 	r.Totals.Seconds = time.Since(began).Seconds()
 	r.diagnose(ctx)
 	r.judge()

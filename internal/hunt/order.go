@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -20,8 +21,10 @@ type group struct {
 	pkg      *pkg
 	tests    []*Test
 	failures []orderFailure
-	begun    bool
-	err      error  // why the group did not run in all orders
+	ran      uint64 // orders
+	begun    bool   // its tests are selected
+	busy     bool
+	err      error  // why it cannot go on
 	fallback *group // the fast tests, whose failures count if this group gets no result
 }
 
@@ -32,29 +35,67 @@ type orderFailure struct {
 	reproduced bool     // the same seed failed again
 }
 
-// begin selects the tests of the group that is to run now, and returns it or nil. That is g once each
-// of the package's tests has had its first seeds, since at the end the time may be used up. Slow
-// tests may never get that far, so while g waits only for those, its fallback runs without them.
-func (g *group) begin(all []*Test) *group {
-	pending := func(t *Test) bool { return t.pkg == g.pkg && !t.over && t.ran < first }
-	if g.begun || slices.ContainsFunc(all, func(t *Test) bool { return pending(t) && (!t.slow() || g.fallback != nil) }) {
-		return nil
+// next returns the group that is to run now, if any, and the last order to run.
+//
+// An order costs about as much as a seed of each test, so a further one is due whenever each test has
+// had a few more seeds. At the end the time may be used up. Slow tests may never get that far, so while
+// g waits only for those, its fallback runs without them.
+func (g *group) next(all []*Test, s Settings, left time.Duration) (next *group, to uint64) {
+	if g.ran == orders {
+		return nil, 0
 	}
-	next := g
-	if slices.ContainsFunc(all, pending) {
-		g.fallback = &group{pkg: g.pkg}
-		next = g.fallback
-	}
+	var candidates []*Test
 	for _, t := range all {
-		if t.pkg == g.pkg && !pending(t) && t.covered == nil && t.passed > 0 && len(t.failed)+len(t.raced) == 0 {
-			next.tests = append(next.tests, t)
+		if t.pkg == g.pkg && t.covered == nil && !t.suspect() {
+			candidates = append(candidates, t)
 		}
 	}
-	if next.begun, next.err = true, nil; len(next.tests) < 2 {
-		return nil
+	if to = g.due(candidates, s, left); to > 0 {
+		return g, to
 	}
-	return next
+	fast := slices.DeleteFunc(slices.Clone(candidates), func(t *Test) bool { return t.slow(s) && !t.over })
+	if g.fallback == nil && !g.begun && len(fast) < len(candidates) {
+		g.fallback = &group{pkg: g.pkg}
+	}
+	if g.fallback != nil {
+		if to = g.fallback.due(fast, s, left); to > 0 {
+			return g.fallback, to
+		}
+	}
+	return nil, 0
 }
+
+// due returns the last order that can run now, or 0. The first time, it selects the group's tests.
+func (g *group) due(candidates []*Test, s Settings, left time.Duration) uint64 {
+	to := uint64(orders)
+	if left <= 0 && g.owed(s) {
+		to = 1
+	} else if left <= 0 {
+		return 0
+	}
+	if g.begun {
+		candidates = g.tests
+	}
+	for _, t := range candidates {
+		switch {
+		case t.over:
+		case left < s.Time/2 && t.ran > 0: // the first order cannot wait any longer
+			to = min(to, max(1, t.ran/fewest))
+		default:
+			to = min(to, t.ran/fewest)
+		}
+	}
+	if to > 0 && !g.begun {
+		g.begun, g.tests = true, slices.DeleteFunc(slices.Clone(candidates), func(t *Test) bool { return t.passed == 0 })
+	}
+	if to <= g.ran || len(g.tests) < 2 || g.busy || g.err != nil {
+		return 0
+	}
+	return to
+}
+
+// owed reports whether the group's next order runs even after the time is up.
+func (g *group) owed(s Settings) bool { return s.Default && g.ran == 0 }
 
 // request returns the request to run the group in the order of one seed, or with 0, of each seed.
 // It has no stalls, whose failures would be mistaken for effects of the order.
@@ -62,44 +103,62 @@ func (g *group) request(order uint64) wire.Request {
 	return wire.Request{Pattern: union(g.tests), Skip: g.tests[0].skip, Shuffle: true, Order: order, Stalls: trial.StallsUpTo(0)}
 }
 
-func (g *group) run(ctx context.Context) error {
-	seeds, err := g.pkg.run(ctx, g.request(0), 1, orders)
-	for _, s := range seeds {
-		if s.failure == nil {
-			continue
-		}
-		same := func(f orderFailure) bool {
-			return f.failure.Identity() == s.failure.Identity() && slices.Equal(f.failedTests(), s.failedTests())
-		}
-		if slices.ContainsFunc(g.failures, same) {
-			g.failures = append(g.failures, orderFailure{seed: s}) // it counts, and needs no confirmation
-			continue
-		}
-		others, otherErr := g.pkg.run(ctx, g.request(s.number), orders+1, orders+confirmations)
-		reproduced, againErr := g.pkg.reproduces(ctx, g.request(0), s.number, s.failure)
-		always := slices.DeleteFunc(s.failedTests(), func(name string) bool {
-			return otherErr != nil || slices.ContainsFunc(others, func(o *seed) bool { return !slices.Contains(o.failedTests(), name) })
-		})
-		g.failures = append(g.failures, orderFailure{s, always, reproduced})
-		err = errors.Join(err, otherErr, againErr)
+// job returns the job that runs the group's orders up to a number, while running lasts. Failures are
+// confirmed while ctx lasts, and examined while timed does.
+func (g *group) job(ctx, running, timed context.Context, to uint64) job {
+	limit := longest // of one order
+	for _, t := range g.tests {
+		limit += margin * t.perSeed
 	}
-	return err
+	g.busy = true
+	return func() func() {
+		b := g.pkg.runBatch(running, g.request(0), g.ran+1, to, allow(limit*time.Duration(to-g.ran)))
+		for _, s := range b.seeds {
+			if s.failure != nil {
+				b.err = errors.Join(b.err, g.addFailure(ctx, timed, s, limit))
+			}
+		}
+		return func() { g.ran, g.err, g.busy = g.ran+uint64(len(b.seeds)), b.err, false }
+	}
 }
 
-// checkShuffled records an omission if a group did not run in all orders.
-func (r *Result) checkShuffled(g *group) {
-	reported := slices.ContainsFunc(r.Incomplete, func(o ci.Omission) bool { return o.Package == g.pkg.ImportPath })
-	if why := g.err; why != nil && (!timedOut(why) || !reported) {
-		if timedOut(why) {
-			why = errors.New(outOfTime)
-		}
-		r.omit(ci.Omission{Reason: ci.Unfinished, Package: g.pkg.ImportPath, Message: "the tests did not run in shuffled order: " + why.Error()})
+// addFailure records a failing order, and runs it again if its failure is new.
+func (g *group) addFailure(ctx, timed context.Context, s *seed, limit time.Duration) error {
+	same := func(f orderFailure) bool {
+		return f.failure.Identity() == s.failure.Identity() && slices.Equal(f.failedTests(), s.failedTests())
 	}
+	if slices.ContainsFunc(g.failures, same) {
+		g.failures = append(g.failures, orderFailure{seed: s}) // it counts, and needs no confirmation
+		return nil
+	}
+	again := g.pkg.runBatch(ctx, g.request(0), s.number, s.number, allow(limit))
+	reproduced := again.err == nil && again.seeds[0].failure != nil && cause(again.seeds[0].failure) == cause(s.failure)
+	others, err := g.pkg.run(timed, g.request(s.number), orders+1, orders+confirmations)
+	always := slices.DeleteFunc(s.failedTests(), func(name string) bool {
+		return err != nil || slices.ContainsFunc(others, func(o *seed) bool { return !slices.Contains(o.failedTests(), name) })
+	})
+	g.failures = append(g.failures, orderFailure{s, always, reproduced})
+	return errors.Join(again.err, err)
+}
+
+// checkShuffled records an omission if a group did not run in all orders. One is enough if the time
+// decides the number of seeds too.
+func (r *Result) checkShuffled(g *group) {
+	why := outOfTime
+	switch {
+	case g.err != nil && !timedOut(g.err):
+		why = g.err.Error()
+	case g.ran == orders, g.begun && len(g.tests) < 2, g.ran > 0 && r.settings.flexible():
+		return
+	case slices.ContainsFunc(r.Incomplete, func(o ci.Omission) bool { return o.Package == g.pkg.ImportPath }):
+		return
+	}
+	r.omit(ci.Omission{Reason: ci.Unfinished, Package: g.pkg.ImportPath, Message: "the tests did not run in shuffled order: " + why})
 }
 
 // attribute gives the tests of a group those of its failures that occur in no test alone.
 func (g *group) attribute() {
-	if g.err != nil && len(g.failures) == 0 && g.fallback != nil {
+	if g.ran < orders && len(g.failures) == 0 && g.fallback != nil {
 		g.fallback.attribute()
 	}
 	for _, f := range g.failures {
@@ -114,6 +173,7 @@ func (g *group) attribute() {
 		}
 		for _, t := range failed {
 			c := t.count(&t.inGroup, t.name, sample{f.seed, wire.Case{Name: t.name, Failure: f.failure, Former: f.former()}})
+			c.Ran = g.ran
 			if c.reproduced = c.reproduced || f.reproduced || len(f.always) > 0; c.Failed > 1 {
 				continue
 			}

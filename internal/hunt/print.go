@@ -25,17 +25,22 @@ func (r *Result) Print(out io.Writer) error {
 	}
 	if len(r.Incomplete) > 0 {
 		w.WriteString("incomplete:\n")
-		shown := r.Incomplete[:min(len(r.Incomplete), 4*listed)]
+		all := r.Incomplete
+		if n := len(r.shortened.omissions); n > listed {
+			all = slices.DeleteFunc(slices.Clone(all), func(o ci.Omission) bool { return r.shortened.omissions[o] })
+			fmt.Fprintf(w, "    %d tests, which -json lists: %s\n", n, outOfTime)
+		}
+		shown := all[:min(len(all), 4*listed)]
 		for _, o := range shown {
 			fmt.Fprintf(w, "    %s\n", strings.ReplaceAll(strings.TrimSpace(o.String()), "\n", "\n        "))
 		}
-		if n := len(r.Incomplete) - len(shown); n > 0 {
+		if n := len(all) - len(shown); n > 0 {
 			fmt.Fprintf(w, "    and %d more, which -json lists\n", n)
 		}
 		w.WriteString("\n")
 	}
-	if r.shortened > 0 {
-		fmt.Fprintf(w, "stopped before %s had all %d seeds\n", text.Count(r.shortened, "test"), r.settings.Seeds)
+	if len(r.shortened.tests) > 0 {
+		fmt.Fprintln(w, r.shortenedLine())
 	}
 	_, err := io.WriteString(out, text.Printable(w.String())+r.summary()+"\n")
 	return err

@@ -17,7 +17,7 @@ type Result struct {
 	settings  Settings
 	tests     []*Test
 	groups    []*group
-	shortened int // tests whose seeds the user's time budget cut short
+	shortened shortened
 	warnings  []string
 
 	Status     Status        `json:"status"`
@@ -46,6 +46,11 @@ type Totals struct {
 	Unfinished int     `json:"unfinished"`
 	Seeds      int     `json:"seeds"`
 	Seconds    float64 `json:"seconds"`
+
+	// These describe the tests that ran out of time.
+	Shortened     int     `json:"shortened,omitempty"`
+	FewestSeeds   uint64  `json:"fewestSeeds,omitempty"`   // of one of them
+	SecondsForAll float64 `json:"secondsForAll,omitempty"` // about the -time that gives them all their seeds
 }
 
 // judge classifies the tests and their failures.
@@ -70,6 +75,9 @@ func (r *Result) judge() {
 	}
 	for _, g := range r.groups {
 		r.checkShuffled(g)
+	}
+	if s := r.shortened; len(s.tests) > 0 {
+		r.Totals.Shortened, r.Totals.FewestSeeds, r.Totals.SecondsForAll = len(s.tests), s.fewest, r.timeForAll().Seconds()
 	}
 	for _, k := range r.kinds() {
 		rank(k.Findings)
@@ -108,9 +116,11 @@ func (r *Result) checkComplete(t *Test) bool {
 			t.ran+1, t.overrun.Round(time.Second), t.pkg.rerun(t.request(), t.ran+1))
 	}
 	r.Unended = append(r.Unended, o.String())
-	if t.lost == "" && !t.stuck() && r.settings.Budget && t.ran >= first {
-		r.shortened++
-		return true
+	if t.lost == "" && !t.stuck() {
+		if r.shortened.add(t); r.settings.enough(t) {
+			return true
+		}
+		r.shortened.omissions[o] = true
 	}
 	r.omit(o)
 	return false
@@ -141,9 +151,9 @@ func (r *Result) addFindings(t *Test) {
 	}
 	for _, c := range t.inGroup {
 		if c.reproduced {
-			add(&r.Ordered, c, orders)
+			add(&r.Ordered, c, c.Ran)
 		} else {
-			add(&r.Undecided, c, orders)
+			add(&r.Undecided, c, c.Ran)
 		}
 	}
 	for _, c := range t.leaks {

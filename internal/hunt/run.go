@@ -29,6 +29,9 @@ type process struct {
 	reported bool
 	cpu      time.Duration
 	overrun  time.Duration // real time of the seed that a signal ended
+	loaded   time.Duration // real time spent on cached directories
+	loading  bool          // it is at that now
+	stopped  bool          // at the end of its allowance
 	output   bytes.Buffer
 	err      error
 }
@@ -36,25 +39,29 @@ type process struct {
 // run runs tests under a range of seeds. It returns the seeds that finished, in order, and an
 // error if any did not.
 func (p *pkg) run(ctx context.Context, req wire.Request, from, to uint64, env ...string) ([]*seed, error) {
-	b := p.runBatch(ctx, req, from, to, env...)
+	b := p.runBatch(ctx, req, from, to, nil, env...)
 	return b.seeds, b.err
 }
 
-// runBatch is like run. After a seed that ends the test binary, a new process continues.
-func (p *pkg) runBatch(ctx context.Context, req wire.Request, from, to uint64, env ...string) (b batch) {
+// runBatch is like run, within an allowance unless that is nil. After a seed that ends the test
+// binary, a new process continues.
+func (p *pkg) runBatch(ctx context.Context, req wire.Request, from, to uint64, a *allowance, env ...string) (b batch) {
 	for next := from; next <= to; {
-		proc := p.exec(ctx, req, nil, append([]string{fmt.Sprintf("DST_SEEDS=%d-%d", next, to), "DST_SHRINK=0", "TMPDIR=" + p.temp}, env...)...)
-		b.overrun += proc.overrun
-		if b.cpu += proc.cpu; len(proc.seeds) == 0 {
-			b.err = cmp.Or(ctx.Err(), proc.failed("the test process ended early"))
-			return b
-		}
+		proc := p.execWithin(ctx, a, req, nil, append([]string{fmt.Sprintf("DST_SEEDS=%d-%d", next, to), "DST_SHRINK=0", "TMPDIR=" + p.temp}, env...)...)
+		b.cpu, b.overrun, b.loading = b.cpu+proc.cpu, b.overrun+proc.overrun, b.loading+proc.loaded
 		for _, s := range proc.seeds {
 			if s.number != next {
 				b.err = fmt.Errorf("expected the result of seed %d, found seed %d", next, s.number)
 				return b
 			}
 			b.seeds, next = append(b.seeds, s), next+1
+		}
+		if proc.stopped && next <= to {
+			b.err = context.DeadlineExceeded
+			return b
+		} else if len(proc.seeds) == 0 {
+			b.err = cmp.Or(ctx.Err(), proc.failed("the test process ended early"))
+			return b
 		}
 	}
 	return b
@@ -69,6 +76,11 @@ var runtimeCrash = regexp.MustCompile(`(?m)^(fatal error|panic): .*`)
 // resource limits. DST_PART overrides the shard variables of CI systems, and DST_RECORD turns off
 // the binary's own supervisor.
 func (p *pkg) exec(ctx context.Context, req wire.Request, stdout io.Writer, env ...string) *process {
+	return p.execWithin(ctx, nil, req, stdout, env...)
+}
+
+// execWithin is like exec. If a is not nil, the process stops when it has used that up.
+func (p *pkg) execWithin(ctx context.Context, a *allowance, req wire.Request, stdout io.Writer, env ...string) *process {
 	dir, err := os.MkdirTemp(p.temp, "run-")
 	if err != nil {
 		return &process{err: err}
@@ -87,7 +99,13 @@ func (p *pkg) exec(ctx context.Context, req wire.Request, stdout io.Writer, env 
 	request, _ := json.Marshal(req)                               // plain data always encodes
 
 	proc := new(process)
-	cmd := exec.CommandContext(ctx, p.binary, "-test.timeout=0")
+	limited, stop := context.WithCancel(ctx)
+	defer stop()
+	if a != nil {
+		go func(a allowance) { a.await(limited, stream.Name()); stop() }(*a)
+		defer func() { a.end = a.end.Add(proc.loaded) }()
+	}
+	cmd := exec.CommandContext(limited, p.binary, "-test.timeout=0")
 	cmd.Dir, cmd.WaitDelay = p.Dir, time.Second
 	cmd.Stdout, cmd.Stderr = cmp.Or[io.Writer](stdout, &proc.output), &proc.output
 	// Packages are initialized in the real process too, and may need the variables there.
@@ -97,6 +115,7 @@ func (p *pkg) exec(ctx context.Context, req wire.Request, stdout io.Writer, env 
 		`GORACE=atexit_sleep_ms=0 log_path="` + req.RaceLog + `"`,
 	}, env)
 	proc.err = cmd.Run() //dst:ignore escape each test is a process
+	proc.stopped = limited.Err() != nil && ctx.Err() == nil
 	if state := cmd.ProcessState; state != nil {
 		proc.cpu = state.UserTime() + state.SystemTime()
 	}
@@ -106,7 +125,7 @@ func (p *pkg) exec(ctx context.Context, req wire.Request, stdout io.Writer, env 
 		why := cmp.Or(runtimeCrash.FindString(proc.output.String()), cmd.ProcessState.String())
 		s.verdict, s.failure = report.Crashed, &event.Failure{Kind: event.Panic, Message: "the test process crashed: " + printable(why)}
 		proc.seeds = append(proc.seeds, s)
-	} else if info, err := stream.Stat(); s != nil && err == nil { // the last write announced the seed
+	} else if info, err := stream.Stat(); s != nil && err == nil && !proc.loading { // the seed has run since the last write
 		proc.overrun = time.Since(info.ModTime()) //dst:ignore wallclock a command, outside of worlds
 	}
 	return proc
@@ -121,6 +140,8 @@ func (proc *process) read(stream io.Reader) (running *seed) {
 			return running
 		case line.Tests != nil:
 			proc.tests = line.Tests
+		case line.Loading || line.Loaded != nil:
+			proc.loading, proc.loaded = line.Loading, proc.loaded+*cmp.Or(line.Loaded, new(time.Duration))
 		case line.Started != nil:
 			running = &seed{number: *line.Started}
 		case line.Report != nil && len(proc.seeds) == 1:
@@ -138,12 +159,6 @@ func (proc *process) read(stream io.Reader) (running *seed) {
 // failed returns an error with the process's exit status and the start of its output.
 func (proc *process) failed(what string) error {
 	return fmt.Errorf("%s: %w\n%.2000s", what, cmp.Or(proc.err, errors.New("exit status 0")), bytes.TrimSpace(proc.output.Bytes()))
-}
-
-// reproduces reports whether a seed fails again for the same cause.
-func (p *pkg) reproduces(ctx context.Context, req wire.Request, number uint64, f *event.Failure) (bool, error) {
-	again, err := p.run(ctx, req, number, number)
-	return err == nil && again[0].failure != nil && cause(again[0].failure) == cause(f), err
 }
 
 // tests builds a package and returns its tests, fuzz tests and examples that -run and -skip select.

@@ -22,7 +22,7 @@ func TestIncomplete(t *testing.T) {
 		{"no match", false, nil, ci.NoTests},
 		{"zero seeds", true, []Test{clean, {}}, ci.Unfinished},
 		{"the user's time is up", true, []Test{{ran: 40, passed: 40}}, ""},
-		{"the default time is up", false, []Test{{ran: 40, passed: 40}}, ci.Unfinished},
+		{"time is up before the requested seeds", false, []Test{{ran: 40, passed: 40}}, ci.Unfinished},
 		{"killed", true, []Test{{ran: 40, passed: 40, over: true, lost: "signal: killed"}}, ci.Unfinished},
 		{"always fails", false, []Test{with("ff"), clean}, ci.AlwaysFails},
 		{"not reproduced", false, []Test{with("pf")}, ci.NotReproduced},

@@ -32,6 +32,7 @@ type Test struct {
 	cost
 	lost     string // why it did not run under all seeds
 	over     bool
+	hopeless bool // so far it has failed under every seed, and so have all its subtests
 	survived bool // some seed did not crash the test binary or exhaust a resource
 }
 
@@ -87,6 +88,9 @@ func (t *Test) addCase(s *seed, c wire.Case) {
 		t.failed = append(t.failed, sample{s, c})
 	}
 }
+
+// suspect reports whether the test has failed alone.
+func (t *Test) suspect() bool { return len(t.failed)+len(t.raced) > 0 }
 
 // checked reports whether the test, or one of the subtests of a failing test, has passed.
 func (t *Test) checked() bool {

@@ -172,8 +172,18 @@ func follow(o *harness.Options) {
 	}
 	if hunting() {
 		o.Tool, o.Hooks.Finished = presenter{}, current.finish
-		o.Hooks.Wrote, o.Hooks.Exiting = current.wrote, current.exiting
+		o.Hooks.Wrote, o.Hooks.Exiting, o.Hooks.Loading = current.wrote, current.exiting, loading
 	}
+}
+
+// loading tells the hunt how long a cached directory takes, which is not the cost of a seed.
+//
+//dst:ignore wallclock outside of worlds
+func loading(load func()) {
+	start := time.Now()
+	send(wire.Line{Loading: true})
+	load()
+	send(wire.Line{Loaded: new(time.Since(start))})
 }
 
 // arguments returns the arguments of the tests in the host.

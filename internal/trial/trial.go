@@ -51,6 +51,9 @@ type Hooks struct {
 	// that. The message is worded as by the Go runtime, and Detail is the runtime's traceback.
 	Panicked func(event.Failure)
 
+	// Loading is called outside of the world, around the loading of a directory of Host.CacheDir.
+	Loading func(load func())
+
 	// Wrote is called in kernel context with each line of a host's output, which it must not keep.
 	Wrote func(host string, line []byte)
 

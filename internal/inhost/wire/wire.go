@@ -38,6 +38,9 @@ type Line struct {
 	report.Entry
 	Tests []string `json:",omitzero"` // all in the binary; sent first
 	Facts *Facts   // about the running seed, unless it crashes the test binary
+
+	Loading bool           `json:",omitempty"` // the process begins to load or build a cached directory
+	Loaded  *time.Duration `json:",omitempty"` // it has done so, in this real time
 }
 
 // Facts describe the state in which the tests of one seed ended.
