@@ -23,6 +23,7 @@ func (*machine) Boots() int                      { return 0 }
 func (*machine) Clock() *simtime.Clock           { return nil }
 func (*machine) Disk() *simfs.Disk               { return nil }
 func (*machine) Down()                           {}
+func (*machine) KillOthers()                     {}
 func (*machine) Listened() (time.Duration, bool) { return 0, false }
 func (*machine) Pause()                          {}
 func (*machine) Paused() bool                    { return false }
@@ -48,6 +49,7 @@ func (*process) Replaced() bool           { return false }
 func (*process) End(int)                  {}
 func (*process) StartCompanion() *process { return nil }
 
+func (*process) SetOutput(func(int, int64, []byte))                              {}
 func (*process) StartChild(string, []string, func(int, syscall.Signal)) *process { return nil }
 
 func currentProcess() *process { return nil }

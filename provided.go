@@ -46,49 +46,72 @@ func (provided) Describe(program func() error) (hook.Program, bool) {
 }
 
 func (p provided) Do(f func()) bool {
-	return p.child("dst", nil, func(child *process) {
-		child.LoadNothing()
-		child.Go(func() {
-			f()
-			sched.Enter()
-			child.End(0)
-			leave(true)
-		})
-	}) == nil
+	return p.await("dst", hook.Child{Func: func() int { f(); return 0 }}) == nil
 }
 
 func (p provided) Run(program func() error, env []string) error {
-	m := mainPackageOf(program)
-	return p.child(path.Base(m.command()), env, func(child *process) {
-		m.load(p.h.w, child, nil)
-		child.Go(func() {
-			_ = m.run() // it returns nil
-			os.Exit(0)
-		})
-	})
+	return p.await(path.Base(mainPackageOf(program).command()), hook.Child{Program: program, Env: env})
 }
 
-// child creates a process on the host, calls start in kernel context, and waits for the process.
-// Its parent is the calling process if that is on the host, and otherwise the host's first.
-func (p provided) child(name string, env []string, start func(*process)) error {
+// await starts a child, and waits for it.
+func (p provided) await(name string, c hook.Child) error {
 	h, result := p.h, errors.New("the host is down")
 	h.w.in()
 	sched.Enter()
-	parent := h.m.Process()
-	if parent == nil {
+	if h.m.Process() == nil {
 		sched.Leave()
 		return result
-	} else if h.self() {
-		parent = currentProcess()
 	}
 	ended := h.newWait()
-	start(parent.StartChild(name, env, func(code int, sig syscall.Signal) {
+	c.Ended = func(code int, sig syscall.Signal) {
 		if result = nil; code != 0 {
 			result = &ExitError{Code: code, Signal: sig}
 		}
 		ended.finish()
-	}))
+	}
+	p.Start(c)
 	sched.Leave()
 	ended.park("the program " + name + " on " + h.name)
 	return result
+}
+
+// Start creates a process on the host, which is up. Its parent is the calling process if that is on
+// the host, and otherwise the host's first.
+func (p provided) Start(c hook.Child) func(syscall.Signal) {
+	sched.Enter()
+	defer sched.Leave()
+	h, m, name := p.h, mainPackageOf(c.Program), "dst"
+	parent := h.m.Process()
+	if h.self() {
+		parent = currentProcess()
+	}
+	if m != nil {
+		name = path.Base(m.command())
+	}
+	child := parent.StartChild(name, c.Env, c.Ended)
+	if c.Output != nil {
+		child.SetOutput(func(fd int, _ int64, line []byte) { c.Output(fd, line) })
+	}
+	if m != nil {
+		m.load(h.w, child, nil)
+		child.Go(func() {
+			_ = m.run() // it returns nil
+			os.Exit(0)
+		})
+		return child.Signal
+	}
+	child.LoadNothing()
+	child.Go(func() {
+		code := c.Func()
+		sched.Enter()
+		child.End(code)
+		leave(true)
+	})
+	return child.Signal
+}
+
+func (p provided) KillChildren() {
+	sched.Enter()
+	defer sched.Leave()
+	p.h.m.KillOthers()
 }

@@ -15,12 +15,6 @@ import (
 	"github.com/dstkit/dst/internal/server/mysql"
 )
 
-// initialSettings cannot change once the data directory exists.
-var initialSettings = []string{
-	"lower-case-table-names", "innodb-page-size", "innodb-data-file-path", "innodb-undo-tablespaces",
-	"innodb-data-home-dir", "innodb-undo-directory", "innodb-log-group-home-dir",
-}
-
 // laterSettings would keep the schema from being created, or change it meanwhile.
 var laterSettings = []string{
 	"read-only", "super-read-only", "transaction-read-only", "autocommit", "grant-tables", "event-scheduler", "init-file",
@@ -29,50 +23,16 @@ var laterSettings = []string{
 
 // install gives a host the data directory with the accounts and the schema.
 func (c *config) install(h *dst.Host) {
-	key := fmt.Sprintf("%q %q %t %q %q %q %q %#v", c.program, c.settings.options(), c.tls, c.user, c.database, c.passwords, c.owners, c.steps)
+	key := fmt.Sprintf("%q %q %t %q %q %q %q %#v", c.Program, c.settings.options(), c.tls, c.user, c.database, c.passwords, c.owners, c.steps)
 	if c.setup != nil {
 		key += c.setup.Key
 	}
 	server.CacheDir(h, DataDir, key, c.buildHost, c.prepare)
 }
 
-// shell runs a script with arguments on a host, for its redirections.
-func (in installation) shell(w *dst.World, h *dst.Host, script string, args ...string) {
-	// The host sees an installation outside /usr only after dst.Command has started a program of it.
-	run(w, h, in.client, "--no-defaults", "--version")
-	run(w, h, "/bin/sh", append([]string{"-c", script, "sh"}, args...)...)
-}
-
-func run(w *dst.World, h *dst.Host, program string, args ...string) {
-	defer server.Watch(w, h, program)()
-	if err := server.Run(h, dst.Command(program, args...), "PATH=/usr/bin:/bin"); err != nil {
-		w.Fatalf("%s: %v: %s", program, err, lastProblem(h))
-	}
-}
-
-// initialize creates a data directory, and loads the time zones as the official images do.
-func (c *config) initialize(w *dst.World, h *dst.Host) {
-	options := slices.Concat([]string{"--no-defaults"}, c.baseOptions(), c.settings.options())
-	if c.mariaDB {
-		run(w, h, c.installer, append(options, "--auth-root-authentication-method=normal", "--skip-test-db")...)
-	} else {
-		run(w, h, c.program, append(options, "--initialize-insecure")...)
-	}
-	s := &Server{Host: h, w: w, config: c}
-	s.boot()
-	const zones = "/usr/share/zoneinfo"
-	c.shell(w, h, `[ ! -d `+zones+` ] || "$1" `+zones+` 2>/dev/null | "$2" --no-defaults --socket=`+socket+` --user=root mysql`, c.zones, c.client)
-	// MariaDB also creates root for the loopback addresses and the name of the host.
-	s.must("removing accounts", "DROP USER IF EXISTS root@'127.0.0.1', root@'::1', root@"+mysql.Literal(h.Name()),
-		"DELETE FROM mysql.proxies_priv WHERE Host <> 'localhost'")
-	s.shutDown()
-}
-
 // prepare creates the accounts and the schema, on a temporary server with the test's settings.
 func (c *config) prepare(w *dst.World, h *dst.Host) {
-	plain := &config{installation: c.installation, port: defaultPort, settings: c.settings.only(initialSettings...)}
-	plain.settings = append(plain.settings, noBinaryLog)
-	server.CacheDir(h, DataDir, fmt.Sprintf("%q %q", c.program, plain.settings.options()), anyHost, plain.initialize)
+	c.InstallEmpty(h, c.settings.only(mysql.InitialSettings...).options())
 	temporary := *c
 	temporary.settings = c.settings.without(laterSettings...)
 	s := &Server{Host: h, w: w, config: &temporary}
@@ -86,7 +46,7 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 		c.setup.Run(w, h, "DATABASE_DSN="+s.DSN(), "DATABASE_URL="+s.URL(), "MYSQL_HOST="+h.Name(), fmt.Sprint("MYSQL_TCP_PORT=", c.port),
 			"MYSQL_USER="+c.user, "MYSQL_PWD="+c.passwords[c.user], "MYSQL_DATABASE="+c.database)
 	}
-	if !c.mariaDB && len(c.settings.only("event-scheduler")) == 0 {
+	if !c.MariaDB && len(c.settings.only("event-scheduler")) == 0 {
 		s.enableEvents()
 	}
 	// The binary log starts with the cached directory, so that the directory can start a replica.
@@ -187,7 +147,7 @@ func (s *Server) runScript(step migration.Step) error {
 		return err
 	}
 	defer server.Watch(s.w, s.Host, step.File)()
-	err := server.Run(s.Host, dst.Command("/bin/sh", "-c", `exec "$@" <`+file+` >/dev/null`, "sh", s.config.client, "--no-defaults",
+	err := server.Run(s.Host, dst.Command("/bin/sh", "-c", `exec "$@" <`+file+` >/dev/null`, "sh", s.config.Client, "--no-defaults",
 		"--socket="+socket, "--user="+root, "--default-character-set=utf8mb4", "--comments", "--database="+s.config.database))
 	if err == nil {
 		return nil
@@ -204,6 +164,6 @@ func (s *Server) runScript(step migration.Step) error {
 func (s *Server) shutDown() {
 	s.Signal(syscall.SIGTERM)
 	if !server.Await(s.w, 100*time.Millisecond, func() bool { return !s.Running() }) {
-		s.check(fmt.Errorf("not stopped after %v: %s", server.Timeout, lastProblem(s.Host)))
+		s.check(fmt.Errorf("not stopped after %v: %s", server.Timeout, mysql.LastProblem(s.Host)))
 	}
 }

@@ -39,7 +39,7 @@ func (c *config) logsFromStart() bool {
 	if set := c.settings.only("log-bin"); len(set) > 0 {
 		return !set[0].negated
 	}
-	return !c.mariaDB
+	return !c.MariaDB
 }
 
 // id returns a number that no other host has.
@@ -58,7 +58,7 @@ func (s *Server) replicationOptions() (defaults, overrides []string) {
 	}
 	// A replica survives a power loss, and notices within seconds that its source has had one.
 	defaults = append(defaults, "--relay-log=relay", "--relay-log-recovery", "--sync-relay-log=1")
-	if c.mariaDB {
+	if c.MariaDB {
 		defaults = append(defaults, "--slave-net-timeout=10", "--log-slave-updates", "--sync-master-info=1", "--sync-relay-log-info=1")
 	} else {
 		defaults = append(defaults, "--replica-net-timeout=10", "--replica-parallel-workers=1")
@@ -76,7 +76,7 @@ var readOnlySettings = []string{"read-only", "super-read-only"}
 // privilege READ_ONLY ADMIN from root.
 func (s *Server) setReadOnly(on bool) {
 	text := "[mysqld]\n"
-	if on && s.config.mariaDB {
+	if on && s.config.MariaDB {
 		text += "read-only\n"
 	} else if on {
 		text += "super-read-only\n"
@@ -142,7 +142,7 @@ func (s *Server) restore() {
 
 // identify gives MySQL its UUID. The server would not sync one that it generates.
 func (s *Server) identify() {
-	if !s.config.mariaDB {
+	if !s.config.MariaDB {
 		s.check(s.Disk().WriteFile(uuidFile, fmt.Appendf(nil, "[auto]\nserver-uuid=%08x-0000-4000-8000-000000000000\n", s.id())))
 	}
 }
@@ -154,7 +154,7 @@ func (s *Server) follow(c *mysql.Session, from *Server) error {
 	if s.config.tls {
 		options += ", SOURCE_SSL = 1"
 	}
-	if s.config.mariaDB {
+	if s.config.MariaDB {
 		return c.Exec("SET sql_log_bin = 0", "REVOKE READ_ONLY ADMIN ON *.* FROM "+account(root), "STOP REPLICA",
 			"CHANGE MASTER TO MASTER_USE_GTID = slave_pos, "+strings.ReplaceAll(options, "SOURCE_", "MASTER_"), "START REPLICA")
 	}
@@ -183,7 +183,7 @@ func status(c *mysql.Session) (map[string]string, error) {
 // reach returns an error until the replica has applied its source's log up to a position.
 func (s *Server) reach(c *mysql.Session, file, position string) error {
 	wait := "SOURCE_POS_WAIT"
-	if s.config.mariaDB {
+	if s.config.MariaDB {
 		wait = "MASTER_POS_WAIT"
 	}
 	if err := c.Exec(fmt.Sprintf("SELECT %s(%s, %s, 1) >= 0 AS reached", wait, mysql.Literal(file), position)); err != nil || c.Last["reached"] == "1" {
@@ -213,7 +213,7 @@ func (s *Server) Promote() {
 		}
 		s.Disk().SyncAll()
 		s.setReadOnly(false)
-		if s.config.mariaDB {
+		if s.config.MariaDB {
 			if err := c.Exec("SET sql_log_bin = 0", "GRANT READ_ONLY ADMIN ON *.* TO "+account(root)); err != nil {
 				return err
 			}

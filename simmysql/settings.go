@@ -10,6 +10,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/server/mysql"
 )
 
 // A setting is an option of the server. It becomes one argument, so its value needs no quoting.
@@ -96,7 +97,7 @@ func (c *config) addSetting(s setting) (err error) {
 		if !isBoolean {
 			return fmt.Errorf("expected ON or OFF, found %q", s.value)
 		}
-		if c.tls = c.tls || on; on || c.mariaDB {
+		if c.tls = c.tls || on; on || c.MariaDB {
 			return nil
 		}
 		s = setting{option: "tls-version", name: "tls-version", hasValue: true} // MySQL 8.4 has no option ssl
@@ -142,8 +143,8 @@ func (c *config) resolveEmptySettings(h *dst.Host) {
 			continue
 		}
 		if help == nil {
-			server.CacheDir(h, dir, c.program, anyHost, func(w *dst.World, h *dst.Host) {
-				c.shell(w, h, `mkdir -p `+dir+` && exec "$@" >`+file, c.program, "--no-defaults", "--verbose", "--help")
+			server.CacheDir(h, dir, c.Program, anyHost, func(w *dst.World, h *dst.Host) {
+				c.Shell(w, h, `mkdir -p `+dir+` && exec "$@" >`+file, c.Program, "--no-defaults", "--verbose", "--help")
 			})
 			help, _ = h.Disk().ReadFile(file) // CacheDir has created it
 		}
@@ -156,7 +157,7 @@ func (c *config) resolveEmptySettings(h *dst.Host) {
 func ignoredSetting(h *dst.Host) string {
 	for _, line := range h.Output() {
 		if strings.Contains(line.Text, "boolean value") && strings.Contains(line.Text, "recognized") {
-			return withoutTime(line.Text)
+			return mysql.WithoutTime(line.Text)
 		}
 	}
 	return ""

@@ -14,7 +14,6 @@ import (
 	"io/fs"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -79,10 +78,7 @@ type Options struct {
 // DataDir is the server's data directory on the host's disk.
 const DataDir = "/var/lib/mysql"
 
-const (
-	runDir = "/run/mysqld"
-	socket = mysql.Socket
-)
+const socket = mysql.Socket
 
 // A Server is a host that runs MariaDB or MySQL. On [dst.Host.Stop] it closes the connections of its
 // clients, rolls back their transactions and shuts down.
@@ -179,7 +175,7 @@ func (s *Server) do(f func(*mysql.Session) error) error { return mysql.Connect(s
 // check ends the seed if err is not nil.
 func (s *Server) check(err error) {
 	if err != nil {
-		s.w.Fatalf("%s on host %s: %v", s.config.product(), s.Name(), err)
+		s.w.Fatalf("%s on host %s: %v", s.config.Product(), s.Name(), err)
 	}
 }
 
@@ -189,7 +185,7 @@ func (s *Server) boot() {
 		s.WriteCertificate(certFile, keyFile)
 	}
 	disk := s.Disk()
-	s.check(disk.MkdirAll(runDir))
+	s.check(disk.MkdirAll(mysql.RunDir))
 	s.setReadOnly(s.role == replica)
 	server.BeforeBoot(s.Host, func() {
 		// A machine's /run is in memory. MySQL refuses to start if a power loss has emptied this file.
@@ -198,7 +194,7 @@ func (s *Server) boot() {
 		// power loss then tears one, the server never starts again.
 		disk.SyncAll()
 	})
-	server.ExplainExits(s.Host, problem)
+	server.ExplainExits(s.Host, mysql.Problem)
 	s.w.Host(s.Name(), s.command())
 	s.WaitReady()
 }
@@ -210,30 +206,5 @@ func (s *Server) command() func() error {
 	if s.role == replica {
 		own = own.without(readOnlySettings...)
 	}
-	return dst.Command(c.program, slices.Concat([]string{"--defaults-file=" + roleFile}, c.options(), defaults, own.options(), overrides)...)
-}
-
-// problem returns the first error since the server last started, since later ones follow from it. If
-// there is none, it returns the last line.
-func problem(lines []string) string {
-	found := lines[len(lines)-1]
-	for _, line := range slices.Backward(lines[max(0, len(lines)-100):]) {
-		if strings.Contains(line, "ready for connections") || strings.Contains(line, " as process ") {
-			break
-		}
-		if strings.Contains(line, "[ERROR]") || strings.HasPrefix(line, "ERROR ") {
-			found = line
-		}
-	}
-	return withoutTime(found)
-}
-
-func lastProblem(h *dst.Host) string { return server.LastProblem(h, problem) }
-
-// withoutTime removes what precedes the severity in a line of the server's log.
-func withoutTime(line string) string {
-	if i := strings.Index(line, " ["); i > 0 && '0' <= line[0] && line[0] <= '9' {
-		return line[i+1:]
-	}
-	return line
+	return dst.Command(c.Program, slices.Concat([]string{"--defaults-file=" + roleFile}, c.options(), defaults, own.options(), overrides)...)
 }

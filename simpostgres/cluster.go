@@ -1,16 +1,15 @@
 package simpostgres
 
 import (
-	"path"
 	"path/filepath"
 	"strconv"
-	"strings"
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
+	"github.com/dstkit/dst/internal/server/postgres"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -87,25 +86,6 @@ func (c *cluster) install(h *dst.Host) {
 
 func (c *cluster) installEmpty(h *dst.Host) { server.CacheDir(h, DataDir, c.bin, "build", c.initdb) }
 
-// baseSettings make boots and processes cheap, and do not change what clients can observe. Each
-// entry applies from a major version on.
-var baseSettings = []struct {
-	since int
-	lines string
-}{
-	{0, `
-listen_addresses = '*'
-unix_socket_directories = ''
-shared_buffers = 8MB
-huge_pages = off
-max_files_per_process = 64
-`},
-	{11, "jit = off\n"},
-	{13, "wal_keep_size = 512MB\n"}, // for replicas
-	{14, "recovery_init_sync_method = syncfs\n"},
-	{18, "io_method = sync\n"},
-}
-
 func (c *cluster) initdb(w *dst.World, h *dst.Host) {
 	initdb := c.command("initdb", "--pgdata", DataDir, "--username", initial, "--auth", "trust",
 		"--no-locale", "--encoding", "UTF8", "--wal-segsize", "1", "--no-sync")
@@ -113,13 +93,5 @@ func (c *cluster) initdb(w *dst.World, h *dst.Host) {
 		w.Fatalf("initdb: %v: %s", err, lastProblem(h))
 	}
 	s := &Server{h, w, c}
-	version, _ := h.Disk().ReadFile(path.Join(DataDir, "PG_VERSION")) // initdb has succeeded
-	major, _ := strconv.Atoi(strings.TrimSpace(string(version)))      // 0 before version 10
-	var conf string
-	for _, s := range baseSettings {
-		if major >= s.since {
-			conf += s.lines
-		}
-	}
-	s.extend("postgresql.conf", conf)
+	s.extend("postgresql.conf", postgres.BaseSettings(h, DataDir))
 }

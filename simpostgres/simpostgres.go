@@ -137,15 +137,7 @@ func (s *Server) await(state string, reached func() bool) {
 	}
 }
 
-const lockFile = DataDir + "/postmaster.pid"
-
-// ready reads the status in the lock file, as pg_ctl does. A connection would cost a process.
-func (s *Server) ready() bool {
-	const statusLine = 7
-	content, _ := s.Disk().ReadFile(lockFile) // a missing file has no status
-	lines := strings.Split(string(content), "\n")
-	return len(lines) > statusLine && strings.TrimSpace(lines[statusLine]) == "ready" && s.Running()
-}
+func (s *Server) ready() bool { return postgres.ReadLockFile(s.Host, DataDir).Ready && s.Running() }
 
 // write replaces a file in the data directory.
 func (s *Server) write(name, text string) {
@@ -168,7 +160,7 @@ func (s *Server) boot() {
 		s.WriteCertificate(DataDir+"/server.crt", DataDir+"/server.key")
 	}
 	// A power loss can leave the file empty, and the server then refuses to start.
-	server.BeforeBoot(s.Host, func() { _ = disk.Remove(lockFile) })
+	server.BeforeBoot(s.Host, func() { _ = disk.Remove(path.Join(DataDir, postgres.LockFile)) })
 	server.StopWithInterrupt(s.Host)
 	server.ExplainExits(s.Host, problem)
 	s.w.Host(s.Name(), c.command("postgres", "-D", DataDir))

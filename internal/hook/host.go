@@ -4,13 +4,15 @@ import "syscall"
 
 // A Host is what the ready-made servers need of a dst.Host beyond its exported methods. The type
 // parameter is the build function of dst.Host.CacheDir, whose types this package cannot import.
-// Package internal/server wraps and documents the methods, which are called outside kernel context.
+// Package internal/server wraps and documents the methods, most of which are called outside kernel context.
 type Host[Build any] interface {
 	SetStopSignal(syscall.Signal)
 	BeforeBoot(func())
 	ExplainExits(func(output []string) string)
 	Do(func()) bool
 	Run(program func() error, env []string) error
+	Start(Child) (signal func(syscall.Signal))
+	KillChildren()
 	CacheDir(dir, key, host string, build Build)
 	Describe(program func() error) (Program, bool)
 }
@@ -21,4 +23,14 @@ type Program struct {
 	Args    []string
 	Digest  string // of its build; "" for dst.Command
 	Missing error  // why dst has not built it, or nil
+}
+
+// A Child describes a process that runs beside the first one of a host. Its callbacks are called in
+// kernel context.
+type Child struct {
+	Program func() error // a result of dst.Command or dst.Main; or nil
+	Func    func() int   // otherwise, what it runs without initializing packages; returns the exit status
+	Env     []string
+	Output  func(fd int, line []byte) // if not nil, gets its output, and its children's, in place of the log
+	Ended   func(code int, sig syscall.Signal)
 }

@@ -5,6 +5,7 @@ package installed
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,25 +19,37 @@ const PathVariable = "DST_PATH"
 // slash is a path. The directory of the result has no symbolic links; its last element may be one,
 // since some programs look at the name that they are called by.
 func Find(names ...string) (string, error) {
-	for _, name := range names {
-		candidates := []string{name}
-		if !strings.Contains(name, "/") {
-			candidates = nil
-			for _, dir := range searchPath() {
-				candidates = append(candidates, filepath.Join(dir, name))
+	for path := range All(names...) {
+		return path, nil
+	}
+	return "", &NotFoundError{names[0]}
+}
+
+// All returns every path that [Find] could return, in the order of preference. A path may repeat.
+func All(names ...string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for _, name := range names {
+			candidates := []string{name}
+			if !strings.Contains(name, "/") {
+				candidates = nil
+				for _, dir := range searchPath() {
+					candidates = append(candidates, filepath.Join(dir, name))
+				}
 			}
-		}
-		for _, path := range candidates {
-			if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() && info.Mode()&0o111 != 0 {
+			for _, path := range candidates {
+				if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Mode()&0o111 == 0 {
+					continue
+				}
 				dir, err := filepath.Abs(filepath.Dir(path))
 				if err == nil {
 					dir, err = filepath.EvalSymlinks(dir)
 				}
-				return filepath.Join(dir, filepath.Base(path)), err
+				if err == nil && !yield(filepath.Join(dir, filepath.Base(path))) {
+					return
+				}
 			}
 		}
 	}
-	return "", &NotFoundError{names[0]}
 }
 
 func searchPath() []string {

@@ -4,6 +4,7 @@ package kernel
 
 import (
 	"maps"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -28,6 +29,16 @@ func (p *Process) StartChild(name string, env []string, ended func(code int, sig
 	c.program, c.ended = prog, ended
 	c.setEnv(env)
 	return c
+}
+
+// SetOutput replaces [Options.Output] for a process that has not begun, and for its descendants.
+func (p *Process) SetOutput(f func(fd int, at int64, line []byte)) { p.opts.Output = f }
+
+// KillOthers ends all processes but the machine's first, as SIGKILL does.
+func (m *Machine) KillOthers() {
+	for _, p := range slices.Clone(m.others) {
+		p.exit(128+int(syscall.SIGKILL), syscall.SIGKILL)
+	}
 }
 
 // StartCompanion returns a process for the test's own code beside p, the machine's first process.

@@ -1,4 +1,4 @@
-// Package mysql is the client with which dst administers a MariaDB or MySQL server.
+// Package mysql finds, initializes and administers a MariaDB or MySQL server.
 package mysql
 
 import (

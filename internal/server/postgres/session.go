@@ -1,4 +1,4 @@
-// Package postgres is the client with which dst administers a PostgreSQL server.
+// Package postgres has the client and the settings with which dst administers a PostgreSQL server.
 package postgres
 
 import (
@@ -31,10 +31,19 @@ type Error struct {
 func (e *Error) Error() string { return e.text }
 
 // Connect connects from the server's own host, and calls f there.
-func Connect(h *dst.Host, port uint16, user, database string, f func(Session) error) (err error) {
+func Connect(h *dst.Host, port uint16, user, database string, f func(Session) error) error {
+	return connect(h, func() (io.ReadWriteCloser, error) { return server.Dial(port) }, user, database, f)
+}
+
+// ConnectFile is like [Connect], for the server's socket file.
+func ConnectFile(h *dst.Host, socket, user, database string, f func(Session) error) error {
+	return connect(h, func() (io.ReadWriteCloser, error) { return server.DialFile(socket) }, user, database, f)
+}
+
+func connect(h *dst.Host, dial func() (io.ReadWriteCloser, error), user, database string, f func(Session) error) (err error) {
 	if !server.Do(h, func() {
 		var conn io.ReadWriteCloser
-		if conn, err = server.Dial(port); err != nil {
+		if conn, err = dial(); err != nil {
 			return
 		}
 		defer conn.Close() //nolint:errcheck // the responses have been read
