@@ -37,13 +37,13 @@ func dial(family int, from, to syscall.Sockaddr) (io.ReadWriteCloser, error) {
 		_ = syscall.Close(fd) // err says more
 		return nil, err
 	}
-	return socket(fd), nil
+	return Socket(fd), nil
 }
 
-// A socket is a descriptor in blocking mode.
-type socket int
+// A Socket is a descriptor in blocking mode.
+type Socket int
 
-func (s socket) Read(b []byte) (int, error) {
+func (s Socket) Read(b []byte) (int, error) {
 	n, err := syscall.Read(int(s), b)
 	switch {
 	case err == syscall.EAGAIN:
@@ -56,7 +56,7 @@ func (s socket) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-func (s socket) Write(b []byte) (written int, err error) {
+func (s Socket) Write(b []byte) (written int, err error) {
 	for written < len(b) {
 		n, err := syscall.SendmsgN(int(s), b[written:], nil, nil, syscall.MSG_NOSIGNAL)
 		if err != nil {
@@ -67,7 +67,7 @@ func (s socket) Write(b []byte) (written int, err error) {
 	return written, nil
 }
 
-func (s socket) Close() error { return syscall.Close(int(s)) }
+func (s Socket) Close() error { return syscall.Close(int(s)) }
 
 type timeoutError struct{}
 

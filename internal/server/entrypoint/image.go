@@ -1,0 +1,99 @@
+//go:build linux
+
+package entrypoint
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// An Image is an official image, with any tag.
+type Image struct {
+	*Family
+	Tag string // "" if the reference has none
+}
+
+// A Family is what all tags of an image have in common.
+type Family struct {
+	Ports      []uint16 // that it exposes
+	StopSignal syscall.Signal
+
+	startup  time.Duration // of a new container
+	product  string
+	programs []string // the names of its server, the usual one first
+	dataDir  string
+	run      func(c *Container, args []string) int
+}
+
+// The products, as [Installation] names them.
+const (
+	postgreSQL = "PostgreSQL"
+	mySQL      = "MySQL"
+	mariaDB    = "MariaDB"
+	redis      = "Redis"
+	valkey     = "Valkey"
+)
+
+// Names lists the images that [Lookup] knows, for messages.
+const Names = "postgres, mysql, mariadb, redis and valkey"
+
+// The startup times are those of a fast machine, so that a wait which works there works here.
+func family(name string) *Family {
+	switch name {
+	case "postgres":
+		return &Family{[]uint16{5432}, syscall.SIGINT, 2 * time.Second, postgreSQL, []string{"postgres"}, "/var/lib/postgresql/data", runPostgres}
+	case "mysql":
+		return &Family{[]uint16{3306, 33060}, syscall.SIGTERM, 4 * time.Second, mySQL, []string{"mysqld", "mariadbd"}, mysqlData, runMySQL}
+	case "mariadb":
+		return &Family{[]uint16{3306}, syscall.SIGTERM, 4 * time.Second, mariaDB, []string{"mariadbd", "mysqld"}, mysqlData, runMySQL}
+	case "redis":
+		return &Family{[]uint16{6379}, syscall.SIGTERM, 100 * time.Millisecond, redis, []string{"redis-server", "valkey-server"}, redisData, runRedis}
+	case "valkey":
+		return &Family{[]uint16{6379}, syscall.SIGTERM, 100 * time.Millisecond, valkey, []string{"valkey-server", "redis-server"}, redisData, runRedis}
+	}
+	return nil
+}
+
+// Command returns the image's default command.
+func (f *Family) Command() []string { return f.programs[:1] }
+
+// Split returns the repository and the tag of a reference such as "docker.io/library/redis:7@sha256:…".
+func Split(reference string) (repository, tag string) {
+	repository, _, _ = strings.Cut(reference, "@")
+	if i := strings.LastIndexByte(repository, ':'); i > strings.LastIndexByte(repository, '/') {
+		return repository[:i], repository[i+1:]
+	}
+	return repository, ""
+}
+
+// vendors publish images with the names of the official ones, and other entry points.
+var vendors = []string{"bitnami", "bitnamilegacy", "bitnamisecure", "chainguard", "cimg", "circleci", "supabase", "ubuntu"}
+
+// Lookup returns the image that a reference names. On Docker Hub, only the official namespaces count.
+// Any other registry may be a mirror, with paths of its own.
+func Lookup(reference string) (Image, bool) {
+	repository, tag := Split(reference)
+	dir, name := path.Split(repository)
+	parents := strings.FieldsFunc(dir, func(c rune) bool { return c == '/' })
+	mirror := false
+	if len(parents) > 0 && (strings.ContainsAny(parents[0], ".:") || parents[0] == "localhost") {
+		mirror = parents[0] != "docker.io" && !strings.HasSuffix(parents[0], ".docker.io")
+		parents = parents[1:]
+	}
+	if len(parents) > 0 {
+		namespace := parents[len(parents)-1]
+		if official := namespace == "library" || namespace == valkeyNamespace && name == namespace; !official && (!mirror || slices.Contains(vendors, namespace)) {
+			return Image{}, false
+		}
+	}
+	im := Image{family(name), tag}
+	return im, im.Family != nil
+}
+
+const valkeyNamespace = "valkey"
+
+// alpine reports whether the image is built on musl, whose locales all sort by code point.
+func (im Image) alpine() bool { return strings.Contains(im.Tag, "alpine") }
