@@ -18,6 +18,7 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/text"
 )
@@ -112,6 +113,7 @@ func (p *pkg) execWithin(ctx context.Context, a *allowance, req wire.Request, st
 	cmd.Env = slices.Concat(slices.DeleteFunc(append(os.Environ(), req.Env...), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
 		"PWD=" + p.Dir, wire.Variable + "=" + string(request), "DST_JSON=" + stream.Name(),
 		"DST_PART=1/1", "DST_WORKERS=0", "DST_RECORD=none", "DST_LIMITS=" + os.Getenv("DST_LIMITS"),
+		installed.PathVariable + "=" + os.Getenv(installed.PathVariable),
 		`GORACE=atexit_sleep_ms=0 log_path="` + req.RaceLog + `"`,
 	}, env)
 	proc.err = cmd.Run() //dst:ignore escape each test is a process
