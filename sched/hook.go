@@ -1,6 +1,10 @@
 package sched
 
-import "github.com/dstkit/dst/internal/hook"
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/hook"
+)
 
 // These are the simulator's counterparts of [World.ObserveStalls] and [Machine.Stepped].
 //
@@ -10,6 +14,8 @@ type (
 		ObserveStalls func(Stall) (ended func())
 		Requested     func()   // set by the world, or nil: the caller sends data to a server
 		WallOf        *Machine // if not nil, new machines start with its wall time
+
+		LengthenStalls func(bound time.Duration) bool // set by SetMaxStall: see lengthenStalls
 	}]
 	machineHooks = hook.Private[struct{ Stepped func(d int64) }]
 )

@@ -97,7 +97,7 @@ func (st *stall) hold(at stallPoint) {
 func (w *World) SetMaxStall(d time.Duration) {
 	w.stalls.bound, w.stalls.everywhere, w.stalls.underLocks = min(d, DefaultLimit), true, true
 	w.machines[0].SetStalls(true)
-	hook.Of(w).Requested = w.requested
+	hook.Of(w).Requested, hook.Of(w).LengthenStalls = w.requested, w.lengthenStalls
 }
 
 // SetStalls says whether goroutines of the machine may stall. Under some seeds none does. It is

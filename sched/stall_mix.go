@@ -57,6 +57,8 @@ type stallMix struct {
 	whole  bool    // a stall affects all goroutines of a process
 	jitter bool    // stalls are short, and frequent at all sites
 	sites  map[uint64]siteVisits
+
+	frequent bool // most stalls end at once, so more of them may begin
 }
 
 // siteVisits counts the recent visits of a site on one machine.
@@ -121,6 +123,8 @@ func (m *stallMix) draw(machine *Machine, at stallPoint, budget *stallBudget) st
 	chance, spacing := 1/float64(v.recent+1), stallSpacing
 	if m.jitter {
 		chance, spacing = 16/float64(v.recent+64), stallSpacing/4
+	} else if m.frequent {
+		spacing /= 16
 	}
 	if !r.Chance(chance) || !budget.take(spacing) {
 		return stallLength{}

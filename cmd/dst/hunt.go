@@ -27,7 +27,8 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	-seeds=100      run each test under this many seeds
 	-time=5m        stop after this long, not counting builds; Ctrl-C prints the results so far.
 	                Without -time and -seeds, a hunt goes on until each test has had 3 seeds
-	-stalls=200ms   change the bound on stalls of goroutines; 0 disables them (or DST_STALLS)
+	-stalls=200ms   change the bound on stalls of goroutines; 0 disables them (or DST_STALLS).
+	                By default it is 50ms, and some seeds try 250ms to find timing-sensitive tests
 	-env=NAME=VALUE set a variable for the tests, which inherit none; -env=NAME passes on its value
 	-with=LIST      run postgres, mysql or redis at the tests' localhost, or start a main package first
 	-seed=42        run only this seed, and print the test's output and the full diagnosis

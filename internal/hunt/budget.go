@@ -282,7 +282,7 @@ func (r *Result) showProgress(left time.Duration) {
 	var seeds, failing uint64
 	for _, t := range r.tests {
 		seeds += t.ran
-		if t.suspect() {
+		if t.suspect {
 			failing++
 		}
 	}

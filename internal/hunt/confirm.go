@@ -21,7 +21,9 @@ func (r *Result) confirm(ctx context.Context) {
 		t.classify()
 		before := len(findings)
 		for _, c := range t.suspects() {
-			findings[key(&c.Occurrence)] = true
+			if !c.needsLongStall() {
+				findings[key(&c.Occurrence)] = true
+			}
 		}
 		if len(findings) > before {
 			leading = append(leading, t)

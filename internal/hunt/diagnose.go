@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -31,11 +30,13 @@ func (r *Result) diagnose(ctx context.Context) {
 		return
 	}
 	fmt.Fprintf(r.settings.Progress, "diagnosing %s\n", text.Count(len(all), "failure"))
-	slices.SortStableFunc(all, func(a, b *tally) int { return cmp.Compare(a.samples[0].stall, b.samples[0].stall) })
-	var unranked, ranked, further []*tally
+	slices.SortStableFunc(all, func(a, b *tally) int { return byStalls(a.samples[0], b.samples[0]) })
+	var unranked, ranked, sensitive, further []*tally
 	findings := map[string]bool{}
 	for _, c := range all {
 		switch finding := key(&c.Occurrence); {
+		case c.needsLongStall(): // unless the diagnosis finds that a shorter one will do
+			sensitive = append(sensitive, c)
 		case findings[finding]:
 			further = append(further, c)
 		case c.Stall == nil:
@@ -44,7 +45,7 @@ func (r *Result) diagnose(ctx context.Context) {
 			findings[finding], ranked = true, append(ranked, c)
 		}
 	}
-	most, least := max(shortestPhase, r.settings.Time*2/5), min(share(shortestPhase, len(findings)), longestDiagnosis)
+	most, least := max(shortestPhase, r.settings.Time*2/5), min(share(shortestPhase, len(findings)+len(sensitive)), longestDiagnosis)
 	budget := func(c *tally) time.Duration {
 		return min(max(least, shortestDiagnosis, diagnosisRuns*c.test.perSeed), most/2)
 	}
@@ -54,11 +55,11 @@ func (r *Result) diagnose(ctx context.Context) {
 			c.diagnose(ctx, s, budget(c))
 		}
 	}
-	each(slices.Concat(unranked, ranked), func(c *tally) { diagnose(c, c.samples[0], most) })
+	each(slices.Concat(unranked, ranked, sensitive), func(c *tally) { diagnose(c, c.samples[0], most) })
 	each(further, func(c *tally) { diagnose(c, c.samples[0], shortestPhase) })
 	each(slices.Concat(unranked, further), func(c *tally) {
 		for _, s := range c.best()[1:] { // another seed may fail in a way that needs less
-			if c.Stall == nil || *c.Stall > 0 {
+			if (c.Stall == nil || *c.Stall > 0) && !s.long() {
 				diagnose(c, s, shortestPhase)
 			}
 		}

@@ -46,7 +46,7 @@ func (g *group) next(all []*Test, s Settings, left time.Duration) (next *group, 
 	}
 	var candidates []*Test
 	for _, t := range all {
-		if t.pkg == g.pkg && t.covered == nil && !t.suspect() {
+		if t.pkg == g.pkg && t.covered == nil && !t.suspect {
 			candidates = append(candidates, t)
 		}
 	}

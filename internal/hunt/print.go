@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/sched"
 )
 
 // Print prints the result for a terminal, with the most important kind of findings last.
@@ -16,6 +17,7 @@ func (r *Result) Print(out io.Writer) error {
 	w := new(strings.Builder)
 	printFindings(w, "fails in simulation, under every seed: the test is broken or needs something that is not simulated", r.Simulated)
 	printFindings(w, "not reproduced: failed, but not when the same seed was run again", r.Undecided)
+	printFindings(w, fmt.Sprintf("timing-sensitive (fails only under stalls of over %v; a warning)", sched.DefaultMaxStall), r.TimingSensitive)
 	printFindings(w, "goroutine leaks (some seeds)", r.Left)
 	printFindings(w, "order-dependent (fails after other tests, as with go test -shuffle)", r.Ordered)
 	printFindings(w, "data races", r.Races)
@@ -49,11 +51,15 @@ func (r *Result) Print(out io.Writer) error {
 func (r *Result) summary() string {
 	t := r.Totals
 	var parts []string
+	clean := "clean"
+	if t.TimingSensitive > 0 {
+		clean = fmt.Sprintf("clean (%d timing-sensitive)", t.TimingSensitive)
+	}
 	for _, c := range []struct {
 		n    int
 		what string
 	}{
-		{t.Clean, "clean"}, {tests(r.Flaky), "flaky"}, {tests(r.Races), "with a data race"},
+		{t.Clean, clean}, {tests(r.Flaky), "flaky"}, {tests(r.Races), "with a data race"},
 		{tests(r.Ordered), "order-dependent"}, {tests(r.Undecided), "not reproduced"},
 		{tests(r.Simulated), "failing in simulation"}, {t.Unfinished, "unfinished"}, {t.Skipped, "skipped"},
 	} {

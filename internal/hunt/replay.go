@@ -9,6 +9,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/text"
 )
@@ -70,6 +71,9 @@ func (t *Test) show(ctx context.Context, seed uint64, w io.Writer) (Status, erro
 	proc := t.pkg.exec(ctx, req, out, env...)
 	fmt.Fprint(w, printable(string(out.partial)))
 	if len(proc.seeds) > 0 {
+		if proc.seeds[0].long() {
+			fmt.Fprintf(w, "this seed has stalls of up to %v\n", wire.LongStall)
+		}
 		for _, s := range proc.seeds[0].Substitutions {
 			fmt.Fprintln(w, describe(s))
 		}

@@ -33,7 +33,8 @@ type Result struct {
 	Unended   []string      `json:"unended"`   // tests that did not run under all seeds, and why
 	Totals    Totals        `json:"totals"`
 
-	Substitutions []wire.Substitution `json:"substitutions,omitempty"`
+	TimingSensitive []*ci.Finding       `json:"timingSensitive"` // fail only under stalls beyond the default bound
+	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
 }
 
 // Totals count tests by what became of them.
@@ -47,6 +48,8 @@ type Totals struct {
 	Seeds      int     `json:"seeds"`
 	Seconds    float64 `json:"seconds"`
 
+	TimingSensitive int `json:"timingSensitive,omitempty"` // among the clean ones
+
 	// These describe the tests that ran out of time.
 	Shortened     int     `json:"shortened,omitempty"`
 	FewestSeeds   uint64  `json:"fewestSeeds,omitempty"`   // of one of them
@@ -55,6 +58,9 @@ type Totals struct {
 
 // judge classifies the tests and their failures.
 func (r *Result) judge() {
+	for _, t := range r.tests {
+		t.setAsideSensitive()
+	}
 	for _, g := range r.groups {
 		g.attribute()
 	}
@@ -71,6 +77,7 @@ func (r *Result) judge() {
 			r.Totals.Skipped++
 		case len(t.inGroup) == 0:
 			r.Totals.Clean++
+			r.Totals.TimingSensitive += min(len(t.sensitive), 1)
 		}
 	}
 	for _, g := range r.groups {
@@ -80,7 +87,9 @@ func (r *Result) judge() {
 		r.Totals.Shortened, r.Totals.FewestSeeds, r.Totals.SecondsForAll = len(s.tests), s.fewest, r.timeForAll().Seconds()
 	}
 	for _, k := range r.kinds() {
-		rank(k.Findings)
+		if rank(k.Findings); k.ID == timingRule { // baselines do not list these
+			continue
+		}
 		for _, f := range k.Findings {
 			for _, o := range f.Tests {
 				o.Entry = entry(k.ID, o, f)
@@ -148,6 +157,9 @@ func (r *Result) addFindings(t *Test) {
 	}
 	for _, c := range t.races {
 		add(&r.Races, c, t.ran)
+	}
+	for _, c := range t.sensitive {
+		add(&r.TimingSensitive, c, t.ran)
 	}
 	for _, c := range t.inGroup {
 		if c.reproduced {

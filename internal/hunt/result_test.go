@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
@@ -27,7 +28,8 @@ func TestRead(t *testing.T) {
 }
 
 // tested returns a finished test of testdata/baseline with a seed for each letter of verdicts:
-// p passed, s was skipped, f failed, and F failed reproducibly. Line 0 is no place.
+// p passed, s was skipped, f failed, F failed reproducibly, and L did so under a long stall. Line 0
+// is no place.
 func tested(name, verdicts string, line int, message string) *Test {
 	dir := filepath.Join("testdata", "baseline")
 	t := &Test{pkg: &pkg{ImportPath: "example.com/m", Dir: dir, Module: &struct{ Dir string }{dir}}, name: name, over: true}
@@ -41,9 +43,12 @@ func tested(name, verdicts string, line int, message string) *Test {
 		if s.verdict == "" {
 			s.verdict, s.failure = report.Failed, failure
 		}
+		if v == 'L' {
+			s.LongStalls, s.stall = true, time.Second/5
+		}
 		t.add(s)
 	}
-	if t.classify(); strings.Contains(verdicts, "F") {
+	if t.classify(); strings.ContainsAny(verdicts, "FL") {
 		t.failures[0].reproduced = true
 	}
 	return t
@@ -67,5 +72,26 @@ func TestJudge(t *testing.T) {
 	}
 	if len(r.Unended) != 1 || !strings.Contains(r.Unended[0], "TestE") || r.Totals.Clean != 0 || r.Totals.Unfinished != 1 || r.Totals.Skipped != 1 {
 		t.Errorf("not ended: %q, totals %+v", r.Unended, r.Totals)
+	}
+}
+
+func TestTimingSensitive(t *testing.T) {
+	const ms = time.Millisecond
+	for _, tt := range []struct {
+		name      string
+		verdicts  string
+		needs     *time.Duration // by the diagnosis
+		sensitive bool
+	}{
+		{"only long stalls", "ppL", nil, true},
+		{"needs a long one", "ppL", new(100 * ms), true},
+		{"a short one will do", "ppL", new(20 * ms), false},
+		{"an ordinary seed fails too", "pLF", new(100 * ms), false},
+	} {
+		test := tested("TestA", tt.verdicts, 9, "timed out")
+		test.failures[0].Stall = tt.needs
+		if r := judged(test); (len(r.TimingSensitive) == 1) != tt.sensitive || (len(r.Flaky) == 0) != tt.sensitive || (r.Totals.Clean == 1) != tt.sensitive {
+			t.Errorf("%s: %d timing-sensitive, %d flaky, totals %+v", tt.name, len(r.TimingSensitive), len(r.Flaky), r.Totals)
+		}
 	}
 }

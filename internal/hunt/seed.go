@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/sched"
 )
 
 // A seed is the result of a test under one seed.
@@ -36,6 +37,9 @@ func (s *seed) end(result *report.Seed) {
 		abridge(c.Former)
 	}
 }
+
+// long reports whether the run had longer stalls than the default bound allows.
+func (s *seed) long() bool { return s.LongStalls && s.stall > sched.DefaultMaxStall }
 
 // abridge reduces a failure, if any, to one printable line.
 func abridge(f *event.Failure) {

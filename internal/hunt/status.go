@@ -40,6 +40,8 @@ func (r *Result) omit(o ci.Omission) {
 
 const manual = "https://" + gocmd.Module + "/blob/main/docs/hunting.md"
 
+const timingRule = "timing"
+
 // kinds returns the lists of findings. Baselines name a kind by its rule's ID.
 func (r *Result) kinds() []ci.Kind {
 	return []ci.Kind{
@@ -52,9 +54,12 @@ func (r *Result) kinds() []ci.Kind {
 		{Findings: r.Ordered, Prefix: "after other tests: ", Rule: sarif.Rule{ID: "order", Level: sarif.Error, URL: manual, Title: "A test fails after other tests",
 			Help: "The test passes alone and fails in one process with other tests of its package. Look for state that they share, " +
 				"such as package variables or files. The command in the message reproduces the failure."}},
-		{Findings: r.Left, Rule: sarif.Rule{ID: "left", Level: sarif.Warning, URL: manual, Title: "Goroutines leak under some schedules",
+		{Findings: r.Left, Prefix: "goroutine leak: ", Rule: sarif.Rule{ID: "left", Level: sarif.Warning, URL: manual, Title: "Goroutines leak under some schedules",
 			Help: "Under some seeds, a goroutine was still blocked on this line ten seconds after the test. " +
 				"Check that it can exit when its peer has gone."}},
+		{Findings: r.TimingSensitive, Prefix: "timing-sensitive: ", Rule: sarif.Rule{ID: timingRule, Level: sarif.Warning, URL: manual, Title: "A test fails under a long stall",
+			Help: "The test failed only when a goroutine was stalled for longer than on most busy machines, as under a CPU quota. " +
+				"Widen its timeout, or wait for an event instead of sleeping. The command in the message reproduces the failure."}},
 		{Findings: r.Undecided, Prefix: "not reproduced: ", Omits: ci.NotReproduced, Rule: sarif.Rule{ID: "undecided"}},
 		{Findings: r.Simulated, Prefix: "fails under every seed: ", Omits: ci.AlwaysFails, Rule: sarif.Rule{ID: "simulated"}},
 	}
@@ -67,7 +72,7 @@ func (r *Result) CI() *ci.Run {
 		if t.covered == nil {
 			run.Tests = append(run.Tests, ci.Test{Package: t.pkg.ImportPath, Name: t.name, Skipped: !t.checked()})
 		}
-		for _, c := range slices.Concat(t.failures, t.races) {
+		for _, c := range slices.Concat(t.failures, t.races, t.sensitive) {
 			if subtest := (ci.Test{Package: c.Package, Name: c.Name()}); c.Subtest != "" && !slices.Contains(run.Tests, subtest) {
 				run.Tests = append(run.Tests, subtest)
 			}

@@ -19,6 +19,16 @@ type sample struct {
 	wire.Case
 }
 
+// byStalls orders samples by their stalls, with those of the default bound first.
+func byStalls(a, b sample) int {
+	if a.long() == b.long() {
+		return cmp.Compare(a.stall, b.stall)
+	} else if a.long() {
+		return 1
+	}
+	return -1
+}
+
 // A tally collects the seeds under which a test or subtest fails for one cause.
 type tally struct {
 	ci.Occurrence
@@ -57,7 +67,7 @@ func (t *Test) count(list *[]*tally, name string, s sample) *tally {
 	if c.Failed > 0 && c.Seeds[c.Failed-1] == s.number { // several goroutines may leak on one line
 		return c
 	}
-	if c.Failed == 0 || s.stall < c.samples[0].stall {
+	if c.Failed == 0 || byStalls(s, c.samples[0]) < 0 {
 		c.samples = slices.Insert(c.samples, 0, s)
 		c.show(s)
 	} else {
@@ -83,10 +93,26 @@ func (c *tally) request(s sample) wire.Request {
 	return req
 }
 
+// needsLongStall reports whether the failure is known only under stalls beyond the default bound.
+func (c *tally) needsLongStall() bool {
+	return c.samples[0].long() && (c.Stall == nil || *c.Stall > sched.DefaultMaxStall)
+}
+
+// setAsideSensitive moves the tallies that need long stalls to a list of their own.
+func (t *Test) setAsideSensitive() {
+	move := func(c *tally) bool {
+		if c.needsLongStall() {
+			t.sensitive = append(t.sensitive, c)
+		}
+		return c.needsLongStall()
+	}
+	t.failures, t.races = slices.DeleteFunc(t.failures, move), slices.DeleteFunc(t.races, move)
+}
+
 // best returns a few samples to run again, starting with the shortest stalls.
 func (c *tally) best() []sample {
 	const most = 3
-	list := slices.SortedStableFunc(slices.Values(c.samples), func(a, b sample) int { return cmp.Compare(a.stall, b.stall) })
+	list := slices.SortedStableFunc(slices.Values(c.samples), byStalls)
 	return list[:min(len(list), most)]
 }
 

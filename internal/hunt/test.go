@@ -26,6 +26,8 @@ type Test struct {
 	cases                           map[string]caseCount
 	failed, raced                   []sample
 	failures, races, leaks, inGroup []*tally
+	sensitive                       []*tally // failures and races that need long stalls
+	suspect                         bool     // it has failed alone, under ordinary stalls
 	unset                           []string // see wire.Facts
 	notes                           wire.Notes
 
@@ -52,6 +54,7 @@ func (t *Test) add(s *seed) {
 		t.passed++
 	}
 	t.survived = t.survived || s.failure == nil || s.verdict != report.Crashed && s.failure.Kind != event.Runaway
+	before := len(t.failed) + len(t.raced)
 	t.unset = merge(t.unset, s.Unset)
 	t.note(s)
 	for _, c := range s.results(t.name) {
@@ -67,6 +70,7 @@ func (t *Test) add(s *seed) {
 			t.raced = append(t.raced, sample{s, c})
 		}
 	}
+	t.suspect = t.suspect || len(t.failed)+len(t.raced) > before && !s.long()
 	if s.LeaksChecked && s.verdict != report.Failed { // t.Fatal skips the rest of the test
 		t.leaksChecked++
 		for _, leak := range s.Leaks {
@@ -88,9 +92,6 @@ func (t *Test) addCase(s *seed, c wire.Case) {
 		t.failed = append(t.failed, sample{s, c})
 	}
 }
-
-// suspect reports whether the test has failed alone.
-func (t *Test) suspect() bool { return len(t.failed)+len(t.raced) > 0 }
 
 // checked reports whether the test, or one of the subtests of a failing test, has passed.
 func (t *Test) checked() bool {

@@ -150,6 +150,7 @@ func inHost(t *testing.T) {
 		sched.Leave()
 		record(sched.Current().EndStalls) // until the first test starts
 		if hunting() {
+			record(current.lengthenStalls)
 			current.stage = stage.New(w, h, &request)
 			if current.stage.Prepare(); request.With.Warm {
 				return

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/trial"
@@ -27,7 +28,17 @@ type seedState struct {
 	leaks        []event.Failure
 	leaksChecked bool
 	unset        []string // see wire.Facts
+	longStalls   bool     // likewise
 	concluded    bool
+}
+
+// lengthenStalls gives some seeds longer stalls, unless the user has chosen a bound. The first seeds,
+// which may be all that a slow test gets, are ordinary.
+func (s *seedState) lengthenStalls() {
+	const every = 4
+	if w := sched.Current(); !request.Stalls.Set && w.Seed()%every == 0 {
+		s.longStalls = hook.Of(w).LengthenStalls(wire.LongStall)
+	}
 }
 
 func (s *seedState) wrote(host string, line []byte) {
@@ -106,7 +117,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 		s.explain(request.Module)
 		s.blame(o.Failures[0], nil, request.Test)
 	}
-	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, Notes: s.stage.Notes()}
+	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, Notes: s.stage.Notes()}
 	for _, c := range s.cases {
 		c.Passed = c.Passed && c.Failure == nil
 		facts.Cases = append(facts.Cases, c.Case)

@@ -12,6 +12,9 @@ import (
 // Variable is the environment variable that holds the [Request]. Conformance runs have none.
 const Variable = "DST_HUNT"
 
+// LongStall is the bound on stalls in some seeds, unless the user has chosen one.
+const LongStall = 250 * time.Millisecond
+
 // A Request says how to run the tests.
 type Request struct {
 	List    bool   // send the names of the tests and exit
@@ -50,6 +53,7 @@ type Facts struct {
 	LeaksChecked bool
 	Leaks        []event.Failure
 	Unset        []string // environment variables that the tests read and the host lacks
+	LongStalls   bool     `json:",omitempty"` // the bound on stalls was LongStall
 	Notes
 }
 

@@ -31,6 +31,7 @@ type (
 		Failure *outcome `xml:"failure,omitempty"`
 		Error   *outcome `xml:"error,omitempty"`
 		Skipped *outcome `xml:"skipped,omitempty"`
+		Output  string   `xml:"system-out,omitempty"`
 	}
 	outcome struct {
 		Message string `xml:"message,attr"`
@@ -40,8 +41,8 @@ type (
 )
 
 // JUnit writes a test report. A new finding is a failure, an omission is an error, and a test
-// whose findings are all known counts as skipped. An omission that belongs to no test gets a test
-// case of its own.
+// whose findings are all known counts as skipped. A warning is output of its test. An omission that
+// belongs to no test gets a test case of its own.
 func (r *Run) JUnit(w io.Writer) error {
 	var all suites
 	for _, t := range r.Tests {
@@ -90,7 +91,9 @@ func (r *Run) testcase(t Test) testcase {
 		for _, f := range k.Findings {
 			for _, o := range f.Tests {
 				switch {
-				case o.Package != t.Package || o.Name() != t.Name || k.Level == sarif.Warning:
+				case o.Package != t.Package || o.Name() != t.Name:
+				case k.Level == sarif.Warning:
+					c.Output += k.Prefix + f.Cause + "\n" + o.Summary() + "\n"
 				case o.Known:
 					known = &outcome{Message: "known: " + k.Prefix + f.Cause, Text: o.Summary()}
 				case k.Level == sarif.Error:
