@@ -34,6 +34,7 @@ type rtWorld struct {
 	maxSteps  uint64 // beyond this many steps, the engine runs next
 	maxLive   int64  // likewise for goroutines
 	crowded   bool   // maxLive was exceeded
+	readClock func() // if not nil, called in kernel context when a program reads the wall clock
 	looped    uint64 // steps made by loops that reach no scheduling point
 }
 

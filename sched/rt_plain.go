@@ -22,7 +22,7 @@ func rtEnd(w *rtWorld, processes []*rtProcess)                 { needsSim() }
 func rtKill(p *rtProcess) bool                                 { p.state = processDead; return false }
 func rtExit()                                                  { needsSim() }
 func rtGo(p *rtProcess, f func()) uint32                       { needsSim(); return 0 }
-func rtInit(int)                                               {}
+func rtInit(int, []string)                                     {}
 func rtSetCollect(w *rtWorld, f func())                        {}
 func rtCollect() (found int, start [2]bool)                    { return 0, start }
 func rtRunDue(kind int)                                        {}

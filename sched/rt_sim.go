@@ -28,7 +28,7 @@ func rtEnd(w *rtWorld, processes []*rtProcess)
 func rtKill(p *rtProcess) bool
 func rtExit()
 func rtGo(p *rtProcess, f func()) uint32
-func rtInit(program int)
+func rtInit(program int, values []string)
 func rtSetCollect(w *rtWorld, f func())
 func rtCollect() (found int, start [2]bool)
 func rtRunDue(kind int)

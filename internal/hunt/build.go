@@ -164,7 +164,7 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 			}
 		}
 		name := strings.TrimSuffix(p.Name, "_test")
-		if err := errors.Join(b.overlay.AddPackage(p.Dir, name, optional[p.ImportPath]...), b.overlay.ReportSpecs(p.Dir, name, slices.Concat(p.TestImports, p.XTestImports))); err != nil {
+		if err := errors.Join(b.overlay.AddPackage(p.Dir, name, append(optional[p.ImportPath], link.Hunted)...), b.overlay.ReportSpecs(p.Dir, name, slices.Concat(p.TestImports, p.XTestImports))); err != nil {
 			return nil, err
 		}
 		p.arg, p.temp = p.ImportPath+b.version, b.dir

@@ -86,6 +86,7 @@ func (r *Result) run(ctx context.Context) (err error) {
 	r.warnOfVariables()
 	r.adviseServers()
 	r.reportNotes()
+	r.reportInitExits(packages)
 	return err
 }
 

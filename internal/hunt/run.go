@@ -109,7 +109,7 @@ func (p *pkg) execWithin(ctx context.Context, a *allowance, req wire.Request, st
 	cmd := exec.CommandContext(limited, p.binary, "-test.timeout=0")
 	cmd.Dir, cmd.WaitDelay = p.Dir, time.Second
 	cmd.Stdout, cmd.Stderr = cmp.Or[io.Writer](stdout, &proc.output), &proc.output
-	// Packages are initialized in the real process too, and may need the variables there.
+	// The runtime and the descriptors of protocol buffers are initialized in the real process.
 	cmd.Env = slices.Concat(slices.DeleteFunc(append(os.Environ(), req.Env...), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
 		"PWD=" + p.Dir, wire.Variable + "=" + string(request), "DST_JSON=" + stream.Name(),
 		"DST_PART=1/1", "DST_WORKERS=0", "DST_RECORD=none", "DST_LIMITS=" + os.Getenv("DST_LIMITS"),
@@ -178,7 +178,9 @@ func (b *builder) tests(ctx context.Context, p *pkg) (list []*Test, err error) {
 	defer cancel()
 	proc := p.exec(ctx, wire.Request{List: true}, nil)
 	if proc.tests == nil {
-		return nil, proc.failed("the test binary does not get past initialization")
+		return nil, proc.failed(uninitialized)
+	} else if len(proc.tests) == 0 {
+		return nil, p.initialize(ctx)
 	}
 	for i, name := range proc.tests {
 		// Packages p and p_test may have tests of the same name.

@@ -30,6 +30,7 @@ type Test struct {
 	suspect                         bool     // it has failed alone, under ordinary stalls
 	unset                           []string // see wire.Facts
 	notes                           wire.Notes
+	initExit                        string // see wire.Facts; "" unless all seeds have one
 
 	cost
 	lost     string // why it did not run under all seeds
@@ -53,10 +54,13 @@ func (t *Test) add(s *seed) {
 	if s.verdict == report.Passed {
 		t.passed++
 	}
-	t.survived = t.survived || s.failure == nil || s.verdict != report.Crashed && s.failure.Kind != event.Runaway
+	t.survived = t.survived || s.failure == nil || s.verdict != report.Crashed && s.failure.Kind != event.Runaway && s.InitExit == ""
 	before := len(t.failed) + len(t.raced)
 	t.unset = merge(t.unset, s.Unset)
 	t.note(s)
+	if t.ran == 1 || s.InitExit == "" {
+		t.initExit = s.InitExit
+	}
 	for _, c := range s.results(t.name) {
 		if c.Failure != nil {
 			s.failedCases++

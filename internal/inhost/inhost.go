@@ -130,7 +130,9 @@ func inHost(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		record(sched.Current().Isolate)                      // each process has its own test variables and package testing
 		exe := "/usr/local/bin/" + filepath.Base(os.Args[0]) // the host's os.Executable
-		w.Program(exe, binary)
+		if !hunting() {
+			w.Program(exe, binary)
+		}
 		for _, p := range programs {
 			w.Program(p.path, p.main)
 		}
@@ -151,13 +153,16 @@ func inHost(t *testing.T) {
 		record(sched.Current().EndStalls) // until the first test starts
 		if hunting() {
 			record(current.lengthenStalls)
+			installTests(h, exe, dir)
 			current.stage = stage.New(w, h, &request)
 			if current.stage.Prepare(); request.With.Warm {
 				return
 			}
 		}
 		h.Do(func() {
-			must(os.Chdir(dir))
+			if !hunting() {
+				must(os.Chdir(dir))
+			}
 			binary()
 		})
 		current.conclude(t, output(h), h.Err())

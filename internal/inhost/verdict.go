@@ -3,6 +3,8 @@
 package inhost
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -29,6 +31,7 @@ type seedState struct {
 	leaksChecked bool
 	unset        []string // see wire.Facts
 	longStalls   bool     // likewise
+	initExit     string   // likewise
 	concluded    bool
 }
 
@@ -56,6 +59,9 @@ func (s *seedState) exiting(host string, code int) {
 // conclude fails or skips the seed, according to the host's output and exit status.
 func (s *seedState) conclude(t *testing.T, output string, exit error) {
 	s.concluded = true
+	if s.runs == 0 {
+		s.initExit = cmp.Or(exit, errors.New("exit status 0")).Error() + "\n" + lastLines(output)
+	}
 	if exit != nil || !s.allEnded { // TestMain may forgive failures
 		s.explain(request.Module)
 		s.notePrintedPanic(output)
@@ -117,7 +123,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 		s.explain(request.Module)
 		s.blame(o.Failures[0], nil, request.Test)
 	}
-	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, Notes: s.stage.Notes()}
+	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
 	for _, c := range s.cases {
 		c.Passed = c.Passed && c.Failure == nil
 		facts.Cases = append(facts.Cases, c.Case)

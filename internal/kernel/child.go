@@ -96,6 +96,9 @@ func (p *Process) find(dir *simfs.Inode, path string) (*program, syscall.Errno) 
 	if prog == nil && p.image != nil && path == p.image.path {
 		prog = p.image
 	}
+	if prog == nil {
+		prog = p.k.load(n)
+	}
 	return prog, 0
 }
 

@@ -17,10 +17,18 @@ type Program struct {
 	Path  string   // import path
 	Build *debug.BuildInfo
 	Main  func() // may be called only in a process that was initialized for this program
+
+	// Values are for the string variables that a hunt has named to the linker, in their order. A copy
+	// of the Program may have others.
+	Values []string
 }
 
-// Programs are all programs of the binary.
-var Programs = load()
+// Test stands for the packages of the test.
+var Test = new(Program)
+
+// Programs are all main packages of the binary. Default is what other processes initialize: the
+// test's packages, or in a hunt only those of the simulator.
+var Programs, Default = load()
 
 // TestBuild describes the test binary. In a program's process, [debug.ReadBuildInfo] does not.
 var TestBuild = func() *debug.BuildInfo {

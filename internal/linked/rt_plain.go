@@ -2,7 +2,7 @@
 
 package linked
 
-func load() []*Program { return nil }
+func load() ([]*Program, *Program) { return nil, Test }
 
 // RealFile returns file: without simulated processes, package runtime reports only real paths.
 func RealFile(_ uintptr, file string) string { return file }

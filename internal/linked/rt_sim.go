@@ -19,14 +19,19 @@ func rtProgram(i int) (names []string, path, buildInfo string, main func())
 //go:linkname RealFile runtime.dst_realFile
 func RealFile(pc uintptr, file string) string
 
-func load() (list []*Program) {
+func load() (list []*Program, others *Program) {
+	others = Test
 	for i := 1; i < rtPrograms(); i++ {
 		names, path, text, main := rtProgram(i)
+		if len(names) == 0 {
+			others = &Program{Index: i}
+			continue
+		}
 		info, err := debug.ParseBuildInfo(text)
 		if err != nil {
 			panic("dst: the build information of " + path + ": " + err.Error())
 		}
 		list = append(list, &Program{Index: i, Names: names, Path: path, Build: info, Main: main})
 	}
-	return list
+	return list, others
 }

@@ -25,8 +25,8 @@ func compilerPatches() []Patch {
 			{In: "func slicedata(", Find: "\tobjw.Global(lsym, int32(off), obj.NOPTR|obj.LOCAL)\n", Replace: "$0\tdst.MarkData(lsym, pos)\n"},
 		}},
 		{File: "cmd/compile/internal/staticinit/sched.go", Edits: []Edit{
-			{In: "func StaticName(", Find: "\tn.Linksym().Set(obj.AttrStatic, true)\n", Replace: "$0\tif DstShared {\n\t\tn.Linksym().Set(obj.AttrDstShared, true)\n\t}\n"},
-			{Find: "// StaticName returns a name backed by a", Replace: "// DstShared is set while a variable is initialized that all simulated processes share.\nvar DstShared bool\n\n$0"},
+			{In: "func StaticName(", Find: "\tn.Linksym().Set(obj.AttrStatic, true)\n", Replace: "$0\tif DstShared {\n\t\tn.Linksym().Set(obj.AttrDstShared, true)\n\t\tn.Linksym().Set(obj.AttrDstTable, DstTable)\n\t}\n"},
+			{Find: "// StaticName returns a name backed by a", Replace: "// DstShared is set while a variable is initialized that all simulated processes share, and\n// DstTable if that is a table.\nvar DstShared, DstTable bool\n\n$0"},
 		}},
 		{File: "cmd/compile/internal/pkginit/init.go", Edits: []Edit{
 			{Find: "\nimport (\n", Replace: "$0\t\"cmd/compile/internal/dst\"\n"},

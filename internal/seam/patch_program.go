@@ -7,6 +7,7 @@ func programPatches() []Patch {
 	return []Patch{
 		{File: "cmd/compile/internal/noder/writer.go", Edits: []Edit{
 			{Find: "\t\tpw.cgoPragmas = append(pw.cgoPragmas, p.pragcgobuf...)\n", Replace: "$0\t\tpw.dstDirectives(p.file)\n"},
+			{In: "func (w *writer) pkgInit(", Find: "\tw.Len(len(w.p.cgoPragmas))\n", Replace: "\tw.p.dstClassify(noders)\n$0"},
 		}},
 		{File: "cmd/link/internal/loader/loader.go", Edits: []Edit{
 			{Find: "type oReader struct {\n", Replace: "$0\tdstSpace *DstNamespace\n"},
@@ -26,7 +27,7 @@ func programPatches() []Patch {
 		}},
 		{File: "cmd/link/internal/ld/inittask.go", Edits: []Edit{
 			{In: "func (ctxt *Link) inittasks(", Find: `[]string{"main..inittask"}`, Replace: "ctxt.dstInitRoots()"},
-			{In: "func (ctxt *Link) inittasks(", Find: "\tldr := ctxt.loader\n", Replace: "\tctxt.dstWriteTable()\n$0"},
+			{In: "func (ctxt *Link) inittasks(", Find: "\tldr := ctxt.loader\n", Replace: "\tctxt.dstWriteTable()\n\tctxt.dstIsolate()\n$0"},
 		}},
 		{File: "cmd/link/internal/ld/pcln.go", Edits: []Edit{
 			{In: "func (state *pclntab) generateFuncnametab(", Find: "ctxt.loader.SymName(s)", Replace: plain, Count: 2},

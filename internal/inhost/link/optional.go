@@ -14,6 +14,9 @@ type Optional string
 const (
 	Servers Optional = "servers"
 	Docker  Optional = "docker"
+
+	// Hunted is empty. It tells the linker to initialize the tested packages only in the simulation.
+	Hunted Optional = "hunted"
 )
 
 // forwardOptional adds the packages through which tests import the optional ones.
@@ -24,7 +27,7 @@ func (o *Overlay) forwardOptional(toolkit string) error {
 			return err
 		}
 	}
-	return nil
+	return o.Add(filepath.Join(toolkit, "inhost", string(Hunted), "hunted.go"), "package hunted\n")
 }
 
 // imports returns the declarations that link optional packages.

@@ -54,6 +54,7 @@ type Facts struct {
 	Leaks        []event.Failure
 	Unset        []string // environment variables that the tests read and the host lacks
 	LongStalls   bool     `json:",omitempty"` // the bound on stalls was LongStall
+	InitExit     string   // the exit status and last output, if the process ended during initialization
 	Notes
 }
 

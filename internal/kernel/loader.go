@@ -1,0 +1,42 @@
+//go:build linux && (amd64 || arm64)
+
+package kernel
+
+import (
+	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/simfs"
+)
+
+// A Loader recognizes executable files by their content, so they can be copied and renamed. It
+// returns the packages that a process initializes and its main function, which is nil for any other
+// file. It is called in kernel context.
+type Loader func(content string) (pkg *linked.Program, main func() int)
+
+// maxLoadable bounds the files that a Loader sees.
+const maxLoadable = 64 << 10
+
+// SetLoader sets the Loader of all machines in p's world. It is called in kernel context.
+func (p *Process) SetLoader(l Loader) { p.k.loader = l }
+
+// load returns the program that the Loader finds in a file, or nil.
+func (k *Kernel) load(n *simfs.Inode) *program {
+	if k.loader == nil || n.Size() > maxLoadable {
+		return nil
+	}
+	content := make([]byte, n.Size())
+	if _, errno := n.ReadAt(content, 0); errno != 0 {
+		return nil
+	}
+	pkg, main := k.loader(string(content))
+	if main == nil {
+		return nil
+	}
+	return &program{path: n.Where(), main: main, pkg: pkg}
+}
+
+// SetDir changes the working directory, if there is such a directory. It is called in kernel context.
+func (p *Process) SetDir(path string) {
+	if n, errno := p.fs.Lookup(p.cwd, path, true); errno == 0 && n.IsDir() {
+		p.cwd = n
+	}
+}
