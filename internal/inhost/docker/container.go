@@ -128,14 +128,27 @@ func (e *engine) create(r *call) error {
 	if err := cmp.Or(e.checkName(c.name), c.complete(), e.joinNetworks(c, req.NetworkingConfig.EndpointsConfig), e.checkMounts(c)); err != nil {
 		return err
 	}
-	c.host = e.stage.World.Host(hostName)
-	c.host.Disk().AddGenerated("/etc/hosts", func() []byte { return e.hostsFile(c) })
-	_ = c.host.Disk().MkdirAll(entrypoint.ScriptDir) // the disk is new
+	e.declare(c, hostName)
 	e.containers = append(e.containers, c)
 	return r.reply(http.StatusCreated, struct {
 		ID       string `json:"Id"`
 		Warnings []string
 	}{c.id, []string{}})
+}
+
+// declare gives a container its host.
+func (e *engine) declare(c *container, name string) {
+	c.host = e.stage.World.Host(name)
+	disk := c.host.Disk()
+	disk.AddGenerated("/etc/hosts", func() []byte { return e.hostsFile(c) })
+	_ = disk.MkdirAll(entrypoint.ScriptDir) // the disk is new
+	// The Go functions that stand for programs on the test's host would hide the machine's.
+	for _, dir := range []string{"/bin/", "/usr/bin/", "/usr/local/bin/"} {
+		names, _ := disk.List(dir)
+		for _, name := range names {
+			_ = disk.Remove(dir + name)
+		}
+	}
 }
 
 // hostName returns a name such as "postgres-1". A container's own name may differ in each seed.

@@ -54,6 +54,7 @@ func prepare(s *stage.Stage) {
 	// Ryuk would remove the containers after the tests, as the end of the run does.
 	s.Setenv(fmt.Sprint("DOCKER_HOST=tcp://localhost:", apiPort), "TESTCONTAINERS_RYUK_DISABLED=true")
 	s.Publish(hook.Endpoint{Port: apiPort}, e.reach(hook.Endpoint{Port: apiPort}))
+	e.addCommands()
 	for _, path := range []string{apiSocket, "/var" + apiSocket} {
 		s.Publish(hook.Endpoint{Path: path}, e.reach(hook.Endpoint{Path: apiSocket}))
 	}

@@ -36,7 +36,7 @@ func (e *engine) showFailure(c *container) {
 	for _, l := range c.log[max(0, len(c.log)-most):] {
 		text = append(text, l.text...)
 	}
-	e.stage.World.Logf("the container %s exited with status %d:\n%s", c.host.Name(), c.exitCode, text)
+	e.stage.World.Logf("the container exited with status %d:\n%s", c.exitCode, text)
 }
 
 // A stream selects and encodes the entries of a response.

@@ -75,7 +75,7 @@ func (c *Container) removeAll(name string) {
 	_ = c.Host.Disk().Remove(name) // it may not exist
 }
 
-// shutDown stops the server of a build, and returns its exit status.
+// shutDown stops a server, and returns its exit status.
 func shutDown(p *server.Process, sig syscall.Signal) int {
 	p.Signal(sig)
 	return p.Wait()

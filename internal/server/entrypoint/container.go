@@ -132,7 +132,6 @@ func (c *Container) Unsupported() string {
 // Run is the container's first process. It returns the exit status.
 func (c *Container) Run() int {
 	args, isServer := c.args()
-	defer c.open() // shows the output of a server that has failed
 	if !isServer {
 		// The host sees an installation only after it has started a program of it.
 		c.start(func(int, []byte) {}, nil, c.Server.Program, "--version").Wait()
@@ -147,7 +146,15 @@ func (c *Container) Run() int {
 	if c.Dir != "" {
 		c.chdir(c.Dir)
 	}
-	return c.Image.run(c, args[1:])
+	status := c.Image.run(c, args[1:])
+	atomically(func() {
+		if c.main == nil {
+			return
+		} else if _, ended := c.main.Status(); ended { // otherwise its output would say that it is ready
+			c.release()
+		}
+	})
+	return status
 }
 
 // atomically calls f in kernel context, where lazily filled state cannot affect the run.
@@ -199,7 +206,7 @@ func (c *Container) startServer(rewrite func(line []byte) []byte, args []string)
 				c.held = append(c.held, line{fd, text})
 			}
 		}, nil, c.Server.Program, args...)
-		c.main = p
+		c.main, c.held = p, nil
 	})
 	return p
 }
@@ -228,17 +235,20 @@ func (c *Container) advance(to Phase) {
 // open lets clients reach the command.
 func (c *Container) open() {
 	atomically(func() {
-		for _, l := range c.held {
-			c.Output(l.fd, l.text)
+		c.release()
+		c.advance(Open)
+		for _, sig := range c.pending {
+			c.main.Signal(sig)
 		}
-		if c.main != nil {
-			c.advance(Open)
-			for _, sig := range c.pending {
-				c.main.Signal(sig)
-			}
-		}
-		c.held, c.pending = nil, nil
 	})
+}
+
+// release shows the output that was held back. It is called in kernel context.
+func (c *Container) release() {
+	for _, l := range c.held {
+		c.Output(l.fd, l.text)
+	}
+	c.held = nil
 }
 
 // getenv returns the value of the first of the variables that is set and not empty.

@@ -72,6 +72,11 @@ func runPostgres(c *Container, args []string) int {
 	if status := c.pgRunScripts(want, list); status != 0 {
 		return status
 	}
+	if list.text().mentions("alter system") { // only then does the temporary server differ from the real one
+		shutDown(p, syscall.SIGINT)
+		p = c.startServer(unchanged, c.pgArgs(args))
+		p.Poll(c.pgReady)
+	}
 	c.pause(40)
 	c.print(stdout, "waiting for server to shut down....", pgLogLine("database system is shut down"), " done", "server stopped",
 		"", "PostgreSQL init process complete; ready for start up.", "")

@@ -19,7 +19,7 @@ type file struct{ path, text string }
 // scripts are the SQL files of ScriptDir, in their order and decompressed.
 type scripts []file
 
-// readScripts is called in kernel context, as are the methods of the result.
+// readScripts is called in kernel context.
 func (c *Container) readScripts() (list scripts, err error) {
 	for _, name := range c.list(ScriptDir) {
 		text := c.read(name)

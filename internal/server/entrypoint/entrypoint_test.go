@@ -1,0 +1,93 @@
+//go:build linux
+
+package entrypoint
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestLookup(t *testing.T) {
+	for reference, want := range map[string]string{
+		"postgres":                                     "PostgreSQL ",
+		"docker.io/postgres:16-alpine":                 "PostgreSQL 16-alpine",
+		"index.docker.io/library/mysql:8@sha256:0a":    "MySQL 8",
+		"public.ecr.aws/docker/library/redis@sha256:0": "Redis ",
+		"localhost:5000/mariadb":                       "MariaDB ",
+		"registry.example:5000/team/proxy/redis:7":     "Redis 7",
+		"valkey/valkey:8":                              "Valkey 8",
+		"valkey/redis":                                 "",
+		"someone/postgres":                             "",
+		"docker.io/someone/postgres":                   "",
+		"public.ecr.aws/bitnami/redis":                 "",
+		"postgis/postgis:16":                           "",
+		"mongo":                                        "",
+		"":                                             "",
+	} {
+		var got string
+		if im, ok := Lookup(reference); ok {
+			got = im.product + " " + im.Tag
+		}
+		if got != want {
+			t.Errorf("Lookup(%q) = %q, want %q", reference, got, want)
+		}
+	}
+}
+
+func TestChoose(t *testing.T) {
+	for _, c := range []struct{ image, installed, want string }{
+		{"postgres:15-alpine", "PostgreSQL 18.6,PostgreSQL 15.18", "15.18"},
+		{"postgres:16.2", "PostgreSQL 15.18,PostgreSQL 18.6,PostgreSQL 17.1", "17.1"},
+		{"postgres:19", "PostgreSQL 15.18,PostgreSQL 18.6", "18.6"},
+		{"postgres:alpine", "PostgreSQL 15.18,PostgreSQL 18.6", "18.6"},
+		{"mysql:8.0.36", "MariaDB 10.11.19,MySQL 9.6.0,MySQL 8.4.2", "8.4.2"},
+		{"mysql:8", "MariaDB 10.11.19,MariaDB 11.4.1", "MariaDB 10.11.19"},
+		{"mariadb:11", "MySQL 9.6.0,MariaDB 10.11.19", "10.11.19"},
+		{"redis:9", "Valkey 9.1.0,Redis 7.0.15", "7.0.15"},
+	} {
+		var found []Installation
+		for text := range strings.SplitSeq(c.installed, ",") {
+			product, version, _ := strings.Cut(text, " ")
+			found = append(found, Installation{Product: product, Version: version})
+		}
+		im, _ := Lookup(c.image)
+		if got := im.Describe(im.choose(found)); got != c.want {
+			t.Errorf("%s with %s runs as %s, want %s", c.image, c.installed, got, c.want)
+		}
+	}
+}
+
+// The names in the cache's key are only those that the scripts need.
+func TestCachedName(t *testing.T) {
+	sql := scripts{{text: `CREATE TABLE tests (shop_id int); GRANT ALL ON tests TO "Clerk", run_17;`}}.text()
+	for name, want := range map[string]string{"test": "?", "shop": "?", "xkqzv": "?", "clerk": "clerk", "Clerk": "Clerk", "run_17": ""} {
+		if got := sql.cachedName(name, "?"); got != want {
+			t.Errorf("cachedName(%q) = %q, want %q", name, got, want)
+		}
+	}
+}
+
+func TestStoresTime(t *testing.T) {
+	const table = "CREATE TABLE t (n int, at timestamp DEFAULT NOW());"
+	for sql, want := range map[string]bool{table: false, table + "INSERT INTO t (n) VALUES (1)": true, "INSERT INTO known VALUES (1)": false} {
+		if got := (scripts{{text: sql}}).text().storesTime(); got != want {
+			t.Errorf("storesTime(%q) = %t, want %t", sql, got, want)
+		}
+	}
+}
+
+func TestInitdbArgs(t *testing.T) {
+	for _, c := range []struct{ image, env, want string }{
+		{"postgres", "", "--locale-provider=icu --icu-locale=en-US-u-ka-shifted"},
+		{"postgres", "LANG=de_DE.utf8", "--locale-provider=icu --icu-locale=de-DE-u-ka-shifted"},
+		{"postgres:alpine", "", "--lc-ctype=C.UTF-8"},
+		{"postgres", "POSTGRES_INITDB_ARGS=-E 'UTF8' --auth-host=md5 --lc-collate C -k", "-E UTF8 -k"},
+	} {
+		im, _ := Lookup(c.image)
+		a := (&Container{Image: im, Env: []string{c.env}}).initdbArgs()
+		if got := strings.Join(slices.Concat(a.locale, a.other), " "); got != c.want {
+			t.Errorf("%s with %s: got %q, want %q", c.image, c.env, got, c.want)
+		}
+	}
+}
