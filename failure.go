@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -18,7 +19,12 @@ var errStopped = errors.New("dst: stopped by a failure")
 var errAbandoned = errors.New("dst: abandoned")
 
 // running implements trial.Running.
-type running struct{ w *World }
+type running struct {
+	w   *World
+	how *trial.Request
+}
+
+func (r running) Request() trial.Request { return *r.how }
 
 func (r running) Fatal(f event.Failure) { r.w.fatal(f) }
 

@@ -15,7 +15,10 @@ type (
 		Requested     func()   // set by the world, or nil: the caller sends data to a server
 		WallOf        *Machine // if not nil, new machines start with its wall time
 
-		LengthenStalls func(bound time.Duration) bool // set by SetMaxStall: see lengthenStalls
+		// SetMaxStall sets these for dst hunt.
+		LengthenStalls func(bound time.Duration) bool // see lengthenStalls
+		StallFree      func(seed uint64) bool         // whether a seed has no stalls under any bound
+		ObserveClock   func(read func())              // has read called in kernel context when Go code reads the wall clock
 	}]
 	machineHooks = hook.Private[struct{ Stepped func(d int64) }]
 )

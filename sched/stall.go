@@ -97,7 +97,10 @@ func (st *stall) hold(at stallPoint) {
 func (w *World) SetMaxStall(d time.Duration) {
 	w.stalls.bound, w.stalls.everywhere, w.stalls.underLocks = min(d, DefaultLimit), true, true
 	w.machines[0].SetStalls(true)
-	hook.Of(w).Requested, hook.Of(w).LengthenStalls = w.requested, w.lengthenStalls
+	hooks := hook.Of(w)
+	hooks.Requested, hooks.LengthenStalls = w.requested, w.lengthenStalls
+	hooks.StallFree = func(seed uint64) bool { return drawStallMix(NewStream(seed, "stalls"), true) == nil }
+	hooks.ObserveClock = func(read func()) { w.rt.readClock = read }
 }
 
 // SetStalls says whether goroutines of the machine may stall. Under some seeds none does. It is

@@ -23,6 +23,7 @@ func (q *inquiry) gather() {
 	if q.scheduleMatters() {
 		q.explainSchedule()
 	}
+	q.explainStart()
 	q.explainExits()
 	q.explainHang()
 	q.explainDatabases()

@@ -66,6 +66,13 @@ func Diagnose(c Case) (*Result, error) {
 	q.search = shrink.Search{RunAll: q.runAll, Width: c.Runs.Width, Target: target, Plan: *c.Plan, Made: target.Decisions}
 
 	q.deadline = start.Add(c.Budget * 2 / 3) // the rest is for evidence
+	if v, ok := q.explainCrossing(); ok {
+		if _, err := q.recordMinimized(); err != nil {
+			return nil, err
+		}
+		q.add(v)
+		return &Result{q.conclude(), &q.search.Plan, shrink.Size(q.search.Made)}, nil
+	}
 	q.search.Minimize()
 	q.deadline = start.Add(c.Budget)
 	shown, err := q.recordMinimized()

@@ -40,6 +40,11 @@ func place(pcs []uintptr) string {
 	if len(stack) == 0 {
 		return library(pcs)
 	}
+	return placeOf(stack)
+}
+
+// placeOf names the innermost frame of a stack in the program, and its caller.
+func placeOf(stack []event.Frame) string {
 	s := fmt.Sprintf("%s at %s", stack[0].Func(), stack[0])
 	if len(stack) > 1 {
 		s += fmt.Sprintf(" (from %s)", stack[1])

@@ -32,6 +32,7 @@ type input struct {
 	sweep.Run
 	file  *saved.Failure
 	bytes []byte
+	start time.Duration // see Options.Vary
 }
 
 // A run is the first run of an input, which decides its verdict.
@@ -46,7 +47,9 @@ type run struct {
 // request returns the request that reproduces an input.
 func (h *harness) request(in input) trial.Request {
 	if in.file == nil {
-		return trial.Request{Mode: h.opts.Mode, Bytes: in.bytes}
+		mode := h.opts.Mode
+		mode.Start = in.start
+		return trial.Request{Mode: mode, Bytes: in.bytes}
 	} else if in.file.Version == 1 { // has no schedule
 		return trial.Request{Mode: h.opts.Mode, Plan: in.file.Plan}
 	}
@@ -130,6 +133,12 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	}
 	start, before, failed := time.Now(), h.state.get(), t.Failed()
 	o, logged := h.execute(in.Seed, req)
+	for n, again := 0, h.opts.Vary != nil; again && len(o.Failures) == 0; n++ {
+		if req.Start, again = h.opts.Vary(o, n); again {
+			in.start = req.Start
+			o, logged = h.execute(in.Seed, req)
+		}
+	}
 	r := &run{input: in, out: o, logged: logged}
 	// An expected failure must not hide those that are found from here on.
 	var expected []event.Failure

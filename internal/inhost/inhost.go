@@ -139,7 +139,9 @@ func inHost(t *testing.T) {
 		h := w.Host(hostName).Env("HOME=/root", "USER=root", "PATH=/usr/bin:/bin", "PWD="+dir)
 		h.Env(request.Env...).Args(append([]string{exe}, arguments(w.Seed())...)...)
 		if hunting() {
-			h.Clock().Step(time.Duration(w.Stream("begin").Int64N(int64(year))))
+			sched.Enter()
+			current.clock.set(sched.Current().Machines()[0], current.run.Request())
+			sched.Leave()
 		}
 		if err := disk.give(h); err != nil {
 			current.run.Fatal(failure(event.ToolError, event.Frame{}, err.Error()))
@@ -177,7 +179,7 @@ func follow(o *harness.Options) {
 		Panicked: func(f event.Failure) { current.panic = &f },
 	}
 	if hunting() {
-		o.Tool, o.Hooks.Finished = presenter{}, current.finish
+		o.Tool, o.Hooks.Finished, o.Vary = presenter{}, current.finish, current.clock.vary
 		o.Hooks.Wrote, o.Hooks.Exiting, o.Hooks.Loading = current.wrote, current.exiting, loading
 	}
 }
@@ -214,10 +216,6 @@ func maxStall() time.Duration {
 	}
 	return request.Stalls.Max
 }
-
-// year is the time within which the host's clock begins: tests that fail at certain moments,
-// such as just before a full second or at the end of a month, do so under some seeds.
-const year = 365 * 24 * time.Hour
 
 // output is what a host wrote.
 func output(h *dst.Host) string {

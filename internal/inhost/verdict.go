@@ -26,6 +26,7 @@ type seedState struct {
 	runs         int            // of the test binary
 	panic        *event.Failure // that ended the process
 	exit         *exitCall      // likewise
+	clock        wallClock
 	writes       lastWrites
 	leaks        []event.Failure
 	leaksChecked bool
@@ -123,6 +124,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 		s.explain(request.Module)
 		s.blame(o.Failures[0], nil, request.Test)
 	}
+	o.Clock = s.clock.describe()
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
 	for _, c := range s.cases {
 		c.Passed = c.Passed && c.Failure == nil

@@ -59,6 +59,7 @@ const (
 	Fault    Topic = "fault" // of any other kind
 	Schedule Topic = "schedule"
 	Stall    Topic = "stall"
+	Clock    Topic = "clock" // the time at which a hunted test runs
 	Timing   Topic = "timing"
 	Database Topic = "database"
 	Workload Topic = "workload"

@@ -11,6 +11,7 @@ import (
 type Mode struct {
 	Schedule string // the scheduling strategy; "" leaves it to the seed
 	Stalls   Stalls
+	Start    time.Duration // if not 0, by how much a tool sets the wall clock ahead, in place of its own choice
 }
 
 // Stalls says which goroutines stall. In the zero value, that is left to Chaos.

@@ -70,6 +70,9 @@ type Hooks struct {
 
 // Running is a run in progress. Its methods are called by goroutines of its world.
 type Running interface {
+	// Request returns how the run was requested.
+	Request() Request
+
 	// Fatal fails the run with f and ends it, as World.Fatalf does.
 	Fatal(f event.Failure)
 
@@ -85,6 +88,8 @@ type Change struct {
 	OmitFrom int // this injection and all later ones
 	Postpone int
 	By       time.Duration
+
+	Shift time.Duration // moves the start time of a run that has a [WallClock]
 }
 
 // A Mutation breaks the machines in a way that no service with data can survive, so a test that
@@ -112,6 +117,7 @@ type Outcome struct {
 	Notes    []string           // for the report of a failure
 	Binaries installed.Manifest // the real files that hosts ran
 	Hosts    fmt.Stringer       // a line for each host, with its final state
+	Clock    *WallClock         // or nil
 	Probes   []Reached
 	Noticed  int // how often a mutation made a difference
 
