@@ -3,6 +3,7 @@ package gocmd
 import (
 	"errors"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -31,6 +32,13 @@ func NewInvocation(t *seam.Toolchain, tree *seam.Tree, dir string) (*Invocation,
 		return nil, err
 	}
 	return &Invocation{Go: t.Go(), Dir: dir, Env: environ(pinned(tree, executable())), Flags: flags, ModCache: t.GOMODCACHE}, nil
+}
+
+// InvocationOf describes a go command that has not been started.
+func InvocationOf(cmd *exec.Cmd, t *seam.Toolchain) (*Invocation, error) {
+	dir, err := filepath.Abs(cmd.Dir)
+	verb, args := cutVerb(cmd.Args[1:])
+	return &Invocation{Go: cmd.Path, Dir: dir, Env: cmd.Environ(), Args: args, Flags: parseArgs(verb, args).flags, ModCache: t.GOMODCACHE}, err
 }
 
 var parentLine = regexp.MustCompile(`(?m)^PPid:\s*(\d+)$`)

@@ -21,6 +21,20 @@ func OrdinaryTags(value string) (string, error) {
 	return mergeTags(slices.DeleteFunc(tags, func(tag string) bool { return slices.Contains(simTags[:2], tag) }), simTags[2:]), nil
 }
 
+// stdTags select files of the standard library or the simulator.
+var stdTags = append([]string{"faketime", "math_big_pure_go", "netcgo", "nethttpomithttp2", "purego", "timetzdata"}, simTags...)
+
+// ProgramTags returns the value of -tags for a program that is linked into a test, given the test's
+// value. The program gets the tags that it asks for, except that the two share the standard library.
+func ProgramTags(test string, asked []string) (string, error) {
+	tags, err := splitTags(test)
+	if err != nil {
+		return "", fmt.Errorf("cannot read -tags %q: %w", test, err)
+	}
+	shared := slices.DeleteFunc(tags, func(tag string) bool { return !slices.Contains(stdTags, tag) })
+	return mergeTags(shared, slices.DeleteFunc(slices.Clone(asked), func(tag string) bool { return slices.Contains(stdTags, tag) })), nil
+}
+
 // splitTags takes the value of a -tags flag apart: a list with commas, or (the
 // old way) with spaces, where a tag may be quoted.
 func splitTags(value string) ([]string, error) {

@@ -251,10 +251,9 @@ func (r *Result) nextJob(ctx, timed context.Context) job {
 // runSeeds keeps every core busy until all seeds have run or time is up.
 //
 //dst:ignore wallclock the hunt lasts for some real time
-func (r *Result) runSeeds(ctx context.Context) {
+func (r *Result) runSeeds(ctx context.Context, c *clock) {
 	const progressInterval = 10 * time.Second
-	end := time.Now().Add(r.settings.Time)
-	timed, cancel := context.WithDeadline(ctx, end)
+	timed, cancel := c.withTimeout(ctx, r.settings.Time)
 	defer cancel()
 	results, cores := make(chan func()), runtime.GOMAXPROCS(0) //dst:ignore escape a command, outside of worlds
 	var shown time.Time
@@ -271,7 +270,7 @@ func (r *Result) runSeeds(ctx context.Context) {
 		}
 		if time.Since(shown) >= progressInterval && ctx.Err() == nil && (timed.Err() == nil || r.settings.Default) {
 			shown = time.Now()
-			r.showProgress(time.Until(end))
+			r.showProgress(timed.left())
 		}
 		apply := <-results
 		apply()

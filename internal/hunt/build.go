@@ -11,10 +11,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 
 	"github.com/dstkit/dst/internal/cache"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/link"
+	"github.com/dstkit/dst/internal/programs"
 	"github.com/dstkit/dst/internal/report/sarif"
 	"github.com/dstkit/dst/internal/seam"
 )
@@ -32,6 +35,10 @@ type builder struct {
 	overlay   *link.Overlay
 	settings  Settings // with the flags of GOFLAGS
 	trees     []string // directories of the workspace, its modules and their replacements
+
+	named []programs.Compiled // by the flag -with
+	busy  sync.Mutex          // held for builds while tests run
+	clock clock
 }
 
 // A pkg is a package with tests or with an error, as go list has it.
@@ -47,7 +54,8 @@ type pkg struct {
 	settings                  Settings   // the builder's
 	trees                     []string   // directories that its tests can read
 	temp                      string     // the builder's directory
-	binary                    string
+	builder                   *builder
+	current                   atomic.Pointer[linkage]
 }
 
 // A listError is why go list cannot load or compile a package.
@@ -87,6 +95,9 @@ func (b *builder) open(s Settings) (list []*pkg, err error) {
 	if err == nil {
 		err = b.module(toolkit)
 	}
+	if err == nil {
+		err = b.compileNamed()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -119,7 +130,7 @@ func (b *builder) list(args ...string) (list []*pkg, err error) {
 		return nil, err
 	}
 	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
-		p := &pkg{settings: b.settings}
+		p := &pkg{settings: b.settings, builder: b}
 		if err := d.Decode(p); err != nil {
 			return nil, err
 		}
@@ -202,26 +213,68 @@ func (b *builder) build(p *pkg) error {
 	if e := p.Error; e != nil {
 		return errors.New(strings.TrimPrefix(e.Pos+": "+e.Err, ": "))
 	}
-	// The binaries of a/b and a-b have the same name, so each has its own directory.
-	p.binary = filepath.Join(b.dir, "bin", filepath.FromSlash(p.ImportPath), strings.ReplaceAll(p.ImportPath, "/", "-")+".test")
-	args := append([]string{"-c", "-o", p.binary, "-gcflags=" + gocmd.Module + "/...=-lang=" + b.lang}, link.Flags...)
-	_, err := b.simulated("test", append(args, p.ImportPath)...)
+	binary, err := b.link(p, p.binaryDir(), b.named)
+	p.current.Store(&linkage{binary: binary, programs: b.named})
 	return err
 }
 
-func (b *builder) simulated(verb string, args ...string) (string, error) {
-	overlay, err := b.overlay.Write()
+// binaryDir is the package's own, since the binaries of a/b and a-b have the same name.
+func (p *pkg) binaryDir() string {
+	return filepath.Join(p.temp, "bin", filepath.FromSlash(p.ImportPath))
+}
+
+// link builds a test binary with some programs in dir.
+func (b *builder) link(p *pkg, dir string, linked []programs.Compiled) (binary string, err error) {
+	binary = filepath.Join(dir, strings.ReplaceAll(p.ImportPath, "/", "-")+".test")
+	cmd, err := b.command("test", slices.Concat([]string{"-c", "-o", binary}, b.testFlags(), []string{p.ImportPath})...)
 	if err != nil {
 		return "", err
+	}
+	var file string
+	if len(linked) > 0 {
+		file = filepath.Join(b.dir, "programs.json")
+		data, err := programs.Encode(linked)
+		if err = cmp.Or(err, os.WriteFile(file, data, 0o666)); err != nil {
+			return "", err
+		}
+	}
+	cmd.Env = append(cmd.Env, programs.HuntVariable+"="+file)
+	_, err = output(cmd)
+	return binary, err
+}
+
+// testFlags returns the flags with which tests and their programs are compiled. A main package's own
+// profile would give its tests another build of the standard library than their programs have.
+func (b *builder) testFlags() []string {
+	flags := append([]string{"-gcflags=" + gocmd.Module + "/...=-lang=" + b.lang}, link.Flags...)
+	if pgo := b.settings.Flags.Value("pgo"); pgo == "" || pgo == "auto" {
+		flags = append(flags, "-pgo=off")
+	}
+	return flags
+}
+
+func (b *builder) simulated(verb string, args ...string) (string, error) {
+	cmd, err := b.command(verb, args...)
+	if err != nil {
+		return "", err
+	}
+	return output(cmd)
+}
+
+// command returns a go command for a simulation build in the user's module.
+func (b *builder) command(verb string, args ...string) (*exec.Cmd, error) {
+	overlay, err := b.overlay.Write()
+	if err != nil {
+		return nil, err
 	}
 	flags := b.settings.Flags
 	args = slices.Concat(flags.args(forBuild, forBuildOnce), b.args, []string{"-overlay=" + overlay}, args)
 	cmd, err := gocmd.Simulated(b.toolchain, b.tree, verb, flags.Value("tags"), args...)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	cmd.Dir, cmd.Env = b.work, append(cmd.Env, b.env...)
-	return output(cmd)
+	return cmd, nil
 }
 
 func (b *builder) plainGo(args ...string) (string, error) {

@@ -91,8 +91,6 @@ func (r *Result) run(ctx context.Context) (err error) {
 }
 
 // hunt builds the packages and runs their tests.
-//
-//dst:ignore wallclock the hunt lasts for some real time
 func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) error {
 	s := r.settings
 	r.Totals.Packages = len(packages)
@@ -115,13 +113,13 @@ func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) error {
 			r.groups = append(r.groups, &group{pkg: p})
 		}
 	}
-	began := time.Now()
-	r.runSeeds(ctx)
+	began := b.clock.now()
+	r.runSeeds(ctx, &b.clock)
 	if ctx.Err() != nil {
 		r.omit(ci.Omission{Reason: ci.Interrupted, Message: "the hunt was interrupted"})
 	}
 	r.confirm(ctx)
-	r.Totals.Seconds = time.Since(began).Seconds()
+	r.Totals.Seconds = b.clock.now().Sub(began).Seconds()
 	r.diagnose(ctx)
 	r.judge()
 	return nil

@@ -30,9 +30,10 @@ type process struct {
 	reported bool
 	cpu      time.Duration
 	overrun  time.Duration // real time of the seed that a signal ended
-	loaded   time.Duration // real time spent on cached directories
+	loaded   time.Duration // real time spent on cached directories and queries
 	loading  bool          // it is at that now
 	stopped  bool          // at the end of its allowance
+	query    *wire.Query   // for which it has exited
 	output   bytes.Buffer
 	err      error
 }
@@ -80,8 +81,8 @@ func (p *pkg) exec(ctx context.Context, req wire.Request, stdout io.Writer, env 
 	return p.execWithin(ctx, nil, req, stdout, env...)
 }
 
-// execWithin is like exec. If a is not nil, the process stops when it has used that up.
-func (p *pkg) execWithin(ctx context.Context, a *allowance, req wire.Request, stdout io.Writer, env ...string) *process {
+// execOnce is like execWithin, but leaves a query unanswered.
+func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdout io.Writer, env ...string) *process {
 	dir, err := os.MkdirTemp(p.temp, "run-")
 	if err != nil {
 		return &process{err: err}
@@ -92,7 +93,8 @@ func (p *pkg) execWithin(ctx context.Context, a *allowance, req wire.Request, st
 		return &process{err: err}
 	}
 	defer func() { _ = stream.Close() }()
-	s := p.settings
+	s, linked := p.settings, p.current.Load()
+	req.Answers = linked.file
 	req.Module, req.Package, req.Trees, req.RaceLog = p.Module.Dir, p.ImportPath, p.trees, filepath.Join(dir, "race")
 	req.Args, req.Env = append(s.Flags.testArgs(), s.Args...), inherited(s.Env...)
 	req.With.Servers, req.With.Services, req.With.Docker = s.With.Servers, s.With.Services, s.With.Docker
@@ -106,12 +108,12 @@ func (p *pkg) execWithin(ctx context.Context, a *allowance, req wire.Request, st
 		go func(a allowance) { a.await(limited, stream.Name()); stop() }(*a)
 		defer func() { a.end = a.end.Add(proc.loaded) }()
 	}
-	cmd := exec.CommandContext(limited, p.binary, "-test.timeout=0")
+	cmd := exec.CommandContext(limited, linked.binary, "-test.timeout=0")
 	cmd.Dir, cmd.WaitDelay = p.Dir, time.Second
 	cmd.Stdout, cmd.Stderr = cmp.Or[io.Writer](stdout, &proc.output), &proc.output
 	// The runtime and the descriptors of protocol buffers are initialized in the real process.
 	cmd.Env = slices.Concat(slices.DeleteFunc(append(os.Environ(), req.Env...), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
-		"PWD=" + p.Dir, wire.Variable + "=" + string(request), "DST_JSON=" + stream.Name(),
+		"PWD=" + p.Dir, "GOROOT=" + wire.GOROOT, wire.Variable + "=" + string(request), "DST_JSON=" + stream.Name(),
 		"DST_PART=1/1", "DST_WORKERS=0", "DST_RECORD=none", "DST_LIMITS=" + os.Getenv("DST_LIMITS"),
 		installed.PathVariable + "=" + os.Getenv(installed.PathVariable),
 		`GORACE=atexit_sleep_ms=0 log_path="` + req.RaceLog + `"`,
@@ -144,6 +146,8 @@ func (proc *process) read(stream io.Reader) (running *seed) {
 			proc.tests = line.Tests
 		case line.Loading || line.Loaded != nil:
 			proc.loading, proc.loaded = line.Loading, proc.loaded+*cmp.Or(line.Loaded, new(time.Duration))
+		case line.Query != nil:
+			proc.query = line.Query
 		case line.Started != nil:
 			running = &seed{number: *line.Started}
 		case line.Report != nil && len(proc.seeds) == 1:

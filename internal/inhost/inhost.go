@@ -62,6 +62,7 @@ func run(names []string, runTest func(testing.InternalTest) int) {
 		var err error
 		stream, err = syscall.Open(os.Getenv("DST_JSON"), syscall.O_WRONLY|syscall.O_APPEND|syscall.O_CLOEXEC, 0)
 		must(errors.Join(err, json.Unmarshal([]byte(value), &request)))
+		must(readAnswers(request.Answers))
 		if send(wire.Line{Tests: append([]string{}, names...)}); request.List {
 			os.Exit(0)
 		}
@@ -161,12 +162,14 @@ func inHost(t *testing.T) {
 				return
 			}
 		}
-		h.Do(func() {
-			if !hunting() {
-				must(os.Chdir(dir))
-			}
-			binary()
-		})
+		if current.startServices(h) {
+			h.Do(func() {
+				if !hunting() {
+					must(os.Chdir(dir))
+				}
+				binary()
+			})
+		}
 		current.conclude(t, output(h), h.Err())
 	}, dst.Seeds(1), dst.Limit(max(virtualLimit, request.Timeout/10*9)), dst.MaxStall(maxStall()), dst.AllowPanics(), dst.CollectGarbage(),
 		harness.Option[dst.Option](follow))

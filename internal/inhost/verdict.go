@@ -27,6 +27,7 @@ type seedState struct {
 	panic        *event.Failure // that ended the process
 	exit         *exitCall      // likewise
 	clock        wallClock
+	service      *event.Failure // of the program of -with whose end has ended the process
 	writes       lastWrites
 	leaks        []event.Failure
 	leaksChecked bool
@@ -60,7 +61,7 @@ func (s *seedState) exiting(host string, code int) {
 // conclude fails or skips the seed, according to the host's output and exit status.
 func (s *seedState) conclude(t *testing.T, output string, exit error) {
 	s.concluded = true
-	if s.runs == 0 {
+	if s.runs == 0 && s.service == nil {
 		s.initExit = cmp.Or(exit, errors.New("exit status 0")).Error() + "\n" + lastLines(output)
 	}
 	if exit != nil || !s.allEnded { // TestMain may forgive failures
@@ -102,6 +103,8 @@ func (s *seedState) notePrintedPanic(output string) {
 // processFailure returns why the process failed, unless the failures of its tests explain that.
 func (s *seedState) processFailure(output string, exit error) *event.Failure {
 	switch {
+	case s.service != nil:
+		return s.service
 	case s.panic != nil && hunting():
 		return new(panicFailure(s.panic.Message, s.panic.Detail))
 	case s.runs == 0 && s.panic == nil && printedPanic(output) == nil:

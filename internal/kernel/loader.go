@@ -3,6 +3,10 @@
 package kernel
 
 import (
+	"maps"
+	"slices"
+	"syscall"
+
 	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/simfs"
 )
@@ -39,4 +43,35 @@ func (p *Process) SetDir(path string) {
 	if n, errno := p.fs.Lookup(p.cwd, path, true); errno == 0 && n.IsDir() {
 		p.cwd = n
 	}
+}
+
+// StartFile starts args[0], a file that the Loader recognizes, with p's environment. The process
+// starts in dir and in a group of its own. Output sees each line that it or its descendants print.
+// StartFile is called in kernel context; see [Process.StartChild] for ended.
+func (p *Process) StartFile(args []string, dir string, output func(line []byte), ended func(code int, sig syscall.Signal)) {
+	prog, _ := p.find(p.cwd, args[0])
+	c := p.spawn(prog, args, p.standardFiles())
+	c.program, c.ended, c.pgid = prog, ended, c.pid
+	maps.Copy(c.env, p.Env())
+	c.env["PWD"] = dir
+	c.SetDir(dir)
+	c.SetOutput(func(fd int, at int64, line []byte) {
+		output(line)
+		p.opts.Output(fd, at, line)
+	})
+	c.launch(prog.pkg, prog.main)
+}
+
+// Listeners counts the sockets on p's machine that wait for clients. It is called in kernel context.
+func (p *Process) Listeners() int {
+	tcp, udp := p.stack.Listening()
+	n := len(tcp) + len(udp)
+	for _, q := range p.m.processes() {
+		for _, s := range slices.Concat(q.std, q.high) {
+			if s.f != nil && s.f.kind == kindUnix && s.f.unix.state == unixListening {
+				n++
+			}
+		}
+	}
+	return n
 }

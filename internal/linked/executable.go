@@ -1,6 +1,7 @@
 package linked
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -65,3 +66,8 @@ func LookupExecutable(name string) *Executable { return (*Executable)(lookupBuil
 
 // Digest returns a text that changes with the program's code.
 func (p *Program) Digest() string { return lookupBuild(p.Names[0], false).Digest }
+
+// Command returns the name that go build gives the executable of the program with a name.
+func Command(name string) string {
+	return (&Program{Path: cmp.Or(lookupBuild(name, false), lookupBuild(name, true)).Path}).Command()
+}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/linked"
@@ -34,7 +35,11 @@ type source struct {
 type target struct {
 	source source
 	path   string // import path
+	files  string // if it was named by its files, their absolute paths, separated by zero bytes
 }
+
+// patterns returns the arguments that name t to the go command.
+func (t target) patterns() []string { return strings.Split(cmp.Or(t.files, t.path), "\x00") }
 
 func newBuilder(parent *gocmd.Invocation) (*builder, error) {
 	temp, err := os.MkdirTemp(gocmd.Absolute(parent.Dir, os.TempDir()), "dst-programs-")

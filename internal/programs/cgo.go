@@ -40,12 +40,12 @@ func (b *builder) cgoUse(t target) (use CgoUse, err error) {
 	if err != nil {
 		return use, err
 	}
-	with, err := c.list([]string{t.path}, "-deps")
+	with, err := c.list(t.patterns(), "-deps")
 	if err != nil {
 		return use, err
 	}
 	c.env = append(c.env, "CGO_ENABLED=0")
-	without, err := c.list([]string{t.path}, "-deps")
+	without, err := c.list(t.patterns(), "-deps")
 	if err != nil {
 		return use, err
 	}

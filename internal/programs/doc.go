@@ -11,4 +11,6 @@
 //
 // A program of dst.Executable shares nothing with the test. The unpatched toolchain compiles and
 // links it, and the test binary contains the result as data.
+//
+// A hunt calls [Compile] itself for the programs that its tests build, and hands the linker a file.
 package programs

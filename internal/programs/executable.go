@@ -78,7 +78,7 @@ func (b *builder) executable(t target) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	g, err := c.list([]string{t.path}, "-deps", "-export")
+	g, err := c.list(t.patterns(), "-deps", "-export")
 	if err != nil {
 		return nil, err
 	}

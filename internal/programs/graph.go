@@ -23,7 +23,7 @@ type listedPackage struct {
 	BuildID                string
 	GoFiles, CgoFiles      []string
 	CXXFiles, SwigCXXFiles []string
-	Standard               bool
+	Standard, DepOnly      bool
 	Deps                   []string
 	Module                 *listedModule
 	Error                  *struct{ Pos, Err string }
@@ -40,7 +40,7 @@ type listedModule struct {
 
 // list runs go list. Packages that fail to load or compile are part of the result.
 func (c *goCommand) list(paths []string, flags ...string) (graph, error) {
-	const fields = "-json=ImportPath,Name,Dir,Export,DefaultGODEBUG,BuildID,GoFiles,CgoFiles,CXXFiles,SwigCXXFiles,Standard,Deps,Module,Error"
+	const fields = "-json=ImportPath,Name,Dir,Export,DefaultGODEBUG,BuildID,GoFiles,CgoFiles,CXXFiles,SwigCXXFiles,Standard,DepOnly,Deps,Module,Error"
 	out, err := c.run(slices.Concat([]string{"list", "-e", fields}, c.flags, flags, []string{"--"}, paths)...)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (b *builder) load(t target) ([]*listedPackage, error) {
 	if err != nil {
 		return nil, err
 	}
-	g, err := c.list([]string{t.path}, "-deps")
+	g, err := c.list(t.patterns(), "-deps")
 	if err != nil {
 		return nil, err
 	}

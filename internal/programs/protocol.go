@@ -51,6 +51,7 @@ type Program struct {
 	GODEBUG   string    // the default settings
 	BuildInfo string    // in the format of debug.BuildInfo; the same on every machine
 	Covered   []string  // import paths of the packages that are instrumented for coverage
+	Variables []string  // strings that a process may be given; see [linked.Program.Values]
 
 	digest string // see [linked.Build]
 }

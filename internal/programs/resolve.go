@@ -52,13 +52,13 @@ func (b *builder) resolve(c Call) (target, error) {
 	case version != "":
 		return b.resolveVersion(pkg, dir, version)
 	case dir == "":
-		return target{b.test, pkg}, nil
+		return target{source: b.test, path: pkg}, nil
 	}
 	root, path := importPath(dir)
 	if root == "" {
 		return target{}, fmt.Errorf("expected a main package in a module, found no go.mod in %s or above; check the name, which is relative to this file", dir)
 	}
-	t := target{b.localSource(root), path}
+	t := target{source: b.localSource(root), path: path}
 	if hasGoFiles(dir) {
 		return t, nil
 	}

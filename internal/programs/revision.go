@@ -53,7 +53,7 @@ func (b *builder) revision(pkg, dir, rev string) (target, error) {
 	if work := nearest(root, "go.work"); b.parent.Getenv("GOWORK") != "off" && slices.Contains(members(work), root) {
 		s.work = work
 	}
-	return target{s, path}, nil
+	return target{source: s, path: path}, nil
 }
 
 // physical resolves the symbolic links in a path, whose last elements need not exist.

@@ -45,10 +45,10 @@ func (b *builder) moduleVersion(pkg, version string) (target, error) {
 			return err
 		}
 		// Complete go.mod and go.sum before other processes can see them.
-		_, err = b.load(target{source{dir: dir, wraps: pkg}, pkg})
+		_, err = b.load(target{source: source{dir: dir, wraps: pkg}, path: pkg})
 		return err
 	})
-	return target{source{dir: dir, version: version, wraps: pkg}, pkg}, err
+	return target{source: source{dir: dir, version: version, wraps: pkg}, path: pkg}, err
 }
 
 // A download is the output of go mod download -json.

@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/customary"
 	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/server/mysql"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/simmysql"
@@ -119,6 +120,7 @@ func (in *instance) contents() (c contents) {
 		}
 	}
 	if in.Setup != nil {
+		c.setup = stage.Program(in.Setup.LinkedName(), in.Setup.Args...)
 		a := in.Address
 		a.Password = in.password()
 		c.env = slices.Concat(customary.Variables([]customary.Address{a}), in.stage.Request.Env)

@@ -32,6 +32,7 @@ type Request struct {
 	Trees   []string      // real directories that the host can read
 	RaceLog string        // log_path of the race detector
 	With    With
+	Answers string // the file that holds the [Answers] as JSON, or ""
 
 	Package, Test, Rerun string // for reports
 }
@@ -39,7 +40,8 @@ type Request struct {
 // A Line is a line of the results stream: an entry of the sweep, or one that inhost adds.
 type Line struct {
 	report.Entry
-	Tests []string `json:",omitzero"` // all in the binary; sent first
+	Tests []string `json:",omitzero"`  // all in the binary; sent first
+	Query *Query   `json:",omitempty"` // the last line, if there is one
 	Facts *Facts   // about the running seed, unless it crashes the test binary
 
 	Loading bool           `json:",omitempty"` // the process begins to load or build a cached directory
