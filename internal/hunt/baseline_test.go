@@ -68,6 +68,22 @@ func TestBaseline(t *testing.T) {
 	}
 }
 
+// A test that fails under most seeds may get too few to pass under any.
+func TestFlakyEntryCoversFewSeeds(t *testing.T) {
+	for seeds, want := range map[uint64]bool{100: true, 5: false} {
+		b, err := readBaseline("testdata/baseline/v2.txt", false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		test := tested("TestOld", "fffff", 11, "unlucky")
+		test.pkg.settings.Seeds = seeds
+		r := judged(test)
+		if b.mark(r); r.Simulated[0].Known != want {
+			t.Errorf("after 5 of %d seeds: known is %t, want %t", seeds, !want, want)
+		}
+	}
+}
+
 func TestAcceptUpgrades(t *testing.T) {
 	const want = `# dst hunt baseline, version 2
 # Causes that dst hunt -baseline knows. Remove a line when it is mended.

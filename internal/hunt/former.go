@@ -22,6 +22,9 @@ func (c *tally) formerEntries(kind string) []string {
 	if c.test.passed == 0 {
 		entries = append(entries, entry("simulated", &c.Occurrence, f))
 	}
+	if c.always && c.test.ran < p.settings.Seeds { // more seeds might have shown it to be flaky
+		entries = append(entries, entry("flaky", &c.Occurrence, f))
+	}
 	return entries
 }
 
