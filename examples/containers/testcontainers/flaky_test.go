@@ -26,7 +26,7 @@ func TestFlakyLastCopy(t *testing.T) {
 				assert.NoError(t, err)
 			}
 		})
-		time.Sleep(10 * time.Millisecond)
+		time.Sleep(3 * time.Millisecond)
 	}
 	borrowers.Wait()
 	require.Equal(t, "0", query(t, db, "SELECT copies FROM shelf"))

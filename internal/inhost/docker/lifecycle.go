@@ -82,7 +82,7 @@ func drawDelay(host string, longest time.Duration) time.Duration {
 	}
 	half := longest >> (1 + s.N(magnitudes))
 	delay := (half + time.Duration(s.Int64N(int64(half)))).Round(100 * time.Microsecond)
-	if !world.Injects(sched.ClassPause, func() string { return fmt.Sprintf("the container %s took %v to start", host, delay) }, host) {
+	if !world.Injects(sched.ClassPause, func() string { return fmt.Sprintf("the container %s took %v to start", host, delay) }) {
 		return 0
 	}
 	return delay
