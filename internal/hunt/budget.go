@@ -70,7 +70,7 @@ type turn struct {
 // owed returns the number of seeds that a test gets even after the time is up.
 func (t *Test) owed(s Settings) uint64 {
 	switch {
-	case !s.Default || max(t.perSeed, t.overrun) > overtimeCost:
+	case !s.Default || max(t.perSeed, t.overrun, t.retry/margin) > overtimeCost:
 		return 0
 	case t.hopeless:
 		return brokenSeeds

@@ -225,3 +225,16 @@ func TestShortenedTestsAreSummarized(t *testing.T) {
 		t.Errorf("status %s, %d omissions, error %v:\n%s", r.Status, len(r.Incomplete), err, &b)
 	}
 }
+
+// A process may hang before it announces a seed.
+func TestOvertimeEnds(t *testing.T) {
+	r := byDefault(2)
+	for range 20 {
+		turn, ok := r.nextTurn(-time.Second)
+		if !ok {
+			return
+		}
+		r.finishTurn(turn, batch{err: context.DeadlineExceeded}, turn.limit)
+	}
+	t.Error("tests that never start a seed get turns for ever")
+}

@@ -137,7 +137,9 @@ func measure(module, version string, row []string) error {
 	plainly, seconds := b.plainly()
 	s.Time += time.Duration(len(plainly)) * time.Second / 3
 	r := &Result{settings: s}
-	r.hunt(context.Background(), b, packages)
+	if err := r.hunt(context.Background(), b, packages); err != nil {
+		return err
+	}
 	r.conclude()
 	pass := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return !plainly[t.pkg.ImportPath+" "+t.name] })
 	var calm atomic.Int64
