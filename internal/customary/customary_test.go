@@ -49,6 +49,10 @@ func TestVariable(t *testing.T) {
 		{"REDIS_TEST_ADDR", Redis, HostPort},
 		{"APP_DB_PORT", "", Port},
 		{"DATABASE_URL", "", URL},
+		{"APP_DATASTORE_URI", "", URL},
+		{"DB_SOURCE", "", DSN},
+		{"DBHOST", "", Host},
+		{"DBUS_ADDRESS", "", 0},
 		{"HOST", "", 0},
 		{"API_URL", "", 0},
 		{"REDIS_TIMEOUT", "", 0},
@@ -57,6 +61,19 @@ func TestVariable(t *testing.T) {
 	} {
 		if server, part := Variable(c.name); server != c.server || part != c.part {
 			t.Errorf("Variable(%q) = %q, %d; want %q, %d", c.name, server, part, c.server, c.part)
+		}
+	}
+}
+
+func TestDriven(t *testing.T) {
+	for path, want := range map[string]Server{
+		"github.com/jackc/pgx/v5/pgxpool": Postgres,
+		"github.com/go-sql-driver/mysql":  MySQL,
+		"github.com/go-redis/redis/v8":    Redis,
+		"github.com/go-redis/redismock":   "",
+	} {
+		if got := Driven(path); got != want {
+			t.Errorf("Driven(%q) = %q, want %q", path, got, want)
 		}
 	}
 }

@@ -52,8 +52,9 @@ var (
 		"PG": Postgres, "PGX": Postgres, "PGSQL": Postgres, "PSQL": Postgres, "POSTGRES": Postgres, "POSTGRESQL": Postgres,
 		"MYSQL": MySQL, "MARIADB": MySQL, "REDIS": Redis, "VALKEY": Redis,
 	}
-	partWords = map[string]Part{
-		"URL": URL, "URI": URL, "DSN": DSN, "CONN": DSN, "CONNECTION": DSN, "CONNSTR": DSN, "CONNSTRING": DSN,
+	genericWords = []string{"DATABASE", "DATASTORE", "DATASOURCE", "DB", "SQL"}
+	partWords    = map[string]Part{
+		"URL": URL, "URI": URL, "DSN": DSN, "CONN": DSN, "CONNECTION": DSN, "CONNSTR": DSN, "CONNSTRING": DSN, "SOURCE": DSN,
 		"ADDR": HostPort, "ADDRS": HostPort, "ADDRESS": HostPort, "ENDPOINT": HostPort, "SERVER": HostPort,
 		"HOST": Host, "HOSTNAME": Host, "PORT": Port, "USER": User, "USERNAME": User,
 		"PASS": Password, "PASSWORD": Password, "PWD": Password,
@@ -71,11 +72,14 @@ func Variable(name string) (server Server, part Part) {
 	if len(words) == 0 || slices.Contains(words, "SENTRY") || slices.Contains(words, "UPTRACE") { // their DSN is no database's
 		return "", 0
 	}
+	if rest, ok := strings.CutPrefix(words[len(words)-1], "DB"); ok && partWords[rest] != 0 { // as in DBHOST
+		words = append(words[:len(words)-1], "DB", rest)
+	}
 	for _, w := range words {
 		server = cmp.Or(server, serverWords[w])
 	}
 	last, before := words[len(words)-1], words[:len(words)-1]
-	switch generic := slices.Contains(before, "DATABASE") || slices.Contains(before, "DB") || slices.Contains(before, "SQL"); {
+	switch generic := slices.ContainsFunc(before, func(w string) bool { return slices.Contains(genericWords, w) }); {
 	case serverWords[last] != "":
 		return server, DSN
 	case server == "" && !generic && last != "DSN", partWords[last] == 0:
