@@ -24,6 +24,10 @@ serves, which files it misses and what it dials. It writes a test that kills the
 that it recovers, and runs that test. The package is a main package, optionally with @version, or a
 library with a function such as Run or Serve.
 
+If the program needs PostgreSQL, MySQL or Redis, init starts the installed server, leads the program
+to it, and applies the project's migrations. If the program still does not stay up, init writes a
+test for you to complete, and exits with status 1.
+
 The test goes into a separate module, ./simtest, so your go.mod does not change. If your module
 already requires dst, it goes beside the package.
 
@@ -99,7 +103,7 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if _, err := os.Lstat(test.File()); err == nil && !c.dry {
+	if _, err := os.Lstat(test.File()); err == nil && !c.dry && !test.Replaceable() {
 		return fmt.Errorf("%s already exists; remove it, or use -n to print the test", test.File())
 	}
 	progress := stdout
@@ -112,29 +116,32 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprint(progress, test.Summary())
+	failure := test.Unfinished()
+	if failure == nil {
+		fmt.Fprint(progress, test.Summary())
+	}
 	source, err := test.Source()
 	if err != nil {
 		return err
 	}
 	command := gocmd.Command(append([]string{"test"}, test.Args()...)...)
-	var failure error
 	if !c.dry {
 		if err := test.Write(source, progress); err != nil {
 			return err
 		}
-		if testModules(test.Args(), stderr) != nil {
+		if failure == nil && testModules(test.Args(), stderr) != nil {
 			failure = fmt.Errorf("the service works without faults, but its new test fails: see above. To repeat it: %s", command)
 		}
 	}
 	switch {
 	case c.asJSON:
 		err = gocmd.PrintJSON(stdout, struct {
-			File    string            `json:"file"`
-			Text    string            `json:"text"`
-			Run     string            `json:"run"`
-			Service firsttest.Service `json:"service"`
-		}{test.File(), string(source), command, test.Service()})
+			File       string            `json:"file"`
+			Text       string            `json:"text"`
+			Run        string            `json:"run"`
+			Unfinished bool              `json:"unfinished,omitempty"`
+			Service    firsttest.Service `json:"service"`
+		}{test.File(), string(source), command, test.Unfinished() != nil, test.Service()})
 	case c.dry:
 		_, err = stdout.Write(source)
 	case failure == nil:

@@ -1,27 +1,21 @@
 package firsttest
 
 import (
-	"io"
-
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/programs"
 )
 
 // chooseRunner selects dst.Executable for a main package that cannot do without cgo. Others start
 // with dst.Main, which finds more bugs.
-func (t *Test) chooseRunner(progress io.Writer) error {
+func (t *Test) chooseRunner(invocation *gocmd.Invocation) {
 	if t.target.entry != nil {
-		return nil
-	}
-	invocation, err := newInvocation(progress)
-	if err != nil {
-		return err
+		return
 	}
 	t.runner = programs.Main
 	t.cgo, _ = programs.FindCgo(invocation, t.target.mainName(t.cwd)) // the build reports errors
 	if t.cgo.Needed {
 		t.runner = programs.Executable
 	}
-	return nil
 }
 
 // cgoPackage returns the package because of which the test uses dst.Executable, or "".

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/firsttest/observer"
 )
 
@@ -18,16 +17,15 @@ const (
 	maxCopyBytes = 16 << 20 // of a copy that the user did not request; every seed repeats it
 )
 
-// provision observes the service, supplies what it missed and repeats that while it helps.
-// Files are taken from the first of the real directories roots that has them.
-func provision(plan observer.Plan, roots []string, observe func(observer.Plan) (*observation, error)) (*observation, error) {
-	o, err := observe(plan)
-	for round := 0; err == nil && round < maxRounds; round++ {
+// provision supplies the files that the service missed in o, and repeats that while it helps.
+// They are taken from the first of the real directories roots that has them.
+func provision(o *observation, roots []string, observe func(observer.Plan) *observation) *observation {
+	for range maxRounds {
 		var next *observation
-		if plan = withCopies(o, roots); len(plan.Copies) > len(o.plan.Copies) {
-			next, err = observe(plan)
+		if plan := withCopies(o, roots); len(plan.Copies) > len(o.plan.Copies) {
+			next = observe(plan)
 		} else if !o.serves() {
-			next, err = tryDirectories(o, observe)
+			next = tryDirectories(o, observe)
 		}
 		// A developer's own configuration may need more than the defaults do.
 		if next == nil || o.serves() && !next.serves() {
@@ -35,7 +33,7 @@ func provision(plan observer.Plan, roots []string, observe func(observer.Plan) (
 		}
 		o = next
 	}
-	return o, err
+	return o
 }
 
 // withCopies returns the plan of o, with copies of the missing paths that the project has.
@@ -80,7 +78,7 @@ func safeToCopy(name, root string) bool {
 
 // tryDirectories returns a run in which one more directory takes the service further, or nil.
 // A failed open does not tell a missing file from a missing directory, so it tries both.
-func tryDirectories(o *observation, observe func(observer.Plan) (*observation, error)) (*observation, error) {
+func tryDirectories(o *observation, observe func(observer.Plan) *observation) *observation {
 	var dirs []string
 	for _, name := range slices.Backward(last(o.missing, 3)) {
 		dirs = appendNew(dirs, path.Dir(name))
@@ -94,18 +92,16 @@ func tryDirectories(o *observation, observe func(observer.Plan) (*observation, e
 		}
 		plan := o.plan
 		plan.Dirs = append(slices.Clip(plan.Dirs), dir)
-		next, err := observe(plan)
-		if err != nil || !slices.Contains(next.notDirs, dir) && next.surpasses(o) {
-			return next, err
+		if next := observe(plan); !slices.Contains(next.notDirs, dir) && next.surpasses(o) {
+			return next
 		}
 	}
-	return nil, nil
+	return nil
 }
 
 // surpasses reports whether the service serves in o, or stops for another reason than before.
 func (o *observation) surpasses(before *observation) bool {
-	reason := func(o *observation) string { return event.Shape(strings.Join(last(o.output, 5), " ")) }
-	return o.serves() || reason(o) != reason(before) ||
+	return o.serves() || o.reason() != before.reason() ||
 		slices.ContainsFunc(o.missing, func(name string) bool { return !slices.Contains(before.missing, name) })
 }
 

@@ -3,17 +3,16 @@
 package firsttest
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 
 	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/programs"
 	"github.com/dstkit/dst/internal/text"
-	"github.com/dstkit/dst/simnet"
 )
 
 // Options are the user's description of a service.
@@ -33,8 +32,11 @@ type Test struct {
 	cgo     programs.CgoUse
 	runner  programs.Func // for a main package
 
+	survey *survey
+
 	seen   *observation
 	checks []check
+	tool   *target // the program of seen.plan.Migration, if it is not the service
 }
 
 // A check is a port that the test sends a request to.
@@ -55,7 +57,14 @@ func New(options Options, progress io.Writer) (t *Test, err error) {
 	if t.place, err = choosePlace(t.target, t.cwd); err != nil {
 		return nil, err
 	}
-	return t, t.chooseRunner(progress)
+	invocation, err := newInvocation(progress)
+	if err != nil {
+		return nil, err
+	}
+	t.chooseRunner(invocation)
+	sources, _ := programs.FindSources(invocation, t.target.mainName(t.cwd)) // the build reports errors
+	t.survey = newSurvey(t.target, sources)
+	return t, nil
 }
 
 // File returns the absolute path of the test.
@@ -69,13 +78,21 @@ func (t *Test) Args() []string {
 	return []string{"-C", relative(t.cwd, t.place.dir), "-run", "TestComesBack", "."}
 }
 
-// Observe runs the service in the simulator. If no request reaches it, the error explains why.
-// The function goTest runs dst test in a directory.
+// Observe runs the service in the simulator. If there is nothing to test, the error explains why.
+// Without an error, the test may still be [Test.Unfinished]. The function goTest runs dst test in a
+// directory.
 func (t *Test) Observe(goTest func(dir string, args ...string) error) error {
 	err := t.observe(goTest)
-	if err != nil && t.runner == programs.Main && t.cgo.Package != "" { // it may have called C
+	if t.runner == programs.Main && t.cgo.Package != "" && (err != nil || len(t.checks) == 0 && missingServers(t.seen.plan) == nil) {
+		// It may have called C, or lack a feature without it.
+		first, inconclusive := *t, err != nil || t.seen.failure != ""
 		t.runner = programs.Executable
-		return t.observe(goTest)
+		if err = t.observe(goTest); len(t.checks) == 0 && !inconclusive {
+			*t, err = first, nil
+		}
+	}
+	if err == nil && len(t.checks) == 0 && !t.seen.wantsMore() {
+		return errors.New(t.problem() + "No test was written. " + t.advice())
 	}
 	return err
 }
@@ -86,27 +103,26 @@ func (t *Test) observe(goTest func(dir string, args ...string) error) error {
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a leftover is harmless
-	s := &simulation{command: t.target.shortName()}
+	s := &simulation{test: t, goTest: goTest}
 	if s.dir, err = filepath.Abs(dir); err != nil {
 		return err
 	}
 	if s.dir, err = filepath.EvalSymlinks(s.dir); err != nil { // relative paths lead out of it
 		return err
 	}
-	if err := s.build(t, goTest); err != nil {
+	if err := s.build(); err != nil {
 		return err
 	}
 	roots := []string{t.target.Module.Dir, t.target.Dir}
 	if t.cwd != filepath.Dir(t.cwd) { // the whole machine is no project
 		roots = slices.Insert(roots, 0, t.cwd)
 	}
-	t.seen, err = provision(observer.Plan{Env: t.options.Env, Copies: t.options.Copies}, roots,
-		func(plan observer.Plan) (*observation, error) { return s.observe(plan, 1) })
-	if err != nil {
+	search := &search{test: t, sim: s, survey: t.survey, roots: roots}
+	if t.seen, err = search.run(observer.Plan{Env: t.options.Env, Copies: t.options.Copies}); err != nil {
 		return err
 	}
-	if err := t.revealDials(s); err != nil {
-		return err
+	if t.tool = nil; s.tool != nil && t.seen.plan.Migration.Package == s.tool.ImportPath {
+		t.tool = s.tool
 	}
 	if t.seen.serves() {
 		again, err := s.observe(t.seen.plan, 2)
@@ -114,32 +130,6 @@ func (t *Test) observe(goTest func(dir string, args ...string) error) error {
 			return err
 		}
 		t.checks = chooseChecks(t.seen.Ports, again.Ports)
-	}
-	if len(t.checks) == 0 {
-		return t.failure()
-	}
-	return nil
-}
-
-var hostName = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z]([a-z0-9-]*[a-z0-9])?$`)
-
-// revealDials finds the ports that the service would dial if the names that it looks up existed.
-func (t *Test) revealDials(s *simulation) error {
-	plan := t.seen.plan
-	for _, name := range t.seen.lookups {
-		if hostName.MatchString(name) && name != simnet.NameServer {
-			plan.Hosts = append(plan.Hosts, name)
-		}
-	}
-	if plan.Hosts == nil {
-		return nil
-	}
-	o, err := s.run(plan, 1)
-	if err != nil {
-		return err
-	}
-	for _, d := range o.dials {
-		t.seen.dials = appendNew(t.seen.dials, d)
 	}
 	return nil
 }
@@ -150,6 +140,9 @@ func chooseChecks(first, second []observer.Port) (list []check) {
 	for _, p := range first {
 		varies := len(second) > 0 && !slices.ContainsFunc(second, func(q observer.Port) bool { return q.Network == p.Network && q.Addr == p.Addr })
 		client := varies && p.Network == "udp" && p.Request.Method == observer.Deliver
+		p.Uses = slices.DeleteFunc(slices.Clone(p.Uses), func(u observer.Use) bool {
+			return !slices.ContainsFunc(second, func(q observer.Port) bool { return slices.Contains(q.Uses, u) })
+		})
 		if p.Request.Method != "" && !client {
 			list = append(list, check{p, varies})
 		}
@@ -169,12 +162,17 @@ func (t *Test) Write(source []byte, w io.Writer) error {
 			wrote(filepath.Join(t.place.module, "go.mod"))
 		}
 	}
-	for _, c := range t.seen.plan.Copies {
+	for _, c := range slices.Concat(t.seen.plan.Copies, t.schemaCopies()) {
 		if to := t.dataPath(c); !exists(to) {
 			if err := copyData(c, to); err != nil {
 				return err
 			}
 			wrote(to)
+		}
+	}
+	if t.Replaceable() {
+		if err := os.Remove(t.File()); err != nil {
+			return err
 		}
 	}
 	if err := create(t.File(), source); err != nil {

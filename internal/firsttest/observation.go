@@ -2,10 +2,10 @@ package firsttest
 
 import (
 	"cmp"
-	"net"
+	"fmt"
 	"net/netip"
+	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 
@@ -29,17 +29,21 @@ type observation struct {
 	notDirs []string // directories that it tried to use as files
 	dials   []Dial
 	lookups []string
+
+	created    map[string]bool   // by host: the service or its Migration has sent CREATE TABLE
+	noTable    map[string]bool   // by host: a table was missing, other than while the service started
+	rejections map[string]string // by host: the last error of a database
 }
 
 // A Dial is a destination that the service tried to reach.
 type Dial struct {
 	Network string `json:"network"`
-	Host    string `json:"host"`
+	Host    string `json:"host"` // for the network "unix", the socket file
 	Port    uint16 `json:"port"`
 }
 
 func (d Dial) String() string {
-	return d.Network + " " + net.JoinHostPort(d.Host, strconv.Itoa(int(d.Port)))
+	return d.Network + " " + d.address()
 }
 
 // serves reports whether the service stayed up and a request reached it.
@@ -48,14 +52,83 @@ func (o *observation) serves() bool {
 		slices.ContainsFunc(o.Ports, func(p observer.Port) bool { return p.Request.Method != "" })
 }
 
+// reason stands for the cause of the service's end.
+func (o *observation) reason() string { return event.Shape(strings.Join(last(o.output, 5), " ")) }
+
+// reached reports whether the service has connected to a database. Nothing observes the socket file
+// of a real server, which has replaced a stand-in that was reached.
+func (o *observation) reached(d observer.Database) bool {
+	return slices.ContainsFunc(o.Contacts, func(c observer.Contact) bool { return c.Host == d.Host }) || d.Real && d.Socket != "" && o.Booted
+}
+
+func (o *observation) reachedCount() (n int) {
+	for _, d := range o.plan.Databases {
+		n += count(o.reached(d))
+	}
+	return n
+}
+
+// logins returns the contacts with a database that name an account or have a password.
+func (o *observation) logins(d observer.Database) []observer.Contact {
+	return slices.DeleteFunc(slices.Clone(o.Contacts), func(c observer.Contact) bool {
+		return c.Host != d.Host || c.Kind != d.Kind || c.User == "" && (c.Password == "" || d.Kind != observer.Redis)
+	})
+}
+
+// hasTables reports whether anything has created tables in the database on a host.
+func (o *observation) hasTables(host string) bool {
+	return o.created[host] ||
+		slices.ContainsFunc(o.plan.Databases, func(d observer.Database) bool { return d.Host == host && d.Migrations+d.Schema != "" })
+}
+
+// behavior is equal for two observations in which the service did the same, as far as a test cares.
+func (o *observation) behavior() string {
+	facts := []string{fmt.Sprint(o.serves(), o.ServerErrors, o.dials, o.lookups)}
+	if !o.serves() {
+		facts = append(facts, o.reason())
+	}
+	for _, p := range o.Ports {
+		facts = append(facts, fmt.Sprint(p.Network, p.Request.Name, p.Request.Path, p.Status, p.Uses))
+	}
+	for _, d := range o.plan.Databases {
+		facts = append(facts, fmt.Sprint(d.Host, o.reached(d), o.hasTables(d.Host), o.noTable[d.Host], o.rejections[d.Host] != ""))
+		for _, c := range o.logins(d) {
+			facts = append(facts, fmt.Sprintf("%#v", c))
+		}
+	}
+	return fmt.Sprintf("%q", slices.Sorted(slices.Values(facts)))
+}
+
+// addNeeds adds what the service has tried in another run, which a request has ended. It may have
+// ended for lack of a database or a table.
+func (o *observation) addNeeds(ended *observation) {
+	for _, d := range ended.dials {
+		o.dials = appendNew(o.dials, d)
+	}
+	for _, name := range ended.lookups {
+		o.lookups = appendNew(o.lookups, name)
+	}
+	for _, c := range ended.Contacts {
+		o.Contacts = appendNew(o.Contacts, c)
+	}
+	for _, d := range o.plan.Databases {
+		o.noTable[d.Host] = o.noTable[d.Host] || ended.noTable[d.Host]
+	}
+}
+
 // read completes the observation of a command from the events of its run.
 func (o *observation) read(run *event.Run, command string) {
 	existed := map[string]bool{"/usr/local/bin/" + command: true} // profilers look for the executable
+	o.created, o.noTable, o.rejections = map[string]bool{}, map[string]bool{}, map[string]string{}
 	for _, e := range run.Events {
 		switch {
+		case e.Kind == event.Message:
+			o.noteMessage(e)
 		case e.Kind == event.Check:
 			o.failure = cmp.Or(o.failure, e.Text)
 		case e.Host != observer.Server:
+		case e.Kind == event.Boot:
+			o.exit = nil // that of the empty host
 		case e.Kind == event.Exit && !o.Survived:
 			o.exit = e
 		case e.Kind == event.Log:
@@ -74,14 +147,40 @@ func (o *observation) read(run *event.Run, command string) {
 			o.notDirs = appendNew(o.notDirs, e.File)
 		}
 	}
+	for _, c := range o.Contacts {
+		if c.Host == observer.SocketHost {
+			o.dials = appendNew(o.dials, Dial{Network: "unix", Host: c.Socket})
+		}
+	}
 	o.missing = slices.DeleteFunc(o.missing, func(name string) bool { return existed[name] || optional(name) })
 	for _, query := range o.Queries {
 		var m dnsmessage.Message
 		if m.Unpack(query) == nil && len(m.Questions) > 0 && m.Questions[0].Type != dnsmessage.TypePTR {
 			// The resolver also tries each name with the search domain.
-			name := strings.TrimSuffix(m.Questions[0].Name.String(), ".")
-			o.lookups = appendNew(o.lookups, strings.TrimSuffix(name, "."+simnet.Domain))
+			name := strings.TrimSuffix(strings.TrimSuffix(m.Questions[0].Name.String(), "."), "."+simnet.Domain)
+			if !slices.Contains(o.plan.Aliases, name) {
+				o.lookups = appendNew(o.lookups, name)
+			}
 		}
+	}
+}
+
+// sqlError matches the severity and the code with which PostgreSQL and MySQL start an error.
+var sqlError = regexp.MustCompile(`^(?:ERROR|FATAL) (\w+)`)
+
+// noteMessage records what the service and a database say about tables.
+func (o *observation) noteMessage(e *event.Event) {
+	if e.Host == observer.Server && createTable.MatchString(e.Text) {
+		o.created[e.To] = true
+	}
+	m := sqlError.FindStringSubmatch(e.Text)
+	if m == nil || e.To != observer.Server || e.Proto != string(observer.Postgres) && e.Proto != string(observer.MySQL) {
+		return
+	}
+	// A service that migrates its database starts with a query for its version table.
+	if starting := o.serves() && e.At < o.Boot+o.Ports[0].Since; !starting {
+		o.rejections[e.Host] = e.Text
+		o.noTable[e.Host] = o.noTable[e.Host] || m[1] == "42P01" || m[1] == "1146"
 	}
 }
 
@@ -89,6 +188,9 @@ func (o *observation) read(run *event.Run, command string) {
 func (o *observation) notePacket(e *event.Event) {
 	to, err := netip.ParseAddrPort(e.Dst)
 	if err != nil || e.To == observer.Client || e.To == simnet.NameServer || e.Proto != "udp" && e.Flags != "SYN" {
+		return
+	}
+	if slices.ContainsFunc(o.plan.Databases, func(d observer.Database) bool { return d.Host == e.To && d.Port == to.Port() }) {
 		return
 	}
 	from, _ := netip.ParseAddrPort(e.Src)
@@ -104,8 +206,8 @@ func (o *observation) notePacket(e *event.Event) {
 	o.dials = appendNew(o.dials, d)
 }
 
-// optional reports whether a path is one that the standard library or the dynamic linker tries and
-// can do without.
+// optional reports whether a path is one that the standard library, the dynamic linker or a driver
+// tries and can do without.
 func optional(name string) bool {
 	return strings.HasSuffix(name, "/lib/time/zoneinfo.zip") || slices.ContainsFunc([]string{
 		"/sys/", "/etc/localtime", "/etc/services", "/etc/protocols", "/etc/mdns.allow", "/etc/pki/tls/certs",
@@ -114,6 +216,7 @@ func optional(name string) bool {
 		"/usr/share/zoneinfo", "/usr/share/lib/zoneinfo", "/usr/lib/locale/TZ", "/etc/zoneinfo",
 		"/etc/ld.so.preload", "/etc/ld.so.cache", "/lib", "/lib64", "/usr/lib64", "/usr/lib/x86_64-linux-gnu",
 		"/usr/lib/glibc-hwcaps", "/usr/lib/tls", "/usr/lib/x86_64",
+		"/private/tmp", "/var/run/postgresql", "/root/.postgresql", "/root/.pgpass",
 	}, func(dir string) bool { return within(name, dir) })
 }
 

@@ -1,6 +1,7 @@
 package firsttest
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"go/ast"
@@ -17,6 +18,7 @@ import (
 
 	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/programs"
 )
 
 //go:embed test.tmpl
@@ -28,10 +30,15 @@ const libraryName = "service"
 // Source returns the test of a service that has been observed.
 func (t *Test) Source() ([]byte, error) {
 	var body strings.Builder
-	err := template.Must(template.New("test").Parse(testTemplate)).Execute(&body, struct {
-		Main, Cgo                   string
-		Dependencies, Setup, Checks []string
-	}{t.mainExpr(t.place.dir), t.cgoPackage(), t.dependencies(), t.setup(), slices.Concat(t.waits(), t.requests("client", false), t.requests("server", true))})
+	data := testData{Cgo: t.cgoPackage(), Dependencies: t.dependencies(), Setup: t.setup(), Checks: t.checkLines()}
+	data.Reads, data.Databases, data.Hosts = t.declareDatabases()
+	if data.Main = t.mainExpr(t.place.dir); t.seen.plan.Migration.Package != "" {
+		data.Main, data.Setup = "", append(data.Setup, t.migrateAndBoot(data.Main)...)
+	}
+	if slices.ContainsFunc(t.checks, func(c check) bool { return !c.Loopback() }) {
+		data.Setup = append(data.Setup, `client := w.Host("client")`)
+	}
+	err := template.Must(template.New("test").Parse(testTemplate)).Execute(&body, data)
 	if err != nil {
 		return nil, err
 	}
@@ -40,12 +47,31 @@ func (t *Test) Source() ([]byte, error) {
 		return nil, err
 	}
 	// An external test package does not run the init functions of a main package.
-	return t.goFile(t.target.Name+"_test", decls)
+	source, err := t.goFile(t.target.Name+"_test", t.unfinishedComment()+decls)
+	return seal(source), err
 }
 
-// observerTest returns the test that starts package observer, for the directory dir.
-func (t *Test) observerTest(dir string) ([]byte, error) {
-	return t.goFile("observer", fmt.Sprintf("func TestObserve(t *testing.T) { Run(t, func() func() error { return %s }) }", t.mainExpr(dir)))
+// testData is the input of testTemplate.
+type testData struct {
+	Main, Cgo    string // Main is "" if Setup boots the service
+	Dependencies []string
+	Reads        []string // statements before dst.Run
+	Databases    []string // their declarations
+	Hosts        string   // the list of the databases' hosts
+	Setup        []string
+	Checks       []string
+}
+
+// observerTest returns the test that starts package observer, for the directory dir. The tool may
+// be nil.
+func (t *Test) observerTest(dir string, tool *target) ([]byte, error) {
+	var commands strings.Builder
+	for _, p := range []*target{t.target, tool} {
+		if p != nil && p.entry == nil {
+			fmt.Fprintf(&commands, "%q: func(args ...string) func() error { return dst.%s(%q, args...) },\n", p.ImportPath, cmp.Or(t.runner, programs.Main), p.mainName(dir))
+		}
+	}
+	return t.goFile("observer", fmt.Sprintf("func TestObserve(t *testing.T) { Run(t, func() func() error { return %s }, Commands{\n%s}) }", t.mainExpr(dir), &commands))
 }
 
 // mainExpr returns the main of the service's host, for a test in dir.
@@ -84,6 +110,7 @@ func (t *Test) setup() (lines []string) {
 	if len(plan.Env) > 0 {
 		lines = append(lines, "server.Env("+quote(plan.Env...)+")")
 	}
+	lines = append(lines, t.connectDatabases()...)
 	for _, dir := range plan.Dirs {
 		lines = append(lines, "if err := server.Disk().MkdirAll("+quote(dir)+"); err != nil {\nt.Fatal(err)\n}")
 	}
@@ -94,10 +121,22 @@ func (t *Test) setup() (lines []string) {
 		}
 		lines = append(lines, "server."+method+"("+quote(path.Clean(relative(t.place.dir, t.dataPath(c))), c.To)+")")
 	}
-	if slices.ContainsFunc(t.checks, func(c check) bool { return !c.Loopback() }) {
-		lines = append(lines, `client := w.Host("client")`)
-	}
 	return lines
+}
+
+// checkLines returns the statements that wait for the service and send it requests.
+func (t *Test) checkLines() (lines []string) {
+	for i := range t.seen.plan.Databases {
+		lines = append(lines, t.databaseName(i)+".WaitReady()")
+	}
+	if len(t.checks) == 0 {
+		port := uint16(8080)
+		if at := slices.IndexFunc(t.seen.Ports, func(p observer.Port) bool { return p.Network == "tcp" }); at >= 0 {
+			port = t.seen.Ports[at].Addr.Port()
+		}
+		return append(lines, fmt.Sprintf("server.WaitTCP(%d) // TODO: the service's port, or another sign that it works", port))
+	}
+	return slices.Concat(lines, t.waits(), t.requests("client", false), t.requests("server", true))
 }
 
 // waits returns the statements that wait until the service has opened its ports.
@@ -121,8 +160,19 @@ func (t *Test) waits() (lines []string) {
 // requests returns the statement with which a host checks the loopback ports, or all others.
 func (t *Test) requests(host string, loopback bool) (lines []string) {
 	for _, c := range t.checks {
-		if c.Loopback() == loopback {
-			lines = appendNew(lines, fmt.Sprintf("w.Eventually(%q, time.Minute, func() error {\nreturn %s\n})", c, c.expr()))
+		if c.Loopback() != loopback {
+			continue
+		}
+		add := func(name string, c check) {
+			lines = appendNew(lines, fmt.Sprintf("w.Eventually(%q, time.Minute, func() error {\nreturn %s\n})", name, c.expr()))
+		}
+		uses := c.usesByPath()
+		if !slices.ContainsFunc(uses, func(u observer.Use) bool { return u.Path == c.Request.Path }) {
+			add(c.String(), c)
+		}
+		for _, u := range uses {
+			c.Request.Path, c.Status = u.Path, u.Status
+			add("GET "+u.Path+" works with "+u.Host, c)
 		}
 	}
 	if lines == nil {
@@ -145,6 +195,18 @@ func (c check) String() string {
 		verb = "accepts"
 	}
 	return port + " " + verb + " " + c.Request.Name
+}
+
+// usesByPath returns one Use for each path, whose Host lists all of its databases.
+func (c check) usesByPath() (list []observer.Use) {
+	for _, u := range c.Uses {
+		if i := slices.IndexFunc(list, func(v observer.Use) bool { return v.Path == u.Path }); i >= 0 {
+			list[i].Host += " and " + u.Host
+		} else {
+			list = append(list, u)
+		}
+	}
+	return list
 }
 
 // expr returns the call that performs the check.
@@ -193,7 +255,7 @@ func (t *Test) goFile(pkg, decls string) ([]byte, error) {
 	used := identifiers(decls)
 	for _, group := range [][]string{
 		{"context", "crypto/tls", "errors", "fmt", "net", "net/http", "net/netip", "os", "testing", "time"},
-		{gocmd.Module, gocmd.Module + "/simnet"},
+		{gocmd.Module, gocmd.Module + "/simmysql", gocmd.Module + "/simnet", gocmd.Module + "/simpostgres", gocmd.Module + "/simredis"},
 	} {
 		for _, name := range group {
 			if used[path.Base(name)] {

@@ -1,13 +1,13 @@
 package firsttest
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/customary"
 	"github.com/dstkit/dst/internal/firsttest/observer"
-	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/text"
 )
 
@@ -26,6 +26,16 @@ type Service struct {
 	Missing []string `json:"missing,omitempty"`
 	Lookups []string `json:"lookups,omitempty"`
 	Dials   []Dial   `json:"dials,omitempty"`
+
+	Databases []Database `json:"databases,omitempty"`
+}
+
+// A Database is a server that the test starts for the service.
+type Database struct {
+	Server  customary.Server `json:"server"`
+	Host    string           `json:"host"`
+	Env     []string         `json:"env,omitempty"` // the variables that lead to it
+	Reached bool             `json:"reached"`       // the service has connected to it
 }
 
 // A Host runs the service.
@@ -47,8 +57,13 @@ type Port struct {
 func (t *Test) Service() Service {
 	s := Service{
 		Package: t.target.Name, Path: t.target.ImportPath, Dir: t.target.Dir, Call: "main()",
-		Hosts: []Host{{Name: observer.Server, Addr: t.checks[0].Target()}}, Network: t.checks[0].Network,
-		Env: t.options.Env, Missing: t.seen.missing, Lookups: t.seen.lookups, Dials: t.seen.dials,
+		Hosts: []Host{{Name: observer.Server}}, Env: t.options.Env, Missing: t.seen.missing, Lookups: t.seen.lookups, Dials: t.seen.dials,
+	}
+	if len(t.checks) > 0 {
+		s.Hosts[0].Addr, s.Network = t.checks[0].Target(), t.checks[0].Network
+	}
+	for _, d := range t.seen.plan.Databases {
+		s.Databases = append(s.Databases, Database{serverOf(d), d.Host, t.settingsFor(d.Host), t.seen.reached(d)})
 	}
 	if e := t.target.entry; e != nil {
 		s.Call, s.Data = e.call(""), e.dataDir
@@ -91,6 +106,9 @@ func (t *Test) Summary() string {
 	for i, p := range o.Ports {
 		if at := slices.IndexFunc(t.checks, func(c check) bool { return c.Network == p.Network && c.Addr == p.Addr }); at >= 0 {
 			b.add("serves", t.checks[at].describe())
+			for _, u := range t.checks[at].usesByPath() {
+				b.add("serves", fmt.Sprintf("GET %s with %s (%d)", u.Path, u.Host, u.Status))
+			}
 		} else if p.Request.Method == "" {
 			b.add("ignored", fmt.Sprintf("%s %v: no request reached the program there", p.Network, p.Addr))
 		}
@@ -100,6 +118,7 @@ func (t *Test) Summary() string {
 			}
 		}
 	}
+	t.describeDatabases(&b)
 	b.add("created", o.plan.Dirs...)
 	for _, c := range o.plan.Copies {
 		b.add("copied", relative(t.cwd, t.dataPath(c))+" to "+c.To)
@@ -114,6 +133,47 @@ func (t *Test) Summary() string {
 	return b.String()
 }
 
+// settingsFor returns the variables that init has set for the database on a host.
+func (t *Test) settingsFor(host string) (list []string) {
+	for _, v := range t.seen.plan.Variables {
+		if v.Host == host {
+			list = append(list, v.Name+"="+v.Value)
+		}
+	}
+	return list
+}
+
+func (t *Test) describeDatabases(b *table) {
+	o := t.seen
+	for _, d := range o.plan.Databases {
+		line := fmt.Sprintf("%s on host %s (%s)", serverOf(d).Title(), d.Host, packageOf(serverOf(d)))
+		switch {
+		case !o.reached(d):
+			line += "; the program did not connect to it"
+		case d.User != "":
+			line += fmt.Sprintf("; the program logs in to %s as %s", d.Name, d.User)
+		}
+		b.add("database", line)
+		b.add("set", t.settingsFor(d.Host)...)
+		for _, f := range d.Forwards {
+			b.add("forwards", f.From+" to "+f.To)
+		}
+		if name := cmp.Or(d.Migrations, d.Schema); name != "" {
+			b.add("schema", relative(t.cwd, t.dataPath(schemaCopy(d))))
+		}
+		if d.Password != "" && d.Password != guessedPassword || d.Settings["requirepass"]+d.Settings["user"] != "" {
+			b.add("warning", "the test contains the password that the program sends to "+d.Host)
+		}
+		if e := o.rejections[d.Host]; e != "" {
+			b.add("warning", d.Host+" responded with "+e)
+		}
+	}
+	b.add("set", t.settingsFor("")...)
+	if m := o.plan.Migration; m.Package != "" {
+		b.add("schema", strings.Join(append([]string{m.Package}, m.Args...), " "))
+	}
+}
+
 func (c check) describe() string {
 	s := c.String()
 	switch c.Request.Method {
@@ -126,30 +186,4 @@ func (c check) describe() string {
 		s += ", on loopback only"
 	}
 	return s
-}
-
-// failure explains why there is nothing to test, and what to try.
-func (t *Test) failure() error {
-	var b table
-	o, name := t.seen, t.target.ImportPath
-	switch {
-	case o.exit != nil:
-		fmt.Fprintf(&b, "%s did not stay up: after %s it %s\n", name, text.Span(o.exit.At), text.OneLine(o.exit.Text))
-	case o.failure != "":
-		fmt.Fprintf(&b, "the simulation of %s failed: %s\n", name, o.failure)
-	default:
-		fmt.Fprintf(&b, "%s stayed up, but served no TCP or UDP port\n", name)
-	}
-	b.WriteString(t.Summary())
-	b.add("output", abridge(o.output, 8)...)
-	b.add("simulator", abridge(o.notes, 3)...)
-	b.WriteString("No test was written. The program starts in /, with an empty environment and none of your files.\n")
-	b.WriteString("Pass arguments after --, variables with -env KEY=VALUE, and files with -copy FILE:PATH")
-	if len(o.missing) > 0 {
-		b.WriteString(",\nfor example -copy " + text.OneLine(rerun.Word("FILE:"+last(o.missing, 1)[0])))
-	}
-	if len(o.dials)+len(o.lookups) > 0 {
-		b.WriteString(".\nIf it cannot start without another service, write a test that declares both with w.Host: see docs/programs.md")
-	}
-	return errors.New(b.String() + ".")
 }

@@ -17,18 +17,23 @@ import (
 )
 
 const (
-	settleTime = 2 * time.Minute  // a program may open a port, or give up, only after a timeout
-	patience   = 10 * time.Minute // for the first port
-	maxQueries = 100
+	settleTime  = 2 * time.Minute  // a program may open a port, or give up, only after a timeout
+	patience    = 10 * time.Minute // for the first port
+	maxQueries  = 100
+	maxContacts = 32
 )
 
+// Commands has a function for each package that a Migration may name.
+type Commands map[string]func(args ...string) func() error
+
 // Run observes the service that program returns, according to PlanFile, and writes ReportFile.
-func Run(t *testing.T, program func() func() error) {
+func Run(t *testing.T, program func() func() error, commands Commands) {
 	var plan Plan
 	data, err := os.ReadFile(PlanFile)
 	if err = cmp.Or(err, json.Unmarshal(data, &plan)); err != nil {
 		t.Fatal(err)
 	}
+	schemas := readSchemas(t, plan)
 	var first *Report // a failed seed is run again
 	t.Cleanup(func() {
 		data, err := json.Marshal(first)
@@ -38,11 +43,17 @@ func Run(t *testing.T, program func() func() error) {
 	})
 	dst.Run(t, func(w *dst.World) {
 		o := &observer{w: w, plan: plan}
+		o.startDatabases(schemas) // this abandons the run if it has to fill the cache
 		first = cmp.Or(first, &o.report)
+		o.prepare()
+		if m := plan.Migration; m.Package != "" && !o.migrate(commands[m.Package](m.Args...)) {
+			return
+		}
 		o.boot(program())
 		o.watch()
 		for i := range o.report.Ports {
 			o.probe(i)
+			o.sweep(i)
 		}
 		o.report.Survived = o.server.Running()
 		_ = o.server.Err() // an exit is a result, not a failure of this test
@@ -54,11 +65,14 @@ type observer struct {
 	server, client *dst.Host
 	plan           Plan
 	report         Report
+	traffic        []*traffic // for each of plan.Databases
 }
 
-func (o *observer) boot(main func() error) {
+// prepare declares the hosts, and gives the service's host its variables and files.
+func (o *observer) prepare() {
 	o.w.Net().Observe = o.noteQuery
-	o.server = o.w.Host(Server, main).Env(o.plan.Env...)
+	o.server = o.w.Host(Server).Env(o.plan.Env...)
+	o.connectDatabases()
 	for _, dir := range o.plan.Dirs {
 		if err := o.server.Disk().MkdirAll(dir); err != nil {
 			o.w.Fatalf("%v", err)
@@ -75,7 +89,29 @@ func (o *observer) boot(main func() error) {
 	for _, name := range o.plan.Hosts {
 		o.w.Host(name)
 	}
+	for _, name := range o.plan.Aliases {
+		o.w.Net().DNS().Add(AliasRecord(name))
+	}
 }
+
+// migrate runs a program on the service's host, and reports whether it has ended successfully.
+func (o *observer) migrate(program func() error) bool {
+	done := make(chan error, 1)
+	o.server.Go(func() { done <- program() })
+	select {
+	case err := <-done:
+		return err == nil
+	case <-time.After(settleTime):
+		return false
+	}
+}
+
+func (o *observer) boot(main func() error) {
+	o.report.Booted, o.report.Boot = true, o.w.Elapsed()
+	o.w.Host(Server, main)
+}
+
+func (o *observer) uptime() time.Duration { return o.w.Elapsed() - o.report.Boot }
 
 func (o *observer) noteQuery(p simnet.PacketEvent) {
 	if p.From != Server || p.To != simnet.NameServer || p.Proto != "udp" || len(p.Payload) < 2 {
@@ -91,15 +127,15 @@ func (o *observer) noteQuery(p simnet.PacketEvent) {
 // watch records the ports that are open once the service has settled.
 func (o *observer) watch() {
 	since := map[dst.Listener]time.Duration{}
-	for o.server.Running() && o.w.Elapsed() < patience {
+	for o.server.Running() && o.uptime() < patience {
 		time.Sleep(time.Second)
 		o.report.Ports = nil
 		for _, l := range o.server.Listeners() {
 			l.Backlog = 0
-			since[l] = cmp.Or(since[l], o.w.Elapsed())
+			since[l] = cmp.Or(since[l], o.uptime())
 			o.report.Ports = append(o.report.Ports, Port{Network: l.Network, Addr: l.Addr, Since: since[l]})
 		}
-		if len(o.report.Ports) > 0 && o.w.Elapsed() >= settleTime {
+		if len(o.report.Ports) > 0 && o.uptime() >= settleTime {
 			return
 		}
 	}
@@ -108,23 +144,16 @@ func (o *observer) watch() {
 // probe finds the first request that reaches the service at a port.
 func (o *observer) probe(index int) {
 	p := &o.report.Ports[index]
-	from, hosts := o.client, []string{Server}
+	hosts := []string{Server}
 	if p.Loopback() {
-		from, hosts = o.server, []string{p.Addr.Addr().String()}
+		hosts = []string{p.Addr.Addr().String()}
 	} else if p.Network == "udp" { // unlike TCP, it does not fall back on the other address family
 		hosts = append(hosts, o.server.Addr().String(), o.w.Net().Lookup(Server).Addr6().String())
 	}
 	for _, p.Host = range hosts {
 		for _, r := range requests(p.Network) {
-			attempt := Attempt{index, r.Name}
-			if p.Request.Method != "" || !o.server.Running() || slices.Contains(o.plan.Skip, attempt) {
-				continue
-			}
-			o.report.Pending = &attempt
-			from.Do(func() { o.try(p, r) })
-			time.Sleep(time.Second) // the service may react to the end of the connection
-			if o.server.Running() {
-				o.report.Pending = nil
+			if p.Request.Method == "" {
+				o.attempt(Attempt{index, r.Name}, time.Second, func() { o.try(p, r) })
 			}
 		}
 		if p.Request.Method != "" {
@@ -133,11 +162,28 @@ func (o *observer) probe(index int) {
 	}
 }
 
+// attempt calls send on a host that can reach the port, unless the request has ended the service
+// before. It then pauses, since the service may react to the end of the connection.
+func (o *observer) attempt(a Attempt, pause time.Duration, send func()) {
+	if !o.server.Running() || slices.Contains(o.plan.Skip, a) {
+		return
+	}
+	from := o.client
+	if o.report.Ports[a.Port].Loopback() {
+		from = o.server
+	}
+	o.report.Pending = &a
+	from.Do(send)
+	if time.Sleep(pause); o.server.Running() {
+		o.report.Pending = nil
+	}
+}
+
 // try sends a request, and records it in p if it reaches the service.
 func (o *observer) try(p *Port, r Request) {
 	switch r.Method {
 	case Get:
-		for _, r.Path = range []string{"/", "/healthz", "/health", "/ping", "/metrics"} {
+		for _, r.Path = range UsualPaths {
 			status, err := httpGet(r.Scheme + "://" + p.Target() + r.Path)
 			if err == nil && (p.Status == 0 || status/100 < p.Status/100) {
 				p.Request, p.Status = r, status

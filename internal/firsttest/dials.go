@@ -1,0 +1,195 @@
+package firsttest
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/simnet"
+)
+
+const maxExamined = 16 // destinations that get a stand-in
+
+var hostName = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]([a-z0-9-]{0,61}[a-z0-9])?$`)
+
+// destinations returns the dials of o, and those that would follow if the names that the service
+// looks up existed.
+func (s *search) destinations(o *observation) []Dial {
+	plan := o.plan
+	for _, name := range o.lookups {
+		host := observer.HostFor(name)
+		if _, known := s.revealed[host]; !known && hostName.MatchString(host) && host != simnet.NameServer && !hasHost(plan, host) {
+			s.revealed[host], plan.Hosts = nil, append(slices.Clip(plan.Hosts), host)
+			plan = withAlias(plan, o, host)
+		}
+	}
+	if plan.Hosts != nil {
+		for _, d := range s.observe(plan).dials {
+			if slices.Contains(plan.Hosts, d.Host) {
+				s.revealed[d.Host] = append(s.revealed[d.Host], d)
+			}
+		}
+	}
+	dials := slices.Clone(o.dials)
+	for _, name := range o.lookups {
+		for _, d := range s.revealed[observer.HostFor(name)] {
+			dials = appendNew(dials, d)
+		}
+	}
+	return dials
+}
+
+// withAlias returns a plan in which the names that o has looked up lead to a host that stands for them.
+func withAlias(plan observer.Plan, o *observation, host string) observer.Plan {
+	for _, name := range o.lookups {
+		if name != host && observer.HostFor(name) == host {
+			plan.Aliases = appendNew(slices.Clip(plan.Aliases), name)
+		}
+	}
+	return plan
+}
+
+func hasHost(plan observer.Plan, name string) bool {
+	return slices.Contains([]string{observer.Server, observer.Client, observer.SocketHost, "localhost"}, name) || slices.Contains(plan.Hosts, name) ||
+		slices.ContainsFunc(plan.Databases, func(d observer.Database) bool { return d.Host == name })
+}
+
+// follow finds a database server among the destinations of the service, and provides it.
+func (s *search) follow(o *observation) *observation {
+	for _, dial := range s.destinations(o) {
+		if dial.Network == "udp" || slices.Contains([]uint16{53, 80, 443}, dial.Port) || slices.Contains(s.examined, dial) || len(s.examined) == maxExamined {
+			continue
+		}
+		s.examined = append(s.examined, dial)
+		_, notAddr := netip.ParseAddr(dial.Host)
+		named := dial.Network == "tcp" && notAddr != nil && !hasHost(o.plan, dial.Host)
+		server := s.identify(o, dial, named)
+		switch {
+		case server == "":
+		case named:
+			d := observer.Database{Kind: observer.Kind(server), Host: dial.Host, Port: dial.Port}
+			if d.Port != server.Port() {
+				d = withSetting(d, "port", fmt.Sprint(d.Port))
+			}
+			return s.observe(withAlias(withDatabase(o.plan, d), o, d.Host))
+		default:
+			if next := s.redirect(o, dial, server); next != nil {
+				return next
+			}
+		}
+	}
+	return nil
+}
+
+// identify returns the server that the service expects at a destination, or "". What it sends
+// there counts most, then the port, and then the host's name.
+func (s *search) identify(o *observation, dial Dial, named bool) customary.Server {
+	if dial.Network == "unix" {
+		return customary.AtSocket(dial.Host)
+	}
+	d := observer.Database{Host: dial.Host, Port: dial.Port}
+	if !named {
+		d.Host = freeHost(o.plan, "stand-in")
+		d.Forwards = []observer.Forward{{From: dial.address(), To: fmt.Sprint(d.Host, ":", d.Port)}}
+	}
+	if named || dial.local() {
+		for _, c := range s.observe(withAlias(withDatabase(o.plan, d), o, d.Host)).Contacts {
+			if c.Host == d.Host && c.Kind != "" {
+				return customary.Named(string(c.Kind))
+			}
+		}
+	}
+	server := customary.AtPort(dial.Port)
+	for word := range strings.FieldsFuncSeq(dial.Host, func(r rune) bool { return r < 'a' || r > 'z' }) {
+		server = cmp.Or(server, customary.Named(word))
+	}
+	return server
+}
+
+// redirect leads a connection elsewhere whose destination cannot be a host of the test. It prefers
+// the program's variables. It returns nil if it finds no way.
+func (s *search) redirect(o *observation, dial Dial, server customary.Server) *observation {
+	d := spareDatabase(o, server)
+	if !s.test.options.mention(dial, server) {
+		for _, st := range styles {
+			if plan := s.withVariables(o, d, st); len(plan.Variables) > 0 && s.isNew(o, plan) {
+				if next := s.observe(plan); next.reached(d) && !slices.Contains(next.dials, dial) {
+					return next
+				}
+			}
+		}
+	}
+	if !dial.local() {
+		return nil
+	}
+	forward := observer.Forward{From: dial.address(), To: fmt.Sprint(d.Host, ":", d.Port)}
+	if dial.Network == "unix" {
+		d = withSocket(d)
+		forward.To = d.Host + ":" + d.Socket
+	}
+	d.Forwards = append(slices.Clip(d.Forwards), forward)
+	return s.observe(withDatabase(o.plan, d))
+}
+
+// mention reports whether the user has told the program where a server is. No variable may override
+// that.
+func (o Options) mention(dial Dial, server customary.Server) bool {
+	return slices.ContainsFunc(slices.Concat(o.Env, o.Args), func(word string) bool {
+		_, value, _ := strings.Cut(word, "=")
+		return strings.Contains(word, dial.address()) || dial.Port != 0 && strings.Contains(word, fmt.Sprint(":", dial.Port)) ||
+			slices.ContainsFunc([]string{word, value}, func(text string) bool { a, _ := customary.Parse(text); return a.Server == server })
+	})
+}
+
+// withSocket returns a database that also listens on a socket file.
+func withSocket(d observer.Database) observer.Database {
+	switch d.Kind {
+	case observer.Postgres:
+		d.Socket = "/tmp/.s.PGSQL.5432"
+		return withSetting(d, "unix_socket_directories", "/tmp")
+	case observer.Redis:
+		d.Socket = "/tmp/redis.sock"
+		return withSetting(d, "unixsocket", d.Socket)
+	}
+	d.Socket = "/run/mysqld/mysqld.sock"
+	return d
+}
+
+// spareDatabase returns a database of the plan that the service has not reached, or else a new one.
+func spareDatabase(o *observation, server customary.Server) observer.Database {
+	for _, d := range o.plan.Databases {
+		if serverOf(d) == server && !o.reached(d) {
+			return d
+		}
+	}
+	name := "db"
+	if !server.SQL() {
+		name = "cache"
+	}
+	return observer.Database{Kind: observer.Kind(server), Host: freeHost(o.plan, name), Port: server.Port()}
+}
+
+func freeHost(plan observer.Plan, base string) string {
+	name := base
+	for n := 2; hasHost(plan, name); n++ {
+		name = fmt.Sprint(base, n)
+	}
+	return name
+}
+
+// address returns the destination as for net.Dial.
+func (d Dial) address() string {
+	if d.Network == "unix" {
+		return d.Host
+	}
+	return net.JoinHostPort(d.Host, fmt.Sprint(d.Port))
+}
+
+// local reports whether the destination is on the service's own host.
+func (d Dial) local() bool { return d.Network == "unix" || d.Host == "localhost" }

@@ -1,0 +1,166 @@
+//go:build dst
+
+package observer
+
+import (
+	"io/fs"
+	"os"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/simmysql"
+	"github.com/dstkit/dst/simnet"
+	"github.com/dstkit/dst/simpostgres"
+	"github.com/dstkit/dst/simredis"
+)
+
+// traffic counts the connections and writes of the service to a database.
+type traffic struct {
+	Database
+	count int
+	fresh []int64 // the streams on which no login has been seen
+}
+
+// readSchemas returns the content of each Database.Schema. Only the test can read real files.
+func readSchemas(t *testing.T, plan Plan) map[string]string {
+	schemas := map[string]string{}
+	for _, d := range plan.Databases {
+		if d.Schema != "" {
+			data, err := os.ReadFile(d.Schema)
+			if err != nil {
+				t.Fatal(err)
+			}
+			schemas[d.Schema] = string(data)
+		}
+	}
+	return schemas
+}
+
+func (o *observer) startDatabases(schemas map[string]string) {
+	for _, d := range o.plan.Databases {
+		var migrations fs.FS
+		if d.Migrations != "" {
+			migrations = os.DirFS(d.Migrations)
+		}
+		switch {
+		case !d.Real:
+			o.standIn(d.Host, d.TLS, d.Port, d.Socket)
+		case d.Kind == Postgres:
+			simpostgres.Start(o.w, d.Host, simpostgres.Options{User: d.User, Database: d.Name, Roles: d.Roles,
+				Databases: d.Databases, Settings: d.Settings, Migrations: migrations, Schema: schemas[d.Schema]})
+		case d.Kind == MySQL:
+			simmysql.Start(o.w, d.Host, simmysql.Options{User: d.User, Password: d.Password, Database: d.Name, Roles: d.Roles,
+				Databases: d.Databases, Settings: d.Settings, Migrations: migrations, Schema: schemas[d.Schema]})
+		default:
+			simredis.Start(o.w, d.Host, simredis.Options{Settings: d.Settings})
+		}
+		o.traffic = append(o.traffic, &traffic{Database: d})
+	}
+	o.standIn(SocketHost, false, 0, o.plan.Sockets...)
+}
+
+// connectDatabases leads the service to its databases, and watches what it sends them.
+func (o *observer) connectDatabases() {
+	for _, v := range o.plan.Variables {
+		o.server.Env(v.Name + "=" + v.Value)
+	}
+	for _, file := range o.plan.Sockets {
+		o.server.Forward(file, SocketHost+":"+file)
+	}
+	var hosts []*dst.Host
+	for _, d := range o.plan.Databases {
+		hosts = append(hosts, o.w.Host(d.Host))
+		for _, f := range d.Forwards {
+			o.server.Forward(f.From, f.To)
+		}
+	}
+	byAddr := map[string]*traffic{}
+	for i, h := range hosts {
+		byAddr[h.Addr().String()] = o.traffic[i]
+		byAddr[o.w.Net().Lookup(h.Name()).Addr6().String()] = o.traffic[i]
+	}
+	o.w.Net().ObserveStream = func(e simnet.StreamEvent) {
+		if t := byAddr[e.Remote.Addr().Unmap().String()]; t != nil && e.Host == Server && e.Remote.Port() == t.Port {
+			o.noteStream(t, e)
+		}
+	}
+}
+
+// noteStream runs in kernel context. It records the logins at a real server, which may want more
+// roles and databases than the stand-in has seen.
+func (o *observer) noteStream(t *traffic, e simnet.StreamEvent) {
+	switch {
+	case e.Verb == simnet.StreamOpened:
+		t.count++
+		if t.Real {
+			t.fresh = append(t.fresh, e.Stream)
+			o.noteContact(Contact{Host: t.Host})
+		}
+	case e.Verb != simnet.StreamWritten:
+	case !slices.Contains(t.fresh, e.Stream) || string(e.Payload) == pgSSLRequest:
+		t.count++
+	default:
+		t.count++
+		t.fresh = slices.DeleteFunc(t.fresh, func(stream int64) bool { return stream == e.Stream })
+		c := Contact{Host: t.Host}
+		if t.Kind == Postgres && c.readPostgres(e.Payload) || t.Kind == MySQL && c.readMySQL(e.Payload) {
+			o.noteContact(c)
+		}
+	}
+}
+
+func (o *observer) noteContact(c Contact) {
+	if !slices.Contains(o.report.Contacts, c) && len(o.report.Contacts) < maxContacts {
+		o.report.Contacts = append(o.report.Contacts, c)
+	}
+}
+
+// sweep requests the paths of the plan from an HTTP port. A service that connects only when it has
+// to then does so. For each database, sweep records the best request that causes traffic to it.
+func (o *observer) sweep(index int) {
+	p := &o.report.Ports[index]
+	if p.Request.Method != Get {
+		return
+	}
+	best := make([]int, len(o.traffic))
+	uses := make([]Use, len(o.traffic))
+	for _, path := range o.plan.Paths {
+		// A request that uses the database each time is a better check than one that is cached.
+		var statuses []int
+		times := make([]int, len(o.traffic))
+		for again := true; again; again = len(statuses) == 1 && slices.Contains(times, 1) {
+			status := o.get(index, path, times)
+			statuses = append(statuses, status)
+			o.report.ServerErrors = o.report.ServerErrors || status >= 500
+		}
+		for i, n := range times {
+			if status := statuses[0]; n > 0 && status != 0 && status < 500 && status == statuses[1] {
+				if score := 10*n - status/100; score > best[i] {
+					best[i], uses[i] = score, Use{o.traffic[i].Host, path, status}
+				}
+			}
+		}
+	}
+	p.Uses = slices.DeleteFunc(uses, func(u Use) bool { return u.Path == "" })
+}
+
+// get requests a path, and returns the status or 0. It increments the elements of times whose
+// databases the service has used meanwhile.
+func (o *observer) get(index int, path string, times []int) (status int) {
+	p := o.report.Ports[index]
+	o.attempt(Attempt{index, "GET " + path}, 50*time.Millisecond, func() {
+		var before []int
+		for _, t := range o.traffic {
+			before = append(before, t.count)
+		}
+		status, _ = httpGet(p.Request.Scheme + "://" + p.Target() + path) // the status tells
+		for i, t := range o.traffic {
+			if t.count > before[i] {
+				times[i]++
+			}
+		}
+	})
+	return status
+}

@@ -1,0 +1,119 @@
+package firsttest
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/programs"
+)
+
+// project writes a module, and returns its package and survey.
+func project(t *testing.T, files map[string]string) (*target, *survey) {
+	dir := t.TempDir()
+	for name, content := range files {
+		if err := create(filepath.Join(dir, name), []byte(content)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	p := &target{Dir: dir, Module: listedModule{Path: "m", Dir: dir}}
+	return p, newSurvey(p, []programs.Sources{{Path: "m", Module: "m", Dir: dir, Files: []string{"main.go"}}})
+}
+
+func TestVariableNames(t *testing.T) {
+	for _, c := range []struct{ source, readme, output, want string }{
+		{source: `var _ = os.Getenv("APP_PG_DSN")`, want: "APP_PG_DSN"},
+		{source: "type C struct { X string `env:\"DB_SOURCE,required\"` }", want: "DB_SOURCE"},
+		{source: `func f() { v.SetEnvPrefix("shop"); v.GetString("database.url") }`, want: "SHOP_DATABASE_URL"},
+		{source: `type C struct{ MySQL struct{ Host string } }; var _ = envconfig.Process("app", c)`, want: "APP_MYSQL_HOST"},
+		{source: `type C struct{ Redis other.Config }; var _ = env.Provider("B_", ".")`, want: "B_REDIS_ADDR"},
+		{readme: "Set `X_DB_URI`.", want: "X_DB_URI"},
+		{output: "flag --database-url is required", want: "DATABASE_URL"},
+	} {
+		_, s := project(t, map[string]string{"main.go": "package main\n" + c.source, "README.md": c.readme})
+		if got := s.names([]string{c.output}, isAddress); !slices.Contains(got, c.want) {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+func TestValues(t *testing.T) {
+	mysql := customary.Address{Server: customary.MySQL, Host: "db", Port: 3306, User: "root", Database: "test"}
+	redis := customary.Address{Server: customary.Redis, Host: "cache", Port: 6379}
+	for _, c := range []struct {
+		name    string
+		address customary.Address
+		style   style
+		want    string
+	}{
+		{"DATABASE_URL", mysql, asNamed, "root@tcp(db:3306)/test?parseTime=true&multiStatements=true"},
+		{"DATABASE_URL", mysql, otherSyntax, "mysql://root@db:3306/test"},
+		{"DATABASE_URL", mysql, noParameters, "root@tcp(db:3306)/test"},
+		{"DB_DRIVER", mysql, asNamed, "mysql"},
+		{"REDIS_URL", redis, otherSyntax, "cache:6379"},
+		{"REDIS_HOST", redis, noParameters, "cache:6379"},
+		{"REDIS_ADDR", redis, withScheme, "redis://cache:6379"},
+		{"DATABASE_URL", redis, asNamed, ""},
+		{"POSTGRES_URL", mysql, asNamed, ""},
+		{"DB_REPLICA_HOST", mysql, asNamed, ""},
+		{"CONTENT_TYPE", mysql, asNamed, ""},
+	} {
+		if got := valueFor(c.name, c.address, c.style); got != c.want {
+			t.Errorf("%s for %s in style %d: got %q, want %q", c.name, c.address.Server, c.style, got, c.want)
+		}
+	}
+}
+
+func TestPaths(t *testing.T) {
+	const routes = `package main
+func f() {
+	users := r.Group("/api").Group("/users")
+	users.GET("/:id", h)
+	mux.HandleFunc("GET /orders/{id}/lines", h)
+	mux.HandleFunc("DELETE /all", h)
+	os.ReadFile("/etc/app")
+}`
+	if _, s := project(t, map[string]string{"main.go": routes}); s.paths() != nil {
+		t.Errorf("a program without a database gets the requests %q", s.paths())
+	}
+	_, s := project(t, map[string]string{"main.go": routes + "\nconst addr = `db:5432`"})
+	for path, want := range map[string]bool{"/api/users": true, "/api/users/1": true, "/orders/1/lines": true, "/all": false, "/etc/app": false} {
+		if slices.Contains(s.paths(), path) != want {
+			t.Errorf("got %q; want %s among them: %t", s.paths(), path, want)
+		}
+	}
+}
+
+func TestFindSchemas(t *testing.T) {
+	const table = "create table t ();"
+	p, _ := project(t, map[string]string{
+		"schema.sql": table, "queries.sql": "select 1", "db/migrations/1_a.sql": table, "store/postgres/tables.sql": table,
+		"store/mysql/1_a.sql": table, "store/sqlite/1_a.sql": table, "vendor/x/1_a.sql": table, "testdata/old.sql": table,
+		"cmd/migrate/main.go": "package main", "a/migrations/embed.go": "package migrations",
+	})
+	tool, got := p.findSchemas(customary.Postgres)
+	for i := range got {
+		got[i] = filepath.ToSlash(got[i][len(p.Dir)+1:])
+	}
+	if want := []string{"store/postgres/tables.sql", "db/migrations", "schema.sql", "testdata/old.sql"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if tool == nil || tool.ImportPath != "m/cmd/migrate" {
+		t.Errorf("got the tool %+v, want m/cmd/migrate", tool)
+	}
+}
+
+func TestOnlyAnUneditedTestIsReplaceable(t *testing.T) {
+	test := &Test{place: place{dir: t.TempDir()}}
+	sealed := string(seal([]byte("// TODO " + noChecksum + ".\npackage p\n")))
+	for source, want := range map[string]bool{sealed: true, sealed + "\n": false, "package p\n": false} {
+		if err := os.WriteFile(test.File(), []byte(source), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if got := test.Replaceable(); got != want {
+			t.Errorf("%q: got %t, want %t", source, got, want)
+		}
+	}
+}

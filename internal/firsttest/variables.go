@@ -1,0 +1,227 @@
+package firsttest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/firsttest/observer"
+)
+
+// A style is one way to write a server's address. The name of a variable does not tell which one a
+// program expects.
+type style int
+
+const (
+	asNamed      style = iota // a URL, for MySQL a DSN, or host:port for a name such as REDIS_ADDR
+	otherSyntax               // keywords for PostgreSQL, a URL for MySQL, host:port for Redis
+	noParameters              // for a program that appends its own; HOST has the port too
+	withScheme                // a URL in every address, and for MySQL a scheme before the DSN
+)
+
+// guessedPassword is the value of a variable such as DB_PASSWORD. Programs refuse an empty one.
+const guessedPassword = "secret"
+
+var styles = []style{asNamed, otherSyntax, noParameters, withScheme}
+
+// usualAddress returns the address of a ready-made server with the default options.
+func usualAddress(d observer.Database) customary.Address {
+	a := customary.Address{Server: customary.Server(d.Kind), Host: d.Host, Port: d.Port}
+	switch a.Server {
+	case customary.Postgres:
+		a.User, a.Database = "postgres", "postgres"
+	case customary.MySQL:
+		a.User, a.Database = "root", "test"
+	}
+	return a
+}
+
+// addressOf returns the address of a database, with its main account.
+func addressOf(d observer.Database) customary.Address {
+	a := usualAddress(d)
+	a.User, a.Password, a.Database = cmp.Or(d.User, a.User), d.Password, cmp.Or(d.Name, a.Database)
+	return a
+}
+
+// value returns what a variable that holds a part of the address is set to, or "".
+func (s style) value(a customary.Address, part customary.Part) string {
+	whole := part == customary.URL || part == customary.DSN
+	bare, _, _ := strings.Cut(a.Value(customary.DSN), "?")
+	switch {
+	case part == customary.Password && a.Server.SQL():
+		return cmp.Or(a.Password, guessedPassword)
+	case part == customary.Database && !a.Server.SQL():
+		return "0"
+	case part == customary.Host && s == noParameters, whole && s == otherSyntax && !a.Server.SQL():
+		return a.Value(customary.HostPort)
+	case !whole && (part != customary.HostPort || s != withScheme):
+		return a.Value(part)
+	case s == otherSyntax && a.Server == customary.Postgres:
+		return fmt.Sprintf("host=%s port=%d user=%s dbname=%s sslmode=disable", a.Host, a.Port, a.User, a.Database)
+	case s == otherSyntax:
+		return a.Value(customary.URL)
+	case s == noParameters:
+		return bare
+	case s == withScheme && a.Server == customary.MySQL:
+		return "mysql://" + a.Value(customary.DSN)
+	}
+	return a.Value(customary.DSN)
+}
+
+func isAddress(name string) bool {
+	_, part := customary.Variable(name)
+	return part != 0
+}
+
+// unwanted lists the words of variables that describe a second server, or another way to connect.
+var unwanted = strings.Fields("REPLICA REPLICAS SLAVE SECONDARY SENTINEL CLUSTER PROXY SSH TEST TESTS ROOT " +
+	"SQLITE MONGO MONGODB INFLUX CLICKHOUSE MSSQL ORACLE DYNAMO CASSANDRA TABLE FILE EXPORTER")
+
+// valueFor returns the value with which a variable leads to a server, or "" if its name is about
+// something else.
+func valueFor(name string, a customary.Address, s style) string {
+	words := strings.Split(name, "_")
+	if slices.ContainsFunc(words, func(w string) bool { return slices.Contains(unwanted, w) }) {
+		return ""
+	}
+	option := ""
+	for suffix, value := range map[string]string{
+		"SSLMODE": "disable", "SSL_MODE": "disable",
+		"DRIVER": string(a.Server), "DIALECT": string(a.Server), "ENGINE": string(a.Server), "TYPE": string(a.Server),
+	} {
+		if stem, ok := strings.CutSuffix(name, suffix); ok && a.Server.SQL() { // no name has two of them
+			name, option = stem+"HOST", value
+		}
+	}
+	switch server, part := customary.Variable(name); {
+	case part == 0, server != a.Server && (server != "" || !a.Server.SQL()):
+		return ""
+	case option != "":
+		return option
+	default:
+		return s.value(a, part)
+	}
+}
+
+// withVariables returns a plan in which all likely variables lead to a database, in one style. It
+// leaves alone those that the user has set, or that lead to another database.
+func (s *search) withVariables(o *observation, d observer.Database, st style) observer.Plan {
+	plan, a := withDatabase(o.plan, d), usualAddress(d)
+	var names []string
+	if d.Kind == observer.Postgres && slices.Contains(s.survey.drivers, customary.Postgres) {
+		names = []string{"PGHOST", "PGUSER", "PGDATABASE", "PGSSLMODE"} // the driver reads them
+	}
+	names = append(names, s.survey.names(o.output, func(name string) bool { return valueFor(name, a, st) != "" })...)
+	plan.Variables = slices.DeleteFunc(slices.Clone(plan.Variables), func(v observer.Variable) bool {
+		if v.Host == d.Host {
+			names = append(names, v.Name) // the output no longer has it
+		}
+		return v.Host == d.Host
+	})
+	for _, name := range names {
+		plan = withVariable(plan, observer.Variable{Name: name, Value: valueFor(name, a, st), Host: d.Host})
+	}
+	return plan
+}
+
+// withRequested returns a plan with the variables that the program's last output names, for a
+// database that it has already reached.
+func withRequested(o *observation, d observer.Database, st style) observer.Plan {
+	plan := o.plan
+	for _, name := range variableName.FindAllString(strings.Join(last(o.output, 3), "\n"), -1) {
+		plan = withVariable(plan, observer.Variable{Name: name, Value: valueFor(name, addressOf(d), st), Host: d.Host})
+	}
+	return plan
+}
+
+// withPrinted is like withVariables for the variables in the program's output that hold some address.
+// Their names say nothing of a database, as in "STORE_URL is not set".
+func withPrinted(o *observation, d observer.Database, st style) (plans []observer.Plan) {
+	for _, name := range variableName.FindAllString(strings.Join(last(o.output, 3), "\n"), 3) {
+		_, part := customary.Variable("DB_" + name)
+		if part == customary.Database { // as in APP_DB
+			part = customary.DSN
+		}
+		if slices.Contains([]customary.Part{customary.URL, customary.DSN, customary.HostPort, customary.Host}, part) && !isAddress(name) {
+			v := observer.Variable{Name: name, Value: st.value(usualAddress(d), part), Host: d.Host}
+			plans = append(plans, withVariable(withDatabase(o.plan, d), v))
+		}
+	}
+	return plans
+}
+
+// withVariable adds a variable to a plan, unless it is set or has no value.
+func withVariable(plan observer.Plan, v observer.Variable) observer.Plan {
+	if v.Value != "" && !slices.ContainsFunc(plan.Variables, func(w observer.Variable) bool { return w.Name == v.Name }) &&
+		!slices.ContainsFunc(plan.Env, func(setting string) bool { return strings.HasPrefix(setting, v.Name+"=") }) {
+		plan.Variables = append(slices.Clip(plan.Variables), v)
+	}
+	return plan
+}
+
+// minimize removes the variables that make no difference, and then the databases that the service
+// does not need. It bisects, since most variables are guesses that the program never reads.
+func (s *search) minimize(o *observation) *observation {
+	want := o.behavior()
+	var remove func(vars []observer.Variable)
+	remove = func(vars []observer.Variable) {
+		if len(vars) == 0 {
+			return
+		}
+		plan := o.plan
+		plan.Variables = slices.DeleteFunc(slices.Clone(plan.Variables), func(v observer.Variable) bool { return slices.Contains(vars, v) })
+		if next := s.observe(plan); next.behavior() == want {
+			o = next
+		} else if half := len(vars) / 2; half > 0 {
+			remove(vars[:half])
+			remove(vars[half:])
+		}
+	}
+	remove(o.plan.Variables)
+	plan := o.plan
+	plan.Databases = slices.DeleteFunc(slices.Clone(plan.Databases), func(d observer.Database) bool {
+		return !o.reached(d) && !slices.ContainsFunc(plan.Variables, func(v observer.Variable) bool { return v.Host == d.Host })
+	})
+	for i, d := range plan.Databases {
+		plan.Databases[i].Real = missingServer(d) == nil
+	}
+	if key(plan) != key(o.plan) {
+		return s.observe(plan)
+	}
+	return o
+}
+
+// guess sets variables for a service that fails without dialing anything that is missing.
+func (s *search) guess(o *observation) *observation {
+	if o.serves() && !o.ServerErrors || o.failure != "" {
+		return nil
+	}
+	var further *observation // the program stops for another reason, such as its next variable
+	for _, server := range s.survey.likelyServers(o.output) {
+		used := slices.IndexFunc(o.plan.Databases, func(d observer.Database) bool { return o.reached(d) && serverOf(d).SQL() == server.SQL() })
+		d := spareDatabase(o, server)
+		for _, st := range styles {
+			var plans []observer.Plan
+			if used >= 0 {
+				plans = append(plans, withRequested(o, o.plan.Databases[used], st))
+			} else {
+				plans = append(append(plans, s.withVariables(o, d, st)), withPrinted(o, d, st)...)
+			}
+			for n, plan := range plans {
+				if slices.Equal(plan.Variables, o.plan.Variables) || !s.isNew(o, plan) {
+					continue
+				}
+				switch next := s.observe(plan); {
+				case next.reachedCount() > o.reachedCount(), next.serves() && !o.serves():
+					return next
+				case further == nil && n == 0 && !o.serves() && len(plan.Variables) > len(o.plan.Variables) &&
+					next.reachedCount() == o.reachedCount() && next.reason() != o.reason():
+					further = next
+				}
+			}
+		}
+	}
+	return further
+}
