@@ -36,8 +36,8 @@ func (r *Result) timeForAll() time.Duration {
 		missing := perSeed * time.Duration(r.settings.Seeds-t.ran+orders)
 		sum, longest = sum+missing, max(longest, missing) // the seeds of a test run one after the other
 	}
-	all := time.Duration(r.Totals.Seconds*float64(time.Second)) + max(longest, sum/time.Duration(runtime.GOMAXPROCS(0))) //dst:ignore escape a command, outside of worlds
-	all += all / 4                                                                                                       // for starting processes
+	all := time.Duration(r.Totals.Seconds*float64(time.Second)) + max(longest, sum/time.Duration(runtime.GOMAXPROCS(0)))
+	all += all / 4 // for starting processes
 	unit := time.Second
 	for _, u := range []time.Duration{10 * time.Second, time.Minute, 10 * time.Minute, time.Hour} {
 		if all >= 5*u {
