@@ -199,9 +199,10 @@ func (e *engine) restart(r *call, c *container) error {
 
 // mustBe returns the error for a request that needs a container in another state.
 func (c *container) mustBe(want status) error {
-	if c.status == want {
+	switch c.status {
+	case want:
 		return nil
-	} else if c.status == paused {
+	case paused:
 		return fail(http.StatusConflict, "container %s is paused", c.id)
 	}
 	return fail(http.StatusConflict, "container %s is not %s", c.id, want)

@@ -170,8 +170,8 @@ func (c *Container) chdir(dir string) {
 }
 
 // pause spends a part of the delay.
-func (c *Container) pause(percent time.Duration) {
-	time.Sleep(c.Delay * percent / 100) //dst:ignore wallclock virtual: it runs in a world
+func (c *Container) pause(percent int64) {
+	time.Sleep(time.Duration(int64(c.Delay) * percent / 100)) //dst:ignore wallclock virtual: it runs in a world
 }
 
 // print writes lines to the container's log.
