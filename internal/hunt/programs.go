@@ -22,8 +22,10 @@ import (
 	"github.com/dstkit/dst/internal/text"
 )
 
-// maxQueries bounds the different go commands of a package's tests. Each restarts a test.
-const maxQueries = 200
+const (
+	maxQueries  = 200 // different go commands of a package's tests; each restarts a test
+	maxVariants = 4   // builds of a native program that differ in their values; each takes a link
+)
 
 // A linkage is a test binary with the answers to its go commands. It does not change: a new answer
 // makes a new linkage, while running processes keep the old one.
@@ -31,7 +33,8 @@ type linkage struct {
 	binary   string
 	programs []programs.Compiled
 	answers  wire.Answers
-	file     string // that holds the answers, or ""
+	file     string   // that holds the answers, or ""
+	variants []string // the general key of each answer that holds only for its values
 }
 
 // execWithin is like exec. If a is not nil, the process stops when it has used that up.
@@ -126,18 +129,23 @@ func (p *pkg) answer(q wire.Query) error {
 	} else if len(old.answers) == maxQueries {
 		return fmt.Errorf("the tests run more than %d different go commands", maxQueries)
 	}
+	key := q.General().Key()
+	if len(slices.DeleteFunc(slices.Clone(old.variants), func(k string) bool { return k != key })) == maxVariants {
+		return fmt.Errorf("the tests build %s, which needs cgo, with more than %d sets of values for -ldflags -X; use constant values",
+			strings.Join(q.Patterns, " "), maxVariants)
+	}
 	dir := filepath.Join(p.binaryDir(), strconv.Itoa(len(old.answers)+1)+".linkage")
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return err
 	}
-	next := &linkage{old.binary, old.programs, wire.Answers{}, filepath.Join(dir, "answers.json")}
+	next := &linkage{old.binary, old.programs, wire.Answers{}, filepath.Join(dir, "answers.json"), old.variants}
 	maps.Copy(next.answers, old.answers)
 	if q.List.Wanted {
 		next.answers[q.Key()] = b.goList(q)
 	} else if a, general := b.goBuild(p, q, next, dir); general {
-		next.answers[q.General().Key()] = a
+		next.answers[key] = a
 	} else {
-		next.answers[q.Key()] = a
+		next.answers[q.Key()], next.variants = a, append(slices.Clip(old.variants), key)
 	}
 	data, err := json.Marshal(next.answers)
 	if err = cmp.Or(err, os.WriteFile(next.file, data, 0o666)); err == nil {

@@ -61,6 +61,9 @@ func (p *pkg) runBatch(ctx context.Context, req wire.Request, from, to uint64, a
 		if proc.stopped && next <= to {
 			b.err = context.DeadlineExceeded
 			return b
+		} else if proc.query != nil && proc.err != nil {
+			b.err = proc.err
+			return b
 		} else if len(proc.seeds) == 0 {
 			b.err = cmp.Or(ctx.Err(), proc.failed("the test process ended early"))
 			return b

@@ -14,6 +14,7 @@ import (
 	"runtime"
 	"strings"
 	"syscall"
+	"unicode/utf8"
 
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/sched"
@@ -129,6 +130,9 @@ func ask(q wire.Query) (wire.Answer, error) {
 	var err error
 	if q.Dir, err = os.Getwd(); err != nil {
 		return wire.Answer{}, fmt.Errorf("go: %w", err)
+	}
+	if !utf8.ValidString(fmt.Sprint(q)) { // JSON would change the query, so that no answer matched
+		return wire.Answer{}, unsupportedError("a hunt takes only arguments in UTF-8")
 	}
 	if err := checkSource(q); err != nil {
 		return wire.Answer{}, err
