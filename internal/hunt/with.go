@@ -235,7 +235,12 @@ func (w *With) adopt(s *wire.Server, env []string) {
 		if !a.Local() {
 			s.Hosts = append(s.Hosts, a.Host)
 		}
-		if s.Ports = append(s.Ports, a.Port); s.Server.SQL() {
+		if s.Port == 0 && a.Port != s.Server.Port() { // setup reaches only the main port
+			s.Port, s.Ports = a.Port, append(s.Ports, s.Server.Port())
+		} else {
+			s.Ports = append(s.Ports, a.Port)
+		}
+		if s.Server.SQL() {
 			s.User, s.Database = cmp.Or(s.User, a.User), cmp.Or(s.Database, a.Database)
 		}
 		// Redis refuses a password that it does not expect, and so does MySQL while setup runs.

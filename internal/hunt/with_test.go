@@ -66,8 +66,8 @@ func TestServersFollowVariables(t *testing.T) {
 	w.adopt(postgres, env)
 	w.adopt(redis, env)
 	want := []wire.Server{
-		{Address: customary.Address{Server: customary.Postgres, Host: "localhost", User: "app", Database: "shop"}, Name: "postgres", Hosts: []string{"pg.test"}, Ports: []uint16{6432, 5555}},
-		{Address: customary.Address{Server: customary.Redis, Host: "localhost", Password: "secret"}, Name: "redis", Ports: []uint16{7000, 6379}, Strict: wire.Strictness{Password: true}},
+		{Address: customary.Address{Server: customary.Postgres, Host: "localhost", Port: 6432, User: "app", Database: "shop"}, Name: "postgres", Hosts: []string{"pg.test"}, Ports: []uint16{5432, 5555}},
+		{Address: customary.Address{Server: customary.Redis, Host: "localhost", Port: 7000, Password: "secret"}, Name: "redis", Ports: []uint16{6379, 6379}, Strict: wire.Strictness{Password: true}},
 	}
 	if diff := cmp.Diff(want, w.Servers); diff != "" {
 		t.Error(diff)

@@ -53,14 +53,17 @@ func NewSetup(h *dst.Host, program func() error, env []string) (*Setup, error) {
 	return &Setup{fmt.Sprintf("%q %q %q", build, p.Args, env), program, slices.Clone(env), slices.Concat([]string{build}, p.Args, env)}, err
 }
 
-// Run runs the program in the world of a build, on a new host beside the server. Its environment
-// is vars and then SetupEnv. If it fails, Run ends the build as [dst.World.Fatalf] does.
+// Run runs the program in the world of a build, on a new host that has the server at localhost too.
+// Its environment is vars and then SetupEnv. If it fails, Run ends the build as [dst.World.Fatalf] does.
 func (s *Setup) Run(w *dst.World, server *dst.Host, vars ...string) {
 	name := "setup"
 	if strings.EqualFold(server.Name(), name) {
 		name = "setup-client"
 	}
 	h := w.Host(name)
+	for _, l := range server.Listeners() {
+		h.Forward(fmt.Sprint("localhost:", l.Addr.Port()), fmt.Sprint(server.Name(), ":", l.Addr.Port()))
+	}
 	for _, v := range s.env {
 		vars = append(slices.Clip(vars), expand(v, vars))
 	}

@@ -50,7 +50,8 @@ func prepare(s *stage.Stage) {
 // publish leads the server's ports to it. The first of its kind also gets the usual names and files.
 func (in *instance) publish(first bool) {
 	kind, s := in.Address.Server, in.stage
-	for _, port := range append([]uint16{in.Port}, in.Ports...) {
+	ports := append([]uint16{in.Port}, in.Ports...)
+	for _, port := range ports {
 		s.Publish(hook.Endpoint{Port: port}, in.route(hook.Endpoint{Port: in.Port}))
 	}
 	if s.Alias(in.Hosts...); !first {
@@ -62,13 +63,11 @@ func (in *instance) publish(first bool) {
 		s.Alias("db", "database")
 	}
 	for _, path := range kind.Sockets() {
-		s.Publish(hook.Endpoint{Path: in.withPort(path)}, in.route(hook.Endpoint{Path: in.socketFile()}))
+		for _, port := range ports { // PostgreSQL's file has the port in its name
+			path := strings.Replace(path, fmt.Sprint(".", kind.Port()), fmt.Sprint(".", port), 1)
+			s.Publish(hook.Endpoint{Path: path}, in.route(hook.Endpoint{Path: in.socketFile()}))
+		}
 	}
-}
-
-// withPort corrects the port in the name of PostgreSQL's socket file.
-func (in *instance) withPort(path string) string {
-	return strings.Replace(path, fmt.Sprint(".", customary.Postgres.Port()), fmt.Sprint(".", in.Port), 1)
 }
 
 func (in *instance) route(to hook.Endpoint) stage.Route {

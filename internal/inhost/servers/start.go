@@ -122,7 +122,7 @@ func (in *instance) contents() (c contents) {
 	if in.Setup != nil {
 		c.setup = stage.Program(in.Setup.LinkedName(), in.Setup.Args...)
 		a := in.Address
-		a.Host, a.Password = in.Name, in.password() // the program runs on a host of its own
+		a.Password = in.password()
 		c.env = slices.Concat(customary.Variables([]customary.Address{a}), in.stage.Request.Env)
 	}
 	return c
