@@ -3,7 +3,6 @@ package hunt
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -27,9 +26,14 @@ func (r *Result) adviseServers() {
 	var unset []string
 	var example *pkg
 	for _, t := range r.tests {
-		if t.lacking() {
-			unserved, unset, example = extend(unserved, t.notes.Unserved), merge(unset, t.unset), t.pkg
+		// A test that asks for a container brings its own server, although its driver may read variables.
+		if !t.lacking() || len(t.notes.Substitutions)+len(t.notes.Unsupported) > 0 {
+			continue
 		}
+		if t.pkg != example {
+			unset = merge(unset, t.pkg.unsetAtInit())
+		}
+		unserved, unset, example = extend(unserved, t.notes.Unserved), merge(unset, t.unset), t.pkg
 	}
 	if example == nil {
 		return
@@ -118,11 +122,6 @@ func listOf(noun string, items []string) string {
 	return noun + " " + text.List(items)
 }
 
-var (
-	postgresDriver = regexp.MustCompile(`jackc/pgx|lib/pq|go-pg/pg|driver/pgdriver`)
-	mysqlDriver    = regexp.MustCompile(`go-sql-driver/mysql|go-mysql-org/go-mysql`)
-)
-
 // sqlServer returns the SQL server that the user has given, or else the one whose driver the
 // package's module requires. The default is PostgreSQL.
 func (p *pkg) sqlServer() customary.Server {
@@ -131,7 +130,10 @@ func (p *pkg) sqlServer() customary.Server {
 			return s.Server
 		}
 	}
-	if !requires(p.Module.Dir, postgresDriver) && requires(p.Module.Dir, mysqlDriver) {
+	drives := func(s customary.Server) bool {
+		return requires(p.Module.Dir, func(module string) bool { return customary.Driven(module) == s })
+	}
+	if !drives(customary.Postgres) && drives(customary.MySQL) {
 		return customary.MySQL
 	}
 	return customary.Postgres

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // extend returns a with the elements of b that it lacks.
@@ -38,9 +40,39 @@ func (r *Result) reportNotes() {
 		}
 	}
 	slices.SortFunc(r.Substitutions, func(a, b wire.Substitution) int { return cmp.Compare(describe(a), describe(b)) })
+	var lines []string
 	for _, s := range r.Substitutions {
-		r.warnings = append(r.warnings, describe(s))
+		lines = append(lines, describe(s))
 	}
+	if len(lines) > 0 {
+		r.warnings = append(r.warnings, strings.Join(lines, "\n"))
+	}
+}
+
+// refused reports whether the test of an occurrence has asked for something unsupported.
+func (r *Result) refused(o *ci.Occurrence) bool {
+	return slices.ContainsFunc(r.Incomplete, func(m ci.Omission) bool {
+		return m.Reason == ci.Unsupported && m.Package == o.Package && m.Test == o.Test
+	})
+}
+
+// foldRefusals returns the omissions for a terminal, with each refusal once.
+func foldRefusals(all []ci.Omission) (list []ci.Omission) {
+	tests := map[string]int{}
+	for _, o := range all {
+		if o.Reason == ci.Unsupported {
+			if tests[o.Message]++; tests[o.Message] > 1 {
+				continue
+			}
+		}
+		list = append(list, o)
+	}
+	for i, o := range list {
+		if n := tests[o.Message]; o.Reason == ci.Unsupported && n > 1 {
+			list[i].Test += " and " + text.Count(n-1, "more test")
+		}
+	}
+	return list
 }
 
 func (r *Result) accepted(t *Test) bool {

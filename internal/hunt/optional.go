@@ -12,7 +12,7 @@ import (
 )
 
 // dockerClient matches the import paths of the Docker clients, and the modules that provide them.
-var dockerClient = regexp.MustCompile(`(?m)(testcontainers/testcontainers-go|ory(-am)?/dockertest|fsouza/go-dockerclient|(docker/docker|moby/moby)(/client\b| v))`)
+var dockerClient = regexp.MustCompile(`testcontainers/testcontainers-go|ory(-am)?/dockertest|fsouza/go-dockerclient|(docker/docker|moby/moby)(/client)?$`)
 
 // optional returns the optional packages that the tests of each package need, by import path.
 func (b *builder) optional(packages []*pkg) (map[string][]link.Optional, error) {
@@ -24,7 +24,7 @@ func (b *builder) optional(packages []*pkg) (map[string][]link.Optional, error) 
 		}
 		if with.Docker {
 			needs[p.ImportPath] = append(needs[p.ImportPath], link.Docker)
-		} else if p.Error == nil && p.Module != nil && requires(p.Module.Dir, dockerClient) {
+		} else if p.Error == nil && p.Module != nil && requires(p.Module.Dir, dockerClient.MatchString) {
 			candidates = append(candidates, p.ImportPath)
 		}
 	}
@@ -45,10 +45,11 @@ func (b *builder) optional(packages []*pkg) (map[string][]link.Optional, error) 
 	return needs, err
 }
 
-// requires reports whether the module in dir depends on one that matches.
-func requires(dir string, module *regexp.Regexp) bool {
+// requires reports whether the module in dir depends on one whose path matches.
+func requires(dir string, match func(module string) bool) bool {
 	for _, name := range []string{"go.mod", "go.sum"} {
-		if data, err := os.ReadFile(filepath.Join(dir, name)); err == nil && module.Match(data) {
+		data, _ := os.ReadFile(filepath.Join(dir, name)) // a missing file names no module
+		if slices.ContainsFunc(strings.Fields(string(data)), match) {
 			return true
 		}
 	}

@@ -27,7 +27,7 @@ func (r *Result) Print(out io.Writer) error {
 	}
 	if len(r.Incomplete) > 0 {
 		w.WriteString("incomplete:\n")
-		all := r.Incomplete
+		all := foldRefusals(r.Incomplete)
 		if n := len(r.shortened.omissions); n > listed {
 			all = slices.DeleteFunc(slices.Clone(all), func(o ci.Omission) bool { return r.shortened.omissions[o] })
 			fmt.Fprintf(w, "    %d tests, which -json lists: %s\n", n, outOfTime)

@@ -91,7 +91,7 @@ func (r *Result) conclude() {
 				case w.Known:
 				case k.Level == sarif.Error:
 					r.Status = Failed
-				case k.Omits != "":
+				case k.Omits != "" && !r.refused(w):
 					r.omit(ci.Omission{Reason: k.Omits, Package: w.Package, Test: w.Test, Subtest: w.Subtest, Message: k.Prefix + w.Failures[0].Message})
 				}
 			}
