@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"net"
-	"net/netip"
 	"regexp"
 	"slices"
 	"strings"
@@ -67,24 +66,73 @@ func (s *search) follow(o *observation) *observation {
 			continue
 		}
 		s.examined = append(s.examined, dial)
-		_, notAddr := netip.ParseAddr(dial.Host)
-		named := dial.Network == "tcp" && notAddr != nil && !hasHost(o.plan, dial.Host)
-		server := s.identify(o, dial, named)
-		switch {
-		case server == "":
-		case named:
-			d := observer.Database{Kind: observer.Kind(server), Host: dial.Host, Port: dial.Port}
-			if d.Port != server.Port() {
-				d = withSetting(d, "port", fmt.Sprint(d.Port))
-			}
-			return s.observe(withAlias(withDatabase(o.plan, d), o, d.Host))
-		default:
-			if next := s.redirect(o, dial, server); next != nil {
-				return next
-			}
+		named := dial.named(o.plan)
+		var next *observation
+		if server := s.identify(o, dial, named); server != "" && named {
+			next = s.observe(withAlias(withDatabase(o.plan, databaseAt(dial, server)), o, dial.Host))
+		} else if server != "" {
+			next = s.redirect(o, dial, server)
+		}
+		if next != nil {
+			s.examined = s.examined[:len(s.examined)-1] // another connection may go there later
+			return next
 		}
 	}
 	return nil
+}
+
+// named reports whether the destination can be a new host of a plan.
+func (d Dial) named(plan observer.Plan) bool {
+	return d.Network == "tcp" && hostName.MatchString(d.Host) && d.Host != simnet.NameServer && !hasHost(plan, d.Host)
+}
+
+// databaseAt returns a server at a destination that has a name.
+func databaseAt(dial Dial, server customary.Server) observer.Database {
+	d := observer.Database{Kind: observer.Kind(server), Host: dial.Host, Port: dial.Port}
+	if d.Port != server.Port() {
+		return withSetting(d, "port", fmt.Sprint(d.Port))
+	}
+	return d
+}
+
+// expect provides a server whose URL the user has passed, although the service has not dialed it.
+func (s *search) expect(o *observation) *observation {
+	for _, a := range s.test.options.addresses() {
+		if slices.ContainsFunc(o.plan.Databases, func(d observer.Database) bool { return serverOf(d) == a.Server }) {
+			continue
+		}
+		dial := Dial{"tcp", a.Host, a.Port}
+		d := databaseAt(dial, a.Server)
+		if a.Local() {
+			d = spareDatabase(o, a.Server)
+			d.Forwards = []observer.Forward{{From: fmt.Sprint("localhost:", a.Port), To: fmt.Sprint(d.Host, ":", d.Port)}}
+		} else if !dial.named(o.plan) {
+			continue
+		}
+		if a.Server == customary.Postgres {
+			a.Password = ""
+		}
+		if a.User != "" || !a.Server.SQL() && a.Password != "" {
+			d = withLogin(d, observer.Contact{User: a.User, Password: a.Password, Database: a.Database})
+		}
+		d.Given, d.Real = true, missingServer(d) == nil
+		return s.observe(withDatabase(o.plan, d))
+	}
+	return nil
+}
+
+// addresses returns the servers whose URLs are among the user's variables and arguments.
+func (o Options) addresses() (list []customary.Address) {
+	for _, word := range slices.Concat(o.Env, o.Args) {
+		_, value, _ := strings.Cut(word, "=")
+		for _, text := range []string{value, word} {
+			if a, ok := customary.Parse(text); ok {
+				list = append(list, a)
+				break
+			}
+		}
+	}
+	return list
 }
 
 // identify returns the server that the service expects at a destination, or "". What it sends
@@ -140,11 +188,10 @@ func (s *search) redirect(o *observation, dial Dial, server customary.Server) *o
 // mention reports whether the user has told the program where a server is. No variable may override
 // that.
 func (o Options) mention(dial Dial, server customary.Server) bool {
-	return slices.ContainsFunc(slices.Concat(o.Env, o.Args), func(word string) bool {
-		_, value, _ := strings.Cut(word, "=")
-		return strings.Contains(word, dial.address()) || dial.Port != 0 && strings.Contains(word, fmt.Sprint(":", dial.Port)) ||
-			slices.ContainsFunc([]string{word, value}, func(text string) bool { a, _ := customary.Parse(text); return a.Server == server })
-	})
+	return slices.ContainsFunc(o.addresses(), func(a customary.Address) bool { return a.Server == server }) ||
+		slices.ContainsFunc(slices.Concat(o.Env, o.Args), func(word string) bool {
+			return strings.Contains(word, dial.address()) || dial.Port != 0 && strings.Contains(word, fmt.Sprint(":", dial.Port))
+		})
 }
 
 // withSocket returns a database that also listens on a socket file.

@@ -33,7 +33,7 @@ type search struct {
 // run observes the service until nothing new turns up.
 func (s *search) run(plan observer.Plan) (*observation, error) {
 	s.tried, s.revealed = map[string]bool{}, map[string][]Dial{}
-	plan.Paths = s.survey.paths()
+	plan.Paths, plan.Posts = s.survey.paths()
 	for _, server := range customary.Servers {
 		plan.Sockets = append(plan.Sockets, server.Sockets()...)
 	}
@@ -44,7 +44,7 @@ func (s *search) run(plan observer.Plan) (*observation, error) {
 			served = o
 		}
 		var next *observation
-		for _, step := range []func(*observation) *observation{s.admit, s.follow, s.createSchema, s.guess} {
+		for _, step := range []func(*observation) *observation{s.admit, s.follow, s.createSchema, s.guess, s.expect} {
 			if next = step(o); next != nil {
 				break
 			}

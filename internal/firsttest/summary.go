@@ -149,7 +149,7 @@ func (t *Test) describeDatabases(b *table) {
 		line := fmt.Sprintf("%s on host %s (%s)", serverOf(d).Title(), d.Host, packageOf(serverOf(d)))
 		switch {
 		case !o.reached(d):
-			line += "; the program did not connect to it"
+			line += "; the program has not connected to it yet"
 		case d.User != "":
 			line += fmt.Sprintf("; the program logs in to %s as %s", d.Name, d.User)
 		}

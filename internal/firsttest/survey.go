@@ -22,7 +22,10 @@ import (
 	"github.com/dstkit/dst/internal/programs"
 )
 
-const maxPaths = 500
+const (
+	maxGets  = 500
+	maxPosts = 50
+)
 
 // A survey is what the source of a service suggests about its databases. It has only candidates:
 // an observation decides whether each is right.
@@ -39,12 +42,12 @@ type survey struct {
 }
 
 // A routeFile has the paths that one Go file registers.
-type routeFile struct{ paths, groups []string }
+type routeFile struct{ gets, posts, groups []string }
 
 var (
 	variableName = regexp.MustCompile(`\b[A-Z][A-Z0-9_]{2,}\b`)
 	settingName  = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_.-]{1,60}$`)
-	routePattern = regexp.MustCompile(`^(?:GET +)?(/[\w./:{}*$+\[\]^\\-]*)$`)
+	routePattern = regexp.MustCompile(`^(?:GET +|POST +)?(/[\w./:{}*$+\[\]^\\-]*)$`)
 	parameter    = regexp.MustCompile(`/(\{[^/]*\}|[:*][^/]*)`)
 	apiPrefix    = regexp.MustCompile(`^/(api|v\d)`)
 )
@@ -171,14 +174,16 @@ func (s *survey) readFields(typ ast.Expr, stem string) {
 
 func (s *survey) readCall(call *ast.CallExpr, routes *routeFile) {
 	selector, ok := call.Fun.(*ast.SelectorExpr)
-	at := slices.IndexFunc(call.Args, func(e ast.Expr) bool { text := stringOf(e); return text != "" && text != "GET" })
+	at := slices.IndexFunc(call.Args, func(e ast.Expr) bool { text := stringOf(e); return text != "" && text != "GET" && text != "POST" })
 	if !ok || at < 0 {
 		return
 	}
 	name, text := selector.Sel.Name, stringOf(call.Args[at])
 	switch m := routePattern.FindStringSubmatch(text); {
+	case m != nil && (strings.EqualFold(name, "POST") || strings.HasPrefix(text, "POST") || stringOf(call.Args[0]) == "POST"):
+		routes.posts = appendNew(routes.posts, m[1])
 	case m != nil && slices.Contains(routeCalls, name):
-		routes.paths = appendNew(routes.paths, m[1])
+		routes.gets = appendNew(routes.gets, m[1])
 	case m != nil && slices.Contains(groupCalls, name):
 		routes.groups = appendNew(routes.groups, m[1])
 	case slices.Contains(prefixCalls, name) && settingName.MatchString(text):
@@ -262,12 +267,20 @@ func (s *survey) likelyServers(output []string) (list []customary.Server) {
 	return list
 }
 
-// paths returns the paths to request from the service, the most likely first. It returns none if
+// paths returns the paths to request from the service with GET and with POST. It returns none if
 // nothing suggests a database.
-func (s *survey) paths() []string {
+func (s *survey) paths() (gets, posts []string) {
 	if len(s.likelyServers(nil)) == 0 {
-		return nil
+		return nil, nil
 	}
+	gets = s.fullPaths(observer.UsualPaths, func(f routeFile) []string { return slices.Concat(f.gets, f.groups) })
+	posts = s.fullPaths(nil, func(f routeFile) []string { return f.posts })
+	return gets[:min(len(gets), maxGets)], posts[:min(len(posts), maxPosts)]
+}
+
+// fullPaths returns the usual paths, and some routes under each group that they may belong to. The
+// most likely come first.
+func (s *survey) fullPaths(usual []string, routes func(routeFile) []string) []string {
 	roots := []string{""}
 	for _, f := range s.routes {
 		for _, g := range f.groups {
@@ -290,11 +303,11 @@ func (s *survey) paths() []string {
 			cost[name] = base
 		}
 	}
-	for _, name := range observer.UsualPaths {
+	for _, name := range usual {
 		add(0, name)
 	}
 	for _, f := range s.routes {
-		for _, name := range slices.Concat(f.paths, f.groups) {
+		for _, name := range routes(f) {
 			for _, root := range roots {
 				add(min(len(root), 1), root, name)
 				for _, group := range f.groups {
@@ -303,6 +316,5 @@ func (s *survey) paths() []string {
 			}
 		}
 	}
-	list := slices.SortedFunc(maps.Keys(cost), func(a, b string) int { return cmp.Or(cost[a]-cost[b], len(a)-len(b), strings.Compare(a, b)) })
-	return list[:min(len(list), maxPaths)]
+	return slices.SortedFunc(maps.Keys(cost), func(a, b string) int { return cmp.Or(cost[a]-cost[b], len(a)-len(b), strings.Compare(a, b)) })
 }

@@ -71,17 +71,23 @@ func TestPaths(t *testing.T) {
 func f() {
 	users := r.Group("/api").Group("/users")
 	users.GET("/:id", h)
+	users.POST("/new", h)
 	mux.HandleFunc("GET /orders/{id}/lines", h)
 	mux.HandleFunc("DELETE /all", h)
 	os.ReadFile("/etc/app")
 }`
-	if _, s := project(t, map[string]string{"main.go": routes}); s.paths() != nil {
-		t.Errorf("a program without a database gets the requests %q", s.paths())
+	_, s := project(t, map[string]string{"main.go": routes})
+	if gets, posts := s.paths(); gets != nil || posts != nil {
+		t.Errorf("a program without a database gets the requests %q and %q", gets, posts)
 	}
-	_, s := project(t, map[string]string{"main.go": routes + "\nconst addr = `db:5432`"})
+	_, s = project(t, map[string]string{"main.go": routes + "\nconst addr = `db:5432`"})
+	gets, posts := s.paths()
+	if !slices.Contains(posts, "/api/users/new") || slices.Contains(gets, "/new") {
+		t.Errorf("got %q for GET and %q for POST", gets, posts)
+	}
 	for path, want := range map[string]bool{"/api/users": true, "/api/users/1": true, "/orders/1/lines": true, "/all": false, "/etc/app": false} {
-		if slices.Contains(s.paths(), path) != want {
-			t.Errorf("got %q; want %s among them: %t", s.paths(), path, want)
+		if slices.Contains(gets, path) != want {
+			t.Errorf("got %q; want %s among them: %t", gets, path, want)
 		}
 	}
 }

@@ -182,7 +182,7 @@ func (s *search) minimize(o *observation) *observation {
 	remove(o.plan.Variables)
 	plan := o.plan
 	plan.Databases = slices.DeleteFunc(slices.Clone(plan.Databases), func(d observer.Database) bool {
-		return !o.reached(d) && !slices.ContainsFunc(plan.Variables, func(v observer.Variable) bool { return v.Host == d.Host })
+		return !o.reached(d) && !d.Given && !slices.ContainsFunc(plan.Variables, func(v observer.Variable) bool { return v.Host == d.Host })
 	})
 	for i, d := range plan.Databases {
 		plan.Databases[i].Real = missingServer(d) == nil

@@ -3,9 +3,12 @@
 package observer
 
 import (
+	"crypto/tls"
 	"io/fs"
+	"net/http"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -163,4 +166,22 @@ func (o *observer) get(index int, path string, times []int) (status int) {
 		}
 	})
 	return status
+}
+
+// post sends an empty JSON object to the paths of Plan.Posts. Since that may change the responses to
+// other requests, it comes last, and the generated test does not repeat it.
+func (o *observer) post(index int) {
+	p := o.report.Ports[index]
+	if p.Request.Method != Get {
+		return
+	}
+	client := http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
+	for _, path := range o.plan.Posts {
+		o.attempt(Attempt{index, "POST " + path}, 50*time.Millisecond, func() {
+			defer client.CloseIdleConnections()
+			if resp, err := client.Post(p.Request.Scheme+"://"+p.Target()+path, "application/json", strings.NewReader("{}")); err == nil {
+				_ = resp.Body.Close()
+			}
+		})
+	}
 }

@@ -55,6 +55,9 @@ func Run(t *testing.T, program func() func() error, commands Commands) {
 			o.probe(i)
 			o.sweep(i)
 		}
+		for i := range o.report.Ports {
+			o.post(i)
+		}
 		o.report.Survived = o.server.Running()
 		_ = o.server.Err() // an exit is a result, not a failure of this test
 	}, dst.AllowPanics())

@@ -41,6 +41,7 @@ type Plan struct {
 	Aliases   []string   // names that a host cannot have; each leads to HostFor(name)
 	Migration Migration
 	Paths     []string // to request from HTTP ports, in search of one that uses a database
+	Posts     []string // paths that get an empty POST afterward, which may reveal a database too
 	Sockets   []string // socket files at which a stand-in waits, unless they lead to a database
 }
 
@@ -58,7 +59,7 @@ const (
 	Postgres Kind = "postgres"
 	MySQL    Kind = "mysql"
 	Redis    Kind = "redis"
-	Other    Kind = "other" // in a Contact: the client spoke another protocol
+	Other    Kind = "other" // in a Contact: the client spoke HTTP or TLS
 )
 
 // SocketHost has the stand-ins for Plan.Sockets.
@@ -73,6 +74,7 @@ type Database struct {
 	Socket   string // its socket file, or ""
 	Real     bool
 	TLS      bool
+	Given    bool // the user has passed its address, so it stays even if the service does not connect
 	Forwards []Forward
 
 	// These are options of the ready-made server.
@@ -98,7 +100,7 @@ type Migration struct {
 type Contact struct {
 	Host   string
 	Socket string // the file, for a stand-in
-	Kind   Kind   // "" if the client sent nothing
+	Kind   Kind   // "" if the client sent nothing that tells
 
 	User, Password, Database string // as far as they could be read
 }

@@ -96,7 +96,8 @@ func (v *visit) receive() {
 		}
 		b, _ = v.read(time.Second)
 	}
-	if len(b) > 0 && !v.readPostgres(b) && !v.readRedis(b) {
+	const tlsHandshake = 22
+	if !v.readPostgres(b) && !v.readRedis(b) && len(b) > 0 && (b[0] == tlsHandshake || bytes.Contains(b, []byte(" HTTP/"))) {
 		v.Kind = Other
 	}
 }
