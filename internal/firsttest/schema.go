@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"io/fs"
 	"iter"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -103,7 +104,7 @@ func (s *survey) migrateCommands(userArgs []string) (list [][]string) {
 		flags = userArgs[i:]
 	}
 	var words []string
-	for literal := range s.literals {
+	for _, literal := range slices.Sorted(maps.Keys(s.literals)) {
 		if word, _, _ := strings.Cut(literal, " "); migrateWord.MatchString(word) && (word == literal || strings.ContainsAny(literal, "[<")) {
 			words = appendNew(words, word)
 		}

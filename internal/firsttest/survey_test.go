@@ -52,6 +52,7 @@ func TestValues(t *testing.T) {
 		{"DATABASE_URL", mysql, otherSyntax, "mysql://root@db:3306/test"},
 		{"DATABASE_URL", mysql, noParameters, "root@tcp(db:3306)/test"},
 		{"DB_DRIVER", mysql, asNamed, "mysql"},
+		{"DB_SSL_MODE", mysql, asNamed, "disable"},
 		{"REDIS_URL", redis, otherSyntax, "cache:6379"},
 		{"REDIS_HOST", redis, noParameters, "cache:6379"},
 		{"REDIS_ADDR", redis, withScheme, "redis://cache:6379"},

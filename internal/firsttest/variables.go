@@ -3,6 +3,7 @@ package firsttest
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -79,6 +80,9 @@ func isAddress(name string) bool {
 var unwanted = strings.Fields("REPLICA REPLICAS SLAVE SECONDARY SENTINEL CLUSTER PROXY SSH TEST TESTS ROOT " +
 	"SQLITE MONGO MONGODB INFLUX CLICKHOUSE MSSQL ORACLE DYNAMO CASSANDRA TABLE FILE EXPORTER")
 
+// optionName matches the variables that turn TLS off, or select a driver.
+var optionName = regexp.MustCompile(`^(.*?)(?:(SSL_?MODE)|DRIVER|DIALECT|ENGINE|TYPE)$`)
+
 // valueFor returns the value with which a variable leads to a server, or "" if its name is about
 // something else.
 func valueFor(name string, a customary.Address, s style) string {
@@ -87,12 +91,9 @@ func valueFor(name string, a customary.Address, s style) string {
 		return ""
 	}
 	option := ""
-	for suffix, value := range map[string]string{
-		"SSLMODE": "disable", "SSL_MODE": "disable",
-		"DRIVER": string(a.Server), "DIALECT": string(a.Server), "ENGINE": string(a.Server), "TYPE": string(a.Server),
-	} {
-		if stem, ok := strings.CutSuffix(name, suffix); ok && a.Server.SQL() { // no name has two of them
-			name, option = stem+"HOST", value
+	if m := optionName.FindStringSubmatch(name); m != nil && a.Server.SQL() {
+		if name, option = m[1]+"HOST", string(a.Server); m[2] != "" { // the stem must be that of an address
+			option = "disable"
 		}
 	}
 	switch server, part := customary.Variable(name); {
