@@ -117,8 +117,8 @@ func (c *Container) Unsupported() string {
 		return ""
 	}
 	for _, name := range c.list(ScriptDir) {
-		if slices.ContainsFunc([]string{".sh", ".sql.bz2", ".sql.xz", ".sql.zst"}, func(end string) bool { return strings.HasSuffix(name, end) }) {
-			return fmt.Sprintf("the init script %s, which is not a .sql or .sql.gz file", path.Base(name))
+		if slices.ContainsFunc([]string{".sql.bz2", ".sql.xz", ".sql.zst"}, func(end string) bool { return strings.HasSuffix(name, end) }) {
+			return fmt.Sprintf("the init script %s, which is compressed, but not with gzip", path.Base(name))
 		}
 	}
 	for _, name := range unsupportedVariables {

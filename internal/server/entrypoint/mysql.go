@@ -230,7 +230,7 @@ func (c *Container) mysqlBoot(in mysql.Installation, config mysqlConfig, prepare
 func (c *Container) mysqlInstall(in mysql.Installation, config mysqlConfig, database string, list scripts) (name string, log []string, ok bool) {
 	atomically(func() {
 		t := list.text()
-		ok = len(list) > 0 && !t.storesTime() && !t.mentions("grant", "revoke", "create user", "alter user", "drop user", "rename user", "set password", "mysql.user")
+		ok = len(list) > 0 && !list.haveShell() && !t.storesTime() && !t.mentions("grant", "revoke", "create user", "alter user", "drop user", "rename user", "set password", "mysql.user")
 		if database == "" {
 			return
 		}
@@ -304,15 +304,22 @@ func (a mysqlAccounts) create(s *mysql.Session, cachedName string) error {
 // mysqlRunScripts returns the exit status of the first script that fails, or 0.
 func (c *Container) mysqlRunScripts(in mysql.Installation, a mysqlAccounts, list scripts) int {
 	const input = ownDir + "/script.sql"
+	client := []string{in.Client, "--no-defaults", "--socket=" + mysql.Socket, "--protocol=socket", "--host=localhost",
+		"--user=root", "--default-character-set=utf8mb4", "--comments"}
+	if a.database != "" {
+		client = append(client, "--database="+a.database)
+	}
+	env := []string{"MYSQL_PWD=" + a.rootPassword}
 	for _, f := range list {
 		c.print(stdout, script+": running "+f.path)
-		c.write(input, f.text)
-		args := []string{"-c", `exec "$@" <` + input, "sh", in.Client, "--no-defaults", "--socket=" + mysql.Socket, "--protocol=socket", "--host=localhost",
-			"--user=root", "--default-character-set=utf8mb4", "--comments"}
-		if a.database != "" {
-			args = append(args, "--database="+a.database)
+		var status int
+		if isShell(f.path) {
+			status = c.runShell(f.path, env, client...)
+		} else {
+			c.write(input, f.text)
+			status = c.start(c.Output, env, "/bin/sh", append([]string{"-c", `exec "$@" <` + input, "sh"}, client...)...).Wait()
 		}
-		if status := c.start(c.Output, []string{"MYSQL_PWD=" + a.rootPassword}, "/bin/sh", args...).Wait(); status != 0 {
+		if status != 0 {
 			return status
 		}
 	}

@@ -72,7 +72,7 @@ func runPostgres(c *Container, args []string) int {
 	if status := c.pgRunScripts(want, list); status != 0 {
 		return status
 	}
-	if list.text().mentions("alter system") { // only then does the temporary server differ from the real one
+	if list.text().mentions("alter system", "postgresql.conf", "pg_hba.conf") { // only then does the temporary server differ from the real one
 		shutDown(p, syscall.SIGINT)
 		p = c.startServer(unchanged, c.pgArgs(args))
 		p.Poll(c.pgReady)
@@ -129,7 +129,7 @@ func (c *Container) pgInstall(want pgNames, args []string, list scripts) (have p
 		if want.builtin() {
 			have.database = want.database
 		}
-		ok = have.user != "" && have.database != "" && !t.storesTime() &&
+		ok = have.user != "" && have.database != "" && !t.storesTime() && !list.haveShell() &&
 			!t.mentions("current_user", "session_user", "current_role", "current_database", "current_catalog", "dbname", `\getenv`, `\!`) &&
 			(!t.mentions(`\set`) || !t.mentions("`"))
 	})
@@ -247,14 +247,22 @@ func (c *Container) pgBoot(args []string, have, want pgNames, password string) (
 func (c *Container) pgRunScripts(n pgNames, list scripts) int {
 	socket := postgres.ReadLockFile(c.Host, c.DataDir()).Socket
 	env := []string{"PGHOST=" + path.Dir(socket), "PGHOSTADDR=", "PGPORT=" + strings.TrimPrefix(path.Ext(socket), "."), "PGUSER=" + n.user, "PGDATABASE=" + n.database}
+	flags := []string{"--set", "ON_ERROR_STOP=1", "--no-password", "--no-psqlrc"}
 	for _, f := range list {
 		c.print(stdout, script+": running "+f.path)
+		if isShell(f.path) {
+			vars := append(slices.Clip(env), "POSTGRES_USER="+n.user, "POSTGRES_DB="+n.database, "PGPASSWORD="+c.secret("POSTGRES_PASSWORD"))
+			if status := c.runShell(f.path, vars, append([]string{c.pgTool("psql")}, flags...)...); status != 0 {
+				return status
+			}
+			continue
+		}
 		name := f.path
 		if c.read(name) != f.text { // it is compressed, or this is a build
 			name = strings.TrimSuffix(path.Join(ownDir, name), ".gz")
 			c.write(name, f.text)
 		}
-		if status := c.start(c.Output, env, c.pgTool("psql"), "--set", "ON_ERROR_STOP=1", "--no-password", "--no-psqlrc", "--file", name).Wait(); status != 0 {
+		if status := c.start(c.Output, env, c.pgTool("psql"), append(flags, "--file", name)...).Wait(); status != 0 {
 			return status
 		}
 	}

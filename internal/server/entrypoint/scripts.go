@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -16,7 +17,7 @@ const ScriptDir = "/docker-entrypoint-initdb.d"
 // A file is an init script or a configuration file.
 type file struct{ path, text string }
 
-// scripts are the SQL files of ScriptDir, in their order and decompressed.
+// scripts are the SQL files and shell scripts of ScriptDir, in their order and decompressed.
 type scripts []file
 
 // readScripts is called in kernel context.
@@ -30,7 +31,7 @@ func (c *Container) readScripts() (list scripts, err error) {
 			if text, err = gunzip(text); err != nil {
 				return nil, fmt.Errorf("%s: %w", name, err)
 			}
-		case !strings.HasSuffix(name, ".sql"):
+		case !strings.HasSuffix(name, ".sql") && !isShell(name):
 			c.print(stdout, script+": ignoring "+name)
 			continue
 		}
@@ -40,6 +41,24 @@ func (c *Container) readScripts() (list scripts, err error) {
 		list = append(list, file{name, text})
 	}
 	return list, nil
+}
+
+func isShell(name string) bool { return strings.HasSuffix(name, ".sh") }
+
+// haveShell reports whether a script is a shell script. What that depends on is unknown, so its
+// result cannot be cached.
+func (list scripts) haveShell() bool {
+	return slices.ContainsFunc(list, func(f file) bool { return isShell(f.path) })
+}
+
+// runShell runs a shell script with more variables, and returns its exit status. One that is not
+// executable is sourced, and can use the function docker_process_sql, which runs the command client.
+func (c *Container) runShell(name string, env []string, client ...string) int {
+	const source = `set -Eeo pipefail; dst_client=("$@"); set --
+docker_process_sql() { "${dst_client[@]}" "$@"; }
+if [ -x "$0" ]; then "$0"; else . "$0"; fi`
+	atomically(c.linkTools)
+	return c.start(c.Output, env, "/bin/sh", append([]string{"-c", `exec bash -c "$@"`, "sh", source, name}, client...)...).Wait()
 }
 
 func gunzip(data string) (string, error) {
