@@ -24,7 +24,7 @@ func (s *suite) realBaseline(ctx context.Context, dir, output string) ([]test, e
 	j := lab.Job{
 		Dir: dir, Env: slices.Clone(s.Env), Budget: maxCPU, Output: output,
 		// Packages run one at a time, since they may share a database.
-		Args: slices.Concat([]string{script, "go", "test", "-json", "-vet=off", "-count=1", "-p=1"}, s.Flags, s.Packages),
+		Args: slices.Concat([]string{script, "go", "test", "-json", "-vet=off", "-count=1", "-p=1", "-tags=" + s.Tags}, s.Flags, s.Packages),
 	}
 	for name, sql := range s.Servers {
 		j.Env = append(j.Env, "WITH_"+string(name)+"="+sql)
@@ -55,7 +55,7 @@ func (s *suite) realBaseline(ctx context.Context, dir, output string) ([]test, e
 // assumedBaseline returns the tests in the source, except those that always skip. It runs nothing,
 // since even TestMain may start a container.
 func (s *suite) assumedBaseline(ctx context.Context, dir string) ([]test, error) {
-	out, err := lab.Execute(ctx, dir, "go", append([]string{"list", "-json"}, s.Packages...)...)
+	out, err := lab.Execute(ctx, dir, "go", append([]string{"list", "-json", "-tags=" + s.Tags}, s.Packages...)...)
 	if err != nil {
 		return nil, err
 	}

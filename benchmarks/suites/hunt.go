@@ -29,7 +29,7 @@ type outcome struct {
 func (s *suite) hunt(ctx context.Context, dst, dir, output string, seeds int) (*outcome, error) {
 	// The empty /run hides the sockets of the machine's own servers.
 	args := []string{"sh", "-c", `mount -t tmpfs tmpfs /run && exec "$@"`, "sh",
-		dst, "hunt", "-json", "-junit=" + output + ".xml", "-time=24h", fmt.Sprint("-seeds=", seeds)}
+		dst, "hunt", "-json", "-junit=" + output + ".xml", "-time=24h", "-tags=" + s.Tags, fmt.Sprint("-seeds=", seeds)}
 	for _, with := range s.with() {
 		args = append(args, "-with="+with)
 	}

@@ -95,7 +95,7 @@ func run(ctx context.Context) error {
 
 // measure records the baseline or a hunt, and keeps the raw output in a directory.
 func (s *suite) measure(ctx context.Context, w *lab.Workspace, output string) error {
-	tests := lab.Tests{Packages: s.Packages}
+	tests := lab.Tests{Packages: s.Packages, Tags: s.Tags}
 	if s.Program != "" {
 		tests.Packages = append([]string{s.Program}, s.Packages...)
 	}

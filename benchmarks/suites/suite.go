@@ -27,6 +27,7 @@ type suite struct {
 	Service  bool     `json:"service"` // an application, not a library
 	Packages []string `json:"packages"`
 	Env      []string `json:"env"`
+	Tags     string   `json:"tags"`
 	Flags    []string `json:"flags"` // of go test
 
 	// Servers maps each server that the tests dial to the SQL that prepares a real one. A hunt gets
