@@ -25,11 +25,14 @@ type outcome struct {
 	Timing []test `json:"timing,omitempty"` // timing-sensitive, and not flaky
 }
 
-// hunt runs each test under the given number of seeds.
+// hunt runs each test under the given number of seeds, or with 0, within a hunt's default budget.
 func (s *suite) hunt(ctx context.Context, dst, dir, output string, seeds int) (*outcome, error) {
 	// The empty /run hides the sockets of the machine's own servers.
 	args := []string{"sh", "-c", `mount -t tmpfs tmpfs /run && exec "$@"`, "sh",
-		dst, "hunt", "-json", "-junit=" + output + ".xml", "-time=24h", "-tags=" + s.Tags, fmt.Sprint("-seeds=", seeds)}
+		dst, "hunt", "-json", "-junit=" + output + ".xml", "-tags=" + s.Tags}
+	if seeds > 0 {
+		args = append(args, "-time=24h", fmt.Sprint("-seeds=", seeds))
+	}
 	for _, with := range s.with() {
 		args = append(args, "-with="+with)
 	}
@@ -56,8 +59,8 @@ func (s *suite) hunt(ctx context.Context, dst, dir, output string, seeds int) (*
 // judge compares a hunt with the baseline. Only the JUnit report names the tests without findings.
 func (s *suite) judge(report, junit []byte) (*outcome, error) {
 	var h struct {
-		Flaky, Timing, Undecided, Simulated []ci.Finding
-		Totals                              struct{ Seeds int }
+		Flaky, TimingSensitive, Undecided, Simulated []ci.Finding
+		Totals                                       struct{ Seeds int }
 	}
 	if err := json.Unmarshal(report, &h); err != nil {
 		return nil, fmt.Errorf("expected JSON from dst hunt: %w", err)
@@ -79,7 +82,7 @@ func (s *suite) judge(report, junit []byte) (*outcome, error) {
 	}
 	// A test with findings passes only if some seed has none of them, in any subtest.
 	failed := map[test][]uint64{}
-	for _, f := range slices.Concat(h.Flaky, h.Timing, h.Undecided, h.Simulated) {
+	for _, f := range slices.Concat(h.Flaky, h.TimingSensitive, h.Undecided, h.Simulated) {
 		for _, c := range f.Tests {
 			t := s.test(c.Package, c.Test)
 			failed[t] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(failed[t], c.Seeds))))
@@ -90,7 +93,7 @@ func (s *suite) judge(report, junit []byte) (*outcome, error) {
 		passed[t] = false // even if it skips under other seeds
 	}
 	o := &outcome{Seeds: h.Totals.Seeds, Flaky: s.testsOf(h.Flaky)}
-	o.Timing = slices.DeleteFunc(s.testsOf(h.Timing), func(t test) bool { return slices.Contains(o.Flaky, t) })
+	o.Timing = slices.DeleteFunc(s.testsOf(h.TimingSensitive), func(t test) bool { return slices.Contains(o.Flaky, t) })
 	o.Misses = slices.DeleteFunc(slices.Clone(s.results.Baseline), func(t test) bool { return passed[t] })
 	return o, nil
 }

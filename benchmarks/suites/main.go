@@ -34,7 +34,7 @@ var (
 	checkoutFlag = flag.String("dst", ".", "measure the dst checkout in this `directory`")
 	runFlag      = flag.String("run", "", "run the suites whose name matches this `regexp`")
 	baselineFlag = flag.Bool("baseline", false, "record which tests pass without dst, and do not hunt")
-	seedsFlag    = flag.Int("seeds", 3, "run each test under this `number` of seeds")
+	seedsFlag    = flag.Int("seeds", 0, "run each test under this `number` of seeds (default: as many as dst hunt chooses)")
 	tableFlag    = flag.Bool("table", false, "only rewrite the tables from the recorded results")
 	workFlag     = flag.String("work", "", "keep sources and raw output in this `directory` (default: in the user cache)")
 )

@@ -40,7 +40,7 @@ func TestJudge(t *testing.T) {
 		{"fails or skips", finding("simulated", "1"), testcase("<error/>"), "[p.T] [] []"},
 		{"flaky", finding("flaky", "1,2", "2"), testcase("<failure/>"), "[] [p.T] []"},
 		{"a failing subtest in each seed", finding("flaky", "1,2", "3"), testcase("<failure/>"), "[p.T] [p.T] []"},
-		{"timing-sensitive", finding("timing", "2"), testcase(""), "[] [] [p.T]"},
+		{"timing-sensitive", finding("timingSensitive", "2"), testcase(""), "[] [] [p.T]"},
 	} {
 		s := &suite{Module: "m@v1.0.0", results: results{Baseline: []test{"p.T"}}}
 		o, err := s.judge([]byte(tt.report), []byte("<testsuites><testsuite>"+tt.junit+"</testsuite></testsuites>"))
