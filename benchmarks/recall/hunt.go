@@ -43,7 +43,7 @@ func (w workspace) hunt(ctx context.Context, b *bug, v version, output string) (
 			return nil, fmt.Errorf("%w; see %s.*", err, j.Output)
 		}
 		r.CPU = cpu
-		if r.found() || r.Seeds < seeds || cpu >= maxCPU {
+		if r.found() && !r.Timing || r.Seeds < seeds || cpu >= maxCPU {
 			break
 		}
 	}
@@ -52,20 +52,24 @@ func (w workspace) hunt(ctx context.Context, b *bug, v version, output string) (
 
 // A huntReport is the part of the output of dst hunt -json that the benchmark needs from any release.
 type huntReport struct {
-	Flaky, Undecided, Simulated []struct {
-		Cause string
-		Tests []struct {
-			Seed  uint64
-			Seeds []uint64 // all that failed, in releases where Seed may not be the first
-			Stall time.Duration
-		}
-	}
+	Flaky, TimingSensitive, Undecided, Simulated []finding
+
 	Unbuilt    []string
 	Incomplete []struct{ Reason, Message string }
 	Totals     struct{ Seeds, Skipped uint64 }
 }
 
-// parseHunt judges a hunt. The reported failure counts only if the hunt lists it as flaky.
+type finding struct {
+	Cause string
+	Tests []struct {
+		Seed  uint64
+		Seeds []uint64 // all that failed, in releases where Seed may not be the first
+		Stall time.Duration
+	}
+}
+
+// parseHunt judges a hunt. The reported failure counts only if the hunt lists it as flaky or, failing
+// that, as timing-sensitive.
 func parseHunt(data []byte, reported *regexp.Regexp) (*result, error) {
 	var h huntReport
 	if err := json.Unmarshal(data, &h); err != nil {
@@ -81,10 +85,16 @@ func parseHunt(data []byte, reported *regexp.Regexp) (*result, error) {
 	}
 	r := &result{Seeds: h.Totals.Seeds}
 	r.Unusable = r.Seeds == 0 || h.Totals.Skipped > 0 || len(h.Simulated) > 0
-	for _, f := range h.Flaky {
-		for _, t := range f.Tests {
-			r.addFailure(reported, f.Cause, slices.Min(append(t.Seeds, t.Seed)), t.Stall)
+	add := func(findings []finding) {
+		for _, f := range findings {
+			for _, t := range f.Tests {
+				r.addFailure(reported, f.Cause, slices.Min(append(t.Seeds, t.Seed)), t.Stall)
+			}
 		}
+	}
+	if add(h.Flaky); !r.found() {
+		add(h.TimingSensitive)
+		r.Timing = r.found()
 	}
 	for _, f := range slices.Concat(h.Undecided, h.Simulated) {
 		r.Unusable = r.Unusable || reported.MatchString(f.Cause)

@@ -51,6 +51,8 @@ func TestHuntVerdicts(t *testing.T) {
 		{`"flaky":[{"cause":"late","tests":[{"seed":3}]}]`, buggy, "missed in 20 seeds, 0.0 s †"},
 		{`"flaky":[{"cause":"lost","tests":[{"seed":3}]}]`, fixed, "still fails: seed 3, 0.0 s"},
 		{`"flaky":[{"cause":"lost","tests":[{"seed":9},{"seed":12,"seeds":[3,12],"stall":2000000}]}]`, buggy, "seed 3, 0.0 s, stall 2ms"},
+		{`"timingSensitive":[{"cause":"lost","tests":[{"seed":3}]}]`, buggy, "seed 3, 0.0 s, timing-sensitive"},
+		{`"timingSensitive":[{"cause":"lost","tests":[{"seed":3}]}],"flaky":[{"cause":"lost","tests":[{"seed":9}]}]`, buggy, "seed 9, 0.0 s"},
 		{`"undecided":[{"cause":"lost","tests":[{"seed":3}]}]`, fixed, "no verdict in 20 seeds, 0.0 s †"},
 		{`"simulated":[{"cause":"lost","tests":[{"seed":1}]}]`, buggy, "no verdict in 20 seeds, 0.0 s †"},
 		{`"totals":{"skipped":1}`, fixed, "no verdict in 20 seeds, 0.0 s"},

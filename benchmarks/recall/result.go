@@ -18,9 +18,10 @@ const (
 
 // A result is the outcome of one version of a case.
 type result struct {
-	Seed     uint64        `json:"seed,omitempty"`  // the first with the reported failure, or 0
-	Stall    time.Duration `json:"stall,omitempty"` // the smallest that this failure needs, if known
-	Seeds    uint64        `json:"seeds"`           // that finished
+	Seed     uint64        `json:"seed,omitempty"`   // the first with the reported failure, or 0
+	Stall    time.Duration `json:"stall,omitempty"`  // the smallest that this failure needs, if known
+	Timing   bool          `json:"timing,omitempty"` // a hunt lists the failure only as timing-sensitive
+	Seeds    uint64        `json:"seeds"`            // that finished
 	CPU      time.Duration `json:"cpu"`
 	Unusable bool          `json:"unusable,omitempty"` // no seed passed, or the failure did not replay
 	Others   []string      `json:"others,omitempty"`   // failures that do not match the pattern
@@ -75,6 +76,9 @@ func (r *result) summary(v version) string {
 	s += fmt.Sprintf(", %.1f s", r.CPU.Seconds())
 	if r.Stall > 0 {
 		s += fmt.Sprintf(", stall %v", r.Stall)
+	}
+	if r.Timing {
+		s += ", timing-sensitive"
 	}
 	if len(r.Others) > 0 {
 		s += " †"

@@ -51,6 +51,9 @@ func tables(bugs []*bug) (totals, details string) {
 		for _, b := range set {
 			now, fix := b.results[after][buggy], b.results[after][fixed]
 			found.add(now != nil, now.found())
+			if now.found() && now.Timing {
+				found.timing++
+			}
 			confirmed.add(now != nil && (fix != nil || !now.found()), now.found() && fix.absent())
 			cells := []string{
 				fmt.Sprintf("[%s](%s)", path.Base(b.name), b.Link),
@@ -69,7 +72,7 @@ func tables(bugs []*bug) (totals, details string) {
 }
 
 // A score counts the cases of a set. Cases without a result stay in the total.
-type score struct{ hits, unmeasured, total int }
+type score struct{ hits, timing, unmeasured, total int }
 
 func (s *score) add(measured, hit bool) {
 	s.total++
@@ -81,13 +84,17 @@ func (s *score) add(measured, hit bool) {
 }
 
 func (s *score) String() string {
-	switch s.unmeasured {
-	case 0:
-		return fmt.Sprintf("%d of %d", s.hits, s.total)
-	case s.total:
+	if s.unmeasured == s.total {
 		return "not run"
 	}
-	return fmt.Sprintf("%d of %d (%d not run)", s.hits, s.total, s.unmeasured)
+	text := fmt.Sprintf("%d of %d", s.hits, s.total)
+	if s.timing > 0 {
+		text += fmt.Sprintf(" (%d as timing-sensitive)", s.timing)
+	}
+	if s.unmeasured > 0 {
+		text += fmt.Sprintf(" (%d not run)", s.unmeasured)
+	}
+	return text
 }
 
 var escapeMarkdown = strings.NewReplacer("|", `\|`, "*", `\*`, "<", "&lt;", "\n", " ")
