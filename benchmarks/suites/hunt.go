@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
@@ -69,7 +70,7 @@ func (s *suite) judge(report, junit []byte) (*outcome, error) {
 		Cases []struct {
 			Package string    `xml:"classname,attr"`
 			Name    string    `xml:"name,attr"`
-			Error   *struct{} `xml:"error"`
+			Error   *omission `xml:"error"`
 			Skipped *struct{} `xml:"skipped"`
 		} `xml:"testsuite>testcase"`
 	}
@@ -78,7 +79,7 @@ func (s *suite) judge(report, junit []byte) (*outcome, error) {
 	}
 	passed := map[test]bool{}
 	for _, c := range x.Cases {
-		passed[s.test(c.Package, c.Name)] = c.Error == nil && c.Skipped == nil
+		passed[s.test(c.Package, c.Name)] = c.Skipped == nil && (c.Error == nil || c.Error.afterSeeds())
 	}
 	// A test with findings passes only if some seed has none of them, in any subtest.
 	failed := map[test][]uint64{}
@@ -96,6 +97,18 @@ func (s *suite) judge(report, junit []byte) (*outcome, error) {
 	o.Timing = slices.DeleteFunc(s.testsOf(h.TimingSensitive), func(t test) bool { return slices.Contains(o.Flaky, t) })
 	o.Misses = slices.DeleteFunc(slices.Clone(s.results.Baseline), func(t test) bool { return passed[t] })
 	return o, nil
+}
+
+// An omission is an error element of JUnit.
+type omission struct {
+	Reason  ci.Reason `xml:"type,attr"`
+	Message string    `xml:"message,attr"`
+}
+
+// afterSeeds reports whether the test was cut short after it had finished a seed. Only the message
+// has the number of a test's seeds.
+func (o *omission) afterSeeds() bool {
+	return o.Reason == ci.Unfinished && !strings.Contains(o.Message, "after 0 seeds")
 }
 
 // testsOf returns the tests of the baseline that have one of the findings.

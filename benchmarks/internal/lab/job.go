@@ -22,8 +22,9 @@ type Job struct {
 
 const (
 	sampleInterval = 50 * time.Millisecond
-	graceCPU       = time.Minute // for an interrupted job to confirm and print its results
-	jobTimeout     = time.Hour   // ends a job that hangs without using CPU time
+	perProcess     = 5 * time.Millisecond // of the interval, if that is longer
+	graceCPU       = time.Minute          // for an interrupted job to confirm and print its results
+	jobTimeout     = time.Hour            // ends a job that hangs without using CPU time
 )
 
 // unshareArgs returns the arguments of unshare(1) that isolate a command.
@@ -64,7 +65,7 @@ func (j *Job) Run(ctx context.Context) ([]byte, time.Duration, error) {
 	go func() { done <- cmd.Wait() }()
 
 	var m meter
-	pid, interrupted := 0, false
+	pid, interrupted, interval := 0, false, sampleInterval
 	for {
 		select {
 		case <-done:
@@ -72,7 +73,7 @@ func (j *Job) Run(ctx context.Context) ([]byte, time.Duration, error) {
 			return stdout.Bytes(), m.used.Round(time.Millisecond), errors.Join(ctx.Err(),
 				os.WriteFile(j.Output+".stdout", stdout.Bytes(), 0o666),
 				os.WriteFile(j.Output+".stderr", stderr.Bytes(), 0o666))
-		case <-time.After(sampleInterval):
+		case <-time.After(interval):
 		}
 		if pid == 0 {
 			if pid = isolatedChild(cmd.Process.Pid); pid == 0 {
@@ -80,7 +81,10 @@ func (j *Job) Run(ctx context.Context) ([]byte, time.Duration, error) {
 			}
 		}
 		// The namespace's own /proc lists exactly the job's processes.
-		m.add(sampleOf(processes(os.DirFS(fmt.Sprintf("/proc/%d/root/proc", pid)))))
+		tree := processes(os.DirFS(fmt.Sprintf("/proc/%d/root/proc", pid)))
+		m.add(sampleOf(tree))
+		// Servers leave zombies, since the job is the namespace's init and does not wait for orphans.
+		interval = max(sampleInterval, time.Duration(len(tree))*perProcess)
 		if m.used >= j.Budget+graceCPU {
 			cancel()
 		} else if m.used >= j.Budget && !interrupted {
