@@ -72,6 +72,9 @@ func joinLines(message string) string {
 			lines[i] = text.Shorten(lines[i], most)
 		}
 	}
+	if n := len(lines) - 1; n > 0 && tooLong() { // a wrapped error ends with its cause
+		return text.Shorten(strings.Join(lines[:n], " "), maxQuote-len(lines[n])-1) + " " + lines[n]
+	}
 	return text.Shorten(strings.Join(lines, " "), maxQuote)
 }
 

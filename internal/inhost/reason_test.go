@@ -46,7 +46,8 @@ func TestQuote(t *testing.T) {
 		{"mismatch (-want +got):\n" + strings.Repeat("  same,\n", 200) + "- a\n+ b\n", `mismatch \(-want \+got\): - a \+ b`},
 		{"\nerror:\n  values are not equal\ngot:\n  int(1)\nstack:\n  /m/a_test.go:9\n", `error: values are not equal got: int\(1\)`},
 		{"FATAL\tno database\nm.TestMain\n\t/m/a_test.go:9\n", `FATAL no database`},
-		{strings.Repeat("é\n", 9999), `(é ?)+…`},
+		{strings.Repeat("é\n", 9999), `(é ?)+… é`},
+		{"migration failed:\n" + strings.Repeat("SELECT 1;\n", 99) + "(details: no such table)", `migration failed: .*… \(details: no such table\)`},
 	} {
 		if got := quote(tt.message); !regexp.MustCompile("^"+tt.want+"$").MatchString(got) || len(got) > maxQuote+maxRemark+20 {
 			t.Errorf("of %.200q\ngot  %s\nwant %s", tt.message, got, tt.want)
