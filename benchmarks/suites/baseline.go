@@ -8,6 +8,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -26,8 +27,8 @@ func (s *suite) realBaseline(ctx context.Context, dir, output string) ([]test, e
 		// Packages run one at a time, since they may share a database.
 		Args: slices.Concat([]string{script, "go", "test", "-json", "-vet=off", "-count=1", "-p=1", "-tags=" + s.Tags}, s.Flags, s.Packages),
 	}
-	for name, sql := range s.Servers {
-		j.Env = append(j.Env, "WITH_"+string(name)+"="+sql)
+	for _, name := range slices.Sorted(maps.Keys(s.Servers)) {
+		j.Env = append(j.Env, "WITH_"+string(name)+"="+s.Servers[name])
 	}
 	if s.Program != "" {
 		if _, err := lab.Execute(ctx, dir, "go", "build", "-o", output+".program", s.Program); err != nil {
