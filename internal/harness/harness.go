@@ -52,10 +52,6 @@ type Options struct {
 	// These fields are for a tool that supplies the test itself, such as dst hunt.
 	Hooks *trial.Hooks     // of every run, or nil; Returned is reserved for the harness
 	Tool  report.Presenter // if set, the test prints no reports, and neither saves nor replays failures
-
-	// Vary, if set, is called after each attempt at a seed that did not fail, counted from 0. If it
-	// returns a value for Mode.Start, the seed runs again with that. The last run decides.
-	Vary func(o *trial.Outcome, attempts int) (start time.Duration, again bool)
 }
 
 func (o *Options) options() *Options { return o }

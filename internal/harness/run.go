@@ -32,7 +32,7 @@ type input struct {
 	sweep.Run
 	file  *saved.Failure
 	bytes []byte
-	start time.Duration // see Options.Vary
+	start time.Duration // see trial.Hooks.Vary
 }
 
 // A run is the first run of an input, which decides its verdict.
@@ -133,8 +133,8 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	}
 	start, before, failed := time.Now(), h.state.get(), t.Failed()
 	o, logged := h.execute(in.Seed, req)
-	for n, again := 0, h.opts.Vary != nil; again && len(o.Failures) == 0; n++ {
-		if req.Start, again = h.opts.Vary(o, n); again {
+	for n, again := 0, h.opts.Hooks != nil && h.opts.Hooks.Vary != nil; again && len(o.Failures) == 0; n++ {
+		if req.Start, again = h.opts.Hooks.Vary(o, n); again {
 			in.start = req.Start
 			o, logged = h.execute(in.Seed, req)
 		}

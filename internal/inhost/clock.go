@@ -120,7 +120,7 @@ func (c *wallClock) describe() *trial.WallClock {
 	return d
 }
 
-// vary implements [harness.Options.Vary]. The date can affect the timing of a run, so the first
+// vary implements [trial.Hooks.Vary]. The date can affect the timing of a run, so the first
 // attempt may miss its gap.
 func (c *wallClock) vary(o *trial.Outcome, attempts int) (start time.Duration, again bool) {
 	const mostAttempts = 3

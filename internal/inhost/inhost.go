@@ -182,7 +182,7 @@ func follow(o *harness.Options) {
 		Panicked: func(f event.Failure) { current.panic = &f },
 	}
 	if hunting() {
-		o.Tool, o.Hooks.Finished, o.Vary = presenter{}, current.finish, current.clock.vary
+		o.Tool, o.Hooks.Finished, o.Hooks.Vary = presenter{}, current.finish, current.clock.vary
 		o.Hooks.Wrote, o.Hooks.Exiting, o.Hooks.Loading = current.wrote, current.exiting, loading
 	}
 }

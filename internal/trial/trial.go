@@ -66,6 +66,10 @@ type Hooks struct {
 
 	// Finished is called outside of the world, however the run ended.
 	Finished func(*Outcome)
+
+	// Vary is called after each attempt at a seed that did not fail, counted from 0. If it
+	// returns a value for Mode.Start, the seed runs again with that. The last run decides.
+	Vary func(o *Outcome, attempts int) (start time.Duration, again bool)
 }
 
 // Running is a run in progress. Its methods are called by goroutines of its world.
