@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// A clock measures the time of a hunt. It stands still while programs are built for its tests.
+// A clock measures the time of a hunt. It is paused while programs are built for its tests.
 type clock struct {
 	mu     sync.Mutex
 	pauses int           // that have not ended
