@@ -5,9 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/customary"
 	"github.com/dstkit/dst/internal/firsttest/observer"
@@ -161,9 +159,9 @@ func with(m map[string]string, key, value string) map[string]string {
 func withLogin(d observer.Database, c observer.Contact) observer.Database {
 	switch {
 	case d.Kind == observer.Redis && c.User != "" && c.User != "default":
-		return withSetting(d, "user", redisWord(c.User)+" on "+redisWord(">"+c.Password)+" ~* &* +@all")
+		return withSetting(d, "user", customary.RedisWord(c.User)+" on "+customary.RedisWord(">"+c.Password)+" ~* &* +@all")
 	case d.Kind == observer.Redis:
-		return withSetting(d, "requirepass", redisWord(c.Password))
+		return withSetting(d, "requirepass", customary.RedisWord(c.Password))
 	case d.User == "":
 		d.User, d.Password, d.Name = c.User, c.Password, cmp.Or(c.Database, usualAddress(d).Database)
 	}
@@ -181,22 +179,4 @@ func withLogin(d observer.Database, c observer.Contact) observer.Database {
 var builtInDatabases = map[observer.Kind][]string{
 	observer.Postgres: {"postgres", "template0", "template1"},
 	observer.MySQL:    {"mysql", "information_schema", "performance_schema", "sys"},
-}
-
-var plainWord = regexp.MustCompile(`^[\w.>-]+$`)
-
-// redisWord quotes text for redis.conf.
-func redisWord(text string) string {
-	if plainWord.MatchString(text) {
-		return text
-	}
-	var b strings.Builder
-	for _, c := range []byte(text) {
-		if c < ' ' || c > '~' || c == '"' || c == '\\' {
-			fmt.Fprintf(&b, `\x%02x`, c)
-		} else {
-			b.WriteByte(c)
-		}
-	}
-	return `"` + b.String() + `"`
 }

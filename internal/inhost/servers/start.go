@@ -63,7 +63,7 @@ func (in *instance) start() {
 		h = simmysql.Start(w, in.Name, opts).Host
 	default:
 		if settings["unixsocket"] = in.socketFile(); in.Password != "" {
-			settings["requirepass"] = redisWord(in.Password)
+			settings["requirepass"] = customary.RedisWord(in.Password)
 		}
 		maps.Copy(settings, in.Options)
 		h = simredis.Start(w, in.Name, simredis.Options{Program: in.Program, Settings: settings}).Host
@@ -82,15 +82,6 @@ func (in *instance) password() string {
 		return in.Password
 	}
 	return ""
-}
-
-// redisWord quotes text for Redis's configuration file.
-func redisWord(s string) string {
-	word := `"`
-	for _, b := range []byte(s) {
-		word += fmt.Sprintf(`\x%02x`, b)
-	}
-	return word + `"`
 }
 
 func (in *instance) hasSchema() bool {
