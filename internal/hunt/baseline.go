@@ -74,8 +74,7 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 	}
 	all, outdated := r.findings(), r.outdated()
 	for _, f := range all {
-		old := known[canonical(f.ID)]
-		unique := !slices.ContainsFunc(all, func(g *ci.Finding) bool { return g.ID == f.ID && g.Site != f.Site })
+		old, unique := known[canonical(f.ID)], hasUniqueID(f, all)
 		f.Known = true
 		for _, w := range f.Tests {
 			w.Known = known[w.Entry] || old && unique

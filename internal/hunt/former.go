@@ -10,19 +10,24 @@ import (
 	"github.com/dstkit/dst/internal/report/ci"
 )
 
-// formerEntries returns the baseline entries that earlier releases wrote for a tally of a kind.
-// They judged a suite as a whole, placed some failures elsewhere, and found files by base name.
-func (c *tally) formerEntries(kind string) []string {
+// formerFinding returns the finding that earlier releases made of a tally. They placed some
+// failures elsewhere, and found files by base name.
+func (c *tally) formerFinding() *ci.Finding {
 	p, failure := c.test.pkg, *cmp.Or(c.samples[0].Former, c.samples[0].Failure)
 	if namesPlace(&failure) {
 		failure.Place.File = p.fileNamed(filepath.Base(failure.Place.File))
 	}
-	f := p.finding(c.Test, &failure)
-	entries := []string{canonical(f.ID), entry(kind, &c.Occurrence, f)}
+	return p.finding(c.Test, &failure)
+}
+
+// formerEntries returns the entries of version 2 that earlier releases wrote for a tally of a kind,
+// given its former finding. They judged a suite as a whole.
+func (c *tally) formerEntries(kind string, f *ci.Finding) []string {
+	entries := []string{entry(kind, &c.Occurrence, f)}
 	if c.test.passed == 0 {
 		entries = append(entries, entry("simulated", &c.Occurrence, f))
 	}
-	if c.always && c.test.ran < p.settings.Seeds { // more seeds might have shown it to be flaky
+	if c.always && c.test.ran < c.test.pkg.settings.Seeds { // more seeds might have shown it to be flaky
 		entries = append(entries, entry("flaky", &c.Occurrence, f))
 	}
 	return entries
@@ -45,23 +50,36 @@ func (p *pkg) fileNamed(name string) string {
 	return found
 }
 
+// hasUniqueID reports whether no finding at another site has the same entry of version 1 as f.
+func hasUniqueID(f *ci.Finding, all []*ci.Finding) bool {
+	return !slices.ContainsFunc(all, func(g *ci.Finding) bool { return g.ID == f.ID && g.Site != f.Site })
+}
+
 // outdated returns the former entries of each occurrence. It leaves out those that are current for
 // some finding, so that the entry of a subtest that always fails does not cover a flaky sibling.
 func (r *Result) outdated() map[*ci.Occurrence][]string {
-	current, kinds := map[string]bool{}, map[*ci.Occurrence]string{}
+	type listing struct{ kind, id string }
+	current, listed, all := map[string]bool{}, map[*ci.Occurrence]listing{}, r.findings()
 	for _, k := range r.kinds() {
 		for _, f := range k.Findings {
 			for _, o := range f.Tests {
-				current[o.Entry], current[canonical(f.ID)], kinds[o] = true, true, k.ID
+				current[o.Entry], listed[o] = true, listing{k.ID, f.ID}
 			}
 		}
 	}
 	entries := map[*ci.Occurrence][]string{}
 	for _, t := range r.tests {
 		for _, c := range slices.Concat(t.failures, t.leaks, t.inGroup) {
-			if kind, ok := kinds[&c.Occurrence]; ok {
-				entries[&c.Occurrence] = slices.DeleteFunc(c.formerEntries(kind), func(e string) bool { return current[e] })
+			now, ok := listed[&c.Occurrence]
+			if !ok {
+				continue
 			}
+			f := c.formerFinding()
+			old := slices.DeleteFunc(c.formerEntries(now.kind, f), func(e string) bool { return current[e] })
+			if f.ID != now.id && hasUniqueID(f, all) { // an entry of version 1 may cover other findings too
+				old = slices.Insert(old, 0, canonical(f.ID))
+			}
+			entries[&c.Occurrence] = old
 		}
 	}
 	return entries
