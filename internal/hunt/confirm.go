@@ -11,7 +11,7 @@ import (
 
 // confirm checks that the seeds decide the failures. It does so even if the hunt's time is up, since
 // that decides the exit status, but starts no rerun after a further fifth of that time. One test of
-// each finding comes first.
+// each finding comes first. After an interrupt, the reruns have only a short time.
 //
 //dst:ignore wallclock a command, outside of worlds
 func (r *Result) confirm(ctx context.Context) {
@@ -32,8 +32,14 @@ func (r *Result) confirm(ctx context.Context) {
 		}
 	}
 	end := time.Now().Add(max(shortestPhase, r.settings.Time/5))
-	each(slices.Concat(leading, others), func(t *Test) { t.confirm(context.WithoutCancel(ctx), end) })
+	reruns, stop := context.WithCancel(context.WithoutCancel(ctx))
+	defer stop()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(afterInterrupt, stop) })()
+	each(slices.Concat(leading, others), func(t *Test) { t.confirm(reruns, end) })
 }
+
+// afterInterrupt is how long confirmations may delay the report of an interrupted hunt.
+const afterInterrupt = 5 * time.Second
 
 // shortestPhase is the least time for all confirmations, and for all diagnoses.
 const shortestPhase = 30 * time.Second
@@ -45,8 +51,8 @@ const shortestPhase = 30 * time.Second
 func (t *Test) confirm(ctx context.Context, end time.Time) {
 	reruns := map[uint64]*seed{} // subtests share seeds
 	for _, c := range t.suspects() {
-		if time.Now().After(end) {
-			c.reproduced, c.Notes = true, []string{"There was no time to confirm the failure by a rerun."}
+		if time.Now().After(end) || ctx.Err() != nil {
+			c.assume()
 			continue
 		}
 		for _, s := range c.best() {
@@ -54,7 +60,10 @@ func (t *Test) confirm(ctx context.Context, end time.Time) {
 			if again == nil {
 				again, err = t.runAgain(ctx, t.request(), s.number, 0)
 			}
-			if reruns[s.number] = again; err != nil {
+			if reruns[s.number] = again; err != nil && ctx.Err() != nil {
+				c.assume()
+				break
+			} else if err != nil {
 				t.lost = fmt.Sprintf("cannot run seed %d again: %v", s.number, err)
 				return
 			}
@@ -69,6 +78,11 @@ func (t *Test) confirm(ctx context.Context, end time.Time) {
 			}
 		}
 	}
+}
+
+// assume counts a failure as reproduced without a rerun.
+func (c *tally) assume() {
+	c.reproduced, c.Notes = true, []string{"There was no time to confirm the failure by a rerun."}
 }
 
 // runAgain runs one seed, and spends about so long on the diagnosis of its failure.
