@@ -43,11 +43,12 @@ func place(pcs []uintptr) string {
 	return placeOf(stack)
 }
 
-// placeOf names the innermost frame of a stack in the program, and its caller.
+// placeOf names the innermost frame of a stack in the program, and its nearest caller in the user's
+// own code, or else its direct caller.
 func placeOf(stack []event.Frame) string {
 	s := fmt.Sprintf("%s at %s", stack[0].Func(), stack[0])
-	if len(stack) > 1 {
-		s += fmt.Sprintf(" (from %s)", stack[1])
+	if callers := stack[1:]; len(callers) > 0 {
+		s += fmt.Sprintf(" (from %s)", callers[max(0, slices.IndexFunc(callers, event.Frame.InMainModule))])
 	}
 	return s
 }
