@@ -24,6 +24,7 @@ import (
 	"github.com/dstkit/dst/internal/harness"
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
@@ -122,7 +123,9 @@ func inHost(t *testing.T) {
 	must(err)
 	var disk files
 	disk.addMachine()
-	if !hunting() {
+	if hunting() { // without the file, package time would call its local zone "UTC", not "Local"
+		disk = append(disk, file{path: "/etc/localtime", data: []byte(kernel.UTCFile())})
+	} else {
 		err = disk.addStd(dir)
 	}
 	if err != nil {

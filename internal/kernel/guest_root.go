@@ -80,9 +80,14 @@ func makeSys(root *simfs.Inode) *simfs.Inode {
 // makeLocaltime makes a link, from whose target programs take the zone's name. Its content is the
 // simulator's own, so that runs do not depend on the machine's time zone files.
 func makeLocaltime(etc *simfs.Inode) *simfs.Inode {
+	dir := etc.Hidden("zoneinfo")
+	fixed(dir, "UTC", UTCFile())
+	return etc.MagicLink("localtime", "/usr/share/zoneinfo/UTC", dir.Entry("UTC"))
+}
+
+// UTCFile returns the content of a time zone file for UTC.
+func UTCFile() string {
 	// Version 2 of tzfile(5) has two blocks. Each has one time type, and 4 bytes of names.
 	block := string(append([]byte("TZif2"), []byte{34: 1, 38: 4, 45: 'U', 'T', 'C', 0}...))
-	dir := etc.Hidden("zoneinfo")
-	fixed(dir, "UTC", block+block+"\nUTC0\n")
-	return etc.MagicLink("localtime", "/usr/share/zoneinfo/UTC", dir.Entry("UTC"))
+	return block + block + "\nUTC0\n"
 }
