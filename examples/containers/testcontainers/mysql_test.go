@@ -40,6 +40,12 @@ func TestMariaDB(t *testing.T) {
 	require.Contains(t, run(t, c, "mariadb-admin", "-ptest", "ping"), "is alive")
 }
 
+func TestMySQLPluginPort(t *testing.T) {
+	c, err := mysql.Run(t.Context(), "mysql:8", tc.WithWaitStrategy(wait.ForListeningPort("33060/tcp")))
+	started(t, c, err)
+	require.Equal(t, "1", query(t, open(t, "mysql", c.MustConnectionString(t.Context())), "SELECT 1"))
+}
+
 func TestMySQLFails(t *testing.T) {
 	c, err := mysql.Run(t.Context(), "mysql:8", script("bad.sql", "CREATE TABEL t;"))
 	tc.CleanupContainer(t, c)

@@ -90,14 +90,7 @@ func (e *engine) main(h *dst.Host) {
 	for _, retry := range e.early {
 		retry()
 	}
-	blocking(func() { new(sched.Waiter).Wait("the end of the run") })
-}
-
-// blocking calls f outside kernel context.
-func blocking(f func()) {
-	sched.Leave()
-	defer sched.Enter()
-	f()
+	server.Blocking(func() { new(sched.Waiter).Wait("the end of the run") })
 }
 
 // spawn calls f in kernel context, on a new goroutine of the calling process.
@@ -137,7 +130,7 @@ func (e *engine) await(timeout time.Duration, reached func() bool) bool {
 	}
 	e.waiters = append(e.waiters, &a.Waiter)
 	for !reached() && !a.rang {
-		blocking(func() { a.Wait("a container") })
+		server.Blocking(func() { a.Wait("a container") })
 	}
 	world.Cancel(due)
 	e.waiters = slices.DeleteFunc(e.waiters, func(w *sched.Waiter) bool { return w == &a.Waiter })

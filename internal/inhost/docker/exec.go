@@ -112,7 +112,7 @@ func (e *engine) execute(x *execution, w workload, input []byte) {
 	e.await(execTime, over)
 	if m := portCheck.FindStringSubmatch(strings.Join(x.Cmd, " ")); m != nil {
 		e.await(time.Second/2, func() bool { return over() || w.Phase() == entrypoint.Open })
-		if c.listens(parsePort(m[1])) {
+		if n := parsePort(m[1]); c.listens(n) || c.feigns(n) != "" {
 			end(0)
 		} else {
 			end(1)

@@ -22,18 +22,18 @@ import (
 type conn struct{ socket server.Socket }
 
 func (c conn) Read(b []byte) (n int, err error) {
-	blocking(func() { n, err = c.socket.Read(b) })
+	server.Blocking(func() { n, err = c.socket.Read(b) })
 	return n, err
 }
 
 func (c conn) Write(b []byte) (n int, err error) {
-	blocking(func() { n, err = c.socket.Write(b) })
+	server.Blocking(func() { n, err = c.socket.Write(b) })
 	return n, err
 }
 
 // limitReads makes each later read fail if nothing arrives in time.
 func (c conn) limitReads(d time.Duration) {
-	blocking(func() {
+	server.Blocking(func() {
 		timeout := syscall.NsecToTimeval(int64(d))
 		_ = syscall.SetsockoptTimeval(int(c.socket), syscall.SOL_SOCKET, syscall.SO_RCVTIMEO, &timeout) // it is a socket
 	})
@@ -47,7 +47,7 @@ func listen(addr syscall.Sockaddr, serve func(conn)) {
 		family = syscall.AF_UNIX
 	}
 	var fd int
-	blocking(func() {
+	server.Blocking(func() {
 		var err error
 		fd, err = syscall.Socket(family, syscall.SOCK_STREAM, 0)
 		if err == nil && family == syscall.AF_INET6 {
@@ -61,7 +61,7 @@ func listen(addr syscall.Sockaddr, serve func(conn)) {
 		for {
 			var accepted int
 			var err error
-			if blocking(func() { accepted, _, err = syscall.Accept(fd) }); err == syscall.ECONNABORTED {
+			if server.Blocking(func() { accepted, _, err = syscall.Accept(fd) }); err == syscall.ECONNABORTED {
 				continue
 			} else if err != nil {
 				panic(err)
@@ -69,7 +69,7 @@ func listen(addr syscall.Sockaddr, serve func(conn)) {
 			spawn(func() {
 				c := conn{server.Socket(accepted)}
 				serve(c)
-				blocking(func() { _ = c.socket.Close() }) // the client has the response, or is gone
+				server.Blocking(func() { _ = c.socket.Close() }) // the client has the response, or is gone
 			})
 		}
 	})

@@ -224,7 +224,7 @@ func (e *engine) pause(r *call, c *container) error {
 		return err
 	}
 	c.status = paused
-	if blocking(c.host.Pause); c.status != paused { // another request has come between
+	if server.Blocking(c.host.Pause); c.status != paused { // another request has come between
 		c.host.Resume()
 	}
 	return r.done(http.StatusNoContent)

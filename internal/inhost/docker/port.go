@@ -152,7 +152,14 @@ func (e *engine) route(c *container, inner uint16) stage.Route {
 		} else if c.hostConfig.NetworkMode == "host" {
 			return hook.Route{}
 		}
-		return hook.Route{Host: e.host.Name(), To: hook.Endpoint{Port: hangUpPort}}
+		hangUp := hook.Route{Host: e.host.Name(), To: hook.Endpoint{Port: hangUpPort}}
+		if protocol := c.feigns(inner); protocol != "" {
+			hangUp.Screen = func([]byte, func()) hook.Passage {
+				_ = e.lacks(protocol) // the client sees only that the connection is closed
+				return hook.Open
+			}
+		}
+		return hangUp
 	}
 }
 
@@ -160,6 +167,15 @@ func (e *engine) route(c *container, inner uint16) stage.Route {
 func (c *container) listens(n uint16) bool {
 	return c.alive() && c.workload.Phase() == entrypoint.Open &&
 		slices.ContainsFunc(c.host.Listeners(), func(l dst.Listener) bool { return l.Network == "tcp" && l.Addr.Port() == n })
+}
+
+// feigns returns the protocol that the image would now serve at a port, if its imitation lacks that.
+// Tests wait for such a port to learn that the server is ready.
+func (c *container) feigns(n uint16) string {
+	if c.image.reaper() || !c.alive() || c.workload.Phase() != entrypoint.Open {
+		return ""
+	}
+	return c.image.Lacks(n)
 }
 
 type portSummary struct {

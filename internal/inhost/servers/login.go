@@ -7,6 +7,7 @@ import (
 
 	"github.com/dstkit/dst/internal/customary"
 	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
 	"github.com/dstkit/dst/internal/server/postgres"
 )
@@ -55,13 +56,13 @@ func (in *instance) admits(l login, provide func(missing login, owner string) er
 	}
 	in.await(func() {
 		var missing login
-		if inside(func() { missing = in.missing(l) }); missing == (login{}) {
+		if server.Atomically(func() { missing = in.missing(l) }); missing == (login{}) {
 			return
 		}
 		if err := provide(missing, l.role); err != nil {
 			in.stage.World.Logf("cannot prepare %s for the role %q and the database %q: %v", in.Name, l.role, l.database, err)
 		}
-		inside(func() { in.roles, in.databases = append(in.roles, l.role), append(in.databases, l.database) })
+		server.Atomically(func() { in.roles, in.databases = append(in.roles, l.role), append(in.databases, l.database) })
 	}, retry)
 	return false
 }
@@ -106,7 +107,7 @@ func (in *instance) providePostgres(missing login, owner string) error {
 // giveUpDatabase reports whether the initial database is still unused. If so, it counts as missing
 // from now on.
 func (in *instance) giveUpDatabase() (unused bool) {
-	inside(func() {
+	server.Atomically(func() {
 		if unused, in.used = !in.used && in.Database != "postgres", true; unused {
 			in.databases = slices.DeleteFunc(in.databases, func(name string) bool { return name == in.Database })
 		}
@@ -134,7 +135,7 @@ func (in *instance) provideMySQL(missing login, _ string) error {
 			}
 		}
 		if missing.role != in.User || !in.Strict.Password {
-			inside(func() { in.provided = append(in.provided, missing.role) })
+			server.Atomically(func() { in.provided = append(in.provided, missing.role) })
 		}
 		if missing.role == mysqlRoot {
 			return nil

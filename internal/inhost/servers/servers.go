@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -36,8 +37,8 @@ type chore struct{ do, retry func() }
 
 func prepare(s *stage.Stage) {
 	var addresses []customary.Address
-	for _, server := range s.Request.With.Servers {
-		in := &instance{Server: server, stage: s}
+	for _, requested := range s.Request.With.Servers {
+		in := &instance{Server: requested, stage: s}
 		first := !slices.ContainsFunc(addresses, func(a customary.Address) bool { return a.Server == in.Address.Server })
 		in.publish(first)
 		if addresses = append(addresses, in.Address); s.Request.With.Warm {
@@ -92,22 +93,8 @@ func (in *instance) work() {
 	defer sched.Leave()
 	for len(in.chores) > 0 {
 		c := in.chores[0]
-		outside(c.do)
+		server.Blocking(c.do)
 		in.chores = in.chores[1:]
 		c.retry()
 	}
-}
-
-// outside calls f outside of kernel context, and returns to that context even if f ends the goroutine.
-func outside(f func()) {
-	sched.Leave()
-	defer sched.Enter()
-	f()
-}
-
-// inside calls f in kernel context.
-func inside(f func()) {
-	sched.Enter()
-	defer sched.Leave()
-	f()
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/customary"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/inhost/stage"
+	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/simmysql"
@@ -37,7 +38,7 @@ func (in *instance) socketFile() string {
 // start boots the server, unless an earlier chore has, and waits until it is ready.
 func (in *instance) start() {
 	var h *dst.Host
-	if inside(func() { h = in.host }); h != nil {
+	if server.Atomically(func() { h = in.host }); h != nil {
 		return
 	}
 	w, settings := in.stage.World, map[string]string{"port": fmt.Sprint(in.Port)}
@@ -68,7 +69,7 @@ func (in *instance) start() {
 		maps.Copy(settings, in.Options)
 		h = simredis.Start(w, in.Name, simredis.Options{Program: in.Program, Settings: settings}).Host
 	}
-	inside(func() {
+	server.Atomically(func() {
 		in.host, in.databases = h, []string{in.Database}
 		if in.Address.Server == customary.Postgres {
 			in.roles, in.databases = []string{in.User}, append(in.databases, "postgres", "template1")
@@ -103,7 +104,7 @@ func (in *instance) contents() (c contents) {
 	if in.Schema != "" {
 		var data []byte
 		var err error
-		if inside(func() { data, err = os.ReadFile(in.Schema) }); err == nil {
+		if server.Atomically(func() { data, err = os.ReadFile(in.Schema) }); err == nil {
 			data, err = text.Normalize(data)
 		}
 		if c.schema = string(data); err != nil {

@@ -33,7 +33,7 @@ func (c *Container) cached(r recipe, build func(*Container) int) (log []string, 
 		env = append(env, "TZ="+zone)
 	}
 	var key strings.Builder
-	atomically(func() {
+	server.Atomically(func() {
 		fmt.Fprintf(&key, "%q %q %q %q %q %q", installation.Program, r.step, env, r.args, r.names, r.files)
 		for _, f := range r.scripts {
 			fmt.Fprintf(&key, "\n%q %d %s", f.path, len(f.text), f.text)
@@ -53,7 +53,7 @@ func (c *Container) cached(r recipe, build func(*Container) int) (log []string, 
 			_ = h.Disk().MkdirAll(dir) // CacheDir reports if it is missing
 			return
 		}
-		atomically(func() { b.write(dir+logFile, string(output)) })
+		server.Atomically(func() { b.write(dir+logFile, string(output)) })
 	})
 	if !c.exists(dir + logFile) {
 		return nil, false

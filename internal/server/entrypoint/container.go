@@ -14,7 +14,6 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/server"
-	"github.com/dstkit/dst/sched"
 )
 
 // A Container is one run of an image's entry point. Its exported fields are constant. Its exported
@@ -136,7 +135,7 @@ func (c *Container) Run() int {
 		// The host sees an installation only after it has started a program of it.
 		c.start(func(int, []byte) {}, nil, c.Server.Program, "--version").Wait()
 		var p *server.Process
-		atomically(func() {
+		server.Atomically(func() {
 			p = c.exec(Exec{Args: args, Dir: c.Dir, Output: c.Output})
 			c.main = p
 		})
@@ -147,7 +146,7 @@ func (c *Container) Run() int {
 		c.chdir(c.Dir)
 	}
 	status := c.Image.run(c, args[1:])
-	atomically(func() {
+	server.Atomically(func() {
 		if c.main == nil {
 			return
 		} else if _, ended := c.main.Status(); ended { // otherwise its output would say that it is ready
@@ -155,13 +154,6 @@ func (c *Container) Run() int {
 		}
 	})
 	return status
-}
-
-// atomically calls f in kernel context, where lazily filled state cannot affect the run.
-func atomically(f func()) {
-	sched.Enter()
-	defer sched.Leave()
-	f()
 }
 
 func (c *Container) chdir(dir string) {
@@ -176,7 +168,7 @@ func (c *Container) pause(percent int64) {
 
 // print writes lines to the container's log.
 func (c *Container) print(fd int, lines ...string) {
-	atomically(func() {
+	server.Atomically(func() {
 		for _, text := range lines {
 			c.Output(fd, []byte(text+"\n"))
 		}
@@ -196,7 +188,7 @@ func (c *Container) start(output func(int, []byte), env []string, program string
 
 // startServer starts the command. Its output appears when the container opens.
 func (c *Container) startServer(rewrite func(line []byte) []byte, args []string) (p *server.Process) {
-	atomically(func() {
+	server.Atomically(func() {
 		p = c.start(func(fd int, text []byte) {
 			if text = rewrite(slices.Clone(text)); len(text) == 0 {
 				return
@@ -226,7 +218,7 @@ func (c *Container) serve(rewrite func([]byte) []byte, args []string, ready func
 func (c *Container) listening() bool { return len(c.Host.Listeners()) > 0 }
 
 func (c *Container) advance(to Phase) {
-	atomically(func() {
+	server.Atomically(func() {
 		c.phase = to
 		c.Advanced()
 	})
@@ -234,7 +226,7 @@ func (c *Container) advance(to Phase) {
 
 // open lets clients reach the command.
 func (c *Container) open() {
-	atomically(func() {
+	server.Atomically(func() {
 		c.release()
 		c.advance(Open)
 		for _, sig := range c.pending {

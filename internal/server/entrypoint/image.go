@@ -37,6 +37,8 @@ const (
 	valkey     = "Valkey"
 )
 
+const mysqlXPort = 33060
+
 // Names lists the images that [Lookup] knows, for messages.
 const Names = "postgres, mysql, mariadb, redis and valkey"
 
@@ -46,7 +48,7 @@ func family(name string) *Family {
 	case "postgres":
 		return &Family{[]uint16{5432}, syscall.SIGINT, 2 * time.Second, postgreSQL, []string{"postgres"}, "/var/lib/postgresql/data", runPostgres}
 	case "mysql":
-		return &Family{[]uint16{3306, 33060}, syscall.SIGTERM, 4 * time.Second, mySQL, []string{"mysqld", "mariadbd"}, mysqlData, runMySQL}
+		return &Family{[]uint16{3306, mysqlXPort}, syscall.SIGTERM, 4 * time.Second, mySQL, []string{"mysqld", "mariadbd"}, mysqlData, runMySQL}
 	case "mariadb":
 		return &Family{[]uint16{3306}, syscall.SIGTERM, 4 * time.Second, mariaDB, []string{"mariadbd", "mysqld"}, mysqlData, runMySQL}
 	case "redis":
@@ -55,6 +57,14 @@ func family(name string) *Family {
 		return &Family{[]uint16{6379}, syscall.SIGTERM, 100 * time.Millisecond, valkey, []string{"valkey-server", "redis-server"}, redisData, runRedis}
 	}
 	return nil
+}
+
+// Lacks returns the name of the protocol that the image serves at a port, if its imitation does not.
+func (f *Family) Lacks(port uint16) string {
+	if port == mysqlXPort && slices.Contains(f.Ports, port) {
+		return "MySQL's X Protocol"
+	}
+	return ""
 }
 
 // Command returns the image's default command.

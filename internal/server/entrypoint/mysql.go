@@ -55,7 +55,7 @@ func runMySQL(c *Container, args []string) int {
 	var in mysql.Installation
 	var list scripts
 	var err error
-	if atomically(func() { in, err = mysql.Find(path.Dir(c.Server.Program)) }); err != nil {
+	if server.Atomically(func() { in, err = mysql.Find(path.Dir(c.Server.Program)) }); err != nil {
 		return c.fail("%v", err)
 	}
 	config := c.mysqlConfig(args)
@@ -69,7 +69,7 @@ func runMySQL(c *Container, args []string) int {
 		return c.fail("%s", entryLine("ERROR", problem))
 	} else if len(c.list(mysqlData)) > 0 {
 		return c.fail("%s", entryLine("ERROR", "the data directory has files in it, but no database"))
-	} else if atomically(func() { list, err = c.readScripts() }); err != nil {
+	} else if server.Atomically(func() { list, err = c.readScripts() }); err != nil {
 		return c.fail("%v", err)
 	}
 
@@ -228,7 +228,7 @@ func (c *Container) mysqlBoot(in mysql.Installation, config mysqlConfig, prepare
 // mysqlInstall fills the data directory from the cache, unless the scripts have to run in the seed.
 // It returns the name of the database in that directory, and the scripts' output.
 func (c *Container) mysqlInstall(in mysql.Installation, config mysqlConfig, database string, list scripts) (name string, log []string, ok bool) {
-	atomically(func() {
+	server.Atomically(func() {
 		t := list.text()
 		ok = len(list) > 0 && !list.haveShell() && !t.storesTime() && !t.mentions("grant", "revoke", "create user", "alter user", "drop user", "rename user", "set password", "mysql.user")
 		if database == "" {

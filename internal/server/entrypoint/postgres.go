@@ -49,7 +49,7 @@ func runPostgres(c *Container, args []string) int {
 	}
 	var list scripts
 	var err error
-	if atomically(func() { list, err = c.readScripts() }); err != nil {
+	if server.Atomically(func() { list, err = c.readScripts() }); err != nil {
 		return c.fail("%v", err)
 	}
 
@@ -97,7 +97,7 @@ var configFile = regexp.MustCompile(`^((?:-c ?|--)?config[_-]file=)(.*)`)
 // pgConfigFile returns the index of the last argument that names a configuration file, or -1.
 func pgConfigFile(args []string) (index int, prefix, name string) {
 	index = -1
-	atomically(func() {
+	server.Atomically(func() {
 		for i, arg := range args {
 			if m := configFile.FindStringSubmatch(arg); m != nil {
 				index, prefix, name = i, m[1], m[2]
@@ -123,7 +123,7 @@ func (c *Container) pgArgs(args []string) []string {
 // pgInstall fills the data directory from the cache, unless the scripts have to run in the seed. It
 // returns the names in that directory, and the scripts' output.
 func (c *Container) pgInstall(want pgNames, args []string, list scripts) (have pgNames, log []string, ok bool) {
-	atomically(func() {
+	server.Atomically(func() {
 		t := list.text()
 		have = pgNames{t.cachedName(want.user, placeholders.user), t.cachedName(want.database, placeholders.database)}
 		if want.builtin() {

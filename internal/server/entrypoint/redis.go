@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/server"
 )
 
 const redisData = "/data"
@@ -25,7 +27,7 @@ func runRedis(c *Container, args []string) int {
 	}
 	options, decided := 0, false // the index of the first option, and whether a file sets the mode
 	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
-		atomically(func() { options, decided = 1, protectedMode.MatchString(c.read(args[0])) })
+		server.Atomically(func() { options, decided = 1, protectedMode.MatchString(c.read(args[0])) })
 	}
 	if !decided {
 		args = slices.Concat(args[:options], unprotected, args[options:])

@@ -9,6 +9,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/server"
 )
 
 // ScriptDir holds the scripts that initialize a new database.
@@ -57,7 +59,7 @@ func (c *Container) runShell(name string, env []string, client ...string) int {
 	const source = `set -Eeo pipefail; dst_client=("$@"); set --
 docker_process_sql() { "${dst_client[@]}" "$@"; }
 if [ -x "$0" ]; then "$0"; else . "$0"; fi`
-	atomically(c.linkTools)
+	server.Atomically(c.linkTools)
 	return c.start(c.Output, env, "/bin/sh", append([]string{"-c", `exec bash -c "$@"`, "sh", source, name}, client...)...).Wait()
 }
 
