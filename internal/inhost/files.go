@@ -8,8 +8,10 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/simfs"
 )
 
 // A file is one that a host's disk begins with.
@@ -44,13 +46,29 @@ func (l files) give(h *dst.Host) error {
 	return nil
 }
 
-// addMachine adds files of the machine that tests read, if it has them.
-func (l *files) addMachine() {
+// etcFiles are in /etc. Few tests read them, so a host's disk copies one only when it is used.
+type etcFiles []file
+
+// machineFiles returns the files of the machine that tests read, if it has them.
+func machineFiles() (l etcFiles) {
 	for _, path := range []string{"/etc/services", "/etc/protocols", "/etc/mime.types"} {
 		if data, err := os.ReadFile(path); err == nil {
-			*l = append(*l, file{path: path, data: data})
+			l = append(l, file{path: path, data: data})
 		}
 	}
+	return l
+}
+
+// preset adds the files to a disk, in kernel context.
+func (l etcFiles) preset(disk *simfs.Disk) {
+	disk.Preset("etc", func(etc *simfs.Inode) {
+		for _, f := range l {
+			etc.PresetFile(filepath.Base(f.path), 0o644, int64(len(f.data)), func(data []byte) syscall.Errno {
+				copy(data, f.data)
+				return 0
+			})
+		}
+	})
 }
 
 // addStd adds the source and test data of a package of the standard library, which lies in

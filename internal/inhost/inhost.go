@@ -122,9 +122,9 @@ func inHost(t *testing.T) {
 	dir, err := os.Getwd()
 	must(err)
 	var disk files
-	disk.addMachine()
+	etc := machineFiles()
 	if hunting() { // without the file, package time would call its local zone "UTC", not "Local"
-		disk = append(disk, file{path: "/etc/localtime", data: []byte(kernel.UTCFile())})
+		etc = append(etc, file{path: "/etc/localtime", data: []byte(kernel.UTCFile())})
 	} else {
 		err = disk.addStd(dir)
 	}
@@ -152,6 +152,7 @@ func inHost(t *testing.T) {
 		}
 		hostDisk := h.Disk()
 		sched.Enter()
+		etc.preset(hostDisk)
 		for _, tree := range request.Trees {
 			mirror{hostDisk.Root()}.addTree(tree)
 		}
