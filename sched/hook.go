@@ -12,8 +12,8 @@ import (
 type (
 	worldHooks = hook.Private[struct {
 		ObserveStalls func(Stall) (ended func())
-		Requested     func()   // set by the world, or nil: the caller sends data to a server
-		WallOf        *Machine // if not nil, new machines start with its wall time
+		Requested     func(server *Machine) // set by the world, or nil: the caller sends data to a server
+		WallOf        *Machine              // if not nil, new machines start with its wall time
 
 		// SetMaxStall sets these for dst hunt.
 		LengthenStalls func(bound time.Duration) bool // see lengthenStalls

@@ -60,7 +60,7 @@ type stalls struct {
 	rt     rtStalls
 	active []*stall
 	budget stallBudget
-	late   *lateResponses    // nil until a request may be answered late
+	late   *lateWakeups      // nil until the first request to a server
 	visits map[uint64]uint64 // of a site by a goroutine, while decisions are recorded
 }
 
@@ -127,7 +127,7 @@ func (m *Machine) SetStalls(on bool) {
 // EndStalls makes all stalled goroutines runnable, and disables stalls on all machines, also on
 // those declared later. It is called in kernel context.
 func (w *World) EndStalls() {
-	w.stalls.everywhere = false
+	w.stalls.everywhere, w.stalls.late = false, nil
 	for _, m := range w.machines {
 		m.stalls = false
 	}
@@ -154,11 +154,11 @@ func (w *World) Stalled() time.Duration {
 // decideStall reports whether the calling goroutine stalls.
 func (w *World) decideStall(at stallPoint) bool {
 	s, p, ds := &w.stalls, CurrentProcess(), w.decisions
-	if !p.m.stalls || at.locked && !s.underLocks {
+	late := w.classifyWakeup(p.m, at)
+	if !p.m.stalls && late.party == nil || at.locked && !s.underLocks {
 		return false
 	}
-	response := s.late.responded(at)
-	d, enabled := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}, response || s.mix.enables(at)
+	d, enabled := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}, late.party != nil || s.mix.enables(at)
 	if ds != nil && enabled {
 		s.visits[d.Key]++
 		d.Nth = s.visits[d.Key]
@@ -176,8 +176,8 @@ func (w *World) decideStall(at stallPoint) bool {
 	var length stallLength
 	if ds != nil && ds.plan != nil && !ds.plan.Stalls {
 		length.most = int64(ds.plan.kept[d].Delay)
-	} else if response {
-		length = w.drawLateness(at)
+	} else if late.party != nil {
+		length = w.drawLateness(at, late)
 	} else {
 		length = s.mix.draw(p.m, at, &s.budget)
 	}

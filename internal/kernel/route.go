@@ -15,6 +15,7 @@ import (
 // The calls of this file wait even on a non-blocking socket, since the program must not notice them.
 type detour struct {
 	dialed, target netip.AddrPort // of a TCP connection
+	server         *Machine
 	screen         hook.Screen
 }
 
@@ -30,7 +31,7 @@ func (p *Process) route(c *Call, f *file, to hook.Endpoint) (*Machine, hook.Endp
 	}
 	for _, m := range p.k.machines {
 		if m.Name() == r.Host {
-			f.sock.detour = &detour{screen: r.Screen}
+			f.sock.detour = &detour{server: m, screen: r.Screen}
 			return m, r.To, 0
 		}
 	}
@@ -103,7 +104,7 @@ func (p *Process) screen(c *Call, f *file, b []byte) ([]byte, syscall.Errno) {
 		return b, 0
 	}
 	if requested := hook.Of(p.k.w).Requested; requested != nil {
-		requested()
+		requested(d.server.sm)
 	}
 	if d.screen == nil {
 		return b, 0

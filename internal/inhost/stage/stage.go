@@ -4,7 +4,8 @@
 // localhost that lead to them. Optional packages provide these, and are linked only into the test
 // binaries that need them.
 //
-// Hosts that are declared during the run have the test host's wall time, and no stalls.
+// Hosts that are declared during the run have the test host's wall time. They stall only as servers
+// do, by waking late.
 package stage
 
 import (
