@@ -11,12 +11,10 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
 )
@@ -28,29 +26,14 @@ const (
 )
 
 var (
-	checkoutFlag = flag.String("dst", ".", "measure the dst checkout in this `directory`")
-	runFlag      = flag.String("run", "", "run the cases whose kind/name matches this `regexp`")
 	versionsFlag = flag.String("versions", "buggy,fixed", "run this `list` of versions")
 	columnFlag   = flag.String("column", "", "record the results in the `column` before or after")
-	tableFlag    = flag.Bool("table", false, "only rewrite the table from the recorded results")
-	workFlag     = flag.String("work", "", "keep sources and raw output in this `directory` (default: in the user cache)")
 )
 
-func main() {
-	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	if err := run(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, "recall:", err)
-		os.Exit(1)
-	}
-}
+func main() { lab.Main("recall", "cases", run) }
 
-func run(ctx context.Context) error {
-	if flag.NArg() > 0 {
-		return fmt.Errorf("expected only flags, found %q; select cases with -run", flag.Arg(0))
-	}
-	if *tableFlag {
+func run(ctx context.Context, o lab.Options) error {
+	if o.TableOnly {
 		return writeTable()
 	}
 	col := column(*columnFlag)
@@ -61,12 +44,12 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	bugs, err := selectBugs(*runFlag)
+	bugs, err := selectBugs(o.Wanted)
 	if err != nil {
 		return err
 	}
 	var w workspace
-	if w.Workspace, err = lab.NewWorkspace(ctx, *checkoutFlag, *workFlag); err != nil {
+	if w.Workspace, err = o.Workspace(ctx); err != nil {
 		return err
 	}
 	fmt.Println("raw output is in", filepath.Join(w.Dir, "output"))
@@ -121,18 +104,14 @@ func parseVersions(list string) (versions []version, err error) {
 	return versions, nil
 }
 
-func selectBugs(pattern string) ([]*bug, error) {
-	wanted, err := regexp.Compile(pattern)
-	if err != nil {
-		return nil, fmt.Errorf("-run: %w", err)
-	}
+func selectBugs(wanted *regexp.Regexp) ([]*bug, error) {
 	bugs, err := loadBugs(casesDir)
 	if err != nil {
 		return nil, err
 	}
 	bugs = slices.DeleteFunc(bugs, func(b *bug) bool { return !wanted.MatchString(string(b.Kind) + "/" + b.name) })
 	if len(bugs) == 0 {
-		return nil, fmt.Errorf("no case in %s matches -run %q", casesDir, pattern)
+		return nil, fmt.Errorf("no case in %s matches -run %q", casesDir, wanted)
 	}
 	return bugs, nil
 }

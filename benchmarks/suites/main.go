@@ -12,11 +12,8 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/signal"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
@@ -31,42 +28,23 @@ const (
 )
 
 var (
-	checkoutFlag = flag.String("dst", ".", "measure the dst checkout in this `directory`")
-	runFlag      = flag.String("run", "", "run the suites whose name matches this `regexp`")
 	baselineFlag = flag.Bool("baseline", false, "record which tests pass without dst, and do not hunt")
 	seedsFlag    = flag.Int("seeds", 0, "run each test under this `number` of seeds (default: as many as dst hunt chooses)")
-	tableFlag    = flag.Bool("table", false, "only rewrite the tables from the recorded results")
-	workFlag     = flag.String("work", "", "keep sources and raw output in this `directory` (default: in the user cache)")
 )
 
-func main() {
-	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	defer stop()
-	if err := run(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, "suites:", err)
-		os.Exit(1)
-	}
-}
+func main() { lab.Main("suites", "suites", run) }
 
-func run(ctx context.Context) error {
-	if flag.NArg() > 0 {
-		return fmt.Errorf("expected only flags, found %q; select suites with -run", flag.Arg(0))
-	}
-	wanted, err := regexp.Compile(*runFlag)
-	if err != nil {
-		return fmt.Errorf("-run: %w", err)
-	}
+func run(ctx context.Context, o lab.Options) error {
 	suites, err := loadSuites(suitesDir)
 	if err != nil {
 		return err
 	}
-	if *tableFlag {
+	if o.TableOnly {
 		return lab.ReplaceTable(page, tableCommand, tables(suites))
 	}
-	selected := slices.DeleteFunc(slices.Clone(suites), func(s *suite) bool { return !wanted.MatchString(s.name) })
+	selected := slices.DeleteFunc(slices.Clone(suites), func(s *suite) bool { return !o.Wanted.MatchString(s.name) })
 	if len(selected) == 0 {
-		return fmt.Errorf("no suite in %s matches -run %q", suitesDir, *runFlag)
+		return fmt.Errorf("no suite in %s matches -run %q", suitesDir, o.Wanted)
 	}
 	if os.Geteuid() != 0 {
 		return errors.New("expected to run as root, which mounting /run and starting real servers need")
@@ -75,7 +53,7 @@ func run(ctx context.Context) error {
 	if err := os.Setenv("CGO_ENABLED", "0"); err != nil {
 		return err
 	}
-	w, err := lab.NewWorkspace(ctx, *checkoutFlag, *workFlag)
+	w, err := o.Workspace(ctx)
 	if err != nil {
 		return err
 	}

@@ -23,8 +23,8 @@ type Workspace struct {
 	Dst      string // the command, built from Checkout
 }
 
-// NewWorkspace builds the checkout's dst command in dir, or in the user cache if dir is empty.
-func NewWorkspace(ctx context.Context, checkout, dir string) (*Workspace, error) {
+// newWorkspace builds the checkout's dst command in dir, or in the user cache if dir is empty.
+func newWorkspace(ctx context.Context, checkout, dir string) (*Workspace, error) {
 	checkout, err := filepath.Abs(checkout)
 	if err != nil {
 		return nil, err
