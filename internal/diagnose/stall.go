@@ -2,7 +2,9 @@ package diagnose
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -13,26 +15,42 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
+// stallClause says who was stalled, for how long, and where.
+func stallClause(e *event.Event, delay time.Duration) string {
+	who, where, length := goroutineName(e.Go, e.Host), " in "+place(e.Stall.Stack), text.Span(delay)
+	if e.Stall.Whole {
+		return fmt.Sprintf("the whole process was stalled for %s, while %s was%s", length, who, where)
+	}
+	if isNative(e.Stall.Stack) { // the goroutine and its stack are the simulator's
+		who, where = "a thread of "+e.Host, ""
+	}
+	if e.Stall.Locked {
+		where += ", holding a lock"
+	}
+	return fmt.Sprintf(map[sched.Moment]string{
+		sched.Running:  "%s was stalled for %s%s",
+		sched.Waking:   "%s woke up %s late%s",
+		sched.Starting: "%s started %s late%s",
+	}[e.Stall.Moment], who, length, where)
+}
+
+// isNative reports whether a stack is that of a thread of an installed program.
+func isNative(pcs []uintptr) bool {
+	for frames, more := runtime.CallersFrames(pcs), true; more; {
+		var f runtime.Frame
+		if f, more = frames.Next(); strings.HasPrefix(f.Function, "github.com/dstkit/dst/internal/native.") {
+			return true
+		}
+	}
+	return false
+}
+
 // stall describes one stall of the minimized run, and what overtook the goroutine.
 func (q *inquiry) stall(d sched.Decision) report.Evidence {
 	begun := d
 	begun.Delay = 0 // not yet known when the decision was recorded
 	e := q.run.Effects[begun]
-	who := goroutineName(e.Go, e.Host)
-	format := map[sched.Moment]string{
-		sched.Running:  "%s was stalled for %s in %s",
-		sched.Waking:   "%s woke up %s late in %s",
-		sched.Starting: "%s started %s late in %s",
-	}[e.Stall.Moment]
-	if e.Stall.Locked {
-		format += ", holding a lock"
-	}
-	if e.Stall.Whole {
-		format = "the whole process was stalled for %[2]s, while %[1]s was in %[3]s"
-	}
-	v := report.Evidence{
-		Topic: report.Stall, Clause: fmt.Sprintf(format, who, text.Span(d.Delay), place(e.Stall.Stack)), Events: []*event.Event{e},
-	}
+	v := report.Evidence{Topic: report.Stall, Clause: stallClause(e, d.Delay), Events: []*event.Event{e}}
 	// Beside a fault or a longer stall, this one may only set the timing.
 	v.Vague = q.search.Faults() > 0 || slices.ContainsFunc(q.past, isKill) ||
 		slices.ContainsFunc(q.search.Made, func(other sched.Decision) bool { return other.Delay > d.Delay })
