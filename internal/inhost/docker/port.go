@@ -163,16 +163,18 @@ func (e *engine) route(c *container, inner uint16) stage.Route {
 	}
 }
 
-// listens reports whether the container has finished its initialization, and listens on a TCP port.
+// open reports whether the container runs, and has finished its initialization.
+func (c *container) open() bool { return c.alive() && c.workload.Phase() == entrypoint.Open }
+
+// listens reports whether the container is open, and listens on a TCP port.
 func (c *container) listens(n uint16) bool {
-	return c.alive() && c.workload.Phase() == entrypoint.Open &&
-		slices.ContainsFunc(c.host.Listeners(), func(l dst.Listener) bool { return l.Network == "tcp" && l.Addr.Port() == n })
+	return c.open() && slices.ContainsFunc(c.host.Listeners(), func(l dst.Listener) bool { return l.Network == "tcp" && l.Addr.Port() == n })
 }
 
 // feigns returns the protocol that the image would now serve at a port, if its imitation lacks that.
 // Tests wait for such a port to learn that the server is ready.
 func (c *container) feigns(n uint16) string {
-	if c.image.reaper() || !c.alive() || c.workload.Phase() != entrypoint.Open {
+	if c.image.reaper() || !c.open() {
 		return ""
 	}
 	return c.image.Lacks(n)
