@@ -18,6 +18,8 @@ type Connection struct {
 	client, server *TCP    // server is nil until the SYN has arrived
 	verdict        Verdict // on every segment: Pass, Drop or Reject
 	rule           string  // identifies the fault in packet events
+
+	connectionHooks
 }
 
 // newConnection returns the connection that t is opening, or nil if it leads to no other host.

@@ -1,6 +1,10 @@
 package simnet
 
-import "github.com/dstkit/dst/internal/hook"
+import (
+	"net/netip"
+
+	"github.com/dstkit/dst/internal/hook"
+)
 
 // hooks are the simulator's counterparts of the fields of [Network] with the same names.
 type hooks struct {
@@ -17,11 +21,48 @@ type hooks struct {
 	Faulty func() bool // set by the network: see [Network.faulty]
 
 	Router hook.Router // for the kernel; nil if no port is published
+
+	// These are set by the network, for fault points.
+	Ends      func(*TCP) (c *Connection, client bool, written, read int64) // see [TCP.end]
+	HostAt    func(netip.Addr) string                                      // the host with an address, or ""
+	Describer func(a, b uint16) func([]byte) string                        // of either port, or nil: see [Network.Describe]
 }
+
+type connectionHooks = hook.Private[struct {
+	Names hook.Names // nil until the first message
+}]
 
 type privateHooks = hook.Private[hooks]
 
 func (n *Network) own() *hooks { return hook.In(&n.privateHooks) }
+
+// setHooks sets the hooks that the network provides.
+func (n *Network) setHooks() {
+	own := n.own()
+	own.Faulty, own.Ends, own.Describer = n.faulty, (*TCP).end, n.describer
+	own.HostAt = func(addr netip.Addr) string {
+		if s := n.byAddr(addr.Unmap()); s != nil {
+			return s.name
+		}
+		return ""
+	}
+}
+
+// end returns the connection that t is an end of, or nil, and the sequence numbers of the next
+// bytes that the program writes and reads.
+func (t *TCP) end() (c *Connection, client bool, written, read int64) {
+	if t.conn == nil || t.state == synSent {
+		return nil, false, 0, 0
+	}
+	return t.conn, t.conn.client == t, t.base + int64(t.blen), t.copiedTo()
+}
+
+func (n *Network) describer(a, b uint16) func([]byte) string {
+	if f := n.describers[a]; f != nil {
+		return f
+	}
+	return n.describers[b]
+}
 
 func (n *Network) observesPackets() bool { return n.own().Observe != nil || n.Observe != nil }
 

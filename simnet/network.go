@@ -108,7 +108,7 @@ func New(w *sched.World) *Network {
 		WmemMax: defaultWmem,
 		gen:     1,
 	}
-	n.own().Faulty = n.faulty
+	n.setHooks()
 	return n
 }
 

@@ -29,3 +29,7 @@ func Call[E any](simulator, test func(E), e E) {
 		test(e)
 	}
 }
+
+// Names is the state with which package track names the messages of a connection. The connection
+// holds it, so that both are freed together.
+type Names interface{ NamesMessages() }

@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -29,6 +30,7 @@ type Request struct {
 	Decisions bool // record random decisions
 	Events    bool // record events
 	Packets   bool // capture packets
+	Points    bool // tally fault points, with their source lines
 
 	Plan     *sched.Plan `json:"-"` // to follow, or nil
 	Change   Change      // to the run's injections
@@ -123,7 +125,8 @@ type Outcome struct {
 	Hosts    fmt.Stringer       // a line for each host, with its final state
 	Clock    *WallClock         // or nil
 	Probes   []Reached
-	Noticed  int // how often a mutation made a difference
+	Points   []point.Tally // if requested
+	Noticed  int           // how often a mutation made a difference
 
 	Packets    bytes.Buffer
 	CaptureErr error // why packets are missing, there or in the test's own capture
