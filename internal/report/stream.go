@@ -41,10 +41,21 @@ const (
 	Crashed  Verdict = "crashed"  // it ended the test process
 )
 
+// A Replay says what became of a saved failure.
+type Replay string
+
+// The results of replaying a saved failure.
+const (
+	Applied Replay = "applied" // the saved run or a variation of its timing ran, with all its faults
+	Found   Replay = "found"   // it did not apply, and a search found the failure again
+	Lost    Replay = "lost"    // it did not apply, and the search found nothing
+)
+
 // A Seed is the result of one run.
 type Seed struct {
 	Seed     uint64          `json:"seed"`
-	Saved    bool            `json:"saved,omitempty"` // the run is a saved failure
+	Saved    bool            `json:"saved,omitempty"`  // the run is a saved failure
+	Replay   Replay          `json:"replay,omitempty"` // only for a saved failure
 	Verdict  Verdict         `json:"verdict"`
 	Failures []event.Failure `json:"failures,omitempty"`
 	Gaps     []string        `json:"notSimulated,omitempty"`
