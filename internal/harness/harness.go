@@ -97,7 +97,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	if err != nil {
 		t.Fatalf("dst: %v", err)
 	}
-	if set.Verify || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON) != "" {
+	if set.Verify || set.Points || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON) != "" {
 		testbin.BypassCache() // it does not track files outside the module, or the clock
 	}
 	if set.JSON != "" && !filepath.IsAbs(set.JSON) {

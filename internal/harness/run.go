@@ -125,6 +125,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	req := h.request(in)
 	req.Trace, req.Events = h.opts.Twice || set.Trace != "", set.Events != "" || set.Compare != ""
 	req.Packets, req.Live = set.Pcap != "", set.Verbose >= 2
+	req.Points = set.Points && in.file == nil && !h.fuzzing
 	if set.Stop != setting.Unset {
 		req.Stop = []time.Duration{set.Stop}
 	}

@@ -21,7 +21,7 @@ type Settings struct {
 	Seed, Seeds, Part Value // parsed by package sweep
 
 	Verbose, Workers                             int
-	Check, Mutate, Verify                        bool
+	Check, Mutate, Verify, Points                bool
 	Shrink, Stop                                 time.Duration
 	Schedule, Trace, Pcap, Events, Compare, JSON string
 	Stalls                                       trial.Stalls
@@ -66,6 +66,7 @@ func init() {
 		"stalls":   "stall goroutines as a busy machine does; -dst.stalls=200ms sets the bound, and 0 disables all stalls",
 		"check":    "run each seed twice and compare the runs step by step",
 		"mutate":   "report whether the test detects planted faults, such as an fsync that does nothing",
+		"points":   "report the fault points that the seeds reached, and the faults that hit each",
 		"verify":   "confirm a fix with the saved failures and enough fresh seeds",
 	} {
 		flag.Var(option{name, !strings.Contains(usage, "`")}, "dst."+name, usage+" (or "+variable(name)+")")
@@ -96,6 +97,7 @@ func Load() (Settings, error) {
 		Check:   number(&err, "check", level, onOrOff) > 0,
 		Mutate:  number(&err, "mutate", level, onOrOff) > 0,
 		Verify:  number(&err, "verify", level, onOrOff) > 0,
+		Points:  number(&err, "points", level, onOrOff) > 0,
 		Workers: number(&err, "workers", strconv.Atoi, "a number of processes, or 0 to use only the test process"),
 		Shrink:  number(&err, "shrink", time.ParseDuration, "a duration such as 30s, or 0 to disable diagnosis"),
 		Stop:    number(&err, "stop", time.ParseDuration, "a duration since the start of the run, such as 3.239ms"),
