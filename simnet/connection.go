@@ -19,6 +19,8 @@ type Connection struct {
 	verdict        Verdict // on every segment: Pass, Drop or Reject
 	rule           string  // identifies the fault in packet events
 
+	truncated *truncation // or nil
+
 	connectionHooks
 }
 
@@ -68,7 +70,7 @@ func (c *Connection) String() string {
 func (c *Connection) Open() bool {
 	sched.Enter()
 	defer sched.Leave()
-	return c.verdict == Pass && (c.usedBy(c.client) || c.usedBy(c.server))
+	return c.verdict == Pass && c.truncated == nil && (c.usedBy(c.client) || c.usedBy(c.server))
 }
 
 func (c *Connection) usedBy(t *TCP) bool {
@@ -114,6 +116,15 @@ func (c *Connection) BlackHole() {
 
 // sever applies v to all further segments, and reports whether the fault took place.
 func (c *Connection) sever(v Verdict, predicate string) bool {
+	if !c.inject(predicate) {
+		return false
+	}
+	c.verdict = v
+	return true
+}
+
+// inject records a fault of the connection, and reports whether it takes place.
+func (c *Connection) inject(predicate string) bool {
 	if !c.Open() {
 		return false
 	}
@@ -122,7 +133,7 @@ func (c *Connection) sever(v Verdict, predicate string) bool {
 		return false
 	}
 	n.broken++
-	c.verdict, c.rule = v, fmt.Sprint("broken connection ", n.broken)
+	c.rule = fmt.Sprint("broken connection ", n.broken)
 	n.ruleAdded(c.rule)
 	n.fault(faultConnection, c.client.s, n.byName[c.Server])
 	n.tell("%s", clause)

@@ -246,6 +246,9 @@ func (n *Network) Heal() {
 	for _, p := range n.paths {
 		p.release()
 	}
+	for len(n.delays) > 0 {
+		n.delays[0].Fire()
+	}
 }
 
 // Down takes a host's interface eth0 down: what it sends to others fails with

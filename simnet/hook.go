@@ -2,6 +2,7 @@ package simnet
 
 import (
 	"net/netip"
+	"time"
 
 	"github.com/dstkit/dst/internal/hook"
 )
@@ -26,6 +27,10 @@ type hooks struct {
 	Ends      func(*TCP) (c *Connection, client bool, written, read int64) // see [TCP.end]
 	HostAt    func(netip.Addr) string                                      // the host with an address, or ""
 	Describer func(a, b uint16) func([]byte) string                        // of either port, or nil: see [Network.Describe]
+
+	// These faults are set by the network too.
+	Truncate func(c *Connection, fromClient bool, keep int)        // see [Connection.truncate]
+	Delay    func(c *Connection, fromClient bool, d time.Duration) // see [Connection.delay]
 }
 
 type connectionHooks = hook.Private[struct {
@@ -40,6 +45,7 @@ func (n *Network) own() *hooks { return hook.In(&n.privateHooks) }
 func (n *Network) setHooks() {
 	own := n.own()
 	own.Faulty, own.Ends, own.Describer = n.faulty, (*TCP).end, n.describer
+	own.Truncate, own.Delay = (*Connection).truncate, (*Connection).delay
 	own.HostAt = func(addr netip.Addr) string {
 		if s := n.byAddr(addr.Unmap()); s != nil {
 			return s.name

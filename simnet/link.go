@@ -382,6 +382,9 @@ func (p *path) arrive(d *Datagram) {
 		p.n.w.Schedule(&d.event, due, (*arrival)(d))
 		return
 	}
+	if p.n.broken > 0 && p.proxy(d) {
+		return
+	}
 	p.c.Delivered++
 	if d.order < p.newest {
 		p.c.Reordered++

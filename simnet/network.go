@@ -80,7 +80,8 @@ type Network struct {
 	depth            int           // of tcpEnter
 	inbox, inboxLast *Datagram     // segments that arrived between tcpEnter and tcpLeave
 	flows            uint64        // TCP connections begun
-	broken           int           // connections that were reset or black-holed
+	broken           int           // faults of single connections so far
+	delays           []*holdup     // in effect, in order of beginning
 	bursts           uint64        // UDP_SEGMENT sends
 	rules            []*activeRule // in the order in which they are asked
 	ruling           string        // the rule that a packet's event is due to

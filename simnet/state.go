@@ -21,7 +21,7 @@ func (n *Network) Reaches(from, to string) bool {
 
 // faulty reports whether any fault that Heal would end is in effect.
 func (n *Network) faulty() bool {
-	return len(n.rules) > 0 || len(n.flaps) > 0 ||
+	return len(n.rules) > 0 || len(n.flaps) > 0 || len(n.delays) > 0 ||
 		n.dns != nil && (len(n.dns.faults) > 0 || n.dns.server.udp == nil) ||
 		slices.ContainsFunc(n.stacks, func(s *Stack) bool { return s.down || s.alone }) ||
 		slices.ContainsFunc(n.paths, func(p *path) bool { return p.severed() || p.hold })

@@ -26,6 +26,8 @@ type send struct {
 	more      bool // the last Send said that more will follow
 	forced    bool // send what fits
 
+	heldFrom int64 // the first sequence number that a delay holds back; 0: none
+
 	sacked []block // beyond una, what the peer has: in order, none touches the next
 	resent int64   // what follows the highest byte sent again in this recovery
 
@@ -171,18 +173,21 @@ func (t *TCP) push() {
 			}
 		}
 		n := min(avail, limit, ahead, room)
+		if t.heldFrom != 0 {
+			n = min(n, int(t.heldFrom-t.nxt))
+		}
 		if n < 0 {
 			n = 0
 		}
 		if n > mss && n < avail && n < limit {
 			n -= n % mss
 		}
-		last := t.finQueued && n == avail && wnd > flight+n
+		last := t.finQueued && n == avail && wnd > flight+n && !t.held(t.nxt+int64(n))
 		if n == 0 && !last {
 			break
 		}
 		if n > 0 && n < mss && !last && !again && !t.forced {
-			if n < avail {
+			if n < avail && !t.held(t.nxt+int64(n)) {
 				if n < t.maxWnd/2 || n < t.wnd-flight { // avoid small segments while the window is small (RFC 9293, 3.8.6.2), or cwnd is used up
 					break
 				}
@@ -215,7 +220,7 @@ func (t *TCP) push() {
 	}
 	for t.recovering && t.cwnd-t.pipe() >= mss && t.fill(mss, false) {
 	}
-	if t.max == t.una && t.pending() > 0 {
+	if t.max == t.una && t.pending() > 0 && !t.held(t.max) {
 		if t.probeAt == 0 {
 			t.armProbe()
 		}
