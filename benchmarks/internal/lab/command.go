@@ -44,3 +44,8 @@ func Main(name, items string, run func(context.Context, Options) error) {
 func (o Options) Workspace(ctx context.Context) (*Workspace, error) {
 	return newWorkspace(ctx, o.checkout, o.work)
 }
+
+// OtherWorkspace returns the workspace of a second checkout, in the user cache.
+func OtherWorkspace(ctx context.Context, checkout string) (*Workspace, error) {
+	return newWorkspace(ctx, checkout, "")
+}

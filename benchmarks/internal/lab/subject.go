@@ -1,0 +1,161 @@
+package lab
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/rerun"
+)
+
+const (
+	dstModule = "github.com/dstkit/dst"
+	driverDir = "examples/internal/finding"
+
+	// RecallDir holds the cases of the recall benchmark.
+	RecallDir = "benchmarks/recall/testdata"
+)
+
+// A Subject is a simulation test in the current directory's repository. Its sources can be built
+// with any checkout of dst.
+type Subject struct {
+	Dir     string         `json:"dir"`     // of a module, or of a package tree of dst's own module
+	Package string         `json:"package"` // relative to Dir
+	Test    string         `json:"test"`
+	Failure *regexp.Regexp `json:"failure"` // matches the failure that the test is meant to find
+
+	// A recall case selects one of two versions of a module.
+	Module string `json:"module"`
+	Buggy  string `json:"buggy"`
+	Fixed  string `json:"fixed"`
+}
+
+// RecallSubject returns the test of a network or crash case of the recall benchmark.
+func RecallSubject(name string) (Subject, error) {
+	s := Subject{Dir: path.Join(RecallDir, name)}
+	data, err := os.ReadFile(filepath.Join(s.Dir, "case.json"))
+	if err != nil {
+		return s, fmt.Errorf("%w; run from the repository root", err)
+	}
+	return s, json.Unmarshal(data, &s)
+}
+
+// Shows reports whether a run has the subject's failure.
+func (s Subject) Shows(run report.Seed) bool {
+	return len(run.Failures) > 0 && s.Failure.MatchString(run.Failures[0].Message)
+}
+
+// A Copy is a scratch module with the sources of a subject.
+type Copy struct {
+	Subject
+	Root   string
+	Output string // the directory for the binary and for what it writes
+
+	w *Workspace
+}
+
+// Copy makes a fresh copy of a subject. The findings' drivers are copied too, into the directory
+// "finding", so that only dst itself comes from the workspace's checkout.
+func (w *Workspace) Copy(s Subject, name string) (*Copy, error) {
+	root, err := w.CopySource(s.Dir, name)
+	if err != nil {
+		return nil, err
+	}
+	c := &Copy{Subject: s, Root: root, w: w, Output: filepath.Join(w.Dir, "output", name)}
+	module := path.Join(dstModule, s.Dir)
+	if _, err := os.Stat(filepath.Join(root, "go.mod")); err != nil {
+		module = "subject"
+		mod := "module subject\n\ngo 1.26.0\n\nrequire " + dstModule + " v0.0.0\n"
+		if err := os.WriteFile(filepath.Join(root, "go.mod"), []byte(mod), 0o666); err != nil {
+			return nil, err
+		}
+	}
+	if strings.HasPrefix(s.Dir, "examples/findings/") {
+		if err := os.CopyFS(filepath.Join(root, "finding"), os.DirFS(driverDir)); err != nil {
+			return nil, err
+		}
+	}
+	imports := strings.NewReplacer(`"`+path.Join(dstModule, driverDir), `"`+module+"/finding", `"`+path.Join(dstModule, s.Dir), `"`+module)
+	return c, errors.Join(os.MkdirAll(c.Output, 0o777), c.Rewrite(func(_, source string) (string, error) {
+		return imports.Replace(source), nil
+	}))
+}
+
+// Rewrite passes each Go file through edit, with its path relative to the root.
+func (c *Copy) Rewrite(edit func(file, source string) (string, error)) error {
+	root := os.DirFS(c.Root)
+	return fs.WalkDir(root, ".", func(file string, _ fs.DirEntry, err error) error {
+		if err != nil || path.Ext(file) != ".go" {
+			return err
+		}
+		data, err := fs.ReadFile(root, file)
+		if err != nil {
+			return err
+		}
+		source, err := edit(file, string(data))
+		if err != nil {
+			return err
+		}
+		return os.WriteFile(filepath.Join(c.Root, file), []byte(source), 0o666)
+	})
+}
+
+// SavedDir returns the directory in which the test saves its failures.
+func (c *Copy) SavedDir() string { return filepath.Join(c.Root, c.Package, "testdata", "dst") }
+
+func (c *Copy) binary() string { return filepath.Join(c.Output, "subject.test") }
+
+// Build builds the test, with the fixed or the buggy version of a recall case's module.
+func (c *Copy) Build(ctx context.Context, fixed bool) error {
+	tags, version := "pending,buggy", c.Buggy
+	if fixed {
+		tags, version = "pending,fixed", c.Fixed
+	}
+	edits := []string{"-replace=" + dstModule + "=" + c.w.Checkout}
+	if c.Module != "" {
+		edits = append(edits, "-replace="+c.Module+"="+c.Module+"@"+version)
+	}
+	if err := (Tests{Packages: []string{c.Package}, Tags: "dst," + tags}).Resolve(ctx, c.Root, edits...); err != nil {
+		return err
+	}
+	_, err := Execute(ctx, c.Root, "env", "CGO_ENABLED=0", c.w.Dst, "test", "-c", "-vet=off", "-tags="+tags, "-o", c.binary(), c.Package)
+	return err
+}
+
+// Run runs the test without workers, with the given variables. It returns the runs in the results
+// stream and their CPU time.
+func (c *Copy) Run(ctx context.Context, budget time.Duration, env ...string) (runs []report.Seed, cpu time.Duration, err error) {
+	tmp := filepath.Join(c.Output, "tmp")
+	stream := filepath.Join(tmp, "results.json")
+	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o777), os.WriteFile(stream, nil, 0o666)); err != nil {
+		return nil, 0, err
+	}
+	j := Job{
+		Dir: filepath.Join(c.Root, c.Package), Budget: budget, Output: filepath.Join(c.Output, "test"),
+		Args: []string{c.binary(), "-test.run=" + rerun.RunPattern(c.Test)},
+		Env:  append([]string{"DST_JSON=" + stream, "DST_WORKERS=0", "TMPDIR=" + tmp}, env...),
+	}
+	if _, cpu, err = j.Run(ctx); err != nil {
+		return nil, 0, err
+	}
+	data, err := os.ReadFile(stream)
+	for e, err := range report.Read(bytes.NewReader(data)) {
+		if err != nil {
+			return nil, 0, err
+		}
+		if e.Ended != nil {
+			runs = append(runs, *e.Ended)
+		}
+	}
+	return runs, cpu, err
+}
