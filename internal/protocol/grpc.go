@@ -45,8 +45,10 @@ func (g *grpcFraming) advance(b []byte) (n int, content []byte) {
 	return n + len(part), content
 }
 
-func isGRPC(h headers) bool {
-	subtype, ok := strings.CutPrefix(h["content-type"], "application/grpc")
+func isGRPC(h headers) bool { return isGRPCType(h["content-type"]) }
+
+func isGRPCType(contentType string) bool {
+	subtype, ok := strings.CutPrefix(contentType, "application/grpc")
 	return ok && (subtype == "" || subtype[0] == '+' || subtype[0] == ';')
 }
 

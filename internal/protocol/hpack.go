@@ -29,6 +29,7 @@ type hpackDecoder struct {
 	size    int           // of dynamic
 	block   []byte        // the unread part
 	failed  bool
+	sparse  bool // only the values that labels need are decoded, and unknown entries read as empty
 }
 
 const maxDynamicTable = 1 << 20
@@ -36,30 +37,35 @@ const maxDynamicTable = 1 << 20
 func (d *hpackDecoder) decode(block []byte) (h headers, ok bool) {
 	h = headers{}
 	for d.block = block; len(d.block) > 0 && !d.failed; {
-		var f headerField
-		switch kind := d.block[0]; {
-		case kind&0x80 != 0:
-			f = d.lookup(d.integer(7))
-		case kind&0x40 != 0:
-			f = d.literal(6)
-			d.dynamic, d.size = append(d.dynamic, f), d.size+f.size()
-			for d.size > maxDynamicTable {
-				d.dynamic, d.size = d.dynamic[1:], d.size-d.dynamic[0].size()
-			}
-		case kind&0x20 != 0:
-			d.integer(5) // a new table size
-		default:
-			f = d.literal(4)
-		}
+		f := d.field()
 		h[f.name] = f.value
 	}
 	return h, !d.failed
 }
 
+// field reads the next field of the block, which must not be empty.
+func (d *hpackDecoder) field() (f headerField) {
+	switch kind := d.block[0]; {
+	case kind&0x80 != 0:
+		f = d.lookup(d.integer(7))
+	case kind&0x40 != 0:
+		f = d.literal(6)
+		d.dynamic, d.size = append(d.dynamic, f), d.size+f.size()
+		for d.size > maxDynamicTable {
+			d.dynamic, d.size = d.dynamic[1:], d.size-d.dynamic[0].size()
+		}
+	case kind&0x20 != 0:
+		d.integer(5) // a new table size
+	default:
+		f = d.literal(4)
+	}
+	return f
+}
+
 func (d *hpackDecoder) lookup(index int) headerField {
 	switch age := index - len(staticFields); {
 	case index == 0 || age >= len(d.dynamic):
-		d.failed = true
+		d.failed = d.failed || index == 0 || !d.sparse
 		return headerField{}
 	case age < 0:
 		return staticFields[index]
@@ -68,11 +74,14 @@ func (d *hpackDecoder) lookup(index int) headerField {
 	}
 }
 
-func (d *hpackDecoder) literal(bits int) headerField {
+func (d *hpackDecoder) literal(bits int) (f headerField) {
 	if index := d.integer(bits); index != 0 {
-		return headerField{d.lookup(index).name, d.text()}
+		f.name = d.lookup(index).name
+	} else {
+		f.name = d.text(true)
 	}
-	return headerField{d.text(), d.text()}
+	f.value = d.text(!d.sparse || f.name == ":method" || f.name == ":path" || f.name == "content-type")
+	return f
 }
 
 // integer reads a number that starts in the low bits of the next byte, which must exist.
@@ -91,8 +100,8 @@ func (d *hpackDecoder) integer(bits int) int {
 	return n + int(more)
 }
 
-// text reads a string, of which it returns as much as a name can show.
-func (d *hpackDecoder) text() string {
+// text reads a string, of which it returns as much as a name can show, if it is needed.
+func (d *hpackDecoder) text(needed bool) string {
 	if len(d.block) == 0 {
 		d.failed = true
 		return ""
@@ -100,9 +109,11 @@ func (d *hpackDecoder) text() string {
 	huffman := d.block[0]&0x80 != 0
 	n := d.integer(7)
 	raw := prefix(d.block, n)
-	s, ok := string(raw), true
-	if huffman {
+	s, ok := "", true
+	if needed && huffman {
 		s, ok = decodeHuffman(raw)
+	} else if needed {
+		s = string(raw)
 	}
 	d.block, d.failed = d.block[len(raw):], d.failed || !ok || len(raw) < n
 	return s[:min(len(s), 4*maxText)]

@@ -13,23 +13,124 @@ type Label struct {
 // A Namer labels the writes of one TCP connection as they happen. The zero value is ready, and may
 // start in the middle of the connection.
 type Namer struct {
-	Describe func([]byte) string // see simnet.Network.Describe; may be nil
+	Describe   func([]byte) string // see simnet.Network.Describe; may be nil
+	Plaintexts *Plaintexts         // if nil, the content of TLS records is unknown
+
+	// These fields are what Keep leaves for the first call of Name.
+	dialect dialect
+	kept    []keptWrite
+	backlog []byte // the data of kept
+	gap     bool   // some writes were not kept
+
+	live *dialog // set by the first call of Name
 }
+
+// A keptWrite is a write whose decoding is put off.
+type keptWrite struct {
+	from sender
+	end  int // in the backlog
+}
+
+const (
+	maxBacklog  = 256 << 10
+	maxDescribe = 64 << 10
+	keptReply   = 16 // bytes of a server's write, enough for the ID of a MySQL statement
+)
 
 // Keep is called instead of Name for the writes of a connection, from its first on, while no labels
 // are needed. It stores what later labels depend on, and reports whether it needs more writes.
-func (n *Namer) Keep(fromClient bool, size int, data point.Payload) (more bool) { return false }
+func (n *Namer) Keep(fromClient bool, size int, data point.Payload) (more bool) {
+	if n.live != nil { // the backlog is no longer read
+		n.Name(fromClient, size, data)
+		return true
+	}
+	if n.gap || size == 0 {
+		return !n.gap
+	}
+	from, w := senderOf(fromClient), outgoing{size: size, data: data}
+	if len(n.kept) == 0 {
+		n.dialect = detect(from, &w)
+	}
+	switch n.dialect.(type) {
+	case *http2Dialect, *pgDialect, *myDialect:
+	default:
+		return n.stopKeeping()
+	}
+	switch {
+	case from == client:
+		if len(n.backlog)+size > maxBacklog || len(w.at(0, size)) < size || startsTLS(&w) {
+			return n.stopKeeping()
+		}
+		n.backlog = append(n.backlog, w.seen...)
+	case len(n.kept) > 0 && n.kept[len(n.kept)-1].from == server:
+		return true
+	default:
+		n.backlog = append(n.backlog, data.Peek(keptReply)...)
+	}
+	n.kept = append(n.kept, keptWrite{from, len(n.backlog)})
+	return true
+}
+
+// stopKeeping discards the backlog, since the writes that follow may redefine what it holds.
+func (n *Namer) stopKeeping() (more bool) {
+	n.kept, n.backlog, n.gap = nil, nil, true
+	return false
+}
+
+// catchUp decodes the backlog.
+func (n *Namer) catchUp() {
+	d := &dialog{dialect: n.dialect}
+	d.sides[client].lost, d.sides[server].lost = n.gap, n.gap
+	_, mysql := n.dialect.(*myDialect)
+	start := 0
+	for _, w := range n.kept {
+		if b := n.backlog[start:w.end]; w.from == client || mysql {
+			d.write(w.from, outgoing{size: len(b), seen: b})
+		} else {
+			d.unreadable(server)
+		}
+		start = w.end
+	}
+	n.live, n.kept, n.backlog = d, nil, nil
+}
 
 // Name returns the labels of the messages in the next size bytes of one direction, in order. There
 // may be none. The result is valid until the next call.
 func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
-	if fromClient {
-		return []Label{{Text: "data", Role: point.Request}}
+	if size == 0 {
+		return nil
 	}
-	return []Label{{Text: "data", Role: point.Push}}
+	if n.live == nil {
+		n.catchUp()
+	}
+	d, from := n.live, senderOf(fromClient)
+	d.plaintexts = n.Plaintexts
+	d.write(from, outgoing{size: size, data: data})
+	if n.Describe != nil {
+		if text := appendDescription(d.scratch[:0], n.Describe(data.Peek(maxDescribe))); len(text) > 0 {
+			d.labels = append(d.labels[:0], Label{Text: d.intern(text), Role: from.role()})
+		}
+	}
+	return d.labels
 }
 
 // NameDatagram labels a UDP datagram. Describe may be nil.
 func NameDatagram(size int, data point.Payload, describe func([]byte) string) Label {
-	return Label{Text: "data", Role: point.Request}
+	var buffer [2*maxWord + 1]byte
+	w := outgoing{size: size, data: data}
+	label, isDNS := nameDNS(&w, 0)
+	if !isDNS {
+		label = Label{Text: sizeClass(size), Role: point.Request, Fixed: true}
+	}
+	var text []byte
+	if describe != nil {
+		text = appendDescription(buffer[:0], describe(data.Peek(maxDescribe)))
+	}
+	if len(text) == 0 && !isDNS {
+		text = appendFirstWord(buffer[:0], data.Peek(textSample))
+	}
+	if len(text) > 0 {
+		label.Text, label.Fixed = string(text), false
+	}
+	return label
 }

@@ -1,0 +1,164 @@
+package protocol
+
+import (
+	"bytes"
+	"cmp"
+)
+
+// A myDialect labels the protocol of MySQL and MariaDB. A client waits for each response before it
+// sends the next command, so the server's packets need no decoding.
+type myDialect struct {
+	statements map[uint32]string // the labels of prepared statements, by ID
+	preparing  string            // the label of the statement whose ID the server sends next
+	loggingIn  bool              // the client's next packet is its login
+	inCommands bool              // authentication is over
+	compressed bool
+}
+
+// myPacketSize returns the size of a packet with its header.
+func myPacketSize(header []byte) int {
+	return myHeader + (int(header[0]) | int(header[1])<<8 | int(header[2])<<16)
+}
+
+// isMyGreeting reports whether b starts like a handshake packet: with protocol 10 and a version.
+func isMyGreeting(b []byte) bool {
+	if len(b) < myHeader+4 || !hasPrefix(b[2:], "\x00\x00\x0a") {
+		return false
+	}
+	n := span(b[myHeader+1:], isDigit)
+	return n > 0 && hasPrefix(b[myHeader+1+n:], ".")
+}
+
+func startsMySQL(from sender, w *outgoing) bool {
+	b := w.at(0, firstPeek)
+	if len(b) <= myHeader || myPacketSize(b) != w.size || b[3] != 0 {
+		return false
+	}
+	switch command, fields := b[myHeader], b[myHeader+1:]; {
+	case from == server:
+		return isMyGreeting(b)
+	case command == comQuery, command == comPrepare:
+		return isCommonStatement(mySQLText(fields))
+	default:
+		return command == comExecute && len(fields) >= 9 && hasPrefix(fields[5:], "\x01\x00\x00\x00") // iterations
+	}
+}
+
+func (m *myDialect) resumes(from sender, w *outgoing) bool {
+	if from == server {
+		return true
+	}
+	*m = myDialect{inCommands: true}
+	return w.tiledBy(myHeader+1, func(b []byte) int {
+		// A compressed frame has a second size, which is zero for small ones.
+		if b[3] != 0 || myCommandNames[b[myHeader]] == "" {
+			return 0
+		}
+		return myPacketSize(b)
+	})
+}
+
+// mySQLText skips the attributes that may precede a query. They start with their number and a 1,
+// which no statement does.
+func mySQLText(f myFields) []byte {
+	if len(f) >= 2 && f[1] == 1 {
+		if count, _ := f.length(), f.length(); count > 0 {
+			f.parameters(new(myStatement), count, true)
+		}
+	}
+	return f
+}
+
+func (m *myDialect) next(d *dialog, from sender, b []byte) int {
+	if from == server {
+		m.response(d, b)
+		return restOfWrite
+	}
+	if len(b) < myHeader {
+		return needMore
+	}
+	size, sequence := myPacketSize(b), b[3]
+	if len(b) < min(size, myHeader+5) {
+		return needMore
+	}
+	f := myFields(prefix(b, size)[myHeader:])
+	switch {
+	case sequence != 0 && m.loggingIn:
+		capabilities := f.number(4)
+		if d.offersTLS = size == myHeader+myLoginStart && capabilities&mySSL != 0; d.offersTLS {
+			d.own(client, "SSLRequest")
+			break
+		}
+		m.loggingIn, m.compressed = false, capabilities&(myZlib|myZstd) != 0
+		d.request("login", true, true)
+	case sequence != 0 && !m.inCommands:
+		d.request("credentials", true, true)
+	case sequence != 0 || len(f) == 0: // a local file, or the rest of a large packet
+		d.more(client)
+	case m.compressed:
+		d.dialect, d.opaque = nil, true
+		d.own(client, sizeClass(d.wire.size))
+		return restOfWrite
+	default:
+		return m.command(d, b, size)
+	}
+	return size
+}
+
+// command labels the packet of size bytes that starts in b.
+func (m *myDialect) command(d *dialog, b []byte, size int) int {
+	command, f := b[myHeader], myFields(b[myHeader+1:])
+	text := myCommandNames[command]
+	m.inCommands = command != comChangeUser
+	switch command {
+	case comQuery, comPrepare:
+		head, ok := statementHead(b, size)
+		if !ok {
+			return needMore
+		}
+		text = d.statement(mySQLText(head[min(len(head), myHeader+1):]))
+		if command == comPrepare {
+			m.remember(myLatestStatement, text)
+			if d.stale || len(d.waiting) == 0 { // otherwise, another response comes first
+				m.preparing = text
+			}
+			text = d.preparation(text)
+		}
+	case comExecute, comBulkExecute:
+		text = cmp.Or(m.statements[uint32(f.number(4))], unknownStatement)
+	case comCloseStatement:
+		delete(m.statements, uint32(f.number(4)))
+		fallthrough
+	case comQuit, comSendLongData, comSemisyncAck:
+		d.own(client, text)
+		return size
+	}
+	if text == "" {
+		return malformed
+	}
+	d.request(text, true, true)
+	return size
+}
+
+func (m *myDialect) remember(id uint32, text string) {
+	if m.statements == nil || len(m.statements) >= maxWaiting {
+		m.statements = map[uint32]string{}
+	}
+	m.statements[id] = text
+}
+
+// response labels a server's write, which starts with b.
+func (m *myDialect) response(d *dialog, b []byte) {
+	if f := myFields(b); m.preparing != "" && len(b) >= myHeader+5 && bytes.HasPrefix(b[3:], []byte{1, myOK}) {
+		f.bytes(myHeader + 1)
+		m.remember(uint32(f.number(4)), m.preparing)
+	}
+	switch m.preparing = ""; {
+	case d.respondToAll():
+	case isMyGreeting(b):
+		m.loggingIn = true
+		d.own(server, "handshake")
+	default:
+		d.own(server, "MySQL packet")
+	}
+}

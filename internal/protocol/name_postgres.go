@@ -1,0 +1,201 @@
+package protocol
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/binary"
+	"strings"
+)
+
+// The types of each sender's messages.
+var pgKinds = [...]string{client: "BESDPQHCXpFdcf", server: "DCZ12TnENItS3sRKAGHWdcvV"}
+
+const pgHeader = 5
+
+// A pgDialect labels version 3 of the PostgreSQL protocol.
+type pgDialect struct {
+	statements      map[string]string // the labels of prepared statements, by name
+	portal, bound   string            // the latest portal, and the label of its statement
+	parsed, unbound string            // a statement that was just prepared, and its label
+	previous        byte              // the type of the client's latest message
+	inBatch         bool              // a request since the latest Sync has a label
+	negotiating     bool              // the server's next message is a single byte
+}
+
+// pgOpening names a message without a type, with which a client starts. It returns "" for others.
+func pgOpening(b []byte) (text string, size int) {
+	fields := pgFields(b)
+	size, code := fields.number(4), fields.number(4)
+	switch {
+	case len(b) < 8 || size < 8 || size > maxPGStartup:
+	case code == pgCancelRequest:
+		return "CancelRequest", size
+	case code == pgSSLRequest:
+		return "SSLRequest", size
+	case code == pgGSSRequest:
+		return "GSSENCRequest", size
+	case code>>8 == 3<<8:
+		return "startup", size
+	}
+	return "", 0
+}
+
+func startsPostgres(w *outgoing) bool {
+	b := w.at(0, firstPeek)
+	if text, size := pgOpening(b); text != "" {
+		return size == w.size && (text != "startup" || bytes.Contains(w.at(0, size), []byte("user\x00")))
+	}
+	if len(b) <= pgHeader || !(b[0] == 'Q' && isCommonStatement(b[pgHeader:]) || b[0] == 'P' || b[0] == 'B') {
+		return false
+	}
+	simple := b[0] == 'Q'
+	return tiledByPG(client, w) && (simple || hasPrefix(w.at(w.size-pgHeader, pgHeader), "S\x00\x00\x00\x04"))
+}
+
+func tiledByPG(from sender, w *outgoing) bool {
+	return w.tiledBy(pgHeader, func(header []byte) int { return pgSize(from, header) })
+}
+
+// pgSize returns the size of a message, or malformed.
+func pgSize(from sender, header []byte) int {
+	size := binary.BigEndian.Uint32(header[1:])
+	if size < 4 || size > 1<<30 || strings.IndexByte(pgKinds[from], header[0]) < 0 {
+		return malformed
+	}
+	return 1 + int(size)
+}
+
+func (p *pgDialect) resumes(from sender, w *outgoing) bool {
+	if from == client {
+		*p = pgDialect{}
+		return tiledByPG(client, w) || startsPostgres(w)
+	}
+	negotiating := p.negotiating && w.size == 1
+	p.negotiating = negotiating
+	return negotiating || tiledByPG(server, w)
+}
+
+func (p *pgDialect) next(d *dialog, from sender, b []byte) int {
+	switch {
+	case from == server && p.negotiating:
+		p.negotiating = false
+		d.respond(true, "PostgreSQL message")
+		return 1
+	case len(b) < pgHeader, b[0] == 0 && len(b) < 8:
+		return needMore
+	case from == client && b[0] == 0:
+		text, size := pgOpening(b)
+		if text == "" {
+			return malformed
+		}
+		d.request(text, true, true)
+		p.negotiating, d.offersTLS = text != "startup", text == "SSLRequest"
+		return size
+	}
+	size := pgSize(from, b)
+	switch {
+	case size == malformed:
+	case from == client:
+		need := min(size, pgHeader)
+		switch b[0] {
+		case 'B', 'E', 'C':
+			need = min(size, firstPeek) // names have at most 63 significant bytes
+		case 'Q', 'P':
+			head, ok := statementHead(b, size)
+			if !ok {
+				return needMore
+			}
+			need = max(len(head), pgHeader)
+		}
+		if len(b) < need {
+			return needMore
+		}
+		p.request(d, b[0], b[pgHeader:need])
+		p.previous = b[0]
+	case b[0] == 'A':
+		d.own(server, "notification")
+	case b[0] != 'D' || len(d.labels) == 0 || d.latest[server].Role != d.labels[0].Role || len(d.waiting) > 1:
+		d.respond(b[0] == 'Z', "PostgreSQL message")
+	}
+	return size
+}
+
+// cutName splits the string that starts a message from the fields after it.
+func cutName(fields []byte) (name, rest []byte) {
+	name, rest, _ = bytes.Cut(fields, []byte{0})
+	return name, rest
+}
+
+// request labels a client's message. Those of the extended protocol share a response up to a Sync.
+func (p *pgDialect) request(d *dialog, kind byte, fields []byte) {
+	extended := func(text string) {
+		d.request(text, true, false)
+		p.inBatch = true
+	}
+	name, rest := cutName(fields)
+	var statement []byte
+	if kind == 'B' {
+		statement, _ = cutName(rest)
+	}
+	if p.unbound != "" && kind != 'D' {
+		if kind != 'B' || string(statement) != p.parsed {
+			extended(d.preparation(p.unbound))
+		}
+		p.unbound = ""
+	}
+	switch kind {
+	case 'Q':
+		d.request(d.statement(fields), true, true)
+	case 'P':
+		if p.statements == nil || len(p.statements) >= maxWaiting {
+			p.statements = map[string]string{}
+		}
+		p.parsed, p.unbound, d.latest[client] = string(name), d.statement(rest), Label{}
+		// Whether a name that is in use gets the new text depends on the server's response.
+		if old, used := p.statements[p.parsed]; used && p.parsed != "" && old != p.unbound {
+			p.statements[p.parsed] = unknownStatement
+		} else {
+			p.statements[p.parsed] = p.unbound
+		}
+	case 'B':
+		p.portal, p.bound = string(name), cmp.Or(p.statements[string(statement)], unknownStatement)
+		extended(p.bound)
+	case 'E':
+		switch {
+		case string(name) != p.portal || p.bound == "":
+			extended(unknownStatement)
+		case p.inBatch && (p.previous == 'B' || p.previous == 'D'):
+			d.more(client)
+		default:
+			extended(p.bound)
+		}
+	case 'C':
+		if hasPrefix(name, "S") {
+			delete(p.statements, string(name[1:]))
+		}
+	case 'S', 'H':
+		if p.previous == 'c' || p.previous == 'f' { // the server has ignored the Sync before the copy
+			d.more(client)
+			break
+		}
+		if !p.inBatch {
+			extended(cmp.Or(pgMessageNames[p.previous], pgMessageNames[kind]))
+		} else if len(d.labels) == 0 {
+			d.more(client)
+		}
+		if n := len(d.waiting); kind == 'S' {
+			if p.inBatch = false; n > 0 {
+				d.waiting[n-1].last = true
+			}
+		}
+	case 'p': // the response, up to ReadyForQuery, is no longer that to the startup message
+		d.waiting = d.waiting[:0]
+		d.request("credentials", true, true)
+	case 'F':
+		d.request("FunctionCall", true, true)
+	case 'X':
+		d.own(client, "Terminate")
+	case 'd', 'c', 'f':
+		d.more(client)
+	}
+}
