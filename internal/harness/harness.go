@@ -146,6 +146,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		h.mutate()
 		return
 	}
+	h.beginPoints()
 	// A subtest that -run or -skip excludes does not advance the sweep, so these loops do.
 	for i := s.Replayed; i < len(h.saved) && s.Done == 0 && h.replays(); i++ {
 		h.replay(h.saved[i])

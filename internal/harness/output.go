@@ -124,6 +124,7 @@ func (h *harness) finish(stopped string) {
 	}
 	if s.Phase < sweep.Finished {
 		s.Finish(stopped)
+		h.showPoints()
 	}
 	if err = errors.Join(err, s.Err); err != nil {
 		h.t.Errorf("dst: cannot write the results: %v", err)

@@ -125,7 +125,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	req := h.request(in)
 	req.Trace, req.Events = h.opts.Twice || set.Trace != "", set.Events != "" || set.Compare != ""
 	req.Packets, req.Live = set.Pcap != "", set.Verbose >= 2
-	req.Points = set.Points && in.file == nil && !h.fuzzing
+	req.Points = h.collectsPoints() && in.file == nil
 	if set.Stop != setting.Unset {
 		req.Stop = []time.Duration{set.Stop}
 	}
@@ -159,6 +159,9 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 		o.Failures = expected
 	}
 	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Took: time.Since(start)}
+	if req.Points {
+		r.result.Points = report.PointsOf(in.Seed, o.Points)
+	}
 	return r
 }
 

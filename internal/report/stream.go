@@ -26,6 +26,7 @@ type Entry struct {
 	Started *uint64 `json:"started,omitempty"` // a seed
 	Ended   *Seed   `json:"ended,omitempty"`
 	Report  *Report `json:"report,omitempty"`
+	Points  *Points `json:"points,omitempty"`
 	Sweep   *Sweep  `json:"sweep,omitempty"`
 }
 

@@ -38,6 +38,8 @@ type entry struct {
 
 	State *State `json:",omitzero"`
 
+	Points *report.Points `json:",omitzero"`
+
 	Failed *uint64   `json:",omitzero"`
 	Check  event.Key `json:",omitzero"`
 
@@ -117,6 +119,8 @@ func (s *Sweep) apply(e entry) {
 	switch {
 	case e.State != nil:
 		s.State = *e.State
+	case e.Points != nil:
+		s.points = e.Points
 	case e.Failed != nil:
 		s.failed = append(s.failed, *e.Failed)
 		s.ByCheck[e.Check] = append(s.ByCheck[e.Check], *e.Failed)

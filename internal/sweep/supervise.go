@@ -205,6 +205,9 @@ func (r *record) summarize(path string, interrupted bool) {
 			summary += report.Blocks(s.Reports)
 		}
 		if s.Phase < Finished {
+			if line := s.ReportPoints(artifact.ReportDir); line != "" {
+				summary += fmt.Sprintf("dst: %s: %s\n", s.Test.Name, line)
+			}
 			s.Finish("because the test process ended")
 		}
 	}

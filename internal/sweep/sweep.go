@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"strconv"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
@@ -28,6 +29,10 @@ type Sweep struct {
 	id       int  // its index in the record
 	slot     slot // of its State
 	progress progress
+
+	points     *report.Points // nil unless they are collected
+	pointsSlot slot
+	unsaved    time.Duration // that the seeds took whose points are not in the record
 }
 
 // A Plan is the part of a sweep that never changes.
@@ -98,6 +103,7 @@ func (s *Sweep) Enter(p Phase) {
 
 // Start records that a run starts in this process.
 func (s *Sweep) Start(r Run) {
+	s.savePoints() // the run may end the process
 	s.Current = r
 	s.Enter(Running)
 	s.emit(report.Entry{Started: &r.Seed})
@@ -117,6 +123,7 @@ func (s *Sweep) End(r *Result) {
 	s.Done++
 	s.Count.Add(r.Run.Verdict)
 	s.Probes.Add(r.Probes)
+	s.addPoints(r)
 	if v := r.Run.Verdict; v == report.Failed || v == report.Crashed {
 		s.add(entry{Failed: &r.Run.Seed, Check: r.Run.Failures[0].Key()})
 	}
@@ -139,6 +146,9 @@ func (s *Sweep) Finish(incomplete string) {
 	s.ClearProgress()
 	for _, r := range s.Reports {
 		s.emit(report.Entry{Report: r})
+	}
+	if s.points != nil {
+		s.emit(report.Entry{Points: s.points})
 	}
 	s.Count.Seeds, s.Count.Incomplete = s.Seeds.Len(), incomplete
 	s.emit(report.Entry{Sweep: &s.Count})

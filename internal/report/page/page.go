@@ -1,5 +1,6 @@
-// Package page renders a report as one self-contained HTML file. It embeds the report as JSON,
-// and scripts draw it. It avoids html/template, which would be initialized at each boot of a host.
+// Package page renders a report, or fault points, as one self-contained HTML file. A report is embedded
+// as JSON, and scripts draw it. The package avoids html/template, which would be initialized at
+// each boot of a host.
 package page
 
 import (
@@ -19,6 +20,8 @@ import (
 )
 
 var (
+	//go:embed head.html
+	head string // of every page
 	//go:embed page.html
 	layout string
 	//go:embed summary.js
@@ -66,7 +69,7 @@ func Write(w io.Writer, r *report.Report) error {
 		"{{type}}", mediaType,
 		"{{data}}", encoded,
 		"{{script}}", summaryScript+timelineScript,
-	).WriteString(w, layout)
+	).WriteString(w, head+layout)
 	return err
 }
 

@@ -1,0 +1,141 @@
+package main
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/page"
+	"github.com/dstkit/dst/internal/text"
+)
+
+const pointsHelp = `Each file holds the results of dst test -dst.points -dst.json=FILE, usually those of one shard.
+It prints a line for each test, with the first points that no fault hit.
+
+	-html=FILE    write a page with the points of all tests
+	-json         print the merged points as JSON lines, which dst points also reads`
+
+func runPoints(args []string, stdout, stderr io.Writer) error {
+	fs := flag.NewFlagSet("points", flag.ContinueOnError)
+	fs.SetOutput(io.Discard)
+	html, asJSON := fs.String("html", "", ""), fs.Bool("json", false, "")
+	switch err := fs.Parse(args); {
+	case err != nil:
+		return gocmd.UsageError(fmt.Sprintf("points: %v; it takes -html=FILE and -json", err))
+	case *html != "" && filepath.Ext(*html) != ".html": // "-html *.json" must not overwrite results
+		return gocmd.UsageError(fmt.Sprintf("points: expected a name that ends in .html after -html, found %q", *html))
+	case fs.NArg() == 0 || slices.ContainsFunc(fs.Args(), func(arg string) bool { return strings.HasPrefix(arg, "-") }):
+		return gocmd.UsageError("points: expected flags, and then the files that dst test -dst.points -dst.json=FILE wrote")
+	}
+	merged := pointsByTest{}
+	for _, path := range fs.Args() {
+		if err := merged.read(path); err != nil {
+			return fmt.Errorf("points: %w", err)
+		}
+	}
+	tests := merged.entries()
+	if err := writeReport(*html, func(w io.Writer) error { return page.WritePoints(w, tests) }); err != nil {
+		return fmt.Errorf("points: cannot write the page: %w", err)
+	}
+	for _, e := range tests {
+		var err error
+		if *asJSON {
+			err = json.NewEncoder(stdout).Encode(e)
+		} else {
+			_, err = fmt.Fprintf(stdout, "%s: %s\n", text.OneLine(e.Package+" "+e.Points.Title(e.Test)), e.Points.Line())
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// A sweepID identifies a call of dst.Run.
+type sweepID struct {
+	pkg, test string
+	call      int
+}
+
+// pointsByTest holds the points of the results that were read.
+type pointsByTest map[sweepID]*report.Points
+
+// read merges the points of a results stream.
+func (m pointsByTest) read(path string) error {
+	f, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }() // it is only read
+	stream, err := decoded(f)
+	if err != nil {
+		return fmt.Errorf("cannot read %s: %w", path, err)
+	}
+	entries, found, running := 0, false, map[string]bool{}
+	for e, err := range report.Read(stream) {
+		entries++
+		name := text.OneLine(e.Package + " " + e.Test)
+		switch {
+		case errors.Is(err, io.ErrUnexpectedEOF):
+			return fmt.Errorf("%s is truncated in entry %d; copy it again, or rerun its sweep", path, entries)
+		case err != nil:
+			return fmt.Errorf("%s: expected the results of dst test -dst.json, but entry %d is invalid: %w", path, entries, err)
+		case e.Started != nil:
+			running[name] = true
+		case e.Sweep != nil:
+			delete(running, name)
+		case e.Points != nil:
+			id := sweepID{e.Package, e.Test, e.Points.Call}
+			found, m[id] = true, cmp.Or(m[id], &report.Points{Call: id.call})
+			if err := m[id].Merge(e.Points); errors.Is(err, report.ErrCountedTwice) {
+				return fmt.Errorf("%s: %s: %w; name each shard once, run shards with -dst.seeds, and remove old results first, since -dst.json appends", path, name, err)
+			} else if err != nil {
+				return fmt.Errorf("%s: %s: %w", path, name, err)
+			}
+		}
+	}
+	if len(running) > 0 {
+		return fmt.Errorf("%s is truncated during the sweep of %s; copy it again, or rerun the sweep", path, slices.Min(slices.Collect(maps.Keys(running))))
+	} else if !found {
+		return fmt.Errorf("%s: expected fault points, found none; run dst test with -dst.points and -dst.json", path)
+	}
+	return nil
+}
+
+// decoded returns the text of a file. Results can be large, so it loads them into memory only if
+// they may start with a byte order mark.
+func decoded(f *os.File) (io.Reader, error) {
+	r := bufio.NewReader(f)
+	if first, _ := r.Peek(1); len(first) == 1 && first[0] < utf8.RuneSelf {
+		return r, nil
+	}
+	data, err := io.ReadAll(r)
+	if err == nil {
+		data, err = text.Normalize(data)
+	}
+	return bytes.NewReader(data), err
+}
+
+// entries returns the points as a results stream, sorted by test.
+func (m pointsByTest) entries() (all []report.Entry) {
+	for id, points := range m {
+		all = append(all, report.Entry{Version: report.StreamVersion, Package: id.pkg, Test: id.test, Points: points})
+	}
+	slices.SortFunc(all, func(a, b report.Entry) int {
+		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Test, b.Test), cmp.Compare(a.Points.Call, b.Points.Call))
+	})
+	return all
+}

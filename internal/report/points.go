@@ -1,0 +1,165 @@
+package report
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/text"
+)
+
+// MaxPointLines is the number of source lines that a [Point] keeps.
+const MaxPointLines = 4
+
+// Points holds the fault points that some seeds of one call of dst.Run reached. Its value depends
+// only on those seeds, and not on the order or grouping in which they were merged.
+type Points struct {
+	Call  int         `json:"call,omitempty"`  // earlier calls by the same test
+	Seeds [][2]uint64 `json:"seeds,omitempty"` // disjoint inclusive ranges, in ascending order
+	List  []Point     `json:"list,omitempty"`  // sorted by name
+}
+
+// A Point is the sum of the tallies of one fault point.
+type Point struct {
+	point.Name
+	Fixed  bool                  `json:"fixed,omitempty"` // see point.Tally
+	Seeds  uint64                `json:"seeds"`           // if it is folded, a seed may count once for each name
+	Visits uint64                `json:"visits"`
+	Lines  []string              `json:"lines,omitempty"` // the first in sorted order
+	Hits   map[point.Kind]uint64 `json:"hits,omitempty"`
+}
+
+// PointsOf returns the points of one run.
+func PointsOf(seed uint64, tallies []point.Tally) *Points {
+	var list []Point
+	for _, t := range tallies {
+		// JSON would replace invalid UTF-8, so a name would change on its way from a worker.
+		t.Host, t.Subject, t.Peer = text.OneLine(t.Host), text.OneLine(t.Subject), text.OneLine(t.Peer)
+		p := Point{Name: t.Name, Fixed: t.Fixed, Visits: t.Visits, Hits: t.Hits}
+		for _, line := range t.Lines {
+			p.Lines = append(p.Lines, text.OneLine(line))
+		}
+		list = append(list, p)
+	}
+	list = fold(list)
+	for i := range list {
+		list[i].Seeds = 1
+	}
+	return &Points{Seeds: [][2]uint64{{seed, seed}}, List: list}
+}
+
+// Merge adds the points of other seeds. If a seed is in both, it changes nothing and returns an error.
+func (p *Points) Merge(other *Points) error {
+	all := slices.Concat(p.Seeds, other.Seeds)
+	slices.SortFunc(all, func(a, b [2]uint64) int { return cmp.Compare(a[0], b[0]) })
+	var seeds [][2]uint64
+	for _, r := range all {
+		switch last := len(seeds) - 1; {
+		case r[0] > r[1]:
+			return fmt.Errorf("expected a range of seeds, found %d-%d", r[0], r[1])
+		case last < 0 || r[0] > seeds[last][1] && r[0]-seeds[last][1] > 1:
+			seeds = append(seeds, r)
+		case r[0] > seeds[last][1]:
+			seeds[last][1] = r[1]
+		default:
+			return fmt.Errorf("seed %d %w", r[0], ErrCountedTwice)
+		}
+	}
+	if i := slices.IndexFunc(other.List, func(p Point) bool { return p.Op == 0 }); i >= 0 {
+		return fmt.Errorf("expected an operation for the point %q, found none", other.List[i].Subject)
+	}
+	p.Seeds, p.List = seeds, fold(slices.Concat(p.List, other.List))
+	return nil
+}
+
+// ErrCountedTwice is wrapped by the error of [Points.Merge] for a seed that it has already.
+var ErrCountedTwice = errors.New("would be counted twice")
+
+// add adds the counts of a point that has the same name. It does not modify maps or slices in
+// place, so points may share them.
+func (p *Point) add(other Point) {
+	p.Seeds += other.Seeds
+	p.Visits += other.Visits
+	lines := slices.Concat(p.Lines, other.Lines)
+	slices.Sort(lines)
+	lines = slices.Compact(lines)
+	p.Lines = lines[:min(len(lines), MaxPointLines)]
+	if len(other.Hits) > 0 {
+		hits := maps.Clone(other.Hits)
+		for kind, n := range p.Hits {
+			hits[kind] += n
+		}
+		p.Hits = hits
+	}
+}
+
+// Ran returns the number of seeds.
+func (p *Points) Ran() (n uint64) {
+	for _, r := range p.Seeds {
+		n += r[1] - r[0] + 1
+	}
+	return n
+}
+
+// Ranked returns the points in the order in which they deserve attention: those without a hit come
+// first, and reads of files come after the other operations.
+func (p *Points) Ranked() []Point {
+	rank := func(p Point) int {
+		if p.Op == point.Read {
+			return 2*min(len(p.Hits), 1) + 1
+		}
+		return 2 * min(len(p.Hits), 1)
+	}
+	return slices.SortedStableFunc(slices.Values(p.List), func(a, b Point) int { return rank(a) - rank(b) })
+}
+
+// Hosts returns the hosts that have points, in sorted order.
+func (p *Points) Hosts() (hosts []string) {
+	for _, q := range p.List {
+		hosts = append(hosts, q.Host)
+	}
+	return slices.Compact(hosts)
+}
+
+// Title returns the name of the test, with the number of the call of dst.Run after the first.
+func (p *Points) Title(test string) string {
+	if p.Call == 0 {
+		return test
+	}
+	return fmt.Sprintf("%s (Run %d)", test, p.Call+1)
+}
+
+// Counts returns a text such as "41 fault points on 3 hosts in 100 seeds; no fault hit 6".
+func (p *Points) Counts() string {
+	seeds := text.Count(p.Ran(), "seed")
+	if len(p.List) == 0 {
+		return "no fault points in " + seeds
+	}
+	counts := fmt.Sprintf("%s on %s in %s; ", text.Count(len(p.List), "fault point"), text.Count(len(p.Hosts()), "host"), seeds)
+	if n := len(p.missed()); n > 0 {
+		return counts + fmt.Sprintf("no fault hit %d", n)
+	}
+	return counts + "each had at least one fault"
+}
+
+func (p *Points) missed() []Point {
+	return slices.DeleteFunc(p.Ranked(), func(p Point) bool { return len(p.Hits) > 0 })
+}
+
+// Line returns the counts, followed by the first points that no fault hit.
+func (p *Points) Line() string {
+	const listed, maxName = 3, 100
+	var names []string
+	missed := p.missed()
+	for _, q := range missed[:min(len(missed), listed)] {
+		names = append(names, text.Shorten(text.OneLine(q.String()), maxName))
+	}
+	if len(missed) > listed {
+		names = append(names, fmt.Sprintf("%d more", len(missed)-listed))
+	}
+	return strings.TrimSuffix(p.Counts()+": "+text.List(names), ": ")
+}
