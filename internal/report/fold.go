@@ -26,6 +26,9 @@ const (
 	maxWords = 32   // after one prefix
 	maxNames = 4096 // for one operation of a host, if the words at several levels multiply
 	maxParts = 16   // the last part holds the rest of a name
+
+	// maxBesideStar is the number of words after which a run itself names further ones "*".
+	maxBesideStar = 8
 )
 
 // The levels of the tree.
@@ -84,6 +87,8 @@ func foldLevel(branches []branch, level, room int) {
 	width, limit := max(len(words), 1), max(min(maxWords, room), 1)
 	if level == hostLevel {
 		limit = maxHosts
+	} else if level > subjectLevel && words["*"] {
+		limit = min(limit, maxBesideStar)
 	}
 	if width > limit || words[AnyWord] {
 		width = maxWords // at least what it was before, so that room never grows

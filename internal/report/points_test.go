@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/point"
@@ -91,6 +92,22 @@ func TestPointsFold(t *testing.T) {
 	}
 }
 
+// Once a run has replaced a word with "*", its other names for that word are variable too.
+func TestPointsFoldWhatRunFolded(t *testing.T) {
+	var tallies []point.Tally
+	for i := range maxBesideStar {
+		tallies = append(tallies, tally("api", point.Send, "PUT /"+word(i)))
+	}
+	few := PointsOf(1, []point.Tally{tally("api", point.Send, "PUT /apple")})
+	if got := merged(t, few, PointsOf(2, tallies)); len(got.List) != maxBesideStar+1 {
+		t.Errorf("without a star, got %s", got.Line())
+	}
+	got := merged(t, few, PointsOf(2, append(tallies, tally("api", point.Send, "PUT /*", point.Reset))))
+	if len(got.List) != 1 || got.List[0].Subject != "PUT /{any}" || got.List[0].Seeds != 2 {
+		t.Errorf("got %+v, want one point that both seeds reached", got.List)
+	}
+}
+
 // randomRuns returns runs whose names draw each word from a vocabulary of the size for its level.
 func randomRuns(r *rand.Rand, seeds, tallies int, sizes []int) (runs []*Points) {
 	for seed := range seeds {
@@ -98,7 +115,7 @@ func randomRuns(r *rand.Rand, seeds, tallies int, sizes []int) (runs []*Points) 
 		for range tallies {
 			subject := word(r.IntN(sizes[2]))
 			for _, size := range sizes[3 : len(sizes)-r.IntN(2)] {
-				subject += "/" + word(r.IntN(size))
+				subject += "/" + strings.Replace(word(r.IntN(size)), word(11), "*", 1)
 			}
 			one := tally(word(r.IntN(sizes[0])), point.Send, subject+[]string{"", "/", point.Continued}[r.IntN(3)], point.Reset)
 			one.Peer, one.Lines = word(r.IntN(sizes[1])), []string{word(r.IntN(99))}
