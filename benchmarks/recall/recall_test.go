@@ -75,7 +75,7 @@ func TestSweepVerdicts(t *testing.T) {
 	stream := filepath.Join(t.TempDir(), "stream")
 	check := func(stdout string) {
 		t.Helper()
-		seeds, err := readSeeds(stream, []byte(stdout))
+		seeds, err := lab.ReadSeeds(stream, []byte(stdout))
 		r := &result{Unusable: true}
 		r.addSeeds(lost, seeds)
 		if err != nil || r.Seed != 3 || r.Seeds != 3 || r.Unusable || fmt.Sprint(r.Others) != "[late]" {

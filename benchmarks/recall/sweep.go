@@ -1,19 +1,12 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/rerun"
 )
@@ -48,7 +41,7 @@ func (w workspace) sweep(ctx context.Context, b *bug, v version, output string) 
 			return nil, err
 		}
 		r.CPU += cpu
-		seeds, err := readSeeds(stream, stdout)
+		seeds, err := lab.ReadSeeds(stream, stdout)
 		if err != nil {
 			return nil, err
 		}
@@ -68,41 +61,4 @@ func (r *result) addSeeds(reported *regexp.Regexp, seeds []report.Seed) {
 			r.addFailure(reported, s.Failures[0].Message, s.Seed, 0)
 		}
 	}
-}
-
-// readSeeds returns the seeds that finished, from the results stream if the test wrote one.
-func readSeeds(stream string, stdout []byte) (seeds []report.Seed, err error) {
-	data, err := os.ReadFile(stream)
-	if errors.Is(err, fs.ErrNotExist) {
-		return legacySeeds(stdout), nil
-	}
-	for line := range bytes.Lines(data) {
-		var e report.Entry
-		if err := json.Unmarshal(line, &e); err != nil {
-			return nil, fmt.Errorf("%s: %w", stream, err)
-		}
-		if e.Ended != nil {
-			seeds = append(seeds, *e.Ended)
-		}
-	}
-	return seeds, err
-}
-
-var (
-	legacyVerdict = regexp.MustCompile(`(?m)^seed=(\d+) fingerprint=\S+ steps=\d+ virtual=\S+ (ok|skip|FAIL)`)
-	legacyFailure = regexp.MustCompile(`seed (\d+) failed at \S+ of virtual time: (.*)`)
-)
-
-// legacySeeds parses the verbose output of revision 3efe85c, which has no results stream.
-func legacySeeds(stdout []byte) (seeds []report.Seed) {
-	failures := map[string][]event.Failure{}
-	for _, m := range legacyFailure.FindAllStringSubmatch(string(stdout), -1) {
-		failures[m[1]] = []event.Failure{{Message: m[2]}}
-	}
-	verdicts := map[string]report.Verdict{"ok": report.Passed, "skip": report.Skipped, "FAIL": report.Failed}
-	for _, m := range legacyVerdict.FindAllStringSubmatch(string(stdout), -1) {
-		seed, _ := strconv.ParseUint(m[1], 10, 64) // the pattern admits only digits
-		seeds = append(seeds, report.Seed{Seed: seed, Verdict: verdicts[m[2]], Failures: failures[m[1]]})
-	}
-	return seeds
 }

@@ -1,7 +1,6 @@
 package lab
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -132,12 +131,12 @@ func (c *Copy) Build(ctx context.Context, fixed bool) error {
 	return err
 }
 
-// Run runs the test without workers, with the given variables. It returns the runs in the results
-// stream and their CPU time.
+// Run runs the test without workers, with the given variables. It returns the runs that finished
+// and their CPU time.
 func (c *Copy) Run(ctx context.Context, budget time.Duration, env ...string) (runs []report.Seed, cpu time.Duration, err error) {
 	tmp := filepath.Join(c.Output, "tmp")
 	stream := filepath.Join(tmp, "results.json")
-	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o777), os.WriteFile(stream, nil, 0o666)); err != nil {
+	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o777)); err != nil {
 		return nil, 0, err
 	}
 	j := Job{
@@ -145,17 +144,10 @@ func (c *Copy) Run(ctx context.Context, budget time.Duration, env ...string) (ru
 		Args: []string{c.binary(), "-test.run=" + rerun.RunPattern(c.Test)},
 		Env:  append([]string{"DST_JSON=" + stream, "DST_WORKERS=0", "TMPDIR=" + tmp}, env...),
 	}
-	if _, cpu, err = j.Run(ctx); err != nil {
+	stdout, cpu, err := j.Run(ctx)
+	if err != nil {
 		return nil, 0, err
 	}
-	data, err := os.ReadFile(stream)
-	for e, err := range report.Read(bytes.NewReader(data)) {
-		if err != nil {
-			return nil, 0, err
-		}
-		if e.Ended != nil {
-			runs = append(runs, *e.Ended)
-		}
-	}
+	runs, err = ReadSeeds(stream, stdout)
 	return runs, cpu, err
 }

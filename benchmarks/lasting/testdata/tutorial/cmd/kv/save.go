@@ -1,0 +1,7 @@
+package main
+
+import "os"
+
+func save(name string, value []byte) error {
+	return os.WriteFile(name, value, 0o644)
+}
