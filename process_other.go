@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/sched"
@@ -31,6 +32,9 @@ func (*machine) PowerLoss(*sched.Stream)         {}
 func (*machine) Process() *process               { return nil }
 func (*machine) Resume()                         {}
 func (*machine) Stack() *simnet.Stack            { return nil }
+func (*machine) Timeouts() []time.Duration       { return nil }
+
+func (*machine) Session(*simnet.Connection) (hook.Session, bool) { return hook.Session{}, false }
 
 type process struct{}
 

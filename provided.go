@@ -33,6 +33,12 @@ func (p provided) ExplainExits(reason func([]string) string) {
 	p.h.reason = reason
 }
 
+func (p provided) EndSessionsWith(end func(hook.Session)) {
+	sched.Enter()
+	defer sched.Leave()
+	p.h.sessionEnder = end
+}
+
 func (p provided) CacheDir(dir, key, host string, build func(*World, *Host)) {
 	p.h.cacheDir(&recipe{cacheKey{dir: path.Join("/", dir), key: key, host: host}, build})
 }

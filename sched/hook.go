@@ -15,6 +15,8 @@ type (
 		Requested     func(server *Machine) // set by the world, or nil: the caller sends data to a server
 		WallOf        *Machine              // if not nil, new machines start with its wall time
 
+		Timeouts func(*Machine, []*Event) []time.Duration // set by the world: see Machine.timeouts
+
 		// SetMaxStall sets these for dst hunt.
 		LengthenStalls func(bound time.Duration) bool // see lengthenStalls
 		StallFree      func(seed uint64) bool         // whether a seed has no stalls under any bound

@@ -5,6 +5,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/limit"
 )
 
@@ -76,6 +77,7 @@ func New(seed uint64) *World {
 	w.LimitResources(limit.None())
 	w.drawStrategy()
 	w.stalls.bound = DefaultMaxStall
+	hook.Of(w).Timeouts = (*Machine).timeouts
 	w.NewMachine("").Boot()
 	return w
 }

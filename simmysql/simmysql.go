@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
 )
@@ -195,6 +196,7 @@ func (s *Server) boot() {
 		disk.SyncAll()
 	})
 	server.ExplainExits(s.Host, mysql.Problem)
+	server.EndSessionsWith(s.Host, s.config.port, func(client hook.Session) { mysql.Kill(s.Host, client) })
 	s.w.Host(s.Name(), s.command())
 	s.WaitReady()
 }

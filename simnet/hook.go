@@ -31,6 +31,7 @@ type hooks struct {
 	// These faults are set by the network too.
 	Truncate func(c *Connection, fromClient bool, keep int)        // see [Connection.truncate]
 	Delay    func(c *Connection, fromClient bool, d time.Duration) // see [Connection.delay]
+	Move     func(*Stack)                                          // see [Stack.move]
 }
 
 type connectionHooks = hook.Private[struct {
@@ -45,7 +46,7 @@ func (n *Network) own() *hooks { return hook.In(&n.privateHooks) }
 func (n *Network) setHooks() {
 	own := n.own()
 	own.Faulty, own.Ends, own.Describer = n.faulty, (*TCP).end, n.describer
-	own.Truncate, own.Delay = (*Connection).truncate, (*Connection).delay
+	own.Truncate, own.Delay, own.Move = (*Connection).truncate, (*Connection).delay, (*Stack).move
 	own.HostAt = func(addr netip.Addr) string {
 		if s := n.byAddr(addr.Unmap()); s != nil {
 			return s.name

@@ -366,7 +366,7 @@ func (p *path) arrive(d *Datagram) {
 	if p.n.broken > 0 && p.intercept(d) {
 		return
 	}
-	if !p.to.up || !p.to.on {
+	if !p.to.up || !p.to.on || len(p.n.moved) > 0 && p.to.stale(d) {
 		p.drop(&p.c.Unreachable, Unreachable, d)
 		return
 	}
@@ -465,4 +465,5 @@ const (
 	faultFlapDown
 	faultFlapUp
 	faultConnection
+	faultMove
 )

@@ -60,6 +60,10 @@ func (n *Network) EtcHosts(host string) []byte {
 	for _, s := range n.stacks {
 		b = append(s.addr6.AppendTo(b), "\t"+s.name+"\n"...)
 	}
+	// The file must grow whenever it changes: Go's resolver compares only its size (see dstVersion).
+	for _, s := range n.moved {
+		b = append(b, "# "+s.name+" has changed its address\n"...)
+	}
 	n.etcHosts, n.etcHostsOf = b, len(n.stacks)
 	return n.etcHosts
 }

@@ -397,6 +397,11 @@ func (g *Gateway) deliver(p *Datagram, from *Stack) {
 // send lets a packet go on to the next node, unless the hosts that it is from and
 // for are cut off from each other.
 func (g *Gateway) send(p *Datagram, from, next *Stack, to netip.Addr) {
+	if next == nil { // the host has changed its address
+		g.counter.NoRoute++
+		g.drop(p)
+		return
+	}
 	if end := g.n.byAddr(to); end != nil && end != from {
 		if e := from.pathTo(end); e != nil {
 			p.severed = e.severed()

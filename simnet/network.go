@@ -67,6 +67,7 @@ type Network struct {
 	w                *sched.World
 	net              *sched.Stream // latency, loss and so on; ephemeral ports
 	stacks           []*Stack      // hosts and NATs, in order of declaration
+	moved            []*Stack      // the host of each change of address
 	hostCount        int           // hosts among them
 	natCount         int           // NATs among them
 	byName           map[string]*Stack
@@ -140,17 +141,23 @@ func (n *Network) add(call, name string) *Stack {
 		panic(fmt.Sprintf("simnet: %s: host %q exists already", call, name))
 	}
 	i := len(n.stacks)
-	if i >= maxHosts {
+	if i >= maxHosts-len(n.moved) {
 		panic(fmt.Sprintf("simnet: %s: no address left after %d hosts", call, maxHosts))
 	}
-	a4 := [4]byte{10, 0, byte(i / hostsPerOctet), byte(1 + i%hostsPerOctet)}
-	a6 := [16]byte{0: 0xfd}
-	binary.BigEndian.PutUint32(a6[12:], uint32(i+1))
-	s := n.newStack(name, i, netip.AddrFrom4(a4), netip.AddrFrom16(a6))
+	addr, addr6 := addresses(i)
+	s := n.newStack(name, i, addr, addr6)
 	n.stacks = append(n.stacks, s)
 	n.byName[name] = s
 	n.gen++
 	return s
+}
+
+// addresses returns the addresses at an index of the hosts' range.
+func addresses(i int) (addr, addr6 netip.Addr) {
+	a4 := [4]byte{10, 0, byte(i / hostsPerOctet), byte(1 + i%hostsPerOctet)}
+	a6 := [16]byte{0: 0xfd}
+	binary.BigEndian.PutUint32(a6[12:], uint32(i+1))
+	return netip.AddrFrom4(a4), netip.AddrFrom16(a6)
 }
 
 func (n *Network) newStack(name string, index int, addr, addr6 netip.Addr) *Stack {
@@ -213,10 +220,13 @@ func (n *Network) byAddr(a netip.Addr) *Stack {
 	} else {
 		b := a.As16()
 		if binary.BigEndian.Uint64(b[:8]) == 0xfd<<56 {
-			if low := binary.BigEndian.Uint64(b[8:]); low <= uint64(len(n.stacks)) {
+			if low := binary.BigEndian.Uint64(b[8:]); low <= maxHosts {
 				i = int(low) - 1
 			}
 		}
+	}
+	if len(n.moved) > 0 && 0 <= i && i < maxHosts {
+		return n.movedTo(a, i)
 	}
 	if i < 0 || i >= len(n.stacks) {
 		return nil

@@ -14,6 +14,7 @@ import (
 	"net/url"
 	"path"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -163,8 +164,16 @@ func (s *Server) boot() {
 	server.BeforeBoot(s.Host, func() { _ = disk.Remove(path.Join(DataDir, postgres.LockFile)) })
 	server.StopWithInterrupt(s.Host)
 	server.ExplainExits(s.Host, problem)
+	server.EndSessionsWith(s.Host, c.port, terminateBackend)
 	s.w.Host(s.Name(), c.command("postgres", "-D", DataDir))
 	s.WaitReady()
+}
+
+// terminateBackend sends the signal that pg_terminate_backend sends.
+func terminateBackend(s hook.Session) {
+	if s.Signal != nil { // otherwise the postmaster has not forked the backend yet
+		s.Signal(syscall.SIGTERM)
+	}
 }
 
 // lastProblem returns the host's last error message, or else its last line of output.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/sched"
@@ -129,7 +130,12 @@ func (s *Server) configure(more string) {
 
 func (s *Server) boot(more string) {
 	s.configure(more)
+	server.EndSessionsWith(s.Host, s.port, s.killClient)
 	s.w.Host(s.Name(), dst.Command(s.program, configFile)).WaitTCP(s.port)
+}
+
+func (s *Server) killClient(session hook.Session) {
+	server.Go(s.Host, func() { s.call([]string{"CLIENT KILL ADDR " + session.Client.String()}) })
 }
 
 // await repeats commands until a response contains want.

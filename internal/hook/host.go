@@ -1,6 +1,9 @@
 package hook
 
-import "syscall"
+import (
+	"net/netip"
+	"syscall"
+)
 
 // A Host is what the ready-made servers need of a dst.Host beyond its exported methods. The type
 // parameter is the build function of dst.Host.CacheDir, whose types this package cannot import.
@@ -9,12 +12,23 @@ type Host[Build any] interface {
 	SetStopSignal(syscall.Signal)
 	BeforeBoot(func())
 	ExplainExits(func(output []string) string)
+	EndSessionsWith(func(Session))
 	Do(func()) bool
 	Run(program func() error, env []string) error
 	Start(Child) (signal func(syscall.Signal))
 	KillChildren()
 	CacheDir(dir, key, host string, build Build)
 	Describe(program func() error) (Program, bool)
+}
+
+// A Session is a connection that a server has accepted.
+type Session struct {
+	Port       uint16         // of the server
+	Client     netip.AddrPort // as the server sees it
+	ClientHost string         // the host or NAT with that address
+
+	// Signal signals the process that serves the connection. It is nil if that is the host's first.
+	Signal func(syscall.Signal)
 }
 
 // A Program describes the result of dst.Main, dst.Executable or dst.Command.

@@ -24,6 +24,16 @@ func ExplainExits(h *dst.Host, reason func(output []string) string) {
 	(*hook.Of(h)).ExplainExits(reason)
 }
 
+// EndSessionsWith offers a fault: end makes the server end a session at its port, as an operator
+// would. End runs in kernel context while the host is up, and may use [Go]. It must not fail the seed.
+func EndSessionsWith(h *dst.Host, port uint16, end func(hook.Session)) {
+	(*hook.Of(h)).EndSessionsWith(func(s hook.Session) {
+		if s.Port == port {
+			end(s)
+		}
+	})
+}
+
 // LastProblem returns the line that reason picks from the host's output, as for [ExplainExits].
 func LastProblem(h *dst.Host, reason func(output []string) string) string {
 	lines := []string{"no output"}
@@ -39,6 +49,9 @@ func LastProblem(h *dst.Host, reason func(output []string) string) string {
 // The process initializes no packages, and shares the variables of the test's body. So f must not
 // use packages net and os, which keep state there. It can use [Dial], [Run] and package syscall.
 func Do(h *dst.Host, f func()) bool { return (*hook.Of(h)).Do(f) }
+
+// Go is like [Do] for a host that is up, but returns at once. It may be called in kernel context.
+func Go(h *dst.Host, f func()) { Start(h, hook.Child{Func: func() int { f(); return 0 }}) }
 
 // Run runs a result of [dst.Command] or [dst.Main] on the host, with only the given environment.
 // It returns nil, a [*dst.ExitError], or another error if the host is down or goes down.

@@ -23,6 +23,7 @@ type Session struct {
 	in       *bufio.Reader
 	sequence byte
 	Last     map[string]string // the last row that the latest request returned, by column
+	eachRow  func()            // if not nil, called whenever Last has a new row
 }
 
 const (
@@ -158,6 +159,9 @@ func (s *Session) readResult() (status byte, err error) {
 		s.Last = map[string]string{}
 		for _, name := range columns {
 			s.Last[name] = f.text()
+		}
+		if s.eachRow != nil {
+			s.eachRow()
 		}
 	})
 }
