@@ -57,7 +57,7 @@ func (w *outgoing) at(offset, n int) []byte {
 	return w.seen[min(offset, len(w.seen)):]
 }
 
-// tiledBy reports whether w consists of whole frames. FrameSize returns 0 for an invalid header.
+// tiledBy reports whether w consists of whole frames. An invalid header has no positive size.
 func (w *outgoing) tiledBy(header int, frameSize func(header []byte) int) bool {
 	pos := 0
 	for pos < w.size {
@@ -135,9 +135,13 @@ func (d *dialog) write(from sender, w outgoing) {
 	if !d.inTLS && (d.offersTLS || !d.opaque && (d.dialect == nil || d.sides[from].lost)) {
 		d.inTLS = tlsDialect{}.resumes(from, &d.wire)
 	}
-	if d.inTLS {
+	switch {
+	case d.inTLS:
 		d.split(tlsDialect{}, &d.records[from], from, &d.wire)
-	} else {
+	case d.dialect != nil && len(d.wire.at(0, 1)) == 0: // a file, whose size is only an upper bound
+		d.sides[from].lost = true
+		d.more(from)
+	default:
 		d.content(from, &d.wire)
 	}
 }
@@ -152,9 +156,10 @@ func (d *dialog) content(from sender, w *outgoing) {
 		return
 	}
 	d.sides[from].lost = true
-	if label, ok := nameDNS(w, 2); ok {
-		d.add(from, label)
-	} else if text := appendFirstWord(d.scratch[:0], w.at(0, textSample)); len(text) > 0 {
+	if d.dns(from, w) {
+		return
+	}
+	if text := appendFirstWord(d.scratch[:0], w.at(0, textSample)); len(text) > 0 {
 		d.add(from, Label{Text: d.intern(text), Role: from.role()})
 	} else {
 		d.own(from, sizeClass(w.size))

@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"encoding/binary"
+	"strings"
 
 	"github.com/dstkit/dst/internal/point"
 )
@@ -16,6 +17,7 @@ const (
 type http2Dialect struct {
 	hpack   hpackDecoder
 	streams map[uint32]Label // the next label of each open stream's response
+	resumed bool             // some header blocks were not decoded
 }
 
 func startsHTTP2(w *outgoing) bool {
@@ -25,7 +27,7 @@ func startsHTTP2(w *outgoing) bool {
 func (h *http2Dialect) resumes(from sender, w *outgoing) bool {
 	if from == client {
 		// Indexes count from the newest entry, so those of later entries are still right.
-		h.hpack = hpackDecoder{}
+		h.hpack, h.resumed = hpackDecoder{}, true
 	}
 	return startsHTTP2(w)
 }
@@ -132,11 +134,19 @@ func (h *http2Dialect) request(d *dialog, block []byte, l Label) Label {
 		return l
 	}
 	text := appendRequest(d.scratch[:0], method, path)
-	if l.Fixed = isGRPCType(contentType) && hasPrefix(text, "POST /"); l.Fixed {
+	// The content type may be in a table entry that was never seen.
+	grpc := isGRPCType(contentType) || contentType == "" && h.resumed && looksLikeGRPC(path)
+	if l.Fixed = grpc && hasPrefix(text, "POST /"); l.Fixed {
 		text = text[len("POST "):]
 	}
 	if len(text) > 0 {
 		l.Text = d.intern(text)
 	}
 	return l
+}
+
+// looksLikeGRPC reports whether a path has the form "/package.Service/Method".
+func looksLikeGRPC(path string) bool {
+	service, method, _ := strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	return strings.Contains(service, ".") && method != "" && method[0]-'A' < 26 && span(method, isWord) == len(method)
 }

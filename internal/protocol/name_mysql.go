@@ -1,9 +1,6 @@
 package protocol
 
-import (
-	"bytes"
-	"cmp"
-)
+import "cmp"
 
 // A myDialect labels the protocol of MySQL and MariaDB. A client waits for each response before it
 // sends the next command, so the server's packets need no decoding.
@@ -12,6 +9,7 @@ type myDialect struct {
 	preparing  string            // the label of the statement whose ID the server sends next
 	loggingIn  bool              // the client's next packet is its login
 	inCommands bool              // authentication is over
+	wraps      bool              // the client's next packet has sequence number 0, but is no command
 	compressed bool
 }
 
@@ -50,7 +48,6 @@ func (m *myDialect) resumes(from sender, w *outgoing) bool {
 	}
 	*m = myDialect{inCommands: true}
 	return w.tiledBy(myHeader+1, func(b []byte) int {
-		// A compressed frame has a second size, which is zero for small ones.
 		if b[3] != 0 || myCommandNames[b[myHeader]] == "" {
 			return 0
 		}
@@ -93,7 +90,8 @@ func (m *myDialect) next(d *dialog, from sender, b []byte) int {
 		d.request("login", true, true)
 	case sequence != 0 && !m.inCommands:
 		d.request("credentials", true, true)
-	case sequence != 0 || len(f) == 0: // a local file, or the rest of a large packet
+	case sequence != 0 || len(f) == 0 || m.wraps: // a local file, or the rest of a large packet
+		m.wraps = sequence == 255 && len(f) > 0
 		d.more(client)
 	case m.compressed:
 		d.dialect, d.opaque = nil, true
@@ -149,7 +147,7 @@ func (m *myDialect) remember(id uint32, text string) {
 
 // response labels a server's write, which starts with b.
 func (m *myDialect) response(d *dialog, b []byte) {
-	if f := myFields(b); m.preparing != "" && len(b) >= myHeader+5 && bytes.HasPrefix(b[3:], []byte{1, myOK}) {
+	if f := myFields(b); m.preparing != "" && len(b) >= myHeader+5 && b[3] == 1 && b[myHeader] == myOK {
 		f.bytes(myHeader + 1)
 		m.remember(uint32(f.number(4)), m.preparing)
 	}

@@ -114,7 +114,7 @@ func (p *pgDialect) next(d *dialog, from sender, b []byte) int {
 		p.previous = b[0]
 	case b[0] == 'A':
 		d.own(server, "notification")
-	case b[0] != 'D' || len(d.labels) == 0 || d.latest[server].Role != d.labels[0].Role || len(d.waiting) > 1:
+	case b[0] != 'D' || len(d.labels) == 0: // a further row changes nothing
 		d.respond(b[0] == 'Z', "PostgreSQL message")
 	}
 	return size

@@ -22,7 +22,7 @@ func statementHead(b []byte, size int) (head []byte, ok bool) {
 // appendStatement appends the verb and the first table of an SQL statement.
 func appendStatement(dst, sql []byte) []byte {
 	s := sqlScanner{rest: sql}
-	for s.next() && !s.isKeyword() && s.token[0] == '(' {
+	for s.next() && s.token[0] == '(' {
 	}
 	if s.level = s.depth; s.is("WITH") {
 		for s.nextAtLevel() && !s.is("SELECT") && !s.is("INSERT") && !s.is("UPDATE") && !s.is("DELETE") && !s.is("MERGE") {
@@ -64,8 +64,8 @@ func appendStatement(dst, sql []byte) []byte {
 	return dst
 }
 
-// An sqlScanner splits a statement of PostgreSQL or MySQL into tokens. It stops where the end of a
-// literal depends on the dialect, so that no part of a value is taken for a name.
+// An sqlScanner splits a statement of PostgreSQL or MySQL into tokens. It stops after the first byte
+// of a literal or comment whose end depends on the dialect, so that no value is taken for a name.
 type sqlScanner struct {
 	rest, token  []byte // token is nil at the end
 	depth, level int    // of parentheses: here, and at the verb
@@ -85,16 +85,18 @@ func (s *sqlScanner) next() bool {
 			_, b, _ = bytes.Cut(b, []byte("\n"))
 			continue
 		case hasPrefix(b, "/*"):
-			_, b, _ = bytes.Cut(b[2:], []byte("*/"))
-			continue
-		case c == '\'' || c == '"' || c == '`':
-			if n = bytes.IndexByte(b[1:], c) + 2; n == 1 || b[n-2] == '\\' {
-				b = nil
+			comment, rest, _ := bytes.Cut(b[2:], []byte("*/"))
+			if !hasPrefix(comment, "!") && !bytes.Contains(comment, []byte("/*")) {
+				b = rest
 				continue
 			}
-		case c == '$' && span(b[1:], isDigit) == 0:
-			b = nil
-			continue
+			b = b[:n] // MySQL executes the first kind, and PostgreSQL nests the second
+		case c == '\'' || c == '"' || c == '`':
+			if n = bytes.IndexByte(b[1:], c) + 2; n == 1 || b[n-2] == '\\' {
+				n, b = 1, b[:1]
+			}
+		case c == '$' && span(b[1:], isDigit) == 0, c == '#' && !hasPrefix(b, "#>"):
+			b = b[:n]
 		case c == '(':
 			s.depth++
 		case c == ')':
@@ -144,7 +146,7 @@ func (s *sqlScanner) appendTable(dst []byte, separator string) []byte {
 		s.next()
 	}
 	name := s.token
-	if hasPrefix(name, `"`) || hasPrefix(name, "`") {
+	if len(name) > 1 && (name[0] == '"' || name[0] == '`') {
 		name = name[1 : len(name)-1]
 	}
 	if len(name) == 0 || len(name) > maxTable || span(name, func(c byte) bool { return inIdentifier(c) || c == '-' }) < len(name) {

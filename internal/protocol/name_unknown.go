@@ -2,13 +2,9 @@ package protocol
 
 import (
 	"bytes"
-	"encoding/binary"
 	"math/bits"
 	"slices"
 	"strings"
-
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/simnet"
 )
 
 const (
@@ -130,33 +126,3 @@ func cutJSON(b []byte, mark byte) (rest []byte, found bool) {
 }
 
 func isSpace(c byte) bool { return c == ' ' || c-'\t' < 5 }
-
-var dnsLabels = map[uint16]string{
-	1: "DNS A", 2: "DNS NS", 5: "DNS CNAME", 6: "DNS SOA", 12: "DNS PTR", 15: "DNS MX", 16: "DNS TXT", 28: "DNS AAAA",
-	33: "DNS SRV",
-}
-
-// nameDNS labels a write that is one DNS message, after a length of offset bytes.
-func nameDNS(w *outgoing, offset int) (l Label, ok bool) {
-	const header, response = 12, 0x80
-	b := w.at(0, offset+header)
-	if len(b) < offset+header || binary.BigEndian.Uint16(b[offset+4:]) != 1 || // the number of questions
-		offset > 0 && int(binary.BigEndian.Uint16(b)) != w.size-offset {
-		return l, false
-	}
-	if b = w.at(offset, w.size); simnet.DescribeDNS(b) == "" {
-		return l, false
-	}
-	l = Label{Text: "DNS query", Role: point.Request, Fixed: true}
-	if b[2]&response != 0 {
-		l.Role = point.Response
-	}
-	question := pgFields(b[header:])
-	for n := question.number(1); n > 0; n = question.number(1) {
-		question.bytes(n)
-	}
-	if text, known := dnsLabels[uint16(question.number(2))]; known {
-		l.Text = text
-	}
-	return l, true
-}

@@ -117,8 +117,10 @@ func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
 // NameDatagram labels a UDP datagram. Describe may be nil.
 func NameDatagram(size int, data point.Payload, describe func([]byte) string) Label {
 	var buffer [2*maxWord + 1]byte
-	w := outgoing{size: size, data: data}
-	label, isDNS := nameDNS(&w, 0)
+	label, isDNS := Label{}, false
+	if hasOneQuestion(data.Peek(dnsHeader)) {
+		label, isDNS = nameDNS(data.Peek(size))
+	}
 	if !isDNS {
 		label = Label{Text: sizeClass(size), Role: point.Request, Fixed: true}
 	}
