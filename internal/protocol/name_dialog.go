@@ -8,11 +8,12 @@ import (
 )
 
 const (
-	maxLabels  = 8       // for one write
-	maxWaiting = 1 << 14 // requests without a response, and prepared statements
-	maxCarry   = 64 << 10
+	maxLabels  = 8        // for one write
+	maxWaiting = 1 << 14  // requests without a response, and prepared statements
+	maxTurns   = 16       // after which a protocol is no longer expected to be recognized
+	maxCarry   = 64 << 10 // bytes of an incomplete message that are kept for the next write
 	firstPeek  = 256
-	maxPeek    = 4 << 20
+	maxPeek    = 4 << 20 // later messages of a write have no label
 )
 
 // A sender is one end of a connection.
@@ -48,13 +49,20 @@ type outgoing struct {
 // at returns the bytes from offset on: at least n, if they are available. It invalidates earlier
 // results.
 func (w *outgoing) at(offset, n int) []byte {
-	if len(w.seen) < offset+n && w.data != nil {
-		limit := min(max(offset+n, firstPeek, 4*len(w.seen)), w.size, maxPeek)
-		if w.seen = w.data.Peek(limit); len(w.seen) < limit || limit == min(w.size, maxPeek) {
-			w.data = nil
-		}
+	if w.data != nil {
+		w.peek(offset + n)
 	}
 	return w.seen[min(offset, len(w.seen)):]
+}
+
+func (w *outgoing) peek(need int) {
+	if need <= len(w.seen) {
+		return
+	}
+	limit := min(max(need, firstPeek, 4*len(w.seen)), w.size, maxPeek)
+	if w.seen = w.data.Peek(limit); len(w.seen) < limit || limit == min(w.size, maxPeek) {
+		w.data = nil
+	}
 }
 
 // tiledBy reports whether w consists of whole frames. An invalid header has no positive size.
@@ -110,6 +118,7 @@ type pending struct {
 type dialog struct {
 	dialect dialect // nil if unknown
 	opaque  bool    // the protocol stays unknown
+	turns   int     // how often the sender has changed while it was unknown
 	sides   [2]side
 	latest  [2]Label // of each sender's latest message; zero if that has none
 
@@ -129,9 +138,9 @@ type dialog struct {
 	oldest   int // in interned
 }
 
-// write labels a write to the socket.
-func (d *dialog) write(from sender, w outgoing) {
-	d.labels, d.wire = d.labels[:0], w
+// write labels d.wire.
+func (d *dialog) write(from sender) {
+	d.labels = d.labels[:0]
 	if !d.inTLS && (d.offersTLS || !d.opaque && (d.dialect == nil || d.sides[from].lost)) {
 		d.inTLS = tlsDialect{}.resumes(from, &d.wire)
 	}
@@ -156,6 +165,10 @@ func (d *dialog) content(from sender, w *outgoing) {
 		return
 	}
 	d.sides[from].lost = true
+	if !d.inTLS && sender(d.turns%2) == from { // in TLS, the start of the connection is often unknown
+		d.turns++
+		d.opaque = d.opaque || d.turns > maxTurns
+	}
 	if d.dns(from, w) {
 		return
 	}

@@ -45,11 +45,15 @@ func startsPostgres(w *outgoing) bool {
 	if text, size := pgOpening(b); text != "" {
 		return size == w.size && (text != "startup" || bytes.Contains(w.at(0, size), []byte("user\x00")))
 	}
-	if len(b) <= pgHeader || !(b[0] == 'Q' && isCommonStatement(b[pgHeader:]) || b[0] == 'P' || b[0] == 'B') {
-		return false
+	switch {
+	case len(b) <= pgHeader:
+	case b[0] == 'Q':
+		return isCommonStatement(b[pgHeader:]) && tiledByPG(client, w)
+	case b[0] == 'P', b[0] == 'B':
+		const sync = "S\x00\x00\x00\x04"
+		return tiledByPG(client, w) && hasPrefix(w.at(w.size-len(sync), len(sync)), sync)
 	}
-	simple := b[0] == 'Q'
-	return tiledByPG(client, w) && (simple || hasPrefix(w.at(w.size-pgHeader, pgHeader), "S\x00\x00\x00\x04"))
+	return false
 }
 
 func tiledByPG(from sender, w *outgoing) bool {

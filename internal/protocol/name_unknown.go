@@ -11,6 +11,7 @@ const (
 	maxLabel   = 128 // bytes
 	maxWord    = 32
 	textSample = 96 // bytes that decide whether a write is text
+	minText    = 4  // fewer random bytes often spell a word
 )
 
 func isLetter(c byte) bool { return (c|0x20)-'a' < 26 }
@@ -63,26 +64,37 @@ func appendDescription(dst []byte, s string) []byte {
 
 // appendFirstWord appends the first word of a message in an unknown protocol, if that is text.
 func appendFirstWord(dst, b []byte) []byte {
-	const minText = 4 // fewer random bytes often spell a word
 	b = prefix(b, textSample)
 	if rest, ok := cutJSON(b, '{'); ok {
 		return appendFirstMember(dst, rest)
 	}
-	// Binary data may follow the first line. Other scripts may follow some ASCII.
-	n := span(b, func(c byte) bool { return ' ' <= c && c <= '~' || c == '\t' })
-	isLine := n < len(b) && (b[n] == '\n' || hasPrefix(b[n:], crlf))
-	if !(n == len(b) && n >= minText || isLine && (n >= minText || len(b) <= n+len(crlf)) || n >= 3*minText && b[n] >= 0xc2) {
+	if !startsWithText(b) {
 		return dst
 	}
 	if b[0] == '+' || b[0] == '-' { // as in +OK
 		b = b[1:]
 	}
-	n = span(b, isWord)
-	if span(b, isLetter) < 2 && (n < minText || !isLetter(b[0])) || n > maxWord ||
-		n < len(b) && strings.IndexByte(" \t\r\n:=,;|-./(", b[n]) < 0 || len(b) < 2*minText && !isLetterCased(b[:n]) {
-		return dst
+	n, letters := span(b, isWord), span(b, isLetter)
+	switch {
+	case letters == 0, letters == 1 && n < minText, n > maxWord:
+	case n < len(b) && strings.IndexByte(" \t\r\n:=,;|-./(", b[n]) < 0:
+	case len(b) >= 2*minText || isLetterCased(b[:n]):
+		return append(dst, b[:n]...)
 	}
-	return append(dst, b[:n]...)
+	return dst
+}
+
+// startsWithText reports whether b starts with more ASCII than random bytes are likely to.
+func startsWithText(b []byte) bool {
+	const firstLead = 0xc2 // of a character in UTF-8
+	switch n := span(b, func(c byte) bool { return ' ' <= c && c <= '~' || c == '\t' }); {
+	case n == len(b):
+		return n >= minText
+	case b[n] == '\n' || hasPrefix(b[n:], crlf): // binary data may follow the first line
+		return n >= minText || len(b) <= n+len(crlf)
+	default:
+		return n >= 3*minText && b[n] >= firstLead
+	}
 }
 
 // isLetterCased reports whether a word has no upper-case letter after a lower-case one.

@@ -85,7 +85,8 @@ func (n *Namer) catchUp() {
 	start := 0
 	for _, w := range n.kept {
 		if b := n.backlog[start:w.end]; w.from == client || mysql {
-			d.write(w.from, outgoing{size: len(b), seen: b})
+			d.wire = outgoing{size: len(b), seen: b}
+			d.write(w.from)
 		} else {
 			d.unreadable(server)
 		}
@@ -104,8 +105,8 @@ func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
 		n.catchUp()
 	}
 	d, from := n.live, senderOf(fromClient)
-	d.plaintexts = n.Plaintexts
-	d.write(from, outgoing{size: size, data: data})
+	d.plaintexts, d.wire.size, d.wire.seen, d.wire.data = n.Plaintexts, size, nil, data
+	d.write(from)
 	if n.Describe != nil {
 		if text := appendDescription(d.scratch[:0], n.Describe(data.Peek(maxDescribe))); len(text) > 0 {
 			d.labels = append(d.labels[:0], Label{Text: d.intern(text), Role: from.role()})
