@@ -13,7 +13,7 @@ import (
 // [DefaultKinds] of faults into all hosts with a main for 30 seconds.
 type Chaos struct {
 	// Hosts names the target hosts. The default is every host with a main, including hosts
-	// declared later, except those in NetworkOnly.
+	// declared later, except those in NetworkOnly and Clients.
 	Hosts []string
 
 	// NetworkOnly names dependencies and clients that get network faults but never go down. They
@@ -23,6 +23,14 @@ type Chaos struct {
 	// Nil means the hosts with a main that are not targets or, for a single target without such
 	// hosts, all others. With nil, any connection of a target may break.
 	NetworkOnly []string
+
+	// Clients names the hosts whose code is under test as a client of the other hosts:
+	//
+	//	w.Chaos(dst.Chaos{Clients: []string{"app"}})
+	//
+	// They get stalls and network faults, but never go down. The servers are the targets, so they
+	// restart, crash and pause. The default for Kinds then leaves out [FullDisks] and [FailingDisks].
+	Clients []string
 
 	// Down is how many hosts may be down, paused, or partitioned from the majority at once.
 	// Zero means a minority, but at least one; a negative value means none. If it covers all
@@ -87,6 +95,12 @@ const (
 	Restarts         // a process is stopped as by [Host.Stop], and is restarted
 	Stalls           // goroutines are descheduled and timers fire late, as on a busy machine
 	InterfaceOutages // a host's interface is down: no host reaches it, and its sends fail with ENETUNREACH
+	Hangups          // a connection is closed cleanly inside a message, or a ready-made server ends a session
+	LateReplies      // a response arrives just as the client times out
+
+	// NewAddresses, which is not in DefaultKinds, restarts a host with another IP address, as
+	// [Host.ChangeAddr] does.
+	NewAddresses
 
 	// Resets is a firewall, load balancer or NAT losing its state: one TCP connection is reset, or
 	// a NAT drops all its mappings.
@@ -94,11 +108,10 @@ const (
 
 	// DefaultKinds holds the kinds that a correct service survives, however often they occur. A
 	// process whose disk is full or failing may exit with an error or panic, and is restarted.
-	// It includes unassigned bits, so that later versions can add kinds without changing its value.
-	DefaultKinds = Survivable | BlackHoles | Restarts | Stalls | InterfaceOutages | Kinds(chaos.Reserved)
+	DefaultKinds = Survivable | BlackHoles | Restarts | Stalls | InterfaceOutages | Hangups | LateReplies
 
-	// Survivable is DefaultKinds without BlackHoles, Restarts, Stalls, InterfaceOutages and any
-	// later additions.
+	// Survivable is DefaultKinds without BlackHoles, Restarts, Stalls, InterfaceOutages, Hangups and
+	// LateReplies.
 	Survivable = LyingDisks - 1
 )
 
@@ -115,8 +128,9 @@ type Faults struct {
 // After c.Until, everything is healed as by [World.HealAll]; [Faults.Wait] blocks until then.
 //
 // Each seed picks some of the kinds and a rate for each, so runs range from fault-free to severe,
-// and some have only one kind. Each fault is logged. Links and disks that the test has not
-// configured get the latencies of a data center and an SSD.
+// and some have only one kind. Half of the crashes, resets and the like are aimed at a [Point], so
+// that rare operations get as many as frequent ones. Each fault is logged. Links and disks that the
+// test has not configured get the latencies of a data center and an SSD.
 //
 // Chaos must be called from the test's body. It panics if there is no target host, if c is
 // invalid, or if an earlier call is still injecting faults.

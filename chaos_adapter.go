@@ -10,15 +10,17 @@ import (
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
 )
 
 // newChaos installs an engine that is ready to run.
 func (w *World) newChaos(c Chaos) *chaos.Engine {
 	sched.Enter()
 	defer sched.Leave()
-	engine, err := chaos.New(chaosWorld{w}, w.sw, w.net, w.chaos, chaos.Config{
-		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Down: c.Down, Split: c.Split, Ready: c.Ready,
+	engine, err := chaos.New(chaosWorld{w}, w.sw, w.net, w.trackPoints(), w.chaos, chaos.Config{
+		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
 		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), Degraded: c.Degraded,
+		Listed: listedFaults(w.request.Plan), Scenario: w.request.Scenario,
 	})
 	if err != nil {
 		panic("dst: Chaos: " + err.Error())
@@ -26,6 +28,14 @@ func (w *World) newChaos(c Chaos) *chaos.Engine {
 	w.chaos = engine
 	engine.SetDefaults()
 	return engine
+}
+
+// listedFaults returns the faults that a plan keeps, or nil if it is nil or keeps all.
+func listedFaults(p *sched.Plan) []sched.Decision {
+	if p == nil || p.KeepsAll(sched.ChooseFault) {
+		return nil
+	}
+	return slices.DeleteFunc(append([]sched.Decision{}, p.Keep...), func(d sched.Decision) bool { return d.Choice != sched.ChooseFault })
 }
 
 // chaosWorld implements [chaos.World].
@@ -95,6 +105,11 @@ func (c chaosHost) Done() bool     { return c.h.current.Done() }
 func (c chaosHost) Boot()          { c.h.boot() }
 func (c chaosHost) Terminate()     { c.h.current.killer = nil; c.h.terminate() }
 func (c chaosHost) Excuse()        { c.h.current.Exposure = life.BadDisk }
+
+func (c chaosHost) Move()                           { c.h.move() }
+func (c chaosHost) Timeouts() []time.Duration       { return c.h.timeouts() }
+func (c chaosHost) EndsSessions() bool              { return c.h.endsSessions() }
+func (c chaosHost) EndSession(s *simnet.Connection) { c.h.endSession(s) }
 
 func (c chaosHost) StopSignal() string { return c.h.stopSignalName() }
 

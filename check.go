@@ -71,6 +71,7 @@ func (w *World) finalChecks() {
 	sched.Leave()
 	if !w.broken(checks) {
 		w.checkWorkloads()
+		w.checkScenarios()
 	}
 }
 

@@ -75,24 +75,30 @@ func (h *Host) PowerLoss() {
 // A ready-made server gets the signal that its usual deployment sends, such as SIGINT for PostgreSQL.
 func (h *Host) Stop() {
 	h.w.in()
+	if t := h.beginStop(); t != nil {
+		t.park("Host.Stop of " + h.name)
+	}
+}
+
+// beginStop is Stop without blocking. It returns nil if the process has already ended.
+func (h *Host) beginStop() *wait {
 	if running, _ := h.hasRun(); running && !h.scriptKill("was stopped", nil) {
-		return
+		return nil
 	}
 	sched.Enter()
 	p, self := h.m.Process(), h.self()
 	if p == nil {
 		h.keepDown()
 		sched.Leave()
-		return
+		return nil
 	}
 	h.w.event(h, "is stopped")
 	if h.terminate(); h.m.Process() != p { // nothing handles the signal
 		leave(self)
-		return
+		return nil
 	}
-	t := h.newWait()
-	sched.Leave()
-	t.park("Host.Stop of " + h.name)
+	defer sched.Leave()
+	return h.newWait()
 }
 
 // terminate sends the stop signal to the running process, and kills it if it outlasts the grace period.

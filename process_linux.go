@@ -16,6 +16,7 @@ import (
 	"github.com/dstkit/dst/internal/kernel/filecall"
 	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/native"
+	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
@@ -42,6 +43,7 @@ func (s *system) installed(w *World) *native.System {
 
 func (s *system) init(w *World) {
 	s.k = kernel.New(w.sw, w.net)
+	s.k.Sent = track.Keep
 	if w.antithesis {
 		s.k.Reporter = &kernel.Reporter{Variable: antithesis.Variable, Line: func(m *sched.Machine, line []byte) {
 			h, _ := m.Owner.(*Host)
@@ -66,6 +68,8 @@ func (s *system) observeFiles() {
 		}
 	}
 }
+
+func (s *system) trackPoints(t *track.Tracker) { s.k.AtPoint, s.k.Sent = t.Call, nil }
 
 func (s *system) close() {
 	s.k.Close()

@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -65,6 +66,7 @@ func (*system) Run(*process, string, *linked.Executable) error { return nil }
 
 func (*system) init(*World)                                {}
 func (*system) observeFiles()                              {}
+func (*system) trackPoints(*track.Tracker)                 {}
 func (*system) close()                                     {}
 func (*system) machine(*Host) *machine                     { return nil }
 func (*system) program(path string, main func() int) error { return nil }

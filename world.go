@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/internal/record"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
@@ -42,16 +43,20 @@ type World struct {
 	antithesis bool                  // assertions are probes
 	streams    map[string]*rand.Rand // by name
 
-	out    trial.Outcome // what there is to tell
-	chaos  *chaos.Engine // the last, or nil
-	checks []check
-	probes map[trial.Site]*probed // that the run came across
+	out       trial.Outcome  // what there is to tell
+	chaos     *chaos.Engine  // the last, or nil
+	points    *track.Tracker // nil until Chaos or a scenario needs it
+	scenarios []*Scenario
+	checks    []check
+	probes    map[trial.Site]*probed // that the run came across
 
 	supervisor life.Supervisor
 	workloads  []*Clients
 	awaiting   map[*sched.Process]int // calls of Eventually in progress
 	assertions *antithesis.Capture    // of the body, or nil
 
+	request  *trial.Request
+	body     *sched.Process // the test's own
 	mutation trial.Mutation // what is wrong on purpose
 	hooks    trial.Hooks
 	injector injector
@@ -69,7 +74,7 @@ type World struct {
 var current atomic.Pointer[World]
 
 func newWorld(seed uint64, c *config, how *trial.Request) *World {
-	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.Cgo, antithesis: c.antithesis, hooks: how.Hooks}
+	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.Cgo, antithesis: c.antithesis, hooks: how.Hooks, request: how}
 	w.out.World, w.supervisor.World = w.sw, supervised{w}
 	w.net = simnet.New(w.sw)
 	hook.Of(w.net).Told = func(format string, args ...any) { w.out.Journal.AddLate(w.sw.Now(), format, args) }
@@ -104,6 +109,7 @@ func (w *World) main(body func(*World)) {
 	if w.cgo {
 		allowC()
 	}
+	w.body = sched.CurrentProcess()
 	body(w)
 	w.finalChecks()
 	sched.Enter()
@@ -266,10 +272,15 @@ func (w *World) healAll() {
 	}
 	w.net.Heal()
 	for _, h := range w.hosts {
-		if h.m.Process() == nil && !h.current.Done() {
-			w.event(h, "restarts")
-			h.boot()
-		}
+		h.revive()
 		h.resume()
+	}
+}
+
+// revive boots the host if it is down and not done. It is called in kernel context.
+func (h *Host) revive() {
+	if h.m.Process() == nil && !h.current.Done() {
+		h.w.event(h, "restarts")
+		h.boot()
 	}
 }

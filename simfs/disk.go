@@ -69,7 +69,8 @@ type Disk struct {
 
 	programs map[string]*Inode // by name: see install
 
-	test hooks
+	test  hooks
+	watch func(Class, time.Duration) // see Watch
 	privateHooks
 }
 
@@ -81,6 +82,7 @@ func New(w *sched.World, host string) *Disk {
 	d.metadataAge, d.dataAge = commitInterval, dirtyExpiry+flushInterval
 	d.system, d.postponed = make([]presetFill, 0, 4), make([]string, 0, 4)
 	d.own().Faulty, d.own().Install, d.own().Steady = d.failing, d.install, (*Inode).steady
+	d.own().FailSync = (*Inode).failSync
 	d.root = d.newInode(Directory, 0o755)
 	d.root.parent = d.root
 	d.root.nlink = 2

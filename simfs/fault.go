@@ -185,7 +185,9 @@ func (d *Disk) Delay(n *Inode, class Class) time.Duration {
 	}
 	if n.kind != Device && n.kind != Generated {
 		d.called |= 1 << class
-		d.watch(class, t)
+		if d.watch != nil {
+			d.watch(class, t)
+		}
 	}
 	return t
 }
@@ -203,7 +205,7 @@ func (d *Disk) delay(n *Inode, class Class) time.Duration {
 }
 
 // Slow reports whether Delay has to be called: calls may take time, or are watched.
-func (d *Disk) Slow() bool { return d.faulty || d.watched() }
+func (d *Disk) Slow() bool { return d.faulty || d.watch != nil }
 
 // readFaulty is ReadAt of a regular file with faults.
 func (n *Inode) readFaulty(b []byte, off int64) (int, syscall.Errno) {

@@ -1,16 +1,11 @@
 package simfs
 
-import (
-	"time"
-
-	"github.com/dstkit/dst/internal/hook"
-)
+import "github.com/dstkit/dst/internal/hook"
 
 // hooks are the functions that a disk calls. It has one set for the test, which the methods of
 // [Disk] with the same names fill, and one for the simulator.
 type hooks struct {
 	Observe func(DiskEvent)
-	Watch   func(Class, time.Duration)
 	Deafen  func(Kind) bool
 }
 
@@ -31,6 +26,8 @@ type ownHooks struct {
 	Steady func(*Inode) bool // set by the disk: see [Inode.steady]
 
 	Faulty func() bool // set by the disk: see [Disk.failing]
+
+	FailSync func(*Inode) // set by the disk: see [Inode.failSync]
 }
 
 type privateHooks = hook.Private[ownHooks]
@@ -53,22 +50,19 @@ func (d *Disk) fallback(dir *Inode, name string) *Inode {
 }
 
 func (d *Disk) observed() bool { return d.own().Observe != nil || d.test.Observe != nil }
-func (d *Disk) watched() bool  { return d.own().Watch != nil || d.test.Watch != nil }
 
 func (d *Disk) observe(e DiskEvent) { hook.Call(d.own().Observe, d.test.Observe, e) }
-
-func (d *Disk) watch(c Class, takes time.Duration) {
-	for _, h := range [...]*hooks{&d.own().hooks, &d.test} {
-		if h.Watch != nil {
-			h.Watch(c, takes)
-		}
-	}
-}
 
 // deaf asks both Deafen hooks, and reports whether either makes fsync ignore this kind of inode.
 func (d *Disk) deaf(k Kind) bool {
 	own := d.own().Deafen != nil && d.own().Deafen(k)
 	return d.test.Deafen != nil && d.test.Deafen(k) || own
+}
+
+// failSync has the effect of an fsync that fails with EIO.
+func (n *Inode) failSync() {
+	n.failWriteBack()
+	n.tell(DiskEvent{What: SyncFailed})
 }
 
 // steady reports whether n is a directory or a regular file whose reads can only be slow.

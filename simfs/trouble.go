@@ -43,7 +43,7 @@ func (d *Disk) Ruled() bool {
 func (d *Disk) Watch(f func(c Class, takes time.Duration)) {
 	sched.Enter()
 	defer sched.Leave()
-	d.test.Watch = f
+	d.watch = f
 }
 
 // Used reports whether a program has made a call of the given class on a file while the disk was

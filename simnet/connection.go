@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/netip"
 
-	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -162,6 +161,6 @@ type Transfer struct {
 // transfer reports a packet to Network.Transferred.
 func (n *Network) transfer(s *Stack, d *Datagram, received bool) {
 	if d.proto == protoUDP || d.proto == protoTCP && (len(d.Payload) > 0 || d.seg.flags&flagSYN != 0) {
-		hook.Call(n.own().Transferred, n.Transferred, Transfer{Host: s.name, Received: received, Payload: d.Payload, Connection: d.connection()})
+		n.Transferred(Transfer{Host: s.name, Received: received, Payload: d.Payload, Connection: d.connection()})
 	}
 }

@@ -14,7 +14,6 @@ type hooks struct {
 	ObserveStream func(StreamEvent)
 	Told          func(format string, args ...any)
 	RuleAdded     func(name string)
-	Transferred   func(Transfer)
 	Twice         func() bool
 
 	Muted bool // suppresses both Told hooks, during changes that the test has not requested
@@ -56,10 +55,12 @@ func (n *Network) setHooks() {
 }
 
 // end returns the connection that t is an end of, or nil, and the sequence numbers of the next
-// bytes that the program writes and reads.
+// bytes that the program writes and reads, which are 0 during the handshake.
 func (t *TCP) end() (c *Connection, client bool, written, read int64) {
-	if t.conn == nil || t.state == synSent {
+	if t.conn == nil {
 		return nil, false, 0, 0
+	} else if t.state == synSent {
+		return t.conn, true, 0, 0
 	}
 	return t.conn, t.conn.client == t, t.base + int64(t.blen), t.copiedTo()
 }
@@ -76,8 +77,6 @@ func (n *Network) observesPackets() bool { return n.own().Observe != nil || n.Ob
 func (n *Network) observesStreams() bool {
 	return n.own().ObserveStream != nil || n.ObserveStream != nil
 }
-
-func (n *Network) observesTransfers() bool { return n.own().Transferred != nil || n.Transferred != nil }
 
 func (n *Network) mayRepeat() bool { return n.own().Twice != nil || n.Twice != nil }
 

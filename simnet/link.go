@@ -219,7 +219,7 @@ func (p *path) transmit(d *Datagram) {
 	n := p.n
 	n.note(Sent, p.from, p.to, d)
 	n.ruling = "" // set for the RST of Connection.Reset
-	if n.observesTransfers() {
+	if n.Transferred != nil {
 		n.transfer(p.from, d, false)
 	}
 	if !p.clear && p.severed() || d.severed {
@@ -392,7 +392,7 @@ func (p *path) arrive(d *Datagram) {
 		p.newest = d.order
 	}
 	p.n.note(Delivered, p.from, p.to, d)
-	if p.n.observesTransfers() {
+	if p.n.Transferred != nil {
 		p.n.transfer(p.to, d, true)
 	}
 	d.path = nil

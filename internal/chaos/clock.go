@@ -3,6 +3,7 @@ package chaos
 import (
 	"time"
 
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
@@ -17,12 +18,16 @@ func clockJump(f *fault, d *sched.Stream) {
 }
 
 func (f *fault) shiftClock(d *sched.Stream, step time.Duration) {
-	h, behind := f.claim(clock), d.N(2) == 1
-	if behind {
-		step = -step
+	f.stepClock(pick(d.N(2) == 1, -step, step))
+}
+
+func (f *fault) stepClock(step time.Duration) {
+	h := f.claim(clock)
+	f.describe("%v's clock was %v %s", h, text.Span(step.Abs()), pick(step < 0, "behind", "ahead"))
+	f.begin = func() {
+		f.acted(point.Action{Kind: point.ClockStep, Hosts: f.Hosts, By: step, For: f.duration})
+		h.Clock().Step(step)
 	}
-	f.describe("%v's clock was %v %s", h, text.Span(step.Abs()), pick(behind, "behind", "ahead"))
-	f.begin = func() { h.Clock().Step(step) }
 	f.end = func() { h.Clock().Step(-step) }
 }
 

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
 )
@@ -15,24 +17,34 @@ import (
 type Config struct {
 	Hosts           []string
 	NetworkOnly     []string
+	Clients         []string
 	Down            int
 	Split, Degraded bool
 	Ready           func() error
 	Until           time.Duration
 	Kinds           Kinds
+
+	// These are set for a rerun.
+	Listed   []sched.Decision // the only faults that its plan keeps; nil if it keeps all
+	Scenario *point.Scenario  // or nil
 }
 
 // configure fills in the configuration's defaults and validates it.
 func (e *Engine) configure() (err error) {
 	c := &e.config
-	c.Until, c.Kinds = cmp.Or(c.Until, 30*time.Second), cmp.Or(c.Kinds, Default())
+	c.Until, c.Kinds = cmp.Or(c.Until, 30*time.Second), cmp.Or(c.Kinds, Default()&^pick(len(c.Clients) > 0, badDisks, 0))
 	if e.named, err = e.resolve("Hosts", c.Hosts); err != nil {
 		return err
 	}
 	if e.namedNetworkOnly, err = e.resolve("NetworkOnly", c.NetworkOnly); err != nil {
 		return err
 	}
+	if e.clients, err = e.resolve("Clients", c.Clients); err != nil {
+		return err
+	}
 	switch n := len(e.targets()); {
+	case n == 0 && len(c.Clients) > 0:
+		return errors.New("no host outside Clients and NetworkOnly has a main; declare the server first, or list it in Hosts")
 	case n == 0 && len(c.NetworkOnly) > 0:
 		return errors.New("no host outside NetworkOnly has a main; list a target in Hosts, and set Down to -1 if no host may go down")
 	case n == 0:
@@ -41,8 +53,6 @@ func (e *Engine) configure() (err error) {
 		return fmt.Errorf("the limit Down is %d, but there are %d hosts; it is how many may be down at the same time", c.Down, n)
 	case c.Until < 0:
 		return fmt.Errorf("the duration Until is %v; it counts from the call and must not be negative", c.Until)
-	case c.Kinds&^allKinds != 0:
-		return fmt.Errorf("unknown bits %#x in Kinds; combine constants such as dst.Crashes", uint32(c.Kinds&^allKinds))
 	case c.Degraded && c.Down < 0:
 		return errors.New("with Degraded, Down hosts stay broken, but a negative Down allows none")
 	case c.Degraded && 2*e.maxDown(n) >= n:
@@ -55,7 +65,7 @@ func (e *Engine) configure() (err error) {
 
 // possible returns the selected kinds that can be drawn and whose preconditions hold.
 func (e *Engine) possible() []*kind {
-	return slices.DeleteFunc(e.config.Kinds.rows(), func(k *kind) bool { return k.draw == nil || k.needs != nil && !k.needs(e) })
+	return slices.DeleteFunc(e.config.Kinds.rows(), func(k *kind) bool { return k.draw == nil && k.aim == nil || k.needs != nil && !k.needs(e) })
 }
 
 // SetDefaults gives unconfigured links and disks the behavior of a data center and an SSD.

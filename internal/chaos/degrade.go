@@ -10,7 +10,6 @@ import (
 func (e *Engine) degrade() {
 	hosts, d := e.targets(), e.draws("broken", 0)
 	for i, h := range shuffled(d, hosts)[:min(e.maxDown(len(hosts)), len(hosts))] {
-		e.number++
 		name, f := h.String(), &fault{e: e, index: uint64(i)}
 		mode := [...]struct {
 			key, kind, text string // saved failures hold a hash of key
@@ -22,7 +21,7 @@ func (e *Engine) degrade() {
 			{" stays paused", "pauses", " was paused", sched.ClassPause, h.Pause},
 		}[d.N(3)]
 		f.key, f.begin = sched.Thing(name+mode.key), mode.begin
-		f.Fault = Fault{Number: e.number, Kind: mode.kind, Hosts: []string{name}, Class: mode.class, Text: name + mode.text}
+		f.Fault = Fault{Kind: mode.kind, Hosts: []string{name}, Class: mode.class, Text: name + mode.text}
 		f.plan = f.Text + " (Degraded: until HealAll)"
 		if f.chosen() && h.Running() {
 			e.broken = append(e.broken, name)

@@ -2,8 +2,10 @@ package chaos
 
 import (
 	"fmt"
+	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
@@ -13,6 +15,17 @@ import (
 // drawDisk makes the first draws of every disk fault.
 func drawDisk(d *sched.Stream) (chance float64, latency time.Duration) {
 	return 1 / float64(int(1)<<d.N(8)), between(d, 10*time.Millisecond, time.Second)
+}
+
+// fail makes f fail the call of a scene.
+func (f *fault) fail(s *scene, err syscall.Errno) {
+	h := f.claim(disk)
+	f.Text = fmt.Sprintf("%v's disk failed a call with %s", h, point.ErrorName(err))
+	f.duration, f.excuses = time.Nanosecond, true
+	f.begin = func() {
+		f.acted(point.Action{Kind: point.Fail, Err: err})
+		s.verdict.Err = err
+	}
 }
 
 // disturb makes f apply bad to a host's disk. The format continues "a's disk ".

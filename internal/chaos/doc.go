@@ -1,11 +1,12 @@
 // Package chaos injects the random faults of dst.World.Chaos into a [World].
 //
-// A fault follows from the seed, its index and what the workload uses, not from earlier faults, so a
-// rerun can omit one and keep the rest. Saved failures depend on the order of draws and on the
-// strings hashed into keys.
+// A timed fault follows from the seed, its index and what the workload uses, and an aimed one from
+// the seed and a visit of a fault point. Neither depends on earlier faults, so a rerun can omit one
+// and keep the rest. A rerun can also take its faults from the steps of a scenario.
 //
-// To add a kind, write a draw function such as [pause], add a row to the table of kinds, and name
-// its bit in dst.Kinds. A default kind takes a bit from [Reserved].
+// To add a kind, write a draw function such as [pause] or an [aim], and add a row to the table of
+// kinds. All bits of dst.Kinds are in use, so the row shares that of a similar kind. Its effects
+// must call [fault.acted], or else a failure that needs them cannot be saved as a scenario.
 //
 // Everything runs in kernel context, except [Engine.Run], [Engine.Wait] and [Engine.Stop].
 package chaos

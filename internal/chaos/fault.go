@@ -6,8 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
 )
 
 // A fault is filled in by the draw function of its kind.
@@ -28,6 +31,9 @@ type fault struct {
 	excuses    bool   // the claimed hosts may exit with an error
 	begin, end func() // end is optional
 
+	site       *track.Site        // that it is aimed at, or nil
+	connection *simnet.Connection // that it applies to, or nil
+
 	postponed time.Duration // in total
 	ended     bool
 
@@ -37,19 +43,32 @@ type fault struct {
 func (f *fault) Key() uint64    { return f.key.Key() }
 func (f *fault) String() string { return f.Text }
 
-// inject draws a fault and attempts it.
+func (e *Engine) newFault(k *kind, key sched.Thing, index uint64) *fault {
+	return &fault{Fault: Fault{Kind: k.name, Class: k.class}, e: e, kind: k, key: key, index: index, remaining: time.Duration(e.end - e.sim.Now())}
+}
+
+// acted notes an effect of the fault that begins now.
+func (f *fault) acted(a point.Action) *track.Act {
+	a.Origin = f.Kind
+	act := &track.Act{
+		Action: a, Connection: f.connection, Site: f.site,
+		Decision: sched.Decision{Choice: sched.ChooseFault, Key: f.Key(), Nth: f.index}, Chaos: f.e.nth - 1, From: f.e.firstVisit,
+	}
+	f.e.points.Acted(act)
+	return act
+}
+
+// inject draws a timed fault and attempts it.
 func (e *Engine) inject(index uint64, remaining time.Duration) {
 	e.SetDefaults()
 	if e.adaptMix(); len(e.mix.kinds) == 0 {
 		return
 	}
-	e.number++
 	d := e.draws("fault", index)
 	k := e.mix.kind(d)
-	f := &fault{e: e, kind: k, key: sched.Thing(fmt.Sprint("chaos ", e.nth)), index: index, remaining: remaining}
-	f.Fault = Fault{Number: e.number, Kind: k.name, Class: k.class}
-	f.duration, f.order = e.mix.duration(d), e.mix.order(d, e.targets())
-	if len(f.order) == 0 {
+	f := e.newFault(k, sched.Thing(fmt.Sprint("chaos ", e.nth)), index)
+	f.remaining, f.duration, f.order = remaining, e.mix.duration(d), e.mix.order(d, e.targets())
+	if len(f.order) == 0 || e.leftToTargets(f) {
 		return
 	}
 	if k.class == sched.ClassNetwork {
@@ -60,11 +79,12 @@ func (e *Engine) inject(index uint64, remaining time.Duration) {
 }
 
 // attempt begins a fault, unless it is incomplete or the limits or the run's plan exclude it.
-func (e *Engine) attempt(f *fault) {
-	if f.begin != nil && e.allows(f) && f.chosen() {
+func (e *Engine) attempt(f *fault) (begun bool) {
+	if begun = f.begin != nil && e.allows(f) && f.chosen(); begun {
 		e.begin(f)
 		e.world.Probe(true)
 	}
+	return begun
 }
 
 // chosen makes the decision through which a plan can omit the fault.
@@ -73,6 +93,8 @@ func (f *fault) chosen() bool {
 }
 
 func (e *Engine) begin(f *fault) {
+	e.number++
+	f.Number = e.number
 	e.world.Logf("fault %d: %s", f.Number, cmp.Or(f.plan, f.Text))
 	e.world.FaultBegan(f.Fault)
 	e.active, e.begun = append(e.active, f), append(e.begun, f)

@@ -16,7 +16,7 @@ func (e *Engine) resolve(field string, wanted []string) (found []Host, err error
 		case slices.Contains(found, hosts[i]):
 			return nil, fmt.Errorf("host %q is named twice", name)
 		case slices.Contains(e.named, hosts[i]):
-			return nil, fmt.Errorf("host %q is in both Hosts and NetworkOnly; keep it in Hosts only if it may crash", name)
+			return nil, fmt.Errorf("host %q is in both Hosts and %s; keep it in Hosts only if it may crash", name, field)
 		}
 		found = append(found, hosts[i])
 	}
@@ -36,18 +36,19 @@ func (e *Engine) IsTarget(h Host) bool {
 	if e.named != nil {
 		return slices.Contains(e.named, h)
 	}
-	return h.HasMain() && !slices.Contains(e.namedNetworkOnly, h)
+	return h != nil && h.HasMain() && !slices.Contains(e.namedNetworkOnly, h) && !slices.Contains(e.clients, h)
 }
 
 // networkOnly returns the hosts that may be partitioned from the targets, but never go down. Hosts
 // without a main often run the test's checks, so they are the default only for a lone target.
 func (e *Engine) networkOnly() []Host {
 	if e.config.NetworkOnly != nil {
-		return e.namedNetworkOnly
+		listed := func(h Host) bool { return slices.Contains(e.namedNetworkOnly, h) }
+		return slices.Concat(e.namedNetworkOnly, slices.DeleteFunc(slices.Clone(e.clients), listed))
 	}
 	others := slices.DeleteFunc(e.world.Hosts(), e.IsTarget)
-	if severalTargets(e) || slices.ContainsFunc(others, Host.HasMain) {
-		return slices.DeleteFunc(others, func(h Host) bool { return !h.HasMain() })
+	if severalTargets(e) || len(e.clients) > 0 || slices.ContainsFunc(others, Host.HasMain) {
+		return slices.DeleteFunc(others, func(h Host) bool { return !h.HasMain() && !slices.Contains(e.clients, h) })
 	}
 	return others
 }
@@ -55,7 +56,7 @@ func (e *Engine) networkOnly() []Host {
 // spares reports whether the test has exempted a host's connections by omitting it from NetworkOnly.
 func (e *Engine) spares(host string) bool {
 	listed := e.config.NetworkOnly
-	return listed != nil && !slices.Contains(listed, host) && !slices.Contains(names(e.targets()), host)
+	return listed != nil && !slices.Contains(listed, host) && !slices.Contains(e.config.Clients, host) && !e.IsTarget(e.host(host))
 }
 
 // mayIsolate reports whether a partition may separate a target from the other targets.

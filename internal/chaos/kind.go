@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/sched"
@@ -16,10 +17,13 @@ type kind struct {
 	affects    usage              // what a workload must use for the kind to have an effect
 	needs      func(*Engine) bool // a precondition for being in a run's mix, or nil
 	optIn      bool               // not in the default set
+	variant    bool               // of the previous kind, so a set does not list it
 
 	// draw fills in a fault without changing the world. It leaves begin nil to skip the fault.
-	// A kind without draw is not part of the mix.
+	// A kind without draw has no timed faults.
 	draw func(*fault, *sched.Stream)
+
+	aim *aim // nil if its faults are never aimed at points
 }
 
 const (
@@ -28,11 +32,14 @@ const (
 	stallsBit      = 27
 
 	crashes, powerLosses Kinds = 1 << crashesBit, 1 << powerLossesBit
+
+	badDisks Kinds = 1<<19 | 1<<20 // the default kinds that fail calls
 )
 
-// kinds lists the kinds in the order of their bits.
+// kinds lists the kinds in the order of their bits. Saved scenarios hold their names.
 var kinds = [...]kind{
 	{bit: 0, name: "partitions", class: sched.ClassNetwork, weight: 4, draw: partition, needs: severalHosts, affects: cuttable},
+	{bit: 0, name: "outages", class: sched.ClassNetwork, aim: aimedOutage, needs: severalHosts, variant: true},
 	{bit: 1, name: "flapping", class: sched.ClassNetwork, weight: 1, draw: flap, needs: severalHosts, affects: cuttable},
 	{bit: 2, name: "clogging", class: sched.ClassNetwork, weight: 1, draw: clog, needs: severalHosts, affects: cuttable},
 	{bit: 3, name: "loss", class: sched.ClassNetwork, weight: 1, draw: somePackets("drop", "dropped"), affects: network},
@@ -42,26 +49,30 @@ var kinds = [...]kind{
 	{bit: 7, name: "slow links", class: sched.ClassNetwork, weight: 1, draw: slowLink, affects: network},
 	{bit: 8, name: "narrow links", class: sched.ClassNetwork, weight: 0.5, draw: narrowLink, affects: network},
 	{bit: 9, name: "rebinds", class: sched.ClassNetwork, weight: 0.5, draw: rebind, needs: hasNAT},
-	{bit: 9, name: "resets", class: sched.ClassConnection, weight: 6, draw: reset, affects: network | tcp},
+	{bit: 9, name: "resets", class: sched.ClassConnection, weight: 6, draw: reset, aim: aimedReset, affects: network | tcp},
 	{bit: 10, name: "name trouble", class: sched.ClassNetwork, weight: 0.5, draw: failDNS, affects: dns},
-	{bit: crashesBit, name: "crashes", class: sched.ClassKill, weight: 4, draw: crash, needs: oneMayFail},
-	{bit: powerLossesBit, name: "power losses", class: sched.ClassKill, weight: 6, diskWeight: 16, draw: powerLoss, needs: oneMayFail},
-	{bit: 13, name: "pauses", class: sched.ClassPause, weight: 2, draw: pause, needs: oneMayFail},
+	{bit: crashesBit, name: "crashes", class: sched.ClassKill, weight: 4, draw: crash, aim: aimedCrash, needs: oneMayFail},
+	{bit: powerLossesBit, name: "power losses", class: sched.ClassKill, weight: 6, diskWeight: 16, draw: powerLoss, aim: aimedPowerLoss, needs: oneMayFail},
+	{bit: 13, name: "pauses", class: sched.ClassPause, weight: 2, draw: pause, aim: aimedPause, needs: oneMayFail},
 	{bit: 14, name: "restart storms", class: sched.ClassKill, weight: 1, draw: storm, needs: oneMayFail},
-	{bit: 15, name: "all at once", class: sched.ClassKill, weight: 3, diskWeight: 32, draw: allAtOnce, needs: allMayFail},
+	{bit: 15, name: "all at once", class: sched.ClassKill, weight: 3, diskWeight: 32, draw: allAtOnce, aim: aimedAllAtOnce, needs: allMayFail},
 	{bit: 16, name: "clock steps", class: sched.ClassClock, weight: 1, draw: clockStep},
 	{bit: 17, name: "clock drift", class: sched.ClassClock, weight: 0.5, draw: clockDrift},
 	{bit: 18, name: "slow disks", class: sched.ClassDisk, weight: 1, draw: slowDisk, affects: diskAccess},
-	{bit: 19, name: "full disks", class: sched.ClassDisk, weight: 0.5, draw: fullDisk, affects: diskWrites},
-	{bit: 20, name: "failing disks", class: sched.ClassDisk, weight: 0.5, draw: failingDisk, affects: diskAccess},
+	{bit: 19, name: "full disks", class: sched.ClassDisk, weight: 0.5, draw: fullDisk, aim: aimedFullDisk, affects: diskWrites},
+	{bit: 20, name: "failing disks", class: sched.ClassDisk, weight: 0.5, draw: failingDisk, aim: aimedFailingDisk, affects: diskAccess},
 	{bit: 21, name: "lying disks", class: sched.ClassDisk, weight: 1, draw: lyingDisk, optIn: true, affects: diskWrites},
 	{bit: 22, name: "rotting disks", class: sched.ClassDisk, weight: 1, draw: rottingDisk, optIn: true, affects: diskAccess},
 	{bit: 23, name: "clock jumps", class: sched.ClassClock, weight: 1, draw: clockJump, optIn: true},
 	{bit: 24, name: "damaged packets", class: sched.ClassNetwork, weight: 1, draw: damagePackets, optIn: true, affects: network},
-	{bit: 25, name: "black holes", class: sched.ClassConnection, weight: 3, draw: blackHole, affects: network | tcp},
-	{bit: 26, name: "restarts", class: sched.ClassShutdown, weight: 3, draw: restart, needs: oneMayFail},
+	{bit: 25, name: "black holes", class: sched.ClassConnection, weight: 3, draw: blackHole, aim: aimedBlackHole, affects: network | tcp},
+	{bit: 26, name: "restarts", class: sched.ClassShutdown, weight: 3, draw: restart, aim: aimedRestart, needs: oneMayFail},
 	{bit: stallsBit, name: "stalls"},
 	{bit: 28, name: "interface outages", class: sched.ClassNetwork, weight: 2, draw: unplug, affects: network},
+	{bit: 29, name: "truncations", class: sched.ClassConnection, aim: aimedTruncation},
+	{bit: 29, name: "ended sessions", class: sched.ClassConnection, aim: aimedSessionEnd},
+	{bit: 30, name: "late replies", class: sched.ClassConnection, aim: aimedLateReply},
+	{bit: 31, name: "new addresses", class: sched.ClassKill, weight: 6, draw: move, needs: oneMayFail, optIn: true},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }
@@ -73,14 +84,11 @@ func allMayFail(e *Engine) bool     { return severalTargets(e) && e.config.Down 
 // Kinds is a set of fault kinds, with the bits of dst.Kinds.
 type Kinds uint32
 
-// Reserved holds the bits of the default set that no kind has yet.
-const Reserved Kinds = 3 << 29
-
-const allKinds Kinds = 1<<31 - 1
+const allKinds = ^Kinds(0)
 
 // Default returns the kinds that are used if a test selects none.
 func Default() Kinds {
-	set := Reserved
+	var set Kinds
 	for _, k := range allKinds.rows() {
 		if !k.optIn {
 			set |= 1 << k.bit
@@ -102,7 +110,7 @@ func (set Kinds) String() string {
 	if set == 0 {
 		return "none"
 	}
-	return join(set.rows())
+	return join(slices.DeleteFunc(set.rows(), func(k *kind) bool { return k.variant }))
 }
 
 func join(rows []*kind) string { return strings.Join(names(rows), ", ") }
@@ -113,5 +121,8 @@ func (k *kind) weightFor(used usage) float64 {
 	}
 	return k.weight
 }
+
+// position returns the index of k in the table.
+func (k *kind) position() uint64 { return uint64(slices.Index(allKinds.rows(), k)) } //nolint:gosec // k is in the table
 
 func (k *kind) String() string { return k.name }

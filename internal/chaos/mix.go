@@ -14,10 +14,11 @@ import (
 // A mix is one seed's selection of fault kinds and its pace. The zero mix has no faults.
 type mix struct {
 	selection
-	interval    time.Duration // mean time between faults
-	short, long time.Duration // range of fault durations
-	partition   time.Duration // maximum duration of a partition
-	victim      float64       // position in [0, 1) of the host that gets most faults; negative: none
+	extras      map[*kind]float64 // the shares of kinds that are only aimed, in addition to the selection's
+	interval    time.Duration     // mean time between faults
+	short, long time.Duration     // range of fault durations
+	partition   time.Duration     // maximum duration of a partition
+	victim      float64           // position in [0, 1) of the host that gets most faults; negative: none
 }
 
 // A selection holds the kinds of a mix.
@@ -56,6 +57,32 @@ func drawMix(d *sched.Stream, candidates []*kind, used usage, until time.Duratio
 		m.victim = -1
 	}
 	return m
+}
+
+// timed returns the kinds that have timed faults.
+func timed(list []*kind) []*kind {
+	return slices.DeleteFunc(list, func(k *kind) bool { return k.draw == nil })
+}
+
+// drawExtras selects some of the kinds that are only aimed. If there are no others, it selects all.
+func (e *Engine) drawExtras() map[*kind]float64 {
+	extras, alone := map[*kind]float64{}, len(timed(e.possible())) == 0
+	for _, k := range e.aiming.kinds {
+		if d := e.draws(k.name, 0); k.draw == nil && (d.N(3) == 0 || alone) {
+			extras[k] = math.Exp2(2*d.Float64() - 1)
+		}
+	}
+	return extras
+}
+
+// share returns the part of the mix's faults that are of kind k.
+func (m *mix) share(k *kind) float64 {
+	if m.interval == 0 {
+		return 0
+	} else if i := slices.Index(m.kinds, k); i >= 0 {
+		return m.weights[i] / m.sum
+	}
+	return m.extras[k]
 }
 
 // gap draws the time from one fault to the next. A quarter of the faults come in bursts.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -19,18 +20,25 @@ func drawSeverity(f *fault, d *sched.Stream) (percent float64, delay time.Durati
 
 // rule makes f apply a simnet rule to all packets or to one host's, and describes those packets.
 func (f *fault) rule(d *sched.Stream, action string) (packets string) {
-	net, host := f.e.net, f.order[0].String()
-	packets, rules := "all packets", []string{action}
-	if directions := [5][]string{{"from"}, {"to"}, {"from", "to"}}[d.N(5)]; directions != nil {
-		f.Hosts, rules = []string{host}, nil
-		packets = "packets " + strings.Join(directions, " and ") + " " + host
-		for _, direction := range directions {
-			rules = append(rules, fmt.Sprintf("%s %s %q", action, direction, host))
-		}
+	from, to := [2]string{f.order[0].String(), ""}, [2]string{"", f.order[0].String()}
+	return f.addRule(action, [5][][2]string{{from}, {to}, {from, to}}[d.N(5)])
+}
+
+// addRule is rule for the packets on some links, as in [point.Rule].
+func (f *fault) addRule(action string, links [][2]string) (packets string) {
+	a := point.Action{Kind: point.Rule, Rule: action, Links: links, For: f.duration}
+	net, rules := f.e.net, a.Rules()
+	var directions []string
+	for _, l := range links {
+		f.Hosts, directions = []string{l[0] + l[1]}, append(directions, pick(l[0] != "", "from", "to"))
+	}
+	if packets = "all packets"; links != nil {
+		packets = "packets " + strings.Join(directions, " and ") + " " + f.Hosts[0]
 	}
 	// A rule's name is hashed into the keys of its decisions.
 	name := func(i int) string { return fmt.Sprintf("chaos: fault %d%s", f.index, pick(i == 0, "", ", back")) }
 	f.begin = func() {
+		f.acted(a)
 		for i, rule := range rules {
 			net.Rule(name(i), rule)
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
@@ -33,8 +35,17 @@ func twoWay(a, b []Host) []link {
 // A link stays down as long as any fault cuts it.
 func (f *fault) cutter(links []link) (cut, heal func()) {
 	f.links = append(f.links, links...)
-	var held []link
+	var (
+		held []link
+		act  *track.Act
+	)
 	cut = func() {
+		if len(held) < len(links) {
+			act = f.acted(point.Action{Kind: point.Partition, For: f.remaining})
+			for _, l := range links {
+				act.Links = append(act.Links, [2]string{l.from.String(), l.to.String()})
+			}
+		}
 		for _, l := range links[len(held):] {
 			if f.e.cuts[l]++; f.e.cuts[l] == 1 {
 				f.e.net.Cut(l.from.String(), l.to.String())
@@ -43,6 +54,9 @@ func (f *fault) cutter(links []link) (cut, heal func()) {
 		held = links
 	}
 	heal = func() {
+		if held != nil {
+			act.For = max(f.e.sim.Elapsed()-act.At, time.Nanosecond)
+		}
 		for _, l := range held {
 			if f.e.cuts[l]--; f.e.cuts[l] == 0 {
 				f.e.net.Mend(l.from.String(), l.to.String())
@@ -51,6 +65,29 @@ func (f *fault) cutter(links []link) (cut, heal func()) {
 		held = nil
 	}
 	return cut, heal
+}
+
+// cut makes f cut some links for a while.
+func (f *fault) cut(links []link, d time.Duration) {
+	var from, to []Host
+	for _, l := range links {
+		if !slices.Contains(from, l.from) && !slices.Contains(to, l.from) {
+			from = append(from, l.from)
+		}
+		if !slices.Contains(from, l.to) && !slices.Contains(to, l.to) {
+			to = append(to, l.to)
+		}
+	}
+	f.duration, f.Hosts = d, names(slices.Concat(from, to))
+	switch len(links) {
+	case 2 * len(from) * len(to):
+		f.describe("%s", partitioned(from, to))
+	case len(from) * len(to):
+		f.describe("a one-way partition blocked packets from %s to %s", list(from), list(to))
+	default:
+		f.describe("some links between %s were cut", text.List(f.Hosts))
+	}
+	f.begin, f.end = f.cutter(links)
 }
 
 // minority draws how many hosts to partition from the rest.
@@ -116,11 +153,16 @@ func (f *fault) partitionDuration(d *sched.Stream) time.Duration {
 }
 
 // unplug takes a host's interface down. Unlike in a partition, its sends fail with ENETUNREACH.
-func unplug(f *fault, d *sched.Stream) {
+func unplug(f *fault, d *sched.Stream) { f.unplug(f.partitionDuration(d)) }
+
+func (f *fault) unplug(d time.Duration) {
 	host := f.claim(uplink).String()
-	f.duration, f.links = f.partitionDuration(d), twoWay(f.order[:1], f.order[1:])
+	f.duration, f.links = d, twoWay(f.order[:1], f.order[1:])
 	f.describe("%s's network interface was down", host)
-	f.begin = func() { f.e.net.Down(host) }
+	f.begin = func() {
+		f.acted(point.Action{Kind: point.Unplug, Hosts: f.Hosts, For: d})
+		f.e.net.Down(host)
+	}
 	f.end = func() { f.e.net.Up(host) }
 }
 

@@ -6,35 +6,56 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
-	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
 )
 
-func pause(f *fault, _ *sched.Stream) {
+func pause(f *fault, _ *sched.Stream) { f.pause(f.prolong(f.duration)) }
+
+func (f *fault) pause(d time.Duration) {
 	h := f.claim(process)
-	f.duration = f.prolong(f.duration)
+	f.duration, f.end = d, h.Resume
 	f.describe("%v was paused", h)
-	f.begin, f.end = h.Pause, h.Resume
+	f.begin = func() {
+		f.acted(point.Action{Kind: point.Pause, Hosts: f.Hosts, For: d})
+		h.Pause()
+	}
+}
+
+func move(f *fault, _ *sched.Stream) { f.interrupt(point.Move, f.order[:1], f.duration) }
+
+// interrupt makes f kill hosts at once, and restart them after a downtime.
+func (f *fault) interrupt(how point.Kind, hosts []Host, downtime time.Duration) {
+	f.resource, f.claimed, f.duration = process, hosts, 0
+	f.Hosts, f.Text = names(hosts), killed(hosts, how)
+	f.begin = func() { f.kill(how, downtime, func() { f.after(downtime, func() { f.e.finish(f) }) }) }
+	f.end = func() { f.e.boot(hosts...) }
 }
 
 func crash(f *fault, d *sched.Stream)     { outage(f, d, f.order[:1], false) }
 func powerLoss(f *fault, d *sched.Stream) { outage(f, d, f.order[:1], true) }
 func allAtOnce(f *fault, d *sched.Stream) { outage(f, d, f.order, d.N(4) > 0) }
 
-func killed(hosts []Host, power bool) string {
-	return list(hosts) + pick(power, " lost power", " crashed")
+func killKind(power bool) point.Kind { return pick(power, point.PowerLoss, point.Crash) }
+
+func killed(hosts []Host, how point.Kind) string {
+	return list(hosts) + pick(how == point.PowerLoss, " lost power", " crashed") + pick(how == point.Move, " and moved to a new address", "")
 }
 
 // kill kills the claimed hosts, after any postponement that the world requests, and calls then.
-func (f *fault) kill(power bool, then func()) {
+func (f *fault) kill(how point.Kind, downtime time.Duration, then func()) {
 	victims := func() []Host { return slices.DeleteFunc(slices.Clone(f.claimed), Host.Done) }
 	kill := func() {
+		if hosts := names(victims()); len(hosts) > 0 {
+			f.acted(point.Action{Kind: how, Hosts: hosts, For: downtime})
+		}
 		for _, h := range victims() {
-			f.e.world.Logf("fault %d: %s", f.Number, killed([]Host{h}, power))
-			f.takeDown(h, power)
+			f.e.world.Logf("fault %d: %s", f.Number, killed([]Host{h}, how))
+			if f.takeDown(h, how == point.PowerLoss); how == point.Move && !h.Running() {
+				h.Move()
+			}
 		}
 		then()
 	}
@@ -64,8 +85,8 @@ func (f *fault) takeDown(h Host, power bool) {
 type crashPoint struct {
 	onDisk    bool
 	onMessage bool
-	class     simfs.Class   // of the triggering call
-	nth       int           // among the calls of that class, from 1
+	op        point.Op      // of the triggering call
+	nth       int           // among the calls of that operation, from 1
 	fraction  float64       // of the call's duration that passes first; may exceed 1
 	delay     time.Duration // added to that
 	timeout   time.Duration // after which the kill happens without a trigger
@@ -73,10 +94,10 @@ type crashPoint struct {
 }
 
 func drawCrashPoint(d *sched.Stream, m mix) crashPoint {
-	p := crashPoint{onDisk: d.N(4) > 0, class: simfs.SyncCall, nth: [...]int{1, 1, 1, 1, 2, 2, 3, 5}[d.N(8)]}
+	p := crashPoint{onDisk: d.N(4) > 0, op: point.Sync, nth: [...]int{1, 1, 1, 1, 2, 2, 3, 5}[d.N(8)]}
 	p.fraction, p.delay = 1.5*d.Float64(), time.Duration(d.N(300_000))
 	if d.N(4) == 0 {
-		p.class = simfs.WriteCall
+		p.op = point.Write
 	}
 	p.timeout, p.downtime = m.patience(d), m.duration(d)
 	return p
@@ -86,7 +107,7 @@ func (p crashPoint) String() string {
 	when := pick(p.timeout == 0, "now", "after "+text.Span(p.timeout))
 	var triggers []string
 	if p.onDisk {
-		triggers = append(triggers, fmt.Sprint(pick(p.class == simfs.SyncCall, "fsync ", "write "), p.nth))
+		triggers = append(triggers, fmt.Sprint(pick(p.op == point.Sync, "fsync ", "write "), p.nth))
 	}
 	if p.onMessage {
 		triggers = append(triggers, "a message")
@@ -99,26 +120,26 @@ func (p crashPoint) String() string {
 
 // await calls reached once, when the first claimed host gets to p.
 func (f *fault) await(d *sched.Stream, p crashPoint, reached func()) {
-	watched, calls, fired := hook.Of(f.claimed[0].Disk()), 0, false
+	watched, calls, fired := f.e.activityOf(f.claimed[0]), 0, false
 	fire := func() {
 		if !fired {
 			fired = true
-			watched.Watch = nil
+			watched.onDisk = nil
 			reached()
 		}
 	}
 	if p.onDisk {
-		watched.Watch = func(class simfs.Class, takes time.Duration) {
-			if class == p.class {
+		watched.onDisk = func(op point.Op, verdict *point.Verdict) {
+			if op == p.op {
 				if calls++; calls == p.nth {
-					f.after(time.Duration(p.fraction*float64(takes))+p.delay, fire)
+					verdict.Takes = func(takes time.Duration) { f.after(time.Duration(p.fraction*float64(takes))+p.delay, fire) }
 				}
 			}
 		}
 	}
 	switch {
 	case p.onMessage:
-		f.atMessage(d, f.claimed[0], p.timeout, anyPacket, func(*simnet.Connection) { fire() })
+		f.atMessage(d, f.claimed[0], p.timeout, anyMessage, func(*simnet.Connection) { fire() })
 	case p.timeout > 0:
 		f.after(p.timeout, fire)
 	default:
@@ -130,7 +151,7 @@ func (f *fault) await(d *sched.Stream, p crashPoint, reached func()) {
 // not written to its disk, all points that wait for a disk call also wait for a message.
 func (f *fault) aimAtMessages(points []crashPoint) {
 	h, d := f.claimed[0], f.e.draws("crash at message", f.index)
-	communicates := len(f.e.trafficOf(h.String()).latest) > 0
+	communicates := f.e.activityOf(h).done[1]&point.Network != 0
 	for i := range points {
 		switch p := &points[i]; {
 		case !writesDisk(h):
@@ -149,7 +170,7 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 		points = append(points, drawCrashPoint(d, f.e.mix))
 	}
 	f.resource, f.claimed, f.duration = process, hosts, 0
-	f.Hosts, f.Text = names(hosts), killed(hosts, power)
+	f.Hosts, f.Text = names(hosts), killed(hosts, killKind(power))
 	verb := pick(power, "lose power", "crash")
 	var links []link
 	peers := slices.DeleteFunc(slices.Clone(f.e.targets()), func(h Host) bool { return slices.Contains(hosts, h) })
@@ -178,13 +199,13 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 		points = points[1:]
 		f.e.boot(hosts...)
 		f.await(d, p, func() {
-			f.kill(power, func() { heal(); f.after(p.downtime, next) })
+			f.kill(killKind(power), p.downtime, func() { heal(); f.after(p.downtime, next) })
 		})
 	}
 	f.begin = func() { cut(); next() }
 	f.end = func() {
 		heal()
-		hook.Of(hosts[0].Disk()).Watch = nil
+		f.e.activityOf(hosts[0]).onDisk = nil
 		f.e.boot(hosts...)
 	}
 }
@@ -203,12 +224,12 @@ func storm(f *fault, d *sched.Stream) {
 		c.boot = at + between(d, 10*time.Microsecond, f.e.mix.long/8)
 		at = c.boot + between(d, 10*time.Microsecond, f.e.mix.long/8)
 	}
-	f.Text, f.duration = killed(f.claimed, cycles[0].power), cycles[len(cycles)-1].boot
+	f.Text, f.duration = killed(f.claimed, killKind(cycles[0].power)), cycles[len(cycles)-1].boot
 	f.plan = fmt.Sprintf("%v will crash or lose power %d times in %v", h, len(cycles), text.Span(f.duration))
 	f.end = func() { f.e.boot(h) }
 	f.begin = func() {
 		for _, c := range cycles {
-			f.after(c.kill, func() { f.kill(c.power, func() {}) })
+			f.after(c.kill, func() { f.kill(killKind(c.power), c.boot-c.kill, func() {}) })
 			f.after(c.boot, f.end)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -11,7 +12,13 @@ import (
 // restart sends the stop signal to a host, and boots it some time after its process has ended. Healing does
 // not cut the shutdown short, because the program is entitled to its grace period.
 func restart(f *fault, d *sched.Stream) {
-	e, h, downtime := f.e, f.claim(process), f.prolong(f.duration)
+	begin := f.restart(f.prolong(f.duration))
+	f.awaitMessage(d, anyMessage, func(*simnet.Connection) { f.begin = begin })
+}
+
+// restart fills in such a fault, except for the function that it returns.
+func (f *fault) restart(downtime time.Duration) (begin func()) {
+	e, h := f.e, f.claim(process)
 	f.Text, f.duration = h.String()+" received "+h.StopSignal(), 0
 	f.end = func() { e.boot(h) }
 	exited := func() {
@@ -21,12 +28,15 @@ func restart(f *fault, d *sched.Stream) {
 			e.boot(h)
 		}
 	}
-	f.aim(d, anyPacket, func(*simnet.Connection) {
-		f.begin = func() {
-			e.stopping[h] = exited
-			h.Terminate()
+	return func() {
+		if !h.Running() { // it has exited since the fault was aimed
+			exited()
+			return
 		}
-	})
+		f.acted(point.Action{Kind: point.Stop, Hosts: f.Hosts, For: downtime})
+		e.stopping[h] = exited
+		h.Terminate()
+	}
 }
 
 // awaitShutdowns blocks until no host is shutting down, which the grace period bounds.

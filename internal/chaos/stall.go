@@ -1,6 +1,10 @@
 package chaos
 
-import "github.com/dstkit/dst/sched"
+import (
+	"slices"
+
+	"github.com/dstkit/dst/sched"
+)
 
 func (e *Engine) stalls() bool { return e.config.Kinds&(1<<stallsBit) != 0 }
 
@@ -8,7 +12,7 @@ func (e *Engine) stalls() bool { return e.config.Kinds&(1<<stallsBit) != 0 }
 // target or remove one.
 func (e *Engine) UpdateStalls(h Host) {
 	if e.stalls() {
-		h.SetStalls(!e.stopped && e.IsTarget(h))
+		h.SetStalls(!e.stopped && (e.IsTarget(h) || slices.Contains(e.clients, h)))
 	}
 }
 
@@ -26,7 +30,8 @@ func (e *Engine) chooseLockStalls() {
 		}
 	}
 	on := e.config.Down < 0 || len(e.possible()) == 0
-	if !on && harmless != 0 && !e.config.Degraded && e.draws("lock stalls", 0).N(4) == 0 {
+	ends := func(s step) bool { return !slices.Contains(names(harmless.rows()), s.Origin) }
+	if !on && harmless != 0 && !e.config.Degraded && !slices.ContainsFunc(e.steps, ends) && e.draws("lock stalls", 0).N(4) == 0 {
 		on, e.config.Kinds = true, e.config.Kinds&(harmless|1<<stallsBit)
 	}
 	e.sim.StallUnderLocks(on)

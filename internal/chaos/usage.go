@@ -3,6 +3,7 @@ package chaos
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/simfs"
 )
 
@@ -31,8 +32,9 @@ func (e *Engine) usage() (used usage) {
 	targets := e.targets()
 	for _, h := range targets {
 		add(tcp, e.usesTCP(h))
-		add(diskAccess, usesDisk(h))
-		add(diskWrites, writesDisk(h))
+		begun := e.activityOf(h).done[0]
+		add(diskAccess, usesDisk(h) || begun&(point.Read|point.Write|point.Sync) != 0)
+		add(diskWrites, writesDisk(h) || begun&(point.Write|point.Sync) != 0)
 	}
 	hosts := e.world.Hosts()
 	add(dns, e.net.Named())
@@ -77,18 +79,18 @@ type mixInput struct {
 // adaptMix selects the run's kinds among those that can have an effect. The selection changes only
 // when the workload starts to use another facility.
 func (e *Engine) adaptMix() {
-	used, possible := e.usage(), e.possible()
+	used, possible := e.usage(), timed(e.possible())
 	if e.adapted.possible != nil && used == e.adapted.used && slices.Equal(possible, e.adapted.possible) {
 		return
 	}
 	e.adapted = mixInput{used, possible}
 	candidates := slices.DeleteFunc(slices.Clone(possible), func(k *kind) bool { return k.affects&^used != 0 })
 	if len(candidates) == 0 || e.blind() {
-		candidates, used = e.possible(), everything
+		candidates, used = slices.Clone(possible), everything
 	}
 	selected := drawMix(e.draws("mix", 0), candidates, used, e.config.Until).selection
 	if !slices.Equal(selected.kinds, e.mix.kinds) {
 		e.world.Logf("chaos: selected %s", join(selected.kinds))
 	}
-	e.mix.selection = selected
+	e.mix.selection, e.aiming.rates = selected, nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simnet"
 	"github.com/dstkit/dst/simtime"
 )
 
@@ -39,7 +40,11 @@ type Host interface {
 	SetStalls(on bool)
 	Pause()
 	Resume()
-	Excuse() // allows the current process to exit with an error or panic
+	Excuse()                   // allows the current process to exit with an error or panic
+	Move()                     // gives a host that is down a new address
+	Timeouts() []time.Duration // the time left until each of its timeouts expires
+	EndsSessions() bool        // it is a ready-made server that EndSession applies to
+	EndSession(*simnet.Connection)
 	Clock() *simtime.Clock
 	Disk() *simfs.Disk
 }

@@ -112,6 +112,16 @@ func ProgramStack(pcs []uintptr) (stack []Frame) {
 	return stack
 }
 
+// Lines returns the innermost line of the program in a stack. If that is in a dependency, via is
+// the line of the user's own code that led there.
+func Lines(pcs []uintptr) (line, via string) {
+	stack := ProgramStack(pcs)
+	if i := slices.IndexFunc(stack, Frame.InMainModule); i > 0 {
+		via = stack[i].String()
+	}
+	return Innermost(stack).String(), via
+}
+
 // Callers returns the [ProgramStack] of the calling goroutine.
 func Callers() []Frame {
 	pcs := make([]uintptr, 64)

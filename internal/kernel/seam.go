@@ -55,7 +55,7 @@ func serveCall(c *Call) (r1, r2, errno uintptr) {
 			errno syscall.Errno
 			block *WaitPoint
 		)
-		if p.k.ObserveFile == nil || quiet {
+		if p.k.ObserveFile == nil && p.k.AtPoint == nil || quiet {
 			r1, r2, errno, block = p.Syscall(c)
 		} else {
 			r1, r2, errno, block = p.Serve(c)

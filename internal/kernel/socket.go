@@ -47,6 +47,8 @@ type socket struct {
 	cookie uint64  // SO_COOKIE, 0 until asked for
 	detour *detour // or nil
 
+	forgotten bool // Kernel.Sent has declined its further bytes
+
 	portID  uint32   // kindNetlink: own address, 0 before bind
 	replies [][]byte // kindNetlink: datagrams to be read
 

@@ -150,7 +150,9 @@ func (p *Process) sendStream(c *Call, f *file, b []byte, m *syscall.Msghdr, flag
 		} else {
 			n, errno = t.Send(part, !last || flags&msgMore != 0)
 		}
-		done += n
+		if done += n; n > 0 && !f.sock.forgotten && p.k.Sent != nil {
+			p.noteSent(f.sock, part[:n])
+		}
 		switch {
 		// The send buffer is full.
 		case errno == syscall.EAGAIN || errno == 0 && n < len(part):

@@ -4,7 +4,9 @@ package kernel
 
 import (
 	"syscall"
+	"time"
 
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -40,15 +42,48 @@ func (p *Process) Syscall(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *
 	return r1, c.Arg[secondResult], 0, nil
 }
 
-// Serve is [Process.Syscall], and also reports the call's file operations to [Kernel.ObserveFile].
+// Serve is [Process.Syscall], and also reports the call to [Kernel.AtPoint] and [Kernel.ObserveFile].
 func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *WaitPoint) {
+	var (
+		call    *point.Call
+		verdict point.Verdict
+	)
+	if p.k.AtPoint != nil {
+		s := p.proceed(c)
+		if s.served {
+			return s.result, c.Arg[secondResult], s.errno, nil
+		}
+		first := s.Hold == nil && c.Trap <= trapMask
+		if call = p.pointOf(c); call != nil && first && call.Op&(point.Receive|point.Connect) == 0 {
+			if verdict = p.k.AtPoint(p.m.sm, call); verdict.Hold != nil {
+				return 0, 0, 0, p.suspend(c, suspension{Verdict: verdict})
+			}
+			call.Reported = true
+		} else if call != nil {
+			verdict = s.Verdict
+		}
+	}
 	var accesses []access
 	if p.k.ObserveFile != nil {
 		accesses = p.accesses(c)
 	}
-	r1, r2, errno, block = p.Syscall(c)
+	if verdict.Err != 0 || verdict.Drop {
+		r1, errno = p.overrule(c, call, &verdict)
+	} else {
+		r1, r2, errno, block = p.Syscall(c)
+	}
 	for i := range accesses {
 		p.reportAccess(&accesses[i], r1, errno, block)
+	}
+	if verdict.Takes != nil && block != nil && block.disk {
+		verdict.Takes(time.Duration(block.due - p.k.w.Now()))
+	} else if verdict.Takes != nil {
+		verdict.Takes(0)
+	}
+	if call != nil && block == nil && verdict.Err == 0 && !p.dead && p.completed(c, call, r1, errno) {
+		if verdict = p.k.AtPoint(p.m.sm, call); verdict.Hold != nil {
+			return 0, 0, 0, p.suspend(c, suspension{verdict, true, r1, errno})
+		}
 	}
 	return r1, r2, errno, block
 }

@@ -1,6 +1,8 @@
 package point
 
 import (
+	"cmp"
+	"strconv"
 	"syscall"
 	"time"
 )
@@ -18,7 +20,9 @@ const (
 	Unplug    Kind = "unplug"     // Hosts, For: the network interface is down
 	ClockStep Kind = "clock-step" // Hosts, By, For
 	Partition Kind = "partition"  // Links, For
-	Rule      Kind = "rule"       // Rules, For
+	Rule      Kind = "rule"       // Rule, For, and Links with one empty end each; none means all packets
+
+	Custom Kind = "custom" // a function of the test
 
 	// These apply to the connection of the point's message.
 	Reset      Kind = "reset"
@@ -35,12 +39,43 @@ const (
 
 // An Action is one fault, in terms that do not depend on a seed or on a version of dst.
 type Action struct {
-	Kind  Kind
+	Kind   Kind
+	Origin string `json:",omitempty"` // the name of the kind of Chaos that made it
+
 	Hosts []string      `json:",omitempty"`
 	Links [][2]string   `json:",omitempty"` // from and to
-	Rules []string      `json:",omitempty"` // as for simnet.Network.Rule
+	Rule  string        `json:",omitempty"` // as for simnet.Network.Rule, without hosts
 	For   time.Duration `json:",omitempty"`
 	By    time.Duration `json:",omitempty"`
 	Keep  int           `json:",omitempty"` // the number of bytes that still arrive
 	Err   syscall.Errno `json:",omitempty"`
 }
+
+// errorNames holds the errors with which a disk can fail a call.
+var errorNames = map[syscall.Errno]string{syscall.EIO: "EIO", syscall.ENOSPC: "ENOSPC"}
+
+// ErrorName returns the name of the constant for a disk's error, or else the error's text.
+func ErrorName(err syscall.Errno) string { return cmp.Or(errorNames[err], strconv.Quote(err.Error())) }
+
+// Rules returns the texts of the rules for an action of kind [Rule].
+func (a *Action) Rules() (rules []string) {
+	for _, l := range a.Links {
+		if l[0] != "" {
+			rules = append(rules, a.Rule+" from "+strconv.Quote(l[0]))
+		} else {
+			rules = append(rules, a.Rule+" to "+strconv.Quote(l[1]))
+		}
+	}
+	if rules == nil {
+		return []string{a.Rule}
+	}
+	return rules
+}
+
+// OnConnection reports whether faults of this kind apply to the connection of a message.
+func (k Kind) OnConnection() bool {
+	return k == Reset || k == Expire || k == BlackHole || k == Cutoff || k == Delay || k == EndSession
+}
+
+// OnCall reports whether faults of this kind must happen just before a call, which they change.
+func (k Kind) OnCall() bool { return k == Fail || k == Drop || k == Cutoff || k == Delay }

@@ -10,11 +10,15 @@ import (
 )
 
 // A Call is a system call that uses a disk or the network. The kernel reports it before it has any
-// effect, and again after it has succeeded. A Read has only the first report, and a Receive only
-// the second. The value is valid until the hook returns.
+// effect, and again after it has succeeded. A Read has only the first report, and a Receive or
+// Connect only the second. The value is valid until the hook returns.
 type Call struct {
 	Op    Op
 	After bool
+	Err   syscall.Errno // EIO or ENOSPC if the disk has failed the call, which is then no point
+
+	// Reported is set after a call if the hook's previous report was about the same one.
+	Reported bool
 
 	File *simfs.Inode // of a descriptor, or nil
 	Path string       // absolute; set if File is not
@@ -25,7 +29,7 @@ type Call struct {
 
 	Local, Remote netip.AddrPort // of a datagram
 
-	Size    int     // of a message; after a call, how many bytes it transferred
+	Size    int     // of a message, or of the part that was received
 	Payload Payload // before a Send, and after the Receive of a datagram
 }
 
@@ -38,7 +42,7 @@ type Payload interface {
 
 // A Verdict is what becomes of a call. With the zero Verdict, it proceeds.
 type Verdict struct {
-	Hold *Hold // the caller blocks until this is released
+	Hold *Hold // the caller blocks until this is released: see [Verdict.Suspend]
 
 	// These fields apply before a call.
 	Err   syscall.Errno       // a call on a file fails with this error
@@ -48,13 +52,24 @@ type Verdict struct {
 
 // A Hold suspends a call at a point, so that a fault happens exactly there.
 type Hold struct {
-	Wake func() // set by the kernel while the call is suspended
+	Wake  func() // set by the kernel when the hook has returned
+	users int
 }
 
-// Release lets the call continue, unless its process has ended. It is called in kernel context,
-// after the hook has returned.
-func (h *Hold) Release() {
-	if h.Wake != nil {
-		h.Wake()
+// Suspend holds the call until release is called, once, in kernel context and after the hook has
+// returned.
+func (v *Verdict) Suspend() (release func()) {
+	if v.Hold == nil {
+		v.Hold = new(Hold)
+	}
+	h := v.Hold
+	h.users++
+	return func() {
+		if h.users--; h.users == 0 {
+			h.Wake()
+		}
 	}
 }
+
+// Decided reports whether a fault is already aimed at the call.
+func (v *Verdict) Decided() bool { return v.Hold != nil || v.Err != 0 || v.Drop }

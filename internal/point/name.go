@@ -20,13 +20,15 @@ const (
 	Remove
 	Send
 	Receive
+	Connect // the point is named after the host that is dialed
 
 	Changes  = Create | Truncate | Write | Sync | Rename | Remove
 	Messages = Send | Receive
+	Network  = Messages | Connect
 )
 
 // verbs lists the operations in the order of their bits.
-var verbs = [...]string{"reads", "creates", "truncates", "writes", "syncs", "renames", "removes", "sends", "receives"}
+var verbs = [...]string{"reads", "creates", "truncates", "writes", "syncs", "renames", "removes", "sends", "receives", "connects"}
 
 // String returns a verb such as "syncs".
 func (op Op) String() string {
@@ -69,7 +71,7 @@ type Name struct {
 	Host    string `json:"host"`
 	Op      Op     `json:"op"`
 	Role    Role   `json:"role,omitempty"`
-	Subject string `json:"subject"`        // a path, or the name of a message
+	Subject string `json:"subject"`        // a path, the name of a message, or a host
 	Peer    string `json:"peer,omitempty"` // the other end of a message, if known
 }
 
@@ -82,6 +84,8 @@ func (n Name) Predicate() string {
 	switch {
 	case n.Op == Rename:
 		s += "a file to "
+	case n.Op == Connect:
+		s += "to "
 	case n.Role == Response:
 		s += "the response to "
 	}
@@ -97,7 +101,7 @@ func (n Name) Predicate() string {
 // Compare orders names by host, then files before messages, then by subject.
 func (n Name) Compare(other Name) int {
 	return cmp.Or(
-		cmp.Compare(n.Host, other.Host), cmp.Compare(min(n.Role, "a"), min(other.Role, "a")), cmp.Compare(n.Subject, other.Subject),
+		cmp.Compare(n.Host, other.Host), cmp.Compare(min(n.Op&Network, 1), min(other.Op&Network, 1)), cmp.Compare(n.Subject, other.Subject),
 		cmp.Compare(n.Peer, other.Peer), cmp.Compare(n.Role, other.Role), cmp.Compare(n.Op, other.Op),
 	)
 }

@@ -75,11 +75,7 @@ func (r *Recorder) Locate(e event.Event) event.Event {
 	n := runtime.Callers(2, pcs[:])
 	lines, known := r.lines[pcs]
 	if !known {
-		stack := event.ProgramStack(slices.Clone(pcs[:n]))
-		lines[0] = event.Innermost(stack).String()
-		if i := slices.IndexFunc(stack, event.Frame.InMainModule); i > 0 {
-			lines[1] = stack[i].String()
-		}
+		lines[0], lines[1] = event.Lines(slices.Clone(pcs[:n]))
 		r.lines[pcs] = lines
 	}
 	e.Line, e.Via = lines[0], lines[1]

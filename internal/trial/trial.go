@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/installed"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -31,11 +32,13 @@ type Request struct {
 	Events    bool // record events
 	Packets   bool // capture packets
 	Points    bool // tally fault points, with their source lines
+	History   bool // record the visits of fault points, and the effects of faults
 
-	Plan     *sched.Plan `json:"-"` // to follow, or nil
-	Change   Change      // to the run's injections
-	Bytes    []byte      // by which a fuzzing engine changes decisions
-	Future   uint64      // if not 0, selects new random decisions after From
+	Plan     *sched.Plan     `json:"-"` // to follow, or nil
+	Scenario *point.Scenario // for Chaos, or nil; the plan has a decision for each step to be taken
+	Change   Change          // to the run's injections
+	Bytes    []byte          // by which a fuzzing engine changes decisions
+	Future   uint64          // if not 0, selects new random decisions after From
 	From     time.Duration
 	Mutation Mutation
 	Stop     []time.Duration // virtual times of debugger breakpoints
@@ -125,8 +128,9 @@ type Outcome struct {
 	Hosts    fmt.Stringer       // a line for each host, with its final state
 	Clock    *WallClock         // or nil
 	Probes   []Reached
-	Points   []point.Tally // if requested
-	Noticed  int           // how often a mutation made a difference
+	Points   []point.Tally  // if requested
+	History  *track.History // if requested
+	Noticed  int            // how often a mutation made a difference
 
 	Packets    bytes.Buffer
 	CaptureErr error // why packets are missing, there or in the test's own capture

@@ -19,7 +19,7 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-const everyKind = dst.DefaultKinds | dst.LyingDisks | dst.RottingDisks | dst.ClockJumps | dst.DamagedPackets
+const everyKind = dst.DefaultKinds | dst.LyingDisks | dst.RottingDisks | dst.ClockJumps | dst.DamagedPackets | dst.NewAddresses
 
 // chatter is a service that talks to all others, looks names up, and writes what it did to its disk.
 func chatter(name string, others []string, pause time.Duration) func() error {
@@ -271,7 +271,6 @@ func TestChaosRefuses(t *testing.T) {
 		refused(dst.Chaos{NetworkOnly: []string{"a", "b", "c"}}, "list a target in Hosts")
 		refused(dst.Chaos{Down: 4}, "there are 3 hosts")
 		refused(dst.Chaos{Until: -1}, "must not be negative")
-		refused(dst.Chaos{Kinds: 1 << 31}, "unknown bits 0x80000000")
 		refused(dst.Chaos{Down: 2, Degraded: true}, "Down must be at most 1")
 		refused(dst.Chaos{Down: -1, Degraded: true}, "allows none")
 		refused(dst.Chaos{Down: 2, Kinds: dst.AllAtOnce}, "(all at once) is possible with Down 2 of 3 hosts")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/chaos"
+	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
@@ -61,7 +62,9 @@ func newFakeWorld(t *testing.T, w *dst.World, names ...string) *fakeWorld {
 
 func (f *fakeWorld) run(w *dst.World, c chaos.Config) {
 	sched.Enter()
-	engine, err := chaos.New(f, f.sim, w.Net(), f.engine, c)
+	points := track.New(w.Net())
+	points.Close() // it gets no calls
+	engine, err := chaos.New(f, f.sim, w.Net(), points, f.engine, c)
 	f.engine = engine
 	sched.Leave()
 	if err != nil {
@@ -175,7 +178,7 @@ func TestKindsMatchTheEngine(t *testing.T) {
 	if got := dst.Kinds(chaos.Default()); got != dst.DefaultKinds {
 		t.Errorf("default kinds: %v, want %v", got, dst.DefaultKinds)
 	}
-	if extra := (^everyKind).String(); extra != "" {
+	if extra := ^everyKind; extra != 0 {
 		t.Errorf("kinds missing from everyKind: %s", extra)
 	}
 	some := dst.Partitions | dst.Crashes | dst.SlowDisks | dst.DamagedPackets

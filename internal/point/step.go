@@ -1,0 +1,120 @@
+package point
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/dstkit/dst/sched"
+)
+
+// A Visit is one time that a host is just before or after a point.
+type Visit struct {
+	Host    string
+	After   bool
+	Op      Op
+	Role    Role
+	Subject string // the actual path or name, without wildcards
+	Peer    string // or ""
+}
+
+// A Place selects the visits of one or more points.
+type Place struct {
+	Host     string
+	After    bool
+	Op       Op     // a set
+	Response bool   // selects the messages of a host that was dialed, instead of requests
+	Pattern  string // for the subject
+	Peer     string // a pattern, or "" for any
+}
+
+// Matches reports whether p selects v.
+func (p *Place) Matches(v *Visit) bool {
+	switch {
+	case p.After != v.After || p.Op&v.Op == 0 || p.Host != v.Host:
+		return false
+	case v.Op == Connect:
+		return matchedPrefixes(p.Pattern, v.Subject)[len(v.Subject)]
+	case v.Op&Messages == 0:
+		return matchesPath(p.Pattern, v.Subject)
+	}
+	return p.Response == (v.Role != Request) && (p.Peer == "" || matchedPrefixes(p.Peer, v.Peer)[len(v.Peer)]) &&
+		matchesMessage(p.Pattern, v.Subject)
+}
+
+// String returns a text such as `after kv sends response "PUT /*" to client`.
+func (p Place) String() string {
+	s := "before "
+	if p.After {
+		s = "after "
+	}
+	s += p.Host + " " + p.Op.String() + " "
+	if p.Response {
+		s += string(Response) + " "
+	} else if p.Op&Messages != 0 {
+		s += string(Request) + " "
+	}
+	switch s += strconv.Quote(p.Pattern); {
+	case p.Peer == "":
+		return s
+	case p.Op == Receive:
+		return s + " from " + p.Peer
+	}
+	return s + " to " + p.Peer
+}
+
+// A Step is a fault at a place. In a scenario, each step waits for its place from the moment at
+// which the fault of the previous one begins.
+type Step struct {
+	Place
+	Nth   int           // the visit that triggers the fault, from 1; 0 also means the first
+	Later time.Duration // from that visit to the fault; with 0, the call is suspended until then
+	Action
+}
+
+// Check returns an error if the parts of a step contradict each other. It may still be incomplete.
+func (s *Step) Check() error {
+	switch k := s.Kind; {
+	case s.Later < 0 || s.For < 0 || s.Keep < 0 || k == Delay && s.For == 0:
+		return errors.New("expected a positive duration or size, found a negative one or zero")
+	case k == Fail && (s.After || s.Op&Network != 0):
+		return fmt.Errorf("expected a point before an operation on a file, found the point %v", s.Place)
+	case k != Fail && k.OnCall() && (s.After || s.Op != Send):
+		return fmt.Errorf("expected a point before a message is sent, found the point %v", s.Place)
+	case k.OnConnection() && s.Op&Network == 0:
+		return fmt.Errorf("expected the point of a message or a connection, found the point %v", s.Place)
+	case k.OnCall() && s.Later > 0:
+		return fmt.Errorf("the fault %q applies to the call at its point, so it cannot come later", k)
+	case (k.OnCall() || k.OnConnection() || k == Custom) && (len(s.Hosts) > 0 || s.For > 0 && k != Delay):
+		return fmt.Errorf("the fault %q takes neither hosts nor a duration", k)
+	}
+	return nil
+}
+
+// A Trigger counts the visits that a step waits for.
+type Trigger struct {
+	Step
+	Seen int
+}
+
+// Reached counts v if the step's place selects it, and reports whether the fault is due. If the
+// caller cannot inject it now, it is due again at the next visit.
+func (t *Trigger) Reached(v *Visit) bool {
+	if !t.Matches(v) {
+		return false
+	}
+	t.Seen++
+	return t.Seen >= cmp.Or(t.Nth, 1)
+}
+
+// StepSubject is the subject of the decisions by which a plan keeps the steps of a [Scenario]. They
+// are numbered from 0.
+const StepSubject sched.Thing = "step"
+
+// A Scenario holds the faults that replace the random ones of a run.
+type Scenario struct {
+	Steps []Step
+	Chaos int `json:",omitempty"` // how many calls of dst.World.Chaos precede the one that injects them
+}
