@@ -5,6 +5,7 @@ package sweeps
 import (
 	"fmt"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"syscall"
@@ -14,6 +15,7 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/tests/child"
+	"github.com/dstkit/dst/internal/text"
 )
 
 func init() {
@@ -64,6 +66,26 @@ func sweepPoints(t *testing.T, words ...string) (child.Result, *report.Points, [
 	r := p.run(append(words, "DST_SHRINK=0", "-dst.seeds=60", "-dst.json=results")...)
 	points, fingerprints := pointsOf(t, p.read("results"))
 	return r, points, fingerprints
+}
+
+func TestPointsOfSweep(t *testing.T) {
+	r, want, fingerprints := sweepPoints(t, "-dst.points", "-dst.workers=0")
+	r.Passes(t).Says(t, "fault points on 1 host in 60 seeds; ")
+	_, page, _ := strings.Cut(r.Out, "; page: ")
+	child.Result{Out: child.ReadFile(t, text.FirstLine(page))}.Says(t, "writes /state", "writes /words/{any}", "points_sim_test.go:", "<th>crash")
+
+	r, none, plain := sweepPoints(t)
+	if r.HasNot(t, "fault point"); none != nil || !slices.Equal(plain, fingerprints) {
+		t.Errorf("without the flag, got the points %v and the fingerprints %x, want none and %x", none, plain, fingerprints)
+	}
+	if _, got, _ := sweepPoints(t, "DST_POINTS=1", "-dst.workers=2"); !reflect.DeepEqual(got, want) {
+		t.Errorf("with workers, got %+v\nwant %+v", got, want)
+	}
+	_, first, _ := sweepPoints(t, "-dst.points", "-dst.part=1/2")
+	_, got, _ := sweepPoints(t, "-dst.points", "-dst.part=2/2")
+	if err := got.Merge(first); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("with shards, got %+v, %v\nwant %+v", got, err, want)
+	}
 }
 
 func TestPointsSurviveCrash(t *testing.T) {
