@@ -1,7 +1,7 @@
 // Package protocol names the application messages in a run's traffic.
 //
 // Fault points need a short name before a message is sent, in every run with Chaos. A [Namer]
-// follows the framing of a connection and copies only the bytes that a name depends on. Its labels
+// follows the framing of a connection and decodes only the bytes that a name depends on. Its labels
 // are saved in users' repositories, so they hold no credentials, query strings or arguments.
 //
 // Reports need details, but only of a recorded run. During that run, a [Tap] only copies what

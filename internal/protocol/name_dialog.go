@@ -12,8 +12,7 @@ const (
 	maxWaiting = 1 << 14  // requests without a response, and prepared statements
 	maxTurns   = 16       // after which a protocol is no longer expected to be recognized
 	maxCarry   = 64 << 10 // bytes of an incomplete message that are kept for the next write
-	firstPeek  = 256
-	maxPeek    = 4 << 20 // later messages of a write have no label
+	maxPeek    = 64 << 10 // bytes of a write; later messages have no label
 )
 
 // A sender is one end of a connection.
@@ -39,47 +38,27 @@ func (s sender) role() point.Role {
 	return point.Push
 }
 
-// An outgoing is a write, of which only as much is copied as its labels need.
+// An outgoing is a write.
 type outgoing struct {
 	size int
-	seen []byte        // the first bytes
-	data point.Payload // nil if no more bytes are available
+	data []byte // as many of its first bytes as are available
 }
 
-// at returns the bytes from offset on: at least n, if they are available. It invalidates earlier
-// results.
-func (w *outgoing) at(offset, n int) []byte {
-	if w.data != nil {
-		w.peek(offset + n)
-	}
-	return w.seen[min(offset, len(w.seen)):]
-}
+// after returns the available bytes from offset on.
+func (w outgoing) after(offset int) []byte { return w.data[min(offset, len(w.data)):] }
 
-func (w *outgoing) peek(need int) {
-	if need <= len(w.seen) {
-		return
-	}
-	limit := min(max(need, firstPeek, 4*len(w.seen)), w.size, maxPeek)
-	if w.seen = w.data.Peek(limit); len(w.seen) < limit || limit == min(w.size, maxPeek) {
-		w.data = nil
-	}
-}
-
-// tiledBy reports whether w consists of whole frames. An invalid header has no positive size.
-func (w *outgoing) tiledBy(header int, frameSize func(header []byte) int) bool {
+// tiledBy reports whether w consists of whole frames, as far as it is available. An invalid header
+// has no positive size.
+func (w outgoing) tiledBy(header int, frameSize func(header []byte) int) bool {
 	pos := 0
-	for pos < w.size {
-		b := w.at(pos, header)
-		if len(b) < header {
-			return false
-		}
-		size := frameSize(b)
+	for pos+header <= len(w.data) {
+		size := frameSize(w.data[pos:])
 		if size <= 0 {
 			return false
 		}
 		pos += size
 	}
-	return pos == w.size
+	return pos == w.size || 0 < pos && pos < w.size && len(w.data) < w.size
 }
 
 // A dialect labels the messages of one protocol.
@@ -90,7 +69,7 @@ type dialect interface {
 
 	// resumes reports whether w starts with a message, after bytes that were not decoded. If so, it
 	// forgets what those bytes may have changed.
-	resumes(from sender, w *outgoing) bool
+	resumes(from sender, w outgoing) bool
 }
 
 // The results of dialect.next that are not sizes.
@@ -123,40 +102,40 @@ type dialog struct {
 	latest  [2]Label // of each sender's latest message; zero if that has none
 
 	waiting []pending // oldest first
-	stale   bool      // the responses to waiting have begun, and their end will not be recognized
+	stale   bool      // responses can no longer be counted, so the next request replaces waiting
 
 	plaintexts *Plaintexts
 	offersTLS  bool // the client has asked to switch
 	inTLS      bool
 	records    [2]side // of TLS; sides is then about the plaintext
 
-	wire, plain outgoing // the current write, and the current TLS record's content
-	labels      []Label  // of the current write
+	size   int     // of the current write
+	labels []Label // of the current write
 
 	scratch  [maxLabel]byte
 	interned [16]string
 	oldest   int // in interned
 }
 
-// write labels d.wire.
-func (d *dialog) write(from sender) {
-	d.labels = d.labels[:0]
+// write labels a write to the socket.
+func (d *dialog) write(from sender, w outgoing) {
+	d.labels, d.size = d.labels[:0], w.size
 	if !d.inTLS && (d.offersTLS || !d.opaque && (d.dialect == nil || d.sides[from].lost)) {
-		d.inTLS = tlsDialect{}.resumes(from, &d.wire)
+		d.inTLS = tlsDialect{}.resumes(from, w)
 	}
 	switch {
 	case d.inTLS:
-		d.split(tlsDialect{}, &d.records[from], from, &d.wire)
-	case d.dialect != nil && len(d.wire.at(0, 1)) == 0: // a file, whose size is only an upper bound
+		d.split(tlsDialect{}, &d.records[from], from, w)
+	case d.dialect != nil && len(w.data) == 0: // a file, whose size is only an upper bound
 		d.sides[from].lost = true
 		d.more(from)
 	default:
-		d.content(from, &d.wire)
+		d.content(from, w)
 	}
 }
 
 // content labels unencrypted bytes.
-func (d *dialog) content(from sender, w *outgoing) {
+func (d *dialog) content(from sender, w outgoing) {
 	if d.dialect == nil && !d.opaque {
 		d.dialect = detect(from, w)
 	}
@@ -172,7 +151,7 @@ func (d *dialog) content(from sender, w *outgoing) {
 	if d.dns(from, w) {
 		return
 	}
-	if text := appendFirstWord(d.scratch[:0], w.at(0, textSample)); len(text) > 0 {
+	if text := appendFirstWord(d.scratch[:0], w.data); len(text) > 0 {
 		d.add(from, Label{Text: d.intern(text), Role: from.role()})
 	} else {
 		d.own(from, sizeClass(w.size))
@@ -180,7 +159,7 @@ func (d *dialog) content(from sender, w *outgoing) {
 }
 
 // detect returns the dialect of a write that starts with a message, or nil.
-func detect(from sender, w *outgoing) dialect {
+func detect(from sender, w outgoing) dialect {
 	switch {
 	case startsHTTP1(from, w):
 		return new(http1Dialect)
@@ -197,7 +176,7 @@ func detect(from sender, w *outgoing) dialect {
 }
 
 // split passes the messages in w to a dialect.
-func (d *dialog) split(dialect dialect, s *side, from sender, w *outgoing) {
+func (d *dialog) split(dialect dialect, s *side, from sender, w outgoing) {
 	if s.lost {
 		if !dialect.resumes(from, w) {
 			d.unreadable(from)
@@ -206,7 +185,7 @@ func (d *dialog) split(dialect dialect, s *side, from sender, w *outgoing) {
 		*s = side{}
 	}
 	if len(s.carry) > 0 {
-		*w = outgoing{size: len(s.carry) + w.size, seen: append(s.carry, w.at(0, w.size)...)}
+		w = outgoing{len(s.carry) + w.size, append(s.carry, w.data...)}
 		s.carry = nil
 	}
 	pos := s.skip
@@ -214,7 +193,7 @@ func (d *dialog) split(dialect dialect, s *side, from sender, w *outgoing) {
 		d.more(from)
 	}
 	for pos < w.size {
-		b, size := w.at(pos, 1), needMore
+		b, size := w.after(pos), needMore
 		if len(b) > 0 {
 			size = dialect.next(d, from, b)
 		}
@@ -223,8 +202,6 @@ func (d *dialog) split(dialect dialect, s *side, from sender, w *outgoing) {
 			pos += size
 		case size == restOfWrite:
 			pos = w.size
-		case size == needMore && w.data != nil:
-			w.at(pos, len(b)+1)
 		case size == needMore && pos+len(b) == w.size && len(b) < maxCarry:
 			s.carry, pos = slices.Clone(b), w.size
 		default:
@@ -240,11 +217,13 @@ func (d *dialog) split(dialect dialect, s *side, from sender, w *outgoing) {
 // content is not shown.
 func (d *dialog) unreadable(from sender) {
 	d.sides[from].lost = true
-	if from == server && d.respondToAll() {
-		return
-	}
-	if d.waiting = d.waiting[:0]; len(d.labels) == 0 {
-		d.own(from, sizeClass(d.wire.size))
+	switch {
+	case from == server && d.respondToAll():
+	case len(d.labels) > 0:
+		d.stale = true // the bytes may hold further requests
+	default:
+		d.waiting = d.waiting[:0]
+		d.own(from, sizeClass(d.size))
 	}
 }
 

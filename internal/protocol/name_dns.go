@@ -36,7 +36,7 @@ func nameDNS(b []byte) (l Label, ok bool) {
 }
 
 // dns labels a write of whole DNS messages, each after its size, and reports whether w is one.
-func (d *dialog) dns(from sender, w *outgoing) bool {
+func (d *dialog) dns(from sender, w outgoing) bool {
 	if !w.tiledBy(2+dnsHeader, func(b []byte) int {
 		if !hasOneQuestion(b[2:]) {
 			return malformed
@@ -45,7 +45,7 @@ func (d *dialog) dns(from sender, w *outgoing) bool {
 	}) {
 		return false
 	}
-	for b := pgFields(w.at(0, w.size)); len(b) > 0; {
+	for b := pgFields(w.data); len(b) > 0; {
 		l, ok := nameDNS(b.bytes(b.number(2)))
 		if !ok {
 			return false

@@ -19,22 +19,15 @@ const (
 	http1Trailer
 )
 
-func startsHTTP1(from sender, w *outgoing) bool {
-	b := w.at(0, len("HTTP/1.1 200"))
+func startsHTTP1(from sender, w outgoing) bool {
 	if from == server {
-		return httpStatus(b) != nil
+		return httpStatus(w.data) != nil
 	}
-	if httpMethod(b) == nil {
-		return false
-	}
-	if bytes.IndexByte(b, '\n') < 0 {
-		b = w.at(0, maxCarry)
-	}
-	line, _ := cutLine(b)
+	line, _ := cutLine(w.data)
 	return httpTarget(line) != nil
 }
 
-func (h *http1Dialect) resumes(from sender, w *outgoing) bool {
+func (h *http1Dialect) resumes(from sender, w outgoing) bool {
 	h.expects[from] = http1Header
 	return startsHTTP1(from, w)
 }

@@ -20,11 +20,11 @@ type http2Dialect struct {
 	resumed bool             // some header blocks were not decoded
 }
 
-func startsHTTP2(w *outgoing) bool {
-	return hasPrefix(w.at(0, len(http2Preface)), http2Preface) || w.tiledBy(frameHeader, plausibleFrameSize)
+func startsHTTP2(w outgoing) bool {
+	return hasPrefix(w.data, http2Preface) || w.tiledBy(frameHeader, plausibleFrameSize)
 }
 
-func (h *http2Dialect) resumes(from sender, w *outgoing) bool {
+func (h *http2Dialect) resumes(from sender, w outgoing) bool {
 	if from == client {
 		// Indexes count from the newest entry, so those of later entries are still right.
 		h.hpack, h.resumed = hpackDecoder{}, true

@@ -27,8 +27,8 @@ func isMyGreeting(b []byte) bool {
 	return n > 0 && hasPrefix(b[myHeader+1+n:], ".")
 }
 
-func startsMySQL(from sender, w *outgoing) bool {
-	b := w.at(0, firstPeek)
+func startsMySQL(from sender, w outgoing) bool {
+	b := w.data
 	if len(b) <= myHeader || myPacketSize(b) != w.size || b[3] != 0 {
 		return false
 	}
@@ -42,7 +42,7 @@ func startsMySQL(from sender, w *outgoing) bool {
 	}
 }
 
-func (m *myDialect) resumes(from sender, w *outgoing) bool {
+func (m *myDialect) resumes(from sender, w outgoing) bool {
 	if from == server {
 		return true
 	}
@@ -95,7 +95,7 @@ func (m *myDialect) next(d *dialog, from sender, b []byte) int {
 		d.more(client)
 	case m.compressed:
 		d.dialect, d.opaque = nil, true
-		d.own(client, sizeClass(d.wire.size))
+		d.own(client, sizeClass(d.size))
 		return restOfWrite
 	default:
 		return m.command(d, b, size)

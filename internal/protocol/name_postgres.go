@@ -40,10 +40,10 @@ func pgOpening(b []byte) (text string, size int) {
 	return "", 0
 }
 
-func startsPostgres(w *outgoing) bool {
-	b := w.at(0, firstPeek)
+func startsPostgres(w outgoing) bool {
+	b := w.data
 	if text, size := pgOpening(b); text != "" {
-		return size == w.size && (text != "startup" || bytes.Contains(w.at(0, size), []byte("user\x00")))
+		return size == w.size && (text != "startup" || bytes.Contains(w.data, []byte("user\x00")))
 	}
 	switch {
 	case len(b) <= pgHeader:
@@ -51,12 +51,12 @@ func startsPostgres(w *outgoing) bool {
 		return isCommonStatement(b[pgHeader:]) && tiledByPG(client, w)
 	case b[0] == 'P', b[0] == 'B':
 		const sync = "S\x00\x00\x00\x04"
-		return tiledByPG(client, w) && hasPrefix(w.at(w.size-len(sync), len(sync)), sync)
+		return tiledByPG(client, w) && hasPrefix(w.after(w.size-len(sync)), sync)
 	}
 	return false
 }
 
-func tiledByPG(from sender, w *outgoing) bool {
+func tiledByPG(from sender, w outgoing) bool {
 	return w.tiledBy(pgHeader, func(header []byte) int { return pgSize(from, header) })
 }
 
@@ -69,9 +69,11 @@ func pgSize(from sender, header []byte) int {
 	return 1 + int(size)
 }
 
-func (p *pgDialect) resumes(from sender, w *outgoing) bool {
+func (p *pgDialect) resumes(from sender, w outgoing) bool {
 	if from == client {
-		*p = pgDialect{}
+		// Named statements are kept, since only the end of a large write can have been missed.
+		*p = pgDialect{statements: p.statements}
+		delete(p.statements, "")
 		return tiledByPG(client, w) || startsPostgres(w)
 	}
 	negotiating := p.negotiating && w.size == 1
@@ -103,7 +105,7 @@ func (p *pgDialect) next(d *dialog, from sender, b []byte) int {
 		need := min(size, pgHeader)
 		switch b[0] {
 		case 'B', 'E', 'C':
-			need = min(size, firstPeek) // names have at most 63 significant bytes
+			need = min(size, 256) // two names, which have at most 63 significant bytes
 		case 'Q', 'P':
 			head, ok := statementHead(b, size)
 			if !ok {

@@ -10,8 +10,8 @@ type redisDialect struct {
 	unpaired   bool   // replies no longer correspond to commands
 }
 
-func startsRedis(w *outgoing) bool {
-	b := w.at(0, 2*maxWord)
+func startsRedis(w outgoing) bool {
+	b := w.data
 	count, size := respHeader(b, "*")
 	if size <= 0 || count <= 0 {
 		return false
@@ -20,12 +20,12 @@ func startsRedis(w *outgoing) bool {
 	return word != nil
 }
 
-func (r *redisDialect) resumes(from sender, w *outgoing) bool {
+func (r *redisDialect) resumes(from sender, w outgoing) bool {
 	r.open[from] = 0
 	if from == client {
 		return startsRedis(w)
 	}
-	b := w.at(0, firstPeek)
+	b := w.data
 	line, size := cutLine(b)
 	_, header := respHeader(b, "$=!*~>%|")
 	return header > 0 || size == len(line)+len(crlf) && strings.IndexByte("+-:,(#_", b[0]) >= 0

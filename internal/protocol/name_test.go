@@ -64,6 +64,7 @@ var (
 	dnsQuery  = "+\xa4\x01\x00\x00\x01\x00\x00\x00\x00\x00\x00\x02db\binternal\x00\x00\x1c\x00\x01"
 	dnsReply  = "+\xa4\x81\x00" + dnsQuery[4:]
 	large     = strings.Repeat("x", 20_000)
+	bulk      = pgExecute("", strings.Repeat(large, 3)) + pgSync
 )
 
 // A step is a write and its labels. The first byte of the write is ">" for the client and "<" for
@@ -151,10 +152,18 @@ func TestLabels(t *testing.T) {
 			{"<" + pgDone, "<-UPDATE stock"},
 			{"<" + pgDone, "<-SELECT"},
 		},
+		"PostgreSQL with a write that is only partly available": {
+			{">" + pgStart, kept},
+			{">" + pgParse("s", "update stock set n = $1") + pgSync, kept},
+			{">" + pgExecute("s", strings.Repeat(large, 5)) + pgSync, kept}, {"<" + pgDone, kept},
+			{">" + pgExecute("s", strings.Repeat(large, 5)) + pgSync, "UPDATE stock"},
+			{"<" + pgDone, "<-UPDATE stock"},
+			{">" + pg('Q', "commit\x00"), "COMMIT"}, {"<" + pgReady, "<-COMMIT"},
+		},
 		"PostgreSQL after an overflow": {
 			{">" + pgStart, kept},
 			{">" + pgParse("", "update stock set n = $1") + pgSync, kept},
-			{">" + pgExecute("", strings.Repeat("x", maxBacklog)) + pgSync, kept},
+			{">" + bulk, kept}, {">" + bulk, kept}, {">" + bulk, kept}, {">" + bulk, kept}, {">" + bulk, kept},
 			{">" + pgParse("", "delete from jobs") + pgSync, kept},
 			{">" + pgExecute("", "") + pgSync, unknownStatement},
 			{"<" + pgDone, "<-" + unknownStatement},

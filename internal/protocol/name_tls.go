@@ -22,12 +22,12 @@ func declaredRecordSize(header []byte) int {
 }
 
 // startsTLS reports whether w is a ClientHello.
-func startsTLS(w *outgoing) bool {
-	b := w.at(0, recordHeader+1)
+func startsTLS(w outgoing) bool {
+	b := w.data
 	return len(b) > recordHeader && b[0] == recordHandshake && b[recordHeader] == clientHello && w.tiledBy(recordHeader, declaredRecordSize)
 }
 
-func (tlsDialect) resumes(_ sender, w *outgoing) bool {
+func (tlsDialect) resumes(_ sender, w outgoing) bool {
 	return w.tiledBy(recordHeader, declaredRecordSize)
 }
 
@@ -56,8 +56,7 @@ func (tlsDialect) next(d *dialog, from sender, b []byte) int {
 		d.add(from, l)
 		d.latest[from] = latest // a key update may interrupt a message
 	case known && len(p.data) > 0:
-		d.plain = outgoing{size: len(p.data), seen: p.data}
-		d.content(from, &d.plain)
+		d.content(from, outgoing{len(p.data), p.data})
 	case !known && (len(d.labels) == 0 || d.labels[0].Text != tlsHandshake): // TLS 1.3 encrypts most of its handshake
 		d.unreadable(from)
 	}

@@ -28,13 +28,13 @@ type Namer struct {
 // A keptWrite is a write whose decoding is put off.
 type keptWrite struct {
 	from sender
-	end  int // in the backlog
+	size int
+	end  int // of its available bytes in the backlog
 }
 
 const (
-	maxBacklog  = 256 << 10
-	maxDescribe = 64 << 10
-	keptReply   = 16 // bytes of a server's write, enough for the ID of a MySQL statement
+	maxBacklog = 256 << 10
+	keptReply  = 16 // bytes of a server's write, enough for the ID of a MySQL statement
 )
 
 // Keep is called instead of Name for the writes of a connection, from its first on, while no labels
@@ -47,9 +47,9 @@ func (n *Namer) Keep(fromClient bool, size int, data point.Payload) (more bool) 
 	if n.gap || size == 0 {
 		return !n.gap
 	}
-	from, w := senderOf(fromClient), outgoing{size: size, data: data}
+	from, w := senderOf(fromClient), outgoing{size, data.Peek(maxPeek)}
 	if len(n.kept) == 0 {
-		n.dialect = detect(from, &w)
+		n.dialect = detect(from, w)
 	}
 	switch n.dialect.(type) {
 	case *http2Dialect, *pgDialect, *myDialect:
@@ -58,16 +58,16 @@ func (n *Namer) Keep(fromClient bool, size int, data point.Payload) (more bool) 
 	}
 	switch {
 	case from == client:
-		if len(n.backlog)+size > maxBacklog || len(w.at(0, size)) < size || startsTLS(&w) {
+		if len(n.backlog)+len(w.data) > maxBacklog || startsTLS(w) {
 			return n.stopKeeping()
 		}
-		n.backlog = append(n.backlog, w.seen...)
+		n.backlog = append(n.backlog, w.data...)
 	case len(n.kept) > 0 && n.kept[len(n.kept)-1].from == server:
 		return true
 	default:
-		n.backlog = append(n.backlog, data.Peek(keptReply)...)
+		n.backlog = append(n.backlog, prefix(w.data, keptReply)...)
 	}
-	n.kept = append(n.kept, keptWrite{from, len(n.backlog)})
+	n.kept = append(n.kept, keptWrite{from, size, len(n.backlog)})
 	return true
 }
 
@@ -84,9 +84,8 @@ func (n *Namer) catchUp() {
 	_, mysql := n.dialect.(*myDialect)
 	start := 0
 	for _, w := range n.kept {
-		if b := n.backlog[start:w.end]; w.from == client || mysql {
-			d.wire = outgoing{size: len(b), seen: b}
-			d.write(w.from)
+		if w.from == client || mysql {
+			d.write(w.from, outgoing{w.size, n.backlog[start:w.end]})
 		} else {
 			d.unreadable(server)
 		}
@@ -105,10 +104,10 @@ func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
 		n.catchUp()
 	}
 	d, from := n.live, senderOf(fromClient)
-	d.plaintexts, d.wire.size, d.wire.seen, d.wire.data = n.Plaintexts, size, nil, data
-	d.write(from)
+	d.plaintexts = n.Plaintexts
+	d.write(from, outgoing{size, data.Peek(maxPeek)})
 	if n.Describe != nil {
-		if text := appendDescription(d.scratch[:0], n.Describe(data.Peek(maxDescribe))); len(text) > 0 {
+		if text := appendDescription(d.scratch[:0], n.Describe(data.Peek(maxPeek))); len(text) > 0 {
 			d.labels = append(d.labels[:0], Label{Text: d.intern(text), Role: from.role()})
 		}
 	}
@@ -127,7 +126,7 @@ func NameDatagram(size int, data point.Payload, describe func([]byte) string) La
 	}
 	var text []byte
 	if describe != nil {
-		text = appendDescription(buffer[:0], describe(data.Peek(maxDescribe)))
+		text = appendDescription(buffer[:0], describe(data.Peek(maxPeek)))
 	}
 	if len(text) == 0 && !isDNS {
 		text = appendFirstWord(buffer[:0], data.Peek(textSample))

@@ -12,14 +12,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A payload is a write. Like the kernel's, its Peek overwrites the previous result.
-type payload struct{ data, buffer []byte }
+// A payload is a write. Like the kernel, it has only the first 64 KiB.
+type payload struct{ data []byte }
 
-func (p *payload) Peek(limit int) []byte {
-	clear(p.buffer)
-	p.buffer = append(p.buffer[:0], prefix(p.data, limit)...)
-	return p.buffer
-}
+func (p *payload) Peek(limit int) []byte { return prefix(p.data, min(limit, 64<<10)) }
 
 // show formats labels: "<-" marks a response, "!" a push, "~" a text that is not fixed, and "…" a
 // continuation.
