@@ -99,6 +99,9 @@ func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
 		if c.Position == d.start {
 			return false
 		}
+		if c.Position >= d.end { // the Namer must know that it misses a file's bytes
+			talk.Name(c.Client, c.Size, c.Payload)
+		}
 		if n := len(d.sending); n > 0 {
 			d.sending = append(d.sending[:0], rest(d.sending[n-1]))
 		}
