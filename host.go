@@ -38,7 +38,7 @@ type Host struct {
 	stopSignal   syscall.Signal               // that starts a planned stop
 	beforeBoot   func()                       // or nil
 	reason       func(output []string) string // picks the line that explains an exit, or is nil
-	sessionEnder func(hook.Session)           // of a ready-made server, or nil
+	sessionEnder func(hook.Session) bool      // of a ready-made server, or nil
 	ranGo        bool                         // a process has run code of the test binary
 
 	startedLate bool // a function passed to Go started after the body had returned

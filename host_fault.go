@@ -48,12 +48,24 @@ func (h *Host) timeouts() []time.Duration { return h.m.Timeouts() }
 func (h *Host) endsSessions() bool { return h.sessionEnder != nil }
 
 // endSession makes the host's server end the session of c soon, as an operator would. It does
-// nothing if the server is down or paused, or has not accepted c.
+// nothing if the server is down or paused, or does not accept c within about a second.
 func (h *Host) endSession(c *simnet.Connection) {
-	if !h.endsSessions() || h.m.Paused() {
+	if !h.endsSessions() {
 		return
 	}
-	if s, ok := h.m.Session(c); ok {
-		h.sessionEnder(s)
+	if r := h.w.recorder; r != nil {
+		r.SessionEnded(c)
 	}
+	var try func()
+	wait := 10 * time.Microsecond
+	try = func() {
+		if h.m.Paused() || !c.Open() {
+			return
+		}
+		if s, ok := h.m.Session(c); (!ok || !h.sessionEnder(s)) && wait < time.Second {
+			h.w.sw.After(wait, try)
+			wait *= 2
+		}
+	}
+	try()
 }

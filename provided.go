@@ -33,7 +33,7 @@ func (p provided) ExplainExits(reason func([]string) string) {
 	p.h.reason = reason
 }
 
-func (p provided) EndSessionsWith(end func(hook.Session)) {
+func (p provided) EndSessionsWith(end func(hook.Session) bool) {
 	sched.Enter()
 	defer sched.Leave()
 	p.h.sessionEnder = end

@@ -196,7 +196,10 @@ func (s *Server) boot() {
 		disk.SyncAll()
 	})
 	server.ExplainExits(s.Host, mysql.Problem)
-	server.EndSessionsWith(s.Host, s.config.port, func(client hook.Session) { mysql.Kill(s.Host, client) })
+	server.EndSessionsWith(s.Host, s.config.port, func(client hook.Session) bool {
+		mysql.Kill(s.Host, client)
+		return true
+	})
 	s.w.Host(s.Name(), s.command())
 	s.WaitReady()
 }

@@ -26,6 +26,9 @@ func (c *Connection) delay(fromClient bool, d time.Duration) {
 		return
 	}
 	n := t.s.n
+	if f := n.own().Delayed; f != nil {
+		f(t.local, t.remote, d)
+	}
 	i := slices.IndexFunc(n.delays, func(y *holdup) bool { return y.sender == t })
 	if i < 0 {
 		i, n.delays = len(n.delays), append(n.delays, &holdup{sender: t})

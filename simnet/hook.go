@@ -16,6 +16,9 @@ type hooks struct {
 	RuleAdded     func(name string)
 	Twice         func() bool
 
+	Truncated func(src, dst netip.AddrPort)                  // called for the direction that Truncate has hit
+	Delayed   func(src, dst netip.AddrPort, d time.Duration) // likewise for Delay
+
 	Muted bool // suppresses both Told hooks, during changes that the test has not requested
 
 	Faulty func() bool // set by the network: see [Network.faulty]

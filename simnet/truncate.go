@@ -32,8 +32,12 @@ func (c *Connection) truncate(fromClient bool, keep int) {
 	case 1:
 		predicate = "was closed after 1 byte of a message"
 	}
-	if c.sever(Pass, predicate) {
-		c.truncated = &truncation{sender, receiver, sender.base + int64(sender.blen+keep)}
+	if !c.inject(predicate) {
+		return
+	}
+	c.truncated = &truncation{sender, receiver, sender.base + int64(sender.blen+keep)}
+	if f := sender.s.n.own().Truncated; f != nil {
+		f(sender.local, sender.remote)
 	}
 }
 

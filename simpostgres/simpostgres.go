@@ -170,10 +170,12 @@ func (s *Server) boot() {
 }
 
 // terminateBackend sends the signal that pg_terminate_backend sends.
-func terminateBackend(s hook.Session) {
-	if s.Signal != nil { // otherwise the postmaster has not forked the backend yet
-		s.Signal(syscall.SIGTERM)
+func terminateBackend(s hook.Session) bool {
+	if s.Signal == nil { // the postmaster has not forked the backend yet
+		return false
 	}
+	s.Signal(syscall.SIGTERM)
+	return true
 }
 
 // lastProblem returns the host's last error message, or else its last line of output.

@@ -134,8 +134,9 @@ func (s *Server) boot(more string) {
 	s.w.Host(s.Name(), dst.Command(s.program, configFile)).WaitTCP(s.port)
 }
 
-func (s *Server) killClient(session hook.Session) {
+func (s *Server) killClient(session hook.Session) bool {
 	server.Go(s.Host, func() { s.call([]string{"CLIENT KILL ADDR " + session.Client.String()}) })
+	return true
 }
 
 // await repeats commands until a response contains want.

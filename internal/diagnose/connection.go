@@ -1,16 +1,22 @@
 package diagnose
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
 )
 
 // brokenConnection describes a fault that broke one connection, with the first message that was
 // lost to it, or else the last one that got through.
 func (q *inquiry) brokenConnection(f *event.Event) report.Evidence {
 	v := report.Evidence{Topic: report.Network, Clause: f.Text + at(f), Events: []*event.Event{f}}
+	if f.Disruption != nil {
+		q.addDisrupted(&v, f)
+		return v
+	}
 	hit := filter(q.past, func(e *event.Event) bool { return slices.Contains(e.HitBy, f) })
 	if len(hit) == 0 {
 		return v
@@ -33,4 +39,68 @@ func (q *inquiry) brokenConnection(f *event.Event) report.Evidence {
 	}
 	v.Events = append(v.Events, delivered)
 	return v
+}
+
+// addDisrupted adds the message that a fault truncated or delayed, or the request in whose course a
+// server ended the session.
+func (q *inquiry) addDisrupted(v *report.Evidence, f *event.Event) {
+	d := f.Disruption
+	sent := filter(q.past, func(e *event.Event) bool { return e.Kind == event.Message && e.Src == d.Src && e.Dst == d.Dst })
+	if d.Effect == event.SessionEnded {
+		q.addLastRequest(v, sent)
+		return
+	}
+	m := firstOf(filter(sent, func(e *event.Event) bool {
+		return e.Fate != event.Delivered || d.Effect == event.StreamDelayed && (e.At >= f.At || e.End >= d.Until)
+	}))
+	if m == nil {
+		return
+	}
+	var outcome string
+	switch {
+	case d.Effect == event.StreamTruncated && m.Partial:
+		outcome = "was cut short"
+	case m.Fate == event.Delivered && m.End <= q.failure.At:
+		outcome = "took " + text.Span(m.End-m.At) + " to arrive"
+	case d.Effect == event.StreamDelayed:
+		outcome = "did not arrive in time"
+	default:
+		outcome = "did not arrive"
+	}
+	v.Details = []string{fmt.Sprintf("%s from %s to %s%s %s", name(m), m.Host, m.To, at(m), outcome)}
+	v.Events = append(v.Events, m)
+	q.addExchange(v, m)
+}
+
+// addLastRequest adds the first of a session's requests that the server did not complete, or else
+// the last one.
+func (q *inquiry) addLastRequest(v *report.Evidence, requests []*event.Event) {
+	responses := map[*event.Event]*event.Event{} // the last part of each
+	for _, e := range q.past {
+		if e.Request != nil {
+			responses[e.Request] = e
+		}
+	}
+	m := lastOf(requests)
+	for _, e := range slices.Backward(requests) {
+		if r := responses[e]; r != nil && r.Role != event.Rejection {
+			break
+		} else if e.IsRequest {
+			m = e
+		}
+	}
+	if m == nil {
+		return
+	}
+	line := name(m) + " from " + m.Host + at(m)
+	switch r := responses[m]; {
+	case r == nil && m.IsRequest:
+		line += " got no response"
+	case r != nil && r.Role == event.Rejection:
+		line += ` got "` + text.Shorten(r.Text, 80) + `"`
+	default:
+		line = "its last request was " + line
+	}
+	v.Details, v.Events = []string{line}, append(v.Events, m, responses[m])
+	q.addExchange(v, m)
 }

@@ -139,7 +139,26 @@ type Event struct {
 	Blocked   *Goroutine  `json:"-"` // Wait
 	Stall     *StallSite  `json:"-"` // Stall
 	Class     sched.Class `json:"-"` // Fault, Script
+
+	Disruption *Disruption `json:"-"` // Fault, Script; or nil
 }
+
+// A Disruption is a fault that acts on the messages of one connection, and not on its packets.
+type Disruption struct {
+	Effect   Effect
+	Src, Dst string        // of the messages that it hits; for SessionEnded, of the requests
+	Until    time.Duration // StreamDelayed
+}
+
+// An Effect is what a [Disruption] does.
+type Effect uint8
+
+// The effects.
+const (
+	StreamTruncated Effect = iota + 1
+	StreamDelayed
+	SessionEnded
+)
 
 // A Role is the meaning of a message between a database and its client. It is zero for others.
 type Role uint8

@@ -12,7 +12,7 @@ type Host[Build any] interface {
 	SetStopSignal(syscall.Signal)
 	BeforeBoot(func())
 	ExplainExits(func(output []string) string)
-	EndSessionsWith(func(Session))
+	EndSessionsWith(func(Session) bool)
 	Do(func()) bool
 	Run(program func() error, env []string) error
 	Start(Child) (signal func(syscall.Signal))

@@ -2,6 +2,7 @@ package record
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -58,7 +59,7 @@ func (r *Recorder) packet(p simnet.PacketEvent) {
 			duplicate.At, duplicate.Go, duplicate.Copy = e.At, e.Go, true
 			e = duplicate
 		}
-		e.Fate, e.End = fate, now
+		e.Fate, e.End, e.Size = fate, now, p.Size // a truncation shortens segments
 	}
 }
 
@@ -70,6 +71,21 @@ func (r *Recorder) cut(from, to string, closed bool) {
 		e.End = r.world.Elapsed()
 		delete(r.cuts, link)
 	}
+}
+
+func (r *Recorder) truncated(src, dst netip.AddrPort) { r.disrupt(event.StreamTruncated, src, dst, 0) }
+
+func (r *Recorder) delayed(src, dst netip.AddrPort, d time.Duration) {
+	r.disrupt(event.StreamDelayed, src, dst, r.world.Elapsed()+d)
+}
+
+// SessionEnded notes that the latest fault makes a server end the session of c.
+func (r *Recorder) SessionEnded(c *simnet.Connection) {
+	r.disrupt(event.SessionEnded, c.ClientAddr, c.ServerAddr, 0)
+}
+
+func (r *Recorder) disrupt(effect event.Effect, src, dst netip.AddrPort, until time.Duration) {
+	r.fault.Disruption = &event.Disruption{Effect: effect, Src: src.String(), Dst: dst.String(), Until: until}
 }
 
 // Finish adds the messages that TCP connections carried. It is called after the run.
@@ -87,7 +103,7 @@ func (r *Recorder) Finish() {
 				if p.Carries = append(p.Carries, e); p.At == e.At {
 					e.Line, e.Via, e.Go = p.Line, p.Via, p.Go
 				}
-				e.Partial = e.Partial || p.Fate == event.Delivered && p.Size < m.Size
+				e.Partial = e.Partial || p.Fate == event.Delivered && 0 < p.Size && p.Size < m.Size
 				if p.Fate == "" || p.Fate == event.Held {
 					e.Fate = ""
 				}

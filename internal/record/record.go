@@ -46,7 +46,7 @@ func New(w *sched.World, n *simnet.Network) *Recorder {
 	w.NoteUses()
 	hook.Of(w).ObserveStalls = r.stall
 	hooks := hook.Of(n)
-	hooks.Observe, hooks.Severed = r.packet, r.cut
+	hooks.Observe, hooks.Severed, hooks.Truncated, hooks.Delayed = r.packet, r.cut, r.truncated, r.delayed
 	hooks.RuleAdded = func(name string) { r.rules[name], r.fault.ByRule = r.fault, true }
 	return r
 }

@@ -26,12 +26,9 @@ func ExplainExits(h *dst.Host, reason func(output []string) string) {
 
 // EndSessionsWith offers a fault: end makes the server end a session at its port, as an operator
 // would. End runs in kernel context while the host is up, and may use [Go]. It must not fail the seed.
-func EndSessionsWith(h *dst.Host, port uint16, end func(hook.Session)) {
-	(*hook.Of(h)).EndSessionsWith(func(s hook.Session) {
-		if s.Port == port {
-			end(s)
-		}
-	})
+// If it returns false, the session has not begun, and it is called again a little later.
+func EndSessionsWith(h *dst.Host, port uint16, end func(hook.Session) bool) {
+	(*hook.Of(h)).EndSessionsWith(func(s hook.Session) bool { return s.Port != port || end(s) })
 }
 
 // LastProblem returns the line that reason picks from the host's output, as for [ExplainExits].

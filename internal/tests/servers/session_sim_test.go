@@ -1,0 +1,64 @@
+//go:build dst
+
+package servers_test
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+	"github.com/dstkit/dst/simnet"
+	"github.com/dstkit/dst/simpostgres"
+	"github.com/dstkit/dst/simredis"
+)
+
+// The client sends its first request before the server has accepted the connection. The server
+// knows the client by the address of its NAT.
+func TestEndSessionAtFirstRequest(t *testing.T) {
+	sibling(t, "redis-server", "")
+	dst.Run(t, func(w *dst.World) {
+		simredis.Start(w, "cache", simredis.Options{})
+		h := w.Host("client")
+		w.Net().NAT("nat", simnet.NAT{}, "client")
+		w.Net().SetDefault(simnet.Link{Latency: simnet.Constant(20 * time.Millisecond)})
+		for _, network := range []string{"tcp4", "tcp6"} {
+			w.At(h.BeforeRequest("BLPOP")).EndSession()
+			h.Do(func() {
+				c, err := net.Dial(network, "cache:6379")
+				if err != nil {
+					w.Fatalf("%v", err)
+				}
+				defer c.Close()
+				_, _ = fmt.Fprint(c, "*3\r\n$5\r\nBLPOP\r\n$1\r\nl\r\n$2\r\n60\r\n")
+				if _, err := c.Read(make([]byte, 1)); err != io.EOF {
+					w.Fatalf("%s: got %v, want EOF", network, err)
+				}
+			})
+		}
+	}, dst.Seeds(1))
+}
+
+func init() {
+	child.Tests["ended session"] = func(t *testing.T) {
+		psql := sibling(t, "postgres", "psql")
+		dst.Run(t, func(w *dst.World) {
+			db := simpostgres.Start(w, "db", simpostgres.Options{})
+			w.At(db.AfterRequest("DO")).Later(time.Second).EndSession()
+			w.Host("api").Do(func() {
+				if dst.Command(psql, db.URL(), "-c", "SELECT 1", "-c", "DO 'BEGIN PERFORM pg_sleep(5); END'")() != nil {
+					w.Fatalf("no result")
+				}
+			})
+		}, dst.Seeds(1))
+	}
+}
+
+func TestReportShowsEndedSession(t *testing.T) {
+	sibling(t, "postgres", "")
+	child.RunIn(t, t.TempDir(), "ended session", nil, "-dst.shrink=5m", "-test.timeout=10m").
+		Has(t, "a connection from api to db:5432 was ended by the server", `"DO 'BEGIN PERFORM pg_sleep(5); END'" from api`, ` got "FATAL 57P01`)
+}
