@@ -68,6 +68,10 @@ var classes = func() (table [256]uint8) {
 	return table
 }()
 
+// MaxSiblings is the number of subjects with a common generalization that a run tells apart. The
+// generalization names further ones.
+const MaxSiblings = 8
+
 // Generalizations yields subject with one of its path elements or later words replaced by "*", the
 // last one first. Many subjects with a common generalization differ in a variable part.
 func Generalizations(subject string) iter.Seq[string] {

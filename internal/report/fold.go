@@ -1,9 +1,7 @@
 package report
 
 import (
-	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/dstkit/dst/internal/point"
@@ -26,9 +24,6 @@ const (
 	maxWords = 32   // after one prefix
 	maxNames = 4096 // for one operation of a host, if the words at several levels multiply
 	maxParts = 16   // the last part holds the rest of a name
-
-	// maxBesideStar is the number of words after which a run itself names further ones "*".
-	maxBesideStar = 8
 )
 
 // The levels of the tree.
@@ -63,7 +58,7 @@ func fold(list []Point) (folded []Point) {
 		if a.Name != b.Name {
 			return a.Compare(b.Name)
 		}
-		return cmp.Compare(strconv.FormatBool(a.Fixed), strconv.FormatBool(b.Fixed))
+		return falseFirst(a.Fixed, b.Fixed)
 	}
 	slices.SortFunc(list, compare)
 	for i, p := range list {
@@ -88,7 +83,7 @@ func foldLevel(branches []branch, level, room int) {
 	if level == hostLevel {
 		limit = maxHosts
 	} else if level > subjectLevel && words["*"] {
-		limit = min(limit, maxBesideStar)
+		limit = min(limit, point.MaxSiblings) // a run has taken this word to be variable
 	}
 	if width > limit || words[AnyWord] {
 		width = maxWords // at least what it was before, so that room never grows

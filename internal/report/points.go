@@ -105,16 +105,32 @@ func (p *Points) Ran() (n uint64) {
 	return n
 }
 
-// Ranked returns the points in the order in which they deserve attention: those without a hit come
-// first, and reads of files come after the other operations.
+// Ranked returns the points in the order in which they deserve attention. Those without a hit come
+// first, and reads of files come after the other operations. Among equals, a host that no fault hit
+// comes last, since it is probably a client of the test.
 func (p *Points) Ranked() []Point {
-	rank := func(p Point) int {
-		if p.Op == point.Read {
-			return 2*min(len(p.Hits), 1) + 1
-		}
-		return 2 * min(len(p.Hits), 1)
+	targets := map[string]bool{}
+	for _, q := range p.List {
+		targets[q.Host] = targets[q.Host] || len(q.Hits) > 0
 	}
-	return slices.SortedStableFunc(slices.Values(p.List), func(a, b Point) int { return rank(a) - rank(b) })
+	return slices.SortedStableFunc(slices.Values(p.List), func(a, b Point) int {
+		return cmp.Or(
+			falseFirst(len(a.Hits) > 0, len(b.Hits) > 0),
+			falseFirst(a.Op == point.Read, b.Op == point.Read),
+			falseFirst(!targets[a.Host], !targets[b.Host]),
+		)
+	})
+}
+
+// falseFirst compares two booleans.
+func falseFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
 }
 
 // Hosts returns the hosts that have points, in sorted order.
@@ -137,7 +153,7 @@ func (p *Points) Title(test string) string {
 func (p *Points) Counts() string {
 	seeds := text.Count(p.Ran(), "seed")
 	if len(p.List) == 0 {
-		return "no fault points in " + seeds
+		return "no fault points in " + seeds + "; they are counted only after World.Chaos or World.At"
 	}
 	counts := fmt.Sprintf("%s on %s in %s; ", text.Count(len(p.List), "fault point"), text.Count(len(p.Hosts()), "host"), seeds)
 	if n := len(p.missed()); n > 0 {

@@ -95,11 +95,11 @@ func TestPointsFold(t *testing.T) {
 // Once a run has replaced a word with "*", its other names for that word are variable too.
 func TestPointsFoldWhatRunFolded(t *testing.T) {
 	var tallies []point.Tally
-	for i := range maxBesideStar {
+	for i := range point.MaxSiblings {
 		tallies = append(tallies, tally("api", point.Send, "PUT /"+word(i)))
 	}
 	few := PointsOf(1, []point.Tally{tally("api", point.Send, "PUT /apple")})
-	if got := merged(t, few, PointsOf(2, tallies)); len(got.List) != maxBesideStar+1 {
+	if got := merged(t, few, PointsOf(2, tallies)); len(got.List) != point.MaxSiblings+1 {
 		t.Errorf("without a star, got %s", got.Line())
 	}
 	got := merged(t, few, PointsOf(2, append(tallies, tally("api", point.Send, "PUT /*", point.Reset))))
@@ -174,9 +174,12 @@ func TestPointsAreBounded(t *testing.T) {
 func TestPointsLine(t *testing.T) {
 	hit := tally("api", point.Write, "/log", point.Crash)
 	for want, tallies := range map[string][]point.Tally{
-		"no fault points in 1 seed":                                          nil,
-		"1 fault point on 1 host in 1 seed; each had at least one fault":     {hit},
-		"2 fault points on 1 host in 1 seed; no fault hit 1: api reads /log": {hit, tally("api", point.Read, "/log")},
+		"no fault points in 1 seed; they are counted only after World.Chaos or World.At": nil,
+		"1 fault point on 1 host in 1 seed; each had at least one fault":                 {hit},
+		"2 fault points on 1 host in 1 seed; no fault hit 1: api reads /log":             {hit, tally("api", point.Read, "/log")},
+		"3 fault points on 2 hosts in 1 seed; no fault hit 2: api syncs /log and admin sends PING": {
+			hit, tally("admin", point.Send, "PING"), tally("api", point.Sync, "/log"),
+		},
 		"6 fault points on 2 hosts in 1 seed; no fault hit 5: kv syncs /state, kv sends PING, api reads /a and 2 more": {
 			hit, tally("api", point.Read, "/a"), tally("api", point.Read, "/b"), tally("kv", point.Read, "/c"), tally("kv", point.Sync, "/state"), tally("kv", point.Send, "PING"),
 		},

@@ -22,7 +22,7 @@ func (s *Sweep) CollectPoints() {
 	}
 }
 
-// addPoints adds the points of a seed, if it has any.
+// addPoints adds the points of a seed, if they were collected.
 func (s *Sweep) addPoints(r *Result) {
 	if s.points == nil || r.Points == nil {
 		return

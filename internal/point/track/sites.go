@@ -9,9 +9,8 @@ import (
 
 // Limits on the names of one host. Beyond them, names become more general.
 const (
-	maxSiblings = 8    // names that differ in one element, which is then taken to be variable
-	maxSites    = 400  // after these, a new name is just "*"
-	maxCached   = 4096 // names and files whose sites are remembered
+	maxSites  = 400  // after these, a new name is just "*"
+	maxCached = 4096 // names and files whose sites are remembered
 )
 
 // A host holds the sites of one machine.
@@ -103,7 +102,7 @@ func (t *Tracker) admit(h *host, name point.Name, fixed bool) *Site {
 		parent := name
 		if parent.Subject = subject; fixed {
 			break
-		} else if h.siblings[parent] == maxSiblings {
+		} else if h.siblings[parent] == point.MaxSiblings {
 			return t.admit(h, parent, false)
 		}
 		parents = append(parents, parent)
