@@ -8,6 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/chaos"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/internal/text"
@@ -61,7 +62,7 @@ func (s *Scenario) strike(v *track.Visit, verdict *point.Verdict) {
 	}
 	switch c := v.Connection; {
 	case a.Kind == point.Fail && injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err))):
-		verdict.Err = a.Err
+		verdict.Err, s.host.current.Exposure = a.Err, life.BadDisk
 	case a.Kind == point.Drop && injects(sched.ClassNetwork, fmt.Sprintf("the datagram %q from %s was dropped", v.Subject, v.Host)):
 		verdict.Drop = true
 	case a.Kind == point.EndSession && !w.sw.Injects(sched.ClassConnection, func() string { return fmt.Sprintf("a %v was ended by the server", c) }, c.Client, c.Server):

@@ -14,6 +14,8 @@ import (
 // A link is one direction of the connection between two hosts.
 type link struct{ from, to Host }
 
+func (l link) names() [2]string { return [2]string{l.from.String(), l.to.String()} }
+
 func oneWay(from, to []Host) (links []link) {
 	for _, a := range from {
 		for _, b := range to {
@@ -43,7 +45,7 @@ func (f *fault) cutter(links []link) (cut, heal func()) {
 		if len(held) < len(links) {
 			act = f.acted(point.Action{Kind: point.Partition, For: f.remaining})
 			for _, l := range links {
-				act.Links = append(act.Links, [2]string{l.from.String(), l.to.String()})
+				act.Links = append(act.Links, l.names())
 			}
 		}
 		for _, l := range links[len(held):] {
@@ -69,21 +71,16 @@ func (f *fault) cutter(links []link) (cut, heal func()) {
 
 // cut makes f cut some links for a while.
 func (f *fault) cut(links []link, d time.Duration) {
-	var from, to []Host
+	var named [][2]string
 	for _, l := range links {
-		if !slices.Contains(from, l.from) && !slices.Contains(to, l.from) {
-			from = append(from, l.from)
-		}
-		if !slices.Contains(from, l.to) && !slices.Contains(to, l.to) {
-			to = append(to, l.to)
-		}
+		named, f.Hosts = append(named, l.names()), append(f.Hosts, l.from.String(), l.to.String())
 	}
-	f.duration, f.Hosts = d, names(slices.Concat(from, to))
-	switch len(links) {
-	case 2 * len(from) * len(to):
-		f.describe("%s", partitioned(from, to))
-	case len(from) * len(to):
-		f.describe("a one-way partition blocked packets from %s to %s", list(from), list(to))
+	f.duration, f.Hosts = d, slices.Compact(slices.Sorted(slices.Values(f.Hosts)))
+	switch near, far := point.Sides(named); len(links) {
+	case 2 * len(near) * len(far):
+		f.describe("%s %s partitioned from %s", text.List(near), pick(len(near) == 1, "was", "were"), text.List(far))
+	case len(near) * len(far):
+		f.describe("a one-way partition blocked packets from %s to %s", text.List(near), text.List(far))
 	default:
 		f.describe("some links between %s were cut", text.List(f.Hosts))
 	}

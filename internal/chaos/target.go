@@ -26,7 +26,7 @@ const (
 // A target is the moment before or after the calls at a point.
 type target struct {
 	name  sched.Thing // the subject of its decisions
-	key   uint64      // selects the visits that get a fault
+	key   uint64      // of name
 	kinds []*kind     // that can be aimed at it
 
 	// The first visit of each process may be a part of recovery, so those count as a second target.
@@ -41,7 +41,7 @@ type target struct {
 
 // aiming is an engine's state for the faults that are aimed at targets.
 type aiming struct {
-	key     uint64
+	key     uint64            // selects the visits that get a fault
 	kinds   []*kind           // that are selected and possible
 	targets map[*kind]int     // how many are known
 	rates   map[*kind]float64 // faults for each nanosecond and target; nil if out of date
@@ -59,15 +59,21 @@ func (e *Engine) newTarget(h Host, v *track.Visit) *target {
 		return t
 	}
 	t.name = sched.Thing("chaos " + strconv.Itoa(e.nth) + pick(v.After, " after ", " before ") + v.Site.String())
-	key := t.name.Key()
-	t.key = key ^ e.aiming.key
+	t.key = t.name.Key()
 	for _, d := range e.config.Listed {
-		if d.Key == key {
+		if d.Key == t.key {
 			t.listed = append(t.listed, d)
 		}
 	}
 	slices.SortFunc(t.listed, func(a, b sched.Decision) int { return cmp.Compare(a.Nth, b.Nth) })
 	return t
+}
+
+// Redraw is called when the run's random decisions change, on an engine that may be nil.
+func (e *Engine) Redraw() {
+	if e != nil {
+		e.aiming.key = e.draws("aim", 0).Uint64()
+	}
 }
 
 // updateRates divides the mix's faults among the targets.
@@ -143,7 +149,7 @@ func (e *Engine) drawKind(t *target, first int) *kind {
 		}
 	}
 	elapsed := float64(e.sim.Now()-e.start) + headStart*float64(e.config.Until)
-	chance, x := min(t.rate*elapsed/float64(t.visits[first]), maxChance), uniform(t.key, 2*t.visits[first]+uint64(first))
+	chance, x := min(t.rate*elapsed/float64(t.visits[first]), maxChance), uniform(t.key^a.key, 2*t.visits[first]+uint64(first))
 	if x >= chance {
 		return nil
 	}

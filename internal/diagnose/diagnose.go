@@ -4,10 +4,12 @@
 package diagnose
 
 import (
+	"cmp"
 	"errors"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/trial"
@@ -16,17 +18,19 @@ import (
 
 // A Case is a failure to diagnose.
 type Case struct {
-	Runs   trial.Rerunner
-	Failed *trial.Outcome
-	Plan   *sched.Plan   // that Failed followed, or nil
-	Budget time.Duration // of real time; two runs are made even without any
+	Runs     trial.Rerunner
+	Failed   *trial.Outcome
+	Plan     *sched.Plan     // that Failed followed, or nil
+	Scenario *point.Scenario // likewise
+	Budget   time.Duration   // of real time; up to four runs are made even without any
 }
 
 // A Result is a diagnosis with the means to repeat the run that it describes.
 type Result struct {
 	*report.Diagnosis
-	Plan *sched.Plan
-	Size int // see [shrink.Size]
+	Plan     *sched.Plan
+	Scenario *point.Scenario // the steps that Plan takes, or nil
+	Size     int             // see [shrink.Size]
 }
 
 // ErrNotReproduced reports that a rerun differed from the run that failed.
@@ -54,7 +58,7 @@ type inquiry struct {
 //dst:ignore wallclock the budget is real time, outside of worlds
 func Diagnose(c Case) (*Result, error) {
 	start := time.Now()
-	first := c.Runs.Run(trial.Request{Plan: c.Plan, Decisions: true})
+	first := c.Runs.Run(trial.Request{Plan: c.Plan, Scenario: c.Scenario, Decisions: true})
 	if len(first.Failures) == 0 || first.Fingerprint() != c.Failed.Fingerprint() {
 		return nil, ErrNotReproduced
 	}
@@ -63,7 +67,7 @@ func Diagnose(c Case) (*Result, error) {
 	}
 	q := &inquiry{Case: c, patience: max(10*time.Since(start), c.Budget/4)}
 	target := first.Summary()
-	q.search = shrink.Search{RunAll: q.runAll, Width: c.Runs.Width, Target: target, Plan: *c.Plan, Made: target.Decisions}
+	q.search = shrink.Search{RunAll: q.runAll, Width: c.Runs.Width, Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions}
 
 	q.deadline = start.Add(c.Budget * 2 / 3) // the rest is for evidence
 	if v, ok := q.explainCrossing(); ok {
@@ -71,9 +75,10 @@ func Diagnose(c Case) (*Result, error) {
 			return nil, err
 		}
 		q.add(v)
-		return &Result{q.conclude(), &q.search.Plan, shrink.Size(q.search.Made)}, nil
+		return q.result(q.conclude()), nil
 	}
 	q.search.Minimize()
+	q.search.Script(q.once)
 	q.deadline = start.Add(c.Budget)
 	shown, err := q.recordMinimized()
 	if err != nil {
@@ -90,7 +95,21 @@ func Diagnose(c Case) (*Result, error) {
 	d.Minimized = shown.Fingerprint() != first.Fingerprint()
 	q.deadline = time.Now().Add(min(time.Until(q.deadline), time.Second)) // it takes hundreds of runs, and says least
 	d.Inevitable = q.inevitable()
-	return &Result{d, &q.search.Plan, shrink.Size(q.search.Made)}, nil
+	return q.result(d), nil
+}
+
+func (q *inquiry) result(d *report.Diagnosis) *Result {
+	scenario := q.search.Scenario.Taken(&q.search.Plan)
+	if scenario != nil {
+		d.Scenario = scenario.Source()
+	}
+	return &Result{d, scenario.Plan(q.search.Plan), scenario, shrink.Size(q.search.Made)}
+}
+
+// once runs a variant of the minimized run in this process, even if time has run out.
+func (q *inquiry) once(req trial.Request) *trial.Outcome {
+	req.Scenario, req.Timeout = cmp.Or(req.Scenario, q.search.Scenario), q.patience
+	return q.Runs.Run(req)
 }
 
 // hasTime reports whether another rerun may start, and notes if it may not.
@@ -115,13 +134,13 @@ func (q *inquiry) record(req trial.Request) *event.Run {
 	if !q.hasTime() {
 		return nil
 	}
-	req.Events, req.Timeout = true, q.patience
-	return q.Runs.Run(req).Events
+	req.Events = true
+	return q.once(req).Events
 }
 
 // recordMinimized makes the run under the search's plan the subject of all evidence.
 func (q *inquiry) recordMinimized() (*trial.Outcome, error) {
-	o := q.Runs.Run(trial.Request{Plan: &q.search.Plan, Events: true})
+	o := q.Runs.Run(trial.Request{Plan: &q.search.Plan, Scenario: q.search.Scenario, Events: true})
 	summary := o.Summary()
 	if !q.search.Fails(summary) {
 		return nil, ErrNotReproduced

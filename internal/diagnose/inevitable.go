@@ -1,9 +1,11 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/internal/trial"
 )
@@ -14,10 +16,11 @@ const continuations = 20
 // inevitable bisects for the time from which the original run fails however it continues. It
 // returns "" if time runs out.
 func (q *inquiry) inevitable() string {
+	original := cmp.Or(q.Scenario, new(point.Scenario)) // not that of the search
 	doomed := func(from time.Duration) bool {
 		var list []trial.Request
 		for n := range uint64(continuations) {
-			list = append(list, trial.Request{Plan: q.Plan, From: from, Future: n + 1})
+			list = append(list, trial.Request{Plan: q.Plan, Scenario: original, From: from, Future: n + 1})
 		}
 		for i := range list {
 			if !q.search.Fails(q.search.Run(list[i], list[i+1:]...)) {

@@ -67,7 +67,7 @@ func (q *inquiry) focused(p sched.Plan, f sched.Focus) *trial.Outcome {
 		return &trial.Outcome{World: sched.New(0), Abandoned: true}
 	}
 	q.search.Runs++
-	return q.Runs.Run(trial.Request{Plan: &p, Timeout: q.patience})
+	return q.once(trial.Request{Plan: &p})
 }
 
 // narrow finds the last step of the random schedule that the outcome needs, replaces that step by

@@ -42,8 +42,11 @@ func (h *harness) newReport(r *run) *report.Report {
 	if len(rep.Binaries) > 0 {
 		rep.Notes = append(rep.Notes, fmt.Sprintf("replays with the same %s (digest %s), which the report lists", text.Count(len(rep.Binaries), "installed file"), rep.Binaries.Digest()))
 	}
-	if mismatch := binaryMismatch(r.file, r.out); mismatch != "" {
-		rep.Notes = append(rep.Notes, mismatch+", so this may be another failure")
+	if r.note != "" {
+		rep.Notes = append(rep.Notes, r.note)
+	}
+	if r.file != nil && !r.searched && changedBinaries(r.file, r.out) != "" {
+		rep.Notes = append(rep.Notes, r.file.Path+" was saved with other versions of "+changedBinaries(r.file, r.out)+", so this may be another failure")
 	}
 	if doubts := h.doubts(r.out); doubts != "" {
 		rep.Notes = append(rep.Notes, doubts)
@@ -164,7 +167,7 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 		return o
 	})
 	defer runs.Close()
-	d, err := diagnose.Diagnose(diagnose.Case{Runs: runs, Failed: r.out, Plan: base.Plan, Budget: budget})
+	d, err := diagnose.Diagnose(diagnose.Case{Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario, Budget: budget})
 	h.spent += time.Since(start)
 	if err != nil {
 		rep.Notes = append(rep.Notes, "no diagnosis: "+err.Error())

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/sweep/saved"
@@ -30,9 +31,11 @@ func skip(t *testing.T, logged string) {
 // An input determines a run: a seed, possibly with a saved plan or the bytes of a fuzzing engine.
 type input struct {
 	sweep.Run
-	file  *saved.Failure
-	bytes []byte
-	start time.Duration // see trial.Hooks.Vary
+	file      *saved.Failure
+	variation int  // of the file's scenario, from 1; 0 for the saved run
+	searched  bool // the seed is from a search for the file's failure
+	bytes     []byte
+	start     time.Duration // see trial.Hooks.Vary
 }
 
 // A run is the first run of an input, which decides its verdict.
@@ -42,6 +45,7 @@ type run struct {
 	result  sweep.Result
 	logged  string // through testing.T
 	packets string // the path of the capture, or ""
+	note    string // on what became of a saved failure, or ""
 }
 
 // request returns the request that reproduces an input.
@@ -50,10 +54,17 @@ func (h *harness) request(in input) trial.Request {
 		mode := h.opts.Mode
 		mode.Start = in.start
 		return trial.Request{Mode: mode, Bytes: in.bytes}
-	} else if in.file.Version == 1 { // has no schedule
-		return trial.Request{Mode: h.opts.Mode, Plan: in.file.Plan}
 	}
-	return trial.Request{Mode: in.file.Mode, Plan: in.file.Plan}
+	req := trial.Request{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
+	if in.file.Version == 1 { // has no schedule
+		req.Mode = h.opts.Mode
+	}
+	if in.searched {
+		req.Plan, req.Scenario = nil, nil
+	} else if in.variation > 0 {
+		req.Plan, req.Scenario = shrink.Variation(*req.Plan, req.Scenario, in.variation)
+	}
+	return req
 }
 
 // execute runs a seed; every run goes through it. What the body reports through testing.T becomes
@@ -219,11 +230,14 @@ func (h *harness) flag(in input) string {
 
 // runTest runs an input as the test t and reports the result. Remote is its result in a worker,
 // or nil.
-func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *trial.Outcome {
+func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 	running.Lock()
 	defer running.Unlock()
 	h.sweep.Start(in.Run)
 	r := h.firstRun(t, in)
+	if in.file != nil {
+		r = h.pursue(t, r)
+	}
 	o := r.out
 	if remote != nil && remote.Run.Verdict == report.Failed && r.result.Run.Verdict != report.Failed {
 		f := remote.Run.Failures[0]
@@ -249,7 +263,7 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *trial.O
 	case report.Skipped:
 		skip(t, r.logged)
 	}
-	return o
+	return r
 }
 
 // serve runs a job in a worker.

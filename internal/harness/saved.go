@@ -1,14 +1,11 @@
 package harness
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
 
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/report"
@@ -23,54 +20,14 @@ import (
 // saves reports whether the test has regression cases. Go saves fuzz inputs itself.
 func (h *harness) saves() bool { return h.opts.Expect == nil && !h.fuzzing && h.opts.Tool == nil }
 
-// replays reports whether the user's flags let the saved failures run.
-func (h *harness) replays() bool { return h.set.Verify || !sweep.OneSeed(&h.set) }
-
-// replay runs a saved failure as a subtest.
-func (h *harness) replay(f *saved.Failure) {
-	in := input{Run: sweep.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
-	h.t.Run(in.Subtest(), func(t *testing.T) {
-		defer func() {
-			if err := cmp.Or(f.Err, f.Suspect); err != nil && !t.Failed() {
-				t.Fail()
-				fmt.Fprintf(t.Output(), "dst: %s: %v; remove the file, or get it back from version control\n", f.Path, err)
-			}
-		}()
-		if f.Err != nil {
-			return
-		}
-		out := h.runTest(t, in, nil)
-		if mismatch := binaryMismatch(f, out); mismatch != "" && !t.Failed() {
-			h.notice(mismatch + ", so its pass does not show a fix; install those versions, or check the fix with -dst.verify and remove the file")
-			t.SkipNow()
-		}
-		if missing := out.Missing(); len(missing) > 0 && !t.Failed() && f.Suspect == nil {
-			advice := "check the fix with -dst.verify, then remove the file"
-			if f.Shared {
-				advice = "it may belong to another test, since older versions of dst let tests share this directory"
-			}
-			h.notice(fmt.Sprintf("%s is out of date and tests nothing: its run no longer reaches %q; %s", f.Path, missing[0].About, advice))
-			t.SkipNow()
-		}
-		if f.Redrawn() && !t.Failed() {
-			h.notice(f.Path + " is from an older dst, which drew other faults and schedules, so its pass does not show a fix; check that with -dst.verify, then remove the file")
-		}
-	})
-}
-
-// binaryMismatch says how a run's binaries differ from those of its saved failure, or returns "".
-func binaryMismatch(f *saved.Failure, out *trial.Outcome) string {
+// changedBinaries lists the binaries of a run that differ from those of its saved failure.
+func changedBinaries(f *saved.Failure, out *trial.Outcome) string {
 	const listed = 4
-	if f == nil {
-		return ""
-	}
 	names := f.Binaries.Changed(out.Binaries)
 	if more := len(names) - listed; more > 0 {
 		names = append(names[:listed], fmt.Sprint(more, " more"))
-	} else if len(names) == 0 {
-		return ""
 	}
-	return f.Path + " was saved with other versions of " + strings.Join(names, ", ")
+	return strings.Join(names, ", ")
 }
 
 // save stores a minimized run as the regression case of a report, which is to be at index at of the
@@ -82,6 +39,8 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 	if r.file != nil {
 		if !r.file.Describes(rep.Failures[0].Message) {
 			return nil
+		} else if r.searched {
+			return h.saveAnew(r, rep, d)
 		}
 		f, size = r.file, shrink.Size(r.out.Summary().Decisions)
 	}
@@ -103,7 +62,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 	if better && !f.Shared {
 		f.Rate.Improve(rate)
 		f.Binaries = r.out.Binaries
-		if err := f.Replace(d.Plan, h.request(r.input).Mode, d.Failure.Message); err != nil {
+		if err := f.Replace(d.Plan, d.Scenario, h.request(r.input).Mode, d.Failure.Message); err != nil {
 			return err
 		}
 		rep.Debug = h.commands.Debug + kept
@@ -117,6 +76,25 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 		if old := h.cases[h.sweep.Reports[at]]; old != nil && old != f && !slices.Contains(h.saved, old) {
 			return os.Remove(old.Path) // a partly minimized run that this sweep saved
 		}
+	}
+	return nil
+}
+
+// saveAnew replaces a saved failure that no longer applied by the run that a search has found.
+func (h *harness) saveAnew(r *run, rep *report.Report, d *diagnose.Result) error {
+	old, f := r.file, saved.New(h.test, r.Seed)
+	if old.Seed == r.Seed && !old.Shared {
+		f.Path = old.Path
+	}
+	f.Rate, f.Binaries = old.Rate, r.out.Binaries
+	if err := f.Replace(d.Plan, d.Scenario, h.request(r.input).Mode, d.Failure.Message); err != nil {
+		return err
+	}
+	rep.Notes = append(rep.Notes, "it is now saved as "+f.Path)
+	rep.Debug = h.commands.Debug + " " + sweep.KeptFlag
+	path, replaced := old.Path, f.Path != old.Path && !old.Shared
+	if *old = *f; replaced {
+		return os.Remove(path)
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -113,8 +114,36 @@ func (t *Trigger) Reached(v *Visit) bool {
 // are numbered from 0.
 const StepSubject sched.Thing = "step"
 
+// IsStepDecision reports whether d is the decision to take a step.
+func IsStepDecision(d sched.Decision) bool {
+	return d.Choice == sched.ChooseFault && d.Key == StepSubject.Key()
+}
+
 // A Scenario holds the faults that replace the random ones of a run.
 type Scenario struct {
 	Steps []Step
 	Chaos int `json:",omitempty"` // how many calls of dst.World.Chaos precede the one that injects them
+}
+
+// Plan returns p with a decision for each step of s, which may be nil, and for no other steps.
+func (s *Scenario) Plan(p sched.Plan) *sched.Plan {
+	p.Keep = slices.DeleteFunc(slices.Clone(p.Keep), IsStepDecision)
+	for i := 0; s != nil && i < len(s.Steps); i++ {
+		p.Keep = append(p.Keep, sched.Decision{Choice: sched.ChooseFault, Key: StepSubject.Key(), Nth: uint64(i)}) //nolint:gosec // not negative
+	}
+	return &p
+}
+
+// Taken returns s without the steps that a plan leaves out, or nil if none is left.
+func (s *Scenario) Taken(p *sched.Plan) *Scenario {
+	taken := new(Scenario)
+	for i := 0; s != nil && i < len(s.Steps); i++ {
+		if slices.ContainsFunc(p.Keep, func(d sched.Decision) bool { return IsStepDecision(d) && d.Nth == uint64(i) }) { //nolint:gosec // not negative
+			taken.Steps, taken.Chaos = append(taken.Steps, s.Steps[i]), s.Chaos
+		}
+	}
+	if taken.Steps == nil {
+		return nil
+	}
+	return taken
 }

@@ -29,6 +29,9 @@ type Diagnosis struct {
 	// Inevitable is a sentence about the time by which the seed's original run was bound to fail.
 	Inevitable string `json:"inevitable,omitempty"`
 
+	// Scenario holds the lines of a Go statement that scripts the run's faults at their points.
+	Scenario []string `json:"scenario,omitempty"`
+
 	Run        *event.Run        `json:"-"`
 	Timeline   []*event.Event    `json:"-"` // the events of Run that matter, most important first
 	Values     []string          `json:"-"` // words of the failure message that occur in events
@@ -111,6 +114,12 @@ func (d *Diagnosis) Lines(n int) []string {
 	}
 	if len(d.Timeline) > 1 {
 		lines = append(lines, d.rows(max(n-len(lines), minRows))...)
+	}
+	if len(d.Scenario) > 0 {
+		lines = append(lines, "to script its faults, in place of w.Chaos:")
+	}
+	for _, line := range d.Scenario {
+		lines = append(lines, "    "+line)
 	}
 	for i := range lines {
 		lines[i] = text.OneLine(lines[i])

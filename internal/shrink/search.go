@@ -1,10 +1,12 @@
 package shrink
 
 import (
+	"cmp"
 	"hash/maphash"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -16,10 +18,11 @@ type Search struct {
 	Width  func() int                            // how many requests RunAll takes
 	Target trial.Summary                         // of the run that failed
 
-	Plan    sched.Plan       // the smallest so far that fails like Target
-	Made    []sched.Decision // under Plan, up to the failure
-	Runs    int              // that were looked at
-	Expired bool             // some request was not run for lack of time
+	Plan     sched.Plan       // the smallest so far that fails like Target
+	Scenario *point.Scenario  // that Plan's steps belong to, or nil; it applies to requests without one
+	Made     []sched.Decision // under Plan, up to the failure
+	Runs     int              // that were looked at
+	Expired  bool             // some request was not run for lack of time
 
 	exact   bool // the values in the message must stay the same too
 	redraws uint64
@@ -40,12 +43,15 @@ func (s *Search) Fails(r trial.Summary) bool {
 // Run returns the summary of a request, which must have a plan. If it has to be run, requests from
 // next run beside it. The summary is zero if time has run out.
 func (s *Search) Run(req trial.Request, next ...trial.Request) trial.Summary {
+	req.Scenario = cmp.Or(req.Scenario, s.Scenario)
 	key := hash(req)
 	if s.results[key] == nil {
 		batch, keys := []trial.Request{req}, []uint64{key}
 		for i := 0; i < len(next) && len(batch) < s.Width(); i++ {
-			if h := hash(next[i]); s.results[h] == nil && !slices.Contains(keys, h) {
-				batch, keys = append(batch, next[i]), append(keys, h)
+			other := next[i]
+			other.Scenario = cmp.Or(other.Scenario, s.Scenario)
+			if h := hash(other); s.results[h] == nil && !slices.Contains(keys, h) {
+				batch, keys = append(batch, other), append(keys, h)
 			}
 		}
 		if s.results == nil {
@@ -107,6 +113,9 @@ func hash(req trial.Request) uint64 {
 	}
 	for _, d := range p.Deviations {
 		h = h*31 + maphash.Comparable(seed, d)
+	}
+	for i := 0; req.Scenario != nil && i < len(req.Scenario.Steps); i++ {
+		h = h*31 + maphash.String(seed, req.Scenario.Steps[i].String())
 	}
 	for _, c := range p.Calm {
 		h = h*31 + maphash.Comparable(seed, c)

@@ -4,12 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/internal/trial"
@@ -18,20 +19,24 @@ import (
 
 // A saved failure is a text file:
 //
-//	dst saved failure 5
+//	dst saved failure 6
 //	# under 12 of 500 seeds
 //	# the message of the failure
+//	a line for each step of a point.Scenario
+//	chaos 2
 //	the lines of a sched.Plan
 //	schedule pos
 //	stalls 50ms
 //	binary 5f1c2a9e0b7d4c33 "postgres"
 //	end
 //
-// The rate, the schedule, the bound on stalls and the binaries are optional. Version 1 has only the
-// two comments and the plan. Version 3 adds "deviate" lines to plans, version 4 stalls, and version 5
-// binaries. A file without binaries is written as version 4, which more releases can read.
+// Only the message and the plan are required. The steps are for the first call of Chaos, unless a
+// line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
+// lines to plans, version 4 stalls, version 5 binaries, and version 6 steps. A file is written as the
+// oldest version from 4 on that can hold it, which more releases can read.
 const (
-	version        = 5
+	version        = 6
+	binaryVersion  = 5
 	plainVersion   = 4
 	headerLine     = "dst saved failure %d"
 	rateLine       = "# under %d of %d seeds"
@@ -39,6 +44,8 @@ const (
 	stallsPrefix   = "stalls "
 	binaryLine     = "binary %s %q"
 	binaryPrefix   = "binary "
+	chaosLine      = "chaos %d"
+	chaosPrefix    = "chaos "
 	endLine        = "end"
 )
 
@@ -49,8 +56,9 @@ type Failure struct {
 	Seed       uint64
 	Version    int
 	Rate       Rate
-	trial.Mode // that the run was made to use
-	Plan       *sched.Plan
+	trial.Mode                    // that the run was made to use
+	Plan       *sched.Plan        // with a decision for each step
+	Scenario   *point.Scenario    // or nil
 	Binaries   installed.Manifest // that the run used; their paths are only names
 	body       string             // the message and the plan, as they are in the file
 
@@ -75,6 +83,7 @@ func read(path string, seed uint64) *Failure {
 func (s *Failure) parse(content string) error {
 	lines := strings.Split(content, "\n")
 	ended, hasPlan, first := false, false, true
+	var scenario point.Scenario
 	for i, line := range lines {
 		line = strings.TrimSpace(line)
 		lines[i] = "" // the plan's parser gets its own lines only, with their numbers unchanged
@@ -107,6 +116,17 @@ func (s *Failure) parse(content string) error {
 				return fmt.Errorf("line %d: expected a digest of %d digits and a quoted name, found %q", i+1, installed.DigestSize, line)
 			}
 			s.Binaries.Add(b)
+		case point.IsStep(line):
+			step, err := point.ParseStep(line)
+			if err != nil {
+				return fmt.Errorf("line %d: %w", i+1, err)
+			}
+			scenario.Steps, s.Scenario, s.body = append(scenario.Steps, step), &scenario, s.body+line+"\n"
+		case strings.HasPrefix(line, chaosPrefix):
+			n, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(line, chaosPrefix)))
+			if scenario.Chaos, s.body = n-1, s.body+line+"\n"; err != nil || n < 1 {
+				return fmt.Errorf(`line %d: expected the number of a call such as "chaos 2", found %q`, i+1, line)
+			}
 		case line == endLine:
 			ended = true
 		default:
@@ -125,7 +145,9 @@ func (s *Failure) parse(content string) error {
 	case !hasPlan || !strings.HasSuffix(strings.TrimRight(content, " \t"), "\n"):
 		s.Suspect = fmt.Errorf("the file looks truncated (if it is complete, add the line %q)", endLine)
 	}
-	return s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
+	err := s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
+	s.Plan = s.Scenario.Plan(*s.Plan)
+	return err
 }
 
 // scans reports whether a call of fmt.Sscanf matched.
@@ -137,21 +159,16 @@ func (s *Failure) Describes(message string) bool {
 	return event.Gist(s.body) == event.Gist(comment(message))
 }
 
-// Redrawn reports whether the file refers to faults of Chaos or to scheduling points that this
-// version numbers differently, so that its run may no longer be the one that failed.
-func (s *Failure) Redrawn() bool {
-	const since = 4
-	isFault := func(d sched.Decision) bool { return d.Choice == sched.ChooseFault }
-	return s.Version < since && (len(s.Plan.Deviations) > 0 || s.Plan.Kinds[sched.ChooseFault] || slices.ContainsFunc(s.Plan.Keep, isFault))
-}
-
 func comment(message string) string { return "# " + text.OneLine(text.FirstLine(message)) + "\n" }
 
 func (s *Failure) currentVersion() int {
-	if len(s.Binaries) == 0 {
-		return plainVersion
+	switch {
+	case s.Scenario != nil:
+		return version
+	case len(s.Binaries) > 0:
+		return binaryVersion
 	}
-	return version
+	return plainVersion
 }
 
 // Write stores the failure in the current format.
@@ -176,12 +193,20 @@ func (s *Failure) Write() error {
 }
 
 // Replace stores another run in the file.
-func (s *Failure) Replace(plan *sched.Plan, mode trial.Mode, message string) error {
-	lines, err := plan.MarshalText()
+func (s *Failure) Replace(plan *sched.Plan, scenario *point.Scenario, mode trial.Mode, message string) error {
+	lines, err := (*point.Scenario)(nil).Plan(*plan).MarshalText()
 	if err != nil {
 		return err
 	}
-	s.Version, s.Plan, s.Mode = s.currentVersion(), plan, mode
-	s.body = comment(message) + string(lines)
+	s.Plan, s.Scenario, s.Mode, s.body = plan, scenario, mode, comment(message)
+	if s.Version = s.currentVersion(); scenario != nil {
+		for _, step := range scenario.Steps {
+			s.body += step.String() + "\n"
+		}
+		if scenario.Chaos > 0 {
+			s.body += fmt.Sprintf(chaosLine+"\n", scenario.Chaos+1)
+		}
+	}
+	s.body += string(lines)
 	return s.Write()
 }

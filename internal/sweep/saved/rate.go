@@ -38,6 +38,17 @@ func (r Rate) seedsToVerify() uint64 {
 	return max(uint64(min(n, 1<<62)), minSample)
 }
 
+// SearchSeeds returns how many seeds to search for a failure whose saved run no longer applies. A
+// miss would hide the bug, and its rate may have fallen, so these are more than a verification takes.
+func (s *Failure) SearchSeeds() uint64 {
+	const least, most = 100, 100_000
+	n := 2 * s.Rate.seedsToVerify()
+	if !s.Rate.measured() { // a sweep from seed 1 may have needed this many
+		n = max(n/2, 6*min(s.Seed, 1000))
+	}
+	return min(max(n, least), most)
+}
+
 // Verification returns enough fresh seeds to rule out the rarest of some failures, and the
 // conclusion to print if they all pass.
 func Verification(list []*Failure) (seeds sweep.Seeds, conclusion string) {

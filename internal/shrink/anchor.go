@@ -1,0 +1,105 @@
+package shrink
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/point/track"
+)
+
+// An anchoring finds the points to which one act of a run can be tied.
+type anchoring struct {
+	*track.Act
+	visits []track.Visit // of the run
+	from   int           // the first visit that its step can wait for
+}
+
+// steps returns steps that may have the act's effect, and the position of the most exact one. The
+// others come in the order of how well they survive edits, and those before the exact one are worth
+// a try. There are none if no visit is available.
+func (a anchoring) steps() (list []point.Step, exact int) {
+	involved := func(v *track.Visit) bool {
+		hasEnd := func(l [2]string) bool { return l[0] == v.Host || l[1] == v.Host }
+		return len(a.Hosts)+len(a.Links) == 0 || slices.Contains(a.Hosts, v.Host) || slices.ContainsFunc(a.Links, hasEnd)
+	}
+	if a.Connection != nil {
+		involved = func(v *track.Visit) bool { return v.Connection == a.Connection }
+	}
+	aimed := func(v *track.Visit) bool { return v.Site == a.Site && (!a.Kind.OnCall() || !v.After) }
+	sends := func(v *track.Visit) bool { return involved(v) && v.Op == point.Send }
+	add := func(i int, delayed bool) {
+		if i < 0 {
+			return
+		}
+		s := a.step(i, delayed)
+		if !slices.ContainsFunc(list, func(other point.Step) bool { return other.String() == s.String() }) {
+			list = append(list, s)
+		}
+	}
+	last := a.last(involved)
+	switch {
+	case a.Kind.OnCall() || a.Connection != nil && a.Site != nil && a.visits[a.Visits-1].At == a.At:
+		last = a.last(aimed)
+	case a.Connection != nil || len(a.Links) > 0 || a.Kind == point.Rule || a.Kind == point.Unplug:
+		add(a.next(sends), false) // the first message that the fault can affect
+		add(last, false)
+	default: // a fix tends to change the operations on files, and not the messages
+		add(a.last(sends), false)
+		add(last, false)
+	}
+	if last < 0 && a.Connection == nil && !a.Kind.OnCall() {
+		last = a.last(func(*track.Visit) bool { return true })
+	}
+	if last < 0 {
+		return list, 0
+	}
+	want := a.step(last, true)
+	add(last, true)
+	return list, slices.IndexFunc(list, func(s point.Step) bool { return s.String() == want.String() })
+}
+
+// last returns the latest selected visit before the act, or -1.
+func (a anchoring) last(selects func(*track.Visit) bool) int {
+	for i := a.Visits - 1; i >= a.from; i-- {
+		if selects(&a.visits[i]) {
+			return i
+		}
+	}
+	return -1
+}
+
+// next returns the first selected visit while the act is in effect, or -1.
+func (a anchoring) next(selects func(*track.Visit) bool) int {
+	for i := a.Visits; i < len(a.visits) && (a.For == 0 || a.visits[i].At < a.At+a.For); i++ {
+		if selects(&a.visits[i]) {
+			return i
+		}
+	}
+	return -1
+}
+
+// step returns the act as a step at visit i. If delayed is set, it comes as long after that visit
+// as the act did.
+func (a anchoring) step(i int, delayed bool) point.Step {
+	v := &a.visits[i]
+	s := point.Step{Action: a.Action, Place: point.Place{
+		Host: v.Host, After: v.After, Op: v.Op, Response: v.Op&point.Messages != 0 && v.Role != point.Request,
+		Pattern: v.Site.Subject, Peer: v.Site.Peer,
+	}}
+	if !s.Matches(&v.Visit) { // the host had too many names
+		s.Pattern = point.Mask(v.Subject)
+	}
+	for j := a.from; j <= i; j++ {
+		if s.Matches(&a.visits[j].Visit) {
+			s.Nth++
+		}
+	}
+	if delayed && !a.Kind.OnCall() {
+		s.Later = a.At - v.At
+	} else if v.At > a.At && a.For > 0 {
+		s.For -= v.At - a.At
+	}
+	s.Nth = cmp.Or(s.Nth, 1)
+	return s
+}

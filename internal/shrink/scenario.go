@@ -1,0 +1,193 @@
+package shrink
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/point/track"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// maxSteps is the length of the longest scenario that is worth a try.
+const maxSteps = 24
+
+// A draft is a step with the simpler ones that may replace it, best first.
+type draft struct {
+	point.Step
+	simpler []point.Step
+}
+
+// Script replaces the faults of Chaos by the steps of a scenario, if the run then still fails. Faults
+// without an equivalent step stay in the plan. Run runs a request even if time has run out, and is
+// called twice at most.
+func (s *Search) Script(run func(trial.Request) *trial.Outcome) {
+	if faults := Of(sched.ChooseFault, s.Made); len(faults) == 0 || len(faults) > maxSteps {
+		return
+	}
+	o := run(trial.Request{Plan: &s.Plan, Scenario: s.Scenario, History: true})
+	if !s.Fails(o.Summary()) {
+		return
+	}
+	acts := slices.DeleteFunc(o.History.Acts, func(a *track.Act) bool {
+		return a.Decision.Choice != sched.ChooseFault || a.At > o.Failures[0].At
+	})
+	if len(acts) == 0 || len(acts) > maxSteps || acts[0].Chaos != acts[len(acts)-1].Chaos {
+		return
+	}
+	var drafts []draft
+	from := acts[0].From
+	for _, a := range acts {
+		if steps, exact := (anchoring{a, o.History.Visits, from}).steps(); len(steps) > 0 {
+			drafts, from = append(drafts, draft{steps[exact], steps[:exact+1]}), max(a.Visits, from)
+		}
+	}
+	w := writer{Search: s, chaos: acts[0].Chaos, rest: withoutActs(s.Plan, acts), drafts: drafts}
+	if req := w.request(drafts); len(drafts) > 0 && (w.adopt(drafts, req, run(req).Summary()) || w.rescue()) {
+		w.dropSteps()
+		w.simplifySteps()
+		w.roundDurations()
+	}
+}
+
+// withoutActs returns a plan without the steps of a scenario, and without the faults of some acts.
+func withoutActs(p sched.Plan, acts []*track.Act) sched.Plan {
+	p.Keep = slices.DeleteFunc(slices.Clone(p.Keep), func(d sched.Decision) bool {
+		return point.IsStepDecision(d) || slices.ContainsFunc(acts, func(a *track.Act) bool {
+			return d.Choice == sched.ChooseFault && a.Decision.Key == d.Key && a.Decision.Nth == d.Nth ||
+				d.Choice == sched.ChooseIO && a.Kind == point.Fail
+		})
+	})
+	return p
+}
+
+// A writer looks for the simplest scenario that fails.
+type writer struct {
+	*Search
+	chaos  int        // see [point.Scenario]
+	rest   sched.Plan // the decisions that no step replaces
+	drafts []draft
+}
+
+func (w *writer) request(drafts []draft) trial.Request {
+	s := &point.Scenario{Chaos: w.chaos}
+	for _, d := range drafts {
+		s.Steps = append(s.Steps, d.Step)
+	}
+	return trial.Request{Plan: s.Plan(w.rest), Scenario: s}
+}
+
+// adopt makes a request the search's smallest run if it has failed, after taking all of its steps.
+func (w *writer) adopt(drafts []draft, req trial.Request, r trial.Summary) bool {
+	taken := slices.DeleteFunc(slices.Clone(r.Decisions), func(d sched.Decision) bool { return !point.IsStepDecision(d) })
+	if !w.Fails(r) || len(taken) < len(drafts) {
+		return false
+	}
+	w.drafts, w.Plan, w.Scenario, w.Made = drafts, *req.Plan, req.Scenario, r.Decisions
+	return true
+}
+
+func (w *writer) try(drafts []draft) bool {
+	req := w.request(drafts)
+	return w.adopt(drafts, req, w.Run(req))
+}
+
+// rescue tries the other steps and other timings, if the exact steps do not fail. Their run differs
+// by microseconds, and packet faults are drawn anew.
+func (w *writer) rescue() bool {
+	const timings = 6
+	simplest := slices.Clone(w.drafts)
+	for i, d := range simplest {
+		simplest[i].Step = d.simpler[0]
+	}
+	for range timings {
+		if w.try(w.drafts) || w.try(simplest) {
+			return true
+		}
+		if w.rest.Salt++; slices.ContainsFunc(w.drafts, func(d draft) bool { return d.Kind == point.Rule }) {
+			w.rest = Only(w.rest, sched.ChooseRule, nil)
+			w.rest.KeepAll(sched.ChooseRule, true)
+		}
+	}
+	return false
+}
+
+// with returns the drafts with another step at position i.
+func (w *writer) with(i int, s point.Step) []draft {
+	list := slices.Clone(w.drafts)
+	list[i].Step = s
+	return list
+}
+
+// dropSteps removes the steps that the failure does not need, such as most kills of a restart storm.
+func (w *writer) dropSteps() {
+	for i := len(w.drafts) - 1; i >= 0 && len(w.drafts) > 1; i-- {
+		without := slices.Delete(slices.Clone(w.drafts), i, i+1)
+		if !w.try(without) && i < len(without) { // the next step now counts from an earlier moment
+			without = slices.Clone(without)
+			without[i].Nth += w.drafts[i].Nth
+			w.try(without)
+		}
+	}
+}
+
+// simplifySteps prefers the first visit of a point, and a fault that needs no delay.
+func (w *writer) simplifySteps() {
+	for i, d := range w.drafts {
+		for _, s := range d.simpler {
+			first := s
+			if first.Nth = 1; w.try(w.with(i, first)) || w.try(w.with(i, s)) {
+				break
+			}
+		}
+	}
+}
+
+func (w *writer) roundDurations() {
+	for i, d := range w.drafts {
+		s := d.Step
+		s.Later, s.For, s.By = round(s.Later), round(s.For), round(s.By)
+		w.try(w.with(i, s))
+	}
+}
+
+// round rounds d away from zero, to two digits.
+func round(d time.Duration) time.Duration {
+	if d < 0 {
+		return -round(-d)
+	}
+	unit := time.Duration(1)
+	for d/unit >= 100 {
+		unit *= 10
+	}
+	return (d + unit - 1) / unit * unit
+}
+
+// Variation returns the nth variation, from 1, of the run that a scenario makes under a plan. The
+// faults stay, but what an edit to the program tends to change is drawn anew: timing, the outcome of
+// a power loss, the operations of the workload, and the visit at which a step happens.
+func Variation(p sched.Plan, s *point.Scenario, n int) (*sched.Plan, *point.Scenario) {
+	p.Salt += uint64(n) //nolint:gosec // n is positive
+	kinds := []sched.Choice{sched.ChoosePower, sched.ChooseLatency, sched.ChooseTime, sched.ChooseRule}
+	if n%2 == 1 {
+		kinds = append(kinds, sched.ChooseOperation)
+	}
+	if NeedsSchedule(&p) {
+		p.Calm, p.Deviations, kinds = nil, nil, append(kinds, sched.ChooseStall)
+	}
+	for _, c := range kinds {
+		p = Only(p, c, nil)
+		p.KeepAll(c, true)
+	}
+	varied := &point.Scenario{Steps: slices.Clone(s.Steps), Chaos: s.Chaos}
+	shifts := [...]int{0, 1, 0, -1, 2, 0, 3, 5}
+	step := &varied.Steps[n/(2*len(shifts))%len(s.Steps)]
+	step.Nth = max(1, max(1, step.Nth)+shifts[(n-1)/2%len(shifts)])
+	return &p, varied
+}
+
+// NeedsSchedule reports whether a minimized plan depends on the order or the stalls of goroutines.
+func NeedsSchedule(p *sched.Plan) bool {
+	return !slices.Equal(p.Calm, DefaultSchedule()) || len(p.Deviations) > 0 || p.Stalls || len(Of(sched.ChooseStall, p.Keep)) > 0
+}
