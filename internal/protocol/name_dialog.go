@@ -47,18 +47,20 @@ type outgoing struct {
 // after returns the available bytes from offset on.
 func (w outgoing) after(offset int) []byte { return w.data[min(offset, len(w.data)):] }
 
-// tiledBy reports whether w consists of whole frames, as far as it is available. An invalid header
-// has no positive size.
-func (w outgoing) tiledBy(header int, frameSize func(header []byte) int) bool {
-	pos := 0
-	for pos+header <= len(w.data) {
-		size := frameSize(w.data[pos:])
-		if size <= 0 {
-			return false
-		}
-		pos += size
+// isFramed reports whether w starts with frames of a protocol. One header may be valid by chance, so
+// a second one or the end of w must confirm it. An invalid header has no positive size.
+func (w outgoing) isFramed(header int, frameSize func(header []byte) int) bool {
+	if len(w.data) < header {
+		return false
 	}
-	return pos == w.size || 0 < pos && pos < w.size && len(w.data) < w.size
+	switch size := frameSize(w.data); {
+	case size <= 0 || size >= w.size:
+		return size == w.size
+	case size+header > len(w.data):
+		return len(w.data) < w.size // the second header is not available
+	default:
+		return frameSize(w.data[size:]) > 0
+	}
 }
 
 // A dialect labels the messages of one protocol.

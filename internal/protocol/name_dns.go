@@ -37,7 +37,7 @@ func nameDNS(b []byte) (l Label, ok bool) {
 
 // dns labels a write of whole DNS messages, each after its size, and reports whether w is one.
 func (d *dialog) dns(from sender, w outgoing) bool {
-	if !w.tiledBy(2+dnsHeader, func(b []byte) int {
+	if !w.isFramed(2+dnsHeader, func(b []byte) int {
 		if !hasOneQuestion(b[2:]) {
 			return malformed
 		}

@@ -21,7 +21,7 @@ type http2Dialect struct {
 }
 
 func startsHTTP2(w outgoing) bool {
-	return hasPrefix(w.data, http2Preface) || w.tiledBy(frameHeader, plausibleFrameSize)
+	return hasPrefix(w.data, http2Preface) || w.isFramed(frameHeader, plausibleFrameSize)
 }
 
 func (h *http2Dialect) resumes(from sender, w outgoing) bool {

@@ -47,7 +47,7 @@ func (m *myDialect) resumes(from sender, w outgoing) bool {
 		return true
 	}
 	*m = myDialect{inCommands: true}
-	return w.tiledBy(myHeader+1, func(b []byte) int {
+	return w.isFramed(myHeader+1, func(b []byte) int {
 		if b[3] != 0 || myCommandNames[b[myHeader]] == "" {
 			return 0
 		}

@@ -48,16 +48,16 @@ func startsPostgres(w outgoing) bool {
 	switch {
 	case len(b) <= pgHeader:
 	case b[0] == 'Q':
-		return isCommonStatement(b[pgHeader:]) && tiledByPG(client, w)
+		return isCommonStatement(b[pgHeader:]) && isFramedPG(client, w)
 	case b[0] == 'P', b[0] == 'B':
 		const sync = "S\x00\x00\x00\x04"
-		return tiledByPG(client, w) && hasPrefix(w.after(w.size-len(sync)), sync)
+		return isFramedPG(client, w) && hasPrefix(w.after(w.size-len(sync)), sync)
 	}
 	return false
 }
 
-func tiledByPG(from sender, w outgoing) bool {
-	return w.tiledBy(pgHeader, func(header []byte) int { return pgSize(from, header) })
+func isFramedPG(from sender, w outgoing) bool {
+	return w.isFramed(pgHeader, func(header []byte) int { return pgSize(from, header) })
 }
 
 // pgSize returns the size of a message, or malformed.
@@ -74,11 +74,11 @@ func (p *pgDialect) resumes(from sender, w outgoing) bool {
 		// Named statements are kept, since only the end of a large write can have been missed.
 		*p = pgDialect{statements: p.statements}
 		delete(p.statements, "")
-		return tiledByPG(client, w) || startsPostgres(w)
+		return isFramedPG(client, w) || startsPostgres(w)
 	}
 	negotiating := p.negotiating && w.size == 1
 	p.negotiating = negotiating
-	return negotiating || tiledByPG(server, w)
+	return negotiating || isFramedPG(server, w)
 }
 
 func (p *pgDialect) next(d *dialog, from sender, b []byte) int {

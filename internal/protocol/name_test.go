@@ -130,7 +130,7 @@ func TestLabels(t *testing.T) {
 			{">$" + h2(frameHeaders, 4, 5, "\x83"+indexed(4, "/kv.Store/Get")+"\xbf"), "/kv.Store/Get"},
 			{">$" + h2(frameHeaders, 4, 7, "\x83\xbe\xbf"), "/kv.Store/Get"},
 			{">$" + h2(frameHeaders, 4, 9, "\x83\xc0\xbf"), "HTTP/2 request"},
-			{"<$" + h2(frameHeaders, 4, 7, "\x88"), "<-/kv.Store/Get"},
+			{"<$" + h2(frameHeaders, 4, 7, "\x88") + h2(frameData, 0, 7, large)[:4000], "<-/kv.Store/Get"},
 		},
 		"Redis with separate replies": {
 			{">" + resp("set", "k", large)[:100], "SET"},

@@ -24,11 +24,11 @@ func declaredRecordSize(header []byte) int {
 // startsTLS reports whether w is a ClientHello.
 func startsTLS(w outgoing) bool {
 	b := w.data
-	return len(b) > recordHeader && b[0] == recordHandshake && b[recordHeader] == clientHello && w.tiledBy(recordHeader, declaredRecordSize)
+	return len(b) > recordHeader && b[0] == recordHandshake && b[recordHeader] == clientHello && w.isFramed(recordHeader, declaredRecordSize)
 }
 
 func (tlsDialect) resumes(_ sender, w outgoing) bool {
-	return w.tiledBy(recordHeader, declaredRecordSize)
+	return w.isFramed(recordHeader, declaredRecordSize)
 }
 
 func (tlsDialect) next(d *dialog, from sender, b []byte) int {
