@@ -1,12 +1,16 @@
 package protocol
 
-import "cmp"
+import (
+	"cmp"
+	"encoding/binary"
+)
 
 // A myDialect labels the protocol of MySQL and MariaDB. A client waits for each response before it
 // sends the next command, so the server's packets need no decoding.
 type myDialect struct {
 	statements map[uint32]string // the labels of prepared statements, by ID
 	preparing  string            // the label of the statement whose ID the server sends next
+	encrypted  []byte            // the end of the TLS record with that ID, if it was unreadable
 	loggingIn  bool              // the client's next packet is its login
 	inCommands bool              // authentication is over
 	wraps      bool              // the client's next packet has sequence number 0, but is no command
@@ -145,13 +149,30 @@ func (m *myDialect) remember(id uint32, text string) {
 	m.statements[id] = text
 }
 
+// readID stores the statement that is being prepared, if any, given the start of the response.
+func (m *myDialect) readID(b []byte) {
+	if m.preparing != "" && len(b) >= myHeader+5 && b[3] == 1 && b[myHeader] == myOK {
+		m.remember(binary.LittleEndian.Uint32(b[myHeader+1:]), m.preparing)
+	}
+	m.preparing, m.encrypted = "", m.encrypted[:0]
+}
+
+// observeRecord finds a statement's ID in the TLS record of an installed server. Its plaintext is
+// unknown when it is sent, but the client has decrypted it by the time of its next command.
+func (m *myDialect) observeRecord(from sender, record []byte, plaintexts *Plaintexts) {
+	switch {
+	case m.preparing == "":
+	case from == server && len(m.encrypted) == 0:
+		m.encrypted = append(m.encrypted, record[max(len(record)-len(recordID{}), 0):]...)
+	case from == client && len(m.encrypted) > 0:
+		p, _ := plaintexts.find(m.encrypted)
+		m.readID(p.data)
+	}
+}
+
 // response labels a server's write, which starts with b.
 func (m *myDialect) response(d *dialog, b []byte) {
-	if f := myFields(b); m.preparing != "" && len(b) >= myHeader+5 && b[3] == 1 && b[myHeader] == myOK {
-		f.bytes(myHeader + 1)
-		m.remember(uint32(f.number(4)), m.preparing)
-	}
-	switch m.preparing = ""; {
+	switch m.readID(b); {
 	case d.respondToAll():
 	case isMyGreeting(b):
 		m.loggingIn = true

@@ -68,7 +68,8 @@ var (
 )
 
 // A step is a write and its labels. The first byte of the write is ">" for the client and "<" for
-// the server. If "$" follows, the rest is sent in a TLS record.
+// the server. If "$" follows, the rest is sent in a TLS record. So it is after "?", but by another
+// library than crypto/tls: the plaintext is known only once the record has been received.
 type step struct{ write, want string }
 
 const kept = "(passed to Keep)"
@@ -193,7 +194,9 @@ func TestLabels(t *testing.T) {
 			{">" + my(1, "\x85\xaa\xbf\x19"+strings.Repeat("\x00", 28)), "SSLRequest"},
 			{">" + tlsHello, tlsHandshake},
 			{">$" + my(2, myLogin[myHeader:]), "login"}, {"<" + record(recordData, large[:99]), "<-login"},
-			{">$" + my(0, "\x03COMMIT"), "COMMIT"},
+			{">$" + my(0, "\x16DELETE FROM jobs"), "PREPARE DELETE FROM jobs"},
+			{"<?" + myReady, "<-PREPARE DELETE FROM jobs"},
+			{">$" + myExecute, "DELETE FROM jobs"},
 		},
 		"MySQL with a long local file": {
 			{">" + my(0, "\x03SELECT 1"), "SELECT"},
@@ -209,11 +212,14 @@ func TestLabels(t *testing.T) {
 			n, more := Namer{Plaintexts: new(Plaintexts)}, true
 			for i, s := range steps {
 				p := &payload{data: []byte(s.write[1:])}
-				if content, ok := strings.CutPrefix(s.write[1:], "$"); ok {
-					id := recordID{byte(i)}
+				n.Plaintexts.count = i
+				if strings.HasPrefix(s.write[1:], "$") || strings.HasPrefix(s.write[1:], "?") {
+					id, content := recordID{byte(i), 1}, s.write[2:]
 					p.data = []byte(record(recordData, string(id[:])))
 					n.Plaintexts.records[i], n.Plaintexts.ids[i] = plaintext{recordData, []byte(content), false}, id
-					n.Plaintexts.count = i + 1
+					if s.write[1] == '$' {
+						n.Plaintexts.count++
+					}
 				}
 				fromClient, size := s.write[0] == '>', max(len(p.data), 1) // an empty write stands for sendfile
 				if s.want == kept {

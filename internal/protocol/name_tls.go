@@ -42,6 +42,9 @@ func (tlsDialect) next(d *dialog, from sender, b []byte) int {
 	if size > len(b) {
 		return needMore
 	}
+	if m, ok := d.dialect.(*myDialect); ok {
+		m.observeRecord(from, b[recordHeader:size], d.plaintexts)
+	}
 	p, known := d.plaintexts.find(b[recordHeader:size])
 	if !known {
 		p.contentType = b[0]
