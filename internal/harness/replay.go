@@ -68,7 +68,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 	if doubt == "" {
 		return conclude(r, report.Applied, "")
 	}
-	note := fmt.Sprintf("%s passes, but %s", f.Path, doubt)
+	note := fmt.Sprintf("%s is out of date: %s", f.Path, doubt)
 	seed, found, extent := h.search(f)
 	if !found {
 		advice := "remove the file if the bug is fixed"

@@ -75,9 +75,9 @@ func TestSavedFailureFormats(t *testing.T) {
 
 func TestOlderScheduleShowsNoFix(t *testing.T) {
 	p := releasedProject(t, "lose", "v3")
-	p.run("FIXED=1").Passes(t).HasNot(t, "older dst")
+	p.run("FIXED=1").Passes(t).HasNot(t, "out of date")
 	p.write(saved14, strings.Replace(p.read(saved14), "\nend\n", "\ndeviate 1 2 0 until 0 0 0 case 0\nend\n", 1))
-	p.run("FIXED=1").Passes(t).Says(t, "older dst", "-dst.verify")
+	p.run("FIXED=1").Passes(t).Says(t, "out of date", "an order of goroutines", "A search of 248 seeds did not find")
 }
 
 func TestDamagedStalls(t *testing.T) {
