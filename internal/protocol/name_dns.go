@@ -21,7 +21,7 @@ func hasOneQuestion(b []byte) bool { return len(b) >= dnsHeader && hasPrefix(b[4
 // nameDNS labels b if it is a DNS message.
 func nameDNS(b []byte) (l Label, ok bool) {
 	const response = 0x80
-	if simnet.DescribeDNS(b) == "" {
+	if !hasOneQuestion(b) || simnet.DescribeDNS(b) == "" {
 		return l, false
 	}
 	question := pgFields(b[dnsHeader:])

@@ -74,7 +74,7 @@ func (h *http2Dialect) next(d *dialog, from sender, b []byte) int {
 		return malformed
 	}
 	kind, id := b[3], streamID(b[5:])
-	if kind == frameReset {
+	if kind == frameReset && from == server { // after a client's, the server may still respond
 		delete(h.streams, id)
 	}
 	if kind != frameData && kind != frameHeaders {

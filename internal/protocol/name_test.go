@@ -122,6 +122,7 @@ func TestLabels(t *testing.T) {
 			{">" + http2Preface + h2(frameHeaders, 4, 1, grpcCall), kept},
 			{"<" + h2(frameHeaders, 5, 1, "\x88"), kept},
 			{">" + h2(frameHeaders, 4, 3, "\x83\xbf\xbe") + h2(frameData, 1, 3, "x"), "/kv.Store/Put"},
+			{">" + h2(frameReset, 0, 3, "\x00\x00\x00\x08"), ""},
 			{"<" + h2(frameHeaders, 4, 3, "\x88"), "<-/kv.Store/Put"},
 		},
 		"gRPC in TLS that began earlier": {
@@ -314,6 +315,15 @@ func TestDescribedLabels(t *testing.T) {
 			t.Errorf("%q becomes %q for a datagram, want %q", description, got, want)
 		}
 	}
+}
+
+func TestDescribeGetsNoEmptyPayload(t *testing.T) {
+	describe := func([]byte) string {
+		t.Error("Describe was called")
+		return ""
+	}
+	NameDatagram(0, new(payload), describe)
+	(&Namer{Describe: describe}).Name(true, 100, new(payload)) // as for sendfile
 }
 
 func TestRandomBytesHaveSizeClasses(t *testing.T) {

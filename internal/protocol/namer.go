@@ -103,11 +103,11 @@ func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
 	if n.live == nil {
 		n.catchUp()
 	}
-	d, from := n.live, senderOf(fromClient)
+	d, from, b := n.live, senderOf(fromClient), data.Peek(maxPeek)
 	d.plaintexts = n.Plaintexts
-	d.write(from, outgoing{size, data.Peek(maxPeek)})
-	if n.Describe != nil {
-		if text := appendDescription(d.scratch[:0], n.Describe(data.Peek(maxPeek))); len(text) > 0 {
+	d.write(from, outgoing{size, b})
+	if n.Describe != nil && len(b) > 0 {
+		if text := appendDescription(d.scratch[:0], n.Describe(b)); len(text) > 0 {
 			d.labels = append(d.labels[:0], Label{Text: d.intern(text), Role: from.role()})
 		}
 	}
@@ -117,19 +117,15 @@ func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
 // NameDatagram labels a UDP datagram. Describe may be nil.
 func NameDatagram(size int, data point.Payload, describe func([]byte) string) Label {
 	var buffer [2*maxWord + 1]byte
-	label, isDNS := Label{}, false
-	if hasOneQuestion(data.Peek(dnsHeader)) {
-		label, isDNS = nameDNS(data.Peek(size))
-	}
+	b, text := data.Peek(maxPeek), buffer[:0]
+	label, isDNS := nameDNS(b)
 	if !isDNS {
-		label = Label{Text: sizeClass(size), Role: point.Request, Fixed: true}
+		label, text = Label{Text: sizeClass(size), Role: point.Request, Fixed: true}, appendFirstWord(text, b)
 	}
-	var text []byte
-	if describe != nil {
-		text = appendDescription(buffer[:0], describe(data.Peek(maxPeek)))
-	}
-	if len(text) == 0 && !isDNS {
-		text = appendFirstWord(buffer[:0], data.Peek(textSample))
+	if describe != nil && len(b) > 0 {
+		if described := appendDescription(buffer[:0], describe(b)); len(described) > 0 {
+			text = described
+		}
 	}
 	if len(text) > 0 {
 		label.Text, label.Fixed = string(text), false
