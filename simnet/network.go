@@ -333,8 +333,8 @@ func (n *Network) event(what Verb, from, to *Stack, p *Datagram) PacketEvent {
 
 // Describe names the messages to and from a port for the report of a failed run: "append 4
 // entries, term 2" says more than the bytes. F gets the payload of a packet (for TCP, a segment's
-// part of the stream), and returns "" if it has no name for it. It is called only in runs that
-// are recorded, in kernel context, and must neither lock nor wait.
+// part of the stream), and returns "" if it has no name for it. For fault points, it also gets
+// each whole write. It is called in kernel context, and must neither lock nor wait.
 //
 // HTTP, gRPC, DNS, Redis, PostgreSQL and MySQL messages have names without Describe. A name from f
 // replaces that of the message in which the segment starts.

@@ -132,7 +132,7 @@ func (s *Step) set(word, value string) (err error) {
 		}
 		_, err = simnet.ParseRule(value)
 	case "error":
-		for errno, name := range errorNames { //dst:ignore maporder one name matches
+		for errno, name := range errorNames { //dst:ignore mapiter one name matches
 			if name == value {
 				s.Err = errno
 			}
