@@ -38,6 +38,7 @@ type journal struct {
 	index  map[string]uint64
 	synced int           // entries that are there for good
 	more   chan struct{} // closed when there are more of them, or never will be
+	ended  chan error    // gets the errors after which the process has to start again
 }
 
 // pace is how long the journal collects entries before it syncs them.
@@ -47,7 +48,7 @@ const noted = '\n' // ends an entry; one without was cut off
 
 // openJournal reads the file, and makes it if it is not there.
 func openJournal(path string, f flaw) (*journal, error) {
-	j := &journal{flaw: f, index: map[string]uint64{}, more: make(chan struct{})}
+	j := &journal{flaw: f, index: map[string]uint64{}, more: make(chan struct{}), ended: make(chan error, 3)}
 	var err error
 	if j.file, err = os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o644); err != nil {
 		return nil, err
@@ -104,8 +105,11 @@ func (j *journal) sync() {
 		}
 		err := j.file.Sync()
 		j.mu.Lock()
-		if j.broken = err; err == nil {
+		if err == nil {
 			j.synced = written
+		} else {
+			j.broken = err
+			j.ended <- err
 		}
 		j.news()
 		j.mu.Unlock()
@@ -131,6 +135,7 @@ func (j *journal) put(ctx context.Context, key string) (uint64, error) {
 			return 0, j.broken
 		}
 		if _, j.broken = fmt.Fprintf(j.file, "%s%c", key, noted); j.broken != nil {
+			j.ended <- j.broken
 			return 0, j.broken
 		}
 		at = uint64(len(j.keys))

@@ -54,7 +54,8 @@ func start(w *dst.World, f flaw) {
 		if err != nil {
 			return err
 		}
-		return serve(":7000", ledger{j, life}, f, life, nil)
+		go func() { j.ended <- serve(":7000", ledger{j, life}, f, life, nil) }()
+		return <-j.ended
 	})
 	for _, name := range fronts {
 		w.Host(name, func() error {
