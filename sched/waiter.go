@@ -43,6 +43,10 @@ func (wt *Waiter) Wait(why string) {
 			}
 			w.fireTimers()
 		}
+		if wt.woken && p.Paused() { // only a goroutine that has parked is kept from running
+			wt.woken = false
+			w.After(0, wt.Wake)
+		}
 		if !wt.woken {
 			rtLeave(false)
 			rtPark(why, since)
