@@ -23,10 +23,10 @@ func leave(self bool) {
 	}
 }
 
-// self tells whether the calling goroutine is one of the host.
+// self tells whether the calling goroutine is one of the host, and is not just running an event.
 func (h *Host) self() bool {
 	p := sched.CurrentProcess()
-	return p != nil && p.Machine().Owner == h
+	return p != nil && p.Machine().Owner == h && !h.w.sw.Firing()
 }
 
 // Crash ends the host's process where it stands, as kill -9 does: no deferred

@@ -90,6 +90,9 @@ func (s *Scenario) choose(method string, kind point.Kind, change func(*point.Ste
 		if s.fault != "" {
 			panic(fmt.Sprintf("dst: %s: the scenario already has the fault %s; add another with Then, or combine several in Do", method, s.fault))
 		}
+		if !kind.OnCall() && !kind.OnConnection() { // it cannot wait for a stall under a lock to end
+			s.w.sw.StallUnderLocks(false)
+		}
 		if s.fault, step.Kind = method, kind; change != nil {
 			change(step)
 		}
@@ -150,7 +153,8 @@ func (s *Scenario) Fail(err syscall.Errno) *Scenario {
 }
 
 // Do calls f on a goroutine of the test's body, for any other fault. The host's call is suspended
-// until f returns, so use [time.AfterFunc] for what is to happen later.
+// until f returns, while all other goroutines keep running. Use [time.AfterFunc] for what is to
+// happen later.
 func (s *Scenario) Do(f func()) *Scenario {
 	if f == nil {
 		panic("dst: Do: expected a function, found nil")
@@ -210,7 +214,7 @@ func (s *Scenario) Wait() {
 	case <-s.over:
 	case <-time.After(scenarioPatience): //dst:ignore wallclock virtual: it runs in a world
 		f, failed, reached := s.verdict()
-		if failed {
+		if !reached && failed {
 			s.w.fatal(f)
 		} else if !reached {
 			return

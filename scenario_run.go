@@ -16,7 +16,8 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// visited starts the scenario's fault if v is its point. It is called in kernel context.
+// visited starts the scenario's fault if v is its point. Like the functions below, up to finish, it
+// is called in kernel context.
 func (s *Scenario) visited(v *track.Visit, verdict *point.Verdict) {
 	ready := s.phase == awaiting && (s.previous == nil || s.previous.phase == begun && s.previous.latest != s.w.points.Calls)
 	if !ready || v.Err != 0 || !s.trigger.Reached(&v.Visit) {
@@ -24,14 +25,13 @@ func (s *Scenario) visited(v *track.Visit, verdict *point.Verdict) {
 	}
 	at, release := *v, func() {}
 	s.phase, s.misfit = due, s.unfit(v)
-	switch a, in := &s.trigger.Action, &s.w.injector; {
-	case s.trigger.Later > 0:
-	case a.Kind == "" || a.Kind.OnCall() || a.Kind.OnConnection():
-		s.strike(&at, verdict)
-	case in.change.Postpone != in.count+1: // else a diagnosis wants to know what happens next
-		release = verdict.Suspend()
+	if k := s.trigger.Kind; s.trigger.Later == 0 && (k == "" || k.OnCall() || k.OnConnection()) {
+		s.begin(&at, verdict, release)
+		return
+	} else if s.trigger.Later == 0 {
+		release = verdict.Suspend() // a process cannot end or pause within its own call
 	}
-	s.w.body.Go(func() { s.run(&at, release) })
+	s.w.sw.After(s.trigger.Later, func() { s.begin(&at, nil, release) })
 }
 
 // unfit returns why the fault cannot happen at a visit, or "".
@@ -47,77 +47,62 @@ func (s *Scenario) unfit(v *track.Visit) string {
 	return ""
 }
 
-// strike begins a fault on a call or a connection, or only notes any other. It is called in kernel
-// context, with a nil verdict if the call has continued.
-func (s *Scenario) strike(v *track.Visit, verdict *point.Verdict) {
+// begin begins the fault, and then calls release. The verdict is nil unless the call is waiting for it.
+func (s *Scenario) begin(v *track.Visit, verdict *point.Verdict, release func()) {
 	w, a := s.w, s.trigger.Action
 	s.phase, s.latest = begun, w.points.Calls
-	if s.misfit != "" || a.Kind == "" {
-		return
+	var (
+		stopping []*wait
+		end      func()
+	)
+	if s.misfit == "" && a.Kind != "" {
+		w.event(nil, "scenario: %s %v", s.fault, s.trigger.Place)
+		w.points.Acted(&track.Act{Action: a, Site: v.Site})
+		if a.Kind.OnCall() || a.Kind.OnConnection() {
+			s.disrupt(v, verdict)
+		} else {
+			stopping, end = s.interrupt()
+		}
 	}
-	w.event(nil, "scenario: %s %v", s.fault, s.trigger.Place)
-	w.points.Acted(&track.Act{Action: a, Site: v.Site})
-	injects := func(class sched.Class, clause string) bool {
-		return w.sw.Injects(class, func() string { return clause }, v.Host)
+	if a.Kind != point.Custom {
+		release()
 	}
-	switch c := v.Connection; {
-	case a.Kind == point.Fail && injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err))):
-		verdict.Err, s.host.current.Exposure = a.Err, life.BadDisk
-	case a.Kind == point.Drop && injects(sched.ClassNetwork, fmt.Sprintf("the datagram %q from %s was dropped", v.Subject, v.Host)):
-		verdict.Drop = true
-	case a.Kind == point.EndSession && !w.sw.Injects(sched.ClassConnection, func() string { return fmt.Sprintf("a %v was ended by the server", c) }, c.Client, c.Server):
-	case a.Kind.OnConnection():
+	w.body.Go(func() { s.finish(release, stopping, end) })
+}
+
+// disrupt begins a fault on the call or the connection of a visit.
+func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict) {
+	w, a, c := s.w, s.trigger.Action, v.Connection
+	injects := func(class sched.Class, clause string, hosts ...string) bool {
+		return w.sw.Injects(class, func() string { return clause }, hosts...)
+	}
+	switch {
+	case a.Kind == point.Fail:
+		if injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err)), v.Host) {
+			verdict.Err, s.host.current.Exposure = a.Err, life.BadDisk
+		}
+	case a.Kind == point.Drop:
+		verdict.Drop = injects(sched.ClassNetwork, fmt.Sprintf("the datagram %q from %s was dropped", v.Subject, v.Host), v.Host)
+	case a.Kind != point.EndSession || injects(sched.ClassConnection, fmt.Sprintf("a %v was ended by the server", c), c.Client, c.Server):
 		server := w.lookup(c.Server)
 		a.Keep = min(a.Keep, v.Size-1)
 		chaos.Disrupt(w.net, chaosHost{server.m, server}, c, v.Client, a)
 	}
 }
 
-// run is the goroutine of a scenario whose point has been reached. It calls release, in kernel
-// context, when the fault has begun.
-func (s *Scenario) run(v *track.Visit, release func()) {
-	defer close(s.over)
-	sched.Enter()
-	step, pending := s.trigger.Step, s.phase == due
-	sched.Leave()
-	if !pending {
-		return
-	}
-	time.Sleep(step.Later) //dst:ignore wallclock virtual: it runs in a world
-	sched.Enter()
-	s.strike(v, nil)
+// interrupt begins a fault on hosts. It returns the waits for those that are stopping, and what ends
+// the fault.
+func (s *Scenario) interrupt() (stopping []*wait, end func()) {
 	hosts := []*Host{s.host}
-	if step.Hosts != nil {
-		hosts = nil
-		for _, name := range step.Hosts {
-			hosts = append(hosts, s.w.lookup(name))
-		}
+	if names := s.trigger.Hosts; len(names) > 0 {
+		hosts = slices.DeleteFunc(slices.Clone(s.w.hosts), func(h *Host) bool { return !slices.Contains(names, h.name) })
 	}
-	sched.Leave()
-	end := s.begin(step.Kind, hosts, release)
-	if step.For > 0 && end != nil {
-		time.Sleep(step.For) //dst:ignore wallclock virtual: it runs in a world
-		end()
-	}
-}
-
-// begin begins a fault that applies to hosts, and returns what ends it, or nil.
-func (s *Scenario) begin(kind point.Kind, hosts []*Host, release func()) (end func()) {
-	var stopping []*wait
-	defer func() { // even if the function of Do has called t.FailNow
-		sched.Enter()
-		release()
-		sched.Leave()
-		for _, t := range stopping {
-			t.park("a scenario's Stop")
-		}
-	}()
 	each := func(f func(*Host)) {
 		for _, h := range hosts {
 			f(h)
 		}
 	}
-	switch kind {
+	switch s.trigger.Kind {
 	case point.Crash:
 		each((*Host).Crash)
 	case point.PowerLoss:
@@ -130,26 +115,15 @@ func (s *Scenario) begin(kind point.Kind, hosts []*Host, release func()) (end fu
 		})
 	case point.Pause:
 		each((*Host).Pause)
-		return func() { each((*Host).Resume) }
+		return nil, func() { each((*Host).resume) }
 	case point.Partition:
-		return s.partition(hosts)
-	case point.Custom:
-		s.do()
-		fallthrough
-	default:
-		return nil
+		return nil, s.partition(hosts)
 	}
-	return func() {
-		sched.Enter()
-		defer sched.Leave()
-		each((*Host).revive)
-	}
+	return stopping, func() { each((*Host).revive) }
 }
 
 // partition separates hosts from the scenario's others, and returns what reconnects them.
 func (s *Scenario) partition(hosts []*Host) (end func()) {
-	sched.Enter()
-	defer sched.Leave()
 	var near, far []string
 	for _, h := range s.w.hosts {
 		if slices.Contains(hosts, h) {
@@ -169,6 +143,30 @@ func (s *Scenario) partition(hosts []*Host) (end func()) {
 	}
 }
 
+// finish runs on a goroutine of the body, from the beginning of the fault to its end.
+func (s *Scenario) finish(release func(), stopping []*wait, end func()) {
+	inKernel := func(f func()) {
+		sched.Enter()
+		defer sched.Leave()
+		f()
+	}
+	var step point.Step
+	inKernel(func() { step = s.trigger.Step })
+	defer close(s.over)
+	if step.Kind == point.Custom {
+		defer inKernel(release) // even if the function calls t.FailNow
+		s.do()
+	}
+	for _, t := range stopping {
+		t.park("a scenario's Stop")
+	}
+	if step.For > 0 {
+		if time.Sleep(step.For); end != nil { //dst:ignore wallclock virtual: it runs in a world
+			inKernel(end)
+		}
+	}
+}
+
 // verdict returns a failure if the scenario's fault has not happened. A rerun that leaves out
 // operations or faults need not reach the point.
 func (s *Scenario) verdict() (f event.Failure, failed, reached bool) {
@@ -178,8 +176,10 @@ func (s *Scenario) verdict() (f event.Failure, failed, reached bool) {
 	switch t, how := &s.trigger, s.w.request; {
 	case s.misfit != "":
 		f.Message = fmt.Sprintf("%v: %s at the point %v %s", s.place, s.fault, t.Place, s.misfit)
-	case s.phase != awaiting || how.Plan != nil || how.Change != (trial.Change{}):
+	case s.phase == begun || how.Plan != nil || how.Change != (trial.Change{}):
 		return f, false, s.phase != awaiting
+	case s.phase == due:
+		f.Message = fmt.Sprintf("%v: the body returned before the fault at the point %v began; call the scenario's Wait", s.place, t.Place)
 	case t.Seen > 0:
 		f.Message = fmt.Sprintf("%v: the scenario's point %v was reached %s, but Nth is %d", s.place, t.Place, text.Count(t.Seen, "time"), t.Nth)
 	default:

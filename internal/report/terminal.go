@@ -100,7 +100,7 @@ func (r *Report) title(timed bool) string {
 // detail returns the start of the first failure's stack or other details.
 func (r *Report) detail() (lines string) {
 	switch f := r.Failures[0]; {
-	case f.Kind == event.Divergence, f.Kind == event.Escape:
+	case f.Kind == event.Divergence, f.Kind == event.Escape, f.Kind == event.ToolError:
 		return head(f.Detail, findingLines)
 	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck):
 		for _, frame := range f.Stack {

@@ -42,7 +42,7 @@ func TestScenarios(t *testing.T) {
 		}, "", "new", false},
 		{"stop", func(w *dst.World, kv, _ *dst.Host) *dst.Scenario {
 			return w.At(kv.AfterRequest(putKey).From("client")).Stop()
-		}, "EOF", "old", false},
+		}, "http://kv/a", "old", false},
 		{"crash of another host", func(w *dst.World, _, client *dst.Host) *dst.Scenario {
 			return w.At(client.AfterResponse(putKey)).Crash().On("kv")
 		}, "", "new", false},
@@ -103,6 +103,17 @@ func TestScenarios(t *testing.T) {
 			}, dst.Twice())
 		})
 	}
+}
+
+// The fault has begun before any other goroutine runs, even if the network takes no time.
+func TestFaultPrecedesOtherGoroutines(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		kv := w.Host("kv", store(false)).WaitTCP(80)
+		w.At(kv.AfterResponse("PUT")).PowerLoss()
+		if err := put(w, "a", "x"); err != nil || kv.Running() {
+			w.Failf("got the error %v, and running is %v; want neither", err, kv.Running())
+		}
+	}, dst.Seeds(100))
 }
 
 func TestThenAndNth(t *testing.T) {
@@ -197,6 +208,8 @@ func init() {
 				w.At(kv.AfterResponse("PUT").Nth(2)).Crash()
 			case "wait":
 				w.At(kv.AfterResponse("PUT")).Crash().Wait()
+			case "later":
+				w.At(kv.AfterResponse("PUT")).Later(time.Hour).Crash()
 			case "drop":
 				w.At(kv.BeforeResponse("PUT")).Drop()
 			case "session":
@@ -212,6 +225,7 @@ func TestScenarioThatDoesNotHappen(t *testing.T) {
 		"pattern": {"scenario_sim_test.go:", `"POST /{key}" was never reached`, "kv sends the response to PUT /k* to client (1 time)"},
 		"nth":     {"was reached 1 time, but Nth is 2"},
 		"wait":    {"was never reached"},
+		"later":   {"call the scenario's Wait"},
 		"drop":    {"needs a datagram"},
 		"session": {"needs a ready-made server"},
 	} {
