@@ -52,7 +52,7 @@ func TestTimeouts(t *testing.T) {
 				if err != nil {
 					return err
 				}
-				defer c.Close()
+				defer c.Close() //nolint:errcheck // the test is over
 				_ = c.SetDeadline(time.Now().Add(d))
 			}
 			ctx, cancel := context.WithTimeout(context.Background(), 8*time.Second)

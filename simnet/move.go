@@ -29,7 +29,7 @@ func (s *Stack) move() {
 	n.fault(faultMove, s, nil)
 }
 
-// movedTo returns the host that has an address now, or nil. Index is the address's place in the range.
+// movedTo returns the host that now has an address at an index of the hosts' range, or nil.
 func (n *Network) movedTo(a netip.Addr, index int) *Stack {
 	var s *Stack
 	if index < len(n.stacks) {

@@ -48,7 +48,8 @@ func TestMoveBehindNAT(t *testing.T) {
 	y := l.listen("out", "0.0.0.0:80", 1)
 	l.dial("in", "10.0.0.3:80") // its SYN makes a mapping for the old address
 	l.reschedule("in")
-	l.socks["out"].Send([]byte("forwarded"), netip.AddrPortFrom(g.Addr(), 70), nil)
+	_, errno := l.socks["out"].Send([]byte("forwarded"), netip.AddrPortFrom(g.Addr(), 70), nil)
+	l.ok("send", errno)
 	l.run()
 	l.expect("the forwarded port", l.socks["in"], "forwarded")
 	if y.Readable() {

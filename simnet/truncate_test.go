@@ -50,6 +50,9 @@ func TestTruncateOnBadLinks(t *testing.T) {
 func truncateAtRandom(t *testing.T, seed uint64) {
 	r := rand.New(rand.NewPCG(seed, 3))
 	l := newLAN(t, seed, "a", "b")
+	if r.IntN(4) == 0 {
+		l.NAT("home", NAT{}, "a")
+	}
 	sender, receiver := l.conn()
 	c, fromClient := sender.conn, r.IntN(2) == 0
 	if !fromClient {

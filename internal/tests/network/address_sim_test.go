@@ -39,7 +39,7 @@ func TestChangeAddr(t *testing.T) {
 			client.Do(func() {
 				var c net.Conn
 				if c, err = net.Dial(network, net.JoinHostPort(host, "80")); err == nil {
-					defer c.Close()
+					defer c.Close() //nolint:errcheck // only the read matters
 					data, _ := io.ReadAll(c)
 					text = string(data)
 				}

@@ -32,7 +32,7 @@ func TestEndSessionAtFirstRequest(t *testing.T) {
 				if err != nil {
 					w.Fatalf("%v", err)
 				}
-				defer c.Close()
+				defer c.Close() //nolint:errcheck // only the read matters
 				_, _ = fmt.Fprint(c, "*3\r\n$5\r\nBLPOP\r\n$1\r\nl\r\n$2\r\n60\r\n")
 				if _, err := c.Read(make([]byte, 1)); err != io.EOF {
 					w.Fatalf("%s: got %v, want EOF", network, err)
