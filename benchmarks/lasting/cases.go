@@ -118,7 +118,7 @@ func fromRecall() (failures []failure, err error) {
 		timing: retime("Sleep(250 *", "Sleep(290 *"),
 	}, {
 		name:   "go-redis-setinfo",
-		added:  add("want := strconv.Itoa(i)", `client.Do(context.Background(), "CLIENT", "UNPAUSE")`),
+		added:  add("succeeded.Store(true)", `client.Do(context.Background(), "CLIENT", "UNPAUSE")`),
 		timing: retime("Sleep(100 *", "Sleep(130 *"),
 	}, {
 		name:   "goleveldb-manifest",
