@@ -97,7 +97,7 @@ func (n *Inode) path() (string, bool) {
 	if n == n.disk.root {
 		return "/", true
 	}
-	var parts []string
+	parts := make([]string, 0, 8)
 	ok := true
 	for n != n.disk.root {
 		up := n.parent
@@ -110,10 +110,11 @@ func (n *Inode) path() (string, bool) {
 		parts = append(parts, n.name)
 		n = up
 	}
-	for i, j := 0, len(parts)-1; i < j; i, j = i+1, j-1 {
-		parts[i], parts[j] = parts[j], parts[i]
+	path := make([]byte, 0, 128)
+	for i := len(parts) - 1; i >= 0; i-- {
+		path = append(append(path, '/'), parts[i]...)
 	}
-	return "/" + strings.Join(parts, "/"), ok
+	return string(path), ok
 }
 
 // Where returns a path to the inode, as the links in /proc/self/fd show it: by the name

@@ -42,6 +42,7 @@ func (n *Inode) search(target *Inode) string {
 // to, and the inode there or nil. It does not see preset files that no lookup has reached yet, and
 // does not follow the system's links in /proc and /dev.
 func (d *Disk) Locate(at *Inode, name string, follow bool) (string, *Inode) {
+	given := name
 	for links := 0; ; {
 		if path.IsAbs(name) {
 			at = d.root
@@ -59,6 +60,8 @@ func (d *Disk) Locate(at *Inode, name string, follow bool) (string, *Inode) {
 		case n != nil && n.kind == SymbolicLink && !n.system && (follow || rest != "") && links < maxSymlinks:
 			links++
 			name = n.target() + "/" + rest
+		case links == 0 && rest == "" && path.IsAbs(given) && path.Clean(given) == given && at.disk == d:
+			return given, n
 		case rest == "":
 			return path.Join(at.Name(), first), n
 		case n == nil || n.kind != Directory:

@@ -45,7 +45,7 @@ func (f *fault) disrupt(c *simnet.Connection, fromClient bool, a point.Action) {
 	}
 	predicate := map[point.Kind]string{
 		point.Reset: "was reset", point.Expire: "expired in a firewall", point.BlackHole: "was black-holed",
-		point.Cutoff:     "was closed after " + text.Count(a.Keep, "byte") + " of a message",
+		point.Cutoff:     pick(a.Keep == 0, "was closed before a message", "was closed after "+text.Count(a.Keep, "byte")+" of a message"),
 		point.Delay:      fmt.Sprintf("delayed what %s sent by %s", pick(fromClient, c.Client, c.Server), text.Span(a.For)),
 		point.EndSession: "was ended by the server",
 	}[a.Kind]

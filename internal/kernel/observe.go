@@ -114,7 +114,7 @@ func (p *Process) msyncAccesses(c *Call) (list []access) {
 // decodeFiles decodes the descriptors and paths of c. It returns the zero access if they do not
 // refer to the disk.
 func (p *Process) decodeFiles(c *Call, op filecall.Op, kinds args) access {
-	var names []pathRef
+	names := make([]pathRef, 0, 2)
 	fd := atCWD
 	for i, kind := range kinds {
 		if kind == aFD {

@@ -88,11 +88,14 @@ func (p *Process) pathPoint(c *Call, spec *callSpec, op point.Op) *point.Call {
 	} else if op&point.Changes == 0 {
 		return nil
 	}
-	accesses := p.accesses(c)
-	if len(accesses) == 0 {
-		return nil
+	var a access
+	if op != point.Sync {
+		a = p.decodeFiles(c, spec.op, spec.args)
+		a.decodeDetails(c, spec.args)
+		p.locate(&a)
+	} else if synced := p.accesses(c); len(synced) > 0 { // sync and msync
+		a = synced[0]
 	}
-	a := &accesses[0]
 	switch {
 	case a.To != "":
 		a.Path = a.To

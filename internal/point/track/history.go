@@ -48,8 +48,8 @@ func (t *Tracker) Acted(a *Act) {
 	case a.Connection != nil:
 		hit(talkOn(a.Connection).last)
 	case a.Kind == point.Crash, a.Kind == point.PowerLoss, a.Kind == point.Stop, a.Kind == point.Move, a.Kind == point.Pause:
-		for m, h := range t.hosts { //dst:ignore mapiter each host counts in its own site
-			if slices.Contains(a.Hosts, h.name) && h.boot == m.Boots() {
+		for _, h := range t.hosts {
+			if h != nil && slices.Contains(a.Hosts, h.name) && h.boot == h.machine.Boots() {
 				hit(h.last)
 			}
 		}

@@ -125,11 +125,19 @@ func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
 func (t *Tracker) datagram(h *host, c *point.Call) {
 	net := hook.Of(t.net)
 	peer := net.HostAt(c.Remote.Addr())
-	if peer == h.name || c.Remote.Addr().Unmap().IsLoopback() {
+	if peer == h.name || peer == "" && c.Remote.Addr().Unmap().IsLoopback() {
 		return
 	}
 	l := protocol.NameDatagram(c.Size, c.Payload, net.Describer(c.Remote.Port(), c.Local.Port()))
-	t.add(h, c, t.site(h, c.Op, l, peer), l.Text, peer)
+	slot := len(l.Text) + int(l.Text[len(l.Text)/2]) + int(c.Op/point.Send)*7
+	if peer != "" {
+		slot += 3 * int(peer[len(peer)-1])
+	}
+	cache := &h.datagrams[slot%len(h.datagrams)]
+	if cache.site == nil || cache.site.Op != c.Op || cache.label != l || cache.peer != peer {
+		cache.recent, cache.peer = recent{l, t.site(h, c.Op, l, peer)}, peer
+	}
+	t.add(h, c, cache.site, l.Text, peer)
 }
 
 // rest returns the label for the later parts of a message.

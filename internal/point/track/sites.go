@@ -15,36 +15,52 @@ const (
 
 // A host holds the sites of one machine.
 type host struct {
-	name string
-	boot int
-	last *Site // that the current boot has visited, or nil
+	machine *sched.Machine
+	name    string
+	boot    int
+	last    *Site // that the current boot has visited, or nil
 
 	sites    map[point.Name]*Site
 	siblings map[point.Name]int // the number of sites that each generalization covers
 	cache    map[string]*Site   // by Tracker.key
 	files    map[*simfs.Inode]*file
+	file     *file // the latest of those, or nil
+
+	datagrams [32]struct { // by a hash of the label and the peer
+		recent
+		peer string
+	}
 }
 
 // A file caches the sites of the calls on a descriptor.
 type file struct {
+	node  *simfs.Inode
 	path  string
 	sites [point.Sync + 1]*Site // by operation
 }
 
 func (t *Tracker) host(m *sched.Machine) *host {
-	h := t.hosts[m]
+	if n := int(m.ID()) + 1 - len(t.hosts); n > 0 {
+		t.hosts = append(t.hosts, make([]*host, n)...)
+	}
+	h := t.hosts[m.ID()]
 	if h == nil {
 		h = &host{
-			name: m.Name(), sites: map[point.Name]*Site{}, siblings: map[point.Name]int{},
+			machine: m, name: m.Name(), sites: map[point.Name]*Site{}, siblings: map[point.Name]int{},
 			cache: map[string]*Site{}, files: map[*simfs.Inode]*file{},
 		}
-		t.hosts[m] = h
+		t.hosts[m.ID()] = h
 	}
 	if h.boot != m.Boots() { // a power loss may have changed the names of files
 		h.boot, h.last = m.Boots(), nil
-		clear(h.files)
+		h.forgetFiles()
 	}
 	return h
+}
+
+func (h *host) forgetFiles() {
+	h.file = nil
+	clear(h.files)
 }
 
 // file finds the visit of a call on a file.
@@ -53,15 +69,18 @@ func (t *Tracker) file(h *host, c *point.Call) {
 		t.add(h, c, t.site(h, c.Op, protocol.Label{Text: c.Path}, ""), c.Path, "")
 		return
 	}
-	f := h.files[c.File]
+	f := h.file
+	if f == nil || f.node != c.File {
+		f = h.files[c.File]
+	}
 	if f == nil {
 		if len(h.files) == maxCached {
 			clear(h.files)
 		}
-		f = &file{path: c.File.Name()}
+		f = &file{node: c.File, path: c.File.Name()}
 		h.files[c.File] = f
 	}
-	if f.sites[c.Op] == nil {
+	if h.file = f; f.sites[c.Op] == nil {
 		f.sites[c.Op] = t.site(h, c.Op, protocol.Label{Text: f.path}, "")
 	}
 	t.add(h, c, f.sites[c.Op], f.path, "")

@@ -45,7 +45,7 @@ type Tracker struct {
 
 	net        *simnet.Network
 	plaintexts *protocol.Plaintexts
-	hosts      map[*sched.Machine]*host
+	hosts      []*host // by the ID of their machines; nil until the first call
 	sites      []*Site
 
 	current []Visit // of the current call
@@ -55,7 +55,7 @@ type Tracker struct {
 
 // New returns a tracker for the calls on a network's hosts. It must be closed after the run.
 func New(n *simnet.Network) *Tracker {
-	return &Tracker{net: n, plaintexts: protocol.NewPlaintexts(n.World()), hosts: map[*sched.Machine]*host{}}
+	return &Tracker{net: n, plaintexts: protocol.NewPlaintexts(n.World())}
 }
 
 // Close releases the tracker.
@@ -87,17 +87,17 @@ func (t *Tracker) Call(m *sched.Machine, c *point.Call) point.Verdict {
 		t.Visited(v, &t.verdict)
 	}
 	if c.After && c.Op&(point.Rename|point.Remove) != 0 {
-		clear(h.files)
+		h.forgetFiles()
 	}
 	return t.verdict
 }
 
 // add adds a visit to those of the current call.
 func (t *Tracker) add(h *host, c *point.Call, s *Site, subject, peer string) {
-	t.current = append(t.current, Visit{
-		Visit: point.Visit{Host: h.name, Op: c.Op, Role: s.Role, Subject: subject, Peer: peer},
-		Site:  s, Boot: h.boot, Connection: c.Connection, Client: c.Client, Size: c.Size,
-	})
+	t.current = slices.Grow(t.current, 1)[:len(t.current)+1]
+	v := &t.current[len(t.current)-1]
+	v.Host, v.Op, v.Role, v.Subject, v.Peer = h.name, c.Op, s.Role, subject, peer
+	v.Site, v.Boot, v.Connection, v.Client, v.Size = s, h.boot, c.Connection, c.Client, c.Size
 }
 
 // note counts a visit.
