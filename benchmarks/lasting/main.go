@@ -79,7 +79,7 @@ func run(ctx context.Context, o lab.Options) error {
 		switch r, err := e.measure(ctx, f); {
 		case ctx.Err() != nil:
 			return errors.New("interrupted")
-		case errors.Is(err, errUnbuilt):
+		case errors.Is(err, errUnbuilt), errors.Is(err, errNotFound) && e.saver != e.this:
 			fmt.Fprintf(os.Stderr, "%s: %v\n", f.name, err)
 		case err != nil:
 			fmt.Fprintf(os.Stderr, "%s: %v\n", f.name, err)

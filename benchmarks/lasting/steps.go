@@ -20,6 +20,8 @@ const (
 	maxCPU   = 5 * time.Minute // for one run of a test
 )
 
+var errNotFound = fmt.Errorf("none of %d seeds has the failure", maxSeeds)
+
 // A variant is a set of changes to a case's sources.
 type variant struct{ added, renamed, timing, fixed bool }
 
@@ -97,7 +99,7 @@ func find(ctx context.Context, c *lab.Copy) (from, seed uint64, err error) {
 			}
 		}
 	}
-	return 0, 0, fmt.Errorf("none of %d seeds has the failure", maxSeeds)
+	return 0, 0, errNotFound
 }
 
 // save sweeps until dst has minimized and saved the failure, and copies its testdata/dst to dir.
