@@ -115,11 +115,12 @@ func (d *Diagnosis) Lines(n int) []string {
 	if len(d.Timeline) > 1 {
 		lines = append(lines, d.rows(max(n-len(lines), minRows))...)
 	}
-	if len(d.Scenario) > 0 {
+	const fewSteps = 3 // without a complete minimization, more are mostly needless
+	if n := len(d.Scenario); n > 0 && (d.Complete || n <= fewSteps) {
 		lines = append(lines, "to script its faults, in place of w.Chaos:")
-	}
-	for _, line := range d.Scenario {
-		lines = append(lines, "    "+line)
+		for _, line := range d.Scenario {
+			lines = append(lines, "    "+line)
+		}
 	}
 	for i := range lines {
 		lines[i] = text.OneLine(lines[i])

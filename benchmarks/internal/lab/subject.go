@@ -116,9 +116,9 @@ func (c *Copy) binary() string { return filepath.Join(c.Output, "subject.test") 
 
 // Build builds the test, with the fixed or the buggy version of a recall case's module.
 func (c *Copy) Build(ctx context.Context, fixed bool) error {
-	tags, version := "pending,buggy", c.Buggy
+	tags, version := "buggy", c.Buggy
 	if fixed {
-		tags, version = "pending,fixed", c.Fixed
+		tags, version = "fixed", c.Fixed
 	}
 	edits := []string{"-replace=" + dstModule + "=" + c.w.Checkout}
 	if c.Module != "" {

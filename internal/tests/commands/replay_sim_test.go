@@ -89,7 +89,7 @@ func TestOtherBinaryIsReported(t *testing.T) {
 	const mismatch = "was saved with other versions of program"
 	run(first, "FIXED=1").Passes(t).HasNot(t, mismatch)
 	run(second).Has(t, mismatch+", so this may be another failure")
-	run(second, "FIXED=1").Passes(t).Says(t, mismatch+", so its pass does not show a fix", "--- SKIP: TestChild/kept=1")
+	run(second, "FIXED=1").Passes(t).Says(t, mismatch+". A search of", "--- SKIP: TestChild/kept=1")
 	if err := os.WriteFile(saved, []byte("dst saved failure 5\nbinary 12 program\nend\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}

@@ -46,10 +46,13 @@ func unsyncedState(w *dst.World) {
 		if b, err := os.ReadFile("/state.json"); err == nil && string(b) != "{}" { // @load
 			log.Fatal("cannot decode the state")
 		}
-		check(os.WriteFile("/state.json", []byte("{}"), 0o600)) // @store
+		f, err := os.OpenFile("/state.json", os.O_CREATE|os.O_WRONLY, 0o600)
+		check(err)
+		must(f.WriteString("{}")) // @store
 		noise(100 * time.Millisecond)
 		return nil
 	})
+	time.Sleep(time.Millisecond) // a power loss just before the first write would be another bug
 	w.Chaos(dst.Chaos{Kinds: dst.PowerLosses, Until: 3 * time.Second}).Wait()
 	time.Sleep(time.Second)
 	w.Eventually("it runs", time.Second, h.Err)

@@ -60,8 +60,10 @@ func TestDiagnosis(t *testing.T) {
 			if s.budget != "" {
 				args = append(args, "-dst.shrink="+s.budget)
 			}
-			r := child.RunIn(t, t.TempDir(), name, nil, args...).Has(t).HasNot(t, s.not...)
+			r := child.RunIn(t, t.TempDir(), name, nil, args...).Has(t)
 			t.Log(r.Out)
+			r.Out = regexp.MustCompile(`.*(w\.At|Then)\(.*`).ReplaceAllString(r.Out, "") // any point may time a fault
+			r.HasNot(t, s.not...)
 			for _, want := range s.want {
 				if pattern := strings.NewReplacer(marks...).Replace(regexp.QuoteMeta(want)); !regexp.MustCompile(pattern).MatchString(r.Out) {
 					t.Errorf("the output does not match %#q", pattern)

@@ -106,8 +106,10 @@ func TestSavedFailureRunsWithOneSeed(t *testing.T) {
 func TestStaleSavedFailure(t *testing.T) {
 	p := newProject(t, "lose")
 	p.run("-dst.seed=14").Has(t)
-	p.run("SENDER=c").Passes(t).Says(t, saved14+" is out of date")
-	p.run("SENDER=c", "-test.v").Passes(t).Says(t, "--- SKIP: TestChild/kept=14")
+	p.run("SENDER=c", "FIXED=1").Passes(t).Says(t, saved14+" is out of date", "A search of 299 seeds did not find")
+	p.run("SENDER=c", "FIXED=1", "-test.v").Passes(t).Says(t, "--- SKIP: TestChild/kept=14")
+	p.run("SENDER=c").Has(t, saved14+" is out of date", "A search found its failure again", "--- FAIL: TestChild/kept=14")
+	p.run("SENDER=c").Has(t, "the datagram is lost").HasNot(t, "out of date", "kept=14")
 }
 
 func TestSavedFailuresAreSeparate(t *testing.T) {

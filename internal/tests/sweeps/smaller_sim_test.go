@@ -136,9 +136,7 @@ func TestSmaller(t *testing.T) {
 	}
 	run("", "-dst.seeds=kept").Has(t, "TestChild/kept="+seed, "a number of client a is lost").HasNot(t, "TestChild/seed=")
 	run("", "-dst.seed="+seed).HasNot(t, "TestChild/kept=")
-	if r := run("VERSION=2", "-dst.seeds=kept", "-test.v").Says(t, "is out of date"); r.Failed {
-		t.Errorf("the packet that was lost is not sent any more, and yet:\n%s", r.Out)
-	}
+	run("VERSION=2", "-dst.seeds=kept", "-test.v").Has(t, "is out of date", "A search found its failure again")
 	run("", "-dst.verify", "-dst.shrink=0").Has(t, "TestChild/kept="+seed)
 	if r := run("SURE=1", "-dst.verify").Says(t, "no saved failure recurred and "); r.Failed {
 		t.Errorf("nothing is lost any more, and yet:\n%s", r.Out)

@@ -1,4 +1,4 @@
-//go:build dst && pending
+//go:build dst
 
 package bbolt
 
