@@ -286,7 +286,7 @@ func TestDatagramLabels(t *testing.T) {
 		`{"apiToken":"hunter"}`:              "~apiToken",
 		"\x01" + strings.Repeat("a", 31):     "up to 32 bytes",
 		"\x01" + strings.Repeat("a", 32):     "up to 64 bytes",
-		"\x01" + strings.Repeat("a", 1024):   "over 1024 bytes",
+		"\x01" + strings.Repeat("a", 8192):   "over 8192 bytes",
 		strings.Repeat("hunter2", maxWord/2): "up to 128 bytes",
 	} {
 		if got := show(NameDatagram(len(data), &payload{data: []byte(data)}, nil)); got != want {

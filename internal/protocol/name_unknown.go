@@ -41,7 +41,7 @@ func appendUpper(dst, word []byte) []byte {
 
 var sizeClasses = [...]string{
 	"up to 8 bytes", "up to 16 bytes", "up to 32 bytes", "up to 64 bytes", "up to 128 bytes", "up to 256 bytes",
-	"up to 512 bytes", "up to 1024 bytes", "over 1024 bytes",
+	"up to 512 bytes", "up to 1024 bytes", "up to 2048 bytes", "up to 4096 bytes", "up to 8192 bytes", "over 8192 bytes",
 }
 
 func sizeClass(size int) string {

@@ -23,7 +23,8 @@ type draft struct {
 // without an equivalent step stay in the plan. Run runs a request even if time has run out, and is
 // called twice at most.
 func (s *Search) Script(run func(trial.Request) *trial.Outcome) {
-	if faults := Of(sched.ChooseFault, s.Made); len(faults) == 0 || len(faults) > maxSteps {
+	// A long chain of needless steps would not outlast an edit either.
+	if n := len(Of(sched.ChooseFault, s.Made)); n == 0 || n > maxSteps || n > Few && s.Expired {
 		return
 	}
 	o := run(trial.Request{Plan: &s.Plan, Scenario: s.Scenario, History: true})
