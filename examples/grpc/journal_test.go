@@ -70,6 +70,10 @@ func openJournal(path string, f flaw) (*journal, error) {
 	if _, err := j.file.Seek(int64(whole), io.SeekStart); err != nil {
 		return nil, err
 	}
+	// After a failed fsync, the cache has data that no later one saves unless it is written again.
+	if _, err := j.file.WriteAt(data[:whole], 0); err != nil {
+		return nil, err
+	}
 	// What was read may be no further than the page cache, and the name too.
 	if err := j.file.Sync(); err != nil {
 		return nil, err

@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/dstkit/dst/internal/point"
@@ -20,9 +21,17 @@ type draft struct {
 }
 
 // Script replaces the faults of Chaos by the steps of a scenario, if the run then still fails. Faults
-// without an equivalent step stay in the plan. Run runs a request even if time has run out, and is
-// called twice at most.
+// without an equivalent step stay in the plan. Run runs a request even if time has run out, in which
+// case it is called twice at most.
 func (s *Search) Script(run func(trial.Request) *trial.Outcome) {
+	drawn := func() int { return len(slices.DeleteFunc(Of(sched.ChooseFault, s.Made), point.IsStepDecision)) }
+	s.script(run)
+	if s.Scenario != nil && drawn() > 0 && !s.Expired { // a fault may have had no effect until the steps changed the run
+		s.script(run)
+	}
+}
+
+func (s *Search) script(run func(trial.Request) *trial.Outcome) {
 	// A long chain of needless steps would not outlast an edit either.
 	if n := len(Of(sched.ChooseFault, s.Made)); n == 0 || n > maxSteps || n > Few && s.Expired {
 		return
@@ -45,10 +54,18 @@ func (s *Search) Script(run func(trial.Request) *trial.Outcome) {
 		}
 	}
 	w := writer{Search: s, chaos: acts[0].Chaos, rest: withoutActs(s.Plan, acts), drafts: drafts}
-	if req := w.request(drafts); len(drafts) > 0 && (w.adopt(drafts, req, run(req).Summary()) || w.rescue()) {
+	if len(drafts) == 0 {
+		return
+	}
+	req := w.request(drafts, w.rest)
+	exact := w.adopt(drafts, req, run(req).Summary())
+	if len(acts) > 1 && w.tryLast(anchoring{acts[len(acts)-1], o.History.Visits, acts[0].From}) || exact || w.rescue() {
 		w.dropSteps()
 		w.simplifySteps()
 		w.roundDurations()
+		if s.Plan.KeepsAll(sched.ChoosePower) && !s.Expired {
+			s.reduce(sched.ChoosePower)
+		}
 	}
 }
 
@@ -71,12 +88,12 @@ type writer struct {
 	drafts []draft
 }
 
-func (w *writer) request(drafts []draft) trial.Request {
+func (w *writer) request(drafts []draft, rest sched.Plan) trial.Request {
 	s := &point.Scenario{Chaos: w.chaos}
 	for _, d := range drafts {
 		s.Steps = append(s.Steps, d.Step)
 	}
-	return trial.Request{Plan: s.Plan(w.rest), Scenario: s}
+	return trial.Request{Plan: s.Plan(rest), Scenario: s}
 }
 
 // adopt makes a request the search's smallest run if it has failed, after taking all of its steps.
@@ -85,13 +102,40 @@ func (w *writer) adopt(drafts []draft, req trial.Request, r trial.Summary) bool 
 	if !w.Fails(r) || len(taken) < len(drafts) {
 		return false
 	}
-	w.drafts, w.Plan, w.Scenario, w.Made = drafts, *req.Plan, req.Scenario, r.Decisions
+	w.drafts, w.rest, w.Plan, w.Scenario, w.Made = drafts, *req.Plan, *req.Plan, req.Scenario, r.Decisions
 	return true
 }
 
+// try adopts some drafts if their run fails. What a power loss destroys depends on all that preceded
+// it, so other outcomes get a try too.
 func (w *writer) try(drafts []draft) bool {
-	req := w.request(drafts)
-	return w.adopt(drafts, req, w.Run(req))
+	list := []trial.Request{w.request(drafts, w.rest)}
+	for n := uint64(1); n <= redraws && len(Of(sched.ChoosePower, w.Made)) > 0; n++ {
+		p := Only(w.rest, sched.ChoosePower, nil)
+		p.KeepAll(sched.ChoosePower, true)
+		p.Salt += n
+		list = append(list, w.request(drafts, p))
+	}
+	for i, req := range list {
+		if w.adopt(drafts, req, w.Run(req, list[i+1:]...)) {
+			return true
+		}
+	}
+	return false
+}
+
+// tryLast tries the last act alone, at its own visit and at the first few. Often the earlier faults
+// only lead the run to a state that it can also reach without them.
+func (w *writer) tryLast(a anchoring) bool {
+	steps, exact := a.steps()
+	for _, s := range steps[:min(exact+1, len(steps))] {
+		for _, s.Nth = range []int{1, s.Nth, 2, 3} {
+			if w.try([]draft{{s, []point.Step{s}}}) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // rescue tries the other steps and other timings, if the exact steps do not fail. Their run differs
@@ -168,6 +212,9 @@ func round(d time.Duration) time.Duration {
 // Variation returns the nth variation, from 1, of the run that a scenario makes under a plan. The
 // faults stay, but what an edit to the program tends to change is drawn anew: timing, the outcome of
 // a power loss, the operations of the workload, and the visit at which a step happens.
+//
+// A fix often changes a file by other calls, such as a rename instead of a truncation. So half of
+// the variations move the steps at a change of a file to any change of that file.
 func Variation(p sched.Plan, s *point.Scenario, n int) (*sched.Plan, *point.Scenario) {
 	p.Salt += uint64(n) //nolint:gosec // n is positive
 	kinds := []sched.Choice{sched.ChoosePower, sched.ChooseLatency, sched.ChooseTime, sched.ChooseRule}
@@ -182,9 +229,18 @@ func Variation(p sched.Plan, s *point.Scenario, n int) (*sched.Plan, *point.Scen
 		p.KeepAll(c, true)
 	}
 	varied := &point.Scenario{Steps: slices.Clone(s.Steps), Chaos: s.Chaos}
-	shifts := [...]int{0, 1, 0, -1, 2, 0, 3, 5}
-	step := &varied.Steps[n/(2*len(shifts))%len(s.Steps)]
-	step.Nth = max(1, max(1, step.Nth)+shifts[(n-1)/2%len(shifts)])
+	for i := range varied.Steps {
+		switch step := &varied.Steps[i]; {
+		case n/2%2 == 0 || step.Op&point.Changes == 0:
+		case step.Kind != point.Fail:
+			step.Op = point.Changes
+		case step.Err == syscall.ENOSPC:
+			step.Op |= point.Create | point.Write | point.Rename
+		}
+	}
+	shifts := [...]int{0, 1, 0, 2, -1, 3, 0, 5, 4}
+	step := &varied.Steps[n%len(s.Steps)]
+	step.Nth = max(1, max(1, step.Nth)+shifts[n/4%len(shifts)])
 	return &p, varied
 }
 

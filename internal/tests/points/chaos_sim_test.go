@@ -28,26 +28,34 @@ func share(t *testing.T, seeds int, run func(w *dst.World) bool) (n int) {
 	return n
 }
 
-// The window is a few microseconds long, and opens after every fiftieth write.
-func TestKillsHitRareWindows(t *testing.T) {
-	hits := share(t, 40, func(w *dst.World) (empty bool) {
-		saved := false
-		w.Host("db", func() error {
-			state, _ := os.ReadFile("/state")
-			empty = empty || saved && len(state) == 0
-			log, err := os.Create("/log")
-			for n := 1; err == nil; n++ {
-				time.Sleep(50 * time.Millisecond)
-				if _, err = log.WriteString("entry\n"); err == nil && n%50 == 0 {
-					err, saved = os.WriteFile("/state", []byte("checkpoint"), 0o600), true
-				}
+// checkpoint reports whether a crash has left a state file empty. The window for that is a few
+// microseconds long, and opens after every fiftieth write.
+func checkpoint(w *dst.World) (empty bool) {
+	saved, fixed := false, os.Getenv("FIXED") != ""
+	save := func() error {
+		if !fixed {
+			return os.WriteFile("/state", []byte("checkpoint"), 0o600)
+		}
+		return errors.Join(os.WriteFile("/new", []byte("checkpoint"), 0o600), os.Rename("/new", "/state"))
+	}
+	w.Host("db", func() error {
+		state, _ := os.ReadFile("/state")
+		empty = empty || saved && len(state) == 0
+		log, err := os.Create("/log")
+		for n := 1; err == nil; n++ {
+			time.Sleep(50 * time.Millisecond)
+			if _, err = log.WriteString("entry\n"); err == nil && n%50 == 0 {
+				err, saved = save(), true
 			}
-			return err
-		})
-		w.Chaos(dst.Chaos{Kinds: dst.Crashes}).Wait()
-		return empty
+		}
+		return err
 	})
-	if hits < 4 {
+	w.Chaos(dst.Chaos{Kinds: dst.Crashes}).Wait()
+	return empty
+}
+
+func TestKillsHitRareWindows(t *testing.T) {
+	if hits := share(t, 40, checkpoint); hits < 4 {
 		t.Errorf("%d of 40 seeds left the file empty, want at least 4", hits)
 	}
 }

@@ -51,19 +51,29 @@ func durability(w *dst.World) {
 
 func init() {
 	child.Tests["durability"] = func(t *testing.T) { dst.Run(t, durability, dst.Seeds(20)) }
+	child.Tests["checkpoint"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			if checkpoint(w) {
+				w.Failf("the state file is empty")
+			}
+		}, dst.Seeds(40))
+	}
 }
 
-// A project is a directory with a saved failure of durability.
+// A project is a directory with a saved failure of a child.
 type project struct {
-	t   *testing.T
-	dir string
+	t          *testing.T
+	dir, child string
+}
+
+func saveFailure(t *testing.T, name string, report ...string) project {
+	p := project{t, t.TempDir(), name}
+	child.RunIn(t, p.dir, name, []string{"DST_SHRINK=1m"}, "-test.failfast").Has(t, report...)
+	return p
 }
 
 func newProject(t *testing.T) project {
-	p := project{t, t.TempDir()}
-	child.RunIn(t, p.dir, "durability", []string{"DST_SHRINK=1m"}, "-test.failfast").
-		Has(t, `w.At(w.Host("kv").AfterResponse("PUT /k*").To("client")`, ").PowerLoss().For(")
-	return p
+	return saveFailure(t, "durability", `w.At(w.Host("kv").AfterResponse("PUT /k*").To("client")`, ").PowerLoss().For(")
 }
 
 // file returns the path of the only saved failure.
@@ -79,7 +89,7 @@ func (p project) file() string {
 func (p project) replay(want report.Replay, env ...string) child.Result {
 	p.t.Helper()
 	name := filepath.Join(p.t.TempDir(), "results")
-	r := child.RunIn(p.t, p.dir, "durability", append(env, "DST_SHRINK=1m"), "-dst.seeds=kept", "-dst.json="+name)
+	r := child.RunIn(p.t, p.dir, p.child, append(env, "DST_SHRINK=1m"), "-dst.seeds=kept", "-dst.json="+name)
 	for entry, err := range report.Read(strings.NewReader(child.ReadFile(p.t, name))) {
 		if err != nil || entry.Ended != nil && entry.Ended.Replay != want {
 			p.t.Errorf("%v: got %+v, %v; want the replay %q:\n%s", env, entry.Ended, err, want, r.Out)
@@ -100,6 +110,12 @@ func TestSavedScenarioLasts(t *testing.T) {
 	if now := child.ReadFile(t, p.file()); strings.Count(now, "\nafter ") != 1 {
 		t.Errorf("the file became:\n%s", now)
 	}
+}
+
+func TestSavedScenarioFollowsItsFile(t *testing.T) {
+	p := saveFailure(t, "checkpoint", `File(dst.File`, `"/state")`)
+	p.replay(report.Applied, "FIXED=1").Passes(t).HasNot(t, "out of date")
+	p.replay(report.Applied).Has(t, "the state file is empty")
 }
 
 func TestSavedScenarioThatNoLongerApplies(t *testing.T) {
