@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"cmp"
 	"slices"
 	"syscall"
 	"time"
@@ -24,11 +25,15 @@ type draft struct {
 // without an equivalent step stay in the plan. Run runs a request even if time has run out, in which
 // case it is called twice at most.
 func (s *Search) Script(run func(trial.Request) *trial.Outcome) {
-	drawn := func() int { return len(slices.DeleteFunc(Of(sched.ChooseFault, s.Made), point.IsStepDecision)) }
 	s.script(run)
-	if s.Scenario != nil && drawn() > 0 && !s.Expired { // a fault may have had no effect until the steps changed the run
+	if s.Scenario != nil && drawnFaults(s.Made) > 0 && !s.Expired { // a fault may have had no effect until the steps changed the run
 		s.script(run)
 	}
+}
+
+// drawnFaults counts the faults of Chaos among some decisions, apart from the steps of a scenario.
+func drawnFaults(list []sched.Decision) int {
+	return len(slices.DeleteFunc(Of(sched.ChooseFault, list), point.IsStepDecision))
 }
 
 func (s *Search) script(run func(trial.Request) *trial.Outcome) {
@@ -59,7 +64,8 @@ func (s *Search) script(run func(trial.Request) *trial.Outcome) {
 	}
 	req := w.request(drafts, w.rest)
 	exact := w.adopt(drafts, req, run(req).Summary())
-	if len(acts) > 1 && w.tryLast(anchoring{acts[len(acts)-1], o.History.Visits, acts[0].From}) || exact || w.rescue() {
+	last, drawn := anchoring{acts[len(acts)-1], o.History.Visits, acts[0].From}, drawnFaults(w.rest.Keep)
+	if len(acts)+drawn > 1 && w.tryLast(last, len(acts) > Few || drawn > 0) || exact || w.rescue() {
 		w.dropSteps()
 		w.simplifySteps()
 		w.roundDurations()
@@ -124,17 +130,22 @@ func (w *writer) try(drafts []draft) bool {
 	return false
 }
 
-// tryLast tries the last act alone, at its own visit and at the first few. Often the earlier faults
-// only lead the run to a state that it can also reach without them.
-func (w *writer) tryLast(a anchoring) bool {
+// tryLast tries the last act without any other fault, at its own visit and at the first few. Often
+// the others only lead the run to a state that it can also reach without them. If minimization was
+// stuck, many more visits get a try.
+func (w *writer) tryLast(a anchoring, stuck bool) bool {
+	const few, many = 3, 40
+	rest := w.rest
+	w.rest = Only(rest, sched.ChooseFault, nil)
 	steps, exact := a.steps()
-	for _, s := range steps[:min(exact+1, len(steps))] {
-		for _, s.Nth = range []int{1, s.Nth, 2, 3} {
-			if w.try([]draft{{s, []point.Step{s}}}) {
+	for n := 0; n <= few || stuck && n <= many; n++ {
+		for _, s := range steps[:min(exact+1, len(steps))] {
+			if s.Nth = cmp.Or(n, s.Nth); w.try([]draft{{s, []point.Step{s}}}) {
 				return true
 			}
 		}
 	}
+	w.rest = rest
 	return false
 }
 
