@@ -1,7 +1,9 @@
 package raft
 
 import (
+	"bytes"
 	"io"
+	"slices"
 
 	"github.com/hashicorp/raft"
 )
@@ -22,14 +24,40 @@ func (g *guard) start(node *raft.Raft) {
 		return
 	}
 	go func() {
-		for rpc := range g.NetworkTransport.Consumer() {
-			if q, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok {
-				g.install(rpc, q, node)
-			} else {
+		for received := make(chan raft.RPC); ; {
+			select {
+			case rpc := <-received:
+				g.install(rpc, rpc.Command.(*raft.InstallSnapshotRequest), node)
+			case rpc := <-g.NetworkTransport.Consumer():
+				switch q := rpc.Command.(type) {
+				case *raft.InstallSnapshotRequest:
+					go receive(rpc, received)
+					continue
+				case *raft.RequestPreVoteRequest:
+					vouch(&q.RPCHeader, node)
+				case *raft.RequestVoteRequest:
+					vouch(&q.RPCHeader, node)
+				}
 				g.rpcs <- rpc
 			}
 		}
 	}()
+}
+
+// receive reads a whole snapshot. Raft would do that in its main loop, and without a deadline.
+func receive(rpc raft.RPC, received chan<- raft.RPC) {
+	data, _ := io.ReadAll(rpc.Reader) // Raft notices if it is short
+	rpc.Reader = bytes.NewReader(data)
+	received <- rpc
+}
+
+// vouch gives a candidate that the node has not heard of the ID of a server that it knows. Raft
+// would refuse its vote, although the node may only be behind. Votes are stored by address.
+func vouch(candidate *raft.RPCHeader, node *raft.Raft) {
+	known := node.GetConfiguration().Configuration().Servers
+	if len(known) > 0 && !slices.ContainsFunc(known, func(s raft.Server) bool { return s.ID == raft.ServerID(candidate.ID) }) {
+		candidate.ID = []byte(known[0].ID)
+	}
 }
 
 // Consumer returns what comes, for a node.

@@ -1,7 +1,9 @@
 package raft
 
 import (
+	"errors"
 	"io"
+	"io/fs"
 	"path/filepath"
 
 	"github.com/hashicorp/raft"
@@ -9,7 +11,7 @@ import (
 	"github.com/dstkit/dst/examples/internal/outage"
 )
 
-// snapshots is the library's store of snapshots in files, with the two syncs that it
+// snapshots is the library's store of snapshots in files, with the syncs that it
 // leaves out: of the folder that holds its own, and of each snapshot's. Raft deletes
 // the log once a snapshot is closed, so the snapshot has to be durable by then.
 type snapshots struct{ raft.SnapshotStore }
@@ -19,7 +21,8 @@ func openSnapshots(dir string, f flaw) (raft.SnapshotStore, error) {
 	if err != nil || f == trustsSnapshots {
 		return s, err
 	}
-	return snapshots{s}, outage.Fsync(dir)
+	// A crash may have come between a snapshot's rename and the sync that follows it.
+	return snapshots{s}, errors.Join(outage.Fsync(dir), outage.Fsync(filepath.Join(dir, "snapshots")))
 }
 
 func (s snapshots) Create(version raft.SnapshotVersion, index, term uint64, c raft.Configuration, ci uint64, t raft.Transport) (raft.SnapshotSink, error) {
@@ -31,8 +34,10 @@ func (s snapshots) Create(version raft.SnapshotVersion, index, term uint64, c ra
 type syncedSink struct{ raft.SnapshotSink }
 
 func (s syncedSink) Close() error {
-	if err := s.SnapshotSink.Close(); err != nil {
+	// This comes first, because Close publishes the snapshot and removes older ones. Raft may call
+	// Close twice.
+	if err := outage.Fsync(filepath.Join(dir, "snapshots", s.ID()+".tmp")); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	return outage.Fsync(filepath.Join(dir, "snapshots", s.ID()))
+	return s.SnapshotSink.Close()
 }
