@@ -133,11 +133,12 @@ type searchRun struct {
 //dst:ignore wallclock outside of worlds
 func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent string) {
 	req, total, ran := h.request(input{file: f, searched: true}), f.SearchSeeds(), uint64(0)
+	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for i := uint64(0); i <= total; i++ {
 		key := searchRun{cmp.Or(i, f.Seed), req.Mode} // the file's own seed comes first
 		message, known := h.searched[key]
 		if !known {
-			if h.searching > searchTime && !h.set.Verify || h.timeLeft() < maxBudget/2+3*h.longest {
+			if h.searching > searchTime && !h.set.Verify || h.timeLeft() < reserve {
 				break
 			}
 			start := time.Now()

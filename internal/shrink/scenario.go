@@ -105,7 +105,11 @@ func (w *writer) request(drafts []draft, rest sched.Plan) trial.Request {
 // adopt makes a request the search's smallest run if it has failed, after taking all of its steps.
 func (w *writer) adopt(drafts []draft, req trial.Request, r trial.Summary) bool {
 	taken := slices.DeleteFunc(slices.Clone(r.Decisions), func(d sched.Decision) bool { return !point.IsStepDecision(d) })
-	if !w.Fails(r) || len(taken) < len(drafts) {
+	unreadable := func(d draft) bool { // such as one without a duration, at the very end of Chaos
+		_, err := point.ParseStep(d.String())
+		return err != nil
+	}
+	if !w.Fails(r) || len(taken) < len(drafts) || slices.ContainsFunc(drafts, unreadable) {
 		return false
 	}
 	w.drafts, w.rest, w.Plan, w.Scenario, w.Made = drafts, *req.Plan, *req.Plan, req.Scenario, r.Decisions
