@@ -21,8 +21,9 @@ import (
 func (s *Server) Replica(name string) *Server {
 	r, c := &Server{s.w.Host(name), s.w, s.cluster}, s.cluster
 	// This writes out asynchronous commits, and leaves the replica little to recover.
+	ready := s.readiness()
 	s.await("checkpointed", func() bool {
-		return !s.Running() || s.Paused() || s.ready() && s.execute(c.user, initial, "CHECKPOINT") == nil
+		return !s.Running() || s.Paused() || ready() && s.execute(c.user, initial, "CHECKPOINT") == nil
 	})
 	if err := r.copyData(s); err != nil {
 		s.w.Fatalf("PostgreSQL on host %s: %v", name, err)
@@ -76,9 +77,10 @@ func (s *Server) Promote() {
 
 // awaitTrue repeats a query until it returns true.
 func (s *Server) awaitTrue(state, sql string) {
+	ready := s.readiness()
 	s.await(state, func() bool {
 		var value string
-		return s.ready() && s.session(s.cluster.user, initial, func(c postgres.Session) (err error) {
+		return ready() && s.session(s.cluster.user, initial, func(c postgres.Session) (err error) {
 			value, err = c.Query(sql)
 			return err
 		}) == nil && value == "t"

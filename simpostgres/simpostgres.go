@@ -129,7 +129,7 @@ func (s *Server) URLFor(role, database string) string {
 // WaitReady blocks until the server accepts connections, as it does some time after a restart.
 func (s *Server) WaitReady() {
 	s.WaitTCP(s.cluster.port)
-	s.await("ready", s.ready)
+	s.await("ready", s.readiness())
 }
 
 func (s *Server) await(state string, reached func() bool) {
@@ -138,7 +138,16 @@ func (s *Server) await(state string, reached func() bool) {
 	}
 }
 
-func (s *Server) ready() bool { return postgres.ReadLockFile(s.Host, DataDir).Ready && s.Running() }
+// readiness returns a function that reports whether the server accepts connections. A disk error can
+// keep the server from updating its lock file, so after a while the function also tries to connect.
+func (s *Server) readiness() func() bool {
+	const patience = 10 * time.Second
+	start := s.w.Elapsed()
+	return func() bool {
+		return s.Running() && (postgres.ReadLockFile(s.Host, DataDir).Ready ||
+			s.w.Elapsed()-start > patience && s.session(s.cluster.user, initial, func(postgres.Session) error { return nil }) == nil)
+	}
+}
 
 // write replaces a file in the data directory.
 func (s *Server) write(name, text string) {

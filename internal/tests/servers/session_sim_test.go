@@ -3,9 +3,11 @@
 package servers_test
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"testing"
 	"time"
 
@@ -61,4 +63,26 @@ func TestReportShowsEndedSession(t *testing.T) {
 	sibling(t, "postgres", "")
 	child.RunIn(t, t.TempDir(), "ended session", nil, "-dst.shrink=5m", "-test.timeout=10m").
 		Has(t, "a connection from api to db:5432 was ended by the server", `"DO 'BEGIN PERFORM pg_sleep(5); END'" from api`, ` got "FATAL 57P01`)
+}
+
+// PostgreSQL only logs a failure to write its status to the lock file.
+func TestReadyAfterFailedStatusUpdate(t *testing.T) {
+	sibling(t, "postgres", "")
+	dst.Run(t, func(w *dst.World) {
+		db := simpostgres.Start(w, "db", simpostgres.Options{})
+		const name = simpostgres.DataDir + "/postmaster.pid"
+		db.Do(func() {
+			data, err := os.ReadFile(name)
+			if err != nil || !bytes.Contains(data, []byte("ready   ")) {
+				w.Fatalf("the lock file holds %q: %v", data, err)
+			}
+			if err := os.WriteFile(name, bytes.Replace(data, []byte("ready   "), []byte("starting"), 1), 0o600); err != nil {
+				w.Fatalf("%v", err)
+			}
+		})
+		start := w.Elapsed()
+		if db.WaitReady(); w.Elapsed()-start > 20*time.Second {
+			w.Fatalf("WaitReady took %v", w.Elapsed()-start)
+		}
+	}, dst.Seeds(1))
 }
