@@ -29,11 +29,11 @@ type scene struct {
 
 const effects = point.Changes | point.Send
 
-// aimKill returns the aim of a kind that kills. Its pace is higher, because timed kills repeat.
+// aimKill returns the aim of a kind that kills.
 func aimKill(draw func(*fault, *sched.Stream) (point.Kind, []Host)) *aim {
-	return &aim{effects, effects | point.Receive, 1.5, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
+	return &aim{effects, effects | point.Receive, 1.25, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
 		how, hosts := draw(f, d)
-		f.interrupt(how, hosts, f.outlast(d, f.duration))
+		f.interrupt(d, how, hosts, f.outlast(d, f.duration))
 	}}
 }
 

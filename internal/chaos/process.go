@@ -24,14 +24,19 @@ func (f *fault) pause(d time.Duration) {
 	}
 }
 
-func move(f *fault, _ *sched.Stream) { f.interrupt(point.Move, f.order[:1], f.duration) }
+func move(f *fault, _ *sched.Stream) { f.interrupt(nil, point.Move, f.order[:1], f.duration) }
 
-// interrupt makes f kill hosts at once, and restart them after a downtime.
-func (f *fault) interrupt(how point.Kind, hosts []Host, downtime time.Duration) {
+// interrupt makes f kill hosts at once, and restart them after a downtime. Unless d is nil, it may
+// kill them again as an outage does.
+func (f *fault) interrupt(d *sched.Stream, how point.Kind, hosts []Host, downtime time.Duration) {
 	f.resource, f.claimed, f.duration = process, hosts, 0
 	f.Hosts, f.Text = names(hosts), killed(hosts, how)
-	f.begin = func() { f.kill(how, downtime, func() { f.after(downtime, func() { f.e.finish(f) }) }) }
-	f.end = func() { f.e.boot(hosts...) }
+	points := []crashPoint{{downtime: downtime}}
+	if d != nil {
+		points = f.drawRepeats(d, points[0])
+		f.aimAtMessages(points[1:])
+	}
+	f.killAt(d, how, points, func() {})
 }
 
 func crash(f *fault, d *sched.Stream)     { outage(f, d, f.order[:1], false) }
@@ -165,10 +170,7 @@ func (f *fault) aimAtMessages(points []crashPoint) {
 // outage kills hosts together and restarts them, up to four times: a faulty recovery often shows
 // only in the next one.
 func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
-	points := []crashPoint{drawCrashPoint(d, f.e.mix)}
-	for len(points) < 4 && d.N(2) == 1 {
-		points = append(points, drawCrashPoint(d, f.e.mix))
-	}
+	points := f.drawRepeats(d, drawCrashPoint(d, f.e.mix))
 	f.resource, f.claimed, f.duration = process, hosts, 0
 	f.Hosts, f.Text = names(hosts), killed(hosts, killKind(power))
 	verb := pick(power, "lose power", "crash")
@@ -188,21 +190,41 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 	}
 	f.plan = fmt.Sprintf("%s will %s %s", list(hosts), verb, strings.Join(names(points), ", then "))
 	cut, heal := f.cutter(links)
+	f.killAt(d, killKind(power), points, heal)
+	kill := f.begin
+	f.begin = func() { cut(); f.e.boot(hosts...); kill() }
+}
 
+// drawRepeats returns a crash point followed by up to three more.
+func (f *fault) drawRepeats(d *sched.Stream, first crashPoint) []crashPoint {
+	points := []crashPoint{first}
+	for len(points) < 4 && d.N(2) == 1 {
+		points = append(points, drawCrashPoint(d, f.e.mix))
+	}
+	return points
+}
+
+// killAt makes f kill and restart its claimed hosts at each of some points. It calls heal after each
+// kill, and at the end.
+func (f *fault) killAt(d *sched.Stream, how point.Kind, points []crashPoint, heal func()) {
+	hosts := f.claimed
 	var next func()
 	next = func() {
-		if len(points) == 0 {
-			f.e.finish(f)
-			return
-		}
 		p := points[0]
 		points = points[1:]
-		f.e.boot(hosts...)
+		restart := func() { f.e.boot(hosts...); next() }
+		if len(points) == 0 {
+			restart = func() { f.e.finish(f) }
+		}
 		f.await(d, p, func() {
-			f.kill(killKind(power), p.downtime, func() { heal(); f.after(p.downtime, next) })
+			f.kill(how, p.downtime, func() {
+				f.site = nil // the next kill has its own
+				heal()
+				f.after(p.downtime, restart)
+			})
 		})
 	}
-	f.begin = func() { cut(); next() }
+	f.begin = next
 	f.end = func() {
 		heal()
 		f.e.activityOf(hosts[0]).onDisk = nil

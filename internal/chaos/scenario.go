@@ -61,7 +61,7 @@ func (f *fault) perform(a point.Action, at *scene) {
 	}
 	switch a.Kind {
 	case point.Crash, point.PowerLoss, point.Move:
-		f.interrupt(a.Kind, f.order, a.For)
+		f.interrupt(nil, a.Kind, f.order, a.For)
 	case point.Stop:
 		f.begin = f.restart(a.For)
 	case point.Pause:
