@@ -20,7 +20,7 @@ type Connection struct {
 
 	truncated *truncation // or nil
 
-	connectionHooks
+	connectionHooks //nolint:unused // see its type
 }
 
 // newConnection returns the connection that t is opening, or nil if it leads to no other host.

@@ -36,6 +36,7 @@ type hooks struct {
 	Move     func(*Stack)                                          // see [Stack.move]
 }
 
+//nolint:unused // hook.Of reaches them through a promoted method
 type connectionHooks = hook.Private[struct {
 	Names hook.Names // nil until the first message
 }]

@@ -221,7 +221,7 @@ func round(d time.Duration) time.Duration {
 	for d/unit >= 100 {
 		unit *= 10
 	}
-	return (d + unit - 1) / unit * unit
+	return (d + unit - 1).Truncate(unit)
 }
 
 // Variation returns the nth variation, from 1, of the run that a scenario makes under a plan. The
