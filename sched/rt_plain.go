@@ -46,6 +46,7 @@ func rtWork(uint64) uint64                                     { return 0 }
 func rtWorkFrom(uint32) uint32                                 { return 0 }
 func rtNextTimer() int64                                       { return 0 }
 func rtTimers() int64                                          { return 0 }
+func rtPendingTimers(*rtWorld, uint32, []int64) int            { return 0 }
 func rtEnter()                                                 {}
 func rtLeave(sync bool)                                        {}
 func rtList(p *rtProcess, buf []goroutineInfo) int             { return 0 }

@@ -52,6 +52,7 @@ func rtWork(key uint64) uint64
 func rtWorkFrom(n uint32) (was uint32)
 func rtNextTimer() int64
 func rtTimers() int64
+func rtPendingTimers(w *rtWorld, machine uint32, due []int64) int
 func rtEnter()
 func rtLeave(sync bool)
 func rtList(p *rtProcess, buf []goroutineInfo) int
