@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"slices"
@@ -109,7 +110,13 @@ func TestChaosLimits(t *testing.T) {
 		w.Host("server").Go(func() { _ = serve(echo)() })
 		w.Host("a").Go(func() {
 			for ; ; time.Sleep(time.Second) {
-				_, _ = net.Dial("tcp", "server:7")
+				if c, err := net.Dial("tcp", "server:7"); err == nil {
+					go func() { _, _ = io.Copy(io.Discard, c) }()
+					for range 10 {
+						_, _ = fmt.Fprintln(c, "ping")
+						time.Sleep(50 * time.Millisecond)
+					}
+				}
 			}
 		})
 		w.Net().NAT("nat", simnet.NAT{}, "client")
