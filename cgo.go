@@ -34,8 +34,8 @@ func (w *World) noteCgo(err error) {
 	}
 	if escape, ok := errors.AsType[*sched.EscapeError](err); ok && escape.What == hook.CallsC {
 		name, _, _ := strings.Cut(escape.Host, "/") // a child process follows its host
-		if i := slices.IndexFunc(w.hosts, func(h *Host) bool { return h.name == name }); i >= 0 {
-			w.note("host " + name + " needs cgo; " + w.adviseExecutable(w.hosts[i]))
+		if h := w.lookup(name); h != nil {
+			w.note("host " + name + " needs cgo; " + w.adviseExecutable(h))
 		}
 	} else if failed && testbin.BuildSetting("CGO_ENABLED") == "0" {
 		if h, found := w.findStub(); found {

@@ -23,7 +23,7 @@ func leave(self bool) {
 	}
 }
 
-// self tells whether the calling goroutine is one of the host, and is not just running an event.
+// self reports whether the calling goroutine belongs to the host, and is not just running an event.
 func (h *Host) self() bool {
 	p := sched.CurrentProcess()
 	return p != nil && p.Machine().Owner == h && !h.w.sw.Firing()

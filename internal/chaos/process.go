@@ -29,14 +29,19 @@ func move(f *fault, _ *sched.Stream) { f.interrupt(nil, point.Move, f.order[:1],
 // interrupt makes f kill hosts at once, and restart them after a downtime. Unless d is nil, it may
 // kill them again as an outage does.
 func (f *fault) interrupt(d *sched.Stream, how point.Kind, hosts []Host, downtime time.Duration) {
-	f.resource, f.claimed, f.duration = process, hosts, 0
-	f.Hosts, f.Text = names(hosts), killed(hosts, how)
+	f.claimVictims(how, hosts)
 	points := []crashPoint{{downtime: downtime}}
 	if d != nil {
 		points = f.drawRepeats(d, points[0])
 		f.aimAtMessages(points[1:])
 	}
 	f.killAt(d, how, points, func() {})
+}
+
+// claimVictims makes f claim the hosts that it will kill.
+func (f *fault) claimVictims(how point.Kind, hosts []Host) {
+	f.resource, f.claimed, f.duration = process, hosts, 0
+	f.Hosts, f.Text = names(hosts), killed(hosts, how)
 }
 
 func crash(f *fault, d *sched.Stream)     { outage(f, d, f.order[:1], false) }
@@ -171,8 +176,7 @@ func (f *fault) aimAtMessages(points []crashPoint) {
 // only in the next one.
 func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 	points := f.drawRepeats(d, drawCrashPoint(d, f.e.mix))
-	f.resource, f.claimed, f.duration = process, hosts, 0
-	f.Hosts, f.Text = names(hosts), killed(hosts, killKind(power))
+	f.claimVictims(killKind(power), hosts)
 	verb := pick(power, "lose power", "crash")
 	var links []link
 	peers := slices.DeleteFunc(slices.Clone(f.e.targets()), func(h Host) bool { return slices.Contains(hosts, h) })

@@ -64,7 +64,7 @@ func parseFrame(b []byte) (f frame, ok bool) {
 		return f, false
 	}
 	f = frame{kind: b[3], flags: b[4], id: streamID(b[5:]), offset: frameHeader}
-	f.size = frameHeader + int(binary.BigEndian.Uint32(b)>>8)
+	f.size = frameSize(b)
 	if f.size > len(b) {
 		return f, false
 	}

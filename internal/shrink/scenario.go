@@ -154,7 +154,7 @@ func (w *writer) tryLast(a anchoring, stuck bool) bool {
 }
 
 // rescue tries the other steps and other timings, if the exact steps do not fail. Their run differs
-// by microseconds, and packet faults are drawn anew.
+// by microseconds, and it gets other random packet faults.
 func (w *writer) rescue() bool {
 	const timings = 6
 	simplest := slices.Clone(w.drafts)
@@ -225,7 +225,7 @@ func round(d time.Duration) time.Duration {
 }
 
 // Variation returns the nth variation, from 1, of the run that a scenario makes under a plan. The
-// faults stay, but what an edit to the program tends to change is drawn anew: timing, the outcome of
+// faults stay, but what an edit to the program tends to change is random: timing, the outcome of
 // a power loss, the operations of the workload, and the visit at which a step happens.
 //
 // A fix often changes a file by other calls, such as a rename instead of a truncation. So half of
