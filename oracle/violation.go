@@ -15,14 +15,18 @@ type Violation struct {
 	Of  int      // how many there were
 	Why string   // if there is more to say
 
-	core []op // those of Ops
+	core     []op   // those of Ops
+	headline string // replaces the usual first line
 }
 
 func (v *Violation) Error() string {
 	var b strings.Builder
-	if len(v.Ops) == 1 {
+	switch {
+	case v.headline != "":
+		b.WriteString(v.headline)
+	case len(v.Ops) == 1:
 		b.WriteString("nothing that clients did explains this operation")
-	} else {
+	default:
 		b.WriteString("these operations contradict each other: no order of them explains what clients were told")
 	}
 	if v.Why != "" {

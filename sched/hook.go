@@ -15,7 +15,11 @@ type (
 		Requested     func(server *Machine) // set by the world, or nil: the caller sends data to a server
 		WallOf        *Machine              // if not nil, new machines start with its wall time
 
+		PowerLosses []hook.PowerLoss // so far
+
 		Timeouts func(*Machine, []*Event) []time.Duration // set by the world: see Machine.timeouts
+
+		Dialer func() []uintptr // set by the world: see dialer
 
 		// SetMaxStall sets these for dst hunt.
 		LengthenStalls func(bound time.Duration) bool // see lengthenStalls

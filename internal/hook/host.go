@@ -3,6 +3,7 @@ package hook
 import (
 	"net/netip"
 	"syscall"
+	"time"
 )
 
 // A Host is what the ready-made servers need of a dst.Host beyond its exported methods. The type
@@ -29,6 +30,12 @@ type Session struct {
 
 	// Signal signals the process that serves the connection. It is nil if that is the host's first.
 	Signal func(syscall.Signal)
+}
+
+// A PowerLoss is one of a host, at a time since the world began.
+type PowerLoss struct {
+	Host string
+	At   time.Duration
 }
 
 // A Program describes the result of dst.Main, dst.Executable or dst.Command.

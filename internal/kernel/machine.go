@@ -148,6 +148,8 @@ func (m *Machine) PowerLoss(s *sched.Stream) {
 	m.Down()
 	m.fs.PowerLoss(s)
 	m.powerLosses++
+	hooks := hook.Of(m.k.w)
+	hooks.PowerLosses = append(hooks.PowerLosses, hook.PowerLoss{Host: m.Name(), At: m.k.w.Elapsed()})
 }
 
 // bootID returns a UUID that changes at each power loss, by which programs know that there was one.
