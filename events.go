@@ -44,6 +44,9 @@ func (w *World) noteBlocked(waits []sched.Wait) []event.Frame {
 			tasks[t.goroutine] = t.kind != taskMain
 		}
 	}
+	if w.recorder != nil {
+		w.recorder.Failing()
+	}
 	list := []*event.Goroutine{{}}
 	for i := range waits {
 		g := event.GoroutineOf(&waits[i], tasks[waits[i].Number])

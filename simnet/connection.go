@@ -32,7 +32,11 @@ func (t *TCP) newConnection() *Connection {
 	} else if server == nil || t.route.path == nil {
 		return nil
 	}
-	return &Connection{Client: t.s.name, Server: server.name, ClientAddr: t.local, ServerAddr: t.remote, client: t}
+	c := &Connection{Client: t.s.name, Server: server.name, ClientAddr: t.local, ServerAddr: t.remote, client: t}
+	if dialing := t.s.n.own().Dialing; dialing != nil {
+		dialing(c)
+	}
+	return c
 }
 
 // connection returns the connection that a packet belongs to, or nil.
@@ -136,7 +140,9 @@ func (c *Connection) sever(v Verdict, predicate string) bool {
 	if !c.inject(predicate) {
 		return false
 	}
-	c.verdict = v
+	if c.verdict = v; c.client.s.n.own().Silenced != nil {
+		c.client.s.n.own().Silenced(c)
+	}
 	return true
 }
 

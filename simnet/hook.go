@@ -19,9 +19,16 @@ type hooks struct {
 	Truncated func(src, dst netip.AddrPort)                  // called for the direction that Truncate has hit
 	Delayed   func(src, dst netip.AddrPort, d time.Duration) // likewise for Delay
 
+	Silenced func(*Connection) // called when a fault starts to discard its segments
+	Dialing  func(*Connection) // called before its first SYN
+
 	Muted bool // suppresses both Told hooks, during changes that the test has not requested
 
-	Faulty func() bool // set by the network: see [Network.faulty]
+	// These are set by the network.
+	Faulty   func() bool                                          // see [Network.faulty]
+	Broken   func(*TCP) bool                                      // see [TCP.broken]
+	Breaker  func(*Connection) (rule string, client, server bool) // see [Connection.breaker]
+	Retrying func(horizon time.Duration) bool                     // see [Network.retrying]
 
 	Router hook.Router // for the kernel; nil if no port is published
 
@@ -53,7 +60,8 @@ func (n *Network) setHooks() {
 	own := n.own()
 	own.Faulty, own.Ends, own.Describer = n.faulty, (*TCP).end, n.describer
 	own.Truncate, own.Delay, own.Move = (*Connection).truncate, (*Connection).delay, (*Stack).move
-	own.ResetClient = (*Connection).resetClient
+	own.ResetClient, own.Broken, own.Retrying = (*Connection).resetClient, (*TCP).broken, n.retrying
+	own.Breaker = (*Connection).breaker
 	own.HostAt = func(addr netip.Addr) string {
 		if s := n.byAddr(addr.Unmap()); s != nil {
 			return s.name

@@ -130,6 +130,9 @@ func (e *Engine) Excuses(h Host) bool {
 	return slices.ContainsFunc(e.active, func(f *fault) bool { return f.excuses && slices.Contains(f.claimed, h) })
 }
 
+// HoldsDisk reports whether a fault of e, which may be nil, affects the disk of h.
+func (e *Engine) HoldsDisk(h Host) bool { return e != nil && e.holds(h, disk) }
+
 // after runs step after d and any postponement in the meantime, unless the fault has ended.
 func (f *fault) after(d time.Duration, step func()) {
 	before := f.postponed

@@ -40,7 +40,7 @@ func (r *Run) histories(old, named bool) map[string][]*Event {
 			continue
 		}
 		stable := slices.Contains([]Kind{Packet, Write, Name, Boot, Exit, Log}, e.Kind)
-		if stable || !old && e.Kind != Cut && e.Kind != Check && e.Kind != Wait && e.Kind != Switch {
+		if stable || !old && !slices.Contains([]Kind{Cut, Check, Wait, Switch, Call, Operation}, e.Kind) {
 			hosts[e.Host] = append(hosts[e.Host], e)
 		}
 	}

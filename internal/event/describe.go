@@ -49,6 +49,10 @@ func (e *Event) Label() string {
 		if e.Class == sched.ClassKill { // the Exit event says whether and when it happened
 			return "scheduled: " + e.Text
 		}
+	case Call:
+		return string(e.Op)
+	case Operation:
+		return fmt.Sprintf("operation %q with ID %d", e.Text, e.ID)
 	case Boot:
 		return "starts"
 	case Exit:

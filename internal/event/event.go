@@ -3,6 +3,7 @@
 package event
 
 import (
+	"syscall"
 	"time"
 
 	"github.com/dstkit/dst/sched"
@@ -32,6 +33,10 @@ const (
 	Switch  Kind = "switch"  // a scheduling decision that the failure needs; added by diagnosis
 	Stall   Kind = "stall"   // a goroutine could run but did not
 	Check   Kind = "check"   // a failure
+
+	// Like Switch, these are among a run's events only if a diagnosis has added them.
+	Call      Kind = "call"      // a call on a socket that has failed: see Op; Text names the errno
+	Operation Kind = "operation" // of Host.Clients; Text is its name
 )
 
 // A Fate is the outcome of an event. It is empty if the run or the process ended first.
@@ -123,22 +128,25 @@ type Event struct {
 	Head *Head `json:"run,omitempty"` // of Start
 
 	// The remaining fields serve diagnosis, and are not in event files.
-	Inode     uint64      `json:"-"`
-	WriteOnly bool        `json:"-"` // Open, Create
-	Injected  bool        `json:"-"` // the error is one that only a full or failing disk returns
-	Impaired  Impairment  `json:"-"` // Packet
-	HitBy     []*Event    `json:"-"` // Packet: the faults whose rules applied to it
-	ByRule    bool        `json:"-"` // Fault, Script: it acts through rules
-	Partial   bool        `json:"-"` // Message: a segment with only a part of it arrived
-	Overdue   bool        `json:"-"` // Exit: killed at the end of the grace period after SIGTERM
-	Carries   []*Event    `json:"-"` // the messages in a packet
-	IsRequest bool        `json:"-"` // the message calls for a response
-	Role      Role        `json:"-"` // Message
-	Session   *Session    `json:"-"` // Message: a result from a MySQL server
-	Request   *Event      `json:"-"` // of a response
-	Blocked   *Goroutine  `json:"-"` // Wait
-	Stall     *StallSite  `json:"-"` // Stall
-	Class     sched.Class `json:"-"` // Fault, Script
+	Inode     uint64        `json:"-"`
+	WriteOnly bool          `json:"-"` // Open, Create
+	Injected  bool          `json:"-"` // the error is one that only a full or failing disk returns
+	Impaired  Impairment    `json:"-"` // Packet
+	HitBy     []*Event      `json:"-"` // Packet: the faults whose rules applied to it
+	ByRule    bool          `json:"-"` // Fault, Script: it acts through rules
+	Silence   *Silence      `json:"-"` // Fault, Script: the connection that it still breaks at the failure, or nil
+	Errno     syscall.Errno `json:"-"` // Call
+	ID        int           `json:"-"` // Operation
+	Partial   bool          `json:"-"` // Message: a segment with only a part of it arrived
+	Overdue   bool          `json:"-"` // Exit: killed at the end of the grace period after SIGTERM
+	Carries   []*Event      `json:"-"` // the messages in a packet
+	IsRequest bool          `json:"-"` // the message calls for a response
+	Role      Role          `json:"-"` // Message
+	Session   *Session      `json:"-"` // Message: a result from a MySQL server
+	Request   *Event        `json:"-"` // of a response
+	Blocked   *Goroutine    `json:"-"` // Wait
+	Stall     *StallSite    `json:"-"` // Stall
+	Class     sched.Class   `json:"-"` // Fault, Script
 
 	Disruption *Disruption `json:"-"` // Fault, Script; or nil
 }
@@ -251,6 +259,10 @@ type Run struct {
 	Events    []*Event
 	Truncated bool // there were more than MaxEvents
 	older     bool // it was read from a file in an earlier format
+
+	Calls, Operations []*Event // in the order of their start
+	Listeners         []Listener
+	Installed         []string // the hosts that have run an installed program as their main
 
 	Effects    map[sched.Decision]*Event // the event that each random decision was about
 	Injections []*Injection              // up to the failure; a rerun refers to them by position

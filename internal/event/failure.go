@@ -14,10 +14,11 @@ type FailureKind string
 // The kinds of failures.
 const (
 	FailedCheck FailureKind = "check"      // Failf, Always, a probe, t.Error
-	TimedOut    FailureKind = "timeout"    // Eventually
+	TimedOut    FailureKind = "timeout"    // Eventually, Within, a ready-made check
 	Panic       FailureKind = "panic"      // or a fatal error of the runtime
 	EarlyExit   FailureKind = "exit"       // a process ended with an error, or before its work
 	Hang        FailureKind = "hang"       // a deadlock, or the limit of virtual time
+	Leak        FailureKind = "leak"       // of a goroutine or descriptor, found by NoLeaks
 	Runaway     FailureKind = "runaway"    // a resource limit, or a goroutine that spins
 	Escape      FailureKind = "escape"     // from the simulation
 	Race        FailureKind = "race"       // reported by the race detector
@@ -34,6 +35,9 @@ type Failure struct {
 	Place   Frame         `json:"place,omitzero"`   // in the program or the test
 	Stack   []Frame       `json:"stack,omitempty"`  // of a panic, a probe or a blocked goroutine
 	Detail  string        `json:"detail,omitempty"` // goroutine dumps, logs or advice
+
+	// Goroutine is the number of the blocked goroutine that the failure is about, or 0.
+	Goroutine uint32 `json:"goroutine,omitempty"`
 
 	// Name distinguishes failures of one kind at one place, as the name of an invariant does.
 	Name string `json:"name,omitempty"`

@@ -43,6 +43,8 @@ func (f Frame) String() string {
 // Func returns the function's name without the directory of its package.
 func (f Frame) Func() string {
 	dir, name := path.Split(f.Function)
+	// The linker escapes a dot in the name of a directory.
+	name = strings.ReplaceAll(name, "%2e", ".")
 	if pkg, rest, _ := strings.Cut(name, "."); dir != "" && strings.TrimRight(pkg, "0123456789") == "v" { // a major version
 		return path.Base(dir) + "." + rest
 	}
@@ -110,6 +112,14 @@ func ProgramStack(pcs []uintptr) (stack []Frame) {
 		}
 	}
 	return stack
+}
+
+// IsParallelDial reports whether a stack is that of a goroutine that package net has started to dial
+// one of several addresses.
+func IsParallelDial(pcs []uintptr) bool {
+	return slices.ContainsFunc(pcs[max(0, len(pcs)-3):], func(pc uintptr) bool {
+		return strings.HasPrefix(runtime.FuncForPC(pc-1).Name(), "net.(*sysDialer).dialParallel.")
+	})
 }
 
 // Lines returns the innermost line of the program in a stack. If that is in a dependency, via is

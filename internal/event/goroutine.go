@@ -16,6 +16,8 @@ type Goroutine struct {
 	Call   string        // the function of the standard library that the program called, such as an HTTP request
 	Task   bool          // it runs a function passed to Host.Do or Host.Go
 	Idle   bool          // it sleeps, accepts connections, or is in a call of package dst
+	Usual  bool          // a goroutine was resting at the same place before the first fault, if events are recorded
+	Socket *Socket       // that it is blocked on, if events are recorded; or nil
 }
 
 // GoroutineOf converts the scheduler's view of a goroutine.

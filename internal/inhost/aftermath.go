@@ -49,6 +49,9 @@ func (r *faultRun) listRemains() {
 	defer sched.Leave()
 	r.Goroutines = parseDump(dump)[1:]
 	for _, d := range kernel.Of(r.process).Descriptors() {
+		if d.Origin == 0 { // it was opened before the tests started
+			continue
+		}
 		open := wire.Descriptor{Path: d.Path, Opener: parseDump(r.opened[d.Origin-1])[0]}
 		if c := d.Connection; c != nil {
 			open.Peer, open.Accepted, open.Reset = c.Server, !d.Client, r.Hit != nil && c == r.faulted.connection

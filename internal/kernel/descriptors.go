@@ -7,26 +7,30 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-// A Descriptor is an open file or socket for which [Process.AtOpen] was called.
+// A Descriptor is an open file or socket.
 type Descriptor struct {
-	Origin     int                // the result of that call
+	Origin     int                // the result of [Process.AtOpen], or 0 if that was not set
 	Path       string             // of a file
 	Connection *simnet.Connection // or nil
 	Client     bool               // the process has dialed Connection
+	Broken     bool               // Connection can carry no more data from the peer
+}
+
+func (f *file) listed() bool {
+	return f.kind == kindDisk || f.kind == kindStream || f.kind == kindUDP || f.kind == kindUnix
 }
 
 // noteOpen calls [Process.AtOpen] for a file that gets its first descriptor.
 func (p *Process) noteOpen(f *file) {
-	if p.AtOpen != nil && f.refs == 0 && (f.kind == kindDisk || f.kind == kindStream || f.kind == kindUDP || f.kind == kindUnix) {
+	if p.AtOpen != nil && f.refs == 0 && f.listed() {
 		f.origin = p.AtOpen()
 	}
 }
 
-// Descriptors lists the files and sockets that the process has opened since AtOpen was set, and has
-// not closed. It is called in kernel context.
+// Descriptors lists the open files and sockets of the process. It is called in kernel context.
 func (p *Process) Descriptors() (list []Descriptor) {
 	for _, s := range p.high {
-		if s.f == nil || s.f.origin == 0 {
+		if s.f == nil || !s.f.listed() {
 			continue
 		}
 		d := Descriptor{Origin: s.f.origin}
@@ -34,6 +38,7 @@ func (p *Process) Descriptors() (list []Descriptor) {
 			d.Path = s.f.path
 		} else if s.f.kind == kindStream && s.f.sock.tcp != nil {
 			d.Connection, d.Client, _, _ = hook.Of(p.k.net).Ends(s.f.sock.tcp)
+			d.Broken = hook.Of(p.k.net).Broken(s.f.sock.tcp)
 		}
 		list = append(list, d)
 	}

@@ -37,6 +37,8 @@ const (
 // and tcp is set for an IP socket; a Unix socket has file.unix instead, and
 // uses only the options here.
 type socket struct {
+	dialed netip.AddrPort // the argument of connect, if the kernel observes sockets
+
 	family   int
 	kind     int // SOCK_DGRAM, …
 	protocol int

@@ -42,7 +42,7 @@ func (p *Process) Syscall(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *
 	return r1, c.Arg[secondResult], 0, nil
 }
 
-// Serve is [Process.Syscall], and also reports the call to [Kernel.AtPoint] and [Kernel.ObserveFile].
+// Serve is [Process.Syscall], and also reports the call to the kernel's hooks.
 func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *WaitPoint) {
 	var (
 		call    *point.Call
@@ -67,6 +67,10 @@ func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *Wa
 	if p.k.ObserveFile != nil {
 		accesses = p.accesses(c)
 	}
+	var onSocket *point.SocketCall
+	if p.k.ObserveSocket != nil {
+		onSocket = p.socketCall(c)
+	}
 	if verdict.Short && specOf(c.Trap & trapMask).args[1] == aBuf && c.Arg[2] > 1 {
 		verdict.Err, c.Arg[2] = 0, c.Arg[2]/2
 	}
@@ -77,6 +81,9 @@ func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *Wa
 	}
 	for i := range accesses {
 		p.reportAccess(&accesses[i], r1, errno, block)
+	}
+	if onSocket != nil {
+		p.reportSocket(c, onSocket, errno, block != nil)
 	}
 	if verdict.Takes != nil && block != nil && block.disk {
 		verdict.Takes(time.Duration(block.due - p.k.w.Now()))

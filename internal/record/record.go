@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/protocol"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -20,12 +22,18 @@ type Recorder struct {
 	Run *event.Run
 
 	world *sched.World
+	net   *simnet.Network
 	lines map[[depth]uintptr][2]string // by stack
 
 	tap     *protocol.Tap
 	packets map[uint64]*event.Event // by number
 	sent    *event.Event            // the packet that decisions of the network are now about
 	cuts    map[[2]string]*event.Event
+
+	waits    map[uint32]*point.SocketCall // the call in which a goroutine has blocked, if it is its last
+	listened map[event.Listener]bool
+	resting  map[string]bool // stacks; nil until the first fault
+	silenced []*simnet.Connection
 
 	faults  map[int]*event.Event        // of Chaos, by number
 	fault   *event.Event                // the last one, of Chaos or the test
@@ -42,11 +50,13 @@ func New(w *sched.World, n *simnet.Network) *Recorder {
 		Run: &event.Run{Effects: map[sched.Decision]*event.Event{}}, world: w, lines: map[[depth]uintptr][2]string{},
 		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
 		faults: map[int]*event.Event{}, rules: map[string]*event.Event{}, fault: new(event.Event), pending: map[uint32][]sched.Decision{},
+		net: n, waits: map[uint32]*point.SocketCall{}, listened: map[event.Listener]bool{},
 	}
 	w.NoteUses()
 	hook.Of(w).ObserveStalls = r.stall
 	hooks := hook.Of(n)
 	hooks.Observe, hooks.Severed, hooks.Truncated, hooks.Delayed = r.packet, r.cut, r.truncated, r.delayed
+	hooks.Silenced = func(c *simnet.Connection) { r.silenced = append(r.silenced, c) }
 	hooks.RuleAdded = func(name string) { r.rules[name], r.fault.ByRule = r.fault, true }
 	return r
 }
@@ -64,6 +74,7 @@ func (r *Recorder) Add(e event.Event) *event.Event {
 	}
 	if e.Class != 0 {
 		r.fault = &e
+		r.noteResting(e.Class)
 	}
 	r.Run.Events = append(r.Run.Events, &e)
 	return &e
@@ -119,10 +130,35 @@ func (r *Recorder) FaultBegan(number int, e event.Event) {
 // Fault returns the event of a fault that has begun.
 func (r *Recorder) Fault(number int) *event.Event { return r.faults[number] }
 
+// noteResting notes where goroutines wait for work, when the first fault begins. One that has blocked
+// only just now, in a call or on behalf of the user's code, may be in the middle of a request.
+func (r *Recorder) noteResting(class sched.Class) {
+	const request = 50 * time.Millisecond
+	if r.resting != nil || class == sched.ClassLink {
+		return
+	}
+	r.resting = map[string]bool{}
+	for _, w := range r.world.Blocked() {
+		g := event.GoroutineOf(&w, false)
+		if r.world.Elapsed()-g.Since >= request || g.Call == "" && !slices.ContainsFunc(g.Stack, event.Frame.InMainModule) {
+			r.resting[fmt.Sprint(g.Stack)] = true
+		}
+	}
+}
+
+// Failing marks the faults whose connections are still broken, when the run fails.
+func (r *Recorder) Failing() {
+	for _, c := range r.silenced {
+		if rule, client, server := hook.Of(r.net).Breaker(c); client || server {
+			r.rules[rule].Silence = &event.Silence{Src: c.ClientAddr.String(), Dst: c.ServerAddr.String(), Client: client, Server: server}
+		}
+	}
+}
+
 // Blocked records a goroutine that is blocked when the run fails.
 func (r *Recorder) Blocked(w *sched.Wait, g *event.Goroutine) {
 	e := r.Add(event.Event{Kind: event.Wait, Host: w.Process, Text: w.State, Left: w.Left, Line: event.Innermost(g.Stack).String(), Blocked: g})
-	e.Go = w.Number
+	e.Go, g.Socket, g.Usual = w.Number, r.socketOf(w), len(g.Stack) > 0 && r.resting[fmt.Sprint(g.Stack)] && !g.Locking()
 	for _, u := range w.For {
 		e.For = append(e.For, event.User{Host: u.Process, Go: u.Number, Line: event.FrameOf(u.Locked).String(), Ended: u.Ended, Killed: u.Killed})
 	}
