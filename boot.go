@@ -19,6 +19,7 @@ type boot struct {
 	tasks     []*task      // that the process has not finished
 	waits     []*wait      // that end with the process
 	timer     sched.Event  // kills a process that outlasts a planned stop, or restarts one that has ended
+	overdue   func()       // if set, called before that kill
 
 	exit   *event.Event     // nil unless events were requested
 	killer *event.Injection // the last attempt to end the process
@@ -45,6 +46,10 @@ func (h *Host) boot() {
 		main, kind = b.pkg.run, life.Program
 	}
 	b.Process, h.current = h.service.Boot(kind), b
+	h.watchOpens()
+	if r := h.w.recorder; r != nil && !h.underTest() {
+		r.Run.Installed = append(r.Run.Installed, h.name)
+	}
 	if h.w.chaos != nil {
 		if h.w.chaos.Excuses(chaosHost{h.m, h}) {
 			b.Exposure = life.BadDisk

@@ -25,6 +25,7 @@ func (w *World) newChaos(c Chaos) *chaos.Engine {
 	if err != nil {
 		panic("dst: Chaos: " + err.Error())
 	}
+	w.chaos.Tally(&w.out.Faults)
 	w.chaos = engine
 	engine.SetDefaults()
 	return engine

@@ -70,6 +70,7 @@ func (w *World) finalChecks() {
 	checks := w.checks
 	sched.Leave()
 	if !w.broken(checks) {
+		w.checkHosts()
 		w.checkWorkloads()
 		w.checkScenarios()
 	}

@@ -33,6 +33,14 @@ type Workload struct {
 	// twice this time counts as failed, and keeps running while its client moves on. Zero means
 	// 5 seconds.
 	Timeout time.Duration
+
+	// Checks turns on ready-made checks, such as [AllChecks]. [Clients.Wait] then also waits for the
+	// end of [World.Chaos]. With [NoLeaks], call [Host.Clients] before Chaos: it first runs each
+	// operation until that succeeds, and notes what the hosts hold.
+	Checks Checks
+
+	// Patience is how long each of those checks waits after the faults. Zero means 3 minutes.
+	Patience time.Duration
 }
 
 // An Op is an operation that the clients of [Host.Clients] choose from.
@@ -56,8 +64,11 @@ type Call struct {
 
 // withDefaults validates l and fills in its zero fields.
 func (l Workload) withDefaults() (Workload, error) {
-	if l.Clients < 0 || l.Until < 0 || l.Interval < 0 || l.Timeout < 0 {
+	if l.Clients < 0 || l.Until < 0 || l.Interval < 0 || l.Timeout < 0 || l.Patience < 0 {
 		return l, fmt.Errorf("expected positive values, or zero for the defaults, found Workload%+v", l)
+	}
+	if l.Checks&^AllChecks != 0 {
+		return l, fmt.Errorf("expected Checks such as dst.AllChecks &^ dst.Stops, found %#x", l.Checks)
 	}
 	const forever = longestWait / 4 // sums of these do not overflow
 	return Workload{
@@ -65,6 +76,8 @@ func (l Workload) withDefaults() (Workload, error) {
 		Until:    min(cmp.Or(l.Until, 30*time.Second), forever),
 		Interval: min(cmp.Or(l.Interval, 250*time.Millisecond), forever),
 		Timeout:  min(cmp.Or(l.Timeout, 5*time.Second), forever),
+		Checks:   l.Checks,
+		Patience: min(cmp.Or(l.Patience, 3*time.Minute), forever),
 	}, nil
 }
 
@@ -94,7 +107,6 @@ type Clients struct {
 	load    Workload
 	ops     []*operation
 	weights int           // the sum over ops
-	nth     int           // among the world's workloads, from 0
 	origin  *task         // the call of Host.Clients
 	start   time.Duration // since the world began
 	running sync.WaitGroup
@@ -103,6 +115,11 @@ type Clients struct {
 	end      time.Duration // Stop makes it earlier
 	overtime time.Duration // until when Chaos excuses the lack of a success
 	vouched  bool          // an operation succeeded, or minimization dropped one that might have
+
+	reserved  int        // the IDs that precede the first round
+	lastID    int        // the highest so far
+	abandoned []*attempt // that a client has given up on
+	checked   bool       // see checkRecovery
 }
 
 // An operation is an Op with its results, which are used in kernel context.
@@ -126,6 +143,10 @@ type operation struct {
 func (h *Host) Clients(load Workload, ops ...Op) *Clients {
 	h.w.in()
 	c := h.newClients(newTask(taskDo), load, ops)
+	if c.load.Checks&NoLeaks != 0 {
+		c.warmUp()
+	}
+	c.begin()
 	for client := range c.load.Clients {
 		c.running.Go(func() { c.runClient(client) })
 	}
@@ -143,8 +164,10 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *Clients {
 	if err := cmp.Or(err, checkOps(ops)); err != nil {
 		panic("dst: Clients: " + err.Error())
 	}
-	now := h.w.sw.Elapsed()
-	c := &Clients{h: h, load: load, nth: len(h.w.workloads), origin: origin, start: now, end: now + load.Until}
+	if load.Checks&NoLeaks != 0 && h.w.chaos.Running() {
+		panic("dst: Clients: NoLeaks compares with a state before the faults, but Chaos is running; call Clients before World.Chaos, or use Checks: dst.AllChecks &^ dst.NoLeaks")
+	}
+	c := &Clients{h: h, load: load, lastID: len(h.w.workloads) * idsPerWorkload, origin: origin, end: longestWait}
 	for _, op := range ops {
 		op.Weight = cmp.Or(op.Weight, 1)
 		c.ops, c.weights = append(c.ops, &operation{Op: op}), c.weights+op.Weight
@@ -156,14 +179,27 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *Clients {
 	return c
 }
 
+// begin starts the first round.
+func (c *Clients) begin() {
+	sched.Enter()
+	defer sched.Leave()
+	now := c.h.w.sw.Elapsed()
+	c.reserved, c.start, c.end, c.vouched = c.lastID, now, now+c.load.Until, false
+	for _, op := range c.ops {
+		op.succeeded, op.failed = 0, 0
+	}
+}
+
 // active reports whether clients still start operations. It is called in kernel context.
 func (c *Clients) active() bool { return c.h.w.sw.Elapsed() < c.end }
 
 // Wait blocks until all clients have finished. If no operation succeeded, the seed ends as with
-// [World.Fatalf].
+// [World.Fatalf]. With [Workload.Checks], Wait then blocks like [Faults.Wait], and makes the checks
+// [Returns] and [Recovers].
 func (c *Clients) Wait() {
 	c.h.w.in()
 	c.running.Wait()
+	c.checkRecovery()
 	if f, failed := c.noSuccess(); failed {
 		c.h.w.fatal(f)
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
@@ -52,7 +53,8 @@ func (c *Clients) runClient(client int) {
 func (c *Clients) draw(client, round int) turn {
 	sched.Enter()
 	defer sched.Leave()
-	firstID := c.nth*idsPerWorkload + round*c.load.Clients + 1
+	firstID := c.reserved + round*c.load.Clients + 1
+	c.lastID = max(c.lastID, firstID+c.load.Clients-1)
 	t := turn{Call: Call{Client: client, ID: firstID + client}, at: c.start + time.Duration(round)*c.load.Interval}
 	s := c.h.w.sw.Stream("clients")
 	// The first round is never spread out, so that it fits into any Until.
@@ -67,6 +69,14 @@ func (c *Clients) draw(client, round int) turn {
 		t.at += time.Duration(s.Int64N(int64(c.load.Interval)))
 	}
 	return t
+}
+
+// nextID returns the ID for an operation outside the rounds.
+func (c *Clients) nextID() int {
+	sched.Enter()
+	defer sched.Leave()
+	c.lastID++
+	return c.lastID
 }
 
 // sleepUntil blocks until a turn is due, and reports whether the workload lasts that long.
@@ -106,15 +116,23 @@ func (c *Clients) chosen(t turn) bool {
 
 // An attempt is an operation in progress. Its fields are used in kernel context.
 type attempt struct {
+	op        *operation
+	task      *task // nil if the host was down
+	boot      *boot
+	event     *event.Event // nil unless events were requested
+	ended     bool         // the operation has returned, or its goroutine has exited
 	succeeded bool
 	problem   string
-	giveUp    sched.Event
+
+	giveUp, overdue sched.Event
 }
 
+func (a *attempt) running() bool { return a.task != nil && !a.ended && a.boot.End == nil }
+
 // perform runs a turn's operation on the host, and counts its result.
-func (c *Clients) perform(t turn) {
-	var a attempt
-	if pending := c.begin(t, &a); pending != nil {
+func (c *Clients) perform(t turn) *attempt {
+	a := &attempt{op: t.op}
+	if pending := c.launch(t, a); pending != nil {
 		pending.park("an operation of Host.Clients on " + c.h.name)
 	}
 	sched.Enter()
@@ -125,15 +143,18 @@ func (c *Clients) perform(t turn) {
 	if a.succeeded {
 		t.op.succeeded++
 		c.vouched = true
-		return
+		return a
+	} else if a.running() {
+		c.abandoned = append(c.abandoned, a)
 	}
 	t.op.failed++
 	t.op.lastError = a.problem
 	w.log(c.h, fmt.Sprintf("%v %d failed: %s", t, t.ID, a.problem))
+	return a
 }
 
-// begin starts a turn's operation. It returns nil if the host is down.
-func (c *Clients) begin(t turn, a *attempt) *wait {
+// launch starts a turn's operation. It returns nil if the host is down.
+func (c *Clients) launch(t turn, a *attempt) *wait {
 	sched.Enter()
 	defer sched.Leave()
 	if c.h.m.Process() == nil {
@@ -141,7 +162,15 @@ func (c *Clients) begin(t turn, a *attempt) *wait {
 		return nil
 	}
 	a.problem = "its goroutine or process exited"
-	pending := c.h.do(&task{kind: taskDo, method: c.origin.method, caller: c.origin.caller}, func() {
+	a.task, a.boot = &task{kind: taskDo, method: c.origin.method, caller: c.origin.caller}, c.h.current
+	if r := c.h.w.recorder; r != nil {
+		a.event = r.Operation(c.h.name, t.op.Name, t.ID)
+	}
+	pending := c.h.do(a.task, func() {
+		defer c.ended(a)
+		if a.event != nil {
+			a.event.Go = sched.CurrentGoroutine()
+		}
 		ctx, cancel := context.WithTimeout(context.Background(), c.load.Timeout) //dst:ignore wallclock virtual: it runs in a world
 		defer cancel()
 		a.returned(t.op.Do(ctx, t.Call))
@@ -151,7 +180,19 @@ func (c *Clients) begin(t turn, a *attempt) *wait {
 		a.problem = fmt.Sprintf("still running after %v", patience)
 		pending.finish()
 	}))
+	if c.load.Checks&Deadlines != 0 {
+		c.watchDeadline(a)
+	}
 	return pending
+}
+
+func (c *Clients) ended(a *attempt) {
+	sched.Enter()
+	defer sched.Leave()
+	if a.ended = true; a.event != nil {
+		a.event.End = c.h.w.sw.Elapsed()
+	}
+	c.h.w.sw.Cancel(&a.overdue)
 }
 
 func (a *attempt) returned(err error) {
@@ -161,5 +202,7 @@ func (a *attempt) returned(err error) {
 	}
 	sched.Enter()
 	defer sched.Leave()
-	a.succeeded, a.problem = err == nil, problem
+	if a.succeeded, a.problem = err == nil, problem; a.event != nil {
+		a.event.Error = problem
+	}
 }

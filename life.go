@@ -108,6 +108,9 @@ func (h *Host) terminate() {
 		b.Stopping = true
 		b.Disrupt()
 		h.w.sw.Schedule(&b.timer, h.w.sw.Now()+int64(stopGrace), fire(func() {
+			if b.overdue != nil {
+				b.overdue()
+			}
 			h.w.event(h, "has not ended %v after %s, and is killed", stopGrace, h.stopSignalName())
 			h.kill(life.Ending{Cause: life.Overdue, Text: fmt.Sprintf("outlasted %s by %v and was killed", h.stopSignalName(), stopGrace)})
 		}))

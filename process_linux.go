@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/antithesis"
+	"github.com/dstkit/dst/internal/census"
 	"github.com/dstkit/dst/internal/event"
 	_ "github.com/dstkit/dst/internal/hostdeps" // the linker looks for it
 	"github.com/dstkit/dst/internal/journal"
@@ -16,6 +17,7 @@ import (
 	"github.com/dstkit/dst/internal/kernel/filecall"
 	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/native"
+	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
@@ -67,6 +69,11 @@ func (s *system) observeFiles() {
 			h.disk.Call(c)
 		}
 	}
+	s.k.ObserveSocket = func(m *sched.Machine, c *point.SocketCall) {
+		if h, ok := m.Owner.(*Host); ok {
+			h.w.recorder.Socket(h.name, c)
+		}
+	}
 }
 
 func (s *system) trackPoints(t *track.Tracker) { s.k.AtPoint, s.k.Sent = t.Call, nil }
@@ -107,6 +114,23 @@ func (h *Host) start() *process {
 			}
 		},
 	})
+}
+
+// atOpen sets [kernel.Process.AtOpen] for the host's process, in kernel context.
+func (h *Host) atOpen(origin func() int) { h.m.Process().AtOpen = origin }
+
+// descriptors lists the files and sockets of the host's process, in kernel context.
+func (h *Host) descriptors() (list []census.Descriptor) {
+	for _, d := range h.m.Process().Descriptors() {
+		open := census.Descriptor{Origin: d.Origin, Path: d.Path, Broken: d.Broken}
+		if c := d.Connection; c != nil && d.Client {
+			open.Peer, open.Port = c.Server, c.ServerAddr.Port()
+		} else if c != nil {
+			open.Peer, open.Port, open.Accepted = c.Client, c.ServerAddr.Port(), true
+		}
+		list = append(list, open)
+	}
+	return list
 }
 
 // currentProcess returns the process of the calling goroutine, in kernel context.

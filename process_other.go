@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/census"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/linked"
@@ -70,6 +71,9 @@ func (*system) trackPoints(*track.Tracker)                 {}
 func (*system) close()                                     {}
 func (*system) machine(*Host) *machine                     { return nil }
 func (*system) program(path string, main func() int) error { return nil }
+
+func (*Host) atOpen(func() int)                {}
+func (*Host) descriptors() []census.Descriptor { return nil }
 
 func (h *Host) start() *process     { return nil }
 func takeFileOfC() (uint32, string) { return 0, "" }

@@ -144,7 +144,24 @@ func (t *wait) park(why string) {
 // not a failure, and neither is an exit of the host's main that a fault of Chaos excuses.
 func (h *Host) Do(f func()) {
 	h.w.in()
-	h.do(newTask(taskDo), f).park("Host.Do on " + h.name)
+	job := newTask(taskDo)
+	h.await(job, h.do(job, f))
+}
+
+// await blocks until a task of the host has ended.
+func (h *Host) await(job *task, pending *wait) {
+	w := h.w
+	sched.EnterCall()
+	caller := sched.CurrentGoroutine()
+	if w.delegates == nil {
+		w.delegates = map[uint32]*task{}
+	}
+	w.delegates[caller] = job
+	sched.LeaveCall()
+	pending.park("Host.Do on " + h.name)
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	delete(w.delegates, caller)
 }
 
 func (h *Host) do(job *task, f func()) *wait {

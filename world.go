@@ -52,7 +52,9 @@ type World struct {
 
 	supervisor life.Supervisor
 	workloads  []*Clients
+	leaks      *leakCheck             // nil unless a workload has NoLeaks
 	awaiting   map[*sched.Process]int // calls of Eventually in progress
+	delegates  map[uint32]*task       // by the goroutine that waits for it
 	assertions *antithesis.Capture    // of the body, or nil
 
 	request  *trial.Request
@@ -148,6 +150,7 @@ func (w *World) conclude(err error) {
 		w.checkAssertions()
 	}
 	w.concludeEndings()
+	w.chaos.Tally(&w.out.Faults)
 	if err != nil && err != errStopped && err != errAbandoned {
 		w.fail(w.stopFailure(err))
 	}

@@ -102,7 +102,7 @@ func (r *Report) detail() (lines string) {
 	switch f := r.Failures[0]; {
 	case f.Kind == event.Divergence, f.Kind == event.Escape, f.Kind == event.ToolError:
 		return head(f.Detail, findingLines)
-	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck):
+	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck || f.Kind == event.TimedOut || f.Kind == event.Leak):
 		for _, frame := range f.Stack {
 			lines += fmt.Sprintf("%s  %v\n", frame.Func(), frame)
 		}

@@ -136,7 +136,8 @@ type Outcome struct {
 	Probes   []Reached
 	Points   []point.Tally  // if requested
 	History  *track.History // if requested
-	Noticed  int            // how often a mutation made a difference
+	Faults   Faults
+	Noticed  int // how often a mutation made a difference
 
 	Packets    bytes.Buffer
 	CaptureErr error // why packets are missing, there or in the test's own capture
@@ -146,7 +147,8 @@ type Outcome struct {
 	Forced    bool // Host.Boot killed a process that Request.Change was to spare
 	Returned  bool // the body returned
 	Skipped   bool // by t.Skip
-	Expected  bool // the first failure matches ExpectFailure
+	Expected  bool // the first failure matches ExpectFailure, or is known
+	Known     bool // it matches KnownFailure or -dst.known
 }
 
 // maxFailures bounds the failures that are kept. Later ones are often consequences of the first.
