@@ -25,8 +25,12 @@ func (q *inquiry) gather() {
 	}
 	q.explainStart()
 	q.explainExits()
+	q.explainLingering()
+	q.explainFailedCalls()
+	q.explainWrongAddresses()
 	q.explainHang()
 	q.explainDatabases()
+	q.explainOverlap()
 }
 
 func (q *inquiry) add(e report.Evidence) {
@@ -66,15 +70,20 @@ func rank(e report.Evidence) int {
 		required && e.Topic == report.LostData,
 		required && e.Topic == report.Stall && !e.Vague,
 		required && e.Topic != report.Timing && !e.Vague,
+		e.Topic == report.Overlap && !e.Vague,
 		required && e.Topic != report.Timing && e.Topic != report.Stall,
-		e.Topic == report.Deadlock || e.Topic == report.Crash && !e.Vague,
+		e.Topic == report.Deadlock,
+		(e.Topic == report.Lingering || e.Topic == report.Address || e.Topic == report.FailedCall) && !e.Vague,
+		e.Topic == report.Crash && !e.Vague,
 		required,
 		e.Topic == report.LostData || e.Topic == report.Disk && !e.Vague,
 		e.Topic == report.Exit,
 		e.Topic == report.Blocked && !e.Vague,
-		e.Topic == report.Database,
-		e.Topic != report.Blocked && e.Topic != report.Workload,
-		e.Topic == report.Blocked,
+		e.Topic == report.Database && !e.Vague,
+		e.Topic == report.Overlap,
+		e.Topic == report.Lingering || e.Topic == report.FailedCall,
+		e.Topic != report.Blocked && e.Topic != report.Workload && e.Topic != report.Database,
+		e.Topic != report.Workload,
 		true,
 	}, true)
 }
@@ -136,7 +145,7 @@ func (q *inquiry) timeline() []*event.Event {
 			}
 		}
 	}
-	for _, e := range slices.Backward(last(filter(q.past, q.hasValue), maxRelated)) {
+	for _, e := range slices.Backward(last(filter(q.past, func(e *event.Event) bool { return q.hasValue(e) && !q.isOwnFile(e) }), maxRelated)) {
 		add(e)
 	}
 	if len(list) == 1 {

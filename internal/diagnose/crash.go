@@ -73,8 +73,15 @@ func sinceBoot(events []*event.Event, host string) []*event.Event {
 }
 
 // effects returns the effects of a host among some events.
-func effects(events []*event.Event, host string) []*event.Event {
-	return filter(events, func(e *event.Event) bool { return e.Host == host && isEffect(e) })
+func (q *inquiry) effects(events []*event.Event, host string) []*event.Event {
+	return filter(events, func(e *event.Event) bool {
+		return e.Host == host && isEffect(e) && (!q.isOwnFile(e) || q.lostData(host))
+	})
+}
+
+// lostData reports whether the evidence says that a power loss took data from a host.
+func (q *inquiry) lostData(host string) bool {
+	return slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.LostData && v.Events[0].Host == host })
 }
 
 // finished returns when an effect had taken place.
@@ -93,7 +100,7 @@ func (q *inquiry) otherKill(in *event.Injection) report.Evidence {
 	}) {
 		clause += " at another point, which may only set the timing"
 	}
-	return report.Evidence{Topic: report.Crash, Vague: true, Clause: clause + at(in.Fault)}
+	return report.Evidence{Topic: report.Crash, Vague: true, Clause: clause + at(in.Fault), Events: []*event.Event{in.Exit}}
 }
 
 func isKill(e *event.Event) bool { return e.Fate == event.Crashed || e.Fate == event.PowerLost }
@@ -105,7 +112,7 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	in := q.run.Injections[k-1]
 	host, v := in.Exit.Host, report.Evidence{Topic: report.Crash, Events: []*event.Event{in.Exit}}
 	events := life(q.run, in.Exit)
-	done := effects(events, host)
+	done := q.effects(events, host)
 	since := in.At // from when effects were prevented
 	if slices.ContainsFunc(done, func(e *event.Event) bool { return e.At == since || finished(e) == since }) {
 		since++
@@ -220,7 +227,7 @@ func (q *inquiry) missedEffects(c trial.Change, candidate func(*event.Event) boo
 	if run == nil {
 		return nil, false
 	}
-	upcoming := filter(effects(run.Events, in.Exit.Host), func(e *event.Event) bool { return candidate(e) && finished(e) < in.At+lookahead })
+	upcoming := filter(q.effects(run.Events, in.Exit.Host), func(e *event.Event) bool { return candidate(e) && finished(e) < in.At+lookahead })
 	slices.SortStableFunc(upcoming, func(a, b *event.Event) int { return cmp.Compare(finished(a), finished(b)) })
 	after := func(i int) trial.Request { return until(finished(upcoming[min(i, len(upcoming)-1)]) + 1) }
 	step := func(i int) int { return i + max(1, i/3) }
@@ -237,7 +244,7 @@ func (q *inquiry) missedEffects(c trial.Change, candidate func(*event.Event) boo
 			break
 		}
 		q.passing = new(after(i))
-		return filter(effects(life(run, run.Injections[c.Postpone-1].Exit), in.Exit.Host), candidate), true
+		return filter(q.effects(life(run, run.Injections[c.Postpone-1].Exit), in.Exit.Host), candidate), true
 	}
 	return upcoming, false
 }

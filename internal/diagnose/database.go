@@ -30,18 +30,11 @@ type anomaly struct {
 func (q *inquiry) explainDatabases() {
 	const most = 4
 	var sql, redis []*transaction
-	servers := map[string]bool{}
 	for _, t := range transactionsOf(q.past) {
-		if servers[t.final().To] = true; t.final().isSQL() {
+		if t.final().isSQL() {
 			sql = append(sql, t)
 		} else {
 			redis = append(redis, t)
-		}
-	}
-	// A database expects to lose unsynced data. Unless a rerun shows otherwise, that is just a fault.
-	for i, v := range q.evidence {
-		if v.Topic == report.LostData && v.Proof == report.Observed && len(v.Events) > 0 && servers[v.Events[0].Host] {
-			q.evidence[i].Topic, q.evidence[i].Details = report.Fault, nil
 		}
 	}
 	sql, redis = last(sql, maxTransactions), last(redis, maxTransactions)
@@ -62,7 +55,55 @@ func (q *inquiry) explainDatabases() {
 		}
 		q.add(v)
 	}
+	if len(best) == 0 {
+		q.addLastStatements(slices.Concat(sql, redis))
+	}
 }
+
+// addLastStatements adds what the failing host has last sent to a database, if the diagnosis does not
+// show any statement yet.
+func (q *inquiry) addLastStatements(all []*transaction) {
+	const most = 3
+	var list []*statement
+	for _, t := range all {
+		list = append(list, t.statements...)
+	}
+	slices.SortStableFunc(list, func(a, b *statement) int { return cmp.Compare(a.At, b.At) })
+	list = slices.DeleteFunc(list, func(s *statement) bool { return s.Line == "" || q.failure.Host != "" && s.Host != q.failure.Host })
+	if len(list) == 0 || slices.ContainsFunc(list, func(s *statement) bool { return q.covered(s.Event) }) {
+		return
+	}
+	final := list[len(list)-1]
+	v := report.Evidence{Topic: report.Database, Proof: report.Observed, Vague: true, Clause: fmt.Sprintf("%s's last statements to %s were", final.Host, final.To)}
+	for _, s := range last(slices.DeleteFunc(list, func(s *statement) bool { return s.Host != final.Host || s.To != final.To }), most) {
+		outcome := "no response"
+		if s.answered() {
+			outcome = text.Shorten(s.response.Label(), 60)
+		}
+		v.Details, v.Events = append(v.Details, s.String()+": "+outcome), append(v.Events, s.Event)
+	}
+	q.add(v)
+}
+
+// findRecovered returns the database servers that have not failed by themselves. Their files are
+// their own business: a database expects to lose what it has not synced.
+func (q *inquiry) findRecovered() map[string]bool {
+	servers := map[string]bool{}
+	for _, e := range q.past {
+		if e.Role == event.Command && slices.Contains(q.run.Installed, e.To) {
+			servers[e.To] = true
+		}
+	}
+	for _, e := range q.past {
+		if e.Fate == event.Aborted || e.Fate == event.Panicked {
+			delete(servers, e.Host)
+		}
+	}
+	return servers
+}
+
+// isOwnFile reports whether an event is about a file of a database that has recovered.
+func (q *inquiry) isOwnFile(e *event.Event) bool { return e.File != "" && q.recovered[e.Host] }
 
 // sharedWords counts the words of the failure message that occur in an anomaly's statements.
 func (q *inquiry) sharedWords(a anomaly) (n int) {
@@ -167,12 +208,13 @@ func overwrites(sql []*transaction) (list []anomaly) {
 	for _, write := range commits {
 		read := cmp.Or(
 			lastRead([]*transaction{write.of}, write.table, write.At, func(*statement) bool { return true }),
+			lastRead(sql, write.table, write.At, func(s *statement) bool { return s.sameCaller(write.statement) && write.At-s.At < time.Minute }),
 			lastRead(sql, write.table, write.At, func(s *statement) bool { return s.Host == write.Host && write.At-s.At < time.Minute }))
 		if read == nil {
 			continue
 		}
 		i := slices.IndexFunc(commits, func(other commit) bool {
-			concurrent := other.of != write.of && (read.of == write.of || other.Host != write.Host)
+			concurrent := other.of != write.of && (read.of == write.of || other.Host != write.Host || read.sameCaller(write.statement) && !other.sameCaller(read))
 			return concurrent && other.table == write.table && read.End < other.when && other.when <= write.when
 		})
 		if i >= 0 {

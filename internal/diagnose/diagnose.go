@@ -6,6 +6,7 @@ package diagnose
 import (
 	"cmp"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -37,6 +38,9 @@ type Result struct {
 var ErrNotReproduced = errors.New("the same seed ran differently the second time, so the test or the program depends on " +
 	"something outside the simulation; find it with -dst.check")
 
+// manySteps take about a second. The real time of a run would make the result depend on the machine.
+const manySteps = 500_000
+
 // An inquiry is a diagnosis in progress.
 type inquiry struct {
 	Case
@@ -44,10 +48,11 @@ type inquiry struct {
 	deadline time.Time     // of the current phase
 	patience time.Duration // for one rerun, which may never end without its fault
 
-	failure   event.Failure  // of the minimized run
-	run       *event.Run     // the minimized run
-	past      []*event.Event // its events up to the failure
-	values    []string       // see findValues
+	failure   event.Failure   // of the minimized run
+	run       *event.Run      // the minimized run
+	past      []*event.Event  // its events up to the failure
+	values    []string        // see findValues
+	recovered map[string]bool // see findRecovered
 	evidence  []report.Evidence
 	explained []*event.Event // the faults of the injections that have evidence
 	passing   *trial.Request // the nearest run that passes, or nil
@@ -57,8 +62,8 @@ type inquiry struct {
 //
 //dst:ignore wallclock the budget is real time, outside of worlds
 func Diagnose(c Case) (*Result, error) {
-	start := time.Now()
-	first := c.Runs.Run(trial.Request{Plan: c.Plan, Scenario: c.Scenario, Decisions: true})
+	start, slow := time.Now(), len(c.Failed.Binaries) > 0 || c.Failed.Steps() > manySteps
+	first := c.Runs.Run(trial.Request{Plan: c.Plan, Scenario: c.Scenario, Decisions: true, Events: slow})
 	if len(first.Failures) == 0 || first.Fingerprint() != c.Failed.Fingerprint() {
 		return nil, ErrNotReproduced
 	}
@@ -76,6 +81,9 @@ func Diagnose(c Case) (*Result, error) {
 		}
 		q.add(v)
 		return q.result(q.conclude()), nil
+	}
+	if slow {
+		q.search.Coarsen(first.Events.Effects)
 	}
 	q.search.Minimize()
 	q.search.Script()
@@ -152,8 +160,18 @@ func (q *inquiry) recordMinimized() (*trial.Outcome, error) {
 			break
 		}
 	}
-	q.values = q.findValues()
+	q.values, q.recovered = q.findValues(), q.findRecovered()
 	return o, nil
+}
+
+// insert adds an event to the minimized run, before the failure, and returns it.
+func (q *inquiry) insert(e *event.Event) *event.Event {
+	if !slices.Contains(q.past, e) {
+		i := slices.IndexFunc(q.past, func(p *event.Event) bool { return p.At > e.At || p.Kind == event.Check })
+		q.run.Events = slices.Insert(q.run.Events, i, e)
+		q.past = q.run.Events[:len(q.past)+1]
+	}
+	return e
 }
 
 // prove runs the first of some variants of the minimized run, and returns whether that shows what

@@ -67,6 +67,9 @@ func (q *inquiry) explainLostData(needs []need) {
 			other := func(d sched.Decision) bool { return d.At != sched.Epoch+int64(e.At) }
 			return n.choice == sched.ChoosePower && n.proof == report.Required && !slices.ContainsFunc(n.decisions, other)
 		})
+		if q.isOwnFile(e) && !required {
+			continue
+		}
 		named := strings.Contains(q.failure.Message, path.Base(e.File))
 		list = append(list, loss{e, findOrigin(e, q.past[:i]), reader, []int{unless(required), unless(named), directness, -int(e.At), -int(reader.At)}})
 	}

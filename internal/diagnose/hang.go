@@ -22,6 +22,9 @@ const suspicious = 3
 // there is one, and otherwise those that look stuck rather than idle.
 func (q *inquiry) explainHang() {
 	waits := filter(q.past, func(e *event.Event) bool { return e.Kind == event.Wait })
+	if q.explainBlamed(waits) || q.failure.Kind == event.Leak {
+		return
+	}
 	slices.SortStableFunc(waits, func(a, b *event.Event) int { return cmp.Compare(b.Blocked.Suspicion(), a.Blocked.Suspicion()) })
 	byNumber := map[uint32]*event.Event{}
 	for _, e := range waits {
@@ -48,7 +51,7 @@ func (q *inquiry) explainHang() {
 		}
 		joins := e.Left > 0 && event.Innermost(e.Blocked.Stack).InMainModule() // the test, waiting for its workers
 		internal := len(q.evidence) > 0 && !e.Blocked.Locking() && !slices.ContainsFunc(e.Blocked.Stack, event.Frame.InMainModule)
-		if e.Blocked.Suspicion() < threshold || !hung && (joins || internal || e.At-e.Blocked.Since < longWait) {
+		if e.Blocked.Suspicion() < threshold || q.covered(e) || !hung && (joins || internal || isServing(e.Blocked) || e.At-e.Blocked.Since < longWait) {
 			continue
 		}
 		for _, e := range chain {
@@ -62,10 +65,36 @@ func (q *inquiry) explainHang() {
 	}
 }
 
+// explainBlamed adds the goroutine that the failure names, with the holders of the lock that it needs.
+// It reports whether there is one.
+func (q *inquiry) explainBlamed(waits []*event.Event) bool {
+	byNumber := map[uint32]*event.Event{}
+	for _, e := range waits {
+		byNumber[e.Go] = e
+	}
+	e := byNumber[q.failure.Goroutine]
+	if e == nil || q.failure.Goroutine == 0 {
+		return false
+	}
+	if chain, deadlock := lockChain(e, byNumber); deadlock {
+		q.addBlocked(report.Deadlock, chain)
+	} else if len(chain) > 1 || !q.covered(e) {
+		q.addBlocked(report.Blocked, chain)
+	}
+	return true
+}
+
+// isServing reports whether a goroutine waits for its next request or item of work: where one did
+// before any fault, on a server's socket, or directly in a function that the test has started.
+func isServing(g *event.Goroutine) bool {
+	receives := strings.HasPrefix(g.Reason, "chan receive") || g.Reason == "select"
+	return g.Usual || g.Socket != nil && g.Socket.Serves || receives && g.Task && len(g.Stack) == 1 && g.Call == ""
+}
+
 func (q *inquiry) addBlocked(topic report.Topic, list []*event.Event) {
 	v := report.Evidence{Topic: topic, Proof: report.Observed, Clause: blocked(list[0], "blocked"), Events: list}
 	g, kind := list[0].Blocked, q.failure.Kind
-	v.Vague = kind != event.Hang && !g.Task && !g.Locking() && (kind != event.TimedOut || g.Suspicion() < suspicious)
+	v.Vague = kind != event.Hang && list[0].Go != q.failure.Goroutine && !g.Task && !g.Locking() && (kind != event.TimedOut || g.Suspicion() < suspicious)
 	if topic == report.Deadlock {
 		v.Clause = blocked(list[0], "deadlocked")
 	}

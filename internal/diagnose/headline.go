@@ -9,6 +9,8 @@ import (
 // headline summarizes a diagnosis. CI reports show nothing else, so it has to stand alone.
 func (q *inquiry) headline(d *report.Diagnosis) string {
 	switch {
+	case d.Leads && d.Evidence[0].Proof == report.Observed && !d.Complete:
+		return lead(&d.Evidence[0]) + " Time ran out before reruns could confirm that."
 	case d.Leads:
 		return lead(&d.Evidence[0]) + q.stuck()
 	case !d.Complete:
@@ -27,7 +29,7 @@ func lead(v *report.Evidence) string {
 	switch n := len(v.Details); {
 	case n > 0 && v.Topic == report.Exit:
 		v.Clause, v.Details = v.Clause+"; "+v.Details[n-1], v.Details[:n-1]
-	case n > 0 && len(v.Events) > 0 && v.Events[0].Class != 0 && v.Events[0].Class != sched.ClassPause:
+	case n > 0 && (v.Topic == report.Address || v.Topic == report.Database || v.Topic == report.Overlap), n > 0 && len(v.Events) > 0 && v.Events[0].Class != 0 && v.Events[0].Class != sched.ClassPause:
 		v.Clause, v.Details = v.Clause+"; "+v.Details[0], v.Details[1:]
 	}
 	switch {
@@ -35,7 +37,9 @@ func lead(v *report.Evidence) string {
 		return "It fails because " + v.Clause + "."
 	case v.Topic == report.Deadlock || v.Topic == report.Blocked:
 		return "It fails while " + v.Clause + "."
-	case v.Topic == report.Crash:
+	case v.Topic == report.Database || v.Topic == report.Overlap:
+		return "It fails without any random fault, after " + v.Clause + "."
+	case v.Topic == report.Crash, v.Topic == report.Lingering, v.Topic == report.FailedCall:
 		return "Before the failure, " + v.Clause + "."
 	}
 	return "It fails after " + v.Clause + "."
@@ -64,6 +68,10 @@ func (q *inquiry) leads() bool {
 	switch v.Topic {
 	case report.Workload:
 		return false
+	case report.Lingering, report.Address, report.FailedCall:
+		return !v.Vague
+	case report.Database, report.Overlap:
+		return !v.Vague && q.faultFree() && !q.search.Expired
 	case report.Crash:
 		if (!v.Vague || len(q.explained) == 1) && q.search.Faults() == 0 && !q.search.Expired { // the only candidate
 			return true

@@ -119,12 +119,8 @@ func (q *inquiry) addDefaultRace(r race, others int) {
 
 // addRow inserts an event for an operation into the minimized run, before the failure.
 func (q *inquiry) addRow(o operation, verb string) *event.Event {
-	e := &event.Event{
+	return q.insert(&event.Event{
 		Kind: event.Switch, At: time.Duration(o.When - sched.Epoch), Host: o.host, Go: o.Go,
 		Text: fmt.Sprintf("goroutine %d %s", o.Go, verb), Line: event.Innermost(o.stack).String(),
-	}
-	i := slices.IndexFunc(q.past, func(p *event.Event) bool { return p.At > e.At || p.Kind == event.Check })
-	q.run.Events = slices.Insert(q.run.Events, i, e)
-	q.past = q.run.Events[:len(q.past)+1]
-	return e
+	})
 }

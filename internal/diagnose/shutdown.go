@@ -12,7 +12,7 @@ import (
 // requests it left unanswered.
 func (q *inquiry) shutdown(f *event.Event) report.Evidence {
 	host, i := f.Hosts[0], slices.Index(q.past, f)
-	previous := lastOf(effects(sinceBoot(q.past[:i+1], host), host))
+	previous := lastOf(q.effects(sinceBoot(q.past[:i+1], host), host))
 	v := report.Evidence{Topic: report.Crash, Clause: f.Text + between(previous, nil), Events: []*event.Event{f}}
 	if m := lastOf(q.received(host, f.At)); m != nil && (previous == nil || m.End > previous.At) {
 		v.Clause, previous = f.Text+" after "+name(m)+" arrived from "+m.Host, m
@@ -36,6 +36,6 @@ func (q *inquiry) shutdown(f *event.Event) report.Evidence {
 	}
 	events := life(q.run, exit)
 	q.addUnanswered(&v, filter(events, func(e *event.Event) bool { return e.To == host || e.Host == host }), lastOf)
-	q.addAftermath(&v, exit, lastOf(filter(effects(events, host), (*event.Event).Mutates)))
+	q.addAftermath(&v, exit, lastOf(filter(q.effects(events, host), (*event.Event).Mutates)))
 	return v
 }

@@ -118,6 +118,9 @@ func (s *statement) repeats(other *statement) bool {
 	return s.Text == other.Text && s.Body == other.Body
 }
 
+// sameCaller reports whether one goroutine has sent s and another statement.
+func (s *statement) sameCaller(other *statement) bool { return s.Go != 0 && s.Go == other.Go }
+
 // answered reports whether the client has received a response in time.
 func (s *statement) answered() bool {
 	return s.response != nil && s.response.Fate == event.Delivered && !s.canceled

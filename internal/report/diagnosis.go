@@ -69,6 +69,11 @@ const (
 	Deadlock Topic = "deadlock"
 	Blocked  Topic = "blocked"
 	Exit     Topic = "exit"
+
+	Lingering  Topic = "lingering"   // a fault that is still in effect
+	FailedCall Topic = "failed call" // on a socket, because of a fault
+	Address    Topic = "address"     // where nothing listens
+	Overlap    Topic = "overlap"     // of operations
 )
 
 // A Proof says how evidence was established.

@@ -60,11 +60,7 @@ func Kinds(made []sched.Decision) []sched.Choice {
 // Minimize replaces s.Plan by smaller plans that fail in the same way, until it finds no more or
 // time runs out. The steps that can remove most come first.
 func (s *Search) Minimize() {
-	// A smaller run may last longer. It must not fail by a fault that came after the failure.
-	s.Plan = Only(s.Plan, sched.ChooseFault, Of(sched.ChooseFault, s.Made))
-	for c := range s.Plan.Kinds {
-		s.Plan.Kinds[c] = s.Plan.Kinds[c] && len(Of(sched.Choice(c), s.Made)) > 0
-	}
+	s.listFaults()
 	// Drawn stalls depend on each other through their budget. Listed ones do not.
 	stalls := Of(sched.ChooseStall, s.Made)
 	if none, listed := Only(s.Plan, sched.ChooseStall, nil), Only(s.Plan, sched.ChooseStall, stalls); len(stalls) == 0 {
@@ -88,6 +84,15 @@ func (s *Search) Minimize() {
 		}
 	}
 	s.mergeStalls()
+}
+
+// listFaults limits the plan to the faults up to the failure. A smaller run may last longer, and must
+// not fail by a later one.
+func (s *Search) listFaults() {
+	s.Plan = Only(s.Plan, sched.ChooseFault, Of(sched.ChooseFault, s.Made))
+	for c := range s.Plan.Kinds {
+		s.Plan.Kinds[c] = s.Plan.Kinds[c] && len(Of(sched.Choice(c), s.Made)) > 0
+	}
 }
 
 // exactFaults is how many faults may stay in order to keep the message as it was.

@@ -1,0 +1,173 @@
+package diagnose
+
+import (
+	"cmp"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/sched"
+)
+
+// failedCall describes a Call event, as in "api's send to db failed with EPIPE (store.go:31)".
+func failedCall(c *event.Event) string {
+	peer := cmp.Or(c.To, c.Dst)
+	what := map[event.Op]string{event.Send: "send to ", event.Receive: "read from ", event.Connect: "dial to "}[c.Op] + peer
+	if peer == "" {
+		what = string(c.Op)
+	}
+	return fmt.Sprintf("%s's %s failed with %s%s", c.Host, what, c.Text, at(c))
+}
+
+// explainFailedCalls adds the calls on sockets that a fault has made fail. It needs no rerun.
+func (q *inquiry) explainFailedCalls() {
+	const perFault, alone = 2, 2
+	causes := filter(q.past, func(e *event.Event) bool {
+		return e.Kind == event.Exit || e.Class == sched.ClassNetwork || e.Class == sched.ClassLink || e.Class == sched.ClassConnection
+	})
+	calls := filter(q.run.Calls, func(c *event.Event) bool { return c.At <= q.failure.At && c.Line != "" })
+	// A dial is usually retried. The other calls leave a request in doubt, or a connection unusable.
+	slices.SortStableFunc(calls, func(a, b *event.Event) int { return unless(a.Op != event.Connect) - unless(b.Op != event.Connect) })
+	shown, lines := map[*event.Event]int{}, map[string]bool{}
+	// The failure may quote the error of one.
+	quoted := lastOf(filter(calls, func(c *event.Event) bool {
+		return c.Op != event.Connect && strings.Contains(q.failure.Message, c.Error) && q.failure.At-c.At < longWait
+	}))
+	if cause := causeOf(quoted, causes); cause != nil && !q.isolated() {
+		lines[failedCall(quoted)] = true
+		q.add(afterFault(q.insert(quoted), cause, false))
+	}
+	var others []report.Evidence
+	for _, c := range calls {
+		cause, line := causeOf(c, causes), failedCall(c)
+		if cause == nil || lines[line] || shown[cause] == perFault || c.Op == event.Connect && shown[cause] > 0 {
+			continue
+		}
+		shown[cause]++
+		if i := slices.IndexFunc(q.evidence, func(v report.Evidence) bool { return slices.Contains(v.Events, cause) }); i >= 0 {
+			v := &q.evidence[i]
+			lines[line], v.Details, v.Events = true, append(v.Details, line), slices.Insert(v.Events, min(2, len(v.Events)), q.insert(c))
+			v.Vague = v.Vague && v.Topic != report.Network
+		} else if c.Op != event.Connect && !q.isolated() {
+			others = append(others, afterFault(c, cause, true))
+		}
+	}
+	slices.SortStableFunc(others, func(a, b report.Evidence) int { return cmp.Compare(a.Events[0].At, b.Events[0].At) })
+	for _, v := range last(others, alone) {
+		q.insert(v.Events[0])
+		q.add(v)
+	}
+}
+
+func afterFault(call, cause *event.Event, vague bool) report.Evidence {
+	what := cause.Text
+	if cause.Kind == event.Exit {
+		what = cause.Host + " " + what
+	}
+	return report.Evidence{Topic: report.FailedCall, Proof: report.Observed, Vague: vague, Clause: failedCall(call) + ", because " + what, Events: []*event.Event{call, cause}}
+}
+
+// isolated reports whether reruns have found what the failure needs, so that other faults are noise.
+func (q *inquiry) isolated() bool {
+	return !q.fragile() && slices.ContainsFunc(q.evidence, func(v report.Evidence) bool {
+		return v.Proof == report.Required && v.Topic != report.Workload && !v.Vague
+	})
+}
+
+// causeOf returns the fault or the end of a process that explains a failed call, or nil.
+// The call may be nil.
+func causeOf(c *event.Event, causes []*event.Event) *event.Event {
+	if c == nil {
+		return nil
+	} else if len(c.HitBy) > 0 {
+		return c.HitBy[0]
+	}
+	unreachable := slices.Contains([]syscall.Errno{syscall.ENETUNREACH, syscall.EHOSTUNREACH, syscall.ENETDOWN, syscall.ETIMEDOUT}, c.Errno)
+	return lastOf(filter(causes, func(f *event.Event) bool {
+		switch {
+		case f.At > c.At || f.Class == sched.ClassConnection:
+			return false
+		case f.Kind == event.Exit:
+			return f.Host == c.To && c.To != c.Host && (!unreachable || f.Fate == event.PowerLost)
+		}
+		involved := len(f.Hosts) == 0 || slices.Contains(f.Hosts, c.Host) || slices.Contains(f.Hosts, c.To)
+		return unreachable && involved && (f.End == 0 || c.At <= f.End)
+	}))
+}
+
+// explainWrongAddresses adds the addresses that a host has dialed although nothing ever listened
+// there. It needs no rerun.
+func (q *inquiry) explainWrongAddresses() {
+	const most = 2
+	refused := filter(q.past, func(e *event.Event) bool {
+		return e.Kind == event.Packet && e.Proto == "udp" && e.Fate == event.Refused
+	})
+	dials := filter(q.run.Calls, func(c *event.Event) bool { return c.Op == event.Connect && c.At <= q.failure.At && c.HitBy == nil })
+	seen := map[string]bool{}
+	for _, e := range slices.Concat(dials, refused) {
+		dst, err := netip.ParseAddrPort(e.Dst)
+		if err != nil || len(seen) == most {
+			continue
+		}
+		target := e.Dst
+		if dst.Addr().IsLoopback() {
+			target = "localhost:" + strconv.Itoa(int(dst.Port()))
+		} else if e.To != "" {
+			target = e.To + ":" + strconv.Itoa(int(dst.Port()))
+		}
+		if seen[e.Host+" "+target] || q.wasServed(e, dst) {
+			continue
+		}
+		seen[e.Host+" "+target] = true
+		verb := map[string]string{"tcp": "dialed", "udp": "sent datagrams to"}[e.Proto]
+		v := report.Evidence{Topic: report.Address, Proof: report.Observed, Events: []*event.Event{e}}
+		v.Clause = fmt.Sprintf("%s %s %s%s, where nothing ever listened", e.Host, verb, target, at(e))
+		if v.Details = q.alternatives(e, dst); e.Kind == event.Call {
+			q.insert(e)
+		}
+		// A program may also dial an optional service, such as a collector of traces.
+		v.Vague = q.search.Faults() > 0 || len(q.run.Injections) > 0
+		q.add(v)
+	}
+}
+
+// wasServed reports whether the destination of a dial or datagram was right at some time.
+func (q *inquiry) wasServed(e *event.Event, dst netip.AddrPort) bool {
+	to := cmp.Or(e.To, e.Host)
+	if e.To == "" && !dst.Addr().IsLoopback() { // the address may have been a host's
+		return slices.ContainsFunc(q.past, func(p *event.Event) bool { return p.Dst == e.Dst && p.Fate == event.Delivered })
+	}
+	return slices.ContainsFunc(q.run.Listeners, func(l event.Listener) bool {
+		return l.Host == to && l.Proto == e.Proto && l.Addr.Port() == dst.Port() && (to == e.Host || !l.Addr.Addr().IsLoopback())
+	}) || e.Proto == "udp" && slices.ContainsFunc(q.past, func(p *event.Event) bool { return p.Src == e.Dst })
+}
+
+// alternatives lists who listens on the port of a wrong address, or else the ports of its host.
+func (q *inquiry) alternatives(e *event.Event, dst netip.AddrPort) (lines []string) {
+	var ports []string
+	for _, l := range q.run.Listeners {
+		switch port := strconv.Itoa(int(l.Addr.Port())); {
+		case l.Proto != e.Proto:
+		case l.Addr.Port() != dst.Port():
+			if l.Host == e.To && e.To != e.Host && !slices.Contains(ports, port) {
+				ports = append(ports, port)
+			}
+		case l.Addr.Addr().IsLoopback():
+			lines = append(lines, fmt.Sprintf("%s listens only on %v, which other hosts cannot reach", l.Host, l.Addr))
+		case slices.ContainsFunc(q.past, func(p *event.Event) bool { return p.Host == e.Host && p.To == l.Host }):
+			lines = append(lines, l.Host+" listens on port "+port)
+		default:
+			lines = append(lines, fmt.Sprintf("%s listens on port %s, and %s never contacted it", l.Host, port, e.Host))
+		}
+	}
+	if lines = slices.Compact(lines); len(lines) == 0 && len(ports) > 0 {
+		return []string{e.To + " listens on port " + text.List(ports[:min(len(ports), 5)])}
+	}
+	return lines[:min(len(lines), 2)]
+}

@@ -1,0 +1,121 @@
+//go:build dst
+
+package diagnosis
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"os"
+	"time"
+
+	"github.com/dstkit/dst"
+)
+
+func echoServer() error {
+	for l := must(net.Listen("tcp", ":7")); ; {
+		c := must(l.Accept())
+		go func() { _, _ = io.Copy(c, c) }()
+	}
+}
+
+// These need no rerun, which a budget of one nanosecond shows.
+func init() {
+	add("still black-holed", scenario{budget: "1ns", seed: 1, want: []string{
+		"Before the failure, a connection from api to db:7 was black-holed…it still is…api has been blocked for … reading from db in …(@silent)",
+	}, body: func(w *dst.World) {
+		w.Host("db", echoServer).WaitTCP(7)
+		w.Host("api").Go(func() {
+			for c := must(net.Dial("tcp", "db:7")); ; time.Sleep(time.Second) {
+				must(c.Write([]byte("x")))
+				must(c.Read(make([]byte, 1))) // @silent
+			}
+		})
+		time.Sleep(1500 * time.Millisecond)
+		w.Net().Connections("api", "db")[0].BlackHole()
+		w.Eventually("progress", time.Minute, func() error { return errors.New("none") })
+	}})
+	add("quoted error", scenario{budget: "1ns", seed: 1, want: []string{
+		"Before the failure, api's read from db failed with ECONNRESET (@reset), because db lost power",
+	}, body: func(w *dst.World) {
+		db := w.Host("db", echoServer).WaitTCP(7)
+		w.Host("api").Do(func() {
+			c := must(net.Dial("tcp", "db:7"))
+			time.Sleep(time.Second)
+			db.PowerLoss()
+			db.Restart()
+			time.Sleep(time.Second)
+			must(c.Write([]byte("x")))
+			_, err := c.Read(make([]byte, 1)) // @reset
+			w.Fatalf("query: %v", err)
+		})
+	}})
+	add("failed send", scenario{want: []string{"server's send to client failed with ENETUNREACH (@unsent)"}, body: func(w *dst.World) {
+		client := w.Host("client")
+		w.Host("server").Do(func() {
+			c := must(net.ListenPacket("udp", ":7"))
+			w.Net().Down("server")
+			if _, err := c.WriteTo([]byte("done"), &net.UDPAddr{IP: client.Addr().AsSlice(), Port: 7}); err != nil { // @unsent
+				w.Failf("the request is forgotten")
+			}
+		})
+	}})
+	add("wrong host", scenario{budget: "1ns", seed: 1, want: []string{
+		"api dialed localhost:7 (@wrong), where nothing ever listened; cache listens on port 7, and api never contacted it",
+	}, body: func(w *dst.World) {
+		w.Host("cache", echoServer).WaitTCP(7)
+		w.Host("api").Do(func() {
+			if _, err := net.Dial("tcp", "localhost:7"); err != nil { // @wrong
+				w.Failf("no cache")
+			}
+		})
+	}})
+	add("listens on loopback", scenario{want: []string{"api dialed cache:7", "cache listens only on 127.0.0.1:7"}, body: func(w *dst.World) {
+		w.Host("cache").Do(func() { must(net.Listen("tcp", "127.0.0.1:7")) })
+		w.Host("api").Do(func() { must(net.Dial("tcp", "cache:7")) })
+	}})
+	add("dials too early", scenario{not: []string{"nothing ever listened"}, body: func(w *dst.World) {
+		w.Host("cache", func() error { time.Sleep(time.Second); return echoServer() })
+		w.Host("api").Do(func() { _, _ = net.Dial("tcp", "cache:7") })
+		time.Sleep(time.Minute)
+		w.Failf("unrelated")
+	}})
+	add("idle loops", scenario{not: []string{"blocked"}, want: []string{"was duplicated"}, body: func(w *dst.World) {
+		received := make(chan int)
+		w.Host("server").Go(func() {
+			for c := must(net.ListenPacket("udp", ":7")); ; {
+				_, _, _ = c.ReadFrom(make([]byte, 10))
+				received <- 1
+			}
+		})
+		seen := 0
+		w.Host("server").Go(func() {
+			for n := range received {
+				seen += n
+			}
+		})
+		w.Host("server").WaitUDP(7)
+		faults := w.Chaos(dst.Chaos{Hosts: []string{"server"}, Kinds: dst.Duplication})
+		w.Host("client").Do(func() {
+			for c, i := must(net.Dial("udp", "server:7")), 0; i < 30; i++ {
+				must(c.Write([]byte("charge")))
+				time.Sleep(time.Second)
+			}
+		})
+		faults.Wait()
+		if time.Sleep(time.Minute); seen > 30 {
+			w.Failf("charged twice")
+		}
+	}})
+	add("overlap", scenario{want: []string{`the operations …overlapped`, `"load" was reading value (@emptyRead) just after "store" had been truncating value (@emptying)`}, body: func(w *dst.World) {
+		store := func(context.Context, dst.Call) error { return os.WriteFile("/value", []byte("x"), 0o600) } // @emptying
+		w.Host("app").Do(func() { check(store(context.Background(), dst.Call{})) })
+		w.Host("app").Clients(dst.Workload{}, dst.Op{Name: "store", Do: store}, dst.Op{Name: "load", Do: func(context.Context, dst.Call) error {
+			if len(must(os.ReadFile("/value"))) == 0 { // @emptyRead
+				w.Fatalf("the value is empty")
+			}
+			return nil
+		}}).Wait()
+	}})
+}
