@@ -8,6 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/harness"
 	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -118,6 +119,22 @@ func ExpectFailure(pattern string) Option {
 		panic(fmt.Sprintf("dst: ExpectFailure(%q): %v; use regexp.QuoteMeta to match literal text", pattern, err))
 	}
 	return func(c *config) { c.Expect = re }
+}
+
+// KnownFailure sets aside the seeds whose first failure matches the regular expression pattern, so
+// that a frequent failure does not hide the others:
+//
+//	dst.Run(t, body, dst.KnownFailure("missing effect"))
+//
+// Those seeds are counted and listed, but do not fail the test. The pattern is matched as that of
+// [ExpectFailure]. The option may be repeated, and -dst.known adds a pattern. KnownFailure panics if
+// pattern does not compile or matches every message.
+func KnownFailure(pattern string) Option {
+	re, err := setting.KnownPattern(pattern)
+	if err != nil {
+		panic(fmt.Sprintf("dst: KnownFailure(%q): %v", pattern, err))
+	}
+	return func(c *config) { c.Known = append(c.Known, re) }
 }
 
 // DefaultMaxStall is the bound on stalls under [World.Chaos], -dst.stalls and dst hunt.

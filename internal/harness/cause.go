@@ -20,7 +20,7 @@ const (
 	maxReports = 100 // of a test, and failed seeds that get a report file
 	maxListed  = 3   // failed seeds whose subtests and logs are shown without -v
 	maxChecks  = 3   // of a test that are diagnosed
-	maxSamples = 3   // seeds that are diagnosed for one check
+	maxSamples = 3   // runs that are diagnosed for one check
 
 	// By default, the first diagnosis of a check gets the time of budgetRuns runs, within limits.
 	budgetRuns   = 200
@@ -67,8 +67,9 @@ func (h *harness) reportExpected(t *testing.T, r *run) {
 	}
 }
 
-// reportFailure announces and diagnoses the first failure of a check. A later one gets a report of
-// its own only if its diagnosis adds something.
+// reportFailure announces the first failure of a check. A sweep leaves its diagnosis to
+// diagnoseSamples, since a later seed may fail with milder faults. A long sweep also diagnoses the
+// first one, since it may be interrupted.
 func (h *harness) reportFailure(t *testing.T, r *run) {
 	s, rep := h.sweep, h.newReport(r)
 	if h.fuzzing && testbin.Flag("fuzz") != "" { // the engine saves the input, and the next go test diagnoses it
@@ -87,11 +88,79 @@ func (h *harness) reportFailure(t *testing.T, r *run) {
 	if first && !r.result.Announced || testing.Verbose() {
 		h.say(t, rep.Announcement())
 	}
-	if at < 0 {
+	if at >= 0 && (r.file != nil || !h.sweeping() || first && h.farFromEnd(r.result.Took)) {
+		h.explain(t, r, rep, at, first)
+	}
+}
+
+func (h *harness) sweeping() bool { return h.opts.Tool == nil && h.sweep.Seeds.Len() > 1 }
+
+// farFromEnd reports whether the sweep will take much longer than a diagnosis, at some time per seed.
+func (h *harness) farFromEnd(perSeed time.Duration) bool {
+	const long, manySeeds = 5 * maxBudget, 100_000
+	left := h.sweep.Left().Len()
+	if h.set.Time != setting.Unset && time.Until(h.sweep.Until) < long { //dst:ignore wallclock outside of worlds
+		return false
+	}
+	return left > manySeeds || time.Duration(left)*perSeed > long //nolint:gosec // it is at most manySeeds
+}
+
+// reserve returns the part of go test's -timeout that is kept for diagnoseSamples.
+func (h *harness) reserve() time.Duration {
+	if !h.sweeping() || h.sweep.Count.Failed == 0 || h.set.Shrink == 0 {
+		return 0
+	}
+	return min(max(defaultBudget(h.longest), h.set.Shrink)/3*4, h.allowed/3)
+}
+
+// diagnoseSamples diagnoses the seeds with the fewest and mildest faults, when a sweep has ended.
+func (h *harness) diagnoseSamples() {
+	s := h.sweep
+	if !h.sweeping() || s.Crashes >= sweep.MaxCrashes {
 		return
 	}
-	d := h.diagnose(r, rep, diagnosisLines)
-	if !first {
+	running.Lock()
+	defer running.Unlock()
+	samples := s.Samples()
+	for i := s.Sampled; i < len(samples) && h.timeLeft() > time.Second+2*h.longest; i++ {
+		x := samples[i]
+		at := slices.IndexFunc(s.Reports, func(old *report.Report) bool { return old.Key() == x.Check })
+		if s.Sampled = i + 1; at < 0 || unrepeatable(x.Check.Kind) {
+			continue
+		}
+		leads := s.Reports[at].Saved == "" && !slices.ContainsFunc(samples[:i], func(y sweep.Sample) bool { return y.Check == x.Check })
+		diagnosed := s.Reports[at].Diagnosis != nil
+		if leads && diagnosed && s.Reports[at].Seed == x.Seed {
+			continue
+		} else if leads {
+			delete(h.diagnoses, x.Check) // that of the first failure was provisional
+		}
+		if h.budget(x.Check, x.Took, false) == 0 && (!leads || diagnosed || s.Reports[at].Seed == x.Seed) {
+			continue
+		}
+		s.Current = sweep.Run{Seed: x.Seed}
+		s.Enter(sweep.Diagnosing)
+		if r := h.runAgain(x.Seed); len(r.out.Failures) > 0 && r.out.Failures[0].Key() == x.Check {
+			h.explain(h.t, r, h.newReport(r), at, leads)
+		} else if rep := s.Reports[at]; leads {
+			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.ErrNotReproduced.Error())
+		}
+		s.Enter(sweep.Idle)
+	}
+}
+
+// runAgain repeats the first run of a seed, and discards what the body logs.
+func (h *harness) runAgain(seed uint64) *run {
+	defer h.state.buffer()()
+	defer h.state.rewind(h.state.get())
+	return h.firstRun(h.t, input{Run: sweep.Run{Seed: seed}, again: true})
+}
+
+// explain diagnoses a run whose check has the report at index at. A leading run replaces that report.
+// Another one gets a report of its own only if its diagnosis adds something.
+func (h *harness) explain(t *testing.T, r *run, rep *report.Report, at int, leads bool) {
+	s, d := h.sweep, h.diagnose(r, rep, diagnosisLines)
+	if !leads {
 		at = h.place(rep, at)
 	}
 	if d != nil && h.saves() && (at >= 0 || r.file != nil) {
@@ -123,22 +192,28 @@ func (h *harness) place(rep *report.Report, first int) int {
 	return len(reports)
 }
 
+func unrepeatable(k event.FailureKind) bool {
+	return k == event.Race || k == event.Divergence || k == event.ToolError || k == event.Runaway
+}
+
+func defaultBudget(run time.Duration) time.Duration {
+	return min(max(budgetRuns*run, minBudget), maxBudget)
+}
+
 // budget returns the real time for the diagnosis of a run, or 0 if it is not to be diagnosed.
-func (h *harness) budget(r *run) time.Duration {
-	unrepeatable := func(f event.Failure) bool {
-		return f.Kind == event.Race || f.Kind == event.Divergence || f.Kind == event.ToolError || f.Kind == event.Runaway
-	}
-	n, needed := h.diagnoses[r.out.Failures[0].Key()], budgetRuns*r.result.Took
-	if r.out.Runaway || slices.ContainsFunc(r.out.Failures, unrepeatable) || n == 0 && len(h.diagnoses) == maxChecks {
+func (h *harness) budget(check event.Key, took time.Duration, saved bool) time.Duration {
+	n, needed := h.diagnoses[check], budgetRuns*took
+	if n == 0 && len(h.diagnoses) == maxChecks {
 		return 0
 	}
-	budget := min(max(needed, minBudget), maxBudget)
+	budget := defaultBudget(took)
 	if h.set.Shrink != setting.Unset {
-		if budget = h.set.Shrink - h.spent; h.sweep.Left().Len() > 1 && !r.out.Expected {
-			budget -= budget / 3 // for the failures of later seeds
+		more := len(h.sweep.ByCheck) > len(h.diagnoses)+1 || h.sweep.Left().Len() > 1 && h.sweep.Sampled == 0 && h.opts.Expect == nil
+		if budget = h.set.Shrink - h.spent; more {
+			budget -= budget / 3 // for other failures
 		}
 	}
-	if n > 0 && r.file == nil {
+	if n > 0 && !saved {
 		if n >= maxSamples || needed > sampleBudget && h.set.Shrink == setting.Unset {
 			return 0
 		}
@@ -152,8 +227,8 @@ func (h *harness) budget(r *run) time.Duration {
 //
 //dst:ignore wallclock outside of worlds
 func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Result {
-	budget := h.budget(r)
-	if budget == 0 {
+	budget := h.budget(rep.Key(), r.result.Took, r.file != nil)
+	if budget == 0 || r.out.Runaway || slices.ContainsFunc(r.out.Failures, func(f event.Failure) bool { return unrepeatable(f.Kind) }) {
 		return nil
 	}
 	h.diagnoses[rep.Key()]++

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -47,7 +48,8 @@ type Options struct {
 	Cgo    bool   // hosts may call C, so runs may differ between machines
 	trial.Mode
 
-	Expect *regexp.Regexp // the failure that some seed must have, or nil
+	Expect *regexp.Regexp   // the failure that some seed must have, or nil
+	Known  []*regexp.Regexp // failures that do not fail the test
 
 	// These fields are for a tool that supplies the test itself, such as dst hunt.
 	Hooks *trial.Hooks     // of every run, or nil; Returned is reserved for the harness
@@ -79,6 +81,7 @@ type harness struct {
 	exhaustive bool          // all seeds run even after an expected failure
 	verified   string        // the conclusion of -dst.verify if all seeds pass, or ""
 	runaway    bool          // a seed exceeded a resource limit
+	allowed    time.Duration // by go test's -timeout, at the start
 	longest    time.Duration // real time of the slowest run
 
 	saved     []*saved.Failure                  // by earlier sweeps
@@ -99,7 +102,12 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	if err != nil {
 		t.Fatalf("dst: %v", err)
 	}
-	if set.Verify || set.Points || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON) != "" {
+	if opts.Tool != nil { // it has a budget and a baseline of its own
+		set.Time, set.Known = setting.Unset, nil
+	} else if set.Known != nil {
+		opts.Known = append(slices.Clip(opts.Known), set.Known)
+	}
+	if set.Verify || set.Points || set.Time != setting.Unset || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON) != "" {
 		testbin.BypassCache() // it does not track files outside the module, or the clock
 	}
 	if set.JSON != "" && !filepath.IsAbs(set.JSON) {
@@ -119,7 +127,11 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 
 // begin creates the sweep with [sweep.Begin] or [sweep.New].
 func (h *harness) begin(create func(sweep.Plan) *sweep.Sweep, seeds sweep.Seeds) {
-	h.sweep = create(sweep.Plan{Test: h.test, Seeds: seeds, Command: h.commands.Rerun, Stream: h.set.JSON})
+	plan := sweep.Plan{Test: h.test, Seeds: seeds, Command: h.commands.Rerun, Stream: h.set.JSON}
+	if h.set.Time != setting.Unset {
+		plan.Until = time.Now().Add(h.set.Time) //dst:ignore wallclock outside of worlds
+	}
+	h.sweep, h.allowed = create(plan), h.timeLeft()
 	h.pool = sweep.NewPool(h.sweep, &h.set, h.opts.Seeds)
 }
 
@@ -155,7 +167,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		s.Replayed = i + 1
 	}
 	stopped := ""
-	for i := s.Done; i < s.Seeds.Len() && (s.Count.Expected == 0 || h.exhaustive); i++ {
+	for i := s.Done; i < s.Seeds.Len() && (s.Count.Expected == 0 || h.exhaustive) && !s.TimeIsUp(); i++ {
 		if stopped = h.mustStop(); stopped != "" {
 			t.Errorf("dst: stopped %s\n%v", stopped, s)
 			break
@@ -164,6 +176,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		s.Done = i + 1
 		s.ShowProgress()
 	}
+	h.diagnoseSamples()
 	if stopped == "" {
 		h.conclude()
 	}
@@ -202,6 +215,7 @@ func (h *harness) chooseSeeds() sweep.Seeds {
 		seeds, err = sweep.Divide(seeds, h.set.Part)
 	default: // one shard's seeds may have no match
 		h.exhaustive, err = sweep.Unsharded(h.set.Part)
+		h.exhaustive = h.exhaustive && h.set.Time == setting.Unset
 	}
 	if err != nil {
 		h.t.Fatalf("dst: %v", err)
@@ -284,7 +298,7 @@ func (h *harness) mustStop() string {
 		return "after a seed exceeded a resource limit"
 	case h.sweep.Err != nil:
 		return "because the results cannot be written"
-	case h.timeLeft() < time.Second+h.longest:
+	case h.timeLeft() < time.Second+h.longest+h.reserve():
 		return "before go test's -timeout ends the process"
 	}
 	return ""
@@ -313,6 +327,9 @@ func (h *harness) conclude() {
 	case h.exhaustive && n.Ran > 1:
 		h.say(h.t, fmt.Sprintf("%d of %d seeds failed as expected", n.Expected, n.Ran))
 	case h.opts.Expect != nil || h.t.Failed():
+	case n.Known > 0:
+		h.notice(fmt.Sprintf("%d of %s passed, and %d had a known failure\n%s", n.Ran-n.Skipped-n.Known, text.Count(n.Ran, "seed"), n.Known,
+			strings.TrimSuffix(h.sweep.Table(), "\n")))
 	case h.verified != "" && n.Ran == h.sweep.Seeds.Len():
 		h.notice(h.verified)
 	case h.requested && n.Ran > 1:

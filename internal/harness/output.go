@@ -50,7 +50,7 @@ func (h *harness) print(output string) {
 	}
 }
 
-var verdictWords = map[report.Verdict]string{report.Passed: "ok", report.Failed: "FAIL", report.Skipped: "skip", report.Expected: "ok (expected failure)"}
+var verdictWords = map[report.Verdict]string{report.Passed: "ok", report.Failed: "FAIL", report.Skipped: "skip", report.Expected: "ok (expected failure)", report.Known: "ok (known failure)"}
 
 // printLine prints a seed's line for -dst.v.
 func (h *harness) printLine(t *testing.T, r *run) {
@@ -139,5 +139,5 @@ func (h *harness) finish(stopped string) {
 	if s.Count.Failed > 0 && s.Count.Ran > 1 {
 		h.t.Logf("%d of %d seeds failed", s.Count.Failed, s.Count.Ran)
 	}
-	fmt.Fprint(h.t.Output(), report.Blocks(s.Reports))
+	fmt.Fprint(h.t.Output(), report.Blocks(s.Reports), s.Table())
 }

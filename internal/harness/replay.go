@@ -142,7 +142,7 @@ func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent stri
 				break
 			}
 			start := time.Now()
-			if o := h.rerun(key.seed, req); len(o.Failures) > 0 {
+			if o := h.rerun(key.seed, req); len(o.Failures) > 0 && !o.Known {
 				message = o.Failures[0].Message
 			}
 			h.searched[key], h.searching = message, h.searching+time.Since(start)

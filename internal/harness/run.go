@@ -3,6 +3,8 @@ package harness
 import (
 	"errors"
 	"fmt"
+	"regexp"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -34,6 +36,7 @@ type input struct {
 	file      *saved.Failure
 	variation int  // of the file's scenario, from 1; 0 for the saved run
 	searched  bool // the seed is from a search for the file's failure
+	again     bool // it has run before, and has written its files
 	bytes     []byte
 	start     time.Duration // see trial.Hooks.Vary
 }
@@ -110,9 +113,13 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 	case !o.Returned && !o.Abandoned:
 		o.Fail(event.Failure{Kind: event.EarlyExit, Message: "body ended early, by runtime.Goexit"})
 	}
-	if re := h.opts.Expect; re != nil && len(o.Failures) > 0 {
+	if len(o.Failures) > 0 {
 		f := o.Failures[0]
-		o.Expected = re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former)
+		matches := func(re *regexp.Regexp) bool {
+			return re != nil && (re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former))
+		}
+		o.Known = !matches(h.opts.Expect) && f.Kind != event.ToolError && !o.Runaway && slices.ContainsFunc(h.opts.Known, matches)
+		o.Expected = o.Known || matches(h.opts.Expect)
 	}
 	return o, logged
 }
@@ -136,6 +143,9 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	if h.fuzzing { // inputs share seeds and names
 		set.Events = ""
 	}
+	if in.again {
+		set.Trace, set.Events, set.Compare, set.Verbose, set.Stop = "", "", "", 0, setting.Unset
+	}
 	req := h.request(in)
 	req.Trace, req.Events = h.opts.Twice || set.Trace != "", set.Events != "" || set.Compare != ""
 	req.Packets, req.Live = set.Pcap != "", set.Verbose >= 2
@@ -143,7 +153,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	if set.Stop != setting.Unset {
 		req.Stop = []time.Duration{set.Stop}
 	}
-	if h.opts.Expect != nil { // the log has to be captured to be matched
+	if h.opts.Expect != nil || len(h.opts.Known) > 0 { // the log has to be captured to be matched
 		defer h.state.buffer()()
 	}
 	start, before, failed := time.Now(), h.state.get(), t.Failed()
@@ -172,7 +182,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	if o.Expected = o.Expected && len(o.Failures) == 0; o.Expected {
 		o.Failures = expected
 	}
-	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Took: time.Since(start)}
+	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Faults: o.Faults, Took: time.Since(start)}
 	if req.Points {
 		r.result.Points = report.PointsOf(in.Seed, o.Points)
 	}

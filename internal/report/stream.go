@@ -39,6 +39,7 @@ const (
 	Skipped  Verdict = "skipped"
 	Failed   Verdict = "failed"
 	Expected Verdict = "expected" // it failed as ExpectFailure requires
+	Known    Verdict = "known"    // it failed as KnownFailure or -dst.known allows
 	Crashed  Verdict = "crashed"  // it ended the test process
 )
 
@@ -73,6 +74,8 @@ func SeedOf(o *trial.Outcome, saved bool) Seed {
 	s := Seed{Seed: o.Seed(), Saved: saved, Verdict: Passed, Failures: o.Failures, Gaps: o.Gaps, Strategy: o.Strategy()}
 	s.Fingerprint, s.Steps, s.Elapsed, s.Stalled = o.Fingerprint(), o.Steps(), o.Elapsed(), o.Stalled()
 	switch {
+	case o.Expected && o.Known:
+		s.Verdict = Known
 	case o.Expected:
 		s.Verdict = Expected
 	case len(o.Failures) > 0:
@@ -92,6 +95,9 @@ type Sweep struct {
 	Skipped    uint64 `json:"skipped"`
 	Expected   uint64 `json:"expected"`
 	Incomplete string `json:"incomplete,omitempty"` // why the sweep stopped early
+
+	Known    uint64  `json:"known,omitempty"`
+	Failures []Group `json:"failures,omitempty"`
 }
 
 // Add counts a seed.
@@ -106,6 +112,8 @@ func (s *Sweep) Add(v Verdict) {
 		s.Skipped++
 	case Expected:
 		s.Expected++
+	case Known:
+		s.Known++
 	}
 }
 

@@ -55,12 +55,19 @@ func (s *Sweep) ShowProgress() {
 func (p *progress) text(s *Sweep, now time.Time) string {
 	all, left := s.Seeds.Len(), s.Left().Len()
 	text := fmt.Sprintf("%s: %d of %d seeds", s.Test.Name, all-left, all)
+	if !s.Until.IsZero() {
+		text = fmt.Sprintf("%s: %d seeds", s.Test.Name, all-left)
+	}
 	if n := len(s.failed); n > 0 {
 		text += fmt.Sprintf(", %d failed", n)
 	}
 	rate := float64(p.ran) / now.Sub(p.began).Seconds()
 	text += fmt.Sprintf(", %.3g a second", rate)
-	if seconds := float64(left) / rate; seconds < 1e9 {
+	seconds := float64(left) / rate
+	if !s.Until.IsZero() {
+		seconds = min(seconds, max(0, s.Until.Sub(now).Seconds()))
+	}
+	if seconds < 1e9 {
 		text += fmt.Sprintf(", %v left", time.Duration(seconds)*time.Second)
 	}
 	return text

@@ -40,8 +40,7 @@ type entry struct {
 
 	Points *report.Points `json:",omitzero"`
 
-	Failed *uint64   `json:",omitzero"`
-	Check  event.Key `json:",omitzero"`
+	Failed *Sample `json:",omitzero"`
 
 	Report *report.Report `json:",omitzero"`
 	Index  int            `json:",omitzero"`
@@ -122,8 +121,7 @@ func (s *Sweep) apply(e entry) {
 	case e.Points != nil:
 		s.points = e.Points
 	case e.Failed != nil:
-		s.failed = append(s.failed, *e.Failed)
-		s.ByCheck[e.Check] = append(s.ByCheck[e.Check], *e.Failed)
+		s.addSample(*e.Failed)
 	case e.Index < len(s.Reports):
 		s.Reports[e.Index] = e.Report
 	default:

@@ -60,6 +60,9 @@ func (s Seeds) String() string {
 // kept, so this is about what a number can hold.
 const maxSeeds = 1 << 63
 
+// timedSeeds are more than -dst.time can run.
+const timedSeeds = 1_000_000_000_000
+
 const seedsHelp = "write a count such as 100 (seeds 1 to 100), a range such as 5-900, a list such as 1,7,9, or both: 1-3,9"
 
 // ParseSeed reads a seed: decimal, or hexadecimal after 0x.
@@ -155,6 +158,9 @@ func Requested(set *setting.Settings) (Seeds, error) {
 	if text == "" {
 		if set.Seeds.Flag {
 			return nil, fmt.Errorf("%s: no seeds are given; %s", source, seedsHelp)
+		}
+		if set.Time > 0 && !set.Verify && !set.Mutate {
+			return Seeds{{1, timedSeeds}}, nil
 		}
 		return nil, nil
 	}

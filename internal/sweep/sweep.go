@@ -25,6 +25,7 @@ type Sweep struct {
 	Err     error                  // from writing the results stream
 
 	failed   []uint64
+	groups   []*group
 	record   *record
 	id       int  // its index in the record
 	slot     slot // of its State
@@ -41,6 +42,8 @@ type Plan struct {
 	Seeds   Seeds
 	Command string // runs the test again, given a flag that selects seeds
 	Stream  string // the path of the results stream, or ""
+
+	Until time.Time `json:",omitzero"` // when it stops starting seeds, under -dst.time
 }
 
 // A State says how far a sweep has come.
@@ -49,8 +52,10 @@ type State struct {
 	Current  Run
 	Replayed int    // saved failures that are done
 	Done     uint64 // seeds, including those that -run or -skip excluded
+	Sampled  int    // entries of Samples whose diagnosis has begun
 	Crashes  int    // of the test process
 	Count    report.Sweep
+	Passing  report.Group
 	Probes   trial.Tallies
 }
 
@@ -95,6 +100,11 @@ func (r Run) Flag() string {
 // Left returns the seeds that have not finished.
 func (s *Sweep) Left() Seeds { return s.Seeds.slice(s.Done, s.Seeds.Len()) }
 
+// TimeIsUp reports whether the time of -dst.time has passed. At least one seed runs.
+func (s *Sweep) TimeIsUp() bool {
+	return !s.Until.IsZero() && s.Done > 0 && time.Now().After(s.Until) //dst:ignore wallclock outside of worlds
+}
+
 // Enter records a new phase.
 func (s *Sweep) Enter(p Phase) {
 	s.Phase = p
@@ -124,8 +134,10 @@ func (s *Sweep) End(r *Result) {
 	s.Count.Add(r.Run.Verdict)
 	s.Probes.Add(r.Probes)
 	s.addPoints(r)
-	if v := r.Run.Verdict; v == report.Failed || v == report.Crashed {
-		s.add(entry{Failed: &r.Run.Seed, Check: r.Run.Failures[0].Key()})
+	if v := r.Run.Verdict; v == report.Failed || v == report.Crashed || v == report.Known {
+		s.add(entry{Failed: sampleOf(r)})
+	} else if v == report.Passed {
+		s.Passing.Add(r.Faults)
 	}
 }
 
@@ -150,7 +162,10 @@ func (s *Sweep) Finish(incomplete string) {
 	if s.points != nil {
 		s.emit(report.Entry{Points: s.points})
 	}
-	s.Count.Seeds, s.Count.Incomplete = s.Seeds.Len(), incomplete
+	s.Count.Seeds, s.Count.Incomplete, s.Count.Failures = s.Seeds.Len(), incomplete, s.Groups()
+	if !s.Until.IsZero() {
+		s.Count.Seeds = s.Count.Ran
+	}
 	s.emit(report.Entry{Sweep: &s.Count})
 	s.Enter(Finished)
 }

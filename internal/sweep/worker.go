@@ -35,6 +35,7 @@ type Result struct {
 	Run       report.Seed
 	Probes    []trial.Reached `json:",omitzero"`
 	Points    *report.Points  `json:",omitzero"`
+	Faults    trial.Faults    `json:",omitzero"`
 	Took      time.Duration
 	Output    []byte `json:",omitzero"` // that the worker printed
 	Announced bool   `json:",omitzero"` // the worker has shown the failure to the user

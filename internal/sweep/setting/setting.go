@@ -2,9 +2,11 @@
 package setting
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -22,9 +24,10 @@ type Settings struct {
 
 	Verbose, Workers                             int
 	Check, Mutate, Verify, Points                bool
-	Shrink, Stop                                 time.Duration
+	Shrink, Stop, Time                           time.Duration
 	Schedule, Trace, Pcap, Events, Compare, JSON string
 	Stalls                                       trial.Stalls
+	Known                                        *regexp.Regexp // or nil
 }
 
 // A Value is the text of one setting.
@@ -52,6 +55,8 @@ func init() {
 	for name, usage := range map[string]string{
 		"seed":     "run only this `seed`",
 		"seeds":    "run these `seeds`: 100 (the first hundred), 5-900, 1,7,9, or kept (only saved failures)",
+		"time":     "run seeds for this `duration` in each test, and pass if none fails",
+		"known":    "set aside the seeds whose first failure matches this `regexp`",
 		"part":     "run this `shard` of the requested seeds: 3/8 is the third of eight",
 		"workers":  "run sweeps and minimize failures in `n` processes; 0 uses only the test process",
 		"schedule": "use this scheduling `strategy` for every seed",
@@ -101,6 +106,13 @@ func Load() (Settings, error) {
 		Workers: number(&err, "workers", strconv.Atoi, "a number of processes, or 0 to use only the test process"),
 		Shrink:  number(&err, "shrink", time.ParseDuration, "a duration such as 30s, or 0 to disable diagnosis"),
 		Stop:    number(&err, "stop", time.ParseDuration, "a duration since the start of the run, such as 3.239ms"),
+		Time:    number(&err, "time", positiveDuration, "a positive duration such as 10m"),
+	}
+	if v := lookup("known"); v.Text != "" {
+		var invalid error
+		if s.Known, invalid = KnownPattern(v.Text); invalid != nil {
+			return s, fmt.Errorf("%s: %w", v.Source, invalid)
+		}
 	}
 	if d := number(&err, "stalls", trial.ParseMaxStall, "true, false or a bound such as 200ms"); d != Unset {
 		s.Stalls = trial.StallsUpTo(d)
@@ -127,6 +139,25 @@ func number[N int | time.Duration](failed *error, name string, parse func(string
 		*failed = fmt.Errorf("%s: expected %s", v.Source, expected)
 	}
 	return n
+}
+
+func positiveDuration(text string) (time.Duration, error) {
+	d, err := time.ParseDuration(text)
+	if err == nil && d == 0 {
+		err = strconv.ErrRange
+	}
+	return d, err
+}
+
+// KnownPattern compiles the pattern of a known failure.
+func KnownPattern(pattern string) (*regexp.Regexp, error) {
+	re, err := regexp.Compile(pattern)
+	if err != nil {
+		return nil, fmt.Errorf("%w; put literal text between \\Q and \\E", err)
+	} else if re.MatchString("") {
+		return nil, errors.New("expected a part of the failure's message, found a pattern that matches the empty text, and so would hide every failure")
+	}
+	return re, nil
 }
 
 // level parses a number, or a boolean as 0 or 1.

@@ -112,7 +112,11 @@ func TestResultsStream(t *testing.T) {
 			t.Errorf("seed %d: started %d, ended %+v", i+1, started, ended)
 		}
 	}
-	if got, want := *all[len(all)-1].Sweep, (report.Sweep{Seeds: 40, Ran: 40, Failed: 3, Crashed: 1, Skipped: 1}); got != want {
+	got := *all[len(all)-1].Sweep
+	if len(got.Failures) != 2 || got.Failures[0].Seeds+got.Failures[1].Seeds != 3 {
+		t.Errorf("got %+v, want two distinct failures in three seeds", got.Failures)
+	}
+	if want := (report.Sweep{Seeds: 40, Ran: 40, Failed: 3, Crashed: 1, Skipped: 1, Failures: got.Failures}); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	if !slices.Equal(reports[0].Seeds, []uint64{1, 4}) {

@@ -1,0 +1,86 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/trial"
+)
+
+// A Group counts the seeds of a sweep that have failed at the same check.
+type Group struct {
+	Message string            `json:"message"` // the first line, for Mildest
+	Known   bool              `json:"known,omitempty"`
+	Seeds   uint64            `json:"seeds"`
+	Mildest uint64            `json:"mildest"`          // the seed with the fewest and mildest faults
+	Faults  map[string]uint64 `json:"faults,omitempty"` // the seeds with each kind of fault
+	Free    uint64            `json:"faultFree,omitempty"`
+}
+
+// Add counts a seed.
+func (g *Group) Add(f trial.Faults) {
+	if g.Seeds++; f.Total == 0 {
+		g.Free++
+	} else if g.Faults == nil {
+		g.Faults = map[string]uint64{}
+	}
+	for kind := range f.Kinds {
+		g.Faults[kind]++
+	}
+}
+
+// Table formats the distinct failures of a sweep, the most frequent first.
+// Passing describes the seeds without a failure.
+func Table(groups []Group, passing Group) string {
+	const mostRows, width = 20, 72
+	groups = slices.Clone(groups)
+	slices.SortStableFunc(groups, func(a, b Group) int { return cmp.Compare(b.Seeds, a.Seeds) })
+	var b strings.Builder
+	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "seeds\tmildest\tfailure\tfaults that they share")
+	for _, g := range groups[:min(len(groups), mostRows)] {
+		message := text.Shorten(strings.ReplaceAll(text.OneLine(g.Message), "\t", " "), width)
+		if g.Known {
+			message = "(known) " + message
+		}
+		fmt.Fprintf(w, "%5d\t%7d\t%s\t%s\n", g.Seeds, g.Mildest, message, g.shared(passing))
+	}
+	_ = w.Flush() // a Builder does not fail
+	if more := len(groups) - mostRows; more > 0 {
+		fmt.Fprintf(&b, "and %s\n", text.Count(more, "rarer failure"))
+	}
+	return b.String()
+}
+
+// shared lists the kinds of faults that at least three quarters of the seeds have, starting with
+// those that are rarest among the passing seeds.
+func (g Group) shared(passing Group) string {
+	const mostKinds = 4
+	excess := func(kind string) float64 {
+		return float64(g.Faults[kind])/float64(g.Seeds) - float64(passing.Faults[kind])/float64(max(passing.Seeds, 1))
+	}
+	kinds := slices.SortedFunc(maps.Keys(g.Faults), func(a, b string) int {
+		return cmp.Or(cmp.Compare(excess(b), excess(a)), cmp.Compare(a, b))
+	})
+	kinds = slices.DeleteFunc(kinds, func(k string) bool { return 4*g.Faults[k] < 3*g.Seeds })
+	var words []string
+	for _, k := range kinds[:min(len(kinds), mostKinds)] {
+		if g.Faults[k] < g.Seeds {
+			k += fmt.Sprintf(" (%d)", g.Faults[k])
+		}
+		words = append(words, k)
+	}
+	if len(kinds) > mostKinds {
+		words = append(words, "…")
+	}
+	list := cmp.Or(strings.Join(words, ", "), "none")
+	if g.Free > 0 && g.Free < g.Seeds {
+		list += fmt.Sprintf("; %d without any", g.Free)
+	}
+	return list
+}

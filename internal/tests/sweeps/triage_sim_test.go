@@ -1,0 +1,77 @@
+//go:build dst
+
+package sweeps
+
+import (
+	"regexp"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+// shallow fails after any power loss, and for another reason after any crash.
+func shallow(w *dst.World) {
+	w.Host("store", func() error { select {} })
+	faults := w.Chaos(dst.Chaos{Kinds: dst.PowerLosses | dst.Crashes, Until: 5 * time.Second})
+	if faults.Wait(); faults.Count(dst.PowerLosses) > 0 {
+		w.Fatalf("data is gone after a power loss")
+	} else if faults.Count(dst.Crashes) > 0 {
+		w.Fatalf("the index is corrupt")
+	}
+}
+
+func init() {
+	child.Tests["shallow"] = func(t *testing.T) { dst.Run(t, shallow, dst.Seeds(60)) }
+	child.Tests["all known"] = func(t *testing.T) {
+		dst.Run(t, shallow, dst.Seeds(60), dst.KnownFailure("is gone"), dst.KnownFailure("corrupt"))
+	}
+	child.Tests["one check"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("store", func() error { select {} })
+			faults := w.Chaos(dst.Chaos{Kinds: dst.PowerLosses | dst.Crashes, Until: 5 * time.Second})
+			if faults.Wait(); faults.Count(dst.PowerLosses|dst.Crashes) > 0 {
+				w.Fatalf("%d power losses and %d crashes", faults.Count(dst.PowerLosses), faults.Count(dst.Crashes))
+			}
+		}, dst.Seeds(100))
+	}
+	child.Tests["quick"] = func(t *testing.T) { dst.Run(t, func(*dst.World) {}) }
+}
+
+func matches(t *testing.T, r child.Result, patterns ...string) {
+	t.Helper()
+	for _, p := range patterns {
+		if !regexp.MustCompile(`(?m)` + p).MatchString(r.Out) {
+			t.Errorf("the output does not match %#q:\n%s", p, r.Out)
+		}
+	}
+}
+
+func TestTableOfFailures(t *testing.T) {
+	r := child.RunIn(t, t.TempDir(), "shallow", nil).Has(t, "seeds  mildest  failure")
+	matches(t, r, `^ +\d+ +\d+  .*data is gone after a power loss +power losses`, `^ +\d+ +\d+  .*the index is corrupt +crashes$`)
+}
+
+func TestMildestSeedIsDiagnosed(t *testing.T) {
+	r := child.RunIn(t, t.TempDir(), "one check", nil, "-dst.shrink=1m").Has(t)
+	matches(t, r, `^    seed \d+ failed.*: 0 power losses and [1-3] crashes\n.* seeds failed at the same check.*\n(.*\n)? +It fails because store crashed`)
+}
+
+func TestKnownFailures(t *testing.T) {
+	r := child.RunIn(t, t.TempDir(), "shallow", nil, "-dst.known=is gone").Has(t, "the index is corrupt")
+	matches(t, r, `\(known\) .*data is gone`)
+	if regexp.MustCompile(`seed \d+ failed.*data is gone`).MatchString(r.Out) {
+		t.Errorf("a known failure has a report:\n%s", r.Out)
+	}
+	child.RunIn(t, t.TempDir(), "all known", nil).Passes(t).Says(t, "had a known failure", "(known)")
+	child.Run(t, "shallow", "-dst.known=(").Has(t, "-dst.known=(: error parsing regexp")
+	child.Run(t, "shallow", "-dst.known=x|").Has(t, "would hide every failure")
+}
+
+func TestTimedSweep(t *testing.T) {
+	child.Run(t, "quick", "-dst.time=200ms").Passes(t).HasNot(t, "remaining seeds", "stopped")
+	child.Run(t, "quick", "-dst.time=1h", "-dst.seeds=20").Passes(t).Says(t, "20 of 20 seeds passed")
+	child.RunIn(t, t.TempDir(), "shallow", nil, "-dst.time=1h", "-dst.seeds=60").Has(t, "the index is corrupt")
+	child.Run(t, "quick", "-dst.time=0").Has(t, "expected a positive duration")
+}
