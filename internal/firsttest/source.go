@@ -35,8 +35,12 @@ func (t *Test) Source() ([]byte, error) {
 	if data.Main = t.mainExpr(t.place.dir); t.seen.plan.Migration.Package != "" {
 		data.Main, data.Setup = "", append(data.Setup, t.migrateAndBoot(data.Main)...)
 	}
+	data.Client = "server"
 	if slices.ContainsFunc(t.checks, func(c check) bool { return !c.Loopback() }) {
-		data.Setup = append(data.Setup, `client := w.Host("client")`)
+		data.Client, data.Setup = "client", append(data.Setup, `client := w.Host("client")`)
+	}
+	for _, r := range t.namedRequests(data.Client == "server") {
+		data.Ops = append(data.Ops, fmt.Sprintf("dst.Op{Name: %q, Do: func(context.Context, dst.Call) error {\nreturn %s\n}}", r.name, r.call))
 	}
 	err := template.Must(template.New("test").Parse(testTemplate)).Execute(&body, data)
 	if err != nil {
@@ -60,6 +64,8 @@ type testData struct {
 	Hosts        string   // the list of the databases' hosts
 	Setup        []string
 	Checks       []string
+	Client       string // the host of Ops
+	Ops          []string
 }
 
 // observerTest returns the test that starts package observer, for the directory dir. The tool may
@@ -157,14 +163,23 @@ func (t *Test) waits() (lines []string) {
 	return lines
 }
 
-// requests returns the statement with which a host checks the loopback ports, or all others.
-func (t *Test) requests(host string, loopback bool) (lines []string) {
+// A request is a call that checks the service.
+type request struct{ name, call string }
+
+// namedRequests returns the requests for the loopback ports, or for all others.
+func (t *Test) namedRequests(loopback bool) (list []request) {
 	for _, c := range t.checks {
 		if c.Loopback() != loopback {
 			continue
 		}
 		add := func(name string, c check) {
-			lines = appendNew(lines, fmt.Sprintf("w.Eventually(%q, time.Minute, func() error {\nreturn %s\n})", name, c.expr()))
+			r := request{name, c.expr()}
+			if slices.Contains(list, r) {
+				return
+			} else if slices.ContainsFunc(list, func(other request) bool { return other.name == name }) {
+				r.name = fmt.Sprintf("%s (%d)", name, len(list)+1) // operations need distinct names
+			}
+			list = append(list, r)
 		}
 		uses := c.usesByPath()
 		if !slices.ContainsFunc(uses, func(u observer.Use) bool { return u.Path == c.Request.Path }) {
@@ -174,6 +189,14 @@ func (t *Test) requests(host string, loopback bool) (lines []string) {
 			c.Request.Path, c.Status = u.Path, u.Status
 			add("GET "+u.Path+" works with "+u.Host, c)
 		}
+	}
+	return list
+}
+
+// requests returns the statement with which a host checks the loopback ports, or all others.
+func (t *Test) requests(host string, loopback bool) (lines []string) {
+	for _, r := range t.namedRequests(loopback) {
+		lines = append(lines, fmt.Sprintf("w.Eventually(%q, time.Minute, func() error {\nreturn %s\n})", r.name, r.call))
 	}
 	if lines == nil {
 		return nil
