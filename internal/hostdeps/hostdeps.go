@@ -8,6 +8,7 @@ package hostdeps
 
 import (
 	_ "math/rand/v2"  // for World.Rand
+	_ "os/signal"     // for Embed
 	_ "path/filepath" // for the positions of callers
 
 	_ "github.com/dstkit/dst/internal/chaos"  // for the methods of Faults
