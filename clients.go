@@ -36,7 +36,7 @@ type Workload struct {
 
 	// Checks turns on ready-made checks, such as [AllChecks]. [Clients.Wait] then also waits for the
 	// end of [World.Chaos]. With [NoLeaks], call [Host.Clients] before Chaos: it first runs each
-	// operation until that succeeds, and notes what the hosts hold.
+	// operation until that succeeds for each client, and notes what the hosts hold.
 	Checks Checks
 
 	// Patience is how long each of those checks waits after the faults. Zero means 3 minutes.

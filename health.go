@@ -27,7 +27,7 @@ const (
 	// does not count while the client's host is paused, or while Chaos affects its disk.
 	Deadlines
 
-	// Recovers checks that each operation succeeds again after the faults.
+	// Recovers checks that each operation succeeds again after the faults, for each client.
 	Recovers
 
 	// NoLeaks checks, when the body has returned, that no host has more goroutines, connections or
@@ -166,9 +166,17 @@ func (c *Clients) oldestAttempt() *attempt {
 	return nil
 }
 
-// succeedAll runs the operations in turn until each has succeeded. All are repeated, since one
-// may depend on the effect of another.
+// succeedAll makes each operation succeed once for each client, since a client may have a session of
+// its own. The clients take turns: minimization cannot remove these operations, so they must not race.
 func (c *Clients) succeedAll(predicate string) {
+	for client := range c.load.Clients {
+		c.succeedAs(client, predicate)
+	}
+}
+
+// succeedAs runs the operations in turn until each has succeeded. All are repeated, since one may
+// depend on the effect of another.
+func (c *Clients) succeedAs(client int, predicate string) {
 	pending := map[*operation]*attempt{} // with the last one that has failed
 	for _, op := range c.ops {
 		pending[op] = nil
@@ -178,7 +186,7 @@ func (c *Clients) succeedAll(predicate string) {
 			if len(pending) == 0 {
 				break
 			}
-			if a := c.perform(turn{Call: Call{ID: c.nextID()}, op: op}); a.succeeded {
+			if a := c.perform(turn{Call: Call{Client: client, ID: c.nextID()}, op: op}); a.succeeded {
 				delete(pending, op)
 			} else if _, ok := pending[op]; ok {
 				pending[op] = a

@@ -69,6 +69,7 @@ func (c *Clients) warmUp() {
 			h.watchOpens()
 		}
 	}
+	w.leaks.Clients += c.load.Clients
 	sched.Leave()
 	c.succeedAll(fmt.Sprintf("has not succeeded in %v, before any fault", c.load.Patience))
 	for waited, until := time.Duration(0), settleTime; waited < min(until, maxSettleTime); {

@@ -50,6 +50,8 @@ type Leak struct {
 
 // A Baseline is what is usual for a world's hosts. Hosts may swap roles, so most of it is shared.
 type Baseline struct {
+	Clients int // that run operations at the same time
+
 	goroutines  map[string]int  // the most of a host in a quiet state, by stack and by first function
 	connections map[string]int  // of each host in a quiet state
 	broken      int             // the most accepted connections of a host that were broken then
@@ -134,8 +136,10 @@ func (b *Baseline) Leak(c Census) *Leak {
 	for _, g := range c.Goroutines {
 		usual, known := b.goroutines[g.stack()], b.goroutines[g.entry()] > 0
 		allowed := usual
-		if usual > 0 || !known { // each connection may have a goroutine
-			allowed += max(0, connections-b.connections[c.Host])
+		if added := max(0, connections-b.connections[c.Host]); usual > 0 { // a pool may keep a worker for each client
+			allowed += max(added, b.Clients-1)
+		} else if !known { // each connection may have a goroutine
+			allowed += added
 		}
 		if g.Locking() || strings.HasPrefix(g.Reason, "chan send") && usual == 0 {
 			allowed = usual

@@ -206,3 +206,38 @@ func TestWithin(t *testing.T) {
 		w.Host("b").Do(func() { w.Within("Close", time.Minute, neverDone) })
 	}, dst.ExpectFailure(`"Close" has not returned after 1m0s`))
 }
+
+// Each client has a session with two goroutines, and all share a pool of workers that never shrinks.
+func TestSessionsAndPools(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		var sessions [3]sync.Once
+		app := w.Host("app")
+		var jobs chan struct{}
+		app.Do(func() { jobs = make(chan struct{}) })
+		app.Clients(dst.Workload{Checks: dst.NoLeaks}, dst.Op{Name: "work", Do: func(_ context.Context, c dst.Call) error {
+			sessions[c.Client].Do(func() { go heartbeat(nil); go heartbeat(nil) })
+			select {
+			case jobs <- struct{}{}:
+			default:
+				go func() {
+					for time.Sleep(time.Millisecond); ; time.Sleep(time.Millisecond) {
+						<-jobs
+					}
+				}()
+			}
+			time.Sleep(2 * time.Millisecond)
+			return nil
+		}}).Wait()
+	})
+}
+
+func TestEachClientRecovers(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("app").Clients(dst.Workload{Checks: dst.Recovers}, dst.Op{Name: "get", Do: func(_ context.Context, c dst.Call) error {
+			if c.Client == 2 {
+				return errors.New("session closed")
+			}
+			return nil
+		}}).Wait()
+	}, dst.ExpectFailure(`"get" still fails .*: session closed`))
+}
