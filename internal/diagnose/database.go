@@ -42,7 +42,7 @@ func (q *inquiry) explainDatabases() {
 		return cmp.Or(q.sharedWords(b)-q.sharedWords(a), cmp.Compare(b.statements[0].At, a.statements[0].At))
 	}
 	var best []anomaly
-	for _, list := range [][]anomaly{q.unfinishedWrites(sql), partialCommits(sql), overwrites(sql), staleReads(sql), q.unansweredCommands(redis), expiredLocks(redis)} {
+	for _, list := range [][]anomaly{q.unfinishedWrites(sql), partialCommits(sql), overwrites(sql), staleReads(sql), q.unansweredCommands(redis), expiredLocks(redis), resubscriptions(slices.Concat(sql, redis))} {
 		if len(list) > 0 {
 			best = append(best, slices.MinFunc(list, closer))
 		}
@@ -56,31 +56,37 @@ func (q *inquiry) explainDatabases() {
 		q.add(v)
 	}
 	if len(best) == 0 {
-		q.addLastStatements(slices.Concat(sql, redis))
+		q.addMentioned(slices.Concat(sql, redis))
 	}
 }
 
-// addLastStatements adds what the failing host has last sent to a database, if the diagnosis does not
-// show any statement yet.
-func (q *inquiry) addLastStatements(all []*transaction) {
-	const most = 3
+// addMentioned adds the last statements that have a value of the failure's message, or whose response
+// it quotes, if the diagnosis does not show any of them yet.
+func (q *inquiry) addMentioned(all []*transaction) {
+	const most, shortestQuote = 3, 12
 	var list []*statement
 	for _, t := range all {
-		list = append(list, t.statements...)
+		for _, s := range t.statements {
+			if r := s.response; q.hasValue(s.Event) || r != nil && len(r.Text) >= shortestQuote && strings.Contains(q.failure.Message, r.Text) {
+				list = append(list, s)
+			}
+		}
 	}
-	slices.SortStableFunc(list, func(a, b *statement) int { return cmp.Compare(a.At, b.At) })
-	list = slices.DeleteFunc(list, func(s *statement) bool { return s.Line == "" || q.failure.Host != "" && s.Host != q.failure.Host })
 	if len(list) == 0 || slices.ContainsFunc(list, func(s *statement) bool { return q.covered(s.Event) }) {
 		return
 	}
+	slices.SortStableFunc(list, func(a, b *statement) int { return cmp.Compare(a.At, b.At) })
 	final := list[len(list)-1]
-	v := report.Evidence{Topic: report.Database, Proof: report.Observed, Vague: true, Clause: fmt.Sprintf("%s's last statements to %s were", final.Host, final.To)}
+	v := report.Evidence{Topic: report.Database, Proof: report.Observed, Vague: true}
+	v.Clause = fmt.Sprintf("the failure mentions a part of %s's traffic with %s", final.Host, final.To)
 	for _, s := range last(slices.DeleteFunc(list, func(s *statement) bool { return s.Host != final.Host || s.To != final.To }), most) {
 		outcome := "no response"
 		if s.answered() {
 			outcome = text.Shorten(s.response.Label(), 60)
 		}
-		v.Details, v.Events = append(v.Details, s.String()+": "+outcome), append(v.Events, s.Event)
+		if line := s.String() + ": " + outcome; !slices.Contains(v.Details, line) {
+			v.Details, v.Events = append(v.Details, line), append(v.Events, s.Event)
+		}
 	}
 	q.add(v)
 }
@@ -296,6 +302,27 @@ func expiredLocks(redis []*transaction) (list []anomaly) {
 			list = append(list, anomaly{clause: clause, statements: []*statement{s, old}})
 		}
 		holders[l] = s
+	}
+	return list
+}
+
+var subscribes = regexp.MustCompile(`(?i)^(LISTEN|[PS]?SUBSCRIBE) `)
+
+// resubscriptions finds the subscriptions that a host has had to make again.
+func resubscriptions(all []*transaction) (list []anomaly) {
+	type subscription struct{ host, text string }
+	previous := map[subscription]*statement{}
+	for _, t := range all {
+		s := t.final()
+		if !subscribes.MatchString(s.Text) {
+			continue
+		}
+		key := subscription{s.Host, s.Text}
+		if old := previous[key]; old != nil && old.Src != s.Src && s.At-old.At > prompt {
+			clause := fmt.Sprintf("%s repeated %v on a new connection to %s, which keeps no messages for a subscriber that is away", s.Host, s, s.To)
+			list = append(list, anomaly{clause: clause, statements: []*statement{s}})
+		}
+		previous[key] = s
 	}
 	return list
 }

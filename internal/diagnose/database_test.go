@@ -10,12 +10,14 @@ import (
 )
 
 // explain returns the database evidence for exchanges of the form "client>server request | response",
-// 100 ms apart. A missing response is lost, and the server "redis" speaks that protocol.
+// 100 ms apart. A missing response is lost, and the server "redis" speaks that protocol. A client
+// may have a port.
 func explain(exchanges ...string) string {
-	q := &inquiry{run: new(event.Run), failure: event.Failure{At: time.Minute}}
+	q := &inquiry{run: new(event.Run), failure: event.Failure{At: time.Minute, Message: "got NOSCRIPT No matching script"}}
 	for i, exchange := range exchanges {
 		hosts, rest, _ := strings.Cut(exchange, " ")
 		client, server, _ := strings.Cut(hosts, ">")
+		host, _, _ := strings.Cut(client, ":")
 		text, result, answered := strings.Cut(rest, " | ")
 		at, proto := time.Duration(i+1)*100*time.Millisecond, protocol.Postgres
 		if server == "redis" {
@@ -23,7 +25,7 @@ func explain(exchanges ...string) string {
 		}
 		request := &event.Event{
 			Kind: event.Message, At: at, End: at + 1, Fate: event.Delivered, Proto: string(proto),
-			Host: client, Src: client, To: server, Dst: server, Text: text, IsRequest: true, Role: event.Command,
+			Host: host, Src: client, To: server, Dst: server, Text: text, IsRequest: true, Role: event.Command,
 		}
 		if q.past = append(q.past, request); answered {
 			response := &event.Event{Kind: event.Message, At: at + 2, End: at + 3, Fate: event.Delivered, Text: result, Request: request}
@@ -63,6 +65,11 @@ func TestDatabaseAnomalies(t *testing.T) {
 		{"lost publication", []string{"a>redis GET k", "a>redis PUBLISH c m", "a>redis PING"}, `a got no response to "PUBLISH c m" from redis`},
 		{"expired lock", []string{"a>redis SET l 1 PX 5 NX | OK", "b>redis SET l 2 PX 5 NX | (nil)", "b>redis SET l 2 PX 5 NX | OK"},
 			`b got the lock "SET l 2 PX 5 NX" that a had taken 200ms earlier and not released`},
+		{"resubscribed", []string{"a>db LISTEN c | LISTEN", "a2>db LISTEN c | LISTEN", "a:2>db LISTEN c | LISTEN"},
+			`a repeated "LISTEN c" on a new connection to db, which keeps no messages for a subscriber that is away`},
+		{"subscribed twice", []string{"a>redis SUBSCRIBE c | subscribe", "a>redis SUBSCRIBE c | subscribe"}, ""},
+		{"quoted response", []string{"a>redis EVALSHA f 0 | NOSCRIPT No matching script", "a>redis PING | PONG"},
+			`the failure mentions a part of a's traffic with redis; "EVALSHA f 0": NOSCRIPT No matching script`},
 		{"released lock", []string{"a>redis SET l 1 NX | OK", "a>redis EVALSHA f 1 l 1 | 1", "b>redis SET l 2 NX | OK"}, ""},
 	} {
 		if got := explain(c.exchanges...); got != c.want {

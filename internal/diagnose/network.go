@@ -159,11 +159,33 @@ func (q *inquiry) addUnanswered(v *report.Evidence, events []*event.Event, pick 
 	}
 }
 
-// repetition returns the next message from the same host that looks the same as m, or nil.
+// repetition returns the next message that may be a retry of m, or nil.
 func (q *inquiry) repetition(m *event.Event) *event.Event {
-	return firstOf(filter(q.past, func(e *event.Event) bool {
-		return e.IsMessage() && e.At > m.At && e.Host == m.Host && (e.To == m.To || m.IsRequest) && m.Text != "" && e.Text == m.Text && e.Body == m.Body
+	alike := filter(q.past, func(e *event.Event) bool {
+		return e.IsMessage() && e.Host == m.Host && (e.To == m.To || m.IsRequest) && m.Text != "" && e.Text == m.Text && e.Body == m.Body
+	})
+	return firstOf(filter(alike, func(e *event.Event) bool {
+		// A database driver sends on its caller's goroutine, and many callers send BEGIN or PING.
+		otherCaller := m.Role == event.Command && e.Go != m.Go && (alike[0] != m || e.At-m.At < prompt)
+		return e.At > m.At && !otherCaller && !q.startsOperation(e, m.At)
 	}))
+}
+
+// startsOperation reports whether a message is sent just as an operation of its host begins, after some time.
+func (q *inquiry) startsOperation(m *event.Event, after time.Duration) bool {
+	return slices.ContainsFunc(q.run.Operations, func(op *event.Event) bool {
+		return op.Host == m.Host && after < op.At && op.At <= m.At && m.At-op.At < prompt
+	}) && !slices.ContainsFunc(q.run.Operations, func(op *event.Event) bool { // an earlier one may still retry
+		return op.Host == m.Host && op.At <= after && (op.End == 0 || m.At <= op.End)
+	})
+}
+
+// isDelayed reports whether a fault holds a message back, without breaking its connection.
+func (q *inquiry) isDelayed(m *event.Event) bool {
+	return slices.ContainsFunc(q.past, func(f *event.Event) bool {
+		d := f.Disruption
+		return d != nil && d.Effect == event.StreamDelayed && d.Src == m.Src && d.Dst == m.Dst && m.At <= d.Until
+	})
 }
 
 // received returns the messages that a host had received by some time.
@@ -199,6 +221,8 @@ func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
 		outcome = "no response within " + text.Span(again.At-request.At)
 	case !response.Dropped():
 		return
+	case q.isDelayed(response):
+		outcome = "no response in time"
 	case request.IsRequest:
 		outcome = "response lost"
 	default:

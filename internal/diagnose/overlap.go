@@ -23,7 +23,10 @@ func (q *inquiry) faultFree() bool {
 // fault. It prefers those whose ID is in the failure's message, and then the last ones.
 func (q *inquiry) explainOverlap() {
 	const most = 4
-	if !q.faultFree() || slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Address }) {
+	many := len(shrink.Of(sched.ChooseOperation, q.search.Made)) > shrink.Few
+	if many && !q.search.Expired { // the failure needs their number, and some always overlap
+		return
+	} else if !q.faultFree() || slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Address }) {
 		return
 	}
 	end := func(e *event.Event) int64 { return int64(cmp.Or(e.End, q.failure.At)) }
@@ -41,7 +44,7 @@ func (q *inquiry) explainOverlap() {
 	if best == nil {
 		return
 	}
-	v := report.Evidence{Topic: report.Overlap, Proof: report.Observed, Vague: len(shrink.Of(sched.ChooseOperation, q.search.Made)) > shrink.Few}
+	v := report.Evidence{Topic: report.Overlap, Proof: report.Observed, Vague: many}
 	var names []string
 	for _, e := range last(best, most) {
 		names, v.Events = append(names, fmt.Sprintf("%q (ID %d)", e.Text, e.ID)), append(v.Events, q.insert(e))

@@ -49,5 +49,6 @@ func init() {
 	add("late reply", scenario{
 		body: thirdResponse(func(s *dst.Scenario) { s.Delay(1500 * time.Millisecond) }),
 		want: []string{because + "delayed what api sent by 1.5" + response + "…did not arrive in time"},
+		not:  []string{"response lost"},
 	})
 }

@@ -3,10 +3,12 @@
 package diagnosis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"net"
+	"net/http"
 	"os"
 	"time"
 
@@ -106,6 +108,31 @@ func init() {
 		faults.Wait()
 		if time.Sleep(time.Minute); seen > 30 {
 			w.Failf("charged twice")
+		}
+	}})
+	add("too many operations", scenario{not: []string{"overlapped"}, body: func(w *dst.World) {
+		used := 0
+		w.Host("app").Clients(dst.Workload{}, dst.Op{Name: "store", Do: func(context.Context, dst.Call) error {
+			time.Sleep(time.Millisecond)
+			if used++; used > 50 {
+				w.Fatalf("full")
+			}
+			return nil
+		}}).Wait()
+	}})
+	add("next operation is no retry", scenario{want: []string{"GET / → no response"}, not: []string{"response → GET /"}, body: func(w *dst.World) {
+		api := w.Host("api", func() error { return http.ListenAndServe(":80", nil) }).WaitTCP(80)
+		w.At(api.BeforeResponse("GET /")).Reset()
+		var first error
+		w.Host("client").Clients(dst.Workload{Clients: 1, Checks: dst.Recovers}, dst.Op{Name: "get", Do: func(context.Context, dst.Call) error {
+			resp, err := http.Get("http://api/")
+			if first = cmp.Or(first, err); err != nil {
+				return err
+			}
+			return resp.Body.Close()
+		}}).Wait()
+		if first != nil {
+			w.Failf("a request has failed")
 		}
 	}})
 	add("overlap", scenario{want: []string{`the operations …overlapped`, `"load" was reading value (@emptyRead) just after "store" had been truncating value (@emptying)`}, body: func(w *dst.World) {
