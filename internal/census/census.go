@@ -56,6 +56,7 @@ type Baseline struct {
 	connections map[string]int  // of each host in a quiet state
 	broken      int             // the most accepted connections of a host that were broken then
 	kept        map[int]bool    // by origin of the warm-up: whether a descriptor remained
+	keepers     map[string]bool // the lines of the program that have opened those that did
 	peaks       map[service]int // the most intact connections at any time
 }
 
@@ -67,7 +68,7 @@ type service struct {
 
 // NewBaseline returns an empty baseline.
 func NewBaseline() *Baseline {
-	return &Baseline{goroutines: map[string]int{}, connections: map[string]int{}, kept: map[int]bool{}, peaks: map[service]int{}}
+	return &Baseline{goroutines: map[string]int{}, connections: map[string]int{}, kept: map[int]bool{}, keepers: map[string]bool{}, peaks: map[service]int{}}
 }
 
 func (g Goroutine) stack() string { return strings.Join(g.Functions, "\n") + "\n" }
@@ -84,6 +85,13 @@ func (c *Census) count() (goroutines map[string]int, connections int) {
 
 func (c *Census) filter(keep func(Descriptor) bool) []Descriptor {
 	return slices.DeleteFunc(slices.Clone(c.Descriptors), func(d Descriptor) bool { return !keep(d) })
+}
+
+// line returns the innermost line of the program that has opened d. A pool or cache has one such line,
+// however many callers fill it.
+func (d Descriptor) line() string {
+	f := event.Innermost(d.Stack)
+	return f.Function + " " + f.String()
 }
 
 func (d Descriptor) abandoned() bool { return d.Accepted && d.Broken }
@@ -104,6 +112,9 @@ func (b *Baseline) AddQuiet(all []Census, origins int) (grown bool) {
 		for _, d := range c.Descriptors {
 			if d.Origin != 0 {
 				b.kept[d.Origin] = true
+			}
+			if len(d.Stack) > 0 {
+				b.keepers[d.line()] = true
 			}
 		}
 		for _, d := range c.filter(Descriptor.dialed) {
@@ -175,7 +186,7 @@ func (b *Baseline) descriptorLeak(c Census) *Leak {
 	}
 	for _, d := range c.Descriptors {
 		// Whether an accepted connection stays is the client's choice.
-		if kept, known := b.kept[d.Origin]; known && !kept && !d.Accepted {
+		if kept, known := b.kept[d.Origin]; known && !kept && !b.keepers[d.line()] && !d.Accepted {
 			same := c.filter(func(other Descriptor) bool { return other.Origin == d.Origin })
 			return &Leak{Resource: d.noun(), Stack: d.Stack, Clause: fmt.Sprintf("%s open%s, and had none in a quiet state", text.Count(len(same), d.noun()), d.example())}
 		}

@@ -241,3 +241,21 @@ func TestEachClientRecovers(t *testing.T) {
 		}}).Wait()
 	}, dst.ExpectFailure(`"get" still fails .*: session closed`))
 }
+
+// One function dials for a pool, on behalf of two callers. Only the first does so in the quiet state.
+func TestPoolWithTwoCallers(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("backend", backend).WaitTCP(7)
+		var pooled net.Conn
+		renew := func() (err error) {
+			if pooled != nil {
+				pooled.Close()
+			}
+			pooled, err = net.Dial("tcp", "backend:7")
+			return err
+		}
+		app := w.Host("app")
+		vote := dst.Op{Name: "vote", Do: func(context.Context, dst.Call) error { return renew() }}
+		app.Clients(dst.Workload{Clients: 1, Checks: dst.NoLeaks}, vote, dst.Op{Name: "append", Do: func(context.Context, dst.Call) error { return renew() }}).Wait()
+	}, dst.Seeds(10))
+}
