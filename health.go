@@ -24,7 +24,7 @@ const (
 	Returns Checks = 1 << iota
 
 	// Deadlines checks that every operation returns within 5 seconds of its context's deadline. Time
-	// does not count while the client's host is paused, or while Chaos affects its disk.
+	// does not count while a host on which it runs is paused, or while Chaos affects that host's disk.
 	Deadlines
 
 	// Recovers checks that each operation succeeds again after the faults, for each client.
@@ -84,7 +84,7 @@ func (c *Clients) failure(name, format string, args ...any) event.Failure {
 // blame adds to f the stack of a blocked goroutine, which a diagnosis then starts from. If that
 // one waits in Host.Do, it is the stack of its function. It is called in kernel context.
 func (w *World) blame(f event.Failure, goroutine uint32) event.Failure {
-	for w.delegates[goroutine] != nil && w.delegates[goroutine].goroutine != 0 {
+	for w.delegates[goroutine].task != nil && w.delegates[goroutine].goroutine != 0 {
 		goroutine = w.delegates[goroutine].goroutine
 	}
 	waits := w.sw.Blocked()
@@ -102,7 +102,7 @@ func (c *Clients) watchDeadline(a *attempt) {
 	poll = func() {
 		if !a.running() {
 			return
-		} else if !c.h.m.Paused() && !w.chaos.HoldsDisk(chaosHost{c.h.m, c.h}) {
+		} else if !w.heldUp(delegate{c.h, a.task}) {
 			left -= time.Second
 		}
 		if left > 0 {
@@ -114,6 +114,11 @@ func (c *Clients) watchDeadline(a *attempt) {
 		w.stop()
 	}
 	w.sw.Schedule(&a.overdue, w.sw.Now()+int64(c.load.Timeout), fire(poll))
+}
+
+// heldUp reports whether a fault keeps a task from running, or one that it waits for on another host.
+func (w *World) heldUp(d delegate) bool {
+	return d.task != nil && (d.host.m.Paused() || w.chaos.HoldsDisk(chaosHost{d.host.m, d.host}) || w.heldUp(w.delegates[d.goroutine]))
 }
 
 // checkRecovery waits for the end of the faults, and makes the checks that follow it, once.

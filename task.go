@@ -148,15 +148,21 @@ func (h *Host) Do(f func()) {
 	h.await(job, h.do(job, f))
 }
 
+// A delegate is a task of a host that another goroutine waits for.
+type delegate struct {
+	host *Host
+	*task
+}
+
 // await blocks until a task of the host has ended.
 func (h *Host) await(job *task, pending *wait) {
 	w := h.w
 	sched.EnterCall()
 	caller := sched.CurrentGoroutine()
 	if w.delegates == nil {
-		w.delegates = map[uint32]*task{}
+		w.delegates = map[uint32]delegate{}
 	}
-	w.delegates[caller] = job
+	w.delegates[caller] = delegate{h, job}
 	sched.LeaveCall()
 	pending.park("Host.Do on " + h.name)
 	sched.EnterCall()

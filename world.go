@@ -54,7 +54,7 @@ type World struct {
 	workloads  []*Clients
 	leaks      *leakCheck             // nil unless a workload has NoLeaks
 	awaiting   map[*sched.Process]int // calls of Eventually in progress
-	delegates  map[uint32]*task       // by the goroutine that waits for it
+	delegates  map[uint32]delegate    // by the goroutine that waits for it
 	assertions *antithesis.Capture    // of the body, or nil
 
 	request  *trial.Request

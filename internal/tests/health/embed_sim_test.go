@@ -103,3 +103,16 @@ func TestMayLose(t *testing.T) {
 }
 
 func TestUnsyncedLog(t *testing.T) { dst.Run(t, appendLog(true), dst.Seeds(20)) }
+
+// An operation cannot meet its deadline while the host of its library is paused.
+func TestDeadlineOnPausedHost(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		library := dst.Embed(w.Host("app"), func() (int, error) { return 0, nil }, nil)
+		clients := w.Host("client").Clients(dst.Workload{Checks: dst.Deadlines}, library.Op("use", func(context.Context, dst.Call, int) error { return nil }))
+		time.Sleep(time.Second)
+		w.Host("app").Pause()
+		time.Sleep(20 * time.Second)
+		w.Host("app").Resume()
+		clients.Wait()
+	})
+}
