@@ -116,6 +116,8 @@ type Clients struct {
 	overtime time.Duration // until when Chaos excuses the lack of a success
 	vouched  bool          // an operation succeeded, or minimization dropped one that might have
 
+	goodTurns, badTurns int // see count
+
 	reserved  int        // the IDs that precede the first round
 	lastID    int        // the highest so far
 	abandoned []*attempt // that a client has given up on
@@ -185,9 +187,6 @@ func (c *Clients) begin() {
 	defer sched.Leave()
 	now := c.h.w.sw.Elapsed()
 	c.reserved, c.start, c.end, c.vouched = c.lastID, now, now+c.load.Until, false
-	for _, op := range c.ops {
-		op.succeeded, op.failed = 0, 0
-	}
 }
 
 // active reports whether clients still start operations. It is called in kernel context.
@@ -214,8 +213,8 @@ func (c *Clients) Stop() {
 	c.Wait()
 }
 
-// Succeeded returns how often the named operation has returned nil so far. It panics if the
-// workload has no such operation.
+// Succeeded returns how often the named operation has returned nil so far, including the calls that
+// [Workload.Checks] makes. It panics if the workload has no such operation.
 func (c *Clients) Succeeded(name string) int {
 	c.h.w.in()
 	sched.Enter()
@@ -233,11 +232,9 @@ func (w *World) checkWorkloads() {
 	sched.Enter()
 	workloads := w.workloads
 	for _, c := range workloads {
-		var succeeded, failed int
-		for _, op := range c.ops {
-			succeeded, failed = succeeded+op.succeeded, failed+op.failed
-		}
-		w.probe(trial.Site{Kind: probing.Workload, Name: c.h.name}, failed < 9*succeeded || succeeded == 0)
+		// Without any success the seed fails, unless one of Recovers has vouched for the workload.
+		exempt := c.goodTurns == 0 && (c.load.Checks&Recovers == 0 || c.badTurns == 0)
+		w.probe(trial.Site{Kind: probing.Workload, Name: c.h.name}, c.badTurns < 9*c.goodTurns || exempt)
 	}
 	sched.Leave()
 	for _, c := range workloads {

@@ -41,7 +41,7 @@ func (c *Clients) runClient(client int) {
 		// so even a skipped turn gets one.
 		go func() {
 			if t.at >= busyUntil && c.chosen(t) {
-				c.perform(t)
+				c.count(c.perform(t))
 				busyUntil = c.h.w.sw.Elapsed()
 			}
 			done <- struct{}{}
@@ -69,6 +69,17 @@ func (c *Clients) draw(client, round int) turn {
 		t.at += time.Duration(s.Int64N(int64(c.load.Interval)))
 	}
 	return t
+}
+
+// count notes the result of a turn, as opposed to an operation of a check.
+func (c *Clients) count(a *attempt) {
+	sched.Enter()
+	defer sched.Leave()
+	if a.succeeded {
+		c.goodTurns++
+	} else {
+		c.badTurns++
+	}
 }
 
 // nextID returns the ID for an operation outside the rounds.

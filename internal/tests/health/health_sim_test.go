@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/signal"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -258,4 +259,15 @@ func TestPoolWithTwoCallers(t *testing.T) {
 		vote := dst.Op{Name: "vote", Do: func(context.Context, dst.Call) error { return renew() }}
 		app.Clients(dst.Workload{Clients: 1, Checks: dst.NoLeaks}, vote, dst.Op{Name: "append", Do: func(context.Context, dst.Call) error { return renew() }}).Wait()
 	}, dst.Seeds(10))
+}
+
+// A test may compare the count with the service's state, so it includes the checks' own operations.
+func TestSucceededCountsAll(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		var calls atomic.Int64
+		clients := w.Host("app").Clients(dst.Workload{Checks: dst.AllChecks}, dst.Op{Name: "add", Do: func(context.Context, dst.Call) error { calls.Add(1); return nil }})
+		if clients.Wait(); int64(clients.Succeeded("add")) != calls.Load() {
+			w.Failf("Succeeded returns %d after %d calls", clients.Succeeded("add"), calls.Load())
+		}
+	})
 }
