@@ -138,7 +138,7 @@ func (c *Clients) checkRecovery() {
 		c.fatal(stuck, "hung "+stuck.op.Name, "operation %q has not returned %s", stuck.op.Name, c.afterPatience())
 	}
 	if c.load.Checks&Recovers != 0 {
-		c.succeedAll("still fails " + c.afterPatience())
+		c.succeedAll("still fails "+c.afterPatience(), func() {})
 	}
 }
 
@@ -173,15 +173,16 @@ func (c *Clients) oldestAttempt() *attempt {
 
 // succeedAll makes each operation succeed once for each client, since a client may have a session of
 // its own. The clients take turns: minimization cannot remove these operations, so they must not race.
-func (c *Clients) succeedAll(predicate string) {
+// It calls succeeded after each success.
+func (c *Clients) succeedAll(predicate string, succeeded func()) {
 	for client := range c.load.Clients {
-		c.succeedAs(client, predicate)
+		c.succeedAs(client, predicate, succeeded)
 	}
 }
 
 // succeedAs runs the operations in turn until each has succeeded. All are repeated, since one may
 // depend on the effect of another.
-func (c *Clients) succeedAs(client int, predicate string) {
+func (c *Clients) succeedAs(client int, predicate string, succeeded func()) {
 	pending := map[*operation]*attempt{} // with the last one that has failed
 	for _, op := range c.ops {
 		pending[op] = nil
@@ -193,6 +194,7 @@ func (c *Clients) succeedAs(client int, predicate string) {
 			}
 			if a := c.perform(turn{Call: Call{Client: client, ID: c.nextID()}, op: op}); a.succeeded {
 				delete(pending, op)
+				succeeded()
 			} else if _, ok := pending[op]; ok {
 				pending[op] = a
 			}

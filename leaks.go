@@ -21,6 +21,9 @@ const (
 	maxSettleTime = 30 * time.Second
 )
 
+// cleanupTime is how long after an operation its descriptors count as kept.
+const cleanupTime = 200 * time.Millisecond
+
 // A leakCheck is the state of [NoLeaks]. It is used in kernel context.
 type leakCheck struct {
 	*census.Baseline
@@ -71,7 +74,12 @@ func (c *Clients) warmUp() {
 	}
 	w.leaks.Clients += c.load.Clients
 	sched.Leave()
-	c.succeedAll(fmt.Sprintf("has not succeeded in %v, before any fault", c.load.Patience))
+	c.succeedAll(fmt.Sprintf("has not succeeded in %v, before any fault", c.load.Patience), func() {
+		time.Sleep(cleanupTime) //dst:ignore wallclock virtual: it runs in a world
+		sched.Enter()
+		defer sched.Leave()
+		w.leaks.AddKept(w.takeCensus())
+	})
 	for waited, until := time.Duration(0), settleTime; waited < min(until, maxSettleTime); {
 		time.Sleep(time.Second) //dst:ignore wallclock virtual: it runs in a world
 		waited += time.Second

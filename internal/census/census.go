@@ -9,6 +9,7 @@ package census
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
@@ -55,8 +56,8 @@ type Baseline struct {
 	goroutines  map[string]int  // the most of a host in a quiet state, by stack and by first function
 	connections map[string]int  // of each host in a quiet state
 	broken      int             // the most accepted connections of a host that were broken then
-	kept        map[int]bool    // by origin of the warm-up: whether a descriptor remained
-	keepers     map[string]bool // the lines of the program that have opened those that did
+	origins     int             // those up to it have opened descriptors without faults
+	keepers     map[string]bool // the openers of descriptors that have outlived an operation
 	peaks       map[service]int // the most intact connections at any time
 }
 
@@ -68,7 +69,7 @@ type service struct {
 
 // NewBaseline returns an empty baseline.
 func NewBaseline() *Baseline {
-	return &Baseline{goroutines: map[string]int{}, connections: map[string]int{}, kept: map[int]bool{}, keepers: map[string]bool{}, peaks: map[service]int{}}
+	return &Baseline{goroutines: map[string]int{}, connections: map[string]int{}, keepers: map[string]bool{}, peaks: map[service]int{}}
 }
 
 func (g Goroutine) stack() string { return strings.Join(g.Functions, "\n") + "\n" }
@@ -87,11 +88,13 @@ func (c *Census) filter(keep func(Descriptor) bool) []Descriptor {
 	return slices.DeleteFunc(slices.Clone(c.Descriptors), func(d Descriptor) bool { return !keep(d) })
 }
 
-// line returns the innermost line of the program that has opened d. A pool or cache has one such line,
-// however many callers fill it.
-func (d Descriptor) line() string {
-	f := event.Innermost(d.Stack)
-	return f.Function + " " + f.String()
+// opener identifies the innermost line of the program that has opened d, or else its origin. A pool or
+// cache has one such line, however many callers fill it.
+func (d Descriptor) opener() string {
+	if len(d.Stack) == 0 {
+		return strconv.Itoa(d.Origin)
+	}
+	return d.Stack[0].Function + " " + d.Stack[0].String()
 }
 
 func (d Descriptor) abandoned() bool { return d.Accepted && d.Broken }
@@ -100,29 +103,29 @@ func (d Descriptor) dialed() bool    { return d.Peer != "" && !d.Accepted }
 // AddQuiet adds a quiet state. The origins from 1 to origins have opened descriptors without faults.
 // It reports whether there are more goroutines of some kind than before.
 func (b *Baseline) AddQuiet(all []Census, origins int) (grown bool) {
-	for origin := len(b.kept) + 1; origin <= origins; origin++ {
-		b.kept[origin] = false
-	}
+	b.origins = origins
+	b.AddKept(all)
 	for _, c := range all {
 		goroutines, connections := c.count()
 		for key, n := range goroutines {
 			grown, b.goroutines[key] = grown || n > b.goroutines[key], max(b.goroutines[key], n)
 		}
 		b.connections[c.Host], b.broken = connections, max(b.broken, len(c.filter(Descriptor.abandoned)))
-		for _, d := range c.Descriptors {
-			if d.Origin != 0 {
-				b.kept[d.Origin] = true
-			}
-			if len(d.Stack) > 0 {
-				b.keepers[d.line()] = true
-			}
-		}
 		for _, d := range c.filter(Descriptor.dialed) {
 			s := service{c.Host, d.Port}
 			b.peaks[s] = max(b.peaks[s], len(c.dialedTo(d.Port)))
 		}
 	}
 	return grown
+}
+
+// AddKept notes the descriptors that are open between operations, as those of a pool or cache are.
+func (b *Baseline) AddKept(all []Census) {
+	for _, c := range all {
+		for _, d := range c.Descriptors {
+			b.keepers[d.opener()] = true
+		}
+	}
 }
 
 // AddDial notes that a host is about to open another connection to a port. A pool dials only if it
@@ -186,7 +189,7 @@ func (b *Baseline) descriptorLeak(c Census) *Leak {
 	}
 	for _, d := range c.Descriptors {
 		// Whether an accepted connection stays is the client's choice.
-		if kept, known := b.kept[d.Origin]; known && !kept && !b.keepers[d.line()] && !d.Accepted {
+		if 0 < d.Origin && d.Origin <= b.origins && !b.keepers[d.opener()] && !d.Accepted {
 			same := c.filter(func(other Descriptor) bool { return other.Origin == d.Origin })
 			return &Leak{Resource: d.noun(), Stack: d.Stack, Clause: fmt.Sprintf("%s open%s, and had none in a quiet state", text.Count(len(same), d.noun()), d.example())}
 		}

@@ -271,3 +271,20 @@ func TestSucceededCountsAll(t *testing.T) {
 		}
 	})
 }
+
+// A cache may happen to be empty in the quiet state.
+func TestCacheOfFiles(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		var cached *os.File
+		w.Host("app").Clients(dst.Workload{Clients: 1, Checks: dst.NoLeaks}, dst.Op{Name: "read", Do: func(context.Context, dst.Call) (err error) {
+			if cached == nil {
+				cached, err = os.Create("/table")
+			}
+			return err
+		}}, dst.Op{Name: "compact", Do: func(context.Context, dst.Call) error {
+			cached.Close()
+			cached = nil
+			return nil
+		}}).Wait()
+	}, dst.Seeds(10))
+}
