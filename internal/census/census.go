@@ -8,6 +8,7 @@ package census
 
 import (
 	"fmt"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,7 +58,7 @@ type Baseline struct {
 	connections map[string]int  // of each host in a quiet state
 	broken      int             // the most accepted connections of a host that were broken then
 	origins     int             // those up to it have opened descriptors without faults
-	keepers     map[string]bool // the openers of descriptors that have outlived an operation
+	keepers     map[string]bool // the openers or subjects of descriptors that have outlived an operation
 	peaks       map[service]int // the most intact connections at any time
 }
 
@@ -97,6 +98,17 @@ func (d Descriptor) opener() string {
 	return d.Stack[0].Function + " " + d.Stack[0].String()
 }
 
+// subject identifies the kind of file or connection that d is. Other sockets have only their opener.
+func (d Descriptor) subject() string {
+	switch {
+	case d.Path != "":
+		return path.Dir(d.Path) + "/*" + path.Ext(d.Path)
+	case d.dialed():
+		return fmt.Sprint(":", d.Port)
+	}
+	return d.opener()
+}
+
 func (d Descriptor) abandoned() bool { return d.Accepted && d.Broken }
 func (d Descriptor) dialed() bool    { return d.Peer != "" && !d.Accepted }
 
@@ -123,7 +135,11 @@ func (b *Baseline) AddQuiet(all []Census, origins int) (grown bool) {
 func (b *Baseline) AddKept(all []Census) {
 	for _, c := range all {
 		for _, d := range c.Descriptors {
-			b.keepers[d.opener()] = true
+			if d.Origin == 0 { // its opener is not known
+				b.keepers[d.subject()] = true
+			} else {
+				b.keepers[d.opener()] = true
+			}
 		}
 	}
 }
@@ -189,7 +205,7 @@ func (b *Baseline) descriptorLeak(c Census) *Leak {
 	}
 	for _, d := range c.Descriptors {
 		// Whether an accepted connection stays is the client's choice.
-		if 0 < d.Origin && d.Origin <= b.origins && !b.keepers[d.opener()] && !d.Accepted {
+		if 0 < d.Origin && d.Origin <= b.origins && !b.keepers[d.opener()] && !b.keepers[d.subject()] && !d.Accepted {
 			same := c.filter(func(other Descriptor) bool { return other.Origin == d.Origin })
 			return &Leak{Resource: d.noun(), Stack: d.Stack, Clause: fmt.Sprintf("%s open%s, and had none in a quiet state", text.Count(len(same), d.noun()), d.example())}
 		}

@@ -288,3 +288,21 @@ func TestCacheOfFiles(t *testing.T) {
 		}}).Wait()
 	}, dst.Seeds(10))
 }
+
+// A lasting connection precedes the warm-up, so its line is unknown. The same line dials brief ones.
+func TestConnectionFromBoot(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		dial := func() (net.Conn, error) { return net.Dial("tcp", "backend:7") }
+		w.Host("backend", backend).WaitTCP(7)
+		var lasting net.Conn
+		app := w.Host("app")
+		app.Do(func() { lasting, _ = dial() })
+		app.Clients(dst.Workload{Checks: dst.NoLeaks}, dst.Op{Name: "ask", Do: func(_ context.Context, c dst.Call) error {
+			brief, err := dial()
+			if c.ID == 100 {
+				brief, lasting = lasting, brief
+			}
+			return errors.Join(err, brief.Close())
+		}}).Wait()
+	})
+}
