@@ -46,6 +46,8 @@ type aiming struct {
 	targets map[*kind]int     // how many are known
 	rates   map[*kind]float64 // faults for each nanosecond and target; nil if out of date
 	version int
+
+	named map[sched.Thing]bool // the names of the targets
 }
 
 func (e *Engine) newTarget(h Host, v *track.Visit) *target {
@@ -59,7 +61,10 @@ func (e *Engine) newTarget(h Host, v *track.Visit) *target {
 		return t
 	}
 	t.name = sched.Thing("chaos " + strconv.Itoa(e.nth) + pick(v.After, " after ", " before ") + v.Site.String())
-	t.key = t.name.Key()
+	for e.aiming.named[t.name] { // a request and a pushed message may have the same description
+		t.name += "'"
+	}
+	t.key, e.aiming.named[t.name] = t.name.Key(), true
 	for _, d := range e.config.Listed {
 		if d.Key == t.key {
 			t.listed = append(t.listed, d)

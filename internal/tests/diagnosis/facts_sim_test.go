@@ -146,3 +146,28 @@ func init() {
 		}}).Wait()
 	}})
 }
+
+// The failure needs the very same run, so its list of faults has to reproduce that. What a host sends
+// as a client and as a server is at different fault points with the same description.
+func init() {
+	add("points with one name", scenario{seed: 1, budget: "1ns", not: []string{"ran differently"}, body: func() func(*dst.World) {
+		var first uint64
+		return func(w *dst.World) {
+			for _, hosts := range [][2]string{{"a", "b"}, {"b", "a"}} {
+				w.Host(hosts[0], func() error {
+					go func() { _ = echoServer() }()
+					for ; ; time.Sleep(100 * time.Millisecond) {
+						if c, err := net.DialTimeout("tcp4", hosts[1]+":7", time.Second); err == nil {
+							_, _ = c.Write([]byte{0, 1, 2})
+							c.Close()
+						}
+					}
+				})
+			}
+			w.Chaos(dst.Chaos{Kinds: dst.Crashes}).Wait()
+			if first = cmp.Or(first, w.Fingerprint()); w.Fingerprint() == first {
+				w.Failf("the same run")
+			}
+		}
+	}()})
+}
