@@ -78,8 +78,10 @@ func (g Group) shared(passing Group) string {
 	if len(kinds) > mostKinds {
 		words = append(words, "…")
 	}
-	list := cmp.Or(strings.Join(words, ", "), "none")
-	if g.Free > 0 && g.Free < g.Seeds {
+	list := cmp.Or(strings.Join(words, ", "), "no common kind")
+	if g.Free == g.Seeds {
+		return "no faults"
+	} else if g.Free > 0 {
 		list += fmt.Sprintf("; %d without any", g.Free)
 	}
 	return list
