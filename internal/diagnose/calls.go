@@ -101,6 +101,55 @@ func causeOf(c *event.Event, causes []*event.Event) *event.Event {
 	}))
 }
 
+// quotes reports whether the failure's message contains the text of a response.
+func (q *inquiry) quotes(response *event.Event) bool {
+	const shortest = 12
+	return len(response.Text) >= shortest && strings.Contains(q.failure.Message, response.Text)
+}
+
+// explainQuotedResponse adds the server whose response the failure quotes. If a proxy has passed that
+// on, it is the one behind the proxy. Databases have evidence of their own.
+func (q *inquiry) explainQuotedResponse() {
+	quoted := filter(q.past, func(e *event.Event) bool {
+		return e.Request != nil && e.Request.Role != event.Command && e.Fate == event.Delivered && q.quotes(e)
+	})
+	final := lastOf(quoted)
+	if final == nil || q.isolated() {
+		return
+	}
+	r := firstOf(filter(quoted, func(e *event.Event) bool { return e == final || e.To == final.Host && e.Request.At >= final.Request.At }))
+	q.add(report.Evidence{
+		Topic: report.FailedCall, Proof: report.Observed, Vague: !q.faultFree(), Events: []*event.Event{r, r.Request},
+		Clause: fmt.Sprintf("%s responded %q to %s from %s", r.Host, text.Shorten(r.Text, 60), name(r.Request), r.To),
+	})
+}
+
+// explainFormerAddress adds a host that has kept using the old address of one that moved.
+func (q *inquiry) explainFormerAddress() {
+	owners := map[netip.Addr]string{}
+	stale := map[[2]string]*event.Event{} // by sender and former owner
+	var pairs [][2]string
+	for _, p := range filter(q.past, func(e *event.Event) bool { return e.Kind == event.Packet }) {
+		dst, _ := netip.ParseAddrPort(p.Dst) // the recorder has formatted it
+		if pair := [2]string{p.Host, owners[dst.Addr()]}; p.To != "" {
+			owners[dst.Addr()] = p.To
+			delete(stale, [2]string{p.Host, p.To})
+		} else if pair[1] != "" && p.Dropped() {
+			if stale[pair] == nil {
+				pairs = append(pairs, pair)
+			}
+			stale[pair] = p
+		}
+	}
+	for _, pair := range pairs {
+		if p := stale[pair]; p != nil {
+			clause := fmt.Sprintf("%s still sent to %s%s, the former address of %s", p.Host, p.Dst, at(message(p)), pair[1])
+			q.add(report.Evidence{Topic: report.Address, Proof: report.Observed, Vague: !q.waiting(), Clause: clause, Events: []*event.Event{p}})
+			return
+		}
+	}
+}
+
 // explainWrongAddresses adds the addresses that a host has dialed although nothing ever listened
 // there. It needs no rerun.
 func (q *inquiry) explainWrongAddresses() {

@@ -138,7 +138,11 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 		missed = filter(missed, func(e *event.Event) bool { return lost == nil && (previous == nil || e.Go == previous.Go) })
 	}
 	next := firstOf(filter(missed, func(e *event.Event) bool { return e.At >= since }))
-	v.Clause = host + " " + in.Exit.Text + cmp.Or(between(previous, next), at(in.Fault))
+	point := between(previous, next)
+	if next != nil && next.Request != nil && next.Request.Text != "" && next.Request.End > in.At { // it was not yet in progress
+		point = strings.TrimPrefix(between(previous, nil)+", before receiving "+name(next.Request), ",")
+	}
+	v.Clause = host + " " + in.Exit.Text + cmp.Or(point, at(in.Fault))
 	// An interrupted update often starts in another file, or in another call of the user's.
 	earlier := lastOf(filter(done, func(e *event.Event) bool {
 		return e.Kind != event.Sync && (decided || e.Mutates()) && (e.Inode != previous.Inode || e.Via != previous.Via || e.To != previous.To)

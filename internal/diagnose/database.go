@@ -63,11 +63,11 @@ func (q *inquiry) explainDatabases() {
 // addMentioned adds the last statements that have a value of the failure's message, or whose response
 // it quotes, if the diagnosis does not show any of them yet.
 func (q *inquiry) addMentioned(all []*transaction) {
-	const most, shortestQuote = 3, 12
+	const most = 3
 	var list []*statement
 	for _, t := range all {
 		for _, s := range t.statements {
-			if r := s.response; q.hasValue(s.Event) || r != nil && len(r.Text) >= shortestQuote && strings.Contains(q.failure.Message, r.Text) {
+			if q.hasValue(s.Event) || s.response != nil && q.quotes(s.response) {
 				list = append(list, s)
 			}
 		}
@@ -306,15 +306,20 @@ func expiredLocks(redis []*transaction) (list []anomaly) {
 	return list
 }
 
-var subscribes = regexp.MustCompile(`(?i)^(LISTEN|[PS]?SUBSCRIBE) `)
+var (
+	subscribes = regexp.MustCompile(`(?i)^(LISTEN|[PS]?SUBSCRIBE) `)
+	publishes  = regexp.MustCompile(`(?i)^S?PUBLISH `)
+)
 
 // resubscriptions finds the subscriptions that a host has had to make again.
 func resubscriptions(all []*transaction) (list []anomaly) {
 	type subscription struct{ host, text string }
 	previous := map[subscription]*statement{}
+	// A trigger's NOTIFY is not on the wire, but a message for Redis is.
+	published := slices.ContainsFunc(all, func(t *transaction) bool { return publishes.MatchString(t.final().Text) })
 	for _, t := range all {
 		s := t.final()
-		if !subscribes.MatchString(s.Text) {
+		if !subscribes.MatchString(s.Text) || !s.isSQL() && !published {
 			continue
 		}
 		key := subscription{s.Host, s.Text}

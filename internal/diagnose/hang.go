@@ -92,14 +92,14 @@ func isServing(g *event.Goroutine) bool {
 }
 
 func (q *inquiry) addBlocked(topic report.Topic, list []*event.Event) {
-	v := report.Evidence{Topic: topic, Proof: report.Observed, Clause: blocked(list[0], "blocked"), Events: list}
+	v := report.Evidence{Topic: topic, Proof: report.Observed, Clause: q.blocked(list[0], "blocked"), Events: list}
 	g, kind := list[0].Blocked, q.failure.Kind
 	v.Vague = kind != event.Hang && list[0].Go != q.failure.Goroutine && !g.Task && !g.Locking() && (kind != event.TimedOut || g.Suspicion() < suspicious)
 	if topic == report.Deadlock {
-		v.Clause = blocked(list[0], "deadlocked")
+		v.Clause = q.blocked(list[0], "deadlocked")
 	}
 	for _, e := range list[1:] {
-		v.Details = append(v.Details, blocked(e, "blocked"))
+		v.Details = append(v.Details, q.blocked(e, "blocked"))
 	}
 	q.add(v)
 }
@@ -122,7 +122,7 @@ func lockChain(e *event.Event, waits map[uint32]*event.Event) (chain []*event.Ev
 }
 
 // blocked says where a goroutine is blocked, on what, and who could wake it.
-func blocked(e *event.Event, state string) string {
+func (q *inquiry) blocked(e *event.Event, state string) string {
 	g, b := e.Blocked, new(strings.Builder)
 	fmt.Fprintf(b, "goroutine %d of %s is %s on %s", e.Go, cmp.Or(e.Host, "the test"), state, g.Reason)
 	if g.Call != "" {
@@ -138,6 +138,8 @@ func blocked(e *event.Event, state string) string {
 		holder := fmt.Sprintf("goroutine %d of %s", u.Go, cmp.Or(u.Host, "the test"))
 		if u.Go == e.Go {
 			holder = "the same goroutine"
+		} else if op := firstOf(filter(q.run.Operations, func(op *event.Event) bool { return op.Go == u.Go })); op != nil {
+			holder += fmt.Sprintf(", which ran the operation %q,", op.Text)
 		}
 		fmt.Fprintf(b, "; %s acquired the lock", holder)
 		if u.Line != "" {

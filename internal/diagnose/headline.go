@@ -81,5 +81,6 @@ func (q *inquiry) leads() bool {
 			return v.Proof == report.Required || !q.search.Expired
 		}
 	}
-	return v.Proof == report.Required && (!q.fragile() || v.Topic == report.Crash && !v.Vague)
+	lingers := len(v.Events) > 0 && v.Events[0].Silence != nil && q.waiting() // its effect does not depend on the other faults
+	return v.Proof == report.Required && (!q.fragile() || (v.Topic == report.Crash || lingers) && !v.Vague)
 }

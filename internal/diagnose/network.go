@@ -167,7 +167,8 @@ func (q *inquiry) repetition(m *event.Event) *event.Event {
 	return firstOf(filter(alike, func(e *event.Event) bool {
 		// A database driver sends on its caller's goroutine, and many callers send BEGIN or PING.
 		otherCaller := m.Role == event.Command && e.Go != m.Go && (alike[0] != m || e.At-m.At < prompt)
-		return e.At > m.At && !otherCaller && !q.startsOperation(e, m.At)
+		parallel := e.At-m.At < prompt && (e.To != m.To || m.Fate == event.Delivered && e.At <= m.End)
+		return e.At > m.At && !otherCaller && !parallel && !q.startsOperation(e, m.At)
 	}))
 }
 

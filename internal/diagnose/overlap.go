@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
@@ -50,8 +51,29 @@ func (q *inquiry) explainOverlap() {
 		names, v.Events = append(names, fmt.Sprintf("%q (ID %d)", e.Text, e.ID)), append(v.Events, q.insert(e))
 	}
 	v.Clause = "the operations " + text.List(names) + " overlapped"
-	q.addConflict(&v, last(best, most))
+	if q.addConflict(&v, last(best, most)); v.Details == nil && !many {
+		q.addInterleaving(&v, last(best, most))
+	}
 	q.add(v)
+}
+
+// addInterleaving adds the requests that were sent during some operations, if they are few and no
+// anomaly explains them.
+func (q *inquiry) addInterleaving(v *report.Evidence, ops []*event.Event) {
+	const most = 6
+	requests := filter(q.past, func(e *event.Event) bool {
+		return e.IsRequest && (e.Role == event.Command || !slices.Contains(q.run.Installed, e.To)) && e.Text != "" &&
+			slices.ContainsFunc(ops, func(op *event.Event) bool { return op.At <= e.At && (op.End == 0 || e.At <= op.End) })
+	})
+	shown := slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Database && !v.Vague })
+	if len(requests) < 2 || len(requests) > most || shown {
+		return
+	}
+	var names []string
+	for _, e := range requests {
+		names = append(names, name(e))
+	}
+	v.Details, v.Events = []string{"their requests were " + strings.Join(names, ", ") + ", in that order"}, append(requests, v.Events...)
 }
 
 // addConflict adds the last access of one operation to a file that another has changed meanwhile.

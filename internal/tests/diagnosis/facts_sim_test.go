@@ -6,10 +6,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -170,4 +172,78 @@ func init() {
 			}
 		}
 	}()})
+}
+
+func get(url string) error {
+	resp, err := (&http.Client{Timeout: time.Second}).Get(url)
+	if err != nil {
+		return err
+	} else if resp.Body.Close(); resp.StatusCode != http.StatusOK {
+		return errors.New(resp.Status)
+	}
+	return nil
+}
+
+func serveHTTP(f http.HandlerFunc) func() error {
+	return func() error { return http.ListenAndServe(":80", f) }
+}
+
+func init() {
+	ok := serveHTTP(func(http.ResponseWriter, *http.Request) {})
+	add("parallel requests are no retries", scenario{want: []string{"GET / → no response in time"}, not: []string{"→ GET /"}, body: func(w *dst.World) {
+		w.Host("b", ok).WaitTCP(80)
+		w.At(w.Host("a", ok).WaitTCP(80).BeforeResponse("GET /")).Delay(time.Minute)
+		w.Host("client").Do(func() {
+			time.AfterFunc(time.Millisecond, func() { _ = get("http://b/") })
+			check(get("http://a/"))
+		})
+	}})
+	add("request after the kill", scenario{want: []string{`before receiving "GET /second"`}, body: func(w *dst.World) {
+		api := w.Host("api", ok).WaitTCP(80)
+		w.Host("client").Do(func() {
+			check(get("http://api/first"))
+			time.AfterFunc(5*time.Millisecond, api.Crash)
+			time.Sleep(10 * time.Millisecond)
+			err := get("http://api/second")
+			time.Sleep(time.Second)
+			check(err)
+		})
+	}})
+	add("quoted status", scenario{want: []string{`api responded "429 Too Many Requests" to "GET /" from proxy`}, body: func(w *dst.World) {
+		refuse := func(rw http.ResponseWriter, _ *http.Request) { rw.WriteHeader(http.StatusTooManyRequests) }
+		w.Host("api", serveHTTP(refuse)).WaitTCP(80)
+		w.Host("proxy", serveHTTP(func(rw http.ResponseWriter, r *http.Request) { _ = get("http://api/"); refuse(rw, r) })).WaitTCP(80)
+		w.Host("client").Do(func() { w.Failf("%v", get("http://proxy/")) })
+	}})
+	add("former address", scenario{want: []string{"client still sent to 10.0.0.1:80…, the former address of api"}, body: func(w *dst.World) {
+		api := w.Host("api", ok).WaitTCP(80)
+		url := "http://" + api.Addr().String()
+		w.Host("client").Do(func() {
+			check(get(url))
+			api.Crash()
+			api.ChangeAddr()
+			api.Restart()
+			w.Eventually("a response", time.Minute, func() error { return get(url) })
+		})
+	}})
+	add("operation keeps a lock", scenario{want: []string{`which ran the operation "leak", acquired the lock`}, body: func(w *dst.World) {
+		var mu sync.Mutex
+		var once sync.Once
+		app := w.Host("app")
+		app.Clients(dst.Workload{}, dst.Op{Name: "leak", Do: func(context.Context, dst.Call) error { once.Do(mu.Lock); return nil }}).Wait()
+		app.Do(func() { w.Within("Close", time.Minute, mu.Lock) })
+	}})
+	add("interleaved requests", scenario{want: []string{`their requests were "GET /set?id=…", "GET /set?id=…", "GET /get`}, body: func(w *dst.World) {
+		var value string
+		w.Host("api", serveHTTP(func(rw http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/set" {
+				value = r.FormValue("id")
+			} else if value != r.FormValue("id") {
+				w.Fatalf("another value")
+			}
+		})).WaitTCP(80)
+		w.Host("client").Clients(dst.Workload{}, dst.Op{Name: "use", Do: func(_ context.Context, c dst.Call) error {
+			return errors.Join(get(fmt.Sprint("http://api/set?id=", c.ID)), get(fmt.Sprint("http://api/get?id=", c.ID)))
+		}}).Wait()
+	}})
 }
