@@ -55,12 +55,15 @@ type Baseline struct {
 	Clients int // that run operations at the same time
 
 	goroutines  map[string]int  // the most of a host in a quiet state, by stack and by first function
-	connections map[string]int  // of each host in a quiet state
+	connections map[string]ends // of each host in a quiet state
 	broken      int             // the most accepted connections of a host that were broken then
 	origins     int             // those up to it have opened descriptors without faults
 	keepers     map[string]bool // the openers or subjects of descriptors that have outlived an operation
 	peaks       map[service]int // the most intact connections at any time
 }
+
+// An ends counts a host's connections.
+type ends struct{ dialed, accepted int }
 
 // A service is a port to which a host dials.
 type service struct {
@@ -70,19 +73,19 @@ type service struct {
 
 // NewBaseline returns an empty baseline.
 func NewBaseline() *Baseline {
-	return &Baseline{goroutines: map[string]int{}, connections: map[string]int{}, keepers: map[string]bool{}, peaks: map[service]int{}}
+	return &Baseline{goroutines: map[string]int{}, connections: map[string]ends{}, keepers: map[string]bool{}, peaks: map[service]int{}}
 }
 
 func (g Goroutine) stack() string { return strings.Join(g.Functions, "\n") + "\n" }
 func (g Goroutine) entry() string { return g.Functions[len(g.Functions)-1] }
 
-func (c *Census) count() (goroutines map[string]int, connections int) {
+func (c *Census) count() (goroutines map[string]int, connections ends) {
 	goroutines = map[string]int{}
 	for _, g := range c.Goroutines {
 		goroutines[g.stack()]++
 		goroutines[g.entry()]++
 	}
-	return goroutines, len(c.filter(func(d Descriptor) bool { return d.Peer != "" }))
+	return goroutines, ends{len(c.filter(Descriptor.dialed)), len(c.filter(func(d Descriptor) bool { return d.Accepted }))}
 }
 
 func (c *Census) filter(keep func(Descriptor) bool) []Descriptor {
@@ -162,11 +165,13 @@ func (b *Baseline) Leak(c Census) *Leak {
 	if l := b.descriptorLeak(c); l != nil {
 		return l
 	}
-	count, connections := c.count()
+	count, now := c.count()
+	quiet := b.connections[c.Host]
+	added := max(0, now.dialed-quiet.dialed) + max(0, now.accepted-quiet.accepted)
 	for _, g := range c.Goroutines {
 		usual, known := b.goroutines[g.stack()], b.goroutines[g.entry()] > 0
 		allowed := usual
-		if added := max(0, connections-b.connections[c.Host]); usual > 0 { // a pool may keep a worker for each client
+		if usual > 0 { // a pool may keep a worker for each client
 			allowed += max(added, b.Clients-1)
 		} else if !known { // each connection may have a goroutine
 			allowed += added
