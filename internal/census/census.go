@@ -203,10 +203,26 @@ func goroutineLeak(c Census, g Goroutine, usual int) *Leak {
 	return l
 }
 
+// surplus returns the goroutines at the line of the program that has gained most, or nil.
+func (b *Baseline) surplus(c Census) (l *Leak) {
+	count, _ := c.count()
+	most := 0
+	for _, g := range c.Goroutines {
+		if usual := b.goroutines[g.stack()]; count[g.stack()]-usual > most && len(g.Stack) > 0 {
+			most, l = count[g.stack()]-usual, goroutineLeak(c, g, usual)
+		}
+	}
+	return l
+}
+
 func (b *Baseline) descriptorLeak(c Census) *Leak {
 	if list := c.filter(Descriptor.abandoned); len(list) > b.broken {
 		d := list[len(list)-1]
-		return &Leak{Resource: "connection", Stack: d.Stack, Clause: fmt.Sprintf("%s to its port %d open after the other end has gone", text.Count(len(list), "connection"), d.Port)}
+		l := &Leak{Resource: "connection", Stack: d.Stack, Clause: fmt.Sprintf("%s to its port %d open after the other end has gone", text.Count(len(list), "connection"), d.Port)}
+		if stuck := b.surplus(c); stuck != nil { // its handlers, probably
+			l.Clause, l.Stack, l.Goroutines = l.Clause+", and "+stuck.Clause, stuck.Stack, stuck.Goroutines
+		}
+		return l
 	}
 	for _, d := range c.Descriptors {
 		// Whether an accepted connection stays is the client's choice.

@@ -306,3 +306,24 @@ func TestConnectionFromBoot(t *testing.T) {
 		}}).Wait()
 	})
 }
+
+// The line that accepts connections says nothing about why one stays open.
+func TestStuckHandler(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("api", func() error {
+			return http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+				if r.URL.Path == "/100" {
+					neverDone()
+				}
+			}))
+		}).WaitTCP(80)
+		w.Host("client").Clients(dst.Workload{Checks: dst.NoLeaks}, dst.Op{Name: "get", Do: func(ctx context.Context, c dst.Call) error {
+			req, _ := http.NewRequestWithContext(ctx, http.MethodGet, fmt.Sprint("http://api/", c.ID), nil)
+			resp, err := http.DefaultClient.Do(req)
+			if err != nil {
+				return err
+			}
+			return resp.Body.Close()
+		}}).Wait()
+	}, dst.ExpectFailure(`1 connection to its port 80 open after the other end has gone, and 1 goroutine blocked in health.neverDone`))
+}
