@@ -47,7 +47,7 @@ func prepareModule(dir string, t *target) error {
 	if err != nil {
 		return err
 	}
-	imports := []string{gocmd.Module, tool}
+	imports := []string{gocmd.Module, gocmd.Module + "/oracle", tool} // the next test usually needs an oracle
 	if t.entry != nil {
 		imports = append(imports, t.ImportPath)
 		if err := requireLibrary(mod, dir, t); err != nil {
