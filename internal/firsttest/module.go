@@ -47,7 +47,7 @@ func prepareModule(dir string, t *target) error {
 	if err != nil {
 		return err
 	}
-	imports := []string{gocmd.Module, gocmd.Module + "/oracle", tool} // the next test usually needs an oracle
+	imports := []string{gocmd.Module, gocmd.Module + "/oracle", tool}
 	if t.entry != nil {
 		imports = append(imports, t.ImportPath)
 		if err := requireLibrary(mod, dir, t); err != nil {
@@ -57,6 +57,9 @@ func prepareModule(dir string, t *target) error {
 	mod.Cleanup()
 	if err := os.WriteFile(filepath.Join(dir, "go.mod"), modfile.Format(mod.Syntax), 0o666); err != nil {
 		return err
+	}
+	if err := requireOracle(dir); err != nil {
+		return fmt.Errorf("cannot resolve the dependencies of the test module: %w", err)
 	}
 	// Unlike go mod tidy, this does not download what only the tests of dependencies need.
 	if _, err := runGo(dir, []string{"GOWORK=off"}, append([]string{"list", "-mod=mod", "-deps"}, imports...)...); err != nil {
@@ -70,6 +73,16 @@ func prepareModule(dir string, t *target) error {
 		return create(filepath.Join(dir, "go.work"), []byte("// This file hides the enclosing workspace.\ngo "+mod.Go.Version+"\n\nuse .\n"))
 	}
 	return nil
+}
+
+// requireOracle lets the module in dir import package oracle, which the user's next test usually needs.
+func requireOracle(dir string) error {
+	env := []string{"GOWORK=off"}
+	module, err := runGo(dir, env, "list", "-mod=mod", "-m", "-f={{.Path}}@{{.Version}}", "github.com/google/go-cmp")
+	if err == nil {
+		_, err = runGo(dir, env, "mod", "edit", "-require="+strings.TrimSpace(string(module)))
+	}
+	return err
 }
 
 // newModule returns a go.mod that requires the dst that this command was built from.
