@@ -161,7 +161,7 @@ func init() {
 					for ; ; time.Sleep(100 * time.Millisecond) {
 						if c, err := net.DialTimeout("tcp4", hosts[1]+":7", time.Second); err == nil {
 							_, _ = c.Write([]byte{0, 1, 2})
-							c.Close()
+							_ = c.Close()
 						}
 					}
 				})
@@ -178,7 +178,7 @@ func get(url string) error {
 	resp, err := (&http.Client{Timeout: time.Second}).Get(url)
 	if err != nil {
 		return err
-	} else if resp.Body.Close(); resp.StatusCode != http.StatusOK {
+	} else if _ = resp.Body.Close(); resp.StatusCode != http.StatusOK {
 		return errors.New(resp.Status)
 	}
 	return nil

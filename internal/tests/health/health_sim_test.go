@@ -31,7 +31,7 @@ func backend() error {
 		var c net.Conn
 		if c, err = l.Accept(); err == nil {
 			go func() {
-				defer c.Close()
+				defer c.Close() //nolint:errcheck // the client notices
 				_, _ = io.Copy(c, c)
 			}()
 		}
@@ -68,7 +68,7 @@ func (g *gateway) ask() (err error) {
 	}
 	if err != nil {
 		if g.bug != "connection" {
-			g.conn.Close()
+			_ = g.conn.Close()
 		}
 		if g.bug != "heartbeat" {
 			close(g.stop)
@@ -102,7 +102,7 @@ func (g *gateway) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 			err = errors.New("too slow")
 		}
 		if err == nil || g.bug != "file" {
-			journal.Close()
+			_ = journal.Close()
 		}
 	}
 	if err != nil {
@@ -136,7 +136,7 @@ func (b bug) get(ctx context.Context, _ dst.Call) error {
 	} else if resp.StatusCode != http.StatusOK && b == "body" {
 		return errors.New(resp.Status)
 	}
-	if resp.Body.Close(); resp.StatusCode != http.StatusOK {
+	if _ = resp.Body.Close(); resp.StatusCode != http.StatusOK {
 		return errors.New(resp.Status)
 	}
 	return nil
@@ -250,7 +250,7 @@ func TestPoolWithTwoCallers(t *testing.T) {
 		var pooled net.Conn
 		renew := func() (err error) {
 			if pooled != nil {
-				pooled.Close()
+				_ = pooled.Close()
 			}
 			pooled, err = net.Dial("tcp", "backend:7")
 			return err
@@ -282,7 +282,7 @@ func TestCacheOfFiles(t *testing.T) {
 			}
 			return err
 		}}, dst.Op{Name: "compact", Do: func(context.Context, dst.Call) error {
-			cached.Close()
+			_ = cached.Close()
 			cached = nil
 			return nil
 		}}).Wait()
