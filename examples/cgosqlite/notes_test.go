@@ -8,12 +8,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/oracle"
 )
 
 // keepsNotes checks that every acknowledged note survives some faults, which start with the load.
@@ -21,16 +20,9 @@ func keepsNotes(synchronous string, faults func(w *dst.World, server *dst.Host))
 	return func(w *dst.World) {
 		server := w.Host("notes", dst.Executable("./notes", "-synchronous="+synchronous)).WaitTCP(8080)
 		client := w.Host("client")
-		var mu sync.Mutex
-		var acknowledged []int
-		load := client.Clients(dst.Workload{}, dst.Op{Name: "add", Do: func(ctx context.Context, c dst.Call) error {
-			if _, err := request(ctx, "POST", fmt.Sprint("/notes/", c.ID)); err != nil {
-				return err
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			acknowledged = append(acknowledged, c.ID)
-			return nil
+		added := oracle.NewEffects[int](oracle.ExactlyOnce)
+		load := client.Clients(dst.Workload{Checks: dst.AllChecks}, dst.Op{Name: "add", Do: func(ctx context.Context, c dst.Call) error {
+			return added.Request(c.ID, func() error { _, err := request(ctx, "POST", fmt.Sprint("/notes/", c.ID)); return err })
 		}})
 		faults(w, server)
 		load.Wait()
@@ -46,12 +38,8 @@ func keepsNotes(synchronous string, faults func(w *dst.World, server *dst.Host))
 				}
 				return json.Unmarshal(body, &stored)
 			})
-			mu.Lock()
-			defer mu.Unlock()
-			for _, id := range acknowledged {
-				if !slices.Contains(stored, id) {
-					w.Fatalf("acknowledged note %d is lost", id)
-				}
+			if err := added.Compare(stored); err != nil {
+				w.Failf("%v", err)
 			}
 		})
 	}
@@ -88,7 +76,7 @@ func TestPowerLoss(t *testing.T) {
 
 // The control shows that the test notices a missing fsync in C.
 func TestPowerLossWithoutSync(t *testing.T) {
-	dst.Run(t, keepsNotes("OFF", powerLosses), dst.Seeds(10), dst.ExpectFailure(`acknowledged note \d+ is lost`))
+	dst.Run(t, keepsNotes("OFF", powerLosses), dst.Seeds(10), dst.ExpectFailure("missing effect"))
 }
 
 func TestChaos(t *testing.T) {

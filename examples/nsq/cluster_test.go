@@ -31,11 +31,11 @@ func TestCluster(t *testing.T) {
 		for _, name := range []string{"nsqd0", "nsqd1"} {
 			w.Host(name, dst.Main(apps+"nsqd@v1.3.0", "-lookupd-tcp-address=lookupd:4160", "-mem-queue-size=10")).WaitTCP(4151)
 		}
-		faults := w.Chaos(dst.Chaos{Down: 2, Split: true})
-		w.Host("producer").Clients(dst.Workload{Interval: time.Second}, dst.Op{Name: "publish", Do: func(context.Context, dst.Call) error {
-			return publish(w.Rand().IntN(2), fmt.Sprint("topic", w.Rand().IntN(3)))
-		}}).Wait()
-		faults.Wait()
+		clients := w.Host("producer").Clients(dst.Workload{Interval: time.Second, Checks: dst.AllChecks &^ dst.Deadlines}, dst.Op{Name: "publish", Do: func(context.Context, dst.Call) error {
+			return publish(w.Rand().IntN(2), "orders")
+		}})
+		w.Chaos(dst.Chaos{Down: 2, Split: true})
+		clients.Wait()
 		w.Host("operator").Do(func() {
 			for _, broker := range []int{0, 1, 1} {
 				w.Eventually("a broker accepts a message", time.Minute, func() error { return publish(broker, "final") })

@@ -32,8 +32,7 @@ func shop(bug string) func(*dst.World) {
 		w.Host("api", dst.Main("./cmd/api")).Env(env...).WaitTCP(80)
 
 		const duration = 15 * time.Second
-		faults := w.Chaos(dst.Chaos{Until: duration, NetworkOnly: []string{"pay.example.com"}})
-		clients := w.Host("customer").Clients(dst.Workload{Until: duration, Interval: time.Second}, dst.Op{Name: "order", Do: func(ctx context.Context, c dst.Call) error {
+		clients := w.Host("customer").Clients(dst.Workload{Until: duration, Interval: time.Second, Checks: dst.AllChecks}, dst.Op{Name: "order", Do: func(ctx context.Context, c dst.Call) error {
 			if status, err := call(ctx, http.MethodPut, c.ID); status != http.StatusCreated {
 				return fmt.Errorf("status %d: %v", status, err)
 			}
@@ -42,10 +41,10 @@ func shop(bug string) func(*dst.World) {
 			}
 			return nil
 		}})
+		w.Chaos(dst.Chaos{Until: duration, NetworkOnly: []string{"pay.example.com"}})
 		time.Sleep(duration/2 + time.Duration(w.Rand().Int64N(int64(duration/2))))
 		standby.Promote()
 		clients.Wait()
-		faults.Wait()
 
 		w.Host("auditor").Do(func() {
 			w.Eventually("the books balance", 90*time.Second, func() error {

@@ -31,11 +31,9 @@ func deployment(args ...string) func(*dst.World) {
 	return func(w *dst.World) {
 		db := simpostgres.Start(w, "db", simpostgres.Options{Schema: schema})
 		w.Host("ledger", dst.Main("./ledger", args...)).Env("DATABASE_URL=" + db.URL()).WaitTCP(80)
-		clients := w.Host("client").Clients(dst.Workload{Interval: time.Second}, dst.Op{Name: "put", Do: put})
-		time.Sleep(time.Second) // so that a seed fails by the exit, not for lack of any successful operation
-		faults := w.Chaos(dst.Chaos{})
+		clients := w.Host("client").Clients(dst.Workload{Interval: time.Second, Checks: dst.AllChecks}, dst.Op{Name: "put", Do: put})
+		w.Chaos(dst.Chaos{})
 		clients.Wait()
-		faults.Wait()
 	}
 }
 

@@ -27,13 +27,12 @@ type locker func(ctx context.Context) (until time.Time, release func(), err erro
 func contend(w *dst.World, newLocker func() locker) {
 	const margin = 500 * time.Millisecond // for the steps and drift of clocks
 	var heldUntil atomic.Int64            // virtual time; 0 if nobody is in the critical section
-	faults := w.Chaos(dst.Chaos{Until: duration})
-	var all []*dst.Clients
+	var ops []dst.Op
 	for i := range 3 {
 		var lock locker
 		h := w.Host(fmt.Sprint("client", i))
 		h.Do(func() { lock = newLocker() })
-		all = append(all, h.Clients(dst.Workload{Clients: 1, Until: duration, Interval: time.Second}, dst.Op{Name: "lock", Do: func(ctx context.Context, _ dst.Call) error {
+		attempt := func(ctx context.Context) error {
 			until, release, err := lock(ctx)
 			if err != nil {
 				return err
@@ -48,12 +47,16 @@ func contend(w *dst.World, newLocker func() locker) {
 				heldUntil.CompareAndSwap(mine, 0)
 			}
 			return nil
-		}}))
+		}
+		ops = append(ops, dst.Op{Name: "lock on " + h.Name(), Do: func(ctx context.Context, _ dst.Call) (err error) {
+			h.Do(func() { err = attempt(ctx) })
+			return err
+		}})
 	}
-	for _, clients := range all {
-		clients.Wait()
-	}
-	faults.Wait()
+	// go-redis ignores the deadlines of contexts by default.
+	clients := w.Host("driver").Clients(dst.Workload{Until: duration, Interval: time.Second, Checks: dst.AllChecks &^ dst.Deadlines}, ops...)
+	w.Chaos(dst.Chaos{Until: duration})
+	clients.Wait()
 }
 
 func redsyncOn(servers simredis.Options) func(*dst.World) {

@@ -5,13 +5,12 @@ package projects_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"strconv"
-	"sync"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/oracle"
 	"github.com/dstkit/dst/simpostgres"
 	"github.com/dstkit/dst/simredis"
 	"github.com/hibiken/asynq"
@@ -34,37 +33,24 @@ func check(w *dst.World, err error) {
 }
 
 // A ledger is the test's record of jobs.
-type ledger struct{ accepted, worked sync.Map }
+type ledger struct{ *oracle.Effects[int] }
 
-func (l *ledger) work(id int) {
+func newLedger() ledger { return ledger{oracle.NewEffects[int](oracle.AtLeastOnce)} }
+
+func (l ledger) work(id int) {
 	time.Sleep(100 * time.Millisecond)
-	l.worked.Store(id, true)
+	l.Observe(id)
 }
 
 // run enqueues jobs under Chaos, and checks that each accepted one runs at least once.
-func (l *ledger) run(w *dst.World, producer *dst.Host, enqueue func(ctx context.Context, id int) error) {
-	faults := w.Chaos(dst.Chaos{Until: duration})
-	producer.Clients(dst.Workload{Until: duration, Interval: time.Second}, dst.Op{Name: "enqueue", Do: func(ctx context.Context, c dst.Call) error {
-		err := enqueue(ctx, c.ID)
-		if err == nil {
-			l.accepted.Store(c.ID, true)
-		}
-		return err
-	}}).Wait()
-	faults.Wait()
+func (l ledger) run(w *dst.World, producer *dst.Host, checks dst.Checks, enqueue func(ctx context.Context, id int) error) {
+	clients := producer.Clients(dst.Workload{Until: duration, Interval: time.Second, Checks: checks}, dst.Op{Name: "enqueue", Do: func(ctx context.Context, c dst.Call) error {
+		return l.Request(c.ID, func() error { return enqueue(ctx, c.ID) })
+	}})
+	w.Chaos(dst.Chaos{Until: duration})
+	clients.Wait()
 	// TCP gives up on a black-holed connection after 925 s, and River fetches jobs without a deadline.
-	w.Eventually("every accepted job has run", 20*time.Minute, func() error {
-		missing := 0
-		for id := range l.accepted.Range {
-			if _, worked := l.worked.Load(id); !worked {
-				missing++
-			}
-		}
-		if missing > 0 {
-			return fmt.Errorf("%d have not", missing)
-		}
-		return nil
-	})
+	w.Eventually("every accepted job has run", 20*time.Minute, l.Check)
 }
 
 type job struct{ ID int }
@@ -74,7 +60,7 @@ func (job) Kind() string { return "job" }
 func TestRiver(t *testing.T) {
 	ctx := context.Background()
 	dst.Run(t, func(w *dst.World) {
-		var l ledger
+		l := newLedger()
 		db := simpostgres.Start(w, "db", simpostgres.Options{})
 		driver := func() *riverpgxv5.Driver {
 			pool, err := pgxpool.New(ctx, db.URL()+"&connect_timeout=5")
@@ -111,7 +97,7 @@ func TestRiver(t *testing.T) {
 				return errors.New("the client has stopped")
 			})
 		}
-		l.run(w, producer, func(ctx context.Context, id int) error {
+		l.run(w, producer, dst.AllChecks, func(ctx context.Context, id int) error {
 			_, err := inserter.Insert(ctx, job{id}, nil)
 			return err
 		})
@@ -120,7 +106,7 @@ func TestRiver(t *testing.T) {
 
 func TestAsynq(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		var l ledger
+		l := newLedger()
 		address := asynq.RedisClientOpt{Addr: simredis.Start(w, "redis", durable).Name() + ":6379"}
 		for _, name := range []string{"worker1", "worker2"} {
 			w.Host(name, func() error {
@@ -134,7 +120,8 @@ func TestAsynq(t *testing.T) {
 		var client *asynq.Client
 		producer := w.Host("producer")
 		producer.Do(func() { client = asynq.NewClient(address) })
-		l.run(w, producer, func(ctx context.Context, id int) error {
+		// go-redis ignores the deadlines of contexts by default.
+		l.run(w, producer, dst.AllChecks&^dst.Deadlines, func(ctx context.Context, id int) error {
 			_, err := client.EnqueueContext(ctx, asynq.NewTask("job", []byte(strconv.Itoa(id))))
 			return err
 		})
