@@ -45,4 +45,4 @@ func storage(w *dst.World) {
 	clients.Wait()
 }
 
-func TestStorage(t *testing.T) { dst.Run(t, storage) }
+func TestStorage(t *testing.T) { dst.Run(t, storage, dst.ExpectFailure("that nobody stored")) }

@@ -74,4 +74,4 @@ func jobs(w *dst.World) {
 	w.Eventually("every task is completed", 5*time.Minute, tasks.Check)
 }
 
-func TestJobs(t *testing.T) { dst.Run(t, jobs) }
+func TestJobs(t *testing.T) { dst.Run(t, jobs, dst.Seeds(100), dst.ExpectFailure("missing effect")) }
