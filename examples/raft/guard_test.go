@@ -3,7 +3,6 @@ package raft
 import (
 	"bytes"
 	"io"
-	"slices"
 
 	"github.com/hashicorp/raft"
 )
@@ -29,14 +28,9 @@ func (g *guard) start(node *raft.Raft) {
 			case rpc := <-received:
 				g.install(rpc, rpc.Command.(*raft.InstallSnapshotRequest), node)
 			case rpc := <-g.NetworkTransport.Consumer():
-				switch q := rpc.Command.(type) {
-				case *raft.InstallSnapshotRequest:
+				if _, ok := rpc.Command.(*raft.InstallSnapshotRequest); ok {
 					go receive(rpc, received)
 					continue
-				case *raft.RequestPreVoteRequest:
-					vouch(&q.RPCHeader, node)
-				case *raft.RequestVoteRequest:
-					vouch(&q.RPCHeader, node)
 				}
 				g.rpcs <- rpc
 			}
@@ -49,15 +43,6 @@ func receive(rpc raft.RPC, received chan<- raft.RPC) {
 	data, _ := io.ReadAll(rpc.Reader) // Raft notices if it is short
 	rpc.Reader = bytes.NewReader(data)
 	received <- rpc
-}
-
-// vouch gives a candidate that the node has not heard of the ID of a server that it knows. Raft
-// would refuse its vote, although the node may only be behind. Votes are stored by address.
-func vouch(candidate *raft.RPCHeader, node *raft.Raft) {
-	known := node.GetConfiguration().Configuration().Servers
-	if len(known) > 0 && !slices.ContainsFunc(known, func(s raft.Server) bool { return s.ID == raft.ServerID(candidate.ID) }) {
-		candidate.ID = []byte(known[0].ID)
-	}
 }
 
 // Consumer returns what comes, for a node.

@@ -1,14 +1,12 @@
 package raft
 
 import (
-	"errors"
 	"io"
-	"io/fs"
 	"path/filepath"
 
 	"github.com/hashicorp/raft"
 
-	"github.com/dstkit/dst/examples/internal/outage"
+	"github.com/dstkit/dst/examples/internal/durable"
 )
 
 // snapshots is the library's store of snapshots in files, with the syncs that it
@@ -22,7 +20,7 @@ func openSnapshots(dir string, f flaw) (raft.SnapshotStore, error) {
 		return s, err
 	}
 	// A crash may have come between a snapshot's rename and the sync that follows it.
-	return snapshots{s}, errors.Join(outage.Fsync(dir), outage.Fsync(filepath.Join(dir, "snapshots")))
+	return snapshots{s}, durable.Sync(dir, filepath.Join(dir, "snapshots"))
 }
 
 func (s snapshots) Create(version raft.SnapshotVersion, index, term uint64, c raft.Configuration, ci uint64, t raft.Transport) (raft.SnapshotSink, error) {
@@ -36,7 +34,7 @@ type syncedSink struct{ raft.SnapshotSink }
 func (s syncedSink) Close() error {
 	// This comes first, because Close publishes the snapshot and removes older ones. Raft may call
 	// Close twice.
-	if err := outage.Fsync(filepath.Join(dir, "snapshots", s.ID()+".tmp")); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := durable.Sync(filepath.Join(dir, "snapshots", s.ID()+".tmp")); err != nil {
 		return err
 	}
 	return s.SnapshotSink.Close()
