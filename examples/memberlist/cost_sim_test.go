@@ -30,10 +30,10 @@ func TestCost(t *testing.T) {
 			dst.Run(t, func(w *dst.World) {
 				heap, cpu := heapInUse(), cpuTime(t)
 				w.Net().SetDefault(simnet.Link{Latency: simnet.Uniform(time.Millisecond, 20*time.Millisecond), Loss: 0.01})
-				c := newCluster(w, n, change{})
+				c := newCluster(w, n, true)
 				boot := cpuTime(t) - cpu
 				cpu += boot
-				w.Eventually("all know all", time.Hour, c.agreed)
+				w.Eventually("all know all", time.Hour, c.complete)
 				join, found := cpuTime(t)-cpu, w.Elapsed()
 				heap = heapInUse() - heap
 				cpu = cpuTime(t)

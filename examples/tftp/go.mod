@@ -5,6 +5,7 @@ go 1.26.0
 require github.com/pin/tftp/v3 v3.1.0
 
 require (
+	github.com/google/go-cmp v0.7.0 // indirect
 	github.com/rogpeppe/go-internal v1.16.0 // indirect
 	golang.org/x/mod v0.44.0 // indirect
 )

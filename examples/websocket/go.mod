@@ -5,6 +5,7 @@ go 1.26.0
 require github.com/dstkit/dst v0.0.0
 
 require (
+	github.com/google/go-cmp v0.7.0 // indirect
 	golang.org/x/mod v0.44.0 // indirect
 	golang.org/x/net v0.65.0 // indirect
 )
