@@ -133,26 +133,46 @@ func TestReferenceHasAllFlags(t *testing.T) {
 	})
 }
 
-// The Go code on these pages is taken from the example whose tests the pages run. The scripts in
+// The Go code on these pages is taken from examples whose tests CI runs. The scripts in
 // cmd/dst run the commands.
 func TestExcerpts(t *testing.T) {
 	var sources []string
 	for _, file := range files(t, ".go") {
-		if strings.HasPrefix(file, "examples/udpservice/") {
+		if strings.HasPrefix(file, "examples/udpservice/") || strings.HasPrefix(file, "examples/recipes/") {
 			sources = append(sources, unindent(read(t, file)))
 		}
 	}
-	for _, page := range []string{"README.md", "examples/udpservice/README.md"} {
+	for _, page := range []string{"README.md", "docs/recipes.md", "examples/udpservice/README.md"} {
 		blocks := slices.DeleteFunc(parse([]byte(read(t, page))).Blocks, func(b Block) bool { return b.Language != Go })
 		if len(blocks) == 0 {
 			t.Errorf("%s has no Go code", page)
 		}
 		for _, b := range blocks {
 			if !slices.ContainsFunc(sources, func(s string) bool { return strings.Contains(s, unindent(b.Text)) }) {
-				t.Errorf("%s has code that is not in examples/udpservice:\n%s", page, b.Text)
+				t.Errorf("%s has code that is in neither examples/udpservice nor examples/recipes:\n%s", page, b.Text)
 			}
 		}
 	}
 }
 
 func unindent(code string) string { return strings.ReplaceAll(code, "\t", "") }
+
+// Each message in the first column of the page is a part of a string in the product's source.
+func TestTroubleshootingQuotesMessages(t *testing.T) {
+	var sources []string
+	for _, file := range files(t, ".go") {
+		if !strings.HasSuffix(file, "_test.go") && !strings.HasPrefix(file, "examples/") {
+			sources = append(sources, read(t, file))
+		}
+	}
+	rows := regexp.MustCompile("(?m)^\\| `([^`]+)` \\|").FindAllStringSubmatch(read(t, "docs/troubleshooting.md"), -1)
+	if len(rows) == 0 {
+		t.Fatal("the page has no messages")
+	}
+	for _, row := range rows {
+		literal := regexp.MustCompile("[\"`].*" + regexp.QuoteMeta(row[1]))
+		if !slices.ContainsFunc(sources, func(s string) bool { return strings.Contains(s, row[1]) && literal.MatchString(s) }) {
+			t.Errorf("no string in the source contains %q", row[1])
+		}
+	}
+}
