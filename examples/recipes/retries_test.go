@@ -20,7 +20,7 @@ func TestRetries(t *testing.T) { dst.Run(t, retries(true)) }
 func pay(ctx context.Context, order string, withKey bool) (err error) {
 	for range 3 {
 		req, _ := http.NewRequestWithContext(ctx, http.MethodPost, "https://pay.example.com/?order="+order, nil) // the URL is valid
-		if req.Close = true; withKey {
+		if withKey {
 			req.Header.Set("Idempotency-Key", order)
 		}
 		var resp *http.Response
