@@ -31,6 +31,7 @@ func TestCluster(t *testing.T) {
 		for _, name := range []string{"nsqd0", "nsqd1"} {
 			w.Host(name, dst.Main(apps+"nsqd@v1.3.0", "-lookupd-tcp-address=lookupd:4160", "-mem-queue-size=10")).WaitTCP(4151)
 		}
+		// publish takes no context.
 		clients := w.Host("producer").Clients(dst.Workload{Interval: time.Second, Checks: dst.AllChecks &^ dst.Deadlines}, dst.Op{Name: "publish", Do: func(context.Context, dst.Call) error {
 			return publish(w.Rand().IntN(2), "orders")
 		}})
