@@ -70,4 +70,6 @@ func relaying(w *dst.World) {
 	clients.Wait()
 }
 
-func TestRelaying(t *testing.T) { dst.Run(t, relaying, dst.Seeds(100), dst.ExpectFailure("still fails")) }
+func TestRelaying(t *testing.T) {
+	dst.Run(t, relaying, dst.Seeds(100), dst.ExpectFailure("still fails"))
+}
