@@ -134,7 +134,7 @@ func KnownFailure(pattern string) Option {
 	if err != nil {
 		panic(fmt.Sprintf("dst: KnownFailure(%q): %v", pattern, err))
 	}
-	return func(c *config) { c.Known = append(c.Known, re) }
+	return func(c *config) { c.Known = c.Known.With(re) }
 }
 
 // DefaultMaxStall is the bound on stalls under [World.Chaos], -dst.stalls and dst hunt.

@@ -48,8 +48,8 @@ type Options struct {
 	Cgo    bool   // hosts may call C, so runs may differ between machines
 	trial.Mode
 
-	Expect *regexp.Regexp   // the failure that some seed must have, or nil
-	Known  []*regexp.Regexp // failures that do not fail the test
+	Expect *regexp.Regexp // the failure that some seed must have, or nil
+	Known  *Patterns      // failures that do not fail the test
 
 	// These fields are for a tool that supplies the test itself, such as dst hunt.
 	Hooks *trial.Hooks     // of every run, or nil; Returned is reserved for the harness
@@ -105,7 +105,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	if opts.Tool != nil { // it has a budget and a baseline of its own
 		set.Time, set.Known = setting.Unset, nil
 	} else if set.Known != nil {
-		opts.Known = append(slices.Clip(opts.Known), set.Known)
+		opts.Known = opts.Known.With(set.Known)
 	}
 	if set.Verify || set.Points || set.Time != setting.Unset || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON) != "" {
 		testbin.BypassCache() // it does not track files outside the module, or the clock

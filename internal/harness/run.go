@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -118,7 +117,7 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 		matches := func(re *regexp.Regexp) bool {
 			return re != nil && (re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former))
 		}
-		o.Known = !matches(h.opts.Expect) && f.Kind != event.ToolError && !o.Runaway && slices.ContainsFunc(h.opts.Known, matches)
+		o.Known = !matches(h.opts.Expect) && f.Kind != event.ToolError && !o.Runaway && h.opts.Known.any(matches)
 		o.Expected = o.Known || matches(h.opts.Expect)
 	}
 	return o, logged
@@ -153,7 +152,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	if set.Stop != setting.Unset {
 		req.Stop = []time.Duration{set.Stop}
 	}
-	if h.opts.Expect != nil || len(h.opts.Known) > 0 { // the log has to be captured to be matched
+	if h.opts.Expect != nil || h.opts.Known != nil { // the log has to be captured to be matched
 		defer h.state.buffer()()
 	}
 	start, before, failed := time.Now(), h.state.get(), t.Failed()
