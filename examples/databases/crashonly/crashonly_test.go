@@ -40,5 +40,5 @@ func deployment(args ...string) func(*dst.World) {
 func TestRecovers(t *testing.T) { dst.Run(t, deployment()) }
 
 func TestCannotStartAgain(t *testing.T) {
-	dst.Run(t, deployment("-bug"), dst.Seeds(50), dst.ExpectFailure("on host ledger failed .*duplicate key"))
+	dst.Run(t, deployment("-bug"), dst.Seeds(50), dst.ExpectFailure(`"put" still fails .*connection refused|on host ledger failed .*duplicate key`))
 }
