@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,8 +19,9 @@ import (
 
 func TestEmbed(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		opens, stops, h := 0, 0, w.Host("app")
-		lib := dst.Embed(h, func() (int, error) { opens++; time.Sleep(time.Second); return opens, nil }, func(int) error { stops++; return nil })
+		var stops atomic.Int32
+		opens, h := 0, w.Host("app")
+		lib := dst.Embed(h, func() (int, error) { opens++; time.Sleep(time.Second); return opens, nil }, func(int) error { stops.Add(1); return nil })
 		use := func(d time.Duration) (got int, err error) {
 			err = lib.Do(func(n int) error { time.Sleep(d); got = n; return nil })
 			return got, err
@@ -42,8 +44,8 @@ func TestEmbed(t *testing.T) {
 		time.AfterFunc(time.Second, h.Stop)
 		time.AfterFunc(2*time.Second, func() { expect("after SIGTERM", 0, 0, "is stopping") })
 		expect("across SIGTERM", 3*time.Second, 2, "")
-		if time.Sleep(time.Second); stops != 1 || h.Running() {
-			w.Fatalf("got %d calls of stop, running: %t; want 1, false", stops, h.Running())
+		if time.Sleep(time.Second); stops.Load() != 1 || h.Running() {
+			w.Fatalf("got %d calls of stop, running: %t; want 1, false", stops.Load(), h.Running())
 		}
 	})
 }
