@@ -258,8 +258,8 @@ func (c *Clients) noSuccess() (f event.Failure, failed bool) {
 			errs = append(errs, fmt.Sprintf("%q failed %s, last with: %s", op.Name, text.Count(op.failed, "time"), op.lastError))
 		}
 	}
-	f = event.Failure{Kind: event.FailedCheck, Name: "no operation succeeded"}
-	f.Place = event.Innermost(event.ProgramStack(c.origin.caller[:]))
-	f.Message = fmt.Sprintf("%v: %s: %s", f.Place, f.Name, cmp.Or(strings.Join(errs, "; "), "none has finished"))
+	const name = "no operation succeeded"
+	f = c.failure(name, "%s: %s", name, cmp.Or(strings.Join(errs, "; "), "none has finished"))
+	f.Kind = event.FailedCheck
 	return f, true
 }

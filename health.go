@@ -74,7 +74,7 @@ func (w *World) retrying() bool {
 	return hook.Of(w.net).Retrying(tcpHorizon)
 }
 
-// failure returns the failure of a ready-made check, at the call of Host.Clients.
+// failure returns the failure of a check of the workload, at the call of Host.Clients.
 func (c *Clients) failure(name, format string, args ...any) event.Failure {
 	f := event.Failure{Kind: event.TimedOut, Name: name, Place: event.Innermost(event.ProgramStack(c.origin.caller[:]))}
 	f.Message = fmt.Sprintf("%v: %s", f.Place, fmt.Sprintf(format, args...))

@@ -22,14 +22,14 @@ const suspicious = 3
 // there is one, and otherwise those that look stuck rather than idle.
 func (q *inquiry) explainHang() {
 	waits := filter(q.past, func(e *event.Event) bool { return e.Kind == event.Wait })
-	if q.explainBlamed(waits) || q.failure.Kind == event.Leak {
-		return
-	}
-	slices.SortStableFunc(waits, func(a, b *event.Event) int { return cmp.Compare(b.Blocked.Suspicion(), a.Blocked.Suspicion()) })
 	byNumber := map[uint32]*event.Event{}
 	for _, e := range waits {
 		byNumber[e.Go] = e
 	}
+	if q.explainBlamed(byNumber) || q.failure.Kind == event.Leak {
+		return
+	}
+	slices.SortStableFunc(waits, func(a, b *event.Event) int { return cmp.Compare(b.Blocked.Suspicion(), a.Blocked.Suspicion()) })
 	hung := q.failure.Kind == event.Hang
 	var stuck []*event.Event
 	for _, e := range waits {
@@ -67,11 +67,7 @@ func (q *inquiry) explainHang() {
 
 // explainBlamed adds the goroutine that the failure names, with the holders of the lock that it needs.
 // It reports whether there is one.
-func (q *inquiry) explainBlamed(waits []*event.Event) bool {
-	byNumber := map[uint32]*event.Event{}
-	for _, e := range waits {
-		byNumber[e.Go] = e
-	}
+func (q *inquiry) explainBlamed(byNumber map[uint32]*event.Event) bool {
 	e := byNumber[q.failure.Goroutine]
 	if e == nil || q.failure.Goroutine == 0 {
 		return false

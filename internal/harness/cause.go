@@ -20,7 +20,6 @@ const (
 	maxReports = 100 // of a test, and failed seeds that get a report file
 	maxListed  = 3   // failed seeds whose subtests and logs are shown without -v
 	maxChecks  = 3   // of a test that are diagnosed
-	maxSamples = 3   // runs that are diagnosed for one check
 
 	// By default, the first diagnosis of a check gets the time of budgetRuns runs, within limits.
 	budgetRuns   = 200
@@ -214,7 +213,7 @@ func (h *harness) budget(check event.Key, took time.Duration, saved bool) time.D
 		}
 	}
 	if n > 0 && !saved {
-		if n >= maxSamples || needed > sampleBudget && h.set.Shrink == setting.Unset {
+		if n >= sweep.MaxSamples || needed > sampleBudget && h.set.Shrink == setting.Unset {
 			return 0
 		}
 		budget = min(budget, sampleBudget)

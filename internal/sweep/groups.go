@@ -10,8 +10,8 @@ import (
 	"github.com/dstkit/dst/internal/trial"
 )
 
-// maxSamples bounds the seeds of a check that are candidates for a diagnosis.
-const maxSamples = 3
+// MaxSamples bounds the runs that are diagnosed for one check.
+const MaxSamples = 3
 
 // A Sample is a seed that has failed.
 type Sample struct {
@@ -48,7 +48,7 @@ func (s *Sweep) addSample(x Sample) {
 	g.Add(x.Faults)
 	g.samples = append(g.samples, x)
 	slices.SortStableFunc(g.samples, compareSamples)
-	g.samples = g.samples[:min(len(g.samples), maxSamples)]
+	g.samples = g.samples[:min(len(g.samples), MaxSamples)]
 	g.Mildest, g.Message = g.samples[0].Seed, g.samples[0].Message
 }
 
@@ -73,7 +73,7 @@ func (s *Sweep) Table() string {
 // Samples returns the seeds to diagnose, in order: the mildest of each check, the mildest check first,
 // and then the next ones of each.
 func (s *Sweep) Samples() (list []Sample) {
-	for rank := range maxSamples {
+	for rank := range MaxSamples {
 		first := len(list)
 		for _, g := range s.groups {
 			if rank < len(g.samples) && g.samples[rank].Verdict == report.Failed {
