@@ -30,6 +30,9 @@ type hooks struct {
 	Breaker  func(*Connection) (rule string, client, server bool) // see [Connection.breaker]
 	Retrying func(horizon time.Duration) bool                     // see [Network.retrying]
 
+	// Resolve is set by the network. It returns the name server's response, or nil, and its delay.
+	Resolve func(query []byte, tcp bool) ([]byte, time.Duration)
+
 	Router hook.Router // for the kernel; nil if no port is published
 
 	Loopback bool // a connection within a host has a [Connection] too, and so has fault points
@@ -62,6 +65,7 @@ func (n *Network) setHooks() {
 	own.Truncate, own.Delay, own.Move = (*Connection).truncate, (*Connection).delay, (*Stack).move
 	own.ResetClient, own.Broken, own.Retrying = (*Connection).resetClient, (*TCP).broken, n.retrying
 	own.Breaker = (*Connection).breaker
+	own.Resolve = func(query []byte, tcp bool) ([]byte, time.Duration) { return n.DNS().respond(query, "", tcp) }
 	own.HostAt = func(addr netip.Addr) string {
 		if s := n.byAddr(addr.Unmap()); s != nil {
 			return s.name

@@ -68,7 +68,10 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 	defer os.RemoveAll(tmp)
 	// The go command keeps compiled packages by what the compiler says of itself, of which
 	// the key is a part. So it does not take packages of another compiler for those of this one.
-	args := []string{"build", "-pgo=off", "-ldflags=-X cmd/internal/objabi.dstKey=" + key, "-o", tmp + string(filepath.Separator)}
+	args := []string{"build", "-pgo=off", "-ldflags=-w -X cmd/internal/objabi.dstKey=" + key, "-o", tmp + string(filepath.Separator)}
+	// No debugging information and fewer collections shorten the build. The standard library keeps
+	// its flags, since the build cache probably has it.
+	args = append(args, "-gcflags=cmd/...=-dwarf=false -d=gcstart=800")
 	for _, tool := range toolNames {
 		args = append(args, "cmd/"+tool)
 	}

@@ -1,6 +1,6 @@
 //go:build dst
 
-package simnet_test
+package network
 
 import (
 	"context"
@@ -16,21 +16,23 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
 
 // loopback is a name server on real sockets.
 type loopback struct {
 	mu  sync.Mutex
-	d   *simnet.DNS
+	n   *simnet.Network // without hosts
 	udp net.PacketConn
 	tcp net.Listener
 }
 
 func (l *loopback) answer(query []byte, tcp bool, send func([]byte)) {
 	l.mu.Lock()
-	answer, delay := l.d.Respond(query, tcp)
+	answer, delay := hook.Of(l.n).Resolve(query, tcp)
 	l.mu.Unlock()
 	if answer != nil {
 		time.Sleep(delay)
@@ -186,11 +188,11 @@ func lookups(r *net.Resolver, control func(func(d *simnet.DNS))) (said []string)
 // simulation.
 func TestDNSDifferential(t *testing.T) {
 	onLinux := func() []string {
-		l := &loopback{d: simnet.NewDNS()}
+		l := &loopback{n: simnet.New(sched.New(1))}
 		return lookups(l.listen(t), func(f func(*simnet.DNS)) {
 			l.mu.Lock()
 			defer l.mu.Unlock()
-			f(l.d)
+			f(l.n.DNS())
 		})
 	}
 	want := transcript.Linux(t, onLinux)

@@ -1,6 +1,6 @@
 //go:build dstsim
 
-package simtime_test
+package dropins
 
 import (
 	"testing"
@@ -13,14 +13,14 @@ import (
 
 // What the clock says while packages are initialised, and what a timer set then does.
 var (
-	atInit    = simtime.Now()
+	nowAtInit    = simtime.Now()
 	zone, bad = simtime.LoadLocation("UTC")
 )
 
-func TestStdOutside(t *testing.T) {
+func TestTimeOutside(t *testing.T) {
 	epoch := simtime.Unix(0, sched.Epoch)
-	if !atInit.Equal(epoch) {
-		t.Errorf("packages were initialised at %v, want %v", atInit, epoch)
+	if !nowAtInit.Equal(epoch) {
+		t.Errorf("packages were initialised at %v, want %v", nowAtInit, epoch)
 	}
 	if bad != nil || zone.String() != "UTC" {
 		t.Errorf("zone %v, %v", zone, bad)
@@ -36,7 +36,7 @@ func TestStdOutside(t *testing.T) {
 	}
 }
 
-func TestStdOnHosts(t *testing.T) {
+func TestTimeOnHosts(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		h := w.Host("a")
 		h.Clock().Step(simtime.Hour)

@@ -1,6 +1,6 @@
 //go:build dstsim
 
-package simfs_test
+package dropins
 
 import (
 	"errors"
@@ -103,7 +103,7 @@ func outside(t *testing.T) {
 
 var _, atInit = simfs.ReadFile("/etc/hosts")
 
-func TestStdOutside(t *testing.T) {
+func TestFSOutside(t *testing.T) {
 	for path, calls := range reaching {
 		if got, want := slices.Sorted(maps.Keys(calls)), dropin.ByStd(path).Refused(); !slices.Equal(got, want) {
 			t.Errorf("%s: tested are\n%q\nrefused\n%q", path, got, want)
@@ -119,7 +119,7 @@ func TestStdOutside(t *testing.T) {
 	}
 }
 
-func TestStdOnHosts(t *testing.T) {
+func TestFSOnHosts(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		outside(t)
 		w.Host("a").Do(func() {

@@ -1,6 +1,6 @@
 //go:build dstsim
 
-package simnet_test
+package dropins
 
 import (
 	"errors"
@@ -18,10 +18,8 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-func second[T any](_ T, err error) error { return err }
-
-// reaching are calls, one of each function, that would reach the machine.
-var reaching = map[string]func() error{
+// reachingNet are calls, one of each function, that would reach the machine.
+var reachingNet = map[string]func() error{
 	"Dial":               func() error { return second(simnet.Dial("tcp", "127.0.0.1:1")) },
 	"DialTimeout":        func() error { return second(simnet.DialTimeout("tcp", "localhost:http", time.Second)) },
 	"DialIP":             func() error { return second(simnet.DialIP("ip4:1", nil, &simnet.IPAddr{IP: simnet.IPv4zero})) },
@@ -58,8 +56,8 @@ var reaching = map[string]func() error{
 }
 
 // outside calls everything, outside of hosts.
-func outside(t *testing.T) {
-	for name, f := range reaching {
+func outsideNet(t *testing.T) {
+	for name, f := range reachingNet {
 		err := f()
 		if !errors.Is(err, sched.ErrNotOnHost) {
 			t.Errorf("%s: %v", name, err)
@@ -95,17 +93,17 @@ func outside(t *testing.T) {
 	}
 }
 
-// atInit is what a call gets while packages are initialised.
-var _, atInit = simnet.Dial("tcp", "127.0.0.1:1")
+// dialAtInit is what a call gets while packages are initialised.
+var _, dialAtInit = simnet.Dial("tcp", "127.0.0.1:1")
 
-func TestStdOutside(t *testing.T) {
-	if got, want := slices.Sorted(maps.Keys(reaching)), dropin.ByStd("net").Refused(); !slices.Equal(got, want) {
+func TestNetOutside(t *testing.T) {
+	if got, want := slices.Sorted(maps.Keys(reachingNet)), dropin.ByStd("net").Refused(); !slices.Equal(got, want) {
 		t.Errorf("tested are\n%q\nrefused\n%q", got, want)
 	}
-	if !errors.Is(atInit, sched.ErrNotOnHost) {
-		t.Error(atInit)
+	if !errors.Is(dialAtInit, sched.ErrNotOnHost) {
+		t.Error(dialAtInit)
 	}
-	outside(t)
+	outsideNet(t)
 	_, err := simnet.Dial("tcp", "10.0.0.1:80")
 	if want := "dial tcp 10.0.0.1:80: " + sched.ErrNotOnHost.Error(); err.Error() != want {
 		t.Errorf("%v, want %s", err, want)
@@ -113,9 +111,9 @@ func TestStdOutside(t *testing.T) {
 }
 
 // The body of a test is outside as well; and a host is inside.
-func TestStdOnHosts(t *testing.T) {
+func TestNetOnHosts(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		outside(t)
+		outsideNet(t)
 		w.Host("server", func() error {
 			l, err := simnet.Listen("tcp", ":7")
 			if err != nil {
@@ -150,7 +148,7 @@ func TestStdOnHosts(t *testing.T) {
 			}
 			// A port of this host's, in every function that listens or dials.
 			for _, name := range []string{"ListenTCP", "ListenUDP", "DialUDP", "ListenPacket", "LookupPort", "ResolveTCPAddr"} {
-				if err := reaching[name](); err != nil {
+				if err := reachingNet[name](); err != nil {
 					w.Failf("%s: %v", name, err)
 				}
 			}
