@@ -13,7 +13,7 @@ import (
 
 // What the clock says while packages are initialised, and what a timer set then does.
 var (
-	nowAtInit    = simtime.Now()
+	nowAtInit = simtime.Now()
 	zone, bad = simtime.LoadLocation("UTC")
 )
 
