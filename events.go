@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/record"
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -18,8 +19,8 @@ func (w *World) record() {
 	w.out.Events = w.recorder.Run
 	w.sys.observeFiles()
 	hook.Of(w.net).Told = func(format string, args ...any) { w.event(nil, format, args...) }
-	w.out.Journal.Seen = func(l journal.Line, text string) {
-		w.recorder.Add(event.Event{Kind: event.Log, Host: l.Host, FD: l.FD, Text: text})
+	w.out.Journal.Seen = func(l journal.Line, s string) {
+		w.recorder.Add(event.Event{Kind: event.Log, Host: l.Host, FD: l.FD, Text: text.WithoutColors(s)})
 	}
 }
 

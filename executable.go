@@ -80,6 +80,9 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 	}
 	ending := life.Ending{Cause: life.Panicked, Code: code, Signal: sig, Text: what + ": " + crash.Message}
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
+		if !crash.Fatal {
+			h.suggestAllowPanics(ending, crash.Message)
+		}
 		w.fail(event.Failure{
 			Kind: event.Panic, Host: h.name, Name: event.Shape(crash.Message), Message: who + " " + ending.Text,
 			Stack: crash.Stack, Place: event.Innermost(crash.Stack), Detail: crash.Text,

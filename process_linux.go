@@ -184,6 +184,9 @@ func panicked(v any, fatal bool) {
 		if p != nil && p.Child() {
 			who += ": program " + p.Program()
 		}
+		if !fatal {
+			h.suggestAllowPanics(ending, value)
+		}
 		f.Message = who + " " + what + ": " + value
 		w.fail(f)
 	}

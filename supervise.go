@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/life"
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -110,11 +111,19 @@ func (w *World) concludeEndings() {
 	}
 }
 
+// suggestAllowPanics is called when a panic with the given printed value fails the seed. Some
+// programs call panic in place of os.Exit, which a fault would have excused.
+func (h *Host) suggestAllowPanics(e life.Ending, value string) {
+	if !strings.HasPrefix(value, "runtime error: ") && h.circumstances(e).Exposure >= life.Recovery {
+		h.w.note("if " + h.name + " panics on purpose when a server is down, and production restarts it, pass dst.AllowPanics() to dst.Run")
+	}
+}
+
 // outputTail returns a clause that quotes the host's last line of output, for a failure's message,
 // and its last few lines if there are several.
 func (h *Host) outputTail() (last, tail string) {
 	var lines []string
-	h.w.out.Journal.Written(h.name, func(_ journal.Line, text string) { lines = append(lines, text) })
+	h.w.out.Journal.Written(h.name, func(_ journal.Line, s string) { lines = append(lines, text.WithoutColors(s)) })
 	n := len(lines)
 	if n > 0 && h.reason != nil {
 		last = fmt.Sprintf("; last output: %.300s", h.reason(lines))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -132,9 +133,9 @@ func (j *Journal) Tail(n int) string {
 }
 
 // Write renders a line: virtual time since the start, host, text.
-func (l Line) Write(b *strings.Builder, text string) {
+func (l Line) Write(b *strings.Builder, s string) {
 	fmt.Fprintf(b, "%13s %-8s ", Since(l.At), cmp.Or(l.Host, "-"))
-	b.WriteString(strings.ReplaceAll(text, "\n", "\n"+strings.Repeat(" ", 23)))
+	b.WriteString(strings.ReplaceAll(text.WithoutColors(s), "\n", "\n"+strings.Repeat(" ", 23)))
 	b.WriteByte('\n')
 }
 

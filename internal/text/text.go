@@ -57,5 +57,22 @@ func Printable(s string) string {
 	return b.String()
 }
 
+// WithoutColors removes the escape sequences with which loggers color their output. [Printable]
+// would spell them out.
+func WithoutColors(s string) string {
+	var b strings.Builder
+	for {
+		before, after, found := strings.Cut(s, "\x1b[")
+		if !found {
+			return b.String() + s
+		}
+		b.WriteString(before)
+		if s, found = strings.CutPrefix(strings.TrimLeft(after, "0123456789;:"), "m"); !found {
+			b.WriteString("\x1b[")
+			s = after
+		}
+	}
+}
+
 // OneLine is like [Printable], but it escapes newlines too.
 func OneLine(s string) string { return strings.ReplaceAll(Printable(s), "\n", `\n`) }

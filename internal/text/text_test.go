@@ -21,6 +21,17 @@ func TestNormalize(t *testing.T) {
 	}
 }
 
+func TestWithoutColors(t *testing.T) {
+	for in, want := range map[string]string{
+		"\x1b[1;31mERR\x1b[0m 5m\x1b[m": "ERR 5m",
+		"\x1b[2J\x1b[32mok\x1b[3":       "\x1b[2Jok\x1b[3",
+	} {
+		if got := WithoutColors(in); got != want {
+			t.Errorf("WithoutColors(%q) = %q, want %q", in, got, want)
+		}
+	}
+}
+
 func TestPrintable(t *testing.T) {
 	for in, want := range map[string]string{
 		"写入\t<b>'\\\n":       "写入\t<b>'\\\n",

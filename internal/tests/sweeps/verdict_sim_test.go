@@ -23,6 +23,14 @@ func init() {
 			w.Failf("\x1b[31mred")
 		}, dst.Seeds(1))
 	}
+	child.Tests["colors"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a", func() error {
+				fmt.Println("\x1b[1;31mERR\x1b[0m no \x1b[38:5:6mbroker\x1b[m")
+				return nil
+			}).WaitTCP(80)
+		}, dst.Seeds(1))
+	}
 	child.Tests["crash-subtests"] = func(t *testing.T) {
 		t.Run("plain", func(*testing.T) {})
 		t.Run("fails", func(t *testing.T) { dst.Run(t, func(w *dst.World) { w.Failf("a bug") }, dst.Seeds(1)) })
@@ -68,6 +76,12 @@ func TestControlCharactersAreEscaped(t *testing.T) {
 	p := newProject(t, "control-characters")
 	p.run("-dst.shrink=0").Has(t, `50%\r100%\x1b[2J`).HasNot(t, "\x1b", "\r").Reports(t, `\x1b[31mred`)
 	p.run("-test.v", "-dst.seeds=20").Has(t, `\x1b[31mred`).HasNot(t, "\x1b", "\r")
+}
+
+func TestColorsOfLogsAreDropped(t *testing.T) {
+	for _, shrink := range []string{"0", "1m"} {
+		newProject(t, "colors").run("-dst.shrink="+shrink).Has(t, "ERR no broker").HasNot(t, "[0m")
+	}
 }
 
 func TestRerunCommandHasTestFlags(t *testing.T) {
