@@ -38,6 +38,11 @@ func (h *harness) newReport(r *run) *report.Report {
 		Failures: r.out.Failures, Omitted: r.out.Omitted, Gaps: r.out.Gaps, LogTail: r.out.Journal.Tail(logLines),
 		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Binaries: r.out.Binaries, Notes: slices.Clone(r.out.Notes),
 	}
+	if r.unrelated {
+		if rep.Saved = ""; h.request(r.input).Mode == h.opts.Mode { // the seed alone gives this run
+			rep.Rerun = h.commands.Rerun + h.flag(input{Run: sweep.Run{Seed: r.Seed}})
+		}
+	}
 	if len(rep.Binaries) > 0 {
 		rep.Notes = append(rep.Notes, fmt.Sprintf("replays with the same %s (digest %s), which the report lists", text.Count(len(rep.Binaries), "installed file"), rep.Binaries.Digest()))
 	}

@@ -69,6 +69,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		return conclude(r, report.Applied, "")
 	}
 	note := fmt.Sprintf("%s is out of date: %s", f.Path, doubt)
+	h.say(t, text.OneLine(fmt.Sprintf("searching up to %s for the failure of %s, whose saved run no longer applies", text.Count(f.SearchSeeds(), "seed"), f.Path)))
 	seed, found, extent := h.search(f)
 	if !found {
 		advice := "remove the file if the bug is fixed"
@@ -81,7 +82,8 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 	in.Seed, in.searched = seed, true
 	r = h.firstRun(t, in)
 	if len(r.out.Failures) > 0 && !f.Describes(r.out.Failures[0].Message) {
-		return conclude(r, report.Found, fmt.Sprintf("%s. %s; this other one is from seed %d", note, extent, seed))
+		r.unrelated = true
+		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
 	}
 	return conclude(r, report.Found, fmt.Sprintf("%s. A search found its failure again under seed %d", note, seed))
 }

@@ -48,6 +48,8 @@ type run struct {
 	logged  string // through testing.T
 	packets string // the path of the capture, or ""
 	note    string // on what became of a saved failure, or ""
+
+	unrelated bool // its failure turned up in the search for another, saved one
 }
 
 // request returns the request that reproduces an input.

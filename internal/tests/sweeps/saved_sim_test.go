@@ -29,6 +29,13 @@ func init() {
 			w.Failf("an unrelated mistake")
 		})
 	}
+	child.Tests["lose-and-break-3"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			if lose(w); w.Seed() == 3 {
+				w.Failf("an unrelated mistake")
+			}
+		})
+	}
 	child.Tests["lose-schedule"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			if sched.Current().Strategy() == "uniform" {
@@ -110,6 +117,16 @@ func TestStaleSavedFailure(t *testing.T) {
 	p.run("SENDER=c", "FIXED=1", "-test.v").Passes(t).Says(t, "--- SKIP: TestChild/kept=14")
 	p.run("SENDER=c").Has(t, saved14+" is out of date", "A search found its failure again", "--- FAIL: TestChild/kept=14")
 	p.run("SENDER=c").Has(t, "the datagram is lost").HasNot(t, "out of date", "kept=14")
+}
+
+// A failure that the search finds by the way is not the saved one coming back.
+func TestSearchFindsAnotherFailure(t *testing.T) {
+	p := newProject(t, "lose")
+	p.run("-dst.seed=14").Has(t)
+	p.child = "lose-and-break-3"
+	p.run("SENDER=c", "FIXED=1", "-dst.seeds=kept").
+		Has(t, "searching up to 299 seeds for the failure of "+saved14, "seed 3 failed", "an unrelated mistake", "-dst.seed=3").
+		HasNot(t, "regression case 14 failed")
 }
 
 func TestSavedFailuresAreSeparate(t *testing.T) {
