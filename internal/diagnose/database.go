@@ -42,7 +42,7 @@ func (q *inquiry) explainDatabases() {
 		return cmp.Or(q.sharedWords(b)-q.sharedWords(a), cmp.Compare(b.statements[0].At, a.statements[0].At))
 	}
 	var best []anomaly
-	for _, list := range [][]anomaly{q.unfinishedWrites(sql), partialCommits(sql), overwrites(sql), staleReads(sql), q.unansweredCommands(redis), expiredLocks(redis), resubscriptions(slices.Concat(sql, redis))} {
+	for _, list := range [][]anomaly{q.unfinishedWrites(sql), partialCommits(sql), overwrites(sql), staleReads(sql), repeatedCommands(redis), q.unansweredCommands(redis), expiredLocks(redis), resubscriptions(slices.Concat(sql, redis))} {
 		if len(list) > 0 {
 			best = append(best, slices.MinFunc(list, closer))
 		}
@@ -145,8 +145,9 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 		same := func(u *transaction) bool {
 			return u.statements[0].At > end.At && slices.ContainsFunc(u.writes(), func(s *statement) bool { return s.repeats(writes[0]) })
 		}
+		ambiguous := t.commits && (q.overdue(end) || end.IsRequest && !end.answered() && slices.ContainsFunc(sql[i+1:], same))
 		switch rejected := slices.IndexFunc(t.statements, func(s *statement) bool { return s.answered() && s.rejected() }); {
-		case t.commits && q.overdue(end):
+		case ambiguous:
 			a.clause = "no response arrived in time for the commit of " + subject
 			if end.response != nil && !end.rejected() {
 				a.clause += ", which had succeeded"
@@ -163,7 +164,7 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 		if again := slices.IndexFunc(sql[i+1:], same); again >= 0 {
 			a.details = []string{sql[i+1+again].final().Host + " later ran that statement with the same values"}
 		}
-		if t.commits && q.overdue(end) {
+		if ambiguous {
 			list = append(list, a)
 		} else {
 			failed = append(failed, a)
@@ -256,52 +257,6 @@ func staleReads(sql []*transaction) (list []anomaly) {
 			clause := fmt.Sprintf("%s read %v from %s, after %v had committed on %s", read.Host, read, read.To, write.statement, write.To)
 			list = append(list, anomaly{clause: clause, statements: []*statement{read, write.statement}})
 		}
-	}
-	return list
-}
-
-// redisIdle matches the commands that change no data, as far as clients commonly repeat them.
-var redisIdle = regexp.MustCompile(`^(HELLO|AUTH|CLIENT|SELECT|PING|INFO|REPLCONF|P?SUBSCRIBE|EXISTS|P?TTL|[HM]?GET(ALL)?|.?SCAN|.(CARD|LEN|RANDMEMBER|MEMBERS|(REV)?RANGE\w*))\b`)
-
-// unansweredCommands finds Redis commands that may change data, and got no response.
-func (q *inquiry) unansweredCommands(redis []*transaction) (list []anomaly) {
-	for _, t := range redis {
-		if s := t.final(); q.overdue(s) && !redisIdle.MatchString(s.Text) {
-			clause := fmt.Sprintf("%s's %v never reached %s", s.Host, s, s.To)
-			if s.Fate == event.Delivered {
-				clause = fmt.Sprintf("%s got no response to %v from %s", s.Host, s, s.To)
-			}
-			list = append(list, anomaly{clause: clause, statements: []*statement{s}})
-		}
-	}
-	return list
-}
-
-// expiredLocks finds keys that SET with NX created again, though no command in between, other than
-// another attempt, had named them.
-func expiredLocks(redis []*transaction) (list []anomaly) {
-	type lock struct{ server, key string }
-	holders := map[lock]*statement{}
-	arrived := slices.DeleteFunc(slices.Clone(redis), func(t *transaction) bool { return t.final().Fate != event.Delivered })
-	slices.SortStableFunc(arrived, func(a, b *transaction) int { return cmp.Compare(a.final().End, b.final().End) })
-	for _, t := range arrived {
-		s := t.final()
-		words := strings.Fields(s.Text)
-		if len(words) < 4 || words[0] != "SET" || !slices.ContainsFunc(words[3:], func(w string) bool { return strings.EqualFold(w, "NX") }) {
-			for _, word := range words {
-				delete(holders, lock{s.To, word})
-			}
-			continue
-		}
-		if s.response == nil || s.response.Text != "OK" {
-			continue
-		}
-		l := lock{s.To, words[1]}
-		if old := holders[l]; old != nil && old.answered() {
-			clause := fmt.Sprintf("%s got the lock %v that %s had taken %s earlier and not released", s.Host, s, old.Host, text.Span(s.End-old.End))
-			list = append(list, anomaly{clause: clause, statements: []*statement{s, old}})
-		}
-		holders[l] = s
 	}
 	return list
 }

@@ -11,15 +11,22 @@ import (
 
 // explain returns the database evidence for exchanges of the form "client>server request | response",
 // 100 ms apart. A missing response is lost, and the server "redis" speaks that protocol. A client
-// may have a port.
-func explain(exchanges ...string) string {
-	q := &inquiry{run: new(event.Run), failure: event.Failure{At: time.Minute, Message: "got NOSCRIPT No matching script"}}
+// may have a port. A request that starts with "+" is in one write with the one before.
+func explain(exchanges ...string) string { return explainEvery(100*time.Millisecond, exchanges...) }
+
+// explainEvery is explain with another interval. The failure follows the last exchange by as much.
+func explainEvery(interval time.Duration, exchanges ...string) string {
+	q := &inquiry{run: new(event.Run), failure: event.Failure{At: time.Duration(len(exchanges)+1) * interval, Message: "got NOSCRIPT No matching script"}}
 	for i, exchange := range exchanges {
 		hosts, rest, _ := strings.Cut(exchange, " ")
 		client, server, _ := strings.Cut(hosts, ">")
 		host, _, _ := strings.Cut(client, ":")
 		text, result, answered := strings.Cut(rest, " | ")
-		at, proto := time.Duration(i+1)*100*time.Millisecond, protocol.Postgres
+		at, proto := time.Duration(i+1)*interval, protocol.Postgres
+		text, pipelined := strings.CutPrefix(text, "+")
+		if pipelined {
+			at -= interval
+		}
 		if server == "redis" {
 			proto = protocol.Redis
 		}
@@ -41,6 +48,28 @@ func explain(exchanges ...string) string {
 		lines = append(append(lines, v.Clause), v.Details...)
 	}
 	return strings.Join(lines, "; ")
+}
+
+// A client that is told of a broken connection retries long before a response is overdue.
+func TestQuickRetries(t *testing.T) {
+	const twice = `a sent "INCR k" to redis again on another connection, although redis had received it`
+	for _, c := range []struct {
+		name      string
+		exchanges []string
+		want      string
+	}{
+		{"command", []string{"a>redis INCR k", "a:2>redis INCR k | 2"}, twice},
+		{"pipeline", []string{"a>redis INCR k | 1", "a>redis +EXPIRE k 9", "a:2>redis INCR k | 2"}, twice},
+		{"next request", []string{"a>redis INCR k | 1", "a>redis EXPIRE k 9", "a:2>redis INCR k | 2"}, ""},
+		{"two clients", []string{"a>redis INCR k | 1", "a:2>redis INCR k | 2"}, ""},
+		{"query", []string{"a>redis GET k", "a:2>redis GET k | 2"}, ""},
+		{"commit", []string{"a>db INSERT INTO t VALUES (1)", "a:2>db INSERT INTO t VALUES (1) | INSERT 0 1"},
+			`no response arrived in time for the commit of a's transaction on db with "INSERT INTO t VALUES (1)"; a later ran that statement with the same values`},
+	} {
+		if got := explainEvery(time.Millisecond, c.exchanges...); got != c.want {
+			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
+		}
+	}
 }
 
 func TestDatabaseAnomalies(t *testing.T) {
