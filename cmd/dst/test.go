@@ -14,27 +14,13 @@ import (
 	"github.com/dstkit/dst/internal/report/sarif"
 )
 
-// hasFlag reports whether args set one of the named flags.
-func hasFlag(args []string, names ...string) bool {
-	return slices.ContainsFunc(args, func(a string) bool {
-		name, _, _ := strings.Cut(strings.TrimLeft(a, "-"), "=")
-		return strings.HasPrefix(a, "-") && slices.Contains(names, name)
-	})
-}
-
 // withoutDefaultTimeout keeps go test's ten minutes from ending the sweeps of -dst.time.
 func withoutDefaultTimeout(args []string) []string {
-	timed := os.Getenv("DST_TIME") != "" || hasFlag(args, "dst.time")
-	if !timed || hasFlag(slices.Concat(args, strings.Fields(os.Getenv("GOFLAGS"))), "timeout", "test.timeout") {
+	timed := os.Getenv("DST_TIME") != "" || gocmd.HasFlag(args, "dst.time")
+	if !timed || gocmd.HasFlag(slices.Concat(args, strings.Fields(os.Getenv("GOFLAGS"))), "timeout", "test.timeout") {
 		return args
 	}
-	at := 0
-	if len(args) > 0 && hasFlag(args[:1], "C") { // it has to come first
-		if at = 1; !strings.Contains(args[0], "=") {
-			at = min(2, len(args))
-		}
-	}
-	return slices.Insert(slices.Clone(args), at, "-timeout=0")
+	return gocmd.WithTestFlag(args, "-timeout=0")
 }
 
 // runTest runs go test, and writes the reports that -junit and -sarif request.
@@ -44,7 +30,7 @@ func runTest(args []string, stderr io.Writer) error {
 	if len(files) == 0 {
 		return testModules(args, stderr)
 	}
-	if os.Getenv("DST_JSON") != "" || hasFlag(args, "dst.json") {
+	if os.Getenv("DST_JSON") != "" || gocmd.HasFlag(args, "dst.json") {
 		return gocmd.UsageError("test: -junit and -sarif cannot be used with -dst.json or DST_JSON")
 	}
 	dir, err := os.Getwd()

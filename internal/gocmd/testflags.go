@@ -3,6 +3,7 @@ package gocmd
 import (
 	"flag"
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -70,6 +71,19 @@ func ParseTestLine(args []string, own *flag.FlagSet) (line TestLine, err error) 
 		}
 	}
 	return line, nil
+}
+
+// HasFlag reports whether args set one of the named flags, which may be those of a test binary.
+func HasFlag(args []string, names ...string) bool {
+	return slices.ContainsFunc(args, func(arg string) bool {
+		name, _, _, isFlag := splitFlag(arg)
+		return isFlag && slices.Contains(names, name)
+	})
+}
+
+// WithTestFlag returns the arguments of go test with one more flag, which follows only -C.
+func WithTestFlag(args []string, flag string) []string {
+	return slices.Insert(slices.Clone(args), len(parseArgs("test", args).chdir), flag)
 }
 
 // TestFlagsIn returns the flags of go test in a value of GOFLAGS.
