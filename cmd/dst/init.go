@@ -111,8 +111,14 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 		defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
 		progress, os.Stdout = stderr, os.Stderr // go test inherits it
 	}
-	fmt.Fprintf(progress, "observing %s in the simulator\n", text.OneLine(c.Package))
-	err = test.Observe(func(dir string, args ...string) error { return testIn(dir, args, stderr) })
+	err = test.Observe(func(dir string, args ...string) error {
+		fmt.Fprintf(progress, "building %s for simulation; the first build compiles all of its dependencies\n", text.OneLine(c.Package))
+		if err := testIn(dir, args, stderr); err != nil {
+			return err
+		}
+		fmt.Fprintf(progress, "observing %s in the simulator\n", text.OneLine(c.Package))
+		return nil
+	})
 	if err != nil {
 		return err
 	}
@@ -129,8 +135,11 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 		if err := test.Write(source, progress); err != nil {
 			return err
 		}
-		if failure == nil && testModules(test.Args(), stderr) != nil {
-			failure = fmt.Errorf("the service works without faults, but its new test fails: see above. To repeat it: %s", command)
+		if failure == nil {
+			fmt.Fprintln(progress, "running the new test")
+			if testModules(test.Args(), stderr) != nil {
+				failure = fmt.Errorf("the service works without faults, but its new test fails: see above. To repeat it: %s", command)
+			}
 		}
 	}
 	switch {
