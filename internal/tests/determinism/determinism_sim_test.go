@@ -235,13 +235,15 @@ func TestDeterminism(t *testing.T) {
 	}
 	seeds, garbage := "1-1000", "1-10"
 	if testing.Short() {
-		seeds, garbage = "1-20", "1-2"
+		seeds = "1-20"
 	}
 	if s := os.Getenv("DST_SEEDS"); s != "" {
 		seeds, garbage = s, s
 	}
 	t.Run("mixed", func(t *testing.T) { testProcesses(t, "TestMixed", seeds) })
-	t.Run("garbage", func(t *testing.T) { testProcesses(t, "TestGarbage", garbage) })
+	if !testing.Short() {
+		t.Run("garbage", func(t *testing.T) { testProcesses(t, "TestGarbage", garbage) })
+	}
 }
 
 func testProcesses(t *testing.T, test, seeds string) {

@@ -16,10 +16,13 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
 )
+
+func init() { testbin.HideNotices() }
 
 func TestChild(t *testing.T) { child.Main(t) }
 

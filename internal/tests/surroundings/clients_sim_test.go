@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 )
 
@@ -72,6 +73,8 @@ func TestClientsSurviveTheirHost(t *testing.T) {
 		}
 	}, dst.AllowMissed())
 }
+
+func init() { testbin.HideNotices() }
 
 func TestClientsOutlastChaos(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {

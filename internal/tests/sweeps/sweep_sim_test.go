@@ -60,6 +60,9 @@ func TestSweepIsCutOff(t *testing.T) {
 		"timeout": {"8s", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if cut.signal == 0 && testing.Short() {
+				t.Skip("runs until its timeout")
+			}
 			t.Parallel()
 			cmd := child.Command(t, "sweep", nil, "-dst.v", "-test.timeout="+cut.timeout)
 			var out, errs strings.Builder
