@@ -47,7 +47,7 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 	if built(dir) { // by the process that had the lock
 		return dir, nil
 	}
-	fmt.Fprintf(say, "dst: building the compiler of %s for simulation (once per Go version; about a minute on two cores)\n", t.Version)
+	fmt.Fprintf(say, "dst: building the compiler of %s for simulation (once per Go version; under a minute on two cores)\n", t.Version)
 	start := time.Now()
 	root := filepath.Join(dir, "goroot")
 	files = maps.Clone(files)
