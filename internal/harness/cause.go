@@ -39,7 +39,8 @@ func (h *harness) newReport(r *run) *report.Report {
 		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Binaries: r.out.Binaries, Notes: slices.Clone(r.out.Notes),
 	}
 	if r.unrelated {
-		if rep.Saved = ""; h.request(r.input).Mode == h.opts.Mode { // the seed alone gives this run
+		rep.Saved = ""
+		if h.request(r.input).Mode == h.opts.Mode { // the seed alone gives this run
 			rep.Rerun = h.commands.Rerun + h.flag(input{Run: sweep.Run{Seed: r.Seed}})
 		}
 	}
