@@ -71,7 +71,10 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 	args := []string{"build", "-pgo=off", "-ldflags=-w -X cmd/internal/objabi.dstKey=" + key, "-o", tmp + string(filepath.Separator)}
 	// No debugging information and fewer collections shorten the build. The standard library keeps
 	// its flags, since the build cache probably has it.
-	args = append(args, "-gcflags=cmd/...=-dwarf=false -d=gcstart=800")
+	const quick = "-dwarf=false -d=gcstart=800"
+	args = append(args, "-gcflags=cmd/...="+quick)
+	// Inlining triples the time to compile this package, which is little of the compiler's work.
+	args = append(args, "-gcflags=cmd/compile/internal/ssagen=-l "+quick)
 	for _, tool := range toolNames {
 		args = append(args, "cmd/"+tool)
 	}
