@@ -177,6 +177,9 @@ func TestConnConforms(t *testing.T) {
 		{"udp", "127.0.0.1:0", "", nil},
 		{"udp", "", "server:0", &far},
 	} {
+		if c.link == &bad && testing.Short() {
+			continue // its retransmissions take most of this package's time
+		}
 		name, p := c.network, pipe{c.network, c.local, here, here}
 		if c.link != nil {
 			name, p.addr = name+", "+c.link.String(), c.addr
