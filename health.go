@@ -32,7 +32,7 @@ const (
 
 	// NoLeaks checks, when the body has returned, that no host has more goroutines, connections or
 	// files than it had in a quiet state before the faults. It allows for pools. Hosts of [Command]
-	// and ready-made servers are not checked.
+	// and ready-made servers are not checked. For [Executable], only connections are.
 	NoLeaks
 
 	// Stops checks, last, that [Host.Stop] ends each host with a main without killing it. Hosts stop in

@@ -123,6 +123,9 @@ func (w *World) takeCensus() (all []census.Census) {
 			if wait.Process != h.name || slices.ContainsFunc(h.current.tasks, func(t *task) bool { return t.goroutine == wait.Number }) {
 				continue
 			}
+			if slices.ContainsFunc(wait.Stack, event.IsNative) { // a runtime keeps its idle threads
+				continue
+			}
 			g := census.Goroutine{Goroutine: event.GoroutineOf(&wait, false), Number: wait.Number}
 			for _, f := range wait.Stack {
 				if f.Function != "runtime.goexit" {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -38,7 +37,7 @@ func stallClause(e *event.Event, delay time.Duration) string {
 func isNative(pcs []uintptr) bool {
 	for frames, more := runtime.CallersFrames(pcs), true; more; {
 		var f runtime.Frame
-		if f, more = frames.Next(); strings.HasPrefix(f.Function, "github.com/dstkit/dst/internal/native.") {
+		if f, more = frames.Next(); event.IsNative(f) {
 			return true
 		}
 	}

@@ -114,6 +114,10 @@ func ProgramStack(pcs []uintptr) (stack []Frame) {
 	return stack
 }
 
+// IsNative reports whether a frame belongs to a thread of an installed program. The simulator runs
+// each such thread on a goroutine of its own.
+func IsNative(f runtime.Frame) bool { return strings.HasPrefix(f.Function, dst+"/internal/native.") }
+
 // IsParallelDial reports whether a stack is that of a goroutine that package net has started to dial
 // one of several addresses.
 func IsParallelDial(pcs []uintptr) bool {

@@ -5,6 +5,7 @@
 package executables_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net"
@@ -57,6 +58,27 @@ func TestPowerLoss(t *testing.T) {
 	needCommands(t)
 	dst.Run(t, powerLoss("serve"), dst.Seeds(3), dst.Twice())
 	dst.Run(t, powerLoss("careless"), dst.Seeds(20), dst.ExpectFailure(`the count is \d \(<nil>\)`))
+}
+
+// The leak check sees an executable's connections, and does not take its idle threads for goroutines.
+func TestLeaks(t *testing.T) {
+	needCommands(t)
+	load := func(mode string) func(*dst.World) {
+		return func(w *dst.World) {
+			w.Host("server", ledger(mode)).WaitTCP(80)
+			count := dst.Op{Name: "count", Do: func(context.Context, dst.Call) error {
+				c, err := net.Dial("tcp", "server:80")
+				if err != nil {
+					return err
+				}
+				_, err = fmt.Fscan(c, new(int))
+				return errors.Join(err, c.Close())
+			}}
+			w.Host("client").Clients(dst.Workload{Clients: 1, Until: time.Minute, Checks: dst.NoLeaks}, count).Wait()
+		}
+	}
+	dst.Run(t, load("threads"), dst.Seeds(1))
+	dst.Run(t, load("hoard"), dst.Seeds(1), dst.ExpectFailure(`connection leak: .* to its port 80 open`))
 }
 
 func output(h *dst.Host) (text string) {

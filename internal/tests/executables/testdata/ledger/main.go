@@ -19,10 +19,13 @@ import (
 
 func main() {
 	switch os.Args[1] {
-	case "serve":
+	case "serve", "hoard":
 		serve(1)
 	case "careless":
 		serve(0)
+	case "threads":
+		time.AfterFunc(45*time.Second, addThreads)
+		serve(1)
 	case "describe":
 		describe()
 	case "again":
@@ -41,6 +44,17 @@ func main() {
 	}
 }
 
+// addThreads makes the runtime start more threads, which it keeps when they are idle.
+func addThreads() {
+	for range 10 {
+		go func() {
+			runtime.LockOSThread()
+			defer runtime.UnlockOSThread()
+			time.Sleep(time.Second)
+		}()
+	}
+}
+
 func describe() {
 	exe, _ := os.Executable()
 	dir, _ := os.Getwd()
@@ -48,6 +62,9 @@ func describe() {
 	_, file, _, _ := runtime.Caller(0)
 	fmt.Println(os.Args[0], exe, dir, os.Getuid(), info.Main.Path, file, os.WriteFile(exe+".conf", nil, 0o600))
 }
+
+// hoard keeps connections from the garbage collector, which would close them.
+var hoard []net.Conn
 
 func serve(sync C.int) {
 	l, err := net.Listen("tcp", ":80")
@@ -61,6 +78,10 @@ func serve(sync C.int) {
 			log.Fatal(err)
 		}
 		fmt.Fprintln(c, C.append(path, sync))
-		c.Close()
+		if os.Args[1] == "hoard" {
+			hoard = append(hoard, c)
+		} else {
+			c.Close()
+		}
 	}
 }
