@@ -27,8 +27,14 @@ const budget = 1000
 // panics in the background: the workload notices if the library does not recover.
 func Search(t *testing.T, kind string, workload func(w *dst.World) error) {
 	t.Helper()
+	SearchSeeds(t, budget, kind, workload)
+}
+
+// SearchSeeds is [Search] for a bug that is too rare for the usual number of seeds.
+func SearchSeeds(t *testing.T, seeds int, kind string, workload func(w *dst.World) error) {
+	t.Helper()
 	pattern := regexp.MustCompile(kind)
-	Shows(t, budget, func(w *dst.World) error {
+	Shows(t, seeds, func(w *dst.World) error {
 		err := workload(w)
 		if err != nil && !pattern.MatchString(err.Error()) {
 			t.Logf("seed %d: other failure: %.300v", w.Seed(), err)

@@ -12,7 +12,10 @@ import (
 	"github.com/dstkit/dst/examples/internal/finding"
 )
 
-func TestSearchRestart(t *testing.T) { finding.Search(t, `^after a power loss: `, workload) }
+func TestSearchRestart(t *testing.T) {
+	finding.Slow(t)
+	finding.SearchSeeds(t, 4000, `^after a power loss: `, workload)
+}
 
 // workload marks the failures that precede the first commit, since bbolt's README says that a power
 // loss during the initialization of a database can corrupt it.
