@@ -14,7 +14,7 @@ import (
 	"github.com/dstkit/dst/simredis"
 )
 
-func TestClient(t *testing.T) { dst.Run(t, client(-1)) } // -1 turns go-redis's retries off
+func TestClient(t *testing.T) { dst.Run(t, client(-1), dst.Seeds(20)) } // -1 turns go-redis's retries off
 
 func client(maxRetries int) func(*dst.World) {
 	return func(w *dst.World) {
