@@ -14,3 +14,9 @@ func (p *Patterns) With(re *regexp.Regexp) *Patterns { return &Patterns{re, p} }
 func (p *Patterns) any(matches func(*regexp.Regexp) bool) bool {
 	return p != nil && (matches(p.first) || p.rest.any(matches))
 }
+
+// known implements trial.Request.Known. ExpectFailure takes precedence.
+func (o *Options) known(message string) bool {
+	matches := func(re *regexp.Regexp) bool { return re != nil && re.MatchString(message) }
+	return !matches(o.Expect) && o.Known.any(matches)
+}

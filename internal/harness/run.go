@@ -83,6 +83,9 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 	if req.Reseed != nil {
 		seed = req.Reseed(seed)
 	}
+	if h.opts.Known != nil {
+		req.Known = h.opts.known
+	}
 	starting := req.Starting
 	req.Returned = func() { atReturn = h.state.get() }
 	req.Starting = func(r trial.Running) {

@@ -44,6 +44,10 @@ type Request struct {
 	Stop     []time.Duration // virtual times of debugger breakpoints
 	Timeout  time.Duration   // if not 0, the real time after which the run is abandoned
 
+	// Known reports whether the test sets aside a failure with this message. It is nil if the test has
+	// no such patterns. During the run it is called in kernel context.
+	Known func(message string) bool `json:"-"`
+
 	Hooks `json:"-"`
 }
 
