@@ -12,11 +12,14 @@ import (
 type check struct {
 	name string
 	f    func() error
+
+	known string // its latest violation that was a known failure, or ""; used in kernel context
 }
 
 // Always fails the seed, and ends its world, as soon as f returns an error. F is
 // called after every step that could have changed something, and once more when
 // body has returned. Name says what holds, such as "one leader at most".
+// The world goes on after a violation that matches [KnownFailure].
 //
 // F runs on a goroutine of the world that belongs to no host. It looks at the
 // program's state, which stands still meanwhile, and must not wait; state that
@@ -25,7 +28,7 @@ func (w *World) Always(name string, f func() error) {
 	w.in()
 	sched.Enter()
 	first := len(w.checks) == 0
-	w.checks = append(w.checks, check{name, f})
+	w.checks = append(w.checks, check{name: name, f: f})
 	sched.Leave()
 	if first {
 		w.sw.Watch(w.watch)
@@ -55,12 +58,29 @@ func (w *World) watch() {
 // broken runs the checks and ends the world if one does not hold.
 func (w *World) broken(checks []check) bool {
 	for i := range checks {
-		if err := checks[i].f(); err != nil {
-			name := checks[i].name
-			w.report(true, event.Failure{Kind: event.FailedCheck, Name: name, Message: fmt.Sprintf("%q does not hold: %v", name, err)})
+		if err := checks[i].f(); err != nil && w.violated(i, fmt.Sprintf("%q does not hold: %v", checks[i].name, err)) {
 			return true
 		}
 	}
+	return false
+}
+
+// violated records a violation of check i, and reports whether it ends the world. Known violations
+// are recorded once. The check stays in force, since it may yet fail in another way.
+func (w *World) violated(i int, message string) bool {
+	sched.Enter()
+	defer sched.Leave()
+	c := &w.checks[i]
+	f := event.Failure{Kind: event.FailedCheck, Name: c.name, Message: message}
+	if message != c.known && !w.out.IsKnown(f) {
+		w.fail(f)
+		w.stop()
+		return true
+	}
+	if c.known == "" {
+		w.fail(f)
+	}
+	c.known = message
 	return false
 }
 

@@ -121,14 +121,17 @@ func ExpectFailure(pattern string) Option {
 	return func(c *config) { c.Expect = re }
 }
 
-// KnownFailure sets aside the seeds whose first failure matches the regular expression pattern, so
-// that a frequent failure does not hide the others:
+// KnownFailure sets aside the failures that match the regular expression pattern, so that a
+// frequent failure does not hide the others:
 //
 //	dst.Run(t, body, dst.KnownFailure("missing effect"))
 //
-// Those seeds are counted and listed, but do not fail the test. The pattern is matched as that of
-// [ExpectFailure]. The option may be repeated, and -dst.known adds a pattern. KnownFailure panics if
-// pattern does not compile or matches every message.
+// A seed whose failures all match is counted and listed, but does not fail the test. Any other
+// failure of the seed does, even if it follows from the known one. The test is skipped if no seed
+// passes or fails.
+//
+// The pattern is matched against the message of each failure. The option may be repeated, and
+// -dst.known adds a pattern. KnownFailure panics if pattern does not compile or matches every message.
 func KnownFailure(pattern string) Option {
 	re, err := setting.KnownPattern(pattern)
 	if err != nil {

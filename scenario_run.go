@@ -178,6 +178,9 @@ func (s *Scenario) verdict() (f event.Failure, failed, reached bool) {
 		f.Message = fmt.Sprintf("%v: %s at the point %v %s", s.place, s.fault, t.Place, s.misfit)
 	case s.phase == begun || how.Plan != nil || how.Change != (trial.Change{}):
 		return f, false, s.phase != awaiting
+	case len(s.w.out.SetAside) > 0: // it may be the reason, and no pattern sets a ToolError aside
+		s.w.warn("a scenario's fault did not happen after a known failure")
+		return f, false, s.phase != awaiting
 	case s.phase == due:
 		f.Message = fmt.Sprintf("%v: the body returned before the fault at the point %v began; call the scenario's Wait", s.place, t.Place)
 	case t.Seen > 0:

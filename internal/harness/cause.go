@@ -47,6 +47,9 @@ func (h *harness) newReport(r *run) *report.Report {
 	if len(rep.Binaries) > 0 {
 		rep.Notes = append(rep.Notes, fmt.Sprintf("replays with the same %s (digest %s), which the report lists", text.Count(len(rep.Binaries), "installed file"), rep.Binaries.Digest()))
 	}
+	if known := r.out.SetAside; len(known) > 0 && known[0].At <= rep.Failures[0].At {
+		rep.Notes = append(rep.Notes, "a known failure came first; if this one follows from it, add a pattern for it too: "+text.FirstLine(known[0].Message))
+	}
 	if r.note != "" {
 		rep.Notes = append(rep.Notes, r.note)
 	}
@@ -145,7 +148,7 @@ func (h *harness) diagnoseSamples() {
 		}
 		s.Current = sweep.Run{Seed: x.Seed}
 		s.Enter(sweep.Diagnosing)
-		if r := h.runAgain(x.Seed); len(r.out.Failures) > 0 && r.out.Failures[0].Key() == x.Check {
+		if r := h.runAgain(x.Seed); r.out.Failed() && r.out.Failures[0].Key() == x.Check {
 			h.explain(h.t, r, h.newReport(r), at, leads)
 		} else if rep := s.Reports[at]; leads {
 			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.ErrNotReproduced.Error())

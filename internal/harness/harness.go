@@ -80,6 +80,7 @@ type harness struct {
 	requested  bool          // the user chose the seeds
 	exhaustive bool          // all seeds run even after an expected failure
 	verified   string        // the conclusion of -dst.verify if all seeds pass, or ""
+	replayed   bool          // a saved failure has run
 	runaway    bool          // a seed exceeded a resource limit
 	allowed    time.Duration // by go test's -timeout, at the start
 	longest    time.Duration // real time of the slowest run
@@ -264,7 +265,7 @@ func (h *harness) resume() {
 func (h *harness) nextSeed() {
 	seed, _ := h.sweep.Seeds.At(h.sweep.Done)
 	in := input{Run: sweep.Run{Seed: seed}}
-	remote := h.pool.Next(func(warning string) { h.print(h.test.Name + ": " + warning + "\n") })
+	remote := h.pool.Next(h.noticeBetweenRuns)
 	if remote == nil || remote.Run.Verdict == report.Failed || remote.Run.Verdict == report.Expected && h.sweep.Count.Expected == 0 {
 		before, reports := h.state.get(), slices.Clone(h.sweep.Reports)
 		passed := h.t.Run(in.Subtest(), func(t *testing.T) { h.runTest(t, in, remote) })
@@ -318,9 +319,14 @@ func (h *harness) conclude() {
 	switch n := h.sweep.Count; {
 	case len(h.sweep.Seeds) == 0 && len(h.saved) == 0:
 		testbin.Notice("tests with no seeds to run and no saved failures were skipped")
-		fallthrough
+		h.markSkipped()
+	case n.Ran == 0 && !h.replayed && !h.t.Failed():
+		testbin.Notice("tests of which -run or -skip excluded every seed were skipped")
+		h.markSkipped()
 	case n.Skipped > 0 && n.Skipped == n.Ran:
-		h.state.set(status{failed: h.t.Failed(), skipped: true})
+		if h.markSkipped(); h.opts.Tool == nil {
+			h.notice("t.Skip was called under every seed, so the test is skipped")
+		}
 	case h.opts.Expect != nil && n.Ran > 0 && n.Expected == 0:
 		h.t.Errorf("dst: expected a failure matching %#q, found none in %s; run more seeds, or remove dst.ExpectFailure if the bug is fixed",
 			h.opts.Expect, text.Count(n.Ran, "seed"))
@@ -328,11 +334,30 @@ func (h *harness) conclude() {
 		h.say(h.t, fmt.Sprintf("%d of %d seeds failed as expected", n.Expected, n.Ran))
 	case h.opts.Expect != nil || h.t.Failed():
 	case n.Known > 0:
-		h.notice(fmt.Sprintf("%d of %s passed, and %d had a known failure\n%s", n.Ran-n.Skipped-n.Known, text.Count(n.Ran, "seed"), n.Known,
-			strings.TrimSuffix(h.sweep.Table(), "\n")))
+		h.concludeKnown()
+	case h.verified != "" && n.Skipped > 0:
+		h.notice(fmt.Sprintf("-dst.verify has no conclusion, since %d of %s were skipped", n.Skipped, text.Count(n.Ran, "seed")))
 	case h.verified != "" && n.Ran == h.sweep.Seeds.Len():
 		h.notice(h.verified)
 	case h.requested && n.Ran > 1:
 		h.say(h.t, fmt.Sprintf("%d of %d seeds passed", n.Ran-n.Skipped, n.Ran))
 	}
 }
+
+// concludeKnown gives the verdict on a sweep whose failures are all known.
+func (h *harness) concludeKnown() {
+	n := h.sweep.Count
+	passed := n.Ran - n.Skipped - n.Known
+	message := fmt.Sprintf("%d of %s passed, and %d had a known failure", passed, text.Count(n.Ran, "seed"), n.Known)
+	if passed == 0 {
+		message += ", so the test is skipped"
+		h.markSkipped()
+	}
+	if n.CutShort > 0 {
+		message += fmt.Sprintf("\nin %s, a known failure ended the run, and the rest of it was not checked", text.Count(n.CutShort, "seed"))
+	}
+	h.notice(message + "\n" + strings.TrimSuffix(h.sweep.Table(), "\n"))
+}
+
+// markSkipped is like t.SkipNow, but lets the test continue.
+func (h *harness) markSkipped() { h.state.set(status{failed: h.t.Failed(), skipped: true}) }

@@ -46,8 +46,8 @@ func (h *harness) tryMutation(m mutation) (verdict string) {
 		}
 		seed, _ := h.sweep.Seeds.At(i)
 		o := h.rerun(seed, trial.Request{Mode: h.opts.Mode, Mutation: m.kind})
-		if len(o.Failures) > 0 {
-			if len(h.rerun(seed, h.request(input{})).Failures) > 0 {
+		if o.Failed() {
+			if h.rerun(seed, h.request(input{})).Failed() {
 				h.t.Fatalf("dst: -dst.mutate needs a test that passes, but seed %d fails without a mutation\nrerun: %s -dst.seed=%[1]d", seed, h.commands.Rerun)
 			}
 			return fmt.Sprintf("noticed under seed %d: %s", seed, text.FirstLine(o.Failures[0].Message))

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/page"
 	"github.com/dstkit/dst/internal/sweep"
@@ -38,6 +39,34 @@ func (h *harness) notice(message string) {
 	if !testbin.OutputShown() {
 		testbin.Notice(fmt.Sprintf("%s %s: %s", testbin.Package(), h.test.Name, message))
 	}
+}
+
+// noticeUncounted shows what the summary of a sweep would, for the runs that none covers: saved
+// failures, and the inputs of a fuzz test while the engine is off.
+func (h *harness) noticeUncounted(r *run) {
+	subject := "the input"
+	if r.file != nil {
+		subject = r.file.Path
+	} else if !h.fuzzing || testbin.Flag("fuzz") != "" {
+		return
+	}
+	if r.out.CutShort() {
+		h.notice(subject + " was not checked to its end, because of a known failure: " + text.FirstLine(r.out.Failures[0].Message))
+	} else if r.out.Known {
+		h.notice(subject + " had a known failure: " + text.FirstLine(r.out.Failures[0].Message))
+	}
+	for _, p := range r.out.Probes {
+		if p.Kind == probing.Warning && !r.out.Failed() {
+			h.notice(fmt.Sprintf("in the run of %s, %s", subject, p.Name))
+		}
+	}
+}
+
+// noticeBetweenRuns is like notice, for a caller that does not hold the lock running.
+func (h *harness) noticeBetweenRuns(message string) {
+	running.Lock()
+	defer running.Unlock()
+	h.notice(message)
 }
 
 // print prints between two runs, since a parallel test's world must not block on os.Stdout.
@@ -123,6 +152,7 @@ func (h *harness) finish(stopped string) {
 		}
 	}
 	if s.Phase < sweep.Finished {
+		s.Count.OtherFailure = h.t.Failed() && s.Count.Failed == 0 && len(s.Reports) == 0
 		s.Finish(stopped)
 		h.showPoints()
 	}

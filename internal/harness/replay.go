@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
@@ -28,6 +30,7 @@ func (h *harness) replays() bool { return h.set.Verify || !sweep.OneSeed(&h.set)
 func (h *harness) replay(f *saved.Failure) {
 	in := input{Run: sweep.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
 	h.t.Run(in.Subtest(), func(t *testing.T) {
+		h.replayed = true
 		defer func() {
 			if err := cmp.Or(f.Err, f.Suspect); err != nil && !t.Failed() {
 				t.Fail()
@@ -52,16 +55,18 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		r.result.Run.Replay, r.note = result, note
 		return r
 	}
-	if r.result.Run.Verdict != report.Passed || f.Suspect != nil {
+	// An unrelated known failure says nothing about the saved one.
+	unrelated := r.out.Known && !r.out.CutShort() && !slices.ContainsFunc(r.out.Failures, func(k event.Failure) bool { return f.Describes(k.Message) })
+	if r.result.Run.Verdict != report.Passed && !unrelated || f.Suspect != nil {
 		return conclude(r, report.Applied, "")
 	}
 	doubt := doubtOf(f, r.out)
 	for in := r.input; f.Scenario != nil && in.variation < variations(r.out); {
 		in.variation++
 		o := h.rerun(in.Seed, h.request(in))
-		if len(o.Failures) > 0 {
-			return conclude(h.firstRun(t, in), report.Applied, "the saved run passes, but its scenario fails with other timing")
-		} else if doubtOf(f, o) == "" {
+		if o.Failed() {
+			return conclude(h.confirm(t, in), report.Applied, "the saved run passes, but its scenario fails with other timing")
+		} else if doubtOf(f, o) == "" && o.Summary().Passed {
 			doubt = ""
 		}
 	}
@@ -80,12 +85,23 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 	}
 	in := r.input
 	in.Seed, in.searched = seed, true
-	r = h.firstRun(t, in)
-	if len(r.out.Failures) > 0 && !f.Describes(r.out.Failures[0].Message) {
+	r = h.confirm(t, in)
+	if !f.Describes(r.out.Failures[0].Message) {
 		r.unrelated = true
 		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
 	}
 	return conclude(r, report.Found, fmt.Sprintf("%s. A search found its failure again under seed %d", note, seed))
+}
+
+// confirm runs an input that has failed in a rerun. If it does not fail again, that is its failure.
+func (h *harness) confirm(t *testing.T, in input) *run {
+	r := h.firstRun(t, in)
+	if o := r.out; !o.Failed() {
+		o.Failures, o.Expected, o.Known = nil, false, false
+		o.Diverged(diagnose.ErrNotReproduced, "")
+		r.result.Run = report.SeedOf(o, true)
+	}
+	return r
 }
 
 // variations returns how many variations of a scenario to run. Expensive runs get fewer.
@@ -144,7 +160,7 @@ func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent stri
 				break
 			}
 			start := time.Now()
-			if o := h.rerun(key.seed, req); len(o.Failures) > 0 && !o.Known {
+			if o := h.rerun(key.seed, req); o.Failed() {
 				message = o.Failures[0].Message
 			}
 			h.searched[key], h.searching = message, h.searching+time.Since(start)

@@ -3,7 +3,6 @@ package harness
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"sync"
 	"testing"
 	"time"
@@ -71,11 +70,14 @@ func (h *harness) request(in input) trial.Request {
 	return req
 }
 
+const lateError = "a call such as t.Error after the body returned was ignored; make the body wait for the work that it starts"
+
 // execute runs a seed; every run goes through it. What the body reports through testing.T becomes
 // part of the outcome and does not affect the test's status.
 func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
 	before, parallel := h.state.set(status{}), len(*h.state.parallel)
 	var atReturn status
+	var errorsAtReturn int
 	var log tap
 	if h.opts.Hooks != nil {
 		req.Hooks = *h.opts.Hooks
@@ -84,10 +86,10 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 		seed = req.Reseed(seed)
 	}
 	if h.opts.Known != nil {
-		req.Known = h.opts.known
+		req.Known, log.known = h.opts.known, h.opts.known
 	}
 	starting := req.Starting
-	req.Returned = func() { atReturn = h.state.get() }
+	req.Returned = func() { atReturn, errorsAtReturn = h.state.get(), len(log.errors) }
 	req.Starting = func(r trial.Running) {
 		if log.run = r; starting != nil {
 			starting(r)
@@ -101,7 +103,10 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 	}
 	after := h.state.set(before)
 	if o.Returned {
-		after = atReturn
+		if after.failed != atReturn.failed || len(log.errors) > errorsAtReturn {
+			o.Probes = append(o.Probes, trial.Warning(lateError))
+		}
+		after, log.errors = atReturn, log.errors[:errorsAtReturn]
 	}
 	logged = h.state.since(before)
 	if len(*h.state.parallel) > parallel { // package testing would wait for them forever
@@ -111,19 +116,16 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 	switch {
 	case after.failed:
 		log.fail(o, logged)
-	case len(o.Failures) > 0:
+	case len(o.Failures)+len(o.SetAside) > 0:
 	case after.skipped:
 		o.Skipped = true
 	case !o.Returned && !o.Abandoned:
 		o.Fail(event.Failure{Kind: event.EarlyExit, Message: "body ended early, by runtime.Goexit"})
 	}
-	if len(o.Failures) > 0 {
-		f := o.Failures[0]
-		matches := func(re *regexp.Regexp) bool {
-			return re != nil && (re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former))
-		}
-		o.Known = !matches(h.opts.Expect) && f.Kind != event.ToolError && !o.Runaway && h.opts.Known.any(matches)
-		o.Expected = o.Known || matches(h.opts.Expect)
+	if o.EndKnown(); len(o.Failures) > 0 {
+		f, re := o.Failures[0], h.opts.Expect
+		expected := re != nil && (re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former))
+		o.Expected, o.Known = o.Known || expected, o.Known && !expected
 	}
 	return o, logged
 }
@@ -186,6 +188,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	if o.Expected = o.Expected && len(o.Failures) == 0; o.Expected {
 		o.Failures = expected
 	}
+	o.Known = o.Known && o.Expected
 	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Faults: o.Faults, Took: time.Since(start)}
 	if req.Points {
 		r.result.Points = report.PointsOf(in.Seed, o.Points)
@@ -260,7 +263,7 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 		f := remote.Run.Failures[0]
 		f.Kind, f.Detail = event.Divergence, string(remote.Output)
 		f.Message += "\nbut only in another process: the test or the program depends on something outside the simulation; find it with -dst.check and -dst.trace"
-		o.Failures, o.Expected = []event.Failure{f}, false
+		o.Failures, o.Expected, o.Known = []event.Failure{f}, false, false
 		r.result.Run = report.SeedOf(o, false)
 	}
 	r.result.Announced = remote != nil && remote.Announced
@@ -270,6 +273,7 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 	if o.CaptureErr != nil {
 		h.notice(o.CaptureErr.Error())
 	}
+	h.noticeUncounted(r)
 	switch r.result.Run.Verdict {
 	case report.Failed:
 		t.Fail()
@@ -292,6 +296,9 @@ func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement strin
 	defer h.state.rewind(h.state.get())
 	r := h.firstRun(h.t, input{Run: sweep.Run{Seed: job.Seed}})
 	h.printLine(h.t, r)
+	if err := r.out.CaptureErr; err != nil {
+		r.result.Probes = append(r.result.Probes, trial.Warning(err.Error()))
+	}
 	if r.result.Run.Verdict == report.Failed && h.opts.Tool == nil {
 		announcement = h.test.Name + ": " + h.newReport(r).Announcement()
 	}

@@ -61,6 +61,7 @@ type Seed struct {
 	Verdict  Verdict         `json:"verdict"`
 	Failures []event.Failure `json:"failures,omitempty"`
 	Gaps     []string        `json:"notSimulated,omitempty"`
+	CutShort bool            `json:"cutShort,omitempty"` // by a known failure
 	Strategy string          `json:"strategy,omitempty"`
 
 	Fingerprint uint64        `json:"fingerprint,string"`
@@ -75,7 +76,7 @@ func SeedOf(o *trial.Outcome, saved bool) Seed {
 	s.Fingerprint, s.Steps, s.Elapsed, s.Stalled = o.Fingerprint(), o.Steps(), o.Elapsed(), o.Stalled()
 	switch {
 	case o.Expected && o.Known:
-		s.Verdict = Known
+		s.Verdict, s.CutShort = Known, o.CutShort()
 	case o.Expected:
 		s.Verdict = Expected
 	case len(o.Failures) > 0:
@@ -97,7 +98,11 @@ type Sweep struct {
 	Incomplete string `json:"incomplete,omitempty"` // why the sweep stopped early
 
 	Known    uint64  `json:"known,omitempty"`
+	CutShort uint64  `json:"cutShort,omitempty"` // the seeds among Known that ended early
 	Failures []Group `json:"failures,omitempty"`
+
+	// OtherFailure is set if the test has failed without a failed seed or a report, as by a missed probe.
+	OtherFailure bool `json:"otherFailure,omitempty"`
 }
 
 // Add counts a seed.

@@ -79,6 +79,8 @@ func (p *Pool) Next(warn func(string)) *Result {
 	p.dismiss(w)
 	p.ahead[at%size] = nil
 	if p.lost++; p.lost < maxLost {
+		seed, _ := p.sweep.Seeds.At(at)
+		warn(fmt.Sprintf("a worker ended without a result for seed %d; repeating it in the test process", seed))
 		p.startAt(at + size)
 	} else if p.lost == maxLost {
 		warn("continuing with fewer workers, since they exit before running a seed; can two processes of this test run at once?")

@@ -132,6 +132,9 @@ func (s *Sweep) End(r *Result) {
 	}
 	s.Done++
 	s.Count.Add(r.Run.Verdict)
+	if r.Run.CutShort {
+		s.Count.CutShort++
+	}
 	s.Probes.Add(r.Probes)
 	s.addPoints(r)
 	if v := r.Run.Verdict; v == report.Failed || v == report.Crashed || v == report.Known {

@@ -31,6 +31,9 @@ type Reached struct {
 	Good bool `json:",omitempty"` // the condition held, the Buggify fired or the Knob was changed
 }
 
+// Warning returns the entry by which a run has its sweep print a notice.
+func Warning(message string) Reached { return Reached{Site{probing.Warning, message}, true} }
+
 // A Tally counts the seeds that reached a site, and those in which it was good.
 type Tally struct {
 	Site

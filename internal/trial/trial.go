@@ -143,6 +143,10 @@ type Outcome struct {
 	Faults   Faults
 	Noticed  int // how often a mutation made a difference
 
+	// While the run lasts, failures that Knows matches go to SetAside instead of Failures.
+	Knows    func(message string) bool // see Request.Known
+	SetAside []event.Failure
+
 	Packets    bytes.Buffer
 	CaptureErr error // why packets are missing, there or in the test's own capture
 
@@ -151,8 +155,8 @@ type Outcome struct {
 	Forced    bool // Host.Boot killed a process that Request.Change was to spare
 	Returned  bool // the body returned
 	Skipped   bool // by t.Skip
-	Expected  bool // the first failure matches ExpectFailure, or is known
-	Known     bool // it matches KnownFailure or -dst.known
+	Expected  bool // the first failure matches ExpectFailure, or all are known
+	Known     bool // all failures match KnownFailure or -dst.known
 }
 
 // maxFailures bounds the failures that are kept. Later ones are often consequences of the first.
@@ -172,6 +176,12 @@ func (o *Outcome) Diverged(difference error, note string) {
 
 // FailAt records a failure at f.At, which must not precede an earlier failure.
 func (o *Outcome) FailAt(f event.Failure) {
+	if o.IsKnown(f) {
+		if len(o.SetAside) < maxFailures {
+			o.SetAside = append(o.SetAside, f)
+		}
+		return
+	}
 	if len(o.Failures) == maxFailures {
 		o.Omitted++
 		return
@@ -186,8 +196,33 @@ func (o *Outcome) FailAt(f event.Failure) {
 	}
 }
 
+// IsKnown reports whether f is to be set aside. During the run it is called in kernel context.
+func (o *Outcome) IsKnown(f event.Failure) bool {
+	if o.Knows == nil || f.Kind == event.ToolError || o.Runaway {
+		return false
+	}
+	return o.Knows(f.Message) || f.Former != "" && o.Knows(f.Former)
+}
+
+// EndKnown stops setting failures aside. If the run has no others, they become its failures.
+func (o *Outcome) EndKnown() {
+	o.Knows, o.Known = nil, len(o.Failures) == 0 && len(o.SetAside) > 0
+	if o.Known {
+		for _, f := range o.SetAside {
+			o.FailAt(f)
+		}
+		o.SetAside = nil
+	}
+}
+
+// Failed reports whether the run has a failure that is not known.
+func (o *Outcome) Failed() bool { return len(o.Failures) > 0 && !o.Known }
+
+// CutShort reports whether a known failure ended the run before all of its checks were made.
+func (o *Outcome) CutShort() bool { return o.Known && !o.Returned }
+
 // A Summary is the part of an outcome that a search needs, small enough to send between processes.
-// In the zero Summary the run has neither passed nor failed: it was skipped, abandoned or lost.
+// In the zero Summary the run has neither passed nor failed: it was skipped, cut short or lost.
 type Summary struct {
 	Passed    bool
 	Key       event.Key // of the first failure
@@ -200,8 +235,8 @@ type Summary struct {
 
 // Summary summarizes the outcome.
 func (o *Outcome) Summary() Summary {
-	if len(o.Failures) == 0 {
-		return Summary{Passed: !o.Skipped && !o.Abandoned, Steps: o.Steps()}
+	if !o.Failed() {
+		return Summary{Passed: !o.Skipped && !o.Abandoned && !o.CutShort(), Steps: o.Steps()}
 	}
 	f := &o.Failures[0]
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }

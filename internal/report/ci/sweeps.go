@@ -32,12 +32,16 @@ func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 			i, r.Tests = len(r.Tests), append(r.Tests, Test{e.Package, e.Test, true})
 		}
 		switch unfinished[i] = e.Sweep == nil; {
-		case e.Ended != nil && e.Ended.Verdict != report.Skipped:
+		case e.Ended != nil && e.Ended.Verdict == report.Crashed && len(e.Ended.Failures) > 0: // it has no report
+			r.omit(Unfinished, r.Tests[i], e.Ended.Failures[0].Message)
+		case e.Ended != nil && conclusive(e.Ended):
 			r.Tests[i].Skipped = false
 		case e.Report != nil:
 			findings = append(findings, findingOf(e.Report, root))
 		case e.Sweep != nil && e.Sweep.Incomplete != "":
 			r.omit(Unfinished, r.Tests[i], e.Sweep.Incomplete)
+		case e.Sweep != nil && e.Sweep.OtherFailure:
+			r.omit(ToolError, r.Tests[i], "the test failed outside its seeds; see the output of go test")
 		}
 	}
 	for i, t := range r.Tests {
@@ -52,6 +56,11 @@ func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 	}
 	r.Kinds = []Kind{{Rule: sweepRule, Findings: findings}}
 	return r
+}
+
+// conclusive reports whether a run has passed or failed. A test without such a run is skipped.
+func conclusive(s *report.Seed) bool {
+	return s.Verdict != report.Skipped && s.Verdict != report.Known && s.Replay != report.Lost
 }
 
 func (r *Run) omit(reason Reason, t Test, message string) {

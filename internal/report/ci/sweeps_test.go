@@ -31,3 +31,20 @@ func TestSweepsIncomplete(t *testing.T) {
 		}
 	}
 }
+
+func TestJUnitPassesOnlyWhatPassed(t *testing.T) {
+	const prefix = `{"version":1,"package":"p","test":"TestA",`
+	for _, c := range []struct{ ended, sweep, want string }{
+		{`"verdict":"passed"`, "", `skipped="0" errors="0"`},
+		{`"verdict":"known"`, "", `skipped="1" errors="0"`},
+		{`"verdict":"passed","replay":"lost"`, "", `skipped="1" errors="0"`},
+		{`"verdict":"crashed","failures":[{"message":"killed"}]`, "", `skipped="0" errors="1"`},
+		{`"verdict":"passed"`, `"otherFailure":true`, `skipped="0" errors="1"`},
+	} {
+		stream := prefix + `"ended":{` + c.ended + `}}` + prefix + `"sweep":{` + c.sweep + `}}`
+		var got strings.Builder
+		if err := Sweeps(strings.NewReader(stream), "/", nil).JUnit(&got); err != nil || !strings.Contains(got.String(), c.want) {
+			t.Errorf("%s: got %s, %v; want %s", stream, &got, err, c.want)
+		}
+	}
+}
