@@ -51,7 +51,9 @@ const lateFailure = "a failure after the body returned was ignored (-v -dst.v=2 
 
 // keep is like fail, but counts the failure even if the body has returned.
 func (w *World) keep(f event.Failure) {
-	w.failing()
+	if !w.out.IsKnown(f) {
+		w.failing()
+	}
 	w.out.Fail(f)
 }
 
