@@ -20,7 +20,8 @@ func (w *World) newChaos(c Chaos) *chaos.Engine {
 	engine, err := chaos.New(chaosWorld{w}, w.sw, w.net, w.trackPoints(), w.chaos, chaos.Config{
 		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
 		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), Degraded: c.Degraded,
-		Listed: listedFaults(w.request.Plan), Scenario: w.request.Scenario,
+		KeepsDamage: slices.ContainsFunc(w.workloads, func(c *Clients) bool { return c.load.Checks&(Recovers|NoLeaks) != 0 }),
+		Listed:      listedFaults(w.request.Plan), Scenario: w.request.Scenario,
 	})
 	if err != nil {
 		panic("dst: Chaos: " + err.Error())
@@ -49,6 +50,7 @@ func (c chaosWorld) Probe(injected bool)             { c.w.probe(trial.Site{Kind
 
 func (c chaosWorld) FaultBegan(f chaos.Fault) {
 	c.w.supervisor.Fault(false)
+	c.w.injector.faults++
 	if r := c.w.recorder; r != nil {
 		r.FaultBegan(f.Number, event.Event{Kind: event.Fault, Fault: f.Kind, Class: f.Class, Hosts: f.Hosts, Text: f.Text})
 	}

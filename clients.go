@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
+	"github.com/dstkit/dst/internal/check/recovery"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/text"
@@ -41,6 +43,10 @@ type Workload struct {
 
 	// Patience is how long each of those checks waits after the faults. Zero means 3 minutes.
 	Patience time.Duration
+
+	// FixedMix keeps all operations in the workload to its end. Otherwise, with [Recovers], a third of
+	// the seeds run only one or two of them in the second half.
+	FixedMix bool
 }
 
 // An Op is an operation that the clients of [Host.Clients] choose from.
@@ -77,6 +83,7 @@ func (l Workload) withDefaults() (Workload, error) {
 		Interval: min(cmp.Or(l.Interval, 250*time.Millisecond), forever),
 		Timeout:  min(cmp.Or(l.Timeout, 5*time.Second), forever),
 		Checks:   l.Checks,
+		FixedMix: l.FixedMix,
 		Patience: min(cmp.Or(l.Patience, 3*time.Minute), forever),
 	}, nil
 }
@@ -103,12 +110,13 @@ func checkOps(ops []Op) error {
 
 // Clients controls the workload that [Host.Clients] started.
 type Clients struct {
-	h       *Host
-	load    Workload
-	ops     []*operation
-	weights int           // the sum over ops
-	origin  *task         // the call of Host.Clients
-	start   time.Duration // since the world began
+	h      *Host
+	load   Workload
+	ops    mix
+	subset mix    // see drawSubset
+	number uint64 // among the world's workloads, from 1
+	origin *task  // the call of Host.Clients
+	timetable
 	running sync.WaitGroup
 
 	// These fields are used in kernel context.
@@ -118,7 +126,13 @@ type Clients struct {
 
 	goodTurns, badTurns int // see count
 
-	reserved  int        // the IDs that precede the first round
+	narrowed  bool            // the subset has replaced ops
+	counted   bool            // the test has called Succeeded for an operation outside the subset
+	minimized bool            // a turn was dropped
+	noted     int             // the last round of notePools
+	inFlight  int             // operations that a client waits for
+	usual     recovery.Errors // that have preceded the first fault
+
 	lastID    int        // the highest so far
 	abandoned []*attempt // that a client has given up on
 	checked   bool       // see checkRecovery
@@ -129,6 +143,7 @@ type operation struct {
 	Op
 	succeeded, failed int
 	lastError         string
+	hangs             bool // a known failure has said so
 }
 
 // Clients starts concurrent clients on the host and returns at once; [Clients.Wait] blocks until
@@ -145,6 +160,9 @@ type operation struct {
 func (h *Host) Clients(load Workload, ops ...Op) *Clients {
 	h.w.in()
 	c := h.newClients(newTask(taskDo), load, ops)
+	if c.number == h.w.terms.alone {
+		c.tryAlone()
+	}
 	if c.load.Checks&NoLeaks != 0 {
 		c.warmUp()
 	}
@@ -172,9 +190,14 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *Clients {
 	c := &Clients{h: h, load: load, lastID: len(h.w.workloads) * idsPerWorkload, origin: origin, end: longestWait}
 	for _, op := range ops {
 		op.Weight = cmp.Or(op.Weight, 1)
-		c.ops, c.weights = append(c.ops, &operation{Op: op}), c.weights+op.Weight
+		c.ops = append(c.ops, &operation{Op: op})
 	}
 	h.w.workloads = append(h.w.workloads, c)
+	c.number, c.usual = uint64(len(h.w.workloads)), recovery.Errors{}
+	maps.Copy(c.usual, h.w.terms.usual)
+	if c.subset = c.drawSubset(); c.number == 1 {
+		h.w.seen.errors = recovery.Errors{}
+	}
 	// A process's first goroutine gets special random numbers, so it must not be an operation.
 	origin.method = "Clients"
 	h.do(origin, func() {})
@@ -187,6 +210,9 @@ func (c *Clients) begin() {
 	defer sched.Leave()
 	now := c.h.w.sw.Elapsed()
 	c.reserved, c.start, c.end, c.vouched = c.lastID, now, now+c.load.Until, false
+	if c.h.w.terms.faultFree { // the body may wait for the effect of a fault forever
+		c.h.w.sw.SetLimit(min(c.end+2*c.load.Patience+time.Hour, longestWait))
+	}
 }
 
 // active reports whether clients still start operations. It is called in kernel context.
@@ -223,6 +249,7 @@ func (c *Clients) Succeeded(name string) int {
 	if i < 0 {
 		panic(fmt.Sprintf("dst: Succeeded: expected the Name of an Op, such as %q, found %q", c.ops[0].Name, name))
 	}
+	c.counted = c.counted || !slices.Contains(c.subset, c.ops[i])
 	return c.ops[i].succeeded
 }
 

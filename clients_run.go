@@ -28,14 +28,28 @@ type turn struct {
 func (t turn) Key() uint64    { return sched.Thing(t.op.Name).Key() }
 func (t turn) String() string { return fmt.Sprintf("client %d's %q with ID", t.Client, t.op.Name) }
 
+// A timetable places a sequence of rounds.
+type timetable struct {
+	start    time.Duration // since the world began
+	reserved int           // the IDs that precede the first round
+}
+
 // runClient takes a client's turns. It runs outside the host, where faults cannot stop it.
 func (c *Clients) runClient(client int) {
 	done := make(chan struct{})
 	var busyUntil time.Duration
 	for round := 0; ; round++ {
-		t := c.draw(client, round)
+		m := c.ops
+		narrowed := c.subset != nil && time.Duration(round)*c.load.Interval > c.load.Until/2
+		if narrowed {
+			m = c.subset
+		}
+		t := c.draw(c.timetable, m, client, round)
 		if !c.sleepUntil(t.at) {
 			return
+		}
+		if c.notePools(round); narrowed {
+			c.narrow()
 		}
 		// A goroutine's random numbers depend on how many goroutines its parent started before it,
 		// so even a skipped turn gets one.
@@ -50,21 +64,16 @@ func (c *Clients) runClient(client int) {
 	}
 }
 
-func (c *Clients) draw(client, round int) turn {
+func (c *Clients) draw(from timetable, m mix, client, round int) turn {
 	sched.Enter()
 	defer sched.Leave()
-	firstID := c.reserved + round*c.load.Clients + 1
+	firstID := from.reserved + round*c.load.Clients + 1
 	c.lastID = max(c.lastID, firstID+c.load.Clients-1)
-	t := turn{Call: Call{Client: client, ID: firstID + client}, at: c.start + time.Duration(round)*c.load.Interval}
+	t := turn{Call: Call{Client: client, ID: firstID + client}, at: from.start + time.Duration(round)*c.load.Interval}
 	s := c.h.w.sw.Stream("clients")
 	// The first round is never spread out, so that it fits into any Until.
 	spread := round > 0 && s.On(sched.ChooseOther, sched.Thing("round"), uint64(firstID)).N(2) == 1
-	n := s.On(sched.ChooseOther, sched.Thing("turn"), uint64(t.ID)).N(c.weights)
-	for _, t.op = range c.ops {
-		if n -= t.op.Weight; n < 0 {
-			break
-		}
-	}
+	t.op = m.at(s.On(sched.ChooseOther, sched.Thing("turn"), uint64(t.ID)).N(m.weight()))
 	if spread {
 		t.at += time.Duration(s.Int64N(int64(c.load.Interval)))
 	}
@@ -121,7 +130,7 @@ func (c *Clients) chosen(t turn) bool {
 	sched.Enter()
 	defer sched.Leave()
 	keep := c.h.w.sw.Stream("clients").On(sched.ChooseOperation, t, uint64(t.ID)).Uint64() != 0
-	c.vouched = c.vouched || !keep
+	c.vouched, c.minimized = c.vouched || !keep, c.minimized || !keep
 	return keep
 }
 
@@ -134,6 +143,10 @@ type attempt struct {
 	ended     bool         // the operation has returned, or its goroutine has exited
 	succeeded bool
 	problem   string
+
+	// These say how its client has counted it, and do not change once perform has returned.
+	failed  bool
+	failure string
 
 	giveUp, overdue sched.Event
 }
@@ -150,6 +163,7 @@ func (c *Clients) perform(t turn) *attempt {
 	defer sched.Leave()
 	w := c.h.w
 	w.sw.Cancel(&a.giveUp)
+	c.inFlight--
 	w.probe(trial.Site{Kind: probing.Operation, Name: t.op.Name}, a.succeeded)
 	if a.succeeded {
 		t.op.succeeded++
@@ -158,6 +172,7 @@ func (c *Clients) perform(t turn) *attempt {
 	} else if a.running() {
 		c.abandoned = append(c.abandoned, a)
 	}
+	c.noteError(a)
 	t.op.failed++
 	t.op.lastError = a.problem
 	w.log(c.h, fmt.Sprintf("%v %d failed: %s", t, t.ID, a.problem))
@@ -168,7 +183,7 @@ func (c *Clients) perform(t turn) *attempt {
 func (c *Clients) launch(t turn, a *attempt) *wait {
 	sched.Enter()
 	defer sched.Leave()
-	if c.h.m.Process() == nil {
+	if c.inFlight++; c.h.m.Process() == nil {
 		a.problem = "the client's host is down"
 		return nil
 	}
@@ -191,7 +206,7 @@ func (c *Clients) launch(t turn, a *attempt) *wait {
 		a.problem = fmt.Sprintf("still running after %v", patience)
 		pending.finish()
 	}))
-	if c.load.Checks&Deadlines != 0 {
+	if c.load.Checks&Deadlines != 0 && c.h.w.repeated == (period{}) {
 		c.watchDeadline(a)
 	}
 	return pending

@@ -32,8 +32,8 @@ type instance[T any] struct {
 //	db := dst.Embed(w.Host("app"), func() (*bolt.DB, error) { return bolt.Open("/data.db", 0o600, nil) }, (*bolt.DB).Close)
 //
 // Each boot calls open. After SIGTERM, the host waits for the calls of [Embedded.Do] and then calls
-// stop, which may be nil. A crash calls nothing. An error of either function is one of the host's
-// main, so an error of open fails the seed unless a fault of the disk excuses it.
+// stop, which may be nil. A crash calls nothing. An error of open fails the seed, unless a fault of the
+// disk excuses it. An error of stop fails the check [Stops].
 //
 // Embed blocks until open has returned. It panics if the host has a main already, or if open is nil.
 func Embed[T any](h *Host, open func() (T, error), stop func(T) error) *Embedded[T] {

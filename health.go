@@ -2,6 +2,7 @@ package dst
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 	"time"
 
@@ -27,16 +28,21 @@ const (
 	// does not count while a host on which it runs is paused, or while Chaos affects that host's disk.
 	Deadlines
 
-	// Recovers checks that each operation succeeds again after the faults, for each client.
+	// Recovers checks that the service is as good after the faults as without them. Each operation must
+	// succeed again for each client, and under concurrent load no error may last that a fault-free run
+	// does not have. Some seeds check that with only one or two operations: see [Workload.FixedMix].
 	Recovers
 
-	// NoLeaks checks, when the body has returned, that no host has more goroutines, connections or
-	// files than it had in a quiet state before the faults. It allows for pools. Hosts of [Command]
-	// and ready-made servers are not checked. For [Executable], only connections are.
+	// NoLeaks checks, when the body has returned, that no host leaks goroutines, connections or files.
+	// If a host holds more than before the faults, the check repeats the workload and the faults: a pool
+	// levels off, and a leak keeps growing. What nothing can wake or close any more is a leak at once.
+	// [AllowLeak] exempts a function. Hosts of [Command] and ready-made servers are not checked. For
+	// [Executable], only descriptors are.
 	NoLeaks
 
-	// Stops checks, last, that [Host.Stop] ends each host with a main without killing it. Hosts stop in
-	// the reverse order of their declaration. Those of [Command] and ready-made servers are left out.
+	// Stops checks, last, that [Host.Stop] ends each host with a main within its [Host.StopTimeout], and
+	// without an error or a nonzero status. Hosts stop in the reverse order of their declaration. Those
+	// of [Command] and ready-made servers are left out.
 	Stops
 
 	// AllChecks holds all of the checks above.
@@ -51,8 +57,13 @@ const (
 
 // persist calls done until it reports true, and reports false if patience runs out first.
 func (w *World) persist(patience time.Duration, done func() bool) bool {
-	excused, longest := time.Duration(0), max(patience/30, time.Millisecond)
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, longest) {
+	return w.poll(patience, 10*time.Millisecond, patience/30, done)
+}
+
+// poll is persist with pauses that double from first to longest.
+func (w *World) poll(patience, first, longest time.Duration, done func() bool) bool {
+	excused, longest := time.Duration(0), max(longest, time.Millisecond)
+	for pause := first; ; pause = min(2*pause, longest) {
 		start := w.sw.Elapsed()
 		if done() {
 			return true
@@ -81,6 +92,26 @@ func (c *Clients) failure(name, format string, args ...any) event.Failure {
 	return f
 }
 
+// stopUnlessKnown reports the failure of a ready-made check, and ends the world. After a known failure
+// the run goes on instead, so that it hides no other. It is called in kernel context.
+func (w *World) stopUnlessKnown(f event.Failure) (stopped bool) {
+	w.fail(f)
+	if stopped = !w.out.IsKnown(f); stopped {
+		w.stop()
+	}
+	return stopped
+}
+
+// fatalUnlessKnown is stopUnlessKnown outside kernel context. It returns only if the failure is known.
+func (w *World) fatalUnlessKnown(f event.Failure) {
+	sched.Enter()
+	stopped := w.stopUnlessKnown(f)
+	sched.Leave()
+	if stopped {
+		runtime.Goexit()
+	}
+}
+
 // blame adds to f the stack of a blocked goroutine, which a diagnosis then starts from. If that
 // one waits in Host.Do, it is the stack of its function. It is called in kernel context.
 func (w *World) blame(f event.Failure, goroutine uint32) event.Failure {
@@ -100,7 +131,7 @@ func (c *Clients) watchDeadline(a *attempt) {
 	w, left := c.h.w, deadlineGrace+time.Second
 	var poll func()
 	poll = func() {
-		if !a.running() {
+		if !a.running() || a.op.hangs {
 			return
 		} else if !w.heldUp(delegate{c.h, a.task}) {
 			left -= time.Second
@@ -110,8 +141,8 @@ func (c *Clients) watchDeadline(a *attempt) {
 			return
 		}
 		late := c.failure("late "+a.op.Name, "operation %q has not returned %v after its deadline", a.op.Name, deadlineGrace)
-		w.fail(w.blame(late, a.task.goroutine))
-		w.stop()
+		w.stopUnlessKnown(w.blame(late, a.task.goroutine))
+		a.op.hangs = true
 	}
 	w.sw.Schedule(&a.overdue, w.sw.Now()+int64(c.load.Timeout), fire(poll))
 }
@@ -119,91 +150,6 @@ func (c *Clients) watchDeadline(a *attempt) {
 // heldUp reports whether a fault keeps a task from running, or one that it waits for on another host.
 func (w *World) heldUp(d delegate) bool {
 	return d.task != nil && (d.host.m.Paused() || w.chaos.HoldsDisk(chaosHost{d.host.m, d.host}) || w.heldUp(w.delegates[d.goroutine]))
-}
-
-// checkRecovery waits for the end of the faults, and makes the checks that follow it, once.
-func (c *Clients) checkRecovery() {
-	w := c.h.w
-	sched.Enter()
-	engine, wanted := w.chaos, c.load.Checks != 0 && !c.checked
-	c.checked = true
-	sched.Leave()
-	if !wanted {
-		return
-	} else if engine != nil {
-		(&Faults{w, engine}).Wait()
-	}
-	var stuck *attempt
-	if c.load.Checks&Returns != 0 && !w.persist(c.load.Patience, func() bool { stuck = c.oldestAttempt(); return stuck == nil }) {
-		c.fatal(stuck, "hung "+stuck.op.Name, "operation %q has not returned %s", stuck.op.Name, c.afterPatience())
-	}
-	if c.load.Checks&Recovers != 0 {
-		c.succeedAll("still fails "+c.afterPatience(), func() {})
-	}
-}
-
-// afterPatience says when a check has given up.
-func (c *Clients) afterPatience() string {
-	sched.Enter()
-	defer sched.Leave()
-	if c.h.w.chaos == nil {
-		return fmt.Sprint(c.load.Patience, " after the workload")
-	}
-	return fmt.Sprint(c.load.Patience, " after the faults")
-}
-
-func (c *Clients) fatal(a *attempt, name, format string, args ...any) {
-	sched.Enter()
-	f := c.failure(name, format, args...)
-	if a.running() {
-		f = c.h.w.blame(f, a.task.goroutine)
-	}
-	sched.Leave()
-	c.h.w.fatal(f)
-}
-
-func (c *Clients) oldestAttempt() *attempt {
-	sched.Enter()
-	defer sched.Leave()
-	if i := slices.IndexFunc(c.abandoned, (*attempt).running); i >= 0 {
-		return c.abandoned[i]
-	}
-	return nil
-}
-
-// succeedAll makes each operation succeed once for each client, since a client may have a session of
-// its own. The clients take turns: minimization cannot remove these operations, so they must not race.
-// It calls succeeded after each success.
-func (c *Clients) succeedAll(predicate string, succeeded func()) {
-	for client := range c.load.Clients {
-		c.succeedAs(client, predicate, succeeded)
-	}
-}
-
-// succeedAs runs the operations in turn until each has succeeded. All are repeated, since one may
-// depend on the effect of another.
-func (c *Clients) succeedAs(client int, predicate string, succeeded func()) {
-	pending := map[*operation]*attempt{} // with the last one that has failed
-	for _, op := range c.ops {
-		pending[op] = nil
-	}
-	if !c.h.w.persist(c.load.Patience, func() bool {
-		for _, op := range c.ops {
-			if len(pending) == 0 {
-				break
-			}
-			if a := c.perform(turn{Call: Call{Client: client, ID: c.nextID()}, op: op}); a.succeeded {
-				delete(pending, op)
-				succeeded()
-			} else if _, ok := pending[op]; ok {
-				pending[op] = a
-			}
-		}
-		return len(pending) == 0
-	}) {
-		failed := pending[c.ops[slices.IndexFunc(c.ops, func(op *operation) bool { return pending[op] != nil })]]
-		c.fatal(failed, "failing "+failed.op.Name, "operation %q %s: %s", failed.op.Name, predicate, failed.problem)
-	}
 }
 
 // checkHosts makes the checks that follow the body.
@@ -216,50 +162,20 @@ func (w *World) checkHosts() {
 			c.Wait()
 		}
 	}
-	for _, check := range []struct {
-		Checks
-		run func(*Clients)
-	}{{NoLeaks, (*Clients).checkLeaks}, {Stops, (*Clients).checkStops}} {
-		if i := slices.IndexFunc(workloads, func(c *Clients) bool { return c.load.Checks&check.Checks != 0 }); i >= 0 {
-			check.run(workloads[i])
-		}
+	if w.terms.faultFree { // a control is about the operations
+		return
+	}
+	if w.leaks != nil {
+		w.leaks.check()
+	}
+	if i := slices.IndexFunc(workloads, func(c *Clients) bool { return c.load.Checks&Stops != 0 }); i >= 0 {
+		workloads[i].checkStops()
 	}
 }
 
 // underTest reports whether the host is up, and runs the user's code. It is called in kernel context.
 func (h *Host) underTest() bool {
 	return h.m.Process() != nil && (h.current.pkg == nil || h.current.pkg.digest() != "")
-}
-
-func (c *Clients) checkStops() {
-	w := c.h.w
-	w.persist(time.Minute, func() bool { return !w.retrying() })
-	sched.Enter()
-	hosts := slices.Clone(w.hosts)
-	sched.Leave()
-	for _, h := range slices.Backward(hosts) {
-		sched.Enter()
-		checked := h.underTest() && h.main != nil && !h.m.Paused()
-		if b := h.current; checked {
-			b.overdue = func() {
-				f := c.failure("stop of "+h.name, "host %s is still running %v after %s", h.name, stopGrace, h.stopSignalName())
-				w.fail(w.blame(f, b.mainGoroutine()))
-				w.stop()
-			}
-		}
-		sched.Leave()
-		if checked {
-			h.Stop()
-		}
-	}
-}
-
-// mainGoroutine returns the number of the goroutine that runs main, or 0.
-func (b *boot) mainGoroutine() uint32 {
-	if i := slices.IndexFunc(b.tasks, func(t *task) bool { return t.kind == taskMain }); i >= 0 {
-		return b.tasks[i].goroutine
-	}
-	return 0
 }
 
 // Within calls f, and fails the seed as [World.Fatalf] does if f has not returned after d of virtual

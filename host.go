@@ -36,6 +36,7 @@ type Host struct {
 
 	hostHooks
 	stopSignal   syscall.Signal               // that starts a planned stop
+	stopTimeout  time.Duration                // 0: the default
 	beforeBoot   func()                       // or nil
 	reason       func(output []string) string // picks the line that explains an exit, or is nil
 	sessionEnder func(hook.Session) bool      // of a ready-made server, or nil

@@ -16,6 +16,9 @@ type injector struct {
 	count  int
 
 	scripted bool // the test has changed the network, a disk or a clock
+
+	// These count the faults of Chaos, and those that the test scripts once it has a workload.
+	faults, scriptedFaults int
 }
 
 // An injection is a fault that is due.
@@ -33,7 +36,7 @@ func (in *injector) next() *injection {
 	if in.count == c.Postpone {
 		due.delay = c.By
 	}
-	if r := in.w.recorder; r != nil && !in.w.failed {
+	if r := in.w.recorder; r != nil && !in.w.failed && in.w.repeated == (period{}) {
 		r.Run.Injections = append(r.Run.Injections, &due.Injection)
 	}
 	return due
@@ -42,6 +45,11 @@ func (in *injector) next() *injection {
 // script is next for a fault that the calling goroutine requests.
 func (in *injector) script(class sched.Class, hosts []string, clause string) *injection {
 	due := in.next()
+	if len(in.w.workloads) > 0 && class != sched.ClassLink {
+		due.omit = due.omit || in.w.terms.faultFree
+		in.faults++
+		in.scriptedFaults++
+	}
 	if r := in.w.recorder; r != nil && !due.omit {
 		due.Fault = r.Add(r.Locate(event.Event{Kind: event.Script, Class: class, Hosts: hosts, Text: clause}))
 	}
@@ -74,7 +82,7 @@ func (h *Host) scriptKill(clause string, kill func()) bool {
 	h.w.sw.FinishCriticalSections()
 	canSleep := !sched.InKernel()
 	sched.Enter()
-	if h.w.recorder == nil && h.w.injector.change == (trial.Change{}) { // nothing needs its number
+	if h.w.recorder == nil && h.w.injector.change == (trial.Change{}) && len(h.w.workloads) == 0 { // nothing needs its number
 		sched.Leave()
 		return true
 	}

@@ -2,17 +2,30 @@ package dst
 
 import (
 	"fmt"
-	"runtime"
+	"math"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/census"
+	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/inventory"
 	"github.com/dstkit/dst/sched"
-	"github.com/dstkit/dst/simnet"
 )
+
+// AllowLeak exempts one function from [NoLeaks], for resources that grow with the data by design:
+//
+//	dst.Run(t, body, dst.AllowLeak("broker.(*Broker).newTopic"))
+//
+// It covers the goroutines that the function starts or that are blocked within it, and the files and
+// sockets that are opened within it. Name the function as a failure does, or with its whole import
+// path. The option may be repeated. AllowLeak panics if the name has no package.
+func AllowLeak(function string) Option {
+	if pkg, name, _ := strings.Cut(function, "."); pkg == "" || name == "" || strings.Contains(function, " ") {
+		panic(fmt.Sprintf(`dst: AllowLeak(%q): expected a function with its package, such as "broker.(*Broker).newTopic"; copy it from the failure`, function))
+	}
+	return func(c *config) { c.allowedLeaks = append(c.allowedLeaks, function) }
+}
 
 // A state is quiet when no goroutines have been added for settleTime, or after maxSettleTime.
 // Services often start their background work at random times.
@@ -21,44 +34,19 @@ const (
 	maxSettleTime = 30 * time.Second
 )
 
-// cleanupTime is how long after an operation its descriptors count as kept.
-const cleanupTime = 200 * time.Millisecond
+// warmUpPause follows each operation of the warm-up.
+const warmUpPause = 200 * time.Millisecond
 
-// A leakCheck is the state of [NoLeaks]. It is used in kernel context.
+// A leakCheck is the state of [NoLeaks]. The inventory and the baselines are used in kernel context.
 type leakCheck struct {
-	*census.Baseline
-	origins map[opener]int
-	byCalls map[string]int  // the simulator's own frames vary, so several openers have one origin
-	stacks  [][]event.Frame // by origin, from 1
-}
+	w         *World
+	inventory *inventory.Inventory
+	workloads []*Clients // that have the check
 
-// An opener is a stack that has opened a file or socket.
-type opener [64]uintptr
+	quiet  leaks.Baseline // after the warm-up
+	filled leaks.Baseline // also after the first concurrent rounds, which fill the pools
 
-// origin returns the number of the calling goroutine's stack.
-func (l *leakCheck) origin() int {
-	var key opener
-	depth := runtime.Callers(1, key[:])
-	if event.IsParallelDial(key[:depth]) {
-		depth += copy(key[depth:], hook.Of(sched.Current()).Dialer())
-	}
-	if l.origins[key] != 0 {
-		return l.origins[key]
-	}
-	pcs := slices.Clone(key[:depth])
-	var calls string
-	for frames, more := runtime.CallersFrames(pcs), true; more; {
-		var f runtime.Frame
-		if f, more = frames.Next(); !strings.HasPrefix(f.Function, "github.com/dstkit/dst/internal/kernel.") {
-			calls += fmt.Sprintln(f.Function, f.Line)
-		}
-	}
-	if l.byCalls[calls] == 0 {
-		l.stacks = append(l.stacks, event.ProgramStack(pcs))
-		l.byCalls[calls] = len(l.stacks)
-	}
-	l.origins[key] = l.byCalls[calls]
-	return l.origins[key]
+	reported []leaks.Class
 }
 
 // warmUp runs each operation before the faults, and notes what the hosts then hold.
@@ -66,28 +54,37 @@ func (c *Clients) warmUp() {
 	w := c.h.w
 	sched.Enter()
 	if w.leaks == nil {
-		w.leaks = &leakCheck{Baseline: census.NewBaseline(), origins: map[opener]int{}, byCalls: map[string]int{}}
-		hook.Of(w.net).Dialing = w.dialing
+		w.leaks = &leakCheck{w: w, inventory: inventory.New(w.sw)}
 		for _, h := range w.hosts {
 			h.watchOpens()
 		}
 	}
-	w.leaks.Clients += c.load.Clients
+	l := w.leaks
+	l.workloads = append(l.workloads, c)
 	sched.Leave()
-	c.succeedAll(fmt.Sprintf("has not succeeded in %v, before any fault", c.load.Patience), func() {
-		time.Sleep(cleanupTime) //dst:ignore wallclock virtual: it runs in a world
-		sched.Enter()
-		defer sched.Leave()
-		w.leaks.AddKept(w.takeCensus())
-	})
+	c.succeedAll(c.ops, fmt.Sprintf("has not succeeded in %v, before any fault", c.load.Patience), warmUpPause)
 	for waited, until := time.Duration(0), settleTime; waited < min(until, maxSettleTime); {
 		time.Sleep(time.Second) //dst:ignore wallclock virtual: it runs in a world
 		waited += time.Second
 		sched.Enter()
-		if w.leaks.AddQuiet(w.takeCensus(), len(w.leaks.stacks)) {
+		levels := l.census().Levels()
+		if l.filled.Add(levels); l.quiet.Add(levels) {
 			until = waited + settleTime
 		}
 		sched.Leave()
+	}
+}
+
+// notePools is called at the start of a round. What the hosts hold between the first rounds, if no
+// fault has happened yet, saves most seeds a repetition of their load.
+func (c *Clients) notePools(round int) {
+	sched.Enter()
+	defer sched.Leave()
+	w := c.h.w
+	due := round > c.noted && slices.Contains([]int{1, 2, 4}, round)
+	if due && c.load.Checks&NoLeaks != 0 && !w.faulted() && c.inFlight == 0 {
+		c.noted = round
+		w.leaks.filled.Add(w.leaks.census().Levels())
 	}
 }
 
@@ -97,72 +94,115 @@ func (h *Host) watchOpens() {
 	if pkg := h.current.pkg; l == nil || !h.underTest() || pkg != nil && pkg.installed { // its stacks are not visible
 		return
 	}
-	h.atOpen(l.origin)
+	l.inventory.Watch(h.m.Process())
 }
 
-// dialing tells the baseline that a host opens a connection.
-func (w *World) dialing(c *simnet.Connection) {
-	if h := w.hosts[w.net.Lookup(c.Client).ID()-1]; h.underTest() {
-		w.leaks.AddDial(census.Census{Host: h.name, Descriptors: h.descriptors()}, c.ServerAddr.Port())
-	}
-}
-
-func (w *World) takeCensus() (all []census.Census) {
-	waits := w.sw.Blocked()
-	for _, h := range w.hosts {
+// census lists what the hosts under test hold, apart from the goroutines of the test's own functions.
+func (l *leakCheck) census() leaks.Census {
+	sched.Enter()
+	defer sched.Leave()
+	all := leaks.Census{}
+	for _, h := range l.w.hosts {
 		if !h.underTest() {
 			continue
 		}
-		c := census.Census{Host: h.name, Descriptors: h.descriptors()}
-		for i, d := range c.Descriptors {
-			if d.Origin > 0 {
-				c.Descriptors[i].Stack = w.leaks.stacks[d.Origin-1]
-			}
+		p, tasks := h.m.Process(), map[uint32]bool{}
+		for _, t := range h.current.tasks {
+			tasks[t.goroutine] = true
 		}
-		for _, wait := range waits {
-			if wait.Process != h.name || slices.ContainsFunc(h.current.tasks, func(t *task) bool { return t.goroutine == wait.Number }) {
-				continue
-			}
-			if slices.ContainsFunc(wait.Stack, event.IsNative) { // a runtime keeps its idle threads
-				continue
-			}
-			g := census.Goroutine{Goroutine: event.GoroutineOf(&wait, false), Number: wait.Number}
-			for _, f := range wait.Stack {
-				if f.Function != "runtime.goexit" {
-					g.Functions = append(g.Functions, f.Function)
-				}
-			}
-			c.Goroutines = append(c.Goroutines, g)
-		}
-		all = append(all, c)
+		goroutines := slices.DeleteFunc(l.inventory.Goroutines(p.Scheduled()), func(g inventory.Goroutine) bool { return tasks[g.Number] })
+		all.Add(leaks.Process{Host: h.name, Boot: h.m.Boots()}, goroutines, l.inventory.Descriptors(p), l.w.allowedLeaks)
 	}
 	return all
 }
 
-func (c *Clients) checkLeaks() {
-	w := c.h.w
-	var f event.Failure
-	if !w.persist(c.load.Patience, func() bool {
-		sched.Enter()
-		defer sched.Leave()
-		for _, held := range w.takeCensus() {
-			if l := w.leaks.Leak(held); l != nil {
-				f = c.leakFailure(held.Host, l)
-				return false
-			}
-		}
-		return true
-	}) {
-		w.fatal(f)
+// A surplus selects the classes that are above the level at which they are expected.
+type surplus func(leaks.Levels) []leaks.Class
+
+// check makes the check, when the body has returned.
+func (l *leakCheck) check() {
+	// Waiting is not free if the hosts have background work, and a pool may never shrink.
+	budget := l.w.sw.Steps() / 4
+	levels := l.settle(l.quiet.Suspects, budget)
+	usual := &l.filled
+	if slices.ContainsFunc(l.workloads, (*Clients).isShort) {
+		usual = &l.quiet
+	}
+	if suspects := l.unreported(usual.Suspects(levels)); len(suspects) > 0 {
+		l.checkGrowth(suspects, levels, budget)
 	}
 }
 
-func (c *Clients) leakFailure(host string, l *census.Leak) event.Failure {
-	f := c.failure(l.Resource+" leak in "+event.Innermost(l.Stack).Function, "%s leak: %s, host %s has %s", l.Resource, c.afterPatience(), host, l.Clause)
-	if f.Kind, f.Host, f.Stack = event.Leak, host, l.Stack; len(l.Goroutines) > 0 {
-		f.Goroutine = l.Goroutines[len(l.Goroutines)-1]
-	} else if len(l.Stack) > 0 {
-		f.Message += fmt.Sprintf("; opened in %s (%v)", l.Stack[0].Func(), l.Stack[0])
+// isShort reports whether the first rounds may have been most of the workload.
+func (c *Clients) isShort() bool {
+	sched.Enter()
+	defer sched.Leave()
+	return c.minimized || c.rounds() < 16
+}
+
+func (l *leakCheck) unreported(list []leaks.Class) []leaks.Class {
+	return slices.DeleteFunc(list, func(c leaks.Class) bool { return slices.Contains(l.reported, c) })
+}
+
+const (
+	noBudget    = math.MaxUint64 // lets settle use all of its patience
+	censusPause = 100 * time.Millisecond
+)
+
+// settle waits for a surplus to go away, for at most a budget of steps. It reports the part of the
+// rest that can never be released, and returns the levels.
+func (l *leakCheck) settle(over surplus, budget uint64) (levels leaks.Levels) {
+	w, patience := l.w, l.workloads[0].load.Patience
+	overdue, steps := w.sw.Elapsed(), w.sw.Steps()
+	var left []leaks.Class
+	early := w.poll(patience, censusPause, patience/6, func() bool {
+		if len(left) > 0 { // a census costs in proportion to its size, so large ones are further apart
+			time.Sleep(min(time.Duration(levels[left[0]])*censusPause, patience/2)) //dst:ignore wallclock virtual: it runs in a world
+		}
+		census := l.census()
+		if levels == nil {
+			levels = census.Levels()
+		}
+		levels.Lower(census)
+		left = l.unreported(over(levels))
+		locking := func(c leaks.Class) bool { return slices.ContainsFunc(census[c], leaks.Resource.Locking) }
+		return len(left) == 0 || w.sw.Steps()-steps > budget && !slices.ContainsFunc(left, locking)
+	})
+	if early {
+		overdue = 0
 	}
-	return f
+	if len(left) > 0 {
+		l.prove(left, overdue)
+	}
+	return levels
+}
+
+// prove reports the suspects for which one of [leaks.Proofs] holds.
+func (l *leakCheck) prove(suspects []leaks.Class, overdue time.Duration) {
+	sched.Enter()
+	l.inventory.FindLost()
+	census := l.census()
+	sched.Leave()
+	for _, class := range suspects {
+		members := census[class]
+		for _, proof := range leaks.Proofs {
+			if i := slices.IndexFunc(members, func(r leaks.Resource) bool { return proof.Holds(r, overdue) }); i >= 0 {
+				l.report(leaks.Leak{Class: class, Example: members[i], Count: len(members), Evidence: proof.Evidence})
+				break
+			}
+		}
+	}
+}
+
+func (l *leakCheck) report(leak leaks.Leak) {
+	c := l.workloads[0]
+	l.reported, leak.Usual = append(l.reported, leak.Class), l.quiet.Usual(leak.Class)
+	name := fmt.Sprint(leak.Kind, " leak in ", leak.Place().Function)
+	f := c.failure(name, "%v leak: %s, host %s has %s", leak.Kind, c.after(), leak.Host, leak.Clause())
+	f.Kind, f.Host, f.Stack = event.Leak, leak.Host, leak.Example.Stack()
+	f.Former = strings.Replace(f.Message, c.after(), c.afterPatience(), 1)
+	if g := leak.Example.Goroutine; g != nil {
+		f.Goroutine = g.Number
+	}
+	l.w.fatalUnlessKnown(f)
 }

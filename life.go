@@ -9,7 +9,7 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// stopGrace is how long Stop waits, in virtual time: what docker stop gives.
+// stopGrace is how long Stop waits by default, in virtual time: what docker stop gives.
 const stopGrace = 10 * time.Second
 
 // leave ends kernel context, and the calling goroutine if self: its process has
@@ -69,7 +69,7 @@ func (h *Host) PowerLoss() {
 
 // Stop ends the host's process as an operator does: it sends SIGTERM and waits
 // until the process has ended. A program that does not handle the signal ends at
-// once; one that is still there after ten seconds of virtual time is killed. An
+// once; one that is still there after its [Host.StopTimeout] is killed. An
 // error that main returns is no failure then. If the host is down, it stays down.
 //
 // A ready-made server gets the signal that its usual deployment sends, such as SIGINT for PostgreSQL.
@@ -105,14 +105,15 @@ func (h *Host) beginStop() *wait {
 // It is called in kernel context.
 func (h *Host) terminate() {
 	if b := h.current; !b.Stopping {
+		grace := h.grace()
 		b.Stopping = true
 		b.Disrupt()
-		h.w.sw.Schedule(&b.timer, h.w.sw.Now()+int64(stopGrace), fire(func() {
+		h.w.sw.Schedule(&b.timer, h.w.sw.Now()+int64(grace), fire(func() {
 			if b.overdue != nil {
 				b.overdue()
 			}
-			h.w.event(h, "has not ended %v after %s, and is killed", stopGrace, h.stopSignalName())
-			h.kill(life.Ending{Cause: life.Overdue, Text: fmt.Sprintf("outlasted %s by %v and was killed", h.stopSignalName(), stopGrace)})
+			h.w.event(h, "has not ended %v after %s, and is killed", grace, h.stopSignalName())
+			h.kill(life.Ending{Cause: life.Overdue, Text: fmt.Sprintf("outlasted %s by %v and was killed", h.stopSignalName(), grace)})
 		}))
 	}
 	h.m.Process().Signal(h.stopSignal)

@@ -27,6 +27,8 @@ type config struct {
 	panic      bool // that hosts do is no failure
 	gc         bool // is what hosts can see
 	antithesis bool // assertions are probes
+
+	allowedLeaks []string // names of functions
 }
 
 // Seeds sets how many seeds run, from 1 on, when none are asked for by

@@ -9,7 +9,6 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/antithesis"
-	"github.com/dstkit/dst/internal/census"
 	"github.com/dstkit/dst/internal/event"
 	_ "github.com/dstkit/dst/internal/hostdeps" // the linker looks for it
 	"github.com/dstkit/dst/internal/journal"
@@ -114,23 +113,6 @@ func (h *Host) start() *process {
 			}
 		},
 	})
-}
-
-// atOpen sets [kernel.Process.AtOpen] for the host's process, in kernel context.
-func (h *Host) atOpen(origin func() int) { h.m.Process().AtOpen = origin }
-
-// descriptors lists the files and sockets of the host's process, in kernel context.
-func (h *Host) descriptors() (list []census.Descriptor) {
-	for _, d := range h.m.Process().Descriptors() {
-		open := census.Descriptor{Origin: d.Origin, Path: d.Path, Broken: d.Broken}
-		if c := d.Connection; c != nil && d.Client {
-			open.Peer, open.Port = c.Server, c.ServerAddr.Port()
-		} else if c != nil {
-			open.Peer, open.Port, open.Accepted = c.Client, c.ServerAddr.Port(), true
-		}
-		list = append(list, open)
-	}
-	return list
 }
 
 // currentProcess returns the process of the calling goroutine, in kernel context.

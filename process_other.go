@@ -6,9 +6,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/census"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/sched"
@@ -72,8 +72,10 @@ func (*system) close()                                     {}
 func (*system) machine(*Host) *machine                     { return nil }
 func (*system) program(path string, main func() int) error { return nil }
 
-func (*Host) atOpen(func() int)                {}
-func (*Host) descriptors() []census.Descriptor { return nil }
+func (*process) DescriptorLimit() uint64            { return 0 }
+func (*process) Descriptors() []descriptor.Open     { return nil }
+func (*process) Scheduled() *sched.Process          { return nil }
+func (*process) WatchOpens(func() []hook.Goroutine) {}
 
 func (h *Host) start() *process     { return nil }
 func takeFileOfC() (uint32, string) { return 0, "" }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst/internal/antithesis"
 	"github.com/dstkit/dst/internal/chaos"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/limit"
@@ -57,6 +58,15 @@ type World struct {
 	delegates  map[uint32]delegate    // by the goroutine that waits for it
 	assertions *antithesis.Capture    // of the body, or nil
 
+	// These serve the ready-made checks, and an appeal against them.
+	allowedLeaks []string
+	terms        terms
+	seen         evidence
+	repeated     period         // in which NoLeaks has repeated the workload
+	checkedLoad  period         // in which Recovers has last run its batches
+	lasting      *lastingError  // that Recovers has reported, or nil
+	failedStop   *event.Failure // or nil
+
 	request  *trial.Request
 	body     *sched.Process // the test's own
 	mutation trial.Mutation // what is wrong on purpose
@@ -77,6 +87,7 @@ var current atomic.Pointer[World]
 
 func newWorld(seed uint64, c *config, how *trial.Request) *World {
 	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.Cgo, antithesis: c.antithesis, hooks: how.Hooks, request: how}
+	w.allowedLeaks = c.allowedLeaks
 	w.out.World, w.supervisor.World = w.sw, supervised{w}
 	w.net = simnet.New(w.sw)
 	hook.Of(w.net).Told = func(format string, args ...any) { w.out.Journal.AddLate(w.sw.Now(), format, args) }
@@ -158,6 +169,12 @@ func (w *World) conclude(err error) {
 	w.noteCgo(err)
 	if w.recorder != nil {
 		w.recorder.Finish()
+		w.recorder.Omit(w.repeated.has)
+	}
+	if len(w.out.Failures) == 0 {
+		for _, notice := range w.terms.notices {
+			w.warn(notice)
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/text"
 )
 
@@ -93,7 +94,7 @@ func (s *Stream) On(c Choice, about Subject, nth uint64) *Stream {
 	s.state = s.first(c, key, nth)
 	if s.w != nil && s.w.decisions != nil {
 		s.log = s.w.decisions
-		if c == ChooseOther { // not recorded: no plan changes it
+		if c == ChooseOther || hook.Of(s.w).Unplanned { // not recorded: no plan changes it
 			s.state ^= s.log.salt
 			s.log, s.calm, s.mark = nil, false, 0
 			return s

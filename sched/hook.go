@@ -19,7 +19,11 @@ type (
 
 		Timeouts func(*Machine, []*Event) []time.Duration // set by the world: see Machine.timeouts
 
-		Dialer func() []uintptr // set by the world: see dialer
+		Inspector inspector
+
+		// Unplanned makes all further decisions follow the seed, whatever the plan, and leaves them
+		// unrecorded. Stalls must have ended.
+		Unplanned bool
 
 		// SetMaxStall sets these for dst hunt.
 		LengthenStalls func(bound time.Duration) bool // see lengthenStalls

@@ -2,7 +2,11 @@
 
 package sched
 
-import "unsafe"
+import (
+	"unsafe"
+
+	"github.com/dstkit/dst/internal/hook"
+)
 
 // Simulated reports whether this binary is a simulation build. It is a constant, so
 // that code for simulation builds alone costs nothing in others.
@@ -62,3 +66,7 @@ func rtCopy(dst, src unsafe.Pointer, n uintptr) {
 }
 
 func rtCollectLazily() {}
+
+func rtNewest(*rtProcess) uintptr                                { return 0 }
+func rtInspect(uintptr, *hook.Goroutine) (older, parent uintptr) { return 0, 0 }
+func rtFindLost()                                                {}

@@ -2,7 +2,11 @@
 
 package sched
 
-import "unsafe"
+import (
+	"unsafe"
+
+	"github.com/dstkit/dst/internal/hook"
+)
 
 // Simulated reports whether this binary is a simulation build. It is a constant, so
 // that code for simulation builds alone costs nothing in others.
@@ -56,6 +60,9 @@ func rtPendingTimers(w *rtWorld, machine uint32, due []int64) int
 func rtEnter()
 func rtLeave(sync bool)
 func rtList(p *rtProcess, buf []goroutineInfo) int
+func rtNewest(p *rtProcess) (g uintptr)
+func rtInspect(g uintptr, info *hook.Goroutine) (older, parent uintptr)
+func rtFindLost()
 func rtNoteUses(w *rtWorld)
 func rtUsesOf(w *rtWorld, at uintptr, buf []useInfo) int
 func rtHeap(goroutines int64) (allocated, stacks int64)

@@ -100,27 +100,6 @@ func (w *World) waits(all bool) (list []Wait) {
 	return list
 }
 
-// dialer returns the stack of the goroutine on whose behalf the calling one dials, or nil. For a name
-// with addresses of both families, package net dials on new goroutines while its caller selects. The
-// result is nil too if several callers with different stacks do so.
-func dialer() (stack []uintptr) {
-	p := CurrentProcess()
-	infos := make([]goroutineInfo, p.rt.live+1)
-	for i := range infos[:rtList(p.rt, infos)] {
-		g := &infos[i]
-		dials := func(pc uintptr) bool { return runtime.FuncForPC(pc-1).Name() == "net.(*sysDialer).dialParallel" }
-		if g.reason != "select" || !slices.ContainsFunc(g.pc[:4], dials) {
-			continue
-		}
-		own := slices.DeleteFunc(g.pc[:], func(pc uintptr) bool { return pc == 0 })
-		if stack != nil && !slices.Equal(stack, own) {
-			return nil
-		}
-		stack = own
-	}
-	return stack
-}
-
 func framesOf(pc []uintptr) (list []runtime.Frame) {
 	if end := slices.Index(pc, 0); end >= 0 {
 		pc = pc[:end]

@@ -77,7 +77,7 @@ func New(seed uint64) *World {
 	w.LimitResources(limit.None())
 	w.drawStrategy()
 	w.stalls.bound = DefaultMaxStall
-	hook.Of(w).Timeouts, hook.Of(w).Dialer = (*Machine).timeouts, dialer
+	hook.Of(w).Timeouts = (*Machine).timeouts
 	w.NewMachine("").Boot()
 	return w
 }

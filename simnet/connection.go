@@ -32,11 +32,7 @@ func (t *TCP) newConnection() *Connection {
 	} else if server == nil || t.route.path == nil {
 		return nil
 	}
-	c := &Connection{Client: t.s.name, Server: server.name, ClientAddr: t.local, ServerAddr: t.remote, client: t}
-	if dialing := t.s.n.own().Dialing; dialing != nil {
-		dialing(c)
-	}
-	return c
+	return &Connection{Client: t.s.name, Server: server.name, ClientAddr: t.local, ServerAddr: t.remote, client: t}
 }
 
 // connection returns the connection that a packet belongs to, or nil.

@@ -20,7 +20,6 @@ type hooks struct {
 	Delayed   func(src, dst netip.AddrPort, d time.Duration) // likewise for Delay
 
 	Silenced func(*Connection) // called when a fault starts to discard its segments
-	Dialing  func(*Connection) // called before its first SYN
 
 	Muted bool // suppresses both Told hooks, during changes that the test has not requested
 

@@ -24,6 +24,10 @@ type Config struct {
 	Until           time.Duration
 	Kinds           Kinds
 
+	KeepsDamage bool // a check looks for damage that a restart would erase
+
+	repeats *repetition // or nil
+
 	// These are set for a rerun.
 	Listed   []sched.Decision // the only faults that its plan keeps; nil if it keeps all
 	Scenario *point.Scenario  // or nil

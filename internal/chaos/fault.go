@@ -89,6 +89,9 @@ func (e *Engine) attempt(f *fault) (begun bool) {
 
 // chosen makes the decision through which a plan can omit the fault.
 func (f *fault) chosen() bool {
+	if r := f.e.config.repeats; r != nil {
+		return f.listed() && !f.ends(r.spared)
+	}
 	return f.e.sim.Stream("chaos").On(sched.ChooseFault, f, f.index).Uint64() != 0
 }
 

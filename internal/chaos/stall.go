@@ -11,7 +11,7 @@ func (e *Engine) stalls() bool { return e.config.Kinds&(1<<stallsBit) != 0 }
 // UpdateStalls turns a host's stalls on or off. The world calls it at each boot, which may add a
 // target or remove one.
 func (e *Engine) UpdateStalls(h Host) {
-	if e.stalls() {
+	if e.stalls() && e.config.repeats == nil {
 		h.SetStalls(!e.stopped && (e.IsTarget(h) || slices.Contains(e.clients, h)))
 	}
 }
@@ -20,7 +20,7 @@ func (e *Engine) UpdateStalls(h Host) {
 // end or pause then, since the test may share the lock. So a quarter of the seeds with stalls give
 // up the kinds that can do that.
 func (e *Engine) chooseLockStalls() {
-	if !e.sim.MayStall() {
+	if !e.sim.MayStall() || e.config.repeats != nil {
 		return
 	}
 	var harmless Kinds

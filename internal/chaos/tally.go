@@ -8,7 +8,7 @@ import (
 // Tally adds the faults of e, which may be nil, to t. A fault that kills hosts counts as its crashes
 // and power losses, whatever its kind.
 func (e *Engine) Tally(t *trial.Faults) {
-	if e == nil {
+	if e == nil || e.config.repeats != nil {
 		return
 	}
 	for _, f := range e.begun {

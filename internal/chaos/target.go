@@ -177,6 +177,5 @@ func uniform(key, n uint64) float64 {
 
 // leftToTargets reports whether a timed fault is dropped, because an aimed one takes its place.
 func (e *Engine) leftToTargets(f *fault) bool {
-	listed := slices.ContainsFunc(e.config.Listed, func(d sched.Decision) bool { return d.Key == f.Key() && d.Nth == f.index })
-	return !listed && e.aiming.targets[f.kind] > 0 && e.draws("aimed", f.index).Float64() < aimedShare
+	return !f.listed() && e.aiming.targets[f.kind] > 0 && e.draws("aimed", f.index).Float64() < aimedShare
 }

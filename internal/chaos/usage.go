@@ -88,9 +88,25 @@ func (e *Engine) adaptMix() {
 	if len(candidates) == 0 || e.blind() {
 		candidates, used = slices.Clone(possible), everything
 	}
-	selected := drawMix(e.draws("mix", 0), candidates, used, e.config.Until).selection
+	selected := drawMix(e.draws("mix", 0), e.sparing(candidates), used, e.config.Until).selection
 	if !slices.Equal(selected.kinds, e.mix.kinds) {
 		e.world.Logf("chaos: selected %s", join(selected.kinds))
 	}
 	e.mix.selection, e.aiming.rates = selected, nil
+}
+
+// sparing returns the candidates for a mix. If a restart would erase damage that a check looks for, a
+// fifth of the seeds give up the kinds that end processes, provided that others can do damage.
+func (e *Engine) sparing(candidates []*kind) []*kind {
+	d := e.draws("no restarts", 0)
+	if !e.config.KeepsDamage || d.N(5) != 0 {
+		return candidates
+	}
+	rest := slices.DeleteFunc(slices.Clone(candidates), (*kind).endsProcesses)
+	// Disk errors have a low weight, so they get half of these seeds to themselves.
+	disks := slices.DeleteFunc(slices.Clone(rest), func(k *kind) bool { return badDisks&(1<<k.bit) == 0 })
+	if len(disks) > 0 && d.N(2) == 0 {
+		return disks
+	}
+	return pick(slices.ContainsFunc(rest, func(k *kind) bool { return k.aim != nil }), rest, candidates)
 }

@@ -72,9 +72,9 @@ func (h *harness) request(in input) trial.Request {
 
 const lateError = "a call such as t.Error after the body returned was ignored; make the body wait for the work that it starts"
 
-// execute runs a seed; every run goes through it. What the body reports through testing.T becomes
+// executeOnce runs a seed; every run goes through it. What the body reports through testing.T becomes
 // part of the outcome and does not affect the test's status.
-func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
+func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
 	before, parallel := h.state.set(status{}), len(*h.state.parallel)
 	var atReturn status
 	var errorsAtReturn int
@@ -96,7 +96,7 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 		}
 	}
 	restore := h.state.isolate(log.filter)
-	o = h.sim.Run(seed, req)
+	o = sim.Run(seed, req)
 	restore()
 	for _, line := range log.held {
 		fmt.Fprint(h.t.Output(), string(line))
@@ -126,6 +126,23 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 		f, re := o.Failures[0], h.opts.Expect
 		expected := re != nil && (re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former))
 		o.Expected, o.Known = o.Known || expected, o.Known && !expected
+	}
+	return o, logged
+}
+
+// execute returns the run that counts for a seed: see [trial.Outcome.Appeal].
+func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
+	control := func(sim trial.Simulation, how trial.Request) *trial.Outcome {
+		defer h.state.buffer()()
+		defer h.state.rewind(h.state.get())
+		o, _ := h.executeOnce(sim, seed, how)
+		return o
+	}
+	for sim, before := h.sim, h.state.get(); sim != nil; sim = o.Appeal(control) {
+		h.state.dropLog(before)
+		if o, logged = h.executeOnce(sim, seed, req); len(o.Failures) == 0 || o.Appeal == nil {
+			break
+		}
 	}
 	return o, logged
 }

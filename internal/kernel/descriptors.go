@@ -3,37 +3,58 @@
 package kernel
 
 import (
+	"weak"
+
 	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/simnet"
+	"github.com/dstkit/dst/internal/kernel/descriptor"
+	"github.com/dstkit/dst/sched"
 )
 
-// A Descriptor is an open file or socket.
-type Descriptor struct {
-	Origin     int                // the result of [Process.AtOpen], or 0 if that was not set
-	Path       string             // of a file
-	Connection *simnet.Connection // or nil
-	Client     bool               // the process has dialed Connection
-	Broken     bool               // Connection can carry no more data from the peer
+var _ descriptor.Table = (*Process)(nil)
+
+// WatchOpens implements [descriptor.Table].
+func (p *Process) WatchOpens(origin func() []hook.Goroutine) { p.atOpen = origin }
+
+// DescriptorLimit returns how many descriptors may be open.
+func (p *Process) DescriptorLimit() uint64 { return p.nofile.cur }
+
+// Wrapped is called with the field in which a new os.File or net.Conn holds its descriptor. A file
+// that has had several such objects has no single owner, so it never counts as collected.
+func (seamPoller) Wrapped(fd *int) {
+	number := uintptr(*fd) //nolint:gosec // a negative number finds no file
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	p := current()
+	if p == nil || p.atOpen == nil {
+		return
+	}
+	if f := p.lookup(number); f != nil && f.origin != nil {
+		if f.wrapper != (weak.Pointer[int]{}) {
+			fd = &f.refs // lives as long as the file
+		}
+		f.wrapper = weak.Make(fd)
+	}
 }
 
 func (f *file) listed() bool {
 	return f.kind == kindDisk || f.kind == kindStream || f.kind == kindUDP || f.kind == kindUnix
 }
 
-// noteOpen calls [Process.AtOpen] for a file that gets its first descriptor.
+// noteOpen records the origin of a file that gets its first descriptor.
 func (p *Process) noteOpen(f *file) {
-	if p.AtOpen != nil && f.refs == 0 && f.listed() {
-		f.origin = p.AtOpen()
+	if p.atOpen != nil && f.refs == 0 && f.listed() {
+		f.origin = p.atOpen()
 	}
 }
 
 // Descriptors lists the open files and sockets of the process. It is called in kernel context.
-func (p *Process) Descriptors() (list []Descriptor) {
+func (p *Process) Descriptors() (list []descriptor.Open) {
 	for _, s := range p.high {
 		if s.f == nil || !s.f.listed() {
 			continue
 		}
-		d := Descriptor{Origin: s.f.origin}
+		d := descriptor.Open{Origin: s.f.origin}
+		d.Collected = s.f.refs == 1 && s.f.wrapper != weak.Pointer[int]{} && s.f.wrapper.Value() == nil
 		if s.f.kind == kindDisk {
 			d.Path = s.f.path
 		} else if s.f.kind == kindStream && s.f.sock.tcp != nil {

@@ -24,6 +24,7 @@ type fdPoller interface {
 	PollWaitCanceled(ctx uintptr, mode int)
 	PollSetDeadline(ctx uintptr, d int64, mode int)
 	PollUnblock(ctx uintptr)
+	Wrapped(fd *int)
 }
 
 // A forker starts programs. Package syscall does that with fork and exec: a

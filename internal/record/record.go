@@ -163,3 +163,11 @@ func (r *Recorder) Blocked(w *sched.Wait, g *event.Goroutine) {
 		e.For = append(e.For, event.User{Host: u.Process, Go: u.Number, Line: event.FrameOf(u.Locked).String(), Ended: u.Ended, Killed: u.Killed})
 	}
 }
+
+// Omit removes the events of some times from a finished run, except for those of its failures.
+func (r *Recorder) Omit(times func(time.Duration) bool) {
+	omitted := func(e *event.Event) bool { return times(e.At) && e.Kind != event.Check && e.Kind != event.Wait }
+	for _, list := range []*[]*event.Event{&r.Run.Events, &r.Run.Calls, &r.Run.Operations} {
+		*list = slices.DeleteFunc(*list, omitted)
+	}
+}

@@ -37,12 +37,15 @@ func (r *Recorder) Socket(host string, c *point.SocketCall) {
 			r.listened[l], r.Run.Listeners = true, append(r.Run.Listeners, l)
 		}
 	case networkErrors[c.Err] != "" && len(r.Run.Calls) < mostCalls:
-		e := r.Locate(event.Event{
+		e := event.Event{
 			Kind: event.Call, At: r.world.Elapsed(), Go: g, Host: host, Op: socketOps[c.Op], Proto: proto,
 			Fate: event.Failed, Error: c.Err.Error(), Text: networkErrors[c.Err], Errno: c.Err,
-		})
-		if pcs := make([]uintptr, depth); event.IsParallelDial(pcs[:runtime.Callers(1, pcs)]) {
-			e.Line, e.Via = event.Lines(hook.Of(r.world).Dialer())
+		}
+		for g := range hook.Of(r.world).Inspector.Lineage {
+			if !event.IsParallelDial(g.Stack) {
+				e.Line, e.Via = event.Lines(g.Stack)
+				break
+			}
 		}
 		if e.To, _ = r.peer(host, c); c.Remote.IsValid() {
 			e.Dst = netip.AddrPortFrom(c.Remote.Addr().Unmap(), c.Remote.Port()).String()

@@ -52,6 +52,9 @@ func kernelPatches() []Patch {
 			{In: "func sighandler(", Find: "\tif sig == _SIGTRAP && testSigtrap != nil ", Replace: "\tif dstTrapped(sig, c, gp) {\n\t\treturn\n\t}\n\n$0"},
 			{In: "func sigpanic()", Find: "\tif !canpanic() {\n", Replace: "\tif gp.sig == _SIGSYS {\n\t\tdstForeign(dstEscapeSyscall)\n\t}\n$0"},
 		}},
+		{File: "internal/poll/fd_unix.go", Edits: []Edit{
+			{In: "func (fd *FD) Init(", Find: "\tfd.SysFile.init()\n", Replace: "$0\tdstWrapped(fd)\n"},
+		}},
 		{File: "internal/poll/fd_poll_runtime.go", Edits: []Edit{
 			{In: "func (pd *pollDesc) init(", Find: "runtime_pollOpen(", Replace: "dstPollOpen("},
 			{In: "func (pd *pollDesc) close(", Find: "runtime_pollClose(", Replace: "dstPollClose("},

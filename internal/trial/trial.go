@@ -22,6 +22,9 @@ type Simulation interface {
 	Run(seed uint64, how Request) *Outcome
 }
 
+// A Runner runs a simulation under a given seed, without output and without affecting the test.
+type Runner func(Simulation, Request) *Outcome
+
 // A Request says how to run a seed. The zero Request is a plain run.
 type Request struct {
 	Mode
@@ -146,6 +149,10 @@ type Outcome struct {
 	// While the run lasts, failures that Knows matches go to SetAside instead of Failures.
 	Knows    func(message string) bool // see Request.Known
 	SetAside []event.Failure
+
+	// Appeal, if set, is called once the run is known to have failed. If the first failure may be an
+	// artifact of a ready-made check, it returns the simulation whose run replaces this one.
+	Appeal func(Runner) Simulation
 
 	Packets    bytes.Buffer
 	CaptureErr error // why packets are missing, there or in the test's own capture

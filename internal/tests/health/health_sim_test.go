@@ -325,5 +325,5 @@ func TestStuckHandler(t *testing.T) {
 			}
 			return resp.Body.Close()
 		}}).Wait()
-	}, dst.ExpectFailure(`1 connection to its port 80 open after the other end has gone, and 1 goroutine blocked in health.neverDone`))
+	}, dst.ExpectFailure(`host api has 1 goroutine blocked in health.neverDone .* nothing can wake it`))
 }

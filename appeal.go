@@ -1,0 +1,141 @@
+package dst
+
+import (
+	"fmt"
+	"maps"
+	"runtime"
+	"time"
+
+	"github.com/dstkit/dst/internal/check/recovery"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// The ready-made checks experiment on a run: they narrow its mix of operations, add load, and stop its
+// hosts in an order of their own. A failure may be an artifact of that. An appeal finds out by further
+// runs of the same seed, and then either lets the failure stand or replaces the run.
+
+// terms say how a run differs from the ordinary one of its seed.
+type terms struct {
+	control
+	usual         recovery.Errors // that a control has had; nil if none has been consulted
+	noRepetitions bool            // for NoLeaks
+	stopsFirst    string          // a host, for Stops
+	stopsWell     []string        // the hosts that have done so when they stopped first, and are left running
+	notices       []string        // about the failures that were set aside
+}
+
+// A control is a run that is only evidence about another.
+type control struct {
+	faultFree  bool   // no fault follows the first call of Host.Clients
+	alone      uint64 // if not 0, the workload with this number only tries its subset, and the run ends
+	fullMix    bool   // no workload is narrowed
+	allBatches bool   // Recovers runs as much load as for a lasting error
+}
+
+// evidence is the result of a control.
+type evidence struct {
+	errors   recovery.Errors // of its operations
+	complete bool            // it got as far as it had to
+	failed   bool
+}
+
+// controls holds the evidence for the latest seed, which each rerun of a diagnosis needs again.
+type controls struct {
+	seed  uint64
+	mode  trial.Mode
+	bytes string
+	found map[control]evidence
+}
+
+// A period is a span of time since the world began. The zero period is empty.
+type period struct{ from, to time.Duration }
+
+func (p period) has(at time.Duration) bool { return p.from < at && at <= p.to }
+
+// appeal implements [trial.Outcome.Appeal] for a world that has ended.
+func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
+	f, again := w.out.Failures[0], *s
+	t := &again.terms
+	setAside := func(format string, args ...any) {
+		t.notices = append(t.notices, fmt.Sprintf(format, args...)+": "+event.Shape(f.Identity()))
+	}
+	switch {
+	case w.failedStop != nil && f.Key() == w.failedStop.Key() && f.Host != t.stopsFirst:
+		t.stopsWell = append(t.stopsWell, t.stopsFirst)
+		t.stopsFirst, t.noRepetitions = f.Host, true
+		setAside("host %s stops well if it is stopped first and has been idle, but otherwise fails", t.stopsFirst)
+		return &again
+	case w.repeated != period{} && f.At > w.repeated.from && f.Kind != event.Leak:
+		t.noRepetitions = true
+		setAside("NoLeaks could not tell a leak from a pool; %s, since it repeats the workload after the body, which failed", leaveRunning)
+		return &again
+	case w.out.Runaway || f.Kind == event.ToolError:
+		return nil
+	}
+	lasting := w.lasting != nil && f.Key() == w.lasting.Key()
+	narrowed := w.narrowedWorkloads()
+	faultFree := func() evidence {
+		return s.consult(w, control{faultFree: true, fullMix: len(narrowed) == 0, allBatches: lasting || w.checkedLoad.has(f.At)}, run)
+	}
+	for _, c := range narrowed {
+		counted := c.counted && f.Kind == event.FailedCheck
+		if counted || !s.consult(w, control{faultFree: true, alone: c.number}, run).complete || faultFree().failed {
+			if t.fullMix, t.usual = true, nil; !lasting {
+				setAside("without the other operations, %v cannot be checked (set Workload.FixedMix if that is by design)", c.subset)
+			}
+			return &again
+		}
+	}
+	if !lasting || t.usual != nil {
+		return nil
+	}
+	e := faultFree()
+	if e.complete && !e.errors.Has(w.lasting.Error) {
+		return nil
+	}
+	if t.usual = maps.Clone(e.errors); !e.complete {
+		maps.Copy(t.usual, w.seen.errors)
+		setAside("Recovers could not tell whether an error is by design, since the test does not reach Clients.Wait without faults")
+	}
+	return &again
+}
+
+func (w *World) narrowedWorkloads() (list []*Clients) {
+	for _, c := range w.workloads {
+		if c.narrowed {
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+// consult returns the evidence of a control for the seed of a world.
+func (s *simulation) consult(w *World, c control, run trial.Runner) evidence {
+	known, how := s.controls, w.request
+	if known.found == nil || known.seed != w.seed || known.mode != how.Mode || known.bytes != string(how.Bytes) {
+		*known = controls{w.seed, how.Mode, string(how.Bytes), map[control]evidence{}}
+	}
+	e, ok := known.found[c]
+	if !ok {
+		other, plan := *s, sched.Whole()
+		other.terms, other.result = terms{control: c, noRepetitions: true}, &e
+		plan.KeepAll(sched.ChooseFault, false)
+		o := run(&other, trial.Request{Mode: how.Mode, Bytes: how.Bytes, Plan: plan})
+		e.failed = len(o.Failures) > 0 && !o.Known
+		known.found[c] = e
+	}
+	return e
+}
+
+// tryAlone is the whole of a control that finds out whether the subset needs the other operations.
+func (c *Clients) tryAlone() {
+	w := c.h.w
+	works := c.succeedAll(c.subset, "does not work alone", 0)
+	sched.Enter()
+	w.seen.complete = works && !w.failed
+	w.stop()
+	sched.Leave()
+	runtime.Goexit()
+}

@@ -1,0 +1,223 @@
+package dst
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/check/recovery"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/sched"
+)
+
+// checkRecovery waits for the end of the faults, and makes the checks that follow it, once.
+func (c *Clients) checkRecovery() {
+	w := c.h.w
+	sched.Enter()
+	engine, wanted := w.chaos, c.load.Checks != 0 && !c.checked
+	c.checked = true
+	sched.Leave()
+	if !wanted {
+		return
+	} else if engine != nil {
+		(&Faults{w, engine}).Wait()
+	}
+	if c.checkReturns(); c.load.Checks&Recovers == 0 {
+		return
+	}
+	sched.Enter()
+	underLoad := w.terms.allBatches || w.faulted() && w.healed() && c.keeps("the load after the faults of workload")
+	w.checkedLoad = period{w.sw.Elapsed(), longestWait}
+	sched.Leave()
+	if underLoad && c.subset != nil { // before another operation can repair anything
+		c.narrow()
+		c.checkUnderLoad(c.subset)
+	}
+	if c.succeedAll(c.ops, "still fails "+c.afterPatience(), 0) && underLoad {
+		c.checkUnderLoad(c.ops)
+	}
+	c.checkReturns()
+	sched.Enter()
+	defer sched.Leave()
+	w.seen.complete, w.checkedLoad.to = w.terms.alone == 0, w.sw.Elapsed()-1
+}
+
+// faulted reports whether the run has had a fault. It is called in kernel context.
+func (w *World) faulted() bool { return w.injector.faults > 0 && !w.terms.faultFree }
+
+// healed reports whether the network works and all hosts run. A service that the test or
+// Chaos.Degraded leaves broken cannot be as good as before. It is called in kernel context.
+func (w *World) healed() bool {
+	broken := func(h *Host) bool { return h.m.Paused() || h.m.Process() == nil && !h.current.Done() }
+	return !w.chaos.Running() && !w.chaos.Faulty() && !hook.Of(w.net).Faulty() && !slices.ContainsFunc(w.hosts, broken)
+}
+
+// after says what a check follows.
+func (c *Clients) after() string {
+	sched.Enter()
+	defer sched.Leave()
+	if c.h.w.chaos == nil {
+		return "after the workload"
+	}
+	return "after the faults"
+}
+
+// afterPatience says when a check has given up.
+func (c *Clients) afterPatience() string { return fmt.Sprint(c.load.Patience, " ", c.after()) }
+
+// failureOf returns a failure about an attempt, with its stack if it is still running.
+func (c *Clients) failureOf(a *attempt, name, predicate string) event.Failure {
+	sched.Enter()
+	defer sched.Leave()
+	f := c.failure(name+" "+a.op.Name, "operation %q %s", a.op.Name, predicate)
+	if a.running() {
+		f = c.h.w.blame(f, a.task.goroutine)
+	}
+	return f
+}
+
+func (c *Clients) checkReturns() {
+	var stuck []*attempt
+	if c.load.Checks&Returns == 0 || c.h.w.persist(c.load.Patience, func() bool { stuck = c.stuck(); return len(stuck) == 0 }) {
+		return
+	}
+	for _, a := range stuck {
+		c.h.w.fatalUnlessKnown(c.failureOf(a, "hung", "has not returned "+c.afterPatience()))
+		sched.Enter()
+		a.op.hangs = true
+		sched.Leave()
+	}
+}
+
+// stuck returns the oldest attempt of each operation that is still running, and is not known to hang.
+func (c *Clients) stuck() (list []*attempt) {
+	sched.Enter()
+	defer sched.Leave()
+	for _, a := range c.abandoned {
+		if a.running() && !a.op.hangs && !slices.ContainsFunc(list, func(older *attempt) bool { return older.op == a.op }) {
+			list = append(list, a)
+		}
+	}
+	return list
+}
+
+// succeedAll makes each operation of a mix succeed once for each client, since a client may have a
+// session of its own. The clients take turns: minimization cannot remove these operations, so they must
+// not race. A pause follows each success. The result is false after a known failure.
+func (c *Clients) succeedAll(m mix, predicate string, pause time.Duration) bool {
+	for client := range c.load.Clients {
+		failed := c.succeedAs(client, m, pause)
+		for _, op := range m {
+			if a := failed[op]; a != nil {
+				c.h.w.fatalUnlessKnown(c.failureOf(a, "failing", predicate+": "+a.failure))
+			}
+		}
+		if len(failed) > 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// succeedAs runs the operations in turn until each has succeeded. All are repeated, since one may
+// depend on the effect of another. It returns the last attempt of those that never have.
+func (c *Clients) succeedAs(client int, m mix, pause time.Duration) map[*operation]*attempt {
+	pending := map[*operation]*attempt{}
+	for _, op := range m {
+		pending[op] = nil
+	}
+	c.h.w.persist(c.load.Patience, func() bool {
+		for _, op := range m {
+			if len(pending) == 0 {
+				break
+			}
+			if a := c.perform(turn{Call: Call{Client: client, ID: c.nextID()}, op: op}); !a.failed {
+				delete(pending, op)
+				time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
+			} else if _, ok := pending[op]; ok {
+				pending[op] = a
+			}
+		}
+		return len(pending) == 0
+	})
+	return pending
+}
+
+// noteError records an attempt that its client counts as failed. An error before the operation's first
+// success may come from a server that is still starting. It is called in kernel context.
+func (c *Clients) noteError(a *attempt) {
+	a.failed, a.failure = true, a.problem
+	if w := c.h.w; c.load.Checks&Recovers != 0 && a.op.succeeded > 0 {
+		if w.seen.errors[a.error()] = true; !w.faulted() {
+			c.usual[a.error()] = true
+		}
+	}
+}
+
+func (a *attempt) error() recovery.Error { return recovery.ErrorOf(a.op.Name, a.failure) }
+
+// A lastingError is an error that has recurred in every batch of load, with its failure.
+type lastingError struct {
+	recovery.Error
+	event.Failure
+}
+
+// The first batch of load after the faults is short, since every seed pays for it. Those that follow an
+// error are long enough to meet it again.
+const (
+	firstBatchShare = 16 // the workload is this many times as long
+	firstBatchCalls = 8  // at least
+	laterBatchCalls = 48
+)
+
+// checkUnderLoad runs batches of concurrent load until one has no unusual error. A control runs all
+// of them, to collect the errors that come with time.
+func (c *Clients) checkUnderLoad(m mix) {
+	w := c.h.w
+	var (
+		earlier        []recovery.Errors
+		batch, lasting []*attempt
+	)
+	clean := func() bool {
+		calls := laterBatchCalls
+		if earlier == nil {
+			calls = firstBatchCalls
+		}
+		batch = c.runBatch(m, max(c.rounds()/firstBatchShare, (calls-1)/c.load.Clients+1))
+		lasting = slices.DeleteFunc(slices.Clone(batch), func(a *attempt) bool { return !a.failed || !recovery.Lasting(a.error(), c.usual, earlier) })
+		errs := recovery.Errors{}
+		for _, a := range lasting {
+			errs[a.error()] = true
+		}
+		earlier = append(earlier, errs)
+		return len(lasting) == 0 && !w.terms.allBatches
+	}
+	recovered := w.poll(c.load.Patience, time.Second, c.load.Patience/3, clean)
+	for !recovered && len(earlier) < recovery.MinBatches {
+		recovered = clean()
+	}
+	if recovered || w.terms.allBatches {
+		return
+	}
+	for _, op := range m {
+		other := func(a *attempt) bool { return a.op != op }
+		if failed := slices.DeleteFunc(slices.Clone(lasting), other); len(failed) > 0 {
+			c.reportLasting(m, failed, len(slices.DeleteFunc(slices.Clone(batch), other)))
+		}
+	}
+}
+
+// reportLasting reports the failed attempts of one operation, out of some calls in the last batch.
+func (c *Clients) reportLasting(m mix, failed []*attempt, calls int) {
+	w, a := c.h.w, failed[0]
+	extent := fmt.Sprintf("%d of %d calls under load", len(failed), calls)
+	if len(m) < len(c.ops) {
+		extent += fmt.Sprint(" of only ", m)
+	}
+	f := c.failureOf(a, "failing", fmt.Sprintf("still fails %s: %s (%s)", c.afterPatience(), a.failure, extent))
+	sched.Enter()
+	w.lasting = &lastingError{a.error(), f}
+	sched.Leave()
+	w.fatalUnlessKnown(f)
+}

@@ -1,0 +1,57 @@
+package leaks
+
+import "slices"
+
+// Only size tells a leak from a pool that has yet to fill, so these bound the pools that pass.
+const (
+	minGrowths  = 8    // repetitions with growth that make a leak, if they had enoughCalls together
+	enoughCalls = 2500 // of operations
+	maxGrowths  = 32   // that make a leak in any case
+	LargestPool = 2048 // members; twice as many descriptors exhaust the default limit
+)
+
+// A Trend holds the level of a class before the first repetition of the load, and after each one.
+type Trend []int
+
+// A Course is the verdict on a trend.
+type Course uint8
+
+// The courses.
+const (
+	Undecided Course = iota
+	LevelsOff
+	KeepsGrowing
+)
+
+// Peak returns the highest level so far.
+func (t Trend) Peak() int { return slices.Max(t) }
+
+// grew reports whether the last repetition has set a new peak, at a quarter of the earlier pace or
+// more. A cache of random keys fills ever more slowly, while a leak keeps its pace.
+func (t Trend) grew() bool {
+	earlier := t[:len(t)-1]
+	gain := t[len(t)-1] - earlier.Peak()
+	return gain > 0 && 4*gain*(len(earlier)-1) >= earlier.Peak()-t[0]
+}
+
+// Judge judges a trend after a repetition. Calls is the number of operations in all repetitions,
+// and ceiling is the level above which no further repetition has room.
+func (t Trend) Judge(calls, ceiling int) Course {
+	if !t.grew() {
+		// A repeated fault can miss its window, so growth may pause once.
+		if len(t) > 2 && t[:len(t)-1].grew() {
+			return Undecided
+		}
+		return LevelsOff
+	}
+	growths := 0
+	for n := 2; n <= len(t); n++ {
+		if t[:n].grew() {
+			growths++
+		}
+	}
+	if growths >= minGrowths && calls >= enoughCalls || growths >= maxGrowths || t.Peak() > ceiling {
+		return KeepsGrowing
+	}
+	return Undecided
+}

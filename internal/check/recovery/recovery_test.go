@@ -1,0 +1,25 @@
+package recovery
+
+import "testing"
+
+func TestLasting(t *testing.T) {
+	usual := Errors{ErrorOf("pay", "alice has no funds"): true, ErrorOf("pay", "order 17: Bad Request"): true}
+	pipe := Errors{ErrorOf("pay", "port 4001: broken pipe"): true}
+	for _, c := range []struct {
+		op, message string
+		earlier     []Errors
+		want        bool
+	}{
+		{"pay", "order 18: Bad Request", nil, false},
+		{"pay", "bob has no funds", nil, false},
+		{"refund", "alice has no funds", nil, true},
+		{"pay", "order 18: Service Unavailable", nil, true},
+		{"pay", "port 4002: broken pipe", []Errors{{}}, true},
+		{"pay", "port 4002: broken pipe", []Errors{{}, pipe}, true},
+		{"pay", "timeout", []Errors{pipe, pipe}, false},
+	} {
+		if got := Lasting(ErrorOf(c.op, c.message), usual, c.earlier); got != c.want {
+			t.Errorf("%s fails with %q after %v: got %v, want %v", c.op, c.message, c.earlier, got, c.want)
+		}
+	}
+}

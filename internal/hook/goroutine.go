@@ -1,0 +1,20 @@
+package hook
+
+// A Goroutine is what the runtime knows about one goroutine. It mirrors the runtime's dstInspected.
+type Goroutine struct {
+	Number    uint32 // within the run
+	Lost      bool   // a garbage collection has found that nothing can wake it
+	ID        uint64 // as in a stack dump
+	Reason    string // as in a stack dump: "chan send"
+	Parked    int64  // the virtual time at which it last blocked
+	Creator   uintptr
+	Stack     []uintptr
+	Ancestors []Ancestor // only with GODEBUG=tracebackancestors
+}
+
+// An Ancestor is a goroutine at the time of a go statement.
+type Ancestor struct {
+	Stack   []uintptr
+	ID      uint64
+	Creator uintptr
+}

@@ -1,0 +1,214 @@
+//go:build dst
+
+package health
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+)
+
+// alone returns a test without faults, whose one client calls what setup returns.
+func alone(setup func(w *dst.World) func(id int) error) func(*dst.World) {
+	return func(w *dst.World) {
+		do := setup(w)
+		work := dst.Op{Name: "work", Do: func(_ context.Context, c dst.Call) error { return do(c.ID) }}
+		w.Host("app").Clients(dst.Workload{Clients: 1, Checks: dst.AllChecks}, work).Wait()
+	}
+}
+
+const unbounded = 1 << 30
+
+func fileCache(size int) func(*dst.World) func(int) error {
+	return func(*dst.World) func(int) error {
+		var open []*os.File
+		return func(id int) error {
+			f, err := openTable(id)
+			if open = append(open, f); len(open) > size {
+				err, open = errors.Join(err, open[0].Close()), open[1:]
+			}
+			return err
+		}
+	}
+}
+
+func openTable(id int) (*os.File, error) { return os.Create(fmt.Sprint("/table", id)) }
+
+func TestGrowth(t *testing.T) {
+	const leak = `file leak: .* opened in health.openTable .* the number grew`
+	one := dst.Seeds(1)
+	dst.Run(t, alone(fileCache(1000)), one)
+	dst.Run(t, alone(fileCache(unbounded)), one, dst.ExpectFailure(leak))
+	dst.Run(t, alone(fileCache(unbounded)), one, dst.AllowLeak("health.openTable"))
+	dst.Run(t, alone(fileCache(unbounded)), one, dst.AllowLeak("health.open"), dst.ExpectFailure(leak))
+	dst.Run(t, func(w *dst.World) {
+		w.Host("app").MaxFiles(300)
+		w.Host("app").Boot(nil)
+		alone(fileCache(unbounded))(w)
+	}, one, dst.ExpectFailure(leak))
+}
+
+// Goroutines that end after some time grow with the load too, until the check waits for them.
+func TestLingeringGoroutines(t *testing.T) {
+	linger := func(d time.Duration) func(*dst.World) {
+		return alone(func(*dst.World) func(int) error {
+			return func(int) error { go time.Sleep(d); return nil }
+		})
+	}
+	dst.Run(t, linger(2*time.Minute), dst.Seeds(1))
+	dst.Run(t, linger(1000*time.Hour), dst.Seeds(1), dst.ExpectFailure(`goroutine leak: .* started in health.TestLingeringGoroutines`))
+}
+
+// One resource is created once, so nothing grows. The twin can still release it.
+func TestProofs(t *testing.T) {
+	type owner struct {
+		sync.Mutex
+		file *os.File
+		jobs chan int
+	}
+	for want, create := range map[string]func(o *owner, bug bool){
+		"nothing can close it": func(o *owner, bug bool) {
+			if o.file, _ = openTable(0); bug {
+				o.file = nil
+			}
+		},
+		"nothing can wake it": func(o *owner, bug bool) {
+			jobs := make(chan int)
+			go func() { <-jobs }()
+			if !bug {
+				o.jobs = jobs
+			}
+		},
+		"its mutex is never unlocked": func(o *owner, bug bool) {
+			o.Lock()
+			go o.Lock()
+			if !bug {
+				time.AfterFunc(2*time.Minute, o.Unlock)
+			}
+		},
+	} {
+		test := func(bug bool) func(*dst.World) {
+			return alone(func(*dst.World) func(int) error {
+				o := new(owner)
+				return func(id int) error {
+					if id == 50 {
+						create(o, bug)
+					}
+					return nil
+				}
+			})
+		}
+		t.Run(want, func(t *testing.T) {
+			dst.Run(t, test(false), dst.Seeds(2), dst.Twice())
+			dst.Run(t, test(true), dst.Seeds(1), dst.Twice(), dst.ExpectFailure(want))
+		})
+	}
+}
+
+func redial() (net.Conn, error) { return net.DialTimeout("tcp", "backend:7", time.Second) }
+
+func ping(c net.Conn) error {
+	_ = c.SetDeadline(time.Now().Add(time.Second))
+	_, err := c.Write([]byte("p"))
+	if err == nil {
+		_, err = c.Read(make([]byte, 1))
+	}
+	return err
+}
+
+// A client keeps its broken connections, the first of which precedes the workload. They grow only if the
+// check repeats the faults.
+func TestLeakNeedsFaults(t *testing.T) {
+	for name, faults := range map[string]func(*dst.World){
+		"chaos":    func(w *dst.World) { w.Chaos(dst.Chaos{Clients: []string{"app"}, Kinds: dst.Resets | dst.Crashes}) },
+		"scenario": func(w *dst.World) { w.At(w.Host("app").AfterRequest("*").Nth(5)).Reset() },
+		"call":     func(w *dst.World) { w.Net().Connections("app", "backend")[0].Reset() },
+	} {
+		test := func(kept int) func(*dst.World) {
+			return func(w *dst.World) {
+				w.Host("backend", backend).WaitTCP(7)
+				conns := make([]net.Conn, 1)
+				w.Host("app").Do(func() { conns[0], _ = redial() })
+				clients := w.Host("app").Clients(dst.Workload{Clients: 1, Checks: dst.AllChecks}, dst.Op{Name: "ping", Do: func(context.Context, dst.Call) error {
+					if ping(conns[len(conns)-1]) == nil {
+						return nil
+					}
+					c, err := redial()
+					if err != nil {
+						return err
+					}
+					if conns = append(conns, c); len(conns) > kept {
+						err, conns = conns[0].Close(), conns[1:]
+					}
+					return err
+				}})
+				faults(w)
+				clients.Wait()
+			}
+		}
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, test(10), dst.Twice())
+			dst.Run(t, test(unbounded), dst.ExpectFailure(`connection leak: .* opened in health.redial .* the number grew`))
+		})
+	}
+}
+
+func fetchAndForget() error {
+	_, err := http.Get("http://stock/") //nolint:bodyclose,noctx // the planted bug
+	return err
+}
+
+// Package net/http dials on a goroutine of its own, and each connection keeps goroutines at both ends.
+func TestUnclosedBody(t *testing.T) {
+	test := alone(func(w *dst.World) func(int) error {
+		w.Host("stock", func() error { return http.ListenAndServe(":80", http.NotFoundHandler()) }).WaitTCP(80)
+		return func(id int) error {
+			if id%60 != 0 {
+				return nil
+			}
+			return fetchAndForget()
+		}
+	})
+	dst.Run(t, test, dst.Seeds(1), dst.ExpectFailure(`connection leak: .* host app .* opened in health.fetchAndForget`))
+	dst.Run(t, test, dst.Seeds(1), dst.AllowLeak("health.fetchAndForget"))
+}
+
+// The repetitions follow the body, which may have closed what the operations use.
+func TestClosedByBody(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		jobs := make(chan int)
+		defer close(jobs)
+		alone(func(w *dst.World) func(int) error {
+			cache := fileCache(20)(w)
+			return func(id int) error {
+				select {
+				case jobs <- id:
+				default:
+				}
+				return cache(id)
+			}
+		})(w)
+	}, dst.Seeds(1))
+}
+
+func TestKnownFailureHidesNoOther(t *testing.T) {
+	test := alone(func(w *dst.World) func(int) error {
+		cache := fileCache(unbounded)(w)
+		return func(id int) error {
+			if id == 20 {
+				go neverDone()
+				time.Sleep(12 * time.Second)
+			}
+			return cache(id)
+		}
+	})
+	dst.Run(t, test, dst.Seeds(1), dst.KnownFailure("after its deadline|neverDone"), dst.ExpectFailure("file leak"))
+}

@@ -1,0 +1,231 @@
+package dst
+
+import (
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/dstkit/dst/internal/chaos"
+	"github.com/dstkit/dst/internal/check/leaks"
+	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/sched"
+)
+
+// checkGrowth repeats the load and the faults until each class of the suspects' processes has leveled
+// off or is a leak. It follows all their classes, since the first leaked resource may have had no place.
+func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budget uint64) {
+	r := l.beginRepetitions()
+	if r == nil {
+		return
+	}
+	defer r.end()
+	var trends map[leaks.Class]leaks.Trend // that are undecided; nil before the first repetition
+	trendOf := func(c leaks.Class) leaks.Trend {
+		if trends == nil && slices.ContainsFunc(suspects, func(s leaks.Class) bool { return s.Process == c.Process }) {
+			return leaks.Trend{first[c]}
+		}
+		return trends[c]
+	}
+	abovePeak := func(levels leaks.Levels) []leaks.Class {
+		return levels.Select(func(c leaks.Class) bool { return trendOf(c) != nil && levels[c] > trendOf(c).Peak() })
+	}
+	for ; len(suspects) > 0 && r.repeat(suspects); budget = noBudget {
+		levels := l.settle(abovePeak, budget)
+		next, courses := map[leaks.Class]leaks.Trend{}, map[leaks.Class]leaks.Course{}
+		for c, n := range levels {
+			if t := trendOf(c); t != nil {
+				t = append(t, n)
+				if courses[c] = t.Judge(r.calls, l.ceiling(c)); courses[c] != leaks.LevelsOff {
+					next[c] = t
+				}
+			}
+		}
+		trends, suspects = next, l.unreported(levels.Select(func(c leaks.Class) bool { return next[c] != nil }))
+		for _, c := range suspects {
+			if courses[c] == leaks.KeepsGrowing {
+				l.reportGrowth(c, trends[c])
+			}
+		}
+		suspects = l.unreported(suspects)
+	}
+}
+
+// ceiling returns the level above which a class that still grows is a leak. One that ran into the
+// limit on descriptors would seem to level off.
+func (l *leakCheck) ceiling(c leaks.Class) int {
+	sched.Enter()
+	defer sched.Leave()
+	if p := l.w.lookup(c.Host).m.Process(); p != nil && c.Kind != leaks.Goroutine {
+		return int(min(p.DescriptorLimit()/4*3, leaks.LargestPool))
+	}
+	return leaks.LargestPool
+}
+
+func (l *leakCheck) reportGrowth(c leaks.Class, t leaks.Trend) {
+	members := l.census()[c]
+	if len(members) == 0 { // its process has just ended
+		return
+	}
+	sched.Enter()
+	l.w.note("if these grow with the data by design, pass dst.AllowLeak to dst.Run; if a timeout releases them, set a longer Workload.Patience")
+	sched.Leave()
+	l.report(leaks.Leak{Class: c, Example: leaks.Typical(members), Count: len(members), Evidence: t.Evidence()})
+}
+
+// repetitions repeat the load and the faults of a run after its body. They only measure what the run
+// has left behind, so minimization cannot change them, and a diagnosis does not see them.
+type repetitions struct {
+	*leakCheck
+	count, calls int
+
+	// These are the faults to repeat. There are none if one is still in effect.
+	engine    *chaos.Engine
+	scenarios []*Scenario
+	direct    bool // the body has injected faults by calls, which cannot be repeated as they were
+}
+
+// beginRepetitions returns nil if the run must do without them.
+func (l *leakCheck) beginRepetitions() *repetitions {
+	sched.Enter()
+	defer sched.Leave()
+	w, r := l.w, &repetitions{leakCheck: l}
+	if w.terms.noRepetitions || w.failed {
+		return nil
+	}
+	if w.healed() {
+		r.engine = w.chaos
+		r.scenarios = slices.DeleteFunc(slices.Clone(w.scenarios), func(s *Scenario) bool { return !s.endsByItself() })
+		r.direct = w.injector.scriptedFaults > 0 && len(r.scenarios) == 0
+	}
+	w.sw.EndStalls()
+	hook.Of(w.sw).Unplanned = true
+	if w.points != nil {
+		w.points.History = nil
+	}
+	w.repeated = period{w.sw.Elapsed(), longestWait}
+	return r
+}
+
+func (r *repetitions) end() {
+	sched.Enter()
+	defer sched.Leave()
+	r.w.repeated.to = r.w.sw.Elapsed()
+}
+
+// endsByItself reports whether the scenario's fault has happened, and needs no help to end.
+func (s *Scenario) endsByItself() bool {
+	a := s.trigger.Action
+	return s.phase == begun && (a.Kind.OnCall() || a.Kind.OnConnection() || a.For > 0)
+}
+
+// repeat makes one repetition, and reports whether the workload still works.
+func (r *repetitions) repeat(suspects []leaks.Class) bool {
+	w := r.w
+	endFaults := r.beginFaults(suspects)
+	var running sync.WaitGroup
+	batches := make([][]*attempt, len(r.workloads))
+	for i, c := range r.workloads {
+		running.Go(func() { batches[i] = c.runBatch(c.ops, c.rounds()) })
+	}
+	running.Wait()
+	endFaults()
+	attempts := slices.Concat(batches...)
+	r.calls += len(attempts)
+	works := anySucceeded(attempts) || w.persist(r.workloads[0].load.Patience, func() bool {
+		c := r.workloads[0] // the faults may have left no time for a success
+		return anySucceeded(c.runBatch(c.ops, len(c.ops)))
+	})
+	if !works {
+		sched.Enter()
+		defer sched.Leave()
+		w.warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks, since no operation succeeds after the body; %s", suspects[0].Host, leaveRunning))
+	}
+	return works
+}
+
+const leaveRunning = "leave the hosts running and their clients open"
+
+func anySucceeded(attempts []*attempt) bool {
+	return slices.ContainsFunc(attempts, func(a *attempt) bool { return !a.failed })
+}
+
+// beginFaults starts the faults of a repetition. A restart would erase a leak, so no fault ends the
+// process of a suspect. The result ends the faults, and waits for the hosts.
+func (r *repetitions) beginFaults(suspects []leaks.Class) (end func()) {
+	sched.Enter()
+	defer sched.Leave()
+	w := r.w
+	r.count++
+	w.event(nil, "NoLeaks: repetition %d of the workload, for the %vs of %s", r.count, suspects[0].Kind, suspects[0].Host)
+	var spared []chaos.Host
+	for _, h := range w.hosts {
+		if slices.ContainsFunc(suspects, func(c leaks.Class) bool { return c.Host == h.name }) {
+			spared = append(spared, chaosHost{h.m, h})
+		}
+	}
+	own := w.scenarios
+	r.armScenarios(spared)
+	var engine *chaos.Engine
+	if r.engine != nil {
+		var err error
+		if engine, err = r.engine.Repeat(w.chaos, spared); err != nil {
+			w.warn("NoLeaks could not repeat the faults of Chaos: " + err.Error())
+		} else {
+			w.chaos.Tally(&w.out.Faults)
+			w.chaos = engine
+			w.body.Go(engine.Run)
+		}
+	}
+	if r.direct {
+		r.disconnect(spared)
+	}
+	return func() {
+		sched.Enter()
+		w.scenarios = own
+		sched.Leave()
+		if engine != nil {
+			engine.Stop()
+		}
+		if len(r.scenarios) > 0 || r.direct {
+			w.HealAll()
+		}
+		w.awaitRecovery()
+	}
+}
+
+// armScenarios adds a copy of each scenario to the world. It is called in kernel context.
+func (r *repetitions) armScenarios(spared []chaos.Host) {
+	copies := map[*Scenario]*Scenario{}
+	for _, s := range r.scenarios {
+		step := s.trigger.Step
+		hits := func(h chaos.Host) bool {
+			return slices.Contains(step.Hosts, h.String()) || len(step.Hosts) == 0 && h.String() == s.host.name
+		}
+		if slices.Contains([]point.Kind{point.Crash, point.PowerLoss, point.Stop}, step.Kind) && slices.ContainsFunc(spared, hits) {
+			continue
+		}
+		again := *s
+		again.trigger, again.phase, again.previous, again.over = point.Trigger{Step: step}, awaiting, copies[s.previous], make(chan struct{})
+		copies[s], r.w.scenarios = &again, append(r.w.scenarios, &again)
+	}
+}
+
+// disconnect stands in for the body's own faults. It resets the connections of some hosts, and later
+// cuts them off until the repetition ends. It is called in kernel context.
+func (r *repetitions) disconnect(hosts []chaos.Host) {
+	w, c := r.w, r.workloads[0]
+	third := time.Duration(c.rounds()-1) * c.load.Interval / 3
+	for _, h := range hosts {
+		w.sw.After(third, func() {
+			for _, conn := range w.net.Connections(h.String(), "") {
+				conn.Reset()
+			}
+		})
+		others := slices.DeleteFunc(w.net.Hosts(), func(name string) bool { return name == h.String() })
+		if len(others) > 0 {
+			w.sw.After(2*third, func() { w.net.Partition([]string{h.String()}, others) })
+		}
+	}
+}
