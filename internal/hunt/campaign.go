@@ -21,32 +21,43 @@ type FaultTotals struct {
 	Chains      int `json:"chains"` // distinct call chains among the points
 	ChainsTried int `json:"chainsTried"`
 	Runs        int `json:"runs"`
-	Unjudged    int `json:"unjudged"` // runs that were stopped, or that ended the test binary
+	Unjudged    int `json:"unjudged"` // runs without a verdict, which make the hunt incomplete
+	LeftOut     int `json:"leftOut"`  // points of test code, which Points does not count
 }
 
 // A campaign is the part of a hunt that injects faults.
 type campaign struct {
 	subjects []*subject
 	targets  []onefault.Target
-	results  [][]sighting // of each target
+	results  []verdict // of each target
 
-	mu        sync.Mutex
-	totals    FaultTotals
-	confirmed map[string]bool // causes
-	dismissed map[string]int  // how often the leak of a cause has ended with more patience
-	shown     time.Time       // progress
+	mu          sync.Mutex
+	totals      FaultTotals
+	confirmed   map[string]bool            // causes
+	unconfirmed map[suspicion]confirmation // whose experiments got no verdict
+	shown       time.Time                  // progress
+}
+
+// A suspicion is the cause of a sighting in one test.
+type suspicion struct {
+	subject *subject
+	cause   string
 }
 
 // huntFaults tries the fault points of the tests that have passed, until timed ends. Runs that have
 // begun then go on, unless ctx ends.
 func (r *Result) huntFaults(ctx context.Context, timed timeout) {
-	c := &campaign{subjects: subjects(r.tests), confirmed: map[string]bool{}, dismissed: map[string]int{}}
+	all, err := subjects(r.tests)
+	if err != nil {
+		r.omit(ci.Omission{Reason: ci.ToolError, Message: err.Error()})
+	}
+	c := &campaign{subjects: all, confirmed: map[string]bool{}, unconfirmed: map[suspicion]confirmation{}}
 	var rules []onefault.Test
 	for _, s := range c.subjects {
 		rules = append(rules, s.rules)
 	}
 	c.targets = onefault.Plan(rules)
-	c.results, c.totals.Points = make([][]sighting, len(c.targets)), len(c.targets)
+	c.results, c.totals.Points = make([]verdict, len(c.targets)), len(c.targets)
 	for _, t := range c.targets {
 		if t.First {
 			c.totals.Chains++
@@ -59,7 +70,16 @@ func (r *Result) huntFaults(ctx context.Context, timed timeout) {
 		}
 	})
 	r.Totals.Faults = &c.totals
-	r.addFaultFindings(ctx, slices.Concat(c.results...))
+	var total verdict
+	for _, v := range c.results {
+		total.sightings, total.doubts = append(total.sightings, v.sightings...), append(total.doubts, v.doubts...)
+	}
+	r.addFaultFindings(ctx, total.sightings)
+	r.addDoubts(total.doubts)
+	var helpers []string
+	if c.totals.LeftOut, helpers = onefault.LeftOut(rules); len(helpers) > 0 {
+		r.notice("calls by test helpers in these files got no faults:\n    %s", strings.Join(helpers, "\n    "))
+	}
 	if t := c.totals; t.ChainsTried < t.Chains && ctx.Err() == nil {
 		r.omit(ci.Omission{Reason: ci.Unfinished, Message: fmt.Sprintf("%s got no fault: %s", text.Count(t.Chains-t.ChainsTried, "call chain"), outOfTime)})
 	} else if t.Points == 0 && len(c.subjects) > 0 {
@@ -97,7 +117,7 @@ func (c *campaign) try(ctx context.Context, batch []int) {
 	for _, i := range batch {
 		s = c.subjects[c.targets[i].Test]
 		for _, f := range onefault.Faults(c.targets[i].Point) {
-			variants, slowest = append(variants, s.variant(f, shortPatience)), max(slowest, s.perSeed)
+			variants, slowest = append(variants, s.variant(wire.Faults{Fault: f, Patience: shortPatience})), max(slowest, s.perSeed)
 		}
 	}
 	results := s.runAll(ctx, variants, slowest)
@@ -109,43 +129,51 @@ func (c *campaign) try(ctx context.Context, batch []int) {
 		for _, f := range onefault.Faults(t.Point) {
 			runs[f.Kind], results = results[0], results[1:]
 		}
-		c.results[i] = slices.DeleteFunc(c.subjects[t.Test].judge(t.Point, runs), func(x sighting) bool { return !c.confirm(ctx, x) })
-		c.count(t, runs)
+		v := &c.results[i]
+		for _, f := range onefault.Faults(t.Point) {
+			v.judge(ctx, c.subjects[t.Test], t.Point, f, runs, func(x sighting) confirmation { return c.confirm(ctx, x) })
+		}
+		if ctx.Err() != nil { // the experiments were cut short
+			*v = verdict{}
+			return
+		}
+		c.count(t, v.doubts)
 	}
 }
 
-func (c *campaign) count(t onefault.Target, runs map[wire.FaultKind]*seed) {
+func (c *campaign) count(t onefault.Target, doubts []doubt) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.totals.Tried++; t.First {
 		c.totals.ChainsTried++
 	}
-	for _, run := range runs {
-		if c.totals.Runs++; run == nil {
+	for _, f := range onefault.Faults(t.Point) {
+		if c.totals.Runs++; slices.ContainsFunc(doubts, func(d doubt) bool { return d.fault == f && d.incomplete }) {
 			c.totals.Unjudged++
 		}
 	}
 }
 
-// confirm reports whether a leak remains after a longer wait. The first few runs with a cause decide
-// for the others.
-func (c *campaign) confirm(ctx context.Context, x sighting) bool {
-	const mostDismissals = 3
+// confirm is like [sighting.confirm], but skips the experiments for a cause that is already reported.
+func (c *campaign) confirm(ctx context.Context, x sighting) confirmation {
+	key := suspicion{x.subject, x.Cause()}
 	c.mu.Lock()
-	confirmed, dismissed := c.confirmed[x.Cause()], c.dismissed[x.Cause()]
+	confirmed, result := c.confirmed[key.cause], c.unconfirmed[key]
 	c.mu.Unlock()
-	if !confirmed && dismissed >= mostDismissals {
-		return false
+	if confirmed {
+		return confirmation{stands: true}
+	} else if result.incomplete {
+		return result
 	}
-	stays := confirmed || x.Consequence != onefault.Leak || x.lasts(ctx)
+	result = x.confirm(ctx)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if stays {
-		c.confirmed[x.Cause()] = true
-	} else {
-		c.dismissed[x.Cause()]++
+	if result.stands {
+		c.confirmed[key.cause] = true
+	} else if result.incomplete {
+		c.unconfirmed[key] = result
 	}
-	return stays
+	return result
 }
 
 //dst:ignore wallclock a command, outside of worlds
@@ -159,12 +187,16 @@ func (c *campaign) showProgress(s Settings, left time.Duration) {
 	}
 }
 
-// summary returns the last line of a report.
+// summary returns the last lines of a report.
 func (t *FaultTotals) summary(findings int) string {
 	parts := []string{fmt.Sprintf("tried %d of %s, on %d of %s, in %s", t.Tried, text.Count(t.Points, "fault point"),
 		t.ChainsTried, text.Count(t.Chains, "call chain"), text.Count(t.Runs, "run"))}
 	if t.Unjudged > 0 {
-		parts = append(parts, fmt.Sprintf("%d of them stopped without a verdict", t.Unjudged))
+		parts = append(parts, fmt.Sprintf("%d of them without a verdict", t.Unjudged))
 	}
-	return strings.Join(parts, ", ") + ": " + text.Count(findings, "finding")
+	line := strings.Join(parts, ", ") + ": " + text.Count(findings, "finding")
+	if t.LeftOut > 0 {
+		return "left out " + text.Count(t.LeftOut, "fault point") + " of test code\n" + line
+	}
+	return line
 }

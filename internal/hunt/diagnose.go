@@ -67,9 +67,12 @@ func (r *Result) diagnose(ctx context.Context) {
 }
 
 // diagnose diagnoses a sample, and shows it if it is the first or needs a shorter stall.
-// An error leaves the finding as it is.
+// An error only adds a note.
 func (c *tally) diagnose(ctx context.Context, s sample, budget time.Duration) {
 	again, err := c.test.runAgain(ctx, c.request(s), s.number, budget)
+	if err != nil && ctx.Err() == nil && !timedOut(err) {
+		c.Notes = merge(c.Notes, []string{"A diagnosis failed: " + printable(text.FirstLine(err.Error()))})
+	}
 	if err != nil || again.diagnosis == nil {
 		return
 	}

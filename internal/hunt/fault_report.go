@@ -51,7 +51,10 @@ func (x sighting) finding() *ci.Finding {
 }
 
 func (x sighting) failure() event.Failure {
-	f := event.Failure{Kind: event.FailedCheck, Name: string(x.Consequence), At: x.run.Aftermath.At, Place: x.Place}
+	f := event.Failure{Kind: event.FailedCheck, Name: string(x.Consequence), Place: x.Place}
+	if a := x.run.Aftermath; a != nil {
+		f.At = a.At
+	}
 	switch x.Consequence {
 	case onefault.Twice: // the place is only where the request is written
 		f.Place = x.Line
@@ -96,7 +99,11 @@ func (x sighting) occurrence() *ci.Occurrence {
 		}
 		d.Evidence = append(d.Evidence, e)
 	}
-	add(report.Fault, report.Required, fault, s.rules.Caller(runOf(x.run)))
+	caller := x.point.Stack
+	if x.run.Aftermath != nil {
+		caller = s.rules.Caller(runOf(x.run))
+	}
+	add(report.Fault, report.Required, fault, caller)
 	for _, e := range x.Exhibits {
 		add(report.Blocked, report.Observed, e.Clause, e.Stack)
 	}
@@ -132,14 +139,17 @@ func (x sighting) writePage(ctx context.Context, rep *report.Report) {
 
 // events returns the events of the sighting's run, and the directory for its page.
 func (x sighting) events(ctx context.Context) (run *event.Run, reports string, err error) {
+	if x.run.Aftermath == nil {
+		return nil, "", errors.New("a run that crashes records no events")
+	}
 	dir, err := os.MkdirTemp(x.subject.pkg.temp, "events-") // the builder removes it
 	if err != nil {
 		return nil, "", err
 	}
 	file := filepath.Join(dir, "events.jsonl")
-	again := x.subject.run(ctx, x.fault, shortPatience, "DST_EVENTS="+file, "TMPDIR="+os.TempDir())
+	again := x.subject.run(ctx, x.run.faults, "DST_EVENTS="+file, "TMPDIR="+os.TempDir())
 	switch {
-	case again == nil:
+	case again.Aftermath == nil:
 		return nil, "", errors.New("the rerun did not end")
 	case again.fingerprint != x.run.fingerprint:
 		return nil, "", errors.New("two runs with this fault differ; look for state that outlives a run (dstvet -sim)")
@@ -165,7 +175,10 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 	}
 	t.add(b.seeds[0])
 	t.perSeed = b.cpu
-	all := subjects([]*Test{t})
+	all, err := subjects([]*Test{t})
+	if err != nil {
+		return Incomplete, err
+	}
 	if len(all) == 0 {
 		return Incomplete, fmt.Errorf("expected %s to pass without a fault, but it does not; dst hunt -seed=%d shows its output", t.name, wire.FaultSeed)
 	}
@@ -178,24 +191,38 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 	fmt.Fprintf(w, "%s (%s): %s\n", t.name, t.pkg.ImportPath, printable(describeFault(p.Name, fault.Kind)))
 	runs, out := map[wire.FaultKind]*seed{}, &lineWriter{w: w}
 	if fault.Kind == wire.Lost {
-		runs[wire.Reset] = s.run(ctx, wire.Fault{Call: fault.Call, Kind: wire.Reset}, shortPatience)
+		runs[wire.Reset] = s.run(ctx, wire.Faults{Fault: wire.Fault{Call: fault.Call, Kind: wire.Reset}, Patience: shortPatience})
 	}
 	req := t.request()
-	req.Variants = []wire.Variant{s.variant(fault, shortPatience)}
-	proc := t.pkg.exec(ctx, req, out, "DST_SEED=1", "DST_V=2", "DST_SHRINK=0")
-	if fmt.Fprint(w, printable(string(out.partial))); len(proc.seeds) == 0 || proc.seeds[0].Aftermath == nil {
+	req.Variants = []wire.Variant{s.variant(wire.Faults{Fault: fault, Patience: shortPatience})}
+	proc := t.pkg.execWithin(ctx, allow(longest+runLimit(t.perSeed)), req, out, "DST_SEED=1", "DST_V=2", "DST_SHRINK=0")
+	if fmt.Fprint(w, printable(string(out.partial))); len(proc.seeds) == 0 && proc.stopped {
+		proc.seeds = []*seed{unended(context.DeadlineExceeded)}
+	} else if len(proc.seeds) == 0 {
 		return Incomplete, proc.failed("the test process failed")
 	}
-	runs[fault.Kind] = proc.seeds[0]
-	r := new(Result)
-	r.addFaultFindings(ctx, slices.DeleteFunc(s.judge(p, runs), func(x sighting) bool {
-		return x.fault != fault || x.Consequence == onefault.Leak && !x.lasts(ctx)
-	}))
+	run := proc.seeds[0]
+	run.faults, runs[fault.Kind] = req.Variants[0].Faults, run
+	r, v := new(Result), new(verdict)
+	v.judge(ctx, s, p, fault, runs, func(x sighting) confirmation { return x.confirm(ctx) })
+	r.addFaultFindings(ctx, v.sightings)
 	for _, f := range r.Faults {
 		fmt.Fprintf(w, "\n%s\n    %s\n", f.Cause, strings.ReplaceAll(f.Tests[0].FaultSummary(maxFrames), "\n", "\n    "))
 	}
+	for _, d := range v.doubts {
+		if d.incomplete {
+			err = errors.Join(err, errors.New("no verdict: "+d.reason))
+		} else {
+			fmt.Fprintln(w, "\nnotice:", printable(d.reason))
+		}
+	}
 	if len(r.Faults) > 0 {
-		return Failed, nil
+		return Failed, err
+	} else if err != nil {
+		if run.Aftermath == nil { // the runtime's traceback
+			fmt.Fprint(w, printable(proc.output.String()))
+		}
+		return Incomplete, err
 	}
 	fmt.Fprintln(w, "\nno finding with this fault")
 	return Clean, nil

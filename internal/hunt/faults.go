@@ -2,9 +2,12 @@ package hunt
 
 import (
 	"context"
-	"slices"
+	"encoding/json"
+	"fmt"
+	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/hunt/onefault"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
@@ -34,71 +37,85 @@ type sighting struct {
 }
 
 // subjects returns the tests that can get faults.
-func subjects(tests []*Test) (list []*subject) {
-	code := map[string]*onefault.Code{}
+func subjects(tests []*Test) (list []*subject, err error) {
+	modules, code := map[string][]onefault.Package{}, map[*pkg]*onefault.Code{}
 	for _, t := range tests {
-		if dir := t.pkg.Module.Dir; t.passed > 0 && t.clean != nil {
-			if code[dir] == nil {
-				code[dir] = &onefault.Code{Module: dir}
-			}
-			list = append(list, &subject{t, onefault.Test{Code: code[dir], Clean: t.clean, Cost: t.perSeed}})
+		if t.passed == 0 || t.clean == nil {
+			continue
 		}
+		dir := t.pkg.Module.Dir
+		if modules[dir] == nil {
+			if modules[dir], err = t.pkg.builder.imports(dir); err != nil {
+				return nil, fmt.Errorf("cannot tell test code from production code: %w", err)
+			}
+		}
+		if code[t.pkg] == nil {
+			code[t.pkg] = onefault.NewCode(dir, t.pkg.ImportPath, modules[dir])
+		}
+		list = append(list, &subject{t, onefault.Test{Code: code[t.pkg], Clean: t.clean, Cost: t.perSeed}})
 	}
-	return list
+	return list, nil
 }
 
-func (s *subject) variant(f wire.Fault, patience time.Duration) wire.Variant {
-	return wire.Variant{Test: s.name, Pattern: s.pattern, Skip: s.skip, Faults: wire.Faults{Fault: f, Deadline: s.clean.At + hangTime, Patience: patience}}
+// imports lists the packages of the module in a directory, and their dependencies.
+func (b *builder) imports(module string) (list []onefault.Package, err error) {
+	out, err := b.simulated("list", "-e", "-deps", "-json=ImportPath,Name,Dir,Deps,DepOnly", module+"/...")
+	for d := json.NewDecoder(strings.NewReader(out)); err == nil && d.More(); {
+		var p onefault.Package
+		err = d.Decode(&p)
+		list = append(list, p)
+	}
+	return list, err
 }
 
-// runAll makes runs of the package's tests, in few processes. A result is nil if its run crashes the
-// binary, or takes far longer than the slowest test should.
+func (s *subject) variant(f wire.Faults) wire.Variant {
+	f.Deadline = s.clean.At + hangTime
+	return wire.Variant{Test: s.name, Pattern: s.pattern, Skip: s.skip, Faults: f}
+}
+
+// runLimit returns the real time after which a run with a fault is stopped, given that of one without.
+func runLimit(clean time.Duration) time.Duration { return 20*time.Second + 10*clean }
+
+// unended returns the result of a run that an error or its time limit has stopped.
+func unended(err error) *seed {
+	f := &event.Failure{Kind: event.ToolError, Message: err.Error()}
+	if timedOut(err) {
+		f.Message = "the run took far longer than without the fault and was stopped; look for a loop that never blocks"
+	}
+	return &seed{verdict: report.Crashed, failure: f}
+}
+
+// runAll makes runs of the package's tests, in few processes. A result has no aftermath if its run
+// crashes the binary, or takes far longer than the slowest test should.
 func (s *subject) runAll(ctx context.Context, variants []wire.Variant, slowest time.Duration, env ...string) (list []*seed) {
-	const leastTime, factor = 20 * time.Second, 10
 	req := s.request()
 	req.Variants = variants
 	for len(list) < len(variants) {
-		b := s.pkg.runBatch(ctx, req, uint64(len(list))+1, uint64(len(variants)), allow(leastTime+factor*slowest), env...)
-		if len(b.seeds) == 0 {
-			list = append(list, nil)
+		b := s.pkg.runBatch(ctx, req, uint64(len(list))+1, uint64(len(variants)), allow(runLimit(slowest)), env...)
+		if list = append(list, b.seeds...); len(b.seeds) == 0 {
+			list = append(list, unended(b.err))
 		}
-		for _, run := range b.seeds {
-			if list = append(list, run); run.Aftermath == nil {
-				list[len(list)-1] = nil
-			}
-		}
+	}
+	for i, run := range list {
+		run.faults = variants[i].Faults
 	}
 	return list
 }
 
 // run is runAll for one fault of this test.
-func (s *subject) run(ctx context.Context, f wire.Fault, patience time.Duration, env ...string) *seed {
-	return s.runAll(ctx, []wire.Variant{s.variant(f, patience)}, s.perSeed, env...)[0]
+func (s *subject) run(ctx context.Context, f wire.Faults, env ...string) *seed {
+	return s.runAll(ctx, []wire.Variant{s.variant(f)}, s.perSeed, env...)[0]
 }
 
 func runOf(s *seed) onefault.Run {
-	if s == nil {
-		return onefault.Run{}
+	r := onefault.Run{Aftermath: s.Aftermath, Passed: s.verdict == report.Passed, Crash: s.crash}
+	switch { // the test's own failure is expected, and must not hide the others
+	case len(s.Races) > 0:
+		r.Failure = *s.Races[0].Failure
+	case len(s.Unsupported) > 0:
+		r.Failure = event.Failure{Kind: event.ToolError, Message: s.Unsupported[0]}
+	case s.failure != nil:
+		r.Failure = *s.failure
 	}
-	return onefault.Run{Aftermath: s.Aftermath, Passed: s.verdict == report.Passed}
-}
-
-// judge returns what the runs of a point's faults show. A run may be missing.
-func (s *subject) judge(p wire.Point, runs map[wire.FaultKind]*seed) (list []sighting) {
-	for _, f := range onefault.Faults(p) {
-		found := s.rules.Judge(runOf(runs[f.Kind]))
-		if f.Kind == wire.Lost {
-			found = append(found, s.rules.JudgePair(p, runOf(runs[wire.Reset]), runOf(runs[wire.Lost]))...)
-		}
-		for _, finding := range found {
-			list = append(list, sighting{finding, s, p, f, runs[f.Kind]})
-		}
-	}
-	return list
-}
-
-// lasts reports whether a leak is still there after the long patience.
-func (x sighting) lasts(ctx context.Context) bool {
-	again := x.subject.rules.Judge(runOf(x.subject.run(ctx, x.fault, longPatience)))
-	return slices.ContainsFunc(again, func(f onefault.Finding) bool { return f.Cause() == x.Cause() })
+	return r
 }

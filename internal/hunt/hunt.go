@@ -61,6 +61,7 @@ func Run(ctx context.Context, s Settings) *Result {
 		r.omit(ci.Omission{Reason: ci.ToolError, Message: err.Error()})
 	}
 	r.conclude()
+	r.Notices = r.warnings
 	return r
 }
 
@@ -85,11 +86,12 @@ func (r *Result) run(ctx context.Context) (err error) {
 		err = known.accept(r)
 	}
 	if s.Baseline != "" {
-		r.warnings = known.mark(r)
+		r.warnings = append(r.warnings, known.mark(r)...)
 	}
 	r.warnOfVariables()
 	r.adviseServers()
 	r.reportNotes()
+	r.reportUnchecked()
 	r.reportInitExits(packages)
 	return err
 }

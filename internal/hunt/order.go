@@ -25,7 +25,7 @@ type group struct {
 	begun    bool   // its tests are selected
 	busy     bool
 	err      error  // why it cannot go on
-	fallback *group // the fast tests, whose failures count if this group gets no result
+	fallback *group // the fast tests, whose failures count unless this group has them too
 }
 
 // An orderFailure is a seed under which a group fails.
@@ -158,7 +158,10 @@ func (r *Result) checkShuffled(g *group) {
 
 // attribute gives the tests of a group those of its failures that occur in no test alone.
 func (g *group) attribute() {
-	if g.ran < orders && len(g.failures) == 0 && g.fallback != nil {
+	if g.fallback != nil {
+		g.fallback.failures = slices.DeleteFunc(g.fallback.failures, func(f orderFailure) bool {
+			return slices.ContainsFunc(g.failures, func(own orderFailure) bool { return cause(own.failure) == cause(f.failure) })
+		})
 		g.fallback.attribute()
 	}
 	for _, f := range g.failures {

@@ -36,6 +36,7 @@ type Result struct {
 	TimingSensitive []*ci.Finding       `json:"timingSensitive"`  // fail only under stalls beyond the default bound
 	Faults          []*ci.Finding       `json:"faults,omitempty"` // bugs in the handling of errors, with Settings.Faults
 	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
+	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
 }
 
 // Totals count tests by what became of them.

@@ -134,6 +134,9 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 	if s := proc.read(stream); s != nil && cmd.ProcessState.ExitCode() > 0 {
 		why := cmp.Or(runtimeCrash.FindString(proc.output.String()), cmd.ProcessState.String())
 		s.verdict, s.failure = report.Crashed, &event.Failure{Kind: event.Panic, Message: "the test process crashed: " + printable(why)}
+		if crash, ok := event.LastTraceback(strings.Split(printable(proc.output.String()), "\n")); ok {
+			s.crash = crash.Stack
+		}
 		proc.seeds = append(proc.seeds, s)
 	} else if info, err := stream.Stat(); s != nil && err == nil && !proc.loading { // the seed has run since the last write
 		proc.overrun = time.Since(info.ModTime()) //dst:ignore wallclock a command, outside of worlds

@@ -23,6 +23,8 @@ type seed struct {
 	gaps        []string
 	wire.Facts
 	diagnosis *report.Diagnosis
+	crash     []event.Frame // the stack of the fatal error that has ended the test binary
+	faults    wire.Faults   // that were requested
 }
 
 // end records the outcome of the run.

@@ -20,11 +20,40 @@ func (r *faultRun) end(how wire.Ending) {
 // returned is called by the test's process, outside kernel context, when all tests have ended.
 func (r *faultRun) returned() {
 	record(func() { r.end(wire.Returned) })
-	if !settle(request.Faults.Patience) {
-		record(func() { r.Ending = "" })
-		return
-	}
+	spinning := spins(request.Faults.Patience)
+	record(func() { r.Busy = spinning })
 	r.listRemains()
+}
+
+// spins waits for about d. It returns true early if the world stays busy for a hundredth of d.
+func spins(d time.Duration) bool {
+	const parts = 100
+	for range parts {
+		if !settle(d / parts) {
+			if time.Sleep(d / parts); !settle(0) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// continues reports whether a call of t.FailNow returns. The bound ends loops that rely on it.
+func (r *faultRun) continues() bool {
+	const most = 100
+	r.continued++
+	return r.Hit != nil && request.Faults.Continue && r.continued <= most
+}
+
+// result returns the aftermath once the world has ended. Without its list of remains, a run must not
+// look like one that has left nothing behind.
+func (r *faultRun) result() *wire.Aftermath {
+	if !r.complete {
+		if r.Ending = ""; current.concluded && current.service == nil {
+			r.Ending = wire.Exited
+		}
+	}
+	return &r.Aftermath
 }
 
 // abandon runs on a new goroutine of the test's process, outside kernel context, when the tests hang.
@@ -35,9 +64,9 @@ func (r *faultRun) abandon() {
 
 // panicked is called on the goroutine whose panic ends the test's process.
 func (r *faultRun) panicked() {
-	if r.Ending == "" && r.process != nil {
+	if !r.complete && r.process != nil {
 		r.end(wire.Panicked)
-		r.Goroutines = parseDump(stackDump(false))
+		r.Goroutines, r.complete = parseDump(stackDump(false)), true
 	}
 }
 
@@ -47,7 +76,7 @@ func (r *faultRun) listRemains() {
 	dump := stackDump(true)
 	sched.Enter()
 	defer sched.Leave()
-	r.Goroutines = parseDump(dump)[1:]
+	r.Goroutines, r.complete = parseDump(dump)[1:], true
 	for _, d := range kernel.Of(r.process).Descriptors() {
 		if d.Origin == 0 { // it was opened before the tests started
 			continue

@@ -43,6 +43,9 @@ type faultRun struct {
 	resent   exchange // the same request on another connection
 	likeness int      // of that one to the faulted request
 	fullFile string   // that has had a short write
+
+	continued int  // calls of t.FailNow that have returned
+	complete  bool // the aftermath has what remains at the end
 }
 
 // A pointKey is equal for the calls of a [wire.Point].
@@ -115,6 +118,7 @@ func (r *faultRun) list(v *track.Visit) {
 		r.Points[i].Visits++
 		return
 	} else if len(r.Points) == maxPoints {
+		r.MorePoints = true
 		return
 	}
 	if r.index[key] = len(r.Points); v.Connection != nil && !strings.HasSuffix(v.Subject, point.Continued) {
@@ -140,7 +144,7 @@ func (r *faultRun) responding(v *track.Visit) {
 
 // inject injects the fault at a call, or prepares the loss of its response.
 func (r *faultRun) inject(v *track.Visit, verdict *point.Verdict) {
-	r.pending = &wire.Hit{Goroutines: parseDump(stackDump(true))}
+	r.pending = &wire.Hit{Goroutines: parseDump(stackDump(true)), Error: syscall.ECONNRESET.Error()}
 	kind, errno := request.Faults.Fault.Kind, syscall.EIO
 	if v.Connection != nil {
 		r.faulted, r.bytes, r.sender = exchange{v.Connection, v.Subject}, hashOf(v.Call), sched.CurrentGoroutine()
@@ -152,6 +156,7 @@ func (r *faultRun) inject(v *track.Visit, verdict *point.Verdict) {
 	if kind == wire.NoSpace {
 		errno = syscall.ENOSPC
 	}
+	r.pending.Error = errno.Error()
 	if verdict.Err = errno; kind == wire.NoSpace && v.Op == point.Write {
 		verdict.Short, r.fullFile = true, v.Subject
 	}

@@ -19,6 +19,7 @@ type testObserver = interface {
 	Started(test string)
 	Logged(test string, at runtime.Frame, message string)
 	Failed(test string)
+	Continues() bool
 	Ended(test string, skipped, hasSubtests bool, races int)
 	AllEnded()
 	Getenv(name string)
@@ -63,6 +64,13 @@ func (observer) Failed(test string) {
 	if request.Focus == "" || request.Focus == test {
 		current.run.Failing()
 	}
+}
+
+func (observer) Continues() (ok bool) {
+	if request.Faults != nil {
+		record(func() { ok = current.faults.continues() })
+	}
+	return ok
 }
 
 func (observer) Ended(test string, skipped, hasSubtests bool, races int) {

@@ -132,7 +132,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 	o.Clock = s.clock.describe()
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
 	if request.Faults != nil {
-		facts.Aftermath = &s.faults.Aftermath
+		facts.Aftermath = s.faults.result()
 		if dir, err := artifact.ReportDir(); err == nil {
 			facts.Aftermath.Reports = dir
 		}

@@ -10,7 +10,6 @@ import (
 	"go/parser"
 	"go/token"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -21,7 +20,8 @@ import (
 
 // Code classifies the frames of a module's tests by their source. It is safe for concurrent use.
 type Code struct {
-	Module string // its directory
+	module     string          // its directory
+	production map[string]bool // by the directory of each listed package
 
 	mu    sync.Mutex
 	files map[string]*source
@@ -30,6 +30,8 @@ type Code struct {
 // A source is what the rules need to know about a file.
 type source struct {
 	usesTesting bool
+	helpers     []span // see helperFuncs
+	acquiring   []int  // the lines of acquisitions
 	locks       []lockCall
 	discarded   map[int][]string // by line, the functions whose last result is not used
 	valued      map[int][]string // likewise, those with several results
@@ -44,15 +46,14 @@ type lockCall struct {
 	deferred  bool   // that function defers an unlock of it
 }
 
-// helperName matches the names that packages of test helpers and test doubles customarily have.
-var helperName = regexp.MustCompile(`^(test|mock|fake)|(test|tests|testing|testutils?|mock|mocks)$`)
+// A span is a range of lines.
+type span struct{ first, last int }
+
+func (s span) contains(line int) bool { return s.first <= line && line <= s.last }
 
 func (c *Code) source(name string) *source {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.files == nil {
-		c.files = map[string]*source{}
-	}
 	if c.files[name] == nil {
 		c.files[name] = parseSource(name)
 	}
@@ -67,6 +68,9 @@ func parseSource(name string) *source {
 		return s
 	}
 	s.usesTesting = slices.ContainsFunc(file.Imports, func(i *ast.ImportSpec) bool { return i.Path.Value == `"testing"` })
+	for _, f := range helperFuncs(file) {
+		s.helpers = append(s.helpers, span{fset.Position(f.Pos()).Line, fset.Position(f.End()).Line})
+	}
 	add := func(calls map[int][]string, e ast.Expr) {
 		if call, ok := e.(*ast.CallExpr); ok {
 			line := fset.Position(call.Lparen).Line
@@ -75,6 +79,10 @@ func parseSource(name string) *source {
 	}
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
+		case *ast.BlockStmt:
+			for _, statement := range acquisitions(n) {
+				s.acquiring = append(s.acquiring, fset.Position(statement.Pos()).Line)
+			}
 		case *ast.CallExpr:
 			add(s.called, n)
 		case *ast.DeferStmt:
@@ -94,6 +102,23 @@ func parseSource(name string) *source {
 		return true
 	})
 	return s
+}
+
+// acquisitions returns the calls of a block that have Go's form for acquiring a resource: the call,
+// the check of its error, and a defer statement.
+func acquisitions(block *ast.BlockStmt) (list []ast.Stmt) {
+	for i, statement := range block.List {
+		next := i + 1
+		if _, ok := statement.(*ast.AssignStmt); ok { // the check is a statement of its own
+			next++
+		}
+		if next < len(block.List) {
+			if _, ok := block.List[next].(*ast.DeferStmt); ok {
+				list = append(list, statement)
+			}
+		}
+	}
+	return list
 }
 
 func lockCalls(fset *token.FileSet, function *ast.FuncDecl) (list []lockCall) {
@@ -159,18 +184,7 @@ func isMethod(f event.Frame) bool {
 
 // inModule reports whether a frame is in the module, apart from its vendor directory.
 func (c *Code) inModule(f event.Frame) bool {
-	return strings.HasPrefix(f.File, c.Module+"/") && !strings.HasPrefix(f.File, c.Module+"/vendor/")
-}
-
-// isTest reports whether a frame belongs to a test, a test helper or a test framework.
-func (c *Code) isTest(f event.Frame) bool {
-	dir, name := path.Split(f.Function)
-	name, _, _ = strings.Cut(name, ".")
-	elements := strings.Split(dir+name, "/")[1:]
-	if c.inModule(f) { // the module's own name says nothing
-		elements = strings.Split(filepath.Dir(strings.TrimPrefix(f.File, c.Module)), "/")
-	}
-	return strings.HasSuffix(f.File, "_test.go") || slices.ContainsFunc(elements, helperName.MatchString) || c.source(f.File).usesTesting
+	return strings.HasPrefix(f.File, c.module+"/") && !strings.HasPrefix(f.File, c.module+"/vendor/")
 }
 
 // split divides a stack at its innermost frame of test code.

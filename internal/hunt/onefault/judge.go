@@ -28,10 +28,15 @@ type Finding struct {
 	Line        event.Frame // of the module, or zero
 	Clause      string      // what happens, without the fault
 	Exhibits    []Exhibit
+
+	leaked []resource
 }
 
 // Cause is equal for the findings of one bug, and stays the same when lines move.
 func (f *Finding) Cause() string { return string(f.Consequence) + " " + f.Place.Function }
+
+// SameCause reports whether two findings are of one bug.
+func (f *Finding) SameCause(other Finding) bool { return f.Cause() == other.Cause() }
 
 // An Exhibit is a fact with a stack.
 type Exhibit struct {
@@ -41,8 +46,10 @@ type Exhibit struct {
 
 // A Run is the result of a test with one fault.
 type Run struct {
-	*wire.Aftermath
-	Passed bool
+	*wire.Aftermath // nil if the run did not end
+	Passed          bool
+	Failure         event.Failure // or zero
+	Crash           []event.Frame // the stack of a fatal error that has ended the test binary
 }
 
 // A trial is a run that is being judged.
@@ -70,7 +77,7 @@ func (t Test) trial(r Run) *trial {
 // Judge returns the panic, the hang or the leaks that a run shows.
 func (t Test) Judge(r Run) []Finding {
 	if r.Aftermath == nil || r.Hit == nil {
-		return nil
+		return t.crash(r.Crash)
 	}
 	j := t.trial(r)
 	if r.Ending == wire.Panicked {
@@ -86,6 +93,23 @@ func (t Test) Judge(r Run) []Finding {
 		return j.leaks()
 	}
 	return nil
+}
+
+// crash reports a fatal error in non-test code. A stack may overflow in any function that the
+// recursion calls, so a function that recurs takes the blame.
+func (t Test) crash(stack []event.Frame) []Finding {
+	from := stack
+	for i, f := range stack {
+		if slices.Contains(stack[i+1:], f) {
+			from = stack[i:]
+			break
+		}
+	}
+	if !t.Code.isOwn(from) {
+		return nil
+	}
+	exhibits := []Exhibit{{"it crashes", slices.Compact(slices.Clone(stack))}}
+	return []Finding{{Panic, from[0], t.Code.Line(from), from[0].Func() + " crashes the process", exhibits, nil}}
 }
 
 // Caller returns the stack of the call that got the fault. If that was on a goroutine of the standard
@@ -135,10 +159,11 @@ func (j *trial) panic() []Finding {
 	// The value that comes with an error is usually nil, and a test may use it before it fails.
 	misused := !j.heeded() || slices.ContainsFunc(j.calls, func(s wire.Stack) bool { return j.getsValue(s.Frames) })
 	deliberate := slices.Contains(j.source(place.File).called[place.Line], "panic") || strings.HasPrefix(g.Callee, "log.")
-	if deliberate || !inCall && misused {
+	passesOn := strings.Contains(j.Failure.Message, j.Hit.Error) // as template.Must does
+	if deliberate || passesOn || !inCall && misused {
 		return nil
 	}
-	return []Finding{{Panic, place, j.Line(g.Frames), place.Func() + " panics", []Exhibit{{"it panics", g.Frames}}}}
+	return []Finding{{Panic, place, j.Line(g.Frames), place.Func() + " panics", []Exhibit{{"it panics", g.Frames}}, nil}}
 }
 
 // lock reports a mutex that a function has kept when it returned with the fault. It shows only if a
@@ -158,7 +183,7 @@ func (j *trial) lock() []Finding {
 				if locked.Function == f.Function && locked.Line > 0 && j.hasReturned(call) {
 					return []Finding{{Leak, f, j.Line(program[i:]), f.Func() + " leaves a mutex locked", []Exhibit{
 						{"the mutex was locked", []event.Frame{locked}}, {"a goroutine is blocked on it", w.Stack},
-					}}}
+					}, nil}}
 				}
 			}
 		}
@@ -179,7 +204,7 @@ func (j *trial) hang() []Finding {
 			}
 			return []Finding{{Hang, place, j.Line(g.Frames), place.Func() + " never returns", []Exhibit{
 				{fmt.Sprintf("the test is blocked (%s)", g.State), g.Frames},
-			}}}
+			}, nil}}
 		}
 	}
 	return nil
@@ -212,5 +237,5 @@ func (t Test) JudgePair(p wire.Point, reset, lost Run) []Finding {
 		return nil
 	}
 	stack := t.Caller(lost)
-	return []Finding{{Twice, stack[0], j.Line(stack), fmt.Sprintf("%s is sent again and applied twice", p.Name.Subject), nil}}
+	return []Finding{{Twice, stack[0], j.Line(stack), fmt.Sprintf("%s is sent again and applied twice", p.Name.Subject), nil, nil}}
 }

@@ -17,6 +17,7 @@ type resource struct {
 	class   string       // equal for those that serve the same purpose
 	origins []wire.Stack // that created it, then that goroutine, and so on
 	blocked Exhibit      // of a goroutine
+	spins   bool
 
 	reset, accepted bool // see [wire.Descriptor]
 }
@@ -38,10 +39,14 @@ func resources(a *wire.Aftermath) (list []resource) {
 		list = append(list, r)
 	}
 	for _, g := range a.Goroutines {
-		list = append(list, resource{
+		r := resource{
 			kind: "a goroutine", created: "the goroutine was started by " + g.Creator.Func(), class: g.Creator.Function,
 			origins: g.Ancestors, blocked: Exhibit{"it is blocked (" + g.State + ")", g.Frames},
-		})
+		}
+		if r.spins = a.Busy && isRunnable(g); r.spins {
+			r.blocked.Clause = "it never blocks"
+		}
+		list = append(list, r)
 	}
 	return list
 }
@@ -66,7 +71,7 @@ func (j *trial) leaks() (found []Finding) {
 	untidy := slices.ContainsFunc(surplus, func(r resource) bool { _, _, ok := j.creator(r); return !ok && j.ownOrigin(r).Frames != nil })
 	for _, r := range surplus {
 		place, origin := j.blame(r, untidy)
-		if len(place) == 0 {
+		if len(place) == 0 || j.Busy && !r.spins { // the others have had no time to end
 			continue
 		}
 		f := Finding{Consequence: Leak, Place: place[0], Line: j.Line(place)}
@@ -74,6 +79,7 @@ func (j *trial) leaks() (found []Finding) {
 		if i < 0 {
 			i, found = len(found), append(found, f)
 		}
+		found[i].leaked = append(found[i].leaked, r)
 		if !slices.Contains(kinds[f.Cause()], r.kind) {
 			kinds[f.Cause()] = append(kinds[f.Cause()], r.kind)
 			found[i].Clause = f.Place.Func() + " leaks " + text.List(kinds[f.Cause()])
@@ -84,6 +90,25 @@ func (j *trial) leaks() (found []Finding) {
 		}
 	}
 	return found
+}
+
+// SkipsCleanup reports whether the test has failed, and may have skipped a call that it owes. A test
+// that defers the cleanup only once the call has succeeded states that a failed call needs none.
+func (t Test) SkipsCleanup(r Run) bool {
+	acquires := func(s *source, line int, _ string) bool { return slices.Contains(s.acquiring, line) }
+	return r.Failed && !t.Code.calledAs(t.Caller(r), acquires)
+}
+
+// ReleasedIn reports whether the test of another run has ended without the resources of a leak.
+func (f *Finding) ReleasedIn(r Run) bool {
+	if len(f.leaked) == 0 || r.Aftermath == nil || r.Hit == nil || r.Ending != wire.Returned {
+		return false
+	}
+	return !slices.ContainsFunc(resources(r.Aftermath), func(left resource) bool { return slices.ContainsFunc(f.leaked, left.sameOrigin) })
+}
+
+func (r resource) sameOrigin(other resource) bool {
+	return r.class == other.class && slices.EqualFunc(r.origins, other.origins, func(a, b wire.Stack) bool { return slices.Equal(a.Frames, b.Frames) })
 }
 
 // creator returns the call with the fault if that has created a resource, and its stack at that time.

@@ -34,7 +34,7 @@ func stack(frames string) (list []event.Frame) {
 }
 
 func TestPlan(t *testing.T) {
-	code := &Code{Module: "/latest"}
+	code := NewCode("/latest", "example.com/latest", []Package{{ImportPath: "example.com/latest/internal/dbtest", Dir: "/latest/internal/dbtest"}})
 	test := func(cost time.Duration, points ...string) Test {
 		clean := new(wire.Aftermath)
 		for i, p := range points {

@@ -17,6 +17,7 @@ var testingPatches = []seam.Patch{
 		{In: "func (c *common) callSite(", Find: "skip int", Replace: "$0, message ...string"},
 		{In: "func (c *common) callSite(", Find: "\tfile := frame.File\n",
 			Replace: "$0\tif dstObserver != nil && message != nil { dstObserver.Logged(c.name, frame, message[0]) }\n"},
+		{In: "func (c *common) FailNow(", Find: "\tc.Fail()\n", Replace: "$0\tif dstObserver != nil && dstObserver.Continues() { return }\n"},
 		// The observer sees the test that fails, but not the ancestors that fail with it.
 		{In: "func (c *common) Fail(", Find: "c.parent.Fail()", Replace: "c.parent.dstFail()"},
 		{Find: "func (c *common) Fail() {\n",
@@ -45,6 +46,7 @@ type dstTestObserver = interface {
 	Started(test string)
 	Logged(test string, at runtime.Frame, message string)
 	Failed(test string)
+	Continues() bool
 	Ended(test string, skipped, hasSubtests bool, races int)
 	AllEnded()
 	Getenv(name string)

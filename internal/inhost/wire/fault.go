@@ -20,6 +20,7 @@ type Faults struct {
 	Fault    Fault         // to inject; with the zero Fault, the run lists its points
 	Deadline time.Duration // virtual time of the world at which the test counts as hung, after a fault
 	Patience time.Duration // that goroutines and connections have to end after the test
+	Continue bool          // after the fault, t.FailNow returns, so that a test reaches its remaining calls
 }
 
 // FaultSeed is the seed of all runs with [Faults].
@@ -104,6 +105,7 @@ type LockWait struct {
 // A Hit is the moment of a fault.
 type Hit struct {
 	Goroutines []Goroutine // of the process; the first has made the call
+	Error      string      // the text of the errno
 
 	Later [][]event.Frame // the first distinct stacks of later calls, before any test failed
 
@@ -116,11 +118,12 @@ type Hit struct {
 // An Ending says how the tests of a run with [Faults] ended.
 type Ending string
 
-// The endings. It is empty if the process has exited, or a goroutine never blocks.
+// The endings. It is empty if something else has ended the run, such as a resource limit.
 const (
 	Returned Ending = "returned"
 	Hung     Ending = "hung"
 	Panicked Ending = "panicked"
+	Exited   Ending = "exited" // before its remains were listed
 )
 
 // An Aftermath is the result of a run with [Faults].
@@ -130,6 +133,9 @@ type Aftermath struct {
 	Ending Ending
 	At     time.Duration // of the ending
 	Failed bool          // a test had failed by then
+
+	MorePoints bool // Points is cut off
+	Busy       bool // a goroutine never blocks, so the remains were listed before the patience was over
 
 	Reports string // the directory for the package's reports, or ""
 

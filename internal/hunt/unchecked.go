@@ -1,0 +1,43 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/dstkit/dst/internal/text"
+)
+
+// notice reports something that was not checked or not counted, and does not affect the status.
+func (r *Result) notice(format string, args ...any) {
+	r.warnings = append(r.warnings, printable("notice: "+fmt.Sprintf(format, args...)))
+}
+
+// noticeTests adds a notice that names the matching tests, if there are any.
+func (r *Result) noticeTests(clause string, match func(*Test) bool) {
+	var names []string
+	for _, t := range r.tests {
+		if match(t) {
+			names = append(names, t.name)
+		}
+	}
+	if len(names) > listed {
+		names = append(names[:listed], text.Count(len(names)-listed, "more test"))
+	}
+	if len(names) > 0 {
+		r.notice("%s: %s", clause, text.List(names))
+	}
+}
+
+// reportUnchecked names the tests to which a part of the hunt did not apply.
+func (r *Result) reportUnchecked() {
+	if r.settings.Faults {
+		r.noticeTests("tests that fail without a fault get none", func(t *Test) bool { return t.passed == 0 && len(t.failed)+len(t.raced) > 0 })
+		r.noticeTests("too many fault points, so the later ones were left out", func(t *Test) bool { return t.clean != nil && t.clean.MorePoints })
+		return
+	}
+	r.noticeTests("remaining goroutines were not checked, because of a TestMain or a goroutine that never blocks",
+		func(t *Test) bool { return t.leaksChecked < t.passed })
+	r.noticeTests("goroutines that always remain after a test are not listed", func(t *Test) bool {
+		return t.passed > 0 && slices.ContainsFunc(t.leaks, func(c *tally) bool { return uint64(c.Failed) == t.leaksChecked })
+	})
+}
