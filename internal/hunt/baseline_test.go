@@ -5,6 +5,9 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/hunt/onefault"
 )
 
 // flaky returns a test of testdata/baseline that passed once and failed once.
@@ -115,7 +118,18 @@ func TestBadBaseline(t *testing.T) {
 }
 
 func TestReleasedBaseline(t *testing.T) {
-	released := contents(t, "testdata/baseline/v2.txt")
+	t.Run("v2", func(t *testing.T) { testReleased(t, "v2.txt", nil) })
+	t.Run("v3", func(t *testing.T) {
+		sighted := func(c onefault.Consequence, function string) sighting {
+			f := onefault.Finding{Consequence: c, Place: event.Frame{Function: "example.com/m/store." + function}, Exhibits: []onefault.Exhibit{{}}}
+			return sighting{Finding: f, subject: &subject{Test: tested("TestStore", "p", 0, "")}, run: new(seed)}
+		}
+		testReleased(t, "v3.txt", []sighting{sighted(onefault.Leak, "Open"), sighted(onefault.Panic, "(*Store).Put"), sighted(onefault.Hang, "(*Store).Sync")})
+	})
+}
+
+func testReleased(t *testing.T, name string, faults []sighting) {
+	released := contents(t, "testdata/baseline/"+name)
 	path := baselineFile(t, released)
 	b, err := readBaseline(path, false)
 	if err != nil {
@@ -123,6 +137,7 @@ func TestReleasedBaseline(t *testing.T) {
 	}
 	r := judged(flaky("TestOld", 11, "unlucky"), flaky("TestNew", 17, "unlucky"), flaky("TestNew", 20, "unlucky"),
 		tested("TestExit", "FF", 0, "the tests ended with exit status 7"))
+	r.addFaultFindings(t.Context(), faults)
 	warnings := b.mark(r)
 	if r.conclude(); r.Status != Clean || len(warnings) > 0 {
 		t.Errorf("got %s and warnings %q, want every finding to be known", r.Status, warnings)
