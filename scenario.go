@@ -28,6 +28,7 @@ type Scenario struct {
 	fault   string // the name of the method that chose it, or ""
 	do      func()
 	others  []string // of Partition
+	counts  bool     // its visits go to Outcome.Visits
 	phase   phase
 	latest  uint64 // the number of the last call at a point before the fault began
 	misfit  string // why the fault could not happen, or ""

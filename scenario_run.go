@@ -19,8 +19,14 @@ import (
 // visited starts the scenario's fault if v is its point. Like the functions below, up to finish, it
 // is called in kernel context.
 func (s *Scenario) visited(v *track.Visit, verdict *point.Verdict) {
-	ready := s.phase == awaiting && (s.previous == nil || s.previous.phase == begun && s.previous.latest != s.w.points.Calls)
-	if !ready || v.Err != 0 || !s.trigger.Reached(&v.Visit) {
+	ready := s.previous == nil || s.previous.phase == begun && s.previous.latest != s.w.points.Calls
+	if !ready || v.Err != 0 {
+		return
+	}
+	if s.counts && s.trigger.Matches(&v.Visit) {
+		s.w.out.Visits = append(s.w.out.Visits, s.w.sw.Elapsed())
+	}
+	if s.phase != awaiting || !s.trigger.Reached(&v.Visit) {
 		return
 	}
 	at, release := *v, func() {}

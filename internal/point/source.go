@@ -25,6 +25,27 @@ func (s *Scenario) Source() (lines []string) {
 	return lines
 }
 
+// A Script is the Go code that a report offers in place of a call of dst.World.Chaos.
+type Script struct {
+	Scenario
+	Latency bool // links get a latency, without which no fault can hit a message in flight
+}
+
+// The latencies of a [Script] are those that Chaos gives links.
+const (
+	MinLatency = 100 * time.Microsecond
+	MaxLatency = 500 * time.Microsecond
+)
+
+// Source returns the lines of the script.
+func (s *Script) Source() (lines []string) {
+	if s.Latency {
+		const format = "w.Net().SetDefault(simnet.Link{Latency: simnet.Uniform(%s, %s)})"
+		lines = append(lines, fmt.Sprintf(format, durationSource(MinLatency), durationSource(MaxLatency)))
+	}
+	return append(lines, s.Scenario.Source()...)
+}
+
 var fileOpNames = map[Op]string{Read: "Read", Create: "Create", Truncate: "Truncate", Write: "Write", Sync: "Sync", Rename: "Rename", Remove: "Remove"}
 
 func (s *Step) pointSource() string {

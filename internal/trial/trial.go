@@ -44,6 +44,10 @@ type Request struct {
 	Stop     []time.Duration // virtual times of debugger breakpoints
 	Timeout  time.Duration   // if not 0, the real time after which the run is abandoned
 
+	// Paste, if set, replaces its call of Chaos as the lines of its Source would. A step without a
+	// fault collects Outcome.Visits.
+	Paste *point.Script `json:",omitempty"`
+
 	// Known reports whether the test sets aside a failure with this message. It is nil if the test has
 	// no such patterns. During the run it is called in kernel context.
 	Known func(message string) bool `json:"-"`
@@ -138,8 +142,9 @@ type Outcome struct {
 	Hosts    fmt.Stringer       // a line for each host, with its final state
 	Clock    *WallClock         // or nil
 	Probes   []Reached
-	Points   []point.Tally  // if requested
-	History  *track.History // if requested
+	Points   []point.Tally   // if requested
+	History  *track.History  // if requested
+	Visits   []time.Duration // see Request.Paste
 	Faults   Faults
 	Noticed  int // how often a mutation made a difference
 
