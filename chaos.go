@@ -121,7 +121,7 @@ func (k Kinds) String() string { return chaos.Kinds(k).String() }
 // Faults controls the fault injection that [World.Chaos] started.
 type Faults struct {
 	w      *World
-	engine *chaos.Engine
+	engine *chaos.Engine // nil if a paste has replaced it
 }
 
 // Chaos starts injecting random faults and returns at once, so that the test can run its workload.
@@ -139,6 +139,9 @@ func (w *World) Chaos(c Chaos) *Faults {
 	if h := w.hostOf(sched.CurrentProcess()); h != nil {
 		panic(fmt.Sprintf("dst: Chaos was called by host %q; call it from the test's body, which faults cannot kill", h.name))
 	}
+	if w.pasteScenario() {
+		return &Faults{w: w}
+	}
 	engine := w.newChaos(c)
 	go engine.Run()
 	return &Faults{w: w, engine: engine}
@@ -150,6 +153,10 @@ func (w *World) Chaos(c Chaos) *Faults {
 // [RestartPolicy]. Wait does not wait for hosts that the test or Degraded keeps down.
 func (f *Faults) Wait() {
 	f.w.in()
+	if f.engine == nil {
+		f.w.paste.last.Wait()
+		return
+	}
 	f.engine.Wait()
 	f.w.awaitRecovery()
 }
@@ -157,6 +164,10 @@ func (f *Faults) Wait() {
 // Stop ends fault injection early, as if Until had passed, and then blocks like [Faults.Wait].
 func (f *Faults) Stop() {
 	f.w.in()
+	if f.engine == nil {
+		f.Wait()
+		return
+	}
 	f.engine.Stop()
 	f.w.awaitRecovery()
 }
@@ -168,6 +179,9 @@ func (f *Faults) Count(k Kinds) (n int) {
 	f.w.in()
 	sched.Enter()
 	defer sched.Leave()
+	if f.engine == nil {
+		return 0
+	}
 	return f.engine.Count(chaos.Kinds(k))
 }
 
@@ -185,5 +199,8 @@ func (f *Faults) Broken() []string {
 	f.w.in()
 	sched.Enter()
 	defer sched.Leave()
+	if f.engine == nil {
+		return nil
+	}
 	return f.engine.Broken()
 }

@@ -1,5 +1,12 @@
 package dst
 
+import "github.com/dstkit/dst/internal/trial"
+
+// RunRequest runs one seed without a harness.
+func RunRequest(body func(*World), seed uint64, how trial.Request) *trial.Outcome {
+	return (&simulation{body: body}).Run(seed, how)
+}
+
 // These are called in kernel context.
 var (
 	TimeoutsOf   = (*Host).timeouts

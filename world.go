@@ -47,6 +47,7 @@ type World struct {
 	chaos     *chaos.Engine  // the last, or nil
 	points    *track.Tracker // nil until Chaos or a scenario needs it
 	scenarios []*Scenario
+	paste     paste
 	checks    []check
 	probes    map[trial.Site]*probed // that the run came across
 

@@ -1,0 +1,90 @@
+package dst
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
+)
+
+// A paste runs the lines that a report offers in place of World.Chaos, so that the report can say
+// whether they reproduce its failure. It makes the calls that point.Script.Source prints.
+type paste struct {
+	calls int       // of World.Chaos so far
+	last  *Scenario // of the lines; its Wait stands in for those of Faults
+}
+
+// pasteScenario is called by World.Chaos, and reports whether the run's scenario replaces that call.
+func (w *World) pasteScenario() bool {
+	lines := w.request.Paste
+	if lines == nil {
+		return false
+	}
+	if w.paste.calls++; w.paste.calls != lines.Chaos+1 {
+		return false
+	}
+	if lines.Latency {
+		w.net.SetDefault(simnet.Link{Latency: simnet.Uniform(point.MinLatency, point.MaxLatency)})
+	}
+	for _, step := range lines.Steps {
+		if step.Peer == "" && step.After && step.Op&point.Messages != 0 { // only To and From select a direction
+			step.Op = point.Messages
+		}
+		s := w.newScenario(Point{w.Host(step.Host), point.Step{Place: step.Place, Nth: step.Nth}}, w.paste.last)
+		if step.Later > 0 {
+			s.Later(step.Later)
+		}
+		s.pasteFault(step.Action)
+		w.paste.last = s
+	}
+	return true
+}
+
+func (s *Scenario) pasteFault(a point.Action) {
+	near, far := point.Sides(a.Links)
+	switch k := a.Kind; {
+	case k == "":
+		sched.Enter()
+		defer sched.Leave()
+		s.counts = true
+	case k == point.Partition && len(a.Links) == 2*len(near)*len(far):
+		if slices.Contains(far, s.host.name) {
+			near, far = far, near
+		}
+		s.Partition(far...).On(near...).For(a.For)
+	case k == point.Crash || k == point.PowerLoss || k == point.Stop || k == point.Pause:
+		s.choose(string(k), k, nil).On(a.Hosts...).For(a.For)
+	case k.OnCall() || k.OnConnection():
+		s.choose(string(k), k, func(step *point.Step) { step.Action = a })
+	default:
+		s.Do(func() { time.AfterFunc(a.For, s.w.beginFault(a)) }) //dst:ignore wallclock virtual: it runs in a world
+	}
+}
+
+// beginFault begins a fault for which Scenario has no method, and returns the function that ends it.
+func (w *World) beginFault(a point.Action) (end func()) {
+	switch a.Kind {
+	case point.Move:
+		h := w.Host(a.Hosts[0])
+		h.Crash()
+		h.ChangeAddr()
+		return h.Restart
+	case point.ClockStep:
+		c := w.Host(a.Hosts[0]).Clock()
+		c.Step(a.By)
+		return func() { c.Step(-a.By) }
+	case point.Unplug:
+		w.net.Down(a.Hosts[0])
+	case point.Rule:
+		for _, rule := range a.Rules() {
+			w.net.Rule(rule, rule)
+		}
+	case point.Partition:
+		for _, l := range a.Links {
+			w.net.Cut(l[0], l[1])
+		}
+	}
+	return w.net.Heal
+}
