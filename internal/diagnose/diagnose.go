@@ -23,7 +23,7 @@ type Case struct {
 	Failed   *trial.Outcome
 	Plan     *sched.Plan     // that Failed followed, or nil
 	Scenario *point.Scenario // likewise
-	Budget   time.Duration   // of real time; up to four runs are made even without any
+	Budget   time.Duration   // of real time; a few runs are made even without any
 }
 
 // A Result is a diagnosis with the means to repeat the run that it describes.
@@ -101,6 +101,7 @@ func Diagnose(c Case) (*Result, error) {
 	q.gather()
 	d := q.conclude()
 	d.Minimized = shown.Fingerprint() != first.Fingerprint()
+	q.offerScenario(d)
 	q.deadline = time.Now().Add(min(time.Until(q.deadline), time.Second)) // it takes hundreds of runs, and says least
 	d.Inevitable = q.inevitable()
 	return q.result(d), nil
@@ -108,9 +109,6 @@ func Diagnose(c Case) (*Result, error) {
 
 func (q *inquiry) result(d *report.Diagnosis) *Result {
 	scenario := q.search.Scenario.Taken(&q.search.Plan)
-	if scenario != nil {
-		d.Scenario = scenario.Source()
-	}
 	return &Result{d, scenario.Plan(q.search.Plan), scenario, shrink.Size(q.search.Made)}
 }
 

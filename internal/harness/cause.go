@@ -245,6 +245,9 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 	start, base := time.Now(), h.request(r.input)
 	runs := h.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
 		req.Mode, req.Bytes = base.Mode, base.Bytes
+		if req.Paste != nil { // neither a saved failure nor a fuzz input applies to the edited test
+			req.Mode, req.Bytes = h.opts.Mode, nil
+		}
 		o := h.rerun(r.Seed, req)
 		h.label(r.input, o)
 		return o

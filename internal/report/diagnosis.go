@@ -29,8 +29,11 @@ type Diagnosis struct {
 	// Inevitable is a sentence about the time by which the seed's original run was bound to fail.
 	Inevitable string `json:"inevitable,omitempty"`
 
-	// Scenario holds the lines of a Go statement that scripts the run's faults at their points.
+	// Scenario holds the Go lines that script the run's faults at their points.
 	Scenario []string `json:"scenario,omitempty"`
+
+	// ScenarioSeed is a seed that failed at the same check with Scenario in place of Chaos, or nil.
+	ScenarioSeed *uint64 `json:"scenarioSeed,omitempty"`
 
 	Run        *event.Run        `json:"-"`
 	Timeline   []*event.Event    `json:"-"` // the events of Run that matter, most important first
@@ -121,8 +124,12 @@ func (d *Diagnosis) Lines(n int) []string {
 		lines = append(lines, d.rows(max(n-len(lines), minRows))...)
 	}
 	const fewSteps = 3 // without a complete minimization, more are mostly needless
-	if n := len(d.Scenario); n > 0 && (d.Complete || n <= fewSteps) {
-		lines = append(lines, "to script its faults, in place of w.Chaos:")
+	if n := len(d.Scenario); n > 0 && (d.Complete || d.ScenarioSeed != nil || n <= fewSteps) {
+		title := "its faults, which did not reproduce the failure when scripted without w.Chaos:"
+		if d.ScenarioSeed != nil {
+			title = fmt.Sprintf("to script its faults, in place of w.Chaos (fails under seed %d):", *d.ScenarioSeed)
+		}
+		lines = append(lines, title)
 		for _, line := range d.Scenario {
 			lines = append(lines, "    "+line)
 		}

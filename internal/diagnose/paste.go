@@ -1,0 +1,92 @@
+package diagnose
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// pasteSeeds is how many of the first seeds get a try after the one that failed. Without Chaos, that
+// one has other timing, and its power losses have other outcomes.
+const pasteSeeds = 3
+
+// offerScenario adds the Go lines of the minimized run's scenario to d. Pasted lines meet the whole
+// workload and none of the other decisions of Chaos, so it runs them that way. If they pass, it
+// tries other visits of their points, links with latency, and other seeds.
+func (q *inquiry) offerScenario(d *report.Diagnosis) {
+	s := q.search.Scenario.Taken(&q.search.Plan)
+	if s == nil {
+		return
+	}
+	d.Scenario = s.Source()
+	reproduces := func(script point.Script, seed uint64) bool {
+		// The message may differ, as by "after the faults".
+		r := q.paste(script, seed).Summary()
+		if r.Key != q.search.Target.Key || r.Expected != q.search.Target.Expected {
+			return false
+		}
+		d.Scenario, d.ScenarioSeed = script.Source(), &seed
+		return true
+	}
+	own, scripts := q.Failed.Seed(), []point.Script{{Scenario: *s}}
+	if reproduces(scripts[0], own) {
+		return
+	}
+	scripts = append(scripts, q.recount(s)...)
+	for _, script := range scripts {
+		script.Latency = true
+		scripts = append(scripts, script)
+	}
+	for _, script := range scripts[1:] {
+		if !q.hasTime() || reproduces(script, own) {
+			return
+		}
+	}
+	for seed := uint64(1); seed <= pasteSeeds; seed++ {
+		for _, script := range scripts {
+			if seed != own && (!q.hasTime() || reproduces(script, seed)) {
+				return
+			}
+		}
+	}
+}
+
+// paste runs a seed with a script in place of Chaos.
+func (q *inquiry) paste(script point.Script, seed uint64) *trial.Outcome {
+	return q.Runs.Run(trial.Request{Paste: &script, Timeout: q.patience, Hooks: trial.Hooks{Reseed: func(uint64) uint64 { return seed }}})
+}
+
+// recount returns variants of s that count the visits of the whole workload. In the first, each fault
+// keeps its time. In the second, the last fault has the last visit, where no operation repairs it.
+func (q *inquiry) recount(s *point.Scenario) (variants []point.Script) {
+	taken := slices.DeleteFunc(slices.Clone(q.search.Made), func(d sched.Decision) bool { return !point.IsStepDecision(d) })
+	var (
+		steps  []point.Step
+		visits []time.Duration
+	)
+	for i, step := range s.Steps {
+		if i >= len(taken) || !q.hasTime() {
+			return nil
+		}
+		counter := point.Scenario{Steps: append(slices.Clone(steps), point.Step{Place: step.Place}), Chaos: s.Chaos}
+		if visits = q.paste(point.Script{Scenario: counter}, q.Failed.Seed()).Visits; len(visits) == 0 {
+			return nil
+		}
+		at := time.Duration(taken[i].At-sched.Epoch) - step.Later
+		nearest := slices.MinFunc(visits, func(a, b time.Duration) int { return cmp.Compare((a - at).Abs(), (b - at).Abs()) })
+		step.Nth = slices.Index(visits, nearest) + 1
+		steps = append(steps, step)
+	}
+	final := &steps[len(steps)-1]
+	for _, final.Nth = range slices.Compact([]int{final.Nth, len(visits)}) {
+		if v := (point.Scenario{Steps: slices.Clone(steps), Chaos: s.Chaos}); !slices.Equal(v.Source(), s.Source()) {
+			variants = append(variants, point.Script{Scenario: v})
+		}
+	}
+	return variants
+}
