@@ -34,6 +34,31 @@ func TestReleasedScenarioFindsItsBug(t *testing.T) {
 		HasNot(t, "out of date")
 }
 
+func TestReleasedFailuresOfChecks(t *testing.T) {
+	for _, c := range []struct {
+		child, test, seed, failure string
+		scenario                   bool // it applies without a search
+	}{
+		{"released", "chaos", "38", "an acknowledged key is lost", true},
+		{"released-checks", "connection", "33", "connection leak", true},
+		{"released-checks", "goroutine", "15", "goroutine leak", true},
+		{"released-checks", "recovers", "33", `operation "get"`, true},
+		{"released-checks", "operations", "54", "frozen for a backup", true},
+		{"released-checks", "operations", "15", "frozen for a backup", false},
+	} {
+		t.Run(c.test+c.seed, func(t *testing.T) {
+			p, name := releasedProject(t, c.child, "v6-checks"), "TestChild/"+c.test+"/kept="+c.seed
+			r := p.run("-test.run="+name, "-dst.seeds=kept", "DST_SHRINK=0").Has(t, "--- FAIL: "+name, c.failure)
+			if c.scenario {
+				r.HasNot(t, "out of date")
+			}
+			if c.scenario && c.child == "released-checks" {
+				p.run("-test.run="+name, "-dst.seeds=kept", "FIXED=1").Passes(t).HasNot(t, "out of date")
+			}
+		})
+	}
+}
+
 func TestReleasedFailureWithBinaries(t *testing.T) {
 	if _, err := installed.Find("true"); err != nil {
 		t.Skip(err)
