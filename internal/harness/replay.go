@@ -34,7 +34,7 @@ func (h *harness) replay(f *saved.Failure) {
 		defer func() {
 			if err := cmp.Or(f.Err, f.Suspect); err != nil && !t.Failed() {
 				t.Fail()
-				fmt.Fprintf(t.Output(), "dst: %s: %v; remove the file, or get it back from version control\n", f.Path, err)
+				fmt.Fprintf(t.Output(), "dst: %s: %v; correct or remove the file, or get it back from version control\n", f.Path, err)
 			}
 		}()
 		if f.Err != nil {

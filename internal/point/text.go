@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/dstkit/dst/simnet"
 )
@@ -63,6 +64,20 @@ func (w *words) next() string {
 		return unquoted
 	}
 	return word
+}
+
+// CutComment splits a line of a saved failure at its comment, which starts with a # outside quotes.
+// The words before it are returned with single spaces between them.
+func CutComment(line string) (code, comment string) {
+	var list []string
+	for line = strings.TrimSpace(line); line != "" && line[0] != '#'; line = strings.TrimSpace(line) {
+		word, err := strconv.QuotedPrefix(line)
+		if err != nil {
+			word = line[:strings.IndexFunc(line+" ", func(c rune) bool { return c == '#' || unicode.IsSpace(c) })]
+		}
+		list, line = append(list, word), line[len(word):]
+	}
+	return strings.Join(list, " "), line
 }
 
 // ParseStep parses the result of [Step.String].

@@ -33,7 +33,8 @@ import (
 // Only the message and the plan are required. The steps are for the first call of Chaos, unless a
 // line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
 // lines to plans, version 4 stalls, version 5 binaries, and version 6 steps. A file is written as the
-// oldest version from 4 on that can hold it, which more releases can read.
+// oldest version from 4 on that can hold it, which more releases can read. Any line may be or end
+// with a comment.
 const (
 	version        = 6
 	binaryVersion  = 5
@@ -60,7 +61,7 @@ type Failure struct {
 	Plan       *sched.Plan        // with a decision for each step
 	Scenario   *point.Scenario    // or nil
 	Binaries   installed.Manifest // that the run used; their paths are only names
-	body       string             // the message and the plan, as they are in the file
+	body       string             // the comments and the plan, as they are in the file
 
 	Err     error // why the file cannot be used
 	Suspect error // why the file may be incomplete, which matters only if its run passes
@@ -84,22 +85,22 @@ func (s *Failure) parse(content string) error {
 	lines := strings.Split(content, "\n")
 	ended, hasPlan, first := false, false, true
 	var scenario point.Scenario
-	for i, line := range lines {
-		line = strings.TrimSpace(line)
-		lines[i] = "" // the plan's parser gets its own lines only, with their numbers unchanged
+	for i, whole := range lines {
+		whole = strings.TrimSpace(whole)
+		line, kept := point.CutComment(whole) // the body keeps what Write does not generate
+		lines[i] = ""                         // the plan's parser gets its own lines only, with their numbers unchanged
 		var r Rate
 		switch {
-		case line == "":
-			continue
 		case first && scans(fmt.Sscanf(line, headerLine, &s.Version)):
 			if s.Version > version {
 				return fmt.Errorf("expected format version %d or older, found version %d, which needs a newer dst", version, s.Version)
 			}
-		case s.body == "" && scans(fmt.Sscanf(line, rateLine, &r.Failed, &r.Ran)):
+		case s.Rate.Ran == 0 && scans(fmt.Sscanf(whole, rateLine, &r.Failed, &r.Ran)):
 			if r.Failed == 0 || r.Failed > r.Ran {
-				return fmt.Errorf("line %d: expected a rate such as 12 of 500 seeds, found %q", i+1, line)
+				return fmt.Errorf("line %d: expected a rate such as 12 of 500 seeds, found %q", i+1, whole)
 			}
-			s.Rate = r
+			s.Rate, kept = r, ""
+		case line == "":
 		case strings.HasPrefix(line, schedulePrefix):
 			s.Schedule = strings.TrimSpace(strings.TrimPrefix(line, schedulePrefix))
 			if err := sched.CheckStrategy(s.Schedule); err != nil {
@@ -121,23 +122,23 @@ func (s *Failure) parse(content string) error {
 			if err != nil {
 				return fmt.Errorf("line %d: %w", i+1, err)
 			}
-			scenario.Steps, s.Scenario, s.body = append(scenario.Steps, step), &scenario, s.body+line+"\n"
+			scenario.Steps, s.Scenario, kept = append(scenario.Steps, step), &scenario, whole
 		case strings.HasPrefix(line, chaosPrefix):
 			n, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(line, chaosPrefix)))
-			if scenario.Chaos, s.body = n-1, s.body+line+"\n"; err != nil || n < 1 {
+			if scenario.Chaos, kept = n-1, whole; err != nil || n < 1 {
 				return fmt.Errorf(`line %d: expected the number of a call such as "chaos 2", found %q`, i+1, line)
 			}
 		case line == endLine:
 			ended = true
 		default:
-			lines[i] = line
-			s.body += line + "\n"
-			hasPlan = hasPlan || line[0] != '#'
+			lines[i], kept, hasPlan = whole, whole, true
 		}
-		first = false
+		if first = first && line == ""; kept != "" {
+			s.body += kept + "\n"
+		}
 	}
 	switch {
-	case first:
+	case strings.TrimSpace(content) == "":
 		return errors.New("the file is empty or truncated")
 	case ended:
 	case s.Version > 1:
@@ -156,7 +157,12 @@ func scans(_ int, err error) bool { return err == nil }
 // Describes reports whether the file was saved for a failure with about this message. While an
 // unrelated bug fails its run, minimizing that run would discard what the file is meant to test.
 func (s *Failure) Describes(message string) bool {
-	return event.Gist(s.body) == event.Gist(comment(message))
+	for line := range strings.Lines(s.body) { // the user's comments may precede the message
+		if line[0] == '#' && event.Gist(line) == event.Gist(comment(message)) {
+			return true
+		}
+	}
+	return false
 }
 
 func comment(message string) string { return "# " + text.OneLine(text.FirstLine(message)) + "\n" }

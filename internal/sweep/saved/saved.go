@@ -54,7 +54,7 @@ func Load(t artifact.Test, warn func(string)) (list []*Failure, failed error) {
 			case s.Shared && s.Version > 1: // it belongs to the test that has this directory now
 			case named:
 				list = append(list, s)
-			case s.Err == nil && s.Suspect == nil:
+			case s.Version > 1 || s.Err == nil && s.Suspect == nil:
 				warn(s.Path + " did not run: expected a saved failure to be named after its seed; rename or remove it")
 			}
 		}

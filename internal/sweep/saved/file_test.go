@@ -1,0 +1,51 @@
+package saved
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestCommentsOnAnyLine(t *testing.T) {
+	const message, note = "a write was lost", `# see "the ticket`
+	lines := []string{
+		"dst saved failure 6", "# under 12 of 500 seeds", "# " + message,
+		`before kv writes "/a  # b" do power-loss on kv for 390ms as "power losses"`,
+		"chaos 2", "all latency", "schedule pos", "stalls 50ms", `binary 5f1c2a9e0b7d4c33 "c#"`, "end", "",
+	}
+	path := filepath.Join(t.TempDir(), "1")
+	load := func(lines []string) *Failure {
+		if err := os.WriteFile(path, []byte(strings.Join(lines, "\n")), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return read(path, 1)
+	}
+	want := load(lines)
+	if want.Err != nil || want.Scenario.Steps[0].Pattern != "/a  # b" {
+		t.Fatalf("without comments, got %+v", want)
+	}
+	check := func(edited []string) {
+		got := load(edited)
+		if err := got.Write(); err != nil {
+			t.Fatal(err)
+		}
+		for _, f := range []*Failure{got, read(path, 1)} {
+			if want.body = f.body; !reflect.DeepEqual(f, want) || !f.Describes(message) || !strings.Contains(f.body, note) {
+				t.Errorf("%q: got %+v, want %+v with the message and the comment", edited, f, want)
+			}
+		}
+	}
+	for i, line := range lines {
+		check(slices.Insert(slices.Clone(lines), i, note))
+		if !strings.HasPrefix(line, "#") {
+			check(slices.Replace(slices.Clone(lines), i, i+1, line+note))
+			check(slices.Replace(slices.Clone(lines), i, i+1, strings.Replace(line, " ", "\t", 1)+" "+note))
+		}
+	}
+	if load([]string{note, lines[0], "# end"}).Err == nil {
+		t.Error("a truncated file with comments was accepted")
+	}
+}
