@@ -96,14 +96,32 @@ func (w *World) finalChecks() {
 	}
 }
 
-// await adds n to the calls of Eventually in progress in p.
-func (w *World) await(p *sched.Process, n int) {
-	sched.EnterCall()
-	defer sched.LeaveCall()
-	if w.awaiting == nil {
-		w.awaiting = map[*sched.Process]int{}
+// An openCheck is a kind of call in a process, whose check is made only when it returns.
+type openCheck struct {
+	process *sched.Process
+	notice  string // for a world that ends first
+}
+
+// The notices of open checks.
+const (
+	openEventually = "a call of Eventually was still waiting when the body returned, so it checked nothing"
+	openWithin     = "a call of Within was still running when the body returned, so it checked nothing"
+	openDo         = "a function passed to Scenario.Do was still running when the body returned, so the rest of it checked nothing; call the scenario's Wait"
+)
+
+// beginCheck counts an open check of the calling process, until end is called.
+func (w *World) beginCheck(notice string) (end func()) {
+	c := openCheck{sched.CurrentProcess(), notice}
+	add := func(n int) {
+		sched.EnterCall()
+		defer sched.LeaveCall()
+		if w.awaiting == nil {
+			w.awaiting = map[openCheck]int{}
+		}
+		w.awaiting[c] += n
 	}
-	w.awaiting[p] += n
+	add(1)
+	return func() { add(-1) }
 }
 
 // longestWait is beyond all limits.
@@ -118,9 +136,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	w.in()
 	pause := min(max(within/100, time.Millisecond), time.Second)
 	end := w.sw.Elapsed() + min(within, longestWait)
-	p := sched.CurrentProcess()
-	w.await(p, 1)
-	defer w.await(p, -1)
+	defer w.beginCheck(openEventually)()
 	for {
 		err := f()
 		if err == nil {

@@ -272,6 +272,7 @@ func (w *World) Within(name string, d time.Duration, f func()) {
 	w.in()
 	failure := failedCheck(fmt.Sprintf("%q has not returned after %v", name, d))
 	failure.Kind, failure.Name = event.TimedOut, event.Shape(name)
+	defer w.beginCheck(openWithin)()
 	var timer sched.Event
 	sched.Enter()
 	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()

@@ -155,7 +155,7 @@ func (s *Scenario) Fail(err syscall.Errno) *Scenario {
 
 // Do calls f on a goroutine of the test's body, for any other fault. The host's call is suspended
 // until f returns, while all other goroutines keep running. Use [time.AfterFunc] for what is to
-// happen later.
+// happen later. The test gets a notice if its body returns before f does.
 func (s *Scenario) Do(f func()) *Scenario {
 	if f == nil {
 		panic("dst: Do: expected a function, found nil")

@@ -161,6 +161,7 @@ func (s *Scenario) finish(release func(), stopping []*wait, end func()) {
 	defer close(s.over)
 	if step.Kind == point.Custom {
 		defer inKernel(release) // even if the function calls t.FailNow
+		defer s.w.beginCheck(openDo)()
 		s.do()
 	}
 	for _, t := range stopping {

@@ -53,10 +53,10 @@ type World struct {
 
 	supervisor life.Supervisor
 	workloads  []*Clients
-	leaks      *leakCheck             // nil unless a workload has NoLeaks
-	awaiting   map[*sched.Process]int // calls of Eventually in progress
-	delegates  map[uint32]delegate    // by the goroutine that waits for it
-	assertions *antithesis.Capture    // of the body, or nil
+	leaks      *leakCheck          // nil unless a workload has NoLeaks
+	awaiting   map[openCheck]int   // calls in progress
+	delegates  map[uint32]delegate // by the goroutine that waits for it
+	assertions *antithesis.Capture // of the body, or nil
 
 	request  *trial.Request
 	body     *sched.Process // the test's own
@@ -137,9 +137,9 @@ func (w *World) main(body func(*World)) {
 			w.warn("the world ended before a function passed to Host.Go started; use Host.Do to wait for it")
 		}
 	}
-	for p, n := range w.awaiting { // one warning, in any order
-		if n > 0 && !p.Dead() {
-			w.warn("a call of Eventually was still waiting when the body returned, so it checked nothing")
+	for c, n := range w.awaiting { // warnings are sorted later
+		if n > 0 && !c.process.Dead() {
+			w.warn(c.notice)
 		}
 	}
 }
