@@ -48,15 +48,16 @@ type World struct {
 	chaos     *chaos.Engine  // the last, or nil
 	points    *track.Tracker // nil until Chaos or a scenario needs it
 	scenarios []*Scenario
+	paste     paste
 	checks    []check
 	probes    map[trial.Site]*probed // that the run came across
 
 	supervisor life.Supervisor
 	workloads  []*Clients
-	leaks      *leakCheck             // nil unless a workload has NoLeaks
-	awaiting   map[*sched.Process]int // calls of Eventually in progress
-	delegates  map[uint32]delegate    // by the goroutine that waits for it
-	assertions *antithesis.Capture    // of the body, or nil
+	leaks      *leakCheck          // nil unless a workload has NoLeaks
+	awaiting   map[openCheck]int   // calls in progress
+	delegates  map[uint32]delegate // by the goroutine that waits for it
+	assertions *antithesis.Capture // of the body, or nil
 
 	// These serve the ready-made checks, and an appeal against them.
 	allowedLeaks []string
@@ -147,9 +148,9 @@ func (w *World) main(body func(*World)) {
 			w.warn("the world ended before a function passed to Host.Go started; use Host.Do to wait for it")
 		}
 	}
-	for p, n := range w.awaiting { // one warning, in any order
-		if n > 0 && !p.Dead() {
-			w.warn("a call of Eventually was still waiting when the body returned, so it checked nothing")
+	for c, n := range w.awaiting { // warnings are sorted later
+		if n > 0 && !c.process.Dead() {
+			w.warn(c.notice)
 		}
 	}
 }
