@@ -66,22 +66,21 @@ func (r *faultRun) abandon() {
 func (r *faultRun) panicked() {
 	if !r.complete && r.process != nil {
 		r.end(wire.Panicked)
-		r.Goroutines, r.complete = parseDump(stackDump(false)), true
+		r.Goroutines, r.complete = []wire.Goroutine{r.held.Current()}, true
 	}
 }
 
 // listRemains lists the descriptors and the other goroutines of the calling process. It is called
-// outside kernel context, where a stack dump has only the goroutines of that process.
+// outside kernel context.
 func (r *faultRun) listRemains() {
-	dump := stackDump(true)
 	sched.Enter()
 	defer sched.Leave()
-	r.Goroutines, r.complete = parseDump(dump)[1:], true
-	for _, d := range kernel.Of(r.process).Descriptors() {
-		if d.Origin == 0 { // it was opened before the tests started
+	r.Goroutines, r.complete = r.held.Goroutines(r.process), true
+	for _, d := range r.held.Descriptors(kernel.Of(r.process)) {
+		if d.Opener == nil { // it was opened before the tests started
 			continue
 		}
-		open := wire.Descriptor{Path: d.Path, Opener: parseDump(r.opened[d.Origin-1])[0]}
+		open := wire.Descriptor{Path: d.Path, Opener: *d.Opener}
 		if c := d.Connection; c != nil {
 			open.Peer, open.Accepted, open.Reset = c.Server, !d.Client, r.Hit != nil && c == r.faulted.connection
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/inventory"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/point/track"
@@ -31,7 +32,7 @@ type faultRun struct {
 	process *sched.Process // nil until the tests start
 	calls   uint64
 	latest  time.Duration // when the last of them was made
-	opened  []string      // a stack dump for each file that the process has opened
+	held    *inventory.Inventory
 
 	index      map[pointKey]int // in Points
 	unanswered map[*simnet.Connection][]listed
@@ -85,10 +86,13 @@ func (r *faultRun) prepare(n *simnet.Network) {
 // start is called by the test's process, before TestMain.
 func (r *faultRun) start() {
 	r.process = sched.CurrentProcess()
-	kernel.Of(r.process).AtOpen = func() int {
-		r.opened = append(r.opened, stackDump(false))
-		return len(r.opened)
-	}
+	r.held = inventory.New(r.net.World())
+	r.held.Watch(kernel.Of(r.process))
+}
+
+// goroutines returns the calling goroutine, followed by the others of the test's process.
+func (r *faultRun) goroutines() []wire.Goroutine {
+	return append([]wire.Goroutine{r.held.Current()}, r.held.Goroutines(r.process)...)
 }
 
 // visited is the hook for fault points.
@@ -144,7 +148,7 @@ func (r *faultRun) responding(v *track.Visit) {
 
 // inject injects the fault at a call, or prepares the loss of its response.
 func (r *faultRun) inject(v *track.Visit, verdict *point.Verdict) {
-	r.pending = &wire.Hit{Goroutines: parseDump(stackDump(true)), Error: syscall.ECONNRESET.Error()}
+	r.pending = &wire.Hit{Goroutines: r.goroutines(), Error: syscall.ECONNRESET.Error()}
 	kind, errno := request.Faults.Fault.Kind, syscall.EIO
 	if v.Connection != nil {
 		r.faulted, r.bytes, r.sender = exchange{v.Connection, v.Subject}, hashOf(v.Call), sched.CurrentGoroutine()
@@ -212,6 +216,6 @@ func (r *faultRun) repeated(v *track.Visit) {
 	}
 	if likeness > r.likeness {
 		r.resent, r.likeness = exchange{v.Connection, v.Subject}, likeness
-		r.Hit.Resent, r.Hit.SameBytes, r.Hit.Resending = false, sameBytes, parseDump(stackDump(true))
+		r.Hit.Resent, r.Hit.SameBytes, r.Hit.Resending = false, sameBytes, r.goroutines()
 	}
 }

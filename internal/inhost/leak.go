@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inventory"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -48,7 +49,10 @@ func checkLeaks() (list []event.Failure, checked bool) {
 	if !settle(patience) {
 		return nil, false
 	}
-	return leaks(stackDump(true), request.Module), true
+	record(func() {
+		list = leaks(inventory.New(sched.Current()).Goroutines(sched.CurrentProcess()), request.Module)
+	})
+	return list, true
 }
 
 // settle gives the other goroutines some time to end. It returns false at once if one never blocks.

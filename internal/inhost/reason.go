@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inventory"
 	"github.com/dstkit/dst/internal/text"
 )
 
@@ -22,7 +23,7 @@ var (
 	panicked    = regexp.MustCompile(`(?m)^(?:panic|fatal error): .*$`)
 	frame       = regexp.MustCompile(`(?m)^(?:created by )?(\S+?)(?:\(.*\))?(?: in goroutine \d+)?\n\t(/\S+\.go):(\d+)`)
 	runtimeFile = regexp.MustCompile(`(?m)^\t(/\S+/src/)runtime/`) // where the Go installation is
-	blocked     = regexp.MustCompile(`^goroutine \d+ \[(chan send|chan receive|select|sync\.[^],]+)[^]]*\]:\n`)
+	blocked     = regexp.MustCompile(`^(chan send|chan receive|select|sync\..+)`)
 	labelled    = regexp.MustCompile(`(?m)^\s+Error:[ \t]+(.*)$`) // by package testify
 	badFlag     = regexp.MustCompile(`(?m)^(flag provided but not defined: |flag needs an argument: |invalid .*value .* for (flag )?-).*`)
 )
@@ -57,11 +58,12 @@ func inModule(stack []event.Frame, module string) event.Frame {
 	return event.Innermost(slices.DeleteFunc(slices.Clone(stack), func(f event.Frame) bool { return !strings.HasPrefix(f.File, module+"/") }))
 }
 
-// leaks returns the goroutines of a module that a dump shows blocked on a channel or a lock.
-func leaks(dump, module string) (list []event.Failure) {
-	for g := range strings.SplitSeq(dump, "\n\n") {
-		if m, place := blocked.FindStringSubmatch(g), inModule(parseStack(g), module); m != nil && place.File != "" {
-			list = append(list, failure(event.Hang, place, m[1]))
+// leaks returns the goroutines of a module that are blocked on a channel or a lock. The go statement
+// may be a goroutine's only line in the module.
+func leaks(goroutines []inventory.Goroutine, module string) (list []event.Failure) {
+	for _, g := range goroutines {
+		if state, place := blocked.FindString(g.State), inModule(append(g.Frames, g.Creator), module); state != "" && place.File != "" {
+			list = append(list, failure(event.Hang, place, state))
 		}
 	}
 	return list

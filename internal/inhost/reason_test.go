@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inventory"
 )
 
 func TestReason(t *testing.T) {
@@ -85,26 +86,14 @@ func TestBlameParallelSubtests(t *testing.T) {
 }
 
 func TestLeaks(t *testing.T) {
-	const stacks = `goroutine 1 [running]:
-example.com/m.TestA(0x1)
-	/m/a_test.go:7 +0x1
-
-goroutine 7 [chan send]:
-example.com/m.(*Queue).run(0x1)
-	/m/queue.go:31 +0x1
-created by example.com/m.New in goroutine 1
-	/m/queue.go:12 +0x1
-
-goroutine 8 [IO wait]:
-example.com/m.serve(0x1)
-	/m/serve.go:31 +0x1
-
-goroutine 9 [sync.Mutex.Lock, 2 minutes]:
-example.com/other.f(0x1)
-	/other/f.go:31 +0x1
-created by example.com/m.New in goroutine 1
-	/m/queue.go:13 +0x1
-`
+	goroutine := func(state, file string) inventory.Goroutine {
+		stack := inventory.Stack{Frames: []event.Frame{{File: file, Line: 31}}}
+		return inventory.Goroutine{Stack: stack, State: state, Creator: event.Frame{File: "/m/queue.go", Line: 13}}
+	}
+	stacks := []inventory.Goroutine{
+		goroutine("runnable", "/m/a_test.go"), goroutine("chan send (nil chan)", "/m/queue.go"),
+		goroutine("IO wait", "/m/serve.go"), goroutine("sync.Mutex.Lock", "/other/f.go"),
+	}
 	want := []string{"queue.go:31: chan send", "queue.go:13: sync.Mutex.Lock"}
 	if got := leaks(stacks, "/m"); !slices.EqualFunc(got, want, func(f event.Failure, s string) bool { return f.Message == s }) {
 		t.Errorf("got %+v, want %q", got, want)

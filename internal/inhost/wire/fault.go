@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inventory"
 	"github.com/dstkit/dst/internal/point"
 )
 
@@ -71,20 +72,11 @@ type Point struct {
 	Answered bool // the server has responded to that call
 }
 
-// A Stack is what a goroutine was doing at some time.
-type Stack struct {
-	Go     uint64        // the runtime's ID
-	Frames []event.Frame // in the program, innermost first
-	Callee string        // the function of the standard library that Frames[0] has called, or ""
-}
-
-// A Goroutine is the stack of a goroutine, with those that have led to it.
-type Goroutine struct {
-	Stack
-	State     string      // as in a stack dump: "chan send"
-	Creator   event.Frame // the go statement, also if it is in the standard library
-	Ancestors []Stack     // of its creator at that statement, then of the creator's creator, and so on
-}
+// Stacks and goroutines are sent as the inventory lists them.
+type (
+	Stack     = inventory.Stack
+	Goroutine = inventory.Goroutine
+)
 
 // A Descriptor is an open file or socket.
 type Descriptor struct {
