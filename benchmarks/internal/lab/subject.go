@@ -10,6 +10,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -60,6 +61,9 @@ type Copy struct {
 	Root   string
 	Output string // the directory for the binary and for what it writes
 
+	BuildFlags []string // further flags of dst test -c
+	RunFlags   []string // further flags of the binary
+
 	w *Workspace
 }
 
@@ -109,10 +113,26 @@ func (c *Copy) Rewrite(edit func(file, source string) (string, error)) error {
 	})
 }
 
+// Fork replaces a dependency with a writable copy of the given version, and returns its directory.
+func (c *Copy) Fork(ctx context.Context, module, version string) (string, error) {
+	var cached struct{ Dir string }
+	pinned := module + "@" + version
+	if err := goJSON(ctx, c.w.Dir, &cached, "mod", "download", "-json", pinned); err != nil {
+		return "", err
+	}
+	dir, err := c.w.CopySource(cached.Dir, path.Join("forks", pinned))
+	if err != nil {
+		return "", err
+	}
+	_, err = Execute(ctx, c.Root, "go", "mod", "edit", "-replace="+module+"="+dir)
+	return dir, err
+}
+
 // SavedDir returns the directory in which the test saves its failures.
 func (c *Copy) SavedDir() string { return filepath.Join(c.Root, c.Package, "testdata", "dst") }
 
-func (c *Copy) binary() string { return filepath.Join(c.Output, "subject.test") }
+// Binary returns the file that Build writes and Run executes.
+func (c *Copy) Binary() string { return filepath.Join(c.Output, "subject.test") }
 
 // Build builds the test, with the fixed or the buggy version of a recall case's module.
 func (c *Copy) Build(ctx context.Context, fixed bool) error {
@@ -127,7 +147,8 @@ func (c *Copy) Build(ctx context.Context, fixed bool) error {
 	if err := (Tests{Packages: []string{c.Package}, Tags: "dst," + tags}).Resolve(ctx, c.Root, edits...); err != nil {
 		return err
 	}
-	_, err := Execute(ctx, c.Root, "env", "CGO_ENABLED=0", c.w.Dst, "test", "-c", "-vet=off", "-tags="+tags, "-o", c.binary(), c.Package)
+	build := []string{"CGO_ENABLED=0", c.w.Dst, "test", "-c", "-vet=off", "-tags=" + tags, "-o", c.Binary()}
+	_, err := Execute(ctx, c.Root, "env", slices.Concat(build, c.BuildFlags, []string{c.Package})...)
 	return err
 }
 
@@ -141,7 +162,7 @@ func (c *Copy) Run(ctx context.Context, budget time.Duration, env ...string) (ru
 	}
 	j := Job{
 		Dir: filepath.Join(c.Root, c.Package), Budget: budget, Output: filepath.Join(c.Output, "test"),
-		Args: []string{c.binary(), "-test.run=" + rerun.RunPattern(c.Test)},
+		Args: append([]string{c.Binary(), "-test.run=" + rerun.RunPattern(c.Test)}, c.RunFlags...),
 		Env:  append([]string{"DST_JSON=" + stream, "DST_WORKERS=0", "TMPDIR=" + tmp}, env...),
 	}
 	stdout, cpu, err := j.Run(ctx)

@@ -1,0 +1,121 @@
+// Mutants removes single cleanup calls from public programs, and counts the removals that their
+// tests with AllChecks catch. Run it from the repository root:
+//
+//	go run ./benchmarks/mutants [-dst DIR] [-run REGEXP] [-record COLUMN]
+//
+// README.md describes the method and the flags.
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/dstkit/dst/benchmarks/internal/lab"
+)
+
+const (
+	home    = "benchmarks/mutants"
+	command = "go run ./" + home
+)
+
+var (
+	recordFlag = flag.String("record", "", "record the results in this `column` of the tables")
+	sampleFlag = flag.Bool("sample", false, "only replace the list of mutants with a new, unlabelled sample")
+)
+
+func main() { lab.Main("mutants", "mutants", run) }
+
+func run(ctx context.Context, o lab.Options) error {
+	if *recordFlag != "" && !slices.Contains(columns, *recordFlag) {
+		return fmt.Errorf("expected one of %q for -record, found %q", columns, *recordFlag)
+	}
+	if *sampleFlag {
+		return writeSample(ctx, o)
+	}
+	r, err := readRecord(home)
+	if err != nil {
+		return fmt.Errorf("%w; run from the repository root", err)
+	}
+	switch {
+	case o.TableOnly:
+	case *recordFlag == "":
+		return measure(ctx, o, r.mutants, column{})
+	default:
+		results := r.results[*recordFlag]
+		err = measure(ctx, o, r.mutants, results)
+		err = errors.Join(err, lab.WriteJSON(dataFile(home, *recordFlag), results))
+	}
+	return errors.Join(err, lab.ReplaceTable(filepath.Join(home, "README.md"), command, r.tables()))
+}
+
+func writeSample(ctx context.Context, o lab.Options) error {
+	w, err := o.Workspace(ctx)
+	if err != nil {
+		return err
+	}
+	var reached []site
+	for _, p := range programs {
+		b, err := p.build(ctx, w)
+		if err != nil {
+			return fmt.Errorf("%s: %w", p.name, err)
+		}
+		fmt.Printf("%s: %d of %d calls run\n", p.name, len(b.reached), len(b.sites))
+		reached = append(reached, b.reached...)
+	}
+	return lab.WriteJSON(dataFile(home, "mutants"), sample(reached, sampleSize))
+}
+
+// measure replaces the results of the wanted mutants. It continues after an error, and leaves the
+// affected mutants without a result.
+func measure(ctx context.Context, o lab.Options, mutants []mutant, results column) error {
+	wanted := map[string][]mutant{}
+	for _, m := range mutants {
+		if o.Wanted.MatchString(string(m.Label) + "/" + m.name()) {
+			wanted[m.Program] = append(wanted[m.Program], m)
+		}
+	}
+	if len(wanted) == 0 {
+		return fmt.Errorf("no mutant matches -run %q; names have the form LABEL/PROGRAM/FILE:LINE:COLUMN", o.Wanted)
+	}
+	w, err := o.Workspace(ctx)
+	if err != nil {
+		return err
+	}
+	var errs []error
+	for _, p := range programs {
+		if len(wanted[p.name]) > 0 && ctx.Err() == nil {
+			errs = append(errs, p.measure(ctx, w, wanted[p.name], results))
+		}
+	}
+	return errors.Join(append(errs, ctx.Err())...)
+}
+
+func (p program) measure(ctx context.Context, w *lab.Workspace, mutants []mutant, results column) error {
+	for _, m := range mutants {
+		delete(results, m.name())
+	}
+	b, err := p.build(ctx, w)
+	if err != nil {
+		return fmt.Errorf("%s: %w", p.name, err)
+	}
+	var errs []error
+	for _, m := range mutants {
+		index := slices.Index(b.sites, m.site)
+		if index < 0 {
+			return fmt.Errorf("expected %s at %s; a new version needs -sample", m.Call, m.name())
+		}
+		if !slices.Contains(b.reached, m.site) {
+			fmt.Printf("%s: no seed reaches the call with this checkout\n", m.name())
+		}
+		if r, err := b.sweep(ctx, m.name(), index); err == nil {
+			results[m.name()] = r
+		} else if ctx.Err() == nil {
+			errs = append(errs, err)
+		}
+	}
+	return errors.Join(errs...)
+}
