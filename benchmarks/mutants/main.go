@@ -24,16 +24,21 @@ const (
 
 var (
 	recordFlag = flag.String("record", "", "record the results in this `column` of the tables")
+	seedsFlag  = flag.Int("seeds", defaultSeeds, "give each mutant this `number` of seeds")
 	sampleFlag = flag.Bool("sample", false, "only replace the list of mutants with a new, unlabelled sample")
 )
 
 func main() { lab.Main("mutants", "mutants", run) }
 
 func run(ctx context.Context, o lab.Options) error {
-	if *recordFlag != "" && !slices.Contains(columns, *recordFlag) {
+	switch {
+	case *seedsFlag < 1:
+		return fmt.Errorf("expected a positive number for -seeds, found %d", *seedsFlag)
+	case *recordFlag != "" && *seedsFlag != defaultSeeds:
+		return fmt.Errorf("the tables are for %d seeds; omit -seeds or -record", defaultSeeds)
+	case *recordFlag != "" && !slices.Contains(columns, *recordFlag):
 		return fmt.Errorf("expected one of %q for -record, found %q", columns, *recordFlag)
-	}
-	if *sampleFlag {
+	case *sampleFlag:
 		return writeSample(ctx, o)
 	}
 	r, err := readRecord(home)

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	seeds  = 30
-	budget = time.Minute // of CPU time, for one sweep
+	defaultSeeds = 30
+	seedBudget   = 4 * time.Second // of CPU time, on average
 )
 
 // A program is a public module, with an example that tests it under AllChecks.
@@ -102,11 +102,13 @@ func (b *build) sweep(ctx context.Context, name string, index int) (result, erro
 	if err != nil {
 		return result{}, err
 	}
+	seeds := *seedsFlag
+	budget := time.Duration(seeds) * seedBudget
 	runs, cpu, err := b.test.Run(ctx, budget, fmt.Sprint("DST_SEEDS=", seeds), "DST_SHRINK=0")
 	if err != nil {
 		return result{}, err
 	}
-	r, err := judge(runs)
+	r, err := judge(runs, seeds)
 	if err != nil {
 		return r, fmt.Errorf("%s: %w; run it alone, and see %s", name, err, b.test.Output)
 	}
@@ -114,7 +116,7 @@ func (b *build) sweep(ctx context.Context, name string, index int) (result, erro
 	return r, nil
 }
 
-// A result is the outcome of a mutant's sweep. The other fields describe the first failure.
+// A result is the outcome of a mutant's sweep. Seed, Kind and Failure describe the first failure.
 type result struct {
 	Caught  bool              `json:"caught"`
 	Seed    uint64            `json:"seed,omitempty"`
@@ -130,7 +132,7 @@ func (r result) String() string {
 }
 
 // judge returns an error unless the program failed a seed or passed all.
-func judge(runs []report.Seed) (result, error) {
+func judge(runs []report.Seed, seeds int) (result, error) {
 	for _, run := range runs {
 		if run.Verdict == report.Passed {
 			continue
@@ -145,7 +147,7 @@ func judge(runs []report.Seed) (result, error) {
 		return result{Caught: true, Seed: run.Seed, Kind: f.Kind, Failure: f.Identity()}, nil
 	}
 	if len(runs) != seeds {
-		return result{}, fmt.Errorf("expected %d seeds within %v of CPU time, found %d", seeds, budget, len(runs))
+		return result{}, fmt.Errorf("expected %d seeds within the CPU budget, found %d", seeds, len(runs))
 	}
 	return result{}, nil
 }
