@@ -79,6 +79,10 @@ func (p program) build(ctx context.Context, w *lab.Workspace) (*build, error) {
 	profile := filepath.Join(test.Output, "cover.out")
 	test.BuildFlags = []string{"-covermode=count", "-coverpkg=" + path.Join(p.module, switchPackage)}
 	test.RunFlags = []string{"-test.failfast", "-test.coverprofile=" + profile}
+	// A patched binary keeps its build ID, so the go command would take it to be up to date.
+	if err := os.RemoveAll(test.Binary()); err != nil {
+		return nil, err
+	}
 	if err := test.Build(ctx, false); err != nil {
 		return nil, err
 	}
