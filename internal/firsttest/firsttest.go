@@ -35,6 +35,7 @@ type Test struct {
 	survey *survey
 
 	seen   *observation
+	again  *observation // of the same plan under another seed, or nil
 	checks []check
 	tool   *target // the program of seen.plan.Migration, if it is not the service
 }
@@ -129,7 +130,7 @@ func (t *Test) observe(goTest func(dir string, args ...string) error) error {
 		if err != nil {
 			return err
 		}
-		t.checks = chooseChecks(t.seen.Ports, again.Ports)
+		t.again, t.checks = again, chooseChecks(t.seen.Ports, again.Ports)
 	}
 	return nil
 }

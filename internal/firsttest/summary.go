@@ -118,6 +118,9 @@ func (t *Test) Summary() string {
 			}
 		}
 	}
+	if t.again != nil && !t.again.serves() {
+		b.add("warning", strings.TrimSuffix("the program did not serve under a second seed: "+t.again.failure, ": "))
+	}
 	t.describeDatabases(&b)
 	b.add("created", o.plan.Dirs...)
 	for _, c := range o.plan.Copies {
