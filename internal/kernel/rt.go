@@ -4,6 +4,7 @@ package kernel
 
 import (
 	"os"
+	"runtime"
 	"syscall"
 
 	"github.com/dstkit/dst/sched"
@@ -66,6 +67,14 @@ func init() {
 // run on the goroutine that does so, and must not return for a simulated
 // process: what comes after an exit must not run.
 func SetHooks(onPanic func(v any, fatal bool), onExit func(code int)) { rtSetHooks(onPanic, onExit) }
+
+// OnRecovery sets the function that a goroutine of a host calls when it has recovered from a runtime
+// error, before its stack is unwound. It will resume in the function that starts at entry, after
+// skipping that many inner calls of the same function.
+func OnRecovery(f func(err runtime.Error, entry uintptr, skip int)) { rtSetRecovered(f) }
+
+// Panicking returns the runtime error for which the calling goroutine runs deferred functions, or nil.
+func Panicking() runtime.Error { return rtPanicking() }
 
 // AllowC lets the processes of the calling goroutine's world call C code. The
 // simulator does not see what that does: its system calls go to the real

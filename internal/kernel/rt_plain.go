@@ -2,6 +2,8 @@
 
 package kernel
 
+import "runtime"
+
 // In a plain build, nothing but the tests of this package calls the kernel.
 // These do nothing, so that the package builds and its tests run with the plain
 // go command.
@@ -16,3 +18,6 @@ func rtSetSignals(f func() handler)                                     {}
 func rtSetPrint(f func(text []byte))                                    {}
 func rtAllowC()                                                         {}
 func rtSetShortcuts(netShortcuts)                                       {}
+
+func rtSetRecovered(func(runtime.Error, uintptr, int)) {}
+func rtPanicking() runtime.Error                       { return nil }

@@ -2,13 +2,18 @@
 
 package kernel
 
-import _ "time/tzdata" // hosts know all time zones, whatever the machine has
+import (
+	"runtime"
+	_ "time/tzdata" // hosts know all time zones, whatever the machine has
+)
 
 // These functions are defined by the simulation build, in the patched packages
 // runtime, syscall, internal/poll and os/signal; see internal/seam/files. The
 // file sim.s is what allows declarations without a body.
 
 func rtSetHooks(onPanic func(v any, fatal bool), onExit func(code int))
+func rtSetRecovered(f func(err runtime.Error, entry uintptr, skip int))
+func rtPanicking() runtime.Error
 func rtSetTraps(traps *trapTable)
 func rtSetKernel(f func(c *Call) (r1, r2, errno uintptr))
 func rtSetPoller(p fdPoller)

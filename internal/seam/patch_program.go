@@ -53,8 +53,8 @@ func programPatches() []Patch {
 		// result of a test that writes no log of its inputs.
 		{File: "testing/testing.go", Edits: []Edit{
 			{Find: `if *testlog != ""`, Replace: `$0 && dstBundle() == ""`, Count: 2},
-			// A program behaves as it does when go build has built it.
-			{In: "func Testing(", Find: `testBinary == "1"`, Replace: "$0 && !dstInProgram()"},
+			// Code on a host behaves as it does when go build has built it.
+			{In: "func Testing(", Find: `testBinary == "1"`, Replace: "$0 && !dstInProduction()"},
 		}},
 	}
 }

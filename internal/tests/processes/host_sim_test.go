@@ -488,3 +488,13 @@ func TestClock(t *testing.T) {
 		}
 	})
 }
+
+func TestHostsRunProductionCode(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		var onHost bool
+		w.Host("app").Do(func() { onHost = testing.Testing() })
+		if onHost || !testing.Testing() {
+			w.Failf("testing.Testing is %v on a host, and %v in the body", onHost, testing.Testing())
+		}
+	}, dst.Seeds(1))
+}
