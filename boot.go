@@ -6,6 +6,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/sched"
 )
@@ -51,9 +52,6 @@ func (h *Host) boot() {
 		r.Run.Installed = append(r.Run.Installed, h.name)
 	}
 	if h.w.chaos != nil {
-		if h.w.chaos.Excuses(chaosHost{h.m, h}) {
-			b.Exposure = life.BadDisk
-		}
 		h.w.chaos.UpdateStalls(chaosHost{h.m, h})
 	}
 	if main != nil {
@@ -125,8 +123,16 @@ func (h *Host) circumstances(e life.Ending) life.Circumstances {
 	default:
 		c.Chaos = life.Bystander
 	}
+	if h.badDisk() {
+		c.Exposure = life.BadDisk
+	}
 	c.Serving = !w.out.Returned && (c.Chaos == life.Target || slices.ContainsFunc(w.workloads, func(l *Clients) bool { return l.h != h && l.active() }))
 	return h.current.Circumstances(e, c)
+}
+
+// badDisk reports whether a fault of the host's disk allows its process to stop.
+func (h *Host) badDisk() bool {
+	return h.current.BadDisk() || h.w.chaos != nil && h.w.chaos.Excuses(chaosHost{h.m, h})
 }
 
 // end notes how the process is about to end, and judges that. The first cause wins.
@@ -144,6 +150,9 @@ func (h *Host) end(e life.Ending) {
 		who.Program = b.pkg.name
 	}
 	b.Finish(e, c)
+	if hooks := hook.Of(w.sw); e.Abrupt(c.Asked) {
+		hooks.Crashes = append(hooks.Crashes, hook.Crash{Host: h.name, At: w.sw.Elapsed(), Pauses: h.m.Pauses()})
+	}
 	if w.recorder != nil {
 		b.exit = new(e.Event(c.Asked))
 		if b.exit.Host = h.name; b.exit.Fate == event.Exited || b.exit.Fate == event.Aborted || b.exit.Fate == event.Panicked {

@@ -87,6 +87,7 @@
 //   - a check of [World.Always] or [World.Eventually]
 //   - a panic or fatal error, of body or of a host; it ends the host's process,
 //     and the others go on
+//   - a runtime error on a host that net/http, a middleware or another catch-all recovers from
 //   - a main that returns an error, unless its host is being stopped
 //   - a program of [Main] or [Command] that exits with a nonzero status, unless a fault excuses it
 //     (see [RestartPolicy]); under [World.Chaos], a function too

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strings"
 	"syscall"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/recovery"
 )
 
 // Executable returns a function that runs a main package as an ordinary executable, with cgo:
@@ -79,10 +81,10 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 		who += ": program " + w.executions[i].name
 	}
 	ending := life.Ending{Cause: life.Panicked, Code: code, Signal: sig, Text: what + ": " + crash.Message}
+	aborted := strings.HasPrefix(crash.Message, "SIGABRT") // C's way to stop on purpose
+	ending.RuntimeError = crash.Fatal && !aborted || recovery.ClassOfText(crash.Message) != recovery.Explicit
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
-		if !crash.Fatal {
-			h.suggestAllowPanics(ending, crash.Message)
-		}
+		h.suggestAllowPanics(ending)
 		w.fail(event.Failure{
 			Kind: event.Panic, Host: h.name, Name: event.Shape(crash.Message), Message: who + " " + ending.Text,
 			Stack: crash.Stack, Place: event.Innermost(crash.Stack), Detail: crash.Text,

@@ -4,21 +4,19 @@ package dst
 
 import (
 	"fmt"
-	"runtime/debug"
 	"strings"
 	"syscall"
 
 	"github.com/dstkit/dst/internal/antithesis"
 	"github.com/dstkit/dst/internal/census"
-	"github.com/dstkit/dst/internal/event"
 	_ "github.com/dstkit/dst/internal/hostdeps" // the linker looks for it
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/kernel/filecall"
-	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/native"
 	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/point/track"
+	"github.com/dstkit/dst/internal/recovery"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
@@ -142,6 +140,7 @@ func (s *system) program(path string, main func() int) error { return s.k.Regist
 func init() {
 	if sched.Available() {
 		kernel.SetHooks(panicked, osExit)
+		kernel.OnRecovery(recovered)
 	}
 }
 
@@ -150,62 +149,6 @@ func allowC() { kernel.AllowC() }
 
 // takeFileOfC returns a real file that C has used in the last run and the number of its host, or "".
 func takeFileOfC() (host uint32, path string) { return kernel.TakeFileOfC() }
-
-// panicked is called on a goroutine of a world whose panic nothing recovers
-// from, after its deferred calls, or that the runtime found in a state that it
-// cannot go on from (fatal). It does not return for a goroutine of ours.
-func panicked(v any, fatal bool) {
-	w := current.Load()
-	if w == nil || w.sw != sched.Current() {
-		return
-	}
-	what, says := "panicked", "panic"
-	if fatal {
-		what, says = "had a fatal error", "fatal error"
-	} else {
-		w.sw.FinishCriticalSections()
-	}
-	value, whole := fmt.Sprint(v), string(debug.Stack())
-	stack := cutStack(whole)
-	sched.Enter()
-	h, p := w.hostOf(sched.CurrentProcess()), kernel.Of(sched.CurrentProcess())
-	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(value), Stack: event.Callers()}
-	f.Detail = cutStack(string(debug.Stack())) // in kernel context, the paths are real
-	f.Place = event.Innermost(f.Stack)
-	if h == nil {
-		f.Message = "the test itself " + what + ": " + value
-		w.fail(f)
-		w.stop()
-		leave(true)
-	}
-	ending := life.Ending{Cause: life.Panicked, Code: 2, Text: what + ": " + value}
-	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
-		who := "host " + h.name
-		if p != nil && p.Child() {
-			who += ": program " + p.Program()
-		}
-		if !fatal {
-			h.suggestAllowPanics(ending, value)
-		}
-		f.Message = who + " " + what + ": " + value
-		w.fail(f)
-	}
-	sched.Leave()
-	goroutine, _, _ := strings.Cut(whole, "\n")
-	f.Message = says + ": " + value
-	write(2, f.Message+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
-	sched.Enter()
-	if p != nil {
-		if !p.Child() {
-			h.end(ending)
-			if w.hooks.Panicked != nil {
-				w.hooks.Panicked(f)
-			}
-		}
-		p.End(2)
-	}
-	leave(true)
-}
 
 // write writes to a standard descriptor of the calling process, past package os.
 func write(fd int, text string) {
@@ -238,6 +181,9 @@ func osExit(code int) {
 		return
 	case !p.Child() && w.hooks.Exiting != nil:
 		w.hooks.Exiting(w.hostOf(sched.CurrentProcess()).label(), code)
+	}
+	if err := kernel.Panicking(); err != nil && !w.panics {
+		w.failCaught(err, recovery.Origin(), "a deferred function then exited")
 	}
 	p.End(code & 0xff)
 	leave(true)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/dstkit/dst/internal/chaos"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/internal/text"
@@ -79,7 +78,8 @@ func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict) {
 	switch {
 	case a.Kind == point.Fail:
 		if injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err)), v.Host) {
-			verdict.Err, s.host.current.Exposure = a.Err, life.BadDisk
+			verdict.Err = a.Err
+			s.host.current.DiskFault(false)
 		}
 	case a.Kind == point.Drop:
 		verdict.Drop = injects(sched.ClassNetwork, fmt.Sprintf("the datagram %q from %s was dropped", v.Subject, v.Host), v.Host)

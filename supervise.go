@@ -111,10 +111,10 @@ func (w *World) concludeEndings() {
 	}
 }
 
-// suggestAllowPanics is called when a panic with the given printed value fails the seed. Some
-// programs call panic in place of os.Exit, which a fault would have excused.
-func (h *Host) suggestAllowPanics(e life.Ending, value string) {
-	if !strings.HasPrefix(value, "runtime error: ") && h.circumstances(e).Exposure >= life.Recovery {
+// suggestAllowPanics is called when a panic fails the seed. Some programs call panic in place of
+// os.Exit, which a fault would have excused.
+func (h *Host) suggestAllowPanics(e life.Ending) {
+	if !e.RuntimeError && h.circumstances(e).Exposure >= life.Recovery {
 		h.w.note("if " + h.name + " panics on purpose when a server is down, and production restarts it, pass dst.AllowPanics() to dst.Run")
 	}
 }

@@ -38,6 +38,7 @@ type Machine struct {
 	listened time.Duration // when this boot first listened on a port, or -1
 
 	powerLosses int
+	pauses      hook.Pauses
 	hadGuest    bool           // a guest has run here, so each boot mounts /dev/shm
 	guestFiles  []*simfs.Inode // nil until each is used
 
@@ -107,6 +108,7 @@ func (m *Machine) Process() *Process { return m.first }
 // Boot starts the machine, which is down, and its first process, whose pid is
 // 1000 the first time.
 func (m *Machine) Boot(opts Options) *Process {
+	m.pauses = nil
 	sp := m.sm.Boot()
 	m.stack.PowerOn()
 	m.listened = -1
@@ -188,13 +190,18 @@ func (m *Machine) Paused() bool { return m.first != nil && m.first.sp.Paused() }
 
 // Pause stops all processes from running, until Resume.
 func (m *Machine) Pause() {
+	m.pauses.Set(m.k.w.Elapsed(), true)
 	for _, sp := range m.sm.Processes() {
 		sp.Pause()
 	}
 }
 
+// Pauses returns those of the latest boot.
+func (m *Machine) Pauses() hook.Pauses { return m.pauses }
+
 // Resume ends Pause.
 func (m *Machine) Resume() {
+	m.pauses.Set(m.k.w.Elapsed(), false)
 	for _, sp := range m.sm.Processes() {
 		sp.Resume()
 	}

@@ -31,6 +31,8 @@ type Ending struct {
 	Signal syscall.Signal // that ended the process, or 0
 	Err    error          // that a function main returned
 	Text   string         // a past-tense predicate, such as "exited with status 1"
+
+	RuntimeError bool // the runtime raised the panic, so the program did not choose to stop
 }
 
 // Status describes an exit status, or the signal that ended a process, as package os does.
@@ -46,6 +48,17 @@ func (e Ending) Failed() bool { return e.Code != 0 || e.Err != nil }
 
 // ByItself reports whether the process brought about its own end.
 func (e Ending) ByItself() bool { return e.Cause <= Panicked }
+
+// Abrupt reports whether a process that had received the request r ended without an orderly shutdown.
+// A process that does not handle the request has passed up the chance of one.
+func (e Ending) Abrupt(r Request) bool {
+	switch e.Cause {
+	case Panicked, Crashed, PowerLost, Overdue:
+		return true
+	default:
+		return e.Signal == syscall.SIGKILL || e.Failed() && r == Nothing
+	}
+}
 
 // Event returns the exit event of a process that had received the request r.
 func (e Ending) Event(r Request) event.Event {

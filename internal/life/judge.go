@@ -56,7 +56,7 @@ const (
 	Hiccup            // under Chaos, a goroutine stalled or a link lost a packet
 	Recovery          // another host was recovering
 	Fault             // a fault was in effect
-	BadDisk           // Chaos made its own disk full, failing or rotting
+	BadDisk           // its own disk has just been full or failing, or has rotted
 )
 
 // Chaos says how far World.Chaos concerns a host.
@@ -132,7 +132,7 @@ func judgeMain(e Ending, c Circumstances) Verdict {
 	exposed := c.Exposure > Hiccup || c.Exposure == Hiccup && (c.Chaos != Ended || !c.Looping)
 	excused := supervised && exposed && c.Policy != Never
 	switch {
-	case e.Cause == Panicked && !c.AllowPanics && c.Exposure != BadDisk:
+	case e.Cause == Panicked && !c.AllowPanics && (e.RuntimeError || c.Exposure != BadDisk):
 		return Verdict{Seed: Fails}
 	case c.Asked == Stop || e.Cause > Crashed:
 		return Verdict{}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"syscall"
 	"time"
+
+	"github.com/dstkit/dst/internal/hook"
 )
 
 // All of these are virtual time.
@@ -16,6 +18,7 @@ const (
 	stableTime   = 10 * time.Second
 	functionTime = time.Second
 
+	diskTime   = 30 * time.Second // within which a process may stop because its disk has failed
 	signalTime = 30 * time.Second // within which an exit answers SIGTERM, SIGINT or SIGQUIT
 	warmUpTime = 30 * time.Second // for which a server may refuse work after a fault, or after it starts to listen
 	listenTime = time.Minute      // for which Faults.Wait expects a server to listen again
@@ -40,6 +43,7 @@ type World interface {
 // A Machine is what a [Supervisor] observes of a host.
 type Machine interface {
 	Paused() bool
+	Pauses() hook.Pauses                   // of the latest boot
 	Listened() (at time.Duration, ok bool) // when the latest boot first listened on a port
 }
 
@@ -71,11 +75,11 @@ type Service struct {
 
 // A Process is one boot of a service.
 type Process struct {
-	Began    bool // its packages are initialized
-	Stopping bool // it has the grace period of Host.Stop
-	Exposure Exposure
-	End      *Ending // nil while it is alive
-	Verdict  Verdict // on End
+	Began    bool     // its packages are initialized
+	Stopping bool     // it has the grace period of Host.Stop
+	Exposure Exposure // at most Fault: see BadDisk
+	End      *Ending  // nil while it is alive
+	Verdict  Verdict  // on End
 
 	service    *Service
 	main       Main
@@ -85,6 +89,8 @@ type Process struct {
 	signals    []syscall.Signal // that the test has sent
 	askedUntil time.Duration    // when the last request to terminate expires
 	outage     bool             // it was ended from outside, which is a fault until the next boot
+	diskFailed *time.Duration   // when its disk last did, or nil
+	diskRotted bool
 }
 
 // Add returns the service of a new host.
@@ -184,6 +190,19 @@ func (v *Service) track() {
 	}
 }
 
+// DiskFault notes that the process's disk is faulty at this moment.
+func (p *Process) DiskFault(rots bool) {
+	p.expose(Fault)
+	p.diskFailed, p.diskRotted = new(p.service.sup.World.Elapsed()), p.diskRotted || rots
+}
+
+// BadDisk reports whether a past fault of its disk still allows the process to stop. Rot does not
+// expire, since the process may read the damaged data at any time.
+func (p *Process) BadDisk() bool {
+	v := p.service
+	return p.diskRotted || p.diskFailed != nil && v.machine.Pauses().Running(*p.diskFailed, v.sup.World.Elapsed()) <= diskTime
+}
+
 // Healed notes that Chaos has ended.
 func (s *Supervisor) Healed() { s.healed = s.World.Elapsed() }
 
@@ -199,13 +218,13 @@ func (p *Process) Signal(sig syscall.Signal) {
 }
 
 // Circumstances adds what is known about the process to c, for an ending at this moment. On entry,
-// c.Serving says only whether a workload is in progress.
+// c.Serving says only whether a workload is in progress, and c.Exposure whether the disk is bad.
 func (p *Process) Circumstances(e Ending, c Circumstances) Circumstances {
 	v := p.service
 	if e.ByItself() && e.Failed() {
 		p.observe()
 	}
-	c.Main, c.Policy, c.Exposure, c.Starting = p.main, v.Policy, p.Exposure, !p.Began
+	c.Main, c.Policy, c.Exposure, c.Starting = p.main, v.Policy, max(c.Exposure, p.Exposure), !p.Began
 	c.Looping = v.streak+1 >= loopLength && !p.stayedUp(0)
 	comingBack := c.Chaos == Ended && p.recovering && v.server && !p.stayedUp(0)
 	c.Serving = c.Serving && (v.server || v.listened()) || comingBack

@@ -73,5 +73,5 @@ func TestRestart(t *testing.T) {
 			})
 		})
 		return err
-	})
+	}, dst.AllowPanics())
 }

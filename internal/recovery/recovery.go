@@ -1,0 +1,105 @@
+// Package recovery decides whether a program meant to recover from a runtime error.
+//
+// A function that guards its own code expects the error, as a parser does that reads beyond its
+// input. A function that catches whatever other code does only keeps the process alive, and the
+// error is a bug. The stack at the time of the recovery tells the two apart.
+package recovery
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+)
+
+// A Stack is that of a goroutine that has recovered, innermost first.
+type Stack struct {
+	frames []frame
+	guard  int // index of the function that deferred the call of recover
+}
+
+type frame struct {
+	event.Frame
+	dynamic bool // it calls the next inner frame through an interface or a function value
+}
+
+// Guard returns the function that deferred the call of recover.
+func (s Stack) Guard() event.Frame { return s.frames[s.guard].Frame }
+
+// Intended reports whether the guard expects an error of class c.
+func (s Stack) Intended(c Class) bool {
+	switch {
+	case s.inLibraryCall(), s.isProbe():
+		return true
+	case s.guardsCallback():
+		return false
+	case s.isOutermost():
+		return c == Unpredictable
+	}
+	return c != Nil
+}
+
+func (s Stack) callers() []frame { return s.frames[s.guard+1:] }
+
+// isOutermost reports whether the guard has no caller in the program to report the error to.
+func (s Stack) isOutermost() bool { return !slices.ContainsFunc(s.callers(), frame.InProgram) }
+
+// isHelper reports whether the guard's caller names it. A middleware is itself a callback.
+func (s Stack) isHelper() bool { return len(s.callers()) > 0 && !s.callers()[0].dynamic }
+
+// inLibraryCall reports whether the guard is a helper of a library that other code has called, such
+// as fmt or testify. The recovery is then a part of that call's result.
+func (s Stack) inLibraryCall() bool {
+	if !s.isHelper() || s.frames[s.guard].isUsers() {
+		return false
+	}
+	callers, library := s.callers(), s.frames[s.guard].library()
+	i := slices.IndexFunc(callers, func(f frame) bool { return f.library() != library })
+	return i >= 0 && !callers[i].dynamic || slices.ContainsFunc(callers, frame.isUsers)
+}
+
+// isProbe reports whether a helper tries out statements: its own, or those of a function literal
+// that its caller has passed.
+func (s Stack) isProbe() bool {
+	first := slices.IndexFunc(s.frames, frame.InProgram)
+	if first < 0 || !s.isHelper() {
+		return false
+	}
+	return first == s.guard || first == s.guard-1 && s.callers()[0].encloses(s.frames[first])
+}
+
+// guardsCallback reports whether the error arose in code that the guard does not know: in a dynamic
+// call that it makes itself, or that leads to another package. Other dynamic calls are a package's
+// own business, like those of a parser's table.
+func (s Stack) guardsCallback() bool {
+	for i := s.guard; i > 0; i-- {
+		caller, callee := s.frames[i], s.frames[i-1]
+		if !caller.dynamic || !callee.InProgram() || i < s.guard && caller.dir() == callee.dir() {
+			continue
+		}
+		if !slices.ContainsFunc(s.frames[i:s.guard+1], func(f frame) bool { return f.encloses(callee) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// encloses reports whether inner is a function literal, or the body of a range loop, in f.
+func (f frame) encloses(inner frame) bool {
+	return strings.HasPrefix(inner.Function, f.Function+".") || strings.HasPrefix(inner.Function, f.Function+"-range")
+}
+
+func (f frame) isUsers() bool { return f.InProgram() && f.InMainModule() }
+
+// dir identifies the frame's package. Its name does not: an inlined literal is named after the caller.
+func (f frame) dir() string { return path.Dir(f.File) }
+
+// library identifies the frame's module, if that is in the module cache, or else its package.
+func (f frame) library() string {
+	// A downloaded toolchain has the standard library there too.
+	if module, _, ok := strings.Cut(f.dir(), "@v"); ok && f.InProgram() {
+		return module
+	}
+	return f.dir()
+}

@@ -1,0 +1,104 @@
+//go:build linux && (amd64 || arm64)
+
+package dst
+
+import (
+	"fmt"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/kernel"
+	"github.com/dstkit/dst/internal/life"
+	"github.com/dstkit/dst/internal/recovery"
+	"github.com/dstkit/dst/sched"
+)
+
+// panicked is called on a goroutine of a world whose panic nothing recovers
+// from, after its deferred calls, or that the runtime found in a state that it
+// cannot go on from (fatal). It does not return for a goroutine of ours.
+func panicked(v any, fatal bool) {
+	w := current.Load()
+	if w == nil || w.sw != sched.Current() {
+		return
+	}
+	what, says := "panicked", "panic"
+	if fatal {
+		what, says = "had a fatal error", "fatal error"
+	} else {
+		w.sw.FinishCriticalSections()
+	}
+	value, whole := fmt.Sprint(v), string(debug.Stack())
+	stack := cutStack(whole)
+	sched.Enter()
+	h, p := w.hostOf(sched.CurrentProcess()), kernel.Of(sched.CurrentProcess())
+	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(value), Stack: event.Callers()}
+	f.Detail = cutStack(string(debug.Stack())) // in kernel context, the paths are real
+	f.Place = event.Innermost(f.Stack)
+	if h == nil {
+		f.Message = "the test itself " + what + ": " + value
+		w.fail(f)
+		w.stop()
+		leave(true)
+	}
+	ending := life.Ending{Cause: life.Panicked, Code: 2, Text: what + ": " + value}
+	ending.RuntimeError = fatal || recovery.ClassOfText(value) != recovery.Explicit
+	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
+		h.suggestAllowPanics(ending)
+		f.Message = h.processName(p) + " " + what + ": " + value
+		w.fail(f)
+	}
+	sched.Leave()
+	goroutine, _, _ := strings.Cut(whole, "\n")
+	f.Message = says + ": " + value
+	write(2, f.Message+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
+	sched.Enter()
+	if p != nil {
+		if !p.Child() {
+			h.end(ending)
+			if w.hooks.Panicked != nil {
+				w.hooks.Panicked(f)
+			}
+		}
+		p.End(2)
+	}
+	leave(true)
+}
+
+// recovered implements [kernel.OnRecovery]. It changes nothing in the run.
+func recovered(err runtime.Error, entry uintptr, skip int) {
+	w := current.Load()
+	if w == nil || w.sw != sched.Current() || w.panics {
+		return
+	}
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	class := recovery.ClassOf(err)
+	if stack, ok := recovery.Capture(entry, skip); ok && !stack.Intended(class) {
+		w.failCaught(err, stack.Program(), "recovered by "+stack.Guard().Func())
+	}
+}
+
+// failCaught fails the seed, once for each line, for a runtime error that the calling goroutine has
+// kept from ending its process as a panic. It is called in kernel context.
+func (w *World) failCaught(err runtime.Error, stack []event.Frame, how string) {
+	h := w.hostOf(sched.CurrentProcess())
+	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(err.Error()), Stack: stack, Place: event.Innermost(stack)}
+	if h == nil || slices.ContainsFunc(w.out.Failures, func(old event.Failure) bool { return old.Key() == f.Key() }) {
+		return
+	}
+	f.Message = fmt.Sprintf("%s panicked: %v (%s)", h.processName(currentProcess()), err, how)
+	f.Detail = cutStack(string(debug.Stack()))
+	w.fail(f)
+	w.note("if " + h.name + " causes this runtime error on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
+}
+
+// processName names p, which is a process of the host or nil, in a failure.
+func (h *Host) processName(p *process) string {
+	if p != nil && p.Child() {
+		return "host " + h.name + ": program " + p.Program()
+	}
+	return "host " + h.name
+}
