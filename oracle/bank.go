@@ -21,7 +21,8 @@ type Bank[A cmp.Ordered] struct {
 
 // NewBank returns the record of a bank whose accounts hold that much at first.
 func NewBank[A cmp.Ordered](holds map[A]int) *Bank[A] {
-	b := &Bank[A]{r: new(recorder), accounts: slices.Sorted(maps.Keys(holds)), debt: new(bool)}
+	b := &Bank[A]{accounts: slices.Sorted(maps.Keys(holds)), debt: new(bool)}
+	b.r = newRecorder(b.ask)
 	for _, a := range b.accounts {
 		b.first = append(b.first, holds[a])
 	}

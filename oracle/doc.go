@@ -51,4 +51,8 @@
 // without the simulator. Recording does not change a run, and does not synchronise goroutines. A
 // check does change it, so it belongs at the end. With World.Always, it
 // runs whenever something was recorded.
+//
+// An oracle that was created in a world, and has passed its last check, is judged again when the run
+// is over. A violation then fails the seed, except for effects that are missing and might still come.
+// The test gets a notice if no seed has checked the oracle, or if it never had a result to judge.
 package oracle

@@ -34,10 +34,13 @@ const (
 // Under any [Promise], a refused request has no effect, one with an unknown outcome may have it, and
 // no effect is invented or partial. The errors are of type [*Violation].
 type Effects[K comparable] struct {
-	r        recorder // its ops are the requests, with a []K as the value
+	r        recorder // its ops are the requests, with a []K as the value; its verdict is audit.lasting's
 	promise  Promise
 	observed []K
-	windows  map[string]time.Duration // by host: see MayLose
+	informed bool // a comparison has had an effect, or has missed one
+
+	windows      map[string]time.Duration // by host: see MayLose
+	crashWindows map[string]time.Duration // see MayLoseInCrash
 }
 
 // NewEffects returns an empty record. It panics if p is not a combination of the constants.
@@ -45,15 +48,33 @@ func NewEffects[K comparable](p Promise) *Effects[K] {
 	if p == 0 || p&^(ExactlyOnce|InOrder) != 0 {
 		panic(fmt.Sprintf("oracle: NewEffects: expected a promise such as ExactlyOnce or AtLeastOnce|InOrder, found %d", p))
 	}
-	return &Effects[K]{promise: p, windows: map[string]time.Duration{}}
+	e, w := &Effects[K]{promise: p, windows: map[string]time.Duration{}, crashWindows: map[string]time.Duration{}}, sched.Current()
+	register(hook.Oracle{MayRepeat: e.mayRepeat, Hosts: e.hosts, Conclude: func() hook.Conclusion { return e.conclude(w) }})
+	return e
 }
 
 // MayLose excuses a store that promises no fsync: a power loss of the host may take the effects that
 // were acknowledged within the window before it. A window of zero means all earlier effects.
+//
+// It panics if the window is negative. The seed fails if the test never declares the host.
 func (e *Effects[K]) MayLose(host string, window time.Duration) *Effects[K] {
+	return e.allow(e.windows, host, window)
+}
+
+// MayLoseInCrash is like [Effects.MayLose] for a store that buffers effects in memory. It may lose them
+// whenever its process is killed, loses power, panics or fails, but not when it is asked to stop.
+// Time for which the host was paused does not count toward the window.
+func (e *Effects[K]) MayLoseInCrash(host string, window time.Duration) *Effects[K] {
+	return e.allow(e.crashWindows, host, window)
+}
+
+func (e *Effects[K]) allow(windows map[string]time.Duration, host string, window time.Duration) *Effects[K] {
+	if window < 0 {
+		panic(fmt.Sprintf("oracle: losses of host %q: expected a positive window, or 0 for all earlier effects; found %v", host, window))
+	}
 	e.r.enter()
 	defer e.r.leave(true)
-	e.windows[host] = window
+	windows[host] = window
 	return e
 }
 
@@ -87,10 +108,25 @@ func (e *Effects[K]) Check() error {
 
 // Compare compares the requests with all effects that the service has, in its order.
 func (e *Effects[K]) Compare(found []K) error {
-	a := audit[K]{found: found, requests: map[K][]op{}, count: map[K]int{}}
+	a := e.audit(sched.Current(), found)
+	lasting := a.lasting(e.promise)
+	err := lasting
+	if err == nil { // a missing effect may still come, so it is the last to be reported
+		err = a.incomplete(e.promise)
+	}
+	e.r.enter()
+	defer e.r.leave(true)
+	e.r.asked, e.r.verdict = true, lasting
+	e.informed = e.informed || len(found) > 0 || err != nil
+	return err
+}
+
+// audit prepares a comparison under the faults of w, which may be nil.
+func (e *Effects[K]) audit(w *sched.World, found []K) *audit[K] {
+	a := &audit[K]{found: found, requests: map[K][]op{}, count: map[K]int{}}
 	e.r.enter()
 	a.all = slices.Clone(e.r.ops)
-	a.losable = e.losable()
+	a.losable = e.losable(w)
 	e.r.leave(true)
 	for _, o := range a.all {
 		for _, id := range idsOf[K](o) {
@@ -100,19 +136,7 @@ func (e *Effects[K]) Compare(found []K) error {
 	for _, id := range found {
 		a.count[id]++
 	}
-	// Only a missing effect may still come, so it is the last to be reported.
-	for _, check := range []struct {
-		promised Promise
-		run      func() error
-	}{{0, a.unwanted}, {AtMostOnce, a.repeated}, {InOrder, a.reordered}, {0, a.partial}, {AtLeastOnce, a.missing}} {
-		if e.promise&check.promised != check.promised {
-			continue
-		}
-		if err := check.run(); err != nil {
-			return err
-		}
-	}
-	return nil
+	return a
 }
 
 func idsOf[K comparable](o op) []K {
@@ -120,19 +144,28 @@ func idsOf[K comparable](o op) []K {
 	return ids
 }
 
-// losable returns the positions of the requests whose effects a power loss may have taken.
-func (e *Effects[K]) losable() map[int]bool {
-	excused, w := map[int]bool{}, sched.Current()
+// losable returns the positions of the requests whose effects a power loss or a crash may have taken.
+func (e *Effects[K]) losable(w *sched.World) map[int]bool {
+	excused := map[int]bool{}
 	if w == nil {
 		return excused
 	}
-	for _, loss := range hook.Of(w).PowerLosses {
-		window, volatile := e.windows[loss.Host]
+	excuse := func(windows map[string]time.Duration, c hook.Crash) {
+		window, volatile := windows[c.Host]
+		if !volatile {
+			return
+		}
 		for _, o := range e.r.ops {
-			if volatile && o.at <= loss.At && (window == 0 || o.outcome != done || o.end >= loss.At-window) {
+			if o.at <= c.At && (window == 0 || o.outcome != done || c.Pauses.Running(o.end, c.At) <= window) {
 				excused[o.id] = true
 			}
 		}
+	}
+	for _, loss := range hook.Of(w).PowerLosses {
+		excuse(e.windows, hook.Crash{Host: loss.Host, At: loss.At})
+	}
+	for _, crash := range hook.Of(w).Crashes {
+		excuse(e.crashWindows, crash)
 	}
 	return excused
 }
@@ -144,6 +177,27 @@ type audit[K comparable] struct {
 	losable  map[int]bool
 	found    []K
 	count    map[K]int // in found
+}
+
+// lasting returns a violation that no further effect can undo.
+func (a *audit[K]) lasting(p Promise) error {
+	err := a.unwanted()
+	if err == nil && p&AtMostOnce != 0 {
+		err = a.repeated()
+	}
+	if err == nil && p&InOrder != 0 {
+		err = a.reordered()
+	}
+	return err
+}
+
+// incomplete returns a violation by an effect that is absent.
+func (a *audit[K]) incomplete(p Promise) error {
+	err := a.partial()
+	if err == nil && p&AtLeastOnce != 0 {
+		err = a.missing()
+	}
+	return err
 }
 
 func (a *audit[K]) unwanted() error {

@@ -14,7 +14,11 @@ type Lock struct {
 }
 
 // NewLock returns the record of a lock that nobody holds.
-func NewLock() *Lock { return &Lock{r: new(recorder)} }
+func NewLock() *Lock {
+	l := new(Lock)
+	l.r = newRecorder(l.ask)
+	return l
+}
 
 // As returns the lock as the client of that name uses it.
 func (l *Lock) As(client string) *Lock { return &Lock{l.r, client} }

@@ -13,7 +13,11 @@ type Log[E comparable] struct {
 }
 
 // NewLog returns the record of an empty log.
-func NewLog[E comparable]() *Log[E] { return &Log[E]{r: new(recorder)} }
+func NewLog[E comparable]() *Log[E] {
+	l := new(Log[E])
+	l.r = newRecorder(l.ask)
+	return l
+}
 
 // As returns the log as the client of that name uses it.
 func (l *Log[E]) As(client string) *Log[E] { return &Log[E]{l.r, client} }

@@ -15,7 +15,11 @@ type Queue[E comparable] struct {
 }
 
 // NewQueue returns the record of an empty queue.
-func NewQueue[E comparable]() *Queue[E] { return &Queue[E]{r: new(recorder)} }
+func NewQueue[E comparable]() *Queue[E] {
+	q := new(Queue[E])
+	q.r = newRecorder(q.ask)
+	return q
+}
 
 // As returns the queue as the client of that name uses it.
 func (q *Queue[E]) As(client string) *Queue[E] { return &Queue[E]{q.r, client} }

@@ -73,6 +73,7 @@ type recorder struct {
 	clock int64     // counts calls and returns
 	began time.Time // outside of worlds
 
+	asked   bool  // there has been a check
 	checked int64 // the count at the last check …
 	verdict error // … and what that found
 }
@@ -182,7 +183,7 @@ func (r *recorder) check(ask func(ops []op) iter.Seq[question]) (verdict error) 
 func (r *recorder) look(ask func(ops []op) iter.Seq[question]) (known bool, verdict error) {
 	r.enter()
 	clock, verdict := r.clock, r.verdict
-	known = clock == r.checked
+	r.asked, known = true, clock == r.checked
 	var ops []op
 	if !known {
 		ops = slices.Clone(r.ops)

@@ -11,8 +11,8 @@ type Register[V comparable] struct{ m Map[struct{}, V] }
 
 // NewRegister returns the record of a register that holds a value.
 func NewRegister[V comparable](holds V) *Register[V] {
-	r := &Register[V]{*NewMap[struct{}, V]()}
-	r.m.name, r.m.first = "register", holds
+	r := &Register[V]{Map[struct{}, V]{name: "register", first: holds}}
+	r.m.r = newRecorder(r.m.ask)
 	return r
 }
 
@@ -48,7 +48,11 @@ type Map[K, V comparable] struct {
 }
 
 // NewMap returns the record of an empty map.
-func NewMap[K, V comparable]() *Map[K, V] { return &Map[K, V]{r: new(recorder), name: "map"} }
+func NewMap[K, V comparable]() *Map[K, V] {
+	m := &Map[K, V]{name: "map"}
+	m.r = newRecorder(m.ask)
+	return m
+}
 
 // As returns the map as the client of that name uses it. By default a client has the name
 // of its host.

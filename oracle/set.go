@@ -16,7 +16,11 @@ type Set[E comparable] struct {
 }
 
 // NewSet returns the record of an empty set.
-func NewSet[E comparable]() *Set[E] { return &Set[E]{r: new(recorder)} }
+func NewSet[E comparable]() *Set[E] {
+	s := new(Set[E])
+	s.r = newRecorder(s.ask)
+	return s
+}
 
 // As returns the set as the client of that name uses it.
 func (s *Set[E]) As(client string) *Set[E] { return &Set[E]{s.r, client} }

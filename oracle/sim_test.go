@@ -90,7 +90,7 @@ func TestRecordingChangesNothing(t *testing.T) {
 		}
 		a, b := r.Count()
 		ok, open = ok+a, open+b
-	}, dst.Seeds(10))
+	}, dst.Seeds(10), dst.AllowMissed())
 	if ok == 0 || open == 0 {
 		t.Errorf("%d requests were answered, and %d were not: want both", ok, open)
 	}

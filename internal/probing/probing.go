@@ -24,10 +24,14 @@ const (
 	Operation  // an operation of Host.Clients ran; true if it succeeded
 	Program    // the site is an argument of dst.Main that a host ran
 	Workload   // the site is a host of Host.Clients; true unless nearly all operations failed
+
+	Oracle      // the site is where an oracle was created; true if the test checked it
+	OracleCheck // likewise, for one that it checked; true if that had something to judge
 )
 
 func (k Kind) String() string {
-	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning", "Operation", "Program", "Workload"}[k]
+	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning", "Operation", "Program", "Workload",
+		"Oracle", "OracleCheck"}[k]
 }
 
 // Linked reports whether the program has probes.

@@ -1,0 +1,68 @@
+package oracle
+
+import (
+	"errors"
+	"iter"
+	"maps"
+	"runtime"
+	"slices"
+
+	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/sched"
+)
+
+// register has the calling goroutine's world, if any, look at an oracle when its run is over.
+func register(o hook.Oracle) {
+	w := sched.Current()
+	if w == nil {
+		return
+	}
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	pcs := make([]uintptr, 6)
+	o.Stack = pcs[:runtime.Callers(2, pcs)]
+	hook.Of(w).Oracles = append(hook.Of(w).Oracles, o)
+}
+
+// newRecorder returns the recorder of a model of linearizability. No later operation can make up for
+// a violation of that, since those in progress already count as unknown.
+func newRecorder(ask func([]op) iter.Seq[question]) *recorder {
+	r := new(recorder)
+	register(hook.Oracle{Conclude: func() hook.Conclusion {
+		c := hook.Conclusion{Checked: r.asked, Informed: slices.ContainsFunc(r.ops, op.informs)}
+		if r.asked && r.verdict == nil {
+			err := r.check(ask)
+			if _, c.Undecided = errors.AsType[*Undecided](err); !c.Undecided {
+				c.Violation = err
+			}
+		}
+		return c
+	}})
+	return r
+}
+
+// informs reports whether the operation has a result that could contradict others.
+func (o op) informs() bool {
+	return o.outcome == done && o.kind != write && o.kind != add && o.kind != release
+}
+
+// mayRepeat reports whether a consumer has observed effects that it must not observe again.
+func (e *Effects[K]) mayRepeat() bool {
+	return e.r.asked && e.r.verdict == nil && e.promise&AtMostOnce != 0 && len(e.observed) > 0
+}
+
+func (e *Effects[K]) hosts() []string {
+	if !e.r.asked { // the run may have ended before the test declared them
+		return nil
+	}
+	return slices.Concat(slices.Sorted(maps.Keys(e.windows)), slices.Sorted(maps.Keys(e.crashWindows)))
+}
+
+// conclude leaves out missing and partial effects, which the end of the run may have cut off.
+func (e *Effects[K]) conclude(w *sched.World) hook.Conclusion {
+	c := hook.Conclusion{Checked: e.r.asked, Informed: e.informed}
+	if e.r.asked && e.r.verdict == nil && len(e.observed) > 0 {
+		c.Violation = e.audit(w, e.observed).lasting(e.promise)
+	}
+	return c
+}

@@ -1,0 +1,129 @@
+//go:build dst
+
+package oracle_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+	"github.com/dstkit/dst/oracle"
+)
+
+func TestChild(t *testing.T) { child.Main(t) }
+
+func TestExpiredLease(t *testing.T) {
+	jobs := func(runs int) func(*dst.World) {
+		return func(w *dst.World) {
+			e := oracle.NewEffects[int](oracle.ExactlyOnce)
+			work := func(id int) {
+				e.Observe(id)
+				for range runs - 1 {
+					time.AfterFunc(5*time.Minute, func() { e.Observe(id) })
+				}
+			}
+			enqueue := dst.Op{Name: "enqueue", Do: func(_ context.Context, c dst.Call) error {
+				return e.Request(c.ID, func() error { go work(c.ID); return nil })
+			}}
+			w.Host("queue").Clients(dst.Workload{Until: time.Second, Checks: dst.Stops}, enqueue).Wait()
+			w.Eventually("each job runs once", time.Minute, e.Check)
+		}
+	}
+	dst.Run(t, jobs(1), dst.Seeds(2), dst.Limit(time.Minute))
+	dst.Run(t, jobs(2), dst.Seeds(1), dst.ExpectFailure("last check: repeated effect"))
+}
+
+func TestLateRead(t *testing.T) {
+	read := func(value int, accept bool) func(*dst.World) {
+		return func(*dst.World) {
+			r := oracle.NewRegister(7)
+			_ = r.Check()
+			_, _ = r.Read(is(value, nil))
+			if accept {
+				_ = r.Check()
+				_ = r.Write(1, ok)
+			}
+		}
+	}
+	dst.Run(t, read(7, false), dst.Seeds(1))
+	dst.Run(t, read(8, true), dst.Seeds(1))
+	dst.Run(t, read(8, false), dst.Seeds(1), dst.ExpectFailure("after the oracle's last check"))
+}
+
+func TestUnfinishedAndAcceptedEffectsPass(t *testing.T) {
+	dst.Run(t, func(*dst.World) {
+		unfinished := oracle.NewEffects[int](oracle.ExactlyOnce)
+		_ = unfinished.Check()
+		_ = unfinished.Batch([]int{1, 2}, ok)
+		unfinished.Observe(1)
+
+		accepted := oracle.NewEffects[int](oracle.ExactlyOnce)
+		accepted.Observe(1)
+		_ = accepted.Check()
+		accepted.Observe(2)
+	}, dst.Seeds(1))
+}
+
+func init() {
+	for name, use := range map[string]func(*dst.World, *oracle.Effects[int]){
+		"unchecked":  func(*dst.World, *oracle.Effects[int]) {},
+		"unobserved": func(_ *dst.World, e *oracle.Effects[int]) { _ = e.Check() },
+		"sometimes": func(w *dst.World, e *oracle.Effects[int]) {
+			if w.Seed() == 2 {
+				_ = e.Compare([]int{1})
+			}
+		},
+	} {
+		child.Tests[name] = func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				e := oracle.NewEffects[int](oracle.AtMostOnce)
+				_ = e.Request(1, ok)
+				use(w, e)
+			}, dst.Seeds(3))
+		}
+	}
+}
+
+func TestIdleOracleGetsANotice(t *testing.T) {
+	child.Run(t, "unchecked").Passes(t).Says(t, "the oracle at conclude_sim_test.go:", "never checked")
+	child.Run(t, "unobserved").Passes(t).Says(t, "so it checked nothing")
+	child.Run(t, "sometimes").Passes(t).HasNot(t, "the oracle")
+}
+
+func TestMayLoseInCrash(t *testing.T) {
+	for name, c := range map[string]struct {
+		end   func(*dst.Host)
+		loses bool
+	}{
+		"crash":      {(*dst.Host).Crash, true},
+		"power loss": {(*dst.Host).PowerLoss, true},
+		"paused":     {func(h *dst.Host) { h.Pause(); time.Sleep(time.Minute); h.Crash() }, true},
+		"stop":       {(*dst.Host).Stop, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				e := oracle.NewEffects[int](oracle.ExactlyOnce).MayLoseInCrash("db", time.Second)
+				db := w.Host("db", func() error { select {} })
+				_ = e.Request(1, ok)
+				time.Sleep(2 * time.Second)
+				_ = e.Request(2, ok)
+				c.end(db)
+				if recent, old := e.Compare([]int{1}), e.Compare([]int{2}); (recent == nil) != c.loses || old == nil {
+					w.Failf("without the recent effect: %v; without the old one: %v", recent, old)
+				}
+			}, dst.Seeds(1))
+		})
+	}
+}
+
+func TestUnknownHost(t *testing.T) {
+	type effects = oracle.Effects[int]
+	for _, allow := range []func(*effects, string, time.Duration) *effects{(*effects).MayLose, (*effects).MayLoseInCrash} {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("db")
+			_ = allow(oracle.NewEffects[int](oracle.ExactlyOnce), "bd", 0).Check()
+		}, dst.Seeds(1), dst.ExpectFailure(`found "bd"`))
+	}
+}

@@ -1,0 +1,73 @@
+package dst
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+const (
+	repeatTime  = 10 * time.Minute // outlasts the usual leases and retry delays
+	repeatSteps = 3000             // that even a short run may spend on it
+)
+
+// awaitRepeats lets the world idle if an oracle has observed effects that must not repeat, as a job
+// does when its lease expires. Hosts that poll make idle time costly, so the wait also ends when it has
+// added a tenth to the run's steps.
+func (w *World) awaitRepeats() {
+	sched.Enter()
+	needed := slices.ContainsFunc(hook.Of(w.sw).Oracles, func(o hook.Oracle) bool { return o.MayRepeat != nil && o.MayRepeat() })
+	sched.Leave()
+	if !needed {
+		return
+	}
+	steps, duration := w.Steps()+max(w.Steps()/10, repeatSteps), min(repeatTime, (w.limit-w.Elapsed())/4)
+	for waited := time.Duration(0); waited < duration && w.Steps() < steps; {
+		pause := min(max(waited/4, time.Second), duration-waited)
+		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
+		waited += pause
+	}
+}
+
+// concludeOracles reports what the test's own calls of its oracles have missed, when the run is over.
+func (w *World) concludeOracles() {
+	for _, o := range hook.Of(w.sw).Oracles {
+		place := event.Innermost(event.ProgramStack(o.Stack))
+		if o.Hosts != nil {
+			w.checkOracleHosts(place, o.Hosts())
+		}
+		if w.out.Returned {
+			w.concludeOracle(place, o.Conclude())
+		}
+	}
+}
+
+func (w *World) checkOracleHosts(place event.Frame, names []string) {
+	if i := slices.IndexFunc(names, func(name string) bool { return w.lookup(name) == nil }); i >= 0 {
+		w.out.Fail(event.Failure{
+			Kind: event.FailedCheck, Place: place, Name: "unknown host",
+			Message: fmt.Sprintf("%v: MayLose or MayLoseInCrash: expected a host, found %q; use the name given to World.Host", place, names[i]),
+		})
+	}
+}
+
+func (w *World) concludeOracle(place event.Frame, c hook.Conclusion) {
+	if c.Violation != nil {
+		w.out.Fail(event.Failure{
+			Kind: event.FailedCheck, Place: place, Name: event.Topic(c.Violation.Error()),
+			Message: fmt.Sprintf("%v: after the oracle's last check: %v", place, c.Violation),
+		})
+	} else if c.Undecided {
+		w.warn(fmt.Sprintf("the operations after the last check of the oracle at %v took too long to judge; use fewer clients or more keys", place))
+	}
+	w.probe(trial.Site{Kind: probing.Oracle, Name: place.String()}, c.Checked)
+	if c.Checked {
+		w.probe(trial.Site{Kind: probing.OracleCheck, Name: place.String()}, c.Informed)
+	}
+}
