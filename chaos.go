@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/chaos"
-	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -172,12 +171,13 @@ func (f *Faults) Count(k Kinds) (n int) {
 }
 
 // Excuses reports whether h may exit with an error or panic without failing the seed, because its
-// disk was full, failing or rotting since it last booted. Use it to ignore expected errors.
+// disk was full or failing within the last 30 seconds, or has rotted, since it last booted. Use it to
+// ignore expected errors. Nothing excuses a runtime error.
 func (f *Faults) Excuses(h *Host) bool {
 	f.w.in()
 	sched.Enter()
 	defer sched.Leave()
-	return h.current.Exposure == life.BadDisk
+	return h.badDisk()
 }
 
 // Broken returns the hosts that Degraded left broken.

@@ -6,7 +6,6 @@ import (
 
 	"github.com/dstkit/dst/internal/chaos"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
@@ -105,8 +104,8 @@ func (c chaosHost) Running() bool  { return c.Process() != nil }
 func (c chaosHost) Done() bool     { return c.h.current.Done() }
 func (c chaosHost) Boot()          { c.h.boot() }
 func (c chaosHost) Terminate()     { c.h.current.killer = nil; c.h.terminate() }
-func (c chaosHost) Excuse()        { c.h.current.Exposure = life.BadDisk }
 
+func (c chaosHost) Excuse(rots bool)                { c.h.current.DiskFault(rots) }
 func (c chaosHost) Move()                           { c.h.move() }
 func (c chaosHost) Timeouts() []time.Duration       { return c.h.timeouts() }
 func (c chaosHost) EndsSessions() bool              { return c.h.endsSessions() }

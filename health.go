@@ -219,7 +219,7 @@ func (w *World) checkHosts() {
 	for _, check := range []struct {
 		Checks
 		run func(*Clients)
-	}{{NoLeaks, (*Clients).checkLeaks}, {Stops, (*Clients).checkStops}} {
+	}{{NoLeaks, (*Clients).checkLeaks}, {AllChecks, func(*Clients) { w.awaitRepeats() }}, {Stops, (*Clients).checkStops}} {
 		if i := slices.IndexFunc(workloads, func(c *Clients) bool { return c.load.Checks&check.Checks != 0 }); i >= 0 {
 			check.run(workloads[i])
 		}

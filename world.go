@@ -1,6 +1,7 @@
 package dst
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -35,6 +36,7 @@ type World struct {
 	rng        *rand.Rand            // … for the test
 	hosts      []*Host               // by number minus one
 	spread     simtime.Spread        // of hosts' clocks
+	limit      time.Duration         // of virtual time
 	programs   bool                  // some are registered
 	loads      []load                // of programs of Main
 	executions []execution           // of programs of Executable
@@ -87,9 +89,8 @@ func newWorld(seed uint64, c *config, how *trial.Request) *World {
 	if c.gc {
 		w.sw.CollectGarbage()
 	}
-	if c.limit != 0 {
-		w.sw.SetLimit(c.limit)
-	}
+	w.limit = cmp.Or(c.limit, sched.DefaultLimit)
+	w.sw.SetLimit(w.limit)
 	if how.Schedule != "" {
 		if err := w.sw.SetStrategy(how.Schedule); err != nil {
 			panic("dst: " + err.Error()) // the name was checked
@@ -149,6 +150,7 @@ func (w *World) conclude(err error) {
 	if w.assertions != nil {
 		w.checkAssertions()
 	}
+	w.concludeOracles()
 	w.concludeEndings()
 	w.chaos.Tally(&w.out.Faults)
 	if err != nil && err != errStopped && err != errAbandoned {

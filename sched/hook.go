@@ -16,6 +16,8 @@ type (
 		WallOf        *Machine              // if not nil, new machines start with its wall time
 
 		PowerLosses []hook.PowerLoss // so far
+		Crashes     []hook.Crash
+		Oracles     []hook.Oracle
 
 		Timeouts func(*Machine, []*Event) []time.Duration // set by the world: see Machine.timeouts
 

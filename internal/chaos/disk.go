@@ -70,6 +70,6 @@ func rottingDisk(f *fault, d *sched.Stream) {
 	mode := d.N(5)
 	bad := [...]simfs.Faults{{LostWrite: p}, {Misdirected: p}, {BitFlip: p}, {BadSector: p}, {ReadFlip: p}}[mode]
 	damage := [...]string{"lost writes", "misdirected writes", "flipped stored bits", "developed bad sectors", "corrupted reads"}[mode]
-	f.excuses = true
+	f.excuses, f.rots = true, true
 	f.disturb(bad, "%s at a rate of %.3g%%", damage, 100*p)
 }

@@ -29,6 +29,7 @@ type fault struct {
 	claimed    []Host
 	links      []link // cut at some time during the fault
 	excuses    bool   // the claimed hosts may exit with an error
+	rots       bool   // its damage to their disks outlasts it
 	begin, end func() // end is optional
 
 	site       *track.Site        // that it is aimed at, or nil
@@ -98,11 +99,6 @@ func (e *Engine) begin(f *fault) {
 	e.world.Logf("fault %d: %s", f.Number, cmp.Or(f.plan, f.Text))
 	e.world.FaultBegan(f.Fault)
 	e.active, e.begun = append(e.active, f), append(e.begun, f)
-	for _, h := range f.claimed {
-		if e.Excuses(h) {
-			h.Excuse()
-		}
-	}
 	e.act(f.begin)
 	if f.duration > 0 {
 		f.after(f.duration, func() { e.finish(f) })
@@ -112,6 +108,11 @@ func (e *Engine) begin(f *fault) {
 func (e *Engine) finish(f *fault) {
 	f.ended = true
 	e.world.FaultEnded(f.Number)
+	if f.excuses {
+		for _, h := range f.claimed {
+			h.Excuse(f.rots)
+		}
+	}
 	e.active = slices.DeleteFunc(e.active, func(other *fault) bool { return other == f })
 	if f.end != nil {
 		e.act(f.end)

@@ -40,7 +40,7 @@ type Host interface {
 	SetStalls(on bool)
 	Pause()
 	Resume()
-	Excuse()                   // allows the current process to exit with an error or panic
+	Excuse(rots bool)          // notes the end of a disk fault, for which the process may still stop
 	Move()                     // gives a host that is down a new address
 	Timeouts() []time.Duration // the time left until each of its timeouts expires
 	EndsSessions() bool        // it is a ready-made server that EndSession applies to

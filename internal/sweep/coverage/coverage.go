@@ -45,6 +45,14 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 				warn(fmt.Sprintf("in %d of %s, 90%% or more of the operations of Host.Clients on %s failed, so the test checked little (-v -dst.v=2 shows their errors)",
 					bad, text.Count(n.Reached, "seed"), n.Name))
 			}
+		case probing.Oracle:
+			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
+				warn(fmt.Sprintf("the oracle at %s was never checked in %d seeds; call its Check or Compare", n.Name, n.Reached))
+			}
+		case probing.OracleCheck:
+			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
+				warn(fmt.Sprintf("the oracle at %s saw no effect and no successful read in %d seeds, so it checked nothing", n.Name, n.Reached))
+			}
 		case probing.Chaos:
 			const idle = "Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)"
 			switch {
