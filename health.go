@@ -168,6 +168,9 @@ func (w *World) checkHosts() {
 	if w.leaks != nil {
 		w.leaks.check()
 	}
+	if slices.ContainsFunc(workloads, func(c *Clients) bool { return c.load.Checks != 0 }) {
+		w.awaitRepeats()
+	}
 	if i := slices.IndexFunc(workloads, func(c *Clients) bool { return c.load.Checks&Stops != 0 }); i >= 0 {
 		workloads[i].checkStops()
 	}

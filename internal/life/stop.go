@@ -35,4 +35,4 @@ func acknowledges(message string, sig syscall.Signal) bool {
 }
 
 // HadBadDisk reports whether the process's disk has ever been faulty.
-func (p *Process) HadBadDisk() bool { return p.Exposure == BadDisk }
+func (p *Process) HadBadDisk() bool { return p.diskFailed != nil }
