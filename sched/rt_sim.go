@@ -15,7 +15,7 @@ const Simulated = true
 // The structures in rt.go are copies of the runtime's. A toolchain that an older dst has
 // built would read other fields: better to stop here than to fail anywhere.
 func init() {
-	if rtLayout() != [...]uintptr{unsafe.Offsetof(rtWorld{}.looped), unsafe.Offsetof(rtProcess{}.live), unsafe.Sizeof(rtClock{}), unsafe.Sizeof(rtStep{}), unsafe.Sizeof(goroutineInfo{}), unsafe.Sizeof(rtSchedule{})} {
+	if rtLayout() != [...]uintptr{unsafe.Offsetof(rtWorld{}.looped), unsafe.Offsetof(rtProcess{}.live), unsafe.Sizeof(rtClock{}), unsafe.Sizeof(rtStep{}), unsafe.Sizeof(goroutineInfo{}) + unsafe.Sizeof(hook.Goroutine{}), unsafe.Sizeof(rtSchedule{})} {
 		panic("sched: package runtime was built from another version of dst; run the tests with the dst command of the same version")
 	}
 }
