@@ -7,11 +7,11 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/internal/linked"
-	"github.com/dstkit/dst/internal/recovery"
 )
 
 // Executable returns a function that runs a main package as an ordinary executable, with cgo:
@@ -82,7 +82,7 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 	}
 	ending := life.Ending{Cause: life.Panicked, Code: code, Signal: sig, Text: what + ": " + crash.Message}
 	aborted := strings.HasPrefix(crash.Message, "SIGABRT") // C's way to stop on purpose
-	ending.RuntimeError = crash.Fatal && !aborted || recovery.ClassOfText(crash.Message) != recovery.Explicit
+	ending.RuntimeError = crash.Fatal && !aborted || panics.ClassOfText(crash.Message) != panics.Explicit
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
 		h.suggestAllowPanics(ending)
 		w.fail(event.Failure{

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/life"
-	"github.com/dstkit/dst/internal/recovery"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -44,7 +44,7 @@ func panicked(v any, fatal bool) {
 		leave(true)
 	}
 	ending := life.Ending{Cause: life.Panicked, Code: 2, Text: what + ": " + value}
-	ending.RuntimeError = fatal || recovery.ClassOfText(value) != recovery.Explicit
+	ending.RuntimeError = fatal || panics.ClassOfText(value) != panics.Explicit
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
 		h.suggestAllowPanics(ending)
 		f.Message = h.processName(p) + " " + what + ": " + value
@@ -75,8 +75,8 @@ func recovered(err runtime.Error, entry uintptr, skip int) {
 	}
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	class := recovery.ClassOf(err)
-	if stack, ok := recovery.Capture(entry, skip); ok && !stack.Intended(class) {
+	class := panics.ClassOf(err)
+	if stack, ok := panics.Capture(entry, skip); ok && !stack.Intended(class) {
 		w.failCaught(err, stack.Program(), "recovered by "+stack.Guard().Func())
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/antithesis"
+	"github.com/dstkit/dst/internal/check/panics"
 	_ "github.com/dstkit/dst/internal/hostdeps" // the linker looks for it
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/kernel"
@@ -15,7 +16,6 @@ import (
 	"github.com/dstkit/dst/internal/native"
 	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/point/track"
-	"github.com/dstkit/dst/internal/recovery"
 	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
@@ -165,7 +165,7 @@ func osExit(code int) {
 		w.hooks.Exiting(w.hostOf(sched.CurrentProcess()).label(), code)
 	}
 	if err := kernel.Panicking(); err != nil && !w.panics {
-		w.failCaught(err, recovery.Origin(), "a deferred function then exited")
+		w.failCaught(err, panics.Origin(), "a deferred function then exited")
 	}
 	p.End(code & 0xff)
 	leave(true)

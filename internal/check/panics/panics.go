@@ -1,9 +1,9 @@
-// Package recovery decides whether a program meant to recover from a runtime error.
+// Package panics decides whether a program meant to recover from a runtime error.
 //
 // A function that guards its own code expects the error, as a parser does that reads beyond its
 // input. A function that catches whatever other code does only keeps the process alive, and the
 // error is a bug. The stack at the time of the recovery tells the two apart.
-package recovery
+package panics
 
 import (
 	"path"
