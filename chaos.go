@@ -184,14 +184,14 @@ func (f *Faults) Count(k Kinds) (n int) {
 	return f.engine.Count(chaos.Kinds(k))
 }
 
-// Excuses reports whether h may exit with an error or panic without failing the seed, because its
-// disk was full or failing within the last 30 seconds, or has rotted, since it last booted. Use it to
-// ignore expected errors. Nothing excuses a runtime error.
+// Excuses reports whether the disk of h was full, failing or rotting since h last booted. Use it to
+// ignore expected errors. The process may also exit with an error or call panic without failing the
+// seed, but only within 30 seconds of a full or failing disk.
 func (f *Faults) Excuses(h *Host) bool {
 	f.w.in()
 	sched.Enter()
 	defer sched.Leave()
-	return h.badDisk()
+	return h.badDisk() || h.current.HadBadDisk()
 }
 
 // Broken returns the hosts that Degraded left broken.

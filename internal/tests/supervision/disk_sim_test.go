@@ -37,16 +37,19 @@ func TestDiskExcusesOnlyAPromptStop(t *testing.T) {
 }
 
 func TestOnlyRotExcusesForGood(t *testing.T) {
-	for _, kind := range []dst.Kinds{dst.FullDisks, dst.RottingDisks} {
-		dst.Run(t, func(w *dst.World) {
+	stopLate := func(kind dst.Kinds) func(*dst.World) {
+		return func(w *dst.World) {
 			app := w.Host("app", func() error { select {} })
 			faults := w.Chaos(dst.Chaos{Kinds: kind, Until: 10 * time.Second})
 			faults.Wait()
-			hit, soon := faults.Count(kind) > 0, faults.Excuses(app)
 			time.Sleep(time.Minute)
-			if late := faults.Excuses(app); soon != hit || late != (hit && kind == dst.RottingDisks) {
-				w.Failf("after %d of %v, Excuses is %v, and %v a minute later", faults.Count(kind), kind, soon, late)
+			if hit := faults.Count(kind) > 0; faults.Excuses(app) != hit {
+				w.Fatalf("after %d of %v, Excuses is %v", faults.Count(kind), kind, !hit)
+			} else if hit {
+				app.Do(func() { panic("bad data") })
 			}
-		}, dst.Seeds(5))
+		}
 	}
+	dst.Run(t, stopLate(dst.RottingDisks))
+	dst.Run(t, stopLate(dst.FullDisks), dst.ExpectFailure("bad data"))
 }
