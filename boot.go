@@ -15,12 +15,13 @@ import (
 // context, as is everything in this file unless noted.
 type boot struct {
 	*life.Process
-	pkg       *mainPackage // if main is a result of Main or Command
-	companion *process     // see processFor
-	tasks     []*task      // that the process has not finished
-	waits     []*wait      // that end with the process
-	timer     sched.Event  // kills a process that outlasts a planned stop, or restarts one that has ended
-	overdue   func()       // if set, called before that kill
+	pkg       *mainPackage  // if main is a result of Main or Command
+	companion *process      // see processFor
+	tasks     []*task       // that the process has not finished
+	waits     []*wait       // that end with the process
+	timer     sched.Event   // kills a process that outlasts a planned stop, or restarts one that has ended
+	overdue   func()        // if set, called before that kill
+	gaveUp    []event.Frame // the call of http.Server.Shutdown that has timed out during that stop, or nil
 
 	exit   *event.Event     // nil unless events were requested
 	killer *event.Injection // the last attempt to end the process

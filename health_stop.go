@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"time"
+	_ "unsafe" // for go:linkname
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
@@ -25,6 +26,26 @@ func (h *Host) StopTimeout(d time.Duration) *Host {
 }
 
 func (h *Host) grace() time.Duration { return cmp.Or(h.stopTimeout, stopGrace) }
+
+// shutdownHook is called by the net/http of simulation builds when the context of Server.Shutdown ends
+// before the requests do. See internal/seam/files/net/http.
+//
+//go:linkname shutdownHook
+var shutdownHook func() //nolint:unused // read by net/http
+
+func init() { shutdownHook = shutdownGaveUp }
+
+func shutdownGaveUp() {
+	w := current.Load()
+	if w == nil || w.sw != sched.Current() {
+		return
+	}
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	if h := w.hostOf(sched.CurrentProcess()); h != nil && h.current.Stopping {
+		h.current.gaveUp = event.Callers()
+	}
+}
 
 // idleBeforeStop precedes the stop that confirms a failed one. The Shutdown of net/http waits up to
 // 5 seconds for a connection that a client has dialed and not yet used.
@@ -75,14 +96,18 @@ func (c *Clients) checkStop(h *Host) {
 func (c *Clients) stopFailure(h *Host, b *boot) *event.Failure {
 	sched.Enter()
 	defer sched.Leave()
-	if b.End == nil || !b.End.FailedStop(h.stopSignal) {
+	if b.End == nil || !b.End.FailedStop(h.stopSignal) && b.gaveUp == nil {
 		return nil
 	}
 	if b.HadBadDisk() { // Close is right to report a write that has failed earlier
 		h.w.warn(fmt.Sprintf("host %s failed to stop after a fault of its disk, which does not fail the seed", h.name))
 		return nil
 	}
-	f := c.failure("failed stop of "+h.name, "host %s did not stop cleanly after %s: it %s", h.name, h.stopSignalName(), b.End.Text)
+	how := "it " + b.End.Text
+	if b.gaveUp != nil {
+		how = fmt.Sprintf("http.Server.Shutdown (%v) gave up on a request that was still running, and %s", b.gaveUp[0], how)
+	}
+	f := c.failure("failed stop of "+h.name, "host %s did not stop cleanly after %s: %s", h.name, h.stopSignalName(), how)
 	if f.Kind, f.Host = event.EarlyExit, h.name; b.End.Err == nil {
 		last, tail := h.outputTail()
 		f.Message, f.Detail = f.Message+last, tail

@@ -18,7 +18,7 @@ func patches(release string) []Patch {
 	list = append(list, memoPatches()...)
 	list = append(list, netPatches()...)
 	list = append(list, orderPatches(release)...)
-	list = append(list, tlsPatch())
+	list = append(list, tlsPatch(), httpPatch())
 	list = append(list, linknamePatch())
 	list = append(list, portablePatches(release)...)
 	return list

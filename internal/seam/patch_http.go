@@ -1,0 +1,8 @@
+package seam
+
+// httpPatch reports a graceful shutdown that gives up, whose error most programs only log.
+func httpPatch() Patch {
+	return Patch{File: "net/http/server.go", Edits: []Edit{
+		{In: "func (s *Server) Shutdown(", Find: "\t\t\treturn ctx.Err()\n", Replace: "\t\t\tif dstGaveUp != nil {\n\t\t\t\tdstGaveUp()\n\t\t\t}\n$0"},
+	}}
+}
