@@ -137,6 +137,7 @@ func (c *Clients) chosen(t turn) bool {
 // An attempt is an operation in progress. Its fields are used in kernel context.
 type attempt struct {
 	op        *operation
+	client    int
 	task      *task // nil if the host was down
 	boot      *boot
 	event     *event.Event // nil unless events were requested
@@ -155,7 +156,7 @@ func (a *attempt) running() bool { return a.task != nil && !a.ended && a.boot.En
 
 // perform runs a turn's operation on the host, and counts its result.
 func (c *Clients) perform(t turn) *attempt {
-	a := &attempt{op: t.op}
+	a := &attempt{op: t.op, client: t.Client}
 	if pending := c.launch(t, a); pending != nil {
 		pending.park("an operation of Host.Clients on " + c.h.name)
 	}

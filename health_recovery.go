@@ -120,6 +120,10 @@ func (c *Clients) succeedAll(m mix, predicate string, pause time.Duration) bool 
 	return true
 }
 
+// orderedPasses is how often succeedAs tries the operations in turn, before it adds batches of load. An
+// operation may need another order, or a concurrent one, as a poll needs a publish.
+const orderedPasses = 5
+
 // succeedAs runs the operations in turn until each has succeeded. All are repeated, since one may
 // depend on the effect of another. It returns the last attempt of those that never have.
 func (c *Clients) succeedAs(client int, m mix, pause time.Duration) map[*operation]*attempt {
@@ -127,6 +131,7 @@ func (c *Clients) succeedAs(client int, m mix, pause time.Duration) map[*operati
 	for _, op := range m {
 		pending[op] = nil
 	}
+	passes := 0
 	c.h.w.persist(c.load.Patience, func() bool {
 		for _, op := range m {
 			if len(pending) == 0 {
@@ -137,6 +142,13 @@ func (c *Clients) succeedAs(client int, m mix, pause time.Duration) map[*operati
 				time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
 			} else if _, ok := pending[op]; ok {
 				pending[op] = a
+			}
+		}
+		if passes++; passes >= orderedPasses && 0 < len(pending) && len(pending) < len(m) {
+			for _, a := range c.runBatch(m, 4*len(m)) {
+				if a.client == client && !a.failed {
+					delete(pending, a.op)
+				}
 			}
 		}
 		return len(pending) == 0
@@ -176,19 +188,29 @@ const (
 func (c *Clients) checkUnderLoad(m mix) {
 	w := c.h.w
 	var (
-		earlier        []recovery.Errors
-		batch, lasting []*attempt
+		earlier  []recovery.Errors
+		lasting  []recovery.Symptom
+		attempts []*attempt
 	)
 	clean := func() bool {
 		calls := laterBatchCalls
 		if earlier == nil {
 			calls = firstBatchCalls
 		}
-		batch = c.runBatch(m, max(c.rounds()/firstBatchShare, (calls-1)/c.load.Clients+1))
-		lasting = slices.DeleteFunc(slices.Clone(batch), func(a *attempt) bool { return !a.failed || !recovery.Lasting(a.error(), c.usual, earlier) })
+		attempts = c.runBatch(m, max(c.rounds()/firstBatchShare, (calls-1)/c.load.Clients+1))
+		sched.Enter()
+		defer sched.Leave()
+		var batch recovery.Batch
+		for _, a := range attempts {
+			batch = append(batch, recovery.Call{Error: a.error(), Failed: a.failed})
+		}
+		if earlier != nil {
+			batch.AddFrequent(w.seen.errors)
+		}
 		errs := recovery.Errors{}
-		for _, a := range lasting {
-			errs[a.error()] = true
+		lasting = slices.DeleteFunc(batch.Symptoms(), func(s recovery.Symptom) bool { return !recovery.Lasting(s.Error, c.usual, earlier) })
+		for _, s := range lasting {
+			errs[s.Error] = true
 		}
 		earlier = append(earlier, errs)
 		return len(lasting) == 0 && !w.terms.allBatches
@@ -197,27 +219,23 @@ func (c *Clients) checkUnderLoad(m mix) {
 	for !recovered && len(earlier) < recovery.MinBatches {
 		recovered = clean()
 	}
-	if recovered || w.terms.allBatches {
-		return
-	}
-	for _, op := range m {
-		other := func(a *attempt) bool { return a.op != op }
-		if failed := slices.DeleteFunc(slices.Clone(lasting), other); len(failed) > 0 {
-			c.reportLasting(m, failed, len(slices.DeleteFunc(slices.Clone(batch), other)))
+	for _, s := range lasting {
+		if !w.terms.allBatches {
+			c.reportLasting(m, s, attempts[s.First])
 		}
 	}
 }
 
-// reportLasting reports the failed attempts of one operation, out of some calls in the last batch.
-func (c *Clients) reportLasting(m mix, failed []*attempt, calls int) {
-	w, a := c.h.w, failed[0]
-	extent := fmt.Sprintf("%d of %d calls under load", len(failed), calls)
+// reportLasting reports a symptom of the last batch, with its first attempt.
+func (c *Clients) reportLasting(m mix, s recovery.Symptom, a *attempt) {
+	w := c.h.w
+	extent := fmt.Sprintf("%d of %d calls under load", s.Failures, s.Calls)
 	if len(m) < len(c.ops) {
 		extent += fmt.Sprint(" of only ", m)
 	}
 	f := c.failureOf(a, "failing", fmt.Sprintf("still fails %s: %s (%s)", c.afterPatience(), a.failure, extent))
 	sched.Enter()
-	w.lasting = &lastingError{a.error(), f}
+	w.lasting = &lastingError{s.Error, f}
 	sched.Leave()
 	w.fatalUnlessKnown(f)
 }

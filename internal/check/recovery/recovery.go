@@ -15,10 +15,11 @@ import (
 type Error struct {
 	Op    string
 	shape string
+	often bool // in place of a shape: it fails often, with whatever errors
 }
 
 // ErrorOf returns the Error for a message. Words with digits, such as ports and IDs, do not count.
-func ErrorOf(op, message string) Error { return Error{op, event.Shape(message)} }
+func ErrorOf(op, message string) Error { return Error{Op: op, shape: event.Shape(message)} }
 
 // Errors is a set of errors.
 type Errors map[Error]bool
@@ -48,6 +49,61 @@ func differByName(a, b []string) bool {
 		}
 	}
 	return false
+}
+
+// A Call is the result of one call of an operation.
+type Call struct {
+	Error  // only its Op, unless the call has failed
+	Failed bool
+}
+
+// A Batch holds the calls of some rounds of load.
+type Batch []Call
+
+// A Symptom is an error in a batch.
+type Symptom struct {
+	Error
+	First           int // the position of its first call
+	Failures, Calls int // of the operation: those with the error, and all
+}
+
+// tally returns each error of the batch, followed by the sum of each operation's errors.
+func (b Batch) tally() (list []Symptom) {
+	calls := map[string]int{}
+	for _, c := range b {
+		calls[c.Op]++
+	}
+	for _, sum := range []bool{false, true} {
+		for first, c := range b {
+			if !c.Failed {
+				continue
+			} else if sum {
+				c.Error = Error{Op: c.Op, often: true}
+			}
+			i := slices.IndexFunc(list, func(s Symptom) bool { return s.Error == c.Error })
+			if i < 0 {
+				i, list = len(list), append(list, Symptom{Error: c.Error, First: first, Calls: calls[c.Op]})
+			}
+			list[i].Failures++
+		}
+	}
+	return list
+}
+
+// Symptoms returns the errors of the batch. If most calls of an operation fail, that is a symptom of
+// its own, since damage can also make a usual error more frequent.
+func (b Batch) Symptoms() []Symptom {
+	return slices.DeleteFunc(b.tally(), func(s Symptom) bool { return s.often && 2*s.Failures <= s.Calls })
+}
+
+// AddFrequent makes that symptom usual for the operations of which over a quarter of the calls fail.
+// The gap to a half leaves room for chance.
+func (b Batch) AddFrequent(usual Errors) {
+	for _, s := range b.tally() {
+		if s.often && 4*s.Failures > s.Calls {
+			usual[s.Error] = true
+		}
+	}
 }
 
 // MinBatches is how many batches in a row must have an error before it counts as lasting.

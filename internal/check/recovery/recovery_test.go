@@ -1,6 +1,9 @@
 package recovery
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
 
 func TestLasting(t *testing.T) {
 	usual := Errors{ErrorOf("pay", "alice has no funds"): true, ErrorOf("pay", "order 17: Bad Request"): true}
@@ -20,6 +23,27 @@ func TestLasting(t *testing.T) {
 	} {
 		if got := Lasting(ErrorOf(c.op, c.message), usual, c.earlier); got != c.want {
 			t.Errorf("%s fails with %q after %v: got %v, want %v", c.op, c.message, c.earlier, got, c.want)
+		}
+	}
+}
+
+func TestUsualErrorBecomesFrequent(t *testing.T) {
+	busy := ErrorOf("get", "busy")
+	ofTen := func(failures int) (b Batch) {
+		for i := range 10 {
+			b = append(b, Call{busy, i < failures})
+		}
+		return b
+	}
+	for _, c := range []struct {
+		without, with int // failures, without and with faults
+		want          bool
+	}{{2, 6, true}, {2, 5, false}, {3, 6, false}} {
+		usual := Errors{busy: true}
+		ofTen(c.without).AddFrequent(usual)
+		got := slices.ContainsFunc(ofTen(c.with).Symptoms(), func(s Symptom) bool { return Lasting(s.Error, usual, nil) })
+		if got != c.want {
+			t.Errorf("%d failures instead of %d: got a symptom: %v, want %v", c.with, c.without, got, c.want)
 		}
 	}
 }

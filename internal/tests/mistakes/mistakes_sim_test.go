@@ -13,7 +13,7 @@ import (
 const (
 	leak     = "leak"
 	hang     = "has not returned|still running|after its .*deadline"
-	degraded = "still fail|recover"
+	degraded = "still fails"
 	panicked = "runtime error"
 	badStop  = "SIGTERM"
 	effect   = "effect"
@@ -60,7 +60,7 @@ var pairs = []struct {
 	{"RateNeverRestored", rateNeverRestored, degraded},
 	{"AbandonedSender", abandonedSender, leak},
 	{"StoppedTicker", stoppedTicker, leak},
-	{"SubscriberNotRemoved", subscriberNotRemoved, either(leak, degraded, badStop)},
+	{"SubscriberNotRemoved", subscriberNotRemoved, either(leak, degraded, badStop, "has not succeeded")},
 	{"RenewalNotCanceled", renewalNotCanceled, leak},
 	{"LockHeldOnError", lockHeldOnError, hang},
 	{"DoneSkippedOnError", doneSkippedOnError, badStop},
@@ -73,6 +73,7 @@ var pairs = []struct {
 }
 
 func TestMistakes(t *testing.T) {
+	skipIfShort(t)
 	for _, p := range pairs {
 		t.Run(p.name, func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) { p.program(w, true) },
@@ -82,9 +83,17 @@ func TestMistakes(t *testing.T) {
 }
 
 func TestTwins(t *testing.T) {
+	skipIfShort(t)
 	for _, p := range pairs {
 		t.Run(p.name, func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) { p.program(w, false) })
 		})
+	}
+}
+
+func skipIfShort(t *testing.T) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("the corpus is one of the long tests")
 	}
 }
