@@ -31,13 +31,17 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 	abovePeak := func(levels leaks.Levels) []leaks.Class {
 		return levels.Select(func(c leaks.Class) bool { return trendOf(c) != nil && levels[c] > trendOf(c).Peak() })
 	}
-	for ; len(suspects) > 0 && r.repeat(suspects); budget = noBudget {
+	for ; len(suspects) > 0; budget = noBudget {
+		if !r.repeat(suspects) {
+			l.concludeOutage(suspects, trends)
+			return
+		}
 		levels := l.settle(abovePeak, budget)
 		next, courses := map[leaks.Class]leaks.Trend{}, map[leaks.Class]leaks.Course{}
 		for c, n := range levels {
 			if t := trendOf(c); t != nil {
 				t = append(t, n)
-				if courses[c] = t.Judge(r.calls, l.ceiling(c)); courses[c] != leaks.LevelsOff {
+				if courses[c] = t.Judge(r.calls); courses[c] != leaks.LevelsOff {
 					next[c] = t
 				}
 			}
@@ -45,25 +49,28 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 		trends, suspects = next, l.unreported(levels.Select(func(c leaks.Class) bool { return next[c] != nil }))
 		for _, c := range suspects {
 			if courses[c] == leaks.KeepsGrowing {
-				l.reportGrowth(c, trends[c])
+				l.reportGrowth(c, trends[c].Evidence())
 			}
 		}
 		suspects = l.unreported(suspects)
 	}
 }
 
-// ceiling returns the level above which a class that still grows is a leak. One that ran into the
-// limit on descriptors would seem to level off.
-func (l *leakCheck) ceiling(c leaks.Class) int {
+// concludeOutage is called when no operation succeeds any more. A class that has grown until then has
+// used up a limit, such as that of a database on its connections.
+func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Class]leaks.Trend) {
+	for _, c := range suspects {
+		if trends[c].Exhausts() {
+			l.reportGrowth(c, trends[c].Evidence()+", until no operation succeeded")
+			return
+		}
+	}
 	sched.Enter()
 	defer sched.Leave()
-	if p := l.w.lookup(c.Host).m.Process(); p != nil && c.Kind != leaks.Goroutine {
-		return int(min(p.DescriptorLimit()/4*3, leaks.LargestPool))
-	}
-	return leaks.LargestPool
+	l.w.warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks, since no operation succeeded when it repeated the workload after the body; %s", suspects[0].Host, leaveRunning))
 }
 
-func (l *leakCheck) reportGrowth(c leaks.Class, t leaks.Trend) {
+func (l *leakCheck) reportGrowth(c leaks.Class, evidence string) {
 	members := l.census()[c]
 	if len(members) == 0 { // its process has just ended
 		return
@@ -71,7 +78,7 @@ func (l *leakCheck) reportGrowth(c leaks.Class, t leaks.Trend) {
 	sched.Enter()
 	l.w.note("if these grow with the data by design, pass dst.AllowLeak to dst.Run; if a timeout releases them, set a longer Workload.Patience")
 	sched.Leave()
-	l.report(leaks.Leak{Class: c, Example: leaks.Typical(members), Count: len(members), Evidence: t.Evidence()})
+	l.report(leaks.Leak{Class: c, Example: leaks.Typical(members), Count: len(members), Evidence: evidence})
 }
 
 // repetitions repeat the load and the faults of a run after its body. They only measure what the run
@@ -98,6 +105,11 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 		r.engine = w.chaos
 		r.scenarios = slices.DeleteFunc(slices.Clone(w.scenarios), func(s *Scenario) bool { return !s.endsByItself() })
 		r.direct = w.injector.scriptedFaults > 0 && len(r.scenarios) == 0
+	}
+	for _, h := range w.hosts {
+		if h.underTest() { // a leak that ran into the limit would seem to level off
+			h.m.Process().LiftDescriptorLimit()
+		}
 	}
 	w.sw.EndStalls()
 	hook.Of(w.sw).Unplanned = true
@@ -133,16 +145,10 @@ func (r *repetitions) repeat(suspects []leaks.Class) bool {
 	endFaults()
 	attempts := slices.Concat(batches...)
 	r.calls += len(attempts)
-	works := anySucceeded(attempts) || w.persist(r.workloads[0].load.Patience, func() bool {
+	return anySucceeded(attempts) || w.persist(r.workloads[0].load.Patience, func() bool {
 		c := r.workloads[0] // the faults may have left no time for a success
 		return anySucceeded(c.runBatch(c.ops, len(c.ops)))
 	})
-	if !works {
-		sched.Enter()
-		defer sched.Leave()
-		w.warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks, since no operation succeeds after the body; %s", suspects[0].Host, leaveRunning))
-	}
-	return works
 }
 
 const leaveRunning = "leave the hosts running and their clients open"

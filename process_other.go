@@ -72,7 +72,7 @@ func (*system) close()                                     {}
 func (*system) machine(*Host) *machine                     { return nil }
 func (*system) program(path string, main func() int) error { return nil }
 
-func (*process) DescriptorLimit() uint64            { return 0 }
+func (*process) LiftDescriptorLimit()               {}
 func (*process) Descriptors() []descriptor.Open     { return nil }
 func (*process) Scheduled() *sched.Process          { return nil }
 func (*process) WatchOpens(func() []hook.Goroutine) {}

@@ -16,7 +16,7 @@ var elsewhere = []string{
 	// They have no per-process variables, and what hosts call of them uses only hostdeps.
 	"maps", "/simrand", "/internal/antithesis", "/internal/bench", "/internal/platform", "/internal/probing",
 	// They run in the test itself or in kernel context.
-	"/internal/check/leaks", "/internal/check/recovery", "/internal/inventory", "/internal/sweep/setting",
+	"/internal/check/leaks", "/internal/check/panics", "/internal/check/recovery", "/internal/inventory", "/internal/sweep/setting",
 	"/internal/harness", "/internal/image", "/internal/installed", "/internal/life", "/internal/native", "/internal/pki", "/internal/record", "/internal/rerun", "/internal/sweep/testbin", "/internal/trial",
 }
 

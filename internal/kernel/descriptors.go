@@ -15,8 +15,8 @@ var _ descriptor.Table = (*Process)(nil)
 // WatchOpens implements [descriptor.Table].
 func (p *Process) WatchOpens(origin func() []hook.Goroutine) { p.atOpen = origin }
 
-// DescriptorLimit returns how many descriptors may be open.
-func (p *Process) DescriptorLimit() uint64 { return p.nofile.cur }
+// LiftDescriptorLimit raises the limit on open descriptors as far as the table allows.
+func (p *Process) LiftDescriptorLimit() { p.nofile = rlimit{fdRange, fdRange} }
 
 // Wrapped is called with the field in which a new os.File or net.Conn holds its descriptor. A file
 // that has had several such objects has no single owner, so it never counts as collected.

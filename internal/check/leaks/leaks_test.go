@@ -55,16 +55,22 @@ func TestTrend(t *testing.T) {
 		"leak":              {func(n int) int { return n }, 360, KeepsGrowing, 8},
 		"leak with pauses":  {func(n int) int { return (n + 1) / 2 }, 360, KeepsGrowing, 15},
 		"leak of few calls": {func(n int) int { return n }, 10, KeepsGrowing, 32},
-		"above the ceiling": {func(n int) int { return 1500 * n }, 360, KeepsGrowing, 2},
+		"larger than pools": {func(n int) int { return 1500 * n }, 360, KeepsGrowing, 2},
 	} {
 		trend, got := Trend{c.level(0)}, Undecided
 		for n := 1; got == Undecided && n < 100; n++ {
 			trend = append(trend, c.level(n))
-			got = trend.Judge(n*c.calls, LargestPool)
+			got = trend.Judge(n * c.calls)
 		}
 		if got != c.want || len(trend)-1 != c.repetitions {
 			t.Errorf("%s: got course %d for %v, want %d after %d repetitions", name, got, trend, c.want, c.repetitions)
 		}
+	}
+}
+
+func TestExhausts(t *testing.T) {
+	if once, twice := (Trend{1, 5, 5}).Exhausts(), (Trend{1, 5, 9}).Exhausts(); once || !twice {
+		t.Errorf("got %v after one growth and %v after two, want false and true", once, twice)
 	}
 }
 

@@ -7,7 +7,7 @@ const (
 	minGrowths  = 8    // repetitions with growth that make a leak, if they had enoughCalls together
 	enoughCalls = 2500 // of operations
 	maxGrowths  = 32   // that make a leak in any case
-	LargestPool = 2048 // members; twice as many descriptors exhaust the default limit
+	largestPool = 2048 // members
 )
 
 // A Trend holds the level of a class before the first repetition of the load, and after each one.
@@ -34,9 +34,8 @@ func (t Trend) grew() bool {
 	return gain > 0 && 4*gain*(len(earlier)-1) >= earlier.Peak()-t[0]
 }
 
-// Judge judges a trend after a repetition. Calls is the number of operations in all repetitions,
-// and ceiling is the level above which no further repetition has room.
-func (t Trend) Judge(calls, ceiling int) Course {
+// Judge judges a trend after a repetition. Calls is the number of operations in all repetitions.
+func (t Trend) Judge(calls int) Course {
 	if !t.grew() {
 		// A repeated fault can miss its window, so growth may pause once.
 		if len(t) > 2 && t[:len(t)-1].grew() {
@@ -44,14 +43,20 @@ func (t Trend) Judge(calls, ceiling int) Course {
 		}
 		return LevelsOff
 	}
-	growths := 0
-	for n := 2; n <= len(t); n++ {
-		if t[:n].grew() {
-			growths++
-		}
-	}
-	if growths >= minGrowths && calls >= enoughCalls || growths >= maxGrowths || t.Peak() > ceiling {
+	if n := t.growths(); n >= minGrowths && calls >= enoughCalls || n >= maxGrowths || t.Peak() > largestPool {
 		return KeepsGrowing
 	}
 	return Undecided
+}
+
+// Exhausts reports whether the trend explains why the service has stopped working. Pools often grow once.
+func (t Trend) Exhausts() bool { return t.growths() > 1 }
+
+func (t Trend) growths() (count int) {
+	for n := 2; n <= len(t); n++ {
+		if t[:n].grew() {
+			count++
+		}
+	}
+	return count
 }

@@ -56,6 +56,23 @@ func TestGrowth(t *testing.T) {
 	}, one, dst.ExpectFailure(leak))
 }
 
+// A leak from a bounded pool levels off too, but only when the service has stopped working.
+func TestLeakExhaustsPool(t *testing.T) {
+	test := func(whenFull error) func(*dst.World) {
+		return alone(func(w *dst.World) func(int) error {
+			cache, room := fileCache(unbounded)(w), 400
+			return func(id int) error {
+				if room--; room < 0 {
+					return whenFull
+				}
+				return cache(id)
+			}
+		})
+	}
+	dst.Run(t, test(nil), dst.Seeds(1))
+	dst.Run(t, test(errors.New("too many clients")), dst.Seeds(1), dst.ExpectFailure("file leak: .* until no operation succeeded"))
+}
+
 // Goroutines that end after some time grow with the load too, until the check waits for them.
 func TestLingeringGoroutines(t *testing.T) {
 	linger := func(d time.Duration) func(*dst.World) {
