@@ -42,9 +42,11 @@ func openStore(dir string, flaw Flaw) (*store, error) {
 // put stores an upload whose SHA-256 is digest, in hex, and returns when it is
 // durable.
 func (s *store) put(name, digest string, r io.Reader) (err error) {
-	f, err := os.CreateTemp(s.dir, name+"-*.part")
+	var f *os.File
 	if s.flaw == WritesInPlace {
 		f, err = os.Create(filepath.Join(s.dir, name))
+	} else {
+		f, err = os.CreateTemp(s.dir, name+"-*.part")
 	}
 	if err != nil {
 		return err
