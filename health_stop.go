@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 	_ "unsafe" // for go:linkname
 
@@ -96,14 +97,20 @@ func (c *Clients) checkStop(h *Host) {
 func (c *Clients) stopFailure(h *Host, b *boot) *event.Failure {
 	sched.Enter()
 	defer sched.Leave()
-	if b.End == nil || !b.End.FailedStop(h.stopSignal) && b.gaveUp == nil {
+	if b.End == nil {
+		return nil
+	}
+	if !b.End.FailedStop(h.stopSignal) && b.gaveUp == nil {
+		if b.End.CanceledWork() {
+			h.w.warn(fmt.Sprintf("the stop of host %s may have canceled its final work; return nil if it has not: it %s", h.name, event.Shape(b.End.Text)))
+		}
 		return nil
 	}
 	if b.HadBadDisk() { // Close is right to report a write that has failed earlier
 		h.w.warn(fmt.Sprintf("host %s failed to stop after a fault of its disk, which does not fail the seed", h.name))
 		return nil
 	}
-	how := "it " + b.End.Text
+	how := "it " + strings.ReplaceAll(b.End.Text, "\n", "; ")
 	if b.gaveUp != nil {
 		how = fmt.Sprintf("http.Server.Shutdown (%v) gave up on a request that was still running, and %s", b.gaveUp[0], how)
 	}

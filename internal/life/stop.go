@@ -1,6 +1,8 @@
 package life
 
 import (
+	"errors"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -11,27 +13,27 @@ import (
 func (e Ending) FailedStop(sig syscall.Signal) bool {
 	switch e.Cause {
 	case Returned:
-		return e.Err != nil && !acknowledges(e.Err.Error(), sig)
+		return e.Err != nil && !acknowledges(e.Err.Error())
 	case Exited:
 		return e.Code != 0 && e.Code != 128+int(sig)
 	}
 	return false
 }
 
-// acknowledges reports whether each of the joined errors in a message only says that the process was
-// asked to stop, as that of ListenAndServe does. Processes have their own error values, so only the
-// texts can be compared.
-func acknowledges(message string, sig syscall.Signal) bool {
-	endings := []string{
-		"context canceled", "server closed", "use of closed network connection",
-		sig.String(), sig.String() + " signal received",
-	}
-	for line := range strings.SplitSeq(strings.ToLower(message), "\n") {
-		if !slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(line, ending) }) {
-			return false
-		}
-	}
-	return true
+// acknowledgment matches an error that only says that the process was asked to stop, as that of
+// ListenAndServe does. Processes have their own error values, so only the texts can be compared.
+var acknowledgment = regexp.MustCompile(`(?i)(context canceled|server closed|(accept|read|close) .*use of closed network connection|` +
+	`signal.* terminated|terminated signal received|^terminated)$`)
+
+// acknowledges reports whether each of the joined errors in a message is an acknowledgment.
+func acknowledges(message string) bool {
+	return !slices.ContainsFunc(strings.Split(message, "\n"), func(line string) bool { return !acknowledgment.MatchString(line) })
+}
+
+// CanceledWork reports whether main has returned a wrapped context.Canceled. That passes for an
+// acknowledgment, but it may also come from final work that used a canceled context.
+func (e Ending) CanceledWork() bool {
+	return e.Err != nil && strings.HasSuffix(e.Text, "context canceled") && errors.Unwrap(e.Err) != nil
 }
 
 // HadBadDisk reports whether the process's disk has ever been faulty.

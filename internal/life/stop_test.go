@@ -17,7 +17,10 @@ func TestFailedStop(t *testing.T) {
 	}{
 		{Ending{Cause: Returned}, false},
 		{Ending{Cause: Returned, Err: fmt.Errorf("serve: %w", http.ErrServerClosed)}, false},
-		{Ending{Cause: Returned, Err: errors.Join(net.ErrClosed, context.Canceled)}, false},
+		{Ending{Cause: Returned, Err: errors.Join(&net.OpError{Op: "accept", Net: "tcp", Err: net.ErrClosed}, context.Canceled)}, false},
+		{Ending{Cause: Returned, Err: &net.OpError{Op: "write", Net: "tcp", Err: net.ErrClosed}}, true},
+		{Ending{Cause: Returned, Err: errors.New("received signal terminated")}, false},
+		{Ending{Cause: Returned, Err: errors.New("flush: connection terminated")}, true},
 		{Ending{Cause: Returned, Err: errors.Join(errors.New("flush failed"), context.Canceled)}, true},
 		{Ending{Cause: Returned, Err: context.DeadlineExceeded}, true},
 		{Ending{Cause: Exited}, false},
