@@ -69,7 +69,7 @@ func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
 		return &again
 	case w.repeated != period{} && f.At > w.repeated.from && f.Kind != event.Leak:
 		t.noRepetitions = true
-		setAside("NoLeaks could not tell a leak from a pool; %s, since it repeats the workload after the body, which failed", leaveRunning)
+		setAside("NoLeaks could not tell a leak from a pool: it repeated the workload after the body, which may have closed what the operations use, and that failed")
 		return &again
 	case w.out.Runaway || f.Kind == event.ToolError:
 		return nil

@@ -1,6 +1,7 @@
 package dst
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -17,8 +18,14 @@ type injector struct {
 
 	scripted bool // the test has changed the network, a disk or a clock
 
-	// These count the faults of Chaos, and those that the test scripts once it has a workload.
-	faults, scriptedFaults int
+	faults  int      // of Chaos, and those that the test has scripted since its first workload
+	targets []target // of the latter
+}
+
+// A target is a host at which the test has aimed a class of faults.
+type target struct {
+	host  string
+	class sched.Class
 }
 
 // An injection is a fault that is due.
@@ -48,7 +55,11 @@ func (in *injector) script(class sched.Class, hosts []string, clause string) *in
 	if len(in.w.workloads) > 0 && class != sched.ClassLink {
 		due.omit = due.omit || in.w.terms.faultFree
 		in.faults++
-		in.scriptedFaults++
+		for _, host := range hosts {
+			if t := (target{host, class}); !slices.Contains(in.targets, t) {
+				in.targets = append(in.targets, t)
+			}
+		}
 	}
 	if r := in.w.recorder; r != nil && !due.omit {
 		due.Fault = r.Add(r.Locate(event.Event{Kind: event.Script, Class: class, Hosts: hosts, Text: clause}))

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/chaos"
 	"github.com/dstkit/dst/internal/check/leaks"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/sched"
@@ -67,7 +68,9 @@ func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Clas
 	}
 	sched.Enter()
 	defer sched.Leave()
-	l.w.warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks, since no operation succeeded when it repeated the workload after the body; %s", suspects[0].Host, leaveRunning))
+	c := suspects[0]
+	l.w.warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks %vs: it repeated the workload after the body, and no operation succeeded (%s)",
+		c.Host, c.Kind, event.Shape(l.workloads[0].ops[0].lastError)))
 }
 
 func (l *leakCheck) reportGrowth(c leaks.Class, evidence string) {
@@ -85,12 +88,13 @@ func (l *leakCheck) reportGrowth(c leaks.Class, evidence string) {
 // has left behind, so minimization cannot change them, and a diagnosis does not see them.
 type repetitions struct {
 	*leakCheck
+	loads        []*Clients
 	count, calls int
 
 	// These are the faults to repeat. There are none if one is still in effect.
 	engine    *chaos.Engine
 	scenarios []*Scenario
-	direct    bool // the body has injected faults by calls, which cannot be repeated as they were
+	targets   []target // of the other faults that the test has scripted
 }
 
 // beginRepetitions returns nil if the run must do without them.
@@ -101,10 +105,14 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 	if w.terms.noRepetitions || w.failed {
 		return nil
 	}
+	// A workload that ended before the warm-up has left nothing, and one that is active goes on by itself.
+	r.loads = slices.DeleteFunc(slices.Clone(w.workloads), func(c *Clients) bool { return c.end < l.workloads[0].start || c.active() })
 	if w.healed() {
 		r.engine = w.chaos
 		r.scenarios = slices.DeleteFunc(slices.Clone(w.scenarios), func(s *Scenario) bool { return !s.endsByItself() })
-		r.direct = w.injector.scriptedFaults > 0 && len(r.scenarios) == 0
+		if len(r.scenarios) == 0 || len(r.scenarios) < len(w.scenarios) {
+			r.targets = w.injector.targets
+		}
 	}
 	for _, h := range w.hosts {
 		if h.underTest() { // a leak that ran into the limit would seem to level off
@@ -137,8 +145,8 @@ func (r *repetitions) repeat(suspects []leaks.Class) bool {
 	w := r.w
 	endFaults := r.beginFaults(suspects)
 	var running sync.WaitGroup
-	batches := make([][]*attempt, len(r.workloads))
-	for i, c := range r.workloads {
+	batches := make([][]*attempt, len(r.loads))
+	for i, c := range r.loads {
 		running.Go(func() { batches[i] = c.runBatch(c.ops, c.rounds()) })
 	}
 	running.Wait()
@@ -150,8 +158,6 @@ func (r *repetitions) repeat(suspects []leaks.Class) bool {
 		return anySucceeded(c.runBatch(c.ops, len(c.ops)))
 	})
 }
-
-const leaveRunning = "leave the hosts running and their clients open"
 
 func anySucceeded(attempts []*attempt) bool {
 	return slices.ContainsFunc(attempts, func(a *attempt) bool { return !a.failed })
@@ -184,9 +190,7 @@ func (r *repetitions) beginFaults(suspects []leaks.Class) (end func()) {
 			w.body.Go(engine.Run)
 		}
 	}
-	if r.direct {
-		r.disconnect(spared)
-	}
+	r.imitate(spared)
 	return func() {
 		sched.Enter()
 		w.scenarios = own
@@ -194,7 +198,7 @@ func (r *repetitions) beginFaults(suspects []leaks.Class) (end func()) {
 		if engine != nil {
 			engine.Stop()
 		}
-		if len(r.scenarios) > 0 || r.direct {
+		if len(r.scenarios)+len(r.targets) > 0 {
 			w.HealAll()
 		}
 		w.awaitRecovery()
@@ -218,20 +222,30 @@ func (r *repetitions) armScenarios(spared []chaos.Host) {
 	}
 }
 
-// disconnect stands in for the body's own faults. It resets the connections of some hosts, and later
-// cuts them off until the repetition ends. It is called in kernel context.
-func (r *repetitions) disconnect(hosts []chaos.Host) {
+// imitate stands in for the faults that the body has injected by calls, which only it could repeat.
+// Each target gets one fault of its class, for a share of the repetition. It is called in kernel context.
+func (r *repetitions) imitate(spared []chaos.Host) {
 	w, c := r.w, r.workloads[0]
-	third := time.Duration(c.rounds()-1) * c.load.Interval / 3
-	for _, h := range hosts {
-		w.sw.After(third, func() {
-			for _, conn := range w.net.Connections(h.String(), "") {
-				conn.Reset()
-			}
-		})
-		others := slices.DeleteFunc(w.net.Hosts(), func(name string) bool { return name == h.String() })
-		if len(others) > 0 {
-			w.sw.After(2*third, func() { w.net.Partition([]string{h.String()}, others) })
+	share := time.Duration(c.rounds()) * c.load.Interval / time.Duration(2*len(r.targets)+1)
+	for i, t := range r.targets {
+		h := w.lookup(t.host)
+		if h == nil { // a NAT
+			continue
 		}
+		w.sw.After(time.Duration(2*i+1)*share, func() {
+			switch {
+			case t.class == sched.ClassPause:
+				h.Pause()
+			case t.class == sched.ClassNetwork:
+				w.net.Partition([]string{h.name})
+			case t.class == sched.ClassKill && h.main != nil && !slices.Contains(spared, chaos.Host(chaosHost{h.m, h})):
+				h.Crash()
+			case t.class == sched.ClassKill || t.class == sched.ClassConnection:
+				for _, conn := range w.net.Connections(h.name, "") {
+					conn.Reset()
+				}
+			}
+			w.sw.After(share, w.healAll)
+		})
 	}
 }

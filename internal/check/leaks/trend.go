@@ -49,8 +49,9 @@ func (t Trend) Judge(calls int) Course {
 	return Undecided
 }
 
-// Exhausts reports whether the trend explains why the service has stopped working. Pools often grow once.
-func (t Trend) Exhausts() bool { return t.growths() > 1 }
+// Exhausts reports whether the trend explains why the service has stopped working.
+// A pool often grows once, by a few members.
+func (t Trend) Exhausts() bool { return t.growths() > 1 || t.growths() == 1 && t.Peak()-t[0] >= minGrowths }
 
 func (t Trend) growths() (count int) {
 	for n := 2; n <= len(t); n++ {

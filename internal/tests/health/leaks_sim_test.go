@@ -147,6 +147,8 @@ func TestLeakNeedsFaults(t *testing.T) {
 	for name, faults := range map[string]func(*dst.World){
 		"chaos":    func(w *dst.World) { w.Chaos(dst.Chaos{Clients: []string{"app"}, Kinds: dst.Resets | dst.Crashes}) },
 		"scenario": func(w *dst.World) { w.At(w.Host("app").AfterRequest("*").Nth(5)).Reset() },
+		"pause":    func(w *dst.World) { w.Host("backend").Pause(); time.Sleep(5 * time.Second); w.HealAll() },
+		"restart":  func(w *dst.World) { w.Host("backend").Restart() },
 		"call":     func(w *dst.World) { w.Net().Connections("app", "backend")[0].Reset() },
 	} {
 		test := func(kept int) func(*dst.World) {
