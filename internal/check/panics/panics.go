@@ -30,8 +30,10 @@ func (s Stack) Guard() event.Frame { return s.frames[s.guard].Frame }
 // Intended reports whether the guard expects an error of class c.
 func (s Stack) Intended(c Class) bool {
 	switch {
-	case s.inLibraryCall(), s.isProbe():
+	case s.inLibraryCall():
 		return true
+	case s.isProbe():
+		return c != Nil
 	case s.guardsCallback():
 		return false
 	case s.isOutermost():

@@ -108,6 +108,7 @@ func TestCatchAllsHideNoRuntimeError(t *testing.T) {
 		{"other goroutine", "timeoutHandler", func() { request(http.TimeoutHandler(handler(overrun), time.Hour, "")) }},
 		{"pool", "recovered by supervision.try", func() { new(sync.WaitGroup).Go(func() { try(overrun) }) }},
 		{"literal", "recovered by supervision.try", func() { try(func() { overrun() }) }},
+		{"nil in a literal", "recovered by supervision.try", func() { try(func() { fmt.Println(*(*int)(nil)) }) }},
 		{"worker", "recovered by supervision.runJob", func() { runJob() }},
 		{"recursion", "recovered by supervision.descend", func() { descend(0) }},
 		{"goroutine", "index out of range", func() { go func() { defer swallow(); overrun() }() }},
@@ -128,7 +129,7 @@ func TestRecoveryByDesignPasses(t *testing.T) {
 		"parser":   func() { parse(nil); parse([]byte{0}); parse([]byte{1}) },
 		"channel":  func() { closeTwice(); go closeTwice() },
 		"hashable": func() { hashable([]int{}) },
-		"probe":    func() { try(func() { fmt.Println(*(*int)(nil)) }) },
+		"probe":    func() { try(func() { fmt.Println(new(item).names[0]) }) },
 		"abort":    func() { panic(http.ErrAbortHandler) },
 	} {
 		t.Run(name, func(t *testing.T) {
