@@ -79,9 +79,14 @@ func (w *World) poll(patience, first, longest time.Duration, done func() bool) b
 	}
 }
 
+// retrying reports whether TCP keeps a program waiting. The last checks need only what follows when it
+// gives up on a black hole, so they do not simulate the quarter of an hour until then.
 func (w *World) retrying() bool {
 	sched.Enter()
 	defer sched.Leave()
+	if w.lastChecks {
+		hook.Of(w.net).GiveUp(tcpHorizon)
+	}
 	return hook.Of(w.net).Retrying(tcpHorizon)
 }
 
@@ -165,6 +170,9 @@ func (w *World) checkHosts() {
 	if w.terms.faultFree { // a control is about the operations
 		return
 	}
+	sched.Enter()
+	w.lastChecks = true
+	sched.Leave()
 	if w.leaks != nil {
 		w.leaks.check()
 	}

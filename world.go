@@ -66,6 +66,7 @@ type World struct {
 	terms        terms
 	seen         evidence
 	repeated     period         // in which NoLeaks has repeated the workload
+	lastChecks   bool           // NoLeaks and Stops have begun
 	checkedLoad  period         // in which Recovers has last run its batches
 	lasting      *lastingError  // that Recovers has reported, or nil
 	failedStop   *event.Failure // or nil

@@ -28,6 +28,7 @@ type hooks struct {
 	Broken   func(*TCP) bool                                      // see [TCP.broken]
 	Breaker  func(*Connection) (rule string, client, server bool) // see [Connection.breaker]
 	Retrying func(horizon time.Duration) bool                     // see [Network.retrying]
+	GiveUp   func(horizon time.Duration)                          // see [Network.giveUp]
 
 	// Resolve is set by the network. It returns the name server's response, or nil, and its delay.
 	Resolve func(query []byte, tcp bool) ([]byte, time.Duration)
@@ -62,7 +63,7 @@ func (n *Network) setHooks() {
 	own := n.own()
 	own.Faulty, own.Ends, own.Describer = n.faulty, (*TCP).end, n.describer
 	own.Truncate, own.Delay, own.Move = (*Connection).truncate, (*Connection).delay, (*Stack).move
-	own.ResetClient, own.Broken, own.Retrying = (*Connection).resetClient, (*TCP).broken, n.retrying
+	own.ResetClient, own.Broken, own.Retrying, own.GiveUp = (*Connection).resetClient, (*TCP).broken, n.retrying, n.giveUp
 	own.Breaker = (*Connection).breaker
 	own.Resolve = func(query []byte, tcp bool) ([]byte, time.Duration) { return n.DNS().respond(query, "", tcp) }
 	own.HostAt = func(addr netip.Addr) string {

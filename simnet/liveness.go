@@ -19,7 +19,9 @@ func (c *Connection) breaker() (rule string, client, server bool) {
 
 // retrying reports whether TCP itself keeps a program waiting: it is backing off, or has yet to give
 // up on a peer that cannot respond. A timer that is further away than horizon does not count.
-func (n *Network) retrying(horizon time.Duration) bool {
+func (n *Network) retrying(horizon time.Duration) bool { return len(n.retriers(horizon)) > 0 }
+
+func (n *Network) retriers(horizon time.Duration) (list []*TCP) {
 	due := func(at int64) bool { return at != 0 && at < n.w.Now()+int64(horizon) }
 	for _, s := range n.stacks {
 		for t := s.sockets.first; t != nil; t = t.nextSock {
@@ -27,9 +29,18 @@ func (n *Network) retrying(horizon time.Duration) bool {
 				continue
 			}
 			if t.retries > 0 && due(t.rtoAt) || t.broken() && (due(t.rtoAt) || due(t.probeAt) || due(t.keepAt)) {
-				return true
+				list = append(list, t)
 			}
 		}
 	}
-	return false
+	return list
+}
+
+// giveUp times out the sockets that retry into a black hole now, as a lower tcp_retries2 would.
+func (n *Network) giveUp(horizon time.Duration) {
+	for _, t := range n.retriers(horizon) {
+		if t.broken() && t.conn.verdict != Pass {
+			t.done(t.timedOut())
+		}
+	}
 }
