@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"maps"
 	"runtime"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/dstkit/dst/internal/check/recovery"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -59,7 +62,7 @@ func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
 	f, again := w.out.Failures[0], *s
 	t := &again.terms
 	setAside := func(format string, args ...any) {
-		t.notices = append(t.notices, fmt.Sprintf(format, args...)+": "+event.Shape(f.Identity()))
+		t.notices = append(t.notices, fmt.Sprintf(format, args...)+": "+withoutValues(strings.TrimPrefix(f.Identity(), f.Place.String()+": ")))
 	}
 	switch {
 	case w.failedStop != nil && f.Key() == w.failedStop.Key() && f.Host != t.stopsFirst:
@@ -102,6 +105,17 @@ func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
 	return &again
 }
 
+// withoutValues elides the words with digits in a message, so that the seeds of a sweep share a notice.
+func withoutValues(message string) string {
+	words := strings.Fields(text.FirstLine(message))
+	for i, word := range words {
+		if strings.ContainsFunc(word, unicode.IsDigit) {
+			words[i] = "…"
+		}
+	}
+	return strings.Join(words, " ")
+}
+
 func (w *World) narrowedWorkloads() (list []*Clients) {
 	for _, c := range w.workloads {
 		if c.narrowed {
@@ -123,7 +137,7 @@ func (s *simulation) consult(w *World, c control, run trial.Runner) evidence {
 		other.terms, other.result = terms{control: c, noRepetitions: true}, &e
 		plan.KeepAll(sched.ChooseFault, false)
 		o := run(&other, trial.Request{Mode: how.Mode, Bytes: how.Bytes, Plan: plan})
-		e.failed = len(o.Failures) > 0 && !o.Known
+		e.failed = o.Failed()
 		known.found[c] = e
 	}
 	return e

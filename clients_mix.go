@@ -115,7 +115,7 @@ func (c *Clients) planBatch(m mix, rounds int) [][]turn {
 	sched.Enter()
 	defer sched.Leave()
 	sw := c.h.w.sw
-	from := timetable{start: sw.Elapsed() + c.load.Interval, reserved: c.lastID}
+	from := timetable{start: sw.Elapsed(), reserved: c.lastID}
 	random := rand.New(sw.NewStream("batch " + strconv.Itoa(from.reserved))) //nolint:gosec // it follows from the seed
 	turns := make([][]turn, c.load.Clients)
 	for client := range turns {

@@ -175,13 +175,24 @@ type lastingError struct {
 	event.Failure
 }
 
-// The first batch of load after the faults is short, since every seed pays for it. Those that follow an
-// error are long enough to meet it again.
-const (
-	firstBatchShare = 16 // the workload is this many times as long
-	firstBatchCalls = 8  // at least
-	laterBatchCalls = 48
-)
+// batchRounds returns the length of a batch after the faults. Every seed pays for the first one, so that
+// is short, and a single round if no call has failed. Later ones must meet an error again.
+func (c *Clients) batchRounds(first bool) int {
+	const (
+		share      = 16 // the workload is at most this many times as long
+		firstCalls = 8  // at least
+		laterCalls = 48
+	)
+	sched.Enter()
+	defer sched.Leave()
+	calls := laterCalls
+	if first && c.badTurns == 0 {
+		return 1
+	} else if first {
+		calls = firstCalls
+	}
+	return max(c.rounds()/share, (calls-1)/c.load.Clients+1)
+}
 
 // checkUnderLoad runs batches of concurrent load until one has no unusual error. A control runs all
 // of them, to collect the errors that come with time.
@@ -193,11 +204,7 @@ func (c *Clients) checkUnderLoad(m mix) {
 		attempts []*attempt
 	)
 	clean := func() bool {
-		calls := laterBatchCalls
-		if earlier == nil {
-			calls = firstBatchCalls
-		}
-		attempts = c.runBatch(m, max(c.rounds()/firstBatchShare, (calls-1)/c.load.Clients+1))
+		attempts = c.runBatch(m, c.batchRounds(earlier == nil))
 		sched.Enter()
 		defer sched.Leave()
 		var batch recovery.Batch

@@ -102,7 +102,7 @@ func (c *Clients) stopFailure(h *Host, b *boot) *event.Failure {
 	}
 	if !b.End.FailedStop(h.stopSignal) && b.gaveUp == nil {
 		if b.End.CanceledWork() {
-			h.w.warn(fmt.Sprintf("the stop of host %s may have canceled its final work; return nil if it has not: it %s", h.name, event.Shape(b.End.Text)))
+			h.w.warn(fmt.Sprintf("the stop of host %s may have canceled its final work; return nil if it has not: it %s", h.name, withoutValues(b.End.Text)))
 		}
 		return nil
 	}

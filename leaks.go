@@ -18,8 +18,8 @@ import (
 //	dst.Run(t, body, dst.AllowLeak("broker.(*Broker).newTopic"))
 //
 // It covers the goroutines that the function starts or that are blocked within it, and the files and
-// sockets that are opened within it. Name the function as a failure does, or with its whole import
-// path. The option may be repeated. AllowLeak panics if the name has no package.
+// sockets that are opened within it. Name the function as a failure does.
+// The option may be repeated. AllowLeak panics if the name has no package.
 func AllowLeak(function string) Option {
 	if pkg, name, _ := strings.Cut(function, "."); pkg == "" || name == "" || strings.Contains(function, " ") {
 		panic(fmt.Sprintf(`dst: AllowLeak(%q): expected a function with its package, such as "broker.(*Broker).newTopic"; copy it from the failure`, function))

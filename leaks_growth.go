@@ -8,7 +8,6 @@ import (
 
 	"github.com/dstkit/dst/internal/chaos"
 	"github.com/dstkit/dst/internal/check/leaks"
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/sched"
@@ -70,7 +69,7 @@ func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Clas
 	defer sched.Leave()
 	c := suspects[0]
 	l.w.warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks %vs: it repeated the workload after the body, and no operation succeeded (%s)",
-		c.Host, c.Kind, event.Shape(l.workloads[0].ops[0].lastError)))
+		c.Host, c.Kind, withoutValues(l.workloads[0].ops[0].lastError)))
 }
 
 func (l *leakCheck) reportGrowth(c leaks.Class, evidence string) {

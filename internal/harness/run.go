@@ -140,7 +140,7 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 	}
 	for sim, before := h.sim, h.state.get(); sim != nil; sim = o.Appeal(control) {
 		h.state.dropLog(before)
-		if o, logged = h.executeOnce(sim, seed, req); len(o.Failures) == 0 || o.Appeal == nil {
+		if o, logged = h.executeOnce(sim, seed, req); !o.Failed() || o.Appeal == nil {
 			break
 		}
 	}

@@ -96,9 +96,10 @@ func kindOf(d *inventory.Descriptor) Kind {
 
 // names reports whether one of the frames is in one of the functions, or in a closure of one.
 func names(functions []string, frames ...event.Frame) bool {
+	plain := func(name string) string { return strings.ReplaceAll(name, "[...]", "") + "." } // without type arguments
 	for _, name := range functions {
 		for _, f := range frames {
-			if strings.HasPrefix(f.Func()+".", name+".") || strings.HasPrefix(f.Function+".", name+".") {
+			if strings.HasPrefix(plain(f.Func()), plain(name)) || strings.HasPrefix(plain(f.Function), plain(name)) {
 				return true
 			}
 		}

@@ -50,7 +50,7 @@ func TestTrend(t *testing.T) {
 	}{
 		"full pool":         {func(int) int { return 16 }, 360, LevelsOff, 1},
 		"large pool":        {func(n int) int { return min(360*n, 2000) }, 360, LevelsOff, 8},
-		"ever slower":       {func(n int) int { return 1024 - 1024>>n }, 360, LevelsOff, 5},
+		"ever slower":       {func(n int) int { return 1024 - 1024>>n }, 360, LevelsOff, 4},
 		"oscillating":       {func(n int) int { return n % 2 * 5 }, 360, LevelsOff, 3},
 		"leak":              {func(n int) int { return n }, 360, KeepsGrowing, 8},
 		"leak with pauses":  {func(n int) int { return (n + 1) / 2 }, 360, KeepsGrowing, 15},
@@ -94,7 +94,7 @@ func TestProofs(t *testing.T) {
 }
 
 func TestNames(t *testing.T) {
-	f := event.Frame{Function: "example.com/broker/v2.(*Broker).newTopic.func1"}
+	f := event.Frame{Function: "example.com/broker/v2.(*Broker[...]).newTopic.func1"}
 	for name, want := range map[string]bool{
 		"broker.(*Broker).newTopic": true, "example.com/broker/v2.(*Broker).newTopic": true,
 		"broker.(*Broker).newTopic.func1": true, "broker.(*Broker).new": false, "other.(*Broker).newTopic": false,

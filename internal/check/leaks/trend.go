@@ -26,12 +26,12 @@ const (
 // Peak returns the highest level so far.
 func (t Trend) Peak() int { return slices.Max(t) }
 
-// grew reports whether the last repetition has set a new peak, at a quarter of the earlier pace or
+// grew reports whether the last repetition has set a new peak, at half of the earlier pace or
 // more. A cache of random keys fills ever more slowly, while a leak keeps its pace.
 func (t Trend) grew() bool {
 	earlier := t[:len(t)-1]
 	gain := t[len(t)-1] - earlier.Peak()
-	return gain > 0 && 4*gain*(len(earlier)-1) >= earlier.Peak()-t[0]
+	return gain > 0 && 2*gain*(len(earlier)-1) >= earlier.Peak()-t[0]
 }
 
 // Judge judges a trend after a repetition. Calls is the number of operations in all repetitions.
