@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -22,7 +23,8 @@ import (
 // terms say how a run differs from the ordinary one of its seed.
 type terms struct {
 	control
-	usual         recovery.Errors // that a control has had; nil if none has been consulted
+	usual         recovery.Errors // that a control has had or seen fade
+	moreLoad      bool            // it is a control that goes on after a lasting error
 	noRepetitions bool            // for NoLeaks
 	stopsFirst    string          // a host, for Stops
 	stopsWell     []string        // the hosts that have done so when they stopped first, and are left running
@@ -39,8 +41,9 @@ type control struct {
 
 // evidence is the result of a control.
 type evidence struct {
-	errors   recovery.Errors // of its operations
-	complete bool            // it got as far as it had to
+	errors   recovery.Errors  // of its operations
+	fading   []recovery.Error // under more load
+	complete bool             // it got as far as it had to
 	failed   bool
 }
 
@@ -77,7 +80,7 @@ func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
 	case w.out.Runaway || f.Kind == event.ToolError:
 		return nil
 	}
-	lasting := w.lasting != nil && f.Key() == w.lasting.Key()
+	lasting := w.lasting != nil && f.Key() == w.lasting.failure.Key()
 	narrowed := w.narrowedWorkloads()
 	faultFree := func() evidence {
 		return s.consult(w, control{faultFree: true, fullMix: len(narrowed) == 0, allBatches: lasting || w.checkedLoad.has(f.At)}, run)
@@ -91,18 +94,29 @@ func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
 			return &again
 		}
 	}
-	if !lasting || t.usual != nil {
+	if !lasting {
 		return nil
 	}
 	e := faultFree()
-	if e.complete && !e.errors.Has(w.lasting.Error) {
+	t.usual = recovery.Errors{w.lasting.Error: true}
+	maps.Copy(t.usual, s.terms.usual)
+	maps.Copy(t.usual, e.errors)
+	switch {
+	case !e.complete:
+		setAside("Recovers could not tell whether an error is by design, since the test does not reach Clients.Wait without faults")
+	case !e.errors.Has(w.lasting.Error) && !s.fades(w, run):
 		return nil
 	}
-	if t.usual = maps.Clone(e.errors); !e.complete {
-		maps.Copy(t.usual, w.seen.errors)
-		setAside("Recovers could not tell whether an error is by design, since the test does not reach Clients.Wait without faults")
-	}
 	return &again
+}
+
+// fades reports whether the lasting error of a world becomes rare if its run goes on with more load.
+func (s *simulation) fades(w *World, run trial.Runner) bool {
+	other, how := *s, *w.request
+	other.terms.moreLoad, other.result = true, new(evidence)
+	how.Hooks, how.Stop, how.Live, how.Events, how.Trace, how.Packets = trial.Hooks{}, nil, false, false, false, false
+	run(&other, how)
+	return slices.Contains(other.result.fading, w.lasting.Error)
 }
 
 // withoutValues elides the words with digits in a message, so that the seeds of a sweep share a notice.

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/check/recovery"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/sched"
@@ -154,95 +153,4 @@ func (c *Clients) succeedAs(client int, m mix, pause time.Duration) map[*operati
 		return len(pending) == 0
 	})
 	return pending
-}
-
-// noteError records an attempt that its client counts as failed. An error before the operation's first
-// success may come from a server that is still starting. It is called in kernel context.
-func (c *Clients) noteError(a *attempt) {
-	a.failed, a.failure = true, a.problem
-	if w := c.h.w; c.load.Checks&Recovers != 0 && a.op.succeeded > 0 {
-		if w.seen.errors[a.error()] = true; !w.faulted() {
-			c.usual[a.error()] = true
-		}
-	}
-}
-
-func (a *attempt) error() recovery.Error { return recovery.ErrorOf(a.op.Name, a.failure) }
-
-// A lastingError is an error that has recurred in every batch of load, with its failure.
-type lastingError struct {
-	recovery.Error
-	event.Failure
-}
-
-// batchRounds returns the length of a batch after the faults. Every seed pays for the first one, so that
-// is short, and a single round if no call has failed. Later ones must meet an error again.
-func (c *Clients) batchRounds(first bool) int {
-	const (
-		share      = 16 // the workload is at most this many times as long
-		firstCalls = 8  // at least
-		laterCalls = 48
-	)
-	sched.Enter()
-	defer sched.Leave()
-	calls := laterCalls
-	if first && c.badTurns == 0 {
-		return 1
-	} else if first {
-		calls = firstCalls
-	}
-	return max(c.rounds()/share, (calls-1)/c.load.Clients+1)
-}
-
-// checkUnderLoad runs batches of concurrent load until one has no unusual error. A control runs all
-// of them, to collect the errors that come with time.
-func (c *Clients) checkUnderLoad(m mix) {
-	w := c.h.w
-	var (
-		earlier  []recovery.Errors
-		lasting  []recovery.Symptom
-		attempts []*attempt
-	)
-	clean := func() bool {
-		attempts = c.runBatch(m, c.batchRounds(earlier == nil))
-		sched.Enter()
-		defer sched.Leave()
-		var batch recovery.Batch
-		for _, a := range attempts {
-			batch = append(batch, recovery.Call{Error: a.error(), Failed: a.failed})
-		}
-		if earlier != nil {
-			batch.AddFrequent(w.seen.errors)
-		}
-		errs := recovery.Errors{}
-		lasting = slices.DeleteFunc(batch.Symptoms(), func(s recovery.Symptom) bool { return !recovery.Lasting(s.Error, c.usual, earlier) })
-		for _, s := range lasting {
-			errs[s.Error] = true
-		}
-		earlier = append(earlier, errs)
-		return len(lasting) == 0 && !w.terms.allBatches
-	}
-	recovered := w.poll(c.load.Patience, time.Second, c.load.Patience/3, clean)
-	for !recovered && len(earlier) < recovery.MinBatches {
-		recovered = clean()
-	}
-	for _, s := range lasting {
-		if !w.terms.allBatches {
-			c.reportLasting(m, s, attempts[s.First])
-		}
-	}
-}
-
-// reportLasting reports a symptom of the last batch, with its first attempt.
-func (c *Clients) reportLasting(m mix, s recovery.Symptom, a *attempt) {
-	w := c.h.w
-	extent := fmt.Sprintf("%d of %d calls under load", s.Failures, s.Calls)
-	if len(m) < len(c.ops) {
-		extent += fmt.Sprint(" of only ", m)
-	}
-	f := c.failureOf(a, "failing", fmt.Sprintf("still fails %s: %s (%s)", c.afterPatience(), a.failure, extent))
-	sched.Enter()
-	w.lasting = &lastingError{s.Error, f}
-	sched.Leave()
-	w.fatalUnlessKnown(f)
 }

@@ -51,7 +51,9 @@ func (t Trend) Judge(calls int) Course {
 
 // Exhausts reports whether the trend explains why the service has stopped working.
 // A pool often grows once, by a few members.
-func (t Trend) Exhausts() bool { return t.growths() > 1 || t.growths() == 1 && t.Peak()-t[0] >= minGrowths }
+func (t Trend) Exhausts() bool {
+	return t.growths() > 1 || t.growths() == 1 && t.Peak()-t[0] >= minGrowths
+}
 
 func (t Trend) growths() (count int) {
 	for n := 2; n <= len(t); n++ {

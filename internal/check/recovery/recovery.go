@@ -106,6 +106,27 @@ func (b Batch) AddFrequent(usual Errors) {
 	}
 }
 
+// share returns the part of its operation's calls that have an error.
+func (b Batch) share(e Error) float64 {
+	sum := 0.0
+	for _, s := range b.tally() {
+		if (Errors{e: true}).Has(s.Error) {
+			sum += float64(s.Failures) / float64(s.Calls)
+		}
+	}
+	return sum
+}
+
+// Repaired reports whether a later batch is free of the symptom, which was too frequent for that to be chance.
+func (s Symptom) Repaired(after Batch) bool {
+	return 5*s.Failures >= s.Calls && after.share(s.Error) == 0
+}
+
+// Fades reports whether the share of the symptom's error has fallen below a half of what it was.
+func (s Symptom) Fades(before, after Batch) bool {
+	return 2*after.share(s.Error) < before.share(s.Error)
+}
+
 // MinBatches is how many batches in a row must have an error before it counts as lasting.
 const MinBatches = 4
 

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"os"
 	"sync/atomic"
@@ -70,7 +71,7 @@ func TestPartialRecovery(t *testing.T) {
 		})
 	}
 	dst.Run(t, test(false), dst.Twice())
-	dst.Run(t, test(true), dst.ExpectFailure(`"ping" still fails .*: write tcp .* \(8 of 48 calls under load\)`))
+	dst.Run(t, test(true), dst.ExpectFailure(`"ping" still fails .*: write tcp .* \(\d+ of \d+ calls under load\)`))
 }
 
 // Two of three slots leak, which one client at a time does not notice.
@@ -126,6 +127,19 @@ func TestOperationsNeedOneAnother(t *testing.T) {
 					return errors.New("expired")
 				}
 				return l.ping(true)
+			})}
+		},
+		"for its data": func() []dst.Op {
+			stored := []bool{true}
+			return []dst.Op{op("put", func() error {
+				err := pingOnce()
+				stored = append(stored, err == nil)
+				return err
+			}), op("get", func() error {
+				if !stored[rand.IntN(len(stored))] {
+					return errors.New("not found")
+				}
+				return nil
 			})}
 		},
 		"or block": func() []dst.Op {

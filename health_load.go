@@ -1,0 +1,132 @@
+package dst
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/check/recovery"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/sched"
+)
+
+// noteError records an attempt that its client counts as failed. An error before the operation's first
+// success may come from a server that is still starting. It is called in kernel context.
+func (c *Clients) noteError(a *attempt) {
+	a.failed, a.failure = true, a.problem
+	if w := c.h.w; c.load.Checks&Recovers != 0 && a.op.succeeded > 0 {
+		if w.seen.errors[a.error()] = true; !w.faulted() {
+			c.usual[a.error()] = true
+		}
+	}
+}
+
+func (a *attempt) error() recovery.Error { return recovery.ErrorOf(a.op.Name, a.failure) }
+
+// A lastingError is an error that has recurred in every batch of load, with its failure.
+type lastingError struct {
+	recovery.Symptom
+	failure event.Failure
+}
+
+// batchRounds returns the length of a batch after the faults. Every seed pays for the first one, so that
+// is short, and a single round if no call has failed. Later ones must meet an error again.
+func (c *Clients) batchRounds(first bool) int {
+	const (
+		share      = 16 // the workload is at most this many times as long
+		firstCalls = 8  // at least
+		laterCalls = 48
+	)
+	sched.Enter()
+	defer sched.Leave()
+	calls := laterCalls
+	if first && c.badTurns == 0 {
+		return 1
+	} else if first {
+		calls = firstCalls
+	}
+	return max(c.rounds()/share, (calls-1)/c.load.Clients+1)
+}
+
+func resultsOf(attempts []*attempt) (batch recovery.Batch) {
+	for _, a := range attempts {
+		batch = append(batch, recovery.Call{Error: a.error(), Failed: a.failed})
+	}
+	return batch
+}
+
+// checkUnderLoad reports the errors of a mix that outlast the patience.
+func (c *Clients) checkUnderLoad(m mix) {
+	lasting, batches := c.awaitCleanBatch(m)
+	switch terms := c.h.w.terms; {
+	case len(lasting) == 0 || terms.allBatches:
+		return
+	case len(m) < len(c.ops): // what the other operations do not repair is left to the check of the full mix
+		c.succeedAll(c.ops, "still fails "+c.afterPatience(), 0)
+		c.runBatch(c.ops, c.batchRounds(false))
+		after := resultsOf(c.runBatch(m, c.batchRounds(false)))
+		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Repaired(after) })
+	case terms.moreLoad:
+		c.noteFading(lasting, resultsOf(slices.Concat(batches...)))
+	}
+	for _, s := range lasting {
+		c.reportLasting(m, s, batches[len(batches)-1][s.First])
+	}
+}
+
+// awaitCleanBatch runs batches of concurrent load until one has no unusual error, and returns those of
+// the last one. A control runs all batches, to collect the errors that come with time.
+func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches [][]*attempt) {
+	w := c.h.w
+	var earlier []recovery.Errors
+	clean := func() bool {
+		first := batches == nil
+		batches = append(batches, c.runBatch(m, c.batchRounds(first)))
+		sched.Enter()
+		defer sched.Leave()
+		batch, errs := resultsOf(batches[len(batches)-1]), recovery.Errors{}
+		if !first {
+			batch.AddFrequent(w.seen.errors)
+		}
+		lasting = slices.DeleteFunc(batch.Symptoms(), func(s recovery.Symptom) bool { return !recovery.Lasting(s.Error, c.usual, earlier) })
+		for _, s := range lasting {
+			errs[s.Error] = true
+		}
+		earlier = append(earlier, errs)
+		return len(lasting) == 0 && !w.terms.allBatches
+	}
+	recovered := w.poll(c.load.Patience, time.Second, c.load.Patience/3, clean)
+	for !recovered && len(batches) < recovery.MinBatches {
+		recovered = clean()
+	}
+	return lasting, batches
+}
+
+// noteFading is the part of a control that runs four times the load so far. A read of what a failed
+// write has never stored becomes rare as other writes succeed, while damage keeps its share.
+func (c *Clients) noteFading(lasting []recovery.Symptom, before recovery.Batch) {
+	rounds := c.rounds() + len(before)/c.load.Clients
+	c.runBatch(c.ops, 3*rounds)
+	after := resultsOf(c.runBatch(c.ops, rounds))
+	sched.Enter()
+	defer sched.Leave()
+	for _, s := range lasting {
+		if s.Fades(before, after) {
+			c.h.w.seen.fading = append(c.h.w.seen.fading, s.Error)
+		}
+	}
+}
+
+// reportLasting reports a symptom of the last batch, with its first attempt.
+func (c *Clients) reportLasting(m mix, s recovery.Symptom, a *attempt) {
+	w := c.h.w
+	extent := fmt.Sprintf("%d of %d calls under load", s.Failures, s.Calls)
+	if len(m) < len(c.ops) {
+		extent += fmt.Sprint(" of only ", m)
+	}
+	f := c.failureOf(a, "failing", fmt.Sprintf("still fails %s: %s (%s)", c.afterPatience(), a.failure, extent))
+	sched.Enter()
+	w.lasting = &lastingError{s, f}
+	sched.Leave()
+	w.fatalUnlessKnown(f)
+}
