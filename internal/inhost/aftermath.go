@@ -20,22 +20,9 @@ func (r *faultRun) end(how wire.Ending) {
 // returned is called by the test's process, outside kernel context, when all tests have ended.
 func (r *faultRun) returned() {
 	record(func() { r.end(wire.Returned) })
-	spinning := spins(request.Faults.Patience)
+	spinning := r.spins(request.Faults.Patience)
 	record(func() { r.Busy = spinning })
 	r.listRemains()
-}
-
-// spins waits for about d. It returns true early if the world stays busy for a hundredth of d.
-func spins(d time.Duration) bool {
-	const parts = 100
-	for range parts {
-		if !settle(d / parts) {
-			if time.Sleep(d / parts); !settle(0) {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // continues reports whether a call of t.FailNow returns. The bound ends loops that rely on it.

@@ -31,6 +31,7 @@ type Code struct {
 type source struct {
 	usesTesting bool
 	helpers     []span // see helperFuncs
+	procedures  []span // the functions without results
 	acquiring   []int  // the lines of acquisitions
 	locks       []lockCall
 	discarded   map[int][]string // by line, the functions whose last result is not used
@@ -89,6 +90,9 @@ func parseSource(name string) *source {
 			s.deferred = append(s.deferred, lastName(n.Call.Fun))
 		case *ast.FuncDecl:
 			s.locks = append(s.locks, lockCalls(fset, n)...)
+			if n.Type.Results == nil {
+				s.procedures = append(s.procedures, span{fset.Position(n.Pos()).Line, fset.Position(n.End()).Line})
+			}
 		case *ast.ExprStmt:
 			add(s.discarded, n.X)
 		case *ast.AssignStmt:
@@ -215,6 +219,13 @@ func (c *Code) ignoresError(stack []event.Frame) bool {
 		// A deferred call has the line at which its caller returns.
 		return slices.Contains(s.discarded[line], name) || slices.Contains(s.deferred, name) && !slices.Contains(s.called[line], name)
 	})
+}
+
+// hasResults reports whether the outermost non-test function of a call returns anything.
+func (c *Code) hasResults(call []event.Frame) bool {
+	program, _ := c.split(call)
+	f := program[len(program)-1]
+	return !slices.ContainsFunc(c.source(f.File).procedures, func(s span) bool { return s.contains(f.Line) })
 }
 
 // getsValue reports whether test code has made the call of a stack, and gets a value beside its error.

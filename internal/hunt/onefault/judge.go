@@ -154,16 +154,29 @@ func (j *trial) panic() []Finding {
 	if !j.isOwn(g.Frames) {
 		return nil
 	}
-	_, inCall := j.callOf(g.Stack)
 	place := g.Frames[0]
-	// The value that comes with an error is usually nil, and a test may use it before it fails.
-	misused := !j.heeded() || slices.ContainsFunc(j.calls, func(s wire.Stack) bool { return j.getsValue(s.Frames) })
 	deliberate := slices.Contains(j.source(place.File).called[place.Line], "panic") || strings.HasPrefix(g.Callee, "log.")
 	passesOn := strings.Contains(j.Failure.Message, j.Hit.Error) // as template.Must does
-	if deliberate || passesOn || !inCall && misused {
+	if deliberate || passesOn || j.mayBeMisused(g) {
 		return nil
 	}
 	return []Finding{{Panic, place, j.Line(g.Frames), place.Func() + " panics", []Exhibit{{"it panics", g.Frames}}, nil}}
+}
+
+// mayBeMisused reports whether the test may have caused the panic of a goroutine, by going on after
+// the call with the fault.
+func (j *trial) mayBeMisused(g wire.Goroutine) bool {
+	if _, _, ok := j.creator(resource{origins: append([]wire.Stack{g.Stack}, g.Ancestors...)}); ok {
+		return false // it is in that call, or that call has started it
+	}
+	unchecked := slices.ContainsFunc(j.calls, func(s wire.Stack) bool {
+		return j.ignoresError(s.Frames) && j.hasResults(s.Frames) || j.isClosing(s.Frames)
+	})
+	if _, test := j.split(g.Frames); len(test) == 0 && g.Creator.Function == "time.goFunc" {
+		return unchecked // the runtime does not record the caller of time.AfterFunc
+	}
+	// The value that comes with an error is usually nil, and a test may use it before it fails.
+	return unchecked || j.Failed || slices.ContainsFunc(j.calls, func(s wire.Stack) bool { return j.getsValue(s.Frames) })
 }
 
 // lock reports a mutex that a function has kept when it returned with the fault. It shows only if a
