@@ -3,11 +3,13 @@ package dst
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -39,8 +41,15 @@ func (w *World) awaitRepeats() {
 func (w *World) concludeOracles() {
 	for _, o := range hook.Of(w.sw).Oracles {
 		place := event.Innermost(event.ProgramStack(o.Stack))
+		var violations []error
+		if o.Violations != nil {
+			violations = o.Violations()
+		}
 		if o.Hosts != nil {
-			w.checkOracleHosts(place, o.Hosts())
+			w.checkOracleHosts(place, o.Hosts(), len(violations) > 0)
+		}
+		if len(violations) > 1 {
+			w.revealViolations(place, violations[0], violations[1:])
 		}
 		if w.out.Returned {
 			w.concludeOracle(place, o.Conclude())
@@ -48,12 +57,41 @@ func (w *World) concludeOracles() {
 	}
 }
 
-func (w *World) checkOracleHosts(place event.Frame, names []string) {
-	if i := slices.IndexFunc(names, func(name string) bool { return w.lookup(name) == nil }); i >= 0 {
-		w.out.Fail(event.Failure{
-			Kind: event.FailedCheck, Place: place, Name: "unknown host",
-			Message: fmt.Sprintf("%v: MayLose or MayLoseInCrash: expected a host, found %q; use the name given to World.Host", place, names[i]),
-		})
+// checkOracleHosts reports an unknown host. That is the first failure if the oracle is violated,
+// since the intended host may have excused the violation.
+func (w *World) checkOracleHosts(place event.Frame, names []string, violated bool) {
+	i := slices.IndexFunc(names, func(name string) bool { return w.lookup(name) == nil })
+	if i < 0 {
+		return
+	}
+	f := event.Failure{
+		Kind: event.FailedCheck, Place: place, Name: "unknown host", At: w.out.Elapsed(),
+		Message: fmt.Sprintf("%v: MayLose or MayLoseInCrash: expected a host, found %q; use the name given to World.Host", place, names[i]),
+	}
+	var later []event.Failure
+	if violated && len(w.out.Failures) > 0 {
+		later, w.out.Failures = w.out.Failures, nil
+		f.At = later[0].At
+	}
+	w.out.FailAt(f)
+	w.out.Failures = append(w.out.Failures, later...)
+}
+
+// revealViolations reports the hidden violations of a check if the returned one is a known failure.
+// They get the prefix that the test gave to that one, since a pattern may rely on it.
+func (w *World) revealViolations(place event.Frame, returned error, hidden []error) {
+	prefix := place.String() + ": "
+	known := w.out.IsKnown(event.Failure{Message: prefix + returned.Error()}) // SetAside lacks those of testing.T
+	for _, f := range w.out.SetAside {
+		if before, _, ok := strings.Cut(f.Message, text.FirstLine(returned.Error())); ok {
+			place, prefix, known = f.Place, before, true
+		}
+	}
+	if !known {
+		return
+	}
+	for _, err := range hidden {
+		w.out.Fail(event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(err.Error()), Message: prefix + err.Error()})
 	}
 }
 

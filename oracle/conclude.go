@@ -58,6 +58,25 @@ func (e *Effects[K]) hosts() []string {
 	return slices.Concat(slices.Sorted(maps.Keys(e.windows)), slices.Sorted(maps.Keys(e.crashWindows)))
 }
 
+// violations returns one violation of each kind in the last comparison, in the order of Compare.
+func (e *Effects[K]) violations() []error {
+	a := e.violated
+	if a == nil {
+		return nil
+	}
+	unwanted := a.unwanted()
+	list := []error{unwanted}
+	if e.promise&AtMostOnce != 0 {
+		list = append(list, a.repeated())
+	}
+	if e.promise&InOrder != 0 && unwanted == nil { // an effect without a request has no order
+		list = append(list, a.reordered())
+	}
+	// The rest of a partial effect is also missing, so these two count as one kind.
+	list = append(list, a.incomplete(e.promise))
+	return slices.DeleteFunc(list, func(err error) bool { return err == nil })
+}
+
 // conclude leaves out missing and partial effects, which the end of the run may have cut off.
 func (e *Effects[K]) conclude(w *sched.World) hook.Conclusion {
 	c := hook.Conclusion{Checked: e.r.asked, Informed: e.informed}

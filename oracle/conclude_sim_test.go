@@ -92,6 +92,24 @@ func TestIdleOracleGetsANotice(t *testing.T) {
 	child.Run(t, "sometimes").Passes(t).HasNot(t, "the oracle")
 }
 
+func TestKnownViolationHidesNoOther(t *testing.T) {
+	compare := func(found ...int) func(*dst.World) {
+		return func(w *dst.World) {
+			e := oracle.NewEffects[int](oracle.ExactlyOnce | oracle.InOrder)
+			_ = e.Request(1, ok)
+			_ = e.Request(2, ok)
+			if w.Seed() == 2 { // a test without a passing seed is skipped
+				w.Fatalf("orders: %v", e.Compare(found))
+			}
+		}
+	}
+	seeds, missing := dst.Seeds(2), dst.ExpectFailure("missing effect")
+	dst.Run(t, compare(1, 1), seeds, dst.KnownFailure("repeated effect"), missing)
+	dst.Run(t, compare(1, 3), seeds, dst.KnownFailure("orders: invented"), missing)
+	dst.Run(t, compare(1, 1, 2), seeds, dst.KnownFailure("repeated effect"))
+	dst.Run(t, compare(1, 1), seeds, dst.KnownFailure("orders"))
+}
+
 func TestMayLoseInCrash(t *testing.T) {
 	for name, c := range map[string]struct {
 		end   func(*dst.Host)
@@ -123,6 +141,11 @@ func TestUnknownHost(t *testing.T) {
 	for _, allow := range []func(*effects, string, time.Duration) *effects{(*effects).MayLose, (*effects).MayLoseInCrash} {
 		dst.Run(t, func(w *dst.World) {
 			w.Host("db")
+			e := allow(oracle.NewEffects[int](oracle.ExactlyOnce), "bd", 0)
+			_ = e.Request(1, ok)
+			w.Fatalf("%v", e.Check())
+		}, dst.Seeds(1), dst.ExpectFailure(`found "bd"`))
+		dst.Run(t, func(w *dst.World) {
 			_ = allow(oracle.NewEffects[int](oracle.ExactlyOnce), "bd", 0).Check()
 		}, dst.Seeds(1), dst.ExpectFailure(`found "bd"`))
 	}

@@ -37,7 +37,8 @@ type Effects[K comparable] struct {
 	r        recorder // its ops are the requests, with a []K as the value; its verdict is audit.lasting's
 	promise  Promise
 	observed []K
-	informed bool // a comparison has had an effect, or has missed one
+	informed bool      // a comparison has had an effect, or has missed one
+	violated *audit[K] // the last comparison, if it has failed
 
 	windows      map[string]time.Duration // by host: see MayLose
 	crashWindows map[string]time.Duration // see MayLoseInCrash
@@ -49,7 +50,10 @@ func NewEffects[K comparable](p Promise) *Effects[K] {
 		panic(fmt.Sprintf("oracle: NewEffects: expected a promise such as ExactlyOnce or AtLeastOnce|InOrder, found %d", p))
 	}
 	e, w := &Effects[K]{promise: p, windows: map[string]time.Duration{}, crashWindows: map[string]time.Duration{}}, sched.Current()
-	register(hook.Oracle{MayRepeat: e.mayRepeat, Hosts: e.hosts, Conclude: func() hook.Conclusion { return e.conclude(w) }})
+	register(hook.Oracle{
+		MayRepeat: e.mayRepeat, Hosts: e.hosts, Violations: e.violations,
+		Conclude: func() hook.Conclusion { return e.conclude(w) },
+	})
 	return e
 }
 
@@ -62,7 +66,8 @@ func (e *Effects[K]) MayLose(host string, window time.Duration) *Effects[K] {
 }
 
 // MayLoseInCrash is like [Effects.MayLose] for a store that buffers effects in memory. It may lose them
-// whenever its process is killed, loses power, panics or fails, but not when it is asked to stop.
+// whenever its process is killed, loses power, panics or fails, but not when it stops on request.
+// A process that is killed after its stop timeout counts as crashed.
 // Time for which the host was paused does not count toward the window.
 func (e *Effects[K]) MayLoseInCrash(host string, window time.Duration) *Effects[K] {
 	return e.allow(e.crashWindows, host, window)
@@ -118,6 +123,9 @@ func (e *Effects[K]) Compare(found []K) error {
 	defer e.r.leave(true)
 	e.r.asked, e.r.verdict = true, lasting
 	e.informed = e.informed || len(found) > 0 || err != nil
+	if e.violated = nil; err != nil {
+		a.found, e.violated = slices.Clone(found), a
+	}
 	return err
 }
 

@@ -8,6 +8,10 @@ type Oracle struct {
 	MayRepeat func() bool       // reports whether mere waiting may violate it; may be nil
 	Hosts     func() []string   // returns the hosts that a checked oracle relies on; may be nil
 	Conclude  func() Conclusion // is called outside of the world, when the run is over
+
+	// Violations returns the error of the last check, and then those that it took precedence over.
+	// It is called like Conclude, and may be nil.
+	Violations func() []error
 }
 
 // A Conclusion is the state of an oracle at the end of a run.
