@@ -43,6 +43,9 @@ func (q *inquiry) explainHang() {
 			q.addBlocked(report.Deadlock, chain)
 			return
 		}
+		if q.failure.Kind == event.Panic && e.Host != q.failure.Host && e.Blocked.Task && !e.Blocked.Locking() {
+			continue // a client that waits for its response
+		}
 		// A receive loop in the user's code is probably idle too. It is shown for want of anything else.
 		threshold := suspicious
 		inLibrary := !event.Innermost(e.Blocked.Stack).InMainModule() && e.At-e.Blocked.Since >= 10*longWait

@@ -28,6 +28,7 @@ func (a anchoring) steps() (list []point.Step, exact int) {
 	}
 	aimed := func(v *track.Visit) bool { return v.Site == a.Site && (!a.Kind.OnCall() || !v.After) }
 	sends := func(v *track.Visit) bool { return involved(v) && v.Op == point.Send }
+	anywhere := func(*track.Visit) bool { return true }
 	add := func(i int, delayed bool) {
 		if i < 0 {
 			return
@@ -38,10 +39,11 @@ func (a anchoring) steps() (list []point.Step, exact int) {
 		}
 	}
 	last := a.last(involved)
+	onNetwork := len(a.Links) > 0 || a.Kind == point.Rule || a.Kind == point.Unplug
 	switch {
 	case a.Kind.OnCall() || a.Connection != nil && a.Site != nil && a.visits[a.Visits-1].At == a.At:
 		last = a.last(aimed)
-	case a.Connection != nil || len(a.Links) > 0 || a.Kind == point.Rule || a.Kind == point.Unplug:
+	case a.Connection != nil || onNetwork:
 		add(a.next(sends), false) // the first message that the fault can affect
 		add(last, false)
 	default: // a fix tends to change the operations on files, and not the messages
@@ -49,7 +51,11 @@ func (a anchoring) steps() (list []point.Step, exact int) {
 		add(last, false)
 	}
 	if last < 0 && a.Connection == nil && !a.Kind.OnCall() {
-		last = a.last(func(*track.Visit) bool { return true })
+		if last = a.last(anywhere); last < 0 && onNetwork {
+			// The next message of its own hosts is too late for a fault that breaks a dial.
+			add(a.next(anywhere), false)
+			return list, max(0, len(list)-1)
+		}
 	}
 	if last < 0 {
 		return list, 0
