@@ -80,9 +80,9 @@ func (g Group) shared(passing Group) string {
 	}
 	list := cmp.Or(strings.Join(words, ", "), "no common kind")
 	if g.Free == g.Seeds {
-		return "no faults"
+		return "none from Chaos"
 	} else if g.Free > 0 {
-		list += fmt.Sprintf("; %d without any", g.Free)
+		list += fmt.Sprintf("; %d with none from Chaos", g.Free)
 	}
 	return list
 }

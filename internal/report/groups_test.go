@@ -1,0 +1,15 @@
+package report
+
+import "testing"
+
+// Scripted faults are not counted, so the table must not deny them.
+func TestTableSpeaksOnlyOfChaos(t *testing.T) {
+	for want, g := range map[string]Group{
+		"none from Chaos":                     {Seeds: 4, Free: 4},
+		"crashes (3); 1 with none from Chaos": {Seeds: 4, Free: 1, Faults: map[string]uint64{"crashes": 3}},
+	} {
+		if got := g.shared(Group{}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
