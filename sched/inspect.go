@@ -6,24 +6,14 @@ import (
 	"github.com/dstkit/dst/internal/hook"
 )
 
-// inspectedDepth is the most frames of a goroutine that an inspector reports.
-const inspectedDepth = 128
-
 // An inspector lists goroutines, in kernel context. Each is valid until the next one is listed.
 type inspector struct{ current hook.Goroutine }
-
-func (in *inspector) inspect(g uintptr) (older, parent uintptr) {
-	if in.current.Stack == nil {
-		in.current.Stack = make([]uintptr, inspectedDepth)
-	}
-	return rtInspect(g, &in.current)
-}
 
 // Goroutines lists the goroutines of a process, newest first.
 func (in *inspector) Goroutines(p *Process) iter.Seq[*hook.Goroutine] {
 	return func(yield func(*hook.Goroutine) bool) {
 		for g := rtNewest(p.rt); g != 0; {
-			if g, _ = in.inspect(g); !yield(&in.current) {
+			if g, _ = rtInspect(g, &in.current); !yield(&in.current) {
 				return
 			}
 		}
@@ -33,7 +23,7 @@ func (in *inspector) Goroutines(p *Process) iter.Seq[*hook.Goroutine] {
 // Lineage lists the calling goroutine, its creator, that one's creator and so on, while they are alive.
 func (in *inspector) Lineage(yield func(*hook.Goroutine) bool) {
 	for g, _ := rtSelf(); g != 0; {
-		if _, g = in.inspect(g); !yield(&in.current) {
+		if _, g = rtInspect(g, &in.current); !yield(&in.current) {
 			return
 		}
 	}

@@ -8,7 +8,7 @@ type Goroutine struct {
 	Reason    string // as in a stack dump: "chan send"
 	Parked    int64  // the virtual time at which it last blocked
 	Creator   uintptr
-	Stack     []uintptr
+	Stack     []uintptr  // shared, and never changed
 	Ancestors []Ancestor // only with GODEBUG=tracebackancestors
 }
 

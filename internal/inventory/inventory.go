@@ -70,7 +70,6 @@ func (in *Inventory) Watch(t descriptor.Table) { t.WatchOpens(in.lineage) }
 func (in *Inventory) lineage() (list []hook.Goroutine) {
 	for g := range hook.Of(in.world).Inspector.Lineage {
 		list = append(list, *g)
-		list[len(list)-1].Stack = slices.Clone(g.Stack)
 		if slices.ContainsFunc(g.Stack, func(pc uintptr) bool { return in.resolve(pc).inProgram }) {
 			break
 		}
