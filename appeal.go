@@ -28,6 +28,7 @@ type terms struct {
 	noRepetitions bool            // for NoLeaks
 	stopsFirst    string          // a host, for Stops
 	stopsWell     []string        // the hosts that have done so when they stopped first, and are left running
+	replaces      string          // the failure of the run before this one, or ""
 	notices       []string        // about the failures that were set aside
 }
 
@@ -67,13 +68,16 @@ func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
 	setAside := func(format string, args ...any) {
 		t.notices = append(t.notices, fmt.Sprintf(format, args...)+": "+withoutValues(strings.TrimPrefix(f.Identity(), f.Place.String()+": ")))
 	}
+	t.replaces = f.Identity()
 	switch {
+	case f.Kind == event.Leak: // its evidence does not depend on the mix
+		return nil
 	case w.failedStop != nil && f.Key() == w.failedStop.Key() && f.Host != t.stopsFirst:
 		t.stopsWell = append(t.stopsWell, t.stopsFirst)
 		t.stopsFirst, t.noRepetitions = f.Host, true
 		setAside("host %s stops well if it is stopped first and has been idle, but otherwise fails", t.stopsFirst)
 		return &again
-	case w.repeated != period{} && f.At > w.repeated.from && f.Kind != event.Leak:
+	case w.repeated != period{} && f.At > w.repeated.from:
 		t.noRepetitions = true
 		setAside("NoLeaks could not tell a leak from a pool: it repeated the workload after the body, which may have closed what the operations use, and that failed")
 		return &again

@@ -198,6 +198,9 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *Clients {
 	if c.subset = c.drawSubset(); c.number == 1 {
 		h.w.seen.errors = recovery.Errors{}
 	}
+	if earlier := h.w.terms.replaces; earlier != "" && c.number == 1 {
+		h.w.event(nil, "this run replaces one whose failure a check's own experiment may have caused: %s", earlier)
+	}
 	// A process's first goroutine gets special random numbers, so it must not be an operation.
 	origin.method = "Clients"
 	h.do(origin, func() {})

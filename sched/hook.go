@@ -21,7 +21,7 @@ type (
 
 		Timeouts func(*Machine, []*Event) []time.Duration // set by the world: see Machine.timeouts
 
-		Inspector inspector
+		Inspector *inspector // set by the world
 
 		// Unplanned makes all further decisions follow the seed, whatever the plan, and leaves them
 		// unrecorded. Stalls must have ended.

@@ -77,7 +77,7 @@ func New(seed uint64) *World {
 	w.LimitResources(limit.None())
 	w.drawStrategy()
 	w.stalls.bound = DefaultMaxStall
-	hook.Of(w).Timeouts = (*Machine).timeouts
+	hook.Of(w).Timeouts, hook.Of(w).Inspector = (*Machine).timeouts, new(inspector)
 	w.NewMachine("").Boot()
 	return w
 }

@@ -85,6 +85,7 @@ func descend(depth int) {
 	}
 	if depth == 100 {
 		fmt.Println(*(*int)(nil))
+		return
 	}
 	descend(depth + 1)
 }
