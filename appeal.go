@@ -77,7 +77,7 @@ func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
 		t.stopsFirst, t.noRepetitions = f.Host, true
 		setAside("host %s stops well if it is stopped first and has been idle, but otherwise fails", t.stopsFirst)
 		return &again
-	case w.repeated != period{} && f.At > w.repeated.from:
+	case w.repeatedAt > 0 && f.At > w.repeatedAt:
 		t.noRepetitions = true
 		setAside("NoLeaks could not tell a leak from a pool: it repeated the workload after the body, which may have closed what the operations use, and that failed")
 		return &again

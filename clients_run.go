@@ -190,7 +190,7 @@ func (c *Clients) launch(t turn, a *attempt) *wait {
 	}
 	a.problem = "its goroutine or process exited"
 	a.task, a.boot = &task{kind: taskDo, method: c.origin.method, caller: c.origin.caller}, c.h.current
-	if r := c.h.w.recorder; r != nil {
+	if r := c.h.w.recorder; r != nil && c.h.w.repeatedAt == 0 {
 		a.event = r.Operation(c.h.name, t.op.Name, t.ID)
 	}
 	pending := c.h.do(a.task, func() {
@@ -207,7 +207,7 @@ func (c *Clients) launch(t turn, a *attempt) *wait {
 		a.problem = fmt.Sprintf("still running after %v", patience)
 		pending.finish()
 	}))
-	if c.load.Checks&Deadlines != 0 && c.h.w.repeated == (period{}) {
+	if c.load.Checks&Deadlines != 0 && c.h.w.repeatedAt == 0 {
 		c.watchDeadline(a)
 	}
 	return pending

@@ -43,7 +43,7 @@ func (in *injector) next() *injection {
 	if in.count == c.Postpone {
 		due.delay = c.By
 	}
-	if r := in.w.recorder; r != nil && !in.w.failed && in.w.repeated == (period{}) {
+	if r := in.w.recorder; r != nil && !in.w.failed && in.w.repeatedAt == 0 {
 		r.Run.Injections = append(r.Run.Injections, &due.Injection)
 	}
 	return due

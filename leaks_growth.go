@@ -15,7 +15,6 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 	if r == nil {
 		return
 	}
-	defer r.end()
 	var trends map[leaks.Class]leaks.Trend // that are undecided; nil before the first repetition
 	trendOf := func(c leaks.Class) leaks.Trend {
 		if trends == nil && slices.ContainsFunc(suspects, func(s leaks.Class) bool { return s.Process == c.Process }) {

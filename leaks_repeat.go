@@ -52,14 +52,11 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 	if w.points != nil {
 		w.points.History = nil
 	}
-	w.repeated = period{w.sw.Elapsed(), longestWait}
+	if w.recorder != nil {
+		w.recorder.Stop()
+	}
+	w.repeatedAt = w.sw.Elapsed()
 	return r
-}
-
-func (r *repetitions) end() {
-	sched.Enter()
-	defer sched.Leave()
-	r.w.repeated.to = r.w.sw.Elapsed()
 }
 
 // endsByItself reports whether the scenario's fault has happened, and needs no help to end.

@@ -65,7 +65,7 @@ type World struct {
 	allowedLeaks []string
 	terms        terms
 	seen         evidence
-	repeated     period         // in which NoLeaks has repeated the workload
+	repeatedAt   time.Duration  // when NoLeaks began to repeat the workload, or 0
 	lastChecks   bool           // NoLeaks and Stops have begun
 	checkedLoad  period         // in which Recovers has last run its batches
 	lasting      *lastingError  // that Recovers has reported, or nil
@@ -173,7 +173,6 @@ func (w *World) conclude(err error) {
 	w.noteCgo(err)
 	if w.recorder != nil {
 		w.recorder.Finish()
-		w.recorder.Omit(w.repeated.has)
 	}
 	if len(w.out.Failures) == 0 {
 		for _, notice := range w.terms.notices {

@@ -21,9 +21,10 @@ import (
 type Recorder struct {
 	Run *event.Run
 
-	world *sched.World
-	net   *simnet.Network
-	lines map[[depth]uintptr][2]string // by stack
+	stopped bool
+	world   *sched.World
+	net     *simnet.Network
+	lines   map[[depth]uintptr][2]string // by stack
 
 	tap     *protocol.Tap
 	packets map[uint64]*event.Event // by number
@@ -65,6 +66,9 @@ func New(w *sched.World, n *simnet.Network) *Recorder {
 // keeps only those that faults and failures consist of.
 func (r *Recorder) Add(e event.Event) *event.Event {
 	e.At, e.Go = r.world.Elapsed(), sched.CurrentGoroutine()
+	if r.stopped && e.Kind != event.Wait {
+		return &e
+	}
 	switch e.Kind {
 	case event.Packet, event.Write, event.Sync, event.File, event.Log:
 		if len(r.Run.Events) >= event.MaxEvents {
@@ -164,10 +168,9 @@ func (r *Recorder) Blocked(w *sched.Wait, g *event.Goroutine) {
 	}
 }
 
-// Omit removes the events of some times from a finished run, except for those of its failures.
-func (r *Recorder) Omit(times func(time.Duration) bool) {
-	omitted := func(e *event.Event) bool { return times(e.At) && e.Kind != event.Check && e.Kind != event.Wait }
-	for _, list := range []*[]*event.Event{&r.Run.Events, &r.Run.Calls, &r.Run.Operations} {
-		*list = slices.DeleteFunc(*list, omitted)
-	}
+// Stop ends the recording before the run ends. Only the blocked goroutines of a failure are still added.
+func (r *Recorder) Stop() {
+	r.stopped = true
+	hooks := hook.Of(r.net)
+	hooks.Observe, hooks.Truncated, hooks.Delayed = nil, nil, nil
 }
