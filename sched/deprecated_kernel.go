@@ -73,7 +73,24 @@ type Poller interface {
 // SetPoller sets the poller for simulated descriptors.
 //
 // Deprecated: See [SetKernel].
-func SetPoller(p Poller) { rtSetPoller(p) }
+func SetPoller(p Poller) {
+	if p == nil {
+		rtSetPoller(nil)
+		return
+	}
+	rtSetPoller(unwatchedPoller{p})
+}
+
+// An fdPoller has the methods that package internal/poll calls.
+type fdPoller interface {
+	Poller
+	Wrapped(fd *int)
+}
+
+// An unwatchedPoller ignores which objects own descriptors.
+type unwatchedPoller struct{ Poller }
+
+func (unwatchedPoller) Wrapped(*int) {}
 
 // A ProcessState provides a process's environment, and starts its programs.
 //

@@ -19,7 +19,7 @@ func rtSetTraps(traps *Traps)
 func rtSetKernel(f func(c *Call) (r1, r2, errno uintptr))
 
 //go:linkname rtSetPoller github.com/dstkit/dst/internal/kernel.rtSetPoller
-func rtSetPoller(p Poller)
+func rtSetPoller(p fdPoller)
 
 //go:linkname rtSetStart github.com/dstkit/dst/internal/kernel.rtSetStart
 func rtSetStart(f func() (args, env []string))
