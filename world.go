@@ -150,10 +150,15 @@ func (w *World) main(body func(*World)) {
 			w.warn("the world ended before a function passed to Host.Go started; use Host.Do to wait for it")
 		}
 	}
-	for c, n := range w.awaiting { // warnings are sorted later
+	var notices []string
+	for c, n := range w.awaiting {
 		if n > 0 && !c.process.Dead() {
-			w.warn(c.notice)
+			notices = append(notices, c.notice)
 		}
+	}
+	slices.Sort(notices)
+	for _, notice := range notices {
+		w.warn(notice)
 	}
 }
 
