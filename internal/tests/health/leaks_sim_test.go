@@ -225,6 +225,7 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 			if id == 20 {
 				go neverDone()
 				time.Sleep(12 * time.Second)
+				return nil
 			}
 			return cache(id)
 		}
