@@ -135,8 +135,8 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 	control := func(sim trial.Simulation, how trial.Request) *trial.Outcome {
 		defer h.state.buffer()()
 		defer h.state.rewind(h.state.get())
-		o, _ := h.executeOnce(sim, seed, how)
-		return o
+		result, _ := h.executeOnce(sim, o.Seed(), how) // the request may have changed the seed
+		return result
 	}
 	for sim, before := h.sim, h.state.get(); sim != nil; sim = o.Appeal(control) {
 		h.state.dropLog(before)
