@@ -27,14 +27,29 @@ func TestLasting(t *testing.T) {
 	}
 }
 
-func TestUsualErrorBecomesFrequent(t *testing.T) {
-	busy := ErrorOf("get", "busy")
-	ofTen := func(failures int) (b Batch) {
-		for i := range 10 {
-			b = append(b, Call{busy, i < failures})
-		}
-		return b
+var busy = ErrorOf("get", "busy")
+
+func ofTen(failures int) (b Batch) {
+	for i := range 10 {
+		b = append(b, Call{busy, i < failures})
 	}
+	return b
+}
+
+func TestRepairedAndFading(t *testing.T) {
+	for _, c := range []struct {
+		before, after   int // failures
+		repaired, fades bool
+	}{{4, 0, true, true}, {1, 0, false, true}, {4, 1, false, true}, {4, 3, false, false}} {
+		before, after := ofTen(c.before), ofTen(c.after)
+		s := before.Symptoms()[0]
+		if repaired, fades := s.Repaired(after), s.Fades(before, after); repaired != c.repaired || fades != c.fades {
+			t.Errorf("%+v: got repaired %v, fades %v", c, repaired, fades)
+		}
+	}
+}
+
+func TestUsualErrorBecomesFrequent(t *testing.T) {
 	for _, c := range []struct {
 		without, with int // failures, without and with faults
 		want          bool
