@@ -21,6 +21,7 @@ var classes = []struct {
 	text  string
 	class Class
 }{
+	{"panic called with nil argument", Explicit},
 	{"nil pointer dereference", Nil},
 	{"called using nil *", Nil},
 	{"assignment to entry in nil map", Nil},

@@ -30,7 +30,7 @@ func (s Stack) Guard() event.Frame { return s.frames[s.guard].Frame }
 // Intended reports whether the guard expects an error of class c.
 func (s Stack) Intended(c Class) bool {
 	switch {
-	case s.inLibraryCall():
+	case c == Explicit, s.inLibraryCall():
 		return true
 	case s.isProbe():
 		return c != Nil

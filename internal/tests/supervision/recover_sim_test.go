@@ -131,6 +131,7 @@ func TestRecoveryByDesignPasses(t *testing.T) {
 		"channel":  func() { closeTwice(); go closeTwice() },
 		"hashable": func() { hashable([]int{}) },
 		"probe":    func() { try(func() { fmt.Println(new(item).names[0]) }) },
+		"nil":      func() { panic(nil) }, //nolint:govet // the runtime turns it into one of its errors
 		"abort":    func() { panic(http.ErrAbortHandler) },
 	} {
 		t.Run(name, func(t *testing.T) {
