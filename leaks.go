@@ -24,7 +24,14 @@ func AllowLeak(function string) Option {
 	if pkg, name, _ := strings.Cut(function, "."); pkg == "" || name == "" || strings.Contains(function, " ") {
 		panic(fmt.Sprintf(`dst: AllowLeak(%q): expected a function with its package, such as "broker.(*Broker).newTopic"; copy it from the failure`, function))
 	}
-	return func(c *config) { c.allowedLeaks = append(c.allowedLeaks, function) }
+	return func(c *config) { c.allowedLeaks = new(append(c.allowedFunctions(), function)) }
+}
+
+func (c *config) allowedFunctions() []string {
+	if c.allowedLeaks == nil {
+		return nil
+	}
+	return *c.allowedLeaks
 }
 
 // A state is quiet when no goroutines have been added for settleTime, or after maxSettleTime.

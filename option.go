@@ -28,7 +28,7 @@ type config struct {
 	gc         bool // is what hosts can see
 	antithesis bool // assertions are probes
 
-	allowedLeaks []string // names of functions
+	allowedLeaks *[]string // names of functions, or nil; a pointer keeps the type comparable
 }
 
 // Seeds sets how many seeds run, from 1 on, when none are asked for by

@@ -91,7 +91,7 @@ var current atomic.Pointer[World]
 
 func newWorld(seed uint64, c *config, how *trial.Request) *World {
 	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.Cgo, antithesis: c.antithesis, hooks: how.Hooks, request: how}
-	w.allowedLeaks = c.allowedLeaks
+	w.allowedLeaks = c.allowedFunctions()
 	w.out.World, w.supervisor.World = w.sw, supervised{w}
 	w.net = simnet.New(w.sw)
 	hook.Of(w.net).Told = func(format string, args ...any) { w.out.Journal.AddLate(w.sw.Now(), format, args) }
