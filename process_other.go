@@ -30,6 +30,7 @@ func (*machine) KillOthers()                     {}
 func (*machine) Listened() (time.Duration, bool) { return 0, false }
 func (*machine) Pause()                          {}
 func (*machine) Paused() bool                    { return false }
+func (*machine) Pauses() hook.Pauses             { return nil }
 func (*machine) PowerLoss(*sched.Stream)         {}
 func (*machine) Process() *process               { return nil }
 func (*machine) Resume()                         {}
