@@ -143,7 +143,7 @@ type operation struct {
 	Op
 	succeeded, failed int
 	lastError         string
-	hangs             bool // a known failure has said so
+	late, hangs       bool // a known failure has said so
 }
 
 // Clients starts concurrent clients on the host and returns at once; [Clients.Wait] blocks until

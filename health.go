@@ -136,7 +136,7 @@ func (c *Clients) watchDeadline(a *attempt) {
 	w, left := c.h.w, deadlineGrace+time.Second
 	var poll func()
 	poll = func() {
-		if !a.running() || a.op.hangs {
+		if !a.running() || a.op.late {
 			return
 		} else if !w.heldUp(delegate{c.h, a.task}) {
 			left -= time.Second
@@ -147,7 +147,7 @@ func (c *Clients) watchDeadline(a *attempt) {
 		}
 		late := c.failure("late "+a.op.Name, "operation %q has not returned %v after its deadline", a.op.Name, deadlineGrace)
 		w.stopUnlessKnown(w.blame(late, a.task.goroutine))
-		a.op.hangs = true
+		a.op.late = true
 	}
 	w.sw.Schedule(&a.overdue, w.sw.Now()+int64(c.load.Timeout), fire(poll))
 }

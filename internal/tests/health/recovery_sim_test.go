@@ -180,3 +180,15 @@ func TestSomeSeedsWithoutRestart(t *testing.T) {
 		clients.Wait()
 	}, dst.Seeds(30), dst.ExpectFailure(`"save" still fails`))
 }
+
+func TestKnownLateReturnHidesNoHang(t *testing.T) {
+	test := alone(func(*dst.World) func(int) error {
+		return func(id int) error {
+			if id == 20 {
+				neverDone()
+			}
+			return nil
+		}
+	})
+	dst.Run(t, test, dst.Seeds(1), dst.KnownFailure("after its deadline"), dst.ExpectFailure("has not returned 3m0s after"))
+}
