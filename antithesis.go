@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"github.com/dstkit/dst/internal/antithesis"
+	"github.com/dstkit/dst/internal/check/antithesis"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // Antithesis treats the assertions of the Antithesis SDK for Go as probes (see package probe),

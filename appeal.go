@@ -9,10 +9,10 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/recovery"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/text"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 

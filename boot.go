@@ -5,9 +5,9 @@ import (
 	"slices"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/sched"
 )
 

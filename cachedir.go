@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/image"
-	"github.com/dstkit/dst/internal/image/dirtree"
-	"github.com/dstkit/dst/internal/installed"
-	"github.com/dstkit/dst/internal/limit"
-	"github.com/dstkit/dst/internal/linked"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/kernel/image"
+	"github.com/dstkit/dst/internal/kernel/image/dirtree"
+	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -9,7 +9,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/dstkit/dst/internal/pki"
+	"github.com/dstkit/dst/internal/base/pki"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"

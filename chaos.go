@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dstkit/dst/internal/chaos"
+	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/sched"
 )
 

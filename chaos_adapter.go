@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/chaos"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )

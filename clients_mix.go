@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/event/record"
 	"github.com/dstkit/dst/internal/journal"
-	"github.com/dstkit/dst/internal/record"
-	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/journal"
-	"github.com/dstkit/dst/internal/life"
-	"github.com/dstkit/dst/internal/linked"
 )
 
 // Executable returns a function that runs a main package as an ordinary executable, with cgo:

@@ -1,6 +1,6 @@
 package dst
 
-import "github.com/dstkit/dst/internal/trial"
+import "github.com/dstkit/dst/internal/event/trial"
 
 // RunRequest runs one seed without a harness.
 func RunRequest(body func(*World), seed uint64, how trial.Request) *trial.Outcome {

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 

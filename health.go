@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/hook"
 	"github.com/dstkit/dst/sched"
 )
 

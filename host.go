@@ -7,10 +7,10 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/event/record"
 	"github.com/dstkit/dst/internal/journal"
-	"github.com/dstkit/dst/internal/life"
-	"github.com/dstkit/dst/internal/record"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simtime"

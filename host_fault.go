@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )

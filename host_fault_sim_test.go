@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/installed"
-	"github.com/dstkit/dst/internal/native/stub"
+	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/kernel/native/stub"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/simmysql"
 	"github.com/dstkit/dst/simnet"

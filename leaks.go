@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/inventory"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -5,10 +5,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/dstkit/dst/internal/chaos"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/check/leaks"
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 

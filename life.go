@@ -5,7 +5,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/life"
+	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/sched"
 )
 

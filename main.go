@@ -8,10 +8,10 @@ import (
 	"syscall"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -1,8 +1,8 @@
 package dst
 
 import (
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )

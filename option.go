@@ -6,10 +6,10 @@ import (
 	"regexp"
 	"time"
 
-	"github.com/dstkit/dst/internal/harness"
-	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/sweep/harness"
 	"github.com/dstkit/dst/internal/sweep/setting"
-	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/kernel"
-	"github.com/dstkit/dst/internal/life"
 	"github.com/dstkit/dst/sched"
 )
 

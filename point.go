@@ -3,8 +3,8 @@ package dst
 import (
 	"fmt"
 
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/internal/point/track"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
 )
 
 // A Point is a moment in a host's work, just before or after it sends or receives a message or uses

@@ -7,16 +7,16 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/antithesis"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/check/antithesis"
 	"github.com/dstkit/dst/internal/check/panics"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
 	_ "github.com/dstkit/dst/internal/hostdeps" // the linker looks for it
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/kernel/filecall"
-	"github.com/dstkit/dst/internal/native"
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/internal/point/track"
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/kernel/native"
 	"github.com/dstkit/dst/sched"
 )
 

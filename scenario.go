@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )

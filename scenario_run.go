@@ -6,12 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/chaos"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/internal/point/track"
-	"github.com/dstkit/dst/internal/text"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
 )
 

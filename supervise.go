@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/journal"
-	"github.com/dstkit/dst/internal/life"
-	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"github.com/dstkit/dst/internal/life"
+	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -1,6 +1,6 @@
 package sched
 
-import "github.com/dstkit/dst/internal/hook"
+import "github.com/dstkit/dst/internal/base/hook"
 
 // A rate is by how much a machine's clock runs faster than the world's, in parts per
 // billion; it is negative if it runs slower.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/text"
 )
 
 // Decisions are recorded so that a run can be repeated with some of them left out. That is how a

@@ -3,7 +3,7 @@ package sched
 import (
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // These are the simulator's counterparts of [World.ObserveStalls] and [Machine.Stepped].

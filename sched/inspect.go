@@ -3,7 +3,7 @@ package sched
 import (
 	"iter"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // An inspector lists goroutines, in kernel context. Each is valid until the next one is listed.

@@ -7,7 +7,7 @@ import (
 	"runtime/debug"
 	"sync/atomic"
 
-	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/base/limit"
 )
 
 // A memoryGauge measures by how much the test process has grown since a world began. It belongs

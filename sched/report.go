@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A Goroutine is one goroutine of a world, as reports show it.

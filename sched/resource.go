@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/base/limit"
 )
 
 // A ResourceError reports that a run exceeded a resource limit.

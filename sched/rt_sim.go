@@ -5,7 +5,7 @@ package sched
 import (
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // Simulated reports whether this binary is a simulation build. It is a constant, so

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // DefaultMaxStall is the usual bound on stalls. docs/measurements.md says how it was chosen.

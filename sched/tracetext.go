@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
 )
 
 // A trace can be kept as text, so that a run in another process can be compared with it. A step

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/base/limit"
 )
 
 // A run is stopped when a goroutine computes without a scheduling point for spinLimit of

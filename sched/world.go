@@ -5,8 +5,8 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
 )
 
 // Epoch is the instant at which every world begins, and at which the clock of

@@ -1,6 +1,6 @@
 package simfs
 
-import "github.com/dstkit/dst/internal/hook"
+import "github.com/dstkit/dst/internal/base/hook"
 
 // hooks are the functions that a disk calls. It has one set for the test, which the methods of
 // [Disk] with the same names fill, and one for the simulator.

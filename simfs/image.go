@@ -6,7 +6,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/dstkit/dst/internal/image/dirtree"
+	"github.com/dstkit/dst/internal/kernel/image/dirtree"
 )
 
 // Export returns the directory at dir and everything below it, parents first. Hard links become

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/image/dirtree"
+	"github.com/dstkit/dst/internal/kernel/image/dirtree"
 	"github.com/dstkit/dst/sched"
 
 	"github.com/dstkit/dst/internal/server/mysql"

@@ -12,7 +12,7 @@ import (
 	"unsafe"
 
 	"github.com/dstkit/dst/internal/netns"
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 	"github.com/dstkit/dst/sched"
 )
 

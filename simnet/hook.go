@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // hooks are the simulator's counterparts of the fields of [Network] with the same names.

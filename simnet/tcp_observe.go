@@ -3,7 +3,7 @@ package simnet
 import (
 	"net/netip"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A StreamVerb is the kind of a [StreamEvent].

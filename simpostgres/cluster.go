@@ -5,8 +5,8 @@ import (
 	"strconv"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
 	"github.com/dstkit/dst/internal/server/postgres"

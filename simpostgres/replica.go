@@ -6,7 +6,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/dstkit/dst/internal/image/dirtree"
+	"github.com/dstkit/dst/internal/kernel/image/dirtree"
 	"github.com/dstkit/dst/sched"
 
 	"github.com/dstkit/dst/internal/server/postgres"

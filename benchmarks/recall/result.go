@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
 )
 
 // The budget for each version of a case.

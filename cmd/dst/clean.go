@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/gocmd"
 )
 

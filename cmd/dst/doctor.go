@@ -13,10 +13,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/platform"
 	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
-	"github.com/dstkit/dst/internal/platform"
 	"github.com/dstkit/dst/internal/seam"
 )
 

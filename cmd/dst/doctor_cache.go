@@ -3,7 +3,7 @@ package main
 import (
 	"fmt"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
 )
 
 // A row is a finding with the numbers that -json adds to it.

@@ -3,8 +3,8 @@ package main
 import (
 	"errors"
 
-	"github.com/dstkit/dst/internal/installed"
-	"github.com/dstkit/dst/internal/native/stub"
+	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/kernel/native/stub"
 )
 
 // commands reports whether dst.Command works here.

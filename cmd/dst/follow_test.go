@@ -9,7 +9,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/dstkit/dst/internal/manual"
+	"github.com/dstkit/dst/internal/tests/manual"
 )
 
 // followCmd does what a reader of a page does: follow PAGE [SECTION...]. It runs the commands,

@@ -14,9 +14,9 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/hunt"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 const huntHelp = `Hunt runs existing tests, unmodified, under many seeds. A seed selects the goroutine schedule, the

@@ -12,11 +12,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/seam"
-	"github.com/dstkit/dst/internal/text"
 )
 
 const initHelp = `Init boots the program in the simulator, with the arguments after --, and observes which ports it

@@ -13,9 +13,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // testModules runs go test. Unlike the go command, it follows directories and patterns into the

@@ -16,10 +16,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/page"
-	"github.com/dstkit/dst/internal/text"
 )
 
 const pointsHelp = `Each file holds the results of dst test -dst.points -dst.json=FILE, usually those of one shard.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/gocmd"
-	"github.com/dstkit/dst/internal/programs"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/seam"
 )
 

@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/inhost/link"
 	"github.com/dstkit/dst/internal/seam"
 )

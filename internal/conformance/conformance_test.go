@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 )
 
 // TestConformance runs the quick packages; with DST_CONFORMANCE=all, all those

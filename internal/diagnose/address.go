@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // explainFormerAddress adds a host that has kept using the old address of one that moved.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
 	"github.com/dstkit/dst/sched"
 )
 

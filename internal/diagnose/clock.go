@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // shifted runs the minimized run with a start time that is later by d.

@@ -8,9 +8,9 @@ import (
 	"unicode"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // gather collects the evidence, spending reruns on the most informative kinds first.

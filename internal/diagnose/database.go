@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // maxTransactions bounds the search for anomalies, which compares pairs, to the end of a run.

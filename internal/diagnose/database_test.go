@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/protocol"
+	"github.com/dstkit/dst/internal/event/protocol"
 )
 
 // explain returns the database evidence for exchanges of the form "client>server request | response",

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // maxOutput is how many lines are shown of a host that exited.

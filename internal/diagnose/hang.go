@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // longWait is how long a goroutine must have been blocked to be reported for a failed check.

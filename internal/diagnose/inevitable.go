@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/internal/text"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 // continuations is how many random futures must fail for a failure to count as inevitable.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/protocol"
+	"github.com/dstkit/dst/internal/event/protocol"
 )
 
 // explainMySQL is like explain, for exchanges of the form "client request | response". A response may

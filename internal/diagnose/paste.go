@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 

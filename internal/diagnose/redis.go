@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // redisIdle matches the commands that change no data, as far as clients commonly repeat them.

@@ -3,8 +3,8 @@ package diagnose
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/shrink"
-	"github.com/dstkit/dst/internal/trial"
 	"github.com/dstkit/dst/sched"
 )
 

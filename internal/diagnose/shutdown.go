@@ -3,9 +3,9 @@ package diagnose
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // shutdown describes a SIGTERM from Chaos: what the process had just done, how it ended, and which

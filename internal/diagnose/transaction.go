@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/protocol"
+	"github.com/dstkit/dst/internal/event/protocol"
 )
 
 // A statement is an SQL statement or a Redis command of a run.

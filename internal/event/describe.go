@@ -6,7 +6,7 @@ import (
 	"path"
 	"strings"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -8,7 +8,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
 )
 
 // fileVersion is the format of event files. The heads of version 1 have no version field, and

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/base/linked"
 )
 
 const dst = "github.com/dstkit/dst"
@@ -116,7 +116,9 @@ func ProgramStack(pcs []uintptr) (stack []Frame) {
 
 // IsNative reports whether a frame belongs to a thread of an installed program. The simulator runs
 // each such thread on a goroutine of its own.
-func IsNative(f runtime.Frame) bool { return strings.HasPrefix(f.Function, dst+"/internal/native.") }
+func IsNative(f runtime.Frame) bool {
+	return strings.HasPrefix(f.Function, dst+"/internal/kernel/native.")
+}
 
 // IsParallelDial reports whether a stack is that of a goroutine that package net has started to dial
 // one of several addresses.

@@ -2,7 +2,7 @@ package firsttest
 
 import (
 	"github.com/dstkit/dst/internal/gocmd"
-	"github.com/dstkit/dst/internal/programs"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 )
 
 // chooseRunner selects dst.Executable for a main package that cannot do without cgo. Others start

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/firsttest/observer"
-	"github.com/dstkit/dst/internal/programs"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 )
 
 // packageOf returns the name of the package that runs a server.

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest/observer"
-	"github.com/dstkit/dst/internal/programs"
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 )
 
 // Options are the user's description of a service.

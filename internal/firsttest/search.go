@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/firsttest/observer"
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/kernel/installed"
 )
 
 const maxSteps = 24 // of a search; a database takes about four

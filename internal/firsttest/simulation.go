@@ -13,10 +13,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/firsttest/observer"
-	"github.com/dstkit/dst/internal/installed"
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/kernel/installed"
 )
 
 //go:embed observer/*.go

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest/observer"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // A Service is what init has observed, for -json.

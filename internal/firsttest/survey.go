@@ -17,9 +17,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/firsttest/observer"
-	"github.com/dstkit/dst/internal/programs"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 )
 
 const (

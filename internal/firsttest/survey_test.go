@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/dstkit/dst/internal/customary"
-	"github.com/dstkit/dst/internal/programs"
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 )
 
 // project writes a module, and returns its package and survey.

@@ -17,7 +17,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/dstkit/dst/internal/gocmd"
-	"github.com/dstkit/dst/internal/programs"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 )
 
 // A target is the package that gets a test. The exported fields are those of go list.

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/rerun"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // wantsMore reports whether a program that does not serve might do so with more around it. Any other

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
 )
 
 // become replaces this process with the command.

@@ -6,7 +6,7 @@ import (
 	"io"
 	"path/filepath"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/seam"
 )

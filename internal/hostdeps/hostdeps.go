@@ -11,7 +11,7 @@ import (
 	_ "os/signal"     // for Embed
 	_ "path/filepath" // for the positions of callers
 
-	_ "github.com/dstkit/dst/internal/chaos"  // for the methods of Faults
-	_ "github.com/dstkit/dst/internal/event"  // for failures
-	_ "github.com/dstkit/dst/internal/kernel" // for system calls and time zones
+	_ "github.com/dstkit/dst/internal/event"       // for failures
+	_ "github.com/dstkit/dst/internal/fault/chaos" // for the methods of Faults
+	_ "github.com/dstkit/dst/internal/kernel"      // for system calls and time zones
 )

@@ -14,10 +14,10 @@ var elsewhere = []string{
 	// The signatures of the functions that use them on a host refer to them.
 	"crypto/tls", "crypto/x509", "net/http", "testing",
 	// They have no per-process variables, and what hosts call of them uses only hostdeps.
-	"maps", "/simrand", "/internal/antithesis", "/internal/bench", "/internal/platform", "/internal/probing",
+	"maps", "/simrand", "/internal/check/antithesis", "/internal/sweep/bench", "/internal/base/platform", "/internal/probing",
 	// They run in the test itself or in kernel context.
-	"/internal/check/leaks", "/internal/check/panics", "/internal/check/recovery", "/internal/inventory", "/internal/sweep/setting",
-	"/internal/harness", "/internal/image", "/internal/installed", "/internal/life", "/internal/native", "/internal/pki", "/internal/record", "/internal/rerun", "/internal/sweep/testbin", "/internal/trial",
+	"/internal/check/leaks", "/internal/check/panics", "/internal/check/recovery", "/internal/check/inventory", "/internal/sweep/setting",
+	"/internal/sweep/harness", "/internal/kernel/image", "/internal/kernel/installed", "/internal/check/life", "/internal/kernel/native", "/internal/base/pki", "/internal/event/record", "/internal/rerun", "/internal/sweep/testbin", "/internal/event/trial",
 }
 
 // A host that used the variables of any other package would access memory outside of its process.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/customary"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // advice is what the tests that never passed would need, as far as servers go.

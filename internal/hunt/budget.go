@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
 )
 
 const (

@@ -14,10 +14,10 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/inhost/link"
-	"github.com/dstkit/dst/internal/programs"
 	"github.com/dstkit/dst/internal/report/sarif"
 	"github.com/dstkit/dst/internal/seam"
 )

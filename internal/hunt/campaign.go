@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/hunt/onefault"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // FaultTotals count the fault points of non-test code.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
 )
 
 const (

@@ -14,9 +14,9 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/hunt/onefault"
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/point"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	html "github.com/dstkit/dst/internal/report/page"

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
-	"github.com/dstkit/dst/internal/text"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // Settings say what to hunt for, and for how long.

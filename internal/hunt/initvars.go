@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/base/customary"
 )
 
 var quotedVariable = regexp.MustCompile("^[\"`][A-Z][A-Z0-9_]*[\"`]$")

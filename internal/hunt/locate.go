@@ -12,9 +12,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report/ci"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // finding returns the finding for a failure, named in ways that survive edits elsewhere in the file.

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 const (

@@ -16,10 +16,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/programs"
-	"github.com/dstkit/dst/internal/text"
 )
 
 const (

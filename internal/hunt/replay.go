@@ -9,9 +9,9 @@ import (
 	"os"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // Replay runs the selected tests under one seed, and prints their output and the report of each

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report/ci"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // shortened describes the tests that ran out of time, and for no other reason lack seeds.

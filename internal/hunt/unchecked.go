@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
 )
 
 // notice reports something that was not checked or not counted, and does not affect the status.

@@ -11,9 +11,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/kernel/installed"
 )
 
 // With holds the values of the flag -with. It is a [flag.Value].

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/dstkit/dst/internal/customary"
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
 

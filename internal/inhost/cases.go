@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // A testCase is a test, a subtest or a spec under one seed.

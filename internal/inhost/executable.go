@@ -9,10 +9,10 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
-	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )

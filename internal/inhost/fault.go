@@ -10,13 +10,13 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/inventory"
 	"github.com/dstkit/dst/internal/kernel"
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/internal/point/track"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )

@@ -22,12 +22,12 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/harness"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/sweep/harness"
 	"github.com/dstkit/dst/sched"
 )
 

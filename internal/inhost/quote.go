@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // Bounds of a quotation, in bytes.

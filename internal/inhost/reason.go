@@ -10,9 +10,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/inventory"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // hostName names the host that runs the tests.

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/inventory"
 )
 
 func TestReason(t *testing.T) {

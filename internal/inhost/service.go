@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
-	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/sched"
 )
 

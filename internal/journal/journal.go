@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )

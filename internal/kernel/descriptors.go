@@ -5,7 +5,7 @@ package kernel
 import (
 	"weak"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/sched"
 )

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )

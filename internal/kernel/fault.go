@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )

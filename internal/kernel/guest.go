@@ -6,8 +6,8 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/simfs"
 )
 

@@ -5,9 +5,9 @@ package kernel
 import (
 	"syscall"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/kernel/filecall"
-	"github.com/dstkit/dst/internal/point"
 )
 
 // socketCall decodes c for [Kernel.ObserveSocket], before it is served. It returns nil for the calls

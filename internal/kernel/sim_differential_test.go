@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/kernel"
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 )
 
 // A side is where a body runs: on the real machine, or on a simulated host.

@@ -19,7 +19,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/kernel"
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"

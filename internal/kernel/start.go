@@ -8,8 +8,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/limit"
-	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/base/linked"
 )
 
 // The simulator starts some processes itself, without a file to execute. It also waits for them, so

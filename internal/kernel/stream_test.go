@@ -9,7 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/dstkit/dst/internal/netns"
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 )
 
 func (a *side) tcp(family int) int {

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 

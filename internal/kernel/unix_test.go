@@ -12,7 +12,7 @@ import (
 	"testing"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 )
 
 // socketpair makes a pair of sockets that do not block.

@@ -3,7 +3,7 @@
 package kernel
 
 import (
-	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/simfs"
 )
 

@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 )
 
 func listen(t *testing.T, port int) (int, error) {

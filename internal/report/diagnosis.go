@@ -7,8 +7,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // A Diagnosis says why a run failed. Except for Inevitable, everything in it is about one run: the

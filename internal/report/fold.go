@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 // Folding bounds the number of points if a program uses arbitrary words in names. The names form a

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"github.com/dstkit/dst/internal/text"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/trial"
 )
 
 // A Group counts the seeds of a sweep that have failed at the same check.

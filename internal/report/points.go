@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/internal/text"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 // MaxPointLines is the number of source lines that a [Point] keeps.

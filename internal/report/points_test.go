@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 func tally(host string, op point.Op, subject string, hits ...point.Kind) point.Tally {

@@ -4,7 +4,7 @@ package report
 
 import (
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/kernel/installed"
 )
 
 // A Report describes one cause for which a test fails.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/event/trial"
 )
 
 // StreamVersion is the format version of the results stream, which -dst.json requests. New fields

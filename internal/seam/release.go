@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/dstkit/dst/internal/platform"
+	"github.com/dstkit/dst/internal/base/platform"
 )
 
 // Supported lists the Go releases that the patches are made for.

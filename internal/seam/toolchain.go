@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/dstkit/dst/internal/cache"
-	"github.com/dstkit/dst/internal/platform"
+	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/platform"
 )
 
 // A Toolchain is the Go installation that the user's go command chooses in the

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
 )
 
 // toolNames are the tools that simulation builds have of their own.

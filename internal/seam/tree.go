@@ -13,7 +13,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
 )
 
 // treeFormat is part of every tree's key. Raise it when the layout of trees changes.

@@ -4,7 +4,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A ready-made host initializes none of the test's packages: their init functions could fail, or

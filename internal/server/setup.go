@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/image"
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/image"
+	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/internal/point/track"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
 )
 
 // An anchoring finds the points to which one act of a run can be tied.

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 

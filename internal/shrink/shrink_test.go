@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 

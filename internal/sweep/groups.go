@@ -4,10 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // MaxSamples bounds the runs that are diagnosed for one check.

@@ -1,7 +1,7 @@
 package sweep
 
 import (
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/event/trial"
 )
 
 // A Rerunner reruns a failed seed in this process and in workers. It uses a worker only after that

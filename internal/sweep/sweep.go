@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/sweep/testbin"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // A Sweep is one call of dst.Run. One that did not come from [Begin] is not recorded.

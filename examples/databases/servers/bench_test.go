@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/bench"
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/sweep/bench"
 	"github.com/dstkit/dst/simpostgres"
 	"github.com/dstkit/dst/simredis"
 	"github.com/jackc/pgx/v5"

@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/inventory"
 )
 
 // A Kind is a kind of resource. Leaks are reported in this order, which puts causes before effects.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/inventory"
 	"github.com/dstkit/dst/internal/kernel/descriptor"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/dstkit/dst/internal/cache"
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/seam"
 	"github.com/dstkit/dst/sched"
 )

@@ -4,10 +4,10 @@ import (
 	"path"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/point"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // A resource is a goroutine or a descriptor that remains after a test.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/inhost/wire"
-	"github.com/dstkit/dst/internal/point"
 )
 
 // stack parses frames such as "Put:7", innermost first. A function whose name starts with "Test" is

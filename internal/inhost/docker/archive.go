@@ -16,7 +16,7 @@ import (
 	"path"
 	"time"
 
-	"github.com/dstkit/dst/internal/image/dirtree"
+	"github.com/dstkit/dst/internal/kernel/image/dirtree"
 	"github.com/dstkit/dst/simfs"
 )
 

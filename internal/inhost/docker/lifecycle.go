@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/entrypoint"
 	"github.com/dstkit/dst/sched"

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/server/entrypoint"
 )

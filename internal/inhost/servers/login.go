@@ -5,8 +5,8 @@ package servers
 import (
 	"slices"
 
-	"github.com/dstkit/dst/internal/customary"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
 	"github.com/dstkit/dst/internal/server/postgres"

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/customary"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/server"

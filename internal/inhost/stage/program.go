@@ -4,7 +4,7 @@ package stage
 
 import (
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/base/linked"
 )
 
 // Program is like [dst.Main] for a program that the hunt has linked under a name, such as

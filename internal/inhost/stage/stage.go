@@ -15,8 +15,8 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/customary"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"

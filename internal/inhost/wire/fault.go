@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/inventory"
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 // Ancestors is how many creators of a goroutine a [Goroutine] lists, if the test binary runs with that

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // Variable is the environment variable that holds the [Request]. Conformance runs have none.

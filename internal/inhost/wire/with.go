@@ -1,8 +1,8 @@
 package wire
 
 import (
-	"github.com/dstkit/dst/internal/customary"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // With is what the flag -with asks for.

@@ -3,7 +3,7 @@
 package descriptor
 
 import (
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/simnet"
 )
 

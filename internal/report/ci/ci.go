@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/sarif"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // A Run holds the results of one command.

@@ -7,8 +7,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report/sarif"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // Elements of JUnit's XML, as CI systems read it.

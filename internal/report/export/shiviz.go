@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // ShivizHeader starts a file with the expressions by which ShiViz parses events and separates runs.

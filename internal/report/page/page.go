@@ -15,8 +15,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
 )
 
 var (

@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/text"
 )
 
 //go:embed points.html

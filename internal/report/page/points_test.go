@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/dstkit/dst/internal/point"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
 

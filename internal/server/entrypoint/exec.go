@@ -12,8 +12,8 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
 )

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/kernel/installed"
 )
 
 // An Installation is a server on the real machine.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/hook"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/simnet"
 )

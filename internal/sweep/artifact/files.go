@@ -12,8 +12,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep/testbin"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // Write writes a file atomically, and creates its directory if needed.

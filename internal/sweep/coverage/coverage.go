@@ -6,11 +6,11 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/internal/text"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // enoughSeeds is how many seeds must have run before a probe that was never true fails the test.

@@ -15,10 +15,10 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/linked"
 	"github.com/dstkit/dst/internal/sweep/testbin"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // Probes that no seed has reached have left no trace, so they are looked for in the source:

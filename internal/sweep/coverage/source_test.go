@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
-	"github.com/dstkit/dst/internal/trial"
 )
 
 // Probes that nothing has reached are found in the source of the packages under test: not in

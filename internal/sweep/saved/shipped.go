@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/sweep/testbin"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // A binary from dst test -c may run far from its package, where nothing else would show that the

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/trial"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/dstkit/dst/internal/limit"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep/setting"
 )

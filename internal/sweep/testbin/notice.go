@@ -6,8 +6,8 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/rerun"
-	"github.com/dstkit/dst/internal/text"
 )
 
 // noticeFile is the file that [rerun.Notices] names, or "" if the dst command did not start the tests.

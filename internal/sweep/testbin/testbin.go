@@ -9,8 +9,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/dstkit/dst/internal/cache"
-	"github.com/dstkit/dst/internal/linked"
+	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/rerun"
 )
 

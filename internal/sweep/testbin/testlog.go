@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dstkit/dst/internal/cache"
+	"github.com/dstkit/dst/internal/base/cache"
 )
 
 // go test reuses a result while the binary and its inputs are unchanged. It learns the inputs from

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/chaos"
-	"github.com/dstkit/dst/internal/point/track"
+	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/native/stub"
+	"github.com/dstkit/dst/internal/kernel/native/stub"
 )
 
 // needCommands skips the test on a machine that refuses installed programs. CI checks that it does not.

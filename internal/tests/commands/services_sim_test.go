@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/installed"
+	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/tests/child"
 )
 

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/native/stub"
+	"github.com/dstkit/dst/internal/kernel/native/stub"
 	"github.com/dstkit/dst/internal/tests/child"
 )
 

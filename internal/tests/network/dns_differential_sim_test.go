@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/tests/transcript"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 )
 
 // dials are what a program asks for when it begins, or accepts.

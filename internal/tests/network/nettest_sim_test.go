@@ -12,7 +12,7 @@ import (
 	"golang.org/x/net/nettest"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 	"github.com/dstkit/dst/simnet"
 )
 

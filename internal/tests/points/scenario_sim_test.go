@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/installed"
-	"github.com/dstkit/dst/internal/native/stub"
+	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/kernel/native/stub"
 	"github.com/dstkit/dst/internal/tests/child"
 )
 

@@ -19,7 +19,7 @@ import (
 	"unsafe"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/transcript"
+	"github.com/dstkit/dst/internal/tests/transcript"
 )
 
 // An arm is a program that is run by a real process and by a simulated one, and

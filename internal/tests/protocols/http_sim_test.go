@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/protocol"
+	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/simnet"
 )
 

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/hook"
-	"github.com/dstkit/dst/internal/protocol"
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/simnet"
 	"github.com/google/go-cmp/cmp"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/protocol"
+	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/simnet"
 	"github.com/google/go-cmp/cmp"
 )

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/tests/child"
-	"github.com/dstkit/dst/internal/text"
 )
 
 func init() {

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/installed"
-	"github.com/dstkit/dst/internal/native/stub"
+	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/kernel/native/stub"
 	"github.com/dstkit/dst/internal/report"
 )
 

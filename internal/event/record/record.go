@@ -1,0 +1,176 @@
+// Package record turns what the scheduler, the network and the disks report into the events of a
+// run. Recording does not change the run.
+package record
+
+import (
+	"fmt"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/protocol"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
+)
+
+// A Recorder collects the events of one run. While the world runs, its methods are called in kernel
+// context.
+type Recorder struct {
+	Run *event.Run
+
+	stopped bool
+	world   *sched.World
+	net     *simnet.Network
+	lines   map[[depth]uintptr][2]string // by stack
+
+	tap     *protocol.Tap
+	packets map[uint64]*event.Event // by number
+	sent    *event.Event            // the packet that decisions of the network are now about
+	cuts    map[[2]string]*event.Event
+
+	waits    map[uint32]*point.SocketCall // the call in which a goroutine has blocked, if it is its last
+	listened map[event.Listener]bool
+	resting  map[string]bool // stacks; nil until the first fault
+	silenced []*simnet.Connection
+
+	faults  map[int]*event.Event        // of Chaos, by number
+	fault   *event.Event                // the last one, of Chaos or the test
+	rules   map[string]*event.Event     // the fault behind each rule
+	latest  sched.Decision              // the last one
+	pending map[uint32][]sched.Decision // about the file operation that a goroutine is in
+}
+
+const depth = 64 // of the stacks in which a source line is looked for
+
+// New starts recording a world that has yet to run.
+func New(w *sched.World, n *simnet.Network) *Recorder {
+	r := &Recorder{
+		Run: &event.Run{Effects: map[sched.Decision]*event.Event{}}, world: w, lines: map[[depth]uintptr][2]string{},
+		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
+		faults: map[int]*event.Event{}, rules: map[string]*event.Event{}, fault: new(event.Event), pending: map[uint32][]sched.Decision{},
+		net: n, waits: map[uint32]*point.SocketCall{}, listened: map[event.Listener]bool{},
+	}
+	w.NoteUses()
+	hook.Of(w).ObserveStalls = r.stall
+	hooks := hook.Of(n)
+	hooks.Observe, hooks.Severed, hooks.Truncated, hooks.Delayed = r.packet, r.cut, r.truncated, r.delayed
+	hooks.Silenced = func(c *simnet.Connection) { r.silenced = append(r.silenced, c) }
+	hooks.RuleAdded = func(name string) { r.rules[name], r.fault.ByRule = r.fault, true }
+	return r
+}
+
+// Add records an event of the calling goroutine at the current time. If the run has too many, it
+// keeps only those that faults and failures consist of.
+func (r *Recorder) Add(e event.Event) *event.Event {
+	e.At, e.Go = r.world.Elapsed(), sched.CurrentGoroutine()
+	if r.stopped && e.Kind != event.Wait {
+		return &e
+	}
+	switch e.Kind {
+	case event.Packet, event.Write, event.Sync, event.File, event.Log:
+		if len(r.Run.Events) >= event.MaxEvents {
+			r.Run.Truncated = true
+			return &e
+		}
+	}
+	if e.Class != 0 {
+		r.fault = &e
+		r.noteResting(e.Class)
+	}
+	r.Run.Events = append(r.Run.Events, &e)
+	return &e
+}
+
+// Locate returns e with the source lines from the caller's stack.
+func (r *Recorder) Locate(e event.Event) event.Event {
+	var pcs [depth]uintptr
+	n := runtime.Callers(2, pcs[:])
+	lines, known := r.lines[pcs]
+	if !known {
+		lines[0], lines[1] = event.Lines(slices.Clone(pcs[:n]))
+		r.lines[pcs] = lines
+	}
+	e.Line, e.Via = lines[0], lines[1]
+	return e
+}
+
+// Decided links a random decision to the event that it is about.
+func (r *Recorder) Decided(d sched.Decision) {
+	switch r.latest = d; {
+	case sched.ChooseLatency <= d.Choice && d.Choice <= sched.ChooseRule:
+		r.Run.Effects[d] = r.sent
+	case d.Choice == sched.ChooseIO || d.Choice == sched.ChooseTime:
+		g := sched.CurrentGoroutine()
+		r.pending[g] = append(r.pending[g], d)
+	}
+}
+
+// stall records that the calling goroutine is about to stall.
+func (r *Recorder) stall(s sched.Stall) (ended func()) {
+	stack := []uintptr{s.Start + 1} // like a return address
+	if s.Moment != sched.Starting {
+		stack = make([]uintptr, depth)
+		stack = stack[:runtime.Callers(1, stack)]
+	}
+	e := r.Add(event.Event{
+		Kind: event.Stall, Host: sched.CurrentProcess().Machine().Name(), Text: fmt.Sprintf("goroutine %d is stalled", sched.CurrentGoroutine()),
+		Line: event.Innermost(event.ProgramStack(stack)).String(), Stall: &event.StallSite{Stall: s, Stack: stack, Step: r.world.Steps()},
+	})
+	if r.Run.Effects[r.latest] = e; s.Whole {
+		e.Text = "the process is stalled"
+	}
+	return func() { e.End = r.world.Elapsed() }
+}
+
+// FaultBegan records the fault of Chaos that was just decided.
+func (r *Recorder) FaultBegan(number int, e event.Event) {
+	r.faults[number] = r.Add(e)
+	r.Run.Effects[r.latest] = r.faults[number]
+}
+
+// Fault returns the event of a fault that has begun.
+func (r *Recorder) Fault(number int) *event.Event { return r.faults[number] }
+
+// noteResting notes where goroutines wait for work, when the first fault begins. One that has blocked
+// only just now, in a call or on behalf of the user's code, may be in the middle of a request.
+func (r *Recorder) noteResting(class sched.Class) {
+	const request = 50 * time.Millisecond
+	if r.resting != nil || class == sched.ClassLink {
+		return
+	}
+	r.resting = map[string]bool{}
+	for _, w := range r.world.Blocked() {
+		g := event.GoroutineOf(&w, false)
+		if r.world.Elapsed()-g.Since >= request || g.Call == "" && !slices.ContainsFunc(g.Stack, event.Frame.InMainModule) {
+			r.resting[fmt.Sprint(g.Stack)] = true
+		}
+	}
+}
+
+// Failing marks the faults whose connections are still broken, when the run fails.
+func (r *Recorder) Failing() {
+	for _, c := range r.silenced {
+		if rule, client, server := hook.Of(r.net).Breaker(c); client || server {
+			r.rules[rule].Silence = &event.Silence{Src: c.ClientAddr.String(), Dst: c.ServerAddr.String(), Client: client, Server: server}
+		}
+	}
+}
+
+// Blocked records a goroutine that is blocked when the run fails.
+func (r *Recorder) Blocked(w *sched.Wait, g *event.Goroutine) {
+	e := r.Add(event.Event{Kind: event.Wait, Host: w.Process, Text: w.State, Left: w.Left, Line: event.Innermost(g.Stack).String(), Blocked: g})
+	e.Go, g.Socket, g.Usual = w.Number, r.socketOf(w), len(g.Stack) > 0 && r.resting[fmt.Sprint(g.Stack)] && !g.Locking()
+	for _, u := range w.For {
+		e.For = append(e.For, event.User{Host: u.Process, Go: u.Number, Line: event.FrameOf(u.Locked).String(), Ended: u.Ended, Killed: u.Killed})
+	}
+}
+
+// Stop ends the recording before the run ends. Only the blocked goroutines of a failure are still added.
+func (r *Recorder) Stop() {
+	r.stopped = true
+	hooks := hook.Of(r.net)
+	hooks.Observe, hooks.Truncated, hooks.Delayed = nil, nil, nil
+}

@@ -1,0 +1,266 @@
+// Package trial defines one run of a test under one seed: how it is requested, and its outcome.
+// Package dst implements the [Simulation]; sweeps and diagnosis use it through these types alone.
+package trial
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
+	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/sched"
+)
+
+// A Simulation can be run under any seed.
+type Simulation interface {
+	Run(seed uint64, how Request) *Outcome
+}
+
+// A Runner runs a simulation under a given seed, without output and without affecting the test.
+type Runner func(Simulation, Request) *Outcome
+
+// A Request says how to run a seed. The zero Request is a plain run.
+type Request struct {
+	Mode
+	Live bool // print the log as it is written
+
+	Trace     bool // record steps
+	Decisions bool // record random decisions
+	Events    bool // record events
+	Packets   bool // capture packets
+	Points    bool // tally fault points, with their source lines
+	History   bool // record the visits of fault points, and the effects of faults
+
+	Plan     *sched.Plan     `json:"-"` // to follow, or nil
+	Scenario *point.Scenario // for Chaos, or nil; the plan has a decision for each step to be taken
+	Change   Change          // to the run's injections
+	Bytes    []byte          // by which a fuzzing engine changes decisions
+	Future   uint64          // if not 0, selects new random decisions after From
+	From     time.Duration
+	Mutation Mutation
+	Stop     []time.Duration // virtual times of debugger breakpoints
+	Timeout  time.Duration   // if not 0, the real time after which the run is abandoned
+
+	// Paste, if set, replaces its call of Chaos as the lines of its Source would. A step without a
+	// fault collects Outcome.Visits.
+	Paste *point.Script `json:",omitempty"`
+
+	// Known reports whether the test sets aside a failure with this message. It is nil if the test has
+	// no such patterns. During the run it is called in kernel context.
+	Known func(message string) bool `json:"-"`
+
+	Hooks `json:"-"`
+}
+
+// Hooks follow the progress of a run. Each is optional.
+type Hooks struct {
+	// Reseed is called first, and returns the seed to run in place of the sweep's.
+	Reseed func(seed uint64) uint64
+
+	// Starting is called before the body, outside of the world.
+	Starting func(Running)
+
+	// Panicked is called in kernel context when a host's main process panics, even if the test allows
+	// that. The message is worded as by the Go runtime, and Detail is the runtime's traceback.
+	Panicked func(event.Failure)
+
+	// Loading is called outside of the world, around the loading of a directory of Host.CacheDir.
+	Loading func(load func())
+
+	// Wrote is called in kernel context with each line of a host's output, which it must not keep.
+	Wrote func(host string, line []byte)
+
+	// Exiting is called in kernel context, on the goroutine with which a host's main process calls os.Exit.
+	Exiting func(host string, code int)
+
+	// Visited is called in kernel context at each fault point, from the start of the run.
+	Visited func(*track.Visit, *point.Verdict)
+
+	// Returned is called in kernel context at each point up to which calls such as t.Error count:
+	// when the body returns, and again if work that it started ran later.
+	Returned func()
+
+	// Finished is called outside of the world, however the run ended.
+	Finished func(*Outcome)
+
+	// Vary is called after each attempt at a seed that did not fail, counted from 0. If it
+	// returns a value for Mode.Start, the seed runs again with that. The last run decides.
+	Vary func(o *Outcome, attempts int) (start time.Duration, again bool)
+}
+
+// Running is a run in progress. Its methods are called by goroutines of its world.
+type Running interface {
+	// Request returns how the run was requested.
+	Request() Request
+
+	// Fatal fails the run with f and ends it, as World.Fatalf does.
+	Fatal(f event.Failure)
+
+	// Failing records the blocked goroutines at the moment of a failure that is reported through
+	// package testing, and so reaches the outcome only later.
+	Failing()
+}
+
+// A Change alters the faults of a run that are no random decisions. It refers to them by their
+// position in [event.Run.Injections], counted from 1; 0 means none.
+type Change struct {
+	Omit     int
+	OmitFrom int // this injection and all later ones
+	Postpone int
+	By       time.Duration
+
+	Shift time.Duration // moves the start time of a run that has a [WallClock]
+}
+
+// A Mutation breaks the machines in a way that no service with data can survive, so a test that
+// still passes checks too little.
+type Mutation int
+
+// The mutations.
+const (
+	None         Mutation = iota
+	NoFileSync            // fsync of files does nothing
+	NoDirSync             // fsync of directories does nothing, and entries are lost independently
+	ResetDisk             // a host that restarts has its initial disk
+	DuplicateUDP          // datagrams arrive twice
+)
+
+// An Outcome is everything that is known about a finished run.
+type Outcome struct {
+	*sched.World // its seed, steps, fingerprint, trace and decisions
+
+	Journal  journal.Journal
+	Events   *event.Run // if requested
+	Failures []event.Failure
+	Omitted  int                // failures beyond maxFailures
+	Gaps     []string           // what hosts needed that is not simulated
+	Notes    []string           // for the report of a failure
+	Binaries installed.Manifest // the real files that hosts ran
+	Hosts    fmt.Stringer       // a line for each host, with its final state
+	Clock    *WallClock         // or nil
+	Probes   []Reached
+	Points   []point.Tally   // if requested
+	History  *track.History  // if requested
+	Visits   []time.Duration // see Request.Paste
+	Faults   Faults
+	Noticed  int // how often a mutation made a difference
+
+	// While the run lasts, failures that Knows matches go to SetAside instead of Failures.
+	Knows    func(message string) bool // see Request.Known
+	SetAside []event.Failure
+
+	// Appeal, if set, is called once the run is known to have failed. If the first failure may be an
+	// artifact of a ready-made check, it returns the simulation whose run replaces this one.
+	Appeal func(Runner) Simulation
+
+	Packets    bytes.Buffer
+	CaptureErr error // why packets are missing, there or in the test's own capture
+
+	Runaway   bool // a resource limit ended the run, so repeating it is expensive
+	Abandoned bool // at Request.Timeout
+	Forced    bool // Host.Boot killed a process that Request.Change was to spare
+	Returned  bool // the body returned
+	Skipped   bool // by t.Skip
+	Expected  bool // the first failure matches ExpectFailure, or all are known
+	Known     bool // all failures match KnownFailure or -dst.known
+}
+
+// maxFailures bounds the failures that are kept. Later ones are often consequences of the first.
+const maxFailures = 20
+
+// Fail records a failure at the current time. During the run it is called in kernel context.
+func (o *Outcome) Fail(f event.Failure) {
+	f.At = o.Elapsed()
+	o.FailAt(f)
+}
+
+// Diverged records that another run of the seed differed. The note is added to the message.
+func (o *Outcome) Diverged(difference error, note string) {
+	message, detail, _ := strings.Cut(difference.Error(), "\n")
+	o.Fail(event.Failure{Kind: event.Divergence, Message: message + note, Detail: strings.TrimPrefix(detail, "\n")})
+}
+
+// FailAt records a failure at f.At, which must not precede an earlier failure.
+func (o *Outcome) FailAt(f event.Failure) {
+	if o.IsKnown(f) {
+		if len(o.SetAside) < maxFailures {
+			o.SetAside = append(o.SetAside, f)
+		}
+		return
+	}
+	if len(o.Failures) == maxFailures {
+		o.Omitted++
+		return
+	}
+	o.Failures = append(o.Failures, f)
+	if o.Events != nil {
+		i := len(o.Events.Events)
+		for i > 0 && o.Events.Events[i-1].At > f.At {
+			i--
+		}
+		o.Events.Events = slices.Insert(o.Events.Events, i, &event.Event{Kind: event.Check, At: f.At, Text: f.Message, Line: f.Place.String()})
+	}
+}
+
+// IsKnown reports whether f is to be set aside. During the run it is called in kernel context.
+func (o *Outcome) IsKnown(f event.Failure) bool {
+	if o.Knows == nil || f.Kind == event.ToolError || o.Runaway {
+		return false
+	}
+	return o.Knows(f.Message) || f.Former != "" && o.Knows(f.Former)
+}
+
+// EndKnown stops setting failures aside. If the run has no others, they become its failures.
+func (o *Outcome) EndKnown() {
+	o.Knows, o.Known = nil, len(o.Failures) == 0 && len(o.SetAside) > 0
+	if o.Known {
+		for _, f := range o.SetAside {
+			o.FailAt(f)
+		}
+		o.SetAside = nil
+	}
+}
+
+// Failed reports whether the run has a failure that is not known.
+func (o *Outcome) Failed() bool { return len(o.Failures) > 0 && !o.Known }
+
+// CutShort reports whether a known failure ended the run before all of its checks were made.
+func (o *Outcome) CutShort() bool { return o.Known && !o.Returned }
+
+// A Summary is the part of an outcome that a search needs, small enough to send between processes.
+// In the zero Summary the run has neither passed nor failed: it was skipped, cut short or lost.
+type Summary struct {
+	Passed    bool
+	Key       event.Key // of the first failure
+	Message   string    // its first line
+	Expected  bool
+	Forced    bool
+	Steps     uint64
+	Decisions []sched.Decision // up to the first failure, if recorded; may be omitted for a Future
+}
+
+// Summary summarizes the outcome.
+func (o *Outcome) Summary() Summary {
+	if !o.Failed() {
+		return Summary{Passed: !o.Skipped && !o.Abandoned && !o.CutShort(), Steps: o.Steps()}
+	}
+	f := &o.Failures[0]
+	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
+	return Summary{Key: f.Key(), Message: f.Identity(), Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late)}
+}
+
+// A Rerunner runs one seed of a test again, without output and without affecting its verdict.
+type Rerunner interface {
+	// Run runs a request in this process.
+	Run(Request) *Outcome
+	// RunAll runs at most Width requests at the same time.
+	RunAll([]Request) []Summary
+	// Width returns how many requests can run at the same time now. It is at least 1.
+	Width() int
+}

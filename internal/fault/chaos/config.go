@@ -1,0 +1,93 @@
+package chaos
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simnet"
+)
+
+// Config holds the fields of dst.Chaos, which documents them.
+type Config struct {
+	Hosts           []string
+	NetworkOnly     []string
+	Clients         []string
+	Down            int
+	Split, Degraded bool
+	Ready           func() error
+	Until           time.Duration
+	Kinds           Kinds
+
+	KeepsDamage bool // a check looks for damage that a restart would erase
+
+	repeats *repetition // or nil
+
+	// These are set for a rerun.
+	Listed   []sched.Decision // the only faults that its plan keeps; nil if it keeps all
+	Scenario *point.Scenario  // or nil
+}
+
+// configure fills in the configuration's defaults and validates it.
+func (e *Engine) configure() (err error) {
+	c := &e.config
+	c.Until, c.Kinds = cmp.Or(c.Until, 30*time.Second), cmp.Or(c.Kinds, Default()&^pick(len(c.Clients) > 0, badDisks, 0))
+	if e.named, err = e.resolve("Hosts", c.Hosts); err != nil {
+		return err
+	}
+	if e.namedNetworkOnly, err = e.resolve("NetworkOnly", c.NetworkOnly); err != nil {
+		return err
+	}
+	if e.clients, err = e.resolve("Clients", c.Clients); err != nil {
+		return err
+	}
+	switch n := len(e.targets()); {
+	case n == 0 && len(c.Clients) > 0:
+		return errors.New("no host outside Clients and NetworkOnly has a main; declare the server first, or list it in Hosts")
+	case n == 0 && len(c.NetworkOnly) > 0:
+		return errors.New("no host outside NetworkOnly has a main; list a target in Hosts, and set Down to -1 if no host may go down")
+	case n == 0:
+		return errors.New("no host has a main; declare hosts with w.Host(name, main) first, or list the targets in Hosts")
+	case c.Down > n:
+		return fmt.Errorf("the limit Down is %d, but there are %d hosts; it is how many may be down at the same time", c.Down, n)
+	case c.Until < 0:
+		return fmt.Errorf("the duration Until is %v; it counts from the call and must not be negative", c.Until)
+	case c.Degraded && c.Down < 0:
+		return errors.New("with Degraded, Down hosts stay broken, but a negative Down allows none")
+	case c.Degraded && 2*e.maxDown(n) >= n:
+		return fmt.Errorf("with Degraded, %d of %d hosts stay broken, which leaves no majority; Down must be at most %d", e.maxDown(n), n, (n-1)/2)
+	case len(e.possible()) == 0 && !e.stalls():
+		return fmt.Errorf("no selected kind (%v) is possible with Down %d of %d hosts; raise Down or select other Kinds", c.Kinds, c.Down, n)
+	}
+	return nil
+}
+
+// possible returns the selected kinds that can be drawn and whose preconditions hold.
+func (e *Engine) possible() []*kind {
+	return slices.DeleteFunc(e.config.Kinds.rows(), func(k *kind) bool { return k.draw == nil && k.aim == nil || k.needs != nil && !k.needs(e) })
+}
+
+// SetDefaults gives unconfigured links and disks the behavior of a data center and an SSD.
+// Without latency, no crash could happen during a write.
+func (e *Engine) SetDefaults() {
+	const us = time.Microsecond
+	e.acting++
+	if !e.net.Linked() {
+		e.net.SetDefault(simnet.Link{Latency: simnet.Uniform(100*us, 500*us), Loss: 0.0001})
+	}
+	for _, h := range e.targets() {
+		if !e.seen[h] && !h.Disk().Ruled() {
+			h.Disk().SetFaults(simfs.Faults{
+				ReadLatency: simnet.Uniform(us, 100*us), WriteLatency: simnet.Uniform(us, 20*us),
+				MetadataLatency: simnet.Uniform(us, 50*us), SyncLatency: simnet.Uniform(500*us, 4000*us),
+			})
+		}
+		e.seen[h] = true
+	}
+	e.acting--
+}

@@ -1,0 +1,244 @@
+package chaos
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
+	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
+)
+
+// An Engine injects the faults of one call of dst.World.Chaos.
+type Engine struct {
+	world            World
+	sim              *sched.World
+	net              *simnet.Network
+	points           *track.Tracker
+	config           Config
+	named            []Host // config.Hosts, resolved
+	namedNetworkOnly []Host // config.NetworkOnly, resolved
+	clients          []Host // config.Clients, resolved
+	nth              int    // among the world's engines, from 1
+	mix              mix
+	adapted          mixInput // of the last adaptMix
+	start, end       int64    // virtual time
+
+	stopped    bool
+	done       chan struct{} // closed once stopped
+	acting     int           // depth of the engine's calls that change the world
+	number     int           // of the last fault begun
+	active     []*fault
+	begun      []*fault        // by this engine
+	cuts       map[link]int    // how many faults are cutting each link
+	seen       map[Host]bool   // by SetDefaults
+	recovering map[Host]bool   // restarted, and not yet known to be ready
+	stopping   map[Host]func() // after SIGTERM: what to do once the process has ended
+	broken     []string        // by degrade
+
+	byName     map[string]Host
+	sites      []site // by index
+	activities map[Host]*activity
+	aiming     aiming
+	steps      []step // of config.Scenario
+	firstVisit int    // in the history of points
+}
+
+// New validates c and draws the run's mix of faults. Previous is the world's last engine, or nil.
+func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, previous *Engine, c Config) (*Engine, error) {
+	if previous.Running() {
+		return nil, fmt.Errorf("an earlier call injects faults until %s; call its Wait or Stop first", journal.Since(previous.end))
+	}
+	e := &Engine{
+		world: w, sim: sim, net: net, points: points, config: c, nth: 1, done: make(chan struct{}),
+		cuts: map[link]int{}, seen: map[Host]bool{}, recovering: map[Host]bool{},
+		stopping: map[Host]func(){}, byName: map[string]Host{}, activities: map[Host]*activity{}, firstVisit: points.Visits(),
+	}
+	if previous != nil { // the faults that degrade left are still active
+		e.nth, e.number, e.active = previous.nth+1, previous.number, previous.active
+		e.stopping = previous.stopping
+	}
+	if c.repeats != nil { // its draws depend on this number
+		e.nth = c.repeats.of.nth
+	}
+	if err := e.configure(); err != nil {
+		return nil, err
+	}
+	e.start, e.end = sim.Now(), sim.Now()+int64(e.config.Until)
+	if s := c.Scenario; s != nil && s.Chaos == e.nth-1 {
+		for i := range s.Steps {
+			e.steps = append(e.steps, step{Trigger: point.Trigger{Step: s.Steps[i]}, index: i})
+		}
+	}
+	e.mix = drawMix(e.draws("mix", 0), timed(e.possible()), everything, e.config.Until)
+	e.mix.selection = selection{} // see adaptMix
+	onlyStalls := len(e.possible()) == 0
+	w.Logf("chaos: %s", pick(onlyStalls, "only stalls", e.mix.String()))
+	w.Probe(onlyStalls)
+	for _, h := range w.Hosts() {
+		e.UpdateStalls(h)
+	}
+	e.chooseLockStalls()
+	e.aiming = aiming{kinds: slices.DeleteFunc(e.possible(), func(k *kind) bool { return k.aim == nil }), targets: map[*kind]int{}, named: map[sched.Thing]bool{}}
+	e.Redraw()
+	e.mix.extras = e.drawExtras()
+	return e, nil
+}
+
+// draws returns a stream that no plan changes, so omitting a fault leaves the others as they are.
+func (e *Engine) draws(topic string, index uint64) *sched.Stream {
+	return e.sim.NewStream("chaos").On(sched.ChooseOther, sched.Thing(fmt.Sprint(topic, " ", e.nth)), index)
+}
+
+// Run injects faults until the configured time has passed or Stop is called.
+func (e *Engine) Run() {
+	at := e.start
+	for index := uint64(1); ; index++ {
+		sched.Enter() // a visit may change the mix
+		at += e.mix.gap(e.draws("when", index))
+		sched.Leave()
+		if !e.sleep(min(at, e.end)) || at >= e.end {
+			break
+		}
+		e.pollReady()
+		sched.Enter()
+		if !e.stopped {
+			e.inject(index, time.Duration(e.end-at))
+		}
+		sched.Leave()
+	}
+	e.stop()
+}
+
+// sleep blocks until a virtual time and reports whether the engine is still running.
+func (e *Engine) sleep(until int64) bool {
+	for {
+		sched.Enter()
+		left, stopped := until-e.sim.Now(), e.stopped
+		sched.Leave()
+		if stopped || left <= 0 {
+			return !stopped
+		}
+		time.Sleep(time.Duration(left)) //dst:ignore wallclock virtual: it runs in a world
+	}
+}
+
+// pollReady calls the test's Ready function, which must run outside kernel context.
+func (e *Engine) pollReady() {
+	sched.Enter()
+	pending := len(e.recovering) > 0
+	sched.Leave()
+	if pending && e.config.Ready() == nil {
+		sched.Enter()
+		clear(e.recovering)
+		sched.Leave()
+	}
+}
+
+// Stop ends fault injection, heals the world, and waits for shutdowns in progress.
+func (e *Engine) Stop() {
+	e.stop()
+	e.awaitShutdowns()
+}
+
+func (e *Engine) stop() {
+	sched.Enter()
+	if e.stopped {
+		sched.Leave()
+		return
+	}
+	e.stopped = true
+	for _, h := range e.world.Hosts() {
+		e.UpdateStalls(h)
+	}
+	e.world.Logf("chaos ended (faults injected: %d); healing the network and all hosts", len(e.begun))
+	e.act(e.world.HealAll)
+	if e.config.Degraded {
+		e.degrade()
+	}
+	sched.Leave()
+	close(e.done)
+}
+
+// Wait blocks until the engine has stopped and no shutdown is in progress.
+func (e *Engine) Wait() {
+	<-e.done
+	e.awaitShutdowns()
+}
+
+// Running reports whether e, which may be nil, has yet to stop.
+func (e *Engine) Running() bool { return e != nil && !e.stopped }
+
+// Acting reports whether the change being made to the world comes from e, which may be nil.
+func (e *Engine) Acting() bool { return e != nil && e.acting > 0 }
+
+// act makes a change to the world. It mutes the network's log, because faults have their own lines.
+func (e *Engine) act(change func()) {
+	hooks := hook.Of(e.net)
+	muted := hooks.Muted
+	hooks.Muted = true
+	e.acting++
+	change()
+	e.acting--
+	hooks.Muted = muted
+}
+
+// Faulty reports whether a fault of e, which may be nil, is in effect.
+func (e *Engine) Faulty() bool { return e != nil && len(e.active) > 0 }
+
+// Count returns how many faults of the given kinds have been injected. If the set has crashes or
+// power losses, a fault of any kind counts once for each host that it has taken down in that way.
+func (e *Engine) Count(set Kinds) (n int) {
+	for _, f := range e.begun {
+		kills := pick(set&crashes != 0, f.crashes, 0) + pick(set&powerLosses != 0, f.powerLosses, 0)
+		if f.kind != nil && set&^(crashes|powerLosses)&(1<<f.kind.bit) != 0 {
+			kills = max(kills, 1)
+		}
+		n += kills
+	}
+	return n
+}
+
+// boot starts the hosts that are down and not done.
+func (e *Engine) boot(hosts ...Host) {
+	for _, h := range hosts {
+		if !h.Running() && !h.Done() {
+			h.Boot()
+			e.booted(h)
+		}
+	}
+}
+
+// booted makes h count as down until the test's Ready function succeeds.
+func (e *Engine) booted(h Host) {
+	if e.config.Ready != nil {
+		e.recovering[h] = true
+	}
+}
+
+// Exited is called when a host's process has ended. It schedules the restart after a shutdown.
+func (e *Engine) Exited(h Host) {
+	if next := e.stopping[h]; next != nil {
+		e.stopping[h] = nil // still pending: the host cannot boot while its process is torn down
+		e.sim.After(0, func() {
+			delete(e.stopping, h)
+			e.act(next)
+		})
+	}
+}
+
+// Restarts is called when h is due to restart by itself, and reports whether it may. Otherwise a
+// fault has claimed it, and boots it later.
+func (e *Engine) Restarts(h Host) bool {
+	if e.holds(h, process) {
+		return false
+	}
+	if e.IsTarget(h) {
+		e.booted(h)
+	}
+	return true
+}

@@ -1,0 +1,181 @@
+package chaos
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
+	"github.com/dstkit/dst/sched"
+)
+
+// Each target gets about the same share of a seed's aimed faults, however often it is visited. The
+// chance of a fault at a visit is
+//
+//	elapsed time ÷ (fault interval × number of targets × visits of this target)
+const (
+	aimedShare = 0.5   // of the faults of a kind that can be aimed
+	headStart  = 0.125 // of Until: the time that counts as elapsed when faults begin
+	minTargets = 8     // that are assumed to exist, so that the first ones do not get all faults
+	maxChance  = 0.5   // at one visit
+)
+
+// A target is the moment before or after the calls at a point.
+type target struct {
+	name  sched.Thing // the subject of its decisions
+	key   uint64      // of name
+	kinds []*kind     // that can be aimed at it
+
+	// The first visit of each process may be a part of recovery, so those count as a second target.
+	visits [2]uint64 // the later ones, and the first ones
+	boot   int       // of the latest visit
+	latest int64     // when that was
+
+	listed  []sched.Decision // in Config.Listed, and not yet injected
+	rate    float64          // the sum of the rates of kinds
+	version int              // of those rates
+}
+
+// aiming is an engine's state for the faults that are aimed at targets.
+type aiming struct {
+	key     uint64            // selects the visits that get a fault
+	kinds   []*kind           // that are selected and possible
+	targets map[*kind]int     // how many are known
+	rates   map[*kind]float64 // faults for each nanosecond and target; nil if out of date
+	version int
+
+	named map[sched.Thing]bool // the names of the targets
+}
+
+func (e *Engine) newTarget(h Host, v *track.Visit) *target {
+	t := &target{latest: e.start - 1}
+	for _, k := range e.aiming.kinds {
+		if pick(v.After, k.aim.after, k.aim.before)&v.Op != 0 && k.aim.suits(e, h, v) {
+			t.kinds = append(t.kinds, k)
+		}
+	}
+	if len(t.kinds) == 0 {
+		return t
+	}
+	t.name = sched.Thing("chaos " + strconv.Itoa(e.nth) + pick(v.After, " after ", " before ") + v.Site.String())
+	for e.aiming.named[t.name] { // a request and a pushed message may have the same description
+		t.name += "'"
+	}
+	t.key, e.aiming.named[t.name] = t.name.Key(), true
+	for _, d := range e.config.Listed {
+		if d.Key == t.key {
+			t.listed = append(t.listed, d)
+		}
+	}
+	slices.SortFunc(t.listed, func(a, b sched.Decision) int { return cmp.Compare(a.Nth, b.Nth) })
+	return t
+}
+
+// Redraw is called when the run's random decisions change, on an engine that may be nil.
+func (e *Engine) Redraw() {
+	if e != nil {
+		e.aiming.key = e.draws("aim", 0).Uint64()
+	}
+}
+
+// updateRates divides the mix's faults among the targets.
+func (e *Engine) updateRates() {
+	a := &e.aiming
+	a.rates = map[*kind]float64{}
+	a.version++
+	for _, k := range a.kinds {
+		if share := e.mix.share(k); share > 0 {
+			a.rates[k] = aimedShare * k.aim.pace * share / float64(e.mix.interval) / float64(max(a.targets[k], minTargets))
+		}
+	}
+}
+
+// The number of the decision for an aimed fault holds a time and the kind's position in the table.
+// A rerun injects a listed fault at the target's first visit from that time on. The time is halfway
+// from the previous visit, so the fault keeps its place when operations or other faults are removed.
+const kindBits = 6
+
+// offerTarget counts a visit, and injects the fault that the seed or the plan has for it.
+func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.Verdict) {
+	now, previous := e.sim.Now(), t.latest
+	if len(t.kinds) == 0 || now == previous {
+		return
+	}
+	first := pick(t.boot != v.Boot, 1, 0)
+	t.boot, t.latest = v.Boot, now
+	if t.visits[first]++; t.visits[first] == 1 {
+		for _, k := range t.kinds {
+			e.aiming.targets[k]++
+		}
+		e.aiming.rates = nil
+	}
+	var (
+		k      *kind
+		number uint64
+	)
+	if e.config.Listed == nil {
+		if k = e.drawKind(t, first); k != nil {
+			number = uint64((previous+now+1)/2-e.start)<<kindBits | k.position()
+		}
+	} else if len(t.listed) > 0 && int64(t.listed[0].Nth>>kindBits) <= now-e.start {
+		number = t.listed[0].Nth
+		if i := slices.IndexFunc(t.kinds, func(k *kind) bool { return k.position() == number%(1<<kindBits) }); i >= 0 {
+			k = t.kinds[i]
+		}
+	}
+	if k == nil || verdict.Decided() || !k.aim.suits(e, h, v) {
+		return
+	}
+	f, d := e.newFault(k, t.name, number), e.draws(string(t.name), number)
+	f.duration, f.order = e.mix.duration(d), []Host{h}
+	var later time.Duration
+	if v.After && k.class == sched.ClassKill {
+		later = moment(d)
+	}
+	k.aim.draw(f, d, &scene{*v, verdict})
+	if f.aimAt(v, verdict, later); e.attempt(f) && len(t.listed) > 0 {
+		t.listed = t.listed[1:]
+	}
+}
+
+// drawKind returns the kind of the random fault at the latest visit, which is usually nil.
+func (e *Engine) drawKind(t *target, first int) *kind {
+	a := &e.aiming
+	if a.rates == nil {
+		e.updateRates()
+	}
+	if t.version != a.version {
+		t.version, t.rate = a.version, 0
+		for _, k := range t.kinds {
+			t.rate += a.rates[k]
+		}
+	}
+	elapsed := float64(e.sim.Now()-e.start) + headStart*float64(e.config.Until)
+	chance, x := min(t.rate*elapsed/float64(t.visits[first]), maxChance), uniform(t.key^a.key, 2*t.visits[first]+uint64(first))
+	if x >= chance {
+		return nil
+	}
+	x *= t.rate / chance
+	for _, k := range t.kinds {
+		if x -= a.rates[k]; x < 0 {
+			return k
+		}
+	}
+	return nil
+}
+
+// uniform hashes two numbers to one in [0, 1). A stream for each visit would be too slow.
+func uniform(key, n uint64) float64 {
+	const a, b = 0x9e3779b97f4a7c15, 0xd1b54a32d192ed03
+	x := key + n*a
+	hi, lo := bits.Mul64(x, x^b)
+	return float64((hi^lo)*a>>11) / (1 << 53)
+}
+
+// leftToTargets reports whether a timed fault is dropped, because an aimed one takes its place.
+func (e *Engine) leftToTargets(f *fault) bool {
+	return !f.listed() && e.aiming.targets[f.kind] > 0 && e.draws("aimed", f.index).Float64() < aimedShare
+}

@@ -1,0 +1,112 @@
+package chaos
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/simfs"
+)
+
+// A usage is a set of facilities that a workload uses. Faults in the others would have no effect.
+type usage uint8
+
+const (
+	network    usage = 1 << iota
+	cuttable         // links that the limits allow a partition to cut
+	tcp              // connections
+	datagrams        // TCP hides duplicates
+	dns              // the name server
+	diskAccess       // reads or writes
+	diskWrites
+
+	everything = ^usage(0)
+)
+
+// usage returns what the targets have used so far.
+func (e *Engine) usage() (used usage) {
+	add := func(u usage, condition bool) {
+		if condition {
+			used |= u
+		}
+	}
+	targets := e.targets()
+	for _, h := range targets {
+		add(tcp, e.usesTCP(h))
+		begun := e.activityOf(h).done[0]
+		add(diskAccess, usesDisk(h) || begun&(point.Read|point.Write|point.Sync) != 0)
+		add(diskWrites, writesDisk(h) || begun&(point.Write|point.Sync) != 0)
+	}
+	hosts := e.world.Hosts()
+	add(dns, e.net.Named())
+	add(network, len(hosts) > 1 || e.net.Named())
+	add(cuttable, e.mayIsolate() || len(targets) > 2 || len(e.networkOnly()) > 0)
+	for _, h := range hosts {
+		add(datagrams, e.net.HostCounters(h.String()).InDatagrams > 0)
+	}
+	return used
+}
+
+func (e *Engine) usesTCP(h Host) bool {
+	c := e.net.HostCounters(h.String())
+	return c.ActiveOpens+c.PassiveOpens > 0
+}
+
+func usesDisk(h Host) bool { return writesDisk(h) || h.Disk().Used(simfs.ReadCall) }
+
+// writesDisk is also true of a disk that does not track its calls.
+func writesDisk(h Host) bool {
+	d := h.Disk()
+	return !d.Slow() || d.Used(simfs.WriteCall) || d.Used(simfs.SyncCall)
+}
+
+// prefer moves the first suitable host, if there is one, to the front of the fault's order.
+func (f *fault) prefer(suitable func(Host) bool) {
+	if i := slices.IndexFunc(f.order, suitable); i > 0 {
+		f.order[0], f.order[i] = f.order[i], f.order[0]
+	}
+}
+
+// blind reports whether this is one of the few seeds that ignore usage, so that a fault can also
+// hit the very first use of a facility.
+func (e *Engine) blind() bool { return e.draws("blind", 0).N(16) == 0 }
+
+// A mixInput is what the selection of kinds depends on, apart from the seed.
+type mixInput struct {
+	used     usage
+	possible []*kind
+}
+
+// adaptMix selects the run's kinds among those that can have an effect. The selection changes only
+// when the workload starts to use another facility.
+func (e *Engine) adaptMix() {
+	used, possible := e.usage(), timed(e.possible())
+	if e.adapted.possible != nil && used == e.adapted.used && slices.Equal(possible, e.adapted.possible) {
+		return
+	}
+	e.adapted = mixInput{used, possible}
+	candidates := slices.DeleteFunc(slices.Clone(possible), func(k *kind) bool { return k.affects&^used != 0 })
+	if len(candidates) == 0 || e.blind() {
+		candidates, used = slices.Clone(possible), everything
+	}
+	selected := drawMix(e.draws("mix", 0), e.sparing(candidates), used, e.config.Until).selection
+	if !slices.Equal(selected.kinds, e.mix.kinds) {
+		e.world.Logf("chaos: selected %s", join(selected.kinds))
+	}
+	e.mix.selection, e.aiming.rates = selected, nil
+}
+
+// sparing returns the candidates for a mix. If a restart would erase damage that a check looks for, a
+// fifth of the seeds give up the kinds that end processes, provided that others can do damage.
+func (e *Engine) sparing(candidates []*kind) []*kind {
+	d := e.draws("no restarts", 0)
+	if !e.config.KeepsDamage || d.N(5) != 0 {
+		return candidates
+	}
+	rest := slices.DeleteFunc(slices.Clone(candidates), (*kind).endsProcesses)
+	// Disk errors have a low weight, so they get half of these seeds to themselves.
+	disks := slices.DeleteFunc(slices.Clone(rest), func(k *kind) bool { return badDisks&(1<<k.bit) == 0 })
+	if len(disks) > 0 && d.N(2) == 0 {
+		return disks
+	}
+	return pick(slices.ContainsFunc(rest, func(k *kind) bool { return k.aim != nil }), rest, candidates)
+}

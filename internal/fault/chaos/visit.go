@@ -1,0 +1,82 @@
+package chaos
+
+import (
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
+)
+
+// A site is what the engine knows about a fault point.
+type site struct {
+	host    *activity
+	latest  int64      // when a message last passed it
+	targets [2]*target // before and after
+}
+
+// An activity is what the engine knows about the points of one host.
+type activity struct {
+	Host
+	done     [2]point.Op // the operations that it has begun, and completed
+	triggers []*trigger
+	onDisk   func(point.Op, *point.Verdict) // is called before each write and fsync, or is nil
+}
+
+func (e *Engine) activityOf(h Host) *activity {
+	a := e.activities[h]
+	if a == nil {
+		a = &activity{Host: h}
+		e.activities[h] = a
+	}
+	return a
+}
+
+// host returns the host with a name, or nil.
+func (e *Engine) host(name string) Host {
+	if e.byName[name] == nil && name != "" {
+		for _, h := range e.world.Hosts() {
+			e.byName[h.String()] = h
+		}
+	}
+	return e.byName[name]
+}
+
+// Visit is called when a host is at a fault point, and may inject a fault there.
+func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
+	if v.Err != 0 {
+		e.diskFailed(v)
+		return
+	}
+	if n := v.Site.Index + 1 - len(e.sites); n > 0 {
+		e.sites = append(e.sites, make([]site, n)...)
+	}
+	s, side := &e.sites[v.Site.Index], pick(v.After, 1, 0)
+	if s.host == nil {
+		s.host = e.activityOf(e.host(v.Host))
+	}
+	if s.host.done[side]&v.Op == 0 { // the workload may have begun to use another facility
+		s.host.done[side] |= v.Op
+		e.adaptMix()
+	}
+	if v.After && v.Op&point.Network != 0 {
+		e.offerMessage(s, v)
+	} else if !v.After && s.host.onDisk != nil {
+		s.host.onDisk(v.Op, verdict)
+	}
+	if len(e.steps) > 0 {
+		e.offerStep(v, verdict)
+	}
+	if s.targets[side] == nil {
+		s.targets[side] = e.newTarget(s.host.Host, v)
+	}
+	e.offerTarget(s.targets[side], s.host.Host, v, verdict)
+}
+
+// diskFailed records a call that a faulty disk has failed as an effect of that fault.
+func (e *Engine) diskFailed(v *track.Visit) {
+	h := e.host(v.Host)
+	for _, f := range e.active {
+		if f.holds(h, disk) {
+			f.site = v.Site
+			f.acted(point.Action{Kind: point.Fail, Err: v.Err})
+		}
+	}
+}

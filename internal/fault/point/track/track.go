@@ -1,0 +1,136 @@
+// Package track names the calls that the kernel reports, and so finds the fault points of a run.
+// Tracking does not change the run. Everything here runs in kernel context, or after the run.
+package track
+
+import (
+	"runtime"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/protocol"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
+)
+
+// A Site is a point of one run.
+type Site struct {
+	point.Tally
+	Index int // among the sites of the run, from 0
+}
+
+// A Visit is one time that a host is at a site.
+type Visit struct {
+	point.Visit
+	Site       *Site
+	At         time.Duration      // since the world began
+	Boot       int                // of the host
+	Connection *simnet.Connection // or nil
+	Client     bool               // the host dialed Connection
+	Size       int                // of a message
+	Call       *point.Call        // valid like the visit itself, and not in a history
+	Err        syscall.Errno      // the disk has failed the call, so this is no visit
+}
+
+// A Tracker follows the calls of one run.
+type Tracker struct {
+	// Visited is called for each visit, which is valid until it returns. It may change the verdict.
+	Visited func(*Visit, *point.Verdict)
+
+	Locate  bool     // find the source lines of sites
+	History *History // if set, gets the visits and faults
+
+	Calls uint64 // how many have been reported
+
+	net        *simnet.Network
+	plaintexts *protocol.Plaintexts
+	hosts      []*host // by the ID of their machines; nil until the first call
+	sites      []*Site
+
+	current []Visit // of the current call
+	verdict point.Verdict
+	key     []byte // for looking up sites
+}
+
+// New returns a tracker for the calls on a network's hosts. It must be closed after the run.
+func New(n *simnet.Network) *Tracker {
+	return &Tracker{net: n, plaintexts: protocol.NewPlaintexts(n.World())}
+}
+
+// Close releases the tracker.
+func (t *Tracker) Close() { t.plaintexts.Close() }
+
+// Call is the kernel's hook.
+func (t *Tracker) Call(m *sched.Machine, c *point.Call) point.Verdict {
+	h := t.host(m)
+	if t.Calls++; !c.Reported {
+		switch t.current = t.current[:0]; {
+		case c.Op == point.Connect:
+			server := c.Connection.Server
+			t.add(h, c, t.site(h, c.Op, protocol.Label{Text: server}, ""), server, server)
+		case c.Op&point.Messages == 0:
+			t.file(h, c)
+		case c.Connection != nil:
+			t.stream(h, c)
+		default:
+			t.datagram(h, c)
+		}
+	}
+	t.verdict = point.Verdict{}
+	for i := range t.current {
+		v := &t.current[i]
+		v.After, v.At, v.Err, v.Call = c.After, m.World().Elapsed(), c.Err, c
+		if c.Err == 0 {
+			t.note(h, v)
+		}
+		t.Visited(v, &t.verdict)
+	}
+	if c.After && c.Op&(point.Rename|point.Remove) != 0 {
+		h.forgetFiles()
+	}
+	return t.verdict
+}
+
+// add adds a visit to those of the current call.
+func (t *Tracker) add(h *host, c *point.Call, s *Site, subject, peer string) {
+	t.current = slices.Grow(t.current, 1)[:len(t.current)+1]
+	v := &t.current[len(t.current)-1]
+	v.Host, v.Op, v.Role, v.Subject, v.Peer = h.name, c.Op, s.Role, subject, peer
+	v.Site, v.Boot, v.Connection, v.Client, v.Size = s, h.boot, c.Connection, c.Client, c.Size
+}
+
+// note counts a visit.
+func (t *Tracker) note(h *host, v *Visit) {
+	s := v.Site
+	if h.last = s; v.Connection != nil {
+		talkOn(v.Connection).last = s
+	}
+	if t.History != nil {
+		t.History.Visits = append(t.History.Visits, *v)
+	}
+	if v.After && v.Op&(point.Receive|point.Connect) == 0 {
+		return
+	}
+	// Stacks are expensive, so they are sampled at visits 1, 2, 4, 8 and so on.
+	if s.Visits++; t.Locate && s.Visits&(s.Visits-1) == 0 {
+		var pcs [64]uintptr
+		line, via := event.Lines(pcs[:runtime.Callers(1, pcs[:])])
+		if via != "" {
+			line += " via " + via
+		}
+		if line != "" && !slices.Contains(s.Lines, line) {
+			s.Lines = append(s.Lines, line)
+		}
+	}
+}
+
+// Tallies returns a tally for each site so far.
+func (t *Tracker) Tallies() []point.Tally {
+	list := make([]point.Tally, len(t.sites))
+	for i, s := range t.sites {
+		list[i] = s.Tally
+	}
+	return list
+}

@@ -1,0 +1,145 @@
+// Package image caches directories that are expensive to build, such as a database's initial files.
+package image
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/kernel/image/dirtree"
+	"github.com/dstkit/dst/internal/kernel/installed"
+)
+
+// An Image is the content of a directory.
+type Image struct {
+	Files    []dirtree.File     // parents first
+	Binaries installed.Manifest // that built it
+	Digest   installed.Digest   // of Files
+
+	inputs []installed.Binary // the files that those binaries have read, and what watch returned
+}
+
+// A header is the first line of a cache file. The distinct contents of the files follow.
+type header struct {
+	Simulator string
+	Binaries  installed.Manifest
+	Inputs    []installed.Binary
+	Digest    installed.Digest
+	Entries   []entry
+}
+
+type entry struct {
+	dirtree.File // without Data
+	Offset, Size int
+}
+
+// inputsOf maps the digest of each image that this process has loaded to its inputs. An image that
+// is built from another one inherits them. Images are loaded one at a time, as worlds are run.
+var inputsOf = map[installed.Digest][]installed.Binary{}
+
+// Get returns the image for a key from dst's cache. It calls build if there is none, or if that one
+// is damaged or was built by another simulator or with other installed files. Without a writable
+// cache, it always calls build. After an error, the image is only good for [Image.Outdated].
+func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (*Image, error) {
+	// The workers of a sweep start together, and one build is enough.
+	file, err := cache.Open(cache.Images, fmt.Sprintf("%x", sha256.Sum256([]byte(key))))
+	if err == nil {
+		defer file.Close() //nolint:errcheck // a damaged file is built again
+		if im := read(file.Name()); im != nil {
+			inputsOf[im.Digest] = im.inputs
+			return im, cache.Trim()
+		}
+	}
+	im := new(Image)
+	others := watch(func() {
+		im.inputs = installed.FilesRead(func() { im.Files, im.Binaries, err = build() })
+	})
+	if im.inputs = append(im.inputs, others...); err != nil {
+		return im, err
+	}
+	for _, b := range im.Binaries {
+		im.inputs = append(im.inputs, inputsOf[b.Digest]...)
+	}
+	im.Digest = digest(im.Files)
+	inputsOf[im.Digest] = im.inputs
+	if file != nil {
+		_ = file.Replace(im.write) // a damaged file is built again
+	}
+	return im, cache.Trim()
+}
+
+func digest(files []dirtree.File) installed.Digest {
+	h := sha256.New()
+	for _, f := range files {
+		fmt.Fprintf(h, "%q %d %d %d %d %d\n", f.Path, f.Kind, f.Mode, f.UID, f.GID, len(f.Data))
+		h.Write(f.Data)
+	}
+	return installed.DigestOf(h.Sum(nil))
+}
+
+func (im *Image) write(w io.Writer) error {
+	h := header{Simulator: simulator(), Binaries: im.Binaries, Inputs: im.inputs, Digest: im.Digest}
+	var data []byte
+	offsets := map[string]int{}
+	for _, f := range im.Files {
+		offset, known := offsets[string(f.Data)]
+		if !known {
+			offset, offsets[string(f.Data)], data = len(data), len(data), append(data, f.Data...)
+		}
+		size := len(f.Data)
+		f.Data = nil
+		h.Entries = append(h.Entries, entry{f, offset, size})
+	}
+	if err := json.NewEncoder(w).Encode(h); err != nil {
+		return err
+	}
+	_, err := w.Write(data)
+	return err
+}
+
+// read returns the image in a cache file, or nil if it cannot be used.
+func read(path string) *Image {
+	content, err := os.ReadFile(path)
+	line, data, _ := bytes.Cut(content, []byte("\n"))
+	var h header
+	if err != nil || json.Unmarshal(line, &h) != nil || h.Simulator != simulator() || slices.ContainsFunc(slices.Concat(h.Binaries, h.Inputs), findCheckout().changed) {
+		return nil
+	}
+	im := &Image{Binaries: h.Binaries, Digest: h.Digest, inputs: h.Inputs}
+	for _, e := range h.Entries {
+		if e.Offset < 0 || e.Size < 0 || e.Size > len(data)-e.Offset {
+			return nil
+		}
+		e.Data = slices.Clip(data[e.Offset:][:e.Size])
+		im.Files = append(im.Files, e.File)
+	}
+	if digest(im.Files) != h.Digest {
+		return nil
+	}
+	return im
+}
+
+// changed reports whether a real file is no longer the one that b describes.
+func (c checkout) changed(b installed.Binary) bool {
+	if b.Path == testBinary {
+		return b.Digest == "" || b.Digest != executable()
+	}
+	if now, ok := c.observe(b.Path); ok {
+		return now != b.Digest
+	}
+	if !filepath.IsAbs(b.Path) {
+		return false // another image, whose own binaries are listed too
+	}
+	f := installed.Stat(b.Path)
+	if f == nil {
+		return true
+	}
+	d, err := f.Digest()
+	return err != nil || d != b.Digest
+}

@@ -1,0 +1,275 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/setting"
+	"github.com/dstkit/dst/internal/sweep/testbin"
+)
+
+const (
+	maxReports = 100 // of a test, and failed seeds that get a report file
+	maxListed  = 3   // failed seeds whose subtests and logs are shown without -v
+	maxChecks  = 3   // of a test that are diagnosed
+
+	// By default, the first diagnosis of a check gets the time of budgetRuns runs, within limits.
+	budgetRuns   = 200
+	minBudget    = 10 * time.Second
+	maxBudget    = time.Minute
+	sampleBudget = 3 * time.Second // for each further seed, if budgetRuns of its runs fit
+
+	diagnosisLines = 10
+	expectedLines  = 8 // for the diagnosis of an expected failure
+	logLines       = 10
+)
+
+func (h *harness) newReport(r *run) *report.Report {
+	rep := &report.Report{
+		Package: testbin.Package(), Test: h.test.Name, Seed: r.Seed, Saved: r.Saved, Ran: h.sweep.Count.Ran, Expected: r.out.Expected,
+		Failures: r.out.Failures, Omitted: r.out.Omitted, Gaps: r.out.Gaps, LogTail: r.out.Journal.Tail(logLines),
+		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Binaries: r.out.Binaries, Notes: slices.Clone(r.out.Notes),
+	}
+	if r.unrelated {
+		rep.Saved = ""
+		if h.request(r.input).Mode == h.opts.Mode { // the seed alone gives this run
+			rep.Rerun = h.commands.Rerun + h.flag(input{Run: sweep.Run{Seed: r.Seed}})
+		}
+	}
+	if len(rep.Binaries) > 0 {
+		rep.Notes = append(rep.Notes, fmt.Sprintf("replays with the same %s (digest %s), which the report lists", text.Count(len(rep.Binaries), "installed file"), rep.Binaries.Digest()))
+	}
+	if known := r.out.SetAside; len(known) > 0 && known[0].At <= rep.Failures[0].At {
+		rep.Notes = append(rep.Notes, "a known failure came first; if this one follows from it, add a pattern for it too: "+text.FirstLine(known[0].Message))
+	}
+	if r.note != "" {
+		rep.Notes = append(rep.Notes, r.note)
+	}
+	if r.file != nil && !r.searched && changedBinaries(r.file, r.out) != "" {
+		rep.Notes = append(rep.Notes, r.file.Path+" was saved with other versions of "+changedBinaries(r.file, r.out)+", so this may be another failure")
+	}
+	if doubts := h.doubts(r.out); doubts != "" {
+		rep.Notes = append(rep.Notes, doubts)
+	}
+	return rep
+}
+
+// reportExpected explains the first expected failure, if the user is likely to look.
+func (h *harness) reportExpected(t *testing.T, r *run) {
+	if f := r.out.Failures[0]; f.Kind == event.ToolError && h.sweep.Count.Expected == 1 {
+		h.notice("ExpectFailure matched, but the test did not find a bug, since it could not run: " + f.Message)
+	}
+	if h.sweep.Count.Expected == 1 && (h.requested || testing.Verbose()) {
+		rep := h.newReport(r)
+		h.diagnose(r, rep, expectedLines)
+		h.writeFiles(t, r, rep)
+		h.say(t, rep.Block())
+	}
+}
+
+// reportFailure announces the first failure of a check. A sweep leaves its diagnosis to
+// diagnoseSamples, since a later seed may fail with milder faults. A long sweep also diagnoses the
+// first one, since it may be interrupted.
+func (h *harness) reportFailure(t *testing.T, r *run) {
+	s, rep := h.sweep, h.newReport(r)
+	if h.fuzzing && testbin.Flag("fuzz") != "" { // the engine saves the input, and the next go test diagnoses it
+		fmt.Fprintln(t.Output(), text.Printable(rep.Failures[0].Message+"\n"+rep.Failures[0].Detail))
+		return
+	}
+	at := slices.IndexFunc(s.Reports, func(old *report.Report) bool { return old.Key() == rep.Key() })
+	first := at < 0 && len(s.Reports) < maxReports
+	if first || s.Count.Failed <= maxReports {
+		h.writeFiles(t, r, rep)
+	}
+	if first {
+		at = len(s.Reports)
+		s.SetReport(at, rep)
+	}
+	if first && !r.result.Announced || testing.Verbose() {
+		h.say(t, rep.Announcement())
+	}
+	if at >= 0 && (r.file != nil || !h.sweeping() || first && h.farFromEnd(r.result.Took)) {
+		h.explain(t, r, rep, at, first)
+	}
+}
+
+func (h *harness) sweeping() bool { return h.opts.Tool == nil && h.sweep.Seeds.Len() > 1 }
+
+// farFromEnd reports whether the sweep will take much longer than a diagnosis, at some time per seed.
+func (h *harness) farFromEnd(perSeed time.Duration) bool {
+	const long, manySeeds = 5 * maxBudget, 100_000
+	left := h.sweep.Left().Len()
+	if h.set.Time != setting.Unset && time.Until(h.sweep.Until) < long { //dst:ignore wallclock outside of worlds
+		return false
+	}
+	return left > manySeeds || time.Duration(left)*perSeed > long //nolint:gosec // it is at most manySeeds
+}
+
+// reserve returns the part of go test's -timeout that is kept for diagnoseSamples.
+func (h *harness) reserve() time.Duration {
+	if !h.sweeping() || h.sweep.Count.Failed == 0 || h.set.Shrink == 0 {
+		return 0
+	}
+	return min(max(defaultBudget(h.longest), h.set.Shrink)/3*4, h.allowed/3)
+}
+
+// diagnoseSamples diagnoses the seeds with the fewest and mildest faults, when a sweep has ended.
+func (h *harness) diagnoseSamples() {
+	s := h.sweep
+	if !h.sweeping() || s.Crashes >= sweep.MaxCrashes {
+		return
+	}
+	running.Lock()
+	defer running.Unlock()
+	samples := s.Samples()
+	for i := s.Sampled; i < len(samples) && h.timeLeft() > time.Second+2*h.longest; i++ {
+		x := samples[i]
+		at := slices.IndexFunc(s.Reports, func(old *report.Report) bool { return old.Key() == x.Check })
+		if s.Sampled = i + 1; at < 0 || unrepeatable(x.Check.Kind) {
+			continue
+		}
+		leads := s.Reports[at].Saved == "" && !slices.ContainsFunc(samples[:i], func(y sweep.Sample) bool { return y.Check == x.Check })
+		diagnosed := s.Reports[at].Diagnosis != nil
+		if leads && diagnosed && s.Reports[at].Seed == x.Seed {
+			continue
+		} else if leads {
+			delete(h.diagnoses, x.Check) // that of the first failure was provisional
+		}
+		if h.budget(x.Check, x.Took, false) == 0 && (!leads || diagnosed || s.Reports[at].Seed == x.Seed) {
+			continue
+		}
+		s.Current = sweep.Run{Seed: x.Seed}
+		s.Enter(sweep.Diagnosing)
+		if r := h.runAgain(x.Seed); r.out.Failed() && r.out.Failures[0].Key() == x.Check {
+			h.explain(h.t, r, h.newReport(r), at, leads)
+		} else if rep := s.Reports[at]; leads {
+			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.ErrNotReproduced.Error())
+		}
+		s.Enter(sweep.Idle)
+	}
+}
+
+// runAgain repeats the first run of a seed, and discards what the body logs.
+func (h *harness) runAgain(seed uint64) *run {
+	defer h.state.buffer()()
+	defer h.state.rewind(h.state.get())
+	return h.firstRun(h.t, input{Run: sweep.Run{Seed: seed}, again: true})
+}
+
+// explain diagnoses a run whose check has the report at index at. A leading run replaces that report.
+// Another one gets a report of its own only if its diagnosis adds something.
+func (h *harness) explain(t *testing.T, r *run, rep *report.Report, at int, leads bool) {
+	s, d := h.sweep, h.diagnose(r, rep, diagnosisLines)
+	if !leads {
+		at = h.place(rep, at)
+	}
+	if d != nil && h.saves() && (at >= 0 || r.file != nil) {
+		if err := h.save(r, rep, d, at); err != nil {
+			rep.Notes = append(rep.Notes, "cannot save the minimized run: "+err.Error())
+		}
+	}
+	if at >= 0 {
+		h.writeFiles(t, r, rep)
+		s.SetReport(at, rep)
+	}
+}
+
+// place returns the index among the sweep's reports for a further report of a check, or -1 if it
+// adds nothing. First is the index of the check's first report.
+func (h *harness) place(rep *report.Report, first int) int {
+	reports := h.sweep.Reports
+	complete := func(r *report.Report) bool { return r.Diagnosis != nil && r.Diagnosis.Complete }
+	switch {
+	case !complete(rep):
+		return -1
+	case !complete(reports[first]):
+		return first
+	case slices.ContainsFunc(reports, func(old *report.Report) bool {
+		return old.Key() == rep.Key() && old.Diagnosis.Topic() == rep.Diagnosis.Topic()
+	}):
+		return -1
+	}
+	return len(reports)
+}
+
+func unrepeatable(k event.FailureKind) bool {
+	return k == event.Race || k == event.Divergence || k == event.ToolError || k == event.Runaway
+}
+
+func defaultBudget(run time.Duration) time.Duration {
+	return min(max(budgetRuns*run, minBudget), maxBudget)
+}
+
+// budget returns the real time for the diagnosis of a run, or 0 if it is not to be diagnosed.
+func (h *harness) budget(check event.Key, took time.Duration, saved bool) time.Duration {
+	n, needed := h.diagnoses[check], budgetRuns*took
+	if n == 0 && len(h.diagnoses) == maxChecks {
+		return 0
+	}
+	budget := defaultBudget(took)
+	if h.set.Shrink != setting.Unset {
+		more := len(h.sweep.ByCheck) > len(h.diagnoses)+1 || h.sweep.Left().Len() > 1 && h.sweep.Sampled == 0 && h.opts.Expect == nil
+		if budget = h.set.Shrink - h.spent; more {
+			budget -= budget / 3 // for other failures
+		}
+	}
+	if n > 0 && !saved {
+		if n >= sweep.MaxSamples || needed > sampleBudget && h.set.Shrink == setting.Unset {
+			return 0
+		}
+		budget = min(budget, sampleBudget)
+	}
+	// A diagnosis may overrun by a quarter of its budget and a few runs.
+	return max(min(budget, (h.timeLeft()-2*time.Second-3*h.longest)/4*3), 0)
+}
+
+// diagnose adds a diagnosis of about so many lines to a report. It returns nil if there is none.
+//
+//dst:ignore wallclock outside of worlds
+func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Result {
+	budget := h.budget(rep.Key(), r.result.Took, r.file != nil)
+	if budget == 0 || r.out.Runaway || slices.ContainsFunc(r.out.Failures, func(f event.Failure) bool { return unrepeatable(f.Kind) }) {
+		return nil
+	}
+	h.diagnoses[rep.Key()]++
+	h.sweep.Enter(sweep.Diagnosing)
+	defer h.sweep.Enter(sweep.Idle)
+	start, base := time.Now(), h.request(r.input)
+	runs := h.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
+		req.Mode, req.Bytes = base.Mode, base.Bytes
+		if req.Paste != nil { // neither a saved failure nor a fuzz input applies to the edited test
+			req.Mode, req.Bytes = h.opts.Mode, nil
+		}
+		o := h.rerun(r.Seed, req)
+		h.label(r.input, o)
+		return o
+	})
+	defer runs.Close()
+	d, err := diagnose.Diagnose(diagnose.Case{Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario, Budget: budget})
+	h.spent += time.Since(start)
+	if err != nil {
+		rep.Notes = append(rep.Notes, "no diagnosis: "+err.Error())
+		return nil
+	}
+	rep.Diagnosis, rep.Explanation = d.Diagnosis, d.Lines(lines)
+	if !d.Minimized {
+		rep.Debug = h.commands.Debug + h.flag(r.input)
+	}
+	h.suggestContinuing(rep, rep.Rerun)
+	return d
+}
+
+// suggestContinuing gives an incomplete diagnosis the command that continues from a rerun.
+func (h *harness) suggestContinuing(rep *report.Report, rerun string) {
+	if !rep.Diagnosis.Complete {
+		rep.Continue = fmt.Sprintf("%s -dst.shrink=%dm", rerun, 5*max(h.set.Shrink, maxBudget)/time.Minute)
+	}
+}

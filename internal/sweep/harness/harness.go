@@ -1,0 +1,363 @@
+// Package harness connects simulations to package testing. It runs the seeds that package sweep
+// schedules as subtests, has their failures diagnosed, and passes the reports to the renderers.
+package harness
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/artifact"
+	"github.com/dstkit/dst/internal/sweep/coverage"
+	"github.com/dstkit/dst/internal/sweep/saved"
+	"github.com/dstkit/dst/internal/sweep/setting"
+	"github.com/dstkit/dst/internal/sweep/testbin"
+	"github.com/dstkit/dst/sched"
+)
+
+func init() {
+	if sched.Available() && testing.Testing() {
+		sweep.Supervise(func(all []*sweep.Sweep) {
+			saved.NoticeUnclaimed(all)
+			saved.NoticeNoTestdata()
+		})
+		_ = os.Unsetenv(rerun.Notices) // programs that the tests start print their own
+	}
+}
+
+// Options are a test's own choices.
+type Options struct {
+	Seeds  uint64 // to run by default
+	Twice  bool   // run each seed twice and compare the runs
+	Missed bool   // probes that were never true do not fail the test
+	Cgo    bool   // hosts may call C, so runs may differ between machines
+	trial.Mode
+
+	Expect *regexp.Regexp // the failure that some seed must have, or nil
+	Known  *Patterns      // failures that do not fail the test
+
+	// These fields are for a tool that supplies the test itself, such as dst hunt.
+	Hooks *trial.Hooks     // of every run, or nil; Returned is reserved for the harness
+	Tool  report.Presenter // if set, the test prints no reports, and neither saves nor replays failures
+}
+
+func (o *Options) options() *Options { return o }
+
+// Option converts a function that edits Options to a dst.Option, whose parameter embeds them. A tool
+// can so pass settings to dst.Run that package dst does not export.
+func Option[O ~func(C), C interface{ options() *Options }](edit func(*Options)) O {
+	return func(c C) { edit(c.options()) }
+}
+
+// A harness serves one call of [Run], or one fuzz input.
+type harness struct {
+	t        *testing.T // that the body uses; not the subtest of a seed
+	state    *testState // of t
+	test     artifact.Test
+	sim      trial.Simulation
+	opts     Options
+	set      setting.Settings
+	commands testbin.Commands
+	sweep    *sweep.Sweep
+	pool     *sweep.Pool
+
+	fuzzing    bool
+	requested  bool          // the user chose the seeds
+	exhaustive bool          // all seeds run even after an expected failure
+	verified   string        // the conclusion of -dst.verify if all seeds pass, or ""
+	replayed   bool          // a saved failure has run
+	runaway    bool          // a seed exceeded a resource limit
+	allowed    time.Duration // by go test's -timeout, at the start
+	longest    time.Duration // real time of the slowest run
+
+	saved     []*saved.Failure                  // by earlier sweeps
+	cases     map[*report.Report]*saved.Failure // the regression cases of reports
+	diagnoses map[event.Key]int                 // so far, by check
+	spent     time.Duration                     // on them
+	searched  map[searchRun]string              // the message of each run's failure, or ""
+	searching time.Duration                     // spent on those runs
+}
+
+// calls maps each running *testing.T to a pointer to its number of harnesses.
+var calls sync.Map
+
+// newHarness ends the test if a setting is invalid.
+func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
+	t.Helper()
+	set, err := setting.Load()
+	if err != nil {
+		t.Fatalf("dst: %v", err)
+	}
+	if opts.Tool != nil { // it has a budget and a baseline of its own
+		set.Time, set.Known = setting.Unset, nil
+	} else if set.Known != nil {
+		opts.Known = opts.Known.With(set.Known)
+	}
+	if set.Verify || set.Points || set.Time != setting.Unset || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON) != "" {
+		testbin.BypassCache() // it does not track files outside the module, or the clock
+	}
+	if set.JSON != "" && !filepath.IsAbs(set.JSON) {
+		set.JSON = filepath.Join(testbin.Dir, set.JSON)
+	}
+	opts.Schedule, opts.Twice = cmp.Or(set.Schedule, opts.Schedule), opts.Twice || set.Check
+	opts.Stalls = cmp.Or(set.Stalls, opts.Stalls)
+	count, _ := calls.LoadOrStore(t, new(atomic.Int32))
+	t.Cleanup(func() { calls.Delete(t) })
+	return &harness{
+		t: t, state: stateOf(t), sim: sim, opts: opts, set: set,
+		test:     artifact.Test{Name: t.Name(), Call: int(count.(*atomic.Int32).Add(1)) - 1},
+		commands: testbin.CommandsFor(t.Name(), &set, opts.Expect != nil),
+		cases:    map[*report.Report]*saved.Failure{}, diagnoses: map[event.Key]int{}, searched: map[searchRun]string{},
+	}
+}
+
+// begin creates the sweep with [sweep.Begin] or [sweep.New].
+func (h *harness) begin(create func(sweep.Plan) *sweep.Sweep, seeds sweep.Seeds) {
+	plan := sweep.Plan{Test: h.test, Seeds: seeds, Command: h.commands.Rerun, Stream: h.set.JSON}
+	if h.set.Time != setting.Unset {
+		plan.Until = time.Now().Add(h.set.Time) //dst:ignore wallclock outside of worlds
+	}
+	h.sweep, h.allowed = create(plan), h.timeLeft()
+	h.pool = sweep.NewPool(h.sweep, &h.set, h.opts.Seeds)
+}
+
+// Run runs the saved failures and the requested seeds of a simulation, each as a subtest of t.
+func Run(t *testing.T, sim trial.Simulation, opts Options) {
+	t.Helper()
+	h := newHarness(t, sim, opts)
+	h.begin(sweep.New, nil)
+	if test, ok := sweep.Assignment(); ok {
+		if test == h.test {
+			sweep.Serve(h.serve)
+			t.SkipNow() // the code after Run is for the test process
+		}
+		return
+	}
+	seeds := h.chooseSeeds()
+	if opts.Expect != nil && seeds.Len() <= opts.Seeds && h.set.Workers == setting.Unset {
+		h.set.Workers = 0 // they repeat the test's setup and cleanup, which could fail a passing test
+	}
+	h.begin(sweep.Begin, seeds)
+	defer h.pool.Close()
+	s := h.sweep
+	t.Cleanup(func() { s.Enter(sweep.Over) })
+	h.resume()
+	if h.set.Mutate && opts.Expect == nil {
+		h.mutate()
+		return
+	}
+	h.beginPoints()
+	// A subtest that -run or -skip excludes does not advance the sweep, so these loops do.
+	for i := s.Replayed; i < len(h.saved) && s.Done == 0 && h.replays(); i++ {
+		h.replay(h.saved[i])
+		s.Replayed = i + 1
+	}
+	stopped := ""
+	for i := s.Done; i < s.Seeds.Len() && (s.Count.Expected == 0 || h.exhaustive) && !s.TimeIsUp(); i++ {
+		if stopped = h.mustStop(); stopped != "" {
+			t.Errorf("dst: stopped %s\n%v", stopped, s)
+			break
+		}
+		h.nextSeed()
+		s.Done = i + 1
+		s.ShowProgress()
+	}
+	h.diagnoseSamples()
+	if stopped == "" {
+		h.conclude()
+	}
+	if opts.Expect == nil { // failing runs end early, so they miss probes
+		coverage.Check(t, s.Probes, opts.Missed, h.notice)
+	}
+	h.finish(stopped)
+}
+
+// Fuzz lets Go's fuzzing engine choose seeds, and bytes that change their random decisions.
+func Fuzz(f *testing.F, sim trial.Simulation, opts Options) {
+	f.Helper()
+	if opts.Expect != nil {
+		f.Fatal("dst: Fuzz does not accept ExpectFailure, since the fuzzing engine ends at the first failure; use Run")
+	}
+	for seed := range opts.Seeds {
+		f.Add(seed+1, make([]byte, 16))
+	}
+	f.Fuzz(func(t *testing.T, seed uint64, bytes []byte) {
+		h := newHarness(t, sim, opts)
+		h.fuzzing = true
+		h.begin(sweep.New, sweep.Seeds{{Lo: seed, Hi: seed}})
+		defer h.finish("")
+		h.runTest(t, input{Run: sweep.Run{Seed: seed}, bytes: bytes}, nil)
+	})
+}
+
+// chooseSeeds loads the saved failures, and returns the seeds to run on this machine.
+func (h *harness) chooseSeeds() sweep.Seeds {
+	h.t.Helper()
+	seeds, err := sweep.Requested(&h.set)
+	switch h.requested = seeds != nil; {
+	case !h.requested:
+		seeds = sweep.Seeds{{Lo: 1, Hi: h.opts.Seeds}}
+	case h.opts.Expect == nil:
+		seeds, err = sweep.Divide(seeds, h.set.Part)
+	default: // one shard's seeds may have no match
+		h.exhaustive, err = sweep.Unsharded(h.set.Part)
+		h.exhaustive = h.exhaustive && h.set.Time == setting.Unset
+	}
+	if err != nil {
+		h.t.Fatalf("dst: %v", err)
+	}
+	if h.saves() {
+		if h.saved, err = saved.Load(h.test, h.notice); err != nil {
+			h.t.Errorf("dst: %v", err)
+		}
+		if err := saved.CheckShipped(h.test); err != nil && h.replays() {
+			h.t.Errorf("dst: %v", err)
+		}
+	}
+	if h.set.Verify && len(h.saved) > 0 {
+		seeds, h.verified = saved.Verification(h.saved)
+	} else if h.set.Verify {
+		testbin.Notice("-dst.verify: tests without saved failures have nothing to verify, and ran their usual seeds")
+	}
+	return seeds
+}
+
+// failed reports whether a run has failed, in this process or before a crash.
+func (h *harness) failed() bool {
+	return h.sweep.Count.Failed > 0 || h.sweep.Crashes > 0 || len(h.sweep.Reports) > 0
+}
+
+// resume applies to the test what its sweep found in earlier processes.
+func (h *harness) resume() {
+	h.t.Helper()
+	if h.failed() {
+		h.t.Fail()
+	}
+	if s := h.sweep; s.Phase == sweep.Over {
+		h.finish("")
+		h.t.Skip("dst: this test had ended before a seed of another one ended the test process")
+	} else if s.Phase == sweep.Crashed {
+		h.t.Run(s.Current.Subtest(), func(t *testing.T) {
+			t.Helper()
+			t.Errorf("this run ended the test process\nrerun: %s %s", s.Command, s.Current.Flag())
+		})
+		s.Enter(sweep.Idle)
+	}
+}
+
+// nextSeed runs the next seed, or takes its result from a worker. A seed that fails in a worker
+// runs again in this process, so reporting needs to know nothing about workers.
+func (h *harness) nextSeed() {
+	seed, _ := h.sweep.Seeds.At(h.sweep.Done)
+	in := input{Run: sweep.Run{Seed: seed}}
+	remote := h.pool.Next(h.noticeBetweenRuns)
+	if remote == nil || remote.Run.Verdict == report.Failed || remote.Run.Verdict == report.Expected && h.sweep.Count.Expected == 0 {
+		before, reports := h.state.get(), slices.Clone(h.sweep.Reports)
+		passed := h.t.Run(in.Subtest(), func(t *testing.T) { h.runTest(t, in, remote) })
+		if !passed && !testing.Verbose() && h.sweep.Count.Failed > maxListed && slices.Equal(reports, h.sweep.Reports) && len(reports) < maxReports {
+			h.state.dropLog(before) // the block of an earlier seed counts this one
+		}
+		return
+	}
+	h.longest = max(h.longest, remote.Took)
+	h.sweep.End(remote)
+	if !testing.Verbose() { // a subtest would stay in memory
+		h.print(string(remote.Output))
+		return
+	}
+	h.t.Run(in.Subtest(), func(t *testing.T) {
+		h.print(string(remote.Output))
+		if remote.Run.Verdict == report.Skipped {
+			skip(t, "")
+		}
+	})
+}
+
+// mustStop returns why the next seed cannot run, or "".
+func (h *harness) mustStop() string {
+	switch {
+	case h.failed() && testbin.Flag("failfast") == "true":
+		return "by -failfast"
+	case h.sweep.Crashes >= sweep.MaxCrashes:
+		return fmt.Sprintf("after %d seeds ended the test process", sweep.MaxCrashes)
+	case h.runaway:
+		return "after a seed exceeded a resource limit"
+	case h.sweep.Err != nil:
+		return "because the results cannot be written"
+	case h.timeLeft() < time.Second+h.longest+h.reserve():
+		return "before go test's -timeout ends the process"
+	}
+	return ""
+}
+
+// timeLeft returns the time until go test's deadline.
+func (h *harness) timeLeft() time.Duration {
+	if end, ok := h.t.Deadline(); ok {
+		return time.Until(end) //dst:ignore wallclock outside of worlds
+	}
+	return math.MaxInt64
+}
+
+// conclude gives the verdict on a sweep that ran to its end.
+func (h *harness) conclude() {
+	h.t.Helper()
+	switch n := h.sweep.Count; {
+	case len(h.sweep.Seeds) == 0 && len(h.saved) == 0:
+		testbin.Notice("tests with no seeds to run and no saved failures were skipped")
+		h.markSkipped()
+	case n.Ran == 0 && !h.replayed && !h.t.Failed():
+		testbin.Notice("tests of which -run or -skip excluded every seed were skipped")
+		h.markSkipped()
+	case n.Skipped > 0 && n.Skipped == n.Ran:
+		if h.markSkipped(); h.opts.Tool == nil {
+			h.notice("t.Skip was called under every seed, so the test is skipped")
+		}
+	case h.opts.Expect != nil && n.Ran > 0 && n.Expected == 0:
+		h.t.Errorf("dst: expected a failure matching %#q, found none in %s; run more seeds, or remove dst.ExpectFailure if the bug is fixed",
+			h.opts.Expect, text.Count(n.Ran, "seed"))
+	case h.exhaustive && n.Ran > 1:
+		h.say(h.t, fmt.Sprintf("%d of %d seeds failed as expected", n.Expected, n.Ran))
+	case h.opts.Expect != nil || h.t.Failed():
+	case n.Known > 0:
+		h.concludeKnown()
+	case h.verified != "" && n.Skipped > 0:
+		h.notice(fmt.Sprintf("-dst.verify has no conclusion, since %d of %s were skipped", n.Skipped, text.Count(n.Ran, "seed")))
+	case h.verified != "" && n.Ran == h.sweep.Seeds.Len():
+		h.notice(h.verified)
+	case h.requested && n.Ran > 1:
+		h.say(h.t, fmt.Sprintf("%d of %d seeds passed", n.Ran-n.Skipped, n.Ran))
+	}
+}
+
+// concludeKnown gives the verdict on a sweep whose failures are all known.
+func (h *harness) concludeKnown() {
+	n := h.sweep.Count
+	passed := n.Ran - n.Skipped - n.Known
+	message := fmt.Sprintf("%d of %s passed, and %d had a known failure", passed, text.Count(n.Ran, "seed"), n.Known)
+	if passed == 0 {
+		message += ", so the test is skipped"
+		h.markSkipped()
+	}
+	if n.CutShort > 0 {
+		message += fmt.Sprintf("\nin %s, a known failure ended the run, and the rest of it was not checked", text.Count(n.CutShort, "seed"))
+	}
+	h.notice(message + "\n" + strings.TrimSuffix(h.sweep.Table(), "\n"))
+}
+
+// markSkipped is like t.SkipNow, but lets the test continue.
+func (h *harness) markSkipped() { h.state.set(status{failed: h.t.Failed(), skipped: true}) }

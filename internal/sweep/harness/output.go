@@ -1,0 +1,173 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/page"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/artifact"
+	"github.com/dstkit/dst/internal/sweep/testbin"
+)
+
+// say prints a message at once. Without -v, package testing would hold it until the test ends.
+func (h *harness) say(t *testing.T, message string) {
+	h.sweep.ClearProgress()
+	switch {
+	case h.opts.Tool != nil:
+	case testing.Verbose():
+		fmt.Fprintln(t.Output(), message)
+	default:
+		fmt.Printf("%s: %s\n", h.test.Name, message)
+	}
+}
+
+// notice shows a message about the test, even if it passes.
+func (h *harness) notice(message string) {
+	if testing.Verbose() || testbin.OutputShown() {
+		h.say(h.t, strings.ReplaceAll(text.Printable(message), "\n", "\n    "))
+	}
+	if !testbin.OutputShown() {
+		testbin.Notice(fmt.Sprintf("%s %s: %s", testbin.Package(), h.test.Name, message))
+	}
+}
+
+// noticeUncounted shows what the summary of a sweep would, for the runs that none covers: saved
+// failures, and the inputs of a fuzz test while the engine is off.
+func (h *harness) noticeUncounted(r *run) {
+	subject := "the input"
+	if r.file != nil {
+		subject = r.file.Path
+	} else if !h.fuzzing || testbin.Flag("fuzz") != "" {
+		return
+	}
+	if r.out.CutShort() {
+		h.notice(subject + " was not checked to its end, because of a known failure: " + text.FirstLine(r.out.Failures[0].Message))
+	} else if r.out.Known {
+		h.notice(subject + " had a known failure: " + text.FirstLine(r.out.Failures[0].Message))
+	}
+	for _, p := range r.out.Probes {
+		if p.Kind == probing.Warning && !r.out.Failed() {
+			h.notice(fmt.Sprintf("in the run of %s, %s", subject, p.Name))
+		}
+	}
+}
+
+// noticeBetweenRuns is like notice, for a caller that does not hold the lock running.
+func (h *harness) noticeBetweenRuns(message string) {
+	running.Lock()
+	defer running.Unlock()
+	h.notice(message)
+}
+
+// print prints between two runs, since a parallel test's world must not block on os.Stdout.
+func (h *harness) print(output string) {
+	if output != "" {
+		running.Lock()
+		defer running.Unlock()
+		h.sweep.ClearProgress()
+		fmt.Print(output)
+	}
+}
+
+var verdictWords = map[report.Verdict]string{report.Passed: "ok", report.Failed: "FAIL", report.Skipped: "skip", report.Expected: "ok (expected failure)", report.Known: "ok (known failure)"}
+
+// printLine prints a seed's line for -dst.v.
+func (h *harness) printLine(t *testing.T, r *run) {
+	if h.set.Verbose < 1 || r.file != nil || h.fuzzing {
+		return
+	}
+	o, verdict := r.out, verdictWords[r.result.Run.Verdict]
+	if doubts := h.doubts(o); doubts != "" {
+		verdict += " (" + doubts + ")"
+	}
+	fmt.Printf("seed=%d fingerprint=%#016x steps=%d virtual=%v %s\n", r.Seed, o.Fingerprint(), o.Steps(), o.Elapsed(), verdict)
+	for _, gap := range o.Gaps {
+		fmt.Fprintln(t.Output(), "not simulated:", gap)
+	}
+}
+
+// doubts returns why the seed may run differently on another machine, or "".
+func (h *harness) doubts(o *trial.Outcome) string {
+	reasons := o.Slow()
+	if h.opts.Cgo {
+		reasons = strings.TrimPrefix(reasons+"; hosts may call C", "; ")
+	}
+	if reasons == "" {
+		return ""
+	}
+	return "may differ elsewhere: " + reasons
+}
+
+// writeFiles writes a report as text and, if it has a diagnosis, as a page.
+func (h *harness) writeFiles(t *testing.T, r *run, rep *report.Report) {
+	if h.opts.Tool != nil {
+		h.opts.Tool.Edit(rep)
+	}
+	dir, err := artifact.ReportDir()
+	if testbin.Flag("artifacts") == "true" {
+		dir, err = t.ArtifactDir(), nil
+	}
+	base := filepath.Join(dir, h.test.OutputName()+"_"+r.Subtest())
+	if err == nil && rep.Diagnosis != nil {
+		rep.Page = base + ".html"
+		err = writePage(rep)
+	}
+	if err == nil && !rep.Expected {
+		rep.File = base + ".txt"
+		err = artifact.WriteString(rep.File, 0o600, rep.Text(r.out))
+	}
+	if err != nil {
+		rep.File, rep.Page = "", ""
+		rep.Notes = slices.Compact(append(rep.Notes, "cannot write the report: "+err.Error()))
+	}
+}
+
+func writePage(rep *report.Report) error {
+	if rep.Page == "" || rep.Diagnosis.Run == nil { // the events did not survive a crash
+		return nil
+	}
+	return artifact.Write(rep.Page, 0o600, func(w io.Writer) error { return page.Write(w, rep) })
+}
+
+// finish completes and presents the reports. Stopped says why the sweep ended early, or is "".
+func (h *harness) finish(stopped string) {
+	h.t.Helper()
+	s := h.sweep
+	s.Summarize()
+	var err error
+	for _, rep := range s.Reports {
+		err = errors.Join(err, h.saveRate(rep), writePage(rep))
+		if h.opts.Tool != nil {
+			h.opts.Tool.Show(rep)
+		}
+	}
+	if s.Phase < sweep.Finished {
+		s.Count.OtherFailure = h.t.Failed() && s.Count.Failed == 0 && len(s.Reports) == 0
+		s.Finish(stopped)
+		h.showPoints()
+	}
+	if err = errors.Join(err, s.Err); err != nil {
+		h.t.Errorf("dst: cannot write the results: %v", err)
+	}
+	if len(s.Reports) == 0 || h.opts.Tool != nil {
+		return
+	}
+	// Under -v the results of all subtests follow the log, and only buffered output follows them.
+	if testbin.Flag("v") == "true" {
+		defer h.state.buffer()()
+	}
+	if s.Count.Failed > 0 && s.Count.Ran > 1 {
+		h.t.Logf("%d of %d seeds failed", s.Count.Failed, s.Count.Ran)
+	}
+	fmt.Fprint(h.t.Output(), report.Blocks(s.Reports), s.Table())
+}

@@ -1,0 +1,178 @@
+package harness
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/saved"
+	"github.com/dstkit/dst/sched"
+)
+
+// searchTime bounds the searches for a test's saved failures together, except under -dst.verify.
+const searchTime = 2 * time.Minute
+
+// replays reports whether the user's flags let the saved failures run.
+func (h *harness) replays() bool { return h.set.Verify || !sweep.OneSeed(&h.set) }
+
+// replay runs a saved failure as a subtest.
+func (h *harness) replay(f *saved.Failure) {
+	in := input{Run: sweep.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
+	h.t.Run(in.Subtest(), func(t *testing.T) {
+		h.replayed = true
+		defer func() {
+			if err := cmp.Or(f.Err, f.Suspect); err != nil && !t.Failed() {
+				t.Fail()
+				fmt.Fprintf(t.Output(), "dst: %s: %v; correct or remove the file, or get it back from version control\n", f.Path, err)
+			}
+		}()
+		if f.Err != nil {
+			return
+		}
+		if r := h.runTest(t, in, nil); r.result.Run.Replay == report.Lost && !t.Failed() && f.Suspect == nil {
+			h.notice(r.note)
+			t.SkipNow()
+		}
+	})
+}
+
+// pursue returns the run that decides about a saved failure, given the saved run. If that has passed,
+// the failure is looked for in variations of its scenario, and then in other seeds.
+func (h *harness) pursue(t *testing.T, r *run) *run {
+	f := r.file
+	conclude := func(r *run, result report.Replay, note string) *run {
+		r.result.Run.Replay, r.note = result, note
+		return r
+	}
+	// An unrelated known failure says nothing about the saved one.
+	unrelated := r.out.Known && !r.out.CutShort() && !slices.ContainsFunc(r.out.Failures, func(k event.Failure) bool { return f.Describes(k.Message) })
+	if r.result.Run.Verdict != report.Passed && !unrelated || f.Suspect != nil {
+		return conclude(r, report.Applied, "")
+	}
+	doubt := doubtOf(f, r.out)
+	for in := r.input; f.Scenario != nil && in.variation < variations(r.out); {
+		in.variation++
+		o := h.rerun(in.Seed, h.request(in))
+		if o.Failed() {
+			return conclude(h.confirm(t, in), report.Applied, "the saved run passes, but its scenario fails with other timing")
+		} else if doubtOf(f, o) == "" && o.Summary().Passed {
+			doubt = ""
+		}
+	}
+	if doubt == "" {
+		return conclude(r, report.Applied, "")
+	}
+	note := fmt.Sprintf("%s is out of date: %s", f.Path, doubt)
+	h.say(t, text.OneLine(fmt.Sprintf("searching up to %s for the failure of %s, whose saved run no longer applies", text.Count(f.SearchSeeds(), "seed"), f.Path)))
+	seed, found, extent := h.search(f)
+	if !found {
+		advice := "remove the file if the bug is fixed"
+		if f.Shared {
+			advice = "it may belong to another test, since older versions of dst let tests share this directory"
+		}
+		return conclude(r, report.Lost, fmt.Sprintf("%s. %s; %s", note, extent, advice))
+	}
+	in := r.input
+	in.Seed, in.searched = seed, true
+	r = h.confirm(t, in)
+	if !f.Describes(r.out.Failures[0].Message) {
+		r.unrelated = true
+		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
+	}
+	return conclude(r, report.Found, fmt.Sprintf("%s. A search found its failure again under seed %d", note, seed))
+}
+
+// confirm runs an input that has failed in a rerun. If it does not fail again, that is its failure.
+func (h *harness) confirm(t *testing.T, in input) *run {
+	r := h.firstRun(t, in)
+	if o := r.out; !o.Failed() {
+		o.Failures, o.Expected, o.Known = nil, false, false
+		o.Diverged(diagnose.ErrNotReproduced, "")
+		r.result.Run = report.SeedOf(o, true)
+	}
+	return r
+}
+
+// variations returns how many variations of a scenario to run. Expensive runs get fewer.
+func variations(o *trial.Outcome) int {
+	const few, many, steps = 4, 48, 4_000_000
+	if len(o.Binaries) > 0 {
+		return few
+	}
+	return int(min(max(steps/(o.Steps()+1), few), many))
+}
+
+// doubtOf returns why a passing run of a saved failure does not show that its bug is gone, or "".
+func doubtOf(f *saved.Failure, o *trial.Outcome) string {
+	missing := o.Missing()
+	if f.Scenario != nil { // variations make up for the others
+		missing = slices.DeleteFunc(missing, func(d sched.Decision) bool {
+			return !shrink.IsFault(d) || d.Choice == sched.ChoosePower || d.Choice == sched.ChooseRule
+		})
+	}
+	drawn := func(d sched.Decision) bool { return d.Choice == sched.ChooseFault && !point.IsStepDecision(d) }
+	switch i := slices.IndexFunc(missing, point.IsStepDecision); {
+	case i >= 0:
+		return fmt.Sprintf("Chaos no longer injects its fault %v", f.Scenario.Steps[missing[i].Nth].Place)
+	case f.Plan.KeepsAll(sched.ChooseFault) || slices.ContainsFunc(f.Plan.Keep, drawn):
+		return "its faults are random draws, which another version of the program or of dst places differently"
+	case len(missing) > 0:
+		return fmt.Sprintf("its run no longer reaches %q", missing[0].About)
+	case f.Scenario != nil:
+		return ""
+	case len(f.Binaries.Changed(o.Binaries)) > 0:
+		return "it was saved with other versions of " + changedBinaries(f, o)
+	case shrink.NeedsSchedule(f.Plan):
+		return "it depends on an order of goroutines, which another version of the program or of dst changes"
+	}
+	return ""
+}
+
+// A searchRun identifies a run of a search.
+type searchRun struct {
+	seed uint64
+	mode trial.Mode
+}
+
+// search runs seeds until one has the failure that f describes. It settles for another failure if
+// there is none, and then, as without any, says how far it got.
+//
+//dst:ignore wallclock outside of worlds
+func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent string) {
+	req, total, ran := h.request(input{file: f, searched: true}), f.SearchSeeds(), uint64(0)
+	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
+	for i := uint64(0); i <= total; i++ {
+		key := searchRun{cmp.Or(i, f.Seed), req.Mode} // the file's own seed comes first
+		message, known := h.searched[key]
+		if !known {
+			if h.searching > searchTime && !h.set.Verify || h.timeLeft() < reserve {
+				break
+			}
+			start := time.Now()
+			if o := h.rerun(key.seed, req); o.Failed() {
+				message = o.Failures[0].Message
+			}
+			h.searched[key], h.searching = message, h.searching+time.Since(start)
+		}
+		if ran = i; message != "" && f.Describes(message) {
+			return key.seed, true, ""
+		} else if message != "" && !found {
+			seed, found = key.seed, true
+		}
+	}
+	if ran < total {
+		return seed, found, fmt.Sprintf("A search ran out of time without its failure after %d of %s, which -dst.verify runs all", ran, text.Count(total, "seed"))
+	}
+	return seed, found, fmt.Sprintf("A search of %s did not find its failure", text.Count(total, "seed"))
+}

@@ -1,0 +1,323 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/artifact"
+	"github.com/dstkit/dst/internal/sweep/saved"
+	"github.com/dstkit/dst/internal/sweep/setting"
+	"github.com/dstkit/dst/internal/sweep/testbin"
+)
+
+// running is held while a world runs.
+var running sync.Mutex
+
+// skip skips the subtest of a run. It prints no source line, which would take a call of t.Helper
+// at every level for every seed.
+func skip(t *testing.T, logged string) {
+	fmt.Fprint(t.Output(), "t.Skip was called under this seed\n", logged)
+	t.SkipNow()
+}
+
+// An input determines a run: a seed, possibly with a saved plan or the bytes of a fuzzing engine.
+type input struct {
+	sweep.Run
+	file      *saved.Failure
+	variation int  // of the file's scenario, from 1; 0 for the saved run
+	searched  bool // the seed is from a search for the file's failure
+	again     bool // it has run before, and has written its files
+	bytes     []byte
+	start     time.Duration // see trial.Hooks.Vary
+}
+
+// A run is the first run of an input, which decides its verdict.
+type run struct {
+	input
+	out     *trial.Outcome
+	result  sweep.Result
+	logged  string // through testing.T
+	packets string // the path of the capture, or ""
+	note    string // on what became of a saved failure, or ""
+
+	unrelated bool // its failure turned up in the search for another, saved one
+}
+
+// request returns the request that reproduces an input.
+func (h *harness) request(in input) trial.Request {
+	if in.file == nil {
+		mode := h.opts.Mode
+		mode.Start = in.start
+		return trial.Request{Mode: mode, Bytes: in.bytes}
+	}
+	req := trial.Request{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
+	if in.file.Version == 1 { // has no schedule
+		req.Mode = h.opts.Mode
+	}
+	if in.searched {
+		req.Plan, req.Scenario = nil, nil
+	} else if in.variation > 0 {
+		req.Plan, req.Scenario = shrink.Variation(*req.Plan, req.Scenario, in.variation)
+	}
+	return req
+}
+
+const lateError = "a call such as t.Error after the body returned was ignored; make the body wait for the work that it starts"
+
+// executeOnce runs a seed; every run goes through it. What the body reports through testing.T becomes
+// part of the outcome and does not affect the test's status.
+func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
+	before, parallel := h.state.set(status{}), len(*h.state.parallel)
+	var atReturn status
+	var errorsAtReturn int
+	var log tap
+	if h.opts.Hooks != nil {
+		req.Hooks = *h.opts.Hooks
+	}
+	if req.Reseed != nil {
+		seed = req.Reseed(seed)
+	}
+	if h.opts.Known != nil {
+		req.Known, log.known = h.opts.known, h.opts.known
+	}
+	starting := req.Starting
+	req.Returned = func() { atReturn, errorsAtReturn = h.state.get(), len(log.errors) }
+	req.Starting = func(r trial.Running) {
+		if log.run = r; starting != nil {
+			starting(r)
+		}
+	}
+	restore := h.state.isolate(log.filter)
+	o = sim.Run(seed, req)
+	restore()
+	for _, line := range log.held {
+		fmt.Fprint(h.t.Output(), string(line))
+	}
+	after := h.state.set(before)
+	if o.Returned {
+		if after.failed != atReturn.failed || len(log.errors) > errorsAtReturn {
+			o.Probes = append(o.Probes, trial.Warning(lateError))
+		}
+		after, log.errors = atReturn, log.errors[:errorsAtReturn]
+	}
+	logged = h.state.since(before)
+	if len(*h.state.parallel) > parallel { // package testing would wait for them forever
+		*h.state.parallel = (*h.state.parallel)[:parallel]
+		o.Fail(event.Failure{Kind: event.ToolError, Message: "t.Parallel was called in a world: such a subtest waits until the test has ended, which waits for the world; leave it out"})
+	}
+	switch {
+	case after.failed:
+		log.fail(o, logged)
+	case len(o.Failures)+len(o.SetAside) > 0:
+	case after.skipped:
+		o.Skipped = true
+	case !o.Returned && !o.Abandoned:
+		o.Fail(event.Failure{Kind: event.EarlyExit, Message: "body ended early, by runtime.Goexit"})
+	}
+	if o.EndKnown(); len(o.Failures) > 0 {
+		f, re := o.Failures[0], h.opts.Expect
+		expected := re != nil && (re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former))
+		o.Expected, o.Known = o.Known || expected, o.Known && !expected
+	}
+	return o, logged
+}
+
+// execute returns the run that counts for a seed: see [trial.Outcome.Appeal].
+func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
+	control := func(sim trial.Simulation, how trial.Request) *trial.Outcome {
+		defer h.state.buffer()()
+		defer h.state.rewind(h.state.get())
+		result, _ := h.executeOnce(sim, o.Seed(), how) // the request may have changed the seed
+		return result
+	}
+	for sim, before := h.sim, h.state.get(); sim != nil; sim = o.Appeal(control) {
+		h.state.dropLog(before)
+		if o, logged = h.executeOnce(sim, seed, req); !o.Failed() || o.Appeal == nil {
+			break
+		}
+	}
+	return o, logged
+}
+
+// rerun runs a seed and discards what the body logs.
+func (h *harness) rerun(seed uint64, req trial.Request) *trial.Outcome {
+	defer h.state.buffer()()
+	defer h.state.rewind(h.state.get())
+	o, _ := h.execute(seed, req)
+	return o
+}
+
+// firstRun runs an input with the checks and recordings that the user requested.
+//
+//dst:ignore wallclock outside of worlds
+func (h *harness) firstRun(t *testing.T, in input) *run {
+	set := h.set
+	if in.file != nil || h.fuzzing { // these files are about a seed's own run
+		set.Trace, set.Pcap, set.Compare = "", "", ""
+	}
+	if h.fuzzing { // inputs share seeds and names
+		set.Events = ""
+	}
+	if in.again {
+		set.Trace, set.Events, set.Compare, set.Verbose, set.Stop = "", "", "", 0, setting.Unset
+	}
+	req := h.request(in)
+	req.Trace, req.Events = h.opts.Twice || set.Trace != "", set.Events != "" || set.Compare != ""
+	req.Packets, req.Live = set.Pcap != "", set.Verbose >= 2
+	req.Points = h.collectsPoints() && in.file == nil
+	if set.Stop != setting.Unset {
+		req.Stop = []time.Duration{set.Stop}
+	}
+	if h.opts.Expect != nil || h.opts.Known != nil { // the log has to be captured to be matched
+		defer h.state.buffer()()
+	}
+	start, before, failed := time.Now(), h.state.get(), t.Failed()
+	o, logged := h.execute(in.Seed, req)
+	for n, again := 0, h.opts.Hooks != nil && h.opts.Hooks.Vary != nil; again && len(o.Failures) == 0; n++ {
+		if req.Start, again = h.opts.Hooks.Vary(o, n); again {
+			in.start = req.Start
+			o, logged = h.execute(in.Seed, req)
+		}
+	}
+	r := &run{input: in, out: o, logged: logged}
+	// An expected failure must not hide those that are found from here on.
+	var expected []event.Failure
+	if o.Expected {
+		expected, o.Failures = o.Failures, nil
+		h.state.rewind(before)
+	}
+	if len(o.Failures) == 0 && t.Failed() && !failed {
+		o.Fail(event.Failure{Kind: event.Race, Message: "the race detector or package testing found the failure that is told above"})
+	}
+	if !o.Skipped && !o.Runaway {
+		if err := h.inspect(r, &set); err != nil {
+			o.Fail(event.Failure{Kind: event.ToolError, Message: err.Error()})
+		}
+	}
+	if o.Expected = o.Expected && len(o.Failures) == 0; o.Expected {
+		o.Failures = expected
+	}
+	o.Known = o.Known && o.Expected
+	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Faults: o.Faults, Took: time.Since(start)}
+	if req.Points {
+		r.result.Points = report.PointsOf(in.Seed, o.Points)
+	}
+	return r
+}
+
+// inspect compares a run with others and writes its artifacts.
+func (h *harness) inspect(r *run, set *setting.Settings) error {
+	o := r.out
+	if h.opts.Twice {
+		req := h.request(r.input) // without recordings, which shows that they change nothing
+		req.Trace = true
+		other := h.rerun(r.Seed, req)
+		if d := o.Trace().Diff(other.Trace()); d != nil {
+			o.Diverged(d, "")
+		} else if a, b := o.Fingerprint(), other.Fingerprint(); a != b {
+			o.Diverged(fmt.Errorf("two runs of one seed have the fingerprints %#x and %#x, though their steps are the same", a, b), "")
+		}
+	}
+	var errs [4]error
+	if set.Trace != "" {
+		errs[0] = h.test.CompareTrace(set.Trace, o)
+	}
+	if set.Pcap != "" {
+		r.packets, errs[1] = h.test.WritePackets(set.Pcap, o)
+	}
+	h.label(r.input, o)
+	if set.Compare != "" {
+		var difference string
+		if difference, errs[2] = artifact.CompareEvents(set.Compare, o.Events); errs[2] == nil {
+			h.notice(difference)
+		}
+	}
+	if set.Events != "" {
+		errs[3] = artifact.WriteEvents(set.Events, sweep.CountEvents(set.Events), o.Events)
+	}
+	return errors.Join(errs[:]...)
+}
+
+// label says in a run's events, if it has any, which run they are from.
+func (h *harness) label(in input, o *trial.Outcome) {
+	if o.Events != nil {
+		o.Events.Head = event.Head{
+			Package: testbin.Package(), Test: h.test.Name, Call: h.test.Call, Seed: in.Seed, Saved: in.file != nil,
+			Rerun: h.commands.Rerun + h.flag(in), Debug: h.commands.Debug + h.flag(in),
+			Fingerprint: fmt.Sprintf("%#016x", o.Fingerprint()), Steps: o.Steps(), Schedule: o.Strategy(), End: o.Elapsed(),
+		}
+	}
+}
+
+// flag returns what to append to a command so that it runs an input.
+func (h *harness) flag(in input) string {
+	if h.fuzzing {
+		return "" // the name of the test selects the input
+	}
+	return " " + in.Flag()
+}
+
+// runTest runs an input as the test t and reports the result. Remote is its result in a worker,
+// or nil.
+func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
+	running.Lock()
+	defer running.Unlock()
+	h.sweep.Start(in.Run)
+	r := h.firstRun(t, in)
+	if in.file != nil {
+		r = h.pursue(t, r)
+	}
+	o := r.out
+	if remote != nil && remote.Run.Verdict == report.Failed && r.result.Run.Verdict != report.Failed {
+		f := remote.Run.Failures[0]
+		f.Kind, f.Detail = event.Divergence, string(remote.Output)
+		f.Message += "\nbut only in another process: the test or the program depends on something outside the simulation; find it with -dst.check and -dst.trace"
+		o.Failures, o.Expected, o.Known = []event.Failure{f}, false, false
+		r.result.Run = report.SeedOf(o, false)
+	}
+	r.result.Announced = remote != nil && remote.Announced
+	h.longest = max(h.longest, r.result.Took)
+	h.sweep.End(&r.result)
+	h.printLine(t, r)
+	if o.CaptureErr != nil {
+		h.notice(o.CaptureErr.Error())
+	}
+	h.noticeUncounted(r)
+	switch r.result.Run.Verdict {
+	case report.Failed:
+		t.Fail()
+		h.runaway = o.Runaway && in.file == nil
+		h.reportFailure(t, r)
+	case report.Expected:
+		h.reportExpected(t, r)
+	case report.Skipped:
+		skip(t, r.logged)
+	}
+	return r
+}
+
+// serve runs a job in a worker.
+func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement string) {
+	if job.Rerun != nil {
+		o := h.rerun(job.Seed, *job.Rerun)
+		return &sweep.Result{Summary: o.Summary(), Run: report.Seed{Fingerprint: o.Fingerprint()}}, ""
+	}
+	defer h.state.rewind(h.state.get())
+	r := h.firstRun(h.t, input{Run: sweep.Run{Seed: job.Seed}})
+	h.printLine(h.t, r)
+	if err := r.out.CaptureErr; err != nil {
+		r.result.Probes = append(r.result.Probes, trial.Warning(err.Error()))
+	}
+	if r.result.Run.Verdict == report.Failed && h.opts.Tool == nil {
+		announcement = h.test.Name + ": " + h.newReport(r).Announcement()
+	}
+	return &r.result, announcement
+}

@@ -1,0 +1,128 @@
+package harness
+
+import (
+	"fmt"
+	"math"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/saved"
+	"github.com/dstkit/dst/internal/sweep/setting"
+	"github.com/dstkit/dst/sched"
+)
+
+// saves reports whether the test has regression cases. Go saves fuzz inputs itself.
+func (h *harness) saves() bool { return h.opts.Expect == nil && !h.fuzzing && h.opts.Tool == nil }
+
+// changedBinaries lists the binaries of a run that differ from those of its saved failure.
+func changedBinaries(f *saved.Failure, out *trial.Outcome) string {
+	const listed = 4
+	names := f.Binaries.Changed(out.Binaries)
+	if more := len(names) - listed; more > 0 {
+		names = append(names[:listed], fmt.Sprint(more, " more"))
+	}
+	return strings.Join(names, ", ")
+}
+
+// save stores a minimized run as the regression case of a report, which is to be at index at of the
+// sweep's reports. An earlier sweep's file is replaced only by a smaller run of its seed and failure.
+func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) error {
+	h.sweep.Enter(sweep.Diagnosing)
+	defer h.sweep.Enter(sweep.Idle)
+	f, size, rate := saved.New(h.test, r.Seed), math.MaxInt, h.rate(rep)
+	if r.file != nil {
+		if !r.file.Describes(rep.Failures[0].Message) {
+			return nil
+		} else if r.searched {
+			return h.saveAnew(r, rep, d)
+		}
+		f, size = r.file, shrink.Size(r.out.Summary().Decisions)
+	}
+	for _, old := range h.saved {
+		if r.file != nil || old.Err != nil || h.sweep.Crashes > 0 { // it may be what ended the process
+			continue
+		}
+		if got := h.rerun(old.Seed, h.request(input{file: old})).Summary(); got.Key == rep.Key() && old.Describes(got.Message) {
+			if rate.Improve(old.Rate); old.Seed == r.Seed {
+				f, size = old, shrink.Size(got.Decisions)
+			}
+		}
+	}
+	kept := " " + sweep.KeptFlag
+	better := d.Size < size && r.file == nil
+	if h.set.Shrink != setting.Unset { // files under version control are refined only on request
+		better = d.Size < size || d.Size == size && defaultSteps(d.Plan) > defaultSteps(f.Plan)
+	}
+	if better && !f.Shared {
+		f.Rate.Improve(rate)
+		f.Binaries = r.out.Binaries
+		if err := f.Replace(d.Plan, d.Scenario, h.request(r.input).Mode, d.Failure.Message); err != nil {
+			return err
+		}
+		rep.Debug = h.commands.Debug + kept
+	}
+	h.cases[rep] = f
+	h.suggestContinuing(rep, h.commands.Rerun+kept)
+	if r.file == nil && d.Minimized {
+		rep.RerunMinimized = h.commands.Rerun + kept
+	}
+	if at >= 0 && at < len(h.sweep.Reports) {
+		if old := h.cases[h.sweep.Reports[at]]; old != nil && old != f && !slices.Contains(h.saved, old) {
+			return os.Remove(old.Path) // a partly minimized run that this sweep saved
+		}
+	}
+	return nil
+}
+
+// saveAnew replaces a saved failure that no longer applied by the run that a search has found.
+func (h *harness) saveAnew(r *run, rep *report.Report, d *diagnose.Result) error {
+	old, f := r.file, saved.New(h.test, r.Seed)
+	if old.Seed == r.Seed && !old.Shared {
+		f.Path = old.Path
+	}
+	f.Rate, f.Binaries = old.Rate, r.out.Binaries
+	if err := f.Replace(d.Plan, d.Scenario, h.request(r.input).Mode, d.Failure.Message); err != nil {
+		return err
+	}
+	rep.Notes = append(rep.Notes, "it is now saved as "+f.Path)
+	rep.Debug = h.commands.Debug + " " + sweep.KeptFlag
+	path, replaced := old.Path, f.Path != old.Path && !old.Shared
+	if *old = *f; replaced {
+		return os.Remove(path)
+	}
+	return nil
+}
+
+// defaultSteps returns for how many steps a plan uses the default schedule.
+func defaultSteps(p *sched.Plan) (n uint64) {
+	const horizon = 1 << 40 // for ranges without an end
+	for _, steps := range p.Calm {
+		n += min(steps[1], horizon) - min(steps[0], horizon)
+	}
+	return n - min(n, uint64(len(p.Deviations)))
+}
+
+// rate returns how often a report's check has failed. A list of seeds is no sample: they were
+// probably chosen because they fail.
+func (h *harness) rate(rep *report.Report) saved.Rate {
+	if len(h.sweep.Seeds) != 1 {
+		return saved.Rate{}
+	}
+	return saved.Rate{Failed: uint64(len(h.sweep.ByCheck[rep.Key()])), Ran: h.sweep.Count.Ran}
+}
+
+// saveRate updates a report's regression case if this sweep has a larger sample.
+func (h *harness) saveRate(rep *report.Report) error {
+	f := h.cases[rep]
+	if f == nil || f.Shared || !f.Rate.Improve(h.rate(rep)) {
+		return nil
+	}
+	f.Mode = h.request(input{file: f}).Mode
+	return f.Write()
+}

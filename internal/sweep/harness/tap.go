@@ -1,0 +1,118 @@
+package harness
+
+import (
+	"bytes"
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// A tap watches the log of a run and notes the messages of t.Error and t.Fatal, which the log itself
+// does not distinguish from those of t.Log. Unless some failures are known, it needs only the first.
+type tap struct {
+	run    trial.Running
+	known  func(message string) bool // or nil
+	held   [][]byte                  // lines that have yet to be printed
+	errors []loggedError
+	open   bool // the last error may have more lines
+}
+
+type loggedError struct {
+	message []byte // starts with the source line
+	at      time.Duration
+	stack   []uintptr
+}
+
+// indentation precedes each line of a log, and once more each continuation line of a message.
+var indentation = []byte("    ")
+
+// filter receives a line while package testing holds the test's lock, and returns what to print now.
+func (t *tap) filter(line []byte) []byte {
+	if w := sched.Current(); w != nil {
+		t.note(line, w.Elapsed())
+	}
+	// Under -v a host would print to its simulated standard output, which would change the run.
+	if t.held = append(t.held, bytes.Clone(line)); sched.CurrentProcess() != nil {
+		return nil
+	}
+	line, t.held = bytes.Join(t.held, indentation), nil
+	return line
+}
+
+// note keeps a line if it belongs to an error.
+func (t *tap) note(line []byte, now time.Duration) {
+	if t.open = t.open && bytes.HasPrefix(line, indentation); t.open {
+		e := &t.errors[len(t.errors)-1]
+		e.message = append(e.message, line[len(indentation):]...)
+		return
+	}
+	if len(t.errors) > 0 && t.known == nil {
+		return
+	}
+	stack := make([]uintptr, 64)
+	if stack = stack[:runtime.Callers(3, stack)]; !callsError(stack) {
+		return
+	}
+	t.errors, t.open = append(t.errors, loggedError{bytes.Clone(line), now, stack}), true
+	if t.known == nil || !t.isKnown(string(bytes.TrimSpace(line))) {
+		t.run.Failing()
+	}
+}
+
+func (t *tap) isKnown(message string) bool {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	return t.known(message)
+}
+
+// callsError reports whether a stack is logging the message of a failure.
+func callsError(stack []uintptr) bool {
+	for frames, more := runtime.CallersFrames(stack), true; more; {
+		var f runtime.Frame
+		switch f, more = frames.Next(); strings.TrimPrefix(f.Function, "testing.(*common).") {
+		case "Error", "Errorf", "Fatal", "Fatalf":
+			return true
+		case "Log", "Logf", "flushPartial":
+			return false
+		}
+	}
+	return false
+}
+
+// fail adds the failures that a run reported through testing.T, up to the first that is not known.
+// Logged is the run's buffered log. Patterns match it as a whole, unless it has a known error that
+// would then hide another.
+func (t *tap) fail(o *trial.Outcome, logged string) {
+	whole := strings.TrimSpace(logged)
+	if len(t.errors) == 0 { // t.Fail, or a subtest
+		o.Fail(event.Failure{Kind: event.FailedCheck, Message: "t.Error, t.Fail or the like was called", Detail: logged, Former: whole})
+	} else if len(t.errors) > 1 && t.known(whole) {
+		whole = ""
+	}
+	for _, e := range t.errors {
+		f := e.failure()
+		if f.Former = whole; len(o.Failures) > 0 { // it stays last, where ExpectFailure ignores it
+			f.At = o.Elapsed()
+		}
+		if o.FailAt(f); !o.IsKnown(f) {
+			return
+		}
+	}
+}
+
+func (e loggedError) failure() event.Failure {
+	place, rest, _ := strings.Cut(string(e.message), ": ")
+	f := event.Failure{Kind: event.FailedCheck, At: e.at, Message: strings.TrimSpace(string(e.message)), Name: event.Topic(rest)}
+	for _, frame := range slices.Backward(event.ProgramStack(e.stack)) {
+		if frame.String() == path.Base(place) { // package testing has skipped the helpers
+			f.Place = frame
+		}
+	}
+	return f
+}
