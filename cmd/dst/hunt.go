@@ -91,9 +91,9 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 	junit := flags.String("junit", "", "")
 	flags.StringVar(&s.Baseline, "baseline", "", "")
 	flags.BoolVar(&s.Accept, "accept", false, "")
-	line, err := gocmd.ParseTestLine(args, flags)
-	s.Flags, s.Patterns, s.Args = line.Flags, line.Packages, line.Args
-	if err = cmp.Or(err, s.Flags.Check(), changeDir(s.Flags.Value("C"))); err != nil {
+	line, err := gocmd.Syntax{Verb: "test", Own: flags, Mixed: true}.Parse(args)
+	s.Flags, s.Patterns, s.Args = line.Flags(), line.Packages(), line.Args()
+	if err = cmp.Or(err, setFlags(flags, line), hunt.CheckFlags(s.Flags), changeDir(s.Flags.Value("C"))); err != nil {
 		return gocmd.UsageError(fmt.Sprintf("hunt: %v; see dst help hunt", err))
 	}
 	if value := strings.TrimSpace(os.Getenv("DST_STALLS")); value != "" && !s.Stalls.Set {
@@ -141,6 +141,20 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		err = errors.Join(err, r.Print(stdout))
 	}
 	return huntExit(r.Status, err, stderr)
+}
+
+// setFlags sets the hunt's own flags. Those of the tests must follow a package, so that a misspelled
+// flag does not turn the packages into arguments.
+func setFlags(flags *flag.FlagSet, line gocmd.Line) error {
+	if early := line.Leading().Unknown(); len(early) > 0 {
+		return fmt.Errorf("flag provided but not defined: -%s; put flags of the tests after the packages or after -args", early[0].Name)
+	}
+	for _, f := range line.Own() {
+		if err := flags.Set(f.Name, f.Value); err != nil {
+			return fmt.Errorf("invalid value %q for flag -%s: %w", f.Value, f.Name, err)
+		}
+	}
+	return nil
 }
 
 func parseStalls(value string) (trial.Stalls, error) {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"flag"
 	"fmt"
 	"go/build"
 	"io"
@@ -21,20 +20,17 @@ import (
 // testModules runs go test. Unlike the go command, it follows directories and patterns into the
 // separate modules that dst init writes, whose tests would otherwise be skipped without a word.
 func testModules(args []string, stderr io.Writer) error {
-	line, err := gocmd.ParseTestLine(args, new(flag.FlagSet))
+	line, err := gocmd.Syntax{Verb: "test"}.Parse(args)
 	if err != nil { // the go command decides
 		return program.Forward("test", args, stderr)
 	}
-	dir := "."
-	if len(line.Flags) > 0 && line.Flags[0].Name == "C" {
-		dir, line.Flags = line.Flags[0].Value, line.Flags[1:]
-	}
+	dir := cmp.Or(line.Chdir().Flags().Value("C"), ".")
 	abs, err := filepath.Abs(dir)
 	if err != nil {
 		return err
 	}
 	current := firsttest.Enclosing(abs, "go.mod")
-	groups := groupPackages(line.Packages, abs, current)
+	groups := groupPackages(line.Packages(), abs, current)
 	if skipped := firsttest.TestModuleOf(cmp.Or(current, abs)); skipped != "" && groups[skipped] == nil {
 		defer fmt.Fprintf(stderr, "dst: the simulation tests in %s did not run; add that directory to the packages\n", text.OneLine(skipped))
 	}
@@ -42,7 +38,7 @@ func testModules(args []string, stderr io.Writer) error {
 		return testModule(current, args, stderr)
 	}
 	var flags []string
-	for _, f := range line.Flags {
+	for _, f := range line.Flags()[len(line.Chdir()):] {
 		if len(groups) > 1 && slices.Contains([]string{"c", "o", "coverprofile", "fuzz", "modfile"}, f.Name) {
 			return gocmd.UsageError(fmt.Sprintf("test: -%s needs packages of one module, found those of %q; test them one by one", f.Name, slices.Sorted(maps.Keys(groups))))
 		}
@@ -55,8 +51,8 @@ func testModules(args []string, stderr io.Writer) error {
 	for _, module := range slices.Sorted(maps.Keys(groups)) {
 		args := slices.Concat(flags, groups[module])
 		// Tests that cannot import dst would reject its flags.
-		if module != abs || firsttest.RequiresToolkit(current) || !slices.ContainsFunc(line.Args, isToolkitFlag) {
-			args = slices.Concat(args, []string{"-args"}, line.Args)
+		if module != abs || firsttest.RequiresToolkit(current) || !slices.ContainsFunc(line.BinaryFlags(), isToolkitFlag) {
+			args = slices.Concat(args, []string{"-args"}, line.Args())
 		}
 		rel, err := filepath.Rel(abs, module)
 		if err == nil {
@@ -69,9 +65,7 @@ func testModules(args []string, stderr io.Writer) error {
 	return status
 }
 
-func isToolkitFlag(arg string) bool {
-	return strings.HasPrefix(arg, "-dst.") || strings.HasPrefix(arg, "--dst.")
-}
+func isToolkitFlag(f gocmd.Flag) bool { return strings.HasPrefix(f.Name, "dst.") }
 
 // groupPackages returns the packages by the directory in which to test them: the root of a separate
 // test module, or the working directory dir, which lies in the module whose root is current.

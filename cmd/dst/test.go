@@ -3,34 +3,23 @@ package main
 import (
 	"cmp"
 	"errors"
+	"flag"
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
 )
 
-// withoutDefaultTimeout keeps go test's ten minutes from ending the sweeps of -dst.time.
-func withoutDefaultTimeout(args []string) []string {
-	timed := os.Getenv("DST_TIME") != "" || gocmd.HasFlag(args, "dst.time")
-	if !timed || gocmd.HasFlag(slices.Concat(args, strings.Fields(os.Getenv("GOFLAGS"))), "timeout", "test.timeout") {
-		return args
-	}
-	return gocmd.WithTestFlag(args, "-timeout=0")
-}
-
 // runTest runs go test, and writes the reports that -junit and -sarif request.
 func runTest(args []string, stderr io.Writer) error {
-	files, args := gocmd.CutTestFlags(args, "junit", "sarif")
-	args = withoutDefaultTimeout(args)
+	files, args := cutReportFlags(args)
 	if len(files) == 0 {
 		return testModules(args, stderr)
 	}
-	if os.Getenv("DST_JSON") != "" || gocmd.HasFlag(args, "dst.json") {
+	if line, _ := (gocmd.Syntax{Verb: "test"}).Parse(args); os.Getenv("DST_JSON") != "" || line.BinaryFlags().Has("dst.json") {
 		return gocmd.UsageError("test: -junit and -sarif cannot be used with -dst.json or DST_JSON")
 	}
 	dir, err := os.Getwd()
@@ -43,7 +32,7 @@ func runTest(args []string, stderr io.Writer) error {
 	}
 	defer func() { _, _ = stream.Close(), os.Remove(stream.Name()) }() // a leftover is harmless
 	write := func(status error) error {
-		return writeReports(ci.Sweeps(stream, sarif.Repository(dir), status), files["junit"], files["sarif"])
+		return writeReports(ci.Sweeps(stream, sarif.Repository(dir), status), files.Value("junit"), files.Value("sarif"))
 	}
 	// Writing first ensures that an earlier run's reports do not survive if this process is killed.
 	path, err := filepath.Abs(stream.Name())
@@ -53,4 +42,18 @@ func runTest(args []string, stderr io.Writer) error {
 	// Sweeps read the variable, whose value is new, so go test does not take them from its cache.
 	status := testModules(args, stderr)
 	return cmp.Or(write(status), status)
+}
+
+// cutReportFlags removes -junit and -sarif where they precede a package. Anywhere else they may
+// belong to the test binary.
+func cutReportFlags(args []string) (files gocmd.Flags, rest []string) {
+	own := new(flag.FlagSet)
+	own.String("junit", "", "")
+	own.String("sarif", "", "")
+	line, _ := gocmd.Syntax{Verb: "test", Own: own}.Parse(args) // the caller parses the rest
+	if len(line.Packages()) == 0 {
+		return nil, args
+	}
+	leading := line.Leading()
+	return leading.Own(), append(leading.Words(), args[leading.Len():]...)
 }

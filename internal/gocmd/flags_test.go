@@ -1,6 +1,7 @@
 package gocmd
 
 import (
+	"fmt"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -60,7 +61,20 @@ func TestParseArgs(t *testing.T) {
 		{args: "build|-tags", tags: none, rest: "-tags"},
 	} {
 		args := strings.Split(tt.args, "|")
-		got := parseArgs(args[0], args[1:])
+		line := parse(args[0], args[1:])
+		got := struct {
+			tags *string
+			race bool
+			dir  string
+			rest []string
+		}{race: line.Flags().Value("race") == "true", dir: line.Chdir().Flags().Value("C")}
+		for _, token := range line[len(line.Chdir()):] {
+			if token.kind == goFlag && token.Name == "tags" {
+				got.tags = &token.Value
+			} else {
+				got.rest = append(got.rest, token.words...)
+			}
+		}
 		tags := none
 		if got.tags != nil {
 			tags = *got.tags
@@ -85,15 +99,18 @@ func TestFlagTables(t *testing.T) {
 		for _, m := range line.FindAllStringSubmatch(string(out), -1) {
 			seen++
 			name := m[1]
+			if name == "args" { // a separator
+				continue
+			}
 			wants := m[2] != ""
-			needsValue, known := lookup(command, name)
-			if !known || needsValue != wants {
+			f, known := lookup(command, name)
+			if needsValue := !f.Boolean; !known || needsValue != wants {
 				t.Errorf("go help %s has %q; the table says known %t, needs a value %t", topic, m[0], known, needsValue)
 			}
 		}
 		for _, m := range prose.FindAllStringSubmatch(string(out), -1) {
 			seen++
-			if _, known := lookup(command, m[1]); !known {
+			if _, known := lookup(command, m[1]); !known && m[1] != "args" {
 				t.Errorf("go help %s has -%s; the table does not", topic, m[1])
 			}
 		}
@@ -112,12 +129,12 @@ func TestTags(t *testing.T) {
 		"a b":     "a,b",
 		" a  'b'": "a,b",
 	} {
-		got, err := splitTags(value)
+		got, err := SplitTags(value)
 		if err != nil || strings.Join(got, ",") != want {
-			t.Errorf("splitTags(%q) = %q, %v, want %s", value, got, err, want)
+			t.Errorf("SplitTags(%q) = %q, %v, want %s", value, got, err, want)
 		}
 	}
-	if _, err := splitTags("a 'b"); err == nil {
+	if _, err := SplitTags("a 'b"); err == nil {
 		t.Error("an open quote is no error")
 	}
 	if got, want := mergeTags([]string{"x", "dst"}, []string{"y", "x"}, simTags), "x,dst,y,dstsim,netgo,osusergo"; got != want {
@@ -126,15 +143,14 @@ func TestTags(t *testing.T) {
 }
 
 func TestParseGoflags(t *testing.T) {
-	got, err := parseGoflags(`-v '-ldflags=-s -w' --tags=a,b -mod=vendor -tags=c --race`)
-	if err != nil {
-		t.Fatal(err)
+	const user = `-v '-ldflags=-s -w' --tags=a,b -mod=vendor -tags=c --race=1 "-test.timeout=1h" -deps`
+	flags, err := TestFlagsIn(user)
+	if got, want := fmt.Sprint(flags), "[-v -ldflags=-s -w -tags=a,b -mod=vendor -tags=c -race -timeout=1h]"; err != nil || got != want {
+		t.Errorf("got %s, %v, want %s", got, err, want)
 	}
-	if !slices.Equal(got.tags, []string{"c"}) || !got.race {
-		t.Errorf("got %+v", got)
-	}
-	if want := []string{"-v", "-ldflags=-s -w", "-mod=vendor", "--race"}; !slices.Equal(got.rest, want) {
-		t.Errorf("rest is %q, want %q", got.rest, want)
+	const tags = "-tags=c,dst,dstsim,netgo,osusergo"
+	if got, err := goflags(user); err != nil || got != "-v '-ldflags=-s -w' "+tags+" -mod=vendor "+tags+" --race=1 -test.timeout=1h -deps" {
+		t.Errorf("got %s, %v", got, err)
 	}
 	if _, err := parseGoflags("-v '-x"); err == nil || !strings.Contains(err.Error(), "GOFLAGS") {
 		t.Errorf("error is %v", err)
@@ -156,21 +172,5 @@ func TestQuoted(t *testing.T) {
 	out, err := exec.Command("sh", "-c", "printf %s "+rerun.Quote(`it's $HOME "\`)).Output()
 	if err != nil || string(out) != `it's $HOME "\` {
 		t.Errorf("the shell reads %q (%v)", out, err)
-	}
-}
-
-func TestCutTestFlags(t *testing.T) {
-	for _, c := range []struct{ args, value, rest string }{
-		{"-C dir -junit a -v ./p -junit b", "a", "-C dir -v ./p -junit b"},
-		{"--junit=a -run -junit .", "a", "-run -junit ."},
-		{"-junit a", "", "-junit a"},
-		{"-junit", "", "-junit"},
-		{"-args -junit a b", "", "-args -junit a b"},
-		{"-own -junit a b", "", "-own -junit a b"},
-	} {
-		values, rest := CutTestFlags(strings.Fields(c.args), "junit")
-		if values["junit"] != c.value || strings.Join(rest, " ") != c.rest {
-			t.Errorf("%s: got %q and %q, want %q and %q", c.args, values, rest, c.value, c.rest)
-		}
 	}
 }

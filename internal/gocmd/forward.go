@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/rerun"
@@ -16,35 +17,34 @@ import (
 // allows it, becomes that command: signals and exit code then need no care. The exception is
 // go test, after which there may be notices to print.
 func (p Program) Forward(command string, args []string, stderr io.Writer) error {
-	a := parseArgs(command, args)
-	t, tree, err := Prepare(a.dir, stderr)
+	line := parse(command, args)
+	dir := line.Chdir().Flags().Value("C")
+	t, tree, err := Prepare(dir, stderr)
 	if err != nil {
 		return err
 	}
-	l, err := parseGoflags(t.GOFLAGS)
+	inherited, err := TestFlagsIn(t.GOFLAGS)
 	if err != nil {
 		return err
 	}
-	var tags []string
-	if a.tags != nil {
-		if tags, err = splitTags(*a.tags); err != nil {
-			return fmt.Errorf("cannot read -tags %q: %w", *a.tags, err)
-		}
+	if line, err = setTags(line, inherited); err != nil {
+		return err
 	}
-	race := a.race || l.race
-	if command == "vet" {
-		if a.rest, err = resolveVettool(t.Go(), a.dir, a.rest); err != nil {
-			return err
-		}
+	switch command {
+	case "vet":
+		line.edit("vettool", func(name string) (path string) {
+			path, err = resolveVettool(t.Go(), dir, name)
+			return path
+		})
+	case "test":
+		line = withoutDefaultTimeout(recordTestdata(t, line, inherited), inherited)
 	}
-	if command == "test" {
-		a.rest = recordTestdata(t, a, mergeTags(tags, l.tags, simTags))
+	if err != nil {
+		return err
 	}
-	argv := []string{t.Go(), command}
-	argv = append(argv, a.chdir...)
-	argv = append(argv, "-tags="+mergeTags(tags, l.tags, simTags))
-	argv = append(argv, a.rest...)
+	argv := append([]string{t.Go(), command}, line.Words()...)
 
+	race := slices.Concat(inherited, line.Flags()).Value("race") == "true"
 	if command != "list" && tree.FirstBuild(t.GOCACHE, race) {
 		with := ""
 		if race {
@@ -52,45 +52,38 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 		}
 		fmt.Fprintf(stderr, "%s: compiling the standard library of %s for simulation%s (once per Go version; then it comes from the build cache)\n", p, t.Version, with)
 	}
-	vars := append(pinned(tree, executable()), variable{rerun.Variable, testCommand(a.chdir)}, variable{rerun.Terminal, terminal()})
+	vars := append(pinned(tree, executable()), variable{rerun.Variable, testCommand(line.Chdir().Words())}, variable{rerun.Terminal, terminal()})
 	if command == "test" {
 		return runTests(argv, vars, stderr)
 	}
 	return become(argv, environ(vars))
 }
 
+// withoutDefaultTimeout keeps go test's ten minutes from ending the sweeps of -dst.time.
+func withoutDefaultTimeout(line Line, inherited Flags) Line {
+	if timed := os.Getenv("DST_TIME") != "" || line.BinaryFlags().Has("dst.time"); !timed || inherited.Has("timeout") {
+		return line
+	}
+	return line.prepend("-timeout=0")
+}
+
 // resolveVettool replaces a tool that -vettool names without a path, which the go
 // command would look for in the working directory: it may be a tool of the module
 // (go get -tool), or a program in PATH.
-func resolveVettool(gocmd, dir string, args []string) ([]string, error) {
-	for i, arg := range args {
-		name, value, hasValue, isFlag := splitFlag(arg)
-		if !isFlag || name != "vettool" {
-			continue
-		}
-		at, prefix := i, "-vettool="
-		if !hasValue {
-			if i+1 == len(args) {
-				return args, nil // the go command complains
-			}
-			at, prefix, value = i+1, "", args[i+1]
-		}
-		if value == "" || strings.ContainsRune(value, filepath.Separator) {
-			return args, nil
-		}
-		cmd := exec.Command(gocmd, "tool", "-n", value)
-		cmd.Dir = dir
-		path := ""
-		if out, err := Output(cmd); err == nil {
-			path = strings.TrimSpace(string(out))
-		} else if path, err = exec.LookPath(value); err != nil {
-			return nil, fmt.Errorf("-vettool=%s: expected a path, a tool of the module (go get -tool), or a program in PATH: %w", value, err)
-		}
-		args = append([]string(nil), args...)
-		args[at] = prefix + path
-		return args, nil
+func resolveVettool(gocmd, dir, name string) (string, error) {
+	if name == "" || strings.ContainsRune(name, filepath.Separator) {
+		return name, nil
 	}
-	return args, nil
+	cmd := exec.Command(gocmd, "tool", "-n", name)
+	cmd.Dir = dir
+	if out, err := Output(cmd); err == nil {
+		return strings.TrimSpace(string(out)), nil
+	}
+	path, err := exec.LookPath(name)
+	if err != nil {
+		return "", fmt.Errorf("-vettool=%s: expected a path, a tool of the module (go get -tool), or a program in PATH: %w", name, err)
+	}
+	return path, nil
 }
 
 // terminal returns the path of the terminal at which somebody waits for the tests, or "".

@@ -17,9 +17,9 @@ type Invocation struct {
 	Go    string   // the executable
 	Dir   string   // the working directory, after -C
 	Env   []string // the environment that it was started with
-	Args  []string // the arguments after the verb
-	Flags []Flag   // those of GOFLAGS, then those of Args
+	Flags Flags    // those of GOFLAGS, then those of the arguments
 
+	Packages []string
 	ModCache string // the effective GOMODCACHE
 }
 
@@ -37,8 +37,8 @@ func NewInvocation(t *seam.Toolchain, tree *seam.Tree, dir string) (*Invocation,
 // InvocationOf describes a go command that has not been started.
 func InvocationOf(cmd *exec.Cmd, t *seam.Toolchain) (*Invocation, error) {
 	dir, err := filepath.Abs(cmd.Dir)
-	verb, args := cutVerb(cmd.Args[1:])
-	return &Invocation{Go: cmd.Path, Dir: dir, Env: cmd.Environ(), Args: args, Flags: parseArgs(verb, args).flags, ModCache: t.GOMODCACHE}, err
+	_, line := parseCommand(cmd.Args[1:])
+	return &Invocation{Go: cmd.Path, Dir: dir, Env: cmd.Environ(), Flags: line.Flags(), Packages: line.Packages(), ModCache: t.GOMODCACHE}, err
 }
 
 var parentLine = regexp.MustCompile(`(?m)^PPid:\s*(\d+)$`)
@@ -58,27 +58,22 @@ func Ancestor() (*Invocation, error) {
 		if err != nil || filepath.Base(exe) != "go" {
 			continue
 		}
-		if verb, args := cutVerb(argv[1:]); Known(verb) || verb == "tool" && !slices.Contains(args, "link") {
-			return readInvocation(proc, exe, verb, args)
+		if verb, line := parseCommand(argv[1:]); Known(verb) || verb == "tool" && !slices.Contains(argv, "link") {
+			return readInvocation(proc, exe, line)
 		}
 	}
 }
 
-// cutVerb splits the arguments of the go command, which accepts -C before the verb too.
-func cutVerb(args []string) (verb string, rest []string) {
-	for i := 0; i < len(args); i++ {
-		_, _, hasValue, isFlag := splitFlag(args[i])
-		if !isFlag {
-			return args[i], args[i+1:]
-		}
-		if !hasValue {
-			i++
-		}
+// parseCommand parses the arguments of the go command, which accepts -C before the verb too.
+func parseCommand(args []string) (verb string, line Line) {
+	words := parse("build", args).Packages()
+	if len(words) == 0 {
+		return "", nil
 	}
-	return "", nil
+	return words[0], parse(words[0], words[1:])
 }
 
-func readInvocation(proc, exe, verb string, args []string) (*Invocation, error) {
+func readInvocation(proc, exe string, line Line) (*Invocation, error) {
 	env, envErr := readStrings(proc + "/environ")
 	dir, dirErr := os.Readlink(proc + "/cwd")
 	// The go command exports its settings to its tools, including those of go env -w.
@@ -86,8 +81,7 @@ func readInvocation(proc, exe, verb string, args []string) (*Invocation, error) 
 	if err := errors.Join(envErr, dirErr, flagsErr); err != nil {
 		return nil, err
 	}
-	flags = append(flags, parseArgs(verb, args).flags...)
-	inv := &Invocation{Go: exe, Dir: dir, Env: env, Args: args, Flags: flags, ModCache: os.Getenv("GOMODCACHE")}
+	inv := &Invocation{Go: exe, Dir: dir, Env: env, Flags: append(flags, line.Flags()...), Packages: line.Packages(), ModCache: os.Getenv("GOMODCACHE")}
 	// Like os.Getwd, keep the symbolic links in PWD: file names are part of compiled packages.
 	if resolved, err := filepath.EvalSymlinks(inv.Getenv("PWD")); err == nil && resolved == dir {
 		inv.Dir = inv.Getenv("PWD")
@@ -111,22 +105,12 @@ func (inv *Invocation) Getenv(name string) string {
 	return ""
 }
 
-// Flag returns the last value of a flag, or "" if it is not set.
-func (inv *Invocation) Flag(name string) string {
-	for _, f := range slices.Backward(inv.Flags) {
-		if f.Name == name {
-			return f.Value
-		}
-	}
-	return ""
-}
-
 // Covers reports whether the command instruments packages for coverage.
 func (inv *Invocation) Covers() (on bool) {
 	for _, f := range inv.Flags {
 		switch f.Name {
 		case "cover":
-			on = isTrue(f.Value)
+			on = f.Value == "true"
 		case "covermode", "coverpkg", "coverprofile":
 			on = true
 		}

@@ -17,8 +17,9 @@ func TestInvocationFlags(t *testing.T) {
 		{"test -run -cover . -args -tags=a", "", false},
 		{"run -cover . -tags=a", "", true},
 	} {
-		inv := Invocation{Flags: parseArgs(cutVerb(strings.Fields(test.line))).flags}
-		if tags, covers := inv.Flag("tags"), inv.Covers(); tags != test.tags || covers != test.covers {
+		_, line := parseCommand(strings.Fields(test.line))
+		inv := Invocation{Flags: line.Flags()}
+		if tags, covers := inv.Flags.Value("tags"), inv.Covers(); tags != test.tags || covers != test.covers {
 			t.Errorf("go %s: tags %q and coverage %t, want %q and %t", test.line, tags, covers, test.tags, test.covers)
 		}
 	}

@@ -1,7 +1,6 @@
 package gocmd
 
 import (
-	"fmt"
 	"os/exec"
 
 	"github.com/dstkit/dst/internal/seam"
@@ -10,9 +9,9 @@ import (
 // Simulated returns a go command that builds for simulation with the user's tags, but without the
 // files that are for simulation only (tag dst). It ignores GOFLAGS; see [TestFlagsIn].
 func Simulated(t *seam.Toolchain, tree *seam.Tree, verb, tags string, args ...string) (*exec.Cmd, error) {
-	list, err := splitTags(tags)
+	list, err := SplitTags(tags)
 	if err != nil {
-		return nil, fmt.Errorf("cannot read -tags %q: %w", tags, err)
+		return nil, err
 	}
 	cmd := exec.Command(t.Go(), append([]string{verb, "-tags=" + mergeTags(list, simTags[1:])}, args...)...)
 	// An empty GOFLAGS would not override the value of go env -w.

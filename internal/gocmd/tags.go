@@ -1,6 +1,7 @@
 package gocmd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,11 +15,8 @@ var simTags = []string{"dst", "dstsim", "netgo", "osusergo"}
 // OrdinaryTags returns the value of -tags for an ordinary build, given that of a simulation build.
 // It keeps netgo and osusergo, so that a program does not depend on the machine's name services.
 func OrdinaryTags(value string) (string, error) {
-	tags, err := splitTags(value)
-	if err != nil {
-		return "", fmt.Errorf("cannot read -tags %q: %w", value, err)
-	}
-	return mergeTags(slices.DeleteFunc(tags, func(tag string) bool { return slices.Contains(simTags[:2], tag) }), simTags[2:]), nil
+	tags, err := SplitTags(value)
+	return mergeTags(slices.DeleteFunc(tags, func(tag string) bool { return slices.Contains(simTags[:2], tag) }), simTags[2:]), err
 }
 
 // stdTags select files of the standard library or the simulator.
@@ -27,21 +25,22 @@ var stdTags = append([]string{"faketime", "math_big_pure_go", "netcgo", "nethttp
 // ProgramTags returns the value of -tags for a program that is linked into a test, given the test's
 // value. The program gets the tags that it asks for, except that the two share the standard library.
 func ProgramTags(test string, asked []string) (string, error) {
-	tags, err := splitTags(test)
-	if err != nil {
-		return "", fmt.Errorf("cannot read -tags %q: %w", test, err)
-	}
+	tags, err := SplitTags(test)
 	shared := slices.DeleteFunc(tags, func(tag string) bool { return !slices.Contains(stdTags, tag) })
-	return mergeTags(shared, slices.DeleteFunc(slices.Clone(asked), func(tag string) bool { return slices.Contains(stdTags, tag) })), nil
+	return mergeTags(shared, slices.DeleteFunc(slices.Clone(asked), func(tag string) bool { return slices.Contains(stdTags, tag) })), err
 }
 
-// splitTags takes the value of a -tags flag apart: a list with commas, or (the
+// SplitTags takes the value of a -tags flag apart: a list with commas, or (the
 // old way) with spaces, where a tag may be quoted.
-func splitTags(value string) ([]string, error) {
+func SplitTags(value string) ([]string, error) {
 	if !strings.ContainsAny(value, " '") {
 		return slices.DeleteFunc(strings.Split(value, ","), func(s string) bool { return s == "" }), nil
 	}
-	return splitQuoted(value)
+	tags, err := splitQuoted(value)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read -tags %q: %w", value, err)
+	}
+	return tags, nil
 }
 
 // mergeTags joins lists of tags, each once, in the order given.
@@ -57,41 +56,26 @@ func mergeTags(lists ...[]string) string {
 	return strings.Join(all, ",")
 }
 
-// A flagList is GOFLAGS without the flags that we have to combine with our own.
-type flagList struct {
-	tags []string
-	race bool
-	rest []string
-}
-
-func parseGoflags(s string) (flagList, error) {
-	var l flagList
-	words, err := splitQuoted(s)
-	if err != nil {
-		return l, fmt.Errorf("cannot read GOFLAGS %q: %w", s, err)
+// setTags gives a command line the tags of the simulation and of GOFLAGS, besides its own.
+func setTags(line Line, inherited Flags) (Line, error) {
+	own, ownErr := SplitTags(line.Flags().Value("tags"))
+	others, err := SplitTags(inherited.Value("tags"))
+	tags := mergeTags(own, others, simTags)
+	if !line.Flags().Has("tags") {
+		line = line.prepend("-tags=")
 	}
-	for _, w := range words {
-		name, value, hasValue, ok := splitFlag(w)
-		switch {
-		case ok && name == "tags" && hasValue:
-			if l.tags, err = splitTags(value); err != nil {
-				return l, fmt.Errorf("cannot read -tags in GOFLAGS: %w", err)
-			}
-		default:
-			if ok && name == "race" {
-				l.race = !hasValue || isTrue(value)
-			}
-			l.rest = append(l.rest, w)
-		}
-	}
-	return l, nil
+	line.edit("tags", func(string) string { return tags })
+	return line, cmp.Or(ownErr, err)
 }
 
 // goflags returns the user's GOFLAGS with the simulation's tags in it.
 func goflags(user string) (string, error) {
-	l, err := parseGoflags(user)
+	line, err := parseGoflags(user)
+	if err == nil {
+		line, err = setTags(line, nil)
+	}
 	if err != nil {
 		return "", err
 	}
-	return joinQuoted(append(l.rest, "-tags="+mergeTags(l.tags, simTags)))
+	return joinQuoted(line.Words())
 }

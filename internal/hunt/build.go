@@ -75,7 +75,7 @@ func (b *builder) open(s Settings) (list []*pkg, err error) {
 	if b.toolchain, b.tree, err = gocmd.Prepare("", s.Progress); err != nil {
 		return nil, err
 	}
-	if b.settings.Flags, err = s.Flags.withDefaults(b.toolchain.GOFLAGS); err != nil {
+	if b.settings.Flags, err = withGoflags(s.Flags, b.toolchain.GOFLAGS); err != nil {
 		return nil, err
 	}
 	patterns, err := b.fetch(s.Patterns)
@@ -268,7 +268,7 @@ func (b *builder) command(verb string, args ...string) (*exec.Cmd, error) {
 		return nil, err
 	}
 	flags := b.settings.Flags
-	args = slices.Concat(flags.args(forBuild, forBuildOnce), b.args, []string{"-overlay=" + overlay}, args)
+	args = slices.Concat(argsFor(flags, forBuild, forBuildOnce), b.args, []string{"-overlay=" + overlay}, args)
 	cmd, err := gocmd.Simulated(b.toolchain, b.tree, verb, flags.Value("tags"), args...)
 	if err != nil {
 		return nil, err

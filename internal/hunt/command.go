@@ -80,7 +80,7 @@ func (p *pkg) command(env []string, program string, req wire.Request, own []stri
 	if dir := flags.Value("C"); dir != "" { // the go command needs it first
 		args = append(args, "-C", dir)
 	}
-	args = append(args, flags.without("C", "run", "skip").args(interpreted, forBuild, forTests)...)
+	args = append(args, argsFor(flags, interpreted, forBuild, forTests)...)
 	if req.Skip != "" {
 		args = append(args, "-skip", req.Skip)
 	}

@@ -17,6 +17,7 @@ type use int
 const (
 	unsupported use = iota
 	ignored
+	selecting   // rerun commands have values of their own
 	interpreted // by the hunt itself
 	forBuild
 	forBuildOnce // does not change the binary, so rerun commands omit it
@@ -29,7 +30,9 @@ func useOf(f gocmd.Flag) use {
 		return unsupported
 	case "v", "vet", "x", "work", "buildvcs", "trimpath": // failures are located by full paths
 		return ignored
-	case "C", "run", "skip", "tags", "mod", "modfile", "overlay":
+	case "C", "run", "skip":
+		return selecting
+	case "tags", "mod", "modfile", "overlay":
 		return interpreted
 	case "a", "p", "modcacherw":
 		return forBuildOnce
@@ -42,11 +45,8 @@ func useOf(f gocmd.Flag) use {
 	return unsupported
 }
 
-// Flags are flags of go test. Of those with the same name, the last one applies.
-type Flags []gocmd.Flag
-
-// Check returns an error if a flag is invalid or has no meaning in a hunt.
-func (l Flags) Check() error {
+// CheckFlags returns an error if a flag of go test is invalid or has no meaning in a hunt.
+func CheckFlags(l gocmd.Flags) error {
 	for _, f := range l {
 		if useOf(f) == unsupported {
 			return fmt.Errorf("the flag -%s of go test is not supported; remove it", f.Name)
@@ -86,36 +86,21 @@ func checkValue(f gocmd.Flag) (err error) {
 	return err
 }
 
-// Value returns the value of a flag, or "".
-func (l Flags) Value(name string) string {
-	for _, f := range slices.Backward(l) {
-		if f.Name == name {
-			return f.Value
-		}
-	}
-	return ""
-}
-
-// withDefaults returns the flags after those of GOFLAGS that apply to a hunt.
-func (l Flags) withDefaults(goflags string) (Flags, error) {
+// withGoflags returns the flags after those of GOFLAGS that apply to a hunt.
+func withGoflags(l gocmd.Flags, goflags string) (gocmd.Flags, error) {
 	defaults, err := gocmd.TestFlagsIn(goflags)
 	if err != nil {
 		return nil, err
 	}
 	defaults = slices.DeleteFunc(defaults, func(f gocmd.Flag) bool { return useOf(f) == unsupported || slices.Contains(l, f) })
-	if err := Flags(defaults).Check(); err != nil {
+	if err := CheckFlags(defaults); err != nil {
 		return nil, fmt.Errorf("GOFLAGS: %w", err)
 	}
 	return append(defaults, l...), nil
 }
 
-// without returns the flags that have none of the names.
-func (l Flags) without(names ...string) Flags {
-	return slices.DeleteFunc(slices.Clone(l), func(f gocmd.Flag) bool { return slices.Contains(names, f.Name) })
-}
-
-// args returns the flags that have one of the uses, as arguments.
-func (l Flags) args(uses ...use) (args []string) {
+// argsFor returns the flags that have one of the uses, as arguments.
+func argsFor(l gocmd.Flags, uses ...use) (args []string) {
 	for _, f := range l {
 		if slices.Contains(uses, useOf(f)) {
 			args = append(args, f.String())
@@ -125,8 +110,8 @@ func (l Flags) args(uses ...use) (args []string) {
 }
 
 // testArgs returns the flags for the test binary, in its spelling.
-func (l Flags) testArgs() []string {
-	args := l.args(forTests)
+func testArgs(l gocmd.Flags) []string {
+	args := argsFor(l, forTests)
 	for i, arg := range args {
 		args[i] = "-test." + strings.TrimPrefix(arg, "-")
 	}

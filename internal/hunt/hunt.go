@@ -10,6 +10,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
 )
@@ -17,7 +18,7 @@ import (
 // Settings say what to hunt for, and for how long.
 type Settings struct {
 	Patterns []string      // of packages
-	Flags    Flags         // of go test; checked
+	Flags    gocmd.Flags   // of go test; checked
 	Args     []string      // for the test binaries
 	Env      []string      // for the tests: NAME=value, or NAME for the value in this process
 	With     With          // what runs beside the tests

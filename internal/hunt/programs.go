@@ -92,11 +92,11 @@ func (b *builder) compileNamed() error {
 			named = append(named, *s.Setup)
 		}
 	}
-	dir, err := filepath.Abs(b.work)
-	if err != nil {
+	dir, dirErr := filepath.Abs(b.work)
+	tags, err := gocmd.SplitTags(b.settings.Flags.Value("tags"))
+	if err = errors.Join(dirErr, err); err != nil {
 		return err
 	}
-	tags := strings.Fields(strings.ReplaceAll(b.settings.Flags.Value("tags"), ",", " "))
 	for _, p := range named {
 		if slices.ContainsFunc(b.named, func(c programs.Compiled) bool { return c.Name == p.LinkedName() }) {
 			continue

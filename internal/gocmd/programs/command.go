@@ -45,7 +45,7 @@ func (b *builder) moduleCommand(s source) (*goCommand, error) {
 		return nil, err
 	}
 	overlay := gocmd.NewOverlay(dir)
-	if file := b.parent.Flag("overlay"); file != "" {
+	if file := b.parent.Flags.Value("overlay"); file != "" {
 		if err := overlay.Include(b.parent.Dir, file); err != nil {
 			return nil, err
 		}
@@ -79,7 +79,7 @@ func (b *builder) inheritedFlags(dir string) (flags []string) {
 
 // testProfile returns the -pgo flag that has the same effect on shared packages as the test's.
 func (b *builder) testProfile(calls []Call) string {
-	switch flag := b.parent.Flag("pgo"); flag {
+	switch flag := b.parent.Flags.Value("pgo"); flag {
 	case "off":
 	case "", "auto":
 		for _, c := range calls {

@@ -13,7 +13,7 @@ import (
 // package, because the test's patterns would match others in another module and directory.
 func (b *builder) cover(c *goCommand, s source, paths []string) (covered []string, err error) {
 	var patterns []string
-	if list := b.parent.Flag("coverpkg"); list != "" {
+	if list := b.parent.Flags.Value("coverpkg"); list != "" {
 		patterns = strings.Split(list, ",")
 	}
 	if !b.parent.Covers() || s.version != "" && patterns == nil {
@@ -40,7 +40,7 @@ func (b *builder) cover(c *goCommand, s source, paths []string) (covered []strin
 	}
 	if covered != nil {
 		c.flags = append(c.flags, "-coverpkg="+strings.Join(covered, ","))
-		if mode := b.parent.Flag("covermode"); mode != "" {
+		if mode := b.parent.Flags.Value("covermode"); mode != "" {
 			c.flags = append(c.flags, "-covermode="+mode)
 		}
 	}

@@ -49,13 +49,9 @@ func (b *builder) ordinaryCommand(s source) (*goCommand, error) {
 	if err != nil {
 		return nil, err
 	}
-	tags, err := gocmd.OrdinaryTags(b.parent.Flag("tags"))
+	tags, err := gocmd.OrdinaryTags(b.parent.Flags.Value("tags"))
 	c.flags = append(c.flags, "-tags="+tags, "-trimpath", "-pgo=off")
-	for _, f := range b.parent.Flags {
-		if f.Name == "p" || f.Name == "modcacherw" {
-			c.flags = append(c.flags, f.String())
-		}
-	}
+	c.flags = append(c.flags, b.parent.Flags.Args("p", "modcacherw")...)
 	// The simulated CPU lacks the features of later levels.
 	c.env = append(c.env, "GOROOT="+seam.Origin(b.parent.Getenv("GOROOT")), "CGO_ENABLED=1", "GOAMD64=v1")
 	return c, err

@@ -50,7 +50,7 @@ func (e SourceError) Error() string { return string(e) }
 // Compile builds the packages of a spec for the test that a go command builds. It returns the main
 // packages, and the number of all that match.
 func Compile(test *gocmd.Invocation, s Spec) (mains []Compiled, matched int, err error) {
-	tags, err := gocmd.ProgramTags(test.Flag("tags"), s.Tags)
+	tags, err := gocmd.ProgramTags(test.Flags.Value("tags"), s.Tags)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -184,7 +184,7 @@ func (b *builder) compileHunted(t target, g graph, s Spec) (Compiled, error) {
 
 // chooseCgo decides whether a program has to be native, or else to be compiled without cgo.
 func (b *builder) chooseCgo(t target, g graph, s Spec) (native, pure bool, err error) {
-	race := b.parent.Flag("race") == "true" // which needs cgo
+	race := b.parent.Flags.Value("race") == "true" // which needs cgo
 	if s.NoCgo && !race {
 		return false, true, nil
 	}

@@ -63,10 +63,10 @@ func (b *builder) moduleFiles(s source, temp string, overlay *gocmd.Overlay) (re
 	edited := modcopy.Copy{Dir: temp, Overlay: overlay}
 	gomod := filepath.Join(s.dir, "go.mod")
 	if s == b.test {
-		if edited.Mod = b.parent.Flag("mod"); edited.Mod != "" {
+		if edited.Mod = b.parent.Flags.Value("mod"); edited.Mod != "" {
 			result.Flags = append(result.Flags, "-mod="+edited.Mod)
 		}
-		if file := b.parent.Flag("modfile"); file != "" {
+		if file := b.parent.Flags.Value("modfile"); file != "" {
 			gomod = gocmd.Absolute(b.parent.Dir, file)
 			result.Flags = append(result.Flags, "-modfile="+gomod)
 		}

@@ -107,8 +107,8 @@ var versionSuffix = regexp.MustCompile(`@[^/]*`)
 // is replaced by the import path, with the module's version if it has one.
 func (b *builder) locate(calls []Call) (located []Call, err error) {
 	dirs := map[string]string{}
-	if i := slices.IndexFunc(b.parent.Args, func(arg string) bool { return strings.HasSuffix(arg, ".go") }); i >= 0 {
-		dir := filepath.Dir(gocmd.Absolute(b.parent.Dir, b.parent.Args[i]))
+	if i := slices.IndexFunc(b.parent.Packages, func(arg string) bool { return strings.HasSuffix(arg, ".go") }); i >= 0 {
+		dir := filepath.Dir(gocmd.Absolute(b.parent.Dir, b.parent.Packages[i]))
 		dirs["."], dirs["command-line-arguments"] = dir, dir
 	}
 	for _, c := range calls {
