@@ -36,8 +36,11 @@ func entry(kind string, o *ci.Occurrence, f *ci.Finding) string {
 	return canonical(strings.Join([]string{kind, o.Package, o.Test, f.Site}, " "))
 }
 
-// readBaseline reads a baseline. With create, the file need not exist.
+// readBaseline reads a baseline. With create, the file need not exist. Without a path, it returns nil.
 func readBaseline(path string, create bool) (*baseline, error) {
+	if path == "" {
+		return nil, nil
+	}
 	data, err := os.ReadFile(path)
 	if create && errors.Is(err, os.ErrNotExist) {
 		return &baseline{path, []string{"# Known findings. Remove a line when its cause is fixed."}}, nil

@@ -1,8 +1,11 @@
 package hunt
 
 import (
+	"bytes"
+	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,11 +16,14 @@ import (
 // flaky returns a test of testdata/baseline that passed once and failed once.
 func flaky(name string, line int, message string) *Test { return tested(name, "Fp", line, message) }
 
-func judged(tests ...*Test) *Result {
-	r := &Result{tests: tests}
-	r.judge()
-	return r
+func recordOf(tests ...*Test) (rec record) {
+	rec.tests, rec.groups = (&scheduler{tests: tests}).finish()
+	return rec
 }
+
+func judged(tests ...*Test) *Result { return judge(recordOf(tests...), nil) }
+
+func aboutBaseline(warning string) bool { return strings.Contains(warning, "baseline") }
 
 func contents(t *testing.T, path string) string {
 	t.Helper()
@@ -60,11 +66,11 @@ func TestBaseline(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			r := judged(c.tests...)
-			if warnings := b.mark(r); (len(warnings) > 0) != (c.file == v1) {
-				t.Errorf("%s: got warnings %q, want them for version 1 only", c.name, warnings)
+			r := judge(recordOf(c.tests...), b)
+			if slices.ContainsFunc(r.warnings, aboutBaseline) != (c.file == v1) {
+				t.Errorf("%s: got warnings %q, want those of the baseline for version 1 only", c.name, r.warnings)
 			}
-			if r.conclude(); r.Status != c.want {
+			if r.Status != c.want {
 				t.Errorf("%s: got %s, want %s with %q", c.name, r.Status, c.want, file)
 			}
 		}
@@ -80,8 +86,7 @@ func TestFlakyEntryCoversFewSeeds(t *testing.T) {
 		}
 		test := tested("TestOld", "fffff", 11, "unlucky")
 		test.pkg.settings.Seeds = seeds
-		r := judged(test)
-		if b.mark(r); r.Simulated[0].Known != want {
+		if r := judge(recordOf(test), b); r.Simulated[0].Known != want {
 			t.Errorf("after 5 of %d seeds: known is %t, want %t", seeds, !want, want)
 		}
 	}
@@ -135,12 +140,16 @@ func testReleased(t *testing.T, name string, faults []sighting) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := judged(flaky("TestOld", 11, "unlucky"), flaky("TestNew", 17, "unlucky"), flaky("TestNew", 20, "unlucky"),
+	rec := recordOf(flaky("TestOld", 11, "unlucky"), flaky("TestNew", 17, "unlucky"), flaky("TestNew", 20, "unlucky"),
 		tested("TestExit", "FF", 0, "the tests ended with exit status 7"))
-	r.addFaultFindings(t.Context(), faults)
-	warnings := b.mark(r)
-	if r.conclude(); r.Status != Clean || len(warnings) > 0 {
-		t.Errorf("got %s and warnings %q, want every finding to be known", r.Status, warnings)
+	rec.faults = &faultRecord{findings: faultFindings(t.Context(), faults)}
+	without, _ := json.Marshal(judge(rec, nil))
+	r := judge(rec, b)
+	if r.Status != Clean || slices.ContainsFunc(r.warnings, aboutBaseline) {
+		t.Errorf("got %s and warnings %q, want every finding to be known", r.Status, r.warnings)
+	}
+	if again, err := json.Marshal(judge(rec, nil)); err != nil || !bytes.Equal(again, without) {
+		t.Errorf("judging has changed the record: got %v and\n%s\nwant\n%s", err, again, without)
 	}
 	if err := b.accept(r); err != nil || contents(t, path) != released {
 		t.Errorf("got %v and\n%swant -accept to leave the file unchanged", err, contents(t, path))

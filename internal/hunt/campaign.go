@@ -14,17 +14,6 @@ import (
 	"github.com/dstkit/dst/internal/report/ci"
 )
 
-// FaultTotals count the fault points of non-test code.
-type FaultTotals struct {
-	Points      int `json:"points"`
-	Tried       int `json:"tried"`
-	Chains      int `json:"chains"` // distinct call chains among the points
-	ChainsTried int `json:"chainsTried"`
-	Runs        int `json:"runs"`
-	Unjudged    int `json:"unjudged"` // runs without a verdict, which make the hunt incomplete
-	LeftOut     int `json:"leftOut"`  // points of test code, which Points does not count
-}
-
 // A campaign is the part of a hunt that injects faults.
 type campaign struct {
 	subjects []*subject
@@ -38,6 +27,15 @@ type campaign struct {
 	shown       time.Time                  // progress
 }
 
+// A faultRecord holds what a campaign has observed.
+type faultRecord struct {
+	totals   FaultTotals
+	subjects int
+	findings []*ci.Finding
+	doubts   []doubt
+	helpers  []string // files of test helpers, whose calls got no faults
+}
+
 // A suspicion is the cause of a sighting in one test.
 type suspicion struct {
 	subject *subject
@@ -46,11 +44,7 @@ type suspicion struct {
 
 // huntFaults tries the fault points of the tests that have passed, until timed ends. Runs that have
 // begun then go on, unless ctx ends.
-func (r *Result) huntFaults(ctx context.Context, timed timeout) {
-	all, err := subjects(r.tests)
-	if err != nil {
-		r.omit(ci.Omission{Reason: ci.ToolError, Message: err.Error()})
-	}
+func huntFaults(ctx context.Context, timed timeout, settings Settings, all []*subject) *faultRecord {
 	c := &campaign{subjects: all, confirmed: map[string]bool{}, unconfirmed: map[suspicion]confirmation{}}
 	var rules []onefault.Test
 	for _, s := range c.subjects {
@@ -65,24 +59,38 @@ func (r *Result) huntFaults(ctx context.Context, timed timeout) {
 	}
 	each(c.batches(), func(batch []int) {
 		if timed.Err() == nil {
-			c.showProgress(r.settings, timed.left())
+			c.showProgress(settings, timed.left())
 			c.try(ctx, batch)
 		}
 	})
-	r.Totals.Faults = &c.totals
 	var total verdict
 	for _, v := range c.results {
 		total.sightings, total.doubts = append(total.sightings, v.sightings...), append(total.doubts, v.doubts...)
 	}
-	r.addFaultFindings(ctx, total.sightings)
-	r.addDoubts(total.doubts)
-	var helpers []string
-	if c.totals.LeftOut, helpers = onefault.LeftOut(rules); len(helpers) > 0 {
-		r.notice("calls by test helpers in these files got no faults:\n    %s", strings.Join(helpers, "\n    "))
+	rec := &faultRecord{totals: c.totals, subjects: len(all), findings: faultFindings(ctx, total.sightings), doubts: total.doubts}
+	rec.totals.LeftOut, rec.helpers = onefault.LeftOut(rules)
+	return rec
+}
+
+// judgeFaults adds the findings and omissions of the campaign.
+func (r *Result) judgeFaults() {
+	rec := r.faults
+	r.Totals.Faults = new(rec.totals)
+	for _, f := range rec.findings { // a baseline marks the copies
+		f = new(*f)
+		f.Tests = slices.Clone(f.Tests)
+		for i, o := range f.Tests {
+			f.Tests[i] = new(*o)
+		}
+		r.Faults = append(r.Faults, f)
 	}
-	if t := c.totals; t.ChainsTried < t.Chains && ctx.Err() == nil {
+	r.addDoubts(slices.Clone(rec.doubts))
+	if len(rec.helpers) > 0 {
+		r.notice("calls by test helpers in these files got no faults:\n    %s", strings.Join(rec.helpers, "\n    "))
+	}
+	if t := rec.totals; t.ChainsTried < t.Chains && !r.interrupted {
 		r.omit(ci.Omission{Reason: ci.Unfinished, Message: fmt.Sprintf("%s got no fault: %s", text.Count(t.Chains-t.ChainsTried, "call chain"), outOfTime)})
-	} else if t.Points == 0 && len(c.subjects) > 0 {
+	} else if t.Points == 0 && rec.subjects > 0 {
 		r.omit(ci.Omission{Reason: ci.NoPoints, Message: "expected tests in which non-test code uses files or TCP connections, found none"})
 	}
 }

@@ -14,10 +14,10 @@ import (
 // each finding comes first. After an interrupt, the reruns have only a short time.
 //
 //dst:ignore wallclock a command, outside of worlds
-func (r *Result) confirm(ctx context.Context) {
+func (sc *scheduler) confirm(ctx context.Context) {
 	var leading, others []*Test
 	findings := map[string]bool{}
-	for _, t := range r.tests {
+	for _, t := range sc.tests {
 		t.classify()
 		before := len(findings)
 		for _, c := range t.suspects() {
@@ -31,7 +31,7 @@ func (r *Result) confirm(ctx context.Context) {
 			others = append(others, t)
 		}
 	}
-	end := time.Now().Add(max(shortestPhase, r.settings.Time/5))
+	end := time.Now().Add(max(shortestPhase, sc.settings.Time/5))
 	reruns, stop := context.WithCancel(context.WithoutCancel(ctx))
 	defer stop()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(afterInterrupt, stop) })()

@@ -20,7 +20,7 @@ func TestInterruptEndsSlowConfirmation(t *testing.T) {
 	test.pkg.current.Store(&linkage{binary: binary})
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
-	r := &Result{tests: []*Test{test}}
+	r := &scheduler{tests: []*Test{test}}
 	r.confirm(ctx)
 	if c := test.failures[0]; !c.reproduced || test.lost != "" || !slices.Contains(c.Notes, "There was no time to confirm the failure by a rerun.") {
 		t.Errorf("reproduced %v, lost %q, notes %q; want a finding that says it was not confirmed", c.reproduced, test.lost, c.Notes)

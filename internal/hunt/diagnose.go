@@ -21,15 +21,15 @@ const (
 // Half a diagnosis says little. So with slow tests, a few findings get a whole one and the rest none.
 //
 //dst:ignore wallclock a command, outside of worlds
-func (r *Result) diagnose(ctx context.Context) {
+func (sc *scheduler) diagnose(ctx context.Context) {
 	var all []*tally
-	for _, t := range r.tests {
+	for _, t := range sc.tests {
 		all = append(all, slices.DeleteFunc(t.suspects(), func(c *tally) bool { return !c.reproduced || c.diverged })...)
 	}
 	if len(all) == 0 || ctx.Err() != nil {
 		return
 	}
-	fmt.Fprintf(r.settings.Progress, "diagnosing %s\n", text.Count(len(all), "failure"))
+	fmt.Fprintf(sc.settings.Progress, "diagnosing %s\n", text.Count(len(all), "failure"))
 	slices.SortStableFunc(all, func(a, b *tally) int { return byStalls(a.samples[0], b.samples[0]) })
 	var unranked, ranked, sensitive, further []*tally
 	findings := map[string]bool{}
@@ -45,7 +45,7 @@ func (r *Result) diagnose(ctx context.Context) {
 			findings[finding], ranked = true, append(ranked, c)
 		}
 	}
-	most, least := max(shortestPhase, r.settings.Time*2/5), min(share(shortestPhase, len(findings)+len(sensitive)), longestDiagnosis)
+	most, least := max(shortestPhase, sc.settings.Time*2/5), min(share(shortestPhase, len(findings)+len(sensitive)), longestDiagnosis)
 	budget := func(c *tally) time.Duration {
 		return min(max(least, shortestDiagnosis, diagnosisRuns*c.test.perSeed), most/2)
 	}

@@ -22,22 +22,23 @@ import (
 	html "github.com/dstkit/dst/internal/report/page"
 )
 
-// addFaultFindings adds a finding for each cause, with the first sighting in each test.
-func (r *Result) addFaultFindings(ctx context.Context, all []sighting) {
+// faultFindings returns a finding for each cause, with the first sighting in each test.
+func faultFindings(ctx context.Context, all []sighting) (findings []*ci.Finding) {
 	var leading []func()
 	for _, x := range all {
-		i := slices.IndexFunc(r.Faults, func(f *ci.Finding) bool { return f.Site == x.Cause() })
+		i := slices.IndexFunc(findings, func(f *ci.Finding) bool { return f.Site == x.Cause() })
 		o := x.occurrence()
 		if i < 0 {
-			i, r.Faults = len(r.Faults), append(r.Faults, x.finding())
+			i, findings = len(findings), append(findings, x.finding())
 			leading = append(leading, func() { x.writePage(ctx, &o.Report) })
 		}
-		f := r.Faults[i]
+		f := findings[i]
 		if !slices.ContainsFunc(f.Tests, func(other *ci.Occurrence) bool { return other.Package == o.Package && other.Test == o.Test }) {
 			f.Tests = append(f.Tests, o)
 		}
 	}
 	each(leading, func(write func()) { write() })
+	return findings
 }
 
 func (x sighting) finding() *ci.Finding {
@@ -203,10 +204,10 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 	}
 	run := proc.seeds[0]
 	run.faults, runs[fault.Kind] = req.Variants[0].Faults, run
-	r, v := new(Result), new(verdict)
+	v := new(verdict)
 	v.judge(ctx, s, p, fault, runs, func(x sighting) confirmation { return x.confirm(ctx) })
-	r.addFaultFindings(ctx, v.sightings)
-	for _, f := range r.Faults {
+	findings := faultFindings(ctx, v.sightings)
+	for _, f := range findings {
 		fmt.Fprintf(w, "\n%s\n    %s\n", f.Cause, strings.ReplaceAll(f.Tests[0].FaultSummary(maxFrames), "\n", "\n    "))
 	}
 	for _, d := range v.doubts {
@@ -216,7 +217,7 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 			fmt.Fprintln(w, "\nnotice:", printable(d.reason))
 		}
 	}
-	if len(r.Faults) > 0 {
+	if len(findings) > 0 {
 		return Failed, err
 	} else if err != nil {
 		if run.Aftermath == nil { // the runtime's traceback

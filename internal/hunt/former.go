@@ -58,28 +58,25 @@ func hasUniqueID(f *ci.Finding, all []*ci.Finding) bool {
 // outdated returns the former entries of each occurrence. It leaves out those that are current for
 // some finding, so that the entry of a subtest that always fails does not cover a flaky sibling.
 func (r *Result) outdated() map[*ci.Occurrence][]string {
-	type listing struct{ kind, id string }
-	current, listed, all := map[string]bool{}, map[*ci.Occurrence]listing{}, r.findings()
-	for _, k := range r.kinds() {
-		for _, f := range k.Findings {
-			for _, o := range f.Tests {
-				current[o.Entry], listed[o] = true, listing{k.ID, f.ID}
-			}
+	current, all := map[string]bool{}, r.findings()
+	for _, f := range all {
+		for _, o := range f.Tests {
+			current[o.Entry] = true
 		}
 	}
 	entries := map[*ci.Occurrence][]string{}
-	for _, t := range r.tests {
-		for _, c := range slices.Concat(t.failures, t.leaks, t.inGroup) {
-			now, ok := listed[&c.Occurrence]
-			if !ok {
-				continue
+	for _, k := range r.kinds() {
+		if k.ID == raceRule || k.ID == timingRule || k.ID == faultRule { // these have no former entries
+			continue
+		}
+		for _, now := range k.Findings {
+			for _, o := range now.Tests {
+				f := r.origins[o].formerFinding()
+				entries[o] = slices.DeleteFunc(r.origins[o].formerEntries(k.ID, f), func(e string) bool { return current[e] })
+				if f.ID != now.ID && hasUniqueID(f, all) { // an entry of version 1 may cover other findings too
+					entries[o] = slices.Insert(entries[o], 0, canonical(f.ID))
+				}
 			}
-			f := c.formerFinding()
-			old := slices.DeleteFunc(c.formerEntries(now.kind, f), func(e string) bool { return current[e] })
-			if f.ID != now.id && hasUniqueID(f, all) { // an entry of version 1 may cover other findings too
-				old = slices.Insert(old, 0, canonical(f.ID))
-			}
-			entries[&c.Occurrence] = old
 		}
 	}
 	return entries

@@ -54,89 +54,88 @@ func (s Settings) enough(t *Test) bool {
 // longest is the real time that a test binary has to start, or to run a short seed again.
 const longest = time.Minute
 
+// A record holds what a hunt has observed, for [judge].
+type record struct {
+	settings    Settings
+	packages    []*pkg
+	tests       []*Test
+	groups      []*group
+	faults      *faultRecord  // or nil
+	omissions   []ci.Omission // of the builds and of the hunt itself
+	interrupted bool
+	took        time.Duration // without builds and diagnoses
+}
+
 // Run builds and runs the tests, until ctx ends or time is up. Errors make the result incomplete,
 // so that they reach every report.
 func Run(ctx context.Context, s Settings) *Result {
-	r := &Result{settings: s, Incomplete: []ci.Omission{}}
-	if err := r.run(ctx); err != nil {
-		r.omit(ci.Omission{Reason: ci.ToolError, Message: err.Error()})
+	rec, b := record{settings: s}, new(builder)
+	defer b.close()
+	known, err := readBaseline(s.Baseline, s.Accept)
+	if err == nil {
+		rec.packages, err = b.open(s)
 	}
-	r.conclude()
+	if err == nil {
+		err = rec.collect(ctx, b)
+	}
+	if err == nil && s.Accept {
+		err = known.accept(judge(rec, nil))
+	}
+	rec.fail(err)
+	r := judge(rec, known)
+	r.warnOfVariables()
+	r.adviseServers()
 	r.Notices = r.warnings
 	return r
 }
 
-func (r *Result) run(ctx context.Context) (err error) {
-	s := r.settings
-	known := new(baseline)
-	if s.Baseline != "" {
-		if known, err = readBaseline(s.Baseline, s.Accept); err != nil {
-			return err
-		}
-	}
-	b := new(builder)
-	defer b.close()
-	packages, err := b.open(s)
+// fail records an error of the hunt itself, unless it is nil.
+func (r *record) fail(err error) {
 	if err != nil {
-		return err
+		r.omissions = append(r.omissions, ci.Omission{Reason: ci.ToolError, Message: err.Error()})
 	}
-	if err := r.hunt(ctx, b, packages); err != nil {
-		return err
-	}
-	if s.Accept {
-		err = known.accept(r)
-	}
-	if s.Baseline != "" {
-		r.warnings = append(r.warnings, known.mark(r)...)
-	}
-	r.warnOfVariables()
-	r.adviseServers()
-	r.reportNotes()
-	r.reportUnchecked()
-	r.reportInitExits(packages)
-	return err
 }
 
-// hunt builds the packages and runs their tests.
-func (r *Result) hunt(ctx context.Context, b *builder, packages []*pkg) error {
+// collect builds the packages and runs their tests.
+func (r *record) collect(ctx context.Context, b *builder) error {
 	s := r.settings
-	r.Totals.Packages = len(packages)
-	for i, p := range packages {
+	work := &scheduler{settings: s}
+	for i, p := range r.packages {
 		if ctx.Err() != nil {
 			break
 		}
-		fmt.Fprintf(s.Progress, "building %s (%d of %d)\n", p.ImportPath, i+1, len(packages))
+		fmt.Fprintf(s.Progress, "building %s (%d of %d)\n", p.ImportPath, i+1, len(r.packages))
 		tests, err := b.tests(ctx, p)
 		if err != nil {
-			r.omit(ci.Omission{Reason: ci.NotBuilt, Package: p.ImportPath, Message: err.Error()})
+			r.omissions = append(r.omissions, ci.Omission{Reason: ci.NotBuilt, Package: p.ImportPath, Message: err.Error()})
 		}
-		if len(r.tests) == 0 && len(tests) > 0 {
+		if len(work.tests) == 0 && len(tests) > 0 {
 			if err := p.warmServers(ctx); err != nil {
 				return err
 			}
 		}
-		r.tests = append(r.tests, tests...)
+		work.tests = append(work.tests, tests...)
 		if len(tests) > 1 && !s.Faults {
-			r.groups = append(r.groups, &group{pkg: p})
+			work.groups = append(work.groups, &group{pkg: p})
 		}
 	}
 	began := b.clock.now()
 	if s.Faults {
 		timed, cancel := b.clock.withTimeout(ctx, s.Time)
 		defer cancel()
-		fmt.Fprintf(s.Progress, "running %s without faults\n", text.Count(len(r.tests), "test"))
-		r.runSeeds(ctx, &b.clock, s.Time/2)
-		r.huntFaults(ctx, timed)
+		fmt.Fprintf(s.Progress, "running %s without faults\n", text.Count(len(work.tests), "test"))
+		work.runSeeds(ctx, &b.clock, s.Time/2)
+		all, err := subjects(work.tests)
+		r.fail(err)
+		r.faults = huntFaults(ctx, timed, s, all)
 	} else {
-		r.runSeeds(ctx, &b.clock, s.Time)
+		work.runSeeds(ctx, &b.clock, s.Time)
 	}
-	if ctx.Err() != nil {
-		r.omit(ci.Omission{Reason: ci.Interrupted, Message: "the hunt was interrupted"})
-	}
-	r.confirm(ctx)
-	r.Totals.Seconds = b.clock.now().Sub(began).Seconds()
-	r.diagnose(ctx)
-	r.judge()
+	r.interrupted = ctx.Err() != nil
+	work.confirm(ctx)
+	r.took = b.clock.now().Sub(began)
+	work.diagnose(ctx)
+	r.tests, r.groups = work.finish()
 	return nil
 }
 

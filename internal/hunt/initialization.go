@@ -22,8 +22,8 @@ func (p *pkg) initialize(ctx context.Context) error {
 
 // reportInitExits records each package that has exited during initialization under all seeds,
 // unless the baseline accepts the failures of its tests.
-func (r *Result) reportInitExits(packages []*pkg) {
-	for _, p := range packages {
+func (r *Result) reportInitExits() {
+	for _, p := range r.packages {
 		ran := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return t.pkg != p || t.ran == 0 })
 		if slices.ContainsFunc(ran, func(t *Test) bool { return t.initExit == "" }) {
 			continue

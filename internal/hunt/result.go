@@ -8,66 +8,46 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
 )
 
-// A Result is what a hunt has found.
+// A Result is the judgement of a record.
 type Result struct {
-	settings  Settings
-	tests     []*Test
-	groups    []*group
+	Report
+	record
+
+	origins   map[*ci.Occurrence]*tally // of the findings, except those with faults
 	shortened shortened
 	warnings  []string
-
-	Status     Status        `json:"status"`
-	Incomplete []ci.Omission `json:"incomplete"`
-
-	Flaky     []*ci.Finding `json:"flaky"`     // fail under some seeds, and again when those are run again
-	Races     []*ci.Finding `json:"races"`     // reports of the race detector
-	Ordered   []*ci.Finding `json:"ordered"`   // fail only after other tests
-	Left      []*ci.Finding `json:"left"`      // goroutines that still wait for others after the test, under some seeds
-	Undecided []*ci.Finding `json:"undecided"` // fail, but not again under the same seed
-	Simulated []*ci.Finding `json:"simulated"` // fail under every seed
-	Unbuilt   []string      `json:"unbuilt"`   // packages whose tests do not build or start
-	Unended   []string      `json:"unended"`   // tests that did not run under all seeds, and why
-	Totals    Totals        `json:"totals"`
-
-	TimingSensitive []*ci.Finding       `json:"timingSensitive"`  // fail only under stalls beyond the default bound
-	Faults          []*ci.Finding       `json:"faults,omitempty"` // bugs in the handling of errors, with Settings.Faults
-	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
-	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
 }
 
-// Totals count tests by what became of them.
-type Totals struct {
-	Packages   int     `json:"packages"`
-	Tests      int     `json:"tests"`
-	Clean      int     `json:"clean"`
-	Forced     int     `json:"forced"` // always 0; kept for programs that read it
-	Skipped    int     `json:"skipped"`
-	Unfinished int     `json:"unfinished"`
-	Seeds      int     `json:"seeds"`
-	Seconds    float64 `json:"seconds"`
-
-	TimingSensitive int `json:"timingSensitive,omitempty"` // among the clean ones
-
-	Faults *FaultTotals `json:"faults,omitempty"`
-
-	// These describe the tests that ran out of time.
-	Shortened     int     `json:"shortened,omitempty"`
-	FewestSeeds   uint64  `json:"fewestSeeds,omitempty"`   // of one of them
-	SecondsForAll float64 `json:"secondsForAll,omitempty"` // about the -time that gives them all their seeds
+// judge returns the result of a record, given the baseline, which may be nil. It runs nothing and
+// changes neither argument, and reads only the source lines by which findings are named.
+func judge(rec record, known *baseline) *Result {
+	r := &Result{record: rec, origins: map[*ci.Occurrence]*tally{}}
+	r.Incomplete, r.Totals = []ci.Omission{}, Totals{Packages: len(rec.packages), Seconds: rec.took.Seconds()}
+	for _, o := range rec.omissions {
+		r.omit(o)
+	}
+	if rec.faults != nil {
+		r.judgeFaults()
+	}
+	if rec.interrupted {
+		r.omit(ci.Omission{Reason: ci.Interrupted, Message: "the hunt was interrupted"})
+	}
+	r.judgeTests()
+	if known != nil {
+		r.warnings = append(r.warnings, known.mark(r)...)
+	}
+	r.reportNotes()
+	r.reportUnchecked()
+	r.reportInitExits()
+	r.conclude()
+	return r
 }
 
-// judge classifies the tests and their failures.
-func (r *Result) judge() {
-	for _, t := range r.tests {
-		t.setAsideSensitive()
-	}
-	for _, g := range r.groups {
-		g.attribute()
-	}
+// judgeTests classifies the tests and their failures.
+func (r *Result) judgeTests() {
 	for _, t := range r.tests {
 		r.Totals.Seeds += int(t.ran)
 		if r.addFindings(t); t.covered == nil {
@@ -149,8 +129,8 @@ func (r *Result) addFindings(t *Test) {
 		if i < 0 {
 			i, *list = len(*list), append(*list, t.pkg.finding(t.name, &c.Failures[0]))
 		}
-		f := (*list)[i]
-		c.Ran, f.Tests, f.Gaps = ran, append(f.Tests, &c.Occurrence), merge(f.Gaps, c.Gaps)
+		f, o := (*list)[i], new(c.Occurrence)
+		o.Ran, f.Tests, f.Gaps, r.origins[o] = ran, append(f.Tests, o), merge(f.Gaps, c.Gaps), c
 	}
 	for _, c := range t.failures {
 		switch {
@@ -184,7 +164,3 @@ func (r *Result) addFindings(t *Test) {
 
 // key is equal for the occurrences of one finding.
 func key(o *ci.Occurrence) string { return o.Package + " " + cause(&o.Failures[0]) }
-
-func (r *Result) findings() []*ci.Finding {
-	return slices.Concat(r.Flaky, r.Races, r.Ordered, r.Left, r.Undecided, r.Simulated, r.Faults)
-}

@@ -27,16 +27,16 @@ func (s *shortened) add(t *Test) {
 // timeForAll estimates the value of -time under which the shortened tests get all their seeds.
 func (r *Result) timeForAll() time.Duration {
 	var sum, longest time.Duration
-	typical := r.typical()
+	median := typical(r.tests)
 	for _, t := range r.shortened.tests {
 		perSeed := max(t.perSeed, t.overrun)
 		if perSeed == 0 {
-			perSeed = typical
+			perSeed = median
 		}
 		missing := perSeed * time.Duration(r.settings.Seeds-t.ran+orders)
 		sum, longest = sum+missing, max(longest, missing) // the seeds of a test run one after the other
 	}
-	all := time.Duration(r.Totals.Seconds*float64(time.Second)) + max(longest, sum/time.Duration(runtime.GOMAXPROCS(0)))
+	all := r.took + max(longest, sum/time.Duration(runtime.GOMAXPROCS(0)))
 	all += all / 4 // for starting processes
 	unit := time.Second
 	for _, u := range []time.Duration{10 * time.Second, time.Minute, 10 * time.Minute, time.Hour} {

@@ -28,13 +28,12 @@ func TestIncomplete(t *testing.T) {
 		{"not reproduced", false, []Test{with("pf")}, ci.NotReproduced},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			r := &Result{settings: Settings{Budget: c.budget}}
+			rec := record{settings: Settings{Budget: c.budget}}
 			for i, test := range c.tests {
 				test.pkg, test.name = clean.pkg, "Test"+string(rune('A'+i))
-				r.tests = append(r.tests, &test)
+				rec.tests = append(rec.tests, &test)
 			}
-			r.judge()
-			r.conclude()
+			r := judge(rec, nil)
 			incomplete := c.want != ""
 			if incomplete && (r.Status != Incomplete || r.Incomplete[0].Reason != c.want) || !incomplete && r.Status != Clean {
 				t.Fatalf("got %s %v, want reason %q", r.Status, r.Incomplete, c.want)

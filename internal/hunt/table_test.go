@@ -136,11 +136,11 @@ func measure(module, version string, row []string) error {
 	}
 	plainly, seconds := b.plainly()
 	s.Time += time.Duration(len(plainly)) * time.Second / 3
-	r := &Result{settings: s}
-	if err := r.hunt(context.Background(), b, packages); err != nil {
+	rec := record{settings: s, packages: packages}
+	if err := rec.collect(context.Background(), b); err != nil {
 		return err
 	}
-	r.conclude()
+	r := judge(rec, nil)
 	pass := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return !plainly[t.pkg.ImportPath+" "+t.name] })
 	var calm atomic.Int64
 	each(pass, func(t *Test) {

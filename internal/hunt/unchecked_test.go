@@ -26,9 +26,7 @@ func TestRunsWithoutVerdict(t *testing.T) {
 	} {
 		test, v := tested("TestA", "p", 0, ""), new(verdict)
 		v.judge(t.Context(), &subject{Test: test}, wire.Point{}, wire.Fault{Call: 1, Kind: wire.Reset}, map[wire.FaultKind]*seed{wire.Reset: c.run}, nil)
-		r, out := judged(test), new(strings.Builder)
-		r.addDoubts(v.doubts)
-		r.conclude()
+		r, out := judge(record{tests: []*Test{test}, faults: &faultRecord{doubts: v.doubts}}, nil), new(strings.Builder)
 		if err := r.Print(out); err != nil || r.Status != c.want || !strings.Contains(out.String(), name) {
 			t.Errorf("got %v, %s and\n%swant %s and %q", err, r.Status, out, c.want, name)
 		}
@@ -43,7 +41,6 @@ func TestUncheckedLeaks(t *testing.T) {
 	}
 	r := judged(with("TestTidy", wire.Facts{LeaksChecked: true}), with("TestBusy", wire.Facts{}),
 		with("TestAlways", wire.Facts{LeaksChecked: true, Leaks: []event.Failure{{Message: "chan send"}}}))
-	r.reportUnchecked()
 	if w := r.warnings; len(w) != 2 || !strings.HasSuffix(w[0], ": TestBusy") || !strings.HasSuffix(w[1], ": TestAlways") {
 		t.Errorf("got %q, want notices for TestBusy and TestAlways", w)
 	}

@@ -35,6 +35,24 @@ const (
 	brokenCost  = 2 * time.Second
 )
 
+// A scheduler shares a hunt's time and cores among its tests and groups.
+type scheduler struct {
+	settings Settings
+	tests    []*Test
+	groups   []*group
+}
+
+// finish returns the tests and groups with their final tallies.
+func (sc *scheduler) finish() ([]*Test, []*group) {
+	for _, t := range sc.tests {
+		t.setAsideSensitive()
+	}
+	for _, g := range sc.groups {
+		g.attribute()
+	}
+	return sc.tests, sc.groups
+}
+
 // A cost describes the time that a test takes.
 type cost struct {
 	spent   time.Duration // CPU time of all its turns
@@ -106,9 +124,9 @@ func (t *Test) rank(s Settings, left time.Duration) time.Duration {
 
 // nextTurn chooses the next turn, given the time that is left. It reports false if no test can have
 // one now.
-func (r *Result) nextTurn(left time.Duration) (turn, bool) {
-	s := r.settings
-	ready := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return t.over || t.busy || left <= 0 && t.ran >= t.owed(s) })
+func (sc *scheduler) nextTurn(left time.Duration) (turn, bool) {
+	s := sc.settings
+	ready := slices.DeleteFunc(slices.Clone(sc.tests), func(t *Test) bool { return t.over || t.busy || left <= 0 && t.ran >= t.owed(s) })
 	if len(ready) == 0 {
 		return turn{}, false
 	}
@@ -122,9 +140,9 @@ func (r *Result) nextTurn(left time.Duration) (turn, bool) {
 	}
 	limit := max(shortestLimit, min(share(left, len(ready)), s.Time/8), t.retry, margin*t.perSeed*time.Duration(seeds))
 	if t.ran == 0 {
-		limit = max(limit, margin*min(r.typical(), s.slowCost()))
+		limit = max(limit, margin*min(typical(sc.tests), s.slowCost()))
 	}
-	if len(r.tests) == 1 || t.retry > 0 && r.active() <= runtime.GOMAXPROCS(0) { //dst:ignore escape a command, outside of worlds
+	if len(sc.tests) == 1 || t.retry > 0 && sc.active() <= runtime.GOMAXPROCS(0) { //dst:ignore escape a command, outside of worlds
 		limit = max(limit, left) // no other test waits for the core
 	}
 	if t.ran < t.owed(s) { // the end of the time does not stop it
@@ -148,9 +166,9 @@ func (t *Test) turnSeeds(s Settings, ready []*Test, left time.Duration) uint64 {
 }
 
 // typical returns the median real time of a seed, as far as it is known.
-func (r *Result) typical() time.Duration {
+func typical(tests []*Test) time.Duration {
 	var costs []time.Duration
-	for _, t := range r.tests {
+	for _, t := range tests {
 		if c := max(t.perSeed, t.overrun); c > 0 {
 			costs = append(costs, c)
 		}
@@ -162,8 +180,8 @@ func (r *Result) typical() time.Duration {
 }
 
 // active counts the tests that need more seeds.
-func (r *Result) active() (n int) {
-	for _, t := range r.tests {
+func (sc *scheduler) active() (n int) {
+	for _, t := range sc.tests {
 		if !t.over {
 			n++
 		}
@@ -181,7 +199,7 @@ type batch struct {
 }
 
 // finishTurn records the result of a turn that took some real time.
-func (r *Result) finishTurn(turn turn, b batch, took time.Duration) {
+func (sc *scheduler) finishTurn(turn turn, b batch, took time.Duration) {
 	t := turn.test
 	for _, s := range b.seeds {
 		t.add(s)
@@ -198,15 +216,15 @@ func (r *Result) finishTurn(turn turn, b batch, took time.Duration) {
 		}
 		return
 	}
-	if t.ran == min(first, r.settings.Seeds) {
+	if t.ran == min(first, sc.settings.Seeds) {
 		// A crash or an exhausted resource limit ends the process and may take gigabytes. If every
 		// seed so far has done that, more of them would only load the machine.
 		t.over = !t.survived
 		if rest := t.remainder(); rest != nil {
-			r.tests = append(r.tests, rest)
+			sc.tests = append(sc.tests, rest)
 		}
 	}
-	t.over = t.over || t.ran == r.settings.Seeds || t.hopeless && t.ran >= first && t.spent >= brokenCost && r.settings.flexible()
+	t.over = t.over || t.ran == sc.settings.Seeds || t.hopeless && t.ran >= first && t.spent >= brokenCost && sc.settings.flexible()
 }
 
 // A job runs on a goroutine of its own. It returns the function that applies its result.
@@ -216,24 +234,24 @@ type job func() (apply func())
 // of the hunt's time, except for those that a default hunt owes.
 //
 //dst:ignore wallclock the hunt lasts for some real time
-func (r *Result) nextJob(ctx, timed context.Context) job {
+func (sc *scheduler) nextJob(ctx, timed context.Context) job {
 	if ctx.Err() != nil {
 		return nil
 	}
 	end, _ := timed.Deadline()
-	s, left := r.settings, time.Until(end)
+	s, left := sc.settings, time.Until(end)
 	until := func(owed bool) context.Context {
 		if owed {
 			return ctx
 		}
 		return timed
 	}
-	turn, ok := r.nextTurn(left)
-	for _, whole := range r.groups {
+	turn, ok := sc.nextTurn(left)
+	for _, whole := range sc.groups {
 		if ok && turn.test.ran == 0 && turn.test.retry == 0 { // first seeds have priority
 			break
 		}
-		if g, to := whole.next(r.tests, s, left); g != nil {
+		if g, to := whole.next(sc.tests, s, left); g != nil {
 			return g.job(ctx, until(g.owed(s)), timed, to)
 		}
 	}
@@ -246,21 +264,21 @@ func (r *Result) nextJob(ctx, timed context.Context) job {
 		start := time.Now()
 		b := t.pkg.runBatch(ctx, t.request(), t.ran+1, turn.to, allow(turn.limit))
 		took := time.Since(start)
-		return func() { r.finishTurn(turn, b, took) }
+		return func() { sc.finishTurn(turn, b, took) }
 	}
 }
 
 // runSeeds keeps every core busy until all seeds have run or time is up.
 //
 //dst:ignore wallclock the hunt lasts for some real time
-func (r *Result) runSeeds(ctx context.Context, c *clock, limit time.Duration) {
+func (sc *scheduler) runSeeds(ctx context.Context, c *clock, limit time.Duration) {
 	timed, cancel := c.withTimeout(ctx, limit)
 	defer cancel()
 	results, cores := make(chan func()), runtime.GOMAXPROCS(0) //dst:ignore escape a command, outside of worlds
 	var shown time.Time
 	for running := 0; ; running-- {
 		for ; running < cores; running++ {
-			next := r.nextJob(ctx, timed)
+			next := sc.nextJob(ctx, timed)
 			if next == nil {
 				break
 			}
@@ -269,18 +287,18 @@ func (r *Result) runSeeds(ctx context.Context, c *clock, limit time.Duration) {
 		if running == 0 {
 			return
 		}
-		if time.Since(shown) >= progressInterval && !r.settings.Faults && ctx.Err() == nil && (timed.Err() == nil || r.settings.Default) {
+		if time.Since(shown) >= progressInterval && !sc.settings.Faults && ctx.Err() == nil && (timed.Err() == nil || sc.settings.Default) {
 			shown = time.Now()
-			r.showProgress(timed.left())
+			sc.showProgress(timed.left())
 		}
 		apply := <-results
 		apply()
 	}
 }
 
-func (r *Result) showProgress(left time.Duration) {
+func (sc *scheduler) showProgress(left time.Duration) {
 	var seeds, failing uint64
-	for _, t := range r.tests {
+	for _, t := range sc.tests {
 		seeds += t.ran
 		if t.suspect {
 			failing++
@@ -290,8 +308,8 @@ func (r *Result) showProgress(left time.Duration) {
 	if left <= 0 {
 		rest = fmt.Sprintf("going on until each has had %d seeds (-time sets a limit)", fewest)
 	}
-	fmt.Fprintf(r.settings.Progress, "running %s; %s and %s so far; %s\n",
-		text.Count(r.active(), "test"), text.Count(seeds, "seed"), text.Count(failing, "failing test"), rest)
+	fmt.Fprintf(sc.settings.Progress, "running %s; %s and %s so far; %s\n",
+		text.Count(sc.active(), "test"), text.Count(seeds, "seed"), text.Count(failing, "failing test"), rest)
 }
 
 // share returns the time for each of n parallel jobs, such that together they take half of total.

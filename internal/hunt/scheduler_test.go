@@ -17,7 +17,7 @@ import (
 // TestTurns plays a hunt of one minute on one core, with an endless and a slow test in front of
 // 300 fast ones.
 func TestTurns(t *testing.T) {
-	r := &Result{settings: Settings{Seeds: 1000, Time: time.Minute}}
+	r := &scheduler{settings: Settings{Seeds: 1000, Time: time.Minute}}
 	costs := append([]time.Duration{time.Hour, 3 * time.Second}, slices.Repeat([]time.Duration{5 * time.Millisecond}, 300)...)
 	for range costs {
 		r.tests = append(r.tests, new(Test))
@@ -46,12 +46,19 @@ func TestTurns(t *testing.T) {
 	}
 }
 
+// resultOf judges a hunt that took some time.
+func resultOf(sc *scheduler, took time.Duration) *Result {
+	rec := record{settings: sc.settings, took: took}
+	rec.tests, rec.groups = sc.finish()
+	return judge(rec, nil)
+}
+
 func passing(n int) []*seed { return slices.Repeat([]*seed{{verdict: report.Passed}}, n) }
 
 // budgeted returns a hunt of one minute for n tests of one package.
-func budgeted(n int) *Result {
+func budgeted(n int) *scheduler {
 	p := new(pkg)
-	r := &Result{settings: Settings{Seeds: 100, Time: time.Minute, Budget: true}, groups: []*group{{pkg: p}}}
+	r := &scheduler{settings: Settings{Seeds: 100, Time: time.Minute, Budget: true}, groups: []*group{{pkg: p}}}
 	for range n {
 		r.tests = append(r.tests, &Test{pkg: p})
 	}
@@ -62,8 +69,9 @@ func TestEndlessSeedIsIncomplete(t *testing.T) {
 	for overrun, want := range map[time.Duration]bool{3 * time.Second: true, 59 * time.Second: false} {
 		r := budgeted(1)
 		r.finishTurn(turn{test: r.tests[0]}, batch{seeds: passing(36), err: context.DeadlineExceeded, overrun: overrun}, time.Minute)
-		if got := r.checkComplete(r.tests[0]); got != want || !got && !strings.Contains(r.Incomplete[0].Message, "-seed 37") {
-			t.Errorf("seed 37 stopped after %v: complete is %v, want %v; omissions: %v", overrun, got, want, r.Incomplete)
+		result := resultOf(r, time.Minute)
+		if got := result.Totals.Unfinished == 0; got != want || !got && !strings.Contains(result.Incomplete[0].Message, "-seed 37") {
+			t.Errorf("seed 37 stopped after %v: complete is %v, want %v; omissions: %v", overrun, got, want, result.Incomplete)
 		}
 	}
 }
@@ -117,7 +125,7 @@ func TestFirstSeedsComeBeforeLaterOnes(t *testing.T) {
 
 // play runs a hunt on two cores, in which each process spends 0.2 s on a cached directory. It
 // returns the real time that the hunt takes. A negative cost is that of a test that always fails.
-func play(r *Result, costs []time.Duration) (took time.Duration) {
+func play(r *scheduler, costs []time.Duration) (took time.Duration) {
 	const load, cores = 200 * time.Millisecond, 2
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cores))
 	for {
@@ -131,7 +139,6 @@ func play(r *Result, costs []time.Duration) (took time.Duration) {
 		}
 		turn, ok := r.nextTurn(left)
 		if !ok {
-			r.Totals.Seconds = took.Seconds()
 			return took
 		}
 		if turn.test.ran >= turn.test.owed(r.settings) {
@@ -156,7 +163,7 @@ func play(r *Result, costs []time.Duration) (took time.Duration) {
 }
 
 // byDefault returns a hunt with the default flags for n tests of one package.
-func byDefault(n int) *Result {
+func byDefault(n int) *scheduler {
 	r := budgeted(n)
 	r.settings = Settings{Seeds: 100, Time: 5 * time.Minute, Default: true}
 	return r
@@ -174,10 +181,9 @@ func TestSlowSuites(t *testing.T) {
 		{slices.Repeat([]time.Duration{100 * ms}, 300), 3, 5*time.Minute + 5*time.Second},
 		{slices.Repeat([]time.Duration{1500 * ms}, 500), 3, 27 * time.Minute},
 	} {
-		r := byDefault(len(tt.costs))
-		took := play(r, tt.costs)
-		r.judge()
-		r.conclude()
+		sc := byDefault(len(tt.costs))
+		took := play(sc, tt.costs)
+		r := resultOf(sc, took)
 		fewest, most := r.Totals.FewestSeeds, r.shortened.most
 		if fewest < tt.fewest || most > 2*fewest+4 || took > tt.longest || r.Status != Clean || r.groups[0].ran == 0 {
 			t.Errorf("%d tests from %v: %d to %d seeds and %d orders in %v, status %s; want from %d seeds in %v",
@@ -195,30 +201,28 @@ func TestSlowSuites(t *testing.T) {
 
 func TestBrokenTestsLeaveTheTime(t *testing.T) {
 	costs := slices.Repeat([]time.Duration{-time.Second, time.Second}, 20)
-	r := byDefault(len(costs))
-	play(r, costs)
+	sc := byDefault(len(costs))
+	r := resultOf(sc, play(sc, costs))
 	if broken, good := r.tests[0], r.tests[1]; broken.ran > first || good.ran < 2*broken.ran || !r.checkComplete(broken) {
 		t.Errorf("a broken test had %d seeds and a passing one %d; omissions: %v", broken.ran, good.ran, r.Incomplete)
 	}
 }
 
 func TestEndlessTestGetsNoOvertime(t *testing.T) {
-	r := byDefault(2)
-	if took := play(r, []time.Duration{time.Hour, time.Millisecond}); took > r.settings.Time+time.Minute || r.checkComplete(r.tests[0]) {
-		t.Errorf("the hunt took %v; omissions: %v", took, r.Incomplete)
+	sc := byDefault(2)
+	if r := resultOf(sc, play(sc, []time.Duration{time.Hour, time.Millisecond})); r.took > r.settings.Time+time.Minute || r.checkComplete(r.tests[0]) {
+		t.Errorf("the hunt took %v; omissions: %v", r.took, r.Incomplete)
 	}
 }
 
 func TestShortenedTestsAreSummarized(t *testing.T) {
 	costs := slices.Repeat([]time.Duration{time.Second}, 60)
-	r := byDefault(len(costs))
-	r.settings.Default = false // as with -seeds=100
-	for i, test := range r.tests {
+	sc := byDefault(len(costs))
+	sc.settings.Default = false // as with -seeds=100
+	for i, test := range sc.tests {
 		test.name = fmt.Sprint("Test", i)
 	}
-	play(r, costs)
-	r.judge()
-	r.conclude()
+	r := resultOf(sc, play(sc, costs))
 	var b strings.Builder
 	if err := r.Print(&b); err != nil || r.Status != Incomplete || len(r.Incomplete) < 60 || strings.Contains(b.String(), "Test7") ||
 		!regexp.MustCompile(`60 tests had \d+( to \d+)? of 100 seeds; -time=\w+ would`).MatchString(b.String()) {

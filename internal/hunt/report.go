@@ -1,0 +1,126 @@
+package hunt
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/report/sarif"
+)
+
+// A Report is the output of dst hunt -json. Released fields keep their names and meaning.
+type Report struct {
+	Status     Status        `json:"status"`
+	Incomplete []ci.Omission `json:"incomplete"`
+
+	Flaky     []*ci.Finding `json:"flaky"`     // fail under some seeds, and again when those are run again
+	Races     []*ci.Finding `json:"races"`     // reports of the race detector
+	Ordered   []*ci.Finding `json:"ordered"`   // fail only after other tests
+	Left      []*ci.Finding `json:"left"`      // goroutines that still wait for others after the test, under some seeds
+	Undecided []*ci.Finding `json:"undecided"` // fail, but not again under the same seed
+	Simulated []*ci.Finding `json:"simulated"` // fail under every seed
+	Unbuilt   []string      `json:"unbuilt"`   // packages whose tests do not build or start
+	Unended   []string      `json:"unended"`   // tests that did not run under all seeds, and why
+	Totals    Totals        `json:"totals"`
+
+	TimingSensitive []*ci.Finding       `json:"timingSensitive"`  // fail only under stalls beyond the default bound
+	Faults          []*ci.Finding       `json:"faults,omitempty"` // bugs in the handling of errors, with Settings.Faults
+	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
+	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
+}
+
+// Totals count tests by what became of them.
+type Totals struct {
+	Packages   int     `json:"packages"`
+	Tests      int     `json:"tests"`
+	Clean      int     `json:"clean"`
+	Forced     int     `json:"forced"` // always 0; kept for programs that read it
+	Skipped    int     `json:"skipped"`
+	Unfinished int     `json:"unfinished"`
+	Seeds      int     `json:"seeds"`
+	Seconds    float64 `json:"seconds"`
+
+	TimingSensitive int `json:"timingSensitive,omitempty"` // among the clean ones
+
+	Faults *FaultTotals `json:"faults,omitempty"`
+
+	// These describe the tests that ran out of time.
+	Shortened     int     `json:"shortened,omitempty"`
+	FewestSeeds   uint64  `json:"fewestSeeds,omitempty"`   // of one of them
+	SecondsForAll float64 `json:"secondsForAll,omitempty"` // about the -time that gives them all their seeds
+}
+
+// FaultTotals count the fault points of non-test code.
+type FaultTotals struct {
+	Points      int `json:"points"`
+	Tried       int `json:"tried"`
+	Chains      int `json:"chains"` // distinct call chains among the points
+	ChainsTried int `json:"chainsTried"`
+	Runs        int `json:"runs"`
+	Unjudged    int `json:"unjudged"` // runs without a verdict, which make the hunt incomplete
+	LeftOut     int `json:"leftOut"`  // points of test code, which Points does not count
+}
+
+// A Status is the overall outcome of a hunt.
+type Status string
+
+// The outcomes. Failed takes precedence over Incomplete.
+const (
+	Clean      Status = "clean"      // the requested work ran and found nothing new
+	Failed     Status = "failed"     // there is a flaky, order-dependent or racy test, or a mishandled error, that the baseline lacks
+	Incomplete Status = "incomplete" // some of the requested work was not done
+)
+
+// ExitCode returns the command's exit status. Status 2 is for usage errors.
+func (s Status) ExitCode() int {
+	switch s {
+	case Clean:
+		return 0
+	case Failed:
+		return 1
+	default:
+		return 3
+	}
+}
+
+const (
+	manual       = "https://" + gocmd.Module + "/blob/main/docs/hunting.md"
+	faultsManual = "https://" + gocmd.Module + "/blob/main/docs/error-handling.md"
+)
+
+const (
+	raceRule   = "race"
+	timingRule = "timing"
+	faultRule  = "fault"
+)
+
+// kinds returns the lists of findings. Baselines name a kind by its rule's ID.
+func (r *Report) kinds() []ci.Kind {
+	return []ci.Kind{
+		{Findings: r.Flaky, Rule: sarif.Rule{ID: "flaky", Level: sarif.Error, URL: manual, Title: "A test fails under some schedules",
+			Help: "The test passes under some seeds and fails reproducibly under others, so the test or the code depends on " +
+				"goroutine order, random numbers, map order or the time. The command in the message reproduces the failure."}},
+		{Findings: r.Races, Rule: sarif.Rule{ID: raceRule, Level: sarif.Error, URL: manual, Title: "A test has a data race",
+			Help: "Two goroutines access the same memory without synchronization, and at least one of them writes. " +
+				"The command in the message prints the report of the race detector."}},
+		{Findings: r.Ordered, Prefix: "after other tests: ", Rule: sarif.Rule{ID: "order", Level: sarif.Error, URL: manual, Title: "A test fails after other tests",
+			Help: "The test passes alone and fails in one process with other tests of its package. Look for state that they share, " +
+				"such as package variables or files. The command in the message reproduces the failure."}},
+		{Findings: r.Faults, Rule: sarif.Rule{ID: faultRule, Level: sarif.Error, URL: faultsManual, Title: "An error is mishandled",
+			Help: "When one request or file operation fails, non-test code hangs, panics, leaks a resource or applies a request twice. " +
+				"The command in the message reproduces that."}},
+		{Findings: r.Left, Prefix: "goroutine leak: ", Rule: sarif.Rule{ID: "left", Level: sarif.Warning, URL: manual, Title: "Goroutines leak under some schedules",
+			Help: "Under some seeds, a goroutine was still blocked on this line ten seconds after the test. " +
+				"Check that it can exit when its peer has gone."}},
+		{Findings: r.TimingSensitive, Prefix: "timing-sensitive: ", Rule: sarif.Rule{ID: timingRule, Level: sarif.Warning, URL: manual, Title: "A test fails under a long stall",
+			Help: "The test failed only when a goroutine was stalled for longer than on most busy machines, as under a CPU quota. " +
+				"Widen its timeout, or wait for an event instead of sleeping. The command in the message reproduces the failure."}},
+		{Findings: r.Undecided, Prefix: "not reproduced: ", Omits: ci.NotReproduced, Rule: sarif.Rule{ID: "undecided"}},
+		{Findings: r.Simulated, Prefix: "fails under every seed: ", Omits: ci.AlwaysFails, Rule: sarif.Rule{ID: "simulated"}},
+	}
+}
+
+func (r *Report) findings() []*ci.Finding {
+	return slices.Concat(r.Flaky, r.Races, r.Ordered, r.Left, r.Undecided, r.Simulated, r.Faults)
+}
