@@ -4,9 +4,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -19,16 +22,20 @@ func (w *World) newChaos(c Chaos) *chaos.Engine {
 	engine, err := chaos.New(chaosWorld{w}, w.sw, w.net, w.trackPoints(), w.chaos, chaos.Config{
 		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
 		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), Degraded: c.Degraded,
-		KeepsDamage: slices.ContainsFunc(w.workloads, func(c *Clients) bool { return c.load.Checks&(Recovers|NoLeaks) != 0 }),
+		KeepsDamage: w.checker.Has(workload.Recovers | workload.NoLeaks),
 		Listed:      listedFaults(w.request.Plan), Scenario: w.request.Scenario,
 	})
 	if err != nil {
 		panic("dst: Chaos: " + err.Error())
 	}
-	w.chaos.Tally(&w.out.Faults)
-	w.chaos = engine
+	w.setChaos(engine)
 	engine.SetDefaults()
 	return engine
+}
+
+func (w *World) setChaos(engine *chaos.Engine) {
+	w.chaos.Tally(&w.out.Faults)
+	w.chaos = engine
 }
 
 // listedFaults returns the faults that a plan keeps, or nil if it is nil or keeps all.
@@ -37,6 +44,37 @@ func listedFaults(p *sched.Plan) []sched.Decision {
 		return nil
 	}
 	return slices.DeleteFunc(append([]sched.Decision{}, p.Keep...), func(d sched.Decision) bool { return d.Choice != sched.ChooseFault })
+}
+
+// trackPoints starts to name fault points, unless it has. It is called in kernel context.
+func (w *World) trackPoints() *track.Tracker {
+	if w.points == nil {
+		w.points = track.New(w.net)
+		w.points.Visited, w.points.Locate, w.points.History = w.visited, w.request.Points, w.out.History
+		w.sys.trackPoints(w.points)
+	}
+	return w.points
+}
+
+// visited passes a visit to a hunt, to the test's scenarios, and then to Chaos.
+func (w *World) visited(v *track.Visit, verdict *point.Verdict) {
+	if w.hooks.Visited != nil {
+		w.hooks.Visited(v, verdict)
+	}
+	w.scenarios.Visit(v, verdict)
+	if w.chaos.Running() {
+		w.chaos.Visit(v, verdict)
+	}
+}
+
+// closePoints is called when an attempt at the run has ended.
+func (w *World) closePoints() {
+	if w.points == nil {
+		return
+	}
+	if w.points.Close(); w.request.Points {
+		w.out.Points = w.points.Tallies()
+	}
 }
 
 // chaosWorld implements [chaos.World].
@@ -49,7 +87,7 @@ func (c chaosWorld) Probe(injected bool)             { c.w.probe(trial.Site{Kind
 
 func (c chaosWorld) FaultBegan(f chaos.Fault) {
 	c.w.supervisor.Fault(false)
-	c.w.injector.faults++
+	c.w.checker.ChaosFault()
 	if r := c.w.recorder; r != nil {
 		r.FaultBegan(f.Number, event.Event{Kind: event.Fault, Fault: f.Kind, Class: f.Class, Hosts: f.Hosts, Text: f.Text})
 	}
@@ -94,7 +132,38 @@ func (c chaosWorld) Kill(host chaos.Host, power bool, number int) {
 	}
 }
 
-// chaosHost implements [chaos.Host].
+// scriptWorld implements [script.World].
+type scriptWorld struct{ chaosWorld }
+
+func (s scriptWorld) Go(f func())         { s.w.body.Go(f) }
+func (s scriptWorld) AwaitRecovery()      { s.w.awaitRecovery() }
+func (s scriptWorld) Warn(message string) { s.w.warn(message) }
+
+func (scriptWorld) Interrupt(host chaos.Host, kind point.Kind) (await func()) {
+	switch h := host.(chaosHost).h; kind {
+	case point.Crash:
+		h.Crash()
+	case point.PowerLoss:
+		h.PowerLoss()
+	case point.Pause:
+		h.Pause()
+	case point.Stop:
+		if t := h.beginStop(); t != nil {
+			return func() { t.park("a scenario's Stop") }
+		}
+	}
+	return nil
+}
+
+func (scriptWorld) Restore(host chaos.Host, kind point.Kind) {
+	if h := host.(chaosHost).h; kind == point.Pause {
+		h.resume()
+	} else {
+		h.revive()
+	}
+}
+
+// chaosHost implements [chaos.Host] and, with the methods in clients_adapter.go, [workload.Host].
 type chaosHost struct {
 	*machine
 	h *Host

@@ -4,8 +4,47 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
+)
+
+// Checks is a set of ready-made checks, for [Workload.Checks]:
+//
+//	dst.AllChecks                  // what every service owes its users
+//	dst.AllChecks &^ dst.Deadlines // for a client that takes no context
+//
+// The checks that wait do so for [Workload.Patience]. Time does not count while TCP has yet to give
+// up on a broken connection, which can take a quarter of an hour.
+type Checks uint32
+
+const (
+	// Returns checks that every operation has returned after the faults.
+	Returns = Checks(workload.Returns)
+
+	// Deadlines checks that every operation returns within 5 seconds of its context's deadline. Time
+	// does not count while a host on which it runs is paused, or while Chaos affects that host's disk.
+	Deadlines = Checks(workload.Deadlines)
+
+	// Recovers checks that the service is as good after the faults as without them. Each operation must
+	// succeed again for each client, and under concurrent load no error may last that a fault-free run
+	// does not have. Some seeds check that with only one or two operations: see [Workload.FixedMix].
+	Recovers = Checks(workload.Recovers)
+
+	// NoLeaks checks, when the body has returned, that no host leaks goroutines, connections or files.
+	// If a host holds more than before the faults, the check repeats the workload and the faults: a pool
+	// levels off, and a leak keeps growing. What nothing can wake or close any more is a leak at once.
+	// [AllowLeak] exempts a function. Hosts of [Command] and ready-made servers are not checked. For
+	// [Executable], only descriptors are.
+	NoLeaks = Checks(workload.NoLeaks)
+
+	// Stops checks, last, that [Host.Stop] ends each host with a main within its [Host.StopTimeout], and
+	// without an error or a nonzero status. Hosts stop in the reverse order of their declaration. Those
+	// of [Command] and ready-made servers are left out.
+	Stops = Checks(workload.Stops)
+
+	// AllChecks holds all of the checks above.
+	AllChecks = Returns | Deadlines | Recovers | NoLeaks | Stops
 )
 
 // A check is something that has to hold always.
@@ -90,8 +129,7 @@ func (w *World) finalChecks() {
 	checks := w.checks
 	sched.Leave()
 	if !w.broken(checks) {
-		w.checkHosts()
-		w.checkWorkloads()
+		w.checker.Finish()
 		w.checkScenarios()
 	}
 }
@@ -151,4 +189,33 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		}
 		time.Sleep(min(pause, left)) //dst:ignore wallclock virtual: it runs in a world
 	}
+}
+
+// Within calls f, and fails the seed as [World.Fatalf] does if f has not returned after d of virtual
+// time. The failure shows where f is blocked. Name says what f does, such as "Close":
+//
+//	w.Within("Close", time.Minute, func() { client.Close() })
+//
+// It is no failure if the caller's process ends first.
+func (w *World) Within(name string, d time.Duration, f func()) {
+	w.in()
+	failure := failedCheck(fmt.Sprintf("%q has not returned after %v", name, d))
+	failure.Kind, failure.Name = event.TimedOut, event.Shape(name)
+	defer w.beginCheck(openWithin)()
+	var timer sched.Event
+	sched.Enter()
+	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()
+	w.sw.Schedule(&timer, w.sw.Now()+int64(min(max(d, 0), longestWait)), fire(func() {
+		if !p.Dead() {
+			w.fail(w.blame(failure, goroutine))
+			w.stop()
+		}
+	}))
+	sched.Leave()
+	defer func() {
+		sched.Enter()
+		defer sched.Leave()
+		w.sw.Cancel(&timer)
+	}()
+	f()
 }

@@ -5,17 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
-	"sync"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/check/recovery"
-	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/trial"
-	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -110,40 +103,8 @@ func checkOps(ops []Op) error {
 
 // Clients controls the workload that [Host.Clients] started.
 type Clients struct {
-	h      *Host
-	load   Workload
-	ops    mix
-	subset mix    // see drawSubset
-	number uint64 // among the world's workloads, from 1
-	origin *task  // the call of Host.Clients
-	timetable
-	running sync.WaitGroup
-
-	// These fields are used in kernel context.
-	end      time.Duration // Stop makes it earlier
-	overtime time.Duration // until when Chaos excuses the lack of a success
-	vouched  bool          // an operation succeeded, or minimization dropped one that might have
-
-	goodTurns, badTurns int // see count
-
-	narrowed  bool            // the subset has replaced ops
-	counted   bool            // the test has called Succeeded for an operation outside the subset
-	minimized bool            // a turn was dropped
-	noted     int             // the last round of notePools
-	inFlight  int             // operations that a client waits for
-	usual     recovery.Errors // that have preceded the first fault
-
-	lastID    int        // the highest so far
-	abandoned []*attempt // that a client has given up on
-	checked   bool       // see checkRecovery
-}
-
-// An operation is an Op with its results, which are used in kernel context.
-type operation struct {
-	Op
-	succeeded, failed int
-	lastError         string
-	late, hangs       bool // a known failure has said so
+	w     *World
+	state *workload.Clients
 }
 
 // Clients starts concurrent clients on the host and returns at once; [Clients.Wait] blocks until
@@ -160,20 +121,11 @@ type operation struct {
 func (h *Host) Clients(load Workload, ops ...Op) *Clients {
 	h.w.in()
 	c := h.newClients(newTask(taskDo), load, ops)
-	if c.number == h.w.terms.alone {
-		c.tryAlone()
-	}
-	if c.load.Checks&NoLeaks != 0 {
-		c.warmUp()
-	}
-	c.begin()
-	for client := range c.load.Clients {
-		c.running.Go(func() { c.runClient(client) })
-	}
-	return c
+	c.Start()
+	return &Clients{h.w, c}
 }
 
-func (h *Host) newClients(origin *task, load Workload, ops []Op) *Clients {
+func (h *Host) newClients(origin *task, load Workload, ops []Op) *workload.Clients {
 	sched.Enter()
 	defer sched.Leave()
 	if caller := h.w.hostOf(sched.CurrentProcess()); caller != nil {
@@ -187,109 +139,38 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *Clients {
 	if load.Checks&NoLeaks != 0 && h.w.chaos.Running() {
 		panic("dst: Clients: NoLeaks compares with a state before the faults, but Chaos is running; call Clients before World.Chaos, or use Checks: dst.AllChecks &^ dst.NoLeaks")
 	}
-	c := &Clients{h: h, load: load, lastID: len(h.w.workloads) * idsPerWorkload, origin: origin, end: longestWait}
+	var operations []workload.Op
 	for _, op := range ops {
-		op.Weight = cmp.Or(op.Weight, 1)
-		c.ops = append(c.ops, &operation{Op: op})
+		do := func(ctx context.Context, c workload.Call) error { return op.Do(ctx, Call(c)) }
+		operations = append(operations, workload.Op{Name: op.Name, Weight: cmp.Or(op.Weight, 1), Do: do})
 	}
-	h.w.workloads = append(h.w.workloads, c)
-	c.number, c.usual = uint64(len(h.w.workloads)), recovery.Errors{}
-	maps.Copy(c.usual, h.w.terms.usual)
-	if c.subset = c.drawSubset(); c.number == 1 {
-		h.w.seen.errors = recovery.Errors{}
-	}
-	if earlier := h.w.terms.replaces; earlier != "" && c.number == 1 {
-		h.w.event(nil, "this run replaces one whose failure a check's own experiment may have caused: %s", earlier)
-	}
+	c := h.w.checker.Add(chaosHost{h.m, h}, origin.caller, workload.Config{
+		Clients: load.Clients, Until: load.Until, Interval: load.Interval, Timeout: load.Timeout,
+		Checks: workload.Checks(load.Checks), Patience: load.Patience, FixedMix: load.FixedMix,
+	}, operations)
 	// A process's first goroutine gets special random numbers, so it must not be an operation.
 	origin.method = "Clients"
 	h.do(origin, func() {})
 	return c
 }
 
-// begin starts the first round.
-func (c *Clients) begin() {
-	sched.Enter()
-	defer sched.Leave()
-	now := c.h.w.sw.Elapsed()
-	c.reserved, c.start, c.end, c.vouched = c.lastID, now, now+c.load.Until, false
-	if c.h.w.terms.faultFree { // the body may wait for the effect of a fault forever
-		c.h.w.sw.SetLimit(min(c.end+2*c.load.Patience+time.Hour, longestWait))
-	}
-}
-
-// active reports whether clients still start operations. It is called in kernel context.
-func (c *Clients) active() bool { return c.h.w.sw.Elapsed() < c.end }
-
 // Wait blocks until all clients have finished. If no operation succeeded, the seed ends as with
 // [World.Fatalf]. With [Workload.Checks], Wait then blocks like [Faults.Wait], and makes the checks
 // [Returns] and [Recovers].
 func (c *Clients) Wait() {
-	c.h.w.in()
-	c.running.Wait()
-	c.checkRecovery()
-	if f, failed := c.noSuccess(); failed {
-		c.h.w.fatal(f)
-	}
+	c.w.in()
+	c.state.Wait()
 }
 
 // Stop ends the workload early, as if Until had passed, and then blocks like [Clients.Wait].
 func (c *Clients) Stop() {
-	c.h.w.in()
-	sched.Enter()
-	c.end = min(c.end, c.h.w.sw.Elapsed())
-	sched.Leave()
-	c.Wait()
+	c.w.in()
+	c.state.Stop()
 }
 
 // Succeeded returns how often the named operation has returned nil so far, including the calls that
 // [Workload.Checks] makes. It panics if the workload has no such operation.
 func (c *Clients) Succeeded(name string) int {
-	c.h.w.in()
-	sched.Enter()
-	defer sched.Leave()
-	i := slices.IndexFunc(c.ops, func(op *operation) bool { return op.Name == name })
-	if i < 0 {
-		panic(fmt.Sprintf("dst: Succeeded: expected the Name of an Op, such as %q, found %q", c.ops[0].Name, name))
-	}
-	c.counted = c.counted || !slices.Contains(c.subset, c.ops[i])
-	return c.ops[i].succeeded
-}
-
-// checkWorkloads runs when the body has returned. It lets the sweep notice workloads that mostly
-// failed, and checks those that the body did not wait for.
-func (w *World) checkWorkloads() {
-	sched.Enter()
-	workloads := w.workloads
-	for _, c := range workloads {
-		// Without any success the seed fails, unless one of Recovers has vouched for the workload.
-		exempt := c.goodTurns == 0 && (c.load.Checks&Recovers == 0 || c.badTurns == 0)
-		w.probe(trial.Site{Kind: probing.Workload, Name: c.h.name}, c.badTurns < 9*c.goodTurns || exempt)
-	}
-	sched.Leave()
-	for _, c := range workloads {
-		if f, failed := c.noSuccess(); failed {
-			f.Message += "; the body returned without calling Clients.Wait"
-			w.report(true, f)
-		}
-	}
-}
-
-// noSuccess returns a failure if no operation has succeeded.
-func (c *Clients) noSuccess() (f event.Failure, failed bool) {
-	sched.Enter()
-	defer sched.Leave()
-	if c.vouched {
-		return f, false
-	}
-	var errs []string
-	for _, op := range c.ops {
-		if op.failed > 0 {
-			errs = append(errs, fmt.Sprintf("%q failed %s, last with: %s", op.Name, text.Count(op.failed, "time"), op.lastError))
-		}
-	}
-	const name = "no operation succeeded"
-	f = c.failure(name, "%s: %s", name, cmp.Or(strings.Join(errs, "; "), "none has finished"))
-	f.Kind = event.FailedCheck
-	return f, true
+	c.w.in()
+	return c.state.Succeeded(name)
 }

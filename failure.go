@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
@@ -55,6 +56,13 @@ func (w *World) keep(f event.Failure) {
 		w.failing()
 	}
 	w.out.Fail(f)
+}
+
+// note adds a line to the report of a failure, unless it has that line.
+func (w *World) note(text string) {
+	if !slices.Contains(w.out.Notes, text) {
+		w.out.Notes = append(w.out.Notes, text)
+	}
 }
 
 // failing records the blocked goroutines at the first failure. It is called in kernel context.

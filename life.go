@@ -109,8 +109,8 @@ func (h *Host) terminate() {
 		b.Stopping = true
 		b.Disrupt()
 		h.w.sw.Schedule(&b.timer, h.w.sw.Now()+int64(grace), fire(func() {
-			if b.overdue != nil {
-				b.overdue()
+			if b.Overdue != nil {
+				b.Overdue()
 			}
 			h.w.event(h, "has not ended %v after %s, and is killed", grace, h.stopSignalName())
 			h.kill(life.Ending{Cause: life.Overdue, Text: fmt.Sprintf("outlasted %s by %v and was killed", h.stopSignalName(), grace)})

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/limit"
@@ -198,4 +199,25 @@ func (c *config) resolveLimits() error {
 	asked, err := limit.Parse(os.Getenv(limit.Variable))
 	c.resources = limit.Defaults().With(c.resources).With(asked)
 	return err
+}
+
+// AllowLeak exempts one function from [NoLeaks], for resources that grow with the data by design:
+//
+//	dst.Run(t, body, dst.AllowLeak("broker.(*Broker).newTopic"))
+//
+// It covers the goroutines that the function starts or that are blocked within it, and the files and
+// sockets that are opened within it. Name the function as a failure does.
+// The option may be repeated. AllowLeak panics if the name has no package.
+func AllowLeak(function string) Option {
+	if pkg, name, _ := strings.Cut(function, "."); pkg == "" || name == "" || strings.Contains(function, " ") {
+		panic(fmt.Sprintf(`dst: AllowLeak(%q): expected a function with its package, such as "broker.(*Broker).newTopic"; copy it from the failure`, function))
+	}
+	return func(c *config) { c.allowedLeaks = new(append(c.allowedFunctions(), function)) }
+}
+
+func (c *config) allowedFunctions() []string {
+	if c.allowedLeaks == nil {
+		return nil
+	}
+	return *c.allowedLeaks
 }

@@ -8,8 +8,121 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/script"
 	"github.com/dstkit/dst/sched"
 )
+
+// A Point is a moment in a host's work, just before or after it sends or receives a message or uses
+// a file. [World.At] scripts a fault there. The flag -dst.points lists the points of a test.
+//
+// A point selects messages and files by a pattern, in which "*" or "{name}" stands for any text
+// without a slash, and "{name...}" for any text:
+//
+//	kv.AfterResponse("PUT /{key}")          // HTTP
+//	kv.AfterRequest("/store.KV/Put")        // gRPC
+//	api.BeforeRequest("INSERT INTO orders") // SQL: a verb and the first table
+//	api.BeforeRequest("COMMIT").To("db")
+//	kv.BeforeFile(dst.FileSync, "*.log")    // in any directory
+//
+// A pattern for a message may leave out the last words of its name, and "*" selects all messages.
+// A response has the name of its request. Messages between two sockets of one host have no points.
+type Point struct {
+	host *Host
+	step point.Step
+}
+
+// A FileOp is an operation on a file, for [Host.BeforeFile] and [Host.AfterFile].
+type FileOp uint16
+
+// The operations on files.
+const (
+	FileCreate   = FileOp(point.Create)   // a new file, directory or link
+	FileTruncate = FileOp(point.Truncate) // also opening an existing file with O_TRUNC
+	FileWrite    = FileOp(point.Write)
+	FileSync     = FileOp(point.Sync)   // of a file or a directory
+	FileRename   = FileOp(point.Rename) // the pattern applies to the new path
+	FileRemove   = FileOp(point.Remove)
+	FileRead     = FileOp(point.Read) // only for BeforeFile
+)
+
+// BeforeRequest returns the point at which the host is about to send a request or a datagram.
+func (h *Host) BeforeRequest(pattern string) Point {
+	return h.point(point.Place{Op: point.Send, Pattern: pattern})
+}
+
+// AfterRequest returns the point at which the host has just sent or received a request or a datagram.
+func (h *Host) AfterRequest(pattern string) Point {
+	return h.point(point.Place{After: true, Op: point.Messages, Pattern: pattern})
+}
+
+// BeforeResponse returns the point at which the host is about to send the response to a request.
+func (h *Host) BeforeResponse(pattern string) Point {
+	return h.point(point.Place{Op: point.Send, Response: true, Pattern: pattern})
+}
+
+// AfterResponse returns the point at which the host has just sent or received the response to a request.
+func (h *Host) AfterResponse(pattern string) Point {
+	return h.point(point.Place{After: true, Op: point.Messages, Response: true, Pattern: pattern})
+}
+
+// AfterConnect returns the point at which the host has just begun to open a TCP connection to a
+// server, whose name may be a pattern.
+func (h *Host) AfterConnect(server string) Point {
+	return h.point(point.Place{After: true, Op: point.Connect, Pattern: server})
+}
+
+// BeforeFile returns the point at which the host is about to perform an operation on a file. A
+// pattern that does not start with a slash selects the last elements of a path.
+func (h *Host) BeforeFile(op FileOp, pattern string) Point {
+	return h.point(point.Place{Op: op.check(point.Changes | point.Read), Pattern: pattern})
+}
+
+// AfterFile is like [Host.BeforeFile], for the point at which the operation has just succeeded.
+func (h *Host) AfterFile(op FileOp, pattern string) Point {
+	return h.point(point.Place{After: true, Op: op.check(point.Changes), Pattern: pattern})
+}
+
+func (op FileOp) check(allowed point.Op) point.Op {
+	if op == 0 || op&(op-1) != 0 || point.Op(op)&^allowed != 0 {
+		panic(fmt.Sprintf("dst: expected one operation such as dst.FileSync, found %#x; dst.FileRead is only for BeforeFile", uint16(op)))
+	}
+	return point.Op(op)
+}
+
+func (h *Host) point(p point.Place) Point {
+	if p.Host = h.name; p.Pattern == "" {
+		panic(fmt.Sprintf(`dst: expected a pattern for a point of host %q, found an empty one; "*" selects everything`, h.name))
+	}
+	return Point{h, point.Step{Place: p}}
+}
+
+// To narrows a point to the messages that its host sends to another host, whose name may be a pattern.
+func (p Point) To(host string) Point { return p.towards("To", point.Send, host) }
+
+// From narrows a point to the messages that its host has received from another host, whose name may
+// be a pattern. It applies to [Host.AfterRequest] and [Host.AfterResponse].
+func (p Point) From(host string) Point { return p.towards("From", point.Receive, host) }
+
+func (p Point) towards(method string, op point.Op, peer string) Point {
+	if p.step.Op&op == 0 {
+		panic(fmt.Sprintf("dst: %s: expected a point at which a host %v a message, found the point %v", method, op, p))
+	}
+	p.step.Op, p.step.Peer = op, peer
+	return p
+}
+
+// Nth selects the nth time that the host gets to the point, instead of the first. It panics if n is
+// not positive.
+func (p Point) Nth(n int) Point {
+	if n < 1 {
+		panic(fmt.Sprintf("dst: Nth(%d): expected at least 1", n))
+	}
+	p.step.Nth = n
+	return p
+}
+
+// String returns a text such as `before kv syncs "state.json"`.
+func (p Point) String() string { return p.step.Place.String() }
 
 // A Scenario scripts one fault at a [Point]. Its methods choose the fault, and return the scenario:
 //
@@ -18,31 +131,9 @@ import (
 // Call them in one statement with [World.At], before the point can be reached. They panic if the
 // fault does not fit the point, or if the scenario already has one.
 type Scenario struct {
-	w        *World
-	host     *Host // of the point
-	place    event.Frame
-	previous *Scenario // of Then, or nil
-
-	// These fields are used in kernel context.
-	trigger point.Trigger
-	fault   string // the name of the method that chose it, or ""
-	do      func()
-	others  []string // of Partition
-	counts  bool     // its visits go to Outcome.Visits
-	phase   phase
-	latest  uint64 // the number of the last call at a point before the fault began
-	misfit  string // why the fault could not happen, or ""
-	over    chan struct{}
+	w     *World
+	state *script.Scenario
 }
-
-// A phase says how far a scenario has come.
-type phase uint8
-
-const (
-	awaiting phase = iota // its point
-	due                   // its fault has yet to begin
-	begun
-)
 
 // At starts a scenario, which waits for the next time that a host gets to p. The host's call is
 // suspended there until the fault has begun, so that the fault hits exactly that point.
@@ -52,20 +143,17 @@ const (
 func (w *World) At(p Point) *Scenario { return w.newScenario(p, nil) }
 
 // Then starts a further scenario, which waits for p from the moment that this one's fault begins.
-func (s *Scenario) Then(p Point) *Scenario { return s.w.newScenario(p, s) }
+func (s *Scenario) Then(p Point) *Scenario { return s.w.newScenario(p, s.state) }
 
-func (w *World) newScenario(p Point, previous *Scenario) *Scenario {
+func (w *World) newScenario(p Point, previous *script.Scenario) *Scenario {
 	w.in()
 	if p.host == nil || p.host.w != w {
 		panic(`dst: At: expected a point of a host of this world, such as w.Host("kv").AfterResponse("PUT /{key}")`)
 	}
-	s := &Scenario{w: w, host: p.host, place: event.Innermost(event.Callers()), previous: previous, over: make(chan struct{})}
+	place := event.Innermost(event.Callers())
 	sched.Enter()
 	defer sched.Leave()
-	s.trigger.Step = p.step
-	w.trackPoints()
-	w.scenarios = append(w.scenarios, s)
-	return s
+	return &Scenario{w, w.scenarios.Add(w.trackPoints(), p.step, place, previous)}
 }
 
 // edit changes the scenario's step for a method.
@@ -73,28 +161,22 @@ func (s *Scenario) edit(method string, change func(*point.Step)) *Scenario {
 	s.w.in()
 	sched.Enter()
 	defer sched.Leave()
-	if s.phase != awaiting {
-		panic(fmt.Sprintf("dst: %s: the point %v has already been reached; call %s in the same statement as At", method, s.trigger.Place, method))
-	}
-	step := s.trigger.Step
-	change(&step)
-	if err := step.Check(); err != nil {
+	if err := s.state.Edit(method, change); err != nil {
 		panic(fmt.Sprintf("dst: %s: %v", method, err))
 	}
-	s.trigger.Step = step
 	return s
 }
 
 // choose sets the scenario's fault.
 func (s *Scenario) choose(method string, kind point.Kind, change func(*point.Step)) *Scenario {
 	return s.edit(method, func(step *point.Step) {
-		if s.fault != "" {
-			panic(fmt.Sprintf("dst: %s: the scenario already has the fault %s; add another with Then, or combine several in Do", method, s.fault))
+		if s.state.Fault != "" {
+			panic(fmt.Sprintf("dst: %s: the scenario already has the fault %s; add another with Then, or combine several in Do", method, s.state.Fault))
 		}
 		if !kind.OnCall() && !kind.OnConnection() { // it cannot wait for a stall under a lock to end
 			s.w.sw.StallUnderLocks(false)
 		}
-		if s.fault, step.Kind = method, kind; change != nil {
+		if s.state.Fault, step.Kind = method, kind; change != nil {
 			change(step)
 		}
 	})
@@ -114,7 +196,7 @@ func (s *Scenario) Pause() *Scenario { return s.choose("Pause", point.Pause, nil
 
 // Partition cuts the links between the host and some others, or all others if none is given.
 func (s *Scenario) Partition(from ...string) *Scenario {
-	return s.choose("Partition", point.Partition, func(*point.Step) { s.others = s.w.mustExist("Partition", from) })
+	return s.choose("Partition", point.Partition, func(*point.Step) { s.state.Others = s.w.mustExist("Partition", from) })
 }
 
 // Reset resets the connection of the point's message, as [simnet.Connection.Reset] does.
@@ -160,7 +242,12 @@ func (s *Scenario) Do(f func()) *Scenario {
 	if f == nil {
 		panic("dst: Do: expected a function, found nil")
 	}
-	return s.choose("Do", point.Custom, func(*point.Step) { s.do = f })
+	return s.choose("Do", point.Custom, func(*point.Step) {
+		s.state.Do = func() {
+			defer s.w.beginCheck(openDo)()
+			f()
+		}
+	})
 }
 
 // For ends a crash, power loss, stop, pause or partition after d: the host boots or resumes, or the
@@ -200,27 +287,22 @@ func (w *World) lookup(name string) *Host {
 	return nil
 }
 
-// scenarioPatience is how long Scenario.Wait waits for a point, in virtual time.
-const scenarioPatience = 10 * time.Minute
-
 // Wait blocks until the fault has happened, and has ended if it has a duration; likewise for the
 // scenarios before it. It then waits for restarted hosts as [Faults.Wait] does. If the point is not
 // reached within ten minutes of virtual time, the seed ends as with [World.Fatalf].
 func (s *Scenario) Wait() {
 	s.w.in()
-	if s.previous != nil {
-		s.previous.Wait()
+	if f := s.state.Wait(); f != nil {
+		s.w.fatal(*f)
 	}
-	select {
-	case <-s.over:
-	case <-time.After(scenarioPatience): //dst:ignore wallclock virtual: it runs in a world
-		f, failed, reached := s.verdict()
-		if !reached && failed {
-			s.w.fatal(f)
-		} else if !reached {
-			return
-		}
-		<-s.over
+}
+
+// checkScenarios runs when the body has returned, and reports the first scenario that has not happened.
+func (w *World) checkScenarios() {
+	sched.Enter()
+	failed := w.failed
+	sched.Leave()
+	if f := w.scenarios.Missed(); f != nil && !failed {
+		w.report(true, *f)
 	}
-	s.w.awaitRecovery()
 }

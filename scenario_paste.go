@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/script"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -28,29 +29,30 @@ func (w *World) pasteScenario() bool {
 	if lines.Latency {
 		w.net.SetDefault(simnet.Link{Latency: simnet.Uniform(point.MinLatency, point.MaxLatency)})
 	}
+	var previous *script.Scenario
 	for _, step := range lines.Steps {
 		if step.Peer == "" && step.After && step.Op&point.Messages != 0 { // only To and From select a direction
 			step.Op = point.Messages
 		}
-		s := w.newScenario(Point{w.Host(step.Host), point.Step{Place: step.Place, Nth: step.Nth}}, w.paste.last)
+		s := w.newScenario(Point{w.Host(step.Host), point.Step{Place: step.Place, Nth: step.Nth}}, previous)
 		if step.Later > 0 {
 			s.Later(step.Later)
 		}
-		s.pasteFault(step.Action)
-		w.paste.last = s
+		s.pasteFault(step.Host, step.Action)
+		w.paste.last, previous = s, s.state
 	}
 	return true
 }
 
-func (s *Scenario) pasteFault(a point.Action) {
+func (s *Scenario) pasteFault(host string, a point.Action) {
 	near, far := point.Sides(a.Links)
 	switch k := a.Kind; {
 	case k == "":
 		sched.Enter()
 		defer sched.Leave()
-		s.counts = true
+		s.state.Counts = true
 	case k == point.Partition && len(a.Links) == 2*len(near)*len(far):
-		if slices.Contains(far, s.host.name) {
+		if slices.Contains(far, host) {
 			near, far = far, near
 		}
 		s.Partition(far...).On(near...).For(a.For)

@@ -12,11 +12,12 @@ import (
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/check/antithesis"
 	"github.com/dstkit/dst/internal/check/life"
-	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event/record"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point/track"
+	"github.com/dstkit/dst/internal/fault/script"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 	"github.com/dstkit/dst/simrand"
@@ -49,27 +50,16 @@ type World struct {
 	out       trial.Outcome  // what there is to tell
 	chaos     *chaos.Engine  // the last, or nil
 	points    *track.Tracker // nil until Chaos or a scenario needs it
-	scenarios []*Scenario
+	scenarios *script.Scenarios
 	paste     paste
 	checks    []check
 	probes    map[trial.Site]*probed // that the run came across
 
 	supervisor life.Supervisor
-	workloads  []*Clients
-	leaks      *leakCheck          // nil unless a workload has NoLeaks
+	checker    *workload.Checker
 	awaiting   map[openCheck]int   // calls in progress
 	delegates  map[uint32]delegate // by the goroutine that waits for it
 	assertions *antithesis.Capture // of the body, or nil
-
-	// These serve the ready-made checks, and an appeal against them.
-	allowedLeaks []string
-	terms        terms
-	seen         evidence
-	repeatedAt   time.Duration  // when NoLeaks began to repeat the workload, or 0
-	lastChecks   bool           // NoLeaks and Stops have begun
-	checkedLoad  period         // in which Recovers has last run its batches
-	lasting      *lastingError  // that Recovers has reported, or nil
-	failedStop   *event.Failure // or nil
 
 	request  *trial.Request
 	body     *sched.Process // the test's own
@@ -89,9 +79,8 @@ type World struct {
 // current is the world that runs, if any: there is one at a time.
 var current atomic.Pointer[World]
 
-func newWorld(seed uint64, c *config, how *trial.Request) *World {
+func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) *World {
 	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.Cgo, antithesis: c.antithesis, hooks: how.Hooks, request: how}
-	w.allowedLeaks = c.allowedFunctions()
 	w.out.World, w.supervisor.World = w.sw, supervised{w}
 	w.net = simnet.New(w.sw)
 	hook.Of(w.net).Told = func(format string, args ...any) { w.out.Journal.AddLate(w.sw.Now(), format, args) }
@@ -104,6 +93,10 @@ func newWorld(seed uint64, c *config, how *trial.Request) *World {
 	}
 	w.limit = cmp.Or(c.limit, sched.DefaultLimit)
 	w.sw.SetLimit(w.limit)
+	adapter := scriptWorld{chaosWorld{w}}
+	w.scenarios = script.New(adapter, w.net, how, &w.out)
+	w.checker = workload.New(clientsWorld{adapter}, w.net, how, terms, &w.out)
+	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.scenarios, c.allowedFunctions(), w.limit
 	if how.Schedule != "" {
 		if err := w.sw.SetStrategy(how.Schedule); err != nil {
 			panic("dst: " + err.Error()) // the name was checked
@@ -168,7 +161,7 @@ func (w *World) conclude(err error) {
 	if w.assertions != nil {
 		w.checkAssertions()
 	}
-	w.concludeOracles()
+	w.checker.ConcludeOracles()
 	w.concludeEndings()
 	w.chaos.Tally(&w.out.Faults)
 	if err != nil && err != errStopped && err != errAbandoned {
@@ -178,11 +171,6 @@ func (w *World) conclude(err error) {
 	w.noteCgo(err)
 	if w.recorder != nil {
 		w.recorder.Finish()
-	}
-	if len(w.out.Failures) == 0 {
-		for _, notice := range w.terms.notices {
-			w.warn(notice)
-		}
 	}
 }
 

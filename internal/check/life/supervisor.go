@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event"
 )
 
 // All of these are virtual time.
@@ -80,6 +81,10 @@ type Process struct {
 	Exposure Exposure // at most Fault: see BadDisk
 	End      *Ending  // nil while it is alive
 	Verdict  Verdict  // on End
+
+	// These serve the check Stops.
+	Overdue func()        // if set, called before the kill at the end of the grace period
+	GaveUp  []event.Frame // the call of http.Server.Shutdown that has timed out in that period, or nil
 
 	service    *Service
 	main       Main

@@ -1,4 +1,4 @@
-package dst
+package workload
 
 import (
 	"context"
@@ -56,7 +56,7 @@ func (c *Clients) runClient(client int) {
 		go func() {
 			if t.at >= busyUntil && c.chosen(t) {
 				c.count(c.perform(t))
-				busyUntil = c.h.w.sw.Elapsed()
+				busyUntil = c.w.sw.Elapsed()
 			}
 			done <- struct{}{}
 		}()
@@ -70,7 +70,7 @@ func (c *Clients) draw(from timetable, m mix, client, round int) turn {
 	firstID := from.reserved + round*c.load.Clients + 1
 	c.lastID = max(c.lastID, firstID+c.load.Clients-1)
 	t := turn{Call: Call{Client: client, ID: firstID + client}, at: from.start + time.Duration(round)*c.load.Interval}
-	s := c.h.w.sw.Stream("clients")
+	s := c.w.sw.Stream("clients")
 	// The first round is never spread out, so that it fits into any Until.
 	spread := round > 0 && s.On(sched.ChooseOther, sched.Thing("round"), uint64(firstID)).N(2) == 1
 	t.op = m.at(s.On(sched.ChooseOther, sched.Thing("turn"), uint64(t.ID)).N(m.weight()))
@@ -103,7 +103,7 @@ func (c *Clients) nextID() int {
 func (c *Clients) sleepUntil(at time.Duration) bool {
 	for {
 		end := c.deadline()
-		left := min(at, end) - c.h.w.sw.Elapsed()
+		left := min(at, end) - c.w.sw.Elapsed()
 		if left <= 0 {
 			return at < end
 		}
@@ -116,8 +116,8 @@ func (c *Clients) sleepUntil(at time.Duration) bool {
 func (c *Clients) deadline() time.Duration {
 	sched.Enter()
 	defer sched.Leave()
-	if c.h.w.chaos.Running() {
-		c.overtime = c.h.w.sw.Elapsed() + 2*c.load.Timeout + recoveryTime
+	if c.w.Chaos().Running() {
+		c.overtime = c.w.sw.Elapsed() + 2*c.load.Timeout + recoveryTime
 	}
 	if c.vouched {
 		return c.end
@@ -129,7 +129,7 @@ func (c *Clients) deadline() time.Duration {
 func (c *Clients) chosen(t turn) bool {
 	sched.Enter()
 	defer sched.Leave()
-	keep := c.h.w.sw.Stream("clients").On(sched.ChooseOperation, t, uint64(t.ID)).Uint64() != 0
+	keep := c.w.sw.Stream("clients").On(sched.ChooseOperation, t, uint64(t.ID)).Uint64() != 0
 	c.vouched, c.minimized = c.vouched || !keep, c.minimized || !keep
 	return keep
 }
@@ -138,8 +138,7 @@ func (c *Clients) chosen(t turn) bool {
 type attempt struct {
 	op        *operation
 	client    int
-	task      *task // nil if the host was down
-	boot      *boot
+	task      Task         // nil if the host was down
 	event     *event.Event // nil unless events were requested
 	ended     bool         // the operation has returned, or its goroutine has exited
 	succeeded bool
@@ -152,20 +151,20 @@ type attempt struct {
 	giveUp, overdue sched.Event
 }
 
-func (a *attempt) running() bool { return a.task != nil && !a.ended && a.boot.End == nil }
+func (a *attempt) running() bool { return a.task != nil && !a.ended && a.task.Alive() }
 
 // perform runs a turn's operation on the host, and counts its result.
 func (c *Clients) perform(t turn) *attempt {
 	a := &attempt{op: t.op, client: t.Client}
-	if pending := c.launch(t, a); pending != nil {
-		pending.park("an operation of Host.Clients on " + c.h.name)
+	if c.launch(t, a); a.task != nil {
+		a.task.Wait("an operation of Host.Clients on " + c.h.String())
 	}
 	sched.Enter()
 	defer sched.Leave()
-	w := c.h.w
+	w := c.w
 	w.sw.Cancel(&a.giveUp)
 	c.inFlight--
-	w.probe(trial.Site{Kind: probing.Operation, Name: t.op.Name}, a.succeeded)
+	w.Probe(trial.Site{Kind: probing.Operation, Name: t.op.Name}, a.succeeded)
 	if a.succeeded {
 		t.op.succeeded++
 		c.vouched = true
@@ -176,24 +175,23 @@ func (c *Clients) perform(t turn) *attempt {
 	c.noteError(a)
 	t.op.failed++
 	t.op.lastError = a.problem
-	w.log(c.h, fmt.Sprintf("%v %d failed: %s", t, t.ID, a.problem))
+	c.h.Log(fmt.Sprintf("%v %d failed: %s", t, t.ID, a.problem))
 	return a
 }
 
-// launch starts a turn's operation. It returns nil if the host is down.
-func (c *Clients) launch(t turn, a *attempt) *wait {
+// launch starts a turn's operation. It does nothing if the host is down.
+func (c *Clients) launch(t turn, a *attempt) {
 	sched.Enter()
 	defer sched.Leave()
-	if c.inFlight++; c.h.m.Process() == nil {
+	if c.inFlight++; !c.h.Running() {
 		a.problem = "the client's host is down"
-		return nil
+		return
 	}
 	a.problem = "its goroutine or process exited"
-	a.task, a.boot = &task{kind: taskDo, method: c.origin.method, caller: c.origin.caller}, c.h.current
-	if r := c.h.w.recorder; r != nil && c.h.w.repeatedAt == 0 {
-		a.event = r.Operation(c.h.name, t.op.Name, t.ID)
+	if r := c.w.Recorder(); r != nil && c.w.repeatedAt == 0 {
+		a.event = r.Operation(c.h.String(), t.op.Name, t.ID)
 	}
-	pending := c.h.do(a.task, func() {
+	a.task = c.h.Start(c.origin, func() {
 		defer c.ended(a)
 		if a.event != nil {
 			a.event.Go = sched.CurrentGoroutine()
@@ -202,24 +200,23 @@ func (c *Clients) launch(t turn, a *attempt) *wait {
 		defer cancel()
 		a.returned(t.op.Do(ctx, t.Call))
 	})
-	sw, patience := c.h.w.sw, 2*c.load.Timeout
+	sw, patience := c.w.sw, 2*c.load.Timeout
 	sw.Schedule(&a.giveUp, sw.Now()+int64(patience), fire(func() {
 		a.problem = fmt.Sprintf("still running after %v", patience)
-		pending.finish()
+		a.task.Abandon()
 	}))
-	if c.load.Checks&Deadlines != 0 && c.h.w.repeatedAt == 0 {
+	if c.load.Checks&Deadlines != 0 && c.w.repeatedAt == 0 {
 		c.watchDeadline(a)
 	}
-	return pending
 }
 
 func (c *Clients) ended(a *attempt) {
 	sched.Enter()
 	defer sched.Leave()
 	if a.ended = true; a.event != nil {
-		a.event.End = c.h.w.sw.Elapsed()
+		a.event.End = c.w.sw.Elapsed()
 	}
-	c.h.w.sw.Cancel(&a.overdue)
+	c.w.sw.Cancel(&a.overdue)
 }
 
 func (a *attempt) returned(err error) {

@@ -1,4 +1,4 @@
-package dst
+package workload
 
 import (
 	"math/rand/v2"
@@ -43,10 +43,10 @@ func (m mix) String() string {
 // of the workload, since one operation can repair what another has broken. It returns nil for the
 // other seeds. It is called in kernel context.
 func (c *Clients) drawSubset() mix {
-	if c.load.Checks&Recovers == 0 || c.load.FixedMix || len(c.ops) < 2 || c.h.w.terms.fullMix {
+	if c.load.Checks&Recovers == 0 || c.load.FixedMix || len(c.ops) < 2 || c.w.terms.fullMix {
 		return nil
 	}
-	s := c.h.w.sw.Stream("clients").On(sched.ChooseOther, sched.Thing("subset"), c.number)
+	s := c.w.sw.Stream("clients").On(sched.ChooseOther, sched.Thing("subset"), c.number)
 	if s.N(3) != 0 {
 		return nil
 	}
@@ -69,7 +69,7 @@ func (c *Clients) drawSubset() mix {
 func (c *Clients) keeps(part sched.Thing) bool {
 	sched.Enter()
 	defer sched.Leave()
-	return c.h.w.sw.Stream("clients").On(sched.ChooseOperation, part, c.number).Uint64() != 0
+	return c.w.sw.Stream("clients").On(sched.ChooseOperation, part, c.number).Uint64() != 0
 }
 
 // narrow notes the switch to the subset.
@@ -78,7 +78,7 @@ func (c *Clients) narrow() {
 	defer sched.Leave()
 	if !c.narrowed {
 		c.narrowed = true
-		c.h.w.event(c.h, "runs only %v from now on", c.subset.String())
+		c.h.Logf("runs only %v from now on", c.subset.String())
 	}
 }
 
@@ -97,10 +97,10 @@ func (c *Clients) runBatch(m mix, rounds int) []*attempt {
 		running.Go(func() {
 			var busyUntil time.Duration
 			for _, t := range turns {
-				time.Sleep(t.at - c.h.w.sw.Elapsed()) //dst:ignore wallclock virtual: it runs in a world
+				time.Sleep(t.at - c.w.sw.Elapsed()) //dst:ignore wallclock virtual: it runs in a world
 				if t.at >= busyUntil {
 					attempts[client] = append(attempts[client], c.perform(t))
-					busyUntil = c.h.w.sw.Elapsed()
+					busyUntil = c.w.sw.Elapsed()
 				}
 			}
 		})
@@ -114,7 +114,7 @@ func (c *Clients) runBatch(m mix, rounds int) []*attempt {
 func (c *Clients) planBatch(m mix, rounds int) [][]turn {
 	sched.Enter()
 	defer sched.Leave()
-	sw := c.h.w.sw
+	sw := c.w.sw
 	from := timetable{start: sw.Elapsed(), reserved: c.lastID}
 	random := rand.New(sw.NewStream("batch " + strconv.Itoa(from.reserved))) //nolint:gosec // it follows from the seed
 	turns := make([][]turn, c.load.Clients)

@@ -1,17 +1,26 @@
 package dst
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path"
+	"runtime"
 	"slices"
+	"strconv"
+	"strings"
 	"syscall"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -121,6 +130,15 @@ func (m *mainPackage) run() error {
 	return nil
 }
 
+// start loads the program into a new child process, and runs it. It is called in kernel context.
+func (m *mainPackage) start(w *World, child *process, inherited []string) {
+	m.load(w, child, inherited)
+	child.Go(func() {
+		_ = m.run() // it returns nil
+		os.Exit(0)
+	})
+}
+
 // runChild runs the program as a child of the calling process, and waits for it.
 func (m *mainPackage) runChild() error {
 	if !sched.OnHost() {
@@ -154,11 +172,7 @@ func (m *mainPackage) runChild() error {
 	default:
 		args = nil
 	}
-	m.load(w, child, args)
-	child.Go(func() {
-		_ = m.run() // it returns nil
-		os.Exit(0)
-	})
+	m.start(w, child, args)
 	sched.Leave()
 	ended.park("the program " + m.name)
 	return result
@@ -215,4 +229,153 @@ func (m *mainPackage) runInstalled() {
 	w.stop()
 	p.End(127)
 	leave(true)
+}
+
+// Executable returns a function that runs a main package as an ordinary executable, with cgo:
+//
+//	notes := w.Host("notes", dst.Executable("../cmd/notes", "-db=/data/notes.db"))
+//
+// Use it for a program that calls C, such as one with github.com/mattn/go-sqlite3. The package is
+// named, and the function is used, as for [Main]. The unpatched Go toolchain builds the program when
+// the test is linked, whatever CGO_ENABLED says, and the test binary contains it.
+//
+// The program runs as one of [Command] does: its Go and C code use the host's network, disk and
+// clock, faults apply, and a seed replays. Unlike with Main, the seed does not choose among its
+// goroutines, and the race detector, coverage and package probe do not see it.
+//
+// Executable needs linux/amd64 and a C compiler.
+func Executable(pkg string, args ...string) func() error {
+	m := &mainPackage{name: pkg, installed: true, executable: linked.LookupExecutable(pkg), args: slices.Clone(args)}
+	if runtime.GOARCH != "amd64" {
+		m.missing = unbuiltError("dst.Executable needs linux/amd64, found " + runtime.GOOS + "/" + runtime.GOARCH + "; skip the test here, or use dst.Main with a pure-Go driver")
+	} else if m.executable == nil {
+		m.missing = unbuiltError("the program is not in this test binary; call dst.Executable directly, not through a function value")
+	}
+	return m.runChild
+}
+
+// An unbuiltError says why the test binary lacks a program of Executable.
+type unbuiltError string
+
+func (e unbuiltError) Error() string { return string(e) }
+
+// MissingOnMachine marks the error for [event.Failure.CausedBy].
+func (unbuiltError) MissingOnMachine() {}
+
+// An execution is a process that runs a program of Executable.
+type execution struct {
+	*mainPackage
+	process *process
+	start   int64
+}
+
+// notePanic is called in kernel context when a process exits. If it runs a program of Executable and
+// its output ends in a Go traceback, the exit counts as a panic.
+func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
+	w := h.w
+	if code != 2 && sig != syscall.SIGABRT { // the latter with GOTRACEBACK=crash
+		return
+	}
+	i := slices.IndexFunc(w.executions, func(x execution) bool { return x.process == p })
+	if i < 0 {
+		return
+	}
+	var output []string
+	w.out.Journal.Written(h.name, func(l journal.Line, text string) {
+		if l.FD == 2 && l.At >= w.executions[i].start {
+			output = append(output, text)
+		}
+	})
+	crash, ok := event.LastTraceback(output)
+	if !ok {
+		return
+	}
+	what, who := "panicked", "host "+h.name
+	if crash.Fatal {
+		what = "had a fatal error"
+	}
+	if p.Child() {
+		who += ": program " + w.executions[i].name
+	}
+	ending := life.Ending{Cause: life.Panicked, Code: code, Signal: sig, Text: what + ": " + crash.Message}
+	aborted := strings.HasPrefix(crash.Message, "SIGABRT") // C's way to stop on purpose
+	ending.RuntimeError = crash.Fatal && !aborted || panics.ClassOfText(crash.Message) != panics.Explicit
+	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
+		h.suggestAllowPanics(ending)
+		w.fail(event.Failure{
+			Kind: event.Panic, Host: h.name, Name: event.Shape(crash.Message), Message: who + " " + ending.Text,
+			Stack: crash.Stack, Place: event.Innermost(crash.Stack), Detail: crash.Text,
+		})
+	}
+	if !p.Child() {
+		h.end(ending)
+	}
+}
+
+// noteExecutables tells a report what the programs of Executable lack. It is called after the run.
+func (w *World) noteExecutables() {
+	for _, x := range w.executions {
+		w.note(fmt.Sprintf("%s ran as an ordinary executable (build %s), without dst's goroutine schedules, the race detector and probes", x.name, x.digest()))
+	}
+}
+
+// A load records that a machine has run a program of Main.
+type load struct {
+	*mainPackage
+	machine *machine
+}
+
+// noteCgo leads to Executable if a run, which ended with err, shows that a host needs it.
+func (w *World) noteCgo(err error) {
+	failed := w.failed || len(w.out.Failures) > 0
+	if number, path := takeFileOfC(); path != "" && int(number) <= len(w.hosts) {
+		h := w.hosts[number-1]
+		used := "C code on host " + h.name + " used the real disk, which all seeds share, while Go used the simulated one"
+		w.log(h, "C has used the real file "+strconv.Quote(path))
+		w.note(fmt.Sprintf("%s (file %q); %s", used, path, w.adviseExecutable(h)))
+		if !failed {
+			w.warn(used + ", so faults did not reach its files; " + w.adviseExecutable(h))
+		}
+	}
+	if escape, ok := errors.AsType[*sched.EscapeError](err); ok && escape.What == hook.CallsC {
+		name, _, _ := strings.Cut(escape.Host, "/") // a child process follows its host
+		if h := w.lookup(name); h != nil {
+			w.note("host " + name + " needs cgo; " + w.adviseExecutable(h))
+		}
+	} else if failed && testbin.BuildSetting("CGO_ENABLED") == "0" {
+		if h, found := w.findStub(); found {
+			w.note("a package needs cgo, but the test was built with CGO_ENABLED=0; " + w.adviseExecutable(h))
+		}
+	}
+}
+
+// findStub looks for the error of a package that is only a stub without cgo. The host is nil if the
+// error is in a failure's message.
+func (w *World) findStub() (_ *Host, found bool) {
+	complains := func(text string) bool {
+		text = strings.ToLower(text)
+		return slices.ContainsFunc([]string{"cgo_enabled", "requires cgo", "require cgo", "without cgo", "cgo is required"},
+			func(phrase string) bool { return strings.Contains(text, phrase) })
+	}
+	for _, h := range w.hosts {
+		if w.out.Journal.Written(h.name, func(_ journal.Line, text string) { found = found || complains(text) }); found {
+			return h, true
+		}
+	}
+	return nil, slices.ContainsFunc(w.out.Failures, func(f event.Failure) bool { return complains(f.Message) })
+}
+
+// adviseExecutable returns advice with the call that replaces the last program of Main on a host,
+// which may be nil.
+func (w *World) adviseExecutable(h *Host) string {
+	for _, l := range slices.Backward(w.loads) {
+		if h != nil && l.machine == h.m {
+			args := []string{strconv.Quote(l.name)}
+			for _, arg := range l.args {
+				args = append(args, strconv.Quote(arg))
+			}
+			return "replace dst.Main with dst.Executable(" + strings.Join(args, ", ") + ")"
+		}
+	}
+	return `run the program's main package with dst.Executable, as in w.Host("server", dst.Executable("./cmd/server"))`
 }

@@ -1,4 +1,4 @@
-package dst
+package workload
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 // success may come from a server that is still starting. It is called in kernel context.
 func (c *Clients) noteError(a *attempt) {
 	a.failed, a.failure = true, a.problem
-	if w := c.h.w; c.load.Checks&Recovers != 0 && a.op.succeeded > 0 {
+	if w := c.w; c.load.Checks&Recovers != 0 && a.op.succeeded > 0 {
 		if w.seen.errors[a.error()] = true; !w.faulted() {
 			c.usual[a.error()] = true
 		}
@@ -58,7 +58,7 @@ func resultsOf(attempts []*attempt) (batch recovery.Batch) {
 // checkUnderLoad reports the errors of a mix that outlast the patience.
 func (c *Clients) checkUnderLoad(m mix) {
 	lasting, batches := c.awaitCleanBatch(m)
-	switch terms := c.h.w.terms; {
+	switch terms := c.w.terms; {
 	case len(lasting) == 0 || terms.allBatches:
 		return
 	case len(m) < len(c.ops): // what the other operations do not repair is left to the check of the full mix
@@ -77,7 +77,7 @@ func (c *Clients) checkUnderLoad(m mix) {
 // awaitCleanBatch runs batches of concurrent load until one has no unusual error, and returns those of
 // the last one. A control runs all batches, to collect the errors that come with time.
 func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches [][]*attempt) {
-	w := c.h.w
+	w := c.w
 	var earlier []recovery.Errors
 	clean := func() bool {
 		first := batches == nil
@@ -112,14 +112,14 @@ func (c *Clients) noteFading(lasting []recovery.Symptom, before recovery.Batch) 
 	defer sched.Leave()
 	for _, s := range lasting {
 		if s.Fades(before, after) {
-			c.h.w.seen.fading = append(c.h.w.seen.fading, s.Error)
+			c.w.seen.fading = append(c.w.seen.fading, s.Error)
 		}
 	}
 }
 
 // reportLasting reports a symptom of the last batch, with its first attempt.
 func (c *Clients) reportLasting(m mix, s recovery.Symptom, a *attempt) {
-	w := c.h.w
+	w := c.w
 	extent := fmt.Sprintf("%d of %d calls under load", s.Failures, s.Calls)
 	if len(m) < len(c.ops) {
 		extent += fmt.Sprint(" of only ", m)

@@ -1,4 +1,4 @@
-package dst
+package workload
 
 import (
 	"fmt"
@@ -12,22 +12,23 @@ import (
 
 // checkRecovery waits for the end of the faults, and makes the checks that follow it, once.
 func (c *Clients) checkRecovery() {
-	w := c.h.w
+	w := c.w
 	sched.Enter()
-	engine, wanted := w.chaos, c.load.Checks != 0 && !c.checked
+	engine, wanted := w.Chaos(), c.load.Checks != 0 && !c.checked
 	c.checked = true
 	sched.Leave()
 	if !wanted {
 		return
 	} else if engine != nil {
-		(&Faults{w, engine}).Wait()
+		engine.Wait()
+		w.AwaitRecovery()
 	}
 	if c.checkReturns(); c.load.Checks&Recovers == 0 {
 		return
 	}
 	sched.Enter()
 	underLoad := w.terms.allBatches || w.faulted() && w.healed() && c.keeps("the load after the faults of workload")
-	w.checkedLoad = period{w.sw.Elapsed(), longestWait}
+	w.checkedLoad = period{w.sw.Elapsed(), forever}
 	sched.Leave()
 	if underLoad && c.subset != nil { // before another operation can repair anything
 		c.narrow()
@@ -43,20 +44,20 @@ func (c *Clients) checkRecovery() {
 }
 
 // faulted reports whether the run has had a fault. It is called in kernel context.
-func (w *World) faulted() bool { return w.injector.faults > 0 && !w.terms.faultFree }
+func (w *Checker) faulted() bool { return w.faults > 0 && !w.terms.faultFree }
 
 // healed reports whether the network works and all hosts run. A service that the test or
 // Chaos.Degraded leaves broken cannot be as good as before. It is called in kernel context.
-func (w *World) healed() bool {
-	broken := func(h *Host) bool { return h.m.Paused() || h.m.Process() == nil && !h.current.Done() }
-	return !w.chaos.Running() && !w.chaos.Faulty() && !hook.Of(w.net).Faulty() && !slices.ContainsFunc(w.hosts, broken)
+func (w *Checker) healed() bool {
+	broken := func(h Host) bool { return h.Paused() || !h.Running() && !h.Done() }
+	return !w.Chaos().Running() && !w.Chaos().Faulty() && !hook.Of(w.net).Faulty() && !slices.ContainsFunc(w.Hosts(), broken)
 }
 
 // after says what a check follows.
 func (c *Clients) after() string {
 	sched.Enter()
 	defer sched.Leave()
-	if c.h.w.chaos == nil {
+	if c.w.Chaos() == nil {
 		return "after the workload"
 	}
 	return "after the faults"
@@ -71,18 +72,18 @@ func (c *Clients) failureOf(a *attempt, name, predicate string) event.Failure {
 	defer sched.Leave()
 	f := c.failure(name+" "+a.op.Name, "operation %q %s", a.op.Name, predicate)
 	if a.running() {
-		f = c.h.w.blame(f, a.task.goroutine)
+		f = c.w.Blame(f, a.task.Goroutine())
 	}
 	return f
 }
 
 func (c *Clients) checkReturns() {
 	var stuck []*attempt
-	if c.load.Checks&Returns == 0 || c.h.w.persist(c.load.Patience, func() bool { stuck = c.stuck(); return len(stuck) == 0 }) {
+	if c.load.Checks&Returns == 0 || c.w.persist(c.load.Patience, func() bool { stuck = c.stuck(); return len(stuck) == 0 }) {
 		return
 	}
 	for _, a := range stuck {
-		c.h.w.fatalUnlessKnown(c.failureOf(a, "hung", "has not returned "+c.afterPatience()))
+		c.w.fatalUnlessKnown(c.failureOf(a, "hung", "has not returned "+c.afterPatience()))
 		sched.Enter()
 		a.op.hangs = true
 		sched.Leave()
@@ -109,7 +110,7 @@ func (c *Clients) succeedAll(m mix, predicate string, pause time.Duration) bool 
 		failed := c.succeedAs(client, m, pause)
 		for _, op := range m {
 			if a := failed[op]; a != nil {
-				c.h.w.fatalUnlessKnown(c.failureOf(a, "failing", predicate+": "+a.failure))
+				c.w.fatalUnlessKnown(c.failureOf(a, "failing", predicate+": "+a.failure))
 			}
 		}
 		if len(failed) > 0 {
@@ -131,7 +132,7 @@ func (c *Clients) succeedAs(client int, m mix, pause time.Duration) map[*operati
 		pending[op] = nil
 	}
 	passes := 0
-	c.h.w.persist(c.load.Patience, func() bool {
+	c.w.persist(c.load.Patience, func() bool {
 		for _, op := range m {
 			if len(pending) == 0 {
 				break

@@ -1,9 +1,8 @@
-package dst
+package script
 
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -15,14 +14,54 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// visited starts the scenario's fault if v is its point. Like the functions below, up to finish, it
-// is called in kernel context.
+// A Scenario is the state of a dst.Scenario. Its fields are used in kernel context, and so are the
+// methods up to finish.
+type Scenario struct {
+	Fault  string   // the name of the method that chose it, or ""
+	Do     func()   // of a custom fault
+	Others []string // of a partition
+	Counts bool     // its visits go to Outcome.Visits
+
+	w        *Scenarios
+	place    event.Frame
+	previous *Scenario // of Then, or nil
+	trigger  point.Trigger
+	phase    phase
+	latest   uint64 // the number of the last call at a point before the fault began
+	misfit   string // why the fault could not happen, or ""
+	over     chan struct{}
+}
+
+// A phase says how far a scenario has come.
+type phase uint8
+
+const (
+	awaiting phase = iota // its point
+	due                   // its fault has yet to begin
+	begun
+)
+
+// Edit changes the scenario's step for a method of dst.Scenario.
+func (s *Scenario) Edit(method string, change func(*point.Step)) error {
+	if s.phase != awaiting {
+		return fmt.Errorf("the point %v has already been reached; call %s in the same statement as At", s.trigger.Place, method)
+	}
+	step := s.trigger.Step
+	change(&step)
+	if err := step.Check(); err != nil {
+		return err
+	}
+	s.trigger.Step = step
+	return nil
+}
+
+// visited starts the scenario's fault if v is its point.
 func (s *Scenario) visited(v *track.Visit, verdict *point.Verdict) {
 	ready := s.previous == nil || s.previous.phase == begun && s.previous.latest != s.w.points.Calls
 	if !ready || v.Err != 0 {
 		return
 	}
-	if s.counts && s.trigger.Matches(&v.Visit) {
+	if s.Counts && s.trigger.Matches(&v.Visit) {
 		s.w.out.Visits = append(s.w.out.Visits, s.w.sw.Elapsed())
 	}
 	if s.phase != awaiting || !s.trigger.Reached(&v.Visit) {
@@ -46,7 +85,7 @@ func (s *Scenario) unfit(v *track.Visit) string {
 		return "needs a TCP connection, but the message is a datagram; use Drop"
 	case k == point.Drop && v.Connection != nil:
 		return "needs a datagram, but the message is on a TCP connection; use BlackHole or Reset"
-	case k == point.EndSession && !s.w.lookup(v.Connection.Server).endsSessions():
+	case k == point.EndSession && !s.w.lookup(v.Connection.Server).EndsSessions():
 		return fmt.Sprintf("needs a ready-made server, such as one of simpostgres, but %q is none; use Truncate(0)", v.Connection.Server)
 	}
 	return ""
@@ -57,11 +96,11 @@ func (s *Scenario) begin(v *track.Visit, verdict *point.Verdict, release func())
 	w, a := s.w, s.trigger.Action
 	s.phase, s.latest = begun, w.points.Calls
 	var (
-		stopping []*wait
+		stopping []func()
 		end      func()
 	)
 	if s.misfit == "" && a.Kind != "" {
-		w.event(nil, "scenario: %s %v", s.fault, s.trigger.Place)
+		w.Logf("scenario: %s %v", s.Fault, s.trigger.Place)
 		w.points.Acted(&track.Act{Action: a, Site: v.Site})
 		if a.Kind.OnCall() || a.Kind.OnConnection() {
 			s.disrupt(v, verdict)
@@ -72,7 +111,7 @@ func (s *Scenario) begin(v *track.Visit, verdict *point.Verdict, release func())
 	if a.Kind != point.Custom {
 		release()
 	}
-	w.body.Go(func() { s.finish(release, stopping, end) })
+	w.Go(func() { s.finish(release, stopping, end) })
 }
 
 // disrupt begins a fault on the call or the connection of a visit.
@@ -85,57 +124,51 @@ func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict) {
 	case a.Kind == point.Fail:
 		if injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err)), v.Host) {
 			verdict.Err = a.Err
-			s.host.current.DiskFault(false)
+			w.lookup(s.trigger.Host).Excuse(false)
 		}
 	case a.Kind == point.Drop:
 		verdict.Drop = injects(sched.ClassNetwork, fmt.Sprintf("the datagram %q from %s was dropped", v.Subject, v.Host), v.Host)
 	case a.Kind != point.EndSession || injects(sched.ClassConnection, fmt.Sprintf("a %v was ended by the server", c), c.Client, c.Server):
-		server := w.lookup(c.Server)
 		a.Keep = min(a.Keep, v.Size-1)
-		chaos.Disrupt(w.net, chaosHost{server.m, server}, c, v.Client, a)
+		chaos.Disrupt(w.net, w.lookup(c.Server), c, v.Client, a)
 	}
 }
 
 // interrupt begins a fault on hosts. It returns the waits for those that are stopping, and what ends
 // the fault.
-func (s *Scenario) interrupt() (stopping []*wait, end func()) {
-	hosts := []*Host{s.host}
-	if names := s.trigger.Hosts; len(names) > 0 {
-		hosts = slices.DeleteFunc(slices.Clone(s.w.hosts), func(h *Host) bool { return !slices.Contains(names, h.name) })
-	}
-	each := func(f func(*Host)) {
+func (s *Scenario) interrupt() (stopping []func(), end func()) {
+	kind := s.trigger.Kind
+	hosts := slices.DeleteFunc(s.w.Hosts(), func(h chaos.Host) bool { return !s.hits(h) })
+	if kind == point.Partition {
+		return nil, s.partition()
+	} else if kind != point.Custom {
 		for _, h := range hosts {
-			f(h)
+			if await := s.w.Interrupt(h, kind); await != nil {
+				stopping = append(stopping, await)
+			}
 		}
 	}
-	switch s.trigger.Kind {
-	case point.Crash:
-		each((*Host).Crash)
-	case point.PowerLoss:
-		each((*Host).PowerLoss)
-	case point.Stop:
-		each(func(h *Host) {
-			if t := h.beginStop(); t != nil {
-				stopping = append(stopping, t)
-			}
-		})
-	case point.Pause:
-		each((*Host).Pause)
-		return nil, func() { each((*Host).resume) }
-	case point.Partition:
-		return nil, s.partition(hosts)
+	return stopping, func() {
+		for _, h := range hosts {
+			s.w.Restore(h, kind)
+		}
 	}
-	return stopping, func() { each((*Host).revive) }
 }
 
-// partition separates hosts from the scenario's others, and returns what reconnects them.
-func (s *Scenario) partition(hosts []*Host) (end func()) {
+// hits reports whether a fault on hosts applies to h.
+func (s *Scenario) hits(h chaos.Host) bool {
+	t := &s.trigger
+	return slices.Contains(t.Hosts, h.String()) || len(t.Hosts) == 0 && h.String() == t.Host
+}
+
+// partition separates the scenario's hosts from its others, and returns what reconnects them.
+func (s *Scenario) partition() (end func()) {
 	var near, far []string
-	for _, h := range s.w.hosts {
-		if slices.Contains(hosts, h) {
-			near = append(near, h.name)
-		} else if len(s.others) == 0 || slices.Contains(s.others, h.name) {
-			far = append(far, h.name)
+	for _, h := range s.w.Hosts() {
+		if s.hits(h) {
+			near = append(near, h.String())
+		} else if len(s.Others) == 0 || slices.Contains(s.Others, h.String()) {
+			far = append(far, h.String())
 		}
 	}
 	s.w.net.Partition(near, far)
@@ -150,7 +183,7 @@ func (s *Scenario) partition(hosts []*Host) (end func()) {
 }
 
 // finish runs on a goroutine of the body, from the beginning of the fault to its end.
-func (s *Scenario) finish(release func(), stopping []*wait, end func()) {
+func (s *Scenario) finish(release func(), stopping []func(), end func()) {
 	inKernel := func(f func()) {
 		sched.Enter()
 		defer sched.Leave()
@@ -161,11 +194,10 @@ func (s *Scenario) finish(release func(), stopping []*wait, end func()) {
 	defer close(s.over)
 	if step.Kind == point.Custom {
 		defer inKernel(release) // even if the function calls t.FailNow
-		defer s.w.beginCheck(openDo)()
-		s.do()
+		s.Do()
 	}
-	for _, t := range stopping {
-		t.park("a scenario's Stop")
+	for _, await := range stopping {
+		await()
 	}
 	if step.For > 0 {
 		if time.Sleep(step.For); end != nil { //dst:ignore wallclock virtual: it runs in a world
@@ -174,58 +206,49 @@ func (s *Scenario) finish(release func(), stopping []*wait, end func()) {
 	}
 }
 
+// patience is how long Wait waits for a point, in virtual time.
+const patience = 10 * time.Minute
+
+// Wait implements dst.Scenario.Wait. It returns the failure if a point is not reached.
+func (s *Scenario) Wait() *event.Failure {
+	if s.previous != nil {
+		if f := s.previous.Wait(); f != nil {
+			return f
+		}
+	}
+	select {
+	case <-s.over:
+	case <-time.After(patience): //dst:ignore wallclock virtual: it runs in a world
+		if f, reached := s.verdict(); !reached {
+			return f
+		}
+		<-s.over
+	}
+	s.w.AwaitRecovery()
+	return nil
+}
+
 // verdict returns a failure if the scenario's fault has not happened. A rerun that leaves out
 // operations or faults need not reach the point.
-func (s *Scenario) verdict() (f event.Failure, failed, reached bool) {
+func (s *Scenario) verdict() (f *event.Failure, reached bool) {
 	sched.Enter()
 	defer sched.Leave()
-	f = event.Failure{Kind: event.ToolError, Place: s.place}
+	f = &event.Failure{Kind: event.ToolError, Place: s.place}
 	switch t, how := &s.trigger, s.w.request; {
 	case s.misfit != "":
-		f.Message = fmt.Sprintf("%v: %s at the point %v %s", s.place, s.fault, t.Place, s.misfit)
+		f.Message = fmt.Sprintf("%v: %s at the point %v %s", s.place, s.Fault, t.Place, s.misfit)
 	case s.phase == begun || how.Plan != nil || how.Change != (trial.Change{}):
-		return f, false, s.phase != awaiting
+		return nil, s.phase != awaiting
 	case len(s.w.out.SetAside) > 0: // it may be the reason, and no pattern sets a ToolError aside
-		s.w.warn("a scenario's fault did not happen after a known failure")
-		return f, false, s.phase != awaiting
+		s.w.Warn("a scenario's fault did not happen after a known failure")
+		return nil, s.phase != awaiting
 	case s.phase == due:
 		f.Message = fmt.Sprintf("%v: the body returned before the fault at the point %v began; call the scenario's Wait", s.place, t.Place)
 	case t.Seen > 0:
 		f.Message = fmt.Sprintf("%v: the scenario's point %v was reached %s, but Nth is %d", s.place, t.Place, text.Count(t.Seen, "time"), t.Nth)
 	default:
 		f.Message = fmt.Sprintf("%v: the scenario's point %v was never reached", s.place, t.Place)
-		f.Detail = s.w.pointsOf(s.host)
+		f.Detail = s.w.pointsOf(t.Host)
 	}
-	return f, true, s.phase != awaiting
-}
-
-// pointsOf lists the points that a host has reached, for a failure.
-func (w *World) pointsOf(h *Host) string {
-	const most = 40
-	tallies := slices.DeleteFunc(w.points.Tallies(), func(t point.Tally) bool { return t.Host != h.name })
-	if len(tallies) == 0 {
-		return h.name + " has sent no message to another host and used no file since the first call of At or Chaos"
-	}
-	slices.SortFunc(tallies, func(a, b point.Tally) int { return a.Compare(b.Name) })
-	lines := []string{"since the first call of At or Chaos, these points were reached:"}
-	for _, t := range tallies[:min(most, len(tallies))] {
-		lines = append(lines, fmt.Sprintf("    %v (%s)", t.Name, text.Count(t.Visits, "time")))
-	}
-	if len(tallies) > most {
-		lines = append(lines, fmt.Sprintf("    and %d more, which -dst.points lists", len(tallies)-most))
-	}
-	return strings.Join(lines, "\n")
-}
-
-// checkScenarios runs when the body has returned, and reports the first scenario that has not happened.
-func (w *World) checkScenarios() {
-	sched.Enter()
-	scenarios, failed := w.scenarios, w.failed
-	sched.Leave()
-	for _, s := range scenarios {
-		if f, missed, _ := s.verdict(); missed && !failed {
-			w.report(true, f)
-			return
-		}
-	}
+	return f, s.phase != awaiting
 }

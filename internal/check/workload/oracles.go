@@ -1,4 +1,4 @@
-package dst
+package workload
 
 import (
 	"fmt"
@@ -22,23 +22,23 @@ const (
 // awaitRepeats lets the world idle if an oracle has observed effects that must not repeat, as a job
 // does when its lease expires. Hosts that poll make idle time costly, so the wait also ends when it has
 // added a tenth to the run's steps.
-func (w *World) awaitRepeats() {
+func (w *Checker) awaitRepeats() {
 	sched.Enter()
 	needed := slices.ContainsFunc(hook.Of(w.sw).Oracles, func(o hook.Oracle) bool { return o.MayRepeat != nil && o.MayRepeat() })
 	sched.Leave()
 	if !needed {
 		return
 	}
-	steps, duration := w.Steps()+max(w.Steps()/10, repeatSteps), min(repeatTime, (w.limit-w.Elapsed())/4)
-	for waited := time.Duration(0); waited < duration && w.Steps() < steps; {
+	steps, duration := w.sw.Steps()+max(w.sw.Steps()/10, repeatSteps), min(repeatTime, (w.Limit-w.sw.Elapsed())/4)
+	for waited := time.Duration(0); waited < duration && w.sw.Steps() < steps; {
 		pause := min(max(waited/4, time.Second), duration-waited)
 		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
 		waited += pause
 	}
 }
 
-// concludeOracles reports what the test's own calls of its oracles have missed, when the run is over.
-func (w *World) concludeOracles() {
+// ConcludeOracles reports what the test's own calls of its oracles have missed, when the run is over.
+func (w *Checker) ConcludeOracles() {
 	for _, o := range hook.Of(w.sw).Oracles {
 		place := event.Innermost(event.ProgramStack(o.Stack))
 		var violations []error
@@ -59,7 +59,7 @@ func (w *World) concludeOracles() {
 
 // checkOracleHosts reports an unknown host. That is the first failure if the oracle is violated,
 // since the intended host may have excused the violation.
-func (w *World) checkOracleHosts(place event.Frame, names []string, violated bool) {
+func (w *Checker) checkOracleHosts(place event.Frame, names []string, violated bool) {
 	i := slices.IndexFunc(names, func(name string) bool { return w.lookup(name) == nil })
 	if i < 0 {
 		return
@@ -79,7 +79,7 @@ func (w *World) checkOracleHosts(place event.Frame, names []string, violated boo
 
 // revealViolations reports the hidden violations of a check if the returned one is a known failure.
 // They get the prefix that the test gave to that one, since a pattern may rely on it.
-func (w *World) revealViolations(place event.Frame, returned error, hidden []error) {
+func (w *Checker) revealViolations(place event.Frame, returned error, hidden []error) {
 	prefix := place.String() + ": "
 	known := w.out.IsKnown(event.Failure{Message: prefix + returned.Error()}) // SetAside lacks those of testing.T
 	for _, f := range w.out.SetAside {
@@ -95,17 +95,17 @@ func (w *World) revealViolations(place event.Frame, returned error, hidden []err
 	}
 }
 
-func (w *World) concludeOracle(place event.Frame, c hook.Conclusion) {
+func (w *Checker) concludeOracle(place event.Frame, c hook.Conclusion) {
 	if c.Violation != nil {
 		w.out.Fail(event.Failure{
 			Kind: event.FailedCheck, Place: place, Name: event.Topic(c.Violation.Error()),
 			Message: fmt.Sprintf("%v: after the oracle's last check: %v", place, c.Violation),
 		})
 	} else if c.Undecided {
-		w.warn(fmt.Sprintf("the operations after the last check of the oracle at %v took too long to judge; use fewer clients or more keys", place))
+		w.Warn(fmt.Sprintf("the operations after the last check of the oracle at %v took too long to judge; use fewer clients or more keys", place))
 	}
-	w.probe(trial.Site{Kind: probing.Oracle, Name: place.String()}, c.Checked)
+	w.Probe(trial.Site{Kind: probing.Oracle, Name: place.String()}, c.Checked)
 	if c.Checked {
-		w.probe(trial.Site{Kind: probing.OracleCheck, Name: place.String()}, c.Informed)
+		w.Probe(trial.Site{Kind: probing.OracleCheck, Name: place.String()}, c.Informed)
 	}
 }

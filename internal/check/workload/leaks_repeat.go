@@ -1,4 +1,4 @@
-package dst
+package workload
 
 import (
 	"slices"
@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/script"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -21,7 +22,7 @@ type repetitions struct {
 
 	// These are the faults to repeat. There are none if one is still in effect.
 	engine    *chaos.Engine
-	scenarios []*Scenario
+	scenarios []*script.Scenario
 	targets   []target // of the other faults that the test has scripted
 }
 
@@ -30,39 +31,28 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 	sched.Enter()
 	defer sched.Leave()
 	w, r := l.w, &repetitions{leakCheck: l}
-	if w.terms.noRepetitions || w.failed {
+	if w.terms.noRepetitions || w.Failed() {
 		return nil
 	}
 	// A workload that ended before the warm-up has left nothing, and one that is active goes on by itself.
 	r.loads = slices.DeleteFunc(slices.Clone(w.workloads), func(c *Clients) bool { return c.end < l.workloads[0].start || c.active() })
 	if w.healed() {
-		r.engine = w.chaos
-		r.scenarios = slices.DeleteFunc(slices.Clone(w.scenarios), func(s *Scenario) bool { return !s.endsByItself() })
-		if len(r.scenarios) == 0 || len(r.scenarios) < len(w.scenarios) {
-			r.targets = w.injector.targets
+		r.engine = w.Chaos()
+		var others int
+		if r.scenarios, others = w.Scenarios.Repeatable(); len(r.scenarios) == 0 || others > 0 {
+			r.targets = w.targets
 		}
 	}
-	for _, h := range w.hosts {
-		if h.underTest() { // a leak that ran into the limit would seem to level off
-			h.m.Process().LiftDescriptorLimit()
+	for _, h := range w.Hosts() {
+		if p := h.UnderTest(); p != nil { // a leak that ran into the limit would seem to level off
+			p.LiftDescriptorLimit()
 		}
 	}
 	w.sw.EndStalls()
 	hook.Of(w.sw).Unplanned = true
-	if w.points != nil {
-		w.points.History = nil
-	}
-	if w.recorder != nil {
-		w.recorder.Stop()
-	}
+	w.StopRecording()
 	w.repeatedAt = w.sw.Elapsed()
 	return r
-}
-
-// endsByItself reports whether the scenario's fault has happened, and needs no help to end.
-func (s *Scenario) endsByItself() bool {
-	a := s.trigger.Action
-	return s.phase == begun && (a.Kind.OnCall() || a.Kind.OnConnection() || a.For > 0)
 }
 
 // repeat makes one repetition, and reports whether the workload still works.
@@ -95,30 +85,28 @@ func (r *repetitions) beginFaults(suspects []leaks.Class) (end func()) {
 	defer sched.Leave()
 	w := r.w
 	r.count++
-	w.event(nil, "NoLeaks: repetition %d of the workload, for the %vs of %s", r.count, suspects[0].Kind, suspects[0].Host)
+	w.Logf("NoLeaks: repetition %d of the workload, for the %vs of %s", r.count, suspects[0].Kind, suspects[0].Host)
 	var spared []chaos.Host
-	for _, h := range w.hosts {
-		if slices.ContainsFunc(suspects, func(c leaks.Class) bool { return c.Host == h.name }) {
-			spared = append(spared, chaosHost{h.m, h})
+	for _, h := range w.Hosts() {
+		if slices.ContainsFunc(suspects, func(c leaks.Class) bool { return c.Host == h.String() }) {
+			spared = append(spared, h)
 		}
 	}
-	own := w.scenarios
-	r.armScenarios(spared)
+	disarm := w.Scenarios.Repeat(r.scenarios, spared)
 	var engine *chaos.Engine
 	if r.engine != nil {
 		var err error
-		if engine, err = r.engine.Repeat(w.chaos, spared); err != nil {
-			w.warn("NoLeaks could not repeat the faults of Chaos: " + err.Error())
+		if engine, err = r.engine.Repeat(w.Chaos(), spared); err != nil {
+			w.Warn("NoLeaks could not repeat the faults of Chaos: " + err.Error())
 		} else {
-			w.chaos.Tally(&w.out.Faults)
-			w.chaos = engine
-			w.body.Go(engine.Run)
+			w.SetChaos(engine)
+			w.Go(engine.Run)
 		}
 	}
 	r.imitate(spared)
 	return func() {
 		sched.Enter()
-		w.scenarios = own
+		disarm()
 		sched.Leave()
 		if engine != nil {
 			engine.Stop()
@@ -126,24 +114,7 @@ func (r *repetitions) beginFaults(suspects []leaks.Class) (end func()) {
 		if len(r.scenarios)+len(r.targets) > 0 {
 			w.HealAll()
 		}
-		w.awaitRecovery()
-	}
-}
-
-// armScenarios adds a copy of each scenario to the world. It is called in kernel context.
-func (r *repetitions) armScenarios(spared []chaos.Host) {
-	copies := map[*Scenario]*Scenario{}
-	for _, s := range r.scenarios {
-		step := s.trigger.Step
-		hits := func(h chaos.Host) bool {
-			return slices.Contains(step.Hosts, h.String()) || len(step.Hosts) == 0 && h.String() == s.host.name
-		}
-		if slices.Contains([]point.Kind{point.Crash, point.PowerLoss, point.Stop}, step.Kind) && slices.ContainsFunc(spared, hits) {
-			continue
-		}
-		again := *s
-		again.trigger, again.phase, again.previous, again.over = point.Trigger{Step: step}, awaiting, copies[s.previous], make(chan struct{})
-		copies[s], r.w.scenarios = &again, append(r.w.scenarios, &again)
+		w.AwaitRecovery()
 	}
 }
 
@@ -160,17 +131,17 @@ func (r *repetitions) imitate(spared []chaos.Host) {
 		w.sw.After(time.Duration(2*i+1)*share, func() {
 			switch {
 			case t.class == sched.ClassPause:
-				h.Pause()
+				w.Interrupt(h, point.Pause)
 			case t.class == sched.ClassNetwork:
-				w.net.Partition([]string{h.name})
-			case t.class == sched.ClassKill && h.main != nil && !slices.Contains(spared, chaos.Host(chaosHost{h.m, h})):
-				h.Crash()
+				w.net.Partition([]string{h.String()})
+			case t.class == sched.ClassKill && h.HasMain() && !slices.Contains(spared, chaos.Host(h)):
+				w.Interrupt(h, point.Crash)
 			case t.class == sched.ClassKill || t.class == sched.ClassConnection:
-				for _, conn := range w.net.Connections(h.name, "") {
+				for _, conn := range w.net.Connections(h.String(), "") {
 					conn.Reset()
 				}
 			}
-			w.sw.After(share, w.healAll)
+			w.sw.After(share, w.HealAll)
 		})
 	}
 }

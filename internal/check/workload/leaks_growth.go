@@ -1,4 +1,4 @@
-package dst
+package workload
 
 import (
 	"fmt"
@@ -62,7 +62,7 @@ func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Clas
 	sched.Enter()
 	defer sched.Leave()
 	c := suspects[0]
-	l.w.warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks %vs: it repeated the workload after the body, and no operation succeeded (%s)",
+	l.w.Warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks %vs: it repeated the workload after the body, and no operation succeeded (%s)",
 		c.Host, c.Kind, withoutValues(l.workloads[0].ops[0].lastError)))
 }
 
@@ -72,7 +72,7 @@ func (l *leakCheck) reportGrowth(c leaks.Class, evidence string) {
 		return
 	}
 	sched.Enter()
-	l.w.note("if these grow with the data by design, pass dst.AllowLeak to dst.Run; if a timeout releases them, set a longer Workload.Patience")
+	l.w.Note("if these grow with the data by design, pass dst.AllowLeak to dst.Run; if a timeout releases them, set a longer Workload.Patience")
 	sched.Leave()
 	l.report(leaks.Leak{Class: c, Example: leaks.Typical(members), Count: len(members), Evidence: evidence})
 }

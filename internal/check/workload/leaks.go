@@ -1,4 +1,4 @@
-package dst
+package workload
 
 import (
 	"fmt"
@@ -13,27 +13,6 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// AllowLeak exempts one function from [NoLeaks], for resources that grow with the data by design:
-//
-//	dst.Run(t, body, dst.AllowLeak("broker.(*Broker).newTopic"))
-//
-// It covers the goroutines that the function starts or that are blocked within it, and the files and
-// sockets that are opened within it. Name the function as a failure does.
-// The option may be repeated. AllowLeak panics if the name has no package.
-func AllowLeak(function string) Option {
-	if pkg, name, _ := strings.Cut(function, "."); pkg == "" || name == "" || strings.Contains(function, " ") {
-		panic(fmt.Sprintf(`dst: AllowLeak(%q): expected a function with its package, such as "broker.(*Broker).newTopic"; copy it from the failure`, function))
-	}
-	return func(c *config) { c.allowedLeaks = new(append(c.allowedFunctions(), function)) }
-}
-
-func (c *config) allowedFunctions() []string {
-	if c.allowedLeaks == nil {
-		return nil
-	}
-	return *c.allowedLeaks
-}
-
 // A state is quiet when no goroutines have been added for settleTime, or after maxSettleTime.
 // Services often start their background work at random times.
 const (
@@ -46,7 +25,7 @@ const warmUpPause = 200 * time.Millisecond
 
 // A leakCheck is the state of [NoLeaks]. The inventory and the baselines are used in kernel context.
 type leakCheck struct {
-	w         *World
+	w         *Checker
 	inventory *inventory.Inventory
 	workloads []*Clients // that have the check
 
@@ -58,12 +37,12 @@ type leakCheck struct {
 
 // warmUp runs each operation before the faults, and notes what the hosts then hold.
 func (c *Clients) warmUp() {
-	w := c.h.w
+	w := c.w
 	sched.Enter()
 	if w.leaks == nil {
 		w.leaks = &leakCheck{w: w, inventory: inventory.New(w.sw)}
-		for _, h := range w.hosts {
-			h.watchOpens()
+		for _, h := range w.Hosts() {
+			w.WatchOpens(h)
 		}
 	}
 	l := w.leaks
@@ -87,7 +66,7 @@ func (c *Clients) warmUp() {
 func (c *Clients) notePools(round int) {
 	sched.Enter()
 	defer sched.Leave()
-	w := c.h.w
+	w := c.w
 	due := round > c.noted && slices.Contains([]int{1, 2, 4}, round)
 	if due && c.load.Checks&NoLeaks != 0 && !w.faulted() && c.inFlight == 0 {
 		c.noted = round
@@ -95,13 +74,12 @@ func (c *Clients) notePools(round int) {
 	}
 }
 
-// watchOpens makes the host's process record where it opens files and sockets, if leaks are checked.
-func (h *Host) watchOpens() {
-	l := h.w.leaks
-	if pkg := h.current.pkg; l == nil || !h.underTest() || pkg != nil && pkg.installed { // its stacks are not visible
-		return
+// WatchOpens makes the host's process record where it opens files and sockets, if leaks are checked.
+// It is called in kernel context.
+func (w *Checker) WatchOpens(h Host) {
+	if p := h.UnderTest(); w.leaks != nil && p != nil && !h.Installed() { // its stacks are not visible
+		w.leaks.inventory.Watch(p)
 	}
-	l.inventory.Watch(h.m.Process())
 }
 
 // census lists what the hosts under test hold, apart from the goroutines of the test's own functions.
@@ -109,16 +87,13 @@ func (l *leakCheck) census() leaks.Census {
 	sched.Enter()
 	defer sched.Leave()
 	all := leaks.Census{}
-	for _, h := range l.w.hosts {
-		if !h.underTest() {
+	for _, h := range l.w.Hosts() {
+		p, tasks := h.UnderTest(), h.Tasks()
+		if p == nil {
 			continue
 		}
-		p, tasks := h.m.Process(), map[uint32]bool{}
-		for _, t := range h.current.tasks {
-			tasks[t.goroutine] = true
-		}
 		goroutines := slices.DeleteFunc(l.inventory.Goroutines(p.Scheduled()), func(g inventory.Goroutine) bool { return tasks[g.Number] })
-		all.Add(leaks.Process{Host: h.name, Boot: h.m.Boots()}, goroutines, l.inventory.Descriptors(p), l.w.allowedLeaks)
+		all.Add(leaks.Process{Host: h.String(), Boot: h.Boots()}, goroutines, l.inventory.Descriptors(p), l.w.AllowedLeaks)
 	}
 	return all
 }

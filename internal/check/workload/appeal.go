@@ -1,4 +1,4 @@
-package dst
+package workload
 
 import (
 	"fmt"
@@ -20,8 +20,8 @@ import (
 // hosts in an order of their own. A failure may be an artifact of that. An appeal finds out by further
 // runs of the same seed, and then either lets the failure stand or replaces the run.
 
-// terms say how a run differs from the ordinary one of its seed.
-type terms struct {
+// Terms say how a run differs from the ordinary one of its seed.
+type Terms struct {
 	control
 	usual         recovery.Errors // that a control has had or seen fade
 	moreLoad      bool            // it is a control that goes on after a lasting error
@@ -30,6 +30,27 @@ type terms struct {
 	stopsWell     []string        // the hosts that have done so when they stopped first, and are left running
 	replaces      string          // the failure of the run before this one, or ""
 	notices       []string        // about the failures that were set aside
+
+	controls *controls // shared by the runs of a test
+	result   *evidence // where a control leaves its own; otherwise nil
+}
+
+// NewTerms returns the terms of a test's ordinary runs.
+func NewTerms() Terms { return Terms{controls: new(controls)} }
+
+// Conclude completes the outcome of a world that has ended. An appeal calls vary for the same
+// simulation under other terms.
+func (w *Checker) Conclude(vary func(Terms) trial.Simulation) {
+	if len(w.out.Failures) == 0 {
+		for _, notice := range w.terms.notices {
+			w.Warn(notice)
+		}
+	}
+	if w.terms.result != nil {
+		*w.terms.result = w.seen
+	} else if w.Started() {
+		w.out.Appeal = func(run trial.Runner) trial.Simulation { return appeal{w, vary, run}.decide() }
+	}
 }
 
 // A control is a run that is only evidence about another.
@@ -61,10 +82,16 @@ type period struct{ from, to time.Duration }
 
 func (p period) has(at time.Duration) bool { return p.from < at && at <= p.to }
 
-// appeal implements [trial.Outcome.Appeal] for a world that has ended.
-func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
-	f, again := w.out.Failures[0], *s
-	t := &again.terms
+// An appeal implements [trial.Outcome.Appeal] for a world that has ended.
+type appeal struct {
+	*Checker
+	vary func(Terms) trial.Simulation
+	run  trial.Runner
+}
+
+// decide returns the simulation that replaces the run, or nil if its failure stands.
+func (w appeal) decide() trial.Simulation {
+	f, t := w.out.Failures[0], w.terms
 	setAside := func(format string, args ...any) {
 		t.notices = append(t.notices, fmt.Sprintf(format, args...)+": "+withoutValues(strings.TrimPrefix(f.Identity(), f.Place.String()+": ")))
 	}
@@ -76,26 +103,26 @@ func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
 		t.stopsWell = append(t.stopsWell, t.stopsFirst)
 		t.stopsFirst, t.noRepetitions = f.Host, true
 		setAside("host %s stops well if it is stopped first and has been idle, but otherwise fails", t.stopsFirst)
-		return &again
+		return w.vary(t)
 	case w.repeatedAt > 0 && f.At > w.repeatedAt:
 		t.noRepetitions = true
 		setAside("NoLeaks could not tell a leak from a pool: it repeated the workload after the body, which may have closed what the operations use, and that failed")
-		return &again
+		return w.vary(t)
 	case w.out.Runaway || f.Kind == event.ToolError:
 		return nil
 	}
 	lasting := w.lasting != nil && f.Key() == w.lasting.failure.Key()
 	narrowed := w.narrowedWorkloads()
 	faultFree := func() evidence {
-		return s.consult(w, control{faultFree: true, fullMix: len(narrowed) == 0, allBatches: lasting || w.checkedLoad.has(f.At)}, run)
+		return w.consult(control{faultFree: true, fullMix: len(narrowed) == 0, allBatches: lasting || w.checkedLoad.has(f.At)})
 	}
 	for _, c := range narrowed {
 		counted := c.counted && f.Kind == event.FailedCheck
-		if counted || !s.consult(w, control{faultFree: true, alone: c.number}, run).complete || faultFree().failed {
+		if counted || !w.consult(control{faultFree: true, alone: c.number}).complete || faultFree().failed {
 			if t.fullMix, t.usual = true, nil; !lasting {
 				setAside("without the other operations, %v cannot be checked (set Workload.FixedMix if that is by design)", c.subset)
 			}
-			return &again
+			return w.vary(t)
 		}
 	}
 	if !lasting {
@@ -103,23 +130,23 @@ func (s *simulation) appeal(w *World, run trial.Runner) trial.Simulation {
 	}
 	e := faultFree()
 	t.usual = recovery.Errors{w.lasting.Error: true}
-	maps.Copy(t.usual, s.terms.usual)
+	maps.Copy(t.usual, w.terms.usual)
 	maps.Copy(t.usual, e.errors)
 	switch {
 	case !e.complete:
 		setAside("Recovers could not tell whether an error is by design, since the test does not reach Clients.Wait without faults")
-	case !e.errors.Has(w.lasting.Error) && !s.fades(w, run):
+	case !e.errors.Has(w.lasting.Error) && !w.fades():
 		return nil
 	}
-	return &again
+	return w.vary(t)
 }
 
 // fades reports whether the lasting error of a world becomes rare if its run goes on with more load.
-func (s *simulation) fades(w *World, run trial.Runner) bool {
-	other, how := *s, *w.request
-	other.terms.moreLoad, other.result = true, new(evidence)
+func (w appeal) fades() bool {
+	other, how := w.terms, *w.request
+	other.moreLoad, other.result = true, new(evidence)
 	how.Hooks, how.Stop, how.Live, how.Events, how.Trace, how.Packets = trial.Hooks{}, nil, false, false, false, false
-	run(&other, how)
+	w.run(w.vary(other), how)
 	return slices.Contains(other.result.fading, w.lasting.Error)
 }
 
@@ -134,7 +161,7 @@ func withoutValues(message string) string {
 	return strings.Join(words, " ")
 }
 
-func (w *World) narrowedWorkloads() (list []*Clients) {
+func (w *Checker) narrowedWorkloads() (list []*Clients) {
 	for _, c := range w.workloads {
 		if c.narrowed {
 			list = append(list, c)
@@ -144,17 +171,16 @@ func (w *World) narrowedWorkloads() (list []*Clients) {
 }
 
 // consult returns the evidence of a control for the seed of a world.
-func (s *simulation) consult(w *World, c control, run trial.Runner) evidence {
-	known, how := s.controls, w.request
-	if known.found == nil || known.seed != w.seed || known.mode != how.Mode || known.bytes != string(how.Bytes) {
-		*known = controls{w.seed, how.Mode, string(how.Bytes), map[control]evidence{}}
+func (w appeal) consult(c control) evidence {
+	known, how := w.terms.controls, w.request
+	if known.found == nil || known.seed != w.sw.Seed() || known.mode != how.Mode || known.bytes != string(how.Bytes) {
+		*known = controls{w.sw.Seed(), how.Mode, string(how.Bytes), map[control]evidence{}}
 	}
 	e, ok := known.found[c]
 	if !ok {
-		other, plan := *s, sched.Whole()
-		other.terms, other.result = terms{control: c, noRepetitions: true}, &e
+		other, plan := Terms{control: c, noRepetitions: true, result: &e}, sched.Whole()
 		plan.KeepAll(sched.ChooseFault, false)
-		o := run(&other, trial.Request{Mode: how.Mode, Bytes: how.Bytes, Plan: plan})
+		o := w.run(w.vary(other), trial.Request{Mode: how.Mode, Bytes: how.Bytes, Plan: plan})
 		e.failed = o.Failed()
 		known.found[c] = e
 	}
@@ -163,11 +189,11 @@ func (s *simulation) consult(w *World, c control, run trial.Runner) evidence {
 
 // tryAlone is the whole of a control that finds out whether the subset needs the other operations.
 func (c *Clients) tryAlone() {
-	w := c.h.w
+	w := c.w
 	works := c.succeedAll(c.subset, "does not work alone", 0)
 	sched.Enter()
-	w.seen.complete = works && !w.failed
-	w.stop()
+	w.seen.complete = works && !w.Failed()
+	w.Stop()
 	sched.Leave()
 	runtime.Goexit()
 }

@@ -2,7 +2,6 @@ package dst
 
 import (
 	"errors"
-	"os"
 	"path"
 	"syscall"
 
@@ -99,11 +98,7 @@ func (p provided) Start(c hook.Child) func(syscall.Signal) {
 		child.SetOutput(func(fd int, _ int64, line []byte) { c.Output(fd, line) })
 	}
 	if m != nil {
-		m.load(h.w, child, nil)
-		child.Go(func() {
-			_ = m.run() // it returns nil
-			os.Exit(0)
-		})
+		m.start(h.w, child, nil)
 		return child.Signal
 	}
 	child.LoadNothing()

@@ -1,0 +1,374 @@
+package dst
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/journal"
+	"github.com/dstkit/dst/sched"
+)
+
+// A RestartPolicy says when a host boots again by itself, as a service does under systemd or
+// Kubernetes. The delay doubles from 100 ms to 5 s, and is reset once a process has stayed up for 10 s.
+type RestartPolicy uint8
+
+const (
+	// RestartOnFailure, the default, restarts a program that exits with a nonzero status, if it has
+	// lived while a fault was in effect or another host was recovering. Otherwise the exit fails the
+	// seed. Once the test has called [World.Chaos], the same applies to functions that call os.Exit.
+	RestartOnFailure = RestartPolicy(life.OnFailure)
+
+	// RestartAlways restarts the host after any exit, and after [Host.Crash] or a fatal signal. A
+	// nonzero status in a healthy world fails the seed only as the fifth quick exit in a row.
+	RestartAlways = RestartPolicy(life.Always)
+
+	// RestartNever leaves the host down after it exits, even when the world heals. A nonzero status
+	// fails the seed, during faults too, unless the test calls [Host.Err].
+	RestartNever = RestartPolicy(life.Never)
+)
+
+// RestartPolicy sets when the host boots again by itself. Under any policy, a panic or an error
+// that a function main returns fails the seed. It panics if p is not one of the constants.
+func (h *Host) RestartPolicy(p RestartPolicy) *Host {
+	if p > RestartNever {
+		panic(fmt.Sprintf("dst: RestartPolicy of host %q: expected RestartOnFailure, RestartAlways or RestartNever, found %d", h.name, p))
+	}
+	h.w.in()
+	sched.Enter()
+	defer sched.Leave()
+	h.service.Policy = life.Policy(p)
+	return h
+}
+
+// StopTimeout sets how long the host's process may take to end after SIGTERM, before it is killed. It
+// applies to [Host.Stop], to the [Restarts] of Chaos and to the check [Stops]. The default is 10
+// seconds, as for docker stop. It panics if d is not positive.
+func (h *Host) StopTimeout(d time.Duration) *Host {
+	if d <= 0 {
+		panic(fmt.Sprintf("dst: StopTimeout of host %q: expected a positive duration, found %v", h.name, d))
+	}
+	h.w.in()
+	sched.Enter()
+	defer sched.Leave()
+	h.stopTimeout = min(d, longestWait)
+	return h
+}
+
+func (h *Host) grace() time.Duration { return cmp.Or(h.stopTimeout, stopGrace) }
+
+// A boot is the state of one process of a host. Each boot replaces it whole. It is used in kernel
+// context, as is the rest of this file unless noted.
+type boot struct {
+	*life.Process
+	pkg       *mainPackage // if main is a result of Main or Command
+	companion *process     // see processFor
+	tasks     []*task      // that the process has not finished
+	waits     []*wait      // that end with the process
+	timer     sched.Event  // kills a process that outlasts a planned stop, or restarts one that has ended
+
+	exit   *event.Event     // nil unless events were requested
+	killer *event.Injection // the last attempt to end the process
+	spared bool             // a diagnosis has omitted that attempt
+}
+
+// boot starts the host's process. The host is down.
+func (h *Host) boot() {
+	if h.current != nil {
+		h.w.sw.Cancel(&h.current.timer)
+	}
+	if r := h.w.recorder; r != nil {
+		r.Add(event.Event{Kind: event.Boot, Host: h.name})
+	}
+	if h.beforeBoot != nil {
+		h.beforeBoot()
+	}
+	main, p := h.main, h.start()
+	b, kind := &boot{pkg: mainPackageOf(main)}, life.Function
+	if main == nil {
+		kind = life.NoMain
+	} else if b.pkg != nil {
+		b.pkg.load(h.w, p, h.args)
+		main, kind = b.pkg.run, life.Program
+	}
+	b.Process, h.current = h.service.Boot(kind), b
+	h.w.checker.WatchOpens(chaosHost{h.m, h})
+	if r := h.w.recorder; r != nil && !h.underTest() {
+		r.Run.Installed = append(r.Run.Installed, h.name)
+	}
+	if h.w.chaos != nil {
+		h.w.chaos.UpdateStalls(chaosHost{h.m, h})
+	}
+	if main != nil {
+		h.mutate()
+		h.spawn(&task{kind: taskMain}, func() {
+			h.remember()
+			err := main()
+			h.w.sw.FinishCriticalSections()
+			h.returned(err)
+		})
+	}
+}
+
+// underTest reports whether the host is up, and runs the user's code.
+func (h *Host) underTest() bool {
+	return h.m.Process() != nil && (h.current.pkg == nil || h.current.pkg.digest() != "")
+}
+
+// returned ends the process whose main returned. It runs on main's goroutine, outside kernel context.
+func (h *Host) returned(err error) {
+	sched.Enter()
+	e := life.Ending{Cause: life.Returned, Err: err, Text: "returned from main"}
+	if err == nil {
+		h.w.event(h, "main returned")
+	} else {
+		h.w.log(h, "main returned: "+err.Error())
+		e.Text = "exited with an error: " + err.Error()
+	}
+	if life.Judge(e, h.circumstances(e)).Seed == life.Fails {
+		h.w.fail(event.Failure{Kind: event.EarlyExit, Host: h.name, Message: fmt.Sprintf("main of host %s returned an error: %v", h.name, err)})
+	}
+	h.kill(e)
+	leave(true)
+}
+
+// exited is called when the process is about to end by exit(2) or by a signal.
+func (h *Host) exited(code int, sig syscall.Signal) {
+	e := life.Ending{Cause: life.Exited, Code: code, Signal: sig, Text: fmt.Sprintf("exited with status %d", code)}
+	if sig != 0 {
+		h.w.event(h, "is ended by signal %d (%s)", int(sig), sig)
+		e.Text = fmt.Sprintf("was killed by signal %d (%s)", int(sig), sig)
+	} else {
+		h.w.event(h, "exits with status %d", code)
+	}
+	if !h.self() {
+		e.Cause = life.Signaled
+	}
+	h.end(e)
+}
+
+// kill ends the process, if there is one.
+func (h *Host) kill(e life.Ending) {
+	h.end(e)
+	h.m.Down()
+}
+
+func (h *Host) crash() { h.kill(life.Ending{Cause: life.Crashed, Text: "crashed"}) }
+
+func (h *Host) losePower() {
+	h.end(life.Ending{Cause: life.PowerLost, Text: "lost power"})
+	h.m.PowerLoss(h.w.sw.Stream("disk"))
+}
+
+// circumstances returns those of the process, if it ends now.
+func (h *Host) circumstances(e life.Ending) life.Circumstances {
+	w := h.w
+	c := life.Circumstances{AllowPanics: w.panics, Late: w.out.Returned && !h.startedLate}
+	switch {
+	case w.chaos == nil:
+	case !w.chaos.Running():
+		c.Chaos = life.Ended
+	case w.chaos.IsTarget(chaosHost{h.m, h}):
+		c.Chaos = life.Target
+	default:
+		c.Chaos = life.Bystander
+	}
+	if h.badDisk() {
+		c.Exposure = life.BadDisk
+	}
+	c.Serving = !w.out.Returned && (c.Chaos == life.Target || w.checker.Serves(chaosHost{h.m, h}))
+	return h.current.Circumstances(e, c)
+}
+
+// badDisk reports whether a fault of the host's disk allows its process to stop.
+func (h *Host) badDisk() bool {
+	return h.current.BadDisk() || h.w.chaos != nil && h.w.chaos.Excuses(chaosHost{h.m, h})
+}
+
+// end notes how the process is about to end, and judges that. The first cause wins.
+func (h *Host) end(e life.Ending) {
+	w, b := h.w, h.current
+	if b.End != nil {
+		return
+	}
+	c := h.circumstances(e)
+	who := life.Subject{Boot: h.m.Boots()}
+	if i := slices.IndexFunc(b.tasks, func(t *task) bool { c.Task = t.state(); return life.Judge(e, c).Skipped }); i >= 0 {
+		who.Task, who.Awaited = b.tasks[i].String(), b.tasks[i].kind == taskDo
+	}
+	if b.pkg != nil {
+		who.Program = b.pkg.name
+	}
+	b.Finish(e, c)
+	if hooks := hook.Of(w.sw); e.Abrupt(c.Asked) {
+		hooks.Crashes = append(hooks.Crashes, hook.Crash{Host: h.name, At: w.sw.Elapsed(), Pauses: h.m.Pauses()})
+	}
+	if w.recorder != nil {
+		b.exit = new(e.Event(c.Asked))
+		if b.exit.Host = h.name; b.exit.Fate == event.Exited || b.exit.Fate == event.Aborted || b.exit.Fate == event.Panicked {
+			*b.exit, b.killer = w.recorder.Locate(*b.exit), nil
+		}
+	}
+	if len(w.out.Failures) == 0 {
+		b.Report(who, c)
+	}
+}
+
+// down is called when the host's process has ended.
+func (h *Host) down() {
+	w, b := h.w, h.current
+	h.end(life.Ending{Cause: life.Crashed, Text: "was killed"})
+	w.sw.Cancel(&b.timer)
+	if b.exit != nil {
+		if e := w.recorder.Add(*b.exit); b.killer != nil {
+			b.killer.Exit = e
+		}
+	}
+	b.tasks = nil
+	if b.Verdict.Seed == life.Unexpected { // its output is complete only now
+		b.Quote(h.outputTail())
+	}
+	if h.onDown != nil {
+		h.onDown()
+	}
+	if w.chaos != nil {
+		w.chaos.Exited(chaosHost{h.m, h})
+	}
+	if b.Restarting() {
+		w.sw.Schedule(&b.timer, w.sw.Now()+int64(h.service.Backoff()), fire(h.restartByItself))
+	}
+	for len(b.waits) > 0 {
+		b.waits[len(b.waits)-1].finish()
+	}
+}
+
+// err returns the result of Host.Err.
+func (b *boot) err() error {
+	switch {
+	case b.End == nil:
+		return nil
+	case b.End.Code != 0 && !b.Stopping:
+		return &ExitError{Code: b.End.Code, Signal: b.End.Signal}
+	}
+	return b.End.Err
+}
+
+// restartByItself ends a backoff.
+func (h *Host) restartByItself() {
+	if h.w.chaos == nil || h.w.chaos.Restarts(chaosHost{h.m, h}) {
+		h.w.event(h, "restarts, since it %s", h.current.End.Text)
+		h.boot()
+	}
+}
+
+// keepDown cancels the restart of a host that is down.
+func (h *Host) keepDown() {
+	if b := h.current; b.Restarting() {
+		h.w.sw.Cancel(&b.timer)
+		b.KeepDown()
+	}
+}
+
+// supervised implements [life.World].
+type supervised struct{ *World }
+
+func (w supervised) Faulty() bool {
+	diskFails := func(h *Host) bool { return hook.Of(h.m.Disk()).Faulty() }
+	return w.chaos.Faulty() || w.injector.scripted && (hook.Of(w.net).Faulty() || slices.ContainsFunc(w.hosts, diskFails))
+}
+
+func (w supervised) Hiccups() uint64 {
+	if w.chaos == nil {
+		return 0
+	}
+	return uint64(w.sw.Stalled()) + w.net.Total().Lost
+}
+
+// awaitRecovery blocks until all hosts have come back after Chaos. It is called outside kernel context.
+func (w *World) awaitRecovery() {
+	for deadline := w.sw.Elapsed() + life.Patience; !w.recovered(deadline); {
+		time.Sleep(100 * time.Millisecond) //dst:ignore wallclock virtual: it runs in a world
+	}
+}
+
+// recovered reports whether awaitRecovery is over, and then names the hosts that it gives up on.
+func (w *World) recovered(deadline time.Duration) bool {
+	sched.Enter()
+	defer sched.Leave()
+	if w.chaos.Running() { // a later call
+		return true
+	} else if w.sw.Elapsed() < deadline && w.supervisor.Pending() {
+		return false
+	}
+	for _, notice := range w.supervisor.Missing() {
+		w.warn(notice)
+	}
+	return true
+}
+
+// concludeEndings reports the endings that the test has not examined, when the run is over.
+func (w *World) concludeEndings() {
+	failures, notices := w.supervisor.Conclude()
+	for _, f := range failures {
+		w.out.Fail(f)
+	}
+	if len(w.out.Failures) == 0 {
+		for _, n := range notices {
+			w.warn(n)
+		}
+	}
+}
+
+// suggestAllowPanics is called when a panic fails the seed. Some programs call panic in place of
+// os.Exit, which a fault would have excused.
+func (h *Host) suggestAllowPanics(e life.Ending) {
+	if !e.RuntimeError && h.circumstances(e).Exposure >= life.Recovery {
+		h.w.note("if " + h.name + " panics on purpose when a server is down, and production restarts it, pass dst.AllowPanics() to dst.Run")
+	}
+}
+
+// outputTail returns a clause that quotes the host's last line of output, for a failure's message,
+// and its last few lines if there are several.
+func (h *Host) outputTail() (last, tail string) {
+	var lines []string
+	h.w.out.Journal.Written(h.name, func(_ journal.Line, s string) { lines = append(lines, text.WithoutColors(s)) })
+	n := len(lines)
+	if n > 0 && h.reason != nil {
+		last = fmt.Sprintf("; last output: %.300s", h.reason(lines))
+	} else if n > 0 {
+		last = fmt.Sprintf("; last output: %.200q", lines[n-1])
+	}
+	if n > 1 {
+		tail = strings.Join(lines[max(0, n-10):], "\n")
+	}
+	return last, tail
+}
+
+// shutdownHook is called by the net/http of simulation builds when the context of Server.Shutdown ends
+// before the requests do. See internal/seam/files/net/http.
+//
+//go:linkname shutdownHook
+var shutdownHook func() //nolint:unused // read by net/http
+
+func init() { shutdownHook = shutdownGaveUp }
+
+// shutdownGaveUp is called outside kernel context.
+func shutdownGaveUp() {
+	w := current.Load()
+	if w == nil || w.sw != sched.Current() {
+		return
+	}
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	if h := w.hostOf(sched.CurrentProcess()); h != nil && h.current.Stopping {
+		h.current.GaveUp = event.Callers()
+	}
+}

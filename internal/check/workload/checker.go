@@ -1,0 +1,246 @@
+package workload
+
+import (
+	"fmt"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/script"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
+)
+
+// Checks is a dst.Checks, which documents the checks.
+type Checks uint32
+
+// The ready-made checks.
+const (
+	Returns Checks = 1 << iota
+	Deadlines
+	Recovers
+	NoLeaks
+	Stops
+)
+
+// A Checker runs the workloads of one world, and makes their checks. Its fields are used in kernel
+// context.
+type Checker struct {
+	World
+	Scenarios    *script.Scenarios
+	AllowedLeaks []string      // names of functions
+	Limit        time.Duration // of the world's virtual time
+
+	sw      *sched.World
+	net     *simnet.Network
+	out     *trial.Outcome
+	request *trial.Request
+	terms   Terms
+
+	workloads []*Clients
+	leaks     *leakCheck // nil unless a workload has NoLeaks
+
+	faults  int      // of Chaos, and those that the test has scripted since its first workload
+	targets []target // of the latter
+
+	// These are for an appeal.
+	seen        evidence
+	repeatedAt  time.Duration  // when NoLeaks began to repeat the workload, or 0
+	lastChecks  bool           // NoLeaks and Stops have begun
+	checkedLoad period         // in which Recovers has last run its batches
+	lasting     *lastingError  // that Recovers has reported, or nil
+	failedStop  *event.Failure // or nil
+}
+
+// New returns the checker of a world that has yet to run.
+func New(w World, net *simnet.Network, request *trial.Request, terms Terms, out *trial.Outcome) *Checker {
+	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: terms}
+}
+
+// A target is a host at which the test has aimed a class of faults.
+type target struct {
+	host  string
+	class sched.Class
+}
+
+// The methods from here to Repeating are called in kernel context.
+
+// Started reports whether the world has a workload.
+func (w *Checker) Started() bool { return len(w.workloads) > 0 }
+
+// Has reports whether a workload has one of the checks.
+func (w *Checker) Has(checks Checks) bool {
+	return slices.ContainsFunc(w.workloads, func(c *Clients) bool { return c.load.Checks&checks != 0 })
+}
+
+// Serves reports whether clients on other hosts than h still start operations.
+func (w *Checker) Serves(h Host) bool {
+	return slices.ContainsFunc(w.workloads, func(c *Clients) bool { return c.h != h && c.active() })
+}
+
+// ChaosFault notes a fault of Chaos.
+func (w *Checker) ChaosFault() { w.faults++ }
+
+// ScriptedFault notes a fault that the test requests, and reports whether the run must omit it.
+func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
+	if !w.Started() || class == sched.ClassLink {
+		return false
+	}
+	w.faults++
+	for _, host := range hosts {
+		if t := (target{host, class}); !slices.Contains(w.targets, t) {
+			w.targets = append(w.targets, t)
+		}
+	}
+	return w.terms.faultFree
+}
+
+// Repeating reports whether NoLeaks has begun to repeat the workload.
+func (w *Checker) Repeating() bool { return w.repeatedAt > 0 }
+
+// lookup returns the host with a name, or nil.
+func (w *Checker) lookup(name string) Host {
+	for _, h := range w.Hosts() {
+		if h.String() == name {
+			return h
+		}
+	}
+	return nil
+}
+
+const (
+	forever       = 1 << 62 // beyond all limits of virtual time
+	deadlineGrace = 5 * time.Second
+	tcpHorizon    = 20 * time.Minute // keep-alive probes that are further away do not extend a wait
+	maxTCPWait    = time.Hour        // of one check
+)
+
+// persist calls done until it reports true, and reports false if patience runs out first.
+func (w *Checker) persist(patience time.Duration, done func() bool) bool {
+	return w.poll(patience, 10*time.Millisecond, patience/30, done)
+}
+
+// poll is persist with pauses that double from first to longest.
+func (w *Checker) poll(patience, first, longest time.Duration, done func() bool) bool {
+	excused, longest := time.Duration(0), max(longest, time.Millisecond)
+	for pause := first; ; pause = min(2*pause, longest) {
+		start := w.sw.Elapsed()
+		if done() {
+			return true
+		} else if patience <= 0 {
+			return false
+		}
+		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
+		if took := w.sw.Elapsed() - start; excused < maxTCPWait && w.retrying() {
+			excused += took
+		} else {
+			patience -= took
+		}
+	}
+}
+
+// retrying reports whether TCP keeps a program waiting. The last checks need only what follows when it
+// gives up on a black hole, so they do not simulate the quarter of an hour until then.
+func (w *Checker) retrying() bool {
+	sched.Enter()
+	defer sched.Leave()
+	if w.lastChecks {
+		hook.Of(w.net).GiveUp(tcpHorizon)
+	}
+	return hook.Of(w.net).Retrying(tcpHorizon)
+}
+
+// failure returns the failure of a check of the workload, at the call of Host.Clients.
+func (c *Clients) failure(name, format string, args ...any) event.Failure {
+	f := event.Failure{Kind: event.TimedOut, Name: name, Place: event.Innermost(event.ProgramStack(c.origin[:]))}
+	f.Message = fmt.Sprintf("%v: %s", f.Place, fmt.Sprintf(format, args...))
+	return f
+}
+
+// report records a failure, and ends the world.
+func (w *Checker) report(f event.Failure) {
+	sched.Enter()
+	defer sched.Leave()
+	w.Fail(f)
+	w.Stop()
+}
+
+// stopUnlessKnown reports the failure of a ready-made check, and ends the world. After a known failure
+// the run goes on instead, so that it hides no other. It is called in kernel context.
+func (w *Checker) stopUnlessKnown(f event.Failure) (stopped bool) {
+	w.Fail(f)
+	if stopped = !w.out.IsKnown(f); stopped {
+		w.Stop()
+	}
+	return stopped
+}
+
+// fatalUnlessKnown is stopUnlessKnown outside kernel context. It returns only if the failure is known.
+func (w *Checker) fatalUnlessKnown(f event.Failure) {
+	sched.Enter()
+	stopped := w.stopUnlessKnown(f)
+	sched.Leave()
+	if stopped {
+		runtime.Goexit()
+	}
+}
+
+// watchDeadline fails the seed if an operation outlives its deadline. It is called in kernel context.
+func (c *Clients) watchDeadline(a *attempt) {
+	w, left := c.w, deadlineGrace+time.Second
+	var poll func()
+	poll = func() {
+		if !a.running() || a.op.late {
+			return
+		} else if !a.task.HeldUp() {
+			left -= time.Second
+		}
+		if left > 0 {
+			w.sw.Schedule(&a.overdue, w.sw.Now()+int64(time.Second), fire(poll))
+			return
+		}
+		late := c.failure("late "+a.op.Name, "operation %q has not returned %v after its deadline", a.op.Name, deadlineGrace)
+		w.stopUnlessKnown(w.Blame(late, a.task.Goroutine()))
+		a.op.late = true
+	}
+	w.sw.Schedule(&a.overdue, w.sw.Now()+int64(c.load.Timeout), fire(poll))
+}
+
+// Finish makes the checks that follow the body.
+func (w *Checker) Finish() {
+	w.checkHosts()
+	w.checkWorkloads()
+}
+
+func (w *Checker) checkHosts() {
+	sched.Enter()
+	workloads := w.workloads
+	sched.Leave()
+	for _, c := range workloads {
+		if c.load.Checks != 0 {
+			c.Wait()
+		}
+	}
+	if w.terms.faultFree { // a control is about the operations
+		return
+	}
+	sched.Enter()
+	w.lastChecks = true
+	sched.Leave()
+	if w.leaks != nil {
+		w.leaks.check()
+	}
+	if slices.ContainsFunc(workloads, func(c *Clients) bool { return c.load.Checks != 0 }) {
+		w.awaitRepeats()
+	}
+	if i := slices.IndexFunc(workloads, func(c *Clients) bool { return c.load.Checks&Stops != 0 }); i >= 0 {
+		workloads[i].checkStops()
+	}
+}
+
+type fire func()
+
+func (f fire) Fire() { f() }

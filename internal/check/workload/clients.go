@@ -1,0 +1,191 @@
+package workload
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/check/recovery"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/sched"
+)
+
+// A Config is a valid dst.Workload, with its defaults filled in.
+type Config struct {
+	Clients                            int
+	Until, Interval, Timeout, Patience time.Duration
+	Checks                             Checks
+	FixedMix                           bool
+}
+
+// An Op is a valid dst.Op, with a positive weight.
+type Op struct {
+	Name   string
+	Weight int
+	Do     func(context.Context, Call) error
+}
+
+// A Call is a dst.Call.
+type Call struct{ Client, ID int }
+
+// Clients is the state of one workload.
+type Clients struct {
+	w      *Checker
+	h      Host
+	load   Config
+	ops    mix
+	subset mix    // see drawSubset
+	number uint64 // among the world's workloads, from 1
+	origin Origin // the call of Host.Clients
+	timetable
+	running sync.WaitGroup
+
+	// These fields are used in kernel context.
+	end      time.Duration // Stop makes it earlier
+	overtime time.Duration // until when Chaos excuses the lack of a success
+	vouched  bool          // an operation succeeded, or minimization dropped one that might have
+
+	goodTurns, badTurns int // see count
+
+	narrowed  bool            // the subset has replaced ops
+	counted   bool            // the test has called Succeeded for an operation outside the subset
+	minimized bool            // a turn was dropped
+	noted     int             // the last round of notePools
+	inFlight  int             // operations that a client waits for
+	usual     recovery.Errors // that have preceded the first fault
+
+	lastID    int        // the highest so far
+	abandoned []*attempt // that a client has given up on
+	checked   bool       // see checkRecovery
+}
+
+// An operation is an Op with its results, which are used in kernel context.
+type operation struct {
+	Op
+	succeeded, failed int
+	lastError         string
+	late, hangs       bool // a known failure has said so
+}
+
+// Add adds a workload that has yet to start. It is called in kernel context.
+func (w *Checker) Add(h Host, origin Origin, load Config, ops []Op) *Clients {
+	c := &Clients{w: w, h: h, load: load, lastID: len(w.workloads) * idsPerWorkload, origin: origin, end: forever}
+	for _, op := range ops {
+		c.ops = append(c.ops, &operation{Op: op})
+	}
+	w.workloads = append(w.workloads, c)
+	c.number, c.usual = uint64(len(w.workloads)), recovery.Errors{}
+	maps.Copy(c.usual, w.terms.usual)
+	if c.subset = c.drawSubset(); c.number == 1 {
+		w.seen.errors = recovery.Errors{}
+	}
+	if earlier := w.terms.replaces; earlier != "" && c.number == 1 {
+		w.Logf("this run replaces one whose failure a check's own experiment may have caused: %s", earlier)
+	}
+	return c
+}
+
+// Start starts the clients, after the warm-up if there is one.
+func (c *Clients) Start() {
+	if c.number == c.w.terms.alone {
+		c.tryAlone()
+	}
+	if c.load.Checks&NoLeaks != 0 {
+		c.warmUp()
+	}
+	c.begin()
+	for client := range c.load.Clients {
+		c.running.Go(func() { c.runClient(client) })
+	}
+}
+
+// begin starts the first round.
+func (c *Clients) begin() {
+	sched.Enter()
+	defer sched.Leave()
+	now := c.w.sw.Elapsed()
+	c.reserved, c.start, c.end, c.vouched = c.lastID, now, now+c.load.Until, false
+	if c.w.terms.faultFree { // the body may wait for the effect of a fault forever
+		c.w.sw.SetLimit(min(c.end+2*c.load.Patience+time.Hour, forever))
+	}
+}
+
+// active reports whether clients still start operations. It is called in kernel context.
+func (c *Clients) active() bool { return c.w.sw.Elapsed() < c.end }
+
+// Wait implements dst.Clients.Wait.
+func (c *Clients) Wait() {
+	c.running.Wait()
+	c.checkRecovery()
+	if f, failed := c.noSuccess(); failed {
+		c.w.report(f)
+		runtime.Goexit()
+	}
+}
+
+// Stop implements dst.Clients.Stop.
+func (c *Clients) Stop() {
+	sched.Enter()
+	c.end = min(c.end, c.w.sw.Elapsed())
+	sched.Leave()
+	c.Wait()
+}
+
+// Succeeded implements dst.Clients.Succeeded.
+func (c *Clients) Succeeded(name string) int {
+	sched.Enter()
+	defer sched.Leave()
+	i := slices.IndexFunc(c.ops, func(op *operation) bool { return op.Name == name })
+	if i < 0 {
+		panic(fmt.Sprintf("dst: Succeeded: expected the Name of an Op, such as %q, found %q", c.ops[0].Name, name))
+	}
+	c.counted = c.counted || !slices.Contains(c.subset, c.ops[i])
+	return c.ops[i].succeeded
+}
+
+// checkWorkloads runs when the body has returned. It lets the sweep notice workloads that mostly
+// failed, and checks those that the body did not wait for.
+func (w *Checker) checkWorkloads() {
+	sched.Enter()
+	workloads := w.workloads
+	for _, c := range workloads {
+		// Without any success the seed fails, unless one of Recovers has vouched for the workload.
+		exempt := c.goodTurns == 0 && (c.load.Checks&Recovers == 0 || c.badTurns == 0)
+		w.Probe(trial.Site{Kind: probing.Workload, Name: c.h.String()}, c.badTurns < 9*c.goodTurns || exempt)
+	}
+	sched.Leave()
+	for _, c := range workloads {
+		if f, failed := c.noSuccess(); failed {
+			f.Message += "; the body returned without calling Clients.Wait"
+			w.report(f)
+		}
+	}
+}
+
+// noSuccess returns a failure if no operation has succeeded.
+func (c *Clients) noSuccess() (f event.Failure, failed bool) {
+	sched.Enter()
+	defer sched.Leave()
+	if c.vouched {
+		return f, false
+	}
+	var errs []string
+	for _, op := range c.ops {
+		if op.failed > 0 {
+			errs = append(errs, fmt.Sprintf("%q failed %s, last with: %s", op.Name, text.Count(op.failed, "time"), op.lastError))
+		}
+	}
+	const name = "no operation succeeded"
+	f = c.failure(name, "%s: %s", name, cmp.Or(strings.Join(errs, "; "), "none has finished"))
+	f.Kind = event.FailedCheck
+	return f, true
+}

@@ -1,0 +1,89 @@
+package workload
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+
+	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/sched"
+)
+
+// idleBeforeStop precedes the stop that confirms a failed one. The Shutdown of net/http waits up to
+// 5 seconds for a connection that a client has dialed and not yet used.
+const idleBeforeStop = 6 * time.Second
+
+// checkStops stops the hosts. A host may need another one to stop well, as to leave a cluster. So an
+// appeal confirms a failed stop by a run in which that host stops first.
+func (c *Clients) checkStops() {
+	w := c.w
+	w.persist(time.Minute, func() bool { return !w.retrying() })
+	sched.Enter()
+	hosts, first := w.Hosts(), w.lookup(w.terms.stopsFirst)
+	sched.Leave()
+	if first != nil {
+		time.Sleep(idleBeforeStop) //dst:ignore wallclock virtual: it runs in a world
+		hosts = append(slices.DeleteFunc(hosts, func(h Host) bool { return h == first }), first)
+	}
+	for _, h := range slices.Backward(hosts) {
+		if !slices.Contains(w.terms.stopsWell, h.String()) {
+			c.checkStop(h)
+		}
+	}
+}
+
+func (c *Clients) checkStop(h Host) {
+	w := c.w
+	sched.Enter()
+	b, checked := h.Life(), h.UnderTest() != nil && h.HasMain() && !h.Paused()
+	signal, grace := h.StopPolicy()
+	if checked {
+		b.Overdue = func() {
+			f := c.failure("stop of "+h.String(), "host %s is still running %v after %s", h.String(), grace, h.StopSignal())
+			w.stopUnlessKnown(w.Blame(f, h.MainGoroutine()))
+		}
+	} else if b.Stopping && b.End != nil && b.End.FailedStop(signal) {
+		w.Warn(fmt.Sprintf("host %s failed when the test stopped it; the check Stops judges only the hosts that run when the body returns", h.String()))
+	}
+	sched.Leave()
+	if !checked {
+		return
+	}
+	h.Stop()
+	if f := c.stopFailure(h, b, signal); f != nil {
+		w.fatalUnlessKnown(*f)
+	}
+}
+
+// stopFailure returns the failure for a process that the check has stopped, or nil.
+func (c *Clients) stopFailure(h Host, b *life.Process, signal syscall.Signal) *event.Failure {
+	sched.Enter()
+	defer sched.Leave()
+	if b.End == nil {
+		return nil
+	}
+	if !b.End.FailedStop(signal) && b.GaveUp == nil {
+		if b.End.CanceledWork() {
+			c.w.Warn(fmt.Sprintf("the stop of host %s may have canceled its final work; return nil if it has not: it %s", h.String(), withoutValues(b.End.Text)))
+		}
+		return nil
+	}
+	if b.HadBadDisk() { // Close is right to report a write that has failed earlier
+		c.w.Warn(fmt.Sprintf("host %s failed to stop after a fault of its disk, which does not fail the seed", h.String()))
+		return nil
+	}
+	how := "it " + strings.ReplaceAll(b.End.Text, "\n", "; ")
+	if b.GaveUp != nil {
+		how = fmt.Sprintf("http.Server.Shutdown (%v) gave up on a request that was still running, and %s", b.GaveUp[0], how)
+	}
+	f := c.failure("failed stop of "+h.String(), "host %s did not stop cleanly after %s: %s", h.String(), h.StopSignal(), how)
+	if f.Kind, f.Host = event.EarlyExit, h.String(); b.End.Err == nil {
+		last, tail := h.OutputTail()
+		f.Message, f.Detail = f.Message+last, tail
+	}
+	c.w.failedStop = &f
+	return &f
+}
