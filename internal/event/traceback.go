@@ -1,9 +1,7 @@
 package event
 
 import (
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -41,7 +39,12 @@ func LastTraceback(lines []string) (c Traceback, ok bool) {
 	for end < len(lines) && lines[end] != "" {
 		end++
 	}
-	c.Text, c.Stack = strings.Join(lines[:end], "\n"), parseTraceback(lines[first:end])
+	c.Text = strings.Join(lines[:end], "\n")
+	for _, call := range ParseDump(strings.Join(lines[first:end], "\n")) {
+		if !call.Creator && call.InProgram() && call.File != "_cgo_gotypes.go" {
+			c.Stack = append(c.Stack, call.Frame)
+		}
+	}
 	return c, true
 }
 
@@ -58,20 +61,4 @@ func parseCrash(line string) (Traceback, bool) {
 func isCrashDetail(line string) bool {
 	return line == "" || slices.ContainsFunc([]string{"\t", "[signal ", "PC=", "signal arrived "},
 		func(prefix string) bool { return strings.HasPrefix(line, prefix) })
-}
-
-// parseTraceback reads pairs of lines: a call, and its position after a tab.
-func parseTraceback(lines []string) (stack []Frame) {
-	position := regexp.MustCompile(`^\t(.+):(\d+)( |$)`)
-	for i := 1; i < len(lines); i++ {
-		m, args := position.FindStringSubmatch(lines[i]), strings.LastIndex(lines[i-1], "(")
-		if m == nil || args < 0 || strings.HasPrefix(lines[i-1], "created by ") {
-			continue
-		}
-		line, _ := strconv.Atoi(m[2]) // it has only digits
-		if f := (Frame{Function: lines[i-1][:args], File: m[1], Line: line}); f.InProgram() && f.File != "_cgo_gotypes.go" {
-			stack = append(stack, f)
-		}
-	}
-	return stack
 }

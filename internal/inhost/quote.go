@@ -1,6 +1,7 @@
 package inhost
 
 import (
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,8 +21,8 @@ var (
 	// label starts a section of a message of package testify. Further lines have a second tab.
 	label = regexp.MustCompile(`(?m)^ *\t([A-Z][A-Za-z ]*): *\t`)
 
-	// stackTrace starts the stack with which loggers and assertion libraries end a message.
-	stackTrace = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$|^\S+\n\t/\S+\.go:\d+`)
+	// stackHeading may start the stack with which loggers and assertion libraries end a message.
+	stackHeading = regexp.MustCompile(`(?m)^\s*(goroutine \d+ .*\]:|stack:)$`)
 
 	// timestamp matches the start of a line of package log or of slog's text handler.
 	timestamp = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)? |time=\S+ )`)
@@ -36,8 +37,11 @@ func quote(message string) string {
 	}
 	failed, ok := sections["Error"]
 	if !ok {
-		if at := stackTrace.FindStringIndex(message); at != nil {
+		if at := stackHeading.FindStringIndex(message); at != nil {
 			message = message[:at[0]]
+		}
+		if calls := event.ParseDump(message); len(calls) > 0 && filepath.IsAbs(calls[0].File) {
+			message = message[:calls[0].Offset]
 		}
 		return joinLines(message)
 	}

@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -20,12 +19,10 @@ const hostName = "test"
 
 // What package testing and the runtime write when a test fails.
 var (
-	panicked    = regexp.MustCompile(`(?m)^(?:panic|fatal error): .*$`)
-	frame       = regexp.MustCompile(`(?m)^(?:created by )?(\S+?)(?:\(.*\))?(?: in goroutine \d+)?\n\t(/\S+\.go):(\d+)`)
-	runtimeFile = regexp.MustCompile(`(?m)^\t(/\S+/src/)runtime/`) // where the Go installation is
-	blocked     = regexp.MustCompile(`^(chan send|chan receive|select|sync\..+)`)
-	labelled    = regexp.MustCompile(`(?m)^\s+Error:[ \t]+(.*)$`) // by package testify
-	badFlag     = regexp.MustCompile(`(?m)^(flag provided but not defined: |flag needs an argument: |invalid .*value .* for (flag )?-).*`)
+	panicked = regexp.MustCompile(`(?m)^(?:panic|fatal error): .*$`)
+	blocked  = regexp.MustCompile(`^(chan send|chan receive|select|sync\..+)`)
+	labelled = regexp.MustCompile(`(?m)^\s+Error:[ \t]+(.*)$`) // by package testify
+	badFlag  = regexp.MustCompile(`(?m)^(flag provided but not defined: |flag needs an argument: |invalid .*value .* for (flag )?-).*`)
 )
 
 // failure returns a failure of the tests. Baselines of dst hunt contain its message.
@@ -38,17 +35,13 @@ func failure(kind event.FailureKind, place event.Frame, message string) event.Fa
 
 func exited(message string) event.Failure { return failure(event.EarlyExit, event.Frame{}, message) }
 
-// parseFrame converts a position that a regular expression has matched.
-func parseFrame(function, file, line string) event.Frame {
-	n, _ := strconv.Atoi(line)
-	return event.FrameOf(runtime.Frame{Function: function, File: file, Line: n})
-}
-
-// parseStack parses a stack dump. Unlike runtime.Callers, a dump includes the go statement, which
-// may be a goroutine's only line in the module.
+// parseStack returns the frames of a stack dump that are in Go files on this machine. Unlike
+// runtime.Callers, a dump includes the go statement, which may be a goroutine's only line in the module.
 func parseStack(dump string) (stack []event.Frame) {
-	for _, m := range frame.FindAllStringSubmatch(dump, -1) {
-		stack = append(stack, parseFrame(m[1], m[2], m[3]))
+	for _, call := range event.ParseDump(dump) {
+		if filepath.IsAbs(call.File) && filepath.Ext(call.File) == ".go" {
+			stack = append(stack, call.Frame)
+		}
 	}
 	return stack
 }
@@ -166,9 +159,14 @@ func exitReason(output string, exit error) event.Failure {
 // panicFailure places a panic at the first frame of its traceback outside the standard library, dst
 // and the generated main function.
 func panicFailure(message, dump string) event.Failure {
-	std := runtimeFile.FindStringSubmatch(dump)
+	std := "" // where the Go installation is
+	for _, call := range event.ParseDump(dump) {
+		if i := strings.LastIndex(call.File, "/src/runtime/"); i > 0 && std == "" {
+			std = call.File[:i] + "/src/"
+		}
+	}
 	place := event.Innermost(slices.DeleteFunc(parseStack(dump), func(f event.Frame) bool {
-		return std != nil && strings.HasPrefix(f.File, std[1]) ||
+		return std != "" && strings.HasPrefix(f.File, std) ||
 			strings.HasPrefix(f.Function, "github.com/dstkit/dst") || filepath.Base(f.File) == "_testmain.go"
 	}))
 	brief := strings.TrimSuffix(text.FirstLine(message), " [recovered]")

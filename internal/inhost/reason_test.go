@@ -47,6 +47,7 @@ func TestQuote(t *testing.T) {
 		{"mismatch (-want +got):\n" + strings.Repeat("  same,\n", 200) + "- a\n+ b\n", `mismatch \(-want \+got\): - a \+ b`},
 		{"\nerror:\n  values are not equal\ngot:\n  int(1)\nstack:\n  /m/a_test.go:9\n", `error: values are not equal got: int\(1\)`},
 		{"FATAL\tno database\nm.TestMain\n\t/m/a_test.go:9\n", `FATAL no database`},
+		{"FATAL\tno database\nm.TestMain\n\t/my dir/a_test.go:9\n", `FATAL no database`},
 		{strings.Repeat("é\n", 9999), `(é ?)+… é`},
 		{"migration failed:\n" + strings.Repeat("SELECT 1;\n", 99) + "(details: no such table)", `migration failed: .*… \(details: no such table\)`},
 	} {
@@ -63,6 +64,8 @@ func TestExitReason(t *testing.T) {
 		{"fatal error: all goroutines are asleep - deadlock!\n\ngoroutine 1 [chan receive]:\nmain.main()\n\t/tmp/_testmain.go:132 +0x1\n\ngoroutine 7 [chan receive]:\nexample.com/m.TestA(0x1)\n\t/m/a_test.go:8 +0x2\n",
 			"a_test.go:8: fatal error: all goroutines are asleep - deadlock!"},
 		{"=== RUN   TestA\n--- PASS: TestA (0.00s)\nPASS\ngoleak: found unexpected goroutines:\n[…]\n", "after the tests: goleak: found unexpected goroutines:"},
+		{"panic: boom\n\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/my go/src/runtime/panic.go:860 +0x1\nsort.Slice(...)\n\t/my go/src/sort/slice.go:9\nexample.com/m.F()\n\t/my dir/f.go:21 +0x2\n",
+			"f.go:21: panic: boom"},
 		{"=== RUN   TestA\n", "the tests ended with exit status 3"},
 	} {
 		if got := exitReason(tt.output, errors.New("exit status 3")).Message; got != tt.want {
@@ -97,5 +100,20 @@ func TestLeaks(t *testing.T) {
 	want := []string{"queue.go:31: chan send", "queue.go:13: sync.Mutex.Lock"}
 	if got := leaks(stacks, "/m"); !slices.EqualFunc(got, want, func(f event.Failure, s string) bool { return f.Message == s }) {
 		t.Errorf("got %+v, want %q", got, want)
+	}
+}
+
+func TestRaceInPathWithSpace(t *testing.T) {
+	const log = `WARNING: DATA RACE
+Write at 0x01 by goroutine 8:
+  example.com/m.(*T).Put()
+      /my dir/t.go:9 +0x2
+
+Previous read at 0x01 by goroutine 7:
+  example.com/m.(*T).Get()
+      /my dir/t.go:5 +0x2
+`
+	if got, want := parseRaces(log, "/my dir")[0].Message, "t.go:5: data race with t.go:9"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
