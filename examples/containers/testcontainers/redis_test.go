@@ -33,6 +33,11 @@ func TestRedisSettings(t *testing.T) {
 	require.Equal(t, "10 2", client.ConfigGet(t.Context(), "save").Val()["save"])
 }
 
+// Redis prints this line from version 7.2 on, and Debian 12 has 7.0.
+func TestRedisReadyLine(t *testing.T) {
+	startRedis(t, "redis:7.4-alpine", tc.WithWaitStrategy(wait.ForLog("Ready to accept connections tcp")))
+}
+
 func TestValkeyInShell(t *testing.T) {
 	c, _ := startRedis(t, "valkey/valkey:8", tc.WithEnv(map[string]string{"LIMIT": "5"}), tc.WithCmd("sh", "-c", "valkey-server --databases $LIMIT"))
 	require.Equal(t, "databases\n5", run(t, c, "valkey-cli", "config", "get", "databases"))

@@ -5,6 +5,7 @@ package entrypoint
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -27,11 +28,7 @@ func (in Installation) String() string { return in.Product + " " + in.Version }
 func (im Image) Find() (Installation, error) {
 	var found []Installation
 	for program := range installed.All(im.programs...) {
-		program, err := filepath.EvalSymlinks(program) // the other programs are beside the target
-		if err != nil {
-			continue
-		}
-		if in := identify(program); in.Version != "" {
+		if in := identify(im.resolve(program)); in.Version != "" {
 			found = append(found, in)
 		}
 	}
@@ -39,6 +36,28 @@ func (im Image) Find() (Installation, error) {
 		return Installation{}, &installed.NotFoundError{Name: im.programs[0]}
 	}
 	return im.choose(found), nil
+}
+
+// resolve follows a server's links, since the installation's other programs are beside their target.
+// It returns the last path that has a name of the server, because a program may act by its name:
+// Debian's redis-server is a link to redis-check-rdb.
+func (im Image) resolve(program string) string {
+	for link := program; ; {
+		target, err := os.Readlink(link)
+		if err != nil {
+			return program
+		}
+		if !filepath.IsAbs(target) {
+			target = filepath.Dir(link) + "/" + target // not cleaned, since ".." may follow a link
+		}
+		dir, name := filepath.Split(target)
+		if dir, err = filepath.EvalSymlinks(dir); err != nil {
+			return program
+		}
+		if link = filepath.Join(dir, name); slices.Contains(im.programs, name) {
+			program = link
+		}
+	}
 }
 
 // choose prefers the image's product, then the version with the longest common prefix, then the
