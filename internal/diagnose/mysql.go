@@ -30,7 +30,7 @@ type mysqlConnection struct {
 // observe notes a result. Those of a login or a reset end a transaction without a statement.
 func (c *mysqlConnection) observe(e *event.Event) {
 	c.manual = !e.Session.Autocommit
-	if !e.Session.InTransaction && e.Request != nil && e.Request.Role != event.Command {
+	if e.Session.Transaction == event.Idle && e.Request != nil && e.Request.Role != event.Command {
 		c.open, c.undone = nil, nil
 	}
 }
@@ -40,7 +40,10 @@ func (c *mysqlConnection) add(s *statement) {
 	sql := mysqlComment.ReplaceAllString(s.Text, "")
 	begins, commits, rollsBack := mysqlBegin.MatchString(sql), mysqlCommit.MatchString(sql), mysqlRollback.MatchString(sql)
 	// Without a result, the text has to tell.
-	after := event.Session{InTransaction: (c.open != nil || begins || c.manual) && !commits && !rollsBack}
+	var after event.Session
+	if (c.open != nil || begins || c.manual) && !commits && !rollsBack {
+		after.Transaction = event.InTransaction
+	}
 	if s.response != nil && s.response.Session != nil {
 		after = *s.response.Session
 	}
@@ -66,7 +69,7 @@ func (c *mysqlConnection) add(s *statement) {
 	case rollsBack:
 	case commits:
 		t.commits = true
-	case after.InTransaction:
+	case after.Transaction == event.InTransaction:
 		c.open = t
 	case s.rejected() && !alone:
 		c.undone = t

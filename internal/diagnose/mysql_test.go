@@ -31,7 +31,10 @@ func explainMySQL(exchanges ...string) string {
 		has := func(word string) bool { return strings.Contains(result, word) }
 		response := &event.Event{
 			Kind: event.Message, At: at + 2, End: at + 3, Fate: event.Delivered, Src: "db", Dst: client, Text: result, Request: request,
-			Session: &event.Session{InTransaction: has("open"), Autocommit: !has("manual"), NoRows: has("none")},
+			Session: &event.Session{Transaction: event.Idle, Autocommit: !has("manual"), NoRows: has("none")},
+		}
+		if has("open") {
+			response.Session.Transaction = event.InTransaction
 		}
 		if has("ERROR") {
 			response.Role = event.Rejection

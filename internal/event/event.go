@@ -142,7 +142,8 @@ type Event struct {
 	Carries   []*Event      `json:"-"` // the messages in a packet
 	IsRequest bool          `json:"-"` // the message calls for a response
 	Role      Role          `json:"-"` // Message
-	Session   *Session      `json:"-"` // Message: a result from a MySQL server
+	Query     *Query        `json:"-"` // Message: a Command for an SQL server
+	Session   *Session      `json:"-"` // Message: a result from an SQL server
 	Request   *Event        `json:"-"` // of a response
 	Blocked   *Goroutine    `json:"-"` // Wait
 	Stall     *StallSite    `json:"-"` // Stall
@@ -177,13 +178,6 @@ const (
 	Rejection                    // an error response of an SQL server
 	Cancellation                 // a request to cancel an SQL statement
 )
-
-// A Session is the state of a MySQL connection after a result, as the server reports it.
-type Session struct {
-	InTransaction bool
-	Autocommit    bool
-	NoRows        bool // the request has not matched, changed or returned any row
-}
 
 // A StallSite says where a goroutine was stalled.
 type StallSite struct {

@@ -30,7 +30,8 @@ type Message struct {
 	Text     string // a short name, such as "POST /charge"; empty for unreadable TCP
 	Body     string // a printable excerpt of the payload, or ""
 	Role     event.Role
-	Session  *event.Session // of a MySQL result
+	Query    *event.Query   // of an SQL command
+	Session  *event.Session // of an SQL result
 	Request  int            // the index of the request that this responds to, or -1
 	Size     int            // bytes, without the overhead of TLS
 

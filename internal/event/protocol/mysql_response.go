@@ -39,7 +39,11 @@ func (m *myConn) response() myPacket {
 }
 
 func (m *myConn) session() *event.Session {
-	return &event.Session{InTransaction: m.status&myInTransaction != 0, Autocommit: m.status&myAutocommit != 0}
+	s := &event.Session{Transaction: event.Idle, Autocommit: m.status&myAutocommit != 0}
+	if m.status&myInTransaction != 0 {
+		s.Transaction = event.InTransaction
+	}
+	return s
 }
 
 // takeResults consumes a unit for each result of a request. A query with several statements, or a

@@ -90,7 +90,8 @@ func TestMySQLSession(t *testing.T) {
 		}
 	}
 	want := []event.Session{
-		{InTransaction: true, Autocommit: true, NoRows: true}, {InTransaction: true, Autocommit: true}, {Autocommit: true}, {}, {},
+		{Transaction: event.InTransaction, Autocommit: true, NoRows: true}, {Transaction: event.InTransaction, Autocommit: true},
+		{Transaction: event.Idle, Autocommit: true}, {Transaction: event.Idle}, {Transaction: event.Idle},
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)

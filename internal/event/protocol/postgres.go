@@ -127,24 +127,29 @@ type pgFormats []byte
 
 func (f pgFormats) binary(i int) bool { return len(f) > 0 && f[min(2*i+1, len(f)-1)] != 0 }
 
-// values reads and formats a list of parameters or columns. Binary values are shown in
+// values reads a list of parameters or columns, and formats it. Binary values are shown in
 // hexadecimal, because their types are not tracked.
-func (f *pgFields) values(formats pgFormats) string {
+func (f *pgFields) values(formats pgFormats) (shown string, values []event.Value) {
 	const maxHex = 16
-	var values []string
+	var texts []string
 	for i, count := 0, f.number(2); i < count && len(*f) > 0; i++ {
 		size := f.number(4)
-		switch b := f.bytes(max(size, 0)); {
+		b := f.bytes(max(size, 0))
+		v := event.Value{Format: event.Textual, Text: string(prefix(b, maxText))}
+		if size < 0 {
+			v.Format = event.Null
+		} else if formats.binary(i) {
+			v = event.Value{Format: event.Binary, Text: hex.EncodeToString(prefix(b, maxText))}
+		}
+		switch values = append(values, v); {
 		case i > maxValues:
-		case i == maxValues:
-			values = append(values, "…")
-		case size < 0:
-			values = append(values, "NULL")
-		case formats.binary(i) && size <= maxHex:
-			values = append(values, "0x"+hex.EncodeToString(b))
+		case v.Format == event.Null:
+			texts = append(texts, "NULL")
+		case v.Format == event.Binary && size <= maxHex:
+			texts = append(texts, "0x"+v.Text)
 		default:
-			values = append(values, quote(b))
+			texts = append(texts, quote(b))
 		}
 	}
-	return oneLine(strings.Join(values, ", "))
+	return joinValues(texts), values
 }

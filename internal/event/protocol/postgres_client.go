@@ -15,10 +15,11 @@ type pgStatement struct {
 	public     bool // it mentions no credential, so its values may be shown
 	parameters string
 	results    pgFormats
+	query      event.Query
 }
 
 func newPGStatement(sql string) pgStatement {
-	return pgStatement{sql: cmp.Or(oneLine(redact(sql)), "empty query"), public: !sqlSecret.MatchString(sql)}
+	return pgStatement{sql: cmp.Or(oneLine(redact(sql)), "empty query"), public: !sqlSecret.MatchString(sql), query: event.Query{Text: sql}}
 }
 
 // A pgRequest is a unit that the server responds to.
@@ -89,7 +90,7 @@ func (c *pgClient) takeSimple(size int, statement pgStatement) {
 	batch := &c.batches[len(c.batches)-1]
 	batch.unsure = len(batch.requests) > 0
 	u := c.take(size, Postgres, statement.sql, nil)
-	u.role = event.Command
+	u.role, u.query = event.Command, &statement.query
 	batch.requests = append(batch.requests, pgRequest{u, statement})
 	c.batches, c.current = append(c.batches, pgBatch{}), nil
 }
@@ -119,13 +120,14 @@ func (c *pgClient) takeExtended(kind byte, fields pgFields, size int) {
 		portal, name := fields.text(), fields.text()
 		statement := c.statements[name]
 		statement.sql = cmp.Or(statement.sql, "execute statement "+name)
-		statement.parameters, statement.results = fields.values(fields.formats()), fields.formats()
+		statement.parameters, statement.query.Parameters = fields.values(fields.formats())
+		statement.results = fields.formats()
 		c.portals[portal] = statement
 	case 'E':
 		name := fields.text()
 		portal := c.portals[name]
 		u.text, u.role, c.executed = cmp.Or(portal.sql, "execute portal "+name), event.Command, true
-		if portal.public {
+		if u.query = &portal.query; portal.public {
 			u.body = portal.parameters
 		}
 		batch.requests[len(batch.requests)-1].pgStatement = portal

@@ -17,6 +17,9 @@ var pgResponseNames = map[byte]string{
 	'Z': "ReadyForQuery",
 }
 
+// pgStates has the statuses of ReadyForQuery.
+var pgStates = map[byte]event.TransactionState{'I': event.Idle, 'T': event.InTransaction, 'E': event.Doomed}
+
 // Authentication messages that the client does not respond to.
 const (
 	pgAuthOK    = 0
@@ -69,10 +72,12 @@ func takePGResponses(s *stream, batches []pgBatch) {
 			}
 		case 'D':
 			if u.text = pgResponseNames[kind]; u.body == "" && request.public {
-				u.body = fields.values(request.results)
+				u.body, _ = fields.values(request.results)
 			}
 		case 'C':
 			result = cmp.Or(fields.text(), "CommandComplete")
+			// The tag of a statement that handles rows ends with their number.
+			u.session = &event.Session{Autocommit: true, NoRows: strings.HasSuffix(result, " 0")}
 		case 'E':
 			result, u.role = pgError(fields), event.Rejection
 		case 'I', 's':
@@ -83,6 +88,8 @@ func takePGResponses(s *stream, batches []pgBatch) {
 		case 'd':
 			u.text = pgResponseNames[kind]
 		case 'Z':
+			u.session = cmp.Or(u.session, &event.Session{Autocommit: true})
+			u.session.Transaction = pgStates[byte(fields.number(1))]
 			u, finished, results, batches = nil, false, 0, batches[min(1, len(batches)):]
 		}
 		if result != "" {

@@ -41,6 +41,7 @@ type unit struct {
 	parts      []extent // at least one, ascending
 	size       int
 	role       event.Role
+	query      *event.Query
 	session    *event.Session
 	awaits     bool // a response is due, and would be paired with this unit
 	incomplete bool // the sender never wrote the end

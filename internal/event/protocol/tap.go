@@ -150,7 +150,7 @@ func (e *endpoint) message(u *unit) Message {
 		From: e.host, To: e.peer.host, Src: e.local, Dst: e.remote,
 		Protocol: u.protocol, Text: oneLine(u.text), Body: u.body, Request: -1, Size: u.size,
 		Sent: e.writeAt(u.start()).time, Arrived: e.arrivalOf(u.end()), IsRequest: u.awaits, Role: u.role,
-		Session: u.session,
+		Query: u.query, Session: u.session,
 	}
 	if u.incomplete {
 		m.Text, m.Arrived = m.Text+" (incomplete)", 0

@@ -96,7 +96,7 @@ func (r *Recorder) Finish() {
 		e := &event.Event{
 			Kind: event.Message, At: time.Duration(m.Sent - sched.Epoch), Host: m.From, To: m.To, Proto: string(m.Protocol),
 			Src: m.Src.String(), Dst: m.Dst.String(), Text: m.Text, Body: m.Body, Size: m.Size, IsRequest: m.IsRequest, Fate: event.Lost,
-			Role: m.Role, Session: m.Session,
+			Role: m.Role, Query: m.Query, Session: m.Session,
 		}
 		for _, number := range m.Packets {
 			if p := r.packets[number]; p != nil {
