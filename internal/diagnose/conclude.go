@@ -13,26 +13,31 @@ import (
 	"github.com/dstkit/dst/internal/shrink"
 )
 
-// gather collects the evidence, spending reruns on the most informative kinds first.
-func (q *inquiry) gather() {
-	needs := q.testDecisions()
-	q.explainLostData(needs)
-	q.explainInjections()
-	q.explainDecisions(needs)
-	q.explainDiskErrors()
-	if q.scheduleMatters() {
-		q.explainSchedule()
-	}
-	q.explainStart()
-	q.explainExits()
-	q.explainLingering()
-	q.explainFailedCalls()
-	q.explainQuotedResponse()
-	q.explainWrongAddresses()
-	q.explainFormerAddress()
-	q.explainHang()
-	q.explainDatabases()
-	q.explainOverlap()
+// A finder adds one kind of evidence to an inquiry.
+type finder struct {
+	name string
+	find func(*inquiry)
+}
+
+// finders run in this order, which spends reruns on the most informative kinds first. Each may
+// refer to the evidence of the earlier ones.
+var finders = []finder{
+	{"needs", (*inquiry).testDecisions},
+	{"lost data", (*inquiry).explainLostData},
+	{"injections", (*inquiry).explainInjections},
+	{"decisions", (*inquiry).explainDecisions},
+	{"disk errors", (*inquiry).explainDiskErrors},
+	{"schedule", (*inquiry).explainSchedule},
+	{"start time", (*inquiry).explainStart},
+	{"exits", (*inquiry).explainExits},
+	{"lingering faults", (*inquiry).explainLingering},
+	{"failed calls", (*inquiry).explainFailedCalls},
+	{"quoted response", (*inquiry).explainQuotedResponse},
+	{"wrong addresses", (*inquiry).explainWrongAddresses},
+	{"former address", (*inquiry).explainFormerAddress},
+	{"hang", (*inquiry).explainHang},
+	{"databases", (*inquiry).explainDatabases},
+	{"overlap", (*inquiry).explainOverlap},
 }
 
 func (q *inquiry) add(e report.Evidence) {

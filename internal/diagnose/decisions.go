@@ -22,11 +22,11 @@ type need struct {
 
 // testDecisions reruns the minimized run without each of its decisions, latest first. Where a kind
 // has many, they are removed together, which says nothing about any one of them.
-func (q *inquiry) testDecisions() (needs []need) {
+func (q *inquiry) testDecisions() {
 	var without []trial.Request
 	add := func(c sched.Choice, removed, kept []sched.Decision) {
 		p := shrink.Only(q.search.Plan, c, kept)
-		needs, without = append(needs, need{choice: c, decisions: removed}), append(without, trial.Request{Plan: &p})
+		q.needs, without = append(q.needs, need{choice: c, decisions: removed}), append(without, trial.Request{Plan: &p})
 	}
 	for _, c := range shrink.Kinds(q.search.Made) {
 		list := shrink.Of(c, q.search.Made)
@@ -47,15 +47,14 @@ func (q *inquiry) testDecisions() (needs []need) {
 			add(c, list[:rest], list[rest:])
 		}
 	}
-	for i := range needs {
-		needs[i].proof = q.prove(without[i:]...)
+	for i := range q.needs {
+		q.needs[i].proof = q.prove(without[i:]...)
 	}
-	return needs
 }
 
 // explainDecisions says what each need did, unless the evidence about a kill or lost data does.
-func (q *inquiry) explainDecisions(needs []need) {
-	for _, n := range needs {
+func (q *inquiry) explainDecisions() {
+	for _, n := range q.needs {
 		var events []*event.Event
 		for _, d := range n.decisions {
 			if e := q.run.Effects[d]; e != nil {

@@ -53,6 +53,7 @@ type inquiry struct {
 	past      []*event.Event  // its events up to the failure
 	values    []string        // see findValues
 	recovered map[string]bool // see findRecovered
+	needs     []need          // see testDecisions
 	evidence  []report.Evidence
 	explained []*event.Event // the faults of the injections that have evidence
 	passing   *trial.Request // the nearest run that passes, or nil
@@ -98,7 +99,9 @@ func Diagnose(c Case) (*Result, error) {
 			return nil, err
 		}
 	}
-	q.gather()
+	for _, f := range finders {
+		f.find(q)
+	}
 	d := q.conclude()
 	d.Minimized = shown.Fingerprint() != first.Fingerprint()
 	q.offerScenario(d)
@@ -144,14 +147,21 @@ func (q *inquiry) record(req trial.Request) *event.Run {
 	return q.once(req).Events
 }
 
-// recordMinimized makes the run under the search's plan the subject of all evidence.
+// recordMinimized examines the run under the search's plan.
 func (q *inquiry) recordMinimized() (*trial.Outcome, error) {
 	o := q.Runs.Run(trial.Request{Plan: &q.search.Plan, Scenario: q.search.Scenario, Events: true})
 	summary := o.Summary()
 	if !q.search.Fails(summary) {
 		return nil, ErrNotReproduced
 	}
-	q.search.Made, q.failure, q.run = summary.Decisions, o.Failures[0], o.Events
+	q.search.Made = summary.Decisions
+	q.examine(o.Events, o.Failures[0])
+	return o, nil
+}
+
+// examine makes a run the subject of all evidence.
+func (q *inquiry) examine(run *event.Run, failure event.Failure) {
+	q.run, q.failure = run, failure
 	for i, e := range q.run.Events {
 		if e.Kind == event.Check {
 			q.past = q.run.Events[:i+1]
@@ -159,7 +169,6 @@ func (q *inquiry) recordMinimized() (*trial.Outcome, error) {
 		}
 	}
 	q.values, q.recovered = q.findValues(), q.findRecovered()
-	return o, nil
 }
 
 // insert adds an event to the minimized run, before the failure, and returns it.

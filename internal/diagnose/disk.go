@@ -54,7 +54,7 @@ type loss struct {
 }
 
 // explainLostData adds what power losses took from the files that were read afterwards.
-func (q *inquiry) explainLostData(needs []need) {
+func (q *inquiry) explainLostData() {
 	const most = 1000 // changes to look at, since each takes a pass over the events
 	var list []loss
 	for _, e := range last(filter(q.past, func(e *event.Event) bool { return e.Kind == event.Loss || e.Kind == event.Name }), most) {
@@ -63,7 +63,7 @@ func (q *inquiry) explainLostData(needs []need) {
 		if reader == nil {
 			continue
 		}
-		required := slices.ContainsFunc(needs, func(n need) bool {
+		required := slices.ContainsFunc(q.needs, func(n need) bool {
 			other := func(d sched.Decision) bool { return d.At != sched.Epoch+int64(e.At) }
 			return n.choice == sched.ChoosePower && n.proof == report.Required && !slices.ContainsFunc(n.decisions, other)
 		})

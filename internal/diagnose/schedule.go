@@ -39,6 +39,9 @@ func (q *inquiry) narrowSchedule() bool {
 
 // explainSchedule adds evidence about the order of goroutines.
 func (q *inquiry) explainSchedule() {
+	if !q.scheduleMatters() {
+		return
+	}
 	n := narrowing{q, q.search.Plan, q.search.Fails}
 	if hasDefaultSchedule(n.plan) && len(n.plan.Deviations) == 0 {
 		q.explainDefaultSchedule()

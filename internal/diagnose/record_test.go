@@ -1,0 +1,140 @@
+package diagnose
+
+// This file and encoding_test.go record the fixtures that scored_test.go replays. For that,
+// benchmarks/testdata/diagnosis/run adds them to the package with -overlay, so they use nothing
+// from the other tests.
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/sched"
+)
+
+// A fixture is an inquiry after minimization, with the results of the reruns that its finders request.
+type fixture struct {
+	State  state
+	Reruns []rerun
+	Report string // see explanation; only in a file that is not yet trimmed
+
+	OutOfTime bool // the finders wanted more reruns
+}
+
+// A state is an inquiry before one of the finders.
+type state struct {
+	Finder    string
+	Failure   event.Failure
+	Run       *event.Run
+	Target    trial.Summary
+	Plan      sched.Plan
+	Scenario  *point.Scenario
+	Made      []sched.Decision
+	Expired   bool
+	Evidence  []report.Evidence
+	Explained []*event.Event
+}
+
+// A rerun is a variant of the minimized run.
+type rerun struct {
+	Request string        // see describe
+	Summary trial.Summary // unless it has Events
+	Events  *event.Run
+}
+
+// describe identifies a request among those of one inquiry.
+func describe(r trial.Request) string {
+	var kept uint64
+	for _, d := range r.Plan.Keep {
+		kept += (d.Key + 31*d.Nth + uint64(d.Choice)) * (2*d.Nth + 1)
+	}
+	c := r.Change
+	return fmt.Sprintf("keep %d %x %v, schedule %v %d %d, omit %d %d, postpone %d %v, events %t",
+		len(r.Plan.Keep), kept, r.Plan.Kinds, r.Plan.Calm, len(r.Plan.Deviations), r.Plan.Salt, c.Omit, c.OmitFrom, c.Postpone, c.By, r.Events)
+}
+
+// explanation returns the headline and all evidence of a diagnosis, as a terminal shows them.
+func explanation(d report.Diagnosis) string {
+	const unlimited = 1000
+	d.Minimized, d.Timeline = false, nil
+	return strings.Join(d.Lines(unlimited), "\n") + "\n"
+}
+
+// A recorder passes on the reruns of an inquiry, one at a time, and notes their results.
+type recorder struct {
+	trial.Rerunner
+	fixture
+	focused bool // a rerun's operations were read
+	err     error
+}
+
+func (r *recorder) Width() int { return 1 }
+
+func (r *recorder) Run(req trial.Request) *trial.Outcome {
+	o := r.Rerunner.Run(req)
+	r.focused = r.focused || !req.Events
+	r.Reruns = append(r.Reruns, rerun{Request: describe(req), Events: o.Events})
+	return o
+}
+
+func (r *recorder) RunAll(list []trial.Request) []trial.Summary {
+	results := r.Rerunner.RunAll(list)
+	for i, s := range results {
+		s.Decisions = nil
+		r.Reruns = append(r.Reruns, rerun{Request: describe(list[i]), Summary: s})
+	}
+	return results
+}
+
+// begin makes the fixture start before a finder.
+func (r *recorder) begin(q *inquiry, finder string) {
+	old := q.search // it remembers results, which the fixture would lack
+	q.Runs, q.search = r, shrink.Search{
+		RunAll: old.RunAll, RunHere: old.RunHere, Width: r.Width,
+		Target: old.Target, Plan: old.Plan, Scenario: old.Scenario, Made: old.Made, Expired: old.Expired,
+	}
+	old.Target.Decisions, r.Reruns = nil, nil
+	r.State, r.err = clone(state{finder, q.failure, q.run, old.Target, old.Plan, old.Scenario, old.Made, old.Expired, q.evidence, q.explained})
+}
+
+// finish writes the fixture and ends the process, since later diagnoses are not scored.
+func (r *recorder) finish(q *inquiry, path string) {
+	q.passing = nil
+	r.Report, r.OutOfTime = explanation(*q.conclude()), q.search.Expired && !q.hasTime()
+	d, err := encode(r.fixture, verbatim)
+	if err = errors.Join(r.err, err, d.write(path)); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+	}
+	os.Exit(1)
+}
+
+// With DIAGNOSIS_FIXTURE, the first diagnosis of a test binary is recorded in that file.
+func init() {
+	path := os.Getenv("DIAGNOSIS_FIXTURE")
+	if path == "" {
+		return
+	}
+	r, first := new(recorder), finders[0].name
+	start := finder{find: func(q *inquiry) {
+		r.Rerunner = q.Runs
+		r.begin(q, first)
+	}}
+	// Evidence about stalls and schedules comes from program counters, which mean nothing in another
+	// binary. A fixture with such evidence starts after it.
+	i := slices.IndexFunc(finders, func(f finder) bool { return f.name == "schedule" }) + 1
+	next := finders[i].name
+	restart := finder{find: func(q *inquiry) {
+		if r.focused || shrink.Stalled(q.search.Made) > 0 {
+			r.begin(q, next)
+		}
+	}}
+	finish := finder{find: func(q *inquiry) { r.finish(q, path) }}
+	finders = slices.Concat([]finder{start}, finders[:i], []finder{restart}, finders[i:], []finder{finish})
+}

@@ -1,0 +1,214 @@
+package diagnose
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/sched"
+	"github.com/google/go-cmp/cmp"
+)
+
+var (
+	update   = flag.Bool("update", false, "rewrite the expected explanations in testdata")
+	recorded = flag.String("import", "", "trim the recordings in this `directory`, and make them fixtures")
+)
+
+const (
+	scoredDir = "testdata/scored"
+	extension = ".json.gz"
+)
+
+// TestScored explains the scored failures of benchmarks/testdata/diagnosis from their fixtures.
+func TestScored(t *testing.T) {
+	if *recorded != "" {
+		eachFixture(t, *recorded, importFixture)
+	}
+	eachFixture(t, scoredDir, func(t *testing.T, name string, f *fixture) {
+		got, err := f.explain()
+		if err != nil {
+			t.Fatal(err)
+		}
+		golden := filepath.Join(scoredDir, name+".txt")
+		if *update || *recorded != "" {
+			if err := os.WriteFile(golden, []byte(got), 0o666); err != nil {
+				t.Fatal(err)
+			}
+		}
+		want, err := os.ReadFile(golden)
+		if diff := cmp.Diff(string(want), got); err != nil || diff != "" {
+			t.Errorf("explanation (-want +got), error %v:\n%s\nIf it is no worse by the benchmark's rubric, run with -update.", err, diff)
+		}
+	})
+}
+
+func eachFixture(t *testing.T, dir string, test func(t *testing.T, name string, f *fixture)) {
+	paths, _ := filepath.Glob(filepath.Join(dir, "*"+extension))
+	if len(paths) == 0 {
+		t.Fatalf("expected files named *%s in %s, found none", extension, dir)
+	}
+	for _, path := range paths {
+		name := strings.TrimSuffix(filepath.Base(path), extension)
+		t.Run(name, func(t *testing.T) {
+			d, err := readDocument(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			f, err := decode[fixture](d)
+			if err != nil {
+				t.Fatal(err)
+			}
+			test(t, name, &f)
+		})
+	}
+}
+
+// A player answers an inquiry's requests for reruns from a fixture.
+type player struct {
+	q       *inquiry
+	f       *fixture
+	played  int
+	missing []string
+}
+
+func (p *player) Width() int { return 1 }
+
+func (p *player) Run(req trial.Request) *trial.Outcome {
+	return &trial.Outcome{Events: p.play(req).Events}
+}
+
+func (p *player) RunAll(list []trial.Request) []trial.Summary {
+	return []trial.Summary{p.play(list[0]).Summary}
+}
+
+func (p *player) play(req trial.Request) rerun {
+	p.played++
+	p.setDeadline()
+	request := describe(req)
+	i := slices.IndexFunc(p.f.Reruns, func(r rerun) bool { return r.Request == request })
+	if i < 0 {
+		p.missing = append(p.missing, request)
+		return rerun{}
+	}
+	return p.f.Reruns[i]
+}
+
+// setDeadline makes time run out where it did in the recording, and nowhere else.
+func (p *player) setDeadline() {
+	if p.q.deadline = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC); p.f.OutOfTime && p.played >= len(p.f.Reruns) {
+		p.q.deadline = time.Time{}
+	}
+}
+
+// explain finishes the inquiry of a fixture, which it does not change, and returns the explanation.
+func (f *fixture) explain() (string, error) {
+	s, run := &f.State, *f.State.Run
+	run.Events = slices.Clone(run.Events)
+	q := &inquiry{explained: slices.Clone(s.Explained)}
+	for _, v := range s.Evidence {
+		v.Details, v.Events = slices.Clone(v.Details), slices.Clone(v.Events)
+		q.evidence = append(q.evidence, v)
+	}
+	p := &player{q: q, f: f}
+	p.setDeadline()
+	q.Case = Case{Runs: p, Failed: new(trial.Outcome)}
+	q.search = shrink.Search{
+		RunAll: q.runAll, RunHere: q.once, Width: p.Width,
+		Target: s.Target, Plan: s.Plan, Scenario: s.Scenario, Made: s.Made, Expired: s.Expired,
+	}
+	q.examine(&run, s.Failure)
+	for _, f := range finders[slices.IndexFunc(finders, func(f finder) bool { return f.name == s.Finder }):] {
+		f.find(q)
+	}
+	if p.missing != nil {
+		return "", fmt.Errorf("the fixture lacks the reruns %q; record it again", p.missing)
+	}
+	q.passing = nil
+	return explanation(*q.conclude()), nil
+}
+
+// sourceRoot matches the part of a source file's path that depends on the machine.
+var sourceRoot = regexp.MustCompile(`/[^\s"]*/(pkg/mod|benchmarks/testdata)/`)
+
+// importFixture stores a recording without the paths of this machine, and with few events.
+func importFixture(t *testing.T, name string, f *fixture) {
+	want := f.Report
+	same := func() (ok bool) {
+		defer func() { ok = recover() == nil && ok }() // finders rely on events that every real run has
+		got, err := f.explain()
+		return err == nil && got == want
+	}
+	if got, err := f.explain(); err != nil || got != want {
+		t.Fatalf("the replay differs from the recording (-recorded +replayed), error %v:\n%s", err, cmp.Diff(want, got))
+	}
+	f.Report, f.State.Failure.Detail, f.State.Run.Head = "", "", event.Head{}
+	maps.DeleteFunc(f.State.Run.Effects, func(d sched.Decision, _ *event.Event) bool { return !slices.Contains(f.State.Made, d) })
+	trimRun(f.State.Run, same)
+	for _, r := range f.Reruns {
+		if r.Events != nil {
+			*r.Events = event.Run{Events: r.Events.Events, Injections: r.Events.Injections}
+			trim(&r.Events.Events, 0, same)
+		}
+	}
+	d, err := encode(*f, func(s string) string { return sourceRoot.ReplaceAllString(s, "") })
+	if err == nil {
+		*f, err = decode[fixture](d)
+	}
+	if err != nil || !same() {
+		t.Fatalf("trimming has changed the explanation, error %v", err)
+	}
+	if err := d.write(filepath.Join(scoredDir, name+extension)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// trimRun removes events that today's explanation does not need. It keeps a few hundred in any case,
+// since other rules may need them, or be misled by them.
+func trimRun(r *event.Run, same func() bool) {
+	const enough = 300
+	for _, dull := range []func(*event.Event) bool{
+		func(e *event.Event) bool { return e.File != "" && slices.Contains(r.Installed, e.Host) },
+		func(e *event.Event) bool {
+			return e.Kind == event.Packet && e.Proto == "tcp" && e.Fate == event.Delivered && e.HitBy == nil
+		},
+	} {
+		if all := r.Events; len(all) > enough {
+			if r.Events = slices.DeleteFunc(slices.Clone(all), dull); !same() {
+				r.Events = all
+			}
+		}
+	}
+	trim(&r.Events, enough, same)
+	trim(&r.Calls, enough/3, same)
+	trim(&r.Operations, enough/3, same)
+}
+
+// trim removes ever shorter ranges from a list, earliest first, while it has more than enough events
+// and the explanation stays the same. The faults and the lives of processes stay.
+func trim(list *[]*event.Event, enough int, same func() bool) {
+	const shortest = 32
+	landmark := func(e *event.Event) bool {
+		return slices.Contains([]event.Kind{event.Boot, event.Exit, event.Fault, event.Script, event.Check}, e.Kind)
+	}
+	for n := len(*list) / 2; n >= shortest; n /= 2 {
+		for i := 0; i < len(*list) && len(*list)-n >= enough; {
+			all, end := *list, min(i+n, len(*list))
+			kept := filter(all[i:end], landmark)
+			if *list = slices.Concat(all[:i], kept, all[end:]); same() {
+				i += len(kept)
+			} else {
+				*list, i = all, end
+			}
+		}
+	}
+}
