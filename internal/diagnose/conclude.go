@@ -1,7 +1,6 @@
 package diagnose
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,31 +12,13 @@ import (
 	"github.com/dstkit/dst/internal/shrink"
 )
 
-// A finder adds one kind of evidence to an inquiry.
-type finder struct {
-	name string
-	find func(*inquiry)
-}
-
-// finders run in this order, which spends reruns on the most informative kinds first. Each may
-// refer to the evidence of the earlier ones.
-var finders = []finder{
-	{"needs", (*inquiry).testDecisions},
-	{"lost data", (*inquiry).explainLostData},
-	{"injections", (*inquiry).explainInjections},
-	{"decisions", (*inquiry).explainDecisions},
-	{"disk errors", (*inquiry).explainDiskErrors},
-	{"schedule", (*inquiry).explainSchedule},
-	{"start time", (*inquiry).explainStart},
-	{"exits", (*inquiry).explainExits},
-	{"lingering faults", (*inquiry).explainLingering},
-	{"failed calls", (*inquiry).explainFailedCalls},
-	{"quoted response", (*inquiry).explainQuotedResponse},
-	{"wrong addresses", (*inquiry).explainWrongAddresses},
-	{"former address", (*inquiry).explainFormerAddress},
-	{"hang", (*inquiry).explainHang},
-	{"databases", (*inquiry).explainDatabases},
-	{"overlap", (*inquiry).explainOverlap},
+// gather collects the evidence on some topics.
+func (q *inquiry) gather(list []topic) {
+	for _, t := range list {
+		for _, find := range t.find {
+			find(q)
+		}
+	}
 }
 
 func (q *inquiry) add(e report.Evidence) {
@@ -69,41 +50,9 @@ func (q *inquiry) scheduleMatters() bool {
 	return q.search.Faults() == 0 || q.search.Run(trial.Request{Plan: &p}).Passed
 }
 
-// rank orders evidence: proven causes, then what the failure looks like, then unproven faults.
-// A fault whose effect is unknown follows the faults, packets and calls whose effect is known.
-func rank(e report.Evidence) int {
-	required := e.Proof == report.Required && e.Topic != report.Workload
-	return slices.Index([]bool{
-		required && e.Topic == report.LostData,
-		required && e.Topic == report.Stall && !e.Vague,
-		required && e.Topic != report.Timing && !e.Vague,
-		e.Topic == report.Overlap && !e.Vague,
-		required && e.Topic != report.Timing && e.Topic != report.Stall,
-		e.Topic == report.Deadlock,
-		(e.Topic == report.Lingering || e.Topic == report.Address || e.Topic == report.FailedCall) && !e.Vague,
-		e.Topic == report.Crash && !e.Vague,
-		required,
-		e.Topic == report.LostData || e.Topic == report.Disk && !e.Vague,
-		e.Topic == report.Exit,
-		e.Topic == report.Blocked && !e.Vague,
-		e.Topic == report.Database && !e.Vague,
-		e.Topic == report.Overlap,
-		e.Topic == report.Lingering || e.Topic == report.FailedCall,
-		e.Topic != report.Blocked && e.Topic != report.Workload && e.Topic != report.Database,
-		e.Topic != report.Workload,
-		true,
-	}, true)
-}
-
 // conclude turns the evidence into a diagnosis.
 func (q *inquiry) conclude() *report.Diagnosis {
-	// Of two required faults the later one comes first: the earlier may only set the timing.
-	slices.SortStableFunc(q.evidence, func(a, b report.Evidence) int {
-		if a.Topic == report.Database && b.Topic == report.Database {
-			return 0 // they are in order
-		}
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.At, a.At))
-	})
+	slices.SortStableFunc(q.evidence, compareEvidence)
 	if len(q.evidence) > 0 && q.evidence[0].Proof == report.Required && q.evidence[0].Topic != report.Timing {
 		q.evidence = slices.DeleteFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Timing })
 	}
@@ -116,7 +65,7 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.Runs, Stall: shrink.Stalled(q.search.Made),
 		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
 	}
-	d.Leads = q.leads()
+	d.Leads = len(q.evidence) > 0 && topicOf(&q.evidence[0]).leads(q, &q.evidence[0])
 	d.Headline = q.headline(d)
 	if q.passing != nil {
 		if other := q.record(*q.passing); other != nil {

@@ -99,9 +99,7 @@ func Diagnose(c Case) (*Result, error) {
 			return nil, err
 		}
 	}
-	for _, f := range finders {
-		f.find(q)
-	}
+	q.gather(topics)
 	d := q.conclude()
 	d.Minimized = shown.Fingerprint() != first.Fingerprint()
 	q.offerScenario(d)

@@ -1,6 +1,9 @@
 package diagnose
 
 import (
+	"cmp"
+
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/sched"
@@ -23,26 +26,20 @@ func (q *inquiry) headline(d *report.Diagnosis) string {
 	return "It fails without any random fault. No other cause was found."
 }
 
-// lead returns evidence as a sentence. The first effect of a fault, or the last output of a process,
-// moves from the details into the clause.
+// lead returns evidence as a sentence. The detail that its topic quotes moves into the clause.
 func lead(v *report.Evidence) string {
+	t, f := topicOf(v), cmp.Or(firstOf(v.Events), new(event.Event))
 	switch n := len(v.Details); {
-	case n > 0 && v.Topic == report.Exit:
+	case n == 0:
+	case t.quotes == lastDetail:
 		v.Clause, v.Details = v.Clause+"; "+v.Details[n-1], v.Details[:n-1]
-	case n > 0 && (v.Topic == report.Address || v.Topic == report.Database || v.Topic == report.Overlap), n > 0 && len(v.Events) > 0 && v.Events[0].Class != 0 && v.Events[0].Class != sched.ClassPause:
+	case t.quotes == firstDetail, f.Class != 0 && f.Class != sched.ClassPause:
 		v.Clause, v.Details = v.Clause+"; "+v.Details[0], v.Details[1:]
 	}
-	switch {
-	case v.Proof == report.Required:
-		return "It fails because " + v.Clause + "."
-	case v.Topic == report.Deadlock || v.Topic == report.Blocked:
-		return "It fails while " + v.Clause + "."
-	case v.Topic == report.Database || v.Topic == report.Overlap:
-		return "It fails without any random fault, after " + v.Clause + "."
-	case v.Topic == report.Crash, v.Topic == report.Lingering, v.Topic == report.FailedCall:
-		return "Before the failure, " + v.Clause + "."
+	if v.Proof == report.Required {
+		return failsBecause + v.Clause + "."
 	}
-	return "It fails after " + v.Clause + "."
+	return t.opening + v.Clause + "."
 }
 
 // stuck returns a sentence about the goroutine that hangs, if other evidence leads.
@@ -59,28 +56,28 @@ func (q *inquiry) stuck() string {
 // run, so that the test may then pass by luck.
 func (q *inquiry) fragile() bool { return q.search.Faults() > 2*shrink.Few }
 
-// leads reports whether the first evidence is strong enough for the headline.
-func (q *inquiry) leads() bool {
-	if len(q.evidence) == 0 {
-		return false
-	}
-	v := q.evidence[0]
-	switch v.Topic {
-	case report.Workload:
-		return false
-	case report.Lingering, report.Address, report.FailedCall:
-		return !v.Vague
-	case report.Database, report.Overlap:
-		return !v.Vague && q.faultFree() && !q.search.Expired
-	case report.Crash:
-		if (!v.Vague || len(q.explained) == 1) && q.search.Faults() == 0 && !q.search.Expired { // the only candidate
-			return true
-		}
-	case report.Deadlock, report.Blocked, report.Exit, report.LostData, report.Disk:
-		if !v.Vague { // these are worth stating without a proof, unless a search might still find more
-			return v.Proof == report.Required || !q.search.Expired
-		}
-	}
+// proven reports whether a rerun has shown that the failure needs v, and not by luck.
+func (q *inquiry) proven(v *report.Evidence) bool {
 	lingers := len(v.Events) > 0 && v.Events[0].Silence != nil && q.waiting() // its effect does not depend on the other faults
-	return v.Proof == report.Required && (!q.fragile() || (v.Topic == report.Crash || lingers) && !v.Vague)
+	return v.Proof == report.Required && (!q.fragile() || lingers && !v.Vague)
 }
+
+// onlyCandidate reports whether a crash is proven at its point, or nothing else can be the cause.
+func (q *inquiry) onlyCandidate(v *report.Evidence) bool {
+	alone := (!v.Vague || len(q.explained) == 1) && q.search.Faults() == 0 && !q.search.Expired
+	return alone || v.Proof == report.Required && !v.Vague || q.proven(v)
+}
+
+// noBetterCause accepts specific evidence without a proof, unless a search might still find more.
+func (q *inquiry) noBetterCause(v *report.Evidence) bool {
+	return !v.Vague && (v.Proof == report.Required || !q.search.Expired) || q.proven(v)
+}
+
+// withoutFault accepts specific evidence if a complete search has left no fault to blame.
+func (q *inquiry) withoutFault(v *report.Evidence) bool {
+	return !v.Vague && q.faultFree() && !q.search.Expired
+}
+
+func specific(_ *inquiry, v *report.Evidence) bool { return !v.Vague }
+
+func never(*inquiry, *report.Evidence) bool { return false }

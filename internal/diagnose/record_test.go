@@ -19,18 +19,18 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// A fixture is an inquiry after minimization, with the results of the reruns that its finders request.
+// A fixture is an inquiry after minimization, with the results of the reruns that its rules request.
 type fixture struct {
 	State  state
 	Reruns []rerun
 	Report string // see explanation; only in a file that is not yet trimmed
 
-	OutOfTime bool // the finders wanted more reruns
+	OutOfTime bool // the rules wanted more reruns
 }
 
-// A state is an inquiry before one of the finders.
+// A state is an inquiry before the search for a topic.
 type state struct {
-	Finder    string
+	Topic     report.Topic
 	Failure   event.Failure
 	Run       *event.Run
 	Target    trial.Summary
@@ -47,6 +47,11 @@ type rerun struct {
 	Request string        // see describe
 	Summary trial.Summary // unless it has Events
 	Events  *event.Run
+}
+
+// position returns the index of a topic in the table.
+func position(name report.Topic) int {
+	return slices.IndexFunc(topics, func(t topic) bool { return t.name == name })
 }
 
 // describe identifies a request among those of one inquiry.
@@ -93,15 +98,15 @@ func (r *recorder) RunAll(list []trial.Request) []trial.Summary {
 	return results
 }
 
-// begin makes the fixture start before a finder.
-func (r *recorder) begin(q *inquiry, finder string) {
+// begin makes the fixture start before the search for a topic.
+func (r *recorder) begin(q *inquiry, next report.Topic) {
 	old := q.search // it remembers results, which the fixture would lack
 	q.Runs, q.search = r, shrink.Search{
 		RunAll: old.RunAll, RunHere: old.RunHere, Width: r.Width,
 		Target: old.Target, Plan: old.Plan, Scenario: old.Scenario, Made: old.Made, Expired: old.Expired,
 	}
 	old.Target.Decisions, r.Reruns = nil, nil
-	r.State, r.err = clone(state{finder, q.failure, q.run, old.Target, old.Plan, old.Scenario, old.Made, old.Expired, q.evidence, q.explained})
+	r.State, r.err = clone(state{next, q.failure, q.run, old.Target, old.Plan, old.Scenario, old.Made, old.Expired, q.evidence, q.explained})
 }
 
 // finish writes the fixture and ends the process, since later diagnoses are not scored.
@@ -121,20 +126,21 @@ func init() {
 	if path == "" {
 		return
 	}
-	r, first := new(recorder), finders[0].name
-	start := finder{find: func(q *inquiry) {
+	r, first := new(recorder), topics[0].name
+	step := func(s search) []topic { return []topic{{find: []search{s}}} }
+	start := step(func(q *inquiry) {
 		r.Rerunner = q.Runs
 		r.begin(q, first)
-	}}
+	})
 	// Evidence about stalls and schedules comes from program counters, which mean nothing in another
 	// binary. A fixture with such evidence starts after it.
-	i := slices.IndexFunc(finders, func(f finder) bool { return f.name == "schedule" }) + 1
-	next := finders[i].name
-	restart := finder{find: func(q *inquiry) {
+	i := position(report.Schedule) + 1
+	next := topics[i].name
+	restart := step(func(q *inquiry) {
 		if r.focused || shrink.Stalled(q.search.Made) > 0 {
 			r.begin(q, next)
 		}
-	}}
-	finish := finder{find: func(q *inquiry) { r.finish(q, path) }}
-	finders = slices.Concat([]finder{start}, finders[:i], []finder{restart}, finders[i:], []finder{finish})
+	})
+	finish := step(func(q *inquiry) { r.finish(q, path) })
+	topics = slices.Concat(start, topics[:i], restart, topics[i:], finish)
 }

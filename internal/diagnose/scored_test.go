@@ -127,9 +127,7 @@ func (f *fixture) explain() (string, error) {
 		Target: s.Target, Plan: s.Plan, Scenario: s.Scenario, Made: s.Made, Expired: s.Expired,
 	}
 	q.examine(&run, s.Failure)
-	for _, f := range finders[slices.IndexFunc(finders, func(f finder) bool { return f.name == s.Finder }):] {
-		f.find(q)
-	}
+	q.gather(topics[position(s.Topic):])
 	if p.missing != nil {
 		return "", fmt.Errorf("the fixture lacks the reruns %q; record it again", p.missing)
 	}
@@ -144,7 +142,7 @@ var sourceRoot = regexp.MustCompile(`/[^\s"]*/(pkg/mod|benchmarks/testdata)/`)
 func importFixture(t *testing.T, name string, f *fixture) {
 	want := f.Report
 	same := func() (ok bool) {
-		defer func() { ok = recover() == nil && ok }() // finders rely on events that every real run has
+		defer func() { ok = recover() == nil && ok }() // the rules rely on events that every real run has
 		got, err := f.explain()
 		return err == nil && got == want
 	}
