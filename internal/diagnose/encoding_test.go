@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"bytes"
 	"compress/gzip"
 	"encoding/json"
 	"errors"
@@ -156,14 +157,12 @@ func clone[T any](v T) (T, error) {
 	return decode[T](d)
 }
 
-// write stores a document in a compressed file.
-func (d document) write(path string) error {
-	f, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	z, _ := gzip.NewWriterLevel(f, gzip.BestCompression) // the level is valid
-	return errors.Join(json.NewEncoder(z).Encode(d), z.Close(), f.Close())
+// compress returns the content of a document's file.
+func (d document) compress() ([]byte, error) {
+	var b bytes.Buffer
+	z, _ := gzip.NewWriterLevel(&b, gzip.BestCompression) // the level is valid
+	err := errors.Join(json.NewEncoder(z).Encode(d), z.Close())
+	return b.Bytes(), err
 }
 
 func readDocument(path string) (d document, err error) {

@@ -114,7 +114,8 @@ func (r *recorder) finish(q *inquiry, path string) {
 	q.passing = nil
 	r.Report, r.OutOfTime = explanation(*q.conclude()), q.search.Expired && !q.hasTime()
 	d, err := encode(r.fixture, verbatim)
-	if err = errors.Join(r.err, err, d.write(path)); err != nil {
+	data, compressErr := d.compress()
+	if err = errors.Join(r.err, err, compressErr, os.WriteFile(path, data, 0o666)); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 	}
 	os.Exit(1)

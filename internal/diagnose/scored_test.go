@@ -135,14 +135,15 @@ func (f *fixture) explain() (string, error) {
 	return explanation(*q.conclude()), nil
 }
 
-// sourceRoot matches the part of a source file's path that depends on the machine.
-var sourceRoot = regexp.MustCompile(`/[^\s"]*/(pkg/mod|benchmarks/testdata)/`)
+// moduleCache matches the part of a dependency's path that depends on the machine.
+var moduleCache = regexp.MustCompile(`\B/\S*/pkg/mod/`)
 
-// importFixture stores a recording without the paths of this machine, and with few events.
+// importFixture stores a recording without the paths of this machine. It leaves out one that is too
+// large even after trimming.
 func importFixture(t *testing.T, name string, f *fixture) {
+	const maxSize = 100 << 10
 	want := f.Report
-	same := func() (ok bool) {
-		defer func() { ok = recover() == nil && ok }() // the rules rely on events that every real run has
+	same := func() bool {
 		got, err := f.explain()
 		return err == nil && got == want
 	}
@@ -151,61 +152,51 @@ func importFixture(t *testing.T, name string, f *fixture) {
 	}
 	f.Report, f.State.Failure.Detail, f.State.Run.Head = "", "", event.Head{}
 	maps.DeleteFunc(f.State.Run.Effects, func(d sched.Decision, _ *event.Event) bool { return !slices.Contains(f.State.Made, d) })
-	trimRun(f.State.Run, same)
+	trim(f.State.Run, same)
 	for _, r := range f.Reruns {
 		if r.Events != nil {
-			*r.Events = event.Run{Events: r.Events.Events, Injections: r.Events.Injections}
-			trim(&r.Events.Events, 0, same)
+			*r.Events = event.Run{Events: r.Events.Events, Injections: r.Events.Injections, Installed: r.Events.Installed}
+			trim(r.Events, same)
 		}
 	}
-	d, err := encode(*f, func(s string) string { return sourceRoot.ReplaceAllString(s, "") })
+	checkout, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	d, err := encode(*f, func(s string) string {
+		return moduleCache.ReplaceAllString(strings.ReplaceAll(s, checkout+"/", ""), "")
+	})
 	if err == nil {
 		*f, err = decode[fixture](d)
 	}
 	if err != nil || !same() {
 		t.Fatalf("trimming has changed the explanation, error %v", err)
 	}
-	if err := d.write(filepath.Join(scoredDir, name+extension)); err != nil {
+	data, err := d.compress()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(data) > maxSize {
+		t.Skipf("left out: it has %d bytes, and the limit is %d", len(data), maxSize)
+	}
+	if err := os.WriteFile(filepath.Join(scoredDir, name+extension), data, 0o666); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// trimRun removes events that today's explanation does not need. It keeps a few hundred in any case,
-// since other rules may need them, or be misled by them.
-func trimRun(r *event.Run, same func() bool) {
-	const enough = 300
-	for _, dull := range []func(*event.Event) bool{
+// trim removes two bulky kinds of event from a long run, each unless the explanation needs it: the
+// file operations of installed servers, and the TCP packets that no fault has touched.
+func trim(r *event.Run, same func() bool) {
+	const long = 300
+	for _, bulky := range []func(*event.Event) bool{
 		func(e *event.Event) bool { return e.File != "" && slices.Contains(r.Installed, e.Host) },
 		func(e *event.Event) bool {
 			return e.Kind == event.Packet && e.Proto == "tcp" && e.Fate == event.Delivered && e.HitBy == nil
 		},
 	} {
-		if all := r.Events; len(all) > enough {
-			if r.Events = slices.DeleteFunc(slices.Clone(all), dull); !same() {
+		if all := r.Events; len(all) > long {
+			if r.Events = slices.DeleteFunc(slices.Clone(all), bulky); !same() {
 				r.Events = all
-			}
-		}
-	}
-	trim(&r.Events, enough, same)
-	trim(&r.Calls, enough/3, same)
-	trim(&r.Operations, enough/3, same)
-}
-
-// trim removes ever shorter ranges from a list, earliest first, while it has more than enough events
-// and the explanation stays the same. The faults and the lives of processes stay.
-func trim(list *[]*event.Event, enough int, same func() bool) {
-	const shortest = 32
-	landmark := func(e *event.Event) bool {
-		return slices.Contains([]event.Kind{event.Boot, event.Exit, event.Fault, event.Script, event.Check}, e.Kind)
-	}
-	for n := len(*list) / 2; n >= shortest; n /= 2 {
-		for i := 0; i < len(*list) && len(*list)-n >= enough; {
-			all, end := *list, min(i+n, len(*list))
-			kept := filter(all[i:end], landmark)
-			if *list = slices.Concat(all[:i], kept, all[end:]); same() {
-				i += len(kept)
-			} else {
-				*list, i = all, end
 			}
 		}
 	}
