@@ -176,19 +176,49 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 	return list
 }
 
+// partialCommits finds MySQL transactions whose client went on after an error. Most errors, such as a
+// lock wait timeout, undo only their statement. A deadlock undoes the transaction, so that later
+// statements run without it.
+func partialCommits(sql []*transaction) (list []anomaly) {
+	for _, t := range sql {
+		i := slices.IndexFunc(t.statements, (*statement).rejected)
+		if i < 0 {
+			continue
+		}
+		failed := t.statements[i]
+		retried := slices.ContainsFunc(t.statements[i:], func(s *statement) bool { return !s.rejected() && s.repeats(failed) })
+		kept := slices.DeleteFunc(t.writes(), (*statement).rejected)
+		switch end := t.final(); {
+		case t.stray != nil && t.stray.of.committed() != 0:
+			list = append(list, anomaly{
+				fmt.Sprintf("%s committed %v after %s had rolled its transaction back", end.Host, t.stray, end.To),
+				[]string{fmt.Sprintf("%v had failed: %s", end, end.response.Text)},
+				[]*statement{t.stray, end},
+			})
+		case len(kept) > 0 && !retried && t.committed() != 0:
+			list = append(list, anomaly{
+				fmt.Sprintf("%s committed a transaction on %s with %v but without %v", end.Host, end.To, kept[0], failed),
+				[]string{"that statement had failed: " + failed.response.Text},
+				[]*statement{end, failed, kept[0]},
+			})
+		}
+	}
+	return list
+}
+
 // A commit is a statement that has changed a table.
 type commit struct {
 	*statement
-	table string
-	when  time.Duration
+	event.Access
+	when time.Duration
 }
 
 func commitsOf(sql []*transaction) (list []commit) {
 	for _, t := range sql {
 		for _, s := range t.writes() {
-			for _, table := range s.writes {
+			for _, a := range s.writes {
 				if when := t.committed(); when != 0 && !s.rejected() {
-					list = append(list, commit{s, table, when})
+					list = append(list, commit{s, a, when})
 				}
 			}
 		}
@@ -210,19 +240,19 @@ func lastRead(sql []*transaction, table string, before time.Duration, keep func(
 
 // overwrites finds updates that follow a read of their table, with another commit in between.
 func overwrites(sql []*transaction) (list []anomaly) {
-	commits := slices.DeleteFunc(commitsOf(sql), func(c commit) bool { return !slices.Contains(c.updates, c.table) })
+	commits := slices.DeleteFunc(commitsOf(sql), func(c commit) bool { return c.Verb != event.Update })
 	commits = last(commits, maxTransactions/10)
 	for _, write := range commits {
 		read := cmp.Or(
-			lastRead([]*transaction{write.of}, write.table, write.At, func(*statement) bool { return true }),
-			lastRead(sql, write.table, write.At, func(s *statement) bool { return s.sameCaller(write.statement) && write.At-s.At < time.Minute }),
-			lastRead(sql, write.table, write.At, func(s *statement) bool { return s.Host == write.Host && write.At-s.At < time.Minute }))
+			lastRead([]*transaction{write.of}, write.Table, write.At, func(*statement) bool { return true }),
+			lastRead(sql, write.Table, write.At, func(s *statement) bool { return s.sameCaller(write.statement) && write.At-s.At < time.Minute }),
+			lastRead(sql, write.Table, write.At, func(s *statement) bool { return s.Host == write.Host && write.At-s.At < time.Minute }))
 		if read == nil {
 			continue
 		}
 		i := slices.IndexFunc(commits, func(other commit) bool {
 			concurrent := other.of != write.of && (read.of == write.of || other.Host != write.Host || read.sameCaller(write.statement) && !other.sameCaller(read))
-			return concurrent && other.table == write.table && read.End < other.when && other.when <= write.when
+			return concurrent && other.Table == write.Table && read.End < other.when && other.when <= write.when
 		})
 		if i >= 0 {
 			list = append(list, anomaly{
@@ -246,14 +276,14 @@ func staleReads(sql []*transaction) (list []anomaly) {
 	}
 	seen := map[string]bool{}
 	for _, write := range slices.Backward(last(commits, maxTransactions/10)) {
-		if seen[write.table] {
+		if seen[write.Table] {
 			continue
 		}
-		read := lastRead(sql, write.table, math.MaxInt64, func(s *statement) bool {
+		read := lastRead(sql, write.Table, math.MaxInt64, func(s *statement) bool {
 			own, wasPrimary := lastCommit[s.To]
 			return s.At > write.when && own < write.when && (wasPrimary || s.At-write.when < lag)
 		})
-		if seen[write.table] = read != nil; read != nil {
+		if seen[write.Table] = read != nil; read != nil {
 			clause := fmt.Sprintf("%s read %v from %s, after %v had committed on %s", read.Host, read, read.To, write.statement, write.To)
 			list = append(list, anomaly{clause: clause, statements: []*statement{read, write.statement}})
 		}

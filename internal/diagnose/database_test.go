@@ -11,7 +11,8 @@ import (
 
 // explain returns the database evidence for exchanges of the form "client>server request | response",
 // 100 ms apart. A missing response is lost, and the server "redis" speaks that protocol. A client
-// may have a port. A request that starts with "+" is in one write with the one before.
+// may have a port. A request that starts with "+" is in one write with the one before. A response
+// of PostgreSQL may end with " | " and the status of ReadyForQuery.
 func explain(exchanges ...string) string { return explainEvery(100*time.Millisecond, exchanges...) }
 
 // explainEvery is explain with another interval. The failure follows the last exchange by as much.
@@ -34,8 +35,16 @@ func explainEvery(interval time.Duration, exchanges ...string) string {
 			Kind: event.Message, At: at, End: at + 1, Fate: event.Delivered, Proto: string(proto),
 			Host: host, Src: client, To: server, Dst: server, Text: text, IsRequest: true, Role: event.Command,
 		}
+		if proto == protocol.Postgres {
+			request.Query = protocol.ParseQuery(text, nil)
+		}
 		if q.past = append(q.past, request); answered {
 			response := &event.Event{Kind: event.Message, At: at + 2, End: at + 3, Fate: event.Delivered, Text: result, Request: request}
+			if proto == protocol.Postgres {
+				result, status, _ := strings.Cut(result, " | ")
+				state := map[string]event.TransactionState{"I": event.Idle, "T": event.InTransaction, "E": event.Doomed}[status]
+				response.Text, response.Session = result, &event.Session{Transaction: state, Autocommit: true, NoRows: strings.HasSuffix(result, " 0")}
+			}
 			if strings.HasPrefix(result, "ERROR") {
 				response.Role = event.Rejection
 			}

@@ -94,7 +94,7 @@ func (q *inquiry) stillLocking(f *event.Event) *statement {
 		return e.Src == f.Silence.Src && e.Dst == f.Silence.Dst && e.Fate == event.Delivered || e.Src == f.Silence.Dst && e.Dst == f.Silence.Src
 	})
 	for _, t := range last(transactionsOf(arrived), 1) {
-		if end := t.final(); len(t.statements) > 1 && end.isSQL() && !t.commits && !sqlRollback.MatchString(end.Text) {
+		if end := t.final(); len(t.statements) > 1 && end.isSQL() && !t.commits && !t.rollsBack {
 			return append(t.writes(), end)[0]
 		}
 	}

@@ -23,7 +23,7 @@ func explainMySQL(exchanges ...string) string {
 			Host: client, Src: client, To: "db", Dst: "db", Text: text, IsRequest: true,
 		}
 		if text != "login" {
-			request.Role = event.Command
+			request.Role, request.Query = event.Command, protocol.ParseQuery(text, nil)
 		}
 		if q.past = append(q.past, request); !answered {
 			continue
@@ -87,25 +87,6 @@ func TestMySQLAnomalies(t *testing.T) {
 	} {
 		if got := explainMySQL(c.exchanges...); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
-		}
-	}
-}
-
-func TestMySQLWrites(t *testing.T) {
-	for sql, want := range map[string]string{
-		"INSERT IGNORE INTO `app`.`t` (n) VALUES (1) ON DUPLICATE KEY UPDATE n = 2": "t",
-		"insert t set n = replace('a', 'a', 'b')":                                   "t",
-		"REPLACE INTO t VALUES (1); UPDATE LOW_PRIORITY IGNORE u SET n = 1":         "t u",
-		"DELETE a FROM t a JOIN u USING (id)":                                       "t",
-		"DELETE QUICK FROM t":                                                       "t",
-		"LOAD DATA LOCAL INFILE 'f' INTO TABLE t":                                   "t",
-		"SELECT n FROM t FOR UPDATE SKIP LOCKED":                                    "",
-		"CREATE OR REPLACE VIEW v AS SELECT 1":                                      "",
-		"ALTER TABLE t ADD FOREIGN KEY (n) REFERENCES u (n) ON DELETE CASCADE":      "",
-	} {
-		var s statement
-		if s.noteWrites(mysqlWrite, sql); strings.Join(s.writes, " ") != want {
-			t.Errorf("%s writes %q, want %q", sql, s.writes, want)
 		}
 	}
 }

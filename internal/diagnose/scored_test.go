@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/sched"
@@ -67,6 +68,11 @@ func eachFixture(t *testing.T, dir string, test func(t *testing.T, name string, 
 			f, err := decode[fixture](d)
 			if err != nil {
 				t.Fatal(err)
+			}
+			for _, e := range f.State.Run.Events {
+				if e.Query != nil { // so that the fixtures test today's parser
+					e.Query = protocol.ParseQuery(e.Query.Text, e.Query.Parameters)
+				}
 			}
 			test(t, name, &f)
 		})

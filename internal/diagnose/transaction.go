@@ -1,9 +1,8 @@
 package diagnose
 
 import (
-	"regexp"
+	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -15,26 +14,17 @@ type statement struct {
 	*event.Event
 	response *event.Event // the last one, or nil
 	of       *transaction
-	canceled bool     // its client gave up while it ran
-	writes   []string // tables
-	updates  []string // those that it writes with UPDATE
+	canceled bool // its client gave up while it ran
+	writes   []event.Access
 }
 
 // A transaction is the statements of one connection from BEGIN to its end, or a single statement.
 type transaction struct {
 	statements []*statement
 	commits    bool       // the last statement asks for the changes to be kept
+	rollsBack  bool       // it asks for them to be undone
 	stray      *statement // a write that its client sent as if an error had not ended it
 }
-
-var (
-	sqlBegin    = regexp.MustCompile(`(?i)^(BEGIN|START TRANSACTION)\b`)
-	sqlCommit   = regexp.MustCompile(`(?i)(^|; ?)(COMMIT|END)\W*$`)
-	sqlRollback = regexp.MustCompile(`(?i)^(ROLLBACK|ABORT)\W*$`)
-	sqlSelect   = regexp.MustCompile(`(?i)\bSELECT\b`)
-	sqlWrite    = regexp.MustCompile(`(?i)(\bFOR (?:NO KEY )?|\bDO )?\b(INSERT INTO|UPDATE|DELETE FROM|MERGE INTO) (?:ONLY )?(?:[\w"]+\.)?"?(\w+)`)
-	noRows      = regexp.MustCompile(`^(INSERT 0|UPDATE|DELETE|MERGE) 0$`)
-)
 
 // transactionsOf returns the database transactions among some events, in the order of their start.
 func transactionsOf(events []*event.Event) (list []*transaction) {
@@ -45,17 +35,12 @@ func transactionsOf(events []*event.Event) (list []*transaction) {
 		}
 	}
 	cancellations := filter(events, func(e *event.Event) bool { return e.Role == event.Cancellation })
-	open := map[[2]string]*transaction{}
-	mysql := map[[2]string]*mysqlConnection{}
-	for _, e := range events {
-		if c := mysql[[2]string{e.Dst, e.Src}]; c != nil && e.Session != nil {
-			c.observe(e)
-		}
-		connection := [2]string{e.Src, e.Dst}
-		if e.Kind == event.Message && e.Proto == string(protocol.MySQL) && mysql[connection] == nil {
-			mysql[connection] = new(mysqlConnection)
-		}
-		if e.Role != event.Command {
+	connections := map[[2]string]*connection{}
+	for _, e := range filter(events, func(e *event.Event) bool { return e.Role == event.Command || responses[e] != nil }) {
+		key := [2]string{e.Src, e.Dst}
+		c := cmp.Or(connections[key], new(connection))
+		if connections[key] = c; e.Role != event.Command {
+			c.observe(responses[e].Session)
 			continue
 		}
 		s := &statement{Event: e, response: responses[e]}
@@ -63,13 +48,10 @@ func transactionsOf(events []*event.Event) (list []*transaction) {
 		s.canceled = s.isSQL() && s.response != nil && s.response.At-e.At > prompt && slices.ContainsFunc(cancellations, func(c *event.Event) bool {
 			return c.Host == e.Host && c.To == e.To && e.At < c.At && c.At < s.response.At
 		})
-		switch {
-		case !s.isSQL():
+		if s.isSQL() {
+			c.add(s)
+		} else {
 			new(transaction).add(s)
-		case s.isMySQL():
-			mysql[connection].add(s)
-		default:
-			open[connection] = addPostgres(open[connection], s)
 		}
 		if len(s.of.statements) == 1 {
 			list = append(list, s.of)
@@ -78,38 +60,67 @@ func transactionsOf(events []*event.Event) (list []*transaction) {
 	return list
 }
 
-// addPostgres appends s to the open transaction t, or to a new one. It returns the transaction that
-// is open afterwards, or nil.
-func addPostgres(t *transaction, s *statement) *transaction {
-	begins, commits := sqlBegin.MatchString(s.Text), sqlCommit.MatchString(s.Text)
-	alone := t == nil && !begins
-	if t == nil || begins {
-		t = new(transaction)
-	}
-	t.add(s)
-	if s.response == nil || !noRows.MatchString(s.response.Text) {
-		s.noteWrites(sqlWrite, s.Text)
-	}
-	if t.commits = commits || alone; t.commits || sqlRollback.MatchString(s.Text) {
-		return nil
-	}
-	return t
+// A connection follows the transactions of one SQL connection. Their limits come from the state
+// that the server reports. In MySQL, statements such as ALTER TABLE commit too, without autocommit
+// any statement begins a transaction, and only some errors end one.
+type connection struct {
+	open   *transaction
+	undone *transaction // the previous one, if an error ended it and the client has not reacted
+	manual bool         // autocommit is off
 }
 
-// noteWrites finds the tables that sql changes. The groups of the pattern are a word that gives the
-// verb another meaning, the verb, and the table.
-func (s *statement) noteWrites(pattern *regexp.Regexp, sql string) {
-	for _, m := range pattern.FindAllStringSubmatch(sql, -1) {
-		if m[1] == "" {
-			table := strings.ToLower(m[3])
-			if s.writes = append(s.writes, table); strings.EqualFold(m[2], "UPDATE") {
-				s.updates = append(s.updates, table)
+// observe notes the state after a request that is no statement, if the server has reported it.
+// A login or a reset ends a transaction.
+func (c *connection) observe(after *event.Session) {
+	if after == nil {
+		return
+	}
+	if c.manual = !after.Autocommit; after.Transaction == event.Idle {
+		c.open, c.undone = nil, nil
+	}
+}
+
+// add appends s to the open transaction, or to a new one.
+func (c *connection) add(s *statement) {
+	after := event.Session{Autocommit: !c.manual}
+	if s.response != nil && s.response.Session != nil {
+		after = *s.response.Session
+	}
+	begins, commits, rollsBack := s.Query.First() == event.Begin, false, false
+	for _, part := range s.Query.Statements {
+		commits, rollsBack = part.Verb == event.Commit, part.Verb == event.Rollback
+		for _, a := range part.Tables {
+			// The rows of a SELECT say nothing about the writes in its WITH clause.
+			if a.Verb != event.Select && (!after.NoRows || part.Verb == event.Select) {
+				s.writes = append(s.writes, a)
 			}
 		}
 	}
+	if begins && c.open != nil && s.isMySQL() { // it commits the open transaction
+		c.open.add(&statement{Event: s.Event, response: s.response})
+		c.open.commits, c.open = true, nil
+	}
+	if begins || commits || rollsBack {
+		c.undone = nil
+	} else if c.undone != nil && len(s.writes) > 0 && !s.rejected() {
+		c.undone.stray, c.undone = s, nil
+	}
+	t, alone := cmp.Or(c.open, new(transaction)), c.open == nil && !begins && !c.manual
+	t.add(s)
+	c.open, c.manual = nil, !after.Autocommit
+	switch {
+	case commits || rollsBack:
+		t.commits, t.rollsBack = commits, rollsBack
+	case after.Transaction == 0 && !alone, after.Transaction == event.InTransaction, after.Transaction == event.Doomed:
+		c.open = t
+	case s.rejected() && !alone:
+		c.undone = t
+	default:
+		t.commits = true
+	}
 }
 
-func (s *statement) isSQL() bool { return s.Proto == string(protocol.Postgres) || s.isMySQL() }
+func (s *statement) isSQL() bool { return s.Query != nil }
 
 func (s *statement) isMySQL() bool { return s.Proto == string(protocol.MySQL) }
 
@@ -130,9 +141,9 @@ func (s *statement) rejected() bool { return s.response != nil && s.response.Rol
 
 // reads reports whether s is a query that names a table.
 func (s *statement) reads(table string) bool {
-	names := func(word string) bool { return word == table || strings.HasSuffix(word, "."+table) }
-	return len(s.writes) == 0 && s.answered() && !s.rejected() && sqlSelect.MatchString(s.Text) &&
-		slices.ContainsFunc(event.Words(strings.ToLower(s.Text)), names)
+	return len(s.writes) == 0 && s.answered() && !s.rejected() && slices.ContainsFunc(s.Query.Statements, func(part event.Statement) bool {
+		return slices.Contains(part.Tables, event.Access{Verb: event.Select, Table: table})
+	})
 }
 
 func (t *transaction) add(s *statement) { t.statements, s.of = append(t.statements, s), t }

@@ -5,6 +5,46 @@ package event
 type Query struct {
 	Text       string // at most the first few kilobytes; "" if the statement's preparation was not seen
 	Parameters []Value
+	Statements []Statement
+}
+
+// First returns the verb of the first statement, if there is one.
+func (q *Query) First() Verb {
+	if len(q.Statements) == 0 {
+		return ""
+	}
+	return q.Statements[0].Verb
+}
+
+// A Statement is one SQL statement of a [Query].
+type Statement struct {
+	Verb      Verb
+	Tables    []Access // its own, and then those of its subqueries
+	Savepoint string   // that it sets or rolls back to, in lower case
+}
+
+// A Verb says what a statement does. It is empty for other statements, such as SET and CREATE.
+type Verb string
+
+// The verbs.
+const (
+	Select     Verb = "SELECT"
+	Insert     Verb = "INSERT" // also an upsert, REPLACE and LOAD DATA
+	Update     Verb = "UPDATE"
+	Delete     Verb = "DELETE"
+	Merge      Verb = "MERGE"
+	Begin      Verb = "BEGIN"
+	Commit     Verb = "COMMIT"
+	Rollback   Verb = "ROLLBACK"
+	Savepoint  Verb = "SAVEPOINT"
+	RollbackTo Verb = "ROLLBACK TO"
+	Kill       Verb = "KILL"
+)
+
+// An Access is a statement's use of a table, a view, or a name that WITH defines.
+type Access struct {
+	Verb  Verb   // Select if it only reads
+	Table string // in lower case, without its schema
 }
 
 // A Value is a parameter or a literal.
@@ -16,7 +56,7 @@ type Value struct {
 // A Format says how a [Value] is spelled.
 type Format uint8
 
-// The formats. A value that was not seen has the zero Format.
+// The formats. A value that is unknown has the zero Format.
 const (
 	Null    Format = iota + 1
 	Textual        // a number in decimal, or a string without its quotes

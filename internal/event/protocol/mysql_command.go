@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"strings"
 
 	"github.com/dstkit/dst/internal/event"
 )
@@ -41,16 +42,14 @@ var myCommandNames = map[byte]string{
 	comBulkExecute: "execute",
 }
 
-var (
-	// mySecretLabel matches what precedes a password in MySQL's dialect, beyond secretLabel.
-	mySecretLabel = regexp.MustCompile("(?i)\\bSET\\s+PASSWORD\\s+|PASSWORD\\s*\\(|(passw|secret)\\w*`\\s*=\\s*")
-	myKill        = regexp.MustCompile(`(?i)^KILL\b`)
-)
+// mySecretLabel matches what precedes a password in MySQL's dialect, beyond secretLabel.
+var mySecretLabel = regexp.MustCompile("(?i)\\bSET\\s+PASSWORD\\s+|PASSWORD\\s*\\(|(passw|secret)\\w*`\\s*=\\s*")
 
 // A myStatement is a query or a prepared statement.
 type myStatement struct {
 	sql        string
-	public     bool // it mentions no credential, so its values may be shown
+	source     string // neither redacted nor shortened
+	public     bool   // it mentions no credential, so its values may be shown
 	parameters int
 	types      []myType        // of the parameters; a client need not repeat them
 	columns    []myType        // MariaDB does not repeat them
@@ -60,7 +59,7 @@ type myStatement struct {
 func newMyStatement(b []byte) *myStatement {
 	sql := string(prefix(b, maxScan))
 	shown := redact(cutAfter(mySecretLabel, sql))
-	return &myStatement{sql: cmp.Or(oneLine(shown), "empty query"), public: shown == sql && !sqlSecret.MatchString(sql)}
+	return &myStatement{sql: cmp.Or(oneLine(shown), "empty query"), source: sql, public: shown == sql && !sqlSecret.MatchString(sql)}
 }
 
 // A myRequest is a command that the server responds to.
@@ -102,7 +101,8 @@ func (m *myConn) takeCommand(p myPacket) {
 			p.parameters(new(myStatement), count, true)
 		}
 		r.myStatement = newMyStatement(p.myFields)
-		if u.text, u.role = r.sql, event.Command; myKill.MatchString(r.sql) {
+		u.text, u.role, u.query = r.sql, event.Command, ParseQuery(r.source, nil)
+		if u.query.First() == event.Kill {
 			u.role = event.Cancellation
 		}
 		m.takeResults(r)
@@ -112,11 +112,15 @@ func (m *myConn) takeCommand(p myPacket) {
 		m.takePrepared(r)
 	case comExecute, comBulkExecute:
 		r.myStatement, r.binary = m.statement(&p.myFields), true
-		u.text, u.role = r.sql, event.Command
+		var values []string
 		if command == comExecute {
-			if values := m.readExecute(p.myFields, r.myStatement); r.public && p.whole {
-				u.body = values
+			if values = m.readExecute(p.myFields, r.myStatement); !p.whole {
+				values = nil
 			}
+		}
+		u.text, u.role, u.query = r.sql, event.Command, ParseQuery(r.source, exactValues(values))
+		if r.public {
+			u.body = joinValues(values)
 		}
 		m.takeResults(r)
 	case comFetch:
@@ -159,7 +163,7 @@ func (m *myConn) statement(f *myFields) *myStatement {
 }
 
 // readExecute formats the parameters of an execution.
-func (m *myConn) readExecute(f myFields, s *myStatement) string {
+func (m *myConn) readExecute(f myFields, s *myStatement) []string {
 	const hasCount = 0x08
 	defer clear(s.long)
 	flags, _ := f.number(1), f.number(4) // the second is the number of iterations, always 1
@@ -168,5 +172,16 @@ func (m *myConn) readExecute(f myFields, s *myStatement) string {
 		count = f.length() // the attributes follow the parameters
 	}
 	values := f.parameters(s, count, m.has(myQueryAttributes))
-	return joinValues(values[:min(len(values), s.parameters)])
+	return values[:min(len(values), s.parameters)]
+}
+
+// exactValues converts formatted parameters. One that formatting may have changed is unknown.
+func exactValues(formatted []string) []event.Value {
+	values := make([]event.Value, len(formatted))
+	for i, s := range formatted {
+		if s != "NULL" && !strings.ContainsAny(s, `"([…`) {
+			values[i] = event.Value{Format: event.Textual, Text: s}
+		}
+	}
+	return values
 }

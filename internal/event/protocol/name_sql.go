@@ -69,11 +69,13 @@ func appendStatement(dst, sql []byte) []byte {
 type sqlScanner struct {
 	rest, token  []byte // token is nil at the end
 	depth, level int    // of parentheses: here, and at the verb
+	cut          bool   // the scanner does not see the end of the text
 }
 
 // next advances to a word, a quoted text or another character, and reports whether there is one.
 func (s *sqlScanner) next() bool {
-	for b := s.rest; len(b) > 0 && b[0] != 0 && b[0] != ';'; {
+	b := s.rest
+	for len(b) > 0 && b[0] != 0 && b[0] != ';' {
 		n := 1
 		switch c := b[0]; {
 		case isSpace(c):
@@ -90,13 +92,13 @@ func (s *sqlScanner) next() bool {
 				b = rest
 				continue
 			}
-			b = b[:n] // MySQL executes the first kind, and PostgreSQL nests the second
+			b, s.cut = b[:n], true // MySQL executes the first kind, and PostgreSQL nests the second
 		case c == '\'' || c == '"' || c == '`':
 			if n = bytes.IndexByte(b[1:], c) + 2; n == 1 || b[n-2] == '\\' {
-				n, b = 1, b[:1]
+				n, b, s.cut = 1, b[:1], true
 			}
 		case c == '$' && span(b[1:], isDigit) == 0, c == '#' && !hasPrefix(b, "#>"):
-			b = b[:n]
+			b, s.cut = b[:n], true
 		case c == '(':
 			s.depth++
 		case c == ')':
@@ -105,7 +107,7 @@ func (s *sqlScanner) next() bool {
 		s.token, s.rest = b[:n], b[n:]
 		return true
 	}
-	s.token, s.rest = nil, nil
+	s.token, s.rest = nil, b
 	return false
 }
 

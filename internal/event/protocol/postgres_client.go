@@ -15,11 +15,12 @@ type pgStatement struct {
 	public     bool // it mentions no credential, so its values may be shown
 	parameters string
 	results    pgFormats
-	query      event.Query
+	source     string // neither redacted nor shortened
+	values     []event.Value
 }
 
 func newPGStatement(sql string) pgStatement {
-	return pgStatement{sql: cmp.Or(oneLine(redact(sql)), "empty query"), public: !sqlSecret.MatchString(sql), query: event.Query{Text: sql}}
+	return pgStatement{sql: cmp.Or(oneLine(redact(sql)), "empty query"), public: !sqlSecret.MatchString(sql), source: sql}
 }
 
 // A pgRequest is a unit that the server responds to.
@@ -90,7 +91,7 @@ func (c *pgClient) takeSimple(size int, statement pgStatement) {
 	batch := &c.batches[len(c.batches)-1]
 	batch.unsure = len(batch.requests) > 0
 	u := c.take(size, Postgres, statement.sql, nil)
-	u.role, u.query = event.Command, &statement.query
+	u.role, u.query = event.Command, ParseQuery(statement.source, nil)
 	batch.requests = append(batch.requests, pgRequest{u, statement})
 	c.batches, c.current = append(c.batches, pgBatch{}), nil
 }
@@ -120,14 +121,14 @@ func (c *pgClient) takeExtended(kind byte, fields pgFields, size int) {
 		portal, name := fields.text(), fields.text()
 		statement := c.statements[name]
 		statement.sql = cmp.Or(statement.sql, "execute statement "+name)
-		statement.parameters, statement.query.Parameters = fields.values(fields.formats())
+		statement.parameters, statement.values = fields.values(fields.formats())
 		statement.results = fields.formats()
 		c.portals[portal] = statement
 	case 'E':
 		name := fields.text()
 		portal := c.portals[name]
 		u.text, u.role, c.executed = cmp.Or(portal.sql, "execute portal "+name), event.Command, true
-		if u.query = &portal.query; portal.public {
+		if u.query = ParseQuery(portal.source, portal.values); portal.public {
 			u.body = portal.parameters
 		}
 		batch.requests[len(batch.requests)-1].pgStatement = portal

@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
@@ -38,6 +39,7 @@ func takePGResponses(s *stream, batches []pgBatch) {
 		}
 	}()
 	var u *unit       // the latest unit, if more messages may join it
+	var found *unit   // the latest request that has found rows
 	finished := false // u has its result
 	results := 0      // in the current batch
 	for {
@@ -77,7 +79,10 @@ func takePGResponses(s *stream, batches []pgBatch) {
 		case 'C':
 			result = cmp.Or(fields.text(), "CommandComplete")
 			// The tag of a statement that handles rows ends with their number.
-			u.session = &event.Session{Autocommit: true, NoRows: strings.HasSuffix(result, " 0")}
+			if rows, _ := strconv.Atoi(result[strings.LastIndexByte(result, ' ')+1:]); rows > 0 {
+				found = request.unit
+			}
+			u.session = &event.Session{Autocommit: true, NoRows: found != request.unit}
 		case 'E':
 			result, u.role = pgError(fields), event.Rejection
 		case 'I', 's':

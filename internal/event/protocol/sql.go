@@ -1,0 +1,163 @@
+package protocol
+
+import (
+	"bytes"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+)
+
+// ParseQuery finds the statements in the SQL of PostgreSQL or MySQL. It does not check the syntax,
+// and stops where an [sqlScanner] does.
+func ParseQuery(sql string, parameters []event.Value) *event.Query {
+	q := &event.Query{Text: sql, Parameters: parameters}
+	p := sqlParser{sqlScanner: sqlScanner{rest: []byte(sql), cut: len(sql) >= maxScan}, parameters: parameters}
+	for more := true; more; p.rest, more = bytes.CutPrefix(p.rest, []byte(";")) {
+		nodes := p.nodes()
+		if nodes.has("BEGIN") && (nodes[0].is("CREATE") || nodes.has("ATOMIC")) {
+			q.Statements = append(q.Statements, event.Statement{})
+			break // the semicolons that follow are in the body of a routine
+		} else if len(nodes) > 0 {
+			q.Statements = append(q.Statements, p.statement(nodes))
+		}
+	}
+	return q
+}
+
+// An sqlNode is a token, a qualified name, or a group in parentheses.
+type sqlNode struct {
+	word  string // a keyword in upper case, or a symbol
+	name  string // in lower case, without its qualifier
+	value event.Value
+	group sqlNodes
+}
+
+func (n sqlNode) is(words ...string) bool { return slices.Contains(words, n.word) }
+
+type sqlNodes []sqlNode
+
+// at returns a node, or the zero node if there is none at i.
+func (list sqlNodes) at(i int) sqlNode {
+	if i < 0 || i >= len(list) {
+		return sqlNode{}
+	}
+	return list[i]
+}
+
+func (list sqlNodes) has(words ...string) bool {
+	return slices.ContainsFunc(list, func(n sqlNode) bool { return n.is(words...) })
+}
+
+// An sqlParser finds the verbs and tables of a query.
+type sqlParser struct {
+	sqlScanner
+	parameters []event.Value
+	marks      int // the placeholders "?" so far
+}
+
+// nodes reads up to the end of the current group or statement.
+func (p *sqlParser) nodes() (list sqlNodes) {
+	for p.next() && p.token[0] != ')' {
+		n, last := p.node(), len(list)-1
+		if n.name != "" && last > 0 && list[last].is(".") {
+			n.word, list = "", list[:last-1]
+		}
+		list = append(list, n)
+	}
+	return list
+}
+
+// node converts the current token.
+func (p *sqlParser) node() (n sqlNode) {
+	text, parameter := string(p.token), 0
+	switch c := text[0]; {
+	case c == '(':
+		n.word, n.group = text, p.nodes()
+	case c == '"' || c == '`':
+		n.name = strings.ToLower(strings.Trim(text, text[:1]))
+	case c == '\'' && !strings.Contains(text, `\`), span(text, isDigit) == len(text): // backslashes depend on settings
+		n.value = event.Value{Format: event.Textual, Text: strings.Trim(text, "'")}
+	case c == '$' && p.next():
+		parameter, _ = strconv.Atoi(string(p.token))
+	case c == '?':
+		p.marks++
+		parameter = p.marks
+	case inIdentifier(c):
+		n.word, n.name = strings.ToUpper(text), strings.ToLower(text)
+	default:
+		n.word = text
+	}
+	if 0 < parameter && parameter <= len(p.parameters) {
+		n.value = p.parameters[parameter-1]
+	}
+	return n
+}
+
+// sqlVerbs has the verbs by the words that start their statements.
+var sqlVerbs = map[string]event.Verb{
+	"SELECT": event.Select, "INSERT": event.Insert, "REPLACE": event.Insert, "LOAD": event.Insert,
+	"UPDATE": event.Update, "DELETE": event.Delete, "MERGE": event.Merge,
+	"BEGIN": event.Begin, "START": event.Begin, "COMMIT": event.Commit, "END": event.Commit,
+	"ROLLBACK": event.Rollback, "ABORT": event.Rollback, "SAVEPOINT": event.Savepoint, "KILL": event.Kill,
+}
+
+func (p *sqlParser) statement(nodes sqlNodes) event.Statement {
+	xa := nodes[0].is("XA")
+	if xa {
+		nodes = nodes[1:]
+	}
+	first, name := nodes.at(0), nodes.at(len(nodes)-1).name
+	switch verb := sqlVerbs[first.word]; {
+	case verb == "" && !first.is("WITH", "("), first.is("START") && !xa && !nodes.has("TRANSACTION"), first.is("END") && xa:
+		return event.Statement{}
+	case verb == event.Rollback && nodes.has("TO"):
+		return event.Statement{Verb: event.RollbackTo, Savepoint: name}
+	case verb == event.Savepoint:
+		return event.Statement{Verb: verb, Savepoint: name}
+	}
+	return p.query(nodes)
+}
+
+// sqlClauses are the words that end a list of tables or conditions.
+var sqlClauses = strings.Fields("UPDATE SET WHERE GROUP HAVING WINDOW ORDER LIMIT OFFSET FETCH FOR LOCK RETURNING UNION INTERSECT EXCEPT")
+
+// query finds the verb and the tables of a statement, or of any group in it.
+func (p *sqlParser) query(nodes sqlNodes) (s event.Statement) {
+	var (
+		own      []event.Access // outside of parentheses; a subquery or a function has no name
+		expected bool           // a table comes next
+		listing  bool           // a comma separates tables
+	)
+	for i, n := range nodes {
+		inner, previous := p.query(n.group), nodes.at(i-1)
+		s.Tables = append(s.Tables, inner.Tables...)
+		switch {
+		case s.Verb == "":
+			if i == 0 && n.is("(") {
+				s.Verb = inner.Verb
+			} else if i == 0 || nodes[0].is("WITH") && previous.is("(") {
+				s.Verb, expected, listing = sqlVerbs[n.word], n.is("INSERT", "REPLACE", "UPDATE", "MERGE"), n.is("UPDATE")
+			}
+		case n.is("FROM") && !previous.is("DISTINCT"), n.is("JOIN", "STRAIGHT_JOIN", "USING"), n.is(",") && listing:
+			expected, listing = true, true
+		case n.is("TABLE"):
+			expected = true
+		case n.is("INTO", "ONLY", "LATERAL", "IGNORE", "LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED"):
+		case expected:
+			a := event.Access{Verb: event.Select}
+			if len(own) == 0 {
+				a.Verb = s.Verb
+			}
+			if a.Verb != event.Select || !nodes.at(i+1).is("(") {
+				a.Table = n.name
+			}
+			own, expected = append(own, a), false
+		case n.is(sqlClauses...):
+			listing = false
+		}
+	}
+	s.Tables = slices.DeleteFunc(append(own, s.Tables...), func(a event.Access) bool { return a.Table == "" })
+	return s
+}
