@@ -146,7 +146,8 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 			return u.statements[0].At > end.At && slices.ContainsFunc(u.writes(), func(s *statement) bool { return s.repeats(writes[0]) })
 		}
 		ambiguous := t.commits && (q.overdue(end) || end.IsRequest && !end.answered() && slices.ContainsFunc(sql[i+1:], same))
-		switch rejected := slices.IndexFunc(t.statements, func(s *statement) bool { return s.answered() && s.rejected() }); {
+		failure := func(s *statement) bool { return s.answered() && s.rejected() }
+		switch rejected := cmp.Or(firstOf(filter(t.lasting(), failure)), firstOf(filter(t.statements, failure))); {
 		case ambiguous:
 			a.clause = "no response arrived in time for the commit of " + subject
 			if end.response != nil && !end.rejected() {
@@ -154,8 +155,8 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 			}
 		case t.committed() != 0:
 			continue
-		case rejected >= 0:
-			a.clause = subject + " failed: " + t.statements[rejected].response.Text
+		case rejected != nil:
+			a.clause = subject + " failed: " + rejected.response.Text
 		case q.overdue(end):
 			a.clause = subject + " was abandoned before its commit"
 		default:
@@ -181,13 +182,14 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 // statements run without it.
 func partialCommits(sql []*transaction) (list []anomaly) {
 	for _, t := range sql {
-		i := slices.IndexFunc(t.statements, (*statement).rejected)
+		lasting := t.lasting()
+		i := slices.IndexFunc(lasting, (*statement).rejected)
 		if i < 0 {
 			continue
 		}
-		failed := t.statements[i]
-		retried := slices.ContainsFunc(t.statements[i:], func(s *statement) bool { return !s.rejected() && s.repeats(failed) })
-		kept := slices.DeleteFunc(t.writes(), (*statement).rejected)
+		failed := lasting[i]
+		retried := slices.ContainsFunc(lasting[i:], func(s *statement) bool { return !s.rejected() && s.repeats(failed) })
+		kept := filter(lasting, func(s *statement) bool { return len(s.writes) > 0 && !s.rejected() })
 		switch end := t.final(); {
 		case t.stray != nil && t.stray.of.committed() != 0:
 			list = append(list, anomaly{
@@ -215,7 +217,7 @@ type commit struct {
 
 func commitsOf(sql []*transaction) (list []commit) {
 	for _, t := range sql {
-		for _, s := range t.writes() {
+		for _, s := range t.lasting() {
 			for _, a := range s.writes {
 				if when := t.committed(); when != 0 && !s.rejected() {
 					list = append(list, commit{s, a, when})

@@ -116,3 +116,32 @@ func TestDatabaseAnomalies(t *testing.T) {
 		}
 	}
 }
+
+func TestSavepoints(t *testing.T) {
+	const (
+		begin, first, savepoint = "a>db BEGIN | BEGIN | T", "a>db DELETE FROM u | DELETE 1 | T", "a>db SAVEPOINT s | SAVEPOINT | T"
+		fails, back, commit     = "a>db INSERT INTO t VALUES (1) | ERROR 23505 | E", "a>db ROLLBACK TO SAVEPOINT s | ROLLBACK | T", "a>db COMMIT | COMMIT | I"
+		refused                 = "a>db COMMIT | ROLLBACK | I"
+		read, write             = "b>db SELECT n FROM u | SELECT 1 | I", "UPDATE u SET n = 1 | UPDATE 1"
+
+		failed = `a's transaction on db with "DELETE FROM u" failed: `
+	)
+	for _, c := range []struct {
+		name      string
+		exchanges []string
+		want      string
+	}{
+		{"commit after a rollback to a savepoint", []string{begin, first, savepoint, fails, back, commit}, ""},
+		{"commit without one", []string{begin, first, savepoint, fails, refused}, failed + "ERROR 23505"},
+		{"unknown savepoint", []string{begin, first, fails, "a>db ROLLBACK TO s | ERROR 3B001 | E", refused}, failed + "ERROR 23505"},
+		{"second error", []string{begin, first, savepoint, fails, back, "a>db DELETE FROM v | ERROR 40P01 | E", refused}, failed + "ERROR 40P01"},
+		{"rollback of the rest", []string{begin, first, savepoint, fails, back, "a>db ROLLBACK | ROLLBACK | I"}, failed + "ERROR 23505"},
+		{"undone write", []string{read, begin, savepoint, "a>db " + write, back, commit, "b>db " + write}, ""},
+		{"write before the savepoint", []string{read, begin, "a>db " + write, savepoint, fails, back, commit, "b>db " + write},
+			`b read "SELECT n FROM u" and later wrote "UPDATE u SET n = 1"; in between, another connection from a committed "UPDATE u SET n = 1"`},
+	} {
+		if got := explain(c.exchanges...); got != c.want {
+			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
+		}
+	}
+}

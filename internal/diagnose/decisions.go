@@ -199,7 +199,7 @@ func at(e *event.Event) string {
 	return " (" + e.Line + ")"
 }
 
-func firstOf(list []*event.Event) *event.Event {
+func firstOf[T any](list []*T) *T {
 	if len(list) == 0 {
 		return nil
 	}

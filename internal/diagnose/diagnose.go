@@ -196,9 +196,9 @@ func (q *inquiry) changed(c trial.Change) trial.Request {
 	return trial.Request{Plan: &q.search.Plan, Change: c}
 }
 
-// filter returns the events for which keep is true.
-func filter(events []*event.Event, keep func(*event.Event) bool) (list []*event.Event) {
-	for _, e := range events {
+// filter returns the elements for which keep is true.
+func filter[T any](all []T, keep func(T) bool) (list []T) {
+	for _, e := range all {
 		if keep(e) {
 			list = append(list, e)
 		}

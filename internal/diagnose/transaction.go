@@ -15,6 +15,7 @@ type statement struct {
 	response *event.Event // the last one, or nil
 	of       *transaction
 	canceled bool // its client gave up while it ran
+	undone   bool // by a rollback to a savepoint
 	writes   []event.Access
 }
 
@@ -106,6 +107,7 @@ func (c *connection) add(s *statement) {
 		c.undone.stray, c.undone = s, nil
 	}
 	t, alone := cmp.Or(c.open, new(transaction)), c.open == nil && !begins && !c.manual
+	t.followSavepoints(s)
 	t.add(s)
 	c.open, c.manual = nil, !after.Autocommit
 	switch {
@@ -150,17 +152,39 @@ func (t *transaction) add(s *statement) { t.statements, s.of = append(t.statemen
 
 func (t *transaction) final() *statement { return t.statements[len(t.statements)-1] }
 
+// followSavepoints marks the statements that s undoes, if it rolls back to a savepoint.
+func (t *transaction) followSavepoints(s *statement) {
+	for _, part := range s.Query.Statements {
+		if part.Verb != event.RollbackTo || s.response == nil || s.rejected() {
+			continue
+		}
+		for i, old := range slices.Backward(t.statements) {
+			if slices.ContainsFunc(old.Query.Statements, func(p event.Statement) bool { return p.Verb == event.Savepoint && p.Savepoint == part.Savepoint }) {
+				for _, later := range t.statements[i:] {
+					later.undone = true
+				}
+				break
+			}
+		}
+	}
+}
+
+// lasting returns the statements that no rollback to a savepoint has undone.
+func (t *transaction) lasting() []*statement {
+	return filter(t.statements, func(s *statement) bool { return !s.undone })
+}
+
 // writes returns the statements that change tables.
 func (t *transaction) writes() []*statement {
-	return slices.DeleteFunc(slices.Clone(t.statements), func(s *statement) bool { return len(s.writes) == 0 })
+	return filter(t.statements, func(s *statement) bool { return len(s.writes) > 0 })
 }
 
 // committed returns when the server reported the commit, or 0.
 func (t *transaction) committed() time.Duration {
-	failed := func(s *statement) bool { return s.response == nil || s.rejected() }
-	// In PostgreSQL, any error dooms the transaction.
-	if !t.commits || failed(t.final()) || !t.final().isMySQL() && slices.ContainsFunc(t.statements, failed) {
+	end := t.final()
+	// PostgreSQL responds to the COMMIT of a doomed transaction with the tag ROLLBACK.
+	if !t.commits || end.response == nil || end.rejected() || end.response.Text == "ROLLBACK" {
 		return 0
 	}
-	return t.final().response.At
+	return end.response.At
 }
