@@ -17,8 +17,8 @@ import (
 // maxTransactions bounds the search for anomalies, which compares pairs, to the end of a run.
 const maxTransactions = 5000
 
-// An anomaly is a pattern of database traffic that programs often mishandle. Messages do not show
-// which rows a statement affects, or whether the program coped, so an anomaly proves nothing.
+// An anomaly is a pattern of database traffic that programs often mishandle. Messages do not always
+// show which rows a statement affects, or whether the program coped, so an anomaly proves nothing.
 type anomaly struct {
 	clause     string
 	details    []string
@@ -228,11 +228,11 @@ func commitsOf(sql []*transaction) (list []commit) {
 	return list
 }
 
-// lastRead returns the last query of a table that started before some time and satisfies keep.
-func lastRead(sql []*transaction, table string, before time.Duration, keep func(*statement) bool) *statement {
+// lastRead returns the last query of some rows that started before some time and satisfies keep.
+func lastRead(sql []*transaction, rows event.Access, before time.Duration, keep func(*statement) bool) *statement {
 	for _, t := range slices.Backward(sql) {
 		for _, s := range slices.Backward(t.statements) {
-			if s.At < before && keep(s) && s.reads(table) {
+			if s.At < before && keep(s) && s.reads(rows) {
 				return s
 			}
 		}
@@ -240,21 +240,21 @@ func lastRead(sql []*transaction, table string, before time.Duration, keep func(
 	return nil
 }
 
-// overwrites finds updates that follow a read of their table, with another commit in between.
+// overwrites finds updates that follow a read of their rows, with another commit to those in between.
 func overwrites(sql []*transaction) (list []anomaly) {
 	commits := slices.DeleteFunc(commitsOf(sql), func(c commit) bool { return c.Verb != event.Update })
 	commits = last(commits, maxTransactions/10)
 	for _, write := range commits {
 		read := cmp.Or(
-			lastRead([]*transaction{write.of}, write.Table, write.At, func(*statement) bool { return true }),
-			lastRead(sql, write.Table, write.At, func(s *statement) bool { return s.sameCaller(write.statement) && write.At-s.At < time.Minute }),
-			lastRead(sql, write.Table, write.At, func(s *statement) bool { return s.Host == write.Host && write.At-s.At < time.Minute }))
+			lastRead([]*transaction{write.of}, write.Access, write.At, func(*statement) bool { return true }),
+			lastRead(sql, write.Access, write.At, func(s *statement) bool { return s.sameCaller(write.statement) && write.At-s.At < time.Minute }),
+			lastRead(sql, write.Access, write.At, func(s *statement) bool { return s.Host == write.Host && write.At-s.At < time.Minute }))
 		if read == nil {
 			continue
 		}
 		i := slices.IndexFunc(commits, func(other commit) bool {
 			concurrent := other.of != write.of && (read.of == write.of || other.Host != write.Host || read.sameCaller(write.statement) && !other.sameCaller(read))
-			return concurrent && other.Table == write.Table && read.End < other.when && other.when <= write.when
+			return concurrent && other.Overlaps(write.Access) && read.End < other.when && other.when <= write.when
 		})
 		if i >= 0 {
 			list = append(list, anomaly{
@@ -281,7 +281,7 @@ func staleReads(sql []*transaction) (list []anomaly) {
 		if seen[write.Table] {
 			continue
 		}
-		read := lastRead(sql, write.Table, math.MaxInt64, func(s *statement) bool {
+		read := lastRead(sql, event.Access{Table: write.Table}, math.MaxInt64, func(s *statement) bool {
 			own, wasPrimary := lastCommit[s.To]
 			return s.At > write.when && own < write.when && (wasPrimary || s.At-write.when < lag)
 		})

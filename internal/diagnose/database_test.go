@@ -36,7 +36,7 @@ func explainEvery(interval time.Duration, exchanges ...string) string {
 			Host: host, Src: client, To: server, Dst: server, Text: text, IsRequest: true, Role: event.Command,
 		}
 		if proto == protocol.Postgres {
-			request.Query = protocol.ParseQuery(text, nil)
+			request.Query = parse(text)
 		}
 		if q.past = append(q.past, request); answered {
 			response := &event.Event{Kind: event.Message, At: at + 2, End: at + 3, Fate: event.Delivered, Text: result, Request: request}
@@ -57,6 +57,20 @@ func explainEvery(interval time.Duration, exchanges ...string) string {
 		lines = append(append(lines, v.Clause), v.Details...)
 	}
 	return strings.Join(lines, "; ")
+}
+
+// parse returns the query for SQL that may end with " @ " and its parameters.
+func parse(text string) *event.Query {
+	sql, parameters, _ := strings.Cut(text, " @ ")
+	var values []event.Value
+	for _, s := range strings.Fields(parameters) {
+		v := event.Value{Format: event.Textual, Text: s}
+		if digits, ok := strings.CutPrefix(s, "0x"); ok {
+			v = event.Value{Format: event.Binary, Text: digits}
+		}
+		values = append(values, v)
+	}
+	return protocol.ParseQuery(sql, values)
 }
 
 // A client that is told of a broken connection retries long before a response is overdue.
@@ -143,5 +157,58 @@ func TestSavepoints(t *testing.T) {
 		if got := explain(c.exchanges...); got != c.want {
 			t.Errorf("%s:\n got %s\nwant %s", c.name, got, c.want)
 		}
+	}
+}
+
+// In each case, a reads the whole table, b commits an update, and then a does.
+func TestLostUpdateNeedsSameRow(t *testing.T) {
+	for _, c := range []struct {
+		a, b string // what follows "UPDATE t"
+		lost bool
+	}{
+		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE id = 2", false},
+		{"SET n = 1 WHERE id = 1", "SET n = 2 WHERE id = 1", true},
+		{"SET n = $1 WHERE id = $2 @ 5 a", "SET n = $1 WHERE id = $2 @ 5 b", false},
+		{"SET n = $1 WHERE id = $2 @ 5 a", "SET n = $1 WHERE id = $2 @ 6 a", true},
+		{"SET n = ? WHERE `t`.`id` = ? @ 5 a", "SET n = 1 WHERE id = 'b' LIMIT 1", false},
+		{"SET n = ? WHERE `t`.`id` = ? @ 5 a", "SET n = 1 WHERE id = 'A' LIMIT 1", true},
+		{"SET n = 1 WHERE (shop = 1 AND id = $1::bigint) AND x IS NULL @ 0x01", "SET n = 1 WHERE shop = 1 AND id = $1 @ 0x02", false},
+		{"SET n = 1 WHERE id = $1 @ 0x0001", "SET n = 1 WHERE id = $1 @ 0x00000001", true},
+		{"SET n = 1 WHERE id IN (1, 2)", "SET n = 1 WHERE id IN (3, 4)", false},
+		{"SET n = 1 WHERE id IN (1, 2)", "SET n = 1 WHERE id IN (2, 3)", true},
+
+		// These may be the same row.
+		{"SET n = 1 WHERE id = 1", "SET n = 1", true},
+		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE name = 2", true},
+		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE id = $1", true},
+		{"SET n = 1 WHERE id = 10", "SET n = 1 WHERE id = $1 @ 0x0a", true},
+		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE id = 2 - 1", true},
+		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE id IN (2 - 1)", true},
+		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE NOT id = 2", true},
+		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE id = 2 AND x OR y", true},
+		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE id = 2 AND x = $$a$$ OR y", true},
+		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE (SELECT x FROM u WHERE y AND id = 2)", true},
+		{"SET n = 1 WHERE id = 1", "SET n = 1 FROM u WHERE u.id = 2", true},
+		{"SET n = 3 WHERE n = 2", "SET n = 2 WHERE n = 1", true},
+		{"SET m = 3 WHERE n = 2", "SET (m, n) = (2, 2) WHERE n = 1", true},
+	} {
+		for server, got := range []string{
+			explain("a>db SELECT n FROM t | SELECT 2", "b>db UPDATE t "+c.b+" | UPDATE 1", "a>db UPDATE t "+c.a+" | UPDATE 1"),
+			explainMySQL("a SELECT n FROM t | 2 rows", "b UPDATE t "+c.b+" | OK", "a UPDATE t "+c.a+" | OK"),
+		} {
+			if strings.Contains(got, "in between") != c.lost {
+				t.Errorf("server %d, %q after %q: got %q, want a lost update: %t", server, c.a, c.b, got, c.lost)
+			}
+		}
+	}
+}
+
+func TestLostUpdateQuotesReadOfItsRow(t *testing.T) {
+	const read, write = "a>db SELECT n FROM t WHERE id = ", ">db UPDATE t SET n = 1 WHERE id = 1 | UPDATE 1"
+	if got := explain(read+"1 | SELECT 1", read+"2 | SELECT 1", "b"+write, "a"+write); !strings.HasPrefix(got, `a read "SELECT n FROM t WHERE id = 1"`) {
+		t.Errorf("after reads of two rows, got %q, want the one of row 1", got)
+	}
+	if got := explain(read+"2 | SELECT 1", "b"+write, "a"+write); got != "" {
+		t.Errorf("after a read of another row, got %q, want nothing", got)
 	}
 }

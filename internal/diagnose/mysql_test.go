@@ -23,7 +23,7 @@ func explainMySQL(exchanges ...string) string {
 			Host: client, Src: client, To: "db", Dst: "db", Text: text, IsRequest: true,
 		}
 		if text != "login" {
-			request.Role, request.Query = event.Command, protocol.ParseQuery(text, nil)
+			request.Role, request.Query = event.Command, parse(text)
 		}
 		if q.past = append(q.past, request); !answered {
 			continue

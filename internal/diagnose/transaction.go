@@ -141,10 +141,10 @@ func (s *statement) answered() bool {
 
 func (s *statement) rejected() bool { return s.response != nil && s.response.Role == event.Rejection }
 
-// reads reports whether s is a query that names a table.
-func (s *statement) reads(table string) bool {
+// reads reports whether s is a query that may return the rows of a write.
+func (s *statement) reads(rows event.Access) bool {
 	return len(s.writes) == 0 && s.answered() && !s.rejected() && slices.ContainsFunc(s.Query.Statements, func(part event.Statement) bool {
-		return slices.Contains(part.Tables, event.Access{Verb: event.Select, Table: table})
+		return slices.ContainsFunc(part.Tables, func(a event.Access) bool { return a.Verb == event.Select && a.Overlaps(rows) })
 	})
 }
 

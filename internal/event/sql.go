@@ -1,5 +1,10 @@
 package event
 
+import (
+	"slices"
+	"strings"
+)
+
 // A Query is what a client asks an SQL server to execute. Unlike the text of an event, it is not
 // redacted, so reports must not print it.
 type Query struct {
@@ -43,14 +48,38 @@ const (
 
 // An Access is a statement's use of a table, a view, or a name that WITH defines.
 type Access struct {
-	Verb  Verb   // Select if it only reads
-	Table string // in lower case, without its schema
+	Verb  Verb     // Select if it only reads
+	Table string   // in lower case, without its schema
+	Keys  []RowKey // that all of its rows have, before and after the statement
+}
+
+// A RowKey restricts a column to some values, as "id = $1" or "id IN (1, 2)" does.
+type RowKey struct {
+	Column string // in lower case
+	Values []Value
+}
+
+// Overlaps reports whether two accesses may concern the same row.
+func (a Access) Overlaps(b Access) bool {
+	for _, x := range a.Keys {
+		for _, y := range b.Keys {
+			if x.Column == y.Column && !slices.ContainsFunc(x.Values, func(v Value) bool { return slices.ContainsFunc(y.Values, v.mayEqual) }) {
+				return false
+			}
+		}
+	}
+	return a.Table == b.Table
 }
 
 // A Value is a parameter or a literal.
 type Value struct {
 	Format Format
 	Text   string
+}
+
+// mayEqual allows for collations that ignore case, and for integers of different sizes.
+func (v Value) mayEqual(w Value) bool {
+	return v.Format == 0 || v.Format != w.Format || strings.EqualFold(strings.TrimLeft(v.Text, "0"), strings.TrimLeft(w.Text, "0"))
 }
 
 // A Format says how a [Value] is spelled.

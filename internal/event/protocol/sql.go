@@ -46,8 +46,22 @@ func (list sqlNodes) at(i int) sqlNode {
 	return list[i]
 }
 
-func (list sqlNodes) has(words ...string) bool {
-	return slices.ContainsFunc(list, func(n sqlNode) bool { return n.is(words...) })
+// split returns the parts before, between and after some words.
+func (list sqlNodes) split(words ...string) (parts []sqlNodes) {
+	start := 0
+	for i, n := range list {
+		if n.is(words...) {
+			parts, start = append(parts, list[start:i]), i+1
+		}
+	}
+	return append(parts, list[start:])
+}
+
+func (list sqlNodes) has(words ...string) bool { return len(list.split(words...)) > 1 }
+
+// mentions reports whether a name occurs in the list or in its groups.
+func (list sqlNodes) mentions(name string) bool {
+	return slices.ContainsFunc(list, func(n sqlNode) bool { return n.name == name || n.group.mentions(name) })
 }
 
 // An sqlParser finds the verbs and tables of a query.
@@ -158,6 +172,37 @@ func (p *sqlParser) query(nodes sqlNodes) (s event.Statement) {
 			listing = false
 		}
 	}
+	// In a join, a column may belong to any table. A column that an UPDATE mentions earlier may change.
+	if parts := nodes.split("WHERE"); len(parts) == 2 && len(own) == 1 && s.Verb != event.Insert && !p.cut {
+		own[0].Keys = slices.DeleteFunc(keys(parts[1]), func(k event.RowKey) bool { return s.Verb == event.Update && parts[0].mentions(k.Column) })
+	}
 	s.Tables = slices.DeleteFunc(append(own, s.Tables...), func(a event.Access) bool { return a.Table == "" })
 	return s
+}
+
+// keys returns the keys among the conditions of a WHERE clause.
+func keys(conditions sqlNodes) (list []event.RowKey) {
+	if conditions.has("OR", "XOR", "|", "BETWEEN", "CASE", "SELECT") { // AND may not join what must all hold
+		return nil
+	}
+	for _, c := range conditions.split(sqlClauses...)[0].split("AND") {
+		if len(c) == 1 {
+			list = append(list, keys(c[0].group)...)
+		}
+		if cast := len(c) == 6 && c[3].is(":"); len(c) != 3 && !cast || c[0].name == "" || !c[1].is("=", "IN") {
+			continue
+		}
+		key, values := event.RowKey{Column: c[0].name}, c[2:3]
+		if c[2].is("(") {
+			values = c[2].group
+		}
+		for _, v := range values.split(",") {
+			if len(v) > 1 {
+				v = nil // the value of an expression is unknown
+			}
+			key.Values = append(key.Values, v.at(0).value)
+		}
+		list = append(list, key)
+	}
+	return list
 }
