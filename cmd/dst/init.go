@@ -95,6 +95,17 @@ func (c *initCommand) addCopy(value string) error {
 	return err
 }
 
+// setenv sets variables of the go command (NAME=value), to which an empty value means the default.
+func setenv(env []string) (restore func()) {
+	var saved []string
+	for _, v := range env {
+		name, value, _ := strings.Cut(v, "=")
+		saved = append(saved, name+"="+os.Getenv(name))
+		_ = os.Setenv(name, value) // the name is valid
+	}
+	return func() { setenv(saved) }
+}
+
 func (c *initCommand) run(stdout, stderr io.Writer) error {
 	if _, err := seam.Find(""); err != nil {
 		return err
@@ -111,7 +122,8 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 		defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
 		progress, os.Stdout = stderr, os.Stderr // go test inherits it
 	}
-	err = test.Observe(func(dir string, args ...string) error {
+	err = test.Observe(func(dir string, env []string, args ...string) error {
+		defer setenv(env)()
 		fmt.Fprintf(progress, "building %s for simulation; the first build compiles all of its dependencies\n", text.OneLine(c.Package))
 		if err := testIn(dir, args, stderr); err != nil {
 			return err

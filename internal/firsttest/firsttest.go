@@ -80,9 +80,8 @@ func (t *Test) Args() []string {
 }
 
 // Observe runs the service in the simulator. If there is nothing to test, the error explains why.
-// Without an error, the test may still be [Test.Unfinished]. The function goTest runs dst test in a
-// directory.
-func (t *Test) Observe(goTest func(dir string, args ...string) error) error {
+// Without an error, the test may still be [Test.Unfinished].
+func (t *Test) Observe(goTest GoTest) error {
 	err := t.observe(goTest)
 	if t.runner == programs.Main && t.cgo.Package != "" && (err != nil || len(t.checks) == 0 && missingServers(t.seen.plan) == nil) {
 		// It may have called C, or lack a feature without it.
@@ -98,7 +97,7 @@ func (t *Test) Observe(goTest func(dir string, args ...string) error) error {
 	return err
 }
 
-func (t *Test) observe(goTest func(dir string, args ...string) error) error {
+func (t *Test) observe(goTest GoTest) error {
 	dir, err := os.MkdirTemp("", "dst-init-")
 	if err != nil {
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)

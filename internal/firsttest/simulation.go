@@ -6,26 +6,36 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"golang.org/x/mod/module"
+
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/gocmd/modcopy"
 	"github.com/dstkit/dst/internal/kernel/installed"
 )
 
 //go:embed observer/*.go
 var observerSource embed.FS
 
+// observerModule is a temporary module with that source. Because of its path, it may import dst's
+// internal packages, and any test may import it.
+const observerModule = gocmd.Module + "/observer"
+
+// GoTest runs dst test in a directory, with further variables (NAME=value).
+type GoTest func(dir string, env []string, args ...string) error
+
 // A simulation is a test binary with the service and package observer.
 type simulation struct {
 	test   *Test
-	goTest func(dir string, args ...string) error
+	goTest GoTest
 	dir    string  // temporary; has the binary
 	tool   *target // a program of the module that applies migrations, or nil
 	linked bool    // the binary has it
@@ -57,32 +67,47 @@ func (s *simulation) build() error {
 		}
 	}
 	dir := filepath.Join(parent, "dstobserver")
-	files := map[string][]byte{}
-	entries, err := observerSource.ReadDir("observer")
-	for i := 0; err == nil && i < len(entries); i++ {
-		files[entries[i].Name()], err = observerSource.ReadFile("observer/" + entries[i].Name())
+	overlay := gocmd.NewOverlay(s.dir)
+	test, err := t.observerTest(dir, s.tool)
+	if err = cmp.Or(err, overlay.Add(filepath.Join(dir, "service_test.go"), string(test)), CheckVersion(module)); err != nil {
+		return err
 	}
+	modules, err := s.requireObserver(overlay, module)
 	if err != nil {
 		return err
 	}
-	if files["service_test.go"], err = t.observerTest(dir, s.tool); err != nil {
+	file, err := overlay.Write()
+	if err != nil {
 		return err
 	}
-	overlay := struct{ Replace map[string]string }{map[string]string{}}
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		overlay.Replace[filepath.Join(dir, name)] = s.file(name)
-		if err := os.WriteFile(s.file(name), files[name], 0o600); err != nil {
-			return err
-		}
-	}
-	data, err := json.Marshal(overlay)
-	if err = cmp.Or(err, os.WriteFile(s.file("overlay.json"), data, 0o600)); err != nil {
-		return err
-	}
-	if err := s.goTest(module, "-c", "-vet=off", "-o", s.file("observer.test"), "-overlay", s.file("overlay.json"), relative(module, dir)); err != nil {
+	args := append(modules.Flags, "-c", "-vet=off", "-o", s.file("observer.test"), "-overlay", file, relative(module, dir))
+	if err := s.goTest(module, modules.Env, args...); err != nil {
 		return fmt.Errorf("cannot build %s for simulation: %v", t.target.ImportPath, err)
 	}
 	return nil
+}
+
+// requireObserver writes observerModule, and returns the settings with which the module in dir can
+// import it.
+func (s *simulation) requireObserver(overlay *gocmd.Overlay, dir string) (modcopy.Result, error) {
+	own := s.file("modules/observer")
+	write := func(name string, data []byte) error { return os.WriteFile(filepath.Join(own, name), data, 0o666) }
+	env, err := goJSON[goEnv](dir, "env", "-json", "GOWORK")
+	err = errors.Join(err, os.MkdirAll(own, 0o777), write("go.mod", []byte("module "+observerModule+"\n\ngo 1.26\n")))
+	entries, _ := observerSource.ReadDir("observer") // it is embedded
+	for _, e := range entries {
+		data, _ := observerSource.ReadFile("observer/" + e.Name())
+		err = errors.Join(err, write(strings.Replace(e.Name(), "_test.go", ".go", 1), data))
+	}
+	if err != nil {
+		return modcopy.Result{}, err
+	}
+	edited := modcopy.Copy{Dir: filepath.Dir(own), Overlay: overlay,
+		Overrides: []modcopy.Override{{Module: module.Version{Path: observerModule}, Source: module.Version{Path: own}}}}
+	if work := env[0].GOWORK; work != "" && work != "off" {
+		return edited.Workspace(work)
+	}
+	return edited.Module(dir, filepath.Join(dir, "go.mod"))
 }
 
 func (s *simulation) file(name string) string { return filepath.Join(s.dir, name) }

@@ -77,7 +77,7 @@ func (t *Test) observerTest(dir string, tool *target) ([]byte, error) {
 			fmt.Fprintf(&commands, "%q: func(args ...string) func() error { return dst.%s(%q, args...) },\n", p.ImportPath, cmp.Or(t.runner, programs.Main), p.mainName(dir))
 		}
 	}
-	return t.goFile("observer", fmt.Sprintf("func TestObserve(t *testing.T) { Run(t, func() func() error { return %s }, Commands{\n%s}) }", t.mainExpr(dir), &commands))
+	return t.goFile("dstobserver", fmt.Sprintf("func TestObserve(t *testing.T) { observer.Run(t, func() func() error { return %s }, observer.Commands{\n%s}) }", t.mainExpr(dir), &commands))
 }
 
 // mainExpr returns the main of the service's host, for a test in dir.
@@ -278,7 +278,7 @@ func (t *Test) goFile(pkg, decls string) ([]byte, error) {
 	used := identifiers(decls)
 	for _, group := range [][]string{
 		{"context", "crypto/tls", "errors", "fmt", "net", "net/http", "net/netip", "os", "testing", "time"},
-		{gocmd.Module, gocmd.Module + "/simmysql", gocmd.Module + "/simnet", gocmd.Module + "/simpostgres", gocmd.Module + "/simredis"},
+		{gocmd.Module, gocmd.Module + "/simmysql", gocmd.Module + "/simnet", gocmd.Module + "/simpostgres", gocmd.Module + "/simredis", observerModule},
 	} {
 		for _, name := range group {
 			if used[path.Base(name)] {

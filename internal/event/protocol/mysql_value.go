@@ -1,56 +1,26 @@
 package protocol
 
 import (
-	"bytes"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/base/dbwire"
 )
 
-// myFields is the unread payload of a MySQL packet. Fields beyond its end read as empty.
+// myFields is a [dbwire.Fields] that also formats values.
 type myFields []byte
 
-func (f *myFields) bytes(n int) []byte {
-	b := prefix(*f, n)
-	*f = (*f)[len(b):]
-	return b
-}
-
-// number reads an integer of size bytes.
-func (f *myFields) number(size int) (n uint64) {
-	for i, c := range f.bytes(size) {
-		n |= uint64(c) << (8 * i)
-	}
-	return n
-}
-
-// variable reads a length-encoded integer.
-func (f *myFields) variable() uint64 {
-	switch n := f.number(1); n {
-	case 0xfc:
-		return f.number(2)
-	case 0xfd:
-		return f.number(3)
-	case 0xfe:
-		return f.number(8)
-	default:
-		return n
-	}
-}
+func (f *myFields) wire() *dbwire.Fields   { return (*dbwire.Fields)(f) }
+func (f *myFields) bytes(n int) []byte     { return f.wire().Bytes(n) }
+func (f *myFields) number(size int) uint64 { return f.wire().Number(size) }
+func (f *myFields) variable() uint64       { return f.wire().Variable() }
+func (f *myFields) counted() []byte        { return f.wire().Counted() }
+func (f *myFields) text() string           { return string(prefix(f.wire().Text(), maxScan)) }
 
 // length reads a length-encoded size or count.
 func (f *myFields) length() int { return int(min(f.variable(), myMaxPayload)) }
-
-// counted reads a length-encoded string.
-func (f *myFields) counted() []byte { return f.bytes(f.length()) }
-
-// text reads a string that ends with a zero byte, or with the packet.
-func (f *myFields) text() string {
-	s, rest, _ := bytes.Cut(*f, []byte{0})
-	*f = rest
-	return string(prefix(s, maxScan))
-}
 
 // The types of values that are not strings in the binary format.
 const (

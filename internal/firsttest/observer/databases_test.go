@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/simmysql"
 	"github.com/dstkit/dst/simnet"
 	"github.com/dstkit/dst/simpostgres"
@@ -102,13 +103,12 @@ func (o *observer) noteStream(t *traffic, e simnet.StreamEvent) {
 			o.noteContact(Contact{Host: t.Host})
 		}
 	case e.Verb != simnet.StreamWritten:
-	case !slices.Contains(t.fresh, e.Stream) || string(e.Payload) == pgSSLRequest:
+	case !slices.Contains(t.fresh, e.Stream) || string(e.Payload) == dbwire.SSLRequest:
 		t.count++
 	default:
 		t.count++
 		t.fresh = slices.DeleteFunc(t.fresh, func(stream int64) bool { return stream == e.Stream })
-		c := Contact{Host: t.Host}
-		if t.Kind == Postgres && c.readPostgres(e.Payload) || t.Kind == MySQL && c.readMySQL(e.Payload) {
+		if c := (Contact{Host: t.Host}); c.readLogin(t.Kind, e.Payload) {
 			o.noteContact(c)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -229,7 +230,7 @@ func requests(network string) []Request {
 		message("the HTTP/2 preface", "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\x00\x00\x00\x04\x00\x00\x00\x00\x00"),
 		message("a Redis command", "*1\r\n$4\r\nPING\r\n"),
 		message("an MQTT CONNECT", "\x10\x0f\x00\x04MQTT\x04\x02\x00\x3c\x00\x03dst"),
-		message("a PostgreSQL SSLRequest", "\x00\x00\x00\x08\x04\xd2\x16\x2f"),
+		message("a PostgreSQL SSLRequest", dbwire.SSLRequest),
 		{Name: "a connection", Method: Deliver},
 	}
 }

@@ -1,8 +1,7 @@
 // Package observer boots a service in the simulator and finds a request for each of its ports.
 //
-// The dst command embeds this package's source and builds it in the module that gets the test. It
-// may therefore import only the standard library and the public packages of dst. The code that runs
-// in the simulator is in test files, so that the command does not link package dst.
+// The code that runs in the simulator is in test files, so that the command does not link package
+// dst. The command embeds this package's source, and builds it with the service.
 package observer
 
 import (

@@ -20,6 +20,8 @@ import (
 	"path"
 	"strings"
 	"time"
+
+	"github.com/dstkit/dst/internal/base/dbwire"
 )
 
 // standIn declares a host that listens on a port, unless it is 0, and on socket files. It records how
@@ -67,11 +69,6 @@ type visit struct {
 	config *tls.Config // nil to refuse TLS
 }
 
-const (
-	pgSSLRequest = "\x00\x00\x00\x08\x04\xd2\x16\x2f"
-	pgGSSRequest = "\x00\x00\x00\x08\x04\xd2\x16\x30"
-)
-
 // read returns the client's next write. Clients send each message of a login in one.
 func (v *visit) read(patience time.Duration) ([]byte, error) {
 	_ = v.conn.SetDeadline(time.Now().Add(patience))
@@ -87,8 +84,8 @@ func (v *visit) receive() {
 		v.mysql()
 		return
 	}
-	for string(b) == pgSSLRequest || string(b) == pgGSSRequest {
-		if v.Kind = Postgres; v.config != nil && string(b) == pgSSLRequest {
+	for dbwire.RequestsEncryption(b) {
+		if v.Kind = Postgres; v.config != nil && string(b) == dbwire.SSLRequest {
 			_, _ = v.conn.Write([]byte("S"))
 			v.conn = tls.Server(v.conn, v.config)
 		} else {
@@ -97,28 +94,24 @@ func (v *visit) receive() {
 		b, _ = v.read(time.Second)
 	}
 	const tlsHandshake = 22
-	if !v.readPostgres(b) && !v.readRedis(b) && len(b) > 0 && (b[0] == tlsHandshake || bytes.Contains(b, []byte(" HTTP/"))) {
+	if !v.readLogin(Postgres, b) && !v.readRedis(b) && len(b) > 0 && (b[0] == tlsHandshake || bytes.Contains(b, []byte(" HTTP/"))) {
 		v.Kind = Other
 	}
 }
 
-// readPostgres reads a StartupMessage, and reports whether b is one.
-func (c *Contact) readPostgres(b []byte) bool {
-	if len(b) < 8 || int(binary.BigEndian.Uint32(b)) != len(b) || b[4] != 0 || b[5] != 3 {
-		return false
+// readLogin reads a login to a SQL server, and reports whether b is one.
+func (c *Contact) readLogin(kind Kind, b []byte) (ok bool) {
+	var l dbwire.Login
+	switch kind {
+	case Postgres:
+		l, ok = dbwire.PostgresLogin(b)
+	case MySQL:
+		l, _, ok = dbwire.MySQLLogin(b)
 	}
-	for fields := strings.Split(string(b[8:]), "\x00"); len(fields) >= 2; fields = fields[2:] {
-		switch fields[0] {
-		case "user":
-			c.User = fields[1]
-		case "database":
-			c.Database = fields[1]
-		}
+	if ok {
+		c.Kind, c.User, c.Database = kind, l.User, l.Database
 	}
-	if c.Kind = Postgres; c.Database == "" {
-		c.Database = c.User
-	}
-	return true
+	return ok
 }
 
 // readRedis reads a command, and reports whether b starts with one. A client that has a password
@@ -150,62 +143,34 @@ func (c *Contact) readRedis(b []byte) bool {
 	return true
 }
 
-// The parts of MySQL's protocol that a login needs.
-const (
-	myLongPassword = 1 << 0
-	myWithDatabase = 1 << 3
-	myProtocol41   = 1 << 9
-	mySSL          = 1 << 11
-	mySecure       = 1 << 15
-	myPlugins      = 1 << 19
-
-	myHeader     = 4  // the size and the sequence number of a packet
-	myLoginStart = 32 // the fixed part of a login packet, and all of a request for TLS
-	mySalt       = "abcdefghijklmnopqrst"
-)
-
-// readMySQL reads a login packet, and reports whether b is one.
-func (c *Contact) readMySQL(b []byte) bool {
-	if len(b) <= myHeader+myLoginStart || int(binary.LittleEndian.Uint32(b)&(1<<24-1)) != len(b)-myHeader {
-		return false
-	}
-	user, rest, _ := bytes.Cut(b[myHeader+myLoginStart:], []byte{0})
-	c.Kind, c.User = MySQL, string(user)
-	if binary.LittleEndian.Uint32(b[myHeader:])&myWithDatabase != 0 && len(rest) > 0 && int(rest[0]) < len(rest) {
-		database, _, _ := bytes.Cut(rest[1+int(rest[0]):], []byte{0}) // it follows the scrambled password
-		c.Database = string(database)
-	}
-	return true
-}
-
 // mysql takes a login. The real server cannot be told to accept any password, so the stand-in asks
 // for the method sha256_password, in which the client sends the password itself.
 func (v *visit) mysql() {
+	const header, start, salt = dbwire.MySQLHeader, dbwire.MySQLLoginStart, "abcdefghijklmnopqrst"
 	exchange := func(sequence byte, payload string) []byte {
-		header := binary.LittleEndian.AppendUint32(nil, uint32(len(payload))|uint32(sequence)<<24)
-		_, _ = v.conn.Write(append(header, payload...))
+		_, _ = v.conn.Write(dbwire.MySQLPacket(sequence, []byte(payload)))
 		b, _ := v.read(time.Second)
 		return b
 	}
-	capabilities := uint32(myLongPassword | myWithDatabase | myProtocol41 | mySecure | myPlugins)
+	capabilities := uint32(dbwire.LongPassword | dbwire.WithDatabase | dbwire.Protocol41 | dbwire.SecureConnection | dbwire.PluginAuth)
 	if v.config != nil {
-		capabilities |= mySSL
+		capabilities |= dbwire.SSL
 	}
 	flags := string(binary.LittleEndian.AppendUint32(nil, capabilities))
-	b := exchange(0, "\x0a8.0.0\x00\x01\x00\x00\x00"+mySalt[:8]+"\x00"+flags[:2]+"\x2d\x02\x00"+flags[2:]+
-		"\x15"+strings.Repeat("\x00", 10)+mySalt[8:]+"\x00caching_sha2_password\x00")
-	if v.config != nil && len(b) >= myHeader+myLoginStart && b[0] == myLoginStart {
+	b := exchange(0, "\x0a8.0.0\x00\x01\x00\x00\x00"+salt[:8]+"\x00"+flags[:2]+"\x2d\x02\x00"+flags[2:]+
+		"\x15"+strings.Repeat("\x00", 10)+salt[8:]+"\x00caching_sha2_password\x00")
+	if v.config != nil && len(b) >= header+start && b[0] == start {
 		// The client starts its handshake without waiting for a response.
-		v.conn = tls.Server(resumed{v.conn, io.MultiReader(bytes.NewReader(b[myHeader+myLoginStart:]), v.conn)}, v.config)
+		v.conn = tls.Server(resumed{v.conn, io.MultiReader(bytes.NewReader(b[header+start:]), v.conn)}, v.config)
 		b, _ = v.read(time.Second)
 	}
-	if !v.readMySQL(b) {
+	if !v.readLogin(MySQL, b) {
 		return
 	}
-	if b = exchange(b[3]+1, "\xfesha256_password\x00"+mySalt+"\x00"); len(b) <= myHeader {
+	if b = exchange(b[3]+1, "\xfesha256_password\x00"+salt+"\x00"); len(b) <= header {
 		return
 	}
-	password := b[myHeader:]
+	password := b[header:]
 	if string(password) == "\x01" { // without TLS, the client requests a key
 		key, err := rsa.GenerateKey(rand.Reader, 2048)
 		if err != nil {
@@ -213,9 +178,9 @@ func (v *visit) mysql() {
 		}
 		public, _ := x509.MarshalPKIXPublicKey(key.Public()) // it supports RSA
 		b = exchange(b[3]+1, "\x01"+string(pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public})))
-		password, _ = rsa.DecryptOAEP(sha1.New(), nil, key, b[min(myHeader, len(b)):], nil)
+		password, _ = rsa.DecryptOAEP(sha1.New(), nil, key, b[min(header, len(b)):], nil)
 		for i := range password {
-			password[i] ^= mySalt[i%len(mySalt)]
+			password[i] ^= salt[i%len(salt)]
 		}
 	}
 	v.Password = strings.TrimSuffix(string(password), "\x00")

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
@@ -23,20 +24,20 @@ func (in *instance) screen() hook.Screen {
 	switch in.Address.Server {
 	case customary.Postgres:
 		return func(data []byte, retry func()) hook.Passage {
-			if asksForEncryption(data) {
+			if dbwire.RequestsEncryption(data) {
 				return hook.Pass
 			}
-			if l, ok := postgresLogin(data); ok && !in.admits(l, in.providePostgres, retry) {
+			if l, ok := dbwire.PostgresLogin(data); ok && !in.admits(l, in.providePostgres, retry) {
 				return hook.Hold
 			}
 			return hook.Open
 		}
 	case customary.MySQL:
 		return func(data []byte, retry func()) hook.Passage {
-			l, forget, ok := mysqlLogin(data)
+			l, forget, ok := dbwire.MySQLLogin(data)
 			if ok && !in.admits(l, in.provideMySQL, retry) {
 				return hook.Hold
-			} else if ok && slices.Contains(in.provided, l.role) {
+			} else if ok && slices.Contains(in.provided, l.User) {
 				forget()
 			}
 			return hook.Open
@@ -49,36 +50,36 @@ func (in *instance) screen() hook.Screen {
 // new, and then retry. A name is provided only once, so one that the test has dropped stays missing.
 //
 // It runs in kernel context. If provide fails, the server's own response tells the test what is wrong.
-func (in *instance) admits(l login, provide func(missing login, owner string) error, retry func()) bool {
-	if in.missing(l) == (login{}) {
-		in.used = in.used || l.database == in.Database
+func (in *instance) admits(l dbwire.Login, provide func(missing dbwire.Login, owner string) error, retry func()) bool {
+	if in.missing(l) == (dbwire.Login{}) {
+		in.used = in.used || l.Database == in.Database
 		return true
 	}
 	in.await(func() {
-		var missing login
-		if server.Atomically(func() { missing = in.missing(l) }); missing == (login{}) {
+		var missing dbwire.Login
+		if server.Atomically(func() { missing = in.missing(l) }); missing == (dbwire.Login{}) {
 			return
 		}
-		if err := provide(missing, l.role); err != nil {
-			in.stage.World.Logf("cannot prepare %s for the role %q and the database %q: %v", in.Name, l.role, l.database, err)
+		if err := provide(missing, l.User); err != nil {
+			in.stage.World.Logf("cannot prepare %s for the role %q and the database %q: %v", in.Name, l.User, l.Database, err)
 		}
-		server.Atomically(func() { in.roles, in.databases = append(in.roles, l.role), append(in.databases, l.database) })
+		server.Atomically(func() { in.roles, in.databases = append(in.roles, l.User), append(in.databases, l.Database) })
 	}, retry)
 	return false
 }
 
 // missing returns the names of a login that may have to be created.
-func (in *instance) missing(l login) login {
-	if in.Strict.User && l.role != in.User || slices.Contains(in.roles, l.role) {
-		l.role = ""
+func (in *instance) missing(l dbwire.Login) dbwire.Login {
+	if in.Strict.User && l.User != in.User || slices.Contains(in.roles, l.User) {
+		l.User = ""
 	}
-	if in.Strict.Database || slices.Contains(in.databases, l.database) {
-		l.database = ""
+	if in.Strict.Database || slices.Contains(in.databases, l.Database) {
+		l.Database = ""
 	}
 	return l
 }
 
-func (in *instance) providePostgres(missing login, owner string) error {
+func (in *instance) providePostgres(missing dbwire.Login, owner string) error {
 	return postgres.Connect(in.host, in.Port, in.User, "postgres", func(s postgres.Session) (err error) {
 		query := func(sql string) (value string) {
 			if err == nil {
@@ -86,13 +87,13 @@ func (in *instance) providePostgres(missing login, owner string) error {
 			}
 			return value
 		}
-		if missing.role != "" && query("SELECT 1 FROM pg_roles WHERE rolname = "+postgres.Literal(missing.role)) == "" {
-			query("CREATE ROLE " + postgres.Identifier(missing.role) + " SUPERUSER LOGIN")
+		if missing.User != "" && query("SELECT 1 FROM pg_roles WHERE rolname = "+postgres.Literal(missing.User)) == "" {
+			query("CREATE ROLE " + postgres.Identifier(missing.User) + " SUPERUSER LOGIN")
 		}
-		if missing.database == "" || query("SELECT 1 FROM pg_database WHERE datname = "+postgres.Literal(missing.database)) != "" {
+		if missing.Database == "" || query("SELECT 1 FROM pg_database WHERE datname = "+postgres.Literal(missing.Database)) != "" {
 			return err
 		}
-		switch name, owner := postgres.Identifier(missing.database), postgres.Identifier(owner); {
+		switch name, owner := postgres.Identifier(missing.Database), postgres.Identifier(owner); {
 		case in.hasSchema():
 			query("CREATE DATABASE " + name + " OWNER " + owner + " TEMPLATE " + template)
 		case in.giveUpDatabase(): // creating one costs more than the server's boot
@@ -115,29 +116,29 @@ func (in *instance) giveUpDatabase() (unused bool) {
 	return unused
 }
 
-func (in *instance) provideMySQL(missing login, _ string) error {
+func (in *instance) provideMySQL(missing dbwire.Login, _ string) error {
 	return mysql.Connect(in.host, func(s *mysql.Session) error {
 		err := s.Exec("SET NAMES utf8mb4, sql_mode = 'NO_BACKSLASH_ESCAPES'")
-		if err == nil && missing.database != "" {
-			err = s.Exec("CREATE DATABASE IF NOT EXISTS " + mysql.Identifier(missing.database))
+		if err == nil && missing.Database != "" {
+			err = s.Exec("CREATE DATABASE IF NOT EXISTS " + mysql.Identifier(missing.Database))
 		}
-		if err != nil || missing.role == "" {
+		if err != nil || missing.User == "" {
 			return err
 		}
-		account := mysql.Literal(missing.role) + "@'%'"
-		if missing.role != in.User && missing.role != mysqlRoot {
+		account := mysql.Literal(missing.User) + "@'%'"
+		if missing.User != in.User && missing.User != mysqlRoot {
 			// An account that the test has created keeps its password and privileges.
-			if err := s.Exec("SELECT 1 FROM mysql.user WHERE User = " + mysql.Literal(missing.role)); err != nil || s.Last != nil {
+			if err := s.Exec("SELECT 1 FROM mysql.user WHERE User = " + mysql.Literal(missing.User)); err != nil || s.Last != nil {
 				return err
 			}
 			if err := s.Exec("CREATE USER " + account); err != nil {
 				return err
 			}
 		}
-		if missing.role != in.User || !in.Strict.Password {
-			server.Atomically(func() { in.provided = append(in.provided, missing.role) })
+		if missing.User != in.User || !in.Strict.Password {
+			server.Atomically(func() { in.provided = append(in.provided, missing.User) })
 		}
-		if missing.role == mysqlRoot {
+		if missing.User == mysqlRoot {
 			return nil
 		}
 		return s.Exec("GRANT ALL ON *.* TO " + account + " WITH GRANT OPTION")

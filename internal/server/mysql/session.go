@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/internal/server"
 )
 
@@ -27,9 +28,7 @@ type Session struct {
 }
 
 const (
-	maxPayload  = 1<<24 - 1 // a payload of this size continues in the next packet
 	okPacket    = 0x00
-	nullValue   = 0xfb // or, in place of a result, a request for a local file
 	eofPacket   = 0xfe
 	errorPacket = 0xff
 )
@@ -44,8 +43,7 @@ func Connect(h *dst.Host, f func(*Session) error) (err error) {
 
 func withSession(f func(*Session) error) error {
 	const (
-		protocol41, transactions, secureConnection = 1 << 9, 1 << 13, 1 << 15
-		multiStatements, multiResults, pluginAuth  = 1 << 16, 1 << 17, 1 << 19
+		transactions, multiStatements, multiResults = 1 << 13, 1 << 16, 1 << 17
 
 		utf8mb4, quit = 45, 0x01
 	)
@@ -55,7 +53,7 @@ func withSession(f func(*Session) error) error {
 	}
 	defer conn.Close() //nolint:errcheck // all responses have been read
 	s := &Session{conn: conn, in: bufio.NewReader(conn)}
-	login := binary.LittleEndian.AppendUint32(nil, protocol41|transactions|secureConnection|multiStatements|multiResults|pluginAuth)
+	login := binary.LittleEndian.AppendUint32(nil, dbwire.Protocol41|dbwire.SecureConnection|dbwire.PluginAuth|transactions|multiStatements|multiResults)
 	login = append(append(login, 0, 0, 0, 0, utf8mb4), make([]byte, 23)...)
 	login = append(login, "root\x00\x00mysql_native_password\x00"...)
 	// The first packet is the handshake. Any plugin that follows takes an empty packet for no password.
@@ -80,11 +78,11 @@ func withSession(f func(*Session) error) error {
 
 func (s *Session) write(payload []byte) error {
 	for {
-		n := min(len(payload), maxPayload)
-		if _, err := s.conn.Write(append([]byte{byte(n), byte(n >> 8), byte(n >> 16), s.sequence}, payload[:n]...)); err != nil {
+		n := min(len(payload), dbwire.MySQLMaxPayload)
+		if _, err := s.conn.Write(dbwire.MySQLPacket(s.sequence, payload[:n])); err != nil {
 			return err
 		}
-		if s.sequence, payload = s.sequence+1, payload[n:]; n < maxPayload {
+		if s.sequence, payload = s.sequence+1, payload[n:]; n < dbwire.MySQLMaxPayload {
 			return nil
 		}
 	}
@@ -92,12 +90,13 @@ func (s *Session) write(payload []byte) error {
 
 // read returns the next payload, which is not empty. It turns an ERR packet into an error.
 func (s *Session) read() (payload []byte, err error) {
-	for n := maxPayload; n == maxPayload; {
-		var header [4]byte
-		if _, err := io.ReadFull(s.in, header[:]); err != nil {
+	for n := dbwire.MySQLMaxPayload; n == dbwire.MySQLMaxPayload; {
+		header := make(dbwire.Fields, dbwire.MySQLHeader)
+		if _, err := io.ReadFull(s.in, header); err != nil {
 			return nil, fmt.Errorf("reading the server's response: %w", err)
 		}
-		n, s.sequence = int(binary.LittleEndian.Uint32(header[:])&maxPayload), header[3]+1
+		n, s.sequence = header.Header()
+		s.sequence++
 		payload = append(payload, make([]byte, n)...)
 		if _, err := io.ReadFull(s.in, payload[len(payload)-n:]); err != nil {
 			return nil, fmt.Errorf("reading the server's response: %w", err)
@@ -140,25 +139,25 @@ func (s *Session) readResult() (status byte, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if f := fields(p[1:]); p[0] == okPacket {
-		f.number() // affected rows
-		f.number() // insert ID
-		return f.byte(), nil
+	if f := dbwire.Fields(p[1:]); p[0] == okPacket {
+		f.Variable() // affected rows
+		f.Variable() // insert ID
+		return byte(f.Number(1)), nil
 	}
 	var columns []string
-	_, err = s.readUntilEOF(func(f fields) {
+	_, err = s.readUntilEOF(func(f dbwire.Fields) {
 		for range 4 { // catalog, database, alias and name of the table
-			f.text()
+			f.Counted()
 		}
-		columns = append(columns, f.text())
+		columns = append(columns, string(f.Counted()))
 	})
 	if err != nil {
 		return 0, err
 	}
-	return s.readUntilEOF(func(f fields) {
+	return s.readUntilEOF(func(f dbwire.Fields) {
 		s.Last = map[string]string{}
 		for _, name := range columns {
-			s.Last[name] = f.text()
+			s.Last[name] = string(f.Counted())
 		}
 		if s.eachRow != nil {
 			s.eachRow()
@@ -166,7 +165,7 @@ func (s *Session) readResult() (status byte, err error) {
 	})
 }
 
-func (s *Session) readUntilEOF(each func(fields)) (status byte, err error) {
+func (s *Session) readUntilEOF(each func(dbwire.Fields)) (status byte, err error) {
 	for {
 		p, err := s.read()
 		if err != nil {
@@ -177,35 +176,6 @@ func (s *Session) readUntilEOF(each func(fields)) (status byte, err error) {
 		}
 		each(p)
 	}
-}
-
-// fields is the unread part of a payload. Fields beyond its end read as empty.
-type fields []byte
-
-func (f *fields) byte() (b byte) {
-	if len(*f) > 0 {
-		b, *f = (*f)[0], (*f)[1:]
-	}
-	return b
-}
-
-// number reads a length-encoded integer. NULL reads as 0.
-func (f *fields) number() (n uint64) {
-	first := f.byte()
-	if first < nullValue {
-		return uint64(first)
-	}
-	for i := range [...]int{0, 2, 3, 8, 0}[first-nullValue] {
-		n |= uint64(f.byte()) << (8 * i)
-	}
-	return n
-}
-
-func (f *fields) text() string {
-	size := f.number()
-	s := (*f)[:min(size, uint64(len(*f)))]
-	*f = (*f)[len(s):]
-	return string(s)
 }
 
 // Literal quotes a string for a session with the sql_mode NO_BACKSLASH_ESCAPES.
