@@ -14,9 +14,9 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest"
-	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/seam"
+	"github.com/dstkit/dst/internal/service"
 )
 
 const initHelp = `Init boots the program in the simulator, with the arguments after --, and observes which ports it
@@ -91,7 +91,7 @@ func (c *initCommand) addCopy(value string) error {
 		return err
 	}
 	from, err := filepath.Abs(value[:i])
-	c.Copies = append(c.Copies, observer.Copy{From: from, To: path.Join("/", value[i+1:]), IsDir: info.IsDir()})
+	c.Copies = append(c.Copies, service.Copy{From: from, To: path.Join("/", value[i+1:]), IsDir: info.IsDir()})
 	return err
 }
 

@@ -10,8 +10,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/firsttest/observer"
-	"github.com/dstkit/dst/internal/gocmd/programs"
+	"github.com/dstkit/dst/internal/service"
 )
 
 // packageOf returns the name of the package that runs a server.
@@ -20,13 +19,13 @@ func packageOf(s customary.Server) string { return "sim" + string(s) }
 // databaseName returns the Go variable for a database of the plan. The names of hosts come from the
 // program, and may not be identifiers.
 func (t *Test) databaseName(index int) string {
-	databases := t.seen.plan.Databases
-	isSQL, name, n := serverOf(databases[index]).SQL(), "cache", 1
+	databases := t.seen.plan.Servers
+	isSQL, name, n := databases[index].Kind.SQL(), "cache", 1
 	if isSQL {
 		name = "db"
 	}
 	for _, d := range databases[:index] {
-		n += count(serverOf(d).SQL() == isSQL)
+		n += count(d.Kind.SQL() == isSQL)
 	}
 	if n > 1 {
 		return fmt.Sprint(name, n)
@@ -35,13 +34,13 @@ func (t *Test) databaseName(index int) string {
 }
 
 // schemaCopy returns the migrations or the schema of d, as a copy for dataPath.
-func schemaCopy(d observer.Database) observer.Copy {
+func schemaCopy(d service.Server) service.Copy {
 	from := cmp.Or(d.Migrations, d.Schema)
-	return observer.Copy{From: from, To: path.Join(d.Host, filepath.Base(from)), IsDir: d.Migrations != ""}
+	return service.Copy{From: from, To: path.Join(d.Host, filepath.Base(from)), IsDir: d.Migrations != ""}
 }
 
-func (t *Test) schemaCopies() (list []observer.Copy) {
-	for _, d := range t.seen.plan.Databases {
+func (t *Test) schemaCopies() (list []service.Copy) {
+	for _, d := range t.seen.plan.Servers {
 		if c := schemaCopy(d); c.From != "" {
 			list = append(list, c)
 		}
@@ -53,18 +52,18 @@ func (t *Test) schemaCopies() (list []observer.Copy) {
 // list of their hosts.
 func (t *Test) declareDatabases() (reads, starts []string, hosts string) {
 	var names []string
-	for i, d := range t.seen.plan.Databases {
+	for i, d := range t.seen.plan.Servers {
 		var fields []string
 		add := func(field, value string, wanted bool) {
 			if wanted {
 				fields = append(fields, field+": "+value)
 			}
 		}
-		name, usual, pkg := t.databaseName(i), usualAddress(d), packageOf(serverOf(d))
+		name, usual, pkg := t.databaseName(i), d.Usual(), packageOf(d.Kind)
 		file := quote(path.Clean(relative(t.place.dir, t.dataPath(schemaCopy(d)))))
 		add("User", quote(d.User), d.User != "" && d.User != usual.User)
 		add("Password", quote(d.Password), d.Password != "")
-		add("Database", quote(d.Name), d.Name != "" && d.Name != usual.Database)
+		add("Database", quote(d.Database), d.Database != "" && d.Database != usual.Database)
 		add("Roles", mapExpr(d.Roles), d.Roles != nil)
 		add("Databases", mapExpr(d.Databases), d.Databases != nil)
 		add("Settings", mapExpr(d.Settings), d.Settings != nil)
@@ -77,7 +76,7 @@ func (t *Test) declareDatabases() (reads, starts []string, hosts string) {
 		names = append(names, name+".Host")
 	}
 	for _, name := range t.seen.plan.Aliases {
-		starts = append(starts, "w.Net().DNS().Add("+quote(observer.AliasRecord(name))+")")
+		starts = append(starts, "w.Net().DNS().Add("+quote(service.AliasRecord(name))+")")
 	}
 	return reads, starts, strings.Join(names, ", ")
 }
@@ -108,7 +107,7 @@ func (t *Test) connectDatabases() (lines []string) {
 	if settings != nil {
 		lines = append(lines, "server.Env("+wrapList(settings)+")")
 	}
-	for _, d := range plan.Databases {
+	for _, d := range plan.Servers {
 		for _, f := range d.Forwards {
 			lines = append(lines, "server.Forward("+quote(f.From, f.To)+")")
 		}
@@ -118,9 +117,9 @@ func (t *Test) connectDatabases() (lines []string) {
 
 // settingExpr returns the argument of Host.Env for a variable. It uses the server's own URL or DSN if
 // that means the same, so that the value follows when the user changes the options.
-func (t *Test) settingExpr(v observer.Variable) string {
-	for i, d := range t.seen.plan.Databases {
-		a := addressOf(d)
+func (t *Test) settingExpr(v service.Variable) string {
+	for i, d := range t.seen.plan.Servers {
+		a := d.Main()
 		start := quote(v.Name+"=") + "+" + t.databaseName(i)
 		switch _, parameters, _ := strings.Cut(v.Value, "?"); {
 		case d.Settings != nil:
@@ -136,9 +135,9 @@ func (t *Test) settingExpr(v observer.Variable) string {
 // migrateAndBoot returns the statements that run the plan's Migration and then main. The option Setup
 // would cache the result, but its program has neither the service's files nor its other servers.
 func (t *Test) migrateAndBoot(main string) []string {
-	args := append([]string{cmp.Or(t.tool, t.target).mainName(t.place.dir)}, t.seen.plan.Migration.Args...)
+	migrate := t.mainExpr(cmp.Or(t.tool, t.target), t.place.dir, quote(t.seen.plan.Migration.Args...))
 	return []string{
-		fmt.Sprintf("server.Do(func() {\nif err := dst.%s(%s)(); err != nil {\nw.Fatalf(\"migration: %%v\", err)\n}\n})", cmp.Or(t.runner, programs.Main), quote(args...)),
+		"server.Do(func() {\nif err := " + migrate + "(); err != nil {\nw.Fatalf(\"migration: %v\", err)\n}\n})",
 		`w.Host("server", ` + main + ")",
 	}
 }

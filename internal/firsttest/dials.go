@@ -10,6 +10,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -22,7 +23,7 @@ var hostName = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]
 func (s *search) destinations(o *observation) []Dial {
 	plan := o.plan
 	for _, name := range o.lookups {
-		host := observer.HostFor(name)
+		host := service.HostFor(name)
 		if _, known := s.revealed[host]; !known && hostName.MatchString(host) && host != simnet.NameServer && !hasHost(plan, host) {
 			s.revealed[host], plan.Hosts = nil, append(slices.Clip(plan.Hosts), host)
 			plan = withAlias(plan, o, host)
@@ -37,7 +38,7 @@ func (s *search) destinations(o *observation) []Dial {
 	}
 	dials := slices.Clone(o.dials)
 	for _, name := range o.lookups {
-		for _, d := range s.revealed[observer.HostFor(name)] {
+		for _, d := range s.revealed[service.HostFor(name)] {
 			dials = appendNew(dials, d)
 		}
 	}
@@ -47,7 +48,7 @@ func (s *search) destinations(o *observation) []Dial {
 // withAlias returns a plan in which the names that o has looked up lead to a host that stands for them.
 func withAlias(plan observer.Plan, o *observation, host string) observer.Plan {
 	for _, name := range o.lookups {
-		if name != host && observer.HostFor(name) == host {
+		if name != host && service.HostFor(name) == host {
 			plan.Aliases = appendNew(slices.Clip(plan.Aliases), name)
 		}
 	}
@@ -56,7 +57,7 @@ func withAlias(plan observer.Plan, o *observation, host string) observer.Plan {
 
 func hasHost(plan observer.Plan, name string) bool {
 	return slices.Contains([]string{observer.Server, observer.Client, observer.SocketHost, "localhost"}, name) || slices.Contains(plan.Hosts, name) ||
-		slices.ContainsFunc(plan.Databases, func(d observer.Database) bool { return d.Host == name })
+		slices.ContainsFunc(plan.Servers, func(d service.Server) bool { return d.Host == name })
 }
 
 // follow finds a database server among the destinations of the service, and provides it.
@@ -69,7 +70,7 @@ func (s *search) follow(o *observation) *observation {
 		named := dial.named(o.plan)
 		var next *observation
 		if server := s.identify(o, dial, named); server != "" && named {
-			next = s.observe(withAlias(withDatabase(o.plan, databaseAt(dial, server)), o, dial.Host))
+			next = s.observe(withAlias(withServer(o.plan, serverAt(server, dial.Host, dial.Port)), o, dial.Host))
 		} else if server != "" {
 			next = s.redirect(o, dial, server)
 		}
@@ -86,11 +87,11 @@ func (d Dial) named(plan observer.Plan) bool {
 	return d.Network == "tcp" && hostName.MatchString(d.Host) && d.Host != simnet.NameServer && !hasHost(plan, d.Host)
 }
 
-// databaseAt returns a server at a destination that has a name.
-func databaseAt(dial Dial, server customary.Server) observer.Database {
-	d := observer.Database{Kind: observer.Kind(server), Host: dial.Host, Port: dial.Port}
-	if d.Port != server.Port() {
-		return withSetting(d, "port", fmt.Sprint(d.Port))
+// serverAt returns a server with a stand-in. Its kind may be unknown.
+func serverAt(kind customary.Server, host string, port uint16) service.Server {
+	d := service.Server{Address: customary.Address{Kind: kind, Host: host, Port: port}}
+	if port != kind.Port() {
+		return d.WithSetting("port", fmt.Sprint(port))
 	}
 	return d
 }
@@ -98,25 +99,25 @@ func databaseAt(dial Dial, server customary.Server) observer.Database {
 // expect provides a server whose URL the user has passed, although the service has not dialed it.
 func (s *search) expect(o *observation) *observation {
 	for _, a := range s.test.options.addresses() {
-		if slices.ContainsFunc(o.plan.Databases, func(d observer.Database) bool { return serverOf(d) == a.Server }) {
+		if slices.ContainsFunc(o.plan.Servers, func(d service.Server) bool { return d.Kind == a.Kind }) {
 			continue
 		}
 		dial := Dial{"tcp", a.Host, a.Port}
-		d := databaseAt(dial, a.Server)
+		d := serverAt(a.Kind, a.Host, a.Port)
 		if a.Local() {
-			d = spareDatabase(o, a.Server)
-			d.Forwards = []observer.Forward{{From: fmt.Sprint("localhost:", a.Port), To: fmt.Sprint(d.Host, ":", d.Port)}}
+			d = spareServer(o, a.Kind)
+			d.Forwards = []service.Forward{{From: fmt.Sprint("localhost:", a.Port), To: fmt.Sprint(d.Host, ":", d.Port)}}
 		} else if !dial.named(o.plan) {
 			continue
 		}
-		if a.Server == customary.Postgres {
+		if a.Kind == customary.Postgres {
 			a.Password = ""
 		}
-		if a.User != "" || !a.Server.SQL() && a.Password != "" {
-			d = withLogin(d, observer.Contact{User: a.User, Password: a.Password, Database: a.Database})
+		if a.User != "" || !a.Kind.SQL() && a.Password != "" {
+			d = d.WithLogin(a.User, a.Password, a.Database)
 		}
-		d.Given, d.Real = true, missingServer(d) == nil
-		return s.observe(withDatabase(o.plan, d))
+		s.given = append(s.given, d.Host)
+		return s.observe(withServer(o.plan, located(d)))
 	}
 	return nil
 }
@@ -141,13 +142,13 @@ func (s *search) identify(o *observation, dial Dial, named bool) customary.Serve
 	if dial.Network == "unix" {
 		return customary.AtSocket(dial.Host)
 	}
-	d := observer.Database{Host: dial.Host, Port: dial.Port}
+	d := serverAt("", dial.Host, dial.Port)
 	if !named {
 		d.Host = freeHost(o.plan, "stand-in")
-		d.Forwards = []observer.Forward{{From: dial.address(), To: fmt.Sprint(d.Host, ":", d.Port)}}
+		d.Forwards = []service.Forward{{From: dial.address(), To: fmt.Sprint(d.Host, ":", d.Port)}}
 	}
 	if named || dial.local() {
-		for _, c := range s.observe(withAlias(withDatabase(o.plan, d), o, d.Host)).Contacts {
+		for _, c := range s.observe(withAlias(withServer(o.plan, d), o, d.Host)).Contacts {
 			if c.Host == d.Host && c.Kind != "" {
 				return customary.Named(string(c.Kind))
 			}
@@ -163,7 +164,7 @@ func (s *search) identify(o *observation, dial Dial, named bool) customary.Serve
 // redirect leads a connection elsewhere whose destination cannot be a host of the test. It prefers
 // the program's variables. It returns nil if it finds no way.
 func (s *search) redirect(o *observation, dial Dial, server customary.Server) *observation {
-	d := spareDatabase(o, server)
+	d := spareServer(o, server)
 	if !s.test.options.mention(dial, server) {
 		for _, st := range styles {
 			if plan := s.withVariables(o, d, st); len(plan.Variables) > 0 && s.isNew(o, plan) {
@@ -176,42 +177,28 @@ func (s *search) redirect(o *observation, dial Dial, server customary.Server) *o
 	if !dial.local() {
 		return nil
 	}
-	forward := observer.Forward{From: dial.address(), To: fmt.Sprint(d.Host, ":", d.Port)}
+	forward := service.Forward{From: dial.address(), To: fmt.Sprint(d.Host, ":", d.Port)}
 	if dial.Network == "unix" {
-		d = withSocket(d)
+		d = d.WithSocket()
 		forward.To = d.Host + ":" + d.Socket
 	}
 	d.Forwards = append(slices.Clip(d.Forwards), forward)
-	return s.observe(withDatabase(o.plan, d))
+	return s.observe(withServer(o.plan, d))
 }
 
 // mention reports whether the user has told the program where a server is. No variable may override
 // that.
 func (o Options) mention(dial Dial, server customary.Server) bool {
-	return slices.ContainsFunc(o.addresses(), func(a customary.Address) bool { return a.Server == server }) ||
+	return slices.ContainsFunc(o.addresses(), func(a customary.Address) bool { return a.Kind == server }) ||
 		slices.ContainsFunc(slices.Concat(o.Env, o.Args), func(word string) bool {
 			return strings.Contains(word, dial.address()) || dial.Port != 0 && strings.Contains(word, fmt.Sprint(":", dial.Port))
 		})
 }
 
-// withSocket returns a database that also listens on a socket file.
-func withSocket(d observer.Database) observer.Database {
-	switch d.Kind {
-	case observer.Postgres:
-		d.Socket = "/tmp/.s.PGSQL.5432"
-		return withSetting(d, "unix_socket_directories", "/tmp")
-	case observer.Redis:
-		d.Socket = "/tmp/redis.sock"
-		return withSetting(d, "unixsocket", d.Socket)
-	}
-	d.Socket = "/run/mysqld/mysqld.sock"
-	return d
-}
-
-// spareDatabase returns a database of the plan that the service has not reached, or else a new one.
-func spareDatabase(o *observation, server customary.Server) observer.Database {
-	for _, d := range o.plan.Databases {
-		if serverOf(d) == server && !o.reached(d) {
+// spareServer returns a database of the plan that the service has not reached, or else a new one.
+func spareServer(o *observation, server customary.Server) service.Server {
+	for _, d := range o.plan.Servers {
+		if d.Kind == server && !o.reached(d) {
 			return d
 		}
 	}
@@ -219,7 +206,7 @@ func spareDatabase(o *observation, server customary.Server) observer.Database {
 	if !server.SQL() {
 		name = "cache"
 	}
-	return observer.Database{Kind: observer.Kind(server), Host: freeHost(o.plan, name), Port: server.Port()}
+	return serverAt(server, freeHost(o.plan, name), server.Port())
 }
 
 func freeHost(plan observer.Plan, base string) string {

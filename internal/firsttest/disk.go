@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/service"
 )
 
 const (
@@ -40,7 +41,7 @@ func provision(o *observation, roots []string, observe func(observer.Plan) *obse
 func withCopies(o *observation, roots []string) observer.Plan {
 	plan := o.plan
 	for _, name := range slices.Sorted(slices.Values(o.missing)) {
-		if slices.ContainsFunc(plan.Copies, func(c observer.Copy) bool { return within(name, c.To) }) {
+		if slices.ContainsFunc(plan.Copies, func(c service.Copy) bool { return within(name, c.To) }) {
 			continue
 		}
 		for _, root := range roots {
@@ -49,7 +50,7 @@ func withCopies(o *observation, roots []string) observer.Plan {
 				from = filepath.Join(root, name) // the working directory of a host is /
 			}
 			if info, err := os.Stat(from); err == nil && safeToCopy(from, root) {
-				plan.Copies = append(slices.Clip(plan.Copies), observer.Copy{From: from, To: name, IsDir: info.IsDir()})
+				plan.Copies = append(slices.Clip(plan.Copies), service.Copy{From: from, To: name, IsDir: info.IsDir()})
 				break
 			}
 		}

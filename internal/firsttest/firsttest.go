@@ -13,14 +13,13 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/gocmd/programs"
+	"github.com/dstkit/dst/internal/service"
 )
 
 // Options are the user's description of a service.
 type Options struct {
-	Package string
-	Args    []string
-	Env     []string
-	Copies  []observer.Copy // with absolute paths
+	Package             string
+	service.Description // with absolute paths
 }
 
 // A Test is the first simulation test of a service.
@@ -118,7 +117,7 @@ func (t *Test) observe(goTest GoTest) error {
 		roots = slices.Insert(roots, 0, t.cwd)
 	}
 	search := &search{test: t, sim: s, survey: t.survey, roots: roots}
-	if t.seen, err = search.run(observer.Plan{Env: t.options.Env, Copies: t.options.Copies}); err != nil {
+	if t.seen, err = search.run(observer.Plan{Description: t.options.Description}); err != nil {
 		return err
 	}
 	if t.tool = nil; s.tool != nil && t.seen.plan.Migration.Package == s.tool.ImportPath {
@@ -183,14 +182,14 @@ func (t *Test) Write(source []byte, w io.Writer) error {
 }
 
 // dataPath returns where the test reads a copy from. It cannot rely on the module cache.
-func (t *Test) dataPath(c observer.Copy) string {
+func (t *Test) dataPath(c service.Copy) string {
 	if !t.target.Module.Main && within(c.From, t.target.Module.Dir) {
 		return filepath.Join(t.place.dir, "testdata", "disk", c.To)
 	}
 	return c.From
 }
 
-func copyData(c observer.Copy, to string) error {
+func copyData(c service.Copy, to string) error {
 	if c.IsDir {
 		return os.CopyFS(to, os.DirFS(c.From))
 	}

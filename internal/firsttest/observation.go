@@ -11,8 +11,10 @@ import (
 
 	"golang.org/x/net/dns/dnsmessage"
 
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -57,28 +59,28 @@ func (o *observation) reason() string { return event.Shape(strings.Join(last(o.o
 
 // reached reports whether the service has connected to a database. Nothing observes the socket file
 // of a real server, which has replaced a stand-in that was reached.
-func (o *observation) reached(d observer.Database) bool {
-	return slices.ContainsFunc(o.Contacts, func(c observer.Contact) bool { return c.Host == d.Host }) || d.Real && d.Socket != "" && o.Booted
+func (o *observation) reached(d service.Server) bool {
+	return slices.ContainsFunc(o.Contacts, func(c observer.Contact) bool { return c.Host == d.Host }) || d.Program != "" && d.Socket != "" && o.Booted
 }
 
 func (o *observation) reachedCount() (n int) {
-	for _, d := range o.plan.Databases {
+	for _, d := range o.plan.Servers {
 		n += count(o.reached(d))
 	}
 	return n
 }
 
 // logins returns the contacts with a database that name an account or have a password.
-func (o *observation) logins(d observer.Database) []observer.Contact {
+func (o *observation) logins(d service.Server) []observer.Contact {
 	return slices.DeleteFunc(slices.Clone(o.Contacts), func(c observer.Contact) bool {
-		return c.Host != d.Host || c.Kind != d.Kind || c.User == "" && (c.Password == "" || d.Kind != observer.Redis)
+		return c.Host != d.Host || c.Kind != d.Kind || c.User == "" && (c.Password == "" || d.Kind != customary.Redis)
 	})
 }
 
 // hasTables reports whether anything has created tables in the database on a host.
 func (o *observation) hasTables(host string) bool {
 	return o.created[host] ||
-		slices.ContainsFunc(o.plan.Databases, func(d observer.Database) bool { return d.Host == host && d.Migrations+d.Schema != "" })
+		slices.ContainsFunc(o.plan.Servers, func(d service.Server) bool { return d.Host == host && d.HasSchema() })
 }
 
 // behavior is equal for two observations in which the service did the same, as far as a test cares.
@@ -90,7 +92,7 @@ func (o *observation) behavior() string {
 	for _, p := range o.Ports {
 		facts = append(facts, fmt.Sprint(p.Network, p.Request.Name, p.Request.Path, p.Status, p.Uses))
 	}
-	for _, d := range o.plan.Databases {
+	for _, d := range o.plan.Servers {
 		facts = append(facts, fmt.Sprint(d.Host, o.reached(d), o.hasTables(d.Host), o.noTable[d.Host], o.rejections[d.Host] != ""))
 		for _, c := range o.logins(d) {
 			facts = append(facts, fmt.Sprintf("%#v", c))
@@ -111,7 +113,7 @@ func (o *observation) addNeeds(ended *observation) {
 	for _, c := range ended.Contacts {
 		o.Contacts = appendNew(o.Contacts, c)
 	}
-	for _, d := range o.plan.Databases {
+	for _, d := range o.plan.Servers {
 		o.noTable[d.Host] = o.noTable[d.Host] || ended.noTable[d.Host]
 	}
 }
@@ -174,7 +176,7 @@ func (o *observation) noteMessage(e *event.Event) {
 		o.created[e.To] = true
 	}
 	m := sqlError.FindStringSubmatch(e.Text)
-	if m == nil || e.To != observer.Server || e.Proto != string(observer.Postgres) && e.Proto != string(observer.MySQL) {
+	if m == nil || e.To != observer.Server || e.Proto != string(customary.Postgres) && e.Proto != string(customary.MySQL) {
 		return
 	}
 	// A service that migrates its database starts with a query for its version table.
@@ -190,7 +192,7 @@ func (o *observation) notePacket(e *event.Event) {
 	if err != nil || e.To == observer.Client || e.To == simnet.NameServer || e.Proto != "udp" && e.Flags != "SYN" {
 		return
 	}
-	if slices.ContainsFunc(o.plan.Databases, func(d observer.Database) bool { return d.Host == e.To && d.Port == to.Port() }) {
+	if slices.ContainsFunc(o.plan.Servers, func(d service.Server) bool { return d.Host == e.To && d.Port == to.Port() }) {
 		return
 	}
 	from, _ := netip.ParseAddrPort(e.Src)

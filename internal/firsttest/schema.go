@@ -16,6 +16,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/service"
 )
 
 const maxSchemas = 4 // directories and files of SQL to try for one database
@@ -31,8 +32,8 @@ var (
 
 // createSchema tries the project's ways to create tables, for a service that may lack them.
 func (s *search) createSchema(o *observation) *observation {
-	for _, d := range o.plan.Databases {
-		if !d.Real || !serverOf(d).SQL() || !o.reached(d) || o.serves() && o.hasTables(d.Host) && !o.noTable[d.Host] {
+	for _, d := range o.plan.Servers {
+		if d.Program == "" || !d.Kind.SQL() || !o.reached(d) || o.serves() && o.hasTables(d.Host) && !o.noTable[d.Host] {
 			continue
 		}
 		rank := func(o *observation) []int {
@@ -58,17 +59,17 @@ func count(b bool) int {
 
 // schemaPlans yields a plan for each way to create the tables of d. The project's own code comes
 // before its SQL files, because only that writes a version table.
-func (s *search) schemaPlans(o *observation, d observer.Database) iter.Seq[observer.Plan] {
+func (s *search) schemaPlans(o *observation, d service.Server) iter.Seq[observer.Plan] {
 	return func(yield func(observer.Plan) bool) {
 		d.Migrations, d.Schema = "", ""
-		base := withDatabase(o.plan, d)
+		base := withServer(o.plan, d)
 		plans := []observer.Plan{base}
 		for _, name := range s.survey.names(o.output, migrateName.MatchString) {
-			plans[0] = withVariable(plans[0], observer.Variable{Name: name, Value: "true"})
+			plans[0] = withVariable(plans[0], service.Variable{Name: name, Value: "true"})
 		}
 		migrate := func(pkg string, args ...string) observer.Plan {
 			plan := base
-			plan.Migration = observer.Migration{Package: pkg, Args: args}
+			plan.Migration = service.Program{Package: pkg, Args: args}
 			return plan
 		}
 		if s.test.target.entry == nil {
@@ -81,7 +82,7 @@ func (s *search) schemaPlans(o *observation, d observer.Database) iter.Seq[obser
 				return
 			}
 		}
-		tool, schemas := s.test.target.findSchemas(serverOf(d))
+		tool, schemas := s.test.target.findSchemas(d.Kind)
 		if tool != nil && s.sim.link(tool) && (!yield(migrate(tool.ImportPath)) || !yield(migrate(tool.ImportPath, "up"))) {
 			return
 		}
@@ -89,7 +90,7 @@ func (s *search) schemaPlans(o *observation, d observer.Database) iter.Seq[obser
 			if d.Migrations, d.Schema = "", name; isDir(name) {
 				d.Migrations, d.Schema = name, ""
 			}
-			if !yield(withDatabase(base, d)) {
+			if !yield(withServer(base, d)) {
 				return
 			}
 		}

@@ -32,7 +32,7 @@ func (t *Test) Source() ([]byte, error) {
 	var body strings.Builder
 	data := testData{Cgo: t.cgoPackage(), Dependencies: t.dependencies(), Setup: t.setup(), Checks: t.checkLines()}
 	data.Reads, data.Databases, data.Hosts = t.declareDatabases()
-	if data.Main = t.mainExpr(t.place.dir); t.seen.plan.Migration.Package != "" {
+	if data.Main = t.mainExpr(t.target, t.place.dir, quote(t.options.Args...)); t.seen.plan.Migration.Package != "" {
 		data.Main, data.Setup = "", append(data.Setup, t.migrateAndBoot(data.Main)...)
 	}
 	data.Client = "server"
@@ -73,25 +73,25 @@ type testData struct {
 func (t *Test) observerTest(dir string, tool *target) ([]byte, error) {
 	var commands strings.Builder
 	for _, p := range []*target{t.target, tool} {
-		if p != nil && p.entry == nil {
-			fmt.Fprintf(&commands, "%q: func(args ...string) func() error { return dst.%s(%q, args...) },\n", p.ImportPath, cmp.Or(t.runner, programs.Main), p.mainName(dir))
+		if p != nil {
+			fmt.Fprintf(&commands, "%q: func(args ...string) func() error { return %s },\n", p.ImportPath, t.mainExpr(p, dir, "args..."))
 		}
 	}
-	return t.goFile("dstobserver", fmt.Sprintf("func TestObserve(t *testing.T) { observer.Run(t, func() func() error { return %s }, observer.Commands{\n%s}) }", t.mainExpr(dir), &commands))
+	return t.goFile("dstobserver", fmt.Sprintf("func TestObserve(t *testing.T) { observer.Run(t, %q, observer.Commands{\n%s}) }", t.target.ImportPath, &commands))
 }
 
-// mainExpr returns the main of the service's host, for a test in dir.
-func (t *Test) mainExpr(dir string) string {
-	e := t.target.entry
+// mainExpr returns the main function that runs p with a list of arguments, for a test in dir.
+func (t *Test) mainExpr(p *target, dir, args string) string {
+	e := p.entry
 	if e == nil {
-		return "dst." + string(t.runner) + "(" + quote(append([]string{t.target.mainName(dir)}, t.options.Args...)...) + ")"
+		return fmt.Sprintf("dst.%s(%s)", cmp.Or(t.runner, programs.Main), strings.TrimSuffix(quote(p.mainName(dir))+", "+args, ", "))
 	}
 	body := e.call(libraryName+".") + "\nreturn nil"
 	if e.fails {
 		body = "return " + e.call(libraryName+".")
 	}
-	if len(t.options.Args) > 0 {
-		body = "os.Args = append(os.Args, " + quote(t.options.Args...) + ")\n" + body
+	if args != "" {
+		body = "os.Args = append(os.Args, " + args + ")\n" + body
 	}
 	return "func() error {\n" + body + "\n}"
 }
@@ -132,7 +132,7 @@ func (t *Test) setup() (lines []string) {
 
 // checkLines returns the statements that wait for the service and send it requests.
 func (t *Test) checkLines() (lines []string) {
-	for i := range t.seen.plan.Databases {
+	for i := range t.seen.plan.Servers {
 		lines = append(lines, t.databaseName(i)+".WaitReady()")
 	}
 	if len(t.checks) == 0 {

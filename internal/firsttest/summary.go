@@ -62,8 +62,8 @@ func (t *Test) Service() Service {
 	if len(t.checks) > 0 {
 		s.Hosts[0].Addr, s.Network = t.checks[0].Target(), t.checks[0].Network
 	}
-	for _, d := range t.seen.plan.Databases {
-		s.Databases = append(s.Databases, Database{serverOf(d), d.Host, t.settingsFor(d.Host), t.seen.reached(d)})
+	for _, d := range t.seen.plan.Servers {
+		s.Databases = append(s.Databases, Database{d.Kind, d.Host, t.settingsFor(d.Host), t.seen.reached(d)})
 	}
 	if e := t.target.entry; e != nil {
 		s.Call, s.Data = e.call(""), e.dataDir
@@ -148,13 +148,13 @@ func (t *Test) settingsFor(host string) (list []string) {
 
 func (t *Test) describeDatabases(b *table) {
 	o := t.seen
-	for _, d := range o.plan.Databases {
-		line := fmt.Sprintf("%s on host %s (%s)", serverOf(d).Title(), d.Host, packageOf(serverOf(d)))
+	for _, d := range o.plan.Servers {
+		line := fmt.Sprintf("%s on host %s (%s)", d.Kind.Title(), d.Host, packageOf(d.Kind))
 		switch {
 		case !o.reached(d):
 			line += "; the program has not connected to it yet"
 		case d.User != "":
-			line += fmt.Sprintf("; the program logs in to %s as %s", d.Name, d.User)
+			line += fmt.Sprintf("; the program logs in to %s as %s", d.Database, d.User)
 		}
 		b.add("database", line)
 		b.add("set", t.settingsFor(d.Host)...)

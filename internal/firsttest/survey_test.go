@@ -40,8 +40,8 @@ func TestVariableNames(t *testing.T) {
 }
 
 func TestValues(t *testing.T) {
-	mysql := customary.Address{Server: customary.MySQL, Host: "db", Port: 3306, User: "root", Database: "test"}
-	redis := customary.Address{Server: customary.Redis, Host: "cache", Port: 6379}
+	mysql := customary.Address{Kind: customary.MySQL, Host: "db", Port: 3306, User: "root", Database: "test"}
+	redis := customary.Address{Kind: customary.Redis, Host: "cache", Port: 6379}
 	for _, c := range []struct {
 		name    string
 		address customary.Address
@@ -62,7 +62,7 @@ func TestValues(t *testing.T) {
 		{"CONTENT_TYPE", mysql, asNamed, ""},
 	} {
 		if got := valueFor(c.name, c.address, c.style); got != c.want {
-			t.Errorf("%s for %s in style %d: got %q, want %q", c.name, c.address.Server, c.style, got, c.want)
+			t.Errorf("%s for %s in style %d: got %q, want %q", c.name, c.address.Kind, c.style, got, c.want)
 		}
 	}
 }

@@ -19,7 +19,7 @@ import (
 // wantsMore reports whether a program that does not serve might do so with more around it. Any other
 // has done its work, or is no service.
 func (o *observation) wantsMore() bool {
-	return o.exit != nil && o.exit.Fate != event.Exited || len(o.dials)+len(o.lookups)+len(o.plan.Databases) > 0
+	return o.exit != nil && o.exit.Fate != event.Exited || len(o.dials)+len(o.lookups)+len(o.plan.Servers) > 0
 }
 
 // Unfinished returns nil if the test is complete. Otherwise the error says what init has seen, and
@@ -72,8 +72,8 @@ func (t *Test) advice() string {
 		b.WriteString(".\nIf it cannot start without another service, declare that with w.Host: see docs/programs.md")
 	}
 	var started, absent []customary.Server
-	for _, d := range o.plan.Databases {
-		started = appendNew(started, serverOf(d))
+	for _, d := range o.plan.Servers {
+		started = appendNew(started, d.Kind)
 	}
 	for _, server := range customary.Servers {
 		dialed := slices.ContainsFunc(o.dials, func(d Dial) bool { return d.Port == server.Port() })
@@ -113,7 +113,7 @@ func (t *Test) unfinishedComment() string {
 			lines = append(lines, "\t"+quote(text.Shorten(line, 200)))
 		}
 	}
-	if len(t.seen.plan.Databases)+len(t.survey.drivers) > 0 {
+	if len(t.seen.plan.Servers)+len(t.survey.drivers) > 0 {
 		lines = append(lines, "For simpostgres, simmysql and simredis, see docs/databases.md in dst's source.")
 	}
 	lines[1] = strings.Trim(quote(text.Shorten(lines[1], 300)), `"`)

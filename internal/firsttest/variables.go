@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/service"
 )
 
 // A style is one way to write a server's address. The name of a variable does not tell which one a
@@ -27,45 +28,26 @@ const guessedPassword = "secret"
 
 var styles = []style{asNamed, otherSyntax, noParameters, withScheme}
 
-// usualAddress returns the address of a ready-made server with the default options.
-func usualAddress(d observer.Database) customary.Address {
-	a := customary.Address{Server: customary.Server(d.Kind), Host: d.Host, Port: d.Port}
-	switch a.Server {
-	case customary.Postgres:
-		a.User, a.Database = "postgres", "postgres"
-	case customary.MySQL:
-		a.User, a.Database = "root", "test"
-	}
-	return a
-}
-
-// addressOf returns the address of a database, with its main account.
-func addressOf(d observer.Database) customary.Address {
-	a := usualAddress(d)
-	a.User, a.Password, a.Database = cmp.Or(d.User, a.User), d.Password, cmp.Or(d.Name, a.Database)
-	return a
-}
-
 // value returns what a variable that holds a part of the address is set to, or "".
 func (s style) value(a customary.Address, part customary.Part) string {
 	whole := part == customary.URL || part == customary.DSN
 	bare, _, _ := strings.Cut(a.Value(customary.DSN), "?")
 	switch {
-	case part == customary.Password && a.Server.SQL():
+	case part == customary.Password && a.Kind.SQL():
 		return cmp.Or(a.Password, guessedPassword)
-	case part == customary.Database && !a.Server.SQL():
+	case part == customary.Database && !a.Kind.SQL():
 		return "0"
-	case part == customary.Host && s == noParameters, whole && s == otherSyntax && !a.Server.SQL():
+	case part == customary.Host && s == noParameters, whole && s == otherSyntax && !a.Kind.SQL():
 		return a.Value(customary.HostPort)
 	case !whole && (part != customary.HostPort || s != withScheme):
 		return a.Value(part)
-	case s == otherSyntax && a.Server == customary.Postgres:
+	case s == otherSyntax && a.Kind == customary.Postgres:
 		return fmt.Sprintf("host=%s port=%d user=%s dbname=%s sslmode=disable", a.Host, a.Port, a.User, a.Database)
 	case s == otherSyntax:
 		return a.Value(customary.URL)
 	case s == noParameters:
 		return bare
-	case s == withScheme && a.Server == customary.MySQL:
+	case s == withScheme && a.Kind == customary.MySQL:
 		return "mysql://" + a.Value(customary.DSN)
 	}
 	return a.Value(customary.DSN)
@@ -91,13 +73,13 @@ func valueFor(name string, a customary.Address, s style) string {
 		return ""
 	}
 	option := ""
-	if m := optionName.FindStringSubmatch(name); m != nil && a.Server.SQL() {
-		if name, option = m[1]+"HOST", string(a.Server); m[2] != "" { // the stem must be that of an address
+	if m := optionName.FindStringSubmatch(name); m != nil && a.Kind.SQL() {
+		if name, option = m[1]+"HOST", string(a.Kind); m[2] != "" { // the stem must be that of an address
 			option = "disable"
 		}
 	}
 	switch server, part := customary.Variable(name); {
-	case part == 0, server != a.Server && (server != "" || !a.Server.SQL()):
+	case part == 0, server != a.Kind && (server != "" || !a.Kind.SQL()):
 		return ""
 	case option != "":
 		return option
@@ -108,54 +90,54 @@ func valueFor(name string, a customary.Address, s style) string {
 
 // withVariables returns a plan in which all likely variables lead to a database, in one style. It
 // leaves alone those that the user has set, or that lead to another database.
-func (s *search) withVariables(o *observation, d observer.Database, st style) observer.Plan {
-	plan, a := withDatabase(o.plan, d), usualAddress(d)
+func (s *search) withVariables(o *observation, d service.Server, st style) observer.Plan {
+	plan, a := withServer(o.plan, d), d.Usual()
 	var names []string
-	if d.Kind == observer.Postgres && slices.Contains(s.survey.drivers, customary.Postgres) {
+	if d.Kind == customary.Postgres && slices.Contains(s.survey.drivers, customary.Postgres) {
 		names = []string{"PGHOST", "PGUSER", "PGDATABASE", "PGSSLMODE"} // the driver reads them
 	}
 	names = append(names, s.survey.names(o.output, func(name string) bool { return valueFor(name, a, st) != "" })...)
-	plan.Variables = slices.DeleteFunc(slices.Clone(plan.Variables), func(v observer.Variable) bool {
+	plan.Variables = slices.DeleteFunc(slices.Clone(plan.Variables), func(v service.Variable) bool {
 		if v.Host == d.Host {
 			names = append(names, v.Name) // the output no longer has it
 		}
 		return v.Host == d.Host
 	})
 	for _, name := range names {
-		plan = withVariable(plan, observer.Variable{Name: name, Value: valueFor(name, a, st), Host: d.Host})
+		plan = withVariable(plan, service.Variable{Name: name, Value: valueFor(name, a, st), Host: d.Host})
 	}
 	return plan
 }
 
 // withRequested returns a plan with the variables that the program's last output names, for a
 // database that it has already reached.
-func withRequested(o *observation, d observer.Database, st style) observer.Plan {
+func withRequested(o *observation, d service.Server, st style) observer.Plan {
 	plan := o.plan
 	for _, name := range variableName.FindAllString(strings.Join(last(o.output, 3), "\n"), -1) {
-		plan = withVariable(plan, observer.Variable{Name: name, Value: valueFor(name, addressOf(d), st), Host: d.Host})
+		plan = withVariable(plan, service.Variable{Name: name, Value: valueFor(name, d.Main(), st), Host: d.Host})
 	}
 	return plan
 }
 
 // withPrinted is like withVariables for the variables in the program's output that hold some address.
 // Their names say nothing of a database, as in "STORE_URL is not set".
-func withPrinted(o *observation, d observer.Database, st style) (plans []observer.Plan) {
+func withPrinted(o *observation, d service.Server, st style) (plans []observer.Plan) {
 	for _, name := range variableName.FindAllString(strings.Join(last(o.output, 3), "\n"), 3) {
 		_, part := customary.Variable("DB_" + name)
 		if part == customary.Database { // as in APP_DB
 			part = customary.DSN
 		}
 		if slices.Contains([]customary.Part{customary.URL, customary.DSN, customary.HostPort, customary.Host}, part) && !isAddress(name) {
-			v := observer.Variable{Name: name, Value: st.value(usualAddress(d), part), Host: d.Host}
-			plans = append(plans, withVariable(withDatabase(o.plan, d), v))
+			v := service.Variable{Name: name, Value: st.value(d.Usual(), part), Host: d.Host}
+			plans = append(plans, withVariable(withServer(o.plan, d), v))
 		}
 	}
 	return plans
 }
 
 // withVariable adds a variable to a plan, unless it is set or has no value.
-func withVariable(plan observer.Plan, v observer.Variable) observer.Plan {
-	if v.Value != "" && !slices.ContainsFunc(plan.Variables, func(w observer.Variable) bool { return w.Name == v.Name }) &&
+func withVariable(plan observer.Plan, v service.Variable) observer.Plan {
+	if v.Value != "" && !slices.ContainsFunc(plan.Variables, func(w service.Variable) bool { return w.Name == v.Name }) &&
 		!slices.ContainsFunc(plan.Env, func(setting string) bool { return strings.HasPrefix(setting, v.Name+"=") }) {
 		plan.Variables = append(slices.Clip(plan.Variables), v)
 	}
@@ -166,13 +148,13 @@ func withVariable(plan observer.Plan, v observer.Variable) observer.Plan {
 // does not need. It bisects, since most variables are guesses that the program never reads.
 func (s *search) minimize(o *observation) *observation {
 	want := o.behavior()
-	var remove func(vars []observer.Variable)
-	remove = func(vars []observer.Variable) {
+	var remove func(vars []service.Variable)
+	remove = func(vars []service.Variable) {
 		if len(vars) == 0 {
 			return
 		}
 		plan := o.plan
-		plan.Variables = slices.DeleteFunc(slices.Clone(plan.Variables), func(v observer.Variable) bool { return slices.Contains(vars, v) })
+		plan.Variables = slices.DeleteFunc(slices.Clone(plan.Variables), func(v service.Variable) bool { return slices.Contains(vars, v) })
 		if next := s.observe(plan); next.behavior() == want {
 			o = next
 		} else if half := len(vars) / 2; half > 0 {
@@ -182,11 +164,11 @@ func (s *search) minimize(o *observation) *observation {
 	}
 	remove(o.plan.Variables)
 	plan := o.plan
-	plan.Databases = slices.DeleteFunc(slices.Clone(plan.Databases), func(d observer.Database) bool {
-		return !o.reached(d) && !d.Given && !slices.ContainsFunc(plan.Variables, func(v observer.Variable) bool { return v.Host == d.Host })
+	plan.Servers = slices.DeleteFunc(slices.Clone(plan.Servers), func(d service.Server) bool {
+		return !o.reached(d) && !slices.Contains(s.given, d.Host) && !slices.ContainsFunc(plan.Variables, func(v service.Variable) bool { return v.Host == d.Host })
 	})
-	for i, d := range plan.Databases {
-		plan.Databases[i].Real = missingServer(d) == nil
+	for i, d := range plan.Servers {
+		plan.Servers[i] = located(d)
 	}
 	if key(plan) != key(o.plan) {
 		return s.observe(plan)
@@ -201,12 +183,12 @@ func (s *search) guess(o *observation) *observation {
 	}
 	var further *observation // the program stops for another reason, such as its next variable
 	for _, server := range s.survey.likelyServers(o.output) {
-		used := slices.IndexFunc(o.plan.Databases, func(d observer.Database) bool { return o.reached(d) && serverOf(d).SQL() == server.SQL() })
-		d := spareDatabase(o, server)
+		used := slices.IndexFunc(o.plan.Servers, func(d service.Server) bool { return o.reached(d) && d.Kind.SQL() == server.SQL() })
+		d := spareServer(o, server)
 		for _, st := range styles {
 			var plans []observer.Plan
 			if used >= 0 {
-				plans = append(plans, withRequested(o, o.plan.Databases[used], st))
+				plans = append(plans, withRequested(o, o.plan.Servers[used], st))
 			} else {
 				plans = append(append(plans, s.withVariables(o, d, st)), withPrinted(o, d, st)...)
 			}

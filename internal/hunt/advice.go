@@ -47,7 +47,7 @@ func (r *Result) adviseServers() {
 	}
 	if len(otherPorts) > 0 {
 		r.warnings = append(r.warnings, fmt.Sprintf("Tests that failed or were skipped found nothing at localhost's %s.\nIf they expect a server there, say so: -with '%s port=%s'",
-			listOf("port", otherPorts), a.given[0].Name, otherPorts[0]))
+			listOf("port", otherPorts), a.given[0].Host, otherPorts[0]))
 	}
 }
 
@@ -102,17 +102,19 @@ func (a *advice) addRead(names []string, sql func() customary.Server) {
 }
 
 func (a *advice) has(kind customary.Server) bool {
-	return slices.ContainsFunc(a.given, func(s wire.Server) bool { return s.Server == kind })
+	return slices.ContainsFunc(a.given, func(s wire.Server) bool { return s.Kind == kind })
 }
 
 // address returns that of a server, which it adds if the user has not given it.
 func (a *advice) address(kind customary.Server) customary.Address {
-	if i := slices.IndexFunc(a.given, func(s wire.Server) bool { return s.Server == kind }); i >= 0 {
-		return a.given[i].Address
+	if i := slices.IndexFunc(a.given, func(s wire.Server) bool { return s.Kind == kind }); i >= 0 {
+		return a.given[i].Published()
 	}
-	address := withDefaults(customary.Address{Server: kind, Host: "localhost"}, wire.Strictness{})
-	a.missing = extend(a.missing, []customary.Address{address})
-	return address
+	var s wire.Server
+	s.Kind = kind
+	complete(&s)
+	a.missing = extend(a.missing, []customary.Address{s.Published()})
+	return s.Published()
 }
 
 func listOf(noun string, items []string) string {
@@ -126,8 +128,8 @@ func listOf(noun string, items []string) string {
 // package's module requires. The default is PostgreSQL.
 func (p *pkg) sqlServer() customary.Server {
 	for _, s := range p.settings.With.Servers {
-		if s.Server.SQL() {
-			return s.Server
+		if s.Kind.SQL() {
+			return s.Kind
 		}
 	}
 	drives := func(s customary.Server) bool {

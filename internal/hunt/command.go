@@ -45,7 +45,7 @@ func (s *Settings) surroundings() (args []string) {
 func (p *pkg) commandWith(a *advice) string {
 	var args, names []string
 	for _, address := range a.missing {
-		names = append(names, string(address.Server))
+		names = append(names, string(address.Kind))
 	}
 	if len(names) > 0 {
 		args = []string{"-with", strings.Join(names, ",")}

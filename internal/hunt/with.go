@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/service"
 )
 
 // With holds the values of the flag -with. It is a [flag.Value].
@@ -55,7 +56,7 @@ func (w *With) add(item string, words []string) error {
 	case item == "docker":
 		w.Docker = true
 	case isPackage(item):
-		w.Services = append(w.Services, wire.Program{Package: item, Args: words})
+		w.Services = append(w.Services, service.Program{Package: item, Args: words})
 	default:
 		return fmt.Errorf("expected postgres, mysql, redis, docker or a main package such as ./cmd/api, found %q", item)
 	}
@@ -67,7 +68,7 @@ func isPackage(word string) bool {
 }
 
 func (w *With) addServer(kind customary.Server, name string, options []string) error {
-	s := wire.Server{Address: customary.Address{Server: kind, Host: "localhost"}, Name: name}
+	s := wire.Server{Server: service.Server{Address: customary.Address{Kind: kind, Host: name}}}
 	for _, option := range options {
 		key, value, ok := strings.Cut(option, "=")
 		if !ok || key == "" {
@@ -78,10 +79,10 @@ func (w *With) addServer(kind customary.Server, name string, options []string) e
 		}
 	}
 	for _, other := range w.Servers {
-		if port := cmp.Or(s.Port, kind.Port()); port == cmp.Or(other.Port, other.Server.Port()) {
+		if port := cmp.Or(s.Port, kind.Port()); port == cmp.Or(other.Port, other.Kind.Port()) {
 			return fmt.Errorf("expected one server at port %d, found two; name each once, or give one of them port=", port)
-		} else if other.Name == s.Name {
-			s.Name = fmt.Sprint(name, "-", port)
+		} else if other.Host == s.Host {
+			s.Host = fmt.Sprint(name, "-", port)
 		}
 	}
 	s.Program = map[string]string{"valkey": "valkey-server", "mariadb": "mariadbd"}[name] // other names accept either product
@@ -91,7 +92,7 @@ func (w *With) addServer(kind customary.Server, name string, options []string) e
 
 func setOption(s *wire.Server, key, value string) error {
 	if slices.Contains([]string{"user", "database", "schema", "migrations", "setup"}, key) {
-		if !s.Server.SQL() {
+		if !s.Kind.SQL() {
 			return errors.New("only postgres and mysql have this option")
 		} else if value == "" {
 			return errors.New("expected a value")
@@ -121,12 +122,12 @@ func setOption(s *wire.Server, key, value string) error {
 		if err != nil || len(words) == 0 || !isPackage(words[0]) {
 			return fmt.Errorf("expected a main package and its arguments, such as './cmd/migrate up', found %q", value)
 		}
-		s.Setup = &wire.Program{Package: words[0], Args: words[1:]}
+		s.Setup = &service.Program{Package: words[0], Args: words[1:]}
 	default:
-		if s.Options == nil {
-			s.Options = map[string]string{}
+		if s.Settings == nil {
+			s.Settings = map[string]string{}
 		}
-		s.Options[key] = value
+		s.Settings[key] = value
 	}
 	return nil
 }
@@ -166,22 +167,18 @@ func (w *With) resolve(dir string, env []string) error {
 	w.Servers = slices.Clone(w.Servers)
 	for i := range w.Servers {
 		s := &w.Servers[i]
-		programs := s.Server.Programs()
-		if s.Program != "" {
-			programs = []string{s.Program}
-		}
-		var err error
-		if s.Program, err = installed.Find(programs...); err == nil {
+		err := s.Locate()
+		if err == nil {
 			err = errors.Join(locate(&s.Schema, dir, "a file of SQL in schema=", false), locate(&s.Migrations, dir, "a directory in migrations=", true))
 		}
 		if err != nil {
-			return fmt.Errorf("-with %s: %w", s.Name, err)
+			return fmt.Errorf("-with %s: %w", s.Host, err)
 		}
-		if slices.IndexFunc(w.Servers, func(o wire.Server) bool { return o.Server == s.Server }) == i {
+		if slices.IndexFunc(w.Servers, func(o wire.Server) bool { return o.Kind == s.Kind }) == i {
 			w.adopt(s, env)
 			s.Clients = clientsOf(s)
 		}
-		s.Address = withDefaults(s.Address, s.Strict)
+		complete(s)
 	}
 	return nil
 }
@@ -189,7 +186,7 @@ func (w *With) resolve(dir string, env []string) error {
 // clientsOf returns the clients that belong to a server's installation.
 func clientsOf(s *wire.Server) (paths []string) {
 	program, _ := filepath.EvalSymlinks(s.Program) // it has just been found
-	for _, name := range s.Server.Clients() {
+	for _, name := range s.Kind.Clients() {
 		dir := filepath.Dir(program)
 		if path, err := installed.Find(filepath.Join(dir, name), filepath.Join(dir, "..", "bin", name)); err == nil {
 			paths = append(paths, path)
@@ -225,43 +222,44 @@ func (w *With) adopt(s *wire.Server, env []string) {
 			if part == customary.Port {
 				value = ":" + value
 			}
-			a, ok = customary.Parse(string(cmp.Or(kind, s.Server)) + "://" + value)
-			ok = ok && (kind != "" || s.Server.SQL())
+			a, ok = customary.Parse(string(cmp.Or(kind, s.Kind)) + "://" + value)
+			ok = ok && (kind != "" || s.Kind.SQL())
 		}
-		taken := slices.ContainsFunc(w.Servers, func(o wire.Server) bool { return o.Name != s.Name && cmp.Or(o.Port, o.Server.Port()) == a.Port })
-		if !ok || a.Server != s.Server || taken {
+		taken := slices.ContainsFunc(w.Servers, func(o wire.Server) bool { return o.Host != s.Host && cmp.Or(o.Port, o.Kind.Port()) == a.Port })
+		if !ok || a.Kind != s.Kind || taken {
 			continue
 		}
 		if !a.Local() {
 			s.Hosts = append(s.Hosts, a.Host)
 		}
-		if s.Port == 0 && a.Port != s.Server.Port() { // setup reaches only the main port
-			s.Port, s.Ports = a.Port, append(s.Ports, s.Server.Port())
+		if s.Port == 0 && a.Port != s.Kind.Port() { // setup reaches only the main port
+			s.Port, s.Ports = a.Port, append(s.Ports, s.Kind.Port())
 		} else {
 			s.Ports = append(s.Ports, a.Port)
 		}
-		if s.Server.SQL() {
+		if s.Kind.SQL() {
 			s.User, s.Database = cmp.Or(s.User, a.User), cmp.Or(s.Database, a.Database)
 		}
 		// Redis refuses a password that it does not expect, and so does MySQL while setup runs.
-		if expects := s.Server == customary.Redis || s.Server == customary.MySQL && s.Setup != nil && s.User == a.User; expects && !s.Strict.Password && a.Password != "" {
+		if expects := s.Kind == customary.Redis || s.Kind == customary.MySQL && s.Setup != nil && s.User == a.User; expects && !s.Strict.Password && a.Password != "" {
 			s.Password, s.Strict.Password = a.Password, true
 		}
 	}
 }
 
-// withDefaults fills in the address that the customary variables describe.
-func withDefaults(a customary.Address, strict wire.Strictness) customary.Address {
-	a.Port = cmp.Or(a.Port, a.Server.Port())
-	if a.Server.SQL() {
+// complete fills in what neither the options of a server nor the variables have said.
+func complete(s *wire.Server) {
+	s.Port = cmp.Or(s.Port, s.Kind.Port())
+	s.Server = s.WithSetting("port", fmt.Sprint(s.Port)).WithSocket()
+	if s.Kind.SQL() {
 		// Some suites insist on "test" in the name, and some create a database with just that name.
-		a.Database = cmp.Or(a.Database, "dst_test")
-		a.User = cmp.Or(a.User, map[customary.Server]string{customary.Postgres: "postgres", customary.MySQL: "root"}[a.Server])
-		if !strict.Password {
-			a.Password = "dst"
-		}
+		s.User, s.Database = cmp.Or(s.User, s.Kind.Superuser()), cmp.Or(s.Database, "dst_test")
+	} else if s.Password != "" {
+		s.Server = s.WithLogin("", s.Password, "")
 	}
-	return a
+	if root := s.Kind.Superuser(); s.Kind == customary.MySQL && s.User != root {
+		s.Roles = map[string]string{root: ""} // it would get the user's password
+	}
 }
 
 // warmServers starts the servers once. That builds their cached directories outside of the tests'

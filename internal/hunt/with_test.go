@@ -8,6 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/service"
 )
 
 func TestWith(t *testing.T) {
@@ -21,16 +22,16 @@ func TestWith(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	local := func(s customary.Server, port uint16, database string) customary.Address {
-		return customary.Address{Server: s, Host: "localhost", Port: port, Database: database}
+	server := func(kind customary.Server, host string, port uint16) service.Server {
+		return service.Server{Address: customary.Address{Kind: kind, Host: host, Port: port}}
 	}
-	want := wire.With{Docker: true, Services: []wire.Program{{Package: "./cmd/api", Args: []string{"-listen", ":8080,:8081", ""}}}, Servers: []wire.Server{
-		{Address: local(customary.Redis, 0, ""), Name: "redis"},
-		{
-			Address: local(customary.Postgres, 5433, "my db"), Name: "postgres", Ports: []uint16{5434}, Strict: wire.Strictness{Database: true},
-			Setup: &wire.Program{Package: "./cmd/migrate", Args: []string{"up", "a b"}}, Options: map[string]string{"wal_level": "logical"},
-		},
-		{Address: local(customary.Redis, 7000, ""), Name: "redis-7000"},
+	postgres := server(customary.Postgres, "postgres", 5433)
+	postgres.Database, postgres.Settings = "my db", map[string]string{"wal_level": "logical"}
+	postgres.Setup = &service.Program{Package: "./cmd/migrate", Args: []string{"up", "a b"}}
+	want := wire.With{Docker: true, Services: []service.Program{{Package: "./cmd/api", Args: []string{"-listen", ":8080,:8081", ""}}}, Servers: []wire.Server{
+		{Server: server(customary.Redis, "redis", 0)},
+		{Server: postgres, Ports: []uint16{5434}, Strict: wire.Strictness{Database: true}},
+		{Server: server(customary.Redis, "redis-7000", 7000)},
 	}}
 	if diff := cmp.Diff(want, w.With); diff != "" {
 		t.Error(diff)
@@ -66,8 +67,8 @@ func TestServersFollowVariables(t *testing.T) {
 	w.adopt(postgres, env)
 	w.adopt(redis, env)
 	want := []wire.Server{
-		{Address: customary.Address{Server: customary.Postgres, Host: "localhost", Port: 6432, User: "app", Database: "shop"}, Name: "postgres", Hosts: []string{"pg.test"}, Ports: []uint16{5432, 5555}},
-		{Address: customary.Address{Server: customary.Redis, Host: "localhost", Port: 7000, Password: "secret"}, Name: "redis", Ports: []uint16{6379, 6379}, Strict: wire.Strictness{Password: true}},
+		{Server: service.Server{Address: customary.Address{Kind: customary.Postgres, Host: "postgres", Port: 6432, User: "app", Database: "shop"}}, Hosts: []string{"pg.test"}, Ports: []uint16{5432, 5555}},
+		{Server: service.Server{Address: customary.Address{Kind: customary.Redis, Host: "redis", Port: 7000, Password: "secret"}}, Ports: []uint16{6379, 6379}, Strict: wire.Strictness{Password: true}},
 	}
 	if diff := cmp.Diff(want, w.Servers); diff != "" {
 		t.Error(diff)

@@ -11,7 +11,6 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/linked"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/sched"
 )
@@ -46,7 +45,7 @@ func (s *seedState) startServices(h *dst.Host) bool {
 				output = append(output[:0], output[len(output)-maxServiceOutput:]...)
 			}
 		}, func(code int, sig syscall.Signal) {
-			s.service = new(serviceFailure(service, &dst.ExitError{Code: code, Signal: sig}, string(output)))
+			s.service = new(serviceFailure(service.Package, &dst.ExitError{Code: code, Signal: sig}, string(output)))
 			tests.End(1)
 		})
 		sched.Leave()
@@ -66,8 +65,8 @@ func (s *seedState) startServices(h *dst.Host) bool {
 }
 
 // serviceFailure describes the end of a service.
-func serviceFailure(service wire.Program, exit *dst.ExitError, output string) event.Failure {
-	subject := "the service " + service.Package
+func serviceFailure(pkg string, exit *dst.ExitError, output string) event.Failure {
+	subject := "the service " + pkg
 	if at := panicked.FindAllStringIndex(output, -1); at != nil && exit.Code == 2 {
 		last := at[len(at)-1] // the service may have logged earlier panics that it recovered from
 		return panicFailure(subject+" ended with a "+output[last[0]:last[1]], output[last[1]:])

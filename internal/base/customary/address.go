@@ -11,7 +11,7 @@ import (
 
 // An Address is what a client needs to log in to a server.
 type Address struct {
-	Server                   Server
+	Kind                     Server
 	Host                     string
 	Port                     uint16
 	User, Password, Database string
@@ -57,11 +57,11 @@ func (a Address) Value(p Part) string {
 	case Database:
 		return a.Database
 	}
-	if a.Server == MySQL && p == DSN {
+	if a.Kind == MySQL && p == DSN {
 		return fmt.Sprintf("%s@tcp(%s)/%s?parseTime=true&multiStatements=true",
 			strings.TrimSuffix(a.User+":"+a.Password, ":"), hostPort, url.PathEscape(a.Database))
 	}
-	u := url.URL{Scheme: string(a.Server), Host: hostPort}
+	u := url.URL{Scheme: string(a.Kind), Host: hostPort}
 	if a.Password != "" {
 		u.User = url.UserPassword(a.User, a.Password)
 	} else if a.User != "" {
@@ -70,7 +70,7 @@ func (a Address) Value(p Part) string {
 	if a.Database != "" {
 		u.Path, u.RawPath = "/"+a.Database, "/"+url.PathEscape(a.Database)
 	}
-	if a.Server == Postgres {
+	if a.Kind == Postgres {
 		u.RawQuery = "sslmode=disable"
 	}
 	return u.String()
@@ -104,7 +104,7 @@ func Parse(value string) (a Address, ok bool) {
 		}
 		a, port = Address{Postgres, fields["host"], 0, fields["user"], fields["password"], database}, fields["port"]
 	}
-	n, err := strconv.ParseUint(cmp.Or(port, fmt.Sprint(a.Server.Port())), 10, 16)
+	n, err := strconv.ParseUint(cmp.Or(port, fmt.Sprint(a.Kind.Port())), 10, 16)
 	a.Port = uint16(n)
 	return a, err == nil && n > 0
 }

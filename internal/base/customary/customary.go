@@ -18,24 +18,25 @@ const (
 var Servers = []Server{Postgres, MySQL, Redis}
 
 type facts struct {
-	title    string
-	port     uint16
-	names    []string // of the product, as in URL schemes and host names
-	sockets  []string
-	programs []string
-	clients  []string
+	title          string
+	port           uint16
+	user, database string
+	names          []string // of the product, as in URL schemes and host names
+	sockets        []string
+	programs       []string
+	clients        []string
 }
 
 var table = map[Server]facts{
-	Postgres: {"PostgreSQL", 5432, []string{"postgres", "postgresql"},
+	Postgres: {"PostgreSQL", 5432, "postgres", "postgres", []string{"postgres", "postgresql"},
 		[]string{"/run/postgresql/.s.PGSQL.5432", "/var/run/postgresql/.s.PGSQL.5432", "/tmp/.s.PGSQL.5432"},
 		[]string{"postgres"},
 		[]string{"psql", "createdb", "dropdb", "createuser", "dropuser", "pg_isready", "pg_dump", "pg_restore"}},
-	MySQL: {"MySQL", 3306, []string{"mysql", "mariadb"},
+	MySQL: {"MySQL", 3306, "root", "test", []string{"mysql", "mariadb"},
 		[]string{"/run/mysqld/mysqld.sock", "/var/run/mysqld/mysqld.sock", "/var/lib/mysql/mysql.sock", "/tmp/mysql.sock"},
 		[]string{"mysqld", "mariadbd"},
 		[]string{"mysql", "mysqladmin", "mysqldump", "mariadb", "mariadb-admin", "mariadb-dump"}},
-	Redis: {"Redis", 6379, []string{"redis", "valkey"},
+	Redis: {"Redis", 6379, "", "", []string{"redis", "valkey"},
 		[]string{"/run/redis/redis-server.sock", "/var/run/redis/redis-server.sock", "/run/redis/redis.sock", "/var/run/redis/redis.sock", "/tmp/redis.sock"},
 		[]string{"redis-server", "valkey-server"},
 		[]string{"redis-cli", "valkey-cli"}},
@@ -46,6 +47,12 @@ func (s Server) Title() string { return table[s].title }
 
 // Port returns the server's usual TCP port.
 func (s Server) Port() uint16 { return table[s].port }
+
+// Superuser returns the account that a new SQL server has.
+func (s Server) Superuser() string { return table[s].user }
+
+// Database returns the database that a new SQL server has.
+func (s Server) Database() string { return table[s].database }
 
 // Names returns the names by which URL schemes and compose files call the server.
 func (s Server) Names() []string { return table[s].names }

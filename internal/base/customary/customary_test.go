@@ -80,10 +80,10 @@ func TestDriven(t *testing.T) {
 
 func TestVariables(t *testing.T) {
 	env := Variables([]Address{
-		{Server: Redis, Host: "localhost", Port: 6379},
+		{Kind: Redis, Host: "localhost", Port: 6379},
 		{MySQL, "localhost", 3306, "root", "", "a"},
 		{Postgres, "localhost", 5433, "app", "x", "b"},
-		{Server: Redis, Host: "localhost", Port: 7000},
+		{Kind: Redis, Host: "localhost", Port: 7000},
 	})
 	for _, want := range []string{
 		"REDIS_ADDR=localhost:6379", "TEST_REDIS_URL=redis://localhost:6379", "TEST_DATABASE_URL=mysql://root@localhost:3306/a",

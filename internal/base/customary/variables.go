@@ -40,7 +40,7 @@ func Variables(servers []Address) (env []string) {
 		}
 	}
 	for _, a := range servers {
-		if describe(a.Server, a); a.Server.SQL() {
+		if describe(a.Kind, a); a.Kind.SQL() {
 			describe("", a)
 		}
 	}

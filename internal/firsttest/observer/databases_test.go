@@ -4,86 +4,42 @@ package observer
 
 import (
 	"crypto/tls"
-	"io/fs"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
-	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/dbwire"
-	"github.com/dstkit/dst/simmysql"
+	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/launch"
 	"github.com/dstkit/dst/simnet"
-	"github.com/dstkit/dst/simpostgres"
-	"github.com/dstkit/dst/simredis"
 )
 
 // traffic counts the connections and writes of the service to a database.
 type traffic struct {
-	Database
+	service.Server
 	count int
 	fresh []int64 // the streams on which no login has been seen
 }
 
-// readSchemas returns the content of each Database.Schema. Only the test can read real files.
-func readSchemas(t *testing.T, plan Plan) map[string]string {
-	schemas := map[string]string{}
-	for _, d := range plan.Databases {
-		if d.Schema != "" {
-			data, err := os.ReadFile(d.Schema)
-			if err != nil {
-				t.Fatal(err)
-			}
-			schemas[d.Schema] = string(data)
+func (o *observer) startServers() {
+	for _, s := range o.plan.Servers {
+		if s.Program == "" {
+			o.standIn(s.Host, s.Settings["ssl"] == "on", s.Port, s.Socket)
+		} else {
+			launch.Server(o.w, s, o.programs, o.plan.Env)
 		}
-	}
-	return schemas
-}
-
-func (o *observer) startDatabases(schemas map[string]string) {
-	for _, d := range o.plan.Databases {
-		var migrations fs.FS
-		if d.Migrations != "" {
-			migrations = os.DirFS(d.Migrations)
-		}
-		switch {
-		case !d.Real:
-			o.standIn(d.Host, d.TLS, d.Port, d.Socket)
-		case d.Kind == Postgres:
-			simpostgres.Start(o.w, d.Host, simpostgres.Options{User: d.User, Database: d.Name, Roles: d.Roles,
-				Databases: d.Databases, Settings: d.Settings, Migrations: migrations, Schema: schemas[d.Schema]})
-		case d.Kind == MySQL:
-			simmysql.Start(o.w, d.Host, simmysql.Options{User: d.User, Password: d.Password, Database: d.Name, Roles: d.Roles,
-				Databases: d.Databases, Settings: d.Settings, Migrations: migrations, Schema: schemas[d.Schema]})
-		default:
-			simredis.Start(o.w, d.Host, simredis.Options{Settings: d.Settings})
-		}
-		o.traffic = append(o.traffic, &traffic{Database: d})
+		o.traffic = append(o.traffic, &traffic{Server: s})
 	}
 	o.standIn(SocketHost, false, 0, o.plan.Sockets...)
 }
 
-// connectDatabases leads the service to its databases, and watches what it sends them.
-func (o *observer) connectDatabases() {
-	for _, v := range o.plan.Variables {
-		o.server.Env(v.Name + "=" + v.Value)
-	}
-	for _, file := range o.plan.Sockets {
-		o.server.Forward(file, SocketHost+":"+file)
-	}
-	var hosts []*dst.Host
-	for _, d := range o.plan.Databases {
-		hosts = append(hosts, o.w.Host(d.Host))
-		for _, f := range d.Forwards {
-			o.server.Forward(f.From, f.To)
-		}
-	}
+// watchServers records what the service sends to its servers.
+func (o *observer) watchServers() {
 	byAddr := map[string]*traffic{}
-	for i, h := range hosts {
-		byAddr[h.Addr().String()] = o.traffic[i]
-		byAddr[o.w.Net().Lookup(h.Name()).Addr6().String()] = o.traffic[i]
+	for _, t := range o.traffic {
+		byAddr[o.w.Host(t.Host).Addr().String()] = t
+		byAddr[o.w.Net().Lookup(t.Host).Addr6().String()] = t
 	}
 	o.w.Net().ObserveStream = func(e simnet.StreamEvent) {
 		if t := byAddr[e.Remote.Addr().Unmap().String()]; t != nil && e.Host == Server && e.Remote.Port() == t.Port {
@@ -98,7 +54,7 @@ func (o *observer) noteStream(t *traffic, e simnet.StreamEvent) {
 	switch {
 	case e.Verb == simnet.StreamOpened:
 		t.count++
-		if t.Real {
+		if t.Program != "" {
 			t.fresh = append(t.fresh, e.Stream)
 			o.noteContact(Contact{Host: t.Host})
 		}

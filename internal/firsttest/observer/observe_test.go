@@ -14,6 +14,8 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/dbwire"
+	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/launch"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -24,17 +26,16 @@ const (
 	maxContacts = 32
 )
 
-// Commands has a function for each package that a Migration may name.
+// Commands has a function for the package of the service, and for each that a plan may name.
 type Commands map[string]func(args ...string) func() error
 
-// Run observes the service that program returns, according to PlanFile, and writes ReportFile.
-func Run(t *testing.T, program func() func() error, commands Commands) {
+// Run observes the service in a package according to PlanFile, and writes ReportFile.
+func Run(t *testing.T, pkg string, commands Commands) {
 	var plan Plan
 	data, err := os.ReadFile(PlanFile)
 	if err = cmp.Or(err, json.Unmarshal(data, &plan)); err != nil {
 		t.Fatal(err)
 	}
-	schemas := readSchemas(t, plan)
 	var first *Report // a failed seed is run again
 	t.Cleanup(func() {
 		data, err := json.Marshal(first)
@@ -43,14 +44,14 @@ func Run(t *testing.T, program func() func() error, commands Commands) {
 		}
 	})
 	dst.Run(t, func(w *dst.World) {
-		o := &observer{w: w, plan: plan}
-		o.startDatabases(schemas) // this abandons the run if it has to fill the cache
+		o := &observer{w: w, plan: plan, programs: func(p service.Program) func() error { return commands[p.Package](p.Args...) }}
+		o.startServers() // this abandons the run if it has to fill the cache
 		first = cmp.Or(first, &o.report)
 		o.prepare()
-		if m := plan.Migration; m.Package != "" && !o.migrate(commands[m.Package](m.Args...)) {
+		if m := plan.Migration; m.Package != "" && !o.migrate(o.programs(m)) {
 			return
 		}
-		o.boot(program())
+		o.boot(commands[pkg](plan.Args...))
 		o.watch()
 		for i := range o.report.Ports {
 			o.probe(i)
@@ -68,33 +69,23 @@ type observer struct {
 	w              *dst.World
 	server, client *dst.Host
 	plan           Plan
+	programs       launch.Programs
 	report         Report
-	traffic        []*traffic // for each of plan.Databases
+	traffic        []*traffic // for each of plan.Servers
 }
 
 // prepare declares the hosts, and gives the service's host its variables and files.
 func (o *observer) prepare() {
 	o.w.Net().Observe = o.noteQuery
-	o.server = o.w.Host(Server).Env(o.plan.Env...)
-	o.connectDatabases()
-	for _, dir := range o.plan.Dirs {
-		if err := o.server.Disk().MkdirAll(dir); err != nil {
-			o.w.Fatalf("%v", err)
-		}
+	o.server = o.w.Host(Server)
+	for _, file := range o.plan.Sockets {
+		o.server.Forward(file, SocketHost+":"+file) // a later Forward takes precedence
 	}
-	for _, c := range o.plan.Copies {
-		if c.IsDir {
-			o.server.CopyDir(c.From, c.To)
-		} else {
-			o.server.CopyFile(c.From, c.To)
-		}
-	}
+	launch.Prepare(o.w, o.server, o.plan.Description)
+	o.watchServers()
 	o.client = o.w.Host(Client)
 	for _, name := range o.plan.Hosts {
 		o.w.Host(name)
-	}
-	for _, name := range o.plan.Aliases {
-		o.w.Net().DNS().Add(AliasRecord(name))
 	}
 }
 

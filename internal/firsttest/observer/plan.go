@@ -8,8 +8,10 @@ import (
 	"net"
 	"net/netip"
 	"strconv"
-	"strings"
 	"time"
+
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/service"
 )
 
 // The files that the command and the observer exchange, in the observer's working directory.
@@ -29,77 +31,26 @@ var UsualPaths = []string{"/", "/healthz", "/health", "/ping", "/metrics"}
 
 // A Plan describes the surroundings of the service in one run.
 type Plan struct {
-	Env    []string
-	Dirs   []string // to create
-	Copies []Copy
-	Hosts  []string  // empty hosts, which reveal the ports that the service dials under these names
-	Skip   []Attempt // these ended the service in earlier runs
+	service.Description // a server without a Program gets a stand-in, which records how the service logs in
 
-	Databases []Database
-	Variables []Variable // these lead the service to its databases
-	Aliases   []string   // names that a host cannot have; each leads to HostFor(name)
-	Migration Migration
-	Paths     []string // to request from HTTP ports, in search of one that uses a database
-	Posts     []string // paths that get an empty POST afterward, which may reveal a database too
-	Sockets   []string // socket files at which a stand-in waits, unless they lead to a database
+	Hosts   []string  // empty hosts, which reveal the ports that the service dials under these names
+	Skip    []Attempt // these ended the service in earlier runs
+	Paths   []string  // to request from HTTP ports, in search of one that uses a database
+	Posts   []string  // paths that get an empty POST afterward, which may reveal a database too
+	Sockets []string  // socket files at which a stand-in waits, unless they lead to a database
 }
 
-// HostFor returns the host that stands for a name. Compose files often have names with underscores.
-func HostFor(name string) string { return strings.ReplaceAll(name, "_", "-") }
-
-// AliasRecord returns the DNS record for an element of Plan.Aliases.
-func AliasRecord(name string) string { return name + " CNAME " + HostFor(name) }
-
-// A Kind is the protocol of a database server. Its values are those of customary.Server.
-type Kind string
-
-// The kinds.
-const (
-	Postgres Kind = "postgres"
-	MySQL    Kind = "mysql"
-	Redis    Kind = "redis"
-	Other    Kind = "other" // in a Contact: the client spoke HTTP or TLS
-)
+// Other is the kind of a Contact whose client spoke HTTP or TLS.
+const Other customary.Server = "other"
 
 // SocketHost has the stand-ins for Plan.Sockets.
 const SocketHost = "dst-sockets"
 
-// A Database is a host with a server for the service. Until it is Real, a stand-in takes the
-// server's place, which only records how the service tries to log in.
-type Database struct {
-	Kind     Kind
-	Host     string
-	Port     uint16
-	Socket   string // its socket file, or ""
-	Real     bool
-	TLS      bool
-	Given    bool // the user has passed its address, so it stays even if the service does not connect
-	Forwards []Forward
-
-	// These are options of the ready-made server.
-	User, Password, Name string
-	Roles, Databases     map[string]string
-	Settings             map[string]string
-	Migrations, Schema   string // a real directory, and a real file
-}
-
-// A Forward has the arguments of dst.Host.Forward.
-type Forward struct{ From, To string }
-
-// A Variable of the service describes the database on a host.
-type Variable struct{ Name, Value, Host string }
-
-// A Migration is a program that runs to its end on the service's host, before the service starts.
-type Migration struct {
-	Package string // as for dst.Main, in the observer's directory; "" if there is no such program
-	Args    []string
-}
-
-// A Contact is a connection of the service to a Database or to SocketHost.
+// A Contact is a connection of the service to a server or to SocketHost.
 type Contact struct {
 	Host   string
-	Socket string // the file, for a stand-in
-	Kind   Kind   // "" if the client sent nothing that tells
+	Socket string           // the file, for a stand-in
+	Kind   customary.Server // "" if the client sent nothing that tells
 
 	User, Password, Database string // as far as they could be read
 }
@@ -109,12 +60,6 @@ type Use struct {
 	Host   string // of the database
 	Path   string
 	Status int
-}
-
-// A Copy is a real file or directory that is put on the service's disk.
-type Copy struct {
-	From, To string
-	IsDir    bool
 }
 
 // A Method is a way to check a port.

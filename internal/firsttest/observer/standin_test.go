@@ -21,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/dbwire"
 )
 
@@ -85,7 +86,7 @@ func (v *visit) receive() {
 		return
 	}
 	for dbwire.RequestsEncryption(b) {
-		if v.Kind = Postgres; v.config != nil && string(b) == dbwire.SSLRequest {
+		if v.Kind = customary.Postgres; v.config != nil && string(b) == dbwire.SSLRequest {
 			_, _ = v.conn.Write([]byte("S"))
 			v.conn = tls.Server(v.conn, v.config)
 		} else {
@@ -94,18 +95,18 @@ func (v *visit) receive() {
 		b, _ = v.read(time.Second)
 	}
 	const tlsHandshake = 22
-	if !v.readLogin(Postgres, b) && !v.readRedis(b) && len(b) > 0 && (b[0] == tlsHandshake || bytes.Contains(b, []byte(" HTTP/"))) {
+	if !v.readLogin(customary.Postgres, b) && !v.readRedis(b) && len(b) > 0 && (b[0] == tlsHandshake || bytes.Contains(b, []byte(" HTTP/"))) {
 		v.Kind = Other
 	}
 }
 
 // readLogin reads a login to a SQL server, and reports whether b is one.
-func (c *Contact) readLogin(kind Kind, b []byte) (ok bool) {
+func (c *Contact) readLogin(kind customary.Server, b []byte) (ok bool) {
 	var l dbwire.Login
 	switch kind {
-	case Postgres:
+	case customary.Postgres:
 		l, ok = dbwire.PostgresLogin(b)
-	case MySQL:
+	case customary.MySQL:
 		l, _, ok = dbwire.MySQLLogin(b)
 	}
 	if ok {
@@ -139,7 +140,7 @@ func (c *Contact) readRedis(b []byte) bool {
 	case is(0, "AUTH") && len(words) == 3, is(0, "HELLO") && is(2, "AUTH") && len(words) == 5:
 		c.User, c.Password = words[len(words)-2], words[len(words)-1]
 	}
-	c.Kind = Redis
+	c.Kind = customary.Redis
 	return true
 }
 
@@ -164,7 +165,7 @@ func (v *visit) mysql() {
 		v.conn = tls.Server(resumed{v.conn, io.MultiReader(bytes.NewReader(b[header+start:]), v.conn)}, v.config)
 		b, _ = v.read(time.Second)
 	}
-	if !v.readLogin(MySQL, b) {
+	if !v.readLogin(customary.MySQL, b) {
 		return
 	}
 	if b = exchange(b[3]+1, "\xfesha256_password\x00"+salt+"\x00"); len(b) <= header {

@@ -13,15 +13,12 @@ import (
 	"github.com/dstkit/dst/internal/server/postgres"
 )
 
-const (
-	mysqlRoot = "root"
-	template  = "dst_template" // a copy of PostgreSQL's database with the schema
-)
+const template = "dst_template" // a copy of PostgreSQL's database with the schema
 
 // screen returns what reads the login of a new connection, or nil. It holds a login until its role
 // and database exist.
 func (in *instance) screen() hook.Screen {
-	switch in.Address.Server {
+	switch in.Kind {
 	case customary.Postgres:
 		return func(data []byte, retry func()) hook.Passage {
 			if dbwire.RequestsEncryption(data) {
@@ -61,7 +58,7 @@ func (in *instance) admits(l dbwire.Login, provide func(missing dbwire.Login, ow
 			return
 		}
 		if err := provide(missing, l.User); err != nil {
-			in.stage.World.Logf("cannot prepare %s for the role %q and the database %q: %v", in.Name, l.User, l.Database, err)
+			in.stage.World.Logf("cannot prepare %s for the role %q and the database %q: %v", in.Host, l.User, l.Database, err)
 		}
 		server.Atomically(func() { in.roles, in.databases = append(in.roles, l.User), append(in.databases, l.Database) })
 	}, retry)
@@ -94,7 +91,7 @@ func (in *instance) providePostgres(missing dbwire.Login, owner string) error {
 			return err
 		}
 		switch name, owner := postgres.Identifier(missing.Database), postgres.Identifier(owner); {
-		case in.hasSchema():
+		case in.HasSchema():
 			query("CREATE DATABASE " + name + " OWNER " + owner + " TEMPLATE " + template)
 		case in.giveUpDatabase(): // creating one costs more than the server's boot
 			query("ALTER DATABASE " + postgres.Identifier(in.Database) + " RENAME TO " + name + "; ALTER DATABASE " + name + " OWNER TO " + owner)
@@ -126,7 +123,7 @@ func (in *instance) provideMySQL(missing dbwire.Login, _ string) error {
 			return err
 		}
 		account := mysql.Literal(missing.User) + "@'%'"
-		if missing.User != in.User && missing.User != mysqlRoot {
+		if missing.User != in.User && missing.User != in.Kind.Superuser() {
 			// An account that the test has created keeps its password and privileges.
 			if err := s.Exec("SELECT 1 FROM mysql.user WHERE User = " + mysql.Literal(missing.User)); err != nil || s.Last != nil {
 				return err
@@ -138,7 +135,7 @@ func (in *instance) provideMySQL(missing dbwire.Login, _ string) error {
 		if missing.User != in.User || !in.Strict.Password {
 			server.Atomically(func() { in.provided = append(in.provided, missing.User) })
 		}
-		if missing.User == mysqlRoot {
+		if missing.User == in.Kind.Superuser() {
 			return nil
 		}
 		return s.Exec("GRANT ALL ON *.* TO " + account + " WITH GRANT OPTION")

@@ -15,6 +15,8 @@ import (
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/launch"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -39,9 +41,9 @@ func prepare(s *stage.Stage) {
 	var addresses []customary.Address
 	for _, requested := range s.Request.With.Servers {
 		in := &instance{Server: requested, stage: s}
-		first := !slices.ContainsFunc(addresses, func(a customary.Address) bool { return a.Server == in.Address.Server })
+		first := !slices.ContainsFunc(addresses, func(a customary.Address) bool { return a.Kind == in.Kind })
 		in.publish(first)
-		if addresses = append(addresses, in.Address); s.Request.With.Warm {
+		if addresses = append(addresses, in.Published()); s.Request.With.Warm {
 			in.start()
 		}
 	}
@@ -50,7 +52,7 @@ func prepare(s *stage.Stage) {
 
 // publish leads the server's ports to it. The first of its kind also gets the usual names and files.
 func (in *instance) publish(first bool) {
-	kind, s := in.Address.Server, in.stage
+	kind, s := in.Kind, in.stage
 	ports := append([]uint16{in.Port}, in.Ports...)
 	for _, port := range ports {
 		s.Publish(hook.Endpoint{Port: port}, in.route(hook.Endpoint{Port: in.Port}))
@@ -66,7 +68,7 @@ func (in *instance) publish(first bool) {
 	for _, path := range kind.Sockets() {
 		for _, port := range ports { // PostgreSQL's file has the port in its name
 			path := strings.Replace(path, fmt.Sprint(".", kind.Port()), fmt.Sprint(".", port), 1)
-			s.Publish(hook.Endpoint{Path: path}, in.route(hook.Endpoint{Path: in.socketFile()}))
+			s.Publish(hook.Endpoint{Path: path}, in.route(hook.Endpoint{Path: in.Socket}))
 		}
 	}
 }
@@ -80,6 +82,27 @@ func (in *instance) route(to hook.Endpoint) stage.Route {
 		return hook.Route{Host: in.host.Name(), To: to, Screen: in.screen()}
 	}
 }
+
+// start boots the server, unless an earlier chore has, and waits until it is ready.
+func (in *instance) start() {
+	var h *dst.Host
+	if server.Atomically(func() { h = in.host }); h != nil {
+		return
+	}
+	s := in.Server.Server
+	if s.HasSchema() && !in.Strict.Database {
+		s.Template = template
+	}
+	h = launch.Server(in.stage.World, s, linkedProgram, in.stage.Request.Env)
+	server.Atomically(func() {
+		in.host, in.databases = h, []string{in.Database}
+		if in.Kind == customary.Postgres {
+			in.roles, in.databases = []string{in.User}, append(in.databases, "postgres", "template1")
+		}
+	})
+}
+
+func linkedProgram(p service.Program) func() error { return stage.Program(p.LinkedName(), p.Args...) }
 
 // await has the body call do, after the earlier chores, and then retry. It is called in kernel context.
 func (in *instance) await(do, retry func()) {

@@ -8,7 +8,7 @@ import (
 )
 
 // Program is like [dst.Main] for a program that the hunt has linked under a name, such as
-// [wire.Program.LinkedName]. If the program needs cgo, it is like [dst.Executable].
+// [service.Program.LinkedName]. If the program needs cgo, it is like [dst.Executable].
 func Program(name string, args ...string) func() error {
 	run := dst.Main // a direct call takes only constants
 	if linked.LookupExecutable(name) != nil {

@@ -63,6 +63,3 @@ type Built struct {
 	Name    string // for package linked
 	Command string // the default name of its file
 }
-
-// LinkedName returns the name of a program of the flag -with in package linked.
-func (p Program) LinkedName() string { return "-with " + p.Package }

@@ -3,41 +3,38 @@ package wire
 import (
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/service"
 )
 
 // With is what the flag -with asks for.
 type With struct {
 	Servers  []Server
-	Services []Program // that run on the test's host before the tests start
-	Docker   bool      // the stand-in is wanted, even if the tests import no known client
-	Warm     bool      // start the servers, which builds their cached directories, and run no test
+	Services []service.Program // that run on the test's host before the tests start
+	Docker   bool              // the stand-in is wanted, even if the tests import no known client
+	Warm     bool              // start the servers, which builds their cached directories, and run no test
 }
 
-// A Server is a database server at the test's localhost.
+// A Server is a database server, and how it appears at the test's localhost.
 type Server struct {
-	// Address is how the variables describe it. Its role and database exist from the start.
-	customary.Address
-	Name    string            // of its host
-	Program string            // its executable on the real machine
-	Clients []string          // the executables of its command-line clients there
-	Ports   []uint16          // further ports that lead to it
-	Hosts   []string          // further names that lead to it
-	Strict  Strictness        // what the user has fixed
-	Options map[string]string // the server's own settings
+	service.Server
+	Clients []string   // the executables of its command-line clients on the real machine
+	Ports   []uint16   // further ports that lead to it
+	Hosts   []string   // further names that lead to it
+	Strict  Strictness // what the user has fixed
+}
 
-	Schema, Migrations string   // an absolute path, or ""
-	Setup              *Program // or nil
+// Published returns the address that the tests' variables describe.
+func (s Server) Published() customary.Address {
+	a := s.Address
+	if a.Host = "localhost"; a.Kind.SQL() && !s.Strict.Password {
+		a.Password = "dst" // the server accepts any
+	}
+	return a
 }
 
 // Strictness says which parts of a login the server checks as usual. For the others, whatever the
 // tests ask for is made to work.
 type Strictness struct{ User, Password, Database bool }
-
-// A Program is a main package with its arguments.
-type Program struct {
-	Package string // an import path, or a directory relative to the hunt's own
-	Args    []string
-}
 
 // Notes are what the surroundings of the test's host have to say about a seed.
 type Notes struct {
