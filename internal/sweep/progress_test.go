@@ -8,7 +8,7 @@ import (
 )
 
 func TestProgressText(t *testing.T) {
-	s := &Sweep{Plan: Plan{Test: artifact.Test{Name: "TestA"}, Seeds: Seeds{{1, 1000}}}, State: State{Done: 250}, failed: []uint64{7, 9}}
+	s := &Sweep{Plan: Plan{Test: artifact.Test{Name: "TestA"}, Seeds: Seeds{{Lo: 1, Hi: 1000}}}, State: State{Done: 250}, failed: []uint64{7, 9}}
 	began := time.Unix(1000, 0)
 	p := progress{began: began, ran: 200}
 	const want = "TestA: 250 of 1000 seeds, 2 failed, 20 a second, 37s left"

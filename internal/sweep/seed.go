@@ -3,188 +3,57 @@ package sweep
 import (
 	"cmp"
 	"fmt"
-	"regexp"
-	"slices"
-	"strconv"
-	"strings"
+	"os"
+	"syscall"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
-// A Span is the seeds from Lo to Hi, inclusive.
-type Span struct{ Lo, Hi uint64 }
-
-// Seeds is a set of seeds, as disjoint spans in ascending order.
-type Seeds []Span
-
-// Len returns the number of seeds.
-func (s Seeds) Len() (n uint64) {
-	for _, r := range s {
-		n += r.Hi - r.Lo + 1
-	}
-	return n
-}
-
-// slice returns the seeds at the positions from ≤ i < to. It never returns nil.
-func (s Seeds) slice(from, to uint64) Seeds {
-	list, at := Seeds{}, uint64(0)
-	for _, r := range s {
-		n := r.Hi - r.Lo + 1
-		if lo, hi := max(from, at), min(to, at+n); lo < hi {
-			list = append(list, Span{r.Lo + lo - at, r.Lo + hi - at - 1})
-		}
-		at += n
-	}
-	return list
-}
-
-// At returns the seed at a position, if there is one.
-func (s Seeds) At(i uint64) (seed uint64, ok bool) {
-	if one := s.slice(i, i+1); len(one) > 0 {
-		return one[0].Lo, true
-	}
-	return 0, false
-}
-
-// String formats the seeds as -dst.seeds accepts them.
-func (s Seeds) String() string {
-	var words []string
-	for _, r := range s {
-		words = append(words, fmt.Sprintf("%d-%d", r.Lo, r.Hi))
-	}
-	return strings.Join(words, ",")
-}
-
-// maxSeeds bounds how many seeds can be asked for. Seeds are counted, never
-// kept, so this is about what a number can hold.
-const maxSeeds = 1 << 63
+// Seeds is a set of seeds.
+type Seeds = dialect.Seeds
 
 // timedSeeds are more than -dst.time can run.
 const timedSeeds = 1_000_000_000_000
 
-const seedsHelp = "write a count such as 100 (seeds 1 to 100), a range such as 5-900, a list such as 1,7,9, or both: 1-3,9"
-
-// ParseSeed reads a seed: decimal, or hexadecimal after 0x.
-func ParseSeed(text string) (uint64, error) {
-	digits, base := text, 10
-	if len(text) > 2 && (text[:2] == "0x" || text[:2] == "0X") {
-		digits, base = text[2:], 16
-	}
-	n, err := strconv.ParseUint(digits, base, 64)
-	if err != nil {
-		return 0, fmt.Errorf("%q is not a seed: a number from 0 to 18446744073709551615, or hexadecimal after 0x", text)
-	}
-	return n, nil
-}
-
-// parseSeeds reads a set of seeds: a count, or a list of seeds and ranges. Each
-// seed comes once, in ascending order.
-func parseSeeds(text string) (Seeds, error) {
-	if !strings.ContainsAny(text, ",-") {
-		n, err := ParseSeed(text)
-		switch {
-		case err != nil:
-			return nil, fmt.Errorf("%q is not a number of seeds; %s", text, seedsHelp)
-		case n == 0:
-			return nil, fmt.Errorf("expected at least 1 seed; %s", seedsHelp)
-		case n > maxSeeds:
-			return nil, fmt.Errorf("%s are too many seeds, the limit is 2^63; %s", text, seedsHelp)
-		}
-		return Seeds{{1, n}}, nil
-	}
-	var spans Seeds
-	for part := range strings.SplitSeq(text, ",") {
-		part = strings.TrimSpace(part)
-		if part == "" {
-			return nil, fmt.Errorf("the list has an empty item; %s", seedsHelp)
-		}
-		lo, hi, isRange := strings.Cut(part, "-")
-		if !isRange {
-			hi = lo
-		}
-		first, err1 := ParseSeed(strings.TrimSpace(lo))
-		last, err2 := ParseSeed(strings.TrimSpace(hi))
-		if err := cmp.Or(err1, err2); err != nil {
-			return nil, fmt.Errorf("in %q: %w; %s", part, err, seedsHelp)
-		}
-		if last < first {
-			return nil, fmt.Errorf("the range %q ends before it begins; %s", part, seedsHelp)
-		}
-		spans = append(spans, Span{first, last})
-	}
-	spans = union(spans)
-	var n uint64
-	for _, s := range spans {
-		d := s.Hi - s.Lo
-		if d >= maxSeeds-n {
-			return nil, fmt.Errorf("%q are too many seeds, the limit is 2^63; %s", text, seedsHelp)
-		}
-		n += d + 1
-	}
-	return spans, nil
-}
-
-// union sorts spans and joins those that touch.
-func union(spans Seeds) Seeds {
-	slices.SortFunc(spans, func(a, b Span) int { return cmp.Compare(a.Lo, b.Lo) })
-	joined := spans[:1]
-	for _, s := range spans[1:] {
-		last := &joined[len(joined)-1]
-		if s.Lo <= last.Hi || s.Lo == last.Hi+1 {
-			last.Hi = max(last.Hi, s.Hi)
-		} else {
-			joined = append(joined, s)
-		}
-	}
-	return joined
-}
-
-// Requested returns the seeds that the user requested, or nil. A flag overrides the environment,
-// and one seed overrides several.
+// Requested returns the seeds that the user requested, or nil.
 func Requested(set *setting.Settings) (Seeds, error) {
-	if OneSeed(set) {
-		text, source := set.Seed.Text, set.Seed.Source
-		if text == "" {
-			return nil, fmt.Errorf("%s: no seed is given; write -dst.seed=42", source)
-		}
-		n, err := ParseSeed(text)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", source, err)
-		}
-		return Seeds{{n, n}}, nil
+	seeds, doubt, err := set.Requested()
+	if doubt != "" {
+		testbin.Notice(doubt)
 	}
-	text, source := set.Seeds.Text, set.Seeds.Source
-	if text == "" {
-		if set.Seeds.Flag {
-			return nil, fmt.Errorf("%s: no seeds are given; %s", source, seedsHelp)
-		}
-		if set.Time > 0 && !set.Verify && !set.Mutate {
-			return Seeds{{1, timedSeeds}}, nil
-		}
-		return nil, nil
+	if seeds == nil && err == nil && set.Time > 0 && !set.Verify && !set.Mutate {
+		return Seeds{{Lo: 1, Hi: timedSeeds}}, nil
 	}
-	if text == "kept" {
-		return Seeds{}, nil // they run in any case
-	}
-	grouped, joined := thousands.MatchString(text), strings.ReplaceAll(text, ",", "")
-	if grouped && strings.Contains(text, ",0") {
-		return nil, fmt.Errorf("%s: expected numbers without thousands separators, since commas separate seeds; write %s", source, joined)
-	}
-	spans, err := parseSeeds(text)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", source, err)
-	}
-	if grouped {
-		testbin.Notice(fmt.Sprintf("%s is a list of %d seeds; if the commas are thousands separators, write %s", source, spans.Len(), joined))
-	}
-	return spans, nil
+	return seeds, err
 }
 
-// thousands matches a count or a range in which the commas could be thousands separators.
-var thousands = regexp.MustCompile(`(^|-)[1-9]\d{0,2}(,\d{2,3})*,\d{3}($|-)`)
+// Unsharded reports whether this machine is the only one.
+func Unsharded(part dialect.Value) (bool, error) {
+	p, _, err := dialect.FindShard(part, os.LookupEnv)
+	return p.Of == 1, err
+}
 
-// OneSeed reports whether -dst.seed or its variable selects the seeds.
-func OneSeed(set *setting.Settings) bool {
-	return set.Seed.Flag || set.Seed.Text != "" && !set.Seeds.Flag
+// Divide returns this machine's share of the requested seeds.
+func Divide(seeds Seeds, part dialect.Value) (Seeds, error) {
+	if seeds.Len() <= 1 {
+		return seeds, nil // a failure that runs again
+	}
+	p, doubt, err := dialect.FindShard(part, os.LookupEnv) // through package os, so that they are in the key of go's test cache
+	if err != nil {
+		return nil, err
+	}
+	if path, ok := syscall.Getenv("TEST_SHARD_STATUS_FILE"); ok {
+		_ = os.WriteFile(path, nil, 0o666) // Bazel fails a sharded test that does not create it
+	}
+	mine := p.Pick(seeds)
+	if doubt != "" {
+		testbin.Notice(doubt)
+	}
+	if p.Of > 1 {
+		testbin.Notice(fmt.Sprintf("seeds %s, shard %d of %d (%s): %s\nThe other seeds run only if the other shards run the same tests. If they do not, set DST_PART=1/1.",
+			seeds, p.N, p.Of, p.Source, cmp.Or(mine.String(), "none")))
+	}
+	return mine, nil
 }

@@ -98,7 +98,7 @@ func (r Run) Flag() string {
 }
 
 // Left returns the seeds that have not finished.
-func (s *Sweep) Left() Seeds { return s.Seeds.slice(s.Done, s.Seeds.Len()) }
+func (s *Sweep) Left() Seeds { return s.Seeds.Slice(s.Done, s.Seeds.Len()) }
 
 // TimeIsUp reports whether the time of -dst.time has passed. At least one seed runs.
 func (s *Sweep) TimeIsUp() bool {

@@ -23,9 +23,9 @@ func TestRecord(t *testing.T) {
 	begin := func(test, command string, seeds Seeds) *Sweep {
 		return first.begin(Plan{Test: artifact.Test{Name: test}, Command: command, Seeds: seeds})
 	}
-	a := begin("TestA", "go test -run 'A b'", Seeds{{1, 10}, {20, 29}})
-	begin("TestB/x", "go test", Seeds{{5, 5}}).Start(Run{Seed: 5})
-	begin("TestA", "go test", Seeds{{1, 3}})
+	a := begin("TestA", "go test -run 'A b'", Seeds{{Lo: 1, Hi: 10}, {Lo: 20, Hi: 29}})
+	begin("TestB/x", "go test", Seeds{{Lo: 5, Hi: 5}}).Start(Run{Seed: 5})
+	begin("TestA", "go test", Seeds{{Lo: 1, Hi: 3}})
 	a.End(&Result{Run: report.Seed{Seed: 9, Verdict: report.Failed, Failures: make([]event.Failure, 1)}})
 	size := first.size.Load()
 	for range 11 {

@@ -24,7 +24,7 @@ import (
 const searchTime = 2 * time.Minute
 
 // replays reports whether the user's flags let the saved failures run.
-func (h *harness) replays() bool { return h.set.Verify || !sweep.OneSeed(&h.set) }
+func (h *harness) replays() bool { return h.set.Verify || !h.set.OneSeed() }
 
 // replay runs a saved failure as a subtest.
 func (h *harness) replay(f *saved.Failure) {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/artifact"
@@ -30,9 +31,9 @@ func dirs(t artifact.Test) []string {
 // seedOf returns the seed in the name of a saved failure.
 func seedOf(name string) (seed uint64, ok bool) {
 	name, suffix, numbered := strings.Cut(name, "-")
-	seed, err := sweep.ParseSeed(name)
+	seed, err := dialect.ParseSeed(name)
 	if err == nil && numbered {
-		_, err = sweep.ParseSeed(suffix)
+		_, err = dialect.ParseSeed(suffix)
 	}
 	return seed, err == nil
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -20,7 +21,7 @@ const Unset = -1
 
 // Settings are the user's choices. The flags of the same names describe them.
 type Settings struct {
-	Seed, Seeds, Part Value // parsed by package sweep
+	dialect.Choice
 
 	Verbose, Workers                             int
 	Check, Mutate, Verify, Points                bool
@@ -28,13 +29,6 @@ type Settings struct {
 	Schedule, Trace, Pcap, Events, Compare, JSON string
 	Stalls                                       trial.Stalls
 	Known                                        *regexp.Regexp // or nil
-}
-
-// A Value is the text of one setting.
-type Value struct {
-	Text   string
-	Source string // for errors: "-dst.seed=7" or "DST_SEED=7"
-	Flag   bool   // it is from the command line
 }
 
 // flags holds the flags that were given. They are parsed when a test runs, so that an error is
@@ -81,12 +75,12 @@ func init() {
 func variable(name string) string { return "DST_" + strings.ToUpper(name) }
 
 // lookup returns a setting. A flag overrides the environment.
-func lookup(name string) Value {
+func lookup(name string) dialect.Value {
 	if text, ok := flags[name]; ok {
-		return Value{strings.TrimSpace(text), "-dst." + name + "=" + text, true}
+		return dialect.Value{Text: strings.TrimSpace(text), Source: "-dst." + name + "=" + text, Flag: true}
 	}
 	text := os.Getenv(variable(name))
-	return Value{strings.TrimSpace(text), variable(name) + "=" + text, false}
+	return dialect.Value{Text: strings.TrimSpace(text), Source: variable(name) + "=" + text}
 }
 
 // Load reads and checks the settings.
@@ -94,7 +88,7 @@ func Load() (Settings, error) {
 	var err error
 	const onOrOff = "true, false or a number"
 	s := Settings{
-		Seed: lookup("seed"), Seeds: lookup("seeds"), Part: lookup("part"),
+		Choice:   dialect.Choice{Seed: lookup("seed"), Seeds: lookup("seeds"), Part: lookup("part")},
 		Schedule: lookup("schedule").Text, Trace: lookup("trace").Text, Pcap: lookup("pcap").Text,
 		Events: lookup("events").Text, Compare: lookup("compare").Text, JSON: lookup("json").Text,
 

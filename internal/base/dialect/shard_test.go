@@ -1,4 +1,4 @@
-package sweep
+package dialect
 
 import (
 	"slices"
@@ -17,7 +17,7 @@ func TestPick(t *testing.T) {
 			var all Seeds
 			least, most := seeds.Len(), uint64(0)
 			for n := uint64(1); n <= of; n++ {
-				mine := shard{n, of, ""}.pick(seeds)
+				mine := Shard{n, of, ""}.Pick(seeds)
 				if mine == nil {
 					t.Errorf("seeds %s, part %d of %d: nil means that nobody asked for seeds", text, n, of)
 				}
@@ -60,14 +60,14 @@ func TestAskedPart(t *testing.T) {
 			name, value, _ := strings.Cut(v, "=")
 			env[name] = value
 		}
-		p, doubt, err := findShard(value("part", tt.partition, nil), func(name string) (string, bool) { v, ok := env[name]; return v, ok })
+		p, doubt, err := FindShard(value("part", tt.partition, nil), func(name string) (string, bool) { v, ok := env[name]; return v, ok })
 		switch {
 		case tt.err != "":
 			if err == nil || !strings.Contains(err.Error(), tt.err) {
 				t.Errorf("%s %s: error %v, want %s", tt.env, tt.partition, err, tt.err)
 			}
-		case err != nil || p.n != tt.n || p.of != tt.of || (doubt != "") != (tt.doubt != "") || !strings.Contains(doubt, tt.doubt):
-			t.Errorf("%s %s: part %d of %d, %q, %v; want %d of %d, %q", tt.env, tt.partition, p.n, p.of, doubt, err, tt.n, tt.of, tt.doubt)
+		case err != nil || p.N != tt.n || p.Of != tt.of || (doubt != "") != (tt.doubt != "") || !strings.Contains(doubt, tt.doubt):
+			t.Errorf("%s %s: part %d of %d, %q, %v; want %d of %d, %q", tt.env, tt.partition, p.N, p.Of, doubt, err, tt.n, tt.of, tt.doubt)
 		}
 	}
 }

@@ -1,11 +1,9 @@
-package sweep
+package dialect
 
 import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/dstkit/dst/internal/sweep/setting"
 )
 
 func TestParseSeeds(t *testing.T) {
@@ -65,12 +63,12 @@ func TestParseSeedsErrors(t *testing.T) {
 }
 
 // value returns a setting from the text of its flag, or else from the environment.
-func value(name, text string, env map[string]string) setting.Value {
+func value(name, text string, env map[string]string) Value {
 	if text != "" {
-		return setting.Value{Text: text, Source: "-dst." + name + "=" + text, Flag: true}
+		return Value{Text: text, Source: "-dst." + name + "=" + text, Flag: true}
 	}
 	name = "DST_" + strings.ToUpper(name)
-	return setting.Value{Text: env[name], Source: name + "=" + env[name]}
+	return Value{Text: env[name], Source: name + "=" + env[name]}
 }
 
 func TestAskedSeeds(t *testing.T) {
@@ -96,7 +94,7 @@ func TestAskedSeeds(t *testing.T) {
 		{env: env{"DST_SEED": "1-2"}, err: `DST_SEED=1-2: "1-2" is not a seed`},
 		{env: env{"DST_SEEDS": "lots"}, err: `DST_SEEDS=lots: "lots" is not a number of seeds`},
 	} {
-		got, err := Requested(&setting.Settings{Seed: value("seed", tt.seed, tt.env), Seeds: value("seeds", tt.seeds, tt.env)})
+		got, _, err := Choice{Seed: value("seed", tt.seed, tt.env), Seeds: value("seeds", tt.seeds, tt.env)}.Requested()
 		if tt.err != "" {
 			if err == nil || !strings.Contains(err.Error(), tt.err) {
 				t.Errorf("%+v: got %v, error %v", tt, got, err)

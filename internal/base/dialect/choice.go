@@ -1,0 +1,63 @@
+// Package dialect parses the settings that dst test and dst hunt have in common: seeds, shards and
+// the names of environment variables.
+package dialect
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+)
+
+// A Value is the text of one setting.
+type Value struct {
+	Text   string
+	Source string // for errors: "-dst.seed=7" or "DST_SEED=7"
+	Flag   bool   // it is from the command line
+}
+
+// A Choice holds the settings that select seeds.
+type Choice struct {
+	Seed, Seeds, Part Value
+}
+
+// OneSeed reports whether -dst.seed or its variable selects the seeds.
+func (c Choice) OneSeed() bool { return c.Seed.Flag || c.Seed.Text != "" && !c.Seeds.Flag }
+
+// Requested returns the seeds that the user requested, or nil. A flag overrides the environment,
+// and one seed overrides several. Doubt says why the user may have meant other seeds.
+func (c Choice) Requested() (seeds Seeds, doubt string, err error) {
+	if c.OneSeed() {
+		text, source := c.Seed.Text, c.Seed.Source
+		if text == "" {
+			return nil, "", fmt.Errorf("%s: no seed is given; write -dst.seed=42", source)
+		}
+		n, err := ParseSeed(text)
+		if err != nil {
+			return nil, "", fmt.Errorf("%s: %w", source, err)
+		}
+		return Seeds{{n, n}}, "", nil
+	}
+	text, source := c.Seeds.Text, c.Seeds.Source
+	switch {
+	case text == "" && c.Seeds.Flag:
+		return nil, "", fmt.Errorf("%s: no seeds are given; %s", source, seedsHelp)
+	case text == "":
+		return nil, "", nil
+	case text == "kept":
+		return Seeds{}, "", nil // they run in any case
+	}
+	grouped, joined := thousands.MatchString(text), strings.ReplaceAll(text, ",", "")
+	if grouped && strings.Contains(text, ",0") {
+		return nil, "", fmt.Errorf("%s: expected numbers without thousands separators, since commas separate seeds; write %s", source, joined)
+	}
+	if seeds, err = parseSeeds(text); err != nil {
+		return nil, "", fmt.Errorf("%s: %w", source, err)
+	}
+	if grouped {
+		doubt = fmt.Sprintf("%s is a list of %d seeds; if the commas are thousands separators, write %s", source, seeds.Len(), joined)
+	}
+	return seeds, doubt, nil
+}
+
+// thousands matches a count or a range in which the commas could be thousands separators.
+var thousands = regexp.MustCompile(`(^|-)[1-9]\d{0,2}(,\d{2,3})*,\d{3}($|-)`)
