@@ -44,6 +44,7 @@
 //	-dst.seeds=100     DST_SEEDS=100      the first hundred
 //	-dst.seeds=5-900   DST_SEEDS=5-900    from 5 to 900
 //	-dst.seeds=1,7,9   DST_SEEDS=1-3,9    these
+//	-dst.from=new      DST_FROM=new       count from a seed that no earlier run had, or from a given one
 //	-dst.check         DST_CHECK=1        each twice, comparing the runs ([Twice])
 //	-dst.workers=4     DST_WORKERS=4      use this many processes (default: one for each core)
 //	-dst.part=3/8      DST_PART=3/8       run the third of eight shards

@@ -9,12 +9,11 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
-	"time"
 
-	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/hunt"
 )
@@ -24,10 +23,12 @@ random numbers and the start time. Hunt lists the tests that fail under some see
 diagnosis and a command that reproduces the failure. The module need not depend on dst.
 Add a version to download and test another module: dst hunt golang.org/x/sync/...@latest.
 
-	-seeds=100      run each test under this many seeds
+	-seeds=100      run each test under this many seeds; also a range or list: 5-900, 1,7,9
+	-from=new       count the seeds from one that no earlier run had, or from a given one
+	-part=3/8       run shard 3 of 8 of the seeds, or with -faults, of the fault points
 	-time=5m        stop after this long, not counting builds; Ctrl-C prints the results so far.
 	                Without -time and -seeds, a hunt goes on until each test has had 3 seeds
-	-stalls=200ms   change the bound on stalls of goroutines; 0 disables them (or DST_STALLS).
+	-stalls=200ms   change the bound on stalls of goroutines; 0 disables them.
 	                By default it is 50ms, and some seeds try 250ms to find timing-sensitive tests
 	-env=NAME=VALUE set a variable for the tests, which inherit none; -env=NAME passes on its value
 	-with=LIST      run postgres, mysql or redis at the tests' localhost, or start a main package first
@@ -43,6 +44,9 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	-junit=FILE     write a JUnit XML report
 	-baseline=FILE  treat the findings in FILE as known, so they do not affect the exit status
 	-accept         add the findings to the baseline
+
+As in dst test, -seed, -seeds, -from, -part, -time and -stalls can also be written as -dst.seeds=100
+or set as DST_SEEDS=100. After the packages, write -dst.from and -dst.part.
 
 Tests that use testcontainers-go or dockertest need no flag. In a value of -with, words after the
 list are options of its last server, or arguments of its last package:
@@ -61,81 +65,93 @@ The exit status is 0 if the tests ran and nothing new was found, 1 if a test is 
 the order, has a data race or shows a mishandled error, 2 for a usage error, and 3 if the hunt is
 incomplete: for example, a package does not build, no test ran, or a test fails under every seed.`
 
-func runHunt(args []string, stdout, stderr io.Writer) error {
-	flags := flag.NewFlagSet("hunt", flag.ContinueOnError)
-	flags.SetOutput(io.Discard)
-	s := hunt.Settings{Command: gocmd.Command("hunt"), Progress: stderr}
-	flags.Uint64Var(&s.Seeds, "seeds", 100, "")
-	flags.DurationVar(&s.Time, "time", 5*time.Minute, "")
+// huntOptions are the settings of a hunt, and what to do with its result.
+type huntOptions struct {
+	hunt.Settings
+	json         bool
+	sarif, junit string
+	replay       bool // print one run, of -seed or -fault
+}
+
+// flags returns the hunt's own flags, except for some short spellings of the shared ones.
+func (o *huntOptions) flags(except ...string) *flag.FlagSet {
+	flags := new(flag.FlagSet)
+	defineShared(flags, except...)
 	flags.Func("env", "", func(v string) error {
-		s.Env = append(s.Env, v)
+		o.Env = append(o.Env, v)
 		return checkVariable(v)
 	})
-	flags.Var(&s.With, "with", "")
-	flags.Func("stalls", "", func(value string) (err error) {
-		s.Stalls, err = parseStalls(value)
-		return err
-	})
-	flags.StringVar(&s.Focus, "focus", "", "")
+	flags.Var(&o.With, "with", "")
+	flags.StringVar(&o.Focus, "focus", "", "")
 	flags.BoolFunc("shuffle", "", func(value string) (err error) {
 		if value != "on" && value != "off" { // those of go test: every hunt tries several orders
-			s.Shuffle, err = strconv.ParseBool(value)
+			o.Shuffle, err = strconv.ParseBool(value)
 		}
 		return err
 	})
-	flags.BoolVar(&s.Faults, "faults", false, "")
-	flags.Var(&s.Fault, "fault", "")
-	seed := flags.Uint64("seed", 0, "")
-	asJSON := flags.Bool("json", false, "")
-	sarif := flags.String("sarif", "", "")
-	junit := flags.String("junit", "", "")
-	flags.StringVar(&s.Baseline, "baseline", "", "")
-	flags.BoolVar(&s.Accept, "accept", false, "")
+	flags.BoolVar(&o.Faults, "faults", false, "")
+	flags.Var(&o.Fault, "fault", "")
+	flags.BoolVar(&o.json, "json", false, "")
+	flags.StringVar(&o.sarif, "sarif", "", "")
+	flags.StringVar(&o.junit, "junit", "", "")
+	flags.StringVar(&o.Baseline, "baseline", "", "")
+	flags.BoolVar(&o.Accept, "accept", false, "")
+	return flags
+}
+
+// parse sets the options from the arguments and the environment.
+func (o *huntOptions) parse(args []string) error {
+	flags := o.flags()
 	line, err := gocmd.Syntax{Verb: "test", Own: flags, Mixed: true}.Parse(args)
-	s.Flags, s.Patterns, s.Args = line.Flags(), line.Packages(), line.Args()
-	if err = cmp.Or(err, setFlags(flags, line), hunt.CheckFlags(s.Flags), changeDir(s.Flags.Value("C"))); err != nil {
+	if leading := line.Leading(); len(line.Packages()) > 0 { // after them, -part and -from are the tests' flags
+		line, err = gocmd.Syntax{Verb: "test", Own: o.flags("part", "from"), Mixed: true}.Parse(args[leading.Len():])
+		line = slices.Concat(leading, line)
+	}
+	o.Flags, o.Patterns, o.Args = line.Flags(), line.Packages(), line.Args()
+	if err = cmp.Or(err, setFlags(flags, line), hunt.CheckFlags(o.Flags), changeDir(o.Flags.Value("C"))); err != nil {
+		return err
+	}
+	if len(o.Patterns) == 0 {
+		o.Patterns = []string{"."}
+	}
+	oneFault, reports := line.Own().Has("fault"), o.json || o.sarif != "" || o.junit != "" || o.Accept
+	o.Faults = o.Faults || oneFault
+	c, err := o.readShared(line.Own(), reports || o.Baseline != "")
+	switch o.replay = oneFault || c.has("seed"); {
+	case err != nil:
+		return err
+	case o.Faults && (c.has("seeds") || c.has("seed") || c.has("from") || c.has("stalls") || o.Shuffle || o.Focus != ""):
+		return errors.New("runs with faults have one seed and no stalls, so -seeds, -seed, -from, -stalls, -shuffle and -focus do not apply; -time sets their budget")
+	case oneFault && reports:
+		return errors.New("-fault prints one run as text, so it cannot be used with -json, -sarif, -junit or -accept; for all faults, use -faults")
+	case o.Accept && o.Baseline == "":
+		return errors.New("-accept needs -baseline=FILE, to which it writes")
+	case o.Shuffle && !c.has("seed"):
+		return errors.New("-shuffle needs -seed; without -seed, every hunt tries several orders")
+	case o.Focus != "" && !c.has("seed"):
+		return errors.New("-focus needs -seed; to select subtests, use -run")
+	case c.has("seed") && reports:
+		return errors.New("-seed prints one run as text, so it cannot be used with -json, -sarif, -junit or -accept; for a number of seeds, use -seeds")
+	}
+	return o.applyShared(c)
+}
+
+func runHunt(args []string, stdout, stderr io.Writer) error {
+	o := huntOptions{Settings: hunt.Settings{Command: gocmd.Command("hunt"), Progress: stderr}}
+	if err := o.parse(args); err != nil {
 		return gocmd.UsageError(fmt.Sprintf("hunt: %v; see dst help hunt", err))
 	}
-	if value := strings.TrimSpace(os.Getenv("DST_STALLS")); value != "" && !s.Stalls.Set {
-		if s.Stalls, err = parseStalls(value); err != nil {
-			return gocmd.UsageError(fmt.Sprintf("hunt: invalid value %q for DST_STALLS: %v", value, err))
-		}
-	}
-	if len(s.Patterns) == 0 {
-		s.Patterns = []string{"."}
-	}
-	given := map[string]bool{}
-	flags.Visit(func(f *flag.Flag) { given[f.Name] = true })
-	s.Budget, s.Default = given["time"] && !given["seeds"], !given["time"] && !given["seeds"]
-	if s.Faults = s.Faults || given["fault"]; s.Faults {
-		s.Seeds, s.Stalls, s.Budget, s.Default = 1, trial.StallsUpTo(0), false, false
-	}
-	switch {
-	case s.Faults && (given["seeds"] || given["seed"] || given["stalls"] || s.Shuffle || s.Focus != ""):
-		return gocmd.UsageError("hunt: runs with faults have one seed and no stalls, so -seeds, -seed, -stalls, -shuffle and -focus do not apply; -time sets their budget")
-	case given["fault"] && (*asJSON || *sarif != "" || *junit != "" || s.Accept):
-		return gocmd.UsageError("hunt: -fault prints one run as text, so it cannot be used with -json, -sarif, -junit or -accept; for all faults, use -faults")
-	case s.Seeds == 0 || s.Time <= 0:
-		return gocmd.UsageError("hunt: expected -seeds and -time above 0")
-	case s.Accept && s.Baseline == "":
-		return gocmd.UsageError("hunt: -accept needs -baseline=FILE, to which it writes")
-	case s.Shuffle && !given["seed"]:
-		return gocmd.UsageError("hunt: -shuffle needs -seed; without -seed, every hunt tries several orders")
-	case s.Focus != "" && !given["seed"]:
-		return gocmd.UsageError("hunt: -focus needs -seed; to select subtests, use -run")
-	case given["seed"] && (*asJSON || *sarif != "" || *junit != "" || s.Accept):
-		return gocmd.UsageError("hunt: -seed prints one run as text, so it cannot be used with -json, -sarif, -junit or -accept; for a number of seeds, use -seeds")
-	}
+	printNotices(stderr, o.Notices)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second signal ends the process
-	if given["seed"] || given["fault"] {
-		status, err := hunt.Replay(ctx, s, *seed, stdout)
+	if o.replay {
+		status, err := hunt.Replay(ctx, o.Settings, stdout)
 		return huntExit(status, err, stderr)
 	}
-	r := hunt.Run(ctx, s)
-	err = writeReports(r.CI(), *junit, *sarif)
-	if *asJSON {
+	r := hunt.Run(ctx, o.Settings)
+	err := writeReports(r.CI(), o.junit, o.sarif)
+	if o.json {
 		err = errors.Join(err, gocmd.PrintJSON(stdout, r))
 	} else {
 		err = errors.Join(err, r.Print(stdout))
@@ -155,14 +171,6 @@ func setFlags(flags *flag.FlagSet, line gocmd.Line) error {
 		}
 	}
 	return nil
-}
-
-func parseStalls(value string) (trial.Stalls, error) {
-	bound, err := trial.ParseMaxStall(value)
-	if err != nil || bound < 0 {
-		return trial.Stalls{}, errors.New("expected a duration such as 200ms, 0 for no stalls, or 1 for the default")
-	}
-	return trial.StallsUpTo(bound), nil
 }
 
 // checkVariable checks a value of -env.

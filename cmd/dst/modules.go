@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -65,7 +66,9 @@ func testModules(args []string, stderr io.Writer) error {
 	return status
 }
 
-func isToolkitFlag(f gocmd.Flag) bool { return strings.HasPrefix(f.Name, "dst.") }
+func isToolkitFlag(f gocmd.Flag) bool {
+	return strings.HasPrefix(f.Name, "dst.") || slices.Contains(dialect.Shared, f.Name)
+}
 
 // groupPackages returns the packages by the directory in which to test them: the root of a separate
 // test module, or the working directory dir, which lies in the module whose root is current.

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"flag"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
@@ -15,8 +17,12 @@ import (
 
 // runTest runs go test, and writes the reports that -junit and -sarif request.
 func runTest(args []string, stderr io.Writer) error {
-	files, args := cutReportFlags(args)
-	if len(files) == 0 {
+	own, args := cutOwnFlags(args)
+	printNotices(stderr, dialect.Unread(os.Environ(), dialect.TestSettings))
+	if err := exportShared(own); err != nil {
+		return gocmd.UsageError(fmt.Sprintf("test: %v; see dst help test", err))
+	}
+	if !own.Has("junit", "sarif") {
 		return testModules(args, stderr)
 	}
 	if line, _ := (gocmd.Syntax{Verb: "test"}).Parse(args); os.Getenv("DST_JSON") != "" || line.BinaryFlags().Has("dst.json") {
@@ -32,7 +38,7 @@ func runTest(args []string, stderr io.Writer) error {
 	}
 	defer func() { _, _ = stream.Close(), os.Remove(stream.Name()) }() // a leftover is harmless
 	write := func(status error) error {
-		return writeReports(ci.Sweeps(stream, sarif.Repository(dir), status), files.Value("junit"), files.Value("sarif"))
+		return writeReports(ci.Sweeps(stream, sarif.Repository(dir), status), own.Value("junit"), own.Value("sarif"))
 	}
 	// Writing first ensures that an earlier run's reports do not survive if this process is killed.
 	path, err := filepath.Abs(stream.Name())
@@ -44,10 +50,35 @@ func runTest(args []string, stderr io.Writer) error {
 	return cmp.Or(write(status), status)
 }
 
-// cutReportFlags removes -junit and -sarif where they precede a package. Anywhere else they may
-// belong to the test binary.
-func cutReportFlags(args []string) (files gocmd.Flags, rest []string) {
+// exportShared passes shared flags on as variables, which packages that do not import dst ignore.
+func exportShared(flags gocmd.Flags) error {
+	c, err := sharedFlags(flags)
+	if err != nil {
+		return err
+	}
+	if _, err := c.choice().Move(dialect.Count(1)); err != nil {
+		return err
+	}
+	// As variables, the flags would not override these.
+	if c.has("seeds") {
+		err = errors.Join(os.Unsetenv("DST_SEED"), err)
+		if !dialect.IsCount(c["seeds"].Text) {
+			err = errors.Join(os.Unsetenv("DST_FROM"), err)
+		}
+	}
+	for _, name := range dialect.Shared {
+		if c.has(name) {
+			err = errors.Join(os.Setenv(dialect.Variable(name), c[name].Text), err)
+		}
+	}
+	return err
+}
+
+// cutOwnFlags removes -junit, -sarif and the shared flags where they precede a package. Anywhere else
+// they may belong to the test binary.
+func cutOwnFlags(args []string) (flags gocmd.Flags, rest []string) {
 	own := new(flag.FlagSet)
+	defineShared(own)
 	own.String("junit", "", "")
 	own.String("sarif", "", "")
 	line, _ := gocmd.Syntax{Verb: "test", Own: own}.Parse(args) // the caller parses the rest

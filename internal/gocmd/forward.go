@@ -61,7 +61,7 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 
 // withoutDefaultTimeout keeps go test's ten minutes from ending the sweeps of -dst.time.
 func withoutDefaultTimeout(line Line, inherited Flags) Line {
-	if timed := os.Getenv("DST_TIME") != "" || line.BinaryFlags().Has("dst.time"); !timed || inherited.Has("timeout") {
+	if timed := os.Getenv("DST_TIME") != "" || line.BinaryFlags().Has("dst.time", "time"); !timed || inherited.Has("timeout") {
 		return line
 	}
 	return line.prepend("-timeout=0")

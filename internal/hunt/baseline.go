@@ -95,17 +95,21 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 			warnings = append(warnings, warning)
 		}
 	}
+	if r.settings.Shard.Divided() { // it cannot upgrade entries
+		return nil
+	}
 	return warnings
 }
 
 // accept adds the findings to the file. They take the place of their older entries, so that
-// they stay next to the user's comments.
+// they stay next to the user's comments. A shard replaces nothing, since the older entries may also
+// cover the findings of other shards.
 func (b *baseline) accept(r *Result) error {
 	lines := slices.Clone(b.lines)
 	index := func(entry string) int {
 		return slices.IndexFunc(lines, func(line string) bool { return canonical(line) == entry })
 	}
-	upgraded, outdated := map[string]bool{}, r.outdated()
+	upgraded, outdated, shard := map[string]bool{}, r.outdated(), r.settings.Shard.Divided()
 	for _, f := range r.findings() {
 		old := canonical(f.ID)
 		upgraded[old] = true
@@ -114,7 +118,7 @@ func (b *baseline) accept(r *Result) error {
 			for _, e := range outdated[w] {
 				upgraded[e], at = true, max(at, index(e))
 			}
-			if index(w.Entry) >= 0 {
+			if index(w.Entry) >= 0 || shard && slices.ContainsFunc(outdated[w], func(e string) bool { return index(e) >= 0 }) {
 				continue
 			}
 			if at < 0 {
@@ -123,7 +127,9 @@ func (b *baseline) accept(r *Result) error {
 			lines = slices.Insert(lines, at, w.Entry)
 		}
 	}
-	lines = slices.DeleteFunc(lines, func(line string) bool { return upgraded[canonical(line)] })
+	if !shard {
+		lines = slices.DeleteFunc(lines, func(line string) bool { return upgraded[canonical(line)] })
+	}
 	version := baselineVersion - 1
 	if slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(canonical(line), faultRule+" ") }) {
 		version = baselineVersion

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/hunt/onefault"
 )
@@ -85,7 +86,7 @@ func TestFlakyEntryCoversFewSeeds(t *testing.T) {
 			t.Fatal(err)
 		}
 		test := tested("TestOld", "fffff", 11, "unlucky")
-		test.pkg.settings.Seeds = seeds
+		test.pkg.settings.Seeds = dialect.Count(seeds)
 		if r := judge(recordOf(test), b); r.Simulated[0].Known != want {
 			t.Errorf("after 5 of %d seeds: known is %t, want %t", seeds, !want, want)
 		}
@@ -153,5 +154,28 @@ func testReleased(t *testing.T, name string, faults []sighting) {
 	}
 	if err := b.accept(r); err != nil || contents(t, path) != released {
 		t.Errorf("got %v and\n%swant -accept to leave the file unchanged", err, contents(t, path))
+	}
+}
+
+// A flaky test may fail under all seeds of a shard. Its entry still applies, and -accept keeps it.
+func TestShardKeepsEntries(t *testing.T) {
+	b, err := readBaseline("testdata/baseline/v2.txt", false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	b.path = filepath.Join(t.TempDir(), "baseline.txt")
+	test := tested("TestOld", "fffff", 11, "unlucky")
+	rec := recordOf(test)
+	rec.settings = Settings{Seeds: dialect.Count(5), Shard: dialect.Shard{N: 1, Of: 20}}
+	test.pkg.settings = rec.settings
+	if r := judge(rec, b); !r.Simulated[0].Known || len(r.warnings) > 0 {
+		t.Errorf("known is %t, with the warnings %q; want a known finding and none", r.Simulated[0].Known, r.warnings)
+	}
+	before := slices.Clone(b.lines)
+	if err := b.accept(judge(rec, nil)); err != nil {
+		t.Fatal(err)
+	}
+	if !slices.Equal(b.lines, before) {
+		t.Errorf("-accept has changed %q to %q", before, b.lines)
 	}
 }

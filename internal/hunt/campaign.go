@@ -31,6 +31,7 @@ type campaign struct {
 type faultRecord struct {
 	totals   FaultTotals
 	subjects int
+	planned  int // points of all shards
 	findings []*ci.Finding
 	doubts   []doubt
 	helpers  []string // files of test helpers, whose calls got no faults
@@ -50,7 +51,8 @@ func huntFaults(ctx context.Context, timed timeout, settings Settings, all []*su
 	for _, s := range c.subjects {
 		rules = append(rules, s.rules)
 	}
-	c.targets = onefault.Plan(rules)
+	plan := onefault.Plan(rules)
+	c.targets = slices.DeleteFunc(slices.Clone(plan), func(t onefault.Target) bool { return !settings.Shard.Has(t.Chain) })
 	c.results, c.totals.Points = make([]verdict, len(c.targets)), len(c.targets)
 	for _, t := range c.targets {
 		if t.First {
@@ -67,7 +69,7 @@ func huntFaults(ctx context.Context, timed timeout, settings Settings, all []*su
 	for _, v := range c.results {
 		total.sightings, total.doubts = append(total.sightings, v.sightings...), append(total.doubts, v.doubts...)
 	}
-	rec := &faultRecord{totals: c.totals, subjects: len(all), findings: faultFindings(ctx, total.sightings), doubts: total.doubts}
+	rec := &faultRecord{totals: c.totals, subjects: len(all), planned: len(plan), findings: faultFindings(ctx, total.sightings), doubts: total.doubts}
 	rec.totals.LeftOut, rec.helpers = onefault.LeftOut(rules)
 	return rec
 }
@@ -90,7 +92,7 @@ func (r *Result) judgeFaults() {
 	}
 	if t := rec.totals; t.ChainsTried < t.Chains && !r.interrupted {
 		r.omit(ci.Omission{Reason: ci.Unfinished, Message: fmt.Sprintf("%s got no fault: %s", text.Count(t.Chains-t.ChainsTried, "call chain"), outOfTime)})
-	} else if t.Points == 0 && rec.subjects > 0 {
+	} else if rec.planned == 0 && rec.subjects > 0 {
 		r.omit(ci.Omission{Reason: ci.NoPoints, Message: "expected tests in which non-test code uses files or TCP connections, found none"})
 	}
 }

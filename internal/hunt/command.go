@@ -71,7 +71,7 @@ func (p *pkg) plainShuffle(req wire.Request, seed uint64) string {
 // It includes what the environment contributes to the build, so that it works in another shell.
 func (p *pkg) command(env []string, program string, req wire.Request, own []string) string {
 	var words, args []string
-	for _, v := range slices.Concat(inherited("CGO_ENABLED", "GOEXPERIMENT", "GOWORK", "DST_LIMITS"), env) {
+	for _, v := range slices.Concat(inherited("CGO_ENABLED", "GOEXPERIMENT", "GOWORK", "DST_LIMITS"), []string{"DST_SCHEDULE=" + p.settings.Schedule}, env) {
 		if name, value, _ := strings.Cut(v, "="); value != "" {
 			words = append(words, rerun.Word(name)+"="+rerun.Word(value))
 		}

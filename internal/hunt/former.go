@@ -27,7 +27,7 @@ func (c *tally) formerEntries(kind string, f *ci.Finding) []string {
 	if c.test.passed == 0 {
 		entries = append(entries, entry("simulated", &c.Occurrence, f))
 	}
-	if c.always && c.test.ran < c.test.pkg.settings.Seeds { // more seeds might have shown it to be flaky
+	if s := c.test.pkg.settings; c.always && (c.test.ran < s.Seeds.Len() || s.Shard.Divided()) { // more seeds might have shown it to be flaky
 		entries = append(entries, entry("flaky", &c.Occurrence, f))
 	}
 	return entries

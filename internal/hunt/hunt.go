@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"io"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -22,7 +24,9 @@ type Settings struct {
 	Args     []string      // for the test binaries
 	Env      []string      // for the tests: NAME=value, or NAME for the value in this process
 	With     With          // what runs beside the tests
-	Seeds    uint64        // of each test, at most
+	Seeds    dialect.Seeds // of each test, as far as Time allows; with a Shard, its share
+	Shard    dialect.Shard // with Faults, it divides the fault points
+	Schedule string        // the strategy of all seeds, or "" for each seed's own
 	Time     time.Duration // for all that is not building
 	Budget   bool          // the user chose Time but not Seeds, so a test that it cuts short after its first seeds is complete
 	Default  bool          // the user chose neither, so every test gets the fewest seeds, and is then complete
@@ -34,6 +38,7 @@ type Settings struct {
 	Faults   bool          // run each test under one seed, and then with one fault at a time
 	Fault    wire.Fault    // Replay injects this fault, unless it is zero
 	Command  string        // how the user called for the hunt, without flags
+	Notices  []string      // about these settings, which the caller has printed
 	Progress io.Writer
 }
 
@@ -45,6 +50,9 @@ const (
 
 // flexible reports whether the user has left the number of seeds to the hunt.
 func (s Settings) flexible() bool { return s.Budget || s.Default }
+
+// idle reports whether the other shards have all the seeds.
+func (s Settings) idle() bool { return s.Shard.Divided() && len(s.Seeds) == 0 }
 
 // enough reports whether a test that ran out of time is complete.
 func (s Settings) enough(t *Test) bool {
@@ -72,11 +80,14 @@ func Run(ctx context.Context, s Settings) *Result {
 	rec, b := record{settings: s}, new(builder)
 	defer b.close()
 	known, err := readBaseline(s.Baseline, s.Accept)
-	if err == nil {
+	if err == nil && !s.idle() {
 		rec.packages, err = b.open(s)
 	}
-	if err == nil {
+	if err == nil && !s.idle() {
 		err = rec.collect(ctx, b)
+	}
+	if err == nil && s.Accept { // another shard may have added to the file since
+		known, err = readBaseline(s.Baseline, true)
 	}
 	if err == nil && s.Accept {
 		err = known.accept(judge(rec, nil))
@@ -85,7 +96,7 @@ func Run(ctx context.Context, s Settings) *Result {
 	r := judge(rec, known)
 	r.warnOfVariables()
 	r.adviseServers()
-	r.Notices = r.warnings
+	r.Notices = slices.Concat(s.Notices, r.warnings)
 	return r
 }
 

@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"errors"
+	"math"
 	"slices"
 	"time"
 
@@ -97,6 +98,14 @@ func (g *group) due(candidates []*Test, s Settings, left time.Duration) uint64 {
 // owed reports whether the group's next order runs even after the time is up.
 func (g *group) owed(s Settings) bool { return s.Default && g.ran == 0 }
 
+// seed returns the seed of an order, counted from 0. Orders start at the hunt's first seed, so that
+// shards and new seeds have new orders too. Seed 0 cannot be requested as an order, and
+// go test -shuffle takes an int64.
+func (g *group) seed(order uint64) uint64 {
+	first, _ := g.pkg.settings.Seeds.At(0)
+	return min(max(first, 1), math.MaxInt64-orders-confirmations) + order
+}
+
 // request returns the request to run the group in the order of one seed, or with 0, of each seed.
 // It has no stalls, whose failures would be mistaken for effects of the order.
 func (g *group) request(order uint64) wire.Request {
@@ -112,7 +121,7 @@ func (g *group) job(ctx, running, timed context.Context, to uint64) job {
 	}
 	g.busy = true
 	return func() func() {
-		b := g.pkg.runBatch(running, g.request(0), g.ran+1, to, allow(limit*time.Duration(to-g.ran)))
+		b := g.pkg.runBatch(running, g.request(0), g.seed(g.ran), g.seed(to-1), allow(limit*time.Duration(to-g.ran)))
 		for _, s := range b.seeds {
 			if s.failure != nil {
 				b.err = errors.Join(b.err, g.addFailure(ctx, timed, s, limit))
@@ -133,7 +142,7 @@ func (g *group) addFailure(ctx, timed context.Context, s *seed, limit time.Durat
 	}
 	again := g.pkg.runBatch(ctx, g.request(0), s.number, s.number, allow(limit))
 	reproduced := again.err == nil && again.seeds[0].failure != nil && cause(again.seeds[0].failure) == cause(s.failure)
-	others, err := g.pkg.run(timed, g.request(s.number), orders+1, orders+confirmations)
+	others, err := g.pkg.run(timed, g.request(s.number), g.seed(orders), g.seed(orders+confirmations-1))
 	always := slices.DeleteFunc(s.failedTests(), func(name string) bool {
 		return err != nil || slices.ContainsFunc(others, func(o *seed) bool { return !slices.Contains(o.failedTests(), name) })
 	})

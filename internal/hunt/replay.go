@@ -6,17 +6,21 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
 )
 
-// Replay runs the selected tests under one seed, and prints their output and the report of each
+// ReplaySettings are the settings of dst test whose variables [Replay] passes on. They do not change
+// the outcome.
+var ReplaySettings = []string{"events", "pcap", "shrink"}
+
+// Replay runs the selected tests under the first seed, and prints their output and the report of each
 // failure. The error lists the work that was not done.
-func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, error) {
+func Replay(ctx context.Context, s Settings, w io.Writer) (Status, error) {
 	b := new(builder)
 	defer b.close()
 	packages, err := b.open(s)
@@ -36,7 +40,7 @@ func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, 
 			if s.Faults {
 				show = func(ctx context.Context, _ uint64, w io.Writer) (Status, error) { return t.showFault(ctx, s.Fault, w) }
 			}
-			status, err := show(ctx, seed, w)
+			status, err := show(ctx, s.Seeds[0].Lo, w)
 			if ctx.Err() != nil {
 				return Incomplete, errors.New("interrupted")
 			}
@@ -64,8 +68,8 @@ func Replay(ctx context.Context, s Settings, seed uint64, w io.Writer) (Status, 
 // show replays one test. A test that is skipped is incomplete.
 func (t *Test) show(ctx context.Context, seed uint64, w io.Writer) (Status, error) {
 	env := []string{fmt.Sprintf("DST_SEED=%d", seed), "DST_V=2"}
-	for _, name := range []string{"DST_EVENTS", "DST_PCAP", "DST_SHRINK"} { // they do not change the outcome
-		env = append(env, name+"="+os.Getenv(name))
+	for _, name := range ReplaySettings {
+		env = append(env, inherited(dialect.Variable(name))...)
 	}
 	req := t.request()
 	req.Shuffle, req.Focus = t.pkg.settings.Shuffle, t.pkg.settings.Focus

@@ -108,8 +108,9 @@ func (r *Result) checkComplete(t *Test) bool {
 	}
 	o := ci.Omission{Reason: ci.Unfinished, Package: t.pkg.ImportPath, Test: t.name, Message: cmp.Or(t.lost, outOfTime) + ", after " + text.Count(t.ran, "seed")}
 	if t.lost == "" && t.stuck() {
+		next, _ := r.settings.Seeds.At(t.ran)
 		o.Message += fmt.Sprintf("; seed %d was still running after %v, much longer than the others, and may never end\nrerun: %s",
-			t.ran+1, t.overrun.Round(time.Second), t.pkg.rerun(t.request(), t.ran+1))
+			next, t.overrun.Round(time.Second), t.pkg.rerun(t.request(), next))
 	}
 	r.Unended = append(r.Unended, o.String())
 	if t.lost == "" && !t.stuck() {

@@ -48,7 +48,8 @@ func (p *pkg) run(ctx context.Context, req wire.Request, from, to uint64, env ..
 // runBatch is like run, within an allowance unless that is nil. After a seed that ends the test
 // binary, a new process continues.
 func (p *pkg) runBatch(ctx context.Context, req wire.Request, from, to uint64, a *allowance, env ...string) (b batch) {
-	for next := from; next <= to; {
+	unfinished := func() bool { return uint64(len(b.seeds)) <= to-from } // to may be the largest seed
+	for next := from; unfinished(); {
 		proc := p.execWithin(ctx, a, req, nil, append([]string{fmt.Sprintf("DST_SEEDS=%d-%d", next, to), "DST_SHRINK=0", "TMPDIR=" + p.temp}, env...)...)
 		b.cpu, b.overrun, b.loading = b.cpu+proc.cpu, b.overrun+proc.overrun, b.loading+proc.loaded
 		for _, s := range proc.seeds {
@@ -58,7 +59,7 @@ func (p *pkg) runBatch(ctx context.Context, req wire.Request, from, to uint64, a
 			}
 			b.seeds, next = append(b.seeds, s), next+1
 		}
-		if proc.stopped && next <= to {
+		if proc.stopped && unfinished() {
 			b.err = context.DeadlineExceeded
 			return b
 		} else if proc.query != nil && proc.err != nil {
@@ -117,7 +118,7 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 	// The runtime and the descriptors of protocol buffers are initialized in the real process.
 	cmd.Env = slices.Concat(slices.DeleteFunc(append(os.Environ(), req.Env...), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
 		"PWD=" + p.Dir, "GOROOT=" + wire.GOROOT, wire.Variable + "=" + string(request), "DST_JSON=" + stream.Name(),
-		"DST_PART=1/1", "DST_WORKERS=0", "DST_RECORD=none", "DST_LIMITS=" + os.Getenv("DST_LIMITS"),
+		"DST_PART=1/1", "DST_WORKERS=0", "DST_RECORD=none", "DST_SCHEDULE=" + s.Schedule, "DST_LIMITS=" + os.Getenv("DST_LIMITS"),
 		installed.PathVariable + "=" + os.Getenv(installed.PathVariable),
 		`GORACE=atexit_sleep_ms=0 log_path="` + req.RaceLog + `"`,
 	}, env)

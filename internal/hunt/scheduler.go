@@ -80,7 +80,7 @@ func (c cost) stuck() bool {
 	return c.perSeed > 0 && c.overrun > max(2*shortestLimit, factor*c.perSeed)
 }
 
-// A turn runs the seeds of a test up to a number, for a limited real time.
+// A turn runs the seeds of a test up to a count, for a limited real time.
 type turn struct {
 	test  *Test
 	to    uint64
@@ -135,7 +135,7 @@ func (sc *scheduler) nextTurn(left time.Duration) (turn, bool) {
 	if t.ran > 0 && t.retry == 0 {
 		seeds = max(t.turnSeeds(s, ready, left), max(t.ran, t.owed(s))-t.ran)
 	}
-	if seeds = min(seeds, s.Seeds-t.ran); t.ran < first {
+	if seeds = min(seeds, s.Seeds.Len()-t.ran); t.ran < first {
 		seeds = min(seeds, first-t.ran)
 	}
 	limit := max(shortestLimit, min(share(left, len(ready)), s.Time/8), t.retry, margin*t.perSeed*time.Duration(seeds))
@@ -216,7 +216,7 @@ func (sc *scheduler) finishTurn(turn turn, b batch, took time.Duration) {
 		}
 		return
 	}
-	if t.ran == min(first, sc.settings.Seeds) {
+	if t.ran == min(first, sc.settings.Seeds.Len()) {
 		// A crash or an exhausted resource limit ends the process and may take gigabytes. If every
 		// seed so far has done that, more of them would only load the machine.
 		t.over = !t.survived
@@ -224,7 +224,7 @@ func (sc *scheduler) finishTurn(turn turn, b batch, took time.Duration) {
 			sc.tests = append(sc.tests, rest)
 		}
 	}
-	t.over = t.over || t.ran == sc.settings.Seeds || t.hopeless && t.ran >= first && t.spent >= brokenCost && sc.settings.flexible()
+	t.over = t.over || t.ran == sc.settings.Seeds.Len() || t.hopeless && t.ran >= first && t.spent >= brokenCost && sc.settings.flexible()
 }
 
 // A job runs on a goroutine of its own. It returns the function that applies its result.
@@ -260,9 +260,10 @@ func (sc *scheduler) nextJob(ctx, timed context.Context) job {
 	}
 	t := turn.test
 	t.busy, ctx = true, until(t.ran < t.owed(s))
+	span := s.Seeds.Slice(t.ran, turn.to)[0] // a gap in a list of seeds ends the turn
 	return func() func() {
 		start := time.Now()
-		b := t.pkg.runBatch(ctx, t.request(), t.ran+1, turn.to, allow(turn.limit))
+		b := t.pkg.runBatch(ctx, t.request(), span.Lo, span.Hi, allow(turn.limit))
 		took := time.Since(start)
 		return func() { sc.finishTurn(turn, b, took) }
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -17,7 +18,7 @@ import (
 // TestTurns plays a hunt of one minute on one core, with an endless and a slow test in front of
 // 300 fast ones.
 func TestTurns(t *testing.T) {
-	r := &scheduler{settings: Settings{Seeds: 1000, Time: time.Minute}}
+	r := &scheduler{settings: Settings{Seeds: dialect.Count(1000), Time: time.Minute}}
 	costs := append([]time.Duration{time.Hour, 3 * time.Second}, slices.Repeat([]time.Duration{5 * time.Millisecond}, 300)...)
 	for range costs {
 		r.tests = append(r.tests, new(Test))
@@ -58,7 +59,7 @@ func passing(n int) []*seed { return slices.Repeat([]*seed{{verdict: report.Pass
 // budgeted returns a hunt of one minute for n tests of one package.
 func budgeted(n int) *scheduler {
 	p := new(pkg)
-	r := &scheduler{settings: Settings{Seeds: 100, Time: time.Minute, Budget: true}, groups: []*group{{pkg: p}}}
+	r := &scheduler{settings: Settings{Seeds: dialect.Count(100), Time: time.Minute, Budget: true}, groups: []*group{{pkg: p}}}
 	for range n {
 		r.tests = append(r.tests, &Test{pkg: p})
 	}
@@ -165,7 +166,7 @@ func play(r *scheduler, costs []time.Duration) (took time.Duration) {
 // byDefault returns a hunt with the default flags for n tests of one package.
 func byDefault(n int) *scheduler {
 	r := budgeted(n)
-	r.settings = Settings{Seeds: 100, Time: 5 * time.Minute, Default: true}
+	r.settings = Settings{Seeds: dialect.Count(100), Time: 5 * time.Minute, Default: true}
 	return r
 }
 

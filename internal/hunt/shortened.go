@@ -33,7 +33,7 @@ func (r *Result) timeForAll() time.Duration {
 		if perSeed == 0 {
 			perSeed = median
 		}
-		missing := perSeed * time.Duration(r.settings.Seeds-t.ran+orders)
+		missing := perSeed * time.Duration(r.settings.Seeds.Len()-t.ran+orders)
 		sum, longest = sum+missing, max(longest, missing) // the seeds of a test run one after the other
 	}
 	all := r.took + max(longest, sum/time.Duration(runtime.GOMAXPROCS(0)))
@@ -54,7 +54,7 @@ func (r *Result) shortenedLine() string {
 	if s.most > s.fewest {
 		seeds += fmt.Sprint(" to ", s.most)
 	}
-	line := fmt.Sprintf("stopped early: %s had %s of %d seeds", text.Count(len(s.tests), "test"), seeds, r.settings.Seeds)
+	line := fmt.Sprintf("stopped early: %s had %s of %d seeds", text.Count(len(s.tests), "test"), seeds, r.settings.Seeds.Len())
 	if s.most == 0 { // nothing was measured
 		return line
 	}

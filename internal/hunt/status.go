@@ -47,7 +47,7 @@ func (r *Result) conclude() {
 			}
 		}
 	}
-	if len(r.Incomplete) == 0 && !slices.ContainsFunc(r.tests, (*Test).checked) {
+	if len(r.Incomplete) == 0 && !r.settings.idle() && !slices.ContainsFunc(r.tests, (*Test).checked) {
 		r.omit(ci.Omission{Reason: ci.NoTests, Message: r.whyNoTests()})
 	}
 	if r.Status == Clean && len(r.Incomplete) > 0 {

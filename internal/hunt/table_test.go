@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/sched"
@@ -127,7 +128,7 @@ func rows(t *testing.T, changed []string) (list [][]string) {
 
 // measure hunts in a module, and writes its row of the table.
 func measure(module, version string, row []string) error {
-	s := Settings{Patterns: []string{module + "/...@" + version}, Seeds: *seeds, Time: *spend, Budget: true, Command: "dst hunt", Progress: os.Stderr}
+	s := Settings{Patterns: []string{module + "/...@" + version}, Seeds: dialect.Count(*seeds), Time: *spend, Budget: true, Command: "dst hunt", Progress: os.Stderr}
 	b := new(builder)
 	defer b.close()
 	packages, err := b.open(s)

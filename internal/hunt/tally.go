@@ -79,7 +79,7 @@ func (t *Test) count(list *[]*tally, name string, s sample) *tally {
 
 // show makes a sample the one that the report describes.
 func (c *tally) show(s sample) {
-	c.Seed, c.Schedule, c.Failures = s.number, sched.New(s.number).Strategy(), []event.Failure{*s.Failure}
+	c.Seed, c.Schedule, c.Failures = s.number, cmp.Or(c.test.pkg.settings.Schedule, sched.New(s.number).Strategy()), []event.Failure{*s.Failure}
 	c.Rerun = c.test.pkg.rerun(c.request(s), s.number)
 }
 

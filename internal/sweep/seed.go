@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"slices"
 	"syscall"
 
 	"github.com/dstkit/dst/internal/base/dialect"
@@ -24,15 +25,24 @@ func Requested(set *setting.Settings) (Seeds, error) {
 		testbin.Notice(doubt)
 	}
 	if seeds == nil && err == nil && set.Time > 0 && !set.Verify && !set.Mutate {
-		return Seeds{{Lo: 1, Hi: timedSeeds}}, nil
+		return dialect.Count(timedSeeds), nil
 	}
 	return seeds, err
+}
+
+// Move applies -dst.from to the seeds of a test.
+func Move(seeds Seeds, set *setting.Settings) (Seeds, error) {
+	moved, err := set.Move(seeds)
+	if err == nil && !slices.Equal(moved, seeds) {
+		testbin.Notice(fmt.Sprintf("seeds start at %d (%s)", moved[0].Lo, set.From.Source))
+	}
+	return moved, err
 }
 
 // Unsharded reports whether this machine is the only one.
 func Unsharded(part dialect.Value) (bool, error) {
 	p, _, err := dialect.FindShard(part, os.LookupEnv)
-	return p.Of == 1, err
+	return !p.Divided(), err
 }
 
 // Divide returns this machine's share of the requested seeds.
@@ -51,7 +61,7 @@ func Divide(seeds Seeds, part dialect.Value) (Seeds, error) {
 	if doubt != "" {
 		testbin.Notice(doubt)
 	}
-	if p.Of > 1 {
+	if p.Divided() {
 		testbin.Notice(fmt.Sprintf("seeds %s, shard %d of %d (%s): %s\nThe other seeds run only if the other shards run the same tests. If they do not, set DST_PART=1/1.",
 			seeds, p.N, p.Of, p.Source, cmp.Or(mine.String(), "none")))
 	}

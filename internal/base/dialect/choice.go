@@ -6,7 +6,12 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
+	"time"
 )
+
+// Shared names the settings that both commands accept as -NAME, -dst.NAME and a [Variable].
+var Shared = []string{"seed", "seeds", "from", "part", "time", "stalls"}
 
 // A Value is the text of one setting.
 type Value struct {
@@ -17,7 +22,7 @@ type Value struct {
 
 // A Choice holds the settings that select seeds.
 type Choice struct {
-	Seed, Seeds, Part Value
+	Seed, Seeds, From, Part Value
 }
 
 // OneSeed reports whether -dst.seed or its variable selects the seeds.
@@ -58,6 +63,37 @@ func (c Choice) Requested() (seeds Seeds, doubt string, err error) {
 	}
 	return seeds, doubt, nil
 }
+
+// Move returns seeds that count from 1, moved so that they start where From says. Seeds that the user
+// named stay as they are, so that a rerun command works in the environment of its sweep.
+func (c Choice) Move(seeds Seeds) (Seeds, error) {
+	if c.From.Text == "" && !c.From.Flag || c.OneSeed() || len(seeds) == 0 {
+		return seeds, nil
+	}
+	if !IsCount(c.Seeds.Text) {
+		if c.Seeds.Flag && !c.From.Flag {
+			return seeds, nil
+		}
+		return nil, fmt.Errorf("%s needs a count of seeds, but %s names them; remove one of the two", c.From.Source, c.Seeds.Source)
+	}
+	first, err := ParseSeed(c.From.Text)
+	if c.From.Text == "new" {
+		first, err = newSeed(), nil
+	}
+	last := first + seeds.Len() - 1
+	if err != nil {
+		return nil, fmt.Errorf("%s: expected the first seed, or the word new", c.From.Source)
+	} else if last < first {
+		return nil, fmt.Errorf("%s: %d seeds from there go beyond the largest seed; start lower", c.From.Source, seeds.Len())
+	}
+	return Seeds{{first, last}}, nil
+}
+
+// newSeed returns a seed that no earlier run has reached, since a seed takes longer than a
+// microsecond. It is below 2^53, so programs that read JSON numbers as floats do not round it.
+//
+//dst:ignore wallclock outside of worlds
+var newSeed = sync.OnceValue(func() uint64 { return uint64(time.Now().UnixMicro()) })
 
 // thousands matches a count or a range in which the commas could be thousands separators.
 var thousands = regexp.MustCompile(`(^|-)[1-9]\d{0,2}(,\d{2,3})*,\d{3}($|-)`)

@@ -14,6 +14,9 @@ type Span struct{ Lo, Hi uint64 }
 // Seeds is a set of seeds, as disjoint spans in ascending order.
 type Seeds []Span
 
+// Count returns the seeds from 1 to n, which must be positive.
+func Count(n uint64) Seeds { return Seeds{{1, n}} }
+
 // Len returns the number of seeds.
 func (s Seeds) Len() (n uint64) {
 	for _, r := range s {
@@ -52,9 +55,9 @@ func (s Seeds) String() string {
 	return strings.Join(words, ",")
 }
 
-// maxSeeds bounds how many seeds can be asked for. Seeds are counted, never
+// MaxSeeds bounds how many seeds can be asked for. Seeds are counted, never
 // kept, so this is about what a number can hold.
-const maxSeeds = 1 << 63
+const MaxSeeds = 1 << 63
 
 const seedsHelp = "write a count such as 100 (seeds 1 to 100), a range such as 5-900, a list such as 1,7,9, or both: 1-3,9"
 
@@ -74,17 +77,17 @@ func ParseSeed(text string) (uint64, error) {
 // parseSeeds reads a set of seeds: a count, or a list of seeds and ranges. Each
 // seed comes once, in ascending order.
 func parseSeeds(text string) (Seeds, error) {
-	if !strings.ContainsAny(text, ",-") {
+	if IsCount(text) {
 		n, err := ParseSeed(text)
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("%q is not a number of seeds; %s", text, seedsHelp)
 		case n == 0:
 			return nil, fmt.Errorf("expected at least 1 seed; %s", seedsHelp)
-		case n > maxSeeds:
+		case n > MaxSeeds:
 			return nil, fmt.Errorf("%s are too many seeds, the limit is 2^63; %s", text, seedsHelp)
 		}
-		return Seeds{{1, n}}, nil
+		return Count(n), nil
 	}
 	var spans Seeds
 	for part := range strings.SplitSeq(text, ",") {
@@ -110,13 +113,16 @@ func parseSeeds(text string) (Seeds, error) {
 	var n uint64
 	for _, s := range spans {
 		d := s.Hi - s.Lo
-		if d >= maxSeeds-n {
+		if d >= MaxSeeds-n {
 			return nil, fmt.Errorf("%q are too many seeds, the limit is 2^63; %s", text, seedsHelp)
 		}
 		n += d + 1
 	}
 	return spans, nil
 }
+
+// IsCount reports whether a value of -seeds is a count, and not ranges or a list.
+func IsCount(text string) bool { return !strings.ContainsAny(text, ",-") }
 
 // union sorts spans and joins those that touch.
 func union(spans Seeds) Seeds {

@@ -33,6 +33,12 @@ type Shard struct {
 	Source string
 }
 
+// Divided reports whether there are other shards. The zero Shard has none.
+func (p Shard) Divided() bool { return p.Of > 1 }
+
+// Has reports whether a piece of work belongs to the shard, given a number that all shards agree on.
+func (p Shard) Has(hash uint64) bool { return !p.Divided() || hash%p.Of == p.N-1 }
+
 // FindShard returns this machine's shard, which is 1 of 1 if there are no others. Doubt says why
 // that may be wrong.
 func FindShard(part Value, env func(string) (string, bool)) (p Shard, doubt string, err error) {

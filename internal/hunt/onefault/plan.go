@@ -2,6 +2,8 @@ package onefault
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"time"
@@ -21,8 +23,9 @@ type Test struct {
 // A Target is a fault point of a test.
 type Target struct {
 	wire.Point
-	Test  int  // an index
-	First bool // no earlier target has the same call chain
+	Test  int    // an index
+	First bool   // no earlier target has the same call chain
+	Chain uint64 // a hash of the call chain, which is the same on all machines
 }
 
 // Faults returns the faults that fit a point. Each needs a run of its own.
@@ -85,6 +88,7 @@ func Plan(tests []Test) []Target {
 		if r.Name.Op != point.Send { // the names of files vary with each test's directory
 			c.name.Subject = ""
 		}
+		r.Chain = hash(r.Name.Op, program)
 		// A second try in the same test says less than one in another test.
 		r.repeat, r.First = chains[c]+len(tests)*uses[use{c, r.Test}], chains[c] == 0
 		if uses[use{c, r.Test}]++; uses[use{c, r.Test}] == 1 {
@@ -104,4 +108,14 @@ func Plan(tests []Test) []Target {
 		targets[i] = r.Target
 	}
 	return targets
+}
+
+// hash leaves out the names of files, which depend on the directory of the checkout.
+func hash(op point.Op, stack []event.Frame) uint64 {
+	data := []byte(op.String())
+	for _, f := range stack {
+		data = fmt.Appendf(data, " %s:%d", f.Function, f.Line)
+	}
+	sum := sha256.Sum256(data)
+	return binary.BigEndian.Uint64(sum[:])
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -37,6 +38,9 @@ func init() {
 			saved.NoticeNoTestdata()
 		})
 		_ = os.Unsetenv(rerun.Notices) // programs that the tests start print their own
+	}
+	if testing.Testing() {
+		setting.AcceptShort()
 	}
 }
 
@@ -209,9 +213,14 @@ func Fuzz(f *testing.F, sim trial.Simulation, opts Options) {
 func (h *harness) chooseSeeds() sweep.Seeds {
 	h.t.Helper()
 	seeds, err := sweep.Requested(&h.set)
-	switch h.requested = seeds != nil; {
-	case !h.requested:
-		seeds = sweep.Seeds{{Lo: 1, Hi: h.opts.Seeds}}
+	if h.requested = seeds != nil; !h.requested {
+		seeds = dialect.Count(h.opts.Seeds)
+	}
+	if err == nil && h.opts.Expect == nil { // other seeds may have no match
+		seeds, err = sweep.Move(seeds, &h.set)
+	}
+	switch {
+	case err != nil || !h.requested:
 	case h.opts.Expect == nil:
 		seeds, err = sweep.Divide(seeds, h.set.Part)
 	default: // one shard's seeds may have no match

@@ -49,6 +49,7 @@ func init() {
 	for name, usage := range map[string]string{
 		"seed":     "run only this `seed`",
 		"seeds":    "run these `seeds`: 100 (the first hundred), 5-900, 1,7,9, or kept (only saved failures)",
+		"from":     "start a count of seeds at this `seed` instead of 1; new starts at one that no earlier run had",
 		"time":     "run seeds for this `duration` in each test, and pass if none fails",
 		"known":    "set aside the seeds whose first failure matches this `regexp`",
 		"part":     "run this `shard` of the requested seeds: 3/8 is the third of eight",
@@ -68,19 +69,17 @@ func init() {
 		"points":   "report the fault points that the seeds reached, and the faults that hit each",
 		"verify":   "confirm a fix with the saved failures and enough fresh seeds",
 	} {
-		flag.Var(option{name, !strings.Contains(usage, "`")}, "dst."+name, usage+" (or "+variable(name)+")")
+		flag.Var(option{name, !strings.Contains(usage, "`")}, "dst."+name, usage+" (or "+dialect.Variable(name)+")")
 	}
 }
-
-func variable(name string) string { return "DST_" + strings.ToUpper(name) }
 
 // lookup returns a setting. A flag overrides the environment.
 func lookup(name string) dialect.Value {
 	if text, ok := flags[name]; ok {
 		return dialect.Value{Text: strings.TrimSpace(text), Source: "-dst." + name + "=" + text, Flag: true}
 	}
-	text := os.Getenv(variable(name))
-	return dialect.Value{Text: strings.TrimSpace(text), Source: variable(name) + "=" + text}
+	text := os.Getenv(dialect.Variable(name))
+	return dialect.Value{Text: strings.TrimSpace(text), Source: dialect.Variable(name) + "=" + text}
 }
 
 // Load reads and checks the settings.
@@ -88,7 +87,7 @@ func Load() (Settings, error) {
 	var err error
 	const onOrOff = "true, false or a number"
 	s := Settings{
-		Choice:   dialect.Choice{Seed: lookup("seed"), Seeds: lookup("seeds"), Part: lookup("part")},
+		Choice:   dialect.Choice{Seed: lookup("seed"), Seeds: lookup("seeds"), From: lookup("from"), Part: lookup("part")},
 		Schedule: lookup("schedule").Text, Trace: lookup("trace").Text, Pcap: lookup("pcap").Text,
 		Events: lookup("events").Text, Compare: lookup("compare").Text, JSON: lookup("json").Text,
 

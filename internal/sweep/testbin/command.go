@@ -66,7 +66,7 @@ var ownFlags = sync.OnceValue(func() (words string) {
 			define = set.BoolFunc
 		}
 		define(f.Name, "", func(value string) error {
-			if !strings.HasPrefix(f.Name, "test.") && !strings.HasPrefix(f.Name, "dst.") {
+			if !strings.HasPrefix(f.Name, "test.") && !strings.HasPrefix(f.Name, "dst.") && !setting.Owns(f) {
 				words += " " + rerun.Word("-"+f.Name+"="+value)
 			}
 			return nil

@@ -1,0 +1,74 @@
+package dialect
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+const prefix = "DST_"
+
+// Variable returns the environment variable of a setting.
+func Variable(setting string) string { return prefix + strings.ToUpper(setting) }
+
+// TestSettings names the -dst flags of a test binary.
+var TestSettings = append(strings.Fields("known workers schedule shrink stop trace pcap events compare json v check mutate points verify"), Shared...)
+
+var (
+	// general names the variables that both commands honour, and that have no flag.
+	general = strings.Fields("parts limits path cache_size")
+
+	// private names the variables that dst sets for its own processes, and that of the workflow in
+	// docs/ci.md.
+	private = strings.Fields("command executable terminal notices record work hunt hunt_programs git_url")
+)
+
+// Unread returns a warning for each DST_ variable in environ that has a value but no effect, given
+// the [TestSettings] that the command honours.
+func Unread(environ, honoured []string) (warnings []string) {
+	public := slices.Concat(TestSettings, general)
+	for _, entry := range slices.Sorted(slices.Values(environ)) {
+		name, value, _ := strings.Cut(entry, "=")
+		is := func(setting string) bool { return Variable(setting) == name }
+		switch {
+		case !strings.HasPrefix(name, prefix) || value == "" || slices.ContainsFunc(slices.Concat(honoured, general, private), is):
+		case slices.ContainsFunc(TestSettings, is):
+			warnings = append(warnings, name+" is ignored: it applies to dst test")
+		default:
+			warnings = append(warnings, fmt.Sprintf("%s is ignored: dst has no such variable%s", name, suggestion(name, public)))
+		}
+	}
+	return warnings
+}
+
+// suggestion returns a clause that names the setting of which a variable may be a misspelling, or "".
+func suggestion(name string, settings []string) string {
+	name = strings.ToLower(strings.TrimPrefix(name, prefix))
+	best := slices.MinFunc(settings, func(a, b string) int { return distance(name, a) - distance(name, b) })
+	if distance(name, best) > len(best)/3 {
+		return ""
+	}
+	return "; did you mean " + Variable(best) + "?"
+}
+
+// distance returns how many bytes must be inserted, deleted, replaced or swapped with a neighbor to
+// turn a into b.
+func distance(a, b string) int {
+	d := make([][]int, len(a)+1) // between a[:i] and b[:j]
+	for i := range d {
+		d[i] = make([]int, len(b)+1)
+		for j := range d[i] {
+			switch {
+			case i == 0 || j == 0:
+				d[i][j] = i + j
+			case a[i-1] == b[j-1]:
+				d[i][j] = d[i-1][j-1]
+			case i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]:
+				d[i][j] = 1 + min(d[i-1][j], d[i][j-1], d[i-2][j-2])
+			default:
+				d[i][j] = 1 + min(d[i-1][j], d[i][j-1], d[i-1][j-1])
+			}
+		}
+	}
+	return d[len(a)][len(b)]
+}

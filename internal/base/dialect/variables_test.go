@@ -1,0 +1,27 @@
+package dialect
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestUnread(t *testing.T) {
+	for entry, want := range map[string]string{
+		"DST_SEEDS=5":       "",
+		"DST_LIMITS=off":    "",
+		"DST_COMMAND=x":     "",
+		"DST_SEDS=":         "",
+		"ADST_SEDS=5":       "",
+		"DST_VERIFY=1":      "DST_VERIFY is ignored: it applies to dst test",
+		"DST_SEDS=5":        "DST_SEDS is ignored: dst has no such variable; did you mean DST_SEEDS?",
+		"DST_TIEM=5m":       "DST_TIEM is ignored: dst has no such variable; did you mean DST_TIME?",
+		"DST_seed=5":        "DST_seed is ignored: dst has no such variable; did you mean DST_SEED?",
+		"DST_CACHESIZE=1GB": "DST_CACHESIZE is ignored: dst has no such variable; did you mean DST_CACHE_SIZE?",
+		"DST_HOST=secret":   "DST_HOST is ignored: dst has no such variable",
+		"DST_=1":            "DST_ is ignored: dst has no such variable",
+	} {
+		if got := strings.Join(Unread([]string{entry}, Shared), "\n"); got != want {
+			t.Errorf("%s: got %q, want %q", entry, got, want)
+		}
+	}
+}

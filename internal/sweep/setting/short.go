@@ -1,0 +1,47 @@
+package setting
+
+import (
+	"flag"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/dialect"
+)
+
+// AcceptShort lets the flags of [dialect.Shared] be spelled without "dst.", unless the tests define a
+// flag of that name. It must be called before the flags are parsed.
+//
+// Tests may define flags as late as in TestMain, so the decision has to wait until parsing begins.
+// Package flag has no hook for that, so an extra first argument serves as one.
+func AcceptShort() {
+	args := os.Args
+	if len(args) < 2 || !strings.HasPrefix(args[1], "-test.") { // a test may run its binary as another program
+		return
+	}
+	given := slices.DeleteFunc(slices.Clone(dialect.Shared), func(name string) bool {
+		return !slices.ContainsFunc(args, func(arg string) bool {
+			arg, _, _ = strings.Cut(arg, "=")
+			return arg == "-"+name || arg == "--"+name
+		})
+	})
+	if len(given) == 0 {
+		return
+	}
+	const hook = "test.dstshort" // other parsers, such as pflag, skip the flags of package testing
+	flag.BoolFunc(hook, "for dst's own use", func(string) error {
+		for _, name := range given {
+			if flag.Lookup(name) == nil {
+				flag.Var(option{name: name}, name, "the same as -dst."+name)
+			}
+		}
+		return nil
+	})
+	os.Args = slices.Concat(args[:1], []string{"-" + hook}, args[1:])
+}
+
+// Owns reports whether a flag is one of dst's, in either spelling.
+func Owns(f *flag.Flag) bool {
+	_, ok := f.Value.(option)
+	return ok
+}
