@@ -11,8 +11,13 @@ import (
 
 // A Report is the output of dst hunt -json. Released fields keep their names and meaning.
 type Report struct {
+	Version    int           `json:"version"`
 	Status     Status        `json:"status"`
 	Incomplete []ci.Omission `json:"incomplete"`
+
+	Seeds string       `json:"seeds"`           // that each test was to run, as -seeds accepts them
+	Shard string       `json:"shard,omitempty"` // as -part accepts it
+	Tests []TestResult `json:"tests"`           // the selected top-level tests of the packages that were built
 
 	Flaky     []*ci.Finding `json:"flaky"`     // fail under some seeds, and again when those are run again
 	Races     []*ci.Finding `json:"races"`     // reports of the race detector
@@ -29,6 +34,30 @@ type Report struct {
 	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
 	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
 }
+
+// reportVersion changes when a field changes its meaning, but not when one is added.
+const reportVersion = 1
+
+// A TestResult is what became of a top-level test.
+type TestResult struct {
+	Package string  `json:"package"`
+	Test    string  `json:"test"`
+	Verdict Verdict `json:"verdict"`
+	Ran     uint64  `json:"ran"`    // seeds
+	Passed  uint64  `json:"passed"` // seeds, with all subtests
+}
+
+// A Verdict classifies a test, whether or not the baseline has its findings. That of a test with
+// findings other than warnings is the ID of their most serious kind, such as "flaky".
+type Verdict string
+
+// The other verdicts.
+const (
+	Passed      Verdict = "clean"
+	Skipped     Verdict = "skipped"
+	Unfinished  Verdict = "unfinished"
+	Unsupported Verdict = "unsupported" // it asked for something that is not simulated
+)
 
 // Totals count tests by what became of them.
 type Totals struct {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/report/sarif"
 )
 
 // A Result is the judgement of a record.
@@ -25,6 +26,10 @@ type Result struct {
 // changes neither argument, and reads only the source lines by which findings are named.
 func judge(rec record, known *baseline) *Result {
 	r := &Result{record: rec, origins: map[*ci.Occurrence]*tally{}}
+	r.Version, r.Seeds, r.Tests = reportVersion, rec.settings.Seeds.String(), []TestResult{}
+	if p := rec.settings.Shard; p.Divided() {
+		r.Shard = fmt.Sprintf("%d/%d", p.N, p.Of)
+	}
 	r.Incomplete, r.Totals = []ci.Omission{}, Totals{Packages: len(rec.packages), Seconds: rec.took.Seconds()}
 	for _, o := range rec.omissions {
 		r.omit(o)
@@ -42,6 +47,7 @@ func judge(rec record, known *baseline) *Result {
 	r.reportNotes()
 	r.reportUnchecked()
 	r.reportInitExits()
+	r.listTests()
 	r.conclude()
 	return r
 }
@@ -82,6 +88,39 @@ func (r *Result) judgeTests() {
 				o.Entry = entry(k.ID, o, f)
 			}
 		}
+	}
+}
+
+// listTests gives each top-level test its verdict.
+func (r *Result) listTests() {
+	type name struct{ pkg, test string }
+	verdicts := map[name]Verdict{}
+	add := func(n name, v Verdict) { verdicts[n] = cmp.Or(verdicts[n], v) }
+	for _, k := range r.kinds() {
+		for _, f := range k.Findings {
+			for _, o := range f.Tests {
+				if k.Level != sarif.Warning {
+					add(name{o.Package, o.Test}, Verdict(k.ID))
+				}
+			}
+		}
+	}
+	for _, o := range r.Incomplete {
+		if o.Reason == ci.Unsupported {
+			add(name{o.Package, o.Test}, Unsupported)
+		} else if o.Reason == ci.Unfinished {
+			add(name{o.Package, o.Test}, Unfinished)
+		}
+	}
+	for _, t := range r.tests {
+		if t.covered != nil {
+			continue
+		}
+		v := Passed
+		if t.passed == 0 {
+			v = Skipped
+		}
+		r.Tests = append(r.Tests, TestResult{t.pkg.ImportPath, t.name, cmp.Or(verdicts[name{t.pkg.ImportPath, t.name}], v), t.ran, t.passed})
 	}
 }
 

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -73,6 +74,13 @@ func TestJudge(t *testing.T) {
 	if len(r.Unended) != 1 || !strings.Contains(r.Unended[0], "TestE") || r.Totals.Clean != 0 || r.Totals.Unfinished != 1 || r.Totals.Skipped != 1 {
 		t.Errorf("not ended: %q, totals %+v", r.Unended, r.Totals)
 	}
+	want := []TestResult{
+		{"example.com/m", "TestA", "flaky", 10, 8}, {"example.com/m", "TestB", "flaky", 2, 1}, {"example.com/m", "TestC", "undecided", 2, 1},
+		{"example.com/m", "TestD", "simulated", 2, 0}, {"example.com/m", "TestE", Unfinished, 3, 3}, {"example.com/m", "TestF", Skipped, 2, 0},
+	}
+	if !slices.Equal(r.Tests, want) {
+		t.Errorf("the tests are %v, want %v", r.Tests, want)
+	}
 }
 
 func TestTimingSensitive(t *testing.T) {
@@ -90,7 +98,8 @@ func TestTimingSensitive(t *testing.T) {
 	} {
 		test := tested("TestA", tt.verdicts, 9, "timed out")
 		test.failures[0].Stall = tt.needs
-		if r := judged(test); (len(r.TimingSensitive) == 1) != tt.sensitive || (len(r.Flaky) == 0) != tt.sensitive || (r.Totals.Clean == 1) != tt.sensitive {
+		if r := judged(test); (len(r.TimingSensitive) == 1) != tt.sensitive || (len(r.Flaky) == 0) != tt.sensitive || (r.Totals.Clean == 1) != tt.sensitive ||
+			(r.Tests[0].Verdict == Passed) != tt.sensitive {
 			t.Errorf("%s: %d timing-sensitive, %d flaky, totals %+v", tt.name, len(r.TimingSensitive), len(r.Flaky), r.Totals)
 		}
 	}
