@@ -19,13 +19,15 @@ func packageOf(s customary.Server) string { return "sim" + string(s) }
 // databaseName returns the Go variable for a database of the plan. The names of hosts come from the
 // program, and may not be identifiers.
 func (t *Test) databaseName(index int) string {
-	databases := t.seen.plan.Servers
+	databases := t.seen.Plan.Servers
 	isSQL, name, n := databases[index].Kind.SQL(), "cache", 1
 	if isSQL {
 		name = "db"
 	}
 	for _, d := range databases[:index] {
-		n += count(d.Kind.SQL() == isSQL)
+		if d.Kind.SQL() == isSQL {
+			n++
+		}
 	}
 	if n > 1 {
 		return fmt.Sprint(name, n)
@@ -40,7 +42,7 @@ func schemaCopy(d service.Server) service.Copy {
 }
 
 func (t *Test) schemaCopies() (list []service.Copy) {
-	for _, d := range t.seen.plan.Servers {
+	for _, d := range t.seen.Plan.Servers {
 		if c := schemaCopy(d); c.From != "" {
 			list = append(list, c)
 		}
@@ -52,7 +54,7 @@ func (t *Test) schemaCopies() (list []service.Copy) {
 // list of their hosts.
 func (t *Test) declareDatabases() (reads, starts []string, hosts string) {
 	var names []string
-	for i, d := range t.seen.plan.Servers {
+	for i, d := range t.seen.Plan.Servers {
 		var fields []string
 		add := func(field, value string, wanted bool) {
 			if wanted {
@@ -75,7 +77,7 @@ func (t *Test) declareDatabases() (reads, starts []string, hosts string) {
 		starts = append(starts, fmt.Sprintf("%s := %s.Start(w, %q, %[2]s.Options{%[4]s})", name, pkg, d.Host, wrapList(fields)))
 		names = append(names, name+".Host")
 	}
-	for _, name := range t.seen.plan.Aliases {
+	for _, name := range t.seen.Plan.Aliases {
 		starts = append(starts, "w.Net().DNS().Add("+quote(service.AliasRecord(name))+")")
 	}
 	return reads, starts, strings.Join(names, ", ")
@@ -99,7 +101,7 @@ func wrapList(list []string) string {
 
 // connectDatabases returns the statements that lead the service to its databases.
 func (t *Test) connectDatabases() (lines []string) {
-	plan := t.seen.plan
+	plan := t.seen.Plan
 	var settings []string
 	for _, v := range plan.Variables {
 		settings = append(settings, t.settingExpr(v))
@@ -118,7 +120,7 @@ func (t *Test) connectDatabases() (lines []string) {
 // settingExpr returns the argument of Host.Env for a variable. It uses the server's own URL or DSN if
 // that means the same, so that the value follows when the user changes the options.
 func (t *Test) settingExpr(v service.Variable) string {
-	for i, d := range t.seen.plan.Servers {
+	for i, d := range t.seen.Plan.Servers {
 		a := d.Main()
 		start := quote(v.Name+"=") + "+" + t.databaseName(i)
 		switch _, parameters, _ := strings.Cut(v.Value, "?"); {
@@ -135,7 +137,7 @@ func (t *Test) settingExpr(v service.Variable) string {
 // migrateAndBoot returns the statements that run the plan's Migration and then main. The option Setup
 // would cache the result, but its program has neither the service's files nor its other servers.
 func (t *Test) migrateAndBoot(main string) []string {
-	migrate := t.mainExpr(cmp.Or(t.tool, t.target), t.place.dir, quote(t.seen.plan.Migration.Args...))
+	migrate := t.mainExpr(cmp.Or(t.tool, t.target), t.place.dir, quote(t.seen.Plan.Migration.Args...))
 	return []string{
 		"server.Do(func() {\nif err := " + migrate + "(); err != nil {\nw.Fatalf(\"migration: %v\", err)\n}\n})",
 		`w.Host("server", ` + main + ")",

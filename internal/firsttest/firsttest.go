@@ -11,9 +11,11 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/discover"
+	"github.com/dstkit/dst/internal/service/observer"
 )
 
 // Options are the user's description of a service.
@@ -31,12 +33,12 @@ type Test struct {
 	cgo     programs.CgoUse
 	runner  programs.Func // for a main package
 
-	survey *survey
+	survey *discover.Survey
 
-	seen   *observation
-	again  *observation // of the same plan under another seed, or nil
+	seen   *discover.Observation
+	again  *discover.Observation // of the same plan under another seed, or nil
 	checks []check
-	tool   *target // the program of seen.plan.Migration, if it is not the service
+	tool   *target // the program of seen.Plan.Migration, if it is not the service
 }
 
 // A check is a port that the test sends a request to.
@@ -63,7 +65,7 @@ func New(options Options, progress io.Writer) (t *Test, err error) {
 	}
 	t.chooseRunner(invocation)
 	sources, _ := programs.FindSources(invocation, t.target.mainName(t.cwd)) // the build reports errors
-	t.survey = newSurvey(t.target, sources)
+	t.survey = discover.NewSurvey(t.target.location(), sources)
 	return t, nil
 }
 
@@ -82,15 +84,15 @@ func (t *Test) Args() []string {
 // Without an error, the test may still be [Test.Unfinished].
 func (t *Test) Observe(goTest GoTest) error {
 	err := t.observe(goTest)
-	if t.runner == programs.Main && t.cgo.Package != "" && (err != nil || len(t.checks) == 0 && missingServers(t.seen.plan) == nil) {
+	if t.runner == programs.Main && t.cgo.Package != "" && (err != nil || len(t.checks) == 0 && t.seen.MissingServers() == nil) {
 		// It may have called C, or lack a feature without it.
-		first, inconclusive := *t, err != nil || t.seen.failure != ""
+		first, inconclusive := *t, err != nil || t.seen.Failure != ""
 		t.runner = programs.Executable
 		if err = t.observe(goTest); len(t.checks) == 0 && !inconclusive {
 			*t, err = first, nil
 		}
 	}
-	if err == nil && len(t.checks) == 0 && !t.seen.wantsMore() {
+	if err == nil && len(t.checks) == 0 && !wantsMore(t.seen) {
 		return errors.New(t.problem() + "No test was written. " + t.advice())
 	}
 	return err
@@ -116,15 +118,15 @@ func (t *Test) observe(goTest GoTest) error {
 	if t.cwd != filepath.Dir(t.cwd) { // the whole machine is no project
 		roots = slices.Insert(roots, 0, t.cwd)
 	}
-	search := &search{test: t, sim: s, survey: t.survey, roots: roots}
-	if t.seen, err = search.run(observer.Plan{Description: t.options.Description}); err != nil {
+	search := &discover.Search{Simulation: s, Survey: t.survey, Roots: roots}
+	if t.seen, err = search.Run(t.options.Description); err != nil {
 		return err
 	}
-	if t.tool = nil; s.tool != nil && t.seen.plan.Migration.Package == s.tool.ImportPath {
+	if t.tool = nil; s.tool != nil && t.seen.Plan.Migration.Package == s.tool.ImportPath {
 		t.tool = s.tool
 	}
-	if t.seen.serves() {
-		again, err := s.observe(t.seen.plan, 2)
+	if t.seen.Serves() {
+		again, err := search.Observe(t.seen.Plan, 2)
 		if err != nil {
 			return err
 		}
@@ -153,7 +155,7 @@ func chooseChecks(first, second []observer.Port) (list []check) {
 func (t *Test) Write(source []byte, w io.Writer) error {
 	wrote := func(name string) { fmt.Fprintln(w, "wrote", text.OneLine(name)) }
 	if t.place.separate {
-		isNew := !exists(t.place.module)
+		isNew := !gocmd.Exists(t.place.module)
 		if err := prepareModule(t.place.module, t.target); err != nil {
 			return err
 		}
@@ -161,8 +163,8 @@ func (t *Test) Write(source []byte, w io.Writer) error {
 			wrote(filepath.Join(t.place.module, "go.mod"))
 		}
 	}
-	for _, c := range slices.Concat(t.seen.plan.Copies, t.schemaCopies()) {
-		if to := t.dataPath(c); !exists(to) {
+	for _, c := range slices.Concat(t.seen.Plan.Copies, t.schemaCopies()) {
+		if to := t.dataPath(c); !gocmd.Exists(to) {
 			if err := copyData(c, to); err != nil {
 				return err
 			}
@@ -183,7 +185,7 @@ func (t *Test) Write(source []byte, w io.Writer) error {
 
 // dataPath returns where the test reads a copy from. It cannot rely on the module cache.
 func (t *Test) dataPath(c service.Copy) string {
-	if !t.target.Module.Main && within(c.From, t.target.Module.Dir) {
+	if !t.target.Module.Main && gocmd.Within(c.From, t.target.Module.Dir) {
 		return filepath.Join(t.place.dir, "testdata", "disk", c.To)
 	}
 	return c.From

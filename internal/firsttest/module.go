@@ -107,7 +107,7 @@ func newModule(dir string, t *target) (*modfile.File, error) {
 	if err = cmp.Or(err, os.MkdirAll(dir, 0o777)); err != nil {
 		return nil, err
 	}
-	if within(source, env[0].GOMODCACHE) {
+	if gocmd.Within(source, env[0].GOMODCACHE) {
 		return mod, mod.AddRequire(gocmd.Module, gocmd.ModuleVersion())
 	}
 	return mod, errors.Join(mod.AddRequire(gocmd.Module, "v0.0.0"), mod.AddReplace(gocmd.Module, "", source, ""), addSums(dir, source))

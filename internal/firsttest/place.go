@@ -45,7 +45,7 @@ func TestModuleOf(dir string) string {
 
 // Enclosing returns the nearest directory at or above the absolute path dir that has a file, or "".
 func Enclosing(dir, file string) string {
-	for ; !exists(filepath.Join(dir, file)); dir = filepath.Dir(dir) {
+	for ; !gocmd.Exists(filepath.Join(dir, file)); dir = filepath.Dir(dir) {
 		if dir == filepath.Dir(dir) {
 			return ""
 		}
@@ -76,7 +76,7 @@ func choosePlace(t *target, cwd string) (place, error) {
 	case RequiresToolkit(root):
 		return place{module: root, dir: packageDir(t, filepath.Join(root, ModuleNames[0]))}, nil
 	default:
-		free := slices.IndexFunc(ModuleNames, func(name string) bool { return !exists(filepath.Join(root, name)) })
+		free := slices.IndexFunc(ModuleNames, func(name string) bool { return !gocmd.Exists(filepath.Join(root, name)) })
 		if free < 0 {
 			return place{}, fmt.Errorf("expected one of %q in %s to be free for a module of simulation tests; rename one", ModuleNames, root)
 		}

@@ -2,7 +2,6 @@ package firsttest
 
 import (
 	"cmp"
-	"embed"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,17 +15,16 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/gocmd/modcopy"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/service/discover"
+	"github.com/dstkit/dst/internal/service/observer"
 )
 
-//go:embed observer/*.go
-var observerSource embed.FS
-
-// observerModule is a temporary module with that source. Because of its path, it may import dst's
-// internal packages, and any test may import it.
+// observerModule is a temporary module with the source of package observer. Because of its path, it
+// may import dst's internal packages, and any test may import it.
 const observerModule = gocmd.Module + "/observer"
 
 // GoTest runs dst test in a directory, with further variables (NAME=value).
@@ -39,16 +37,14 @@ type simulation struct {
 	dir    string  // temporary; has the binary
 	tool   *target // a program of the module that applies migrations, or nil
 	linked bool    // the binary has it
-
-	// Requests that have ended the service are left out of later runs with the same databases.
-	ended    []*observation
-	endedKey string
 }
 
-// link adds a program to the binary, and reports whether that builds.
-func (s *simulation) link(tool *target) bool {
-	if s.tool == nil {
-		s.tool = tool
+// Link adds a program to the binary. That has room for one, apart from the service.
+func (s *simulation) Link(p programs.Location) bool {
+	if t := s.test.target; p.Path == t.ImportPath {
+		return t.entry == nil
+	} else if s.tool == nil {
+		s.tool = &target{Name: "main", ImportPath: p.Path, Dir: p.Dir, Module: t.Module, version: t.version}
 		s.linked = s.build() == nil
 	}
 	return s.linked
@@ -94,9 +90,9 @@ func (s *simulation) requireObserver(overlay *gocmd.Overlay, dir string) (modcop
 	write := func(name string, data []byte) error { return os.WriteFile(filepath.Join(own, name), data, 0o666) }
 	env, err := goJSON[goEnv](dir, "env", "-json", "GOWORK")
 	err = errors.Join(err, os.MkdirAll(own, 0o777), write("go.mod", []byte("module "+observerModule+"\n\ngo 1.26\n")))
-	entries, _ := observerSource.ReadDir("observer") // it is embedded
+	entries, _ := observer.Source.ReadDir(".") // it is embedded
 	for _, e := range entries {
-		data, _ := observerSource.ReadFile("observer/" + e.Name())
+		data, _ := observer.Source.ReadFile(e.Name())
 		err = errors.Join(err, write(strings.Replace(e.Name(), "_test.go", ".go", 1), data))
 	}
 	if err != nil {
@@ -112,32 +108,8 @@ func (s *simulation) requireObserver(overlay *gocmd.Overlay, dir string) (modcop
 
 func (s *simulation) file(name string) string { return filepath.Join(s.dir, name) }
 
-// observe runs the service, again and without the request if one of the observer's ends it.
-func (s *simulation) observe(plan observer.Plan, seed int) (*observation, error) {
-	const maxSkipped = 16
-	if k := key(plan); k != s.endedKey {
-		s.ended, s.endedKey = nil, k
-	}
-	for {
-		plan.Skip = nil
-		for _, e := range s.ended {
-			plan.Skip = append(plan.Skip, *e.Pending)
-		}
-		o, err := s.run(plan, seed)
-		if err != nil {
-			return nil, err
-		}
-		if o.Pending == nil || len(s.ended) == maxSkipped {
-			for _, e := range s.ended {
-				o.addNeeds(e)
-			}
-			return o, nil
-		}
-		s.ended = append(s.ended, o)
-	}
-}
-
-func (s *simulation) run(plan observer.Plan, seed int) (*observation, error) {
+// Run runs the binary.
+func (s *simulation) Run(plan observer.Plan, seed int) (*discover.Observation, error) {
 	report, events := s.file(observer.ReportFile), s.file("events.json")
 	data, err := json.Marshal(plan)
 	if err = errors.Join(err, os.WriteFile(s.file(observer.PlanFile), data, 0o600), os.RemoveAll(report), os.RemoveAll(events)); err != nil {
@@ -150,13 +122,13 @@ func (s *simulation) run(plan observer.Plan, seed int) (*observation, error) {
 	})
 	output, status := cmd.CombinedOutput() //dst:ignore escape the simulation is a process of its own
 
-	o := &observation{plan: plan}
+	o := &discover.Observation{Plan: plan}
 	reportData, reportErr := os.ReadFile(report)
 	eventData, eventErr := os.ReadFile(events)
 	runs, err := event.ParseRuns(eventData)
 	if err = cmp.Or(reportErr, eventErr, err, json.Unmarshal(reportData, &o.Report)); err != nil {
 		return nil, fmt.Errorf("the simulation did not finish (%v):\n%s", cmp.Or(status, err), text.Shorten(string(output), 4000))
 	}
-	o.read(runs[0], s.test.target.shortName())
+	o.Read(runs[0], s.test.target.shortName())
 	return o, nil
 }

@@ -16,9 +16,9 @@ import (
 	"text/template"
 	"time"
 
-	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/gocmd/programs"
+	"github.com/dstkit/dst/internal/service/observer"
 )
 
 //go:embed test.tmpl
@@ -32,7 +32,7 @@ func (t *Test) Source() ([]byte, error) {
 	var body strings.Builder
 	data := testData{Cgo: t.cgoPackage(), Dependencies: t.dependencies(), Setup: t.setup(), Checks: t.checkLines()}
 	data.Reads, data.Databases, data.Hosts = t.declareDatabases()
-	if data.Main = t.mainExpr(t.target, t.place.dir, quote(t.options.Args...)); t.seen.plan.Migration.Package != "" {
+	if data.Main = t.mainExpr(t.target, t.place.dir, quote(t.options.Args...)); t.seen.Plan.Migration.Package != "" {
 		data.Main, data.Setup = "", append(data.Setup, t.migrateAndBoot(data.Main)...)
 	}
 	data.Client = "server"
@@ -98,9 +98,9 @@ func (t *Test) mainExpr(p *target, dir, args string) string {
 
 // dependencies returns a declaration to complete for each name that the service dials.
 func (t *Test) dependencies() (lines []string) {
-	for _, d := range t.seen.dials {
+	for _, d := range t.seen.Dials {
 		switch {
-		case !slices.Contains(t.seen.lookups, d.Host):
+		case !slices.Contains(t.seen.Lookups, d.Host):
 		case d.Port == 443:
 			lines = append(lines, fmt.Sprintf("w.HTTPS(%q, handler)", d.Host))
 		default:
@@ -112,7 +112,7 @@ func (t *Test) dependencies() (lines []string) {
 
 // setup returns the statements that repeat the plan of the observation.
 func (t *Test) setup() (lines []string) {
-	plan := t.seen.plan
+	plan := t.seen.Plan
 	if len(plan.Env) > 0 {
 		lines = append(lines, "server.Env("+quote(plan.Env...)+")")
 	}
@@ -132,7 +132,7 @@ func (t *Test) setup() (lines []string) {
 
 // checkLines returns the statements that wait for the service and send it requests.
 func (t *Test) checkLines() (lines []string) {
-	for i := range t.seen.plan.Servers {
+	for i := range t.seen.Plan.Servers {
 		lines = append(lines, t.databaseName(i)+".WaitReady()")
 	}
 	if len(t.checks) == 0 {
@@ -150,8 +150,9 @@ func (t *Test) waits() (lines []string) {
 	var calls []string
 	var startup time.Duration
 	for _, c := range t.checks {
-		if startup = max(startup, c.Since); !c.varies {
-			calls = appendNew(calls, fmt.Sprintf(".Wait%s(%d)", strings.ToUpper(c.Network), c.Addr.Port()))
+		call := fmt.Sprintf(".Wait%s(%d)", strings.ToUpper(c.Network), c.Addr.Port())
+		if startup = max(startup, c.Since); !c.varies && !slices.Contains(calls, call) {
+			calls = append(calls, call)
 		}
 	}
 	if startup > 30*time.Second { // the waits give up after a minute
@@ -256,7 +257,7 @@ func (c check) expr() (call string) {
 // withHelpers appends the functions of the observer that some declarations use. A helper may call
 // those that precede it in its file.
 func withHelpers(decls string) (string, error) {
-	source, err := observerSource.ReadFile("observer/requests_test.go")
+	source, err := observer.Source.ReadFile("requests_test.go")
 	if err != nil {
 		return "", err
 	}

@@ -8,7 +8,8 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/service/discover"
+	"github.com/dstkit/dst/internal/service/observer"
 )
 
 // A Service is what init has observed, for -json.
@@ -22,10 +23,10 @@ type Service struct {
 	Env     []string `json:"env,omitempty"`
 	Data    string   `json:"data,omitempty"` // a directory that init passed to it or created for it
 
-	Ports   []Port   `json:"ports"`
-	Missing []string `json:"missing,omitempty"`
-	Lookups []string `json:"lookups,omitempty"`
-	Dials   []Dial   `json:"dials,omitempty"`
+	Ports   []Port          `json:"ports"`
+	Missing []string        `json:"missing,omitempty"`
+	Lookups []string        `json:"lookups,omitempty"`
+	Dials   []discover.Dial `json:"dials,omitempty"`
 
 	Databases []Database `json:"databases,omitempty"`
 }
@@ -57,20 +58,20 @@ type Port struct {
 func (t *Test) Service() Service {
 	s := Service{
 		Package: t.target.Name, Path: t.target.ImportPath, Dir: t.target.Dir, Call: "main()",
-		Hosts: []Host{{Name: observer.Server}}, Env: t.options.Env, Missing: t.seen.missing, Lookups: t.seen.lookups, Dials: t.seen.dials,
+		Hosts: []Host{{Name: observer.Server}}, Env: t.options.Env, Missing: t.seen.Missing, Lookups: t.seen.Lookups, Dials: t.seen.Dials,
 	}
 	if len(t.checks) > 0 {
 		s.Hosts[0].Addr, s.Network = t.checks[0].Target(), t.checks[0].Network
 	}
-	for _, d := range t.seen.plan.Servers {
-		s.Databases = append(s.Databases, Database{d.Kind, d.Host, t.settingsFor(d.Host), t.seen.reached(d)})
+	for _, d := range t.seen.Plan.Servers {
+		s.Databases = append(s.Databases, Database{d.Kind, d.Host, t.settingsFor(d.Host), t.seen.Reached(d)})
 	}
 	if e := t.target.entry; e != nil {
 		s.Call, s.Data = e.call(""), e.dataDir
 	} else {
 		s.Hosts[0].Args = append([]string{t.target.shortName()}, t.options.Args...)
 	}
-	if dirs := t.seen.plan.Dirs; s.Data == "" && len(dirs) > 0 {
+	if dirs := t.seen.Plan.Dirs; s.Data == "" && len(dirs) > 0 {
 		s.Data = dirs[0]
 	}
 	for _, c := range t.checks {
@@ -93,7 +94,7 @@ func abridge(lines []string, n int) []string {
 	if len(lines) <= 2*n+1 {
 		return lines
 	}
-	return slices.Concat(lines[:n], []string{fmt.Sprintf("(%d more)", len(lines)-2*n)}, last(lines, n))
+	return slices.Concat(lines[:n], []string{fmt.Sprintf("(%d more)", len(lines)-2*n)}, lines[len(lines)-n:])
 }
 
 // Summary lists what the service did, and what init did for it.
@@ -112,24 +113,24 @@ func (t *Test) Summary() string {
 		} else if p.Request.Method == "" {
 			b.add("ignored", fmt.Sprintf("%s %v: no request reached the program there", p.Network, p.Addr))
 		}
-		for _, a := range o.plan.Skip {
+		for _, a := range o.Plan.Skip {
 			if a.Port == i {
 				b.add("warning", fmt.Sprintf("the program ended after %s to %s %v", a.Request, p.Network, p.Addr))
 			}
 		}
 	}
-	if t.again != nil && !t.again.serves() {
-		b.add("warning", strings.TrimSuffix("the program did not serve under a second seed: "+t.again.failure, ": "))
+	if t.again != nil && !t.again.Serves() {
+		b.add("warning", strings.TrimSuffix("the program did not serve under a second seed: "+t.again.Failure, ": "))
 	}
 	t.describeDatabases(&b)
-	b.add("created", o.plan.Dirs...)
-	for _, c := range o.plan.Copies {
+	b.add("created", o.Plan.Dirs...)
+	for _, c := range o.Plan.Copies {
 		b.add("copied", relative(t.cwd, t.dataPath(c))+" to "+c.To)
 	}
-	b.add("missing", abridge(o.missing, 5)...)
-	b.add("looks up", abridge(o.lookups, 5)...)
+	b.add("missing", abridge(o.Missing, 5)...)
+	b.add("looks up", abridge(o.Lookups, 5)...)
 	var dials []string
-	for _, d := range o.dials {
+	for _, d := range o.Dials {
 		dials = append(dials, d.String()+" (nothing listens there)")
 	}
 	b.add("dials", abridge(dials, 5)...)
@@ -138,7 +139,7 @@ func (t *Test) Summary() string {
 
 // settingsFor returns the variables that init has set for the database on a host.
 func (t *Test) settingsFor(host string) (list []string) {
-	for _, v := range t.seen.plan.Variables {
+	for _, v := range t.seen.Plan.Variables {
 		if v.Host == host {
 			list = append(list, v.Name+"="+v.Value)
 		}
@@ -148,10 +149,10 @@ func (t *Test) settingsFor(host string) (list []string) {
 
 func (t *Test) describeDatabases(b *table) {
 	o := t.seen
-	for _, d := range o.plan.Servers {
+	for _, d := range o.Plan.Servers {
 		line := fmt.Sprintf("%s on host %s (%s)", d.Kind.Title(), d.Host, packageOf(d.Kind))
 		switch {
-		case !o.reached(d):
+		case !o.Reached(d):
 			line += "; the program has not connected to it yet"
 		case d.User != "":
 			line += fmt.Sprintf("; the program logs in to %s as %s", d.Database, d.User)
@@ -164,15 +165,15 @@ func (t *Test) describeDatabases(b *table) {
 		if name := cmp.Or(d.Migrations, d.Schema); name != "" {
 			b.add("schema", relative(t.cwd, t.dataPath(schemaCopy(d))))
 		}
-		if d.Password != "" && d.Password != guessedPassword || d.Settings["requirepass"]+d.Settings["user"] != "" {
+		if d.Password != "" && d.Password != discover.GuessedPassword || d.Settings["requirepass"]+d.Settings["user"] != "" {
 			b.add("warning", "the test contains the password that the program sends to "+d.Host)
 		}
-		if e := o.rejections[d.Host]; e != "" {
+		if e := o.Rejections[d.Host]; e != "" {
 			b.add("warning", d.Host+" responded with "+e)
 		}
 	}
 	b.add("set", t.settingsFor("")...)
-	if m := o.plan.Migration; m.Package != "" {
+	if m := o.Plan.Migration; m.Package != "" {
 		b.add("schema", strings.Join(append([]string{m.Package}, m.Args...), " "))
 	}
 }

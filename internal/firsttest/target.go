@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"go/build"
 	"io"
-	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -39,7 +38,7 @@ type listedModule struct {
 // findTarget resolves the argument of dst init.
 func findTarget(name string, progress io.Writer) (t *target, err error) {
 	pkg, version, versioned := strings.Cut(name, "@")
-	if isDir(name) {
+	if gocmd.IsDir(name) {
 		pkg, version, versioned = name, "", false
 	}
 	if versioned && version == "" {
@@ -67,7 +66,7 @@ func findTarget(name string, progress io.Writer) (t *target, err error) {
 
 func listPackage(pkg string) (*target, error) {
 	dir, pattern := "", pkg
-	if isPath(pkg) && isDir(pkg) { // it may belong to another module
+	if isPath(pkg) && gocmd.IsDir(pkg) { // it may belong to another module
 		dir, pattern = pkg, "."
 	}
 	list, err := goJSON[target](dir, "list", "-find", "-json=Name,ImportPath,Dir,GoFiles,Module", "--", pattern)
@@ -99,6 +98,10 @@ func newInvocation(progress io.Writer) (*gocmd.Invocation, error) {
 		return nil, err
 	}
 	return gocmd.NewInvocation(toolchain, tree, ".")
+}
+
+func (t *target) location() programs.Location {
+	return programs.Location{Path: t.ImportPath, Dir: t.Dir, Module: t.Module.Path, ModuleDir: t.Module.Dir, Version: t.version}
 }
 
 var unsafeInName = regexp.MustCompile(`^[^A-Za-z0-9]+|[^A-Za-z0-9_-]+`)
@@ -149,13 +152,3 @@ func relative(dir, name string) string {
 }
 
 func isPath(pkg string) bool { return build.IsLocalImport(pkg) || filepath.IsAbs(pkg) }
-
-func isDir(name string) bool {
-	info, err := os.Stat(name)
-	return err == nil && info.IsDir()
-}
-
-func exists(name string) bool {
-	_, err := os.Lstat(name)
-	return err == nil
-}

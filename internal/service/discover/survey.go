@@ -1,4 +1,4 @@
-package firsttest
+package discover
 
 import (
 	"cmp"
@@ -18,8 +18,8 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/gocmd/programs"
+	"github.com/dstkit/dst/internal/service/observer"
 )
 
 const (
@@ -27,10 +27,11 @@ const (
 	maxPosts = 50
 )
 
-// A survey is what the source of a service suggests about its databases. It has only candidates:
+// A Survey is what the source of a service suggests about its databases. It has only candidates:
 // an observation decides whether each is right.
-type survey struct {
-	drivers   []customary.Server // that are linked
+type Survey struct {
+	service   programs.Location
+	Drivers   []customary.Server // that are linked
 	mentioned []customary.Server // in a string
 
 	literals  map[string]bool // short strings
@@ -59,15 +60,15 @@ var (
 	prefixCalls = strings.Fields("SetEnvPrefix Process MustProcess Provider WithEnvVarPrefix PrefixLookuper DefaultEnvars")
 )
 
-// newSurvey reads the packages of a service that belong to its own module.
-func newSurvey(t *target, packages []programs.Sources) *survey {
-	s := &survey{literals: map[string]bool{}, switches: map[string]bool{}, keys: map[string]bool{},
+// NewSurvey reads the packages of a service that belong to its own module.
+func NewSurvey(service programs.Location, packages []programs.Sources) *Survey {
+	s := &Survey{service: service, literals: map[string]bool{}, switches: map[string]bool{}, keys: map[string]bool{},
 		described: map[string]bool{}}
 	for _, p := range packages {
 		if server := customary.Driven(p.Path); server != "" {
-			s.drivers = appendNew(s.drivers, server)
+			s.Drivers = appendNew(s.Drivers, server)
 		}
-		if p.Module != t.Module.Path {
+		if p.Module != service.Module {
 			continue
 		}
 		for _, name := range p.Files {
@@ -76,7 +77,7 @@ func newSurvey(t *target, packages []programs.Sources) *survey {
 			}
 		}
 	}
-	for _, dir := range []string{t.Module.Dir, t.Dir} {
+	for _, dir := range []string{service.ModuleDir, service.Dir} {
 		entries, _ := os.ReadDir(dir) // these files are optional
 		for _, e := range entries {
 			if name := strings.ToLower(e.Name()); e.Type().IsRegular() &&
@@ -91,7 +92,7 @@ func newSurvey(t *target, packages []programs.Sources) *survey {
 	return s
 }
 
-func (s *survey) readGo(file *ast.File) {
+func (s *Survey) readGo(file *ast.File) {
 	var routes routeFile
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -120,7 +121,7 @@ func stringOf(e ast.Expr) string {
 	return ""
 }
 
-func (s *survey) readString(text string) {
+func (s *Survey) readString(text string) {
 	if len(text) > 300 {
 		return
 	}
@@ -144,7 +145,7 @@ func (s *survey) readString(text string) {
 
 // readFields collects the names that libraries such as envconfig and viper derive from the fields
 // of a struct. The stem has the names of the enclosing fields.
-func (s *survey) readFields(typ ast.Expr, stem string) {
+func (s *Survey) readFields(typ ast.Expr, stem string) {
 	st, ok := typ.(*ast.StructType)
 	if !ok {
 		return
@@ -172,7 +173,7 @@ func (s *survey) readFields(typ ast.Expr, stem string) {
 	}
 }
 
-func (s *survey) readCall(call *ast.CallExpr, routes *routeFile) {
+func (s *Survey) readCall(call *ast.CallExpr, routes *routeFile) {
 	selector, ok := call.Fun.(*ast.SelectorExpr)
 	at := slices.IndexFunc(call.Args, func(e ast.Expr) bool { text := stringOf(e); return text != "" && text != "GET" && text != "POST" })
 	if !ok || at < 0 {
@@ -193,7 +194,7 @@ func (s *survey) readCall(call *ast.CallExpr, routes *routeFile) {
 	}
 }
 
-func (s *survey) addPrefix(prefix string, at int) {
+func (s *Survey) addPrefix(prefix string, at int) {
 	if !slices.Contains(s.prefixes, prefix) {
 		s.prefixes = slices.Insert(s.prefixes, at, prefix)
 	}
@@ -209,7 +210,7 @@ func upperSnake(name string) string {
 
 // names returns the possible names of the service's variables for which wanted returns true, the
 // least likely first. The program's output may name one too.
-func (s *survey) names(output []string, wanted func(name string) bool) (list []string) {
+func (s *Survey) names(output []string, wanted func(name string) bool) (list []string) {
 	printed := printedNames(output)
 	sorted := func(set map[string]bool) []string {
 		return slices.DeleteFunc(slices.Sorted(maps.Keys(set)), func(name string) bool { return !wanted(name) })
@@ -249,8 +250,8 @@ func printedNames(output []string) map[string]bool {
 
 // likelyServers returns the servers that the service may need, the most likely first. The drivers
 // that it links say which one a name such as DATABASE_URL means.
-func (s *survey) likelyServers(output []string) (list []customary.Server) {
-	for _, server := range slices.Concat(s.drivers, s.mentioned) {
+func (s *Survey) likelyServers(output []string) (list []customary.Server) {
+	for _, server := range slices.Concat(s.Drivers, s.mentioned) {
 		list = appendNew(list, server)
 	}
 	generic := false
@@ -269,7 +270,7 @@ func (s *survey) likelyServers(output []string) (list []customary.Server) {
 
 // paths returns the paths to request from the service with GET and with POST. It returns none if
 // nothing suggests a database.
-func (s *survey) paths() (gets, posts []string) {
+func (s *Survey) paths() (gets, posts []string) {
 	if len(s.likelyServers(nil)) == 0 {
 		return nil, nil
 	}
@@ -280,7 +281,7 @@ func (s *survey) paths() (gets, posts []string) {
 
 // fullPaths returns the usual paths, and some routes under each group that they may belong to. The
 // most likely come first.
-func (s *survey) fullPaths(usual []string, routes func(routeFile) []string) []string {
+func (s *Survey) fullPaths(usual []string, routes func(routeFile) []string) []string {
 	roots := []string{""}
 	for _, f := range s.routes {
 		for _, g := range f.groups {

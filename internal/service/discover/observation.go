@@ -1,4 +1,4 @@
-package firsttest
+package discover
 
 import (
 	"cmp"
@@ -13,28 +13,29 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/observer"
 	"github.com/dstkit/dst/simnet"
 )
 
-// An observation is what the service did in one run.
-type observation struct {
+// An Observation is what the service did in one run.
+type Observation struct {
 	observer.Report
-	plan observer.Plan
+	Plan observer.Plan
 
-	exit    *event.Event // nil if the process did not end
-	failure string       // why the simulator failed the run, or ""
-	output  []string
-	notes   []string // of the simulator, such as features that it lacks
-	missing []string // paths that the service neither found nor created, the latest last
+	Exit    *event.Event // nil if the process did not end
+	Failure string       // why the simulator failed the run, or ""
+	Output  []string
+	Notes   []string // of the simulator, such as features that it lacks
+	Missing []string // paths that the service neither found nor created, the latest last
 	notDirs []string // directories that it tried to use as files
-	dials   []Dial
-	lookups []string
+	Dials   []Dial
+	Lookups []string
 
 	created    map[string]bool   // by host: the service or its Migration has sent CREATE TABLE
 	noTable    map[string]bool   // by host: a table was missing, other than while the service started
-	rejections map[string]string // by host: the last error of a database
+	Rejections map[string]string // by host: the last error of a database
 }
 
 // A Dial is a destination that the service tried to reach.
@@ -48,52 +49,55 @@ func (d Dial) String() string {
 	return d.Network + " " + d.address()
 }
 
-// serves reports whether the service stayed up and a request reached it.
-func (o *observation) serves() bool {
-	return o.Survived && o.failure == "" &&
+// Serves reports whether the service stayed up and a request reached it.
+func (o *Observation) Serves() bool {
+	return o.Survived && o.Failure == "" &&
 		slices.ContainsFunc(o.Ports, func(p observer.Port) bool { return p.Request.Method != "" })
 }
 
-// reason stands for the cause of the service's end.
-func (o *observation) reason() string { return event.Shape(strings.Join(last(o.output, 5), " ")) }
+// LastOutput returns up to n lines from the end of the service's output.
+func (o *Observation) LastOutput(n int) []string { return last(o.Output, n) }
 
-// reached reports whether the service has connected to a database. Nothing observes the socket file
+// reason stands for the cause of the service's end.
+func (o *Observation) reason() string { return event.Shape(strings.Join(o.LastOutput(5), " ")) }
+
+// Reached reports whether the service has connected to a database. Nothing observes the socket file
 // of a real server, which has replaced a stand-in that was reached.
-func (o *observation) reached(d service.Server) bool {
+func (o *Observation) Reached(d service.Server) bool {
 	return slices.ContainsFunc(o.Contacts, func(c observer.Contact) bool { return c.Host == d.Host }) || d.Program != "" && d.Socket != "" && o.Booted
 }
 
-func (o *observation) reachedCount() (n int) {
-	for _, d := range o.plan.Servers {
-		n += count(o.reached(d))
+func (o *Observation) reachedCount() (n int) {
+	for _, d := range o.Plan.Servers {
+		n += count(o.Reached(d))
 	}
 	return n
 }
 
 // logins returns the contacts with a database that name an account or have a password.
-func (o *observation) logins(d service.Server) []observer.Contact {
+func (o *Observation) logins(d service.Server) []observer.Contact {
 	return slices.DeleteFunc(slices.Clone(o.Contacts), func(c observer.Contact) bool {
 		return c.Host != d.Host || c.Kind != d.Kind || c.User == "" && (c.Password == "" || d.Kind != customary.Redis)
 	})
 }
 
 // hasTables reports whether anything has created tables in the database on a host.
-func (o *observation) hasTables(host string) bool {
+func (o *Observation) hasTables(host string) bool {
 	return o.created[host] ||
-		slices.ContainsFunc(o.plan.Servers, func(d service.Server) bool { return d.Host == host && d.HasSchema() })
+		slices.ContainsFunc(o.Plan.Servers, func(d service.Server) bool { return d.Host == host && d.HasSchema() })
 }
 
 // behavior is equal for two observations in which the service did the same, as far as a test cares.
-func (o *observation) behavior() string {
-	facts := []string{fmt.Sprint(o.serves(), o.ServerErrors, o.dials, o.lookups)}
-	if !o.serves() {
+func (o *Observation) behavior() string {
+	facts := []string{fmt.Sprint(o.Serves(), o.ServerErrors, o.Dials, o.Lookups)}
+	if !o.Serves() {
 		facts = append(facts, o.reason())
 	}
 	for _, p := range o.Ports {
 		facts = append(facts, fmt.Sprint(p.Network, p.Request.Name, p.Request.Path, p.Status, p.Uses))
 	}
-	for _, d := range o.plan.Servers {
-		facts = append(facts, fmt.Sprint(d.Host, o.reached(d), o.hasTables(d.Host), o.noTable[d.Host], o.rejections[d.Host] != ""))
+	for _, d := range o.Plan.Servers {
+		facts = append(facts, fmt.Sprint(d.Host, o.Reached(d), o.hasTables(d.Host), o.noTable[d.Host], o.Rejections[d.Host] != ""))
 		for _, c := range o.logins(d) {
 			facts = append(facts, fmt.Sprintf("%#v", c))
 		}
@@ -103,40 +107,40 @@ func (o *observation) behavior() string {
 
 // addNeeds adds what the service has tried in another run, which a request has ended. It may have
 // ended for lack of a database or a table.
-func (o *observation) addNeeds(ended *observation) {
-	for _, d := range ended.dials {
-		o.dials = appendNew(o.dials, d)
+func (o *Observation) addNeeds(ended *Observation) {
+	for _, d := range ended.Dials {
+		o.Dials = appendNew(o.Dials, d)
 	}
-	for _, name := range ended.lookups {
-		o.lookups = appendNew(o.lookups, name)
+	for _, name := range ended.Lookups {
+		o.Lookups = appendNew(o.Lookups, name)
 	}
 	for _, c := range ended.Contacts {
 		o.Contacts = appendNew(o.Contacts, c)
 	}
-	for _, d := range o.plan.Servers {
+	for _, d := range o.Plan.Servers {
 		o.noTable[d.Host] = o.noTable[d.Host] || ended.noTable[d.Host]
 	}
 }
 
-// read completes the observation of a command from the events of its run.
-func (o *observation) read(run *event.Run, command string) {
+// Read completes the observation of a command from the events of its run.
+func (o *Observation) Read(run *event.Run, command string) {
 	existed := map[string]bool{"/usr/local/bin/" + command: true} // profilers look for the executable
-	o.created, o.noTable, o.rejections = map[string]bool{}, map[string]bool{}, map[string]string{}
+	o.created, o.noTable, o.Rejections = map[string]bool{}, map[string]bool{}, map[string]string{}
 	for _, e := range run.Events {
 		switch {
 		case e.Kind == event.Message:
 			o.noteMessage(e)
 		case e.Kind == event.Check:
-			o.failure = cmp.Or(o.failure, e.Text)
+			o.Failure = cmp.Or(o.Failure, e.Text)
 		case e.Host != observer.Server:
 		case e.Kind == event.Boot:
-			o.exit = nil // that of the empty host
+			o.Exit = nil // that of the empty host
 		case e.Kind == event.Exit && !o.Survived:
-			o.exit = e
+			o.Exit = e
 		case e.Kind == event.Log:
-			o.output = append(o.output, e.Text)
+			o.Output = append(o.Output, e.Text)
 		case e.Kind == event.Fault:
-			o.notes = appendNew(o.notes, e.Text)
+			o.Notes = appendNew(o.Notes, e.Text)
 		case e.Kind == event.Packet:
 			o.notePacket(e)
 		case e.Kind != event.File:
@@ -144,24 +148,24 @@ func (o *observation) read(run *event.Run, command string) {
 			existed[e.File], existed[e.NewFile] = true, true
 		case e.Op == event.Remove:
 		case e.Error == syscall.ENOENT.Error():
-			o.missing = append(slices.DeleteFunc(o.missing, func(name string) bool { return name == e.File }), e.File)
+			o.Missing = append(slices.DeleteFunc(o.Missing, func(name string) bool { return name == e.File }), e.File)
 		case e.Error == syscall.EISDIR.Error():
 			o.notDirs = appendNew(o.notDirs, e.File)
 		}
 	}
 	for _, c := range o.Contacts {
 		if c.Host == observer.SocketHost {
-			o.dials = appendNew(o.dials, Dial{Network: "unix", Host: c.Socket})
+			o.Dials = appendNew(o.Dials, Dial{Network: "unix", Host: c.Socket})
 		}
 	}
-	o.missing = slices.DeleteFunc(o.missing, func(name string) bool { return existed[name] || optional(name) })
+	o.Missing = slices.DeleteFunc(o.Missing, func(name string) bool { return existed[name] || optional(name) })
 	for _, query := range o.Queries {
 		var m dnsmessage.Message
 		if m.Unpack(query) == nil && len(m.Questions) > 0 && m.Questions[0].Type != dnsmessage.TypePTR {
 			// The resolver also tries each name with the search domain.
 			name := strings.TrimSuffix(strings.TrimSuffix(m.Questions[0].Name.String(), "."), "."+simnet.Domain)
-			if !slices.Contains(o.plan.Aliases, name) {
-				o.lookups = appendNew(o.lookups, name)
+			if !slices.Contains(o.Plan.Aliases, name) {
+				o.Lookups = appendNew(o.Lookups, name)
 			}
 		}
 	}
@@ -171,7 +175,7 @@ func (o *observation) read(run *event.Run, command string) {
 var sqlError = regexp.MustCompile(`^(?:ERROR|FATAL) (\w+)`)
 
 // noteMessage records what the service and a database say about tables.
-func (o *observation) noteMessage(e *event.Event) {
+func (o *Observation) noteMessage(e *event.Event) {
 	if e.Host == observer.Server && createTable.MatchString(e.Text) {
 		o.created[e.To] = true
 	}
@@ -180,19 +184,19 @@ func (o *observation) noteMessage(e *event.Event) {
 		return
 	}
 	// A service that migrates its database starts with a query for its version table.
-	if starting := o.serves() && e.At < o.Boot+o.Ports[0].Since; !starting {
-		o.rejections[e.Host] = e.Text
+	if starting := o.Serves() && e.At < o.Boot+o.Ports[0].Since; !starting {
+		o.Rejections[e.Host] = e.Text
 		o.noTable[e.Host] = o.noTable[e.Host] || m[1] == "42P01" || m[1] == "1146"
 	}
 }
 
 // notePacket records the destination of a packet that opens a conversation with another service.
-func (o *observation) notePacket(e *event.Event) {
+func (o *Observation) notePacket(e *event.Event) {
 	to, err := netip.ParseAddrPort(e.Dst)
 	if err != nil || e.To == observer.Client || e.To == simnet.NameServer || e.Proto != "udp" && e.Flags != "SYN" {
 		return
 	}
-	if slices.ContainsFunc(o.plan.Servers, func(d service.Server) bool { return d.Host == e.To && d.Port == to.Port() }) {
+	if slices.ContainsFunc(o.Plan.Servers, func(d service.Server) bool { return d.Host == e.To && d.Port == to.Port() }) {
 		return
 	}
 	from, _ := netip.ParseAddrPort(e.Src)
@@ -205,7 +209,7 @@ func (o *observation) notePacket(e *event.Event) {
 	if to.Addr().IsLoopback() {
 		d.Host = "localhost"
 	}
-	o.dials = appendNew(o.dials, d)
+	o.Dials = appendNew(o.Dials, d)
 }
 
 // optional reports whether a path is one that the standard library, the dynamic linker or a driver
@@ -219,7 +223,7 @@ func optional(name string) bool {
 		"/etc/ld.so.preload", "/etc/ld.so.cache", "/lib", "/lib64", "/usr/lib64", "/usr/lib/x86_64-linux-gnu",
 		"/usr/lib/glibc-hwcaps", "/usr/lib/tls", "/usr/lib/x86_64",
 		"/private/tmp", "/var/run/postgresql", "/root/.postgresql", "/root/.pgpass",
-	}, func(dir string) bool { return within(name, dir) })
+	}, func(dir string) bool { return gocmd.Within(name, dir) })
 }
 
 func appendNew[T comparable](list []T, v T) []T {

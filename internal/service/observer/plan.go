@@ -1,7 +1,7 @@
 // Package observer boots a service in the simulator and finds a request for each of its ports.
 //
 // The code that runs in the simulator is in test files, so that the command does not link package
-// dst. The command embeds this package's source, and builds it with the service.
+// dst. The command builds it with the service, from [Source].
 package observer
 
 import (

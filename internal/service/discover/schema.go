@@ -1,4 +1,4 @@
-package firsttest
+package discover
 
 import (
 	"cmp"
@@ -15,8 +15,10 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/observer"
 )
 
 const maxSchemas = 4 // directories and files of SQL to try for one database
@@ -31,13 +33,13 @@ var (
 )
 
 // createSchema tries the project's ways to create tables, for a service that may lack them.
-func (s *search) createSchema(o *observation) *observation {
-	for _, d := range o.plan.Servers {
-		if d.Program == "" || !d.Kind.SQL() || !o.reached(d) || o.serves() && o.hasTables(d.Host) && !o.noTable[d.Host] {
+func (s *Search) createSchema(o *Observation) *Observation {
+	for _, d := range o.Plan.Servers {
+		if d.Program == "" || !d.Kind.SQL() || !o.Reached(d) || o.Serves() && o.hasTables(d.Host) && !o.noTable[d.Host] {
 			continue
 		}
-		rank := func(o *observation) []int {
-			return []int{count(o.serves()), o.reachedCount(), count(!o.noTable[d.Host]), count(o.hasTables(d.Host))}
+		rank := func(o *Observation) []int {
+			return []int{count(o.Serves()), o.reachedCount(), count(!o.noTable[d.Host]), count(o.hasTables(d.Host))}
 		}
 		for plan := range s.schemaPlans(o, d) {
 			if s.isNew(o, plan) {
@@ -59,12 +61,12 @@ func count(b bool) int {
 
 // schemaPlans yields a plan for each way to create the tables of d. The project's own code comes
 // before its SQL files, because only that writes a version table.
-func (s *search) schemaPlans(o *observation, d service.Server) iter.Seq[observer.Plan] {
+func (s *Search) schemaPlans(o *Observation, d service.Server) iter.Seq[observer.Plan] {
 	return func(yield func(observer.Plan) bool) {
 		d.Migrations, d.Schema = "", ""
-		base := withServer(o.plan, d)
+		base := withServer(o.Plan, d)
 		plans := []observer.Plan{base}
-		for _, name := range s.survey.names(o.output, migrateName.MatchString) {
+		for _, name := range s.Survey.names(o.Output, migrateName.MatchString) {
 			plans[0] = withVariable(plans[0], service.Variable{Name: name, Value: "true"})
 		}
 		migrate := func(pkg string, args ...string) observer.Plan {
@@ -72,9 +74,9 @@ func (s *search) schemaPlans(o *observation, d service.Server) iter.Seq[observer
 			plan.Migration = service.Program{Package: pkg, Args: args}
 			return plan
 		}
-		if s.test.target.entry == nil {
-			for _, args := range s.survey.migrateCommands(s.test.options.Args) {
-				plans = append(plans, migrate(s.test.target.ImportPath, args...))
+		if s.Simulation.Link(s.Survey.service) {
+			for _, args := range s.Survey.migrateCommands(base.Args) {
+				plans = append(plans, migrate(s.Survey.service.Path, args...))
 			}
 		}
 		for _, plan := range plans {
@@ -82,12 +84,12 @@ func (s *search) schemaPlans(o *observation, d service.Server) iter.Seq[observer
 				return
 			}
 		}
-		tool, schemas := s.test.target.findSchemas(d.Kind)
-		if tool != nil && s.sim.link(tool) && (!yield(migrate(tool.ImportPath)) || !yield(migrate(tool.ImportPath, "up"))) {
+		tool, schemas := FindSchemas(s.Survey.service, d.Kind)
+		if tool != nil && s.Simulation.Link(*tool) && (!yield(migrate(tool.Path)) || !yield(migrate(tool.Path, "up"))) {
 			return
 		}
 		for _, name := range schemas {
-			if d.Migrations, d.Schema = "", name; isDir(name) {
+			if d.Migrations, d.Schema = "", name; gocmd.IsDir(name) {
 				d.Migrations, d.Schema = name, ""
 			}
 			if !yield(withServer(base, d)) {
@@ -99,7 +101,7 @@ func (s *search) schemaPlans(o *observation, d service.Server) iter.Seq[observer
 
 // migrateCommands returns the arguments with which the program may apply its migrations. The flags
 // among the user's arguments may say where the database is.
-func (s *survey) migrateCommands(userArgs []string) (list [][]string) {
+func (s *Survey) migrateCommands(userArgs []string) (list [][]string) {
 	var flags []string
 	if i := slices.IndexFunc(userArgs, func(arg string) bool { return strings.HasPrefix(arg, "-") }); i >= 0 {
 		flags = userArgs[i:]
@@ -127,23 +129,23 @@ func (s *survey) migrateCommands(userArgs []string) (list [][]string) {
 	return list
 }
 
-// findSchemas looks through the module for a main package that applies migrations, and for the
+// FindSchemas looks through the module of p for a main package that applies migrations, and for the
 // directories of migrations and the files of SQL that may suit a server, the most likely first.
-func (t *target) findSchemas(server customary.Server) (tool *target, schemas []string) {
+func FindSchemas(p programs.Location, server customary.Server) (tool *programs.Location, schemas []string) {
 	scores := map[string]int{}
-	root := t.Module.Dir
+	root := p.ModuleDir
 	_ = fs.WalkDir(os.DirFS(root), ".", func(name string, e fs.DirEntry, err error) error { // it skips what it cannot read
 		dir, file := path.Dir(name), filepath.Join(root, name)
 		switch {
 		case err != nil || name == ".":
 		case e.IsDir():
-			if e.Name()[0] == '.' || e.Name() == "vendor" || e.Name() == "node_modules" || exists(filepath.Join(file, "go.mod")) {
+			if e.Name()[0] == '.' || e.Name() == "vendor" || e.Name() == "node_modules" || gocmd.Exists(filepath.Join(file, "go.mod")) {
 				return fs.SkipDir
 			}
 		case !e.Type().IsRegular():
-		case path.Ext(name) == ".go" && tool == nil && strings.Contains(path.Base(dir), "migrat") && !sampleDir.MatchString(name) && filepath.Dir(file) != t.Dir:
+		case path.Ext(name) == ".go" && tool == nil && strings.Contains(path.Base(dir), "migrat") && !sampleDir.MatchString(name) && filepath.Dir(file) != p.Dir:
 			if f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.PackageClauseOnly); err == nil && f.Name.Name == "main" {
-				tool = &target{Name: "main", ImportPath: path.Join(t.Module.Path, dir), Dir: filepath.Dir(file), Module: t.Module, version: t.version}
+				tool = &programs.Location{Path: path.Join(p.Module, dir), Dir: filepath.Dir(file), Module: p.Module, ModuleDir: root, Version: p.Version}
 			}
 		case path.Ext(name) == ".sql":
 			score, suits := schemaScore(strings.ToLower(name), server)

@@ -1,25 +1,27 @@
-package firsttest
+package discover
 
 import (
 	"os"
 	"path/filepath"
 	"slices"
 	"testing"
+	"testing/fstest"
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/gocmd/programs"
 )
 
 // project writes a module, and returns its package and survey.
-func project(t *testing.T, files map[string]string) (*target, *survey) {
-	dir := t.TempDir()
+func project(t *testing.T, files map[string]string) (programs.Location, *Survey) {
+	dir, tree := t.TempDir(), fstest.MapFS{}
 	for name, content := range files {
-		if err := create(filepath.Join(dir, name), []byte(content)); err != nil {
-			t.Fatal(err)
-		}
+		tree[name] = &fstest.MapFile{Data: []byte(content)}
 	}
-	p := &target{Dir: dir, Module: listedModule{Path: "m", Dir: dir}}
-	return p, newSurvey(p, []programs.Sources{{Path: "m", Module: "m", Dir: dir, Files: []string{"main.go"}}})
+	if err := os.CopyFS(dir, tree); err != nil {
+		t.Fatal(err)
+	}
+	p := programs.Location{Dir: dir, Module: "m", ModuleDir: dir}
+	return p, NewSurvey(p, []programs.Sources{{Path: "m", Module: "m", Dir: dir, Files: []string{"main.go"}}})
 }
 
 func TestVariableNames(t *testing.T) {
@@ -100,27 +102,14 @@ func TestFindSchemas(t *testing.T) {
 		"store/mysql/1_a.sql": table, "store/sqlite/1_a.sql": table, "vendor/x/1_a.sql": table, "testdata/old.sql": table,
 		"cmd/migrate/main.go": "package main", "a/migrations/embed.go": "package migrations",
 	})
-	tool, got := p.findSchemas(customary.Postgres)
+	tool, got := FindSchemas(p, customary.Postgres)
 	for i := range got {
 		got[i] = filepath.ToSlash(got[i][len(p.Dir)+1:])
 	}
 	if want := []string{"store/postgres/tables.sql", "db/migrations", "schema.sql", "testdata/old.sql"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if tool == nil || tool.ImportPath != "m/cmd/migrate" {
+	if tool == nil || tool.Path != "m/cmd/migrate" {
 		t.Errorf("got the tool %+v, want m/cmd/migrate", tool)
-	}
-}
-
-func TestOnlyAnUneditedTestIsReplaceable(t *testing.T) {
-	test := &Test{place: place{dir: t.TempDir()}}
-	sealed := string(seal([]byte("// TODO " + noChecksum + ".\npackage p\n")))
-	for source, want := range map[string]bool{sealed: true, sealed + "\n": false, "package p\n": false} {
-		if err := os.WriteFile(test.File(), []byte(source), 0o666); err != nil {
-			t.Fatal(err)
-		}
-		if got := test.Replaceable(); got != want {
-			t.Errorf("%q: got %t, want %t", source, got, want)
-		}
 	}
 }

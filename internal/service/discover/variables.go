@@ -1,4 +1,4 @@
-package firsttest
+package discover
 
 import (
 	"cmp"
@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/observer"
 )
 
 // A style is one way to write a server's address. The name of a variable does not tell which one a
@@ -23,8 +23,8 @@ const (
 	withScheme                // a URL in every address, and for MySQL a scheme before the DSN
 )
 
-// guessedPassword is the value of a variable such as DB_PASSWORD. Programs refuse an empty one.
-const guessedPassword = "secret"
+// GuessedPassword is the value of a variable such as DB_PASSWORD. Programs refuse an empty one.
+const GuessedPassword = "secret"
 
 var styles = []style{asNamed, otherSyntax, noParameters, withScheme}
 
@@ -34,7 +34,7 @@ func (s style) value(a customary.Address, part customary.Part) string {
 	bare, _, _ := strings.Cut(a.Value(customary.DSN), "?")
 	switch {
 	case part == customary.Password && a.Kind.SQL():
-		return cmp.Or(a.Password, guessedPassword)
+		return cmp.Or(a.Password, GuessedPassword)
 	case part == customary.Database && !a.Kind.SQL():
 		return "0"
 	case part == customary.Host && s == noParameters, whole && s == otherSyntax && !a.Kind.SQL():
@@ -90,13 +90,13 @@ func valueFor(name string, a customary.Address, s style) string {
 
 // withVariables returns a plan in which all likely variables lead to a database, in one style. It
 // leaves alone those that the user has set, or that lead to another database.
-func (s *search) withVariables(o *observation, d service.Server, st style) observer.Plan {
-	plan, a := withServer(o.plan, d), d.Usual()
+func (s *Search) withVariables(o *Observation, d service.Server, st style) observer.Plan {
+	plan, a := withServer(o.Plan, d), d.Usual()
 	var names []string
-	if d.Kind == customary.Postgres && slices.Contains(s.survey.drivers, customary.Postgres) {
+	if d.Kind == customary.Postgres && slices.Contains(s.Survey.Drivers, customary.Postgres) {
 		names = []string{"PGHOST", "PGUSER", "PGDATABASE", "PGSSLMODE"} // the driver reads them
 	}
-	names = append(names, s.survey.names(o.output, func(name string) bool { return valueFor(name, a, st) != "" })...)
+	names = append(names, s.Survey.names(o.Output, func(name string) bool { return valueFor(name, a, st) != "" })...)
 	plan.Variables = slices.DeleteFunc(slices.Clone(plan.Variables), func(v service.Variable) bool {
 		if v.Host == d.Host {
 			names = append(names, v.Name) // the output no longer has it
@@ -111,9 +111,9 @@ func (s *search) withVariables(o *observation, d service.Server, st style) obser
 
 // withRequested returns a plan with the variables that the program's last output names, for a
 // database that it has already reached.
-func withRequested(o *observation, d service.Server, st style) observer.Plan {
-	plan := o.plan
-	for _, name := range variableName.FindAllString(strings.Join(last(o.output, 3), "\n"), -1) {
+func withRequested(o *Observation, d service.Server, st style) observer.Plan {
+	plan := o.Plan
+	for _, name := range variableName.FindAllString(strings.Join(o.LastOutput(3), "\n"), -1) {
 		plan = withVariable(plan, service.Variable{Name: name, Value: valueFor(name, d.Main(), st), Host: d.Host})
 	}
 	return plan
@@ -121,15 +121,15 @@ func withRequested(o *observation, d service.Server, st style) observer.Plan {
 
 // withPrinted is like withVariables for the variables in the program's output that hold some address.
 // Their names say nothing of a database, as in "STORE_URL is not set".
-func withPrinted(o *observation, d service.Server, st style) (plans []observer.Plan) {
-	for _, name := range variableName.FindAllString(strings.Join(last(o.output, 3), "\n"), 3) {
+func withPrinted(o *Observation, d service.Server, st style) (plans []observer.Plan) {
+	for _, name := range variableName.FindAllString(strings.Join(o.LastOutput(3), "\n"), 3) {
 		_, part := customary.Variable("DB_" + name)
 		if part == customary.Database { // as in APP_DB
 			part = customary.DSN
 		}
 		if slices.Contains([]customary.Part{customary.URL, customary.DSN, customary.HostPort, customary.Host}, part) && !isAddress(name) {
 			v := service.Variable{Name: name, Value: st.value(d.Usual(), part), Host: d.Host}
-			plans = append(plans, withVariable(withServer(o.plan, d), v))
+			plans = append(plans, withVariable(withServer(o.Plan, d), v))
 		}
 	}
 	return plans
@@ -146,14 +146,14 @@ func withVariable(plan observer.Plan, v service.Variable) observer.Plan {
 
 // minimize removes the variables that make no difference, and then the databases that the service
 // does not need. It bisects, since most variables are guesses that the program never reads.
-func (s *search) minimize(o *observation) *observation {
+func (s *Search) minimize(o *Observation) *Observation {
 	want := o.behavior()
 	var remove func(vars []service.Variable)
 	remove = func(vars []service.Variable) {
 		if len(vars) == 0 {
 			return
 		}
-		plan := o.plan
+		plan := o.Plan
 		plan.Variables = slices.DeleteFunc(slices.Clone(plan.Variables), func(v service.Variable) bool { return slices.Contains(vars, v) })
 		if next := s.observe(plan); next.behavior() == want {
 			o = next
@@ -162,44 +162,44 @@ func (s *search) minimize(o *observation) *observation {
 			remove(vars[half:])
 		}
 	}
-	remove(o.plan.Variables)
-	plan := o.plan
+	remove(o.Plan.Variables)
+	plan := o.Plan
 	plan.Servers = slices.DeleteFunc(slices.Clone(plan.Servers), func(d service.Server) bool {
-		return !o.reached(d) && !slices.Contains(s.given, d.Host) && !slices.ContainsFunc(plan.Variables, func(v service.Variable) bool { return v.Host == d.Host })
+		return !o.Reached(d) && !slices.Contains(s.given, d.Host) && !slices.ContainsFunc(plan.Variables, func(v service.Variable) bool { return v.Host == d.Host })
 	})
 	for i, d := range plan.Servers {
 		plan.Servers[i] = located(d)
 	}
-	if key(plan) != key(o.plan) {
+	if key(plan) != key(o.Plan) {
 		return s.observe(plan)
 	}
 	return o
 }
 
 // guess sets variables for a service that fails without dialing anything that is missing.
-func (s *search) guess(o *observation) *observation {
-	if o.serves() && !o.ServerErrors || o.failure != "" {
+func (s *Search) guess(o *Observation) *Observation {
+	if o.Serves() && !o.ServerErrors || o.Failure != "" {
 		return nil
 	}
-	var further *observation // the program stops for another reason, such as its next variable
-	for _, server := range s.survey.likelyServers(o.output) {
-		used := slices.IndexFunc(o.plan.Servers, func(d service.Server) bool { return o.reached(d) && d.Kind.SQL() == server.SQL() })
+	var further *Observation // the program stops for another reason, such as its next variable
+	for _, server := range s.Survey.likelyServers(o.Output) {
+		used := slices.IndexFunc(o.Plan.Servers, func(d service.Server) bool { return o.Reached(d) && d.Kind.SQL() == server.SQL() })
 		d := spareServer(o, server)
 		for _, st := range styles {
 			var plans []observer.Plan
 			if used >= 0 {
-				plans = append(plans, withRequested(o, o.plan.Servers[used], st))
+				plans = append(plans, withRequested(o, o.Plan.Servers[used], st))
 			} else {
 				plans = append(append(plans, s.withVariables(o, d, st)), withPrinted(o, d, st)...)
 			}
 			for n, plan := range plans {
-				if slices.Equal(plan.Variables, o.plan.Variables) || !s.isNew(o, plan) {
+				if slices.Equal(plan.Variables, o.Plan.Variables) || !s.isNew(o, plan) {
 					continue
 				}
 				switch next := s.observe(plan); {
-				case next.reachedCount() > o.reachedCount(), next.serves() && !o.serves():
+				case next.reachedCount() > o.reachedCount(), next.Serves() && !o.Serves():
 					return next
-				case further == nil && n == 0 && !o.serves() && len(plan.Variables) > len(o.plan.Variables) &&
+				case further == nil && n == 0 && !o.Serves() && len(plan.Variables) > len(o.Plan.Variables) &&
 					next.reachedCount() == o.reachedCount() && next.reason() != o.reason():
 					further = next
 				}

@@ -1,4 +1,4 @@
-package firsttest
+package discover
 
 import (
 	"errors"
@@ -9,8 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/firsttest/observer"
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/observer"
 )
 
 const (
@@ -19,17 +20,16 @@ const (
 )
 
 // provision supplies the files that the service missed in o, and repeats that while it helps.
-// They are taken from the first of the real directories roots that has them.
-func provision(o *observation, roots []string, observe func(observer.Plan) *observation) *observation {
+func (s *Search) provision(o *Observation) *Observation {
 	for range maxRounds {
-		var next *observation
-		if plan := withCopies(o, roots); len(plan.Copies) > len(o.plan.Copies) {
-			next = observe(plan)
-		} else if !o.serves() {
-			next = tryDirectories(o, observe)
+		var next *Observation
+		if plan := withCopies(o, s.Roots); len(plan.Copies) > len(o.Plan.Copies) {
+			next = s.observe(plan)
+		} else if !o.Serves() {
+			next = s.tryDirectories(o)
 		}
 		// A developer's own configuration may need more than the defaults do.
-		if next == nil || o.serves() && !next.serves() {
+		if next == nil || o.Serves() && !next.Serves() {
 			break
 		}
 		o = next
@@ -38,15 +38,15 @@ func provision(o *observation, roots []string, observe func(observer.Plan) *obse
 }
 
 // withCopies returns the plan of o, with copies of the missing paths that the project has.
-func withCopies(o *observation, roots []string) observer.Plan {
-	plan := o.plan
-	for _, name := range slices.Sorted(slices.Values(o.missing)) {
-		if slices.ContainsFunc(plan.Copies, func(c service.Copy) bool { return within(name, c.To) }) {
+func withCopies(o *Observation, roots []string) observer.Plan {
+	plan := o.Plan
+	for _, name := range slices.Sorted(slices.Values(o.Missing)) {
+		if slices.ContainsFunc(plan.Copies, func(c service.Copy) bool { return gocmd.Within(name, c.To) }) {
 			continue
 		}
 		for _, root := range roots {
 			from := name
-			if !within(name, root) {
+			if !gocmd.Within(name, root) {
 				from = filepath.Join(root, name) // the working directory of a host is /
 			}
 			if info, err := os.Stat(from); err == nil && safeToCopy(from, root) {
@@ -62,7 +62,7 @@ func withCopies(o *observation, roots []string) observer.Plan {
 func safeToCopy(name, root string) bool {
 	name, nameErr := filepath.EvalSymlinks(name)
 	root, rootErr := filepath.EvalSymlinks(root)
-	if nameErr != nil || rootErr != nil || name == root || !within(name, root) {
+	if nameErr != nil || rootErr != nil || name == root || !gocmd.Within(name, root) {
 		return false
 	}
 	var size int64
@@ -79,21 +79,21 @@ func safeToCopy(name, root string) bool {
 
 // tryDirectories returns a run in which one more directory takes the service further, or nil.
 // A failed open does not tell a missing file from a missing directory, so it tries both.
-func tryDirectories(o *observation, observe func(observer.Plan) *observation) *observation {
+func (s *Search) tryDirectories(o *Observation) *Observation {
 	var dirs []string
-	for _, name := range slices.Backward(last(o.missing, 3)) {
+	for _, name := range slices.Backward(last(o.Missing, 3)) {
 		dirs = appendNew(dirs, path.Dir(name))
 		if ext := path.Ext(strings.TrimPrefix(path.Base(name), ".")); ext == "" || ext == ".d" {
 			dirs = appendNew(dirs, name)
 		}
 	}
 	for _, dir := range dirs {
-		if dir == "/" || slices.Contains(o.plan.Dirs, dir) {
+		if dir == "/" || slices.Contains(o.Plan.Dirs, dir) {
 			continue
 		}
-		plan := o.plan
+		plan := o.Plan
 		plan.Dirs = append(slices.Clip(plan.Dirs), dir)
-		if next := observe(plan); !slices.Contains(next.notDirs, dir) && next.surpasses(o) {
+		if next := s.observe(plan); !slices.Contains(next.notDirs, dir) && next.surpasses(o) {
 			return next
 		}
 	}
@@ -101,12 +101,7 @@ func tryDirectories(o *observation, observe func(observer.Plan) *observation) *o
 }
 
 // surpasses reports whether the service serves in o, or stops for another reason than before.
-func (o *observation) surpasses(before *observation) bool {
-	return o.serves() || o.reason() != before.reason() ||
-		slices.ContainsFunc(o.missing, func(name string) bool { return !slices.Contains(before.missing, name) })
-}
-
-// within reports whether name is dir or lies below it.
-func within(name, dir string) bool {
-	return name == dir || strings.HasPrefix(name, strings.TrimSuffix(dir, string(filepath.Separator))+string(filepath.Separator))
+func (o *Observation) surpasses(before *Observation) bool {
+	return o.Serves() || o.reason() != before.reason() ||
+		slices.ContainsFunc(o.Missing, func(name string) bool { return !slices.Contains(before.Missing, name) })
 }

@@ -1,4 +1,4 @@
-package firsttest
+package discover
 
 import (
 	"cmp"
@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/firsttest/observer"
 	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/observer"
 	"github.com/dstkit/dst/simnet"
 )
 
@@ -20,9 +20,9 @@ var hostName = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)*[a-z]
 
 // destinations returns the dials of o, and those that would follow if the names that the service
 // looks up existed.
-func (s *search) destinations(o *observation) []Dial {
-	plan := o.plan
-	for _, name := range o.lookups {
+func (s *Search) destinations(o *Observation) []Dial {
+	plan := o.Plan
+	for _, name := range o.Lookups {
 		host := service.HostFor(name)
 		if _, known := s.revealed[host]; !known && hostName.MatchString(host) && host != simnet.NameServer && !hasHost(plan, host) {
 			s.revealed[host], plan.Hosts = nil, append(slices.Clip(plan.Hosts), host)
@@ -30,14 +30,14 @@ func (s *search) destinations(o *observation) []Dial {
 		}
 	}
 	if plan.Hosts != nil {
-		for _, d := range s.observe(plan).dials {
+		for _, d := range s.observe(plan).Dials {
 			if slices.Contains(plan.Hosts, d.Host) {
 				s.revealed[d.Host] = append(s.revealed[d.Host], d)
 			}
 		}
 	}
-	dials := slices.Clone(o.dials)
-	for _, name := range o.lookups {
+	dials := slices.Clone(o.Dials)
+	for _, name := range o.Lookups {
 		for _, d := range s.revealed[service.HostFor(name)] {
 			dials = appendNew(dials, d)
 		}
@@ -46,8 +46,8 @@ func (s *search) destinations(o *observation) []Dial {
 }
 
 // withAlias returns a plan in which the names that o has looked up lead to a host that stands for them.
-func withAlias(plan observer.Plan, o *observation, host string) observer.Plan {
-	for _, name := range o.lookups {
+func withAlias(plan observer.Plan, o *Observation, host string) observer.Plan {
+	for _, name := range o.Lookups {
 		if name != host && service.HostFor(name) == host {
 			plan.Aliases = appendNew(slices.Clip(plan.Aliases), name)
 		}
@@ -61,16 +61,16 @@ func hasHost(plan observer.Plan, name string) bool {
 }
 
 // follow finds a database server among the destinations of the service, and provides it.
-func (s *search) follow(o *observation) *observation {
+func (s *Search) follow(o *Observation) *Observation {
 	for _, dial := range s.destinations(o) {
 		if dial.Network == "udp" || slices.Contains([]uint16{53, 80, 443}, dial.Port) || slices.Contains(s.examined, dial) || len(s.examined) == maxExamined {
 			continue
 		}
 		s.examined = append(s.examined, dial)
-		named := dial.named(o.plan)
-		var next *observation
+		named := dial.named(o.Plan)
+		var next *Observation
 		if server := s.identify(o, dial, named); server != "" && named {
-			next = s.observe(withAlias(withServer(o.plan, serverAt(server, dial.Host, dial.Port)), o, dial.Host))
+			next = s.observe(withAlias(withServer(o.Plan, serverAt(server, dial.Host, dial.Port)), o, dial.Host))
 		} else if server != "" {
 			next = s.redirect(o, dial, server)
 		}
@@ -97,9 +97,9 @@ func serverAt(kind customary.Server, host string, port uint16) service.Server {
 }
 
 // expect provides a server whose URL the user has passed, although the service has not dialed it.
-func (s *search) expect(o *observation) *observation {
-	for _, a := range s.test.options.addresses() {
-		if slices.ContainsFunc(o.plan.Servers, func(d service.Server) bool { return d.Kind == a.Kind }) {
+func (s *Search) expect(o *Observation) *Observation {
+	for _, a := range addresses(o.Plan) {
+		if slices.ContainsFunc(o.Plan.Servers, func(d service.Server) bool { return d.Kind == a.Kind }) {
 			continue
 		}
 		dial := Dial{"tcp", a.Host, a.Port}
@@ -107,7 +107,7 @@ func (s *search) expect(o *observation) *observation {
 		if a.Local() {
 			d = spareServer(o, a.Kind)
 			d.Forwards = []service.Forward{{From: fmt.Sprint("localhost:", a.Port), To: fmt.Sprint(d.Host, ":", d.Port)}}
-		} else if !dial.named(o.plan) {
+		} else if !dial.named(o.Plan) {
 			continue
 		}
 		if a.Kind == customary.Postgres {
@@ -117,14 +117,14 @@ func (s *search) expect(o *observation) *observation {
 			d = d.WithLogin(a.User, a.Password, a.Database)
 		}
 		s.given = append(s.given, d.Host)
-		return s.observe(withServer(o.plan, located(d)))
+		return s.observe(withServer(o.Plan, located(d)))
 	}
 	return nil
 }
 
 // addresses returns the servers whose URLs are among the user's variables and arguments.
-func (o Options) addresses() (list []customary.Address) {
-	for _, word := range slices.Concat(o.Env, o.Args) {
+func addresses(plan observer.Plan) (list []customary.Address) {
+	for _, word := range slices.Concat(plan.Env, plan.Args) {
 		_, value, _ := strings.Cut(word, "=")
 		for _, text := range []string{value, word} {
 			if a, ok := customary.Parse(text); ok {
@@ -138,17 +138,17 @@ func (o Options) addresses() (list []customary.Address) {
 
 // identify returns the server that the service expects at a destination, or "". What it sends
 // there counts most, then the port, and then the host's name.
-func (s *search) identify(o *observation, dial Dial, named bool) customary.Server {
+func (s *Search) identify(o *Observation, dial Dial, named bool) customary.Server {
 	if dial.Network == "unix" {
 		return customary.AtSocket(dial.Host)
 	}
 	d := serverAt("", dial.Host, dial.Port)
 	if !named {
-		d.Host = freeHost(o.plan, "stand-in")
+		d.Host = freeHost(o.Plan, "stand-in")
 		d.Forwards = []service.Forward{{From: dial.address(), To: fmt.Sprint(d.Host, ":", d.Port)}}
 	}
 	if named || dial.local() {
-		for _, c := range s.observe(withAlias(withServer(o.plan, d), o, d.Host)).Contacts {
+		for _, c := range s.observe(withAlias(withServer(o.Plan, d), o, d.Host)).Contacts {
 			if c.Host == d.Host && c.Kind != "" {
 				return customary.Named(string(c.Kind))
 			}
@@ -163,12 +163,12 @@ func (s *search) identify(o *observation, dial Dial, named bool) customary.Serve
 
 // redirect leads a connection elsewhere whose destination cannot be a host of the test. It prefers
 // the program's variables. It returns nil if it finds no way.
-func (s *search) redirect(o *observation, dial Dial, server customary.Server) *observation {
+func (s *Search) redirect(o *Observation, dial Dial, server customary.Server) *Observation {
 	d := spareServer(o, server)
-	if !s.test.options.mention(dial, server) {
+	if !mentions(o.Plan, dial, server) {
 		for _, st := range styles {
 			if plan := s.withVariables(o, d, st); len(plan.Variables) > 0 && s.isNew(o, plan) {
-				if next := s.observe(plan); next.reached(d) && !slices.Contains(next.dials, dial) {
+				if next := s.observe(plan); next.Reached(d) && !slices.Contains(next.Dials, dial) {
 					return next
 				}
 			}
@@ -183,22 +183,22 @@ func (s *search) redirect(o *observation, dial Dial, server customary.Server) *o
 		forward.To = d.Host + ":" + d.Socket
 	}
 	d.Forwards = append(slices.Clip(d.Forwards), forward)
-	return s.observe(withServer(o.plan, d))
+	return s.observe(withServer(o.Plan, d))
 }
 
-// mention reports whether the user has told the program where a server is. No variable may override
+// mentions reports whether the user has told the program where a server is. No variable may override
 // that.
-func (o Options) mention(dial Dial, server customary.Server) bool {
-	return slices.ContainsFunc(o.addresses(), func(a customary.Address) bool { return a.Kind == server }) ||
-		slices.ContainsFunc(slices.Concat(o.Env, o.Args), func(word string) bool {
+func mentions(plan observer.Plan, dial Dial, server customary.Server) bool {
+	return slices.ContainsFunc(addresses(plan), func(a customary.Address) bool { return a.Kind == server }) ||
+		slices.ContainsFunc(slices.Concat(plan.Env, plan.Args), func(word string) bool {
 			return strings.Contains(word, dial.address()) || dial.Port != 0 && strings.Contains(word, fmt.Sprint(":", dial.Port))
 		})
 }
 
 // spareServer returns a database of the plan that the service has not reached, or else a new one.
-func spareServer(o *observation, server customary.Server) service.Server {
-	for _, d := range o.plan.Servers {
-		if d.Kind == server && !o.reached(d) {
+func spareServer(o *Observation, server customary.Server) service.Server {
+	for _, d := range o.Plan.Servers {
+		if d.Kind == server && !o.Reached(d) {
 			return d
 		}
 	}
@@ -206,7 +206,7 @@ func spareServer(o *observation, server customary.Server) service.Server {
 	if !server.SQL() {
 		name = "cache"
 	}
-	return serverAt(server, freeHost(o.plan, name), server.Port())
+	return serverAt(server, freeHost(o.Plan, name), server.Port())
 }
 
 func freeHost(plan observer.Plan, base string) string {

@@ -1,0 +1,178 @@
+// Package discover finds out what a service needs. A [Survey] of its source suggests variables,
+// requests and schemas, and a [Search] tries them in the simulator.
+package discover
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/gocmd/programs"
+	"github.com/dstkit/dst/internal/service"
+	"github.com/dstkit/dst/internal/service/observer"
+)
+
+const maxSteps = 24 // of a search; a database takes about four
+
+// A Simulation is a test binary with the service and package observer.
+type Simulation interface {
+	// Run observes the service once.
+	Run(plan observer.Plan, seed int) (*Observation, error)
+
+	// Link reports whether later plans can run a package as their Migration. It may build it.
+	Link(programs.Location) bool
+}
+
+// A Search gives a service the files and databases that it needs. Each step changes the plan, and
+// observes the service again.
+type Search struct {
+	Simulation Simulation
+	Survey     *Survey
+	Roots      []string // real directories from which missing files are copied; the first one wins
+
+	// Requests that have ended the service are left out of later runs with the same databases.
+	ended    []*Observation
+	endedKey string
+
+	tried    map[string]bool // the keys of plans
+	revealed map[string][]Dial
+	examined []Dial
+	given    []string // the hosts of servers that the user has named, which stay even if the service does not connect
+	err      error    // the first one; after it, observations are empty
+}
+
+// Run starts with the user's description, and observes the service until nothing new turns up. The
+// plan of the result has the complete description.
+func (s *Search) Run(d service.Description) (*Observation, error) {
+	plan := observer.Plan{Description: d}
+	s.tried, s.revealed = map[string]bool{}, map[string][]Dial{}
+	plan.Paths, plan.Posts = s.Survey.paths()
+	for _, server := range customary.Servers {
+		plan.Sockets = append(plan.Sockets, server.Sockets()...)
+	}
+	o := s.provision(s.observe(plan))
+	var served *Observation // the latest in which the service worked with real servers
+	for range maxSteps {
+		if o.Serves() && !slices.ContainsFunc(o.Plan.Servers, func(d service.Server) bool { return d.Program == "" }) {
+			served = o
+		}
+		var next *Observation
+		for _, step := range []func(*Observation) *Observation{s.admit, s.follow, s.createSchema, s.guess, s.expect} {
+			if next = step(o); next != nil {
+				break
+			}
+		}
+		if next == nil || s.err != nil {
+			break
+		}
+		o = s.provision(next)
+	}
+	if served != nil && !o.Serves() && o.MissingServers() == nil { // it does better without a server
+		o = served
+	}
+	if o.Booted { // otherwise a server has failed, and the report is about that
+		o = s.minimize(o)
+	}
+	o.Dials = s.destinations(o)
+	return o, s.err
+}
+
+// Observe runs the service, again and without the request if one of the observer's ends it.
+func (s *Search) Observe(plan observer.Plan, seed int) (*Observation, error) {
+	const maxSkipped = 16
+	if k := key(plan); k != s.endedKey {
+		s.ended, s.endedKey = nil, k
+	}
+	for {
+		plan.Skip = nil
+		for _, e := range s.ended {
+			plan.Skip = append(plan.Skip, *e.Pending)
+		}
+		o, err := s.Simulation.Run(plan, seed)
+		if err != nil {
+			return nil, err
+		}
+		if o.Pending == nil || len(s.ended) == maxSkipped {
+			for _, e := range s.ended {
+				o.addNeeds(e)
+			}
+			return o, nil
+		}
+		s.ended = append(s.ended, o)
+	}
+}
+
+func (s *Search) observe(plan observer.Plan) (o *Observation) {
+	if s.err == nil {
+		o, s.err = s.Observe(plan, 1)
+	}
+	return cmp.Or(o, &Observation{Plan: plan})
+}
+
+// isNew reports whether a plan differs from the current one, and is proposed for the first time.
+func (s *Search) isNew(o *Observation, plan observer.Plan) bool {
+	k := key(plan)
+	isNew := !s.tried[k] && k != key(o.Plan)
+	s.tried[k] = true
+	return isNew
+}
+
+// key identifies the databases of a plan, and the service's way to them.
+func key(plan observer.Plan) string {
+	data, _ := json.Marshal(service.Description{Servers: plan.Servers, Variables: plan.Variables, Migration: plan.Migration}) // these types have no errors
+	return string(data)
+}
+
+// withServer returns a plan in which d is the database of its host.
+func withServer(plan observer.Plan, d service.Server) observer.Plan {
+	plan.Servers = slices.Clone(plan.Servers)
+	if i := slices.IndexFunc(plan.Servers, func(e service.Server) bool { return e.Host == d.Host }); i >= 0 {
+		plan.Servers[i] = d
+	} else {
+		plan.Servers = append(plan.Servers, d)
+	}
+	return plan
+}
+
+// located returns a server that is real if it is installed.
+func located(d service.Server) service.Server {
+	_ = d.Locate() // MissingServers reports the error
+	return d
+}
+
+// MissingServers returns a sentence for each server of the plan that is not installed.
+func (o *Observation) MissingServers() (list []string) {
+	for _, d := range o.Plan.Servers {
+		if err := d.Locate(); err != nil {
+			list = appendNew(list, fmt.Sprintf("%s is not installed: %v", d.Kind.Title(), err))
+		}
+	}
+	return list
+}
+
+// admit replaces a stand-in that the service has reached by the real server, and gives a server the
+// accounts and databases that the service wants.
+func (s *Search) admit(o *Observation) *Observation {
+	for _, d := range o.Plan.Servers {
+		if !o.Reached(d) {
+			continue
+		}
+		logins := o.logins(d)
+		if len(logins) == 0 && d.Program == "" && d.Settings["ssl"] == "" && d.Kind.SQL() { // it may have hung up for lack of TLS
+			if secure := withServer(o.Plan, d.WithSetting("ssl", "on")); s.isNew(o, secure) {
+				if next := s.observe(secure); len(next.logins(d)) > 0 {
+					return next
+				}
+			}
+		}
+		for _, c := range logins {
+			d = d.WithLogin(c.User, c.Password, c.Database)
+		}
+		if plan := withServer(o.Plan, located(d)); s.isNew(o, plan) {
+			return s.observe(plan)
+		}
+	}
+	return nil
+}
