@@ -15,6 +15,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/gocmd/modcopy"
 	"github.com/dstkit/dst/internal/rerun"
 )
 
@@ -26,12 +27,7 @@ const moduleComment = "// Simulation tests are a module of their own, so that ds
 const tool = gocmd.Module + "/cmd/dst"
 
 func readModule(dir string) (*modfile.File, error) {
-	name := filepath.Join(dir, "go.mod")
-	data, err := os.ReadFile(name)
-	if err != nil {
-		return nil, err
-	}
-	return modfile.Parse(name, data, nil)
+	return modcopy.Parse(filepath.Join(dir, "go.mod"), modfile.Parse)
 }
 
 // prepareModule creates a separate module in dir, if there is none, and adds what a test of t needs.
@@ -54,8 +50,7 @@ func prepareModule(dir string, t *target) error {
 			return err
 		}
 	}
-	mod.Cleanup()
-	if err := os.WriteFile(filepath.Join(dir, "go.mod"), modfile.Format(mod.Syntax), 0o666); err != nil {
+	if err := modcopy.Write(filepath.Join(dir, "go.mod"), mod.Syntax); err != nil {
 		return err
 	}
 	if err := requireOracle(dir); err != nil {

@@ -14,10 +14,15 @@ import (
 	"unicode/utf8"
 )
 
-// Normalize returns the contents of a text file as UTF-8 with LF line endings and no byte order
-// mark. It decodes UTF-16 that starts with a byte order mark. A lone CR ends a line only in a file
-// that has no LF.
+// Normalize is like [Decode], but also replaces CRLF by LF.
 func Normalize(data []byte) ([]byte, error) {
+	data, err := Decode(data)
+	return bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")), err
+}
+
+// Decode returns the contents of a text file as UTF-8 without a byte order mark. It decodes UTF-16
+// that starts with a byte order mark. In a file that has no LF, it replaces each CR by one.
+func Decode(data []byte) ([]byte, error) {
 	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
 		if len(data) < 2 || order.Uint16(data) != '\ufeff' {
 			continue
@@ -35,7 +40,7 @@ func Normalize(data []byte) ([]byte, error) {
 	if !bytes.Contains(data, []byte("\n")) {
 		return bytes.ReplaceAll(data, []byte("\r"), []byte("\n")), nil
 	}
-	return bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n")), nil
+	return data, nil
 }
 
 // Printable replaces the characters of s that a terminal would act on with Go escape sequences:

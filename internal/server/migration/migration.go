@@ -8,12 +8,12 @@ package migration
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
 	"strings"
-	"unicode/utf16"
+
+	"github.com/dstkit/dst/internal/base/text"
 )
 
 // A Dialect is the SQL of a server.
@@ -113,27 +113,13 @@ func (r *reader) text(name string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("reading Migrations: %w", err)
 	}
-	text := string(data)
-	if len(data)%2 == 0 && bytes.HasPrefix(data, []byte{0xff, 0xfe}) {
-		text = decodeUTF16(data, binary.LittleEndian)
-	} else if len(data)%2 == 0 && bytes.HasPrefix(data, []byte{0xfe, 0xff}) {
-		text = decodeUTF16(data, binary.BigEndian)
+	if data, err = text.Decode(data); err == nil && bytes.Contains(data, []byte{0}) {
+		err = errors.New("expected text, found a NUL byte")
 	}
-	if strings.Contains(text, "\x00") {
-		return "", fmt.Errorf("cannot apply the migration %s: expected text, found a NUL byte; save the file as UTF-8", name)
+	if err != nil {
+		return "", fmt.Errorf("cannot apply the migration %s: %w; save the file as UTF-8", name, err)
 	}
-	if !strings.Contains(text, "\n") {
-		text = strings.ReplaceAll(text, "\r", "\n")
-	}
-	return strings.TrimPrefix(text, "\ufeff"), nil
-}
-
-func decodeUTF16(data []byte, order binary.ByteOrder) string {
-	units := make([]uint16, len(data)/2)
-	for i := range units {
-		units[i] = order.Uint16(data[2*i:])
-	}
-	return string(utf16.Decode(units))
+	return string(data), nil
 }
 
 // A mode is how a tool sends SQL.
