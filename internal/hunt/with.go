@@ -237,8 +237,8 @@ func (w *With) adopt(s *wire.Server, env []string) {
 		} else {
 			s.Ports = append(s.Ports, a.Port)
 		}
-		if s.Kind.SQL() {
-			s.User, s.Database = cmp.Or(s.User, a.User), cmp.Or(s.Database, a.Database)
+		if s.User = cmp.Or(s.User, a.User); s.Kind.SQL() {
+			s.Database = cmp.Or(s.Database, a.Database)
 		}
 		// Redis refuses a password that it does not expect, and so does MySQL while setup runs.
 		if expects := s.Kind == customary.Redis || s.Kind == customary.MySQL && s.Setup != nil && s.User == a.User; expects && !s.Strict.Password && a.Password != "" {
@@ -255,7 +255,7 @@ func complete(s *wire.Server) {
 		// Some suites insist on "test" in the name, and some create a database with just that name.
 		s.User, s.Database = cmp.Or(s.User, s.Kind.Superuser()), cmp.Or(s.Database, "dst_test")
 	} else if s.Password != "" {
-		s.Server = s.WithLogin("", s.Password, "")
+		s.Server = s.WithLogin("", s.Password, "").WithLogin(s.User, s.Password, "") // a client may omit the user
 	}
 	if root := s.Kind.Superuser(); s.Kind == customary.MySQL && s.User != root {
 		s.Roles = map[string]string{root: ""} // it would get the user's password
