@@ -8,7 +8,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -20,7 +19,6 @@ import (
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
 	"github.com/dstkit/dst/internal/hunt"
-	"github.com/dstkit/dst/internal/report/ci"
 )
 
 const (
@@ -62,6 +60,9 @@ func run(ctx context.Context, o lab.Options) error {
 	if len(selected) == 0 {
 		return fmt.Errorf("no module in %s matches -run %q", modulesFile, o.Wanted)
 	}
+	if !o.TableOnly && os.Geteuid() != 0 {
+		return errors.New("expected to run as root, which mounting /run needs")
+	}
 	// Hosts cannot call C. The setting also decides which dependencies are downloaded.
 	if err := os.Setenv("CGO_ENABLED", "0"); err != nil {
 		return err
@@ -99,24 +100,16 @@ func readResults() (map[string]result, error) {
 
 // measure hunts a module, prints its findings and records its result.
 func (m module) measure(ctx context.Context, w *lab.Workspace) error {
-	output := filepath.Join(w.Dir, "output", "onefault", m.Name)
 	dir, err := w.Download(ctx, m.Module, lab.Tests{Packages: m.Packages, Tags: m.Tags, Require: m.Require})
-	if err := errors.Join(err, os.MkdirAll(filepath.Dir(output), 0o777)); err != nil {
-		return err
-	}
-	// The empty /run hides the sockets of the machine's own servers.
-	args := []string{"sh", "-c", `mount -t tmpfs tmpfs /run && exec "$@"`, "sh", w.Dst, "hunt", "-faults", "-json", "-tags=" + m.Tags, fmt.Sprint("-time=", *timeFlag)}
-	job := lab.Job{Dir: dir, Args: slices.Concat(args, m.Flags, m.Packages), Budget: time.Hour, Output: output}
-	data, cpu, err := job.Run(ctx)
 	if err != nil {
 		return err
 	}
-	var report struct {
-		Faults []ci.Finding
-		Totals hunt.Totals
-	}
-	if err := json.Unmarshal(data, &report); err != nil || report.Totals.Faults == nil {
-		return fmt.Errorf("expected the JSON of a hunt with faults in %s.stdout", output)
+	report, cpu, err := w.Hunt(ctx, lab.Job{
+		Dir: dir, Budget: time.Hour, Output: filepath.Join(w.Dir, "output", "onefault", m.Name),
+		Args: slices.Concat([]string{"-faults", "-tags=" + m.Tags, fmt.Sprint("-time=", *timeFlag)}, m.Flags, m.Packages),
+	})
+	if err != nil {
+		return err
 	}
 	r := result{Tests: report.Totals.Tests, Passing: report.Totals.Clean, Faults: *report.Totals.Faults, CPU: cpu}
 	for _, f := range report.Faults {

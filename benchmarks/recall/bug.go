@@ -17,8 +17,8 @@ import (
 type kind string
 
 const (
-	hunt  kind = "hunt"  // dst hunt runs the module's own test
-	chaos kind = "chaos" // the case's directory is a module with a simulation test
+	hunted kind = "hunt"  // dst hunt runs the module's own test
+	chaos  kind = "chaos" // the case's directory is a module with a simulation test
 )
 
 // A version selects one of a bug's two module versions.
@@ -82,7 +82,7 @@ func (b *bug) load() error {
 	if err := lab.ReadJSON(filepath.Join(b.dir, "case.json"), b); err != nil {
 		return err
 	}
-	if b.Kind != hunt && b.Kind != chaos {
+	if b.Kind != hunted && b.Kind != chaos {
 		return fmt.Errorf("expected kind hunt or chaos, found %q", b.Kind)
 	}
 	if slices.Contains([]string{b.Module, b.Buggy, b.Fixed, b.Package, b.Test, b.Link, b.Cause}, "") {

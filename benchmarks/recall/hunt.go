@@ -1,8 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
+	"github.com/dstkit/dst/internal/hunt"
+	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/rerun"
 )
 
@@ -30,17 +32,15 @@ func (w workspace) hunt(ctx context.Context, b *bug, v version, output string) (
 		if r != nil && r.CPU < 500*time.Millisecond && seeds < maxSeeds {
 			continue // linking once more would cost more than it can save
 		}
-		j := lab.Job{
+		report, cpu, err := w.Hunt(ctx, lab.Job{
 			Dir: dir, Budget: maxCPU, Output: filepath.Join(output, fmt.Sprint(seeds)),
-			Args: slices.Concat([]string{w.Dst, "hunt", "-json", "-time=24h", fmt.Sprint("-seeds=", seeds)}, b.Flags,
-				[]string{"-run=" + rerun.RunPattern(b.Test), b.Package}),
-		}
-		stdout, cpu, err := j.Run(ctx)
+			Args: slices.Concat([]string{"-time=24h", fmt.Sprint("-seeds=", seeds)}, b.Flags, []string{"-run=" + rerun.RunPattern(b.Test), b.Package}),
+		})
 		if err == nil {
-			r, err = parseHunt(stdout, b.Failure)
+			r, err = judgeHunt(report, b.Failure)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%w; see %s.*", err, j.Output)
+			return nil, err
 		}
 		r.CPU = cpu
 		if r.found() && !r.Timing || r.Seeds < seeds || cpu >= maxCPU {
@@ -50,45 +50,18 @@ func (w workspace) hunt(ctx context.Context, b *bug, v version, output string) (
 	return r, nil
 }
 
-// A huntReport is the part of the output of dst hunt -json that the benchmark needs from any release.
-type huntReport struct {
-	Flaky, TimingSensitive, Undecided, Simulated []finding
-
-	Unbuilt    []string
-	Incomplete []struct{ Reason, Message string }
-	Totals     struct{ Seeds, Skipped uint64 }
-}
-
-type finding struct {
-	Cause string
-	Tests []struct {
-		Seed  uint64
-		Seeds []uint64 // all that failed, in releases where Seed may not be the first
-		Stall time.Duration
-	}
-}
-
-// parseHunt judges a hunt. The reported failure counts only if the hunt lists it as flaky or, failing
+// judgeHunt judges a hunt. The reported failure counts only if the hunt lists it as flaky or, failing
 // that, as timing-sensitive.
-func parseHunt(data []byte, reported *regexp.Regexp) (*result, error) {
-	var h huntReport
-	if err := json.Unmarshal(data, &h); err != nil {
-		return nil, fmt.Errorf("expected JSON from dst hunt: %w", err)
-	}
+func judgeHunt(h *hunt.Report, reported *regexp.Regexp) (*result, error) {
 	if len(h.Unbuilt) > 0 {
 		return nil, errors.New(h.Unbuilt[0])
 	}
-	for _, omission := range h.Incomplete {
-		if omission.Reason == "error" {
-			return nil, errors.New(omission.Message)
-		}
-	}
-	r := &result{Seeds: h.Totals.Seeds}
+	r := &result{Seeds: uint64(h.Totals.Seeds)}
 	r.Unusable = r.Seeds == 0 || h.Totals.Skipped > 0 || len(h.Simulated) > 0
-	add := func(findings []finding) {
+	add := func(findings []*ci.Finding) {
 		for _, f := range findings {
 			for _, t := range f.Tests {
-				r.addFailure(reported, f.Cause, slices.Min(append(t.Seeds, t.Seed)), t.Stall)
+				r.addFailure(reported, f.Cause, slices.Min(append(t.Seeds, t.Seed)), *cmp.Or(t.Stall, new(time.Duration)))
 			}
 		}
 	}

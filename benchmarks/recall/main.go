@@ -87,7 +87,7 @@ func (w workspace) measure(ctx context.Context, b *bug, v version) (*result, err
 	if err := errors.Join(os.RemoveAll(output), os.MkdirAll(output, 0o777)); err != nil {
 		return nil, err
 	}
-	if b.Kind == hunt {
+	if b.Kind == hunted {
 		return w.hunt(ctx, b, v, output)
 	}
 	return w.sweep(ctx, b, v, output)

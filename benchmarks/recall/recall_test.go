@@ -60,7 +60,11 @@ func TestHuntVerdicts(t *testing.T) {
 		{`"unbuilt":["syntax error"]`, fixed, "syntax error"},
 		{`"incomplete":[{"reason":"error","message":"no go.mod"}]`, fixed, "no go.mod"},
 	} {
-		r, err := parseHunt([]byte(`{"totals":{"seeds":20},`+tt.fields+`}`), lost)
+		var r *result
+		report, err := lab.ParseHunt([]byte(`{"totals":{"seeds":20},` + tt.fields + `}`))
+		if err == nil {
+			r, err = judgeHunt(report, lost)
+		}
 		got := r.summary(tt.version)
 		if err != nil {
 			got = err.Error()

@@ -31,7 +31,7 @@ func tables(bugs []*bug) (totals, details string) {
 			heldOut = append(heldOut, b)
 		case len(b.Flags) > 0:
 			databases = append(databases, b)
-		case b.Kind == hunt:
+		case b.Kind == hunted:
 			flaky = append(flaky, b)
 		default:
 			faults = append(faults, b)

@@ -1,10 +1,7 @@
 package main
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -14,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
+	"github.com/dstkit/dst/internal/gocmd"
 )
 
 // realBaseline returns the tests that pass with go test against real servers.
@@ -37,38 +35,26 @@ func (s *suite) realBaseline(ctx context.Context, dir, output string) ([]test, e
 		j.Env = append(j.Env, "WITH_program="+output+".program")
 	}
 	stdout, _, err := j.Run(ctx)
-	if err != nil {
-		return nil, err
-	}
+	events, err := gocmd.Decode[struct{ Action, Package, Test string }](stdout, err)
 	var passed []test
-	for d := json.NewDecoder(bytes.NewReader(stdout)); d.More(); {
-		var e struct{ Action, Package, Test string }
-		if err := d.Decode(&e); err != nil {
-			return nil, fmt.Errorf("expected JSON from go test: %w", err)
-		}
+	for _, e := range events {
 		if e.Action == "pass" && e.Test != "" && !strings.Contains(e.Test, "/") {
 			passed = append(passed, s.test(e.Package, e.Test))
 		}
 	}
-	return passed, nil
+	return passed, err
 }
 
 // assumedBaseline returns the tests in the source, except those that always skip. It runs nothing,
 // since even TestMain may start a container.
 func (s *suite) assumedBaseline(ctx context.Context, dir string) ([]test, error) {
-	out, err := lab.Execute(ctx, dir, "go", append([]string{"list", "-json", "-tags=" + s.Tags}, s.Packages...)...)
-	if err != nil {
-		return nil, err
+	type listed struct {
+		Dir, ImportPath           string
+		TestGoFiles, XTestGoFiles []string
 	}
+	packages, err := gocmd.Decode[listed](lab.Execute(ctx, dir, "go", append([]string{"list", "-json", "-tags=" + s.Tags}, s.Packages...)...))
 	var tests []test
-	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
-		var pkg struct {
-			Dir, ImportPath           string
-			TestGoFiles, XTestGoFiles []string
-		}
-		if err := d.Decode(&pkg); err != nil {
-			return nil, fmt.Errorf("expected JSON from go list: %w", err)
-		}
+	for _, pkg := range packages {
 		for _, name := range slices.Concat(pkg.TestGoFiles, pkg.XTestGoFiles) {
 			file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(pkg.Dir, name), nil, parser.SkipObjectResolution)
 			if err != nil {
@@ -82,5 +68,5 @@ func (s *suite) assumedBaseline(ctx context.Context, dir string) ([]test, error)
 			}
 		}
 	}
-	return tests, nil
+	return tests, err
 }

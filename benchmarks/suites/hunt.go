@@ -2,16 +2,14 @@ package main
 
 import (
 	"context"
-	"encoding/json"
-	"encoding/xml"
+	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
+	"github.com/dstkit/dst/internal/hunt"
 	"github.com/dstkit/dst/internal/report/ci"
 )
 
@@ -27,10 +25,8 @@ type outcome struct {
 }
 
 // hunt runs each test under the given number of seeds, or with 0, within a hunt's default budget.
-func (s *suite) hunt(ctx context.Context, dst, dir, output string, seeds int) (*outcome, error) {
-	// The empty /run hides the sockets of the machine's own servers.
-	args := []string{"sh", "-c", `mount -t tmpfs tmpfs /run && exec "$@"`, "sh",
-		dst, "hunt", "-json", "-junit=" + output + ".xml", "-tags=" + s.Tags}
+func (s *suite) hunt(ctx context.Context, w *lab.Workspace, dir, output string, seeds int) (*outcome, error) {
+	args := []string{"-tags=" + s.Tags}
 	if seeds > 0 {
 		args = append(args, "-time=24h", fmt.Sprint("-seeds=", seeds))
 	}
@@ -40,79 +36,31 @@ func (s *suite) hunt(ctx context.Context, dst, dir, output string, seeds int) (*
 	for _, v := range s.Env {
 		args = append(args, "-env="+v)
 	}
-	j := lab.Job{Dir: dir, Args: slices.Concat(args, s.Flags, s.Packages), Budget: maxCPU, Output: output}
-	report, cpu, err := j.Run(ctx)
+	report, cpu, err := w.Hunt(ctx, lab.Job{Dir: dir, Args: slices.Concat(args, s.Flags, s.Packages), Budget: maxCPU, Output: output})
 	if err != nil {
 		return nil, err
+	} else if report.Version == 0 {
+		return nil, errors.New("expected a hunt whose JSON lists its tests; choose a later checkout for -dst")
 	}
-	junit, err := os.ReadFile(output + ".xml")
-	if err != nil {
-		return nil, err
-	}
-	o, err := s.judge(report, junit)
-	if err != nil {
-		return nil, err
-	}
+	o := s.judge(report)
 	o.CPU = cpu
 	return o, nil
 }
 
-// judge compares a hunt with the baseline. Only the JUnit report names the tests without findings.
-func (s *suite) judge(report, junit []byte) (*outcome, error) {
-	var h struct {
-		Flaky, TimingSensitive, Undecided, Simulated []ci.Finding
-		Totals                                       struct{ Seeds int }
-	}
-	if err := json.Unmarshal(report, &h); err != nil {
-		return nil, fmt.Errorf("expected JSON from dst hunt: %w", err)
-	}
-	var x struct {
-		Cases []struct {
-			Package string    `xml:"classname,attr"`
-			Name    string    `xml:"name,attr"`
-			Error   *omission `xml:"error"`
-			Skipped *struct{} `xml:"skipped"`
-		} `xml:"testsuite>testcase"`
-	}
-	if err := xml.Unmarshal(junit, &x); err != nil {
-		return nil, fmt.Errorf("expected JUnit XML from dst hunt: %w", err)
-	}
+// judge compares a hunt with the baseline.
+func (s *suite) judge(h *hunt.Report) *outcome {
 	passed := map[test]bool{}
-	for _, c := range x.Cases {
-		passed[s.test(c.Package, c.Name)] = c.Skipped == nil && (c.Error == nil || c.Error.afterSeeds())
-	}
-	// A test with findings passes only if some seed has none of them, in any subtest.
-	failed := map[test][]uint64{}
-	for _, f := range slices.Concat(h.Flaky, h.TimingSensitive, h.Undecided, h.Simulated) {
-		for _, c := range f.Tests {
-			t := s.test(c.Package, c.Test)
-			failed[t] = slices.Compact(slices.Sorted(slices.Values(slices.Concat(failed[t], c.Seeds))))
-			passed[t] = uint64(len(failed[t])) < c.Ran
-		}
-	}
-	for _, t := range s.testsOf(h.Simulated) {
-		passed[t] = false // even if it skips under other seeds
+	for _, t := range h.Tests {
+		passed[s.test(t.Package, t.Test)] = t.Passed > 0 && t.Verdict != hunt.Unsupported
 	}
 	o := &outcome{Seeds: h.Totals.Seeds, Flaky: s.testsOf(h.Flaky)}
 	o.Timing = slices.DeleteFunc(s.testsOf(h.TimingSensitive), func(t test) bool { return slices.Contains(o.Flaky, t) })
 	o.Misses = slices.DeleteFunc(slices.Clone(s.results.Baseline), func(t test) bool { return passed[t] })
-	return o, nil
-}
-
-// An omission is an error element of JUnit.
-type omission struct {
-	Reason  ci.Reason `xml:"type,attr"`
-	Message string    `xml:"message,attr"`
-}
-
-// afterSeeds reports whether the test was cut short after it had finished a seed. Only the message
-// has the number of a test's seeds.
-func (o *omission) afterSeeds() bool {
-	return o.Reason == ci.Unfinished && !strings.Contains(o.Message, "after 0 seeds")
+	return o
 }
 
 // testsOf returns the tests of the baseline that have one of the findings.
-func (s *suite) testsOf(findings []ci.Finding) []test {
+func (s *suite) testsOf(findings []*ci.Finding) []test {
 	set := map[test]bool{}
 	for _, f := range findings {
 		for _, c := range f.Tests {

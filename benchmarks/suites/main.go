@@ -78,7 +78,7 @@ func (s *suite) measure(ctx context.Context, w *lab.Workspace, output string) er
 		tests.Packages = append([]string{s.Program}, s.Packages...)
 	}
 	dir, err := w.Download(ctx, s.Module, tests)
-	if err := errors.Join(err, os.RemoveAll(filepath.Join(output, "hunt.xml")), os.MkdirAll(output, 0o777)); err != nil {
+	if err := errors.Join(err, os.MkdirAll(output, 0o777)); err != nil {
 		return err
 	}
 	r := &s.results
@@ -90,7 +90,7 @@ func (s *suite) measure(ctx context.Context, w *lab.Workspace, output string) er
 	case len(r.Baseline) == 0:
 		err = errors.New("expected a baseline; run with -baseline first")
 	default:
-		if r.Last, err = s.hunt(ctx, w.Dst, dir, filepath.Join(output, "hunt"), *seedsFlag); r.First == nil {
+		if r.Last, err = s.hunt(ctx, w, dir, filepath.Join(output, "hunt"), *seedsFlag); r.First == nil {
 			r.First, r.Last = r.Last, nil
 		}
 	}

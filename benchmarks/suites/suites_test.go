@@ -24,31 +24,28 @@ func TestPageIsCurrent(t *testing.T) {
 }
 
 func TestJudge(t *testing.T) {
-	finding := func(list string, seeds ...string) string {
-		var tests []string
-		for _, s := range seeds {
-			tests = append(tests, `{"package":"m/p","test":"T","ran":3,"seeds":[`+s+`]}`)
-		}
-		return fmt.Sprintf(`{%q:[{"tests":[%s]}]}`, list, strings.Join(tests, ","))
+	tested := func(verdict string, passed int) string {
+		return fmt.Sprintf(`"tests":[{"package":"m/p","test":"T","verdict":%q,"passed":%d}]`, verdict, passed)
 	}
-	testcase := func(body string) string { return `<testcase classname="m/p" name="T">` + body + `</testcase>` }
-	for _, tt := range []struct{ name, report, junit, want string }{
-		{"clean", "{}", testcase(""), "[] [] []"},
-		{"not built", "{}", "", "[p.T] [] []"},
-		{"skipped", "{}", testcase("<skipped/>"), "[p.T] [] []"},
-		{"no seed", "{}", testcase(`<error type="unfinished" message="out of time, after 0 seeds"/>`), "[p.T] [] []"},
-		{"cut short", "{}", testcase(`<error type="unfinished" message="out of time, after 10 seeds"/>`), "[] [] []"},
-		{"unsupported", "{}", testcase(`<error type="unsupported"/>`), "[p.T] [] []"},
-		{"fails or skips", finding("simulated", "1"), testcase("<error/>"), "[p.T] [] []"},
-		{"flaky", finding("flaky", "1,2", "2"), testcase("<failure/>"), "[] [p.T] []"},
-		{"a failing subtest in each seed", finding("flaky", "1,2", "3"), testcase("<failure/>"), "[p.T] [p.T] []"},
-		{"timing-sensitive", finding("timingSensitive", "2"), testcase(""), "[] [] [p.T]"},
+	const finding = `:[{"tests":[{"package":"m/p","test":"T"}]}],`
+	for _, tt := range []struct{ name, fields, want string }{
+		{"clean", tested("clean", 3), "[] [] []"},
+		{"not built", `"tests":[]`, "[p.T] [] []"},
+		{"skipped", tested("skipped", 0), "[p.T] [] []"},
+		{"no seed", tested("unfinished", 0), "[p.T] [] []"},
+		{"cut short", tested("unfinished", 10), "[] [] []"},
+		{"unsupported", tested("unsupported", 3), "[p.T] [] []"},
+		{"fails or skips", `"simulated"` + finding + tested("simulated", 0), "[p.T] [] []"},
+		{"flaky", `"flaky"` + finding + tested("flaky", 1), "[] [p.T] []"},
+		{"a failing subtest in each seed", `"flaky"` + finding + tested("flaky", 0), "[p.T] [p.T] []"},
+		{"timing-sensitive", `"timingSensitive"` + finding + tested("clean", 2), "[] [] [p.T]"},
 	} {
-		s := &suite{Module: "m@v1.0.0", results: results{Baseline: []test{"p.T"}}}
-		o, err := s.judge([]byte(tt.report), []byte("<testsuites><testsuite>"+tt.junit+"</testsuite></testsuites>"))
+		report, err := lab.ParseHunt([]byte("{" + tt.fields + "}"))
 		if err != nil {
 			t.Fatal(err)
 		}
+		s := &suite{Module: "m@v1.0.0", results: results{Baseline: []test{"p.T"}}}
+		o := s.judge(report)
 		if got := fmt.Sprint(o.Misses, o.Flaky, o.Timing); got != tt.want {
 			t.Errorf("%s: misses, flaky and timing-sensitive tests are %s, want %s", tt.name, got, tt.want)
 		}

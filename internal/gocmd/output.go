@@ -1,8 +1,11 @@
 package gocmd
 
 import (
+	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"os/exec"
 	"strings"
 )
@@ -17,6 +20,18 @@ func Output(cmd *exec.Cmd) ([]byte, error) {
 		return out, &CommandError{Err: err, Stderr: strings.TrimSpace(stderr.String())}
 	}
 	return out, nil
+}
+
+// Decode returns the JSON values that a command such as go list -json has printed, or its error.
+func Decode[T any](out []byte, err error) (list []T, _ error) {
+	for d := json.NewDecoder(bytes.NewReader(out)); err == nil && d.More(); {
+		var v T
+		if err := d.Decode(&v); err != nil {
+			return nil, fmt.Errorf("expected JSON from the go command: %w", err)
+		}
+		list = append(list, v)
+	}
+	return list, err
 }
 
 // A CommandError is the failure of a command. Its message is what the command printed, if anything.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"time"
 )
@@ -58,6 +59,9 @@ func (j *Job) Run(ctx context.Context) ([]byte, time.Duration, error) {
 	cmd := exec.CommandContext(ctx, "unshare", unshareArgs(j.Args...)...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = j.Dir, &stdout, &stderr
 	cmd.Env = slices.Concat(environment(), j.Env, []string{"GOPROXY=off"})
+	if err := os.MkdirAll(filepath.Dir(j.Output), 0o777); err != nil {
+		return nil, 0, err
+	}
 	if err := cmd.Start(); err != nil { //dst:ignore escape a command, outside of worlds
 		return nil, 0, err
 	}

@@ -4,7 +4,6 @@ package hunt
 
 import (
 	"context"
-	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
@@ -13,28 +12,25 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/benchmarks/internal/lab"
 	"github.com/dstkit/dst/internal/gocmd"
-	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/hunt"
 	"github.com/dstkit/dst/sched"
 )
 
 var (
-	update = flag.Bool("update", false, "hunt in the modules of the table in benchmarks/hunt/README.md, and write what is found there")
+	update = flag.Bool("update", false, "hunt in the modules of the table in README.md, and write what is found there")
 	only   = flag.String("modules", "", "with -update: those that match, also if they have figures")
 	seeds  = flag.Uint64("seeds", 200, "with -update: of each test, at most")
 	spend  = flag.Duration("spend", time.Minute, "with -update: on the seeds of a module, besides a third of a second for each test")
-	box    = flag.String("box", "", "with -update: a program that runs the plain tests, as go test's -exec does, to keep them from the machine")
-	keep   = flag.String("keep", "", "with -update: a folder for what dst hunt -json says of each module")
 )
 
 const (
-	page  = "../../benchmarks/hunt/README.md"
-	begin = "<!-- table: go test -run Table ./internal/hunt -update -timeout 9h -->\n"
+	page  = "README.md"
+	begin = "<!-- table: go test ./benchmarks/hunt -update -timeout 9h -->\n"
 	end   = "<!-- end of table -->\n"
 )
 
@@ -67,7 +63,7 @@ func TestTable(t *testing.T) {
 		if !*update || !wanted.MatchString(module) || *only == "" && row[columnTests] != "" {
 			continue
 		}
-		if err := measure(module, version, row); err != nil {
+		if err := measure(t.Context(), module+"@"+version, row); err != nil {
 			t.Errorf("%s: %v", module, err)
 			continue
 		}
@@ -126,83 +122,95 @@ func rows(t *testing.T, changed []string) (list [][]string) {
 	return list
 }
 
-// measure hunts in a module, and writes its row of the table.
-func measure(module, version string, row []string) error {
-	s := Settings{Patterns: []string{module + "/...@" + version}, Seeds: dialect.Count(*seeds), Time: *spend, Budget: true, Command: "dst hunt", Progress: os.Stderr}
-	b := new(builder)
-	defer b.close()
-	packages, err := b.open(s)
+// measure hunts in module@version, and writes its row of the table.
+func measure(ctx context.Context, module string, row []string) error {
+	w, err := lab.OtherWorkspace(ctx, "../..")
 	if err != nil {
 		return err
 	}
-	plainly, seconds := b.plainly()
-	s.Time += time.Duration(len(plainly)) * time.Second / 3
-	rec := record{settings: s, packages: packages}
-	if err := rec.collect(context.Background(), b); err != nil {
-		return err
-	}
-	r := judge(rec, nil)
-	pass := slices.DeleteFunc(slices.Clone(r.tests), func(t *Test) bool { return !plainly[t.pkg.ImportPath+" "+t.name] })
-	var calm atomic.Int64
-	each(pass, func(t *Test) {
-		if t.calm() {
-			calm.Add(1)
-		} else {
-			fmt.Fprintf(os.Stderr, "%s (%s) passes plainly, and not in calm seeds\n", t.name, t.pkg.ImportPath)
-		}
-	})
-	took := r.Totals.Seconds
-	copy(row[columnTests:columnRemark], []string{
-		strconv.Itoa(r.Totals.Tests), strconv.Itoa(len(pass)), strconv.Itoa(int(calm.Load())), fmt.Sprintf("%.1f", seconds),
-		sched.DefaultMaxStall.String(),
-		strconv.Itoa(r.Totals.Seeds), fmt.Sprintf("%.0f", took*1000/float64(max(1, r.Totals.Seeds))),
-		strconv.Itoa(r.Totals.Clean), strconv.Itoa(tests(r.Flaky)),
-	})
-	if *keep == "" {
-		return nil
-	}
-	f, err := os.Create(filepath.Join(*keep, strings.ReplaceAll(module, "/", "_")+".json"))
+	dir, err := w.Download(ctx, module, lab.Tests{Packages: []string{"./..."}})
 	if err != nil {
 		return err
 	}
-	defer f.Close()
-	return gocmd.PrintJSON(f, r)
-}
-
-// plainly runs all tests as go test does, and returns those that pass, and how long the packages took.
-func (b *builder) plainly() (passed map[string]bool, seconds float64) {
-	out, _ := b.plainGo("test", "-mod=mod", "-vet=off", "-timeout=2m", "-json", "-exec="+*box, "./...") // some fail
-	passed = map[string]bool{}
-	for line := range strings.Lines(out) {
-		var e struct {
-			Action, Package, Test string
-			Elapsed               float64
+	output := filepath.Join(w.Dir, "output", "hunt", module)
+	fmt.Println("raw output is in", output)
+	job := func(name string, args ...string) lab.Job {
+		return lab.Job{Dir: dir, Args: append(args, "./..."), Budget: time.Hour, Output: filepath.Join(output, name)}
+	}
+	plain, seconds, err := plainly(ctx, job("plain", "go", "test", "-vet=off", "-count=1", "-timeout=2m", "-json"))
+	if err != nil {
+		return err
+	}
+	budget := *spend + time.Duration(len(plain))*time.Second/3
+	r, _, err := w.Hunt(ctx, job("hunt", fmt.Sprint("-seeds=", *seeds), fmt.Sprint("-time=", budget)))
+	if err != nil {
+		return err
+	}
+	failing := map[test]bool{}
+	for _, f := range slices.Concat(r.Flaky, r.Undecided, r.Simulated) {
+		for _, o := range f.Tests {
+			failing[test{o.Package, o.Test}] = true
 		}
-		if json.Unmarshal([]byte(line), &e) != nil {
+	}
+	var passing, calm, flaky int
+	var doubtful []test
+	var names []string
+	for _, t := range r.Tests {
+		id := test{t.Package, t.Test}
+		if t.Verdict == "flaky" {
+			flaky++
+		}
+		if !plain[id] {
 			continue
 		}
+		if passing++; t.Passed > 0 && !failing[id] {
+			calm++
+		} else {
+			doubtful, names = append(doubtful, id), append(names, t.Test)
+		}
+	}
+	if len(doubtful) > 0 {
+		// Under calm seeds, goroutines go on until they wait.
+		j := job("calm", "-seeds=3", "-stalls=0", "-run=^("+strings.Join(names, "|")+")$")
+		j.Env = []string{"DST_SCHEDULE=uniform"}
+		again, _, err := w.Hunt(ctx, j)
+		if err != nil {
+			return err
+		}
+		for _, id := range doubtful {
+			if slices.ContainsFunc(again.Tests, func(t hunt.TestResult) bool { return test{t.Package, t.Test} == id && t.Passed >= 2 }) {
+				calm++
+			} else {
+				fmt.Printf("%s (%s) passes plainly, and not in calm seeds\n", id.name, id.pkg)
+			}
+		}
+	}
+	copy(row[columnTests:columnRemark], []string{
+		strconv.Itoa(r.Totals.Tests), strconv.Itoa(passing), strconv.Itoa(calm), fmt.Sprintf("%.1f", seconds),
+		sched.DefaultMaxStall.String(),
+		strconv.Itoa(r.Totals.Seeds), fmt.Sprintf("%.0f", r.Totals.Seconds*1000/float64(max(1, r.Totals.Seeds))),
+		strconv.Itoa(r.Totals.Clean), strconv.Itoa(flaky),
+	})
+	return nil
+}
+
+// A test is a top-level test.
+type test struct{ pkg, name string }
+
+// plainly runs a job of go test -json, and returns the tests that pass, and how long the packages took.
+func plainly(ctx context.Context, j lab.Job) (passed map[test]bool, seconds float64, err error) {
+	out, _, err := j.Run(ctx)
+	events, err := gocmd.Decode[struct {
+		Action, Package, Test string
+		Elapsed               float64
+	}](out, err)
+	passed = map[test]bool{}
+	for _, e := range events {
 		if e.Test == "" {
 			seconds += e.Elapsed
 		} else if e.Action == "pass" && !strings.Contains(e.Test, "/") {
-			passed[e.Package+" "+e.Test] = true
+			passed[test{e.Package, e.Test}] = true
 		}
 	}
-	return passed, seconds
-}
-
-// calm reports whether a test passes under calm seeds: their goroutines go on until they wait.
-func (t *Test) calm() bool {
-	if t.passed > 0 && len(t.failures) == 0 {
-		return true
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), longest/2) //dst:ignore wallclock outside of worlds
-	defer cancel()
-	again, _ := t.pkg.run(ctx, t.request(), 1, 3, "DST_SCHEDULE=uniform", "DST_STALLS=0")
-	passed := 0
-	for _, s := range again {
-		if s.verdict == report.Passed {
-			passed++
-		}
-	}
-	return passed >= 2
+	return passed, seconds, err
 }
