@@ -1,8 +1,6 @@
 package gocmd
 
 import (
-	"bytes"
-	"encoding/json"
 	"os/exec"
 	"slices"
 
@@ -31,12 +29,6 @@ func listPackages(t *seam.Toolchain, line Line) (list []rerun.Package) {
 	cmd := exec.Command(t.Go(), slices.Concat([]string{"list"}, line.Chdir().Words(), []string{"-e", "-find", "-json=ImportPath,Dir"},
 		line.Flags().Args("tags", "mod", "modfile", "overlay", "race"), []string{"--"}, line.Packages())...)
 	cmd.Env = environ([]variable{{"GOROOT", t.GOROOT}, {"GOTOOLCHAIN", "local"}})
-	out, _ := Output(cmd) // go test repeats its errors
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
-		var p rerun.Package
-		if d.Decode(&p) != nil {
-			return list
-		}
-		list = append(list, p)
-	}
+	list, _ = Decode[rerun.Package](Output(cmd)) // go test repeats its errors
+	return list
 }

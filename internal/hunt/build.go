@@ -125,21 +125,14 @@ func (b *builder) outside(dir string) (string, error) {
 
 // list returns the packages that args name, including broken ones.
 func (b *builder) list(args ...string) (list []*pkg, err error) {
-	out, err := b.simulated("list", append([]string{"-e", "-json=ImportPath,Name,Dir,TestGoFiles,XTestGoFiles,TestImports,XTestImports,Module,Error,DepsErrors"}, args...)...)
-	if err != nil {
-		return nil, err
-	}
-	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
-		p := &pkg{settings: b.settings, builder: b}
-		if err := d.Decode(p); err != nil {
-			return nil, err
-		}
-		if p.Error == nil && len(p.DepsErrors) > 0 {
+	const fields = "-json=ImportPath,Name,Dir,TestGoFiles,XTestGoFiles,TestImports,XTestImports,Module,Error,DepsErrors"
+	list, err = gocmd.Decode[*pkg](b.simulated("list", append([]string{"-e", fields}, args...)...))
+	for _, p := range list {
+		if p.settings, p.builder = b.settings, b; p.Error == nil && len(p.DepsErrors) > 0 {
 			p.Error = p.DepsErrors[0]
 		}
-		list = append(list, p)
 	}
-	return list, nil
+	return list, err
 }
 
 // packages returns the packages that patterns name, except for those that compile and have no tests.
@@ -253,10 +246,10 @@ func (b *builder) testFlags() []string {
 	return flags
 }
 
-func (b *builder) simulated(verb string, args ...string) (string, error) {
+func (b *builder) simulated(verb string, args ...string) ([]byte, error) {
 	cmd, err := b.command(verb, args...)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	return output(cmd)
 }
@@ -277,23 +270,19 @@ func (b *builder) command(verb string, args ...string) (*exec.Cmd, error) {
 	return cmd, nil
 }
 
-func (b *builder) plainGo(args ...string) (string, error) {
-	cmd := exec.Command(b.toolchain.Go(), args...)
-	cmd.Dir = b.work
-	return output(cmd)
-}
-
 // goJSON runs a go command and decodes its output into v, even if the command fails.
 func (b *builder) goJSON(v any, args ...string) error {
-	out, err := b.plainGo(args...)
-	return cmp.Or(err, json.Unmarshal([]byte(out), v))
+	cmd := exec.Command(b.toolchain.Go(), args...)
+	cmd.Dir = b.work
+	out, err := output(cmd)
+	return cmp.Or(err, json.Unmarshal(out, v))
 }
 
 // output runs a go command, and names it in the error.
-func output(cmd *exec.Cmd) (string, error) {
+func output(cmd *exec.Cmd) ([]byte, error) {
 	out, err := gocmd.Output(cmd)
 	if failed, ok := errors.AsType[*gocmd.CommandError](err); ok {
 		err = fmt.Errorf("go %s: %w\n%s", cmd.Args[1], failed.Err, failed.Stderr)
 	}
-	return string(out), err
+	return out, err
 }

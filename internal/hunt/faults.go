@@ -2,12 +2,11 @@ package hunt
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/hunt/onefault"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report"
@@ -58,14 +57,8 @@ func subjects(tests []*Test) (list []*subject, err error) {
 }
 
 // imports lists the packages of the module in a directory, and their dependencies.
-func (b *builder) imports(module string) (list []onefault.Package, err error) {
-	out, err := b.simulated("list", "-e", "-deps", "-json=ImportPath,Name,Dir,Deps,DepOnly", module+"/...")
-	for d := json.NewDecoder(strings.NewReader(out)); err == nil && d.More(); {
-		var p onefault.Package
-		err = d.Decode(&p)
-		list = append(list, p)
-	}
-	return list, err
+func (b *builder) imports(module string) ([]onefault.Package, error) {
+	return gocmd.Decode[onefault.Package](b.simulated("list", "-e", "-deps", "-json=ImportPath,Name,Dir,Deps,DepOnly", module+"/..."))
 }
 
 func (s *subject) variant(f wire.Faults) wire.Variant {

@@ -1,13 +1,13 @@
 package hunt
 
 import (
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/link"
 )
 
@@ -31,13 +31,12 @@ func (b *builder) optional(packages []*pkg) (map[string][]link.Optional, error) 
 	if len(candidates) == 0 {
 		return needs, nil
 	}
-	out, err := b.simulated("list", append([]string{"-e", "-test", "-json=ImportPath,Deps"}, candidates...)...)
-	for d := json.NewDecoder(strings.NewReader(out)); err == nil && d.More(); {
-		var listed struct {
-			ImportPath string
-			Deps       []string
-		}
-		err = d.Decode(&listed)
+	type dependencies struct {
+		ImportPath string
+		Deps       []string
+	}
+	list, err := gocmd.Decode[dependencies](b.simulated("list", append([]string{"-e", "-test", "-json=ImportPath,Deps"}, candidates...)...))
+	for _, listed := range list {
 		if path, isTest := strings.CutSuffix(listed.ImportPath, ".test"); isTest && slices.ContainsFunc(listed.Deps, dockerClient.MatchString) {
 			needs[path] = append(needs[path], link.Docker)
 		}

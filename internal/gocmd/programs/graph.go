@@ -1,9 +1,7 @@
 package programs
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -41,16 +39,12 @@ type listedModule struct {
 // list runs go list. Packages that fail to load or compile are part of the result.
 func (c *goCommand) list(paths []string, flags ...string) (graph, error) {
 	const fields = "-json=ImportPath,Name,Dir,Export,DefaultGODEBUG,BuildID,GoFiles,CgoFiles,CXXFiles,SwigCXXFiles,Standard,DepOnly,Deps,Module,Error"
-	out, err := c.run(slices.Concat([]string{"list", "-e", fields}, c.flags, flags, []string{"--"}, paths)...)
+	list, err := gocmd.Decode[*listedPackage](c.run(slices.Concat([]string{"list", "-e", fields}, c.flags, flags, []string{"--"}, paths)...))
 	if err != nil {
 		return nil, err
 	}
 	g := graph{}
-	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
-		p := new(listedPackage)
-		if err := d.Decode(p); err != nil {
-			return nil, fmt.Errorf("cannot read the output of go list: %w", err)
-		}
+	for _, p := range list {
 		g[p.ImportPath] = p
 	}
 	return g, nil
