@@ -12,7 +12,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"slices"
 	"sync"
 	"time"
 
@@ -40,12 +39,11 @@ func run(ctx context.Context, o lab.Options) error {
 		return errors.New("expected positive values for -first, -hits, -cpu and -parallel")
 	}
 	bugs, err := loadBugs()
+	if err == nil {
+		bugs, err = lab.Select(o, bugs, func(b bug) string { return string(b.half()) + "/" + b.name })
+	}
 	if err != nil {
 		return err
-	}
-	bugs = slices.DeleteFunc(bugs, func(b bug) bool { return !o.Wanted.MatchString(string(b.half()) + "/" + b.name) })
-	if len(bugs) == 0 {
-		return fmt.Errorf("no case matches -run %q", o.Wanted)
 	}
 	e := experiment{reuse: *reuseFlag, first: *firstFlag, hits: *hitsFlag, cpu: *cpuFlag}
 	if e.this, err = o.Workspace(ctx); err != nil {

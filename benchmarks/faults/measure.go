@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -90,8 +89,7 @@ func (e experiment) measure(ctx context.Context, b bug) (row, error) {
 		slices.Reverse(sides)
 	}
 	for _, s := range sides {
-		data, err := json.Marshal(s.count)
-		if err = errors.Join(err, os.MkdirAll(filepath.Dir(s.file), 0o777), os.WriteFile(s.file, data, 0o666)); err != nil {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(s.file), 0o777), lab.WriteJSON(s.file, s.count)); err != nil {
 			return r, err
 		}
 	}
@@ -102,15 +100,9 @@ func (e experiment) measure(ctx context.Context, b bug) (row, error) {
 // a seed has exceeded a resource limit.
 func (s side) sweep(ctx context.Context, first, n uint64) error {
 	for s.Seeds < n {
-		seeds := fmt.Sprintf("DST_SEEDS=%d-%d", first+s.Seeds, first+n-1)
-		if err := os.RemoveAll(s.test.SavedDir()); err != nil {
-			return err
-		}
-		runs, cpu, err := s.test.Run(ctx, time.Minute, seeds, "DST_SHRINK=0", "SLOW=1")
+		runs, cpu, err := s.test.Sweep(ctx, time.Minute, first+s.Seeds, first+n-1, "SLOW=1")
 		if err != nil {
 			return err
-		} else if len(runs) == 0 {
-			return fmt.Errorf("no seed of %s finished; see %s", seeds, s.test.Output)
 		}
 		s.CPU += cpu
 		for _, run := range runs {

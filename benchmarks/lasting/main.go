@@ -59,13 +59,13 @@ func run(ctx context.Context, o lab.Options) error {
 	if o.TableOnly {
 		return errors.New("-table is not supported, since this benchmark only prints its table")
 	}
+	name := func(f failure) string { return f.name }
 	failures, err := loadFailures()
+	if err == nil {
+		failures, err = lab.Select(o, failures, name)
+	}
 	if err != nil {
 		return err
-	}
-	failures = slices.DeleteFunc(failures, func(f failure) bool { return !o.Wanted.MatchString(f.name) })
-	if len(failures) == 0 {
-		return fmt.Errorf("no failure matches -run %q", o.Wanted)
 	}
 	e, err := newExperiment(ctx, o)
 	if err != nil {
@@ -74,22 +74,18 @@ func run(ctx context.Context, o lab.Options) error {
 	fmt.Printf("saved failures are in %s, and raw output in %s\n\n", e.saved, filepath.Join(e.this.Dir, "output", "lasting"))
 	t := table{steps: e.steps}
 	fmt.Print(t.header())
-	var errs []error
-	for _, f := range failures {
-		switch r, err := e.measure(ctx, f); {
-		case ctx.Err() != nil:
-			return errors.New("interrupted")
-		case errors.Is(err, errUnbuilt), errors.Is(err, errNotFound) && e.saver != e.this:
+	err = lab.Each(ctx, failures, name, func(f failure) error {
+		r, err := e.measure(ctx, f)
+		if errors.Is(err, errUnbuilt) || errors.Is(err, errNotFound) && e.saver != e.this {
 			fmt.Fprintf(os.Stderr, "%s: %v\n", f.name, err)
-		case err != nil:
-			fmt.Fprintf(os.Stderr, "%s: %v\n", f.name, err)
-			errs = append(errs, fmt.Errorf("%s has no result", f.name))
-		default:
+			return nil
+		} else if err == nil {
 			fmt.Print(t.add(r))
 		}
-	}
+		return err
+	})
 	fmt.Print(t.totals())
-	return errors.Join(errs...)
+	return err
 }
 
 func (e experiment) measure(ctx context.Context, f failure) (r row, err error) {

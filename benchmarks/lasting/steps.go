@@ -84,12 +84,9 @@ func (f failure) build(ctx context.Context, w *lab.Workspace, v variant) (*lab.C
 func find(ctx context.Context, c *lab.Copy) (from, seed uint64, err error) {
 	from = 1
 	for next := uint64(1); next <= maxSeeds; {
-		seeds := fmt.Sprintf("DST_SEEDS=%d-%d", next, min(next+next/2+1, maxSeeds))
-		runs, _, err := c.Run(ctx, maxCPU, seeds, "DST_SHRINK=0", "DST_V=1")
+		runs, _, err := c.Sweep(ctx, maxCPU, next, min(next+next/2+1, maxSeeds), "DST_V=1")
 		if err = errors.Join(err, os.RemoveAll(c.SavedDir())); err != nil {
 			return 0, 0, err
-		} else if len(runs) == 0 {
-			return 0, 0, fmt.Errorf("no seed of %s finished; see %s", seeds, c.Output)
 		}
 		for _, run := range runs {
 			if next = run.Seed + 1; c.Shows(run) {

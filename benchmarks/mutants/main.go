@@ -77,50 +77,42 @@ func writeSample(ctx context.Context, o lab.Options) error {
 // measure replaces the results of the wanted mutants. It continues after an error, and leaves the
 // affected mutants without a result.
 func measure(ctx context.Context, o lab.Options, mutants []mutant, results column) error {
-	wanted := map[string][]mutant{}
-	for _, m := range mutants {
-		if o.Wanted.MatchString(string(m.Label) + "/" + m.name()) {
-			wanted[m.Program] = append(wanted[m.Program], m)
-		}
-	}
-	if len(wanted) == 0 {
-		return fmt.Errorf("no mutant matches -run %q; names have the form LABEL/PROGRAM/FILE:LINE:COLUMN", o.Wanted)
+	wanted, err := lab.Select(o, mutants, func(m mutant) string { return string(m.Label) + "/" + m.name() })
+	if err != nil {
+		return fmt.Errorf("%w; names have the form LABEL/PROGRAM/FILE:LINE:COLUMN", err)
 	}
 	w, err := o.Workspace(ctx)
 	if err != nil {
 		return err
 	}
-	var errs []error
-	for _, p := range programs {
-		if len(wanted[p.name]) > 0 && ctx.Err() == nil {
-			errs = append(errs, p.measure(ctx, w, wanted[p.name], results))
-		}
-	}
-	return errors.Join(append(errs, ctx.Err())...)
+	return lab.Each(ctx, programs, func(p program) string { return p.name }, func(p program) error {
+		return p.measure(ctx, w, slices.DeleteFunc(slices.Clone(wanted), func(m mutant) bool { return m.Program != p.name }), results)
+	})
 }
 
 func (p program) measure(ctx context.Context, w *lab.Workspace, mutants []mutant, results column) error {
+	if len(mutants) == 0 {
+		return nil
+	}
 	for _, m := range mutants {
 		delete(results, m.name())
 	}
 	b, err := p.build(ctx, w)
 	if err != nil {
-		return fmt.Errorf("%s: %w", p.name, err)
+		return err
 	}
-	var errs []error
-	for _, m := range mutants {
+	return lab.Each(ctx, mutants, mutant.name, func(m mutant) error {
 		index := slices.Index(b.sites, m.site)
 		if index < 0 {
-			return fmt.Errorf("expected %s at %s; a new version needs -sample", m.Call, m.name())
+			return fmt.Errorf("expected %s there; a new version needs -sample", m.Call)
 		}
 		if !slices.Contains(b.reached, m.site) {
 			fmt.Printf("%s: no seed reaches the call with this checkout\n", m.name())
 		}
-		if r, err := b.sweep(ctx, m.name(), index); err == nil {
+		r, err := b.sweep(ctx, m.name(), index)
+		if err == nil {
 			results[m.name()] = r
-		} else if ctx.Err() == nil {
-			errs = append(errs, err)
 		}
-	}
-	return errors.Join(errs...)
+		return err
+	})
 }

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path"
@@ -101,20 +100,18 @@ func (p program) build(ctx context.Context, w *lab.Workspace) (*build, error) {
 
 // sweep runs the test without the site that has this index, and prints the result.
 func (b *build) sweep(ctx context.Context, name string, index int) (result, error) {
-	// One mutant's saved failure must not help with the next.
-	err := errors.Join(os.RemoveAll(b.test.SavedDir()), writeMutant(b.test.Binary(), b.binary, index))
-	if err != nil {
+	if err := writeMutant(b.test.Binary(), b.binary, index); err != nil {
 		return result{}, err
 	}
 	seeds := *seedsFlag
 	budget := time.Duration(seeds) * seedBudget
-	runs, cpu, err := b.test.Run(ctx, budget, fmt.Sprint("DST_SEEDS=", seeds), "DST_SHRINK=0")
+	runs, cpu, err := b.test.Sweep(ctx, budget, 1, uint64(seeds))
 	if err != nil {
 		return result{}, err
 	}
 	r, err := judge(runs, seeds)
 	if err != nil {
-		return r, fmt.Errorf("%s: %w; run it alone, and see %s", name, err, b.test.Output)
+		return r, fmt.Errorf("%w; run it alone, and see %s", err, b.test.Output)
 	}
 	fmt.Printf("%s: %s (%.1f CPU s) %s\n", name, r, cpu.Seconds(), r.Failure)
 	return r, nil

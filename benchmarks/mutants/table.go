@@ -1,9 +1,7 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
 	"path/filepath"
 	"slices"
 
@@ -28,7 +26,7 @@ func readRecord(dir string) (record, error) {
 	r := record{results: map[string]column{}}
 	for _, name := range columns {
 		c := column{}
-		if err := lab.ReadJSON(dataFile(dir, name), &c); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := lab.ReadResults(dataFile(dir, name), &c); err != nil {
 			return r, err
 		}
 		r.results[name] = c

@@ -11,8 +11,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -56,50 +54,34 @@ func run(ctx context.Context, o lab.Options) error {
 	if err := lab.ReadJSON(modulesFile, &sets); err != nil {
 		return err
 	}
-	selected := slices.DeleteFunc(slices.Concat(sets.Development, sets.Evaluation, sets.Second, sets.Third), func(m module) bool { return !o.Wanted.MatchString(m.Name) })
-	if len(selected) == 0 {
-		return fmt.Errorf("no module in %s matches -run %q", modulesFile, o.Wanted)
-	}
-	if !o.TableOnly && os.Geteuid() != 0 {
-		return errors.New("expected to run as root, which mounting /run needs")
-	}
-	// Hosts cannot call C. The setting also decides which dependencies are downloaded.
-	if err := os.Setenv("CGO_ENABLED", "0"); err != nil {
+	results := map[string]result{}
+	if err := lab.ReadResults(resultsFile, &results); err != nil {
 		return err
 	}
-	var errs []error
+	var err error
 	if !o.TableOnly {
-		w, err := o.Workspace(ctx)
-		if err != nil {
-			return err
-		}
-		for _, m := range selected {
-			if err := m.measure(ctx, w); ctx.Err() != nil {
-				return errors.New("interrupted")
-			} else if err != nil {
-				errs = append(errs, fmt.Errorf("%s: %w", m.Name, err))
-			}
-		}
+		err = measure(ctx, o, slices.Concat(sets.Development, sets.Evaluation, sets.Second, sets.Third), results)
 	}
-	results, err := readResults()
-	if err == nil {
-		err = lab.ReplaceTable(page, "go run ./benchmarks/onefault -table", "First set:\n\n"+table(sets.Evaluation, results)+
-			"\nSecond set:\n\n"+table(sets.Second, results)+"\nThird set:\n\n"+table(sets.Third, results)+
-			"\nUsed in development:\n\n"+table(sets.Development, results))
-	}
-	return errors.Join(append(errs, err)...)
+	return errors.Join(err, lab.ReplaceTable(page, "go run ./benchmarks/onefault -table", "First set:\n\n"+table(sets.Evaluation, results)+
+		"\nSecond set:\n\n"+table(sets.Second, results)+"\nThird set:\n\n"+table(sets.Third, results)+
+		"\nUsed in development:\n\n"+table(sets.Development, results)))
 }
 
-func readResults() (map[string]result, error) {
-	results := map[string]result{}
-	if err := lab.ReadJSON(resultsFile, &results); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
+func measure(ctx context.Context, o lab.Options, modules []module, results map[string]result) error {
+	name := func(m module) string { return m.Name }
+	selected, err := lab.Select(o, modules, name)
+	if err != nil {
+		return err
 	}
-	return results, nil
+	w, err := o.RootWorkspace(ctx)
+	if err != nil {
+		return err
+	}
+	return lab.Each(ctx, selected, name, func(m module) error { return m.measure(ctx, w, results) })
 }
 
 // measure hunts a module, prints its findings and records its result.
-func (m module) measure(ctx context.Context, w *lab.Workspace) error {
+func (m module) measure(ctx context.Context, w *lab.Workspace, results map[string]result) error {
 	dir, err := w.Download(ctx, m.Module, lab.Tests{Packages: m.Packages, Tags: m.Tags, Require: m.Require})
 	if err != nil {
 		return err
@@ -117,8 +99,7 @@ func (m module) measure(ctx context.Context, w *lab.Workspace) error {
 		fmt.Printf("%s: %s\n%s\n\n", m.Name, f.Cause, f.Tests[0].Summary())
 	}
 	fmt.Print(r.row(m))
-	results, err := readResults()
-	if err != nil {
+	if err := lab.ReadResults(resultsFile, &results); err != nil { // another run may have added to them
 		return err
 	}
 	results[m.Name] = r

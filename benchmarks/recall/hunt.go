@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -17,9 +18,10 @@ import (
 )
 
 // hunt runs dst hunt on the module's own test.
-func (w workspace) hunt(ctx context.Context, b *bug, v version, output string) (r *result, err error) {
-	dir, err := w.Download(ctx, b.moduleAt(v), b.tests(""), b.Omit...)
-	if err != nil {
+func (b *bug) hunt(ctx context.Context, w *lab.Workspace, v version) (r *result, err error) {
+	output := filepath.Join(w.Dir, "output", b.Name, string(v))
+	dir, err := w.Download(ctx, b.moduleAt(v), lab.Tests{Packages: []string{b.Package}, Require: b.Require}, b.Omit...)
+	if err := errors.Join(err, os.RemoveAll(output)); err != nil {
 		return nil, err
 	}
 	// A hunt does not stop at a failure, so short hunts come first where one is expected. Each

@@ -10,17 +10,13 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
 )
 
 const (
-	casesDir    = "benchmarks/recall/testdata"
 	totalsPage  = "docs/measurements.md"
 	detailsPage = "benchmarks/recall/README.md"
 )
@@ -44,53 +40,48 @@ func run(ctx context.Context, o lab.Options) error {
 	if err != nil {
 		return err
 	}
-	bugs, err := selectBugs(o.Wanted)
+	name := func(b *bug) string { return string(b.Kind) + "/" + b.Name }
+	bugs, err := loadBugs(lab.RecallDir)
+	if err == nil {
+		bugs, err = lab.Select(o, bugs, name)
+	}
 	if err != nil {
 		return err
 	}
-	var w workspace
-	if w.Workspace, err = o.Workspace(ctx); err != nil {
+	w, err := o.Workspace(ctx)
+	if err != nil {
 		return err
 	}
 	fmt.Println("raw output is in", filepath.Join(w.Dir, "output"))
-
-	var errs []error
-	for _, b := range bugs {
+	return lab.Each(ctx, bugs, name, func(b *bug) error {
+		var errs []error
 		for _, v := range versions {
-			r, err := w.measure(ctx, b, v)
-			if ctx.Err() != nil {
-				return errors.New("interrupted")
-			}
-			if err == nil && col != "" {
-				err = errors.Join(b.record(col, v, r), writeTable())
-			}
-			if err != nil {
-				fmt.Printf("%s %s: %v\n", b.name, v, err)
-				errs = append(errs, fmt.Errorf("%s %s has no result", b.name, v))
-				continue
-			}
-			fmt.Printf("%s %s: %s\n", b.name, v, r.summary(v))
-			for _, other := range r.Others {
-				fmt.Printf("\tother failure: %q\n", other)
+			if err := b.measure(ctx, w, v, col); err != nil {
+				errs = append(errs, fmt.Errorf("%s version: %w", v, err))
 			}
 		}
-	}
-	return errors.Join(errs...)
+		return errors.Join(errs...)
+	})
 }
 
-// A workspace measures cases with one dst checkout.
-type workspace struct{ *lab.Workspace }
-
-// measure runs one version of a case.
-func (w workspace) measure(ctx context.Context, b *bug, v version) (*result, error) {
-	output := filepath.Join(w.Dir, "output", b.name, string(v))
-	if err := errors.Join(os.RemoveAll(output), os.MkdirAll(output, 0o777)); err != nil {
-		return nil, err
-	}
+// measure runs one version of a case, and records the result in a column, if there is one.
+func (b *bug) measure(ctx context.Context, w *lab.Workspace, v version, col column) error {
+	measure := b.sweep
 	if b.Kind == hunted {
-		return w.hunt(ctx, b, v, output)
+		measure = b.hunt
 	}
-	return w.sweep(ctx, b, v, output)
+	r, err := measure(ctx, w, v)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("%s %s: %s\n", b.Name, v, r.summary(v))
+	for _, other := range r.Others {
+		fmt.Printf("\tother failure: %q\n", other)
+	}
+	if col == "" {
+		return nil
+	}
+	return errors.Join(b.record(col, v, r), writeTable())
 }
 
 func parseVersions(list string) (versions []version, err error) {
@@ -102,16 +93,4 @@ func parseVersions(list string) (versions []version, err error) {
 		versions = append(versions, v)
 	}
 	return versions, nil
-}
-
-func selectBugs(wanted *regexp.Regexp) ([]*bug, error) {
-	bugs, err := loadBugs(casesDir)
-	if err != nil {
-		return nil, err
-	}
-	bugs = slices.DeleteFunc(bugs, func(b *bug) bool { return !wanted.MatchString(string(b.Kind) + "/" + b.name) })
-	if len(bugs) == 0 {
-		return nil, fmt.Errorf("no case in %s matches -run %q", casesDir, wanted)
-	}
-	return bugs, nil
 }

@@ -123,8 +123,8 @@ func TestInvalidCases(t *testing.T) {
 func TestTotals(t *testing.T) {
 	root := t.TempDir()
 	for name, fix := range map[string]*result{"a": {}, "b": {Seed: 7}, "c": {Unusable: true}, "d": nil, "heldout/e": {}} {
-		b := &bug{dir: filepath.Join(root, name)}
-		writeFile(t, filepath.Join(b.dir, "case.json"), validCase)
+		b := &bug{Case: lab.Case{Path: filepath.Join(root, name)}}
+		writeFile(t, filepath.Join(b.Path, "case.json"), validCase)
 		for v, r := range map[version]*result{buggy: {Seed: 1}, fixed: fix} {
 			if err := b.record(after, v, r); err != nil {
 				t.Fatal(err)

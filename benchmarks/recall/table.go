@@ -14,7 +14,7 @@ const tableCommand = "go run ./benchmarks/recall -table"
 
 // writeTable updates the pages from the recorded results.
 func writeTable() error {
-	bugs, err := loadBugs(casesDir)
+	bugs, err := loadBugs(lab.RecallDir)
 	if err != nil {
 		return err
 	}
@@ -27,7 +27,7 @@ func tables(bugs []*bug) (totals, details string) {
 	var flaky, databases, faults, heldOut []*bug
 	for _, b := range bugs {
 		switch {
-		case b.heldOut():
+		case b.HeldOut():
 			heldOut = append(heldOut, b)
 		case len(b.Flags) > 0:
 			databases = append(databases, b)
@@ -56,7 +56,7 @@ func tables(bugs []*bug) (totals, details string) {
 			}
 			confirmed.add(now != nil && (fix != nil || !now.found()), now.found() && fix.absent())
 			cells := []string{
-				fmt.Sprintf("[%s](%s)", path.Base(b.name), b.Link),
+				fmt.Sprintf("[%s](%s)", path.Base(b.Name), b.Link),
 				shortVersion(b.Buggy) + " → " + shortVersion(b.Fixed), escapeMarkdown.Replace(b.Cause),
 				now.summary(buggy), fix.summary(fixed), b.results[before][buggy].summary(buggy),
 			}

@@ -35,40 +35,31 @@ var (
 func main() { lab.Main("suites", "suites", run) }
 
 func run(ctx context.Context, o lab.Options) error {
-	suites, err := loadSuites(suitesDir)
+	suites, err := lab.LoadCases(suitesDir, suiteFile, loadSuite)
 	if err != nil {
 		return err
 	}
 	if o.TableOnly {
 		return lab.ReplaceTable(page, tableCommand, tables(suites))
 	}
-	selected := slices.DeleteFunc(slices.Clone(suites), func(s *suite) bool { return !o.Wanted.MatchString(s.name) })
-	if len(selected) == 0 {
-		return fmt.Errorf("no suite in %s matches -run %q", suitesDir, o.Wanted)
-	}
-	if os.Geteuid() != 0 {
-		return errors.New("expected to run as root, which mounting /run and starting real servers need")
-	}
-	// C is not simulated. Dendrite then uses SQLite in Go.
-	if err := os.Setenv("CGO_ENABLED", "0"); err != nil {
-		return err
-	}
-	w, err := o.Workspace(ctx)
+	name := func(s *suite) string { return s.Name }
+	selected, err := lab.Select(o, suites, name)
 	if err != nil {
 		return err
 	}
-	var errs []error
-	for _, s := range selected {
-		output := filepath.Join(w.Dir, "output", s.name)
-		if err := s.measure(ctx, w, output); ctx.Err() != nil {
-			return errors.New("interrupted")
-		} else if err != nil {
-			errs = append(errs, fmt.Errorf("%s: %w; see %s", s.name, err, output))
-			continue
-		}
-		fmt.Print(s.results.counts().row(s.name))
+	w, err := o.RootWorkspace(ctx)
+	if err != nil {
+		return err
 	}
-	return errors.Join(append(errs, lab.ReplaceTable(page, tableCommand, tables(suites)))...)
+	err = lab.Each(ctx, selected, name, func(s *suite) error {
+		output := filepath.Join(w.Dir, "output", s.Name)
+		if err := s.measure(ctx, w, output); err != nil {
+			return fmt.Errorf("%w; see %s", err, output)
+		}
+		fmt.Print(s.results.counts().row(s.Name))
+		return nil
+	})
+	return errors.Join(err, lab.ReplaceTable(page, tableCommand, tables(suites)))
 }
 
 // measure records the baseline or a hunt, and keeps the raw output in a directory.
@@ -101,5 +92,5 @@ func (s *suite) measure(ctx context.Context, w *lab.Workspace, output string) er
 		return errors.New("no test passes against real servers")
 	}
 	slices.Sort(r.Baseline)
-	return s.save()
+	return lab.WriteJSON(s.ResultsFile(), s.results)
 }

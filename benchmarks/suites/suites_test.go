@@ -10,7 +10,7 @@ import (
 )
 
 func TestPageIsCurrent(t *testing.T) {
-	suites, err := loadSuites("testdata")
+	suites, err := lab.LoadCases("testdata", suiteFile, loadSuite)
 	if err != nil {
 		t.Fatal(err)
 	}

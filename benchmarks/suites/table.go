@@ -17,7 +17,7 @@ const tableCommand = "go run ./benchmarks/suites -table"
 func tables(suites []*suite) string {
 	var listed, heldOut []*suite
 	for _, s := range suites {
-		if s.heldOut() {
+		if s.HeldOut() {
 			heldOut = append(heldOut, s)
 		} else {
 			listed = append(listed, s)
@@ -35,7 +35,7 @@ func table(suites []*suite) string {
 			kind = "service"
 		}
 		c := s.results.counts()
-		name := fmt.Sprintf("[%s](testdata/%s/suite.json)", path.Base(s.name), s.name)
+		name := fmt.Sprintf("[%s](testdata/%s/suite.json)", path.Base(s.Name), s.Name)
 		out += c.row(name, kind, cmp.Or(s.Docker, "`-with "+strings.Join(s.with(), ",")+"`"))
 		total = counts{
 			total.baseline + c.baseline, total.first + c.first, total.last + c.last,

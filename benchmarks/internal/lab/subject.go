@@ -172,3 +172,19 @@ func (c *Copy) Run(ctx context.Context, budget time.Duration, env ...string) (ru
 	runs, err = ReadSeeds(stream, stdout)
 	return runs, cpu, err
 }
+
+// ErrNoSeed is the error of a sweep in which no seed has finished.
+var ErrNoSeed = errors.New("no seed finished")
+
+// Sweep is like Run, for a range of seeds. It runs no saved failures, and diagnoses no failure.
+func (c *Copy) Sweep(ctx context.Context, budget time.Duration, first, last uint64, env ...string) ([]report.Seed, time.Duration, error) {
+	if err := os.RemoveAll(c.SavedDir()); err != nil {
+		return nil, 0, err
+	}
+	seeds := fmt.Sprintf("DST_SEEDS=%d-%d", first, last)
+	runs, cpu, err := c.Run(ctx, budget, append([]string{seeds, "DST_SHRINK=0"}, env...)...)
+	if err == nil && len(runs) == 0 {
+		err = fmt.Errorf("%s: %w; see %s", seeds, ErrNoSeed, c.Output)
+	}
+	return runs, cpu, err
+}

@@ -7,7 +7,9 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -163,6 +165,14 @@ func ReadJSON[T any](file string, into *T) error {
 	d.DisallowUnknownFields()
 	if err := d.Decode(into); err != nil {
 		return fmt.Errorf("%s: %w", filepath.Base(file), err)
+	}
+	return nil
+}
+
+// ReadResults is like [ReadJSON], for a file that does not exist before the first measurement.
+func ReadResults[T any](file string, into *T) error {
+	if err := ReadJSON(file, into); !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
 	return nil
 }
