@@ -1,7 +1,6 @@
 package main
 
 import (
-	"flag"
 	"fmt"
 	"io"
 
@@ -19,16 +18,11 @@ dst also prunes the cache automatically. DST_CACHE_SIZE sets its limit, and dst 
 its size.`
 
 func runClean(args []string, stdout, stderr io.Writer) error {
-	fs := flag.NewFlagSet("clean", flag.ContinueOnError)
-	fs.SetOutput(io.Discard)
-	all := fs.Bool("all", false, "")
-	if err := fs.Parse(args); err != nil {
-		return gocmd.UsageError(fmt.Sprintf("clean: %v; it takes -all only", err))
-	}
-	if err := gocmd.NoArgs("clean", fs.Args()); err != nil {
+	all, err := gocmd.OnlyFlag("clean", "all", args)
+	if err != nil {
 		return err
 	}
-	c, err := cache.Clean(*all)
+	c, err := cache.Clean(all)
 	fmt.Fprintf(stdout, "freed %v\n", c.Freed)
 	if len(c.InUse) > 0 {
 		fmt.Fprintf(stdout, "kept %v, in use by running processes\n", c.InUse)

@@ -2,7 +2,6 @@ package main
 
 import (
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -29,13 +28,8 @@ type finding struct {
 }
 
 func runDoctor(args []string, stdout, stderr io.Writer) error {
-	fs := flag.NewFlagSet("doctor", flag.ContinueOnError)
-	fs.SetOutput(io.Discard)
-	asJSON := fs.Bool("json", false, "")
-	if err := fs.Parse(args); err != nil {
-		return gocmd.UsageError(fmt.Sprintf("doctor: %v; it takes -json only", err))
-	}
-	if err := gocmd.NoArgs("doctor", fs.Args()); err != nil {
+	asJSON, err := gocmd.OnlyFlag("doctor", "json", args)
+	if err != nil {
 		return err
 	}
 	var all []row
@@ -44,7 +38,7 @@ func runDoctor(args []string, stdout, stderr io.Writer) error {
 			all = append(all, cacheSize())
 		}
 	}
-	if *asJSON {
+	if asJSON {
 		if err := gocmd.PrintJSON(stdout, all); err != nil {
 			return err
 		}

@@ -1,7 +1,6 @@
 package gocmd
 
 import (
-	"flag"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -33,13 +32,8 @@ func Prepare(dir string, stderr io.Writer) (*seam.Toolchain, *seam.Tree, error) 
 
 // Env prints the environment in which plain go commands make simulation builds.
 func (p Program) Env(args []string, stdout, stderr io.Writer) error {
-	fs := flag.NewFlagSet("env", flag.ContinueOnError)
-	fs.SetOutput(io.Discard)
-	asJSON := fs.Bool("json", false, "")
-	if err := fs.Parse(args); err != nil {
-		return UsageError(fmt.Sprintf("env: %v; it takes -json only", err))
-	}
-	if err := NoArgs("env", fs.Args()); err != nil {
+	asJSON, err := OnlyFlag("env", "json", args)
+	if err != nil {
 		return err
 	}
 	t, tree, err := Prepare("", stderr)
@@ -57,7 +51,7 @@ func (p Program) Env(args []string, stdout, stderr io.Writer) error {
 	cache.Reserve(tree.GOROOT)
 	cache.Reserve(filepath.Dir(self))
 	vars := append(pinned(tree, self), variable{"GOFLAGS", flags}, variable{rerun.Variable, rerun.Plain})
-	if *asJSON {
+	if asJSON {
 		m := make(map[string]string)
 		for _, v := range vars {
 			m[v.name] = v.value

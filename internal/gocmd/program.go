@@ -4,6 +4,7 @@ package gocmd
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"slices"
@@ -34,6 +35,17 @@ func NoArgs(verb string, args []string) error {
 		return nil
 	}
 	return UsageError(fmt.Sprintf("%s takes no arguments, found %q", verb, args))
+}
+
+// OnlyFlag parses the arguments of a verb that takes nothing but one boolean flag.
+func OnlyFlag(verb, name string, args []string) (bool, error) {
+	fs := flag.NewFlagSet(verb, flag.ContinueOnError)
+	fs.SetOutput(io.Discard)
+	set := fs.Bool(name, false, "")
+	if err := fs.Parse(args); err != nil {
+		return false, UsageError(fmt.Sprintf("%s: %v; it takes -%s only", verb, err, name))
+	}
+	return *set, NoArgs(verb, fs.Args())
 }
 
 // Status says what went wrong and returns the exit status for it.

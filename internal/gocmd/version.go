@@ -2,7 +2,6 @@ package gocmd
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io"
 	"runtime/debug"
@@ -30,23 +29,18 @@ func ModuleVersion() string {
 // Version prints the versions of the command and of Go, and the name of the toolchain for
 // simulation: what a bug report needs.
 func (p Program) Version(args []string, stdout, stderr io.Writer) error {
-	fs := flag.NewFlagSet("version", flag.ContinueOnError)
-	fs.SetOutput(io.Discard)
-	asJSON := fs.Bool("json", false, "")
-	if err := fs.Parse(args); err != nil {
-		return UsageError(fmt.Sprintf("version: %v; it takes -json only", err))
-	}
-	if err := NoArgs("version", fs.Args()); err != nil {
+	asJSON, err := OnlyFlag("version", "json", args)
+	if err != nil {
 		return err
 	}
-	if !*asJSON {
+	if !asJSON {
 		fmt.Fprintf(stdout, "%s %s, for Go %s\n", p, ModuleVersion(), strings.Join(seam.Supported(), ", "))
 	}
 	t, tree, err := Prepare("", stderr)
 	if err != nil {
 		return err
 	}
-	if *asJSON {
+	if asJSON {
 		return PrintJSON(stdout, map[string]any{
 			"version": ModuleVersion(), "supported": seam.Supported(), "simulation": tree.Key,
 			"go": map[string]string{"version": t.Version, "os": t.GOOS, "arch": t.GOARCH, "root": t.GOROOT},
