@@ -22,10 +22,12 @@ func runTest(args []string, stderr io.Writer) error {
 	if err := exportShared(own); err != nil {
 		return gocmd.UsageError(fmt.Sprintf("test: %v; see dst help test", err))
 	}
+	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
+	printNotices(stderr, undivided(line.BinaryFlags()))
 	if !own.Has("junit", "sarif") {
 		return testModules(args, stderr)
 	}
-	if line, _ := (gocmd.Syntax{Verb: "test"}).Parse(args); os.Getenv("DST_JSON") != "" || line.BinaryFlags().Has("dst.json") {
+	if os.Getenv("DST_JSON") != "" || line.BinaryFlags().Has("dst.json") {
 		return gocmd.UsageError("test: -junit and -sarif cannot be used with -dst.json or DST_JSON")
 	}
 	dir, err := os.Getwd()
@@ -72,6 +74,16 @@ func exportShared(flags gocmd.Flags) error {
 		}
 	}
 	return err
+}
+
+// undivided returns a warning if there is a shard but nothing to divide, given the tests' flags.
+func undivided(flags gocmd.Flags) []string {
+	given := func(name string) bool { return flags.Has(name, "dst."+name) || os.Getenv(dialect.Variable(name)) != "" }
+	part := cmp.Or(flags.Value("dst.part"), os.Getenv("DST_PART"), "1/1")
+	if part == "1/1" || given("seeds") || given("time") || given("seed") {
+		return nil
+	}
+	return []string{"shard " + part + " is ignored: only the seeds of -seeds and -time are divided"}
 }
 
 // cutOwnFlags removes -junit, -sarif and the shared flags where they precede a package. Anywhere else
