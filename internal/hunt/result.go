@@ -106,9 +106,10 @@ func (r *Result) listTests() {
 		}
 	}
 	for _, o := range r.Incomplete {
-		if o.Reason == ci.Unsupported {
+		switch o.Reason {
+		case ci.Unsupported:
 			add(name{o.Package, o.Test}, Unsupported)
-		} else if o.Reason == ci.Unfinished {
+		case ci.Unfinished:
 			add(name{o.Package, o.Test}, Unfinished)
 		}
 	}

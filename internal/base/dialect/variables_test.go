@@ -14,7 +14,7 @@ func TestUnread(t *testing.T) {
 		"ADST_SEDS=5":       "",
 		"DST_VERIFY=1":      "DST_VERIFY is ignored: it applies to dst test",
 		"DST_SEDS=5":        "DST_SEDS is ignored: dst has no such variable; did you mean DST_SEEDS?",
-		"DST_TIEM=5m":       "DST_TIEM is ignored: dst has no such variable; did you mean DST_TIME?",
+		"DST_PRAT=1/2":      "DST_PRAT is ignored: dst has no such variable; did you mean DST_PART?",
 		"DST_seed=5":        "DST_seed is ignored: dst has no such variable; did you mean DST_SEED?",
 		"DST_CACHESIZE=1GB": "DST_CACHESIZE is ignored: dst has no such variable; did you mean DST_CACHE_SIZE?",
 		"DST_HOST=secret":   "DST_HOST is ignored: dst has no such variable",
