@@ -20,6 +20,10 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
+// MissingAttr is the key of a test attribute that names a tool which a script asked for and the
+// machine lacks. CI fails on it, since a script that stops or omits a line still passes.
+const MissingAttr = "missing"
+
 // Run runs the scripts in testdata/script of the command in the working folder, with more
 // commands for scripts. They share the build cache and the GOROOT for simulation with
 // everything else on the machine: one in another place would have the standard library
@@ -50,6 +54,12 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 	}
 	all := map[string]func(*testscript.TestScript, bool, []string){"exitcode": exitCodeCmd}
 	maps.Copy(all, more)
+	have := func(tool string, found bool) bool {
+		if !found {
+			t.Attr(MissingAttr, tool)
+		}
+		return found
+	}
 	testscript.Run(t, testscript.Params{ //dst:ignore escape,wallclock tests of commands run commands
 		Dir: "testdata/script",
 		Setup: func(e *testscript.Env) error {
@@ -74,14 +84,14 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 		Condition: func(cond string) (bool, error) {
 			if v, ok := strings.CutPrefix(cond, "toolchain:"); ok {
 				dirs, err := filepath.Glob(filepath.Join(env.GOMODCACHE, "golang.org", "toolchain@*-"+v+"."+env.GOOS+"-"+env.GOARCH))
-				return len(dirs) == 1, err
+				return have(v, len(dirs) == 1), err
 			}
 			if name, ok := strings.CutPrefix(cond, "installed:"); ok { // and dst can run it
 				_, err := installed.Find(name)
-				return err == nil && env.GOARCH == "amd64", nil
+				return have(name, err == nil && env.GOARCH == "amd64"), nil
 			}
 			if cond == "cgo" {
-				return env.CGO_ENABLED == "1", nil
+				return have(cond, env.CGO_ENABLED == "1"), nil
 			}
 			switch cond {
 			case "root":
