@@ -25,7 +25,8 @@ func MySQLPacket(sequence byte, payload []byte) []byte {
 	return append([]byte{byte(n), byte(n >> 8), byte(n >> 16), sequence}, payload...)
 }
 
-// Fields is the unread part of a MySQL packet. Fields beyond its end read as empty.
+// Fields is the unread part of a packet. Fields beyond its end read as empty. Numbers have the byte
+// order of MySQL.
 type Fields []byte
 
 // Header reads the header of a packet.

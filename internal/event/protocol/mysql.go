@@ -6,15 +6,15 @@ import (
 	"io"
 	"regexp"
 	"strings"
+
+	"github.com/dstkit/dst/internal/base/dbwire"
 )
 
-// The capabilities that change the format of MySQL packets. MariaDB's own are above bit 31.
+// The capabilities that change the format of MySQL packets, beyond those in package dbwire.
+// MariaDB's own are above bit 31.
 const (
 	myNotMariaDB       = 1 << 0
-	myWithDatabase     = 1 << 3
 	myZlib             = 1 << 5
-	myProtocol41       = 1 << 9
-	mySSL              = 1 << 11
 	myLongCredentials  = 1 << 21
 	myDeprecateEOF     = 1 << 24
 	myOptionalMetadata = 1 << 25
@@ -31,33 +31,30 @@ const (
 	myError     = 0xff
 )
 
-const (
-	myHeader     = 4
-	myMaxPayload = 1<<24 - 1 // a payload of this size continues in the next packet
-	myLoginStart = 32        // the fixed part of a login packet, and all of an SSLRequest
-)
-
 // A myPacket is a packet of the MySQL protocol. The zero value is no packet.
 type myPacket struct {
-	myFields      // may be only the start of the payload
-	size     int  // with the header
-	sequence byte // 0 at the start of a command
-	whole    bool
+	dbwire.Fields      // may be only the start of the payload
+	size          int  // with the header
+	sequence      byte // 0 at the start of a command
+	whole         bool
 }
 
 // nextMyPacket returns the next packet of s without consuming it. A payload that is split over
 // several packets is larger than maxStreamBytes, so only the start of its first packet is ever seen.
 func nextMyPacket(s *stream) myPacket {
-	b := myFields(s.rest())
-	if len(b) < myHeader {
+	b := dbwire.Fields(s.rest())
+	if len(b) < dbwire.MySQLHeader {
 		return myPacket{}
 	}
-	size, sequence := int(b.number(3)), byte(b.number(1))
-	return myPacket{b.bytes(size), myHeader + size, sequence, size <= len(s.rest())-myHeader}
+	size, sequence := b.Header()
+	return myPacket{b.Bytes(size), dbwire.MySQLHeader + size, sequence, size <= len(s.rest())-dbwire.MySQLHeader}
 }
 
 // is reports whether the payload starts with a byte.
-func (p myPacket) is(first byte) bool { return len(p.myFields) > 0 && p.myFields[0] == first }
+func (p myPacket) is(first byte) bool { return len(p.Fields) > 0 && p.Fields[0] == first }
+
+// text reads a string that ends with a zero byte.
+func (p *myPacket) text() string { return string(prefix(p.Text(), maxScan)) }
 
 // A myConn decodes a connection to MySQL or MariaDB. The meaning of a packet depends on what the
 // other side has sent, so it takes each command together with its response.
@@ -80,29 +77,29 @@ func (c conversation) mysql() bool {
 	}
 	m := &myConn{conversation: c, statements: map[uint32]*myStatement{}}
 	if p.is(myError) { // such as "Too many connections"
-		if len(p.myFields) < 8 || p.size != c.server.size() || !isText(string(p.myFields[3:])) {
+		if len(p.Fields) < 8 || p.size != c.server.size() || !isText(string(p.Fields[3:])) {
 			return false
 		}
 		m.takeError(nil, myRequest{})
 		return true
 	}
-	if p.number(1) != protocolVersion {
+	if p.Number(1) != protocolVersion {
 		return false
 	}
 	version := p.text()
-	if p.bytes(4 + 8 + 1); !myVersion.MatchString(version) || len(p.myFields) < 18 { // ID, salt, filler
+	if p.Bytes(4 + 8 + 1); !myVersion.MatchString(version) || len(p.Fields) < 18 { // ID, salt, filler
 		return false
 	}
-	m.capabilities = p.number(2)
-	p.bytes(1 + 2) // character set, status
-	m.capabilities |= p.number(2) << 16
-	if p.bytes(1 + 6); !m.has(myNotMariaDB) { // size of the salt, filler
-		m.capabilities |= p.number(4) << 32
+	m.capabilities = p.Number(2)
+	p.Bytes(1 + 2) // character set, status
+	m.capabilities |= p.Number(2) << 16
+	if p.Bytes(1 + 6); !m.has(myNotMariaDB) { // size of the salt, filler
+		m.capabilities |= p.Number(4) << 32
 	}
 	// Before version 11, MariaDB adds a prefix for old replicas.
 	c.server.take(p.size, MySQL, "handshake "+strings.TrimPrefix(version, "5.5.5-"), nil)
 
-	if p := nextMyPacket(c.client); p.whole && len(p.myFields) == myLoginStart && p.number(4)&mySSL != 0 {
+	if p := nextMyPacket(c.client); p.whole && len(p.Fields) == dbwire.MySQLLoginStart && p.Number(4)&dbwire.SSL != 0 {
 		c.client.take(p.size, MySQL, "SSLRequest", nil)
 		c.tlsAround(func(inner conversation) {
 			m.conversation = inner
@@ -120,21 +117,21 @@ func (m *myConn) has(capability uint64) bool { return m.capabilities&capability 
 // login consumes all that follows the handshake.
 func (m *myConn) login() {
 	p := nextMyPacket(m.client)
-	start := myFields(p.bytes(myLoginStart))
-	capabilities := start.number(4)
-	if !p.whole || len(p.myFields) == 0 || capabilities&myProtocol41 == 0 {
+	start := dbwire.Fields(p.Bytes(dbwire.MySQLLoginStart))
+	capabilities := start.Number(4)
+	if !p.whole || len(p.Fields) == 0 || capabilities&dbwire.Protocol41 == 0 {
 		m.takeNotices()
 		return
 	}
-	start.bytes(4 + 1 + 19) // maximum packet size, character set, filler
-	m.capabilities &= capabilities | start.number(4)<<32
+	start.Bytes(4 + 1 + 19) // maximum packet size, character set, filler
+	m.capabilities &= capabilities | start.Number(4)<<32
 	text := "login user=" + p.text()
 	if capabilities&myLongCredentials != 0 {
-		p.counted()
+		p.Counted()
 	} else {
-		p.bytes(int(p.number(1)))
+		p.Bytes(int(p.Number(1)))
 	}
-	if database := p.text(); m.has(myWithDatabase) && database != "" {
+	if database := p.text(); m.has(dbwire.WithDatabase) && database != "" {
 		text += " database=" + database
 	}
 	m.authenticate(m.client.take(p.size, MySQL, text, nil), p.sequence)
@@ -177,14 +174,14 @@ func (m *myConn) authenticate(request *unit, sequence byte) {
 			m.takeError(nil, myRequest{unit: request})
 			return
 		case p.is(myOK):
-			m.readOK(p.myFields)
+			m.readOK(p.Fields)
 			u = m.server.join(u, p.size, MySQL, "authenticated", request)
 			u.session = m.session()
 			return
-		case string(p.myFields) == fastAuthSuccess:
+		case string(p.Fields) == fastAuthSuccess:
 			u = m.server.take(p.size, MySQL, "authenticated", request)
 		case p.is(myEOF):
-			p.bytes(1)
+			p.Bytes(1)
 			m.server.take(p.size, MySQL, "authentication switch to "+p.text(), request)
 		default:
 			m.server.take(p.size, MySQL, "authentication request", request)
@@ -197,9 +194,9 @@ func (m *myConn) authenticate(request *unit, sequence byte) {
 func inflateMy(s *stream) *tunnel {
 	const frameHeader, zlibHeader, deflate = 7, 2, 8
 	t := &tunnel{stream: stream{room: s.room}, outer: s}
-	for b := myFields(s.rest()); len(b) > frameHeader; b = s.rest() {
-		size, _, plainSize := int(b.number(3)), b.number(1), int(b.number(3))
-		data := b.bytes(size)
+	for b := dbwire.Fields(s.rest()); len(b) > frameHeader; b = s.rest() {
+		size, _, plainSize := int(b.Number(3)), b.Number(1), int(b.Number(3))
+		data := b.Bytes(size)
 		if size == 0 || len(data) < size || len(t.data)+plainSize > maxStreamBytes {
 			break
 		}

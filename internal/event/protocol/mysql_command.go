@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/internal/event"
 )
 
@@ -73,7 +74,7 @@ type myRequest struct {
 func (m *myConn) takeCommands() {
 	for {
 		p := nextMyPacket(m.client)
-		if len(p.myFields) == 0 || p.sequence != 0 || myCommandNames[p.myFields[0]] == "" {
+		if len(p.Fields) == 0 || p.sequence != 0 || myCommandNames[p.Fields[0]] == "" {
 			break
 		}
 		m.takeCommand(p)
@@ -82,7 +83,7 @@ func (m *myConn) takeCommands() {
 }
 
 func (m *myConn) takeCommand(p myPacket) {
-	command := byte(p.number(1))
+	command := byte(p.Number(1))
 	u := m.client.take(p.size, MySQL, myCommandNames[command], nil)
 	r := myRequest{unit: u, myStatement: new(myStatement)}
 	u.awaits = true
@@ -91,30 +92,30 @@ func (m *myConn) takeCommand(p myPacket) {
 		u.awaits = false
 	case comCloseStatement:
 		u.awaits = false
-		delete(m.statements, uint32(p.number(4)))
+		delete(m.statements, uint32(p.Number(4)))
 	case comSendLongData:
 		u.awaits = false
-		m.statement(&p.myFields).long[p.number(2)] = true
+		m.statement(&p.Fields).long[p.Number(2)] = true
 	case comQuery:
 		if m.has(myQueryAttributes) {
-			count, _ := p.length(), p.length() // the second is the number of sets, always 1
-			p.parameters(new(myStatement), count, true)
+			count, _ := myLength(&p.Fields), myLength(&p.Fields) // the second is the number of sets, always 1
+			myParameters(&p.Fields, new(myStatement), count, true)
 		}
-		r.myStatement = newMyStatement(p.myFields)
+		r.myStatement = newMyStatement(p.Fields)
 		u.text, u.role, u.query = r.sql, event.Command, ParseQuery(r.source, nil)
 		if u.query.First() == event.Kill {
 			u.role = event.Cancellation
 		}
 		m.takeResults(r)
 	case comPrepare:
-		r.myStatement = newMyStatement(p.myFields)
+		r.myStatement = newMyStatement(p.Fields)
 		u.text += " " + r.sql
 		m.takePrepared(r)
 	case comExecute, comBulkExecute:
-		r.myStatement, r.binary = m.statement(&p.myFields), true
+		r.myStatement, r.binary = m.statement(&p.Fields), true
 		var values []string
 		if command == comExecute {
-			if values = m.readExecute(p.myFields, r.myStatement); !p.whole {
+			if values = m.readExecute(p.Fields, r.myStatement); !p.whole {
 				values = nil
 			}
 		}
@@ -124,14 +125,14 @@ func (m *myConn) takeCommand(p myPacket) {
 		}
 		m.takeResults(r)
 	case comFetch:
-		r.myStatement, r.binary = m.statement(&p.myFields), true
+		r.myStatement, r.binary = m.statement(&p.Fields), true
 		u.text += " " + r.sql
 		m.takeRows(nil, r)
 	case comFieldList: // its definitions end as rows do
 		m.takeRows(nil, r)
 	case comStatistics:
 		if p := m.response(); p.whole {
-			m.server.take(p.size, MySQL, string(prefix(p.myFields, maxScan)), u)
+			m.server.take(p.size, MySQL, string(prefix(p.Fields, maxScan)), u)
 		}
 	case comChangeUser:
 		u.text += " " + p.text()
@@ -150,8 +151,8 @@ func (m *myConn) takeCommand(p myPacket) {
 }
 
 // statement reads the ID of a prepared statement.
-func (m *myConn) statement(f *myFields) *myStatement {
-	id := uint32(f.number(4))
+func (m *myConn) statement(f *dbwire.Fields) *myStatement {
+	id := uint32(f.Number(4))
 	s := m.statements[id]
 	if s == nil {
 		s = &myStatement{sql: fmt.Sprint("execute statement ", id)}
@@ -163,15 +164,15 @@ func (m *myConn) statement(f *myFields) *myStatement {
 }
 
 // readExecute formats the parameters of an execution.
-func (m *myConn) readExecute(f myFields, s *myStatement) []string {
+func (m *myConn) readExecute(f dbwire.Fields, s *myStatement) []string {
 	const hasCount = 0x08
 	defer clear(s.long)
-	flags, _ := f.number(1), f.number(4) // the second is the number of iterations, always 1
+	flags, _ := f.Number(1), f.Number(4) // the second is the number of iterations, always 1
 	count := s.parameters
 	if m.has(myQueryAttributes) && (count > 0 || flags&hasCount != 0) {
-		count = f.length() // the attributes follow the parameters
+		count = myLength(&f) // the attributes follow the parameters
 	}
-	values := f.parameters(s, count, m.has(myQueryAttributes))
+	values := myParameters(&f, s, count, m.has(myQueryAttributes))
 	return values[:min(len(values), s.parameters)]
 }
 

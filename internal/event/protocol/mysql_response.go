@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 )
@@ -28,11 +29,11 @@ const (
 // response returns the server's next packet, or none if it cannot be paired with a request.
 func (m *myConn) response() myPacket {
 	p := nextMyPacket(m.server)
-	for !m.deaf && p.whole && p.is(myError) && myErrorCode(p.myFields) == myProgress {
+	for !m.deaf && p.whole && p.is(myError) && myErrorCode(p.Fields) == myProgress {
 		m.server.take(p.size, MySQL, "progress", nil)
 		p = nextMyPacket(m.server)
 	}
-	if m.deaf = m.deaf || !p.whole || len(p.myFields) == 0; m.deaf {
+	if m.deaf = m.deaf || !p.whole || len(p.Fields) == 0; m.deaf {
 		return myPacket{}
 	}
 	return p
@@ -58,12 +59,12 @@ func (m *myConn) takeResults(r myRequest) {
 			m.takeError(nil, r)
 			return
 		case p.is(myLocalFile):
-			m.server.take(p.size, MySQL, "request for the file "+string(prefix(p.myFields[1:], maxScan)), r.unit)
+			m.server.take(p.size, MySQL, "request for the file "+string(prefix(p.Fields[1:], maxScan)), r.unit)
 			m.takeLocalFile()
 			continue
 		case p.is(myOK), p.is(myEOF):
 			u = m.server.take(p.size, MySQL, "", r.unit)
-			u.text, n = m.readOK(p.myFields)
+			u.text, n = m.readOK(p.Fields)
 		default:
 			if u, n = m.takeResultSet(p, r); m.deaf || u.role == event.Rejection {
 				return
@@ -78,16 +79,16 @@ func (m *myConn) takeResults(r myRequest) {
 }
 
 // readOK reads an OK or EOF packet. It returns its name, and how many rows the statement found.
-func (m *myConn) readOK(f myFields) (name string, rows uint64) {
-	if f.number(1) == myEOF && !m.has(myDeprecateEOF) {
-		_, m.status = f.number(2), f.number(2) // the first is the number of warnings
+func (m *myConn) readOK(f dbwire.Fields) (name string, rows uint64) {
+	if f.Number(1) == myEOF && !m.has(myDeprecateEOF) {
+		_, m.status = f.Number(2), f.Number(2) // the first is the number of warnings
 		return "OK", 0
 	}
-	affected, id := f.variable(), f.variable()
-	m.status, _ = f.number(2), f.number(2)
+	affected, id := f.Variable(), f.Variable()
+	m.status, _ = f.Number(2), f.Number(2)
 	// An UPDATE that stores the values that a row already has does not count it as affected.
 	var matched uint64
-	_, err := fmt.Sscanf(string(f.counted()), "Rows matched: %d", &matched)
+	_, err := fmt.Sscanf(string(f.Counted()), "Rows matched: %d", &matched)
 	switch name = "OK"; {
 	case err == nil && matched != affected:
 		name += fmt.Sprintf(", %s matched, %d changed", countRows(matched), affected)
@@ -102,18 +103,18 @@ func (m *myConn) readOK(f myFields) (name string, rows uint64) {
 
 func countRows(n uint64) string { return text.Count(int(n), "row") }
 
-func myErrorCode(f myFields) uint64 {
-	f.bytes(1)
-	return f.number(2)
+func myErrorCode(f dbwire.Fields) uint64 {
+	f.Bytes(1)
+	return f.Number(2)
 }
 
 // takeError consumes an ERR packet, as the end of u if that is not nil.
 func (m *myConn) takeError(u *unit, r myRequest) *unit {
 	p := nextMyPacket(m.server)
-	code := myErrorCode(p.bytes(3))
+	code := myErrorCode(p.Bytes(3))
 	name := fmt.Sprint("ERROR ", code)
 	if p.is('#') {
-		name += " (" + string(p.bytes(6)[1:]) + ")"
+		name += " (" + string(p.Bytes(6)[1:]) + ")"
 	}
 	message := p.text()
 	switch code {
@@ -144,7 +145,7 @@ func (m *myConn) takeNotices() {
 func (m *myConn) takeLocalFile() {
 	var u *unit
 	for p := nextMyPacket(m.client); p.whole; p = nextMyPacket(m.client) {
-		if u = m.client.join(u, p.size, MySQL, "file data", nil); len(p.myFields) == 0 {
+		if u = m.client.join(u, p.size, MySQL, "file data", nil); len(p.Fields) == 0 {
 			return
 		}
 	}
@@ -153,8 +154,8 @@ func (m *myConn) takeLocalFile() {
 // takeResultSet consumes a result set that starts with p, and returns its last unit.
 func (m *myConn) takeResultSet(p myPacket, r myRequest) (u *unit, rows uint64) {
 	u = m.server.take(p.size, MySQL, "rows", r.unit)
-	count := p.length()
-	if !m.has(myCacheMetadata|myOptionalMetadata) || p.number(1) != 0 {
+	count := myLength(&p.Fields)
+	if !m.has(myCacheMetadata|myOptionalMetadata) || p.Number(1) != 0 {
 		u, r.columns = m.takeDefinitions(u, count)
 	}
 	if u = m.takeSeparator(u); !m.has(myDeprecateEOF) && m.status&myCursorExists != 0 {
@@ -173,7 +174,7 @@ func (m *myConn) takeDefinitions(u *unit, count int) (*unit, []myType) {
 			break
 		}
 		u = m.server.join(u, p.size, MySQL, u.text, u.request)
-		types = append(types, myColumnType(p.myFields))
+		types = append(types, myColumnType(p.Fields))
 	}
 	return u, types
 }
@@ -187,7 +188,7 @@ func (m *myConn) takeSeparator(u *unit) *unit {
 	if !p.is(myEOF) {
 		return u
 	}
-	m.readOK(p.myFields)
+	m.readOK(p.Fields)
 	return m.server.join(u, p.size, MySQL, u.text, u.request)
 }
 
@@ -199,12 +200,12 @@ func (m *myConn) takeRows(u *unit, r myRequest) (_ *unit, rows uint64) {
 		}
 		u = m.server.join(u, p.size, MySQL, "rows", r.unit)
 		if p.is(myEOF) {
-			m.readOK(p.myFields)
+			m.readOK(p.Fields)
 			u.text = countRows(rows)
 			break
 		}
 		if rows++; rows == 1 && r.public {
-			u.body = p.row(r.columns, r.binary)
+			u.body = myRow(p.Fields, r.columns, r.binary)
 		}
 	}
 	return u, rows
@@ -222,10 +223,10 @@ func (m *myConn) takePrepared(r myRequest) {
 		return
 	}
 	u := m.server.take(p.size, MySQL, "prepared", r.unit)
-	_, id, columns, parameters := p.number(1), uint32(p.number(4)), int(p.number(2)), int(p.number(2))
+	_, id, columns, parameters := p.Number(1), uint32(p.Number(4)), int(p.Number(2)), int(p.Number(2))
 	m.statements[id], r.parameters = r.myStatement, parameters
-	p.bytes(1 + 2) // filler, warnings
-	if m.has(myOptionalMetadata) && p.number(1) == 0 {
+	p.Bytes(1 + 2) // filler, warnings
+	if m.has(myOptionalMetadata) && p.Number(1) == 0 {
 		return
 	}
 	for _, count := range [...]int{parameters, columns} {
@@ -245,7 +246,7 @@ func (m *myConn) takeBinlog(request *unit) {
 			m.takeResults(myRequest{unit: request, myStatement: new(myStatement)})
 			return
 		}
-		switch myBinlogEventType(p.myFields[1:]) {
+		switch myBinlogEventType(p.Fields[1:]) {
 		case heartbeat, heartbeatV2:
 			m.server.take(p.size, MySQL, "binlog heartbeat", request)
 			u = nil
@@ -260,14 +261,14 @@ func (m *myConn) takeBinlog(request *unit) {
 
 // myBinlogEventType returns the type of an event. Semisynchronous replication puts two bytes before
 // the header, which shows in the size that the header states.
-func myBinlogEventType(f myFields) uint64 {
+func myBinlogEventType(f dbwire.Fields) uint64 {
 	for range 2 {
 		header := f
-		_, kind, _, size := header.number(4), header.number(1), header.number(4), header.number(4)
+		_, kind, _, size := header.Number(4), header.Number(1), header.Number(4), header.Number(4)
 		if size == uint64(len(f)) {
 			return kind
 		}
-		f.bytes(2)
+		f.Bytes(2)
 	}
 	return 0
 }

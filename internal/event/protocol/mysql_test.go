@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/internal/event"
 )
 
@@ -64,7 +65,7 @@ func TestMySQLExchanges(t *testing.T) {
 			"change user bob\nauthentication switch to mysql_clear_password\ncredentials [redacted]\nauthenticated\nping"},
 		{"semisynchronous replication", []chunk{mySent("\x12"), myReceived("\x00\xef\x01" + event), mySent("\xefposition")},
 			"dump binlog\nbinlog transaction\nbinlog acknowledgement"},
-		{"split packet", []chunk{myChunk(clientStream, 0, "\x03DO 1"+strings.Repeat(" ", myMaxPayload-5)), myChunk(clientStream, 1, "\x03"+password),
+		{"split packet", []chunk{myChunk(clientStream, 0, "\x03DO 1"+strings.Repeat(" ", dbwire.MySQLMaxPayload-5)), myChunk(clientStream, 1, "\x03"+password),
 			myChunk(serverStream, 2, myOKPacket(2))}, "DO 1\n\nOK"},
 	} {
 		var lines []string

@@ -9,18 +9,8 @@ import (
 	"github.com/dstkit/dst/internal/base/dbwire"
 )
 
-// myFields is a [dbwire.Fields] that also formats values.
-type myFields []byte
-
-func (f *myFields) wire() *dbwire.Fields   { return (*dbwire.Fields)(f) }
-func (f *myFields) bytes(n int) []byte     { return f.wire().Bytes(n) }
-func (f *myFields) number(size int) uint64 { return f.wire().Number(size) }
-func (f *myFields) variable() uint64       { return f.wire().Variable() }
-func (f *myFields) counted() []byte        { return f.wire().Counted() }
-func (f *myFields) text() string           { return string(prefix(f.wire().Text(), maxScan)) }
-
-// length reads a length-encoded size or count.
-func (f *myFields) length() int { return int(min(f.variable(), myMaxPayload)) }
+// myLength reads a length-encoded size or count.
+func myLength(f *dbwire.Fields) int { return int(min(f.Variable(), dbwire.MySQLMaxPayload)) }
 
 // The types of values that are not strings in the binary format.
 const (
@@ -49,16 +39,16 @@ type myType struct {
 }
 
 // myColumnType reads a column definition. Its fields of fixed size are at the end.
-func myColumnType(definition myFields) myType {
+func myColumnType(definition dbwire.Fields) myType {
 	const tail, unsigned = 6, 0x20 // type, flags, decimals, filler
-	names := definition.bytes(max(len(definition)-tail, 0))
-	return myType{byte(definition.number(1)), definition.number(2)&unsigned != 0, sqlSecret.Match(prefix(names, maxScan))}
+	names := definition.Bytes(max(len(definition)-tail, 0))
+	return myType{byte(definition.Number(1)), definition.Number(2)&unsigned != 0, sqlSecret.Match(prefix(names, maxScan))}
 }
 
-// value reads and formats a value in the binary format.
-func (f *myFields) value(t myType) string {
+// myValue reads and formats a value in the binary format.
+func myValue(f *dbwire.Fields, t myType) string {
 	if size := myIntegerSizes[t.code]; size > 0 {
-		n, unused := f.number(size), 64-8*size
+		n, unused := f.Number(size), 64-8*size
 		if t.unsigned {
 			return strconv.FormatUint(n, 10)
 		}
@@ -68,49 +58,49 @@ func (f *myFields) value(t myType) string {
 	case myNull:
 		return "NULL"
 	case myFloat:
-		return fmt.Sprint(math.Float32frombits(uint32(f.number(4))))
+		return fmt.Sprint(math.Float32frombits(uint32(f.Number(4))))
 	case myDouble:
-		return fmt.Sprint(math.Float64frombits(f.number(8)))
+		return fmt.Sprint(math.Float64frombits(f.Number(8)))
 	case myDate, myDateTime, myTimestamp:
-		v := myFields(f.counted())
-		date := fmt.Sprintf("%04d-%02d-%02d", v.number(2), v.number(1), v.number(1))
+		v := dbwire.Fields(f.Counted())
+		date := fmt.Sprintf("%04d-%02d-%02d", v.Number(2), v.Number(1), v.Number(1))
 		if len(v) == 0 {
 			return date
 		}
-		return `"` + date + " " + v.clock(0) + `"`
+		return `"` + date + " " + myClock(&v, 0) + `"`
 	case myTime:
-		v, sign := myFields(f.counted()), ""
-		if v.number(1) != 0 {
+		v, sign := dbwire.Fields(f.Counted()), ""
+		if v.Number(1) != 0 {
 			sign = "-"
 		}
-		return sign + v.clock(v.number(4))
+		return sign + myClock(&v, v.Number(4))
 	}
-	return quote(f.counted())
+	return quote(f.Counted())
 }
 
-// clock reads and formats hours, minutes, seconds and optional microseconds.
-func (f *myFields) clock(days uint64) string {
-	s := fmt.Sprintf("%02d:%02d:%02d", 24*days+f.number(1), f.number(1), f.number(1))
+// myClock reads and formats hours, minutes, seconds and optional microseconds.
+func myClock(f *dbwire.Fields, days uint64) string {
+	s := fmt.Sprintf("%02d:%02d:%02d", 24*days+f.Number(1), f.Number(1), f.Number(1))
 	if len(*f) > 0 {
-		s += fmt.Sprintf(".%06d", f.number(4))
+		s += fmt.Sprintf(".%06d", f.Number(4))
 	}
 	return s
 }
 
 func bitSet(bitmap []byte, i int) bool { return i/8 < len(bitmap) && bitmap[i/8]>>(i%8)&1 != 0 }
 
-// parameters reads count values of s, which have names on a connection with query attributes.
-func (f *myFields) parameters(s *myStatement, count int, named bool) (values []string) {
+// myParameters reads count values of s, which have names on a connection with query attributes.
+func myParameters(f *dbwire.Fields, s *myStatement, count int, named bool) (values []string) {
 	const unsigned = 0x80
 	if count == 0 {
 		return nil
 	}
-	nulls := f.bytes((count + 7) / 8)
-	if f.number(1) != 0 {
+	nulls := f.Bytes((count + 7) / 8)
+	if f.Number(1) != 0 {
 		for s.types = nil; len(s.types) < count && len(*f) > 0; {
-			s.types = append(s.types, myType{code: byte(f.number(1)), unsigned: f.number(1)&unsigned != 0})
+			s.types = append(s.types, myType{code: byte(f.Number(1)), unsigned: f.Number(1)&unsigned != 0})
 			if named {
-				f.counted()
+				f.Counted()
 			}
 		}
 	}
@@ -121,19 +111,19 @@ func (f *myFields) parameters(s *myStatement, count int, named bool) (values []s
 		case bitSet(nulls, i):
 			values = append(values, "NULL")
 		default:
-			values = append(values, f.value(t))
+			values = append(values, myValue(f, t))
 		}
 	}
 	return values
 }
 
-// row formats the start of a row.
-func (f *myFields) row(columns []myType, binary bool) string {
+// myRow formats the start of a row.
+func myRow(f dbwire.Fields, columns []myType, binary bool) string {
 	const textNull, unusedBits = 0xfb, 2
 	var nulls []byte
 	if binary {
-		f.bytes(1)
-		nulls = f.bytes((unusedBits + len(columns) + 7) / 8)
+		f.Bytes(1)
+		nulls = f.Bytes((unusedBits + len(columns) + 7) / 8)
 	}
 	var values []string
 	for i, t := range columns[:min(len(columns), maxValues+1)] {
@@ -141,11 +131,11 @@ func (f *myFields) row(columns []myType, binary bool) string {
 		switch {
 		case bitSet(nulls, unusedBits+i):
 		case binary:
-			value = f.value(t)
-		case len(*f) > 0 && (*f)[0] == textNull:
-			f.bytes(1)
+			value = myValue(&f, t)
+		case len(f) > 0 && f[0] == textNull:
+			f.Bytes(1)
 		default:
-			value = quote(f.counted())
+			value = quote(f.Counted())
 		}
 		if t.secret {
 			value = hidden

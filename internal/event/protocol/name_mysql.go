@@ -3,6 +3,8 @@ package protocol
 import (
 	"cmp"
 	"encoding/binary"
+
+	"github.com/dstkit/dst/internal/base/dbwire"
 )
 
 // A myDialect labels the protocol of MySQL and MariaDB. A client waits for each response before it
@@ -18,25 +20,23 @@ type myDialect struct {
 }
 
 // myPacketSize returns the size of a packet with its header.
-func myPacketSize(header []byte) int {
-	return myHeader + (int(header[0]) | int(header[1])<<8 | int(header[2])<<16)
-}
+func myPacketSize(header dbwire.Fields) int { return dbwire.MySQLHeader + int(header.Number(3)) }
 
 // isMyGreeting reports whether b starts like a handshake packet: with protocol 10 and a version.
 func isMyGreeting(b []byte) bool {
-	if len(b) < myHeader+4 || !hasPrefix(b[2:], "\x00\x00\x0a") {
+	if len(b) < dbwire.MySQLHeader+4 || !hasPrefix(b[2:], "\x00\x00\x0a") {
 		return false
 	}
-	n := span(b[myHeader+1:], isDigit)
-	return n > 0 && hasPrefix(b[myHeader+1+n:], ".")
+	n := span(b[dbwire.MySQLHeader+1:], isDigit)
+	return n > 0 && hasPrefix(b[dbwire.MySQLHeader+1+n:], ".")
 }
 
 func startsMySQL(from sender, w outgoing) bool {
 	b := w.data
-	if len(b) <= myHeader || myPacketSize(b) != w.size || b[3] != 0 {
+	if len(b) <= dbwire.MySQLHeader || myPacketSize(b) != w.size || b[3] != 0 {
 		return false
 	}
-	switch command, fields := b[myHeader], b[myHeader+1:]; {
+	switch command, fields := b[dbwire.MySQLHeader], b[dbwire.MySQLHeader+1:]; {
 	case from == server:
 		return isMyGreeting(b)
 	case command == comQuery, command == comPrepare:
@@ -51,8 +51,8 @@ func (m *myDialect) resumes(from sender, w outgoing) bool {
 		return true
 	}
 	*m = myDialect{inCommands: true}
-	return w.isFramed(myHeader+1, func(b []byte) int {
-		if b[3] != 0 || myCommandNames[b[myHeader]] == "" {
+	return w.isFramed(dbwire.MySQLHeader+1, func(b []byte) int {
+		if b[3] != 0 || myCommandNames[b[dbwire.MySQLHeader]] == "" {
 			return 0
 		}
 		return myPacketSize(b)
@@ -61,10 +61,10 @@ func (m *myDialect) resumes(from sender, w outgoing) bool {
 
 // mySQLText skips the attributes that may precede a query. They start with their number and a 1,
 // which no statement does.
-func mySQLText(f myFields) []byte {
+func mySQLText(f dbwire.Fields) []byte {
 	if len(f) >= 2 && f[1] == 1 {
-		if count, _ := f.length(), f.length(); count > 0 {
-			f.parameters(new(myStatement), count, true)
+		if count, _ := myLength(&f), myLength(&f); count > 0 {
+			myParameters(&f, new(myStatement), count, true)
 		}
 	}
 	return f
@@ -75,18 +75,18 @@ func (m *myDialect) next(d *dialog, from sender, b []byte) int {
 		m.response(d, b)
 		return restOfWrite
 	}
-	if len(b) < myHeader {
+	if len(b) < dbwire.MySQLHeader {
 		return needMore
 	}
 	size, sequence := myPacketSize(b), b[3]
-	if len(b) < min(size, myHeader+5) {
+	if len(b) < min(size, dbwire.MySQLHeader+5) {
 		return needMore
 	}
-	f := myFields(prefix(b, size)[myHeader:])
+	f := dbwire.Fields(prefix(b, size)[dbwire.MySQLHeader:])
 	switch {
 	case sequence != 0 && m.loggingIn:
-		capabilities := f.number(4)
-		if d.offersTLS = size == myHeader+myLoginStart && capabilities&mySSL != 0; d.offersTLS {
+		capabilities := f.Number(4)
+		if d.offersTLS = size == dbwire.MySQLHeader+dbwire.MySQLLoginStart && capabilities&dbwire.SSL != 0; d.offersTLS {
 			d.own(client, "SSLRequest")
 			break
 		}
@@ -109,7 +109,7 @@ func (m *myDialect) next(d *dialog, from sender, b []byte) int {
 
 // command labels the packet of size bytes that starts in b.
 func (m *myDialect) command(d *dialog, b []byte, size int) int {
-	command, f := b[myHeader], myFields(b[myHeader+1:])
+	command, f := b[dbwire.MySQLHeader], dbwire.Fields(b[dbwire.MySQLHeader+1:])
 	text := myCommandNames[command]
 	m.inCommands = command != comChangeUser
 	switch command {
@@ -118,7 +118,7 @@ func (m *myDialect) command(d *dialog, b []byte, size int) int {
 		if !ok {
 			return needMore
 		}
-		text = d.statement(mySQLText(head[min(len(head), myHeader+1):]))
+		text = d.statement(mySQLText(head[min(len(head), dbwire.MySQLHeader+1):]))
 		if command == comPrepare {
 			m.remember(myLatestStatement, text)
 			if d.stale || len(d.waiting) == 0 { // otherwise, another response comes first
@@ -127,9 +127,9 @@ func (m *myDialect) command(d *dialog, b []byte, size int) int {
 			text = d.preparation(text)
 		}
 	case comExecute, comBulkExecute:
-		text = cmp.Or(m.statements[uint32(f.number(4))], unknownStatement)
+		text = cmp.Or(m.statements[uint32(f.Number(4))], unknownStatement)
 	case comCloseStatement:
-		delete(m.statements, uint32(f.number(4)))
+		delete(m.statements, uint32(f.Number(4)))
 		fallthrough
 	case comQuit, comSendLongData, comSemisyncAck:
 		d.own(client, text)
@@ -151,8 +151,8 @@ func (m *myDialect) remember(id uint32, text string) {
 
 // readID stores the statement that is being prepared, if any, given the start of the response.
 func (m *myDialect) readID(b []byte) {
-	if m.preparing != "" && len(b) >= myHeader+5 && b[3] == 1 && b[myHeader] == myOK {
-		m.remember(binary.LittleEndian.Uint32(b[myHeader+1:]), m.preparing)
+	if m.preparing != "" && len(b) >= dbwire.MySQLHeader+5 && b[3] == 1 && b[dbwire.MySQLHeader] == myOK {
+		m.remember(binary.LittleEndian.Uint32(b[dbwire.MySQLHeader+1:]), m.preparing)
 	}
 	m.preparing, m.encrypted = "", m.encrypted[:0]
 }

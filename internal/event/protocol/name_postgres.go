@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"encoding/binary"
 	"strings"
+
+	"github.com/dstkit/dst/internal/base/dbwire"
 )
 
 // The types of each sender's messages.
@@ -126,22 +128,17 @@ func (p *pgDialect) next(d *dialog, from sender, b []byte) int {
 	return size
 }
 
-// cutName splits the string that starts a message from the fields after it.
-func cutName(fields []byte) (name, rest []byte) {
-	name, rest, _ = bytes.Cut(fields, []byte{0})
-	return name, rest
-}
-
 // request labels a client's message. Those of the extended protocol share a response up to a Sync.
 func (p *pgDialect) request(d *dialog, kind byte, fields []byte) {
 	extended := func(text string) {
 		d.request(text, true, false)
 		p.inBatch = true
 	}
-	name, rest := cutName(fields)
+	rest := dbwire.Fields(fields)
+	name := rest.Text()
 	var statement []byte
 	if kind == 'B' {
-		statement, _ = cutName(rest)
+		statement = rest.Text()
 	}
 	if p.unbound != "" && kind != 'D' {
 		if kind != 'B' || string(statement) != p.parsed {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/dstkit/dst/internal/base/dbwire"
 )
 
 // The encodings of messages.
@@ -194,7 +196,7 @@ func TestLabels(t *testing.T) {
 			{"<" + myHello, "!handshake"},
 			{">" + my(1, "\x85\xaa\xbf\x19"+strings.Repeat("\x00", 28)), "SSLRequest"},
 			{">" + tlsHello, tlsHandshake},
-			{">$" + my(2, myLogin[myHeader:]), "login"}, {"<" + record(recordData, large[:99]), "<-login"},
+			{">$" + my(2, myLogin[dbwire.MySQLHeader:]), "login"}, {"<" + record(recordData, large[:99]), "<-login"},
 			{">$" + my(0, "\x16DELETE FROM jobs"), "PREPARE DELETE FROM jobs"},
 			{"<?" + myReady, "<-PREPARE DELETE FROM jobs"},
 			{">$" + myExecute, "DELETE FROM jobs"},

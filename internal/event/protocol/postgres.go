@@ -1,11 +1,9 @@
 package protocol
 
 import (
-	"bytes"
-	"encoding/binary"
 	"encoding/hex"
-	"strings"
 
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/internal/event"
 )
 
@@ -81,27 +79,21 @@ func pgStartup(fields pgFields) (text string, ok bool) {
 	return text, ok
 }
 
-// parsePG parses the message at the start of b. The size is 0 if it is incomplete, or if its type
-// is not among kinds.
-func parsePG(b []byte, kinds string) (kind byte, fields pgFields, size int) {
-	if len(b) < 5 || strings.IndexByte(kinds, b[0]) < 0 {
+// parsePG parses the message at the start of b. The size is 0 if it is incomplete or malformed.
+func parsePG(from sender, b []byte) (kind byte, fields pgFields, size int) {
+	if len(b) < pgHeader {
 		return 0, nil, 0
 	}
-	size = 1 + int(binary.BigEndian.Uint32(b[1:]))
-	if size < 5 || size > len(b) {
+	if size = pgSize(from, b); size == malformed || size > len(b) {
 		return 0, nil, 0
 	}
-	return b[0], b[5:size], size
+	return b[0], b[pgHeader:size], size
 }
 
 // pgFields is the unread content of a message. Fields beyond its end read as empty.
 type pgFields []byte
 
-func (f *pgFields) bytes(n int) []byte {
-	b := prefix(*f, n)
-	*f = (*f)[len(b):]
-	return b
-}
+func (f *pgFields) bytes(n int) []byte { return (*dbwire.Fields)(f).Bytes(n) }
 
 // number reads an integer of size bytes. One of four bytes is signed.
 func (f *pgFields) number(size int) int {
@@ -112,11 +104,7 @@ func (f *pgFields) number(size int) int {
 	return int(n)
 }
 
-func (f *pgFields) text() string {
-	s, rest, _ := bytes.Cut(*f, []byte{0})
-	*f = rest
-	return string(prefix(s, maxScan))
-}
+func (f *pgFields) text() string { return string(prefix((*dbwire.Fields)(f).Text(), maxScan)) }
 
 // formats reads a list of format codes.
 func (f *pgFields) formats() pgFormats { return f.bytes(2 * f.number(2)) }

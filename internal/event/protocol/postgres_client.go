@@ -55,7 +55,7 @@ func takePGRequests(s *stream, startup *unit) []pgBatch {
 	var copying *unit
 	pairable := 0 // if positive, only this many batches can be paired
 	for {
-		kind, fields, size := parsePG(s.rest(), "pQFXdcfPBDECHS")
+		kind, fields, size := parsePG(client, s.rest())
 		switch kind {
 		case 0:
 			return c.batches[:cmp.Or(pairable, len(c.batches))]

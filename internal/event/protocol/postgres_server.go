@@ -43,7 +43,7 @@ func takePGResponses(s *stream, batches []pgBatch) {
 	finished := false // u has its result
 	results := 0      // in the current batch
 	for {
-		kind, fields, size := parsePG(s.rest(), "123AcCdDEGHIKnNRsStTvVWZ")
+		kind, fields, size := parsePG(server, s.rest())
 		switch kind {
 		case 0:
 			return
