@@ -97,7 +97,7 @@ func (s *Server) environment() []string {
 
 // session calls f with a new session on the server's host.
 func (s *Server) session(user, database string, f func(postgres.Session) error) error {
-	return postgres.Connect(s.Host, s.cluster.port, user, database, f)
+	return postgres.Connect(s.Host, server.Endpoint{Port: s.cluster.port}, user, database, f)
 }
 
 // execute runs statements in a new session.

@@ -8,7 +8,4 @@ import (
 )
 
 // Dial fails: there are no simulated hosts on this system.
-func Dial(uint16) (io.ReadWriteCloser, error) { return nil, errors.ErrUnsupported }
-
-// DialFile fails as [Dial] does.
-func DialFile(string) (io.ReadWriteCloser, error) { return nil, errors.ErrUnsupported }
+func Dial(Endpoint, func(io.ReadWriter) error) error { return errors.ErrUnsupported }

@@ -1,6 +1,8 @@
 package server
 
 import (
+	"errors"
+	"io"
 	"syscall"
 
 	"github.com/dstkit/dst"
@@ -62,6 +64,20 @@ func CacheDir(h *dst.Host, dir, key, buildHost string, build func(*dst.World, *d
 	(*hook.Of(h)).CacheDir(dir, key, buildHost, build)
 }
 
-// AdminAddr is the loopback address that [Dial] connects from. Other clients do not use it, so a
-// server can trust it without trusting those on 127.0.0.1.
+// An Endpoint is where a server listens on its host: at a port, or else at a socket file.
+type Endpoint struct {
+	Port uint16
+	File string
+}
+
+// Connect calls [Dial] on the server's own host.
+func Connect(h *dst.Host, e Endpoint, f func(io.ReadWriter) error) (err error) {
+	if !Do(h, func() { err = Dial(e, f) }) {
+		return errors.New("the host is down")
+	}
+	return err
+}
+
+// AdminAddr is the loopback address from which [Dial] connects to a port. Other clients do not use
+// it, so a server can trust it without trusting those on 127.0.0.1.
 const AdminAddr = "127.0.0.77"

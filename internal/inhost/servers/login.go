@@ -77,7 +77,7 @@ func (in *instance) missing(l dbwire.Login) dbwire.Login {
 }
 
 func (in *instance) providePostgres(missing dbwire.Login, owner string) error {
-	return postgres.Connect(in.host, in.Port, in.User, "postgres", func(s postgres.Session) (err error) {
+	return postgres.Connect(in.host, server.Endpoint{Port: in.Port}, in.User, "postgres", func(s postgres.Session) (err error) {
 		query := func(sql string) (value string) {
 			if err == nil {
 				value, err = s.Query(sql)

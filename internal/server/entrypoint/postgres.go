@@ -213,7 +213,7 @@ func (c *Container) initdb(a initdbArgs) (status int) {
 }
 
 func (c *Container) pgSession(user, database string, f func(postgres.Session) error) error {
-	return postgres.ConnectFile(c.Host, postgres.ReadLockFile(c.Host, c.DataDir()).Socket, user, database, f)
+	return postgres.Connect(c.Host, server.Endpoint{File: postgres.ReadLockFile(c.Host, c.DataDir()).Socket}, user, database, f)
 }
 
 // pgBoot starts the server, and gives the superuser and the database the wanted names. If the

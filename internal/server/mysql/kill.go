@@ -2,6 +2,7 @@ package mysql
 
 import (
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/dstkit/dst"
@@ -17,19 +18,20 @@ func Kill(h *dst.Host, client hook.Session) {
 	for _, host := range []string{client.Client.Addr().String(), client.ClientHost, client.ClientHost + "." + simnet.Domain} {
 		names = append(names, fmt.Sprint(host, ":", client.Client.Port()))
 	}
+	kill := func(s *Session) error {
+		var id string
+		s.eachRow = func() {
+			if slices.Contains(names, s.Last["Host"]) {
+				id = s.Last["Id"]
+			}
+		}
+		// A query of information_schema could need a temporary table on a full disk.
+		if err := s.Exec("SHOW PROCESSLIST"); err != nil || id == "" {
+			return err
+		}
+		return s.Exec("KILL CONNECTION " + id)
+	}
 	server.Go(h, func() {
-		_ = withSession(func(s *Session) error {
-			var id string
-			s.eachRow = func() {
-				if slices.Contains(names, s.Last["Host"]) {
-					id = s.Last["Id"]
-				}
-			}
-			// A query of information_schema could need a temporary table on a full disk.
-			if err := s.Exec("SHOW PROCESSLIST"); err != nil || id == "" {
-				return err
-			}
-			return s.Exec("KILL CONNECTION " + id)
-		})
+		_ = server.Dial(server.Endpoint{File: Socket}, func(conn io.ReadWriter) error { return withSession(conn, kill) })
 	})
 }

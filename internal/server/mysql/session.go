@@ -34,24 +34,17 @@ const (
 )
 
 // Connect connects from the server's own host, and calls f there.
-func Connect(h *dst.Host, f func(*Session) error) (err error) {
-	if !server.Do(h, func() { err = withSession(f) }) {
-		return errors.New("the host is down")
-	}
-	return err
+func Connect(h *dst.Host, f func(*Session) error) error {
+	return server.Connect(h, server.Endpoint{File: Socket}, func(conn io.ReadWriter) error { return withSession(conn, f) })
 }
 
-func withSession(f func(*Session) error) error {
+// withSession logs in, calls f and logs out.
+func withSession(conn io.ReadWriter, f func(*Session) error) error {
 	const (
 		transactions, multiStatements, multiResults = 1 << 13, 1 << 16, 1 << 17
 
 		utf8mb4, quit = 45, 0x01
 	)
-	conn, err := server.DialFile(Socket)
-	if err != nil {
-		return err
-	}
-	defer conn.Close() //nolint:errcheck // all responses have been read
 	s := &Session{conn: conn, in: bufio.NewReader(conn)}
 	login := binary.LittleEndian.AppendUint32(nil, dbwire.Protocol41|dbwire.SecureConnection|dbwire.PluginAuth|transactions|multiStatements|multiResults)
 	login = append(append(login, 0, 0, 0, 0, utf8mb4), make([]byte, 23)...)
@@ -70,7 +63,7 @@ func withSession(f func(*Session) error) error {
 		}
 		login = nil
 	}
-	err = f(s)
+	err := f(s)
 	s.sequence = 0
 	_ = s.write([]byte{quit}) // without it, the server only logs a warning
 	return err

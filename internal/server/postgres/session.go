@@ -5,7 +5,6 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"io"
 	"strconv"
@@ -31,33 +30,17 @@ type Error struct {
 func (e *Error) Error() string { return e.text }
 
 // Connect connects from the server's own host, and calls f there.
-func Connect(h *dst.Host, port uint16, user, database string, f func(Session) error) error {
-	return connect(h, func() (io.ReadWriteCloser, error) { return server.Dial(port) }, user, database, f)
-}
-
-// ConnectFile is like [Connect], for the server's socket file.
-func ConnectFile(h *dst.Host, socket, user, database string, f func(Session) error) error {
-	return connect(h, func() (io.ReadWriteCloser, error) { return server.DialFile(socket) }, user, database, f)
-}
-
-func connect(h *dst.Host, dial func() (io.ReadWriteCloser, error), user, database string, f func(Session) error) (err error) {
-	if !server.Do(h, func() {
-		var conn io.ReadWriteCloser
-		if conn, err = dial(); err != nil {
-			return
-		}
-		defer conn.Close() //nolint:errcheck // the responses have been read
+func Connect(h *dst.Host, e server.Endpoint, user, database string, f func(Session) error) error {
+	return server.Connect(h, e, func(conn io.ReadWriter) error {
 		c := Session{conn, bufio.NewReader(conn)}
 		const version = "\x00\x03\x00\x00"
-		_, err = c.request("", version+"user\x00"+user+"\x00database\x00"+database+"\x00client_encoding\x00UTF8\x00statement_timeout\x000\x00\x00")
+		_, err := c.request("", version+"user\x00"+user+"\x00database\x00"+database+"\x00client_encoding\x00UTF8\x00statement_timeout\x000\x00\x00")
 		if err == nil {
 			err = f(c)
 			_ = c.send("X", "") // it only avoids a line in the server's log
 		}
-	}) {
-		return errors.New("the host is down")
-	}
-	return err
+		return err
+	})
 }
 
 // Query runs SQL, and returns the first column of the last row.
