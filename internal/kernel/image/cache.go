@@ -22,7 +22,7 @@ type Image struct {
 	Binaries installed.Manifest // that built it
 	Digest   installed.Digest   // of Files
 
-	inputs []installed.Binary // the files that those binaries have read, and what watch returned
+	inputs []installed.Binary // what else the build has used: see installed.Inputs
 }
 
 // A header is the first line of a cache file. The distinct contents of the files follow.
@@ -57,10 +57,8 @@ func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (
 		}
 	}
 	im := new(Image)
-	others := watch(func() {
-		im.inputs = installed.FilesRead(func() { im.Files, im.Binaries, err = build() })
-	})
-	if im.inputs = append(im.inputs, others...); err != nil {
+	im.inputs = installed.Inputs(func() { im.Files, im.Binaries, err = build() })
+	if err != nil {
 		return im, err
 	}
 	for _, b := range im.Binaries {
@@ -130,8 +128,8 @@ func (c checkout) changed(b installed.Binary) bool {
 	if b.Path == testBinary {
 		return b.Digest == "" || b.Digest != executable()
 	}
-	if now, ok := c.observe(b.Path); ok {
-		return now != b.Digest
+	if inCheckout(b.Path) {
+		return c.observe(b.Path) != b.Digest
 	}
 	if !filepath.IsAbs(b.Path) {
 		return false // another image, whose own binaries are listed too

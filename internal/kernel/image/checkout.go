@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -77,21 +76,24 @@ func (c checkout) find(name string) *installed.File {
 	return nil
 }
 
-// observe returns the current digest of an input, and whether it is one of the checkout.
-func (c checkout) observe(input string) (installed.Digest, bool) {
+// inCheckout reports whether an input is a name or a directory of the checkout.
+func inCheckout(input string) bool {
+	return strings.HasPrefix(input, lookedUp) || strings.HasPrefix(input, listed)
+}
+
+// observe returns the current digest of an input that is in the checkout.
+func (c checkout) observe(input string) installed.Digest {
 	var state string
 	if name, ok := strings.CutPrefix(input, listed); ok {
 		state = fmt.Sprintf("%q", view{c, name, ""}.names())
-	} else if name, ok := strings.CutPrefix(input, lookedUp); !ok {
-		return "", false
-	} else if f := c.find(name); f != nil && f.Mode().IsDir() {
+	} else if f := c.find(strings.TrimPrefix(input, lookedUp)); f != nil && f.Mode().IsDir() {
 		state = "directory"
 	} else if f != nil {
 		digest, _ := f.Digest() // the build cannot read it either
 		state = fmt.Sprint("file ", digest, f.Mode()&0o100)
 	}
 	sum := sha256.Sum256([]byte(state))
-	return installed.DigestOf(sum[:]), true
+	return installed.DigestOf(sum[:])
 }
 
 // Outdated reports whether the checkout has changed since the image was built. A test can cause
@@ -99,30 +101,13 @@ func (c checkout) observe(input string) (installed.Digest, bool) {
 func (im *Image) Outdated() bool {
 	c := sync.OnceValue(findCheckout)
 	return im != nil && slices.ContainsFunc(im.inputs, func(b installed.Binary) bool {
-		return (strings.HasPrefix(b.Path, lookedUp) || strings.HasPrefix(b.Path, listed)) && c().changed(b)
+		return inCheckout(b.Path) && c().changed(b)
 	})
 }
 
-// observed holds the inputs of the build in progress that are not installed files. Builds run one
-// at a time, as worlds do.
-var observed map[string]installed.Digest
-
+// note makes the image that is being built depend on a name or a directory of the checkout.
 func (c checkout) note(input string) {
-	if _, known := observed[input]; !known && observed != nil {
-		observed[input], _ = c.observe(input)
-	}
-}
-
-// watch calls build, and returns what it has added to observed.
-func watch(build func()) (inputs []installed.Binary) {
-	outer := observed
-	defer func() { observed = outer }()
-	observed = map[string]installed.Digest{}
-	build()
-	for _, input := range slices.Sorted(maps.Keys(observed)) {
-		inputs = append(inputs, installed.Binary{Path: input, Digest: observed[input]})
-	}
-	return inputs
+	installed.Use(input, func() installed.Digest { return c.observe(input) })
 }
 
 // MountCheckout makes the checkout readable on a disk of a build, and returns the path of the

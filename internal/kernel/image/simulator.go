@@ -21,12 +21,6 @@ import (
 var simulator = sync.OnceValue(func() string {
 	h := sha256.New()
 	fmt.Fprintln(h, runtime.Version())
-	add := func(path string) error {
-		content, err := os.ReadFile(path)
-		fmt.Fprintln(h, len(content))
-		h.Write(content)
-		return err
-	}
 	module := moduleDir()
 	err := filepath.WalkDir(module, func(path string, d fs.DirEntry, err error) error {
 		name := filepath.ToSlash(strings.TrimPrefix(path, module))
@@ -38,7 +32,10 @@ var simulator = sync.OnceValue(func() string {
 		case d.IsDir() || strings.HasSuffix(name, "_test.go") || !strings.Contains(name, ".go") && !strings.HasSuffix(name, ".s"):
 			return nil
 		}
-		return add(path)
+		content, err := os.ReadFile(path)
+		fmt.Fprintln(h, len(content))
+		h.Write(content)
+		return err
 	})
 	if err != nil {
 		fmt.Fprintln(h, executable())
@@ -67,7 +64,7 @@ var executable = sync.OnceValue(func() installed.Digest {
 })
 
 // UseTestBinary makes the image that is being built depend on the running executable.
-func UseTestBinary() { observed[testBinary] = executable() }
+func UseTestBinary() { installed.Use(testBinary, executable) }
 
 // simulates reports whether a directory of the module has code that affects a run, or leads to one.
 func simulates(dir string) bool {

@@ -51,24 +51,27 @@ func (v Version) Digest() (Digest, error) {
 	return digests.known[v], nil
 }
 
-// watchers holds a set of files for each active call of FilesRead.
+// watchers holds the digests of the inputs, by path, for each active call of Inputs.
 var watchers struct {
 	sync.Mutex
-	sets []map[Version]bool
+	sets []map[string]Digest
 }
 
-func noteRead(v Version) {
+// Use adds an input to each active call of [Inputs] that lacks it. Only those call digest.
+func Use(path string, digest func() Digest) {
 	watchers.Lock()
 	defer watchers.Unlock()
 	for _, set := range watchers.sets {
-		set[v] = true
+		if _, known := set[path]; !known {
+			set[path] = digest()
+		}
 	}
 }
 
-// FilesRead calls f, and returns the real files that programs have read meanwhile, sorted by path.
-// Calls may nest, but must not otherwise overlap.
-func FilesRead(f func()) []Binary {
-	set := map[Version]bool{}
+// Inputs calls f, and returns the real files that programs have read meanwhile and whatever else was
+// passed to [Use], sorted by path. Calls may nest, but must not otherwise overlap.
+func Inputs(f func()) (inputs []Binary) {
+	set := map[string]Digest{}
 	watchers.Lock()
 	watchers.sets = append(watchers.sets, set)
 	watchers.Unlock()
@@ -76,12 +79,10 @@ func FilesRead(f func()) []Binary {
 	watchers.Lock()
 	watchers.sets = watchers.sets[:len(watchers.sets)-1]
 	watchers.Unlock()
-	var files []Binary
-	for _, v := range slices.SortedFunc(maps.Keys(set), func(a, b Version) int { return strings.Compare(a.path, b.path) }) {
-		digest, _ := v.Digest() // an empty one matches no file
-		files = append(files, Binary{v.path, digest})
+	for _, path := range slices.Sorted(maps.Keys(set)) {
+		inputs = append(inputs, Binary{path, set[path]})
 	}
-	return files
+	return inputs
 }
 
 // A Binary is an executable, a library or a cached directory that a run has used.

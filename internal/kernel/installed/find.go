@@ -77,6 +77,9 @@ func (e *NotFoundError) Error() string {
 	return fmt.Sprintf("%q is not in %s, PATH or the usual locations; %s", e.Name, PathVariable, e.Remedy())
 }
 
+// MissingOnMachine marks the error for event.Failure.CausedBy.
+func (*NotFoundError) MissingOnMachine() {}
+
 // Remedy says how to install the program.
 func (e *NotFoundError) Remedy() string {
 	var pkg string

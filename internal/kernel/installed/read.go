@@ -19,7 +19,10 @@ var heads struct {
 // ReadAt reads from a regular file.
 func (f *File) ReadAt(b []byte, off int64) (int, error) {
 	if !f.Embedded() {
-		noteRead(f.Version)
+		Use(f.path, func() Digest {
+			digest, _ := f.Digest() // an empty one matches no file
+			return digest
+		})
 	}
 	if min(off+int64(len(b)), f.size) > headSize {
 		return f.readAt(b, off)
