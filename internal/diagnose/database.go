@@ -17,12 +17,14 @@ import (
 // maxTransactions bounds the search for anomalies, which compares pairs, to the end of a run.
 const maxTransactions = 5000
 
-// An anomaly is a pattern of database traffic that programs often mishandle. Messages do not always
-// show which rows a statement affects, or whether the program coped, so an anomaly proves nothing.
-type anomaly struct {
-	clause     string
-	details    []string
-	statements []*statement
+// anomaly describes a pattern of database traffic that programs often mishandle. Messages do not
+// always show which rows a statement affects, or whether the program coped, so it proves nothing.
+func anomaly(clause string, statements ...*statement) report.Evidence {
+	v := report.Evidence{Topic: report.Database, Proof: report.Observed, Clause: clause}
+	for _, s := range statements {
+		v.Events = append(v.Events, s.Event)
+	}
+	return v
 }
 
 // explainDatabases adds the anomalies that are closest to the failure: one of each kind, preferring
@@ -38,21 +40,17 @@ func (q *inquiry) explainDatabases() {
 		}
 	}
 	sql, redis = last(sql, maxTransactions), last(redis, maxTransactions)
-	closer := func(a, b anomaly) int {
-		return cmp.Or(q.sharedWords(b)-q.sharedWords(a), cmp.Compare(b.statements[0].At, a.statements[0].At))
+	closer := func(a, b report.Evidence) int {
+		return cmp.Or(q.sharedWords(b)-q.sharedWords(a), cmp.Compare(b.Events[0].At, a.Events[0].At))
 	}
-	var best []anomaly
-	for _, list := range [][]anomaly{q.unfinishedWrites(sql), partialCommits(sql), overwrites(sql), staleReads(sql), repeatedCommands(redis), q.unansweredCommands(redis), expiredLocks(redis), resubscriptions(slices.Concat(sql, redis))} {
+	var best []report.Evidence
+	for _, list := range [][]report.Evidence{q.unfinishedWrites(sql), partialCommits(sql), overwrites(sql), staleReads(sql), repeatedCommands(redis), q.unansweredCommands(redis), expiredLocks(redis), resubscriptions(slices.Concat(sql, redis))} {
 		if len(list) > 0 {
 			best = append(best, slices.MinFunc(list, closer))
 		}
 	}
 	slices.SortStableFunc(best, closer)
-	for _, a := range best[:min(most, len(best))] {
-		v := report.Evidence{Topic: report.Database, Proof: report.Observed, Clause: a.clause, Details: a.details}
-		for _, s := range a.statements {
-			v.Events = append(v.Events, s.Event)
-		}
+	for _, v := range best[:min(most, len(best))] {
 		q.add(v)
 	}
 	if len(best) == 0 {
@@ -112,10 +110,10 @@ func (q *inquiry) findRecovered() map[string]bool {
 func (q *inquiry) isOwnFile(e *event.Event) bool { return e.File != "" && q.recovered[e.Host] }
 
 // sharedWords counts the words of the failure message that occur in an anomaly's statements.
-func (q *inquiry) sharedWords(a anomaly) (n int) {
+func (q *inquiry) sharedWords(a report.Evidence) (n int) {
 	for _, word := range event.Words(strings.ToLower(strings.TrimPrefix(q.failure.Message, q.failure.Place.String()))) {
 		stem := strings.TrimSuffix(word, "s")
-		if len(stem) > 3 && slices.ContainsFunc(a.statements, func(s *statement) bool { return strings.Contains(strings.ToLower(s.Text), stem) }) {
+		if len(stem) > 3 && slices.ContainsFunc(a.Events, func(e *event.Event) bool { return strings.Contains(strings.ToLower(e.Text), stem) }) {
 			n++
 		}
 	}
@@ -133,14 +131,14 @@ func (q *inquiry) overdue(s *statement) bool {
 }
 
 // unfinishedWrites finds the transactions that write, and whose client does not learn of a commit.
-func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
-	var failed []anomaly
+func (q *inquiry) unfinishedWrites(sql []*transaction) (list []report.Evidence) {
+	var failed []report.Evidence
 	for i, t := range sql {
 		writes, end := t.writes(), t.final()
 		if len(writes) == 0 {
 			continue
 		}
-		a := anomaly{statements: append([]*statement{end}, writes...)}
+		a := anomaly("", append([]*statement{end}, writes...)...)
 		subject := fmt.Sprintf("%s's transaction on %s with %v", end.Host, end.To, writes[0])
 		same := func(u *transaction) bool {
 			return u.statements[0].At > end.At && slices.ContainsFunc(u.writes(), func(s *statement) bool { return s.repeats(writes[0]) })
@@ -149,21 +147,21 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 		failure := func(s *statement) bool { return s.answered() && s.rejected() }
 		switch rejected := cmp.Or(firstOf(filter(t.lasting(), failure)), firstOf(filter(t.statements, failure))); {
 		case ambiguous:
-			a.clause = "no response arrived in time for the commit of " + subject
+			a.Clause = "no response arrived in time for the commit of " + subject
 			if end.response != nil && !end.rejected() {
-				a.clause += ", which had succeeded"
+				a.Clause += ", which had succeeded"
 			}
 		case t.committed() != 0:
 			continue
 		case rejected != nil:
-			a.clause = subject + " failed: " + rejected.response.Text
+			a.Clause = subject + " failed: " + rejected.response.Text
 		case q.overdue(end):
-			a.clause = subject + " was abandoned before its commit"
+			a.Clause = subject + " was abandoned before its commit"
 		default:
 			continue
 		}
 		if again := slices.IndexFunc(sql[i+1:], same); again >= 0 {
-			a.details = []string{sql[i+1+again].final().Host + " later ran that statement with the same values"}
+			a.Details = []string{sql[i+1+again].final().Host + " later ran that statement with the same values"}
 		}
 		if ambiguous {
 			list = append(list, a)
@@ -180,7 +178,7 @@ func (q *inquiry) unfinishedWrites(sql []*transaction) (list []anomaly) {
 // partialCommits finds MySQL transactions whose client went on after an error. Most errors, such as a
 // lock wait timeout, undo only their statement. A deadlock undoes the transaction, so that later
 // statements run without it.
-func partialCommits(sql []*transaction) (list []anomaly) {
+func partialCommits(sql []*transaction) (list []report.Evidence) {
 	for _, t := range sql {
 		lasting := t.lasting()
 		i := slices.IndexFunc(lasting, (*statement).rejected)
@@ -192,17 +190,13 @@ func partialCommits(sql []*transaction) (list []anomaly) {
 		kept := filter(lasting, func(s *statement) bool { return len(s.writes) > 0 && !s.rejected() })
 		switch end := t.final(); {
 		case t.stray != nil && t.stray.of.committed() != 0:
-			list = append(list, anomaly{
-				fmt.Sprintf("%s committed %v after %s had rolled its transaction back", end.Host, t.stray, end.To),
-				[]string{fmt.Sprintf("%v had failed: %s", end, end.response.Text)},
-				[]*statement{t.stray, end},
-			})
+			a := anomaly(fmt.Sprintf("%s committed %v after %s had rolled its transaction back", end.Host, t.stray, end.To), t.stray, end)
+			a.Details = []string{fmt.Sprintf("%v had failed: %s", end, end.response.Text)}
+			list = append(list, a)
 		case len(kept) > 0 && !retried && t.committed() != 0:
-			list = append(list, anomaly{
-				fmt.Sprintf("%s committed a transaction on %s with %v but without %v", end.Host, end.To, kept[0], failed),
-				[]string{"that statement had failed: " + failed.response.Text},
-				[]*statement{end, failed, kept[0]},
-			})
+			a := anomaly(fmt.Sprintf("%s committed a transaction on %s with %v but without %v", end.Host, end.To, kept[0], failed), end, failed, kept[0])
+			a.Details = []string{"that statement had failed: " + failed.response.Text}
+			list = append(list, a)
 		}
 	}
 	return list
@@ -241,7 +235,7 @@ func lastRead(sql []*transaction, rows event.Access, before time.Duration, keep 
 }
 
 // overwrites finds updates that follow a read of their rows, with another commit to those in between.
-func overwrites(sql []*transaction) (list []anomaly) {
+func overwrites(sql []*transaction) (list []report.Evidence) {
 	commits := slices.DeleteFunc(commitsOf(sql), func(c commit) bool { return c.Verb != event.Update })
 	commits = last(commits, maxTransactions/10)
 	for _, write := range commits {
@@ -257,11 +251,9 @@ func overwrites(sql []*transaction) (list []anomaly) {
 			return concurrent && other.Overlaps(write.Access) && read.End < other.when && other.when <= write.when
 		})
 		if i >= 0 {
-			list = append(list, anomaly{
-				fmt.Sprintf("%s read %v and later wrote %v", write.Host, read, write.statement),
-				[]string{fmt.Sprintf("in between, another connection from %s committed %v", commits[i].Host, commits[i].statement)},
-				[]*statement{write.statement, read, commits[i].statement},
-			})
+			a := anomaly(fmt.Sprintf("%s read %v and later wrote %v", write.Host, read, write.statement), write.statement, read, commits[i].statement)
+			a.Details = []string{fmt.Sprintf("in between, another connection from %s committed %v", commits[i].Host, commits[i].statement)}
+			list = append(list, a)
 		}
 	}
 	return list
@@ -269,7 +261,7 @@ func overwrites(sql []*transaction) (list []anomaly) {
 
 // staleReads finds queries that follow a commit to their table on another server, and went to a
 // former primary or, soon after the commit, to a replica.
-func staleReads(sql []*transaction) (list []anomaly) {
+func staleReads(sql []*transaction) (list []report.Evidence) {
 	const lag = time.Second
 	commits := slices.DeleteFunc(commitsOf(sql), func(c commit) bool { return !c.of.final().answered() })
 	lastCommit := map[string]time.Duration{}
@@ -287,7 +279,7 @@ func staleReads(sql []*transaction) (list []anomaly) {
 		})
 		if seen[write.Table] = read != nil; read != nil {
 			clause := fmt.Sprintf("%s read %v from %s, after %v had committed on %s", read.Host, read, read.To, write.statement, write.To)
-			list = append(list, anomaly{clause: clause, statements: []*statement{read, write.statement}})
+			list = append(list, anomaly(clause, read, write.statement))
 		}
 	}
 	return list
@@ -299,7 +291,7 @@ var (
 )
 
 // resubscriptions finds the subscriptions that a host has had to make again.
-func resubscriptions(all []*transaction) (list []anomaly) {
+func resubscriptions(all []*transaction) (list []report.Evidence) {
 	type subscription struct{ host, text string }
 	previous := map[subscription]*statement{}
 	// A trigger's NOTIFY is not on the wire, but a message for Redis is.
@@ -312,7 +304,7 @@ func resubscriptions(all []*transaction) (list []anomaly) {
 		key := subscription{s.Host, s.Text}
 		if old := previous[key]; old != nil && old.Src != s.Src && s.At-old.At > prompt {
 			clause := fmt.Sprintf("%s repeated %v on a new connection to %s, which keeps no messages for a subscriber that is away", s.Host, s, s.To)
-			list = append(list, anomaly{clause: clause, statements: []*statement{s}})
+			list = append(list, anomaly(clause, s))
 		}
 		previous[key] = s
 	}
