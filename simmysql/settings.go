@@ -88,7 +88,7 @@ func (c *config) addSetting(s setting) (err error) {
 	case "datadir", "socket", "daemonize", "defaults-file", "defaults-extra-file", "log-error":
 		return errors.New("expected none, since simmysql starts the server, connects to it and reads its log; remove the setting")
 	case "port":
-		if c.port, err = server.Port(map[string]string{"port": s.value}, defaultPort); err != nil {
+		if c.port, err = server.ParsePort(s.value); err != nil {
 			return err
 		}
 	case "require-secure-transport":

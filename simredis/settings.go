@@ -16,7 +16,7 @@ const blanks = " \t\v\f"
 // read from it. Directives are case-insensitive, and the last one counts.
 func parseSettings(settings map[string]string) (c config, err error) {
 	var lines, auth string
-	port := map[string]string{}
+	port := "6379"
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
 		value := settings[name]
 		if name == "" || strings.ContainsAny(name, " \t\r\n#") || strings.ContainsAny(value, "\r\n\x00") {
@@ -35,13 +35,13 @@ func parseSettings(settings map[string]string) (c config, err error) {
 		case !ok:
 			return c, fmt.Errorf("expected one word as the value of %s, found %s; put spaces and quotes in double quotes, as in \"a \\\"b\"", name, value)
 		case directive == "port":
-			port[directive] = word
+			port = word
 		default:
 			c.password, auth = word, "masterauth "+value+"\n"
 		}
 	}
 	c.text = baseSettings + auth + lines
-	c.port, err = server.Port(port, 6379)
+	c.port, err = server.ParsePort(port)
 	return c, err
 }
 

@@ -9,12 +9,8 @@ import (
 	"github.com/dstkit/dst"
 )
 
-// Port returns the value of the setting "port", or standard if there is no such setting.
-func Port(settings map[string]string, standard uint16) (uint16, error) {
-	text, set := settings["port"]
-	if !set {
-		return standard, nil
-	}
+// ParsePort parses the value of a setting that is a port.
+func ParsePort(text string) (uint16, error) {
 	port, err := strconv.ParseUint(text, 10, 16)
 	if err != nil || port == 0 {
 		return 0, fmt.Errorf("expected a port from 1 to 65535, found %q", text)

@@ -156,7 +156,7 @@ func (in Installation) initialize(w *dst.World, h *dst.Host, options []string) {
 	}
 	defer server.Watch(w, h, in.Program)()
 	p := server.Start(h, hook.Child{Program: dst.Command(in.Program, options...)})
-	if !AwaitReady(h, p) {
+	if !p.Poll(func() bool { return Connect(h, func(*Session) error { return nil }) == nil }) {
 		w.Fatalf("%s has exited: %s", in.Program, LastProblem(h))
 	}
 	const zones = "/usr/share/zoneinfo"
@@ -169,11 +169,6 @@ func (in Installation) initialize(w *dst.World, h *dst.Host, options []string) {
 	}
 	p.Signal(syscall.SIGTERM)
 	p.Wait()
-}
-
-// AwaitReady blocks until the server that runs in p accepts a session. It returns false if p ends first.
-func AwaitReady(h *dst.Host, p *server.Process) bool {
-	return p.Poll(func() bool { return Connect(h, func(*Session) error { return nil }) == nil })
 }
 
 // Problem returns the first error since the server last started, since later ones follow from it. If
