@@ -89,7 +89,7 @@ type Format uint8
 const (
 	Null    Format = iota + 1
 	Textual        // a number in decimal, or a string without its quotes
-	Binary         // PostgreSQL's binary format, in hexadecimal
+	Binary         // PostgreSQL's binary format, or bytes for MySQL that are not text, in hexadecimal
 )
 
 // A Session is the state of an SQL connection after a result, as the server reports it.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"regexp"
-	"strings"
 
 	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/internal/event"
@@ -113,15 +112,16 @@ func (m *myConn) takeCommand(p myPacket) {
 		m.takePrepared(r)
 	case comExecute, comBulkExecute:
 		r.myStatement, r.binary = m.statement(&p.Fields), true
-		var values []string
+		var shown string
+		var values []event.Value
 		if command == comExecute {
-			if values = m.readExecute(p.Fields, r.myStatement); !p.whole {
-				values = nil
+			if shown, values = m.readExecute(p.Fields, r.myStatement); !p.whole {
+				shown, values = "", nil
 			}
 		}
-		u.text, u.role, u.query = r.sql, event.Command, ParseQuery(r.source, exactValues(values))
+		u.text, u.role, u.query = r.sql, event.Command, ParseQuery(r.source, values)
 		if r.public {
-			u.body = joinValues(values)
+			u.body = shown
 		}
 		m.takeResults(r)
 	case comFetch:
@@ -163,8 +163,8 @@ func (m *myConn) statement(f *dbwire.Fields) *myStatement {
 	return s
 }
 
-// readExecute formats the parameters of an execution.
-func (m *myConn) readExecute(f dbwire.Fields, s *myStatement) []string {
+// readExecute reads and formats the parameters of an execution.
+func (m *myConn) readExecute(f dbwire.Fields, s *myStatement) (shown string, values []event.Value) {
 	const hasCount = 0x08
 	defer clear(s.long)
 	flags, _ := f.Number(1), f.Number(4) // the second is the number of iterations, always 1
@@ -172,17 +172,5 @@ func (m *myConn) readExecute(f dbwire.Fields, s *myStatement) []string {
 	if m.has(myQueryAttributes) && (count > 0 || flags&hasCount != 0) {
 		count = myLength(&f) // the attributes follow the parameters
 	}
-	values := myParameters(&f, s, count, m.has(myQueryAttributes))
-	return values[:min(len(values), s.parameters)]
-}
-
-// exactValues converts formatted parameters. One that formatting may have changed is unknown.
-func exactValues(formatted []string) []event.Value {
-	values := make([]event.Value, len(formatted))
-	for i, s := range formatted {
-		if s != "NULL" && !strings.ContainsAny(s, `"([…`) {
-			values[i] = event.Value{Format: event.Textual, Text: s}
-		}
-	}
-	return values
+	return myParameters(&f, s, count, m.has(myQueryAttributes))
 }

@@ -78,6 +78,48 @@ func TestMySQLExchanges(t *testing.T) {
 	}
 }
 
+func TestMySQLParametersIdentifyRows(t *testing.T) {
+	const (
+		prepared        = "\x00\x01\x00\x00\x00\x00\x00\x01\x00\x00\x00\x00" // ID 1, no column, a parameter
+		definition, eof = "\x03def", "\xfe\x00\x00\x02\x00"
+		execute         = "\x17\x01\x00\x00\x00\x00\x01\x00\x00\x00"
+	)
+	// text returns the fields of a string parameter: no NULL, the type, and the value.
+	text := func(s string) string {
+		return "\x00\x01\xfe\x00\xfc" + string([]byte{byte(len(s)), byte(len(s) >> 8)}) + s
+	}
+	uuid, long := strings.Repeat("\x00\xff", 7)+"\x00", strings.Repeat("k", 400)
+	for _, c := range []struct {
+		name, a, b string
+		shown      string // of a
+		overlap    bool
+	}{
+		{"different binary keys", text(uuid + "a"), text(uuid + "A"), "(16-byte value)", false},
+		{"equal binary keys", text(uuid + "a"), text(uuid + "a"), "(16-byte value)", true},
+		{"different keys with spaces", text("a b"), text("a c"), `"a b"`, false},
+		{"equal keys with spaces", text("a b"), text("A B"), `"a b"`, true},
+		{"trailing spaces", text("a "), text("a"), `"a "`, true},
+		{"different long keys", text(long + "a"), text(long + "b"), "kkk…", false},
+		{"equal long keys", text(long + "a"), text(long + "a"), "kkk…", true},
+	} {
+		messages := playMySQL(
+			mySent("\x16UPDATE t SET n = 1 WHERE id = ?"), myReceived(prepared, definition, eof),
+			mySent(execute+c.a), myReceived(myOKPacket(myAutocommit)), mySent(execute+c.b),
+		)
+		a, b := messages[2], messages[4]
+		if a.Body != c.shown {
+			t.Errorf("%s: the parameter is shown as %q, want %q", c.name, a.Body, c.shown)
+		}
+		if got := a.Query.Statements[0].Tables[0].Overlaps(b.Query.Statements[0].Tables[0]); got != c.overlap {
+			t.Errorf("%s: Overlaps = %t, want %t", c.name, got, c.overlap)
+		}
+	}
+	null := playMySQL(mySent("\x16DO ?"), myReceived(prepared, definition, eof), mySent(execute+"\x01\x01\x06\x00"))[2]
+	if want := []event.Value{{Format: event.Null}}; !slices.Equal(null.Query.Parameters, want) || null.Body != "NULL" {
+		t.Errorf("got %+v shown as %q, want %+v shown as NULL", null.Query.Parameters, null.Body, want)
+	}
+}
+
 func TestMySQLSession(t *testing.T) {
 	var got []event.Session
 	for _, m := range playMySQL(

@@ -1,12 +1,14 @@
 package protocol
 
 import (
+	"encoding/hex"
 	"fmt"
 	"math"
 	"strconv"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/dbwire"
+	"github.com/dstkit/dst/internal/event"
 )
 
 // myLength reads a length-encoded size or count.
@@ -45,37 +47,45 @@ func myColumnType(definition dbwire.Fields) myType {
 	return myType{byte(definition.Number(1)), definition.Number(2)&unsigned != 0, sqlSecret.Match(prefix(names, maxScan))}
 }
 
-// myValue reads and formats a value in the binary format.
-func myValue(f *dbwire.Fields, t myType) string {
+// myValue reads a value in the binary format, and formats it.
+func myValue(f *dbwire.Fields, t myType) (shown string, v event.Value) {
+	exactly := func(s string) (string, event.Value) { return s, event.Value{Format: event.Textual, Text: s} }
 	if size := myIntegerSizes[t.code]; size > 0 {
 		n, unused := f.Number(size), 64-8*size
 		if t.unsigned {
-			return strconv.FormatUint(n, 10)
+			return exactly(strconv.FormatUint(n, 10))
 		}
-		return strconv.FormatInt(int64(n)<<unused>>unused, 10)
+		return exactly(strconv.FormatInt(int64(n)<<unused>>unused, 10))
 	}
 	switch t.code {
 	case myNull:
-		return "NULL"
+		return "NULL", event.Value{Format: event.Null}
 	case myFloat:
-		return fmt.Sprint(math.Float32frombits(uint32(f.Number(4))))
+		return exactly(fmt.Sprint(math.Float32frombits(uint32(f.Number(4)))))
 	case myDouble:
-		return fmt.Sprint(math.Float64frombits(f.Number(8)))
+		return exactly(fmt.Sprint(math.Float64frombits(f.Number(8))))
 	case myDate, myDateTime, myTimestamp:
-		v := dbwire.Fields(f.Counted())
-		date := fmt.Sprintf("%04d-%02d-%02d", v.Number(2), v.Number(1), v.Number(1))
-		if len(v) == 0 {
-			return date
+		parts := dbwire.Fields(f.Counted())
+		date := fmt.Sprintf("%04d-%02d-%02d", parts.Number(2), parts.Number(1), parts.Number(1))
+		if len(parts) == 0 {
+			return exactly(date)
 		}
-		return `"` + date + " " + myClock(&v, 0) + `"`
+		return `"` + date + " " + myClock(&parts, 0) + `"`, event.Value{} // a time has many spellings
 	case myTime:
-		v, sign := dbwire.Fields(f.Counted()), ""
-		if v.Number(1) != 0 {
+		parts, sign := dbwire.Fields(f.Counted()), ""
+		if parts.Number(1) != 0 {
 			sign = "-"
 		}
-		return sign + myClock(&v, v.Number(4))
+		return exactly(sign + myClock(&parts, parts.Number(4)))
 	}
-	return quote(f.Counted())
+	b := f.Counted()
+	switch s := string(prefix(b, maxScan)); {
+	case !isText(s):
+		v = event.Value{Format: event.Binary, Text: hex.EncodeToString([]byte(s))}
+	case !strings.HasSuffix(s, " "): // whether trailing spaces count depends on the collation
+		v = event.Value{Format: event.Textual, Text: s}
+	}
+	return quote(b), v
 }
 
 // myClock reads and formats hours, minutes, seconds and optional microseconds.
@@ -89,11 +99,12 @@ func myClock(f *dbwire.Fields, days uint64) string {
 
 func bitSet(bitmap []byte, i int) bool { return i/8 < len(bitmap) && bitmap[i/8]>>(i%8)&1 != 0 }
 
-// myParameters reads count values of s, which have names on a connection with query attributes.
-func myParameters(f *dbwire.Fields, s *myStatement, count int, named bool) (values []string) {
+// myParameters reads count values, and returns and formats those that are parameters of s. The values
+// have names on a connection with query attributes.
+func myParameters(f *dbwire.Fields, s *myStatement, count int, named bool) (shown string, values []event.Value) {
 	const unsigned = 0x80
 	if count == 0 {
-		return nil
+		return "", nil
 	}
 	nulls := f.Bytes((count + 7) / 8)
 	if f.Number(1) != 0 {
@@ -104,17 +115,19 @@ func myParameters(f *dbwire.Fields, s *myStatement, count int, named bool) (valu
 			}
 		}
 	}
+	var texts []string
 	for i, t := range s.types[:min(len(s.types), 8*len(nulls))] {
-		switch {
-		case s.long[uint64(i)]:
-			values = append(values, "(long value)")
-		case bitSet(nulls, i):
-			values = append(values, "NULL")
-		default:
-			values = append(values, myValue(f, t))
+		text, v := "NULL", event.Value{Format: event.Null}
+		if s.long[uint64(i)] {
+			text, v = "(long value)", event.Value{}
+		} else if !bitSet(nulls, i) {
+			text, v = myValue(f, t)
+		}
+		if i < s.parameters { // the others are attributes
+			texts, values = append(texts, text), append(values, v)
 		}
 	}
-	return values
+	return joinValues(texts), values
 }
 
 // myRow formats the start of a row.
@@ -131,7 +144,7 @@ func myRow(f dbwire.Fields, columns []myType, binary bool) string {
 		switch {
 		case bitSet(nulls, unusedBits+i):
 		case binary:
-			value = myValue(&f, t)
+			value, _ = myValue(&f, t)
 		case len(f) > 0 && f[0] == textNull:
 			f.Bytes(1)
 		default:
