@@ -207,7 +207,7 @@ func (w *World) Within(name string, d time.Duration, f func()) {
 	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()
 	w.sw.Schedule(&timer, w.sw.Now()+int64(min(max(d, 0), longestWait)), fire(func() {
 		if !p.Dead() {
-			w.fail(w.blame(failure, goroutine))
+			w.fail(adapter{w}.Blame(failure, goroutine))
 			w.stop()
 		}
 	}))

@@ -1,6 +1,10 @@
 package dst
 
-import "github.com/dstkit/dst/internal/event/trial"
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/event/trial"
+)
 
 // RunRequest runs one seed without a harness.
 func RunRequest(body func(*World), seed uint64, how trial.Request) *trial.Outcome {
@@ -9,7 +13,7 @@ func RunRequest(body func(*World), seed uint64, how trial.Request) *trial.Outcom
 
 // These are called in kernel context.
 var (
-	TimeoutsOf   = (*Host).timeouts
+	TimeoutsOf   = func(h *Host) []time.Duration { return chaosHost{h.m, h}.Timeouts() }
 	EndsSessions = (*Host).endsSessions
 	EndSession   = (*Host).endSession
 )

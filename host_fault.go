@@ -41,11 +41,6 @@ func (h *Host) move() {
 	h.w.event(h, "has the new address %v", h.Addr())
 }
 
-// timeouts returns the time left on at most 16 timeouts that a request of the host may be waiting
-// under. Those of sockets and blocked calls come first, the most recently set first. Go's timers
-// follow, the earliest first, since the runtime does not record when they were set.
-func (h *Host) timeouts() []time.Duration { return h.m.Timeouts() }
-
 // endsSessions reports whether the host is a ready-made server that can end a client's session.
 func (h *Host) endsSessions() bool { return h.sessionEnder != nil }
 

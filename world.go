@@ -93,9 +93,8 @@ func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) 
 	}
 	w.limit = cmp.Or(c.limit, sched.DefaultLimit)
 	w.sw.SetLimit(w.limit)
-	adapter := scriptWorld{chaosWorld{w}}
-	w.scenarios = script.New(adapter, w.net, how, &w.out)
-	w.checker = workload.New(clientsWorld{adapter}, w.net, how, terms, &w.out)
+	w.scenarios = script.New(adapter{w}, w.net, how, &w.out)
+	w.checker = workload.New(adapter{w}, w.net, how, terms, &w.out)
 	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.scenarios, c.allowedFunctions(), w.limit
 	if how.Schedule != "" {
 		if err := w.sw.SetStrategy(how.Schedule); err != nil {

@@ -101,16 +101,6 @@ func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
 // Repeating reports whether NoLeaks has begun to repeat the workload.
 func (w *Checker) Repeating() bool { return w.repeatedAt > 0 }
 
-// lookup returns the host with a name, or nil.
-func (w *Checker) lookup(name string) Host {
-	for _, h := range w.Hosts() {
-		if h.String() == name {
-			return h
-		}
-	}
-	return nil
-}
-
 const (
 	forever       = 1 << 62 // beyond all limits of virtual time
 	deadlineGrace = 5 * time.Second

@@ -41,7 +41,7 @@ func (c *Clients) warmUp() {
 	sched.Enter()
 	if w.leaks == nil {
 		w.leaks = &leakCheck{w: w, inventory: inventory.New(w.sw)}
-		for _, h := range w.Hosts() {
+		for _, h := range w.CheckedHosts() {
 			w.WatchOpens(h)
 		}
 	}
@@ -87,7 +87,7 @@ func (l *leakCheck) census() leaks.Census {
 	sched.Enter()
 	defer sched.Leave()
 	all := leaks.Census{}
-	for _, h := range l.w.Hosts() {
+	for _, h := range l.w.CheckedHosts() {
 		p, tasks := h.UnderTest(), h.Tasks()
 		if p == nil {
 			continue

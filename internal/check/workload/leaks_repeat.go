@@ -43,7 +43,7 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 			r.targets = w.targets
 		}
 	}
-	for _, h := range w.Hosts() {
+	for _, h := range w.CheckedHosts() {
 		if p := h.UnderTest(); p != nil { // a leak that ran into the limit would seem to level off
 			p.LiftDescriptorLimit()
 		}
@@ -124,7 +124,7 @@ func (r *repetitions) imitate(spared []chaos.Host) {
 	w, c := r.w, r.workloads[0]
 	share := time.Duration(c.rounds()) * c.load.Interval / time.Duration(2*len(r.targets)+1)
 	for i, t := range r.targets {
-		h := w.lookup(t.host)
+		h := w.Host(t.host)
 		if h == nil { // a NAT
 			continue
 		}
@@ -134,7 +134,7 @@ func (r *repetitions) imitate(spared []chaos.Host) {
 				w.Interrupt(h, point.Pause)
 			case t.class == sched.ClassNetwork:
 				w.net.Partition([]string{h.String()})
-			case t.class == sched.ClassKill && h.HasMain() && !slices.Contains(spared, chaos.Host(h)):
+			case t.class == sched.ClassKill && h.HasMain() && !slices.Contains(spared, h):
 				w.Interrupt(h, point.Crash)
 			case t.class == sched.ClassKill || t.class == sched.ClassConnection:
 				for _, conn := range w.net.Connections(h.String(), "") {

@@ -60,7 +60,7 @@ func (w *Checker) ConcludeOracles() {
 // checkOracleHosts reports an unknown host. That is the first failure if the oracle is violated,
 // since the intended host may have excused the violation.
 func (w *Checker) checkOracleHosts(place event.Frame, names []string, violated bool) {
-	i := slices.IndexFunc(names, func(name string) bool { return w.lookup(name) == nil })
+	i := slices.IndexFunc(names, func(name string) bool { return w.Host(name) == nil })
 	if i < 0 {
 		return
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -49,7 +50,7 @@ func (w *Checker) faulted() bool { return w.faults > 0 && !w.terms.faultFree }
 // healed reports whether the network works and all hosts run. A service that the test or
 // Chaos.Degraded leaves broken cannot be as good as before. It is called in kernel context.
 func (w *Checker) healed() bool {
-	broken := func(h Host) bool { return h.Paused() || !h.Running() && !h.Done() }
+	broken := func(h chaos.Host) bool { return h.Paused() || !h.Running() && !h.Done() }
 	return !w.Chaos().Running() && !w.Chaos().Faulty() && !hook.Of(w.net).Faulty() && !slices.ContainsFunc(w.Hosts(), broken)
 }
 

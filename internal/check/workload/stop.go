@@ -22,11 +22,11 @@ func (c *Clients) checkStops() {
 	w := c.w
 	w.persist(time.Minute, func() bool { return !w.retrying() })
 	sched.Enter()
-	hosts, first := w.Hosts(), w.lookup(w.terms.stopsFirst)
+	hosts := w.CheckedHosts()
 	sched.Leave()
-	if first != nil {
+	if i := slices.IndexFunc(hosts, func(h Host) bool { return h.String() == w.terms.stopsFirst }); i >= 0 {
 		time.Sleep(idleBeforeStop) //dst:ignore wallclock virtual: it runs in a world
-		hosts = append(slices.DeleteFunc(hosts, func(h Host) bool { return h == first }), first)
+		hosts = slices.Concat(hosts[:i], hosts[i+1:], hosts[i:i+1])
 	}
 	for _, h := range slices.Backward(hosts) {
 		if !slices.Contains(w.terms.stopsWell, h.String()) {

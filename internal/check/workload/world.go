@@ -9,7 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/event/record"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
-	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/script"
 	"github.com/dstkit/dst/internal/kernel/descriptor"
 	"github.com/dstkit/dst/sched"
 )
@@ -17,14 +17,12 @@ import (
 // A World is the world of a [Checker]. The methods of the interfaces in this file are called in kernel
 // context, unless they block.
 type World interface {
-	Hosts() []Host // in the order of their declaration
-	Go(func())     // starts a goroutine of the test's body
+	script.World
+	CheckedHosts() []Host // the same as Hosts, with the methods that the checks need
 
 	Chaos() *chaos.Engine // the latest, or nil
 	SetChaos(*chaos.Engine)
-	Interrupt(chaos.Host, point.Kind) (await func()) // as for a scenario
 	HealAll()
-	AwaitRecovery() // blocks until all hosts have come back
 
 	Recorder() *record.Recorder // nil unless events were requested
 	StopRecording()
@@ -35,8 +33,6 @@ type World interface {
 	Failed() bool
 	Stop()       // ends the world after a failure
 	Note(string) // adds a line to the report of a failure
-	Warn(string) // prints a notice, even if the test passes
-	Logf(format string, args ...any)
 	Probe(site trial.Site, ok bool)
 }
 

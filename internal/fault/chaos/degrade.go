@@ -28,7 +28,7 @@ func (e *Engine) degrade() {
 			e.begin(f)
 		}
 	}
-	e.world.Probe(len(e.broken) > 0)
+	e.world.ProbeChaos(len(e.broken) > 0)
 }
 
 // Broken returns the hosts that Config.Degraded left broken.

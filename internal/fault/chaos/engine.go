@@ -40,7 +40,6 @@ type Engine struct {
 	stopping   map[Host]func() // after SIGTERM: what to do once the process has ended
 	broken     []string        // by degrade
 
-	byName     map[string]Host
 	sites      []site // by index
 	activities map[Host]*activity
 	aiming     aiming
@@ -56,7 +55,7 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 	e := &Engine{
 		world: w, sim: sim, net: net, points: points, config: c, nth: 1, done: make(chan struct{}),
 		cuts: map[link]int{}, seen: map[Host]bool{}, recovering: map[Host]bool{},
-		stopping: map[Host]func(){}, byName: map[string]Host{}, activities: map[Host]*activity{}, firstVisit: points.Visits(),
+		stopping: map[Host]func(){}, activities: map[Host]*activity{}, firstVisit: points.Visits(),
 	}
 	if previous != nil { // the faults that degrade left are still active
 		e.nth, e.number, e.active = previous.nth+1, previous.number, previous.active
@@ -78,7 +77,7 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 	e.mix.selection = selection{} // see adaptMix
 	onlyStalls := len(e.possible()) == 0
 	w.Logf("chaos: %s", pick(onlyStalls, "only stalls", e.mix.String()))
-	w.Probe(onlyStalls)
+	w.ProbeChaos(onlyStalls)
 	for _, h := range w.Hosts() {
 		e.UpdateStalls(h)
 	}
@@ -156,7 +155,7 @@ func (e *Engine) stop() {
 		e.UpdateStalls(h)
 	}
 	e.world.Logf("chaos ended (faults injected: %d); healing the network and all hosts", len(e.begun))
-	e.act(e.world.HealAll)
+	e.act(e.world.ChaosEnded)
 	if e.config.Degraded {
 		e.degrade()
 	}

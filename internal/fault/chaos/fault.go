@@ -83,7 +83,7 @@ func (e *Engine) inject(index uint64, remaining time.Duration) {
 func (e *Engine) attempt(f *fault) (begun bool) {
 	if begun = f.begin != nil && e.allows(f) && f.chosen(); begun {
 		e.begin(f)
-		e.world.Probe(true)
+		e.world.ProbeChaos(true)
 	}
 	return begun
 }

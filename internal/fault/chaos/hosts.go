@@ -7,18 +7,17 @@ import (
 
 // resolve returns the hosts with the names in a field of the configuration.
 func (e *Engine) resolve(field string, wanted []string) (found []Host, err error) {
-	hosts := e.world.Hosts()
 	for _, name := range wanted {
-		i := slices.Index(names(hosts), name)
+		h := e.host(name)
 		switch {
-		case i < 0:
-			return nil, fmt.Errorf("there is no host %q; declare it first, or leave %s unset for the default; known hosts: %s", name, field, list(hosts))
-		case slices.Contains(found, hosts[i]):
+		case h == nil:
+			return nil, fmt.Errorf("there is no host %q; declare it first, or leave %s unset for the default; known hosts: %s", name, field, list(e.world.Hosts()))
+		case slices.Contains(found, h):
 			return nil, fmt.Errorf("host %q is named twice", name)
-		case slices.Contains(e.named, hosts[i]):
+		case slices.Contains(e.named, h):
 			return nil, fmt.Errorf("host %q is in both Hosts and %s; keep it in Hosts only if it may crash", name, field)
 		}
-		found = append(found, hosts[i])
+		found = append(found, h)
 	}
 	return found, nil
 }

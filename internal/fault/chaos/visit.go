@@ -30,14 +30,7 @@ func (e *Engine) activityOf(h Host) *activity {
 }
 
 // host returns the host with a name, or nil.
-func (e *Engine) host(name string) Host {
-	if e.byName[name] == nil && name != "" {
-		for _, h := range e.world.Hosts() {
-			e.byName[h.String()] = h
-		}
-	}
-	return e.byName[name]
-}
+func (e *Engine) host(name string) Host { return e.world.Host(name) }
 
 // Visit is called when a host is at a fault point, and may inject a fault there.
 func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {

@@ -11,11 +11,12 @@ import (
 
 // A World is the simulation that an [Engine] acts on and reports to.
 type World interface {
-	Hosts() []Host     // in order of declaration
-	ClocksDrift() bool // the test has configured clock drift
-	HealAll()          // calls [Engine.Heal], then heals the network and all hosts
+	Hosts() []Host         // in order of declaration
+	Host(name string) Host // or nil
+	ClocksDrift() bool     // the test has configured clock drift
+	ChaosEnded()           // calls [Engine.Heal], then heals the network and all hosts
 	Logf(format string, args ...any)
-	Probe(injected bool) // lets a sweep detect that no seed had a fault
+	ProbeChaos(injected bool) // lets a sweep detect that no seed had a fault
 
 	FaultBegan(Fault) // directly after the fault's ChooseFault decision, before any effect
 	FaultEnded(number int)

@@ -85,7 +85,7 @@ func (s *Scenario) unfit(v *track.Visit) string {
 		return "needs a TCP connection, but the message is a datagram; use Drop"
 	case k == point.Drop && v.Connection != nil:
 		return "needs a datagram, but the message is on a TCP connection; use BlackHole or Reset"
-	case k == point.EndSession && !s.w.lookup(v.Connection.Server).EndsSessions():
+	case k == point.EndSession && !s.w.Host(v.Connection.Server).EndsSessions():
 		return fmt.Sprintf("needs a ready-made server, such as one of simpostgres, but %q is none; use Truncate(0)", v.Connection.Server)
 	}
 	return ""
@@ -124,13 +124,13 @@ func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict) {
 	case a.Kind == point.Fail:
 		if injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err)), v.Host) {
 			verdict.Err = a.Err
-			w.lookup(s.trigger.Host).Excuse(false)
+			w.Host(s.trigger.Host).Excuse(false)
 		}
 	case a.Kind == point.Drop:
 		verdict.Drop = injects(sched.ClassNetwork, fmt.Sprintf("the datagram %q from %s was dropped", v.Subject, v.Host), v.Host)
 	case a.Kind != point.EndSession || injects(sched.ClassConnection, fmt.Sprintf("a %v was ended by the server", c), c.Client, c.Server):
 		a.Keep = min(a.Keep, v.Size-1)
-		chaos.Disrupt(w.net, w.lookup(c.Server), c, v.Client, a)
+		chaos.Disrupt(w.net, w.Host(c.Server), c, v.Client, a)
 	}
 }
 

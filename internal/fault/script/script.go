@@ -18,7 +18,8 @@ import (
 
 // A World is the world of some [Scenarios]. Its methods are called in kernel context, unless they block.
 type World interface {
-	Hosts() []chaos.Host
+	chaos.World
+
 	Go(func()) // starts a goroutine of the test's body
 
 	// Interrupt crashes, stops or pauses a host, or cuts its power, as the test's own call would. The
@@ -28,7 +29,6 @@ type World interface {
 	AwaitRecovery()                 // blocks until all hosts have come back
 
 	Warn(string) // prints a notice, even if the test passes
-	Logf(format string, args ...any)
 }
 
 // Scenarios are those of one world. Their methods are called in kernel context, except for Missed.
@@ -99,12 +99,6 @@ func (w *Scenarios) Repeat(list []*Scenario, spared []chaos.Host) (remove func()
 		copies[s], w.list = &again, append(w.list, &again)
 	}
 	return func() { w.list = own }
-}
-
-// lookup returns the host with a name, which exists.
-func (w *Scenarios) lookup(name string) chaos.Host {
-	hosts := w.Hosts()
-	return hosts[slices.IndexFunc(hosts, func(h chaos.Host) bool { return h.String() == name })]
 }
 
 // pointsOf lists the points that a host has reached, for a failure.

@@ -75,9 +75,16 @@ func (f *fakeWorld) run(w *dst.World, c chaos.Config) {
 
 func (f *fakeWorld) Hosts() []chaos.Host { return slices.Clone(f.hosts) }
 func (f *fakeWorld) ClocksDrift() bool   { return false }
-func (f *fakeWorld) HealAll()            { f.engine.Heal() }
+func (f *fakeWorld) ChaosEnded()         { f.engine.Heal() }
 func (f *fakeWorld) Logf(string, ...any) {}
-func (f *fakeWorld) Probe(bool)          {}
+func (f *fakeWorld) ProbeChaos(bool)     {}
+
+func (f *fakeWorld) Host(name string) chaos.Host {
+	if i := slices.IndexFunc(f.hosts, func(h chaos.Host) bool { return h.String() == name }); i >= 0 {
+		return f.hosts[i]
+	}
+	return nil
+}
 
 func (f *fakeWorld) record(action string) {
 	if len(f.began) == 1 && f.engine.Running() {
