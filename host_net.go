@@ -25,33 +25,26 @@ import (
 // listenTimeout is how long a program may take to open its port.
 const listenTimeout = time.Minute
 
-type transport string
-
-const (
-	tcp transport = "TCP"
-	udp transport = "UDP"
-)
-
 // WaitTCP blocks until the host listens on a TCP port, at any of its addresses. It inspects the
 // host's sockets and sends no traffic.
 //
 // If the process has ended, or does not listen within a minute of virtual time, the seed ends as
 // with [World.Fatalf]. The failure shows the host's open ports and its last output. It waits for a
 // host that is about to restart: see [RestartPolicy]. While [World.Chaos] runs, WaitTCP also waits for a host that is down or paused.
-func (h *Host) WaitTCP(port uint16) *Host { return h.awaitPort(tcp, port) }
+func (h *Host) WaitTCP(port uint16) *Host { return h.awaitPort("TCP", port) }
 
 // WaitUDP is like [Host.WaitTCP] for a UDP socket that is bound to the port and not connected.
-func (h *Host) WaitUDP(port uint16) *Host { return h.awaitPort(udp, port) }
+func (h *Host) WaitUDP(port uint16) *Host { return h.awaitPort("UDP", port) }
 
-func (h *Host) awaitPort(t transport, port uint16) *Host {
+func (h *Host) awaitPort(protocol string, port uint16) *Host {
 	h.w.in()
 	if port == 0 {
-		panic(fmt.Sprintf("dst: Wait%s of host %q: expected a port from 1 to 65535, found 0", t, h.name))
+		panic(fmt.Sprintf("dst: Wait%s of host %q: expected a port from 1 to 65535, found 0", protocol, h.name))
 	}
 	var waited time.Duration
 	for pause := 100 * time.Microsecond; ; pause = min(2*pause, 50*time.Millisecond) {
 		sched.Enter()
-		open := slices.ContainsFunc(h.listening(t), func(a netip.AddrPort) bool { return a.Port() == port })
+		open := h.listensOn(protocol, port)
 		down, restarting := h.m.Process() == nil, h.current.Restarting()
 		disrupted := h.w.chaos.Running() && !h.current.Done() && (down || h.current.Stopping || h.m.Paused())
 		sched.Leave()
@@ -61,28 +54,24 @@ func (h *Host) awaitPort(t transport, port uint16) *Host {
 		case open:
 			return h
 		case down && !restarting || waited >= listenTimeout:
-			h.w.fatal(h.notListening(t, port))
+			h.w.fatal(h.notListening(protocol, port))
 		}
 		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
 		waited += pause
 	}
 }
 
-// listening returns the addresses that the host serves. It is called in kernel context.
-func (h *Host) listening(t transport) []netip.AddrPort {
-	streams, datagrams := h.m.Stack().Listening()
-	if t == tcp {
-		return streams
-	}
-	return datagrams
+// listensOn reports whether the host serves a port. It is called in kernel context.
+func (h *Host) listensOn(protocol string, port uint16) bool {
+	return slices.ContainsFunc(h.listeners(), func(l Listener) bool { return strings.EqualFold(l.Network, protocol) && l.Addr.Port() == port })
 }
 
 // notListening returns the failure of a wait for a port.
-func (h *Host) notListening(t transport, port uint16) event.Failure {
+func (h *Host) notListening(protocol string, port uint16) event.Failure {
 	sched.Enter()
 	defer sched.Leave()
 	f := event.Failure{Kind: event.TimedOut, Host: h.name, Name: "not listening", Place: event.Innermost(event.Callers())}
-	f.Message = fmt.Sprintf("%v: host %s is not listening on %s port %d", f.Place, h.name, t, port)
+	f.Message = fmt.Sprintf("%v: host %s is not listening on %s port %d", f.Place, h.name, protocol, port)
 	if h.m.Process() == nil {
 		h.current.Examined()
 		f.Kind = event.EarlyExit
@@ -98,10 +87,8 @@ func (h *Host) notListening(t transport, port uint16) event.Failure {
 // openPorts returns a list such as "TCP [::]:80, UDP 127.0.0.1:53".
 func (h *Host) openPorts() string {
 	var list []string
-	for _, t := range []transport{tcp, udp} {
-		for _, a := range h.listening(t) {
-			list = append(list, fmt.Sprint(t, " ", a))
-		}
+	for _, l := range h.listeners() {
+		list = append(list, fmt.Sprint(strings.ToUpper(l.Network), " ", l.Addr))
 	}
 	return cmp.Or(strings.Join(list, ", "), "no port")
 }
@@ -119,7 +106,10 @@ func (h *Host) Listeners() []Listener {
 	h.w.in()
 	sched.Enter()
 	defer sched.Leave()
-	var list []Listener
+	return h.listeners()
+}
+
+func (h *Host) listeners() (list []Listener) {
 	streams, datagrams := h.m.Stack().Listening()
 	for _, addr := range streams {
 		backlog, _ := h.m.Stack().Backlog(addr)
@@ -188,7 +178,7 @@ func (h *Host) forward(source hook.Endpoint, route hook.Route) {
 	others := hooks.Router
 	hooks.Router = func(from string, to hook.Endpoint, retry func()) hook.Route {
 		switch {
-		case from == h.name && to == source && !slices.ContainsFunc(h.listening(tcp), func(a netip.AddrPort) bool { return a.Port() == to.Port }):
+		case from == h.name && to == source && !h.listensOn("TCP", to.Port):
 			return route
 		case others != nil:
 			return others(from, to, retry)
