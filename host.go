@@ -35,12 +35,9 @@ type Host struct {
 	onDown  func()
 
 	hostHooks
-	stopSignal   syscall.Signal               // that starts a planned stop
-	stopTimeout  time.Duration                // 0: the default
-	beforeBoot   func()                       // or nil
-	reason       func(output []string) string // picks the line that explains an exit, or is nil
-	sessionEnder func(hook.Session) bool      // of a ready-made server, or nil
-	ranGo        bool                         // a process has run code of the test binary
+	server      hook.Server
+	stopTimeout time.Duration // 0: the default
+	ranGo       bool          // a process has run code of the test binary
 
 	startedLate bool // a function passed to Go started after the body had returned
 
@@ -101,7 +98,7 @@ func (w *World) declare(name string) *Host {
 	if err := checkName(name); err != "" {
 		panic("dst: Host: " + err)
 	}
-	h := &Host{w: w, name: name, stopSignal: syscall.SIGTERM}
+	h := &Host{w: w, name: name, server: hook.Server{StopSignal: syscall.SIGTERM}}
 	*hook.In(&h.hostHooks) = provided{h}
 	h.m = w.sys.machine(h)
 	h.service = w.supervisor.Add(name, h.m)

@@ -88,8 +88,8 @@ func (h *Host) boot() {
 	if r := h.w.recorder; r != nil {
 		r.Add(event.Event{Kind: event.Boot, Host: h.name})
 	}
-	if h.beforeBoot != nil {
-		h.beforeBoot()
+	if h.server.BeforeBoot != nil {
+		h.server.BeforeBoot()
 	}
 	main, p := h.main, h.start()
 	b, kind := &boot{pkg: mainPackageOf(main)}, life.Function
@@ -341,8 +341,8 @@ func (h *Host) outputTail() (last, tail string) {
 	var lines []string
 	h.w.out.Journal.Written(h.name, func(_ journal.Line, s string) { lines = append(lines, text.WithoutColors(s)) })
 	n := len(lines)
-	if n > 0 && h.reason != nil {
-		last = fmt.Sprintf("; last output: %.300s", h.reason(lines))
+	if n > 0 && h.server.Reason != nil {
+		last = fmt.Sprintf("; last output: %.300s", h.server.Reason(lines))
 	} else if n > 0 {
 		last = fmt.Sprintf("; last output: %.200q", lines[n-1])
 	}

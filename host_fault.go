@@ -42,7 +42,7 @@ func (h *Host) move() {
 }
 
 // endsSessions reports whether the host is a ready-made server that can end a client's session.
-func (h *Host) endsSessions() bool { return h.sessionEnder != nil }
+func (h *Host) endsSessions() bool { return h.server.EndSession != nil }
 
 // endSession makes the host's server end the session of c soon, as an operator would. It does
 // nothing if the server is down or paused, or does not accept c within about a second.
@@ -59,7 +59,7 @@ func (h *Host) endSession(c *simnet.Connection) {
 		if h.m.Paused() || !c.Open() {
 			return
 		}
-		if s, ok := h.m.Session(c); (!ok || !h.sessionEnder(s)) && wait < time.Second {
+		if s, ok := h.m.Session(c); (!ok || !h.server.EndSession(s)) && wait < time.Second {
 			h.w.sw.After(wait, try)
 			wait *= 2
 		}

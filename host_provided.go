@@ -14,28 +14,10 @@ type hostHooks = hook.Private[hook.Host[func(*World, *Host)]]
 // provided implements [hook.Host], for the hosts that dst provides.
 type provided struct{ h *Host }
 
-func (p provided) SetStopSignal(sig syscall.Signal) {
+func (p provided) Configure(edit func(*hook.Server)) {
 	sched.Enter()
 	defer sched.Leave()
-	p.h.stopSignal = sig
-}
-
-func (p provided) BeforeBoot(f func()) {
-	sched.Enter()
-	defer sched.Leave()
-	p.h.beforeBoot = f
-}
-
-func (p provided) ExplainExits(reason func([]string) string) {
-	sched.Enter()
-	defer sched.Leave()
-	p.h.reason = reason
-}
-
-func (p provided) EndSessionsWith(end func(hook.Session) bool) {
-	sched.Enter()
-	defer sched.Leave()
-	p.h.sessionEnder = end
+	edit(&p.h.server)
 }
 
 func (p provided) CacheDir(dir, key, host string, build func(*World, *Host)) {

@@ -116,11 +116,11 @@ func (h *Host) terminate() {
 			h.kill(life.Ending{Cause: life.Overdue, Text: fmt.Sprintf("outlasted %s by %v and was killed", h.stopSignalName(), grace)})
 		}))
 	}
-	h.m.Process().Signal(h.stopSignal)
+	h.m.Process().Signal(h.server.StopSignal)
 }
 
 func (h *Host) stopSignalName() string {
-	if h.stopSignal == syscall.SIGINT {
+	if h.server.StopSignal == syscall.SIGINT {
 		return "SIGINT"
 	}
 	return "SIGTERM"

@@ -241,7 +241,9 @@ func (c chaosHost) Log(line string)                 { c.h.w.log(c.h, line) }
 func (c chaosHost) Logf(format string, args ...any) { c.h.w.event(c.h, format, args...) }
 func (c chaosHost) OutputTail() (last, tail string) { return c.h.outputTail() }
 
-func (c chaosHost) StopPolicy() (syscall.Signal, time.Duration) { return c.h.stopSignal, c.h.grace() }
+func (c chaosHost) StopPolicy() (syscall.Signal, time.Duration) {
+	return c.h.server.StopSignal, c.h.grace()
+}
 
 func (c chaosHost) UnderTest() workload.Process {
 	if !c.h.underTest() {

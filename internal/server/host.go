@@ -14,23 +14,28 @@ import (
 // functions of this file take the place of [dst.Host.Do] and [dst.Host.CacheDir].
 
 // StopWithInterrupt makes a planned stop of the host send SIGINT instead of SIGTERM.
-func StopWithInterrupt(h *dst.Host) { (*hook.Of(h)).SetStopSignal(syscall.SIGINT) }
+func StopWithInterrupt(h *dst.Host) {
+	(*hook.Of(h)).Configure(func(s *hook.Server) { s.StopSignal = syscall.SIGINT })
+}
 
 // BeforeBoot has f called before each later boot of the host. F runs in kernel context: it may use
 // the host's disk, but must not wait.
-func BeforeBoot(h *dst.Host, f func()) { (*hook.Of(h)).BeforeBoot(f) }
+func BeforeBoot(h *dst.Host, f func()) {
+	(*hook.Of(h)).Configure(func(s *hook.Server) { s.BeforeBoot = f })
+}
 
 // ExplainExits makes a failure quote the line that reason picks from the host's output, instead of
 // the last one. Reason runs in kernel context, and is passed at least one line.
 func ExplainExits(h *dst.Host, reason func(output []string) string) {
-	(*hook.Of(h)).ExplainExits(reason)
+	(*hook.Of(h)).Configure(func(s *hook.Server) { s.Reason = reason })
 }
 
 // EndSessionsWith offers a fault: end makes the server end a session at its port, as an operator
 // would. End runs in kernel context while the host is up, and may use [Go]. It must not fail the seed.
 // If it returns false, the session has not begun, and it is called again a little later.
 func EndSessionsWith(h *dst.Host, port uint16, end func(hook.Session) bool) {
-	(*hook.Of(h)).EndSessionsWith(func(s hook.Session) bool { return s.Port != port || end(s) })
+	atPort := func(s hook.Session) bool { return s.Port != port || end(s) }
+	(*hook.Of(h)).Configure(func(s *hook.Server) { s.EndSession = atPort })
 }
 
 // LastProblem returns the line that reason picks from the host's output, as for [ExplainExits].

@@ -10,16 +10,21 @@ import (
 // parameter is the build function of dst.Host.CacheDir, whose types this package cannot import.
 // Package internal/server wraps and documents the methods, most of which are called outside kernel context.
 type Host[Build any] interface {
-	SetStopSignal(syscall.Signal)
-	BeforeBoot(func())
-	ExplainExits(func(output []string) string)
-	EndSessionsWith(func(Session) bool)
+	Configure(edit func(*Server))
 	Do(func()) bool
 	Run(program func() error, env []string) error
 	Start(Child) (signal func(syscall.Signal))
 	KillChildren()
 	CacheDir(dir, key, host string, build Build)
 	Describe(program func() error) (Program, bool)
+}
+
+// A Server holds what sets a ready-made server's host apart. Each function may be nil.
+type Server struct {
+	StopSignal syscall.Signal // that starts a planned stop
+	BeforeBoot func()
+	Reason     func(output []string) string // picks the line that explains an exit
+	EndSession func(Session) bool
 }
 
 // A Session is a connection that a server has accepted.
