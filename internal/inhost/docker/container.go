@@ -109,14 +109,13 @@ func (e *engine) create(r *call) error {
 		return err
 	}
 	c := &container{id: e.newID(), created: e.now(), config: req.config, hostConfig: req.HostConfig, status: created}
-	var ok bool
 	var err error
-	switch c.image, ok = e.findImage(req.Image); {
+	switch c.image, err = e.image(req.Image); {
 	case req.Labels.composed():
 		return e.lacks(compose)
 	case req.Image == "":
 		return fail(http.StatusBadRequest, "expected the name of an image")
-	case !ok:
+	case err != nil:
 		return e.refuseImage(req.Image)
 	case !c.image.reaper():
 		if c.server, err = c.image.Find(); err != nil {

@@ -53,11 +53,7 @@ func (e *engine) execution(id string) (*execution, error) {
 	return nil, fail(http.StatusNotFound, "No such exec instance: %s", id)
 }
 
-func (e *engine) inspectExec(r *call) error {
-	x, err := e.execution(r.name)
-	if err != nil {
-		return err
-	}
+func (e *engine) inspectExec(r *call, x *execution) error {
 	return r.reply(http.StatusOK, struct {
 		ID, ContainerID string
 		Running         bool
@@ -65,12 +61,9 @@ func (e *engine) inspectExec(r *call) error {
 	}{x.id, x.container.id, x.started && x.code == nil, x.code})
 }
 
-func (e *engine) startExec(r *call) error {
+func (e *engine) startExec(r *call, x *execution) error {
 	var options struct{ Detach, Tty bool }
-	x, err := e.execution(r.name)
-	if err != nil {
-		return err
-	} else if err := decode(r, &options); err != nil {
+	if err := decode(r, &options); err != nil {
 		return err
 	} else if x.started {
 		return fail(http.StatusConflict, "exec command %s has already been started", x.id)

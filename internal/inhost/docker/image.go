@@ -44,26 +44,27 @@ func (im image) exposed() portSet {
 	return set
 }
 
-// findImage returns the image of a reference or an ID. Every supported image counts as pulled.
-func (e *engine) findImage(reference string) (im image, ok bool) {
+// image returns the image of a reference or an ID. Every supported image counts as pulled.
+func (e *engine) image(name string) (image, error) {
+	reference := name
 	for _, known := range e.images {
 		if id := digest(known); strings.TrimPrefix(reference, "sha256:") == id {
 			reference = known
 		}
 	}
-	im.reference = reference
-	im.Image, ok = entrypoint.Lookup(reference)
-	if ok = ok || im.name() == "ryuk"; ok && !slices.Contains(e.images, reference) {
+	official, ok := entrypoint.Lookup(reference)
+	im := image{official, reference}
+	if !ok && im.name() != "ryuk" {
+		return im, fail(http.StatusNotFound, "No such image: %s", name)
+	} else if !slices.Contains(e.images, reference) {
 		e.images = append(e.images, reference)
 	}
-	return im, ok
+	return im, nil
 }
 
 func (e *engine) refuseImage(reference string) error {
 	return e.refuse("dst's stand-in for Docker cannot run the image %s; it runs the official images %s", reference, entrypoint.Names)
 }
-
-func noSuchImage(r *call) error { return fail(http.StatusNotFound, "No such image: %s", r.name) }
 
 type imageSummary struct {
 	ID       string `json:"Id"`
@@ -72,11 +73,7 @@ type imageSummary struct {
 
 func (im image) summary() imageSummary { return imageSummary{im.id(), []string{im.reference}} }
 
-func (e *engine) inspectImage(r *call) error {
-	im, ok := e.findImage(r.name)
-	if !ok {
-		return noSuchImage(r)
-	}
+func (e *engine) inspectImage(r *call, im image) error {
 	return r.reply(http.StatusOK, struct {
 		imageSummary
 		Os, Architecture        string
@@ -103,7 +100,7 @@ func (e *engine) pull(r *call) error {
 	}
 	// Clients spell the name out only for this request.
 	reference = strings.TrimPrefix(strings.TrimPrefix(reference, "docker.io/"), "library/")
-	if _, ok := e.findImage(reference); !ok {
+	if _, err := e.image(reference); err != nil {
 		return e.refuseImage(reference)
 	}
 	return r.reply(http.StatusOK, struct {
@@ -111,11 +108,7 @@ func (e *engine) pull(r *call) error {
 	}{fmt.Sprint("Status: Image is up to date for ", reference)})
 }
 
-func (e *engine) removeImage(r *call) error {
-	im, ok := e.findImage(r.name)
-	if !ok {
-		return noSuchImage(r)
-	}
+func (e *engine) removeImage(r *call, im image) error {
 	e.images = slices.DeleteFunc(e.images, func(reference string) bool { return reference == im.reference })
 	return r.reply(http.StatusOK, []struct{ Untagged string }{{im.reference}})
 }

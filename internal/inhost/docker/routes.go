@@ -21,43 +21,43 @@ var routes = []route{
 	{"GET /info", (*engine).info},
 
 	{"GET /images/json", (*engine).listImages},
-	{"GET /images/*/json", (*engine).inspectImage},
+	{"GET /images/*/json", with((*engine).image, (*engine).inspectImage)},
 	{"POST /images/create", (*engine).pull},
-	{"DELETE /images/*", (*engine).removeImage},
+	{"DELETE /images/*", with((*engine).image, (*engine).removeImage)},
 	{"POST /build", (*engine).build},
 	{"POST /session", (*engine).build},
 	{"POST /grpc", (*engine).build},
 
 	{"GET /containers/json", (*engine).list},
 	{"POST /containers/create", (*engine).create},
-	{"GET /containers/*/json", withContainer((*engine).inspect)},
-	{"POST /containers/*/rename", withContainer((*engine).rename)},
-	{"POST /containers/*/start", withContainer((*engine).start)},
-	{"POST /containers/*/stop", withContainer((*engine).stop)},
-	{"POST /containers/*/restart", withContainer((*engine).restart)},
-	{"POST /containers/*/kill", withContainer((*engine).kill)},
-	{"POST /containers/*/pause", withContainer((*engine).pause)},
-	{"POST /containers/*/unpause", withContainer((*engine).unpause)},
-	{"POST /containers/*/wait", withContainer((*engine).wait)},
-	{"DELETE /containers/*", withContainer((*engine).remove)},
-	{"GET /containers/*/logs", withContainer((*engine).logs)},
-	{"POST /containers/*/attach", withContainer((*engine).attach)},
-	{"GET /containers/*/archive", withContainer((*engine).copyFrom)},
-	{"PUT /containers/*/archive", withContainer((*engine).copyTo)},
-	{"POST /containers/*/exec", withContainer((*engine).createExec)},
-	{"POST /exec/*/start", (*engine).startExec},
-	{"GET /exec/*/json", (*engine).inspectExec},
+	{"GET /containers/*/json", with((*engine).container, (*engine).inspect)},
+	{"POST /containers/*/rename", with((*engine).container, (*engine).rename)},
+	{"POST /containers/*/start", with((*engine).container, (*engine).start)},
+	{"POST /containers/*/stop", with((*engine).container, (*engine).stop)},
+	{"POST /containers/*/restart", with((*engine).container, (*engine).restart)},
+	{"POST /containers/*/kill", with((*engine).container, (*engine).kill)},
+	{"POST /containers/*/pause", with((*engine).container, (*engine).pause)},
+	{"POST /containers/*/unpause", with((*engine).container, (*engine).unpause)},
+	{"POST /containers/*/wait", with((*engine).container, (*engine).wait)},
+	{"DELETE /containers/*", with((*engine).container, (*engine).remove)},
+	{"GET /containers/*/logs", with((*engine).container, (*engine).logs)},
+	{"POST /containers/*/attach", with((*engine).container, (*engine).attach)},
+	{"GET /containers/*/archive", with((*engine).container, (*engine).copyFrom)},
+	{"PUT /containers/*/archive", with((*engine).container, (*engine).copyTo)},
+	{"POST /containers/*/exec", with((*engine).container, (*engine).createExec)},
+	{"POST /exec/*/start", with((*engine).execution, (*engine).startExec)},
+	{"GET /exec/*/json", with((*engine).execution, (*engine).inspectExec)},
 
 	{"GET /networks", (*engine).listNetworks},
 	{"POST /networks/create", (*engine).createNetwork},
-	{"GET /networks/*", withNetwork((*engine).inspectNetwork)},
-	{"POST /networks/*/connect", withNetwork((*engine).connect)},
-	{"POST /networks/*/disconnect", withNetwork((*engine).disconnect)},
-	{"DELETE /networks/*", withNetwork((*engine).removeNetwork)},
+	{"GET /networks/*", with((*engine).network, (*engine).inspectNetwork)},
+	{"POST /networks/*/connect", with((*engine).network, (*engine).connect)},
+	{"POST /networks/*/disconnect", with((*engine).network, (*engine).disconnect)},
+	{"DELETE /networks/*", with((*engine).network, (*engine).removeNetwork)},
 
 	{"GET /volumes", (*engine).listVolumes},
 	{"POST /volumes/create", (*engine).createVolume},
-	{"GET /volumes/*", (*engine).inspectVolume},
+	{"GET /volumes/*", with((*engine).volume, (*engine).inspectVolume)},
 	{"DELETE /volumes/*", (*engine).removeVolume},
 
 	{"POST /*/prune", (*engine).prune},
@@ -88,23 +88,14 @@ func (e *engine) dispatch(r *call) error {
 	return e.lacks("the request " + r.method + " " + strings.Join(parts, "/"))
 }
 
-func withContainer(handle func(*engine, *call, *container) error) func(*engine, *call) error {
+// with returns a handler that finds the object named in the path, and passes it to handle.
+func with[T any](find func(*engine, string) (T, error), handle func(*engine, *call, T) error) func(*engine, *call) error {
 	return func(e *engine, r *call) error {
-		c, err := e.container(r.name)
+		object, err := find(e, r.name)
 		if err != nil {
 			return err
 		}
-		return handle(e, r, c)
-	}
-}
-
-func withNetwork(handle func(*engine, *call, *network) error) func(*engine, *call) error {
-	return func(e *engine, r *call) error {
-		n, err := e.network(r.name)
-		if err != nil {
-			return err
-		}
-		return handle(e, r, n)
+		return handle(e, r, object)
 	}
 }
 

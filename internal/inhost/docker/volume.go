@@ -164,13 +164,7 @@ func (e *engine) createVolume(r *call) error {
 	return r.reply(http.StatusCreated, v)
 }
 
-func (e *engine) inspectVolume(r *call) error {
-	v, err := e.volume(r.name)
-	if err != nil {
-		return err
-	}
-	return r.reply(http.StatusOK, v)
-}
+func (*engine) inspectVolume(r *call, v *volume) error { return r.reply(http.StatusOK, v) }
 
 func (e *engine) listVolumes(r *call) error {
 	f, err := parseFilters(r)
