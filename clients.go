@@ -61,21 +61,21 @@ type Call struct {
 	ID int
 }
 
-// withDefaults validates l and fills in its zero fields.
-func (l Workload) withDefaults() (Workload, error) {
+// config validates l and fills in its zero fields.
+func (l Workload) config() (workload.Config, error) {
 	if l.Clients < 0 || l.Until < 0 || l.Interval < 0 || l.Timeout < 0 || l.Patience < 0 {
-		return l, fmt.Errorf("expected positive values, or zero for the defaults, found Workload%+v", l)
+		return workload.Config{}, fmt.Errorf("expected positive values, or zero for the defaults, found Workload%+v", l)
 	}
 	if l.Checks&^AllChecks != 0 {
-		return l, fmt.Errorf("expected Checks such as dst.AllChecks &^ dst.Stops, found %#x", l.Checks)
+		return workload.Config{}, fmt.Errorf("expected Checks such as dst.AllChecks &^ dst.Stops, found %#x", l.Checks)
 	}
 	const forever = longestWait / 4 // sums of these do not overflow
-	return Workload{
+	return workload.Config{
 		Clients:  cmp.Or(l.Clients, 3),
 		Until:    min(cmp.Or(l.Until, 30*time.Second), forever),
 		Interval: min(cmp.Or(l.Interval, 250*time.Millisecond), forever),
 		Timeout:  min(cmp.Or(l.Timeout, 5*time.Second), forever),
-		Checks:   l.Checks,
+		Checks:   workload.Checks(l.Checks),
 		FixedMix: l.FixedMix,
 		Patience: min(cmp.Or(l.Patience, 3*time.Minute), forever),
 	}, nil
@@ -132,7 +132,7 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *workload.Clien
 		panic(fmt.Sprintf("dst: Clients was called by host %q; call it from the test's body", caller.name))
 	}
 	h.mustRun("Clients")
-	load, err := load.withDefaults()
+	config, err := load.config()
 	if err := cmp.Or(err, checkOps(ops)); err != nil {
 		panic("dst: Clients: " + err.Error())
 	}
@@ -144,10 +144,7 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *workload.Clien
 		do := func(ctx context.Context, c workload.Call) error { return op.Do(ctx, Call(c)) }
 		operations = append(operations, workload.Op{Name: op.Name, Weight: cmp.Or(op.Weight, 1), Do: do})
 	}
-	c := h.w.checker.Add(chaosHost{h.m, h}, origin.caller, workload.Config{
-		Clients: load.Clients, Until: load.Until, Interval: load.Interval, Timeout: load.Timeout,
-		Checks: workload.Checks(load.Checks), Patience: load.Patience, FixedMix: load.FixedMix,
-	}, operations)
+	c := h.w.checker.Add(chaosHost{h.m, h}, origin.caller, config, operations)
 	// A process's first goroutine gets special random numbers, so it must not be an operation.
 	origin.method = "Clients"
 	h.do(origin, func() {})

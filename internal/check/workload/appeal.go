@@ -112,7 +112,7 @@ func (w appeal) decide() trial.Simulation {
 		return nil
 	}
 	lasting := w.lasting != nil && f.Key() == w.lasting.failure.Key()
-	narrowed := w.narrowedWorkloads()
+	narrowed := slices.DeleteFunc(slices.Clone(w.workloads), func(c *Clients) bool { return !c.narrowed })
 	faultFree := func() evidence {
 		return w.consult(control{faultFree: true, fullMix: len(narrowed) == 0, allBatches: lasting || w.checkedLoad.has(f.At)})
 	}
@@ -159,15 +159,6 @@ func withoutValues(message string) string {
 		}
 	}
 	return strings.Join(words, " ")
-}
-
-func (w *Checker) narrowedWorkloads() (list []*Clients) {
-	for _, c := range w.workloads {
-		if c.narrowed {
-			list = append(list, c)
-		}
-	}
-	return list
 }
 
 // consult returns the evidence of a control for the seed of a world.
