@@ -72,7 +72,9 @@ func (e *Engine) isolated(f *fault, up []Host, n int) int {
 			cut[l] = true
 		}
 	}
-	reaches := func(a, b Host) bool { return !cut[link{a, b}] && e.net.Reaches(a.String(), b.String()) }
+	reaches := func(a, b Host) bool {
+		return !cut[link{a.String(), b.String()}] && e.net.Reaches(a.String(), b.String())
+	}
 	inMinority, inHalf := 0, 0
 	for _, a := range up {
 		reached := 0

@@ -11,15 +11,13 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// A link is one direction of the connection between two hosts.
-type link struct{ from, to Host }
-
-func (l link) names() [2]string { return [2]string{l.from.String(), l.to.String()} }
+// A link is one direction of the connection between two hosts: the names of its sender and receiver.
+type link = [2]string
 
 func oneWay(from, to []Host) (links []link) {
 	for _, a := range from {
 		for _, b := range to {
-			links = append(links, link{a, b})
+			links = append(links, link{a.String(), b.String()})
 		}
 	}
 	return links
@@ -28,7 +26,7 @@ func oneWay(from, to []Host) (links []link) {
 func twoWay(a, b []Host) []link {
 	links := oneWay(a, b)
 	for _, l := range links {
-		links = append(links, link{l.to, l.from})
+		links = append(links, link{l[1], l[0]})
 	}
 	return links
 }
@@ -43,14 +41,11 @@ func (f *fault) cutter(links []link) (cut, heal func()) {
 	)
 	cut = func() {
 		if len(held) < len(links) {
-			act = f.acted(point.Action{Kind: point.Partition, For: f.remaining})
-			for _, l := range links {
-				act.Links = append(act.Links, l.names())
-			}
+			act = f.acted(point.Action{Kind: point.Partition, Links: links, For: f.remaining})
 		}
 		for _, l := range links[len(held):] {
 			if f.e.cuts[l]++; f.e.cuts[l] == 1 {
-				f.e.net.Cut(l.from.String(), l.to.String())
+				f.e.net.Cut(l[0], l[1])
 			}
 		}
 		held = links
@@ -61,7 +56,7 @@ func (f *fault) cutter(links []link) (cut, heal func()) {
 		}
 		for _, l := range held {
 			if f.e.cuts[l]--; f.e.cuts[l] == 0 {
-				f.e.net.Mend(l.from.String(), l.to.String())
+				f.e.net.Mend(l[0], l[1])
 			}
 		}
 		held = nil
@@ -71,12 +66,11 @@ func (f *fault) cutter(links []link) (cut, heal func()) {
 
 // cut makes f cut some links for a while.
 func (f *fault) cut(links []link, d time.Duration) {
-	var named [][2]string
 	for _, l := range links {
-		named, f.Hosts = append(named, l.names()), append(f.Hosts, l.from.String(), l.to.String())
+		f.Hosts = append(f.Hosts, l[0], l[1])
 	}
 	f.duration, f.Hosts = d, slices.Compact(slices.Sorted(slices.Values(f.Hosts)))
-	switch near, far := point.Sides(named); len(links) {
+	switch near, far := point.Sides(links); len(links) {
 	case 2 * len(near) * len(far):
 		f.describe("%s %s partitioned from %s", text.List(near), pick(len(near) == 1, "was", "were"), text.List(far))
 	case len(near) * len(far):
@@ -119,7 +113,7 @@ func partition(f *fault, d *sched.Stream) {
 		for i, from := range hosts {
 			for j, to := range hosts {
 				if distance := (i - j + n) % n; distance > 1 && distance < n-1 {
-					links = append(links, link{from, to})
+					links = append(links, link{from.String(), to.String()})
 				}
 			}
 		}

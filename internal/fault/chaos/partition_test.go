@@ -30,14 +30,14 @@ func TestPartitionShapes(t *testing.T) {
 			partition(f, d)
 			cut := map[link]bool{}
 			for _, l := range f.links {
-				if l.from == l.to || cut[l] {
-					t.Fatalf("%q cuts %s > %s, or twice", f.Text, l.from, l.to)
+				if l[0] == l[1] || cut[l] {
+					t.Fatalf("%q cuts %s > %s, or twice", f.Text, l[0], l[1])
 				}
 				cut[l] = true
 			}
 			reached, back := make([]int, n), 0 // peers that each host reaches; links cut in both directions
-			for i, a := range order {
-				for _, b := range order {
+			for i, a := range names(order) {
+				for _, b := range names(order) {
 					if a != b && !cut[link{a, b}] && !cut[link{b, a}] {
 						reached[i]++
 					}

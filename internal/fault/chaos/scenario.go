@@ -73,13 +73,10 @@ func (f *fault) perform(a point.Action, at *scene) {
 		f.duration = a.For
 		f.stepClock(a.By)
 	case point.Partition:
-		var links []link
-		for _, l := range a.Links {
-			if links = append(links, link{e.host(l[0]), e.host(l[1])}); !e.mayCut(e.host(l[0])) || !e.mayCut(e.host(l[1])) {
-				return
-			}
+		spared := func(l link) bool { return !e.mayCut(e.host(l[0])) || !e.mayCut(e.host(l[1])) }
+		if !slices.ContainsFunc(a.Links, spared) {
+			f.cut(a.Links, a.For)
 		}
-		f.cut(links, a.For)
 	case point.Rule:
 		unknown := func(l [2]string) bool { return e.host(l[0]+l[1]) == nil }
 		if f.duration = a.For; !slices.ContainsFunc(a.Links, unknown) {
