@@ -8,11 +8,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
+	"github.com/dstkit/dst/internal/rerun"
 )
 
 // runTest runs go test, and writes the reports that -junit and -sarif request.
@@ -23,7 +26,7 @@ func runTest(args []string, stderr io.Writer) error {
 		return gocmd.UsageError(fmt.Sprintf("test: %v; see dst help test", err))
 	}
 	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
-	printNotices(stderr, undivided(line.BinaryFlags()))
+	printNotices(stderr, undivided(own, line.BinaryFlags()))
 	if !own.Has("junit", "sarif") {
 		return testModules(args, stderr)
 	}
@@ -52,7 +55,8 @@ func runTest(args []string, stderr io.Writer) error {
 	return cmp.Or(write(status), status)
 }
 
-// exportShared passes shared flags on as variables, which packages that do not import dst ignore.
+// exportShared passes the shared flags on in [rerun.Flags], which packages that do not import dst
+// ignore.
 func exportShared(flags gocmd.Flags) error {
 	c, err := sharedFlags(flags)
 	if err != nil {
@@ -61,25 +65,21 @@ func exportShared(flags gocmd.Flags) error {
 	if _, err := c.choice().Move(dialect.Count(1)); err != nil {
 		return err
 	}
-	// As variables, the flags would not override these.
-	if c.has("seeds") {
-		err = errors.Join(os.Unsetenv("DST_SEED"), err)
-		if !dialect.IsCount(c["seeds"].Text) {
-			err = errors.Join(os.Unsetenv("DST_FROM"), err)
+	var words []string
+	for _, f := range flags {
+		if isToolkitFlag(f) {
+			words = append(words, f.String())
 		}
 	}
-	for _, name := range dialect.Shared {
-		if c.has(name) {
-			err = errors.Join(os.Setenv(dialect.Variable(name), c[name].Text), err)
-		}
-	}
-	return err
+	return os.Setenv(rerun.Flags, strings.Join(words, "\n"))
 }
 
-// undivided returns a warning if there is a shard but nothing to divide, given the tests' flags.
-func undivided(flags gocmd.Flags) []string {
+// undivided returns a warning if there is a shard but nothing to divide, given the flags before and
+// after the packages.
+func undivided(own, after gocmd.Flags) []string {
+	flags := slices.Concat(own, after)
 	given := func(name string) bool { return flags.Has(name, "dst."+name) || os.Getenv(dialect.Variable(name)) != "" }
-	part := cmp.Or(flags.Value("dst.part"), os.Getenv("DST_PART"), "1/1")
+	part := cmp.Or(flags.Value("dst.part"), own.Value("part"), os.Getenv("DST_PART"), "1/1")
 	if part == "1/1" || given("seeds") || given("time") || given("seed") {
 		return nil
 	}

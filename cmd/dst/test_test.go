@@ -33,7 +33,7 @@ func TestUndivided(t *testing.T) {
 	t.Setenv("DST_PART", "2/3")
 	for args, want := range map[string]int{".": 1, ". -dst.part=1/1": 0, ". -seeds 9": 0, ". -dst.time=1m": 0, ". -dst.seed=4": 0} {
 		line, _ := gocmd.Syntax{Verb: "test"}.Parse(strings.Fields(args))
-		if got := undivided(line.BinaryFlags()); len(got) != want {
+		if got := undivided(nil, line.BinaryFlags()); len(got) != want {
 			t.Errorf("%s: got %q, want %d warnings", args, got, want)
 		}
 	}

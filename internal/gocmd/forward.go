@@ -38,6 +38,9 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 		})
 	case "test":
 		line = withoutDefaultTimeout(recordTestdata(t, line, inherited), inherited)
+		if os.Getenv(rerun.Flags) != "" && !inherited.Has("count") { // the test cache cannot see those flags
+			line = line.prepend("-count=1")
+		}
 	}
 	if err != nil {
 		return err
@@ -61,7 +64,8 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 
 // withoutDefaultTimeout keeps go test's ten minutes from ending the sweeps of -dst.time.
 func withoutDefaultTimeout(line Line, inherited Flags) Line {
-	if timed := os.Getenv("DST_TIME") != "" || line.BinaryFlags().Has("dst.time", "time"); !timed || inherited.Has("timeout") {
+	flags := slices.Concat(line.BinaryFlags(), parse("test", strings.Split(os.Getenv(rerun.Flags), "\n")).BinaryFlags())
+	if timed := os.Getenv("DST_TIME") != "" || flags.Has("dst.time", "time"); !timed || inherited.Has("timeout") {
 		return line
 	}
 	return line.prepend("-timeout=0")

@@ -11,6 +11,9 @@ const Variable = "DST_COMMAND"
 // Default is the command if nothing says how the tests were run.
 const Default = "go run github.com/dstkit/dst/cmd/dst test"
 
+// Flags is the variable in which the command passes flags to the tests that import dst, one a line.
+const Flags = "DST_FLAGS"
+
 // Terminal is the variable that names the terminal at which somebody waits for the tests.
 const Terminal = "DST_TERMINAL"
 

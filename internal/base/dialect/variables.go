@@ -20,7 +20,7 @@ var (
 
 	// private names the variables that dst sets for its own processes, and that of the workflow in
 	// docs/ci.md.
-	private = strings.Fields("command executable terminal notices record work hunt hunt_programs git_url")
+	private = strings.Fields("command flags executable terminal notices record work hunt hunt_programs git_url")
 )
 
 // Unread returns a warning for each DST_ variable in environ that has a value but no effect, given

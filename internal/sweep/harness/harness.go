@@ -32,6 +32,10 @@ import (
 )
 
 func init() {
+	if testing.Testing() {
+		setting.AddPassedFlags()
+		testbin.Args = os.Args
+	}
 	if sched.Available() && testing.Testing() {
 		sweep.Supervise(func(all []*sweep.Sweep) {
 			saved.NoticeUnclaimed(all)

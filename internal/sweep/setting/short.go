@@ -7,7 +7,21 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/rerun"
 )
+
+// byGoTest reports whether go test has started this process. A test may also run its binary as
+// another program.
+func byGoTest() bool { return len(os.Args) > 1 && strings.HasPrefix(os.Args[1], "-test.") }
+
+// AddPassedFlags moves the flags of [rerun.Flags] to the command line. They follow the first flag of
+// go test, which has its value in the same word, and precede those that the user put after the packages.
+func AddPassedFlags() {
+	if passed := os.Getenv(rerun.Flags); passed != "" && byGoTest() {
+		os.Args = slices.Insert(slices.Clone(os.Args), 2, strings.Split(passed, "\n")...)
+		_ = os.Unsetenv(rerun.Flags) // workers get them as arguments
+	}
+}
 
 // AcceptShort lets the flags of [dialect.Shared] be spelled without "dst.", unless the tests define a
 // flag of that name. It must be called before the flags are parsed.
@@ -16,7 +30,7 @@ import (
 // Package flag has no hook for that, so an extra first argument serves as one.
 func AcceptShort() {
 	args := os.Args
-	if len(args) < 2 || !strings.HasPrefix(args[1], "-test.") { // a test may run its binary as another program
+	if !byGoTest() {
 		return
 	}
 	given := slices.DeleteFunc(slices.Clone(dialect.Shared), func(name string) bool {
