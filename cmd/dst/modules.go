@@ -30,7 +30,7 @@ func testModules(args []string, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	current := firsttest.Enclosing(abs, "go.mod")
+	current := gocmd.Enclosing(abs, "go.mod")
 	groups := groupPackages(line.Packages(), abs, current)
 	if skipped := firsttest.TestModuleOf(cmp.Or(current, abs)); skipped != "" && groups[skipped] == nil {
 		defer fmt.Fprintf(stderr, "dst: the simulation tests in %s did not run; add that directory to the packages\n", text.OneLine(skipped))
@@ -84,7 +84,7 @@ func groupPackages(packages []string, dir, current string) map[string][]string {
 			continue
 		}
 		name = filepath.Clean(name)
-		module := firsttest.Enclosing(name, "go.mod")
+		module := gocmd.Enclosing(name, "go.mod")
 		if module != current && firsttest.IsTestModule(module) {
 			pkg = "." + name[len(module):]
 			if recursive || name == module { // the tests are in its subdirectories

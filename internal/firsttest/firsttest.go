@@ -74,7 +74,7 @@ func (t *Test) File() string { return filepath.Join(t.place.dir, TestFile) }
 
 // Args returns the arguments of dst test that run the test from the working directory.
 func (t *Test) Args() []string {
-	if t.place.separate || Enclosing(t.cwd, "go.mod") == t.place.module {
+	if t.place.separate || gocmd.Enclosing(t.cwd, "go.mod") == t.place.module {
 		return []string{"-run", "TestComesBack", relative(t.cwd, t.place.dir)}
 	}
 	return []string{"-C", relative(t.cwd, t.place.dir), "-run", "TestComesBack", "."}

@@ -64,7 +64,7 @@ func prepareModule(dir string, t *target) error {
 		return err
 	}
 	// The go command rejects a module that lies in a workspace and is not part of it.
-	if work := Enclosing(dir, "go.work"); work != "" && work != dir {
+	if work := gocmd.Enclosing(dir, "go.work"); work != "" && work != dir {
 		return create(filepath.Join(dir, "go.work"), []byte("// This file hides the enclosing workspace.\ngo "+mod.Go.Version+"\n\nuse .\n"))
 	}
 	return nil

@@ -43,16 +43,6 @@ func TestModuleOf(dir string) string {
 	return ""
 }
 
-// Enclosing returns the nearest directory at or above the absolute path dir that has a file, or "".
-func Enclosing(dir, file string) string {
-	for ; !gocmd.Exists(filepath.Join(dir, file)); dir = filepath.Dir(dir) {
-		if dir == filepath.Dir(dir) {
-			return ""
-		}
-	}
-	return dir
-}
-
 // RequiresToolkit reports whether the module whose root is dir can import dst.
 func RequiresToolkit(dir string) bool {
 	mod, err := readModule(dir)
@@ -64,7 +54,7 @@ func RequiresToolkit(dir string) bool {
 func choosePlace(t *target, cwd string) (place, error) {
 	root := t.Module.Dir
 	if !t.Module.Main {
-		root = cmp.Or(Enclosing(cwd, "go.mod"), cwd)
+		root = cmp.Or(gocmd.Enclosing(cwd, "go.mod"), cwd)
 	}
 	module := TestModuleOf(root)
 	switch {

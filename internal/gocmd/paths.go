@@ -1,7 +1,9 @@
 package gocmd
 
 import (
+	"iter"
 	"os"
+	"path/filepath"
 	"strings"
 )
 
@@ -20,4 +22,23 @@ func Exists(path string) bool {
 func IsDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
+}
+
+// Upward yields a directory and then its parents.
+func Upward(dir string) iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for d := dir; yield(d) && d != filepath.Dir(d); {
+			d = filepath.Dir(d)
+		}
+	}
+}
+
+// Enclosing returns the nearest directory at or above the absolute path dir that has a file, or "".
+func Enclosing(dir, file string) string {
+	for dir := range Upward(dir) {
+		if Exists(filepath.Join(dir, file)) {
+			return dir
+		}
+	}
+	return ""
 }

@@ -80,12 +80,12 @@ func (p part) extract(dir string) error {
 func (r repository) relocate(tree, file string) error {
 	dir, moved := filepath.Dir(file), false
 	move := func(path string) string {
-		if filepath.IsAbs(path) || within(filepath.Join(dir, path), tree) {
+		if filepath.IsAbs(path) || gocmd.Within(filepath.Join(dir, path), tree) {
 			return path
 		}
 		moved = true
 		path = filepath.Join(string(r), relative(tree, dir), path)
-		if within(path, string(r)) { // it leaves the repository and enters it again
+		if gocmd.Within(path, string(r)) { // it leaves the repository and enters it again
 			return "./" + relative(dir, filepath.Join(tree, relative(string(r), path)))
 		}
 		return path

@@ -83,7 +83,7 @@ func (b *builder) testProfile(calls []Call) string {
 	case "off":
 	case "", "auto":
 		for _, c := range calls {
-			if file := filepath.Join(c.dir, "default.pgo"); exists(file) {
+			if file := filepath.Join(c.dir, "default.pgo"); gocmd.Exists(file) {
 				if p, err := b.find(b.test, c.dir); err == nil && p.Name == "main" {
 					return file
 				}

@@ -78,8 +78,8 @@ func (b *builder) load(t target) ([]*listedPackage, error) {
 
 // simulator reports whether p is one of dst's libraries.
 func (p *listedPackage) simulator() bool {
-	return p.Name != "main" && within(p.ImportPath, gocmd.Module) &&
-		!within(p.ImportPath, gocmd.Module+"/examples") && !within(p.ImportPath, gocmd.Module+"/testdata")
+	return p.Name != "main" && gocmd.Within(p.ImportPath, gocmd.Module) &&
+		!gocmd.Within(p.ImportPath, gocmd.Module+"/examples") && !gocmd.Within(p.ImportPath, gocmd.Module+"/testdata")
 }
 
 func (p *listedPackage) shared() bool { return p.Standard && p.Name != "main" || p.simulator() }

@@ -55,7 +55,7 @@ func members(file string) (dirs []string) {
 }
 
 // vendors reports whether the module or workspace in dir has a vendor directory.
-func vendors(dir string) bool { return exists(filepath.Join(dir, "vendor", "modules.txt")) }
+func vendors(dir string) bool { return gocmd.Exists(filepath.Join(dir, "vendor", "modules.txt")) }
 
 // moduleFiles selects the go.mod or go.work file for a build in s. It is a copy in the directory
 // temp if it needs edits, or if the go command might write to the user's files.
@@ -88,7 +88,7 @@ func (b *builder) moduleFiles(s source, temp string, overlay *gocmd.Overlay) (re
 // other dependencies keep their versions. There are none if the source does not depend on dst.
 func (b *builder) simulatorOverrides(s source, overlay *gocmd.Overlay) ([]modcopy.Override, error) {
 	selected := s.requirements()
-	if _, ok := selected[gocmd.Module]; !ok || modulePath(s.dir) == gocmd.Module || within(s.wraps, gocmd.Module) {
+	if _, ok := selected[gocmd.Module]; !ok || modulePath(s.dir) == gocmd.Module || gocmd.Within(s.wraps, gocmd.Module) {
 		return nil, nil
 	}
 	root, err := b.find(b.test, gocmd.Module)
@@ -97,7 +97,7 @@ func (b *builder) simulatorOverrides(s source, overlay *gocmd.Overlay) ([]modcop
 	}
 	m := root.Module
 	dst := modcopy.Override{Module: module.Version{Path: m.Path, Version: m.Version}, Source: module.Version{Path: root.Dir}}
-	if !within(root.Dir, b.parent.ModCache) {
+	if !gocmd.Within(root.Dir, b.parent.ModCache) {
 		return []modcopy.Override{dst}, modcopy.Standalone(overlay, root.Dir, m.Path, m.GoVersion)
 	}
 	// An overlay cannot hide requirements in the module cache, so undo the upgrades that they cause.

@@ -58,7 +58,7 @@ func (b *builder) revision(pkg, dir, rev string) (target, error) {
 
 // physical resolves the symbolic links in a path, whose last elements need not exist.
 func physical(path string) string {
-	for dir := range upward(path) {
+	for dir := range gocmd.Upward(path) {
 		if resolved, err := filepath.EvalSymlinks(dir); err == nil {
 			return filepath.Join(resolved, path[len(dir):])
 		}
@@ -163,7 +163,7 @@ func (m committedModule) prefix(pkg string) string {
 
 // packageDir returns the directory of pkg in the repository, or "" if it lies outside of m.
 func (m committedModule) packageDir(pkg string) string {
-	if !within(pkg, m.prefix(pkg)) {
+	if !gocmd.Within(pkg, m.prefix(pkg)) {
 		return ""
 	}
 	return path.Join(m.dir, strings.TrimPrefix(pkg, m.prefix(pkg)))

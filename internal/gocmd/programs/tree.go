@@ -1,20 +1,19 @@
 package programs
 
 import (
-	"iter"
 	"os"
 	"path"
 	"path/filepath"
-	"strings"
 
+	"github.com/dstkit/dst/internal/gocmd"
 	"golang.org/x/mod/modfile"
 )
 
 // enclosed returns the directory that a package has, or would have, in one of the modules that
 // contain from. It returns "" if the import path belongs to none of them.
 func enclosed(pkg, from string) string {
-	for root := range upward(from) {
-		if mod := modulePath(root); mod != "" && within(pkg, mod) {
+	for root := range gocmd.Upward(from) {
+		if mod := modulePath(root); mod != "" && gocmd.Within(pkg, mod) {
 			dir := filepath.Join(root, pkg[len(mod):])
 			if _, path := importPath(dir); path == pkg {
 				return dir
@@ -26,18 +25,16 @@ func enclosed(pkg, from string) string {
 
 // nearest returns the file with the given name in dir or its closest parent, or "".
 func nearest(dir, name string) string {
-	for dir := range upward(dir) {
-		if file := filepath.Join(dir, name); exists(file) {
-			return file
-		}
+	if dir = gocmd.Enclosing(dir, name); dir == "" {
+		return ""
 	}
-	return ""
+	return filepath.Join(dir, name)
 }
 
 // importPath returns the root of the module that contains dir, and the import path of dir.
 // Both are "" outside of modules.
 func importPath(dir string) (root, pkg string) {
-	for root := range upward(dir) {
+	for root := range gocmd.Upward(dir) {
 		if mod := modulePath(root); mod != "" {
 			return root, path.Join(mod, dir[len(root):])
 		}
@@ -49,25 +46,6 @@ func importPath(dir string) (root, pkg string) {
 func modulePath(dir string) string {
 	data, _ := os.ReadFile(filepath.Join(dir, "go.mod")) // most directories have none
 	return modfile.ModulePath(data)
-}
-
-// upward yields a directory and then its parents.
-func upward(dir string) iter.Seq[string] {
-	return func(yield func(string) bool) {
-		for d := dir; yield(d) && d != filepath.Dir(d); {
-			d = filepath.Dir(d)
-		}
-	}
-}
-
-// within reports whether a file or import path is root or lies below it.
-func within(path, root string) bool {
-	return strings.HasPrefix(path+"/", strings.TrimSuffix(root, "/")+"/")
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }
 
 // relative returns the path that leads from one absolute path to another.
