@@ -162,6 +162,8 @@ func TestSavepoints(t *testing.T) {
 
 // In each case, a reads the whole table, b commits an update, and then a does.
 func TestLostUpdateNeedsSameRow(t *testing.T) {
+	// It has one dimension, no NULL, and two values of type int4 from index 1: 7 and 8.
+	const binaryArray = "0x" + "00000001" + "00000000" + "00000017" + "0000000200000001" + "0000000400000007" + "0000000400000008"
 	for _, c := range []struct {
 		a, b string // what follows "UPDATE t"
 		lost bool
@@ -176,8 +178,16 @@ func TestLostUpdateNeedsSameRow(t *testing.T) {
 		{"SET n = 1 WHERE id = $1 @ 0x0001", "SET n = 1 WHERE id = $1 @ 0x00000001", true},
 		{"SET n = 1 WHERE id IN (1, 2)", "SET n = 1 WHERE id IN (3, 4)", false},
 		{"SET n = 1 WHERE id IN (1, 2)", "SET n = 1 WHERE id IN (2, 3)", true},
+		{"SET n = 1 WHERE id = ANY($1) @ {1,2}", "SET n = 1 WHERE id = ANY($1::int[]) @ {\"3\",4}", false},
+		{"SET n = 1 WHERE id = ANY($1) @ {1,2}", "SET n = 1 WHERE id = ANY($1::int[]) @ {\"2\",4}", true},
+		{"SET n = 1 WHERE id = ANY($1) @ " + binaryArray, "SET n = 1 WHERE id = $1 @ 0x00000009", false},
+		{"SET n = 1 WHERE id = ANY($1) @ " + binaryArray, "SET n = 1 WHERE id = $1 @ 0x00000008", true},
 
 		// These may be the same row.
+		{"SET n = 1 WHERE id = ANY($1) @ " + binaryArray[:len(binaryArray)-4], "SET n = 1 WHERE id = $1 @ 0x00000009", true},
+		{"SET n = 1 WHERE id = ANY($1) @ {1,2", "SET n = 1 WHERE id = 3", true},
+		{"SET n = 1 WHERE id = ANY($1) @ {\"a,b\"}", "SET n = 1 WHERE id = 'a,b'", true},
+		{"SET n = 1 WHERE id = ANY($1 || ids) @ {1}", "SET n = 1 WHERE id = 3", true},
 		{"SET n = 1 WHERE id = 1", "SET n = 1", true},
 		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE name = 2", true},
 		{"SET n = 1 WHERE id = 1", "SET n = 1 WHERE id = $1", true},
@@ -199,6 +209,15 @@ func TestLostUpdateNeedsSameRow(t *testing.T) {
 			if strings.Contains(got, "in between") != c.lost {
 				t.Errorf("server %d, %q after %q: got %q, want a lost update: %t", server, c.a, c.b, got, c.lost)
 			}
+		}
+	}
+}
+
+func TestLostUpdateNeedsSameSchema(t *testing.T) {
+	for other, lost := range map[string]bool{"two.t": false, `"one".t`: true, "t": true} {
+		got := explain("a>db SELECT n FROM one.t | SELECT 1", "b>db UPDATE "+other+" SET n = 1 | UPDATE 1", "a>db UPDATE one.t SET n = 1 | UPDATE 1")
+		if strings.Contains(got, "in between") != lost {
+			t.Errorf("%s: got %q, want a lost update: %t", other, got, lost)
 		}
 	}
 }

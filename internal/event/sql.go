@@ -48,9 +48,10 @@ const (
 
 // An Access is a statement's use of a table, a view, or a name that WITH defines.
 type Access struct {
-	Verb  Verb     // Select if it only reads
-	Table string   // in lower case, without its schema
-	Keys  []RowKey // that all of its rows have, before and after the statement
+	Verb   Verb     // Select if it only reads
+	Schema string   // in lower case; "" if the statement does not name it
+	Table  string   // in lower case
+	Keys   []RowKey // that all of its rows have, before and after the statement
 }
 
 // A RowKey restricts a column to some values, as "id = $1" or "id IN (1, 2)" does.
@@ -68,7 +69,7 @@ func (a Access) Overlaps(b Access) bool {
 			}
 		}
 	}
-	return a.Table == b.Table
+	return a.Table == b.Table && (a.Schema == b.Schema || a.Schema == "" || b.Schema == "")
 }
 
 // A Value is a parameter or a literal.

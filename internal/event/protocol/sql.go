@@ -28,10 +28,11 @@ func ParseQuery(sql string, parameters []event.Value) *event.Query {
 
 // An sqlNode is a token, a qualified name, or a group in parentheses.
 type sqlNode struct {
-	word  string // a keyword in upper case, or a symbol
-	name  string // in lower case, without its qualifier
-	value event.Value
-	group sqlNodes
+	word      string // a keyword in upper case, or a symbol
+	name      string // in lower case
+	qualifier string // the name before its dot, or ""
+	value     event.Value
+	group     sqlNodes
 }
 
 func (n sqlNode) is(words ...string) bool { return slices.Contains(words, n.word) }
@@ -76,7 +77,7 @@ func (p *sqlParser) nodes() (list sqlNodes) {
 	for p.next() && p.token[0] != ')' {
 		n, last := p.node(), len(list)-1
 		if n.name != "" && last > 0 && list[last].is(".") {
-			n.word, list = "", list[:last-1]
+			n.word, n.qualifier, list = "", list[last-1].name, list[:last-1]
 		}
 		list = append(list, n)
 	}
@@ -165,7 +166,7 @@ func (p *sqlParser) query(nodes sqlNodes) (s event.Statement) {
 				a.Verb = s.Verb
 			}
 			if a.Verb != event.Select || !nodes.at(i+1).is("(") {
-				a.Table = n.name
+				a.Schema, a.Table = n.qualifier, n.name
 			}
 			own, expected = append(own, a), false
 		case n.is(sqlClauses...):
@@ -188,6 +189,9 @@ func keys(conditions sqlNodes) (list []event.RowKey) {
 	for _, c := range conditions.split(sqlClauses...)[0].split("AND") {
 		if len(c) == 1 {
 			list = append(list, keys(c[0].group)...)
+		}
+		if len(c) == 4 && c[0].name != "" && c[1].is("=") && c[2].is("ANY") && !c[3].group.has("|") {
+			list = append(list, event.RowKey{Column: c[0].name, Values: pgElements(c[3].group.at(0).value)})
 		}
 		if cast := len(c) == 6 && c[3].is(":"); len(c) != 3 && !cast || c[0].name == "" || !c[1].is("=", "IN") {
 			continue
