@@ -36,6 +36,15 @@ func entry(kind string, o *ci.Occurrence, f *ci.Finding) string {
 	return canonical(strings.Join([]string{kind, o.Package, o.Test, f.Site}, " "))
 }
 
+// entryAlone returns the entry that an occurrence would have if its test had run alone. A rare failure
+// may show only in a shuffled run, above all in a shard with few seeds.
+func (r *Result) entryAlone(o *ci.Occurrence, f *ci.Finding) string {
+	if slices.Contains(r.Ordered, f) {
+		return entry("flaky", o, f)
+	}
+	return o.Entry
+}
+
 // readBaseline reads a baseline. With create, the file need not exist. Without a path, it returns nil.
 func readBaseline(path string, create bool) (*baseline, error) {
 	if path == "" {
@@ -80,7 +89,7 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 		old, unique := known[canonical(f.ID)], hasUniqueID(f, all)
 		f.Known = true
 		for _, w := range f.Tests {
-			w.Known = known[w.Entry] || old && unique
+			w.Known = known[w.Entry] || known[r.entryAlone(w, f)] || old && unique
 			if i := slices.IndexFunc(outdated[w], func(e string) bool { return known[e] }); i >= 0 && !w.Known {
 				w.Known = true
 				warnings = merge(warnings, []string{"This old baseline entry may cover several findings. Run -accept to upgrade it:\n    " + outdated[w][i]})
@@ -118,7 +127,7 @@ func (b *baseline) accept(r *Result) error {
 			for _, e := range outdated[w] {
 				upgraded[e], at = true, max(at, index(e))
 			}
-			if index(w.Entry) >= 0 || shard && slices.ContainsFunc(outdated[w], func(e string) bool { return index(e) >= 0 }) {
+			if index(w.Entry) >= 0 || index(r.entryAlone(w, f)) >= 0 || shard && slices.ContainsFunc(outdated[w], func(e string) bool { return index(e) >= 0 }) {
 				continue
 			}
 			if at < 0 {

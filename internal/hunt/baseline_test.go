@@ -168,8 +168,8 @@ func TestShardKeepsEntries(t *testing.T) {
 	rec := recordOf(test)
 	rec.settings = Settings{Seeds: dialect.Count(5), Shard: dialect.Shard{N: 1, Of: 20}}
 	test.pkg.settings = rec.settings
-	if r := judge(rec, b); !r.Simulated[0].Known || len(r.warnings) > 0 {
-		t.Errorf("known is %t, with the warnings %q; want a known finding and none", r.Simulated[0].Known, r.warnings)
+	if r := judge(rec, b); r.Status != Clean || len(r.warnings) > 0 {
+		t.Errorf("the status is %v, with the warnings %q; want a clean hunt and none", r.Status, r.warnings)
 	}
 	before := slices.Clone(b.lines)
 	if err := b.accept(judge(rec, nil)); err != nil {
@@ -177,5 +177,27 @@ func TestShardKeepsEntries(t *testing.T) {
 	}
 	if !slices.Equal(b.lines, before) {
 		t.Errorf("-accept has changed %q to %q", before, b.lines)
+	}
+}
+
+// A rare failure may show only while the tests run in shuffled order.
+func TestFlakyEntryCoversShuffledRun(t *testing.T) {
+	const text = "# dst hunt baseline, version 2\nflaky example.com/m TestNew m_test.go TestNew#1: t.Fatal(\"unlucky\")\n"
+	for line, known := range map[int]bool{17: true, 20: false} {
+		b, err := readBaseline(baselineFile(t, text), false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		test := flaky("TestNew", line, "unlucky")
+		test.inGroup, test.failures = test.failures, nil
+		if r := judge(recordOf(test), b); r.Ordered[0].Known != known {
+			t.Errorf("line %d: known is %t", line, !known)
+		}
+		if err := b.accept(judged(test)); err != nil {
+			t.Fatal(err)
+		}
+		if added := strings.Contains(contents(t, b.path), "\norder "); added == known {
+			t.Errorf("line %d: -accept has written\n%s", line, contents(t, b.path))
+		}
 	}
 }

@@ -47,7 +47,9 @@ func (r *Result) conclude() {
 			}
 		}
 	}
-	if len(r.Incomplete) == 0 && !r.settings.idle() && !slices.ContainsFunc(r.tests, (*Test).checked) {
+	// The few seeds of a shard may all have a known failure.
+	excused := r.settings.idle() || r.settings.Shard.Divided() && len(r.Simulated) > 0
+	if len(r.Incomplete) == 0 && !excused && !slices.ContainsFunc(r.tests, (*Test).checked) {
 		r.omit(ci.Omission{Reason: ci.NoTests, Message: r.whyNoTests()})
 	}
 	if r.Status == Clean && len(r.Incomplete) > 0 {
