@@ -14,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/hunt"
 )
@@ -101,7 +102,7 @@ func (o *huntOptions) flags(except ...string) *flag.FlagSet {
 
 // parse sets the options from the arguments and the environment.
 func (o *huntOptions) parse(args []string) error {
-	flags := o.flags()
+	flags, args := o.flags(), dialect.JoinStalls(args)
 	line, err := gocmd.Syntax{Verb: "test", Own: flags, Mixed: true}.Parse(args)
 	if leading := line.Leading(); len(line.Packages()) > 0 { // after them, -part and -from are the tests' flags
 		line, err = gocmd.Syntax{Verb: "test", Own: o.flags("part", "from"), Mixed: true}.Parse(args[leading.Len():])
@@ -110,6 +111,9 @@ func (o *huntOptions) parse(args []string) error {
 	o.Flags, o.Patterns, o.Args = line.Flags(), line.Packages(), line.Args()
 	if err = cmp.Or(err, setFlags(flags, line), hunt.CheckFlags(o.Flags), changeDir(o.Flags.Value("C"))); err != nil {
 		return err
+	}
+	if line.BinaryFlags().Has("part", "from") && !slices.Contains(args, "-args") {
+		o.Notices = append(o.Notices, "after the packages, -part and -from go to the tests; for the hunt's own, write -dst.part and -dst.from")
 	}
 	if len(o.Patterns) == 0 {
 		o.Patterns = []string{"."}

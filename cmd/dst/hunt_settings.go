@@ -44,6 +44,8 @@ func (o *huntOptions) readShared(flags gocmd.Flags, reports bool) (shared, error
 			conflict = "runs with faults have one seed and no stalls"
 		case name == "seed" && reports:
 			conflict = "the run of one seed has no reports and no baseline"
+		case name == "seed" && flags.Has("from", "dst.from", "part", "dst.part", "time", "dst.time"):
+			conflict = "the flags ask for several seeds"
 		case name == "seeds" && value == "kept":
 			conflict = "a hunt has no saved failures"
 		}
@@ -54,6 +56,9 @@ func (o *huntOptions) readShared(flags gocmd.Flags, reports bool) (shared, error
 		} else {
 			c[name] = dialect.Value{Text: value, Source: variable + "=" + value}
 		}
+	}
+	if c.has("seed") && !c["seed"].Flag {
+		o.Notices = append(o.Notices, "DST_SEED selects a single run of each test; unset it to hunt")
 	}
 	return c, nil
 }

@@ -21,6 +21,8 @@ func TestHuntOptions(t *testing.T) {
 		{"", "-seeds 1_000", "seeds 1-1000,"},
 		{"", "-seed 010", "seeds 8-8,"},
 		{"", "-dst.stalls ./p", "stalls {50ms true}"},
+		{"", "-dst.stalls 1s ./p", "stalls {1s true}"},
+		{"", "./p -part 1/2", "write -dst.part"},
 		{"", "-stalls 1s ./p", "stalls {1s true}"},
 		{"", "./p -part x -from y -args -seed 3", "args [-part x -from y -seed 3]"},
 		{"", "-from 101 -seeds 10 -part 2/3 ./p", "seeds 105-107,"},
@@ -35,6 +37,9 @@ func TestHuntOptions(t *testing.T) {
 		{"CI_NODE_INDEX=2 CI_NODE_TOTAL=4 DST_PARTS=4", "", "seeds 26-50,"},
 		{"DST_PART=2/4", "-faults", "a share of the fault points"},
 
+		{"DST_SEED=3", "", "DST_SEED selects a single run"},
+		{"DST_SEED=3", "-from 50", "seeds 50-149,"},
+		{"DST_SEED=3", "-time 5s", "DST_SEED is ignored"},
 		{"DST_SEED=3", "-json", "DST_SEED is ignored"},
 		{"DST_SEED=3", "-baseline=f", "replay false"},
 		{"DST_SEEDS=kept", "", "DST_SEEDS is ignored"},

@@ -20,7 +20,7 @@ import (
 
 // runTest runs go test, and writes the reports that -junit and -sarif request.
 func runTest(args []string, stderr io.Writer) error {
-	own, args := cutOwnFlags(args)
+	own, args := cutOwnFlags(dialect.JoinStalls(args))
 	printNotices(stderr, dialect.Unread(os.Environ(), dialect.TestSettings))
 	if err := exportShared(own); err != nil {
 		return gocmd.UsageError(fmt.Sprintf("test: %v; see dst help test", err))

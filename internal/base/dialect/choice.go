@@ -13,6 +13,20 @@ import (
 // Shared names the settings that both commands accept as -NAME, -dst.NAME and a [Variable].
 var Shared = []string{"seed", "seeds", "from", "part", "time", "stalls"}
 
+// JoinStalls makes one argument of -dst.stalls and a duration that follows it. Since the value is
+// optional, package flag would take it for the end of the flags.
+func JoinStalls(args []string) (joined []string) {
+	for _, arg := range args {
+		_, err := time.ParseDuration(arg)
+		if last := len(joined) - 1; err == nil && last >= 0 && (joined[last] == "-dst.stalls" || joined[last] == "--dst.stalls") {
+			joined[last] += "=" + arg
+		} else {
+			joined = append(joined, arg)
+		}
+	}
+	return joined
+}
+
 // A Value is the text of one setting.
 type Value struct {
 	Text   string
@@ -26,7 +40,9 @@ type Choice struct {
 }
 
 // OneSeed reports whether -dst.seed or its variable selects the seeds.
-func (c Choice) OneSeed() bool { return c.Seed.Flag || c.Seed.Text != "" && !c.Seeds.Flag }
+func (c Choice) OneSeed() bool {
+	return c.Seed.Flag || c.Seed.Text != "" && !c.Seeds.Flag && !c.From.Flag
+}
 
 // Requested returns the seeds that the user requested, or nil. A flag overrides the environment,
 // and one seed overrides several. Doubt says why the user may have meant other seeds.

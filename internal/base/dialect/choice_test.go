@@ -6,6 +6,12 @@ import (
 	"testing"
 )
 
+func TestFromOverridesSeedVariable(t *testing.T) {
+	if c := (Choice{Seed: Value{Text: "7"}, From: Value{Text: "50", Flag: true}}); c.OneSeed() {
+		t.Error("DST_SEED overrides the flag -from")
+	}
+}
+
 func TestMove(t *testing.T) {
 	type env = map[string]string
 	for _, tt := range []struct {
@@ -16,6 +22,7 @@ func TestMove(t *testing.T) {
 		{seeds: "10", want: "1-10"},
 		{seeds: "10", from: "101", want: "101-110"},
 		{seeds: "10", env: env{"DST_FROM": "0"}, want: "0-9"},
+		{seeds: "10", from: "101", env: env{"DST_SEED": "7"}, want: "101-110"},
 		{seeds: "1", from: "18446744073709551615", want: "18446744073709551615-18446744073709551615"},
 		{seeds: "2", from: "18446744073709551615", want: "beyond the largest seed"},
 		{seeds: "10", from: "old", want: "-dst.from=old: expected the first seed, or the word new"},

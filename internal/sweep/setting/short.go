@@ -14,11 +14,15 @@ import (
 // another program.
 func byGoTest() bool { return len(os.Args) > 1 && strings.HasPrefix(os.Args[1], "-test.") }
 
-// AddPassedFlags moves the flags of [rerun.Flags] to the command line. They follow the first flag of
+// CompleteArgs moves the flags of [rerun.Flags] to the command line. They follow the first flag of
 // go test, which has its value in the same word, and precede those that the user put after the packages.
-func AddPassedFlags() {
-	if passed := os.Getenv(rerun.Flags); passed != "" && byGoTest() {
-		os.Args = slices.Insert(slices.Clone(os.Args), 2, strings.Split(passed, "\n")...)
+func CompleteArgs() {
+	if !byGoTest() {
+		return
+	}
+	os.Args = dialect.JoinStalls(os.Args)
+	if passed := os.Getenv(rerun.Flags); passed != "" {
+		os.Args = slices.Insert(os.Args, 2, strings.Split(passed, "\n")...)
 		_ = os.Unsetenv(rerun.Flags) // workers get them as arguments
 	}
 }
