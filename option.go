@@ -29,7 +29,7 @@ type config struct {
 	gc         bool // is what hosts can see
 	antithesis bool // assertions are probes
 
-	allowedLeaks *harness.List[string] // names of functions
+	allowedLeaks *[]string // names of functions, or nil; a pointer keeps the type comparable
 }
 
 // Seeds sets how many seeds run, from 1 on, when none are asked for by
@@ -212,5 +212,12 @@ func AllowLeak(function string) Option {
 	if pkg, name, _ := strings.Cut(function, "."); pkg == "" || name == "" || strings.Contains(function, " ") {
 		panic(fmt.Sprintf(`dst: AllowLeak(%q): expected a function with its package, such as "broker.(*Broker).newTopic"; copy it from the failure`, function))
 	}
-	return func(c *config) { c.allowedLeaks = c.allowedLeaks.With(function) }
+	return func(c *config) { c.allowedLeaks = new(append(c.allowedFunctions(), function)) }
+}
+
+func (c *config) allowedFunctions() []string {
+	if c.allowedLeaks == nil {
+		return nil
+	}
+	return *c.allowedLeaks
 }

@@ -95,7 +95,7 @@ func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) 
 	w.sw.SetLimit(w.limit)
 	w.scenarios = script.New(adapter{w}, w.net, how, &w.out)
 	w.checker = workload.New(adapter{w}, w.net, how, terms, &w.out)
-	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.scenarios, c.allowedLeaks.All(), w.limit
+	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.scenarios, c.allowedFunctions(), w.limit
 	if how.Schedule != "" {
 		if err := w.sw.SetStrategy(how.Schedule); err != nil {
 			panic("dst: " + err.Error()) // the name was checked

@@ -56,8 +56,8 @@ type Options struct {
 	Cgo    bool   // hosts may call C, so runs may differ between machines
 	trial.Mode
 
-	Expect *regexp.Regexp        // the failure that some seed must have, or nil
-	Known  *List[*regexp.Regexp] // failures that do not fail the test
+	Expect *regexp.Regexp // the failure that some seed must have, or nil
+	Known  *Patterns      // failures that do not fail the test
 
 	// These fields are for a tool that supplies the test itself, such as dst hunt.
 	Hooks *trial.Hooks     // of every run, or nil; Returned is reserved for the harness
@@ -65,12 +65,6 @@ type Options struct {
 }
 
 func (o *Options) options() *Options { return o }
-
-// known implements trial.Request.Known. ExpectFailure takes precedence.
-func (o *Options) known(message string) bool {
-	matches := func(re *regexp.Regexp) bool { return re != nil && re.MatchString(message) }
-	return !matches(o.Expect) && slices.ContainsFunc(o.Known.All(), matches)
-}
 
 // Option converts a function that edits Options to a dst.Option, whose parameter embeds them. A tool
 // can so pass settings to dst.Run that package dst does not export.
