@@ -2,24 +2,22 @@ package main
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/gocmd"
 )
 
-const (
-	module  = "github.com/dstkit/dst"
-	simTags = "dst,dstsim,netgo,osusergo"
-)
+const simTags = "dst,dstsim,netgo,osusergo"
 
 // relative returns a package of this repository as a directory, such as ./sched.
 func relative(importPath string) string {
-	if importPath == module || strings.HasPrefix(importPath, module+"/") {
-		return "." + strings.TrimPrefix(importPath, module)
+	if gocmd.Within(importPath, gocmd.Module) {
+		return "." + strings.TrimPrefix(importPath, gocmd.Module)
 	}
 	return importPath
 }
@@ -50,16 +48,12 @@ type graph []*pkg
 
 func load(dir, tags string) (g graph, err error) {
 	cmd := exec.Command("go", "list", "-e", "-deps", "-test", "-json", "-tags="+tags, "./...")
-	cmd.Dir, cmd.Stderr = dir, os.Stderr
-	out, err := cmd.Output() //dst:ignore escape it is a tool
+	cmd.Dir = dir
+	listed, err := gocmd.Decode[*pkg](gocmd.Output(cmd))
 	if err != nil {
 		return nil, fmt.Errorf("go list: %w", err)
 	}
-	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
-		p := new(pkg)
-		if err := d.Decode(p); err != nil {
-			return nil, err
-		}
+	for _, p := range listed {
 		// A package that only a test imports may be listed only as "p [q.test]".
 		clean := func(name string) string { name, _, _ = strings.Cut(name, " "); return relative(name) }
 		p.ImportPath = clean(p.ImportPath)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/gocmd/cmdtest"
 )
 
@@ -40,7 +41,7 @@ func TestSummarize(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			var input, printed strings.Builder
 			for _, e := range c.events {
-				e.Package = module + "/sched"
+				e.Package = gocmd.Module + "/sched"
 				if err := json.NewEncoder(&input).Encode(e); err != nil {
 					t.Fatal(err)
 				}

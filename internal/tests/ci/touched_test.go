@@ -6,17 +6,19 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/dstkit/dst/internal/gocmd"
 )
 
 // sample returns a small module, with a package of each kind.
 func sample(t *testing.T) checkout {
 	imports := func(name, dir string) string {
-		return fmt.Sprintf("package %s\nimport _ %q\n", name, module+"/"+dir)
+		return fmt.Sprintf("package %s\nimport _ %q\n", name, gocmd.Module+"/"+dir)
 	}
 	const sim, notSim = "//go:build dst\n\n", "//go:build !dst\n\n"
 	c := checkout{root: t.TempDir()}
 	for _, file := range [][2]string{
-		{"go.mod", "module " + module + "\ngo 1.26\n"},
+		{"go.mod", "module " + gocmd.Module + "\ngo 1.26\n"},
 		{"root.go", "package dst\n"},
 		{"base/a.go", "package base\n"},
 		{"base/a_test.go", "package base\n"},
