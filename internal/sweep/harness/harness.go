@@ -137,8 +137,10 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 // begin creates the sweep with [sweep.Begin] or [sweep.New].
 func (h *harness) begin(create func(sweep.Plan) *sweep.Sweep, seeds sweep.Seeds) {
 	plan := sweep.Plan{Test: h.test, Seeds: seeds, Command: h.commands.Rerun, Stream: h.set.JSON}
-	if alone, _ := sweep.Unsharded(h.set.Part); !alone { // the seeds that it is given are this shard's
-		plan.Command += " -dst.part=1/1"
+	if seeds.Len() > 1 { // a single seed, as of a fuzz input, is never divided
+		if alone, _ := sweep.Unsharded(h.set.Part); !alone { // the seeds that it is given are this shard's
+			plan.Command += " -dst.part=1/1"
+		}
 	}
 	if h.set.Time != setting.Unset {
 		plan.Until = time.Now().Add(h.set.Time) //dst:ignore wallclock outside of worlds
