@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
 	"github.com/dstkit/dst/internal/server/mysql"
@@ -32,12 +33,14 @@ type config struct {
 	owners         map[string]string // by database
 	steps          []migration.Step
 	setup          *server.Setup // or nil
+	template       string        // see [mysql.Options]
 	buildHost      string        // the name of the server that creates the schema
 }
 
 // newConfig reads the real machine. It does so in kernel context, where that takes no part in the run.
 func newConfig(h *dst.Host, opts Options) (c *config, err error) {
 	c = &config{user: cmp.Or(opts.User, root), database: cmp.Or(opts.Database, "test"), buildHost: anyHost}
+	c.template = hook.Of(&opts).Template
 	if c.setup, err = server.NewSetup(h, opts.Setup, opts.SetupEnv); err != nil {
 		return nil, err
 	} else if c.setup != nil { // its arguments may have the name

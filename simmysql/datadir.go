@@ -23,7 +23,7 @@ var laterSettings = []string{
 
 // install gives a host the data directory with the accounts and the schema.
 func (c *config) install(h *dst.Host) {
-	key := fmt.Sprintf("%q %q %t %q %q %q %q %#v", c.Program, c.settings.options(), c.tls, c.user, c.database, c.passwords, c.owners, c.steps)
+	key := fmt.Sprintf("%q %q %t %q %q %q %q %q %#v", c.Program, c.settings.options(), c.tls, c.user, c.database, c.passwords, c.owners, c.template, c.steps)
 	if c.setup != nil {
 		key += c.setup.Key
 	}
@@ -45,6 +45,9 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 	if c.setup != nil {
 		c.setup.Run(w, h, "DATABASE_DSN="+s.DSN(), "DATABASE_URL="+s.URL(), "MYSQL_HOST="+h.Name(), fmt.Sprint("MYSQL_TCP_PORT=", c.port),
 			"MYSQL_USER="+c.user, "MYSQL_PWD="+c.passwords[c.user], "MYSQL_DATABASE="+c.database)
+	}
+	if c.template != "" {
+		s.check(c.Dump(h, c.database, c.template))
 	}
 	if !c.MariaDB && len(c.settings.only("event-scheduler")) == 0 {
 		s.enableEvents()

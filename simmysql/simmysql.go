@@ -74,7 +74,11 @@ type Options struct {
 	// SetupEnv adds variables ("KEY=value") to the environment of Setup. A value can refer to earlier
 	// variables, as in "DSN=$DATABASE_DSN&multiStatements=true".
 	SetupEnv []string
+
+	privateOptions //nolint:unused // hook.Of reaches it through a promoted method
 }
+
+type privateOptions = hook.Private[mysql.Options] //nolint:unused // see its field
 
 // DataDir is the server's data directory on the host's disk.
 const DataDir = "/var/lib/mysql"

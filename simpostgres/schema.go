@@ -68,8 +68,7 @@ func (c *cluster) createSchema(w *dst.World, h *dst.Host) {
 		c.setup.Run(w, h, s.environment()...)
 	}
 	if c.template != "" {
-		sql := "CREATE DATABASE " + postgres.Identifier(c.template) + " IS_TEMPLATE true TEMPLATE " + postgres.Identifier(c.database)
-		if err := s.execute(c.user, "template1", sql); err != nil {
+		if err := s.copySchema(); err != nil {
 			w.Fatalf("cannot copy the database: %v", err)
 		}
 	}
@@ -80,6 +79,38 @@ func (c *cluster) createSchema(w *dst.World, h *dst.Host) {
 	h.Signal(syscall.SIGINT) // unlike Stop, it has no deadline
 	s.await("stopped", func() bool { return !h.Running() })
 	s.write("postgresql.conf", string(conf))
+}
+
+// copySchema copies the database with the schema to the template, and to the database "postgres"
+// unless the schema has put something there. Template1 stays empty, so that a client can still
+// create and migrate a database of its own.
+func (s *Server) copySchema() error {
+	const firstUserOID = "16384"
+	c, objects := s.cluster, ""
+	err := s.session(c.user, initial, func(session postgres.Session) (err error) {
+		objects, err = session.Query("SELECT count(*) FROM pg_depend WHERE objid >= " + firstUserOID)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	err = s.session(c.user, "template1", func(session postgres.Session) error {
+		if err := session.CopyDatabase(c.database, c.template, c.user); err != nil {
+			return err
+		}
+		_, err := session.Query("ALTER DATABASE " + postgres.Identifier(c.template) + " IS_TEMPLATE true")
+		if err != nil || c.database == initial || objects != "0" {
+			return err
+		}
+		if _, err := session.Query("DROP DATABASE " + initial); err != nil {
+			return err
+		}
+		return session.CopyDatabase(c.template, initial, c.user)
+	})
+	if err != nil {
+		return err
+	}
+	return s.execute(c.user, initial) // for its catalog cache file
 }
 
 // environment returns the variables with which a client finds the server.

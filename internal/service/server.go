@@ -24,7 +24,7 @@ type Server struct {
 
 	Schema, Migrations string   // the absolute path of a real file and a real directory, or ""
 	Setup              *Program // or nil
-	Template           string   // for PostgreSQL, the name of a copy of the database with the schema, or ""
+	Template           string   // the name of a copy of the database with the schema, or ""
 }
 
 // A Forward leads from the service's host to a server. It has the arguments of dst.Host.Forward.

@@ -3,6 +3,7 @@
 package servers
 
 import (
+	"path/filepath"
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/customary"
@@ -13,7 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/server/postgres"
 )
 
-const template = "dst_template" // a copy of PostgreSQL's database with the schema
+const template = "dst_template" // a copy of the database with the schema
 
 // screen returns what reads the login of a new connection, or nil. It holds a login until its role
 // and database exist.
@@ -90,9 +91,10 @@ func (in *instance) providePostgres(missing dbwire.Login, owner string) error {
 		if missing.Database == "" || query("SELECT 1 FROM pg_database WHERE datname = "+postgres.Literal(missing.Database)) != "" {
 			return err
 		}
+		if err == nil && in.HasSchema() {
+			return s.CopyDatabase(template, missing.Database, owner)
+		}
 		switch name, owner := postgres.Identifier(missing.Database), postgres.Identifier(owner); {
-		case in.HasSchema():
-			query("CREATE DATABASE " + name + " OWNER " + owner + " TEMPLATE " + template)
 		case in.giveUpDatabase(): // creating one costs more than the server's boot
 			query("ALTER DATABASE " + postgres.Identifier(in.Database) + " RENAME TO " + name + "; ALTER DATABASE " + name + " OWNER TO " + owner)
 		default:
@@ -117,7 +119,7 @@ func (in *instance) provideMySQL(missing dbwire.Login, _ string) error {
 	return mysql.Connect(in.host, func(s *mysql.Session) error {
 		err := s.Exec("SET NAMES utf8mb4, sql_mode = 'NO_BACKSLASH_ESCAPES'")
 		if err == nil && missing.Database != "" {
-			err = s.Exec("CREATE DATABASE IF NOT EXISTS " + mysql.Identifier(missing.Database))
+			err = in.provideMySQLDatabase(s, missing.Database)
 		}
 		if err != nil || missing.User == "" {
 			return err
@@ -140,4 +142,18 @@ func (in *instance) provideMySQL(missing dbwire.Login, _ string) error {
 		}
 		return s.Exec("GRANT ALL ON *.* TO " + account + " WITH GRANT OPTION")
 	})
+}
+
+// provideMySQLDatabase creates a database with the schema. One that the test has created stays as it is.
+func (in *instance) provideMySQLDatabase(s *mysql.Session, name string) (err error) {
+	if s.Exec("USE "+mysql.Identifier(name)) == nil {
+		return nil
+	} else if err := s.Exec("CREATE DATABASE " + mysql.Identifier(name)); err != nil || !in.HasSchema() {
+		return err
+	}
+	var installation mysql.Installation
+	if server.Atomically(func() { installation, err = mysql.Find(filepath.Dir(in.Program)) }); err != nil {
+		return err
+	}
+	return installation.Restore(in.host, template, name)
 }

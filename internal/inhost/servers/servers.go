@@ -90,7 +90,7 @@ func (in *instance) start() {
 		return
 	}
 	s := in.Server.Server
-	if s.HasSchema() && !in.Strict.Database {
+	if s.HasSchema() && (in.Kind == customary.Postgres || !in.Strict.Database) {
 		s.Template = template
 	}
 	h = launch.Server(in.stage.World, s, linkedProgram, in.stage.Request.Env)

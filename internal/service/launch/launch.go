@@ -44,6 +44,7 @@ func Server(w *dst.World, s service.Server, programs Programs, env []string) *ds
 	case customary.MySQL:
 		opts := simmysql.Options{Bin: bin, Settings: s.Settings, User: s.User, Password: s.Password, Database: s.Database,
 			Roles: s.Roles, Databases: s.Databases, Migrations: migrations, Schema: schema, Setup: setup, SetupEnv: setupEnv}
+		hook.Of(&opts).Template = s.Template
 		return simmysql.Start(w, s.Host, opts).Host
 	}
 	return simredis.Start(w, s.Host, simredis.Options{Program: s.Program, Settings: s.Settings}).Host
