@@ -14,7 +14,8 @@ import (
 type Overlay struct {
 	dir     string
 	replace map[string]string
-	written int // number of files in dir
+	written int  // number of files in dir
+	saved   bool // Write has saved all changes
 }
 
 // overlayFile is the format of the file that -overlay names.
@@ -27,7 +28,7 @@ func NewOverlay(dir string) *Overlay { return &Overlay{dir: dir, replace: map[st
 func (o *Overlay) Add(file, text string) error {
 	path := filepath.Join(o.dir, fmt.Sprintf("%d_%s", o.written, filepath.Base(file)))
 	o.written++
-	o.replace[file] = path
+	o.replace[file], o.saved = path, false
 	return os.WriteFile(path, []byte(text), 0o666)
 }
 
@@ -47,7 +48,7 @@ func (o *Overlay) Include(dir, file string) error {
 		if to != "" { // "" deletes the file
 			to = Absolute(dir, to)
 		}
-		o.replace[Absolute(dir, from)] = to
+		o.replace[Absolute(dir, from)], o.saved = to, false
 	}
 	return nil
 }
@@ -57,14 +58,17 @@ func (o *Overlay) ReadFile(file string) ([]byte, error) {
 	return os.ReadFile(cmp.Or(o.replace[file], file))
 }
 
-// Write saves the overlay and returns the value for the -overlay flag.
+// Write saves the overlay and returns the value for the -overlay flag. Unless the overlay has changed,
+// it leaves the file alone, so go commands may be reading it.
 func (o *Overlay) Write() (string, error) {
-	data, err := json.Marshal(overlayFile{o.replace})
-	if err != nil {
-		return "", err
-	}
 	file := filepath.Join(o.dir, "overlay.json")
-	return file, os.WriteFile(file, data, 0o666)
+	if o.saved {
+		return file, nil
+	}
+	data, err := json.Marshal(overlayFile{o.replace})
+	err = cmp.Or(err, os.WriteFile(file, data, 0o666))
+	o.saved = err == nil
+	return file, err
 }
 
 // Absolute resolves a path that may be relative to dir.

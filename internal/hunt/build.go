@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -24,6 +26,8 @@ import (
 
 // A builder builds the tests of a module, whose files it leaves as they are.
 type builder struct {
+	ctx       context.Context    // its end stops all go commands
+	stop      context.CancelFunc // ends ctx
 	toolchain *seam.Toolchain
 	tree      *seam.Tree
 	dir       string   // for what is built
@@ -35,6 +39,7 @@ type builder struct {
 	overlay   *link.Overlay
 	settings  Settings // with the flags of GOFLAGS
 	trees     []string // directories of the workspace, its modules and their replacements
+	untested  []*pkg   // the packages without tests, which only have to compile
 
 	named []programs.Compiled // by the flag -with
 	busy  sync.Mutex          // held for builds while tests run
@@ -49,6 +54,7 @@ type pkg struct {
 	Module                    *struct{ Dir string }
 	Error                     *listError
 	DepsErrors                []*listError
+	index                     int        // in the order of go list
 	root                      sarif.Root // of its repository
 	arg                       string     // names it on the command line
 	settings                  Settings   // the builder's
@@ -61,17 +67,27 @@ type pkg struct {
 // A listError is why go list cannot load or compile a package.
 type listError struct{ Pos, Err string }
 
+func (e *listError) Error() string { return strings.TrimPrefix(e.Pos+": "+e.Err, ": ") }
+
+func (p *pkg) tested() bool { return len(p.TestGoFiles)+len(p.XTestGoFiles) > 0 }
+
 func (b *builder) close() { _ = os.RemoveAll(b.dir) } // a leftover is harmless
 
 // open links dst into the module in the working directory, or into the one that s names with a
 // version, and returns the packages. The builder must be closed even if open fails.
-func (b *builder) open(s Settings) (list []*pkg, err error) {
+func (b *builder) open(ctx context.Context, s Settings) (list []*pkg, err error) {
+	defer func() {
+		if err != nil && ctx.Err() != nil {
+			err = errInterrupted
+		}
+	}()
 	// The tests of a downloaded module see this path, so its length must not vary.
 	dir, err := filepath.Abs(filepath.Join(os.TempDir(), "dst-hunt-"+rand.Text()[:12])) //dst:ignore globalrand a command, outside of worlds
 	if err = cmp.Or(err, os.Mkdir(dir, 0o700)); err != nil {
 		return nil, err
 	}
 	b.dir, b.settings = dir, s
+	b.ctx, b.stop = context.WithCancel(ctx)
 	if b.toolchain, b.tree, err = gocmd.Prepare("", s.Progress); err != nil {
 		return nil, err
 	}
@@ -135,7 +151,7 @@ func (b *builder) list(args ...string) (list []*pkg, err error) {
 	return list, err
 }
 
-// packages returns the packages that patterns name, except for those that compile and have no tests.
+// packages returns the packages that patterns name and that have tests or an error.
 func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 	all, err := b.list(append([]string{"--"}, patterns...)...)
 	if err != nil {
@@ -145,15 +161,13 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 	if err != nil {
 		return nil, err
 	}
-	var untested []string
-	for _, p := range all {
-		if p.Error != nil {
+	for i, p := range all {
+		if p.index = i; p.Error != nil {
 			list = append(list, p)
 			continue
 		}
-		tests := append(p.TestGoFiles, p.XTestGoFiles...)
-		if len(tests) == 0 {
-			untested = append(untested, p.ImportPath)
+		if !p.tested() {
+			b.untested = append(b.untested, p)
 			continue
 		}
 		if p.ImportPath == gocmd.Module || strings.HasPrefix(p.ImportPath, gocmd.Module+"/") {
@@ -162,13 +176,13 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 		if p.Module == nil {
 			return nil, fmt.Errorf("expected a package of a module, found %s", p.ImportPath)
 		}
-		for _, file := range tests {
+		for _, file := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
 			if err := b.overlay.OwnTests(filepath.Join(p.Dir, file)); err != nil {
 				return nil, err
 			}
 		}
 		name := strings.TrimSuffix(p.Name, "_test")
-		if err := errors.Join(b.overlay.AddPackage(p.Dir, name, append(optional[p.ImportPath], link.Hunted)...), b.overlay.ReportSpecs(p.Dir, name, slices.Concat(p.TestImports, p.XTestImports))); err != nil {
+		if err := errors.Join(b.overlay.AddPackage(p.Dir, name, append(optional[p.ImportPath], link.Servers, link.Hunted)...), b.overlay.ReportSpecs(p.Dir, name, slices.Concat(p.TestImports, p.XTestImports))); err != nil {
 			return nil, err
 		}
 		p.arg, p.temp = p.ImportPath+b.version, b.dir
@@ -178,12 +192,11 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 		p.trees = outermost(append([]string{p.Module.Dir, string(p.root)}, b.trees...))
 		list = append(list, p)
 	}
-	if len(untested) > 0 {
-		compiled, err := b.list(append([]string{"-export"}, untested...)...)
-		if err != nil {
+	if len(list) == 0 { // a compiler's error may be all there is to report
+		if list, err = b.broken(b.untested); err != nil {
 			return nil, err
 		}
-		list = append(list, slices.DeleteFunc(compiled, func(p *pkg) bool { return p.Error == nil })...)
+		b.untested = nil
 	}
 	if len(list) == 0 {
 		return nil, fmt.Errorf("expected packages with tests, found none in %s", strings.Join(patterns, " "))
@@ -203,9 +216,6 @@ func outermost(dirs []string) (list []string) {
 
 // build builds the tests of a package.
 func (b *builder) build(p *pkg) error {
-	if e := p.Error; e != nil {
-		return errors.New(strings.TrimPrefix(e.Pos+": "+e.Err, ": "))
-	}
 	binary, err := b.link(p, p.binaryDir(), b.named)
 	p.current.Store(&linkage{binary: binary, programs: b.named})
 	return err
@@ -216,24 +226,38 @@ func (p *pkg) binaryDir() string {
 	return filepath.Join(p.temp, "bin", filepath.FromSlash(p.ImportPath))
 }
 
+// binaryIn returns the path of the package's test binary in dir.
+func (p *pkg) binaryIn(dir string) string {
+	return filepath.Join(dir, strings.ReplaceAll(p.ImportPath, "/", "-")+".test")
+}
+
 // link builds a test binary with some programs in dir.
 func (b *builder) link(p *pkg, dir string, linked []programs.Compiled) (binary string, err error) {
-	binary = filepath.Join(dir, strings.ReplaceAll(p.ImportPath, "/", "-")+".test")
-	cmd, err := b.command("test", slices.Concat([]string{"-c", "-o", binary}, b.testFlags(), []string{p.ImportPath})...)
+	binary = p.binaryIn(dir)
+	cmd, err := b.linker(linked, binary, []*pkg{p}, "-c")
+	if err == nil {
+		_, err = output(cmd)
+	}
+	return binary, err
+}
+
+// linker returns the go test command that links the tests of packages, with some programs, to a
+// file or directory.
+func (b *builder) linker(linked []programs.Compiled, to string, packages []*pkg, flags ...string) (*exec.Cmd, error) {
+	cmd, err := b.command("test", slices.Concat(flags, []string{"-o", to}, b.testFlags(), importPaths(packages))...)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	var file string
-	if len(linked) > 0 {
-		file = filepath.Join(b.dir, "programs.json")
+	if dir := filepath.Dir(to); len(linked) > 0 {
+		file = filepath.Join(dir, "programs.json")
 		data, err := programs.Encode(linked)
-		if err = cmp.Or(err, os.WriteFile(file, data, 0o666)); err != nil {
-			return "", err
+		if err = cmp.Or(err, os.MkdirAll(dir, 0o777), os.WriteFile(file, data, 0o666)); err != nil {
+			return nil, err
 		}
 	}
 	cmd.Env = append(cmd.Env, programs.HuntVariable+"="+file)
-	_, err = output(cmd)
-	return binary, err
+	return cmd, nil
 }
 
 // testFlags returns the flags with which tests and their programs are compiled. A main package's own
@@ -262,17 +286,18 @@ func (b *builder) command(verb string, args ...string) (*exec.Cmd, error) {
 	}
 	flags := b.settings.Flags
 	args = slices.Concat(argsFor(flags, forBuild, forBuildOnce), b.args, []string{"-overlay=" + overlay}, args)
-	cmd, err := gocmd.Simulated(b.toolchain, b.tree, verb, flags.Value("tags"), args...)
+	cmd, err := gocmd.Simulated(b.ctx, b.toolchain, b.tree, verb, flags.Value("tags"), args...)
 	if err != nil {
 		return nil, err
 	}
-	cmd.Dir, cmd.Env = b.work, append(cmd.Env, b.env...)
+	// A go command that is stopped leaves its temporary files behind.
+	cmd.Dir, cmd.Env, cmd.WaitDelay = b.work, slices.Concat(cmd.Env, b.env, []string{"GOTMPDIR=" + b.dir}), time.Second
 	return cmd, nil
 }
 
 // goJSON runs a go command and decodes its output into v, even if the command fails.
 func (b *builder) goJSON(v any, args ...string) error {
-	cmd := exec.Command(b.toolchain.Go(), args...)
+	cmd := exec.CommandContext(b.ctx, b.toolchain.Go(), args...)
 	cmd.Dir = b.work
 	out, err := output(cmd)
 	return cmp.Or(err, json.Unmarshal(out, v))

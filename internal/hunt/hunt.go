@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"runtime"
@@ -62,6 +63,8 @@ func (s Settings) enough(t *Test) bool {
 // longest is the real time that a test binary has to start, or to run a short seed again.
 const longest = time.Minute
 
+var errInterrupted = errors.New("interrupted")
+
 // A record holds what a hunt has observed, for [judge].
 type record struct {
 	settings    Settings
@@ -81,7 +84,8 @@ func Run(ctx context.Context, s Settings) *Result {
 	defer b.close()
 	known, err := readBaseline(s.Baseline, s.Accept)
 	if err == nil && !s.idle() {
-		rec.packages, err = b.open(s)
+		fmt.Fprintln(s.Progress, "loading packages")
+		rec.packages, err = b.open(ctx, s)
 	}
 	if err == nil && !s.idle() {
 		err = rec.collect(ctx, b)
@@ -107,31 +111,28 @@ func (r *record) fail(err error) {
 	}
 }
 
-// collect builds the packages and runs their tests.
+// collect builds the packages and runs their tests, which begin while other packages are still
+// being built. The clock is paused until all are.
 func (r *record) collect(ctx context.Context, b *builder) error {
 	s := r.settings
-	work := &scheduler{settings: s}
-	for i, p := range r.packages {
-		if ctx.Err() != nil {
-			break
-		}
-		fmt.Fprintf(s.Progress, "building %s (%d of %d)\n", p.ImportPath, i+1, len(r.packages))
-		tests, err := b.tests(ctx, p)
-		if err != nil {
-			r.omissions = append(r.omissions, ci.Omission{Reason: ci.NotBuilt, Package: p.ImportPath, Message: err.Error()})
-		}
-		if len(work.tests) == 0 && len(tests) > 0 {
-			if err := p.warmServers(ctx); err != nil {
-				return err
-			}
-		}
-		work.tests = append(work.tests, tests...)
-		if len(tests) > 1 && !s.Faults {
-			work.groups = append(work.groups, &group{pkg: p})
-		}
-	}
+	arrivals, built, resume := make(chan []*Test, len(r.packages)), make(chan error, 1), b.clock.pause()
+	work := &scheduler{settings: s, arrivals: arrivals, pending: len(r.packages)}
+	go func() {
+		last, err := r.build(ctx, b, arrivals)
+		resume()
+		arrivals <- last
+		close(arrivals)
+		built <- err
+	}()
 	began := b.clock.now()
 	if s.Faults {
+		for tests := range arrivals {
+			work.admit(tests)
+		}
+		work.pending = 0
+		if err := <-built; err != nil {
+			return err
+		}
 		timed, cancel := b.clock.withTimeout(ctx, s.Time)
 		defer cancel()
 		fmt.Fprintf(s.Progress, "running %s without faults\n", text.Count(len(work.tests), "test"))
@@ -141,6 +142,9 @@ func (r *record) collect(ctx context.Context, b *builder) error {
 		r.faults = huntFaults(ctx, timed, s, all)
 	} else {
 		work.runSeeds(ctx, &b.clock, s.Time)
+		if err := <-built; err != nil {
+			return err
+		}
 	}
 	r.interrupted = ctx.Err() != nil
 	work.confirm(ctx)
@@ -148,6 +152,47 @@ func (r *record) collect(ctx context.Context, b *builder) error {
 	work.diagnose(ctx)
 	r.tests, r.groups = work.finish()
 	return nil
+}
+
+// build builds the packages, and records those that fail. It sends the tests of each but the last,
+// which it returns when all builds have ended. If it returns an error, there is no test to run.
+func (r *record) build(ctx context.Context, b *builder, arrivals chan<- []*Test) (last []*Test, fatal error) {
+	progress, total, done, warm := r.settings.Progress, len(r.packages), 0, false
+	failures := map[*pkg]error{}
+	fmt.Fprintf(progress, "building %s\n", text.Count(total, "package"))
+	err := b.buildAll(r.packages, func(p *pkg, err error) {
+		if !slices.Contains(r.packages, p) { // it has no tests, and does not compile
+			r.packages, failures[p] = append(r.packages, p), err
+			return
+		}
+		var tests []*Test
+		if done++; err == nil && total > 1 {
+			fmt.Fprintf(progress, "built %s (%d of %d)\n", p.ImportPath, done, total)
+		}
+		if err == nil {
+			tests, err = p.tests(ctx)
+		}
+		if len(tests) > 0 && !warm {
+			if warm, fatal = true, p.warmServers(ctx); fatal != nil {
+				b.stop()
+			}
+		}
+		if b.ctx.Err() != nil {
+			return
+		}
+		if failures[p] = err; done < total {
+			arrivals <- tests
+		} else {
+			last = tests
+		}
+	})
+	for _, p := range r.packages {
+		if err := failures[p]; err != nil {
+			r.omissions = append(r.omissions, ci.Omission{Reason: ci.NotBuilt, Package: p.ImportPath, Message: err.Error()})
+		}
+	}
+	r.fail(err)
+	return last, fatal
 }
 
 // each calls f with all items, as many at a time as there are processors.

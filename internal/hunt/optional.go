@@ -19,29 +19,41 @@ func (b *builder) optional(packages []*pkg) (map[string][]link.Optional, error) 
 	needs, with := map[string][]link.Optional{}, b.settings.With
 	var candidates []string // listing the dependencies of all tests would slow every hunt
 	for _, p := range packages {
-		if len(with.Servers) > 0 {
-			needs[p.ImportPath] = []link.Optional{link.Servers}
-		}
 		if with.Docker {
 			needs[p.ImportPath] = append(needs[p.ImportPath], link.Docker)
 		} else if p.Error == nil && p.Module != nil && requires(p.Module.Dir, dockerClient.MatchString) {
 			candidates = append(candidates, p.ImportPath)
 		}
 	}
-	if len(candidates) == 0 {
-		return needs, nil
-	}
-	type dependencies struct {
-		ImportPath string
-		Deps       []string
-	}
-	list, err := gocmd.Decode[dependencies](b.simulated("list", append([]string{"-e", "-test", "-json=ImportPath,Deps"}, candidates...)...))
-	for _, listed := range list {
-		if path, isTest := strings.CutSuffix(listed.ImportPath, ".test"); isTest && slices.ContainsFunc(listed.Deps, dockerClient.MatchString) {
+	deps, err := b.dependencies(candidates...)
+	for _, path := range candidates {
+		if slices.ContainsFunc(deps[path], dockerClient.MatchString) {
 			needs[path] = append(needs[path], link.Docker)
 		}
 	}
 	return needs, err
+}
+
+// dependencies returns the import paths of what the tests of each package link. It takes a go command.
+func (b *builder) dependencies(importPaths ...string) (map[string][]string, error) {
+	if len(importPaths) == 0 {
+		return nil, nil
+	}
+	type listed struct {
+		ImportPath string
+		Deps       []string
+	}
+	list, err := gocmd.Decode[listed](b.simulated("list", append([]string{"-e", "-test", "-json=ImportPath,Deps"}, importPaths...)...))
+	deps := map[string][]string{}
+	for _, l := range list {
+		if path, isTest := strings.CutSuffix(l.ImportPath, ".test"); isTest {
+			for _, dep := range l.Deps {
+				dep, _, _ = strings.Cut(dep, " ") // as in "p [q.test]"
+				deps[path] = append(deps[path], dep)
+			}
+		}
+	}
+	return deps, err
 }
 
 // requires reports whether the module in dir depends on one whose path matches.

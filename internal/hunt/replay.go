@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/dialect"
@@ -23,14 +24,23 @@ var ReplaySettings = []string{"events", "pcap", "shrink"}
 func Replay(ctx context.Context, s Settings, w io.Writer) (Status, error) {
 	b := new(builder)
 	defer b.close()
-	packages, err := b.open(s)
+	packages, err := b.open(ctx, s)
 	if err != nil {
 		return Incomplete, err
 	}
 	var errs []error
+	err = b.buildAll(packages, func(p *pkg, err error) {
+		if errs = append(errs, err); err != nil {
+			packages = slices.DeleteFunc(slices.Clone(packages), func(other *pkg) bool { return other == p })
+		}
+	})
+	if ctx.Err() != nil {
+		return Incomplete, errInterrupted
+	}
+	errs = append(errs, err)
 	outcomes := map[Status]bool{}
 	for _, p := range packages {
-		tests, err := b.tests(ctx, p)
+		tests, err := p.tests(ctx)
 		errs = append(errs, err)
 		if s.Shuffle && len(tests) > 0 {
 			tests = []*Test{{pkg: p, name: text.Count(len(tests), "test") + " in shuffled order", pattern: union(tests), skip: tests[0].skip}}
@@ -42,7 +52,7 @@ func Replay(ctx context.Context, s Settings, w io.Writer) (Status, error) {
 			}
 			status, err := show(ctx, s.Seeds[0].Lo, w)
 			if ctx.Err() != nil {
-				return Incomplete, errors.New("interrupted")
+				return Incomplete, errInterrupted
 			}
 			outcomes[status], errs = true, append(errs, err)
 		}

@@ -177,15 +177,12 @@ func (proc *process) failed(what string) error {
 	return fmt.Errorf("%s: %w\n%.2000s", what, cmp.Or(proc.err, errors.New("exit status 0")), bytes.TrimSpace(proc.output.Bytes()))
 }
 
-// tests builds a package and returns its tests, fuzz tests and examples that -run and -skip select.
-func (b *builder) tests(ctx context.Context, p *pkg) (list []*Test, err error) {
+// tests returns the tests, fuzz tests and examples of a built package that -run and -skip select.
+func (p *pkg) tests(ctx context.Context) (list []*Test, err error) {
 	flags := p.settings.Flags
 	only, runErr := ParseFilter(flags.Value("run"))
 	skip, skipErr := ParseFilter(flags.Value("skip"))
 	if err := errors.Join(runErr, skipErr); err != nil {
-		return nil, err
-	}
-	if err := b.build(p); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, longest) //dst:ignore wallclock a command, outside of worlds

@@ -40,6 +40,28 @@ type scheduler struct {
 	settings Settings
 	tests    []*Test
 	groups   []*group
+	arrivals <-chan []*Test // of each package, when it has been built
+	pending  int            // packages that have not arrived
+}
+
+// admit adds the tests of a package, in the same place whenever they arrive.
+func (sc *scheduler) admit(tests []*Test) {
+	if sc.pending--; len(tests) == 0 {
+		return
+	}
+	p := tests[0].pkg
+	sc.tests = insertBefore(sc.tests, func(t *Test) bool { return t.pkg.index > p.index || t.covered != nil }, tests...)
+	if len(tests) > 1 && !sc.settings.Faults {
+		sc.groups = insertBefore(sc.groups, func(g *group) bool { return g.pkg.index > p.index }, &group{pkg: p})
+	}
+}
+
+// insertBefore inserts values before the first element for which later is true, or else at the end.
+func insertBefore[T any](list []T, later func(T) bool, values ...T) []T {
+	if i := slices.IndexFunc(list, later); i >= 0 {
+		return slices.Insert(list, i, values...)
+	}
+	return append(list, values...)
 }
 
 // finish returns the tests and groups with their final tallies.
@@ -126,7 +148,11 @@ func (t *Test) rank(s Settings, left time.Duration) time.Duration {
 // one now.
 func (sc *scheduler) nextTurn(left time.Duration) (turn, bool) {
 	s := sc.settings
-	ready := slices.DeleteFunc(slices.Clone(sc.tests), func(t *Test) bool { return t.over || t.busy || left <= 0 && t.ran >= t.owed(s) })
+	ready := slices.DeleteFunc(slices.Clone(sc.tests), func(t *Test) bool {
+		// Time is free until all packages are built, and is shared out only then.
+		early := sc.pending > 0 && (t.ran >= first || t.retry > 0)
+		return t.over || t.busy || early || left <= 0 && t.ran >= t.owed(s)
+	})
 	if len(ready) == 0 {
 		return turn{}, false
 	}
@@ -142,7 +168,7 @@ func (sc *scheduler) nextTurn(left time.Duration) (turn, bool) {
 	if t.ran == 0 {
 		limit = max(limit, margin*min(typical(sc.tests), s.slowCost()))
 	}
-	if len(sc.tests) == 1 || t.retry > 0 && sc.active() <= runtime.GOMAXPROCS(0) { //dst:ignore escape a command, outside of worlds
+	if len(sc.tests) == 1 && sc.pending == 0 || t.retry > 0 && sc.active() <= runtime.GOMAXPROCS(0) { //dst:ignore escape a command, outside of worlds
 		limit = max(limit, left) // no other test waits for the core
 	}
 	if t.ran < t.owed(s) { // the end of the time does not stop it
@@ -269,15 +295,22 @@ func (sc *scheduler) nextJob(ctx, timed context.Context) job {
 	}
 }
 
-// runSeeds keeps every core busy until all seeds have run or time is up.
+// runSeeds keeps every core busy until all seeds have run or time is up. While packages are being
+// built, it leaves half of the cores to the go command.
 //
 //dst:ignore wallclock the hunt lasts for some real time
 func (sc *scheduler) runSeeds(ctx context.Context, c *clock, limit time.Duration) {
 	timed, cancel := c.withTimeout(ctx, limit)
 	defer cancel()
-	results, cores := make(chan func()), runtime.GOMAXPROCS(0) //dst:ignore escape a command, outside of worlds
+	results := make(chan func())
 	var shown time.Time
-	for running := 0; ; running-- {
+	for running := 0; ; {
+		cores, arrivals := runtime.GOMAXPROCS(0), sc.arrivals //dst:ignore escape a command, outside of worlds
+		if sc.pending > 0 {
+			cores = max(1, cores/2)
+		} else {
+			arrivals = nil
+		}
 		for ; running < cores; running++ {
 			next := sc.nextJob(ctx, timed)
 			if next == nil {
@@ -285,15 +318,22 @@ func (sc *scheduler) runSeeds(ctx context.Context, c *clock, limit time.Duration
 			}
 			go func() { results <- next() }()
 		}
-		if running == 0 {
+		if running == 0 && sc.pending == 0 {
 			return
 		}
-		if time.Since(shown) >= progressInterval && !sc.settings.Faults && ctx.Err() == nil && (timed.Err() == nil || sc.settings.Default) {
+		if time.Since(shown) >= progressInterval && sc.pending == 0 && !sc.settings.Faults && ctx.Err() == nil && (timed.Err() == nil || sc.settings.Default) {
 			shown = time.Now()
 			sc.showProgress(timed.left())
 		}
-		apply := <-results
-		apply()
+		select {
+		case apply := <-results:
+			running--
+			apply()
+		case tests, ok := <-arrivals:
+			if sc.admit(tests); !ok { // the builds were stopped
+				sc.pending = 0
+			}
+		}
 	}
 }
 
