@@ -23,6 +23,8 @@ type (
 
 		Inspector *inspector // set by the world
 
+		ObserveDraws func(hook.DrawObserver) // set by the world; called before Run
+
 		// Unplanned makes all further decisions follow the seed, whatever the plan, and leaves them
 		// unrecorded. Stalls must have ended.
 		Unplanned bool
@@ -31,6 +33,7 @@ type (
 		LengthenStalls func(bound time.Duration) bool // see lengthenStalls
 		StallFree      func(seed uint64) bool         // whether a seed has no stalls under any bound
 		ObserveClock   func(read func())              // has read called in kernel context when Go code reads the wall clock
+		ShuffleSyncMap func()                         // lets the seed decide the order of all keys, not only of pointers
 	}]
 	machineHooks = hook.Private[struct{ Stepped func(d int64) }]
 )

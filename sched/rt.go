@@ -1,6 +1,10 @@
 package sched
 
-import "unsafe"
+import (
+	"unsafe"
+
+	"github.com/dstkit/dst/internal/base/hook"
+)
 
 // An rtWorld is the part of a world that package runtime works with: the
 // runtime's dstWorld begins with these fields, in this order. In a build
@@ -35,6 +39,8 @@ type rtWorld struct {
 	maxLive   int64  // likewise for goroutines
 	crowded   bool   // maxLive was exceeded
 	readClock func() // if not nil, called in kernel context when a program reads the wall clock
+	shuffles  bool   // the seed decides the order of all keys of a sync.Map
+	drew      hook.DrawObserver
 	looped    uint64 // steps made by loops that reach no scheduling point
 }
 
