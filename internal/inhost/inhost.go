@@ -21,6 +21,7 @@ import (
 	_ "unsafe" // for linkname
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/stage"
@@ -164,6 +165,7 @@ func inHost(t *testing.T) {
 		if hunting() {
 			sched.Enter()
 			current.clock.set(sched.Current().Machines()[0], current.run.Request())
+			hook.Of(sched.Current()).ShuffleSyncMap()
 			sched.Leave()
 		}
 		if err := disk.give(h); err != nil {
