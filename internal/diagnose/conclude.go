@@ -42,7 +42,7 @@ func (q *inquiry) covered(e *event.Event) bool {
 // scheduleMatters reports whether the schedule and single latencies are worth explaining. Beside a
 // kill or many faults, they mostly decide where those land.
 func (q *inquiry) scheduleMatters() bool {
-	if q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, isKill) {
+	if q.drawn() || q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, isKill) {
 		return false
 	}
 	p := q.search.Plan
@@ -64,6 +64,9 @@ func (q *inquiry) conclude() *report.Diagnosis {
 	d := &report.Diagnosis{
 		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.Runs, Stall: shrink.Stalled(q.search.Made),
 		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
+	}
+	if d.Kind = q.flakiness(); q.drawn() {
+		d.Stall = 0
 	}
 	d.Leads = len(q.evidence) > 0 && topicOf(&q.evidence[0]).leads(q, &q.evidence[0])
 	d.Headline = q.headline(d)

@@ -23,6 +23,9 @@ type need struct {
 // testDecisions reruns the minimized run without each of its decisions, latest first. Where a kind
 // has many, they are removed together, which says nothing about any one of them.
 func (q *inquiry) testDecisions() {
+	if q.drawn() {
+		return
+	}
 	var without []trial.Request
 	add := func(c sched.Choice, removed, kept []sched.Decision) {
 		p := shrink.Only(q.search.Plan, c, kept)

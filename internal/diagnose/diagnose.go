@@ -57,6 +57,9 @@ type inquiry struct {
 	evidence  []report.Evidence
 	explained []*event.Event // the faults of the injections that have evidence
 	passing   *trial.Request // the nearest run that passes, or nil
+
+	generators bool             // the program seeds random number generators
+	suspected  report.Flakiness // what has changed the outcome of a rerun with the same draws, if anything
 }
 
 // Diagnose explains a failure.
@@ -75,25 +78,35 @@ func Diagnose(c Case) (*Result, error) {
 	target := first.Summary()
 	q.search = shrink.Search{RunAll: q.runAll, RunHere: q.once, Width: c.Runs.Width, Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions}
 
-	q.deadline = start.Add(c.Budget * 2 / 3) // the rest is for evidence
-	if v, ok := q.explainCrossing(); ok {
+	q.deadline = start.Add(time.Hour) // this takes few runs, and decides whether a hunt fails
+	if v, chance, ok := q.explainCrossing(); ok {
 		if _, err := q.recordMinimized(); err != nil {
 			return nil, err
 		}
 		q.add(v)
-		return q.result(q.conclude()), nil
+		d := q.conclude()
+		d.Chance = chance
+		return q.result(d), nil
+	}
+	q.deadline = start.Add(c.Budget * 2 / 3) // the rest is for evidence
+	// A hunt needs the kind of a failure more than a smaller run.
+	hunted := c.Failed.Clock != nil && q.search.Faults() == 0
+	if hunted {
+		q.explainDraws()
 	}
 	if slow {
 		q.search.Coarsen(first.Events.Effects)
 	}
-	q.search.Minimize()
+	if q.search.Minimize(); !hunted && (!slow || q.search.Faults() == 0) {
+		q.explainDraws()
+	}
 	q.search.Script()
 	q.deadline = start.Add(c.Budget)
 	shown, err := q.recordMinimized()
 	if err != nil {
 		return nil, err
 	}
-	if q.scheduleMatters() && q.narrowSchedule() || shrink.Stalled(q.search.Made) > 0 {
+	if q.scheduleMatters() && q.narrowSchedule() || shrink.Stalled(q.search.Made) > 0 && !q.drawn() {
 		q.search.ShortenStalls()
 		if shown, err = q.recordMinimized(); err != nil {
 			return nil, err

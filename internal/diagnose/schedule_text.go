@@ -86,7 +86,7 @@ func (o operation) chose(taken, ready sched.Case) string {
 
 // addRace adds the evidence that the failure needs a deviation.
 func (q *inquiry) addRace(r race) {
-	v, late := report.Evidence{Topic: report.Schedule, Proof: report.Required, Vague: r.lines() == 0}, r.contested
+	v, late := report.Evidence{Topic: report.Schedule, Proof: report.Required, Vague: r.lines() == 0, Select: r.Case != 0}, r.contested
 	switch {
 	case r.Case != 0:
 		v.Clause = late.chose(r.Case, late.Case)
@@ -105,7 +105,7 @@ func (q *inquiry) addRace(r race) {
 
 // addDefaultRace adds the evidence that a deviation, along with some others, avoids the failure.
 func (q *inquiry) addDefaultRace(r race, others int) {
-	v, early := report.Evidence{Topic: report.Schedule, Proof: report.Required, Vague: r.lines() == 0}, r.contested
+	v, early := report.Evidence{Topic: report.Schedule, Proof: report.Required, Vague: r.lines() == 0, Select: r.Case != 0}, r.contested
 	// The rival comes from the passing run, where its goroutine may have another number.
 	v.Clause = fmt.Sprintf("%s %s before another goroutine %s", early.who(), early.did("ran"), r.rival.did("reached"))
 	if r.Case != 0 {

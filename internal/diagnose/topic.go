@@ -38,6 +38,7 @@ const (
 	provenLoss     strength = iota + 1 // it says more than the power loss that caused it
 	provenStall                        // the longest stall of a run without faults
 	provenEffect                       // a fault, with the operation that it broke
+	provenDraw                         // a map's order or a random number, in a run that needs no random fault
 	concurrency                        // of the few operations that a run without faults needs
 	provenFault                        // whose effect is unknown
 	lockCycle                          // it cannot have been harmless
@@ -118,6 +119,14 @@ var topics = []topic{
 	{
 		name: report.Clock, find: []search{(*inquiry).explainStart},
 		required: asCause, observed: asSuspect, leads: (*inquiry).proven, opening: failsAfter,
+	},
+	{
+		name:     report.MapOrder,
+		required: strengths{provenDraw, provenDraw}, observed: asSuspect, leads: specific, opening: failsAfter,
+	},
+	{
+		name:     report.Random,
+		required: strengths{provenDraw, provenDraw}, observed: asSuspect, leads: specific, opening: failsAfter,
 	},
 	{
 		name: report.Exit, find: []search{(*inquiry).explainExits},

@@ -26,6 +26,13 @@ type Diagnosis struct {
 	// Stall is the least time for which goroutines had to be stalled, as far as the search got.
 	Stall time.Duration `json:"stall,omitempty"`
 
+	// Kind is set if reruns have shown what decides a failure that needs no random fault.
+	Kind Flakiness `json:"kind,omitempty"`
+
+	// Chance estimates the share of real runs that fail, if the failure needs a new second, minute,
+	// hour, day, month or year to begin at some point of the test.
+	Chance float64 `json:"chance,omitempty"`
+
 	// Inevitable is a sentence about the time by which the seed's original run was bound to fail.
 	Inevitable string `json:"inevitable,omitempty"`
 
@@ -48,6 +55,7 @@ type Evidence struct {
 	Clause  string         `json:"clause"`            // can follow "It fails because"
 	Details []string       `json:"details,omitempty"` // a line each
 	Vague   bool           `json:"-"`                 // it names a fault, but not the operation that the fault broke
+	Select  bool           `json:"-"`                 // it names the choice of a select
 	Repeats int            `json:"repeats,omitempty"` // how often it happened again
 	At      time.Duration  `json:"at"`
 	Events  []*event.Event `json:"-"` // that show it, most important first
@@ -66,6 +74,8 @@ const (
 	Schedule Topic = "schedule"
 	Stall    Topic = "stall"
 	Clock    Topic = "clock" // the time at which a hunted test runs
+	MapOrder Topic = "map order"
+	Random   Topic = "random" // a number that the program drew, or the seed of its generator
 	Timing   Topic = "timing"
 	Database Topic = "database"
 	Workload Topic = "workload"
@@ -78,6 +88,34 @@ const (
 	Address    Topic = "address"     // where nothing listens
 	Overlap    Topic = "overlap"     // of operations
 )
+
+// A Flakiness says what decides whether a test fails.
+type Flakiness string
+
+// The kinds of flakiness.
+const (
+	ByMapOrder Flakiness = "map-order"
+	ByRandom   Flakiness = "random"
+	BySelect   Flakiness = "select"   // its choice among ready cases
+	ByClock    Flakiness = "clock"    // the date or the time of day
+	BySchedule Flakiness = "schedule" // the order of goroutines, or a stall
+	ByUnknown  Flakiness = "unknown"  // no rerun has shown any of these
+)
+
+// Title returns the heading for the failures of a kind, such as "flaky by map order".
+func (f Flakiness) Title() string {
+	switch f {
+	case ByMapOrder:
+		return "flaky by map order"
+	case ByRandom:
+		return "flaky by random numbers"
+	case ByClock:
+		return "flaky by the clock"
+	case BySelect, BySchedule:
+		return "flaky by " + string(f)
+	}
+	return "flaky, cause unknown"
+}
 
 // A Proof says how evidence was established.
 type Proof string

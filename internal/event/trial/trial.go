@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -50,6 +51,10 @@ type Request struct {
 	// Paste, if set, replaces its call of Chaos as the lines of its Source would. A step without a
 	// fault collects Outcome.Visits.
 	Paste *point.Script `json:",omitempty"`
+
+	// Draws, if set, is called before each world of the run, and returns the observer of its draws.
+	// Such a request cannot be sent to another process.
+	Draws func() hook.DrawObserver `json:"-"`
 
 	// Known reports whether the test sets aside a failure with this message. It is nil if the test has
 	// no such patterns. During the run it is called in kernel context.
