@@ -14,6 +14,6 @@ func TestMain(m *testing.M) {
 
 func TestScript(t *testing.T) {
 	cmdtest.Run(t, map[string]func(ts *testscript.TestScript, neg bool, args []string){
-		"publish": publishCmd, "reader": readerCmd, "follow": followCmd,
+		"publish": publishCmd, "reader": readerCmd, "follow": followCmd, "kinds": kindsCmd,
 	})
 }

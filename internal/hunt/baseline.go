@@ -36,11 +36,14 @@ func entry(kind string, o *ci.Occurrence, f *ci.Finding) string {
 	return canonical(strings.Join([]string{kind, o.Package, o.Test, f.Site}, " "))
 }
 
-// entryAlone returns the entry that an occurrence would have if its test had run alone. A rare failure
-// may show only in a shuffled run, above all in a shard with few seeds.
-func (r *Result) entryAlone(o *ci.Occurrence, f *ci.Finding) string {
+// otherEntry returns the entry that another hunt may have written for an occurrence. A rare failure
+// may show only in a shuffled run, above all with few seeds, and is then hard to tell from an effect
+// of the order.
+func (r *Result) otherEntry(o *ci.Occurrence, f *ci.Finding) string {
 	if slices.Contains(r.Ordered, f) {
 		return entry("flaky", o, f)
+	} else if c := r.origins[o]; slices.Contains(r.Flaky, f) && (c.doubtful || c.test.extra > 0) {
+		return entry("order", o, f)
 	}
 	return o.Entry
 }
@@ -85,11 +88,11 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 		known[canonical(line)] = true
 	}
 	all, outdated := r.findings(), r.outdated()
-	for _, f := range all {
+	for _, f := range slices.Concat(all, r.ClockSensitive) {
 		old, unique := known[canonical(f.ID)], hasUniqueID(f, all)
 		f.Known = true
 		for _, w := range f.Tests {
-			w.Known = known[w.Entry] || known[r.entryAlone(w, f)] || old && unique
+			w.Known = known[w.Entry] || known[r.otherEntry(w, f)] || old && unique
 			if i := slices.IndexFunc(outdated[w], func(e string) bool { return known[e] }); i >= 0 && !w.Known {
 				w.Known = true
 				warnings = merge(warnings, []string{"This old baseline entry may cover several findings. Run -accept to upgrade it:\n    " + outdated[w][i]})
@@ -100,7 +103,7 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 		if !unique {
 			warning = "This old baseline entry matches failures on several identical lines. Review them, then run -accept:"
 		}
-		if warning += "\n    " + f.ID; old && !slices.Contains(warnings, warning) {
+		if warning += "\n    " + f.ID; old && slices.Contains(all, f) && !slices.Contains(warnings, warning) {
 			warnings = append(warnings, warning)
 		}
 	}
@@ -127,7 +130,7 @@ func (b *baseline) accept(r *Result) error {
 			for _, e := range outdated[w] {
 				upgraded[e], at = true, max(at, index(e))
 			}
-			if index(w.Entry) >= 0 || index(r.entryAlone(w, f)) >= 0 || shard && slices.ContainsFunc(outdated[w], func(e string) bool { return index(e) >= 0 }) {
+			if index(w.Entry) >= 0 || index(r.otherEntry(w, f)) >= 0 || shard && slices.ContainsFunc(outdated[w], func(e string) bool { return index(e) >= 0 }) {
 				continue
 			}
 			if at < 0 {

@@ -15,10 +15,15 @@ import (
 //
 //dst:ignore wallclock a command, outside of worlds
 func (sc *scheduler) confirm(ctx context.Context) {
+	for _, t := range sc.tests {
+		t.classify()
+	}
+	if !sc.settings.Faults {
+		sc.examineOrder(ctx)
+	}
 	var leading, others []*Test
 	findings := map[string]bool{}
 	for _, t := range sc.tests {
-		t.classify()
 		before := len(findings)
 		for _, c := range t.suspects() {
 			if !c.needsLongStall() {
@@ -36,6 +41,19 @@ func (sc *scheduler) confirm(ctx context.Context) {
 	defer stop()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(afterInterrupt, stop) })()
 	each(slices.Concat(leading, others), func(t *Test) { t.confirm(reruns, end) })
+}
+
+// examineOrder finds out which failures depend on the tests that run before.
+//
+//dst:ignore wallclock a command, outside of worlds
+func (sc *scheduler) examineOrder(ctx context.Context) {
+	phase := func(work func(context.Context)) {
+		timed, cancel := context.WithTimeout(ctx, max(shortestPhase, sc.settings.Time/5))
+		defer cancel()
+		work(timed)
+	}
+	phase(func(ctx context.Context) { each(needSearches(sc.tests), func(n *needSearch) { n.search(ctx) }) })
+	phase(func(ctx context.Context) { each(sc.groups, func(g *group) { g.tryAlone(ctx) }) })
 }
 
 // afterInterrupt is how long confirmations may delay the report of an interrupted hunt.

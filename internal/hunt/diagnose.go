@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/report"
 )
 
 const (
@@ -30,6 +31,11 @@ func (sc *scheduler) diagnose(ctx context.Context) {
 		return
 	}
 	fmt.Fprintf(sc.settings.Progress, "diagnosing %s\n", text.Count(len(all), "failure"))
+	most := max(shortestPhase, sc.settings.Time*2/5)
+	crossings, cancel := context.WithTimeout(ctx, most)
+	defer cancel()
+	each(all, func(c *tally) { c.diagnoseCrossings(crossings) })
+	all = slices.DeleteFunc(all, func(c *tally) bool { return c.Diagnosis != nil })
 	slices.SortStableFunc(all, func(a, b *tally) int { return byStalls(a.samples[0], b.samples[0]) })
 	var unranked, ranked, sensitive, further []*tally
 	findings := map[string]bool{}
@@ -45,7 +51,7 @@ func (sc *scheduler) diagnose(ctx context.Context) {
 			findings[finding], ranked = true, append(ranked, c)
 		}
 	}
-	most, least := max(shortestPhase, sc.settings.Time*2/5), min(share(shortestPhase, len(findings)+len(sensitive)), longestDiagnosis)
+	least := min(share(shortestPhase, max(1, len(findings)+len(sensitive))), longestDiagnosis)
 	budget := func(c *tally) time.Duration {
 		return min(max(least, shortestDiagnosis, diagnosisRuns*c.test.perSeed), most/2)
 	}
@@ -66,18 +72,46 @@ func (sc *scheduler) diagnose(ctx context.Context) {
 	})
 }
 
+// diagnoseCrossings diagnoses a tally whose best sample had its start time chosen for a crossing. That
+// comes first, since it decides whether the hunt fails. If such samples need a rare moment, they hide
+// neither one that does not, nor samples with stalls.
+func (c *tally) diagnoseCrossings(ctx context.Context) {
+	var likeliest *report.Diagnosis
+	for _, s := range c.best() {
+		if !s.Crossing || likeliest != nil && !needsRareMoment(likeliest) {
+			break
+		}
+		d := c.diagnosisOf(ctx, s, longestDiagnosis)
+		if d != nil && (likeliest == nil || !needsRareMoment(d) || d.Chance > likeliest.Chance) {
+			likeliest = d
+			c.adopt(s, d)
+		}
+	}
+	if others := slices.DeleteFunc(slices.Clone(c.samples), func(s sample) bool { return s.Crossing }); needsRareMoment(likeliest) && len(others) > 0 {
+		c.keep(others)
+	}
+}
+
 // diagnose diagnoses a sample, and shows it if it is the first or needs a shorter stall.
-// An error only adds a note.
 func (c *tally) diagnose(ctx context.Context, s sample, budget time.Duration) {
+	if d := c.diagnosisOf(ctx, s, budget); d != nil && (c.Diagnosis == nil || d.Stall < *c.Stall) && !needsRareMoment(d) {
+		c.adopt(s, d)
+	}
+}
+
+func (c *tally) adopt(s sample, d *report.Diagnosis) {
+	c.show(s)
+	c.Diagnosis, c.Stall = d, &d.Stall
+}
+
+// diagnosisOf returns the diagnosis of a sample, or nil. An error only adds a note.
+func (c *tally) diagnosisOf(ctx context.Context, s sample, budget time.Duration) *report.Diagnosis {
 	again, err := c.test.runAgain(ctx, c.request(s), s.number, budget)
-	if err != nil && ctx.Err() == nil && !timedOut(err) {
+	if err == nil {
+		return again.diagnosis
+	}
+	if ctx.Err() == nil && !timedOut(err) {
 		c.Notes = merge(c.Notes, []string{"A diagnosis failed: " + printable(text.FirstLine(err.Error()))})
 	}
-	if err != nil || again.diagnosis == nil {
-		return
-	}
-	if d := again.diagnosis; c.Diagnosis == nil || d.Stall < *c.Stall {
-		c.show(s)
-		c.Diagnosis, c.Stall = d, &d.Stall
-	}
+	return nil
 }

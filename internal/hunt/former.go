@@ -27,7 +27,7 @@ func (c *tally) formerEntries(kind string, f *ci.Finding) []string {
 	if c.test.passed == 0 {
 		entries = append(entries, entry("simulated", &c.Occurrence, f))
 	}
-	if s := c.test.pkg.settings; c.always && (c.test.ran < s.Seeds.Len() || s.Shard.Divided()) { // more seeds might have shown it to be flaky
+	if s := c.test.pkg.settings; c.always && c.Needs == nil && (c.test.ran < s.Seeds.Len() || s.Shard.Divided()) { // more seeds might have shown it to be flaky
 		entries = append(entries, entry("flaky", &c.Occurrence, f))
 	}
 	return entries
@@ -66,7 +66,7 @@ func (r *Result) outdated() map[*ci.Occurrence][]string {
 	}
 	entries := map[*ci.Occurrence][]string{}
 	for _, k := range r.kinds() {
-		if k.ID == raceRule || k.ID == timingRule || k.ID == faultRule { // these have no former entries
+		if k.ID == raceRule || k.ID == timingRule || k.ID == clockRule || k.ID == faultRule { // these have no former entries
 			continue
 		}
 		for _, now := range k.Findings {

@@ -34,6 +34,8 @@ type orderFailure struct {
 	*seed
 	always     []string // the tests that fail in this order under other seeds too
 	reproduced bool     // the same seed failed again
+	repeats    int      // how many of the other seeds failed for the same cause
+	doubtful   bool     // its tests have had too few seeds alone to blame the order
 }
 
 // next returns the group that is to run now, if any, and the last order to run.
@@ -146,7 +148,8 @@ func (g *group) addFailure(ctx, timed context.Context, s *seed, limit time.Durat
 	always := slices.DeleteFunc(s.failedTests(), func(name string) bool {
 		return err != nil || slices.ContainsFunc(others, func(o *seed) bool { return !slices.Contains(o.failedTests(), name) })
 	})
-	g.failures = append(g.failures, orderFailure{s, always, reproduced})
+	repeats := slices.DeleteFunc(others, func(o *seed) bool { return o.failure == nil || cause(o.failure) != cause(s.failure) })
+	g.failures = append(g.failures, orderFailure{seed: s, always: always, reproduced: reproduced, repeats: len(repeats)})
 	return errors.Join(again.err, err)
 }
 
@@ -174,12 +177,11 @@ func (g *group) attribute() {
 		g.fallback.attribute()
 	}
 	for _, f := range g.failures {
-		same := func(c *tally) bool { return c.cause == cause(f.failure) }
-		if slices.ContainsFunc(g.tests, func(t *Test) bool { return slices.ContainsFunc(slices.Concat(t.failures, t.races), same) }) {
+		if g.failsAlone(f) {
 			continue
 		}
 		// A crash or a hang may name no test. The group's first one stands for it then.
-		failed := slices.DeleteFunc(slices.Clone(g.tests), func(t *Test) bool { return !slices.Contains(f.failedTests(), t.name) })
+		failed := g.failedIn(f)
 		if len(failed) == 0 {
 			failed = g.tests[:1]
 		}
@@ -189,10 +191,27 @@ func (g *group) attribute() {
 			if c.reproduced = c.reproduced || f.reproduced || len(f.always) > 0; c.Failed > 1 {
 				continue
 			}
-			c.Rerun = g.pkg.rerun(g.request(0), f.number)
-			if slices.Contains(f.always, t.name) && g.pkg.arg == g.pkg.ImportPath && len(g.pkg.settings.With.values) == 0 { // go test takes no version, and starts no server
+			if c.Rerun, c.doubtful = g.pkg.rerun(g.request(0), f.number), f.doubtful; c.doubtful {
+				c.Notes = []string{"It failed only with other tests, but there was no time to find out whether they are the reason."}
+			}
+			if slices.Contains(f.always, t.name) && g.pkg.runsPlainly() {
 				c.Rerun = g.pkg.plainShuffle(g.request(0), f.number)
 			}
 		}
 	}
 }
+
+// failsAlone reports whether a test of the group has a failure's cause when it runs alone.
+func (g *group) failsAlone(f orderFailure) bool {
+	same := func(c *tally) bool { return c.cause == cause(f.failure) }
+	return slices.ContainsFunc(g.tests, func(t *Test) bool { return slices.ContainsFunc(slices.Concat(t.failures, t.races), same) })
+}
+
+// failedIn returns the tests that a failure names.
+func (g *group) failedIn(f orderFailure) []*Test {
+	return slices.DeleteFunc(slices.Clone(g.tests), func(t *Test) bool { return !slices.Contains(f.failedTests(), t.name) })
+}
+
+// runsPlainly reports whether go test can run the package's tests. It takes no version, and starts
+// no server.
+func (p *pkg) runsPlainly() bool { return p.arg == p.ImportPath && len(p.settings.With.values) == 0 }

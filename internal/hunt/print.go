@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/sched"
 )
@@ -18,10 +19,13 @@ func (r *Result) Print(out io.Writer) error {
 	printFindings(w, "fails in simulation, under every seed: the test is broken or needs something that is not simulated", r.Simulated)
 	printFindings(w, "not reproduced: failed, but not when the same seed was run again", r.Undecided)
 	printFindings(w, fmt.Sprintf("timing-sensitive (fails only under stalls of over %v; a warning)", sched.DefaultMaxStall), r.TimingSensitive)
+	printFindings(w, "clock-sensitive (fails only at a very rare moment; a warning)", r.ClockSensitive)
 	printFindings(w, "goroutine leaks (some seeds)", r.Left)
-	printFindings(w, "order-dependent (fails after other tests, as with go test -shuffle)", r.Ordered)
+	printFindings(w, "order-dependent (the result depends on which tests ran before)", r.Ordered)
 	printFindings(w, "data races", r.Races)
-	printFindings(w, "flaky by schedule", r.Flaky)
+	for _, kind := range []report.Flakiness{report.ByUnknown, report.ByClock, report.BySchedule, report.BySelect, report.ByRandom, report.ByMapOrder} {
+		printFindings(w, kind.Title(), r.flakyBy(kind))
+	}
 	printFaults(w, r.Faults)
 	for _, warning := range r.warnings {
 		w.WriteString(warning + "\n\n")
@@ -56,8 +60,15 @@ func (r *Result) summary() string {
 	if t.Faults != nil {
 		clean = "passing without a fault"
 	}
+	var warned []string
 	if t.TimingSensitive > 0 {
-		clean = fmt.Sprintf("clean (%d timing-sensitive)", t.TimingSensitive)
+		warned = append(warned, fmt.Sprint(t.TimingSensitive, " timing-sensitive"))
+	}
+	if t.ClockSensitive > 0 {
+		warned = append(warned, fmt.Sprint(t.ClockSensitive, " clock-sensitive"))
+	}
+	if len(warned) > 0 {
+		clean = "clean (" + strings.Join(warned, ", ") + ")"
 	}
 	for _, c := range []struct {
 		n    int

@@ -21,7 +21,7 @@ type Report struct {
 
 	Flaky     []*ci.Finding `json:"flaky"`     // fail under some seeds, and again when those are run again
 	Races     []*ci.Finding `json:"races"`     // reports of the race detector
-	Ordered   []*ci.Finding `json:"ordered"`   // fail only after other tests
+	Ordered   []*ci.Finding `json:"ordered"`   // fail only after other tests, or only without them
 	Left      []*ci.Finding `json:"left"`      // goroutines that still wait for others after the test, under some seeds
 	Undecided []*ci.Finding `json:"undecided"` // fail, but not again under the same seed
 	Simulated []*ci.Finding `json:"simulated"` // fail under every seed
@@ -30,6 +30,7 @@ type Report struct {
 	Totals    Totals        `json:"totals"`
 
 	TimingSensitive []*ci.Finding       `json:"timingSensitive"`  // fail only under stalls beyond the default bound
+	ClockSensitive  []*ci.Finding       `json:"clockSensitive"`   // fail only at a very rare moment, such as midnight
 	Faults          []*ci.Finding       `json:"faults,omitempty"` // bugs in the handling of errors, with Settings.Faults
 	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
 	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
@@ -71,6 +72,7 @@ type Totals struct {
 	Seconds    float64 `json:"seconds"`
 
 	TimingSensitive int `json:"timingSensitive,omitempty"` // among the clean ones
+	ClockSensitive  int `json:"clockSensitive,omitempty"`  // likewise
 
 	Faults *FaultTotals `json:"faults,omitempty"`
 
@@ -121,21 +123,22 @@ const (
 const (
 	raceRule   = "race"
 	timingRule = "timing"
+	clockRule  = "clock"
 	faultRule  = "fault"
 )
 
 // kinds returns the lists of findings. Baselines name a kind by its rule's ID.
 func (r *Report) kinds() []ci.Kind {
 	return []ci.Kind{
-		{Findings: r.Flaky, Rule: sarif.Rule{ID: "flaky", Level: sarif.Error, URL: manual, Title: "A test fails under some schedules",
+		{Findings: r.Flaky, Rule: sarif.Rule{ID: "flaky", Level: sarif.Error, URL: manual, Title: "A test fails under some seeds",
 			Help: "The test passes under some seeds and fails reproducibly under others, so the test or the code depends on " +
 				"goroutine order, random numbers, map order or the time. The command in the message reproduces the failure."}},
 		{Findings: r.Races, Rule: sarif.Rule{ID: raceRule, Level: sarif.Error, URL: manual, Title: "A test has a data race",
 			Help: "Two goroutines access the same memory without synchronization, and at least one of them writes. " +
 				"The command in the message prints the report of the race detector."}},
-		{Findings: r.Ordered, Prefix: "after other tests: ", Rule: sarif.Rule{ID: "order", Level: sarif.Error, URL: manual, Title: "A test fails after other tests",
-			Help: "The test passes alone and fails in one process with other tests of its package. Look for state that they share, " +
-				"such as package variables or files. The command in the message reproduces the failure."}},
+		{Findings: r.Ordered, Prefix: "order-dependent: ", Rule: sarif.Rule{ID: "order", Level: sarif.Error, URL: manual, Title: "A test depends on the order of tests",
+			Help: "The test passes alone and fails in one process with other tests of its package, or the reverse. " +
+				"Look for state that they share, such as package variables or files. The command in the message reproduces the failure."}},
 		{Findings: r.Faults, Rule: sarif.Rule{ID: faultRule, Level: sarif.Error, URL: faultsManual, Title: "An error is mishandled",
 			Help: "When one request or file operation fails, non-test code hangs, panics, leaks a resource or applies a request twice. " +
 				"The command in the message reproduces that."}},
@@ -145,6 +148,9 @@ func (r *Report) kinds() []ci.Kind {
 		{Findings: r.TimingSensitive, Prefix: "timing-sensitive: ", Rule: sarif.Rule{ID: timingRule, Level: sarif.Warning, URL: manual, Title: "A test fails under a long stall",
 			Help: "The test failed only when a goroutine was stalled for longer than on most busy machines, as under a CPU quota. " +
 				"Widen its timeout, or wait for an event instead of sleeping. The command in the message reproduces the failure."}},
+		{Findings: r.ClockSensitive, Prefix: "clock-sensitive: ", Rule: sarif.Rule{ID: clockRule, Level: sarif.Warning, URL: manual, Title: "A test fails at a rare moment",
+			Help: "The test failed only when a boundary such as midnight fell into a very short part of it, as between two readings of the clock. " +
+				"Read the clock once, or inject it. The command in the message reproduces the failure."}},
 		{Findings: r.Undecided, Prefix: "not reproduced: ", Omits: ci.NotReproduced, Rule: sarif.Rule{ID: "undecided"}},
 		{Findings: r.Simulated, Prefix: "fails under every seed: ", Omits: ci.AlwaysFails, Rule: sarif.Rule{ID: "simulated"}},
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
 )
@@ -54,20 +55,25 @@ func judge(rec record, known *baseline) *Result {
 
 // judgeTests classifies the tests and their failures.
 func (r *Result) judgeTests() {
+	shared := sharedKindsOf(r.tests)
 	for _, t := range r.tests {
 		r.Totals.Seeds += int(t.ran)
-		if r.addFindings(t); t.covered == nil {
+		if r.addFindings(t, shared); t.covered == nil {
 			r.Totals.Tests++
 		}
 		switch complete := r.checkComplete(t); {
 		case len(t.failures)+len(t.races) > 0 || t.covered != nil:
 		case !complete:
 			r.Totals.Unfinished++
-		case t.passed == 0:
+		case t.passed == 0 && len(t.sensitive) == 0:
 			r.Totals.Skipped++
 		case len(t.inGroup) == 0:
 			r.Totals.Clean++
-			r.Totals.TimingSensitive += min(len(t.sensitive), 1)
+			if slices.ContainsFunc(t.sensitive, (*tally).needsLongStall) {
+				r.Totals.TimingSensitive++
+			} else if len(t.sensitive) > 0 {
+				r.Totals.ClockSensitive++
+			}
 		}
 	}
 	for _, g := range r.groups {
@@ -85,7 +91,9 @@ func (r *Result) judgeTests() {
 		}
 		for _, f := range k.Findings {
 			for _, o := range f.Tests {
-				o.Entry = entry(k.ID, o, f)
+				if o.Entry = entry(k.ID, o, f); k.ID == clockRule { // only earlier releases have listed these
+					o.Entry = entry("flaky", o, f)
+				}
 			}
 		}
 	}
@@ -118,7 +126,7 @@ func (r *Result) listTests() {
 			continue
 		}
 		v := Passed
-		if t.passed == 0 {
+		if t.passed == 0 && len(t.sensitive) == 0 {
 			v = Skipped
 		}
 		r.Tests = append(r.Tests, TestResult{t.pkg.ImportPath, t.name, cmp.Or(verdicts[name{t.pkg.ImportPath, t.name}], v), t.ran, t.passed})
@@ -164,36 +172,53 @@ func (r *Result) checkComplete(t *Test) bool {
 }
 
 // addFindings adds each of a test's tallies to the finding of its kind and cause.
-func (r *Result) addFindings(t *Test) {
+func (r *Result) addFindings(t *Test, shared sharedKinds) {
 	add := func(list *[]*ci.Finding, c *tally, ran uint64) {
-		i := slices.IndexFunc(*list, func(f *ci.Finding) bool { return key(f.Tests[0]) == key(&c.Occurrence) })
+		var kind report.Flakiness
+		if list == &r.Flaky || list == &r.ClockSensitive {
+			kind = shared.of(c)
+		}
+		i := slices.IndexFunc(*list, func(f *ci.Finding) bool { return key(f.Tests[0]) == key(&c.Occurrence) && f.Kind == kind })
 		if i < 0 {
 			i, *list = len(*list), append(*list, t.pkg.finding(t.name, &c.Failures[0]))
 		}
 		f, o := (*list)[i], new(c.Occurrence)
 		o.Ran, f.Tests, f.Gaps, r.origins[o] = ran, append(f.Tests, o), merge(f.Gaps, c.Gaps), c
+		if f.Kind, f.Share = kind, max(f.Share, float64(c.Failed)/float64(max(ran, 1))); kind == report.ByClock {
+			f.Chance = max(f.Chance, c.chance())
+		}
 	}
+	ran := t.ran + t.extra
 	for _, c := range t.failures {
 		switch {
+		case c.Needs != nil:
+			add(&r.Ordered, c, ran)
 		case c.always:
-			add(&r.Simulated, c, t.ran)
+			add(&r.Simulated, c, ran)
 		case c.reproduced:
-			add(&r.Flaky, c, t.ran)
+			add(&r.Flaky, c, ran)
 		default:
-			add(&r.Undecided, c, t.ran)
+			add(&r.Undecided, c, ran)
 		}
 	}
 	for _, c := range t.races {
-		add(&r.Races, c, t.ran)
+		add(&r.Races, c, ran)
 	}
 	for _, c := range t.sensitive {
-		add(&r.TimingSensitive, c, t.ran)
+		if c.needsLongStall() {
+			add(&r.TimingSensitive, c, ran)
+		} else {
+			add(&r.ClockSensitive, c, ran)
+		}
 	}
 	for _, c := range t.inGroup {
-		if c.reproduced {
-			add(&r.Ordered, c, c.Ran)
-		} else {
+		switch {
+		case !c.reproduced:
 			add(&r.Undecided, c, c.Ran)
+		case c.doubtful:
+			add(&r.Flaky, c, c.Ran)
+		default:
+			add(&r.Ordered, c, c.Ran)
 		}
 	}
 	for _, c := range t.leaks {

@@ -19,11 +19,16 @@ type sample struct {
 	wire.Case
 }
 
-// byStalls orders samples by their stalls, with those of the default bound first.
+// byStalls orders samples by their stalls, with those of the default bound first. Of two equal ones,
+// that with a random start time comes first.
 func byStalls(a, b sample) int {
-	if a.long() == b.long() {
-		return cmp.Compare(a.stall, b.stall)
-	} else if a.long() {
+	return cmp.Or(falseFirst(a.long(), b.long()), cmp.Compare(a.stall, b.stall), falseFirst(a.Crossing, b.Crossing))
+}
+
+func falseFirst(a, b bool) int {
+	if a == b {
+		return 0
+	} else if a {
 		return 1
 	}
 	return -1
@@ -38,6 +43,7 @@ type tally struct {
 	always     bool     // no seed avoids a failure
 	reproduced bool
 	diverged   bool // two runs of a seed differed
+	doubtful   bool // it failed only in a group, but too rarely to blame the order
 }
 
 var number = regexp.MustCompile(`0x[0-9a-f]+|\d+`)
@@ -98,13 +104,14 @@ func (c *tally) needsLongStall() bool {
 	return c.samples[0].long() && (c.Stall == nil || *c.Stall > sched.DefaultMaxStall)
 }
 
-// setAsideSensitive moves the tallies that need long stalls to a list of their own.
+// setAsideSensitive moves the tallies that need long stalls or a rare moment to a list of their own.
 func (t *Test) setAsideSensitive() {
 	move := func(c *tally) bool {
-		if c.needsLongStall() {
+		sensitive := c.needsLongStall() || needsRareMoment(c.Diagnosis)
+		if sensitive {
 			t.sensitive = append(t.sensitive, c)
 		}
-		return c.needsLongStall()
+		return sensitive
 	}
 	t.failures, t.races = slices.DeleteFunc(t.failures, move), slices.DeleteFunc(t.races, move)
 }
@@ -129,7 +136,8 @@ func (t *Test) classify() {
 		t.count(&t.races, t.stableName(s.Name), s)
 	}
 	for _, c := range t.failures {
-		c.always = t.passed == 0 && t.cases[c.Name()].passed == 0 || uint64(c.Failed) == t.ran || fatal[c.cause] == t.ran
+		c.always = t.passed == 0 && t.cases[c.Name()].passed == 0 || uint64(c.Failed) == t.ran+t.extra || fatal[c.cause] == t.ran+t.extra
+		c.always = c.always && !c.samples[0].Crossing // that seed has passed with its own start time
 	}
 	for _, c := range slices.Concat(t.suspects(), t.races) {
 		if c.samples[0].stall == 0 {
@@ -150,4 +158,22 @@ func (t *Test) stableName(name string) string {
 // suspects returns the tallies of failures that only some seeds have.
 func (t *Test) suspects() []*tally {
 	return slices.DeleteFunc(slices.Clone(t.failures), func(c *tally) bool { return c.always })
+}
+
+// constants returns the tallies of failures that no seed avoids.
+func (t *Test) constants() []*tally {
+	return slices.DeleteFunc(slices.Clone(t.failures), func(c *tally) bool { return !c.always })
+}
+
+// keep reduces a tally to some of its samples, and forgets its diagnosis.
+func (c *tally) keep(samples []sample) {
+	c.Seeds, c.Failed, c.Diagnosis, c.Stall = nil, len(samples), nil, nil
+	for _, s := range samples {
+		c.Seeds = append(c.Seeds, s.number)
+	}
+	slices.Sort(c.Seeds)
+	c.samples = slices.SortedStableFunc(slices.Values(samples), byStalls)
+	if c.show(c.samples[0]); c.samples[0].stall == 0 {
+		c.Stall = new(time.Duration)
+	}
 }

@@ -23,10 +23,11 @@ type Test struct {
 	covered map[string]bool // in such a remainder: the cases that earlier Tests report
 
 	ran, passed, leaksChecked       uint64 // seeds
+	extra                           uint64 // further seeds, in search of a failure that a group had
 	cases                           map[string]caseCount
 	failed, raced                   []sample
 	failures, races, leaks, inGroup []*tally
-	sensitive                       []*tally // failures and races that need long stalls
+	sensitive                       []*tally // failures and races that need long stalls or a rare moment
 	suspect                         bool     // it has failed alone, under ordinary stalls
 	unset                           []string // see wire.Facts
 	notes                           wire.Notes
@@ -110,7 +111,7 @@ func (t *Test) checked() bool {
 			return true
 		}
 	}
-	return t.passed > 0 || len(t.raced) > 0
+	return t.passed > 0 || len(t.raced)+len(t.sensitive) > 0
 }
 
 // remainder returns a Test for the subtests after one that has ended the process under every seed

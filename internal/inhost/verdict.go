@@ -131,6 +131,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 	}
 	o.Clock = s.clock.describe()
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
+	facts.Crossing = o.Clock.Crossing != nil
 	if request.Faults != nil {
 		facts.Aftermath = s.faults.result()
 		if dir, err := artifact.ReportDir(); err == nil {

@@ -47,6 +47,14 @@ type Finding struct {
 	Tests []*Occurrence `json:"tests"`
 
 	Stall *time.Duration `json:"stall,omitempty"` // the smallest of its tests
+	Share float64        `json:"share,omitempty"` // of the seeds that fail, from 0 to 1; the largest of its tests
+
+	// Kind is set if the finding is flaky or clock-sensitive. Tests that fail on the same line for
+	// different kinds of reason have separate findings.
+	Kind report.Flakiness `json:"kind,omitempty"`
+
+	// Chance estimates the share of real runs that fail, if Kind is the clock; the largest of its tests.
+	Chance float64 `json:"chance,omitempty"`
 
 	Site     string         `json:"-"` // like ID, but unique in the package
 	Artifact sarif.Artifact `json:"-"` // File in its repository
@@ -61,6 +69,9 @@ type Occurrence struct {
 	Fault    string `json:"fault,omitempty"` // the value of dst hunt -fault
 	Entry    string `json:"entry"`           // its line in a baseline
 	Known    bool   `json:"known"`           // the baseline has it
+
+	// Needs lists the tests after which this one passes, if it fails alone under every seed.
+	Needs []string `json:"needs,omitempty"`
 
 	// Stall is the smallest stall with which the failure was seen: 0 for none, nil if unknown.
 	Stall *time.Duration `json:"stall,omitempty"`

@@ -35,7 +35,7 @@ type (
 	}
 	outcome struct {
 		Message string `xml:"message,attr"`
-		Type    Reason `xml:"type,attr,omitempty"`
+		Type    string `xml:"type,attr,omitempty"` // the reason for an error, or the kind of a flaky test
 		Text    string `xml:",chardata"`
 	}
 )
@@ -62,7 +62,7 @@ func (r *Run) JUnit(w io.Writer) error {
 }
 
 func (o Omission) element() *outcome {
-	return &outcome{Message: "incomplete: " + text.FirstLine(o.Message), Type: o.Reason, Text: o.Message}
+	return &outcome{Message: "incomplete: " + text.FirstLine(o.Message), Type: string(o.Reason), Text: o.Message}
 }
 
 func (all *suites) add(c testcase) {
@@ -97,7 +97,7 @@ func (r *Run) testcase(t Test) testcase {
 				case o.Known:
 					known = &outcome{Message: "known: " + k.Prefix + f.Cause, Text: o.Summary()}
 				case k.Level == sarif.Error:
-					c.Failure = cmp.Or(c.Failure, &outcome{Message: k.Prefix + f.Cause})
+					c.Failure = cmp.Or(c.Failure, &outcome{Message: k.Prefix + f.Cause, Type: string(f.Kind)})
 					c.Failure.Text += f.Cause + "\n" + o.Summary() + "\n"
 				}
 			}

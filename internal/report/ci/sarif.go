@@ -20,6 +20,9 @@ func (r *Run) SARIF(w io.Writer) error {
 		run.Rules = append(run.Rules, k.Rule)
 		for _, f := range k.Findings {
 			message := fmt.Sprintf("%s: %.500s", k.Title, f.Cause) // leave room for the commands
+			if f.Kind != "" && k.Level == sarif.Error {
+				message += "\n" + f.Kind.Title()
+			}
 			for _, o := range f.Tests {
 				message += "\n" + o.Summary()
 			}
