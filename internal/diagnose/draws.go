@@ -1,9 +1,11 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
@@ -54,7 +56,37 @@ func (q *inquiry) explainDraws() {
 			return
 		}
 	}
-	q.add(q.drawEvidence(fix.sites))
+	v := q.drawEvidence(fix.sites)
+	if q.isJitter(*controls[0].Plan, log, fix) {
+		q.suspected = report.BySchedule
+		v.Clause = "goroutines ran in a particular order, after delays that they drew in " + fix.sites[0].place
+	}
+	q.add(v)
+}
+
+// isJitter reports whether a change is to a line at which several goroutines draw how long they wait.
+// Such draws only choose an order of goroutines, which a real machine could choose without them.
+func (q *inquiry) isJitter(p sched.Plan, log *drawLog, fix redraw) bool {
+	draws := log.drawn[fix.sites[0]]
+	if len(fix.sites) > 1 || fix.sites[0].source != hook.Number ||
+		!slices.ContainsFunc(draws, func(d hook.Draw) bool { return d.Goroutine != draws[0].Goroutine }) || !q.hasTime() {
+		return false
+	}
+	p.Focus.Log = true
+	operations := func(r redraw) []sched.Operation {
+		q.search.Runs++
+		return q.once(trial.Request{Plan: &p, Draws: func() hook.DrawObserver { return log.replay(r) }}).Operations()
+	}
+	// The first effect of another delay is that a goroutine wakes up at another time.
+	const slack = 2 * time.Microsecond // for computing with other values
+	failing, passing := operations(redraw{}), operations(fix)
+	for i := range min(len(failing), len(passing)) {
+		a, b := failing[i], passing[i]
+		if shifted := time.Duration(a.When-b.When).Abs() > slack; shifted || a.At != b.At {
+			return shifted && a.At.Wake != 0 && b.At.Wake != 0
+		}
+	}
+	return false
 }
 
 // drawn reports whether draws are known to decide the failure. The minimized run may then have kept
@@ -183,7 +215,7 @@ func (q *inquiry) flakiness() report.Flakiness {
 		case v.Topic == report.MapOrder:
 			return report.ByMapOrder
 		case v.Topic == report.Random:
-			return report.ByRandom
+			return cmp.Or(q.suspected, report.ByRandom)
 		case v.Topic == report.Clock:
 			return report.ByClock
 		case v.Select:
