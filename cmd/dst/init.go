@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/dotenv"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -24,15 +25,19 @@ serves, which files it misses and what it dials. It writes a test that kills the
 that it recovers, and runs that test. The package is a main package, optionally with @version, or a
 library with a function such as Run or Serve.
 
-If the program needs PostgreSQL, MySQL or Redis, init starts the installed server, leads the program
-to it, and applies the project's migrations. If the program still does not stay up, init writes a
-test for you to complete, and exits with status 1.
+If the program does not serve, init tries a subcommand such as serve, the project's example
+variables and configuration files, and made-up values for required variables. If the program needs
+PostgreSQL, MySQL or Redis, init starts the installed server, leads the program to it, and applies
+the project's migrations. If the program still does not stay up, init writes a test for you to
+complete, and exits with status 1.
 
 The test goes into a separate module, ./simtest, so your go.mod does not change. If your module
 already requires dst, it goes beside the package.
 
 	-env KEY=VALUE     set a variable of the program; may be repeated
+	-env-file FILE     set the variables in a file such as .env; may be repeated, and -env wins
 	-copy FILE:PATH    put a file or directory on the program's disk; may be repeated
+	-tags LIST         build with these tags
 	-n                 print the test; do not write or run it
 	-json              print the test and the observations as JSON`
 
@@ -62,10 +67,22 @@ func (c *initCommand) parse(args []string) error {
 	flags.BoolVar(&c.asJSON, "json", false, "")
 	flags.BoolVar(&c.dry, "n", false, "")
 	flags.Func("env", "", c.addEnv)
+	var fromFiles []string
+	flags.Func("env-file", "", func(file string) error {
+		env, err := dotenv.Read(file)
+		fromFiles, c.EnvFiles = append(fromFiles, env...), append(c.EnvFiles, file)
+		return err
+	})
 	flags.Func("copy", "", c.addCopy)
+	flags.Func("tags", "", func(value string) error {
+		tags, err := gocmd.SplitTags(value)
+		c.Tags = strings.Join(tags, ",")
+		return err
+	})
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
+	c.Env, c.Flags = lastValues(append(fromFiles, c.Env...)), args[:len(args)-flags.NArg()]
 	if flags.NArg() > 1 {
 		return fmt.Errorf("expected one package, found %q; put init's flags before it, and the program's arguments after --", flags.Args())
 	}
@@ -79,6 +96,15 @@ func (c *initCommand) addEnv(value string) error {
 	}
 	c.Env = append(c.Env, value)
 	return nil
+}
+
+// lastValues returns a list of NAME=value without the values that later ones replace.
+func lastValues(env []string) (list []string) {
+	for _, setting := range env {
+		name, _, _ := strings.Cut(setting, "=")
+		list = append(slices.DeleteFunc(list, func(s string) bool { return strings.HasPrefix(s, name+"=") }), setting)
+	}
+	return list
 }
 
 func (c *initCommand) addCopy(value string) error {
@@ -107,8 +133,18 @@ func setenv(env []string) (restore func()) {
 }
 
 func (c *initCommand) run(stdout, stderr io.Writer) error {
-	if _, err := seam.Find(""); err != nil {
+	progress := stdout
+	if c.asJSON || c.dry {
+		defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
+		progress, os.Stdout = stderr, os.Stderr // go test inherits it
+	}
+	fmt.Fprintf(progress, "reading the source of %s\n", text.OneLine(c.Package))
+	toolchain, err := seam.Find("")
+	if err != nil {
 		return err
+	}
+	if c.Tags != "" {
+		defer setenv([]string{"GOFLAGS=" + toolchain.GOFLAGS + " -tags=" + c.Tags})()
 	}
 	test, err := firsttest.New(c.Options, stderr)
 	if err != nil {
@@ -116,11 +152,6 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 	}
 	if _, err := os.Lstat(test.File()); err == nil && !c.dry && !test.Replaceable() {
 		return fmt.Errorf("%s already exists; remove it, or use -n to print the test", test.File())
-	}
-	progress := stdout
-	if c.asJSON || c.dry {
-		defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
-		progress, os.Stdout = stderr, os.Stderr // go test inherits it
 	}
 	err = test.Observe(func(dir string, env []string, args ...string) error {
 		defer setenv(env)()
@@ -136,7 +167,7 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 	}
 	failure := test.Unfinished()
 	if failure == nil {
-		fmt.Fprint(progress, test.Summary())
+		fmt.Fprint(progress, test.Summary(), test.Pinned())
 	}
 	source, err := test.Source()
 	if err != nil {

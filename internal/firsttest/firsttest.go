@@ -22,6 +22,9 @@ import (
 type Options struct {
 	Package             string
 	service.Description // with absolute paths
+	Tags                string
+	EnvFiles            []string // from which some of Env come
+	Flags               []string // the words of the command line that say all this
 }
 
 // A Test is the first simulation test of a service.
@@ -74,10 +77,14 @@ func (t *Test) File() string { return filepath.Join(t.place.dir, TestFile) }
 
 // Args returns the arguments of dst test that run the test from the working directory.
 func (t *Test) Args() []string {
-	if t.place.separate || gocmd.Enclosing(t.cwd, "go.mod") == t.place.module {
-		return []string{"-run", "TestComesBack", relative(t.cwd, t.place.dir)}
+	flags, dir := []string{"-run", "TestComesBack"}, relative(t.cwd, t.place.dir)
+	if t.options.Tags != "" {
+		flags = append(flags, "-tags", t.options.Tags)
 	}
-	return []string{"-C", relative(t.cwd, t.place.dir), "-run", "TestComesBack", "."}
+	if t.place.separate || gocmd.Enclosing(t.cwd, "go.mod") == t.place.module {
+		return append(flags, dir)
+	}
+	return slices.Concat([]string{"-C", dir}, flags, []string{"."})
 }
 
 // Observe runs the service in the simulator. If there is nothing to test, the error explains why.
@@ -93,7 +100,7 @@ func (t *Test) Observe(goTest GoTest) error {
 		}
 	}
 	if err == nil && len(t.checks) == 0 && !wantsMore(t.seen) {
-		return errors.New(t.problem() + "No test was written. " + t.advice())
+		return errors.New(t.problem() + "No test was written.\n" + t.advice())
 	}
 	return err
 }

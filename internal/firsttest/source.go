@@ -10,6 +10,7 @@ import (
 	"go/scanner"
 	"go/token"
 	"path"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,7 +33,7 @@ func (t *Test) Source() ([]byte, error) {
 	var body strings.Builder
 	data := testData{Cgo: t.cgoPackage(), Dependencies: t.dependencies(), Setup: t.setup(), Checks: t.checkLines()}
 	data.Reads, data.Databases, data.Hosts = t.declareDatabases()
-	if data.Main = t.mainExpr(t.target, t.place.dir, quote(t.options.Args...)); t.seen.Plan.Migration.Package != "" {
+	if data.Main = t.mainExpr(t.target, t.place.dir, quote(t.seen.Plan.Args...)); t.seen.Plan.Migration.Package != "" {
 		data.Main, data.Setup = "", append(data.Setup, t.migrateAndBoot(data.Main)...)
 	}
 	data.Client = "server"
@@ -113,12 +114,22 @@ func (t *Test) dependencies() (lines []string) {
 // setup returns the statements that repeat the plan of the observation.
 func (t *Test) setup() (lines []string) {
 	plan := t.seen.Plan
+	if e := plan.Example; e.File != "" {
+		var settings []string
+		for _, setting := range e.Env {
+			settings = append(settings, quote(setting))
+		}
+		lines = append(lines, "// These are from "+quote(filepath.Base(e.File))+".", "server.Env("+wrapList(settings)+")")
+	}
 	if len(plan.Env) > 0 {
 		lines = append(lines, "server.Env("+quote(plan.Env...)+")")
 	}
 	lines = append(lines, t.connectDatabases()...)
 	for _, dir := range plan.Dirs {
 		lines = append(lines, "if err := server.Disk().MkdirAll("+quote(dir)+"); err != nil {\nt.Fatal(err)\n}")
+	}
+	for _, file := range plan.Empty {
+		lines = append(lines, "if err := server.Disk().WriteFile("+quote(file)+", nil); err != nil {\nt.Fatal(err)\n}")
 	}
 	for _, c := range plan.Copies {
 		method := "CopyFile"

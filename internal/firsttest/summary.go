@@ -69,7 +69,7 @@ func (t *Test) Service() Service {
 	if e := t.target.entry; e != nil {
 		s.Call, s.Data = e.call(""), e.dataDir
 	} else {
-		s.Hosts[0].Args = append([]string{t.target.shortName()}, t.options.Args...)
+		s.Hosts[0].Args = append([]string{t.target.shortName()}, t.seen.Plan.Args...)
 	}
 	if dirs := t.seen.Plan.Dirs; s.Data == "" && len(dirs) > 0 {
 		s.Data = dirs[0]
@@ -123,17 +123,14 @@ func (t *Test) Summary() string {
 		b.add("warning", strings.TrimSuffix("the program did not serve under a second seed: "+t.again.Failure, ": "))
 	}
 	t.describeDatabases(&b)
-	b.add("created", o.Plan.Dirs...)
-	for _, c := range o.Plan.Copies {
-		b.add("copied", relative(t.cwd, t.dataPath(c))+" to "+c.To)
-	}
-	b.add("missing", abridge(o.Missing, 5)...)
-	b.add("looks up", abridge(o.Lookups, 5)...)
+	t.describeStart(&b)
+	b.add("missing", abridge(o.Missing, 1)...)
+	b.add("looks up", abridge(o.Lookups, 1)...)
 	var dials []string
 	for _, d := range o.Dials {
 		dials = append(dials, d.String()+" (nothing listens there)")
 	}
-	b.add("dials", abridge(dials, 5)...)
+	b.add("dials", abridge(dials, 2)...)
 	return b.String()
 }
 
@@ -172,10 +169,30 @@ func (t *Test) describeDatabases(b *table) {
 			b.add("warning", d.Host+" responded with "+e)
 		}
 	}
-	b.add("set", t.settingsFor("")...)
 	if m := o.Plan.Migration; m.Package != "" {
 		b.add("schema", strings.Join(append([]string{m.Package}, m.Args...), " "))
 	}
+}
+
+// describeStart lists the arguments, variables and files that the program gets.
+func (t *Test) describeStart(b *table) {
+	plan := t.seen.Plan
+	if len(plan.Args) > len(t.options.Args) {
+		b.add("arguments", shellWords(plan.Args))
+	}
+	if e := plan.Example; e.File != "" {
+		b.add("set", text.Count(len(e.Env), "variable")+" from "+relative(t.cwd, e.File))
+	}
+	b.add("set", abridge(t.settingsFor(""), 2)...)
+	for _, file := range t.options.EnvFiles {
+		b.add("warning", "the test contains the values in "+file)
+	}
+	b.add("created", slices.Concat(plan.Dirs, plan.Empty)...)
+	var copies []string
+	for _, c := range plan.Copies {
+		copies = append(copies, relative(t.cwd, t.dataPath(c))+" to "+c.To)
+	}
+	b.add("copied", abridge(copies, 2)...)
 }
 
 func (c check) describe() string {

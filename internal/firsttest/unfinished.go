@@ -13,7 +13,6 @@ import (
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/service/discover"
 )
 
@@ -51,9 +50,9 @@ func (t *Test) problem() string {
 	var b table
 	b.WriteString(t.headline() + "\n" + t.Summary())
 	if len(t.seen.MissingServers()) == 0 { // otherwise it is about the stand-in
-		b.add("output", abridge(t.seen.Output, 8)...)
+		b.add("output", abridge(t.seen.Output, 5)...)
 	}
-	b.add("simulator", abridge(t.seen.Notes, 3)...)
+	b.add("simulator", abridge(t.seen.Notes, 1)...)
 	return b.String()
 }
 
@@ -64,11 +63,7 @@ func (t *Test) advice() string {
 	}
 	var b strings.Builder
 	o := t.seen
-	b.WriteString("The program starts in /, with an empty environment and none of your files.\n")
-	b.WriteString("Pass arguments after --, variables with -env KEY=VALUE, and files with -copy FILE:PATH")
-	if len(o.Missing) > 0 {
-		b.WriteString(",\nfor example -copy " + text.OneLine(rerun.Word("FILE:"+o.Missing[len(o.Missing)-1])))
-	}
+	b.WriteString("The program starts in /, without the variables of your shell")
 	if len(o.Dials)+len(o.Lookups) > 0 {
 		b.WriteString(".\nIf it cannot start without another service, declare that with w.Host: see docs/programs.md")
 	}
@@ -85,7 +80,8 @@ func (t *Test) advice() string {
 			fmt.Fprintf(&b, ".\nIf it needs %s, pass that server's address with a host name, or start it with %s: see %s", server.Title(), packageOf(server), pagesFor(server))
 		}
 	}
-	return b.String() + "."
+	what, command := t.nextCommand()
+	return b.String() + ".\n" + what + ":\n\t" + command
 }
 
 func pagesFor(server customary.Server) string {

@@ -13,9 +13,12 @@ type Description struct {
 	Env    []string // the user's variables, as NAME=value
 	Dirs   []string // to create
 	Copies []Copy
+	Empty  []string // files to create
+
+	Example Example // all other variables take precedence over these
 
 	Servers   []Server
-	Variables []Variable // these lead the service to its servers
+	Variables []Variable // these lead the service to its servers, or have values that were made up
 	Aliases   []string   // names that a host cannot have; each leads to HostFor(name)
 	Migration Program    // if it has a package, it runs to its end on the service's host, before the service
 }
@@ -26,7 +29,14 @@ type Copy struct {
 	IsDir    bool
 }
 
-// A Variable of the service describes the server on a host.
+// An Example is a file of the project that shows values for the service's variables.
+type Example struct {
+	File    string   // an absolute path
+	Compose bool     // it is a compose file, not one like .env.example
+	Env     []string // as NAME=value
+}
+
+// A Variable of the service describes the server on a host, unless Host is "".
 type Variable struct{ Name, Value, Host string }
 
 // A Program is a main package with its arguments.

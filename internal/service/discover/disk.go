@@ -6,6 +6,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -23,7 +24,7 @@ const (
 func (s *Search) provision(o *Observation) *Observation {
 	for range maxRounds {
 		var next *Observation
-		if plan := withCopies(o, s.Roots); len(plan.Copies) > len(o.Plan.Copies) {
+		if plan := withCopies(o, s.Roots); !slices.Equal(plan.Copies, o.Plan.Copies) {
 			next = s.observe(plan)
 		} else if !o.Serves() {
 			next = s.tryDirectories(o)
@@ -47,16 +48,74 @@ func withCopies(o *Observation, roots []string) observer.Plan {
 		for _, root := range roots {
 			from := name
 			if !gocmd.Within(name, root) {
-				from = filepath.Join(root, name) // the working directory of a host is /
+				// The working directory of a host is /. Files may also be expected beside the executable.
+				from = filepath.Join(root, strings.TrimPrefix(name, "/usr/local/bin/"))
 			}
 			if info, err := os.Stat(from); err == nil && safeToCopy(from, root) {
-				plan.Copies = append(slices.Clip(plan.Copies), service.Copy{From: from, To: name, IsDir: info.IsDir()})
+				plan.Copies = withCopy(plan.Copies, service.Copy{From: from, To: name, IsDir: info.IsDir()}, root)
 				break
 			}
 		}
 	}
 	return plan
 }
+
+// withCopy adds a copy to a list. From the third in one directory, it copies that directory instead,
+// since a program may stop at each of many templates.
+func withCopy(list []service.Copy, c service.Copy, root string) []service.Copy {
+	dir := service.Copy{From: filepath.Dir(c.From), To: path.Dir(c.To), IsDir: true}
+	others := slices.DeleteFunc(slices.Clone(list), func(d service.Copy) bool {
+		return path.Dir(d.To) == dir.To && d.From == filepath.Join(dir.From, path.Base(d.To))
+	})
+	if len(list)-len(others) < 2 || !safeToCopy(dir.From, root) {
+		return append(slices.Clip(list), c)
+	}
+	return slices.Insert(others, 0, dir) // the user's copies may replace some of its files
+}
+
+// substitute puts another file in the place of a missing one, if that takes the service further. Most
+// projects have only an example of their configuration.
+func (s *Search) substitute(o *Observation) *Observation {
+	const maxTries = 6
+	if o.Serves() {
+		return nil
+	}
+	var plans []observer.Plan
+	add := func(c service.Copy) {
+		plan := o.Plan
+		plan.Copies = append(slices.Clip(plan.Copies), c)
+		plans = append(plans, plan)
+	}
+	for _, name := range slices.Backward(o.Missing) {
+		if example := o.Plan.Example; !envFile.MatchString(name) {
+			for _, file := range first(s.Survey.substitutes(name), 2) {
+				add(service.Copy{From: file, To: name})
+			}
+		} else if example.File != "" && !example.Compose {
+			add(service.Copy{From: example.File, To: name})
+		} else {
+			plan := o.Plan
+			plan.Empty = append(slices.Clip(plan.Empty), name)
+			plans = append(plans, plan)
+		}
+	}
+	for _, root := range s.Roots {
+		if dir := filepath.Join(root, o.namesake); gocmd.IsDir(dir) && safeToCopy(dir, root) {
+			add(service.Copy{From: dir, To: o.namesake, IsDir: true})
+		}
+	}
+	for _, plan := range first(plans, maxTries) {
+		if !s.isNew(o, plan) {
+			continue
+		}
+		if next := s.observe(plan); next.Serves() || next.reason() != o.reason() {
+			return next
+		}
+	}
+	return nil
+}
+
+var envFile = regexp.MustCompile(`(\.env|/\.env\.\w+)$`)
 
 // safeToCopy reports whether a file or directory is small, lies in root, and holds only plain files.
 func safeToCopy(name, root string) bool {

@@ -33,6 +33,7 @@ type Observation struct {
 	Dials   []Dial
 	Lookups []string
 
+	namesake   string            // a missing path with the program's own name, or ""
 	created    map[string]bool   // by host: the service or its Migration has sent CREATE TABLE
 	noTable    map[string]bool   // by host: a table was missing, other than while the service started
 	Rejections map[string]string // by host: the last error of a database
@@ -58,8 +59,31 @@ func (o *Observation) Serves() bool {
 // LastOutput returns up to n lines from the end of the service's output.
 func (o *Observation) LastOutput(n int) []string { return last(o.Output, n) }
 
-// reason stands for the cause of the service's end.
-func (o *Observation) reason() string { return event.Shape(strings.Join(o.LastOutput(5), " ")) }
+// lastWords returns the lines that may say why the service has ended. A stack or a usage text may
+// follow the error.
+func (o *Observation) lastWords() []string {
+	if o.Exit == nil {
+		return o.LastOutput(50)
+	}
+	return append(slices.Clip(o.LastOutput(50)), o.Exit.Text)
+}
+
+// reason stands for the cause of the service's end. It leaves out some words.
+func (o *Observation) reason(without ...string) string {
+	var shapes []string
+	for _, line := range o.lastWords() {
+		for _, word := range without {
+			line = strings.ReplaceAll(line, word, "")
+		}
+		shapes = appendNew(shapes, event.Shape(line))
+	}
+	return strings.Join(shapes, "\n")
+}
+
+// exceeds reports whether the service has turned to more servers or other hosts than before.
+func (o *Observation) exceeds(before *Observation) bool {
+	return cmp.Or(o.reachedCount()-before.reachedCount(), len(o.Dials)+len(o.Lookups)-len(before.Dials)-len(before.Lookups)) > 0
+}
 
 // Reached reports whether the service has connected to a database. Nothing observes the socket file
 // of a real server, which has replaced a stand-in that was reached.
@@ -124,7 +148,7 @@ func (o *Observation) addNeeds(ended *Observation) {
 
 // Read completes the observation of a command from the events of its run.
 func (o *Observation) Read(run *event.Run, command string) {
-	existed := map[string]bool{"/usr/local/bin/" + command: true} // profilers look for the executable
+	existed := map[string]bool{}
 	o.created, o.noTable, o.Rejections = map[string]bool{}, map[string]bool{}, map[string]string{}
 	for _, e := range run.Events {
 		switch {
@@ -158,7 +182,13 @@ func (o *Observation) Read(run *event.Run, command string) {
 			o.Dials = appendNew(o.Dials, Dial{Network: "unix", Host: c.Socket})
 		}
 	}
-	o.Missing = slices.DeleteFunc(o.Missing, func(name string) bool { return existed[name] || optional(name) })
+	// Profilers and command-line libraries look for the executable, also in the working directory.
+	if slices.Contains(o.Missing, "/"+command) && !existed["/"+command] {
+		o.namesake = "/" + command
+	}
+	o.Missing = slices.DeleteFunc(o.Missing, func(name string) bool {
+		return existed[name] || optional(name) || name == o.namesake || strings.HasSuffix(name, "bin/"+command)
+	})
 	for _, query := range o.Queries {
 		var m dnsmessage.Message
 		if m.Unpack(query) == nil && len(m.Questions) > 0 && m.Questions[0].Type != dnsmessage.TypePTR {
@@ -234,4 +264,7 @@ func appendNew[T comparable](list []T, v T) []T {
 }
 
 // last returns up to n elements from the end of a list.
-func last(list []string, n int) []string { return list[max(0, len(list)-n):] }
+func last[T any](list []T, n int) []T { return list[max(0, len(list)-n):] }
+
+// first returns up to n elements from the start of a list.
+func first[T any](list []T, n int) []T { return list[:min(len(list), n)] }

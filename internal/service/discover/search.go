@@ -1,5 +1,5 @@
-// Package discover finds out what a service needs. A [Survey] of its source suggests variables,
-// requests and schemas, and a [Search] tries them in the simulator.
+// Package discover finds out what a service needs. A [Survey] of its source suggests arguments,
+// variables, files, requests and schemas, and a [Search] tries them in the simulator.
 package discover
 
 import (
@@ -14,7 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/service/observer"
 )
 
-const maxSteps = 24 // of a search; a database takes about four
+const maxSteps = 40 // of an attempt; a database takes about four, and a required variable one
 
 // A Simulation is a test binary with the service and package observer.
 type Simulation interface {
@@ -25,17 +25,18 @@ type Simulation interface {
 	Link(programs.Location) bool
 }
 
-// A Search gives a service the files and databases that it needs. Each step changes the plan, and
-// observes the service again.
+// A Search gives a service the arguments, variables, files and databases that it needs. Each step
+// changes the plan, and observes the service again.
 type Search struct {
 	Simulation Simulation
 	Survey     *Survey
 	Roots      []string // real directories from which missing files are copied; the first one wins
 
-	// Requests that have ended the service are left out of later runs with the same databases.
+	// Requests that have ended the service are left out of later runs with the same description.
 	ended    []*Observation
 	endedKey string
 
+	ownArgs  bool            // the user has given arguments
 	tried    map[string]bool // the keys of plans
 	revealed map[string][]Dial
 	examined []Dial
@@ -47,19 +48,52 @@ type Search struct {
 // plan of the result has the complete description.
 func (s *Search) Run(d service.Description) (*Observation, error) {
 	plan := observer.Plan{Description: d}
-	s.tried, s.revealed = map[string]bool{}, map[string][]Dial{}
+	s.ownArgs = len(d.Args) > 0
 	plan.Paths, plan.Posts = s.Survey.paths()
 	for _, server := range customary.Servers {
 		plan.Sockets = append(plan.Sockets, server.Sockets()...)
 	}
-	o := s.provision(s.observe(plan))
+	plain := s.observe(plan)
+	var o *Observation
+	// An example may also turn on what the service cannot have here, so the last attempt has none.
+	for _, example := range append(slices.Clip(s.Survey.examples.variables), service.Example{}) {
+		start := plain
+		if example.File != "" {
+			if plain.Serves() {
+				continue
+			}
+			plan.Description = s.Survey.withExample(d, example)
+			start = s.observe(plan)
+		}
+		next := s.attempt(start)
+		if o == nil || next.Serves() || next.reachedCount() > o.reachedCount() {
+			o = next
+		}
+		if o.Serves() || o.MissingServers() != nil {
+			break
+		}
+	}
+	if o.Booted { // otherwise a server has failed, and the report is about that
+		o = s.minimize(o)
+	}
+	o.Dials = s.destinations(o)
+	return o, s.err
+}
+
+// attempt takes steps from a first observation until nothing new turns up.
+func (s *Search) attempt(o *Observation) *Observation {
+	s.tried, s.revealed, s.examined = map[string]bool{}, map[string][]Dial{}, nil
+	steps := []func(*Observation) *Observation{
+		s.admit, s.follow, s.createSchema, s.substitute, s.chooseArguments, s.guess, s.migrateFirst, s.makeUp, s.expect,
+	}
+	o = s.provision(o)
 	var served *Observation // the latest in which the service worked with real servers
 	for range maxSteps {
 		if o.Serves() && !slices.ContainsFunc(o.Plan.Servers, func(d service.Server) bool { return d.Program == "" }) {
 			served = o
 		}
 		var next *Observation
-		for _, step := range []func(*Observation) *Observation{s.admit, s.follow, s.createSchema, s.guess, s.expect} {
+		for _, step := range steps {
 			if next = step(o); next != nil {
 				break
 			}
@@ -70,13 +104,9 @@ func (s *Search) Run(d service.Description) (*Observation, error) {
 		o = s.provision(next)
 	}
 	if served != nil && !o.Serves() && o.MissingServers() == nil { // it does better without a server
-		o = served
+		return served
 	}
-	if o.Booted { // otherwise a server has failed, and the report is about that
-		o = s.minimize(o)
-	}
-	o.Dials = s.destinations(o)
-	return o, s.err
+	return o
 }
 
 // Observe runs the service, again and without the request if one of the observer's ends it.
@@ -119,9 +149,9 @@ func (s *Search) isNew(o *Observation, plan observer.Plan) bool {
 	return isNew
 }
 
-// key identifies the databases of a plan, and the service's way to them.
+// key identifies what a plan gives the service.
 func key(plan observer.Plan) string {
-	data, _ := json.Marshal(service.Description{Servers: plan.Servers, Variables: plan.Variables, Migration: plan.Migration}) // these types have no errors
+	data, _ := json.Marshal(plan.Description) // these types have no errors
 	return string(data)
 }
 

@@ -27,7 +27,7 @@ const (
 	maxPosts = 50
 )
 
-// A Survey is what the source of a service suggests about its databases. It has only candidates:
+// A Survey is what the source of a service suggests about how to start it. It has only candidates:
 // an observation decides whether each is right.
 type Survey struct {
 	service   programs.Location
@@ -39,7 +39,10 @@ type Survey struct {
 	keys      map[string]bool // possible names of variables, perhaps without their prefix
 	prefixes  []string        // of variables, the most likely last
 	described map[string]bool // less likely ones, as from the module's README and compose files
+	read      map[string]bool // variables that a call such as os.Getenv reads
+	required  map[string]bool // variables that a struct tag requires
 	routes    []routeFile
+	examples  examples
 }
 
 // A routeFile has the paths that one Go file registers.
@@ -50,6 +53,8 @@ var (
 	settingName  = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_.-]{1,60}$`)
 	routePattern = regexp.MustCompile(`^(?:GET +|POST +)?(/[\w./:{}*$+\[\]^\\-]*)$`)
 	parameter    = regexp.MustCompile(`/(\{[^/]*\}|[:*][^/]*)`)
+	requiredTag  = regexp.MustCompile(`required|notEmpty`)
+	envCall      = regexp.MustCompile(`(?i)(get|lookup|must|required?)env$`)
 	apiPrefix    = regexp.MustCompile(`^/(api|v\d)`)
 )
 
@@ -63,7 +68,7 @@ var (
 // NewSurvey reads the packages of a service that belong to its own module.
 func NewSurvey(service programs.Location, packages []programs.Sources) *Survey {
 	s := &Survey{service: service, literals: map[string]bool{}, switches: map[string]bool{}, keys: map[string]bool{},
-		described: map[string]bool{}}
+		described: map[string]bool{}, read: map[string]bool{}, required: map[string]bool{}}
 	for _, p := range packages {
 		if server := customary.Driven(p.Path); server != "" {
 			s.Drivers = appendNew(s.Drivers, server)
@@ -89,6 +94,7 @@ func NewSurvey(service programs.Location, packages []programs.Sources) *Survey {
 			}
 		}
 	}
+	s.findExamples()
 	return s
 }
 
@@ -157,6 +163,9 @@ func (s *Survey) readFields(typ ast.Expr, stem string) {
 			for _, key := range []string{upperSnake(name), strings.ToUpper(name)} {
 				s.keys[stem+key] = true
 			}
+			if requiredTag.MatchString(string(tag)) && validVariable.MatchString(name) && name != field.Name {
+				s.required[stem+name] = true
+			}
 			inner := f.Type
 			if star, ok := inner.(*ast.StarExpr); ok {
 				inner = star.X
@@ -174,6 +183,9 @@ func (s *Survey) readFields(typ ast.Expr, stem string) {
 }
 
 func (s *Survey) readCall(call *ast.CallExpr, routes *routeFile) {
+	if len(call.Args) == 1 && validVariable.MatchString(stringOf(call.Args[0])) && envCall.MatchString(types.ExprString(call.Fun)) {
+		s.read[stringOf(call.Args[0])] = true
+	}
 	selector, ok := call.Fun.(*ast.SelectorExpr)
 	at := slices.IndexFunc(call.Args, func(e ast.Expr) bool { text := stringOf(e); return text != "" && text != "GET" && text != "POST" })
 	if !ok || at < 0 {
@@ -198,6 +210,11 @@ func (s *Survey) addPrefix(prefix string, at int) {
 	if !slices.Contains(s.prefixes, prefix) {
 		s.prefixes = slices.Insert(s.prefixes, at, prefix)
 	}
+}
+
+// mayRead reports whether the source has the name of a variable, perhaps without its prefix.
+func (s *Survey) mayRead(name string) bool {
+	return s.keys[name] || slices.ContainsFunc(s.prefixes, func(prefix string) bool { return s.keys[strings.TrimPrefix(name, prefix)] })
 }
 
 var wordStart = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)

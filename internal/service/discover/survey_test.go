@@ -20,7 +20,7 @@ func project(t *testing.T, files map[string]string) (programs.Location, *Survey)
 	if err := os.CopyFS(dir, tree); err != nil {
 		t.Fatal(err)
 	}
-	p := programs.Location{Dir: dir, Module: "m", ModuleDir: dir}
+	p := programs.Location{Path: "m", Dir: dir, Module: "m", ModuleDir: dir}
 	return p, NewSurvey(p, []programs.Sources{{Path: "m", Module: "m", Dir: dir, Files: []string{"main.go"}}})
 }
 

@@ -137,8 +137,7 @@ func withPrinted(o *Observation, d service.Server, st style) (plans []observer.P
 
 // withVariable adds a variable to a plan, unless it is set or has no value.
 func withVariable(plan observer.Plan, v service.Variable) observer.Plan {
-	if v.Value != "" && !slices.ContainsFunc(plan.Variables, func(w service.Variable) bool { return w.Name == v.Name }) &&
-		!slices.ContainsFunc(plan.Env, func(setting string) bool { return strings.HasPrefix(setting, v.Name+"=") }) {
+	if v.Value != "" && !slices.ContainsFunc(plan.Variables, func(w service.Variable) bool { return w.Name == v.Name }) && !sets(plan.Env, v.Name) {
 		plan.Variables = append(slices.Clip(plan.Variables), v)
 	}
 	return plan
@@ -162,8 +161,14 @@ func (s *Search) minimize(o *Observation) *Observation {
 			remove(vars[half:])
 		}
 	}
-	remove(o.Plan.Variables)
 	plan := o.Plan
+	if plan.Example = (service.Example{}); o.Plan.Example.File != "" {
+		if next := s.observe(plan); next.behavior() == want {
+			o = next
+		}
+	}
+	remove(o.Plan.Variables)
+	plan = o.Plan
 	plan.Servers = slices.DeleteFunc(slices.Clone(plan.Servers), func(d service.Server) bool {
 		return !o.Reached(d) && !slices.Contains(s.given, d.Host) && !slices.ContainsFunc(plan.Variables, func(v service.Variable) bool { return v.Host == d.Host })
 	})

@@ -68,7 +68,7 @@ func readSchema(w *dst.World, s service.Server) string {
 // Prepare gives the service's host its variables, its files and the ways to its servers, whose hosts
 // must have been declared. It runs no program there.
 func Prepare(w *dst.World, h *dst.Host, d service.Description) {
-	h.Env(d.Env...)
+	h.Env(d.Example.Env...).Env(d.Env...)
 	for _, v := range d.Variables {
 		h.Env(v.Name + "=" + v.Value)
 	}
@@ -82,6 +82,11 @@ func Prepare(w *dst.World, h *dst.Host, d service.Description) {
 	}
 	for _, dir := range d.Dirs {
 		if err := h.Disk().MkdirAll(dir); err != nil {
+			w.Fatalf("%v", err)
+		}
+	}
+	for _, file := range d.Empty {
+		if err := h.Disk().WriteFile(file, nil); err != nil {
 			w.Fatalf("%v", err)
 		}
 	}

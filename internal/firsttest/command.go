@@ -1,0 +1,83 @@
+package firsttest
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/rerun"
+)
+
+// guesses returns the flags that stand for the example, the made-up values and the substitutes of
+// files that init has chosen.
+func (t *Test) guesses() (flags []string) {
+	plan := t.seen.Plan
+	var settings []string
+	if e := plan.Example; e.Compose {
+		settings = slices.Clone(e.Env)
+	} else if e.File != "" {
+		flags = append(flags, "-env-file", relative(t.cwd, e.File))
+	}
+	for _, v := range plan.Variables {
+		same := func(setting string) bool { return strings.HasPrefix(setting, v.Name+"=") }
+		if v.Host == "" || slices.ContainsFunc(plan.Example.Env, same) {
+			settings = append(slices.DeleteFunc(settings, same), v.Name+"="+v.Value)
+		}
+	}
+	for _, setting := range settings {
+		flags = append(flags, "-env", setting)
+	}
+	for _, c := range plan.Copies {
+		if !strings.HasSuffix(c.From, c.To) && !slices.Contains(t.options.Copies, c) {
+			flags = append(flags, "-copy", relative(t.cwd, c.From)+":"+c.To)
+		}
+	}
+	return flags
+}
+
+// command returns a command line of dst init.
+func (t *Test) command(flags, args []string) string {
+	words := slices.Concat([]string{"dst", "init"}, flags, []string{t.options.Package})
+	if len(args) > 0 {
+		words = slices.Concat(words, []string{"--"}, args)
+	}
+	return shellWords(words)
+}
+
+func shellWords(words []string) string {
+	var quoted []string
+	for _, word := range words {
+		quoted = append(quoted, rerun.Word(word))
+	}
+	return text.OneLine(strings.Join(quoted, " "))
+}
+
+// Pinned returns a line with the command that states what init has guessed, or "" if it has guessed
+// nothing. The user's flags come last, so that they win.
+func (t *Test) Pinned() string {
+	flags, args := t.guesses(), t.seen.Plan.Args
+	if flags == nil && len(args) == len(t.options.Args) {
+		return ""
+	}
+	return "to pin these choices: " + t.command(append(flags, t.options.Flags...), args) + "\n"
+}
+
+// nextCommand returns the command that is most likely to help a program that does not serve, and
+// a sentence that introduces it.
+func (t *Test) nextCommand() (what, command string) {
+	o := t.seen
+	flags, args := append(t.guesses(), t.options.Flags...), o.Plan.Args
+	own := filepath.Join(t.target.Module.Dir, ".env")
+	switch names := slices.Concat(t.survey.Complaints(o)...); {
+	case gocmd.Exists(own) && !gocmd.IsDir(own) && t.options.EnvFiles == nil:
+		return "To pass your own variables", t.command(append(slices.Clip(t.options.Flags), "-env-file", relative(t.cwd, own)), args)
+	case len(names) > 0:
+		return "To set the variable that it names, replace VALUE in", t.command(append(flags, "-env", names[0]+"=VALUE"), args)
+	case len(o.Missing) > 0:
+		return "To give it the last file that it missed, replace FILE in", t.command(append(flags, "-copy", "FILE:"+o.Missing[len(o.Missing)-1]), args)
+	}
+	return "To pass variables or arguments, replace the words in capitals in",
+		t.command(append(flags, "-env", "NAME=VALUE"), append(slices.Clip(args), "ARGUMENTS"))
+}

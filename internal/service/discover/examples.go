@@ -1,0 +1,170 @@
+package discover
+
+import (
+	"cmp"
+	"encoding/json"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/dotenv"
+	"github.com/dstkit/dst/internal/service"
+)
+
+// examples are the files in which a project shows how to start its service.
+type examples struct {
+	variables []service.Example
+	configs   []string   // configuration files, the most likely first
+	commands  [][]string // the arguments in Dockerfiles
+}
+
+var (
+	composeFile = regexp.MustCompile(`^(docker-)?compose.*\.ya?ml$`)
+	startLine   = regexp.MustCompile(`(?m)^(CMD|ENTRYPOINT) +(\[.*\])\s*$`)
+	configType  = regexp.MustCompile(`\.(ya?ml|toml|json|ini|conf|cfg|hcl|properties)(\.|$)`)
+	configPath  = regexp.MustCompile(`(^|[/._-])(conf|configs?|configuration|cfg|settings)([/._-]|$)`)
+	otherConfig = regexp.MustCompile(`prod|compose|nginx|prometheus|grafana`)
+
+	// variantWords tell one version of a configuration file from the others. The best come first.
+	variantWords = slices.Concat(dotenv.ExampleWords, []string{"dev", "development", "local", "docker", "test"})
+)
+
+// findExamples looks in the directories of a main package and of its module.
+func (s *Survey) findExamples() {
+	const maxFiles = 2 // of each kind; each may cost a whole search
+	root := s.service.ModuleDir
+	dirs := appendNew([]string{s.service.Dir}, root)
+	for _, name := range []string{"config", "configs", "deploy", "deployments", "docker"} {
+		dirs = append(dirs, filepath.Join(root, name))
+	}
+	var files, composed []service.Example
+	for _, file := range dotenv.Examples(dirs...) {
+		if env, _ := dotenv.Read(file); env != nil { // the valid lines are worth a try
+			files = append(files, service.Example{File: file, Env: env})
+		}
+	}
+	for _, dir := range dirs {
+		entries, _ := os.ReadDir(dir)                // these files are optional
+		for _, e := range slices.Backward(entries) { // compose.yml before compose.dev.yml
+			file := filepath.Join(dir, e.Name())
+			if !e.Type().IsRegular() {
+				continue
+			}
+			if strings.HasPrefix(e.Name(), "Dockerfile") {
+				s.readDockerfile(file)
+			} else if composeFile.MatchString(e.Name()) {
+				if env := s.readCompose(file); env != nil {
+					composed = append(composed, service.Example{File: file, Env: env, Compose: true})
+				}
+			}
+		}
+	}
+	s.examples.variables = slices.Concat(first(files, maxFiles), first(composed, maxFiles))
+	s.examples.configs = findConfigs(s.service.ModuleDir, s.service.Dir)
+}
+
+// readCompose returns the variables of a compose file that the service may read. The entries of an
+// environment section, in both of their forms, are in the syntax of package dotenv.
+func (s *Survey) readCompose(file string) []string {
+	data, _ := os.ReadFile(file) // it is optional
+	var entries []string
+	section := -1 // the indentation of "environment:", while in it
+	for line := range strings.Lines(string(data)) {
+		entry, indent := strings.TrimSpace(line), len(line)-len(strings.TrimLeft(line, " "))
+		item, isItem := strings.CutPrefix(entry, "- ")
+		switch {
+		case entry == "" || entry[0] == '#':
+		case strings.HasPrefix(entry, "environment:"):
+			section = indent
+		case section < 0, indent < section, indent == section && !isItem:
+			section = -1
+		case strings.IndexAny(item, `"'`) == 0:
+			entries = append(entries, strings.Trim(item, item[:1]))
+		default:
+			entries = append(entries, item)
+		}
+	}
+	env, _ := dotenv.Parse(file, strings.Join(entries, "\n")) // the valid lines are worth a try
+	env = slices.DeleteFunc(env, func(setting string) bool {
+		name, value, _ := strings.Cut(setting, "=")
+		return value == "" || !s.mayRead(name)
+	})
+	return append([]string(nil), env...)
+}
+
+// readDockerfile records the arguments with which the last stage of an image starts its program.
+func (s *Survey) readDockerfile(file string) {
+	data, _ := os.ReadFile(file) // it is optional
+	lists := map[string][]string{}
+	for _, m := range startLine.FindAllSubmatch(data, -1) {
+		var words []string
+		if json.Unmarshal(m[2], &words) == nil {
+			lists[string(m[1])] = words
+		}
+	}
+	if words := slices.Concat(lists["ENTRYPOINT"], lists["CMD"]); len(words) > 1 && !strings.HasSuffix(words[0], "sh") {
+		s.examples.commands = append(s.examples.commands, words[1:])
+	}
+}
+
+// findConfigs returns the configuration files near the root of a module, or of its main package.
+func findConfigs(root, pkg string) (files []string) {
+	const maxDepth = 3
+	for _, dir := range appendNew([]string{pkg}, root) {
+		_ = fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error { // it skips what it cannot read
+			switch lower := strings.ToLower(name); {
+			case err != nil || name == ".":
+			case e.IsDir():
+				if e.Name()[0] == '.' || slices.Contains([]string{"vendor", "node_modules", "testdata"}, e.Name()) || strings.Count(name, "/") == maxDepth-1 {
+					return fs.SkipDir
+				}
+			case e.Type().IsRegular() && configType.MatchString(lower) && !otherConfig.MatchString(lower):
+				if _, variant := plainName(lower); configPath.MatchString(lower) || variant < len(variantWords) {
+					files = appendNew(files, filepath.Join(dir, name))
+				}
+			}
+			return nil
+		})
+	}
+	slices.SortStableFunc(files, func(a, b string) int {
+		_, i := plainName(a)
+		_, j := plainName(b)
+		return cmp.Or(i-j, len(a)-len(b))
+	})
+	return files
+}
+
+// plainName returns the words of a file's name without its variantWords, so that config.yaml and
+// config.example.yml have the same. The rank is the index of the worst of them, or their number.
+func plainName(file string) (name string, rank int) {
+	rank = -1
+	words := strings.FieldsFunc(strings.ToLower(path.Base(file)), func(r rune) bool { return strings.ContainsRune("._-", r) })
+	words = slices.DeleteFunc(words, func(word string) bool {
+		i := slices.Index(variantWords, word)
+		rank = max(rank, i)
+		return i >= 0
+	})
+	if rank < 0 {
+		rank = len(variantWords)
+	}
+	return strings.Replace(strings.Join(words, "."), ".yml", ".yaml", 1), rank
+}
+
+// substitutes returns the project's configuration files that may stand for a missing one: those
+// with the same plain name, and then those of its type in a directory with the name of its own.
+func (s *Survey) substitutes(missing string) (files []string) {
+	want, _ := plainName(missing)
+	var neighbors []string
+	for _, file := range s.examples.configs {
+		if name, _ := plainName(file); name == want {
+			files = append(files, file)
+		} else if path.Ext(file) == path.Ext(missing) && path.Base(path.Dir(file)) == path.Base(path.Dir(missing)) {
+			neighbors = append(neighbors, file)
+		}
+	}
+	return append(files, neighbors...)
+}

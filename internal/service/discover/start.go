@@ -1,0 +1,251 @@
+package discover
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/dstkit/dst/internal/service"
+)
+
+// serveWords are the usual subcommands that start a service, the most likely first.
+var serveWords = strings.Fields("serve server start run runserver web http api rest daemon agent app")
+
+// chooseArguments finds arguments for a program that does not serve, unless the user has given some.
+// It may add to those that it has found before, as in "server start".
+func (s *Search) chooseArguments(o *Observation) *Observation {
+	if o.Serves() || s.ownArgs {
+		return nil
+	}
+	var further *Observation
+	for _, args := range s.Survey.arguments(o) {
+		plan := o.Plan
+		if plan.Args = slices.Concat(plan.Args, args); !s.isNew(o, plan) {
+			continue
+		}
+		next := s.observe(plan)
+		if next.Serves() || next.exceeds(o) {
+			return next
+		}
+		// Programs word their usage and their errors in many ways. One that knows an argument
+		// treats it otherwise than one that it cannot know.
+		if further == nil && next.reason() != o.reason() && next.reachedCount() >= o.reachedCount() {
+			const unknown = "nosuchword"
+			word := strings.TrimLeft(args[0], "-")
+			plan.Args = slices.Concat(o.Plan.Args, []string{strings.Replace(args[0], word, unknown, 1)}, args[1:])
+			if s.observe(plan).reason(word, unknown) != next.reason(word, unknown) {
+				further = next
+			}
+		}
+	}
+	return further
+}
+
+// arguments returns the lists that may follow the arguments of o.
+func (s *Survey) arguments(o *Observation) (lists [][]string) {
+	const maxWords = 4
+	given := o.Plan.Args
+	printed := strings.FieldsFunc(strings.Join(o.Output, " "), func(r rune) bool { return r < 'a' || r > 'z' })
+	var words, unprinted []string
+	for _, word := range serveWords {
+		switch {
+		case slices.Contains(given, word), slices.Contains(given, "--"+word):
+		case s.switches[word]:
+			words = append(words, "--"+word)
+		case slices.Contains(printed, word):
+			words = append(words, word)
+		case s.literals[word] && len(given) == 0:
+			unprinted = append(unprinted, word)
+		}
+	}
+	for _, word := range first(append(words, unprinted...), maxWords) {
+		lists = append(lists, []string{word})
+	}
+	if len(given) == 0 {
+		lists = append(lists, s.examples.commands...)
+	}
+	if slices.Contains(printed, "config") || slices.Contains(printed, "configuration") {
+		for _, flag := range []string{"config", "conf", "config-file", "config-path", "c"} {
+			if s.literals[flag] && !slices.Contains(given, "--"+flag) {
+				for _, file := range first(s.configPaths(), 2) {
+					lists = append(lists, []string{"--" + flag, file})
+				}
+				break
+			}
+		}
+	}
+	return lists
+}
+
+// configPaths returns the paths at which the service would find the project's configuration files.
+func (s *Survey) configPaths() (paths []string) {
+	for _, file := range s.examples.configs {
+		paths = append(paths, strings.TrimPrefix(file, s.service.ModuleDir))
+	}
+	return paths
+}
+
+// migrateFirst runs the program's own migrations for a service that fails without using a server, as
+// one with SQLite may.
+func (s *Search) migrateFirst(o *Observation) *Observation {
+	if o.Serves() && !o.ServerErrors || o.Plan.Migration.Package != "" || !s.Simulation.Link(s.Survey.service) ||
+		slices.ContainsFunc(o.Plan.Servers, func(d service.Server) bool { return d.Kind.SQL() && o.Reached(d) }) {
+		return nil
+	}
+	for _, args := range s.Survey.migrateCommands(o.Plan.Args) {
+		plan := o.Plan
+		if plan.Migration = (service.Program{Package: s.Survey.service.Path, Args: args}); s.isNew(o, plan) {
+			if next := s.observe(plan); next.Serves() && (!o.Serves() || !next.ServerErrors) {
+				return next
+			}
+		}
+	}
+	return nil
+}
+
+// madeUpKey is valid as hexadecimal, as base64 and as a key of AES.
+const madeUpKey = "0123456789abcdef0123456789abcdef"
+
+// madeUp has values to try for a variable. The first pattern that matches its name applies.
+var madeUp = []struct {
+	name   *regexp.Regexp
+	values []string
+}{
+	{ending("ENV|ENVIRONMENT|STAGE|PROFILE"), []string{"development", "dev", "local"}},
+	{ending("MODE"), []string{"debug", "development", "dev"}},
+	{ending("LEVEL"), []string{"info", "0"}},
+	{ending("FORMAT"), []string{"json"}},
+	{ending("TZ|TIMEZONE|ZONE"), []string{"UTC"}},
+	{ending("PORT"), []string{"PORT", ":PORT"}},
+	{ending("ADDR|ADDRESS|LISTEN|BIND"), []string{":PORT", "dst@example.com"}},
+	{ending("HOST|HOSTNAME|DOMAIN"), []string{"localhost"}},
+	{ending("URL|URI|ENDPOINT|ORIGINS?"), []string{"http://example.com"}},
+	{ending("EMAIL|FROM|SENDER"), []string{"dst@example.com"}},
+	{ending("DIR|DIRECTORY|PATH"), []string{"/tmp"}},
+	{ending(`TIMEOUT|TTL|INTERVAL|DURATION|EXPIR\w+|LIFETIME|AGE|TIME`), []string{"1h", "60"}},
+	{ending(`(MAX|MIN|NUM)_\w+|SIZE|LIMIT|COUNT|COST|CONNS|WORKERS|SECONDS|MINUTES|HOURS|DAYS|DB`), []string{"10"}},
+	{ending(`(ENABLE|DISABLE|USE)_\w+|ENABLED|DEBUG|SSL|TLS|SECURE`), []string{"false"}},
+	{ending(`\w+`), []string{madeUpKey, "10", madeUpKey + madeUpKey}},
+}
+
+var (
+	configVariable = ending("(CONFIG|CONF|CFG)(_PATH|_FILE)?")
+	placeholder    = regexp.MustCompile(`(?i)^(<.*>|\{\{.*\}\}|your[_ -].*|x{3,}|\.\.\.)$`)
+	mereWarning    = regexp.MustCompile(`(?i)default|warn`)
+)
+
+func ending(words string) *regexp.Regexp { return regexp.MustCompile(`(^|_)(` + words + `)$`) }
+
+// withMadeUp returns a plan in which some variables have the nth value that suits their names.
+func (s *Survey) withMadeUp(d service.Description, names []string, n int) service.Description {
+	d.Variables = slices.DeleteFunc(slices.Clone(d.Variables), func(v service.Variable) bool { return v.Host == "" && slices.Contains(names, v.Name) })
+	for _, name := range names {
+		var values []string
+		if configVariable.MatchString(name) {
+			values = s.configPaths()
+		}
+		for _, m := range madeUp {
+			if values == nil && m.name.MatchString(strings.ToUpper(name)) {
+				values = m.values
+			}
+		}
+		port := strconv.Itoa(8080 + len(d.Variables)) // each listener needs its own
+		d.Variables = append(d.Variables, service.Variable{Name: name, Value: strings.Replace(values[min(n, len(values)-1)], "PORT", port, 1)})
+	}
+	return d
+}
+
+// withExample returns a description with the variables of an example, and values for its placeholders.
+func (s *Survey) withExample(d service.Description, e service.Example) service.Description {
+	var names []string
+	for _, setting := range e.Env {
+		if name, value, _ := strings.Cut(setting, "="); placeholder.MatchString(value) && mayMakeUp(d, name) {
+			names = append(names, name)
+		}
+	}
+	d.Example = e
+	return s.withMadeUp(d, names, 0)
+}
+
+// mayMakeUp reports whether a variable is neither the user's nor one that leads to a server.
+func mayMakeUp(d service.Description, name string) bool {
+	return !isAddress(name) && !sets(d.Env, name) &&
+		!slices.ContainsFunc(d.Variables, func(v service.Variable) bool { return v.Name == name && v.Host != "" })
+}
+
+// sets reports whether a list of NAME=value has a name.
+func sets(env []string, name string) bool {
+	return slices.ContainsFunc(env, func(setting string) bool { return strings.HasPrefix(setting, name+"=") })
+}
+
+// Complaints returns the variables that the end of a program's output names. There is a list for
+// each line, the latest first.
+func (s *Survey) Complaints(o *Observation) (lists [][]string) {
+	for _, line := range slices.Backward(o.lastWords()) {
+		printed := printedNames([]string{line})
+		names := s.names([]string{line}, func(name string) bool {
+			return printed[name] && (s.mayRead(name) || strings.Contains(name, "_") && strings.Contains(line, name))
+		})
+		if names != nil && !mereWarning.MatchString(line) {
+			lists = append(lists, names)
+		}
+	}
+	return first(lists, 3)
+}
+
+// makeUp sets the variables that a program requires. It tries those that the output names, and
+// then all that the source reads, for errors such as `invalid duration ""`.
+func (s *Search) makeUp(o *Observation) *Observation {
+	if o.Serves() || o.Exit == nil {
+		return nil
+	}
+	for _, names := range s.Survey.Complaints(o) {
+		if next := s.tryValues(o, names, true); next != nil {
+			return next
+		}
+	}
+	for _, set := range []map[string]bool{s.Survey.required, s.Survey.read} {
+		unset := slices.DeleteFunc(slices.Sorted(maps.Keys(set)), func(name string) bool {
+			return sets(o.Plan.Example.Env, name) && !slices.Contains(o.Plan.Example.Env, name+"=") ||
+				slices.ContainsFunc(o.Plan.Variables, func(v service.Variable) bool { return v.Name == name })
+		})
+		if next := s.tryValues(o, unset, false); next != nil {
+			return next
+		}
+	}
+	return nil
+}
+
+// tryValues returns a run in which values for some variables take the program further, or nil. If
+// the program has named them, it is enough that it names them less often.
+func (s *Search) tryValues(o *Observation, names []string, named bool) (further *Observation) {
+	names = slices.DeleteFunc(names, func(name string) bool { return !mayMakeUp(o.Plan.Description, name) })
+	mentions := func(o *Observation) (n int) {
+		for _, name := range slices.Concat(s.Survey.Complaints(o)...) {
+			n += count(slices.Contains(names, name))
+		}
+		return n
+	}
+	for n := range 3 {
+		plan := o.Plan
+		if plan.Description = s.Survey.withMadeUp(plan.Description, names, n); len(names) == 0 || !s.isNew(o, plan) {
+			continue
+		}
+		next := s.observe(plan)
+		if copied := withCopies(next, s.Roots); !slices.Equal(copied.Copies, plan.Copies) { // a value may name a file
+			next = s.observe(copied)
+		}
+		if next.Serves() || next.exceeds(o) && mentions(next) == 0 {
+			return next
+		}
+		rejected := slices.ContainsFunc(last(plan.Variables, len(names)), func(v service.Variable) bool {
+			return slices.ContainsFunc(next.lastWords(), func(line string) bool { return strings.Contains(line, strconv.Quote(v.Value)) })
+		})
+		if named && !rejected && mentions(next) < mentions(o) && (further == nil || mentions(next) < mentions(further)) {
+			further = next
+		}
+	}
+	return further
+}
