@@ -11,3 +11,4 @@ import (
 func now() time.Time                 { return time.Now() } //dst:ignore wallclock it dates real files
 func lastRead(fs.FileInfo) time.Time { return time.Time{} }
 func inherit(*os.File)               {}
+func isPrivateDir(string) bool       { return false }

@@ -10,8 +10,8 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"time"
 
+	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -52,30 +52,5 @@ func (t Test) WritePackets(dir string, o *trial.Outcome) (string, error) {
 	return path, nil
 }
 
-// ReportDir returns the directory for this package's reports. The temporary directory may be
-// shared, so a subdirectory that other users created or can access is not used.
-var ReportDir = sync.OnceValues(func() (string, error) {
-	const retention = 14 * 24 * time.Hour
-	top := filepath.Join(os.TempDir(), fmt.Sprintf("dst-%d", os.Getuid()))
-	err := os.Mkdir(top, 0o700)
-	if errors.Is(err, fs.ErrExist) && !testbin.IsPrivateDir(top) {
-		top, err = os.MkdirTemp("", "dst-*")
-	}
-	if err != nil && !errors.Is(err, fs.ErrExist) {
-		return "", err
-	}
-	dir := filepath.Join(top, FileName(testbin.Package()))
-	removeReports(dir, time.Now().Add(-retention)) //dst:ignore wallclock outside of worlds
-	return dir, os.MkdirAll(dir, 0o700)
-})
-
-// removeReports removes old reports and pages, as far as it can.
-func removeReports(dir string, before time.Time) {
-	entries, _ := os.ReadDir(dir)
-	for _, e := range entries {
-		info, err := e.Info()
-		if ext := filepath.Ext(e.Name()); err == nil && info.Mode().IsRegular() && (ext == ".txt" || ext == ".html") && info.ModTime().Before(before) {
-			_ = os.Remove(filepath.Join(dir, e.Name()))
-		}
-	}
-}
+// ReportDir returns the directory for this package's reports.
+var ReportDir = sync.OnceValues(func() (string, error) { return cache.ReportDir(FileName(testbin.Package())) })

@@ -24,12 +24,6 @@ func IsTerminal(f *os.File) bool {
 	return err == 0
 }
 
-// IsPrivateDir reports whether path is a directory, not a link, that only this user can access.
-func IsPrivateDir(path string) bool {
-	var st syscall.Stat_t
-	return syscall.Lstat(path, &st) == nil && st.Mode&syscall.S_IFMT == syscall.S_IFDIR && st.Mode&0o077 == 0 && int(st.Uid) == os.Getuid()
-}
-
 // changeTime returns when a file last changed. Unlike its modification time, programs cannot set it.
 func changeTime(info os.FileInfo) time.Time {
 	return time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix())

@@ -14,6 +14,5 @@ func Start(args, env []string, files ...*os.File) (*os.Process, error) {
 	return nil, errors.ErrUnsupported
 }
 func IsTerminal(*os.File) bool { return false }
-func IsPrivateDir(string) bool { return false }
 
 func changeTime(info os.FileInfo) time.Time { return info.ModTime() }

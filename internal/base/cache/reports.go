@@ -1,0 +1,55 @@
+package cache
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+const (
+	reportRetention = 14 * 24 * time.Hour
+	ownReports      = "reports-" // the prefix of a directory of [NewReportDir]
+)
+
+// ReportDir returns a directory for reports, and removes its old ones. It is in the temporary
+// directory, where CI jobs collect it. That may be shared, so a subdirectory that other users created
+// or can access is not used.
+func ReportDir(name string) (string, error) {
+	top := filepath.Join(os.TempDir(), fmt.Sprintf("dst-%d", os.Getuid()))
+	err := os.Mkdir(top, 0o700)
+	if errors.Is(err, fs.ErrExist) && !isPrivateDir(top) {
+		top, err = os.MkdirTemp("", "dst-*")
+	}
+	if err != nil && !errors.Is(err, fs.ErrExist) {
+		return "", err
+	}
+	dir := filepath.Join(top, name)
+	removeReports(dir, now().Add(-reportRetention))
+	return dir, os.MkdirAll(dir, 0o700)
+}
+
+// NewReportDir creates a directory for the reports of one command, in that of [ReportDir].
+func NewReportDir(name string) (string, error) {
+	dir, err := ReportDir(name)
+	if err != nil {
+		return "", err
+	}
+	return os.MkdirTemp(dir, ownReports)
+}
+
+// removeReports removes old reports and pages, as far as it can.
+func removeReports(dir string, before time.Time) {
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		info, err := e.Info()
+		ext := filepath.Ext(e.Name())
+		if ours := e.Type().IsRegular() && (ext == ".txt" || ext == ".html") || e.IsDir() && strings.HasPrefix(e.Name(), ownReports); ours &&
+			err == nil && info.ModTime().Before(before) {
+			_ = os.RemoveAll(filepath.Join(dir, e.Name()))
+		}
+	}
+}
