@@ -208,6 +208,9 @@ func (d *DNS) respond(query []byte, host string, tcp bool) (answer []byte, delay
 		a.code(answerCodes[kind])
 	default:
 		a.resolve(d.records())
+		if unknown := d.n.own().Unknown; unknown != nil && a.flags&0xf == rcodeNXDomain {
+			unknown(host, q.name.fold().String())
+		}
 	}
 	if kind == DNSTruncated && !tcp {
 		a.limit = 0

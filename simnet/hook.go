@@ -33,6 +33,8 @@ type hooks struct {
 	// Resolve is set by the network. It returns the name server's response, or nil, and its delay.
 	Resolve func(query []byte, tcp bool) ([]byte, time.Duration)
 
+	Unknown func(host, name string) // called when the name server has no record of a name
+
 	Router hook.Router // for the kernel; nil if no port is published
 
 	Loopback bool // a connection within a host has a [Connection] too, and so has fault points

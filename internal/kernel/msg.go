@@ -232,9 +232,12 @@ func (p *Process) next(c *Call, f *file, flags int) (*simnet.Datagram, syscall.E
 func (p *Process) receive(c *Call, f *file, b []byte, flags int, from, fromLen unsafe.Pointer) (uintptr, syscall.Errno) {
 	switch f.kind {
 	case kindUnix:
-		return p.receiveUnix(c, f.unix, b, flags, from, fromLen)
+		n, errno := p.receiveUnix(c, f.unix, b, flags, from, fromLen)
+		f.sock.detour.show(b, n, errno)
+		return n, errno
 	case kindStream:
 		n, errno := p.receiveStream(c, f, b, nil, flags)
+		f.sock.detour.show(b, n, errno)
 		if errno == 0 && from != nil {
 			errno = putSockaddr(from, fromLen, nil) // a stream does not say who sent: the peer is known
 		}

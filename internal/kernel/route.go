@@ -17,6 +17,7 @@ type detour struct {
 	dialed, target netip.AddrPort // of a TCP connection
 	server         *Machine
 	screen         hook.Screen
+	received       func([]byte)
 }
 
 // route asks the router, if there is one. It returns a nil machine if the connection stays here.
@@ -31,7 +32,7 @@ func (p *Process) route(c *Call, f *file, to hook.Endpoint) (*Machine, hook.Endp
 	}
 	for _, m := range p.k.machines {
 		if m.Name() == r.Host {
-			f.sock.detour = &detour{server: m, screen: r.Screen}
+			f.sock.detour = &detour{server: m, screen: r.Screen, received: r.Received}
 			return m, r.To, 0
 		}
 	}
@@ -118,4 +119,14 @@ func (p *Process) screen(c *Call, f *file, b []byte) ([]byte, syscall.Errno) {
 		d.screen = nil
 	}
 	return data, 0
+}
+
+// show passes what a client has read into b, which is its memory, to the router.
+func (d *detour) show(b []byte, n uintptr, errno syscall.Errno) {
+	if d == nil || d.received == nil || errno != 0 || n == 0 {
+		return
+	}
+	data := make([]byte, min(int(n), len(b)))
+	sched.CopyIn(data, unsafe.Pointer(unsafe.SliceData(b)))
+	d.received(data)
 }

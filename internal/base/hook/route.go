@@ -17,6 +17,8 @@ type Route struct {
 	Host   string
 	To     Endpoint // of the same kind as the one that was dialed
 	Screen Screen   // or nil
+
+	Received func(data []byte) // is shown what the client reads; or nil
 }
 
 // A Screen is shown each write of a connection's client before it is sent, and may change its bytes.

@@ -52,7 +52,7 @@ func New(w *dst.World, test *dst.Host, request *wire.Request) *Stage {
 	defer sched.Leave()
 	s.body = sched.CurrentProcess()
 	world := sched.Current()
-	hook.Of(s.network).Router = s.route
+	hook.Of(s.network).Router, hook.Of(s.network).Unknown = s.route, s.unknown
 	hook.Of(world).WallOf = world.Machines()[s.network.Lookup(test.Name()).ID()-1]
 	return s
 }
@@ -107,16 +107,33 @@ func (s *Stage) Publish(at hook.Endpoint, r Route) {
 // route is the network's router.
 func (s *Stage) route(from string, to hook.Endpoint, retry func()) hook.Route {
 	r := s.routes[to]
-	// Any port may be that of a server which the user has named, but did not say where.
-	notable := customary.AtPort(to.Port) != "" || customary.AtSocket(to.Path) != "" || len(s.Request.With.Servers) > 0 && to.Port != 0
+	notable := to.Port != 0 || customary.AtSocket(to.Path) != ""
 	switch {
 	case from != s.Test.Name() || r == nil && !notable || s.listens(to.Port):
 	case r != nil:
 		return r(retry)
-	case !slices.Contains(s.notes.Unserved, to):
-		s.notes.Unserved = append(s.notes.Unserved, to)
+	default:
+		note(&s.notes.Unserved, to)
 	}
 	return hook.Route{}
+}
+
+// unknown notes a name that the name server lacks. Resolvers also try it with the search domain.
+func (s *Stage) unknown(host, name string) {
+	if host == s.Test.Name() && !strings.HasSuffix(name, ".arpa.") {
+		note(&s.notes.Unknown, strings.TrimSuffix(strings.TrimSuffix(name, "."), "."+simnet.Domain))
+	}
+}
+
+// Contact notes a contact with a server. It is called in kernel context.
+func (s *Stage) Contact(c wire.Contact) { note(&s.notes.Contacts, c) }
+
+// note adds a new element to a list, unless that is long already, as after a scan of ports.
+func note[T comparable](list *[]T, v T) {
+	const most = 64
+	if len(*list) < most && !slices.Contains(*list, v) {
+		*list = append(*list, v)
+	}
 }
 
 func (s *Stage) listens(port uint16) bool {

@@ -41,7 +41,27 @@ type Notes struct {
 	Substitutions []Substitution  `json:",omitempty"`
 	Unsupported   []string        `json:",omitempty"` // a sentence for each request that was refused
 	Unserved      []hook.Endpoint `json:",omitempty"` // of localhost: dialed while nothing listened
+	Unknown       []string        `json:",omitempty"` // host names that were looked up in vain
+	Contacts      []Contact       `json:",omitempty"`
 }
+
+// A Contact is something that happened between the tests and a server of -with.
+type Contact struct {
+	Server string // its host
+	Port   uint16 // that the tests dialed, or 0 for a socket file
+	Kind   ContactKind
+}
+
+// A ContactKind says what happened in a [Contact].
+type ContactKind int
+
+// The kinds of contacts.
+const (
+	Connected ContactKind = iota + 1
+	Addressed             // a client spoke the server's protocol
+	Undefined             // a statement named a table, type or function that does not exist
+	Duplicate             // a statement created a table or type that exists
+)
 
 // A Substitution is something that ran in place of what the tests asked for.
 type Substitution struct {
