@@ -185,6 +185,7 @@ func (q *inquiry) drawEvidence(sites []drawSite) report.Evidence {
 		if s.source != hook.MapOrder {
 			v.Topic = report.Random
 		}
+		v.Places = append(v.Places, s.line)
 		clauses = append(clauses, map[hook.DrawSource]string{
 			hook.MapOrder:  "a map was iterated in a particular order in ",
 			hook.Number:    "a particular random number was drawn in ",

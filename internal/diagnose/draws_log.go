@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -15,6 +16,7 @@ const maxDraws = 1 << 17
 type drawSite struct {
 	source hook.DrawSource
 	place  string
+	line   string // see [ownLine]
 }
 
 // A drawLog holds the draws of a run. What a goroutine draws depends on how often it has reached a
@@ -22,7 +24,7 @@ type drawSite struct {
 type drawLog struct {
 	sites  []drawSite // in the order of their first draws
 	drawn  map[drawSite][]hook.Draw
-	places map[[64]uintptr]string // by stack
+	places map[[64]uintptr]drawSite // by stack
 }
 
 // A redraw is the change that a replay makes to a log. The zero value changes nothing.
@@ -43,16 +45,20 @@ func (l *drawLog) observe(f func(drawSite, hook.Draw) hook.Draw) hook.DrawObserv
 		}
 		var stack [64]uintptr
 		n := runtime.Callers(2, stack[:])
-		if l.places[stack] == "" {
-			l.places[stack] = place(slices.Clone(stack[:n]))
+		site, ok := l.places[stack]
+		if !ok {
+			pcs := slices.Clone(stack[:n])
+			site = drawSite{place: place(pcs), line: ownLine(event.ProgramStack(pcs))}
+			l.places[stack] = site
 		}
-		return f(drawSite{d.Source, l.places[stack]}, d)
+		site.source = d.Source
+		return f(site, d)
 	}
 }
 
 // record empties the log, and returns the observer that fills it.
 func (l *drawLog) record() hook.DrawObserver {
-	*l = drawLog{drawn: map[drawSite][]hook.Draw{}, places: map[[64]uintptr]string{}}
+	*l = drawLog{drawn: map[drawSite][]hook.Draw{}, places: map[[64]uintptr]drawSite{}}
 	return l.observe(func(site drawSite, d hook.Draw) hook.Draw {
 		if l.drawn[site] == nil {
 			l.sites = append(l.sites, site)

@@ -53,6 +53,22 @@ func placeOf(stack []event.Frame) string {
 	return s
 }
 
+// ownLine returns the path and line of a stack's innermost frame in the user's module, or "".
+func ownLine(stack []event.Frame) string {
+	if i := slices.IndexFunc(stack, event.Frame.InMainModule); i >= 0 {
+		return fmt.Sprint(stack[i].File, ":", stack[i].Line)
+	}
+	return ""
+}
+
+// places returns the lines of the select that has chosen, or of the two operations that have raced.
+func (r race) places() []string {
+	if r.Case != 0 {
+		return []string{ownLine(r.contested.stack)}
+	}
+	return []string{ownLine(r.contested.stack), ownLine(r.rival.stack)}
+}
+
 // library names the innermost function above the runtime and the system call layer, for a goroutine
 // that has no frame in the program, such as one that dials for net/http.
 func library(pcs []uintptr) string {
@@ -86,7 +102,7 @@ func (o operation) chose(taken, ready sched.Case) string {
 
 // addRace adds the evidence that the failure needs a deviation.
 func (q *inquiry) addRace(r race) {
-	v, late := report.Evidence{Topic: report.Schedule, Proof: report.Required, Vague: r.lines() == 0, Select: r.Case != 0}, r.contested
+	v, late := report.Evidence{Topic: report.Schedule, Proof: report.Required, Vague: r.lines() == 0, Select: r.Case != 0, Places: r.places()}, r.contested
 	switch {
 	case r.Case != 0:
 		v.Clause = late.chose(r.Case, late.Case)
@@ -105,7 +121,7 @@ func (q *inquiry) addRace(r race) {
 
 // addDefaultRace adds the evidence that a deviation, along with some others, avoids the failure.
 func (q *inquiry) addDefaultRace(r race, others int) {
-	v, early := report.Evidence{Topic: report.Schedule, Proof: report.Required, Vague: r.lines() == 0, Select: r.Case != 0}, r.contested
+	v, early := report.Evidence{Topic: report.Schedule, Proof: report.Required, Vague: r.lines() == 0, Select: r.Case != 0, Places: r.places()}, r.contested
 	// The rival comes from the passing run, where its goroutine may have another number.
 	v.Clause = fmt.Sprintf("%s %s before another goroutine %s", early.who(), early.did("ran"), r.rival.did("reached"))
 	if r.Case != 0 {

@@ -56,6 +56,7 @@ type Evidence struct {
 	Details []string       `json:"details,omitempty"` // a line each
 	Vague   bool           `json:"-"`                 // it names a fault, but not the operation that the fault broke
 	Select  bool           `json:"-"`                 // it names the choice of a select
+	Places  []string       `json:"places,omitempty"`  // the lines of the module that it blames, as path:line; "" for other code
 	Repeats int            `json:"repeats,omitempty"` // how often it happened again
 	At      time.Duration  `json:"at"`
 	Events  []*event.Event `json:"-"` // that show it, most important first
