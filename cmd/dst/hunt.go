@@ -32,6 +32,7 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	-stalls=200ms   change the bound on stalls of goroutines; 0 disables them.
 	                By default it is 50ms, and some seeds try 250ms to find timing-sensitive tests
 	-env=NAME=VALUE set a variable for the tests, which inherit none; -env=NAME passes on its value
+	-env-file=FILE  set the variables of a dotenv file
 	-with=LIST      run postgres, mysql or redis at the tests' localhost, or start a main package first
 	-faults         look for mishandled errors instead: run each test again for each request and file
 	                operation of non-test code, which then fails, and report hangs, leaks, panics
@@ -40,6 +41,7 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	-seed=42        run only this seed, and print the test's output and the full diagnosis
 	-focus=NAME     with -seed: report only the failure of this test or subtest
 	-shuffle        with -seed: run a package's tests in one process, in that seed's order
+	-v              print every test of every finding, and every line of progress
 	-json           print the result as JSON
 	-sarif=FILE     write a SARIF log for code scanning
 	-junit=FILE     write a JUnit XML report
@@ -49,14 +51,15 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 As in dst test, -seed, -seeds, -from, -part, -time and -stalls can also be written as -dst.seeds=100
 or set as DST_SEEDS=100. After the packages, write -dst.from and -dst.part.
 
-Tests that use testcontainers-go or dockertest need no flag. In a value of -with, words after the
-list are options of its last server, or arguments of its last package:
+If tests lack a server or its tables, hunt provides them, and prints the flags that do the same;
+-with=none turns that off. Tests that use testcontainers-go or dockertest need no flag. In a value of
+-with, words after the list are options of its last server, or arguments of its last package:
 
 	dst hunt -with postgres,redis ./...
 	dst hunt -with 'postgres migrations=db/migrations' -with './cmd/api -listen :8080' ./e2e
 
-A server's options are port, user, password, database, schema (a file), migrations (a directory) and
-setup (a main package). Any other is a setting of the server itself.
+A server's options are port, host, user, password, database, schema (a file), migrations (a directory)
+and setup (a main package). Any other is a setting of the server itself.
 
 These flags work as in go test, also in GOFLAGS: -run, -skip, -short, -count, -cpu, -parallel,
 -failfast, -timeout (in virtual time), -C, -race, -tags and the other build flags. Flags that the
@@ -81,6 +84,10 @@ func (o *huntOptions) flags(except ...string) *flag.FlagSet {
 	flags.Func("env", "", func(v string) error {
 		o.Env = append(o.Env, v)
 		return checkVariable(v)
+	})
+	flags.Func("env-file", "", func(name string) error {
+		o.EnvFiles = append(o.EnvFiles, name)
+		return nil
 	})
 	flags.Var(&o.With, "with", "")
 	flags.StringVar(&o.Focus, "focus", "", "")
@@ -114,6 +121,11 @@ func (o *huntOptions) parse(args []string) error {
 	}
 	if line.BinaryFlags().Has("part", "from") && !slices.Contains(args, "-args") {
 		o.Notices = append(o.Notices, "after the packages, -part and -from go to the tests; for the hunt's own, write -dst.part and -dst.from")
+	}
+	for _, f := range line.Own() {
+		if !slices.Contains([]string{"with", "env", "env-file"}, f.Name) {
+			o.OwnFlags = append(o.OwnFlags, f.String())
+		}
 	}
 	if len(o.Patterns) == 0 {
 		o.Patterns = []string{"."}
@@ -153,7 +165,12 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		status, err := hunt.Replay(ctx, o.Settings, stdout)
 		return huntExit(status, err, stderr)
 	}
+	progress := gocmd.NewProgress(stderr)
+	if !o.Verbose() {
+		o.Progress = progress
+	}
 	r := hunt.Run(ctx, o.Settings)
+	progress.Close()
 	err := writeReports(r.CI(), o.junit, o.sarif)
 	if o.json {
 		err = errors.Join(err, gocmd.PrintJSON(stdout, r))

@@ -1,142 +1,122 @@
 package hunt
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/customary"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
 
-// advice is what the tests that never passed would need, as far as servers go.
-type advice struct {
-	given   []wire.Server
-	missing []customary.Address // servers to add
-	env     []string            // variables to add, as NAME=value
-	reasons []string
-}
-
-// adviseServers prints a command with -with if tests failed or were skipped for want of a server.
-func (r *Result) adviseServers() {
-	var unserved []hook.Endpoint
-	var unset []string
-	var example *pkg
-	for _, t := range r.tests {
-		// A test that asks for a container brings its own server, although its driver may read variables.
-		if !t.lacking() || len(t.notes.Substitutions)+len(t.notes.Unsupported) > 0 {
-			continue
-		}
-		if t.pkg != example {
-			unset = merge(unset, t.pkg.unsetAtInit())
-		}
-		unserved, unset, example = extend(unserved, t.notes.Unserved), merge(unset, t.unset), t.pkg
+// advise says what the hunt has guessed and what it has left out, and sets the one command that
+// pins the former and includes the latter.
+func (r *Result) advise() {
+	s := r.settings
+	pinned, next := r.reportGuesses(), r.reportFailedGuesses()
+	more := len(next) > 0
+	r.reportUnused()
+	if names := withheld(r.tests); len(names) > 0 {
+		r.notice("the tests read variables that are set here, but get them only with -env: %s", text.List(abridged(names)))
+		s.Env, more = slices.Concat(s.Env, names), true
 	}
-	if example == nil {
+	if len(r.tagged) > 0 {
+		r.reportTagged()
+		others := slices.DeleteFunc(slices.Clone(s.Flags), func(f gocmd.Flag) bool { return f.Name == "tags" })
+		s.Flags, more = append(others, gocmd.Flag{Name: "tags", Value: r.tagged[0].value, Build: true}), true
+	}
+	s, err := unite(slices.Concat(pinned, next)).apply(s)
+	switch {
+	case err != nil: // the ports of two guesses collide
+		return
+	case more:
+		r.purpose = "To run what was left out:"
+	case len(pinned) > 0:
+		r.purpose = "To run the same without guessing:"
+	default:
 		return
 	}
-	a := &advice{given: example.settings.With.Servers}
-	otherPorts := a.addDialed(unserved)
-	a.addRead(unset, example.sqlServer)
-	if len(a.reasons) > 0 {
-		r.warnings = append(r.warnings, "Tests that failed or were skipped "+strings.Join(a.reasons, ", and ")+
-			".\nTo run them with real servers in the simulation:\n    "+example.commandWith(a))
-	}
-	if len(otherPorts) > 0 {
-		r.warnings = append(r.warnings, fmt.Sprintf("Tests that failed or were skipped found nothing at localhost's %s.\nIf they expect a server there, say so: -with '%s port=%s'",
-			listOf("port", otherPorts), a.given[0].Host, otherPorts[0]))
-	}
+	r.Next = printable(s.whole())
 }
 
-// lacking reports whether the test, or one of its subtests, has passed under no seed.
-func (t *Test) lacking() bool {
-	for _, n := range t.cases {
-		if n.passed == 0 {
-			return true
+func (r *Result) lastAdvice() string { return r.purpose + "\n    " + r.Next }
+
+// reportGuesses says what the hunt has provided, and returns the guesses.
+func (r *Result) reportGuesses() (guesses []guess) {
+	for _, t := range r.tests {
+		if t.guess != nil && t.covered == nil {
+			guesses = append(guesses, t.guess)
 		}
 	}
-	return t.ran > 0 && t.passed == 0
+	if len(guesses) > 0 {
+		r.warnings = append(r.warnings, printable(fmt.Sprintf("For %s that could not run otherwise, the hunt %s.",
+			text.Count(len(guesses), "test"), guess(nil).plus(slices.Concat(guesses...)...).describe(r.settings.With))))
+	}
+	return guesses
 }
 
-// addDialed adds the servers that have the endpoints, and returns the ports that none has.
-func (a *advice) addDialed(endpoints []hook.Endpoint) (otherPorts []string) {
-	var places []string
-	for _, e := range endpoints {
-		switch kind := cmp.Or(customary.AtPort(e.Port), customary.AtSocket(e.Path)); {
-		case kind == "":
-			otherPorts = append(otherPorts, fmt.Sprint(e.Port))
-		case !a.has(kind):
-			a.address(kind)
-			places = append(places, cmp.Or(e.Path, fmt.Sprint("localhost:", e.Port)))
-		}
-	}
-	if len(places) > 0 {
-		a.reasons = append(a.reasons, "found nothing at "+text.List(places))
-	}
-	return otherPorts
-}
-
-// addRead adds what the variables ask for. A name such as DATABASE_URL stands for the server sql.
-func (a *advice) addRead(names []string, sql func() customary.Server) {
-	var read []string
-	for _, name := range names {
-		kind, part := customary.Variable(name)
-		// The other parts mostly have defaults, and drivers read some of them whatever the test needs.
-		if part != customary.URL && part != customary.DSN && part != customary.HostPort && part != customary.Host {
+// reportFailedGuesses names the guesses that could not be tried or were retracted, for tests that still
+// lack something. It returns those that the user may want.
+func (r *Result) reportFailedGuesses() (wanted []guess) {
+	var retracted []guess
+	var reasons []string
+	for _, t := range r.tests {
+		if t.search == nil || !t.lacking() || r.interrupted {
 			continue
 		}
-		if kind == "" {
-			kind = sql()
+		if t.search.retracted != nil {
+			retracted = append(retracted, t.search.retracted)
 		}
-		address := a.address(kind)
-		if read = append(read, name); !slices.ContainsFunc(customary.Variables([]customary.Address{address}), func(v string) bool { return strings.HasPrefix(v, name+"=") }) {
-			a.env = append(a.env, name+"="+address.Value(part))
-		}
-	}
-	if len(read) > 0 {
-		a.reasons = append(a.reasons, "lacked the "+listOf("variable", read))
-	}
-}
-
-func (a *advice) has(kind customary.Server) bool {
-	return slices.ContainsFunc(a.given, func(s wire.Server) bool { return s.Kind == kind })
-}
-
-// address returns that of a server, which it adds if the user has not given it.
-func (a *advice) address(kind customary.Server) customary.Address {
-	if i := slices.IndexFunc(a.given, func(s wire.Server) bool { return s.Kind == kind }); i >= 0 {
-		return a.given[i].Published()
-	}
-	var s wire.Server
-	s.Kind = kind
-	complete(&s)
-	a.missing = extend(a.missing, []customary.Address{s.Published()})
-	return s.Published()
-}
-
-func listOf(noun string, items []string) string {
-	if len(items) > 1 {
-		noun += "s"
-	}
-	return noun + " " + text.List(items)
-}
-
-// sqlServer returns the SQL server that the user has given, or else the one whose driver the
-// package's module requires. The default is PostgreSQL.
-func (p *pkg) sqlServer() customary.Server {
-	for _, s := range p.settings.With.Servers {
-		if s.Kind.SQL() {
-			return s.Kind
+		for _, o := range t.search.obstacles {
+			doubtful := slices.ContainsFunc(o.guess, func(a addition) bool { return a.doubtful && !slices.Contains(t.guess, a) })
+			if o.uninstalled() && !doubtful {
+				wanted = append(wanted, o.guess)
+			} else if o.uninstalled() && len(t.notes.Unserved)+len(t.notes.Unknown) == 0 || t.guess.hasSchema() {
+				continue
+			}
+			reasons = extend(reasons, []string{text.Shorten(text.FirstLine(o.err.Error()), longestReason)})
 		}
 	}
-	drives := func(s customary.Server) bool {
-		return requires(p.Module.Dir, func(module string) bool { return customary.Driven(module) == s })
+	for _, reason := range reasons[:min(len(reasons), 3)] {
+		r.notice("some tests may need what the hunt could not provide: %s", reason)
 	}
-	if !drives(customary.Postgres) && drives(customary.MySQL) {
-		return customary.MySQL
+	if len(retracted) > 0 {
+		r.noticeTests("tests count as skipped, since they ran only to fail once the hunt "+unite(retracted).describe(r.settings.With),
+			func(t *Test) bool { return t.search != nil && t.search.retracted != nil })
 	}
-	return customary.Postgres
+	return append(wanted, retracted...)
+}
+
+const longestReason = 400 // bytes
+
+// reportUnused names the servers of -with to which no test has connected.
+func (r *Result) reportUnused() {
+	if r.interrupted || !slices.ContainsFunc(r.tests, func(t *Test) bool { return t.ran > 0 }) {
+		return
+	}
+	var unused []string
+	for _, s := range r.settings.With.Servers {
+		if !slices.ContainsFunc(r.tests, func(t *Test) bool {
+			return slices.ContainsFunc(t.notes.Contacts, func(c wire.Contact) bool { return c.Server == s.Host })
+		}) {
+			unused = append(unused, s.Host)
+		}
+	}
+	if len(unused) > 0 {
+		r.notice("no test connected to %s, which -with names", text.List(unused))
+	}
+}
+
+// reportTagged names the test files that need more build tags.
+func (r *Result) reportTagged() {
+	var parts []string
+	for _, g := range r.tagged {
+		files := g.files[0] + " needs"
+		if n := len(g.files) - 1; n > 0 {
+			files = fmt.Sprintf("%s and %s need", g.files[0], text.Count(n, "more file"))
+		}
+		parts = append(parts, files+" -tags "+g.tags)
+	}
+	r.notice("tests were not built: %s", strings.Join(abridged(parts), "; "))
 }

@@ -61,7 +61,11 @@ type pkg struct {
 	trees                     []string   // directories that its tests can read
 	temp                      string     // the builder's directory
 	builder                   *builder
-	current                   atomic.Pointer[linkage]
+	current                   *atomic.Pointer[linkage] // shared with its variants
+
+	project  func() *project // nil if the hunt makes no guesses
+	variants []*pkg          // copies whose settings have a guess
+	prepare  func() error    // nil unless it is a variant
 }
 
 // A listError is why go list cannot load or compile a package.
@@ -98,7 +102,7 @@ func (b *builder) open(ctx context.Context, s Settings) (list []*pkg, err error)
 	if err != nil {
 		return nil, err
 	}
-	if err := b.settings.With.resolve(b.work, inherited(s.Env...)); err != nil {
+	if err := b.settings.resolve(b.work); err != nil {
 		return nil, err
 	}
 	toolkit, err := b.toolkit()
@@ -112,7 +116,7 @@ func (b *builder) open(ctx context.Context, s Settings) (list []*pkg, err error)
 		err = b.module(toolkit)
 	}
 	if err == nil {
-		err = b.compileNamed()
+		b.named, err = b.compileNamed(b.settings.With, nil)
 	}
 	if err != nil {
 		return nil, err
@@ -144,7 +148,7 @@ func (b *builder) list(args ...string) (list []*pkg, err error) {
 	const fields = "-json=ImportPath,Name,Dir,TestGoFiles,XTestGoFiles,TestImports,XTestImports,Module,Error,DepsErrors"
 	list, err = gocmd.Decode[*pkg](b.simulated("list", append([]string{"-e", fields}, args...)...))
 	for _, p := range list {
-		if p.settings, p.builder = b.settings, b; p.Error == nil && len(p.DepsErrors) > 0 {
+		if p.settings, p.builder, p.current = b.settings, b, new(atomic.Pointer[linkage]); p.Error == nil && len(p.DepsErrors) > 0 {
 			p.Error = p.DepsErrors[0]
 		}
 	}
@@ -188,6 +192,9 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 		p.arg, p.temp = p.ImportPath+b.version, b.dir
 		if p.root = sarif.Root(b.work); b.work == "" {
 			p.root = sarif.Repository(p.Module.Dir)
+		}
+		if !b.settings.With.none {
+			p.project = sync.OnceValue(p.newProject)
 		}
 		p.trees = outermost(append([]string{p.Module.Dir, string(p.root)}, b.trees...))
 		list = append(list, p)

@@ -22,18 +22,21 @@ func (p *pkg) rerun(req wire.Request, seed uint64) string {
 	if req.Focus != "" {
 		args = append(args, "-focus", req.Focus)
 	}
-	return p.command(nil, p.settings.Command, req, append(args, "-seed", fmt.Sprint(seed), p.arg))
+	return p.settings.command(nil, p.settings.Command, req, append(args, "-seed", fmt.Sprint(seed), p.arg))
 }
 
 // rerunFault returns the command that replays a request with a fault.
 func (p *pkg) rerunFault(req wire.Request, f wire.Fault) string {
-	return p.command(nil, p.settings.Command, req, append(p.settings.surroundings(), "-run", req.Pattern, "-fault", f.String(), p.arg))
+	return p.settings.command(nil, p.settings.Command, req, append(p.settings.surroundings(), "-run", req.Pattern, "-fault", f.String(), p.arg))
 }
 
-// surroundings returns the flags -with and -env.
+// surroundings returns the flags -with, -env-file and -env.
 func (s *Settings) surroundings() (args []string) {
 	for _, v := range s.With.values {
 		args = append(args, "-with", v)
+	}
+	for _, v := range s.EnvFiles {
+		args = append(args, "-env-file", v)
 	}
 	for _, v := range s.Env {
 		args = append(args, "-env", v)
@@ -41,42 +44,33 @@ func (s *Settings) surroundings() (args []string) {
 	return args
 }
 
-// commandWith returns the command of the whole hunt, with the flags that a advises.
-func (p *pkg) commandWith(a *advice) string {
-	var args, names []string
-	for _, address := range a.missing {
-		names = append(names, string(address.Kind))
-	}
-	if len(names) > 0 {
-		args = []string{"-with", strings.Join(names, ",")}
-	}
-	if args = append(p.settings.surroundings(), args...); p.settings.Faults {
-		args = slices.Insert(args, 0, "-faults")
-	}
-	for _, v := range a.env {
-		args = append(args, "-env", v)
-	}
-	if pattern := p.settings.Flags.Value("run"); pattern != "" {
+// key is equal for settings with the same surroundings.
+func (s *Settings) key() string { return strings.Join(s.surroundings(), "\x00") }
+
+// whole returns the command of a whole hunt.
+func (s *Settings) whole() string {
+	args := slices.Concat(s.OwnFlags, s.surroundings())
+	if pattern := s.Flags.Value("run"); pattern != "" {
 		args = append(args, "-run", pattern)
 	}
-	return p.command(nil, p.settings.Command, wire.Request{Skip: p.settings.Flags.Value("skip")}, append(args, p.settings.Patterns...))
+	return s.command(nil, s.Command, wire.Request{Skip: s.Flags.Value("skip")}, append(args, s.Patterns...))
 }
 
 // plainShuffle returns the go test command that runs the package's tests in a seed's order.
 func (p *pkg) plainShuffle(req wire.Request, seed uint64) string {
-	return p.command(p.settings.Env, "go test", req, []string{fmt.Sprint("-shuffle=", seed), p.arg})
+	return p.settings.command(p.settings.Env, "go test", req, []string{fmt.Sprint("-shuffle=", seed), p.arg})
 }
 
 // command returns a shell command with the user's flags and arguments; own ends with the packages.
 // It includes what the environment contributes to the build, so that it works in another shell.
-func (p *pkg) command(env []string, program string, req wire.Request, own []string) string {
+func (s *Settings) command(env []string, program string, req wire.Request, own []string) string {
 	var words, args []string
-	for _, v := range slices.Concat(inherited("CGO_ENABLED", "GOEXPERIMENT", "GOWORK", "DST_LIMITS"), []string{"DST_SCHEDULE=" + p.settings.Schedule}, env) {
+	for _, v := range slices.Concat(inherited("CGO_ENABLED", "GOEXPERIMENT", "GOWORK", "DST_LIMITS"), []string{"DST_SCHEDULE=" + s.Schedule}, env) {
 		if name, value, _ := strings.Cut(v, "="); value != "" {
 			words = append(words, rerun.Word(name)+"="+rerun.Word(value))
 		}
 	}
-	flags := p.settings.Flags
+	flags := s.Flags
 	if dir := flags.Value("C"); dir != "" { // the go command needs it first
 		args = append(args, "-C", dir)
 	}
@@ -84,8 +78,8 @@ func (p *pkg) command(env []string, program string, req wire.Request, own []stri
 	if req.Skip != "" {
 		args = append(args, "-skip", req.Skip)
 	}
-	if args = append(args, own...); len(p.settings.Args) > 0 {
-		args = append(append(args, "-args"), p.settings.Args...)
+	if args = append(args, own...); len(s.Args) > 0 {
+		args = append(append(args, "-args"), s.Args...)
 	}
 	words = append(words, program)
 	for _, arg := range args {

@@ -3,6 +3,7 @@ package hunt
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"time"
 
@@ -105,7 +106,15 @@ func (c *tally) assume() {
 
 // runAgain runs one seed, and spends about so long on the diagnosis of its failure.
 func (t *Test) runAgain(ctx context.Context, req wire.Request, number uint64, diagnosis time.Duration) (*seed, error) {
-	b := t.pkg.runBatch(ctx, req, number, number, allow(longest+2*diagnosis+margin*t.perSeed), fmt.Sprint("DST_SHRINK=", diagnosis))
+	env := []string{fmt.Sprint("DST_SHRINK=", diagnosis)}
+	if diagnosis > 0 { // the pages for two subtests would have the same name
+		dir, err := os.MkdirTemp(t.pkg.temp, "page-")
+		if err != nil {
+			return nil, err
+		}
+		env, req.Rerun = append(env, "TMPDIR="+dir), t.pkg.rerun(req, number)
+	}
+	b := t.pkg.runBatch(ctx, req, number, number, allow(longest+2*diagnosis+margin*t.perSeed), env...)
 	if b.err != nil {
 		return nil, b.err
 	}

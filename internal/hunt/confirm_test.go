@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"testing"
 )
 
@@ -17,6 +18,7 @@ func TestInterruptEndsSlowConfirmation(t *testing.T) {
 	if err := os.WriteFile(binary, []byte("#!/bin/sh\nexec sleep 3600\n"), 0o777); err != nil {
 		t.Fatal(err)
 	}
+	test.pkg.current = new(atomic.Pointer[linkage])
 	test.pkg.current.Store(&linkage{binary: binary})
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()

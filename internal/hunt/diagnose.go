@@ -81,10 +81,10 @@ func (c *tally) diagnoseCrossings(ctx context.Context) {
 		if !s.Crossing || likeliest != nil && !needsRareMoment(likeliest) {
 			break
 		}
-		d := c.diagnosisOf(ctx, s, longestDiagnosis)
+		d, page := c.diagnosisOf(ctx, s, longestDiagnosis)
 		if d != nil && (likeliest == nil || !needsRareMoment(d) || d.Chance > likeliest.Chance) {
 			likeliest = d
-			c.adopt(s, d)
+			c.adopt(s, d, page)
 		}
 	}
 	if others := slices.DeleteFunc(slices.Clone(c.samples), func(s sample) bool { return s.Crossing }); needsRareMoment(likeliest) && len(others) > 0 {
@@ -94,24 +94,24 @@ func (c *tally) diagnoseCrossings(ctx context.Context) {
 
 // diagnose diagnoses a sample, and shows it if it is the first or needs a shorter stall.
 func (c *tally) diagnose(ctx context.Context, s sample, budget time.Duration) {
-	if d := c.diagnosisOf(ctx, s, budget); d != nil && (c.Diagnosis == nil || d.Stall < *c.Stall) && !needsRareMoment(d) {
-		c.adopt(s, d)
+	if d, page := c.diagnosisOf(ctx, s, budget); d != nil && (c.Diagnosis == nil || d.Stall < *c.Stall) && !needsRareMoment(d) {
+		c.adopt(s, d, page)
 	}
 }
 
-func (c *tally) adopt(s sample, d *report.Diagnosis) {
+func (c *tally) adopt(s sample, d *report.Diagnosis, page string) {
 	c.show(s)
-	c.Diagnosis, c.Stall = d, &d.Stall
+	c.Diagnosis, c.Stall, c.Page = d, &d.Stall, page
 }
 
-// diagnosisOf returns the diagnosis of a sample, or nil. An error only adds a note.
-func (c *tally) diagnosisOf(ctx context.Context, s sample, budget time.Duration) *report.Diagnosis {
+// diagnosisOf returns the diagnosis of a sample and its page, or nil. An error only adds a note.
+func (c *tally) diagnosisOf(ctx context.Context, s sample, budget time.Duration) (d *report.Diagnosis, page string) {
 	again, err := c.test.runAgain(ctx, c.request(s), s.number, budget)
 	if err == nil {
-		return again.diagnosis
+		return again.diagnosis, again.page
 	}
 	if ctx.Err() == nil && !timedOut(err) {
 		c.Notes = merge(c.Notes, []string{"A diagnosis failed: " + printable(text.FirstLine(err.Error()))})
 	}
-	return nil
+	return nil, ""
 }

@@ -1,10 +1,77 @@
 package hunt
 
 import (
+	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/dotenv"
+	"github.com/dstkit/dst/internal/gocmd"
 )
+
+// maxFileEnv bounds the bytes of the variables from files. The request of a test binary holds them,
+// and is itself one variable, which Linux limits to 128 KiB.
+const maxFileEnv = 48 << 10
+
+// resolve reads the files of variables, and completes the servers. Dir is that of a downloaded
+// module, or "".
+func (s *Settings) resolve(dir string) error {
+	s.fileEnv = nil
+	for _, name := range s.EnvFiles {
+		if inModule := filepath.Join(dir, name); !gocmd.Exists(name) && gocmd.Exists(inModule) {
+			name = inModule
+		}
+		env, err := dotenv.Read(name)
+		if err != nil {
+			return fmt.Errorf("-env-file: %w", err)
+		}
+		s.fileEnv = override(s.fileEnv, env)
+	}
+	if size := len(strings.Join(s.fileEnv, "")); size > maxFileEnv {
+		return fmt.Errorf("-env-file: expected at most %d bytes of variables, found %d; let the tests read large values from files", maxFileEnv, size)
+	}
+	return s.With.resolve(dir, s.variables())
+}
+
+// variables returns the tests' variables from the flags -env-file and -env, as NAME=value.
+func (s *Settings) variables() []string { return override(s.fileEnv, inherited(s.Env...)) }
+
+// allVariables is like variables, but includes those that describe the servers.
+func (s *Settings) allVariables() []string {
+	var addresses []customary.Address
+	for _, server := range s.With.Servers {
+		addresses = append(addresses, server.Published())
+	}
+	return override(customary.Variables(addresses), s.variables())
+}
+
+// realVariables returns those of the variables that the real process of a test binary needs, in which
+// the runtime and the descriptors of protocol buffers are initialized. A file may set ones such as
+// HOME and LD_PRELOAD, which must stay on the simulated host.
+func (s *Settings) realVariables() []string {
+	forGo := slices.DeleteFunc(slices.Clone(s.fileEnv), func(v string) bool {
+		return !slices.Contains([]string{"GODEBUG", "GOLANG_PROTOBUF_REGISTRATION_CONFLICT"}, nameOf(v))
+	})
+	return override(forGo, inherited(s.Env...))
+}
+
+func nameOf(variable string) string {
+	name, _, _ := strings.Cut(variable, "=")
+	return name
+}
+
+// defines reports whether a list of variables has a name.
+func defines(env []string, name string) bool {
+	return slices.ContainsFunc(env, func(v string) bool { return nameOf(v) == name })
+}
+
+// override returns the variables of both lists. Those of the second one win.
+func override(env, others []string) []string {
+	return append(slices.DeleteFunc(slices.Clone(env), func(v string) bool { return defines(others, nameOf(v)) }), others...)
+}
 
 // inherited returns the variables as NAME=value. A bare name has the value that it has in this
 // process, and is left out if it has none.
@@ -26,15 +93,10 @@ func describesMachine(name string) bool {
 		slices.Contains([]string{"TMPDIR", "GOTMPDIR", "GOROOT", "GOPATH", "TERM", "COLORTERM", "SHELL"}, name)
 }
 
-// warnOfVariables warns of variables that the tests would have seen under go test.
-func (r *Result) warnOfVariables() {
-	var names []string
-	for _, t := range r.tests {
+// withheld returns the names of the variables that the tests would have seen under go test.
+func withheld(tests []*Test) (names []string) {
+	for _, t := range tests {
 		names = merge(names, t.unset)
 	}
-	names = slices.DeleteFunc(names, func(name string) bool { return os.Getenv(name) == "" || describesMachine(name) })
-	if len(names) > 0 {
-		r.warnings = append(r.warnings, "The tests read environment variables that are set here but not on the simulated host. To pass them, add:\n    -env "+
-			strings.Join(names, " -env "))
-	}
+	return slices.DeleteFunc(names, func(name string) bool { return os.Getenv(name) == "" || describesMachine(name) })
 }

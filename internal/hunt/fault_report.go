@@ -208,7 +208,7 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 	v.judge(ctx, s, p, fault, runs, func(x sighting) confirmation { return x.confirm(ctx) })
 	findings := faultFindings(ctx, v.sightings)
 	for _, f := range findings {
-		fmt.Fprintf(w, "\n%s\n    %s\n", f.Cause, strings.ReplaceAll(f.Tests[0].FaultSummary(maxFrames), "\n", "\n    "))
+		fmt.Fprintf(w, "\n%s\n    %s\n", f.Cause, strings.ReplaceAll(f.Tests[0].FullSummary(maxFrames), "\n", "\n    "))
 	}
 	for _, d := range v.doubts {
 		if d.incomplete {

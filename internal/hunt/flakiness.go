@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/report/ci"
 )
 
 // rareChance is the share of real runs below which a failure by the clock is only a warning. Two
@@ -59,9 +58,4 @@ func (shared sharedKinds) of(c *tally) report.Flakiness {
 		return cmp.Or(c.flakiness(), report.ByUnknown)
 	}
 	return cmp.Or(c.flakiness(), shared[key(&c.Occurrence)], report.ByUnknown)
-}
-
-// flakyBy returns the flaky findings of one kind.
-func (r *Report) flakyBy(kind report.Flakiness) []*ci.Finding {
-	return slices.DeleteFunc(slices.Clone(r.Flaky), func(f *ci.Finding) bool { return f.Kind != kind })
 }

@@ -24,6 +24,7 @@ type Settings struct {
 	Flags    gocmd.Flags   // of go test; checked
 	Args     []string      // for the test binaries
 	Env      []string      // for the tests: NAME=value, or NAME for the value in this process
+	EnvFiles []string      // of further variables, which Env overrides
 	With     With          // what runs beside the tests
 	Seeds    dialect.Seeds // of each test, as far as Time allows; with a Shard, its share
 	Shard    dialect.Shard // with Faults, it divides the fault points
@@ -39,8 +40,11 @@ type Settings struct {
 	Faults   bool          // run each test under one seed, and then with one fault at a time
 	Fault    wire.Fault    // Replay injects this fault, unless it is zero
 	Command  string        // how the user called for the hunt, without flags
+	OwnFlags []string      // of that call, other than those of go test and those for With, Env and EnvFiles
 	Notices  []string      // about these settings, which the caller has printed
-	Progress io.Writer
+	Progress io.Writer     // each line replaces the one before
+
+	fileEnv []string // the variables of EnvFiles
 }
 
 // The numbers of seeds that a test needs to be complete.
@@ -51,6 +55,9 @@ const (
 
 // flexible reports whether the user has left the number of seeds to the hunt.
 func (s Settings) flexible() bool { return s.Budget || s.Default }
+
+// Verbose reports whether the user wants the whole report and every line of progress.
+func (s Settings) Verbose() bool { return s.Flags.Value("v") == "true" }
 
 // idle reports whether the other shards have all the seeds.
 func (s Settings) idle() bool { return s.Shard.Divided() && len(s.Seeds) == 0 }
@@ -73,6 +80,7 @@ type record struct {
 	groups      []*group
 	faults      *faultRecord  // or nil
 	omissions   []ci.Omission // of the builds and of the hunt itself
+	tagged      []taggedFiles
 	interrupted bool
 	took        time.Duration // without builds and diagnoses
 }
@@ -86,6 +94,7 @@ func Run(ctx context.Context, s Settings) *Result {
 	if err == nil && !s.idle() {
 		fmt.Fprintln(s.Progress, "loading packages")
 		rec.packages, err = b.open(ctx, s)
+		rec.tagged = b.findTagged()
 	}
 	if err == nil && !s.idle() {
 		err = rec.collect(ctx, b)
@@ -98,9 +107,14 @@ func Run(ctx context.Context, s Settings) *Result {
 	}
 	rec.fail(err)
 	r := judge(rec, known)
-	r.warnOfVariables()
-	r.adviseServers()
-	r.Notices = slices.Concat(s.Notices, r.warnings)
+	r.advise()
+	if err := r.writePages(); err != nil {
+		r.Page = ""
+		r.notice("cannot write the hunt's pages: %v", err)
+	}
+	if r.Notices = slices.Concat(s.Notices, r.warnings); r.Next != "" {
+		r.Notices = append(r.Notices, r.lastAdvice())
+	}
 	return r
 }
 

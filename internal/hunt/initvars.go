@@ -8,20 +8,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/dstkit/dst/internal/base/customary"
 )
 
 var quotedVariable = regexp.MustCompile("^[\"`][A-Z][A-Z0-9_]*[\"`]$")
 
-// unsetAtInit returns the names of unset variables that the initializers of the package's test files
-// pass to a function. A run observes only the variables that are read after initialization.
-func (p *pkg) unsetAtInit() (names []string) {
-	var addresses []customary.Address
-	for _, s := range p.settings.With.Servers {
-		addresses = append(addresses, s.Address)
-	}
-	set := slices.Concat(customary.Variables(addresses), inherited(p.settings.Env...))
+// readAtInit returns the names of variables that the initializers of the package's test files pass to
+// a function. A run observes only the variables that are read after initialization.
+func (p *pkg) readAtInit() (names []string) {
 	visit := func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
@@ -40,7 +33,5 @@ func (p *pkg) unsetAtInit() (names []string) {
 			ast.Inspect(file, visit)
 		}
 	}
-	return slices.DeleteFunc(names, func(name string) bool {
-		return slices.ContainsFunc(set, func(v string) bool { return strings.HasPrefix(v, name+"=") })
-	})
+	return names
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
 )
@@ -26,6 +25,8 @@ func (t *Test) note(s *seed) {
 	t.notes.Substitutions = extend(t.notes.Substitutions, s.Substitutions)
 	t.notes.Unsupported = extend(t.notes.Unsupported, s.Unsupported)
 	t.notes.Unserved = extend(t.notes.Unserved, s.Unserved)
+	t.notes.Unknown = extend(t.notes.Unknown, s.Unknown)
+	t.notes.Contacts = extend(t.notes.Contacts, s.Contacts)
 }
 
 // reportNotes names the substitutions, and makes the hunt incomplete for each refused request.
@@ -54,25 +55,6 @@ func (r *Result) refused(o *ci.Occurrence) bool {
 	return slices.ContainsFunc(r.Incomplete, func(m ci.Omission) bool {
 		return m.Reason == ci.Unsupported && m.Package == o.Package && m.Test == o.Test
 	})
-}
-
-// foldRefusals returns the omissions for a terminal, with each refusal once.
-func foldRefusals(all []ci.Omission) (list []ci.Omission) {
-	tests := map[string]int{}
-	for _, o := range all {
-		if o.Reason == ci.Unsupported {
-			if tests[o.Message]++; tests[o.Message] > 1 {
-				continue
-			}
-		}
-		list = append(list, o)
-	}
-	for i, o := range list {
-		if n := tests[o.Message]; o.Reason == ci.Unsupported && n > 1 {
-			list[i].Test += " and " + text.Count(n-1, "more test")
-		}
-	}
-	return list
 }
 
 func (r *Result) accepted(t *Test) bool {

@@ -214,4 +214,6 @@ func (g *group) failedIn(f orderFailure) []*Test {
 
 // runsPlainly reports whether go test can run the package's tests. It takes no version, and starts
 // no server.
-func (p *pkg) runsPlainly() bool { return p.arg == p.ImportPath && len(p.settings.With.values) == 0 }
+func (p *pkg) runsPlainly() bool {
+	return p.arg == p.ImportPath && len(p.settings.With.values)+len(p.settings.EnvFiles) == 0
+}

@@ -98,7 +98,7 @@ func (n *needSearch) examine(ctx context.Context, c *tally, tests []*Test) {
 	}
 	note := "It fails alone, and passes after " + text.List(c.Needs)
 	if p := n.pkg; p.runsPlainly() {
-		note += ": " + p.command(p.settings.Env, "go test", c.test.request(), []string{"-run", union(with(needed)), p.arg})
+		note += ": " + p.settings.command(p.settings.Env, "go test", c.test.request(), []string{"-run", union(with(needed)), p.arg})
 	} else {
 		note += "."
 	}

@@ -4,53 +4,164 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
-	"github.com/dstkit/dst/sched"
 )
 
-// Print prints the result for a terminal, with the most important kind of findings last.
+// A layout bounds the parts of a report.
+type layout struct {
+	findingLines int // after which causes get a line each
+	briefs       int // such lines
+	tests        int // that are described for a cause
+	omissions    int
+	messageLines int // of an omission or a notice
+}
+
+var (
+	oneScreen  = layout{findingLines: 20, briefs: 6, tests: 1, omissions: 4, messageLines: 4}
+	everything = layout{math.MaxInt, math.MaxInt, math.MaxInt, math.MaxInt, math.MaxInt}
+)
+
+// listed bounds the names in a list.
+const listed = 5
+
+// Print prints the result for a terminal, with the most important cause first and the advice last.
+// It fits a screen if a page has the rest, unless the user has asked for everything.
 func (r *Result) Print(out io.Writer) error {
-	w := new(strings.Builder)
-	printFindings(w, "fails in simulation, under every seed: the test is broken or needs something that is not simulated", r.Simulated)
-	printFindings(w, "not reproduced: failed, but not when the same seed was run again", r.Undecided)
-	printFindings(w, fmt.Sprintf("timing-sensitive (fails only under stalls of over %v; a warning)", sched.DefaultMaxStall), r.TimingSensitive)
-	printFindings(w, "clock-sensitive (fails only at a very rare moment; a warning)", r.ClockSensitive)
-	printFindings(w, "goroutine leaks (some seeds)", r.Left)
-	printFindings(w, "order-dependent (the result depends on which tests ran before)", r.Ordered)
-	printFindings(w, "data races", r.Races)
-	for _, kind := range []report.Flakiness{report.ByUnknown, report.ByClock, report.BySchedule, report.BySelect, report.ByRandom, report.ByMapOrder} {
-		printFindings(w, kind.Title(), r.flakyBy(kind))
+	w, bounds := new(strings.Builder), oneScreen
+	if r.settings.Verbose() || r.Page == "" {
+		bounds = everything
 	}
-	printFaults(w, r.Faults)
+	bounds.printListings(w, r.listings())
+	r.printOmissions(w, bounds)
 	for _, warning := range r.warnings {
-		w.WriteString(warning + "\n\n")
+		fmt.Fprintln(w, bounds.cut(warning))
 	}
-	if len(r.Incomplete) > 0 {
-		w.WriteString("incomplete:\n")
-		all := foldRefusals(r.Incomplete)
-		if n := len(r.shortened.omissions); n > listed {
-			all = slices.DeleteFunc(slices.Clone(all), func(o ci.Omission) bool { return r.shortened.omissions[o] })
-			fmt.Fprintf(w, "    %d tests, which -json lists: %s\n", n, outOfTime)
-		}
-		shown := all[:min(len(all), 4*listed)]
-		for _, o := range shown {
-			fmt.Fprintf(w, "    %s\n", strings.ReplaceAll(strings.TrimSpace(o.String()), "\n", "\n        "))
-		}
-		if n := len(all) - len(shown); n > 0 {
-			fmt.Fprintf(w, "    and %d more, which -json lists\n", n)
-		}
-		w.WriteString("\n")
+	if len(r.warnings) > 0 {
+		fmt.Fprintln(w)
+	}
+	if r.Page != "" {
+		fmt.Fprintln(w, "page:", r.Page)
 	}
 	if len(r.shortened.tests) > 0 {
 		fmt.Fprintln(w, r.shortenedLine())
 	}
-	_, err := io.WriteString(out, text.Printable(w.String())+r.summary()+"\n")
+	if fmt.Fprintln(w, r.summary()); r.Next != "" {
+		fmt.Fprintln(w, r.lastAdvice())
+	}
+	_, err := io.WriteString(out, text.Printable(w.String()))
 	return err
+}
+
+// printListings describes the first causes, and names the next ones.
+func (b layout) printListings(w io.Writer, all []*listing) {
+	described := 0
+	for lines := 0; described < len(all); described++ {
+		if lines += strings.Count(b.describe(all[described]), "\n") + 1; lines > b.findingLines && described > 0 {
+			break
+		}
+	}
+	for _, group := range byHeading(all[:described]) {
+		fmt.Fprintf(w, "%s:\n\n", group[0].heading)
+		for _, l := range group {
+			fmt.Fprintln(w, b.describe(l))
+		}
+	}
+	rest := all[described:]
+	if len(rest) == 0 {
+		return
+	}
+	fmt.Fprintf(w, "%s, which the page and -v describe:\n", text.Count(len(rest), "more cause"))
+	for _, l := range rest[:min(len(rest), b.briefs)] {
+		fmt.Fprintf(w, "  %s: %s: %s\n", l.heading.name, l.tests()[0].Name(), text.Shorten(l.findings[0].Cause, briefCause)+knownNote(l.class == inBaseline))
+	}
+	if len(rest) > b.briefs {
+		fmt.Fprintln(w, "  …")
+	}
+	fmt.Fprintln(w)
+}
+
+const briefCause = 100 // bytes
+
+// describe returns the lines for one cause.
+func (b layout) describe(l *listing) string {
+	w := new(strings.Builder)
+	fmt.Fprintf(w, "  %s\n", l.title())
+	for _, gap := range l.findings[0].Gaps {
+		fmt.Fprintf(w, "    not simulated: %s\n", gap)
+	}
+	var others []string
+	shown := l.findings[0]
+	for i, o := range l.tests() {
+		if i >= b.tests || i > 0 && o.Fault != "" { // with a fault, the others have the same stacks
+			others = append(others, o.Name())
+			continue
+		}
+		if f := l.findingOf(o); f != shown {
+			shown = f
+			fmt.Fprintf(w, "  also %s\n", f.Cause)
+		}
+		fmt.Fprintf(w, "   %s %s\n", knownNote(o.Known && l.class != inBaseline), strings.ReplaceAll(o.Summary(), "\n", "\n      "))
+	}
+	if len(others) > 0 {
+		fmt.Fprintf(w, "    and %s: %s\n", text.Count(len(others), "more test"), text.List(abridged(others)))
+	}
+	return w.String()
+}
+
+// printOmissions prints the work that was not done, with each message once.
+func (r *Result) printOmissions(w io.Writer, b layout) {
+	var lines []string
+	all := r.unlisted()
+	if n := len(r.shortened.omissions); n > listed {
+		all = slices.DeleteFunc(all, func(o ci.Omission) bool { return r.shortened.omissions[o] })
+		lines = append(lines, fmt.Sprintf("%d tests, which -json lists: %s", n, outOfTime))
+	}
+	for _, o := range foldOmissions(all) {
+		lines = append(lines, b.cut(strings.TrimSpace(o.String())))
+	}
+	if len(lines) == 0 {
+		return
+	}
+	fmt.Fprintln(w, "incomplete:")
+	for _, line := range lines[:min(len(lines), b.omissions)] {
+		fmt.Fprintf(w, "    %s\n", strings.ReplaceAll(line, "\n", "\n        "))
+	}
+	if n := len(lines) - b.omissions; n > 0 {
+		fmt.Fprintf(w, "    and %d more, which the page and -v list\n", n)
+	}
+	fmt.Fprintln(w)
+}
+
+// foldOmissions merges the omissions of tests, and of packages, that have the same message.
+func foldOmissions(all []ci.Omission) (list []ci.Omission) {
+	key := func(o ci.Omission) string { return fmt.Sprint(o.Reason, o.Test == "", o.Message) }
+	others := map[string]int{}
+	for _, o := range all {
+		if others[key(o)]++; others[key(o)] == 1 {
+			list = append(list, o)
+		}
+	}
+	for i, o := range list {
+		if n := others[key(o)] - 1; n > 0 && o.Test != "" {
+			list[i].Test += " and " + text.Count(n, "more test")
+		} else if n > 0 && o.Package != "" {
+			list[i].Package += " and " + text.Count(n, "more package")
+		}
+	}
+	return list
+}
+
+// cut returns the first lines of a message.
+func (b layout) cut(message string) string {
+	if lines := strings.Split(message, "\n"); len(lines) > b.messageLines {
+		return strings.Join(lines[:b.messageLines], "\n") + " …"
+	}
+	return message
 }
 
 func (r *Result) summary() string {
@@ -103,51 +214,4 @@ func tests(list []*ci.Finding) int {
 		}
 	}
 	return len(all)
-}
-
-// listed bounds how many tests are shown of a cause.
-const listed = 5
-
-func knownNote(known bool) string {
-	if known {
-		return " (known)"
-	}
-	return ""
-}
-
-// printFaults prints the first test of each finding, since the others have the same stacks.
-func printFaults(w *strings.Builder, list []*ci.Finding) {
-	if len(list) > 0 {
-		w.WriteString("mishandled errors:\n\n")
-	}
-	for _, f := range list {
-		fmt.Fprintf(w, "  %s%s\n    %s\n", f.Cause, knownNote(f.Known), strings.ReplaceAll(f.Tests[0].Summary(), "\n", "\n      "))
-		if n := len(f.Tests) - 1; n > 0 {
-			fmt.Fprintf(w, "    and %s\n", text.Count(n, "more test"))
-		}
-		fmt.Fprintln(w)
-	}
-}
-
-func printFindings(w *strings.Builder, title string, list []*ci.Finding) {
-	if len(list) == 0 {
-		return
-	}
-	fmt.Fprintf(w, "%s:\n\n", title)
-	for _, f := range list {
-		fmt.Fprintf(w, "  %s%s\n", f.Cause, knownNote(f.Known))
-		for _, gap := range f.Gaps {
-			fmt.Fprintf(w, "    not simulated: %s\n", gap)
-		}
-		// New tests come first, so that the limit does not hide them.
-		newFirst := func(a, b *ci.Occurrence) int { return cmp.Compare(knownNote(a.Known), knownNote(b.Known)) }
-		for i, t := range slices.SortedStableFunc(slices.Values(f.Tests), newFirst) {
-			if i == listed {
-				fmt.Fprintf(w, "    and %s\n", text.Count(len(f.Tests)-i, "more test"))
-				break
-			}
-			fmt.Fprintf(w, "   %s %s\n", knownNote(t.Known && !f.Known), strings.ReplaceAll(t.Summary(), "\n", "\n      "))
-		}
-		fmt.Fprintln(w)
-	}
 }

@@ -84,10 +84,11 @@ func (b *builder) compile(q wire.Query) (mains []programs.Compiled, matched int,
 	return programs.Compile(test, programs.Spec{Dir: q.Dir, Patterns: q.Patterns, Tags: q.Tags, NoCgo: q.NoCgo, Variables: q.Variables, Values: q.Values})
 }
 
-// compileNamed builds the programs that the flag -with names, with the hunt's build tags.
-func (b *builder) compileNamed() error {
-	named := slices.Clone(b.settings.With.Services)
-	for _, s := range b.settings.With.Servers {
+// compileNamed builds the programs that the flag -with names, with the hunt's build tags. It returns
+// them after those that have been built before.
+func (b *builder) compileNamed(with With, before []programs.Compiled) ([]programs.Compiled, error) {
+	named := slices.Clone(with.Services)
+	for _, s := range with.Servers {
 		if s.Setup != nil {
 			named = append(named, *s.Setup)
 		}
@@ -95,10 +96,11 @@ func (b *builder) compileNamed() error {
 	dir, dirErr := filepath.Abs(b.work)
 	tags, err := gocmd.SplitTags(b.settings.Flags.Value("tags"))
 	if err = errors.Join(dirErr, err); err != nil {
-		return err
+		return nil, err
 	}
+	all := slices.Clone(before)
 	for _, p := range named {
-		if slices.ContainsFunc(b.named, func(c programs.Compiled) bool { return c.Name == p.LinkedName() }) {
+		if slices.ContainsFunc(all, func(c programs.Compiled) bool { return c.Name == p.LinkedName() }) {
 			continue
 		}
 		fmt.Fprintf(b.settings.Progress, "building %s\n", p.Package)
@@ -108,12 +110,12 @@ func (b *builder) compileNamed() error {
 				text.Count(len(mains), "main package"), text.Count(matched-len(mains), "other package"))
 		}
 		if err != nil {
-			return fmt.Errorf("-with %s: %w", p.Package, err)
+			return nil, fmt.Errorf("-with %s: %w", p.Package, err)
 		}
 		mains[0].Name = p.LinkedName()
-		b.named = append(b.named, mains[0])
+		all = append(all, mains[0])
 	}
-	return nil
+	return all, nil
 }
 
 // answer makes sure that the package's current linkage can answer a query. The hunt's clock stands

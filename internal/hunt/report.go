@@ -34,6 +34,8 @@ type Report struct {
 	Faults          []*ci.Finding       `json:"faults,omitempty"` // bugs in the handling of errors, with Settings.Faults
 	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
 	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
+	Page            string              `json:"page,omitempty"`    // the path of the hunt's HTML page
+	Next            string              `json:"next,omitempty"`    // the command that pins the hunt's guesses, and includes what it left out
 }
 
 // reportVersion changes when a field changes its meaning, but not when one is added.

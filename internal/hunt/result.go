@@ -21,6 +21,7 @@ type Result struct {
 	origins   map[*ci.Occurrence]*tally // of the findings, except those with faults
 	shortened shortened
 	warnings  []string
+	purpose   string // of the command Next
 }
 
 // judge returns the result of a record, given the baseline, which may be nil. It runs nothing and

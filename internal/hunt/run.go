@@ -100,7 +100,7 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 	s, linked := p.settings, p.current.Load()
 	req.Answers = linked.file
 	req.Module, req.Package, req.Trees, req.RaceLog = p.Module.Dir, p.ImportPath, p.trees, filepath.Join(dir, "race")
-	req.Args, req.Env = append(testArgs(s.Flags), s.Args...), inherited(s.Env...)
+	req.Args, req.Env = append(testArgs(s.Flags), s.Args...), s.variables()
 	req.With.Servers, req.With.Services, req.With.Docker = s.With.Servers, s.With.Services, s.With.Docker
 	req.Timeout, _ = time.ParseDuration(s.Flags.Value("timeout")) // 0 if there is none
 	request, _ := json.Marshal(req)                               // plain data always encodes
@@ -116,7 +116,7 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 	cmd.Dir, cmd.WaitDelay = p.Dir, time.Second
 	cmd.Stdout, cmd.Stderr = cmp.Or[io.Writer](stdout, &proc.output), &proc.output
 	// The runtime and the descriptors of protocol buffers are initialized in the real process.
-	cmd.Env = slices.Concat(slices.DeleteFunc(append(os.Environ(), req.Env...), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
+	cmd.Env = slices.Concat(slices.DeleteFunc(append(os.Environ(), s.realVariables()...), func(v string) bool { return strings.HasPrefix(v, "DST_") }), []string{
 		"PWD=" + p.Dir, "GOROOT=" + wire.GOROOT, wire.Variable + "=" + string(request), "DST_JSON=" + stream.Name(),
 		"DST_PART=1/1", "DST_WORKERS=0", "DST_RECORD=none", "DST_SCHEDULE=" + s.Schedule, "DST_LIMITS=" + os.Getenv("DST_LIMITS"),
 		installed.PathVariable + "=" + os.Getenv(installed.PathVariable),
@@ -161,7 +161,7 @@ func (proc *process) read(stream io.Reader) (running *seed) {
 		case line.Started != nil:
 			running = &seed{number: *line.Started}
 		case line.Report != nil && len(proc.seeds) == 1:
-			proc.seeds[0].diagnosis, proc.reported = line.Report.Diagnosis, true
+			proc.seeds[0].diagnosis, proc.seeds[0].page, proc.reported = line.Report.Diagnosis, line.Report.Page, true
 		case running == nil: // the reruns of a diagnosis send facts too
 		case line.Facts != nil:
 			running.Facts = *line.Facts

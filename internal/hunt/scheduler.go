@@ -17,7 +17,7 @@ const (
 	shortestTurn = 100 * time.Millisecond
 	longestTurn  = 5 * time.Second
 
-	progressInterval = 10 * time.Second
+	progressInterval = 200 * time.Millisecond
 
 	shortestLimit = time.Second
 	margin        = 4 // how many times longer than expected a turn may take
@@ -164,6 +164,9 @@ func (sc *scheduler) nextTurn(left time.Duration) (turn, bool) {
 	if seeds = min(seeds, s.Seeds.Len()-t.ran); t.ran < first {
 		seeds = min(seeds, first-t.ran)
 	}
+	if t.ran < fewest && (t.searching() || t.foundNoServer()) { // it may need no more
+		seeds = min(seeds, fewest-t.ran)
+	}
 	limit := max(shortestLimit, min(share(left, len(ready)), s.Time/8), t.retry, margin*t.perSeed*time.Duration(seeds))
 	if t.ran == 0 {
 		limit = max(limit, margin*min(typical(sc.tests), s.slowCost()))
@@ -224,8 +227,25 @@ type batch struct {
 	loading time.Duration // real time spent on cached directories
 }
 
-// finishTurn records the result of a turn that took some real time.
+// finishTurn records the result of a turn that took some real time, and adds the work that follows
+// from it.
 func (sc *scheduler) finishTurn(turn turn, b batch, took time.Duration) {
+	t := turn.test
+	sc.recordTurn(turn, b, took)
+	if t.advance(); t.searching() {
+		return
+	}
+	if t.guess != nil && !sc.settings.Faults && !slices.ContainsFunc(sc.groups, func(g *group) bool { return g.pkg == t.pkg }) {
+		sc.groups = insertBefore(sc.groups, func(g *group) bool { return g.pkg.index > t.pkg.index }, &group{pkg: t.pkg})
+	}
+	if t.ran == min(first, sc.settings.Seeds.Len()) && len(b.seeds) > 0 {
+		if rest := t.remainder(); rest != nil {
+			sc.tests = append(sc.tests, rest)
+		}
+	}
+}
+
+func (sc *scheduler) recordTurn(turn turn, b batch, took time.Duration) {
 	t := turn.test
 	for _, s := range b.seeds {
 		t.add(s)
@@ -246,10 +266,8 @@ func (sc *scheduler) finishTurn(turn turn, b batch, took time.Duration) {
 		// A crash or an exhausted resource limit ends the process and may take gigabytes. If every
 		// seed so far has done that, more of them would only load the machine.
 		t.over = !t.survived
-		if rest := t.remainder(); rest != nil {
-			sc.tests = append(sc.tests, rest)
-		}
 	}
+	t.over = t.over || t.hopeless && t.ran >= fewest && t.foundNoServer()
 	t.over = t.over || t.ran == sc.settings.Seeds.Len() || t.hopeless && t.ran >= first && t.spent >= brokenCost && sc.settings.flexible()
 }
 
@@ -277,6 +295,9 @@ func (sc *scheduler) nextJob(ctx, timed context.Context) job {
 		if ok && turn.test.ran == 0 && turn.test.retry == 0 { // first seeds have priority
 			break
 		}
+		if left > s.Time/2 && sc.awaitsSearch(whole) {
+			continue
+		}
 		if g, to := whole.next(sc.tests, s, left); g != nil {
 			return g.job(ctx, until(g.owed(s)), timed, to)
 		}
@@ -288,11 +309,20 @@ func (sc *scheduler) nextJob(ctx, timed context.Context) job {
 	t.busy, ctx = true, until(t.ran < t.owed(s))
 	span := s.Seeds.Slice(t.ran, turn.to)[0] // a gap in a list of seeds ends the turn
 	return func() func() {
-		start := time.Now()
-		b := t.pkg.runBatch(ctx, t.request(), span.Lo, span.Hi, allow(turn.limit))
+		b, start := batch{err: t.pkg.ready()}, time.Now()
+		if b.err == nil {
+			b = t.pkg.runBatch(ctx, t.request(), span.Lo, span.Hi, allow(turn.limit))
+		}
 		took := time.Since(start)
 		return func() { sc.finishTurn(turn, b, took) }
 	}
+}
+
+// awaitsSearch reports whether tests may yet join or leave a group that has not begun.
+func (sc *scheduler) awaitsSearch(g *group) bool {
+	return !g.begun && slices.ContainsFunc(sc.tests, func(t *Test) bool {
+		return t.pkg.index == g.pkg.index && (t.searching() || g.pkg.prepare != nil && t.ran == 0 && !t.over)
+	})
 }
 
 // runSeeds keeps every core busy until all seeds have run or time is up. While packages are being
@@ -302,6 +332,11 @@ func (sc *scheduler) nextJob(ctx, timed context.Context) job {
 func (sc *scheduler) runSeeds(ctx context.Context, c *clock, limit time.Duration) {
 	timed, cancel := c.withTimeout(ctx, limit)
 	defer cancel()
+	defer func() {
+		for _, t := range sc.tests {
+			t.settle()
+		}
+	}()
 	results := make(chan func())
 	var shown time.Time
 	for running := 0; ; {

@@ -21,7 +21,7 @@ func TestTurns(t *testing.T) {
 	r := &scheduler{settings: Settings{Seeds: dialect.Count(1000), Time: time.Minute}}
 	costs := append([]time.Duration{time.Hour, 3 * time.Second}, slices.Repeat([]time.Duration{5 * time.Millisecond}, 300)...)
 	for range costs {
-		r.tests = append(r.tests, new(Test))
+		r.tests = append(r.tests, &Test{pkg: new(pkg)})
 	}
 	for left := r.settings.Time; left > 0; {
 		turn, _ := r.nextTurn(left)

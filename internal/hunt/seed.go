@@ -23,6 +23,7 @@ type seed struct {
 	gaps        []string
 	wire.Facts
 	diagnosis *report.Diagnosis
+	page      string        // of the diagnosis, in the builder's directory
 	crash     []event.Frame // the stack of the fatal error that has ended the test binary
 	faults    wire.Faults   // that were requested
 }

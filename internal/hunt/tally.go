@@ -167,7 +167,7 @@ func (t *Test) constants() []*tally {
 
 // keep reduces a tally to some of its samples, and forgets its diagnosis.
 func (c *tally) keep(samples []sample) {
-	c.Seeds, c.Failed, c.Diagnosis, c.Stall = nil, len(samples), nil, nil
+	c.Seeds, c.Failed, c.Diagnosis, c.Stall, c.Page = nil, len(samples), nil, nil, ""
 	for _, s := range samples {
 		c.Seeds = append(c.Seeds, s.number)
 	}

@@ -33,6 +33,8 @@ type Test struct {
 	notes                           wire.Notes
 	initExit                        string          // see wire.Facts; "" unless all seeds have one
 	clean                           *wire.Aftermath // of its run without a fault, or nil
+	guess                           guess           // for which pkg is a variant, or nil
+	search                          *search         // for what it lacks, or nil
 
 	cost
 	lost     string // why it did not run under all seeds
@@ -117,7 +119,7 @@ func (t *Test) checked() bool {
 // remainder returns a Test for the subtests after one that has ended the process under every seed
 // that reached it, or nil.
 func (t *Test) remainder() *Test {
-	rest := &Test{pkg: t.pkg, name: t.name, pattern: t.pattern, covered: map[string]bool{}}
+	rest := &Test{pkg: t.pkg, guess: t.guess, name: t.name, pattern: t.pattern, covered: map[string]bool{}}
 	maps.Copy(rest.covered, t.covered)
 	for _, name := range slices.Sorted(maps.Keys(t.cases)) {
 		n := t.cases[name]

@@ -21,6 +21,37 @@ import (
 type With struct {
 	wire.With
 	values []string // as given, for rerun commands
+	items  []item
+	none   bool // the hunt makes no guesses
+}
+
+// An item is a server or a main package, with its options or arguments.
+type item struct {
+	name  string
+	words []string
+}
+
+func (it item) has(option string) bool {
+	return slices.ContainsFunc(it.words, func(w string) bool { return strings.HasPrefix(w, option+"=") })
+}
+
+// flagValues returns values of -with for some items, as few as their order allows.
+func flagValues(items []item) (values []string) {
+	var names []string
+	for i, it := range items {
+		if names = append(names, it.name); len(it.words) > 0 || i == len(items)-1 {
+			values, names = append(values, joinWords(append([]string{strings.Join(names, ",")}, it.words...))), nil
+		}
+	}
+	return values
+}
+
+// server returns the first server of a kind, or nil.
+func (w *With) server(kind customary.Server) *wire.Server {
+	if i := slices.IndexFunc(w.Servers, func(s wire.Server) bool { return s.Kind == kind }); i >= 0 {
+		return &w.Servers[i]
+	}
+	return nil
 }
 
 func (w *With) String() string { return strings.Join(w.values, "; ") }
@@ -33,32 +64,35 @@ func (w *With) Set(value string) error {
 	} else if len(words) == 0 {
 		words = []string{""}
 	}
-	items := strings.Split(words[0], ",")
-	for i, item := range items {
+	names := strings.Split(words[0], ",")
+	for i, name := range names {
 		var rest []string
-		if i == len(items)-1 {
+		if i == len(names)-1 {
 			rest = words[1:]
 		}
-		if err := w.add(item, rest); err != nil {
+		if err := w.add(name, rest); err != nil {
 			return err
 		}
+		w.items = append(w.items, item{name, rest})
 	}
 	w.values = append(w.values, value)
 	return nil
 }
 
-func (w *With) add(item string, words []string) error {
-	switch kind := customary.Named(item); {
+func (w *With) add(name string, words []string) error {
+	switch kind := customary.Named(name); {
 	case kind != "":
-		return w.addServer(kind, item, words)
-	case item == "docker" && len(words) > 0:
-		return fmt.Errorf("expected nothing after docker, found %q", words[0])
-	case item == "docker":
+		return w.addServer(kind, name, words)
+	case (name == "docker" || name == "none") && len(words) > 0:
+		return fmt.Errorf("expected nothing after %s, found %q", name, words[0])
+	case name == "docker":
 		w.Docker = true
-	case isPackage(item):
-		w.Services = append(w.Services, service.Program{Package: item, Args: words})
+	case name == "none":
+		w.none = true
+	case isPackage(name):
+		w.Services = append(w.Services, service.Program{Package: name, Args: words})
 	default:
-		return fmt.Errorf("expected postgres, mysql, redis, docker or a main package such as ./cmd/api, found %q", item)
+		return fmt.Errorf("expected postgres, mysql, redis, docker or a main package such as ./cmd/api, found %q", name)
 	}
 	return nil
 }
@@ -107,6 +141,11 @@ func setOption(s *wire.Server, key, value string) error {
 			s.Ports = append(s.Ports, uint16(port))
 		}
 		s.Port = cmp.Or(s.Port, uint16(port))
+	case "host":
+		if !plainHost.MatchString(strings.ToLower(value)) {
+			return fmt.Errorf("expected a host name, found %q", value)
+		}
+		s.Hosts = append(s.Hosts, value)
 	case "user":
 		s.User, s.Strict.User = value, true
 	case "password":
@@ -159,6 +198,18 @@ func splitWords(s string) (words []string, err error) {
 		return nil, fmt.Errorf("expected a closing %c", quote)
 	}
 	return words, nil
+}
+
+// joinWords is the inverse of [splitWords].
+func joinWords(words []string) string {
+	var quoted []string
+	for _, word := range words {
+		if word == "" || strings.ContainsAny(word, " \t\r\n'\"") {
+			word = `"` + strings.ReplaceAll(word, `"`, `"'"'"`) + `"`
+		}
+		quoted = append(quoted, word)
+	}
+	return strings.Join(quoted, " ")
 }
 
 // resolve finds the servers' programs and files, and completes their addresses. Paths are relative

@@ -88,9 +88,24 @@ func fullName(test, subtest string) string {
 }
 
 // Summary returns the failure rate, the headline and the rerun command, a line each.
-func (o *Occurrence) Summary() string {
+func (o *Occurrence) Summary() string { return o.FullSummary(briefStack) }
+
+// briefStack is how many frames of a stack a summary has.
+const briefStack = 6
+
+// FullSummary is like Summary, with so many frames of each stack of an occurrence with a fault.
+func (o *Occurrence) FullSummary(frames int) string {
+	lines := append(o.Lines(frames), "rerun: "+o.Rerun)
+	if o.Page != "" && o.Fault != "" {
+		lines = append(lines, "page: "+o.Page)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Lines returns the lines of a summary that come before its command. The first starts with the name.
+func (o *Occurrence) Lines(frames int) []string {
 	if o.Fault != "" {
-		return o.FaultSummary(briefStack)
+		return append(o.evidence(frames), o.Notes...)
 	}
 	which := "first seed"
 	if len(o.Seeds) > 0 && o.Seed != o.Seeds[0] {
@@ -102,23 +117,18 @@ func (o *Occurrence) Summary() string {
 	} else if o.Schedule != "" {
 		s += " (schedule " + o.Schedule + ")"
 	}
-	s += o.stallNote()
+	lines := []string{s + o.stallNote()}
 	if o.Diagnosis != nil {
-		s += "\n" + text.OneLine(o.Diagnosis.Headline)
+		lines = append(lines, text.OneLine(o.Diagnosis.Headline))
 	}
 	for _, note := range o.Notes {
-		s += "\n" + text.OneLine(note)
+		lines = append(lines, text.OneLine(note))
 	}
-	return s + "\nrerun: " + o.Rerun
+	return lines
 }
 
-// briefStack is how many frames of a stack a summary has.
-const briefStack = 6
-
-// FaultSummary returns the evidence of an occurrence with a fault, with so many frames of each stack,
-// and then its rerun command.
-func (o *Occurrence) FaultSummary(frames int) string {
-	var lines []string
+// evidence describes an occurrence with a fault.
+func (o *Occurrence) evidence(frames int) (lines []string) {
 	for i, e := range o.Diagnosis.Evidence {
 		if lines = append(lines, text.OneLine(e.Clause)); i == 0 {
 			lines[0] = o.Name() + ": when " + lines[0]
@@ -131,10 +141,7 @@ func (o *Occurrence) FaultSummary(frames int) string {
 			lines = append(lines, "    "+frame)
 		}
 	}
-	if lines = append(append(lines, o.Notes...), "rerun: "+o.Rerun); o.Page != "" {
-		lines = append(lines, "page: "+o.Page)
-	}
-	return strings.Join(lines, "\n")
+	return lines
 }
 
 func (o *Occurrence) stallNote() string {

@@ -1,0 +1,91 @@
+package page
+
+import (
+	_ "embed"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+)
+
+//go:embed index.html
+var indexLayout string
+
+// An Index is the page of a whole hunt.
+type Index struct {
+	Command, Summary string
+	Purpose, Next    string // the command to run next, if any
+	Sections         []Section
+}
+
+// A Section is a list of items under a heading.
+type Section struct {
+	Heading string
+	Items   []Item
+	Folded  bool // it is closed at first
+}
+
+// An Item is a cause with its tests, or a remark.
+type Item struct {
+	Text  string
+	Tests []Test
+}
+
+// A Test is the failure of a test.
+type Test struct {
+	Title string
+	Lines []string
+	Rerun string
+	Page  string // a path relative to the index, or ""
+}
+
+// shownTests is how many tests of an item are not folded.
+const shownTests = 3
+
+// WriteIndex writes the page of a hunt.
+func WriteIndex(w io.Writer, index Index) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "<p><code>%s</code></p>\n<h1>%s</h1>\n", escape(index.Command), escape(index.Summary))
+	if index.Next != "" {
+		fmt.Fprintf(&b, "<p>%s</p>\n<pre class=command>%s</pre>\n", escape(index.Purpose), escape(index.Next))
+	}
+	for _, s := range index.Sections {
+		open := " open"
+		if s.Folded {
+			open = ""
+		}
+		fmt.Fprintf(&b, "<details class=section%s><summary><h2>%s</h2> %d</summary>\n", open, escape(s.Heading), len(s.Items))
+		for _, item := range s.Items {
+			writeItem(&b, item)
+		}
+		b.WriteString("</details>\n")
+	}
+	_, err := strings.NewReplacer("{{title}}", escape(index.Command), "{{body}}", b.String()).WriteString(w, head+indexLayout)
+	return err
+}
+
+func writeItem(b *strings.Builder, item Item) {
+	if item.Tests == nil {
+		fmt.Fprintf(b, "<pre class=remark>%s</pre>\n", escape(item.Text))
+		return
+	}
+	fmt.Fprintf(b, "<article><h3>%s</h3>\n", escape(item.Text))
+	for i, t := range item.Tests {
+		if i == shownTests {
+			fmt.Fprintf(b, "<details><summary>%d more</summary>\n", len(item.Tests)-i)
+		}
+		title := escape(t.Title)
+		if t.Page != "" {
+			title = fmt.Sprintf(`<a href="./%s">%s</a>`, escape((&url.URL{Path: t.Page}).EscapedPath()), title)
+		}
+		fmt.Fprintf(b, "<div class=test><p><b>%s</b></p>\n", title)
+		for _, line := range t.Lines {
+			fmt.Fprintf(b, "<p class=line>%s</p>\n", escape(line))
+		}
+		fmt.Fprintf(b, "<pre class=command>%s</pre></div>\n", escape(t.Rerun))
+	}
+	if len(item.Tests) > shownTests {
+		b.WriteString("</details>\n")
+	}
+	b.WriteString("</article>\n")
+}
