@@ -337,16 +337,26 @@ func (w *World) noteCgo(err error) {
 			w.warn(used + ", so faults did not reach its files; " + w.adviseExecutable(h))
 		}
 	}
-	if escape, ok := errors.AsType[*sched.EscapeError](err); ok && escape.What == hook.CallsC {
-		name, _, _ := strings.Cut(escape.Host, "/") // a child process follows its host
-		if h := w.lookup(name); h != nil {
+	if escape := callOfC(err); escape != nil {
+		name, _, _ := strings.Cut(escape.Host, "/")                  // a child process follows its host
+		if h := w.lookup(name); h != nil && w.hooks.CalledC == nil { // a hunt has its own advice
 			w.note("host " + name + " needs cgo; " + w.adviseExecutable(h))
 		}
 	} else if failed && testbin.BuildSetting("CGO_ENABLED") == "0" {
-		if h, found := w.findStub(); found {
+		if h, found := w.findStub(); found && w.hooks.LacksCgo != nil {
+			w.hooks.LacksCgo()
+		} else if found {
 			w.note("a package needs cgo, but the test was built with CGO_ENABLED=0; " + w.adviseExecutable(h))
 		}
 	}
+}
+
+// callOfC returns the error with which a run has ended if that is a host's call of C, or else nil.
+func callOfC(err error) *sched.EscapeError {
+	if escape, ok := errors.AsType[*sched.EscapeError](err); ok && escape.What == hook.CallsC {
+		return escape
+	}
+	return nil
 }
 
 // findStub looks for the error of a package that is only a stub without cgo. The host is nil if the

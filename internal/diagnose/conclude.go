@@ -42,7 +42,7 @@ func (q *inquiry) covered(e *event.Event) bool {
 // scheduleMatters reports whether the schedule and single latencies are worth explaining. Beside a
 // kill or many faults, they mostly decide where those land.
 func (q *inquiry) scheduleMatters() bool {
-	if q.drawn() || q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, isKill) {
+	if q.drawn() || q.Failed.Opaque || q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, isKill) {
 		return false
 	}
 	p := q.search.Plan

@@ -23,7 +23,7 @@ type need struct {
 // testDecisions reruns the minimized run without each of its decisions, latest first. Where a kind
 // has many, they are removed together, which says nothing about any one of them.
 func (q *inquiry) testDecisions() {
-	if q.drawn() {
+	if q.drawn() || q.Failed.Opaque { // there, any change may give a goroutine another thread's draws
 		return
 	}
 	var without []trial.Request

@@ -24,6 +24,9 @@ const (
 // that passes with other draws is not enough, since those may only shift a race. So the failing
 // draws must fail, and the changed ones must not, under several schedules without faults or stalls.
 func (q *inquiry) explainDraws() {
+	if q.Failed.Opaque {
+		return
+	}
 	log, failing := new(drawLog), trial.Request{Plan: &q.search.Plan}
 	if !q.search.Fails(q.observed(failing, log.record)) || len(log.sites) == 0 && q.search.Faults() > 0 {
 		return

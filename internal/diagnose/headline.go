@@ -16,6 +16,8 @@ func (q *inquiry) headline(d *report.Diagnosis) string {
 		return lead(&d.Evidence[0]) + " Time ran out before reruns could confirm that."
 	case d.Leads:
 		return lead(&d.Evidence[0]) + q.stuck()
+	case q.Failed.Opaque:
+		return "The test calls C, so reruns cannot tell whether the schedule, map order or a random number decides."
 	case !d.Complete:
 		return "Time ran out before a cause was found."
 	case q.fragile():

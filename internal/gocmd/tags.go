@@ -15,8 +15,14 @@ var simTags = []string{"dst", "dstsim", "netgo", "osusergo"}
 // OrdinaryTags returns the value of -tags for an ordinary build, given that of a simulation build.
 // It keeps netgo and osusergo, so that a program does not depend on the machine's name services.
 func OrdinaryTags(value string) (string, error) {
+	tags, err := userTags(value)
+	return mergeTags(tags, simTags[2:]), err
+}
+
+// userTags splits the value of -tags, and omits those that select code for the simulator.
+func userTags(value string) ([]string, error) {
 	tags, err := SplitTags(value)
-	return mergeTags(slices.DeleteFunc(tags, func(tag string) bool { return slices.Contains(simTags[:2], tag) }), simTags[2:]), err
+	return slices.DeleteFunc(tags, func(tag string) bool { return slices.Contains(simTags[:2], tag) }), err
 }
 
 // stdTags select files of the standard library or the simulator.

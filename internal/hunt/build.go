@@ -297,9 +297,14 @@ func (b *builder) command(verb string, args ...string) (*exec.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
+	return b.inModule(cmd), nil
+}
+
+// inModule makes a go command run in the user's module.
+func (b *builder) inModule(cmd *exec.Cmd) *exec.Cmd {
 	// A go command that is stopped leaves its temporary files behind.
 	cmd.Dir, cmd.Env, cmd.WaitDelay = b.work, slices.Concat(cmd.Env, b.env, []string{"GOTMPDIR=" + b.dir}), time.Second
-	return cmd, nil
+	return cmd
 }
 
 // goJSON runs a go command and decodes its output into v, even if the command fails.

@@ -61,6 +61,8 @@ func (p *pkg) execWithin(ctx context.Context, a *allowance, req wire.Request, st
 		if proc.err != nil || len(proc.seeds) > 0 {
 			proc.loaded += lost
 			return proc
+		} else if stdout != nil && proc.query.Tests {
+			fmt.Fprintln(stdout, "The test starts again, now that its ordinary executable is built.")
 		} else if stdout != nil {
 			fmt.Fprintln(stdout, "The test has run the go command, and starts again now that the result is known.")
 		}
@@ -142,7 +144,9 @@ func (p *pkg) answer(q wire.Query) error {
 	}
 	next := &linkage{old.binary, old.programs, wire.Answers{}, filepath.Join(dir, "answers.json"), old.variants}
 	maps.Copy(next.answers, old.answers)
-	if q.List.Wanted {
+	if q.Tests {
+		next.answers[q.Key()] = b.goTest(p, dir)
+	} else if q.List.Wanted {
 		next.answers[q.Key()] = b.goList(q)
 	} else if a, general := b.goBuild(p, q, next, dir); general {
 		next.answers[key] = a

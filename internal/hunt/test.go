@@ -24,6 +24,8 @@ type Test struct {
 
 	ran, passed, leaksChecked       uint64 // seeds
 	extra                           uint64 // further seeds, in search of a failure that a group had
+	ordinary                        uint64 // seeds that have passed in an ordinary executable
+	callsC                          bool
 	cases                           map[string]caseCount
 	failed, raced                   []sample
 	failures, races, leaks, inGroup []*tally
@@ -60,8 +62,11 @@ func (t *Test) add(s *seed) {
 		t.cases = map[string]caseCount{}
 	}
 	if s.verdict == report.Passed {
-		t.passed++
+		if t.passed++; s.Ordinary {
+			t.ordinary++
+		}
 	}
+	t.callsC = t.callsC || s.Ordinary
 	t.survived = t.survived || s.failure == nil || s.verdict != report.Crashed && s.failure.Kind != event.Runaway && s.InitExit == ""
 	before := len(t.failed) + len(t.raced)
 	t.unset = merge(t.unset, s.Unset)

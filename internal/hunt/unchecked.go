@@ -30,13 +30,14 @@ func (r *Result) noticeTests(clause string, match func(*Test) bool) {
 
 // reportUnchecked names the tests to which a part of the hunt did not apply.
 func (r *Result) reportUnchecked() {
+	r.reportOrdinary()
 	if r.settings.Faults {
 		r.noticeTests("tests that fail without a fault get none", func(t *Test) bool { return t.passed == 0 && len(t.failed)+len(t.raced) > 0 })
 		r.noticeTests("too many fault points, so the later ones were left out", func(t *Test) bool { return t.clean != nil && t.clean.MorePoints })
 		return
 	}
 	r.noticeTests("remaining goroutines were not checked, because of a TestMain or a goroutine that never blocks",
-		func(t *Test) bool { return t.leaksChecked < t.passed })
+		func(t *Test) bool { return t.leaksChecked+t.ordinary < t.passed })
 	r.noticeTests("goroutines that always remain after a test are not listed", func(t *Test) bool {
 		return t.passed > 0 && slices.ContainsFunc(t.leaks, func(c *tally) bool { return uint64(c.Failed) == t.leaksChecked })
 	})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inhost/relay"
 	"github.com/dstkit/dst/internal/inhost/wire"
 )
 
@@ -29,16 +30,8 @@ type logEntry struct {
 	message string
 }
 
-// A Spec is the result of a Ginkgo spec. One that has neither passed nor failed was skipped.
-type Spec struct {
-	Name           string
-	Passed, Failed bool
-
-	Message, Panic string
-	File           string
-	Line           int
-	Stack          string
-}
+// A Spec is the result of a Ginkgo spec.
+type Spec relay.Spec
 
 // A caseLog follows the test cases of one seed. Cases of the same name, as under -count, are one.
 type caseLog struct {

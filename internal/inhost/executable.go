@@ -80,16 +80,21 @@ func firstProcess(h *dst.Host) *sched.Process {
 	return nil
 }
 
-// installTests makes the host's first process that of the test binary exe, which starts in dir.
-// In a hunt, other processes initialize only the simulator's packages.
+// installTests makes the host's first process that of the test binary exe, which starts in dir,
+// or the parent of their ordinary executable. In a hunt, other processes initialize only the
+// simulator's packages.
 func installTests(h *dst.Host, exe, dir string) {
 	disk := h.Disk()
 	sched.Enter()
 	defer sched.Leave()
-	disk.Executable(exe, func() []byte { return []byte(testFile) })
 	disk.Executable(wire.GOROOT+"/bin/go", func() []byte { return []byte(goFile) })
 	p := firstProcess(h)
-	p.Load(linked.Test)
+	if current.ordinary != nil { // which is installed as exe when it starts
+		disk.Executable(ordinaryStarter, func() []byte { return programFile(ordinaryName, nil) })
+	} else {
+		disk.Executable(exe, func() []byte { return []byte(testFile) })
+		p.Load(linked.Test)
+	}
 	kernel.Of(p).SetDir(dir)
 	kernel.Of(p).SetLoader(load)
 }

@@ -124,8 +124,17 @@ func parse(set *flag.FlagSet, args []string) error {
 	return nil
 }
 
-// ask returns the answer to a query about the working directory. If the hunt has not given it yet,
-// the real process ends here.
+// answerTo returns the answer to a query. If the hunt has not given it yet, the real process ends here.
+func answerTo(q wire.Query) wire.Answer {
+	a, ok := answers.Find(q)
+	if !ok {
+		send(wire.Line{Query: &q})
+		_, _, _ = syscall.RawSyscall(syscall.SYS_EXIT_GROUP, 0, 0, 0) // os.Exit would end the simulated process
+	}
+	return a
+}
+
+// ask returns the answer to a query about the working directory, and prints its output.
 func ask(q wire.Query) (wire.Answer, error) {
 	var err error
 	if q.Dir, err = os.Getwd(); err != nil {
@@ -138,11 +147,7 @@ func ask(q wire.Query) (wire.Answer, error) {
 		return wire.Answer{}, err
 	}
 	sched.Enter() // in kernel context, the run does not depend on the other answers
-	a, ok := answers.Find(q)
-	if !ok {
-		send(wire.Line{Query: &q})
-		_, _, _ = syscall.RawSyscall(syscall.SYS_EXIT_GROUP, 0, 0, 0) // os.Exit would end the simulated process
-	}
+	a := answerTo(q)
 	sched.Leave()
 	if a.Unsupported != "" {
 		return a, unsupportedError(a.Unsupported)

@@ -157,6 +157,9 @@ func inHost(t *testing.T) {
 		if !hunting() {
 			w.Program(exe, binary)
 		}
+		if callsC[w.Seed()] {
+			record(func() { current.ordinary = new(ordinaryRun) })
+		}
 		for _, p := range programs {
 			w.Program(p.path, p.main)
 		}
@@ -187,15 +190,20 @@ func inHost(t *testing.T) {
 				return
 			}
 		}
+		var exit error // of an ordinary executable
 		if current.startServices(h) {
 			h.Do(func() {
 				if !hunting() {
 					must(os.Chdir(dir))
 				}
-				binary()
+				if current.ordinary != nil {
+					exit = current.runOrdinary()
+				} else {
+					binary()
+				}
 			})
 		}
-		current.conclude(t, output(h), h.Err())
+		current.conclude(t, output(h), cmp.Or(h.Err(), exit))
 	}, dst.Seeds(1), dst.Limit(limit), dst.MaxStall(maxStall()), dst.AllowPanics(), dst.CollectGarbage(),
 		harness.Option[dst.Option](follow))
 }
@@ -209,6 +217,7 @@ func follow(o *harness.Options) {
 	if hunting() {
 		o.Tool, o.Hooks.Finished, o.Hooks.Vary = presenter{}, current.finish, current.clock.vary
 		o.Hooks.Wrote, o.Hooks.Exiting, o.Hooks.Loading = current.wrote, current.exiting, loading
+		o.Hooks.CalledC, o.Hooks.LacksCgo = current.calledC, current.lacksCgo
 	}
 	if request.Faults != nil {
 		o.Hooks.Visited, o.Hooks.Vary = current.faults.visited, nil

@@ -10,25 +10,15 @@ import (
 	_ "unsafe" // for linkname
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/inhost/relay"
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/sched"
 )
 
-// A testObserver receives the events of package testing, as package link patches it.
-type testObserver = interface {
-	Started(test string)
-	Logged(test string, at runtime.Frame, message string)
-	Failed(test string)
-	Continues() bool
-	Ended(test string, skipped, hasSubtests bool, races int)
-	AllEnded()
-	Getenv(name string)
-}
-
 // observe installs an observer in the calling process.
 //
 //go:linkname observe testing.dstObserve
-func observe(testObserver)
+func observe(relay.Observer)
 
 // An observer records the events in the state of the running seed.
 type observer struct{}

@@ -27,6 +27,10 @@ type seedState struct {
 	runs         int            // of the test binary
 	panic        *event.Failure // that ended the process
 	exit         *exitCall      // likewise
+	crash        *event.Failure // that ended an ordinary executable
+	ordinary     *ordinaryRun   // or nil
+	escape       *event.Failure // the call of C that has stopped the run
+	refusal      string         // why the tests cannot call C, or ""
 	clock        wallClock
 	faults       faultRun
 	service      *event.Failure // of the program of -with whose end has ended the process
@@ -62,7 +66,9 @@ func (s *seedState) exiting(host string, code int) {
 
 // conclude fails or skips the seed, according to the host's output and exit status.
 func (s *seedState) conclude(t *testing.T, output string, exit error) {
-	s.concluded = true
+	if s.concluded = true; s.ordinary != nil {
+		s.ordinaryEnded(output, exit)
+	}
 	if s.runs == 0 && s.service == nil {
 		s.initExit = cmp.Or(exit, errors.New("exit status 0")).Error() + "\n" + lastLines(output)
 	}
@@ -92,7 +98,7 @@ func (s *seedState) conclude(t *testing.T, output string, exit error) {
 // notePrintedPanic makes a panic in the output, such as that of a child process, the reason for
 // which a test failed. In a suite it may belong to any subtest, so there only baselines use it.
 func (s *seedState) notePrintedPanic(output string) {
-	if len(s.failures) == 0 || s.panic != nil {
+	if len(s.failures) == 0 || s.panic != nil || s.crash != nil {
 		return
 	}
 	if f, c := printedPanic(output), s.failures[0]; f != nil && len(s.cases) == 1 {
@@ -107,6 +113,8 @@ func (s *seedState) processFailure(output string, exit error) *event.Failure {
 	switch {
 	case s.service != nil:
 		return s.service
+	case s.crash != nil:
+		return s.crash
 	case s.panic != nil && hunting():
 		return new(panicFailure(s.panic.Message, s.panic.Detail))
 	case s.runs == 0 && s.panic == nil && printedPanic(output) == nil:
@@ -126,13 +134,21 @@ func (s *seedState) processFailure(output string, exit error) *event.Failure {
 // finish sends the facts of a run whose world has ended.
 func (s *seedState) finish(o *trial.Outcome) {
 	if !s.concluded && len(o.Failures) > 0 { // the simulator stopped the run
+		if f := &o.Failures[0]; s.escape != nil && f.Kind == event.Escape {
+			s.escape.At = f.At
+			*f = *s.escape
+		}
 		s.explain(request.Module)
 		s.blame(o.Failures[0], nil, request.Test)
 	}
 	o.Clock = s.clock.describe()
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
 	facts.Crossing = o.Clock.Crossing != nil
-	if request.Faults != nil {
+	o.Opaque, facts.Ordinary = s.ordinary != nil, s.ordinary != nil
+	if callsC[o.Seed()] = facts.Ordinary; s.refusal != "" {
+		facts.Unsupported = append(facts.Unsupported, s.refusal)
+	}
+	if request.Faults != nil && !facts.Ordinary {
 		facts.Aftermath = s.faults.result()
 		if dir, err := artifact.ReportDir(); err == nil {
 			facts.Aftermath.Reports = dir

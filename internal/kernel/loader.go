@@ -62,6 +62,25 @@ func (p *Process) StartFile(args []string, dir string, output func(line []byte),
 	c.launch(prog.pkg, prog.main)
 }
 
+// Delegate is a guest's execve(2) of a Go program, in a world that has a Loader. It reports whether
+// path is such a program. That then runs in a new process, which gets p's signals and ends p.
+func (p *Process) Delegate(path string, args, env []string) bool {
+	if p.k.loader == nil {
+		return false
+	}
+	prog, _ := p.find(p.cwd, path)
+	if prog == nil {
+		return false
+	}
+	p.closeOnExec()
+	c := p.spawn(prog, args, p.standardFiles())
+	c.program, c.ended = prog, p.end
+	c.setEnv(env)
+	p.ForwardSignals(c)
+	c.launch(prog.pkg, prog.main)
+	return true
+}
+
 // Listeners counts the sockets on p's machine that wait for clients. It is called in kernel context.
 func (p *Process) Listeners() int {
 	tcp, udp := p.stack.Listening()

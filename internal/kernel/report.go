@@ -13,9 +13,12 @@ import (
 // the file is not shared with other output or redirected, and does not split long lines. Unlike
 // a file on disk, it is not subject to faults.
 type Reporter struct {
-	Variable string                              // names the file in every process's environment
+	Variable string                              // names the file in every process's environment, unless it is ""
 	Line     func(m *sched.Machine, line []byte) // called in kernel context; must not keep line
 }
+
+// SetReporter sets the Reporter of all machines in p's world. It is called in kernel context.
+func (p *Process) SetReporter(r *Reporter) { p.k.Reporter = r }
 
 const (
 	reportPath = "/dev/dst-report"

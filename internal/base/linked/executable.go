@@ -14,6 +14,7 @@ type Build struct {
 	Path    string   // import path
 	Digest  string   // changes with the program's code
 	Content string   // the ELF file; empty for dst.Main
+	Tests   bool     // it has the tests of a hunt; see [Add]
 }
 
 // An Executable is a build by the ordinary toolchain, for dst.Executable.
@@ -51,6 +52,9 @@ func unbundle(data string) (list []*Build) {
 	}
 	return list
 }
+
+// Add adds an executable that was built after this binary. It is called outside of worlds.
+func Add(b *Build) { builds = append(builds, b) }
 
 func lookupBuild(name string, executable bool) *Build {
 	for _, b := range builds {

@@ -84,6 +84,13 @@ type Hooks struct {
 	// Exiting is called in kernel context, on the goroutine with which a host's main process calls os.Exit.
 	Exiting func(host string, code int)
 
+	// CalledC is called outside of the world if a call of C has stopped the run. It reports whether
+	// the run starts again.
+	CalledC func(seed uint64, stack string) (again bool)
+
+	// LacksCgo is called outside of the world if a run has failed because cgo is disabled.
+	LacksCgo func()
+
 	// Visited is called in kernel context at each fault point, from the start of the run.
 	Visited func(*track.Visit, *point.Verdict)
 
@@ -149,6 +156,7 @@ type Outcome struct {
 	Binaries installed.Manifest // the real files that hosts ran
 	Hosts    fmt.Stringer       // a line for each host, with its final state
 	Clock    *WallClock         // or nil
+	Opaque   bool               // the tests ran in an ordinary executable, whose goroutines and draws are not seen
 	Probes   []Reached
 	Points   []point.Tally   // if requested
 	History  *track.History  // if requested

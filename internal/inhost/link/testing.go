@@ -32,7 +32,7 @@ var testingPatches = []seam.Patch{
 	}},
 }
 
-// testingFile is added to package testing. Its interface must be identical to inhost.testObserver.
+// testingFile is added to package testing. Its interface must be identical to relay.Observer.
 const testingFile = `package testing
 
 import (

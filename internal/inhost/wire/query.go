@@ -5,9 +5,11 @@ import "fmt"
 // GOROOT is where the tests find the go command, apart from their PATH.
 const GOROOT = "/usr/local/go"
 
-// A Query is what the stand-in for the go command needs from the real one. If the test binary lacks
+// A Query is what a test binary needs from the go command, usually for its stand-in. If the test binary lacks
 // the [Answer], it sends the query and exits. The hunt then starts it again.
 type Query struct {
+	Tests bool // it is for the ordinary executable of the tests, which call C; the other fields are zero
+
 	Dir      string // absolute
 	Patterns []string
 	Tags     []string
@@ -52,6 +54,8 @@ func (all Answers) Find(q Query) (a Answer, ok bool) {
 type Answer struct {
 	Packages int     // that a build has matched
 	Programs []Built // the main packages among them
+
+	Executable, Digest string // the real file of the tests, and its hash
 
 	Stdout, Stderr string
 	Failed         bool

@@ -50,17 +50,18 @@ func (t *thread) sysExecve(a args) (uintptr, syscall.Errno) {
 		argv = []string{""}
 	}
 	p := t.p
+	if p.k.Delegate(name, argv, env) {
+		t.endOthers()
+		p.resumeVforker()
+		return 0, t.sleep(0, uninterruptible, func() bool { return false }) // until the process ends
+	}
 	image, err := p.open(name, argv, env)
 	if errno, ok := errors.AsType[syscall.Errno](err); ok {
 		return 0, errno
 	} else if err != nil {
 		return t.unsupported(err.Error())
 	}
-	for _, other := range slices.Clone(p.threads) {
-		if other != t {
-			other.end()
-		}
-	}
+	t.endOthers()
 	t.releaseFutexes()
 	p.stopTimers(false)
 	for sig, old := range p.actions {
@@ -76,6 +77,15 @@ func (t *thread) sysExecve(a args) (uintptr, syscall.Errno) {
 	t.load(image)
 	p.resumeVforker()
 	return 0, noResult
+}
+
+// endOthers ends the other threads of the process.
+func (t *thread) endOthers() {
+	for _, other := range slices.Clone(t.p.threads) {
+		if other != t {
+			other.end()
+		}
+	}
 }
 
 // texts reads a null-terminated array of strings.

@@ -32,6 +32,7 @@ type process struct {
 	pending signalQueue
 	timers  []*timer
 	tsc     uint64
+	delays  *sched.Stream // see [thread.delay]; nil unless the process runs the tests of a hunt
 
 	endedCPU int64 // the CPU time of the threads that have ended
 }

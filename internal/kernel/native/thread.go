@@ -125,7 +125,7 @@ func (t *thread) compute() stub.Stop {
 		s.tls = t.tls
 	}
 	s.real.Context().Regs = t.regs
-	s.real.SetClock(t.p.now(clockRealtime), t.p.now(clockMonotonic))
+	s.real.SetClock(t.p.now(clockRealtime), t.p.now(clockMonotonic), t.p.freeReads())
 	t.offer(s.real.Shortcuts())
 	stop := s.real.Run()
 	t.regs, t.last = s.real.Context().Regs, stub.Call{Result: ^uintptr(0)}

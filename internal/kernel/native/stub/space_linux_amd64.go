@@ -54,9 +54,8 @@ func (s *Space) FP() []byte {
 func (r *Root) InitialFP() []byte { return r.self.FP() }
 
 // SetClock sets what the vDSO returns, in nanoseconds. Time does not pass while a program computes,
-// so after a few reads the vDSO makes system calls, which let a loop on the clock end.
-func (s *Space) SetClock(wall, monotonic int64) {
-	const reads = 20
+// so after a number of reads the vDSO makes system calls, which let a loop on the clock end.
+func (s *Space) SetClock(wall, monotonic, reads int64) {
 	c := &s.box().clock
 	c.times = [...]syscall.Timespec{syscall.NsecToTimespec(wall), syscall.NsecToTimespec(monotonic)}
 	c.micros, c.reads = c.times[0].Nsec/1000, reads
