@@ -54,7 +54,27 @@ func run(ctx context.Context, o lab.Options) error {
 	}
 	defer func() { _ = os.RemoveAll(b.temp) }() // a leftover is harmless
 	fmt.Print(lab.Header("module", "packages", "tests", "first `go test`", "first hunt", "repeated `go test`", "repeated hunt"))
-	return lab.Each(ctx, selected, name, func(module string) error { return b.measure(ctx, module) })
+	if err := lab.Each(ctx, selected, name, func(module string) error { return b.measure(ctx, module) }); err != nil {
+		return err
+	}
+	return b.measureToolkit(ctx)
+}
+
+// measureToolkit prints the cost of the first hunt with a version of dst, on the test that warm wrote.
+func (b *bench) measureToolkit(ctx context.Context) error {
+	checkout := filepath.Join(b.temp, "_checkout")
+	if err := os.Symlink(b.Checkout, checkout); err != nil {
+		return err
+	}
+	b.Dst = filepath.Join(b.temp, "dst")
+	if _, err := lab.Execute(ctx, checkout, "env", "PWD="+checkout, "go", "build", "-o", b.Dst, "./cmd/dst"); err != nil {
+		return err
+	}
+	c, err := b.compare(ctx, lab.Job{Dir: b.temp})
+	if err == nil {
+		fmt.Printf("\nA hunt of an empty test that compiles dst's own packages takes %.1f s.\n", c.hunt.Seconds())
+	}
+	return err
 }
 
 // measure prints the row of a module.
@@ -70,7 +90,7 @@ func (b *bench) measure(ctx context.Context, module string) error {
 	if err != nil {
 		return err
 	}
-	fresh, err := os.MkdirTemp(b.temp, "")
+	fresh, err := os.MkdirTemp(b.temp, "_") // no part of the module that warm writes
 	if err != nil {
 		return err
 	}
