@@ -8,9 +8,9 @@ import (
 	"github.com/dstkit/dst/internal/gocmd"
 )
 
-const cleanHelp = `It removes toolchains, extracted revisions, module versions and database images, except those
-that running commands and tests use. All are built again when needed. Go's own build cache and
-saved failures are not affected.
+const cleanHelp = `It removes toolchains, extracted revisions, module versions, database images and the test
+binaries of hunts, except those that running commands and tests use. All are built again when
+needed. Go's own build cache and saved failures are not affected.
 
 	-all    also remove the toolchains that dst env has printed for shells and editors
 

@@ -223,7 +223,11 @@ func outermost(dirs []string) (list []string) {
 
 // build builds the tests of a package.
 func (b *builder) build(p *pkg) error {
+	keep := b.reuse(p, p.binaryIn(p.binaryDir()))
 	binary, err := b.link(p, p.binaryDir(), b.named)
+	if err == nil {
+		keep()
+	}
 	p.current.Store(&linkage{binary: binary, programs: b.named})
 	return err
 }
@@ -251,6 +255,10 @@ func (b *builder) link(p *pkg, dir string, linked []programs.Compiled) (binary s
 // linker returns the go test command that links the tests of packages, with some programs, to a
 // file or directory.
 func (b *builder) linker(linked []programs.Compiled, to string, packages []*pkg, flags ...string) (*exec.Cmd, error) {
+	// Like go test, omit what only a debugger reads, which takes much of the time of a link.
+	if own := b.settings.Flags; own.Value("ldflags") == "" && own.Value("gcflags") == "" {
+		flags = append(flags, "-ldflags=-s -w")
+	}
 	cmd, err := b.command("test", slices.Concat(flags, []string{"-o", to}, b.testFlags(), importPaths(packages))...)
 	if err != nil {
 		return nil, err

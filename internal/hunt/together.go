@@ -3,12 +3,15 @@ package hunt
 import (
 	"bufio"
 	"cmp"
+	"errors"
 	"os"
 	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/base/cache"
 )
 
 // buildAll builds the packages, and calls built with each as soon as it has a binary or an error.
@@ -45,7 +48,7 @@ func (b *builder) buildAll(packages []*pkg, built func(*pkg, error)) error {
 	for _, p := range broken {
 		built(p, p.Error)
 	}
-	return err
+	return errors.Join(err, cache.Trim())
 }
 
 // distinct divides packages into those whose binaries can share a directory, and the others.
@@ -77,7 +80,17 @@ func goBinaryName(importPath string) string {
 //
 //dst:ignore escape the go command runs at build time
 func (b *builder) buildTogether(packages []*pkg, built func(*pkg, error)) (failed []*pkg) {
-	dir := filepath.Join(b.dir, "together") + string(filepath.Separator)
+	dir, err := os.MkdirTemp(b.dir, "together-")
+	if err != nil {
+		return packages
+	}
+	dir += string(filepath.Separator)
+	keep := map[*pkg]func(){}
+	for _, p := range packages {
+		if p.tested() {
+			keep[p] = b.reuse(p, dir+goBinaryName(p.ImportPath))
+		}
+	}
 	cmd, err := b.linker(b.named, dir, packages, "-count=1", "-exec=true")
 	if err != nil {
 		return packages
@@ -95,6 +108,7 @@ func (b *builder) buildTogether(packages []*pkg, built func(*pkg, error)) (faile
 			continue
 		}
 		if p := failed[i]; p.tested() {
+			keep[p]()
 			binary := p.binaryIn(p.binaryDir())
 			if cmp.Or(os.MkdirAll(p.binaryDir(), 0o777), os.Rename(dir+goBinaryName(importPath), binary)) != nil {
 				continue

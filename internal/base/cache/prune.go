@@ -44,10 +44,12 @@ func due(root string, limit Size, now time.Time) bool {
 }
 
 // prune removes the entries that are too old, and then the least recently used ones until the cache
-// fits the limit. What it cannot remove now is left for the next time.
+// fits the limit. Test binaries go first, as they are the cheapest to make again. What it cannot
+// remove now is left for the next time.
 func prune(root string, limit Size, now time.Time) {
 	entries := scan(root)
 	entries, _, _ = evict(entries, func(e *entry, _ Size) bool { return now.Sub(e.used) > e.maxAge })
+	entries, _, _ = evict(entries, func(e *entry, total Size) bool { return total > limit && e.kind == Binaries })
 	_, _, _ = evict(entries, func(e *entry, total Size) bool { return total > limit && now.Sub(e.used) > e.margin })
 }
 

@@ -42,7 +42,7 @@ const megabyte = 1 << 20
 func (f *fixture) add(kind Kind, days int) string {
 	format := map[Kind]string{
 		GOROOTs: "go1.26.8-%020x", Tools: "go1.26.8-%020x", Built: "go1.26.8-%020x", Executables: "dst-%020x",
-		Sources: "dst@v0.%d.0", Revisions: "0123456789ab-%012x", Versions: "%024x", Images: "%064x",
+		Sources: "dst@v0.%d.0", Revisions: "0123456789ab-%012x", Versions: "%024x", Images: "%064x", Binaries: "%024x",
 	}[kind]
 	return f.addNamed(kind, fmt.Sprintf(format, len(f.paths)), days)
 }
@@ -50,7 +50,7 @@ func (f *fixture) add(kind Kind, days int) string {
 func (f *fixture) addNamed(kind Kind, name string, days int) string {
 	path := kind.Path(f.root, name)
 	file := filepath.Join(path, "file")
-	if kind == Images {
+	if kind == Images || kind == Binaries {
 		file = path
 	}
 	must(f.T, errors.Join(os.MkdirAll(filepath.Dir(file), 0o777), os.WriteFile(file, nil, 0o666), os.Truncate(file, megabyte)))
@@ -209,4 +209,11 @@ func TestLimit(t *testing.T) {
 			t.Errorf("%s=%q: got %d, %v; want %d", LimitVariable, value, got, err, want)
 		}
 	}
+}
+
+func TestBinariesGoFirst(t *testing.T) {
+	f := newFixture(t)
+	image, _, newer := f.add(Images, 5), f.add(Binaries, 1), f.add(Binaries, 0)
+	prune(f.root, 2*megabyte, now())
+	f.expect(image, newer)
 }
