@@ -278,7 +278,7 @@ func (b *builder) linker(linked []programs.Compiled, to string, packages []*pkg,
 // testFlags returns the flags with which tests and their programs are compiled. A main package's own
 // profile would give its tests another build of the standard library than their programs have.
 func (b *builder) testFlags() []string {
-	flags := append([]string{"-gcflags=" + gocmd.Module + "/...=-lang=" + b.lang}, link.Flags...)
+	flags := append([]string{"-gcflags=" + gocmd.Module + "/...=-dwarf=false -lang=" + b.lang}, link.Flags...)
 	if pgo := b.settings.Flags.Value("pgo"); pgo == "" || pgo == "auto" {
 		flags = append(flags, "-pgo=off")
 	}
