@@ -59,6 +59,9 @@ func (s Settings) flexible() bool { return s.Budget || s.Default }
 // Verbose reports whether the user wants the whole report and every line of progress.
 func (s Settings) Verbose() bool { return s.Flags.Value("v") == "true" }
 
+// orders returns the number of orders for each group. One costs as much as a seed of each test.
+func (s Settings) orders() uint64 { return min(orders, s.Seeds.Len()) }
+
 // idle reports whether the other shards have all the seeds.
 func (s Settings) idle() bool { return s.Shard.Divided() && len(s.Seeds) == 0 }
 

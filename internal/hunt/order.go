@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	orders        = 5 // in which the tests of a package run together
+	orders        = 5 // in which the tests of a package run together, at most
 	confirmations = 3 // other seeds under which a failing order runs again
 )
 
@@ -44,7 +44,7 @@ type orderFailure struct {
 // had a few more seeds. At the end the time may be used up. Slow tests may never get that far, so while
 // g waits only for those, its fallback runs without them.
 func (g *group) next(all []*Test, s Settings, left time.Duration) (next *group, to uint64) {
-	if g.ran == orders {
+	if g.ran == s.orders() {
 		return nil, 0
 	}
 	var candidates []*Test
@@ -70,7 +70,7 @@ func (g *group) next(all []*Test, s Settings, left time.Duration) (next *group, 
 
 // due returns the last order that can run now, or 0. The first time, it selects the group's tests.
 func (g *group) due(candidates []*Test, s Settings, left time.Duration) uint64 {
-	to := uint64(orders)
+	to := s.orders()
 	if left <= 0 && g.owed(s) {
 		to = 1
 	} else if left <= 0 {
@@ -160,7 +160,7 @@ func (r *Result) checkShuffled(g *group) {
 	switch {
 	case g.err != nil && !timedOut(g.err):
 		why = g.err.Error()
-	case g.ran == orders, g.begun && len(g.tests) < 2, g.ran > 0 && r.settings.flexible():
+	case g.ran >= r.settings.orders(), g.begun && len(g.tests) < 2, g.ran > 0 && r.settings.flexible():
 		return
 	case slices.ContainsFunc(r.Incomplete, func(o ci.Omission) bool { return o.Package == g.pkg.ImportPath }):
 		return

@@ -243,3 +243,47 @@ func TestOvertimeEnds(t *testing.T) {
 	}
 	t.Error("tests that never start a seed get turns for ever")
 }
+
+func TestOrderOfBuildsDoesNotMatter(t *testing.T) {
+	sc := &scheduler{pending: 3}
+	for _, index := range []int{2, 0, 1} {
+		p := &pkg{index: index}
+		sc.admit([]*Test{{pkg: p, name: fmt.Sprint(index, "a")}, {pkg: p, name: fmt.Sprint(index, "b")}})
+	}
+	var got []string
+	for _, test := range sc.tests {
+		got = append(got, test.name)
+	}
+	for _, g := range sc.groups {
+		got = append(got, fmt.Sprint(g.pkg.index))
+	}
+	if got, want := strings.Join(got, " "), "0a 0b 1a 1b 2a 2b 0 1 2"; got != want {
+		t.Errorf("the tests and groups are %s, want %s", got, want)
+	}
+}
+
+func TestOnlyFirstSeedsRunDuringBuilds(t *testing.T) {
+	sc := budgeted(1)
+	sc.pending = 1
+	for turn, ok := sc.nextTurn(time.Minute); ok; turn, ok = sc.nextTurn(time.Minute) {
+		sc.finishTurn(turn, batch{seeds: passing(int(turn.to - turn.test.ran))}, time.Millisecond)
+	}
+	if ran := sc.tests[0].ran; ran != first {
+		t.Errorf("the test had %d seeds while a package was being built, want %d", ran, first)
+	}
+	sc.admit(nil)
+	if _, ok := sc.nextTurn(time.Minute); !ok {
+		t.Error("the test gets no turn after the builds")
+	}
+}
+
+func TestNoMoreOrdersThanSeeds(t *testing.T) {
+	for seeds, want := range map[uint64]uint64{1: 1, 4: 4, 100: orders} {
+		sc := budgeted(2)
+		sc.settings.Seeds, sc.settings.Budget = dialect.Count(seeds), false
+		r := resultOf(sc, play(sc, []time.Duration{time.Millisecond, time.Millisecond}))
+		if got := r.groups[0].ran; got != want || r.Status != Clean {
+			t.Errorf("%d seeds: %d orders and status %s, want %d and clean", seeds, got, r.Status, want)
+		}
+	}
+}

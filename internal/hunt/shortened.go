@@ -33,7 +33,7 @@ func (r *Result) timeForAll() time.Duration {
 		if perSeed == 0 {
 			perSeed = median
 		}
-		missing := perSeed * time.Duration(r.settings.Seeds.Len()-t.ran+orders)
+		missing := perSeed * time.Duration(r.settings.Seeds.Len()-t.ran+r.settings.orders())
 		sum, longest = sum+missing, max(longest, missing) // the seeds of a test run one after the other
 	}
 	all := r.took + max(longest, sum/time.Duration(runtime.GOMAXPROCS(0)))
