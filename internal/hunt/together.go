@@ -41,6 +41,7 @@ func (b *builder) buildAll(packages []*pkg, built func(*pkg, error)) error {
 			}
 		}
 	}
+	slices.SortFunc(unchecked, func(p, q *pkg) int { return p.index - q.index })
 	broken, err := b.broken(unchecked)
 	if b.ctx.Err() != nil {
 		return nil
