@@ -33,6 +33,7 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	                By default it is 50ms, and some seeds try 250ms to find timing-sensitive tests
 	-env=NAME=VALUE set a variable for the tests, which inherit none; -env=NAME passes on its value
 	-env-file=FILE  set the variables of a dotenv file
+	-copy=FILE:PATH put a file or directory at another path on the tests' disk
 	-with=LIST      run postgres, mysql or redis at the tests' localhost, or start a main package first
 	-faults         look for mishandled errors instead: run each test again for each request and file
 	                operation of non-test code, which then fails, and report hangs, leaks, panics
@@ -89,6 +90,11 @@ func (o *huntOptions) flags(except ...string) *flag.FlagSet {
 		o.EnvFiles = append(o.EnvFiles, name)
 		return nil
 	})
+	flags.Func("copy", "", func(value string) error {
+		c, err := hunt.ParseCopy(value)
+		o.Copies = append(o.Copies, c)
+		return err
+	})
 	flags.Var(&o.With, "with", "")
 	flags.StringVar(&o.Focus, "focus", "", "")
 	flags.BoolFunc("shuffle", "", func(value string) (err error) {
@@ -123,7 +129,7 @@ func (o *huntOptions) parse(args []string) error {
 		o.Notices = append(o.Notices, "after the packages, -part and -from go to the tests; for the hunt's own, write -dst.part and -dst.from")
 	}
 	for _, f := range line.Own() {
-		if !slices.Contains([]string{"with", "env", "env-file"}, f.Name) {
+		if !slices.Contains([]string{"with", "copy", "env", "env-file"}, f.Name) {
 			o.OwnFlags = append(o.OwnFlags, f.String())
 		}
 	}

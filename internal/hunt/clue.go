@@ -23,6 +23,7 @@ type project struct {
 	drivers  func() []customary.Server       // that the tests link; it runs the go command
 	initVars []string                        // variables that the test files may read during initialization
 	examples []exampleFile                   // of variables
+	missing  []Copy                          // examples of files that do not exist
 	schemas  func(customary.Server) []schema // the most likely first
 }
 
@@ -98,7 +99,8 @@ func (pr *project) additionsFor(t *Test, drivers []customary.Server) (list []gue
 		return describesMachine(name) || defines(t.pkg.settings.allVariables(), name)
 	})
 	list = slices.Concat([]guess{atUsualPlaces(t)}, atOtherPorts(t, likely), atHostNames(t, likely), pr.withSchemas(t),
-		behindVariables(t, unset, likely), behindSwitches(unset, likely), pr.withExamples(t, unset), byDrivers(t, drivers))
+		pr.withFiles(t, true), behindVariables(t, unset, likely), behindSwitches(unset, likely), pr.withExamples(t, unset),
+		byDrivers(t, drivers), pr.withFiles(t, false))
 	return slices.DeleteFunc(list, func(g guess) bool { return len(g) == 0 })
 }
 
@@ -222,6 +224,18 @@ func (pr *project) withExamples(t *Test, unset []string) (list []guess) {
 		}
 	}
 	return list
+}
+
+// withFiles gives a failing test the examples of missing files: those that its failure names, or the
+// others.
+func (pr *project) withFiles(t *Test, named bool) (list []guess) {
+	for _, c := range pr.missing {
+		provided := slices.ContainsFunc(t.pkg.settings.Copies, func(other Copy) bool { return other.To == c.To })
+		if len(t.failed) > 0 && !provided && named == strings.Contains(t.failed[0].Failure.Message, filepath.Base(c.To)) {
+			list = append(list, guess{{copy: c}})
+		}
+	}
+	return list[:min(len(list), mostClues)]
 }
 
 // byDrivers adds the servers of the linked drivers to a failing test, for the sake of their customary

@@ -30,10 +30,13 @@ func (p *pkg) rerunFault(req wire.Request, f wire.Fault) string {
 	return p.settings.command(nil, p.settings.Command, req, append(p.settings.surroundings(), "-run", req.Pattern, "-fault", f.String(), p.arg))
 }
 
-// surroundings returns the flags -with, -env-file and -env.
+// surroundings returns the flags -with, -copy, -env-file and -env.
 func (s *Settings) surroundings() (args []string) {
 	for _, v := range s.With.values {
 		args = append(args, "-with", v)
+	}
+	for _, c := range s.Copies {
+		args = append(args, "-copy", c.String())
 	}
 	for _, v := range s.EnvFiles {
 		args = append(args, "-env-file", v)

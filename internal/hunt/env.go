@@ -3,28 +3,30 @@ package hunt
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/dotenv"
-	"github.com/dstkit/dst/internal/gocmd"
 )
 
 // maxFileEnv bounds the bytes of the variables from files. The request of a test binary holds them,
 // and is itself one variable, which Linux limits to 128 KiB.
 const maxFileEnv = 48 << 10
 
-// resolve reads the files of variables, and completes the servers. Dir is that of a downloaded
+// resolve finds the files that the flags name, and completes the servers. Dir is that of a downloaded
 // module, or "".
 func (s *Settings) resolve(dir string) error {
-	s.fileEnv = nil
-	for _, name := range s.EnvFiles {
-		if inModule := filepath.Join(dir, name); !gocmd.Exists(name) && gocmd.Exists(inModule) {
-			name = inModule
+	s.fileEnv, s.copies = nil, nil
+	for _, c := range s.Copies {
+		abs, err := c.resolve(dir)
+		if err != nil {
+			return err
 		}
-		env, err := dotenv.Read(name)
+		s.copies = append(s.copies, abs)
+	}
+	for _, name := range s.EnvFiles {
+		env, err := dotenv.Read(userFile(dir, name))
 		if err != nil {
 			return fmt.Errorf("-env-file: %w", err)
 		}

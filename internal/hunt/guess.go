@@ -22,6 +22,7 @@ type addition struct {
 
 	variable string // as NAME=value; it may lead to the server
 	envFile  string
+	copy     Copy
 
 	// A doubtful addition rests on little more than a linked driver. It counts only if the test then
 	// speaks the server's protocol, since a test may also pass because something accepts its connection.
@@ -41,7 +42,7 @@ func (g guess) hasSchema() bool {
 // apply returns the settings with the flags of a guess. They have yet to be resolved.
 func (g guess) apply(s Settings) (Settings, error) {
 	items := slices.Clone(s.With.items)
-	s.Env, s.EnvFiles = slices.Clone(s.Env), slices.Clone(s.EnvFiles)
+	s.Env, s.EnvFiles, s.Copies = slices.Clone(s.Env), slices.Clone(s.EnvFiles), slices.Clone(s.Copies)
 	for _, kind := range customary.Servers {
 		parts := slices.DeleteFunc(slices.Clone(g), func(a addition) bool { return a.server != kind })
 		i := slices.IndexFunc(items, func(it item) bool { return customary.Named(it.name) == kind })
@@ -54,6 +55,9 @@ func (g guess) apply(s Settings) (Settings, error) {
 	for _, a := range g {
 		if a.variable != "" && !defines(s.Env, nameOf(a.variable)) {
 			s.Env = append(s.Env, a.variable)
+		}
+		if a.copy != (Copy{}) {
+			s.Copies = extend(s.Copies, []Copy{a.copy})
 		}
 		if a.envFile != "" {
 			s.EnvFiles = extend(s.EnvFiles, []string{a.envFile})
@@ -108,23 +112,25 @@ func unite(guesses []guess) (all guess) {
 	})
 }
 
-// describe returns what a hunt does for a guess, as in "started Redis and set CACHE_URL". The user's
-// own servers are not mentioned.
+// describe returns what a hunt does for a guess, as in "started Redis at port 7000 and set CACHE_URL".
+// The user's own servers are mentioned only if they get further places.
 func (g guess) describe(given With) string {
-	var started, places, applied, read, set []string
-	for _, a := range g {
-		if a.server != "" && given.server(a.server) == nil {
-			started = extend(started, []string{a.server.Title()})
+	var copied, read, started, applied, set []string
+	for _, kind := range customary.Servers {
+		if places := g.places(kind, given.server(kind) != nil); len(places) > 0 {
+			started = append(started, kind.Title()+" at "+strings.Join(places, ", "))
+		} else if given.server(kind) == nil && slices.ContainsFunc(g, func(a addition) bool { return a.server == kind }) {
+			started = append(started, kind.Title())
 		}
+	}
+	for _, a := range g {
 		switch {
-		case a.port != 0 && (a.port != a.server.Port() || given.server(a.server) != nil) && a.variable == "":
-			places = extend(places, []string{fmt.Sprint("port ", a.port)})
-		case a.host != "":
-			places = extend(places, []string{"the host name " + a.host})
-		case a.schema != schema{}:
-			applied = extend(applied, []string{a.schema.value})
+		case a.copy != Copy{}:
+			copied = extend(copied, []string{a.copy.From + " as " + a.copy.To})
 		case a.envFile != "":
 			read = extend(read, []string{a.envFile})
+		case a.schema != schema{}:
+			applied = extend(applied, []string{a.schema.value})
 		case a.variable != "":
 			set = extend(set, []string{nameOf(a.variable)})
 		}
@@ -133,12 +139,24 @@ func (g guess) describe(given With) string {
 	for _, c := range []struct {
 		verb  string
 		nouns []string
-	}{{"read", read}, {"started", started}, {"served", places}, {"created tables with", applied}, {"set", set}} {
+	}{{"provided", copied}, {"read", read}, {"started", started}, {"created tables with", applied}, {"set", set}} {
 		if len(c.nouns) > 0 {
 			clauses = append(clauses, c.verb+" "+text.List(abridged(c.nouns)))
 		}
 	}
-	return strings.Join(clauses, ", ")
+	return text.List(clauses)
+}
+
+// places returns the host names and ports that a guess gives a server, other than its usual port.
+func (g guess) places(server customary.Server, given bool) (list []string) {
+	for _, a := range g {
+		if a.server == server && a.host != "" {
+			list = extend(list, []string{a.host})
+		} else if a.server == server && a.port != 0 && (a.port != server.Port() || given) {
+			list = extend(list, []string{fmt.Sprint("port ", a.port)})
+		}
+	}
+	return list
 }
 
 // abridged returns the first few names of a list, and the number of the others.

@@ -16,6 +16,7 @@ import (
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/service"
 )
 
 // Settings say what to hunt for, and for how long.
@@ -25,6 +26,7 @@ type Settings struct {
 	Args     []string      // for the test binaries
 	Env      []string      // for the tests: NAME=value, or NAME for the value in this process
 	EnvFiles []string      // of further variables, which Env overrides
+	Copies   []Copy        // for the tests' disk
 	With     With          // what runs beside the tests
 	Seeds    dialect.Seeds // of each test, as far as Time allows; with a Shard, its share
 	Shard    dialect.Shard // with Faults, it divides the fault points
@@ -40,11 +42,12 @@ type Settings struct {
 	Faults   bool          // run each test under one seed, and then with one fault at a time
 	Fault    wire.Fault    // Replay injects this fault, unless it is zero
 	Command  string        // how the user called for the hunt, without flags
-	OwnFlags []string      // of that call, other than those of go test and those for With, Env and EnvFiles
+	OwnFlags []string      // of that call, other than those of go test and those that a guess may add
 	Notices  []string      // about these settings, which the caller has printed
 	Progress io.Writer     // each line replaces the one before
 
-	fileEnv []string // the variables of EnvFiles
+	fileEnv []string       // the variables of EnvFiles
+	copies  []service.Copy // Copies, with absolute paths
 }
 
 // The numbers of seeds that a test needs to be complete.

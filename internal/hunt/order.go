@@ -215,5 +215,5 @@ func (g *group) failedIn(f orderFailure) []*Test {
 // runsPlainly reports whether go test can run the package's tests. It takes no version, and starts
 // no server.
 func (p *pkg) runsPlainly() bool {
-	return p.arg == p.ImportPath && len(p.settings.With.values)+len(p.settings.EnvFiles) == 0
+	return p.arg == p.ImportPath && len(p.settings.With.values)+len(p.settings.EnvFiles)+len(p.settings.Copies) == 0
 }

@@ -100,7 +100,7 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 	s, linked := p.settings, p.current.Load()
 	req.Answers = linked.file
 	req.Module, req.Package, req.Trees, req.RaceLog = p.Module.Dir, p.ImportPath, p.trees, filepath.Join(dir, "race")
-	req.Args, req.Env = append(testArgs(s.Flags), s.Args...), s.variables()
+	req.Args, req.Env, req.Copies = append(testArgs(s.Flags), s.Args...), s.variables(), s.copies
 	req.With.Servers, req.With.Services, req.With.Docker = s.With.Servers, s.With.Services, s.With.Docker
 	req.Timeout, _ = time.ParseDuration(s.Flags.Value("timeout")) // 0 if there is none
 	request, _ := json.Marshal(req)                               // plain data always encodes

@@ -12,7 +12,7 @@ import (
 
 // mostAttempts bounds the guesses that are tried for one test. Most of them take milliseconds, since
 // a server boots only when the test connects to it.
-const mostAttempts = 12
+const mostAttempts = 16
 
 // A search looks for what a test lacks. Nothing in a hunt reaches the real machine, so it simply tries
 // guesses: for each, the test starts again in a variant of its package, under the first seed.

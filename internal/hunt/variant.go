@@ -75,6 +75,7 @@ func (p *pkg) newProject() *project {
 	return &project{
 		initVars: p.readAtInit(),
 		examples: examplesIn(base, p.Dir, p.Module.Dir),
+		missing:  missingFiles(base, p.Dir, p.Module.Dir, filepath.Join(p.Module.Dir, "config"), filepath.Join(p.Module.Dir, "configs")),
 		drivers:  sync.OnceValue(p.drivers),
 		schemas: func(server customary.Server) []schema {
 			if _, ok := schemas[server]; !ok {

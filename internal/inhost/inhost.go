@@ -177,6 +177,9 @@ func inHost(t *testing.T) {
 		hostDisk := h.Disk()
 		sched.Enter()
 		etc.preset(hostDisk)
+		for _, c := range request.Copies {
+			mirror{hostDisk.Root()}.addCopy(c.From, c.To)
+		}
 		for _, tree := range request.Trees {
 			mirror{hostDisk.Root()}.addTree(tree)
 		}

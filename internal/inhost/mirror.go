@@ -26,6 +26,13 @@ func (m mirror) addTree(path string) {
 	}
 }
 
+// addCopy adds a real file or directory under another path. Trees that are added later leave it there.
+func (m mirror) addCopy(from, to string) {
+	if dir := m.makeDir(filepath.Dir(to)); dir != nil {
+		m.add(dir, filepath.Base(to), from)
+	}
+}
+
 // makeDir creates a directory and its parents. It returns nil if something else is in the way.
 func (m mirror) makeDir(path string) *simfs.Inode {
 	dir := m.root
@@ -41,14 +48,13 @@ func (m mirror) makeDir(path string) *simfs.Inode {
 
 func (m mirror) fill(dir *simfs.Inode, path string) {
 	for _, name := range listReal(path) {
-		m.add(dir, name, path)
+		m.add(dir, name, path+"/"+name)
 	}
 }
 
-// add adds an entry of the real directory parent to dir.
-func (m mirror) add(dir *simfs.Inode, name, parent string) {
+// add adds what a real path names to dir.
+func (m mirror) add(dir *simfs.Inode, name, path string) {
 	const readable = 4 // R_OK
-	path := parent + "/" + name
 	var stat syscall.Stat_t
 	if syscall.Lstat(path, &stat) != nil {
 		return
@@ -69,7 +75,7 @@ func (m mirror) add(dir *simfs.Inode, name, parent string) {
 	case syscall.S_IFLNK:
 		buf := make([]byte, syscall.PathMax)
 		if n, err := syscall.Readlink(path, buf); err == nil {
-			m.addLink(dir, name, parent, string(buf[:n]))
+			m.addLink(dir, name, path[:strings.LastIndexByte(path, '/')], string(buf[:n]))
 		}
 	}
 }
@@ -86,7 +92,7 @@ func (m mirror) addLink(dir *simfs.Inode, name, parent, target string) {
 			pending = false
 			parent, name := filepath.Split(source)
 			if dir := m.makeDir(parent); dir != nil && dir.Entry(name) == nil {
-				m.add(dir, name, parent)
+				m.add(dir, name, source)
 			}
 		}
 		return target

@@ -7,6 +7,7 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/service"
 )
 
 // Variable is the environment variable that holds the [Request]. Conformance runs have none.
@@ -26,11 +27,12 @@ type Request struct {
 	Focus   string       // the only case whose failure fails the seed, or "" for all
 	Stalls  trial.Stalls // if not set, the default bound applies
 
-	Args    []string      // further arguments of the tests
-	Env     []string      // further variables of the host, as NAME=value
-	Timeout time.Duration // the value of -test.timeout in Args, if any
-	Trees   []string      // real directories that the host can read
-	RaceLog string        // log_path of the race detector
+	Args    []string       // further arguments of the tests
+	Env     []string       // further variables of the host, as NAME=value
+	Timeout time.Duration  // the value of -test.timeout in Args, if any
+	Trees   []string       // real directories that the host can read
+	Copies  []service.Copy // which take precedence over Trees
+	RaceLog string         // log_path of the race detector
 	With    With
 	Faults  *Faults // or nil
 	Answers string  // the file that holds the [Answers] as JSON, or ""
