@@ -34,7 +34,7 @@ func (sc *scheduler) diagnose(ctx context.Context) {
 	most := max(shortestPhase, sc.settings.Time*2/5)
 	crossings, cancel := context.WithTimeout(ctx, most)
 	defer cancel()
-	each(all, func(c *tally) { c.diagnoseCrossings(crossings) })
+	each(all, func(c *tally) { c.diagnoseCrossings(crossings, c.budget(longestDiagnosis, most)) })
 	all = slices.DeleteFunc(all, func(c *tally) bool { return c.Diagnosis != nil })
 	slices.SortStableFunc(all, func(a, b *tally) int { return byStalls(a.samples[0], b.samples[0]) })
 	var unranked, ranked, sensitive, further []*tally
@@ -52,13 +52,10 @@ func (sc *scheduler) diagnose(ctx context.Context) {
 		}
 	}
 	least := min(share(shortestPhase, max(1, len(findings)+len(sensitive))), longestDiagnosis)
-	budget := func(c *tally) time.Duration {
-		return min(max(least, shortestDiagnosis, diagnosisRuns*c.test.perSeed), most/2)
-	}
 	start := time.Now()
 	diagnose := func(c *tally, s sample, phase time.Duration) {
-		if time.Since(start)+budget(c)/2 < phase {
-			c.diagnose(ctx, s, budget(c))
+		if budget := c.budget(least, most); time.Since(start)+budget/2 < phase {
+			c.diagnose(ctx, s, budget)
 		}
 	}
 	each(slices.Concat(unranked, ranked, sensitive), func(c *tally) { diagnose(c, c.samples[0], most) })
@@ -72,16 +69,21 @@ func (sc *scheduler) diagnose(ctx context.Context) {
 	})
 }
 
+// budget returns the time for a diagnosis, given the least for each and the most for all.
+func (c *tally) budget(least, most time.Duration) time.Duration {
+	return min(max(least, shortestDiagnosis, diagnosisRuns*c.test.perSeed), most/2)
+}
+
 // diagnoseCrossings diagnoses a tally whose best sample had its start time chosen for a crossing. That
 // comes first, since it decides whether the hunt fails. If such samples need a rare moment, they hide
 // neither one that does not, nor samples with stalls.
-func (c *tally) diagnoseCrossings(ctx context.Context) {
+func (c *tally) diagnoseCrossings(ctx context.Context, budget time.Duration) {
 	var likeliest *report.Diagnosis
 	for _, s := range c.best() {
 		if !s.Crossing || likeliest != nil && !needsRareMoment(likeliest) {
 			break
 		}
-		d, page := c.diagnosisOf(ctx, s, longestDiagnosis)
+		d, page := c.diagnosisOf(ctx, s, budget)
 		if d != nil && (likeliest == nil || !needsRareMoment(d) || d.Chance > likeliest.Chance) {
 			likeliest = d
 			c.adopt(s, d, page)
