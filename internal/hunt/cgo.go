@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/wire"
+	"github.com/dstkit/dst/internal/report/ci"
 )
 
 // goTest answers the query for the ordinary executable of a package's tests, which it builds in dir.
@@ -19,8 +20,10 @@ func (b *builder) goTest(p *pkg, dir string) wire.Answer {
 	fmt.Fprintf(b.settings.Progress, "building %s again, as its tests call C\n", p.ImportPath)
 	file := filepath.Join(dir, "ordinary.test")
 	var content []byte
+	keep := b.reuse(p, file)
 	err := b.linkOrdinary(p, dir, file)
 	if err == nil {
+		keep()
 		content, err = os.ReadFile(file)
 	}
 	if err != nil {
@@ -77,7 +80,11 @@ func (r *Result) reportOrdinary() {
 	if race, _ := strconv.ParseBool(r.settings.Flags.Value("race")); race { // false if there is no flag
 		lacks = append(lacks, "no race detector")
 	}
-	if n > 0 {
-		r.notice("%s called C and ran in an ordinary executable, with %s", text.Count(n, "test"), text.List(lacks))
+	if n == 0 {
+		return
+	}
+	r.notice("%s called C and ran in an ordinary executable, with %s", text.Count(n, "test"), text.List(lacks))
+	if r.faults != nil && r.faults.subjects == 0 {
+		r.omit(ci.Omission{Reason: ci.NoPoints, Message: "expected a test that passes and does not call C, found none; hunt without -faults"})
 	}
 }

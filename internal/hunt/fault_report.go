@@ -180,7 +180,9 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 	if err != nil {
 		return Incomplete, err
 	}
-	if len(all) == 0 {
+	if t.callsC {
+		return Incomplete, fmt.Errorf("expected a test that can get faults, but %s calls C", t.name)
+	} else if len(all) == 0 {
 		return Incomplete, fmt.Errorf("expected %s to pass without a fault, but it does not; dst hunt -seed=%d shows its output", t.name, wire.FaultSeed)
 	}
 	s := all[0]

@@ -22,7 +22,7 @@ func (b *builder) reuse(p *pkg, path string) (keep func()) {
 	}
 	// Different builds of a package should not displace each other.
 	flags := b.settings.Flags
-	name := fmt.Sprintf("%.12x", sha256.Sum256(fmt.Append(nil, p.Dir, b.tree.GOROOT, flags.Value("tags"), argsFor(flags, forBuild))))
+	name := fmt.Sprintf("%.12x", sha256.Sum256(fmt.Append(nil, p.Dir, filepath.Base(path), b.tree.GOROOT, flags.Value("tags"), argsFor(flags, forBuild))))
 	_ = os.MkdirAll(filepath.Dir(path), 0o777)
 	_ = cache.RestoreBinary(name, path)
 	old, _ := os.Stat(path)

@@ -5,8 +5,8 @@ import "fmt"
 // GOROOT is where the tests find the go command, apart from their PATH.
 const GOROOT = "/usr/local/go"
 
-// A Query is what a test binary needs from the go command, usually for its stand-in. If the test binary lacks
-// the [Answer], it sends the query and exits. The hunt then starts it again.
+// A Query is what a test binary needs from the go command, usually for its stand-in. If the
+// binary lacks the [Answer], it sends the query and exits. The hunt then starts it again.
 type Query struct {
 	Tests bool // it is for the ordinary executable of the tests, which call C; the other fields are zero
 
