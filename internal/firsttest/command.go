@@ -16,7 +16,10 @@ func (t *Test) guesses() (flags []string) {
 	plan := t.seen.Plan
 	var settings []string
 	if e := plan.Example; e.Compose {
-		settings = slices.Clone(e.Env)
+		settings = slices.DeleteFunc(slices.Clone(e.Env), func(setting string) bool {
+			name, _, _ := strings.Cut(setting, "=")
+			return plan.Sets(name)
+		})
 	} else if e.File != "" {
 		flags = append(flags, "-env-file", relative(t.cwd, e.File))
 	}

@@ -50,7 +50,7 @@ func (t *Test) problem() string {
 	var b table
 	b.WriteString(t.headline() + "\n" + t.Summary())
 	if len(t.seen.MissingServers()) == 0 { // otherwise it is about the stand-in
-		b.add("output", abridge(t.seen.Output, 5)...)
+		b.add("output", abridge(slices.DeleteFunc(slices.Clone(t.seen.Output), func(line string) bool { return line == "" }), 5)...)
 	}
 	b.add("simulator", abridge(t.seen.Notes, 1)...)
 	return b.String()

@@ -5,7 +5,10 @@
 // completes a description, and package launch starts what it describes.
 package service
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // A Description is what a service needs.
 type Description struct {
@@ -23,6 +26,9 @@ type Description struct {
 	Migration Program    // if it has a package, it runs to its end on the service's host, before the service
 }
 
+// Sets reports whether the user has set a variable.
+func (d Description) Sets(name string) bool { return sets(d.Env, name) }
+
 // A Copy is a real file or directory that is put on the service's disk.
 type Copy struct {
 	From, To string
@@ -34,6 +40,15 @@ type Example struct {
 	File    string   // an absolute path
 	Compose bool     // it is a compose file, not one like .env.example
 	Env     []string // as NAME=value
+}
+
+// Fills reports whether the example has a value for a variable, other than an empty one.
+func (e Example) Fills(name string) bool {
+	return sets(e.Env, name) && !slices.Contains(e.Env, name+"=")
+}
+
+func sets(env []string, name string) bool {
+	return slices.ContainsFunc(env, func(setting string) bool { return strings.HasPrefix(setting, name+"=") })
 }
 
 // A Variable of the service describes the server on a host, unless Host is "".

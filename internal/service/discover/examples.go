@@ -106,7 +106,7 @@ func (s *Survey) readDockerfile(file string) {
 			lists[string(m[1])] = words
 		}
 	}
-	if words := slices.Concat(lists["ENTRYPOINT"], lists["CMD"]); len(words) > 1 && !strings.HasSuffix(words[0], "sh") {
+	if words := slices.Concat(lists["ENTRYPOINT"], lists["CMD"]); len(words) > 1 && words[1] != "-c" {
 		s.examples.commands = append(s.examples.commands, words[1:])
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/customary"
@@ -37,6 +38,7 @@ type Search struct {
 	endedKey string
 
 	ownArgs  bool            // the user has given arguments
+	forks    []*Observation  // the starts of the attempts with the current example
 	tried    map[string]bool // the keys of plans
 	revealed map[string][]Dial
 	examined []Dial
@@ -53,20 +55,9 @@ func (s *Search) Run(d service.Description) (*Observation, error) {
 	for _, server := range customary.Servers {
 		plan.Sockets = append(plan.Sockets, server.Sockets()...)
 	}
-	plain := s.observe(plan)
 	var o *Observation
-	// An example may also turn on what the service cannot have here, so the last attempt has none.
-	for _, example := range append(slices.Clip(s.Survey.examples.variables), service.Example{}) {
-		start := plain
-		if example.File != "" {
-			if plain.Serves() {
-				continue
-			}
-			plan.Description = s.Survey.withExample(d, example)
-			start = s.observe(plan)
-		}
-		next := s.attempt(start)
-		if o == nil || next.Serves() || next.reachedCount() > o.reachedCount() {
+	for start := range s.starts(s.observe(plan)) {
+		if next := s.attempt(start); o == nil || next.Serves() || next.reachedCount() > o.reachedCount() {
 			o = next
 		}
 		if o.Serves() || o.MissingServers() != nil {
@@ -78,6 +69,30 @@ func (s *Search) Run(d service.Description) (*Observation, error) {
 	}
 	o.Dials = s.destinations(o)
 	return o, s.err
+}
+
+// starts yields the first observation of each attempt, given that of the user's description. An
+// example may turn on what the service cannot have here, so the last attempts have none.
+func (s *Search) starts(plain *Observation) iter.Seq[*Observation] {
+	const maxForks = 2 // for each example
+	return func(yield func(*Observation) bool) {
+		examples := s.Survey.examples.variables
+		if plain.Serves() {
+			examples = nil
+		}
+		for _, example := range append(slices.Clip(examples), service.Example{}) {
+			s.forks = []*Observation{plain}
+			if plan := plain.Plan; example.File != "" {
+				plan.Description = s.Survey.withExample(plan.Description, example)
+				s.forks[0] = s.observe(plan)
+			}
+			for i := 0; i < len(s.forks) && i <= maxForks; i++ {
+				if !yield(s.forks[i]) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // attempt takes steps from a first observation until nothing new turns up.

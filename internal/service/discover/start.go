@@ -14,53 +14,61 @@ import (
 var serveWords = strings.Fields("serve server start run runserver web http api rest daemon agent app")
 
 // chooseArguments finds arguments for a program that does not serve, unless the user has given some.
-// It may add to those that it has found before, as in "server start".
+// It may add to those that it has found before, as in "server start". If the program knows several,
+// the others become forks.
 func (s *Search) chooseArguments(o *Observation) *Observation {
 	if o.Serves() || s.ownArgs {
 		return nil
 	}
-	var further *Observation
+	var known []*Observation
 	for _, args := range s.Survey.arguments(o) {
 		plan := o.Plan
 		if plan.Args = slices.Concat(plan.Args, args); !s.isNew(o, plan) {
 			continue
 		}
 		next := s.observe(plan)
-		if next.Serves() || next.exceeds(o) {
+		if next.Serves() {
 			return next
 		}
 		// Programs word their usage and their errors in many ways. One that knows an argument
 		// treats it otherwise than one that it cannot know.
-		if further == nil && next.reason() != o.reason() && next.reachedCount() >= o.reachedCount() {
+		if next.behavior() != o.behavior() && next.reachedCount() >= o.reachedCount() {
 			const unknown = "nosuchword"
 			word := strings.TrimLeft(args[0], "-")
 			plan.Args = slices.Concat(o.Plan.Args, []string{strings.Replace(args[0], word, unknown, 1)}, args[1:])
-			if s.observe(plan).reason(word, unknown) != next.reason(word, unknown) {
-				further = next
+			if next.exceeds(o) || s.observe(plan).reason(word, unknown) != next.reason(word, unknown) {
+				known = append(known, next)
 			}
 		}
 	}
-	return further
+	if len(known) == 0 {
+		return nil
+	}
+	s.forks = append(s.forks, known[1:]...)
+	return known[0]
 }
 
 // arguments returns the lists that may follow the arguments of o.
 func (s *Survey) arguments(o *Observation) (lists [][]string) {
-	const maxWords = 4
+	const maxWords = 6
 	given := o.Plan.Args
 	printed := strings.FieldsFunc(strings.Join(o.Output, " "), func(r rune) bool { return r < 'a' || r > 'z' })
-	var words, unprinted []string
+	listed := func(word string) bool { // as in a table of commands, whose descriptions may have the others
+		return slices.ContainsFunc(o.Output, func(line string) bool { return slices.Equal(first(strings.Fields(line), 1), []string{word}) })
+	}
+	var likely, others []string
 	for _, word := range serveWords {
 		switch {
 		case slices.Contains(given, word), slices.Contains(given, "--"+word):
 		case s.switches[word]:
-			words = append(words, "--"+word)
-		case slices.Contains(printed, word):
-			words = append(words, word)
-		case s.literals[word] && len(given) == 0:
-			unprinted = append(unprinted, word)
+			likely = append(likely, "--"+word)
+		case listed(word):
+			likely = append(likely, word)
+		case slices.Contains(printed, word), s.literals[word] && len(given) == 0:
+			others = append(others, word)
 		}
 	}
-	for _, word := range first(append(words, unprinted...), maxWords) {
+	for _, word := range first(append(likely, others...), maxWords) {
 		lists = append(lists, []string{word})
 	}
 	if len(given) == 0 {
@@ -106,9 +114,10 @@ func (s *Search) migrateFirst(o *Observation) *Observation {
 }
 
 // madeUpKey is valid as hexadecimal, as base64 and as a key of AES.
-const madeUpKey = "0123456789abcdef0123456789abcdef"
+const madeUpKey = "0123456789abcdef0123456789abNNNN"
 
-// madeUp has values to try for a variable. The first pattern that matches its name applies.
+// madeUp has values to try for a variable. The first pattern that matches its name applies. NNNN
+// stands for a number that no other variable has, so that ports differ and errors tell values apart.
 var madeUp = []struct {
 	name   *regexp.Regexp
 	values []string
@@ -118,16 +127,17 @@ var madeUp = []struct {
 	{ending("LEVEL"), []string{"info", "0"}},
 	{ending("FORMAT"), []string{"json"}},
 	{ending("TZ|TIMEZONE|ZONE"), []string{"UTC"}},
-	{ending("PORT"), []string{"PORT", ":PORT"}},
-	{ending("ADDR|ADDRESS|LISTEN|BIND"), []string{":PORT", "dst@example.com"}},
+	{ending("PORT"), []string{"NNNN", ":NNNN"}},
+	{ending("ADDR|ADDRESS|LISTEN|BIND"), []string{":NNNN", "dst@example.com"}},
 	{ending("HOST|HOSTNAME|DOMAIN"), []string{"localhost"}},
 	{ending("URL|URI|ENDPOINT|ORIGINS?"), []string{"http://example.com"}},
 	{ending("EMAIL|FROM|SENDER"), []string{"dst@example.com"}},
+	{ending("FILE|CERT|CA|PEM"), []string{}},
 	{ending("DIR|DIRECTORY|PATH"), []string{"/tmp"}},
 	{ending(`TIMEOUT|TTL|INTERVAL|DURATION|EXPIR\w+|LIFETIME|AGE|TIME`), []string{"1h", "60"}},
 	{ending(`(MAX|MIN|NUM)_\w+|SIZE|LIMIT|COUNT|COST|CONNS|WORKERS|SECONDS|MINUTES|HOURS|DAYS|DB`), []string{"10"}},
 	{ending(`(ENABLE|DISABLE|USE)_\w+|ENABLED|DEBUG|SSL|TLS|SECURE`), []string{"false"}},
-	{ending(`\w+`), []string{madeUpKey, "10", madeUpKey + madeUpKey}},
+	{ending(`\w+`), []string{madeUpKey, "10", madeUpKey + madeUpKey, "false", "1h"}},
 }
 
 var (
@@ -138,8 +148,9 @@ var (
 
 func ending(words string) *regexp.Regexp { return regexp.MustCompile(`(^|_)(` + words + `)$`) }
 
-// withMadeUp returns a plan in which some variables have the nth value that suits their names.
-func (s *Survey) withMadeUp(d service.Description, names []string, n int) service.Description {
+// withMadeUp returns a description in which some variables have values that suit their names. The
+// choices are indexes of those values; a variable with none left is not set.
+func (s *Survey) withMadeUp(d service.Description, names []string, choices map[string]int) service.Description {
 	d.Variables = slices.DeleteFunc(slices.Clone(d.Variables), func(v service.Variable) bool { return v.Host == "" && slices.Contains(names, v.Name) })
 	for _, name := range names {
 		var values []string
@@ -151,8 +162,10 @@ func (s *Survey) withMadeUp(d service.Description, names []string, n int) servic
 				values = m.values
 			}
 		}
-		port := strconv.Itoa(8080 + len(d.Variables)) // each listener needs its own
-		d.Variables = append(d.Variables, service.Variable{Name: name, Value: strings.Replace(values[min(n, len(values)-1)], "PORT", port, 1)})
+		if n := choices[name]; n < len(values) {
+			value := strings.ReplaceAll(values[n], "NNNN", strconv.Itoa(8080+len(d.Variables)))
+			d.Variables = append(d.Variables, service.Variable{Name: name, Value: value})
+		}
 	}
 	return d
 }
@@ -166,18 +179,13 @@ func (s *Survey) withExample(d service.Description, e service.Example) service.D
 		}
 	}
 	d.Example = e
-	return s.withMadeUp(d, names, 0)
+	return s.withMadeUp(d, names, nil)
 }
 
 // mayMakeUp reports whether a variable is neither the user's nor one that leads to a server.
 func mayMakeUp(d service.Description, name string) bool {
-	return !isAddress(name) && !sets(d.Env, name) &&
+	return !isAddress(name) && !d.Sets(name) &&
 		!slices.ContainsFunc(d.Variables, func(v service.Variable) bool { return v.Name == name && v.Host != "" })
-}
-
-// sets reports whether a list of NAME=value has a name.
-func sets(env []string, name string) bool {
-	return slices.ContainsFunc(env, func(setting string) bool { return strings.HasPrefix(setting, name+"=") })
 }
 
 // Complaints returns the variables that the end of a program's output names. There is a list for
@@ -202,50 +210,62 @@ func (s *Search) makeUp(o *Observation) *Observation {
 		return nil
 	}
 	for _, names := range s.Survey.Complaints(o) {
-		if next := s.tryValues(o, names, true); next != nil {
+		if next := s.tryValues(o, names); next != nil {
 			return next
 		}
 	}
 	for _, set := range []map[string]bool{s.Survey.required, s.Survey.read} {
 		unset := slices.DeleteFunc(slices.Sorted(maps.Keys(set)), func(name string) bool {
-			return sets(o.Plan.Example.Env, name) && !slices.Contains(o.Plan.Example.Env, name+"=") ||
-				slices.ContainsFunc(o.Plan.Variables, func(v service.Variable) bool { return v.Name == name })
+			return o.Plan.Example.Fills(name) || slices.ContainsFunc(o.Plan.Variables, func(v service.Variable) bool { return v.Name == name })
 		})
-		if next := s.tryValues(o, unset, false); next != nil {
+		if next := s.tryValues(o, unset); next != nil {
 			return next
 		}
 	}
 	return nil
 }
 
-// tryValues returns a run in which values for some variables take the program further, or nil. If
-// the program has named them, it is enough that it names them less often.
-func (s *Search) tryValues(o *Observation, names []string, named bool) (further *Observation) {
+// tryValues returns a run in which values for some variables take the program further, or nil. If the
+// program objects to a value, that variable gets its next one.
+func (s *Search) tryValues(o *Observation, names []string) *Observation {
+	const maxTries = 7
 	names = slices.DeleteFunc(names, func(name string) bool { return !mayMakeUp(o.Plan.Description, name) })
-	mentions := func(o *Observation) (n int) {
-		for _, name := range slices.Concat(s.Survey.Complaints(o)...) {
-			n += count(slices.Contains(names, name))
-		}
-		return n
-	}
-	for n := range 3 {
+	choices := map[string]int{}
+	for range maxTries {
 		plan := o.Plan
-		if plan.Description = s.Survey.withMadeUp(plan.Description, names, n); len(names) == 0 || !s.isNew(o, plan) {
-			continue
+		if plan.Description = s.Survey.withMadeUp(plan.Description, names, choices); !s.isNew(o, plan) {
+			break
 		}
 		next := s.observe(plan)
 		if copied := withCopies(next, s.Roots); !slices.Equal(copied.Copies, plan.Copies) { // a value may name a file
 			next = s.observe(copied)
 		}
-		if next.Serves() || next.exceeds(o) && mentions(next) == 0 {
+		if next.Serves() {
 			return next
 		}
-		rejected := slices.ContainsFunc(last(plan.Variables, len(names)), func(v service.Variable) bool {
-			return slices.ContainsFunc(next.lastWords(), func(line string) bool { return strings.Contains(line, strconv.Quote(v.Value)) })
-		})
-		if named && !rejected && mentions(next) < mentions(o) && (further == nil || mentions(next) < mentions(further)) {
-			further = next
+		refused := s.Survey.refused(next, names)
+		if len(refused) == 0 && next.reason() != o.reason() && !o.exceeds(next) || next.exceeds(o) {
+			return next
+		}
+		if len(refused) == 0 {
+			refused = names
+		}
+		for _, name := range refused {
+			choices[name]++
 		}
 	}
-	return further
+	return nil
+}
+
+// refused returns those of some variables whose names or values are in the program's last words.
+func (s *Survey) refused(o *Observation, names []string) (list []string) {
+	output, named := strings.Join(o.lastWords(), "\n"), slices.Concat(s.Complaints(o)...)
+	output = strings.ReplaceAll(output, `\"`, `"`) // as in JSON
+	for _, v := range o.Plan.Variables {
+		quoted := strings.Contains(output, strconv.Quote(v.Value)) || len(v.Value) >= len(madeUpKey) && strings.Contains(output, v.Value)
+		if slices.Contains(names, v.Name) && (quoted || slices.Contains(named, v.Name)) {
+			list = append(list, v.Name)
+		}
+	}
+	return list
 }

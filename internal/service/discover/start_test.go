@@ -1,6 +1,7 @@
 package discover
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -82,6 +83,7 @@ func unless(ok bool, output string) string {
 
 func TestStart(t *testing.T) {
 	type files = map[string]string
+	const key = "0123456789abcdef0123456789ab8080"
 	const usage = "\nUsage:\n  app [flags]\n\nFlags:\n  -h\n  -v\n  -q\n  -x"
 	for _, c := range []struct {
 		name, source string
@@ -97,7 +99,9 @@ func TestStart(t *testing.T) {
 			program: func(p *process) string { return unless(p.open("/app"), "no pages") }, want: "serves app:/app"},
 
 		{name: "subcommand", files: files{".env.example": "A=1"},
-			program: func(p *process) string { return unless(p.called("web"), "Commands:\n run\n web") }, want: "serves web"},
+			program: func(p *process) string {
+				return unless(p.called("rest"), "Commands:\n rest  start a server to serve the web api, run http")
+			}, want: "serves rest"},
 		{name: "subcommand only in the source", source: `"daemon"`,
 			program: func(p *process) string { return unless(p.called("daemon"), "no command") }, want: "serves daemon"},
 		{name: "nested subcommand", source: `"serve"`, want: "serves server start", program: func(p *process) string {
@@ -108,6 +112,15 @@ func TestStart(t *testing.T) {
 				return "Commands: server user"
 			}
 			return unless(p.called("server start"), "unknown command "+p.Args[len(p.Args)-1])
+		}},
+		{name: "two subcommands that fail", want: "serves http PORT=8080", source: `"PORT"`, program: func(p *process) string {
+			switch {
+			case p.called("run"):
+				return "expected a job"
+			case p.called("http"):
+				return unless(p.getenv("PORT") != "", "PORT is not set")
+			}
+			return "Commands: run http"
 		}},
 		{name: "switch", source: `flag.Bool("http", false, "")`,
 			program: func(p *process) string { return unless(p.called("--http"), "nothing to do") }, want: "serves --http"},
@@ -123,7 +136,7 @@ func TestStart(t *testing.T) {
 
 		{name: "example with a placeholder", files: files{".env.sample": "A=1\nPORT=<port>\nB=your-name"}, want: "serves .env.sample PORT=8080",
 			program: func(p *process) string { return unless(p.getenv("A") == "1" && p.getenv("PORT") == "8080", "bad") }},
-		{name: "harmful example", source: `os.Getenv("TOKEN")`, files: files{".env.example": "BROKER=on"}, want: "serves TOKEN=" + madeUpKey,
+		{name: "harmful example", source: `os.Getenv("TOKEN")`, files: files{".env.example": "BROKER=on"}, want: "serves TOKEN=" + key,
 			program: func(p *process) string {
 				return unless(p.getenv("BROKER") == "", "no broker") + unless(p.getenv("TOKEN") != "", "TOKEN is required")
 			}},
@@ -136,7 +149,7 @@ func TestStart(t *testing.T) {
 			}},
 		{name: ".env without an example", program: func(p *process) string { return unless(p.open("/.env"), "no file") }, want: "serves /.env"},
 
-		{name: "variables, one by one, before a usage text", want: "serves APP_KEY=" + madeUpKey + " APP_TTL=60", program: func(p *process) string {
+		{name: "variables, one by one, before a usage text", want: "serves APP_KEY=" + key + " APP_TTL=60", program: func(p *process) string {
 			if p.getenv("APP_KEY") == "" {
 				return "required key APP_KEY missing value" + usage
 			} else if ttl := p.getenv("APP_TTL"); ttl == "" {
@@ -146,13 +159,18 @@ func TestStart(t *testing.T) {
 			}
 			return ""
 		}},
-		{name: "unnamed variable", source: `os.Getenv("READ_TIMEOUT"), os.Getenv("OTHER")`, want: "serves READ_TIMEOUT=1h", program: func(p *process) string {
-			_, err := time.ParseDuration(p.getenv("READ_TIMEOUT"))
-			return unless(err == nil, fmt.Sprint(err))
-		}},
+		{name: "unnamed variables", source: `os.Getenv("READ_TIMEOUT"), os.Getenv("ROUNDS"), os.Getenv("TLS_CERT")`,
+			want: "serves READ_TIMEOUT=1h ROUNDS=10", program: func(p *process) string {
+				_, badDuration := time.ParseDuration(p.getenv("READ_TIMEOUT"))
+				_, badNumber := strconv.Atoi(p.getenv("ROUNDS"))
+				if err := cmp.Or(badDuration, badNumber); err != nil {
+					return err.Error()
+				}
+				return unless(p.getenv("TLS_CERT") == "", "cannot open "+strconv.Quote(p.getenv("TLS_CERT")))
+			}},
 		{name: "required by a tag", source: "0}; type C struct{ Key string `env:\"SIGNING_KEY\" env-required:\"true\"` }; var _ = []any{0",
 			program: func(p *process) string { return unless(p.getenv("SIGNING_KEY") != "", `field "Key" is required`) },
-			want:    "serves SIGNING_KEY=" + madeUpKey},
+			want:    "serves SIGNING_KEY=" + key},
 		{name: "the user's variable", user: service.Description{Env: []string{"API_KEY=x"}},
 			program: func(p *process) string { return unless(p.getenv("API_KEY") != "x", "API_KEY is invalid") }, want: "exits"},
 

@@ -137,7 +137,7 @@ func withPrinted(o *Observation, d service.Server, st style) (plans []observer.P
 
 // withVariable adds a variable to a plan, unless it is set or has no value.
 func withVariable(plan observer.Plan, v service.Variable) observer.Plan {
-	if v.Value != "" && !slices.ContainsFunc(plan.Variables, func(w service.Variable) bool { return w.Name == v.Name }) && !sets(plan.Env, v.Name) {
+	if v.Value != "" && !slices.ContainsFunc(plan.Variables, func(w service.Variable) bool { return w.Name == v.Name }) && !plan.Sets(v.Name) {
 		plan.Variables = append(slices.Clip(plan.Variables), v)
 	}
 	return plan
