@@ -168,6 +168,15 @@ func TestStart(t *testing.T) {
 				}
 				return unless(p.getenv("TLS_CERT") == "", "cannot open "+strconv.Quote(p.getenv("TLS_CERT")))
 			}},
+		{name: "usage text with all variables", want: "serves A_KEY=" + key + " B_PORT=8081", program: func(p *process) string {
+			const flags = "\n-a [$A_KEY]\n-b [$B_PORT]\n-c [$C_C]\n-d [$D_D]\n-e [$E_E]"
+			if p.getenv("A_KEY") == "" {
+				return "A_KEY is required" + flags
+			}
+			return unless(p.getenv("B_PORT") != "", "B_PORT is required"+flags)
+		}},
+		{name: "setting with a prefix", source: `v.SetEnvPrefix("shop"), v.GetString("jwt.secret"), "ERROR"`, want: "serves SHOP_JWT_SECRET=" + key,
+			program: func(p *process) string { return unless(p.getenv("SHOP_JWT_SECRET") != "", "ERROR jwt.secret is empty") }},
 		{name: "required by a tag", source: "0}; type C struct{ Key string `env:\"SIGNING_KEY\" env-required:\"true\"` }; var _ = []any{0",
 			program: func(p *process) string { return unless(p.getenv("SIGNING_KEY") != "", `field "Key" is required`) },
 			want:    "serves SIGNING_KEY=" + key},
