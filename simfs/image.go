@@ -27,7 +27,8 @@ func (n *Inode) export(files []dirtree.File, name string) (_ []dirtree.File, err
 	f := dirtree.File{Path: name, Mode: n.mode, UID: n.uid, GID: n.gid}
 	switch n.kind {
 	case Regular:
-		f.Kind, f.Data = dirtree.Regular, make([]byte, n.data.size)
+		f.Kind, f.Data = dirtree.Regular, make([]byte, n.exportedSize())
+		f.Hole = n.data.size - int64(len(f.Data))
 		if _, errno := n.ReadAt(f.Data, 0); errno != 0 {
 			return nil, &fs.PathError{Op: "read", Path: n.Where(), Err: errno}
 		}
@@ -45,6 +46,20 @@ func (n *Inode) export(files []dirtree.File, name string) (_ []dirtree.File, err
 		}
 	}
 	return files, nil
+}
+
+// exportedSize returns the size of a regular file without a long tail that was never written, as in a
+// database's preallocated log. A short one is kept, so that it stays allocated on a full disk.
+func (n *Inode) exportedSize() int64 {
+	const alwaysKept = 4 << 20
+	if n.memory != nil { // a mapping may have newer data
+		return n.data.size
+	}
+	pages := n.data.pages
+	for len(pages) > 0 && len(pages[len(pages)-1].bytes()) == 0 {
+		pages = pages[:len(pages)-1]
+	}
+	return min(n.data.size, max(int64(len(pages))*PageSize, alwaysKept))
 }
 
 // Import creates the result of [Disk.Export] at dir, which must be empty or missing. The files are
@@ -76,7 +91,7 @@ func (d *Disk) Import(dir string, files []dirtree.File) error {
 			n.target = func() string { return string(f.Data) }
 		case dirtree.Regular:
 			pages := make([]page, 0, (len(f.Data)+PageSize-1)/PageSize)
-			n.data = content{pages: make([]*page, cap(pages)), size: int64(len(f.Data))}
+			n.data = content{pages: make([]*page, cap(pages)), size: int64(len(f.Data)) + f.Hole}
 			for part := range slices.Chunk(f.Data, PageSize) {
 				pages = append(pages, page{b: part})
 				n.data.pages[len(pages)-1] = &pages[len(pages)-1]

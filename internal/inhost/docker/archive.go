@@ -14,6 +14,7 @@ import (
 	"io/fs"
 	"net/http"
 	"path"
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/kernel/image/dirtree"
@@ -46,7 +47,7 @@ func (t tree) write(disk *simfs.Disk, top string) error {
 			err = disk.MkdirAll(name)
 		case dirtree.Regular:
 			if err = disk.WriteFile(name, f.Data); err == nil {
-				err = disk.Chmod(name, fs.FileMode(f.Mode).Perm())
+				err = errors.Join(disk.Truncate(name, int64(len(f.Data))+f.Hole), disk.Chmod(name, fs.FileMode(f.Mode).Perm()))
 			}
 		}
 		if err != nil {
@@ -99,6 +100,7 @@ func (t tree) tar(top string, modified time.Time) ([]byte, error) {
 		case dirtree.Link:
 			h.Typeflag, h.Linkname = tar.TypeSymlink, string(f.Data)
 		case dirtree.Regular:
+			f.Data = append(slices.Clip(f.Data), make([]byte, f.Hole)...)
 			h.Size = int64(len(f.Data))
 		}
 		if err := archive.WriteHeader(h); err != nil {

@@ -75,7 +75,7 @@ func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (
 func digest(files []dirtree.File) installed.Digest {
 	h := sha256.New()
 	for _, f := range files {
-		fmt.Fprintf(h, "%q %d %d %d %d %d\n", f.Path, f.Kind, f.Mode, f.UID, f.GID, len(f.Data))
+		fmt.Fprintf(h, "%q %d %d %d %d %d %d\n", f.Path, f.Kind, f.Mode, f.UID, f.GID, len(f.Data), f.Hole)
 		h.Write(f.Data)
 	}
 	return installed.DigestOf(h.Sum(nil))

@@ -89,14 +89,18 @@ const (
 
 	// These make boots cheap, and change nothing for clients. A thread that spins only wastes time,
 	// since no other runs meanwhile.
-	cheapOptions = `--innodb-buffer-pool-size=16M --innodb-log-buffer-size=2M --key-buffer-size=64K
+	cheapOptions = `--innodb-log-buffer-size=2M --key-buffer-size=64K
 		--innodb-read-io-threads=1 --innodb-write-io-threads=2 --innodb-purge-threads=1 --innodb-use-native-aio=0
 		--innodb-buffer-pool-dump-at-shutdown=0 --innodb-buffer-pool-load-at-startup=0 --innodb-autoextend-increment=1
 		--innodb-spin-wait-delay=1 --innodb-sync-spin-loops=1 --table-open-cache=400 --table-open-cache-instances=1`
-	cheapMariaDB = `--innodb-log-file-size=4M --aria-pagecache-buffer-size=2M --aria-log-file-size=8M
+	cheapMariaDB = `--aria-pagecache-buffer-size=2M --aria-log-file-size=8M
 		--innodb-data-file-path=ibdata1:5M:autoextend --innodb-temp-data-file-path=ibtmp1:5M:autoextend`
-	cheapMySQL = `--innodb-redo-log-capacity=8M --innodb-doublewrite-pages=16 --innodb-log-writer-threads=0
+	cheapMySQL = `--innodb-buffer-pool-size=16M --innodb-redo-log-capacity=8M --innodb-doublewrite-pages=16 --innodb-log-writer-threads=0
 		--innodb-spin-wait-pause-multiplier=1 --loose-mysqlx=0 --auto-generate-certs=0`
+
+	// When MariaDB's redo log is full, a writer can busy-wait for the checkpoint, which stops the run.
+	// The unused part of the log costs nothing, unless the server maps the file.
+	largeLog = "--innodb-log-file-size=512M --loose-innodb-log-file-mmap=0"
 
 	// During a shutdown, MySQL's event scheduler can spin without a system call, which stops the run.
 	// So it runs only where it has work: see simmysql.
@@ -111,7 +115,7 @@ const (
 func (in Installation) BaseOptions() []string {
 	list := strings.Fields(imageOptions + " " + cheapOptions)
 	if in.MariaDB {
-		return append(list, strings.Fields(cheapMariaDB)...)
+		return append(list, strings.Fields(cheapMariaDB+" "+largeLog)...)
 	}
 	return append(append(list, strings.Fields(cheapMySQL)...), noEvents, syncedPages)
 }

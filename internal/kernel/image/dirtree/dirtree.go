@@ -17,4 +17,5 @@ type File struct {
 	Kind           Kind
 	Mode, UID, GID uint32
 	Data           []byte // the content or the target; it is never changed
+	Hole           int64  // the number of zero bytes after Data, which take no space
 }
