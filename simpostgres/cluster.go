@@ -2,6 +2,7 @@ package simpostgres
 
 import (
 	"path/filepath"
+	"slices"
 	"strconv"
 
 	"github.com/dstkit/dst"
@@ -21,6 +22,7 @@ type cluster struct {
 	bin      string
 	port     uint16
 	settings settings
+	creation *postgres.Initdb // nil for the C locale and no further arguments
 }
 
 // newCluster reads the real machine. It does so in kernel context, where that takes no part in the run.
@@ -39,6 +41,7 @@ func newCluster(h *dst.Host, opts Options) (*cluster, error) {
 	if c.settings, err = newSettings(opts.Settings); err != nil {
 		return nil, err
 	}
+	c.creation = c.settings.takeInitdb()
 	if c.port, err = c.settings.port(); err != nil {
 		return nil, err
 	}
@@ -75,7 +78,7 @@ func (c *cluster) install(h *dst.Host) {
 		return
 	}
 	sched.Enter() // the cost of the key would differ between machines
-	key := strconv.Quote(c.bin) + c.key()
+	key := strconv.Quote(c.emptyKey()) + c.key()
 	sched.Leave()
 	buildHost := "build"
 	if c.setup != nil {
@@ -84,12 +87,36 @@ func (c *cluster) install(h *dst.Host) {
 	server.CacheDir(h, DataDir, key, buildHost, c.createSchema)
 }
 
-func (c *cluster) installEmpty(h *dst.Host) { server.CacheDir(h, DataDir, c.bin, "build", c.initdb) }
+func (c *cluster) emptyKey() (key string) {
+	if c.creation != nil {
+		server.Atomically(func() { key = c.creation.Key() })
+	}
+	return c.bin + key
+}
+
+func (c *cluster) installEmpty(h *dst.Host) {
+	server.CacheDir(h, DataDir, c.emptyKey(), "build", c.initdb)
+}
+
+func (c *cluster) installLocales(h *dst.Host) {
+	if c.creation != nil {
+		c.creation.InstallLocales(h)
+	}
+}
 
 func (c *cluster) initdb(w *dst.World, h *dst.Host) {
-	initdb := c.command("initdb", "--pgdata", DataDir, "--username", initial, "--auth", "trust",
-		"--no-locale", "--encoding", "UTF8", "--wal-segsize", "1", "--no-sync")
-	if err := server.Run(h, initdb, "TZ=UTC"); err != nil {
+	attempts := [][]string{{"--no-locale"}}
+	if c.installLocales(h); c.creation != nil {
+		attempts = c.creation.Attempts()
+	}
+	var err error
+	for _, args := range attempts {
+		args = slices.Concat([]string{"--encoding", "UTF8"}, args, []string{"--pgdata", DataDir, "--username", initial, "--auth", "trust", "--wal-segsize", "1", "--no-sync"})
+		if err = server.Run(h, c.command("initdb", args...), "TZ=UTC"); err == nil {
+			break
+		}
+	}
+	if err != nil {
 		w.Fatalf("initdb: %v: %s", err, lastProblem(h))
 	}
 	s := &Server{h, w, c}

@@ -1,12 +1,15 @@
 package simpostgres
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/server/postgres"
 )
 
 // settings are Options.Settings with names in lower case, as the server compares them.
@@ -25,6 +28,17 @@ func newSettings(given map[string]string) (settings, error) {
 		s[key] = value
 	}
 	return s, nil
+}
+
+// takeInitdb removes the settings that are arguments of initdb. It returns nil if there are none.
+func (s settings) takeInitdb() *postgres.Initdb {
+	locale, args := cmp.Or(s["locale"], "C"), s["initdb"]
+	delete(s, "locale")
+	delete(s, "initdb")
+	if locale == "C" && args == "" {
+		return nil
+	}
+	return new(postgres.NewInitdb(locale, args, false))
 }
 
 // String returns lines of postgresql.conf.

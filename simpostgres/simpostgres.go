@@ -51,6 +51,9 @@ type Options struct {
 	// "ssl": "on", the server gets a certificate that all hosts trust, and its URL requires TLS.
 	// Settings that affect what statements create, such as search_path, also apply to Migrations,
 	// Schema and Setup.
+	//
+	// Two names are not the server's, but say how its data directory is created: "locale", such as
+	// "en_US.utf8" instead of the default "C", and "initdb", which holds arguments of initdb.
 	Settings map[string]string
 
 	// Migrations is a directory of SQL migrations, which User applies to Database. The files, their
@@ -165,6 +168,7 @@ func (s *Server) extend(name, text string) {
 // boot starts the server for the first time, and waits for it.
 func (s *Server) boot() {
 	c, disk := s.cluster, s.Disk()
+	c.installLocales(s.Host)
 	s.extend("postgresql.conf", c.settings.String())
 	if c.settings.on("ssl") {
 		s.WriteCertificate(DataDir+"/server.crt", DataDir+"/server.key")

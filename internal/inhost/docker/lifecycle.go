@@ -52,6 +52,9 @@ func (e *engine) launch(c *container) error {
 			return e.lacks(feature)
 		}
 		e.stage.Substitute(c.config.Image, c.image.Describe(c.server))
+		if asked, ran, ok := entry.Initdb().Approximation(); ok {
+			e.stage.Substitute(asked, ran)
+		}
 		delay = drawDelay(c.host.Name(), entry.Startup())
 		entry.Delay, w = delay, entry
 	}
@@ -100,7 +103,7 @@ func (e *engine) exited(c *container, code int) {
 		c.health.Status = unhealthy
 	}
 	if code == notFound {
-		_ = e.lacks(fmt.Sprintf("the command %q, which needs a program that is not installed", strings.Join(c.config.Cmd, " ")))
+		_ = e.lacks(fmt.Sprintf("the command %q, which needs, or has an init script that needs, a program that is not installed", strings.Join(c.config.Cmd, " ")))
 	} else if code != 0 && code < 128 { // not by a signal
 		e.showFailure(c)
 	}

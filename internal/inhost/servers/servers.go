@@ -15,6 +15,7 @@ import (
 	"github.com/dstkit/dst/internal/inhost/stage"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/server/postgres"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/launch"
 	"github.com/dstkit/dst/sched"
@@ -94,6 +95,9 @@ func (in *instance) start() {
 	if s.HasSchema() && (in.Kind == customary.Postgres || !in.Strict.Database) {
 		s.Template = template
 	}
+	if in.Kind == customary.Postgres {
+		s = in.withImageLocale(s)
+	}
 	h = launch.Server(in.stage.World, s, linkedProgram, in.stage.Request.Env)
 	server.Atomically(func() {
 		in.host, in.databases = h, []string{in.Database}
@@ -101,6 +105,17 @@ func (in *instance) start() {
 			in.roles, in.databases = []string{in.User}, append(in.databases, "postgres", "template1")
 		}
 	})
+}
+
+// withImageLocale returns a server with the locale of the official image, unless it has another.
+func (in *instance) withImageLocale(s service.Server) service.Server {
+	server.Atomically(func() {
+		s = s.WithSetting("locale", postgres.ImageLocale)
+		if asked, ran, ok := postgres.NewInitdb(s.Settings["locale"], s.Settings["initdb"], false).Approximation(); ok {
+			in.stage.Substitute(asked, ran)
+		}
+	})
+	return s
 }
 
 func linkedProgram(p service.Program) func() error { return stage.Program(p.LinkedName(), p.Args...) }

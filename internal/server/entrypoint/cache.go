@@ -4,6 +4,7 @@ package entrypoint
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -20,6 +21,9 @@ type recipe struct {
 	names   []string
 }
 
+// buildVariables are the container's variables that affect a cached directory.
+var buildVariables = []string{"TZ", "LANG", "LC_ALL", "LC_COLLATE", "LC_CTYPE", "POSTGRES_INITDB_ARGS", "PGOPTIONS", "PGTZ", "PGCLIENTENCODING", "PGDATESTYLE"}
+
 // logFile holds the output of the build, in the cached directory.
 const logFile = "/dst.log"
 
@@ -29,12 +33,14 @@ const logFile = "/dst.log"
 func (c *Container) cached(r recipe, build func(*Container) int) (log []string, ok bool) {
 	dir, image, installation := c.DataDir(), c.Image, c.Server
 	env := []string{"PGDATA=" + dir}
-	if zone := c.getenv("TZ"); zone != "" {
-		env = append(env, "TZ="+zone)
+	for _, name := range buildVariables {
+		if value := c.secret(name); value != "" {
+			env = append(env, name+"="+value)
+		}
 	}
 	var key strings.Builder
 	server.Atomically(func() {
-		fmt.Fprintf(&key, "%q %q %q %q %q %q", installation.Program, r.step, env, r.args, r.names, r.files)
+		fmt.Fprintf(&key, "%q %t %q %q %q %q %q", installation.Program, image.alpine(), r.step, env, r.args, r.names, r.files)
 		for _, f := range r.scripts {
 			fmt.Fprintf(&key, "\n%q %d %s", f.path, len(f.text), f.text)
 		}
@@ -44,7 +50,8 @@ func (c *Container) cached(r recipe, build func(*Container) int) (log []string, 
 		var output []byte
 		b := &Container{Host: h, Image: image, Server: installation, Env: env, Advanced: func() {}}
 		b.Output = func(_ int, line []byte) { output = append(output, line...) }
-		for _, f := range r.files {
+		b.installLocales()
+		for _, f := range slices.Concat(r.files, r.scripts) {
 			b.write(f.path, f.text)
 		}
 		status := build(b)

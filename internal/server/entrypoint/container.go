@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -57,6 +58,7 @@ type line struct {
 const (
 	stdout, stderr = 1, 2
 	script         = "docker-entrypoint.sh"
+	scriptPath     = "/usr/local/bin/" + script
 	ownDir         = "/opt/image" // for the files that the imitation needs
 )
 
@@ -76,6 +78,8 @@ func (c *Container) Signal(sig syscall.Signal) {
 func (c *Container) DataDir() string {
 	if dir := c.getenv("PGDATA"); c.Image.product == postgreSQL && dir != "" {
 		return path.Join("/", dir)
+	} else if tag := numbers(c.Image.Tag); c.Image.product == postgreSQL && len(tag) > 0 && tag[0] >= 18 {
+		return "/var/lib/postgresql/" + strconv.Itoa(tag[0]) + "/docker"
 	}
 	return c.Image.dataDir
 }
@@ -99,7 +103,10 @@ func (c *Container) args() (args []string, isServer bool) {
 	if len(args) == 0 || strings.HasPrefix(args[0], "-") || c.Image.dataDir == redisData && strings.HasSuffix(args[0], ".conf") {
 		args = slices.Concat(c.Image.Command(), args)
 	}
-	return args, slices.Contains(c.Image.programs, path.Base(args[0]))
+	informs := slices.ContainsFunc(args, func(arg string) bool {
+		return slices.Contains([]string{"-?", "--help", "-V", "--version", "--describe-config", "--print-defaults"}, arg)
+	})
+	return args, slices.Contains(c.Image.programs, path.Base(args[0])) && !informs
 }
 
 // Unsupported names something about the container that cannot be imitated, or returns "".
@@ -116,8 +123,8 @@ func (c *Container) Unsupported() string {
 		return ""
 	}
 	for _, name := range c.list(ScriptDir) {
-		if slices.ContainsFunc([]string{".sql.bz2", ".sql.xz", ".sql.zst"}, func(end string) bool { return strings.HasSuffix(name, end) }) {
-			return fmt.Sprintf("the init script %s, which is compressed, but not with gzip", path.Base(name))
+		if c.Image.product == mariaDB && hasSuffix(name, ".tar.gz", ".tar.xz", ".tar.zst") {
+			return "restoring the backup " + path.Base(name)
 		}
 	}
 	for _, name := range unsupportedVariables {
@@ -130,6 +137,7 @@ func (c *Container) Unsupported() string {
 
 // Run is the container's first process. It returns the exit status.
 func (c *Container) Run() int {
+	c.installLocales()
 	args, isServer := c.args()
 	if !isServer {
 		// The host sees an installation only after it has started a program of it.
@@ -154,6 +162,16 @@ func (c *Container) Run() int {
 		}
 	})
 	return status
+}
+
+// resolve returns the absolute form of a path in the server's arguments.
+func (c *Container) resolve(name string) string {
+	if path.IsAbs(name) {
+		return name
+	} else if c.Dir == "" && c.Image.dataDir == redisData {
+		return path.Join(redisData, name)
+	}
+	return path.Join("/", c.Dir, name)
 }
 
 func (c *Container) chdir(dir string) {

@@ -155,17 +155,11 @@ func TestStoresTime(t *testing.T) {
 	}
 }
 
-func TestInitdbArgs(t *testing.T) {
-	for _, c := range []struct{ image, env, want string }{
-		{"postgres", "", "--locale-provider=icu --icu-locale=en-US-u-ka-shifted"},
-		{"postgres", "LANG=de_DE.utf8", "--locale-provider=icu --icu-locale=de-DE-u-ka-shifted"},
-		{"postgres:alpine", "", "--lc-ctype=C.UTF-8"},
-		{"postgres", "POSTGRES_INITDB_ARGS=-E 'UTF8' --auth-host=md5 --lc-collate C -k", "-E UTF8 -k"},
-	} {
-		im, _ := Lookup(c.image)
-		a := (&Container{Image: im, Env: []string{c.env}}).initdbArgs()
-		if got := strings.Join(slices.Concat(a.locale, a.other), " "); got != c.want {
-			t.Errorf("%s with %s: got %q, want %q", c.image, c.env, got, c.want)
-		}
+// The order is that of bash with glibc 2.36 and en_US.utf8.
+func TestCollate(t *testing.T) {
+	want := strings.Fields("01-x.sql 10_a.sql 1_b.sql 1.sql ab.sql init_a.sql init.sql Init.sql init-users.sql Z.sh")
+	got := slices.Sorted(slices.Values(want))
+	if slices.SortStableFunc(got, collate); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

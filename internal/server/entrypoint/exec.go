@@ -16,6 +16,7 @@ import (
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/mysql"
+	"github.com/dstkit/dst/internal/server/postgres"
 )
 
 // An Exec is a further command in a container.
@@ -38,12 +39,18 @@ func (c *Container) searchPath() []string {
 // environment returns the variables of the container's processes.
 func (c *Container) environment() []string {
 	env := []string{"HOME=/root"}
-	switch c.Image.dataDir {
-	case mysqlData:
+	major, _, _ := strings.Cut(c.Server.Version, ".")
+	switch c.Image.product {
+	case postgreSQL:
+		env = append(env, "PGDATA="+c.DataDir(), "LANG="+postgres.ImageLocale, "PG_MAJOR="+major, "PG_VERSION="+c.Server.Version)
+	case mySQL, mariaDB:
 		env = append(env, "MYSQL_HOME="+ownDir, "MYSQL_UNIX_PORT="+mysql.Socket)
-	case redisData:
-	default:
-		env = append(env, "PGDATA="+c.DataDir())
+	}
+	if c.Image.product == mariaDB {
+		env = append(env, "LANG=C.UTF-8")
+	}
+	if c.Image.product != postgreSQL {
+		env = append(env, strings.ToUpper(c.Image.product)+"_VERSION="+c.Server.Version)
 	}
 	return slices.Concat(env, c.Env, []string{"PATH=" + toolDir + ":" + strings.Join(c.searchPath(), ":")})
 }
@@ -111,6 +118,9 @@ func (c *Container) linkTools() {
 			program = cmp.Or(program, found)
 		}
 		return program
+	}
+	for _, name := range []string{"gosu", "su-exec"} { // all users are one, except to libpq
+		add(name, "/bin/sh", `-c 'export PGUSER="${0%%:*}"; exec "$@"' "$@"`)
 	}
 	switch c.Image.dataDir {
 	case mysqlData:

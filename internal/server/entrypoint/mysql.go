@@ -24,7 +24,7 @@ var unsupportedVariables = []string{
 }
 
 // mysqlAccounts are the values of the image's variables.
-type mysqlAccounts struct{ rootHost, rootPassword, user, password, database string }
+type mysqlAccounts struct{ rootHost, rootPassword, user, userHost, password, database string }
 
 func (c *Container) mysqlAccounts() (a mysqlAccounts, problem string) {
 	get := func(name string) string {
@@ -33,7 +33,10 @@ func (c *Container) mysqlAccounts() (a mysqlAccounts, problem string) {
 		}
 		return c.secret("MYSQL_" + name)
 	}
-	a = mysqlAccounts{cmp.Or(get("ROOT_HOST"), "%"), get("ROOT_PASSWORD"), get("USER"), get("PASSWORD"), get("DATABASE")}
+	a = mysqlAccounts{cmp.Or(get("ROOT_HOST"), "%"), get("ROOT_PASSWORD"), get("USER"), "%", get("PASSWORD"), get("DATABASE")}
+	if c.Image.product == mariaDB {
+		a.userHost = cmp.Or(c.secret("MARIADB_USER_HOST"), a.userHost)
+	}
 	switch {
 	case a.user == "root" && c.Image.product == mySQL:
 		return a, `MYSQL_USER="root", MYSQL_USER and MYSQL_PASSWORD are for configuring a regular user and cannot be used for the root user`
@@ -69,7 +72,7 @@ func runMySQL(c *Container, args []string) int {
 		return c.fail("%s", entryLine("ERROR", problem))
 	} else if len(c.list(mysqlData)) > 0 {
 		return c.fail("%s", entryLine("ERROR", "the data directory has files in it, but no database"))
-	} else if server.Atomically(func() { list, err = c.readScripts() }); err != nil {
+	} else if server.Atomically(func() { list, err = c.readScripts(false) }); err != nil {
 		return c.fail("%v", err)
 	}
 
@@ -88,8 +91,13 @@ func runMySQL(c *Container, args []string) int {
 	c.print(stderr, c.mysqlReadyLines("0"))
 	c.print(stdout, append([]string{entryLine("Note", "Temporary server started.")}, log...)...)
 	c.advance(Temporary)
-	if status := c.mysqlRunScripts(in, accounts, list); status != 0 {
+	if status, done := c.mysqlRunScripts(in, accounts, list); !done {
 		return status
+	}
+	if list.change("global", "persist", "persist_only", "memory") {
+		shutDown(p, syscall.SIGTERM)
+		p = c.startServer(c.mysqlRewrite, c.mysqlArgs(in, c.mysqlConfig(args)))
+		p.Poll(c.listening)
 	}
 	c.pause(40)
 	c.print(stdout, entryLine("Note", "Stopping temporary server"), entryLine("Note", "Temporary server stopped"),
@@ -156,12 +164,31 @@ func (c *Container) mysqlConfig(args []string) (config mysqlConfig) {
 	if tag := numbers(c.Image.Tag); c.Server.Product == mySQL && (c.Image.product == mariaDB || len(tag) > 0 && slices.Compare(tag, []int{8, 4}) < 0) {
 		config.args = append(config.args, "--loose-mysql-native-password=ON")
 	}
-	for _, name := range names {
+	const defaults = ownDir + "/image.cnf"
+	c.write(defaults, "[mysqld]\n"+c.mysqlDefaults())
+	for _, name := range append([]string{defaults}, names...) {
 		if text := c.read(name); text != "" {
 			config.files = append(config.files, file{name, text})
 		}
 	}
 	return config
+}
+
+// mysqlDefaults returns the lines that give the installed server the defaults of the image's.
+//
+// The collation stays the server's own: a table that names only its character set would not get
+// another, and joins would mix the two. MariaDB's ONLY_FULL_GROUP_BY refuses queries that MySQL's accepts.
+func (c *Container) mysqlDefaults() (lines string) {
+	const commonModes = "sql-mode=STRICT_TRANS_TABLES,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
+	if c.Image.product == mariaDB && c.Server.Product == mySQL {
+		lines = commonModes + "\n"
+	} else if c.Image.product == mySQL && c.Server.Product == mariaDB {
+		lines = commonModes + ",NO_ZERO_IN_DATE,NO_ZERO_DATE\nmax-allowed-packet=64M\n"
+	}
+	if tag := numbers(c.Image.Tag); c.Image.product == mySQL && len(tag) > 0 && tag[0] == 5 {
+		lines += "character-set-server=latin1\nexplicit-defaults-for-timestamp=0\n"
+	}
+	return lines
 }
 
 // initial returns the options that cannot change once the data directory exists.
@@ -230,7 +257,7 @@ func (c *Container) mysqlBoot(in mysql.Installation, config mysqlConfig, prepare
 func (c *Container) mysqlInstall(in mysql.Installation, config mysqlConfig, database string, list scripts) (name string, log []string, ok bool) {
 	server.Atomically(func() {
 		t := list.text()
-		ok = len(list) > 0 && !list.haveShell() && !t.storesTime() && !t.mentions("grant", "revoke", "create user", "alter user", "drop user", "rename user", "set password", "mysql.user")
+		ok = len(list) > 0 && !list.opaque() && !t.storesTime() && !t.mentions("grant", "revoke", "create user", "alter user", "drop user", "rename user", "set password", "mysql.user")
 		if database == "" {
 			return
 		}
@@ -247,7 +274,7 @@ func (c *Container) mysqlInstall(in mysql.Installation, config mysqlConfig, data
 		in.InstallEmpty(b.Host, config.initial())
 		p, status := b.mysqlBoot(in, config, a.createDatabase)
 		if status == 0 {
-			status = b.mysqlRunScripts(in, a, list)
+			status, _ = b.mysqlRunScripts(in, a, list)
 		}
 		if status != 0 {
 			return status
@@ -292,7 +319,7 @@ func (a mysqlAccounts) create(s *mysql.Session, cachedName string) error {
 	if root := "root@" + mysql.Literal(a.rootHost); a.rootHost != "localhost" {
 		queries = append(queries, "CREATE USER "+root+" IDENTIFIED BY "+mysql.Literal(a.rootPassword), "GRANT ALL ON *.* TO "+root+" WITH GRANT OPTION")
 	}
-	if user := mysql.Literal(a.user) + "@'%'"; a.user != "" && a.password != "" {
+	if user := mysql.Literal(a.user) + "@" + mysql.Literal(a.userHost); a.user != "" && a.password != "" {
 		queries = append(queries, "CREATE USER IF NOT EXISTS "+user+" IDENTIFIED BY "+mysql.Literal(a.password))
 		if a.database != "" {
 			queries = append(queries, "GRANT ALL ON "+mysql.Identifier(strings.ReplaceAll(a.database, "_", `\_`))+".* TO "+user)
@@ -301,27 +328,29 @@ func (a mysqlAccounts) create(s *mysql.Session, cachedName string) error {
 	return s.Exec(append(queries, "ALTER USER root@localhost IDENTIFIED BY "+mysql.Literal(a.rootPassword))...)
 }
 
-// mysqlRunScripts returns the exit status of the first script that fails, or 0.
-func (c *Container) mysqlRunScripts(in mysql.Installation, a mysqlAccounts, list scripts) int {
-	const input = ownDir + "/script.sql"
-	client := []string{in.Client, "--no-defaults", "--socket=" + mysql.Socket, "--protocol=socket", "--host=localhost",
-		"--user=root", "--default-character-set=utf8mb4", "--comments"}
-	if a.database != "" {
-		client = append(client, "--database="+a.database)
-	}
-	env := []string{"MYSQL_PWD=" + a.rootPassword}
-	for _, f := range list {
-		c.print(stdout, script+": running "+f.path)
-		var status int
-		if isShell(f.path) {
-			status = c.runShell(f.path, env, client...)
-		} else {
-			c.write(input, f.text)
-			status = c.start(c.Output, env, "/bin/sh", append([]string{"-c", `exec "$@" <` + input, "sh"}, client...)...).Wait()
+// mysqlFunctions are those that the entry points of MySQL and MariaDB offer to scripts.
+const mysqlFunctions = `
+SOCKET=` + mysql.Socket + ` DATADIR=` + mysqlData + `
+docker_exec_client() {
+	"$DST_CLIENT" --no-defaults --socket="$SOCKET" --protocol=socket --host=localhost --user=root \
+		--default-character-set=utf8mb4 --comments ${MYSQL_DATABASE:+"--database=$MYSQL_DATABASE"} "$@"
+}
+docker_process_sql() { MYSQL_PWD=$MYSQL_ROOT_PASSWORD docker_exec_client "$@"; }
+dst_process_file() { docker_process_sql <"$1"; }
+mysql_log() { printf '%(%F %T)T+00:00 [%s] [Entrypoint]: %s\n' -1 "$1" "${*:2}"; }
+mysql_note() { mysql_log Note "$@"; }
+mysql_warn() { mysql_log Warn "$@" >&2; }
+mysql_error() { mysql_log ERROR "$@" >&2; exit 1; }
+mysql=(docker_process_sql)
+`
+
+// mysqlRunScripts is [Container.runScripts] for MySQL and MariaDB.
+func (c *Container) mysqlRunScripts(in mysql.Installation, a mysqlAccounts, list scripts) (status int, done bool) {
+	env := []string{"DST_CLIENT=" + in.Client}
+	for _, v := range []string{"ROOT_HOST=" + a.rootHost, "ROOT_PASSWORD=" + a.rootPassword, "USER=" + a.user, "PASSWORD=" + a.password, "DATABASE=" + a.database} {
+		if env = append(env, "MYSQL_"+v); c.Image.product == mariaDB {
+			env = append(env, "MARIADB_"+v)
 		}
-		if status != 0 {
-			return status
-		}
 	}
-	return 0
+	return c.runScripts(list, mysqlFunctions, "", env)
 }

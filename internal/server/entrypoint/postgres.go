@@ -49,7 +49,7 @@ func runPostgres(c *Container, args []string) int {
 	}
 	var list scripts
 	var err error
-	if server.Atomically(func() { list, err = c.readScripts() }); err != nil {
+	if server.Atomically(func() { list, err = c.readScripts(c.Initdb().Linguistic()) }); err != nil {
 		return c.fail("%v", err)
 	}
 
@@ -57,7 +57,7 @@ func runPostgres(c *Container, args []string) int {
 	if ok {
 		list = nil
 	} else if have, _, ok = c.pgInstall(want, nil, nil); !ok {
-		return cmp.Or(c.initdb(c.initdbArgs()), 1) // for its messages
+		return cmp.Or(c.initdb(), 1) // for its messages
 	}
 	// The method md5 uses SCRAM unless the password is stored as an MD5 hash.
 	c.write(c.DataDir()+"/pg_hba.conf", pgHBA+"host all all all "+cmp.Or(method, "md5")+"\n")
@@ -69,11 +69,12 @@ func runPostgres(c *Container, args []string) int {
 		pgLogLine("database system is ready to accept connections"), " done", "server started")
 	c.print(stdout, log...)
 	c.advance(Temporary)
-	if status := c.pgRunScripts(want, list); status != 0 {
+	restart := list.change("alter system", "postgresql.conf", "pg_hba.conf")
+	if status, done := c.pgRunScripts(want, list, restart); !done {
 		return status
 	}
-	if list.text().mentions("alter system", "postgresql.conf", "pg_hba.conf") { // only then does the temporary server differ from the real one
-		shutDown(p, syscall.SIGINT)
+	if restart {
+		p.Wait()
 		p = c.startServer(unchanged, c.pgArgs(args))
 		p.Poll(c.pgReady)
 	}
@@ -116,7 +117,7 @@ func (c *Container) pgArgs(args []string) []string {
 		return args
 	}
 	const own = ownDir + "/postgresql.conf"
-	c.write(own, postgres.BaseSettings(c.Host, c.DataDir())+pgSockets+"include '"+strings.ReplaceAll(path.Join("/", c.Dir, name), "'", "''")+"'\n")
+	c.write(own, postgres.BaseSettings(c.Host, c.DataDir())+pgSockets+"include '"+strings.ReplaceAll(c.resolve(name), "'", "''")+"'\n")
 	return slices.Replace(slices.Clone(args), i, i+1, prefix+own)
 }
 
@@ -129,28 +130,29 @@ func (c *Container) pgInstall(want pgNames, args []string, list scripts) (have p
 		if want.builtin() {
 			have.database = want.database
 		}
-		ok = have.user != "" && have.database != "" && !t.storesTime() && !list.haveShell() &&
+		ok = have.user != "" && have.database != "" && !t.storesTime() && !list.opaque() &&
 			!t.mentions("current_user", "session_user", "current_role", "current_database", "current_catalog", "dbname", `\getenv`, `\!`) &&
 			(!t.mentions(`\set`) || !t.mentions("`"))
 	})
 	if !ok {
 		return have, nil, false
 	}
-	initdb := c.initdbArgs()
+	var initdb string
+	server.Atomically(func() { initdb = c.Initdb().Key() })
 	r := recipe{step: "scripts", scripts: list, names: []string{have.user, have.database}}
 	if len(list) == 0 {
 		args = nil
 	} else if i, _, name := pgConfigFile(args); i >= 0 {
 		r.files = []file{{name, c.read(name)}}
 	}
-	r.args = slices.Concat(args, []string{"--"}, initdb.locale, initdb.other)
+	r.args = slices.Concat(args, []string{"--", initdb})
 	log, ok = c.cached(r, func(b *Container) int {
-		if _, ok := b.cached(recipe{step: "initdb", args: slices.Concat(initdb.locale, initdb.other)}, func(b *Container) int { return b.initdb(initdb) }); !ok {
+		if _, ok := b.cached(recipe{step: "initdb", args: []string{initdb}}, (*Container).initdb); !ok {
 			return 1
 		}
 		p, status := b.pgBoot(args, pgNames{placeholders.user, ""}, have, "")
 		if status == 0 {
-			status = b.pgRunScripts(have, list)
+			status, _ = b.pgRunScripts(have, list, false)
 		}
 		if status != 0 {
 			return status
@@ -162,49 +164,39 @@ func (c *Container) pgInstall(want pgNames, args []string, list scripts) (have p
 	return have, log, ok
 }
 
-// initdbArgs are the arguments of initdb.
-type initdbArgs struct {
-	locale []string // left out if initdb refuses them
-	other  []string
+// Initdb returns the arguments and the locales that the variables ask for, or the zero value for an
+// image other than PostgreSQL's.
+func (c *Container) Initdb() postgres.Initdb {
+	if c.Image.product != postgreSQL {
+		return postgres.Initdb{}
+	}
+	args := c.secret("POSTGRES_INITDB_ARGS")
+	for _, category := range []string{"collate", "ctype"} {
+		if locale := c.getenv("LC_" + strings.ToUpper(category)); locale != "" && c.getenv("LC_ALL") == "" {
+			args = "--lc-" + category + "=" + locale + " " + args
+		}
+	}
+	return postgres.NewInitdb(cmp.Or(c.getenv("LC_ALL", "LANG"), postgres.ImageLocale), args, c.Image.alpine())
 }
 
-// initdbArgs returns POSTGRES_INITDB_ARGS, with a locale that the machine has in place of the image's.
-// Like glibc's en_US, this collation of ICU orders by letters first, and then by case and punctuation.
-func (c *Container) initdbArgs() (a initdbArgs) {
-	locale, words := cmp.Or(c.getenv("LC_ALL", "LC_COLLATE", "LANG"), "en_US.utf8"), strings.Fields(c.secret("POSTGRES_INITDB_ARGS"))
-	for i := 0; i < len(words); i++ {
-		name, value, hasValue := strings.Cut(strings.NewReplacer(`"`, "", "'", "").Replace(words[i]), "=")
-		if !hasValue && i+1 < len(words) && !strings.HasPrefix(words[i+1], "-") {
-			i++
-			value, hasValue = strings.Trim(words[i], `"'`), true
-		}
-		switch {
-		case name == "--locale", name == "--lc-collate":
-			locale = value
-		case name == "--no-locale":
-			locale = "C"
-		case name == "-A", strings.HasPrefix(name, "--auth"), strings.HasPrefix(name, "--lc-"):
-		case hasValue:
-			a.other = append(a.other, name, value)
-		default:
-			a.other = append(a.other, name)
-		}
-	}
-	language, _, _ := strings.Cut(locale, ".")
-	if bytewise := language == "C" || language == "POSIX" || c.Image.alpine() || slices.Contains(a.other, "--locale-provider"); !bytewise {
-		a.locale = []string{"--locale-provider=icu", "--icu-locale=" + strings.ReplaceAll(language, "_", "-") + "-u-ka-shifted"}
-	} else if locale != "C" && locale != "POSIX" {
-		a.locale = []string{"--lc-ctype=C.UTF-8"}
-	}
-	return a
+// installLocales must precede the container's first program.
+func (c *Container) installLocales() {
+	var initdb postgres.Initdb
+	server.Atomically(func() { initdb = c.Initdb() })
+	initdb.InstallLocales(c.Host)
 }
 
 // initdb creates the data directory, and returns the exit status.
-func (c *Container) initdb(a initdbArgs) (status int) {
-	dir := c.DataDir()
-	for _, locale := range [][]string{a.locale, nil} { // ICU needs version 15, and a build with it
-		args := slices.Concat([]string{"--username", placeholders.user, "--auth", "trust", "--no-locale", "--encoding", "UTF8", "--wal-segsize", "1", "--no-sync"}, locale, a.other)
-		if status = c.start(c.Output, []string{"TZ=" + cmp.Or(c.getenv("TZ"), "UTC")}, c.pgTool("initdb"), args...).Wait(); status == 0 {
+func (c *Container) initdb() (status int) {
+	dir, zone := c.DataDir(), "Etc/UTC"
+	if c.Image.alpine() {
+		zone = "UTC"
+	}
+	var attempts [][]string
+	server.Atomically(func() { attempts = c.Initdb().Attempts() })
+	for _, args := range attempts {
+		args = slices.Concat([]string{"--wal-segsize", "1", "--no-sync"}, args, []string{"--username", placeholders.user, "--auth", "trust"})
+		if status = c.start(c.Output, []string{"TZ=" + cmp.Or(c.getenv("TZ"), zone)}, c.pgTool("initdb"), args...).Wait(); status == 0 {
 			c.write(dir+"/postgresql.conf", c.read(dir+"/postgresql.conf")+postgres.BaseSettings(c.Host, dir)+pgSockets)
 			break
 		}
@@ -243,28 +235,31 @@ func (c *Container) pgBoot(args []string, have, want pgNames, password string) (
 	return p, 0
 }
 
-// pgRunScripts returns the exit status of the first script that fails, or 0.
-func (c *Container) pgRunScripts(n pgNames, list scripts) int {
-	socket := postgres.ReadLockFile(c.Host, c.DataDir()).Socket
-	env := []string{"PGHOST=" + path.Dir(socket), "PGHOSTADDR=", "PGPORT=" + strings.TrimPrefix(path.Ext(socket), "."), "PGUSER=" + n.user, "PGDATABASE=" + n.database}
-	flags := []string{"--set", "ON_ERROR_STOP=1", "--no-password", "--no-psqlrc"}
-	for _, f := range list {
-		c.print(stdout, script+": running "+f.path)
-		if isShell(f.path) {
-			vars := append(slices.Clip(env), "POSTGRES_USER="+n.user, "POSTGRES_DB="+n.database, "PGPASSWORD="+c.secret("POSTGRES_PASSWORD"))
-			if status := c.runShell(f.path, vars, append([]string{c.pgTool("psql")}, flags...)...); status != 0 {
-				return status
-			}
-			continue
-		}
-		name := f.path
-		if c.read(name) != f.text { // it is compressed, or this is a build
-			name = strings.TrimSuffix(path.Join(ownDir, name), ".gz")
-			c.write(name, f.text)
-		}
-		if status := c.start(c.Output, env, c.pgTool("psql"), append(flags, "--file", name)...).Wait(); status != 0 {
-			return status
-		}
+// pgFunctions are those that PostgreSQL's entry point offers to scripts.
+const pgFunctions = `
+docker_process_sql() {
+	PGHOST=$DST_SOCKET_DIR PGHOSTADDR= psql --set ON_ERROR_STOP=1 --no-password --no-psqlrc \
+		--username "$POSTGRES_USER" ${POSTGRES_DB:+--dbname "$POSTGRES_DB"} "$@"
+}
+dst_process_file() { docker_process_sql --file "$1"; }
+docker_temp_server_stop() { pg_ctl --mode fast --wait stop; }
+docker_temp_server_start() { [[ $1 != postgres ]] || shift; pg_ctl --options "${*@Q}" --wait start; }
+psql=(docker_process_sql)
+`
+
+// pgRunScripts is [Container.runScripts] for PostgreSQL. With stop, it then stops the temporary
+// server, which a script may have replaced.
+func (c *Container) pgRunScripts(n pgNames, list scripts, stop bool) (status int, done bool) {
+	socket, password := postgres.ReadLockFile(c.Host, c.DataDir()).Socket, c.secret("POSTGRES_PASSWORD")
+	env := []string{
+		"POSTGRES_USER=" + n.user, "POSTGRES_DB=" + n.database, "POSTGRES_PASSWORD=" + password, "PGPASSWORD=" + cmp.Or(c.getenv("PGPASSWORD"), password),
+		// These stand for the image's system user and for the defaults of its build.
+		"PGUSER=" + cmp.Or(c.getenv("PGUSER"), "postgres"), "PGHOST=" + path.Dir(socket), "DST_SOCKET_DIR=" + path.Dir(socket),
+		"PGPORT=" + strings.TrimPrefix(path.Ext(socket), "."),
 	}
-	return 0
+	then := ""
+	if stop {
+		then = "docker_temp_server_stop >/dev/null"
+	}
+	return c.runScripts(list, pgFunctions, then, env)
 }

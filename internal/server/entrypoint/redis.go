@@ -29,7 +29,7 @@ func runRedis(c *Container, args []string) int {
 	server.Atomically(func() {
 		options, file := 0, "" // the index of the first option, and the configuration file's text
 		if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
-			options, file = 1, c.read(args[0])
+			options, file = 1, c.read(c.resolve(args[0]))
 		}
 		rewrite = c.Image.redisRewrite(file + "\n" + strings.Join(args[options:], " "))
 		if !protectedMode.MatchString(file) {
