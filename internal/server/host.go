@@ -3,6 +3,7 @@ package server
 import (
 	"errors"
 	"io"
+	"path"
 	"syscall"
 
 	"github.com/dstkit/dst"
@@ -67,6 +68,18 @@ func Run(h *dst.Host, program func() error, env ...string) error {
 // host with the name buildHost, which is part of the key.
 func CacheDir(h *dst.Host, dir, key, buildHost string, build func(*dst.World, *dst.Host)) {
 	(*hook.Of(h)).CacheDir(dir, key, buildHost, build)
+}
+
+// RemoveAll removes a file or a directory with its contents from the host's disk, if it exists.
+func RemoveAll(h *dst.Host, name string) {
+	if h.Disk().Remove(name) == nil {
+		return
+	}
+	children, _ := h.Disk().List(name)
+	for _, child := range children {
+		RemoveAll(h, path.Join(name, child))
+	}
+	_ = h.Disk().Remove(name)
 }
 
 // An Endpoint is where a server listens on its host: at a port, or else at a socket file.

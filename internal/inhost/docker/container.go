@@ -4,7 +4,9 @@ package docker
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -19,7 +21,7 @@ import (
 // A config is the API's ContainerConfig.
 type config struct {
 	Hostname, User, Image, WorkingDir string
-	Tty, OpenStdin                    bool
+	Tty, OpenStdin, NetworkDisabled   bool
 	Env, Cmd, Entrypoint              []string
 	Labels                            labels
 	ExposedPorts                      portSet
@@ -30,10 +32,14 @@ type config struct {
 
 // A hostConfig is the API's HostConfig, without the settings that have no effect here.
 type hostConfig struct {
-	Binds, Links, ExtraHosts    []string
-	Mounts                      []mount
-	Tmpfs                       map[string]string
-	NetworkMode                 string
+	Binds, Links, ExtraHosts, VolumesFrom       []string
+	Mounts                                      []mount
+	Tmpfs                                       map[string]string
+	NetworkMode, PidMode, IpcMode, VolumeDriver string
+	RestartPolicy                               struct {
+		Name              string
+		MaximumRetryCount int
+	}
 	PortBindings                portMap
 	PublishAllPorts, AutoRemove bool
 }
@@ -54,6 +60,7 @@ type container struct {
 	created    time.Time
 	config     config
 	hostConfig hostConfig
+	request    fields // all that the client has sent, for inspect
 	image      image
 	server     entrypoint.Installation
 	host       *dst.Host
@@ -65,6 +72,7 @@ type container struct {
 	started, finished time.Time
 	exits, exitCode   int
 	restarting        bool
+	stopping          bool // a client has signaled it, which suspends the restart policy
 	removed           bool
 	ports             portMap // while it runs
 	health            *health // or nil
@@ -109,7 +117,10 @@ func (e *engine) create(r *call) error {
 		return err
 	}
 	c := &container{id: e.newID(), created: e.now(), config: req.config, hostConfig: req.HostConfig, status: created}
-	var err error
+	err := decode(r, &c.request)
+	if err != nil {
+		return err
+	}
 	switch c.image, err = e.image(req.Image); {
 	case req.Labels.composed():
 		return e.lacks(compose)
@@ -117,6 +128,8 @@ func (e *engine) create(r *call) error {
 		return fail(http.StatusBadRequest, "expected the name of an image")
 	case err != nil:
 		return e.refuseImage(req.Image)
+	case c.unsupported() != "":
+		return e.lacks(c.unsupported())
 	case !c.image.reaper():
 		if c.server, err = c.image.Find(); err != nil {
 			return e.refuse("the image %s needs an installed server: %v", req.Image, err)
@@ -133,6 +146,23 @@ func (e *engine) create(r *call) error {
 		ID       string `json:"Id"`
 		Warnings []string
 	}{c.id, []string{}})
+}
+
+// unsupported names a setting that would change what the container does, or returns "".
+func (c *container) unsupported() string {
+	switch h := c.hostConfig; {
+	case len(h.VolumesFrom) > 0:
+		return "VolumesFrom"
+	case h.VolumeDriver != "" && h.VolumeDriver != localDriver:
+		return volumeDrivers
+	case c.config.NetworkDisabled:
+		return "NetworkDisabled"
+	case strings.HasPrefix(h.NetworkMode, "container:"):
+		return "sharing the network of another container"
+	case h.PidMode != "", strings.HasPrefix(h.IpcMode, "container:"):
+		return "sharing processes or memory with a container"
+	}
+	return ""
 }
 
 // declare gives a container its host.
@@ -187,7 +217,7 @@ func (e *engine) rename(r *call, c *container) error {
 type containerState struct {
 	Status                status
 	Running, Paused       bool
-	ExitCode              int
+	Pid, ExitCode         int
 	StartedAt, FinishedAt time.Time
 	Health                *health `json:",omitempty"`
 }
@@ -200,42 +230,46 @@ type networkSettings struct {
 
 func (e *engine) inspect(r *call, c *container) error {
 	c.watched = true
-	networks, code := e.endpointsOf(c), c.exitCode
+	networks, pid, code := e.endpointsOf(c), 0, c.exitCode
 	if c.alive() {
-		code = 0
+		pid, code = 1<<22, 0 // above those of the test's host
 	}
+	given, givenHost := maps.Clone(c.request), fields{}
+	_ = json.Unmarshal(given["HostConfig"], &givenHost) // it may be missing
+	delete(given, "HostConfig")
+	delete(given, "NetworkingConfig")
 	return r.reply(http.StatusOK, struct {
 		ID                    string `json:"Id"`
 		Name, Image, Platform string
 		Created               time.Time
 		State                 containerState
-		Config                config
-		HostConfig            hostConfig
+		Config, HostConfig    fields
 		Mounts                []mountPoint
 		NetworkSettings       networkSettings
 	}{
 		c.id, "/" + c.name, c.image.id(), "linux", c.created,
-		containerState{c.status, c.alive(), c.status == paused, code, c.started, c.finished, c.health},
-		c.config, c.hostConfig, c.mountPoints(), networkSettings{c.ports, networks["bridge"].IPAddress, networks},
+		containerState{c.status, c.alive(), c.status == paused, pid, code, c.started, c.finished, c.health},
+		overlay(given, c.config), overlay(givenHost, c.hostConfig), c.mountPoints(), networkSettings{c.ports, networks["bridge"].IPAddress, networks},
 	})
 }
 
 type containerSummary struct {
-	ID                     string `json:"Id"`
-	Names                  []string
-	Image, ImageID, Status string
-	Created                int64
-	State                  status
-	Labels                 labels
-	Ports                  []portSummary
-	Mounts                 []mountPoint
-	NetworkSettings        struct{ Networks map[string]endpointSettings }
+	ID                              string `json:"Id"`
+	Names                           []string
+	Image, ImageID, Command, Status string
+	Created                         int64
+	State                           status
+	Labels                          labels
+	Ports                           []portSummary
+	Mounts                          []mountPoint
+	NetworkSettings                 struct{ Networks map[string]endpointSettings }
 }
 
 func (e *engine) summary(c *container) containerSummary {
 	s := containerSummary{
 		ID: c.id, Names: []string{"/" + c.name}, Image: c.config.Image, ImageID: c.image.id(), Status: "Created", Created: c.created.Unix(),
-		State: c.status, Labels: c.config.Labels, Ports: c.ports.summary(), Mounts: c.mountPoints(),
+		Command: strings.Join(slices.Concat(c.config.Entrypoint, c.config.Cmd), " "),
+		State:   c.status, Labels: c.config.Labels, Ports: c.ports.summary(), Mounts: c.mountPoints(),
 	}
 	if s.NetworkSettings.Networks = e.endpointsOf(c); c.alive() {
 		s.Status = "Up"
@@ -248,10 +282,9 @@ func (e *engine) summary(c *container) containerSummary {
 	return s
 }
 
-func (e *engine) list(r *call) error {
-	f, err := parseFilters(r)
-	if err != nil {
-		return err
+func (e *engine) list(r *call, f filters) error {
+	if r.flag("size") || r.query.Get("since")+r.query.Get("before") != "" {
+		return e.lacks("listing containers with size, since or before")
 	}
 	limit, _ := strconv.Atoi(r.query.Get("limit")) // 0 is none
 	all, list := r.flag("all") || limit > 0 || len(f["status"]) > 0, []containerSummary{}
@@ -268,10 +301,13 @@ func (e *engine) list(r *call) error {
 }
 
 func (c *container) properties() properties {
-	repository, _ := entrypoint.Split(c.image.reference)
+	repository, tag := entrypoint.Split(c.image.reference)
 	p := properties{
 		"id": {c.id}, "name": {c.name, "/" + c.name}, "status": {string(c.status)}, "exited": nil, "health": {"none"}, "volume": nil,
-		"ancestor": {c.image.reference, repository, c.image.id()}, "network": nil,
+		"ancestor": {c.image.reference, c.image.id()}, "network": nil,
+	}
+	if tag == "" || tag == "latest" {
+		p["ancestor"] = append(p["ancestor"], repository, repository+":latest")
 	}
 	if c.status == exited {
 		p["exited"] = []string{strconv.Itoa(c.exitCode)}

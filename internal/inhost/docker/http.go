@@ -8,9 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
+	"math"
 	"net/http"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -81,6 +84,7 @@ type call struct {
 	in      *bufio.Reader // what follows the body
 	method  string
 	path    string // without the version of the API
+	version int    // of the API, such as 44 for 1.44
 	name    string // of the object in the path
 	query   url.Values
 	upgrade bool
@@ -126,8 +130,10 @@ func (r *call) read() error {
 		return err
 	}
 	r.method, r.path, r.query, r.upgrade = req.Method, req.URL.Path, req.URL.Query(), req.Header.Get("Upgrade") != ""
+	r.version = math.MaxInt
 	if rest, ok := strings.CutPrefix(r.path, "/v1."); ok {
 		r.path = strings.TrimLeft(rest, "0123456789")
+		r.version, _ = strconv.Atoi(strings.TrimSuffix(rest, r.path)) // without digits, it is the oldest
 	}
 	if r.body, err = io.ReadAll(io.LimitReader(req.Body, largestBody+1)); len(r.body) > largestBody {
 		return fmt.Errorf("expected a request of at most %d MiB", largestBody>>20)
@@ -148,6 +154,18 @@ func decode[T any](r *call, v *T) error {
 		return fmt.Errorf("invalid JSON: %w", err)
 	}
 	return nil
+}
+
+// fields are a JSON object.
+type fields map[string]json.RawMessage
+
+// overlay returns the object with the fields of v, which is a struct, in place of its own.
+func overlay[T any](object fields, v T) fields {
+	merged := fields{}
+	maps.Copy(merged, object)
+	data, _ := json.Marshal(v) // plain data always encodes, and decodes
+	_ = json.Unmarshal(data, &merged)
+	return merged
 }
 
 // begin sends the head of the response, and the start of its body.

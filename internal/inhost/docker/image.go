@@ -81,10 +81,16 @@ func (e *engine) inspectImage(r *call, im image) error {
 	}{im.summary(), "linux", "amd64", config{ExposedPorts: im.exposed()}, config{ExposedPorts: im.exposed()}})
 }
 
-func (e *engine) listImages(r *call) error {
+func (e *engine) listImages(r *call, f filters) error {
 	list := []imageSummary{}
 	for _, reference := range e.images {
-		list = append(list, image{reference: reference}.summary())
+		repository, tag := entrypoint.Split(reference)
+		p := properties{"reference": {repository, repository + ":" + cmp.Or(tag, "latest")}, "dangling": spellings(false)}
+		if match, err := f.match(e, nil, p); err != nil {
+			return err
+		} else if match {
+			list = append(list, image{reference: reference}.summary())
+		}
 	}
 	return r.reply(http.StatusOK, list)
 }
@@ -108,9 +114,22 @@ func (e *engine) pull(r *call) error {
 	}{fmt.Sprint("Status: Image is up to date for ", reference)})
 }
 
+type untagged struct{ Untagged string }
+
+// userOfImage returns a container of an image, or nil.
+func (e *engine) userOfImage(reference string) *container {
+	if i := slices.IndexFunc(e.containers, func(c *container) bool { return c.image.reference == reference }); i >= 0 {
+		return e.containers[i]
+	}
+	return nil
+}
+
 func (e *engine) removeImage(r *call, im image) error {
+	if c := e.userOfImage(im.reference); c != nil && !r.flag("force") {
+		return fail(http.StatusConflict, "conflict: unable to remove repository reference %q (must force) - container %s is using its referenced image", im.reference, c.id[:12])
+	}
 	e.images = slices.DeleteFunc(e.images, func(reference string) bool { return reference == im.reference })
-	return r.reply(http.StatusOK, []struct{ Untagged string }{{im.reference}})
+	return r.reply(http.StatusOK, []untagged{{im.reference}})
 }
 
 func (e *engine) build(*call) error {

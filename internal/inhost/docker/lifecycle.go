@@ -28,7 +28,9 @@ type workload interface {
 }
 
 func (e *engine) start(r *call, c *container) error {
-	if c.alive() {
+	if c.status == paused {
+		return c.mustBe(exited)
+	} else if c.alive() {
 		return r.done(http.StatusNotModified)
 	} else if err := e.launch(c); err != nil {
 		return err
@@ -61,7 +63,7 @@ func (e *engine) launch(c *container) error {
 	if err := e.publish(c); err != nil {
 		return err
 	}
-	c.workload, c.status, c.started = w, running, e.now()
+	c.workload, c.status, c.started, c.stopping = w, running, e.now(), false
 	server.Start(c.host, hook.Child{Func: w.Run, Ended: func(code int, _ syscall.Signal) { e.exited(c, code) }})
 	e.watchHealth(c)
 	if e.changed(); delay == 0 {
@@ -107,6 +109,9 @@ func (e *engine) exited(c *container, code int) {
 	} else if code != 0 && code < 128 { // not by a signal
 		e.showFailure(c)
 	}
+	if policy := c.hostConfig.RestartPolicy.Name; !c.stopping && policy != "" && policy != "no" && (policy != "on-failure" || code != 0) {
+		_ = e.lacks(fmt.Sprintf("the restart policy %q, which applies to a container that has exited", policy))
+	}
 	if c.hostConfig.AutoRemove && !c.restarting {
 		e.forget(c)
 	}
@@ -142,7 +147,7 @@ func parseSignal(name string, otherwise syscall.Signal) (syscall.Signal, error) 
 
 // signal sends a signal to a container that is alive.
 func (c *container) signal(sig syscall.Signal) {
-	if sig == syscall.SIGKILL {
+	if c.stopping = true; sig == syscall.SIGKILL {
 		server.KillChildren(c.host)
 	} else {
 		c.workload.Signal(sig)
@@ -270,7 +275,9 @@ func (e *engine) wait(r *call, c *container) error {
 }
 
 func (e *engine) remove(r *call, c *container) error {
-	if c.alive() && !r.flag("force") {
+	if r.flag("link") {
+		return e.lacks("removing a link")
+	} else if c.alive() && !r.flag("force") {
 		return fail(http.StatusConflict, "cannot remove container %q: container is running: stop the container before removing or force remove", "/"+c.name)
 	} else if c.alive() {
 		c.signal(syscall.SIGKILL)

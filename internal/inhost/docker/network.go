@@ -32,7 +32,21 @@ type endpoint struct {
 	aliases []string
 }
 
-type endpointConfig struct{ Aliases []string }
+type endpointConfig struct {
+	Aliases, Links []string
+	IPAMConfig     struct{ IPv4Address, IPv6Address string }
+}
+
+const addressing = "choosing the addresses of a network or a container"
+
+func (e *engine) checkEndpoint(config endpointConfig) error {
+	if config.IPAMConfig.IPv4Address+config.IPAMConfig.IPv6Address != "" {
+		return e.lacks(addressing)
+	} else if len(config.Links) > 0 {
+		return e.lacks("links of a network; use aliases")
+	}
+	return nil
+}
 
 type endpointSettings struct {
 	Aliases            []string
@@ -66,16 +80,13 @@ func (e *engine) network(key string) (*network, error) {
 // joinNetworks connects a new container to the networks of its request.
 func (e *engine) joinNetworks(c *container, endpoints map[string]endpointConfig) error {
 	mode := cmp.Or(c.hostConfig.NetworkMode, "default")
-	if strings.HasPrefix(mode, "container:") {
-		return e.lacks("sharing the network of another container")
-	}
 	keys := slices.Sorted(maps.Keys(endpoints))
 	if mode != "default" || len(keys) == 0 {
 		keys = append(keys, mode)
 	}
 	for _, key := range keys {
 		n, err := e.network(key)
-		if err != nil {
+		if err = cmp.Or(err, e.checkEndpoint(endpoints[key])); err != nil {
 			return err
 		} else if !c.in(n) {
 			c.endpoints = append(c.endpoints, endpoint{n, endpoints[key].Aliases})
@@ -87,6 +98,11 @@ func (e *engine) joinNetworks(c *container, endpoints map[string]endpointConfig)
 
 func (c *container) in(n *network) bool {
 	return slices.ContainsFunc(c.endpoints, func(end endpoint) bool { return end.network == n })
+}
+
+// isolated reports whether no network of the container can publish its ports.
+func (c *container) isolated() bool {
+	return !slices.ContainsFunc(c.endpoints, func(end endpoint) bool { return !end.network.Internal && end.network.Name != "none" })
 }
 
 // gateway returns the address at which containers reach the test's host.
@@ -154,18 +170,21 @@ func (e *engine) details(n *network) networkDetails {
 	return d
 }
 
+// dangling reports whether a network of the tests has no running container.
+func (e *engine) dangling(n *network) bool { return !n.builtin && len(e.details(n).Containers) == 0 }
+
 func (e *engine) inspectNetwork(r *call, n *network) error {
 	return r.reply(http.StatusOK, e.details(n))
 }
 
-func (e *engine) listNetworks(r *call) error {
-	f, err := parseFilters(r)
-	if err != nil {
-		return err
-	}
+func (e *engine) listNetworks(r *call, f filters) error {
 	list := []networkDetails{}
 	for _, n := range e.networks {
-		if match, err := f.match(e, n.Labels, properties{"id": {n.ID}, "name": {n.Name}, "driver": {n.Driver}}); err != nil {
+		p := properties{"id": {n.ID}, "name": {n.Name}, "driver": {n.Driver}, "scope": {"local"}, "type": {"custom"}, "dangling": spellings(e.dangling(n))}
+		if n.builtin {
+			p["type"] = []string{"builtin"}
+		}
+		if match, err := f.match(e, n.Labels, p); err != nil {
 			return err
 		} else if match {
 			list = append(list, e.details(n))
@@ -175,9 +194,16 @@ func (e *engine) listNetworks(r *call) error {
 }
 
 func (e *engine) createNetwork(r *call) error {
-	var config networkConfig
+	var config struct {
+		networkConfig
+		IPAM struct{ Config []subnet }
+	}
 	if err := decode(r, &config); err != nil {
 		return err
+	} else if config.Driver != "" && config.Driver != "bridge" {
+		return e.lacks(fmt.Sprintf("the network driver %q", config.Driver))
+	} else if len(config.IPAM.Config) > 0 {
+		return e.lacks(addressing)
 	} else if config.Labels.composed() {
 		return e.lacks(compose)
 	} else if config.Name == "" {
@@ -187,7 +213,7 @@ func (e *engine) createNetwork(r *call) error {
 	}
 	return r.reply(http.StatusCreated, struct {
 		ID string `json:"Id"`
-	}{e.addNetwork(config).ID})
+	}{e.addNetwork(config.networkConfig).ID})
 }
 
 func (e *engine) removeNetwork(r *call, n *network) error {
@@ -215,7 +241,7 @@ func (e *engine) member(r *call) (c *container, req membership, err error) {
 
 func (e *engine) connect(r *call, n *network) error {
 	c, req, err := e.member(r)
-	if err != nil {
+	if err = cmp.Or(err, e.checkEndpoint(req.EndpointConfig)); err != nil {
 		return err
 	} else if c.in(n) && c.alive() {
 		return fail(http.StatusForbidden, "endpoint with name %s already exists in network %s", c.name, n.Name)

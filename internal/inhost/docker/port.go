@@ -92,6 +92,8 @@ func (e *engine) publish(c *container) error {
 		wanted, bound := c.hostConfig.PortBindings[p]
 		if c.hostConfig.NetworkMode == "host" {
 			wanted = []binding{{HostPort: fmt.Sprint(inner)}}
+		} else if c.isolated() {
+			wanted = nil
 		} else if len(wanted) == 0 && (bound || c.hostConfig.PublishAllPorts) {
 			wanted = []binding{{}}
 		}

@@ -20,7 +20,7 @@ var routes = []route{
 	{"GET /version", (*engine).version},
 	{"GET /info", (*engine).info},
 
-	{"GET /images/json", (*engine).listImages},
+	{"GET /images/json", filtered((*engine).listImages)},
 	{"GET /images/*/json", with((*engine).image, (*engine).inspectImage)},
 	{"POST /images/create", (*engine).pull},
 	{"DELETE /images/*", with((*engine).image, (*engine).removeImage)},
@@ -28,7 +28,7 @@ var routes = []route{
 	{"POST /session", (*engine).build},
 	{"POST /grpc", (*engine).build},
 
-	{"GET /containers/json", (*engine).list},
+	{"GET /containers/json", filtered((*engine).list)},
 	{"POST /containers/create", (*engine).create},
 	{"GET /containers/*/json", with((*engine).container, (*engine).inspect)},
 	{"POST /containers/*/rename", with((*engine).container, (*engine).rename)},
@@ -48,19 +48,23 @@ var routes = []route{
 	{"POST /exec/*/start", with((*engine).execution, (*engine).startExec)},
 	{"GET /exec/*/json", with((*engine).execution, (*engine).inspectExec)},
 
-	{"GET /networks", (*engine).listNetworks},
+	{"GET /networks", filtered((*engine).listNetworks)},
 	{"POST /networks/create", (*engine).createNetwork},
 	{"GET /networks/*", with((*engine).network, (*engine).inspectNetwork)},
 	{"POST /networks/*/connect", with((*engine).network, (*engine).connect)},
 	{"POST /networks/*/disconnect", with((*engine).network, (*engine).disconnect)},
 	{"DELETE /networks/*", with((*engine).network, (*engine).removeNetwork)},
 
-	{"GET /volumes", (*engine).listVolumes},
+	{"GET /volumes", filtered((*engine).listVolumes)},
 	{"POST /volumes/create", (*engine).createVolume},
 	{"GET /volumes/*", with((*engine).volume, (*engine).inspectVolume)},
 	{"DELETE /volumes/*", (*engine).removeVolume},
 
-	{"POST /*/prune", (*engine).prune},
+	{"POST /containers/prune", filtered((*engine).pruneContainers)},
+	{"POST /networks/prune", filtered((*engine).pruneNetworks)},
+	{"POST /volumes/prune", filtered((*engine).pruneVolumes)},
+	{"POST /images/prune", filtered((*engine).pruneImages)},
+	{"POST /build/prune", (*engine).pruneBuilds},
 }
 
 func (e *engine) dispatch(r *call) error {
@@ -99,6 +103,17 @@ func with[T any](find func(*engine, string) (T, error), handle func(*engine, *ca
 	}
 }
 
+// filtered returns a handler that passes the request's filters to handle.
+func filtered(handle func(*engine, *call, filters) error) func(*engine, *call) error {
+	return func(e *engine, r *call) error {
+		f, err := parseFilters(r)
+		if err != nil {
+			return err
+		}
+		return handle(e, r, f)
+	}
+}
+
 // The release of Docker whose API is imitated.
 const (
 	release    = "28.5.2"
@@ -115,12 +130,16 @@ func (*engine) version(r *call) error {
 }
 
 func (e *engine) info(r *call) error {
+	count := map[status]int{}
+	for _, c := range e.containers {
+		count[c.status]++
+	}
 	return r.reply(http.StatusOK, struct {
 		ID, Name, ServerVersion, OperatingSystem, OSType, Architecture, IndexServerAddress string
-		Containers, NCPU                                                                   int
+		Containers, ContainersRunning, ContainersPaused, ContainersStopped, Images, NCPU   int
 		MemTotal                                                                           int64
-	}{"dst", e.host.Name(), release, "dst", "linux", "x86_64", "https://index.docker.io/v1/", len(e.containers), 4, 8 << 30})
+	}{
+		"dst", e.host.Name(), release, "dst", "linux", "x86_64", "https://index.docker.io/v1/",
+		len(e.containers), count[running], count[paused], count[created] + count[exited], len(e.images), 4, 8 << 30,
+	})
 }
-
-// prune removes nothing, since the run has no resources to free.
-func (*engine) prune(r *call) error { return r.reply(http.StatusOK, struct{ SpaceReclaimed int }{}) }

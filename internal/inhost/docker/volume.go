@@ -3,19 +3,44 @@
 package docker
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/http"
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/server"
 )
 
 // A mount is an element of HostConfig.Mounts.
 type mount struct {
 	Type           mountType
 	Source, Target string
+	ReadOnly       bool
+	VolumeOptions  *volumeOptions `json:",omitempty"`
+}
+
+type volumeOptions struct {
+	Labels       labels
+	Subpath      string
+	DriverConfig struct {
+		Name    string
+		Options map[string]string
+	}
+}
+
+const (
+	localDriver   = "local"
+	volumeDrivers = "volume drivers and their options"
+)
+
+// plainDriver reports whether a driver with these options gives an ordinary, empty volume.
+func plainDriver(name string, options map[string]string) bool {
+	return (name == "" || name == localDriver) && len(options) == 0
 }
 
 type mountType string
@@ -32,23 +57,25 @@ type volume struct {
 	Name, Driver, Scope string
 	Labels              labels
 
-	bound  bool       // it is such a directory, and Name is its path
-	holder *container // or nil
-	dir    string     // on the holder's disk
+	anonymous bool       // its name is generated
+	bound     bool       // it is such a directory, and Name is its path
+	holder    *container // or nil
+	dir       string     // on the holder's disk
 }
 
 // mounts returns the container's mounts of both notations, parents first.
 func (c *container) mounts() []mount {
 	list := slices.Clone(c.hostConfig.Mounts)
 	for _, text := range c.hostConfig.Binds {
-		switch parts := strings.Split(text, ":"); {
-		case len(parts) == 1:
-			list = append(list, mount{volumeMount, "", parts[0]})
-		case path.IsAbs(parts[0]):
-			list = append(list, mount{bindMount, parts[0], parts[1]})
-		default:
-			list = append(list, mount{volumeMount, parts[0], parts[1]})
+		parts := strings.Split(text, ":")
+		if len(parts) == 1 {
+			parts = []string{"", text}
 		}
+		m := mount{Type: volumeMount, Source: parts[0], Target: parts[1], ReadOnly: len(parts) > 2 && slices.Contains(strings.Split(parts[2], ","), "ro")}
+		if path.IsAbs(m.Source) {
+			m.Type = bindMount
+		}
+		list = append(list, m)
 	}
 	slices.SortStableFunc(list, func(a, b mount) int { return strings.Compare(a.Target, b.Target) })
 	return list
@@ -56,7 +83,11 @@ func (c *container) mounts() []mount {
 
 func (e *engine) checkMounts(c *container) error {
 	for _, m := range c.mounts() {
-		switch {
+		switch options := cmp.Or(m.VolumeOptions, new(volumeOptions)); {
+		case options.Subpath != "":
+			return e.lacks("mounting a part of a volume")
+		case !plainDriver(options.DriverConfig.Name, options.DriverConfig.Options):
+			return e.lacks(volumeDrivers)
 		case m.Type != bindMount && m.Type != volumeMount && m.Type != tmpfsMount:
 			return e.lacks(fmt.Sprintf("mounts of the type %q", m.Type))
 		case !path.IsAbs(m.Target) || path.Clean(m.Target) == "/":
@@ -64,7 +95,7 @@ func (e *engine) checkMounts(c *container) error {
 		case m.Type == volumeMount && strings.Contains(m.Source, "/"):
 			return fmt.Errorf("invalid volume name %q: use an absolute path for a directory of the host", m.Source)
 		case m.Type == volumeMount && m.Source != "":
-			e.ensureVolume(m.Source)
+			e.ensureVolume(m.Source, options.Labels)
 		case m.Type == bindMount && slices.Contains(c.hostConfig.Mounts, m) && !c.image.reaper():
 			if _, err := e.stage.Test.Disk().Stat(m.Source); err != nil {
 				return fmt.Errorf("invalid mount config for type \"bind\": bind source path does not exist: %s", m.Source)
@@ -76,15 +107,19 @@ func (e *engine) checkMounts(c *container) error {
 
 // mount copies the files of a container's mounts to its disk, before it starts.
 func (e *engine) mount(c *container, dataDir string) error {
+	c.clearTmpfs()
 	for _, m := range c.mounts() {
 		if m.Type == tmpfsMount || m.Source == "" {
 			continue
 		}
 		target := path.Clean(m.Target)
 		from, name := e.stage.Test.Disk(), m.Source
-		if m.Type == volumeMount || strings.HasPrefix(dataDir+"/", target+"/") {
-			v := e.ensureVolume(m.Source)
+		if holdsData := strings.HasPrefix(dataDir+"/", target+"/"); holdsData || m.Type == volumeMount {
+			v := e.ensureVolume(m.Source, nil)
 			last, dir := v.holder, v.dir
+			if last != nil && last != c && last.alive() && holdsData {
+				return e.lacks("one data directory in two running containers")
+			}
 			v.bound, v.holder, v.dir = m.Type == bindMount, c, target
 			if last == c || last == nil && !v.bound {
 				continue
@@ -108,6 +143,23 @@ func (e *engine) mount(c *container, dataDir string) error {
 	return nil
 }
 
+// clearTmpfs removes what an earlier start has left in memory.
+func (c *container) clearTmpfs() {
+	if c.workload == nil {
+		return
+	}
+	dirs := slices.Sorted(maps.Keys(c.hostConfig.Tmpfs))
+	for _, m := range c.hostConfig.Mounts {
+		if m.Type == tmpfsMount {
+			dirs = append(dirs, m.Target)
+		}
+	}
+	for _, dir := range dirs {
+		server.RemoveAll(c.host, dir)
+		_ = c.host.Disk().MkdirAll(dir) // the server reports a directory that it needs
+	}
+}
+
 func (e *engine) holdsVolume(c *container) bool {
 	return slices.ContainsFunc(e.volumes, func(v *volume) bool { return v.holder == c })
 }
@@ -122,7 +174,7 @@ type mountPoint struct {
 func (c *container) mountPoints() []mountPoint {
 	list := []mountPoint{}
 	for _, m := range c.mounts() {
-		p := mountPoint{Type: m.Type, Source: m.Source, Destination: m.Target, RW: true}
+		p := mountPoint{Type: m.Type, Source: m.Source, Destination: m.Target, RW: !m.ReadOnly}
 		if m.Type == volumeMount {
 			p.Name = m.Source
 		}
@@ -138,10 +190,11 @@ func (e *engine) volume(name string) (*volume, error) {
 	return nil, fail(http.StatusNotFound, "get %s: no such volume", name)
 }
 
-func (e *engine) ensureVolume(name string) *volume {
+// ensureVolume returns a volume. If it is new, it gets the labels.
+func (e *engine) ensureVolume(name string, l labels) *volume {
 	v, err := e.volume(name)
 	if err != nil {
-		v = &volume{Name: name, Driver: "local", Scope: "local"}
+		v = &volume{Name: name, Driver: localDriver, Scope: "local", Labels: l}
 		e.volumes = append(e.volumes, v)
 	}
 	return v
@@ -149,31 +202,27 @@ func (e *engine) ensureVolume(name string) *volume {
 
 func (e *engine) createVolume(r *call) error {
 	var req struct {
-		Name   string
-		Labels labels
+		Name, Driver string
+		DriverOpts   map[string]string
+		Labels       labels
 	}
 	if err := decode(r, &req); err != nil {
 		return err
-	} else if req.Name == "" {
-		req.Name = e.newID()
+	} else if !plainDriver(req.Driver, req.DriverOpts) {
+		return e.lacks(volumeDrivers)
 	}
-	v := e.ensureVolume(req.Name)
-	if v.Labels == nil {
-		v.Labels = req.Labels
-	}
+	v := e.ensureVolume(cmp.Or(req.Name, e.newID()), req.Labels)
+	v.anonymous = v.anonymous || req.Name == ""
 	return r.reply(http.StatusCreated, v)
 }
 
 func (*engine) inspectVolume(r *call, v *volume) error { return r.reply(http.StatusOK, v) }
 
-func (e *engine) listVolumes(r *call) error {
-	f, err := parseFilters(r)
-	if err != nil {
-		return err
-	}
+func (e *engine) listVolumes(r *call, f filters) error {
 	list := []*volume{}
 	for _, v := range e.volumes {
-		if match, err := f.match(e, v.Labels, properties{"name": {v.Name}, "driver": {v.Driver}}); err != nil {
+		p := properties{"name": {v.Name}, "driver": {v.Driver}, "dangling": spellings(e.userOfVolume(v.Name) == nil)}
+		if match, err := f.match(e, v.Labels, p); err != nil {
 			return err
 		} else if match && !v.bound {
 			list = append(list, v)
@@ -182,15 +231,23 @@ func (e *engine) listVolumes(r *call) error {
 	return r.reply(http.StatusOK, struct{ Volumes []*volume }{list})
 }
 
+// userOfVolume returns a container that mounts a volume, or nil.
+func (e *engine) userOfVolume(name string) *container {
+	for _, c := range e.containers {
+		if slices.ContainsFunc(c.mounts(), func(m mount) bool { return m.Source == name }) {
+			return c
+		}
+	}
+	return nil
+}
+
 func (e *engine) removeVolume(r *call) error {
 	v, err := e.volume(r.name)
 	if err != nil && !r.flag("force") {
 		return err
 	}
-	for _, c := range e.containers {
-		if slices.ContainsFunc(c.mounts(), func(m mount) bool { return m.Source == r.name }) {
-			return fail(http.StatusConflict, "remove %s: volume is in use - [%s]", r.name, c.id)
-		}
+	if c := e.userOfVolume(r.name); c != nil {
+		return fail(http.StatusConflict, "remove %s: volume is in use - [%s]", r.name, c.id)
 	}
 	e.volumes = slices.DeleteFunc(e.volumes, func(other *volume) bool { return other == v })
 	return r.done(http.StatusNoContent)

@@ -72,15 +72,7 @@ func (c *Container) cached(r recipe, build func(*Container) int) (log []string, 
 	return log, true
 }
 
-func (c *Container) removeAll(name string) {
-	if c.Host.Disk().Remove(name) == nil {
-		return
-	}
-	for _, child := range c.list(name) {
-		c.removeAll(child)
-	}
-	_ = c.Host.Disk().Remove(name) // it may not exist
-}
+func (c *Container) removeAll(name string) { server.RemoveAll(c.Host, name) }
 
 // shutDown stops a server, and returns its exit status.
 func shutDown(p *server.Process, sig syscall.Signal) int {
