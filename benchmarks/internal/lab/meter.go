@@ -64,7 +64,7 @@ func sampleOf(tree []process) (s sample) {
 }
 
 // A meter adds up CPU time outside of builds. Sampling is needed because dst hunt builds and runs
-// a test in one command.
+// a test in one command. It misses the first seeds that run while other packages are being built.
 type meter struct {
 	used time.Duration
 	last sample
