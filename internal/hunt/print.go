@@ -98,7 +98,7 @@ func (b layout) describe(l *listing) string {
 	shown := l.findings[0]
 	for i, o := range l.tests() {
 		if i >= b.tests || i > 0 && o.Fault != "" { // with a fault, the others have the same stacks
-			others = append(others, o.Name())
+			others = extend(others, []string{o.Name()})
 			continue
 		}
 		if f := l.findingOf(o); f != shown {
@@ -108,7 +108,7 @@ func (b layout) describe(l *listing) string {
 		fmt.Fprintf(w, "   %s %s\n", knownNote(o.Known && l.class != inBaseline), strings.ReplaceAll(o.Summary(), "\n", "\n      "))
 	}
 	if len(others) > 0 {
-		fmt.Fprintf(w, "    and %s: %s\n", text.Count(len(others), "more test"), text.List(abridged(others)))
+		fmt.Fprintf(w, "    same cause: %s\n", text.List(abridged(others)))
 	}
 	return w.String()
 }
