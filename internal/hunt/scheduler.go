@@ -384,8 +384,12 @@ func (sc *scheduler) showProgress(left time.Duration) {
 	if left <= 0 {
 		rest = fmt.Sprintf("going on until each has had %d seeds (-time sets a limit)", fewest)
 	}
+	work := "tests in shuffled orders"
+	if n := sc.active(); n > 0 {
+		work = text.Count(n, "test")
+	}
 	fmt.Fprintf(sc.settings.Progress, "running %s; %s and %s so far; %s\n",
-		text.Count(sc.active(), "test"), text.Count(seeds, "seed"), text.Count(failing, "failing test"), rest)
+		work, text.Count(seeds, "seed"), text.Count(failing, "failing test"), rest)
 }
 
 // share returns the time for each of n parallel jobs, such that together they take half of total.
