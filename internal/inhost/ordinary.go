@@ -47,7 +47,7 @@ type ordinaryRun struct {
 func (s *seedState) calledC(seed uint64, stack string) (again bool) {
 	var err error
 	if _, decided := callsC[seed]; decided || len(request.Variants) > 0 {
-		err = errors.New("the first run of this seed did not")
+		err = errors.New("only after a fault or another change to the seed's first run, which a hunt cannot follow")
 	} else if err = loadOrdinary(); err == nil {
 		if callsC[seed] = true; request.Rerun != "" {
 			fmt.Fprintln(stdout, "\nthe test calls C, so the seed runs again in an ordinary executable")

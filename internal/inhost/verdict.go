@@ -145,7 +145,8 @@ func (s *seedState) finish(o *trial.Outcome) {
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
 	facts.Crossing = o.Clock.Crossing != nil
 	o.Opaque, facts.Ordinary = s.ordinary != nil, s.ordinary != nil
-	if callsC[o.Seed()] = facts.Ordinary; s.refusal != "" {
+	callsC[o.Seed()] = facts.Ordinary
+	if s.refusal != "" {
 		facts.Unsupported = append(facts.Unsupported, s.refusal)
 	}
 	if request.Faults != nil && !facts.Ordinary {

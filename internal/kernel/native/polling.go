@@ -30,28 +30,18 @@ const vdsoReads = 20
 // freeReads returns that number for the process. Tests get none: they expect the clock to advance,
 // and each system call is a chance to switch threads.
 func (p *process) freeReads() int64 {
-	if p.delays != nil {
+	if p.tests {
 		return 0
 	}
 	return vdsoReads
-}
-
-// delay sometimes pauses a thread of a hunted test for the time that a short computation would take.
-// Computing is otherwise free, so a goroutine would often end before another thread has started.
-func (t *thread) delay() {
-	const oneIn, longest = 16, 100_000 // nanoseconds
-	if d := t.p.delays.Int64N(oneIn * longest); d < longest {
-		_ = t.sleep(t.p.sys.w.Now()+d, interruptible, func() bool { return false }) // a signal is delivered afterwards
-	}
 }
 
 // poll charges for one step. If the thread does nothing else, the steps take more and more virtual
 // time, so that other threads run and the loop soon ends.
 func (t *thread) poll(cost tariff) {
 	l := &t.polling
-	if t.p.delays != nil && cost == readingClocks {
+	if t.p.tests && cost == readingClocks {
 		cost.free, cost.batch = cost.free*vdsoReads, vdsoReads // so that a loop takes as long as with the vDSO
-		t.delay()
 	}
 	if l.next != t.stops {
 		l.count = 0

@@ -20,6 +20,7 @@ type process struct {
 	space   *space
 	threads []*thread // that are alive, the leader first
 	calling *thread   // whose call the kernel is serving
+	tests   bool      // it runs the tests of a hunt
 	ended   bool
 	status  int // of the leader, if it has exited alone
 
@@ -32,7 +33,6 @@ type process struct {
 	pending signalQueue
 	timers  []*timer
 	tsc     uint64
-	delays  *sched.Stream // see [thread.delay]; nil unless the process runs the tests of a hunt
 
 	endedCPU int64 // the CPU time of the threads that have ended
 }
