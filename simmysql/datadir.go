@@ -47,7 +47,7 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 			"MYSQL_USER="+c.user, "MYSQL_PWD="+c.passwords[c.user], "MYSQL_DATABASE="+c.database)
 	}
 	if c.template != "" {
-		s.check(c.Dump(h, c.database, c.template))
+		c.Dump(h, c.database, c.template)
 	}
 	if !c.MariaDB && len(c.settings.only("event-scheduler")) == 0 {
 		s.enableEvents()
