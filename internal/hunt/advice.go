@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/wire"
@@ -14,7 +15,7 @@ import (
 // pins the former and includes the latter.
 func (r *Result) advise() {
 	s := r.settings
-	pinned, next := r.reportGuesses(), r.reportFailedGuesses()
+	pinned, next := r.reportGuesses(), slices.Concat(r.reportObstacles(), r.reportRetracted())
 	more := len(next) > 0
 	r.reportUnused()
 	if names := withheld(r.tests); len(names) > 0 {
@@ -56,36 +57,55 @@ func (r *Result) reportGuesses() (guesses []guess) {
 	return guesses
 }
 
-// reportFailedGuesses names the guesses that could not be tried or were retracted, for tests that still
-// lack something. It returns those that the user may want.
-func (r *Result) reportFailedGuesses() (wanted []guess) {
-	var retracted []guess
-	var reasons []string
+// reportObstacles says why tests still lack a server or its tables. It returns the guesses that will
+// work once their servers are installed.
+func (r *Result) reportObstacles() (wanted []guess) {
+	const most = 3
+	var sentences []string
 	for _, t := range r.tests {
 		if t.search == nil || !t.lacking() || r.interrupted {
 			continue
 		}
-		if t.search.retracted != nil {
-			retracted = append(retracted, t.search.retracted)
+		for _, kind := range customary.Servers {
+			if len(t.failed) > 0 && t.made(wire.Undefined, kind) && !t.pkg.settings.With.server(kind).HasSchema() && !t.needsOthers() {
+				sentences = extend(sentences, []string{fmt.Sprintf(
+					"tests lacked tables in %s, and the hunt found no schema that helps; name it with migrations=, schema= or setup= in -with", kind.Title())})
+			}
 		}
 		for _, o := range t.search.obstacles {
+			reason := text.Shorten(text.FirstLine(o.err.Error()), longestReason)
 			doubtful := slices.ContainsFunc(o.guess, func(a addition) bool { return a.doubtful && !slices.Contains(t.guess, a) })
-			if o.uninstalled() && !doubtful {
-				wanted = append(wanted, o.guess)
-			} else if o.uninstalled() && len(t.notes.Unserved)+len(t.notes.Unknown) == 0 || t.guess.hasSchema() {
-				continue
+			switch last := o.guess[len(o.guess)-1]; {
+			case o.uninstalled() && (!doubtful || len(t.notes.Unserved) > 0):
+				if sentences = extend(sentences, []string{"tests may need a server that is not installed: " + reason}); !doubtful {
+					wanted = append(wanted, o.guess)
+				}
+			case last.schema != schema{} && !t.guess.hasSchema():
+				sentences = extend(sentences, []string{"cannot create tables with " + last.schema.value + ": " + reason})
 			}
-			reasons = extend(reasons, []string{text.Shorten(text.FirstLine(o.err.Error()), longestReason)})
 		}
 	}
-	for _, reason := range reasons[:min(len(reasons), 3)] {
-		r.notice("some tests may need what the hunt could not provide: %s", reason)
+	for _, sentence := range sentences[:min(len(sentences), most)] {
+		r.notice("%s", sentence)
 	}
-	if len(retracted) > 0 {
-		r.noticeTests("tests count as skipped, since they ran only to fail once the hunt "+unite(retracted).describe(r.settings.With),
-			func(t *Test) bool { return t.search != nil && t.search.retracted != nil })
+	return wanted
+}
+
+// needsOthers reports whether a test passes after other tests.
+func (t *Test) needsOthers() bool {
+	return slices.ContainsFunc(t.failures, func(c *tally) bool { return c.Needs != nil })
+}
+
+// reportRetracted names the skipped tests that have failed with a guess, and returns those guesses.
+func (r *Result) reportRetracted() (guesses []guess) {
+	retracted := func(t *Test) bool { return t.search != nil && t.search.retracted != nil }
+	for _, t := range r.tests {
+		if retracted(t) {
+			guesses = append(guesses, t.search.retracted)
+		}
 	}
-	return append(wanted, retracted...)
+	r.noticeTests("tests count as skipped, since they ran only to fail once the hunt "+unite(guesses).describe(r.settings.With), retracted)
+	return guesses
 }
 
 const longestReason = 400 // bytes

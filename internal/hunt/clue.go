@@ -89,13 +89,19 @@ func (pr *project) additions(t *Test) []guess {
 	return pr.additionsFor(t, pr.drivers())
 }
 
+var namedVariable = regexp.MustCompile(`\b[A-Z][A-Z0-9]*(_[A-Z0-9]+)+\b`)
+
 // additionsFor is like additions, for a test that links the drivers of some servers.
 func (pr *project) additionsFor(t *Test, drivers []customary.Server) (list []guess) {
 	likely := slices.Clone(drivers)
 	for _, s := range t.pkg.settings.With.Servers {
 		likely = extend(likely, []customary.Server{s.Kind})
 	}
-	unset := slices.DeleteFunc(extend(slices.Clone(t.unset), pr.initVars), func(name string) bool {
+	read := extend(slices.Clone(t.unset), pr.initVars)
+	if len(t.failed) > 0 { // it may have used os.Environ
+		read = extend(read, namedVariable.FindAllString(t.failed[0].Failure.Message, mostClues))
+	}
+	unset := slices.DeleteFunc(read, func(name string) bool {
 		return describesMachine(name) || defines(t.pkg.settings.allVariables(), name)
 	})
 	list = slices.Concat([]guess{atUsualPlaces(t)}, atOtherPorts(t, likely), atHostNames(t, likely), pr.withSchemas(t),
@@ -203,12 +209,12 @@ func behindVariables(t *Test, unset []string, likely []customary.Server) (list [
 }
 
 // switchName matches the variables that suites require before they use a server.
-var switchName = regexp.MustCompile(`(^|_)(INTEGRATION|E2E|(DB|DATABASE|POSTGRES|PG|MYSQL|REDIS)_TESTS?)(_TESTS?|_ENABLED)?$`)
+var switchName = regexp.MustCompile(`INTEGRATION|E2E|(DB|DATABASE|POSTGRES|PG|MYSQL|REDIS)_TEST`)
 
 // behindSwitches turns on a variable such as INTEGRATION_TESTS.
 func behindSwitches(unset []string, likely []customary.Server) (list []guess) {
 	for _, name := range unset {
-		if len(likely) > 0 && switchName.MatchString(name) && !strings.Contains(name, "SKIP") {
+		if _, part := customary.Variable(name); len(likely) > 0 && part == 0 && switchName.MatchString(name) {
 			list = append(list, guess{{variable: name + "=true", doubtful: true}}, guess{{variable: name + "=1", doubtful: true}})
 		}
 	}

@@ -112,13 +112,13 @@ func unite(guesses []guess) (all guess) {
 	})
 }
 
-// describe returns what a hunt does for a guess, as in "started Redis at port 7000 and set CACHE_URL".
+// describe returns what a hunt does for a guess, as in "started Redis (port 7000) and set CACHE_URL".
 // The user's own servers are mentioned only if they get further places.
 func (g guess) describe(given With) string {
 	var copied, read, started, applied, set []string
 	for _, kind := range customary.Servers {
 		if places := g.places(kind, given.server(kind) != nil); len(places) > 0 {
-			started = append(started, kind.Title()+" at "+strings.Join(places, ", "))
+			started = append(started, kind.Title()+" ("+strings.Join(places, ", ")+")")
 		} else if given.server(kind) == nil && slices.ContainsFunc(g, func(a addition) bool { return a.server == kind }) {
 			started = append(started, kind.Title())
 		}

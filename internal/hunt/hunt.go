@@ -194,6 +194,7 @@ func (r *record) build(ctx context.Context, b *builder, arrivals chan<- []*Test)
 		}
 		if len(tests) > 0 && !warm {
 			if warm, fatal = true, p.warmServers(ctx); fatal != nil {
+				fatal = fmt.Errorf("-with: %w", fatal)
 				b.stop()
 			}
 		}

@@ -325,5 +325,5 @@ func (p *pkg) warmServers(ctx context.Context) error {
 		return err
 	}
 	f := seeds[0].failure
-	return fmt.Errorf("-with: %s", strings.TrimPrefix(f.Message, f.Place.String()+": ")) // the place is in dst
+	return errors.New(strings.TrimPrefix(f.Message, f.Place.String()+": ")) // the place is in dst
 }

@@ -103,7 +103,7 @@ type reader struct {
 
 // refuse returns the error for a file that only its tool can apply.
 func refuse(file, format string, args ...any) error {
-	return fmt.Errorf("cannot apply the migration %s: %s; to run the application's own migration command instead, use Options.Setup",
+	return fmt.Errorf("cannot apply the migration %s: %s; to run the application's own migration command instead, use Options.Setup, or setup= in a hunt",
 		file, fmt.Sprintf(format, args...))
 }
 
