@@ -158,18 +158,18 @@ func needs(f *ci.Finding) string {
 	return culprit(f)
 }
 
-// lack identifies why the first test of a finding always fails: by what it has asked for in vain, or
-// else by its message.
+// lack identifies why the first test of a finding always fails: by what it has asked for in vain, if
+// its message is about that, or else by the message.
 func (r *Result) lack(f *ci.Finding) string {
 	o := f.Tests[0]
 	switch n := r.origins[o].test.notes; {
 	case len(n.Unsupported) > 0:
 		return n.Unsupported[0]
-	case len(n.Unknown) > 0:
+	case len(n.Unknown) > 0 && strings.Contains(f.Cause, n.Unknown[0]):
 		return n.Unknown[0]
-	case len(n.Unserved) > 0:
+	case len(n.Unserved) > 0 && strings.Contains(f.Cause, cmp.Or(n.Unserved[0].Path, fmt.Sprint(":", n.Unserved[0].Port))):
 		return fmt.Sprint(n.Unserved[0])
-	case slices.ContainsFunc(n.Contacts, func(c wire.Contact) bool { return c.Kind == wire.Undefined }):
+	case strings.Contains(f.Cause, " exist") && slices.ContainsFunc(n.Contacts, func(c wire.Contact) bool { return c.Kind == wire.Undefined }):
 		return "no schema"
 	}
 	if _, message, _ := strings.Cut(f.Cause, ": "); namesPlace(&o.Failures[0]) && len(strings.Fields(message)) >= telling {

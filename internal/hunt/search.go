@@ -58,7 +58,8 @@ func (t *Test) searching() bool {
 // onProbation reports whether a test that did not fail without its guess has failed with it, under
 // every seed so far.
 func (t *Test) onProbation() bool {
-	return t.guess != nil && len(t.search.plain.failed) == 0 && slices.ContainsFunc(t.failed, func(s sample) bool { return t.cases[s.Name].passed == 0 })
+	return t.guess != nil && len(t.search.plain.failed) == 0 && t.passed == 0 &&
+		slices.ContainsFunc(t.failed, func(s sample) bool { return t.cases[s.Name].passed == 0 })
 }
 
 // decided reports whether a test has had enough seeds to tell a lasting failure from a flaky one. A
@@ -79,7 +80,7 @@ func (t *Test) advance() {
 		s.judge(new(*t))
 		t.tryNext()
 	}
-	if s := t.search; s != nil && s.settled && t.onProbation() && t.decided() {
+	if s := t.search; s != nil && s.settled && t.onProbation() && (t.over || t.ran >= brokenSeeds) {
 		s.retracted = t.guess
 		t.become(s.plain)
 	}

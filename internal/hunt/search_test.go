@@ -29,6 +29,17 @@ func TestGuessesOnlyForLastingFailures(t *testing.T) {
 	}
 }
 
+// A wrong guess must not fail a hunt whose test would be skipped, nor may that rule hide a flaky test.
+func TestSkippedTestKeepsGuessIfItEverPasses(t *testing.T) {
+	for verdicts, want := range map[string]bool{"fffff": false, "ffff": true, "ffffp": true, "pffff": true} {
+		plain, test := refused("s"), refused(verdicts)
+		test.guess, test.search = guess{{server: customary.Redis}}, &search{plain: *plain, settled: true}
+		if test.advance(); (test.guess != nil) != want {
+			t.Errorf("after %q the guess is %v, want one: %v", verdicts, test.guess, want)
+		}
+	}
+}
+
 func TestMissingServerIsAdvised(t *testing.T) {
 	test := refused("fff")
 	test.advance()
