@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
 	"github.com/dstkit/dst/internal/server/mysql"
@@ -43,7 +44,7 @@ func (c *config) prepare(w *dst.World, h *dst.Host) {
 	s.createAccounts()
 	s.migrate()
 	if c.setup != nil {
-		c.setup.Run(w, h, "DATABASE_DSN="+s.DSN(), "DATABASE_URL="+s.URL(), "MYSQL_HOST="+h.Name(), fmt.Sprint("MYSQL_TCP_PORT=", c.port),
+		c.setup.Run(w, h, c.port, customary.MySQL.Port(), "DATABASE_DSN="+s.DSN(), "DATABASE_URL="+s.URL(), "MYSQL_HOST="+h.Name(), fmt.Sprint("MYSQL_TCP_PORT=", c.port),
 			"MYSQL_USER="+c.user, "MYSQL_PWD="+c.passwords[c.user], "MYSQL_DATABASE="+c.database)
 	}
 	if c.template != "" {

@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/internal/server/migration"
 	"github.com/dstkit/dst/internal/server/postgres"
@@ -65,7 +66,7 @@ func (c *cluster) createSchema(w *dst.World, h *dst.Host) {
 		w.Fatalf("%v", err)
 	}
 	if c.setup != nil {
-		c.setup.Run(w, h, s.environment()...)
+		c.setup.Run(w, h, c.port, customary.Postgres.Port(), s.environment()...)
 	}
 	if c.template != "" {
 		if err := s.copySchema(); err != nil {
@@ -181,7 +182,7 @@ func (s *Server) migrate() (err error) {
 		if err != nil && steps[0].File == schemaFile {
 			return fmt.Errorf("%s failed: %w", schemaFile, err)
 		} else if err != nil {
-			return fmt.Errorf("%s failed: %w; if the file needs its migration tool, use Options.Setup", steps[0].File, err)
+			return fmt.Errorf("%s failed: %w; if the file needs its migration tool, use Options.Setup, or setup= in a hunt", steps[0].File, err)
 		}
 	}
 	return nil

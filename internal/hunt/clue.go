@@ -83,7 +83,8 @@ func (t *Test) made(kind wire.ContactKind, server customary.Server) bool {
 // additions returns the ways to provide what a test has lacked, the most likely first.
 func (pr *project) additions(t *Test) []guess {
 	// A test that asks for a container brings its own server, although its driver may read variables.
-	if len(t.notes.Substitutions)+len(t.notes.Unsupported) > 0 || len(pr.additionsFor(t, customary.Servers)) == 0 {
+	contained := len(t.notes.Substitutions) > 0 && len(t.notes.Contacts) == 0
+	if contained || len(t.notes.Unsupported) > 0 || len(pr.additionsFor(t, customary.Servers)) == 0 {
 		return nil
 	}
 	return pr.additionsFor(t, pr.drivers())
@@ -105,7 +106,7 @@ func (pr *project) additionsFor(t *Test, drivers []customary.Server) (list []gue
 		return describesMachine(name) || defines(t.pkg.settings.allVariables(), name)
 	})
 	list = slices.Concat([]guess{atUsualPlaces(t)}, atOtherPorts(t, likely), atHostNames(t, likely), pr.withSchemas(t),
-		pr.withFiles(t, true), behindVariables(t, unset, likely), behindSwitches(unset, likely), pr.withExamples(t, unset),
+		pr.withFiles(t, true), behindVariables(t, unset, likely), behindSwitches(t, unset, likely), pr.withExamples(t, unset),
 		byDrivers(t, drivers), pr.withFiles(t, false))
 	return slices.DeleteFunc(list, func(g guess) bool { return len(g) == 0 })
 }
@@ -211,11 +212,13 @@ func behindVariables(t *Test, unset []string, likely []customary.Server) (list [
 // switchName matches the variables that suites require before they use a server.
 var switchName = regexp.MustCompile(`INTEGRATION|E2E|(DB|DATABASE|POSTGRES|PG|MYSQL|REDIS)_TEST`)
 
-// behindSwitches turns on a variable such as INTEGRATION_TESTS.
-func behindSwitches(unset []string, likely []customary.Server) (list []guess) {
+// behindSwitches turns on a variable such as INTEGRATION_TESTS. If the test fails, the variable may
+// also be one that makes it return early.
+func behindSwitches(t *Test, unset []string, likely []customary.Server) (list []guess) {
+	doubtful := len(t.failed) > 0
 	for _, name := range unset {
 		if _, part := customary.Variable(name); len(likely) > 0 && part == 0 && switchName.MatchString(name) {
-			list = append(list, guess{{variable: name + "=true", doubtful: true}}, guess{{variable: name + "=1", doubtful: true}})
+			list = append(list, guess{{variable: name + "=true", doubtful: doubtful}}, guess{{variable: name + "=1", doubtful: doubtful}})
 		}
 	}
 	return list

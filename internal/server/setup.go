@@ -53,14 +53,16 @@ func NewSetup(h *dst.Host, program func() error, env []string) (*Setup, error) {
 	return &Setup{fmt.Sprintf("%q %q %q", build, p.Args, env), program, slices.Clone(env), slices.Concat([]string{build}, p.Args, env)}, err
 }
 
-// Run runs the program in the world of a build, on a new host that has the server at localhost too.
+// Run runs the program in the world of a build, on a new host that has the server at localhost too:
+// at its own port, and at the usual one of its kind, which a program's defaults tend to name.
 // Its environment is vars and then SetupEnv. If it fails, Run ends the build as [dst.World.Fatalf] does.
-func (s *Setup) Run(w *dst.World, server *dst.Host, vars ...string) {
+func (s *Setup) Run(w *dst.World, server *dst.Host, port, usual uint16, vars ...string) {
 	name := "setup"
 	if strings.EqualFold(server.Name(), name) {
 		name = "setup-client"
 	}
 	h := w.Host(name)
+	h.Forward(fmt.Sprint("localhost:", usual), fmt.Sprint(server.Name(), ":", port))
 	for _, l := range server.Listeners() {
 		h.Forward(fmt.Sprint("localhost:", l.Addr.Port()), fmt.Sprint(server.Name(), ":", l.Addr.Port()))
 	}
