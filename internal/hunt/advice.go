@@ -15,7 +15,7 @@ import (
 // pins the former and includes the latter.
 func (r *Result) advise() {
 	s := r.settings
-	pinned, next := r.reportGuesses(), slices.Concat(r.reportObstacles(), r.reportRetracted())
+	pinned, next := r.reportGuesses(), r.reportObstacles()
 	more := len(next) > 0
 	r.reportUnused()
 	if names := withheld(r.tests); len(names) > 0 {
@@ -34,7 +34,7 @@ func (r *Result) advise() {
 	case more:
 		r.purpose = "To run what was left out:"
 	case len(pinned) > 0:
-		r.purpose = "To run the same without guessing:"
+		r.purpose = "To pin these guesses:"
 	default:
 		return
 	}
@@ -96,16 +96,16 @@ func (t *Test) needsOthers() bool {
 	return slices.ContainsFunc(t.failures, func(c *tally) bool { return c.Needs != nil })
 }
 
-// reportRetracted names the skipped tests that have failed with a guess, and returns those guesses.
-func (r *Result) reportRetracted() (guesses []guess) {
-	retracted := func(t *Test) bool { return t.search != nil && t.search.retracted != nil }
-	for _, t := range r.tests {
-		if retracted(t) {
-			guesses = append(guesses, t.search.retracted)
-		}
+// notices returns the remarks of the text report, for JSON.
+func (r *Result) notices() []string {
+	list := slices.Concat(r.settings.Notices, r.warnings)
+	for _, f := range r.misguessed {
+		list = append(list, fmt.Sprintf("notice: %s %s: %s", f.Tests[0].Name(), misguessedHeading, f.Cause))
 	}
-	r.noticeTests("tests count as skipped, since they ran only to fail once the hunt "+unite(guesses).describe(r.settings.With), retracted)
-	return guesses
+	if r.Next != "" {
+		list = append(list, r.lastAdvice())
+	}
+	return list
 }
 
 const longestReason = 400 // bytes

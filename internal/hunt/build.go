@@ -206,7 +206,7 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 		b.untested = nil
 	}
 	if len(list) == 0 {
-		return nil, fmt.Errorf("expected packages with tests, found none in %s", strings.Join(patterns, " "))
+		return nil, fmt.Errorf("%w in %s", errNoPackages, strings.Join(patterns, " "))
 	}
 	return list, nil
 }

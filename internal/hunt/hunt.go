@@ -76,7 +76,10 @@ func (s Settings) enough(t *Test) bool {
 // longest is the real time that a test binary has to start, or to run a short seed again.
 const longest = time.Minute
 
-var errInterrupted = errors.New("interrupted")
+var (
+	errInterrupted = errors.New("interrupted")
+	errNoPackages  = errors.New("expected packages with tests, found none")
+)
 
 // A record holds what a hunt has observed, for [judge].
 type record struct {
@@ -99,8 +102,9 @@ func Run(ctx context.Context, s Settings) *Result {
 	known, err := readBaseline(s.Baseline, s.Accept)
 	if err == nil && !s.idle() {
 		fmt.Fprintln(s.Progress, "loading packages")
-		rec.packages, err = b.open(ctx, s)
-		rec.tagged = b.findTagged()
+		if rec.packages, err = b.open(ctx, s); err == nil || errors.Is(err, errNoPackages) {
+			rec.tagged = b.findTagged()
+		}
 	}
 	if err == nil && !s.idle() {
 		err = rec.collect(ctx, b)
@@ -118,9 +122,7 @@ func Run(ctx context.Context, s Settings) *Result {
 		r.Page = ""
 		r.notice("cannot write the hunt's pages: %v", err)
 	}
-	if r.Notices = slices.Concat(s.Notices, r.warnings); r.Next != "" {
-		r.Notices = append(r.Notices, r.lastAdvice())
-	}
+	r.Notices = r.notices()
 	return r
 }
 

@@ -19,8 +19,9 @@ const (
 
 // A group is the tests of a package that pass alone, run together in one process.
 type group struct {
-	pkg      *pkg
+	pkg      *pkg // once it has begun, with the guesses of all its tests
 	tests    []*Test
+	misfits  []*Test // that were left out, since they fail with the guesses of others
 	failures []orderFailure
 	ran      uint64 // orders
 	begun    bool   // its tests are selected
@@ -49,7 +50,7 @@ func (g *group) next(all []*Test, s Settings, left time.Duration) (next *group, 
 	}
 	var candidates []*Test
 	for _, t := range all {
-		if t.pkg == g.pkg && t.covered == nil && !t.suspect {
+		if t.pkg.ImportPath == g.pkg.ImportPath && t.covered == nil && !t.suspect {
 			candidates = append(candidates, t)
 		}
 	}
@@ -90,6 +91,7 @@ func (g *group) due(candidates []*Test, s Settings, left time.Duration) uint64 {
 	}
 	if to > 0 && !g.begun {
 		g.begun, g.tests = true, slices.DeleteFunc(slices.Clone(candidates), func(t *Test) bool { return t.passed == 0 })
+		g.pkg = g.pkg.forAll(g.tests)
 	}
 	if to <= g.ran || len(g.tests) < 2 || g.busy || g.err != nil {
 		return 0
@@ -123,7 +125,16 @@ func (g *group) job(ctx, running, timed context.Context, to uint64) job {
 	}
 	g.busy = true
 	return func() func() {
+		if err := g.pkg.ready(); err != nil {
+			return func() { g.err, g.busy = err, false }
+		}
 		b := g.pkg.runBatch(running, g.request(0), g.seed(g.ran), g.seed(to-1), allow(limit*time.Duration(to-g.ran)))
+		if misfits := g.findMisfits(ctx, b.seeds); len(misfits) > 0 { // the group starts again without them
+			return func() {
+				g.tests = slices.DeleteFunc(g.tests, func(t *Test) bool { return slices.Contains(misfits, t) })
+				g.misfits, g.ran, g.failures, g.busy = append(g.misfits, misfits...), 0, nil, false
+			}
+		}
 		for _, s := range b.seeds {
 			if s.failure != nil {
 				b.err = errors.Join(b.err, g.addFailure(ctx, timed, s, limit))
@@ -131,6 +142,29 @@ func (g *group) job(ctx, running, timed context.Context, to uint64) job {
 		}
 		return func() { g.ran, g.err, g.busy = g.ran+uint64(len(b.seeds)), b.err, false }
 	}
+}
+
+// findMisfits returns the tests that have failed in some orders, and that fail alone too if they have
+// the group's guesses instead of their own.
+func (g *group) findMisfits(ctx context.Context, seeds []*seed) (misfits []*Test) {
+	var suspects []*Test
+	for _, s := range seeds {
+		if failed := g.failedIn(orderFailure{seed: s}); s.failure != nil && len(failed) == 0 {
+			suspects = g.tests
+		} else {
+			suspects = extend(slices.Clip(suspects), failed)
+		}
+	}
+	for _, t := range suspects {
+		if t.pkg == g.pkg {
+			continue
+		}
+		seed := g.pkg.settings.Seeds[0].Lo
+		if alone := g.pkg.runBatch(ctx, t.request(), seed, seed, allow(longest)).seeds; len(alone) > 0 && alone[0].failure != nil {
+			misfits = append(misfits, t)
+		}
+	}
+	return misfits
 }
 
 // addFailure records a failing order, and runs it again if its failure is new.
@@ -156,7 +190,7 @@ func (g *group) addFailure(ctx, timed context.Context, s *seed, limit time.Durat
 // checkShuffled records an omission if a group did not run in all orders. One is enough if the time
 // decides the number of seeds too.
 func (r *Result) checkShuffled(g *group) {
-	why := outOfTime
+	why := r.whyStopped()
 	switch {
 	case g.err != nil && !timedOut(g.err):
 		why = g.err.Error()

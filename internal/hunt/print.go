@@ -47,7 +47,7 @@ func (r *Result) Print(out io.Writer) error {
 	if r.Page != "" {
 		fmt.Fprintln(w, "page:", r.Page)
 	}
-	if len(r.shortened.tests) > 0 {
+	if len(r.shortened.tests) > 0 && !r.interrupted {
 		fmt.Fprintln(w, r.shortenedLine())
 	}
 	if fmt.Fprintln(w, r.summary()); r.Next != "" {
@@ -108,7 +108,7 @@ func (b layout) describe(l *listing) string {
 		fmt.Fprintf(w, "   %s %s\n", knownNote(o.Known && l.class != inBaseline), strings.ReplaceAll(o.Summary(), "\n", "\n      "))
 	}
 	if len(others) > 0 {
-		fmt.Fprintf(w, "    same cause: %s\n", text.List(abridged(others)))
+		fmt.Fprintf(w, "    also in: %s\n", text.List(abridged(others)))
 	}
 	return w.String()
 }
@@ -119,7 +119,7 @@ func (r *Result) printOmissions(w io.Writer, b layout) {
 	all := r.unlisted()
 	if n := len(r.shortened.omissions); n > listed {
 		all = slices.DeleteFunc(all, func(o ci.Omission) bool { return r.shortened.omissions[o] })
-		lines = append(lines, fmt.Sprintf("%d tests, which -json lists: %s", n, outOfTime))
+		lines = append(lines, fmt.Sprintf("%d tests, which -json lists: %s", n, r.whyStopped()))
 	}
 	for _, o := range foldOmissions(all) {
 		lines = append(lines, b.cut(strings.TrimSpace(o.String())))

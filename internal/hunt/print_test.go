@@ -40,7 +40,7 @@ func TestOneEntryForEachCause(t *testing.T) {
 	out := printed(t, judged(
 		tested("TestA", "ff", 1, refusal), tested("TestB", "ff", 2, refusal), tested("TestC", "ff", 3, "Not equal"), tested("TestD", "ff", 4, "Not equal"),
 		diagnosed("TestE", 5, report.ByMapOrder, 0, "m.go:1"), diagnosed("TestF", 6, report.ByMapOrder, 0, "m.go:1")))
-	want := regexp.MustCompile(`(?s)^flaky by map order:.*TestE:.*same cause: TestF\n.*fails in simulation.*TestA:.*same cause: TestB\n.*TestC:.*TestD:`)
+	want := regexp.MustCompile(`(?s)^flaky by map order:.*TestE:.*also in: TestF\n.*fails in simulation.*TestA:.*also in: TestB\n.*TestC:.*TestD:`)
 	if !want.MatchString(out) || strings.Contains(out, "incomplete:") {
 		t.Errorf("got:\n%s", out)
 	}

@@ -18,10 +18,11 @@ type Result struct {
 	Report
 	record
 
-	origins   map[*ci.Occurrence]*tally // of the findings, except those with faults
-	shortened shortened
-	warnings  []string
-	purpose   string // of the command Next
+	origins    map[*ci.Occurrence]*tally // of the findings, except those with faults
+	misguessed []*ci.Finding             // warnings that JSON has only as notices
+	shortened  shortened
+	warnings   []string
+	purpose    string // of the command Next
 }
 
 // judge returns the result of a record, given the baseline, which may be nil. It runs nothing and
@@ -155,7 +156,7 @@ func (r *Result) checkComplete(t *Test) bool {
 	if t.over && t.lost == "" {
 		return true
 	}
-	o := ci.Omission{Reason: ci.Unfinished, Package: t.pkg.ImportPath, Test: t.name, Message: cmp.Or(t.lost, outOfTime) + ", after " + text.Count(t.ran, "seed")}
+	o := ci.Omission{Reason: ci.Unfinished, Package: t.pkg.ImportPath, Test: t.name, Message: cmp.Or(t.lost, r.whyStopped()) + ", after " + text.Count(t.ran, "seed")}
 	if t.lost == "" && t.stuck() {
 		next, _ := r.settings.Seeds.At(t.ran)
 		o.Message += fmt.Sprintf("; seed %d was still running after %v, much longer than the others, and may never end\nrerun: %s",
@@ -170,6 +171,13 @@ func (r *Result) checkComplete(t *Test) bool {
 	}
 	r.omit(o)
 	return false
+}
+
+func (r *Result) whyStopped() string {
+	if r.interrupted {
+		return errInterrupted.Error()
+	}
+	return outOfTime
 }
 
 // addFindings adds each of a test's tallies to the finding of its kind and cause.
@@ -201,6 +209,9 @@ func (r *Result) addFindings(t *Test, shared sharedKinds) {
 		default:
 			add(&r.Undecided, c, ran)
 		}
+	}
+	for _, c := range t.misguessed {
+		add(&r.misguessed, c, ran)
 	}
 	for _, c := range t.races {
 		add(&r.Races, c, ran)

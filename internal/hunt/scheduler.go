@@ -68,6 +68,7 @@ func insertBefore[T any](list []T, later func(T) bool, values ...T) []T {
 func (sc *scheduler) finish() ([]*Test, []*group) {
 	for _, t := range sc.tests {
 		t.setAsideSensitive()
+		t.setAsideMisguessed()
 	}
 	for _, g := range sc.groups {
 		g.attribute()
@@ -133,7 +134,7 @@ func (t *Test) rank(s Settings, left time.Duration) time.Duration {
 	if t.retry > 0 { // the turns that it has wasted count too
 		next = max(next, t.spent/(s.slowCost()/evenCost))
 	}
-	if t.hopeless && t.ran >= brokenSeeds {
+	if t.hopeless && t.ran >= brokenSeeds && !t.searching() {
 		return next * first
 	} else if t.hopeless { // more seeds tell flaky from broken
 		next /= first
@@ -232,13 +233,7 @@ type batch struct {
 func (sc *scheduler) finishTurn(turn turn, b batch, took time.Duration) {
 	t := turn.test
 	sc.recordTurn(turn, b, took)
-	if t.advance(); t.searching() {
-		return
-	}
-	if t.guess != nil && !sc.settings.Faults && !slices.ContainsFunc(sc.groups, func(g *group) bool { return g.pkg == t.pkg }) {
-		sc.groups = insertBefore(sc.groups, func(g *group) bool { return g.pkg.index > t.pkg.index }, &group{pkg: t.pkg})
-	}
-	if t.ran == min(first, sc.settings.Seeds.Len()) && len(b.seeds) > 0 {
+	if t.advance(); !t.searching() && t.ran == min(first, sc.settings.Seeds.Len()) && len(b.seeds) > 0 {
 		if rest := t.remainder(); rest != nil {
 			sc.tests = append(sc.tests, rest)
 		}
@@ -318,11 +313,9 @@ func (sc *scheduler) nextJob(ctx, timed context.Context) job {
 	}
 }
 
-// awaitsSearch reports whether tests may yet join or leave a group that has not begun.
+// awaitsSearch reports whether a guess may yet add a test to a group that has not begun.
 func (sc *scheduler) awaitsSearch(g *group) bool {
-	return !g.begun && slices.ContainsFunc(sc.tests, func(t *Test) bool {
-		return t.pkg.index == g.pkg.index && (t.searching() || g.pkg.prepare != nil && t.ran == 0 && !t.over)
-	})
+	return !g.begun && slices.ContainsFunc(sc.tests, func(t *Test) bool { return t.pkg.ImportPath == g.pkg.ImportPath && t.searching() })
 }
 
 // runSeeds keeps every core busy until all seeds have run or time is up. While packages are being

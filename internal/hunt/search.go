@@ -25,8 +25,8 @@ type search struct {
 	pending   []proposal // the next one first
 	tried     []string
 	obstacles []obstacle
-	settled   bool  // the test goes on with its best state
-	retracted guess // that let a skipped test run, but only to fail
+	checking  bool // the test runs its other seeds without a guess, before it may take the best one
+	settled   bool
 }
 
 // A proposal is a guess, and the state that has suggested it.
@@ -52,14 +52,7 @@ func (t *Test) searching() bool {
 	if t.search == nil {
 		return t.pkg.project != nil && t.covered == nil && !t.over && t.lacking()
 	}
-	return !t.search.settled || t.onProbation()
-}
-
-// onProbation reports whether a test that did not fail without its guess has failed with it, under
-// every seed so far.
-func (t *Test) onProbation() bool {
-	return t.guess != nil && len(t.search.plain.failed) == 0 && t.passed == 0 &&
-		slices.ContainsFunc(t.failed, func(s sample) bool { return t.cases[s.Name].passed == 0 })
+	return !t.search.settled
 }
 
 // decided reports whether a test has had enough seeds to tell a lasting failure from a flaky one. A
@@ -76,13 +69,16 @@ func (t *Test) advance() {
 			t.search.expand(new(*t))
 		}
 		t.tryNext()
-	case s != nil && !s.settled && (t.ran > 0 || t.over):
+	case s == nil || s.settled:
+	case s.checking && (t.over || !t.lacking()):
+		if slices.Compare(t.progress(), s.best.progress()) >= 0 {
+			s.best = *t
+		}
+		s.checking = false
+		t.settle()
+	case !s.checking && (t.ran > 0 || t.over):
 		s.judge(new(*t))
 		t.tryNext()
-	}
-	if s := t.search; s != nil && s.settled && t.onProbation() && (t.over || t.ran >= brokenSeeds) {
-		s.retracted = t.guess
-		t.become(s.plain)
 	}
 }
 
@@ -129,15 +125,38 @@ func (t *Test) tryNext() {
 			return
 		}
 	}
-	t.settle()
+	// A variable or a file may merely change the odds of a flaky test, as one that sets the number of
+	// workers does. A test that speaks to a server plainly needs it.
+	spoke := slices.ContainsFunc(s.best.notes.Contacts, func(c wire.Contact) bool { return c.Kind == wire.Addressed })
+	if s.checking = s.best.guess != nil && len(s.plain.failed) > 0 && !s.plain.over && !spoke; s.checking {
+		t.become(s.plain)
+	} else {
+		t.settle()
+	}
 }
 
 // settle ends the search of a test, if it has one.
 func (t *Test) settle() {
 	if s := t.search; s != nil && !s.settled {
-		s.settled = true
-		t.become(s.best)
+		if s.settled = true; !s.checking {
+			t.become(s.best)
+		}
 	}
+}
+
+// setAsideMisguessed moves the lasting failures of a test that did not fail without its guess to a
+// list of their own. The guess may be wrong, so they do not make the hunt incomplete.
+func (t *Test) setAsideMisguessed() {
+	if t.guess == nil || len(t.search.plain.failed) > 0 {
+		return
+	}
+	t.failures = slices.DeleteFunc(t.failures, func(c *tally) bool {
+		lasting := c.always && c.Needs == nil
+		if lasting {
+			t.misguessed = append(t.misguessed, c)
+		}
+		return lasting
+	})
 }
 
 // become gives the test another state, but keeps its search.

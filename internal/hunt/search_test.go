@@ -30,12 +30,12 @@ func TestGuessesOnlyForLastingFailures(t *testing.T) {
 }
 
 // A wrong guess must not fail a hunt whose test would be skipped, nor may that rule hide a flaky test.
-func TestSkippedTestKeepsGuessIfItEverPasses(t *testing.T) {
-	for verdicts, want := range map[string]bool{"fffff": false, "ffff": true, "ffffp": true, "pffff": true} {
-		plain, test := refused("s"), refused(verdicts)
-		test.guess, test.search = guess{{server: customary.Redis}}, &search{plain: *plain, settled: true}
-		if test.advance(); (test.guess != nil) != want {
-			t.Errorf("after %q the guess is %v, want one: %v", verdicts, test.guess, want)
+func TestFailuresOfSkippedTestWithGuess(t *testing.T) {
+	for verdicts, want := range map[string]Status{"FFFFF": Clean, "FFFFp": Failed} {
+		test := tested("TestA", verdicts, 9, "failed")
+		test.guess, test.search = guess{{server: customary.Redis}}, &search{plain: *refused("s"), settled: true}
+		if r := judged(test, tested("TestB", "p", 0, "")); r.Status != want || len(r.listings()) != 1 {
+			t.Errorf("after %q the hunt is %s with %d entries, want %s with one", verdicts, r.Status, len(r.listings()), want)
 		}
 	}
 }

@@ -30,6 +30,7 @@ type Test struct {
 	failed, raced                   []sample
 	failures, races, leaks, inGroup []*tally
 	sensitive                       []*tally // failures and races that need long stalls or a rare moment
+	misguessed                      []*tally // failures that it does not have without its guess
 	suspect                         bool     // it has failed alone, under ordinary stalls
 	unset                           []string // see wire.Facts
 	notes                           wire.Notes
@@ -124,7 +125,7 @@ func (t *Test) checked() bool {
 // remainder returns a Test for the subtests after one that has ended the process under every seed
 // that reached it, or nil.
 func (t *Test) remainder() *Test {
-	rest := &Test{pkg: t.pkg, guess: t.guess, name: t.name, pattern: t.pattern, covered: map[string]bool{}}
+	rest := &Test{pkg: t.pkg, guess: t.guess, search: t.search, name: t.name, pattern: t.pattern, covered: map[string]bool{}}
 	maps.Copy(rest.covered, t.covered)
 	for _, name := range slices.Sorted(maps.Keys(t.cases)) {
 		n := t.cases[name]

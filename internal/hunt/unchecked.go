@@ -38,6 +38,9 @@ func (r *Result) reportUnchecked() {
 	}
 	r.noticeTests("remaining goroutines were not checked, because of a TestMain or a goroutine that never blocks",
 		func(t *Test) bool { return t.leaksChecked+t.ordinary < t.passed })
+	r.noticeTests("tests fail with the guesses of other tests, so they ran only alone", func(t *Test) bool {
+		return slices.ContainsFunc(r.groups, func(g *group) bool { return slices.Contains(g.misfits, t) })
+	})
 	r.noticeTests("goroutines that always remain after a test are not listed", func(t *Test) bool {
 		return t.passed > 0 && slices.ContainsFunc(t.leaks, func(c *tally) bool { return uint64(c.Failed) == t.leaksChecked })
 	})

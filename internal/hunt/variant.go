@@ -39,6 +39,18 @@ func (p *pkg) variant(g guess) *pkg {
 	return v
 }
 
+// forAll returns the variant with the guesses of some of the package's tests, or p if they have none.
+func (p *pkg) forAll(tests []*Test) *pkg {
+	var guesses []guess
+	for _, t := range tests {
+		guesses = append(guesses, t.guess)
+	}
+	if g := unite(guesses); len(g) > 0 {
+		return p.variant(g)
+	}
+	return p
+}
+
 // ready prepares a variant for its tests, unless that has been done.
 func (p *pkg) ready() error {
 	if p.prepare == nil {
