@@ -196,7 +196,11 @@ func behindVariables(t *Test, unset []string, likely []customary.Server) (list [
 			complete(s)
 		}
 		automatic := customary.Variables([]customary.Address{s.Published()})
-		for _, way := range discover.Addresses(unset, s.Published(), slices.Contains(likely, kind)) {
+		ways := discover.Addresses(unset, s.Published(), slices.Contains(likely, kind))
+		if len(ways) > 0 && !ways[0].Doubtful && slices.ContainsFunc(unset, func(name string) bool { return defines(automatic, name) }) {
+			ways = slices.Insert(ways, 0, discover.Way{}) // the server's own variables may do
+		}
+		for _, way := range ways {
 			g := guess{{server: kind, port: port, doubtful: way.Doubtful}}
 			for _, v := range way.Variables {
 				if !slices.Contains(automatic, v) {

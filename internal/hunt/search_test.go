@@ -85,3 +85,11 @@ func TestJoinWords(t *testing.T) {
 		t.Errorf("got %q, %v; want %q", got, err, want)
 	}
 }
+
+// A wrong syntax may get a test as far as the server, which ends the search for its address.
+func TestCustomaryValueComesFirst(t *testing.T) {
+	got := behindVariables(refused("s"), []string{"TEST_MYSQL_URL"}, nil)
+	if len(got) < 2 || !slices.Equal(got[0], guess{{server: customary.MySQL, port: 3306}}) {
+		t.Errorf("got %v, want the plain server and then other syntaxes", got)
+	}
+}
