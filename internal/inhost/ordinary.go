@@ -96,13 +96,19 @@ func loadOrdinary() error {
 // runOrdinary runs the tests' executable as a child of the calling process, and returns how it ended.
 func (s *seedState) runOrdinary() error {
 	var left time.Duration
+	var seed uint64
 	record(func() {
 		kernel.Of(sched.CurrentProcess()).SetReporter(&kernel.Reporter{Line: s.relayed})
 		left = timeLimit() - time.Second - sched.Current().Elapsed()
+		seed = sched.Current().Seed()
 	})
 	// The threads of several Ps take turns as the seed chooses. They must not sweep memory at the same
 	// time, since the runtime then waits for the others in a loop without system calls.
 	env := slices.Concat([]string{"GOMAXPROCS=4"}, os.Environ(), []string{strings.TrimSuffix("GODEBUG=gcstoptheworld=2,"+os.Getenv("GODEBUG"), ",")})
+	// Switching at calls of C takes time, so a slow suite gets its first seeds without it.
+	if seed > 3 && seed%2 == 1 {
+		env = append(env, relay.SwitchVariable+"=1")
+	}
 	cmd := &exec.Cmd{Path: ordinaryStarter, Args: os.Args, Env: env, Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr}
 	if err := cmd.Start(); err != nil { //dst:ignore escape the program is simulated
 		return err

@@ -33,6 +33,35 @@ import (
 func dstAtExit(f func()) { exithook.Add(exithook.Hook{F: f, RunOnFailure: true}) }
 `
 
+// switchFile is added to package relay, and lets the simulator switch threads at calls of C.
+//
+// The wrapper that cgo generates for a C function with a result calls _cgo_topofstack before and after
+// it. The linker redirects those calls to a function that reads the CPU's counter, which the simulator
+// traps. Traps are slow, so the gap between them grows by one with every 1,024 calls of that function.
+// The variables need no lock, because only one thread runs at a time.
+const switchFile = `package relay
+
+/*
+#cgo LDFLAGS: -Wl,--wrap=_cgo_topofstack
+
+long dst_calls = -1; // negative while switching is off
+
+char *__real__cgo_topofstack(void);
+char *__wrap__cgo_topofstack(void);
+
+__attribute__((used)) char *__wrap__cgo_topofstack(void) {
+	if (dst_calls >= 0) {
+		long n = dst_calls++;
+		if (n % (n/1024 + 1) == 0) __asm__ volatile("rdtsc" ::: "rax", "rdx", "memory");
+	}
+	return __real__cgo_topofstack();
+}
+*/
+import "C"
+
+func init() { restartSwitching = func() { C.dst_calls = 0 } }
+`
+
 // Ordinary returns the overlay with which the unpatched toolchain in goroot builds the tests in some
 // files, so that they report to the simulator. Of the standard library it changes only package
 // testing, so most compiled packages are those of go test. The other arguments are as for [New].
@@ -42,6 +71,7 @@ func (o *Overlay) Ordinary(dir, goroot, toolkit string, tests []string) (*gocmd.
 		ordinary.Add(filepath.Join(toolkit, "inhost", "inhost.go"), ordinaryForward),
 		ordinary.Add(filepath.Join(testing, "dst_main.go"), testingFile),
 		ordinary.Add(filepath.Join(testing, "dst_exit.go"), exitFile),
+		ordinary.Add(filepath.Join(toolkit, "internal", "inhost", "relay", "dst_switch.go"), switchFile),
 	}
 	for _, name := range []Optional{Servers, Docker} { // these run in the simulator
 		errs = append(errs, ordinary.Add(filepath.Join(toolkit, "inhost", string(name), "forward.go"), "package "+string(name)+"\n"))

@@ -16,6 +16,9 @@ import (
 // File is where the simulated kernel takes the events, one line of JSON each.
 const File = "/dev/dst-report"
 
+// SwitchVariable is set in the environment if threads are to switch at calls of C. [Start] removes it.
+const SwitchVariable = "DST_SWITCH_AT_C"
+
 // A Kind says what has happened.
 type Kind int
 
@@ -82,11 +85,19 @@ func atExit(func())
 
 var file = -1 // the descriptor of File
 
+// restartSwitching makes every call of C a switching point again, after they have become sparse. The
+// overlay of package link sets it.
+var restartSwitching = func() {}
+
 // Start is called during initialization.
 func Start() {
 	// The profiler then reads the CPU's counter in each operation on a channel, and the simulator
 	// can switch threads there. At this rate it takes no samples.
 	runtime.SetBlockProfileRate(math.MaxInt32)
+	if _, set := syscall.Getenv(SwitchVariable); !set {
+		restartSwitching = func() {}
+	}
+	_ = syscall.Unsetenv(SwitchVariable) // it cannot fail
 	setMain(func([]string, func(testing.InternalTest) int) {
 		file, _ = syscall.Open(File, syscall.O_WRONLY|syscall.O_CLOEXEC, 0) // see send
 		send(Event{Kind: Initialized})
@@ -117,10 +128,14 @@ func callers() (stack []Frame) {
 
 type observer struct{}
 
-func (observer) Started(test string) { send(Event{Kind: Started, Name: test}) }
-func (observer) Failed(test string)  { send(Event{Kind: Failed, Name: test, Stack: callers()}) }
-func (observer) Continues() bool     { return false }
-func (observer) AllEnded()           { send(Event{Kind: AllEnded}) }
+func (observer) Started(test string) {
+	restartSwitching()
+	send(Event{Kind: Started, Name: test})
+}
+
+func (observer) Failed(test string) { send(Event{Kind: Failed, Name: test, Stack: callers()}) }
+func (observer) Continues() bool    { return false }
+func (observer) AllEnded()          { send(Event{Kind: AllEnded}) }
 
 func (observer) Logged(test string, at runtime.Frame, message string) {
 	send(Event{Kind: Logged, Name: test, Message: message, Stack: []Frame{{at.Function, at.File, at.Line}}})
