@@ -98,6 +98,17 @@ func (q *inquiry) otherStarts() []time.Duration {
 	return []time.Duration{a, b}
 }
 
+// startsIn returns shifts to start times from the first day of a year to nearly its last. They have
+// every month, weekday and hour.
+func (q *inquiry) startsIn(year int) (shifts []time.Duration) {
+	const step = 15*day + 19*time.Hour + 2*time.Minute + 23041*time.Millisecond
+	first := time.Date(year, time.January, 1, 0, 0, 1, 0, time.UTC).Sub(q.Failed.Clock.Start)
+	for n := range 24 {
+		shifts = append(shifts, first+time.Duration(n)*step)
+	}
+	return shifts
+}
+
 // explainStart adds evidence about the start time. A stall may matter only at some times, and is then
 // still the cause; so may something that the search had no time to find.
 func (q *inquiry) explainStart() {
@@ -112,7 +123,11 @@ func (q *inquiry) explainStart() {
 		}
 		passes = func(d time.Duration) bool { return q.replayed(q.changed(trial.Change{Shift: d}), log, redraw{}).Passed }
 	}
-	if !slices.ContainsFunc(q.otherStarts(), passes) {
+	starts := q.otherStarts()
+	if !slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Proof == report.Required }) {
+		starts = append(starts, q.startsIn(q.Failed.Clock.Start.Year())...) // among so many, a race might pass by luck
+	}
+	if !slices.ContainsFunc(starts, passes) {
 		return
 	}
 	clause := "the test started at " + q.Failed.Clock.Start.Format("2006-01-02 15:04:05.000000 MST, a Monday")
