@@ -109,6 +109,34 @@ func (q *inquiry) startsIn(year int) (shifts []time.Duration) {
 	return shifts
 }
 
+// explainPast reports whether the run fails only if it starts before some date, and returns the
+// evidence and that date. For most failures it takes one run.
+func (q *inquiry) explainPast() (v report.Evidence, date time.Time, ok bool) {
+	const years = 10
+	if q.Failed.Clock == nil {
+		return v, time.Time{}, false
+	}
+	start := q.Failed.Clock.Start
+	passes := func(d time.Duration) bool { return q.shifted(d).Passed }
+	// Earlier runs must fail, or else the test may depend on something rare, such as Friday the 13th.
+	for n := 1; n <= years; n++ {
+		if !passes(start.AddDate(n, 0, 0).Sub(start)) || passes(-time.Duration(n)*(day+time.Hour+61001*time.Millisecond+1)) {
+			return v, time.Time{}, false
+		}
+	}
+	midnight := func(n int) time.Time { return start.Truncate(day).AddDate(0, 0, n+1) }
+	date = midnight(sort.Search(366, func(n int) bool { return passes(midnight(n).Sub(start)) }))
+	failsLater := func(d time.Duration) bool { return !start.Add(d).Before(date) && !passes(d) }
+	if slices.ContainsFunc(append(q.startsIn(start.Year()), q.startsIn(start.Year()+1)...), failsLater) {
+		return v, time.Time{}, false
+	}
+	return report.Evidence{
+		Topic: report.Clock, Proof: report.Required,
+		Clause:  fmt.Sprintf("the test started before %s; it passes from that date on", date.Format(time.DateOnly)),
+		Details: []string{fmt.Sprintf("it started on %s, and passes on that day in each of the next %d years", start.Format(time.DateOnly), years)},
+	}, date, true
+}
+
 // explainStart adds evidence about the start time. A stall may matter only at some times, and is then
 // still the cause; so may something that the search had no time to find.
 func (q *inquiry) explainStart() {

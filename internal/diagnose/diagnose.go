@@ -79,13 +79,18 @@ func Diagnose(c Case) (*Result, error) {
 	q.search = shrink.Search{RunAll: q.runAll, RunHere: q.once, Width: c.Runs.Width, Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions}
 
 	q.deadline = start.Add(time.Hour) // this takes few runs, and decides whether a hunt fails
-	if v, chance, ok := q.explainCrossing(); ok {
+	var passesFrom time.Time
+	v, chance, ok := q.explainCrossing()
+	if !ok {
+		v, passesFrom, ok = q.explainPast()
+	}
+	if ok {
 		if _, err := q.recordMinimized(); err != nil {
 			return nil, err
 		}
 		q.add(v)
 		d := q.conclude()
-		d.Chance = chance
+		d.Chance, d.PassesFrom = chance, passesFrom
 		return q.result(d), nil
 	}
 	q.deadline = start.Add(c.Budget * 2 / 3) // the rest is for evidence

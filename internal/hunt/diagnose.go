@@ -94,10 +94,19 @@ func (c *tally) diagnoseCrossings(ctx context.Context, budget time.Duration) {
 	}
 }
 
-// diagnose diagnoses a sample, and shows it if it is the first or needs a shorter stall.
+// diagnose diagnoses a sample, and shows it if it is the first or needs a shorter stall. Samples that
+// need a past date do not hide later ones, which fail on the same line for another reason.
 func (c *tally) diagnose(ctx context.Context, s sample, budget time.Duration) {
 	if d, page := c.diagnosisOf(ctx, s, budget); d != nil && (c.Diagnosis == nil || d.Stall < *c.Stall) && !needsRareMoment(d) {
 		c.adopt(s, d, page)
+	}
+	if !c.needsPast() {
+		return
+	}
+	early := func(o sample) bool { return o.seed == s.seed || o.Start.Before(c.Diagnosis.PassesFrom) }
+	if later := slices.DeleteFunc(slices.Clone(c.samples), early); len(later) > 0 {
+		c.keep(later)
+		c.diagnose(ctx, c.samples[0], budget)
 	}
 }
 

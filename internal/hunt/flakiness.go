@@ -16,6 +16,10 @@ func needsRareMoment(d *report.Diagnosis) bool {
 	return d != nil && 0 < d.Chance && d.Chance < rareChance
 }
 
+// needsPast reports whether the failure needs a start time before some date. If the test passes on a
+// real machine, then that date is over.
+func (c *tally) needsPast() bool { return c.Diagnosis != nil && !c.Diagnosis.PassesFrom.IsZero() }
+
 // flakiness returns the kind that a tally's own diagnosis has found, or "".
 func (c *tally) flakiness() report.Flakiness {
 	if c.Diagnosis == nil {
@@ -26,7 +30,7 @@ func (c *tally) flakiness() report.Flakiness {
 
 // chance estimates the share of real runs that fail by the clock.
 func (c *tally) chance() float64 {
-	if c.Diagnosis != nil && c.Diagnosis.Chance > 0 {
+	if c.needsPast() || c.Diagnosis != nil && c.Diagnosis.Chance > 0 {
 		return c.Diagnosis.Chance
 	}
 	// Start times are uniform, except those that were chosen for a crossing.

@@ -105,7 +105,7 @@ func (r *Result) listings() (all []*listing) {
 	add(heading{"goroutine leaks", " (some seeds)"}, warning, r.Left, fixed(1), culprit)
 	add(heading{"timing-sensitive", fmt.Sprintf(" (fails only under stalls of over %v; a warning)", sched.DefaultMaxStall)},
 		warning, r.TimingSensitive, likelihood, culprit)
-	add(heading{"clock-sensitive", " (fails only at a very rare moment; a warning)"}, warning, r.ClockSensitive, likelihood, culprit)
+	add(heading{"clock-sensitive", " (fails only at a very rare moment, or before some date; a warning)"}, warning, r.ClockSensitive, likelihood, culprit)
 
 	byImportance := func(a, b *listing) int {
 		return cmp.Or(cmp.Compare(a.class, b.class), cmp.Compare(b.likelihood, a.likelihood), len(b.tests())-len(a.tests()))

@@ -238,7 +238,10 @@ func (g *group) attribute() {
 // failsAlone reports whether a test of the group has a failure's cause when it runs alone.
 func (g *group) failsAlone(f orderFailure) bool {
 	same := func(c *tally) bool { return c.cause == cause(f.failure) }
-	return slices.ContainsFunc(g.tests, func(t *Test) bool { return slices.ContainsFunc(slices.Concat(t.failures, t.races), same) })
+	past := func(c *tally) bool { return same(c) && c.needsPast() }
+	return slices.ContainsFunc(g.tests, func(t *Test) bool {
+		return slices.ContainsFunc(slices.Concat(t.failures, t.races), same) || slices.ContainsFunc(t.sensitive, past)
+	})
 }
 
 // failedIn returns the tests that a failure names.

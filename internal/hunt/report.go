@@ -30,7 +30,7 @@ type Report struct {
 	Totals    Totals        `json:"totals"`
 
 	TimingSensitive []*ci.Finding       `json:"timingSensitive"`  // fail only under stalls beyond the default bound
-	ClockSensitive  []*ci.Finding       `json:"clockSensitive"`   // fail only at a very rare moment, such as midnight
+	ClockSensitive  []*ci.Finding       `json:"clockSensitive"`   // fail only at a very rare moment, such as midnight, or before some date
 	Faults          []*ci.Finding       `json:"faults,omitempty"` // bugs in the handling of errors, with Settings.Faults
 	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
 	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
@@ -150,9 +150,9 @@ func (r *Report) kinds() []ci.Kind {
 		{Findings: r.TimingSensitive, Prefix: "timing-sensitive: ", Rule: sarif.Rule{ID: timingRule, Level: sarif.Warning, URL: manual, Title: "A test fails under a long stall",
 			Help: "The test failed only when a goroutine was stalled for longer than on most busy machines, as under a CPU quota. " +
 				"Widen its timeout, or wait for an event instead of sleeping. The command in the message reproduces the failure."}},
-		{Findings: r.ClockSensitive, Prefix: "clock-sensitive: ", Rule: sarif.Rule{ID: clockRule, Level: sarif.Warning, URL: manual, Title: "A test fails at a rare moment",
-			Help: "The test failed only when a boundary such as midnight fell into a very short part of it, as between two readings of the clock. " +
-				"Read the clock once, or inject it. The command in the message reproduces the failure."}},
+		{Findings: r.ClockSensitive, Prefix: "clock-sensitive: ", Rule: sarif.Rule{ID: clockRule, Level: sarif.Warning, URL: manual, Title: "A test fails at a rare moment or before some date",
+			Help: "The test failed only when a boundary such as midnight fell into a very short part of it, as between two readings of the clock, " +
+				"or only when it started before some date. Read the clock once, or inject it. The command in the message reproduces the failure."}},
 		{Findings: r.Undecided, Prefix: "not reproduced: ", Omits: ci.NotReproduced, Rule: sarif.Rule{ID: "undecided"}},
 		{Findings: r.Simulated, Prefix: "fails under every seed: ", Omits: ci.AlwaysFails, Rule: sarif.Rule{ID: "simulated"}},
 	}

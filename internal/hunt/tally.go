@@ -104,10 +104,11 @@ func (c *tally) needsLongStall() bool {
 	return c.samples[0].long() && (c.Stall == nil || *c.Stall > sched.DefaultMaxStall)
 }
 
-// setAsideSensitive moves the tallies that need long stalls or a rare moment to a list of their own.
+// setAsideSensitive moves the tallies that need long stalls, a rare moment or a past date to a list
+// of their own.
 func (t *Test) setAsideSensitive() {
 	move := func(c *tally) bool {
-		sensitive := c.needsLongStall() || needsRareMoment(c.Diagnosis)
+		sensitive := c.needsLongStall() || needsRareMoment(c.Diagnosis) || c.needsPast()
 		if sensitive {
 			t.sensitive = append(t.sensitive, c)
 		}

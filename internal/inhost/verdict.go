@@ -143,7 +143,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 	}
 	o.Clock = s.clock.describe()
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
-	facts.Crossing = o.Clock.Crossing != nil
+	facts.Start, facts.Crossing = o.Clock.Start, o.Clock.Crossing != nil
 	o.Opaque, facts.Ordinary = s.ordinary != nil, s.ordinary != nil
 	callsC[o.Seed()] = facts.Ordinary
 	if s.refusal != "" {

@@ -33,6 +33,9 @@ type Diagnosis struct {
 	// hour, day, month or year to begin at some point of the test.
 	Chance float64 `json:"chance,omitempty"`
 
+	// PassesFrom is set if the test fails only when it starts before that date.
+	PassesFrom time.Time `json:"passesFrom,omitzero"`
+
 	// Inevitable is a sentence about the time by which the seed's original run was bound to fail.
 	Inevitable string `json:"inevitable,omitempty"`
 

@@ -61,6 +61,7 @@ type Facts struct {
 	Leaks        []event.Failure
 	Unset        []string   // environment variables that the tests read and the host lacks
 	LongStalls   bool       `json:",omitempty"` // the bound on stalls was LongStall
+	Start        time.Time  // by the wall clock
 	Crossing     bool       `json:",omitempty"` // the start time put a [trial.Crossing] next to a reading of the clock
 	Ordinary     bool       `json:",omitempty"` // the tests call C, so they ran in an ordinary executable
 	InitExit     string     // the exit status and last output, if the process ended during initialization
