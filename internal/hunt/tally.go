@@ -137,7 +137,8 @@ func (t *Test) classify() {
 		t.count(&t.races, t.stableName(s.Name), s)
 	}
 	for _, c := range t.failures {
-		c.always = t.passed == 0 && t.cases[c.Name()].passed == 0 || uint64(c.Failed) == t.ran+t.extra || fatal[c.cause] == t.ran+t.extra
+		n := t.cases[c.Name()]
+		c.always = t.passed+n.passed+n.skipped == 0 || uint64(c.Failed) == t.ran+t.extra || fatal[c.cause] == t.ran+t.extra
 		c.always = c.always && !c.samples[0].Crossing // that seed has passed with its own start time
 	}
 	for _, c := range slices.Concat(t.suspects(), t.races) {

@@ -47,7 +47,7 @@ type Test struct {
 }
 
 // A caseCount counts the seeds of a [wire.Case].
-type caseCount struct{ ran, passed, fatal uint64 }
+type caseCount struct{ ran, passed, skipped, fatal uint64 }
 
 func (t *Test) request() wire.Request {
 	req := wire.Request{Test: t.name, Pattern: t.pattern, Skip: t.skip, Stalls: t.pkg.settings.Stalls}
@@ -76,12 +76,14 @@ func (t *Test) add(s *seed) {
 	if t.ran == 1 || s.InitExit == "" {
 		t.initExit = s.InitExit
 	}
-	for _, c := range s.results(t.name) {
+	results := s.results(t.name)
+	ended := !slices.ContainsFunc(results, func(c wire.Case) bool { return c.Fatal })
+	for _, c := range results {
 		if c.Failure != nil {
 			s.failedCases++
 		}
 		if !t.covered[c.Name] {
-			t.addCase(s, c)
+			t.addCase(s, c, ended)
 		}
 	}
 	for _, c := range s.Races {
@@ -99,10 +101,14 @@ func (t *Test) add(s *seed) {
 	s.Cases = nil // samples keep the seed, and a suite may have thousands of cases
 }
 
-func (t *Test) addCase(s *seed, c wire.Case) {
+// addCase counts a case. Unless all cases of the seed have ended, one without a result may not have
+// been skipped.
+func (t *Test) addCase(s *seed, c wire.Case, ended bool) {
 	n := t.cases[c.Name]
 	if n.ran++; c.Passed {
 		n.passed++
+	} else if c.Failure == nil && ended {
+		n.skipped++
 	}
 	if c.Fatal {
 		n.fatal++
@@ -112,14 +118,16 @@ func (t *Test) addCase(s *seed, c wire.Case) {
 	}
 }
 
-// checked reports whether the test, or one of the subtests of a failing test, has passed.
+// checked reports whether the test, or one of the subtests of a failing test, has passed. A
+// failure that other seeds skip is a result too.
 func (t *Test) checked() bool {
 	for name, n := range t.cases {
 		if name != t.name && n.passed > 0 && len(t.failed) > 0 {
 			return true
 		}
 	}
-	return t.passed > 0 || len(t.raced)+len(t.sensitive) > 0
+	return t.passed > 0 || len(t.raced)+len(t.sensitive) > 0 ||
+		slices.ContainsFunc(t.failed, func(s sample) bool { return t.cases[s.Name].skipped > 0 })
 }
 
 // remainder returns a Test for the subtests after one that has ended the process under every seed
