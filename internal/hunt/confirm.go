@@ -55,6 +55,7 @@ func (sc *scheduler) examineOrder(ctx context.Context) {
 	}
 	phase(func(ctx context.Context) { each(needSearches(sc.tests), func(n *needSearch) { n.search(ctx) }) })
 	phase(func(ctx context.Context) { each(sc.groups, func(g *group) { g.tryAlone(ctx) }) })
+	phase(func(ctx context.Context) { each(sc.groups, func(g *group) { g.diagnose(ctx) }) })
 }
 
 // afterInterrupt is how long confirmations may delay the report of an interrupted hunt.

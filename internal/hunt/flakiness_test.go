@@ -42,7 +42,7 @@ func TestDoubtfulOrder(t *testing.T) {
 		alone   uint64
 		repeats int
 		ordered bool
-	}{{3, 0, false}, {100, 0, true}, {10, 2, true}} {
+	}{{3, 0, false}, {100, 0, true}, {10, 2, false}, {30, 2, true}, {30, 0, false}} {
 		test, failed := tested("TestA", "p", 0, ""), tested("TestA", "f", 9, "wrong").failed[0]
 		test.ran, failed.Cases = tt.alone, append(failed.Cases, failed.Case)
 		g := &group{pkg: test.pkg, tests: []*Test{test}, ran: 5, failures: []orderFailure{{seed: failed.seed, reproduced: true, repeats: tt.repeats}}}

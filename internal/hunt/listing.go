@@ -97,7 +97,7 @@ func (r *Result) listings() (all []*listing) {
 	}
 	add(heading{name: "data races"}, failing, r.Races, func(f *ci.Finding) float64 { return f.Share }, culprit)
 	// Most runs have the order of the source, so these fail only with -run or -shuffle.
-	add(heading{"order-dependent", " (the result depends on which tests ran before)"}, failing, r.Ordered, fixed(1e-3), needs)
+	add(heading{"order-dependent", " (the result depends on other tests in the same process)"}, failing, r.Ordered, fixed(1e-3), needs)
 	add(heading{"fails in simulation", ", under every seed: the test is broken or needs something that is not simulated"},
 		unchecked, r.Simulated, fixed(1), r.lack)
 	add(heading{"not reproduced", ": failed, but not when the same seed was run again"}, unchecked, r.Undecided, fixed(0), culprit)

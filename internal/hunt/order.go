@@ -36,6 +36,7 @@ type orderFailure struct {
 	always     []string // the tests that fail in this order under other seeds too
 	reproduced bool     // the same seed failed again
 	repeats    int      // how many of the other seeds failed for the same cause
+	varies     bool     // some of them did not
 	doubtful   bool     // its tests have had too few seeds alone to blame the order
 }
 
@@ -183,7 +184,7 @@ func (g *group) addFailure(ctx, timed context.Context, s *seed, limit time.Durat
 		return err != nil || slices.ContainsFunc(others, func(o *seed) bool { return !slices.Contains(o.failedTests(), name) })
 	})
 	repeats := slices.DeleteFunc(others, func(o *seed) bool { return o.failure == nil || cause(o.failure) != cause(s.failure) })
-	g.failures = append(g.failures, orderFailure{seed: s, always: always, reproduced: reproduced, repeats: len(repeats)})
+	g.failures = append(g.failures, orderFailure{seed: s, always: always, reproduced: reproduced, repeats: len(repeats), varies: len(repeats) < len(others)})
 	return errors.Join(again.err, err)
 }
 
@@ -227,7 +228,10 @@ func (g *group) attribute() {
 			}
 			if c.Rerun, c.doubtful = g.pkg.rerun(g.request(0), f.number), f.doubtful; c.doubtful {
 				c.Notes = []string{"It failed only with other tests, but there was no time to find out whether they are the reason."}
+			} else if f.varies {
+				c.Notes = []string{"It needs other tests and a particular schedule or random choice: it passes alone, and in the same order under other seeds."}
 			}
+			c.Diagnosis, c.Page = f.diagnosis, f.page
 			if slices.Contains(f.always, t.name) && g.pkg.runsPlainly() {
 				c.Rerun = g.pkg.plainShuffle(g.request(0), f.number)
 			}

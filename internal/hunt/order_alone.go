@@ -13,6 +13,13 @@ const (
 	acceptedLuck = 0.1  // if time runs out first
 )
 
+// Other tests may only make a flake likelier, as when they leave connections in a pool. So a test needs
+// some seeds alone however often it has failed in the group.
+const (
+	soughtSeeds   = 100
+	acceptedSeeds = 30 // if time runs out first, and the order alone does not decide
+)
+
 // spareSeed returns the first of the seeds for experiments, which follow those of the hunt.
 func (s Settings) spareSeed() uint64 {
 	last, _ := s.Seeds.At(s.Seeds.Len() - 1)
@@ -38,9 +45,23 @@ func (g *group) tryAlone(ctx context.Context) {
 		seedsFor := func(luck float64) uint64 { return uint64(math.Ceil(runs * (math.Pow(luck, -1/failures) - 1))) }
 		for _, t := range g.failedIn(f) {
 			if !g.failsAlone(f) {
-				t.seek(ctx, cause(f.failure), seedsFor(soughtLuck))
+				t.seek(ctx, cause(f.failure), max(seedsFor(soughtLuck), soughtSeeds))
 			}
-			g.failures[i].doubtful = g.failures[i].doubtful || len(f.always) == 0 && t.ran+t.extra < seedsFor(acceptedLuck)
+			g.failures[i].doubtful = g.failures[i].doubtful || len(f.always) == 0 && t.ran+t.extra < max(seedsFor(acceptedLuck), acceptedSeeds)
+		}
+	}
+}
+
+// diagnose diagnoses the failures that need more than their order. It is called after tryAlone.
+func (g *group) diagnose(ctx context.Context) {
+	if g.fallback != nil {
+		defer g.fallback.diagnose(ctx)
+	}
+	for _, f := range g.failures {
+		if f.reproduced && f.varies && !g.failsAlone(f) {
+			if again, err := g.tests[0].runAgain(ctx, g.request(0), f.number, longestDiagnosis); err == nil {
+				f.diagnosis, f.page = again.diagnosis, again.page
+			}
 		}
 	}
 }
