@@ -223,7 +223,7 @@ func outermost(dirs []string) (list []string) {
 
 // build builds the tests of a package.
 func (b *builder) build(p *pkg) error {
-	keep := b.reuse(p, p.binaryIn(p.binaryDir()))
+	keep := b.reuse(p, b.tree.GOROOT, p.binaryIn(p.binaryDir()))
 	binary, err := b.link(p, p.binaryDir(), b.named)
 	if err == nil {
 		keep()

@@ -20,7 +20,7 @@ func (b *builder) goTest(p *pkg, dir string) wire.Answer {
 	fmt.Fprintf(b.settings.Progress, "building %s again, as its tests call C\n", p.ImportPath)
 	file := filepath.Join(dir, "ordinary.test")
 	var content []byte
-	keep := b.reuse(p, file)
+	keep := b.reuse(p, b.toolchain.GOROOT, file)
 	err := b.linkOrdinary(p, dir, file)
 	if err == nil {
 		keep()

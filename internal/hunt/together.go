@@ -89,7 +89,7 @@ func (b *builder) buildTogether(packages []*pkg, built func(*pkg, error)) (faile
 	keep := map[*pkg]func(){}
 	for _, p := range packages {
 		if p.tested() {
-			keep[p] = b.reuse(p, dir+goBinaryName(p.ImportPath))
+			keep[p] = b.reuse(p, b.tree.GOROOT, dir+goBinaryName(p.ImportPath))
 		}
 	}
 	cmd, err := b.linker(b.named, dir, packages, "-count=1", "-exec=true")
