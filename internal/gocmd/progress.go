@@ -29,7 +29,7 @@ type Progress struct {
 
 const (
 	redrawInterval   = 200 * time.Millisecond
-	firstLogInterval = 5 * time.Second
+	firstLogInterval = 1500 * time.Millisecond
 	lastLogInterval  = 2 * time.Minute
 
 	eraseLine = "\r\x1b[K"
@@ -91,7 +91,7 @@ func (p *Progress) update(line string, elapsed time.Duration) {
 		return
 	}
 	fmt.Fprintln(p.out, shown)
-	p.due, p.interval = elapsed+p.interval, min(2*p.interval, lastLogInterval)
+	p.due, p.interval = elapsed+p.interval, min(3*p.interval, lastLogInterval)
 }
 
 // Close erases the line of a terminal. Later lines are dropped.

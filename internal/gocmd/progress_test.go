@@ -17,7 +17,7 @@ func TestProgressKeepsLogShort(t *testing.T) {
 		}
 		p.update(line, time.Duration(second)*time.Second)
 	}
-	want := "step 0\n[5s] step 5\n[15s] step 15\n[35s] step 19\n[1m15s] step 19\n[2m35s] step 19\n[4m35s] step 19\n"
+	want := "step 0\n[2s] step 2\n[7s] step 7\n[21s] step 19\n[1m2s] step 19\n[3m2s] step 19\n"
 	if log.String() != want {
 		t.Errorf("got:\n%swant:\n%s", &log, want)
 	}
