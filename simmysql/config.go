@@ -51,6 +51,7 @@ func newConfig(h *dst.Host, opts Options) (c *config, err error) {
 	if c.Installation, err = mysql.Find(opts.Bin); err != nil {
 		return nil, err
 	}
+	c.LargeLog = hook.Of(&opts).LargeLog
 	if err = c.readSettings(opts.Settings); err != nil {
 		return nil, err
 	}

@@ -24,7 +24,7 @@ var laterSettings = []string{
 
 // install gives a host the data directory with the accounts and the schema.
 func (c *config) install(h *dst.Host) {
-	key := fmt.Sprintf("%q %q %t %q %q %q %q %q %#v", c.Program, c.settings.options(), c.tls, c.user, c.database, c.passwords, c.owners, c.template, c.steps)
+	key := fmt.Sprintf("%q %t %q %t %q %q %q %q %q %#v", c.Program, c.LargeLog, c.settings.options(), c.tls, c.user, c.database, c.passwords, c.owners, c.template, c.steps)
 	if c.setup != nil {
 		key += c.setup.Key
 	}

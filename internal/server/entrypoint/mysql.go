@@ -61,6 +61,7 @@ func runMySQL(c *Container, args []string) int {
 	if server.Atomically(func() { in, err = mysql.Find(path.Dir(c.Server.Program)) }); err != nil {
 		return c.fail("%v", err)
 	}
+	in.LargeLog = true
 	config := c.mysqlConfig(args)
 	if c.initialized() {
 		c.removeAll(mysql.Socket + ".lock") // of a server that was killed

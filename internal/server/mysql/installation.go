@@ -26,6 +26,8 @@ type Installation struct {
 	Program, Client string
 	zones           string
 	installer       string // MySQL's server initializes the directory itself
+
+	LargeLog bool // gives MariaDB a redo log for bulk statements; Find leaves it false
 }
 
 // Find returns the installation whose server is in the directory bin, or with "", the first one that
@@ -102,6 +104,9 @@ const (
 	// The unused part of the log costs nothing, unless the server maps the file.
 	largeLog = "--innodb-log-file-size=512M --loose-innodb-log-file-mmap=0"
 
+	// Saved failures depend on the layout of the files, so simmysql keeps these sizes.
+	smallLog = "--innodb-log-file-size=4M --innodb-buffer-pool-size=16M"
+
 	// During a shutdown, MySQL's event scheduler can spin without a system call, which stops the run.
 	// So it runs only where it has work: see simmysql.
 	noEvents = "--event-scheduler=OFF"
@@ -114,8 +119,10 @@ const (
 // BaseOptions returns the arguments of the server that precede all others.
 func (in Installation) BaseOptions() []string {
 	list := strings.Fields(imageOptions + " " + cheapOptions)
-	if in.MariaDB {
+	if in.MariaDB && in.LargeLog {
 		return append(list, strings.Fields(cheapMariaDB+" "+largeLog)...)
+	} else if in.MariaDB {
+		return append(list, strings.Fields(cheapMariaDB+" "+smallLog)...)
 	}
 	return append(append(list, strings.Fields(cheapMySQL)...), noEvents, syncedPages)
 }
@@ -144,7 +151,7 @@ func run(w *dst.World, h *dst.Host, program string, args ...string) {
 // set [InitialSettings].
 func (in Installation) InstallEmpty(h *dst.Host, options []string) {
 	options = append(slices.Clip(options), "--skip-log-bin")
-	server.CacheDir(h, DataDir, fmt.Sprintf("%q %q", in.Program, options), "build", func(w *dst.World, h *dst.Host) {
+	server.CacheDir(h, DataDir, fmt.Sprintf("%q %t %q", in.Program, in.LargeLog, options), "build", func(w *dst.World, h *dst.Host) {
 		in.initialize(w, h, slices.Concat([]string{"--no-defaults"}, in.BaseOptions(), options))
 	})
 }

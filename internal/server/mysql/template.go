@@ -14,6 +14,8 @@ import (
 type Options struct {
 	// Template, if not empty, names a dump of the database with the schema: see [Installation.Dump].
 	Template string
+
+	LargeLog bool // see [Installation]
 }
 
 func dumpFile(template string) string { return path.Join(DataDir, template+".sql") }

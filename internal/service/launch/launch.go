@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/server"
+	"github.com/dstkit/dst/internal/server/mysql"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/simmysql"
 	"github.com/dstkit/dst/simpostgres"
@@ -44,7 +45,7 @@ func Server(w *dst.World, s service.Server, programs Programs, env []string) *ds
 	case customary.MySQL:
 		opts := simmysql.Options{Bin: bin, Settings: s.Settings, User: s.User, Password: s.Password, Database: s.Database,
 			Roles: s.Roles, Databases: s.Databases, Migrations: migrations, Schema: schema, Setup: setup, SetupEnv: setupEnv}
-		hook.Of(&opts).Template = s.Template
+		*hook.Of(&opts) = mysql.Options{Template: s.Template, LargeLog: true}
 		return simmysql.Start(w, s.Host, opts).Host
 	}
 	return simredis.Start(w, s.Host, simredis.Options{Program: s.Program, Settings: s.Settings}).Host
