@@ -58,7 +58,8 @@ type policy struct {
 	margin time.Duration // since the last use, during which the size limit does not apply
 }
 
-// policies lists the kinds. Images and Binaries need no margin, since every release locks them.
+// policies lists the kinds. Images need no margin, since every release locks them. Without one, a test
+// binary would not last until the next hunt while other entries keep the cache above its limit.
 var policies = []policy{
 	{GOROOTs, "toolchains", `^go1.*-[0-9a-f]{20}$`, 30 * day, 2 * day},
 	{Tools, "toolchains", `^go1.*-[0-9a-f]{20}$`, 30 * day, 2 * day},
@@ -68,7 +69,7 @@ var policies = []policy{
 	{Revisions, "revisions", `^[0-9a-f]{12}-[0-9a-f]{12}$`, 30 * day, 2 * day},
 	{Versions, "versions", `^[0-9a-f]{24}$`, 30 * day, 2 * day},
 	{Images, "images", `^[0-9a-f]{64}$`, 7 * day, 0},
-	{Binaries, "test binaries", `^[0-9a-f]{24}$`, 7 * day, 0},
+	{Binaries, "test binaries", `^[0-9a-f]{24}$`, 7 * day, 15 * time.Minute},
 }
 
 // These start the names of temporary entries, which a killed process leaves behind.

@@ -49,7 +49,9 @@ func due(root string, limit Size, now time.Time) bool {
 func prune(root string, limit Size, now time.Time) {
 	entries := scan(root)
 	entries, _, _ = evict(entries, func(e *entry, _ Size) bool { return now.Sub(e.used) > e.maxAge })
-	entries, _, _ = evict(entries, func(e *entry, total Size) bool { return total > limit && e.kind == Binaries })
+	entries, _, _ = evict(entries, func(e *entry, total Size) bool {
+		return total > limit && e.kind == Binaries && now.Sub(e.used) > e.margin
+	})
 	_, _, _ = evict(entries, func(e *entry, total Size) bool { return total > limit && now.Sub(e.used) > e.margin })
 }
 

@@ -217,3 +217,10 @@ func TestBinariesGoFirst(t *testing.T) {
 	prune(f.root, 2*megabyte, now())
 	f.expect(image, newer)
 }
+
+func TestFreshBinaryOutlastsFullCache(t *testing.T) {
+	f := newFixture(t)
+	fresh := f.add(Binaries, 0)
+	prune(f.root, 1, now())
+	f.expect(fresh)
+}
