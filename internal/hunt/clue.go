@@ -102,8 +102,9 @@ func (pr *project) additionsFor(t *Test, drivers []customary.Server) (list []gue
 	if len(t.failed) > 0 { // it may have used os.Environ
 		read = extend(read, namedVariable.FindAllString(t.failed[0].Failure.Message, mostClues))
 	}
+	given := t.pkg.settings.allVariables()
 	unset := slices.DeleteFunc(read, func(name string) bool {
-		return describesMachine(name) || defines(t.pkg.settings.allVariables(), name)
+		return describesMachine(name) || defines(given, name)
 	})
 	list = slices.Concat([]guess{atUsualPlaces(t)}, atOtherPorts(t, likely), atHostNames(t, likely), pr.withSchemas(t),
 		pr.withFiles(t, true), behindVariables(t, unset, likely), behindSwitches(t, unset, likely), pr.withExamples(t, unset),

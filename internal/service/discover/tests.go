@@ -46,7 +46,7 @@ func SchemaSources(module string, server customary.Server) (files []SchemaFile, 
 			}
 		}
 	}
-	return files, commands[:min(len(commands), maxSchemas)]
+	return files, first(commands, maxSchemas)
 }
 
 // goFiles returns the names of the Go files in a directory, other than tests.
@@ -106,11 +106,8 @@ func Addresses(names []string, a customary.Address, vague bool) (ways []Way) {
 		}
 	}
 	for _, name := range names {
-		_, part := customary.Variable("DB_" + name)
-		if part == customary.Database { // as in TEST_DB
-			part = customary.DSN
-		}
-		if vague && a.Kind.SQL() && len(ways) < len(styles)+mostVague && part != customary.Host && locatesServer(part) && !isAddress(name) {
+		part, ok := vagueAddress(name)
+		if ok && vague && a.Kind.SQL() && len(ways) < len(styles)+mostVague && part != customary.Host {
 			add(Way{[]string{name + "=" + a.Value(part)}, true})
 		}
 	}

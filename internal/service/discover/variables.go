@@ -123,16 +123,22 @@ func withRequested(o *Observation, d service.Server, st style) observer.Plan {
 // Their names say nothing of a database, as in "STORE_URL is not set".
 func withPrinted(o *Observation, d service.Server, st style) (plans []observer.Plan) {
 	for _, name := range variableName.FindAllString(strings.Join(o.LastOutput(3), "\n"), 3) {
-		_, part := customary.Variable("DB_" + name)
-		if part == customary.Database { // as in APP_DB
-			part = customary.DSN
-		}
-		if slices.Contains([]customary.Part{customary.URL, customary.DSN, customary.HostPort, customary.Host}, part) && !isAddress(name) {
+		if part, ok := vagueAddress(name); ok {
 			v := service.Variable{Name: name, Value: st.value(d.Usual(), part), Host: d.Host}
 			plans = append(plans, withVariable(withServer(o.Plan, d), v))
 		}
 	}
 	return plans
+}
+
+// vagueAddress returns the form of address that a variable may hold although its name says nothing of
+// a database.
+func vagueAddress(name string) (part customary.Part, ok bool) {
+	_, part = customary.Variable("DB_" + name)
+	if part == customary.Database { // as in APP_DB
+		part = customary.DSN
+	}
+	return part, locatesServer(part) && !isAddress(name)
 }
 
 // withVariable adds a variable to a plan, unless it is set or has no value.
