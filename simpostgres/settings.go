@@ -57,6 +57,16 @@ func (s settings) on(name string) bool {
 	return v == "1" || v == "on" || v != "" && (strings.HasPrefix("true", v) || strings.HasPrefix("yes", v))
 }
 
+// socketLocks returns the lock files of the server's socket files, in absolute directories.
+func (s settings) socketLocks(port uint16) (names []string) {
+	for dir := range strings.SplitSeq(s["unix_socket_directories"], ",") {
+		if dir = strings.Trim(dir, ` "`); strings.HasPrefix(dir, "/") {
+			names = append(names, fmt.Sprintf("%s/.s.PGSQL.%d.lock", strings.TrimSuffix(dir, "/"), port))
+		}
+	}
+	return names
+}
+
 // port returns the server's port. The server reads an integer as C does, and rounds a fraction.
 func (s settings) port() (uint16, error) {
 	text, set := s["port"]

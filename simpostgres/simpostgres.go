@@ -173,8 +173,13 @@ func (s *Server) boot() {
 	if c.settings.on("ssl") {
 		s.WriteCertificate(DataDir+"/server.crt", DataDir+"/server.key")
 	}
-	// A power loss can leave the file empty, and the server then refuses to start.
-	server.BeforeBoot(s.Host, func() { _ = disk.Remove(path.Join(DataDir, postgres.LockFile)) })
+	// A power loss can leave a lock file empty, and the server then refuses to start.
+	locks := append(c.settings.socketLocks(c.port), path.Join(DataDir, postgres.LockFile))
+	server.BeforeBoot(s.Host, func() {
+		for _, name := range locks {
+			_ = disk.Remove(name)
+		}
+	})
 	server.StopWithInterrupt(s.Host)
 	server.ExplainExits(s.Host, problem)
 	server.EndSessionsWith(s.Host, c.port, terminateBackend)
