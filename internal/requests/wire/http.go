@@ -1,0 +1,27 @@
+// Package wire defines what dst hunt -requests exchanges with its simulations: requests and trials
+// in one direction, and outcomes in the other. The values are plain data.
+package wire
+
+import "net/http"
+
+// A Request is an HTTP request without variables. It goes to the simulated service, whatever host
+// its URL names.
+type Request struct {
+	Method string
+	URL    string // absolute, and percent-encoded
+	Header http.Header
+	Body   []byte
+
+	NoRedirect  bool // a redirect is the final response
+	NoCookieJar bool // it neither sends the cookies of earlier responses, nor stores its own
+}
+
+// A Response is an HTTP response.
+type Response struct {
+	Status int // 0 if there was none
+	Header http.Header
+	Body   []byte // decompressed
+}
+
+// OK reports whether the response has a status below 400.
+func (r Response) OK() bool { return r.Status > 0 && r.Status < http.StatusBadRequest }
