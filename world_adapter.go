@@ -54,6 +54,7 @@ func (w *World) trackPoints() *track.Tracker {
 	if w.points == nil {
 		w.points = track.New(w.net)
 		w.points.Visited, w.points.Locate, w.points.History = w.visited, w.request.Points, w.out.History
+		w.points.KeepSQL = w.request.Statements
 		w.sys.trackPoints(w.points)
 	}
 	return w.points

@@ -212,6 +212,11 @@ func (p *Process) completed(c *Call, call *point.Call, result uintptr, errno sys
 // overrule returns the result of a call that a verdict keeps from being served.
 func (p *Process) overrule(c *Call, call *point.Call, v *point.Verdict) (uintptr, syscall.Errno) {
 	switch {
+	case v.Send != nil:
+		if _, errno := p.lookup(c.Arg[0]).sock.tcp.Send(v.Send, false); errno != 0 {
+			return ^uintptr(0), errno
+		}
+		return uintptr(call.Size), 0
 	case v.Drop && c.Trap == sysSENDMMSG:
 		return 1, 0
 	case v.Drop:

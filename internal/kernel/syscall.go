@@ -74,7 +74,7 @@ func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *Wa
 	if verdict.Short && specOf(c.Trap & trapMask).args[1] == aBuf && c.Arg[2] > 1 {
 		verdict.Err, c.Arg[2] = 0, c.Arg[2]/2
 	}
-	if verdict.Err != 0 || verdict.Drop {
+	if verdict.Err != 0 || verdict.Drop || verdict.Send != nil {
 		r1, errno = p.overrule(c, call, &verdict)
 	} else {
 		r1, r2, errno, block = p.Syscall(c)

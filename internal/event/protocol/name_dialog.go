@@ -114,6 +114,10 @@ type dialog struct {
 	size   int     // of the current write
 	labels []Label // of the current write
 
+	keepSQL  bool
+	executed []Statement // by the current write
+	atStart  bool        // the current write starts with a message, and the server has responded to all others
+
 	scratch  [maxLabel]byte
 	interned [16]string
 	oldest   int // in interned
@@ -121,7 +125,8 @@ type dialog struct {
 
 // write labels a write to the socket.
 func (d *dialog) write(from sender, w outgoing) {
-	d.labels, d.size = d.labels[:0], w.size
+	d.labels, d.executed, d.size = d.labels[:0], d.executed[:0], w.size
+	d.atStart = d.sides[from].skip == 0 && d.sides[from].carry == nil && (d.stale || len(d.waiting) == 0)
 	if !d.inTLS && (d.offersTLS || !d.opaque && (d.dialect == nil || d.sides[from].lost)) {
 		d.inTLS = tlsDialect{}.resumes(from, w)
 	}

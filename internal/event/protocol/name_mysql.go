@@ -1,7 +1,6 @@
 package protocol
 
 import (
-	"cmp"
 	"encoding/binary"
 
 	"github.com/dstkit/dst/internal/base/dbwire"
@@ -10,13 +9,14 @@ import (
 // A myDialect labels the protocol of MySQL and MariaDB. A client waits for each response before it
 // sends the next command, so the server's packets need no decoding.
 type myDialect struct {
-	statements map[uint32]string // the labels of prepared statements, by ID
-	preparing  string            // the label of the statement whose ID the server sends next
-	encrypted  []byte            // the end of the TLS record with that ID, if it was unreadable
-	loggingIn  bool              // the client's next packet is its login
-	inCommands bool              // authentication is over
-	wraps      bool              // the client's next packet has sequence number 0, but is no command
+	statements map[uint32]Statement // the prepared ones, by ID
+	preparing  Statement            // the one whose ID the server sends next, or zero
+	encrypted  []byte               // the end of the TLS record with that ID, if it was unreadable
+	loggingIn  bool                 // the client's next packet is its login
+	inCommands bool                 // authentication is over
+	wraps      bool                 // the client's next packet has sequence number 0, but is no command
 	compressed bool
+	attributes bool // a query may have to start with its attributes
 }
 
 // myPacketSize returns the size of a packet with its header.
@@ -90,7 +90,7 @@ func (m *myDialect) next(d *dialog, from sender, b []byte) int {
 			d.own(client, "SSLRequest")
 			break
 		}
-		m.loggingIn, m.compressed = false, capabilities&(myZlib|myZstd) != 0
+		m.loggingIn, m.compressed, m.attributes = false, capabilities&(myZlib|myZstd) != 0, capabilities&myQueryAttributes != 0
 		d.request("login", true, true)
 	case sequence != 0 && !m.inCommands:
 		d.request("credentials", true, true)
@@ -118,16 +118,18 @@ func (m *myDialect) command(d *dialog, b []byte, size int) int {
 		if !ok {
 			return needMore
 		}
-		text = d.statement(mySQLText(head[min(len(head), dbwire.MySQLHeader+1):]))
-		if command == comPrepare {
-			m.remember(myLatestStatement, text)
-			if d.stale || len(d.waiting) == 0 { // otherwise, another response comes first
-				m.preparing = text
-			}
-			text = d.preparation(text)
+		s := d.statement(mySQLText(head[min(len(head), dbwire.MySQLHeader+1):]))
+		if command == comQuery {
+			text = d.execute(s)
+			break
 		}
+		m.remember(myLatestStatement, s)
+		if d.stale || len(d.waiting) == 0 { // otherwise, another response comes first
+			m.preparing = s
+		}
+		text = d.preparation(s.Label)
 	case comExecute, comBulkExecute:
-		text = cmp.Or(m.statements[uint32(f.Number(4))], unknownStatement)
+		text = d.execute(m.statements[uint32(f.Number(4))])
 	case comCloseStatement:
 		delete(m.statements, uint32(f.Number(4)))
 		fallthrough
@@ -142,26 +144,26 @@ func (m *myDialect) command(d *dialog, b []byte, size int) int {
 	return size
 }
 
-func (m *myDialect) remember(id uint32, text string) {
+func (m *myDialect) remember(id uint32, s Statement) {
 	if m.statements == nil || len(m.statements) >= maxWaiting {
-		m.statements = map[uint32]string{}
+		m.statements = map[uint32]Statement{}
 	}
-	m.statements[id] = text
+	m.statements[id] = s
 }
 
 // readID stores the statement that is being prepared, if any, given the start of the response.
 func (m *myDialect) readID(b []byte) {
-	if m.preparing != "" && len(b) >= dbwire.MySQLHeader+5 && b[3] == 1 && b[dbwire.MySQLHeader] == myOK {
+	if m.preparing.Label != "" && len(b) >= dbwire.MySQLHeader+5 && b[3] == 1 && b[dbwire.MySQLHeader] == myOK {
 		m.remember(binary.LittleEndian.Uint32(b[dbwire.MySQLHeader+1:]), m.preparing)
 	}
-	m.preparing, m.encrypted = "", m.encrypted[:0]
+	m.preparing, m.encrypted = Statement{}, m.encrypted[:0]
 }
 
 // observeRecord finds a statement's ID in the TLS record of an installed server. Its plaintext is
 // unknown when it is sent, but the client has decrypted it by the time of its next command.
 func (m *myDialect) observeRecord(from sender, record []byte, plaintexts *Plaintexts) {
 	switch {
-	case m.preparing == "":
+	case m.preparing.Label == "":
 	case from == server && len(m.encrypted) == 0:
 		m.encrypted = append(m.encrypted, record[max(len(record)-len(recordID{}), 0):]...)
 	case from == client && len(m.encrypted) > 0:

@@ -16,12 +16,12 @@ const pgHeader = 5
 
 // A pgDialect labels version 3 of the PostgreSQL protocol.
 type pgDialect struct {
-	statements      map[string]string // the labels of prepared statements, by name
-	portal, bound   string            // the latest portal, and the label of its statement
-	parsed, unbound string            // a statement that was just prepared, and its label
-	previous        byte              // the type of the client's latest message
-	inBatch         bool              // a request since the latest Sync has a label
-	negotiating     bool              // the server's next message is a single byte
+	statements      map[string]Statement // the prepared ones, by name
+	portal, bound   string               // the latest portal, and the label of its statement
+	parsed, unbound string               // a statement that was just prepared, and its label
+	previous        byte                 // the type of the client's latest message
+	inBatch         bool                 // a request since the latest Sync has a label
+	negotiating     bool                 // the server's next message is a single byte
 }
 
 // pgOpening names a message without a type, with which a client starts. It returns "" for others.
@@ -148,20 +148,20 @@ func (p *pgDialect) request(d *dialog, kind byte, fields []byte) {
 	}
 	switch kind {
 	case 'Q':
-		d.request(d.statement(fields), true, true)
+		d.request(d.execute(d.statement(fields)), true, true)
 	case 'P':
 		if p.statements == nil || len(p.statements) >= maxWaiting {
-			p.statements = map[string]string{}
+			p.statements = map[string]Statement{}
 		}
-		p.parsed, p.unbound, d.latest[client] = string(name), d.statement(rest), Label{}
+		parsed := d.statement(rest)
+		p.parsed, p.unbound, d.latest[client] = string(name), parsed.Label, Label{}
 		// Whether a name that is in use gets the new text depends on the server's response.
-		if old, used := p.statements[p.parsed]; used && p.parsed != "" && old != p.unbound {
-			p.statements[p.parsed] = unknownStatement
-		} else {
-			p.statements[p.parsed] = p.unbound
+		if old, used := p.statements[p.parsed]; used && p.parsed != "" && old.Label != p.unbound {
+			parsed = Statement{}
 		}
+		p.statements[p.parsed] = parsed
 	case 'B':
-		p.portal, p.bound = string(name), cmp.Or(p.statements[string(statement)], unknownStatement)
+		p.portal, p.bound = string(name), d.execute(p.statements[string(statement)])
 		extended(p.bound)
 	case 'E':
 		switch {

@@ -2,12 +2,15 @@ package protocol
 
 import (
 	"bytes"
+	"cmp"
 
 	"github.com/dstkit/dst/internal/fault/point"
 )
 
 // unknownStatement labels the execution of a statement whose text was not seen.
 const unknownStatement = "execute statement"
+
+const emptyQuery = "empty query"
 
 // statementHead returns as much of the message of size bytes in b as its name may depend on. It
 // does not end within a word.
@@ -32,7 +35,7 @@ func appendStatement(dst, sql []byte) []byte {
 		}
 	}
 	if s.token == nil {
-		return append(dst, "empty query"...)
+		return append(dst, emptyQuery...)
 	}
 	if !s.isKeyword() {
 		return append(dst, "query"...)
@@ -157,8 +160,29 @@ func (s *sqlScanner) appendTable(dst []byte, separator string) []byte {
 	return point.AppendMask(append(dst, separator...), name)
 }
 
-// statement returns the name of a statement.
-func (d *dialog) statement(sql []byte) string { return d.intern(appendStatement(d.scratch[:0], sql)) }
+// A Statement is a text of SQL that a client sends.
+type Statement struct {
+	Label string // its verb and its first table
+	SQL   string // its first few kilobytes, with [Namer.KeepSQL]
+}
+
+// statement names a statement.
+func (d *dialog) statement(sql []byte) Statement {
+	s := Statement{Label: d.intern(appendStatement(d.scratch[:0], sql))}
+	if d.keepSQL {
+		text, _, _ := bytes.Cut(sql, []byte{0})
+		s.SQL = string(text)
+	}
+	return s
+}
+
+// execute notes that the current write executes s, which is zero if it is unknown, and returns its label.
+func (d *dialog) execute(s Statement) string {
+	if s.Label = cmp.Or(s.Label, unknownStatement); s.Label != emptyQuery { // drivers send that as a ping
+		d.executed = append(d.executed, s)
+	}
+	return s.Label
+}
 
 // preparation returns the name of a request that prepares a statement.
 func (d *dialog) preparation(statement string) string {

@@ -15,6 +15,7 @@ type Label struct {
 type Namer struct {
 	Describe   func([]byte) string // see simnet.Network.Describe; may be nil
 	Plaintexts *Plaintexts         // if nil, the content of TLS records is unknown
+	KeepSQL    bool                // statements have their text
 
 	// These fields are what Keep leaves for the first call of Name.
 	dialect dialect
@@ -104,7 +105,7 @@ func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
 		n.catchUp()
 	}
 	d, from, b := n.live, senderOf(fromClient), data.Peek(maxPeek)
-	d.plaintexts = n.Plaintexts
+	d.plaintexts, d.keepSQL = n.Plaintexts, n.KeepSQL
 	d.write(from, outgoing{size, b})
 	if n.Describe != nil && len(b) > 0 {
 		if text := appendDescription(d.scratch[:0], n.Describe(b)); len(text) > 0 {
@@ -113,6 +114,10 @@ func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
 	}
 	return d.labels
 }
+
+// Executed returns the SQL statements that the latest write executes. The result is valid until the
+// next call of Name.
+func (n *Namer) Executed() []Statement { return n.live.executed }
 
 // NameDatagram labels a UDP datagram. Describe may be nil.
 func NameDatagram(size int, data point.Payload, describe func([]byte) string) Label {

@@ -158,6 +158,11 @@ func redact(s string) string {
 	return urlPassword.ReplaceAllString(cutAfter(secretLabel, s), "${1}"+hidden+"@")
 }
 
+// RedactSQL returns a statement on one line, without the credentials that it may have.
+func RedactSQL(sql string) string {
+	return text.OneLine(strings.Join(strings.Fields(redact(cutAfter(mySecretLabel, sql))), " "))
+}
+
 func cutAfter(label *regexp.Regexp, s string) string {
 	if at := label.FindStringIndex(s); at != nil {
 		return s[:at[1]] + hidden

@@ -38,6 +38,8 @@ type Request struct {
 	Points    bool // tally fault points, with their source lines
 	History   bool // record the visits of fault points, and the effects of faults
 
+	Statements bool // the visits of fault points have the text of SQL statements
+
 	Plan     *sched.Plan     `json:"-"` // to follow, or nil
 	Scenario *point.Scenario // for Chaos, or nil; the plan has a decision for each step to be taken
 	Change   Change          // to the run's injections

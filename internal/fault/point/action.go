@@ -37,6 +37,16 @@ const (
 	Drop Kind = "drop"
 )
 
+// An SQLError is an error that a database server can return for any statement.
+type SQLError string
+
+// The errors. In PostgreSQL both abort the transaction, and in MySQL a deadlock rolls it back. A COMMIT
+// that fails has rolled back.
+const (
+	Timeout  SQLError = "timeout"
+	Deadlock SQLError = "deadlock"
+)
+
 // An Action is one fault, in terms that do not depend on a seed or on a version of dst.
 type Action struct {
 	Kind   Kind

@@ -48,6 +48,7 @@ type Verdict struct {
 	Err   syscall.Errno       // a call on a file fails with this error
 	Short bool                // with Err: a write stores half of its bytes instead, if it can be split
 	Drop  bool                // a datagram is not sent, although the call succeeds
+	Send  []byte              // a stream sends these few bytes in place of the call's, which succeeds
 	Takes func(time.Duration) // is passed the time for which the disk delays the call
 }
 
@@ -73,4 +74,4 @@ func (v *Verdict) Suspend() (release func()) {
 }
 
 // Decided reports whether a fault is already aimed at the call.
-func (v *Verdict) Decided() bool { return v.Hold != nil || v.Err != 0 || v.Drop }
+func (v *Verdict) Decided() bool { return v.Hold != nil || v.Err != 0 || v.Drop || v.Send != nil }

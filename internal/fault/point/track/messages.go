@@ -12,6 +12,9 @@ type talk struct {
 	protocol.Namer
 	up, down direction // from the client, and from the server
 	last     *Site     // at either end, or nil
+
+	executed  []protocol.Statement // by the latest write
+	rejection *protocol.Rejection  // that waits for the server's response, or nil
 }
 
 func (*talk) NamesMessages() {}
@@ -95,7 +98,7 @@ func (t *Tracker) stream(h *host, c *point.Call) {
 // write labels a write that is about to be sent. It returns false if the write only repeats one
 // that the socket had no room for.
 func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
-	if c.Position < d.end || len(c.Payload.Peek(1)) == 0 { // the rest of a write, or a file
+	if talk.executed = nil; c.Position < d.end || len(c.Payload.Peek(1)) == 0 { // the rest of a write, or a file
 		if c.Position == d.start {
 			return false
 		}
@@ -108,11 +111,11 @@ func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
 		d.start = c.Position
 		return true
 	}
-	talk.Plaintexts = t.plaintexts
+	talk.Plaintexts, talk.KeepSQL = t.plaintexts, t.KeepSQL
 	talk.Describe = hook.Of(t.net).Describer(c.Connection.ServerAddr.Port(), c.Connection.ClientAddr.Port())
 	d.start, d.end = c.Position, c.Position+int64(c.Size)
 	d.sending = append(d.sending[:0], talk.Name(c.Client, c.Size, c.Payload)...)
-	if len(d.sending) == 0 {
+	if talk.executed = talk.Executed(); len(d.sending) == 0 {
 		d.unread = append(d.unread, mark{position: c.Position})
 	}
 	for _, l := range d.sending {

@@ -32,6 +32,10 @@ type Visit struct {
 	Size       int                // of a message
 	Call       *point.Call        // valid like the visit itself, and not in a history
 	Err        syscall.Errno      // the disk has failed the call, so this is no visit
+
+	// Statements are those that the call is about to execute, if this is its first visit. They are
+	// valid like Call.
+	Statements []protocol.Statement
 }
 
 // A Tracker follows the calls of one run.
@@ -40,6 +44,7 @@ type Tracker struct {
 	Visited func(*Visit, *point.Verdict)
 
 	Locate  bool     // find the source lines of sites
+	KeepSQL bool     // the statements of visits have their text
 	History *History // if set, gets the visits and faults
 
 	Calls uint64 // how many have been reported
@@ -79,13 +84,20 @@ func (t *Tracker) Call(m *sched.Machine, c *point.Call) point.Verdict {
 		}
 	}
 	t.verdict = point.Verdict{}
+	sends := c.Op == point.Send && !c.After && c.Connection != nil
 	for i := range t.current {
 		v := &t.current[i]
-		v.After, v.At, v.Err, v.Call = c.After, m.World().Elapsed(), c.Err, c
+		v.After, v.At, v.Err, v.Call, v.Statements = c.After, m.World().Elapsed(), c.Err, c, nil
+		if sends && c.Client && i == 0 {
+			v.Statements = talkOn(c.Connection).executed
+		}
 		if c.Err == 0 {
 			t.note(h, v)
 		}
 		t.Visited(v, &t.verdict)
+	}
+	if sends {
+		talkOn(c.Connection).substitute(c, &t.verdict)
 	}
 	if c.After && c.Op&(point.Rename|point.Remove) != 0 {
 		h.forgetFiles()
