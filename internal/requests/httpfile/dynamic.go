@@ -1,0 +1,121 @@
+package httpfile
+
+import (
+	"crypto/sha256"
+	"encoding/base64"
+	"encoding/binary"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/dotenv"
+)
+
+// epoch is the time at which a simulation starts.
+var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+var (
+	argument = regexp.MustCompile(`"[^"]*"|'[^']*'|[^\s(),]+`)
+
+	alphabets = map[string]string{
+		"$random.alphabetic":   "abcdefghijklmnopqrstuvwxyz",
+		"$random.alphanumeric": "abcdefghijklmnopqrstuvwxyz0123456789",
+		"$random.hexadecimal":  "0123456789abcdef",
+	}
+	// dayjs converts the format of $datetime to a layout.
+	dayjs = strings.NewReplacer("rfc1123", http.TimeFormat, "iso8601", "2006-01-02T15:04:05.000Z", "YYYY", "2006", "yyyy", "2006",
+		"MM", "01", "DD", "02", "dd", "02", "HH", "15", "mm", "04", "ss", "05", "SSS", "000", "[", "", "]", "")
+	units = map[string]time.Duration{"ms": time.Millisecond, "s": time.Second, "m": time.Minute, "h": time.Hour, "d": 24 * time.Hour, "w": 7 * 24 * time.Hour}
+)
+
+// dynamic evaluates a variable such as "$randomInt 1 10" or "$random.integer(1, 10)". Random values
+// depend only on the request's position and on the occurrence. Each request is a second later than
+// the previous one, since timestamps often serve as unique names.
+func (b *binder) dynamic(call string) (string, error) {
+	words := argument.FindAllString(strings.Replace(call, "$env.", "$processEnv ", 1), -1)
+	name, args := words[0], words[1:]
+	b.draws++
+	seed := sha256.Sum256(fmt.Append(nil, b.position, b.draws))
+	now := epoch.Add(time.Duration(b.position) * time.Second)
+	switch name {
+	case "$guid", "$uuid", "$random.uuid":
+		seed[6], seed[8] = seed[6]&0x0f|0x40, seed[8]&0x3f|0x80 // version 4
+		return fmt.Sprintf("%x-%x-%x-%x-%x", seed[:4], seed[4:6], seed[6:8], seed[8:10], seed[10:16]), nil
+	case "$random.email":
+		return fmt.Sprintf("user%x@example.com", seed[:4]), nil
+	case "$randomInt", "$random.integer":
+		if low, high := integer(args, 0, 0), integer(args, 1, 1000); low < high && len(args)%2 == 0 {
+			return strconv.Itoa(low + int(binary.BigEndian.Uint64(seed[:])%uint64(high-low))), nil
+		}
+	case "$random.alphabetic", "$random.alphanumeric", "$random.hexadecimal":
+		if n := integer(args, 0, 0); n > 0 && n <= MaxSize {
+			random, letters := rand.NewChaCha8(seed), make([]byte, n)
+			for i := range letters {
+				letters[i] = alphabets[name][random.Uint64()%uint64(len(alphabets[name]))]
+			}
+			return string(letters), nil
+		}
+	case "$isoTimestamp":
+		return now.Format(dayjs.Replace("iso8601")), nil
+	case "$timestamp":
+		if t, ok := shift(now, args); ok {
+			return strconv.FormatInt(t.Unix(), 10), nil
+		}
+	case "$datetime", "$localDatetime":
+		if t, ok := shift(now, args[min(1, len(args)):]); ok && len(args) > 0 {
+			return t.Format(dayjs.Replace(strings.Trim(args[0], `"'`))), nil
+		}
+	case "$processEnv", "$dotenv":
+		return b.file.getenv(name, strings.Join(args, " "))
+	case "$base64":
+		if data, err := base64.StdEncoding.DecodeString(strings.Join(args, "")); err == nil {
+			return string(data), nil
+		}
+	}
+	return "", expected("a dynamic variable such as $uuid, $randomInt 1 10 or $datetime iso8601 1 d", excerpt(call), "write a fixed value instead")
+}
+
+// integer returns an optional argument.
+func integer(args []string, i, fallback int) int {
+	if i >= len(args) {
+		return fallback
+	}
+	n, _ := strconv.Atoi(args[i])
+	return n
+}
+
+// shift adds an optional offset such as "-3 h" to t.
+func shift(t time.Time, args []string) (shifted time.Time, ok bool) {
+	if len(args) != 2 {
+		return t, len(args) == 0
+	}
+	n, err := strconv.Atoi(args[0])
+	if months := map[string]int{"M": 1, "y": 12}[args[1]]; months > 0 {
+		return t.AddDate(0, n*months, 0), err == nil
+	}
+	return t.Add(time.Duration(n) * units[args[1]]), err == nil && units[args[1]] > 0
+}
+
+func (f *File) getenv(source, name string) (string, error) {
+	env, place := os.Environ(), "the environment"
+	var err error
+	if source == "$dotenv" {
+		place = f.beside(".env")
+		env, err = dotenv.Read(place)
+	}
+	for _, entry := range env {
+		if value, ok := strings.CutPrefix(entry, name+"="); ok {
+			return value, nil
+		}
+	}
+	found := "no such variable"
+	if err != nil {
+		found = err.Error()
+	}
+	return "", expected(name+" in "+place, found, "set it there, or write a fixed value")
+}
