@@ -5,6 +5,7 @@
 //	dst test|run|build|install|vet|list [arguments of the go command]
 //	dst hunt [-seeds N] [-time T] [-run REGEXP] [-seed N] [-json] [packages]
 //	dst init [-env KEY=VALUE] [-env-file FILE] [-copy FILE:PATH] [-tags list] [-json] [-n] [package] [-- arguments]
+//	dst requests [flags] FILE
 //	dst points [-html=FILE] [-json] FILE...
 //	dst doctor [-json]
 //	dst clean [-all]
