@@ -235,6 +235,28 @@ func (s *Scenario) Fail(err syscall.Errno) *Scenario {
 	return s.choose("Fail", point.Fail, func(step *point.Step) { step.Err = err })
 }
 
+// An SQLError is an error that PostgreSQL or MySQL returns for a statement. In PostgreSQL it aborts
+// the transaction, which the client must still roll back. A COMMIT that fails has rolled back.
+type SQLError string
+
+// The errors of SQL statements.
+const (
+	// SQLTimeout is 57014 in PostgreSQL. In MySQL it is 1205, and the transaction stays open.
+	SQLTimeout = SQLError(point.Timeout)
+	// SQLDeadlock is 40P01 in PostgreSQL. In MySQL it is 1213, and the transaction is rolled back.
+	SQLDeadlock = SQLError(point.Deadlock)
+)
+
+// SQLError makes the statement at a point of [Host.BeforeRequest] fail without running. Its
+// connection stays open. The seed fails if the connection uses TLS, or if the statement is a ROLLBACK
+// or is not the first of its batch.
+func (s *Scenario) SQLError(err SQLError) *Scenario {
+	if err := point.SQLError(err).Check(); err != nil {
+		panic("dst: SQLError: " + err.Error())
+	}
+	return s.choose("SQLError", point.Reject, func(step *point.Step) { step.SQL = point.SQLError(err) })
+}
+
 // Do calls f on a goroutine of the test's body, for any other fault. The host's call is suspended
 // until f returns, while all other goroutines keep running. Use [time.AfterFunc] for what is to
 // happen later. The test gets a notice if its body returns before f does.

@@ -17,6 +17,8 @@ type myDialect struct {
 	wraps      bool                 // the client's next packet has sequence number 0, but is no command
 	compressed bool
 	attributes bool // a query may have to start with its attributes
+
+	latest, previous byte // the client's last two commands
 }
 
 // myPacketSize returns the size of a packet with its header.
@@ -111,7 +113,7 @@ func (m *myDialect) next(d *dialog, from sender, b []byte) int {
 func (m *myDialect) command(d *dialog, b []byte, size int) int {
 	command, f := b[dbwire.MySQLHeader], dbwire.Fields(b[dbwire.MySQLHeader+1:])
 	text := myCommandNames[command]
-	m.inCommands = command != comChangeUser
+	m.inCommands, m.latest, m.previous = command != comChangeUser, command, m.latest
 	switch command {
 	case comQuery, comPrepare:
 		head, ok := statementHead(b, size)

@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/dbwire"
@@ -26,27 +27,32 @@ var rejections = map[point.SQLError]struct {
 	point.Deadlock: {"40P01", "deadlock detected", 1213, "40001", "Deadlock found when trying to get lock; try restarting transaction"},
 }
 
-// Rejectable reports whether the latest write is one whole request that executes SQL without
-// encryption. A ROLLBACK does not fail while its connection works.
-func (n *Namer) Rejectable() bool {
+// Obstacle returns why the latest write, which executes SQL, cannot be rejected. The result is a
+// predicate for the fault, or "".
+func (n *Namer) Obstacle() string {
 	d := n.live
-	if len(d.executed) == 0 || d.inTLS || !d.atStart || d.executes("ROLLBACK") || d.executes("ROLLBACK TO") {
-		return false
-	}
 	s, end := d.sides[client], slices.IndexFunc(d.waiting, func(p pending) bool { return p.last })
-	m, _ := d.dialect.(*myDialect)
-	return !s.lost && s.skip == 0 && s.carry == nil && end == len(d.waiting)-1 && (m == nil || !m.attributes)
+	switch m, _ := d.dialect.(*myDialect); {
+	case d.inTLS:
+		return "needs a connection without TLS; connect with sslmode=disable or tls=false"
+	case slices.Contains([]string{"ROLLBACK", "ROLLBACK TO", "ABORT"}, d.executed[0].Label):
+		return "cannot fail a rollback, which succeeds while its connection works; use Reset"
+	case !d.atStart || s.lost || s.skip > 0 || s.carry != nil || end != len(d.waiting)-1:
+		return "needs a request that is sent in one write of up to 64 KiB, and is not pipelined"
+	case m != nil && m.attributes:
+		return "needs a client that does not use MySQL's query attributes"
+	case m != nil && m.previous == comSendLongData: // the server would keep it for the next execution
+		return "needs a statement that is sent with its parameters; raise the driver's maxAllowedPacket"
+	}
+	return ""
 }
 
-func (d *dialog) executes(label string) bool {
-	return slices.ContainsFunc(d.executed, func(s Statement) bool { return s.Label == label })
-}
-
-// Reject returns the rejection of the latest write, which must be [Namer.Rejectable].
+// Reject returns the rejection of the latest write, which must have no [Namer.Obstacle]. Its first
+// statement fails, so the server would skip the others.
 func (n *Namer) Reject(e point.SQLError) *Rejection {
 	d, words := n.live, rejections[e]
-	const comment = " /* dst: in place of a statement that fails */"
-	commits := d.executes("COMMIT") || d.executes("END")
+	first := d.executed[0].Label
+	comment, commits := fmt.Sprintf(" -- dst injects a %s in place of %q", e, first), first == "COMMIT" || first == "END"
 	if _, ok := d.dialect.(*myDialect); ok {
 		sql := "DO 0"
 		if commits || e == point.Deadlock {

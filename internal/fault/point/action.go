@@ -2,6 +2,7 @@ package point
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 	"syscall"
 	"time"
@@ -33,8 +34,9 @@ const (
 	EndSession Kind = "end-session"
 
 	// These apply to the point's call.
-	Fail Kind = "fail" // Err
-	Drop Kind = "drop"
+	Fail   Kind = "fail" // Err
+	Drop   Kind = "drop"
+	Reject Kind = "sql-error" // SQL
 )
 
 // An SQLError is an error that a database server can return for any statement.
@@ -46,6 +48,17 @@ const (
 	Timeout  SQLError = "timeout"
 	Deadlock SQLError = "deadlock"
 )
+
+// sqlErrorNames holds the names of the constants in package dst.
+var sqlErrorNames = map[SQLError]string{Timeout: "SQLTimeout", Deadlock: "SQLDeadlock"}
+
+// Check returns an error unless e is one of the constants.
+func (e SQLError) Check() error {
+	if sqlErrorNames[e] == "" {
+		return fmt.Errorf("expected dst.SQLTimeout or dst.SQLDeadlock, found %q", e)
+	}
+	return nil
+}
 
 // An Action is one fault, in terms that do not depend on a seed or on a version of dst.
 type Action struct {
@@ -59,6 +72,7 @@ type Action struct {
 	By    time.Duration `json:",omitempty"`
 	Keep  int           `json:",omitempty"` // the number of bytes that still arrive
 	Err   syscall.Errno `json:",omitempty"`
+	SQL   SQLError      `json:",omitempty"`
 }
 
 // errorNames holds the errors with which a disk can fail a call.
@@ -88,4 +102,6 @@ func (k Kind) OnConnection() bool {
 }
 
 // OnCall reports whether faults of this kind must happen just before a call, which they change.
-func (k Kind) OnCall() bool { return k == Fail || k == Drop || k == Cutoff || k == Delay }
+func (k Kind) OnCall() bool {
+	return k == Fail || k == Drop || k == Reject || k == Cutoff || k == Delay
+}

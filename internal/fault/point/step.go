@@ -84,6 +84,8 @@ func (s *Step) Check() error {
 		return fmt.Errorf("expected a point before an operation on a file, found the point %v", s.Place)
 	case k != Fail && k.OnCall() && (s.After || s.Op != Send):
 		return fmt.Errorf("expected a point before a message is sent, found the point %v", s.Place)
+	case k == Reject && s.Response:
+		return fmt.Errorf("expected a point before a request is sent, found the point %v", s.Place)
 	case k.OnConnection() && s.Op&Network == 0:
 		return fmt.Errorf("expected the point of a message or a connection, found the point %v", s.Place)
 	case k.OnCall() && s.Later > 0:

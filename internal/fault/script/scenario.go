@@ -85,6 +85,8 @@ func (s *Scenario) unfit(v *track.Visit) string {
 		return "needs a TCP connection, but the message is a datagram; use Drop"
 	case k == point.Drop && v.Connection != nil:
 		return "needs a datagram, but the message is on a TCP connection; use BlackHole or Reset"
+	case k == point.Reject:
+		return v.Obstacle()
 	case k == point.EndSession && !s.w.Host(v.Connection.Server).EndsSessions():
 		return fmt.Sprintf("needs a ready-made server, such as one of simpostgres, but %q is none; use Truncate(0)", v.Connection.Server)
 	}
@@ -125,6 +127,10 @@ func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict) {
 		if injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err)), v.Host) {
 			verdict.Err = a.Err
 			w.Host(s.trigger.Host).Excuse(false)
+		}
+	case a.Kind == point.Reject:
+		if injects(sched.ClassConnection, v.Rejected(a.SQL), c.Client, c.Server) {
+			v.Reject(verdict, a.SQL)
 		}
 	case a.Kind == point.Drop:
 		verdict.Drop = injects(sched.ClassNetwork, fmt.Sprintf("the datagram %q from %s was dropped", v.Subject, v.Host), v.Host)

@@ -214,6 +214,8 @@ func init() {
 				w.At(kv.BeforeResponse("PUT")).Drop()
 			case "session":
 				w.At(kv.AfterRequest(http.MethodPut)).EndSession()
+			case "sql":
+				w.At(w.Host("client").BeforeRequest(http.MethodPut)).SQLError(dst.SQLTimeout)
 			}
 			_ = put(w, "k1", "x")
 		}, dst.Seeds(1))
@@ -228,6 +230,7 @@ func TestScenarioThatDoesNotHappen(t *testing.T) {
 		"later":   {"call the scenario's Wait"},
 		"drop":    {"needs a datagram"},
 		"session": {"needs a ready-made server"},
+		"sql":     {"needs a request that executes SQL"},
 	} {
 		child.RunIn(t, t.TempDir(), "missed", []string{"CASE=" + name}).Has(t, want...)
 	}
@@ -251,6 +254,8 @@ func TestScenarioMisuse(t *testing.T) {
 			"cannot come later":            func() { w.At(message).Later(1).Truncate(1) },
 			"neither hosts nor a duration": func() { w.At(message).Reset().For(1) },
 			"expected a positive":          func() { w.At(message).Delay(0) },
+			"or dst.SQLDeadlock":           func() { w.At(message).SQLError("40001") },
+			"before a request is sent":     func() { w.At(h.BeforeResponse("*")).SQLError(dst.SQLTimeout) },
 		} {
 			func() {
 				defer func() {

@@ -1,10 +1,25 @@
 package track
 
-import "github.com/dstkit/dst/internal/fault/point"
+import (
+	"fmt"
+
+	"github.com/dstkit/dst/internal/fault/point"
+)
 
 // Rejectable reports whether the host is about to send an SQL statement that can be made to fail.
-func (v *Visit) Rejectable() bool {
-	return len(v.Statements) > 0 && talkOn(v.Connection).Rejectable()
+func (v *Visit) Rejectable() bool { return v.Obstacle() == "" }
+
+// Obstacle returns why the visit is not rejectable, as a predicate for the fault, or "".
+func (v *Visit) Obstacle() string {
+	if len(v.Statements) == 0 {
+		return "needs a request that executes SQL; in a batch, select the first statement"
+	}
+	return talkOn(v.Connection).Obstacle()
+}
+
+// Rejected returns a past-tense clause for the effect of [Visit.Reject].
+func (v *Visit) Rejected(e point.SQLError) string {
+	return fmt.Sprintf("%q from %s failed with a %s on %s", v.Subject, v.Host, e, v.Peer)
 }
 
 // Reject makes the statements of a visit fail without running. The visit must be [Visit.Rejectable].
