@@ -153,6 +153,10 @@ func inHost(t *testing.T) {
 			network := w.Net()
 			record(func() { current.faults.prepare(network) })
 		}
+		if request.Record {
+			network := w.Net()
+			record(func() { current.recording.start(network) })
+		}
 		exe := "/usr/local/bin/" + filepath.Base(os.Args[0]) // the host's os.Executable
 		if !hunting() {
 			w.Program(exe, binary)

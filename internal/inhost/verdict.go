@@ -33,6 +33,7 @@ type seedState struct {
 	refusal      string         // why the tests cannot call C, or ""
 	clock        wallClock
 	faults       faultRun
+	recording    recording
 	service      *event.Failure // of the program of -with whose end has ended the process
 	writes       lastWrites
 	leaks        []event.Failure
@@ -144,6 +145,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 	o.Clock = s.clock.describe()
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
 	facts.Start, facts.Crossing = o.Clock.Start, o.Clock.Crossing != nil
+	facts.Connections = s.recording.finish()
 	o.Opaque, facts.Ordinary = s.ordinary != nil, s.ordinary != nil
 	callsC[o.Seed()] = facts.Ordinary
 	if s.refusal != "" {

@@ -102,11 +102,15 @@ func (t *Tap) Packet(p simnet.PacketEvent) {
 	t.events++
 }
 
+func (t *Tap) stop() {
+	hook.Of(t.network).ObserveStream = nil
+	setTap(t.network.World(), nil)
+}
+
 // Messages stops recording and returns the messages of all connections in the order they were
 // sent. Call it once, after the run.
 func (t *Tap) Messages() []Message {
-	hook.Of(t.network).ObserveStream = nil
-	setTap(t.network.World(), nil)
+	t.stop()
 
 	type sent struct {
 		*unit

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/service"
@@ -26,6 +27,7 @@ type Request struct {
 	Skip    string       // for -test.skip
 	Focus   string       // the only case whose failure fails the seed, or "" for all
 	Stalls  trial.Stalls // if not set, the default bound applies
+	Record  bool         // the Facts list the connections of the tests
 
 	Args    []string       // further arguments of the tests
 	Env     []string       // further variables of the host, as NAME=value
@@ -67,6 +69,8 @@ type Facts struct {
 	InitExit     string     // the exit status and last output, if the process ended during initialization
 	Aftermath    *Aftermath `json:",omitempty"` // if the request has Faults
 	Notes
+
+	Connections []protocol.Transcript `json:",omitempty"` // of test code to its own host, if recorded
 }
 
 // A Case is the result of a test, a subtest or a Ginkgo spec, regardless of its own subtests.
