@@ -39,6 +39,7 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	                operation of non-test code, which then fails, and report hangs, leaks, panics
 	                and requests that are applied twice
 	-fault=12:lost  run only this fault of a finding, and print the test's output and whole stacks
+	-record=FILE    run each test once, and write its HTTP requests to a new file for -requests
 	-seed=42        run only this seed, and print the test's output and the full diagnosis
 	-focus=NAME     with -seed: report only the failure of this test or subtest
 	-shuffle        with -seed: run a package's tests in one process, in that seed's order
@@ -105,6 +106,7 @@ func (o *huntOptions) flags(except ...string) *flag.FlagSet {
 	})
 	flags.BoolVar(&o.Faults, "faults", false, "")
 	flags.Var(&o.Fault, "fault", "")
+	flags.StringVar(&o.Record, "record", "", "")
 	flags.BoolVar(&o.json, "json", false, "")
 	flags.StringVar(&o.sarif, "sarif", "", "")
 	flags.StringVar(&o.junit, "junit", "", "")
@@ -142,6 +144,8 @@ func (o *huntOptions) parse(args []string) error {
 	switch o.replay = oneFault || c.has("seed"); {
 	case err != nil:
 		return err
+	case line.Own().Has("record"):
+		return o.applyRecord(line.Own())
 	case o.Faults && (c.has("seeds") || c.has("seed") || c.has("from") || c.has("stalls") || o.Shuffle || o.Focus != ""):
 		return errors.New("runs with faults have one seed and no stalls, so -seeds, -seed, -from, -stalls, -shuffle and -focus do not apply; -time sets their budget")
 	case oneFault && reports:
@@ -182,6 +186,9 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		err = errors.Join(err, gocmd.PrintJSON(stdout, r))
 	} else {
 		err = errors.Join(err, r.Print(stdout))
+	}
+	if o.Record != "" {
+		err = errors.Join(err, writeRecorded(r, o.Record, stdout, stderr))
 	}
 	return huntExit(r.Status, err, stderr)
 }

@@ -42,6 +42,7 @@ type Settings struct {
 	Focus    string        // Replay reports only the failure of the test or subtest with this full name
 	Faults   bool          // run each test under one seed, and then with one fault at a time
 	Fault    wire.Fault    // Replay injects this fault, unless it is zero
+	Record   string        // the file for the requests of the tests, or "": see [Result.Recorded]
 	Command  string        // how the user called for the hunt, without flags
 	OwnFlags []string      // of that call, other than those of go test and those that a guess may add
 	Notices  []string      // about these settings, which the caller has printed

@@ -122,7 +122,7 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 		installed.PathVariable + "=" + os.Getenv(installed.PathVariable),
 		`GORACE=atexit_sleep_ms=0 log_path="` + req.RaceLog + `"`,
 	}, env)
-	if req.Faults != nil {
+	if req.Faults != nil || req.Record {
 		cmd.Env = append(cmd.Env, fmt.Sprint("GODEBUG=", os.Getenv("GODEBUG"), ",tracebackancestors=", wire.Ancestors))
 	}
 	proc.err = cmd.Run() //dst:ignore escape each test is a process

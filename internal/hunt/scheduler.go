@@ -51,7 +51,7 @@ func (sc *scheduler) admit(tests []*Test) {
 	}
 	p := tests[0].pkg
 	sc.tests = insertBefore(sc.tests, func(t *Test) bool { return t.pkg.index > p.index || t.covered != nil }, tests...)
-	if len(tests) > 1 && !sc.settings.Faults {
+	if len(tests) > 1 && !sc.settings.Faults && sc.settings.Record == "" {
 		sc.groups = insertBefore(sc.groups, func(g *group) bool { return g.pkg.index > p.index }, &group{pkg: p})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/rerun"
 
 	"github.com/dstkit/dst/internal/inhost/wire"
@@ -39,6 +40,8 @@ type Test struct {
 	guess                           guess           // for which pkg is a variant, or nil
 	search                          *search         // for what it lacks, or nil
 
+	connections []protocol.Transcript // of its latest seed, under Settings.Record
+
 	cost
 	lost     string // why it did not run under all seeds
 	over     bool
@@ -50,7 +53,7 @@ type Test struct {
 type caseCount struct{ ran, passed, skipped, fatal uint64 }
 
 func (t *Test) request() wire.Request {
-	req := wire.Request{Test: t.name, Pattern: t.pattern, Skip: t.skip, Stalls: t.pkg.settings.Stalls}
+	req := wire.Request{Test: t.name, Pattern: t.pattern, Skip: t.skip, Stalls: t.pkg.settings.Stalls, Record: t.pkg.settings.Record != ""}
 	if t.pkg.settings.Faults {
 		req.Faults = &wire.Faults{Patience: shortPatience}
 	}
@@ -72,7 +75,7 @@ func (t *Test) add(s *seed) {
 	before := len(t.failed) + len(t.raced)
 	t.unset = merge(t.unset, s.Unset)
 	t.note(s)
-	t.clean = s.Aftermath
+	t.clean, t.connections = s.Aftermath, s.Connections
 	if t.ran == 1 || s.InitExit == "" {
 		t.initExit = s.InitExit
 	}
