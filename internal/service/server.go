@@ -24,6 +24,7 @@ type Server struct {
 
 	Schema, Migrations string   // the absolute path of a real file and a real directory, or ""
 	Setup              *Program // or nil
+	GivenSchema        bool     // the user has chosen those, so no search replaces them
 	Template           string   // the name of a copy of the database with the schema, or ""
 }
 

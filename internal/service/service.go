@@ -24,6 +24,8 @@ type Description struct {
 	Variables []Variable // these lead the service to its servers, or have values that were made up
 	Aliases   []string   // names that a host cannot have; each leads to HostFor(name)
 	Migration Program    // if it has a package, it runs to its end on the service's host, before the service
+
+	Responses []FixedResponse // of other hosts
 }
 
 // Sets reports whether the user has set a variable.

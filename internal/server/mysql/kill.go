@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/server"
 	"github.com/dstkit/dst/simnet"
@@ -20,13 +21,13 @@ func Kill(h *dst.Host, client hook.Session) {
 	}
 	kill := func(s *Session) error {
 		var id string
-		s.eachRow = func() {
-			if slices.Contains(names, s.Last["Host"]) {
-				id = s.Last["Id"]
+		find := func(_ int, row []byte) {
+			if cells := dbwire.MySQLRow(row); slices.Contains(names, cells[2].Text) { // Id, User, Host
+				id = cells[0].Text
 			}
 		}
 		// A query of information_schema could need a temporary table on a full disk.
-		if err := s.Exec("SHOW PROCESSLIST"); err != nil || id == "" {
+		if err := s.Rows("SHOW PROCESSLIST", find); err != nil || id == "" {
 			return err
 		}
 		return s.Exec("KILL CONNECTION " + id)

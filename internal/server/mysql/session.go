@@ -24,7 +24,9 @@ type Session struct {
 	in       *bufio.Reader
 	sequence byte
 	Last     map[string]string // the last row that the latest request returned, by column
-	eachRow  func()            // if not nil, called whenever Last has a new row
+	result   int               // the index of the result that is being read
+
+	eachRow func(result int, row []byte) // if not nil, gets each row in place of Last
 }
 
 const (
@@ -112,11 +114,11 @@ func (s *Session) read() (payload []byte, err error) {
 func (s *Session) Exec(queries ...string) error {
 	const query, moreResults = "\x03", 0x08
 	for _, text := range queries {
-		s.sequence, s.Last = 0, nil
+		s.sequence, s.Last, s.result = 0, nil, 0
 		if err := s.write([]byte(query + text)); err != nil {
 			return err
 		}
-		for status := byte(moreResults); status&moreResults != 0; {
+		for status := byte(moreResults); status&moreResults != 0; s.result++ {
 			var err error
 			if status, err = s.readResult(); err != nil {
 				return err
@@ -124,6 +126,13 @@ func (s *Session) Exec(queries ...string) error {
 		}
 	}
 	return nil
+}
+
+// Rows runs SQL, and passes each row with the index of its statement, unless each is nil.
+func (s *Session) Rows(sql string, each func(result int, row []byte)) error {
+	s.eachRow = each
+	defer func() { s.eachRow = nil }()
+	return s.Exec(sql)
 }
 
 // readResult returns the low byte of the status flags after a result.
@@ -148,12 +157,13 @@ func (s *Session) readResult() (status byte, err error) {
 		return 0, err
 	}
 	return s.readUntilEOF(func(f dbwire.Fields) {
+		if s.eachRow != nil {
+			s.eachRow(s.result, f)
+			return
+		}
 		s.Last = map[string]string{}
 		for _, name := range columns {
 			s.Last[name] = string(f.Counted())
-		}
-		if s.eachRow != nil {
-			s.eachRow()
 		}
 	})
 }

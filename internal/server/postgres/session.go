@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/dbwire"
 	"github.com/dstkit/dst/internal/server"
 )
 
@@ -34,7 +35,7 @@ func Connect(h *dst.Host, e server.Endpoint, user, database string, f func(Sessi
 	return server.Connect(h, e, func(conn io.ReadWriter) error {
 		c := Session{conn, bufio.NewReader(conn)}
 		const version = "\x00\x03\x00\x00"
-		_, err := c.request("", version+"user\x00"+user+"\x00database\x00"+database+"\x00client_encoding\x00UTF8\x00statement_timeout\x000\x00\x00")
+		err := c.request(nil, "", version+"user\x00"+user+"\x00database\x00"+database+"\x00client_encoding\x00UTF8\x00statement_timeout\x000\x00\x00")
 		if err == nil {
 			err = f(c)
 			_ = c.send("X", "") // it only avoids a line in the server's log
@@ -44,7 +45,17 @@ func Connect(h *dst.Host, e server.Endpoint, user, database string, f func(Sessi
 }
 
 // Query runs SQL, and returns the first column of the last row.
-func (c Session) Query(sql string) (string, error) { return c.request("Q", sql+"\x00") }
+func (c Session) Query(sql string) (value string, err error) {
+	err = c.Rows(sql, func(_ int, row []byte) {
+		value = append(dbwire.PostgresRow(row), dbwire.Cell{})[0].Text
+	})
+	return value, err
+}
+
+// Rows runs SQL, and passes each DataRow message with the index of its statement, unless each is nil.
+func (c Session) Rows(sql string, each func(result int, row []byte)) error {
+	return c.request(each, "Q", sql+"\x00")
+}
 
 func (c Session) send(kind, body string) error {
 	_, err := c.out.Write(append(binary.BigEndian.AppendUint32([]byte(kind), uint32(4+len(body))), body...))
@@ -52,7 +63,8 @@ func (c Session) send(kind, body string) error {
 }
 
 // request sends a message, and reads until the server is ready or reports an error.
-func (c Session) request(kind, body string) (value string, err error) {
+func (c Session) request(each func(result int, row []byte), kind, body string) (err error) {
+	result := 0
 	for err = c.send(kind, body); err == nil; {
 		var header [5]byte
 		if _, err = io.ReadFull(c.in, header[:]); err != nil {
@@ -64,22 +76,24 @@ func (c Session) request(kind, body string) (value string, err error) {
 		}
 		switch header[0] {
 		case 'Z': // ReadyForQuery
-			return value, nil
+			return nil
 		case 'E':
-			return "", parseError(message)
+			return parseError(message)
 		case 'R': // Authentication
 			if !bytes.Equal(message, []byte{0, 0, 0, 0}) {
 				err = fmt.Errorf("expected pg_hba.conf to trust %s, found a request for a password", server.AdminAddr)
 			}
 		case 'G': // CopyInResponse
 			err = c.send("f", "there is no data\x00")
-		case 'D': // DataRow: the number of columns, and a length before each
-			if value = ""; len(message) > 6 {
-				value = string(message[6:][:max(0, int32(binary.BigEndian.Uint32(message[2:])))])
+		case 'C': // CommandComplete
+			result++
+		case 'D':
+			if each != nil {
+				each(result, message)
 			}
 		}
 	}
-	return "", err
+	return err
 }
 
 func parseError(message []byte) *Error {

@@ -1,0 +1,162 @@
+package wire
+
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/service"
+)
+
+// The descriptors on which a simulation reads commands and writes outcomes, in the encoding gob.
+const (
+	CommandFD = 3
+	OutcomeFD = 4
+)
+
+// A Command has one of its fields set. The simulation responds to it with an [Outcome].
+type Command struct {
+	Setup *Setup // ends the current world, and starts a new one
+	Trial *Trial
+}
+
+// A Setup describes a world.
+type Setup struct {
+	service.Description
+	Ports      []Port // the first one gets the requests whose URLs name none of them
+	Background Background
+}
+
+// A Port is one at which the service serves HTTP.
+type Port struct {
+	Number uint16
+	TLS    bool
+}
+
+// Background is what the service does while it has no request.
+type Background struct {
+	Sites    []Site
+	Messages []string // their labels, without variable parts
+}
+
+// A Site identifies the statements with one stack and one label. It is the same in all worlds.
+type Site uint64
+
+// A Point is an execution of a statement by one request.
+type Point struct {
+	Site Site
+	Nth  int // from 0
+}
+
+// An Action is what a trial does at a statement.
+type Action string
+
+// The actions.
+const (
+	Clean Action = "clean" // nothing
+	Error Action = "error" // the statement fails; over TLS, its connection is reset
+	Lost  Action = "lost"  // it runs, and its connection is reset before the response
+	Kill  Action = "kill"  // it runs, and the service is killed before the response
+	Hold  Action = "hold"  // it waits until a rival request has ended or is blocked
+)
+
+// A Trial sends a request and observes its effects. It starts from the saved state: the rows, the
+// keys of Redis and the cookies after the last trial with Keep.
+type Trial struct {
+	Pause   time.Duration // before it, in which background jobs run
+	Request *Request      // nil to only pause
+
+	Action   Action
+	At       Point
+	Rival    *Request      // of Hold
+	Patience time.Duration // after which the rival counts as blocked
+
+	Continue bool // it starts from the end of the previous trial, and its changes include that one's
+	Keep     bool // its end becomes the saved state
+	Blind    bool // with Keep: the changes are not needed
+	Learn    bool // what happens in the pause is background from now on
+	Advance  bool // it gets other generated IDs and random numbers than it would
+}
+
+// An Outcome is what a trial has observed.
+type Outcome struct {
+	Replies []Reply // to the request, and to its rival
+	Steps   []Step
+	Changes []Change
+
+	Hit       bool // the action has happened
+	Disturbed bool // a background job has run during the trial
+
+	Crash   *event.Failure // the first runtime error, or else the exit of the service; or nil
+	Unended *Step          // the start of a transaction that has stayed open, or nil
+
+	Open int // connections of the service to SQL servers
+	Used int // those of them on which requests have sent statements
+
+	Background  Background // with Learn: all that is known
+	Output      []string   // the last lines of the service
+	Fingerprint uint64
+	Err         string // why there is no outcome; the world has then ended
+}
+
+// A Reply is what the client got for a request.
+type Reply struct {
+	First Response // without a body if it is a redirect that the client has followed
+	Last  Response
+	Hung  bool // the client gave up
+	Took  time.Duration
+}
+
+// OK reports whether the request and its redirects have succeeded.
+func (r Reply) OK() bool { return r.First.OK() && r.Last.OK() }
+
+// A Step is an SQL statement of a request, or a message to another host.
+type Step struct {
+	Point        // zero for a message
+	Actor int    // an index into Outcome.Replies
+	Label string // such as "UPDATE users"
+	SQL   string
+	Stack []event.Frame // in the service's own module, innermost first
+
+	Writes     bool
+	Commits    bool // its writes, or those of its transaction, become visible
+	Redirected bool // it belongs to a redirect that the client has followed
+	Late       bool // its result arrived after the client had its response
+	Overtakes  bool // it was sent while the other request was held
+	Unanswered bool // it is a call for which there is no fixed response
+	Hit        bool // the action happened here
+}
+
+// An Op is the kind of a [Change].
+type Op string
+
+// The kinds.
+const (
+	Insert Op = "insert"
+	Update Op = "update"
+	Delete Op = "delete"
+	Mail   Op = "mail"
+	Call   Op = "call" // an HTTP request to another host
+)
+
+// A Change is a row that differs from the saved state, or a message to another host.
+type Change struct {
+	Op       Op
+	Table    string  // for a call, its method and its host
+	Key      []Field // of a row; all columns if its table has no key
+	Old, New []Field
+}
+
+// The fields of messages.
+const (
+	MailTo         = "to"
+	MailSubject    = "subject"
+	CallTarget     = "target"
+	CallBody       = "body"
+	IdempotencyKey = "Idempotency-Key"
+)
+
+// A Field is a column of a row, or a part of a message.
+type Field struct {
+	Name, Value string
+	Null        bool
+}
