@@ -70,7 +70,7 @@ func panicked(v any, fatal bool) {
 // recovered implements [kernel.OnRecovery]. It changes nothing in the run.
 func recovered(err runtime.Error, entry uintptr, skip int) {
 	w := current.Load()
-	if w == nil || w.sw != sched.Current() || w.panics {
+	if w == nil || w.sw != sched.Current() || w.panics && w.hooks.Recovered == nil {
 		return
 	}
 	sched.EnterCall()
@@ -86,6 +86,11 @@ func recovered(err runtime.Error, entry uintptr, skip int) {
 func (w *World) failCaught(err runtime.Error, stack []event.Frame, how string) {
 	h := w.hostOf(sched.CurrentProcess())
 	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(err.Error()), Stack: stack, Place: event.Innermost(stack)}
+	if w.hooks.Recovered != nil {
+		f.Message = err.Error()
+		w.hooks.Recovered(f)
+		return
+	}
 	if h == nil || slices.ContainsFunc(w.out.Failures, func(old event.Failure) bool { return old.Key() == f.Key() }) {
 		return
 	}

@@ -77,6 +77,10 @@ type Hooks struct {
 	// that. The message is worded as by the Go runtime, and Detail is the runtime's traceback.
 	Panicked func(event.Failure)
 
+	// Recovered is called in kernel context for each runtime error that a host has recovered from
+	// without meaning to, in place of failing the seed.
+	Recovered func(event.Failure)
+
 	// Loading is called outside of the world, around the loading of a directory of Host.CacheDir.
 	Loading func(load func())
 

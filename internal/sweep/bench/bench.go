@@ -1,5 +1,10 @@
-// Package bench lets benchmarks run a world without a sweep, which needs a *testing.T.
+// Package bench lets benchmarks and tools run a world without a sweep, which needs a *testing.T.
 package bench
+
+import "github.com/dstkit/dst/internal/event/trial"
+
+// Simulate runs body, a func(*dst.World), once under seed 1. Its hosts may panic.
+var Simulate func(body any, how trial.Request) *trial.Outcome
 
 // Run runs body, a func(*dst.World), under one seed and returns its first failure. Package dst
 // sets it, so this package cannot name that type.
