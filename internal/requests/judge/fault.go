@@ -1,0 +1,84 @@
+package judge
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// NeedsRetry reports whether a request has failed after some, but not all, of its effects.
+func (m Mask) NeedsRetry(clean, got *wire.Outcome) bool {
+	return Health(got) == "" && !m.claimsSuccess(clean.Replies[0], got.Replies[0]) &&
+		m.Facts(within(clean, got)) != nil && m.Compare(clean.Changes, within(clean, got)).Len() > 0
+}
+
+// within returns the changes of got that are of a kind that the clean run has. Others record the
+// failure, or come from a restart.
+func within(clean, got *wire.Outcome) []wire.Change {
+	return slices.DeleteFunc(slices.Clone(got.Changes), func(c wire.Change) bool {
+		return !slices.ContainsFunc(clean.Changes, func(d wire.Change) bool { return tableOf(c) == tableOf(d) })
+	})
+}
+
+// Fault judges a request that has had a fault. Retry is the outcome of the same request after it, if
+// [Mask.NeedsRetry] holds, and otherwise nil.
+func (m Mask) Fault(clean, got, retry *wire.Outcome) Verdict {
+	status := got.Replies[0].First.Status
+	switch {
+	case Health(got) != "":
+		return Verdict{Kind: Health(got)}
+	case retry != nil:
+		return m.retried(clean, got, retry)
+	case m.claimsSuccess(clean.Replies[0], got.Replies[0]):
+		return m.succeeded(clean, got)
+	case isDenial(status) || status == http.StatusNotFound:
+		return Verdict{Kind: MaskedOutage}
+	}
+	return Verdict{}
+}
+
+func isDenial(status int) bool {
+	return status == http.StatusUnauthorized || status == http.StatusForbidden
+}
+
+// succeeded judges a request that reports success despite its fault.
+func (m Mask) succeeded(clean, got *wire.Outcome) Verdict {
+	v := m.rank(FalseSuccess, clean.Changes, within(clean, got))
+	late := got.Replies[0].First.Status == http.StatusAccepted || slices.ContainsFunc(got.Steps, func(s wire.Step) bool { return s.Hit && s.Late })
+	if v.Kind == FalseSuccess && v.Extra == nil && (late || every(v.Lacking, Fact.isMessage)) {
+		v.Kind = BestEffort
+	}
+	if lost := m.lostData(clean.Replies[0], got.Replies[0]); v.Kind == "" && lost.Lacking != nil {
+		if v = (Verdict{LostData, lost}); !every(m.Facts(clean.Changes), func(f Fact) bool { return isIncidental(f, nil) }) {
+			v.Kind = BestEffort // the request has done its real work
+		}
+	}
+	return v
+}
+
+// retried judges the state after a partial write and a retry.
+func (m Mask) retried(clean, got, retry *wire.Outcome) Verdict {
+	if Health(retry) != "" {
+		return Verdict{Kind: Health(retry)}
+	}
+	v, want := m.rank(PartialWrite, clean.Changes, within(clean, retry)), m.Facts(clean.Changes)
+	// A row that no clean run has is usually marked as pending or failed, and another message undoes the first.
+	unfinished := func(f Fact) bool {
+		return (f.Op == wire.Insert || f.isMessage()) && difference(want, []Fact{f}).Extra != nil || isIncidental(f, want)
+	}
+	killed := got.Replies[0].First.Status == 0
+	switch {
+	case v.Kind != PartialWrite:
+	case killed && isDenial(retry.Replies[0].First.Status): // the session was in memory
+		v.Kind = Leftover
+	case v.Extra == nil && every(v.Lacking, Fact.isMessage):
+		v.Kind = BestEffort
+	case v.Lacking != nil:
+	case every(v.Extra, unfinished), slices.ContainsFunc(v.Extra, func(f Fact) bool { return f.Op == wire.Call && unfinished(f) }):
+		v.Kind = Leftover
+	case slices.ContainsFunc(v.Extra, Fact.isMessage):
+		v.Kind = RepeatedMessage
+	}
+	return v
+}

@@ -1,0 +1,117 @@
+package judge
+
+import (
+	"encoding/json"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// A leaf is one value of a row or a response. The elements of an array share their paths, so their
+// order does not count.
+type leaf struct{ path, value string }
+
+const null = "NULL"
+
+// fieldLeaves returns the leaves of a row or a message.
+func fieldLeaves(fields []wire.Field) (list []leaf) {
+	for _, f := range fields {
+		switch {
+		case f.Null:
+			list = append(list, leaf{f.Name, null})
+		case isJSON(f.Value):
+			list = appendJSON(list, f.Name, []byte(f.Value))
+		default:
+			list = append(list, leaf{f.Name, f.Value})
+		}
+	}
+	return list
+}
+
+func isJSON(s string) bool {
+	s = strings.TrimSpace(s)
+	return s != "" && (s[0] == '{' || s[0] == '[') && json.Valid([]byte(s))
+}
+
+// appendJSON appends the scalars of valid JSON. A key that looks like an ID is a value too.
+func appendJSON(list []leaf, path string, data json.RawMessage) []leaf {
+	var (
+		object map[string]json.RawMessage
+		array  []json.RawMessage
+		text   string
+	)
+	switch {
+	case string(data) == "null":
+		return append(list, leaf{path, null})
+	case json.Unmarshal(data, &text) == nil:
+		return append(list, leaf{path, text})
+	case json.Unmarshal(data, &array) == nil:
+		for _, element := range array {
+			list = appendJSON(list, path+"[]", element)
+		}
+	case json.Unmarshal(data, &object) == nil:
+		for _, key := range slices.Sorted(maps.Keys(object)) {
+			name := key
+			if strings.HasPrefix(point.Mask(key), "*") {
+				name, list = "*", append(list, leaf{path + ".key", key})
+			}
+			list = appendJSON(list, path+"."+name, object[key])
+		}
+	default:
+		return append(list, leaf{path, string(data)})
+	}
+	return list
+}
+
+var (
+	textBreak    = regexp.MustCompile(`[<\n]`)
+	variableWord = regexp.MustCompile(`[\w+/=%&#;.:-]*\d[\w+/=%&#;.:-]*|[\w+/=%-]{16,}`)
+)
+
+// replyLeaves returns the leaves of a reply. A page has one for each tag or line, whose path is that
+// text without its numbers and tokens.
+func replyLeaves(r wire.Reply) (list []leaf) {
+	addText := func(prefix, s string) {
+		if s = strings.TrimSpace(s); s != "" {
+			list = append(list, leaf{prefix + variableWord.ReplaceAllString(s, "*"), s})
+		}
+	}
+	addText("Location ", r.First.Header.Get("Location"))
+	for _, cookie := range r.First.Header.Values("Set-Cookie") {
+		name, _, _ := strings.Cut(cookie, "=")
+		list = append(list, leaf{"Set-Cookie " + point.Mask(name), "set"})
+	}
+	if isJSON(string(r.Last.Body)) {
+		return appendJSON(list, "body", r.Last.Body)
+	}
+	for _, part := range textBreak.Split(string(r.Last.Body), -1) {
+		addText("text ", part)
+	}
+	return list
+}
+
+// isZero reports whether a value is one that code has when it ignores an error.
+func (l leaf) isZero() bool {
+	if strings.HasPrefix(l.path, "text ") {
+		return strings.ReplaceAll(l.path, "*", "0") == "text "+l.value && l.path != "text "+l.value
+	}
+	return slices.Contains([]string{"", "0", "false", null, "0001-01-01T00:00:00Z", "00000000-0000-0000-0000-000000000000"}, l.value)
+}
+
+// minus subtracts multisets.
+func minus[T comparable](a, b []T) (rest []T) {
+	count := map[T]int{}
+	for _, v := range b {
+		count[v]++
+	}
+	for _, v := range a {
+		if count[v]--; count[v] < 0 {
+			rest = append(rest, v)
+		}
+	}
+	return rest
+}

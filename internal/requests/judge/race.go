@@ -1,0 +1,66 @@
+package judge
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// A Serial holds the clean runs of two requests from the same state, by the request that goes first.
+type Serial [2]Order
+
+// An Order is the outcome of one request, and then that of the other after it.
+type Order struct{ First, Both *wire.Outcome }
+
+// Swap returns the orders for the requests in exchanged roles.
+func (s Serial) Swap() Serial { return Serial{s[1], s[0]} }
+
+// Independent reports whether two requests have the sum of their effects in both orders.
+func (m Mask) Independent(s Serial) bool {
+	sum := slices.Concat(m.Facts(s[0].First.Changes), m.Facts(s[1].First.Changes))
+	return !slices.ContainsFunc(s[:], func(o Order) bool {
+		return !o.Both.Replies[0].OK() || difference(sum, m.Facts(o.Both.Changes)).Len() > 0
+	})
+}
+
+// Race judges two concurrent requests. Their changes must be those of a serial order. A request that
+// has failed may also have had no effect.
+func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
+	if Health(got) != "" {
+		return Verdict{Kind: Health(got)}
+	}
+	allowed := [][]wire.Change{s[0].Both.Changes, s[1].Both.Changes}
+	var failed [2]bool
+	for i, reply := range got.Replies {
+		// As the second of two, a request may succeed in other words.
+		second := s[1-i].Both.Replies[0]
+		if failed[i] = !m.claimsSuccess(s[i].First.Replies[0], reply) && !m.claimsSuccess(second, reply); failed[i] {
+			allowed = append(allowed, s[1-i].First.Changes)
+		}
+	}
+	if failed[0] && failed[1] {
+		allowed = append(allowed, nil)
+	}
+	nearest := slices.MinFunc(allowed, func(a, b []wire.Change) int {
+		return m.Compare(a, got.Changes).Len() - m.Compare(b, got.Changes).Len()
+	})
+	v := m.rank(Race, nearest, got.Changes)
+	if v.Kind != "" {
+		return v
+	}
+	for i, reply := range got.Replies {
+		if isServerError(reply) && !isServerError(s[1-i].Both.Replies[0]) {
+			return Verdict{Kind: LoserFails}
+		}
+	}
+	deletes := slices.ContainsFunc(got.Changes, func(c wire.Change) bool { return c.Op == wire.Delete })
+	if !failed[0] && !failed[1] && !s[0].Both.Replies[0].OK() && !s[1].Both.Replies[0].OK() && !deletes {
+		return Verdict{Kind: BothSucceed}
+	}
+	return Verdict{}
+}
+
+func isServerError(r wire.Reply) bool {
+	return r.First.Status == 0 || r.First.Status >= http.StatusInternalServerError
+}

@@ -1,0 +1,146 @@
+package judge
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// A Kind is a way in which an outcome is wrong. Baselines hold its text.
+type Kind string
+
+// The kinds that are worth fixing.
+const (
+	Panic           Kind = "panic"
+	Exit            Kind = "exit"
+	Hang            Kind = "hang"
+	OpenTransaction Kind = "open-transaction"
+	ConnectionLeak  Kind = "connection-leak"
+	FalseSuccess    Kind = "false-success"
+	LostData        Kind = "lost-data"
+	PartialWrite    Kind = "partial-write"
+	RepeatedMessage Kind = "repeated-message"
+	Race            Kind = "race"
+)
+
+// The kinds that are often harmless.
+const (
+	Incidental   Kind = "incidental"
+	Orphans      Kind = "orphans"
+	Leftover     Kind = "leftover"
+	BestEffort   Kind = "best-effort"
+	MaskedOutage Kind = "masked-outage"
+	LoserFails   Kind = "loser-fails"
+	BothSucceed  Kind = "both-succeed"
+)
+
+// A Description explains a kind.
+type Description struct {
+	Clause, Remedy string
+	Warning        bool
+}
+
+// Describe returns the description of a kind.
+func (k Kind) Describe() Description { return descriptions[k] }
+
+var descriptions = map[Kind]Description{
+	Panic: {Clause: "the service panics", Remedy: "check the error, or the absence of the row, before using the result"},
+	Exit:  {Clause: "the service exits", Remedy: "return the error to the client"},
+	Hang:  {Clause: "a request never gets a response", Remedy: "release locks and connections on every path, and do not query the pool within a transaction"},
+
+	OpenTransaction: {Clause: "a transaction stays open", Remedy: "defer Rollback right after Begin"},
+	ConnectionLeak:  {Clause: "a connection never returns to its pool", Remedy: "defer Close on the rows, statement or connection; use Exec if there are no rows"},
+	FalseSuccess:    {Clause: "a request reports success, but has other effects", Remedy: "return this statement's error, and check that of Commit"},
+	LostData:        {Clause: "a request reports success, but its data is missing", Remedy: "return this statement's error, and check Rows.Err"},
+	PartialWrite:    {Clause: "a failed request is half done, and a retry does not repair that", Remedy: "make these writes in one transaction"},
+	RepeatedMessage: {Clause: "a retry repeats a mail or a call", Remedy: "send it after the commit, or with an Idempotency-Key that the retry repeats"},
+	Race: {Clause: "concurrent requests have a result that no serial order has",
+		Remedy: "check and write in one statement, write only the changed columns, lock the row with FOR UPDATE, or add a unique constraint"},
+
+	Incidental:   {"a log or a session gets other rows", "if it must be exact, write it in the request's transaction", true},
+	Orphans:      {"rows remain that refer to a deleted row", "add a foreign key, or delete them in the same transaction", true},
+	Leftover:     {"a failed request leaves traces that its retry does not remove", "if nothing cleans them up, make these writes in one transaction", true},
+	BestEffort:   {"a message, a detail or work after the response is silently dropped", "if it must happen, store it with the request's writes, and let a job retry it", true},
+	MaskedOutage: {"a database error becomes status 401, 403 or 404", "tell sql.ErrNoRows from other errors, and return status 500 for those", true},
+	LoserFails:   {"the loser of a race gets a server error", "return status 404 or 409, or retry the transaction", true},
+	BothSucceed:  {"two concurrent requests succeed, although the second fails in a serial order", "check the number of affected rows", true},
+}
+
+// A Verdict is the judgement of an outcome. Its Kind is "" if that is right.
+type Verdict struct {
+	Kind Kind
+	Difference
+}
+
+// Health judges what is wrong in any trial, whatever its rows.
+func Health(o *wire.Outcome) Kind {
+	switch {
+	case o.Crash != nil && o.Crash.Kind == event.EarlyExit:
+		return Exit
+	case o.Crash != nil:
+		return Panic
+	case slices.ContainsFunc(o.Replies, func(r wire.Reply) bool { return r.Hung }):
+		return Hang
+	case o.Unended != nil:
+		return OpenTransaction
+	}
+	return ""
+}
+
+var (
+	logTable     = regexp.MustCompile(`(?i)(^|[._"])(audits?|logs?|history|histories|events|activity|activities|metrics|stats|attempts)($|[_"])`)
+	sessionTable = regexp.MustCompile(`(?i)(^|[._"])sessions?"?$`)
+)
+
+// isIncidental reports whether a fact only accompanies the work that the expected facts stand for.
+func isIncidental(f Fact, want []Fact) bool {
+	accompanies := func(f Fact) bool {
+		return f.Op == wire.Insert && logTable.MatchString(f.Table) || f.Op == wire.Update && sessionTable.MatchString(f.Table)
+	}
+	return accompanies(f) && (sessionTable.MatchString(f.Table) || len(want) == 0 || !every(want, accompanies))
+}
+
+// rank returns the verdict on a difference, whose kind is the given one unless the facts are harmless.
+// Want and got are the changes that were compared.
+func (m Mask) rank(kind Kind, want, got []wire.Change) Verdict {
+	d, expected := m.Compare(want, got), m.Facts(want)
+	essential := slices.DeleteFunc(d.All(), func(f Fact) bool { return isIncidental(f, expected) })
+	switch {
+	case d.Len() == 0:
+		kind = ""
+	case len(essential) == 0:
+		kind = Incidental
+	case every(essential, m.orphans(want, got, d)):
+		kind = Orphans
+	}
+	return Verdict{kind, d}
+}
+
+// orphans returns a test for the facts of d that stand for a row that should not exist, and that has
+// the key of a deleted row.
+func (m Mask) orphans(want, got []wire.Change, d Difference) func(Fact) bool {
+	refers := func(c wire.Change) bool {
+		return slices.ContainsFunc(got, func(parent wire.Change) bool {
+			return parent.Op == wire.Delete && parent.Table != c.Table && len(parent.Key) == 1 &&
+				slices.ContainsFunc(slices.Concat(c.Old, c.New), func(f wire.Field) bool { return f.Value == parent.Key[0].Value && names(f.Name, parent.Table) })
+		})
+	}
+	return func(f Fact) bool {
+		changes := got
+		if slices.Contains(d.Lacking, f) != (f.Op == wire.Delete) || f.Op == wire.Update {
+			return false
+		} else if f.Op == wire.Delete {
+			changes = want
+		}
+		return slices.ContainsFunc(changes, func(c wire.Change) bool { return c.Op == f.Op && refers(c) && slices.Contains(m.factsOf(c), f) })
+	}
+}
+
+// names reports whether a column such as user_id is named after a table such as app_users.
+func names(column, table string) bool {
+	stem := strings.Trim(strings.TrimSuffix(strings.ToLower(column), "id"), "_y")
+	return stem != "" && strings.Contains(strings.ToLower(table), stem)
+}
