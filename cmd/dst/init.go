@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"flag"
 	"fmt"
@@ -132,6 +133,23 @@ func setenv(env []string) (restore func()) {
 	return func() { setenv(saved) }
 }
 
+// setTags makes the go commands of this process build with tags.
+func setTags(tags string) (restore func(), err error) {
+	toolchain, err := seam.Find("")
+	if err != nil || tags == "" {
+		return func() {}, err
+	}
+	return setenv([]string{"GOFLAGS=" + toolchain.GOFLAGS + " -tags=" + tags}), nil
+}
+
+// goTest returns the function with which a service is built.
+func goTest(stderr io.Writer) firsttest.GoTest {
+	return func(dir string, env []string, args ...string) error {
+		defer setenv(env)()
+		return testIn(dir, args, stderr)
+	}
+}
+
 func (c *initCommand) run(stdout, stderr io.Writer) error {
 	progress := stdout
 	if c.asJSON || c.dry {
@@ -139,30 +157,20 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 		progress, os.Stdout = stderr, os.Stderr // go test inherits it
 	}
 	fmt.Fprintf(progress, "reading the source of %s\n", text.OneLine(c.Package))
-	toolchain, err := seam.Find("")
+	restore, err := setTags(c.Tags)
 	if err != nil {
 		return err
 	}
-	if c.Tags != "" {
-		defer setenv([]string{"GOFLAGS=" + toolchain.GOFLAGS + " -tags=" + c.Tags})()
-	}
-	test, err := firsttest.New(c.Options, stderr)
+	defer restore()
+	test, err := firsttest.New(context.Background(), c.Options, stderr)
 	if err != nil {
 		return err
 	}
+	defer test.Close()
 	if _, err := os.Lstat(test.File()); err == nil && !c.dry && !test.Replaceable() {
 		return fmt.Errorf("%s already exists; remove it, or use -n to print the test", test.File())
 	}
-	err = test.Observe(func(dir string, env []string, args ...string) error {
-		defer setenv(env)()
-		fmt.Fprintf(progress, "building %s for simulation; the first build compiles all of its dependencies\n", text.OneLine(c.Package))
-		if err := testIn(dir, args, stderr); err != nil {
-			return err
-		}
-		fmt.Fprintf(progress, "observing %s in the simulator\n", text.OneLine(c.Package))
-		return nil
-	})
-	if err != nil {
+	if err := test.Observe(progress, goTest(stderr)); err != nil {
 		return err
 	}
 	failure := test.Unfinished()

@@ -70,17 +70,22 @@ func (t *Test) Pinned() string {
 // nextCommand returns the command that is most likely to help a program that does not serve, and
 // a sentence that introduces it.
 func (t *Test) nextCommand() (what, command string) {
+	what, flags, args := t.nextFlags()
+	return what, t.command(flags, args)
+}
+
+// nextFlags returns the parts of [Test.nextCommand].
+func (t *Test) nextFlags() (what string, flags, args []string) {
 	o := t.seen
-	flags, args := append(t.guesses(), t.options.Flags...), o.Plan.Args
+	flags, args = append(t.guesses(), t.options.Flags...), o.Plan.Args
 	own := filepath.Join(t.target.Module.Dir, ".env")
 	switch names := slices.Concat(t.survey.Complaints(o)...); {
 	case gocmd.Exists(own) && !gocmd.IsDir(own) && t.options.EnvFiles == nil:
-		return "To pass your own variables", t.command(append(slices.Clip(t.options.Flags), "-env-file", relative(t.cwd, own)), args)
+		return "To pass your own variables", append(slices.Clip(t.options.Flags), "-env-file", relative(t.cwd, own)), args
 	case len(names) > 0:
-		return "To set the variable that it names, replace VALUE in", t.command(append(flags, "-env", names[0]+"=VALUE"), args)
+		return "To set the variable that it names, replace VALUE in", append(flags, "-env", names[0]+"=VALUE"), args
 	case len(o.Missing) > 0:
-		return "To give it the last file that it missed, replace FILE in", t.command(append(flags, "-copy", "FILE:"+o.Missing[len(o.Missing)-1]), args)
+		return "To give it the last file that it missed, replace FILE in", append(flags, "-copy", "FILE:"+o.Missing[len(o.Missing)-1]), args
 	}
-	return "To pass variables or arguments, replace the words in capitals in",
-		t.command(append(flags, "-env", "NAME=VALUE"), append(slices.Clip(args), "ARGUMENTS"))
+	return "To pass variables or arguments, replace the words in capitals in", append(flags, "-env", "NAME=VALUE"), append(slices.Clip(args), "ARGUMENTS")
 }

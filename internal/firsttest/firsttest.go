@@ -3,6 +3,7 @@
 package firsttest
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/gocmd/programs"
+	"github.com/dstkit/dst/internal/requests/wire"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/discover"
 	"github.com/dstkit/dst/internal/service/observer"
@@ -21,7 +23,8 @@ import (
 // Options are the user's description of a service.
 type Options struct {
 	Package             string
-	service.Description // with absolute paths
+	service.Description                // with absolute paths
+	Requests            []wire.Request // that may reveal what it needs
 	Tags                string
 	EnvFiles            []string // from which some of Env come
 	Flags               []string // the words of the command line that say all this
@@ -29,6 +32,7 @@ type Options struct {
 
 // A Test is the first simulation test of a service.
 type Test struct {
+	ctx     context.Context
 	options Options
 	cwd     string
 	target  *target
@@ -37,6 +41,9 @@ type Test struct {
 	runner  programs.Func // for a main package
 
 	survey *discover.Survey
+
+	temp string // has the binaries
+	last *simulation
 
 	seen   *discover.Observation
 	again  *discover.Observation // of the same plan under another seed, or nil
@@ -51,8 +58,8 @@ type check struct {
 }
 
 // New finds the service's package and chooses a place for its test.
-func New(options Options, progress io.Writer) (t *Test, err error) {
-	t = &Test{options: options}
+func New(ctx context.Context, options Options, progress io.Writer) (t *Test, err error) {
+	t = &Test{ctx: ctx, options: options}
 	if t.cwd, err = os.Getwd(); err != nil {
 		return nil, err
 	}
@@ -88,9 +95,37 @@ func (t *Test) Args() []string {
 }
 
 // Observe runs the service in the simulator. If there is nothing to test, the error explains why.
-// Without an error, the test may still be [Test.Unfinished].
-func (t *Test) Observe(goTest GoTest) error {
-	err := t.observe(goTest)
+// Without an error, the test may still be [Test.Unfinished]. The caller must call [Test.Close].
+func (t *Test) Observe(progress io.Writer, goTest GoTest) error {
+	err := t.observeBest(t.announced(progress, goTest))
+	if err == nil && len(t.checks) == 0 && !wantsMore(t.seen) {
+		return errors.New(t.problem() + "No test was written.\n" + t.advice())
+	}
+	return err
+}
+
+// announced returns a GoTest that prints what happens before and after it.
+func (t *Test) announced(progress io.Writer, goTest GoTest) GoTest {
+	return func(dir string, env []string, args ...string) error {
+		name := text.OneLine(t.options.Package)
+		fmt.Fprintf(progress, "building %s for simulation; the first build compiles all of its dependencies\n", name)
+		if err := goTest(dir, env, args...); err != nil {
+			return err
+		}
+		fmt.Fprintf(progress, "observing %s in the simulator\n", name)
+		return nil
+	}
+}
+
+// Close removes the files of the observation. A leftover is harmless.
+func (t *Test) Close() { _ = os.RemoveAll(t.temp) }
+
+// observeBest observes the service with the runner under which it gets furthest.
+func (t *Test) observeBest(goTest GoTest) (err error) {
+	if t.temp, err = os.MkdirTemp("", "dst-init-"); err != nil {
+		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
+	}
+	err = t.observe(goTest)
 	if t.runner == programs.Main && t.cgo.Package != "" && (err != nil || len(t.checks) == 0 && t.seen.MissingServers() == nil) {
 		// It may have called C, or lack a feature without it.
 		first, inconclusive := *t, err != nil || t.seen.Failure != ""
@@ -99,19 +134,16 @@ func (t *Test) Observe(goTest GoTest) error {
 			*t, err = first, nil
 		}
 	}
-	if err == nil && len(t.checks) == 0 && !wantsMore(t.seen) {
-		return errors.New(t.problem() + "No test was written.\n" + t.advice())
-	}
 	return err
 }
 
 func (t *Test) observe(goTest GoTest) error {
-	dir, err := os.MkdirTemp("", "dst-init-")
+	dir, err := os.MkdirTemp(t.temp, "")
 	if err != nil {
-		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
+		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // a leftover is harmless
 	s := &simulation{test: t, goTest: goTest}
+	t.last = s
 	if s.dir, err = filepath.Abs(dir); err != nil {
 		return err
 	}
@@ -121,11 +153,14 @@ func (t *Test) observe(goTest GoTest) error {
 	if err := s.build(); err != nil {
 		return err
 	}
+	if err := s.linkSetups(t.options.Servers); err != nil {
+		return err
+	}
 	roots := []string{t.target.Module.Dir, t.target.Dir}
 	if t.cwd != filepath.Dir(t.cwd) { // the whole machine is no project
 		roots = slices.Insert(roots, 0, t.cwd)
 	}
-	search := &discover.Search{Simulation: s, Survey: t.survey, Roots: roots}
+	search := &discover.Search{Simulation: s, Survey: t.survey, Roots: roots, Requests: t.options.Requests}
 	if t.seen, err = search.Run(t.options.Description); err != nil {
 		return err
 	}

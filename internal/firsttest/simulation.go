@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 	"github.com/dstkit/dst/internal/gocmd/modcopy"
 	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/discover"
 	"github.com/dstkit/dst/internal/service/observer"
 )
@@ -108,6 +110,33 @@ func (s *simulation) requireObserver(overlay *gocmd.Overlay, dir string) (modcop
 
 func (s *simulation) file(name string) string { return filepath.Join(s.dir, name) }
 
+// command returns a command that runs the binary. It ends with the observation's context.
+func (s *simulation) command(args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(s.test.ctx, s.file("observer.test"), args...)
+	cmd.Dir = s.dir
+	cmd.Env = slices.DeleteFunc(append(cmd.Environ(), "TMPDIR="+s.dir), func(v string) bool {
+		return strings.HasPrefix(v, "DST_") && !strings.HasPrefix(v, "DST_LIMITS=") && !strings.HasPrefix(v, installed.PathVariable+"=")
+	})
+	return cmd
+}
+
+// linkSetups links the programs that the user has named to create schemas.
+func (s *simulation) linkSetups(servers []service.Server) error {
+	for _, d := range servers {
+		if d.Setup == nil {
+			continue
+		}
+		p, err := findTarget(d.Setup.Package, io.Discard)
+		if err != nil {
+			return err
+		}
+		if d.Setup.Package = p.ImportPath; !s.Link(p.location()) || p.ImportPath != s.test.target.ImportPath && p.ImportPath != s.tool.ImportPath {
+			return fmt.Errorf("expected one main package in setup= that builds, found %s", p.ImportPath)
+		}
+	}
+	return nil
+}
+
 // Run runs the binary.
 func (s *simulation) Run(plan observer.Plan, seed int) (*discover.Observation, error) {
 	report, events := s.file(observer.ReportFile), s.file("events.json")
@@ -115,11 +144,7 @@ func (s *simulation) Run(plan observer.Plan, seed int) (*discover.Observation, e
 	if err = errors.Join(err, os.WriteFile(s.file(observer.PlanFile), data, 0o600), os.RemoveAll(report), os.RemoveAll(events)); err != nil {
 		return nil, err
 	}
-	cmd := exec.Command(s.file("observer.test"), "-test.timeout=5m", "-dst.shrink=0", "-dst.events="+events, fmt.Sprint("-dst.seed=", seed))
-	cmd.Dir = s.dir
-	cmd.Env = slices.DeleteFunc(append(cmd.Environ(), "TMPDIR="+s.dir), func(v string) bool {
-		return strings.HasPrefix(v, "DST_") && !strings.HasPrefix(v, "DST_LIMITS=") && !strings.HasPrefix(v, installed.PathVariable+"=")
-	})
+	cmd := s.command("-test.run=TestObserve", "-test.timeout=5m", "-dst.shrink=0", "-dst.events="+events, fmt.Sprint("-dst.seed=", seed))
 	output, status := cmd.CombinedOutput() //dst:ignore escape the simulation is a process of its own
 
 	o := &discover.Observation{Plan: plan}

@@ -78,7 +78,11 @@ func (t *Test) observerTest(dir string, tool *target) ([]byte, error) {
 			fmt.Fprintf(&commands, "%q: func(args ...string) func() error { return %s },\n", p.ImportPath, t.mainExpr(p, dir, "args..."))
 		}
 	}
-	return t.goFile("dstobserver", fmt.Sprintf("func TestObserve(t *testing.T) { observer.Run(t, %q, observer.Commands{\n%s}) }", t.target.ImportPath, &commands))
+	const tests = `func commands() observer.Commands { return observer.Commands{
+%s} }
+func TestObserve(t *testing.T) { observer.Run(t, %[2]q, commands()) }
+func TestTrials(t *testing.T) { observer.Trials(t, %[2]q, commands()) }`
+	return t.goFile("dstobserver", fmt.Sprintf(tests, &commands, t.target.ImportPath))
 }
 
 // mainExpr returns the main function that runs p with a list of arguments, for a test in dir.

@@ -70,7 +70,11 @@ func (s *Search) follow(o *Observation) *Observation {
 		named := dial.named(o.Plan)
 		var next *Observation
 		if server := s.identify(o, dial, named); server != "" && named {
-			next = s.observe(withAlias(withServer(o.Plan, serverAt(server, dial.Host, dial.Port)), o, dial.Host))
+			d, spare := serverAt(server, dial.Host, dial.Port), spareServer(o, server)
+			if spare.GivenSchema { // the service expects it under another name
+				d.Schema, d.Migrations, d.Setup, d.GivenSchema = spare.Schema, spare.Migrations, spare.Setup, true
+			}
+			next = s.observe(withAlias(withServer(o.Plan, d), o, dial.Host))
 		} else if server != "" {
 			next = s.redirect(o, dial, server)
 		}

@@ -194,7 +194,7 @@ func (o *Observation) Read(run *event.Run, command string) {
 		if m.Unpack(query) == nil && len(m.Questions) > 0 && m.Questions[0].Type != dnsmessage.TypePTR {
 			// The resolver also tries each name with the search domain.
 			name := strings.TrimSuffix(strings.TrimSuffix(m.Questions[0].Name.String(), "."), "."+simnet.Domain)
-			if !slices.Contains(o.Plan.Aliases, name) {
+			if !slices.Contains(o.Plan.Aliases, name) && !slices.Contains(o.Plan.OutsideNames(), name) {
 				o.Lookups = appendNew(o.Lookups, name)
 			}
 		}
@@ -223,7 +223,7 @@ func (o *Observation) noteMessage(e *event.Event) {
 // notePacket records the destination of a packet that opens a conversation with another service.
 func (o *Observation) notePacket(e *event.Event) {
 	to, err := netip.ParseAddrPort(e.Dst)
-	if err != nil || e.To == observer.Client || e.To == simnet.NameServer || e.Proto != "udp" && e.Flags != "SYN" {
+	if err != nil || e.To == observer.Client || e.To == simnet.NameServer || e.To == service.OutsideHost || e.Proto != "udp" && e.Flags != "SYN" {
 		return
 	}
 	if slices.ContainsFunc(o.Plan.Servers, func(d service.Server) bool { return d.Host == e.To && d.Port == to.Port() }) {

@@ -35,7 +35,7 @@ var (
 // createSchema tries the project's ways to create tables, for a service that may lack them.
 func (s *Search) createSchema(o *Observation) *Observation {
 	for _, d := range o.Plan.Servers {
-		if d.Program == "" || !d.Kind.SQL() || !o.Reached(d) || o.Serves() && o.hasTables(d.Host) && !o.noTable[d.Host] {
+		if d.Program == "" || !d.Kind.SQL() || d.GivenSchema || !o.Reached(d) || o.Serves() && o.hasTables(d.Host) && !o.noTable[d.Host] {
 			continue
 		}
 		rank := func(o *Observation) []int {

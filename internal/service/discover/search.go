@@ -11,6 +11,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/gocmd/programs"
+	"github.com/dstkit/dst/internal/requests/wire"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/observer"
 )
@@ -31,7 +32,8 @@ type Simulation interface {
 type Search struct {
 	Simulation Simulation
 	Survey     *Survey
-	Roots      []string // real directories from which missing files are copied; the first one wins
+	Roots      []string       // real directories from which missing files are copied; the first one wins
+	Requests   []wire.Request // of the user, or nil
 
 	// Requests that have ended the service are left out of later runs with the same description.
 	ended    []*Observation
@@ -49,7 +51,7 @@ type Search struct {
 // Run starts with the user's description, and observes the service until nothing new turns up. The
 // plan of the result has the complete description.
 func (s *Search) Run(d service.Description) (*Observation, error) {
-	plan := observer.Plan{Description: d}
+	plan := observer.Plan{Description: d, Requests: s.Requests}
 	s.ownArgs = len(d.Args) > 0
 	plan.Paths, plan.Posts = s.Survey.paths()
 	for _, server := range customary.Servers {

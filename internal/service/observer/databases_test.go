@@ -3,13 +3,15 @@
 package observer
 
 import (
+	"bytes"
 	"crypto/tls"
+	"maps"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/dbwire"
+	"github.com/dstkit/dst/internal/requests/wire"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/launch"
 	"github.com/dstkit/dst/simnet"
@@ -124,19 +126,30 @@ func (o *observer) get(index int, path string, times []int) (status int) {
 	return status
 }
 
-// post sends an empty JSON object to the paths of Plan.Posts. Since that may change the responses to
-// other requests, it comes last, and the generated test does not repeat it.
+// post sends Plan.Requests, or else an empty JSON object to the paths of Plan.Posts. Since that may
+// change the responses to other requests, it comes last, and the generated test does not repeat it.
 func (o *observer) post(index int) {
-	p := o.report.Ports[index]
+	p, list := o.report.Ports[index], o.plan.Requests
 	if p.Request.Method != Get {
 		return
 	}
+	for i := 0; o.plan.Requests == nil && i < len(o.plan.Posts); i++ {
+		list = append(list, wire.Request{Method: http.MethodPost, URL: "http://" + p.Target() + o.plan.Posts[i],
+			Header: http.Header{"Content-Type": {"application/json"}}, Body: []byte("{}")})
+	}
 	client := http.Client{Timeout: 5 * time.Second, Transport: &http.Transport{TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}}
-	for _, path := range o.plan.Posts {
-		o.attempt(Attempt{index, "POST " + path}, 50*time.Millisecond, func() {
+	for _, r := range list {
+		o.attempt(Attempt{index, r.Method + " " + r.URL}, 50*time.Millisecond, func() {
 			defer client.CloseIdleConnections()
-			if resp, err := client.Post(p.Request.Scheme+"://"+p.Target()+path, "application/json", strings.NewReader("{}")); err == nil {
+			req, err := http.NewRequest(r.Method, r.URL, bytes.NewReader(r.Body))
+			if err != nil {
+				return
+			}
+			maps.Copy(req.Header, r.Header)
+			req.URL.Scheme, req.URL.Host = p.Request.Scheme, p.Target()
+			if resp, err := client.Do(req); err == nil {
 				_ = resp.Body.Close()
+				o.report.ServerErrors = o.report.ServerErrors || o.plan.Requests != nil && resp.StatusCode >= 500
 			}
 		})
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/dbwire"
+	"github.com/dstkit/dst/internal/requests/rig"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/launch"
 	"github.com/dstkit/dst/simnet"
@@ -44,7 +45,7 @@ func Run(t *testing.T, pkg string, commands Commands) {
 		}
 	})
 	dst.Run(t, func(w *dst.World) {
-		o := &observer{w: w, plan: plan, programs: func(p service.Program) func() error { return commands[p.Package](p.Args...) }}
+		o := &observer{w: w, plan: plan, programs: commands.main}
 		o.startServers() // this abandons the run if it has to fill the cache
 		first = cmp.Or(first, &o.report)
 		o.prepare()
@@ -65,6 +66,15 @@ func Run(t *testing.T, pkg string, commands Commands) {
 	}, dst.AllowPanics())
 }
 
+// Trials runs the trials of dst hunt -requests on the service in a package.
+func Trials(t *testing.T, pkg string, commands Commands) {
+	if err := rig.Serve(pkg, commands.main); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (c Commands) main(p service.Program) func() error { return c[p.Package](p.Args...) }
+
 type observer struct {
 	w              *dst.World
 	server, client *dst.Host
@@ -82,6 +92,9 @@ func (o *observer) prepare() {
 		o.server.Forward(file, SocketHost+":"+file) // a later Forward takes precedence
 	}
 	launch.Prepare(o.w, o.server, o.plan.Description)
+	if o.plan.Responses != nil {
+		launch.Outside(o.w, o.server, o.plan.Description, func(launch.Message) {})
+	}
 	o.watchServers()
 	o.client = o.w.Host(Client)
 	for _, name := range o.plan.Hosts {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/requests/wire"
 	"github.com/dstkit/dst/internal/service"
 )
 
@@ -33,11 +34,12 @@ var UsualPaths = []string{"/", "/healthz", "/health", "/ping", "/metrics"}
 type Plan struct {
 	service.Description // a server without a Program gets a stand-in, which records how the service logs in
 
-	Hosts   []string  // empty hosts, which reveal the ports that the service dials under these names
-	Skip    []Attempt // these ended the service in earlier runs
-	Paths   []string  // to request from HTTP ports, in search of one that uses a database
-	Posts   []string  // paths that get an empty POST afterward, which may reveal a database too
-	Sockets []string  // socket files at which a stand-in waits, unless they lead to a database
+	Hosts    []string       // empty hosts, which reveal the ports that the service dials under these names
+	Skip     []Attempt      // these ended the service in earlier runs
+	Paths    []string       // to request from HTTP ports, in search of one that uses a database
+	Posts    []string       // paths that get an empty POST afterward, which may reveal a database too
+	Requests []wire.Request // of the user, which are sent in place of Posts
+	Sockets  []string       // socket files at which a stand-in waits, unless they lead to a database
 }
 
 // Other is the kind of a Contact whose client spoke HTTP or TLS.
