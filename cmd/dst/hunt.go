@@ -40,6 +40,10 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	                and requests that are applied twice
 	-fault=12:lost  run only this fault of a finding, and print the test's output and whole stacks
 	-record=FILE    run each test once, and write its HTTP requests to a new file for -requests
+	-requests=FILE  hunt in a web service instead: send it the requests of a .http file, each with a
+	                fault at every SQL statement and concurrently with the others, and compare its rows
+	                and responses with those of clean runs
+	-trial=3:lost:2 run only this trial of a finding, and print whole statements and stacks
 	-seed=42        run only this seed, and print the test's output and the full diagnosis
 	-focus=NAME     with -seed: report only the failure of this test or subtest
 	-shuffle        with -seed: run a package's tests in one process, in that seed's order
@@ -63,13 +67,20 @@ If tests lack a server or its tables, hunt provides them, and prints the flags t
 A server's options are port, host, user, password, database, schema (a file), migrations (a directory)
 and setup (a main package). Any other is a setting of the server itself.
 
+With -requests, the package is the service's main package, and its arguments follow --. The service
+starts as under dst init; -env, -env-file, -copy, -with and -tags override that. -run and -skip select
+the requests that get trials, and -part divides them:
+
+	dst hunt -requests api.http ./cmd/server -- serve
+
 These flags work as in go test, also in GOFLAGS: -run, -skip, -short, -count, -cpu, -parallel,
 -failfast, -timeout (in virtual time), -C, -race, -tags and the other build flags. Flags that the
 tests define go after the packages or after -args.
 
 The exit status is 0 if the tests ran and nothing new was found, 1 if a test is flaky, depends on
-the order, has a data race or shows a mishandled error, 2 for a usage error, and 3 if the hunt is
-incomplete: for example, a package does not build, no test ran, or a test fails under every seed.`
+the order, has a data race or shows a mishandled error, or if a request has a wrong result; 2 for a
+usage error; and 3 if the hunt is incomplete: for example, a package does not build, no test ran, or a
+test fails under every seed.`
 
 // huntOptions are the settings of a hunt, and what to do with its result.
 type huntOptions struct {
@@ -107,6 +118,8 @@ func (o *huntOptions) flags(except ...string) *flag.FlagSet {
 	flags.BoolVar(&o.Faults, "faults", false, "")
 	flags.Var(&o.Fault, "fault", "")
 	flags.StringVar(&o.Record, "record", "", "")
+	flags.StringVar(&o.Requests, "requests", "", "")
+	flags.Var(&o.Trial, "trial", "")
 	flags.BoolVar(&o.json, "json", false, "")
 	flags.StringVar(&o.sarif, "sarif", "", "")
 	flags.StringVar(&o.junit, "junit", "", "")
@@ -117,6 +130,7 @@ func (o *huntOptions) flags(except ...string) *flag.FlagSet {
 
 // parse sets the options from the arguments and the environment.
 func (o *huntOptions) parse(args []string) error {
+	args, serviceArgs := cutServiceArgs(args)
 	flags, args := o.flags(), dialect.JoinStalls(args)
 	line, err := gocmd.Syntax{Verb: "test", Own: flags, Mixed: true}.Parse(args)
 	if leading := line.Leading(); len(line.Packages()) > 0 { // after them, -part and -from are the tests' flags
@@ -137,6 +151,9 @@ func (o *huntOptions) parse(args []string) error {
 	}
 	if len(o.Patterns) == 0 {
 		o.Patterns = []string{"."}
+	}
+	if line.Own().Has("requests", "trial") {
+		return o.parseRequests(line.Own(), serviceArgs)
 	}
 	oneFault, reports := line.Own().Has("fault"), o.json || o.sarif != "" || o.junit != "" || o.Accept
 	o.Faults = o.Faults || oneFault
@@ -171,6 +188,13 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second signal ends the process
+	if o.Requests != "" {
+		restore, err := o.buildService(stderr)
+		if err != nil {
+			return huntExit(hunt.Incomplete, err, stderr)
+		}
+		defer restore()
+	}
 	if o.replay {
 		status, err := hunt.Replay(ctx, o.Settings, stdout)
 		return huntExit(status, err, stderr)

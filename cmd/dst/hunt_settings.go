@@ -137,7 +137,9 @@ func (o *huntOptions) chooseSeeds(c dialect.Choice) error {
 		return err
 	}
 	share := "a share of the fault points"
-	if all := o.Seeds; !o.Faults {
+	if o.Requests != "" {
+		share = "a share of the requests"
+	} else if all := o.Seeds; !o.Faults {
 		o.Seeds = o.Shard.Pick(all)
 		share = fmt.Sprintf("of the seeds %s, it has %s", all, cmp.Or(o.Seeds.String(), "none"))
 	}

@@ -25,11 +25,11 @@ type baseline struct {
 }
 
 const (
-	baselineVersion = 3 // only files with entries of the kind "fault" have it
+	baselineVersion = 4 // a file has the oldest version that knows the kinds of its entries
 	versionPrefix   = "# dst hunt baseline, version "
 )
 
-var baselineLine = regexp.MustCompile(`^($|#|\S+: \S|(flaky|race|order|left|undecided|simulated|fault) \S+ \S+ \S)`)
+var baselineLine = regexp.MustCompile(`^($|#|\S+: \S|(flaky|race|order|left|undecided|simulated|fault|request) \S+ \S+ \S)`)
 
 // entry returns the line of version 2 for an occurrence of a finding.
 func entry(kind string, o *ci.Occurrence, f *ci.Finding) string {
@@ -142,9 +142,10 @@ func (b *baseline) accept(r *Result) error {
 	if !shard {
 		lines = slices.DeleteFunc(lines, func(line string) bool { return upgraded[canonical(line)] })
 	}
-	version := baselineVersion - 1
-	if slices.ContainsFunc(lines, func(line string) bool { return strings.HasPrefix(canonical(line), faultRule+" ") }) {
-		version = baselineVersion
+	version := 2
+	for _, line := range lines {
+		kind, _, _ := strings.Cut(canonical(line), " ")
+		version = max(version, map[string]int{faultRule: 3, requestRule: 4}[kind])
 	}
 	data := fmt.Appendf(nil, "%s%d\n%s\n", versionPrefix, version, strings.Join(lines, "\n"))
 	if err := replaceFile(b.path, data); err != nil {

@@ -52,6 +52,9 @@ func (s *Settings) key() string { return strings.Join(s.surroundings(), "\x00") 
 
 // whole returns the command of a whole hunt.
 func (s *Settings) whole() string {
+	if s.Requests != "" {
+		return s.requestCommand()
+	}
 	args := slices.Concat(s.OwnFlags, s.surroundings())
 	if pattern := s.Flags.Value("run"); pattern != "" {
 		args = append(args, "-run", pattern)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/report/ci"
 )
@@ -66,7 +67,7 @@ func (r *Result) outdated() map[*ci.Occurrence][]string {
 	}
 	entries := map[*ci.Occurrence][]string{}
 	for _, k := range r.kinds() {
-		if k.ID == raceRule || k.ID == timingRule || k.ID == clockRule || k.ID == faultRule { // these have no former entries
+		if k.ID == raceRule || k.ID == timingRule || k.ID == clockRule || k.ID == faultRule || strings.HasPrefix(k.ID, requestRule) { // these have no former entries
 			continue
 		}
 		for _, now := range k.Findings {

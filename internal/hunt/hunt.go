@@ -14,9 +14,11 @@ import (
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/requests"
 	"github.com/dstkit/dst/internal/service"
 )
 
@@ -47,6 +49,10 @@ type Settings struct {
 	OwnFlags []string      // of that call, other than those of go test and those that a guess may add
 	Notices  []string      // about these settings, which the caller has printed
 	Progress io.Writer     // each line replaces the one before
+
+	Requests string           // the file of requests for the service in Patterns, whose arguments are Args; or ""
+	Trial    requests.Trial   // Replay runs this one, unless it is zero
+	GoTest   firsttest.GoTest // builds that service
 
 	fileEnv []string       // the variables of EnvFiles
 	copies  []service.Copy // Copies, with absolute paths
@@ -89,8 +95,9 @@ type record struct {
 	packages    []*pkg
 	tests       []*Test
 	groups      []*group
-	faults      *faultRecord  // or nil
-	omissions   []ci.Omission // of the builds and of the hunt itself
+	faults      *faultRecord   // or nil
+	requests    *requestRecord // or nil
+	omissions   []ci.Omission  // of the builds and of the hunt itself
 	tagged      []taggedFiles
 	interrupted bool
 	took        time.Duration // without builds and diagnoses
@@ -102,13 +109,16 @@ func Run(ctx context.Context, s Settings) *Result {
 	rec, b := record{settings: s}, new(builder)
 	defer b.close()
 	known, err := readBaseline(s.Baseline, s.Accept)
-	if err == nil && !s.idle() {
+	tests := s.Requests == "" && !s.idle()
+	if err == nil && s.Requests != "" {
+		err = rec.huntRequests(ctx)
+	} else if err == nil && tests {
 		fmt.Fprintln(s.Progress, "loading packages")
 		if rec.packages, err = b.open(ctx, s); err == nil || errors.Is(err, errNoPackages) {
 			rec.tagged = b.findTagged()
 		}
 	}
-	if err == nil && !s.idle() {
+	if err == nil && tests {
 		err = rec.collect(ctx, b)
 	}
 	if err == nil && s.Accept { // another shard may have added to the file since
@@ -119,7 +129,9 @@ func Run(ctx context.Context, s Settings) *Result {
 	}
 	rec.fail(err)
 	r := judge(rec, known)
-	r.advise()
+	if tests {
+		r.advise()
+	}
 	if err := r.writePages(); err != nil {
 		r.Page = ""
 		r.notice("cannot write the hunt's pages: %v", err)

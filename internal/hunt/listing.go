@@ -92,6 +92,8 @@ func (r *Result) listings() (all []*listing) {
 	}
 	fixed := func(p float64) func(*ci.Finding) float64 { return func(*ci.Finding) float64 { return p } }
 	add(heading{name: "mishandled errors"}, failing, r.Faults, fixed(1), func(*ci.Finding) string { return "" })
+	add(heading{name: "wrong results of requests"}, failing, r.Requests, fixed(1), func(*ci.Finding) string { return "" })
+	add(heading{"doubtful results of requests", " (warnings)"}, warning, r.RequestWarnings, fixed(1), func(*ci.Finding) string { return "" })
 	for _, f := range r.Flaky {
 		add(heading{name: f.Kind.Title()}, failing, []*ci.Finding{f}, likelihood, culprit)
 	}

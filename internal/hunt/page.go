@@ -21,7 +21,7 @@ import (
 // summary says it all. Pages that test binaries have written must still exist.
 func (r *Result) writePages() error {
 	listings := r.listings()
-	if len(r.tests) == 0 && len(r.Incomplete) < 2 || len(listings)+len(r.Incomplete)+len(r.warnings) == 0 {
+	if len(r.tests) == 0 && r.requests == nil && len(r.Incomplete) < 2 || len(listings)+len(r.Incomplete)+len(r.warnings) == 0 {
 		return nil
 	}
 	dir, err := cache.NewReportDir("hunt")
@@ -33,6 +33,7 @@ func (r *Result) writePages() error {
 			path := filepath.Join(dir, fmt.Sprintf("%d-%d.html", i+1, n+1))
 			switch {
 			case o.Fault != "": // its page is in its place already
+			case o.Trial != nil: // the index shows all of it
 			case o.Page != "" && gocmd.Exists(o.Page): // a crash may have lost its events
 				err = errors.Join(err, writeFile(path, func(w io.Writer) error { return copyFile(w, o.Page) }))
 				o.Page = path
@@ -89,6 +90,12 @@ func (r *Result) index(listings []*listing) page.Index {
 	for _, t := range r.Tests {
 		verdicts = append(verdicts, fmt.Sprintf("%s (%s): %s; passed under %d of %s", t.Test, t.Package, t.Verdict, t.Passed, text.Count(t.Ran, "seed")))
 	}
+	if r.requests != nil {
+		for _, q := range r.requests.Requests {
+			verdicts = append(verdicts, fmt.Sprintf("%s (line %d): faults at %s, races of %s, %s", q.Title(), q.Line,
+				text.Count(q.Statements, "statement"), text.Count(q.Pairs, "pair"), text.Count(q.Trials, "trial")))
+		}
+	}
 	remarks("incomplete", omissions, false)
 	remarks("notices", r.warnings, false)
 	remarks("all tests", verdicts, true)
@@ -97,6 +104,9 @@ func (r *Result) index(listings []*listing) page.Index {
 
 func (r *Result) indexTest(o *ci.Occurrence, l *listing) page.Test {
 	t := page.Test{Title: fmt.Sprintf("%s (%s)%s", o.Name(), o.Package, knownNote(o.Known)), Rerun: o.Rerun}
+	if t.Trial = o.Trial; t.Trial != nil {
+		return t
+	}
 	t.Lines = o.Lines(maxFrames)
 	t.Lines[0] = strings.TrimPrefix(t.Lines[0], o.Name()+": ")
 	if message := o.Failures[0].Message; message != l.findings[0].Cause {

@@ -35,6 +35,8 @@ func (r *Result) Print(out io.Writer) error {
 	w, bounds := new(strings.Builder), oneScreen
 	if r.settings.Verbose() || r.Page == "" {
 		bounds = everything
+	} else if r.settings.Requests != "" { // a finding takes half a screen, and each failed request needs an edit
+		bounds.findingLines, bounds.briefs, bounds.omissions, bounds.messageLines = 45, 20, 10, 30
 	}
 	bounds.printListings(w, r.listings())
 	r.printOmissions(w, bounds)
@@ -97,7 +99,7 @@ func (b layout) describe(l *listing) string {
 	var others []string
 	shown := l.findings[0]
 	for i, o := range l.tests() {
-		if i >= b.tests || i > 0 && o.Fault != "" { // with a fault, the others have the same stacks
+		if i >= b.tests || i > 0 && (o.Fault != "" || o.Trial != nil) { // with a fault, the others have the same stacks
 			others = extend(others, []string{o.Name()})
 			continue
 		}
@@ -166,6 +168,11 @@ func (b layout) cut(message string) string {
 
 func (r *Result) summary() string {
 	t := r.Totals
+	if t.Requests != nil {
+		return t.Requests.summary(r)
+	} else if r.settings.Requests != "" {
+		return "no request was tried (incomplete)"
+	}
 	var parts []string
 	clean := "clean"
 	if t.Faults != nil {

@@ -22,6 +22,9 @@ var ReplaySettings = []string{"events", "pcap", "shrink"}
 // Replay runs the selected tests under the first seed, and prints their output and the report of each
 // failure. The error lists the work that was not done.
 func Replay(ctx context.Context, s Settings, w io.Writer) (Status, error) {
+	if s.Requests != "" {
+		return replayTrial(ctx, s, w)
+	}
 	b := new(builder)
 	defer b.close()
 	packages, err := b.open(ctx, s)

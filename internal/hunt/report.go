@@ -29,9 +29,11 @@ type Report struct {
 	Unended   []string      `json:"unended"`   // tests that did not run under all seeds, and why
 	Totals    Totals        `json:"totals"`
 
-	TimingSensitive []*ci.Finding       `json:"timingSensitive"`  // fail only under stalls beyond the default bound
-	ClockSensitive  []*ci.Finding       `json:"clockSensitive"`   // fail only at a very rare moment, such as midnight, or before some date
-	Faults          []*ci.Finding       `json:"faults,omitempty"` // bugs in the handling of errors, with Settings.Faults
+	TimingSensitive []*ci.Finding       `json:"timingSensitive"`           // fail only under stalls beyond the default bound
+	ClockSensitive  []*ci.Finding       `json:"clockSensitive"`            // fail only at a very rare moment, such as midnight, or before some date
+	Faults          []*ci.Finding       `json:"faults,omitempty"`          // bugs in the handling of errors, with Settings.Faults
+	Requests        []*ci.Finding       `json:"requests,omitempty"`        // bugs of a service, with Settings.Requests
+	RequestWarnings []*ci.Finding       `json:"requestWarnings,omitempty"` // of kinds that are often harmless
 	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
 	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
 	Page            string              `json:"page,omitempty"`    // the path of the hunt's HTML page
@@ -76,7 +78,8 @@ type Totals struct {
 	TimingSensitive int `json:"timingSensitive,omitempty"` // among the clean ones
 	ClockSensitive  int `json:"clockSensitive,omitempty"`  // likewise
 
-	Faults *FaultTotals `json:"faults,omitempty"`
+	Faults   *FaultTotals   `json:"faults,omitempty"`
+	Requests *RequestTotals `json:"requests,omitempty"`
 
 	// These describe the tests that ran out of time.
 	Shortened     int     `json:"shortened,omitempty"`
@@ -118,15 +121,17 @@ func (s Status) ExitCode() int {
 }
 
 const (
-	manual       = "https://" + gocmd.Module + "/blob/main/docs/hunting.md"
-	faultsManual = "https://" + gocmd.Module + "/blob/main/docs/error-handling.md"
+	manual         = "https://" + gocmd.Module + "/blob/main/docs/hunting.md"
+	faultsManual   = "https://" + gocmd.Module + "/blob/main/docs/error-handling.md"
+	requestsManual = "https://" + gocmd.Module + "/blob/main/docs/requests.md"
 )
 
 const (
-	raceRule   = "race"
-	timingRule = "timing"
-	clockRule  = "clock"
-	faultRule  = "fault"
+	raceRule    = "race"
+	timingRule  = "timing"
+	clockRule   = "clock"
+	faultRule   = "fault"
+	requestRule = "request" // its warnings have a rule of their own, but the same kind of entry
 )
 
 // kinds returns the lists of findings. Baselines name a kind by its rule's ID.
@@ -144,6 +149,11 @@ func (r *Report) kinds() []ci.Kind {
 		{Findings: r.Faults, Rule: sarif.Rule{ID: faultRule, Level: sarif.Error, URL: faultsManual, Title: "An error is mishandled",
 			Help: "When one request or file operation fails, non-test code hangs, panics, leaks a resource or applies a request twice. " +
 				"The command in the message reproduces that."}},
+		{Findings: r.Requests, Rule: sarif.Rule{ID: requestRule, Level: sarif.Error, URL: requestsManual, Title: "A request has a wrong result",
+			Help: "With one database fault, or concurrently with another request, a request has effects that its clean runs do not have. " +
+				"The command in the message reproduces that."}},
+		{Findings: r.RequestWarnings, Rule: sarif.Rule{ID: requestRule + "-warning", Level: sarif.Warning, URL: requestsManual, Title: "A request has a doubtful result",
+			Help: "With one database fault, or concurrently with another request, a request differs from its clean runs in a way that is often harmless."}},
 		{Findings: r.Left, Prefix: "goroutine leak: ", Rule: sarif.Rule{ID: "left", Level: sarif.Warning, URL: manual, Title: "Goroutines leak under some schedules",
 			Help: "Under some seeds, a goroutine was still blocked on this line ten seconds after the test. " +
 				"Check that it can exit when its peer has gone."}},
@@ -159,5 +169,5 @@ func (r *Report) kinds() []ci.Kind {
 }
 
 func (r *Report) findings() []*ci.Finding {
-	return slices.Concat(r.Flaky, r.Races, r.Ordered, r.Left, r.Undecided, r.Simulated, r.Faults)
+	return slices.Concat(r.Flaky, r.Races, r.Ordered, r.Left, r.Undecided, r.Simulated, r.Faults, r.Requests, r.RequestWarnings)
 }

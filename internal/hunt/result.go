@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -39,6 +40,9 @@ func judge(rec record, known *baseline) *Result {
 	}
 	if rec.faults != nil {
 		r.judgeFaults()
+	}
+	if rec.requests != nil {
+		r.judgeRequests()
 	}
 	if rec.interrupted {
 		r.omit(ci.Omission{Reason: ci.Interrupted, Message: "the hunt was interrupted"})
@@ -85,7 +89,7 @@ func (r *Result) judgeTests() {
 		r.Totals.Shortened, r.Totals.FewestSeeds, r.Totals.SecondsForAll = len(s.tests), s.fewest, r.timeForAll().Seconds()
 	}
 	for _, k := range r.kinds() {
-		if k.ID == faultRule { // those have their order and their entries
+		if k.ID == faultRule || strings.HasPrefix(k.ID, requestRule) { // those have their order and their entries
 			continue
 		}
 		if rank(k.Findings); k.ID == timingRule { // baselines do not list these

@@ -18,6 +18,14 @@ func (r *Result) omit(o ci.Omission) {
 // CI returns the result for the JUnit and SARIF renderers.
 func (r *Result) CI() *ci.Run {
 	run := &ci.Run{Tool: "dst hunt", Kinds: r.kinds(), Incomplete: r.Incomplete}
+	if h := r.requests; h != nil {
+		for _, q := range h.Requests {
+			test := ci.Test{Package: h.pkg.ImportPath, Name: q.Title(), Skipped: !q.Judged}
+			if !slices.ContainsFunc(run.Tests, func(t ci.Test) bool { return t.Name == test.Name }) {
+				run.Tests = append(run.Tests, test)
+			}
+		}
+	}
 	for _, t := range r.tests {
 		if t.covered == nil {
 			run.Tests = append(run.Tests, ci.Test{Package: t.pkg.ImportPath, Name: t.name, Skipped: !t.checked()})
@@ -48,7 +56,7 @@ func (r *Result) conclude() {
 		}
 	}
 	// The few seeds of a shard may all have a known failure.
-	excused := r.settings.idle() || r.settings.Shard.Divided() && len(r.Simulated) > 0
+	excused := r.requests != nil || r.settings.idle() || r.settings.Shard.Divided() && len(r.Simulated) > 0
 	if len(r.Incomplete) == 0 && !excused && !slices.ContainsFunc(r.tests, (*Test).checked) {
 		r.omit(ci.Omission{Reason: ci.NoTests, Message: r.whyNoTests()})
 	}

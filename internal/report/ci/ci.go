@@ -70,6 +70,8 @@ type Occurrence struct {
 	Entry    string `json:"entry"`           // its line in a baseline
 	Known    bool   `json:"known"`           // the baseline has it
 
+	Trial *report.Trial `json:"trial,omitempty"` // of dst hunt -requests
+
 	// Needs lists the tests after which this one passes, if it fails alone under every seed.
 	Needs []string `json:"needs,omitempty"`
 
@@ -104,7 +106,11 @@ func (o *Occurrence) FullSummary(frames int) string {
 
 // Lines returns the lines of a summary that come before its command. The first starts with the name.
 func (o *Occurrence) Lines(frames int) []string {
-	if o.Fault != "" {
+	if o.Trial != nil {
+		lines := o.Trial.Lines(false)
+		lines[0] = o.Name() + ": " + lines[0]
+		return lines
+	} else if o.Fault != "" {
 		return append(o.evidence(frames), o.Notes...)
 	}
 	which := "first seed"

@@ -6,6 +6,8 @@ import (
 	"io"
 	"net/url"
 	"strings"
+
+	"github.com/dstkit/dst/internal/report"
 )
 
 //go:embed index.html
@@ -35,6 +37,7 @@ type Item struct {
 type Test struct {
 	Title string
 	Lines []string
+	Trial *report.Trial // or nil
 	Rerun string
 	Page  string // a path relative to the index, or ""
 }
@@ -81,6 +84,9 @@ func writeItem(b *strings.Builder, item Item) {
 		fmt.Fprintf(b, "<div class=test><p><b>%s</b></p>\n", title)
 		for _, line := range t.Lines {
 			fmt.Fprintf(b, "<p class=line>%s</p>\n", escape(line))
+		}
+		if t.Trial != nil {
+			writeTrial(b, t.Trial)
 		}
 		fmt.Fprintf(b, "<pre class=command>%s</pre></div>\n", escape(t.Rerun))
 	}

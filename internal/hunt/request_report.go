@@ -1,0 +1,211 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/report/sarif"
+	"github.com/dstkit/dst/internal/requests"
+	"github.com/dstkit/dst/internal/requests/httpfile"
+)
+
+// RequestTotals count the work of a hunt of requests.
+type RequestTotals struct {
+	Requests    int `json:"requests"`
+	Succeeded   int `json:"succeeded"` // in the clean run
+	Writing     int `json:"writing"`   // those of them that have changed rows
+	Judged      int `json:"judged"`    // those that have had all of their trials
+	Statements  int `json:"statements"`
+	Pairs       int `json:"pairs"`
+	Trials      int `json:"trials"`
+	Worlds      int `json:"worlds"`
+	Missed      int `json:"missed"`      // trials that did not reach their statement
+	Unconfirmed int `json:"unconfirmed"` // causes that did not recur in a new world
+}
+
+// A requestRecord is what a hunt of requests has observed.
+type requestRecord struct {
+	*requests.Hunt
+	pkg     *pkg
+	guesses []string
+}
+
+// huntRequests runs the hunt of [Settings.Requests].
+func (r *record) huntRequests(ctx context.Context) error {
+	s := r.settings
+	file, err := httpfile.Read(s.Requests)
+	if err != nil {
+		return err
+	}
+	service, err := OpenService(ctx, s, file)
+	if r.interrupted = ctx.Err() != nil; err != nil {
+		return err
+	}
+	defer service.Close()
+	p := &pkg{ImportPath: service.Path, Module: &struct{ Dir string }{service.ModuleDir}, root: sarif.Repository(service.ModuleDir)}
+	options := requests.Options{Selects: s.selectsRequest, Time: s.Time, Progress: s.Progress}
+	if s.Trial.State > 0 {
+		options.Only = &s.Trial
+	}
+	began := time.Now() //dst:ignore wallclock a command, outside of worlds
+	h, err := requests.Run(ctx, service, file, options)
+	r.requests, r.interrupted, r.took = &requestRecord{h, p, service.Guesses}, ctx.Err() != nil, time.Since(began) //dst:ignore wallclock likewise
+	return err
+}
+
+// selectsRequest applies -run, -skip and -part. The patterns are matched as a whole, since a slash
+// separates no subtests here.
+func (s Settings) selectsRequest(r *requests.Request) bool {
+	matches := func(flag string) bool {
+		re, err := regexp.Compile(s.Flags.Value(flag))
+		return err == nil && (re.MatchString(r.Title()) || r.Name != "" && re.MatchString(r.Name))
+	}
+	return matches("run") && (s.Flags.Value("skip") == "" || !matches("skip")) && (!s.Shard.Divided() || uint64(r.Index)%s.Shard.Of == s.Shard.N-1) //nolint:gosec // an index
+}
+
+// judgeRequests adds the findings, the totals and the omissions of a hunt of requests.
+func (r *Result) judgeRequests() {
+	h, t := r.requests, &RequestTotals{Requests: len(r.requests.Requests), Unconfirmed: r.requests.Unconfirmed}
+	r.Totals.Requests, r.Totals.Packages, r.Seeds = t, 1, "1"
+	for _, f := range h.Findings {
+		if f[0].Kind.Describe().Warning {
+			r.RequestWarnings = append(r.RequestWarnings, r.requestFinding(f))
+		} else {
+			r.Requests = append(r.Requests, r.requestFinding(f))
+		}
+	}
+	var idle, alike, unanswered []string
+	for _, q := range h.Requests {
+		if q.Problem != "" {
+			r.omit(ci.Omission{Reason: ci.Unfinished, Package: h.pkg.ImportPath, Test: q.Title(), Message: q.Problem})
+		}
+		t.Statements, t.Pairs, t.Missed = t.Statements+q.Statements, t.Pairs+q.Pairs, t.Missed+q.Missed
+		t.Trials, t.Worlds = t.Trials+q.Trials, t.Worlds+q.Worlds
+		if !q.OK() {
+			continue
+		}
+		if t.Succeeded++; q.ChangesRows() {
+			t.Writing++
+		} else if !slices.Contains([]string{"GET", "HEAD", "OPTIONS"}, q.Method) {
+			idle = extend(idle, []string{q.Title()})
+		}
+		if q.Judged {
+			t.Judged++
+		} else if q.Like != nil {
+			alike = extend(alike, []string{q.Title()})
+		}
+		unanswered = extend(unanswered, q.Unanswered())
+	}
+	if t.Writing == 0 && t.Succeeded > 0 {
+		r.omit(ci.Omission{Reason: ci.NoPoints, Message: "expected a request that changes a row, found none; add requests that create, update or delete, after a login"})
+	} else if idle != nil {
+		r.notice("requests have changed no row: %s", text.List(abridged(idle)))
+	}
+	if t.Judged == 0 && len(r.Incomplete) == 0 && !r.settings.Shard.Divided() && r.settings.Flags.Value("run") != "^$" {
+		r.omit(ci.Omission{Reason: ci.NoTests, Message: "expected a request to try, found none; check -run, which matches a name or a text such as POST /users"})
+	}
+	if alike != nil {
+		r.notice("requests with the same statements as two earlier ones have had no faults: %s", text.List(abridged(alike)))
+	}
+	if unanswered != nil {
+		r.notice("calls without a line # @respond got status 200 and {}: %s", text.List(abridged(unanswered)))
+	}
+	if t.Missed > 0 {
+		r.notice("%s did not reach their statements, which vary from run to run", text.Count(t.Missed, "trial"))
+	}
+	if h.guesses != nil {
+		r.purpose, r.Next = "To pin these guesses:", printable(r.settings.requestCommand(h.guesses...))
+	}
+}
+
+// requestFinding returns a finding with an occurrence for each request that shows it.
+func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
+	p, first := r.requests.pkg, sightings[0]
+	place := event.Innermost(first.Stack())
+	f := &ci.Finding{Cause: printable(strings.TrimPrefix(place.String()+": "+first.Clause(), ": ")), Site: r.requestSite(first)}
+	f.File, f.Line = r.settings.Requests, r.requests.Requests[first.Request-1].Line
+	if f.Artifact = p.root.Artifact(absolute(f.File)); within(place.File, p.Module.Dir) {
+		f.File, f.Line, f.Artifact = p.relative(place.File), place.Line, p.root.Artifact(place.File)
+	}
+	f.ID = p.ImportPath + ": " + f.Site
+	for _, s := range sightings {
+		o := &ci.Occurrence{Failed: 1, Trial: r.requests.Describe(s)}
+		o.Package, o.Test, o.Seed, o.Ran = p.ImportPath, r.requests.Requests[s.Request-1].Title(), 1, 1
+		o.Failures = []event.Failure{{Kind: event.FailedCheck, Name: string(s.Kind), Message: f.Cause, Place: place, Stack: s.Stack()}}
+		o.Rerun = r.settings.requestCommand("-trial", s.Trial.String())
+		// Which statement of a cause shows first depends on the selection of requests, but not within one.
+		o.Entry = canonical(strings.Join([]string{requestRule, p.ImportPath, strings.Join(strings.Fields(o.Test), ":"), r.requestSite(s)}, " "))
+		if !slices.ContainsFunc(f.Tests, func(other *ci.Occurrence) bool { return other.Test == o.Test }) {
+			f.Tests = append(f.Tests, o)
+		}
+	}
+	return f
+}
+
+// requestSite names the cause of a sighting in a way that survives edits.
+func (r *Result) requestSite(s *requests.Sighting) string {
+	file := filepath.ToSlash(r.requests.pkg.relative(event.Innermost(s.Stack()).File))
+	return canonical(fmt.Sprint(s.Kind, " ", file, ": ", s.Culprit.Label))
+}
+
+func absolute(path string) string {
+	abs, _ := filepath.Abs(path) // it has been opened
+	return abs
+}
+
+// summary says what was covered.
+func (t *RequestTotals) summary(r *Result) string {
+	line := fmt.Sprintf("%s: %d succeeded, %d changed rows, %d had all trials\n", text.Count(t.Requests, "request"), t.Succeeded, t.Writing, t.Judged)
+	line += fmt.Sprintf("faults at %s and races of %s, in %s and %.1f s: %s, %s", text.Count(t.Statements, "statement"), text.Count(t.Pairs, "pair"),
+		text.Count(t.Trials, "trial"), r.Totals.Seconds, text.Count(len(r.Requests), "finding"), text.Count(len(r.RequestWarnings), "warning"))
+	if t.Unconfirmed > 0 {
+		line += fmt.Sprintf(", %d not confirmed", t.Unconfirmed)
+	}
+	if len(r.Incomplete) > 0 {
+		line += " (incomplete)"
+	}
+	return line
+}
+
+// replayTrial runs [Settings.Trial], and prints it with whole statements and stacks.
+func replayTrial(ctx context.Context, s Settings, w io.Writer) (Status, error) {
+	rec := record{settings: s}
+	if err := rec.huntRequests(ctx); err != nil {
+		return Incomplete, err
+	}
+	h := rec.requests
+	if h.Replayed == nil {
+		problem := fmt.Sprintf("expected a trial that %s can have, found %v; the numbers change with the list and the code, so hunt again", s.Requests, s.Trial)
+		if s.Trial.State <= len(h.Requests) {
+			problem = cmp.Or(h.Requests[s.Trial.State-1].Problem, problem)
+		}
+		return Incomplete, errors.New(problem)
+	}
+	t := h.Describe(h.Replayed)
+	lines := slices.Clone(t.Output)
+	for _, step := range t.Steps {
+		lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s: %s %s", t.Requests[step.Request].Title, cmp.Or(step.SQL, step.Label), step.Note)))
+		for _, f := range step.Stack {
+			lines = append(lines, "    "+f.Func()+"  "+f.String())
+		}
+	}
+	status, verdict := Clean, "no finding in this trial"
+	if kind := h.Replayed.Kind; kind != "" {
+		if verdict = event.Innermost(h.Replayed.Stack()).String() + ": " + h.Replayed.Clause(); !kind.Describe().Warning {
+			status = Failed
+		}
+	}
+	_, err := fmt.Fprintln(w, printable(strings.Join(slices.Concat(lines, []string{"", verdict}, t.Lines(true)), "\n")))
+	return status, err
+}

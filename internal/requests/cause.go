@@ -1,0 +1,124 @@
+package requests
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/requests/judge"
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// blame sets the culprit. In a race, that is the write with which the held request acts on what it
+// has read too early.
+func (s *Sighting) blame() {
+	steps := s.Outcome.Steps
+	at := slices.IndexFunc(steps, func(step wire.Step) bool { return step.Hit })
+	switch {
+	case s.Kind == judge.OpenTransaction:
+		s.Culprit = *cmp.Or(s.Outcome.Unended, s.lastOutcome().Unended)
+		return
+	case at < 0 && len(steps) > 0:
+		s.Culprit = steps[len(steps)-1]
+		return
+	case at < 0:
+		return
+	}
+	if s.Culprit = steps[at]; s.Action != wire.Hold {
+		return
+	}
+	writes := slices.DeleteFunc(slices.Clone(steps[at:]), func(step wire.Step) bool { return step.Actor != 0 || !step.Writes || step.Site == 0 })
+	if len(writes) > 0 {
+		s.Culprit = writes[max(0, slices.IndexFunc(writes, s.concerns))]
+	}
+}
+
+// concerns reports whether a step uses a table whose rows are wrong.
+func (s *Sighting) concerns(step wire.Step) bool {
+	tables := tablesOf(step)
+	return slices.ContainsFunc(s.All(), func(f judge.Fact) bool { return slices.Contains(tables, bareName(f.Table)) })
+}
+
+func (s *Sighting) lastOutcome() *wire.Outcome { return cmp.Or(s.Retry, s.Outcome) }
+
+// Crash returns the runtime error or the exit of the trial, or nil.
+func (s *Sighting) Crash() *event.Failure { return s.lastOutcome().Crash }
+
+// Stack returns the stack of the crash, or else that of the culprit.
+func (s *Sighting) Stack() []event.Frame {
+	if c := s.Crash(); c != nil && c.Stack != nil {
+		return c.Stack
+	}
+	return s.Culprit.Stack
+}
+
+// cause is equal for the sightings at one line. A helper that runs any statement has a cause for each.
+func (s *Sighting) cause() string {
+	if s.Crash() != nil {
+		return fmt.Sprint(s.Kind, event.Innermost(s.Stack()))
+	}
+	return fmt.Sprint(s.Kind, event.Innermost(s.Stack()), point.Mask(s.Culprit.SQL))
+}
+
+// A Finding is the sightings of one cause. The first has been confirmed in a new world.
+type Finding []*Sighting
+
+// group returns the sightings by cause. Causes of one kind that show in the same requests are one, such
+// as the statements of a function whose error is ignored.
+func group(sightings []*Sighting) (list []Finding) {
+	index := map[string]int{}
+	for _, s := range sightings {
+		if _, ok := index[s.cause()]; !ok {
+			index[s.cause()], list = len(list), append(list, nil)
+		}
+		list[index[s.cause()]] = append(list[index[s.cause()]], s)
+	}
+	var merged []Finding
+	for _, f := range list {
+		i := slices.IndexFunc(merged, func(g Finding) bool {
+			return g[0].Kind == f[0].Kind && f[0].Crash() == nil && slices.Equal(g.requests(), f.requests())
+		})
+		if i < 0 {
+			merged = append(merged, f)
+		} else {
+			merged[i] = append(merged[i], f...)
+		}
+	}
+	return merged
+}
+
+// requests returns the numbers of the requests that have had the actions.
+func (f Finding) requests() (numbers []int) {
+	for _, s := range f {
+		numbers = append(numbers, s.Request)
+	}
+	slices.Sort(numbers)
+	return slices.Compact(numbers)
+}
+
+// candidates returns the sightings to confirm: the plainest first, and then other trials.
+func (f Finding) candidates() []*Sighting {
+	const most = 4
+	plainness := func(s *Sighting) int {
+		return slices.Index([]wire.Action{wire.Clean, wire.Error, wire.Hold, wire.Lost, wire.Kill}, s.Action)
+	}
+	// The last of a race's sightings has the shortest overlap.
+	sorted := slices.SortedStableFunc(slices.Values(f), func(a, b *Sighting) int {
+		order := cmp.Compare(a.Statement, b.Statement)
+		if a.Action == wire.Hold {
+			order = -order
+		}
+		return cmp.Or(cmp.Compare(plainness(a), plainness(b)), cmp.Compare(a.State, b.State), cmp.Compare(a.Request, b.Request), cmp.Compare(a.Rival, b.Rival), order)
+	})
+	var first, rest []*Sighting
+	for _, s := range sorted {
+		if slices.ContainsFunc(first, func(t *Sighting) bool { return t.Request == s.Request && t.Rival == s.Rival }) {
+			rest = append(rest, s)
+		} else {
+			first = append(first, s)
+		}
+	}
+	return append(first, rest...)[:min(most, len(f))]
+}

@@ -1,0 +1,89 @@
+package requests
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/protocol"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/requests/judge"
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// Clause says what is wrong.
+func (s *Sighting) Clause() string {
+	if c := s.Crash(); c != nil {
+		return s.Kind.Describe().Clause + ": " + strings.TrimPrefix(strings.TrimPrefix(text.FirstLine(c.Message), "panic: "), "runtime error: ")
+	}
+	return s.Kind.Describe().Clause
+}
+
+// actions has the note on the statement of each action, and a sentence about that statement.
+var actions = map[wire.Action]struct{ note, format string }{
+	wire.Error: {"← fails", "%s fails"},
+	wire.Lost:  {"← response lost", "%s runs, but its response is lost"},
+	wire.Kill:  {"← killed", "the service is killed after %s"},
+	wire.Hold:  {"← held until here", "it is held before %s"},
+}
+
+// Describe returns a sighting for reports.
+func (h *Hunt) Describe(s *Sighting) *report.Trial {
+	t := &report.Trial{ID: s.Trial.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Kind.Describe().Remedy, Output: s.Outcome.Output}
+	add := func(number int, o *wire.Outcome, actor int, suffix string) {
+		r := h.Requests[number-1]
+		t.Requests = append(t.Requests, report.TrialRequest{Title: r.Title() + suffix, Line: r.Line, Status: o.Replies[actor].First.Status})
+	}
+	add(s.Request, s.Outcome, 0, "")
+	steps := slices.Clone(s.Outcome.Steps)
+	if at := slices.IndexFunc(steps, func(step wire.Step) bool { return step.Hit }); at >= 0 {
+		t.Summary = "when " + fmt.Sprintf(actions[s.Action].format, steps[at].Label)
+		if len(s.Outcome.Replies) > 1 {
+			add(s.Rival, s.Outcome, 1, "")
+			t.Summary += fmt.Sprintf(", while %s runs", t.Requests[1].Title)
+			for ; at+1 < len(steps) && steps[at+1].Overtakes; at++ { // the server gets it only then
+				steps[at], steps[at+1] = steps[at+1], steps[at]
+			}
+		}
+	}
+	if s.Retry != nil {
+		add(s.Request, s.Retry, 0, " again")
+		for _, step := range s.Retry.Steps {
+			step.Actor = 1
+			steps = append(steps, step)
+		}
+	}
+	for _, step := range steps {
+		shown := report.TrialStep{Request: step.Actor, Label: step.Label, SQL: protocol.RedactSQL(step.SQL), Stack: step.Stack}
+		if step.Hit {
+			shown.Note = actions[s.Action].note
+		}
+		shown.Matters = step.Hit || step.Site == s.Culprit.Site || step.Site == 0 || s.concerns(step)
+		t.Steps = append(t.Steps, shown)
+	}
+	t.Expected, t.Found = sentences(s.Lacking), sentences(s.Extra)
+	return t
+}
+
+func sentences(facts []judge.Fact) (list []string) {
+	for _, f := range facts {
+		list = append(list, f.String())
+	}
+	return list
+}
+
+// ChangesRows reports whether a request has changed a row in the survey.
+func (r *Request) ChangesRows() bool {
+	return slices.ContainsFunc(r.changes, func(c wire.Change) bool { return c.Key != nil })
+}
+
+// Unanswered returns the request's calls for which the file has no response.
+func (r *Request) Unanswered() (labels []string) {
+	for _, s := range r.Clean.Steps {
+		if s.Unanswered {
+			labels = append(labels, s.Label)
+		}
+	}
+	return labels
+}

@@ -1,0 +1,309 @@
+package requests
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/requests/judge"
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// A Sighting is a trial whose outcome is wrong.
+type Sighting struct {
+	Trial
+	judge.Verdict
+	Outcome *wire.Outcome
+	Retry   *wire.Outcome // or nil
+	Culprit wire.Step     // the statement to look at; zero if there is none
+
+	// repeat runs the trial and the clean runs that it is compared with, each in a new world.
+	repeat func(*lab) (*Sighting, error)
+}
+
+// An experiment runs a trial and judges it. With fresh, it uses only new worlds.
+type experiment func(l *lab, fresh bool) (*Sighting, error)
+
+// explore runs the trials of the lab's request.
+func (l *lab) explore() error {
+	p, err := l.start(l.state)
+	if err != nil {
+		return err
+	}
+	clean := Trial{State: p.Index + 1, Action: wire.Clean, Request: p.Index + 1}
+	if kind := judge.Health(p.clean); kind != "" {
+		_, err := l.try(clean, p.fault(clean))
+		return errors.Join(err, errors.New("it has a finding without any fault, so it has had none"))
+	} else if !p.clean.Replies[0].OK() {
+		return errors.New("it fails when the list is sent again: " + failure(p.clean))
+	}
+	again, err := l.learn(p)
+	if err != nil {
+		return err
+	}
+	if again.Used > p.clean.Used {
+		leak, err := l.try(clean, p.leak(clean))
+		if p.sticky = p.sticky || leak != nil && leak.Kind != ""; err != nil {
+			return err
+		}
+	}
+	if err := l.injectFaults(p); err != nil || len(withoutRoutine(p.clean.Changes, l.hunt.Requests)) == 0 {
+		return err
+	}
+	for _, rival := range append([]*Request{p.Request}, l.hunt.rivals(p.Request)...) {
+		if only := l.hunt.Only; only == nil || only.Action == wire.Hold && only.Request+only.Rival == p.Index+rival.Index+2 {
+			if err := l.race(p, rival); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// try runs an experiment and records what it finds. It returns nil if the hunt is for another trial.
+func (l *lab) try(t Trial, e experiment) (*Sighting, error) {
+	if only := l.hunt.Only; only != nil && *only != t {
+		return nil, nil
+	}
+	s, err := e(l, l.hunt.Only != nil)
+	if err != nil {
+		return nil, err
+	}
+	if s.repeat = func(l *lab) (*Sighting, error) { return e(l, true) }; s.Kind != "" {
+		l.state.sightings = append(l.state.sightings, s)
+	} else if !s.Outcome.Hit && t.Action != wire.Clean {
+		l.coverage.Missed++
+	}
+	if l.hunt.Only != nil && (l.hunt.Replayed == nil || s.Kind != "") {
+		l.hunt.Replayed = s
+	}
+	return s, nil
+}
+
+// injectFaults gives each statement its faults. A trial that takes a connection for good shows when
+// the next one needs another.
+func (l *lab) injectFaults(p *profile) error {
+	var trials []Trial
+	for i := range p.clean.Steps {
+		actions := faultsAt(p.clean.Steps, i)
+		for _, action := range actions {
+			trials = append(trials, Trial{State: p.Index + 1, Action: action, Request: p.Index + 1, Statement: i + 1})
+		}
+		l.coverage.Statements += min(1, len(actions))
+	}
+	for _, t := range trials {
+		s, err := l.try(t, p.fault(t))
+		if err != nil {
+			return err
+		} else if s == nil || s.Kind != "" && !s.Kind.Describe().Warning || t.Action != wire.Error || l.world == nil {
+			continue
+		}
+		next, err := l.run(wire.Trial{Request: p.req, Action: t.Action, At: p.clean.Steps[t.Statement-1].Point}, false)
+		if err == nil && (next.Used > s.Outcome.Used || judge.Health(next) == judge.Hang) {
+			_, err = l.try(t, p.leak(t))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// plan returns what the rig needs to know about a trial of p.
+func (p *profile) plan(t Trial) wire.Trial {
+	plan := wire.Trial{Request: p.req, Action: t.Action}
+	if t.Statement > 0 {
+		plan.At = p.clean.Steps[t.Statement-1].Point
+	}
+	return plan
+}
+
+func isHit(o *wire.Outcome) bool { return o.Hit }
+
+// fault is the experiment with one fault. It retries a request that has failed halfway.
+func (p *profile) fault(t Trial) experiment {
+	return func(l *lab, fresh bool) (*Sighting, error) {
+		o, err := l.runAsPlanned(p.plan(t), fresh || p.sticky, isHit)
+		s := &Sighting{Trial: t, Outcome: o}
+		if err != nil || !o.Hit && t.Action != wire.Clean {
+			return s, err
+		}
+		if p.mask.NeedsRetry(p.clean, o) {
+			if s.Retry, err = l.run(wire.Trial{Request: p.req, Continue: true}, false); err != nil || s.Retry.Disturbed {
+				return s, err
+			}
+		}
+		s.Verdict = p.mask.Fault(p.clean, o, s.Retry)
+		s.blame()
+		return s, nil
+	}
+}
+
+// leak is the experiment that repeats a trial for as long as each repetition takes another connection.
+// A pool may hand out all of its idle connections in turn, but then opens no more.
+func (p *profile) leak(t Trial) experiment {
+	const growth, most = 8, 80 // PostgreSQL accepts 100 connections
+	return func(l *lab, _ bool) (*Sighting, error) {
+		first, err := l.run(p.plan(t), true)
+		s := &Sighting{Trial: t, Outcome: first}
+		defer l.close()
+		for last, n := first, 0; err == nil && l.world != nil && n < most; n++ {
+			var o *wire.Outcome
+			if o, err = l.run(p.plan(t), false); err != nil {
+				break
+			}
+			if o.Open >= first.Open+growth || judge.Health(o) == judge.Hang {
+				s.Kind = judge.ConnectionLeak
+				s.blame()
+				break
+			} else if o.Used <= last.Used {
+				break
+			}
+			last = o
+		}
+		return s, err
+	}
+}
+
+// A pair is two requests that may conflict. The first is the lab's own.
+type pair struct {
+	profiles [2]*profile
+	mask     judge.Mask
+	serial   judge.Serial
+	settled  bool // the mask covers the serial orders
+}
+
+func (p *pair) sticky() bool { return p.profiles[0].sticky || p.profiles[1].sticky }
+
+// race holds each of two requests at each statement in turn, while the other runs.
+func (l *lab) race(a *profile, rival *Request) error {
+	p, err := l.pairUp(a, rival)
+	if p == nil {
+		return err
+	}
+	l.coverage.Pairs++
+	for held, own := range p.profiles {
+		for i := range own.clean.Steps {
+			if !isWorthHolding(own.clean.Steps, i) || held == 1 && own == a {
+				continue
+			}
+			t := Trial{a.Index + 1, wire.Hold, own.Index + 1, i + 1, p.profiles[1-held].Index + 1}
+			if _, err := l.try(t, p.overtake(held, t)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// pairUp returns nil if the rival does not work in this state, or if the two requests are independent.
+func (l *lab) pairUp(a *profile, rival *Request) (*pair, error) {
+	b, err := a, error(nil)
+	if rival != a.Request {
+		if a.sticky {
+			l.close()
+		}
+		if b, err = l.start(rival); err == nil && (!b.clean.Replies[0].OK() || judge.Health(b.clean) != "") {
+			return nil, nil
+		} else if err == nil && len(withoutRoutine(b.clean.Changes, l.hunt.Requests)) == 0 {
+			return nil, nil
+		} else if err == nil {
+			_, err = l.learn(b)
+		}
+	}
+	if errors.Is(err, errUnbound) || errors.Is(err, errVaries) || errors.Is(err, errDisturbed) { // its own lab reports that
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	p := &pair{profiles: [2]*profile{a, b}, mask: maps.Clone(a.mask)}
+	maps.Copy(p.mask, b.mask)
+	if p.serial, err = p.runSerially(l, false, false); errors.Is(err, errUnhealthy) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	if a != b && !judge.SharesRow(withoutRoutine(a.clean.Changes, l.hunt.Requests), b.clean.Changes) && p.mask.Independent(p.serial) {
+		return nil, nil
+	}
+	return p, nil
+}
+
+var errUnhealthy = errors.New("a serial order has no result")
+
+// runSerially runs the pair in both orders. With advance, it gets other IDs and times than before.
+func (p *pair) runSerially(l *lab, fresh, advance bool) (s judge.Serial, err error) {
+	for i, first := range p.profiles {
+		if i == 1 && first == p.profiles[0] {
+			s[1] = s[0]
+			break
+		}
+		t := wire.Trial{Request: first.req}
+		if advance && p.sticky() {
+			t.Pause, t.Advance = pause, true
+		}
+		repeats := func(o *wire.Outcome) bool { return first.mask.Repeats(first.clean, o) }
+		if s[i].First, err = l.runAsPlanned(t, fresh || p.sticky(), repeats); err != nil {
+			return s, err
+		} else if l.world == nil {
+			return s, errUnhealthy
+		}
+		if s[i].Both, err = l.run(wire.Trial{Request: p.profiles[1-i].req, Continue: true}, false); err != nil {
+			return s, err
+		} else if s[i].Both.Disturbed || s[i].Both.Unended != nil || s[i].Both.Replies[0].Hung {
+			return s, errUnhealthy
+		}
+	}
+	return s, nil
+}
+
+// overtake is the experiment in which one request of the pair is held while the other runs.
+func (p *pair) overtake(held int, t Trial) experiment {
+	own, rival := p.profiles[held], p.profiles[1-held]
+	plan := own.plan(t)
+	plan.Rival, plan.Patience = rival.req, 2*rival.clean.Replies[0].Took+50*time.Millisecond
+	planned := func(o *wire.Outcome) bool {
+		return o.Hit && (len(rival.clean.Steps) == 0 || slices.ContainsFunc(o.Steps, func(s wire.Step) bool { return s.Actor == 1 }))
+	}
+	return func(l *lab, fresh bool) (*Sighting, error) {
+		o, err := l.runAsPlanned(plan, fresh || p.sticky(), planned)
+		s := &Sighting{Trial: t, Outcome: o}
+		if err != nil || len(o.Replies) < len(p.profiles) {
+			return s, err
+		}
+		verdict := func(serial judge.Serial) judge.Verdict {
+			if held == 1 {
+				serial = serial.Swap()
+			}
+			return p.mask.Race(serial, o)
+		}
+		s.Verdict = verdict(p.serial)
+		if s.Len() > 0 && !p.settled { // the second request may write values that it does not write alone
+			again, err := p.runSerially(l, false, true)
+			if err != nil {
+				return unjudged(s, err)
+			}
+			p.settled = true
+			p.mask.Learn(p.serial[0].Both, again[0].Both)
+			p.mask.Learn(p.serial[1].Both, again[1].Both)
+			s.Verdict = verdict(p.serial)
+		}
+		if fresh && s.Kind != "" && !p.sticky() && judge.Health(o) == "" {
+			serial, err := p.runSerially(l, true, false)
+			if err != nil {
+				return unjudged(s, err)
+			}
+			s.Verdict = verdict(serial)
+		}
+		s.blame()
+		return s, nil
+	}
+}
+
+func unjudged(s *Sighting, err error) (*Sighting, error) {
+	if s.Verdict = (judge.Verdict{}); errors.Is(err, errUnhealthy) {
+		return s, nil
+	}
+	return s, err
+}

@@ -1,0 +1,138 @@
+package requests
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"runtime"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/requests/httpfile"
+)
+
+// Options select the work of a hunt.
+type Options struct {
+	Selects  func(*Request) bool // whether a request gets trials
+	Only     *Trial              // the only trial to run, or nil
+	Time     time.Duration       // after which no further trial starts, except to confirm a finding
+	Progress io.Writer
+}
+
+// A Hunt is what the trials of a list have shown.
+type Hunt struct {
+	Options
+	Requests    []*Request
+	Findings    []Finding
+	Unconfirmed int       // causes that did not recur in a new world
+	Replayed    *Sighting // of Options.Only, whatever its verdict; nil if there is no such trial
+
+	service *Service
+	file    *httpfile.File
+}
+
+// Run hunts with the requests of a file. After an error, the result has what was done before.
+func Run(ctx context.Context, s *Service, file *httpfile.File, o Options) (*Hunt, error) {
+	h := &Hunt{Options: o, service: s, file: file}
+	timed, cancel := context.WithTimeout(ctx, o.Time) //dst:ignore wallclock a command, outside of worlds
+	defer cancel()
+	fmt.Fprintf(o.Progress, "sending %s without faults\n", text.Count(len(file.Requests), "request"))
+	if err := h.survey(); err != nil {
+		return h, err
+	}
+	selected := h.selected()
+	var done atomic.Int64
+	parallel(len(selected), func(i int) {
+		h.explore(timed, selected[i])
+		fmt.Fprintf(o.Progress, "tried %d of %s\n", done.Add(1), text.Count(len(selected), "request"))
+	})
+	var sightings []*Sighting
+	for _, r := range selected {
+		sightings = append(sightings, r.sightings...)
+	}
+	if h.Findings = group(sightings); o.Only != nil || len(h.Findings) == 0 { // that trial has had new worlds
+		return h, nil
+	}
+	fmt.Fprintf(o.Progress, "confirming %s in new worlds\n", text.Count(len(h.Findings), "finding"))
+	return h, h.confirm(ctx)
+}
+
+// selected returns the requests that get trials.
+func (h *Hunt) selected() (list []*Request) {
+	classes := map[string][]*Request{}
+	for _, r := range h.Requests {
+		switch alike := classes[r.class]; {
+		case h.Only != nil && h.Only.State != r.Index+1:
+		case r.Clean == nil || !r.OK() && r.Clean.Crash == nil || !h.Selects(r):
+		case len(alike) == perClass:
+			r.Like = alike[0]
+		default:
+			list, classes[r.class] = append(list, r), append(alike, r)
+		}
+	}
+	return list
+}
+
+func (h *Hunt) explore(ctx context.Context, r *Request) {
+	l := &lab{ctx: ctx, hunt: h, state: r, coverage: &r.Coverage}
+	defer l.close()
+	err := ctx.Err()
+	if err == nil {
+		err = l.explore()
+	}
+	if r.Judged = err == nil; err == nil || r.Problem != "" {
+		return
+	} else if errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		err = errors.New("time was up; raise -time")
+	} else if ctx.Err() != nil {
+		err = errors.New("the hunt was interrupted")
+	}
+	r.Problem = fmt.Sprintf("%s: %s has not had all of its trials: %v", h.locate(r), r.Title(), err)
+}
+
+// confirm keeps the findings of which a sighting recurs in a new world, and puts that one first.
+func (h *Hunt) confirm(ctx context.Context) error {
+	errs, coverages := make([]error, len(h.Findings)), make([]Coverage, len(h.Findings))
+	states := make([]*Request, len(h.Findings))
+	parallel(len(h.Findings), func(i int) {
+		f := h.Findings[i]
+		h.Findings[i], states[i] = nil, h.Requests[f[0].State-1]
+		for _, s := range f.candidates() {
+			l := &lab{ctx: ctx, hunt: h, state: h.Requests[s.State-1], coverage: &coverages[i]}
+			again, err := s.repeat(l)
+			if l.close(); err == nil && again.Kind == s.Kind {
+				h.Findings[i], errs[i] = slices.Insert(f, 0, again), nil
+				return
+			} else if err != nil {
+				errs[i] = fmt.Errorf("cannot confirm trial %v: %w", s.Trial, err)
+			}
+		}
+	})
+	for i, r := range states {
+		r.Trials, r.Worlds = r.Trials+coverages[i].Trials, r.Worlds+coverages[i].Worlds
+	}
+	suspected := len(h.Findings)
+	h.Findings = slices.DeleteFunc(h.Findings, func(f Finding) bool { return f == nil })
+	if h.Unconfirmed = suspected - len(h.Findings); ctx.Err() != nil {
+		return nil
+	}
+	return errors.Join(errs...)
+}
+
+// parallel calls f with the numbers below n, on all cores.
+func parallel(n int, f func(int)) {
+	var wg sync.WaitGroup
+	var next atomic.Int64
+	for range runtime.GOMAXPROCS(0) { //dst:ignore escape a command, outside of worlds
+		wg.Go(func() {
+			for i := next.Add(1) - 1; i < int64(n); i = next.Add(1) - 1 {
+				f(int(i))
+			}
+		})
+	}
+	wg.Wait()
+}

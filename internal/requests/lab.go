@@ -1,0 +1,160 @@
+package requests
+
+import (
+	"context"
+	"errors"
+
+	"github.com/dstkit/dst/internal/requests/httpfile"
+	"github.com/dstkit/dst/internal/requests/judge"
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// A lab runs trials from the state before one request of the list.
+type lab struct {
+	ctx      context.Context
+	hunt     *Hunt
+	state    *Request
+	coverage *Coverage
+
+	world       *World // or nil
+	used        bool   // a trial has run in it
+	session     *httpfile.Session
+	fingerprint uint64 // of every world after the earlier requests
+}
+
+func (l *lab) close() {
+	if l.world != nil {
+		l.world.Close()
+		l.world = nil
+	}
+}
+
+// open makes sure that there is a world. With fresh, no trial has run in it.
+func (l *lab) open(fresh bool) (err error) {
+	if l.world != nil && (!fresh || !l.used) {
+		return nil
+	}
+	l.close()
+	if l.world, err = l.hunt.service.NewWorld(); err != nil {
+		return err
+	}
+	l.coverage.Worlds++
+	l.used, l.session = false, l.hunt.file.NewSession()
+	o, err := l.world.run(wire.Trial{Pause: idleBefore, Blind: true})
+	for _, r := range l.hunt.Requests[:l.state.Index] {
+		if req, unbound := l.session.Bind(r.Request); unbound == nil && err == nil {
+			if o, err = l.world.run(wire.Trial{Request: &req, Keep: true, Blind: true}); err == nil {
+				l.session.Capture(r.Request, req, o.Replies[0].Last)
+			}
+		}
+	}
+	switch {
+	case err != nil:
+		return err
+	case l.fingerprint != 0 && l.fingerprint != o.Fingerprint:
+		return errors.New("two runs of the earlier requests differ; look for state that outlives a run (dstvet -sim)")
+	}
+	l.fingerprint = o.Fingerprint
+	return nil
+}
+
+// bind returns a request with the values that its variables have in the lab's state.
+func (l *lab) bind(r *Request) (*wire.Request, error) {
+	if err := l.open(false); err != nil {
+		return nil, err
+	}
+	req, err := l.session.Bind(r.Request)
+	if err != nil {
+		return nil, errUnbound
+	}
+	return &req, nil
+}
+
+var (
+	errUnbound   = errors.New("it needs a value that the earlier requests have not captured")
+	errDisturbed = errors.New("it waits for a background job, so its effects cannot be told from that job's")
+)
+
+// run runs a trial. With fresh, that is the first of its world.
+func (l *lab) run(t wire.Trial, fresh bool) (*wire.Outcome, error) {
+	const attempts = 3 // a job that has just run is unlikely to be due again
+	for n := 1; ; n++ {
+		if err := l.ctx.Err(); err != nil {
+			return nil, err
+		}
+		if err := l.open(fresh && !t.Continue); err != nil {
+			return nil, err
+		}
+		wasUsed := l.used
+		l.used = true
+		l.coverage.Trials++
+		o, err := l.world.run(t)
+		if err != nil || judge.Health(o) != "" {
+			l.close()
+		}
+		switch {
+		case err != nil && wasUsed && !t.Continue: // such as rows that cannot be restored
+		case err != nil || !o.Disturbed || t.Continue:
+			return o, err
+		case n >= attempts:
+			return nil, errDisturbed
+		default:
+			t.Pause += pause / attempts
+		}
+	}
+}
+
+// runAsPlanned is run for a trial that may be spoiled by what earlier trials have left in the service's
+// memory, such as a cache or a rate limit. It then repeats the trial in a new world.
+func (l *lab) runAsPlanned(t wire.Trial, fresh bool, planned func(*wire.Outcome) bool) (*wire.Outcome, error) {
+	fresh = fresh || l.world == nil || !l.used
+	o, err := l.run(t, fresh)
+	if err == nil && !fresh && !planned(o) {
+		return l.run(t, true)
+	}
+	return o, err
+}
+
+// A profile is what clean runs say about a request in the lab's state.
+type profile struct {
+	*Request
+	req    *wire.Request
+	clean  *wire.Outcome
+	mask   judge.Mask
+	sticky bool // the service remembers it, so each trial needs a new world
+}
+
+// start runs a request for the first time.
+func (l *lab) start(r *Request) (p *profile, err error) {
+	p = &profile{Request: r, mask: judge.Mask{}}
+	if p.req, err = l.bind(r); err == nil {
+		p.clean, err = l.run(wire.Trial{Request: p.req}, false)
+	}
+	return p, err
+}
+
+var errVaries = errors.New("two clean runs have different effects, so there is nothing to compare with")
+
+// learn runs a request again, to learn its mask. That is over a minute later, so that most times differ.
+func (l *lab) learn(p *profile) (again *wire.Outcome, err error) {
+	if again, err = l.run(wire.Trial{Request: p.req, Pause: 55 * pause}, false); err != nil {
+		return nil, err
+	}
+	if p.mask.Learn(p.clean, again); p.mask.Repeats(p.clean, again) {
+		return again, nil
+	}
+	p.mask, p.sticky = judge.Mask{}, true
+	if p.Request != l.state { // its first run was not in a new world
+		if p.clean, err = l.run(wire.Trial{Request: p.req}, true); err != nil {
+			return nil, err
+		}
+	}
+	if again, err = l.run(wire.Trial{Request: p.req, Pause: pause, Advance: true}, true); err != nil {
+		return nil, err
+	}
+	l.close()
+	if p.mask.Learn(p.clean, again); !p.mask.Repeats(p.clean, again) {
+		return nil, errVaries
+	}
+	return again, nil
+}

@@ -1,0 +1,223 @@
+package requests
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/protocol"
+	"github.com/dstkit/dst/internal/requests/httpfile"
+	"github.com/dstkit/dst/internal/requests/judge"
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// The times for which the survey watches an idle service for background jobs.
+const (
+	idleBefore = 2 * time.Second
+	idleAfter  = 6 * time.Minute
+)
+
+// A Request is one of the list, with what the hunt has learned about it.
+type Request struct {
+	*httpfile.Request
+	Index   int
+	Clean   *wire.Outcome // in the survey; nil if it could not be sent
+	Problem string        // why it was not judged, or not wholly; starts with its file and line
+	Coverage
+
+	class   string          // equal for requests with the same statements
+	uses    map[string]bool // the tables in those
+	changes []wire.Change   // without those that any request makes
+
+	sightings []*Sighting
+}
+
+// Coverage counts what the hunt has tried for a request.
+type Coverage struct {
+	Judged     bool     // it has had all of its trials
+	Like       *Request // or nil; it has had no faults, since two earlier ones have the same statements
+	Statements int      // that have had faults
+	Pairs      int      // that have raced, including it with itself
+	Missed     int      // trials whose statement was not reached
+	Trials     int
+	Worlds     int
+}
+
+// Title returns the method and the path as the file has them, with only the last part of each capture.
+func (r *Request) Title() string {
+	target := r.URL
+	if _, rest, ok := strings.Cut(target, "://"); ok {
+		target = rest
+	}
+	if i := strings.IndexByte(target, '/'); i >= 0 {
+		target = target[i:]
+	}
+	target, _, _ = strings.Cut(target, "?")
+	return r.Method + " " + capturePath.ReplaceAllString(target, "{{$1}}")
+}
+
+var capturePath = regexp.MustCompile(`\{\{[^{}]*\.(\w+)\s*\}\}`)
+
+// OK reports whether the request has succeeded in the survey.
+func (r *Request) OK() bool { return r.Clean != nil && r.Clean.Replies[0].OK() }
+
+// survey sends the list once to each port, until all of it works. It keeps the best port.
+func (h *Hunt) survey() error {
+	ports, best := h.service.setup.Ports, -1
+	var setup wire.Setup
+	for i := 0; i < len(ports) && best < len(h.file.Requests); i++ {
+		h.service.setup.Ports = slices.Concat(ports[i:], ports[:i])
+		list, background, err := h.sendList()
+		if err != nil {
+			return err
+		}
+		if n := len(slices.DeleteFunc(slices.Clone(list), func(r *Request) bool { return !r.OK() })); n > best {
+			best, h.Requests, setup = n, list, h.service.setup
+			setup.Background = background
+		}
+	}
+	h.service.setup = setup
+	for _, r := range h.Requests {
+		if r.Clean != nil {
+			r.summarize(h.Requests, setup.Background)
+		}
+	}
+	return nil
+}
+
+func (h *Hunt) sendList() (list []*Request, background wire.Background, err error) {
+	w, err := h.service.NewWorld()
+	if err != nil {
+		return nil, background, err
+	}
+	defer w.Close()
+	if _, err := w.run(wire.Trial{Pause: idleBefore, Learn: true}); err != nil {
+		return nil, background, err
+	}
+	session := h.file.NewSession()
+	for i, written := range h.file.Requests {
+		r := &Request{Request: written, Index: i}
+		list = append(list, r)
+		req, err := session.Bind(written)
+		if err != nil {
+			r.Problem = err.Error()
+			continue
+		}
+		if r.Clean, err = w.run(wire.Trial{Request: &req, Keep: true, Learn: true}); err != nil {
+			return nil, background, fmt.Errorf("%s: %w", h.locate(r), err)
+		}
+		if session.Capture(written, req, r.Clean.Replies[0].Last); !r.OK() {
+			r.Problem = fmt.Sprintf("%s: expected %s to succeed without faults, found %s", h.locate(r), r.Title(), failure(r.Clean))
+		}
+	}
+	o, err := w.run(wire.Trial{Pause: idleAfter, Learn: true})
+	if err != nil {
+		return nil, background, err
+	}
+	return list, o.Background, nil
+}
+
+func (h *Hunt) locate(r *Request) string { return fmt.Sprint(h.file.Path, ":", r.Line) }
+
+// failure describes a request that has failed in a clean run, with the likely remedy.
+func failure(o *wire.Outcome) string {
+	reply, remedy := o.Replies[0], "correct the request, or remove it"
+	found := fmt.Sprint("status ", reply.Last.Status)
+	if body := text.Shorten(strings.Join(strings.Fields(string(reply.Last.Body)), " "), 160); body != "" {
+		found += " (" + body + ")"
+	}
+	if reply.First.OK() {
+		found += " after a redirect to " + reply.First.Header.Get("Location")
+	}
+	switch call := slices.IndexFunc(o.Steps, func(s wire.Step) bool { return s.Unanswered }); {
+	case reply.Hung:
+		return "no end of the response within two minutes; remove streams and long polls from the list"
+	case o.Crash != nil:
+		return text.FirstLine(o.Crash.Message) + "; " + remedy
+	case call >= 0:
+		method, url, _ := strings.Cut(o.Steps[call].Label, " ")
+		remedy = fmt.Sprintf(`its call got the response {}, so add a line such as # @respond %s https://%s 200 {"id": 1}`, method, url)
+	case reply.Last.Status == http.StatusUnauthorized || reply.Last.Status == http.StatusForbidden:
+		remedy = "the database starts without accounts, so sign up and log in earlier in the list, and capture the token"
+	case reply.Last.Status == http.StatusNotFound:
+		remedy = "check the path, and create the object earlier in the list"
+	case reply.Last.Status == 0 || reply.Last.Status >= http.StatusInternalServerError:
+		remedy = "check the schema (-with) and the settings (-env)"
+		if n := len(o.Output); n > 0 {
+			remedy += "\nlast output: " + strings.Join(o.Output[max(0, n-2):], "\n")
+		}
+	}
+	if reply.Last.Status == 0 {
+		found = "no response"
+	}
+	return found + "; " + remedy
+}
+
+// summarize notes what a request touches.
+func (r *Request) summarize(all []*Request, background wire.Background) {
+	r.uses = map[string]bool{}
+	var sites []wire.Site
+	for _, s := range r.Clean.Steps {
+		if slices.Contains(background.Sites, s.Site) {
+			continue
+		}
+		sites = append(sites, s.Site)
+		for _, table := range tablesOf(s) {
+			r.uses[table] = true
+		}
+	}
+	r.class = fmt.Sprint(r.Method, sites)
+	r.changes = withoutRoutine(r.Clean.Changes, all)
+	for _, c := range r.changes { // foreign keys and triggers reach further tables
+		r.uses[bareName(c.Table)] = true
+	}
+}
+
+func tablesOf(s wire.Step) (tables []string) {
+	for _, statement := range protocol.ParseQuery(s.SQL, nil).Statements {
+		for _, a := range statement.Tables {
+			tables = append(tables, a.Table)
+		}
+	}
+	return tables
+}
+
+// bareName returns the name of a table as statements are parsed.
+func bareName(table string) string {
+	return strings.ToLower(strings.Trim(table[strings.LastIndexByte(table, '.')+1:], `"`))
+}
+
+// withoutRoutine leaves out the times that even a GET updates, such as a user's last visit.
+func withoutRoutine(changes []wire.Change, all []*Request) []wire.Change {
+	return slices.DeleteFunc(slices.Clone(changes), func(c wire.Change) bool {
+		return !judge.ChangesRows(&wire.Outcome{Changes: []wire.Change{c}}) && c.Op == wire.Update && slices.ContainsFunc(all, func(r *Request) bool {
+			return r.Method == http.MethodGet && r.Clean != nil && slices.ContainsFunc(r.Clean.Changes, func(d wire.Change) bool { return d.Table == c.Table })
+		})
+	})
+}
+
+// touches reports whether r changes a table that other uses.
+func (r *Request) touches(other *Request) bool {
+	return slices.ContainsFunc(r.changes, func(c wire.Change) bool { return other.uses[bareName(c.Table)] })
+}
+
+// perClass is how many requests with the same statements get faults, and how many race with a request.
+const perClass = 2
+
+// rivals returns the other writing requests that may conflict with r, the nearest in the list first.
+func (h *Hunt) rivals(r *Request) (list []*Request) {
+	distance := func(other *Request) int { return max(other.Index-r.Index, r.Index-other.Index) }
+	count := map[string]int{}
+	for _, other := range slices.SortedStableFunc(slices.Values(h.Requests), func(a, b *Request) int { return cmp.Compare(distance(a), distance(b)) }) {
+		if other != r && other.OK() && len(other.changes) > 0 && (r.touches(other) || other.touches(r)) && count[other.class] < perClass {
+			count[other.class]++
+			list = append(list, other)
+		}
+	}
+	return list
+}
