@@ -134,18 +134,17 @@ func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
 	p, first := r.requests.pkg, sightings[0]
 	place := event.Innermost(first.Stack())
 	f := &ci.Finding{Cause: printable(strings.TrimPrefix(place.String()+": "+first.Clause(), ": ")), Site: r.requestSite(first)}
-	f.File, f.Line = r.settings.Requests, r.requests.Requests[first.Request-1].Line
+	f.File, f.Line = r.settings.Requests, r.requests.Requests[first.Blamed()-1].Line
 	if f.Artifact = p.root.Artifact(absolute(f.File)); within(place.File, p.Module.Dir) {
 		f.File, f.Line, f.Artifact = p.relative(place.File), place.Line, p.root.Artifact(place.File)
 	}
 	f.ID = p.ImportPath + ": " + f.Site
 	for _, s := range sightings {
 		o := &ci.Occurrence{Failed: 1, Trial: r.requests.Describe(s)}
-		o.Package, o.Test, o.Seed, o.Ran = p.ImportPath, r.requests.Requests[s.Request-1].Title(), 1, 1
+		o.Package, o.Test, o.Seed, o.Ran = p.ImportPath, r.requests.Requests[s.Blamed()-1].Title(), 1, 1
 		o.Failures = []event.Failure{{Kind: event.FailedCheck, Name: string(s.Kind), Message: f.Cause, Place: place, Stack: s.Stack()}}
 		o.Rerun = r.settings.requestCommand("-trial", s.Trial.String())
-		// Which statement of a cause shows first depends on the selection of requests, but not within one.
-		o.Entry = canonical(strings.Join([]string{requestRule, p.ImportPath, strings.Join(strings.Fields(o.Test), ":"), r.requestSite(s)}, " "))
+		o.Entry = requestRule + " " + p.ImportPath + " " + r.requestSite(s)
 		if !slices.ContainsFunc(f.Tests, func(other *ci.Occurrence) bool { return other.Test == o.Test }) {
 			f.Tests = append(f.Tests, o)
 		}
@@ -155,8 +154,7 @@ func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
 
 // requestSite names the cause of a sighting in a way that survives edits.
 func (r *Result) requestSite(s *requests.Sighting) string {
-	file := filepath.ToSlash(r.requests.pkg.relative(event.Innermost(s.Stack()).File))
-	return canonical(fmt.Sprint(s.Kind, " ", file, ": ", s.Culprit.Label))
+	return canonical(fmt.Sprint(r.requests.Requests[s.Blamed()-1].Title(), " ", s.Kind, ": ", s.Culprit.Label))
 }
 
 func absolute(path string) string {

@@ -62,15 +62,16 @@ func (t *Trial) Lines(whole bool) []string {
 	if cell(0, t.Requests[0].String()); len(t.Requests) > 1 {
 		lines[1] += " " + text.Shorten(t.Requests[1].String(), width)
 	}
-	skipped := false
+	skipped := 0
 	for _, s := range t.Steps {
 		if whole || s.Matters || len(t.Steps) <= briefSteps {
 			cell(s.Request, strings.TrimSpace(event.Innermost(s.Stack).String()+" "+s.Label+" "+s.Note))
-			skipped = false
-		} else if !skipped {
-			cell(s.Request, "…")
-			skipped = true
+		} else {
+			skipped++
 		}
+	}
+	if skipped > 0 {
+		lines = append(lines, "    ("+text.Count(skipped, "other statement")+" not shown)")
 	}
 	for i, rows := range [][]string{t.Expected, t.Found} {
 		heading := []string{"expected:", "found:"}[i]

@@ -11,8 +11,8 @@ import (
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
-// blame sets the culprit. In a race, that is the write with which the held request acts on what it
-// has read too early.
+// blame sets the culprit. In a race, that is the last write to a table with wrong rows, by either
+// request: it acts on what was read too early.
 func (s *Sighting) blame() {
 	steps := s.Outcome.Steps
 	at := slices.IndexFunc(steps, func(step wire.Step) bool { return step.Hit })
@@ -26,13 +26,32 @@ func (s *Sighting) blame() {
 	case at < 0:
 		return
 	}
-	if s.Culprit = steps[at]; s.Action != wire.Hold {
+	if s.Culprit = steps[at]; s.Action != wire.Hold || s.Crash() != nil {
 		return
 	}
-	writes := slices.DeleteFunc(slices.Clone(steps[at:]), func(step wire.Step) bool { return step.Actor != 0 || !step.Writes || step.Site == 0 })
-	if len(writes) > 0 {
+	writes := slices.DeleteFunc(s.steps(), func(step wire.Step) bool { return !step.Writes || step.Site == 0 })
+	if slices.Reverse(writes); len(writes) > 0 {
 		s.Culprit = writes[max(0, slices.IndexFunc(writes, s.concerns))]
 	}
+}
+
+// steps returns the steps of the trial in the order in which the servers have got them.
+func (s *Sighting) steps() []wire.Step {
+	steps := slices.Clone(s.Outcome.Steps)
+	for i := range len(steps) - 1 {
+		if steps[i].Hit && steps[i+1].Overtakes {
+			steps[i], steps[i+1] = steps[i+1], steps[i]
+		}
+	}
+	return steps
+}
+
+// Blamed returns the number of the request that has the culprit.
+func (s *Sighting) Blamed() int {
+	if s.Culprit.Actor == 1 {
+		return s.Rival
+	}
+	return s.Request
 }
 
 // concerns reports whether a step uses a table whose rows are wrong.
@@ -89,10 +108,10 @@ func group(sightings []*Sighting) (list []Finding) {
 	return merged
 }
 
-// requests returns the numbers of the requests that have had the actions.
+// requests returns the numbers of the requests that are blamed.
 func (f Finding) requests() (numbers []int) {
 	for _, s := range f {
-		numbers = append(numbers, s.Request)
+		numbers = append(numbers, s.Blamed())
 	}
 	slices.Sort(numbers)
 	return slices.Compact(numbers)
@@ -110,7 +129,7 @@ func (f Finding) candidates() []*Sighting {
 		if a.Action == wire.Hold {
 			order = -order
 		}
-		return cmp.Or(cmp.Compare(plainness(a), plainness(b)), cmp.Compare(a.State, b.State), cmp.Compare(a.Request, b.Request), cmp.Compare(a.Rival, b.Rival), order)
+		return cmp.Or(a.Culprit.Actor-b.Culprit.Actor, plainness(a)-plainness(b), a.State-b.State, a.Request-b.Request, a.Rival-b.Rival, order)
 	})
 	var first, rest []*Sighting
 	for _, s := range sorted {

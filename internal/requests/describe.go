@@ -20,12 +20,12 @@ func (s *Sighting) Clause() string {
 	return s.Kind.Describe().Clause
 }
 
-// actions has the note on the statement of each action, and a sentence about that statement.
+// actions has the note on the statement of each action, and a clause about that statement and its request.
 var actions = map[wire.Action]struct{ note, format string }{
-	wire.Error: {"← fails", "%s fails"},
-	wire.Lost:  {"← response lost", "%s runs, but its response is lost"},
-	wire.Kill:  {"← killed", "the service is killed after %s"},
-	wire.Hold:  {"← held until here", "it is held before %s"},
+	wire.Error: {"← fails", "%[1]s fails"},
+	wire.Lost:  {"← response lost", "%[1]s runs, but its response is lost"},
+	wire.Kill:  {"← killed", "the service is killed after %[1]s"},
+	wire.Hold:  {"← held until here", "%[2]s is held before %[1]s"},
 }
 
 // Describe returns a sighting for reports.
@@ -36,15 +36,12 @@ func (h *Hunt) Describe(s *Sighting) *report.Trial {
 		t.Requests = append(t.Requests, report.TrialRequest{Title: r.Title() + suffix, Line: r.Line, Status: o.Replies[actor].First.Status})
 	}
 	add(s.Request, s.Outcome, 0, "")
-	steps := slices.Clone(s.Outcome.Steps)
+	steps := s.steps()
 	if at := slices.IndexFunc(steps, func(step wire.Step) bool { return step.Hit }); at >= 0 {
-		t.Summary = "when " + fmt.Sprintf(actions[s.Action].format, steps[at].Label)
+		t.Summary = "when " + fmt.Sprintf(actions[s.Action].format, steps[at].Label, t.Requests[0].Title)
 		if len(s.Outcome.Replies) > 1 {
 			add(s.Rival, s.Outcome, 1, "")
 			t.Summary += fmt.Sprintf(", while %s runs", t.Requests[1].Title)
-			for ; at+1 < len(steps) && steps[at+1].Overtakes; at++ { // the server gets it only then
-				steps[at], steps[at+1] = steps[at+1], steps[at]
-			}
 		}
 	}
 	if s.Retry != nil {

@@ -1,6 +1,7 @@
 package requests
 
 import (
+	"cmp"
 	"errors"
 	"maps"
 	"slices"
@@ -25,34 +26,53 @@ type Sighting struct {
 // An experiment runs a trial and judges it. With fresh, it uses only new worlds.
 type experiment func(l *lab, fresh bool) (*Sighting, error)
 
-// explore runs the trials of the lab's request.
-func (l *lab) explore() error {
+// explore gives the lab's request its faults, and lets it race with itself and with later requests. It
+// returns nil if the request changes nothing.
+func (l *lab) explore() (*profile, error) {
 	p, err := l.start(l.state)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	clean := Trial{State: p.Index + 1, Action: wire.Clean, Request: p.Index + 1}
-	if kind := judge.Health(p.clean); kind != "" {
+	clean := p.trial(wire.Clean, 0)
+	if judge.Health(p.clean) != "" {
 		_, err := l.try(clean, p.fault(clean))
-		return errors.Join(err, errors.New("it has a finding without any fault, so it has had none"))
+		return nil, cmp.Or(err, errors.New("it has a finding even without a fault"))
 	} else if !p.clean.Replies[0].OK() {
-		return errors.New("it fails when the list is sent again: " + failure(p.clean))
+		return nil, errors.New("it fails when the list is sent again: " + failure(p.clean))
 	}
 	again, err := l.learn(p)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if again.Used > p.clean.Used {
+	if again.Used > p.clean.Used || judge.Health(again) == judge.Hang || p.sticky {
 		leak, err := l.try(clean, p.leak(clean))
-		if p.sticky = p.sticky || leak != nil && leak.Kind != ""; err != nil {
-			return err
+		if p.leaks = leak != nil && leak.Kind != ""; err != nil {
+			return nil, err
 		}
+		p.sticky = p.sticky || p.leaks
 	}
 	if err := l.injectFaults(p); err != nil || len(withoutRoutine(p.clean.Changes, l.hunt.Requests)) == 0 {
-		return err
+		return nil, err
 	}
 	for _, rival := range append([]*Request{p.Request}, l.hunt.rivals(p.Request)...) {
-		if only := l.hunt.Only; only == nil || only.Action == wire.Hold && only.Request+only.Rival == p.Index+rival.Index+2 {
+		if rival.Index >= p.Index && err == nil {
+			err = l.race(p, rival)
+		}
+	}
+	return p, err
+}
+
+// raceEarlier lets the lab's request race with the earlier ones in whose states it did not work yet.
+// Their labs have started before this one, and wait for no later lab.
+func (l *lab) raceEarlier(p *profile) error {
+	for _, rival := range l.hunt.rivals(p.Request) {
+		if rival.Index > p.Index {
+			continue
+		}
+		if rival.hasMet != nil {
+			<-rival.hasMet
+		}
+		if !slices.Contains(rival.met, p.Request) {
 			if err := l.race(p, rival); err != nil {
 				return err
 			}
@@ -84,30 +104,38 @@ func (l *lab) try(t Trial, e experiment) (*Sighting, error) {
 // injectFaults gives each statement its faults. A trial that takes a connection for good shows when
 // the next one needs another.
 func (l *lab) injectFaults(p *profile) error {
-	var trials []Trial
+	var rejections, others []Trial
 	for i := range p.clean.Steps {
 		actions := faultsAt(p.clean.Steps, i)
 		for _, action := range actions {
-			trials = append(trials, Trial{State: p.Index + 1, Action: action, Request: p.Index + 1, Statement: i + 1})
+			if t := p.trial(action, i+1); action == wire.Error {
+				rejections = append(rejections, t)
+			} else {
+				others = append(others, t)
+			}
 		}
 		l.coverage.Statements += min(1, len(actions))
 	}
-	for _, t := range trials {
+	var previous *Sighting // in the same world
+	for _, t := range slices.Concat(rejections, []Trial{p.trial(wire.Clean, 0)}, others) {
 		s, err := l.try(t, p.fault(t))
-		if err != nil {
-			return err
-		} else if s == nil || s.Kind != "" && !s.Kind.Describe().Warning || t.Action != wire.Error || l.world == nil {
-			continue
+		if err == nil && previous != nil && s != nil && (s.Outcome.Used > previous.Outcome.Used || s.Kind == judge.Hang) {
+			_, err = l.try(previous.Trial, p.leak(previous.Trial))
 		}
-		next, err := l.run(wire.Trial{Request: p.req, Action: t.Action, At: p.clean.Steps[t.Statement-1].Point}, false)
-		if err == nil && (next.Used > s.Outcome.Used || judge.Health(next) == judge.Hang) {
+		if err == nil && s != nil && t.Action == wire.Error && !p.leaks && (p.sticky || l.hunt.Only != nil) {
 			_, err = l.try(t, p.leak(t))
 		}
-		if err != nil {
+		if previous = s; err != nil {
 			return err
+		} else if l.world == nil || p.sticky || t.Action != wire.Error {
+			previous = nil
 		}
 	}
 	return nil
+}
+
+func (p *profile) trial(action wire.Action, statement int) Trial {
+	return Trial{State: p.Index + 1, Action: action, Request: p.Index + 1, Statement: statement}
 }
 
 // plan returns what the rig needs to know about a trial of p.
@@ -119,14 +147,12 @@ func (p *profile) plan(t Trial) wire.Trial {
 	return plan
 }
 
-func isHit(o *wire.Outcome) bool { return o.Hit }
-
 // fault is the experiment with one fault. It retries a request that has failed halfway.
 func (p *profile) fault(t Trial) experiment {
 	return func(l *lab, fresh bool) (*Sighting, error) {
-		o, err := l.runAsPlanned(p.plan(t), fresh || p.sticky, isHit)
+		o, err := l.runAsPlanned(p.plan(t), fresh || p.sticky, func(o *wire.Outcome) bool { return o.Hit || t.Action == wire.Clean })
 		s := &Sighting{Trial: t, Outcome: o}
-		if err != nil || !o.Hit && t.Action != wire.Clean {
+		if err != nil || !o.Hit && (t.Action != wire.Clean || judge.Health(o) == "") {
 			return s, err
 		}
 		if p.mask.NeedsRetry(p.clean, o) {
@@ -178,6 +204,9 @@ func (p *pair) sticky() bool { return p.profiles[0].sticky || p.profiles[1].stic
 
 // race holds each of two requests at each statement in turn, while the other runs.
 func (l *lab) race(a *profile, rival *Request) error {
+	if only := l.hunt.Only; only != nil && only.Request+only.Rival != a.Index+rival.Index+2 {
+		return nil
+	}
 	p, err := l.pairUp(a, rival)
 	if p == nil {
 		return err
@@ -209,6 +238,9 @@ func (l *lab) pairUp(a *profile, rival *Request) (*pair, error) {
 		} else if err == nil && len(withoutRoutine(b.clean.Changes, l.hunt.Requests)) == 0 {
 			return nil, nil
 		} else if err == nil {
+			if rival.Index > a.Index {
+				a.met = append(a.met, rival)
+			}
 			_, err = l.learn(b)
 		}
 	}

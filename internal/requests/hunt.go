@@ -33,6 +33,7 @@ type Hunt struct {
 
 	service *Service
 	file    *httpfile.File
+	helpers helpers
 }
 
 // Run hunts with the requests of a file. After an error, the result has what was done before.
@@ -71,6 +72,7 @@ func (h *Hunt) selected() (list []*Request) {
 		case len(alike) == perClass:
 			r.Like = alike[0]
 		default:
+			r.hasMet = make(chan struct{})
 			list, classes[r.class] = append(list, r), append(alike, r)
 		}
 	}
@@ -80,9 +82,9 @@ func (h *Hunt) selected() (list []*Request) {
 func (h *Hunt) explore(ctx context.Context, r *Request) {
 	l := &lab{ctx: ctx, hunt: h, state: r, coverage: &r.Coverage}
 	defer l.close()
-	err := ctx.Err()
-	if err == nil {
-		err = l.explore()
+	p, err := l.explore()
+	if close(r.hasMet); err == nil && p != nil {
+		err = l.raceEarlier(p)
 	}
 	if r.Judged = err == nil; err == nil || r.Problem != "" {
 		return

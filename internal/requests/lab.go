@@ -31,7 +31,9 @@ func (l *lab) close() {
 
 // open makes sure that there is a world. With fresh, no trial has run in it.
 func (l *lab) open(fresh bool) (err error) {
-	if l.world != nil && (!fresh || !l.used) {
+	if err := l.ctx.Err(); err != nil {
+		return err
+	} else if l.world != nil && (!fresh || !l.used) {
 		return nil
 	}
 	l.close()
@@ -79,9 +81,6 @@ var (
 func (l *lab) run(t wire.Trial, fresh bool) (*wire.Outcome, error) {
 	const attempts = 3 // a job that has just run is unlikely to be due again
 	for n := 1; ; n++ {
-		if err := l.ctx.Err(); err != nil {
-			return nil, err
-		}
 		if err := l.open(fresh && !t.Continue); err != nil {
 			return nil, err
 		}
@@ -91,6 +90,9 @@ func (l *lab) run(t wire.Trial, fresh bool) (*wire.Outcome, error) {
 		o, err := l.world.run(t)
 		if err != nil || judge.Health(o) != "" {
 			l.close()
+		}
+		if err == nil {
+			l.hunt.helpers.trim(o)
 		}
 		switch {
 		case err != nil && wasUsed && !t.Continue: // such as rows that cannot be restored
@@ -122,6 +124,7 @@ type profile struct {
 	clean  *wire.Outcome
 	mask   judge.Mask
 	sticky bool // the service remembers it, so each trial needs a new world
+	leaks  bool // it takes a connection for good
 }
 
 // start runs a request for the first time.

@@ -106,9 +106,9 @@ func (s *Service) give(p *process) {
 	s.idle = append(s.idle, p)
 }
 
-// stop ends the process, which has nothing to save.
+// stop waits for the process, which ends its world and exits when it has no more commands.
 func (p *process) stop() {
-	_, _, _ = p.cmd.Process.Kill(), p.pipes[0].Close(), p.pipes[1].Close()
+	_, _ = p.pipes[0].Close(), p.pipes[1].Close()
 	_ = p.cmd.Wait()
 }
 

@@ -35,6 +35,8 @@ type Request struct {
 	changes []wire.Change   // without those that any request makes
 
 	sightings []*Sighting
+	met       []*Request    // the later ones that work in the state before it
+	hasMet    chan struct{} // closed when met is complete; nil if it gets no trials
 }
 
 // Coverage counts what the hunt has tried for a request.
@@ -81,7 +83,7 @@ func (h *Hunt) survey() error {
 			setup.Background = background
 		}
 	}
-	h.service.setup = setup
+	h.service.setup, h.helpers = setup, findHelpers(h.Requests)
 	for _, r := range h.Requests {
 		if r.Clean != nil {
 			r.summarize(h.Requests, setup.Background)

@@ -107,9 +107,7 @@ func (o *Occurrence) FullSummary(frames int) string {
 // Lines returns the lines of a summary that come before its command. The first starts with the name.
 func (o *Occurrence) Lines(frames int) []string {
 	if o.Trial != nil {
-		lines := o.Trial.Lines(false)
-		lines[0] = o.Name() + ": " + lines[0]
-		return lines
+		return o.Trial.Lines(false)
 	} else if o.Fault != "" {
 		return append(o.evidence(frames), o.Notes...)
 	}

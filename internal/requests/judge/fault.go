@@ -45,6 +45,9 @@ func isDenial(status int) bool {
 // succeeded judges a request that reports success despite its fault.
 func (m Mask) succeeded(clean, got *wire.Outcome) Verdict {
 	v := m.rank(FalseSuccess, clean.Changes, within(clean, got))
+	if v.Kind == Orphans { // unlike after a race or a failure, the service has ignored an error
+		v.Kind = FalseSuccess
+	}
 	late := got.Replies[0].First.Status == http.StatusAccepted || slices.ContainsFunc(got.Steps, func(s wire.Step) bool { return s.Hit && s.Late })
 	if v.Kind == FalseSuccess && v.Extra == nil && (late || every(v.Lacking, Fact.isMessage)) {
 		v.Kind = BestEffort

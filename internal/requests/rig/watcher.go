@@ -273,7 +273,7 @@ func (w *watcher) unended() (begin *wire.Step) {
 func (w *watcher) countConnections() (open, used int) {
 	server.Atomically(func() {
 		for _, s := range w.sessions {
-			if s.Open() {
+			if s.Open() && !s.job {
 				if open++; s.used {
 					used++
 				}

@@ -89,7 +89,7 @@ type Outcome struct {
 	Crash   *event.Failure // the first runtime error, or else the exit of the service; or nil
 	Unended *Step          // the start of a transaction that has stayed open, or nil
 
-	Open int // connections of the service to SQL servers
+	Open int // connections of the service to SQL servers, apart from those of background jobs
 	Used int // those of them on which requests have sent statements
 
 	Background  Background // with Learn: all that is known
