@@ -3,6 +3,7 @@ package requests
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/dstkit/dst/internal/requests/httpfile"
 	"github.com/dstkit/dst/internal/requests/judge"
@@ -140,7 +141,7 @@ var errVaries = errors.New("two clean runs have different effects, so there is n
 
 // learn runs a request again, to learn its mask. That is over a minute later, so that most times differ.
 func (l *lab) learn(p *profile) (again *wire.Outcome, err error) {
-	if again, err = l.run(wire.Trial{Request: p.req, Pause: 55 * pause}, false); err != nil {
+	if again, err = l.run(wire.Trial{Request: p.req, Jump: time.Minute}, false); err != nil {
 		return nil, err
 	}
 	if p.mask.Learn(p.clean, again); p.mask.Repeats(p.clean, again) {

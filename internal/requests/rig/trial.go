@@ -61,7 +61,12 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 func (r *rig) pause(t *wire.Trial) {
 	r.learning = t.Learn
 	r.releaseJobs()
-	sleep(t.Pause)
+	if sleep(t.Pause); t.Jump > 0 {
+		r.service.Clock().Step(t.Jump)
+		for _, s := range r.setup.Servers {
+			r.w.Host(s.Host).Clock().Step(t.Jump)
+		}
+	}
 	r.learning, r.holdsJobs, r.messages = false, !t.Blind, nil
 	for end := r.w.Elapsed() + longTail; r.holdsJobs && r.jobInProgress() && r.w.Elapsed() < end; {
 		sleep(time.Millisecond)

@@ -116,12 +116,9 @@ func (w *watcher) visited(v *track.Visit, verdict *point.Verdict) {
 	case v.Op == point.Receive && v.Client && w.window != nil:
 		if i, ok := w.window.pending[s]; ok {
 			step := &w.window.outcome.Steps[i]
-			step.Late = w.window.ended[step.Actor]
+			step.Late, w.active = w.window.ended[step.Actor], v.At
 			delete(w.window.pending, s)
 		}
-	}
-	if !s.job {
-		w.active = v.At
 	}
 }
 
@@ -148,7 +145,7 @@ func (w *watcher) sending(s *session, v *track.Visit, verdict *point.Verdict) {
 		inTransaction := s.begin != nil
 		s.follow(&step, q)
 		if s.job = w.isJob(&step, inTransaction && s.job); !s.job {
-			w.unread, s.running = true, true
+			w.unread, s.running, w.active = true, true, v.At
 			w.record(s, step, v, verdict)
 		} else if i == 0 {
 			w.delayJob(s, inTransaction, verdict)

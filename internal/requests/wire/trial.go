@@ -63,6 +63,7 @@ const (
 // keys of Redis and the cookies after the last trial with Keep.
 type Trial struct {
 	Pause   time.Duration // before it, in which background jobs run
+	Jump    time.Duration // by which all wall clocks are then set forward
 	Request *Request      // nil to only pause
 
 	Action   Action
