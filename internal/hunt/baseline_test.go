@@ -113,7 +113,7 @@ example.com/m: the tests ended with exit status #
 
 func TestBadBaseline(t *testing.T) {
 	for file, want := range map[string]string{
-		"# dst hunt baseline, version 4\nanything": ":1: expected a baseline of version 3 or older, found version 4",
+		"# dst hunt baseline, version 5\nanything": ":1: expected a baseline of version 4 or older, found version 5",
 		"\n<<<<<<< HEAD\n":                         ":2: expected a baseline entry",
 		"flaky example.com/m Te":                   ":1: expected a baseline entry",
 	} {

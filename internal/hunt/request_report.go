@@ -37,8 +37,8 @@ type RequestTotals struct {
 // A requestRecord is what a hunt of requests has observed.
 type requestRecord struct {
 	*requests.Hunt
-	pkg     *pkg
-	guesses []string
+	pkg    *pkg
+	pinned string // the command that states what was guessed about the service, or ""
 }
 
 // huntRequests runs the hunt of [Settings.Requests].
@@ -58,9 +58,14 @@ func (r *record) huntRequests(ctx context.Context) error {
 	if s.Trial.State > 0 {
 		options.Only = &s.Trial
 	}
+	pinned := ""
+	if guessed := s; service.Guesses != nil || len(service.Args) > len(s.Args) {
+		guessed.Args = service.Args
+		pinned = printable(guessed.requestCommand(service.Guesses...))
+	}
 	began := time.Now() //dst:ignore wallclock a command, outside of worlds
 	h, err := requests.Run(ctx, service, file, options)
-	r.requests, r.interrupted, r.took = &requestRecord{h, p, service.Guesses}, ctx.Err() != nil, time.Since(began) //dst:ignore wallclock likewise
+	r.requests, r.interrupted, r.took = &requestRecord{h, p, pinned}, ctx.Err() != nil, time.Since(began) //dst:ignore wallclock likewise
 	return err
 }
 
@@ -124,9 +129,7 @@ func (r *Result) judgeRequests() {
 	if t.Missed > 0 {
 		r.notice("%s did not reach their statements, which vary from run to run", text.Count(t.Missed, "trial"))
 	}
-	if h.guesses != nil {
-		r.purpose, r.Next = "To pin these guesses:", printable(r.settings.requestCommand(h.guesses...))
-	}
+	r.purpose, r.Next = "To pin these guesses:", h.pinned
 }
 
 // requestFinding returns a finding with an occurrence for each request that shows it.

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"bytes"
 	"encoding/json"
 	"maps"
 	"regexp"
@@ -85,8 +86,8 @@ func replyLeaves(r wire.Reply) (list []leaf) {
 		name, _, _ := strings.Cut(cookie, "=")
 		list = append(list, leaf{"Set-Cookie " + point.Mask(name), "set"})
 	}
-	if isJSON(string(r.Last.Body)) {
-		return appendJSON(list, "body", r.Last.Body)
+	if body := bytes.TrimSpace(r.Last.Body); isJSON(string(body)) || string(body) == "null" {
+		return appendJSON(list, "body", body)
 	}
 	for _, part := range textBreak.Split(string(r.Last.Body), -1) {
 		addText("text ", part)

@@ -1,0 +1,168 @@
+package judge
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// fields parses "name=value" words. The value NULL is null.
+func fields(s string) (list []wire.Field) {
+	for word := range strings.FieldsSeq(s) {
+		name, value, _ := strings.Cut(word, "=")
+		list = append(list, wire.Field{Name: name, Value: value, Null: value == null})
+	}
+	return list
+}
+
+// The first column of a row is its key.
+func insert(table, row string) wire.Change {
+	return wire.Change{Op: wire.Insert, Table: table, Key: fields(row)[:1], New: fields(row)}
+}
+
+func update(table, old, row string) wire.Change {
+	return wire.Change{Op: wire.Update, Table: table, Key: fields(row)[:1], Old: fields(old), New: fields(row)}
+}
+
+func remove(table, row string) wire.Change {
+	return wire.Change{Op: wire.Delete, Table: table, Key: fields(row)[:1], Old: fields(row)}
+}
+
+func call(method, parts string) wire.Change {
+	return wire.Change{Op: wire.Call, Table: method + " pay.example.com", New: fields(parts)}
+}
+
+func reply(status int, body string) wire.Reply {
+	r := wire.Response{Status: status, Body: []byte(body)}
+	return wire.Reply{First: r, Last: r}
+}
+
+func outcome(status int, body string, changes ...wire.Change) *wire.Outcome {
+	return &wire.Outcome{Replies: []wire.Reply{reply(status, body)}, Changes: changes}
+}
+
+func TestFault(t *testing.T) {
+	var (
+		order   = insert("orders", "id=1 state=paid")
+		item    = insert("items", "id=1 order_id=1")
+		audit   = insert("audit_log", "id=1 what=order")
+		charge  = call("POST", "target=/charges")
+		keyed   = call("POST", "target=/charges Idempotency-Key=k")
+		mail    = wire.Change{Op: wire.Mail, New: fields("to=ann")}
+		user    = remove("users", "id=7")
+		token   = remove("tokens", "id=1 user_id=7")
+		visit   = update("users", "id=7 last_seen=NULL", "id=7 last_seen=2026-01-01T00:00:01Z")
+		confirm = update("users", "id=7 confirmed=NULL", "id=7 confirmed=2026-01-01T00:00:01Z")
+	)
+	late := outcome(200, "")
+	late.Steps = []wire.Step{{Hit: true, Late: true}}
+	mask := Mask{{"orders", "id"}: true, {"users", "last_seen"}: true, {"users", "confirmed"}: true}
+	for _, c := range []struct {
+		name              string
+		clean, got, retry *wire.Outcome
+		want              Kind
+	}{
+		{"swallowed error", outcome(200, "", order), outcome(200, ""), nil, FalseSuccess},
+		{"reported error", outcome(200, "", order), outcome(500, ""), nil, ""},
+		{"error in an envelope", outcome(200, `{"ok":true}`, order), outcome(200, `{"ok":false}`), nil, ""},
+		{"error page", outcome(200, "<p>Saved", order), outcome(200, "<p>Sorry"), nil, ""},
+		{"zero ID", outcome(200, `{"id":1}`, order), outcome(200, `{"id":0}`), nil, FalseSuccess},
+		{"other ID", outcome(200, "", order), outcome(200, "", insert("orders", "id=2 state=paid")), nil, ""},
+		{"time that matters", outcome(200, "", confirm), outcome(200, ""), nil, FalseSuccess},
+		{"time of a visit", outcome(200, "", visit), outcome(200, ""), nil, ""},
+		{"no audit row", outcome(200, "", order, audit), outcome(200, "", order), nil, Incidental},
+		{"a log is the work", outcome(200, "", audit), outcome(200, ""), nil, FalseSuccess},
+		{"no mail", outcome(200, "", order, mail), outcome(200, "", order), nil, BestEffort},
+		{"work after the response", outcome(200, "", order), late, nil, BestEffort},
+		{"ignored delete", outcome(200, "", user, token), outcome(200, "", user), nil, FalseSuccess},
+
+		{"empty list", outcome(200, `[{"a":1}]`), outcome(200, "null"), nil, LostData},
+		{"zero on a page", outcome(200, "<b>5 new"), outcome(200, "<b>0 new"), nil, LostData},
+		{"other order", outcome(200, "[1,2]"), outcome(200, "[2,1]"), nil, ""},
+		{"reported outage", outcome(200, `{"db":"up"}`), outcome(200, `{"db":"down"}`), nil, ""},
+		{"detail of a write", outcome(200, `{"n":1}`, order), outcome(200, `{"n":0}`, order), nil, BestEffort},
+		{"not found", outcome(200, ""), outcome(404, ""), nil, MaskedOutage},
+
+		{"done, but not reported", outcome(200, "", order), outcome(500, "", order), nil, ""},
+		{"failure is logged", outcome(200, "", order), outcome(500, "", audit), nil, ""},
+		{"retry repairs", outcome(200, "", order, item), outcome(500, "", order), outcome(200, "", order, item), ""},
+		{"retry is refused", outcome(200, "", order, item), outcome(500, "", order), outcome(409, "", order), PartialWrite},
+		{"retry duplicates", outcome(200, "", order, item), outcome(500, "", order), outcome(200, "", order, order, item), PartialWrite},
+		{"pending row", outcome(200, "", order), outcome(500, "", insert("orders", "id=1 state=new")),
+			outcome(200, "", insert("orders", "id=1 state=new"), order), Leftover},
+		{"session lost in a kill", outcome(200, "", order, item), outcome(0, "", order), outcome(401, "", order), Leftover},
+		{"children remain", outcome(200, "", user, token), outcome(500, "", user), outcome(404, "", user), Orphans},
+		{"parent remains", outcome(200, "", user, token), outcome(500, "", token), outcome(403, "", token), PartialWrite},
+		{"double charge", outcome(200, "", charge, order), outcome(500, "", charge), outcome(200, "", charge, charge, order), RepeatedMessage},
+		{"idempotency key", outcome(200, "", keyed, order), outcome(500, "", keyed), outcome(200, "", keyed, keyed, order), ""},
+		{"refund", outcome(200, "", charge, order), outcome(500, "", charge, call("POST", "target=/refunds")),
+			outcome(200, "", charge, call("POST", "target=/refunds"), charge, order), Leftover},
+	} {
+		if got := mask.NeedsRetry(c.clean, c.got); got != (c.retry != nil) {
+			t.Errorf("%s: NeedsRetry = %v", c.name, got)
+		}
+		if v := mask.Fault(c.clean, c.got, c.retry); v.Kind != c.want {
+			t.Errorf("%s: found %q %v, want %q", c.name, v.Kind, v.Difference, c.want)
+		}
+	}
+}
+
+func TestRace(t *testing.T) {
+	credit := func(n string) wire.Change { return update("users", "id=7 credit=0", "id=7 credit="+n) }
+	twice := func(first, both *wire.Outcome) Serial { return Serial{{first, both}, {first, both}} }
+	var (
+		adds    = twice(outcome(200, "", credit("1")), outcome(200, "", credit("2")))
+		once    = twice(outcome(200, "", credit("1")), outcome(409, "", credit("1")))
+		user    = remove("users", "id=7")
+		post    = insert("posts", "id=1 user_id=7")
+		deletes = twice(outcome(200, "", user), outcome(404, "", user))
+		posts   = Serial{{outcome(200, "", post), outcome(200, "", user)}, {outcome(200, "", user), outcome(404, "", user)}}
+		edits   = Serial{{outcome(200, "", credit("1")), outcome(200, "", user)}, posts[1]}
+	)
+	for _, c := range []struct {
+		name     string
+		serial   Serial
+		statuses [2]int
+		changes  []wire.Change
+		want     Kind
+	}{
+		{"lost update", adds, [2]int{200, 200}, []wire.Change{credit("1")}, Race},
+		{"both count", adds, [2]int{200, 200}, []wire.Change{credit("2")}, ""},
+		{"conflict", adds, [2]int{409, 200}, []wire.Change{credit("1")}, ""},
+		{"serialization failure", adds, [2]int{500, 200}, []wire.Change{credit("1")}, LoserFails},
+		{"counts twice", once, [2]int{200, 200}, []wire.Change{credit("2")}, Race},
+		{"both win", once, [2]int{200, 200}, []wire.Change{credit("1")}, BothSucceed},
+		{"both delete", deletes, [2]int{200, 200}, []wire.Change{user}, ""},
+		{"child of a deleted row", posts, [2]int{200, 200}, []wire.Change{post, user}, Orphans},
+		{"deleted row returns", edits, [2]int{200, 200}, []wire.Change{credit("1")}, Race},
+	} {
+		got := &wire.Outcome{Replies: []wire.Reply{reply(c.statuses[0], ""), reply(c.statuses[1], "")}, Changes: c.changes}
+		if v := (Mask{}).Race(c.serial, got); v.Kind != c.want {
+			t.Errorf("%s: found %q %v, want %q", c.name, v.Kind, v.Difference, c.want)
+		}
+	}
+}
+
+func TestLearn(t *testing.T) {
+	run := func(id, at, token string) *wire.Outcome {
+		return outcome(http.StatusOK, "<input value="+token+">", insert("notes", "id="+id+" at="+at+` body={"n":1,"token":"`+token+`"} password=plain-text`))
+	}
+	a, b := run("1", "2026-01-01T00:00:01Z", "a1"), run("2", "2026-01-01T00:01:02Z", "b2")
+	m := Mask{}
+	if m.Repeats(a, b) {
+		t.Error("the runs agree without a mask")
+	}
+	if m.Learn(a, b); !m.Repeats(a, b) || !m.claimsSuccess(a.Replies[0], b.Replies[0]) {
+		t.Errorf("the runs differ with the mask %v", m)
+	}
+	var got []string
+	for _, f := range m.Facts(a.Changes) {
+		got = append(got, f.String())
+	}
+	if want := []string{"insert notes: id=* at=<time> body.n=1 body.token=* password=[redacted]"}; !slices.Equal(got, want) {
+		t.Errorf("found %q, want %q", got, want)
+	}
+}
