@@ -36,6 +36,7 @@ type hooks struct {
 	Unknown func(host, name string) // called when the name server has no record of a name
 
 	Router hook.Router // for the kernel; nil if no port is published
+	Public hook.Router // like Router, for connections to [hook.PublicAddr]
 
 	Loopback bool // a connection within a host has a [Connection] too, and so has fault points
 

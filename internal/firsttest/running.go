@@ -4,8 +4,10 @@ import (
 	"errors"
 	"io"
 	"os/exec"
+	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/observer"
@@ -24,6 +26,10 @@ type Running struct {
 
 // Start is like [Test.Observe], for a tool that goes on to run the service itself.
 func (t *Test) Start(progress io.Writer, goTest GoTest) (*Running, error) {
+	// Many services also link a driver for SQLite, which they do not call on another database.
+	if t.runner == programs.Executable && slices.ContainsFunc(t.survey.Drivers, customary.Server.SQL) {
+		t.runner = programs.Main
+	}
 	if err := t.observeBest(t.announced(progress, goTest)); err != nil {
 		return nil, err
 	}

@@ -92,7 +92,7 @@ func (r *Result) index(listings []*listing) page.Index {
 	}
 	if r.requests != nil {
 		for _, q := range r.requests.Requests {
-			verdicts = append(verdicts, fmt.Sprintf("%s (line %d): faults at %s, races of %s, %s", q.Title(), q.Line,
+			verdicts = append(verdicts, fmt.Sprintf("%s (line %d): faults at %s, races of %s, %s", q.Title, q.Line,
 				text.Count(q.Statements, "statement"), text.Count(q.Pairs, "pair"), text.Count(q.Trials, "trial")))
 		}
 	}

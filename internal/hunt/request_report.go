@@ -74,7 +74,7 @@ func (r *record) huntRequests(ctx context.Context) error {
 func (s Settings) selectsRequest(r *requests.Request) bool {
 	matches := func(flag string) bool {
 		re, err := regexp.Compile(s.Flags.Value(flag))
-		return err == nil && (re.MatchString(r.Title()) || r.Name != "" && re.MatchString(r.Name))
+		return err == nil && (re.MatchString(r.Title) || r.Name != "" && re.MatchString(r.Name))
 	}
 	return matches("run") && (s.Flags.Value("skip") == "" || !matches("skip")) && (!s.Shard.Divided() || uint64(r.Index)%s.Shard.Of == s.Shard.N-1) //nolint:gosec // an index
 }
@@ -93,7 +93,7 @@ func (r *Result) judgeRequests() {
 	var idle, alike, unanswered []string
 	for _, q := range h.Requests {
 		if q.Problem != "" {
-			r.omit(ci.Omission{Reason: ci.Unfinished, Package: h.pkg.ImportPath, Test: q.Title(), Message: q.Problem})
+			r.omit(ci.Omission{Reason: ci.Unfinished, Package: h.pkg.ImportPath, Test: q.Title, Message: q.Problem})
 		}
 		t.Statements, t.Pairs, t.Missed = t.Statements+q.Statements, t.Pairs+q.Pairs, t.Missed+q.Missed
 		t.Trials, t.Worlds = t.Trials+q.Trials, t.Worlds+q.Worlds
@@ -103,12 +103,12 @@ func (r *Result) judgeRequests() {
 		if t.Succeeded++; q.ChangesRows() {
 			t.Writing++
 		} else if !slices.Contains([]string{"GET", "HEAD", "OPTIONS"}, q.Method) {
-			idle = extend(idle, []string{q.Title()})
+			idle = extend(idle, []string{q.Title})
 		}
 		if q.Judged {
 			t.Judged++
 		} else if q.Like != nil {
-			alike = extend(alike, []string{q.Title()})
+			alike = extend(alike, []string{q.Title})
 		}
 		unanswered = extend(unanswered, q.Unanswered())
 	}
@@ -144,7 +144,7 @@ func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
 	f.ID = p.ImportPath + ": " + f.Site
 	for _, s := range sightings {
 		o := &ci.Occurrence{Failed: 1, Trial: r.requests.Describe(s)}
-		o.Package, o.Test, o.Seed, o.Ran = p.ImportPath, r.requests.Requests[s.Blamed()-1].Title(), 1, 1
+		o.Package, o.Test, o.Seed, o.Ran = p.ImportPath, r.requests.Requests[s.Blamed()-1].Title, 1, 1
 		o.Failures = []event.Failure{{Kind: event.FailedCheck, Name: string(s.Kind), Message: f.Cause, Place: place, Stack: s.Stack()}}
 		o.Rerun = r.settings.requestCommand("-trial", s.Trial.String())
 		o.Entry = requestRule + " " + p.ImportPath + " " + r.requestSite(s)
@@ -157,7 +157,7 @@ func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
 
 // requestSite names the cause of a sighting in a way that survives edits.
 func (r *Result) requestSite(s *requests.Sighting) string {
-	return canonical(fmt.Sprint(r.requests.Requests[s.Blamed()-1].Title(), " ", s.Kind, ": ", s.Culprit.Label))
+	return canonical(fmt.Sprint(r.requests.Requests[s.Blamed()-1].Title, " ", s.Kind, ": ", s.Culprit.Label))
 }
 
 func absolute(path string) string {
@@ -167,9 +167,14 @@ func absolute(path string) string {
 
 // summary says what was covered.
 func (t *RequestTotals) summary(r *Result) string {
-	line := fmt.Sprintf("%s: %d succeeded, %d changed rows, %d had all trials\n", text.Count(t.Requests, "request"), t.Succeeded, t.Writing, t.Judged)
-	line += fmt.Sprintf("faults at %s and races of %s, in %s and %.1f s: %s, %s", text.Count(t.Statements, "statement"), text.Count(t.Pairs, "pair"),
-		text.Count(t.Trials, "trial"), r.Totals.Seconds, text.Count(len(r.Requests), "finding"), text.Count(len(r.RequestWarnings), "warning"))
+	line := fmt.Sprintf("%s: %d succeeded, %d changed rows, ", text.Count(t.Requests, "request"), t.Succeeded, t.Writing)
+	if t.Trials == 0 {
+		line += "none had trials"
+	} else {
+		line += fmt.Sprintf("%d had all trials\nfaults at %s and races of %s, in %s and %.1f s: %s, %s", t.Judged,
+			text.Count(t.Statements, "statement"), text.Count(t.Pairs, "pair"), text.Count(t.Trials, "trial"), r.Totals.Seconds,
+			text.Count(len(r.Requests), "finding"), text.Count(len(r.RequestWarnings), "warning"))
+	}
 	if t.Unconfirmed > 0 {
 		line += fmt.Sprintf(", %d not confirmed", t.Unconfirmed)
 	}

@@ -20,10 +20,7 @@ func (r *Result) CI() *ci.Run {
 	run := &ci.Run{Tool: "dst hunt", Kinds: r.kinds(), Incomplete: r.Incomplete}
 	if h := r.requests; h != nil {
 		for _, q := range h.Requests {
-			test := ci.Test{Package: h.pkg.ImportPath, Name: q.Title(), Skipped: !q.Judged}
-			if !slices.ContainsFunc(run.Tests, func(t ci.Test) bool { return t.Name == test.Name }) {
-				run.Tests = append(run.Tests, test)
-			}
+			run.Tests = append(run.Tests, ci.Test{Package: h.pkg.ImportPath, Name: q.Title, Skipped: !q.Judged})
 		}
 	}
 	for _, t := range r.tests {

@@ -21,8 +21,7 @@ type detour struct {
 }
 
 // route asks the router, if there is one. It returns a nil machine if the connection stays here.
-func (p *Process) route(c *Call, f *file, to hook.Endpoint) (*Machine, hook.Endpoint, syscall.Errno) {
-	router := hook.Of(p.k.net).Router
+func (p *Process) route(c *Call, f *file, router hook.Router, to hook.Endpoint) (*Machine, hook.Endpoint, syscall.Errno) {
 	if router == nil {
 		return nil, to, 0
 	}
@@ -45,11 +44,13 @@ func (p *Process) routeTCP(c *Call, f *file, to netip.AddrPort) (netip.AddrPort,
 	if d := f.sock.detour; d != nil && d.dialed == to { // connect is repeated until it is decided
 		return d.target, 0
 	}
-	addr := to.Addr().Unmap()
-	if !addr.IsLoopback() && !addr.IsUnspecified() && addr != p.stack.Addr() && addr != p.stack.Addr6() {
+	addr, router := to.Addr().Unmap(), hook.Of(p.k.net).Router
+	if addr == hook.PublicAddr() {
+		router = hook.Of(p.k.net).Public
+	} else if !addr.IsLoopback() && !addr.IsUnspecified() && addr != p.stack.Addr() && addr != p.stack.Addr6() {
 		return to, 0
 	}
-	m, end, errno := p.route(c, f, hook.Endpoint{Port: to.Port()})
+	m, end, errno := p.route(c, f, router, hook.Endpoint{Port: to.Port()})
 	if m == nil {
 		return to, errno
 	}
@@ -86,7 +87,7 @@ func (p *Process) routeUnix(c *Call, u *unixSock, name string) (*unixSock, sysca
 	if errno == 0 || u.kind != syscall.SOCK_STREAM || name[0] != '/' {
 		return o, errno
 	}
-	m, end, blocked := p.route(c, u.f, hook.Endpoint{Path: displayName(name)})
+	m, end, blocked := p.route(c, u.f, hook.Of(p.k.net).Router, hook.Endpoint{Path: displayName(name)})
 	switch {
 	case blocked != 0:
 		return nil, blocked

@@ -28,11 +28,13 @@ type TrialRequest struct {
 	Status int    `json:"status"` // 0 without a response
 }
 
-func (r TrialRequest) String() string {
+func (r TrialRequest) String() string { return r.Title + r.result() }
+
+func (r TrialRequest) result() string {
 	if r.Status == 0 {
-		return r.Title + ": no response"
+		return ": no response"
 	}
-	return fmt.Sprint(r.Title, ": ", r.Status)
+	return fmt.Sprint(": ", r.Status)
 }
 
 // A TrialStep is an SQL statement, or a message to another host.
@@ -50,22 +52,22 @@ type TrialStep struct {
 func (t *Trial) Lines(whole bool) []string {
 	const width, briefSteps, briefRows = 56, 10, 4
 	lines := []string{t.Summary}
-	cell := func(column int, s string) {
+	cell := func(column int, s, note string) {
 		if len(t.Requests) == 1 {
-			lines = append(lines, "    "+text.Shorten(s, 2*width))
-		} else if s = text.Shorten(s, width); column == 0 {
+			lines = append(lines, "    "+text.Shorten(s, 2*width)+note)
+		} else if s = text.Shorten(s, width-len(note)) + note; column == 0 {
 			lines = append(lines, fmt.Sprintf("    %-*s |", width+1, s))
 		} else {
 			lines = append(lines, fmt.Sprintf("    %-*s | %s", width+1, "", s))
 		}
 	}
-	if cell(0, t.Requests[0].String()); len(t.Requests) > 1 {
-		lines[1] += " " + text.Shorten(t.Requests[1].String(), width)
+	if cell(0, t.Requests[0].Title, t.Requests[0].result()); len(t.Requests) > 1 {
+		lines[1] += " " + text.Shorten(t.Requests[1].Title, width) + t.Requests[1].result()
 	}
 	skipped := 0
 	for _, s := range t.Steps {
 		if whole || s.Matters || len(t.Steps) <= briefSteps {
-			cell(s.Request, strings.TrimSpace(event.Innermost(s.Stack).String()+" "+s.Label+" "+s.Note))
+			cell(s.Request, strings.TrimSpace(event.Innermost(s.Stack).String()+" "+s.Label), strings.TrimSuffix(" "+s.Note, " "))
 		} else {
 			skipped++
 		}

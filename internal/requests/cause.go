@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/requests/judge"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
@@ -62,8 +61,13 @@ func (s *Sighting) concerns(step wire.Step) bool {
 
 func (s *Sighting) lastOutcome() *wire.Outcome { return cmp.Or(s.Retry, s.Outcome) }
 
-// Crash returns the runtime error or the exit of the trial, or nil.
-func (s *Sighting) Crash() *event.Failure { return s.lastOutcome().Crash }
+// Crash returns the runtime error or the exit that the verdict is about, or nil.
+func (s *Sighting) Crash() *event.Failure {
+	if s.Len() > 0 {
+		return nil
+	}
+	return s.lastOutcome().Crash
+}
 
 // Stack returns the stack of the crash, or else that of the culprit.
 func (s *Sighting) Stack() []event.Frame {
@@ -73,12 +77,14 @@ func (s *Sighting) Stack() []event.Frame {
 	return s.Culprit.Stack
 }
 
-// cause is equal for the sightings at one line. A helper that runs any statement has a cause for each.
+// cause is equal for the sightings at one line.
 func (s *Sighting) cause() string {
-	if s.Crash() != nil {
-		return fmt.Sprint(s.Kind, event.Innermost(s.Stack()))
+	if s.Kind == judge.LoserFails { // most handlers of a service have this flaw, or none
+		return string(s.Kind)
+	} else if s.Stack() == nil {
+		return fmt.Sprint(s.Kind, s.Culprit.Site)
 	}
-	return fmt.Sprint(s.Kind, event.Innermost(s.Stack()), point.Mask(s.Culprit.SQL))
+	return fmt.Sprint(s.Kind, event.Innermost(s.Stack()))
 }
 
 // A Finding is the sightings of one cause. The first has been confirmed in a new world.

@@ -8,7 +8,6 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/requests/judge"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
@@ -25,7 +24,7 @@ var actions = map[wire.Action]struct{ note, format string }{
 	wire.Error: {"← fails", "%[1]s fails"},
 	wire.Lost:  {"← response lost", "%[1]s runs, but its response is lost"},
 	wire.Kill:  {"← killed", "the service is killed after %[1]s"},
-	wire.Hold:  {"← held until here", "%[2]s is held before %[1]s"},
+	wire.Hold:  {"← was held", "%[2]s is held before %[1]s"},
 }
 
 // Describe returns a sighting for reports.
@@ -33,7 +32,7 @@ func (h *Hunt) Describe(s *Sighting) *report.Trial {
 	t := &report.Trial{ID: s.Trial.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Kind.Describe().Remedy, Output: s.Outcome.Output}
 	add := func(number int, o *wire.Outcome, actor int, suffix string) {
 		r := h.Requests[number-1]
-		t.Requests = append(t.Requests, report.TrialRequest{Title: r.Title() + suffix, Line: r.Line, Status: o.Replies[actor].First.Status})
+		t.Requests = append(t.Requests, report.TrialRequest{Title: r.Title + suffix, Line: r.Line, Status: o.Replies[actor].First.Status})
 	}
 	add(s.Request, s.Outcome, 0, "")
 	steps := s.steps()
@@ -56,18 +55,11 @@ func (h *Hunt) Describe(s *Sighting) *report.Trial {
 		if step.Hit {
 			shown.Note = actions[s.Action].note
 		}
-		shown.Matters = step.Hit || step.Site == s.Culprit.Site || step.Site == 0 || s.concerns(step)
+		shown.Matters = step.Hit || step.Site == s.Culprit.Site || s.concerns(step) || step.Writes && (step.Site == 0 || step.Overtakes && s.Len() == 0)
 		t.Steps = append(t.Steps, shown)
 	}
-	t.Expected, t.Found = sentences(s.Lacking), sentences(s.Extra)
+	t.Expected, t.Found = s.Sentences()
 	return t
-}
-
-func sentences(facts []judge.Fact) (list []string) {
-	for _, f := range facts {
-		list = append(list, f.String())
-	}
-	return list
 }
 
 // ChangesRows reports whether a request has changed a row in the survey.

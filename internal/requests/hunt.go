@@ -93,7 +93,7 @@ func (h *Hunt) explore(ctx context.Context, r *Request) {
 	} else if ctx.Err() != nil {
 		err = errors.New("the hunt was interrupted")
 	}
-	r.Problem = fmt.Sprintf("%s: %s has not had all of its trials: %v", h.locate(r), r.Title(), err)
+	r.Problem = fmt.Sprintf("%s: %s has not had all of its trials: %v", h.locate(r), r.Title, err)
 }
 
 // confirm keeps the findings of which a sighting recurs in a new world, and puts that one first.

@@ -26,6 +26,7 @@ const (
 type Request struct {
 	*httpfile.Request
 	Index   int
+	Title   string        // such as "POST /users", and "POST /users #2" for the second one
 	Clean   *wire.Outcome // in the survey; nil if it could not be sent
 	Problem string        // why it was not judged, or not wholly; starts with its file and line
 	Coverage
@@ -50,8 +51,8 @@ type Coverage struct {
 	Worlds     int
 }
 
-// Title returns the method and the path as the file has them, with only the last part of each capture.
-func (r *Request) Title() string {
+// titleOf returns the method and the path as the file has them, with only the last part of each capture.
+func titleOf(r *httpfile.Request) string {
 	target := r.URL
 	if _, rest, ok := strings.Cut(target, "://"); ok {
 		target = rest
@@ -101,9 +102,12 @@ func (h *Hunt) sendList() (list []*Request, background wire.Background, err erro
 	if _, err := w.run(wire.Trial{Pause: idleBefore, Learn: true}); err != nil {
 		return nil, background, err
 	}
-	session := h.file.NewSession()
+	session, titles := h.file.NewSession(), map[string]int{}
 	for i, written := range h.file.Requests {
-		r := &Request{Request: written, Index: i}
+		r := &Request{Request: written, Index: i, Title: titleOf(written)}
+		if titles[r.Title]++; titles[r.Title] > 1 {
+			r.Title += fmt.Sprint(" #", titles[r.Title])
+		}
 		list = append(list, r)
 		req, err := session.Bind(written)
 		if err != nil {
@@ -114,7 +118,7 @@ func (h *Hunt) sendList() (list []*Request, background wire.Background, err erro
 			return nil, background, fmt.Errorf("%s: %w", h.locate(r), err)
 		}
 		if session.Capture(written, req, r.Clean.Replies[0].Last); !r.OK() {
-			r.Problem = fmt.Sprintf("%s: expected %s to succeed without faults, found %s", h.locate(r), r.Title(), failure(r.Clean))
+			r.Problem = fmt.Sprintf("%s: expected %s to succeed without faults, found %s", h.locate(r), r.Title, failure(r.Clean))
 		}
 	}
 	o, err := w.run(wire.Trial{Pause: idleAfter, Learn: true})
@@ -145,7 +149,7 @@ func failure(o *wire.Outcome) string {
 		method, url, _ := strings.Cut(o.Steps[call].Label, " ")
 		remedy = fmt.Sprintf(`its call got the response {}, so add a line such as # @respond %s https://%s 200 {"id": 1}`, method, url)
 	case reply.Last.Status == http.StatusUnauthorized || reply.Last.Status == http.StatusForbidden:
-		remedy = "the database starts without accounts, so sign up and log in earlier in the list, and capture the token"
+		remedy = "check its credentials, rights and CSRF token; the account must come from the list or the schema"
 	case reply.Last.Status == http.StatusNotFound:
 		remedy = "check the path, and create the object earlier in the list"
 	case reply.Last.Status == 0 || reply.Last.Status >= http.StatusInternalServerError:

@@ -74,6 +74,6 @@ func faultsAt(steps []wire.Step, i int) []wire.Action {
 // isWorthHolding reports whether a request has done something before a step, and has an effect from
 // there on. Before its first statement, it may have read its memory or Redis.
 func isWorthHolding(steps []wire.Step, i int) bool {
-	afterBegin := i > 0 && (steps[i-1].Label == "BEGIN" || steps[i-1].Label == "START TRANSACTION")
+	afterBegin := i > 0 && steps[i-1].Label == "BEGIN"
 	return isTarget(steps[i]) && !afterBegin && slices.ContainsFunc(steps[i:], hasEffect)
 }

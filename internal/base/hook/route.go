@@ -1,5 +1,11 @@
 package hook
 
+import "net/netip"
+
+// PublicAddr returns an address that no host has, but that a tool can lead to one. It passes the checks
+// with which services refuse to call private networks.
+func PublicAddr() netip.Addr { return netip.AddrFrom4([4]byte{1, 2, 3, 4}) }
+
 // An Endpoint is where a host accepts stream connections: a TCP port or a Unix domain socket.
 type Endpoint struct {
 	Port uint16 `json:",omitempty"` // 0 for a Unix domain socket

@@ -4,6 +4,7 @@ package judge
 
 import (
 	"cmp"
+	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -76,13 +77,25 @@ func (m Mask) apply(table string, leaves []leaf) []leaf {
 // A Fact is an inserted or deleted row, a new value in a row, or a message. It is masked, so facts of
 // different trials can be compared.
 type Fact struct {
-	Op            wire.Op
-	Table, Key    string
-	values, shown string
+	Op         wire.Op
+	Table, Key string
+	leaves     []leaf
+	identity   string // equal for equal facts
 }
 
-func (f Fact) String() string {
-	return strings.Join(strings.Fields(strings.Join([]string{string(f.Op), f.Table, f.Key}, " ")), " ") + f.shown
+func (f Fact) String() string { return f.describe("", f.leaves) }
+
+func (f Fact) describe(prefix string, leaves []leaf) string {
+	s := strings.Join(strings.Fields(string(f.Op)+" "+f.Table+" "+f.Key), " ")
+	if len(leaves) == 0 {
+		return s
+	}
+	return s + ": " + prefix + show(leaves)
+}
+
+// among reports whether a list has the fact.
+func (f Fact) among(list []Fact) bool {
+	return slices.ContainsFunc(list, func(g Fact) bool { return g.identity == f.identity })
 }
 
 func (f Fact) isMessage() bool { return f.Op == wire.Mail || f.Op == wire.Call }
@@ -92,14 +105,14 @@ func (m Mask) Facts(changes []wire.Change) (list []Fact) {
 	for _, c := range distinct(changes) {
 		list = append(list, m.factsOf(c)...)
 	}
-	slices.SortFunc(list, func(a, b Fact) int { return strings.Compare(a.String(), b.String()) })
+	slices.SortFunc(list, func(a, b Fact) int { return strings.Compare(a.identity, b.identity) })
 	return list
 }
 
 func (m Mask) factsOf(c wire.Change) (list []Fact) {
 	f := Fact{Op: c.Op, Table: c.Table}
 	if c.Op == wire.Update || c.Op == wire.Delete {
-		f.Key = show(fieldLeaves(c.Key))
+		f.Key, f.identity = show(fieldLeaves(c.Key)), fmt.Sprint(c.Key)
 	}
 	if c.Op != wire.Update {
 		return []Fact{f.with(m.apply(tableOf(c), fieldLeaves(c.New)))}
@@ -108,7 +121,9 @@ func (m Mask) factsOf(c wire.Change) (list []Fact) {
 	gone, come := minus(before, after), minus(after, before)
 	for _, l := range m.apply(c.Table, slices.Clone(come)) {
 		hadTime := slices.ContainsFunc(gone, func(old leaf) bool { return old.path == l.path && timeValue.MatchString(old.value) })
-		if l.value != anyTime || !hadTime && !bookkeeping.MatchString(l.path) {
+		// The time of a visit may be stored only now and then, so that no clean run shows it.
+		visit := (l.value == anyTime || timeValue.MatchString(l.value)) && bookkeeping.MatchString(l.path)
+		if !visit && (l.value != anyTime || !hadTime) {
 			list = append(list, f.with([]leaf{l}))
 		}
 	}
@@ -124,15 +139,12 @@ func (f Fact) with(leaves []leaf) Fact {
 	if f.isMessage() {
 		leaves = slices.DeleteFunc(leaves, func(l leaf) bool { return l.value == "" })
 	}
-	if len(leaves) > 0 {
-		f.shown = ": " + show(leaves)
-	}
 	var values []string
 	for _, l := range leaves {
-		values = append(values, strconv.Quote(l.path+"="+l.value))
+		values = append(values, l.path+"="+l.value)
 	}
 	slices.Sort(values)
-	f.values = strings.Join(values, "")
+	f.leaves, f.identity = leaves, fmt.Sprintf("%q %q %q %q", f.Op, f.Table, f.identity, values)
 	return f
 }
 
@@ -180,40 +192,6 @@ func fieldOf(fields []wire.Field, name string) string {
 	}
 	return ""
 }
-
-// A Difference is how the facts of a trial differ from the expected ones.
-type Difference struct{ Lacking, Extra []Fact }
-
-// Compare compares the changes of a trial with those of a clean run.
-func (m Mask) Compare(want, got []wire.Change) Difference {
-	return difference(m.Facts(want), m.Facts(got))
-}
-
-func difference(want, got []Fact) Difference {
-	// The order of the elements of an array shows, but does not count.
-	rest := func(a, b []Fact) (list []Fact) {
-		count := map[Fact]int{}
-		for _, f := range b {
-			f.shown = ""
-			count[f]++
-		}
-		for _, f := range a {
-			key := f
-			key.shown = ""
-			if count[key]--; count[key] < 0 {
-				list = append(list, f)
-			}
-		}
-		return list
-	}
-	return Difference{rest(want, got), rest(got, want)}
-}
-
-// Len returns the number of facts that differ.
-func (d Difference) Len() int { return len(d.Lacking) + len(d.Extra) }
-
-// All returns the facts that differ.
-func (d Difference) All() []Fact { return slices.Concat(d.Lacking, d.Extra) }
 
 func every(facts []Fact, holds func(Fact) bool) bool {
 	return !slices.ContainsFunc(facts, func(f Fact) bool { return !holds(f) })

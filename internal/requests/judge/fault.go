@@ -68,7 +68,7 @@ func (m Mask) retried(clean, got, retry *wire.Outcome) Verdict {
 	v, want := m.rank(PartialWrite, clean.Changes, within(clean, retry)), m.Facts(clean.Changes)
 	// A row that no clean run has is usually marked as pending or failed, and another message undoes the first.
 	unfinished := func(f Fact) bool {
-		return (f.Op == wire.Insert || f.isMessage()) && difference(want, []Fact{f}).Extra != nil || isIncidental(f, want)
+		return (f.Op == wire.Insert || f.isMessage()) && !f.among(want) || isIncidental(f, want)
 	}
 	killed := got.Replies[0].First.Status == 0
 	switch {

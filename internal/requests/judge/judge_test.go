@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
@@ -143,6 +144,30 @@ func TestRace(t *testing.T) {
 		if v := (Mask{}).Race(c.serial, got); v.Kind != c.want {
 			t.Errorf("%s: found %q %v, want %q", c.name, v.Kind, v.Difference, c.want)
 		}
+	}
+}
+
+func TestPanicInRace(t *testing.T) {
+	user, post := remove("users", "id=7"), insert("posts", "id=1")
+	deletes := Serial{{outcome(200, ""), outcome(200, "", user)}, {outcome(200, "", user), outcome(404, "", user)}}
+	for _, c := range []struct {
+		change wire.Change
+		down   bool
+		want   Kind
+	}{{user, false, LoserPanics}, {user, true, Panic}, {post, false, Panic}} {
+		got := &wire.Outcome{Replies: []wire.Reply{reply(0, ""), reply(200, "")}, Changes: []wire.Change{c.change},
+			Crash: &event.Failure{Kind: event.Panic}, Down: c.down}
+		if v := (Mask{}).Race(deletes, got); v.Kind != c.want {
+			t.Errorf("%s, down %v: found %q, want %q", c.change.Op, c.down, v.Kind, c.want)
+		}
+	}
+}
+
+func TestSentences(t *testing.T) {
+	d := Mask{}.Compare([]wire.Change{insert("posts", "id=1 title=a words=5")}, []wire.Change{insert("posts", "id=1 title=a words=0")})
+	expected, found := d.Sentences()
+	if got, want := slices.Concat(expected, found), []string{"insert posts: … words=5", "insert posts: … words=0"}; !slices.Equal(got, want) {
+		t.Errorf("found %q, want %q", got, want)
 	}
 }
 

@@ -27,8 +27,10 @@ func (m Mask) Independent(s Serial) bool {
 // Race judges two concurrent requests. Their changes must be those of a serial order. A request that
 // has failed may also have had no effect.
 func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
-	if Health(got) != "" {
-		return Verdict{Kind: Health(got)}
+	// A request that panics because its object has just been deleted would have failed anyway.
+	deletes := slices.ContainsFunc(got.Changes, func(c wire.Change) bool { return c.Op == wire.Delete })
+	if kind := Health(got); kind != "" && (kind != Panic || got.Down || !deletes) {
+		return Verdict{Kind: kind}
 	}
 	allowed := [][]wire.Change{s[0].Both.Changes, s[1].Both.Changes}
 	var failed [2]bool
@@ -48,13 +50,14 @@ func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
 	v := m.rank(Race, nearest, got.Changes)
 	if v.Kind != "" {
 		return v
+	} else if got.Crash != nil {
+		return Verdict{Kind: LoserPanics}
 	}
 	for i, reply := range got.Replies {
 		if isServerError(reply) && !isServerError(s[1-i].Both.Replies[0]) {
 			return Verdict{Kind: LoserFails}
 		}
 	}
-	deletes := slices.ContainsFunc(got.Changes, func(c wire.Change) bool { return c.Op == wire.Delete })
 	if !failed[0] && !failed[1] && !s[0].Both.Replies[0].OK() && !s[1].Both.Replies[0].OK() && !deletes {
 		return Verdict{Kind: BothSucceed}
 	}

@@ -34,6 +34,7 @@ const (
 	BestEffort   Kind = "best-effort"
 	MaskedOutage Kind = "masked-outage"
 	LoserFails   Kind = "loser-fails"
+	LoserPanics  Kind = "loser-panics"
 	BothSucceed  Kind = "both-succeed"
 )
 
@@ -66,6 +67,7 @@ var descriptions = map[Kind]Description{
 	BestEffort:   {"a message, a detail or work after the response is silently dropped", "if it must happen, store it with the request's writes, and let a job retry it", true},
 	MaskedOutage: {"a database error becomes status 401, 403 or 404", "tell sql.ErrNoRows from other errors, and return status 500 for those", true},
 	LoserFails:   {"the loser of a race gets a server error", "return status 404 or 409, or retry the transaction", true},
+	LoserPanics:  {"a request panics when its object has just been deleted", "check for the absence of the row, and return status 404", true},
 	BothSucceed:  {"two concurrent requests succeed, although the second fails in a serial order", "check the number of affected rows", true},
 }
 
@@ -130,12 +132,12 @@ func (m Mask) orphans(want, got []wire.Change, d Difference) func(Fact) bool {
 	}
 	return func(f Fact) bool {
 		changes := got
-		if slices.Contains(d.Lacking, f) != (f.Op == wire.Delete) || f.Op == wire.Update {
+		if f.among(d.Lacking) != (f.Op == wire.Delete) || f.Op == wire.Update {
 			return false
 		} else if f.Op == wire.Delete {
 			changes = want
 		}
-		return slices.ContainsFunc(changes, func(c wire.Change) bool { return c.Op == f.Op && refers(c) && slices.Contains(m.factsOf(c), f) })
+		return slices.ContainsFunc(changes, func(c wire.Change) bool { return c.Op == f.Op && refers(c) && f.among(m.factsOf(c)) })
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -57,7 +58,8 @@ func (r *rig) start(w *dst.World, programs launch.Programs, main service.Program
 	}
 	r.service = w.Host(serviceHost).RestartPolicy(dst.RestartNever)
 	launch.Prepare(w, r.service, r.setup.Description)
-	r.resolveAll(launch.Outside(w, r.service, r.setup.Description, r.received))
+	launch.Outside(w, r.service, r.setup.Description, r.received)
+	r.resolveAll()
 	if m := r.setup.Migration; m.Package != "" {
 		var err error
 		if r.service.Do(func() { err = programs(m)() }); err != nil {
@@ -84,18 +86,18 @@ func (r *rig) open(s service.Server, h *dst.Host) error {
 	return nil
 }
 
-// resolveAll leads all unknown names to a host. A wildcard covers only the names below its own parent.
-func (r *rig) resolveAll(outside *dst.Host) {
+// resolveAll leads all unknown names to the outside host. A wildcard covers only the names below its own parent.
+func (r *rig) resolveAll() {
 	names := append(r.setup.OutsideNames(), r.setup.Aliases...)
 	for _, s := range r.setup.Servers {
 		names = append(names, s.Host)
 	}
 	for _, name := range append(names, simnet.Domain) {
 		for more := strings.Contains(name, "."); more; _, name, more = strings.Cut(name, ".") {
-			r.net.DNS().Add(fmt.Sprint("*.", name, ". A ", outside.Addr()))
+			r.net.DNS().Add(fmt.Sprint("*.", name, ". A ", hook.PublicAddr()))
 		}
 	}
-	r.net.DNS().Add(fmt.Sprint("*. A ", outside.Addr()))
+	r.net.DNS().Add(fmt.Sprint("*. A ", hook.PublicAddr()))
 }
 
 // awaitService waits until the service listens, and has finished the work of its start.

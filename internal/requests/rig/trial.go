@@ -44,8 +44,8 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 	}
 	r.output, r.crash = nil, nil
 	r.observe(t, o)
-	o.Crash, o.Output = r.crash, r.output
-	if err := r.service.Err(); !r.service.Running() && o.Crash == nil && (t.Action != wire.Kill || !o.Hit) {
+	o.Crash, o.Output, o.Down = r.crash, r.output, !r.service.Running()
+	if err := r.service.Err(); o.Down && o.Crash == nil && (t.Action != wire.Kill || !o.Hit) {
 		o.Crash = &event.Failure{Kind: event.EarlyExit, Message: errors.Join(errors.New("the service has ended"), err).Error()}
 	}
 	// An open transaction may hold locks on whole tables.

@@ -140,6 +140,9 @@ func (w *watcher) sending(s *session, v *track.Visit, verdict *point.Verdict) {
 		if slices.Contains(housekeeping, statement.Label) && len(q.Statements) < 2 {
 			continue
 		}
+		if statement.Label == "START TRANSACTION" {
+			statement.Label = "BEGIN"
+		}
 		p := w.place(statement)
 		step := wire.Step{Point: wire.Point{Site: p.site}, Label: statement.Label, SQL: statement.SQL, Stack: p.stack}
 		inTransaction := s.begin != nil
@@ -239,7 +242,7 @@ func (w *watcher) act(s *session, step wire.Step, v *track.Visit, verdict *point
 		v.Reject(verdict, point.Deadlock)
 	default:
 		v.Reject(verdict, point.Timeout)
-		if step.Label == "BEGIN" || step.Label == "START TRANSACTION" {
+		if step.Label == "BEGIN" {
 			s.begin = nil
 		}
 	}

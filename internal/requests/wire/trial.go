@@ -88,6 +88,7 @@ type Outcome struct {
 	Disturbed bool // a background job has run during the trial
 
 	Crash   *event.Failure // the first runtime error, or else the exit of the service; or nil
+	Down    bool           // the service has ended
 	Unended *Step          // the start of a transaction that has stayed open, or nil
 
 	Open int // connections of the service to SQL servers, apart from those of background jobs

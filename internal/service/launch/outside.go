@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/service"
 )
 
@@ -36,9 +37,9 @@ var usualPorts = map[string]protocol{
 }
 
 // Outside declares [service.OutsideHost], which accepts all mail and returns the fixed responses of
-// d. Other HTTP requests get status 200 and an empty JSON object. The names in the fixed responses
-// lead to it, and so do its ports at the localhost of h. Received is called on that host.
-func Outside(w *dst.World, h *dst.Host, d service.Description, received func(Message)) *dst.Host {
+// d. Other HTTP requests get status 200 and an empty JSON object. It is reached at [hook.PublicAddr],
+// which the names in the fixed responses have, and at the localhost of h. Received is called on that host.
+func Outside(w *dst.World, h *dst.Host, d service.Description, received func(Message)) {
 	ports := maps.Clone(usualPorts)
 	for _, r := range d.Responses {
 		if u, err := url.Parse(r.URL); err == nil && u.Port() != "" {
@@ -78,9 +79,11 @@ func Outside(w *dst.World, h *dst.Host, d service.Description, received func(Mes
 		})
 	}
 	for _, name := range d.OutsideNames() {
-		w.Net().DNS().Add(fmt.Sprint(name, " A ", outside.Addr()))
+		w.Net().DNS().Add(fmt.Sprint(name, " A ", hook.PublicAddr()))
 	}
-	return outside
+	hook.Of(w.Net()).Public = func(_ string, to hook.Endpoint, _ func()) hook.Route {
+		return hook.Route{Host: service.OutsideHost, To: to}
+	}
 }
 
 // responseTo returns the fixed response with the longest URL that matches a request.

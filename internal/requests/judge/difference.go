@@ -1,0 +1,55 @@
+package judge
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// A Difference is how the facts of a trial differ from the expected ones.
+type Difference struct{ Lacking, Extra []Fact }
+
+// Compare compares the changes of a trial with those of a clean run.
+func (m Mask) Compare(want, got []wire.Change) Difference {
+	return difference(m.Facts(want), m.Facts(got))
+}
+
+func difference(want, got []Fact) Difference {
+	rest := func(a, b []Fact) (list []Fact) {
+		count := map[string]int{}
+		for _, f := range b {
+			count[f.identity]++
+		}
+		for _, f := range a {
+			if count[f.identity]--; count[f.identity] < 0 {
+				list = append(list, f)
+			}
+		}
+		return list
+	}
+	return Difference{rest(want, got), rest(got, want)}
+}
+
+// Len returns the number of facts that differ.
+func (d Difference) Len() int { return len(d.Lacking) + len(d.Extra) }
+
+// All returns the facts that differ.
+func (d Difference) All() []Fact { return slices.Concat(d.Lacking, d.Extra) }
+
+// Sentences describes the lacking and the extra facts. Of a new row that resembles one on the other
+// side, it shows only the columns that differ.
+func (d Difference) Sentences() (expected, found []string) {
+	describe := func(facts, others []Fact) (list []string) {
+		for _, f := range facts {
+			shown, prefix := f.leaves, ""
+			for _, g := range others {
+				if rest := minus(f.leaves, g.leaves); g.Op == f.Op && g.Table == f.Table && len(rest) > 0 && len(rest) < len(shown) {
+					shown, prefix = rest, "… "
+				}
+			}
+			list = append(list, f.describe(prefix, shown))
+		}
+		return list
+	}
+	return describe(d.Lacking, d.Extra), describe(d.Extra, d.Lacking)
+}
