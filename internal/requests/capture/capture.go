@@ -5,6 +5,7 @@ package capture
 import (
 	"cmp"
 	"fmt"
+	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,6 +20,8 @@ type Exchange struct {
 	Request  wire.Request
 	Response wire.Response
 }
+
+var uuid = regexp.MustCompile(`(?i)^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$`)
 
 var credential = regexp.MustCompile(`(?i)passw|pwd|secret|token|api.?key|auth(orization|$)|^cookie |credential|signature`)
 
@@ -69,6 +72,10 @@ func (w *writer) add(s *step) {
 	s.written = rewrite(s, func(at slot) string {
 		if src := w.index.find(s, at); src != nil {
 			return w.variable(src)
+		}
+		if at.inPath && uuid.MatchString(at.value) && w.index.firstSent[at.value] == s.position && s.Request.Method != http.MethodPut {
+			w.warnings = append(w.warnings, text.OneLine(fmt.Sprintf(
+				"%s %s: no earlier response has this id where a capture can find it; add one, or remove the request", s.Request.Method, s.url.Path)))
 		}
 		if at.value != "" && !at.inPath && credential.MatchString(at.name) && !slices.Contains(w.literals, at.name) {
 			w.literals = append(w.literals, at.name)

@@ -148,6 +148,19 @@ func (x *index) addResponse(s *step) {
 	}
 }
 
+// byPosition is a prefix that stands for as many earlier matches as a page has.
+const byPosition = "(?s)"
+
+// positionOf extends a pattern with one group, so that it skips its matches before value.
+func positionOf(value, pattern string, page []byte) string {
+	const most = 100
+	n := slices.IndexFunc(regexp.MustCompile(pattern).FindAllSubmatch(page, most), func(m [][]byte) bool { return string(m[1]) == value })
+	if n <= 0 {
+		return pattern
+	}
+	return fmt.Sprintf(`(?s)(?:%s\b.*?){%d}%s`, strings.Replace(pattern, "/(", "/(?:", 1), n, pattern)
+}
+
 // addLink adds the ids in a URL. The prefix goes before each pattern.
 func (x *index) addLink(s *step, link, from, prefix string) {
 	u, err := url.Parse(link)
@@ -162,7 +175,13 @@ func (x *index) addLink(s *step, link, from, prefix string) {
 		} else if !distinctive(segment) {
 			continue
 		}
-		x.add(s, segment, qualify("id", segments[i]), from, prefix+regexp.QuoteMeta(segments[i])+"/"+shape)
+		pattern := regexp.QuoteMeta(segments[i]) + "/" + shape
+		if prefix == byPosition {
+			pattern = positionOf(segment, pattern, s.Response.Body)
+		} else {
+			pattern = prefix + pattern
+		}
+		x.add(s, segment, qualify("id", segments[i]), from, pattern)
 	}
 	for pair := range strings.SplitSeq(u.RawQuery, "&") {
 		if name, value, _ := strings.Cut(pair, "="); plainName.MatchString(name) {
@@ -185,6 +204,7 @@ func (x *index) addPage(s *step) {
 				// A new row is usually the first or the last in a list.
 				x.addLink(s, a.Val, "body", "")
 				x.addLink(s, a.Val, "body", "(?s).*")
+				x.addLink(s, a.Val, "body", byPosition)
 			case strings.HasPrefix(a.Key, "data-") && plainName.MatchString(a.Key):
 				x.add(s, a.Val, qualify(a.Key[len("data-"):], s.resource), "body.//*/@"+a.Key, "")
 			}
