@@ -50,6 +50,10 @@ type Chaos struct {
 	// Kinds is the set from which each seed picks its fault kinds. Zero means [DefaultKinds].
 	Kinds Kinds
 
+	// SQLErrors adds these errors to the kinds. They hit commits and the statements that use a table,
+	// on connections to PostgreSQL or MySQL without TLS. See [Scenario.SQLError].
+	SQLErrors []SQLError
+
 	// Degraded leaves Down hosts broken at the end, so that the healthy majority has to make
 	// progress without them. [World.HealAll] restores them.
 	Degraded bool

@@ -22,9 +22,13 @@ import (
 func (w *World) newChaos(c Chaos) *chaos.Engine {
 	sched.Enter()
 	defer sched.Leave()
+	var sqlErrors []point.SQLError
+	for _, e := range c.SQLErrors {
+		sqlErrors = append(sqlErrors, point.SQLError(e))
+	}
 	engine, err := chaos.New(adapter{w}, w.sw, w.net, w.trackPoints(), w.chaos, chaos.Config{
 		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
-		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), Degraded: c.Degraded,
+		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), SQLErrors: sqlErrors, Degraded: c.Degraded,
 		KeepsDamage: w.checker.Has(workload.Recovers | workload.NoLeaks),
 		Listed:      listedFaults(w.request.Plan), Scenario: w.request.Scenario,
 	})

@@ -19,6 +19,11 @@ func (q *inquiry) brokenConnection(f *event.Event) report.Evidence {
 	}
 	hit := filter(q.past, func(e *event.Event) bool { return slices.Contains(e.HitBy, f) })
 	if len(hit) == 0 {
+		// An SQL error replaces the statement that is sent at its moment.
+		replaced := func(e *event.Event) bool { return e.Query != nil && e.At == f.At && slices.Contains(f.Hosts, e.Host) }
+		if m := firstOf(filter(q.past, replaced)); m != nil {
+			v.Clause = f.Text + at(m)
+		}
 		return v
 	}
 	src, dst := hit[0].Src, hit[0].Dst

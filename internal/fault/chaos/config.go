@@ -23,6 +23,7 @@ type Config struct {
 	Ready           func() error
 	Until           time.Duration
 	Kinds           Kinds
+	SQLErrors       []point.SQLError
 
 	KeepsDamage bool // a check looks for damage that a restart would erase
 
@@ -37,6 +38,12 @@ type Config struct {
 func (e *Engine) configure() (err error) {
 	c := &e.config
 	c.Until, c.Kinds = cmp.Or(c.Until, 30*time.Second), cmp.Or(c.Kinds, Default()&^pick(len(c.Clients) > 0, badDisks, 0))
+	for _, sqlError := range c.SQLErrors {
+		if err := sqlError.Check(); err != nil {
+			return fmt.Errorf("SQLErrors: %w", err)
+		}
+		c.Kinds |= 1 << pick(sqlError == point.Timeout, sqlTimeoutsBit, sqlDeadlocksBit)
+	}
 	if e.named, err = e.resolve("Hosts", c.Hosts); err != nil {
 		return err
 	}

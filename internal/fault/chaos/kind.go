@@ -4,12 +4,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 
 // A kind describes one type of fault.
 type kind struct {
-	bit        uint8 // in dst.Kinds
+	bit        uint8 // in Kinds
 	name       string
 	class      sched.Class
 	weight     float64            // higher for kinds that find more bugs
@@ -30,6 +31,9 @@ const (
 	crashesBit     = 11
 	powerLossesBit = 12
 	stallsBit      = 27
+
+	sqlTimeoutsBit  = 32
+	sqlDeadlocksBit = 33
 
 	crashes, powerLosses Kinds = 1 << crashesBit, 1 << powerLossesBit
 
@@ -73,6 +77,8 @@ var kinds = [...]kind{
 	{bit: 29, name: "ended sessions", class: sched.ClassConnection, aim: aimedSessionEnd},
 	{bit: 30, name: "late replies", class: sched.ClassConnection, aim: aimedLateReply},
 	{bit: 31, name: "new addresses", class: sched.ClassKill, weight: 6, draw: move, needs: oneMayFail, optIn: true},
+	{bit: sqlTimeoutsBit, name: "SQL timeouts", class: sched.ClassConnection, aim: aimSQLError(point.Timeout), optIn: true},
+	{bit: sqlDeadlocksBit, name: "SQL deadlocks", class: sched.ClassConnection, aim: aimSQLError(point.Deadlock), optIn: true},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }
@@ -81,8 +87,8 @@ func hasNAT(e *Engine) bool         { return len(e.net.Gateways()) > 0 }
 func oneMayFail(e *Engine) bool     { return e.config.Down >= 0 }
 func allMayFail(e *Engine) bool     { return severalTargets(e) && e.config.Down == len(e.targets()) }
 
-// Kinds is a set of fault kinds, with the bits of dst.Kinds.
-type Kinds uint32
+// Kinds is a set of fault kinds. Its low 32 bits are those of dst.Kinds.
+type Kinds uint64
 
 const allKinds = ^Kinds(0)
 

@@ -86,6 +86,10 @@ func (f *fault) perform(a point.Action, at *scene) {
 		if f.order = []Host{e.host(at.Host)}; e.IsTarget(f.order[0]) {
 			f.fail(at, a.Err)
 		}
+	case point.Reject:
+		if rejectable(e, e.host(at.Host), &at.Visit) {
+			f.reject(at, a.SQL)
+		}
 	default:
 		if h := e.host(at.Host); breakable(e, h, &at.Visit) && (a.Kind != point.EndSession || e.host(at.Connection.Server).EndsSessions()) {
 			a.Keep = min(a.Keep, at.Size-1)

@@ -26,7 +26,7 @@ func kindOfBit(bit int) *kind { return Kinds(1 << bit).rows()[0] }
 
 func (k *kind) severity() trial.Severity {
 	switch {
-	case k.optIn && k.class != sched.ClassKill:
+	case k.optIn && k.class != sched.ClassKill && k.class != sched.ClassConnection:
 		return trial.Corrupts
 	case badDisks&(1<<k.bit) != 0 || k.class == sched.ClassKill:
 		return trial.Kills

@@ -97,6 +97,8 @@ func (s *Step) faultSource() string {
 		return ".Delay(" + d + ")"
 	case Fail:
 		return ".Fail(syscall." + ErrorName(s.Err) + ")"
+	case Reject:
+		return ".SQLError(dst." + sqlErrorNames[s.SQL] + ")"
 	case Move:
 		statements, end = []string{"h := " + hostSource(s.Hosts[0]), "h.Crash()", "h.ChangeAddr()"}, "h.Restart"
 	case Unplug:

@@ -13,7 +13,7 @@ import (
 )
 
 // kinds lists the kinds that a saved step can have.
-var kinds = []Kind{Crash, PowerLoss, Stop, Move, Pause, Unplug, ClockStep, Partition, Rule, Reset, Expire, BlackHole, Cutoff, Delay, EndSession, Fail}
+var kinds = []Kind{Crash, PowerLoss, Stop, Move, Pause, Unplug, ClockStep, Partition, Rule, Reset, Expire, BlackHole, Cutoff, Delay, EndSession, Fail, Reject}
 
 // String returns the line for a step in a saved failure: its place, and then words with a value each.
 //
@@ -38,6 +38,7 @@ func (s Step) String() string {
 	add("links", strings.Join(links, ","), len(links) > 0)
 	add("keep", strconv.Itoa(s.Keep), s.Kind == Cutoff)
 	add("error", ErrorName(s.Err), s.Err != 0)
+	add("error", string(s.SQL), s.SQL != "")
 	span("by", s.By)
 	span("for", s.For)
 	add("as", strconv.Quote(s.Origin), true)
@@ -147,6 +148,9 @@ func (s *Step) set(word, value string) (err error) {
 		}
 		_, err = simnet.ParseRule(value)
 	case "error":
+		if SQLError(value).Check() == nil {
+			s.SQL = SQLError(value)
+		}
 		for errno, name := range errorNames { //dst:ignore mapiter one name matches
 			if name == value {
 				s.Err = errno
@@ -174,6 +178,7 @@ func (s *Step) complete() error {
 		{k == Partition && len(s.Links) == 0, `links such as "links a>b,b>a"`},
 		{k == Rule && s.Rule == "", `a rule such as 'with "drop 25%"'`},
 		{k == Fail && s.Err == 0, `"error EIO" or "error ENOSPC"`},
+		{k == Reject && s.SQL == "", `"error timeout" or "error deadlock"`},
 		{!k.OnCall() && !k.OnConnection() && s.For == 0, `a duration such as "for 12ms"`},
 		{s.Origin == "", `the kind of Chaos that injects it, such as 'as "crashes"'`},
 	} {

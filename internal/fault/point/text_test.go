@@ -12,6 +12,7 @@ func TestStepTexts(t *testing.T) {
 		`before kv syncs "/a \"b\" # c" do fail error EIO as "failing disks"`:                                         `w.At(w.Host("kv").BeforeFile(dst.FileSync, "/a \"b\" # c")).Fail(syscall.EIO)`,
 		`after db receives request "COMMIT" from api do crash on db,api for 2s as "all at once"`:                      `w.At(w.Host("db").AfterRequest("COMMIT").From("api")).Crash().On("db", "api").For(2 * time.Second)`,
 		`before a sends request "SET" to b do truncate keep 0 as "truncations"`:                                       `w.At(w.Host("a").BeforeRequest("SET").To("b")).Truncate(0)`,
+		`before a sends request "COMMIT" do sql-error error timeout as "SQL timeouts"`:                                `w.At(w.Host("a").BeforeRequest("COMMIT")).SQLError(dst.SQLTimeout)`,
 		`after a connects "b" do reset as "resets"`:                                                                   `w.At(w.Host("a").AfterConnect("b")).Reset()`,
 		`after b writes "/x" do partition links a>b,b>a for 1s as "flapping"`:                                         `w.At(w.Host("b").AfterFile(dst.FileWrite, "/x")).Partition("a").For(1 * time.Second)`,
 		`after b writes "/x" do partition links a>b for 1s as "partitions"`:                                           `w.At(w.Host("b").AfterFile(dst.FileWrite, "/x")).Do(func() { w.Net().Cut("a", "b"); time.AfterFunc(1 * time.Second, w.Net().Heal) })`,
@@ -47,6 +48,7 @@ func TestBadSteps(t *testing.T) {
 		`after kv syncs "/a" nth 0 do crash on kv for 1s as "crashes"`:    "positive number",
 		`after kv syncs "/a" do fail error EIO as "failing disks"`:        "expected a point before",
 		`before kv syncs "/a" do fail error EPERM as "failing disks"`:     "EIO",
+		`before a sends request "*" do sql-error error EIO as "x"`:        "error deadlock",
 		`after kv syncs "/a" do reset as "resets"`:                        "the point of a message",
 		`after kv syncs "/a" do rule with "drop from x" for 1s as "loss"`: "without hosts",
 	} {

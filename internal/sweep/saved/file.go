@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -32,11 +33,12 @@ import (
 //
 // Only the message and the plan are required. The steps are for the first call of Chaos, unless a
 // line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
-// lines to plans, version 4 stalls, version 5 binaries, and version 6 steps. A file is written as the
-// oldest version from 4 on that can hold it, which more releases can read. Any line may be or end
-// with a comment.
+// lines to plans, version 4 stalls, version 5 binaries, version 6 steps, and version 7 SQL errors.
+// A file is written as the oldest version from 4 on that can hold it, which more releases can read.
+// Any line may be or end with a comment.
 const (
-	version        = 6
+	version        = 7
+	stepsVersion   = 6
 	binaryVersion  = 5
 	plainVersion   = 4
 	headerLine     = "dst saved failure %d"
@@ -169,8 +171,10 @@ func comment(message string) string { return "# " + text.OneLine(text.FirstLine(
 
 func (s *Failure) currentVersion() int {
 	switch {
-	case s.Scenario != nil:
+	case s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return step.Kind == point.Reject }):
 		return version
+	case s.Scenario != nil:
+		return stepsVersion
 	case len(s.Binaries) > 0:
 		return binaryVersion
 	}

@@ -8,8 +8,11 @@ import (
 	"errors"
 	"io"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/tests/child"
@@ -84,4 +87,76 @@ func TestSQLErrorOverTLS(t *testing.T) {
 	sibling(t, "postgres", "")
 	child.RunIn(t, t.TempDir(), "SQL error over TLS", nil).
 		Has(t, `SQLError at the point before app sends request "SELECT" needs a connection without TLS`)
+}
+
+// orders runs transactions under Chaos with only SQL errors. Unless FIXED is set, it does not roll back
+// after a deadlock.
+func orders(w *dst.World, sqlErrors ...dst.SQLError) {
+	simpostgres.Start(w, "db", simpostgres.Options{Schema: "CREATE TABLE orders (id int)"})
+	app, fixed := w.Host("app"), os.Getenv("FIXED") != ""
+	faults := w.Chaos(dst.Chaos{Clients: []string{"app"}, Kinds: dst.Stalls, SQLErrors: sqlErrors, Until: 2 * time.Second})
+	app.Do(func() {
+		s := login(w, false)
+		for range 20 {
+			time.Sleep(100 * time.Millisecond)
+			if err := s.exec("BEGIN"); err != nil {
+				w.Fatalf("BEGIN failed with %v", err)
+			}
+			err := s.exec("INSERT INTO orders VALUES (1)")
+			if err == nil {
+				err = s.exec("COMMIT")
+			} else if fixed {
+				_ = s.exec("ROLLBACK")
+			}
+			if err != nil && err.Error() != "40P01" {
+				w.Fatalf("got the error %v, want a deadlock", err)
+			}
+		}
+	})
+	faults.Wait()
+}
+
+func init() {
+	child.Tests["missing rollback"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			if os.Getenv("UNASKED") != "" {
+				orders(w)
+			} else {
+				orders(w, dst.SQLDeadlock)
+			}
+		}, dst.Seeds(2))
+	}
+}
+
+func TestChaosRefusesUnknownSQLError(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		defer func() {
+			if got, _ := recover().(string); !strings.Contains(got, "SQLErrors: expected dst.SQLTimeout") {
+				w.Failf("got the panic %q", got)
+			}
+		}()
+		w.Chaos(dst.Chaos{SQLErrors: []dst.SQLError{"40001"}})
+	}, dst.Seeds(1))
+}
+
+func TestChaosFindsMissingRollback(t *testing.T) {
+	sibling(t, "postgres", "")
+	dir := t.TempDir()
+	run := func(env string, args ...string) child.Result {
+		return child.RunIn(t, dir, "missing rollback", []string{env}, args...)
+	}
+	run("UNASKED=1").Passes(t)
+	run("DST_SHRINK=5m", "-test.failfast").Has(t, "BEGIN failed with 25P02",
+		`It fails because "INSERT INTO orders" from app failed with a deadlock on db (sqlerror_sim_test.go:`,
+		`w.At(w.Host("app").BeforeRequest("INSERT INTO orders").To("db")).SQLError(dst.SQLDeadlock)`)
+	files, _ := filepath.Glob(filepath.Join(dir, "testdata/dst/TestChild/*"))
+	if len(files) != 1 {
+		t.Fatalf("want one saved failure, found %q", files)
+	}
+	const step = `before app sends request "INSERT INTO orders" to db do sql-error error deadlock as "SQL deadlocks"`
+	if saved := child.ReadFile(t, files[0]); !strings.HasPrefix(saved, "dst saved failure 7\n") || !strings.Contains(saved, step) {
+		t.Errorf("want version 7 and the step %s, found:\n%s", step, saved)
+	}
+	run("DST_SHRINK=0", "-dst.seeds=kept").Has(t, "BEGIN failed with 25P02").HasNot(t, "out of date")
+	run("FIXED=1", "-dst.v=2").Passes(t).Says(t, "failed with a deadlock").HasNot(t, "out of date")
 }

@@ -2,6 +2,8 @@ package track
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/fault/point"
 )
@@ -15,6 +17,15 @@ func (v *Visit) Obstacle() string {
 		return "needs a request that executes SQL; in a batch, select the first statement"
 	}
 	return talkOn(v.Connection).Obstacle()
+}
+
+// locking holds the starts of the labels of statements that wait for the locks of other transactions.
+var locking = []string{"SELECT FROM", "INSERT", "UPDATE", "DELETE", "REPLACE", "MERGE", "CALL", "COMMIT"}
+
+// MayConflict reports whether the visit is rejectable, and a program must expect that. No server
+// reports a deadlock for BEGIN or SET.
+func (v *Visit) MayConflict() bool {
+	return v.Rejectable() && slices.ContainsFunc(locking, func(start string) bool { return strings.HasPrefix(v.Statements[0].Label, start) })
 }
 
 // Rejected returns a past-tense clause for the effect of [Visit.Reject].
