@@ -128,7 +128,10 @@ func (r *faultRun) list(v *track.Visit) {
 	if r.index[key] = len(r.Points); v.Connection != nil && !strings.HasSuffix(v.Subject, point.Continued) {
 		r.unanswered[v.Connection] = append(r.unanswered[v.Connection], listed{exchange{v.Connection, v.Subject}, len(r.Points)})
 	}
-	r.Points = append(r.Points, wire.Point{Call: r.calls, Name: v.Site.Name, Stack: event.ProgramStack(slices.Clone(key.stack[:depth])), Visits: 1})
+	r.Points = append(r.Points, wire.Point{
+		Call: r.calls, Name: v.Site.Name, Stack: event.ProgramStack(slices.Clone(key.stack[:depth])), Visits: 1,
+		SQL: v.MayConflict() && v.Peer != v.Host, // the test's own server may be a mock, which expects certain statements
+	})
 }
 
 // responding is called when a server is about to send a message.
@@ -150,6 +153,10 @@ func (r *faultRun) responding(v *track.Visit) {
 func (r *faultRun) inject(v *track.Visit, verdict *point.Verdict) {
 	r.pending = &wire.Hit{Goroutines: r.goroutines(), Error: syscall.ECONNRESET.Error()}
 	kind, errno := request.Faults.Fault.Kind, syscall.EIO
+	if kind == wire.SQLError {
+		r.reject(v, verdict)
+		return
+	}
 	if v.Connection != nil {
 		r.faulted, r.bytes, r.sender = exchange{v.Connection, v.Subject}, hashOf(v.Call), sched.CurrentGoroutine()
 		if kind == wire.Reset {
@@ -166,6 +173,17 @@ func (r *faultRun) inject(v *track.Visit, verdict *point.Verdict) {
 	}
 	clause := func() string { return hostName + "'s disk failed a call with " + point.ErrorName(errno) }
 	r.net.World().Injects(sched.ClassDisk, clause, hostName)
+	r.hit()
+}
+
+func (r *faultRun) reject(v *track.Visit, verdict *point.Verdict) {
+	if !v.Rejectable() { // the run differs from the one that has listed the point
+		r.pending = nil
+		return
+	}
+	r.pending.Error = string(point.Timeout)
+	r.net.World().Injects(sched.ClassConnection, func() string { return v.Rejected(point.Timeout) }, v.Host, v.Peer)
+	v.Reject(verdict, point.Timeout)
 	r.hit()
 }
 

@@ -39,6 +39,9 @@ func Faults(p wire.Point) []wire.Fault {
 	case op == point.Write || op == point.Create:
 		kinds = []wire.FaultKind{wire.NoSpace}
 	}
+	if p.SQL {
+		kinds = append(kinds, wire.SQLError)
+	}
 	var list []wire.Fault
 	for _, k := range kinds {
 		list = append(list, wire.Fault{Call: p.Call, Kind: k})

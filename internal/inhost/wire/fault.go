@@ -42,6 +42,8 @@ const (
 	Lost    FaultKind = "lost"   // it is reset when the server is about to respond
 	NoSpace FaultKind = "enospc" // a write is short first
 	IOError FaultKind = "eio"
+
+	SQLError FaultKind = "sql-error" // a timeout, after which a client must roll back on any server
 )
 
 // A Fault is the only fault of a run. It implements [flag.Value].
@@ -56,8 +58,8 @@ func (f Fault) String() string { return fmt.Sprintf("%d:%s", f.Call, f.Kind) }
 func (f *Fault) Set(s string) error {
 	number, kind, _ := strings.Cut(s, ":")
 	call, err := strconv.ParseUint(number, 10, 64)
-	if err != nil || call == 0 || !slices.Contains([]FaultKind{Reset, Lost, NoSpace, IOError}, FaultKind(kind)) {
-		return fmt.Errorf("expected a call's number and one of reset, lost, enospc and eio, as in 12:lost, found %q", s)
+	if err != nil || call == 0 || !slices.Contains([]FaultKind{Reset, Lost, NoSpace, IOError, SQLError}, FaultKind(kind)) {
+		return fmt.Errorf("expected a call's number and one of reset, lost, sql-error, enospc and eio, as in 12:lost, found %q", s)
 	}
 	*f = Fault{call, FaultKind(kind)}
 	return nil
@@ -70,6 +72,7 @@ type Point struct {
 	Stack    []event.Frame // in the program
 	Visits   int
 	Answered bool // the server has responded to that call
+	SQL      bool // that call can get an [SQLError]
 }
 
 // Stacks and goroutines are sent as the inventory lists them.
@@ -97,7 +100,7 @@ type LockWait struct {
 // A Hit is the moment of a fault.
 type Hit struct {
 	Goroutines []Goroutine // of the process; the first has made the call
-	Error      string      // the text of the errno
+	Error      string      // the text of the errno, or a part of that of an SQL error
 
 	Later [][]event.Frame // the first distinct stacks of later calls, before any test failed
 
