@@ -29,7 +29,7 @@ var actions = map[wire.Action]struct{ note, format string }{
 
 // Describe returns a sighting for reports.
 func (h *Hunt) Describe(s *Sighting) *report.Trial {
-	t := &report.Trial{ID: s.Trial.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Kind.Describe().Remedy, Output: s.Outcome.Output}
+	t := &report.Trial{ID: s.Trial.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Remedy(), Output: s.Outcome.Output}
 	add := func(number int, o *wire.Outcome, actor int, suffix string) {
 		r := h.Requests[number-1]
 		t.Requests = append(t.Requests, report.TrialRequest{Title: r.Title + suffix, Line: r.Line, Status: o.Replies[actor].First.Status})

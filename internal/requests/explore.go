@@ -3,9 +3,7 @@ package requests
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"slices"
-	"time"
 
 	"github.com/dstkit/dst/internal/requests/judge"
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -60,25 +58,6 @@ func (l *lab) explore() (*profile, error) {
 		}
 	}
 	return p, err
-}
-
-// raceEarlier lets the lab's request race with the earlier ones in whose states it did not work yet.
-// Their labs have started before this one, and wait for no later lab.
-func (l *lab) raceEarlier(p *profile) error {
-	for _, rival := range l.hunt.rivals(p.Request) {
-		if rival.Index > p.Index {
-			continue
-		}
-		if rival.hasMet != nil {
-			<-rival.hasMet
-		}
-		if !slices.Contains(rival.met, p.Request) {
-			if err := l.race(p, rival); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
 }
 
 // try runs an experiment and records what it finds. It returns nil if the hunt is for another trial.
@@ -190,152 +169,4 @@ func (p *profile) leak(t Trial) experiment {
 		}
 		return s, err
 	}
-}
-
-// A pair is two requests that may conflict. The first is the lab's own.
-type pair struct {
-	profiles [2]*profile
-	mask     judge.Mask
-	serial   judge.Serial
-	settled  bool // the mask covers the serial orders
-}
-
-func (p *pair) sticky() bool { return p.profiles[0].sticky || p.profiles[1].sticky }
-
-// race holds each of two requests at each statement in turn, while the other runs.
-func (l *lab) race(a *profile, rival *Request) error {
-	if only := l.hunt.Only; only != nil && only.Request+only.Rival != a.Index+rival.Index+2 {
-		return nil
-	}
-	p, err := l.pairUp(a, rival)
-	if p == nil {
-		return err
-	}
-	l.coverage.Pairs++
-	for held, own := range p.profiles {
-		for i := range own.clean.Steps {
-			if !isWorthHolding(own.clean.Steps, i) || held == 1 && own == a {
-				continue
-			}
-			t := Trial{a.Index + 1, wire.Hold, own.Index + 1, i + 1, p.profiles[1-held].Index + 1}
-			if _, err := l.try(t, p.overtake(held, t)); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// pairUp returns nil if the rival does not work in this state, or if the two requests are independent.
-func (l *lab) pairUp(a *profile, rival *Request) (*pair, error) {
-	b, err := a, error(nil)
-	if rival != a.Request {
-		if a.sticky {
-			l.close()
-		}
-		if b, err = l.start(rival); err == nil && (!b.clean.Replies[0].OK() || judge.Health(b.clean) != "") {
-			return nil, nil
-		} else if err == nil && len(withoutRoutine(b.clean.Changes, l.hunt.Requests)) == 0 {
-			return nil, nil
-		} else if err == nil {
-			if rival.Index > a.Index {
-				a.met = append(a.met, rival)
-			}
-			_, err = l.learn(b)
-		}
-	}
-	if errors.Is(err, errUnbound) || errors.Is(err, errVaries) || errors.Is(err, errDisturbed) { // its own lab reports that
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	p := &pair{profiles: [2]*profile{a, b}, mask: maps.Clone(a.mask)}
-	maps.Copy(p.mask, b.mask)
-	if p.serial, err = p.runSerially(l, false, false); errors.Is(err, errUnhealthy) {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	if a != b && !judge.SharesRow(withoutRoutine(a.clean.Changes, l.hunt.Requests), b.clean.Changes) && p.mask.Independent(p.serial) {
-		return nil, nil
-	}
-	return p, nil
-}
-
-var errUnhealthy = errors.New("a serial order has no result")
-
-// runSerially runs the pair in both orders. With advance, it gets other IDs and times than before.
-func (p *pair) runSerially(l *lab, fresh, advance bool) (s judge.Serial, err error) {
-	for i, first := range p.profiles {
-		if i == 1 && first == p.profiles[0] {
-			s[1] = s[0]
-			break
-		}
-		t := wire.Trial{Request: first.req}
-		if advance && p.sticky() {
-			t.Pause, t.Advance = pause, true
-		}
-		repeats := func(o *wire.Outcome) bool { return first.mask.Repeats(first.clean, o) }
-		if s[i].First, err = l.runAsPlanned(t, fresh || p.sticky(), repeats); err != nil {
-			return s, err
-		} else if l.world == nil {
-			return s, errUnhealthy
-		}
-		if s[i].Both, err = l.run(wire.Trial{Request: p.profiles[1-i].req, Continue: true}, false); err != nil {
-			return s, err
-		} else if s[i].Both.Disturbed || s[i].Both.Unended != nil || s[i].Both.Replies[0].Hung {
-			return s, errUnhealthy
-		}
-	}
-	return s, nil
-}
-
-// overtake is the experiment in which one request of the pair is held while the other runs.
-func (p *pair) overtake(held int, t Trial) experiment {
-	own, rival := p.profiles[held], p.profiles[1-held]
-	plan := own.plan(t)
-	plan.Rival, plan.Patience = rival.req, 2*rival.clean.Replies[0].Took+50*time.Millisecond
-	planned := func(o *wire.Outcome) bool {
-		return o.Hit && (len(rival.clean.Steps) == 0 || slices.ContainsFunc(o.Steps, func(s wire.Step) bool { return s.Actor == 1 }))
-	}
-	return func(l *lab, fresh bool) (*Sighting, error) {
-		o, err := l.runAsPlanned(plan, fresh || p.sticky(), planned)
-		s := &Sighting{Trial: t, Outcome: o}
-		if err != nil || len(o.Replies) < len(p.profiles) {
-			return s, err
-		}
-		verdict := func(serial judge.Serial) judge.Verdict {
-			if held == 1 {
-				serial = serial.Swap()
-			}
-			return p.mask.Race(serial, o)
-		}
-		s.Verdict = verdict(p.serial)
-		if s.Len() > 0 && !p.settled { // the second request may write values that it does not write alone
-			again, err := p.runSerially(l, false, true)
-			if err != nil {
-				return unjudged(s, err)
-			}
-			p.settled = true
-			p.mask.Learn(p.serial[0].Both, again[0].Both)
-			p.mask.Learn(p.serial[1].Both, again[1].Both)
-			s.Verdict = verdict(p.serial)
-		}
-		if fresh && s.Kind != "" && !p.sticky() && judge.Health(o) == "" {
-			serial, err := p.runSerially(l, true, false)
-			if err != nil {
-				return unjudged(s, err)
-			}
-			s.Verdict = verdict(serial)
-		}
-		s.blame()
-		return s, nil
-	}
-}
-
-func unjudged(s *Sighting, err error) (*Sighting, error) {
-	if s.Verdict = (judge.Verdict{}); errors.Is(err, errUnhealthy) {
-		return s, nil
-	}
-	return s, err
 }

@@ -17,10 +17,9 @@ type lab struct {
 	state    *Request
 	coverage *Coverage
 
-	world       *World // or nil
-	used        bool   // a trial has run in it
-	session     *httpfile.Session
-	fingerprint uint64 // of every world after the earlier requests
+	world   *World // or nil
+	used    bool   // a trial has run in it
+	session *httpfile.Session
 }
 
 func (l *lab) close() {
@@ -54,10 +53,11 @@ func (l *lab) open(fresh bool) (err error) {
 	switch {
 	case err != nil:
 		return err
-	case l.fingerprint != 0 && l.fingerprint != o.Fingerprint:
+	case l.state.fingerprint == 0:
+		l.state.fingerprint = o.Fingerprint
+	case l.state.fingerprint != o.Fingerprint:
 		return errors.New("two runs of the earlier requests differ; look for state that outlives a run (dstvet -sim)")
 	}
-	l.fingerprint = o.Fingerprint
 	return nil
 }
 

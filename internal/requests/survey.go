@@ -35,9 +35,10 @@ type Request struct {
 	uses    map[string]bool // the tables in those
 	changes []wire.Change   // without those that any request makes
 
-	sightings []*Sighting
-	met       []*Request    // the later ones that work in the state before it
-	hasMet    chan struct{} // closed when met is complete; nil if it gets no trials
+	fingerprint uint64 // of every world in the state before it
+	sightings   []*Sighting
+	met         []*Request    // the later ones that work in the state before it
+	hasMet      chan struct{} // closed when met is complete; nil if it gets no trials
 }
 
 // Coverage counts what the hunt has tried for a request.

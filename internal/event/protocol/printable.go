@@ -160,7 +160,10 @@ func redact(s string) string {
 
 // RedactSQL returns a statement on one line, without the credentials that it may have.
 func RedactSQL(sql string) string {
-	return text.OneLine(strings.Join(strings.Fields(redact(cutAfter(mySecretLabel, sql))), " "))
+	if strings.Contains(sql, "'") || strings.Contains(sql, "$$") { // otherwise its values are parameters
+		sql = redact(cutAfter(mySecretLabel, sql))
+	}
+	return text.OneLine(strings.Join(strings.Fields(sql), " "))
 }
 
 func cutAfter(label *regexp.Regexp, s string) string {

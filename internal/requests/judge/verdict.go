@@ -59,7 +59,7 @@ var descriptions = map[Kind]Description{
 	PartialWrite:    {Clause: "a failed request is half done, and a retry does not repair that", Remedy: "make these writes in one transaction"},
 	RepeatedMessage: {Clause: "a retry repeats a mail or a call", Remedy: "send it after the commit, or with an Idempotency-Key that the retry repeats"},
 	Race: {Clause: "concurrent requests have a result that no serial order has",
-		Remedy: "check and write in one statement, write only the changed columns, lock the row with FOR UPDATE, or add a unique constraint"},
+		Remedy: "check and write in one statement, write only the changed columns, or read the row with FOR UPDATE"},
 
 	Incidental:   {"a log or a session gets other rows", "if it must be exact, write it in the request's transaction", true},
 	Orphans:      {"rows remain that refer to a deleted row", "add a foreign key, or delete them in the same transaction", true},
@@ -75,6 +75,23 @@ var descriptions = map[Kind]Description{
 type Verdict struct {
 	Kind Kind
 	Difference
+}
+
+// Remedy returns the usual fix. That of a race depends on what has gone wrong.
+func (v Verdict) Remedy() string {
+	has := func(facts []Fact, op wire.Op) bool {
+		return slices.ContainsFunc(facts, func(f Fact) bool { return f.Op == op })
+	}
+	switch {
+	case v.Kind != Race:
+	case has(v.Lacking, wire.Delete):
+		return "do not let an update insert a row that is gone, and lock the parent row before deleting or adding its children"
+	case has(v.Extra, wire.Mail), has(v.Extra, wire.Call):
+		return "claim the work first, with an UPDATE whose condition only one request can meet, and check the affected rows"
+	case has(v.Extra, wire.Insert) && !has(v.Lacking, wire.Update):
+		return "let a unique constraint refuse the second row, or lock the row that the check depends on with FOR UPDATE"
+	}
+	return v.Kind.Describe().Remedy
 }
 
 // Health judges what is wrong in any trial, whatever its rows.

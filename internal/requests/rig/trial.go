@@ -25,10 +25,12 @@ const (
 func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 	o := new(wire.Outcome)
 	if !r.service.Running() {
+		r.releaseJobs()
 		r.service.Restart()
 		if err := r.awaitService(); err != nil {
 			return nil, err
 		}
+		r.holdJobs()
 	}
 	if !t.Continue {
 		r.pause(t)
@@ -57,7 +59,7 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 	return o, err
 }
 
-// pause lets background jobs run, and then holds them at their next statements.
+// pause lets background jobs run until the trial begins.
 func (r *rig) pause(t *wire.Trial) {
 	r.learning = t.Learn
 	r.releaseJobs()
@@ -67,19 +69,17 @@ func (r *rig) pause(t *wire.Trial) {
 			r.w.Host(s.Host).Clock().Step(t.Jump)
 		}
 	}
-	r.learning, r.holdsJobs, r.messages = false, !t.Blind, nil
-	for end := r.w.Elapsed() + longTail; r.holdsJobs && r.jobInProgress() && r.w.Elapsed() < end; {
-		sleep(time.Millisecond)
+	if r.learning, r.messages = false, nil; !t.Blind {
+		r.holdJobs()
 	}
 }
 
-func (r *rig) releaseJobs() {
-	server.Atomically(func() {
-		for _, release := range r.heldJobs {
-			release()
-		}
-		r.heldJobs, r.holdsJobs = nil, false
-	})
+// holdJobs makes background jobs wait at their next statements, once their transactions have ended.
+func (r *rig) holdJobs() {
+	r.holdsJobs = true
+	for end := r.w.Elapsed() + longTail; r.jobInProgress() && r.w.Elapsed() < end; {
+		sleep(time.Millisecond)
+	}
 }
 
 // prepare brings the servers into the saved state. After a trial with Keep, their state is that one.

@@ -1,0 +1,45 @@
+package rig
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/requests/wire"
+	"github.com/dstkit/dst/internal/service/launch"
+	"github.com/dstkit/dst/sched"
+)
+
+// received is called when another host has got a message from the service.
+func (w *watcher) received(m launch.Message) {
+	sched.Enter()
+	defer sched.Leave()
+	c := wire.Change{Op: wire.Mail, New: []wire.Field{{Name: wire.MailTo, Value: strings.Join(m.To, ",")}, {Name: wire.MailSubject, Value: m.Subject}}}
+	step := wire.Step{Label: "mail to " + c.New[0].Value, Writes: true}
+	if req := m.Request; req != nil {
+		c = wire.Change{Op: wire.Call, Table: req.Method + " " + req.Host, New: []wire.Field{
+			{Name: wire.CallTarget, Value: req.RequestURI}, {Name: wire.CallBody, Value: string(m.Body)},
+			{Name: wire.IdempotencyKey, Value: req.Header.Get(wire.IdempotencyKey)},
+		}}
+		step = wire.Step{Label: c.Table + req.URL.Path, Writes: hasEffect(req, m.Body), Unanswered: !m.Fixed}
+	}
+	kind := point.Mask(step.Label)
+	if w.learning {
+		w.jobMessages[kind] = true
+	}
+	if win := w.window; win != nil && !w.jobMessages[kind] && len(win.outcome.Steps) < maxSteps {
+		step.Actor, step.Overtakes, w.active = win.actor, win.actor == 1, w.net.World().Elapsed()
+		if win.outcome.Steps = append(win.outcome.Steps, step); step.Writes {
+			w.messages = append(w.messages, c)
+		}
+	}
+}
+
+// hasEffect reports whether a request may change something at its server. Safe methods do not, and
+// neither does a request for an OAuth token.
+func hasEffect(req *http.Request, body []byte) bool {
+	form, _ := url.ParseQuery(string(body)) // other bodies have no such field
+	return !slices.Contains([]string{http.MethodGet, http.MethodHead, http.MethodOptions}, req.Method) && !form.Has("grant_type")
+}
