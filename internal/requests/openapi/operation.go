@@ -1,0 +1,137 @@
+package openapi
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/getkin/kin-openapi/openapi3"
+
+	"github.com/dstkit/dst/internal/requests/httpfile"
+)
+
+const formType = "application/x-www-form-urlencoded"
+
+var placeholder = regexp.MustCompile(`\{[^{}]+\}`)
+
+// A phase is a part of the list. Lists precede updates, since they show objects that exist already.
+type phase int
+
+const (
+	creates phase = iota
+	lists
+	updates
+	reads
+	deletes
+)
+
+// An operation is a method and a path.
+type operation struct {
+	method, path string
+	segments     []string // of the path
+	noun         string   // of its last fixed segment
+	phase        phase
+	parameters   openapi3.Parameters
+	contentType  string // "" if it has no body
+	body         *openapi3.MediaType
+}
+
+func newOperation(method, path string, item *openapi3.PathItem) *operation {
+	spec := item.GetOperation(method)
+	op := &operation{method: method, path: path, segments: strings.Split(strings.Trim(path, "/"), "/")}
+	op.noun, op.parameters = lastNoun(op.segments), slices.Concat(spec.Parameters, item.Parameters)
+	switch single := placeholder.MatchString(op.segments[len(op.segments)-1]); {
+	case method == "DELETE":
+		op.phase = deletes
+	case method == "GET" && single:
+		op.phase = reads
+	case method == "GET":
+		op.phase = lists
+	case method != "POST" || single:
+		op.phase = updates
+	}
+	if ref := spec.RequestBody; ref != nil && ref.Value != nil {
+		for _, name := range slices.Sorted(maps.Keys(ref.Value.Content)) {
+			if op.body == nil || !op.sendsJSON() && (strings.Contains(name, "json") || name == formType) {
+				op.contentType, op.body = strings.Replace(name, "*/*", "application/json", 1), ref.Value.Content[name]
+			}
+		}
+	}
+	return op
+}
+
+func (op *operation) sendsJSON() bool { return strings.Contains(op.contentType, "json") }
+
+// request returns one variant of the operation. The error says what the variant lacks.
+func (op *operation) request(g *generator) (r *httpfile.Request, err error) {
+	r = &httpfile.Request{Method: op.method}
+	for i, segment := range op.segments {
+		r.URL += "/" + placeholder.ReplaceAllStringFunc(segment, func(name string) string {
+			name = strings.Trim(name, "{}")
+			link := g.objects.link(name, lastNoun(op.segments[:i]), true)
+			return cmp.Or(link, inURL(g.parameter(name, op.parameters.GetByInAndName("path", name))))
+		})
+	}
+	if op.path != "/" && strings.HasSuffix(op.path, "/") {
+		r.URL += "/"
+	}
+	var query []string
+	for _, ref := range op.parameters {
+		switch p := ref.Value; {
+		case p == nil || !p.Required || p != op.parameters.GetByInAndName(p.In, p.Name): // the operation overrides its path
+		case p.In == "query":
+			query = append(query, url.QueryEscape(p.Name)+"="+inURL(g.parameter(p.Name, p)))
+		case p.In == "header":
+			r.Header = append(r.Header, httpfile.Field{Name: p.Name, Value: unquote(g.parameter(p.Name, p))})
+		}
+	}
+	if len(query) > 0 {
+		r.URL += "?" + strings.Join(query, "&")
+	}
+	if op.body == nil {
+		return r, nil
+	}
+	r.Header = append(r.Header, httpfile.Field{Name: "Content-Type", Value: op.contentType})
+	switch {
+	case op.sendsJSON() && g.fields == asExample:
+		r.Body = cmp.Or(bodyExample(op.body), literal(g.flatten(op.body.Schema).Example), "{}")
+	case op.sendsJSON():
+		r.Body = cmp.Or(g.value("", op.body.Schema), "{}")
+	case op.contentType == formType:
+		r.Body = strings.Join(g.members(g.flatten(op.body.Schema), func(name, value string) string {
+			return url.QueryEscape(name) + "=" + inURL(value)
+		}), "&")
+	default:
+		err = fmt.Errorf("dst drafts no body of type %s", op.contentType)
+	}
+	return r, err
+}
+
+// bodyExample returns the first example of a whole body, or "".
+func bodyExample(body *openapi3.MediaType) string {
+	for _, name := range slices.Sorted(maps.Keys(body.Examples)) {
+		if ref := body.Examples[name]; ref != nil && ref.Value != nil {
+			return literal(ref.Value.Value)
+		}
+	}
+	return literal(body.Example)
+}
+
+// unquote returns a JSON string's contents, and any other value as written.
+func unquote(value string) string {
+	_ = json.Unmarshal([]byte(value), &value)
+	return value
+}
+
+// inURL returns a JSON value, or the one element of an array, as a part of a URL or a form.
+func inURL(value string) string {
+	if value = unquote(strings.Trim(value, "[]")); strings.HasPrefix(value, "{{") {
+		return value
+	}
+	return strings.ReplaceAll(url.QueryEscape(value), "+", "%20")
+}

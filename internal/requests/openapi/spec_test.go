@@ -1,0 +1,96 @@
+package openapi
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func write(t *testing.T, name, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// withSchema returns a specification whose one operation has the schema A as its body.
+func withSchema(schemas string) string {
+	return `{"openapi": "3.1.0", "components": {"schemas": {` + schemas + `}}, "paths": {"/a": {"post":
+		{"requestBody": {"content": {"application/json": {"schema": {"$ref": "#/components/schemas/A"}}}}}}}}`
+}
+
+// firstRequest returns the URL and the body of the first operation.
+func firstRequest(t *testing.T, path string) string {
+	t.Helper()
+	spec, err := Read(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := spec.operations[0].request(new(generator))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return spec.base + r.URL + " " + r.Body
+}
+
+func TestRead(t *testing.T) {
+	const self = `{"$ref": "#/components/schemas/A"}`
+	for _, c := range []struct{ name, text, want string }{
+		{"Swagger in YAML", "\ufeffswagger: '2.0'\r\nbasePath: /api\r\npaths:\r\n  /a/:\r\n    post:\r\n      parameters:\r\n" +
+			"      - {in: body, name: b, schema: {properties: {count: {type: integer, minimum: 5}}}}\r\n", `/api/a/ {"count": 5}`},
+		{"lengths", withSchema(`"A": {"properties": {"code": {"maxLength": 3}, "key": {"minLength": 6}}}`), `/a {"code": "de0", "key": "xxkey0"}`},
+		{"alternatives", withSchema(`"A": {"oneOf": [{"properties": {"a": {"const": 1}}}, {"type": "string"}]}`), `/a {"a": 1}`},
+		{"field of its own type", withSchema(`"A": {"properties": {"a": ` + self + `, "b": {"type": "boolean"}}}`), `/a {"b": false}`},
+		{"only itself", withSchema(`"A": ` + self), `/a "text0"`},
+		{"part of itself", withSchema(`"A": {"type": "object", "allOf": [` + self + `, ` + self + `]}`), `/a {"key0": "value"}`},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if got := firstRequest(t, write(t, "spec", c.text)); got != c.want {
+				t.Errorf("got %s, want %s", got, c.want)
+			}
+		})
+	}
+}
+
+func TestBodyOfNestedSchemasIsBounded(t *testing.T) {
+	schemas, name := "", "A"
+	for range 60 {
+		schemas += fmt.Sprintf(`%q: {"properties": {"a": %[2]s, "b": %[2]s}},`, name, `{"$ref": "#/components/schemas/`+name+`A"}`)
+		name += "A"
+	}
+	if got := firstRequest(t, write(t, "spec", withSchema(schemas+`"`+name+`": {}`))); len(got) > 20*maxSchemas {
+		t.Errorf("got %d bytes", len(got))
+	}
+}
+
+func TestRefToFile(t *testing.T) {
+	other := write(t, "other.yaml", "properties: {name: {example: Ann}}")
+	if got, want := firstRequest(t, write(t, "spec", withSchema(`"A": {"$ref": "`+other+`"}`))), `/a {"name": "Ann"}`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestReadErrors(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a $ref was fetched") }))
+	defer server.Close()
+	for text, want := range map[string]string{
+		"":                              `no field "openapi" or "swagger"`,
+		"a: [":                          "expected OpenAPI 3 or Swagger 2",
+		"openapi: 3.0.0":                "expected operations under paths",
+		"swagger: '2.0'\npaths: {/a: }": "expected",
+		"openapi: 3.0.0\npaths: {/a: {get: {parameters: [~]}}}":                    "expected",
+		withSchema(`"A": {"$ref": "none.json"}`):                                   "no such file",
+		withSchema(`"A": {"$ref": "` + server.URL + `/a.json"}`):                   "dst fetches no $ref",
+		`{"swagger": "2.0", "definitions": {"A": {"$ref": "` + server.URL + `"}}}`: "dst fetches no $ref",
+	} {
+		if _, err := Read(write(t, "spec", text)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", text, err, want)
+		}
+	}
+}
