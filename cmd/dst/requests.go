@@ -37,8 +37,15 @@ func runRequests(args []string, stdout, stderr io.Writer) error {
 	fs.SetOutput(io.Discard)
 	output := fs.String("o", "", "")
 	fs.StringVar(&in.host, "host", "", "")
+	var draft draftOptions
+	draft.define(fs)
 	if err := fs.Parse(args); err != nil {
 		return gocmd.UsageError(fmt.Sprintf("requests: %v; see dst help requests", err))
+	}
+	if err := draft.check(fs); err != nil {
+		return err
+	} else if isDraft(fs.Args()) {
+		return draft.run(fs.Args(), *output, stdout, stderr)
 	}
 	if fs.NArg() != 1 {
 		return gocmd.UsageError("requests: expected flags, and then one file, as in dst requests -o api.http session.har")
@@ -55,14 +62,19 @@ func runRequests(args []string, stdout, stderr io.Writer) error {
 	for _, warning := range warnings {
 		fmt.Fprintln(stderr, "warning:", warning)
 	}
-	if *output == "" {
-		_, err = stdout.Write(list.Format())
+	return writeList(*output, list.Format(), len(list.Requests), stdout)
+}
+
+// writeList writes a list to a new file, or else to stdout.
+func writeList(output string, data []byte, requests int, stdout io.Writer) error {
+	if output == "" {
+		_, err := stdout.Write(data)
 		return err
 	}
-	if err := writeNewFile(*output, list.Format()); err != nil {
+	if err := writeNewFile(output, data); err != nil {
 		return fmt.Errorf("requests: %w", err)
 	}
-	fmt.Fprintf(stdout, "wrote %s to %s\n", text.Count(len(list.Requests), "request"), *output)
+	fmt.Fprintf(stdout, "wrote %s to %s\n", text.Count(requests, "request"), output)
 	return nil
 }
 
@@ -71,7 +83,7 @@ func (in requestsInput) convert() (list *httpfile.File, warnings []string, err e
 	if list, warnings, err = in.fromHAR(); !errors.Is(err, har.ErrOtherFormat) {
 		return list, warnings, err
 	}
-	return nil, nil, errors.New("expected a HAR file, found another format; export one from the Network tab of a browser's developer tools")
+	return nil, nil, errors.New("expected a HAR file, found another format; export one from the Network tab of a browser's developer tools, or name the service's main package after an OpenAPI file")
 }
 
 func (in requestsInput) fromHAR() (*httpfile.File, []string, error) {
