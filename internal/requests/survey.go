@@ -135,7 +135,7 @@ func (h *Hunt) locate(r *Request) string { return fmt.Sprint(h.file.Path, ":", r
 func failure(o *wire.Outcome) string {
 	reply, remedy := o.Replies[0], "correct the request, or remove it"
 	found := fmt.Sprint("status ", reply.Last.Status)
-	if body := text.Shorten(strings.Join(strings.Fields(string(reply.Last.Body)), " "), 160); body != "" {
+	if body := text.Shorten(strings.Join(strings.Fields(string(reply.Last.Body)), " "), 160); body != "" && body[0] != '<' { // a page starts with its head
 		found += " (" + body + ")"
 	}
 	if reply.First.OK() {
