@@ -10,8 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/getkin/kin-openapi/openapi3"
-
 	"github.com/dstkit/dst/internal/requests/httpfile"
 )
 
@@ -36,33 +34,39 @@ type operation struct {
 	segments     []string // of the path
 	noun         string   // of its last fixed segment
 	phase        phase
-	parameters   openapi3.Parameters
-	contentType  string // "" if it has no body
-	body         *openapi3.MediaType
+	parameters   []parameter // its own, and then those of its path
+	contentType  string      // "" if it has no body
+	body         *mediaType
 }
 
-func newOperation(method, path string, item *openapi3.PathItem) *operation {
-	spec := item.GetOperation(method)
-	op := &operation{method: method, path: path, segments: strings.Split(strings.Trim(path, "/"), "/")}
-	op.noun, op.parameters = lastNoun(op.segments), slices.Concat(spec.Parameters, item.Parameters)
+func newOperation(verb, path string, spec *method) *operation {
+	op := &operation{method: verb, path: path, segments: strings.Split(strings.Trim(path, "/"), "/")}
+	op.noun, op.parameters = lastNoun(op.segments), spec.Parameters
 	switch single := placeholder.MatchString(op.segments[len(op.segments)-1]); {
-	case method == "DELETE":
+	case verb == "DELETE":
 		op.phase = deletes
-	case method == "GET" && single:
+	case verb == "GET" && single:
 		op.phase = reads
-	case method == "GET":
+	case verb == "GET":
 		op.phase = lists
-	case method != "POST" || single:
+	case verb != "POST" || single:
 		op.phase = updates
 	}
-	if ref := spec.RequestBody; ref != nil && ref.Value != nil {
-		for _, name := range slices.Sorted(maps.Keys(ref.Value.Content)) {
-			if op.body == nil || !op.sendsJSON() && (strings.Contains(name, "json") || name == formType) {
-				op.contentType, op.body = strings.Replace(name, "*/*", "application/json", 1), ref.Value.Content[name]
-			}
+	content := spec.RequestBody.Content
+	for _, name := range slices.Sorted(maps.Keys(content)) {
+		if op.body == nil || !op.sendsJSON() && (strings.Contains(name, "json") || name == formType) {
+			op.contentType, op.body = strings.Replace(name, "*/*", "application/json", 1), content[name]
 		}
 	}
 	return op
+}
+
+// parameter returns the parameter with a place and a name, or nil.
+func (op *operation) parameter(in, name string) *parameter {
+	if i := slices.IndexFunc(op.parameters, func(p parameter) bool { return p.In == in && p.Name == name }); i >= 0 {
+		return &op.parameters[i]
+	}
+	return nil
 }
 
 func (op *operation) sendsJSON() bool { return strings.Contains(op.contentType, "json") }
@@ -74,16 +78,16 @@ func (op *operation) request(g *generator) (r *httpfile.Request, err error) {
 		r.URL += "/" + placeholder.ReplaceAllStringFunc(segment, func(name string) string {
 			name = strings.Trim(name, "{}")
 			link := g.objects.link(name, lastNoun(op.segments[:i]), true)
-			return cmp.Or(link, inURL(g.parameter(name, op.parameters.GetByInAndName("path", name))))
+			return cmp.Or(link, inURL(g.parameter(name, op.parameter("path", name))))
 		})
 	}
 	if op.path != "/" && strings.HasSuffix(op.path, "/") {
 		r.URL += "/"
 	}
 	var query []string
-	for _, ref := range op.parameters {
-		switch p := ref.Value; {
-		case p == nil || !p.Required || p != op.parameters.GetByInAndName(p.In, p.Name): // the operation overrides its path
+	for i := range op.parameters {
+		switch p := &op.parameters[i]; {
+		case !p.Required || p != op.parameter(p.In, p.Name): // the operation overrides its path
 		case p.In == "query":
 			query = append(query, url.QueryEscape(p.Name)+"="+inURL(g.parameter(p.Name, p)))
 		case p.In == "header":
@@ -99,7 +103,7 @@ func (op *operation) request(g *generator) (r *httpfile.Request, err error) {
 	r.Header = append(r.Header, httpfile.Field{Name: "Content-Type", Value: op.contentType})
 	switch {
 	case op.sendsJSON() && g.fields == asExample:
-		r.Body = cmp.Or(bodyExample(op.body), literal(g.flatten(op.body.Schema).Example), "{}")
+		r.Body = cmp.Or(literal(op.body.Example), literal(g.flatten(op.body.Schema).Example), "{}")
 	case op.sendsJSON():
 		r.Body = cmp.Or(g.value("", op.body.Schema), "{}")
 	case op.contentType == formType:
@@ -110,16 +114,6 @@ func (op *operation) request(g *generator) (r *httpfile.Request, err error) {
 		err = fmt.Errorf("dst drafts no body of type %s", op.contentType)
 	}
 	return r, err
-}
-
-// bodyExample returns the first example of a whole body, or "".
-func bodyExample(body *openapi3.MediaType) string {
-	for _, name := range slices.Sorted(maps.Keys(body.Examples)) {
-		if ref := body.Examples[name]; ref != nil && ref.Value != nil {
-			return literal(ref.Value.Value)
-		}
-	}
-	return literal(body.Example)
 }
 
 // unquote returns a JSON string's contents, and any other value as written.

@@ -1,22 +1,15 @@
 package openapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
-	"net/url"
-	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/getkin/kin-openapi/openapi2"
-	"github.com/getkin/kin-openapi/openapi2conv"
-	"github.com/getkin/kin-openapi/openapi3"
-	"go.yaml.in/yaml/v4"
-
-	"github.com/dstkit/dst/internal/base/text"
 )
 
 // A Spec holds the operations of a file.
@@ -25,65 +18,142 @@ type Spec struct {
 	operations []*operation // shortest path first, so that parents precede their children
 }
 
-// Read reads a specification in JSON or YAML. It follows a $ref to another file, but not to a URL.
-func Read(path string) (*Spec, error) {
-	doc, err := load(path)
-	if err != nil {
-		return nil, fmt.Errorf("%s: expected OpenAPI 3 or Swagger 2, found an error: %w; correct the file", path, err)
+// These types have the fields of OpenAPI 3 and Swagger 2 that a draft needs.
+type (
+	document struct {
+		OpenAPI, Swagger json.RawMessage
+		BasePath         string
+		Servers          []struct {
+			URL       string
+			Variables map[string]struct{ Default string }
+		}
+		Paths map[string]pathItem
 	}
-	base, _ := doc.Servers.BasePath() // without one, the requests fail and show their paths
-	s := &Spec{base: strings.TrimSuffix(base, "/")}
-	for _, path := range slices.Sorted(maps.Keys(doc.Paths.Map())) {
-		item := doc.Paths.Value(path)
-		for _, method := range []string{"POST", "PUT", "PATCH", "GET", "DELETE"} {
-			if item != nil && item.GetOperation(method) != nil {
-				s.operations = append(s.operations, newOperation(method, path, item))
-			}
+	pathItem struct {
+		reference
+		Parameters                    []parameter
+		Post, Put, Patch, Get, Delete *method
+	}
+	method struct {
+		Parameters  []parameter
+		RequestBody struct {
+			reference
+			Content map[string]*mediaType
 		}
 	}
-	if len(s.operations) == 0 {
+	parameter struct {
+		reference
+		Name, In string
+		Required bool
+		Example  json.RawMessage
+		Schema   *schema
+		simple   // Swagger has these in place of Schema
+	}
+	mediaType struct {
+		Schema   *schema
+		Example  json.RawMessage
+		Examples map[string]*struct {
+			reference
+			Value json.RawMessage
+		}
+	}
+	simple struct {
+		Type             json.RawMessage // a name, or a list of names
+		Format, Pattern  string
+		Default          json.RawMessage
+		Enum             []json.RawMessage
+		Minimum, Maximum *float64
+		MinLength        uint64
+		MaxLength        *uint64
+		Items            *schema
+	}
+	schema struct {
+		reference
+		simple
+		Example, Const       json.RawMessage
+		Examples             []json.RawMessage
+		ReadOnly             bool
+		Required             []string
+		Properties           map[string]*schema
+		AdditionalProperties *schema
+		AllOf, OneOf, AnyOf  []*schema
+
+		resolved bool
+	}
+)
+
+func (s *schema) is(kind string) bool { return strings.Contains(string(s.Type), `"`+kind+`"`) }
+
+// Read reads a specification in JSON or YAML. It follows a $ref to another file, but not to a URL.
+func Read(path string) (*Spec, error) {
+	s, err := load(path)
+	if err != nil {
+		return nil, fmt.Errorf("%s: expected OpenAPI 3 or Swagger 2, found an error: %w; correct the file", path, err)
+	} else if len(s.operations) == 0 {
 		return nil, fmt.Errorf("%s: expected operations under paths, found none; name the file that lists the routes", path)
 	}
 	slices.SortStableFunc(s.operations, func(a, b *operation) int { return len(a.segments) - len(b.segments) })
 	return s, nil
 }
 
-func load(path string) (*openapi3.T, error) {
-	loader, location := openapi3.NewLoader(), &url.URL{Path: filepath.ToSlash(path)}
-	loader.ReadFromURIFunc = readLocal
-	data, err := readLocal(loader, location)
-	if err != nil {
-		return nil, err
+var origin = regexp.MustCompile(`^(\w+:)?//[^/]*`)
+
+func load(path string) (*Spec, error) {
+	l := &library{files: map[string]json.RawMessage{}, members: map[string]map[string]json.RawMessage{}, schemas: map[string]*schema{}}
+	path, _ = filepath.Abs(path) // reading it fails too
+	data, err := l.read(path)
+	var doc document
+	if _ = json.Unmarshal(data, &doc); err != nil || doc.OpenAPI == nil && doc.Swagger == nil {
+		return nil, cmp.Or(err, errors.New(`it has no field "openapi" or "swagger"`))
 	}
-	var version struct{ OpenAPI, Swagger string }
-	if json.Unmarshal(data, &version) != nil {
-		err = yaml.Unmarshal(data, &version)
+	if len(doc.Servers) > 0 {
+		server := doc.Servers[0]
+		doc.BasePath = origin.ReplaceAllString(placeholder.ReplaceAllStringFunc(server.URL, func(name string) string {
+			return server.Variables[strings.Trim(name, "{}")].Default
+		}), "")
 	}
-	switch {
-	case err != nil:
-		return nil, err
-	case version.OpenAPI != "":
-		return loader.LoadFromDataWithPath(data, location)
-	case version.Swagger == "":
-		return nil, errors.New(`it has no field "openapi" or "swagger"`)
+	s := &Spec{base: strings.TrimSuffix(doc.BasePath, "/")}
+	for _, path := range slices.Sorted(maps.Keys(doc.Paths)) {
+		item := doc.Paths[path]
+		l.follow(&item)
+		for i, m := range []*method{item.Post, item.Put, item.Patch, item.Get, item.Delete} {
+			if m != nil && strings.HasPrefix(path, "/") {
+				m.Parameters = slices.Concat(m.Parameters, item.Parameters)
+				s.operations = append(s.operations, newOperation([]string{"POST", "PUT", "PATCH", "GET", "DELETE"}[i], path, l.complete(m)))
+			}
+		}
 	}
-	doc := new(openapi2.T)
-	if err := openapi2.UnmarshalFromData(data, doc); err != nil {
-		return nil, err
-	}
-	return openapi2conv.ToV3WithLoader(doc, loader, location)
+	return s, l.err
 }
 
-func readLocal(_ *openapi3.Loader, location *url.URL) ([]byte, error) {
-	if location.Scheme != "" || location.Host != "" {
-		return nil, fmt.Errorf("dst fetches no $ref, so %s must be a local file", location)
+// complete resolves the references of a method, and turns Swagger's parameters into OpenAPI's.
+func (l *library) complete(m *method) *method {
+	body := &m.RequestBody
+	if l.follow(body); body.Content == nil {
+		body.Content = map[string]*mediaType{}
 	}
-	if info, err := os.Stat(location.Path); err == nil && !info.Mode().IsRegular() {
-		return nil, fmt.Errorf("%s is not a regular file", location.Path)
+	form := &schema{Properties: map[string]*schema{}}
+	for i := range m.Parameters {
+		p := &m.Parameters[i]
+		l.follow(p)
+		switch p.Schema = l.resolve(cmp.Or(p.Schema, &schema{simple: p.simple})); p.In {
+		case "body":
+			body.Content["application/json"] = &mediaType{Schema: p.Schema}
+		case "formData":
+			if body.Content[formType], form.Properties[p.Name] = (&mediaType{Schema: form}), p.Schema; p.Required {
+				form.Required = append(form.Required, p.Name)
+			}
+		}
 	}
-	data, err := os.ReadFile(location.Path)
-	if err != nil {
-		return nil, err
+	for _, name := range slices.Sorted(maps.Keys(body.Content)) {
+		content := cmp.Or(body.Content[name], new(mediaType))
+		body.Content[name], content.Schema = content, l.resolve(content.Schema)
+		for _, name := range slices.Sorted(maps.Keys(content.Examples)) {
+			if example := content.Examples[name]; example != nil && content.Example == nil {
+				l.follow(example)
+				content.Example = example.Value
+			}
+		}
 	}
-	return text.Decode(data)
+	return m
 }

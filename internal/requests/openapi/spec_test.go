@@ -44,6 +44,9 @@ func TestRead(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"Swagger in YAML", "\ufeffswagger: '2.0'\r\nbasePath: /api\r\npaths:\r\n  /a/:\r\n    post:\r\n      parameters:\r\n" +
 			"      - {in: body, name: b, schema: {properties: {count: {type: integer, minimum: 5}}}}\r\n", `/api/a/ {"count": 5}`},
+		{"Swagger form", "swagger: '2.0'\npaths: {/a: {post: {responses: {200: {}}, parameters: [~, {in: formData, name: n, type: integer}]}}}", "/a n=1"},
+		{"server", "openapi: 3.0.0\nservers: [{url: 'https://{h}/{v}', variables: {v: {default: v2}}}]\npaths: {/a: {get: {}}}", "/v2/a "},
+		{"values of the wrong type", withSchema(`"A": {"properties": {"a": {"required": true, "type": ["boolean", "null"]}}, "additionalProperties": true}`), `/a {"a": false}`},
 		{"lengths", withSchema(`"A": {"properties": {"code": {"maxLength": 3}, "key": {"minLength": 6}}}`), `/a {"code": "de0", "key": "xxkey0"}`},
 		{"alternatives", withSchema(`"A": {"oneOf": [{"properties": {"a": {"const": 1}}}, {"type": "string"}]}`), `/a {"a": 1}`},
 		{"field of its own type", withSchema(`"A": {"properties": {"a": ` + self + `, "b": {"type": "boolean"}}}`), `/a {"b": false}`},
@@ -80,14 +83,13 @@ func TestReadErrors(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { t.Error("a $ref was fetched") }))
 	defer server.Close()
 	for text, want := range map[string]string{
-		"":                              `no field "openapi" or "swagger"`,
-		"a: [":                          "expected OpenAPI 3 or Swagger 2",
-		"openapi: 3.0.0":                "expected operations under paths",
-		"swagger: '2.0'\npaths: {/a: }": "expected",
-		"openapi: 3.0.0\npaths: {/a: {get: {parameters: [~]}}}":                    "expected",
-		withSchema(`"A": {"$ref": "none.json"}`):                                   "no such file",
-		withSchema(`"A": {"$ref": "` + server.URL + `/a.json"}`):                   "dst fetches no $ref",
-		`{"swagger": "2.0", "definitions": {"A": {"$ref": "` + server.URL + `"}}}`: "dst fetches no $ref",
+		"":                                       `no field "openapi" or "swagger"`,
+		"a: [":                                   "expected OpenAPI 3 or Swagger 2",
+		"openapi: 3.0.0":                         "expected operations under paths",
+		"swagger: '2.0'\npaths: {/a: }":          "expected",
+		withSchema(`"A": {"$ref": "none.json"}`): "no such file",
+		withSchema(`"A": {"$ref": "` + server.URL + `/a.json"}`): "dst fetches no $ref",
+		withSchema(`"A": {"$ref": "#/components/B"}`):            "#/components/B does not exist",
 	} {
 		if _, err := Read(write(t, "spec", text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)

@@ -10,8 +10,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/getkin/kin-openapi/openapi3"
-
 	"github.com/dstkit/dst/internal/requests/httpfile"
 )
 
@@ -38,8 +36,8 @@ type variant struct {
 type generator struct {
 	variant
 	objects  objects
-	subject  string             // the noun of the object that a field "id" refers to, or ""
-	active   []*openapi3.Schema // being expanded
+	subject  string    // the noun of the object that a field "id" refers to, or ""
+	active   []*schema // being expanded
 	expanded int
 }
 
@@ -61,15 +59,19 @@ var formats = []struct {
 var freeText = regexp.MustCompile(`(name|title|slug|label|description|text|body|message|content|comment|note|mail|url)$`)
 
 // literal returns a value of the specification as JSON, or "" if there is none.
-func literal(value any) string {
-	data, err := json.Marshal(value)
-	if err != nil || value == nil {
+func literal(value json.RawMessage) string {
+	if string(value) == "null" {
 		return ""
 	}
-	return httpfile.Quote(string(data))
+	return httpfile.Quote(string(value))
 }
 
-func (g *generator) parameter(name string, p *openapi3.Parameter) string {
+func quoted(s string) string {
+	data, _ := json.Marshal(s) // a string has no errors
+	return literal(data)
+}
+
+func (g *generator) parameter(name string, p *parameter) string {
 	if p == nil {
 		return "1"
 	}
@@ -77,14 +79,14 @@ func (g *generator) parameter(name string, p *openapi3.Parameter) string {
 }
 
 // value returns a value for a field, or "" where a schema contains itself.
-func (g *generator) value(name string, ref *openapi3.SchemaRef) string {
-	if ref == nil || slices.Contains(g.active, ref.Value) || g.expanded > maxSchemas {
+func (g *generator) value(name string, ref *schema) string {
+	if ref == nil || slices.Contains(g.active, ref) || g.expanded > maxSchemas {
 		return ""
 	}
-	g.active = append(g.active, ref.Value)
+	g.active = append(g.active, ref)
 	defer func() { g.active = g.active[:len(g.active)-1] }()
 	s := g.flatten(ref)
-	example := cmp.Or(literal(s.Example), literal(cmp.Or(s.Const, s.Default)))
+	example := cmp.Or(literal(s.Example), literal(s.Const), literal(s.Default))
 	if len(s.Examples) > 0 {
 		example = literal(s.Examples[0])
 	}
@@ -92,10 +94,10 @@ func (g *generator) value(name string, ref *openapi3.SchemaRef) string {
 	case s.Items != nil:
 		return "[" + g.value(strings.TrimSuffix(name, "s"), s.Items) + "]"
 	case len(s.Properties) > 0:
-		return "{" + strings.Join(g.members(s, func(name, value string) string { return literal(name) + ": " + value }), ", ") + "}"
-	case s.Type.Includes("object"): // two updates get different keys
-		return fmt.Sprintf(`{"key%d": %s}`, g.serial, cmp.Or(g.value("", s.AdditionalProperties.Schema), `"value"`))
-	case link != "" && s.Type.Includes("string"):
+		return "{" + strings.Join(g.members(s, func(name, value string) string { return quoted(name) + ": " + value }), ", ") + "}"
+	case s.is("object"): // two updates get different keys
+		return fmt.Sprintf(`{"key%d": %s}`, g.serial, cmp.Or(g.value("", s.AdditionalProperties), `"value"`))
+	case link != "" && s.is("string"):
 		return `"` + link + `"`
 	case link != "":
 		return link
@@ -103,20 +105,20 @@ func (g *generator) value(name string, ref *openapi3.SchemaRef) string {
 		return literal(s.Enum[g.serial%len(s.Enum)])
 	case example != "" && (g.serial == 0 || s.Pattern != ""):
 		return example
-	case s.Type.Includes("boolean"):
+	case s.is("boolean"):
 		return strconv.FormatBool(g.serial%2 == 1)
-	case s.Type.Includes("integer") || s.Type.Includes("number"):
+	case s.is("integer") || s.is("number"):
 		n, _ := strconv.ParseFloat(example, 64)
-		n = max(n, 1, *cmp.Or(s.Min, &n)) + float64(g.serial)
-		return strconv.FormatFloat(min(n, *cmp.Or(s.Max, &n)), 'f', -1, 64)
+		n = max(n, 1, *cmp.Or(s.Minimum, &n)) + float64(g.serial)
+		return strconv.FormatFloat(min(n, *cmp.Or(s.Maximum, &n)), 'f', -1, 64)
 	case example != "" && !freeText.MatchString(normal(name)):
 		return example
 	}
-	return literal(g.text(normal(name), s))
+	return quoted(g.text(normal(name), s))
 }
 
 // text invents a string for a field.
-func (g *generator) text(name string, s *openapi3.Schema) string {
+func (g *generator) text(name string, s *schema) string {
 	const longest = 1000
 	serial := strconv.Itoa(g.serial)
 	for _, key := range []string{normal(s.Format), name} {
@@ -135,11 +137,11 @@ func (g *generator) text(name string, s *openapi3.Schema) string {
 }
 
 // members formats the selected fields of an object. It omits optional ids without an object.
-func (g *generator) members(s *openapi3.Schema, format func(name, value string) string) (list []string) {
+func (g *generator) members(s *schema, format func(name, value string) string) (list []string) {
 	optional := 0
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
 		ref := s.Properties[name]
-		if ref == nil || ref.Value == nil || ref.Value.ReadOnly {
+		if ref == nil || ref.ReadOnly {
 			continue
 		}
 		if !slices.Contains(s.Required, name) {
@@ -156,13 +158,13 @@ func (g *generator) members(s *openapi3.Schema, format func(name, value string) 
 }
 
 // flatten merges a schema with those of its allOf, and with its first alternative.
-func (g *generator) flatten(ref *openapi3.SchemaRef) *openapi3.Schema {
-	if g.expanded++; ref == nil || ref.Value == nil || g.expanded > maxSchemas {
-		return openapi3.NewSchema().WithProperties(nil)
+func (g *generator) flatten(ref *schema) *schema {
+	if g.expanded++; ref == nil || g.expanded > maxSchemas {
+		return &schema{Properties: map[string]*schema{}}
 	}
-	s := *ref.Value
-	s.Properties = openapi3.Schemas{}
-	maps.Copy(s.Properties, ref.Value.Properties)
+	s := *ref
+	s.Properties = map[string]*schema{}
+	maps.Copy(s.Properties, ref.Properties)
 	alternatives := slices.Concat(s.OneOf, s.AnyOf)
 	for _, ref := range slices.Concat(s.AllOf, alternatives[:min(1, len(alternatives))]) {
 		part := g.flatten(ref)

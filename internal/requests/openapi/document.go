@@ -1,0 +1,165 @@
+package openapi
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/dstkit/dst/internal/base/text"
+)
+
+// A library holds the files of a specification, and the values that their references name.
+//
+// A library for OpenAPI would be a requirement of every module that tests with dst, and would raise
+// the version that the module's own code generator needs. So only YAML comes from one.
+type library struct {
+	files   map[string]json.RawMessage
+	members map[string]map[string]json.RawMessage // of objects and arrays, by reference
+	schemas map[string]*schema                    // by reference
+	err     error                                 // the first one
+}
+
+// read returns a file as JSON, in which each reference names its file by an absolute path.
+func (l *library) read(path string) (json.RawMessage, error) {
+	if data, ok := l.files[path]; ok {
+		return data, nil
+	}
+	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
+		return nil, fmt.Errorf("%s is not a regular file", path)
+	}
+	data, err := os.ReadFile(path)
+	if err == nil {
+		data, err = text.Decode(data)
+	}
+	if err != nil {
+		return nil, err
+	}
+	var tree any
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	if decoder.UseNumber(); decoder.Decode(&tree) != nil {
+		err = yaml.Unmarshal(data, &tree)
+	}
+	if err == nil {
+		l.files[path], err = json.Marshal(l.normalize(tree, path))
+	}
+	return l.files[path], err
+}
+
+// normalize gives the maps of a decoded file string keys, and completes its references.
+func (l *library) normalize(value any, path string) any {
+	switch v := value.(type) {
+	case []any:
+		for i := range v {
+			v[i] = l.normalize(v[i], path)
+		}
+	case map[any]any:
+		object := map[string]any{}
+		for key, element := range v { //dst:ignore mapiter it fills a map
+			object[fmt.Sprint(key)] = element
+		}
+		return l.normalize(object, path)
+	case map[string]any:
+		object := maps.Clone(v)
+		for key, element := range v { //dst:ignore mapiter it fills a map
+			if object[key] = l.normalize(element, path); key == "$ref" {
+				if ref, ok := element.(string); ok {
+					object[key] = complete(ref, path)
+				}
+			}
+		}
+		return object
+	}
+	return value
+}
+
+func complete(ref, path string) string {
+	switch file, pointer, _ := strings.Cut(ref, "#"); {
+	case file == "":
+		return path + "#" + pointer
+	case filepath.IsAbs(file) || strings.Contains(file, "://"):
+		return file + "#" + pointer
+	default:
+		return filepath.Join(filepath.Dir(path), file) + "#" + pointer
+	}
+}
+
+// find returns the value that a reference names.
+func (l *library) find(ref string) (json.RawMessage, error) {
+	if strings.Contains(ref, "://") {
+		return nil, fmt.Errorf("dst fetches no $ref, so %s must be a local file", ref)
+	}
+	end := strings.LastIndexAny(ref, "#/")
+	if ref[end] == '#' {
+		return l.read(ref[:end])
+	}
+	parent := ref[:end]
+	if l.members[parent] == nil {
+		value, err := l.find(parent)
+		if err != nil {
+			return nil, err
+		}
+		var array []json.RawMessage
+		members := map[string]json.RawMessage{}
+		_, _ = json.Unmarshal(value, &array), json.Unmarshal(value, &members) // at most one fits
+		for i, element := range array {
+			members[strconv.Itoa(i)] = element
+		}
+		l.members[parent] = members
+	}
+	name, _ := url.PathUnescape(ref[end+1:])
+	if value := l.members[parent][strings.NewReplacer("~1", "/", "~0", "~").Replace(name)]; value != nil {
+		return value, nil
+	}
+	return nil, fmt.Errorf("%s does not exist", ref)
+}
+
+// A reference is embedded in the objects that can stand for another one.
+type reference struct {
+	Ref string `json:"$ref"`
+}
+
+func (r *reference) target() *string { return &r.Ref }
+
+// follow adds the fields of the object that v refers to. Many specifications have values of the wrong
+// type here and there, which it leaves out.
+func (l *library) follow(v interface{ target() *string }) {
+	const maxChain = 20 // references may form a cycle
+	for ref, n := v.target(), 0; *ref != "" && n < maxChain && l.err == nil; n++ {
+		var data json.RawMessage
+		data, l.err = l.find(*ref)
+		*ref = ""
+		_ = json.Unmarshal(data, v)
+	}
+}
+
+// resolve returns a schema in which all references have been replaced. The result may have cycles.
+func (l *library) resolve(s *schema) *schema {
+	if s == nil || s.resolved {
+		return s
+	} else if known := l.schemas[s.Ref]; known != nil {
+		return known
+	} else if s.Ref != "" {
+		l.schemas[s.Ref] = s
+	}
+	l.follow(s)
+	s.resolved = true
+	s.Items, s.AdditionalProperties = l.resolve(s.Items), l.resolve(s.AdditionalProperties)
+	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {
+		s.Properties[name] = l.resolve(s.Properties[name])
+	}
+	for _, list := range [][]*schema{s.AllOf, s.OneOf, s.AnyOf} {
+		for i := range list {
+			list[i] = l.resolve(list[i])
+		}
+	}
+	return s
+}
