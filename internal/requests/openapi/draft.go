@@ -80,7 +80,8 @@ func NewDraft(spec *Spec, login *httpfile.File, newWorld func() (World, error)) 
 			return nil, fmt.Errorf("%s:%d: expected a status of 2xx, found a redirect; check the login, or request another page", login.Path, d.probe.Line)
 		}
 		req, _ := d.session.Bind(d.probe) // restart has bound it
-		if u, _ := url.Parse(req.URL); u.Scheme != "http" || u.Host != "localhost" {
+		u, _ := url.Parse(req.URL)
+		if d.base = cmp.Or(d.base, spec.baseOf(u.Path)); u.Scheme != "http" || u.Host != "localhost" {
 			d.base = u.Scheme + "://" + u.Host + d.base // cookies belong to a host
 		}
 	}

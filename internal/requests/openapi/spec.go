@@ -96,6 +96,20 @@ func Read(path string) (*Spec, error) {
 	return s, nil
 }
 
+// baseOf returns what precedes the longest operation's path in an actual one, or "". Many generated
+// specifications omit that prefix.
+func (s *Spec) baseOf(path string) string {
+	segments := strings.Split(strings.Trim(path, "/"), "/")
+	for _, op := range slices.Backward(s.operations) {
+		n := len(segments) - len(op.segments)
+		fits := func(actual, own string) bool { return actual == own || placeholder.MatchString(own) }
+		if n >= 0 && !placeholder.MatchString(op.segments[0]) && slices.EqualFunc(segments[n:], op.segments, fits) {
+			return strings.TrimSuffix("/"+strings.Join(segments[:n], "/"), "/")
+		}
+	}
+	return ""
+}
+
 var origin = regexp.MustCompile(`^(\w+:)?//[^/]*`)
 
 func load(path string) (*Spec, error) {

@@ -72,6 +72,18 @@ func TestBodyOfNestedSchemasIsBounded(t *testing.T) {
 	}
 }
 
+func TestBaseOf(t *testing.T) {
+	spec, err := Read(write(t, "spec", "swagger: '2.0'\npaths: {/me: {get: {}}, '/users/{id}': {get: {}}, '/{org}/{team}/{x}': {get: {}}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for path, want := range map[string]string{"/api/v1/users/7": "/api/v1", "/users/me": "", "/api/me": "/api", "/other": ""} {
+		if got := spec.baseOf(path); got != want {
+			t.Errorf("%s: got %q, want %q", path, got, want)
+		}
+	}
+}
+
 func TestRefToFile(t *testing.T) {
 	other := write(t, "other.yaml", "properties: {name: {example: Ann}}")
 	if got, want := firstRequest(t, write(t, "spec", withSchema(`"A": {"$ref": "`+other+`"}`))), `/a {"name": "Ann"}`; got != want {
