@@ -15,9 +15,13 @@ import (
 func (s *Sighting) blame() {
 	steps := s.Outcome.Steps
 	at := slices.IndexFunc(steps, func(step wire.Step) bool { return step.Hit })
+	escape := slices.IndexFunc(steps, func(step wire.Step) bool { return step.Escapes && s.concerns(step) })
 	switch {
 	case s.Kind == judge.OpenTransaction:
 		s.Culprit = *cmp.Or(s.Outcome.Unended, s.lastOutcome().Unended)
+		return
+	case s.Kind == judge.PartialWrite && escape >= 0 && escape < at:
+		s.Culprit = steps[escape]
 		return
 	case at < 0 && len(steps) > 0:
 		s.Culprit = steps[len(steps)-1]
@@ -79,7 +83,7 @@ func (s *Sighting) Stack() []event.Frame {
 
 // cause is equal for the sightings at one line.
 func (s *Sighting) cause() string {
-	if s.Kind == judge.LoserFails { // most handlers of a service have this flaw, or none
+	if s.Kind == judge.LoserFails || s.Kind == judge.DoneTwice { // most handlers of a service have this flaw, or none
 		return string(s.Kind)
 	} else if s.Stack() == nil {
 		return fmt.Sprint(s.Kind, s.Culprit.Site)

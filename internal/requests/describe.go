@@ -8,6 +8,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/requests/judge"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
@@ -30,6 +31,9 @@ var actions = map[wire.Action]struct{ note, format string }{
 // Describe returns a sighting for reports.
 func (h *Hunt) Describe(s *Sighting) *report.Trial {
 	t := &report.Trial{ID: s.Trial.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Remedy(), Output: s.Outcome.Output}
+	if s.Kind == judge.PartialWrite && s.Culprit.Escapes {
+		t.Remedy = "send this statement through the transaction, not through the pool"
+	}
 	add := func(number int, o *wire.Outcome, actor int, suffix string) {
 		r := h.Requests[number-1]
 		t.Requests = append(t.Requests, report.TrialRequest{Title: r.Title + suffix, Line: r.Line, Status: o.Replies[actor].First.Status})
@@ -37,7 +41,11 @@ func (h *Hunt) Describe(s *Sighting) *report.Trial {
 	add(s.Request, s.Outcome, 0, "")
 	steps := s.steps()
 	if at := slices.IndexFunc(steps, func(step wire.Step) bool { return step.Hit }); at >= 0 {
-		t.Summary = "when " + fmt.Sprintf(actions[s.Action].format, steps[at].Label, t.Requests[0].Title)
+		label := steps[at].Label
+		if next := slices.IndexFunc(s.planned, func(step wire.Step) bool { return step.Point == steps[at].Point }) + 1; label == "BEGIN" && next < len(s.planned) {
+			label = "the BEGIN of " + s.planned[next].Label
+		}
+		t.Summary = "when " + fmt.Sprintf(actions[s.Action].format, label, t.Requests[0].Title)
 		if len(s.Outcome.Replies) > 1 {
 			add(s.Rival, s.Outcome, 1, "")
 			t.Summary += fmt.Sprintf(", while %s runs", t.Requests[1].Title)
@@ -54,12 +62,18 @@ func (h *Hunt) Describe(s *Sighting) *report.Trial {
 		shown := report.TrialStep{Request: step.Actor, Label: step.Label, SQL: protocol.RedactSQL(step.SQL), Stack: step.Stack}
 		if step.Hit {
 			shown.Note = actions[s.Action].note
+		} else if step.Escapes {
+			shown.Note = "← outside the transaction"
 		}
-		shown.Matters = step.Hit || step.Site == s.Culprit.Site || s.concerns(step) || step.Writes && (step.Site == 0 || step.Overtakes && s.Len() == 0)
+		shown.Matters = step.Hit || step.Site == s.Culprit.Site || step.Writes || s.Action == wire.Hold && (s.concerns(step) || sharesTable(step, s.Culprit))
 		t.Steps = append(t.Steps, shown)
 	}
 	t.Expected, t.Found = s.Sentences()
 	return t
+}
+
+func sharesTable(a, b wire.Step) bool {
+	return slices.ContainsFunc(tablesOf(a), func(table string) bool { return slices.Contains(tablesOf(b), table) })
 }
 
 // ChangesRows reports whether a request has changed a row in the survey.

@@ -3,6 +3,7 @@ package requests
 import (
 	"cmp"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/dstkit/dst/internal/requests/judge"
@@ -16,6 +17,8 @@ type Sighting struct {
 	Outcome *wire.Outcome
 	Retry   *wire.Outcome // or nil
 	Culprit wire.Step     // the statement to look at; zero if there is none
+
+	planned []wire.Step // in the clean run of its request
 
 	// repeat runs the trial and the clean runs that it is compared with, each in a new world.
 	repeat func(*lab) (*Sighting, error)
@@ -130,18 +133,22 @@ func (p *profile) plan(t Trial) wire.Trial {
 func (p *profile) fault(t Trial) experiment {
 	return func(l *lab, fresh bool) (*Sighting, error) {
 		o, err := l.runAsPlanned(p.plan(t), fresh || p.sticky, func(o *wire.Outcome) bool { return o.Hit || t.Action == wire.Clean })
-		s := &Sighting{Trial: t, Outcome: o}
+		s := &Sighting{Trial: t, Outcome: o, planned: p.clean.Steps}
 		if err != nil || !o.Hit && (t.Action != wire.Clean || judge.Health(o) == "") {
 			return s, err
 		}
 		if p.mask.NeedsRetry(p.clean, o) {
-			if s.Retry, err = l.run(wire.Trial{Request: p.req, Continue: true}, false); err != nil || s.Retry.Disturbed {
+			if s.Retry, err = l.run(wire.Trial{Request: p.req, Continue: true}, false); err != nil || s.Retry.Disturbed && judge.Health(s.Retry) == "" {
 				return s, err
 			}
 		}
-		s.Verdict = p.mask.Fault(p.clean, o, s.Retry)
+		if s.Verdict = p.mask.Fault(p.clean, o, s.Retry); fresh && s.Len() > 0 {
+			mask := maps.Clone(p.mask) // findings are confirmed in parallel
+			err = l.widen(mask, p)
+			s.Verdict = mask.Fault(p.clean, o, s.Retry)
+		}
 		s.blame()
-		return s, nil
+		return s, err
 	}
 }
 
@@ -151,7 +158,7 @@ func (p *profile) leak(t Trial) experiment {
 	const growth, most = 8, 80 // PostgreSQL accepts 100 connections
 	return func(l *lab, _ bool) (*Sighting, error) {
 		first, err := l.run(p.plan(t), true)
-		s := &Sighting{Trial: t, Outcome: first}
+		s := &Sighting{Trial: t, Outcome: first, planned: p.clean.Steps}
 		defer l.close()
 		for last, n := first, 0; err == nil && l.world != nil && n < most; n++ {
 			var o *wire.Outcome

@@ -97,12 +97,12 @@ func (l *lab) run(t wire.Trial, fresh bool) (*wire.Outcome, error) {
 		}
 		switch {
 		case err != nil && wasUsed && !t.Continue: // such as rows that cannot be restored
-		case err != nil || !o.Disturbed || t.Continue:
+		case err != nil || !o.Disturbed || t.Continue || judge.Health(o) != "":
 			return o, err
 		case n >= attempts:
 			return nil, errDisturbed
 		default:
-			t.Pause += pause / attempts
+			t.Pause, t.Patient = t.Pause+pause/attempts, n == attempts-1 // the request may just be slow
 		}
 	}
 }
@@ -161,4 +161,18 @@ func (l *lab) learn(p *profile) (again *wire.Outcome, err error) {
 		return nil, errVaries
 	}
 	return again, nil
+}
+
+// widen adds to a mask what varies in the rows of some more clean runs. A random value that was equal
+// in the first two would otherwise pass for a finding.
+func (l *lab) widen(mask judge.Mask, p *profile) error {
+	const runs = 6
+	for n := 0; n < runs && !p.sticky; n++ {
+		o, err := l.run(wire.Trial{Request: p.req}, false)
+		if err != nil {
+			return err
+		}
+		mask.Learn(&wire.Outcome{Changes: p.clean.Changes}, &wire.Outcome{Changes: o.Changes})
+	}
+	return nil
 }

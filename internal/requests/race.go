@@ -122,7 +122,7 @@ func (p *pair) overtake(held int, t Trial) experiment {
 			p = &pair{p.profiles, maps.Clone(p.mask), p.serial, p.settled}
 		}
 		o, err := l.runAsPlanned(plan, fresh || p.sticky(), planned)
-		s := &Sighting{Trial: t, Outcome: o}
+		s := &Sighting{Trial: t, Outcome: o, planned: own.clean.Steps}
 		if err != nil || len(o.Replies) < len(p.profiles) {
 			return s, err
 		}
@@ -144,6 +144,9 @@ func (p *pair) overtake(held int, t Trial) experiment {
 			s.Verdict = verdict(p.serial)
 		}
 		if fresh && s.Kind != "" && !p.sticky() && judge.Health(o) == "" {
+			if err := errors.Join(l.widen(p.mask, own), l.widen(p.mask, rival)); err != nil {
+				return s, err
+			}
 			serial, err := p.runSerially(l, true, false)
 			if err != nil {
 				return unjudged(s, err)

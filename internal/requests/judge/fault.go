@@ -7,10 +7,15 @@ import (
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
-// NeedsRetry reports whether a request has failed after some, but not all, of its effects.
+// NeedsRetry reports whether a request has failed after some of its effects. If the response to its
+// last write was lost, no service can know that it has had all of them.
 func (m Mask) NeedsRetry(clean, got *wire.Outcome) bool {
 	return Health(got) == "" && !m.claimsSuccess(clean.Replies[0], got.Replies[0]) &&
-		m.Facts(within(clean, got)) != nil && m.Compare(clean.Changes, within(clean, got)).Len() > 0
+		m.Facts(within(clean, got)) != nil && (got.Action == wire.Error || !m.isDone(clean, got))
+}
+
+func (m Mask) isDone(clean, got *wire.Outcome) bool {
+	return m.Compare(clean.Changes, within(clean, got)).Len() == 0
 }
 
 // within returns the changes of got that are of a kind that the clean run has. Others record the
@@ -49,11 +54,16 @@ func (m Mask) succeeded(clean, got *wire.Outcome) Verdict {
 		v.Kind = FalseSuccess
 	}
 	late := got.Replies[0].First.Status == http.StatusAccepted || slices.ContainsFunc(got.Steps, func(s wire.Step) bool { return s.Hit && s.Late })
-	if v.Kind == FalseSuccess && v.Extra == nil && (late || every(v.Lacking, Fact.isMessage)) {
+	// A response with other counts may say what was left out.
+	onlyLacks := v.Extra == nil && (late || every(v.Lacking, Fact.isMessage) || m.hasOtherValues(clean.Replies[0], got.Replies[0]))
+	if v.Kind == FalseSuccess && (onlyLacks || clean.Safe) {
 		v.Kind = BestEffort
 	}
+	v.Repeated = slices.ContainsFunc(got.Steps, func(s wire.Step) bool {
+		return s.Writes && !slices.ContainsFunc(clean.Steps, func(c wire.Step) bool { return c.Point == s.Point }) && s.Nth > 0
+	}) || v.Extra != nil && every(v.Extra, Fact.isMessage)
 	if lost := m.lostData(clean.Replies[0], got.Replies[0]); v.Kind == "" && lost.Lacking != nil {
-		if v = (Verdict{LostData, lost}); !every(m.Facts(clean.Changes), func(f Fact) bool { return isIncidental(f, nil) }) {
+		if v = (Verdict{Kind: LostData, Difference: lost}); !clean.Safe && !every(m.Facts(clean.Changes), func(f Fact) bool { return isIncidental(f, nil) }) {
 			v.Kind = BestEffort // the request has done its real work
 		}
 	}
@@ -70,12 +80,18 @@ func (m Mask) retried(clean, got, retry *wire.Outcome) Verdict {
 	unfinished := func(f Fact) bool {
 		return (f.Op == wire.Insert || f.isMessage()) && !f.among(want) || isIncidental(f, want)
 	}
+	// Without an outbox, any service can lose the message that follows a commit. A mere error should not cost a call.
+	mayBeLost := func(f Fact) bool { return f.Op == wire.Mail || f.Op == wire.Call && got.Action != wire.Error }
 	killed := got.Replies[0].First.Status == 0
 	switch {
+	case m.isDone(clean, got) && (v.Kind != PartialWrite || clean.Safe):
+		return Verdict{}
+	case m.isDone(clean, got):
+		v.Kind = DoneTwice
 	case v.Kind != PartialWrite:
-	case killed && isDenial(retry.Replies[0].First.Status): // the session was in memory
+	case killed && isDenial(retry.Replies[0].First.Status), clean.Safe: // the session was in memory, or a read has side effects
 		v.Kind = Leftover
-	case v.Extra == nil && every(v.Lacking, Fact.isMessage):
+	case v.Extra == nil && every(v.Lacking, mayBeLost):
 		v.Kind = BestEffort
 	case v.Lacking != nil:
 	case every(v.Extra, unfinished), slices.ContainsFunc(v.Extra, func(f Fact) bool { return f.Op == wire.Call && unfinished(f) }):

@@ -60,6 +60,8 @@ func TestFault(t *testing.T) {
 	)
 	late := outcome(200, "")
 	late.Steps = []wire.Step{{Hit: true, Late: true}}
+	rejected, read := outcome(500, "", order), outcome(200, "", confirm)
+	rejected.Action, read.Safe = wire.Error, true
 	mask := Mask{{"orders", "id"}: true, {"users", "last_seen"}: true, {"users", "confirmed"}: true}
 	for _, c := range []struct {
 		name              string
@@ -69,6 +71,8 @@ func TestFault(t *testing.T) {
 		{"swallowed error", outcome(200, "", order), outcome(200, ""), nil, FalseSuccess},
 		{"reported error", outcome(200, "", order), outcome(500, ""), nil, ""},
 		{"error in an envelope", outcome(200, `{"ok":true}`, order), outcome(200, `{"ok":false}`), nil, ""},
+		{"error in a flag", outcome(200, `{"created":true}`, order), outcome(200, `{"created":false}`), nil, ""},
+		{"zero row", outcome(200, `{"id":1,"new":true}`, order), outcome(200, `{"id":0,"new":false}`), nil, FalseSuccess},
 		{"error page", outcome(200, "<p>Saved", order), outcome(200, "<p>Sorry"), nil, ""},
 		{"zero ID", outcome(200, `{"id":1}`, order), outcome(200, `{"id":0}`), nil, FalseSuccess},
 		{"other ID", outcome(200, "", order), outcome(200, "", insert("orders", "id=2 state=paid")), nil, ""},
@@ -78,6 +82,9 @@ func TestFault(t *testing.T) {
 		{"a log is the work", outcome(200, "", audit), outcome(200, ""), nil, FalseSuccess},
 		{"no mail", outcome(200, "", order, mail), outcome(200, "", order), nil, BestEffort},
 		{"work after the response", outcome(200, "", order), late, nil, BestEffort},
+		{"counter of a read", read, outcome(200, ""), nil, BestEffort},
+		{"honest count", outcome(200, `{"done":2}`, order, item), outcome(200, `{"done":1}`, order), nil, BestEffort},
+		{"wrong count", outcome(200, `{"done":2}`, order, item), outcome(200, `{"done":2}`, order), nil, FalseSuccess},
 		{"ignored delete", outcome(200, "", user, token), outcome(200, "", user), nil, FalseSuccess},
 
 		{"empty list", outcome(200, `[{"a":1}]`), outcome(200, "null"), nil, LostData},
@@ -88,6 +95,8 @@ func TestFault(t *testing.T) {
 		{"not found", outcome(200, ""), outcome(404, ""), nil, MaskedOutage},
 
 		{"done, but not reported", outcome(200, "", order), outcome(500, "", order), nil, ""},
+		{"done, and then an error", outcome(200, "", order), rejected, outcome(200, "", order, order), DoneTwice},
+		{"the same, but idempotent", outcome(200, "", order), rejected, outcome(200, "", order), ""},
 		{"failure is logged", outcome(200, "", order), outcome(500, "", audit), nil, ""},
 		{"retry repairs", outcome(200, "", order, item), outcome(500, "", order), outcome(200, "", order, item), ""},
 		{"retry is refused", outcome(200, "", order, item), outcome(500, "", order), outcome(409, "", order), PartialWrite},
@@ -98,6 +107,8 @@ func TestFault(t *testing.T) {
 		{"children remain", outcome(200, "", user, token), outcome(500, "", user), outcome(404, "", user), Orphans},
 		{"parent remains", outcome(200, "", user, token), outcome(500, "", token), outcome(403, "", token), PartialWrite},
 		{"double charge", outcome(200, "", charge, order), outcome(500, "", charge), outcome(200, "", charge, charge, order), RepeatedMessage},
+		{"error costs the charge", outcome(200, "", order, charge), rejected, outcome(200, "", order), PartialWrite},
+		{"kill costs the charge", outcome(200, "", order, charge), outcome(0, "", order), outcome(200, "", order), BestEffort},
 		{"idempotency key", outcome(200, "", keyed, order), outcome(500, "", keyed), outcome(200, "", keyed, keyed, order), ""},
 		{"refund", outcome(200, "", charge, order), outcome(500, "", charge, call("POST", "target=/refunds")),
 			outcome(200, "", charge, call("POST", "target=/refunds"), charge, order), Leftover},
@@ -142,6 +153,32 @@ func TestRace(t *testing.T) {
 	} {
 		got := &wire.Outcome{Replies: []wire.Reply{reply(c.statuses[0], ""), reply(c.statuses[1], "")}, Changes: c.changes}
 		if v := (Mask{}).Race(c.serial, got); v.Kind != c.want {
+			t.Errorf("%s: found %q %v, want %q", c.name, v.Kind, v.Difference, c.want)
+		}
+	}
+}
+
+func TestRaceWithItself(t *testing.T) {
+	set := func(table, column, value string) wire.Change {
+		return update(table, "id=1 "+column+"=NULL", "id=1 "+column+"="+value)
+	}
+	mask := Mask{{"users", "devices"}: true}
+	for _, c := range []struct {
+		name             string
+		first, both, got wire.Change
+		bodies           [2]string
+		want             Kind
+	}{
+		{"same ticket", set("t", "n", "1"), set("t", "n", "2"), set("t", "n", "2"), [2]string{"[2]", "[2]"}, SameResponse},
+		{"own tickets", set("t", "n", "1"), set("t", "n", "2"), set("t", "n", "2"), [2]string{"[2]", "[1]"}, ""},
+		{"lost element", set("users", "devices", "{a}"), set("users", "devices", "{b,c}"), set("users", "devices", "{d}"), [2]string{"[1]", "[2]"}, Race},
+		{"all elements", set("users", "devices", "{a}"), set("users", "devices", "{b,c}"), set("users", "devices", "{d,e}"), [2]string{"[1]", "[2]"}, ""},
+		{"login session", set("sessions", "n", "1"), set("sessions", "n", "2"), set("sessions", "n", "1"), [2]string{"[1]", "[1]"}, Incidental},
+		{"other session", set("game_sessions", "n", "1"), set("game_sessions", "n", "2"), set("game_sessions", "n", "1"), [2]string{"[1]", "[1]"}, Race},
+	} {
+		order := Order{outcome(200, "[1]", c.first), outcome(200, "[2]", c.both)}
+		got := &wire.Outcome{Replies: []wire.Reply{reply(200, c.bodies[0]), reply(200, c.bodies[1])}, Changes: []wire.Change{c.got}}
+		if v := mask.Race(Serial{order, order}, got); v.Kind != c.want {
 			t.Errorf("%s: found %q %v, want %q", c.name, v.Kind, v.Difference, c.want)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/dstkit/dst/internal/fault/point"
@@ -26,12 +27,16 @@ func fieldLeaves(fields []wire.Field) (list []leaf) {
 			list = append(list, leaf{f.Name, null})
 		case isJSON(f.Value):
 			list = appendJSON(list, f.Name, []byte(f.Value))
+		case postgresArray.MatchString(f.Value): // its length counts even if its elements vary
+			list = append(list, leaf{f.Name, f.Value}, leaf{f.Name + ".length", strconv.Itoa(strings.Count(f.Value, ",") + 1)})
 		default:
 			list = append(list, leaf{f.Name, f.Value})
 		}
 	}
 	return list
 }
+
+var postgresArray = regexp.MustCompile(`^\{[[:print:]]+\}$`)
 
 func isJSON(s string) bool {
 	s = strings.TrimSpace(s)

@@ -61,6 +61,12 @@ func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
 	if !failed[0] && !failed[1] && !s[0].Both.Replies[0].OK() && !s[1].Both.Replies[0].OK() && !deletes {
 		return Verdict{Kind: BothSucceed}
 	}
+	// A request that races with itself should get each of the values that it gets in turn, as of a counter.
+	inTurn := []wire.Reply{s[0].First.Replies[0], s[0].Both.Replies[0]}
+	if s[0] == s[1] && !failed[0] && !failed[1] && m.hasOtherValues(inTurn[0], inTurn[1]) && m.claimsSuccess(inTurn[0], inTurn[1]) &&
+		m.Compare(s[0].First.Changes, s[0].Both.Changes).Lacking != nil && !m.hasOtherValues(got.Replies[0], got.Replies[1]) {
+		return Verdict{Kind: SameResponse, Difference: m.replyDifference(inTurn, got.Replies)}
+	}
 	return Verdict{}
 }
 

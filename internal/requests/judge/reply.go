@@ -3,6 +3,7 @@ package judge
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/requests/wire"
 )
@@ -17,35 +18,51 @@ func (m Mask) claimsSuccess(clean, got wire.Reply) bool {
 		return false
 	}
 	want := m.apply("", replyLeaves(clean))
-	return !slices.ContainsFunc(minus(m.apply("", replyLeaves(got)), want), func(l leaf) bool {
+	other := minus(m.apply("", replyLeaves(got)), want)
+	if len(other) == 1 && other[0].value == "false" && strings.Count(other[0].path, ".") == 1 { // such as {"created": false}
+		return false
+	}
+	return !slices.ContainsFunc(other, func(l leaf) bool {
 		known := slices.ContainsFunc(want, func(w leaf) bool { return w.path == l.path })
 		return verdictField.MatchString(l.path) || !known && !l.isZero()
 	})
 }
 
+// hasOtherValues reports whether a reply has a value that the clean one lacks, and that is not zero.
+func (m Mask) hasOtherValues(clean, got wire.Reply) bool {
+	return slices.ContainsFunc(minus(m.apply("", replyLeaves(got)), m.apply("", replyLeaves(clean))), func(l leaf) bool { return !l.isZero() })
+}
+
 // lostData returns the values that a successful reply lacks, and the zeros that it has in their place.
 // It returns nothing if the reply has other values.
 func (m Mask) lostData(clean, got wire.Reply) (d Difference) {
-	want, have := m.apply("", replyLeaves(clean)), m.apply("", replyLeaves(got))
-	lacking, extra := minus(want, have), minus(have, want)
-	if slices.ContainsFunc(extra, func(l leaf) bool { return !l.isZero() }) {
+	if m.hasOtherValues(clean, got) {
 		return d
 	}
-	facts := func(leaves []leaf) (list []Fact) {
-		for _, l := range leaves {
-			if !headerLeaf.MatchString(l.path) {
-				list = append(list, Fact{Op: "response"}.with([]leaf{{textPath.ReplaceAllString(l.path, "text"), l.value}}))
-			}
-		}
-		return list
-	}
-	return Difference{facts(lacking), facts(extra)}
+	want, have := m.apply("", replyLeaves(clean)), m.apply("", replyLeaves(got))
+	return Difference{replyFacts(minus(want, have)), replyFacts(minus(have, want))}
 }
 
-var (
-	headerLeaf = regexp.MustCompile(`^Set-Cookie `)
-	textPath   = regexp.MustCompile(`^text .*`)
-)
+// replyFacts returns a fact for each leaf, except for cookies and mere markup.
+func replyFacts(leaves []leaf) (list []Fact) {
+	for _, l := range leaves {
+		if strings.HasPrefix(l.path, "text ") {
+			l = leaf{"text", strings.TrimSpace(l.value[strings.IndexByte(l.value, '>')+1:])}
+		}
+		if l != (leaf{"text", ""}) && !strings.HasPrefix(l.path, "Set-Cookie ") {
+			list = append(list, Fact{Op: "response"}.with([]leaf{l}))
+		}
+	}
+	return list
+}
+
+// replyDifference compares two pairs of replies, in any order.
+func (m Mask) replyDifference(want, got []wire.Reply) Difference {
+	facts := func(pair []wire.Reply) []Fact {
+		return replyFacts(m.apply("", append(replyLeaves(pair[0]), replyLeaves(pair[1])...)))
+	}
+	return difference(facts(want), facts(got))
+}
 
 // Repeats reports whether two clean runs of a request agree, apart from what is masked.
 func (m Mask) Repeats(a, b *wire.Outcome) bool {

@@ -33,6 +33,8 @@ const (
 	Leftover     Kind = "leftover"
 	BestEffort   Kind = "best-effort"
 	MaskedOutage Kind = "masked-outage"
+	DoneTwice    Kind = "done-twice"
+	SameResponse Kind = "same-response"
 	LoserFails   Kind = "loser-fails"
 	LoserPanics  Kind = "loser-panics"
 	BothSucceed  Kind = "both-succeed"
@@ -54,7 +56,7 @@ var descriptions = map[Kind]Description{
 
 	OpenTransaction: {Clause: "a transaction stays open", Remedy: "defer Rollback right after Begin"},
 	ConnectionLeak:  {Clause: "a connection never returns to its pool", Remedy: "defer Close on the rows, statement or connection; use Exec if there are no rows"},
-	FalseSuccess:    {Clause: "a request reports success, but has other effects", Remedy: "return this statement's error, and check that of Commit"},
+	FalseSuccess:    {Clause: "a request reports success, but has other effects", Remedy: "return this statement's error"},
 	LostData:        {Clause: "a request reports success, but its data is missing", Remedy: "return this statement's error, and check Rows.Err"},
 	PartialWrite:    {Clause: "a failed request is half done, and a retry does not repair that", Remedy: "make these writes in one transaction"},
 	RepeatedMessage: {Clause: "a retry repeats a mail or a call", Remedy: "send it after the commit, or with an Idempotency-Key that the retry repeats"},
@@ -64,8 +66,10 @@ var descriptions = map[Kind]Description{
 	Incidental:   {"a log or a session gets other rows", "if it must be exact, write it in the request's transaction", true},
 	Orphans:      {"rows remain that refer to a deleted row", "add a foreign key, or delete them in the same transaction", true},
 	Leftover:     {"a failed request leaves traces that its retry does not remove", "if nothing cleans them up, make these writes in one transaction", true},
-	BestEffort:   {"a message, a detail or work after the response is silently dropped", "if it must happen, store it with the request's writes, and let a job retry it", true},
+	BestEffort:   {"a request succeeds without some of its side effects or details", "if they must happen, return the error, or store them for a job to retry", true},
 	MaskedOutage: {"a database error becomes status 401, 403 or 404", "tell sql.ErrNoRows from other errors, and return status 500 for those", true},
+	DoneTwice:    {"a request fails after all of its writes, so its retry repeats them", "read before the commit, or accept an idempotency key", true},
+	SameResponse: {"concurrent requests get the same response, although no serial order gives that", "if the value must be unique, get it from the write with RETURNING", true},
 	LoserFails:   {"the loser of a race gets a server error", "return status 404 or 409, or retry the transaction", true},
 	LoserPanics:  {"a request panics when its object has just been deleted", "check for the absence of the row, and return status 404", true},
 	BothSucceed:  {"two concurrent requests succeed, although the second fails in a serial order", "check the number of affected rows", true},
@@ -75,14 +79,17 @@ var descriptions = map[Kind]Description{
 type Verdict struct {
 	Kind Kind
 	Difference
+	Repeated bool // the service itself has sent a statement again
 }
 
-// Remedy returns the usual fix. That of a race depends on what has gone wrong.
+// Remedy returns the usual fix. For some kinds, that depends on what has gone wrong.
 func (v Verdict) Remedy() string {
 	has := func(facts []Fact, op wire.Op) bool {
 		return slices.ContainsFunc(facts, func(f Fact) bool { return f.Op == op })
 	}
 	switch {
+	case v.Kind == FalseSuccess && v.Repeated:
+		return "do not repeat work that may have been done, or make it idempotent"
 	case v.Kind != Race:
 	case has(v.Lacking, wire.Delete):
 		return "do not let an update insert a row that is gone, and lock the parent row before deleting or adding its children"
@@ -111,7 +118,7 @@ func Health(o *wire.Outcome) Kind {
 
 var (
 	logTable     = regexp.MustCompile(`(?i)(^|[._"])(audits?|logs?|history|histories|events|activity|activities|metrics|stats|attempts)($|[_"])`)
-	sessionTable = regexp.MustCompile(`(?i)(^|[._"])sessions?"?$`)
+	sessionTable = regexp.MustCompile(`(?i)(^|[."])((user|auth|login|http|web)_)?sessions?"?$`)
 )
 
 // isIncidental reports whether a fact only accompanies the work that the expected facts stand for.
@@ -135,7 +142,7 @@ func (m Mask) rank(kind Kind, want, got []wire.Change) Verdict {
 	case every(essential, m.orphans(want, got, d)):
 		kind = Orphans
 	}
-	return Verdict{kind, d}
+	return Verdict{Kind: kind, Difference: d}
 }
 
 // orphans returns a test for the facts of d that stand for a row that should not exist, and that has

@@ -17,6 +17,7 @@ type session struct {
 	job     bool       // its latest statement is a background job's
 	running bool       // the server has yet to respond to that statement
 	used    bool       // a request has sent a statement on it
+	actor   int        // that has sent the latest of those
 }
 
 func (w *watcher) session(c *simnet.Connection) *session {
@@ -44,10 +45,12 @@ func (s *session) follow(step *wire.Step, q *event.Query) {
 	}
 }
 
+func (s *session) inRequestsTransaction() bool { return s.begin != nil && s.used && !s.job && s.Open() }
+
 // unended returns the start of a request's transaction that is still open, or nil.
 func (w *watcher) unended() (begin *wire.Step) {
 	server.Atomically(func() {
-		if i := slices.IndexFunc(w.sessions, func(s *session) bool { return s.begin != nil && s.used && !s.job && s.Open() }); i >= 0 {
+		if i := slices.IndexFunc(w.sessions, (*session).inRequestsTransaction); i >= 0 {
 			begin = w.sessions[i].begin
 		}
 	})

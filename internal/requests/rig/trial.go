@@ -3,6 +3,7 @@ package rig
 import (
 	"errors"
 	"maps"
+	"net/http"
 	"slices"
 	"time"
 
@@ -44,6 +45,7 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 	if t.Request == nil {
 		return o, nil
 	}
+	o.Action, o.Safe = t.Action, t.Request.Method == http.MethodGet || t.Request.Method == http.MethodHead
 	r.output, r.crash = nil, nil
 	r.observe(t, o)
 	o.Crash, o.Output, o.Down = r.crash, r.output, !r.service.Running()
@@ -182,7 +184,7 @@ func (r *rig) await(limit time.Duration, holds func() bool) bool {
 		if waited >= limit {
 			return false
 		}
-		if waited > jobDelay && len(r.heldJobs) > 0 {
+		if (waited > txTime || waited > jobDelay && !r.window.trial.Patient) && len(r.heldJobs) > 0 {
 			r.releaseJobs()
 			r.window.outcome.Disturbed = true
 		}

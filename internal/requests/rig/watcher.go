@@ -144,6 +144,9 @@ func (w *watcher) record(s *session, step wire.Step, v *track.Visit, verdict *po
 	win.actors[sched.CurrentGoroutine()], win.pending[s], s.used = actor, len(win.outcome.Steps), true
 	win.counts[actor][step.Site]++
 	step.Overtakes = win.actor == 1
+	if s.actor = actor; step.Writes && step.Commits {
+		step.Escapes = slices.ContainsFunc(w.sessions, func(t *session) bool { return t.inRequestsTransaction() && t.actor == actor })
+	}
 	if step.Hit = win.armed && actor == 0 && step.Point == win.trial.At; step.Hit {
 		win.armed, win.outcome.Hit = false, true
 		w.act(s, step, v, verdict)

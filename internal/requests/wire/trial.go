@@ -75,11 +75,14 @@ type Trial struct {
 	Keep     bool // its end becomes the saved state
 	Blind    bool // with Keep: the changes are not needed
 	Learn    bool // what happens in the pause is background from now on
+	Patient  bool // background jobs wait much longer for the request
 	Advance  bool // it gets other generated IDs and random numbers than it would
 }
 
 // An Outcome is what a trial has observed.
 type Outcome struct {
+	Action  Action
+	Safe    bool    // the request is a GET or a HEAD
 	Replies []Reply // to the request, and to its rival
 	Steps   []Step
 	Changes []Change
@@ -121,6 +124,7 @@ type Step struct {
 
 	Writes     bool
 	Commits    bool // its writes, or those of its transaction, become visible
+	Escapes    bool // it commits a write while its request has a transaction on another connection
 	Redirected bool // it belongs to a redirect that the client has followed
 	Late       bool // its result arrived after the client had its response
 	Overtakes  bool // it was sent while the other request was held
