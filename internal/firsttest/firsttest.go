@@ -28,6 +28,7 @@ type Options struct {
 	Tags                string
 	EnvFiles            []string // from which some of Env come
 	Flags               []string // the words of the command line that say all this
+	NoTest              bool     // the service is only run, and no test is written
 }
 
 // A Test is the first simulation test of a service.

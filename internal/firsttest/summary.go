@@ -163,7 +163,7 @@ func (t *Test) describeDatabases(b *table) {
 			b.add("schema", relative(t.cwd, t.dataPath(schemaCopy(d))))
 		}
 		if d.Password != "" && d.Password != discover.GuessedPassword || d.Settings["requirepass"]+d.Settings["user"] != "" {
-			b.add("warning", "the test contains the password that the program sends to "+d.Host)
+			t.warnOfSecret(b, "the password that the program sends to "+d.Host)
 		}
 		if e := o.Rejections[d.Host]; e != "" {
 			b.add("warning", d.Host+" responded with "+e)
@@ -171,6 +171,12 @@ func (t *Test) describeDatabases(b *table) {
 	}
 	if m := o.Plan.Migration; m.Package != "" {
 		b.add("schema", strings.Join(append([]string{m.Package}, m.Args...), " "))
+	}
+}
+
+func (t *Test) warnOfSecret(b *table, what string) {
+	if !t.options.NoTest {
+		b.add("warning", "the test contains "+what)
 	}
 }
 
@@ -185,7 +191,7 @@ func (t *Test) describeStart(b *table) {
 	}
 	b.add("set", abridge(t.settingsFor(""), 2)...)
 	for _, file := range t.options.EnvFiles {
-		b.add("warning", "the test contains the values in "+file)
+		t.warnOfSecret(b, "the values in "+file)
 	}
 	b.add("created", slices.Concat(plan.Dirs, plan.Empty)...)
 	var copies []string

@@ -126,6 +126,9 @@ func (r *Result) judgeRequests() {
 	if unanswered != nil {
 		r.notice("calls without a line # @respond got status 200 and {}: %s", text.List(abridged(unanswered)))
 	}
+	if r.interrupted && len(h.Findings) > 0 {
+		r.notice("the hunt was interrupted, so its findings may not have been confirmed in new worlds")
+	}
 	if t.Missed > 0 {
 		r.notice("%s did not reach their statements, which vary from run to run", text.Count(t.Missed, "trial"))
 	}

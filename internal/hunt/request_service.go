@@ -20,7 +20,7 @@ import (
 // OpenService builds the service in the settings' one package, and finds out what it needs, as dst init
 // does. The first requests of the file help with that. The caller must close the service.
 func OpenService(ctx context.Context, s Settings, file *httpfile.File) (_ *requests.Service, err error) {
-	options := firsttest.Options{Package: s.Patterns[0], Tags: s.Flags.Value("tags"), EnvFiles: s.EnvFiles}
+	options := firsttest.Options{Package: s.Patterns[0], Tags: s.Flags.Value("tags"), EnvFiles: s.EnvFiles, NoTest: true}
 	if options.Description, err = s.describeService(); err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func OpenService(ctx context.Context, s Settings, file *httpfile.File) (_ *reque
 
 // describeService returns what the flags say about the service.
 func (s Settings) describeService() (d service.Description, err error) {
-	if len(s.With.Services) > 0 || s.With.Docker {
+	if len(s.With.Services) > 0 || s.With.Docker || s.With.none {
 		return d, errors.New("-with: expected only postgres, mysql or redis for a hunt of requests, which runs one service")
 	}
 	given := s.With.Servers

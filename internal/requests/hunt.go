@@ -96,7 +96,8 @@ func (h *Hunt) explore(ctx context.Context, r *Request) {
 	r.Problem = fmt.Sprintf("%s: %s has not had all of its trials: %v", h.locate(r), r.Title, err)
 }
 
-// confirm keeps the findings of which a sighting recurs in a new world, and puts that one first.
+// confirm keeps the findings of which a sighting recurs in a new world, and puts that one first. After
+// an interruption, it keeps those that it has not checked.
 func (h *Hunt) confirm(ctx context.Context) error {
 	errs, coverages := make([]error, len(h.Findings)), make([]Coverage, len(h.Findings))
 	states := make([]*Request, len(h.Findings))
@@ -108,6 +109,9 @@ func (h *Hunt) confirm(ctx context.Context) error {
 			again, err := s.repeat(l)
 			if l.close(); err == nil && again.Kind == s.Kind {
 				h.Findings[i], errs[i] = slices.Insert(f, 0, again), nil
+				return
+			} else if ctx.Err() != nil {
+				h.Findings[i] = slices.Insert(f, 0, s)
 				return
 			} else if err != nil {
 				errs[i] = fmt.Errorf("cannot confirm trial %v: %w", s.Trial, err)

@@ -71,9 +71,10 @@ func faultsAt(steps []wire.Step, i int) []wire.Action {
 	return []wire.Action{wire.Error, wire.Lost}
 }
 
-// isWorthHolding reports whether a request has done something before a step, and has an effect from
-// there on. Before its first statement, it may have read its memory or Redis.
+// isWorthHolding reports whether a request has an effect from a step on, or reads back what it has just
+// committed. Even before its first statement, it may have read its memory or Redis.
 func isWorthHolding(steps []wire.Step, i int) bool {
 	afterBegin := i > 0 && steps[i-1].Label == "BEGIN"
-	return isTarget(steps[i]) && !afterBegin && slices.ContainsFunc(steps[i:], hasEffect)
+	readsBack := i > 0 && steps[i-1].Commits && sharesTable(steps[i-1], steps[i])
+	return isTarget(steps[i]) && !afterBegin && (readsBack || slices.ContainsFunc(steps[i:], hasEffect))
 }

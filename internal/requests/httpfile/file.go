@@ -73,7 +73,7 @@ type Capture struct {
 func Read(path string) (*File, error) {
 	data, err := readFile(path)
 	if err != nil {
-		return nil, fmt.Errorf("%s:1: %w", path, err)
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return Parse(path, data)
 }
@@ -86,7 +86,7 @@ func readFile(path string) ([]byte, error) {
 		err = errors.Join(err, f.Close())
 	}
 	if err != nil {
-		return nil, expected("a file", err.Error(), "correct the path")
+		return nil, expected("a readable file", fmt.Sprintf("the error %q", err), "correct the path")
 	}
 	if len(data) > MaxSize {
 		return nil, errTooLarge

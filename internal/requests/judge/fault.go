@@ -10,9 +10,15 @@ import (
 // NeedsRetry reports whether a request has failed after some of its effects. If the response to its
 // last write was lost, no service can know that it has had all of them.
 func (m Mask) NeedsRetry(clean, got *wire.Outcome) bool {
-	return Health(got) == "" && !m.claimsSuccess(clean.Replies[0], got.Replies[0]) &&
-		m.Facts(within(clean, got)) != nil && (got.Action == wire.Error || !m.isDone(clean, got))
+	if Health(got) != "" || m.claimsSuccess(clean.Replies[0], got.Replies[0]) {
+		return false
+	} else if !m.hasEffect(clean, got) { // it may have left a key in Redis
+		return got.UsedCache && m.hasEffect(clean, clean)
+	}
+	return got.Action == wire.Error || !m.isDone(clean, got)
 }
+
+func (m Mask) hasEffect(clean, got *wire.Outcome) bool { return m.Facts(within(clean, got)) != nil }
 
 func (m Mask) isDone(clean, got *wire.Outcome) bool {
 	return m.Compare(clean.Changes, within(clean, got)).Len() == 0
@@ -33,8 +39,10 @@ func (m Mask) Fault(clean, got, retry *wire.Outcome) Verdict {
 	switch {
 	case Health(got) != "":
 		return Verdict{Kind: Health(got)}
-	case retry != nil:
+	case retry != nil && m.hasEffect(clean, got):
 		return m.retried(clean, got, retry)
+	case retry != nil && !m.hasEffect(clean, retry) && retry.Replies[0].First.Status == clean.Replies[0].First.Status && retry.Replies[0].OK() && !got.Replies[0].OK():
+		return m.retried(clean, got, retry) // it passes for a duplicate; a token for one use would be refused
 	case m.claimsSuccess(clean.Replies[0], got.Replies[0]):
 		return m.succeeded(clean, got)
 	case isDenial(status) || status == http.StatusNotFound:
@@ -83,6 +91,7 @@ func (m Mask) retried(clean, got, retry *wire.Outcome) Verdict {
 	// Without an outbox, any service can lose the message that follows a commit. A mere error should not cost a call.
 	mayBeLost := func(f Fact) bool { return f.Op == wire.Mail || f.Op == wire.Call && got.Action != wire.Error }
 	killed := got.Replies[0].First.Status == 0
+	v.Untouched = !m.hasEffect(clean, got)
 	switch {
 	case m.isDone(clean, got) && (v.Kind != PartialWrite || clean.Safe):
 		return Verdict{}

@@ -61,6 +61,8 @@ func TestFault(t *testing.T) {
 	late := outcome(200, "")
 	late.Steps = []wire.Step{{Hit: true, Late: true}}
 	rejected, read := outcome(500, "", order), outcome(200, "", confirm)
+	cached := outcome(500, "")
+	cached.UsedCache = true
 	rejected.Action, read.Safe = wire.Error, true
 	mask := Mask{{"orders", "id"}: true, {"users", "last_seen"}: true, {"users", "confirmed"}: true}
 	for _, c := range []struct {
@@ -98,6 +100,9 @@ func TestFault(t *testing.T) {
 		{"done, and then an error", outcome(200, "", order), rejected, outcome(200, "", order, order), DoneTwice},
 		{"the same, but idempotent", outcome(200, "", order), rejected, outcome(200, "", order), ""},
 		{"failure is logged", outcome(200, "", order), outcome(500, "", audit), nil, ""},
+		{"marked as seen in Redis", outcome(200, "", order), cached, outcome(200, "duplicate"), PartialWrite},
+		{"session in Redis", outcome(200, "", order), cached, outcome(200, "", order), ""},
+		{"token for one use", outcome(200, "", order), cached, outcome(403, ""), ""},
 		{"retry repairs", outcome(200, "", order, item), outcome(500, "", order), outcome(200, "", order, item), ""},
 		{"retry is refused", outcome(200, "", order, item), outcome(500, "", order), outcome(409, "", order), PartialWrite},
 		{"retry duplicates", outcome(200, "", order, item), outcome(500, "", order), outcome(200, "", order, order, item), PartialWrite},

@@ -79,7 +79,8 @@ var descriptions = map[Kind]Description{
 type Verdict struct {
 	Kind Kind
 	Difference
-	Repeated bool // the service itself has sent a statement again
+	Repeated  bool // the service itself has sent a statement again
+	Untouched bool // the failed attempt has changed no row
 }
 
 // Remedy returns the usual fix. For some kinds, that depends on what has gone wrong.
@@ -90,6 +91,8 @@ func (v Verdict) Remedy() string {
 	switch {
 	case v.Kind == FalseSuccess && v.Repeated:
 		return "do not repeat work that may have been done, or make it idempotent"
+	case v.Kind == PartialWrite && v.Extra == nil && (v.Untouched || every(v.Lacking, Fact.isMessage)):
+		return "mark the work as done only after it is, or undo the mark on an error"
 	case v.Kind != Race:
 	case has(v.Lacking, wire.Delete):
 		return "do not let an update insert a row that is gone, and lock the parent row before deleting or adding its children"

@@ -48,7 +48,7 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 	o.Action, o.Safe = t.Action, t.Request.Method == http.MethodGet || t.Request.Method == http.MethodHead
 	r.output, r.crash = nil, nil
 	r.observe(t, o)
-	o.Crash, o.Output, o.Down = r.crash, r.output, !r.service.Running()
+	o.Crash, o.Output, o.Down, o.UsedCache = r.crash, r.output, !r.service.Running(), r.usedCache
 	if err := r.service.Err(); o.Down && o.Crash == nil && (t.Action != wire.Kill || !o.Hit) {
 		o.Crash = &event.Failure{Kind: event.EarlyExit, Message: errors.Join(errors.New("the service has ended"), err).Error()}
 	}

@@ -88,6 +88,7 @@ type Outcome struct {
 	Changes []Change
 
 	Hit       bool // the action has happened
+	UsedCache bool // the service has sent a command to Redis
 	Disturbed bool // a background job has run during the trial
 
 	Crash   *event.Failure // the first runtime error, or else the exit of the service; or nil

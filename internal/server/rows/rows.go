@@ -135,7 +135,14 @@ func (d *Database) read(s session) error {
 		}
 	})
 	if err == nil && (count > MaxRows || size > MaxBytes) {
-		return fmt.Errorf("expected at most %d rows and %d MiB in a database, found more; start with less data", MaxRows, MaxBytes>>20)
+		largest := 0
+		for i, rows := range d.current {
+			if len(rows) > len(d.current[largest]) {
+				largest = i
+			}
+		}
+		return fmt.Errorf("expected at most %d rows and %d MiB in a database, found more, with most rows in %s; start with less data",
+			MaxRows, MaxBytes>>20, d.tables[largest].name)
 	}
 	return err
 }
