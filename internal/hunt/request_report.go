@@ -31,6 +31,7 @@ type RequestTotals struct {
 	Trials      int `json:"trials"`
 	Worlds      int `json:"worlds"`
 	Missed      int `json:"missed"`      // trials that did not reach their statement
+	Resets      int `json:"resets"`      // statements that could not be made to fail, as over TLS
 	Unconfirmed int `json:"unconfirmed"` // causes that did not recur in a new world
 }
 
@@ -96,7 +97,7 @@ func (r *Result) judgeRequests() {
 			r.omit(ci.Omission{Reason: ci.Unfinished, Package: h.pkg.ImportPath, Test: q.Title, Message: q.Problem})
 		}
 		t.Statements, t.Pairs, t.Missed = t.Statements+q.Statements, t.Pairs+q.Pairs, t.Missed+q.Missed
-		t.Trials, t.Worlds = t.Trials+q.Trials, t.Worlds+q.Worlds
+		t.Trials, t.Worlds, t.Resets = t.Trials+q.Trials, t.Worlds+q.Worlds, t.Resets+q.Resets
 		if !q.OK() {
 			continue
 		}
@@ -128,6 +129,9 @@ func (r *Result) judgeRequests() {
 	}
 	if r.interrupted && len(h.Findings) > 0 {
 		r.notice("the hunt was interrupted, so its findings may not have been confirmed in new worlds")
+	}
+	if t.Resets > 0 {
+		r.notice("%s had a reset instead of an error, which a driver may hide; connect without TLS, as with sslmode=disable", text.Count(t.Resets, "statement"))
 	}
 	if t.Missed > 0 {
 		r.notice("%s did not reach their statements, which vary from run to run", text.Count(t.Missed, "trial"))

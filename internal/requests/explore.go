@@ -77,6 +77,9 @@ func (l *lab) try(t Trial, e experiment) (*Sighting, error) {
 	} else if !s.Outcome.Hit && t.Action != wire.Clean {
 		l.coverage.Missed++
 	}
+	if s.Outcome.Reset {
+		l.coverage.Resets++
+	}
 	if l.hunt.Only != nil && (l.hunt.Replayed == nil || s.Kind != "") {
 		l.hunt.Replayed = s
 	}

@@ -50,6 +50,7 @@ type Coverage struct {
 	Missed     int      // trials whose statement was not reached
 	Trials     int
 	Worlds     int
+	Resets     int // errors that could only be resets
 }
 
 // titleOf returns the method and the path as the file has them, with only the last part of each capture.
@@ -143,7 +144,8 @@ func failure(o *wire.Outcome) string {
 	}
 	switch call := slices.IndexFunc(o.Steps, func(s wire.Step) bool { return s.Unanswered }); {
 	case reply.Hung:
-		return "no end of the response within two minutes; remove streams and long polls from the list"
+		return "no whole response within two minutes; remove a stream or a long poll from the list, " +
+			"or else look for a lock or a pooled connection that this request or an earlier one keeps"
 	case o.Crash != nil:
 		return text.FirstLine(o.Crash.Message) + "; " + remedy
 	case call >= 0:

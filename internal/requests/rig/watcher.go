@@ -161,6 +161,7 @@ func (w *watcher) act(s *session, step wire.Step, v *track.Visit, verdict *point
 	case win.trial.Action != wire.Error:
 		win.target = s
 	case !v.Rejectable():
+		win.outcome.Reset = true
 		hook.Of(w.net).ResetClient(s.Connection)
 	case step.Label == "COMMIT": // code that retries transactions does so after this error
 		v.Reject(verdict, point.Deadlock)

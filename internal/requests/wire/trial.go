@@ -88,6 +88,7 @@ type Outcome struct {
 	Changes []Change
 
 	Hit       bool // the action has happened
+	Reset     bool // it was to be an error, but could only be a reset
 	UsedCache bool // the service has sent a command to Redis
 	Disturbed bool // a background job has run during the trial
 
