@@ -153,7 +153,7 @@ func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
 		o := &ci.Occurrence{Failed: 1, Trial: r.requests.Describe(s)}
 		o.Package, o.Test, o.Seed, o.Ran = p.ImportPath, r.requests.Requests[s.Blamed()-1].Title, 1, 1
 		o.Failures = []event.Failure{{Kind: event.FailedCheck, Name: string(s.Kind), Message: f.Cause, Place: place, Stack: s.Stack()}}
-		o.Rerun = r.settings.requestCommand("-trial", s.Trial.String())
+		o.Rerun = r.settings.requestCommand("-trial", s.String())
 		o.Entry = requestRule + " " + p.ImportPath + " " + r.requestSite(s)
 		if !slices.ContainsFunc(f.Tests, func(other *ci.Occurrence) bool { return other.Test == o.Test }) {
 			f.Tests = append(f.Tests, o)

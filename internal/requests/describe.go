@@ -30,7 +30,7 @@ var actions = map[wire.Action]struct{ note, format string }{
 
 // Describe returns a sighting for reports.
 func (h *Hunt) Describe(s *Sighting) *report.Trial {
-	t := &report.Trial{ID: s.Trial.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Remedy(), Output: s.Outcome.Output}
+	t := &report.Trial{ID: s.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Remedy(), Output: s.Outcome.Output}
 	if s.Kind == judge.PartialWrite && s.Culprit.Escapes {
 		t.Remedy = "send this statement through the transaction, not through the pool"
 	}
