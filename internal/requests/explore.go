@@ -27,8 +27,8 @@ type Sighting struct {
 // An experiment runs a trial and judges it. With fresh, it uses only new worlds.
 type experiment func(l *lab, fresh bool) (*Sighting, error)
 
-// explore gives the lab's request its faults, and lets it race with itself and with later requests. It
-// returns nil if the request changes nothing.
+// explore gives the lab's request its faults, and lets it race with itself. It returns nil if the
+// request changes nothing.
 func (l *lab) explore() (*profile, error) {
 	p, err := l.start(l.state)
 	if err != nil {
@@ -55,12 +55,7 @@ func (l *lab) explore() (*profile, error) {
 	if err := l.injectFaults(p); err != nil || len(withoutRoutine(p.clean.Changes, l.hunt.Requests)) == 0 {
 		return nil, err
 	}
-	for _, rival := range append([]*Request{p.Request}, l.hunt.rivals(p.Request)...) {
-		if rival.Index >= p.Index && err == nil {
-			err = l.race(p, rival)
-		}
-	}
-	return p, err
+	return p, l.race(p, p.Request)
 }
 
 // try runs an experiment and records what it finds. It returns nil if the hunt is for another trial.

@@ -46,11 +46,16 @@ func Run(ctx context.Context, s *Service, file *httpfile.File, o Options) (*Hunt
 		return h, err
 	}
 	selected := h.selected()
-	var done atomic.Int64
-	parallel(len(selected), func(i int) {
-		h.explore(timed, selected[i])
-		fmt.Fprintf(o.Progress, "tried %d of %s\n", done.Add(1), text.Count(len(selected), "request"))
-	})
+	for now, format := range [rounds]string{"tried %d of %s\n", "raced %d of %s in new worlds\n"} {
+		var done atomic.Int64
+		parallel(len(selected), func(i int) {
+			r := selected[i]
+			h.explore(timed, r, round(now))
+			if n := done.Add(1); round(now) <= r.raceRound() {
+				fmt.Fprintf(o.Progress, format, n, text.Count(len(selected), "request"))
+			}
+		})
+	}
 	var sightings []*Sighting
 	for _, r := range selected {
 		sightings = append(sightings, r.sightings...)
@@ -72,21 +77,30 @@ func (h *Hunt) selected() (list []*Request) {
 		case len(alike) == perClass:
 			r.Like = alike[0]
 		default:
-			r.hasMet = make(chan struct{})
+			r.hasMet = [rounds]chan struct{}{make(chan struct{}), make(chan struct{})}
 			list, classes[r.class] = append(list, r), append(alike, r)
 		}
 	}
 	return list
 }
 
-func (h *Hunt) explore(ctx context.Context, r *Request) {
+// explore runs the trials of one round in the state before a request.
+func (h *Hunt) explore(ctx context.Context, r *Request, now round) {
 	l := &lab{ctx: ctx, hunt: h, state: r, coverage: &r.Coverage}
 	defer l.close()
-	p, err := l.explore()
-	if close(r.hasMet); err == nil && p != nil {
-		err = l.raceEarlier(p)
+	var err error
+	if now == cheapRound {
+		r.racer, err = l.explore()
+		r.Judged = err == nil
 	}
-	if r.Judged = err == nil; err == nil || r.Problem != "" {
+	races := r.Judged && r.racer != nil
+	if races && r.raceRound() == now {
+		err = l.raceLater()
+	}
+	if close(r.hasMet[now]); races && err == nil {
+		err = l.raceEarlier(now)
+	}
+	if r.Judged = r.Judged && err == nil; err == nil || r.Problem != "" {
 		return
 	} else if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		err = errors.New("time was up; raise -time")

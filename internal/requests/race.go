@@ -165,18 +165,48 @@ func unjudged(s *Sighting, err error) (*Sighting, error) {
 	return s, err
 }
 
+// A round is a pass over the requests. The races that need a new world for each trial come last, so
+// that a hunt whose time is up has tried something for every request.
+type round int
+
+const (
+	cheapRound round = iota
+	costlyRound
+	rounds
+)
+
+// raceRound returns the round in which a request races with others.
+func (r *Request) raceRound() round {
+	if r.racer != nil && r.racer.sticky {
+		return costlyRound
+	}
+	return cheapRound
+}
+
+// raceLater lets the lab's request race with the later ones that work in its state.
+func (l *lab) raceLater() error {
+	for _, rival := range l.hunt.rivals(l.state) {
+		if rival.Index < l.state.Index {
+			continue
+		} else if err := l.race(l.state.racer, rival); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // raceEarlier lets the lab's request race with the earlier ones in whose states it did not work yet.
 // Their labs have started before this one, and wait for no later lab.
-func (l *lab) raceEarlier(p *profile) error {
-	for _, rival := range l.hunt.rivals(p.Request) {
-		if rival.Index > p.Index {
+func (l *lab) raceEarlier(now round) error {
+	for _, rival := range l.hunt.rivals(l.state) {
+		if rival.Index > l.state.Index {
 			continue
 		}
-		if rival.hasMet != nil {
-			<-rival.hasMet
+		if rival.hasMet[now] != nil {
+			<-rival.hasMet[now]
 		}
-		if !slices.Contains(rival.met, p.Request) {
-			if err := l.race(p, rival); err != nil {
+		if max(l.state.raceRound(), rival.raceRound()) == now && !slices.Contains(rival.met, l.state) {
+			if err := l.race(l.state.racer, rival); err != nil {
 				return err
 			}
 		}

@@ -37,8 +37,9 @@ type Request struct {
 
 	fingerprint uint64 // of every world in the state before it
 	sightings   []*Sighting
-	met         []*Request    // the later ones that work in the state before it
-	hasMet      chan struct{} // closed when met is complete; nil if it gets no trials
+	racer       *profile              // nil if it has no races
+	met         []*Request            // the later ones that work in the state before it
+	hasMet      [rounds]chan struct{} // closed when a round has added to met; nil if it gets no trials
 }
 
 // Coverage counts what the hunt has tried for a request.

@@ -91,6 +91,7 @@ func (m Mask) retried(clean, got, retry *wire.Outcome) Verdict {
 	// Without an outbox, any service can lose the message that follows a commit. A mere error should not cost a call.
 	mayBeLost := func(f Fact) bool { return f.Op == wire.Mail || f.Op == wire.Call && got.Action != wire.Error }
 	killed := got.Replies[0].First.Status == 0
+	hasAllRows := every(m.Compare(clean.Changes, within(clean, got)).All(), Fact.isMessage) && !slices.ContainsFunc(v.Extra, Fact.isMessage)
 	v.Untouched = !m.hasEffect(clean, got)
 	switch {
 	case m.isDone(clean, got) && (v.Kind != PartialWrite || clean.Safe):
@@ -98,6 +99,8 @@ func (m Mask) retried(clean, got, retry *wire.Outcome) Verdict {
 	case m.isDone(clean, got):
 		v.Kind = DoneTwice
 	case v.Kind != PartialWrite:
+	case got.Action != wire.Error && v.Lacking == nil && hasAllRows: // it could not know that its last write was done
+		v.Kind = DoneTwice
 	case killed && isDenial(retry.Replies[0].First.Status), clean.Safe: // the session was in memory, or a read has side effects
 		v.Kind = Leftover
 	case v.Extra == nil && every(v.Lacking, mayBeLost):

@@ -106,6 +106,7 @@ func TestFault(t *testing.T) {
 		{"retry repairs", outcome(200, "", order, item), outcome(500, "", order), outcome(200, "", order, item), ""},
 		{"retry is refused", outcome(200, "", order, item), outcome(500, "", order), outcome(409, "", order), PartialWrite},
 		{"retry duplicates", outcome(200, "", order, item), outcome(500, "", order), outcome(200, "", order, order, item), PartialWrite},
+		{"kill before the mail", outcome(200, "", order, mail), outcome(0, "", order), outcome(200, "", order, order, mail), DoneTwice},
 		{"pending row", outcome(200, "", order), outcome(500, "", insert("orders", "id=1 state=new")),
 			outcome(200, "", insert("orders", "id=1 state=new"), order), Leftover},
 		{"session lost in a kill", outcome(200, "", order, item), outcome(0, "", order), outcome(401, "", order), Leftover},
