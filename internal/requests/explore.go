@@ -163,14 +163,17 @@ func (p *profile) leak(t Trial) experiment {
 			if o, err = l.run(p.plan(t), false); err != nil {
 				break
 			}
-			if o.Open >= first.Open+growth || judge.Health(o) == judge.Hang {
+			switch hangs := judge.Health(o) == judge.Hang; {
+			case hangs && last == first: // nothing says that it waits for a connection
+				s.Kind, s.Retry = judge.Hang, o
+			case hangs || o.Open >= first.Open+growth:
 				s.Kind = judge.ConnectionLeak
-				s.blame()
-				break
-			} else if o.Used <= last.Used {
-				break
+			case o.Used > last.Used:
+				last = o
+				continue
 			}
-			last = o
+			s.blame()
+			break
 		}
 		return s, err
 	}

@@ -75,7 +75,7 @@ func (l *lab) bind(r *Request) (*wire.Request, error) {
 
 var (
 	errUnbound   = errors.New("it needs a value that the earlier requests have not captured")
-	errDisturbed = errors.New("it waits for a background job, so its effects cannot be told from that job's")
+	errDisturbed = errors.New("it waits for a background job, so its effects cannot be told from that job's; -skip leaves it out")
 )
 
 // run runs a trial. With fresh, that is the first of its world.
@@ -137,7 +137,7 @@ func (l *lab) start(r *Request) (p *profile, err error) {
 	return p, err
 }
 
-var errVaries = errors.New("two clean runs have different effects, so there is nothing to compare with")
+var errVaries = errors.New("two clean runs have different effects, so there is nothing to compare with; -skip leaves it out")
 
 // learn runs a request again, to learn its mask. That is over a minute later, so that most times differ.
 func (l *lab) learn(p *profile) (again *wire.Outcome, err error) {

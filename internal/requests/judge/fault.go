@@ -84,32 +84,37 @@ func (m Mask) retried(clean, got, retry *wire.Outcome) Verdict {
 		return Verdict{Kind: Health(retry)}
 	}
 	v, want := m.rank(PartialWrite, clean.Changes, within(clean, retry)), m.Facts(clean.Changes)
+	v.Untouched = !m.hasEffect(clean, got)
+	undone := m.Compare(clean.Changes, within(clean, got))
+
+	// Without an outbox, any service can lose the message that follows a commit. A mere error should not
+	// cost a call, though. A client that has got no session can log in.
+	dispensable := func(f Fact) bool {
+		return f.Op == wire.Mail || f.Op == wire.Call && got.Action != wire.Error || isIncidental(f, want) ||
+			f.Op == wire.Insert && len(want) > 1 && (sessionTable.MatchString(f.Table) || tokenTable.MatchString(f.Table))
+	}
 	// A row that no clean run has is usually marked as pending or failed, and another message undoes the first.
 	unfinished := func(f Fact) bool {
 		return (f.Op == wire.Insert || f.isMessage()) && !f.among(want) || isIncidental(f, want)
 	}
-	// Without an outbox, any service can lose the message that follows a commit. A mere error should not cost a call.
-	mayBeLost := func(f Fact) bool { return f.Op == wire.Mail || f.Op == wire.Call && got.Action != wire.Error }
 	killed := got.Replies[0].First.Status == 0
-	hasAllRows := every(m.Compare(clean.Changes, within(clean, got)).All(), Fact.isMessage) && !slices.ContainsFunc(v.Extra, Fact.isMessage)
-	v.Untouched = !m.hasEffect(clean, got)
 	switch {
-	case m.isDone(clean, got) && (v.Kind != PartialWrite || clean.Safe):
+	case undone.Len() == 0 && (v.Kind != PartialWrite || clean.Safe):
 		return Verdict{}
-	case m.isDone(clean, got):
+	case undone.Len() == 0:
 		v.Kind = DoneTwice
 	case v.Kind != PartialWrite:
-	case got.Action != wire.Error && v.Lacking == nil && hasAllRows: // it could not know that its last write was done
-		v.Kind = DoneTwice
 	case killed && isDenial(retry.Replies[0].First.Status), clean.Safe: // the session was in memory, or a read has side effects
 		v.Kind = Leftover
-	case v.Extra == nil && every(v.Lacking, mayBeLost):
+	case v.Extra == nil && every(v.Lacking, dispensable):
 		v.Kind = BestEffort
 	case v.Lacking != nil:
 	case every(v.Extra, unfinished), slices.ContainsFunc(v.Extra, func(f Fact) bool { return f.Op == wire.Call && unfinished(f) }):
 		v.Kind = Leftover
 	case slices.ContainsFunc(v.Extra, Fact.isMessage):
 		v.Kind = RepeatedMessage
+	case undone.Extra == nil && every(undone.Lacking, dispensable):
+		v.Kind = DoneTwice
 	}
 	return v
 }

@@ -50,6 +50,7 @@ func TestFault(t *testing.T) {
 		order   = insert("orders", "id=1 state=paid")
 		item    = insert("items", "id=1 order_id=1")
 		audit   = insert("audit_log", "id=1 what=order")
+		session = insert("sessions", "id=1")
 		charge  = call("POST", "target=/charges")
 		keyed   = call("POST", "target=/charges Idempotency-Key=k")
 		mail    = wire.Change{Op: wire.Mail, New: fields("to=ann")}
@@ -78,6 +79,8 @@ func TestFault(t *testing.T) {
 		{"error page", outcome(200, "<p>Saved", order), outcome(200, "<p>Sorry"), nil, ""},
 		{"zero ID", outcome(200, `{"id":1}`, order), outcome(200, `{"id":0}`), nil, FalseSuccess},
 		{"other ID", outcome(200, "", order), outcome(200, "", insert("orders", "id=2 state=paid")), nil, ""},
+		{"other empty JSON", outcome(200, "", insert("orders", "id=1 more=null")), outcome(200, "", insert("orders", "id=1 more={}")), nil, ""},
+		{"no session", outcome(200, "", session), outcome(200, ""), nil, FalseSuccess},
 		{"time that matters", outcome(200, "", confirm), outcome(200, ""), nil, FalseSuccess},
 		{"time of a visit", outcome(200, "", visit), outcome(200, ""), nil, ""},
 		{"no audit row", outcome(200, "", order, audit), outcome(200, "", order), nil, Incidental},
@@ -107,6 +110,8 @@ func TestFault(t *testing.T) {
 		{"retry is refused", outcome(200, "", order, item), outcome(500, "", order), outcome(409, "", order), PartialWrite},
 		{"retry duplicates", outcome(200, "", order, item), outcome(500, "", order), outcome(200, "", order, order, item), PartialWrite},
 		{"kill before the mail", outcome(200, "", order, mail), outcome(0, "", order), outcome(200, "", order, order, mail), DoneTwice},
+		{"kill before the log", outcome(200, "", order, audit), outcome(0, "", order), outcome(200, "", order, order, audit), DoneTwice},
+		{"no session after signup", outcome(200, "", order, session), rejected, outcome(409, "", order), BestEffort},
 		{"pending row", outcome(200, "", order), outcome(500, "", insert("orders", "id=1 state=new")),
 			outcome(200, "", insert("orders", "id=1 state=new"), order), Leftover},
 		{"session lost in a kill", outcome(200, "", order, item), outcome(0, "", order), outcome(401, "", order), Leftover},

@@ -25,6 +25,7 @@ func fieldLeaves(fields []wire.Field) (list []leaf) {
 		switch {
 		case f.Null:
 			list = append(list, leaf{f.Name, null})
+		case f.Value == "null": // JSON that is as empty as {}
 		case isJSON(f.Value):
 			list = appendJSON(list, f.Name, []byte(f.Value))
 		case postgresArray.MatchString(f.Value): // its length counts even if its elements vary

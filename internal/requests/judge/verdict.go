@@ -52,7 +52,7 @@ func (k Kind) Describe() Description { return descriptions[k] }
 var descriptions = map[Kind]Description{
 	Panic: {Clause: "the service panics", Remedy: "check the error, or the absence of the row, before using the result"},
 	Exit:  {Clause: "the service exits", Remedy: "return the error to the client"},
-	Hang:  {Clause: "a request never gets a response", Remedy: "release locks and connections on every path, and do not query the pool within a transaction"},
+	Hang:  {Clause: "a request never gets a response", Remedy: "release locks, connections and waiters on every path, and do not query the pool within a transaction"},
 
 	OpenTransaction: {Clause: "a transaction stays open", Remedy: "defer Rollback right after Begin"},
 	ConnectionLeak:  {Clause: "a connection never returns to its pool", Remedy: "defer Close on the rows, statement or connection; use Exec if there are no rows"},
@@ -120,8 +120,9 @@ func Health(o *wire.Outcome) Kind {
 }
 
 var (
-	logTable     = regexp.MustCompile(`(?i)(^|[._"])(audits?|logs?|history|histories|events|activity|activities|metrics|stats|attempts)($|[_"])`)
+	logTable     = regexp.MustCompile(`(?i)(^|[._"])(audits?|logs?|history|histories|events?|activity|activities|metrics|stats|attempts)($|[_"])`)
 	sessionTable = regexp.MustCompile(`(?i)(^|[."])((user|auth|login|http|web)_)?sessions?"?$`)
+	tokenTable   = regexp.MustCompile(`(?i)(^|[."])(access|auth|refresh)_?tokens?"?$`)
 )
 
 // isIncidental reports whether a fact only accompanies the work that the expected facts stand for.
