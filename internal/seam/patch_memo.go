@@ -1,9 +1,12 @@
 package seam
 
 // memoPatches let processes share the results of pure functions that most programs call as they
-// start. See files/internal/sync/dst_memo.go.txt.
+// start, and the hashes of passwords. See files/internal/sync/dst_memo.go.txt.
 func memoPatches() []Patch {
 	return []Patch{
+		{File: "cmd/compile/internal/noder/noder.go", Edits: []Edit{
+			{In: "func LoadPackage(", Find: "unified(m, noders)", Replace: "unified(m, dstMemoizeBcrypt(noders))"},
+		}},
 		{File: "regexp/regexp.go", Edits: []Edit{
 			{In: "func Compile(", Find: "compile(expr, syntax.Perl, false)", Replace: "dstCompile(expr)"},
 		}},
