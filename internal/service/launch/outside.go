@@ -36,6 +36,9 @@ var usualPorts = map[string]protocol{
 	"25": {mail: true}, "587": {mail: true}, "1025": {mail: true}, "2525": {mail: true}, "465": {mail: true, tls: true},
 }
 
+// webPorts are those at which other services usually speak HTTP. At localhost, they are left to the service.
+var webPorts = []uint16{3000, 4000, 5000, 8000, 8080, 8081, 8888, 9000}
+
 // Outside declares [service.OutsideHost], which accepts all mail and returns the fixed responses of
 // d. Other HTTP requests get status 200 and an empty JSON object. It is reached at [hook.PublicAddr],
 // which the names in the fixed responses have, and at the localhost of h. Received is called on that host.
@@ -82,6 +85,9 @@ func Outside(w *dst.World, h *dst.Host, d service.Description, received func(Mes
 		w.Net().DNS().Add(fmt.Sprint(name, " A ", hook.PublicAddr()))
 	}
 	hook.Of(w.Net()).Public = func(_ string, to hook.Endpoint, _ func()) hook.Route {
+		if _, served := ports[fmt.Sprint(to.Port)]; !served && slices.Contains(webPorts, to.Port) {
+			to.Port = 80
+		}
 		return hook.Route{Host: service.OutsideHost, To: to}
 	}
 }
