@@ -85,6 +85,8 @@ func (s *Sighting) Stack() []event.Frame {
 func (s *Sighting) cause() string {
 	if s.Kind == judge.LoserFails || s.Kind == judge.DoneTwice { // most handlers of a service have this flaw, or none
 		return string(s.Kind)
+	} else if s.Kind == judge.RepeatedMessage { // each later statement can fail
+		return fmt.Sprint(s.Kind, s.FirstMessage())
 	} else if s.Stack() == nil {
 		return fmt.Sprint(s.Kind, s.Culprit.Site)
 	}

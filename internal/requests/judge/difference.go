@@ -3,6 +3,7 @@ package judge
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
@@ -35,6 +36,17 @@ func (d Difference) Len() int { return len(d.Lacking) + len(d.Extra) }
 
 // All returns the facts that differ.
 func (d Difference) All() []Fact { return slices.Concat(d.Lacking, d.Extra) }
+
+// FirstMessage identifies the first extra message by its host and path or its subject, or returns "".
+func (d Difference) FirstMessage() string {
+	i := slices.IndexFunc(d.Extra, Fact.isMessage)
+	if i < 0 {
+		return ""
+	}
+	return point.Mask(d.Extra[i].describe("", slices.DeleteFunc(slices.Clone(d.Extra[i].leaves), func(l leaf) bool {
+		return l.path != wire.CallTarget && l.path != wire.MailSubject
+	})))
+}
 
 // Sentences describes the lacking and the extra facts. Of a new row that resembles one on the other
 // side, it shows only the columns that differ.

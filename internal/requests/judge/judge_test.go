@@ -219,6 +219,15 @@ func TestSentences(t *testing.T) {
 	}
 }
 
+func TestFirstMessage(t *testing.T) {
+	name := func(parts string) string {
+		return Mask{}.Compare(nil, []wire.Change{call("POST", parts)}).FirstMessage()
+	}
+	if a, b, c := name("target=/charges/1 body=a"), name("target=/charges/2 body=b"), name("target=/refunds/1 body=a"); a != b || a == c {
+		t.Errorf("found %q, %q and %q, want only the first two to be equal", a, b, c)
+	}
+}
+
 func TestLearn(t *testing.T) {
 	run := func(id, at, token string) *wire.Outcome {
 		return outcome(http.StatusOK, "<input value="+token+">", insert("notes", "id="+id+" at="+at+` body={"n":1,"token":"`+token+`"} password=plain-text`))
