@@ -35,8 +35,8 @@ func findHelpers(list []*Request) helpers {
 				sent[stack[0]][stack[1]][point.Mask(step.SQL)] = true
 			}
 		}
-		for line, byCaller := range sent { //dst:ignore mapiter it fills a set
-			sets := slices.Collect(maps.Values(byCaller))
+		for line, byCaller := range sent {
+			sets := slices.Collect(maps.Values(byCaller)) //dst:ignore mapiter it only matters whether all are equal
 			found[line] = slices.ContainsFunc(sets, func(set map[string]bool) bool { return !maps.Equal(set, sets[0]) })
 		}
 	}

@@ -43,7 +43,7 @@ func (f *File) readEnvironment() error {
 	delete(all, "$shared")
 	choices := []string{"dst", "local", "dev", "development", "test"}
 	if len(all) == 1 {
-		choices = slices.Collect(maps.Keys(all))
+		choices = slices.Sorted(maps.Keys(all))
 	}
 	if i := slices.IndexFunc(choices, func(name string) bool { return all[name] != nil }); i >= 0 {
 		maps.Copy(f.environment, all[choices[i]])

@@ -24,7 +24,7 @@ type place struct{ table, path string }
 // Learn adds what differs between two runs of the same requests.
 func (m Mask) Learn(a, b *wire.Outcome) {
 	x, y := valuesOf(a), valuesOf(b)
-	for p, values := range x { //dst:ignore mapiter it fills a set
+	for p, values := range x {
 		if len(values) == len(y[p]) && minus(values, y[p]) != nil {
 			m[p] = true
 		}
@@ -207,7 +207,7 @@ func SharesRow(a, b []wire.Change) bool {
 // ChangesRows reports whether a request has done more to the rows than to note the time.
 func ChangesRows(o *wire.Outcome) bool {
 	times := Mask{}
-	for p, values := range valuesOf(o) { //dst:ignore mapiter it fills a set
+	for p, values := range valuesOf(o) {
 		times[p] = slices.ContainsFunc(values, timeValue.MatchString)
 	}
 	return !every(times.Facts(o.Changes), Fact.isMessage)

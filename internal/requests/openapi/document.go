@@ -63,13 +63,13 @@ func (l *library) normalize(value any, path string) any {
 		}
 	case map[any]any:
 		object := map[string]any{}
-		for key, element := range v { //dst:ignore mapiter it fills a map
+		for key, element := range v {
 			object[fmt.Sprint(key)] = element
 		}
 		return l.normalize(object, path)
 	case map[string]any:
 		object := maps.Clone(v)
-		for key, element := range v { //dst:ignore mapiter it fills a map
+		for key, element := range v {
 			if object[key] = l.normalize(element, path); key == "$ref" {
 				if ref, ok := element.(string); ok {
 					object[key] = complete(ref, path)

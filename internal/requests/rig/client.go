@@ -71,7 +71,7 @@ func (r *rig) send(req wire.Request, cookies *jar) (resp wire.Response) {
 		if out, err = http.NewRequest(req.Method, req.URL, bytes.NewReader(req.Body)); err != nil {
 			return
 		}
-		for name, values := range req.Header { //dst:ignore mapiter Write sorts them
+		for name, values := range req.Header {
 			out.Header[http.CanonicalHeaderKey(name)] = values
 		}
 		out.Header.Del("Accept-Encoding")
