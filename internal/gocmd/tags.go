@@ -12,6 +12,9 @@ import (
 // package net and os/user in Go, as C code cannot be simulated.
 var simTags = []string{"dst", "dstsim", "netgo", "osusergo"}
 
+// WithSimTags returns the tags of a simulation build for which the user has given some.
+func WithSimTags(given []string) []string { return slices.Concat(given, simTags) }
+
 // OrdinaryTags returns the value of -tags for an ordinary build, given that of a simulation build.
 // It keeps netgo and osusergo, so that a program does not depend on the machine's name services.
 func OrdinaryTags(value string) (string, error) {

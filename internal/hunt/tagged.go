@@ -121,7 +121,7 @@ func missingTags(name string, source []byte, given []string) []string {
 // builds reports whether a simulation build with some more tags has a file.
 func builds(name string, source []byte, tags []string) bool {
 	c := build.Default
-	c.BuildTags = append([]string{"dst"}, tags...)
+	c.BuildTags = gocmd.WithSimTags(tags)
 	c.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(source)), nil }
 	ok, _ := c.MatchFile("", name) // a file with an error is not built
 	return ok
