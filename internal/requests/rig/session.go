@@ -28,10 +28,11 @@ func (w *watcher) session(c *simnet.Connection) *session {
 	return w.sessions[len(w.sessions)-1]
 }
 
-// follow updates the session's transaction for a step, and notes what the step does.
-func (s *session) follow(step *wire.Step, q *event.Query) {
+// follow updates the session's transaction for a step, and notes what the step does. With hidden,
+// it may write to tables that it does not name.
+func (s *session) follow(step *wire.Step, q *event.Query, hidden bool) {
 	for _, statement := range q.Statements {
-		writes := slices.ContainsFunc(statement.Tables, func(a event.Access) bool { return a.Verb != event.Select })
+		writes := hidden || slices.ContainsFunc(statement.Tables, func(a event.Access) bool { return a.Verb != event.Select })
 		step.Writes, s.wrote = step.Writes || writes, s.wrote || writes
 		switch {
 		case statement.Verb == event.Begin:

@@ -96,10 +96,12 @@ func (r *rig) prepare(t *wire.Trial) (err error) {
 			_, err = r.readChanges()
 		}
 	}
+	r.routines = nil
 	for _, d := range r.databases {
 		if err = errors.Join(err, sql(d)); err == nil && t.Advance {
 			err = d.Advance()
 		}
+		r.routines = append(r.routines, d.Routines()...)
 	}
 	for _, c := range r.caches {
 		if !r.saved || r.usedCache {

@@ -2,7 +2,9 @@ package rig
 
 import (
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/hook"
@@ -25,6 +27,7 @@ type watcher struct {
 	sessions []*session
 	places   map[placeKey]*place
 	queries  map[string]*event.Query
+	routines []string // the stored functions that may write
 
 	window   *window       // nil between trials
 	messages []wire.Change // since the rows were restored
@@ -120,7 +123,7 @@ func (w *watcher) sending(s *session, v *track.Visit, verdict *point.Verdict) {
 		p := w.place(statement)
 		step := wire.Step{Point: wire.Point{Site: p.site}, Label: statement.Label, SQL: statement.SQL, Stack: p.stack}
 		inTransaction := s.begin != nil
-		s.follow(&step, q)
+		s.follow(&step, q, w.hidesWrite(step))
 		if s.job = w.isJob(&step, inTransaction && s.job); !s.job {
 			w.unread, s.running, w.active = true, true, v.At
 			w.record(s, step, v, verdict)
@@ -128,6 +131,25 @@ func (w *watcher) sending(s *session, v *track.Visit, verdict *point.Verdict) {
 			w.delayJob(s, inTransaction, verdict)
 		}
 	}
+}
+
+// opaqueWrites lists the statements that may write, although they are not parsed as writes of a table.
+var opaqueWrites = []string{"CALL", "DO", "EXECUTE", "COPY", "TRUNCATE"}
+
+// hidesWrite reports whether a step is one of those, or calls a stored function.
+func (w *watcher) hidesWrite(step wire.Step) bool {
+	if verb, _, _ := strings.Cut(step.Label, " "); slices.Contains(opaqueWrites, verb) {
+		return true
+	} else if len(w.routines) == 0 {
+		return false
+	}
+	for text := range strings.SplitAfterSeq(strings.ToLower(step.SQL), "(") {
+		words := strings.FieldsFunc(text, func(r rune) bool { return r != '_' && !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+		if strings.HasSuffix(text, "(") && len(words) > 0 && slices.Contains(w.routines, words[len(words)-1]) {
+			return true
+		}
+	}
+	return false
 }
 
 // record adds a step of a request to the outcome, and starts the trial's action if this is its point.

@@ -65,6 +65,10 @@ func (s mySession) tables() (list []table, err error) {
 	return list, err
 }
 
+func (mySession) routines() string {
+	return "SELECT lower(routine_name) FROM information_schema.routines WHERE routine_schema" + myOwn
+}
+
 func (s mySession) advance() error {
 	rows, err := query(s, "SELECT table_schema, table_name, auto_increment + 7 FROM information_schema.tables WHERE table_schema"+myOwn+" AND auto_increment > 0")
 	var sql strings.Builder

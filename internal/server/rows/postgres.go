@@ -57,6 +57,12 @@ func (s pgSession) tables() (list []table, err error) {
 	return list, err
 }
 
+// Extensions are written in C, and a function that is not volatile cannot write.
+func (pgSession) routines() string {
+	return "SELECT lower(proname) FROM pg_proc p JOIN pg_language l ON l.oid = prolang " +
+		"WHERE p.oid >= 16384 AND provolatile = 'v' AND lanname NOT IN ('c', 'internal')"
+}
+
 func (s pgSession) advance() error {
 	return s.Rows("SELECT nextval(oid) FROM pg_class, generate_series(1, 7) WHERE relkind = 'S'", nil)
 }

@@ -37,6 +37,7 @@ type session interface {
 	decode(row string) []dbwire.Cell
 
 	tables() ([]table, error)
+	routines() string  // a query for the names of the functions that may write, in lower case
 	from(table) string // selects only the rows of the table itself
 	literal(column, string) string
 	insertion() string // stands between the columns and the values of an INSERT
@@ -51,6 +52,8 @@ type Database struct {
 	saved   state
 	current state
 	verify  bool // triggers may change other rows while rows are restored
+
+	routines []string
 }
 
 // A state has the encoded rows of each table.
@@ -108,9 +111,17 @@ func (t table) hasKey() bool {
 	return slices.ContainsFunc(t.columns, func(c column) bool { return c.key })
 }
 
+// Routines returns the stored functions that may write, as of the last call of Save. Their names are
+// in lower case.
+func (d *Database) Routines() []string { return d.routines }
+
 // Save lists the tables and reads their rows, to which later calls refer.
 func (d *Database) Save() error {
-	return d.do(func(s session) (err error) {
+	return d.do(func(s session) error {
+		routines, err := query(s, s.routines())
+		if d.routines = slices.Concat(routines...); err != nil {
+			return err
+		}
 		d.tables, err = s.tables()
 		d.dump = ""
 		for _, t := range d.tables {
