@@ -252,13 +252,14 @@ func (s *Survey) names(output []string, wanted func(name string) bool) (list []s
 var (
 	validVariable = regexp.MustCompile(`^[A-Z][A-Z0-9_]*$`)
 	printedName   = regexp.MustCompile(`[A-Za-z][A-Za-z0-9_.-]*[A-Za-z0-9]`)
+	settingsFile  = regexp.MustCompile(`\.(ya?ml|json|toml|ini|conf|cfg|properties)$`)
 )
 
 // printedNames returns the words of a program's output, spelled as variables.
 func printedNames(output []string) map[string]bool {
 	names := map[string]bool{}
 	for _, word := range printedName.FindAllString(strings.Join(last(output, 50), "\n"), -1) {
-		if name := upperSnake(word); name == word || strings.Contains(name, "_") {
+		if name := upperSnake(word); name == word || strings.Contains(name, "_") && !settingsFile.MatchString(word) {
 			names[name] = true
 		}
 	}

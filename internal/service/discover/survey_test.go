@@ -41,6 +41,14 @@ func TestVariableNames(t *testing.T) {
 	}
 }
 
+func TestFileNameIsNoVariable(t *testing.T) {
+	_, s := project(t, map[string]string{"main.go": `package main; var _, _ = "shop.yaml", "jwt.secret"`})
+	o := &Observation{Output: []string{"cannot read shop.yaml, so jwt.secret is required"}}
+	if got := slices.Concat(s.Complaints(o)...); !slices.Equal(got, []string{"JWT_SECRET"}) {
+		t.Errorf("got %q, want only JWT_SECRET", got)
+	}
+}
+
 func TestValues(t *testing.T) {
 	mysql := customary.Address{Kind: customary.MySQL, Host: "db", Port: 3306, User: "root", Database: "test"}
 	redis := customary.Address{Kind: customary.Redis, Host: "cache", Port: 6379}
