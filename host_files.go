@@ -141,7 +141,7 @@ func (h *Host) cacheDir(r *recipe) {
 	}
 	if err != nil {
 		message, place := fmt.Sprintf("cannot create %s on host %s: %v", r.dir, h.name, err), event.Innermost(event.Callers())
-		h.w.fatal(event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(message), Message: place.String() + ": " + message})
+		h.w.fatal(event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(message), Message: strings.TrimPrefix(place.String()+": "+message, ": ")})
 	}
 }
 

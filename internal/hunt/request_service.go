@@ -77,7 +77,7 @@ func (s Settings) describeService() (d service.Description, err error) {
 		if server.Port != server.Kind.Port() {
 			server = server.WithSetting("port", fmt.Sprint(server.Port))
 		}
-		for _, port := range slices.Concat([]uint16{server.Port}, resolved.Ports) {
+		for _, port := range extend([]uint16{server.Port}, resolved.Ports) {
 			server.Forwards = append(server.Forwards, service.Forward{From: fmt.Sprint("localhost:", port), To: fmt.Sprint(server.Host, ":", server.Port)})
 		}
 		d.Servers = append(d.Servers, server)

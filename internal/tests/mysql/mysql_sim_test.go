@@ -201,6 +201,7 @@ var invalid = []struct {
 	{"boolean", "boolean value 'yes please'", simmysql.Options{Settings: map[string]string{"local_infile": "yes please"}}},
 	{"owner", `the owner of the database "a", found "nobody"`, simmysql.Options{Databases: map[string]string{"a": "nobody"}}},
 	{"schema", "Schema failed: ERROR 1146 (42S02) at line 2", simmysql.Options{Schema: "DO 1;\nSELECT * FROM missing;\nDO 1"}},
+	{"collation", "MariaDB 10 lacks the collations of MySQL 8", simmysql.Options{Schema: "CREATE TABLE t (s text) COLLATE utf8mb4_0900_xx_ci"}},
 	{"migration", "1_a.sql failed: in the request that starts at line 2: ERROR 1146", simmysql.Options{
 		Migrations: fstest.MapFS{"1_a.sql": {Data: []byte("-- +goose Up\nSELECT * FROM missing;\n")}},
 	}},
