@@ -38,6 +38,9 @@ func (r *Result) Print(out io.Writer) error {
 	} else if r.settings.Requests != "" { // a finding takes half a screen, and each failed request needs an edit
 		bounds.findingLines, bounds.briefs, bounds.omissions, bounds.messageLines = 45, 20, 10, 30
 	}
+	if r.requests != nil && r.settings.Verbose() {
+		r.requests.printCleanRun(w)
+	}
 	bounds.printListings(w, r.listings())
 	r.printOmissions(w, bounds)
 	for _, warning := range r.warnings {

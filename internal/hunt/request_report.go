@@ -92,6 +92,7 @@ func (r *Result) judgeRequests() {
 		}
 	}
 	var idle, alike, unanswered []string
+	unread := false // the rows after some request
 	for _, q := range h.Requests {
 		if q.Problem != "" {
 			r.omit(ci.Omission{Reason: ci.Unfinished, Package: h.pkg.ImportPath, Test: q.Title, Message: q.Problem})
@@ -103,6 +104,8 @@ func (r *Result) judgeRequests() {
 		}
 		if t.Succeeded++; q.ChangesRows() {
 			t.Writing++
+		} else if q.Clean.Unended != nil {
+			unread = true
 		} else if !slices.Contains([]string{"GET", "HEAD", "OPTIONS"}, q.Method) {
 			idle = extend(idle, []string{q.Title})
 		}
@@ -113,7 +116,7 @@ func (r *Result) judgeRequests() {
 		}
 		unanswered = extend(unanswered, q.Unanswered())
 	}
-	if t.Writing == 0 && t.Succeeded > 0 {
+	if t.Writing == 0 && t.Succeeded > 0 && !unread {
 		r.omit(ci.Omission{Reason: ci.NoPoints, Message: "expected a request that changes a row, found none; add requests that create, update or delete, after a login"})
 	} else if idle != nil {
 		r.notice("requests have changed no row: %s", text.List(abridged(idle)))
@@ -124,7 +127,7 @@ func (r *Result) judgeRequests() {
 	if alike != nil {
 		r.notice("requests with the same statements as two earlier ones have had no faults: %s", text.List(abridged(alike)))
 	}
-	if unanswered != nil {
+	if unanswered = extend(unanswered, h.JobCalls); unanswered != nil {
 		r.notice("calls without a line # @respond got status 200 and {}: %s", text.List(abridged(unanswered)))
 	}
 	if r.interrupted && len(h.Findings) > 0 {
@@ -170,6 +173,18 @@ func (r *Result) requestSite(s *requests.Sighting) string {
 func absolute(path string) string {
 	abs, _ := filepath.Abs(path) // it has been opened
 	return abs
+}
+
+// printCleanRun prints a line for each request.
+func (h *requestRecord) printCleanRun(w io.Writer) {
+	if len(h.Requests) == 0 {
+		return
+	}
+	fmt.Fprintln(w, "without faults:")
+	for _, q := range h.Requests {
+		fmt.Fprintf(w, "    %s: %s\n", q.Title, q.Result())
+	}
+	fmt.Fprintln(w)
 }
 
 // summary says what was covered.

@@ -76,6 +76,40 @@ func sharesTable(a, b wire.Step) bool {
 	return slices.ContainsFunc(tablesOf(a), func(table string) bool { return slices.Contains(tablesOf(b), table) })
 }
 
+// Result describes what a request has done in the survey.
+func (r *Request) Result() string {
+	if r.Clean == nil {
+		return "not sent"
+	}
+	statements := slices.DeleteFunc(slices.Clone(r.Clean.Steps), func(s wire.Step) bool { return s.Site == 0 })
+	result := describeReply(r.Clean.Replies[0]) + ", " + text.Count(len(statements), "statement")
+	var tables []string
+	for _, c := range r.changes {
+		if c.Key != nil && !slices.Contains(tables, c.Table) {
+			tables = append(tables, c.Table)
+		}
+	}
+	if tables == nil {
+		return result
+	}
+	return result + ", changes " + text.List(tables)
+}
+
+// describeReply returns the status and the start of the body.
+func describeReply(reply wire.Reply) string {
+	if reply.Last.Status == 0 {
+		return "no response"
+	}
+	s := fmt.Sprint("status ", reply.Last.Status)
+	if body := text.Shorten(strings.Join(strings.Fields(string(reply.Last.Body)), " "), 160); body != "" && body[0] != '<' { // a page starts with its head
+		s += " (" + body + ")"
+	}
+	if reply.First.Status != reply.Last.Status {
+		s += " after a redirect to " + reply.First.Header.Get("Location")
+	}
+	return s
+}
+
 // ChangesRows reports whether a request has changed a row in the survey.
 func (r *Request) ChangesRows() bool {
 	return slices.ContainsFunc(r.changes, func(c wire.Change) bool { return c.Key != nil })

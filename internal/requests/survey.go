@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/requests/httpfile"
 	"github.com/dstkit/dst/internal/requests/judge"
@@ -31,6 +32,7 @@ type Request struct {
 	Problem string        // why it was not judged, or not wholly; starts with its file and line
 	Coverage
 
+	ok      bool
 	class   string          // equal for requests with the same statements
 	uses    map[string]bool // the tables in those
 	changes []wire.Change   // without those that any request makes
@@ -70,7 +72,7 @@ func titleOf(r *httpfile.Request) string {
 var capturePath = regexp.MustCompile(`\{\{[^{}]*\.(\w+)\s*\}\}`)
 
 // OK reports whether the request has succeeded in the survey.
-func (r *Request) OK() bool { return r.Clean != nil && r.Clean.Replies[0].OK() }
+func (r *Request) OK() bool { return r.ok }
 
 // survey sends the list once to each port, until all of it works. It keeps the best port.
 func (h *Hunt) survey() error {
@@ -87,7 +89,7 @@ func (h *Hunt) survey() error {
 			setup.Background = background
 		}
 	}
-	h.service.setup, h.helpers = setup, findHelpers(h.Requests)
+	h.service.setup, h.helpers, h.JobCalls = setup, findHelpers(h.Requests), setup.Background.Unanswered
 	for _, r := range h.Requests {
 		if r.Clean != nil {
 			r.summarize(h.Requests, setup.Background)
@@ -120,8 +122,12 @@ func (h *Hunt) sendList() (list []*Request, background wire.Background, err erro
 		if r.Clean, err = w.run(wire.Trial{Request: &req, Keep: true, Learn: true}); err != nil {
 			return nil, background, fmt.Errorf("%s: %w", h.locate(r), err)
 		}
-		if session.Capture(written, req, r.Clean.Replies[0].Last); !r.OK() {
+		session.Capture(written, req, r.Clean.Replies[0].Last)
+		if r.ok = r.Clean.Replies[0].OK() && !judge.IsRefusal(r.Clean); !r.ok {
 			r.Problem = fmt.Sprintf("%s: expected %s to succeed without faults, found %s", h.locate(r), r.Title, failure(r.Clean))
+		} else if begin := r.Clean.Unended; begin != nil {
+			r.Problem = fmt.Sprintf("%s: expected %s to end its transaction, found it still open, so it gets no faults; fix that first (%v)",
+				h.locate(r), r.Title, event.Innermost(begin.Stack))
 		}
 	}
 	o, err := w.run(wire.Trial{Pause: idleAfter, Learn: true})
@@ -136,13 +142,6 @@ func (h *Hunt) locate(r *Request) string { return fmt.Sprint(h.file.Path, ":", r
 // failure describes a request that has failed in a clean run, with the likely remedy.
 func failure(o *wire.Outcome) string {
 	reply, remedy := o.Replies[0], "correct the request, or remove it"
-	found := fmt.Sprint("status ", reply.Last.Status)
-	if body := text.Shorten(strings.Join(strings.Fields(string(reply.Last.Body)), " "), 160); body != "" && body[0] != '<' { // a page starts with its head
-		found += " (" + body + ")"
-	}
-	if reply.First.OK() {
-		found += " after a redirect to " + reply.First.Header.Get("Location")
-	}
 	switch call := slices.IndexFunc(o.Steps, func(s wire.Step) bool { return s.Unanswered }); {
 	case reply.Hung:
 		return "no whole response within two minutes; remove a stream or a long poll from the list, " +
@@ -162,10 +161,7 @@ func failure(o *wire.Outcome) string {
 			remedy += "\nlast output: " + strings.Join(o.Output[max(0, n-2):], "\n")
 		}
 	}
-	if reply.Last.Status == 0 {
-		found = "no response"
-	}
-	return found + "; " + remedy
+	return describeReply(reply) + "; " + remedy
 }
 
 // summarize notes what a request touches.

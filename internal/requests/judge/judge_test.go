@@ -248,3 +248,23 @@ func TestLearn(t *testing.T) {
 		t.Errorf("found %q, want %q", got, want)
 	}
 }
+
+func TestIsRefusal(t *testing.T) {
+	row := insert("jobs", "id=1")
+	for i, c := range []struct {
+		*wire.Outcome
+		want bool
+	}{
+		{outcome(200, `{"success": false, "message": "no photo"}`), true},
+		{outcome(200, `{"data": null, "errors": [{"message": "unknown field"}]}`), true},
+		{outcome(200, `{"error": {"code": 3}}`), true},
+		{outcome(200, `{"ok": true, "error": "", "errors": [], "error_count": 2}`), false},
+		{outcome(200, `{"job": {"success": false, "error": "timeout"}}`), false},
+		{outcome(201, `{"id": 1, "success": false}`, row), false},
+		{&wire.Outcome{Safe: true, Replies: []wire.Reply{reply(200, `{"id": 1, "error": "timeout"}`)}}, false},
+	} {
+		if got := IsRefusal(c.Outcome); got != c.want {
+			t.Errorf("%d: %s: got %v, want %v", i, c.Replies[0].Last.Body, got, c.want)
+		}
+	}
+}

@@ -8,8 +8,22 @@ import (
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
-// verdictField matches the fields in which an API that always has status 200 reports an error.
-var verdictField = regexp.MustCompile(`(?i)^body\.(\w+\.)?(ok|success|healthy|status|result|ret|(ret|err|error|status)?_?(code|no|msg|message)|errors?)$`)
+var (
+	// verdictField matches the fields in which an API that always has status 200 reports an error.
+	verdictField = regexp.MustCompile(`(?i)^body\.(\w+\.)?(ok|success|healthy|status|result|ret|(ret|err|error|status)?_?(code|no|msg|message)|errors?)$`)
+
+	// These match the fields whose meaning is plain without a comparison.
+	errorField   = regexp.MustCompile(`(?i)^body\.errors?($|[.\[])`)
+	successField = regexp.MustCompile(`(?i)^body\.(ok|success)$`)
+)
+
+// IsRefusal reports whether a request that is meant to write has had no effect, and its body reports
+// an error, as that of a GraphQL server does.
+func IsRefusal(o *wire.Outcome) bool {
+	return !o.Safe && o.Unended == nil && !ChangesRows(o) && slices.ContainsFunc(replyLeaves(o.Replies[0]), func(l leaf) bool {
+		return errorField.MatchString(l.path) && !l.isZero() || successField.MatchString(l.path) && l.value == "false"
+	})
+}
 
 // claimsSuccess reports whether a reply says what the successful reply of a clean run says. Its data
 // may differ. An error page can have the same status, but then has text or fields that the other lacks.

@@ -31,7 +31,9 @@ func (w *watcher) received(m launch.Message) {
 	}
 	kind := point.Mask(step.Label)
 	if w.learning {
-		w.jobMessages[kind] = true
+		if w.jobMessages[kind] = true; step.Unanswered && !slices.Contains(w.unanswered, kind) {
+			w.unanswered = append(w.unanswered, kind)
+		}
 	}
 	if win := w.window; win != nil && !w.jobMessages[kind] && len(win.outcome.Steps) < maxSteps {
 		step.Actor, step.Overtakes, w.active = win.actor, win.actor == 1, w.net.World().Elapsed()

@@ -122,7 +122,7 @@ func sleep(d time.Duration) { time.Sleep(d) } //dst:ignore wallclock virtual: it
 
 func (r *rig) wrote(host string, line []byte) {
 	if host == serviceHost {
-		r.output = append(r.output[max(0, len(r.output)+1-maxLines):], text.Shorten(string(line), 300))
+		r.output = append(r.output[max(0, len(r.output)+1-maxLines):], text.Shorten(text.WithoutColors(string(line)), 300))
 	}
 }
 

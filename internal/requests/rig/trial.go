@@ -40,7 +40,7 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 		}
 	}
 	if t.Learn {
-		o.Background = wire.Background{Sites: slices.Sorted(maps.Keys(r.jobSites)), Messages: slices.Sorted(maps.Keys(r.jobMessages))}
+		o.Background = wire.Background{Sites: slices.Sorted(maps.Keys(r.jobSites)), Messages: slices.Sorted(maps.Keys(r.jobMessages)), Unanswered: r.unanswered}
 	}
 	if t.Request == nil {
 		return o, nil

@@ -39,6 +39,7 @@ type watcher struct {
 	// Background jobs wait at their statements during a trial, so that they change nothing there.
 	jobSites    map[wire.Site]bool
 	jobMessages map[string]bool
+	unanswered  []string        // among those
 	jobs        map[uint32]bool // goroutines that have been at those sites
 	learning    bool
 	holdsJobs   bool

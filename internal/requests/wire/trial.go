@@ -34,8 +34,9 @@ type Port struct {
 
 // Background is what the service does while it has no request.
 type Background struct {
-	Sites    []Site
-	Messages []string // their labels, without variable parts
+	Sites      []Site
+	Messages   []string // their labels, without variable parts
+	Unanswered []string // those of calls for which there is no fixed response
 }
 
 // A Site identifies the statements with one stack and one label. It is the same in all worlds.
