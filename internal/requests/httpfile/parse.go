@@ -136,7 +136,7 @@ func (p *parser) parseLine(line string) error {
 		p.section = inBody
 	case p.section == inHeader && r.Header == nil && urlLine.MatchString(line):
 		r.URL += httpVersion.ReplaceAllString(trimmed, "")
-	case p.section == afterBody && trimmed != "", p.body == nil && nextRequest.MatchString(line):
+	case p.section == afterBody && trimmed != "", nextRequest.MatchString(line) && (p.body == nil || !r.hasFreeText()):
 		p.section = skipping
 		return expected("the end of the request", excerpt(line), "put a line ### between requests")
 	case p.section == inHeader:
@@ -151,6 +151,13 @@ func (p *parser) parseLine(line string) error {
 		r.bodyLines = append(r.bodyLines, p.line)
 	}
 	return nil
+}
+
+// hasFreeText reports whether a line of the body may look like a request, as in a batch.
+func (r *Request) hasFreeText() bool {
+	return slices.ContainsFunc(r.Header, func(f Field) bool {
+		return strings.EqualFold(f.Name, "Content-Type") && (strings.HasPrefix(f.Value, "multipart/") || strings.HasPrefix(f.Value, "text/"))
+	})
 }
 
 func (p *parser) parseRequestLine(line string) error {

@@ -78,6 +78,7 @@ func TestErrors(t *testing.T) {
 		{"GET /{{$randomInt 2 1}}", "1: expected a dynamic variable"},
 		{"GET /{{$processEnv HTTPFILE_UNSET}}", "1: expected HTTPFILE_UNSET in the environment"},
 		{"GET /\nAuthorization: Digest a b", "2: expected Basic or Bearer"},
+		{"POST /a\n\n{}\n\n## b\nPOST /b\n\n{}", "6: expected the end of the request"},
 		{"POST /\n\n< ./missing", "3: expected a readable file"},
 		{"GET /\n\n> {%\nlet a = 1\n%}", `3: expected a call such as client.global.set("id", response.body.id), found "let a = 1"`},
 		{"GET /\n\n> {% client.test('', () => client.global.set('a', f())) %}", "3: expected a call such as"},
