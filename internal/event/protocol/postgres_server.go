@@ -108,9 +108,15 @@ func takePGResponses(s *stream, batches []pgBatch) {
 
 // pgError names an error or a notice by its severity, SQLSTATE code and message.
 func pgError(fields pgFields) string {
+	values := pgErrorFields(fields)
+	return redact(strings.Join([]string{cmp.Or(values['V'], values['S']), values['C'], values['M']}, " "))
+}
+
+// pgErrorFields returns the fields of an error or a notice by their types.
+func pgErrorFields(fields pgFields) map[byte]string {
 	values := map[byte]string{}
 	for field := fields.text(); field != ""; field = fields.text() {
 		values[field[0]] = field[1:]
 	}
-	return redact(strings.Join([]string{cmp.Or(values['V'], values['S']), values['C'], values['M']}, " "))
+	return values
 }

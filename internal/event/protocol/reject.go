@@ -15,7 +15,10 @@ type Rejection struct {
 	Request  []byte
 	message  []byte // the error
 	postgres bool
+	delayed  bool // some statements succeed first
 }
+
+const pgDeadlock = "40P01"
 
 // rejections describes the errors as the servers word them.
 var rejections = map[point.SQLError]struct {
@@ -24,7 +27,7 @@ var rejections = map[point.SQLError]struct {
 	myState, myText string
 }{
 	point.Timeout:  {"57014", "canceling statement due to statement timeout", 1205, "HY000", "Lock wait timeout exceeded; try restarting transaction"},
-	point.Deadlock: {"40P01", "deadlock detected", 1213, "40001", "Deadlock found when trying to get lock; try restarting transaction"},
+	point.Deadlock: {pgDeadlock, "deadlock detected", 1213, "40001", "Deadlock found when trying to get lock; try restarting transaction"},
 }
 
 // Obstacle returns why the latest write, which executes SQL, cannot be rejected. The result is a
@@ -65,7 +68,26 @@ func (n *Namer) Reject(e point.SQLError) *Rejection {
 	if commits {
 		sql = "ROLLBACK"
 	}
-	return &Rejection{pgMessage('Q', sql+comment), pgMessage('E', "SERROR\x00VERROR\x00C"+words.pgState+"\x00M"+words.pgText+"\x00"), true}
+	message := pgMessage('E', "SERROR\x00VERROR\x00C"+words.pgState+"\x00M"+words.pgText+"\x00")
+	return &Rejection{Request: pgMessage('Q', sql+comment), message: message, postgres: true}
+}
+
+// Delay lets the first n statements of the rejected write run, so that the next one fails. Only
+// PostgreSQL has such batches.
+func (r *Rejection) Delay(write []byte, n int) {
+	const most = 8 << 10 // bytes, for which a socket has room
+	for at := 0; r.postgres && n > 0; {
+		kind, _, size := parsePG(client, write[at:])
+		if at += size; size == 0 || at > most {
+			return
+		} else if kind != 'E' {
+			continue
+		}
+		if n--; n == 0 {
+			const sync = "S\x00\x00\x00\x04"
+			r.Request, r.delayed = slices.Concat(write[:at], pgMessage('P', "\x00FAIL\x00\x00"), []byte(sync)), true
+		}
+	}
 }
 
 // pgMessage returns a message whose content ends with a zero byte.
@@ -81,7 +103,7 @@ func (r *Rejection) Response(write []byte) []byte {
 	}
 	var response []byte
 	for kind, _, size := parsePG(server, write); size > 0; kind, _, size = parsePG(server, write) {
-		if kind == 'E' || kind == 'C' {
+		if kind == 'E' || kind == 'C' && !r.delayed {
 			return slices.Concat(response, r.message, write[size:])
 		}
 		response, write = append(response, write[:size]...), write[size:] // such as a notification

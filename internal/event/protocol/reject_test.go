@@ -3,6 +3,8 @@ package protocol
 import (
 	"strings"
 	"testing"
+
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 func TestObstacles(t *testing.T) {
@@ -38,5 +40,22 @@ func TestObstacles(t *testing.T) {
 		if got := n.Obstacle(); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+func TestDelay(t *testing.T) {
+	first := pgParse("", "UPDATE a SET n = $1") + pgExecute("", "1")
+	batch := first + pgParse("", "UPDATE b SET n = $1") + pgExecute("", "1") + pgSync
+	var n Namer
+	for _, w := range []string{">" + pgStart, "<" + pgReady, ">" + batch} {
+		n.Name(w[0] == '>', len(w)-1, &payload{data: []byte(w[1:])})
+	}
+	r := n.Reject(point.Timeout)
+	if r.Delay([]byte(batch), 1); string(r.Request) != first+pgParse("", "FAIL")+pgSync {
+		t.Errorf("the server gets %q, want the first statement and then an error", r.Request)
+	}
+	done, ready := pg('C', "UPDATE 1\x00"), pg('Z', "I")
+	if got := r.Response([]byte(done + pg('E', "C42601\x00\x00") + ready)); string(got) != done+string(r.message)+ready {
+		t.Errorf("the client gets %q, want the first result and then the timeout", got)
 	}
 }

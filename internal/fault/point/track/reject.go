@@ -34,9 +34,14 @@ func (v *Visit) Rejected(e point.SQLError) string {
 }
 
 // Reject makes the statements of a visit fail without running. The visit must be [Visit.Rejectable].
-func (v *Visit) Reject(verdict *point.Verdict, e point.SQLError) {
+func (v *Visit) Reject(verdict *point.Verdict, e point.SQLError) { v.RejectFrom(verdict, e, 0) }
+
+// RejectFrom is like [Visit.Reject], but the statements of a batch before the one at index i run.
+func (v *Visit) RejectFrom(verdict *point.Verdict, e point.SQLError, i int) {
 	t := talkOn(v.Connection)
-	t.rejection = t.Reject(e)
+	if t.rejection = t.Reject(e); i > 0 {
+		t.rejection.Delay(v.Call.Payload.Peek(v.Size), i)
+	}
 	verdict.Send = t.rejection.Request
 }
 
