@@ -15,7 +15,7 @@ import (
 )
 
 // A Mask holds the columns and the parts of responses whose values differ between clean runs, such as
-// new IDs, times and tokens. For those, it only counts whether there is a value.
+// new IDs, times and tokens. For those, only the presence of a value counts, and the day of a time.
 type Mask map[place]bool
 
 // A place is the path of a leaf in a table, or in the reply if table is "".
@@ -26,7 +26,9 @@ func (m Mask) Learn(a, b *wire.Outcome) {
 	x, y := valuesOf(a), valuesOf(b)
 	for p, values := range x {
 		if len(values) == len(y[p]) && minus(values, y[p]) != nil {
-			m[p] = true
+			if m[p] = true; minus(daysOf(values), daysOf(y[p])) != nil {
+				m[p.day()] = true
+			}
 		}
 	}
 }
@@ -55,12 +57,6 @@ const (
 	anyTime  = "<time>"
 )
 
-var (
-	// A number counts as a time if it is near the start of a simulation, which is 1767225600 s.
-	timeValue   = regexp.MustCompile(`^(20\d\d-\d\d-\d\d[ T]\d\d:\d\d.{0,40}|1[78]\d{8}(\d{3}){0,3}(\.\d+)?)$`)
-	bookkeeping = regexp.MustCompile(`(?i)(^|[._])(last|updated?|modified|changed|accessed|seen)[^.]*$`)
-)
-
 // apply masks leaves.
 func (m Mask) apply(table string, leaves []leaf) []leaf {
 	for i, l := range leaves {
@@ -68,7 +64,7 @@ func (m Mask) apply(table string, leaves []leaf) []leaf {
 			continue
 		}
 		if leaves[i].value = anyValue; timeValue.MatchString(l.value) {
-			leaves[i].value = anyTime
+			leaves[i].value = m.maskTime(place{table, l.path}, l.value)
 		}
 	}
 	return leaves
@@ -100,7 +96,7 @@ func (f Fact) among(list []Fact) bool {
 
 func (f Fact) isMessage() bool { return f.Op == wire.Mail || f.Op == wire.Call }
 
-// Facts returns what some changes amount to. A time that is only moved forward is no fact.
+// Facts returns what some changes amount to. A time that only moves within its day is no fact.
 func (m Mask) Facts(changes []wire.Change) (list []Fact) {
 	for _, c := range distinct(changes) {
 		list = append(list, m.factsOf(c)...)
@@ -120,10 +116,12 @@ func (m Mask) factsOf(c wire.Change) (list []Fact) {
 	before, after := fieldLeaves(c.Old), fieldLeaves(c.New)
 	gone, come := minus(before, after), minus(after, before)
 	for _, l := range m.apply(c.Table, slices.Clone(come)) {
-		hadTime := slices.ContainsFunc(gone, func(old leaf) bool { return old.path == l.path && timeValue.MatchString(old.value) })
+		sameDay := slices.ContainsFunc(gone, func(old leaf) bool {
+			return old.path == l.path && timeValue.MatchString(old.value) && m.maskTime(place{c.Table, l.path}, old.value) == l.value
+		})
 		// The time of a visit may be stored only now and then, so that no clean run shows it.
-		visit := (l.value == anyTime || timeValue.MatchString(l.value)) && bookkeeping.MatchString(l.path)
-		if !visit && (l.value != anyTime || !hadTime) {
+		visit := (isMaskedTime(l.value) || timeValue.MatchString(l.value)) && bookkeeping.MatchString(l.path)
+		if !visit && !sameDay {
 			list = append(list, f.with([]leaf{l}))
 		}
 	}
@@ -156,7 +154,7 @@ func show(leaves []leaf) string {
 	var parts []string
 	for _, l := range leaves {
 		value := text.Shorten(l.value, longest)
-		if secretName.MatchString(l.path) && value != anyValue && len(value) > len(anyTime) {
+		if secretName.MatchString(l.path) && !isMaskedTime(value) && len(value) > len(anyTime) {
 			value = "[redacted]"
 		} else if quoted := strconv.Quote(value); value == "" || strings.Contains(value, " ") || quoted != `"`+value+`"` {
 			value = quoted

@@ -18,6 +18,12 @@ func (m Mask) NeedsRetry(clean, got *wire.Outcome) bool {
 	return got.Action == wire.Error || !m.isDone(clean, got)
 }
 
+// SaysLater reports whether a request has got a status after which clients try again.
+func SaysLater(o *wire.Outcome) bool {
+	return slices.Contains([]int{http.StatusConflict, http.StatusLocked, http.StatusTooEarly, http.StatusTooManyRequests, http.StatusServiceUnavailable},
+		o.Replies[0].First.Status)
+}
+
 func (m Mask) hasEffect(clean, got *wire.Outcome) bool { return m.Facts(within(clean, got)) != nil }
 
 func (m Mask) isDone(clean, got *wire.Outcome) bool {
@@ -62,15 +68,14 @@ func (m Mask) succeeded(clean, got *wire.Outcome) Verdict {
 		v.Kind = FalseSuccess
 	}
 	late := got.Replies[0].First.Status == http.StatusAccepted || slices.ContainsFunc(got.Steps, func(s wire.Step) bool { return s.Hit && s.Late })
-	// A response with other counts may say what was left out.
-	onlyLacks := v.Extra == nil && (late || every(v.Lacking, Fact.isMessage) || m.hasOtherValues(clean.Replies[0], got.Replies[0]))
+	onlyLacks := v.Extra == nil && (late || every(v.Lacking, Fact.isMessage) || m.admitsLess(clean, got))
 	if v.Kind == FalseSuccess && (onlyLacks || clean.Safe) {
 		v.Kind = BestEffort
 	}
 	v.Repeated = slices.ContainsFunc(got.Steps, func(s wire.Step) bool {
 		return s.Writes && !slices.ContainsFunc(clean.Steps, func(c wire.Step) bool { return c.Point == s.Point }) && s.Nth > 0
 	}) || v.Extra != nil && every(v.Extra, Fact.isMessage)
-	if lost := m.lostData(clean.Replies[0], got.Replies[0]); v.Kind == "" && lost.Lacking != nil {
+	if lost := m.lostData(clean, got); v.Kind == "" && lost.Lacking != nil {
 		if v = (Verdict{Kind: LostData, Difference: lost}); !clean.Safe && !every(m.Facts(clean.Changes), func(f Fact) bool { return isIncidental(f, nil) }) {
 			v.Kind = BestEffort // the request has done its real work
 		}

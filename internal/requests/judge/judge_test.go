@@ -58,6 +58,9 @@ func TestFault(t *testing.T) {
 		token   = remove("tokens", "id=1 user_id=7")
 		visit   = update("users", "id=7 last_seen=NULL", "id=7 last_seen=2026-01-01T00:00:01Z")
 		confirm = update("users", "id=7 confirmed=NULL", "id=7 confirmed=2026-01-01T00:00:01Z")
+		revoke  = update("tokens", "id=1 until=2026-01-31T00:00:01Z", "id=1 until=2026-01-01T00:00:05Z")
+		prolong = update("tokens", "id=1 until=2026-01-31T00:00:01Z", "id=1 until=2026-01-31T00:00:05Z")
+		debit   = update("wallets", "id=1 balance=100.00", "id=1 balance=90.00")
 	)
 	late := outcome(200, "")
 	late.Steps = []wire.Step{{Hit: true, Late: true}}
@@ -65,7 +68,7 @@ func TestFault(t *testing.T) {
 	cached := outcome(500, "")
 	cached.UsedCache = true
 	rejected.Action, read.Safe = wire.Error, true
-	mask := Mask{{"orders", "id"}: true, {"users", "last_seen"}: true, {"users", "confirmed"}: true}
+	mask := Mask{{"orders", "id"}: true, {"users", "last_seen"}: true, {"users", "confirmed"}: true, {"tokens", "until"}: true}
 	for _, c := range []struct {
 		name              string
 		clean, got, retry *wire.Outcome
@@ -83,6 +86,8 @@ func TestFault(t *testing.T) {
 		{"no session", outcome(200, "", session), outcome(200, ""), nil, FalseSuccess},
 		{"time that matters", outcome(200, "", confirm), outcome(200, ""), nil, FalseSuccess},
 		{"time of a visit", outcome(200, "", visit), outcome(200, ""), nil, ""},
+		{"expiry that is revoked", outcome(200, "", revoke), outcome(200, ""), nil, FalseSuccess},
+		{"expiry that slides", outcome(200, "", prolong), outcome(200, ""), nil, ""},
 		{"no audit row", outcome(200, "", order, audit), outcome(200, "", order), nil, Incidental},
 		{"a log is the work", outcome(200, "", audit), outcome(200, ""), nil, FalseSuccess},
 		{"no mail", outcome(200, "", order, mail), outcome(200, "", order), nil, BestEffort},
@@ -90,6 +95,7 @@ func TestFault(t *testing.T) {
 		{"counter of a read", read, outcome(200, ""), nil, BestEffort},
 		{"honest count", outcome(200, `{"done":2}`, order, item), outcome(200, `{"done":1}`, order), nil, BestEffort},
 		{"wrong count", outcome(200, `{"done":2}`, order, item), outcome(200, `{"done":2}`, order), nil, FalseSuccess},
+		{"old value is read back", outcome(200, `{"left":90}`, order, debit), outcome(200, `{"left":100}`, order), nil, FalseSuccess},
 		{"ignored delete", outcome(200, "", user, token), outcome(200, "", user), nil, FalseSuccess},
 
 		{"empty list", outcome(200, `[{"a":1}]`), outcome(200, "null"), nil, LostData},
@@ -143,6 +149,9 @@ func TestRace(t *testing.T) {
 		post    = insert("posts", "id=1 user_id=7")
 		deletes = twice(outcome(200, "", user), outcome(404, "", user))
 		posts   = Serial{{outcome(200, "", post), outcome(200, "", user)}, {outcome(200, "", user), outcome(404, "", user)}}
+		guarded = Serial{{outcome(200, "", post), outcome(409, "", post)}, posts[1]}
+		logouts = Serial{{outcome(200, "", user), outcome(401, "", user)}, {outcome(200, "", user, remove("keys", "id=1")), outcome(401, "", user, remove("keys", "id=1"))}}
+		alert   = call("POST", "target=/alerts")
 		edits   = Serial{{outcome(200, "", credit("1")), outcome(200, "", user)}, posts[1]}
 	)
 	for _, c := range []struct {
@@ -160,6 +169,11 @@ func TestRace(t *testing.T) {
 		{"both win", once, [2]int{200, 200}, []wire.Change{credit("1")}, BothSucceed},
 		{"both delete", deletes, [2]int{200, 200}, []wire.Change{user}, ""},
 		{"child of a deleted row", posts, [2]int{200, 200}, []wire.Change{post, user}, Orphans},
+		{"cascade takes a new child", guarded, [2]int{200, 200}, []wire.Change{user}, Race},
+		{"new child is refused", guarded, [2]int{404, 200}, []wire.Change{user}, ""},
+		{"each ends the other's session", logouts, [2]int{200, 200}, logouts[1].First.Changes, ""},
+		{"loser is reported", adds, [2]int{409, 200}, []wire.Change{credit("1"), alert}, ""},
+		{"winners cause a call", adds, [2]int{200, 200}, []wire.Change{credit("2"), alert}, Race},
 		{"deleted row returns", edits, [2]int{200, 200}, []wire.Change{credit("1")}, Race},
 	} {
 		got := &wire.Outcome{Replies: []wire.Reply{reply(c.statuses[0], ""), reply(c.statuses[1], "")}, Changes: c.changes}
@@ -173,7 +187,8 @@ func TestRaceWithItself(t *testing.T) {
 	set := func(table, column, value string) wire.Change {
 		return update(table, "id=1 "+column+"=NULL", "id=1 "+column+"="+value)
 	}
-	mask := Mask{{"users", "devices"}: true}
+	mask := Mask{{"users", "devices"}: true, {"plans", "until"}: true}
+	until := func(value string) wire.Change { return set("plans", "until", value) }
 	for _, c := range []struct {
 		name             string
 		first, both, got wire.Change
@@ -184,6 +199,8 @@ func TestRaceWithItself(t *testing.T) {
 		{"own tickets", set("t", "n", "1"), set("t", "n", "2"), set("t", "n", "2"), [2]string{"[2]", "[1]"}, ""},
 		{"lost element", set("users", "devices", "{a}"), set("users", "devices", "{b,c}"), set("users", "devices", "{d}"), [2]string{"[1]", "[2]"}, Race},
 		{"all elements", set("users", "devices", "{a}"), set("users", "devices", "{b,c}"), set("users", "devices", "{d,e}"), [2]string{"[1]", "[2]"}, ""},
+		{"one month for two", until("2026-01-31T00:00:01Z"), until("2026-03-02T00:00:01Z"), until("2026-01-31T00:07:00Z"), [2]string{"[1]", "[1]"}, Race},
+		{"two months", until("1769817601"), until("1772409601"), until("1772410020"), [2]string{"[1]", "[2]"}, ""},
 		{"login session", set("sessions", "n", "1"), set("sessions", "n", "2"), set("sessions", "n", "1"), [2]string{"[1]", "[1]"}, Incidental},
 		{"other session", set("game_sessions", "n", "1"), set("game_sessions", "n", "2"), set("game_sessions", "n", "1"), [2]string{"[1]", "[1]"}, Race},
 	} {
@@ -266,5 +283,13 @@ func TestIsRefusal(t *testing.T) {
 		if got := IsRefusal(c.Outcome); got != c.want {
 			t.Errorf("%d: %s: got %v, want %v", i, c.Replies[0].Last.Body, got, c.want)
 		}
+	}
+}
+
+func TestLearnRandomDay(t *testing.T) {
+	run := func(at string) *wire.Outcome { return outcome(http.StatusOK, "", insert("jobs", "id=1 due="+at)) }
+	m, a := Mask{}, run("2026-01-05T00:00:01Z")
+	if m.Learn(a, run("2026-01-09T00:01:01Z")); !m.Repeats(a, run("2026-01-07T00:00:01Z")) {
+		t.Errorf("a day that varies is not masked by %v", m)
 	}
 }

@@ -44,10 +44,14 @@ func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
 	if failed[0] && failed[1] {
 		allowed = append(allowed, nil)
 	}
+	changes := got.Changes
+	if failed[0] || failed[1] {
+		changes = within(&wire.Outcome{Changes: slices.Concat(allowed...)}, got)
+	}
 	nearest := slices.MinFunc(allowed, func(a, b []wire.Change) int {
-		return m.Compare(a, got.Changes).Len() - m.Compare(b, got.Changes).Len()
+		return m.Compare(a, changes).Len() - m.Compare(b, changes).Len()
 	})
-	v := m.rank(Race, nearest, got.Changes)
+	v := m.rank(Race, nearest, changes)
 	if v.Kind != "" {
 		return v
 	} else if got.Crash != nil {
@@ -58,8 +62,12 @@ func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
 			return Verdict{Kind: LoserFails}
 		}
 	}
-	if !failed[0] && !failed[1] && !s[0].Both.Replies[0].OK() && !s[1].Both.Replies[0].OK() && !deletes {
-		return Verdict{Kind: BothSucceed}
+	if !failed[0] && !failed[1] && !s[0].Both.Replies[0].OK() && !s[1].Both.Replies[0].OK() {
+		if lost := m.lostWrites(s, got); lost != nil {
+			return Verdict{Kind: Race, Difference: Difference{Lacking: lost}}
+		} else if !deletes {
+			return Verdict{Kind: BothSucceed}
+		}
 	}
 	// A request that races with itself should get each of the values that it gets in turn, as of a counter.
 	inTurn := []wire.Reply{s[0].First.Replies[0], s[0].Both.Replies[0]}
@@ -68,6 +76,22 @@ func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
 		return Verdict{Kind: SameResponse, Difference: m.replyDifference(inTurn, got.Replies)}
 	}
 	return Verdict{}
+}
+
+// lostWrites returns what either request writes alone, but what a race has not left. Writes to a row
+// that the race has deleted do not count.
+func (m Mask) lostWrites(s Serial, got *wire.Outcome) (lost []Fact) {
+	found := m.Facts(got.Changes)
+	for _, order := range s {
+		want := m.Facts(order.First.Changes)
+		for _, f := range difference(want, found).Lacking {
+			deleted := slices.ContainsFunc(found, func(g Fact) bool { return g.Op == wire.Delete && g.Table == f.Table && g.Key == f.Key })
+			if !deleted && !isIncidental(f, want) && !f.among(lost) {
+				lost = append(lost, f)
+			}
+		}
+	}
+	return lost
 }
 
 func isServerError(r wire.Reply) bool {

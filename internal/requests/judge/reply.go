@@ -42,18 +42,32 @@ func (m Mask) claimsSuccess(clean, got wire.Reply) bool {
 	})
 }
 
-// hasOtherValues reports whether a reply has a value that the clean one lacks, and that is not zero.
-func (m Mask) hasOtherValues(clean, got wire.Reply) bool {
-	return slices.ContainsFunc(minus(m.apply("", replyLeaves(got)), m.apply("", replyLeaves(clean))), func(l leaf) bool { return !l.isZero() })
+// otherValues returns the values of a reply that the clean one lacks, and that are not zero.
+func (m Mask) otherValues(clean, got wire.Reply) []leaf {
+	return slices.DeleteFunc(minus(m.apply("", replyLeaves(got)), m.apply("", replyLeaves(clean))), leaf.isZero)
 }
 
-// lostData returns the values that a successful reply lacks, and the zeros that it has in their place.
-// It returns nothing if the reply has other values.
-func (m Mask) lostData(clean, got wire.Reply) (d Difference) {
-	if m.hasOtherValues(clean, got) {
+func (m Mask) hasOtherValues(clean, got wire.Reply) bool { return len(m.otherValues(clean, got)) > 0 }
+
+// admitsLess reports whether a reply may say what was left out, as another count does. A value that
+// was only read back from a row that should have changed says no such thing.
+func (m Mask) admitsLess(clean, got *wire.Outcome) bool {
+	var stale []leaf
+	for _, c := range clean.Changes {
+		if c.Op == wire.Update {
+			stale = append(stale, minus(fieldLeaves(c.Old), fieldLeaves(c.New))...)
+		}
+	}
+	return slices.ContainsFunc(m.otherValues(clean.Replies[0], got.Replies[0]), func(l leaf) bool { return !slices.ContainsFunc(stale, l.hasValueOf) })
+}
+
+// lostData returns the values that a successful reply lacks, and those that it has in their place.
+// Unless it was computed from only some rows, it returns nothing if those are not all zero.
+func (m Mask) lostData(clean, got *wire.Outcome) (d Difference) {
+	if got.Action != wire.Cut && m.hasOtherValues(clean.Replies[0], got.Replies[0]) {
 		return d
 	}
-	want, have := m.apply("", replyLeaves(clean)), m.apply("", replyLeaves(got))
+	want, have := m.apply("", replyLeaves(clean.Replies[0])), m.apply("", replyLeaves(got.Replies[0]))
 	return Difference{replyFacts(minus(want, have)), replyFacts(minus(have, want))}
 }
 

@@ -96,6 +96,8 @@ func (v Verdict) Remedy() string {
 	case v.Kind != Race:
 	case has(v.Lacking, wire.Delete):
 		return "do not let an update insert a row that is gone, and lock the parent row before deleting or adding its children"
+	case has(v.Lacking, wire.Insert) && v.Extra == nil:
+		return "check and write in one transaction, and lock the row that the check depends on with FOR UPDATE"
 	case has(v.Extra, wire.Mail), has(v.Extra, wire.Call):
 		return "claim the work first, with an UPDATE whose condition only one request can meet, and check the affected rows"
 	case has(v.Extra, wire.Insert) && !has(v.Lacking, wire.Update):
