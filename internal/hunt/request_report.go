@@ -111,7 +111,8 @@ func (r *Result) judgeRequests() {
 		}
 		if q.Judged {
 			t.Judged++
-		} else if q.Like != nil {
+		}
+		if q.Like != nil {
 			alike = extend(alike, []string{q.Title})
 		}
 		unanswered = extend(unanswered, q.Unanswered())

@@ -84,7 +84,7 @@ func (s *Sighting) Stack() []event.Frame {
 // cause is equal for the sightings at one line.
 func (s *Sighting) cause() string {
 	if s.Kind == judge.LoserFails || s.Kind == judge.DoneTwice { // most handlers of a service have this flaw, or none
-		return string(s.Kind)
+		return fmt.Sprint(s.Kind, s.Outcome.Deadlock)
 	} else if s.Kind == judge.RepeatedMessage { // each later statement can fail
 		return fmt.Sprint(s.Kind, s.FirstMessage())
 	} else if s.Stack() == nil {
@@ -133,7 +133,7 @@ func (f Finding) requests() (numbers []int) {
 func (f Finding) candidates() []*Sighting {
 	const most = 4
 	plainness := func(s *Sighting) int {
-		return slices.Index([]wire.Action{wire.Clean, wire.Error, wire.Hold, wire.Lost, wire.Kill}, s.Action)
+		return slices.Index([]wire.Action{wire.Clean, wire.Error, wire.Hold, wire.Cut, wire.Lost, wire.Kill}, s.Action)
 	}
 	// The last of a race's sightings has the shortest overlap.
 	sorted := slices.SortedStableFunc(slices.Values(f), func(a, b *Sighting) int {

@@ -23,6 +23,7 @@ func (s *Sighting) Clause() string {
 // actions has the note on the statement of each action, and a clause about that statement and its request.
 var actions = map[wire.Action]struct{ note, format string }{
 	wire.Error: {"← fails", "%[1]s fails"},
+	wire.Cut:   {"← cut off", "the connection breaks after the first row of %[1]s"},
 	wire.Lost:  {"← response lost", "%[1]s runs, but its response is lost"},
 	wire.Kill:  {"← killed", "the service is killed after %[1]s"},
 	wire.Hold:  {"← was held", "%[2]s is held before %[1]s"},
@@ -33,6 +34,10 @@ func (h *Hunt) Describe(s *Sighting) *report.Trial {
 	t := &report.Trial{ID: s.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Remedy(), Output: s.Outcome.Output}
 	if s.Kind == judge.PartialWrite && s.Culprit.Escapes {
 		t.Remedy = "send this statement through the transaction, not through the pool"
+	} else if s.Kind == judge.LoserFails && s.Outcome.Deadlock {
+		t.Remedy = "this was a deadlock: lock rows in the same order everywhere, or retry the transaction"
+	} else if s.Action == wire.Cut && (s.Kind == judge.LostData || s.Kind == judge.FalseSuccess) {
+		t.Remedy = "check Rows.Err after the loop, and return that error"
 	}
 	add := func(number int, o *wire.Outcome, actor int, suffix string) {
 		r := h.Requests[number-1]

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/requests/judge"
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -44,6 +45,9 @@ func (l *lab) explore() (*profile, error) {
 	again, err := l.learn(p)
 	if err != nil {
 		return nil, err
+	}
+	if p.Like != nil { // with other values, it may be the one that reaches a limit
+		return nil, l.race(p, p.Request)
 	}
 	if again.Used > p.clean.Used || judge.Health(again) == judge.Hang || p.sticky {
 		leak, err := l.try(clean, p.leak(clean))
@@ -140,7 +144,12 @@ func (p *profile) fault(t Trial) experiment {
 				return s, err
 			}
 		}
-		if s.Verdict = p.mask.Fault(p.clean, o, s.Retry); fresh && s.Len() > 0 {
+		if s.Verdict = p.mask.Fault(p.clean, o, s.Retry); s.Kind == judge.PartialWrite && judge.SaysLater(s.Retry) {
+			if err := p.retryLater(l, s); err != nil {
+				return s, err
+			}
+		}
+		if fresh && s.Len() > 0 {
 			mask := maps.Clone(p.mask) // findings are confirmed in parallel
 			err = l.widen(mask, p)
 			s.Verdict = mask.Fault(p.clean, o, s.Retry)
@@ -148,6 +157,18 @@ func (p *profile) fault(t Trial) experiment {
 		s.blame()
 		return s, err
 	}
+}
+
+// retryLater repeats a refused retry when a lease would have expired, and judges that one if it
+// succeeds. The world then ends, since its tokens may have expired too.
+func (p *profile) retryLater(l *lab, s *Sighting) error {
+	const lease = 5*time.Minute + time.Second
+	defer l.close()
+	o, err := l.run(wire.Trial{Request: p.req, Continue: true, Jump: lease}, false)
+	if err == nil && o.Replies[0].OK() && !o.Disturbed {
+		s.Retry, s.Verdict = o, p.mask.Fault(p.clean, s.Outcome, o)
+	}
+	return err
 }
 
 // leak is the experiment that repeats a trial for as long as each repetition takes another connection.

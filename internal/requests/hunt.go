@@ -72,14 +72,17 @@ func Run(ctx context.Context, s *Service, file *httpfile.File, o Options) (*Hunt
 func (h *Hunt) selected() (list []*Request) {
 	classes := map[string][]*Request{}
 	for _, r := range h.Requests {
-		switch alike := classes[r.class]; {
-		case h.Only != nil && h.Only.State != r.Index+1:
-		case r.Clean == nil || !r.OK() && r.Clean.Crash == nil || !h.Selects(r):
-		case len(alike) == perClass:
+		if h.Only != nil && h.Only.State != r.Index+1 || r.Clean == nil || !r.OK() && r.Clean.Crash == nil || !h.Selects(r) {
+			continue
+		}
+		if alike := classes[r.class]; len(alike) == perClass {
 			r.Like = alike[0]
-		default:
+		} else {
+			classes[r.class] = append(alike, r)
+		}
+		if r.Like == nil || len(r.changes) > 0 {
 			r.hasMet = [rounds]chan struct{}{make(chan struct{}), make(chan struct{})}
-			list, classes[r.class] = append(list, r), append(alike, r)
+			list = append(list, r)
 		}
 	}
 	return list

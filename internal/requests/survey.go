@@ -157,7 +157,9 @@ func failure(o *wire.Outcome) string {
 		remedy = "check the path, and create the object earlier in the list"
 	case reply.Last.Status == 0 || reply.Last.Status >= http.StatusInternalServerError:
 		remedy = "check the schema (-with) and the settings (-env)"
-		if n := len(o.Output); n > 0 {
+		if o.SQLError != "" {
+			remedy += ", since the database returned " + text.Shorten(o.SQLError, 200)
+		} else if n := len(o.Output); n > 0 {
 			remedy += "\nlast output: " + strings.Join(o.Output[max(0, n-2):], "\n")
 		}
 	}

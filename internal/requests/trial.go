@@ -29,7 +29,7 @@ func (t Trial) String() string {
 	return s
 }
 
-var trialSyntax = regexp.MustCompile(`^([1-9]\d{0,5}):(clean|error|lost|kill|hold):(\d{1,6})(?::([1-9]\d{0,5})\+([1-9]\d{0,5}))?$`)
+var trialSyntax = regexp.MustCompile(`^([1-9]\d{0,5}):(clean|error|cut|lost|kill|hold):(\d{1,6})(?::([1-9]\d{0,5})\+([1-9]\d{0,5}))?$`)
 
 // Set parses the result of String.
 func (t *Trial) Set(s string) error {
@@ -63,6 +63,8 @@ func faultsAt(steps []wire.Step, i int) []wire.Action {
 	switch {
 	case !isTarget(steps[i]):
 		return nil
+	case steps[i].HasRows && !steps[i].Writes:
+		return []wire.Action{wire.Error, wire.Cut}
 	case !steps[i].Commits:
 		return []wire.Action{wire.Error}
 	case slices.ContainsFunc(steps[i+1:], hasEffect):

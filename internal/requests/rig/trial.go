@@ -33,7 +33,9 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 		}
 		r.holdJobs()
 	}
-	if !t.Continue {
+	if t.Continue {
+		r.jump(t.Jump)
+	} else {
 		r.pause(t)
 		if err := r.prepare(t); err != nil {
 			return nil, err
@@ -65,14 +67,21 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 func (r *rig) pause(t *wire.Trial) {
 	r.learning = t.Learn
 	r.releaseJobs()
-	if sleep(t.Pause); t.Jump > 0 {
-		r.service.Clock().Step(t.Jump)
-		for _, s := range r.setup.Servers {
-			r.w.Host(s.Host).Clock().Step(t.Jump)
-		}
-	}
+	sleep(t.Pause)
+	r.jump(t.Jump)
 	if r.learning, r.messages = false, nil; !t.Blind {
 		r.holdJobs()
+	}
+}
+
+// jump sets all wall clocks forward.
+func (r *rig) jump(by time.Duration) {
+	if by == 0 {
+		return
+	}
+	r.service.Clock().Step(by)
+	for _, s := range r.setup.Servers {
+		r.w.Host(s.Host).Clock().Step(by)
 	}
 }
 

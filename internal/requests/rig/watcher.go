@@ -76,6 +76,7 @@ type window struct {
 
 	armed     bool     // the action may still happen
 	target    *session // on which it waits for the server's response, or nil
+	cut       *session // that is reset when the service has read from it, or nil
 	suspended func()   // releases the call at which it happens, or nil
 }
 
@@ -98,12 +99,16 @@ func (w *watcher) visited(v *track.Visit, verdict *point.Verdict) {
 	case v.Op == point.Send && !v.After && v.Client:
 		w.sending(s, v, verdict)
 	case v.Op == point.Send && !v.After:
-		w.responding(s, verdict)
+		w.responding(s, v, verdict)
 	case v.Op == point.Receive && v.Client && w.window != nil:
 		if i, ok := w.window.pending[s]; ok {
 			step := &w.window.outcome.Steps[i]
 			step.Late, w.active = w.window.ended[step.Actor], v.At
 			delete(w.window.pending, s)
+		}
+		if w.window.cut == s {
+			w.window.cut = nil
+			hook.Of(w.net).ResetClient(c)
 		}
 	}
 }
@@ -127,7 +132,9 @@ func (w *watcher) sending(s *session, v *track.Visit, verdict *point.Verdict) {
 		s.follow(&step, q, w.hidesWrite(step))
 		if s.job = w.isJob(&step, inTransaction && s.job); !s.job {
 			w.unread, s.running, w.active = true, true, v.At
-			w.record(s, step, v, verdict)
+			if w.record(s, &step); step.Hit {
+				w.act(s, v, i, verdict)
+			}
 		} else if i == 0 {
 			w.delayJob(s, inTransaction, verdict)
 		}
@@ -153,8 +160,8 @@ func (w *watcher) hidesWrite(step wire.Step) bool {
 	return false
 }
 
-// record adds a step of a request to the outcome, and starts the trial's action if this is its point.
-func (w *watcher) record(s *session, step wire.Step, v *track.Visit, verdict *point.Verdict) {
+// record completes a step of a request, and adds it to the outcome.
+func (w *watcher) record(s *session, step *wire.Step) {
 	win := w.window
 	if win == nil || len(win.outcome.Steps) == maxSteps {
 		return
@@ -172,13 +179,14 @@ func (w *watcher) record(s *session, step wire.Step, v *track.Visit, verdict *po
 	}
 	if step.Hit = win.armed && actor == 0 && step.Point == win.trial.At; step.Hit {
 		win.armed, win.outcome.Hit = false, true
-		w.act(s, step, v, verdict)
 	}
-	win.outcome.Steps = append(win.outcome.Steps, step)
+	win.outcome.Steps = append(win.outcome.Steps, *step)
 }
 
-func (w *watcher) act(s *session, step wire.Step, v *track.Visit, verdict *point.Verdict) {
-	switch win := w.window; {
+// act starts the trial's action at the latest step, which is statement i of a visit.
+func (w *watcher) act(s *session, v *track.Visit, i int, verdict *point.Verdict) {
+	win := w.window
+	switch step := win.outcome.Steps[len(win.outcome.Steps)-1]; {
 	case win.trial.Action == wire.Hold:
 		win.suspended = verdict.Suspend()
 	case win.trial.Action != wire.Error:
@@ -189,7 +197,7 @@ func (w *watcher) act(s *session, step wire.Step, v *track.Visit, verdict *point
 	case step.Label == "COMMIT": // code that retries transactions does so after this error
 		v.Reject(verdict, point.Deadlock)
 	default:
-		v.Reject(verdict, point.Timeout)
+		v.RejectFrom(verdict, point.Timeout, i)
 		if step.Label == "BEGIN" {
 			s.begin = nil
 		}
@@ -197,14 +205,33 @@ func (w *watcher) act(s *session, step wire.Step, v *track.Visit, verdict *point
 }
 
 // responding is called before an SQL server writes to the service.
-func (w *watcher) responding(s *session, verdict *point.Verdict) {
-	s.running = false
-	if win := w.window; win != nil && win.target == s {
-		if win.target = nil; win.trial.Action == wire.Kill {
-			win.suspended = verdict.Suspend()
-		} else {
-			hook.Of(w.net).ResetClient(s.Connection)
-		}
+func (w *watcher) responding(s *session, v *track.Visit, verdict *point.Verdict) {
+	win := w.window
+	if s.running = false; win == nil {
+		return
+	}
+	i, pending := win.pending[s]
+	if !pending {
+		return
+	}
+	read, write := protocol.MySQLResult, v.Call.Payload.Peek(v.Size)
+	if w.kinds[s.Server] == customary.Postgres {
+		read = protocol.PostgresResult
+	}
+	result := read(write)
+	if win.outcome.Steps[i].HasRows = result.SecondRow > 0; result.Error != "" && win.trial.Action != wire.Error {
+		win.outcome.SQLError, win.outcome.Deadlock = result.Error, win.outcome.Deadlock || result.Deadlock
+	}
+	if win.target != s {
+		return
+	}
+	switch win.target = nil; {
+	case win.trial.Action == wire.Kill:
+		win.suspended = verdict.Suspend()
+	case win.trial.Action == wire.Cut && result.SecondRow > 0:
+		verdict.Send, win.cut = slices.Clone(write[:result.SecondRow]), s
+	default:
+		hook.Of(w.net).ResetClient(s.Connection)
 	}
 }
 

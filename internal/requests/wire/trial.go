@@ -55,6 +55,7 @@ type Action string
 const (
 	Clean Action = "clean" // nothing
 	Error Action = "error" // the statement fails; over TLS, its connection is reset
+	Cut   Action = "cut"   // its connection is reset after the first of its rows
 	Lost  Action = "lost"  // it runs, and its connection is reset before the response
 	Kill  Action = "kill"  // it runs, and the service is killed before the response
 	Hold  Action = "hold"  // it waits until a rival request has ended or is blocked
@@ -64,7 +65,7 @@ const (
 // keys of Redis and the cookies after the last trial with Keep.
 type Trial struct {
 	Pause   time.Duration // before it, in which background jobs run
-	Jump    time.Duration // by which all wall clocks are then set forward
+	Jump    time.Duration // by which all wall clocks are then set forward; it applies with Continue too
 	Request *Request      // nil to only pause
 
 	Action   Action
@@ -92,6 +93,9 @@ type Outcome struct {
 	Reset     bool // it was to be an error, but could only be a reset
 	UsedCache bool // the service has sent a command to Redis
 	Disturbed bool // a background job has run during the trial
+
+	SQLError string // the last one that a server has returned, unless the trial injects one
+	Deadlock bool   // a server has reported one
 
 	Crash   *event.Failure // the first runtime error, or else the exit of the service; or nil
 	Down    bool           // the service has ended
@@ -127,6 +131,7 @@ type Step struct {
 
 	Writes     bool
 	Commits    bool // its writes, or those of its transaction, become visible
+	HasRows    bool // its result has several rows, between which it can be cut
 	Escapes    bool // it commits a write while its request has a transaction on another connection
 	Redirected bool // it belongs to a redirect that the client has followed
 	Late       bool // its result arrived after the client had its response
