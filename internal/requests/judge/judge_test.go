@@ -56,6 +56,8 @@ func TestFault(t *testing.T) {
 		mail    = wire.Change{Op: wire.Mail, New: fields("to=ann")}
 		user    = remove("users", "id=7")
 		token   = remove("tokens", "id=1 user_id=7")
+		owner   = remove("owners", "hex=1c318cd2c95622fe")
+		pet     = remove("pets", "id=1 keeper=1c318cd2c95622fe")
 		visit   = update("users", "id=7 last_seen=NULL", "id=7 last_seen=2026-01-01T00:00:01Z")
 		confirm = update("users", "id=7 confirmed=NULL", "id=7 confirmed=2026-01-01T00:00:01Z")
 		revoke  = update("tokens", "id=1 until=2026-01-31T00:00:01Z", "id=1 until=2026-01-01T00:00:05Z")
@@ -122,6 +124,8 @@ func TestFault(t *testing.T) {
 			outcome(200, "", insert("orders", "id=1 state=new"), order), Leftover},
 		{"session lost in a kill", outcome(200, "", order, item), outcome(0, "", order), outcome(401, "", order), Leftover},
 		{"children remain", outcome(200, "", user, token), outcome(500, "", user), outcome(404, "", user), Orphans},
+		{"children by a long key", outcome(200, "", owner, pet), outcome(500, "", owner), outcome(404, "", owner), Orphans},
+		{"equal IDs by chance", outcome(200, "", user, remove("pets", "id=7")), outcome(500, "", user), outcome(404, "", user), PartialWrite},
 		{"parent remains", outcome(200, "", user, token), outcome(500, "", token), outcome(403, "", token), PartialWrite},
 		{"double charge", outcome(200, "", charge, order), outcome(500, "", charge), outcome(200, "", charge, charge, order), RepeatedMessage},
 		{"error costs the charge", outcome(200, "", order, charge), rejected, outcome(200, "", order), PartialWrite},

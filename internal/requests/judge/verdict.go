@@ -151,13 +151,18 @@ func (m Mask) rank(kind Kind, want, got []wire.Change) Verdict {
 	return Verdict{Kind: kind, Difference: d}
 }
 
+// generatedKey matches a key such as a UUID, which no other column has by chance.
+var generatedKey = regexp.MustCompile(`^[\w-]{16,}$`)
+
 // orphans returns a test for the facts of d that stand for a row that should not exist, and that has
 // the key of a deleted row.
 func (m Mask) orphans(want, got []wire.Change, d Difference) func(Fact) bool {
 	refers := func(c wire.Change) bool {
 		return slices.ContainsFunc(got, func(parent wire.Change) bool {
 			return parent.Op == wire.Delete && parent.Table != c.Table && len(parent.Key) == 1 &&
-				slices.ContainsFunc(slices.Concat(c.Old, c.New), func(f wire.Field) bool { return f.Value == parent.Key[0].Value && names(f.Name, parent.Table) })
+				slices.ContainsFunc(slices.Concat(c.Old, c.New), func(f wire.Field) bool {
+					return f.Value == parent.Key[0].Value && (generatedKey.MatchString(f.Value) || names(f.Name, parent.Table))
+				})
 		})
 	}
 	return func(f Fact) bool {
