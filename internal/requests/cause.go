@@ -96,8 +96,7 @@ func (s *Sighting) cause() string {
 // A Finding is the sightings of one cause. The first has been confirmed in a new world.
 type Finding []*Sighting
 
-// group returns the sightings by cause. Causes of one kind that show in the same requests are one, such
-// as the statements of a function whose error is ignored.
+// group returns the sightings by cause.
 func group(sightings []*Sighting) (list []Finding) {
 	index := map[string]int{}
 	for _, s := range sightings {
@@ -108,16 +107,36 @@ func group(sightings []*Sighting) (list []Finding) {
 	}
 	var merged []Finding
 	for _, f := range list {
-		i := slices.IndexFunc(merged, func(g Finding) bool {
-			return g[0].Kind == f[0].Kind && f[0].Crash() == nil && slices.Equal(g.requests(), f.requests())
-		})
-		if i < 0 {
+		if i := slices.IndexFunc(merged, f.sharesCause); i < 0 {
 			merged = append(merged, f)
 		} else {
 			merged[i] = append(merged[i], f...)
 		}
 	}
 	return merged
+}
+
+// sharesCause reports whether the sightings at two lines have one cause. They do if they show in the
+// same requests, as the statements of a function whose error is ignored do.
+func (f Finding) sharesCause(g Finding) bool {
+	switch kind := f[0].Kind; {
+	case kind != g[0].Kind || f[0].Crash() != nil:
+		return false
+	case kind == judge.PartialWrite: // one transaction fixes all lines of a request
+		return f.covers(g) || g.covers(f)
+	case kind == judge.Race && f.covers(g) && g.covers(f):
+		return true
+	}
+	return slices.Equal(f.requests(), g.requests())
+}
+
+// covers reports whether f has all requests and pairs of g.
+func (f Finding) covers(g Finding) bool {
+	return !slices.ContainsFunc(g, func(s *Sighting) bool {
+		return !slices.ContainsFunc(f, func(t *Sighting) bool {
+			return s.Request == t.Request && s.Rival == t.Rival || s.Request == t.Rival && s.Rival == t.Request
+		})
+	})
 }
 
 // requests returns the numbers of the requests that are blamed.
