@@ -41,13 +41,16 @@ type myPacket struct {
 
 // nextMyPacket returns the next packet of s without consuming it. A payload that is split over
 // several packets is larger than maxStreamBytes, so only the start of its first packet is ever seen.
-func nextMyPacket(s *stream) myPacket {
-	b := dbwire.Fields(s.rest())
+func nextMyPacket(s *stream) myPacket { return parseMyPacket(s.rest()) }
+
+// parseMyPacket returns the packet at the start of b.
+func parseMyPacket(b dbwire.Fields) myPacket {
 	if len(b) < dbwire.MySQLHeader {
 		return myPacket{}
 	}
 	size, sequence := b.Header()
-	return myPacket{b.Bytes(size), dbwire.MySQLHeader + size, sequence, size <= len(s.rest())-dbwire.MySQLHeader}
+	whole := size <= len(b)
+	return myPacket{b.Bytes(size), dbwire.MySQLHeader + size, sequence, whole}
 }
 
 // is reports whether the payload starts with a byte.

@@ -12,7 +12,10 @@ import (
 // The types of each sender's messages.
 var pgKinds = [...]string{client: "BESDPQHCXpFdcf", server: "DCZ12TnENItS3sRKAGHWdcvV"}
 
-const pgHeader = 5
+const (
+	pgHeader      = 5
+	pgSyncMessage = "S\x00\x00\x00\x04"
+)
 
 // A pgDialect labels version 3 of the PostgreSQL protocol.
 type pgDialect struct {
@@ -52,8 +55,7 @@ func startsPostgres(w outgoing) bool {
 	case b[0] == 'Q':
 		return isCommonStatement(b[pgHeader:]) && isFramedPG(client, w)
 	case b[0] == 'P', b[0] == 'B':
-		const sync = "S\x00\x00\x00\x04"
-		return isFramedPG(client, w) && hasPrefix(w.after(w.size-len(sync)), sync)
+		return isFramedPG(client, w) && hasPrefix(w.after(w.size-len(pgSyncMessage)), pgSyncMessage)
 	}
 	return false
 }

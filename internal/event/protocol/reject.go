@@ -84,8 +84,7 @@ func (r *Rejection) Delay(write []byte, n int) {
 			continue
 		}
 		if n--; n == 0 {
-			const sync = "S\x00\x00\x00\x04"
-			r.Request, r.delayed = slices.Concat(write[:at], pgMessage('P', "\x00FAIL\x00\x00"), []byte(sync)), true
+			r.Request, r.delayed = slices.Concat(write[:at], pgMessage('P', "\x00FAIL\x00\x00"), []byte(pgSyncMessage)), true
 		}
 	}
 }

@@ -43,20 +43,18 @@ func MySQLResult(write []byte) (r Result) {
 	var rows []int
 	ended := false
 	for at := 0; at+dbwire.MySQLHeader < len(write); {
-		size := myPacketSize(write[at:])
-		if size == dbwire.MySQLHeader || at+size > len(write) {
+		p := parseMyPacket(write[at:])
+		if !p.whole || len(p.Fields) == 0 {
 			return r
 		}
-		payload := dbwire.Fields(write[at+dbwire.MySQLHeader : at+size])
-		switch ended = payload[0] == myEOF; {
-		case payload[0] == myError:
-			code := myErrorCode(payload)
-			payload.Bytes(len("\xff12#HY000"))
-			return Result{Error: redact(fmt.Sprintf("ERROR %d: %s", code, []byte(payload))), Deadlock: code == myDeadlock}
-		case at > 0 && !ended && !hasPrefix(payload, column): // the first packet counts the columns
+		switch ended = p.is(myEOF); {
+		case p.is(myError):
+			code := myErrorCode(p.Bytes(len("\xff12#HY000")))
+			return Result{Error: redact(fmt.Sprintf("ERROR %d: %s", code, []byte(p.Fields))), Deadlock: code == myDeadlock}
+		case at > 0 && !ended && !hasPrefix(p.Fields, column): // the first packet counts the columns
 			rows = append(rows, at)
 		}
-		at += size
+		at += p.size
 	}
 	if len(rows) > 1 && ended {
 		r.SecondRow = rows[1]
