@@ -128,7 +128,7 @@ func (r *Result) judgeRequests() {
 	if alike != nil {
 		r.notice("requests with the same statements as two earlier ones have had no faults: %s", text.List(abridged(alike)))
 	}
-	if unanswered = extend(unanswered, h.JobCalls); unanswered != nil {
+	if unanswered = extend(unanswered, h.JobCalls()); unanswered != nil {
 		r.notice("calls without a line # @respond got status 200 and {}: %s", text.List(abridged(unanswered)))
 	}
 	if r.interrupted && len(h.Findings) > 0 {

@@ -20,6 +20,19 @@ func (s *Sighting) Clause() string {
 	return s.Kind.Describe().Clause
 }
 
+// Remedy returns the usual fix. The trial may tell more than its verdict does.
+func (s *Sighting) Remedy() string {
+	switch {
+	case s.Kind == judge.PartialWrite && s.Culprit.Escapes:
+		return "send this statement through the transaction, not through the pool"
+	case s.Kind == judge.LoserFails && s.Outcome.Deadlock:
+		return "this was a deadlock: lock rows in the same order everywhere, or retry the transaction"
+	case s.Action == wire.Cut && (s.Kind == judge.LostData || s.Kind == judge.FalseSuccess):
+		return "check Rows.Err after the loop, and return that error"
+	}
+	return s.Verdict.Remedy()
+}
+
 // actions has the note on the statement of each action, and a clause about that statement and its request.
 var actions = map[wire.Action]struct{ note, format string }{
 	wire.Error: {"← fails", "%[1]s fails"},
@@ -32,13 +45,6 @@ var actions = map[wire.Action]struct{ note, format string }{
 // Describe returns a sighting for reports.
 func (h *Hunt) Describe(s *Sighting) *report.Trial {
 	t := &report.Trial{ID: s.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Remedy(), Output: s.Outcome.Output}
-	if s.Kind == judge.PartialWrite && s.Culprit.Escapes {
-		t.Remedy = "send this statement through the transaction, not through the pool"
-	} else if s.Kind == judge.LoserFails && s.Outcome.Deadlock {
-		t.Remedy = "this was a deadlock: lock rows in the same order everywhere, or retry the transaction"
-	} else if s.Action == wire.Cut && (s.Kind == judge.LostData || s.Kind == judge.FalseSuccess) {
-		t.Remedy = "check Rows.Err after the loop, and return that error"
-	}
 	add := func(number int, o *wire.Outcome, actor int, suffix string) {
 		r := h.Requests[number-1]
 		t.Requests = append(t.Requests, report.TrialRequest{Title: r.Title + suffix, Line: r.Line, Status: o.Replies[actor].First.Status})
@@ -88,16 +94,10 @@ func (r *Request) Result() string {
 	}
 	statements := slices.DeleteFunc(slices.Clone(r.Clean.Steps), func(s wire.Step) bool { return s.Site == 0 })
 	result := describeReply(r.Clean.Replies[0]) + ", " + text.Count(len(statements), "statement")
-	var tables []string
-	for _, c := range r.changes {
-		if c.Key != nil && !slices.Contains(tables, c.Table) {
-			tables = append(tables, c.Table)
-		}
+	if tables := r.changedTables(); tables != nil {
+		result += ", changes " + text.List(tables)
 	}
-	if tables == nil {
-		return result
-	}
-	return result + ", changes " + text.List(tables)
+	return result
 }
 
 // describeReply returns the status and the start of the body.
@@ -116,8 +116,15 @@ func describeReply(reply wire.Reply) string {
 }
 
 // ChangesRows reports whether a request has changed a row in the survey.
-func (r *Request) ChangesRows() bool {
-	return slices.ContainsFunc(r.changes, func(c wire.Change) bool { return c.Key != nil })
+func (r *Request) ChangesRows() bool { return r.changedTables() != nil }
+
+func (r *Request) changedTables() (tables []string) {
+	for _, c := range r.changes {
+		if c.Key != nil && !slices.Contains(tables, c.Table) {
+			tables = append(tables, c.Table)
+		}
+	}
+	return tables
 }
 
 // Unanswered returns the request's calls for which the file has no response.
@@ -129,3 +136,6 @@ func (r *Request) Unanswered() (labels []string) {
 	}
 	return labels
 }
+
+// JobCalls returns the calls of background jobs for which the file has no response.
+func (h *Hunt) JobCalls() []string { return h.service.setup.Background.Unanswered }

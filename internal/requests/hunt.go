@@ -29,7 +29,6 @@ type Hunt struct {
 	Requests    []*Request
 	Findings    []Finding
 	Unconfirmed int       // causes that did not recur in a new world
-	JobCalls    []string  // the calls of background jobs for which the file has no response
 	Replayed    *Sighting // of Options.Only, whatever its verdict; nil if there is no such trial
 
 	service *Service

@@ -89,7 +89,7 @@ func (h *Hunt) survey() error {
 			setup.Background = background
 		}
 	}
-	h.service.setup, h.helpers, h.JobCalls = setup, findHelpers(h.Requests), setup.Background.Unanswered
+	h.service.setup, h.helpers = setup, findHelpers(h.Requests)
 	for _, r := range h.Requests {
 		if r.Clean != nil {
 			r.summarize(h.Requests, setup.Background)

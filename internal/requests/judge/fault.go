@@ -24,17 +24,19 @@ func SaysLater(o *wire.Outcome) bool {
 		o.Replies[0].First.Status)
 }
 
-func (m Mask) hasEffect(clean, got *wire.Outcome) bool { return m.Facts(within(clean, got)) != nil }
-
-func (m Mask) isDone(clean, got *wire.Outcome) bool {
-	return m.Compare(clean.Changes, within(clean, got)).Len() == 0
+func (m Mask) hasEffect(clean, got *wire.Outcome) bool {
+	return m.Facts(within(clean.Changes, got)) != nil
 }
 
-// within returns the changes of got that are of a kind that the clean run has. Others record the
+func (m Mask) isDone(clean, got *wire.Outcome) bool {
+	return m.Compare(clean.Changes, within(clean.Changes, got)).Len() == 0
+}
+
+// within returns the changes of got that are of a kind that clean runs have. Others record the
 // failure, or come from a restart.
-func within(clean, got *wire.Outcome) []wire.Change {
+func within(clean []wire.Change, got *wire.Outcome) []wire.Change {
 	return slices.DeleteFunc(slices.Clone(got.Changes), func(c wire.Change) bool {
-		return !slices.ContainsFunc(clean.Changes, func(d wire.Change) bool { return tableOf(c) == tableOf(d) })
+		return !slices.ContainsFunc(clean, func(d wire.Change) bool { return tableOf(c) == tableOf(d) })
 	})
 }
 
@@ -63,7 +65,7 @@ func isDenial(status int) bool {
 
 // succeeded judges a request that reports success despite its fault.
 func (m Mask) succeeded(clean, got *wire.Outcome) Verdict {
-	v := m.rank(FalseSuccess, clean.Changes, within(clean, got))
+	v := m.rank(FalseSuccess, clean.Changes, within(clean.Changes, got))
 	if v.Kind == Orphans { // unlike after a race or a failure, the service has ignored an error
 		v.Kind = FalseSuccess
 	}
@@ -88,9 +90,9 @@ func (m Mask) retried(clean, got, retry *wire.Outcome) Verdict {
 	if Health(retry) != "" {
 		return Verdict{Kind: Health(retry)}
 	}
-	v, want := m.rank(PartialWrite, clean.Changes, within(clean, retry)), m.Facts(clean.Changes)
+	v, want := m.rank(PartialWrite, clean.Changes, within(clean.Changes, retry)), m.Facts(clean.Changes)
 	v.Untouched = !m.hasEffect(clean, got)
-	undone := m.Compare(clean.Changes, within(clean, got))
+	undone := m.Compare(clean.Changes, within(clean.Changes, got))
 
 	// Without an outbox, any service can lose the message that follows a commit. A mere error should not
 	// cost a call, though. A client that has got no session can log in.

@@ -46,7 +46,7 @@ func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
 	}
 	changes := got.Changes
 	if failed[0] || failed[1] {
-		changes = within(&wire.Outcome{Changes: slices.Concat(allowed...)}, got)
+		changes = within(slices.Concat(allowed...), got)
 	}
 	nearest := slices.MinFunc(allowed, func(a, b []wire.Change) int {
 		return m.Compare(a, changes).Len() - m.Compare(b, changes).Len()
