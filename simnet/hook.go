@@ -38,6 +38,8 @@ type hooks struct {
 	Router hook.Router // for the kernel; nil if no port is published
 	Public hook.Router // like Router, for connections to [hook.PublicAddr]
 
+	Detour *hook.Detour // applies to the next datagram that a socket sends, which clears it
+
 	Loopback bool // a connection within a host has a [Connection] too, and so has fault points
 
 	// These are set by the network, for fault points.

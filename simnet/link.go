@@ -226,7 +226,7 @@ func (p *path) transmit(d *Datagram) {
 		p.drop(&p.c.Cut, CutOff, d)
 		return
 	}
-	if p.plain && !n.mayRepeat() {
+	if p.plain && !n.mayRepeat() && d.detour == nil {
 		p.schedule(d, 0, false)
 		return
 	}
@@ -270,12 +270,16 @@ func (p *path) transmit(d *Datagram) {
 		n.note(Mangled, p.from, p.to, d)
 	}
 	var second *Datagram
-	if v.duplicate || d.proto == protoUDP && n.twice() || p.on(sched.ChooseDuplicate, d).Chance(l.Duplicate) {
+	aimed := d.detour != nil && d.detour.Twice
+	if aimed || v.duplicate || d.proto == protoUDP && n.twice() || p.on(sched.ChooseDuplicate, d).Chance(l.Duplicate) {
 		second = n.clone(d)
 		second.path = p
 		second.order = d.order
 		p.c.Duplicated++
 		n.note(Duplicated, p.from, p.to, d)
+		if aimed {
+			d.detour, second.detour = nil, d.detour
+		}
 	}
 	p.travel(d, wait, 0)
 	if second != nil {
@@ -320,6 +324,10 @@ func (p *path) travel(packet *Datagram, wait time.Duration, copy uint64) {
 			delay = defaultReorderDelay
 		}
 		d += draw(delay, p.n.net)
+	}
+	if packet.detour != nil {
+		p.divert(packet, wait+d)
+		return
 	}
 	p.schedule(packet, wait+d, !late && l.InOrder)
 }

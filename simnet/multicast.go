@@ -209,7 +209,7 @@ func (u *UDP) flood(p *Datagram) {
 		for _, o := range n.stacks {
 			if o != s && o.gateway == nil && o.behind == s.behind && (p.cast == broadcast || o.member(group, eth0)) {
 				q := n.clone(p)
-				q.again, again = again, true
+				q.again, q.detour, again = again, p.detour, true
 				n.path(s, o).transmit(q)
 			}
 		}
@@ -226,7 +226,7 @@ func (u *UDP) flood(p *Datagram) {
 	}
 	s.c.Local++
 	n.note(Local, s, s, p)
-	s.input(p)
+	s.loopBack(p)
 }
 
 // deliverAll gives a datagram to every socket that wants it. If there is none, no ICMP error is

@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -49,6 +50,8 @@ type packetFlags struct {
 	severed  bool // its hosts are cut off from each other, though its path is not
 	answer   bool // made by a rule that rejected a packet: rules do not apply to it
 	again    bool // a further copy of a broadcast; the sender sent one packet
+
+	detour *hook.Detour // until the first link has applied it, or nil
 }
 
 // proto is what a packet carries.

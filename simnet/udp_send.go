@@ -102,13 +102,16 @@ func (u *UDP) launch(r *way, payload []byte, c *Control, burst uint64) {
 	p.dst = r.dst
 	p.Interface = r.ifindex
 	u.setHeader(p, c)
+	if own := n.own(); own.Detour != nil {
+		p.detour, own.Detour = own.Detour, nil
+	}
 	switch {
 	case r.cast != unicast:
 		u.flood(p)
 	case r.local:
 		u.s.c.Local++
 		n.note(Local, u.s, u.s, p)
-		u.s.input(p)
+		u.s.loopBack(p)
 	case r.path == nil:
 		// Linux asks for the neighbour's address, gets no answer in three
 		// seconds, and does not tell a socket without IP_RECVERR.

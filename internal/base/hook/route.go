@@ -1,6 +1,9 @@
 package hook
 
-import "net/netip"
+import (
+	"net/netip"
+	"time"
+)
 
 // PublicAddr returns an address that no host has, but that a tool can lead to one. It passes the checks
 // with which services refuse to call private networks.
@@ -40,3 +43,9 @@ const (
 	Pass                // send this write, and show the next
 	Hold
 )
+
+// A Detour makes a datagram arrive late or twice. Later datagrams overtake it, on any link.
+type Detour struct {
+	Late  time.Duration // added to the time that the datagram takes
+	Twice bool          // the datagram is on time, and Late applies to a copy
+}

@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
 )
@@ -50,6 +51,8 @@ type Verdict struct {
 	Drop  bool                // a datagram is not sent, although the call succeeds
 	Send  []byte              // a stream sends these few bytes in place of the call's, which succeeds
 	Takes func(time.Duration) // is passed the time for which the disk delays the call
+
+	Detour *hook.Detour // the call's first datagram arrives late or twice, also within a host
 }
 
 // A Hold suspends a call at a point, so that a fault happens exactly there.
@@ -74,4 +77,6 @@ func (v *Verdict) Suspend() (release func()) {
 }
 
 // Decided reports whether a fault is already aimed at the call.
-func (v *Verdict) Decided() bool { return v.Hold != nil || v.Err != 0 || v.Drop || v.Send != nil }
+func (v *Verdict) Decided() bool {
+	return v.Hold != nil || v.Err != 0 || v.Drop || v.Send != nil || v.Detour != nil
+}
