@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -102,6 +103,9 @@ func (c *Connection) Reset() {
 // resetClient resets the connection as if an RST had just reached the client, whose unread data is
 // lost. It reports whether the fault took place.
 func (c *Connection) resetClient() bool {
+	if reset := hook.In(&c.connectionHooks).Reset; reset != nil {
+		return reset()
+	}
 	t := c.client
 	if !c.usedBy(t) || !c.inject("was reset") {
 		return false

@@ -1,6 +1,10 @@
 package simnet
 
-import "time"
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+)
 
 // divert schedules a datagram that has a detour and would otherwise arrive after delay. Unlike
 // [path.schedule], it does not hold up the packets that follow.
@@ -15,10 +19,29 @@ func (p *path) divert(d *Datagram, delay time.Duration) {
 
 // loopBack delivers a datagram to the host that has sent it.
 func (s *Stack) loopBack(d *Datagram) {
-	if d.detour == nil {
-		s.input(d)
-	} else {
+	switch {
+	case d.detour != nil:
 		s.divert(d)
+	case s.n.own().Courier != nil:
+		s.handOver(d)
+	default:
+		s.input(d)
+	}
+}
+
+// handOver passes a datagram to the courier. That may keep it, so it does not return to the pool.
+func (s *Stack) handOver(d *Datagram) {
+	n, delivered := s.n, false
+	n.own().Courier.Carry(hook.Flow{From: d.src, To: d.dst}, d.Payload, func() {
+		if delivered {
+			n.note(Duplicated, s, s, d)
+		}
+		if delivered = true; s.on {
+			s.input(n.clone(d))
+		}
+	})
+	if !delivered {
+		n.note(Lost, s, s, d)
 	}
 }
 

@@ -40,7 +40,10 @@ type hooks struct {
 
 	Detour *hook.Detour // applies to the next datagram that a socket sends, which clears it
 
-	Loopback bool // a connection within a host has a [Connection] too, and so has fault points
+	// These let a hunt inject faults within a host.
+	Loopback bool                 // connections within a host and on Unix sockets have a [Connection] too
+	Courier  hook.Courier         // or nil
+	Refuses  func(hook.Dial) bool // for the kernel, which then fails the dial with ECONNREFUSED; or nil
 
 	// These are set by the network, for fault points.
 	Ends      func(*TCP) (c *Connection, client bool, written, read int64) // see [TCP.end]
@@ -56,7 +59,8 @@ type hooks struct {
 
 //nolint:unused // hook.Of reaches them through a promoted method
 type connectionHooks = hook.Private[struct {
-	Names hook.Names // nil until the first message
+	Names hook.Names  // nil until the first message
+	Reset func() bool // replaces [Connection.resetClient] for a Unix socket, which only the kernel knows
 }]
 
 type privateHooks = hook.Private[hooks]

@@ -3,6 +3,8 @@ package simnet
 import (
 	"net/netip"
 	"syscall"
+
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // A UDP is one UDP socket. Its methods are what the system calls of that name
@@ -384,6 +386,9 @@ func (u *UDP) Recv(peek bool) (*Datagram, syscall.Errno) {
 		}
 		d.next = nil
 		u.rmem -= d.truesize
+		if c := u.s.n.own().Courier; c != nil {
+			c.Read(hook.Flow{From: d.src, To: d.dst})
+		}
 	}
 	return d, 0
 }

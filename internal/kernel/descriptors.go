@@ -60,6 +60,8 @@ func (p *Process) Descriptors() (list []descriptor.Open) {
 		} else if s.f.kind == kindStream && s.f.sock.tcp != nil {
 			d.Connection, d.Client, _, _ = hook.Of(p.k.net).Ends(s.f.sock.tcp)
 			d.Broken = hook.Of(p.k.net).Broken(s.f.sock.tcp)
+		} else if s.f.kind == kindUnix {
+			d.Connection, d.Client = s.f.unix.conn, s.f.unix.client
 		}
 		list = append(list, d)
 	}

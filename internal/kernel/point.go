@@ -57,15 +57,15 @@ func (p *Process) pointOf(c *Call) *point.Call {
 			call.File = n
 			return call
 		}
-	case f.kind != kindStream && f.kind != kindUDP:
+	case f.kind != kindStream && f.kind != kindUDP && (f.kind != kindUnix || f.unix.conn == nil):
 	case trap == syscall.SYS_CONNECT:
 		if f.kind == kindStream {
 			return p.k.newCall(point.Connect)
 		}
 	case spec.has(sendsBytes | sendsMessages):
-		return p.sendPoint(c, spec, f.sock)
+		return p.sendPoint(c, spec, f)
 	case receives || op == point.Read:
-		return p.socketPoint(point.Receive, f.sock)
+		return p.socketPoint(point.Receive, f)
 	}
 	return nil
 }
@@ -117,9 +117,12 @@ func (p *Process) pathPoint(c *Call, spec *callSpec, op point.Op) *point.Call {
 }
 
 // socketPoint returns a call on a socket, or nil if a stream leads to no other host yet.
-func (p *Process) socketPoint(op point.Op, s *socket) *point.Call {
-	call := p.k.newCall(op)
-	if s.tcp == nil {
+func (p *Process) socketPoint(op point.Op, f *file) *point.Call {
+	call, s := p.k.newCall(op), f.sock
+	if f.kind == kindUnix {
+		f.unix.unixPoint(call)
+		return call
+	} else if s.tcp == nil {
 		call.Local, call.Remote = s.addrs()
 		return call
 	}
@@ -135,8 +138,8 @@ func (p *Process) socketPoint(op point.Op, s *socket) *point.Call {
 
 // sendPoint is pointOf for the calls that send. Of several messages, it describes the first.
 // Bad arguments are for the call itself to report.
-func (p *Process) sendPoint(c *Call, spec *callSpec, s *socket) *point.Call {
-	call := p.socketPoint(point.Send, s)
+func (p *Process) sendPoint(c *Call, spec *callSpec, f *file) *point.Call {
+	call := p.socketPoint(point.Send, f)
 	if call == nil {
 		return nil
 	}
@@ -159,7 +162,7 @@ func (p *Process) sendPoint(c *Call, spec *callSpec, s *socket) *point.Call {
 		b, _ := iovec(unsafe.Pointer(m.Iov), i)
 		p.k.copyPayload(b)
 	}
-	if m.Name != nil && s.udp != nil {
+	if m.Name != nil && f.kind == kindUDP {
 		a, _ := getSockaddr(unsafe.Pointer(m.Name), uintptr(m.Namelen))
 		call.Remote = a.addr
 	}
@@ -178,11 +181,11 @@ func (k *Kernel) noteDatagram(d *simnet.Datagram) {
 }
 
 // noteSent passes bytes that a stream has accepted to [Kernel.Sent].
-func (p *Process) noteSent(s *socket, b []byte) {
-	call := p.socketPoint(point.Send, s)
-	if s.forgotten = call == nil; call != nil {
+func (p *Process) noteSent(f *file, b []byte) {
+	call := p.socketPoint(point.Send, f)
+	if f.sock.forgotten = call == nil; call != nil {
 		p.k.copyPayload(b)
-		s.forgotten = !p.k.Sent(call)
+		f.sock.forgotten = !p.k.Sent(call)
 	}
 }
 
@@ -213,7 +216,13 @@ func (p *Process) completed(c *Call, call *point.Call, result uintptr, errno sys
 func (p *Process) overrule(c *Call, call *point.Call, v *point.Verdict) (uintptr, syscall.Errno) {
 	switch {
 	case v.Send != nil:
-		if _, errno := p.lookup(c.Arg[0]).sock.tcp.Send(v.Send, false); errno != 0 {
+		var errno syscall.Errno
+		if f := p.lookup(c.Arg[0]); f.kind == kindUnix {
+			_, errno = p.sendUnix(c, f.unix, v.Send, syscall.MSG_DONTWAIT, nil, 0)
+		} else {
+			_, errno = f.sock.tcp.Send(v.Send, false)
+		}
+		if errno != 0 {
 			return ^uintptr(0), errno
 		}
 		return uintptr(call.Size), 0

@@ -39,6 +39,9 @@ func (p *Process) connectStream(c *Call, f *file, a *sockaddr) (uintptr, syscall
 	if errno != 0 {
 		return 0, errno
 	}
+	if p.refusesTCP(f, a.addr.Port(), to.Addr().Unmap()) {
+		return 0, syscall.ECONNREFUSED
+	}
 	errno = t.Connect(to)
 	f.forgetLabel()
 	if errno == syscall.EINPROGRESS && f.blocking() && t.Writable() {
@@ -151,7 +154,7 @@ func (p *Process) sendStream(c *Call, f *file, b []byte, m *syscall.Msghdr, flag
 			n, errno = t.Send(part, !last || flags&msgMore != 0)
 		}
 		if done += n; n > 0 && !f.sock.forgotten && p.k.Sent != nil {
-			p.noteSent(f.sock, part[:n])
+			p.noteSent(f, part[:n])
 		}
 		switch {
 		// The send buffer is full.

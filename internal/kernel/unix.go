@@ -8,6 +8,7 @@ import (
 	"unsafe"
 
 	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simnet"
 )
 
 // Unix sockets connect processes of one machine, so there is no network between
@@ -66,6 +67,10 @@ type unixSock struct {
 	backlog int
 	pending []*unixSock // to be accepted
 	waiting []*unixSock // senders that found the queue full, or the backlog
+
+	conn           *simnet.Connection // for fault points, or nil: see [Process.followUnix]
+	client         bool               // it has dialed conn
+	sent, received int64              // bytes
 
 	passCred bool  // SO_PASSCRED
 	cred     ucred // of the peer, for SO_PEERCRED: as they were at connect, listen or socketpair
@@ -288,6 +293,8 @@ func (p *Process) connectUnix(c *Call, u *unixSock) syscall.Errno {
 		return syscall.EISCONN
 	case u.state == unixListening:
 		return syscall.EINVAL
+	case p.refusesUnix(u, displayName(a.name())):
+		return syscall.ECONNREFUSED
 	}
 	// e is the server's end, which accept will return. It has the listener's
 	// address. Each side gets the credentials of the other: those of the
@@ -295,6 +302,7 @@ func (p *Process) connectUnix(c *Call, u *unixSock) syscall.Errno {
 	e := p.newUnixSock(u.kind)
 	e.addr, e.passCred = o.addr, o.passCred
 	e.pair(u)
+	p.followUnix(u, e)
 	u.cred, e.cred = o.cred, p.cred()
 	u.f.forgetLabel()
 	o.pending = append(o.pending, e)

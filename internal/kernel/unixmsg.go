@@ -211,6 +211,7 @@ func (u *unixSock) put(o *unixSock, b []byte, size int, r *ancillary) {
 		m.cred = u.p.cred()
 	}
 	u.charged += size
+	u.sent, o.received = u.sent+int64(len(b)), o.received+int64(len(b))
 	o.queue = append(o.queue, m)
 	o.changed(epollIn | syscall.EPOLLRDBAND)
 }

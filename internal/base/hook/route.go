@@ -49,3 +49,22 @@ type Detour struct {
 	Late  time.Duration // added to the time that the datagram takes
 	Twice bool          // the datagram is on time, and Late applies to a copy
 }
+
+// A Flow is the source and the destination of a datagram.
+type Flow struct{ From, To netip.AddrPort }
+
+// A Courier takes over the datagrams that a host sends to itself.
+type Courier interface {
+	// Carry is called on the sending goroutine. Each call of deliver, now or later, delivers a copy.
+	Carry(f Flow, payload []byte, deliver func())
+
+	// Read is called on a goroutine that reads a datagram.
+	Read(Flow)
+}
+
+// A Dial is an attempt to open a stream connection.
+type Dial struct {
+	Server string // the host that it leads to, or "" if there is none
+	To     Endpoint
+	Addr   netip.Addr // invalid for a Unix domain socket
+}
