@@ -18,6 +18,9 @@ func costPatches() []Patch {
 		}},
 		{File: "cmd/compile/internal/walk/range.go", Edits: []Edit{
 			{Find: "\tnfor.Label = nrange.Label\n", Replace: "$0\tnfor.DstCost = nrange.DstCost\n"},
+			// A loop that deletes all keys draws other random numbers than the call that would replace
+			// it, and builds with coverage or the race detector keep the loop.
+			{In: "func isMapClear(", Find: "base.Flag.N != 0", Replace: "!base.Flag.CompilingRuntime || $0"},
 		}},
 		{File: "cmd/compile/internal/ssagen/ssa.go", Edits: []Edit{
 			{In: "func (s *state) stmt(", Find: "\t\t// first, jump to condition test\n", Replace: "\t\tmeter := s.dstMeter(n)\n$0"},

@@ -39,7 +39,11 @@ func programPatches() []Patch {
 			{In: "func debug_modinfo(", Find: "return modinfo", Replace: "return dstModinfo()"},
 		}},
 		{File: "runtime/covermeta.go", Edits: []Edit{
-			{In: "func addCovMeta(", Find: "\tid := ", Replace: "\tif id := dstCoverageID(p); id != 0 {\n\t\treturn id\n\t}\n$0"},
+			{In: "func addCovMeta(", Find: "\tid := ", Replace: "\tknown, pkgpath := dstRegisterCoverage(p, pkgpath)\n\tif known != 0 {\n\t\treturn known\n\t}\n$0"},
+		}},
+		{File: "cmd/compile/internal/coverage/cover.go", Edits: []Edit{
+			{Find: "\nimport (\n", Replace: "$0\t\"cmd/compile/internal/dst\"\n"},
+			{In: "func registerMeta(", Find: "ir.NewString(base.Pos, base.Ctxt.Pkgpath", Replace: `$0+"\x00"+dst.Directory`},
 		}},
 		{File: "testing/internal/testdeps/deps.go", Edits: []Edit{
 			{In: "func coverTearDown(", Find: "CoverSelectedPackages", Replace: "dstCovered($0)"},
