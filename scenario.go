@@ -153,7 +153,7 @@ func (w *World) newScenario(p Point, previous *script.Scenario) *Scenario {
 	place := event.Innermost(event.Callers())
 	sched.Enter()
 	defer sched.Leave()
-	return &Scenario{w, w.scenarios.Add(w.trackPoints(), p.step, place, previous)}
+	return &Scenario{w, w.scenarios.Add(w.trackPoints(p.step.Op), p.step, place, previous)}
 }
 
 // edit changes the scenario's step for a method.

@@ -16,6 +16,7 @@ import (
 	"github.com/dstkit/dst/internal/event/record"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/fault/script"
 	"github.com/dstkit/dst/sched"
@@ -119,7 +120,7 @@ func (w *World) main(body func(*World)) {
 	}
 	if w.body = sched.CurrentProcess(); w.hooks.Visited != nil {
 		sched.Enter()
-		w.trackPoints()
+		w.trackPoints(point.All)
 		sched.Leave()
 	}
 	body(w)

@@ -26,7 +26,7 @@ func (w *World) newChaos(c Chaos) *chaos.Engine {
 	for _, e := range c.SQLErrors {
 		sqlErrors = append(sqlErrors, point.SQLError(e))
 	}
-	engine, err := chaos.New(adapter{w}, w.sw, w.net, w.trackPoints(), w.chaos, chaos.Config{
+	engine, err := chaos.New(adapter{w}, w.sw, w.net, w.trackPoints(point.All), w.chaos, chaos.Config{
 		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
 		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), SQLErrors: sqlErrors, Degraded: c.Degraded,
 		KeepsDamage: w.checker.Has(workload.Recovers | workload.NoLeaks),
@@ -53,14 +53,16 @@ func listedFaults(p *sched.Plan) []sched.Decision {
 	return slices.DeleteFunc(append([]sched.Decision{}, p.Keep...), func(d sched.Decision) bool { return d.Choice != sched.ChooseFault })
 }
 
-// trackPoints starts to name fault points, unless it has. It is called in kernel context.
-func (w *World) trackPoints() *track.Tracker {
+// trackPoints starts to name fault points, unless it has, and adds to the operations whose visits
+// are passed on. It is called in kernel context.
+func (w *World) trackPoints(wanted point.Op) *track.Tracker {
 	if w.points == nil {
 		w.points = track.New(w.net)
 		w.points.Visited, w.points.Locate, w.points.History = w.visited, w.request.Points, w.out.History
 		w.points.KeepSQL = w.request.Statements
 		w.sys.trackPoints(w.points)
 	}
+	w.points.Wanted |= wanted
 	return w.points
 }
 

@@ -95,7 +95,9 @@ func (t *TCP) end() (c *Connection, client bool, written, read int64) {
 }
 
 func (n *Network) describer(a, b uint16) func([]byte) string {
-	if f := n.describers[a]; f != nil {
+	if n.describers == nil {
+		return nil
+	} else if f := n.describers[a]; f != nil {
 		return f
 	}
 	return n.describers[b]

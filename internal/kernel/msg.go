@@ -217,7 +217,7 @@ func (p *Process) gather(m *syscall.Msghdr) ([]byte, syscall.Errno) {
 func (p *Process) next(c *Call, f *file, flags int) (*simnet.Datagram, syscall.Errno) {
 	d, errno := f.sock.udp.Recv(flags&syscall.MSG_PEEK != 0)
 	if errno == 0 && p.k.AtPoint != nil && flags&syscall.MSG_PEEK == 0 {
-		p.k.noteDatagram(d)
+		p.k.noteDatagram(f.sock.udp, d)
 	}
 	if errno == syscall.EAGAIN && f.blocking() && f.sock.udp.ReadShut() {
 		return nil, 0

@@ -123,7 +123,9 @@ func (p *Process) socketPoint(op point.Op, f *file) *point.Call {
 		f.unix.unixPoint(call)
 		return call
 	} else if s.tcp == nil {
-		call.Local, call.Remote = s.addrs()
+		if op == point.Send { // otherwise see noteDatagram
+			call.Local, call.Remote = s.udp.LocalAddr(), s.udp.RemoteAddr()
+		}
 		return call
 	}
 	var read int64
@@ -172,10 +174,10 @@ func (p *Process) sendPoint(c *Call, spec *callSpec, f *file) *point.Call {
 	return call
 }
 
-// noteDatagram completes the point of a call that has received d.
-func (k *Kernel) noteDatagram(d *simnet.Datagram) {
+// noteDatagram completes the point of a call that has received d on u.
+func (k *Kernel) noteDatagram(u *simnet.UDP, d *simnet.Datagram) {
 	if k.call.Op == point.Receive && k.call.Size == 0 {
-		k.call.Remote = d.From
+		k.call.Local, k.call.Remote = u.LocalAddr(), d.From
 		k.copyPayload(d.Payload)
 	}
 }
@@ -259,10 +261,10 @@ func (p *Process) suspend(c *Call, s suspension) *WaitPoint {
 	return wp
 }
 
-// proceed ends the suspension of a call that is made again, and returns it.
-func (p *Process) proceed(c *Call) (s suspension) {
+// proceed ends the suspension of a call that is made again. It returns that suspension, or nil.
+func (p *Process) proceed(c *Call) (s *suspension) {
 	if i := int(c.Trap>>16) - 1; i >= 0 && i < len(p.points) && p.points[i].Hold != nil && p.points[i].trap == c.Trap&trapMask {
-		s, c.Trap = p.points[i].suspension, c.Trap&trapMask
+		s, c.Trap = new(p.points[i].suspension), c.Trap&trapMask
 		p.points[i].leave()
 	}
 	return s

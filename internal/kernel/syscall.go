@@ -45,24 +45,32 @@ func (p *Process) Syscall(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *
 
 // Serve is [Process.Syscall], and also reports the call to the kernel's hooks.
 func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *WaitPoint) {
-	var (
-		call    *point.Call
-		verdict point.Verdict
-	)
-	if p.k.AtPoint != nil {
+	var call *point.Call
+	verdict := &p.k.proceeds
+	switch {
+	case p.k.AtPoint == nil:
+	case c.Trap > trapMask: // the call has waited
 		s := p.proceed(c)
-		if s.served {
+		if s != nil && s.served {
 			return s.result, c.Arg[secondResult], s.errno, nil
 		}
-		first := s.Hold == nil && c.Trap <= trapMask
-		if call = p.pointOf(c); call != nil && first && call.Op&(point.Receive|point.Connect) == 0 {
-			if verdict = p.k.AtPoint(p.m.sm, call); verdict.Hold != nil {
-				return 0, 0, 0, p.suspend(c, suspension{Verdict: verdict})
-			}
-			call.Reported = true
-		} else if call != nil {
-			verdict = s.Verdict
+		if call = p.pointOf(c); call != nil && s != nil {
+			verdict = &s.Verdict
 		}
+	default:
+		if call = p.pointOf(c); call != nil && call.Op&(point.Receive|point.Connect) == 0 {
+			switch v := p.k.AtPoint(p.m.sm, call); {
+			case v == nil:
+				call = nil
+			case v.Hold != nil:
+				return 0, 0, 0, p.suspend(c, suspension{Verdict: *v})
+			default:
+				verdict, call.Reported = v, true
+			}
+		}
+	}
+	if call == nil && p.k.ObserveFile == nil {
+		return p.Syscall(c)
 	}
 	var accesses []access
 	if p.k.ObserveFile != nil {
@@ -76,7 +84,7 @@ func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *Wa
 		verdict.Err, c.Arg[2] = 0, c.Arg[2]/2
 	}
 	if verdict.Err != 0 || verdict.Drop || verdict.Send != nil {
-		r1, errno = p.overrule(c, call, &verdict)
+		r1, errno = p.overrule(c, call, verdict)
 	} else if verdict.Detour != nil {
 		net := hook.Of(p.k.net)
 		net.Detour = verdict.Detour
@@ -97,8 +105,8 @@ func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *Wa
 		verdict.Takes(0)
 	}
 	if call != nil && block == nil && verdict.Err == 0 && !p.dead && p.completed(c, call, r1, errno) {
-		if verdict = p.k.AtPoint(p.m.sm, call); verdict.Hold != nil {
-			return 0, 0, 0, p.suspend(c, suspension{verdict, true, r1, errno})
+		if verdict = p.k.AtPoint(p.m.sm, call); verdict != nil && verdict.Hold != nil {
+			return 0, 0, 0, p.suspend(c, suspension{*verdict, true, r1, errno})
 		}
 	}
 	return r1, r2, errno, block

@@ -291,9 +291,37 @@ func TestDatagramLabels(t *testing.T) {
 		"\x01" + strings.Repeat("a", 8192):   "over 8192 bytes",
 		strings.Repeat("hunter2", maxWord/2): "up to 128 bytes",
 	} {
-		if got := show(NameDatagram(len(data), &payload{data: []byte(data)}, nil)); got != want {
+		if got := show(*new(DatagramNamer).Name(len(data), &payload{data: []byte(data)}, nil)); got != want {
 			t.Errorf("%q is labeled %q, want %q", data, got, want)
 		}
+	}
+}
+
+// A label does not depend on the datagrams that were named before.
+func TestRememberedDatagrams(t *testing.T) {
+	describeAs := func(s string) func([]byte) string { return func([]byte) string { return s } }
+	describers := []func([]byte) string{nil, describeAs("vote"), describeAs("append")}
+	datagrams := []string{"", "ping", "pong", "ping 1", dnsQuery, dnsReply, "\x01", "long " + strings.Repeat("a", maxRemembered)}
+	var n DatagramNamer
+	p, random := new(payload), rand.New(rand.NewPCG(1, 2))
+	for range 2000 {
+		p.data = append(p.data[:0], datagrams[random.IntN(len(datagrams))]...)
+		size, describe := len(p.data)+100*random.IntN(2), describers[random.IntN(len(describers))]
+		if got, want := *n.Name(size, p, describe), nameDatagram(size, p.data, describe); got != want {
+			t.Fatalf("%d bytes that start with %.10q are labeled %v, want %v", size, p.data, got, want)
+		}
+	}
+}
+
+func TestDatagramIsDescribedOnce(t *testing.T) {
+	calls := 0
+	describe := func([]byte) string { calls++; return "vote" }
+	var n DatagramNamer
+	for _, data := range []string{"1", "2", "1", "2"} {
+		n.Name(len(data), &payload{data: []byte(data)}, describe)
+	}
+	if calls != 2 {
+		t.Errorf("Describe was called %d times for 2 datagrams", calls)
 	}
 }
 
@@ -313,7 +341,7 @@ func TestDescribedLabels(t *testing.T) {
 		if got := show(n.Name(true, len(p.data), p)...); got != want {
 			t.Errorf("%q becomes %q, want %q", description, got, want)
 		}
-		if got := show(NameDatagram(len(p.data), p, describe)); got != want && description != "" {
+		if got := show(*new(DatagramNamer).Name(len(p.data), p, describe)); got != want && description != "" {
 			t.Errorf("%q becomes %q for a datagram, want %q", description, got, want)
 		}
 	}
@@ -324,7 +352,7 @@ func TestDescribeGetsNoEmptyPayload(t *testing.T) {
 		t.Error("Describe was called")
 		return ""
 	}
-	NameDatagram(0, new(payload), describe)
+	new(DatagramNamer).Name(0, new(payload), describe)
 	(&Namer{Describe: describe}).Name(true, 100, new(payload)) // as for sendfile
 }
 

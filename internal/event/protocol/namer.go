@@ -118,22 +118,3 @@ func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
 // Executed returns the SQL statements that the latest write executes. The result is valid until the
 // next call of Name.
 func (n *Namer) Executed() []Statement { return n.live.executed }
-
-// NameDatagram labels a UDP datagram. Describe may be nil.
-func NameDatagram(size int, data point.Payload, describe func([]byte) string) Label {
-	var buffer [2*maxWord + 1]byte
-	b, text := data.Peek(maxPeek), buffer[:0]
-	label, isDNS := nameDNS(b)
-	if !isDNS {
-		label, text = Label{Text: sizeClass(size), Role: point.Request, Fixed: true}, appendFirstWord(text, b)
-	}
-	if describe != nil && len(b) > 0 {
-		if described := appendDescription(buffer[:0], describe(b)); len(described) > 0 {
-			text = described
-		}
-	}
-	if len(text) > 0 {
-		label.Text, label.Fixed = string(text), false
-	}
-	return label
-}

@@ -25,6 +25,7 @@ const (
 	Changes  = Create | Truncate | Write | Sync | Rename | Remove
 	Messages = Send | Receive
 	Network  = Messages | Connect
+	All      = Read | Changes | Network
 )
 
 // verbs lists the operations in the order of their bits.

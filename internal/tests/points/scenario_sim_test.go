@@ -224,7 +224,7 @@ func init() {
 
 func TestScenarioThatDoesNotHappen(t *testing.T) {
 	for name, want := range map[string][]string{
-		"pattern": {"scenario_sim_test.go:", `"POST /{key}" was never reached`, "kv sends the response to PUT /k* to client (1 time)"},
+		"pattern": {"scenario_sim_test.go:", `"POST /{key}" was never reached`, "kv sends the response to PUT /k* to client (1 time)", "kv writes /k* (1 time)"},
 		"nth":     {"was reached 1 time, but Nth is 2"},
 		"wait":    {"was never reached"},
 		"later":   {"call the scenario's Wait"},

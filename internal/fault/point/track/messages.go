@@ -112,7 +112,7 @@ func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
 		return true
 	}
 	talk.Plaintexts, talk.KeepSQL = t.plaintexts, t.KeepSQL
-	talk.Describe = hook.Of(t.net).Describer(c.Connection.ServerAddr.Port(), c.Connection.ClientAddr.Port())
+	talk.Describe = t.describer(c.Connection.ServerAddr.Port(), c.Connection.ClientAddr.Port())
 	d.start, d.end = c.Position, c.Position+int64(c.Size)
 	d.sending = append(d.sending[:0], talk.Name(c.Client, c.Size, c.Payload)...)
 	if talk.executed = talk.Executed(); len(d.sending) == 0 {
@@ -126,19 +126,18 @@ func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
 
 // datagram finds the visit of a call on a UDP socket. Datagrams within a host have none.
 func (t *Tracker) datagram(h *host, c *point.Call) {
-	net := hook.Of(t.net)
-	peer := net.HostAt(c.Remote.Addr())
+	peer := t.hostAt(c.Remote.Addr())
 	if peer == h.name || peer == "" && c.Remote.Addr().Unmap().IsLoopback() {
 		return
 	}
-	l := protocol.NameDatagram(c.Size, c.Payload, net.Describer(c.Remote.Port(), c.Local.Port()))
+	l := t.datagrams.Name(c.Size, c.Payload, t.describer(c.Remote.Port(), c.Local.Port()))
 	slot := len(l.Text) + int(l.Text[len(l.Text)/2]) + int(c.Op/point.Send)*7
 	if peer != "" {
 		slot += 3 * int(peer[len(peer)-1])
 	}
-	cache := &h.datagrams[slot%len(h.datagrams)]
-	if cache.site == nil || cache.site.Op != c.Op || cache.label != l || cache.peer != peer {
-		cache.recent, cache.peer = recent{l, t.site(h, c.Op, l, peer)}, peer
+	cache := &h.datagrams[slot&(len(h.datagrams)-1)]
+	if cache.op != c.Op || cache.label != *l || cache.peer != peer {
+		cache.recent, cache.op, cache.peer = recent{*l, t.site(h, c.Op, *l, peer)}, c.Op, peer
 	}
 	t.add(h, c, cache.site, l.Text, peer)
 }

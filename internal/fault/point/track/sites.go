@@ -28,6 +28,7 @@ type host struct {
 
 	datagrams [32]struct { // by a hash of the label and the peer
 		recent
+		op   point.Op
 		peer string
 	}
 }
@@ -40,6 +41,14 @@ type file struct {
 }
 
 func (t *Tracker) host(m *sched.Machine) *host {
+	if id := int(m.ID()); id < len(t.hosts) && t.hosts[id] != nil && t.hosts[id].boot == m.Boots() {
+		return t.hosts[id]
+	}
+	return t.booted(m)
+}
+
+// booted returns the host of a machine that makes the first call of a boot.
+func (t *Tracker) booted(m *sched.Machine) *host {
 	if n := int(m.ID()) + 1 - len(t.hosts); n > 0 {
 		t.hosts = append(t.hosts, make([]*host, n)...)
 	}
@@ -51,10 +60,8 @@ func (t *Tracker) host(m *sched.Machine) *host {
 		}
 		t.hosts[m.ID()] = h
 	}
-	if h.boot != m.Boots() { // a power loss may have changed the names of files
-		h.boot, h.last = m.Boots(), nil
-		h.forgetFiles()
-	}
+	h.boot, h.last = m.Boots(), nil
+	h.forgetFiles() // a power loss may have changed their names
 	return h
 }
 

@@ -3,11 +3,13 @@
 package track
 
 import (
+	"net/netip"
 	"runtime"
 	"slices"
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -42,36 +44,48 @@ type Visit struct {
 type Tracker struct {
 	// Visited is called for each visit, which is valid until it returns. It may change the verdict.
 	Visited func(*Visit, *point.Verdict)
+	Wanted  point.Op // by Visited; other operations are only named and counted
 
 	Locate  bool     // find the source lines of sites
 	KeepSQL bool     // the statements of visits have their text
 	History *History // if set, gets the visits and faults
 
-	Calls uint64 // how many have been reported
+	Calls uint64 // how many of the wanted ones have been reported
 
 	net        *simnet.Network
+	world      *sched.World
+	hostAt     func(netip.Addr) string
+	describer  func(a, b uint16) func([]byte) string
 	plaintexts *protocol.Plaintexts
 	hosts      []*host // by the ID of their machines; nil until the first call
 	sites      []*Site
 
-	current []Visit // of the current call
-	verdict point.Verdict
-	key     []byte // for looking up sites
+	datagrams protocol.DatagramNamer
+	key       []byte // for looking up sites
+
+	// These fields are about the current call.
+	caller     *host
+	onlyCounts bool // its visits are not needed, so current is empty
+	current    []Visit
+	verdict    point.Verdict
 }
 
 // New returns a tracker for the calls on a network's hosts. It must be closed after the run.
 func New(n *simnet.Network) *Tracker {
-	return &Tracker{net: n, plaintexts: protocol.NewPlaintexts(n.World())}
+	hooks := hook.Of(n)
+	return &Tracker{net: n, world: n.World(), hostAt: hooks.HostAt, describer: hooks.Describer, plaintexts: protocol.NewPlaintexts(n.World())}
 }
 
 // Close releases the tracker.
 func (t *Tracker) Close() { t.plaintexts.Close() }
 
-// Call is the kernel's hook.
-func (t *Tracker) Call(m *sched.Machine, c *point.Call) point.Verdict {
-	h := t.host(m)
-	if t.Calls++; !c.Reported {
-		switch t.current = t.current[:0]; {
+// Call is the kernel's hook. It returns nil if it needs no further report about the call.
+func (t *Tracker) Call(m *sched.Machine, c *point.Call) *point.Verdict {
+	wanted := c.Op&t.Wanted != 0
+	t.onlyCounts = !wanted && t.History == nil
+	if !c.Reported {
+		h := t.host(m)
+		switch t.caller, t.current = h, t.current[:0]; {
 		case c.Op == point.Connect:
 			server := c.Connection.Server
 			t.add(h, c, t.site(h, c.Op, protocol.Label{Text: server}, ""), server, server)
@@ -83,46 +97,56 @@ func (t *Tracker) Call(m *sched.Machine, c *point.Call) point.Verdict {
 			t.datagram(h, c)
 		}
 	}
-	t.verdict = point.Verdict{}
+	if t.onlyCounts && c.Op&(point.Rename|point.Remove) == 0 {
+		return nil
+	}
+	if t.verdict = (point.Verdict{}); wanted {
+		t.Calls++
+	}
 	sends := c.Op == point.Send && !c.After && c.Connection != nil
 	for i := range t.current {
 		v := &t.current[i]
-		v.After, v.At, v.Err, v.Call, v.Statements = c.After, m.World().Elapsed(), c.Err, c, nil
+		v.After, v.At, v.Err, v.Call, v.Statements = c.After, t.world.Elapsed(), c.Err, c, nil
 		if sends && c.Client && i == 0 {
 			v.Statements = talkOn(c.Connection).executed
 		}
-		if c.Err == 0 {
-			t.note(h, v)
+		if t.count(v.Site, c); t.History != nil && c.Err == 0 {
+			t.History.Visits = append(t.History.Visits, *v)
 		}
-		t.Visited(v, &t.verdict)
+		if wanted {
+			t.Visited(v, &t.verdict)
+		}
 	}
 	if sends {
 		talkOn(c.Connection).substitute(c, &t.verdict)
 	}
 	if c.After && c.Op&(point.Rename|point.Remove) != 0 {
-		h.forgetFiles()
+		t.caller.forgetFiles()
 	}
-	return t.verdict
+	return &t.verdict
 }
 
-// add adds a visit to those of the current call.
+// add adds a visit to those of the current call, or only counts it.
 func (t *Tracker) add(h *host, c *point.Call, s *Site, subject, peer string) {
+	if t.onlyCounts {
+		t.count(s, c)
+		return
+	}
 	t.current = slices.Grow(t.current, 1)[:len(t.current)+1]
 	v := &t.current[len(t.current)-1]
 	v.Host, v.Op, v.Role, v.Subject, v.Peer = h.name, c.Op, s.Role, subject, peer
 	v.Site, v.Boot, v.Connection, v.Client, v.Size = s, h.boot, c.Connection, c.Client, c.Size
 }
 
-// note counts a visit.
-func (t *Tracker) note(h *host, v *Visit) {
-	s := v.Site
-	if h.last = s; v.Connection != nil {
-		talkOn(v.Connection).last = s
+// count counts a visit of the current call.
+func (t *Tracker) count(s *Site, c *point.Call) {
+	if c.Err != 0 {
+		return
 	}
-	if t.History != nil {
-		t.History.Visits = append(t.History.Visits, *v)
+	if t.caller.last = s; c.Connection != nil {
+		talkOn(c.Connection).last = s
 	}
-	if v.After && v.Op&(point.Receive|point.Connect) == 0 {
+	if c.After && c.Op&(point.Receive|point.Connect) == 0 {
 		return
 	}
 	// Stacks are expensive, so they are sampled at visits 1, 2, 4, 8 and so on.
