@@ -41,6 +41,8 @@ type Failure struct {
 
 	// Name distinguishes failures of one kind at one place, as the name of an invariant does.
 	Name string `json:"name,omitempty"`
+	// Check, if set, is Name without the operation that happened to fail.
+	Check string `json:"check,omitempty"`
 	// Brief, if set, identifies the failure in place of Message, which then quotes further values.
 	Brief string `json:"brief,omitempty"`
 	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.

@@ -9,10 +9,11 @@ import (
 	"text/tabwriter"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 )
 
-// A Group counts the seeds of a sweep that have failed at the same check.
+// A Group counts the seeds of a sweep that have failed for the same cause.
 type Group struct {
 	Message string            `json:"message"` // the first line, for Mildest
 	Known   bool              `json:"known,omitempty"`
@@ -34,17 +35,28 @@ func (g *Group) Add(f trial.Faults) {
 	}
 }
 
+// Merge adds the counts of another group.
+func (g *Group) Merge(other Group) {
+	g.Seeds, g.Free = g.Seeds+other.Seeds, g.Free+other.Free
+	if g.Faults == nil && other.Faults != nil {
+		g.Faults = map[string]uint64{}
+	}
+	for kind, n := range other.Faults {
+		g.Faults[kind] += n
+	}
+}
+
 // Table formats the distinct failures of a sweep, the most frequent first.
 // Passing describes the seeds without a failure.
 func Table(groups []Group, passing Group) string {
-	const mostRows, width = 20, 72
+	const mostRows = 20
 	groups = slices.Clone(groups)
 	slices.SortStableFunc(groups, func(a, b Group) int { return cmp.Compare(b.Seeds, a.Seeds) })
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "seeds\tmildest\tfailure\tfaults that they share")
 	for _, g := range groups[:min(len(groups), mostRows)] {
-		message := text.Shorten(strings.ReplaceAll(text.OneLine(g.Message), "\t", " "), width)
+		message := g.brief(groups)
 		if g.Known {
 			message = "(known) " + message
 		}
@@ -55,6 +67,18 @@ func Table(groups []Group, passing Group) string {
 		fmt.Fprintf(&b, "and %s\n", text.Count(more, "rarer failure"))
 	}
 	return b.String()
+}
+
+// brief shortens the message for its column. If another row starts with the same words, it keeps the
+// end too, which has the innermost error.
+func (g Group) brief(all []Group) string {
+	const width = 72
+	start := func(g Group) string { return event.Shape(text.Shorten(g.Message, width)) }
+	message := []rune(strings.ReplaceAll(text.OneLine(g.Message), "\t", " "))
+	if len(message) > width && slices.ContainsFunc(all, func(o Group) bool { return o.Message != g.Message && start(o) == start(g) }) {
+		return string(message[:width/2-1]) + "…" + string(message[len(message)-width/2:])
+	}
+	return text.Shorten(string(message), width)
 }
 
 // shared lists the kinds of faults that at least three quarters of the seeds have, starting with

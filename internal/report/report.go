@@ -12,7 +12,7 @@ type Report struct {
 	Package  string   `json:"package"`
 	Test     string   `json:"test"`
 	Seed     uint64   `json:"seed"`            // the seed that is described
-	Seeds    []uint64 `json:"seeds,omitempty"` // all that failed at the same check, in its first report
+	Seeds    []uint64 `json:"seeds,omitempty"` // all that failed for the same cause, in its first report
 	Ran      uint64   `json:"ran"`             // seeds
 	Saved    string   `json:"saved,omitempty"` // the name of the saved failure that ran instead of Seed
 	Expected bool     `json:"-"`               // by ExpectFailure

@@ -11,7 +11,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/sched"
 )
@@ -130,7 +129,7 @@ func (s *Sweep) apply(e entry) {
 }
 
 // New returns a sweep that is not recorded.
-func New(p Plan) *Sweep { return &Sweep{Plan: p, ByCheck: map[event.Key][]uint64{}} }
+func New(p Plan) *Sweep { return &Sweep{Plan: p} }
 
 func (r *record) newSweep(p Plan) *Sweep {
 	s := New(p)

@@ -5,11 +5,9 @@ package sweep
 
 import (
 	"fmt"
-	"maps"
 	"strconv"
 	"time"
 
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/artifact"
@@ -20,9 +18,8 @@ import (
 type Sweep struct {
 	Plan
 	State
-	Reports []*report.Report       // one for each cause
-	ByCheck map[event.Key][]uint64 // the failed seeds
-	Err     error                  // from writing the results stream
+	Reports []*report.Report // one for each cause
+	Err     error            // from writing the results stream
 
 	failed   []uint64
 	groups   []*group
@@ -146,15 +143,6 @@ func (s *Sweep) End(r *Result) {
 
 // SetReport records a report at index i of s.Reports, which may be its length.
 func (s *Sweep) SetReport(i int, r *report.Report) { s.add(entry{Report: r, Index: i}) }
-
-// Summarize adds the failed seeds to the first report of each check.
-func (s *Sweep) Summarize() {
-	seeds := maps.Clone(s.ByCheck)
-	for _, r := range s.Reports {
-		r.Seeds, r.Ran = seeds[r.Key()], s.Count.Ran
-		delete(seeds, r.Key())
-	}
-}
 
 // Finish ends the sweep's results stream. Incomplete says why it stopped early, or is "".
 func (s *Sweep) Finish(incomplete string) {

@@ -193,6 +193,7 @@ func (c *Clients) watchDeadline(a *attempt) {
 			return
 		}
 		late := c.failure("late "+a.op.Name, "operation %q has not returned %v after its deadline", a.op.Name, deadlineGrace)
+		late.Check = "late"
 		w.stopUnlessKnown(w.Blame(late, a.task.Goroutine()))
 		a.op.late = true
 	}

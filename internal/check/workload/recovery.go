@@ -72,7 +72,7 @@ func (c *Clients) failureOf(a *attempt, name, predicate string) event.Failure {
 	sched.Enter()
 	defer sched.Leave()
 	f := c.failure(name+" "+a.op.Name, "operation %q %s", a.op.Name, predicate)
-	if a.running() {
+	if f.Check = name; a.running() {
 		f = c.w.Blame(f, a.task.Goroutine())
 	}
 	return f

@@ -19,9 +19,9 @@ import (
 const (
 	maxReports = 100 // of a test, and failed seeds that get a report file
 	maxListed  = 3   // failed seeds whose subtests and logs are shown without -v
-	maxChecks  = 3   // of a test that are diagnosed
+	maxCauses  = 3   // of a test that are diagnosed
 
-	// By default, the first diagnosis of a check gets the time of budgetRuns runs, within limits.
+	// By default, the first diagnosis of a cause gets the time of budgetRuns runs, within limits.
 	budgetRuns   = 200
 	minBudget    = 10 * time.Second
 	maxBudget    = time.Minute
@@ -75,7 +75,7 @@ func (h *harness) reportExpected(t *testing.T, r *run) {
 	}
 }
 
-// reportFailure announces the first failure of a check. A sweep leaves its diagnosis to
+// reportFailure announces the first failure of a cause. A sweep leaves its diagnosis to
 // diagnoseSamples, since a later seed may fail with milder faults. A long sweep also diagnoses the
 // first one, since it may be interrupted.
 func (h *harness) reportFailure(t *testing.T, r *run) {
@@ -84,7 +84,7 @@ func (h *harness) reportFailure(t *testing.T, r *run) {
 		fmt.Fprintln(t.Output(), text.Printable(rep.Failures[0].Message+"\n"+rep.Failures[0].Detail))
 		return
 	}
-	at := slices.IndexFunc(s.Reports, func(old *report.Report) bool { return old.Key() == rep.Key() })
+	at := s.ReportOf(rep.Failures[0].Cause())
 	first := at < 0 && len(s.Reports) < maxReports
 	if first || s.Count.Failed <= maxReports {
 		h.writeFiles(t, r, rep)
@@ -132,23 +132,23 @@ func (h *harness) diagnoseSamples() {
 	samples := s.Samples()
 	for i := s.Sampled; i < len(samples) && h.timeLeft() > time.Second+2*h.longest; i++ {
 		x := samples[i]
-		at := slices.IndexFunc(s.Reports, func(old *report.Report) bool { return old.Key() == x.Check })
-		if s.Sampled = i + 1; at < 0 || unrepeatable(x.Check.Kind) {
+		at := s.ReportOf(x.Cause)
+		if s.Sampled = i + 1; at < 0 || unrepeatable(x.Cause.Kind) {
 			continue
 		}
-		leads := s.Reports[at].Saved == "" && !slices.ContainsFunc(samples[:i], func(y sweep.Sample) bool { return y.Check == x.Check })
+		leads := s.Reports[at].Saved == "" && !slices.ContainsFunc(samples[:i], func(y sweep.Sample) bool { return y.Cause == x.Cause })
 		diagnosed := s.Reports[at].Diagnosis != nil
 		if leads && diagnosed && s.Reports[at].Seed == x.Seed {
 			continue
 		} else if leads {
-			delete(h.diagnoses, x.Check) // that of the first failure was provisional
+			delete(h.diagnoses, x.Cause) // that of the first failure was provisional
 		}
-		if h.budget(x.Check, x.Took, false) == 0 && (!leads || diagnosed || s.Reports[at].Seed == x.Seed) {
+		if h.budget(x.Cause, x.Took, false) == 0 && (!leads || diagnosed || s.Reports[at].Seed == x.Seed) {
 			continue
 		}
 		s.Current = sweep.Run{Seed: x.Seed}
 		s.Enter(sweep.Diagnosing)
-		if r := h.runAgain(x.Seed); r.out.Failed() && r.out.Failures[0].Key() == x.Check {
+		if r := h.runAgain(x.Seed); r.out.Failed() && s.ReportOf(r.out.Failures[0].Cause()) == at {
 			h.explain(h.t, r, h.newReport(r), at, leads)
 		} else if rep := s.Reports[at]; leads {
 			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.ErrNotReproduced.Error())
@@ -164,7 +164,7 @@ func (h *harness) runAgain(seed uint64) *run {
 	return h.firstRun(h.t, input{Run: sweep.Run{Seed: seed}, again: true})
 }
 
-// explain diagnoses a run whose check has the report at index at. A leading run replaces that report.
+// explain diagnoses a run whose cause has the report at index at. A leading run replaces that report.
 // Another one gets a report of its own only if its diagnosis adds something.
 func (h *harness) explain(t *testing.T, r *run, rep *report.Report, at int, leads bool) {
 	s, d := h.sweep, h.diagnose(r, rep, diagnosisLines)
@@ -182,8 +182,8 @@ func (h *harness) explain(t *testing.T, r *run, rep *report.Report, at int, lead
 	}
 }
 
-// place returns the index among the sweep's reports for a further report of a check, or -1 if it
-// adds nothing. First is the index of the check's first report.
+// place returns the index among the sweep's reports for a further report of a cause, or -1 if it
+// adds nothing. First is the index of the cause's first report.
 func (h *harness) place(rep *report.Report, first int) int {
 	reports := h.sweep.Reports
 	complete := func(r *report.Report) bool { return r.Diagnosis != nil && r.Diagnosis.Complete }
@@ -193,7 +193,7 @@ func (h *harness) place(rep *report.Report, first int) int {
 	case !complete(reports[first]):
 		return first
 	case slices.ContainsFunc(reports, func(old *report.Report) bool {
-		return old.Key() == rep.Key() && old.Diagnosis.Topic() == rep.Diagnosis.Topic()
+		return h.sweep.CauseOf(old) == h.sweep.CauseOf(rep) && old.Diagnosis != nil && old.Diagnosis.Topic() == rep.Diagnosis.Topic()
 	}):
 		return -1
 	}
@@ -209,14 +209,14 @@ func defaultBudget(run time.Duration) time.Duration {
 }
 
 // budget returns the real time for the diagnosis of a run, or 0 if it is not to be diagnosed.
-func (h *harness) budget(check event.Key, took time.Duration, saved bool) time.Duration {
-	n, needed := h.diagnoses[check], budgetRuns*took
-	if n == 0 && len(h.diagnoses) == maxChecks {
+func (h *harness) budget(cause event.Cause, took time.Duration, saved bool) time.Duration {
+	n, needed := h.diagnoses[cause], budgetRuns*took
+	if n == 0 && len(h.diagnoses) == maxCauses {
 		return 0
 	}
 	budget := defaultBudget(took)
 	if h.set.Shrink != setting.Unset {
-		more := len(h.sweep.ByCheck) > len(h.diagnoses)+1 || h.sweep.Left().Len() > 1 && h.sweep.Sampled == 0 && h.opts.Expect == nil
+		more := h.sweep.Causes() > len(h.diagnoses)+1 || h.sweep.Left().Len() > 1 && h.sweep.Sampled == 0 && h.opts.Expect == nil
 		if budget = h.set.Shrink - h.spent; more {
 			budget -= budget / 3 // for other failures
 		}
@@ -235,11 +235,12 @@ func (h *harness) budget(check event.Key, took time.Duration, saved bool) time.D
 //
 //dst:ignore wallclock outside of worlds
 func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Result {
-	budget := h.budget(rep.Key(), r.result.Took, r.file != nil)
+	cause := h.sweep.CauseOf(rep)
+	budget := h.budget(cause, r.result.Took, r.file != nil)
 	if budget == 0 || r.out.Runaway || slices.ContainsFunc(r.out.Failures, func(f event.Failure) bool { return unrepeatable(f.Kind) }) {
 		return nil
 	}
-	h.diagnoses[rep.Key()]++
+	h.diagnoses[cause]++
 	h.sweep.Enter(sweep.Diagnosing)
 	defer h.sweep.Enter(sweep.Idle)
 	start, base := time.Now(), h.request(r.input)

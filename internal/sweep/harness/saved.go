@@ -48,7 +48,8 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 		if r.file != nil || old.Err != nil || h.sweep.Crashes > 0 { // it may be what ended the process
 			continue
 		}
-		if got := h.rerun(old.Seed, h.request(input{file: old})).Summary(); got.Key == rep.Key() && old.Describes(got.Message) {
+		o := h.rerun(old.Seed, h.request(input{file: old}))
+		if got := o.Summary(); got.Key == rep.Key() && old.Describes(got.Message) && o.Failures[0].Cause().Like(rep.Failures[0].Cause()) {
 			if rate.Improve(old.Rate); old.Seed == r.Seed {
 				f, size = old, shrink.Size(got.Decisions)
 			}
@@ -108,13 +109,13 @@ func defaultSteps(p *sched.Plan) (n uint64) {
 	return n - min(n, uint64(len(p.Deviations)))
 }
 
-// rate returns how often a report's check has failed. A list of seeds is no sample: they were
+// rate returns how often seeds have failed for a report's cause. A list of seeds is no sample: they were
 // probably chosen because they fail.
 func (h *harness) rate(rep *report.Report) saved.Rate {
 	if len(h.sweep.Seeds) != 1 {
 		return saved.Rate{}
 	}
-	return saved.Rate{Failed: uint64(len(h.sweep.ByCheck[rep.Key()])), Ran: h.sweep.Count.Ran}
+	return saved.Rate{Failed: uint64(len(h.sweep.SeedsOf(rep))), Ran: h.sweep.Count.Ran}
 }
 
 // saveRate updates a report's regression case if this sweep has a larger sample.

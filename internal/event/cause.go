@@ -1,0 +1,101 @@
+package event
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// A Cause describes a failure by what tends to be the same wherever one bug shows. Unlike a [Key], it
+// ignores which operation ran into a hang, and separates the errors that one check reports.
+type Cause struct {
+	Key
+	Wording string // of the message, if it matters; see [Cause.Like]
+}
+
+// Cause returns the cause of the failure, as far as the failure itself shows it.
+func (f *Failure) Cause() Cause {
+	switch {
+	case f.Kind == TimedOut && f.Goroutine != 0 && len(f.Stack) > 0:
+		return Cause{Key: Key{Kind: Hang, Place: f.Stack[0]}}
+	case f.Kind != FailedCheck && f.Kind != TimedOut:
+		return Cause{Key: f.Key()}
+	}
+	message := strings.TrimPrefix(f.Identity(), f.Place.String()+": ")
+	name := cmp.Or(f.Check, f.Name)
+	if name == Topic(message) {
+		// A topic may contain a key, as in "user alice: not found". Only the first word of a label
+		// such as "lost write: " is sure to be the test's own.
+		name = ""
+		if m := label.FindStringSubmatch(message); m != nil {
+			name = m[1]
+		}
+	}
+	return Cause{Key{f.Kind, f.Place, name}, wording(message)}
+}
+
+var (
+	label = regexp.MustCompile(`^(\pL{4,}) \pL+: `)
+
+	// composite matches the values that may contain spaces: quoted text, anything in brackets, a
+	// remark with a number in parentheses, and a list.
+	composite = regexp.MustCompile(`"(\\.|[^"\\])*"|\B'[^']*'\B|` + "`[^`]*`" + `|\S*\[.*?\]+|\S*\{.*?\}+|\([^()]*\d[^()]*\)|\S+(, \S+)+`)
+	plainWord = regexp.MustCompile(`^\pL+(['/]\pL)?$`) // includes "can't" and "i/o"
+)
+
+// value stands for the values in a wording.
+const value = "_"
+
+// wording returns the leading words of a line. It replaces each run of evident values, and omits the
+// repetitions in a list of errors.
+func wording(line string) string {
+	const mostBytes, mostWords = 1000, 32
+	line = composite.ReplaceAllStringFunc(line[:min(len(line), mostBytes)], func(s string) string {
+		if !strings.ContainsFunc(s, unicode.IsDigit) && slices.ContainsFunc(Words(s), symptom.MatchString) { // an error, after all
+			return s
+		}
+		return " " + value + " "
+	})
+	var all, previous []string
+	for clause := range strings.SplitSeq(line, "; ") {
+		var words []string
+		for word := range strings.FieldsSeq(clause) {
+			if word = strings.Trim(word, `.,:!?()"`); plainWord.MatchString(word) {
+				words = append(words, word)
+			} else if word != "" {
+				words = append(words, value)
+			}
+		}
+		// The first item of a list follows the start of the message.
+		if words = slices.Compact(words); len(previous) == 0 || !alike(previous[max(0, len(previous)-len(words)):], words) {
+			all, previous = append(all, words...), words
+		}
+	}
+	return strings.Join(all[:min(len(all), mostWords)], " ")
+}
+
+// Like reports whether two causes are probably the same: their wordings differ only in single words,
+// which may be keys or names.
+func (c Cause) Like(d Cause) bool {
+	return c.Key == d.Key && alike(strings.Fields(c.Wording), strings.Fields(d.Wording))
+}
+
+func alike(a, b []string) bool {
+	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
+		a, b = a[1:], b[1:]
+	}
+	if len(a) > 0 && len(b) > 0 && symptom.MatchString(a[0]) && symptom.MatchString(b[0]) {
+		return false
+	} else if len(a) <= 1 && len(b) <= 1 {
+		return true
+	}
+	resumes := func(i, j int) bool { return i < len(a) && j < len(b) && a[i] == b[j] && alike(a[i:], b[j:]) }
+	return resumes(1, 1) || resumes(1, 0) || resumes(0, 1)
+}
+
+// symptom matches the words that say what went wrong. One in place of another is no mere value.
+var symptom = regexp.MustCompile(`(?i)^(abort|busy|cancel|closed|conflict|corrupt|deadlock|denied|dropped|duplicate|empty|eof|` +
+	`expired|forbidden|full|invalid|locked|lost|mismatch|missing|overflow|panic|refused|rejected|reordered|repeated|reset|` +
+	`stale|stuck|timeout|torn|truncated|unauthorized|unavailable|unreachable)(l?ed|d)?$`)

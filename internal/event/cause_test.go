@@ -1,0 +1,58 @@
+package event
+
+import "testing"
+
+func TestCauseOfMessages(t *testing.T) {
+	cause := func(message string) Cause {
+		place := Frame{File: "/x_test.go", Line: 3}
+		f := Failure{Kind: FailedCheck, Place: place, Name: Topic(message), Message: place.String() + ": " + message}
+		return f.Cause()
+	}
+	for _, c := range []struct {
+		a, b string
+		same bool
+	}{
+		{"order-1 was charged 2 times", "order-27 was charged 3 times", true},
+		{"apple is missing", "pear is missing", true},
+		{"user alice: the balance is wrong", "user bob: the balance is wrong", true},
+		{"alice paid bob twice", "carol paid k7 twice", true},
+		{`got "a red apple", want ""`, `got "pear", want "two ripe figs"`, true},
+		{"got 'a red apple' for it", "got 'pear' for it", true},
+		{"replicas differ: map[a:x b:y] and []", "replicas differ: map[] and [p q r]", true},
+		{"no index for apple, pear", "no index for fig", true},
+		{"no index for apple, pear, kiwi in shard 1", "no index for fig, lime in shard 2", true},
+		{"check: a is lost; b is lost; c is lost", "check: d is lost", true},
+		{"open /data/ab/cd: file exists", "open /data/ef: file exists", true},
+		{"missing effect: 1 is not present", "missing effect: 2 is not present (3 are missing in all)", true},
+		{"bad hash deadbeef\nfirst", "bad hash 12ab\nsecond detail", true},
+
+		{"a job failed: unexpected EOF", "a job failed: its steps were replayed in another order", false},
+		{`a job failed: "unexpected EOF"`, `a job failed: "no such step"`, false},
+		{"job 1 failed: timeout", "job 2 failed: corrupted", false},
+		{"key a was lost, want 1", "key b was duplicated, want 1", false},
+		{"get k1: connection refused", "get k2: context deadline exceeded", false},
+		{"lost write: x=1", "phantom write: x=1", false},
+		{"gave up; last error: no such host", "gave up; last error: bad checksum", false},
+	} {
+		a, b := cause(c.a), cause(c.b)
+		if a.Like(b) != c.same || b.Like(a) != c.same {
+			t.Errorf("%q is like %q: got %t, want %t", a.Wording, b.Wording, a.Like(b), c.same)
+		}
+	}
+}
+
+func TestCauseOfHangs(t *testing.T) {
+	blocked := func(name string, lines ...int) Cause {
+		f := Failure{Kind: TimedOut, Name: name, Message: name, Goroutine: 1}
+		for _, line := range lines {
+			f.Stack = append(f.Stack, Frame{File: "store.go", Line: line})
+		}
+		return f.Cause()
+	}
+	if a, b := blocked("late get", 1, 10), blocked("hung put", 1, 20); a != b {
+		t.Errorf("operations that are blocked at one line have the causes %v and %v", a, b)
+	}
+	if a, b := blocked("late get", 1, 10), blocked("late get", 2, 10); a.Like(b) {
+		t.Errorf("hangs at two lines share the cause %v", a)
+	}
+}
