@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -53,6 +54,9 @@ const lateFailure = "a failure after the body returned was ignored (-v -dst.v=2 
 // keep is like fail, but counts the failure even if the body has returned.
 func (w *World) keep(f event.Failure) {
 	if !w.out.IsKnown(f) {
+		if !w.failed && !w.ended.Load() {
+			w.noteOpening(f)
+		}
 		w.failing()
 	}
 	w.out.Fail(f)
@@ -77,14 +81,18 @@ func (w *World) failing() {
 func (w *World) stopFailure(err error) event.Failure {
 	message, detail, _ := strings.Cut(err.Error(), "\n")
 	f := event.Failure{Kind: event.Runaway, Message: message, Detail: strings.TrimPrefix(detail, "\n")}
+	hang := func(waits []sched.Wait, openedBy time.Duration) event.Failure {
+		f.Kind, f.Stack = event.Hang, w.noteBlocked(waits)
+		f.Place = event.Innermost(f.Stack)
+		return w.blameOpen(f, waits, openedBy)
+	}
 	if e, ok := errors.AsType[*sched.DeadlockError](err); ok {
-		f.Kind, f.Stack = event.Hang, w.noteBlocked(e.Blocked)
+		return hang(e.Blocked, w.sw.Elapsed())
 	} else if e, ok := errors.AsType[*sched.LimitError](err); ok {
-		f.Kind, f.Stack = event.Hang, w.noteBlocked(e.Blocked)
+		return hang(e.Blocked, e.Limit/2)
 	} else if e, ok := errors.AsType[*sched.EscapeError](err); ok {
 		f.Kind, f.Host, f.Name = event.Escape, e.Host, e.Stack
 	}
-	f.Place = event.Innermost(f.Stack)
 	return f
 }
 

@@ -71,6 +71,7 @@ type boot struct {
 	*life.Process
 	pkg       *mainPackage // if main is a result of Main or Command
 	companion *process     // see processFor
+	embedding *embedding   // if main is that of Embed
 	tasks     []*task      // that the process has not finished
 	waits     []*wait      // that end with the process
 	timer     sched.Event  // kills a process that outlasts a planned stop, or restarts one that has ended

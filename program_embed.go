@@ -4,9 +4,12 @@ import (
 	"context"
 	"fmt"
 	"os/signal"
+	"slices"
 	"sync"
 	"syscall"
+	"time"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -27,6 +30,33 @@ type instance[T any] struct {
 	calls   sync.WaitGroup
 }
 
+// An embedding says what the main of [Embed] is doing in one process, so that a failure can blame the
+// right function. It is used in kernel context.
+type embedding struct {
+	place   event.Frame // the call of Embed
+	main    uint32      // the goroutine
+	phase   embedPhase
+	since   time.Duration
+	callers []uint32 // the goroutines in Embedded.Do, the oldest first
+}
+
+type embedPhase int
+
+const (
+	opening embedPhase = iota + 1
+	serving
+	draining // main waits for the callers
+	stopping
+)
+
+// embedding returns the state of the host's running process, or nil if it is not that of Embed.
+func (h *Host) embedding() *embedding {
+	if h.m.Process() == nil {
+		return nil
+	}
+	return h.current.embedding
+}
+
 // Embed gives a host a main that holds a library, such as a store or a client:
 //
 //	db := dst.Embed(w.Host("app"), func() (*bolt.DB, error) { return bolt.Open("/data.db", 0o600, nil) }, (*bolt.DB).Close)
@@ -40,23 +70,32 @@ func Embed[T any](h *Host, open func() (T, error), stop func(T) error) *Embedded
 	if open == nil {
 		panic(fmt.Sprintf("dst: Embed in host %q: expected a function that opens the library, found nil", h.name))
 	}
-	e := &Embedded[T]{h: h}
+	e, place := &Embedded[T]{h: h}, event.Innermost(event.Callers())
 	h.w.Host(h.name, func() error {
 		term, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 		defer cancel()
 		in := e.instance()
+		enter := func(phase embedPhase) {
+			in.update(func(s *embedding) {
+				s.place, s.main, s.phase, s.since = place, sched.CurrentGoroutine(), phase, h.w.sw.Elapsed()
+			})
+		}
+		enter(opening)
 		var err error
 		if in.value, err = open(); err != nil {
 			return err
 		}
+		enter(serving)
 		close(in.opened)
 		<-term.Done()
+		enter(draining)
 		in.mu.Lock()
 		in.closing = true
 		in.mu.Unlock()
 		if in.calls.Wait(); stop == nil {
 			return nil
 		}
+		enter(stopping)
 		return stop(in.value)
 	})
 	_ = e.Do(func(T) error { return nil }) // a failure of open has failed the seed, or is excused
@@ -70,8 +109,16 @@ func (e *Embedded[T]) instance() *instance[T] {
 	defer sched.Leave()
 	if e.current == nil || e.current.boot != e.h.current {
 		fresh.boot, e.current = e.h.current, fresh
+		fresh.boot.embedding = new(embedding)
 	}
 	return e.current
+}
+
+// update changes the instance's embedding, without hiding races between its callers.
+func (in *instance[T]) update(change func(*embedding)) {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	change(in.boot.embedding)
 }
 
 // Do calls f with the library on a goroutine of its host, and returns the result of f. It waits for
@@ -102,14 +149,22 @@ func (e *Embedded[T]) Do(f func(T) error) error {
 }
 
 // Op returns an operation for [Host.Clients] that calls do through [Embedded.Do].
+//
+//go:noinline
 func (e *Embedded[T]) Op(name string, do func(ctx context.Context, c Call, library T) error) Op {
+	// If Op were inlined, these closures would be named after its caller, and count as the test's code.
 	return Op{Name: name, Do: func(ctx context.Context, c Call) error {
 		return e.Do(func(library T) error { return do(ctx, c, library) })
 	}}
 }
 
 func (e *Embedded[T]) call(f func(T) error) error {
-	in := e.instance()
+	in, caller := e.instance(), sched.CurrentGoroutine()
+	in.update(func(s *embedding) { s.callers = append(s.callers, caller) })
+	defer in.update(func(s *embedding) {
+		i := slices.Index(s.callers, caller)
+		s.callers = slices.Delete(s.callers, i, i+1)
+	})
 	<-in.opened
 	in.mu.Lock()
 	if in.closing {

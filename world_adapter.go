@@ -202,21 +202,6 @@ func (a adapter) StopRecording() {
 	}
 }
 
-// Blame adds to f the stack of a blocked goroutine, which a diagnosis then starts from. If that
-// one waits in Host.Do, it is the stack of its function. It is called in kernel context.
-func (a adapter) Blame(f event.Failure, goroutine uint32) event.Failure {
-	w := a.w
-	for w.delegates[goroutine].task != nil && w.delegates[goroutine].goroutine != 0 {
-		goroutine = w.delegates[goroutine].goroutine
-	}
-	waits := w.sw.Blocked()
-	if i := slices.IndexFunc(waits, func(wait sched.Wait) bool { return wait.Number == goroutine }); i >= 0 {
-		g := event.GoroutineOf(&waits[i], true)
-		f.Host, f.Stack, f.Goroutine = waits[i].Process, g.Stack, goroutine
-	}
-	return f
-}
-
 // chaosHost implements [workload.Host], which includes [chaos.Host].
 type chaosHost struct {
 	*machine

@@ -97,7 +97,7 @@ type harness struct {
 	cases     map[*report.Report]*saved.Failure // the regression cases of reports
 	diagnoses map[event.Cause]int               // so far
 	spent     time.Duration                     // on them
-	searched  map[searchRun]string              // the message of each run's failure, or ""
+	searched  map[searchRun]event.Failure       // the messages of each run's failure, if any
 	searching time.Duration                     // spent on those runs
 }
 
@@ -130,7 +130,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 		t: t, state: stateOf(t), sim: sim, opts: opts, set: set,
 		test:     artifact.Test{Name: t.Name(), Call: int(count.(*atomic.Int32).Add(1)) - 1},
 		commands: testbin.CommandsFor(t.Name(), &set, opts.Expect != nil),
-		cases:    map[*report.Report]*saved.Failure{}, diagnoses: map[event.Cause]int{}, searched: map[searchRun]string{},
+		cases:    map[*report.Report]*saved.Failure{}, diagnoses: map[event.Cause]int{}, searched: map[searchRun]event.Failure{},
 	}
 }
 

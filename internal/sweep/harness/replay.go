@@ -56,7 +56,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		return r
 	}
 	// An unrelated known failure says nothing about the saved one.
-	unrelated := r.out.Known && !r.out.CutShort() && !slices.ContainsFunc(r.out.Failures, func(k event.Failure) bool { return f.Describes(k.Message) })
+	unrelated := r.out.Known && !r.out.CutShort() && !slices.ContainsFunc(r.out.Failures, func(k event.Failure) bool { return describes(f, k) })
 	if r.result.Run.Verdict != report.Passed && !unrelated || f.Suspect != nil {
 		return conclude(r, report.Applied, "")
 	}
@@ -86,7 +86,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 	in := r.input
 	in.Seed, in.searched = seed, true
 	r = h.confirm(t, in)
-	if !f.Describes(r.out.Failures[0].Message) {
+	if !describes(f, r.out.Failures[0]) {
 		r.unrelated = true
 		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
 	}
@@ -154,20 +154,20 @@ func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent stri
 	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for i := uint64(0); i <= total; i++ {
 		key := searchRun{cmp.Or(i, f.Seed), req.Mode} // the file's own seed comes first
-		message, known := h.searched[key]
+		failure, known := h.searched[key]
 		if !known {
 			if h.searching > searchTime && !h.set.Verify || h.timeLeft() < reserve {
 				break
 			}
 			start := time.Now()
 			if o := h.rerun(key.seed, req); o.Failed() {
-				message = o.Failures[0].Message
+				failure = event.Failure{Message: o.Failures[0].Message, Former: o.Failures[0].Former}
 			}
-			h.searched[key], h.searching = message, h.searching+time.Since(start)
+			h.searched[key], h.searching = failure, h.searching+time.Since(start)
 		}
-		if ran = i; message != "" && f.Describes(message) {
+		if ran = i; failure.Message != "" && describes(f, failure) {
 			return key.seed, true, ""
-		} else if message != "" && !found {
+		} else if failure.Message != "" && !found {
 			seed, found = key.seed, true
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
@@ -19,6 +20,11 @@ import (
 
 // saves reports whether the test has regression cases. Go saves fuzz inputs itself.
 func (h *harness) saves() bool { return h.opts.Expect == nil && !h.fuzzing && h.opts.Tool == nil }
+
+// describes reports whether a file was saved for a failure, by this release or an earlier one.
+func describes(file *saved.Failure, f event.Failure) bool {
+	return file.Describes(f.Message) || f.Former != "" && file.Describes(f.Former)
+}
 
 // changedBinaries lists the binaries of a run that differ from those of its saved failure.
 func changedBinaries(f *saved.Failure, out *trial.Outcome) string {
@@ -37,7 +43,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 	defer h.sweep.Enter(sweep.Idle)
 	f, size, rate := saved.New(h.test, r.Seed), math.MaxInt, h.rate(rep)
 	if r.file != nil {
-		if !r.file.Describes(rep.Failures[0].Message) {
+		if !describes(r.file, rep.Failures[0]) {
 			return nil
 		} else if r.searched {
 			return h.saveAnew(r, rep, d)
@@ -49,7 +55,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 			continue
 		}
 		o := h.rerun(old.Seed, h.request(input{file: old}))
-		if got := o.Summary(); got.Key == rep.Key() && old.Describes(got.Message) && o.Failures[0].Cause().Like(rep.Failures[0].Cause()) {
+		if got := o.Summary(); got.Key == rep.Key() && describes(old, o.Failures[0]) && o.Failures[0].Cause().Like(rep.Failures[0].Cause()) {
 			if rate.Improve(old.Rate); old.Seed == r.Seed {
 				f, size = old, shrink.Size(got.Decisions)
 			}
