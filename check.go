@@ -184,6 +184,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		if left <= 0 {
 			failure := failedCheck(fmt.Sprintf("%q still false after %v: %v", name, within, err))
 			failure.Kind, failure.Name = event.TimedOut, event.Shape(name)
+			failure.Waited = within
 			failure.Former = fmt.Sprintf("%v: not within %v: %q: %v", failure.Place, within, name, err)
 			w.fatal(failure)
 		}

@@ -46,7 +46,7 @@ func (w *World) noteBlocked(waits []sched.Wait) []event.Frame {
 		}
 	}
 	if w.recorder != nil {
-		w.recorder.Failing()
+		w.recorder.Failing(waits)
 	}
 	list := []*event.Goroutine{{}}
 	for i := range waits {

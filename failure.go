@@ -89,6 +89,7 @@ func (w *World) stopFailure(err error) event.Failure {
 	if e, ok := errors.AsType[*sched.DeadlockError](err); ok {
 		return hang(e.Blocked, w.sw.Elapsed())
 	} else if e, ok := errors.AsType[*sched.LimitError](err); ok {
+		f.Waited = e.Limit
 		return hang(e.Blocked, e.Limit/2)
 	} else if e, ok := errors.AsType[*sched.EscapeError](err); ok {
 		f.Kind, f.Host, f.Name = event.Escape, e.Host, e.Stack

@@ -54,7 +54,7 @@ func (q *inquiry) explainHang() {
 		}
 		joins := e.Left > 0 && event.Innermost(e.Blocked.Stack).InMainModule() // the test, waiting for its workers
 		internal := len(q.evidence) > 0 && !e.Blocked.Locking() && !slices.ContainsFunc(e.Blocked.Stack, event.Frame.InMainModule)
-		if e.Blocked.Suspicion() < threshold || q.covered(e) || !hung && (joins || internal || isServing(e.Blocked) || e.At-e.Blocked.Since < longWait) {
+		if e.Blocked.Suspicion() < threshold || q.covered(e) || q.keepsWorking(e) || !hung && (joins || internal || isServing(e.Blocked) || e.At-e.Blocked.Since < longWait) {
 			continue
 		}
 		for _, e := range chain {
@@ -88,6 +88,18 @@ func (q *inquiry) explainBlamed(byNumber map[uint32]*event.Event) bool {
 func isServing(g *event.Goroutine) bool {
 	receives := strings.HasPrefix(g.Reason, "chan receive") || g.Reason == "select"
 	return g.Usual || g.Socket != nil && g.Socket.Serves || receives && g.Task && len(g.Stack) == 1 && g.Call == ""
+}
+
+// keepsWorking reports whether a goroutine waits for work as it has done before: at a place where waits
+// about as long have ended, also while the failed check was false. One that has missed its wakeup has
+// been waiting much longer.
+func (q *inquiry) keepsWorking(e *event.Event) bool {
+	g, waited := e.Blocked, q.failure.Waited
+	deadlock := q.failure.Kind == event.Hang && waited == 0
+	if deadlock || g.Locking() || g.Socket != nil || strings.HasPrefix(g.Reason, "chan send") || g.Rhythm.Longest == 0 {
+		return false
+	}
+	return e.At-g.Since <= 2*g.Rhythm.Longest && (waited == 0 || e.At-g.Rhythm.Latest <= waited/2)
 }
 
 func (q *inquiry) addBlocked(topic report.Topic, list []*event.Event) {

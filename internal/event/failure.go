@@ -39,6 +39,9 @@ type Failure struct {
 	// Goroutine is the number of the blocked goroutine that the failure is about, or 0.
 	Goroutine uint32 `json:"goroutine,omitempty"`
 
+	// Waited is how long Eventually or the limit of virtual time has waited in vain, or 0.
+	Waited time.Duration `json:"-"`
+
 	// Name distinguishes failures of one kind at one place, as the name of an invariant does.
 	Name string `json:"name,omitempty"`
 	// Check, if set, is Name without the operation that happened to fail.

@@ -18,6 +18,14 @@ type Goroutine struct {
 	Idle   bool          // it sleeps, accepts connections, or is in a call of package dst
 	Usual  bool          // a goroutine was resting at the same place before the first fault, if events are recorded
 	Socket *Socket       // that it is blocked on, if events are recorded; or nil
+	Rhythm Rhythm        // of its place, if events are recorded
+}
+
+// A Rhythm describes the waits of a host's goroutines at one stack that ended, and after which the same
+// goroutine came back to wait again. It is zero if none was seen.
+type Rhythm struct {
+	Longest time.Duration // of those waits
+	Latest  time.Duration // when a goroutine last came back
 }
 
 // GoroutineOf converts the scheduler's view of a goroutine.

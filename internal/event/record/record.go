@@ -34,6 +34,7 @@ type Recorder struct {
 	waits    map[uint32]*point.SocketCall // the call in which a goroutine has blocked, if it is its last
 	listened map[event.Listener]bool
 	resting  map[string]bool // stacks; nil until the first fault
+	rhythms  rhythms
 	silenced []*simnet.Connection
 
 	faults  map[int]*event.Event        // of Chaos, by number
@@ -52,8 +53,10 @@ func New(w *sched.World, n *simnet.Network) *Recorder {
 		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
 		faults: map[int]*event.Event{}, rules: map[string]*event.Event{}, fault: new(event.Event), pending: map[uint32][]sched.Decision{},
 		net: n, waits: map[uint32]*point.SocketCall{}, listened: map[event.Listener]bool{},
+		rhythms: rhythms{waits: map[waiter]seenWait{}, places: map[place]event.Rhythm{}},
 	}
 	w.NoteUses()
+	w.BeforeJump(r.beforeJump)
 	hook.Of(w).ObserveStalls = r.stall
 	hooks := hook.Of(n)
 	hooks.Observe, hooks.Severed, hooks.Truncated, hooks.Delayed = r.packet, r.cut, r.truncated, r.delayed
@@ -150,8 +153,10 @@ func (r *Recorder) noteResting(class sched.Class) {
 	}
 }
 
-// Failing marks the faults whose connections are still broken, when the run fails.
-func (r *Recorder) Failing() {
+// Failing marks the faults whose connections are still broken, when the run fails with these
+// blocked goroutines.
+func (r *Recorder) Failing(waits []sched.Wait) {
+	r.rhythms.sample(waits, r.world.Elapsed())
 	for _, c := range r.silenced {
 		if rule, client, server := hook.Of(r.net).Breaker(c); client || server {
 			r.rules[rule].Silence = &event.Silence{Src: c.ClientAddr.String(), Dst: c.ServerAddr.String(), Client: client, Server: server}
@@ -163,6 +168,7 @@ func (r *Recorder) Failing() {
 func (r *Recorder) Blocked(w *sched.Wait, g *event.Goroutine) {
 	e := r.Add(event.Event{Kind: event.Wait, Host: w.Process, Text: w.State, Left: w.Left, Line: event.Innermost(g.Stack).String(), Blocked: g})
 	e.Go, g.Socket, g.Usual = w.Number, r.socketOf(w), len(g.Stack) > 0 && r.resting[fmt.Sprint(g.Stack)] && !g.Locking()
+	g.Rhythm = r.rhythms.places[placeOf(w)]
 	for _, u := range w.For {
 		e.For = append(e.For, event.User{Host: u.Process, Go: u.Number, Line: event.FrameOf(u.Locked).String(), Ended: u.Ended, Killed: u.Killed})
 	}

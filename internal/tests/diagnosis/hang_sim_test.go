@@ -5,6 +5,7 @@ package diagnosis
 import (
 	"errors"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -74,5 +75,92 @@ func init() {
 		})
 		time.Sleep(time.Minute)
 		childTest.Fatal("no result")
+	}})
+}
+
+// A queue hands out work through a condition variable, a channel and a select.
+type queue struct {
+	cond           *sync.Cond
+	jobs, requests chan int
+}
+
+func (q *queue) onCond() {
+	for q.cond.L.Lock(); ; {
+		q.cond.Wait() // @cond
+	}
+}
+
+func (q *queue) onChannel() {
+	for range q.jobs {
+	}
+}
+
+func (q *queue) onSelect() {
+	for stop := make(chan int); ; {
+		select {
+		case <-q.requests:
+		case <-stop:
+		}
+	}
+}
+
+// serve gives a host workers, which get work after each pause until there are no more pauses.
+func serve(w *dst.World, pauses ...time.Duration) {
+	w.Host("server", func() error {
+		q := &queue{sync.NewCond(new(sync.Mutex)), make(chan int), make(chan int)}
+		for range 12 {
+			go q.onCond()
+		}
+		go q.onChannel()
+		go q.onSelect()
+		for _, pause := range pauses {
+			time.Sleep(pause)
+			q.cond.Signal()
+			q.jobs <- 1
+			q.requests <- 1
+		}
+		select {}
+	})
+}
+
+func init() {
+	const stuck = "It fails while goroutine … of server is blocked on sync.Cond.Wait in …(@cond)"
+	every := func(d time.Duration, n int) []time.Duration { return slices.Repeat([]time.Duration{d}, n) }
+	never := func(w *dst.World) {
+		w.Eventually("it has a result", time.Minute, func() error { return errors.New("none") })
+	}
+	add("idle workers", scenario{want: []string{"No other cause was found"}, not: []string{"is blocked"}, body: func(w *dst.World) {
+		serve(w, every(7*time.Second, 100)...)
+		never(w)
+	}})
+	add("idle on a ticker", scenario{want: []string{"No other cause was found"}, not: []string{"is blocked"}, body: func(w *dst.World) {
+		w.Host("server", func() error {
+			for range time.Tick(25 * time.Second) {
+			}
+			return nil
+		})
+		time.Sleep(time.Minute)
+		w.Failf("unrelated")
+	}})
+	add("a stuck goroutine beside idle ones", scenario{want: []string{"It fails while goroutine … of client is blocked on chan send in …(@send)"}, not: []string{"of server is"}, body: func(w *dst.World) {
+		serve(w, every(7*time.Second, 100)...)
+		w.Host("client", func() error {
+			make(chan int) <- 1 // @send
+			return nil
+		})
+		never(w)
+	}})
+	add("workers are never woken", scenario{want: []string{stuck}, body: func(w *dst.World) {
+		serve(w)
+		never(w)
+	}})
+	add("wakeups cease", scenario{want: []string{stuck}, body: func(w *dst.World) {
+		serve(w, every(time.Second, 15)...)
+		never(w)
+	}})
+	add("wakeups cease after a long rest", scenario{want: []string{stuck}, body: func(w *dst.World) {
+		serve(w, 5*time.Minute)
+		time.Sleep(5 * time.Minute)
+		never(w)
 	}})
 }
