@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
@@ -42,6 +43,7 @@ func (w *World) blame(f event.Failure, goroutine uint32, waits []sched.Wait) eve
 		return f
 	}
 	f.Host, f.Stack, f.Goroutine = waits[i].Process, event.GoroutineOf(&waits[i], true).Stack, goroutine
+	f.Advice = workload.Advice(waits[i].Stack)
 	if h := w.embedder(goroutine, opening); h != nil { // whichever check has noticed, this is the failure
 		f.Kind, f.Place, f.Name, f.Check = event.TimedOut, h.embedding().place, "open of "+h.name, ""
 		f.Former, f.Message = f.Message, h.overdueOpen()

@@ -19,7 +19,7 @@ type Cause struct {
 func (f *Failure) Cause() Cause {
 	switch {
 	case f.Kind == TimedOut && f.Goroutine != 0 && len(f.Stack) > 0:
-		return Cause{Key: Key{Kind: Hang, Place: f.Stack[0]}}
+		return Cause{Key: Key{Kind: Hang, Place: f.Stack[0], Name: f.Advice}}
 	case f.Kind != FailedCheck && f.Kind != TimedOut:
 		return Cause{Key: f.Key()}
 	}

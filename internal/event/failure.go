@@ -35,6 +35,7 @@ type Failure struct {
 	Place   Frame         `json:"place,omitzero"`   // in the program or the test
 	Stack   []Frame       `json:"stack,omitempty"`  // of a panic, a probe or a blocked goroutine
 	Detail  string        `json:"detail,omitempty"` // goroutine dumps, logs or advice
+	Advice  string        `json:"advice,omitempty"` // about the call in Stack that is blocked
 
 	// Goroutine is the number of the blocked goroutine that the failure is about, or 0.
 	Goroutine uint32 `json:"goroutine,omitempty"`

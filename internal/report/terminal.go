@@ -49,6 +49,7 @@ func (r *Report) Block() string {
 	timed := r.Diagnosis == nil || !r.Diagnosis.Minimized
 	b := block{r.title(timed)}
 	b.add("", indent(r.detail()))
+	b.add("", r.Failures[0].Advice)
 	shown := []string{r.Failures[0].Message}
 	for _, f := range r.Failures {
 		if len(shown) == listedFailures || slices.Contains(shown, f.Message) {
@@ -126,6 +127,7 @@ func (r *Report) Text(o *trial.Outcome) string {
 		for i := 0; f.Detail == "" && i < len(f.Stack); i++ {
 			b.add("    ", fmt.Sprintf("%s  %s:%d", f.Stack[i].Func(), f.Stack[i].File, f.Stack[i].Line))
 		}
+		b.add("", f.Advice)
 	}
 	if r.Omitted > 0 {
 		b.add("\n… and ", text.Count(r.Omitted, "more failure"))

@@ -125,6 +125,9 @@ func (o *Occurrence) Lines(frames int) []string {
 	if o.Diagnosis != nil {
 		lines = append(lines, text.OneLine(o.Diagnosis.Headline))
 	}
+	if len(o.Failures) > 0 && o.Failures[0].Advice != "" {
+		lines = append(lines, o.Failures[0].Advice)
+	}
 	for _, note := range o.Notes {
 		lines = append(lines, text.OneLine(note))
 	}
