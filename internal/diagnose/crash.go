@@ -41,7 +41,10 @@ func doing(e *event.Event) string {
 }
 
 // between describes the point between two effects, either of which may be nil.
-func between(done, next *event.Event) string {
+func between(done, next *event.Event) string { return betweenAs(doing, done, next) }
+
+// betweenAs is like between, with another way to describe an effect.
+func betweenAs(doing func(*event.Event) string, done, next *event.Event) string {
 	var parts []string
 	switch {
 	case done != nil && done.Kind == event.Sync && done.Fate == "":
@@ -139,6 +142,11 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	}
 	next := firstOf(filter(missed, func(e *event.Event) bool { return e.At >= since }))
 	point := between(previous, next)
+	if t := q.temporariesOf(done, missed, in); lost == nil && decided && len(missed) > 0 && len(t) > 0 && !t.prepares(lastOf(missed)) {
+		v.Events = append(v.Events, previous) // for the timeline
+		done, previous, next = t.skip(done, filter(missed, func(e *event.Event) bool { return e.At >= since }))
+		point = betweenAs(func(e *event.Event) string { return t.doing(e, previous, next) }, previous, next)
+	}
 	if next != nil && next.Request != nil && next.Request.Text != "" && next.Request.End > in.At { // it was not yet in progress
 		point = strings.TrimPrefix(between(previous, nil)+", before receiving "+name(next.Request), ",")
 	}
