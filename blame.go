@@ -42,7 +42,8 @@ func (w *World) blame(f event.Failure, goroutine uint32, waits []sched.Wait) eve
 	if i < 0 {
 		return f
 	}
-	f.Host, f.Stack, f.Goroutine = waits[i].Process, event.GoroutineOf(&waits[i], true).Stack, goroutine
+	g := event.GoroutineOf(&waits[i], true)
+	f.Host, f.Stack, f.Goroutine, f.Locking = waits[i].Process, g.Stack, goroutine, g.Locking()
 	f.Advice = workload.Advice(waits[i].Stack)
 	if h := w.embedder(goroutine, opening); h != nil { // whichever check has noticed, this is the failure
 		f.Kind, f.Place, f.Name, f.Check = event.TimedOut, h.embedding().place, "open of "+h.name, ""

@@ -19,6 +19,10 @@ type Cause struct {
 func (f *Failure) Cause() Cause {
 	switch {
 	case f.Kind == TimedOut && f.Goroutine != 0 && len(f.Stack) > 0:
+		// The methods of a type tend to share a mutex, and it is chance which one finds it locked.
+		if receiver, _, method := strings.Cut(f.Stack[0].Function, ")."); method && f.Locking {
+			return Cause{Key: Key{Kind: Hang, Name: receiver}}
+		}
 		return Cause{Key: Key{Kind: Hang, Place: f.Stack[0], Name: f.Advice}}
 	case f.Kind != FailedCheck && f.Kind != TimedOut:
 		return Cause{Key: f.Key()}

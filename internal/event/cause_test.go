@@ -56,3 +56,17 @@ func TestCauseOfHangs(t *testing.T) {
 		t.Errorf("hangs at two lines share the cause %v", a)
 	}
 }
+
+func TestCauseOfLocks(t *testing.T) {
+	locking := func(function string) Cause {
+		f := Failure{Kind: TimedOut, Goroutine: 1, Locking: true, Stack: []Frame{{Function: function}}}
+		return f.Cause()
+	}
+	get := locking("kv.(*Store).Get")
+	if put := locking("kv.(*Store).Put"); get != put {
+		t.Errorf("two methods that lock one type have the causes %v and %v", get, put)
+	}
+	if get.Like(locking("kv.(*Cache).Get")) {
+		t.Errorf("the locks of two types share the cause %v", get)
+	}
+}

@@ -39,6 +39,8 @@ type Failure struct {
 
 	// Goroutine is the number of the blocked goroutine that the failure is about, or 0.
 	Goroutine uint32 `json:"goroutine,omitempty"`
+	// Locking reports that the goroutine is blocked on a mutex.
+	Locking bool `json:"locking,omitempty"`
 
 	// Waited is how long Eventually or the limit of virtual time has waited in vain, or 0.
 	Waited time.Duration `json:"-"`
