@@ -53,7 +53,7 @@
 //	-dst.shrink=1m     DST_SHRINK=1m      limit the diagnosis of each test's failures; 0 disables it
 //	-dst.verify        DST_VERIFY=1       confirm a fix with the saved failures and enough fresh seeds
 //	-dst.mutate        DST_MUTATE=1       report whether the test detects planted faults
-//	-dst.points        DST_POINTS=1       report the fault points, and the faults that hit each
+//	-dst.points        DST_POINTS=1       report fault points, errors and, with -cover, unreached code
 //	-dst.json=FILE     DST_JSON=FILE      append results to FILE, as JSON lines
 //	-dst.pcap=DIR      DST_PCAP=DIR       write the packets of each to a file in DIR, for Wireshark and tcpdump
 //	-dst.trace=DIR     DST_TRACE=DIR      keep the trace of each in DIR, and compare it with the one there

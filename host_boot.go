@@ -131,7 +131,9 @@ func (h *Host) returned(err error) {
 	if err == nil {
 		h.w.event(h, "main returned")
 	} else {
-		h.w.log(h, "main returned: "+err.Error())
+		line := "main returned: " + err.Error()
+		h.w.log(h, line)
+		h.w.out.Errors.Exited(h.name, line)
 		e.Text = "exited with an error: " + err.Error()
 	}
 	if life.Judge(e, h.circumstances(e)).Seed == life.Fails {

@@ -106,6 +106,9 @@ func (h *Host) start() *process {
 		Input:  h.input,
 		Output: func(fd int, at int64, line []byte) {
 			h.w.out.Journal.Output(at, h.name, fd, string(line))
+			if h.w.out.Errors != nil {
+				h.w.out.Errors.Logged(h.name, string(line))
+			}
 			if h.w.hooks.Wrote != nil {
 				h.w.hooks.Wrote(h.name, line)
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event/record"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -83,6 +84,9 @@ var current atomic.Pointer[World]
 func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) *World {
 	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.Cgo, antithesis: c.antithesis, hooks: how.Hooks, request: how}
 	w.out.World, w.supervisor.World = w.sw, supervised{w}
+	if how.Points {
+		w.out.Errors = errlog.NewSet()
+	}
 	w.net = simnet.New(w.sw)
 	hook.Of(w.net).Told = func(format string, args ...any) { w.out.Journal.AddLate(w.sw.Now(), format, args) }
 	w.net.Told = func(string, ...any) {} // a test may call it from the function that replaces it
@@ -256,7 +260,10 @@ func (w *World) Logf(format string, args ...any) {
 	w.in()
 	text := fmt.Sprintf(format, args...)
 	sched.Enter()
-	w.log(w.hostOf(sched.CurrentProcess()), text)
+	h := w.hostOf(sched.CurrentProcess())
+	if w.log(h, text); h != nil {
+		w.out.Errors.Logged(h.name, text)
+	}
 	sched.Leave()
 }
 

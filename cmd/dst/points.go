@@ -23,7 +23,8 @@ import (
 )
 
 const pointsHelp = `Each file holds the results of dst test -dst.points -dst.json=FILE, usually those of one shard.
-It prints a line for each test, with the first points that no fault hit.
+For each test, it prints the first points that no fault hit, the code that no seed reached
+(with -cover), and the rarest errors of passing seeds.
 
 	-html=FILE    write a page with the points of all tests
 	-json         print the merged points as JSON lines, which dst points also reads`
@@ -55,7 +56,8 @@ func runPoints(args []string, stdout, stderr io.Writer) error {
 		if *asJSON {
 			err = json.NewEncoder(stdout).Encode(e)
 		} else {
-			_, err = fmt.Fprintf(stdout, "%s: %s\n", text.OneLine(e.Package+" "+e.Points.Title(e.Test)), e.Points.Line())
+			details := strings.ReplaceAll(e.Points.BlindSpots(), "\n", "\n    ")
+			_, err = fmt.Fprintf(stdout, "%s: %s%s\n", text.OneLine(e.Package+" "+e.Points.Title(e.Test)), e.Points.Line(), details)
 		}
 		if err != nil {
 			return err

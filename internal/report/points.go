@@ -9,18 +9,26 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/fault/point"
 )
 
 // MaxPointLines is the number of source lines that a [Point] keeps.
 const MaxPointLines = 4
 
-// Points holds the fault points that some seeds of one call of dst.Run reached. Its value depends
-// only on those seeds, and not on the order or grouping in which they were merged.
+// Points holds the fault points and the code that some seeds of one call of dst.Run reached, and their
+// errors. Its value depends only on those seeds, and not on the order or grouping in which they were
+// merged.
 type Points struct {
 	Call  int         `json:"call,omitempty"`  // earlier calls by the same test
 	Seeds [][2]uint64 `json:"seeds,omitempty"` // disjoint inclusive ranges, in ascending order
 	List  []Point     `json:"list,omitempty"`  // sorted by name
+
+	Covered uint64 `json:"covered,omitempty"` // the number of seeds that ran with coverage
+	Code    []Site `json:"code,omitempty"`    // sorted by place
+
+	Passed uint64  `json:"passed,omitempty"` // the number of seeds whose errors are listed
+	Errors []Error `json:"errors,omitempty"` // sorted by kind and pattern
 }
 
 // A Point is the sum of the tallies of one fault point.
@@ -73,6 +81,10 @@ func (p *Points) Merge(other *Points) error {
 		return fmt.Errorf("expected an operation for the point %q, found none", other.List[i].Subject)
 	}
 	p.Seeds, p.List = seeds, fold(slices.Concat(p.List, other.List))
+	p.AddCode(other.Code)
+	if p.Covered, p.Passed = p.Covered+other.Covered, p.Passed+other.Passed; len(other.Errors) > 0 {
+		p.Errors = foldErrors(slices.Concat(p.Errors, other.Errors))
+	}
 	return nil
 }
 
@@ -159,7 +171,7 @@ func (p *Points) Counts() string {
 	if n := len(p.missed()); n > 0 {
 		return counts + fmt.Sprintf("no fault hit %d", n)
 	}
-	return counts + "each had at least one fault"
+	return counts + "faults hit every point that was reached"
 }
 
 func (p *Points) missed() []Point {
@@ -168,14 +180,14 @@ func (p *Points) missed() []Point {
 
 // Line returns the counts, followed by the first points that no fault hit.
 func (p *Points) Line() string {
-	const listed, maxName = 3, 100
-	var names []string
-	missed := p.missed()
-	for _, q := range missed[:min(len(missed), listed)] {
-		names = append(names, text.Shorten(text.OneLine(q.String()), maxName))
+	return strings.TrimSuffix(p.Counts()+": "+listFirst(p.missed(), 3, Point.String), ": ")
+}
+
+// BlindSpots returns a few lines about the code that no seed reached, and about the errors of passing
+// seeds. Each starts with a newline.
+func (p *Points) BlindSpots() (lines string) {
+	for _, line := range slices.Concat(p.codeLines(), p.errorLines(errlog.Logged, "hosts"), p.errorLines(errlog.Returned, "operations")) {
+		lines += "\n" + line
 	}
-	if len(missed) > listed {
-		names = append(names, fmt.Sprintf("%d more", len(missed)-listed))
-	}
-	return strings.TrimSuffix(p.Counts()+": "+text.List(names), ": ")
+	return lines
 }

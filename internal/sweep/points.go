@@ -27,7 +27,13 @@ func (s *Sweep) addPoints(r *Result) {
 	if s.points == nil || r.Points == nil {
 		return
 	}
+	if r.Run.Verdict != report.Passed {
+		r.Points.Passed, r.Points.Errors = 0, nil
+	}
 	_ = s.points.Merge(r.Points) // each seed ends once
+	if len(r.Points.Code) > 0 {
+		s.record.write(entry{Sweep: s.id, Code: r.Points.Code}, new(slot))
+	}
 	if s.unsaved += max(r.Took, 1); s.unsaved >= maxUnsaved {
 		s.savePoints()
 	}
@@ -36,20 +42,22 @@ func (s *Sweep) addPoints(r *Result) {
 // savePoints records the points, if they have changed.
 func (s *Sweep) savePoints() {
 	if s.unsaved > 0 {
-		s.record.write(entry{Sweep: s.id, Points: s.points}, &s.pointsSlot)
+		points := *s.points
+		points.Code = nil // it is large and rarely changes, so it has entries of its own
+		s.record.write(entry{Sweep: s.id, Points: &points}, &s.pointsSlot)
 		s.unsaved = 0
 	}
 }
 
 // ReportPoints writes the page of the sweep's points to the directory that dir returns, and returns
-// a line about them. It returns "" if no points were collected, or no seed ran to its end.
+// some lines about them. It returns "" if no points were collected, or no seed ran to its end.
 func (s *Sweep) ReportPoints(dir func() (string, error)) string {
 	if s.points == nil || s.points.Ran() == 0 || s.Count.Skipped == s.Count.Ran {
 		return ""
 	}
-	line := s.points.Line()
-	if len(s.points.List) == 0 {
-		return line
+	line, more := s.points.Line(), s.points.BlindSpots()
+	if len(s.points.List)+len(s.points.Code)+len(s.points.Errors) == 0 {
+		return line + more
 	}
 	path, err := dir()
 	if path = filepath.Join(path, s.Test.OutputName()+"_points.html"); err == nil {
@@ -57,7 +65,7 @@ func (s *Sweep) ReportPoints(dir func() (string, error)) string {
 		err = artifact.Write(path, 0o600, func(w io.Writer) error { return page.WritePoints(w, tests) })
 	}
 	if err != nil {
-		return line + "; cannot write the page: " + err.Error()
+		return line + "; cannot write the page: " + err.Error() + more
 	}
-	return line + "; page: " + path
+	return line + "; page: " + path + more
 }

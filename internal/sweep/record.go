@@ -39,6 +39,8 @@ type entry struct {
 
 	Points *report.Points `json:",omitzero"`
 
+	Code []report.Site `json:",omitzero"` // to add to that of Points
+
 	Failed *Sample `json:",omitzero"`
 
 	Report *report.Report `json:",omitzero"`
@@ -118,7 +120,14 @@ func (s *Sweep) apply(e entry) {
 	case e.State != nil:
 		s.State = *e.State
 	case e.Points != nil:
+		if s.points != nil {
+			e.Points.Code = s.points.Code
+		}
 		s.points = e.Points
+	case e.Code != nil:
+		if s.points != nil { // or the disk was full
+			s.points.AddCode(e.Code)
+		}
 	case e.Failed != nil:
 		s.addSample(*e.Failed)
 	case e.Index < len(s.Reports):

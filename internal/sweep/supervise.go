@@ -206,7 +206,7 @@ func (r *record) summarize(path string, interrupted bool) {
 		}
 		if s.Phase < Finished {
 			if line := s.ReportPoints(artifact.ReportDir); line != "" {
-				summary += fmt.Sprintf("dst: %s: %s\n", s.Test.Name, line)
+				summary += fmt.Sprintf("dst: %s: %s\n", s.Test.Name, strings.ReplaceAll(line, "\n", "\n    "))
 			}
 			s.Finish("because the test process ended")
 		}

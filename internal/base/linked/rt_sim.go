@@ -19,6 +19,17 @@ func rtProgram(i int) (names []string, path, buildInfo string, main func())
 //go:linkname RealFile runtime.dst_realFile
 func RealFile(pc uintptr, file string) string
 
+// CoveredPackage describes the package whose coverage counters have the ID i+1. Meta is nil if there is
+// none yet, and dir is "" in the standard library. Boots counts how often programs have initialized it.
+//
+//go:linkname CoveredPackage runtime.dst_coveredPackage
+func CoveredPackage(i int) (meta []byte, dir string, boots uint64)
+
+// CoverageCounters returns the memory that holds the coverage counters of all processes.
+//
+//go:linkname CoverageCounters runtime.dst_coverageCounters
+func CoverageCounters() []uint32
+
 func load() (list []*Program, others *Program) {
 	others = Test
 	for i := 1; i < rtPrograms(); i++ {

@@ -198,7 +198,7 @@ func (c *Clients) launch(t turn, a *attempt) {
 		}
 		ctx, cancel := context.WithTimeout(context.Background(), c.load.Timeout) //dst:ignore wallclock virtual: it runs in a world
 		defer cancel()
-		a.returned(t.op.Do(ctx, t.Call))
+		c.returned(a, t.op.Do(ctx, t.Call))
 	})
 	sw, patience := c.w.sw, 2*c.load.Timeout
 	sw.Schedule(&a.giveUp, sw.Now()+int64(patience), fire(func() {
@@ -219,7 +219,7 @@ func (c *Clients) ended(a *attempt) {
 	c.w.sw.Cancel(&a.overdue)
 }
 
-func (a *attempt) returned(err error) {
+func (c *Clients) returned(a *attempt, err error) {
 	problem := ""
 	if err != nil {
 		problem = err.Error() // the user's code must not run in kernel context
@@ -228,5 +228,8 @@ func (a *attempt) returned(err error) {
 	defer sched.Leave()
 	if a.succeeded, a.problem = err == nil, problem; a.event != nil {
 		a.event.Error = problem
+	}
+	if err != nil {
+		c.w.out.Errors.Returned(a.op.Name, problem)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/journal"
@@ -35,7 +36,7 @@ type Request struct {
 	Decisions bool // record random decisions
 	Events    bool // record events
 	Packets   bool // capture packets
-	Points    bool // tally fault points, with their source lines
+	Points    bool // tally fault points, with their source lines, and errors
 	History   bool // record the visits of fault points, and the effects of faults
 
 	Statements bool // the visits of fault points have the text of SQL statements
@@ -165,6 +166,7 @@ type Outcome struct {
 	Opaque   bool               // the tests ran in an ordinary executable, whose goroutines and draws are not seen
 	Probes   []Reached
 	Points   []point.Tally   // if requested
+	Errors   *errlog.Set     // likewise
 	History  *track.History  // if requested
 	Visits   []time.Duration // see Request.Paste
 	Faults   Faults

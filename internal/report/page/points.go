@@ -17,7 +17,7 @@ import (
 //go:embed points.html
 var pointsLayout string
 
-// WritePoints writes the page of the fault points of some tests. Each entry must have Points.
+// WritePoints writes the page of the fault points and blind spots of some tests. Each entry must have Points.
 func WritePoints(w io.Writer, tests []report.Entry) error {
 	var b strings.Builder
 	for _, e := range tests {
@@ -27,6 +27,7 @@ func WritePoints(w io.Writer, tests []report.Entry) error {
 		}
 		fmt.Fprintf(&b, "<section>\n<p><b>%s</b> <span class=note>%s · seeds %s</span></p>\n<h1>%s</h1>\n",
 			escape(e.Points.Title(e.Test)), escape(e.Package), text.Shorten(strings.Join(ranges, ", "), 200), e.Points.Counts())
+		writeBlindSpots(&b, e.Points)
 		ranked := e.Points.Ranked()
 		for _, host := range e.Points.Hosts() {
 			writeHost(&b, host, slices.DeleteFunc(slices.Clone(ranked), func(p report.Point) bool { return p.Host != host }), e.Points.Ran())

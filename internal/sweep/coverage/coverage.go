@@ -1,4 +1,5 @@
-// Package coverage checks that a sweep reached the probes of the program under test.
+// Package coverage checks that a sweep reached the probes of the program under test, and finds the
+// functions, handlers and error branches that it did not reach.
 package coverage
 
 import (

@@ -40,27 +40,32 @@ func programSites(p *linked.Program) *sourceReader {
 
 // readModule reads the package in dir, with or without its tests, and its imports from the same module.
 func readModule(dir string, tests bool) *sourceReader {
-	r := &sourceReader{root: dir, seen: map[string]bool{}}
-	for {
-		data, err := os.ReadFile(filepath.Join(r.root, "go.mod"))
-		if up := filepath.Dir(r.root); errors.Is(err, fs.ErrNotExist) {
-			if up == r.root {
-				r.problem = "there is no go.mod above " + dir + ", where the test runs; run it in the directory of its package, as go test does"
-				return r
+	r := &sourceReader{seen: map[string]bool{}}
+	if r.root, r.module, r.problem = findModule(dir); r.root != "" {
+		r.read(dir, tests)
+	}
+	return r
+}
+
+// findModule returns the directory and path of the module that holds dir. Root is "" if there is none.
+func findModule(dir string) (root, module, problem string) {
+	for root = dir; ; root = filepath.Dir(root) {
+		data, err := os.ReadFile(filepath.Join(root, "go.mod"))
+		if errors.Is(err, fs.ErrNotExist) {
+			if filepath.Dir(root) == root {
+				return "", "", "there is no go.mod above " + dir + ", where the test runs; run it in the directory of its package, as go test does"
 			}
-			r.root = up
 			continue
 		}
 		if err == nil {
 			data, err = text.Normalize(data)
 		}
 		if err != nil {
-			r.problem = err.Error()
-		} else if r.module = modulePath(string(data)); r.module == "" {
-			r.problem = "expected a module directive in " + filepath.Join(r.root, "go.mod")
+			problem = err.Error()
+		} else if module = modulePath(string(data)); module == "" {
+			problem = "expected a module directive in " + filepath.Join(root, "go.mod")
 		}
-		r.read(dir, tests)
-		return r
+		return root, module, problem
 	}
 }
 

@@ -83,6 +83,7 @@ type harness struct {
 	commands testbin.Commands
 	sweep    *sweep.Sweep
 	pool     *sweep.Pool
+	meter    coverage.Meter
 
 	fuzzing    bool
 	requested  bool          // the user chose the seeds

@@ -1,6 +1,10 @@
 package harness
 
 import (
+	"testing"
+
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -20,7 +24,23 @@ func (h *harness) beginPoints() {
 	}
 }
 
-// showPoints writes the page of the sweep's fault points, and shows their line.
+// tally calls run, and returns what the run adds to the report of points, or nil if that was not requested.
+func (h *harness) tally(seed uint64, req trial.Request, run func() *trial.Outcome) *report.Points {
+	if !req.Points {
+		run()
+		return nil
+	}
+	var o *trial.Outcome
+	code := h.meter.Measure(func() { o = run() })
+	p := report.PointsOf(seed, o.Points)
+	p.Code, p.Passed, p.Errors = code, 1, report.ErrorsOf(seed, o.Errors.List)
+	if testing.CoverMode() != "" {
+		p.Covered = 1
+	}
+	return p
+}
+
+// showPoints writes the page of the sweep's fault points, and shows their summary.
 func (h *harness) showPoints() {
 	dir := artifact.ReportDir
 	if testbin.Flag("artifacts") == "true" {

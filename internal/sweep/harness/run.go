@@ -180,7 +180,12 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 		defer h.state.buffer()()
 	}
 	start, before, failed := time.Now(), h.state.get(), t.Failed()
-	o, logged := h.execute(in.Seed, req)
+	var o *trial.Outcome
+	var logged string
+	points := h.tally(in.Seed, req, func() *trial.Outcome {
+		o, logged = h.execute(in.Seed, req)
+		return o
+	})
 	for n, again := 0, h.opts.Hooks != nil && h.opts.Hooks.Vary != nil; again && len(o.Failures) == 0; n++ {
 		if req.Start, again = h.opts.Hooks.Vary(o, n); again {
 			in.start = req.Start
@@ -206,10 +211,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 		o.Failures = expected
 	}
 	o.Known = o.Known && o.Expected
-	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Faults: o.Faults, Took: time.Since(start)}
-	if req.Points {
-		r.result.Points = report.PointsOf(in.Seed, o.Points)
-	}
+	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Points: points, Faults: o.Faults, Took: time.Since(start)}
 	return r
 }
 

@@ -4,6 +4,7 @@ package sweeps
 
 import (
 	"fmt"
+	"log"
 	"os"
 	"reflect"
 	"slices"
@@ -28,6 +29,9 @@ func init() {
 			}
 			name := fmt.Sprintf("/words/%c%c", 'g'+w.Seed()%20, 'g'+w.Seed()/20%20)
 			w.Host("kv").Boot(func() error {
+				if w.Seed()%10 == 0 {
+					log.Printf("dropped %d files", w.Seed())
+				}
 				for ; ; time.Sleep(time.Second) {
 					_, _, _ = os.MkdirAll("/words", 0o700), os.WriteFile(name, []byte("x"), 0o600), os.WriteFile("/state", []byte("x"), 0o600)
 				}
@@ -70,7 +74,7 @@ func sweepPoints(t *testing.T, words ...string) (child.Result, *report.Points, [
 
 func TestPointsOfSweep(t *testing.T) {
 	r, want, fingerprints := sweepPoints(t, "-dst.points", "-dst.workers=0")
-	r.Passes(t).Says(t, "fault points on 1 host in 60 seeds; ")
+	r.Passes(t).Says(t, "fault points on 1 host in 60 seeds; ", "6 seeds (-dst.seed=10) kv: dropped * files", "add -cover")
 	_, page, _ := strings.Cut(r.Out, "; page: ")
 	child.Result{Out: child.ReadFile(t, text.FirstLine(page))}.Says(t, "writes /state", "writes /words/{any}", "points_sim_test.go:", "<th>crash")
 
@@ -91,7 +95,7 @@ func TestPointsOfSweep(t *testing.T) {
 func TestPointsSurviveCrash(t *testing.T) {
 	for _, workers := range []string{"-dst.workers=0", "-dst.workers=2"} {
 		r, got, _ := sweepPoints(t, "TROUBLE=1", "-dst.points", workers)
-		if r.Has(t, "no good", " in 59 seeds"); !slices.Equal(got.Seeds, [][2]uint64{{1, 29}, {31, 60}}) {
+		if r.Has(t, "no good", " in 59 seeds", "in 58 passing seeds", "4 seeds (-dst.seed=10) kv: dropped"); !slices.Equal(got.Seeds, [][2]uint64{{1, 29}, {31, 60}}) {
 			t.Errorf("%s: got the points of the seeds %v, want all but 30", workers, got.Seeds)
 		}
 	}
