@@ -16,7 +16,7 @@ func (r *Result) notice(format string, args ...any) {
 func (r *Result) noticeTests(clause string, match func(*Test) bool) {
 	var names []string
 	for _, t := range r.tests {
-		if match(t) {
+		if match(t) && !slices.Contains(names, t.name) { // a test runs again without a subtest that panics
 			names = append(names, t.name)
 		}
 	}
