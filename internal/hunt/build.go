@@ -174,7 +174,7 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 			b.untested = append(b.untested, p)
 			continue
 		}
-		if p.ImportPath == gocmd.Module || strings.HasPrefix(p.ImportPath, gocmd.Module+"/") {
+		if gocmd.Within(p.ImportPath, gocmd.Module) && !gocmd.Within(p.ImportPath, gocmd.Module+"/examples") {
 			return nil, fmt.Errorf("%s is part of dst, whose tests cannot run in a simulated host", p.ImportPath)
 		}
 		if p.Module == nil {
