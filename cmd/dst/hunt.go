@@ -35,9 +35,10 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	-env-file=FILE  set the variables of a dotenv file
 	-copy=FILE:PATH put a file or directory at another path on the tests' disk
 	-with=LIST      run postgres, mysql or redis at the tests' localhost, or start a main package first
-	-faults         look for mishandled errors instead: run each test again for each request and file
-	                operation of non-test code, which then fails, and report hangs, leaks, panics
-	                and requests that are applied twice
+	-faults         look for mishandled errors instead: run each test again for each dial, request,
+	                datagram and file operation of non-test code, which then fails, and report hangs,
+	                leaks, panics and requests that are applied twice
+	-duplicates     with -faults: also report the tests that fail when a datagram arrives twice
 	-fault=12:lost  run only this fault of a finding, and print the test's output and whole stacks
 	-record=FILE    run each test once, and write its HTTP requests to a new file for -requests
 	-requests=FILE  hunt in a web service instead: send it the requests of a .http file, each with a
@@ -116,6 +117,7 @@ func (o *huntOptions) flags(except ...string) *flag.FlagSet {
 		return err
 	})
 	flags.BoolVar(&o.Faults, "faults", false, "")
+	flags.BoolVar(&o.Duplicates, "duplicates", false, "")
 	flags.Var(&o.Fault, "fault", "")
 	flags.StringVar(&o.Record, "record", "", "")
 	flags.StringVar(&o.Requests, "requests", "", "")
@@ -165,6 +167,8 @@ func (o *huntOptions) parse(args []string) error {
 		return o.applyRecord(line.Own())
 	case o.Faults && (c.has("seeds") || c.has("seed") || c.has("from") || c.has("stalls") || o.Shuffle || o.Focus != ""):
 		return errors.New("runs with faults have one seed and no stalls, so -seeds, -seed, -from, -stalls, -shuffle and -focus do not apply; -time sets their budget")
+	case o.Duplicates && !o.Faults:
+		return errors.New("-duplicates needs -faults")
 	case oneFault && reports:
 		return errors.New("-fault prints one run as text, so it cannot be used with -json, -sarif, -junit or -accept; for all faults, use -faults")
 	case o.Accept && o.Baseline == "":

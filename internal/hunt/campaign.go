@@ -20,6 +20,8 @@ type campaign struct {
 	targets  []onefault.Target
 	results  []verdict // of each target
 
+	duplicates bool // see [Settings]
+
 	mu          sync.Mutex
 	totals      FaultTotals
 	confirmed   map[string]bool            // causes
@@ -35,6 +37,7 @@ type faultRecord struct {
 	findings []*ci.Finding
 	doubts   []doubt
 	helpers  []string // files of test helpers, whose calls got no faults
+	unlisted int      // tests that fail on a duplicate, without Settings.Duplicates
 }
 
 // A suspicion is the cause of a sighting in one test.
@@ -46,7 +49,7 @@ type suspicion struct {
 // huntFaults tries the fault points of the tests that have passed, until timed ends. Runs that have
 // begun then go on, unless ctx ends.
 func huntFaults(ctx context.Context, timed timeout, settings Settings, all []*subject) *faultRecord {
-	c := &campaign{subjects: all, confirmed: map[string]bool{}, unconfirmed: map[suspicion]confirmation{}}
+	c := &campaign{subjects: all, duplicates: settings.Duplicates, confirmed: map[string]bool{}, unconfirmed: map[suspicion]confirmation{}}
 	var rules []onefault.Test
 	for _, s := range c.subjects {
 		rules = append(rules, s.rules)
@@ -69,9 +72,26 @@ func huntFaults(ctx context.Context, timed timeout, settings Settings, all []*su
 	for _, v := range c.results {
 		total.sightings, total.doubts = append(total.sightings, v.sightings...), append(total.doubts, v.doubts...)
 	}
-	rec := &faultRecord{totals: c.totals, subjects: len(all), planned: len(plan), findings: faultFindings(ctx, total.sightings), doubts: total.doubts}
+	rec := &faultRecord{totals: c.totals, subjects: len(all), planned: len(plan), doubts: total.doubts}
+	if !settings.Duplicates {
+		total.sightings, rec.unlisted = withoutDuplicates(total.sightings)
+	}
+	rec.findings = faultFindings(ctx, total.sightings)
 	rec.totals.LeftOut, rec.helpers = onefault.LeftOut(rules)
 	return rec
+}
+
+// withoutDuplicates removes the sightings of tests that only fail on a duplicate, and counts those tests.
+func withoutDuplicates(all []sighting) (rest []sighting, tests int) {
+	failing := map[*subject]bool{}
+	for _, x := range all {
+		if x.Consequence == onefault.Duplicate {
+			failing[x.subject] = true
+		} else {
+			rest = append(rest, x)
+		}
+	}
+	return rest, len(failing)
 }
 
 // judgeFaults adds the findings and omissions of the campaign.
@@ -87,13 +107,16 @@ func (r *Result) judgeFaults() {
 		r.Faults = append(r.Faults, f)
 	}
 	r.addDoubts(slices.Clone(rec.doubts))
+	if rec.unlisted > 0 {
+		r.notice("%s failed when a datagram arrived twice; add -duplicates for the list", text.Count(rec.unlisted, "test"))
+	}
 	if len(rec.helpers) > 0 {
 		r.notice("calls by test helpers in these files got no faults:\n    %s", strings.Join(rec.helpers, "\n    "))
 	}
 	if t := rec.totals; t.ChainsTried < t.Chains && !r.interrupted {
 		r.omit(ci.Omission{Reason: ci.Unfinished, Message: fmt.Sprintf("%s got no fault: %s", text.Count(t.Chains-t.ChainsTried, "call chain"), outOfTime)})
 	} else if rec.planned == 0 && rec.subjects > 0 {
-		r.omit(ci.Omission{Reason: ci.NoPoints, Message: "expected tests in which non-test code uses files or TCP connections, found none"})
+		r.omit(ci.Omission{Reason: ci.NoPoints, Message: "expected tests in which non-test code uses files or sockets, found none"})
 	}
 }
 
@@ -126,7 +149,7 @@ func (c *campaign) try(ctx context.Context, batch []int) {
 	)
 	for _, i := range batch {
 		s = c.subjects[c.targets[i].Test]
-		for _, f := range onefault.Faults(c.targets[i].Point) {
+		for _, f := range c.targets[i].Faults {
 			variants, slowest = append(variants, s.variant(wire.Faults{Fault: f, Patience: shortPatience})), max(slowest, s.perSeed)
 		}
 	}
@@ -136,11 +159,11 @@ func (c *campaign) try(ctx context.Context, batch []int) {
 	}
 	for _, i := range batch {
 		t, runs := c.targets[i], map[wire.FaultKind]*seed{}
-		for _, f := range onefault.Faults(t.Point) {
+		for _, f := range t.Faults {
 			runs[f.Kind], results = results[0], results[1:]
 		}
 		v := &c.results[i]
-		for _, f := range onefault.Faults(t.Point) {
+		for _, f := range t.Faults {
 			v.judge(ctx, c.subjects[t.Test], t.Point, f, runs, func(x sighting) confirmation { return c.confirm(ctx, x) })
 		}
 		if ctx.Err() != nil { // the experiments were cut short
@@ -157,7 +180,7 @@ func (c *campaign) count(t onefault.Target, doubts []doubt) {
 	if c.totals.Tried++; t.First {
 		c.totals.ChainsTried++
 	}
-	for _, f := range onefault.Faults(t.Point) {
+	for _, f := range t.Faults {
 		if c.totals.Runs++; slices.ContainsFunc(doubts, func(d doubt) bool { return d.fault == f && d.incomplete }) {
 			c.totals.Unjudged++
 		}
@@ -170,7 +193,7 @@ func (c *campaign) confirm(ctx context.Context, x sighting) confirmation {
 	c.mu.Lock()
 	confirmed, result := c.confirmed[key.cause], c.unconfirmed[key]
 	c.mu.Unlock()
-	if confirmed {
+	if confirmed || x.Consequence == onefault.Duplicate && !c.duplicates { // progress does not count those
 		return confirmation{stands: true}
 	} else if result.incomplete {
 		return result

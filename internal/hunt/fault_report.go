@@ -69,8 +69,11 @@ func (x sighting) failure() event.Failure {
 }
 
 // describeFault returns a clause such as "the response to COMMIT from postgres is lost".
-func describeFault(name point.Name, kind wire.FaultKind) string {
-	peer := name.Peer
+func describeFault(p wire.Point, kind wire.FaultKind) string {
+	name, peer := p.Name, p.Name.Peer
+	if name.Op == point.Connect {
+		peer = name.Subject
+	}
 	if peer == name.Host {
 		peer = "the test's own server"
 	}
@@ -78,6 +81,14 @@ func describeFault(name point.Name, kind wire.FaultKind) string {
 		name.Subject = path.Base(name.Subject)
 	}
 	switch {
+	case kind == wire.Drop:
+		return describeDatagram(p) + " is lost"
+	case kind == wire.Partition:
+		return describeDatagram(p) + " is lost, like all later ones between its two sockets"
+	case kind == wire.Replay:
+		return describeDatagram(p) + " arrives again later"
+	case kind == wire.Refused:
+		return "a dial of " + peer + " is refused"
 	case kind == wire.Reset:
 		return fmt.Sprintf("the connection to %s is reset before %s", peer, name.Subject)
 	case kind == wire.Lost:
@@ -90,10 +101,19 @@ func describeFault(name point.Name, kind wire.FaultKind) string {
 	return fmt.Sprintf("the call that %s fails with %s", name.Predicate(), strings.ToUpper(string(kind)))
 }
 
+// describeDatagram returns a text such as "datagram 2 (up to 32 bytes) from m.(*Client).send".
+func describeDatagram(p wire.Point) string {
+	s := fmt.Sprintf("datagram %d (%s)", p.Datagram.Nth, p.Name.Subject)
+	if len(p.Stack) > 0 {
+		s += " from " + p.Stack[0].Func()
+	}
+	return s
+}
+
 // occurrence describes the sighting, with the fault as its first evidence.
 func (x sighting) occurrence() *ci.Occurrence {
 	s, failure := x.subject, x.failure()
-	fault := printable(describeFault(x.point.Name, x.fault.Kind))
+	fault := printable(describeFault(x.point, x.fault.Kind))
 	d := &report.Diagnosis{Headline: printable(fmt.Sprintf("%s when %s.", x.Clause, fault)), Complete: true, Failure: failure}
 	add := func(topic report.Topic, proof report.Proof, clause string, stack []event.Frame) {
 		e := report.Evidence{Topic: topic, Proof: proof, Clause: printable(clause)}
@@ -110,7 +130,7 @@ func (x sighting) occurrence() *ci.Occurrence {
 	for _, e := range x.Exhibits {
 		add(report.Blocked, report.Observed, e.Clause, e.Stack)
 	}
-	if f := x.run.failure; f != nil && (x.Consequence == onefault.Twice || x.Consequence == onefault.Panic) {
+	if f := x.run.failure; f != nil && (x.Consequence != onefault.Hang && x.Consequence != onefault.Leak) {
 		add(report.Exit, report.Observed, "the test fails: "+f.Message, nil)
 	}
 	o := &ci.Occurrence{Failed: 1, Fault: x.fault.String(), Report: report.Report{
@@ -188,12 +208,12 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 		return Incomplete, fmt.Errorf("expected %s to pass without a fault, but it does not; dst hunt -seed=%d shows its output", t.name, wire.FaultSeed)
 	}
 	s := all[0]
-	i := slices.IndexFunc(t.clean.Points, func(p wire.Point) bool { return slices.Contains(onefault.Faults(p), fault) })
+	i := slices.IndexFunc(t.clean.Points, func(p wire.Point) bool { return slices.Contains(s.rules.Code.Faults(p), fault) })
 	if i < 0 {
 		return Incomplete, fmt.Errorf("expected a fault that %s can have, found %v; the numbers change with the code, so run dst hunt -faults again", t.name, fault)
 	}
 	p := t.clean.Points[i]
-	fmt.Fprintf(w, "%s (%s): %s\n", t.name, t.pkg.ImportPath, printable(describeFault(p.Name, fault.Kind)))
+	fmt.Fprintf(w, "%s (%s): %s\n", t.name, t.pkg.ImportPath, printable(describeFault(p, fault.Kind)))
 	runs, out := map[wire.FaultKind]*seed{}, &lineWriter{w: w}
 	if fault.Kind == wire.Lost {
 		runs[wire.Reset] = s.run(ctx, wire.Faults{Fault: wire.Fault{Call: fault.Call, Kind: wire.Reset}, Patience: shortPatience})

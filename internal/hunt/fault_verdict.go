@@ -45,6 +45,9 @@ func (v *verdict) judge(ctx context.Context, s *subject, p wire.Point, f wire.Fa
 	if f.Kind == wire.Lost {
 		found = append(found, s.rules.JudgePair(p, runOf(runs[wire.Reset]), runOf(run))...)
 	}
+	if f.Kind == wire.Replay && len(found) == 0 && runOf(run).FailsOnItsOwn() {
+		found = append(found, onefault.FailsOnDuplicate(p, s.declaration()))
+	}
 	for _, finding := range found {
 		x := sighting{finding, s, p, f, run}
 		if c := confirm(x); c.stands {
@@ -99,7 +102,7 @@ func (r *Result) addDoubts(all []doubt) {
 		s, runs := d.subject, text.Count(before-len(all), "run")
 		rerun := s.pkg.rerunFault(s.request(), d.fault)
 		if d.incomplete {
-			message := fmt.Sprintf("no verdict in %s, first when %s: %s\nrerun: %s", runs, describeFault(d.point.Name, d.fault.Kind), d.reason, rerun)
+			message := fmt.Sprintf("no verdict in %s, first when %s: %s\nrerun: %s", runs, describeFault(d.point, d.fault.Kind), d.reason, rerun)
 			r.omit(ci.Omission{Reason: ci.Unfinished, Package: s.pkg.ImportPath, Test: s.name, Message: message})
 		} else {
 			r.notice("in %s, %s\n    first: %s", runs, d.reason, rerun)

@@ -20,6 +20,9 @@ const (
 	longPatience  = 5 * time.Minute
 )
 
+// spareDatagrams is how many datagrams any test may send after a fault, beyond its usual traffic.
+const spareDatagrams = 50_000
+
 // A subject is a test that has passed without a fault.
 type subject struct {
 	*Test
@@ -62,8 +65,14 @@ func (b *builder) imports(module string) ([]onefault.Package, error) {
 }
 
 func (s *subject) variant(f wire.Faults) wire.Variant {
-	f.Deadline = s.clean.At + hangTime
+	f.Deadline, f.MostDatagrams = s.clean.At+hangTime, 10*s.clean.Datagrams+spareDatagrams
 	return wire.Variant{Test: s.name, Pattern: s.pattern, Skip: s.skip, Faults: f}
+}
+
+// declaration returns the position of the test's function.
+func (s *subject) declaration() event.Frame {
+	file, line := s.pkg.find(s.name)
+	return event.Frame{Function: s.pkg.ImportPath + "." + s.name, File: file, Line: line}
 }
 
 // runLimit returns the real time after which a run with a fault is stopped, given that of one without.

@@ -50,6 +50,8 @@ type Settings struct {
 	Notices  []string      // about these settings, which the caller has printed
 	Progress io.Writer     // each line replaces the one before
 
+	Duplicates bool // with Faults, a test that fails when a datagram arrives twice is a finding
+
 	Requests string           // the file of requests for the service in Patterns, whose arguments are Args; or ""
 	Trial    requests.Trial   // Replay runs this one, unless it is zero
 	GoTest   firsttest.GoTest // builds that service

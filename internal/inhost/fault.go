@@ -45,6 +45,9 @@ type faultRun struct {
 	likeness int      // of that one to the faulted request
 	fullFile string   // that has had a short write
 
+	refusal   refusal
+	datagrams datagrams
+
 	continued int  // calls of t.FailNow that have returned
 	complete  bool // the aftermath has what remains at the end
 }
@@ -53,6 +56,7 @@ type faultRun struct {
 type pointKey struct {
 	site  *track.Site
 	stack [64]uintptr
+	dial  string // the server and the stack in the program, in place of the other fields
 }
 
 // An exchange is a request, and its response.
@@ -79,7 +83,9 @@ func hashOf(c *point.Call) uint64 { return maphash.Bytes(hashSeed, c.Payload.Pee
 // prepare is called by the body, before any host starts.
 func (r *faultRun) prepare(n *simnet.Network) {
 	r.net, r.index, r.unanswered = n, map[pointKey]int{}, map[*simnet.Connection][]listed{}
-	hook.Of(n).Loopback = true
+	r.datagrams.init()
+	hooks := hook.Of(n)
+	hooks.Loopback, hooks.Courier, hooks.Refuses = true, r, r.refuses
 	n.World().NoteUses()
 }
 
@@ -95,14 +101,19 @@ func (r *faultRun) goroutines() []wire.Goroutine {
 	return append([]wire.Goroutine{r.held.Current()}, r.held.Goroutines(r.process)...)
 }
 
+// testing reports whether the caller is a goroutine of the test's process, and the tests are running.
+func (r *faultRun) testing() bool {
+	return r.process != nil && sched.CurrentProcess() == r.process && r.Ending == ""
+}
+
 // visited is the hook for fault points.
 func (r *faultRun) visited(v *track.Visit, verdict *point.Verdict) {
 	switch {
 	case v.After || r.process == nil || r.Ending != "":
 	case v.Op == point.Send && v.Connection != nil && !v.Client:
 		r.responding(v)
-	case sched.CurrentProcess() != r.process || v.At == r.latest: // one write may hold several requests
-	case v.Op&point.Network == 0 || v.Connection != nil:
+	case !r.testing() || v.At == r.latest: // one write may hold several requests
+	case v.Op&point.Network == 0 || v.Connection != nil: // datagrams go to [faultRun.Carry]
 		switch r.calls, r.latest = r.calls+1, v.At; {
 		case request.Faults.Fault.Call == 0:
 			r.list(v)
@@ -118,20 +129,34 @@ func (r *faultRun) visited(v *track.Visit, verdict *point.Verdict) {
 func (r *faultRun) list(v *track.Visit) {
 	key := pointKey{site: v.Site}
 	depth := runtime.Callers(1, key.stack[:])
-	if i, ok := r.index[key]; ok {
-		r.Points[i].Visits++
-		return
-	} else if len(r.Points) == maxPoints {
-		r.MorePoints = true
+	if !r.isNew(key) {
 		return
 	}
-	if r.index[key] = len(r.Points); v.Connection != nil && !strings.HasSuffix(v.Subject, point.Continued) {
+	if v.Connection != nil && !strings.HasSuffix(v.Subject, point.Continued) {
 		r.unanswered[v.Connection] = append(r.unanswered[v.Connection], listed{exchange{v.Connection, v.Subject}, len(r.Points)})
 	}
 	r.Points = append(r.Points, wire.Point{
 		Call: r.calls, Name: v.Site.Name, Stack: event.ProgramStack(slices.Clone(key.stack[:depth])), Visits: 1,
 		SQL: v.MayConflict() && v.Peer != v.Host, // the test's own server may be a mock, which expects certain statements
 	})
+}
+
+// isNew reports whether a call is to be appended to the points. Otherwise it counts a visit.
+func (r *faultRun) isNew(key pointKey) bool {
+	if i, ok := r.index[key]; ok {
+		r.Points[i].Visits++
+		return false
+	} else if r.isFull() {
+		return false
+	}
+	r.index[key] = len(r.Points)
+	return true
+}
+
+// isFull is called before a point is added.
+func (r *faultRun) isFull() bool {
+	r.MorePoints = len(r.Points) == maxPoints
+	return r.MorePoints
 }
 
 // responding is called when a server is about to send a message.
@@ -198,21 +223,35 @@ func (r *faultRun) reset() {
 func (r *faultRun) hit() {
 	w := r.net.World()
 	r.Hit, r.pending = r.pending, nil
-	w.After(max(0, request.Faults.Deadline-w.Elapsed()), func() {
-		if r.Ending == "" && !r.process.Dead() {
-			r.end(wire.Hung)
-			r.process.Go(r.abandon)
-		}
-	})
+	r.Hit.At = w.Elapsed()
+	w.After(max(0, request.Faults.Deadline-w.Elapsed()), r.giveUp)
+}
+
+// giveUp ends the tests as hung, unless they have ended.
+func (r *faultRun) giveUp() {
+	if r.Ending == "" && !r.process.Dead() {
+		r.end(wire.Hung)
+		r.process.Go(r.abandon)
+	}
+}
+
+// wantsLater reports whether the stack of a call after the fault is still of interest.
+func (r *faultRun) wantsLater() bool {
+	const mostStacks = 50
+	return len(current.failures) == 0 && len(r.Hit.Later) < mostStacks && r.calls < request.Faults.Fault.Call+4*mostStacks
+}
+
+// addLater records the stack of a call after the fault.
+func (r *faultRun) addLater(stack []event.Frame) {
+	if !slices.ContainsFunc(r.Hit.Later, func(s []event.Frame) bool { return slices.Equal(s, stack) }) {
+		r.Hit.Later = append(r.Hit.Later, stack)
+	}
 }
 
 // follow looks at a call after the fault.
 func (r *faultRun) follow(v *track.Visit, verdict *point.Verdict) {
-	const mostStacks = 50
-	if later := r.Hit.Later; len(current.failures) == 0 && len(later) < mostStacks && r.calls < request.Faults.Fault.Call+4*mostStacks {
-		if stack := event.Callers(); !slices.ContainsFunc(later, func(s []event.Frame) bool { return slices.Equal(s, stack) }) {
-			r.Hit.Later = append(later, stack)
-		}
+	if r.wantsLater() {
+		r.addLater(event.Callers())
 	}
 	switch {
 	case v.Op == point.Write && v.Subject == r.fullFile && r.calls == request.Faults.Fault.Call+1: // the rest of a short write

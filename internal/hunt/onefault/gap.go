@@ -19,6 +19,7 @@ const (
 	Exited   Gap = "the process exited"
 	Panicked Gap = "a panic was deliberate, or the test may have caused it"
 	Hung     Gap = "the test hung, and may have caused that itself"
+	Retrying Gap = "the test did not end, but kept sending datagrams, which counts as retrying"
 	Busy     Gap = "a goroutine never blocks after the test, so leaks were not checked"
 	Cut      Gap = "the process exits early without a fault, so leaks were not checked"
 )
@@ -26,10 +27,12 @@ const (
 // Suspicious reports whether a correct program is unlikely to have the gap.
 func (g Gap) Suspicious() bool { return g == Stopped || g == Spinning }
 
+// stops holds the kinds of failures that leave a run without a verdict.
+var stops = []event.FailureKind{event.Runaway, event.Escape, event.Race, event.Divergence, event.ToolError}
+
 // Gap returns the gap of a run, or "" if every rule could be applied to it.
 func (t Test) Gap(r Run) Gap {
 	spins := func(g wire.Goroutine) bool { return isRunnable(g) && t.Code.isOwn(g.Frames) }
-	stops := []event.FailureKind{event.Runaway, event.Escape, event.Race, event.Divergence, event.ToolError}
 	switch {
 	case r.Aftermath == nil || r.Ending == "" || slices.Contains(stops, r.Failure.Kind):
 		return Stopped
@@ -39,6 +42,8 @@ func (t Test) Gap(r Run) Gap {
 		return Exited
 	case r.Ending == wire.Panicked || r.Failure.Kind == event.Panic:
 		return Panicked
+	case r.Ending == wire.Hung && r.keepsSending():
+		return Retrying
 	case r.Ending == wire.Hung || r.Failure.Kind == event.Hang:
 		return Hung
 	case r.Busy && !t.Clean.Busy && slices.ContainsFunc(r.Goroutines, spins):

@@ -19,6 +19,9 @@ const (
 	Leak  Consequence = "leak"
 	Twice Consequence = "twice"
 	Panic Consequence = "panic"
+
+	// Duplicate is a test that fails if a datagram arrives twice. Most such tests only count calls.
+	Duplicate Consequence = "duplicate"
 )
 
 // A Finding is a bug that one run shows.
@@ -65,7 +68,7 @@ type trial struct {
 func (t Test) trial(r Run) *trial {
 	j := &trial{Code: t.Code, Run: r, clean: t.Clean, faulted: r.Hit.Goroutines[0].Stack}
 	_, byTest := j.split(j.faulted.Frames)
-	j.direct = len(byTest) > 0
+	j.direct = len(byTest) > 0 && !r.Hit.Datagram
 	for i, g := range r.Hit.Goroutines {
 		if _, test := j.split(g.Frames); j.isOwn(g.Frames) && (i == 0 || !j.direct && len(test) > 0) {
 			j.calls = append(j.calls, g.Stack)
@@ -210,9 +213,12 @@ func (j *trial) hang() []Finding {
 	for _, g := range j.Goroutines {
 		call, inCall := j.callOf(g.Stack)
 		later := j.heeded() && (g.Go == j.faulted.Go || !j.direct)
-		if g.Creator.Function == "testing.(*T).Run" && j.isOwn(g.Frames) && (inCall && !j.Failed || later) {
+		if g.Creator.Function == wire.TestCreator && j.isOwn(g.Frames) && (inCall && !j.Failed || later) {
+			if j.retries(g) || j.awaitsPeer(g.Frames) {
+				continue
+			}
 			place := j.Line(g.Frames)
-			if program, _ := j.split(g.Frames); inCall && g.Go == j.faulted.Go {
+			if program, _ := j.split(g.Frames); inCall && g.Go == j.faulted.Go && !j.Hit.Datagram {
 				place = program[fork(program, call.Frames)]
 			}
 			return []Finding{{Hang, place, j.Line(g.Frames), place.Func() + " never returns", []Exhibit{

@@ -23,15 +23,22 @@ type Test struct {
 // A Target is a fault point of a test.
 type Target struct {
 	wire.Point
-	Test  int    // an index
-	First bool   // no earlier target has the same call chain
-	Chain uint64 // a hash of the call chain, which is the same on all machines
+	Faults []wire.Fault
+	Test   int    // an index
+	First  bool   // no earlier target has the same call chain
+	Chain  uint64 // a hash of the call chain, which is the same on all machines
 }
 
 // Faults returns the faults that fit a point. Each needs a run of its own.
-func Faults(p wire.Point) []wire.Fault {
+func (c *Code) Faults(p wire.Point) []wire.Fault {
 	kinds := []wire.FaultKind{wire.IOError}
 	switch op := p.Name.Op; {
+	case p.Datagram != nil && c.inProduction(p.Datagram.Reader):
+		kinds = []wire.FaultKind{wire.Drop, wire.Partition, wire.Replay}
+	case p.Datagram != nil: // a mock that follows a script cannot take a duplicate
+		kinds = []wire.FaultKind{wire.Drop, wire.Partition}
+	case op == point.Connect:
+		kinds = []wire.FaultKind{wire.Refused}
 	case op == point.Send && p.Answered:
 		kinds = []wire.FaultKind{wire.Reset, wire.Lost}
 	case op == point.Send:
@@ -49,11 +56,20 @@ func Faults(p wire.Point) []wire.Fault {
 	return list
 }
 
-// eligible reports whether non-test code makes the call of a point. That is unknown for a goroutine
-// without code of the module, such as the one on which net/http sends requests.
+// eligible reports whether non-test code makes the call of a point, or reads its datagram. That is
+// unknown for a goroutine of the standard library, such as the one on which net/http sends requests.
 func (c *Code) eligible(p wire.Point) bool {
-	program, test := c.split(p.Stack)
-	return c.isOwn(p.Stack) || len(test) == 0 && (len(program) > 0 || p.Name.Op == point.Send)
+	if p.Datagram != nil {
+		return c.inProduction(p.Stack) || c.inProduction(p.Datagram.Reader)
+	}
+	return c.inProduction(p.Stack) || len(p.Stack) == 0 && p.Name.Op == point.Send
+}
+
+// inProduction reports whether a stack is in the module's non-test code, or on a goroutine of a
+// dependency.
+func (c *Code) inProduction(stack []event.Frame) bool {
+	program, test := c.split(stack)
+	return c.isOwn(stack) || len(test) == 0 && len(program) > 0
 }
 
 // Plan returns the fault points of non-test code, in the order in which to try them. Each call chain
@@ -68,7 +84,7 @@ func Plan(tests []Test) []Target {
 	for i, t := range tests {
 		for _, p := range t.Clean.Points {
 			if t.Code.eligible(p) {
-				list = append(list, ranked{Target: Target{Point: p, Test: i}})
+				list = append(list, ranked{Target: Target{Point: p, Faults: t.Code.Faults(p), Test: i}})
 			}
 		}
 	}
@@ -78,6 +94,7 @@ func Plan(tests []Test) []Target {
 	type chain struct {
 		name   point.Name
 		frames string
+		turn   wire.Turn
 	}
 	type use struct {
 		chain
@@ -87,8 +104,12 @@ func Plan(tests []Test) []Target {
 	for i := range list {
 		r, code := &list[i], tests[list[i].Test].Code
 		program, _ := code.split(r.Stack)
-		c := chain{r.Name, fmt.Sprint(program)}
-		if r.Name.Op != point.Send { // the names of files vary with each test's directory
+		c := chain{name: r.Name}
+		if d := r.Datagram; d != nil {
+			reader, _ := code.split(d.Reader)
+			c.turn, program = d.Turn, slices.Concat(program, reader)
+		}
+		if c.frames = fmt.Sprint(program); r.Name.Op != point.Send { // the names of files vary with each test's directory
 			c.name.Subject = ""
 		}
 		r.Chain = hash(r.Name.Op, program)

@@ -16,12 +16,19 @@ import (
 // value of tracebackancestors in GODEBUG.
 const Ancestors = 6
 
+// TestCreator is the function that starts the goroutine of a test.
+const TestCreator = "testing.(*T).Run"
+
 // Faults requests a run that follows the fault points of the test's process.
 type Faults struct {
 	Fault    Fault         // to inject; with the zero Fault, the run lists its points
 	Deadline time.Duration // virtual time of the world at which the test counts as hung, after a fault
 	Patience time.Duration // that goroutines and connections have to end after the test
 	Continue bool          // after the fault, t.FailNow returns, so that a test reaches its remaining calls
+
+	// MostDatagrams ends the run of a test that keeps sending after the fault of a datagram, which
+	// could take long in real time. The test then counts as hung.
+	MostDatagrams int
 }
 
 // FaultSeed is the seed of all runs with [Faults].
@@ -44,11 +51,18 @@ const (
 	IOError FaultKind = "eio"
 
 	SQLError FaultKind = "sql-error" // a timeout, after which a client must roll back on any server
+	Refused  FaultKind = "refused"   // a dial fails with ECONNREFUSED
+
+	Drop      FaultKind = "drop"      // a datagram is lost
+	Partition FaultKind = "partition" // so are all later ones between its two addresses
+	Replay    FaultKind = "duplicate" // it arrives, and again later
 )
+
+var faultKinds = []FaultKind{Reset, Lost, SQLError, Refused, Drop, Partition, Replay, NoSpace, IOError}
 
 // A Fault is the only fault of a run. It implements [flag.Value].
 type Fault struct {
-	Call uint64 // among the requests and file operations of the test's process, from 1
+	Call uint64 // among the dials, requests, datagrams and file operations of the test's process, from 1
 	Kind FaultKind
 }
 
@@ -58,8 +72,8 @@ func (f Fault) String() string { return fmt.Sprintf("%d:%s", f.Call, f.Kind) }
 func (f *Fault) Set(s string) error {
 	number, kind, _ := strings.Cut(s, ":")
 	call, err := strconv.ParseUint(number, 10, 64)
-	if err != nil || call == 0 || !slices.Contains([]FaultKind{Reset, Lost, NoSpace, IOError, SQLError}, FaultKind(kind)) {
-		return fmt.Errorf("expected a call's number and one of reset, lost, sql-error, enospc and eio, as in 12:lost, found %q", s)
+	if err != nil || call == 0 || !slices.Contains(faultKinds, FaultKind(kind)) {
+		return fmt.Errorf("expected a call's number and one of the faults %v, as in 12:lost, found %q", faultKinds, s)
 	}
 	*f = Fault{call, FaultKind(kind)}
 	return nil
@@ -73,7 +87,26 @@ type Point struct {
 	Visits   int
 	Answered bool // the server has responded to that call
 	SQL      bool // that call can get an [SQLError]
+
+	Datagram *Datagram // if the call sends one within the host
 }
+
+// A Datagram describes the datagram of a [Point].
+type Datagram struct {
+	Turn   Turn
+	Nth    int           // among those that its stack has sent, from 1
+	Reader []event.Frame // the first stack that has read from its flow
+}
+
+// A Turn says why a datagram is a point. One stack often sends all messages of a protocol.
+type Turn string
+
+// The turns.
+const (
+	First  Turn = "first" // with its name
+	Second Turn = "second"
+	Last   Turn = "last"
+)
 
 // Stacks and goroutines are sent as the inventory lists them.
 type (
@@ -102,6 +135,13 @@ type Hit struct {
 	Goroutines []Goroutine // of the process; the first has made the call
 	Error      string      // the text of the errno, or a part of that of an SQL error
 
+	// Datagram is set if the fault has hit a datagram. No call has failed then, and any may be
+	// waiting for it.
+	Datagram bool
+	At       time.Duration
+	LastSent time.Duration // when the process last sent a datagram
+	LastNear time.Duration // likewise, to or from one of the faulted datagram's addresses
+
 	Later [][]event.Frame // the first distinct stacks of later calls, before any test failed
 
 	// The request was sent again, and answered, before any test failed.
@@ -128,6 +168,8 @@ type Aftermath struct {
 	Ending Ending
 	At     time.Duration // of the ending
 	Failed bool          // a test had failed by then
+
+	Datagrams int // that the process has sent within its host
 
 	MorePoints bool // Points is cut off
 	Busy       bool // a goroutine never blocks, so the remains were listed before the patience was over
