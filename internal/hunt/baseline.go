@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/replace"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report/ci"
 )
@@ -148,32 +148,9 @@ func (b *baseline) accept(r *Result) error {
 		version = max(version, map[string]int{faultRule: 3, requestRule: 4}[kind])
 	}
 	data := fmt.Appendf(nil, "%s%d\n%s\n", versionPrefix, version, strings.Join(lines, "\n"))
-	if err := replaceFile(b.path, data); err != nil {
+	if err := replace.File(b.path, data); err != nil {
 		return fmt.Errorf("cannot write the baseline: %w", err)
 	}
 	b.lines = lines
-	return nil
-}
-
-// replaceFile writes a file so that a failed write leaves its old contents.
-func replaceFile(path string, data []byte) error {
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() {
-		return os.WriteFile(path, data, 0o666) // there are no contents to lose
-	}
-	if path, err = filepath.EvalSymlinks(path); err != nil {
-		return err
-	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".baseline-")
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(data)
-	if err = errors.Join(err, f.Chmod(info.Mode()), f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
 	return nil
 }
