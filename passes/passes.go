@@ -48,7 +48,7 @@ func Relay() []*analysis.Analyzer {
 // HasFacts reports whether a package of std has any.
 func HasFacts(path string) bool { return effect.HasFacts(path) }
 
-// AddFlags declares the flags that all analyzers share, -sim and -test.
+// AddFlags declares the flags that all analyzers share, -sim, -test and -every.
 func AddFlags(fs *flag.FlagSet) { report.AddFlags(fs) }
 
 // Configure sets what the flags would set, for drivers that have none. It is for

@@ -23,6 +23,7 @@ type (
 		Message  string          `json:"message"`
 		Fixes    json.RawMessage `json:"suggested_fixes,omitempty"`
 		Related  []related       `json:"related,omitempty"`
+		Known    *bool           `json:"known,omitempty"` // whether the baseline has it; nil without one
 	}
 	related struct {
 		Posn    string `json:"posn"`
@@ -38,6 +39,13 @@ type finding struct {
 	file      string
 	line, col int
 }
+
+func (f finding) importPath() string {
+	path, _, _ := strings.Cut(f.pkg, " [") // of a package with its tests
+	return path
+}
+
+func (f finding) known() bool { return f.Known != nil && *f.Known }
 
 type findings struct {
 	list   []finding

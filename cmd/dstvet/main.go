@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -36,6 +37,10 @@ Flags:
 	-sim       report only nondeterminism that remains in simulation
 	-test      include findings in _test.go files
 	-NAME      run only this analyzer; -NAME=false disables it
+	-every     report every place, not only the first of a function or package
+	-baseline=FILE
+	           treat the findings in FILE as known; implies -every (not under go vet)
+	-accept    add the findings to the baseline
 	-json      print findings as JSON
 	-sarif     print findings as SARIF 2.1.0
 	-fix       apply the suggested fixes
@@ -57,7 +62,7 @@ func main() {
 
 // isProtocol reports whether go vet is calling.
 func isProtocol(args []string) bool {
-	if len(args) == 0 {
+	if len(args) == 0 || slices.ContainsFunc(args, func(a string) bool { return strings.HasPrefix(strings.TrimLeft(a, "-"), "baseline") && a[0] == '-' }) {
 		return false
 	}
 	return strings.HasSuffix(args[len(args)-1], ".cfg") ||
@@ -67,12 +72,15 @@ func isProtocol(args []string) bool {
 // A request is what the command line asks for; rest is go vet's.
 type request struct {
 	json, sarif, fix, diff bool
+	baseline               string
+	accept                 bool
 	rest                   []string
 }
 
 func parse(args []string) (request, error) {
 	var q request
-	for i, a := range args {
+	for i := 0; i < len(args); i++ {
+		a := args[i]
 		if a == "--" {
 			q.rest = append(q.rest, args[i:]...)
 			break
@@ -89,6 +97,16 @@ func parse(args []string) (request, error) {
 			q.fix = true
 		case name == "diff":
 			q.diff = true
+		case name == "accept" || name == "accept=true" || name == "accept=false":
+			q.accept = name != "accept=false"
+		case name == "baseline" || strings.HasPrefix(name, "baseline="):
+			if _, q.baseline, _ = strings.Cut(name, "="); name == "baseline" && i+1 < len(args) {
+				i++
+				q.baseline = args[i]
+			}
+			if q.baseline == "" || q.baseline[0] == '-' {
+				return q, errors.New("-baseline needs a file, as in -baseline=dstvet.txt")
+			}
 		case name == "vettool" || strings.HasPrefix(name, "vettool="):
 			return q, errors.New("dstvet is the -vettool itself: run go vet for another one")
 		default:
@@ -101,8 +119,13 @@ func parse(args []string) (request, error) {
 			n++
 		}
 	}
-	if n > 1 {
+	switch {
+	case n > 1:
 		return q, errors.New("expected one of -json, -sarif and -fix/-diff at most")
+	case q.accept && q.baseline == "":
+		return q, errors.New("-accept needs -baseline=FILE, to which it writes")
+	case q.baseline != "" && (q.fix || q.diff):
+		return q, errors.New("-fix and -diff apply to all findings, so they cannot be used with -baseline")
 	}
 	return q, nil
 }
@@ -140,6 +163,13 @@ func run(args []string, stdout, stderr io.Writer) int {
 		vet = slices.Concat(vet[:1], dir, vet[1:])
 	}
 	warnRetired(q.rest, stderr)
+	if q.baseline != "" {
+		q.baseline, vet = inDir(dir, q.baseline), append(vet, "-every")
+		if _, err := readBaseline(q.baseline, q.accept); err != nil { // before the analysis, which may take minutes
+			fmt.Fprintf(stderr, "dstvet: %v\n", err)
+			return exitError
+		}
+	}
 	selected := selectPackages(dir, q.rest)
 	if len(selected.unmatched) > 0 {
 		fmt.Fprintf(stderr, "dstvet: no packages match %s: check the path and the build tags\n", strings.Join(selected.unmatched, ", "))
@@ -165,6 +195,12 @@ func run(args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintf(stderr, "dstvet: %s\n", e)
 		code = max(code, exitError)
 	}
+	if q.baseline != "" {
+		if err := q.applyBaseline(found, selected, code == 0, stderr); err != nil {
+			fmt.Fprintf(stderr, "dstvet: %v\n", err)
+			code, found.errors = max(code, exitError), append(found.errors, err.Error())
+		}
+	}
 	switch {
 	case q.json:
 		err = found.printJSON(stdout)
@@ -174,6 +210,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 		}
 		err = found.printSARIF(stdout)
 	default:
+		found.list = slices.DeleteFunc(found.list, finding.known)
 		err = found.printText(stdout)
 		if code == 0 && len(found.list) > 0 {
 			code = exitFindings
@@ -184,6 +221,17 @@ func run(args []string, stdout, stderr io.Writer) int {
 		return exitError
 	}
 	return code
+}
+
+// inDir returns a path as the go command would see it after a flag -C, if there is one.
+func inDir(flag []string, path string) string {
+	if len(flag) == 0 || filepath.IsAbs(path) {
+		return path
+	} else if len(flag) == 2 {
+		return filepath.Join(flag[1], path)
+	}
+	_, dir, _ := strings.Cut(flag[0], "=")
+	return filepath.Join(dir, path)
 }
 
 // goCommand runs the go command and returns its exit code.

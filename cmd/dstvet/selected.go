@@ -64,7 +64,7 @@ func (f *findings) keepSelected(selected []string) {
 		return // rather too many than none
 	}
 	f.list = slices.DeleteFunc(f.list, func(d finding) bool {
-		path, _, _ := strings.Cut(d.pkg, " [") // of a package with its tests
+		path := d.importPath()
 		return !slices.Contains(selected, path) && !slices.Contains(selected, strings.TrimSuffix(path, "_test"))
 	})
 }
@@ -82,5 +82,5 @@ func vetFlag(arg string) bool {
 			return true
 		}
 	}
-	return name == "sim" || name == "test" || name == "c"
+	return name == "sim" || name == "test" || name == "every" || name == "c"
 }

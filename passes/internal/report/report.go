@@ -15,10 +15,14 @@ var Sim bool
 // Tests includes what is found in _test.go files.
 var Tests bool
 
+// Every reports each place that has an effect, and not only the first of a function or package.
+var Every bool
+
 // AddFlags declares the flags that all passes share.
 func AddFlags(fs *flag.FlagSet) {
 	fs.BoolVar(&Sim, "sim", false, "report only what stays nondeterministic inside the simulator")
 	fs.BoolVar(&Tests, "test", false, "report what is found in _test.go files too")
+	fs.BoolVar(&Every, "every", false, "report every place, not only the first of a function or package")
 }
 
 // A Level says when a finding is one.

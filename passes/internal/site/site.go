@@ -1,5 +1,6 @@
 // Package site reports the places where functions reach an effect: one finding
-// for each function, or for each function of another module that is to blame.
+// for each function, or for each function of another module that is to blame, unless
+// [report.Every] is set.
 package site
 
 import (
@@ -35,6 +36,10 @@ func (c Check) Report(pass *analysis.Pass, rep *report.Reporter, fx *effect.Info
 		for i := range f.Sites {
 			s := &f.Sites[i]
 			if s.Reach.Kind != c.Kind || c.Skip != nil && c.Skip(*s) || rep.Ignored(s.Node.Pos()) {
+				continue
+			}
+			if report.Every {
+				rep.Report(c.diagnostic(f, s), c.Level)
 				continue
 			}
 			if s.Far {
