@@ -214,7 +214,8 @@ func (s *Scenario) Truncate(keep int) *Scenario {
 	return s.choose("Truncate", point.Cutoff, func(step *point.Step) { step.Keep = keep })
 }
 
-// Delay holds back the message that is about to be sent, and those behind it on its connection, for d.
+// Delay holds back the message that is about to be sent for d. On a TCP connection, those behind it
+// wait too. A datagram is overtaken by those that follow.
 func (s *Scenario) Delay(d time.Duration) *Scenario {
 	return s.choose("Delay", point.Delay, func(step *point.Step) { step.For = d })
 }
@@ -225,6 +226,12 @@ func (s *Scenario) EndSession() *Scenario { return s.choose("EndSession", point.
 
 // Drop loses the datagram that is about to be sent.
 func (s *Scenario) Drop() *Scenario { return s.choose("Drop", point.Drop, nil) }
+
+// Duplicate makes the datagram that is about to be sent arrive twice. The copy takes d longer, which
+// may be zero.
+func (s *Scenario) Duplicate(d time.Duration) *Scenario {
+	return s.choose("Duplicate", point.Duplicate, func(step *point.Step) { step.For = d })
+}
 
 // Fail makes the call at a point of [Host.BeforeFile] fail with an error such as [syscall.ENOSPC].
 // A failed fsync has Linux's effect: a power loss can take the data, even after a later fsync.

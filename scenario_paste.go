@@ -58,6 +58,8 @@ func (s *Scenario) pasteFault(host string, a point.Action) {
 		s.Partition(far...).On(near...).For(a.For)
 	case k == point.Crash || k == point.PowerLoss || k == point.Stop || k == point.Pause:
 		s.choose(string(k), k, nil).On(a.Hosts...).For(a.For)
+	case k == point.Late:
+		s.Delay(a.For)
 	case k.OnCall() || k.OnConnection():
 		s.choose(string(k), k, func(step *point.Step) { step.Action = a })
 	default:

@@ -6,15 +6,32 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 )
 
-// divert schedules a datagram that has a detour and would otherwise arrive after delay. Unlike
-// [path.schedule], it does not hold up the packets that follow.
-func (p *path) divert(d *Datagram, delay time.Duration) {
-	detour := d.detour
-	if d.detour = nil; !detour.Twice {
-		p.n.note(RuleDelayed, p.from, p.to, d)
+// noteDetour records the effect of a datagram's detour, and removes that from the datagram.
+func (n *Network) noteDetour(from, to *Stack, d *Datagram) *hook.Detour {
+	detour, verb := d.detour, RuleDelayed
+	if detour.Lost {
+		verb = RuleDropped
+	} else if detour.Twice {
+		verb = RuleDuplicated
 	}
-	p.inflight++
-	p.n.w.Schedule(&d.event, p.n.w.Now()+int64(delay+detour.Late), (*arrival)(d))
+	d.detour, n.ruling = nil, detour.Rule
+	n.note(verb, from, to, d)
+	n.ruling = ""
+	return detour
+}
+
+// divert schedules a datagram that has a detour and would otherwise arrive after delay.
+func (p *path) divert(d *Datagram, delay time.Duration) {
+	switch detour := p.n.noteDetour(p.from, p.to, d); {
+	case detour.Lost:
+		p.c.RuleDrops++
+		p.n.put(d)
+	case detour.Orderly && (p.instant || p.link.InOrder):
+		p.schedule(d, delay+detour.Late, p.link.InOrder)
+	default: // unlike schedule, this does not hold up the packets that follow
+		p.inflight++
+		p.n.w.Schedule(&d.event, p.n.w.Now()+int64(delay+min(detour.Late, longest)), (*arrival)(d))
+	}
 }
 
 // loopBack delivers a datagram to the host that has sent it.
@@ -47,13 +64,14 @@ func (s *Stack) handOver(d *Datagram) {
 
 // divert is [path.divert] for a datagram within a host.
 func (s *Stack) divert(d *Datagram) {
-	n, detour, late := s.n, d.detour, d
-	if d.detour = nil; detour.Twice {
+	n, late := s.n, d
+	detour := n.noteDetour(s, s, d)
+	if detour.Lost {
+		n.put(d)
+		return
+	} else if detour.Twice {
 		late = n.clone(d)
-		n.note(Duplicated, s, s, d)
 		s.input(d)
-	} else {
-		n.note(RuleDelayed, s, s, d)
 	}
 	n.w.After(detour.Late, func() {
 		if s.on {

@@ -44,10 +44,14 @@ const (
 	Hold
 )
 
-// A Detour makes a datagram arrive late or twice. Later datagrams overtake it, on any link.
+// A Detour makes a datagram arrive late, twice or never. Later datagrams overtake a late one.
 type Detour struct {
 	Late  time.Duration // added to the time that the datagram takes
 	Twice bool          // the datagram is on time, and Late applies to a copy
+	Lost  bool
+
+	Orderly bool   // on a link that keeps the order of packets, later ones wait instead
+	Rule    string // the name under which observers see its effect, or ""
 }
 
 // A Flow is the source and the destination of a datagram.

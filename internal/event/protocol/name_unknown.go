@@ -5,6 +5,8 @@ import (
 	"math/bits"
 	"slices"
 	"strings"
+
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 const (
@@ -46,6 +48,11 @@ var sizeClasses = [...]string{
 
 func sizeClass(size int) string {
 	return sizeClasses[min(bits.Len(uint(max(size-1, 0))/8), len(sizeClasses)-1)]
+}
+
+// IsSizeClass reports whether the name of a point's message says no more than its size.
+func IsSizeClass(subject string) bool {
+	return slices.Contains(sizeClasses[:], strings.TrimSuffix(subject, point.Continued))
 }
 
 // appendDescription appends the first two words of a result of Network.Describe. It leaves out a

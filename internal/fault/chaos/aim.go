@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"slices"
 	"syscall"
 	"time"
@@ -121,12 +122,19 @@ func truncate(f *fault, d *sched.Stream, s *scene) {
 
 // replyLate delays a response until one of the client's timeouts has just expired, or is about to.
 func replyLate(f *fault, d *sched.Stream, s *scene) {
-	timeouts := slices.DeleteFunc(f.e.host(s.Peer).Timeouts(), func(t time.Duration) bool { return t < time.Millisecond || t >= f.remaining })
-	delay := f.longOutage(d)
-	if n := len(timeouts); n > 0 {
-		delay = timeouts[d.N(1+d.N(n))] - 500*time.Microsecond + between(d, 100*time.Microsecond, 20*time.Millisecond)
-	}
+	outage := f.longOutage(d)
+	delay := cmp.Or(nearTimeout(d, f.e.host(s.Peer), f.remaining), outage)
 	f.disrupt(s.Connection, s.Client, point.Action{Kind: point.Delay, For: delay})
+}
+
+// nearTimeout draws a delay that ends about when a timeout of h expires. It returns 0 if none expires
+// within limit.
+func nearTimeout(d *sched.Stream, h Host, limit time.Duration) time.Duration {
+	timeouts := slices.DeleteFunc(h.Timeouts(), func(t time.Duration) bool { return t < time.Millisecond || t >= limit })
+	if len(timeouts) == 0 {
+		return 0
+	}
+	return timeouts[d.N(1+d.N(len(timeouts)))] - 500*time.Microsecond + between(d, 100*time.Microsecond, 20*time.Millisecond)
 }
 
 // failCalls fails the call at a point. A quarter of the time, those that follow for a while fail too.

@@ -18,7 +18,8 @@ type kind struct {
 	affects    usage              // what a workload must use for the kind to have an effect
 	needs      func(*Engine) bool // a precondition for being in a run's mix, or nil
 	optIn      bool               // not in the default set
-	variant    bool               // of the previous kind, so a set does not list it
+	variant    bool               // of an earlier kind with the same bit, so a set does not list it
+	follows    bool               // a variant that is also in each mix that has that kind
 
 	// draw fills in a fault without changing the world. It leaves begin nil to skip the fault.
 	// A kind without draw has no timed faults.
@@ -28,6 +29,7 @@ type kind struct {
 }
 
 const (
+	reorderingBit  = 5
 	crashesBit     = 11
 	powerLossesBit = 12
 	stallsBit      = 27
@@ -40,7 +42,7 @@ const (
 	badDisks Kinds = 1<<19 | 1<<20 // the default kinds that fail calls
 )
 
-// kinds lists the kinds in the order of their bits. Saved scenarios hold their names.
+// kinds lists the kinds. Saved failures hold their names and positions, so new ones go at the end.
 var kinds = [...]kind{
 	{bit: 0, name: "partitions", class: sched.ClassNetwork, weight: 4, draw: partition, needs: severalHosts, affects: cuttable},
 	{bit: 0, name: "outages", class: sched.ClassNetwork, aim: aimedOutage, needs: severalHosts, variant: true},
@@ -48,7 +50,7 @@ var kinds = [...]kind{
 	{bit: 2, name: "clogging", class: sched.ClassNetwork, weight: 1, draw: clog, needs: severalHosts, affects: cuttable},
 	{bit: 3, name: "loss", class: sched.ClassNetwork, weight: 1, draw: somePackets("drop", "dropped"), affects: network},
 	{bit: 4, name: "duplication", class: sched.ClassNetwork, weight: 1, draw: somePackets("duplicate", "duplicated"), affects: datagrams},
-	{bit: 5, name: "reordering", class: sched.ClassNetwork, weight: 1, draw: reorder, affects: network},
+	{bit: reorderingBit, name: "reordering", class: sched.ClassNetwork, weight: 1, draw: reorder, affects: network},
 	{bit: 6, name: "corruption", class: sched.ClassNetwork, weight: 0.5, draw: somePackets("corrupt", "corrupted"), affects: network},
 	{bit: 7, name: "slow links", class: sched.ClassNetwork, weight: 1, draw: slowLink, affects: network},
 	{bit: 8, name: "narrow links", class: sched.ClassNetwork, weight: 0.5, draw: narrowLink, affects: network},
@@ -79,6 +81,9 @@ var kinds = [...]kind{
 	{bit: 31, name: "new addresses", class: sched.ClassKill, weight: 6, draw: move, needs: oneMayFail, optIn: true},
 	{bit: sqlTimeoutsBit, name: "SQL timeouts", class: sched.ClassConnection, aim: aimSQLError(point.Timeout), optIn: true},
 	{bit: sqlDeadlocksBit, name: "SQL deadlocks", class: sched.ClassConnection, aim: aimSQLError(point.Deadlock), optIn: true},
+	{bit: 3, name: "lost datagrams", class: sched.ClassNetwork, aim: aimedDrop, variant: true, follows: true},
+	{bit: 4, name: "duplicated datagrams", class: sched.ClassNetwork, aim: aimedDuplicate, variant: true, follows: true},
+	{bit: reorderingBit, name: "late datagrams", class: sched.ClassNetwork, aim: aimedLateness, variant: true, follows: true},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }

@@ -79,8 +79,9 @@ func (e *Engine) drawExtras() map[*kind]float64 {
 func (m *mix) share(k *kind) float64 {
 	if m.interval == 0 {
 		return 0
-	} else if i := slices.Index(m.kinds, k); i >= 0 {
-		return m.weights[i] / m.sum
+	}
+	if i := slices.IndexFunc(m.kinds, func(other *kind) bool { return other == k || k.follows && other.bit == k.bit }); i >= 0 {
+		return m.weights[i]/m.sum + m.extras[k]
 	}
 	return m.extras[k]
 }

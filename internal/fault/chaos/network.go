@@ -14,7 +14,7 @@ import (
 
 // drawSeverity makes the first draws of every packet fault.
 func drawSeverity(f *fault, d *sched.Stream) (percent float64, delay time.Duration) {
-	longest := max(min(f.e.mix.long, time.Second), time.Millisecond)
+	longest := max(min(f.e.mix.long, maxPacketDelay), time.Millisecond)
 	return 50 / float64(int(1)<<d.N(7)), between(d, time.Millisecond, longest)
 }
 

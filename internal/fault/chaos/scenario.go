@@ -90,6 +90,10 @@ func (f *fault) perform(a point.Action, at *scene) {
 		if rejectable(e, e.host(at.Host), &at.Visit) {
 			f.reject(at, a.SQL)
 		}
+	case point.Drop, point.Duplicate, point.Late:
+		if divertible(e, e.host(at.Host), &at.Visit) && (a.For == 0 || e.reorders()) {
+			f.divert(at, a)
+		}
 	default:
 		if h := e.host(at.Host); breakable(e, h, &at.Visit) && (a.Kind != point.EndSession || e.host(at.Connection.Server).EndsSessions()) {
 			a.Keep = min(a.Keep, at.Size-1)

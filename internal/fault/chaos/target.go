@@ -28,6 +28,7 @@ type target struct {
 	name  sched.Thing // the subject of its decisions
 	key   uint64      // of name
 	kinds []*kind     // that can be aimed at it
+	seen  [2]bool     // whether it has had a visit on a connection, and one without
 
 	// The first visit of each process may be a part of recovery, so those count as a second target.
 	visits [2]uint64 // the later ones, and the first ones
@@ -50,15 +51,18 @@ type aiming struct {
 	named map[sched.Thing]bool // the names of the targets
 }
 
-func (e *Engine) newTarget(h Host, v *track.Visit) *target {
-	t := &target{latest: e.start - 1}
+// addKinds adds the kinds that suit a visit to its target. One point may have messages of the same
+// name over TCP and over UDP, so this is called for the first visit of each.
+func (e *Engine) addKinds(t *target, h Host, v *track.Visit) {
 	for _, k := range e.aiming.kinds {
-		if pick(v.After, k.aim.after, k.aim.before)&v.Op != 0 && k.aim.suits(e, h, v) {
+		if pick(v.After, k.aim.after, k.aim.before)&v.Op != 0 && !slices.Contains(t.kinds, k) && k.aim.suits(e, h, v) {
 			t.kinds = append(t.kinds, k)
+			e.aiming.targets[k] += int(min(t.visits[0], 1) + min(t.visits[1], 1)) //nolint:gosec // at most 2
+			e.aiming.rates = nil
 		}
 	}
-	if len(t.kinds) == 0 {
-		return t
+	if len(t.kinds) == 0 || t.name != "" {
+		return
 	}
 	t.name = sched.Thing("chaos " + strconv.Itoa(e.nth) + pick(v.After, " after ", " before ") + v.Site.String())
 	for e.aiming.named[t.name] { // a request and a pushed message may have the same description
@@ -71,7 +75,6 @@ func (e *Engine) newTarget(h Host, v *track.Visit) *target {
 		}
 	}
 	slices.SortFunc(t.listed, func(a, b sched.Decision) int { return cmp.Compare(a.Nth, b.Nth) })
-	return t
 }
 
 // Redraw is called when the run's random decisions change, on an engine that may be nil.

@@ -58,9 +58,14 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 		e.offerStep(v, verdict)
 	}
 	if s.targets[side] == nil {
-		s.targets[side] = e.newTarget(s.host.Host, v)
+		s.targets[side] = &target{latest: e.start - 1}
 	}
-	e.offerTarget(s.targets[side], s.host.Host, v, verdict)
+	t := s.targets[side]
+	if seen := &t.seen[pick(v.Connection != nil, 0, 1)]; !*seen {
+		*seen = true
+		e.addKinds(t, s.host.Host, v)
+	}
+	e.offerTarget(t, s.host.Host, v, verdict)
 }
 
 // diskFailed records a call that a faulty disk has failed as an effect of that fault.

@@ -34,9 +34,13 @@ const (
 	EndSession Kind = "end-session"
 
 	// These apply to the point's call.
-	Fail   Kind = "fail" // Err
-	Drop   Kind = "drop"
+	Fail   Kind = "fail"      // Err
 	Reject Kind = "sql-error" // SQL
+
+	// These apply to the datagram of the point's call.
+	Drop      Kind = "drop"
+	Duplicate Kind = "duplicate" // For: how much later the copy arrives
+	Late      Kind = "late"      // For
 )
 
 // An SQLError is an error that a database server can return for any statement.
@@ -103,5 +107,8 @@ func (k Kind) OnConnection() bool {
 
 // OnCall reports whether faults of this kind must happen just before a call, which they change.
 func (k Kind) OnCall() bool {
-	return k == Fail || k == Drop || k == Reject || k == Cutoff || k == Delay
+	return k == Fail || k == Reject || k == Cutoff || k == Delay || k.OnDatagram()
 }
+
+// OnDatagram reports whether faults of this kind apply to a datagram that is about to be sent.
+func (k Kind) OnDatagram() bool { return k == Drop || k == Duplicate || k == Late }

@@ -52,7 +52,7 @@ type Verdict struct {
 	Send  []byte              // a stream sends these few bytes in place of the call's, which succeeds
 	Takes func(time.Duration) // is passed the time for which the disk delays the call
 
-	Detour *hook.Detour // the call's first datagram arrives late or twice, also within a host
+	Detour *hook.Detour // the call's first datagram arrives late, twice or never, also within a host
 }
 
 // A Hold suspends a call at a point, so that a fault happens exactly there.

@@ -75,7 +75,7 @@ func (s *Step) pointSource() string {
 
 var methods = map[Kind]string{
 	Crash: "Crash", PowerLoss: "PowerLoss", Stop: "Stop", Pause: "Pause",
-	Reset: "Reset", Expire: "Expire", BlackHole: "BlackHole", EndSession: "EndSession",
+	Reset: "Reset", Expire: "Expire", BlackHole: "BlackHole", EndSession: "EndSession", Drop: "Drop",
 }
 
 func (s *Step) faultSource() string {
@@ -93,8 +93,10 @@ func (s *Step) faultSource() string {
 		return onHosts(s.Hosts, "."+methods[s.Kind]+"()")
 	case Cutoff:
 		return fmt.Sprintf(".Truncate(%d)", s.Keep)
-	case Delay:
+	case Delay, Late:
 		return ".Delay(" + d + ")"
+	case Duplicate:
+		return ".Duplicate(" + d + ")"
 	case Fail:
 		return ".Fail(syscall." + ErrorName(s.Err) + ")"
 	case Reject:
@@ -156,6 +158,9 @@ func listSource(names []string) string {
 }
 
 func durationSource(d time.Duration) string {
+	if d == 0 {
+		return "0"
+	}
 	unit := time.Second
 	for _, name := range []string{"Second", "Millisecond", "Microsecond"} {
 		if d%unit == 0 {

@@ -78,7 +78,7 @@ type Step struct {
 // Check returns an error if the parts of a step contradict each other. It may still be incomplete.
 func (s *Step) Check() error {
 	switch k := s.Kind; {
-	case s.Later < 0 || s.For < 0 || s.Keep < 0 || k == Delay && s.For == 0:
+	case s.Later < 0 || s.For < 0 || s.Keep < 0 || (k == Delay || k == Late) && s.For == 0:
 		return errors.New("expected a positive duration or size, found a negative one or zero")
 	case k == Fail && (s.After || s.Op&Network != 0):
 		return fmt.Errorf("expected a point before an operation on a file, found the point %v", s.Place)
@@ -90,7 +90,7 @@ func (s *Step) Check() error {
 		return fmt.Errorf("expected the point of a message or a connection, found the point %v", s.Place)
 	case k.OnCall() && s.Later > 0:
 		return fmt.Errorf("the fault %q applies to the call at its point, so it cannot come later", k)
-	case (k.OnCall() || k.OnConnection() || k == Custom) && (len(s.Hosts) > 0 || s.For > 0 && k != Delay):
+	case (k.OnCall() || k.OnConnection() || k == Custom) && (len(s.Hosts) > 0 || s.For > 0 && k != Delay && k != Late && k != Duplicate):
 		return fmt.Errorf("the fault %q takes neither hosts nor a duration", k)
 	}
 	return nil

@@ -13,7 +13,10 @@ import (
 )
 
 // kinds lists the kinds that a saved step can have.
-var kinds = []Kind{Crash, PowerLoss, Stop, Move, Pause, Unplug, ClockStep, Partition, Rule, Reset, Expire, BlackHole, Cutoff, Delay, EndSession, Fail, Reject}
+var kinds = []Kind{
+	Crash, PowerLoss, Stop, Move, Pause, Unplug, ClockStep, Partition, Rule,
+	Reset, Expire, BlackHole, Cutoff, Delay, EndSession, Fail, Reject, Drop, Duplicate, Late,
+}
 
 // String returns the line for a step in a saved failure: its place, and then words with a value each.
 //

@@ -81,10 +81,10 @@ func (s *Scenario) visited(v *track.Visit, verdict *point.Verdict) {
 // unfit returns why the fault cannot happen at a visit, or "".
 func (s *Scenario) unfit(v *track.Visit) string {
 	switch k := s.trigger.Kind; {
-	case k.OnConnection() && v.Connection == nil:
-		return "needs a TCP connection, but the message is a datagram; use Drop"
-	case k == point.Drop && v.Connection != nil:
-		return "needs a datagram, but the message is on a TCP connection; use BlackHole or Reset"
+	case k.OnConnection() && k != point.Delay && v.Connection == nil:
+		return "needs a TCP connection, but the message is a datagram; use Drop, Duplicate or Delay"
+	case k.OnDatagram() && v.Connection != nil:
+		return "needs a datagram, but the message is on a TCP connection; use BlackHole, Reset or Delay"
 	case k == point.Reject:
 		return v.Obstacle()
 	case k == point.EndSession && !s.w.Host(v.Connection.Server).EndsSessions():
@@ -101,11 +101,14 @@ func (s *Scenario) begin(v *track.Visit, verdict *point.Verdict, release func())
 		stopping []func()
 		end      func()
 	)
+	if a.Kind == point.Delay && v.Connection == nil {
+		a.Kind = point.Late
+	}
 	if s.misfit == "" && a.Kind != "" {
 		w.Logf("scenario: %s %v", s.Fault, s.trigger.Place)
 		w.points.Acted(&track.Act{Action: a, Site: v.Site})
 		if a.Kind.OnCall() || a.Kind.OnConnection() {
-			s.disrupt(v, verdict)
+			s.disrupt(v, verdict, a)
 		} else {
 			stopping, end = s.interrupt()
 		}
@@ -117,8 +120,8 @@ func (s *Scenario) begin(v *track.Visit, verdict *point.Verdict, release func())
 }
 
 // disrupt begins a fault on the call or the connection of a visit.
-func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict) {
-	w, a, c := s.w, s.trigger.Action, v.Connection
+func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict, a point.Action) {
+	w, c := s.w, v.Connection
 	injects := func(class sched.Class, clause string, hosts ...string) bool {
 		return w.sw.Injects(class, func() string { return clause }, hosts...)
 	}
@@ -134,6 +137,10 @@ func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict) {
 		}
 	case a.Kind == point.Drop:
 		verdict.Drop = injects(sched.ClassNetwork, fmt.Sprintf("the datagram %q from %s was dropped", v.Subject, v.Host), v.Host)
+	case a.Kind.OnDatagram():
+		if injects(sched.ClassNetwork, chaos.Diverted(v, a), v.Host) {
+			chaos.Divert(w.net, verdict, a, fmt.Sprint("scenario: datagram ", w.points.Calls))
+		}
 	case a.Kind != point.EndSession || injects(sched.ClassConnection, fmt.Sprintf("a %v was ended by the server", c), c.Client, c.Server):
 		a.Keep = min(a.Keep, v.Size-1)
 		chaos.Disrupt(w.net, w.Host(c.Server), c, v.Client, a)

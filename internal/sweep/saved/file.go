@@ -33,11 +33,12 @@ import (
 //
 // Only the message and the plan are required. The steps are for the first call of Chaos, unless a
 // line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
-// lines to plans, version 4 stalls, version 5 binaries, version 6 steps, and version 7 SQL errors.
-// A file is written as the oldest version from 4 on that can hold it, which more releases can read.
-// Any line may be or end with a comment.
+// lines to plans, version 4 stalls, version 5 binaries, version 6 steps, version 7 SQL errors, and
+// version 8 faults of datagrams. A file is written as the oldest version from 4 on that can hold it,
+// which more releases can read. Any line may be or end with a comment.
 const (
-	version        = 7
+	version        = 8
+	sqlVersion     = 7
 	stepsVersion   = 6
 	binaryVersion  = 5
 	plainVersion   = 4
@@ -170,9 +171,14 @@ func (s *Failure) Describes(message string) bool {
 func comment(message string) string { return "# " + text.OneLine(text.FirstLine(message)) + "\n" }
 
 func (s *Failure) currentVersion() int {
+	has := func(selects func(point.Kind) bool) bool {
+		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
+	}
 	switch {
-	case s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return step.Kind == point.Reject }):
+	case has(point.Kind.OnDatagram):
 		return version
+	case has(func(k point.Kind) bool { return k == point.Reject }):
+		return sqlVersion
 	case s.Scenario != nil:
 		return stepsVersion
 	case len(s.Binaries) > 0:
