@@ -15,6 +15,10 @@ type (
 		Requested     func(server *Machine) // set by the world, or nil: the caller sends data to a server
 		WallOf        *Machine              // if not nil, new machines start with its wall time
 
+		// The world sets these for Chaos.
+		StallForReplies func(on bool) // see stallForReplies
+		Sending         func()        // see sending
+
 		PowerLosses []hook.PowerLoss // so far
 		Crashes     []hook.Crash
 		Oracles     []hook.Oracle

@@ -57,11 +57,12 @@ type stalls struct {
 	drawn      bool      // the seed has chosen mix
 	mix        *stallMix // nil if the seed has no stalls
 
-	rt     rtStalls
-	active []*stall
-	budget stallBudget
-	late   *lateWakeups      // nil until the first request to a server
-	visits map[uint64]uint64 // of a site by a goroutine, while decisions are recorded
+	rt      rtStalls
+	active  []*stall
+	budget  stallBudget
+	late    *lateWakeups      // nil until the first request to a server
+	replies *replyStalls      // or nil
+	visits  map[uint64]uint64 // of a site by a goroutine, while decisions are recorded
 }
 
 // A stall is in progress. Its event ends it.
@@ -76,6 +77,9 @@ type stall struct {
 	// If woken is not 0, the stall ends margin after the process's counter reaches it.
 	woken  uint64
 	margin int64
+
+	forReply bool        // see replyStalls
+	onTrial  stallLength // if not zero: its length from the moment that the process sends a message
 }
 
 type heldGoroutine struct {
@@ -160,7 +164,8 @@ func (w *World) decideStall(at stallPoint) bool {
 		return false
 	}
 	d, enabled := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}, late.party != nil || s.mix.enables(at)
-	if ds != nil && enabled {
+	forReply := s.replies != nil && at.moment == Running
+	if ds != nil && (enabled || forReply) {
 		s.visits[d.Key]++
 		d.Nth = s.visits[d.Key]
 	}
@@ -170,7 +175,7 @@ func (w *World) decideStall(at stallPoint) bool {
 			return true
 		}
 	}
-	if !enabled {
+	if !enabled && !forReply {
 		return false
 	}
 	s.budget.advance(w.rt.now, len(s.active) > 0)
@@ -180,7 +185,12 @@ func (w *World) decideStall(at stallPoint) bool {
 	} else if late.party != nil {
 		length = w.drawLateness(at, late)
 	} else {
-		length = s.mix.draw(p.m, at, &s.budget)
+		if enabled {
+			length = s.mix.draw(p.m, at, &s.budget)
+		}
+		if forReply && length.most == 0 {
+			length = w.drawForReply(p, at)
+		}
 	}
 	return length.most > 0 && w.beginStall(p, d, at, length)
 }
@@ -188,7 +198,10 @@ func (w *World) decideStall(at stallPoint) bool {
 // beginStall records a stall of the calling goroutine and schedules its end. It returns false if
 // the plan drops the decision.
 func (w *World) beginStall(p *Process, d Decision, at stallPoint, length stallLength) bool {
-	s, st := &w.stalls, &stall{process: p, margin: length.margin}
+	s, st := &w.stalls, &stall{process: p, margin: length.margin, forReply: length.forReply}
+	if length.onTrial {
+		st.onTrial, length = length, stallLength{most: sendingMoment}
+	}
 	if ds := w.decisions; ds != nil {
 		if _, dropped := ds.begin(w, ChooseStall, Thing(hostName(p.name)), d); dropped {
 			return false
@@ -214,10 +227,14 @@ func (w *World) beginStall(p *Process, d Decision, at stallPoint, length stallLe
 
 // endBy shortens the stall so that it ends at the given time, or earlier.
 func (st *stall) endBy(when int64) {
-	w := st.process.m.w
-	if st.woken = 0; when >= st.when {
-		return
+	if st.woken, st.onTrial = 0, (stallLength{}); when < st.when {
+		st.reschedule(when)
 	}
+}
+
+// reschedule moves the end of the stall.
+func (st *stall) reschedule(when int64) {
+	w := st.process.m.w
 	if w.Schedule(&st.Event, when, st); w.decisions != nil {
 		d := &w.decisions.made[st.decision]
 		d.Delay = time.Duration(when - d.At)
@@ -258,7 +275,10 @@ func (w *World) noticeWakeups() {
 // wakeup, it ends now, which saves the budget for others. The result is the new value of next.
 func (w *World) releaseIdle(next int64) int64 {
 	for _, st := range slices.Backward(w.stalls.active) {
-		if st.woken != 0 && st.when <= next {
+		if st.onTrial.most > 0 { // nothing was sent; a recorded stall must have a length
+			st.endBy(w.rt.now + 1)
+			next = min(next, st.when)
+		} else if st.woken != 0 && st.when <= next {
 			st.endBy(w.rt.now)
 			return w.rt.now
 		}

@@ -65,6 +65,9 @@ func (s *stalls) masks() [moments]uint64 {
 	if s.late != nil {
 		masks[Waking] = 0
 	}
+	if s.replies != nil {
+		masks[Running] = 0
+	}
 	return masks
 }
 

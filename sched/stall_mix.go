@@ -13,6 +13,8 @@ type stallBudget struct {
 	spent  int64
 	at     int64 // the virtual time of these figures
 	booked int64 // each stall moves this time ahead, which limits their number
+
+	reserve int64 // of credit, for the stalls that wait for a reply
 }
 
 const (
@@ -38,9 +40,12 @@ func (b *stallBudget) advance(now int64, stalled bool) {
 	b.at = now
 }
 
+// spare returns the longest ordinary stall that may begin now.
+func (b *stallBudget) spare() int64 { return b.credit - b.reserve }
+
 // take reports whether another stall may begin, which then books some time.
 func (b *stallBudget) take(spacing int64) bool {
-	if b.credit < min(minStall, b.bound) || b.booked > b.at+stallBurst*stallSpacing {
+	if b.spare() < min(minStall, b.bound) || b.booked > b.at+stallBurst*stallSpacing {
 		return false
 	}
 	b.booked = max(b.booked, b.at) + spacing
@@ -103,6 +108,8 @@ type stallLength struct {
 	most    int64
 	wakeups uint64 // if not 0: after this many wakeups in the process, plus margin
 	margin  int64
+
+	forReply, onTrial bool // see replyStalls
 }
 
 // draw decides on a stall at an enabled site.
@@ -131,18 +138,21 @@ func (m *stallMix) draw(machine *Machine, at stallPoint, budget *stallBudget) st
 	}
 	switch {
 	case m.jitter:
-		return stallLength{most: min(logUniform(&r, budget.bound>>10+1, budget.bound>>4+1), budget.credit)}
+		return stallLength{most: min(logUniform(&r, budget.bound>>10+1, budget.bound>>4+1), budget.spare())}
 	case r.Chance(m.aimed):
 		margin := logUniform(&r, minStall, 100*minStall)
-		if own := at.timer - now; own > 0 && own+margin <= budget.credit && r.N(2) == 0 {
+		if own := at.timer - now; own > 0 && own+margin <= budget.spare() && r.N(2) == 0 {
 			return stallLength{most: own + margin} // nothing waits for this timer yet
 		}
-		return stallLength{most: budget.credit, wakeups: uint64(max(1, logUniform(&r, 1, 16)/2)), margin: margin}
+		return stallLength{most: budget.spare(), wakeups: drawWakeups(&r), margin: margin}
 	case r.Chance(m.long):
-		return stallLength{most: budget.credit}
+		return stallLength{most: budget.spare()}
 	}
-	return stallLength{most: min(logUniform(&r, budget.bound>>11+1, budget.bound), budget.credit)}
+	return stallLength{most: min(logUniform(&r, budget.bound>>11+1, budget.bound), budget.spare())}
 }
+
+// drawWakeups returns the number of wakeups that a stall waits for: 1 in half of all cases, at most 7.
+func drawWakeups(r *Stream) uint64 { return uint64(max(1, logUniform(r, 1, 16)/2)) }
 
 func logUniform(r *Stream, lo, hi int64) int64 {
 	return int64(float64(lo) * math.Pow(float64(hi)/float64(lo), r.Float64()))

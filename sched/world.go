@@ -78,6 +78,7 @@ func New(seed uint64) *World {
 	w.drawStrategy()
 	w.stalls.bound = DefaultMaxStall
 	hook.Of(w).Timeouts, hook.Of(w).Inspector = (*Machine).timeouts, new(inspector)
+	hook.Of(w).StallForReplies, hook.Of(w).Sending = w.stallForReplies, w.sending
 	hook.Of(w).ObserveDraws = func(o hook.DrawObserver) { w.rt.drew = o }
 	w.NewMachine("").Boot()
 	return w

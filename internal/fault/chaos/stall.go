@@ -3,6 +3,7 @@ package chaos
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -13,6 +14,7 @@ func (e *Engine) stalls() bool { return e.config.Kinds&(1<<stallsBit) != 0 }
 func (e *Engine) UpdateStalls(h Host) {
 	if e.stalls() && e.config.repeats == nil {
 		h.SetStalls(!e.stopped && (e.IsTarget(h) || slices.Contains(e.clients, h)))
+		hook.Of(e.sim).StallForReplies(!e.stopped && len(e.world.Hosts()) > 1)
 	}
 }
 

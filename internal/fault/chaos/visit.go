@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 )
@@ -53,6 +54,9 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 		e.offerMessage(s, v)
 	} else if !v.After && s.host.onDisk != nil {
 		s.host.onDisk(v.Op, verdict)
+	}
+	if v.Op == point.Send && !v.After {
+		hook.Of(e.sim).Sending()
 	}
 	if len(e.steps) > 0 {
 		e.offerStep(v, verdict)
