@@ -196,10 +196,14 @@ func at(e *event.Event) string {
 	if e.Line == "" {
 		return ""
 	}
+	where := e.Line
 	if e.Via != "" {
-		return " (" + e.Line + " via " + e.Via + ")"
+		where += " via " + e.Via
 	}
-	return " (" + e.Line + ")"
+	if e.Function != "" {
+		where = "sent by " + e.Function + ", " + where
+	}
+	return " (" + where + ")"
 }
 
 func firstOf[T any](list []*T) *T {

@@ -63,6 +63,14 @@ func (e *Event) Label() string {
 	return e.Text
 }
 
+// Caption is [Event.Label], with the function that has sent a message which no label identifies.
+func (e *Event) Caption() string {
+	if e.Function == "" {
+		return e.Label()
+	}
+	return e.Function + ": " + e.Label()
+}
+
 // Files names the file of an event, or both files of a rename or link. A short name keeps its
 // directory, since names such as "0" or "data" tend to repeat.
 func (e *Event) Files() string {

@@ -149,6 +149,8 @@ type Event struct {
 	Stall     *StallSite    `json:"-"` // Stall
 	Class     sched.Class   `json:"-"` // Fault, Script
 
+	Function string `json:"-"` // Packet, Message: the sender, if the protocol is binary and unknown
+
 	Disruption *Disruption `json:"-"` // Fault, Script; or nil
 }
 

@@ -200,7 +200,7 @@ func (d *Diagnosis) rows(n int) (rows []string) {
 		if e.Kind == event.Check {
 			return "fails: " + text.Shorten(text.FirstLine(strings.TrimPrefix(e.Text, e.Line+": ")), 54)
 		}
-		return strings.TrimSuffix(text.Shorten(text.FirstLine(e.Label()), 64)+": "+e.Outcome(), ": ")
+		return strings.TrimSuffix(text.Shorten(text.FirstLine(e.Caption()), 64)+": "+e.Outcome(), ": ")
 	}
 	who, what := 0, 0
 	for _, e := range shown {

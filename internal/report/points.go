@@ -39,6 +39,8 @@ type Point struct {
 	Visits uint64                `json:"visits"`
 	Lines  []string              `json:"lines,omitempty"` // the first in sorted order
 	Hits   map[point.Kind]uint64 `json:"hits,omitempty"`
+
+	Functions []string `json:"functions,omitempty"` // see point.Tally; limited like Lines
 }
 
 // PointsOf returns the points of one run.
@@ -47,7 +49,7 @@ func PointsOf(seed uint64, tallies []point.Tally) *Points {
 	for _, t := range tallies {
 		// JSON would replace invalid UTF-8, so a name would change on its way from a worker.
 		t.Host, t.Subject, t.Peer = text.OneLine(t.Host), text.OneLine(t.Subject), text.OneLine(t.Peer)
-		p := Point{Name: t.Name, Fixed: t.Fixed, Visits: t.Visits, Hits: t.Hits}
+		p := Point{Name: t.Name, Fixed: t.Fixed, Visits: t.Visits, Hits: t.Hits, Functions: t.Functions}
 		for _, line := range t.Lines {
 			p.Lines = append(p.Lines, text.OneLine(line))
 		}
@@ -96,10 +98,13 @@ var ErrCountedTwice = errors.New("would be counted twice")
 func (p *Point) add(other Point) {
 	p.Seeds += other.Seeds
 	p.Visits += other.Visits
-	lines := slices.Concat(p.Lines, other.Lines)
-	slices.Sort(lines)
-	lines = slices.Compact(lines)
-	p.Lines = lines[:min(len(lines), MaxPointLines)]
+	first := func(a, b []string) []string {
+		list := slices.Concat(a, b)
+		slices.Sort(list)
+		list = slices.Compact(list)
+		return list[:min(len(list), MaxPointLines)]
+	}
+	p.Lines, p.Functions = first(p.Lines, other.Lines), first(p.Functions, other.Functions)
 	if len(other.Hits) > 0 {
 		hits := maps.Clone(other.Hits)
 		for kind, n := range p.Hits {
@@ -180,7 +185,8 @@ func (p *Points) missed() []Point {
 
 // Line returns the counts, followed by the first points that no fault hit.
 func (p *Points) Line() string {
-	return strings.TrimSuffix(p.Counts()+": "+listFirst(p.missed(), 3, Point.String), ": ")
+	name := func(q Point) string { return q.String() + point.Within(q.Functions) }
+	return strings.TrimSuffix(p.Counts()+": "+listFirst(p.missed(), 3, name), ": ")
 }
 
 // BlindSpots returns a few lines about the code that no seed reached, and about the errors of passing

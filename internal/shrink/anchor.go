@@ -89,7 +89,7 @@ func (a anchoring) next(selects func(*track.Visit) bool) int {
 // as the act did.
 func (a anchoring) step(i int, delayed bool) point.Step {
 	v := &a.visits[i]
-	s := point.Step{Action: a.Action, Place: point.Place{
+	s := point.Step{Action: a.Action, Function: v.Function, Place: point.Place{
 		Host: v.Host, After: v.After, Op: v.Op, Response: v.Op&point.Messages != 0 && v.Role != point.Request,
 		Pattern: v.Site.Subject, Peer: v.Site.Peer,
 	}}

@@ -55,6 +55,12 @@ func IsSizeClass(subject string) bool {
 	return slices.Contains(sizeClasses[:], strings.TrimSuffix(subject, point.Continued))
 }
 
+// IsOpaque reports whether a message starts neither with a word nor like one of DNS.
+func IsOpaque(b []byte) bool {
+	_, isDNS := nameDNS(prefix(b, maxPeek))
+	return !isDNS && len(appendFirstWord(nil, b)) == 0
+}
+
 // appendDescription appends the first two words of a result of Network.Describe. It leaves out a
 // second word that is a value, or the name of one.
 func appendDescription(dst []byte, s string) []byte {

@@ -27,7 +27,10 @@ func (r *Recorder) packet(p simnet.PacketEvent) {
 		}
 		// Timers and arriving packets send on the stack of whichever goroutine happens to run them.
 		if h := sched.CurrentProcess(); h != nil && h.Machine().Name() == p.From && !r.world.Firing() {
-			*e = r.Locate(*e)
+			o := r.origin()
+			if e.Line, e.Via = o.line, o.via; p.Size > 0 && p.Text == "" && protocol.IsOpaque(p.Payload) {
+				e.Function = o.messenger
+			}
 		} else {
 			e.Go = 0
 		}
@@ -102,6 +105,10 @@ func (r *Recorder) Finish() {
 			if p := r.packets[number]; p != nil {
 				if p.Carries = append(p.Carries, e); p.At == e.At {
 					e.Line, e.Via, e.Go = p.Line, p.Via, p.Go
+					e.Function = p.Function
+				}
+				if m.Protocol != protocol.TCP {
+					e.Function, p.Function = "", ""
 				}
 				e.Partial = e.Partial || p.Fate == event.Delivered && 0 < p.Size && p.Size < m.Size
 				if p.Fate == "" || p.Fate == event.Held {

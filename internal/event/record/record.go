@@ -24,7 +24,7 @@ type Recorder struct {
 	stopped bool
 	world   *sched.World
 	net     *simnet.Network
-	lines   map[[depth]uintptr][2]string // by stack
+	lines   map[[depth]uintptr]origin // by stack
 
 	tap     *protocol.Tap
 	packets map[uint64]*event.Event // by number
@@ -49,7 +49,7 @@ const depth = 64 // of the stacks in which a source line is looked for
 // New starts recording a world that has yet to run.
 func New(w *sched.World, n *simnet.Network) *Recorder {
 	r := &Recorder{
-		Run: &event.Run{Effects: map[sched.Decision]*event.Event{}}, world: w, lines: map[[depth]uintptr][2]string{},
+		Run: &event.Run{Effects: map[sched.Decision]*event.Event{}}, world: w, lines: map[[depth]uintptr]origin{},
 		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
 		faults: map[int]*event.Event{}, rules: map[string]*event.Event{}, fault: new(event.Event), pending: map[uint32][]sched.Decision{},
 		net: n, waits: map[uint32]*point.SocketCall{}, listened: map[event.Listener]bool{},
@@ -87,16 +87,27 @@ func (r *Recorder) Add(e event.Event) *event.Event {
 	return &e
 }
 
+// An origin is where a stack is in the program: see [event.Lines] and [event.Messenger].
+type origin struct{ line, via, messenger string }
+
+// origin returns the origin of the calling goroutine.
+func (r *Recorder) origin() origin {
+	var pcs [depth]uintptr
+	n := runtime.Callers(3, pcs[:])
+	o, known := r.lines[pcs]
+	if !known {
+		stack := slices.Clone(pcs[:n])
+		o.line, o.via = event.Lines(stack)
+		o.messenger = event.Messenger(stack)
+		r.lines[pcs] = o
+	}
+	return o
+}
+
 // Locate returns e with the source lines from the caller's stack.
 func (r *Recorder) Locate(e event.Event) event.Event {
-	var pcs [depth]uintptr
-	n := runtime.Callers(2, pcs[:])
-	lines, known := r.lines[pcs]
-	if !known {
-		lines[0], lines[1] = event.Lines(slices.Clone(pcs[:n]))
-		r.lines[pcs] = lines
-	}
-	e.Line, e.Via = lines[0], lines[1]
+	o := r.origin()
+	e.Line, e.Via = o.line, o.via
 	return e
 }
 

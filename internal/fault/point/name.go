@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // An Op is an operation on a file or a message. Each has its own bit, so an Op can also be a set.
@@ -114,4 +115,16 @@ type Tally struct {
 	Visits uint64          // how often the host got there
 	Lines  []string        // in the source of a Go program, as in "tx.go:605 via bank.go:97"
 	Hits   map[Kind]uint64 // the faults that happened just before or after
+
+	// Functions are those that send or read the message, if Subject is only its size.
+	Functions []string
+}
+
+// Within returns a text such as " in raft.sendVote or raft.sendPing" to follow the name of a point,
+// or "" if there are no functions.
+func Within(functions []string) string {
+	if len(functions) == 0 {
+		return ""
+	}
+	return " in " + strings.Join(functions, " or ")
 }

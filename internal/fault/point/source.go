@@ -13,14 +13,19 @@ func (s *Scenario) Source() (lines []string) {
 	for i, step := range s.Steps {
 		line := "w.At("
 		if i > 0 {
-			lines[i-1] += "."
 			line = "    Then("
 		}
 		line += step.pointSource() + ")"
 		if step.Later > 0 {
 			line += ".Later(" + durationSource(step.Later) + ")"
 		}
-		lines = append(lines, line+step.faultSource())
+		if line += step.faultSource(); i < len(s.Steps)-1 {
+			line += "."
+		}
+		if step.Function != "" {
+			line += " // in " + step.Function
+		}
+		lines = append(lines, line)
 	}
 	return lines
 }

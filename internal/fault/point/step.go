@@ -73,6 +73,8 @@ type Step struct {
 	Nth   int           // the visit that triggers the fault, from 1; 0 also means the first
 	Later time.Duration // from that visit to the fault; with 0, the call is suspended until then
 	Action
+
+	Function string `json:",omitempty"` // that was at the point, as a comment for readers: see [Tally]
 }
 
 // Check returns an error if the parts of a step contradict each other. It may still be incomplete.

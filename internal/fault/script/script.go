@@ -52,6 +52,7 @@ func New(w World, net *simnet.Network, request *trial.Request, out *trial.Outcom
 func (w *Scenarios) Add(points *track.Tracker, step point.Step, place event.Frame, previous *Scenario) *Scenario {
 	s := &Scenario{w: w, place: place, previous: previous, trigger: point.Trigger{Step: step}, over: make(chan struct{})}
 	w.points, w.list = points, append(w.list, s)
+	points.Identify = true // for pointsOf
 	return s
 }
 
@@ -111,7 +112,7 @@ func (w *Scenarios) pointsOf(host string) string {
 	slices.SortFunc(tallies, func(a, b point.Tally) int { return a.Compare(b.Name) })
 	lines := []string{"since the first call of At or Chaos, these points were reached:"}
 	for _, t := range tallies[:min(most, len(tallies))] {
-		lines = append(lines, fmt.Sprintf("    %v (%s)", t.Name, text.Count(t.Visits, "time")))
+		lines = append(lines, fmt.Sprintf("    %v%s (%s)", t.Name, point.Within(t.Functions), text.Count(t.Visits, "time")))
 	}
 	if len(tallies) > most {
 		lines = append(lines, fmt.Sprintf("    and %d more, which -dst.points lists", len(tallies)-most))

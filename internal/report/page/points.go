@@ -65,7 +65,7 @@ func writeHost(b *strings.Builder, host string, points []report.Point, ran uint6
 	// A narrow page has no columns, so each number carries its label.
 	cell := func(label, number string) { fmt.Fprintf(b, "<td>%s<small> %s</small>", number, escape(label)) }
 	for _, p := range points {
-		fmt.Fprintf(b, "<tr><th scope=row>%s<td><code>%s</code>", escape(p.Predicate()), escape(strings.Join(p.Lines, "\n")))
+		fmt.Fprintf(b, "<tr><th scope=row>%s<td><code>%s</code>", escape(p.Predicate()+point.Within(p.Functions)), escape(strings.Join(p.Lines, "\n")))
 		seeds := strconv.FormatUint(min(p.Seeds, ran), 10)
 		if p.Folded() {
 			seeds = "≤ " + seeds

@@ -45,8 +45,8 @@ type row struct {
 func newRow(e *event.Event, l level) row {
 	r := row{Event: e, Level: l, Outcome: e.Outcome(), Dropped: e.Dropped()}
 	if len(e.Carries) > 0 {
-		r.Label = "segment of " + e.Carries[0].Label()
-	} else if label := e.Label(); label != e.Text {
+		r.Label = "segment of " + e.Carries[0].Caption()
+	} else if label := e.Caption(); label != e.Text {
 		r.Label = label
 	}
 	return r

@@ -4,13 +4,11 @@ package track
 
 import (
 	"net/netip"
-	"runtime"
 	"slices"
 	"syscall"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -34,6 +32,7 @@ type Visit struct {
 	Size       int                // of a message
 	Call       *point.Call        // valid like the visit itself, and not in a history
 	Err        syscall.Errno      // the disk has failed the call, so this is no visit
+	Function   string             // in a history: see [point.Tally.Functions]
 
 	// Statements are those that the call is about to execute, if this is its first visit. They are
 	// valid like Call.
@@ -46,9 +45,10 @@ type Tracker struct {
 	Visited func(*Visit, *point.Verdict)
 	Wanted  point.Op // by Visited; other operations are only named and counted
 
-	Locate  bool     // find the source lines of sites
-	KeepSQL bool     // the statements of visits have their text
-	History *History // if set, gets the visits and faults
+	Locate   bool     // find the source lines and functions of sites
+	Identify bool     // find only their functions
+	KeepSQL  bool     // the statements of visits have their text
+	History  *History // if set, gets the visits and faults
 
 	Calls uint64 // how many of the wanted ones have been reported
 
@@ -59,6 +59,7 @@ type Tracker struct {
 	plaintexts *protocol.Plaintexts
 	hosts      []*host // by the ID of their machines; nil until the first call
 	sites      []*Site
+	functions  map[stack]string // see [Tracker.function]
 
 	datagrams protocol.DatagramNamer
 	key       []byte // for looking up sites
@@ -111,6 +112,7 @@ func (t *Tracker) Call(m *sched.Machine, c *point.Call) *point.Verdict {
 			v.Statements = talkOn(c.Connection).executed
 		}
 		if t.count(v.Site, c); t.History != nil && c.Err == 0 {
+			v.Function = t.function(v.Site)
 			t.History.Visits = append(t.History.Visits, *v)
 		}
 		if wanted {
@@ -150,15 +152,8 @@ func (t *Tracker) count(s *Site, c *point.Call) {
 		return
 	}
 	// Stacks are expensive, so they are sampled at visits 1, 2, 4, 8 and so on.
-	if s.Visits++; t.Locate && s.Visits&(s.Visits-1) == 0 {
-		var pcs [64]uintptr
-		line, via := event.Lines(pcs[:runtime.Callers(1, pcs[:])])
-		if via != "" {
-			line += " via " + via
-		}
-		if line != "" && !slices.Contains(s.Lines, line) {
-			s.Lines = append(s.Lines, line)
-		}
+	if s.Visits++; s.Visits&(s.Visits-1) == 0 && (t.Locate || t.Identify) {
+		t.locate(s)
 	}
 }
 
