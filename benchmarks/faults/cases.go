@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/benchmarks/internal/lab"
@@ -15,6 +16,9 @@ var recallCases = []string{
 	"http2-dead-connection", "memberlist-unreachable", "mysql-repeated-query", "sftp-short-upload", "ttrpc-reset-leak",
 	"heldout/buntdb-torn-tail", "heldout/jsonrpc2-close", "heldout/redigo-pool-slot",
 }
+
+// The cases whose subjects exchange datagrams.
+var udpCases = []string{"memberlist-unreachable"}
 
 // The general workloads of the findings, except etcd's.
 var searches = []struct {
@@ -63,6 +67,8 @@ func (b bug) half() half {
 	}
 	return heldOut
 }
+
+func (b bug) usesUDP() bool { return slices.Contains(udpCases, b.name) }
 
 func loadBugs() (bugs []bug, err error) {
 	for _, name := range recallCases {

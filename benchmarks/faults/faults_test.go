@@ -47,6 +47,14 @@ func TestCasesAreComplete(t *testing.T) {
 	}
 }
 
+func TestMeanOfUDPCases(t *testing.T) {
+	base, this := count{Seeds: 10, Hits: 2, CPU: time.Second}, count{Seeds: 10, Hits: 6, CPU: time.Second}
+	rows := []row{{bug{name: udpCases[0]}, base, this}, {bug{name: "dque-enqueue"}, base, base}}
+	if got, want := (&table{rows: rows}).means(), "| UDP | 1 | 3.00 | "+udpCases[0]+", 3.00 |\n"; !strings.HasSuffix(got, want) {
+		t.Errorf("got\n%swant the last row\n%s", got, want)
+	}
+}
+
 func TestMeans(t *testing.T) {
 	rows := []row{
 		{bug{name: "dque-enqueue"}, count{Seeds: 100, CPU: time.Second}, count{Seeds: 100, Hits: 8, CPU: 2 * time.Second}},

@@ -25,6 +25,7 @@ var (
 	hitsFlag     = flag.Int("hits", 25, "end a case when each side has this `number` of hits")
 	cpuFlag      = flag.Duration("cpu", 20*time.Second, "end a case when a side has used this CPU `time`")
 	parallelFlag = flag.Int("parallel", 1, "run this `number` of cases at once")
+	buildFlag    = flag.Bool("build", false, "only build the tests, so that a later run finds them in the build cache")
 )
 
 func main() { lab.Main("faults", "cases", run) }
@@ -45,7 +46,7 @@ func run(ctx context.Context, o lab.Options) error {
 	if err != nil {
 		return err
 	}
-	e := experiment{reuse: *reuseFlag, first: *firstFlag, hits: *hitsFlag, cpu: *cpuFlag}
+	e := experiment{reuse: *reuseFlag, buildOnly: *buildFlag, first: *firstFlag, hits: *hitsFlag, cpu: *cpuFlag}
 	if e.this, err = o.Workspace(ctx); err != nil {
 		return err
 	}
@@ -62,7 +63,9 @@ func run(ctx context.Context, o lab.Options) error {
 	var mu sync.Mutex // guards t, errs and the output
 	var running sync.WaitGroup
 	slots := make(chan struct{}, *parallelFlag)
-	fmt.Print(t.header(e.base != nil))
+	if !e.buildOnly {
+		fmt.Print(t.header(e.base != nil))
+	}
 	for _, b := range bugs {
 		slots <- struct{}{}
 		running.Go(func() {
@@ -70,16 +73,16 @@ func run(ctx context.Context, o lab.Options) error {
 			r, err := e.measure(ctx, b)
 			mu.Lock()
 			defer mu.Unlock()
-			if err == nil {
+			if err == nil && !e.buildOnly {
 				fmt.Print(t.add(r))
-			} else if ctx.Err() == nil {
+			} else if err != nil && ctx.Err() == nil {
 				fmt.Fprintf(os.Stderr, "%s: %v\n", b.name, err)
 				errs = append(errs, fmt.Errorf("%s has no result", b.name))
 			}
 		})
 	}
 	running.Wait()
-	if e.base != nil {
+	if e.base != nil && !e.buildOnly {
 		fmt.Print("\n", t.means())
 	}
 	return errors.Join(append(errs, ctx.Err())...)

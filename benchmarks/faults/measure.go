@@ -36,6 +36,7 @@ func (c count) expectedCPU() float64   { return c.perHit(c.CPU.Seconds()) }
 type experiment struct {
 	this, base *lab.Workspace // base may be nil
 	reuse      bool
+	buildOnly  bool
 	first      uint64
 	hits       int
 	cpu        time.Duration
@@ -73,7 +74,7 @@ func (e experiment) measure(ctx context.Context, b bug) (row, error) {
 			return r, err
 		}
 	}
-	if err := add(e.this, &r.this); err != nil {
+	if err := add(e.this, &r.this); err != nil || e.buildOnly {
 		return r, err
 	}
 	needsHits := func(s side) bool { return s.Hits < e.hits }

@@ -83,7 +83,7 @@ func (t *table) means() string {
 		out += t.mean(title, rows)
 		out += t.mean(title+", with Chaos", slices.DeleteFunc(rows, func(r row) bool { return r.noChaos }))
 	}
-	return out
+	return out + t.mean("UDP", slices.DeleteFunc(slices.Clone(t.rows), func(r row) bool { return !r.usesUDP() }))
 }
 
 func (t *table) mean(title string, rows []row) string {
