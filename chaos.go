@@ -132,8 +132,9 @@ type Faults struct {
 //
 // Each seed picks some of the kinds and a rate for each, so runs range from fault-free to severe,
 // and some have only one kind. Half of the crashes, resets and the like are aimed at a [Point], so
-// that rare operations get as many as frequent ones. Each fault is logged. Links and disks that the
-// test has not configured get the latencies of a data center and an SSD.
+// that rare operations get as many as frequent ones. [Loss], [Duplication] and [Reordering] are also
+// aimed at single datagrams. Each fault is logged. Links and disks that the test has not configured
+// get the latencies of a data center and an SSD.
 //
 // Chaos must be called from the test's body. It panics if there is no target host, if c is
 // invalid, or if an earlier call is still injecting faults.

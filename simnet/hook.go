@@ -19,6 +19,8 @@ type hooks struct {
 	Truncated func(src, dst netip.AddrPort)                  // called for the direction that Truncate has hit
 	Delayed   func(src, dst netip.AddrPort, d time.Duration) // likewise for Delay
 
+	Diverted func(rule string) // called in place of RuleAdded by a fault that makes a [hook.Detour]
+
 	Silenced func(*Connection) // called when a fault starts to discard its segments
 
 	Muted bool // suppresses both Told hooks, during changes that the test has not requested

@@ -149,6 +149,9 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 	case sched.ClassShutdown:
 		return q.shutdown(f)
 	}
+	if v, ok := q.diverted(f); ok {
+		return v
+	}
 	v := report.Evidence{Topic: report.Fault, Clause: f.Text + at(f), Events: []*event.Event{f}}
 	if f.Kind == event.Fault && (f.End == 0 || f.End > q.failure.At) { // its text has the planned duration
 		v.Clause += " (not yet over at the failure)"

@@ -68,7 +68,7 @@ func (e *Event) Caption() string {
 	if e.Function == "" {
 		return e.Label()
 	}
-	return e.Function + ": " + e.Label()
+	return e.Label() + " by " + e.Function
 }
 
 // Files names the file of an event, or both files of a rename or link. A short name keeps its

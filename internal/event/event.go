@@ -151,6 +151,8 @@ type Event struct {
 
 	Function string `json:"-"` // Packet, Message: the sender, if the protocol is binary and unknown
 
+	Diverts bool `json:"-"` // Fault, Script: it drops, delays or duplicates one datagram
+
 	Disruption *Disruption `json:"-"` // Fault, Script; or nil
 }
 

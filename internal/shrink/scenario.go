@@ -193,7 +193,7 @@ func (w *writer) dropSteps() {
 	}
 }
 
-// simplifySteps prefers the first visit of a point, and a fault that needs no delay.
+// simplifySteps prefers the first visit of a point, and a fault or a copy that needs no delay.
 func (w *writer) simplifySteps() {
 	for i, d := range w.drafts {
 		for _, s := range d.simpler {
@@ -201,6 +201,10 @@ func (w *writer) simplifySteps() {
 			if first.Nth = 1; w.try(w.with(i, first)) || w.try(w.with(i, s)) {
 				break
 			}
+		}
+		if s := w.drafts[i].Step; s.Kind == point.Duplicate && s.For > 0 {
+			s.For = 0
+			w.try(w.with(i, s))
 		}
 	}
 }

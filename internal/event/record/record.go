@@ -62,6 +62,7 @@ func New(w *sched.World, n *simnet.Network) *Recorder {
 	hooks.Observe, hooks.Severed, hooks.Truncated, hooks.Delayed = r.packet, r.cut, r.truncated, r.delayed
 	hooks.Silenced = func(c *simnet.Connection) { r.silenced = append(r.silenced, c) }
 	hooks.RuleAdded = func(name string) { r.rules[name], r.fault.ByRule = r.fault, true }
+	hooks.Diverted = func(rule string) { hooks.RuleAdded(rule); r.fault.Diverts = true }
 	return r
 }
 

@@ -82,8 +82,8 @@ func (f *fault) divert(s *scene, a point.Action) {
 // see the effect as that of a rule, whose name must be unique.
 func Divert(n *simnet.Network, verdict *point.Verdict, a point.Action, rule string) {
 	verdict.Detour = &hook.Detour{Late: a.For, Twice: a.Kind == point.Duplicate, Lost: a.Kind == point.Drop, Rule: rule}
-	if added := hook.Of(n).RuleAdded; added != nil {
-		added(rule)
+	if diverted := hook.Of(n).Diverted; diverted != nil {
+		diverted(rule)
 	}
 }
 

@@ -13,6 +13,9 @@ func TestStepTexts(t *testing.T) {
 		`after db receives request "COMMIT" from api do crash on db,api for 2s as "all at once"`:                      `w.At(w.Host("db").AfterRequest("COMMIT").From("api")).Crash().On("db", "api").For(2 * time.Second)`,
 		`before a sends request "SET" to b do truncate keep 0 as "truncations"`:                                       `w.At(w.Host("a").BeforeRequest("SET").To("b")).Truncate(0)`,
 		`before a sends request "COMMIT" do sql-error error timeout as "SQL timeouts"`:                                `w.At(w.Host("a").BeforeRequest("COMMIT")).SQLError(dst.SQLTimeout)`,
+		`before a sends request "vote" to b do drop as "lost datagrams"`:                                              `w.At(w.Host("a").BeforeRequest("vote").To("b")).Drop()`,
+		`before a sends request "vote" do duplicate as "duplicated datagrams"`:                                        `w.At(w.Host("a").BeforeRequest("vote")).Duplicate(0)`,
+		`before a sends request "vote" do late for 1s as "late datagrams"`:                                            `w.At(w.Host("a").BeforeRequest("vote")).Delay(1 * time.Second)`,
 		`after a connects "b" do reset as "resets"`:                                                                   `w.At(w.Host("a").AfterConnect("b")).Reset()`,
 		`after b writes "/x" do partition links a>b,b>a for 1s as "flapping"`:                                         `w.At(w.Host("b").AfterFile(dst.FileWrite, "/x")).Partition("a").For(1 * time.Second)`,
 		`after b writes "/x" do partition links a>b for 1s as "partitions"`:                                           `w.At(w.Host("b").AfterFile(dst.FileWrite, "/x")).Do(func() { w.Net().Cut("a", "b"); time.AfterFunc(1 * time.Second, w.Net().Heal) })`,
@@ -27,7 +30,9 @@ func TestStepTexts(t *testing.T) {
 		if got := (&Scenario{Steps: []Step{s}}).Source(); got[0] != source {
 			t.Errorf("%s\nhas the source\n%s\nwant\n%s", line, got[0], source)
 		}
-		if _, err := parser.ParseExpr(strings.Join((&Scenario{Steps: []Step{s, s}}).Source(), "\n")); err != nil {
+		commented := s
+		commented.Function = "raft.sendVote"
+		if _, err := parser.ParseExpr(strings.Join((&Scenario{Steps: []Step{commented, s}}).Source(), "\n")); err != nil {
 			t.Errorf("%s: %v", line, err)
 		}
 	}
@@ -40,17 +45,19 @@ func TestBadSteps(t *testing.T) {
 		`after kv syncs "/a"`:       "expected a fault",
 		`after kv syncs "/a" do`:    `expected a value after "do"`,
 		`after kv syncs "/a" do it`: "expected one of",
-		`after kv syncs "/a" do crash for 1s as "crashes"`:                "expected hosts",
-		`after kv syncs "/a" do crash on kv as "crashes"`:                 "expected a duration",
-		`after kv syncs "/a" do crash on kv for 1 as "crashes"`:           "expected a duration",
-		`after kv syncs "/a" do crash on kv for 1s for 2s`:                "twice",
-		`after kv syncs "/a" do crash on kv for 1s`:                       "the kind of Chaos",
-		`after kv syncs "/a" nth 0 do crash on kv for 1s as "crashes"`:    "positive number",
-		`after kv syncs "/a" do fail error EIO as "failing disks"`:        "expected a point before",
-		`before kv syncs "/a" do fail error EPERM as "failing disks"`:     "EIO",
-		`before a sends request "*" do sql-error error EIO as "x"`:        "error deadlock",
-		`after kv syncs "/a" do reset as "resets"`:                        "the point of a message",
-		`after kv syncs "/a" do rule with "drop from x" for 1s as "loss"`: "without hosts",
+		`after kv syncs "/a" do crash for 1s as "crashes"`:                 "expected hosts",
+		`after kv syncs "/a" do crash on kv as "crashes"`:                  "expected a duration",
+		`after kv syncs "/a" do crash on kv for 1 as "crashes"`:            "expected a duration",
+		`after kv syncs "/a" do crash on kv for 1s for 2s`:                 "twice",
+		`after kv syncs "/a" do crash on kv for 1s`:                        "the kind of Chaos",
+		`after kv syncs "/a" nth 0 do crash on kv for 1s as "crashes"`:     "positive number",
+		`after kv syncs "/a" do fail error EIO as "failing disks"`:         "expected a point before",
+		`before kv syncs "/a" do fail error EPERM as "failing disks"`:      "EIO",
+		`before a sends request "*" do sql-error error EIO as "x"`:         "error deadlock",
+		`before a sends request "*" do late as "late datagrams"`:           "positive duration",
+		`after a sends request "*" do duplicate as "duplicated datagrams"`: "before a message is sent",
+		`after kv syncs "/a" do reset as "resets"`:                         "the point of a message",
+		`after kv syncs "/a" do rule with "drop from x" for 1s as "loss"`:  "without hosts",
 	} {
 		if _, err := ParseStep(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got the error %v, want %q", line, err, want)

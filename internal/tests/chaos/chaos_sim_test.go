@@ -157,6 +157,7 @@ func TestChaosLimits(t *testing.T) {
 }
 
 // faultsOf returns what the log of each seed tells of faults, without the time, which differs by a step or two.
+// It leaves out the faults that are aimed at datagrams, and the numbers, which count those too.
 func faultsOf(out string) (seeds []string) {
 	var faults strings.Builder
 	for line := range strings.Lines(out) {
@@ -165,8 +166,8 @@ func faultsOf(out string) (seeds []string) {
 		case strings.HasPrefix(line, "seed="): // it has ended
 			seeds = append(seeds, faults.String())
 			faults.Reset()
-		case len(f) > 2 && (f[2] == "fault" || f[2] == "chaos:"):
-			faults.WriteString(strings.Join(f[2:], " ") + "\n")
+		case len(f) > 3 && (f[2] == "fault" || f[2] == "chaos:") && !slices.Contains(f, "datagram"):
+			faults.WriteString(strings.Join(f[4:], " ") + "\n")
 		}
 	}
 	return seeds
@@ -185,7 +186,7 @@ func init() {
 	}
 }
 
-// Which faults a seed has does not depend on what hosts do.
+// Which timed faults a seed has does not depend on what hosts do.
 func TestChaosIsTheSeeds(t *testing.T) {
 	faults := func(pause string) []string {
 		return faultsOf(child.RunEnv(t, "faults", []string{"PAUSE=" + pause}, "-dst.v=2").Passes(t).Out)

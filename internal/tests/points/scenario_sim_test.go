@@ -212,6 +212,8 @@ func init() {
 				w.At(kv.AfterResponse("PUT")).Later(time.Hour).Crash()
 			case "drop":
 				w.At(kv.BeforeResponse("PUT")).Drop()
+			case "twice":
+				w.At(kv.BeforeResponse("PUT")).Duplicate(0)
 			case "session":
 				w.At(kv.AfterRequest(http.MethodPut)).EndSession()
 			case "sql":
@@ -229,6 +231,7 @@ func TestScenarioThatDoesNotHappen(t *testing.T) {
 		"wait":    {"was never reached"},
 		"later":   {"call the scenario's Wait"},
 		"drop":    {"needs a datagram"},
+		"twice":   {"needs a datagram"},
 		"session": {"needs a ready-made server"},
 		"sql":     {"needs a request that executes SQL"},
 	} {
@@ -254,6 +257,7 @@ func TestScenarioMisuse(t *testing.T) {
 			"cannot come later":            func() { w.At(message).Later(1).Truncate(1) },
 			"neither hosts nor a duration": func() { w.At(message).Reset().For(1) },
 			"expected a positive":          func() { w.At(message).Delay(0) },
+			"a negative one":               func() { w.At(message).Duplicate(-1) },
 			"or dst.SQLDeadlock":           func() { w.At(message).SQLError("40001") },
 			"before a request is sent":     func() { w.At(h.BeforeResponse("*")).SQLError(dst.SQLTimeout) },
 		} {
