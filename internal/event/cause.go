@@ -24,6 +24,10 @@ func (f *Failure) Cause() Cause {
 			return Cause{Key: Key{Kind: Hang, Name: receiver}}
 		}
 		return Cause{Key: Key{Kind: Hang, Place: f.Stack[0], Name: f.Advice}}
+	case f.Kind == Panic && f.Name != "": // the name is the panic's value
+		return Cause{Key{Kind: Panic, Place: f.Place}, wording(f.Name)}
+	case f.Kind == EarlyExit && f.Name == "" && f.Place == (Frame{}): // hosts that differ in a number are replicas
+		return Cause{Key{Kind: EarlyExit, Name: Shape(f.Host)}, wording(Shape(f.Identity()))}
 	case f.Kind != FailedCheck && f.Kind != TimedOut:
 		return Cause{Key: f.Key()}
 	}

@@ -70,3 +70,27 @@ func TestCauseOfLocks(t *testing.T) {
 		t.Errorf("the locks of two types share the cause %v", get)
 	}
 }
+
+func TestCauseOfEndings(t *testing.T) {
+	exit := func(host, err string) Cause {
+		return (&Failure{Kind: EarlyExit, Host: host, Message: "main of host " + host + " returned an error: " + err}).Cause()
+	}
+	panics := func(value string) Cause {
+		return (&Failure{Kind: Panic, Place: Frame{File: "store.go", Line: 1}, Name: Shape(value)}).Cause()
+	}
+	for _, c := range []struct {
+		a, b Cause
+		same bool
+	}{
+		{exit("node1", "no index for apple"), exit("node2", "no index for pear"), true},
+		{exit("api", "unexpected EOF"), exit("worker", "unexpected EOF"), false},
+		{exit("api", "unexpected EOF"), exit("api", "no such table"), false},
+		{exit("api", "(exit status 1)"), exit("api", "(killed by signal 9)"), false},
+		{panics("key apple is unknown"), panics("key pear is unknown"), true},
+		{panics("index out of range"), panics("assignment to entry in nil map"), false},
+	} {
+		if c.a.Like(c.b) != c.same {
+			t.Errorf("%v is like %v: got %t, want %t", c.a, c.b, !c.same, c.same)
+		}
+	}
+}

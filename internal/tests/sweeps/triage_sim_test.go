@@ -3,7 +3,9 @@
 package sweeps
 
 import (
+	"context"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -36,6 +38,19 @@ func init() {
 			}
 		}, dst.Seeds(100))
 	}
+	child.Tests["one hang"] = func(t *testing.T) {
+		hang := func(context.Context, dst.Call) error { return <-make(chan error) }
+		dst.Run(t, func(w *dst.World) {
+			load := dst.Workload{Clients: 1, Until: time.Second, Checks: dst.Deadlines}
+			w.Host("app").Clients(load, dst.Op{Name: "get", Do: hang}, dst.Op{Name: "put", Do: hang}).Wait()
+		}, dst.Seeds(12))
+	}
+	child.Tests["two errors"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			key := []string{"apple", "pear", "plum"}[w.Rand().IntN(3)]
+			w.Failf("%s was not stored: %s", key, []string{"unexpected EOF", "no such table"}[w.Rand().IntN(2)])
+		}, dst.Seeds(20))
+	}
 	child.Tests["quick"] = func(t *testing.T) { dst.Run(t, func(*dst.World) {}) }
 }
 
@@ -51,6 +66,18 @@ func matches(t *testing.T, r child.Result, patterns ...string) {
 func TestTableOfFailures(t *testing.T) {
 	r := child.RunIn(t, t.TempDir(), "shallow", nil).Has(t, "seeds  mildest  failure")
 	matches(t, r, `^ +\d+ +\d+  .*data is gone after a power loss +power losses`, `^ +\d+ +\d+  .*the index is corrupt +crashes$`)
+}
+
+func TestRowsByCause(t *testing.T) {
+	for _, c := range []struct {
+		test string
+		rows int
+	}{{"one hang", 1}, {"two errors", 2}} {
+		r := child.RunIn(t, t.TempDir(), c.test, nil, "-dst.shrink=0").Has(t)
+		if rows, reports := strings.Count(r.Out, "none from Chaos"), strings.Count(r.Out, "seeds failed at the same check"); rows != c.rows || reports != c.rows {
+			t.Errorf("%s: got %d rows and %d reports, want %d of each:\n%s", c.test, rows, reports, c.rows, r.Out)
+		}
+	}
 }
 
 func TestMildestSeedIsDiagnosed(t *testing.T) {
