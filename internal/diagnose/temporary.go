@@ -64,6 +64,12 @@ func withoutDigits(s string) string { return strings.Join(strings.FieldsFunc(s, 
 // randomName matches the names that os.CreateTemp makes up.
 var randomName = regexp.MustCompile(`\d{6}`)
 
+// saysNothing reports whether the name of a temporary is random, and not derived from its target. A
+// short target may be in it by chance.
+func saysNothing(name, target string) bool {
+	return randomName.MatchString(name) && (len(target) <= 4 || !strings.Contains(name, target))
+}
+
 // doing describes e, which is previous or next. A link of a temporary is named after its
 // target. That keeps its directory if the other has the same name.
 func (t temporaries) doing(e, previous, next *event.Event) string {
@@ -76,7 +82,7 @@ func (t temporaries) doing(e, previous, next *event.Event) string {
 	}
 	if e.Op == event.Link {
 		return "linking " + target + at(e)
-	} else if randomName.MatchString(path.Base(e.File)) {
+	} else if saysNothing(path.Base(e.File), path.Base(e.NewFile)) {
 		return "renaming a temporary file to " + target + at(e)
 	}
 	return "renaming " + (&event.Event{File: e.File}).Files() + " to " + target + at(e)
