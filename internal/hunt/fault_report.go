@@ -69,7 +69,7 @@ func (x sighting) failure() event.Failure {
 }
 
 // describeFault returns a clause such as "the response to COMMIT from postgres is lost".
-func describeFault(p wire.Point, kind wire.FaultKind) string {
+func (s *subject) describeFault(p wire.Point, kind wire.FaultKind) string {
 	name, peer := p.Name, p.Name.Peer
 	if name.Op == point.Connect {
 		peer = name.Subject
@@ -82,11 +82,13 @@ func describeFault(p wire.Point, kind wire.FaultKind) string {
 	}
 	switch {
 	case kind == wire.Drop:
-		return describeDatagram(p) + " is lost"
+		return s.describeDatagram(p) + " is lost"
 	case kind == wire.Partition:
-		return describeDatagram(p) + " is lost, like all later ones between its two sockets"
+		return s.describeDatagram(p) + " is lost, like all later ones between its two sockets"
 	case kind == wire.Replay:
-		return describeDatagram(p) + " arrives again later"
+		return s.describeDatagram(p) + " arrives again later"
+	case kind == wire.Refused && p.Nth > 1:
+		return fmt.Sprintf("dial %d of %s is refused", p.Nth, peer)
 	case kind == wire.Refused:
 		return "a dial of " + peer + " is refused"
 	case kind == wire.Reset:
@@ -102,18 +104,18 @@ func describeFault(p wire.Point, kind wire.FaultKind) string {
 }
 
 // describeDatagram returns a text such as "datagram 2 (up to 32 bytes) from m.(*Client).send".
-func describeDatagram(p wire.Point) string {
-	s := fmt.Sprintf("datagram %d (%s)", p.Datagram.Nth, p.Name.Subject)
-	if len(p.Stack) > 0 {
-		s += " from " + p.Stack[0].Func()
+func (s *subject) describeDatagram(p wire.Point) string {
+	datagram := fmt.Sprintf("datagram %d (%s)", p.Nth, p.Name.Subject)
+	if len(p.Stack) == 0 {
+		return datagram
 	}
-	return s
+	return datagram + " from " + cmp.Or(s.rules.Code.Line(p.Stack), p.Stack[0]).Func()
 }
 
 // occurrence describes the sighting, with the fault as its first evidence.
 func (x sighting) occurrence() *ci.Occurrence {
 	s, failure := x.subject, x.failure()
-	fault := printable(describeFault(x.point, x.fault.Kind))
+	fault := printable(s.describeFault(x.point, x.fault.Kind))
 	d := &report.Diagnosis{Headline: printable(fmt.Sprintf("%s when %s.", x.Clause, fault)), Complete: true, Failure: failure}
 	add := func(topic report.Topic, proof report.Proof, clause string, stack []event.Frame) {
 		e := report.Evidence{Topic: topic, Proof: proof, Clause: printable(clause)}
@@ -213,7 +215,7 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 		return Incomplete, fmt.Errorf("expected a fault that %s can have, found %v; the numbers change with the code, so run dst hunt -faults again", t.name, fault)
 	}
 	p := t.clean.Points[i]
-	fmt.Fprintf(w, "%s (%s): %s\n", t.name, t.pkg.ImportPath, printable(describeFault(p, fault.Kind)))
+	fmt.Fprintf(w, "%s (%s): %s\n", t.name, t.pkg.ImportPath, printable(s.describeFault(p, fault.Kind)))
 	runs, out := map[wire.FaultKind]*seed{}, &lineWriter{w: w}
 	if fault.Kind == wire.Lost {
 		runs[wire.Reset] = s.run(ctx, wire.Faults{Fault: wire.Fault{Call: fault.Call, Kind: wire.Reset}, Patience: shortPatience})
@@ -239,6 +241,14 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 			err = errors.Join(err, errors.New("no verdict: "+d.reason))
 		} else {
 			fmt.Fprintln(w, "\nnotice:", printable(d.reason))
+		}
+	}
+	if len(findings) == 0 {
+		for _, e := range s.rules.Blocked(runOf(run)) {
+			fmt.Fprintln(w, "   ", e.Clause)
+			for _, f := range e.Stack {
+				fmt.Fprintln(w, "       ", printable(f.Func()+"  "+f.String()))
+			}
 		}
 	}
 	if len(findings) > 0 {

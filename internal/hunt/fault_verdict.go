@@ -98,14 +98,21 @@ func (x sighting) confirm(ctx context.Context) confirmation {
 func (r *Result) addDoubts(all []doubt) {
 	for len(all) > 0 {
 		d, before := all[0], len(all)
-		all = slices.DeleteFunc(all, func(e doubt) bool { return e.reason == d.reason && (!d.incomplete || e.subject == d.subject) })
+		var tests []string
+		all = slices.DeleteFunc(all, func(e doubt) bool {
+			same := e.reason == d.reason && (!d.incomplete || e.subject == d.subject)
+			if same && !slices.Contains(tests, e.subject.name) {
+				tests = append(tests, e.subject.name)
+			}
+			return same
+		})
 		s, runs := d.subject, text.Count(before-len(all), "run")
 		rerun := s.pkg.rerunFault(s.request(), d.fault)
 		if d.incomplete {
-			message := fmt.Sprintf("no verdict in %s, first when %s: %s\nrerun: %s", runs, describeFault(d.point, d.fault.Kind), d.reason, rerun)
+			message := fmt.Sprintf("no verdict in %s, first when %s: %s\nrerun: %s", runs, s.describeFault(d.point, d.fault.Kind), d.reason, rerun)
 			r.omit(ci.Omission{Reason: ci.Unfinished, Package: s.pkg.ImportPath, Test: s.name, Message: message})
 		} else {
-			r.notice("in %s, %s\n    first: %s", runs, d.reason, rerun)
+			r.notice("in %s, %s\n    first: %s\n    in: %s", runs, d.reason, rerun, listTests(tests))
 		}
 	}
 }

@@ -20,12 +20,17 @@ func (r *Result) noticeTests(clause string, match func(*Test) bool) {
 			names = append(names, t.name)
 		}
 	}
-	if len(names) > listed {
-		names = append(names[:listed], text.Count(len(names)-listed, "more test"))
-	}
 	if len(names) > 0 {
-		r.notice("%s: %s", clause, text.List(names))
+		r.notice("%s: %s", clause, listTests(names))
 	}
+}
+
+// listTests returns the first few names, and the number of the others.
+func listTests(names []string) string {
+	if len(names) > listed {
+		names = append(names[:listed:listed], text.Count(len(names)-listed, "more test"))
+	}
+	return text.List(names)
 }
 
 // reportUnchecked names the tests to which a part of the hunt did not apply.

@@ -35,7 +35,7 @@ func (r *faultRun) continues() bool {
 // result returns the aftermath once the world has ended. Without its list of remains, a run must not
 // look like one that has left nothing behind.
 func (r *faultRun) result() *wire.Aftermath {
-	if r.addReaders(); !r.complete {
+	if r.completeDatagrams(); !r.complete {
 		if r.Ending = ""; current.concluded && current.service == nil {
 			r.Ending = wire.Exited
 		}

@@ -45,7 +45,7 @@ type faultRun struct {
 	likeness int      // of that one to the faulted request
 	fullFile string   // that has had a short write
 
-	refusal   refusal
+	dials     dials
 	datagrams datagrams
 
 	continued int  // calls of t.FailNow that have returned
@@ -56,7 +56,6 @@ type faultRun struct {
 type pointKey struct {
 	site  *track.Site
 	stack [64]uintptr
-	dial  string // the server and the stack in the program, in place of the other fields
 }
 
 // An exchange is a request, and its response.
@@ -83,6 +82,7 @@ func hashOf(c *point.Call) uint64 { return maphash.Bytes(hashSeed, c.Payload.Pee
 // prepare is called by the body, before any host starts.
 func (r *faultRun) prepare(n *simnet.Network) {
 	r.net, r.index, r.unanswered = n, map[pointKey]int{}, map[*simnet.Connection][]listed{}
+	r.dials.series = map[string]*series{}
 	r.datagrams.init()
 	hooks := hook.Of(n)
 	hooks.Loopback, hooks.Courier, hooks.Refuses = true, r, r.refuses
@@ -129,10 +129,13 @@ func (r *faultRun) visited(v *track.Visit, verdict *point.Verdict) {
 func (r *faultRun) list(v *track.Visit) {
 	key := pointKey{site: v.Site}
 	depth := runtime.Callers(1, key.stack[:])
-	if !r.isNew(key) {
+	if i, ok := r.index[key]; ok {
+		r.Points[i].Visits++
+		return
+	} else if r.isFull() {
 		return
 	}
-	if v.Connection != nil && !strings.HasSuffix(v.Subject, point.Continued) {
+	if r.index[key] = len(r.Points); v.Connection != nil && !strings.HasSuffix(v.Subject, point.Continued) {
 		r.unanswered[v.Connection] = append(r.unanswered[v.Connection], listed{exchange{v.Connection, v.Subject}, len(r.Points)})
 	}
 	r.Points = append(r.Points, wire.Point{
@@ -141,19 +144,7 @@ func (r *faultRun) list(v *track.Visit) {
 	})
 }
 
-// isNew reports whether a call is to be appended to the points. Otherwise it counts a visit.
-func (r *faultRun) isNew(key pointKey) bool {
-	if i, ok := r.index[key]; ok {
-		r.Points[i].Visits++
-		return false
-	} else if r.isFull() {
-		return false
-	}
-	r.index[key] = len(r.Points)
-	return true
-}
-
-// isFull is called before a point is added.
+// isFull reports whether there is no room for another point, and notes that one is then missing.
 func (r *faultRun) isFull() bool {
 	r.MorePoints = len(r.Points) == maxPoints
 	return r.MorePoints
@@ -223,7 +214,7 @@ func (r *faultRun) reset() {
 func (r *faultRun) hit() {
 	w := r.net.World()
 	r.Hit, r.pending = r.pending, nil
-	r.Hit.At = w.Elapsed()
+	r.Hit.Kind, r.Hit.At = request.Faults.Fault.Kind, w.Elapsed()
 	w.After(max(0, request.Faults.Deadline-w.Elapsed()), r.giveUp)
 }
 

@@ -3,6 +3,7 @@
 package inhost
 
 import (
+	"net/netip"
 	"os"
 	"runtime"
 	"slices"
@@ -23,7 +24,7 @@ type datagrams struct {
 	// Without a fault.
 	namer   protocol.DatagramNamer
 	senders map[[64]uintptr]*sender
-	flows   map[*wire.Datagram]hook.Flow // of the points
+	final   map[netip.AddrPort]uint64 // the last call that has sent to an address
 	readers map[hook.Flow][]event.Frame
 
 	// With one.
@@ -34,22 +35,17 @@ type datagrams struct {
 
 // A sender is a stack that sends datagrams.
 type sender struct {
+	series
 	stack []event.Frame
-	sent  int
-	names []string // of its datagrams so far
-	last  int      // the index of the point for its last datagram, or 0
 }
 
-const (
-	mostNames = 8 // of one sender
-
-	// A duplicate follows the next datagram of its flow, when the receiver has moved on. If there is
-	// none, it arrives after this time.
-	duplicateDelay = 100 * time.Millisecond
-)
+// A duplicate follows the next datagram to its address, when the receiver has moved on, or else
+// arrives after duplicateDelay.
+const duplicateDelay = 100 * time.Millisecond
 
 func (d *datagrams) init() {
-	d.senders, d.flows, d.readers = map[[64]uintptr]*sender{}, map[*wire.Datagram]hook.Flow{}, map[hook.Flow][]event.Frame{}
+	d.senders = map[[64]uintptr]*sender{}
+	d.final, d.readers = map[netip.AddrPort]uint64{}, map[hook.Flow][]event.Frame{}
 }
 
 // A datagramPayload implements [point.Payload].
@@ -68,14 +64,14 @@ func (r *faultRun) Carry(f hook.Flow, payload []byte, deliver func()) {
 		case fault.Call == r.calls:
 			r.hitDatagram(f, deliver)
 			return
-		case r.Hit != nil && r.Hit.Datagram:
+		case r.Hit != nil && fault.Kind.OnDatagram():
 			r.followDatagram(f)
 		}
 	}
 	if fault.Kind == wire.Partition && (f == d.faulted || f == hook.Flow{From: d.faulted.To, To: d.faulted.From}) {
 		return
 	}
-	if deliver(); f == d.faulted {
+	if deliver(); f.To == d.faulted.To {
 		d.duplicate()
 	}
 }
@@ -96,43 +92,25 @@ func (r *faultRun) listDatagram(f hook.Flow, payload []byte) {
 		s = &sender{stack: event.ProgramStack(slices.Clone(pcs[:depth]))}
 		d.senders[pcs] = s
 	}
-	s.sent++
 	label := *d.namer.Name(len(payload), datagramPayload(payload), nil)
 	if !label.Fixed {
 		label.Text = point.Mask(label.Text)
 	}
-	turn := wire.Last
-	if len(s.names) < mostNames && !slices.Contains(s.names, label.Text) {
-		turn, s.names = wire.First, append(s.names, label.Text)
-	} else if s.sent == 2 {
-		turn = wire.Second
-	}
-	p := wire.Point{
-		Call: r.calls, Name: point.Name{Host: hostName, Op: point.Send, Subject: label.Text, Peer: hostName},
-		Stack: s.stack, Visits: 1, Datagram: &wire.Datagram{Turn: turn, Nth: s.sent},
-	}
-	switch {
-	case turn == wire.Last && s.last > 0:
-		delete(d.flows, r.Points[s.last].Datagram)
-		r.Points[s.last] = p
-	case r.isFull():
-		return
-	case turn == wire.Last:
-		s.last, r.Points = len(r.Points), append(r.Points, p)
-	default:
-		r.Points = append(r.Points, p)
-	}
-	d.flows[p.Datagram] = f
+	d.final[f.To] = r.calls
+	name := point.Name{Host: hostName, Op: point.Send, Subject: label.Text, Peer: hostName}
+	r.listTurn(&s.series, wire.Point{Name: name, Stack: s.stack, Datagram: &wire.Datagram{Flow: f}})
 }
 
-// addReaders completes the points of datagrams, and removes those that were never read.
-func (r *faultRun) addReaders() {
+// completeDatagrams adds to the points of datagrams what only the whole run shows, and removes those
+// that were never read.
+func (r *faultRun) completeDatagrams() {
 	r.Points = slices.DeleteFunc(r.Points, func(p wire.Point) bool {
-		if p.Datagram == nil {
+		d := p.Datagram
+		if d == nil {
 			return false
 		}
-		reader, ok := r.datagrams.readers[r.datagrams.flows[p.Datagram]]
-		p.Datagram.Reader = reader
+		reader, ok := r.datagrams.readers[d.Flow]
+		d.Reader, d.Final = reader, r.datagrams.final[d.Flow.To] == p.Call
 		return !ok
 	})
 }
@@ -141,7 +119,7 @@ func (r *faultRun) addReaders() {
 func (r *faultRun) hitDatagram(f hook.Flow, deliver func()) {
 	w, d, kind := r.net.World(), &r.datagrams, request.Faults.Fault.Kind
 	d.faulted = f
-	r.pending = &wire.Hit{Goroutines: r.goroutines(), Error: os.ErrDeadlineExceeded.Error(), Datagram: true}
+	r.pending = &wire.Hit{Goroutines: r.goroutines(), Error: os.ErrDeadlineExceeded.Error()}
 	r.hit()
 	predicate := "was lost"
 	switch kind {
@@ -149,8 +127,11 @@ func (r *faultRun) hitDatagram(f hook.Flow, deliver func()) {
 		predicate = "was lost, like all later ones between these addresses"
 	case wire.Replay:
 		predicate, d.again = "was duplicated", deliver
-		deliver()
-		w.After(duplicateDelay, d.duplicate)
+		if deliver(); request.Faults.AtOnce {
+			d.duplicate()
+		} else {
+			w.After(duplicateDelay, d.duplicate)
+		}
 	}
 	w.Injects(sched.ClassConnection, func() string { return "a datagram from " + f.From.String() + " to " + f.To.String() + " " + predicate }, hostName)
 }

@@ -4,7 +4,6 @@ package inhost
 
 import (
 	"fmt"
-	"slices"
 	"syscall"
 	"time"
 
@@ -15,42 +14,50 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// A refusal holds the dials that the fault has refused.
-type refusal []hook.Dial
+// dials is what a [faultRun] knows about the dials of the test's process.
+type dials struct {
+	series map[string]*series // by their stack
+	latest attempt
+}
 
-// fallbackTime bounds the time in which package net goes on to the next address of a name.
-const fallbackTime = time.Millisecond
+// An attempt is the first call of connect for a dial.
+type attempt struct {
+	hook.Dial
+	at      time.Duration
+	stack   string
+	refused bool
+}
+
+// continuedBy reports whether a later call belongs to the same dial. A name such as localhost has an
+// address in each family, and the dial fails only if both refuse it.
+func (a attempt) continuedBy(next attempt) bool {
+	const fallbackTime = time.Millisecond
+	return a.Addr.IsValid() && a.Addr.Is4() != next.Addr.Is4() && a.To == next.To && a.stack == next.stack && next.at <= a.at+fallbackTime
+}
 
 // refuses is the hook for dials.
 func (r *faultRun) refuses(d hook.Dial) bool {
 	if !r.testing() || d.Server == "" {
 		return false
 	}
-	switch r.calls++; {
-	case request.Faults.Fault.Call == 0:
-		r.listDial(d)
-		return false
-	case request.Faults.Fault.Call == r.calls:
+	w, stack, previous := r.net.World(), r.requester(), r.dials.latest
+	a := attempt{d, w.Elapsed(), fmt.Sprint(stack), request.Faults.Fault.Call == r.calls+1}
+	if previous.continuedBy(a) {
+		r.dials.latest = attempt{}
+		return previous.refused
+	}
+	r.calls, r.dials.latest = r.calls+1, a
+	if a.refused {
 		r.pending = &wire.Hit{Goroutines: r.goroutines(), Error: syscall.ECONNREFUSED.Error()}
-		r.net.World().Injects(sched.ClassConnection, func() string { return "a dial of " + hostName + " was refused" }, hostName, d.Server)
+		w.Injects(sched.ClassConnection, func() string { return "a dial of " + hostName + " was refused" }, hostName, d.Server)
 		r.hit()
-	case r.refusal == nil:
-		return false
-	case d.To != r.refusal[0].To || slices.Contains(r.refusal, d) || r.net.World().Elapsed() > r.Hit.At+fallbackTime:
-		return false
+	} else if request.Faults.Fault.Call == 0 {
+		if r.dials.series[a.stack] == nil {
+			r.dials.series[a.stack] = new(series)
+		}
+		r.listTurn(r.dials.series[a.stack], wire.Point{Name: point.Name{Host: hostName, Op: point.Connect, Subject: d.Server}, Stack: stack})
 	}
-	// A name such as localhost has several addresses, and the dial fails only if each refuses it.
-	r.refusal = append(r.refusal, d)
-	return true
-}
-
-// listDial adds a dial to the points.
-func (r *faultRun) listDial(d hook.Dial) {
-	stack := r.requester()
-	if r.isNew(pointKey{dial: fmt.Sprint(point.Mask(d.Server), stack)}) {
-		name := point.Name{Host: hostName, Op: point.Connect, Subject: d.Server}
-		r.Points = append(r.Points, wire.Point{Call: r.calls, Name: name, Stack: stack, Visits: 1})
-	}
+	return a.refused
 }
 
 // requester returns the stack in the program that has led to the current call. Packages net and

@@ -6,6 +6,7 @@
 package onefault
 
 import (
+	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -44,7 +45,7 @@ type source struct {
 type lockCall struct {
 	mutex     string // the name of its field or variable
 	line, end int    // of the call, and of its function
-	deferred  bool   // that function defers an unlock of it
+	deferred  int    // the first line at which that function defers an unlock of it, or 0
 }
 
 // A span is a range of lines.
@@ -132,27 +133,28 @@ func lockCalls(fset *token.FileSet, function *ast.FuncDecl) (list []lockCall) {
 		}
 		return ""
 	}
-	var deferred []string
+	deferred := map[string]int{}
 	ast.Inspect(function, func(n ast.Node) bool {
 		if d, ok := n.(*ast.DeferStmt); ok {
-			deferred = append(deferred, mutexOf(d.Call, "Unlock", "RUnlock"))
+			mutex := mutexOf(d.Call, "Unlock", "RUnlock")
+			deferred[mutex] = cmp.Or(deferred[mutex], fset.Position(d.Pos()).Line)
 		} else if call, ok := n.(*ast.CallExpr); ok && mutexOf(call, "Lock", "RLock") != "" {
 			list = append(list, lockCall{mutex: mutexOf(call, "Lock", "RLock"), line: fset.Position(call.Lparen).Line, end: fset.Position(function.End()).Line})
 		}
 		return true
 	})
 	for i := range list {
-		list[i].deferred = slices.Contains(deferred, list[i].mutex)
+		list[i].deferred = deferred[list[i].mutex]
 	}
 	return list
 }
 
 // earlierLock returns the line at which the function of a frame has locked the mutex that another
-// frame locks, judging by its name. It is 0 if there is none, or if the function defers an unlock.
+// frame locks, judging by its name. It is 0 if there is none, or if the function has deferred an unlock.
 func (c *Code) earlierLock(f, other event.Frame) (line int) {
 	for _, want := range c.source(other.File).locks {
 		for _, l := range c.source(f.File).locks {
-			if want.line == other.Line && l.mutex == want.mutex && l.line < f.Line && f.Line <= l.end && !l.deferred {
+			if want.line == other.Line && l.mutex == want.mutex && l.line < f.Line && f.Line <= l.end && (l.deferred == 0 || l.deferred > f.Line) {
 				line = l.line
 			}
 		}
@@ -246,4 +248,13 @@ var closingName = regexp.MustCompile(`(?i)^(close|shutdown|stop|cleanup)`)
 func (c *Code) isClosing(stack []event.Frame) bool {
 	program, _ := c.split(stack)
 	return len(program) > 0 && closingName.MatchString(ownName(program[len(program)-1]))
+}
+
+// receivingName matches the names of functions that wait for whatever a peer may send.
+var receivingName = regexp.MustCompile(`^(?i:read|recv|receive|accept|listen|serve|next|wait)([^a-z]|$)`)
+
+// isReceiving reports whether a stack is in a call of such a function.
+func (c *Code) isReceiving(stack []event.Frame) bool {
+	program, _ := c.split(stack)
+	return len(program) > 0 && receivingName.MatchString(ownName(program[len(program)-1]))
 }

@@ -1,7 +1,6 @@
 package onefault
 
 import (
-	"regexp"
 	"slices"
 	"time"
 
@@ -14,7 +13,7 @@ import (
 func (r Run) isRecent(t time.Duration) bool { return t > r.Hit.At+(r.At-r.Hit.At)/2 }
 
 // keepsSending reports whether a test that has hung after the fault of a datagram still sends any.
-func (r Run) keepsSending() bool { return r.Hit.Datagram && r.isRecent(r.Hit.LastSent) }
+func (r Run) keepsSending() bool { return r.Hit.Kind.OnDatagram() && r.isRecent(r.Hit.LastSent) }
 
 // retries reports whether a goroutine of a hung test may be retrying, which many clients do without a
 // limit on purpose. Traffic between other sockets, such as a heartbeat, excuses only a goroutine that
@@ -23,14 +22,13 @@ func (r Run) retries(g wire.Goroutine) bool {
 	return r.keepsSending() && (r.isRecent(r.Hit.LastNear) || isRunnable(g) || r.isRecent(g.Since))
 }
 
-// receivingName matches the names of functions that wait for whatever a peer may send.
-var receivingName = regexp.MustCompile(`(?i)^(read|recv|receive|accept|listen|serve|next|wait)`)
-
-// awaitsPeer reports whether a stack is in a call that expects no particular datagram. Like a read
-// from a socket, it is right to block while none arrives.
-func (j *trial) awaitsPeer(stack []event.Frame) bool {
-	program, _ := j.split(stack)
-	return j.Hit.Datagram && receivingName.MatchString(ownName(program[len(program)-1]))
+// awaitsPeer reports whether a goroutine is in a call that expects no particular datagram. Like a read
+// from a socket, it is right to block while none arrives. A call that has sent the one lost datagram
+// itself has made a request, whatever its name.
+func (j *trial) awaitsPeer(g wire.Goroutine) bool {
+	_, inCall := j.callOf(g.Stack)
+	requests := j.Hit.Kind == wire.Drop && inCall && g.Go == j.faulted.Go
+	return j.Hit.Kind.OnDatagram() && j.isReceiving(g.Frames) && !requests
 }
 
 // FailsOnItsOwn reports whether a check of the test has failed after the fault.

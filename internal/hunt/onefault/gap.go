@@ -1,6 +1,7 @@
 package onefault
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/dstkit/dst/internal/event"
@@ -57,3 +58,16 @@ func (t Test) Gap(r Run) Gap {
 }
 
 func isRunnable(g wire.Goroutine) bool { return g.State == "runnable" }
+
+// Blocked returns the goroutines of a hung test that are in test code, or in what that has called.
+func (t Test) Blocked(r Run) (list []Exhibit) {
+	if r.Aftermath == nil || r.Ending != wire.Hung {
+		return nil
+	}
+	for _, g := range r.Goroutines {
+		if _, test := t.Code.split(g.Frames); len(test) > 0 {
+			list = append(list, Exhibit{fmt.Sprintf("goroutine %d (%s)", g.Number, g.State), g.Frames})
+		}
+	}
+	return list
+}

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/inhost/wire"
@@ -68,7 +69,7 @@ type trial struct {
 func (t Test) trial(r Run) *trial {
 	j := &trial{Code: t.Code, Run: r, clean: t.Clean, faulted: r.Hit.Goroutines[0].Stack}
 	_, byTest := j.split(j.faulted.Frames)
-	j.direct = len(byTest) > 0 && !r.Hit.Datagram
+	j.direct = len(byTest) > 0 && !r.Hit.Kind.OnDatagram()
 	for i, g := range r.Hit.Goroutines {
 		if _, test := j.split(g.Frames); j.isOwn(g.Frames) && (i == 0 || !j.direct && len(test) > 0) {
 			j.calls = append(j.calls, g.Stack)
@@ -175,8 +176,11 @@ func (j *trial) mayBeMisused(g wire.Goroutine) bool {
 	unchecked := slices.ContainsFunc(j.calls, func(s wire.Stack) bool {
 		return j.ignoresError(s.Frames) && j.hasResults(s.Frames) || j.isClosing(s.Frames)
 	})
-	if _, test := j.split(g.Frames); len(test) == 0 && g.Creator.Function == "time.goFunc" {
-		return unchecked // the runtime does not record the caller of time.AfterFunc
+	// A goroutine that predates the fault has got no bad value from the test, but the cleanup of a failed
+	// test may surprise it. The runtime does not record the caller of time.AfterFunc.
+	predates := slices.ContainsFunc(j.Hit.Goroutines, func(old wire.Goroutine) bool { return old.Go == g.Go })
+	if _, test := j.split(g.Frames); len(test) == 0 && (predates && !j.Failed || g.Creator.Function == "time.goFunc") {
+		return unchecked
 	}
 	// The value that comes with an error is usually nil, and a test may use it before it fails.
 	return unchecked || j.Failed || slices.ContainsFunc(j.calls, func(s wire.Stack) bool { return j.getsValue(s.Frames) })
@@ -207,26 +211,32 @@ func (j *trial) lock() []Finding {
 	return nil
 }
 
-// hang reports a test's own goroutine that is blocked in the module's non-test code. Other goroutines
-// may only be waiting for the test to stop them.
+// hang reports a call of the module's non-test code in which the test is blocked.
 func (j *trial) hang() []Finding {
 	for _, g := range j.Goroutines {
-		call, inCall := j.callOf(g.Stack)
-		later := j.heeded() && (g.Go == j.faulted.Go || !j.direct)
-		if g.Creator.Function == wire.TestCreator && j.isOwn(g.Frames) && (inCall && !j.Failed || later) {
-			if j.retries(g) || j.awaitsPeer(g.Frames) {
-				continue
-			}
-			place := j.Line(g.Frames)
-			if program, _ := j.split(g.Frames); inCall && g.Go == j.faulted.Go && !j.Hit.Datagram {
-				place = program[fork(program, call.Frames)]
-			}
-			return []Finding{{Hang, place, j.Line(g.Frames), place.Func() + " never returns", []Exhibit{
-				{fmt.Sprintf("the test is blocked (%s)", g.State), g.Frames},
-			}, nil}}
+		if !j.isOwn(g.Frames) || !j.holdsUpTest(g) || j.retries(g) || j.awaitsPeer(g) {
+			continue
 		}
+		place, clause := j.Line(g.Frames), fmt.Sprintf("the test is blocked (%s)", g.State)
+		if call, inCall := j.callOf(g.Stack); j.Hit.Kind.OnDatagram() {
+			clause += fmt.Sprintf(", and nothing was sent again for %v", (j.At - max(j.Hit.At, j.Hit.LastNear)).Round(time.Second))
+		} else if program, _ := j.split(g.Frames); inCall && g.Go == j.faulted.Go {
+			place = program[fork(program, call.Frames)]
+		}
+		return []Finding{{Hang, place, j.Line(g.Frames), place.Func() + " never returns", []Exhibit{{clause, g.Frames}}, nil}}
 	}
 	return nil
+}
+
+// holdsUpTest reports whether the test expects a goroutine's call to return, and has done nothing to
+// prevent that. Goroutines that the test has started may only be waiting for it to stop them, unless
+// it asks for the value of their call.
+func (j *trial) holdsUpTest(g wire.Goroutine) bool {
+	_, inCall := j.callOf(g.Stack)
+	if g.Creator.Function != wire.TestCreator {
+		return inCall && !j.Failed && j.getsValue(g.Frames) && !j.isReceiving(g.Frames)
+	}
+	return inCall && !j.Failed || j.heeded() && (g.Go == j.faulted.Go || !j.direct)
 }
 
 // idempotent lists the methods of HTTP that a client may repeat (RFC 9110, section 9.2.2).

@@ -163,7 +163,7 @@ func (j *trial) blame(r resource, untidy bool) (place, origin []event.Frame) {
 		failing, _ := j.split(call.Frames)
 		unclosed := untidy && isMethod(failing[len(failing)-1])
 		if (j.Passed || j.stoppedAt(call)) && !unclosed {
-			if call.Go != j.faulted.Go && j.isOwn(j.faulted.Frames) { // the call only ran at the same time
+			if call.Go != j.faulted.Go && j.isOwn(j.faulted.Frames) && !j.Hit.Kind.OnDatagram() { // the call only ran at the same time
 				return own.Frames, own.Frames
 			}
 			return failing[fork(failing, s.Frames):], s.Frames

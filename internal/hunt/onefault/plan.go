@@ -104,10 +104,10 @@ func Plan(tests []Test) []Target {
 	for i := range list {
 		r, code := &list[i], tests[list[i].Test].Code
 		program, _ := code.split(r.Stack)
-		c := chain{name: r.Name}
+		c := chain{name: r.Name, turn: r.Turn}
 		if d := r.Datagram; d != nil {
 			reader, _ := code.split(d.Reader)
-			c.turn, program = d.Turn, slices.Concat(program, reader)
+			program = slices.Concat(program, reader)
 		}
 		if c.frames = fmt.Sprint(program); r.Name.Op != point.Send { // the names of files vary with each test's directory
 			c.name.Subject = ""

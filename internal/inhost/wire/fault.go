@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -29,6 +30,8 @@ type Faults struct {
 	// MostDatagrams ends the run of a test that keeps sending after the fault of a datagram, which
 	// could take long in real time. The test then counts as hung.
 	MostDatagrams int
+
+	AtOnce bool // a duplicate follows its original at once: see [Datagram.Final]
 }
 
 // FaultSeed is the seed of all runs with [Faults].
@@ -60,6 +63,10 @@ const (
 
 var faultKinds = []FaultKind{Reset, Lost, SQLError, Refused, Drop, Partition, Replay, NoSpace, IOError}
 
+// OnDatagram reports whether faults of this kind hit a datagram. No call fails then, and any may be
+// waiting for it.
+func (k FaultKind) OnDatagram() bool { return k == Drop || k == Partition || k == Replay }
+
 // A Fault is the only fault of a run. It implements [flag.Value].
 type Fault struct {
 	Call uint64 // among the dials, requests, datagrams and file operations of the test's process, from 1
@@ -79,7 +86,7 @@ func (f *Fault) Set(s string) error {
 	return nil
 }
 
-// A Point is the first call with a name and a stack.
+// A Point is the first call with a name and a stack, or a dial or datagram that has a [Turn].
 type Point struct {
 	Call     uint64
 	Name     point.Name
@@ -88,17 +95,20 @@ type Point struct {
 	Answered bool // the server has responded to that call
 	SQL      bool // that call can get an [SQLError]
 
+	Turn     Turn
+	Nth      int       // among the dials or datagrams of its stack, from 1
 	Datagram *Datagram // if the call sends one within the host
 }
 
 // A Datagram describes the datagram of a [Point].
 type Datagram struct {
-	Turn   Turn
-	Nth    int           // among those that its stack has sent, from 1
+	Flow   hook.Flow
 	Reader []event.Frame // the first stack that has read from its flow
+	Final  bool          // no later one goes to its address, so the test may end before a late copy
 }
 
-// A Turn says why a datagram is a point. One stack often sends all messages of a protocol.
+// A Turn says why a dial or a datagram is a point. One stack often opens all connections of a pool, or
+// sends all messages of a protocol.
 type Turn string
 
 // The turns.
@@ -135,11 +145,9 @@ type Hit struct {
 	Goroutines []Goroutine // of the process; the first has made the call
 	Error      string      // the text of the errno, or a part of that of an SQL error
 
-	// Datagram is set if the fault has hit a datagram. No call has failed then, and any may be
-	// waiting for it.
-	Datagram bool
+	Kind     FaultKind
 	At       time.Duration
-	LastSent time.Duration // when the process last sent a datagram
+	LastSent time.Duration // after the fault of a datagram, when the process last sent one
 	LastNear time.Duration // likewise, to or from one of the faulted datagram's addresses
 
 	Later [][]event.Frame // the first distinct stacks of later calls, before any test failed
