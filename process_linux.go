@@ -107,7 +107,7 @@ func (h *Host) start() *process {
 		Output: func(fd int, at int64, line []byte) {
 			h.w.out.Journal.Output(at, h.name, fd, string(line))
 			if h.w.out.Errors != nil {
-				h.w.out.Errors.Logged(h.name, string(line))
+				h.w.out.Errors.Logged(h.name, h.current.pkg != nil && h.current.pkg.digest() == "", string(line))
 			}
 			if h.w.hooks.Wrote != nil {
 				h.w.hooks.Wrote(h.name, line)

@@ -262,7 +262,7 @@ func (w *World) Logf(format string, args ...any) {
 	sched.Enter()
 	h := w.hostOf(sched.CurrentProcess())
 	if w.log(h, text); h != nil {
-		w.out.Errors.Logged(h.name, text)
+		w.out.Errors.Logged(h.name, false, text)
 	}
 	sched.Leave()
 }

@@ -53,7 +53,7 @@ func foldErrors(list []Error) (folded []Error) {
 	for _, e := range list {
 		if last := len(folded) - 1; last >= 0 && folded[last].Kind == e.Kind && folded[last].Pattern == e.Pattern {
 			folded[last].Seeds += e.Seeds
-			folded[last].AddSources(e.Sources...)
+			folded[last].AddSources(e.Server, e.Sources...)
 		} else {
 			folded = append(folded, e)
 		}
@@ -79,14 +79,14 @@ func (p *Points) SeedsWith(e Error) string {
 // faultErrors end the errors that faults cause directly.
 var faultErrors = []string{
 	"broken pipe", "connection refused", "connection reset by peer", "connection timed out", "context canceled",
-	"context deadline exceeded", "EOF", "i/o timeout", "input/output error", "network is unreachable", "no route to host",
+	"context deadline exceeded", "eof", "i/o timeout", "input/output error", "network is unreachable", "no route to host",
 	"no space left on device", "no such host", "read-only file system", "server misbehaving", "too many open files",
 	"use of closed network connection", " is down", " is stopping", " went down during the call",
 }
 
 // passesOnFault reports whether the error is that of a fault, with some context.
 func (e Error) passesOnFault() bool {
-	pattern := strings.TrimRight(e.Pattern, `)]"'.`)
+	pattern := strings.TrimRight(strings.ToLower(e.Pattern), `)]"'.`)
 	return slices.ContainsFunc(faultErrors, func(s string) bool { return strings.HasSuffix(pattern, s) })
 }
 
@@ -96,15 +96,17 @@ func (e Error) mentionsLoss() bool {
 	return slices.ContainsFunc([]string{"corrupt", "data loss", "discard", "dropp", "truncated"}, func(s string) bool { return strings.Contains(pattern, s) })
 }
 
-// errorLines returns lines about the rarest errors of one kind. Faults cause many rare variants of
-// their own errors, so others are preferred. The rarest that mention a loss are shown as well.
+// errorLines returns lines about the rarest errors of one kind. Installed servers and faults have
+// many rare errors of their own, so others are preferred. The first that mention a loss are added.
 func (p *Points) errorLines(kind errlog.Kind, subject string) []string {
 	const rarest, losses = 3, 2
 	all := p.Rarest(kind)
 	if len(all) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(all, func(a, b Error) int { return falseFirst(a.passesOnFault(), b.passesOnFault()) })
+	slices.SortStableFunc(all, func(a, b Error) int {
+		return cmp.Or(falseFirst(a.Server, b.Server), falseFirst(a.passesOnFault(), b.passesOnFault()))
+	})
 	var list []Error
 	for i, e := range all {
 		if i < rarest || len(list) < rarest+losses && e.mentionsLoss() {

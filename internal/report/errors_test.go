@@ -13,7 +13,7 @@ import (
 func logged(seed uint64, lines ...string) *Points {
 	set := errlog.NewSet()
 	for _, line := range lines {
-		set.Logged("kv", line)
+		set.Logged("kv", strings.Contains(line, "server"), line)
 	}
 	return &Points{Seeds: [][2]uint64{{seed, seed}}, Passed: 1, Errors: ErrorsOf(seed, set.List)}
 }
@@ -54,16 +54,16 @@ func TestErrorsFoldInAnyOrder(t *testing.T) {
 
 func TestErrorLines(t *testing.T) {
 	// The last line is in one seed, the one before in two, and so on.
-	lines := []string{"WARN usual", "WARN dropped its files: EOF", "WARN fourth", "WARN third", "WARN second", "WARN first", "WARN put: i/o timeout"}
+	lines := []string{"WARN usual", "WARN dropped its files: EOF", "WARN fourth", "WARN third", "WARN second", "WARN first", "WARN put: i/o timeout", "WARN server"}
 	var runs []*Points
 	for i := range lines {
 		runs = append(runs, logged(uint64(i+1), lines[:i+1]...))
 	}
-	const want = `hosts logged 7 distinct errors in 7 passing seeds:
-    2 seeds (-dst.seed=6) kv: first
-    3 seeds (-dst.seed=5) kv: second
-    4 seeds (-dst.seed=4) kv: third
-    6 seeds (-dst.seed=2) kv: dropped its files: EOF`
+	const want = `hosts logged 8 distinct errors in 8 passing seeds:
+    3 seeds (-dst.seed=6) kv: first
+    4 seeds (-dst.seed=5) kv: second
+    5 seeds (-dst.seed=4) kv: third
+    7 seeds (-dst.seed=2) kv: dropped its files: EOF`
 	if got := strings.Join(mergeAll(t, runs).errorLines(errlog.Logged, "hosts"), "\n"); got != want {
 		t.Errorf("got %s\nwant %s", got, want)
 	}

@@ -175,7 +175,7 @@ func TestPointsLine(t *testing.T) {
 	hit := tally("api", point.Write, "/log", point.Crash)
 	for want, tallies := range map[string][]point.Tally{
 		"no fault points in 1 seed; they are counted only after World.Chaos or World.At": nil,
-		"1 fault point on 1 host in 1 seed; faults hit every point that was reached":                 {hit},
+		"1 fault point on 1 host in 1 seed; faults hit every point that was reached":     {hit},
 		"2 fault points on 1 host in 1 seed; no fault hit 1: api reads /log":             {hit, tally("api", point.Read, "/log")},
 		"3 fault points on 2 hosts in 1 seed; no fault hit 2: api syncs /log and admin sends PING": {
 			hit, tally("admin", point.Send, "PING"), tally("api", point.Sync, "/log"),

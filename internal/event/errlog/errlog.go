@@ -28,7 +28,8 @@ type Error struct {
 	Kind    Kind     `json:"kind"`
 	Pattern string   `json:"pattern"` // has a "*" in place of each variable part
 	Example string   `json:"example"`
-	Sources []string `json:"sources"` // the first operations or hosts, in sorted order
+	Sources []string `json:"sources"`          // the first operations or hosts, in sorted order
+	Server  bool     `json:"server,omitempty"` // only installed servers have logged it
 }
 
 const (
@@ -40,8 +41,10 @@ const (
 )
 
 // AddSources adds operations or hosts. It does not modify the list in place, so errors may share it.
-func (e *Error) AddSources(sources ...string) {
-	if all := slices.Concat(e.Sources, sources); !slices.Equal(e.Sources, sources) {
+func (e *Error) AddSources(servers bool, sources ...string) {
+	e.Server = servers && (e.Server || e.Sources == nil)
+	if !slices.Equal(e.Sources, sources) {
+		all := slices.Concat(e.Sources, sources)
 		slices.Sort(all)
 		all = slices.Compact(all)
 		e.Sources = all[:min(len(all), maxSources)]
@@ -74,30 +77,30 @@ func NewSet() *Set { return &Set{index: map[identity]int{}, counts: map[family]i
 // Returned adds the error of an operation.
 func (s *Set) Returned(op, message string) {
 	if s != nil {
-		s.add(Returned, op, text.Shorten(message, maxLine), message)
+		s.add(Returned, op, false, message, message)
 	}
 }
 
 // Exited adds the error with which a host's main has returned.
 func (s *Set) Exited(host, message string) {
 	if s != nil {
-		s.add(Logged, host, text.Shorten(message, maxLine), message)
+		s.add(Logged, host, false, message, message)
 	}
 }
 
-// Logged adds a line of a host's log, unless it is clearly no error.
-func (s *Set) Logged(host, line string) {
+// Logged adds a line of a host's log, unless it is clearly no error. A server is not the user's code.
+func (s *Set) Logged(host string, server bool, line string) {
 	if s == nil {
 		return
 	}
 	line = text.WithoutColors(text.Shorten(text.FirstLine(line), maxLine))
 	if kind, message := classify(line); kind != "" {
-		s.add(kind, host, message, line)
+		s.add(kind, host, server, message, line)
 	}
 }
 
-func (s *Set) add(kind Kind, source, message, example string) {
-	id := identity{kind, clean(patternOf(message))}
+func (s *Set) add(kind Kind, source string, server bool, message, example string) {
+	id := identity{kind, clean(patternOf(text.Shorten(message, maxLine)))}
 	i, ok := s.index[id]
 	if !ok {
 		first, _, _ := strings.Cut(id.pattern, " ")
@@ -110,7 +113,7 @@ func (s *Set) add(kind Kind, source, message, example string) {
 		i, s.index[id] = len(s.List), len(s.List)
 		s.List = append(s.List, Error{Kind: kind, Pattern: id.pattern, Example: clean(example)})
 	}
-	s.List[i].AddSources(clean(source))
+	s.List[i].AddSources(server, clean(source))
 }
 
 // clean returns a short line of valid UTF-8, which JSON does not change.
@@ -164,7 +167,8 @@ func isValue(word, previous string) bool {
 		return false // 404 and 503 are different errors
 	}
 	hex := len(word) >= 7 && strings.Trim(word, "abcdef") == ""
-	return hasDigit(word) || hex || len(word) == 1 && unicode.IsLetter(rune(word[0]))
+	base32 := len(word) >= 20 && strings.Trim(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
+	return hasDigit(word) || hex || base32 || len(word) == 1 && unicode.IsLetter(rune(word[0]))
 }
 
 // quotedLen returns the length of the quoted string with which s starts, or 0.

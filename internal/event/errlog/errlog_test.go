@@ -19,6 +19,7 @@ func TestLogged(t *testing.T) {
 		{`Get "http://kv/1": context canceled, giving up`, "logged: Get *: context canceled, giving up"},
 		{"error: disk is slow", "logged: disk is slow"},
 		{"write error: disk is full", "logged: write error: disk is full"},
+		{"2000/01/01 00:00:01 GET /orders/7: FATAL: shutting down", "logged: GET /orders/*: shutting down"},
 		// slog
 		{"2000/01/01 00:00:01 WARN starting afresh dir=/data n=3", "logged: starting afresh"},
 		{"2000/01/01 00:00:01 INFO served path=/a", ""},
@@ -60,7 +61,7 @@ func TestLogged(t *testing.T) {
 		{"", ""},
 	} {
 		s, got := NewSet(), ""
-		if s.Logged("h", c.line); len(s.List) > 0 {
+		if s.Logged("h", false, c.line); len(s.List) > 0 {
 			got = fmt.Sprintf("%s: %s", s.List[0].Kind, s.List[0].Pattern)
 		}
 		if got != c.want {
@@ -74,6 +75,7 @@ func TestPatterns(t *testing.T) {
 		"read tcp 10.0.0.1:4711->10.0.0.2:80: read: connection reset": "read tcp *: read: connection reset",
 		"order 0f8fad5b-d9cb-469f-a165-70867728950e took 1.5s":        "order * took *",
 		"dial tcp [fd00::a:2]:80: refused":                            "dial tcp *: refused",
+		"no order ZKQWJXNVBHTRLPMCYDGFSAEUIO":                         "no order *",
 		"segments [1 2 3] of node b":                                  "segments [*] of node *",
 		"can't find deadbeef, won't retry user=alice":                 "can't find *, won't retry user=*",
 		"unexpected status 503 after 200 ms":                          "unexpected status 503 after * ms",
@@ -90,7 +92,7 @@ func TestSetIsBounded(t *testing.T) {
 	s := NewSet()
 	for i := range 8000 {
 		s.Returned(name(i%10), "no user "+name(i))
-		s.Logged("h", name(i)+" failed")
+		s.Logged("h", false, name(i)+" failed")
 	}
 	s.Returned("get", "a rare error")
 	if want := maxSimilar + maxErrors + 1; len(s.List) != want || s.List[want-1].Example != "a rare error" {
@@ -114,7 +116,7 @@ func FuzzLogged(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, line string) {
 		s := NewSet()
-		s.Logged("h", line)
+		s.Logged("h", false, line)
 		s.Returned("op", line)
 		for _, e := range s.List {
 			if both := e.Pattern + e.Example; !utf8.ValidString(both) || strings.ContainsAny(both, "\n\x00") {

@@ -2,6 +2,7 @@ package errlog
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -173,7 +174,7 @@ func cutHeader(s string) (l level, message string) {
 		case redis && hasWord("* - .", word):
 			return routine, strings.Join(words[1:], " ")
 		case stated != unknown:
-			l, name = stated, name[:min(len(name), 1)]
+			l, name = stated, slices.DeleteFunc(name, func(word string) bool { return hasDigit(word[:1]) }) // the time
 		case (len(name) == 0 || name[0][0] == '[') && (hasDigit(word) || hasWord(headerWords, word)):
 		case l == unknown && (len(name) == 0 || hasDigit(word)):
 			name = append(name, word)

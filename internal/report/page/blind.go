@@ -57,7 +57,7 @@ func writeErrors(b *strings.Builder, p *report.Points, title string, kind errlog
 	counts := fmt.Sprintf("%d in %s, rarest first", len(list), text.Count(p.Passed, "passing seed"))
 	beginTable(b, title, counts, len(list) <= maxOpenRows && kind != errlog.Other, "message", "example", "in", "rerun with")
 	for _, e := range list {
-		fmt.Fprintf(b, "<tr><th scope=row><span class=note>%s</span> %s<td><code>%s</code><td>%s<td><code>-dst.seed=%d</code>\n",
+		fmt.Fprintf(b, "<tr><th scope=row><span class=note>%s:</span> %s<td><code>%s</code><td>%s<td><code>-dst.seed=%d</code>\n",
 			escape(strings.Join(e.Sources, ", ")), escape(e.Pattern), escape(e.Example), p.SeedsWith(e), e.Seed)
 	}
 	b.WriteString("</table></details>\n")

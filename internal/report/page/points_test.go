@@ -48,8 +48,8 @@ Error branches of functions that ran 1 of 1 never reached
 f.Sync in kv.Store.Put no seed got to the condition|m/kv.go:12|1
 Errors that hosts logged 2 in 8 passing seeds, rarest first
 |message|example|in|rerun with
-kv slow disk|WARN slow disk|1 seed|-dst.seed=7
-kv dropped * files|dropped 3 files|5 seeds|-dst.seed=2
+kv: slow disk|WARN slow disk|1 seed|-dst.seed=7
+kv: dropped * files|dropped 3 files|5 seeds|-dst.seed=2
 api 1 point, 0 without a hit
 |point|source|seeds|visits|hits|reset
 sends PUT /{any} to kv||≤ 10|30|1|1
