@@ -160,3 +160,13 @@ func TestChaosFindsMissingRollback(t *testing.T) {
 	run("DST_SHRINK=0", "-dst.seeds=kept").Has(t, "BEGIN failed with 25P02").HasNot(t, "out of date")
 	run("FIXED=1", "-dst.v=2").Passes(t).Says(t, "failed with a deadlock").HasNot(t, "out of date")
 }
+
+func TestReleasedSQLErrorFindsItsBug(t *testing.T) {
+	sibling(t, "postgres", "")
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/v7")); err != nil {
+		t.Fatal(err)
+	}
+	child.RunIn(t, dir, "missing rollback", []string{"DST_SHRINK=0"}, "-dst.seeds=kept").
+		Has(t, "--- FAIL: TestChild/kept=1", "BEGIN failed with 25P02").HasNot(t, "out of date")
+}
