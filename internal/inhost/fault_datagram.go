@@ -3,11 +3,13 @@
 package inhost
 
 import (
+	"bytes"
 	"net/netip"
 	"os"
 	"runtime"
 	"slices"
 	"time"
+	"unicode"
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
@@ -92,13 +94,22 @@ func (r *faultRun) listDatagram(f hook.Flow, payload []byte) {
 		s = &sender{stack: event.ProgramStack(slices.Clone(pcs[:depth]))}
 		d.senders[pcs] = s
 	}
-	label := *d.namer.Name(len(payload), datagramPayload(payload), nil)
-	if !label.Fixed {
-		label.Text = point.Mask(label.Text)
-	}
 	d.final[f.To] = r.calls
-	name := point.Name{Host: hostName, Op: point.Send, Subject: label.Text, Peer: hostName}
+	name := point.Name{Host: hostName, Op: point.Send, Subject: d.name(payload), Peer: hostName}
 	r.listTurn(&s.series, wire.Point{Name: name, Stack: s.stack, Datagram: &wire.Datagram{Flow: f}})
+}
+
+// name returns the name of a datagram. Encrypted ones may start with a few letters by chance, which
+// would make each a point.
+func (d *datagrams) name(payload []byte) string {
+	const textStart = 16 // bytes
+	label := d.namer.Name(len(payload), datagramPayload(payload), nil)
+	if label.Fixed {
+		return label.Text
+	} else if bytes.ContainsFunc(payload[:min(len(payload), textStart)], func(c rune) bool { return c > '~' || c < ' ' && !unicode.IsSpace(c) }) {
+		return d.namer.Name(len(payload), datagramPayload(nil), nil).Text
+	}
+	return point.Mask(label.Text)
 }
 
 // completeDatagrams adds to the points of datagrams what only the whole run shows, and removes those

@@ -69,6 +69,9 @@ func (j *trial) surplus() []resource {
 func (j *trial) leaks() (found []Finding) {
 	surplus, kinds := j.surplus(), map[string][]string{}
 	untidy := slices.ContainsFunc(surplus, func(r resource) bool { _, _, ok := j.creator(r); return !ok && j.ownOrigin(r).Frames != nil })
+	if j.Failed && slices.ContainsFunc(surplus, j.followsFailure) { // the test may own what the call has returned
+		surplus = slices.DeleteFunc(surplus, func(r resource) bool { _, _, ok := j.creator(r); return ok })
+	}
 	for _, r := range surplus {
 		place, origin := j.blame(r, untidy)
 		if len(place) == 0 || j.Busy && !r.spins { // the others have had no time to end
@@ -122,6 +125,18 @@ func (j *trial) creator(r resource) (call, origin wire.Stack, ok bool) {
 		}
 	}
 	return call, origin, false
+}
+
+// followsFailure reports whether the call with the fault has created a resource further down than the
+// step that failed. It has then gone on in spite of the error, and has probably succeeded.
+func (j *trial) followsFailure(r resource) bool {
+	call, origin, ok := j.creator(r)
+	if !ok || !slices.Contains([]wire.FaultKind{wire.Refused, wire.NoSpace, wire.IOError}, j.Hit.Kind) { // other errors may come later
+		return false
+	}
+	failing, _ := j.split(call.Frames)
+	step := failing[fork(failing, origin.Frames)]
+	return slices.ContainsFunc(origin.Frames, func(f event.Frame) bool { return f.Function == step.Function && f.Line > step.Line })
 }
 
 // ownOrigin returns the stack of the module's non-test code that has led to a resource, if any.
