@@ -50,7 +50,7 @@ type result struct {
 func main() { lab.Main("onefault", "modules", run) }
 
 func run(ctx context.Context, o lab.Options) error {
-	var sets struct{ Development, Evaluation, Second, Third, UDP []module }
+	var sets struct{ Development, Evaluation, Second, Third, UDP, SecondUDP []module }
 	if err := lab.ReadJSON(modulesFile, &sets); err != nil {
 		return err
 	}
@@ -60,11 +60,11 @@ func run(ctx context.Context, o lab.Options) error {
 	}
 	var err error
 	if !o.TableOnly {
-		err = measure(ctx, o, slices.Concat(sets.Development, sets.Evaluation, sets.Second, sets.Third, sets.UDP), results)
+		err = measure(ctx, o, slices.Concat(sets.Development, sets.Evaluation, sets.Second, sets.Third, sets.UDP, sets.SecondUDP), results)
 	}
 	return errors.Join(err, lab.ReplaceTable(page, "go run ./benchmarks/onefault -table", "First set:\n\n"+table(sets.Evaluation, results)+
 		"\nSecond set:\n\n"+table(sets.Second, results)+"\nThird set:\n\n"+table(sets.Third, results)+
-		"\nUDP modules:\n\n"+table(sets.UDP, results)+
+		"\nFirst set of UDP modules:\n\n"+table(sets.UDP, results)+"\nSecond set of UDP modules:\n\n"+table(sets.SecondUDP, results)+
 		"\nUsed in development:\n\n"+table(sets.Development, results)))
 }
 
