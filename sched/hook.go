@@ -29,6 +29,8 @@ type (
 
 		ObserveDraws func(hook.DrawObserver) // set by the world; called before Run
 
+		NoClauses bool // the observer needs no descriptions of faults
+
 		// Unplanned makes all further decisions follow the seed, whatever the plan, and leaves them
 		// unrecorded. Stalls must have ended.
 		Unplanned bool
