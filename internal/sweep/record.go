@@ -21,6 +21,7 @@ import (
 type record struct {
 	mu      sync.Mutex
 	file    *os.File // nil without a supervisor
+	mapped  []byte   // the start of file, for marks
 	size    atomic.Int64
 	count   int               // of sweeps in all processes
 	sweeps  []*Sweep          // of earlier processes
@@ -56,6 +57,7 @@ type entry struct {
 type slot struct {
 	at   int64
 	size int
+	used int // by the line and its marks
 }
 
 // current is the record of this process.
@@ -86,10 +88,13 @@ func (r *record) open(path string) error {
 			r.ended[e.Ended] = append(r.ended[e.Ended], e.TestFailed)
 		case e.Sweep < len(r.sweeps):
 			r.sweeps[e.Sweep].apply(e)
+			r.sweeps[e.Sweep].applyMarks(line)
 		}
 	}
 	r.size.Store(int64(len(data)))
-	r.file, err = os.OpenFile(path, os.O_WRONLY, 0)
+	if r.file, err = os.OpenFile(path, os.O_RDWR, 0); err == nil {
+		r.mapped = mapRecord(r.file)
+	}
 	return err
 }
 
@@ -100,12 +105,19 @@ func (r *record) write(e entry, s *slot) {
 	}
 	line, _ := json.Marshal(&e) // entries hold plain data
 	line = append(append(make([]byte, 0, s.size), '\n'), line...)
-	if len(line) > s.size {
-		s.size = len(line) + len(line)/8
+	need := len(line)
+	if e.State != nil {
+		need += minMarks
+	}
+	if need > s.size {
+		s.size = need + need/8
 		s.at = r.size.Add(int64(s.size)) - int64(s.size)
 	}
 	// A full disk must not fail tests that never need the record.
-	_, _ = r.file.WriteAt(append(line, bytes.Repeat([]byte{' '}, s.size-len(line))...), s.at)
+	s.used = len(line)
+	if _, err := r.file.WriteAt(append(line, bytes.Repeat([]byte{' '}, s.size-len(line))...), s.at); err != nil {
+		s.used = s.size // no marks
+	}
 }
 
 // add applies an entry and records it.

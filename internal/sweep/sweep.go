@@ -28,6 +28,8 @@ type Sweep struct {
 	slot     slot // of its State
 	progress progress
 
+	recordedDone uint64 // State.Done in the record, with its marks
+
 	points     *report.Points // nil unless they are collected
 	pointsSlot slot
 	unsaved    time.Duration // that the seeds took whose points are not in the record
@@ -104,7 +106,7 @@ func (s *Sweep) TimeIsUp() bool {
 
 // Enter records a new phase.
 func (s *Sweep) Enter(p Phase) {
-	s.Phase = p
+	s.Phase, s.recordedDone = p, s.Done
 	s.record.write(entry{Sweep: s.id, State: &s.State}, &s.slot)
 }
 
@@ -112,7 +114,11 @@ func (s *Sweep) Enter(p Phase) {
 func (s *Sweep) Start(r Run) {
 	s.savePoints() // the run may end the process
 	s.Current = r
-	s.Enter(Running)
+	if next, ok := s.Seeds.At(s.Done); ok && r == (Run{Seed: next}) {
+		s.enterByMark(Running, seedStarted, s.Done)
+	} else {
+		s.Enter(Running)
+	}
 	s.emit(report.Entry{Started: &r.Seed})
 }
 
@@ -122,7 +128,11 @@ func (s *Sweep) End(r *Result) {
 		s.emit(report.Entry{Started: &r.Run.Seed})
 	}
 	s.emit(report.Entry{Ended: &r.Run})
-	defer s.Enter(Idle)
+	if r.isPlain() {
+		defer s.enterByMark(Idle, seedPassed, s.Done)
+	} else {
+		defer s.Enter(Idle)
+	}
 	if r.Run.Saved {
 		s.Replayed++
 		return

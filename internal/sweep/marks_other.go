@@ -1,0 +1,7 @@
+//go:build !linux
+
+package sweep
+
+import "os"
+
+func mapRecord(*os.File) []byte { return nil }
