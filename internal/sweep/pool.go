@@ -6,7 +6,6 @@ import (
 	"os"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -52,8 +51,7 @@ func NewPool(s *Sweep, set *setting.Settings, byDefault uint64) *Pool {
 	if s.record == nil || s.record.file == nil || testing.CoverMode() != "" || slices.ContainsFunc(profiles, func(name string) bool { return testbin.Flag(name) != "" }) {
 		p.size = 0
 	}
-	filtered := max(strings.Count(testbin.Flag("run"), "/"), strings.Count(testbin.Flag("skip"), "/")) > strings.Count(s.Test.Name, "/")
-	if p.size == 0 || filtered || set.Events != "" || set.Compare != "" {
+	if p.size == 0 || testbin.FiltersSubtests(s.Test.Name) || set.Events != "" || set.Compare != "" {
 		p.local = math.MaxUint64
 	}
 	return p

@@ -86,6 +86,7 @@ type harness struct {
 	meter    coverage.Meter
 
 	fuzzing    bool
+	quiet      bool          // nothing shows or needs the subtests of passing seeds
 	requested  bool          // the user chose the seeds
 	exhaustive bool          // all seeds run even after an expected failure
 	verified   string        // the conclusion of -dst.verify if all seeds pass, or ""
@@ -181,6 +182,9 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		h.replay(h.saved[i])
 		s.Replayed = i + 1
 	}
+	// Package testing blames a race on the subtest in which it is found.
+	h.quiet = !testing.Verbose() && h.set.Verbose < 1 && !testbin.FiltersSubtests(h.test.Name) &&
+		testbin.Flag("failfast") != "true" && testbin.BuildSetting("-race") != "true"
 	stopped := ""
 	for i := s.Done; i < s.Seeds.Len() && (s.Count.Expected == 0 || h.exhaustive) && !s.TimeIsUp(); i++ {
 		if stopped = h.mustStop(); stopped != "" {
@@ -287,7 +291,12 @@ func (h *harness) nextSeed() {
 	remote := h.pool.Next(h.noticeBetweenRuns)
 	if remote == nil || remote.Run.Verdict == report.Failed || remote.Run.Verdict == report.Expected && h.sweep.Count.Expected == 0 {
 		before, reports := h.state.get(), slices.Clone(h.sweep.Reports)
-		passed := h.t.Run(in.Subtest(), func(t *testing.T) { h.runTest(t, in, remote) })
+		var passed bool
+		if remote == nil && h.quiet && h.sweep.Done >= h.opts.Seeds {
+			passed = h.runQuietly(in)
+		} else {
+			passed = h.t.Run(in.Subtest(), func(t *testing.T) { h.runTest(t, in, remote) })
+		}
 		if !passed && !testing.Verbose() && h.sweep.Count.Failed > maxListed && slices.Equal(reports, h.sweep.Reports) && len(reports) < maxReports {
 			h.state.dropLog(before) // the block of an earlier seed counts this one
 		}

@@ -277,6 +277,26 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 	if in.file != nil {
 		r = h.pursue(t, r)
 	}
+	h.endTest(t, r, remote)
+	return r
+}
+
+// runQuietly is like runTest in a subtest, but starts the subtest only if the seed does not pass.
+// It reports whether the subtest has passed.
+func (h *harness) runQuietly(in input) bool {
+	running.Lock()
+	defer running.Unlock()
+	h.sweep.Start(in.Run)
+	r := h.firstRun(h.t, in)
+	if r.result.Run.Verdict != report.Passed {
+		return h.t.Run(in.Subtest(), func(t *testing.T) { h.endTest(t, r, nil) })
+	}
+	h.endTest(h.t, r, nil)
+	return true
+}
+
+// endTest records and reports the result of a first run.
+func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 	o := r.out
 	if remote != nil && remote.Run.Verdict == report.Failed && r.result.Run.Verdict != report.Failed {
 		f := remote.Run.Failures[0]
@@ -296,14 +316,13 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 	switch r.result.Run.Verdict {
 	case report.Failed:
 		t.Fail()
-		h.runaway = o.Runaway && in.file == nil
+		h.runaway = o.Runaway && r.file == nil
 		h.reportFailure(t, r)
 	case report.Expected:
 		h.reportExpected(t, r)
 	case report.Skipped:
 		skip(t, r.logged)
 	}
-	return r
 }
 
 // serve runs a job in a worker.

@@ -52,6 +52,11 @@ func Flag(name string) string {
 	return ""
 }
 
+// FiltersSubtests reports whether -run or -skip may exclude subtests of a test.
+func FiltersSubtests(test string) bool {
+	return max(strings.Count(Flag("run"), "/"), strings.Count(Flag("skip"), "/")) > strings.Count(test, "/")
+}
+
 // KeepToolchain renews the reservations of dst env in dst's cache, if a plain go command runs this
 // binary. The dst command does not take part then.
 func KeepToolchain() {

@@ -325,6 +325,15 @@ func TestSkipAndFail(t *testing.T) {
 	child.Run(t, "on-fail-exit").Has(t, "seed 2 failed", "same check: 2, 4\n", "body ended early", "after Run: false true").HasNot(t, "seed 3 failed")
 }
 
+// Beyond the default seeds, a passing seed needs no subtest. The others still have theirs.
+func TestSubtestsBeyondDefaultSeeds(t *testing.T) {
+	const seeds, alone = "-dst.seeds=9", "-dst.workers=0"
+	child.Run(t, "on-fail-body", seeds, alone).Has(t, "--- FAIL: TestChild/seed=6 ", "4 of 9 seeds failed", "after Run: false true").HasNot(t, "seed=7")
+	child.Run(t, "on-skip-body", seeds, alone).Passes(t).Says(t, "after Run: false false")
+	child.Run(t, "on-skip-body", seeds, alone, "-test.v").Passes(t).Says(t, "--- PASS: TestChild/seed=7", "--- SKIP: TestChild/seed=8")
+	child.Run(t, "on-fail-body", seeds, alone, "-test.skip=TestChild/seed=[2468]").Passes(t)
+}
+
 // A folder in the temporary one that others could have made, or can write to, is not used.
 func TestReportsOfOthers(t *testing.T) {
 	name := fmt.Sprintf("dst-%d", os.Getuid())
