@@ -55,6 +55,7 @@ func compilerPatches() []Patch {
 		{File: "cmd/link/internal/ld/data.go", Edits: []Edit{
 			{In: "func (ctxt *Link) dodata(", Find: "\t\tst := state.symType(s)\n", Replace: "\t\tst := state.dstPlace(s, state.symType(s))\n"},
 			{In: "func (p *GCProg) AddSym(", Find: "\tldr := p.ctxt.loader\n", Replace: "\tif dstFlat[s] {\n\t\treturn\n\t}\n$0"},
+			{In: "func (ctxt *Link) textaddress(", Find: "\tif *flagRandLayout != 0 {\n", Replace: "\tctxt.dstGroupHot()\n$0"},
 			{In: "func (state *dodataState) dodataSect(", Find: "\t// Set alignment, construct result\n", Replace: "\tdstSort(symn, sl)\n\n$0"},
 		}},
 	}

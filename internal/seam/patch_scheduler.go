@@ -29,6 +29,8 @@ func schedulerPatches() []Patch {
 			{In: "func goexit0(", Find: "\tgdestroy(gp)\n\tschedule()\n",
 				Replace: "\tdstw := dstExiting(gp)\n\tgdestroy(gp)\n\tif dstw != nil {\n\t\tdstNext(dstw)\n\t}\n\tschedule()\n"},
 			{In: "func goexit1()", Find: "\tif raceenabled {\n", Replace: "$0\t\tdstRaceExit(getg())\n"},
+			// A world has no system goroutines, and asking for one searches the table of functions.
+			{In: "func gdestroy(", Find: "isSystemGoroutine(gp, false)", Replace: "gp.dst.world == nil && $0"},
 			{In: "func gdestroy(", Find: "\tgp.bubble = nil\n", Replace: "$0\tdstGone(gp)\n"},
 			// How long goroutines were runnable, or waited for a lock, is real time.
 			{In: "func casgstatus(", Find: "\tif !gp.tracking {\n", Replace: "\tif !gp.tracking || gp.dst.world != nil {\n"},
