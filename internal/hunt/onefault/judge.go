@@ -230,11 +230,11 @@ func (j *trial) hang() []Finding {
 
 // holdsUpTest reports whether the test expects a goroutine's call to return, and has done nothing to
 // prevent that. Goroutines that the test has started may only be waiting for it to stop them, unless
-// it asks for the value of their call.
+// it asks for the value of their call. Its handlers may only be waiting for a peer.
 func (j *trial) holdsUpTest(g wire.Goroutine) bool {
 	_, inCall := j.callOf(g.Stack)
 	if g.Creator.Function != wire.TestCreator {
-		return inCall && !j.Failed && j.getsValue(g.Frames) && !j.isReceiving(g.Frames)
+		return inCall && !j.Failed && j.getsValue(g.Frames) && !j.isReceiving(g.Frames) && !j.inCallback(g.Frames)
 	}
 	return inCall && !j.Failed || j.heeded() && (g.Go == j.faulted.Go || !j.direct)
 }

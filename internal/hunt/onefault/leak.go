@@ -159,6 +159,13 @@ func (j *trial) isRunning(earlier wire.Stack) bool {
 	})
 }
 
+// ownerRemains reports whether test code has made the call of an earlier stack, on a goroutine that
+// has not ended. It has then not yet got to its cleanup.
+func (j *trial) ownerRemains(earlier wire.Stack) bool {
+	_, test := j.split(earlier.Frames)
+	return len(test) > 0 && slices.ContainsFunc(j.Goroutines, func(g wire.Goroutine) bool { return g.Go == earlier.Go })
+}
+
 // inCallback reports whether a stack is in test code that the module's non-test code has called.
 func (j *trial) inCallback(stack []event.Frame) bool {
 	_, test := j.split(stack)
@@ -186,7 +193,7 @@ func (j *trial) blame(r resource, untidy bool) (place, origin []event.Frame) {
 	}
 	// A server must close its end of a broken connection, whatever the test does.
 	served := r.reset && r.accepted && j.isOwn(r.origins[0].Frames)
-	if served || j.Passed && j.heeded() && !r.accepted && !j.isRunning(own) {
+	if served || j.Passed && j.heeded() && !r.accepted && !j.isRunning(own) && !j.ownerRemains(own) {
 		return own.Frames, own.Frames
 	}
 	return nil, nil
