@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -96,16 +97,48 @@ func (e Error) mentionsLoss() bool {
 	return slices.ContainsFunc([]string{"corrupt", "data loss", "discard", "dropp", "truncated"}, func(s string) bool { return strings.Contains(pattern, s) })
 }
 
+// foldNames merges the errors that differ in one word after the first, if there are three or more.
+// That word is probably a name, whose values would each look rare. Errors that mention a loss stay.
+func foldNames(list []Error) (folded []Error) {
+	const least = 3
+	forms, counts := make([][]string, len(list)), map[string]int{}
+	for i, e := range list {
+		for _, at := range plainWord.FindAllStringIndex(e.Pattern, -1) {
+			if at[0] > 0 && !e.mentionsLoss() {
+				form := e.Pattern[:at[0]] + AnyWord + e.Pattern[at[1]:]
+				forms[i] = append(forms[i], form)
+				counts[form]++
+			}
+		}
+	}
+	positions := map[string]int{} // in folded
+	for i, e := range list {
+		if k := slices.IndexFunc(forms[i], func(form string) bool { return counts[form] >= least }); k >= 0 {
+			e.Pattern = forms[i][k]
+		}
+		if at, ok := positions[e.Pattern]; ok {
+			folded[at].Seeds += e.Seeds
+			folded[at].AddSources(e.Server, e.Sources...)
+		} else {
+			positions[e.Pattern], folded = len(folded), append(folded, e)
+		}
+	}
+	return folded
+}
+
+var plainWord = regexp.MustCompile(`\{any\}|[\pL_-]+`)
+
 // errorLines returns lines about the rarest errors of one kind. Installed servers and faults have
 // many rare errors of their own, so others are preferred. The first that mention a loss are added.
 func (p *Points) errorLines(kind errlog.Kind, subject string) []string {
 	const rarest, losses = 3, 2
-	all := p.Rarest(kind)
-	if len(all) == 0 {
+	distinct := p.Rarest(kind)
+	if len(distinct) == 0 {
 		return nil
 	}
+	all := foldNames(distinct)
 	slices.SortStableFunc(all, func(a, b Error) int {
-		return cmp.Or(falseFirst(a.Server, b.Server), falseFirst(a.passesOnFault(), b.passesOnFault()))
+		return cmp.Or(falseFirst(a.Server, b.Server), falseFirst(a.passesOnFault(), b.passesOnFault()), cmp.Compare(a.Seeds, b.Seeds))
 	})
 	var list []Error
 	for i, e := range all {
@@ -114,7 +147,7 @@ func (p *Points) errorLines(kind errlog.Kind, subject string) []string {
 		}
 	}
 	slices.SortStableFunc(list, func(a, b Error) int { return cmp.Compare(a.Seeds, b.Seeds) })
-	lines := []string{fmt.Sprintf("%s %s %s in %s:", subject, kind, text.Count(len(all), "distinct error"), text.Count(p.Passed, "passing seed"))}
+	lines := []string{fmt.Sprintf("%s %s %s in %s:", subject, kind, text.Count(len(distinct), "distinct error"), text.Count(p.Passed, "passing seed"))}
 	for _, e := range list {
 		message := text.OneLine(text.Shorten(strings.Join(e.Sources, ", ")+": "+e.Pattern, 160))
 		lines = append(lines, fmt.Sprintf("    %s (-dst.seed=%d) %s", p.SeedsWith(e), e.Seed, message))

@@ -68,3 +68,21 @@ func TestErrorLines(t *testing.T) {
 		t.Errorf("got %s\nwant %s", got, want)
 	}
 }
+
+func TestNamesDoNotLookRare(t *testing.T) {
+	var runs []*Points
+	for seed, line := range []string{
+		"WARN user alice is busy", "WARN user bob is busy", "WARN user carol is busy", "WARN user dave is busy",
+		"WARN segment was opened", "WARN segment was closed", "WARN segment was moved", "WARN segment was dropped",
+		"WARN ledger is unbalanced", "WARN ledger is unbalanced",
+	} {
+		runs = append(runs, logged(uint64(seed+1), line))
+	}
+	const want = `hosts logged 9 distinct errors in 10 passing seeds:
+    1 seed (-dst.seed=8) kv: segment was dropped
+    2 seeds (-dst.seed=9) kv: ledger is unbalanced
+    ≤ 3 seeds (-dst.seed=6) kv: segment was {any}`
+	if got := strings.Join(mergeAll(t, runs).errorLines(errlog.Logged, "hosts"), "\n"); got != want {
+		t.Errorf("got %s\nwant %s", got, want)
+	}
+}

@@ -28,6 +28,9 @@ func TestLogged(t *testing.T) {
 		{`time=2000-01-01T00:00:01.000Z level=INFO msg=served err="key \"k\": gone"`, "logged: served: key *: gone"},
 		{`time=2000-01-01T00:00:01.000Z level=INFO msg="dropping old logs"`, "other: dropping old logs"},
 		{`{"time":"2000-01-01T00:00:01Z","level":"ERROR","source":{"file":"a.go","line":3},"msg":"put","keys":["x","y"],"err":"EOF"}`, "logged: put: EOF"},
+		{`level=INFO msg=replay dropped=17 failed=0`, "other: replay: dropped *"},
+		{`level=INFO msg=scan status=corrupt`, "other: scan: status corrupt"},
+		{"BUG: negative balance", "logged: BUG: negative balance"},
 		// zap
 		{`{"level":"warn","ts":946684801.5,"caller":"kv/kv.go:3","msg":"put","error":"dial tcp 10.0.0.2:80: i/o timeout"}`, "logged: put: dial tcp *: i/o timeout"},
 		{"2000-01-01T00:00:01.000Z\twarn\tkv/kv.go:3\tslow put\t{\"key\": \"abc\", \"ok\": true, \"error\": \"EOF\"}", "logged: slow put: EOF"},

@@ -52,6 +52,8 @@ func classify(line string) (kind Kind, message string) {
 		return Logged, message
 	case r.level == unknown || alarming(message):
 		return Other, message
+	case r.alarms != "":
+		return Other, message + r.alarms
 	}
 	return "", ""
 }
@@ -68,6 +70,7 @@ type record struct {
 	level   level
 	message string
 	errors  string // each after ": "
+	alarms  string // the other fields that may report trouble, each after ": "
 	loose   string // the text outside fields
 }
 
@@ -95,16 +98,18 @@ func parseFields(line string) (r record) {
 func inToken(c rune) bool { return !strings.ContainsRune(" \t,{", c) }
 
 func (r *record) set(key, value string) {
+	absent := value == "" || hasWord("<nil> nil null false 0", value)
 	switch {
 	case hasWord("level lvl severity", key):
 		name, _, _ := strings.Cut(value, "+") // as in slog's WARN+2
 		r.level = cmp.Or(r.level, levelOf(name))
 	case hasWord("msg message", key):
 		r.message = cmp.Or(r.message, value)
+	case absent:
 	case strings.HasSuffix(key, "err") || strings.HasSuffix(key, "error"):
-		if value != "" && !hasWord("<nil> nil null false 0", value) {
-			r.errors += ": " + value
-		}
+		r.errors += ": " + value
+	case alarming(key) || alarming(value):
+		r.alarms += ": " + key + " " + value
 	}
 }
 
@@ -207,11 +212,11 @@ func isRedis(word string) bool {
 
 // alarms are the beginnings of words and phrases with which programs report trouble.
 var alarms = [...]string{
-	"abandon", "abort", "bad ", "broken", "can t ", "cannot", "conflict", "corrupt", "could not", "couldn t", "damag", "deadline exceeded",
+	"abandon", "abort", "bad ", "broken", "bug ", "can t ", "cannot", "conflict", "corrupt", "could not", "couldn t", "damag", "deadline exceeded",
 	"denied", "discard", "drop", "eof ", "err ", "error", "exceed", "fail", "fatal", "gave up", "giving up", "ignor", "illegal",
-	"incomplete", "inconsisten", "invalid", "losing", "loss", "lost", "malformed", "mismatch", "missing", "no space", "no such",
+	"impossible", "incomplete", "inconsisten", "invalid", "losing", "loss", "lost", "malformed", "mismatch", "missing", "no space", "no such",
 	"not found", "panic", "refus", "reject", "repair", "reset by", "retry", "skip", "timed out", "timeout", "too many", "torn",
-	"truncat", "unable", "unavailable", "unexpected", "unknown", "unreachable", "unreadable", "warn", "wrong",
+	"truncat", "unable", "unavailable", "unexpected", "unknown", "unreachable", "unreadable", "violat", "warn", "wrong",
 }
 
 // alarming reports whether a message has such words, other than in "0 errors" and the like.

@@ -46,28 +46,40 @@ func (f *codeFile) errorBranches(name string, t *ast.FuncType, body *ast.BlockSt
 		}
 		f.add(s, condition.Pos(), f.within(from, to))
 	}
-	var assigned *ast.AssignStmt // the last one in the source that may have set an error
+	var assigned *ast.AssignStmt          // the last one in the source that may have set an error
+	rests := map[*ast.IfStmt][]ast.Stmt{} // the statements that run only if there is an error
 	ast.Inspect(body, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncLit:
 			return false
 		case *ast.AssignStmt:
 			assigned = n
+		case *ast.BlockStmt:
+			for i, s := range n.List[:max(len(n.List)-1, 0)] {
+				if s, ok := s.(*ast.IfStmt); ok && f.leavesWithoutError(s) {
+					rests[s] = n.List[i+1:]
+				}
+			}
 		case *ast.IfStmt:
 			call := origin(n.Cond, n.Init, assigned)
-			if f.holdsError(n.Cond, token.NEQ) || slices.ContainsFunc(n.Body.List, f.reportsError) || returnsError(t) && f.returnsNewError(n.Body.List, n.Cond) {
+			if rest := rests[n]; rest != nil {
+				add(n, n.Cond, call, rest, rest[0].Pos(), rest[len(rest)-1].End())
+			} else if f.holdsError(n.Cond, token.NEQ) || testsLastResult(n) || slices.ContainsFunc(n.Body.List, f.reportsError) || returnsError(t) && f.returnsNewError(n.Body.List, n.Cond) {
 				add(n, n.Cond, call, n.Body.List, n.Body.Pos(), n.Body.End())
 			} else if other, ok := n.Else.(*ast.BlockStmt); ok && f.holdsError(n.Cond, token.EQL) {
 				add(n, n.Cond, call, other.List, n.Body.End(), other.End())
 			}
 		case *ast.SwitchStmt:
+			onError, hasNil := isErrorValue(lastName(n.Tag)), false
 			for _, c := range n.Body.List {
-				c := c.(*ast.CaseClause)
-				if len(c.List) == 0 {
-					continue
-				}
-				if n.Tag == nil && f.holdsError(c.List[0], token.NEQ) || isErrorValue(lastName(n.Tag)) && lastName(c.List[0]) != "nil" {
-					add(n, c.List[0], nil, c.Body, c.Colon, c.End()+1)
+				switch c := c.(*ast.CaseClause); {
+				case len(c.List) == 0 && hasNil:
+					add(n, &ast.Ident{NamePos: c.Case, Name: "default"}, nil, c.Body, c.Colon, c.End()+1)
+				case len(c.List) == 0:
+				case onError && lastName(c.List[0]) == "nil" || n.Tag == nil && f.holdsError(c.List[0], token.EQL):
+					hasNil = true
+				case onError || n.Tag == nil && f.holdsError(c.List[0], token.NEQ):
+					add(n, c.List[0], origin(c.List[0], n.Init, assigned), c.Body, c.Colon, c.End()+1)
 				}
 			}
 		case *ast.SelectStmt:
@@ -91,6 +103,8 @@ func (f *codeFile) holdsError(cond ast.Expr, op token.Token) bool {
 		switch {
 		case e.Op == token.LAND || e.Op == token.LOR:
 			return f.holdsError(e.X, op) || f.holdsError(e.Y, op)
+		case lastName(e.X) == "nil":
+			return e.Op == op && isErrorValue(lastName(e.Y))
 		case !isErrorValue(lastName(e.X)):
 		case lastName(e.Y) == "nil":
 			return e.Op == op
@@ -99,6 +113,20 @@ func (f *codeFile) holdsError(cond ast.Expr, op token.Token) bool {
 		}
 	}
 	return false
+}
+
+// leavesWithoutError reports whether a statement has the form if err == nil { return }.
+func (f *codeFile) leavesWithoutError(s *ast.IfStmt) bool {
+	test, ok := s.Cond.(*ast.BinaryExpr)
+	body := s.Body.List
+	return ok && test.Op == token.EQL && f.holdsError(test, token.EQL) && s.Else == nil && len(body) > 0 && leaves(body[len(body)-1])
+}
+
+// testsLastResult reports whether a statement has the form if v, e := f(); e != nil.
+func testsLastResult(s *ast.IfStmt) bool {
+	a, _ := s.Init.(*ast.AssignStmt)
+	test, _ := s.Cond.(*ast.BinaryExpr)
+	return a != nil && len(a.Lhs) > 1 && test != nil && test.Op == token.NEQ && origin(test, a) != nil
 }
 
 // returnsNewError reports whether a branch ends by returning an error that is known not to be nil:

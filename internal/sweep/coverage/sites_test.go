@@ -45,6 +45,21 @@ func f() error {
 		done()
 	case io.EOF: // io.EOF 2
 		done()
+	default: // default 2
+		retry()
+	}
+	b, err := os.ReadFile(name)
+	switch {
+	case err != nil: // os.ReadFile 0
+		retry()
+	default:
+		done()
+	}
+	if nil != err { // nil != err 2
+		retry()
+	}
+	if _, e := parse(); e != nil { // parse 2
+		retry()
 	}
 	select {
 	case <-ctx.Done(): // <-ctx.Done() 3
@@ -55,7 +70,7 @@ func f() error {
 	if e := list.Front(); e != nil {
 		return visit(e)
 	}
-	if err == nil {
+	if err == nil { // err == nil 2
 		return nil
 	}
 	if server != nil {
