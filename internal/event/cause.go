@@ -107,3 +107,37 @@ func alike(a, b []string) bool {
 var symptom = regexp.MustCompile(`(?i)^(abort|busy|cancel|closed|conflict|corrupt|deadlock|denied|dropped|duplicate|empty|eof|` +
 	`expired|forbidden|full|invalid|locked|lost|mismatch|missing|overflow|panic|refused|rejected|reordered|repeated|reset|` +
 	`stale|stuck|timeout|torn|truncated|unauthorized|unavailable|unreachable)(l?ed|d)?$`)
+
+// Phrasing returns the words that set c apart among the causes that are like it, or "". Keys and names
+// take many forms, and vary independently. Words that always change together, and have only two or
+// three forms in a sample of failures, belong to different messages.
+func (c Cause) Phrasing(sample []Cause) string {
+	const enough, mostForms = 6, 3
+	words := strings.Fields(c.Wording)
+	rows := [][]string{words}
+	for _, d := range sample {
+		if row := strings.Fields(d.Wording); len(row) == len(words) && alike(words, row) {
+			rows = append(rows, row)
+		}
+	}
+	if len(rows) <= enough {
+		return ""
+	}
+	forms := func(i, j int) int {
+		seen := map[[2]string]bool{}
+		for _, row := range rows {
+			seen[[2]string{row[i], row[j]}] = true
+		}
+		return len(seen)
+	}
+	var tied []string
+	for i := range words {
+		n := forms(i, i)
+		for j := 0; j < i && 1 < n && n <= mostForms; j++ {
+			if words[i] != words[j] && forms(j, j) == n && forms(i, j) == n { // a key may be quoted twice
+				tied = append(tied, words[j], words[i])
+			}
+		}
+	}
+	return strings.Join(tied, " ")
+}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -21,6 +22,7 @@ type Group struct {
 	Mildest uint64            `json:"mildest"`          // the seed with the fewest and mildest faults
 	Faults  map[string]uint64 `json:"faults,omitempty"` // the seeds with each kind of fault
 	Free    uint64            `json:"faultFree,omitempty"`
+	Others  []string          `json:"-"` // messages of its seeds that are worded differently
 }
 
 // Add counts a seed.
@@ -61,13 +63,18 @@ func Table(groups []Group, passing Group) string {
 			message = "(known) " + message
 		}
 		fmt.Fprintf(w, "%5d\t%7d\t%s\t%s\n", g.Seeds, g.Mildest, message, g.shared(passing))
+		for _, other := range g.Others {
+			fmt.Fprintf(w, "\t%7s\t%s\t\n", "also", Group{Message: other}.brief([]Group{g}))
+		}
 	}
 	_ = w.Flush() // a Builder does not fail
 	if more := len(groups) - mostRows; more > 0 {
 		fmt.Fprintf(&b, "and %s\n", text.Count(more, "rarer failure"))
 	}
-	return b.String()
+	return padding.ReplaceAllString(b.String(), "\n")
 }
+
+var padding = regexp.MustCompile(` +\n`)
 
 // brief shortens the message for its column. If another row starts with the same words, it keeps the
 // end too, which has the innermost error.

@@ -1,7 +1,9 @@
 package sweep
 
 import (
+	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -16,6 +18,8 @@ const (
 
 	maxCauses   = 8  // of one check; more mean that its messages vary freely
 	maxWordings = 32 // that a group keeps for comparison
+	maxEarly    = 24 // failures of one check that show which of its words are values
+	maxOthers   = 3  // further messages in a row
 )
 
 // A Sample is a seed that has failed.
@@ -31,22 +35,68 @@ type Sample struct {
 // A group holds the seeds that have failed for one cause.
 type group struct {
 	report.Group
-	causes  []event.Cause // with the same key; the first names the group
-	varied  bool          // any wording belongs to it
-	seeds   []uint64
-	samples []Sample // the mildest first
+	causes   []event.Cause // with the same key; the first names the group
+	texts    []string      // a message for each of the causes
+	phrasing string        // of all the causes, unless varied
+	first    int           // the number of its first failure in the sweep
+	varied   bool          // any wording belongs to it
+	seeds    []uint64
+	samples  []Sample // the mildest first
 }
 
-func (g *group) covers(c event.Cause) bool {
-	return g.causes[0].Key == c.Key && (g.varied || slices.Contains(g.causes, c) || slices.ContainsFunc(g.causes, c.Like))
+// A check identifies the failures that may share a group.
+type check struct {
+	event.Key
+	known bool
+}
+
+// A numbered sample has its position among the failures of a sweep.
+type numbered struct {
+	Sample
+	number int
+}
+
+func (g *group) check() check { return check{g.causes[0].Key, g.Known} }
+
+func (g *group) covers(c event.Cause, phrasing string) bool {
+	return g.varied || g.phrasing == phrasing && slices.ContainsFunc(g.causes, c.Like)
+}
+
+// outline returns the words of a cause that a third of the group's causes have, which keys rarely do.
+func (g *group) outline(c event.Cause) string {
+	const mostForms = 3
+	return strings.Join(slices.DeleteFunc(strings.Fields(c.Wording), func(word string) bool {
+		n := 0
+		for _, d := range g.causes {
+			if strings.Contains(" "+d.Wording+" ", " "+word+" ") {
+				n++
+			}
+		}
+		return n*mostForms < len(g.causes)
+	}), " ")
+}
+
+// others returns messages with other outlines than the group's own. They may be due to another bug.
+func (g *group) others() (list []string) {
+	seen := map[string]bool{g.outline(g.samples[0].Cause): true}
+	for i, c := range g.causes {
+		if outline := g.outline(c); !seen[outline] && len(list) < maxOthers {
+			seen[outline], list = true, append(list, g.texts[i])
+		}
+	}
+	return list
 }
 
 // absorb adds the seeds of another group.
 func (g *group) absorb(other *group) {
 	g.Merge(other.Group)
-	for _, c := range other.causes {
-		if len(g.causes) < maxWordings && !slices.Contains(g.causes, c) {
-			g.causes = append(g.causes, c)
+	for i, c := range other.causes {
+		if slices.Contains(g.causes, c) || len(g.causes) >= maxWordings+maxOthers {
+			continue
+		}
+		// The last places are kept for a rare message among many keys.
+		if len(g.causes) < maxWordings || g.outline(c) != g.outline(g.causes[0]) {
+			g.causes, g.texts = append(g.causes, c), append(g.texts, other.texts[i])
 		}
 	}
 	g.seeds, g.samples = append(g.seeds, other.seeds...), append(g.samples, other.samples...)
@@ -61,18 +111,48 @@ func sampleOf(r *Result) *Sample {
 }
 
 func (s *Sweep) addSample(x Sample) {
-	known := x.Verdict == report.Known
-	added := &group{
-		Group:  report.Group{Known: known, Mildest: x.Seed, Message: x.Message},
-		causes: []event.Cause{x.Cause}, samples: []Sample{x},
+	k := check{x.Cause.Key, x.Verdict == report.Known}
+	if s.grouped++; !k.known {
+		s.failed = append(s.failed, x.Seed)
 	}
-	if added.Add(x.Faults); !known {
-		s.failed, added.seeds = append(s.failed, x.Seed), []uint64{x.Seed}
+	if len(s.early[k]) == maxEarly {
+		s.join(k, numbered{x, s.grouped})
+		return
+	} else if s.early == nil {
+		s.early = map[check][]numbered{}
+	}
+	// Each early failure may change the phrasings of the others, so they are grouped anew.
+	s.early[k] = append(s.early[k], numbered{x, s.grouped})
+	s.groups = slices.DeleteFunc(s.groups, func(g *group) bool { return g.check() == k })
+	for _, x := range s.early[k] {
+		s.join(k, x)
+	}
+	slices.SortFunc(s.groups, func(a, b *group) int { return cmp.Compare(a.first, b.first) })
+}
+
+// phrasing returns the phrasing of a cause among the early failures of its check.
+func (s *Sweep) phrasing(k check, c event.Cause) string {
+	var sample []event.Cause
+	for _, x := range s.early[k] {
+		sample = append(sample, x.Cause)
+	}
+	return c.Phrasing(sample)
+}
+
+// join adds a failure to the group that covers it, or to a new one.
+func (s *Sweep) join(k check, x numbered) {
+	added := &group{
+		Group:  report.Group{Known: k.known, Mildest: x.Seed, Message: x.Message},
+		causes: []event.Cause{x.Cause}, texts: []string{x.Message}, samples: []Sample{x.Sample},
+		phrasing: s.phrasing(k, x.Cause), first: x.number,
+	}
+	if added.Add(x.Faults); !k.known {
+		added.seeds = []uint64{x.Seed}
 	}
 	s.groups = append(s.groups, added)
-	sameCheck := func(g *group) bool { return g.Known == known && g.causes[0].Key == x.Cause.Key }
+	sameCheck := func(g *group) bool { return g.check() == k }
 	// A wording that is like those of two groups shows that they differ only in values.
-	s.merge(func(g *group) bool { return sameCheck(g) && g.covers(x.Cause) })
+	s.merge(func(g *group) bool { return sameCheck(g) && g.covers(x.Cause, added.phrasing) })
 	causes := 0
 	for _, g := range s.groups {
 		if sameCheck(g) {
@@ -105,7 +185,9 @@ func compareSamples(a, b Sample) int { return a.Faults.Compare(b.Faults) }
 
 // groupOf returns the group of failed seeds that has a cause, or a group without seeds.
 func (s *Sweep) groupOf(c event.Cause) *group {
-	if i := slices.IndexFunc(s.groups, func(g *group) bool { return !g.Known && g.covers(c) }); i >= 0 {
+	k := check{Key: c.Key}
+	phrasing := s.phrasing(k, c)
+	if i := slices.IndexFunc(s.groups, func(g *group) bool { return g.check() == k && g.covers(c, phrasing) }); i >= 0 {
 		return s.groups[i]
 	}
 	return &group{causes: []event.Cause{c}}
@@ -155,6 +237,7 @@ func (s *Sweep) Summarize() {
 // Groups returns the distinct failures, in the order in which they first occurred.
 func (s *Sweep) Groups() (list []report.Group) {
 	for _, g := range s.groups {
+		g.Others = g.others()
 		list = append(list, g.Group)
 	}
 	return list

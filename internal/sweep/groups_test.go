@@ -25,6 +25,34 @@ func failing(messages ...string) *Sweep {
 	return s
 }
 
+func keyed(messages ...string) []string {
+	for i := range messages {
+		messages[i] = "key " + messages[i]
+	}
+	return messages
+}
+
+func TestRareWordingAmongManyKeys(t *testing.T) {
+	var common []string
+	for i := range 100 {
+		common = append(common, fmt.Sprintf("key %c%c was put but is absent", 'a'+i/10, 'a'+i%10))
+	}
+	for _, c := range []struct {
+		last         string
+		rows, others int
+	}{
+		{"key zz was put but is absent", 1, 0},
+		{"key zz was put but is garbled", 1, 1},
+		{"key zz was deleted but is present", 2, 0},
+	} {
+		s := failing(append(slices.Clone(common), c.last)...)
+		table := s.Table()
+		if len(s.Groups()) != c.rows || strings.Count(table, " also ") != c.others || strings.Contains(table, c.last) != (c.rows+c.others > 1) {
+			t.Errorf("want %d rows and %d other wordings with %q, got:\n%s", c.rows, c.others, c.last, table)
+		}
+	}
+}
+
 func TestGroups(t *testing.T) {
 	var free []string
 	for c := 'a'; c <= 'l'; c++ {
@@ -37,6 +65,11 @@ func TestGroups(t *testing.T) {
 	}{
 		{"two errors", []string{"job a: unexpected EOF", "job b: no such step", "job c: unexpected EOF"}, "[[1 3] [2]]"},
 		{"a later seed joins two groups", []string{"lost Ann Lee", "lost Bob Ray", "lost Ann Ray"}, "[[1 2 3]]"},
+		{"words that change together", keyed("a was put but is absent", "b was deleted but is present", "c was put but is absent",
+			"d was put but is absent", "e was put but is absent", "f was deleted but is present"), "[[1 3 4 5] [2 6]]"},
+		{"independent words", keyed("a paid ann in euros", "b paid bob in yen", "c paid ann in euros",
+			"d paid ann in yen", "e paid bob in yen", "f paid ann in euros"), "[[1 2 3 4 5 6]]"},
+		{"a repeated key", keyed("a has no a", "b has no b", "a has no a", "b has no b", "a has no a", "a has no a"), "[[1 2 3 4 5 6]]"},
 		{"free text", free, "[[1 2 3 4 5 6 7 8 9 10 11 12]]"},
 	} {
 		s := failing(c.messages...)

@@ -23,6 +23,8 @@ type Sweep struct {
 
 	failed   []uint64
 	groups   []*group
+	early    map[check][]numbered // the first failures of each check
+	grouped  int                  // failures, including known ones
 	record   *record
 	id       int  // its index in the record
 	slot     slot // of its State

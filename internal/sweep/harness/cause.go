@@ -132,8 +132,12 @@ func (h *harness) diagnoseSamples() {
 	samples := s.Samples()
 	for i := s.Sampled; i < len(samples) && h.timeLeft() > time.Second+2*h.longest; i++ {
 		x := samples[i]
+		if s.Sampled = i + 1; unrepeatable(x.Cause.Kind) {
+			continue
+		}
+		h.ensureReport(x)
 		at := s.ReportOf(x.Cause)
-		if s.Sampled = i + 1; at < 0 || unrepeatable(x.Cause.Kind) {
+		if at < 0 {
 			continue
 		}
 		leads := s.Reports[at].Saved == "" && !slices.ContainsFunc(samples[:i], func(y sweep.Sample) bool { return y.Cause == x.Cause })
@@ -154,6 +158,23 @@ func (h *harness) diagnoseSamples() {
 			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.ErrNotReproduced.Error())
 		}
 		s.Enter(sweep.Idle)
+	}
+}
+
+// ensureReport adds a report for a sample whose cause has none, because its seeds shared the row of
+// another cause when they failed.
+func (h *harness) ensureReport(x sweep.Sample) {
+	s := h.sweep
+	if s.ReportOf(x.Cause) >= 0 || len(s.Reports) >= maxReports {
+		return
+	}
+	s.Current = sweep.Run{Seed: x.Seed}
+	s.Enter(sweep.Diagnosing)
+	defer s.Enter(sweep.Idle)
+	if r := h.runAgain(x.Seed); r.out.Failed() {
+		rep := h.newReport(r)
+		h.writeFiles(h.t, r, rep)
+		s.SetReport(len(s.Reports), rep)
 	}
 }
 

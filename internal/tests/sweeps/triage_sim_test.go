@@ -51,6 +51,15 @@ func init() {
 			w.Failf("%s was not stored: %s", key, []string{"unexpected EOF", "no such table"}[w.Rand().IntN(2)])
 		}, dst.Seeds(20))
 	}
+	child.Tests["an early wording"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			state := "put but is absent"
+			if w.Seed() == 2 || w.Seed() == 3 { // before the sweep can tell it from a value
+				state = "deleted but is present"
+			}
+			w.Failf("key %c was %s", 'a'+rune(w.Seed()), state)
+		}, dst.Seeds(10))
+	}
 	child.Tests["quick"] = func(t *testing.T) { dst.Run(t, func(*dst.World) {}) }
 }
 
@@ -72,7 +81,7 @@ func TestRowsByCause(t *testing.T) {
 	for _, c := range []struct {
 		test string
 		rows int
-	}{{"one hang", 1}, {"two errors", 2}} {
+	}{{"one hang", 1}, {"two errors", 2}, {"an early wording", 2}} {
 		r := child.RunIn(t, t.TempDir(), c.test, nil, "-dst.shrink=0").Has(t)
 		if rows, reports := strings.Count(r.Out, "none from Chaos"), strings.Count(r.Out, "seeds failed at the same check"); rows != c.rows || reports != c.rows {
 			t.Errorf("%s: got %d rows and %d reports, want %d of each:\n%s", c.test, rows, reports, c.rows, r.Out)
