@@ -29,7 +29,13 @@ func (q *inquiry) explainHang() {
 	if q.explainBlamed(byNumber) || q.failure.Kind == event.Leak {
 		return
 	}
-	slices.SortStableFunc(waits, func(a, b *event.Event) int { return cmp.Compare(b.Blocked.Suspicion(), a.Blocked.Suspicion()) })
+	rank := func(e *event.Event) int {
+		if q.outOfWork(e.Blocked) {
+			return 0
+		}
+		return e.Blocked.Suspicion()
+	}
+	slices.SortStableFunc(waits, func(a, b *event.Event) int { return cmp.Compare(rank(b), rank(a)) })
 	hung := q.failure.Kind == event.Hang
 	var stuck []*event.Event
 	for _, e := range waits {
@@ -102,10 +108,20 @@ func (q *inquiry) keepsWorking(e *event.Event) bool {
 	return e.At-g.Since <= 2*g.Rhythm.Longest && (waited == 0 || e.At-g.Rhythm.Latest <= waited/2)
 }
 
+// outOfWork reports whether a goroutine of the program is probably a worker that has had nothing to do
+// for a while: earlier waits at its place have ended, and the failure needs no race, as a lost wakeup
+// would.
+func (q *inquiry) outOfWork(g *event.Goroutine) bool {
+	awaitsWork := strings.HasPrefix(g.Reason, "chan receive") || g.Reason == "select" || g.Reason == "sync.Cond.Wait"
+	return awaitsWork && g.Rhythm.Longest > 0 && !g.Task && g.Call == "" && !slices.ContainsFunc(q.evidence, func(v report.Evidence) bool {
+		return v.Proof == report.Required && (v.Topic == report.Schedule || v.Topic == report.Stall)
+	})
+}
+
 func (q *inquiry) addBlocked(topic report.Topic, list []*event.Event) {
 	v := report.Evidence{Topic: topic, Proof: report.Observed, Clause: q.blocked(list[0], "blocked"), Events: list}
 	g, kind := list[0].Blocked, q.failure.Kind
-	v.Vague = kind != event.Hang && list[0].Go != q.failure.Goroutine && !g.Task && !g.Locking() && (kind != event.TimedOut || g.Suspicion() < suspicious)
+	v.Vague = kind != event.Hang && list[0].Go != q.failure.Goroutine && !g.Task && !g.Locking() && (kind != event.TimedOut || g.Suspicion() < suspicious || q.outOfWork(g))
 	if topic == report.Deadlock {
 		v.Clause = q.blocked(list[0], "deadlocked")
 	}
@@ -161,6 +177,8 @@ func (q *inquiry) blocked(e *event.Event, state string) string {
 		} else if u.Ended {
 			b.WriteString(" and exited")
 		}
+	case q.outOfWork(g):
+		b.WriteString("; earlier waits there ended, so it may be idle")
 	case e.Left > 0:
 		fmt.Fprintf(b, "; the counter is %d", e.Left)
 	case len(e.For) > 0 && strings.HasPrefix(g.Reason, "chan") && !slices.ContainsFunc(e.For, func(u event.User) bool { return !u.Ended }):

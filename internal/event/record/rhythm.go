@@ -40,9 +40,9 @@ func placeOf(w *sched.Wait) place {
 
 // beforeJump takes a sample if one is due. They become rarer, so that a long run has about a hundred.
 func (r *Recorder) beforeJump(to int64) {
-	const shortest, share = 250 * time.Millisecond, 16
+	const usual, share = 250 * time.Millisecond, 16
 	if until := time.Duration(to - sched.Epoch); until >= r.rhythms.next && !r.stopped {
-		r.rhythms.next = until + max(shortest, until/share)
+		r.rhythms.next = until + max(time.Millisecond, min(until, usual), until/share)
 		r.rhythms.sample(r.world.Blocked(), until)
 	}
 }

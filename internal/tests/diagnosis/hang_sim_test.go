@@ -5,8 +5,10 @@ package diagnosis
 import (
 	"errors"
 	"net"
+	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -154,11 +156,54 @@ func init() {
 		serve(w)
 		never(w)
 	}})
-	add("wakeups cease", scenario{want: []string{stuck}, body: func(w *dst.World) {
+	const rests = "observed: goroutine … of server is blocked on …; earlier waits there ended, so it may be idle"
+	add("work ceases", scenario{want: []string{rests}, not: []string{"It fails while"}, body: func(w *dst.World) {
 		serve(w, every(time.Second, 15)...)
 		never(w)
 	}})
-	add("wakeups cease after a long rest", scenario{want: []string{stuck}, body: func(w *dst.World) {
+	add("work ceases at once", scenario{want: []string{rests}, not: []string{"It fails while"}, body: func(w *dst.World) {
+		serve(w, every(5*time.Millisecond, 5)...)
+		never(w)
+	}})
+	add("never woken beside workers without work", scenario{want: []string{"observed: goroutine … of client is blocked on chan receive in …(@ack)"}, not: []string{"It fails while"}, body: func(w *dst.World) {
+		serve(w, every(time.Second, 5)...)
+		w.Host("client", func() error {
+			go func() { <-make(chan int) }() // @ack
+			select {}
+		})
+		never(w)
+	}})
+	add("lost wakeup", scenario{want: []string{"A goroutine is left blocked in …(@lost)"}, not: []string{"may be idle"}, body: func(w *dst.World) {
+		var pending atomic.Int32
+		cond := sync.NewCond(new(sync.Mutex))
+		w.Host("server", func() error {
+			go func() {
+				for cond.L.Lock(); ; pending.Add(-1) {
+					for pending.Load() == 0 {
+						runtime.Gosched()
+						cond.Wait() // @lost
+					}
+				}
+			}()
+			for range 3 {
+				time.Sleep(time.Second)
+				for range 2 {
+					pending.Add(1) // without the lock
+					cond.Signal()
+					runtime.Gosched()
+				}
+			}
+			select {}
+		})
+		time.Sleep(5 * time.Second)
+		w.Eventually("all is done", time.Minute, func() error {
+			if pending.Load() > 0 {
+				return errors.New("a job is left")
+			}
+			return nil
+		})
+	}})
+	add("work ceases after a long rest", scenario{want: []string{rests}, not: []string{"It fails while"}, body: func(w *dst.World) {
 		serve(w, 5*time.Minute)
 		time.Sleep(5 * time.Minute)
 		never(w)
