@@ -193,7 +193,8 @@ func (d *Diagnosis) Subject() string {
 	return fmt.Sprintf("minimized run (%s)", text.Count(d.Runs, "rerun"))
 }
 
-// rows formats the n most important events in chronological order.
+// rows formats the n most important events in chronological order. A message has the time at which it
+// was sent, and a late datagram also has a row for its arrival.
 func (d *Diagnosis) rows(n int) (rows []string) {
 	shown := d.Timeline[:min(n, len(d.Timeline))]
 	label := func(e *event.Event) string {
@@ -202,15 +203,48 @@ func (d *Diagnosis) rows(n int) (rows []string) {
 		}
 		return strings.TrimSuffix(text.Shorten(text.FirstLine(e.Caption()), 64)+": "+e.Outcome(), ": ")
 	}
-	who, what := 0, 0
-	for _, e := range shown {
-		who, what = max(who, len(e.Who())), max(what, min(utf8.RuneCountInString(label(e)), 72))
+	type row struct {
+		*event.Event
+		at    time.Duration
+		label string
 	}
+	var list, arrivals []row
 	for _, e := range d.Run.Events {
-		if slices.Contains(shown, e) {
-			row := fmt.Sprintf("%13s  %-*s  %-*s  %s", text.Seconds(e.At), who, e.Who(), what, label(e), e.Line)
-			rows = append(rows, strings.TrimRight(row, " "))
+		if !slices.Contains(shown, e) {
+			continue
+		}
+		late := d.arrivesLate(e, shown)
+		if late {
+			arrivals = append(arrivals, row{e, e.End, strings.TrimSuffix(label(e), ": "+string(e.Impaired)) + " arrives"})
+		}
+		if !late || !e.Copy { // the row of the original says when it was sent
+			list = append(list, row{e, e.At, label(e)})
 		}
 	}
+	for _, a := range arrivals {
+		i := slices.IndexFunc(list, func(r row) bool { return r.at > a.at || r.at == a.at && !r.IsMessage() })
+		if i < 0 {
+			i = len(list)
+		}
+		list = slices.Insert(list, i, a)
+	}
+	who, what := 0, 0
+	for _, r := range list {
+		who, what = max(who, len(r.Who())), max(what, min(utf8.RuneCountInString(r.label), 72))
+	}
+	for _, r := range list {
+		line := fmt.Sprintf("%13s  %-*s  %-*s  %s", text.Seconds(r.at), who, r.Who(), what, r.label, r.Line)
+		rows = append(rows, strings.TrimRight(line, " "))
+	}
 	return rows
+}
+
+// arrivesLate reports whether e is a datagram whose arrival needs a row, since it is a copy, was
+// delayed, or was overtaken by another of the events.
+func (d *Diagnosis) arrivesLate(e *event.Event, shown []*event.Event) bool {
+	overtakes := func(o *event.Event) bool {
+		return o.IsMessage() && o.To == e.To && o.Fate == event.Delivered && o.At > e.At && o.End < e.End
+	}
+	arrived := e.Proto == "udp" && e.IsMessage() && e.Fate == event.Delivered && e.End <= d.Failure.At
+	return arrived && (e.Copy || e.Impaired == event.Delayed || slices.ContainsFunc(shown, overtakes))
 }

@@ -182,7 +182,7 @@ func init() {
 func TestLateCopyIsExplainedAndSaved(t *testing.T) {
 	p := saveFailure(t, "locks",
 		"(sent by points.lockClient.acquire, ", "was duplicated, and the copy arrived", "after a 9-byte UDP packet (sent by points.lockClient.release, ",
-		"9 bytes by points.lockClient.acquire", "(fails under seed ", `BeforeRequest("up to 16 bytes").To("server")`, ").Duplicate(",
+		"9 bytes by points.lockClient.acquire: duplicate arrives", "(fails under seed ", `BeforeRequest("up to 16 bytes").To("server")`, ").Duplicate(",
 		"// in points.lockClient.acquire")
 	if saved := child.ReadFile(t, p.file()); !strings.HasPrefix(saved, "dst saved failure 8\n") || strings.Contains(saved, "keep fault") {
 		t.Errorf("want version 8 and no draws of Chaos, found:\n%s", saved)
