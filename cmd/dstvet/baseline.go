@@ -13,10 +13,12 @@ import (
 
 	"github.com/dstkit/dst/internal/base/replace"
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/passes"
+	"golang.org/x/tools/go/analysis"
 )
 
-// A baseline is a file of known findings, with an [entry] on each line. Lines that start with # are
-// comments.
+// A baseline is a file of known findings, with an [entry] on each line. A comment starts with #, on a
+// line of its own or after an entry and a space.
 type baseline struct {
 	path    string
 	lines   []string // without the version line
@@ -53,6 +55,19 @@ func (e entry) key() entry {
 	return e
 }
 
+// readings returns the keys that an entry of a file may stand for. Any " #" may start its comment, or be
+// part of a string, whose end may have been cut off.
+func (e entry) readings() (keys []entry) {
+	for {
+		keys = append(keys, e.key())
+		i := strings.LastIndex(e.code, " #")
+		if i < 0 {
+			return keys
+		}
+		e.code = e.code[:i]
+	}
+}
+
 // readBaseline reads a baseline. With create, the file need not exist.
 func readBaseline(path string, create bool) (*baseline, error) {
 	data, err := os.ReadFile(path)
@@ -84,6 +99,9 @@ func (b *baseline) parse(line string) error {
 		return errors.New("expected a baseline of dstvet, found one of dst hunt; give each its own file")
 	}
 	if m := entryLine.FindStringSubmatch(plain); m != nil {
+		if !slices.ContainsFunc(withRetired(passes.All()), func(a *analysis.Analyzer) bool { return a.Name == m[1] }) {
+			return fmt.Errorf("expected an analyzer that \"dstvet help\" lists, found %.60q; correct the entry, or upgrade dstvet", m[1])
+		}
 		nth, _ := strconv.Atoi(m[4]) // the pattern allows only small numbers
 		b.entries = append(b.entries, entry{m[1], m[2], m[3], nth, m[5]})
 	} else if plain != "" && plain[0] != '#' {
@@ -98,7 +116,9 @@ func (b *baseline) parse(line string) error {
 func (b *baseline) mark(list []finding) (fresh, unmatched []entry) {
 	known, found := map[entry]bool{}, map[entry]bool{}
 	for _, e := range b.entries {
-		known[e.key()] = true
+		for _, key := range e.readings() {
+			known[key] = true
+		}
 	}
 	for i, e := range entriesOf(list) {
 		found[e.key()], list[i].Known = true, new(known[e.key()])
@@ -106,7 +126,9 @@ func (b *baseline) mark(list []finding) (fresh, unmatched []entry) {
 			fresh = append(fresh, e)
 		}
 	}
-	return fresh, slices.DeleteFunc(slices.Clone(b.entries), func(e entry) bool { return found[e.key()] })
+	return fresh, slices.DeleteFunc(slices.Clone(b.entries), func(e entry) bool {
+		return slices.ContainsFunc(e.readings(), func(key entry) bool { return found[key] })
+	})
 }
 
 // accept adds entries to the file. It removes none, since they may belong to other packages, flags or
