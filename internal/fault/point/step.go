@@ -2,7 +2,6 @@ package point
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -80,8 +79,12 @@ type Step struct {
 // Check returns an error if the parts of a step contradict each other. It may still be incomplete.
 func (s *Step) Check() error {
 	switch k := s.Kind; {
-	case s.Later < 0 || s.For < 0 || s.Keep < 0 || (k == Delay || k == Late) && s.For == 0:
-		return errors.New("expected a positive duration or size, found a negative one or zero")
+	case (k == Delay || k == Late) && s.For <= 0:
+		return fmt.Errorf("expected a positive duration, found %v", s.For)
+	case s.Later < 0 || s.For < 0:
+		return fmt.Errorf("expected a duration that is not negative, found %v", min(s.Later, s.For))
+	case s.Keep < 0:
+		return fmt.Errorf("expected a size that is not negative, found %d", s.Keep)
 	case k == Fail && (s.After || s.Op&Network != 0):
 		return fmt.Errorf("expected a point before an operation on a file, found the point %v", s.Place)
 	case k != Fail && k.OnCall() && (s.After || s.Op != Send):

@@ -4,6 +4,7 @@ import (
 	"go/parser"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestStepTexts(t *testing.T) {
@@ -62,5 +63,16 @@ func TestBadSteps(t *testing.T) {
 		if _, err := ParseStep(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got the error %v, want %q", line, err, want)
 		}
+	}
+}
+
+func TestDelayOfACopyMayBeZero(t *testing.T) {
+	s := Step{Place: Place{Op: Send}, Action: Action{Kind: Duplicate}}
+	if err := s.Check(); err != nil {
+		t.Errorf("without a delay: %v", err)
+	}
+	s.For = -time.Second
+	if err := s.Check(); err == nil || !strings.HasSuffix(err.Error(), "not negative, found -1s") {
+		t.Errorf("with a negative delay: got the error %v", err)
 	}
 }

@@ -257,7 +257,7 @@ func TestScenarioMisuse(t *testing.T) {
 			"cannot come later":            func() { w.At(message).Later(1).Truncate(1) },
 			"neither hosts nor a duration": func() { w.At(message).Reset().For(1) },
 			"expected a positive":          func() { w.At(message).Delay(0) },
-			"a negative one":               func() { w.At(message).Duplicate(-1) },
+			"not negative":                 func() { w.At(message).Duplicate(-1) },
 			"or dst.SQLDeadlock":           func() { w.At(message).SQLError("40001") },
 			"before a request is sent":     func() { w.At(h.BeforeResponse("*")).SQLError(dst.SQLTimeout) },
 		} {
