@@ -37,6 +37,11 @@ func (w *World) awaited(goroutine uint32) uint32 {
 	return goroutine
 }
 
+// awaitsOpen reports whether a goroutine waits for the open function of Embed.
+func (w *World) awaitsOpen(goroutine uint32) bool {
+	return w.embedder(w.awaited(goroutine), opening) != nil
+}
+
 func (w *World) blame(f event.Failure, goroutine uint32, waits []sched.Wait) event.Failure {
 	i := slices.IndexFunc(waits, func(wait sched.Wait) bool { return wait.Number == goroutine })
 	if i < 0 {

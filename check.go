@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
@@ -24,6 +25,7 @@ const (
 
 	// Deadlines checks that every operation returns within 5 seconds of its context's deadline. Time
 	// does not count while a host on which it runs is paused, or while Chaos affects that host's disk.
+	// An operation may also wait for the open function of [Embed], for [Workload.Patience].
 	Deadlines = Checks(workload.Deadlines)
 
 	// Recovers checks that the service is as good after the faults as without them. Each operation must
@@ -170,11 +172,22 @@ const longestWait = 1 << 62
 // [World.Fatalf]. Name says what is waited for, such as "replicas agree". F is
 // called on the calling goroutine, a hundred times in that time (at least each
 // second, at most each millisecond), the last time when it is over.
+//
+// A call of f that is running by then may finish, and its result counts. The seed fails with f's stack
+// if that takes 20 minutes more, or after a second if f waits for the open function of [Embed].
 func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	w.in()
 	pause := min(max(within/100, time.Millisecond), time.Second)
 	end := w.sw.Elapsed() + min(within, longestWait)
 	defer w.beginCheck(openEventually)()
+	failure := failedCheck("")
+	failure.Kind, failure.Name, failure.Waited = event.TimedOut, event.Shape(name), within
+	because := func(reason string) event.Failure {
+		f := failure
+		f.Message = fmt.Sprintf("%v: %q still false after %v: %s", f.Place, name, within, reason)
+		return f
+	}
+	defer w.watchOvertime(end, func() event.Failure { return because("its function has not returned") })()
 	for {
 		err := f()
 		if err == nil {
@@ -182,13 +195,38 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		}
 		left := end - w.sw.Elapsed()
 		if left <= 0 {
-			failure := failedCheck(fmt.Sprintf("%q still false after %v: %v", name, within, err))
-			failure.Kind, failure.Name = event.TimedOut, event.Shape(name)
-			failure.Waited = within
-			failure.Former = fmt.Sprintf("%v: not within %v: %q: %v", failure.Place, within, name, err)
-			w.fatal(failure)
+			last := because(fmt.Sprint(err))
+			last.Former = fmt.Sprintf("%v: not within %v: %q: %v", last.Place, within, name, err)
+			w.fatal(last)
 		}
 		time.Sleep(min(pause, left)) //dst:ignore wallclock virtual: it runs in a world
+	}
+}
+
+// watchOvertime fails the seed if the calling goroutine stays in [World.Eventually] for too long after
+// the end of its time. The watch lasts until stop is called.
+func (w *World) watchOvertime(end time.Duration, failure func() event.Failure) (stop func()) {
+	const overtime = 20 * time.Minute // TCP gives up on a black hole sooner
+	var timer sched.Event
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()
+	var poll fire
+	poll = func() {
+		switch {
+		case p.Dead(), hook.Of(w.sw).Deadlocked(w.sw): // the report of a deadlock has all stacks
+		case w.sw.Elapsed()-end < overtime && !w.awaitsOpen(goroutine):
+			w.sw.Schedule(&timer, w.sw.Now()+int64(time.Second), poll)
+		default:
+			w.fail(adapter{w}.Blame(failure(), goroutine))
+			w.stop()
+		}
+	}
+	w.sw.Schedule(&timer, w.sw.Now()+int64(max(end-w.sw.Elapsed(), 0)+time.Second), poll)
+	return func() {
+		sched.EnterCall()
+		defer sched.LeaveCall()
+		w.sw.Cancel(&timer)
 	}
 }
 

@@ -275,6 +275,7 @@ type operation struct {
 func (o *operation) Goroutine() uint32 { return o.goroutine }
 func (o *operation) Alive() bool       { return o.pending.b.End == nil }
 func (o *operation) HeldUp() bool      { return o.host.w.heldUp(o.delegate) }
+func (o *operation) AwaitsOpen() bool  { return o.host.w.awaitsOpen(o.goroutine) }
 func (o *operation) Wait(why string)   { o.pending.park(why) }
 func (o *operation) Abandon()          { o.pending.finish() }
 

@@ -25,6 +25,8 @@ type (
 
 		Timeouts func(*Machine, []*Event) []time.Duration // set by the world: see Machine.timeouts
 
+		Deadlocked func(*World) bool // set by the world: see World.deadlocked
+
 		Inspector *inspector // set by the world
 
 		ObserveDraws func(hook.DrawObserver) // set by the world; called before Run

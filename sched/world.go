@@ -79,6 +79,7 @@ func New(seed uint64) *World {
 	w.stalls.bound = DefaultMaxStall
 	hook.Of(w).Timeouts, hook.Of(w).Inspector = (*Machine).timeouts, new(inspector)
 	hook.Of(w).StallForReplies, hook.Of(w).Sending = w.stallForReplies, w.sending
+	hook.Of(w).Deadlocked = (*World).deadlocked
 	hook.Of(w).ObserveDraws = func(o hook.DrawObserver) { w.rt.drew = o }
 	w.NewMachine("").Boot()
 	return w
@@ -241,6 +242,11 @@ func (w *World) nextDue() int64 {
 		return w.releaseIdle(next)
 	}
 	return next
+}
+
+// deadlocked reports whether the run will end in a deadlock, unless the event that is firing prevents it.
+func (w *World) deadlocked() bool {
+	return w.rt.runnable == 0 && w.rt.nextEvent == never && rtNextTimer() == 0
 }
 
 // fireTimers runs the timers of package time that are due.

@@ -178,14 +178,21 @@ func (w *Checker) fatalUnlessKnown(f event.Failure) {
 	}
 }
 
-// watchDeadline fails the seed if an operation outlives its deadline. It is called in kernel context.
+// watchDeadline fails the seed if an operation outlives its deadline. An operation cannot cut short its
+// wait for the open function of Embed, so that wait is excused for the workload's patience. It is called
+// in kernel context.
 func (c *Clients) watchDeadline(a *attempt) {
-	w, left := c.w, deadlineGrace+time.Second
+	w, left, patience := c.w, deadlineGrace+time.Second, c.load.Patience
 	var poll func()
 	poll = func() {
 		if !a.running() || a.op.late {
 			return
-		} else if !a.task.HeldUp() {
+		}
+		switch {
+		case a.task.HeldUp():
+		case patience > 0 && a.task.AwaitsOpen():
+			patience -= time.Second
+		default:
 			left -= time.Second
 		}
 		if left > 0 {
@@ -198,6 +205,19 @@ func (c *Clients) watchDeadline(a *attempt) {
 		a.op.late = true
 	}
 	w.sw.Schedule(&a.overdue, w.sw.Now()+int64(c.load.Timeout), fire(poll))
+}
+
+// outlastOpen blocks while watchDeadline excuses an operation, so that an open function which hangs
+// fails the seed before the body returns.
+func (c *Clients) outlastOpen() {
+	done := func() bool {
+		sched.Enter()
+		defer sched.Leave()
+		return !slices.ContainsFunc(c.abandoned, func(a *attempt) bool { return a.running() && !a.op.late && a.task.AwaitsOpen() })
+	}
+	if c.load.Checks&Deadlines != 0 {
+		c.w.persist(c.load.Patience+2*deadlineGrace, done)
+	}
 }
 
 // Finish makes the checks that follow the body.

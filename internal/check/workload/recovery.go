@@ -24,6 +24,7 @@ func (c *Clients) checkRecovery() {
 		engine.Wait()
 		w.AwaitRecovery()
 	}
+	c.outlastOpen()
 	if c.checkReturns(); c.load.Checks&Recovers == 0 {
 		return
 	}

@@ -70,6 +70,7 @@ type Task interface {
 	Goroutine() uint32 // 0 until it starts
 	Alive() bool       // its process has not ended
 	HeldUp() bool      // a fault keeps it from running, or a task that it waits for
+	AwaitsOpen() bool  // it waits for the open function of dst.Embed
 	Wait(why string)   // blocks until it ends, or is abandoned
 	Abandon()
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"os"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -36,19 +37,67 @@ func opened() (int, error) { return 0, nil }
 
 func nop(context.Context, dst.Call, int) error { return nil }
 
+// slowAfterCrash returns a library that waits for a lease at each boot but the first.
+func slowAfterCrash(w *dst.World) *dst.Embedded[int] {
+	return dst.Embed(w.Host("app"), func() (int, error) {
+		if os.Mkdir("/store", 0o700) != nil {
+			time.Sleep(15 * time.Second)
+		}
+		return 0, nil
+	}, nil)
+}
+
+func TestSlowOpenIsNoHang(t *testing.T) {
+	for _, kinds := range []dst.Kinds{dst.Crashes, dst.DefaultKinds} {
+		dst.Run(t, func(w *dst.World) {
+			load := dst.Workload{Clients: 1, Until: 5 * time.Second, Checks: dst.AllChecks}
+			clients := w.Host("client").Clients(load, slowAfterCrash(w).Op("get", nop))
+			w.Chaos(dst.Chaos{Kinds: kinds, Until: 5 * time.Second})
+			clients.Wait()
+		}, dst.Seeds(10))
+	}
+}
+
+func TestEventuallyOutlastsASlowCall(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		store := slowAfterCrash(w)
+		w.Host("app").Crash()
+		w.Host("app").Restart()
+		w.Eventually("it opens", time.Minute, func() error { return store.Do(func(int) error { return nil }) })
+		w.Eventually("a scan finds it", time.Second, func() error {
+			return store.Do(func(int) error { time.Sleep(16 * time.Minute); return nil })
+		})
+		time.Sleep(time.Hour)
+	}, dst.Seeds(1))
+}
+
 func init() {
 	const open = "the open function of Embed on host app has not returned"
 	const stack = "diagnosis.replayLog  @replay"
 	short := func(checks dst.Checks) dst.Workload {
 		return dst.Workload{Clients: 1, Until: time.Second, Checks: checks}
 	}
-	add("open hangs for an operation", scenario{want: []string{"@embed: " + open + " after 10s", stack}, not: []string{`operation "get"`, "program_embed.go"}, body: func(w *dst.World) {
+	add("open hangs for an operation", scenario{want: []string{"@embed: " + open + " after 3m", stack}, not: []string{`operation "get"`, "program_embed.go"}, body: func(w *dst.World) {
 		store := hangsAfterCrash(w)
 		w.Host("client").Clients(short(dst.Deadlines), store.Op("get", nop)).Wait()
 	}})
 	add("open hangs for another check", scenario{want: []string{"still false", open + " after 1m0s; it is in diagnosis.replayLog (@replay)"}, body: func(w *dst.World) {
 		hangsAfterCrash(w)
 		w.Eventually("it serves", time.Minute, func() error { return errors.New("refused") })
+	}})
+	add("open hangs for Eventually", scenario{want: []string{open + " after 1m1s", stack}, not: []string{"more failure"}, body: func(w *dst.World) {
+		store := hangsAfterCrash(w)
+		w.Host("other").Go(func() { time.Sleep(time.Hour) }) // so that it is no deadlock
+		w.Eventually("it serves", time.Minute, func() error { return store.Do(func(int) error { return nil }) })
+	}})
+	add("the function of Eventually hangs", scenario{want: []string{`@hangs: "it serves" still false after 1m0s: its function has not returned`, "@slow"}, body: func(w *dst.World) {
+		w.Eventually("it serves", time.Minute, func() error { // @hangs
+			time.Sleep(time.Hour) // @slow
+			return nil
+		})
+	}})
+	add("Eventually is in a deadlock", scenario{want: []string{"failed: deadlock", "@replay"}, not: []string{"still false"}, body: func(w *dst.World) {
+		w.Eventually("it serves", time.Minute, func() error { replayLog(); return nil })
 	}})
 	add("first open deadlocks", scenario{want: []string{open, stack}, body: func(w *dst.World) {
 		dst.Embed(w.Host("app"), func() (int, error) { replayLog(); return 0, nil }, nil)
