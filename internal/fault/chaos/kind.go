@@ -15,6 +15,7 @@ type kind struct {
 	class      sched.Class
 	weight     float64            // higher for kinds that find more bugs
 	diskWeight float64            // replaces weight, if set, once a target has written to its disk
+	udpWeight  float64            // likewise, once a host has received a datagram
 	affects    usage              // what a workload must use for the kind to have an effect
 	needs      func(*Engine) bool // a precondition for being in a run's mix, or nil
 	optIn      bool               // not in the default set
@@ -74,7 +75,7 @@ var kinds = [...]kind{
 	{bit: 25, name: "black holes", class: sched.ClassConnection, weight: 3, draw: blackHole, aim: aimedBlackHole, affects: network | tcp},
 	{bit: 26, name: "restarts", class: sched.ClassShutdown, weight: 3, draw: restart, aim: aimedRestart, needs: oneMayFail},
 	{bit: stallsBit, name: "stalls"},
-	{bit: 28, name: "interface outages", class: sched.ClassNetwork, weight: 2, draw: unplug, affects: network},
+	{bit: 28, name: "interface outages", class: sched.ClassNetwork, weight: 2, udpWeight: 6, draw: unplug, affects: network},
 	{bit: 29, name: "truncations", class: sched.ClassConnection, aim: aimedTruncation},
 	{bit: 29, name: "ended sessions", class: sched.ClassConnection, aim: aimedSessionEnd},
 	{bit: 30, name: "late replies", class: sched.ClassConnection, aim: aimedLateReply},
@@ -127,10 +128,7 @@ func (set Kinds) String() string {
 func join(rows []*kind) string { return strings.Join(names(rows), ", ") }
 
 func (k *kind) weightFor(used usage) float64 {
-	if used&diskWrites != 0 {
-		return max(k.weight, k.diskWeight)
-	}
-	return k.weight
+	return max(k.weight, pick(used&diskWrites != 0, k.diskWeight, 0), pick(used&datagrams != 0, k.udpWeight, 0))
 }
 
 // position returns the index of k in the table.

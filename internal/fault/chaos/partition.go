@@ -139,11 +139,18 @@ func partition(f *fault, d *sched.Stream) {
 	f.begin, f.end = f.cutter(links)
 }
 
+// partitionDuration draws how long hosts are cut off. A UDP service has no connection that breaks, and
+// notices only when its retries run out, so a third of its partitions are long.
 func (f *fault) partitionDuration(d *sched.Stream) time.Duration {
-	return f.prolong(between(d, f.e.mix.partition/10, f.e.mix.partition))
+	duration := f.prolong(between(d, f.e.mix.partition/10, f.e.mix.partition))
+	if f.e.adapted.used&datagrams != 0 && d.N(3) == 0 {
+		return max(duration, f.longOutage(d))
+	}
+	return duration
 }
 
 // unplug takes a host's interface down. Unlike in a partition, its sends fail with ENETUNREACH.
+// No other fault makes the send of a datagram fail.
 func unplug(f *fault, d *sched.Stream) { f.unplug(f.partitionDuration(d)) }
 
 func (f *fault) unplug(d time.Duration) {
