@@ -103,8 +103,8 @@ func (c *Connection) Reset() {
 // resetClient resets the connection as if an RST had just reached the client, whose unread data is
 // lost. It reports whether the fault took place.
 func (c *Connection) resetClient() bool {
-	if reset := hook.In(&c.connectionHooks).Reset; reset != nil {
-		return reset()
+	if unix := hook.In(&c.connectionHooks).Unix; unix != nil {
+		return unix.Reset()
 	}
 	t := c.client
 	if !c.usedBy(t) || !c.inject("was reset") {

@@ -61,8 +61,8 @@ type hooks struct {
 
 //nolint:unused // hook.Of reaches them through a promoted method
 type connectionHooks = hook.Private[struct {
-	Names hook.Names  // nil until the first message
-	Reset func() bool // replaces [Connection.resetClient] for a Unix socket, which only the kernel knows
+	Names hook.Names    // nil until the first message
+	Unix  hook.Resetter // the client's end if it is a Unix socket, which only the kernel knows; or nil
 }]
 
 type privateHooks = hook.Private[hooks]

@@ -51,15 +51,19 @@ func (p *Process) followUnix(client, server *unixSock) {
 	}
 	c := &simnet.Connection{Client: p.m.Name(), Server: p.serverOf(client)}
 	client.conn, client.client, server.conn = c, true, c
-	// A Unix socket has no reset. Each end sees what it would if the other had closed its socket.
-	hook.Of(c).Reset = func() bool {
-		clause := func() string { return "a connection on a Unix socket of " + c.Server + " was closed" }
-		if client.dead || client.wrShut && client.rdShut || !p.k.w.Injects(sched.ClassConnection, clause, c.Client, c.Server) {
-			return false
-		}
-		client.shutdown(true, true)
-		return true
+	hook.Of(c).Unix = client
+}
+
+// Reset implements [hook.Resetter]. A Unix socket has no reset, so each end sees what it would if the
+// other had closed its socket.
+func (u *unixSock) Reset() bool {
+	c := u.conn
+	clause := func() string { return "a connection on a Unix socket of " + c.Server + " was closed" }
+	if u.dead || u.wrShut && u.rdShut || !u.p.k.w.Injects(sched.ClassConnection, clause, c.Client, c.Server) {
+		return false
 	}
+	u.shutdown(true, true)
+	return true
 }
 
 // unixPoint completes a call on a Unix socket. As in TCP, the first byte has the position 1.

@@ -72,3 +72,6 @@ type Dial struct {
 	To     Endpoint
 	Addr   netip.Addr // invalid for a Unix domain socket
 }
+
+// A Resetter breaks a connection, and reports whether the fault took place.
+type Resetter interface{ Reset() bool }
