@@ -140,12 +140,15 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	} else {
 		missed = filter(missed, func(e *event.Event) bool { return lost == nil && (previous == nil || e.Go == previous.Go) })
 	}
-	next := firstOf(filter(missed, func(e *event.Event) bool { return e.At >= since }))
+	upcoming := filter(missed, func(e *event.Event) bool { return e.At >= since })
+	next := firstOf(upcoming)
 	point := between(previous, next)
-	if t := q.temporariesOf(done, missed, in); lost == nil && decided && len(missed) > 0 && len(t) > 0 && !t.prepares(lastOf(missed)) {
-		v.Events = append(v.Events, previous) // for the timeline
-		done, previous, next = t.skip(done, filter(missed, func(e *event.Event) bool { return e.At >= since }))
-		point = betweenAs(func(e *event.Event) string { return t.doing(e, previous, next) }, previous, next)
+	if lost == nil && decided && len(missed) > 0 {
+		if t := q.temporariesOf(done, missed, in); len(t) > 0 && !t.prepares(lastOf(missed)) {
+			v.Events = append(v.Events, previous) // for the timeline
+			done, previous, next = t.skip(done, upcoming)
+			point = betweenAs(func(e *event.Event) string { return t.doing(e, previous, next) }, previous, next)
+		}
 	}
 	if next != nil && next.Request != nil && next.Request.Text != "" && next.Request.End > in.At { // it was not yet in progress
 		point = strings.TrimPrefix(between(previous, nil)+", before receiving "+name(next.Request), ",")

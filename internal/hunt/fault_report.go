@@ -243,17 +243,16 @@ func (t *Test) showFault(ctx context.Context, fault wire.Fault, w io.Writer) (St
 			fmt.Fprintln(w, "\nnotice:", printable(d.reason))
 		}
 	}
-	if len(findings) == 0 {
-		for _, e := range s.rules.Blocked(runOf(run)) {
-			fmt.Fprintln(w, "   ", e.Clause)
-			for _, f := range e.Stack {
-				fmt.Fprintln(w, "       ", printable(f.Func()+"  "+f.String()))
-			}
-		}
-	}
 	if len(findings) > 0 {
 		return Failed, err
-	} else if err != nil {
+	}
+	for _, e := range s.rules.Blocked(runOf(run)) {
+		fmt.Fprintln(w, "   ", e.Clause)
+		for _, f := range e.Stack {
+			fmt.Fprintln(w, "       ", printable(f.Func()+"  "+f.String()))
+		}
+	}
+	if err != nil {
 		if run.Aftermath == nil { // the runtime's traceback
 			fmt.Fprint(w, printable(proc.output.String()))
 		}

@@ -103,8 +103,11 @@ func foldNames(list []Error) (folded []Error) {
 	const least = 3
 	forms, counts := make([][]string, len(list)), map[string]int{}
 	for i, e := range list {
+		if e.mentionsLoss() {
+			continue
+		}
 		for _, at := range plainWord.FindAllStringIndex(e.Pattern, -1) {
-			if at[0] > 0 && !e.mentionsLoss() {
+			if at[0] > 0 {
 				form := e.Pattern[:at[0]] + AnyWord + e.Pattern[at[1]:]
 				forms[i] = append(forms[i], form)
 				counts[form]++
