@@ -3,6 +3,7 @@ package stub
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"syscall"
 	"time"
 	"unsafe"
@@ -85,11 +86,16 @@ func (r *Root) await(s *Space) {
 // receiveEnds reports whether a wait for a notification ends when all processes have been killed,
 // as it does from Linux 6.11 on.
 func receiveEnds() bool {
-	var name syscall.Utsname
-	_ = syscall.Uname(&name) // if it fails, the version is 0
 	var major, minor int
-	_, _ = fmt.Sscanf(string(bytesOf(&name.Release)), "%d.%d", &major, &minor) // likewise
+	_, _ = fmt.Sscanf(kernelRelease(), "%d.%d", &major, &minor) // if it fails, the version is 0
 	return major > 6 || major == 6 && minor >= 11
+}
+
+// kernelRelease returns the result of uname -r, or "".
+func kernelRelease() string {
+	var name syscall.Utsname
+	_ = syscall.Uname(&name)
+	return strings.TrimRight(string(bytesOf(&name.Release)), "\x00")
 }
 
 // pending waits up to checkInterval for a notification, and reports whether there is one.

@@ -3,6 +3,7 @@ package stub
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"syscall"
 	"unsafe"
 )
@@ -120,12 +121,22 @@ func receiveListener(socket int) (int, error) {
 	case n != len(bytesOf(&failed)):
 		return -1, errors.New("the helper process ended at its start; check ulimit -n and -v, and the machine's security policy")
 	case failed.Number == sysSeccomp && errno == syscall.EBUSY:
-		return -1, errors.New("another supervisor already receives this process's seccomp notifications; run the test in a virtual machine, or in a container without system call interception")
+		return -1, supervisorError(kernelRelease())
 	case failed.Number == sysSeccomp || failed.Number == sysCloseRange:
 		return -1, fmt.Errorf("seccomp notifications are not available: %w; use Linux 5.9 or later without emulation, and a container profile that allows seccomp and close_range", errno)
 	default:
 		return -1, realError(fmt.Sprint("system call ", failed.Number), errno)
 	}
+}
+
+// supervisorError explains why Linux has refused a second seccomp listener. WSL installs one for every
+// process when it mirrors the network of Windows, and names itself in the kernel's release.
+func supervisorError(release string) error {
+	const problem = "another supervisor already receives this process's seccomp notifications (EBUSY)"
+	if strings.Contains(strings.ToLower(release), "microsoft") {
+		return errors.New(problem + `, as with WSL's mirrored networking; set networkingMode=nat under [wsl2] in %UserProfile%\.wslconfig, and run wsl --shutdown`)
+	}
+	return errors.New(problem + "; run the test in a virtual machine, or in a container without system call interception")
 }
 
 // Err returns the first failure of the real machine, or nil.
