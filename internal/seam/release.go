@@ -52,6 +52,15 @@ func readVersion(goroot string) (string, error) {
 	return strings.TrimSpace(line), nil
 }
 
+// Number returns a version of Go without what vendors and experiments append to it: "go1.26.8" for
+// "go1.26.8-X:nodwarf5" or "go1.26.8 (Red Hat 1.26.8-1.el9)".
+func Number(v string) string {
+	if i := strings.IndexAny(v, " -"); i >= 0 {
+		return v[:i]
+	}
+	return v
+}
+
 // releaseOf maps a version such as "go1.26.8" to the release whose patches fit
 // it, "1.26". Vendors append to the version ("go1.26.8-acme", "go1.26.8 X:exp"):
 // these pass. If such a vendor changed what we patch, an anchor is missing.

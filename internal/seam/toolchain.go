@@ -19,6 +19,7 @@ import (
 type Toolchain struct {
 	GOROOT     string
 	Version    string // from GOROOT/VERSION, e.g. "go1.26.8"
+	Reported   string // by the go command, e.g. "go1.26.8-X:nodwarf5"
 	Release    string // one of Supported
 	GOOS       string
 	GOARCH     string
@@ -65,11 +66,11 @@ func Find(dir string) (*Toolchain, error) {
 	}
 	// A go command and a GOROOT of two versions do not build anything; the
 	// compiler's own message about it is hard to read.
-	if number, _, _ := strings.Cut(env.GOVERSION, " "); number != v && !strings.HasPrefix(v, number+" ") {
+	if Number(env.GOVERSION) != Number(v) {
 		return nil, fmt.Errorf("the go command %s is %s, but GOROOT %s holds %s; unset GOROOT, or put GOROOT/bin first in PATH", gocmd, env.GOVERSION, env.GOROOT, v)
 	}
 	return &Toolchain{
-		GOROOT: filepath.Clean(env.GOROOT), Version: v, Release: release,
+		GOROOT: filepath.Clean(env.GOROOT), Version: v, Reported: env.GOVERSION, Release: release,
 		GOOS: env.GOOS, GOARCH: env.GOARCH,
 		GOMODCACHE: env.GOMODCACHE, GOCACHE: env.GOCACHE, GOFLAGS: env.GOFLAGS,
 	}, nil

@@ -42,9 +42,29 @@ func TestFind(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := Toolchain{GOROOT: tc.GOROOT, Version: "go1.26.8", Release: "1.26", GOOS: "linux", GOARCH: "arm64", GOMODCACHE: "/m", GOCACHE: "/c", GOFLAGS: "-v"}
+	want := Toolchain{GOROOT: tc.GOROOT, Version: "go1.26.8", Reported: "go1.26.8 X:none", Release: "1.26", GOOS: "linux", GOARCH: "arm64", GOMODCACHE: "/m", GOCACHE: "/c", GOFLAGS: "-v"}
 	if *got != want {
 		t.Errorf("found %+v, want %+v", *got, want)
+	}
+}
+
+// Distributions build Go with experiments, and some rename the release. The cache's directories are
+// named after it and become part of PATH, so their names must have no colon.
+func TestVersionsOfDistributions(t *testing.T) {
+	for _, tt := range []struct{ file, command string }{
+		{"go1.26.8", "go1.26.8-X:nodwarf5"},
+		{"go1.26.8-X:nodwarf5", "go1.26.8-X:nodwarf5"},
+		{"go1.26.8-acme", "go1.26.8-acme X:nodwarf5"},
+		{"go1.26.8 (Red Hat 1.26.8-1.el9)", "go1.26.8 (Red Hat 1.26.8-1.el9) X:strictfipsruntime"},
+	} {
+		tc := fakeToolchain(t, t.TempDir(), tt.file)
+		fakeGo(t, map[string]string{"GOROOT": tc.GOROOT, "GOVERSION": tt.command, "GOOS": "linux", "GOARCH": "amd64"})
+		found, err := Find("")
+		if err != nil {
+			t.Errorf("%v: %v", tt, err)
+		} else if key := keyOf(found, nil); found.Release != "1.26" || !strings.HasPrefix(key, "go1.26.8-") || strings.ContainsAny(key, ": ") {
+			t.Errorf("%v: the release is %q, and the key %q", tt, found.Release, key)
+		}
 	}
 }
 

@@ -68,7 +68,9 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 	defer os.RemoveAll(tmp)
 	// The go command keeps compiled packages by what the compiler says of itself, of which
 	// the key is a part. So it does not take packages of another compiler for those of this one.
-	args := []string{"build", "-pgo=off", "-ldflags=-w -X cmd/internal/objabi.dstKey=" + key, "-o", tmp + string(filepath.Separator)}
+	// The compiler also refuses a go command whose version differs from its own.
+	ldflags := "-ldflags=-w -X cmd/internal/objabi.dstKey=" + key + " -X 'runtime.buildVersion=" + t.Reported + "'"
+	args := []string{"build", "-pgo=off", ldflags, "-o", tmp + string(filepath.Separator)}
 	// No debugging information and fewer collections shorten the build. The standard library keeps
 	// its flags, since the build cache probably has it.
 	const quick = "-dwarf=false -d=gcstart=800"

@@ -2,6 +2,7 @@ package seam
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -85,12 +86,12 @@ type file struct {
 // keyOf returns a name for a tree with these files: the same for the same contents.
 func keyOf(t *Toolchain, files map[string]file) string {
 	h := sha256.New()
-	fmt.Fprintf(h, "format %d\ngo %s\ngoroot %s\n", treeFormat, t.Version, t.GOROOT)
+	fmt.Fprintf(h, "format %d\ngo %s\ngoroot %s\n", treeFormat, cmp.Or(t.Reported, t.Version), t.GOROOT)
 	for _, name := range sortedNames(files) {
 		f := files[name]
 		fmt.Fprintf(h, "%s %q %s\n", name, f.link, digest(f.text))
 	}
-	return t.Version + "-" + hex.EncodeToString(h.Sum(nil))[:20]
+	return Number(t.Version) + "-" + hex.EncodeToString(h.Sum(nil))[:20]
 }
 
 // plant makes dir a copy of root, except for the given files. Folders in which nothing
