@@ -183,7 +183,7 @@ func (h *Host) importDir(r *recipe) error {
 		case c.err != nil:
 			return c.err
 		}
-		for _, b := range c.Binaries {
+		for _, b := range c.Binaries.Only(installed.Code) { // the directory's digest covers the rest
 			w.out.Binaries.Add(b)
 		}
 		w.out.Binaries.Add(installed.Binary{Path: "cached" + strings.ReplaceAll(r.dir, "/", ":"), Digest: c.Digest})

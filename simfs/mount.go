@@ -38,7 +38,7 @@ func (d *Disk) Mount(path string, dir External) {
 	n, errno := d.Lookup(d.root, path, false)
 	switch {
 	case errno != 0 && dir.Mode()&fs.ModeSymlink != 0:
-		d.PutSymlink(path, dir.Target())
+		d.PutSymlinkFunc(path, sync.OnceValue(dir.Target))
 		return
 	case errno != 0:
 		if d.mkdirAll(path, 0o755) != 0 {

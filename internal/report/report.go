@@ -23,6 +23,7 @@ type Report struct {
 	Diagnosis *Diagnosis      `json:"diagnosis,omitempty"`
 
 	Binaries installed.Manifest `json:"binaries,omitempty"` // that dst.Command ran
+	Layout   installed.Manifest `json:"layout,omitempty"`   // what else hosts saw of the real machine
 
 	Explanation []string `json:"explanation,omitempty"` // Diagnosis.Lines, whose timeline JSON would lose
 	LogTail     string   `json:"logTail,omitempty"`

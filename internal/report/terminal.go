@@ -138,6 +138,11 @@ func (r *Report) Text(o *trial.Outcome) string {
 		binaries += fmt.Sprintln(binary.Digest, binary.Path)
 	}
 	b.add("\ninstalled files (the start of their SHA-256 sums):\n", indent(binaries))
+	var layout string
+	for _, fact := range r.Layout {
+		layout += fmt.Sprintf("%s %-8s %s\n", fact.Digest, fact.Aspect, fact.Path)
+	}
+	b.add("\nother real files that hosts read, looked up or listed (zeros if absent):\n", indent(layout))
 	b.add("\nhosts:\n", o.Hosts.String())
 	b.add("\nlog (virtual time, host, text; - is the test):\n", o.Journal.Tail(o.Journal.Len()))
 	return text.Printable(strings.Join(b, "\n") + "\n")

@@ -43,6 +43,10 @@ type entry struct {
 // is built from another one inherits them. Images are loaded one at a time, as worlds are run.
 var inputsOf = map[installed.Digest][]installed.Binary{}
 
+func (im *Image) noteInputs() {
+	inputsOf[im.Digest] = slices.Concat(im.inputs, im.Binaries.Only(installed.Layout...))
+}
+
 // Get returns the image for a key from dst's cache. It calls build if there is none, or if that one
 // is damaged or was built by another simulator or with other installed files. Without a writable
 // cache, it always calls build. After an error, the image is only good for [Image.Outdated].
@@ -52,7 +56,7 @@ func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (
 	if err == nil {
 		defer file.Close() //nolint:errcheck // a damaged file is built again
 		if im := read(file.Name()); im != nil {
-			inputsOf[im.Digest] = im.inputs
+			im.noteInputs()
 			return im, cache.Trim()
 		}
 	}
@@ -65,7 +69,7 @@ func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (
 		im.inputs = append(im.inputs, inputsOf[b.Digest]...)
 	}
 	im.Digest = digest(im.Files)
-	inputsOf[im.Digest] = im.inputs
+	im.noteInputs()
 	if file != nil {
 		_ = file.Replace(im.write) // a damaged file is built again
 	}
@@ -134,10 +138,5 @@ func (c checkout) changed(b installed.Binary) bool {
 	if !filepath.IsAbs(b.Path) {
 		return false // another image, whose own binaries are listed too
 	}
-	f := installed.Stat(b.Path)
-	if f == nil {
-		return true
-	}
-	d, err := f.Digest()
-	return err != nil || d != b.Digest
+	return b.Outdated()
 }

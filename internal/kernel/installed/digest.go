@@ -1,16 +1,12 @@
 package installed
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"io"
 	"maps"
 	"os"
-	"path"
 	"slices"
-	"strings"
 	"sync"
 )
 
@@ -80,56 +76,7 @@ func Inputs(f func()) (inputs []Binary) {
 	watchers.sets = watchers.sets[:len(watchers.sets)-1]
 	watchers.Unlock()
 	for _, path := range slices.Sorted(maps.Keys(set)) {
-		inputs = append(inputs, Binary{path, set[path]})
+		inputs = append(inputs, Binary{Path: path, Digest: set[path]})
 	}
 	return inputs
-}
-
-// A Binary is an executable, a library or a cached directory that a run has used.
-type Binary struct {
-	Path   string `json:"path"`
-	Digest Digest `json:"digest"`
-}
-
-// Name returns the last element of the path, which is the same wherever the file is installed.
-func (b Binary) Name() string { return path.Base(b.Path) }
-
-// A Manifest is a set of binaries.
-type Manifest []Binary
-
-// Add adds a binary, and keeps the manifest sorted by name.
-func (m *Manifest) Add(b Binary) {
-	compare := func(a, b Binary) int {
-		return cmp.Or(strings.Compare(a.Name(), b.Name()), cmp.Compare(a.Digest, b.Digest))
-	}
-	if i, found := slices.BinarySearchFunc(*m, b, compare); !found {
-		*m = slices.Insert(*m, i, b)
-	}
-}
-
-// Digest returns a digest of all names and contents.
-func (m Manifest) Digest() Digest {
-	h := sha256.New()
-	for _, b := range m {
-		fmt.Fprintln(h, b.Name(), b.Digest)
-	}
-	return DigestOf(h.Sum(nil))
-}
-
-// Changed returns the names that both manifests have, but with different contents. Two runs need not
-// load the same files, so a name that only one has is no difference. The version in the name of a
-// library does not count as part of that name.
-func (m Manifest) Changed(other Manifest) (names []string) {
-	stem := func(b Binary) string {
-		name, _, _ := strings.Cut(b.Name(), ".so.")
-		return name
-	}
-	for _, b := range m {
-		sameName := func(o Binary) bool { return stem(o) == stem(b) }
-		sameContent := func(o Binary) bool { return o.Digest == b.Digest }
-		if slices.ContainsFunc(other, sameName) && !slices.ContainsFunc(other, sameContent) {
-			names = append(names, b.Name())
-		}
-	}
-	return slices.Compact(names)
 }

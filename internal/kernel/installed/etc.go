@@ -27,7 +27,7 @@ func movedToEtc(link, target string) bool {
 // host has none of its own, a public, regular file takes the link's place. The rest of the real
 // /etc stays hidden. An administrator may have edited the file, so the manifest records it.
 func (v *View) resolve(link *File) *File {
-	target := link.Target()
+	target := link.target()
 	if !movedToEtc(link.path, target) {
 		return link
 	}
@@ -38,11 +38,11 @@ func (v *View) resolve(link *File) *File {
 	if err != nil || !info.Mode().IsRegular() || info.Mode()&0o004 == 0 {
 		return link
 	}
-	file := &File{Version: Version{link.path, info.Size(), info.ModTime().UnixNano()}, mode: info.Mode()}
+	file := &File{Version: Version{link.path, info.Size(), info.ModTime().UnixNano()}, mode: info.Mode(), used: true}
 	digest, err := file.Digest()
 	if err != nil {
 		return link
 	}
-	v.Manifest.Add(Binary{target, digest})
+	v.Manifest.Add(Binary{Path: target, Digest: digest})
 	return file
 }

@@ -1,6 +1,7 @@
 package installed
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -14,8 +15,11 @@ import (
 type File struct {
 	Version
 	mode    fs.FileMode
-	shownAs string // see [Embedded]
-	view    *View  // of a directory that is mounted
+	shownAs string   // see [Embedded]
+	view    *View    // if a host sees the file
+	seen    bool     // the manifest has its entry
+	used    bool     // the manifest has its content
+	listed  []string // the names that a host has read from the directory
 }
 
 // A Version identifies the content of a real file, without reading it.
@@ -50,6 +54,13 @@ func (f *File) Mode() fs.FileMode { return f.mode }
 
 // Target returns the target of a symbolic link.
 func (f *File) Target() string {
+	if !f.seen {
+		f.view.record(Entry, f.path, f.entryDigest())
+	}
+	return f.target()
+}
+
+func (f *File) target() string {
 	target, err := os.Readlink(f.path)
 	if err != nil {
 		return "/nonexistent"
@@ -58,29 +69,62 @@ func (f *File) Target() string {
 }
 
 // Names returns the sorted names in a directory. One that cannot be read is empty.
-func (f *File) Names() (names []string) {
+func (f *File) Names() []string {
+	if f.view == nil {
+		return f.names()
+	}
+	if f.listed == nil {
+		f.listed = f.names()
+		f.view.record(Listing, f.path, f.listingDigest(f.listed))
+	}
+	return f.listed
+}
+
+func (f *File) names() (names []string) {
 	entries, _ := os.ReadDir(f.path)
 	for _, e := range entries {
-		if !hidden(filepath.Join(f.path, e.Name())) {
+		if path := filepath.Join(f.path, e.Name()); !hidden(path) && !unlisted(path) {
 			names = append(names, e.Name())
 		}
 	}
 	return names
 }
 
+// unlisted reports whether path is in a time zone database, and is neither a zone nor a region.
+// Programs search those directories to ignore the case of a name. What else they hold, such as
+// "localtime", "right" and tables, differs between machines. A program can still open it by name.
+func unlisted(path string) bool {
+	if !strings.Contains(path, "/share/zoneinfo/") {
+		return false
+	}
+	target, err := filepath.EvalSymlinks(path)
+	if initial := filepath.Base(path)[0]; err != nil || initial < 'A' || initial > 'Z' {
+		return true
+	}
+	f := Stat(target)
+	return f == nil || !f.mode.IsDir() && !f.hasPrefix("TZif")
+}
+
 // Child returns an entry of a directory, or nil.
 func (f *File) Child(name string) simfs.External {
-	child := Stat(filepath.Join(f.path, name))
+	path := filepath.Join(f.path, name)
+	child := Stat(path)
+	if _, listed := slices.BinarySearch(f.listed, name); !listed && f.view != nil {
+		f.view.record(Entry, path, child.entryDigest())
+	}
 	if child == nil {
 		return nil
 	}
-	if child.view = f.view; f.view != nil && child.mode&fs.ModeSymlink != 0 {
+	if child.view, child.seen = f.view, true; f.view != nil && child.mode&fs.ModeSymlink != 0 {
 		return f.view.resolve(child)
 	}
 	return child
 }
 
 // systemDirs are visible to every program. /etc/ld.so.cache is not: any package changes it.
+//
+// A host has all of them, and is given an empty directory for one that the machine lacks. Otherwise
+// the inode numbers of its own files, and with them its disk faults, would depend on the machine.
 var systemDirs = []string{"/usr", "/usr/bin", "/usr/lib", "/usr/share", "/bin", "/sbin", "/lib", "/lib64", "/etc/alternatives"}
 
 // privateDirs hold unrelated files, so a program in one of them does not make it visible.
@@ -94,6 +138,7 @@ func (v *View) Mount(program string) (string, error) {
 		return "", err
 	}
 	v.mountSystem()
+	v.record(Location, program, digestText(filepath.Dir(program)+" "+filepath.Dir(target)))
 	for _, path := range []string{program, target} {
 		dir := filepath.Dir(path)
 		if base := filepath.Base(dir); base == "bin" || base == "sbin" {
@@ -110,7 +155,9 @@ func (v *View) Mount(program string) (string, error) {
 
 func (v *View) mountSystem() {
 	for _, dir := range systemDirs {
-		v.mount(dir, "")
+		f := cmp.Or(Stat(dir), &File{Version: Version{path: dir}, mode: fs.ModeDir | 0o755})
+		f.view = v
+		v.Disk.Mount(dir, f)
 	}
 }
 

@@ -18,12 +18,7 @@ var heads struct {
 
 // ReadAt reads from a regular file.
 func (f *File) ReadAt(b []byte, off int64) (int, error) {
-	if !f.Embedded() {
-		Use(f.path, func() Digest {
-			digest, _ := f.Digest() // an empty one matches no file
-			return digest
-		})
-	}
+	f.Use()
 	if min(off+int64(len(b)), f.size) > headSize {
 		return f.readAt(b, off)
 	}

@@ -53,7 +53,7 @@ func (s *System) binaryOf(file simfs.External) (*binary, error) {
 		}
 		binaries.known[version] = b
 	}
-	if b.Digest != "" && !source.Embedded() {
+	if source.Use(); b.Digest != "" && !source.Embedded() {
 		s.binaries.Add(b.Binary)
 	}
 	return b, nil

@@ -10,6 +10,7 @@ import (
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/setting"
@@ -36,7 +37,8 @@ func (h *harness) newReport(r *run) *report.Report {
 	rep := &report.Report{
 		Package: testbin.Package(), Test: h.test.Name, Seed: r.Seed, Saved: r.Saved, Ran: h.sweep.Count.Ran, Expected: r.out.Expected,
 		Failures: r.out.Failures, Omitted: r.out.Omitted, Gaps: r.out.Gaps, LogTail: r.out.Journal.Tail(logLines),
-		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Binaries: r.out.Binaries, Notes: slices.Clone(r.out.Notes),
+		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Notes: slices.Clone(r.out.Notes),
+		Binaries: r.out.Binaries.Only(installed.Code), Layout: r.out.Binaries.Only(installed.Layout...),
 	}
 	if r.unrelated {
 		rep.Saved = ""
@@ -45,7 +47,7 @@ func (h *harness) newReport(r *run) *report.Report {
 		}
 	}
 	if len(rep.Binaries) > 0 {
-		rep.Notes = append(rep.Notes, fmt.Sprintf("replays with the same %s (digest %s), which the report lists", text.Count(len(rep.Binaries), "installed file"), rep.Binaries.Digest()))
+		rep.Notes = append(rep.Notes, fmt.Sprintf("replays with the same %s (digest %s), which the report lists", text.Count(len(rep.Binaries), "installed file"), r.out.Binaries.Digest()))
 	}
 	if known := r.out.SetAside; len(known) > 0 && known[0].At <= rep.Failures[0].At {
 		rep.Notes = append(rep.Notes, "a known failure came first; if this one follows from it, add a pattern for it too: "+text.FirstLine(known[0].Message))

@@ -68,7 +68,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 	}
 	if better && !f.Shared {
 		f.Rate.Improve(rate)
-		f.Binaries = r.out.Binaries
+		f.Binaries = r.out.Binaries.Essential()
 		if err := f.Replace(d.Plan, d.Scenario, h.request(r.input).Mode, d.Failure.Message); err != nil {
 			return err
 		}
@@ -93,7 +93,7 @@ func (h *harness) saveAnew(r *run, rep *report.Report, d *diagnose.Result) error
 	if old.Seed == r.Seed && !old.Shared {
 		f.Path = old.Path
 	}
-	f.Rate, f.Binaries = old.Rate, r.out.Binaries
+	f.Rate, f.Binaries = old.Rate, r.out.Binaries.Essential()
 	if err := f.Replace(d.Plan, d.Scenario, h.request(r.input).Mode, d.Failure.Message); err != nil {
 		return err
 	}

@@ -29,28 +29,32 @@ import (
 //	schedule pos
 //	stalls 50ms
 //	binary 5f1c2a9e0b7d4c33 "postgres"
+//	real entry 0000000000000000 "/usr/lib/ssl/openssl.cnf"
 //	end
 //
 // Only the message and the plan are required. The steps are for the first call of Chaos, unless a
 // line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
-// lines to plans, version 4 stalls, version 5 binaries, version 6 steps, version 7 SQL errors, and
-// version 8 faults of datagrams. A file is written as the oldest version from 4 on that can hold it,
-// which more releases can read. Any line may be or end with a comment.
+// lines to plans, version 4 stalls, version 5 binaries, version 6 steps, version 7 SQL errors,
+// version 8 faults of datagrams, and version 9 "real" lines. A file is written as the oldest version
+// from 4 on that can hold it, which more releases can read. Any line may be or end with a comment.
 const (
-	version        = 8
-	sqlVersion     = 7
-	stepsVersion   = 6
-	binaryVersion  = 5
-	plainVersion   = 4
-	headerLine     = "dst saved failure %d"
-	rateLine       = "# under %d of %d seeds"
-	schedulePrefix = "schedule "
-	stallsPrefix   = "stalls "
-	binaryLine     = "binary %s %q"
-	binaryPrefix   = "binary "
-	chaosLine      = "chaos %d"
-	chaosPrefix    = "chaos "
-	endLine        = "end"
+	version         = 9
+	datagramVersion = 8
+	sqlVersion      = 7
+	stepsVersion    = 6
+	binaryVersion   = 5
+	plainVersion    = 4
+	headerLine      = "dst saved failure %d"
+	rateLine        = "# under %d of %d seeds"
+	schedulePrefix  = "schedule "
+	stallsPrefix    = "stalls "
+	binaryLine      = "binary %s %q"
+	binaryPrefix    = "binary "
+	realLine        = "real %s %s %q"
+	realPrefix      = "real "
+	chaosLine       = "chaos %d"
+	chaosPrefix     = "chaos "
+	endLine         = "end"
 )
 
 // A Failure is a minimized run that is stored beside its test.
@@ -120,6 +124,12 @@ func (s *Failure) parse(content string) error {
 				return fmt.Errorf("line %d: expected a digest of %d digits and a quoted name, found %q", i+1, installed.DigestSize, line)
 			}
 			s.Binaries.Add(b)
+		case strings.HasPrefix(line, realPrefix):
+			var b installed.Binary
+			if !scans(fmt.Sscanf(line, realLine, &b.Aspect, &b.Digest, &b.Path)) || !slices.Contains(installed.Layout, b.Aspect) || len(b.Digest) != installed.DigestSize {
+				return fmt.Errorf("line %d: expected one of %v, a digest of %d digits and a quoted path, found %q", i+1, installed.Layout, installed.DigestSize, line)
+			}
+			s.Binaries.Add(b)
 		case point.IsStep(line):
 			step, err := point.ParseStep(line)
 			if err != nil {
@@ -175,8 +185,10 @@ func (s *Failure) currentVersion() int {
 		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
 	}
 	switch {
-	case has(point.Kind.OnDatagram):
+	case len(s.Binaries.Only(installed.Layout...)) > 0:
 		return version
+	case has(point.Kind.OnDatagram):
+		return datagramVersion
 	case has(func(k point.Kind) bool { return k == point.Reject }):
 		return sqlVersion
 	case s.Scenario != nil:
@@ -202,7 +214,11 @@ func (s *Failure) Write() error {
 		b.WriteString(stallsPrefix + s.Stalls.Max.String() + "\n")
 	}
 	for _, binary := range s.Binaries {
-		fmt.Fprintf(&b, binaryLine+"\n", binary.Digest, binary.Name())
+		if binary.Aspect == installed.Code {
+			fmt.Fprintf(&b, binaryLine+"\n", binary.Digest, binary.Name())
+		} else {
+			fmt.Fprintf(&b, realLine+"\n", binary.Aspect, binary.Digest, binary.Name())
+		}
 	}
 	b.WriteString(endLine + "\n")
 	return artifact.WriteString(s.Path, 0o644, b.String())

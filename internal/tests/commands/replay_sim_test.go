@@ -3,6 +3,7 @@
 package commands_test
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -48,6 +49,14 @@ func init() {
 			shell(w, h, fmt.Sprintf("%s threads & %[1]s children; wait; ls -li /usr/bin /bin/sh; ulimit -a; umask; env; date; od -N8 /dev/urandom", program))
 		}, dst.Seeds(10))
 	}
+	child.Tests["script"] = func(t *testing.T) {
+		program := os.Getenv("PROGRAM")
+		dst.Run(t, func(w *dst.World) {
+			if out, err := run(w.Host("a"), program); err != nil || out != "fixed\n" {
+				w.Failf("a failure: %v", err)
+			}
+		}, dst.Seeds(1))
+	}
 	child.Tests["versions"] = func(t *testing.T) {
 		program := os.Getenv("PROGRAM")
 		dst.Run(t, func(w *dst.World) {
@@ -83,17 +92,49 @@ func TestOtherBinaryIsReported(t *testing.T) {
 	}
 	run(first).Has(t, "replays with the same", "installed files (digest ").Reports(t, first, "/libc.so.6")
 	saved := filepath.Join(dir, "testdata/dst/TestChild/1")
-	if text := child.ReadFile(t, saved); !regexp.MustCompile(`(?s)^dst saved failure 5\n.*\nbinary [0-9a-f]{16} "program"\n`).MatchString(text) {
+	if text := child.ReadFile(t, saved); !regexp.MustCompile(`(?s)^dst saved failure 9\n.*\nbinary [0-9a-f]{16} "program"\n.*\nreal location `).MatchString(text) {
 		t.Errorf("the saved failure has no digest:\n%s", text)
 	}
 	const mismatch = "was saved with other versions of program"
 	run(first, "FIXED=1").Passes(t).HasNot(t, mismatch)
-	run(second).Has(t, mismatch+", so this may be another failure")
-	run(second, "FIXED=1").Passes(t).Says(t, mismatch+". A search of", "--- SKIP: TestChild/kept=1")
+	if err := os.Rename(second, first); err != nil {
+		t.Fatal(err)
+	}
+	run(first).Has(t, mismatch+", so this may be another failure")
+	run(first, "FIXED=1").Passes(t).Says(t, mismatch+". A search of", "--- SKIP: TestChild/kept=1")
 	if err := os.WriteFile(saved, []byte("dst saved failure 5\nbinary 12 program\nend\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	run(first, "FIXED=1").Has(t, "line 2: expected a digest of 16 digits")
+}
+
+func TestOtherFilesAreReported(t *testing.T) {
+	needCommands(t)
+	dir, prefix := t.TempDir(), t.TempDir()
+	write := func(name, content string) {
+		path := filepath.Join(prefix, name)
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o777), os.WriteFile(path, []byte(content), 0o777)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("bin/server", "#!/bin/sh\ncd \"${0%/*}/../share\"\n[ -e optional ] && exit 0\ncat state\n")
+	write("share/state", "broken\n")
+	run := func() child.Result {
+		return child.RunIn(t, dir, "script", []string{"PROGRAM=" + prefix + "/bin/server", "DST_SHRINK=10s"}, "-test.v")
+	}
+	run().Has(t, "a failure").Reports(t, "data     "+prefix+"/share/state", "0000000000000000 entry    "+prefix+"/share/optional")
+	write("share/unrelated", "")
+	run().Has(t, "a failure").HasNot(t, "other versions")
+	write("share/state", "fixed\n")
+	run().Passes(t).Says(t, "was saved with other versions of "+prefix+"/share/state. A search", "--- SKIP: TestChild/kept=1")
+	write("share/optional", "")
+	run().Has(t, "/share/state, "+prefix+"/share/optional (absent then), so this may be another failure")
+
+	saved := filepath.Join(dir, "testdata/dst/TestChild/1")
+	if err := os.WriteFile(saved, []byte("dst saved failure 9\nreal size 0000000000000000 \"/a\"\nend\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	run().Has(t, "line 2: expected one of [data entry listing location]")
 }
 
 func TestCacheDirFollowsBinaries(t *testing.T) {
