@@ -57,6 +57,18 @@ func TestMake(t *testing.T) {
 	}
 }
 
+// Debian keeps the sources in /usr/share, and links to them from the GOROOT in /usr/lib.
+func TestMakeFromLinkedDirectories(t *testing.T) {
+	tc := fakeToolchain(t, t.TempDir(), "go1.26.8")
+	for _, dir := range []string{"src", "bin"} {
+		must(t, os.Rename(filepath.Join(tc.GOROOT, dir), filepath.Join(tc.GOROOT, "..", dir)))
+		must(t, os.Symlink(filepath.Join("..", dir), filepath.Join(tc.GOROOT, dir)))
+	}
+	tree, err := fakeMake(fakeSet(), tc, t.TempDir())
+	must(t, err)
+	checkTree(t, tc, tree)
+}
+
 // Tools are built once, and the tree leads to them.
 func TestTools(t *testing.T) {
 	tc := fakeToolchain(t, t.TempDir(), "go1.26.8")
