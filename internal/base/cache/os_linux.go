@@ -28,9 +28,3 @@ func lastRead(info fs.FileInfo) time.Time {
 func inherit(f *os.File) {
 	_, _, _ = syscall.Syscall(syscall.SYS_FCNTL, f.Fd(), syscall.F_SETFD, 0) // the descriptor is valid
 }
-
-// isPrivateDir reports whether path is a directory, not a link, that only this user can access.
-func isPrivateDir(path string) bool {
-	var st syscall.Stat_t
-	return syscall.Lstat(path, &st) == nil && st.Mode&syscall.S_IFMT == syscall.S_IFDIR && st.Mode&0o077 == 0 && int(st.Uid) == os.Getuid()
-}

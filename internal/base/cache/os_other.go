@@ -11,4 +11,3 @@ import (
 func now() time.Time                 { return time.Now() } //dst:ignore wallclock it dates real files
 func lastRead(fs.FileInfo) time.Time { return time.Time{} }
 func inherit(*os.File)               {}
-func isPrivateDir(string) bool       { return false }

@@ -15,13 +15,19 @@ const (
 	ownReports      = "reports-" // the prefix of a directory of [NewReportDir]
 )
 
+// ReportRoot returns the directory in temp that holds a user's directories of [ReportDir]. It may be the
+// user's own link to another directory, as it is in the launcher's container.
+func ReportRoot(temp string, uid int) string { return filepath.Join(temp, fmt.Sprintf("dst-%d", uid)) }
+
 // ReportDir returns a directory for reports, and removes its old ones. It is in the temporary
 // directory, where CI jobs collect it. That may be shared, so a subdirectory that other users created
 // or can access is not used.
 func ReportDir(name string) (string, error) {
-	top := filepath.Join(os.TempDir(), fmt.Sprintf("dst-%d", os.Getuid()))
+	top := ReportRoot(os.TempDir(), os.Getuid())
 	err := os.Mkdir(top, 0o700)
-	if errors.Is(err, fs.ErrExist) && !isPrivateDir(top) {
+	if isOwnLink(top) {
+		top, err = filepath.EvalSymlinks(top)
+	} else if errors.Is(err, fs.ErrExist) && !isPrivateDir(top) {
 		top, err = os.MkdirTemp("", "dst-*")
 	}
 	if err != nil && !errors.Is(err, fs.ErrExist) {
