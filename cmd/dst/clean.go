@@ -12,7 +12,8 @@ const cleanHelp = `It removes toolchains, extracted revisions, module versions, 
 binaries of hunts, except those that running commands and tests use. All are built again when
 needed. Go's own build cache and saved failures are not affected.
 
-	-all    also remove the toolchains that dst env has printed for shells and editors
+	-all    also remove the toolchains that dst env has printed for shells and editors,
+	        or the images and volumes if dst runs in a container
 
 dst also prunes the cache automatically. DST_CACHE_SIZE sets its limit, and dst doctor shows
 its size.`

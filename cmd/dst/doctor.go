@@ -38,6 +38,11 @@ func runDoctor(args []string, stdout, stderr io.Writer) error {
 			all = append(all, cacheSize())
 		}
 	}
+	return printRows(all, asJSON, stdout)
+}
+
+// printRows prints the result of doctor. If something is missing, it returns the exit status.
+func printRows(all []row, asJSON bool, stdout io.Writer) error {
 	if asJSON {
 		if err := gocmd.PrintJSON(stdout, all); err != nil {
 			return err

@@ -3,8 +3,11 @@ package gocmd
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/dstkit/dst/internal/rerun"
@@ -16,7 +19,7 @@ func TestCommand() string { return testCommand(nil) }
 // Command returns how this program would be called with other arguments.
 func Command(args ...string) string {
 	var words []string
-	for _, w := range append(called(), args...) {
+	for _, w := range append(Called(), args...) {
 		words = append(words, rerun.Word(w))
 	}
 	return strings.Join(words, " ")
@@ -27,16 +30,30 @@ func testCommand(chdir []string) string {
 	return Command(append([]string{"test"}, chdir...)...)
 }
 
-// called returns how this program was called, up to its arguments. If that was by go run
+// Called returns how this program was called, up to its arguments. If that was by go run
 // or go tool, it runs from the build cache, and the go command is its parent.
-func called() []string {
-	parent, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", os.Getppid()))
-	if err == nil {
-		words := strings.Split(strings.TrimSuffix(string(parent), "\x00"), "\x00")
-		n := len(words) - len(os.Args) + 1
-		if n > 1 && filepath.Base(words[0]) == "go" && slices.Equal(words[n:], os.Args[1:]) {
-			return words[:n]
-		}
+func Called() []string {
+	if outside := os.Getenv(rerun.Called); outside != "" {
+		return strings.Split(outside, "\n")
+	}
+	words := parentArgs()
+	n := len(words) - len(os.Args) + 1
+	if n > 1 && filepath.Base(words[0]) == "go" && slices.Equal(words[n:], os.Args[1:]) {
+		return words[:n]
 	}
 	return []string{os.Args[0]}
+}
+
+// parentArgs returns the command line of the parent process, or nil.
+func parentArgs() []string {
+	if runtime.GOOS == "linux" {
+		words, _ := readStrings(fmt.Sprintf("/proc/%d/cmdline", os.Getppid()))
+		return words
+	}
+	// The output of ps has no quotes, so only the words before our own arguments are split.
+	out, _ := Output(exec.Command("ps", "-ww", "-o", "args=", "-p", strconv.Itoa(os.Getppid())))
+	if command, ok := strings.CutSuffix(strings.TrimSuffix(string(out), "\n"), strings.Join(os.Args[1:], " ")); ok {
+		return append(strings.Fields(command), os.Args[1:]...)
+	}
+	return nil
 }

@@ -49,3 +49,6 @@ func joinQuoted(words []string) (string, error) {
 	}
 	return strings.Join(quoted, " "), nil
 }
+
+// SplitWords splits the value of a variable as the go command splits GOFLAGS.
+func SplitWords(s string) ([]string, error) { return splitQuoted(s) }

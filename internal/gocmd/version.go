@@ -13,8 +13,16 @@ import (
 // Module is the toolkit's.
 const Module = "github.com/dstkit/dst"
 
+// VersionSymbol names a variable with which the linker can set the result of [ModuleVersion].
+const VersionSymbol = Module + "/internal/gocmd.linkedVersion"
+
+var linkedVersion string
+
 // ModuleVersion returns the version of the toolkit that the command was built from.
 func ModuleVersion() string {
+	if linkedVersion != "" {
+		return linkedVersion
+	}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		// As a tool of the user's module, we are one of its dependencies.
 		for _, m := range append(info.Deps, &info.Main) {

@@ -8,6 +8,10 @@ import "strings"
 // up to their own flags.
 const Variable = "DST_COMMAND"
 
+// Called is the variable in which the launcher tells the command in a container how dst was called
+// outside of it, one word a line.
+const Called = "DST_CALLED"
+
 // Default is the command if nothing says how the tests were run.
 const Default = "go run github.com/dstkit/dst/cmd/dst test"
 

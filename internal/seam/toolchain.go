@@ -30,7 +30,14 @@ type Toolchain struct {
 
 // Find asks the go command in PATH which toolchain it uses in dir ("" is the
 // working directory), and refuses a release or platform that has no patches.
-func Find(dir string) (*Toolchain, error) {
+func Find(dir string) (*Toolchain, error) { return find(dir, nil) }
+
+// FindFor is like [Find] for a platform other than that of the environment.
+func FindFor(dir, goos, goarch string) (*Toolchain, error) {
+	return find(dir, []string{"GOOS=" + goos, "GOARCH=" + goarch})
+}
+
+func find(dir string, vars []string) (*Toolchain, error) {
 	forgetRemovedTree()
 	gocmd, err := exec.LookPath("go")
 	if err != nil {
@@ -38,6 +45,7 @@ func Find(dir string) (*Toolchain, error) {
 	}
 	cmd := exec.Command(gocmd, "env", "-json", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOMODCACHE", "GOCACHE", "GOFLAGS")
 	cmd.Dir = dir
+	cmd.Env = append(cmd.Environ(), vars...)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output() //dst:ignore escape the go command knows its own root

@@ -24,6 +24,14 @@ var engines = []engine{
 	{"Buildkite", "BUILDKITE_PARALLEL_JOB", "BUILDKITE_PARALLEL_JOB_COUNT", 0},
 }
 
+// ShardVariables returns the variables of other programs that [FindShard] reads.
+func ShardVariables() (names []string) {
+	for _, e := range engines {
+		names = append(names, e.index, cmp.Or(e.total, PartsVariable))
+	}
+	return names
+}
+
 // PartsVariable holds the number of shards, if the engine does not provide it.
 const PartsVariable = "DST_PARTS"
 

@@ -16,12 +16,17 @@ var TestSettings = append(strings.Fields("known workers schedule shrink stop tra
 
 var (
 	// general names the variables that both commands honour, and that have no flag.
-	general = strings.Fields("parts limits path cache_size")
+	general = strings.Fields("parts limits path cache_size container container_image container_flags")
 
 	// private names the variables that dst sets for its own processes, and that of the workflow in
 	// docs/ci.md.
-	private = strings.Fields("command flags executable terminal notices record work hunt hunt_programs git_url")
+	private = strings.Fields("command called flags executable terminal notices record work hunt hunt_programs git_url")
 )
+
+// Private reports whether dst sets a variable for its own processes.
+func Private(name string) bool {
+	return slices.ContainsFunc(private, func(setting string) bool { return Variable(setting) == name })
+}
 
 // Unread returns a warning for each DST_ variable in environ that has a value but no effect, given
 // the [TestSettings] that the command honours.
