@@ -3,6 +3,7 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +12,9 @@ import (
 
 	"github.com/dstkit/dst/internal/tests/manual"
 )
+
+// launcherSettings start a rerun command if the reader has asked for a container.
+var launcherSettings = regexp.MustCompile(`DST_CONTAINER\w*=\S+ `)
 
 // followCmd does what a reader of a page does: follow PAGE [SECTION...]. It runs the commands,
 // creates the files, and compares the output, as package manual describes. The shell's directory
@@ -43,7 +47,7 @@ func followCmd(ts *testscript.TestScript, neg bool, args []string) {
 				ts.Check(os.WriteFile(filepath.Join(dir, name), []byte(b.Text), 0o666))
 			}
 		case manual.Output:
-			ts.Check(b.Match(output))
+			ts.Check(b.Match(launcherSettings.ReplaceAllString(output, "")))
 		default:
 			ts.Fatalf("%s#%s: expected a block of sh, go or text, found %q:\n%s", args[0], b.Section, b.Language, b.Text)
 		}

@@ -78,6 +78,9 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 			e.Setenv("STDROOT", std.GOROOT)
 			e.Setenv("REPO", repo)
 			e.Setenv(installed.PathVariable, os.Getenv(installed.PathVariable))
+			for _, name := range []string{"PODMAN_IMAGE", "PODMAN_FLAGS", "PODMAN_RUN"} { // of .ci/long launcher
+				e.Setenv(name, os.Getenv(name))
+			}
 			return nil
 		},
 		Cmds: all,
@@ -98,6 +101,8 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 				return os.Getuid() == 0, nil
 			case "slow":
 				return os.Getenv("SLOW") != "", nil
+			case "podman":
+				return os.Getenv("PODMAN_IMAGE") != "", nil
 			case "sim":
 				return sched.Available(), nil
 			}
