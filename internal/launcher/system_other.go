@@ -1,4 +1,4 @@
-//go:build !unix
+//go:build !(linux || darwin || freebsd || netbsd)
 
 package launcher
 
@@ -9,7 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/launcher/wire"
 )
 
-// These systems start no containers: see [Selected].
+// No engine runs Linux containers on these systems, except through WSL.
 
 func ownGroup() *syscall.SysProcAttr { return nil }
 

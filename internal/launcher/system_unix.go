@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux || darwin || freebsd || netbsd
 
 package launcher
 
@@ -6,8 +6,7 @@ import (
 	"io"
 	"os"
 	"syscall"
-
-	"golang.org/x/sys/unix"
+	"unsafe"
 
 	"github.com/dstkit/dst/internal/launcher/wire"
 )
@@ -15,8 +14,8 @@ import (
 func ownGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
 func umask() int {
-	mask := unix.Umask(0o077)
-	unix.Umask(mask)
+	mask := syscall.Umask(0o077)
+	syscall.Umask(mask)
 	return mask
 }
 
@@ -26,9 +25,9 @@ func terminal(w io.Writer) *wire.Terminal {
 	if !ok {
 		return nil
 	}
-	size, err := unix.IoctlGetWinsize(int(f.Fd()), unix.TIOCGWINSZ)
-	if err != nil {
+	var size wire.Terminal
+	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, f.Fd(), syscall.TIOCGWINSZ, uintptr(unsafe.Pointer(&size))); errno != 0 {
 		return nil
 	}
-	return &wire.Terminal{Rows: size.Row, Columns: size.Col}
+	return &size
 }

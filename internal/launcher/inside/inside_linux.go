@@ -24,8 +24,6 @@ type supervisor struct {
 }
 
 // Main runs the command that the launcher sends.
-//
-//dst:ignore escape a command, outside of worlds
 func Main(stdin io.Reader, stdout io.Writer) error {
 	// It changes files of the image, and signals all processes.
 	if pid := os.Getpid(); pid != 1 {
@@ -108,8 +106,6 @@ func (s *supervisor) environment(proxy string) []string {
 }
 
 // listen handles the launcher's further messages.
-//
-//dst:ignore escape a command, outside of worlds
 func listen(next func() (wire.Input, error), pid int, proxy *proxy) {
 	for {
 		// A signal fails only if the command has ended.
@@ -127,8 +123,6 @@ func listen(next func() (wire.Input, error), pid int, proxy *proxy) {
 }
 
 // reap waits for processes until one of them has ended, and returns its status as a shell reports it.
-//
-//dst:ignore escape a command, outside of worlds
 func reap(pid int) int {
 	for {
 		var status syscall.WaitStatus

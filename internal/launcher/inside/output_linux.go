@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-
-	"golang.org/x/sys/unix"
+	"syscall"
+	"unsafe"
 
 	"github.com/dstkit/dst/internal/launcher/wire"
 )
@@ -49,23 +49,26 @@ func (s *supervisor) stream(size *wire.Terminal, message func([]byte) wire.Outpu
 }
 
 // openTerminal returns both ends of a new terminal that leaves its output as it is.
-//
-//dst:ignore escape a command, outside of worlds
 func openTerminal(size wire.Terminal) (r, w *os.File, err error) {
-	if r, err = os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0); err != nil {
+	if r, err = os.OpenFile("/dev/ptmx", os.O_RDWR|syscall.O_NOCTTY, 0); err != nil {
 		return nil, nil, err
 	}
-	fd := int(r.Fd())
-	number, err := unix.IoctlGetUint32(fd, unix.TIOCGPTN)
-	modes, modesErr := unix.IoctlGetTermios(fd, unix.TCGETS)
-	if err := cmp.Or(err, modesErr); err != nil {
+	var number, locked uint32
+	var modes syscall.Termios
+	if err := cmp.Or(ioctl(r, syscall.TIOCGPTN, &number), ioctl(r, syscall.TCGETS, &modes)); err != nil {
 		return nil, nil, err
 	}
-	modes.Oflag &^= unix.OPOST
-	if err := cmp.Or(unix.IoctlSetPointerInt(fd, unix.TIOCSPTLCK, 0), unix.IoctlSetTermios(fd, unix.TCSETS, modes),
-		unix.IoctlSetWinsize(fd, unix.TIOCSWINSZ, &unix.Winsize{Row: size.Rows, Col: size.Columns})); err != nil {
+	modes.Oflag &^= syscall.OPOST
+	if err := cmp.Or(ioctl(r, syscall.TCSETS, &modes), ioctl(r, syscall.TIOCSWINSZ, &size), ioctl(r, syscall.TIOCSPTLCK, &locked)); err != nil {
 		return nil, nil, err
 	}
-	w, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0)
+	w, err = os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|syscall.O_NOCTTY, 0)
 	return r, w, err
+}
+
+func ioctl[T uint32 | syscall.Termios | wire.Terminal](f *os.File, request uintptr, arg *T) error {
+	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, f.Fd(), request, uintptr(unsafe.Pointer(arg))); errno != 0 {
+		return os.NewSyscallError("ioctl", errno)
+	}
+	return nil
 }

@@ -18,7 +18,6 @@ type proxy struct {
 	waiting []chan *wire.Download // by ID
 }
 
-//dst:ignore escape a command, outside of worlds
 func startProxy(out *wire.Sender[wire.Output]) (*proxy, error) {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

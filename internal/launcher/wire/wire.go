@@ -59,8 +59,8 @@ type Mount struct {
 	Witness  string // the name of an entry, or ""
 }
 
-// A Terminal is the size of a terminal.
-type Terminal struct{ Rows, Columns uint16 }
+// A Terminal is the size of a terminal, as a struct winsize.
+type Terminal struct{ Rows, Columns, Width, Height uint16 }
 
 // Started reports that the container is fit to run the command.
 type Started struct {
