@@ -99,23 +99,16 @@ func (m Manifest) Digest() Digest {
 	return DigestOf(h.Sum(nil))
 }
 
-// Essential returns the manifest without the entries that cannot change unless another fact does:
-// those of the files that were read, of the directories above them, and of the links to libraries.
+// Essential returns the manifest without the entries of code and of the links to it. They are most of
+// it, and the code's own names and digests say as much.
 func (m Manifest) Essential() Manifest {
-	implied, code := map[string]bool{}, map[string]bool{}
-	for _, b := range m {
-		code[b.Path] = code[b.Path] || b.Aspect == Code
-		implied[b.Path] = implied[b.Path] || b.Aspect != Entry
-		for dir := path.Dir(b.Path); len(dir) > 1 && b.Digest != Absent; dir = path.Dir(dir) {
-			implied[dir] = true
-		}
+	code := map[string]bool{}
+	for _, b := range m.Only(Code) {
+		code[b.Path] = true
 	}
 	return slices.DeleteFunc(slices.Clone(m), func(b Binary) bool {
-		if b.Aspect != Entry {
-			return false
-		}
 		target, _ := filepath.EvalSymlinks(b.Path) // a dangling link leads to no code
-		return implied[b.Path] || code[target]
+		return b.Aspect == Entry && code[target]
 	})
 }
 
@@ -136,7 +129,7 @@ func (m Manifest) Changed(run Manifest) (names []string) {
 		}
 	}
 	for _, b := range m.Only(Data, Entry, Listing) {
-		if b.Outdated() {
+		if b.Outdated() && !slices.Contains(names, b.describe()) {
 			names = append(names, b.describe())
 		}
 	}

@@ -66,16 +66,18 @@ func observe(t *testing.T, dir string) (m Manifest, zones []string) {
 
 func TestChanged(t *testing.T) {
 	for _, tt := range []struct {
-		name   string
-		files  map[string]string
-		remove string
-		want   string
+		name          string
+		files         map[string]string
+		remove, chmod string
+		want          string
 	}{
 		{name: "nothing"},
 		{name: "unused files", files: map[string]string{"share/unused": "new", "share/other": "", "lib/libother.so": ""}},
 		{name: "no zones", files: map[string]string{"share/zoneinfo/README": "text", "share/zoneinfo/right/UTC": "TZif2", "share/zoneinfo/Lost": "->none"}},
 		{name: "library", files: map[string]string{"lib/libz.so.1": "->libz.so.1.3", "lib/libz.so.1.3": "\x7fELF new"}, want: "libz.so.1.2"},
 		{name: "data", files: map[string]string{"share/words": "a c d"}, want: "DIR/share/words"},
+		{name: "link", files: map[string]string{"share/words": "->copy", "share/copy": "a b"}, want: "DIR/share/words"},
+		{name: "mode", chmod: "share/words", want: "DIR/share/words"},
 		{name: "removed", remove: "share/words", want: "DIR/share/words"},
 		{name: "size", files: map[string]string{"share/size": "1234"}, want: "DIR/share/size"},
 		{name: "added", files: map[string]string{"share/optional": ""}, want: "DIR/share/optional (absent then)"},
@@ -93,6 +95,9 @@ func TestChanged(t *testing.T) {
 				if err := os.Remove(filepath.Join(dir, tt.remove)); err != nil {
 					t.Fatal(err)
 				}
+			}
+			if err := os.Chmod(filepath.Join(dir, tt.chmod), map[bool]os.FileMode{true: 0o700, false: 0o600}[tt.chmod == ""]); err != nil {
+				t.Fatal(err)
 			}
 			after, _ := observe(t, dir)
 			if got := strings.ReplaceAll(strings.Join(saved.Changed(after), ", "), dir, "DIR"); got != tt.want {
