@@ -43,7 +43,7 @@ func testModules(args []string, stderr io.Writer) error {
 		if len(groups) > 1 && slices.Contains([]string{"c", "o", "coverprofile", "fuzz", "modfile"}, f.Name) {
 			return gocmd.UsageError(fmt.Sprintf("test: -%s needs packages of one module, found those of %q; test them one by one", f.Name, slices.Sorted(maps.Keys(groups))))
 		}
-		if (f.Name == "o" || f.Name == "coverprofile") && !filepath.IsAbs(f.Value) {
+		if (f.Name == "o" || f.Name == "outputdir" || f.Name == "coverprofile" && !line.Flags().Has("outputdir")) && !filepath.IsAbs(f.Value) {
 			f.Value = abs + string(filepath.Separator) + f.Value
 		}
 		flags = append(flags, f.String())
