@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/hunt"
 	"github.com/dstkit/dst/internal/launcher"
@@ -21,6 +23,8 @@ func runInContainer(s *launcher.Settings, verb string, args []string, stdout, st
 	switch verb {
 	case "doctor":
 		return examineContainer(s, args, stdout, stderr)
+	case "test", "hunt": // a misspelled variable stays outside
+		printNotices(stderr, dialect.Unread(os.Environ(), dialect.TestSettings))
 	case "clean":
 		if all, err := gocmd.OnlyFlag("clean", "all", args); err != nil {
 			return err
@@ -29,7 +33,8 @@ func runInContainer(s *launcher.Settings, verb string, args []string, stdout, st
 		}
 	}
 	_, err := s.Run(append([]string{verb}, args...), stdout, stderr)
-	if _, exited := errors.AsType[gocmd.ExitCode](err); verb == "hunt" && err != nil && !exited {
+	_, exited := errors.AsType[gocmd.ExitCode](err)
+	if _, misused := errors.AsType[gocmd.UsageError](err); verb == "hunt" && err != nil && !exited && !misused {
 		return huntExit(hunt.Incomplete, err, stderr) // its status 1 stands for a finding
 	}
 	return err

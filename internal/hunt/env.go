@@ -8,6 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/dotenv"
+	"github.com/dstkit/dst/internal/rerun"
 )
 
 // maxFileEnv bounds the bytes of the variables from files. The request of a test binary holds them,
@@ -100,5 +101,7 @@ func withheld(tests []*Test) (names []string) {
 	for _, t := range tests {
 		names = merge(names, t.unset)
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return os.Getenv(name) == "" || describesMachine(name) })
+	return slices.DeleteFunc(names, func(name string) bool {
+		return os.Getenv(name) == "" && !rerun.SetOutside(name) || describesMachine(name)
+	})
 }

@@ -95,7 +95,7 @@ func (s *session) serve(out io.Reader) (ended bool, _ error) {
 		case m.Module != nil:
 			go s.download(*m.Module)
 		case m.File != nil:
-			problems = append(problems, copyBack(m.File, s.start.Named))
+			problems = append(problems, copyBack(m.File, s.start))
 		case m.Problem != nil:
 			problems = append(problems, m.Problem)
 		case m.Exit != nil && m.Exit.Status != 0:

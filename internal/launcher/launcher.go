@@ -105,19 +105,16 @@ func (l *launch) describe(args []string, dir, target string) (*wire.Start, []str
 	}
 	start.Env = slices.Concat(env, []string{
 		"GOFLAGS=" + l.toolchain.GOFLAGS, "GOMODCACHE=" + l.toolchain.GOMODCACHE,
-		rerun.Called + "=" + strings.Join(slices.Concat(l.prefix, gocmd.Called()), "\n"),
+		rerun.Called + "=" + strings.Join(slices.Concat(l.prefix, gocmd.Called()), "\n"), rerun.Outside + "=" + strings.Join(names(os.Environ()), " "),
 	})
 
 	mounts := newMountSet(l.toolchain.GOMODCACHE)
 	mounts.addProject(target)
-	// The working directory counts as named, so that files written there come back if it is not mounted.
-	words := slices.Concat(args[1:], strings.Fields(l.toolchain.GOFLAGS), slices.DeleteFunc(env, isNoSetting))
-	paths := append(pathsIn(words, target), target)
-	if work := workspace(target); work != "" {
-		mounts.addWorkspace(work)
-		paths = append(paths, work, work+".sum")
+	if work := os.Getenv("GOWORK"); filepath.IsAbs(work) {
+		mounts.addWorkspace(filepath.Clean(work))
 	}
-	if err := addNamed(start, mounts, paths); err != nil {
+	words := slices.Concat(args[1:], strings.Fields(l.toolchain.GOFLAGS), slices.DeleteFunc(env, isNoSetting))
+	if err := addNamed(start, mounts, words, target); err != nil {
 		return nil, nil, err
 	}
 	mounts.add(l.source, true)
@@ -126,6 +123,14 @@ func (l *launch) describe(args []string, dir, target string) (*wire.Start, []str
 	for i, path := range start.Volumes {
 		flags = append(flags, "--volume="+volumes()[i]+":"+path)
 	}
+	// Files that are written beside the mounts, as in /tmp, come back too.
+	for _, m := range append([]wire.Mount{{Dir: target}}, mounts.list...) {
+		if !ofImage(m.Dir) {
+			start.Named = append(start.Named, outermost(m.Dir))
+		}
+	}
+	slices.Sort(start.Named)
+	start.Named = slices.Compact(start.Named)
 	start.Mounts, l.Reports = mounts.list, start.Reports
 	for _, m := range mounts.list {
 		l.Mounts = append(l.Mounts, m.Dir)
@@ -146,18 +151,6 @@ func sameFile(a, b io.Writer) bool {
 
 // isNoSetting reports whether a variable is not one of dst's.
 func isNoSetting(entry string) bool { return !strings.HasPrefix(entry, "DST_") }
-
-// workspace returns the go.work file that applies in a directory, or "".
-func workspace(dir string) string {
-	switch file, found := os.Getenv("GOWORK"), gocmd.Enclosing(dir, "go.work"); {
-	case filepath.IsAbs(file):
-		return filepath.Clean(file)
-	case file == "off" || found == "":
-		return ""
-	default:
-		return filepath.Join(found, "go.work")
-	}
-}
 
 // volumes returns the names of the volumes for the caches and the modules. Users who share an engine
 // each have their own.

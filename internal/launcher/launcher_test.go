@@ -8,6 +8,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -72,7 +73,7 @@ func TestFlags(t *testing.T) {
 
 func TestEnvironment(t *testing.T) {
 	environ := strings.Fields("GITHUB_TOKEN=1 GOPROXY=https://u:p@example.com GOAUTH=netrc DST_SEEDS=5 DST_PATH=/opt DST_CONTAINER=on DST_COMMAND=x " +
-		"DST_GIT_URL=u GODEBUG=x=1 CI_NODE_INDEX=2 A=1 B=2 C=3")
+		"DST_GIT_URL=u DST_TOKEN=1 GODEBUG=x=1 CI_NODE_INDEX=2 A=1 B=2 C=3")
 	got := environment(environ, strings.Fields("hunt -env A --env=B -env C=4"))
 	if want := strings.Fields("DST_SEEDS=5 GODEBUG=x=1 CI_NODE_INDEX=2 A=1 B=2"); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -91,13 +92,28 @@ func TestDirectories(t *testing.T) {
 		"home/plain/go.mod":            "module plain\n",
 		"work/go.work":                 "use ./one\nuse ../two\nreplace c => ../home/c\n",
 		"work/one/go.mod":              "module one\n",
-		"two/go.mod":                   "module two\n",
-		"a:b/go.mod":                   "module colon\n",
+		"work/secret":                  "", "home/plain/simtest/go.mod": "module sim\n", "home/linked/go.mod": "module linked\n", "home/api/list.http": "", "home/results.json": "old",
+		"home/overlay.json": `{"Replace": {"a.go": "../new.go"}}`, "home/new.go": "",
+		"two/go.mod": "module two\n",
+		"a:b/go.mod": "module colon\n",
 	})
+	setup := exec.Command("sh", "-ec", `ln -s ../fixtures linked/testdata; ln -s ../list.har linked/list; ln -s ../.ssh linked/.ssh
+		git init -q clone; git -C clone -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m a
+		git -C clone worktree add -q ../tree; cp plain/go.mod tree`)
+	setup.Dir = root + "/home"
+	if out, err := setup.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
 	for _, tt := range []struct{ dir, args, mounts, copied, err string }{
 		{dir: "home/repo/svc", mounts: "home/a home/c home/dst home/repo"},
 		{dir: "home/plain", mounts: "home/dst:ro home/plain"},
-		{dir: "work/one", mounts: "home/c home/dst:ro two work"},
+		{dir: "work/one", mounts: "home/c home/dst:ro two work/one", copied: "work/go.work"},
+		{dir: "home/plain/simtest", mounts: "home/dst:ro home/plain"},
+		{dir: "home/linked", mounts: "home/dst:ro home/fixtures home/linked", copied: "home/list.har"},
+		{dir: "home/plain", args: "-requests ../api/list.http -overlay=../overlay.json", mounts: "home/api home/dst:ro home/plain", copied: "home/new.go home/overlay.json"},
+		{dir: "home/plain", args: "./simtest -dst.compare=../../list.har -dst.json=../../results.json", mounts: "home/dst:ro home/plain", copied: "home/list.har"},
+		{dir: "home/tree", mounts: "home/clone/.git:ro home/dst:ro home/tree"},
+		{dir: "home/plain", args: "-env-file /dev/stdin", err: "cannot use the pipe"},
 		{dir: "home/plain", args: "-copy ../fixtures:/data -o=../out ../list.har", mounts: "home/dst:ro home/fixtures home/plain", copied: "home/list.har"},
 		{dir: "home/plain", args: "-env DIR=/etc -outputdir .. -run /", mounts: "home/dst:ro home/plain"},
 		{dir: "home", args: "list.har", mounts: "home/dst:ro", copied: "home/list.har"},
@@ -129,9 +145,11 @@ func TestDirectories(t *testing.T) {
 
 func TestCopyBack(t *testing.T) {
 	dir := t.TempDir()
-	for path, allowed := range map[string]bool{"/out": true, "/traces/a/b": true, "/other": false, "/traces/../other": false} {
-		err := copyBack(&wire.File{Path: dir + path, Mode: 0o644, Data: []byte("x")}, []string{dir + "/out", dir + "/traces"})
-		if data, _ := os.ReadFile(dir + path); (err == nil) != allowed || (string(data) == "x") != allowed {
+	start := &wire.Start{Named: []string{dir + "/out", dir + "/log", dir + "/traces"}, Appended: []string{dir + "/log"}}
+	for path, want := range map[string]string{"/out": "x", "/log": "xx", "/traces/a/b": "x", "/other": "", "/traces/../other": ""} {
+		file := &wire.File{Path: dir + path, Mode: 0o644, Data: []byte("x")}
+		err := errors.Join(copyBack(file, start), copyBack(file, start))
+		if data, _ := os.ReadFile(dir + path); (err == nil) != (want != "") || string(data) != want {
 			t.Errorf("%s: %v, and the file has %q", path, err, data)
 		}
 	}

@@ -21,7 +21,8 @@ import (
 type mountSet struct {
 	home, temp, modCache string
 	list                 []wire.Mount
-	visited              map[string]bool // go.mod and go.work files
+	visited              map[string]bool
+	linked               []string // further files and directories that the project refers to
 	err                  error
 }
 
@@ -79,76 +80,90 @@ func (m *mountSet) add(dir string, readOnly bool) {
 
 // addProject mounts the repository of a directory, and whatever the modules in and around it refer to.
 func (m *mountSet) addProject(dir string) {
-	module := gocmd.Enclosing(dir, "go.mod")
 	if work := gocmd.Enclosing(dir, "go.work"); work != "" {
 		m.addWorkspace(filepath.Join(work, "go.work"))
 	}
-	if module != "" {
-		m.addModule(module)
+	top := dir
+	for outer := range gocmd.Upward(dir) { // a test module lies in the module that it tests
+		if gocmd.Exists(filepath.Join(outer, "go.mod")) && (outer == gocmd.Enclosing(dir, "go.mod") || m.mountable(outer)) {
+			m.addModule(outer)
+			top = outer
+		}
 	}
-	top := cmp.Or(module, dir)
-	if module == "" && !m.mountable(dir) {
+	if !m.mountable(top) {
 		return // a command without a module, such as dst hunt example.com/m/...@latest
 	}
-	m.addRepository(top)
-	if module == "" && gocmd.Enclosing(dir, ".git") == "" {
+	m.add(top, false)
+	repository := gocmd.Enclosing(top, ".git")
+	if repository != "" && m.mountable(repository) {
+		m.addRepository(repository)
+	}
+	if repository != "" || gocmd.Enclosing(dir, "go.mod") != "" {
+		m.addContents(top)
+	}
+}
+
+// addContents mounts what the modules below a directory refer to, and the targets of its links.
+func (m *mountSet) addContents(top string) {
+	if !m.visit(top) {
 		return
 	}
 	// Unreadable directories are for the go command to report.
 	_ = fs.WalkDir(os.DirFS(top), ".", func(name string, d fs.DirEntry, err error) error {
-		switch {
+		switch path := filepath.Join(top, name); {
 		case err != nil || name == ".":
-		case d.IsDir() && (strings.IndexAny(d.Name(), "._") == 0 || slices.Contains([]string{"testdata", "vendor", "node_modules"}, d.Name())):
+		case d.IsDir() && (strings.HasPrefix(d.Name(), ".") || d.Name() == "vendor" || d.Name() == "node_modules"):
 			return fs.SkipDir
-		case d.Name() == "go.mod":
-			m.addModule(filepath.Join(top, filepath.Dir(name)))
+		case d.Name() == "go.mod" && !strings.Contains("/"+name, "/testdata/"):
+			m.addModule(filepath.Dir(path))
+		case d.Type() == fs.ModeSymlink && !strings.HasPrefix(d.Name(), "."): // a hidden one may lead to secrets
+			if target, err := os.Readlink(path); err == nil {
+				m.linked = append(m.linked, gocmd.Absolute(filepath.Dir(path), target))
+			}
 		}
 		return nil
 	})
 }
 
-// addRepository mounts the working tree that contains a directory, or else that directory.
-func (m *mountSet) addRepository(dir string) {
-	top := gocmd.Enclosing(dir, ".git")
-	if top == "" || !m.mountable(top) {
-		m.add(dir, false)
-		return
-	}
-	if m.covers(top) {
-		return
-	}
-	if m.add(top, false); !gocmd.IsDir(filepath.Join(top, ".git")) { // a linked working tree, or a submodule
+// addRepository mounts a working tree of git.
+func (m *mountSet) addRepository(top string) {
+	m.add(top, false)
+	if dotGit := filepath.Join(top, ".git"); m.visit(dotGit) && !gocmd.IsDir(dotGit) { // a linked working tree, or a submodule
 		if out, err := gocmd.Output(exec.Command("git", "-C", top, "rev-parse", "--path-format=absolute", "--git-common-dir")); err == nil {
 			m.add(strings.TrimSuffix(string(out), "\n"), true)
 		}
 	}
 }
 
+// visit reports whether this is the first call for a path.
+func (m *mountSet) visit(path string) bool {
+	first := !m.visited[path]
+	m.visited[path] = true
+	return first
+}
+
 // addModule mounts a module, and the directories that replace its requirements. Those may have
 // replacements too, which apply to their own programs.
 func (m *mountSet) addModule(dir string) {
 	file := filepath.Join(dir, "go.mod")
-	if m.visited[file] {
+	if !m.visit(file) {
 		return
 	}
-	m.visited[file] = true
 	m.add(dir, false)
 	if mod, err := modcopy.Parse(file, modfile.Parse); err == nil { // the go command reports errors
 		m.addReplacements(dir, mod.Replace)
 	}
 }
 
-// addWorkspace mounts the modules of a go.work file.
+// addWorkspace mounts the modules of a go.work file. Its own directory may hold anything.
 func (m *mountSet) addWorkspace(file string) {
 	work, err := modcopy.Parse(file, modfile.ParseWork)
-	if err != nil || m.visited[file] { // the go command reports errors
+	if err != nil || !m.visit(file) { // the go command reports errors
 		return
 	}
-	m.visited[file] = true
 	dir := filepath.Dir(file)
-	if m.mountable(dir) { // or else the file is copied: see [launch.named]
-		m.add(dir, false)
-	}
+	m.add(filepath.Join(dir, "vendor"), false)
+	m.linked = append(m.linked, file, file+".sum")
 	for _, use := range work.Use {
 		m.addModule(gocmd.Absolute(dir, use.Path))
 	}

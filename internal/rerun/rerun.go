@@ -2,7 +2,11 @@
 // names a command that runs it again.
 package rerun
 
-import "strings"
+import (
+	"os"
+	"slices"
+	"strings"
+)
 
 // Variable is the environment variable in which the command tells the tests how they were run,
 // up to their own flags.
@@ -11,6 +15,15 @@ const Variable = "DST_COMMAND"
 // Called is the variable in which the launcher tells the command in a container how dst was called
 // outside of it, one word a line.
 const Called = "DST_CALLED"
+
+// Outside is the variable in which the launcher lists the names of the user's variables.
+const Outside = "DST_OUTSIDE"
+
+// InContainer reports whether the launcher has started this command.
+func InContainer() bool { return os.Getenv(Called) != "" }
+
+// SetOutside reports whether the user has set a variable, which the launcher need not have passed on.
+func SetOutside(name string) bool { return slices.Contains(strings.Fields(os.Getenv(Outside)), name) }
 
 // Default is the command if nothing says how the tests were run.
 const Default = "go run github.com/dstkit/dst/cmd/dst test"

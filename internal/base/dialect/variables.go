@@ -20,12 +20,12 @@ var (
 
 	// private names the variables that dst sets for its own processes, and that of the workflow in
 	// docs/ci.md.
-	private = strings.Fields("command called flags executable terminal notices record work hunt hunt_programs git_url")
+	private = strings.Fields("command called outside flags executable terminal notices record work hunt hunt_programs git_url")
 )
 
-// Private reports whether dst sets a variable for its own processes.
-func Private(name string) bool {
-	return slices.ContainsFunc(private, func(setting string) bool { return Variable(setting) == name })
+// Public reports whether a variable is one that users set for dst.
+func Public(name string) bool {
+	return slices.ContainsFunc(slices.Concat(TestSettings, general), func(setting string) bool { return Variable(setting) == name })
 }
 
 // Unread returns a warning for each DST_ variable in environ that has a value but no effect, given

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/mod/module"
 
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/rerun"
 )
 
 // parseName splits the argument of dst.Main into a package and a version, which may be "".
@@ -55,7 +56,9 @@ func (b *builder) resolve(c Call) (target, error) {
 		return target{source: b.test, path: pkg}, nil
 	}
 	root, path := importPath(dir)
-	if root == "" {
+	if root == "" && rerun.InContainer() && !gocmd.Exists(dir) {
+		return target{}, fmt.Errorf("expected a main package, found no directory %s in the container; check the name, or mount its module with DST_CONTAINER_FLAGS='-v DIR:DIR'", dir)
+	} else if root == "" {
 		return target{}, fmt.Errorf("expected a main package in a module, found no go.mod in %s or above; check the name, which is relative to this file", dir)
 	}
 	t := target{source: b.localSource(root), path: path}

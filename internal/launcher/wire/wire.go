@@ -46,7 +46,8 @@ type Start struct {
 	Mounts    []Mount
 	Volumes   []string
 	Named     []string // paths outside of the mounts, at which the command may write files
-	Files     []File   // the existing ones among those
+	Appended  []string // those among them that start empty, and are appended to the real files
+	Files     []File   // the other ones that exist
 
 	Stdout, Stderr *Terminal // nil if the launcher's is no terminal
 	Joined         bool      // they are one file

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/dotenv"
+	"github.com/dstkit/dst/internal/rerun"
 )
 
 // epoch is the time at which a simulation starts.
@@ -112,6 +113,9 @@ func (f *File) getenv(source, name string) (string, error) {
 		if value, ok := strings.CutPrefix(entry, name+"="); ok {
 			return value, nil
 		}
+	}
+	if source != "$dotenv" && rerun.SetOutside(name) {
+		return "", expected(name+" in the container", "it only outside", "add -env "+name)
 	}
 	found := "no such variable"
 	if err != nil {
