@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -206,7 +205,7 @@ func (h *Host) processFor(t *task) *process {
 //
 // A seed gives the same run only with the same executable and libraries, so reports and saved
 // failures record their digests. A system call that is not simulated, a busy wait or a missing
-// program fails the seed. Command needs linux/amd64. It is not a sandbox for hostile code.
+// program fails the seed. Command is not a sandbox for hostile code.
 //
 // To build a Go program from source and run it in this way, use [Executable].
 func Command(name string, args ...string) func() error {
@@ -243,12 +242,10 @@ func (m *mainPackage) runInstalled() {
 // clock, faults apply, and a seed replays. Unlike with Main, the seed does not choose among its
 // goroutines, and the race detector, coverage and package probe do not see it.
 //
-// Executable needs linux/amd64 and a C compiler.
+// Executable needs a C compiler.
 func Executable(pkg string, args ...string) func() error {
 	m := &mainPackage{name: pkg, installed: true, executable: linked.LookupExecutable(pkg), args: slices.Clone(args)}
-	if runtime.GOARCH != "amd64" {
-		m.missing = unbuiltError("dst.Executable needs linux/amd64, found " + runtime.GOOS + "/" + runtime.GOARCH + "; skip the test here, or use dst.Main with a pure-Go driver")
-	} else if m.executable == nil {
+	if m.executable == nil {
 		m.missing = unbuiltError("the program is not in this test binary; call dst.Executable directly, not through a function value")
 	}
 	return m.runChild

@@ -17,7 +17,7 @@ func Ordinary(ctx context.Context, goroot, verb, tags string, args ...string) (*
 	}
 	cmd := exec.CommandContext(ctx, filepath.Join(goroot, "bin", "go"), append([]string{verb, "-tags=" + strings.Join(list, ",")}, args...)...)
 	// The simulated CPU lacks the features of later levels.
-	cmd.Env = environ([]variable{{"GOROOT", goroot}, {"GOTOOLCHAIN", "local"}, {"GOFLAGS", "-buildvcs=false"}, {"GOWORK", "off"}, {"GOAMD64", "v1"}})
+	cmd.Env = environ([]variable{{"GOROOT", goroot}, {"GOTOOLCHAIN", "local"}, {"GOFLAGS", "-buildvcs=false"}, {"GOWORK", "off"}, {"GOAMD64", "v1"}, {"GOARM64", "v8.0"}})
 	return cmd, nil
 }
 

@@ -91,7 +91,7 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 			}
 			if name, ok := strings.CutPrefix(cond, "installed:"); ok { // and dst can run it
 				_, err := installed.Find(name)
-				return have(name, err == nil && env.GOARCH == "amd64"), nil
+				return have(name, err == nil), nil
 			}
 			if cond == "cgo" {
 				return have(cond, env.CGO_ENABLED == "1"), nil

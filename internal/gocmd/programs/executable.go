@@ -22,8 +22,7 @@ import (
 // packages. They are linked each time, as the test is, so a change in a C library is not missed.
 func (b *builder) executables(calls []Call) ([]linked.Build, error) {
 	targets, callers, err := b.resolveAll(calls)
-	// Only amd64 runs executables. Elsewhere a call fails its test, and the other tests still run.
-	if arch := os.Getenv("GOARCH"); err != nil || arch != "amd64" { // the go command sets it
+	if err != nil {
 		return nil, err
 	}
 	var builds []linked.Build
@@ -53,12 +52,12 @@ func (b *builder) ordinaryCommand(s source) (*goCommand, error) {
 	c.flags = append(c.flags, "-tags="+tags, "-trimpath", "-pgo=off")
 	c.flags = append(c.flags, b.parent.Flags.Args("p", "modcacherw")...)
 	// The simulated CPU lacks the features of later levels.
-	c.env = append(c.env, "GOROOT="+seam.Origin(b.parent.Getenv("GOROOT")), "CGO_ENABLED=1", "GOAMD64=v1")
+	c.env = append(c.env, "GOROOT="+seam.Origin(b.parent.Getenv("GOROOT")), "CGO_ENABLED=1", "GOAMD64=v1", "GOARM64=v8.0")
 	return c, err
 }
 
 // toolEnv is the output of go env.
-type toolEnv struct{ CC, CXX, GOTOOLDIR, GOEXPERIMENT, GOFIPS140 string }
+type toolEnv struct{ CC, CXX, GOARCH, GOTOOLDIR, GOEXPERIMENT, GOFIPS140 string }
 
 // executable returns the ELF file of a program.
 func (b *builder) executable(t target) ([]byte, error) {
@@ -67,7 +66,7 @@ func (b *builder) executable(t target) ([]byte, error) {
 		return nil, err
 	}
 	var env toolEnv
-	out, err := c.run("env", "-json", "CC", "CXX", "GOTOOLDIR", "GOEXPERIMENT", "GOFIPS140")
+	out, err := c.run("env", "-json", "CC", "CXX", "GOARCH", "GOTOOLDIR", "GOEXPERIMENT", "GOFIPS140")
 	if err == nil {
 		err = json.Unmarshal(out, &env)
 	}
@@ -95,7 +94,7 @@ func (b *builder) executable(t target) ([]byte, error) {
 	main := g[t.path]
 	args := []string{"-o", file, "-importcfg", config, "-buildmode=exe", "-w", "-extld=" + compiler, "-X=runtime.godebugDefault=" + main.DefaultGODEBUG}
 	cmd := exec.Command(filepath.Join(env.GOTOOLDIR, "link"), slices.Concat(args, b.variableFlags(packages), []string{main.Export})...)
-	cmd.Dir, cmd.Env = c.dir, append(c.env, "GOROOT=", "GOOS=linux", "GOARCH=amd64", "GOEXPERIMENT="+env.GOEXPERIMENT, "GOFIPS140="+env.GOFIPS140)
+	cmd.Dir, cmd.Env = c.dir, append(c.env, "GOROOT=", "GOOS=linux", "GOARCH="+env.GOARCH, "GOEXPERIMENT="+env.GOEXPERIMENT, "GOFIPS140="+env.GOFIPS140)
 	if _, err := gocmd.Output(cmd); err != nil {
 		return nil, fmt.Errorf("cannot link %s: %w", t.path, err)
 	}

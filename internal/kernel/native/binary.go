@@ -1,32 +1,28 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
 import (
 	"bytes"
-	"cmp"
-	"slices"
 	"sync"
 	"syscall"
 
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/kernel/native/elf"
 	"github.com/dstkit/dst/internal/kernel/native/stub"
-	"github.com/dstkit/dst/internal/kernel/native/x86"
 	"github.com/dstkit/dst/simfs"
 )
 
 // A binary is an installed file that a program has mapped.
 //
-// In its code, the instructions that read the time stamp counter, describe the CPU or pause in a busy
-// wait are patched to fault, so that they can be emulated. The CPU can be made to trap the first two
-// kinds, but some cannot trap CPUID, and in a virtual machine each switch to such a process then
-// costs several times as much. System calls are patched to jump to [stub.Entry], which is faster
-// than their trap.
+// In its code, the instructions that read the CPU's counter, describe the CPU or pause in a busy wait
+// are patched to fault, so that they can be emulated. Some CPUs can be made to trap the first two
+// kinds, but in a virtual machine each switch to such a process then costs several times as much.
+// On amd64, system calls are patched to jump to [stub.Entry], which is faster than their trap.
 type binary struct {
 	installed.Binary      // without a digest if it is not an ELF file
 	fd               int  // of the file or a patched copy; it is never closed
-	patched          bool // no read of the time stamp counter is left
+	patched          bool // no read of the counter is left
 	isGo             bool
 	segments         []elf.Segment
 }
@@ -106,33 +102,4 @@ func copyToMemory(content []byte) (int, error) {
 	copy(f.Content, content)
 	_ = syscall.Madvise(f.Content, syscall.MADV_DONTNEED) // the file keeps it, and this process need not map it
 	return f.FD, nil
-}
-
-// patch patches the executable segments of a file. See [x86.Scan] for complete.
-func patch(file *elf.File, content []byte) (changed, complete bool) {
-	all := file.Functions(content)
-	if file.IsGo(bytes.NewReader(content)) {
-		all = append(all, file.GoFunctions(content)...)
-		slices.SortStableFunc(all, func(a, b elf.Range) int { return cmp.Compare(a.Start, b.Start) })
-	}
-	complete = true
-	for _, s := range file.Segments {
-		if s.Type != elf.Load || s.Flags&elf.Execute == 0 {
-			continue
-		}
-		var functions []x86.Function
-		for _, f := range all {
-			if f.Start >= s.Addr && f.End <= s.Addr+s.FileSize {
-				functions = append(functions, x86.Function{Start: int(f.Start - s.Addr), End: int(f.End - s.Addr)})
-			}
-		}
-		code := content[s.Offset:][:s.FileSize]
-		sites, whole := x86.Scan(code, functions)
-		calls := x86.Redirect(code, functions, stub.Entry)
-		for _, at := range sites {
-			code[at] = x86.Patch
-		}
-		changed, complete = changed || len(sites)+calls > 0, complete && whole
-	}
-	return changed, complete
 }

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
@@ -7,7 +7,6 @@ import (
 	"unsafe"
 
 	"github.com/dstkit/dst/internal/kernel"
-	"github.com/dstkit/dst/internal/kernel/native/stub"
 )
 
 // args are the arguments of a system call.
@@ -15,22 +14,12 @@ type args = [6]uintptr
 
 // System calls that package syscall lacks.
 const (
-	sysSendmmsg      = 307
-	sysGetcpu        = 309
-	sysRenameat2     = 316
-	sysGetrandom     = 318
-	sysMembarrier    = 324
-	sysCopyFileRange = 326
-	sysPreadv2       = 327
-	sysPwritev2      = 328
-	sysStatx         = 332
-	sysRseq          = 334
-	sysPidfdSignal   = 424
-	sysCloseRange    = 436
-	sysOpenat2       = 437
-	sysFaccessat2    = 439
-	sysEpollPwait2   = 441
-	sysFchmodat2     = 452
+	sysPidfdSignal = 424
+	sysCloseRange  = 436
+	sysOpenat2     = 437
+	sysFaccessat2  = 439
+	sysEpollPwait2 = 441
+	sysFchmodat2   = 452
 )
 
 // noResult is returned by a call that has set the registers itself.
@@ -38,15 +27,15 @@ const noResult = syscall.Errno(1 << 12)
 
 // serve serves the system call at which the thread has stopped.
 func (t *thread) serve() {
-	r := &t.regs
-	c := stub.Call{Number: uintptr(uint32(r.AX)), Args: args{r.DI, r.SI, r.DX, r.R10, r.R8, r.R9}}
+	c := t.regs.Call()
 	if result, returns := t.serveCall(c.Number, c.Args); returns {
-		r.AX, c.Result = result, result
+		t.regs.SetResult(result)
+		c.Result = result
 		t.last = c
 	}
 }
 
-// serveCall serves and records a call. It returns the value for RAX, unless the call has set the
+// serveCall serves and records a call. It returns the result, unless the call has set the
 // registers itself.
 func (t *thread) serveCall(nr uintptr, a args) (result uintptr, returns bool) {
 	t.call, t.copies.checksum = nr, 0
@@ -66,9 +55,9 @@ func (t *thread) serveCall(nr uintptr, a args) (result uintptr, returns bool) {
 // architectures have.
 func tracedAs(nr uintptr) uintptr {
 	switch nr {
-	case syscall.SYS_ARCH_PRCTL, sysRseq, sysMembarrier:
+	case legacyArchPrctl, sysRseq, sysMembarrier:
 		return syscall.SYS_PRCTL
-	case syscall.SYS_ALARM:
+	case legacyAlarm:
 		return syscall.SYS_SETITIMER
 	case sysGetcpu:
 		return syscall.SYS_SCHED_GETAFFINITY
@@ -91,9 +80,9 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 	// Processes and threads.
 	case syscall.SYS_CLONE:
 		return t.sysClone(a)
-	case syscall.SYS_FORK:
+	case legacyFork:
 		return t.sysClone(args{uintptr(syscall.SIGCHLD)})
-	case syscall.SYS_VFORK:
+	case legacyVfork:
 		return t.sysClone(args{uintptr(syscall.SIGCHLD) | syscall.CLONE_VM | syscall.CLONE_VFORK})
 	case syscall.SYS_EXECVE:
 		return t.sysExecve(a)
@@ -101,7 +90,7 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 		return t.sysExit(a)
 	case syscall.SYS_PRCTL:
 		return t.sysPrctl(a)
-	case syscall.SYS_ARCH_PRCTL:
+	case legacyArchPrctl:
 		return t.sysArchPrctl(a)
 	case syscall.SYS_SET_TID_ADDRESS:
 		t.clearID = a[0]
@@ -189,7 +178,7 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 		return t.sendSignal(int(int32(a[0])), int32(a[1]), a[2], a[3])
 	case syscall.SYS_RT_SIGQUEUEINFO:
 		return t.sendSignal(int(int32(a[0])), anyThread, a[1], a[2])
-	case syscall.SYS_SIGNALFD:
+	case legacySignalfd:
 		return t.sysSignalfd(args{a[0], a[1], a[2]})
 	case syscall.SYS_SIGNALFD4:
 		return t.sysSignalfd(a)
@@ -208,11 +197,11 @@ func (t *thread) dispatch(a args) (uintptr, syscall.Errno) {
 			return t.sysCPUClock(a)
 		}
 		fallthrough
-	case syscall.SYS_GETTIMEOFDAY, syscall.SYS_TIME, syscall.SYS_TIMES, syscall.SYS_GETRUSAGE:
+	case syscall.SYS_GETTIMEOFDAY, legacyTime, syscall.SYS_TIMES, syscall.SYS_GETRUSAGE:
 		return t.sysPolled(a, readingClocks)
 	case syscall.SYS_SCHED_YIELD:
 		return t.sysPolled(a, yielding)
-	case syscall.SYS_ALARM:
+	case legacyAlarm:
 		return t.sysAlarm(a)
 	case syscall.SYS_SETITIMER:
 		return t.sysSetitimer(a)

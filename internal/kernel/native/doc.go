@@ -1,5 +1,5 @@
 // Package native runs real Linux executables as processes of the simulated kernel. It supports
-// linux/amd64.
+// linux/amd64 and linux/arm64.
 //
 // The work is divided three ways. Package stub has the real processes, which only compute. Package
 // kernel has everything that Go programs need as well: descriptors, sockets, files, clocks and the

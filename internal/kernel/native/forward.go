@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
@@ -85,9 +85,9 @@ func (t *thread) interrupt(c *kernel.Call, block *kernel.WaitPoint) (uintptr, sy
 		remaining = c.Arg[2]
 	case syscall.SYS_PSELECT6:
 		remaining = c.Arg[4]
-	case syscall.SYS_SELECT:
+	case legacySelect:
 		return 0, max(syscall.EINTR, putIfWanted(t, c.Arg[4], syscall.NsecToTimeval(left)))
-	case syscall.SYS_PAUSE, syscall.SYS_POLL, syscall.SYS_EPOLL_WAIT, syscall.SYS_EPOLL_PWAIT, sysEpollPwait2:
+	case legacyPause, legacyPoll, legacyEpollWait, syscall.SYS_EPOLL_PWAIT, sysEpollPwait2:
 	default:
 		t.restart = due == 0 // not on a socket with a timeout
 	}

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
@@ -10,7 +10,6 @@ import (
 
 	"github.com/dstkit/dst/internal/kernel/native/elf"
 	"github.com/dstkit/dst/internal/kernel/native/stub"
-	"github.com/dstkit/dst/internal/kernel/native/x86"
 )
 
 // load gives the process a new address space with a program in it, and makes t its main thread.
@@ -33,8 +32,7 @@ func (t *thread) load(im *image) {
 	}
 	s.install(mapping{start: stackTop - stackSize, end: stackTop}, stack)
 
-	const interruptsEnabled = 0x202
-	t.regs = stub.Registers{IP: entry, SP: t.writeStack(im, bias, linkerBias), Flags: interruptsEnabled}
+	t.regs = stub.NewRegisters(entry, t.writeStack(im, bias, linkerBias))
 	t.fp, t.tls = slices.Clone(p.sys.root.InitialFP()), 0
 	t.altStack, t.handlerFP = stub.Stack{}, nil
 	t.setName(path.Base(im.name))
@@ -83,7 +81,7 @@ func (t *thread) mapExecutable(x *executable, base uintptr) (bias uintptr) {
 // writeStack writes the arguments, the environment and the auxiliary vector as the ABI specifies,
 // and returns the stack pointer.
 func (t *thread) writeStack(im *image, bias, linkerBias uintptr) uintptr {
-	const platform, randomSize = "x86_64", 16
+	const randomSize = 16
 	all := slices.Concat(im.args, im.env, []string{im.name, platform})
 	size := uintptr(randomSize + 8)
 	for _, s := range all {
@@ -107,7 +105,7 @@ func (t *thread) writeStack(im *image, bias, linkerBias uintptr) uintptr {
 	x := im.program
 	uid, euid, gid, egid := t.p.k.IDs()
 	words := slices.Concat([]uintptr{uintptr(len(argv))}, argv, []uintptr{0}, env, []uintptr{0,
-		atVDSO, stub.VDSO, atFeatures, x86.Features, atPageSize, pageSize, atTicks, 100,
+		atVDSO, stub.VDSO, atFeatures, cpuFeatures, atPageSize, pageSize, atTicks, 100,
 		atHeaders, bias + x.headers(), atHeaderSize, elf.SegmentSize, atHeaderCount, uintptr(len(x.Segments)),
 		atBase, linkerBias, atFlags, 0, atEntry, bias + uintptr(x.Header.Entry),
 		atUID, uintptr(uid), atEUID, uintptr(euid), atGID, uintptr(gid), atEGID, uintptr(egid),

@@ -1,10 +1,11 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
 import (
 	"bytes"
 	"fmt"
+	"runtime"
 	"slices"
 	"syscall"
 
@@ -30,8 +31,8 @@ func (t *thread) sysMmap(a args) (uintptr, syscall.Errno) {
 		return 0, syscall.ENOMEM
 	case !anonymous && a[5] >= 1<<62:
 		return 0, syscall.EOVERFLOW
-	case flags&syscall.MAP_32BIT != 0 && !fixed:
-		return t.lacks(kernel.MmapFlag, syscall.MAP_32BIT)
+	case flags&map32Bit != 0 && !fixed:
+		return t.lacks(kernel.MmapFlag, map32Bit)
 	case flags&noReplace != 0 && !s.vacant(addr, size):
 		return 0, syscall.EEXIST
 	case !fixed:
@@ -187,6 +188,10 @@ func (t *thread) sysMadvise(a args) (uintptr, syscall.Errno) {
 		fallthrough
 	case advice == syscall.MADV_DONTNEED:
 		t.p.space.real.Advise(a[0], size, advice)
+	// As before Linux 4.5. Where it succeeds, Redis tests for a bug of arm64 kernels, which needs the
+	// statistics of real pages, and otherwise refuses to start.
+	case advice == free && runtime.GOARCH == "arm64":
+		return 0, syscall.EINVAL
 	// These are hints. The effect of MADV_FREE would depend on the real machine's free memory. A child
 	// keeps a range despite MADV_DONTFORK, where Linux would crash it for using the range.
 	case advice <= syscall.MADV_WILLNEED, advice == free, advice >= syscall.MADV_DONTFORK && advice <= doDump, advice >= cold && advice <= populateWrite:

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
@@ -98,7 +98,7 @@ const (
 
 // sysClone is clone(2).
 func (t *thread) sysClone(a args) (uintptr, syscall.Errno) {
-	flags, stack, parentID, childID, tls := a[0], a[1], a[2], a[3], a[4]
+	flags, stack, parentID, childID, tls := a[0], a[1], a[2], a[cloneChildID], a[cloneTLS]
 	p := t.p
 	var child *thread
 	switch {
@@ -113,7 +113,8 @@ func (t *thread) sysClone(a args) (uintptr, syscall.Errno) {
 		return t.refuseClone(uint32(flags))
 	}
 	child.regs, child.fp, child.tls = t.regs, slices.Clone(t.floatingPoint()), t.tls
-	child.regs.AX, child.mask, child.comm = 0, t.mask, t.comm
+	child.regs.SetResult(0)
+	child.mask, child.comm = t.mask, t.comm
 	if stack != 0 {
 		child.regs.SP = stack
 	}
@@ -237,22 +238,4 @@ func (t *thread) sysPrctl(a args) (uintptr, syscall.Errno) {
 func (t *thread) setName(name string) {
 	t.comm = [16]byte{}
 	copy(t.comm[:len(t.comm)-1], name)
-}
-
-// sysArchPrctl is arch_prctl(2).
-func (t *thread) sysArchPrctl(a args) (uintptr, syscall.Errno) {
-	const setGS, setFS, getFS, getGS = 0x1001, 0x1002, 0x1003, 0x1004
-	switch a[0] {
-	case setFS:
-		if a[1] >= addressLimit {
-			return 0, syscall.EPERM
-		}
-		t.tls = a[1]
-		return 0, 0
-	case getFS:
-		return 0, put(t, a[1], t.tls)
-	case setGS, getGS:
-		return t.unsupported("the GS segment (ARCH_SET_GS, ARCH_GET_GS)")
-	}
-	return 0, syscall.EINVAL // the simulated CPU has no optional features
 }

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
@@ -16,6 +16,9 @@ import (
 
 // offer sets the shortcuts for the thread's next run.
 func (t *thread) offer(s *stub.Shortcuts) {
+	if !stub.HasEntry {
+		return
+	}
 	p, last := t.p, &t.last
 	s.Offer = stub.Offer{
 		PID: uintptr(p.k.PID()), Closable: p.k.Closable(), Mask: uint64(t.mask), File: ^uintptr(0),
@@ -26,7 +29,7 @@ func (t *thread) offer(s *stub.Shortcuts) {
 		return
 	}
 	switch last.Number {
-	case syscall.SYS_OPEN, syscall.SYS_OPENAT:
+	case legacyOpen, syscall.SYS_OPENAT:
 		t.offerFile(s, last.Result, pageSize)
 	case syscall.SYS_READ:
 		t.offerFile(s, uintptr(uint32(last.Args[0])), len(s.Data))

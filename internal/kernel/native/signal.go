@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
@@ -241,9 +241,8 @@ func (t *thread) deliverSignals() {
 
 // restartCall makes the program repeat an interrupted call, if that and allowed permit it.
 func (t *thread) restartCall(allowed bool) {
-	const syscallLength = 2
 	if t.restart && allowed {
-		t.regs.AX, t.regs.IP = t.call, t.regs.IP-syscallLength
+		t.regs.Repeat(stub.Call{Number: t.call, Args: t.last.Args})
 	}
 	t.restart = false
 }

@@ -1,8 +1,11 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
-import "syscall"
+import (
+	"syscall"
+	"unsafe"
+)
 
 // A signature describes the pointer arguments of a system call.
 type signature [6]param
@@ -40,10 +43,10 @@ func inOut(size uintptr) param { return param{inputOutput, size} }
 // Sizes of structures.
 const (
 	timespecSize = 16 // also of timeval and rlimit
-	statSize     = 144
+	statSize     = unsafe.Sizeof(syscall.Stat_t{})
 	rusageSize   = 144
 	statfsSize   = 120
-	eventSize    = 12 // epoll_event
+	eventSize    = unsafe.Sizeof(syscall.EpollEvent{})
 	mmsghdrSize  = 64
 	siginfoSize  = 128
 )
@@ -56,7 +59,9 @@ func signatureOf(nr uintptr) signature {
 	return signature{}
 }
 
-var signatures = func() [512]signature {
+type signatureTable = [512]signature
+
+var signatures = func() signatureTable {
 	var (
 		num, skip, name = param{}, param{kind: unused}, param{kind: pathName}
 		data, buffer    = param{inputArray, 1}, param{outputArray, 1}
@@ -66,7 +71,7 @@ var signatures = func() [512]signature {
 		events, polls   = param{outputArray, eventSize}, param{pollArray, 8}
 		offset          = inOut(8)
 	)
-	return [...]signature{
+	return withLegacy(signatureTable{
 		// Reading and writing.
 		syscall.SYS_READ:     {num, buffer},
 		syscall.SYS_PREAD64:  {num, buffer},
@@ -100,22 +105,9 @@ var signatures = func() [512]signature {
 		syscall.SYS_RECVMMSG:    {num, {receiveHeader, mmsghdrSize}, 4: inOut(timespecSize)},
 
 		// Files.
-		syscall.SYS_OPEN:              {name},
-		syscall.SYS_CREAT:             {name},
-		syscall.SYS_ACCESS:            {name},
-		syscall.SYS_MKDIR:             {name},
-		syscall.SYS_MKNOD:             {name},
-		syscall.SYS_RMDIR:             {name},
-		syscall.SYS_UNLINK:            {name},
-		syscall.SYS_CHMOD:             {name},
-		syscall.SYS_CHOWN:             {name},
-		syscall.SYS_LCHOWN:            {name},
 		syscall.SYS_CHDIR:             {name},
 		syscall.SYS_CHROOT:            {name},
 		syscall.SYS_TRUNCATE:          {name},
-		syscall.SYS_RENAME:            {name, name},
-		syscall.SYS_LINK:              {name, name},
-		syscall.SYS_SYMLINK:           {name, name},
 		syscall.SYS_OPENAT:            {num, name},
 		sysOpenat2:                    {num, name, data},
 		syscall.SYS_MKDIRAT:           {num, name},
@@ -131,38 +123,27 @@ var signatures = func() [512]signature {
 		sysRenameat2:                  {num, name, num, name},
 		syscall.SYS_LINKAT:            {num, name, num, name},
 		syscall.SYS_SYMLINKAT:         {name, num, name},
-		syscall.SYS_STAT:              {name, out(statSize)},
-		syscall.SYS_LSTAT:             {name, out(statSize)},
 		syscall.SYS_FSTAT:             {num, out(statSize)},
-		syscall.SYS_NEWFSTATAT:        {num, name, out(statSize)},
+		sysFstatat:                    {num, name, out(statSize)},
 		sysStatx:                      {num, name, 4: out(256)},
 		syscall.SYS_STATFS:            {name, out(statfsSize)},
 		syscall.SYS_FSTATFS:           {num, out(statfsSize)},
-		syscall.SYS_READLINK:          {name, buffer},
 		syscall.SYS_READLINKAT:        {num, name, buffer},
 		syscall.SYS_GETDENTS64:        {num, buffer},
 		syscall.SYS_GETCWD:            {buffer},
-		syscall.SYS_UTIME:             {name, in(16)},
-		syscall.SYS_UTIMES:            {name, in(2 * timespecSize)},
-		syscall.SYS_FUTIMESAT:         {num, name, in(2 * timespecSize)},
 		syscall.SYS_UTIMENSAT:         {num, name, in(2 * timespecSize)},
 
 		// Pipes and events.
-		syscall.SYS_PIPE:            {out(8)},
 		syscall.SYS_PIPE2:           {out(8)},
 		syscall.SYS_EPOLL_CTL:       {3: in(eventSize)},
-		syscall.SYS_EPOLL_WAIT:      {num, events},
 		syscall.SYS_EPOLL_PWAIT:     {num, events, 4: skip},
 		sysEpollPwait2:              {num, events, num, in(timespecSize), skip},
-		syscall.SYS_POLL:            {polls},
 		syscall.SYS_PPOLL:           {polls, num, inOut(timespecSize), skip},
-		syscall.SYS_SELECT:          {num, set, set, set, inOut(timespecSize)},
 		syscall.SYS_PSELECT6:        {num, set, set, set, inOut(timespecSize), skip},
 		syscall.SYS_TIMERFD_SETTIME: {2: in(2 * timespecSize), out(2 * timespecSize)},
 		syscall.SYS_TIMERFD_GETTIME: {num, out(2 * timespecSize)},
 
 		// Time and randomness.
-		syscall.SYS_TIME:            {out(8)},
 		syscall.SYS_GETTIMEOFDAY:    {out(timespecSize), out(8)},
 		syscall.SYS_SETTIMEOFDAY:    {in(timespecSize), skip},
 		syscall.SYS_CLOCK_GETTIME:   {num, out(timespecSize)},
@@ -188,7 +169,5 @@ var signatures = func() [512]signature {
 		syscall.SYS_WAITID:            {2: out(siginfoSize), 4: inOut(rusageSize)},
 		sysPidfdSignal:                {2: skip},
 		syscall.SYS_CAPGET:            {inOut(8), inOut(24)},
-
-		511: {},
-	}
+	})
 }()

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package native
 
@@ -9,7 +9,6 @@ import (
 
 	"github.com/dstkit/dst/internal/kernel"
 	"github.com/dstkit/dst/internal/kernel/native/stub"
-	"github.com/dstkit/dst/internal/kernel/native/x86"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -129,6 +128,8 @@ func (t *thread) compute() stub.Stop {
 	t.offer(s.real.Shortcuts())
 	stop := s.real.Run()
 	t.regs, t.last = s.real.Context().Regs, stub.Call{Result: ^uintptr(0)}
+	t.tls = s.real.ThreadPointer(t.tls)
+	s.tls = t.tls
 	return stop
 }
 
@@ -140,35 +141,18 @@ func (t *thread) floatingPoint() []byte {
 	return t.fp
 }
 
-// emulate executes the instruction that has faulted, if it is one that the simulator traps.
-func (t *thread) emulate(stop stub.Stop) bool {
-	if stop.Signal != syscall.SIGILL && (stop.Signal != syscall.SIGSEGV || stop.Code != siKernel) {
-		return false
-	}
-	var code [3]byte
-	r := &t.regs
-	t.p.space.real.Read(code[:], r.IP) // the first two bytes may be enough
-	inst := x86.Identify(code)
-	switch inst {
-	case x86.Other:
-		return false
-	case x86.CPUID:
-		leaf := x86.Describe(uint32(r.AX))
-		r.AX, r.BX, r.CX, r.DX = uintptr(leaf.EAX), uintptr(leaf.EBX), uintptr(leaf.ECX), uintptr(leaf.EDX)
-	case x86.PAUSE: // in a busy wait, which ends only if other threads run
-		t.call = syscall.SYS_SCHED_YIELD
-		t.poll(pausing)
-	case x86.RDTSC, x86.RDTSCP: // of a CPU at 1 GHz
-		t.call = syscall.SYS_CLOCK_GETTIME // what reports say that it waits in
-		t.poll(readingClocks)
-		t.p.tsc = max(t.p.tsc+1, uint64(t.p.now(clockMonotonic)))
-		if r.AX, r.DX = uintptr(uint32(t.p.tsc)), uintptr(t.p.tsc>>32); inst == x86.RDTSCP {
-			r.CX = 0
-		}
-	}
-	const resumeFlag = 1 << 16
-	r.IP, r.Flags = r.IP+uintptr(inst.Len()), r.Flags&^resumeFlag
-	return true
+// pause is an instruction of a busy wait, which ends only if other threads run.
+func (t *thread) pause() {
+	t.call = syscall.SYS_SCHED_YIELD
+	t.poll(pausing)
+}
+
+// readCounter returns the counter of a CPU at 1 GHz.
+func (t *thread) readCounter() uint64 {
+	t.call = syscall.SYS_CLOCK_GETTIME // what reports say that it waits in
+	t.poll(readingClocks)
+	t.p.tsc = max(t.p.tsc+1, uint64(t.p.now(clockMonotonic)))
+	return t.p.tsc
 }
 
 // end removes the thread from its process. Its goroutine ends when it next runs.

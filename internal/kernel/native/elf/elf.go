@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 )
 
 // A Header is an Elf64_Ehdr.
@@ -89,18 +90,30 @@ const SegmentSize = 56
 const (
 	magic      = "\x7fELF"
 	ident      = magic + "\x02\x01\x01" // 64 bits, little-endian, version 1
-	amd64      = 62
 	headerSize = 64
 )
 
-// NewHeader returns the header of an amd64 file in which the segments follow at once.
+// architectures names the values of Header.Machine.
+var architectures = map[uint16]string{3: "386", 21: "ppc64", 22: "s390x", 40: "arm", amd64: "amd64", arm64: "arm64", 243: "riscv"}
+
+const amd64, arm64 = 62, 183
+
+// machine is that of this program.
+func machine() uint16 {
+	if runtime.GOARCH == "arm64" {
+		return arm64
+	}
+	return amd64
+}
+
+// NewHeader returns the header of a native file in which the segments follow at once.
 func NewHeader(fileType uint16, entry uint64, segments int) Header {
-	h := Header{Type: fileType, Machine: amd64, Version: 1, Entry: entry, SegmentsAt: headerSize, Size: headerSize, SegmentSize: SegmentSize, Segments: uint16(segments)}
+	h := Header{Type: fileType, Machine: machine(), Version: 1, Entry: entry, SegmentsAt: headerSize, Size: headerSize, SegmentSize: SegmentSize, Segments: uint16(segments)}
 	copy(h.Ident[:], ident)
 	return h
 }
 
-// A File is an executable or a shared object for amd64.
+// A File is an executable or a shared object for this architecture.
 type File struct {
 	Header   Header
 	Segments []Segment
@@ -113,11 +126,13 @@ var ErrFormat = errors.New("not an ELF executable")
 type ArchitectureError struct{ Machine uint16 }
 
 func (e *ArchitectureError) Error() string {
-	name, known := map[uint16]string{3: "386", 21: "ppc64", 22: "s390x", 40: "arm", amd64: "x32", 183: "arm64", 243: "riscv"}[e.Machine]
+	name, known := architectures[e.Machine]
 	if !known {
 		name = fmt.Sprint("ELF machine ", e.Machine)
+	} else if e.Machine == machine() {
+		name = "another ABI"
 	}
-	return "a program for " + name + " instead of amd64"
+	return "a program for " + name + " instead of " + runtime.GOARCH
 }
 
 // Parse reads the headers of a file of the given size.
@@ -127,7 +142,7 @@ func Parse(r io.ReaderAt, size int64) (*File, error) {
 	switch err := binary.Read(io.NewSectionReader(r, 0, size), binary.LittleEndian, h); {
 	case err != nil || !bytes.HasPrefix(h.Ident[:], []byte(magic)):
 		return nil, ErrFormat
-	case h.Machine != amd64 || !bytes.HasPrefix(h.Ident[:], []byte(ident)):
+	case h.Machine != machine() || !bytes.HasPrefix(h.Ident[:], []byte(ident)):
 		return nil, &ArchitectureError{h.Machine}
 	case h.Type != Executable && h.Type != Shared || h.SegmentSize != SegmentSize || h.SegmentsAt > uint64(size):
 		return nil, ErrFormat
@@ -190,4 +205,36 @@ func (f *File) at(content []byte, addr uint64) []byte {
 		}
 	}
 	return nil
+}
+
+// Bytes returns the content of a range, as far as its segment reaches.
+func (f *File) Bytes(content []byte, r Range) []byte {
+	b := f.at(content, r.Start)
+	return b[:min(uint64(len(b)), r.End-r.Start)]
+}
+
+// A section is an Elf64_Shdr.
+type section struct {
+	Name, Type                uint32
+	Flags, Addr, Offset, Size uint64
+	Link, Info                uint32
+	Align, EntrySize          uint64
+}
+
+const sectionSize = 64
+
+// CodeSections returns the sections that hold instructions, or nil if the file has no such table.
+func (f *File) CodeSections(content []byte) (list []Range) {
+	const loadedCode = 2 | 4 // SHF_ALLOC, SHF_EXECINSTR
+	sections := make([]section, f.Header.Sections)
+	table := content[min(f.Header.SectionsAt, uint64(len(content))):]
+	if _, err := binary.Decode(table, binary.LittleEndian, sections); err != nil || f.Header.SectionSize != sectionSize {
+		return nil
+	}
+	for _, s := range sections {
+		if s.Flags&loadedCode == loadedCode {
+			list = append(list, Range{s.Addr, s.Addr + s.Size})
+		}
+	}
+	return list
 }

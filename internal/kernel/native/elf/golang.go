@@ -6,17 +6,9 @@ import (
 	"io"
 )
 
-// A section is an Elf64_Shdr.
-type section struct {
-	Name, Type                uint32
-	Flags, Addr, Offset, Size uint64
-	Link, Info                uint32
-	Align, EntrySize          uint64
-}
-
 // IsGo reports whether the file, which r reads, contains Go's runtime.
 func (f *File) IsGo(r io.ReaderAt) bool {
-	const sectionSize, maxNames = 64, 1 << 16
+	const maxNames = 1 << 16
 	var s section
 	at := int64(f.Header.SectionsAt) + int64(f.Header.NamesIndex)*sectionSize
 	if f.Header.SectionsAt == 0 || at < 0 || binary.Read(io.NewSectionReader(r, at, sectionSize), binary.LittleEndian, &s) != nil {

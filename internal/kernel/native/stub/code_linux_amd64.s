@@ -489,9 +489,9 @@ TEXT ·machineCode(SB), NOSPLIT, $0-8
 	LEAQ tick<>(SB), AX
 	MOVQ AX, functions_tick(BX)
 	LEAQ clockGettime<>(SB), AX
-	MOVQ AX, functions_clockGettime(BX)
+	MOVQ AX, (functions_vdso+0)(BX)
 	LEAQ gettimeofday<>(SB), AX
-	MOVQ AX, functions_gettimeofday(BX)
+	MOVQ AX, (functions_vdso+8)(BX)
 	LEAQ time<>(SB), AX
-	MOVQ AX, functions_time(BX)
+	MOVQ AX, (functions_vdso+16)(BX)
 	RET

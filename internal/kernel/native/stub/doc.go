@@ -1,5 +1,5 @@
 // Package stub controls the real processes in which native programs run. It knows nothing of what
-// their system calls mean. It works on linux/amd64 only.
+// their system calls mean. It works on linux/amd64 and linux/arm64.
 //
 // Each address space is a process with one thread. It starts out empty but for the stub, a page of
 // code at a fixed address, and the simulator fills it by having the stub make memory system calls.
@@ -10,8 +10,8 @@
 // change the registers. It then waits in a seccomp notification: unlike a futex or a pipe, that can
 // wake the other side on the same core, which is several times cheaper.
 //
-// A signal costs almost as much as that switch. So a program can also jump to [Entry], where the
-// stub saves the registers itself, and the stub always resumes the program without the kernel.
+// A signal costs almost as much as that switch. So on amd64 a program can also jump to [Entry], where
+// the stub saves the registers itself, and the stub always resumes the program without the kernel.
 //
 // All processes are children of a root process, and are killed when it exits. The root exits when
 // the simulator's end of the notifications closes, however the simulator ends.

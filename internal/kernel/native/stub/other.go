@@ -1,4 +1,4 @@
-//go:build !linux || !amd64
+//go:build !linux || !(amd64 || arm64)
 
 package stub
 
@@ -9,5 +9,5 @@ import (
 
 // Check returns an error.
 func Check() error {
-	return errors.New("installed programs run only on linux/amd64, not on " + runtime.GOOS + "/" + runtime.GOARCH + "; use an amd64 machine")
+	return errors.New("installed programs run only on linux/amd64 and linux/arm64, not on " + runtime.GOOS + "/" + runtime.GOARCH)
 }

@@ -1,3 +1,5 @@
+//go:build linux && (amd64 || arm64)
+
 package stub
 
 import (
@@ -16,12 +18,12 @@ type vdso struct {
 	symbols   [4]elf.Symbol
 	versions  [2]elf.Version
 	versionOf [4]uint16
-	names     [96]byte
+	names     [104]byte
 	code      [3][128]byte
 }
 
 func newVDSO(code *functions) (v vdso) {
-	const names = "\x00linux-vdso.so.1\x00__vdso_clock_gettime\x00__vdso_gettimeofday\x00__vdso_time\x00LINUX_2.6\x00"
+	names := "\x00linux-vdso.so.1\x00" + strings.Join(vdsoFunctions[:], "\x00") + "\x00" + vdsoVersion + "\x00"
 	const size, dynamic, dynamicSize = uint64(unsafe.Sizeof(v)), uint64(unsafe.Offsetof(v.dynamic)), uint64(unsafe.Sizeof(v.dynamic))
 	v.header = elf.NewHeader(elf.Shared, 0, len(v.segments))
 	v.segments = [...]elf.Segment{
@@ -39,18 +41,18 @@ func newVDSO(code *functions) (v vdso) {
 		{Tag: elf.VersionCount, Value: uint64(len(v.versions))},
 		{},
 	}
-	const ofFile, linuxHash, namesAt = 1, 0x3ae75f6, uint32(unsafe.Offsetof(elf.Version{}.Name))
+	const ofFile, namesAt = 1, uint32(unsafe.Offsetof(elf.Version{}.Name))
 	v.versions = [...]elf.Version{
 		{Revision: 1, Flags: ofFile, Index: 1, Names: 1, NamesAt: namesAt, Next: uint32(unsafe.Sizeof(elf.Version{})), Name: 1},
-		{Revision: 1, Index: 2, Names: 1, Hash: linuxHash, NamesAt: namesAt, Name: uint32(strings.Index(names, "LINUX"))},
+		{Revision: 1, Index: 2, Names: 1, Hash: vdsoVersionHash, NamesAt: namesAt, Name: uint32(strings.Index(names, "LINUX"))},
 	}
 	v.versionOf = [...]uint16{0, 2, 2, 2}
 	// One bucket, whose chain has all symbols but the empty first one.
 	v.hash = [...]uint32{1, uint32(len(v.symbols)), 1, 0, 2, 3, 0, 0}
-	v.code = [...][128]byte{*code.clockGettime, *code.gettimeofday, *code.time}
-	for i, name := range []string{"clock_gettime", "gettimeofday", "time"} {
+	for i, name := range vdsoFunctions {
+		v.code[i] = *code.vdso[i]
 		v.symbols[i+1] = elf.Symbol{
-			Name: uint32(strings.Index(names, "__vdso_"+name)), Info: elf.GlobalFunction, Section: 1,
+			Name: uint32(strings.Index(names, name)), Info: elf.GlobalFunction, Section: 1,
 			Value: uint64(unsafe.Offsetof(v.code)) + uint64(i*len(v.code[i])),
 		}
 	}

@@ -1,3 +1,5 @@
+//go:build linux && (amd64 || arm64)
+
 package stub
 
 import (
@@ -8,10 +10,12 @@ import (
 )
 
 // functions points to the machine code of the functions in assembly. The arrays are upper bounds.
+// Enter and suspend are nil unless [HasEntry].
 type functions struct {
-	enter                                                  *[VDSO - Entry]byte
-	handler                                                *[Entry - handlerAddr]byte
-	start, tick, suspend, clockGettime, gettimeofday, time *[128]byte
+	enter                *[VDSO - Entry]byte
+	handler              *[Entry - handlerAddr]byte
+	start, tick, suspend *[128]byte
+	vdso                 [len(vdsoFunctions)]*[128]byte
 }
 
 func machineCode(c *functions)
@@ -53,7 +57,6 @@ const processName = "dst-native"
 var handled = [...]syscall.Signal{syscall.SIGSYS, syscall.SIGSEGV, syscall.SIGBUS, syscall.SIGILL, syscall.SIGFPE, syscall.SIGTRAP}
 
 const (
-	sysSeccomp    = 317
 	sysCloseRange = 436
 	setMask       = 2 // for rt_sigprocmask
 )
@@ -66,7 +69,10 @@ func addressOf[T any](x *executable, field *T) uintptr {
 func newExecutable() *executable {
 	var code functions
 	machineCode(&code)
-	x := &executable{start: *code.start, tick: *code.tick, suspend: *code.suspend, enter: *code.enter, handler: *code.handler, vdso: newVDSO(&code)}
+	x := &executable{start: *code.start, tick: *code.tick, handler: *code.handler, vdso: newVDSO(&code)}
+	if HasEntry {
+		x.enter, x.suspend = *code.enter, *code.suspend
+	}
 	const textSize, dataSize = dataAddr - codeAddr, uint64(unsafe.Sizeof(x.data))
 	x.header = elf.NewHeader(elf.Executable, uint64(addressOf(x, &x.start)), len(x.segments))
 	x.segments = [...]elf.Segment{
@@ -110,6 +116,7 @@ func newExecutable() *executable {
 	add(syscall.SYS_SETITIMER, 0, addressOf(x, &d.interval))
 	copy(d.name[:], processName)
 	add(syscall.SYS_PRCTL, syscall.PR_SET_NAME, addressOf(x, &d.name))
+	calls = append(calls, setupCalls()...)
 	add(syscall.SYS_PRCTL, noNewPrivs, 1)
 	add(sysSeccomp, setFilter, newListener|allowSpeculation, addressOf(x, &d.program))
 	add(syscall.SYS_SENDMSG, socketFD, addressOf(x, &d.message))
@@ -125,15 +132,12 @@ func newCall(nr uintptr, args []uintptr) Call {
 	return c
 }
 
-// archAMD64 is AUDIT_ARCH_X86_64.
-const archAMD64 = 0xc000003e
-
 // allowed are the system calls that reach the real kernel, and only from the stub's page.
-var allowed = [...]uint32{
-	syscall.SYS_RT_SIGRETURN, syscall.SYS_ARCH_PRCTL, syscall.SYS_MMAP, syscall.SYS_MUNMAP, syscall.SYS_MPROTECT,
+var allowed = append(allowedHere[:],
+	syscall.SYS_RT_SIGRETURN, syscall.SYS_MMAP, syscall.SYS_MUNMAP, syscall.SYS_MPROTECT,
 	syscall.SYS_MREMAP, syscall.SYS_MADVISE, syscall.SYS_CLONE, syscall.SYS_PRCTL, syscall.SYS_WAIT4,
 	syscall.SYS_SENDMSG, syscall.SYS_CLOSE, syscall.SYS_EXIT_GROUP, syscall.SYS_RT_SIGPROCMASK,
-}
+)
 
 // filter returns the seccomp program.
 func filter() []syscall.SockFilter {
@@ -146,7 +150,7 @@ func filter() []syscall.SockFilter {
 	)
 	f := []syscall.SockFilter{
 		{Code: load, K: arch},
-		{Code: equal, K: archAMD64, Jf: 5},
+		{Code: equal, K: auditArch, Jf: 5},
 		{Code: load, K: ipHigh},
 		{Code: equal, K: codeAddr >> 32, Jf: 3},
 		{Code: load, K: ipLow},

@@ -1,3 +1,5 @@
+//go:build linux && (amd64 || arm64)
+
 package stub
 
 import (
@@ -39,17 +41,6 @@ func (s *Space) Context() *Context {
 	return (*Context)(s.shared(s.box().context, unsafe.Sizeof(Context{})))
 }
 
-// FP returns the floating-point and vector registers, in the XSAVE format. Changes apply to the next
-// Run.
-func (s *Space) FP() []byte {
-	const legacySize = 512
-	at, size := s.Context().FP, uintptr(legacySize)
-	if extended := (*[2]uint32)(s.shared(at+softwareBytes, 8)); extended[0] == xsaveMagic {
-		size = min(uintptr(extended[1]), slotSize-mailboxSize)
-	}
-	return unsafe.Slice((*byte)(s.shared(at, size)), size)
-}
-
 // InitialFP returns the FP of a new program. The caller must not change it.
 func (r *Root) InitialFP() []byte { return r.self.FP() }
 
@@ -85,7 +76,7 @@ const (
 func (s *Space) Run() Stop {
 	s.box().answered = 0
 	s.submit(resumeCall)
-	info := &siginfo{signal: int32(syscall.SIGSYS), code: 1, arch: archAMD64}
+	info := &siginfo{signal: int32(syscall.SIGSYS), code: 1, arch: auditArch}
 	if at := s.box().info; at != 0 {
 		info = (*siginfo)(s.shared(at, unsafe.Sizeof(siginfo{})))
 	}
@@ -97,7 +88,7 @@ func (s *Space) Run() Stop {
 		s.root.fail(fmt.Errorf("a native process received the signal %q from the real machine", sig))
 	case sig != syscall.SIGSYS:
 		return Stop{Fault, sig, info.code, info.address}
-	case info.arch != archAMD64:
+	case info.arch != auditArch:
 		return Stop{Kind: ForeignCall}
 	default:
 		return Stop{Kind: SystemCall}
@@ -230,22 +221,14 @@ func (s *Space) Remap(addr, size, to, newSize uintptr) {
 	}
 }
 
-// SetThreadPointer sets the base of the FS segment.
-func (s *Space) SetThreadPointer(base uintptr) {
-	const setFS = 0x1002
-	s.queue(syscall.SYS_ARCH_PRCTL, setFS, base)
-}
-
-// TrapTSC makes RDTSC and RDTSCP fault from now on. In a virtual machine, that can double the cost
-// of each stop.
+// TrapTSC makes reads of the CPU's counter fault from now on, if Linux can. In a virtual machine, that
+// can double the cost of each stop.
 func (s *Space) TrapTSC() {
-	if !s.trapsTSC {
+	if !s.trapsTSC && canTrapCounter() {
 		s.trapsTSC = true
 		s.queue(syscall.SYS_PRCTL, syscall.PR_SET_TSC, syscall.PR_TSC_SIGSEGV)
 	}
 }
-
-const sysProcessVMRead, sysProcessVMWrite = 310, 311
 
 // Read copies from the space, and reports whether all of the range is readable.
 func (s *Space) Read(b []byte, addr uintptr) bool {

@@ -1,3 +1,5 @@
+//go:build linux && (amd64 || arm64)
+
 package stub
 
 import (
@@ -58,6 +60,9 @@ func Check() error {
 }
 
 func (r *Root) start() (err error) {
+	if err := checkMachine(); err != nil {
+		return err
+	}
 	if r.slotsFD, err = MemoryFile(nil); err != nil {
 		return err
 	}

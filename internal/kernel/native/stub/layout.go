@@ -1,3 +1,5 @@
+//go:build linux && (amd64 || arm64)
+
 package stub
 
 import (
@@ -16,7 +18,7 @@ const (
 const VDSO = codeAddr + pageSize
 
 // Entry is the address to which a program can jump instead of making a system call, with the return
-// address in RCX. It stops the program in the same state, without the cost of a signal.
+// address in RCX. It stops the program in the same state, without the cost of a signal. See [HasEntry].
 const Entry = codeAddr + pageSize/2
 
 const (
@@ -42,19 +44,8 @@ const (
 	listenerFD = 3 // while the root starts
 )
 
-// waitCall is the system call that notifies the simulator. Container profiles must allow it, since
-// their errors take precedence over notifications.
-const waitCall = syscall.SYS_PAUSE
-
 // resumeCall continues the program. It is no system call.
 const resumeCall = 1 << 16
-
-// The segment selectors of a 64-bit process.
-const userCode, userData = 0x33, 0x2b //nolint:unused // the assembly uses them
-
-// A signal frame has xsaveMagic at the offset softwareBytes of its FP if that has the XSAVE format.
-// The size and the mask of the saved features follow.
-const softwareBytes, xsaveMagic = 464, 0x46505853
 
 // A Call is a system call.
 type Call struct {
@@ -68,6 +59,7 @@ type mailbox struct {
 	running       uint64  // set by the simulator, and cleared by the stub when it has stopped
 	context, info uintptr // arguments of the signal handler; info is 0 after a jump to Entry
 	childSlot     uintptr // offset in slotsFD, for clone
+	threadPointer uintptr // on arm64, where a program sets it itself
 	clock         clock
 	answered      uintptr
 	calls         [32]Call // for the stub to make, up to resumeCall or waitCall
@@ -79,27 +71,6 @@ type clock struct {
 	times  [2]syscall.Timespec // by clock ID
 	micros int64
 	reads  int64 // that remain until the vDSO makes a system call
-}
-
-// Registers are the general registers, in the order of struct sigcontext.
-type Registers struct {
-	R8, R9, R10, R11, R12, R13, R14, R15 uintptr
-	DI, SI, BP, BX, DX, AX, CX, SP, IP   uintptr
-	Flags                                uintptr
-}
-
-// A Context is a struct ucontext of the kernel.
-type Context struct {
-	Flags, Link uintptr
-	Stack       Stack
-	Regs        Registers
-	Segments    uint64
-	Error, Trap uint64
-	OldMask     uint64
-	Address     uintptr
-	FP          uintptr
-	_           [8]uint64
-	Mask        uint64
 }
 
 // A Stack is a stack_t.

@@ -1,3 +1,5 @@
+//go:build linux && (amd64 || arm64)
+
 package stub
 
 import (
@@ -14,7 +16,7 @@ func HugeUp(n uintptr) uintptr { return (n + HugePage - 1) &^ (HugePage - 1) }
 
 // MemoryFile returns a real descriptor of an anonymous file with the given content.
 func MemoryFile(content []byte) (int, error) {
-	const sysMemfdCreate, cloexec = 319, 1
+	const cloexec = 1
 	fd, _, errno := syscall.RawSyscall(sysMemfdCreate, uintptr(unsafe.Pointer(unsafe.StringData("dst\x00"))), cloexec, 0)
 	if errno != 0 {
 		return -1, realError("memfd_create", errno)
