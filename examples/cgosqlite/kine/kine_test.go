@@ -1,4 +1,4 @@
-//go:build dst && amd64 && kine
+//go:build dst && kine
 
 package kine_test
 

@@ -37,13 +37,6 @@ func TestGoExecutable(t *testing.T) {
 	}
 }
 
-func needSlow(t *testing.T) {
-	t.Helper()
-	if os.Getenv("SLOW") == "" {
-		t.Skip("set SLOW=1")
-	}
-}
-
 func testGoExecutable(t *testing.T, program string) {
 	dst.Run(t, func(w *dst.World) {
 		w.HTTPS("example.com", http.HandlerFunc(func(rw http.ResponseWriter, _ *http.Request) { fmt.Fprint(rw, "hello") }))

@@ -1,4 +1,4 @@
-//go:build dst && amd64
+//go:build dst
 
 package commands_test
 
@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -21,6 +22,13 @@ func needCommands(t *testing.T) {
 	t.Helper()
 	if err := stub.Check(); err != nil {
 		t.Skip(err)
+	}
+}
+
+func needSlow(t *testing.T) {
+	t.Helper()
+	if os.Getenv("SLOW") == "" {
+		t.Skip("set SLOW=1")
 	}
 }
 
@@ -151,18 +159,20 @@ func TestFailures(t *testing.T) {
 		}
 		return filepath.Join(dir, name)
 	}
-	const machineAt, arm64 = 18, 183
+	const machineAt, riscv = 18, 243
 	truncated := altered("truncated", content[:200])
-	content[machineAt] = arm64
+	content[machineAt] = riscv
 	cases := map[string][]string{
 		`runs program, which uses a feature that is not simulated: mount`:         {program, "-unsupported"},
 		`ioctl: FIFREEZE; turn off the setting`:                                   {program, "-freeze"},
 		`semget: .*; select POSIX semaphores`:                                     {program, "-semaphore"},
 		`clone: CLONE_FILES; turn off`:                                            {program, "-shared_files"},
-		`not simulated: a 32-bit system call`:                                     {program, "-foreign"},
-		`a program for arm64 instead of amd64`:                                    {altered("arm", content)},
+		`a program for riscv instead of ` + runtime.GOARCH:                        {altered("riscv", content)},
 		`exec format error`:                                                       {truncated},
 		`program sh on host a failed \(exit status 3\); last output: "a problem"`: {"sh", "-c", "echo a problem; exit 3"},
+	}
+	if runtime.GOARCH == "amd64" {
+		cases[`not simulated: a 32-bit system call`] = []string{program, "-foreign"}
 	}
 	if !testing.Short() {
 		cases[`program made no system call for 10s`] = []string{program, "-spin"}

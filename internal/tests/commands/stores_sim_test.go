@@ -1,4 +1,4 @@
-//go:build dst && amd64
+//go:build dst
 
 package commands_test
 

@@ -1,2 +1,2 @@
-// Package confine imitates the environments of CI, for tests of determinism on linux/amd64.
+// Package confine imitates the environments of CI, for tests of determinism.
 package confine

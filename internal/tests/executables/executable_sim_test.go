@@ -1,6 +1,6 @@
 // Without a C compiler, the go command turns cgo off.
 
-//go:build dst && cgo && amd64
+//go:build dst && cgo
 
 package executables_test
 

@@ -17,6 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
@@ -39,6 +40,21 @@
 #define CHECK(x) do { if (!(x)) { fprintf(stderr, "line %d: %s (errno %d)\n", __LINE__, #x, errno); _exit(1); } } while (0)
 #define FAILS(x, e) CHECK((long)(x) == -1 && errno == (e))
 #define RW (PROT_READ | PROT_WRITE)
+
+#ifdef __x86_64__
+#define ILLEGAL "ud2"
+#define SKIP_ILLEGAL(context) ((context)->uc_mcontext.gregs[REG_RIP] += 2)
+#define HANDLER_ROUNDING(interrupted) FE_TONEAREST
+#define COUNTER() __builtin_ia32_rdtsc()
+#define RELAX() __builtin_ia32_pause()
+#else
+#define ILLEGAL "udf 1"
+#define SKIP_ILLEGAL(context) ((context)->uc_mcontext.pc += 4)
+#define HANDLER_ROUNDING(interrupted) (interrupted)
+#define REGISTER(name) ({ unsigned long value; __asm__ volatile("mrs %0, " name : "=r"(value)); value; })
+#define COUNTER() REGISTER("cntvct_el0")
+#define RELAX() __asm__ volatile("yield" ::: "memory")
+#endif
 
 static char *self;
 static volatile int count, fds[2];
@@ -164,7 +180,7 @@ static void escape_fault(int sig, siginfo_t *info, void *context) {
 	siglongjmp(escape, 1);
 }
 
-static void skip_instruction(int sig, siginfo_t *info, void *context) { count++, ((ucontext_t *)context)->uc_mcontext.gregs[REG_RIP] += 2; }
+static void skip_instruction(int sig, siginfo_t *info, void *context) { count++, SKIP_ILLEGAL((ucontext_t *)context); }
 
 static int recurse(int depth) {
 	volatile char frame[1024] = {1};
@@ -181,7 +197,7 @@ static void faults(void) {
 	if (count = 0, !sigsetjmp(escape, 1)) recurse(0);
 	CHECK(count == 1);
 	on(SIGILL, skip_instruction, 0);
-	__asm__ volatile("ud2" ::: "memory");
+	__asm__ volatile(ILLEGAL ::: "memory");
 	CHECK(count == 2);
 	pid_t child = fork();
 	if (child == 0) mask(SIG_BLOCK, SIGSEGV), *(volatile char *)page = 1, _exit(0);
@@ -191,7 +207,7 @@ static void faults(void) {
 	FAILS(open((char *)8, O_RDONLY), EFAULT);
 }
 
-static void round_down(int sig, siginfo_t *info, void *context) { count = fegetround() == FE_TONEAREST, fesetround(FE_DOWNWARD); }
+static void round_down(int sig, siginfo_t *info, void *context) { count = fegetround() == HANDLER_ROUNDING(FE_UPWARD), fesetround(FE_DOWNWARD); }
 
 static void *keep_rounding(void *mode) {
 	static __thread long mine;
@@ -516,7 +532,12 @@ static void unsupported(void) { syscall(SYS_mount, "a", "b", "c", 0, 0); }
 static void freeze(void) { ioctl(open("/", O_RDONLY), 0xc0045877, 0); }
 static void semaphore(void) { syscall(SYS_semget, 0, 1, 0600); }
 static void shared_files(void) { syscall(SYS_clone, CLONE_FILES | SIGCHLD, 0, 0, 0, 0); }
-static void foreign(void) { __asm__ volatile("int $0x80" ::"a"(20)); }
+
+static void foreign(void) {
+#ifdef __x86_64__
+	__asm__ volatile("int $0x80" ::"a"(20));
+#endif
+}
 
 // optional gets the errors of a kernel that lacks each feature.
 static void optional(void) {
@@ -547,18 +568,27 @@ static void optional(void) {
 // polling waits for a second in each way that does not block.
 static void polling(void) {
 	for (time_t end = time(NULL) + 2; time(NULL) < end;) {}
-	for (unsigned long long end = __builtin_ia32_rdtsc() + 1e9; __builtin_ia32_rdtsc() < end;) {}
+	for (unsigned long long end = COUNTER() + 1e9; COUNTER() < end;) {}
 	for (on(SIGALRM, record, 0), alarm(1); count == 0;) sched_yield();
-	for (alarm(1); count == 1;) __builtin_ia32_pause();
+	for (alarm(1); count == 1;) RELAX();
 }
 
 // machine prints what would differ between runs on a real machine.
 static void machine(void) {
+	int local;
+	printf("%p %p %p %p %p %llu\n", &local, machine, printf, malloc(1), malloc(1 << 20), (unsigned long long)COUNTER());
+#ifdef __x86_64__
 	unsigned a = 1, b, c = 0, d, (*generated)(void) = (void *)anonymous(4096, MAP_PRIVATE);
 	__asm__ volatile("cpuid" : "+a"(a), "=b"(b), "+c"(c), "=d"(d));
-	printf("%p %p %p %p %p %llu %x rdrand=%d\n", &a, machine, printf, malloc(1), malloc(1 << 20), __builtin_ia32_rdtsc(), b, c >> 30 & 1);
+	printf("%x rdrand=%d\n", b, c >> 30 & 1);
 	memcpy(generated, "\x0f\x31\xc3", 3), mprotect(generated, 4096, PROT_READ | PROT_EXEC);
 	printf("%u\n", generated());
+#else
+	register unsigned long signed_address __asm__("x17") = (unsigned long)machine;
+	__asm__ volatile("hint 8" : "+r"(signed_address)); // PACIA1716, which has no effect without pointer authentication
+	CHECK(signed_address == (unsigned long)machine && REGISTER("cntfrq_el0") == 1e9);
+	printf("%lx %lx %lx %lx rdrand=%lu\n", getauxval(AT_HWCAP), REGISTER("midr_el1"), REGISTER("ctr_el0"), REGISTER("dczid_el0"), REGISTER("id_aa64isar0_el1") >> 60);
+#endif
 }
 
 #define CASE(name) {#name, name}

@@ -1,3 +1,5 @@
+//go:build linux && (amd64 || arm64)
+
 package confine
 
 import (
@@ -9,17 +11,11 @@ import (
 	"unsafe"
 )
 
-// System calls that package syscall lacks.
-const (
-	Seccomp        = 317
-	ProcessVMReadv = 310
-)
-
 // Container lists the calls that Docker's default seccomp profile refuses, at least for some
 // arguments, and that a supervisor of processes might want. It adds ptrace, which older ones refuse.
 var Container = []uint32{
 	syscall.SYS_PERSONALITY, syscall.SYS_PTRACE, syscall.SYS_UNSHARE, syscall.SYS_MOUNT, syscall.SYS_PERF_EVENT_OPEN,
-	308, 312, 321, 323, // setns, kcmp, bpf, userfaultfd
+	setns, kcmp, bpf, userfaultfd,
 	425, 438, 440, // io_uring_setup, pidfd_getfd, process_madvise
 }
 
