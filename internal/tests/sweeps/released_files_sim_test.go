@@ -75,6 +75,11 @@ func TestReleasedFailureWithBinaries(t *testing.T) {
 	// Whether the recorded digests match depends on the machine. These match on none.
 	p.write(name, regexp.MustCompile(`binary \w+`).ReplaceAllString(p.read(name), "binary 0000000000000000"))
 	replay("was saved with other versions of")
+
+	p = releasedProject(t, "released", "v9")
+	replay("--- FAIL: TestChild/installed/kept=14")
+	p.write(name, edited(regexp.MustCompile(`(?s)binary .*\nend`).ReplaceAllString(p.read(name), `real entry 0000000000000000 "/usr"`+"\nend")))
+	replay("was saved with other versions of /usr (absent then),")
 }
 
 func TestReleasedTraceAndEvents(t *testing.T) {
