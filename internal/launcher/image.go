@@ -105,7 +105,7 @@ func (l *launch) build(name string) error {
 		w.CloseWithError(err)
 		written <- err
 	}()
-	cmd := l.engine.command(slices.Concat([]string{"build", "--force-rm", "--tag", name}, l.buildFlags(), []string{"-"})...)
+	cmd := l.engine.command(slices.Concat([]string{"build", "--force-rm", "--tag", name}, l.buildFlags(l.engine), []string{"-"})...)
 	cmd.Stdin = context
 	out, err := cmd.CombinedOutput()
 	_ = context.Close() // it cannot fail

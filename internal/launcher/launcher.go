@@ -78,7 +78,7 @@ func (l *launch) run(args []string) (err error) {
 	}
 	l.Image = image
 	return l.attend(start, slices.Concat(
-		[]string{"run", "--rm", "--interactive", "--log-driver=none", "--user=0", "--entrypoint=" + wire.Executable},
+		[]string{"run", "--rm", "--interactive", "--log-driver=none", "--user=0", "--init=false", "--entrypoint=" + wire.Executable},
 		flags, l.runFlags(), []string{image, wire.Verb}))
 }
 

@@ -63,7 +63,7 @@ func TestSelected(t *testing.T) {
 
 func TestFlags(t *testing.T) {
 	s := &Settings{flags: strings.Fields("-e TOKEN --runtime runc --network=host --memory 4g")}
-	if got, want := strings.Join(s.buildFlags(), " "), "--runtime runc --network=host"; got != want {
+	if got, want := strings.Join(s.buildFlags("/usr/bin/podman"), " "), "--runtime runc --network=host"; got != want {
 		t.Errorf("the build has %q, want %q", got, want)
 	}
 	if slices.Contains(s.runFlags(), "--network=none") || !slices.Contains(new(Settings).runFlags(), "--network=none") {
@@ -99,7 +99,7 @@ func TestDirectories(t *testing.T) {
 	})
 	setup := exec.Command("sh", "-ec", `ln -s ../fixtures linked/testdata; ln -s ../list.har linked/list; ln -s ../.ssh linked/.ssh
 		git init -q clone; git -C clone -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m a
-		git -C clone worktree add -q ../tree; cp plain/go.mod tree`)
+		git -C clone worktree add -q ../tree; cp plain/go.mod tree; dd if=/dev/null of=large bs=1048576 seek=200`)
 	setup.Dir = root + "/home"
 	if out, err := setup.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
@@ -112,6 +112,7 @@ func TestDirectories(t *testing.T) {
 		{dir: "home/linked", mounts: "home/dst:ro home/fixtures home/linked", copied: "home/list.har"},
 		{dir: "home/plain", args: "-requests ../api/list.http -overlay=../overlay.json", mounts: "home/api home/dst:ro home/plain", copied: "home/new.go home/overlay.json"},
 		{dir: "home/plain", args: "./simtest -dst.compare=../../list.har -dst.json=../../results.json", mounts: "home/dst:ro home/plain", copied: "home/list.har"},
+		{dir: "home/plain", args: "../large", mounts: "home/dst:ro home/large home/plain"},
 		{dir: "home/tree", mounts: "home/clone/.git:ro home/dst:ro home/tree"},
 		{dir: "home/plain", args: "-env-file /dev/stdin", err: "cannot use the pipe"},
 		{dir: "home/plain", args: "-copy ../fixtures:/data -o=../out ../list.har", mounts: "home/dst:ro home/fixtures home/plain", copied: "home/list.har"},

@@ -19,6 +19,9 @@ import (
 // flags of their own. So each word that may be a path counts as one. A directory is mounted. A file is
 // copied into the container, and what the command writes at such a path is copied back.
 
+// maxCopied is the size above which a file is mounted instead.
+const maxCopied = 128 << 20
+
 // pathsIn returns the absolute paths that some words may name, relative to any of the directories.
 func pathsIn(words []string, dirs ...string) (paths []string) {
 	for _, word := range words {
@@ -84,15 +87,20 @@ func addNamed(start *wire.Start, mounts *mountSet, words []string, dir string) e
 		}
 	}
 	paths = slices.Concat(paths, mounts.linked, pathsIn(testFlags(words), dirs...))
+	results := pathsIn(valuesOf(words, "-dst.json", "DST_JSON"), dirs...)
 	slices.Sort(paths)
 	for _, path := range slices.Compact(paths) {
 		if mounts.covers(path) || ofImage(path) || gocmd.Within(path, mounts.modCache) {
 			continue
 		}
 		start.Named = append(start.Named, path)
-		if slices.Contains(pathsIn(valuesOf(words, "-dst.json", "DST_JSON"), dirs...), path) {
+		switch info, err := os.Stat(path); {
+		case slices.Contains(results, path):
 			start.Appended = append(start.Appended, path) // other commands may write to it meanwhile
-		} else if info, err := os.Stat(path); err == nil && info.Mode().IsRegular() {
+		case err != nil || !info.Mode().IsRegular():
+		case info.Size() > maxCopied:
+			mounts.list = append(mounts.list, wire.Mount{Dir: path})
+		default:
 			data, err := os.ReadFile(path)
 			if err != nil {
 				return err

@@ -80,6 +80,10 @@ func (s *Settings) flagsNamed(names ...string) (words []string) {
 }
 
 // buildFlags returns those of the user's flags that a build of an image understands too.
-func (s *Settings) buildFlags() []string {
-	return s.flagsNamed("--runtime", "--ulimit", "--network", "--platform", "--add-host")
+func (s *Settings) buildFlags(e engine) []string {
+	names := []string{"--ulimit", "--network", "--platform", "--add-host"}
+	if e.String() == "podman" {
+		names = append(names, "--runtime")
+	}
+	return s.flagsNamed(names...)
 }

@@ -60,7 +60,7 @@ func (s *supervisor) prepare() (snapshot, error) {
 		if dir := filepath.Dir(path); os.MkdirAll(dir, 0o777) == nil && !s.mounted(dir) {
 			_ = s.give(dir)
 		}
-		if gocmd.IsDir(path) {
+		if gocmd.IsDir(path) && !s.mounted(path) {
 			_ = s.give(path)
 		}
 	}
@@ -70,7 +70,11 @@ func (s *supervisor) prepare() (snapshot, error) {
 	return s.snapshot(), errors.Join(errs...)
 }
 
+// give makes the user the owner of a file. Root's group need not exist in a rootless container.
 func (s *supervisor) give(path string) error {
+	if s.user.Uid == 0 {
+		return nil
+	}
 	return os.Lchown(path, int(s.user.Uid), int(s.user.Gid))
 }
 
@@ -91,7 +95,7 @@ func (s *supervisor) snapshot() snapshot {
 			case err != nil:
 			case info.IsDir() && (s.mounted(path) || path == tempDir):
 				return fs.SkipDir
-			case info.Mode().IsRegular():
+			case info.Mode().IsRegular() && !s.mounted(path):
 				files[path] = info
 			}
 			return nil

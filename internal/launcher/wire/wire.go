@@ -53,7 +53,7 @@ type Start struct {
 	Joined         bool      // they are one file
 }
 
-// A Mount is a directory that has the same path on both sides.
+// A Mount is a directory or a large file that has the same path on both sides.
 type Mount struct {
 	Dir      string
 	ReadOnly bool
