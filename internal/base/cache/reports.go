@@ -16,7 +16,7 @@ const (
 )
 
 // ReportRoot returns the directory in temp that holds a user's directories of [ReportDir]. It may be the
-// user's own link to another directory, as it is in the launcher's container.
+// user's own link to a private directory, as it is in the launcher's container.
 func ReportRoot(temp string, uid int) string { return filepath.Join(temp, fmt.Sprintf("dst-%d", uid)) }
 
 // ReportDir returns a directory for reports, and removes its old ones. It is in the temporary
@@ -24,10 +24,11 @@ func ReportRoot(temp string, uid int) string { return filepath.Join(temp, fmt.Sp
 // or can access is not used.
 func ReportDir(name string) (string, error) {
 	top := ReportRoot(os.TempDir(), os.Getuid())
+	if target, err := os.Readlink(top); err == nil && isOwnLink(top) && filepath.IsAbs(target) {
+		top = target
+	}
 	err := os.Mkdir(top, 0o700)
-	if isOwnLink(top) {
-		top, err = filepath.EvalSymlinks(top)
-	} else if errors.Is(err, fs.ErrExist) && !isPrivateDir(top) {
+	if errors.Is(err, fs.ErrExist) && !isPrivateDir(top) {
 		top, err = os.MkdirTemp("", "dst-*")
 	}
 	if err != nil && !errors.Is(err, fs.ErrExist) {

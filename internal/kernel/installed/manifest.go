@@ -123,7 +123,7 @@ func (m Manifest) Changed(run Manifest) (names []string) {
 	}
 	for _, b := range m.Only(Code, Location) {
 		sameName := func(o Binary) bool { return o.Aspect == b.Aspect && stem(o) == stem(b) }
-		sameContent := func(o Binary) bool { return o.Digest == b.Digest }
+		sameContent := func(o Binary) bool { return o.Aspect == b.Aspect && o.Digest == b.Digest }
 		if slices.ContainsFunc(run, sameName) && !slices.ContainsFunc(run, sameContent) {
 			names = append(names, b.describe())
 		}
