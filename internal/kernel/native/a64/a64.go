@@ -66,16 +66,16 @@ const (
 	indexShift                              = 5
 )
 
-// describe returns a register of identification, given its CRm and op2.
+// describe returns a register of identification, given its CRm and then one octal digit for op2.
 func describe(index uint32) uint64 {
 	switch index {
-	case 0<<3 | 0: // MIDR_EL1: a Cortex-A72, which has exactly the Features
+	case 0o00: // MIDR_EL1: a Cortex-A72, which has exactly the Features
 		return 0x410fd083
-	case 0<<3 | 5: // MPIDR_EL1
+	case 0o05: // MPIDR_EL1
 		return 1 << 31
-	case 4<<3 | 0: // ID_AA64PFR0_EL1
+	case 0o40: // ID_AA64PFR0_EL1
 		return 0x11
-	case 6<<3 | 0: // ID_AA64ISAR0_EL1
+	case 0o60: // ID_AA64ISAR0_EL1
 		return 0x11120
 	}
 	return 0
