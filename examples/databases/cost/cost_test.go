@@ -31,7 +31,8 @@ func run(t *testing.T, body func(w *dst.World, app *dst.Host, pool *pgxpool.Pool
 		var pool *pgxpool.Pool
 		app.Do(func() {
 			var err error
-			if pool, err = pgxpool.New(context.Background(), db.URL()); err != nil {
+			// Without a timeout, logins that get no response can fill the pool for good.
+			if pool, err = pgxpool.New(context.Background(), db.URL()+"&connect_timeout=5"); err != nil {
 				w.Fatalf("%v", err)
 			}
 		})
