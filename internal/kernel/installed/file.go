@@ -15,11 +15,12 @@ import (
 type File struct {
 	Version
 	mode    fs.FileMode
-	shownAs string   // see [Embedded]
-	view    *View    // if a host sees the file
-	seen    bool     // the manifest has its entry
-	used    bool     // the manifest has its content
-	listed  []string // the names that a host has read from the directory
+	shownAs string  // see [Embedded]
+	view    *View   // if a host sees the file
+	seen    bool    // the manifest has its entry
+	used    bool    // the manifest has its content
+	link    string  // the target, once it has been read
+	listed  []*File // the entries that a host has read from the directory
 }
 
 // A Version identifies the content of a real file, without reading it.
@@ -61,56 +62,50 @@ func (f *File) Target() string {
 }
 
 func (f *File) target() string {
-	target, err := os.Readlink(f.path)
-	if err != nil {
-		return "/nonexistent"
+	if f.link == "" {
+		target, _ := os.Readlink(f.path) // it may have been removed
+		f.link = cmp.Or(target, "/nonexistent")
 	}
-	return target
+	return f.link
 }
 
 // Names returns the sorted names in a directory. One that cannot be read is empty.
-func (f *File) Names() []string {
-	if f.view == nil {
-		return f.names()
+func (f *File) Names() (names []string) {
+	entries := f.listed
+	if entries == nil {
+		entries = f.entries()
 	}
-	if f.listed == nil {
-		f.listed = f.names()
-		f.view.record(Listing, f.path, f.listingDigest(f.listed))
+	if f.view != nil && f.listed == nil {
+		f.listed = entries
+		f.view.record(Listing, f.path, listingDigest(entries))
 	}
-	return f.listed
-}
-
-func (f *File) names() (names []string) {
-	entries, _ := os.ReadDir(f.path)
 	for _, e := range entries {
-		if path := filepath.Join(f.path, e.Name()); !hidden(path) && !unlisted(path) {
-			names = append(names, e.Name())
-		}
+		names = append(names, e.name())
 	}
 	return names
 }
 
-// unlisted reports whether path is in a time zone database, and is neither a zone nor a region.
-// Programs search those directories to ignore the case of a name. What else they hold, such as
-// "localtime", "right" and tables, differs between machines. A program can still open it by name.
-func unlisted(path string) bool {
-	if !strings.Contains(path, "/share/zoneinfo/") {
-		return false
+func (f *File) name() string { return filepath.Base(f.path) }
+
+// entries returns the files that a listing of the directory shows, sorted by name.
+func (f *File) entries() (list []*File) {
+	entries, _ := os.ReadDir(f.path)
+	zones := strings.Contains(f.path+"/", "/share/zoneinfo/")
+	for _, e := range entries {
+		if child := Stat(filepath.Join(f.path, e.Name())); child != nil && (!zones || child.isZone()) {
+			list = append(list, child)
+		}
 	}
-	target, err := filepath.EvalSymlinks(path)
-	if initial := filepath.Base(path)[0]; err != nil || initial < 'A' || initial > 'Z' {
-		return true
-	}
-	f := Stat(target)
-	return f == nil || !f.mode.IsDir() && !f.hasPrefix("TZif")
+	return list
 }
 
 // Child returns an entry of a directory, or nil.
 func (f *File) Child(name string) simfs.External {
-	path := filepath.Join(f.path, name)
-	child := Stat(path)
-	if _, listed := slices.BinarySearch(f.listed, name); !listed && f.view != nil {
-		f.view.record(Entry, path, child.entryDigest())
+	var child *File
+	if i, listed := slices.BinarySearchFunc(f.listed, name, func(e *File, name string) int { return strings.Compare(e.name(), name) }); listed {
+		child = f.listed[i]
+	} else if child = Stat(filepath.Join(f.path, name)); f.view != nil {
+		f.view.record(Entry, filepath.Join(f.path, name), child.entryDigest())
 	}
 	if child == nil {
 		return nil

@@ -64,7 +64,7 @@ func (b Binary) Outdated() bool {
 	case f == nil:
 		return true
 	case b.Aspect == Listing:
-		return f.listingDigest(f.names()) != b.Digest
+		return listingDigest(f.entries()) != b.Digest
 	case b.Aspect == Location:
 		return false
 	}
@@ -78,7 +78,10 @@ type Manifest []Binary
 // Add adds a binary, and keeps the manifest sorted by aspect and name.
 func (m *Manifest) Add(b Binary) {
 	compare := func(a, b Binary) int {
-		return cmp.Or(cmp.Compare(a.Aspect, b.Aspect), strings.Compare(a.Name(), b.Name()), cmp.Compare(a.Digest, b.Digest))
+		if a.Aspect != b.Aspect {
+			return cmp.Compare(a.Aspect, b.Aspect)
+		}
+		return cmp.Or(strings.Compare(a.Name(), b.Name()), cmp.Compare(a.Digest, b.Digest))
 	}
 	if i, found := slices.BinarySearchFunc(*m, b, compare); !found {
 		*m = slices.Insert(*m, i, b)

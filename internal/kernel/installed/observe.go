@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io/fs"
-	"path/filepath"
 	"strings"
 )
 
@@ -40,11 +39,11 @@ func (f *File) entryDigest() Digest {
 	return digestText(f.entry())
 }
 
-// listingDigest returns the digest of the [Listing] of a directory with the given names.
-func (f *File) listingDigest(names []string) Digest {
+// listingDigest returns the digest of the [Listing] of a directory with the given entries.
+func listingDigest(entries []*File) Digest {
 	var b strings.Builder
-	for _, name := range names {
-		fmt.Fprintf(&b, "%q %s\n", name, Stat(filepath.Join(f.path, name)).entryDigest())
+	for _, e := range entries {
+		b.WriteString(e.name() + "\x00" + e.entry() + "\x00")
 	}
 	return digestText(b.String())
 }
