@@ -32,14 +32,8 @@ func runTests(argv []string, vars []variable, stderr io.Writer) error {
 //
 //dst:ignore escape the go command is what this program is for
 func runChild(argv, env []string) error {
-	signals := make(chan os.Signal, 4)
-	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM} {
-		if !signal.Ignored(s) {
-			signal.Notify(signals, s)
-		}
-	}
-	defer close(signals)
-	defer signal.Stop(signals)
+	signals, stop := CatchSignals()
+	defer stop()
 
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Env, cmd.SysProcAttr = env, endWithParent()
@@ -61,4 +55,19 @@ func runChild(argv, env []string) error {
 		return ExitCode(128 + int(status.Signal()))
 	}
 	return ExitCode(exit.ExitCode())
+}
+
+// CatchSignals catches the signals that a command passes on to its child, unless they are ignored.
+// Stop restores them and closes the channel.
+func CatchSignals() (signals <-chan os.Signal, stop func()) {
+	c := make(chan os.Signal, 4)
+	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM} {
+		if !signal.Ignored(s) {
+			signal.Notify(c, s)
+		}
+	}
+	return c, func() {
+		signal.Stop(c)
+		close(c)
+	}
 }

@@ -42,3 +42,13 @@ func Enclosing(dir, file string) string {
 	}
 	return ""
 }
+
+// Physical resolves the symbolic links in a path, whose last elements need not exist.
+func Physical(path string) string {
+	for dir := range Upward(path) {
+		if resolved, err := filepath.EvalSymlinks(dir); err == nil {
+			return filepath.Join(resolved, path[len(dir):])
+		}
+	}
+	return path
+}

@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"os/signal"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -28,14 +26,8 @@ func (l *launch) attend(start *wire.Start, args []string) error {
 	if err := cmp.Or(inErr, outErr); err != nil {
 		return err
 	}
-	signals := make(chan os.Signal, 4)
-	for _, s := range []os.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, syscall.SIGTERM} {
-		if !signal.Ignored(s) {
-			signal.Notify(signals, s)
-		}
-	}
-	defer close(signals)
-	defer signal.Stop(signals)
+	signals, stop := gocmd.CatchSignals()
+	defer stop()
 	if err := cmd.Start(); err != nil {
 		return l.startProblem(err.Error())
 	}

@@ -58,7 +58,7 @@ func (l *launch) run(args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	dir = physical(dir)
+	dir = gocmd.Physical(dir)
 	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args[1:]) // the command reports errors
 	target := gocmd.Absolute(dir, cmp.Or(line.Chdir().Flags().Value("C"), "."))
 	if l.toolchain, err = seam.FindFor(target, "linux", "amd64"); err != nil { // either architecture would do

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/zip"
 
+	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/launcher/wire"
 	"github.com/dstkit/dst/internal/seam"
 )
@@ -24,7 +25,7 @@ import (
 // tree creates files in a new directory, whose subdirectories home and tmp become the user's.
 func tree(t *testing.T, files map[string]string) string {
 	t.Helper()
-	dir := physical(t.TempDir())
+	dir := gocmd.Physical(t.TempDir())
 	files["home/.ssh/key"], files["tmp/agent"] = "", ""
 	for name, content := range files {
 		path := filepath.Join(dir, name)

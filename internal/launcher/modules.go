@@ -29,11 +29,11 @@ func newModules(t *seam.Toolchain) *modules { return &modules{t, make(chan struc
 
 // A listedModule is what the go command prints about a module.
 type listedModule struct {
-	Version         string
-	Time            time.Time
-	Versions        []string
-	Dir, GoMod, Zip string
-	Error           json.RawMessage
+	Version  string
+	Time     time.Time
+	Versions []string
+	Dir      string
+	Error    json.RawMessage
 }
 
 // query runs a go command that prints one module. It runs outside of any module, whose replacements
@@ -73,17 +73,16 @@ func (m *modules) serve(request string) ([]byte, error) {
 		return nil, err
 	}
 	cached := filepath.Join(m.toolchain.GOMODCACHE, "cache", "download", escaped, "@v", file)
-	var listed listedModule
 	switch canonical := version == module.CanonicalVersion(version); {
 	case kind != ".info" && kind != ".mod" && kind != ".zip":
 		return nil, fmt.Errorf("expected a request of the GOPROXY protocol, found %q", request)
 	case canonical && gocmd.Exists(cached):
 	case kind == ".zip":
-		listed, err = m.query("mod", "download", "-json", name+"@"+version)
+		_, err = m.query("mod", "download", "-json", name+"@"+version)
 	case kind == ".mod":
-		listed, err = m.query("list", "-m", "-json", name+"@"+version)
+		_, err = m.query("list", "-m", "-json", name+"@"+version)
 	default:
-		listed, err = m.query("list", "-m", "-json", name+"@"+version)
+		listed, err := m.query("list", "-m", "-json", name+"@"+version)
 		info, _ := json.Marshal(struct { // these types have an encoding
 			Version string
 			Time    time.Time `json:",omitzero"`

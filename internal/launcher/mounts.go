@@ -28,15 +28,7 @@ type mountSet struct {
 
 func newMountSet(modCache string) *mountSet {
 	home, _ := os.UserHomeDir() // without one, there is nothing to protect
-	return &mountSet{home: physical(home), temp: physical(os.TempDir()), modCache: modCache, visited: map[string]bool{}}
-}
-
-// physical returns a path without symbolic links, if it exists.
-func physical(path string) string {
-	if resolved, err := filepath.EvalSymlinks(path); err == nil {
-		return resolved
-	}
-	return path
+	return &mountSet{home: gocmd.Physical(home), temp: gocmd.Physical(os.TempDir()), modCache: modCache, visited: map[string]bool{}}
 }
 
 // systemDirs belong to the image. Below the others, such as /var and /opt, projects may live.
@@ -50,8 +42,8 @@ func ofImage(dir string) bool {
 // mountable reports whether a directory may be mounted. The home and temporary directories may not,
 // since they hold keys and the sockets of agents.
 func (m *mountSet) mountable(dir string) bool {
-	real := physical(dir)
-	return !ofImage(dir) && !gocmd.Within(m.home, real) && real != m.temp && !gocmd.Within(physical("/tmp"), real)
+	real := gocmd.Physical(dir)
+	return !ofImage(dir) && !gocmd.Within(m.home, real) && real != m.temp && !gocmd.Within(gocmd.Physical("/tmp"), real)
 }
 
 // covers reports whether the container can write to a path.

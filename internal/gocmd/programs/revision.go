@@ -23,7 +23,7 @@ type notInGitError struct{ error }
 
 // revision finds a package in a commit of the current repository; see [builder.resolveVersion].
 func (b *builder) revision(pkg, dir, rev string) (target, error) {
-	from := physical(cmp.Or(dir, b.parent.Dir))
+	from := gocmd.Physical(cmp.Or(dir, b.parent.Dir))
 	dotGit := nearest(from, ".git")
 	if dotGit == "" {
 		return target{}, notInGitError{fmt.Errorf("expected a git repository with revision %s, found none in %s or above; run the test in a clone", rev, from)}
@@ -54,16 +54,6 @@ func (b *builder) revision(pkg, dir, rev string) (target, error) {
 		s.work = work
 	}
 	return target{source: s, path: path}, nil
-}
-
-// physical resolves the symbolic links in a path, whose last elements need not exist.
-func physical(path string) string {
-	for dir := range gocmd.Upward(path) {
-		if resolved, err := filepath.EvalSymlinks(dir); err == nil {
-			return filepath.Join(resolved, path[len(dir):])
-		}
-	}
-	return path
 }
 
 // A repository is the top directory of a git working tree.

@@ -93,9 +93,7 @@ const (
 	headerSize = 64
 )
 
-// architectures names the values of Header.Machine.
-var architectures = map[uint16]string{3: "386", 21: "ppc64", 22: "s390x", 40: "arm", amd64: "amd64", arm64: "arm64", 243: "riscv"}
-
+// Values of Header.Machine.
 const amd64, arm64 = 62, 183
 
 // machine is that of this program.
@@ -126,7 +124,7 @@ var ErrFormat = errors.New("not an ELF executable")
 type ArchitectureError struct{ Machine uint16 }
 
 func (e *ArchitectureError) Error() string {
-	name, known := architectures[e.Machine]
+	name, known := map[uint16]string{3: "386", 21: "ppc64", 22: "s390x", 40: "arm", amd64: "amd64", arm64: "arm64", 243: "riscv"}[e.Machine]
 	if !known {
 		name = fmt.Sprint("ELF machine ", e.Machine)
 	} else if e.Machine == machine() {
