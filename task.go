@@ -176,14 +176,27 @@ func (h *Host) do(job *task, f func()) *wait {
 	h.mustRun("Do")
 	t := h.newWait()
 	h.spawn(job, func() {
+		returned := false
 		defer func() {
 			sched.Enter()
-			t.finish()
-			sched.Leave()
+			defer sched.Leave()
+			// A panic ends the process, and with it the wait. Before that, the body could return and pass.
+			if returned || !deferredByPanic() {
+				t.finish()
+			}
 		}()
 		f()
+		returned = true
 	})
 	return t
+}
+
+// deferredByPanic reports whether its caller, a deferred function, runs because of a panic.
+func deferredByPanic() bool {
+	var pc [1]uintptr
+	runtime.Callers(3, pc[:])
+	f, _ := runtime.CallersFrames(pc[:]).Next()
+	return f.Function == "runtime.gopanic"
 }
 
 // Go runs f as a goroutine of the host. It panics if the host is down.

@@ -498,3 +498,28 @@ func TestHostsRunProductionCode(t *testing.T) {
 		}
 	}, dst.Seeds(1))
 }
+
+// If Do returned before the panic had ended the process, the body could return first, and pass.
+func TestDoWaitsForItsPanic(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a")
+		h.Do(func() {
+			var mu sync.Mutex
+			var n atomic.Int32
+			go func() { // a panic lets it leave its critical section, and others may run then
+				for {
+					mu.Lock()
+					n.Add(1)
+					mu.Unlock()
+				}
+			}()
+			for n.Load() == 0 {
+				runtime.Gosched()
+			}
+			panic("in Do")
+		})
+		if h.Running() {
+			w.Failf("Do has returned, but the host is still running")
+		}
+	}, dst.Seeds(100), dst.AllowPanics(), dst.MaxStall(time.Millisecond))
+}
