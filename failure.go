@@ -77,6 +77,18 @@ func (w *World) failing() {
 	w.failed = true
 }
 
+// failStopped records the error with which the scheduler ended the run.
+func (w *World) failStopped(err error) {
+	f := w.stopFailure(err)
+	if !w.over || w.out.Returned || f.Kind != event.Hang {
+		w.fail(f)
+	} else if n := len(w.out.Failures); n > 0 {
+		// A check has ended the run when nothing else could run. That is one failure, and the stacks of
+		// the other goroutines may explain it.
+		w.out.Failures[n-1].Detail += f.Detail
+	}
+}
+
 // stopFailure returns the failure for an error with which the scheduler ended the run.
 func (w *World) stopFailure(err error) event.Failure {
 	message, detail, _ := strings.Cut(err.Error(), "\n")

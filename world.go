@@ -169,7 +169,7 @@ func (w *World) conclude(err error) {
 	w.concludeEndings()
 	w.chaos.Tally(&w.out.Faults)
 	if err != nil && err != errStopped && err != errAbandoned {
-		w.fail(w.stopFailure(err))
+		w.failStopped(err)
 	}
 	w.noteExecutables()
 	w.noteCgo(err)

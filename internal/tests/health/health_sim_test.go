@@ -208,6 +208,16 @@ func TestWithin(t *testing.T) {
 	}, dst.ExpectFailure(`"Close" has not returned after 1m0s`))
 }
 
+// If nothing else can run when Within ends the world, that is no deadlock of its own.
+func TestWithinFailsOnce(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		if w.Seed() == 1 {
+			w.Host("a").Do(func() { w.Within("Close", time.Minute, neverDone) })
+		}
+		w.Failf("the end")
+	}, dst.Seeds(2), dst.KnownFailure("has not returned"), dst.ExpectFailure("the end"))
+}
+
 // Each client has a session with two goroutines, and all share a pool of workers that never shrinks.
 func TestSessionsAndPools(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
