@@ -136,11 +136,15 @@ func (b *builder) toolkit() (string, error) {
 // outside returns the folder dir, or a copy if it lies in the module cache: the go command lets
 // no overlay replace files there. The copy stays, so that it is built once.
 func (b *builder) outside(dir string) (string, error) {
-	if !strings.HasPrefix(dir, b.toolchain.GOMODCACHE+string(filepath.Separator)) {
+	if !b.inModuleCache(dir) {
 		return dir, nil
 	}
 	name := filepath.Base(dir) // has the version
 	return cache.Fill(cache.Sources, name, func(to string) error { return os.CopyFS(to, os.DirFS(dir)) })
+}
+
+func (b *builder) inModuleCache(dir string) bool {
+	return strings.HasPrefix(dir, b.toolchain.GOMODCACHE+string(filepath.Separator))
 }
 
 // list returns the packages that args name, including broken ones.
@@ -179,6 +183,10 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 		}
 		if p.Module == nil {
 			return nil, fmt.Errorf("expected a package of a module, found %s", p.ImportPath)
+		}
+		if b.inModuleCache(p.Dir) {
+			_, version, _ := strings.Cut(filepath.Base(p.Module.Dir), "@")
+			return nil, fmt.Errorf("expected a package of your module, found %s in the module cache; to hunt a copy, add its version: %[1]s@%s", p.ImportPath, version)
 		}
 		for _, file := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
 			if err := b.overlay.OwnTests(filepath.Join(p.Dir, file)); err != nil {
