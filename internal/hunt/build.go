@@ -136,15 +136,11 @@ func (b *builder) toolkit() (string, error) {
 // outside returns the folder dir, or a copy if it lies in the module cache: the go command lets
 // no overlay replace files there. The copy stays, so that it is built once.
 func (b *builder) outside(dir string) (string, error) {
-	if !b.inModuleCache(dir) {
+	if !gocmd.Within(dir, b.toolchain.GOMODCACHE) {
 		return dir, nil
 	}
 	name := filepath.Base(dir) // has the version
 	return cache.Fill(cache.Sources, name, func(to string) error { return os.CopyFS(to, os.DirFS(dir)) })
-}
-
-func (b *builder) inModuleCache(dir string) bool {
-	return strings.HasPrefix(dir, b.toolchain.GOMODCACHE+string(filepath.Separator))
 }
 
 // list returns the packages that args name, including broken ones.
@@ -184,7 +180,7 @@ func (b *builder) packages(patterns []string) (list []*pkg, err error) {
 		if p.Module == nil {
 			return nil, fmt.Errorf("expected a package of a module, found %s", p.ImportPath)
 		}
-		if b.inModuleCache(p.Dir) {
+		if gocmd.Within(p.Dir, b.toolchain.GOMODCACHE) {
 			_, version, _ := strings.Cut(filepath.Base(p.Module.Dir), "@")
 			return nil, fmt.Errorf("expected a package of your module, found %s in the module cache; to hunt a copy, add its version: %[1]s@%s", p.ImportPath, version)
 		}
