@@ -51,7 +51,7 @@ func init() {
 		"seeds":    "run these `seeds`: 100 (the first hundred), 5-900, 1,7,9, or kept (only saved failures)",
 		"from":     "start a count of seeds at this `seed` instead of 1; new starts at one that no earlier run had",
 		"time":     "run seeds for this `duration` in each test, and pass if none fails",
-		"known":    "set aside the seeds whose first failure matches this `regexp`",
+		"known":    "set aside the seeds whose failures all match this `regexp`",
 		"part":     "run this `shard` of the requested seeds: 3/8 is the third of eight",
 		"workers":  "run sweeps and minimize failures in `n` processes; 0 uses only the test process",
 		"schedule": "use this scheduling `strategy` for every seed",
