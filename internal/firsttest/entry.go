@@ -86,7 +86,7 @@ func findEntry(t *target) (*entry, error) {
 			return e, nil
 		}
 	}
-	return nil, fmt.Errorf("package %s has no function that could be run as a service: expected main, or one of %s that takes a context, an address, a directory or a struct of these, and returns nothing or an error",
+	return nil, fmt.Errorf("package %s has no function that could be run as a service: expected main, or one of %s that takes a context, an address, a directory or a struct of these, and returns nothing or an error; write the test of another library by hand, as docs/choosing.md describes",
 		t.ImportPath, strings.Join(entryNames, ", "))
 }
 
