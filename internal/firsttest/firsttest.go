@@ -161,7 +161,7 @@ func (t *Test) observe(goTest GoTest) error {
 	if t.cwd != filepath.Dir(t.cwd) { // the whole machine is no project
 		roots = slices.Insert(roots, 0, t.cwd)
 	}
-	search := &discover.Search{Simulation: s, Survey: t.survey, Roots: roots, Requests: t.options.Requests}
+	search := &discover.Search{Simulation: s, Survey: t.survey, Roots: roots, Requests: t.options.Requests, PreferPlainText: t.options.NoTest}
 	if t.seen, err = search.Run(t.options.Description); err != nil {
 		return err
 	}

@@ -35,6 +35,9 @@ type Search struct {
 	Roots      []string       // real directories from which missing files are copied; the first one wins
 	Requests   []wire.Request // of the user, or nil
 
+	// PreferPlainText avoids TLS to a database if possible, since no statement can be made to fail in it.
+	PreferPlainText bool
+
 	// Requests that have ended the service are left out of later runs with the same description.
 	ended    []*Observation
 	endedKey string
@@ -208,10 +211,8 @@ func (s *Search) admit(o *Observation) *Observation {
 		}
 		logins := o.logins(d)
 		if len(logins) == 0 && d.Program == "" && d.Settings["ssl"] == "" && d.Kind.SQL() { // it may have hung up for lack of TLS
-			if secure := withServer(o.Plan, d.WithSetting("ssl", "on")); s.isNew(o, secure) {
-				if next := s.observe(secure); len(next.logins(d)) > 0 {
-					return next
-				}
+			if next := s.agreeOnTLS(o, d); next != nil {
+				return next
 			}
 		}
 		for _, c := range logins {
@@ -219,6 +220,24 @@ func (s *Search) admit(o *Observation) *Observation {
 		}
 		if plan := withServer(o.Plan, located(d)); s.isNew(o, plan) {
 			return s.observe(plan)
+		}
+	}
+	return nil
+}
+
+// agreeOnTLS returns an observation in which the service logs in to d, or nil. It gives the server
+// TLS, unless plain text is preferred and the driver only uses TLS by default, as lib/pq does.
+func (s *Search) agreeOnTLS(o *Observation, d service.Server) *Observation {
+	var plans []observer.Plan
+	if s.PreferPlainText && d.Kind == customary.Postgres {
+		plans = append(plans, withVariable(o.Plan, service.Variable{Name: "PGSSLMODE", Value: "disable", Host: d.Host}))
+	}
+	for _, plan := range append(plans, withServer(o.Plan, d.WithSetting("ssl", "on"))) {
+		if !s.isNew(o, plan) {
+			continue
+		}
+		if next := s.observe(plan); len(next.logins(d)) > 0 {
+			return next
 		}
 	}
 	return nil
