@@ -1,3 +1,5 @@
+//go:build cgo
+
 // Package hunted has ordinary tests that use SQLite as services do. They run under dst hunt.
 package hunted
 
