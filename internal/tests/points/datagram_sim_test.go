@@ -9,6 +9,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -66,9 +67,12 @@ type fate struct {
 // rareDatagrams sends five hellos among 500 other datagrams. With tcp, a hello over TCP precedes them.
 func rareDatagrams(w *dst.World, link simnet.Link, kinds dst.Kinds, tcp bool) (f fate) {
 	w.Net().SetDefault(link)
+	var mu sync.Mutex // a datagram does not order its sender's writes
 	var sent []time.Duration
 	copies, latest := make([]int, 5), 0
 	sink(w, func(message string) {
+		mu.Lock()
+		defer mu.Unlock()
 		var word string
 		var n int
 		if _, _ = fmt.Sscan(message, &word, &n); word == "hello" {
@@ -87,8 +91,11 @@ func rareDatagrams(w *dst.World, link simnet.Link, kinds dst.Kinds, tcp bool) (f
 		}
 		c, _ := net.Dial("udp", "10.0.0.1:7")
 		for n := range 500 {
+			mu.Lock()
+			sent = append(sent, w.Elapsed())
+			mu.Unlock()
 			word := "data"
-			if sent = append(sent, w.Elapsed()); n%100 == 0 {
+			if n%100 == 0 {
 				word = "hello"
 			}
 			_, _ = fmt.Fprint(c, word, " ", n)
@@ -97,6 +104,8 @@ func rareDatagrams(w *dst.World, link simnet.Link, kinds dst.Kinds, tcp bool) (f
 	})
 	faults.Wait()
 	time.Sleep(time.Minute)
+	mu.Lock()
+	defer mu.Unlock()
 	f.lost, f.duplicated = slices.Contains(copies, 0), slices.Max(copies) > 1
 	return f
 }
