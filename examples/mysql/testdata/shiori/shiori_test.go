@@ -22,8 +22,10 @@ import (
 
 const shiori = "github.com/go-shiori/shiori@v1.8.0"
 
+// Without readTimeout, a login that is black-holed keeps Shiori from starting until TCP gives up.
 var env = []string{
-	"SHIORI_DATABASE_URL=mysql://shiori:secret@tcp(db)/shiori", "SHIORI_DIR=/data", "SHIORI_HTTP_SECRET_KEY=key", "HOSTNAME=shiori",
+	"SHIORI_DATABASE_URL=mysql://shiori:secret@tcp(db)/shiori?readTimeout=30s",
+	"SHIORI_DIR=/data", "SHIORI_HTTP_SECRET_KEY=key", "HOSTNAME=shiori",
 }
 
 type client struct{ token string }
@@ -123,5 +125,7 @@ func TestBookmarks(t *testing.T) {
 				}
 			}
 		})
-	}, dst.Seeds(50), dst.ExpectFailure("the saved bookmark .* is missing"))
+	}, dst.Seeds(50), dst.ExpectFailure("the saved bookmark .* is missing"),
+		// If Shiori cannot read the schema's version, it repeats its migrations and never starts again.
+		dst.KnownFailure(`Error running migration|"the bookmarks are readable" .*connection refused`))
 }
