@@ -3,6 +3,7 @@ package dst
 import (
 	"fmt"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -17,8 +18,9 @@ func (w *World) Repeat(n int, op func(i int)) {
 		who = p.Name() + "'s"
 	}
 	loop := operations{key: w.sw.Workload("repeat").Uint64(), who: who}
-	was := w.work.From(0)
-	defer func() { w.work.From(was) }()
+	workFrom := hook.Of(w.sw).WorkFrom
+	was := workFrom(0)
+	defer workFrom(was)
 	for i := range n {
 		sched.Enter()
 		draw := w.sw.Stream("operation").On(sched.ChooseOperation, loop, uint64(i)).Uint64()
@@ -26,7 +28,7 @@ func (w *World) Repeat(n int, op func(i int)) {
 		if draw == 0 {
 			continue // the calm choice: see sched.Plan
 		}
-		w.work.From(uint32(draw)) // an operation's numbers begin where no other's do
+		workFrom(draw) // an operation's numbers begin where no other's do
 		op(i)
 	}
 }

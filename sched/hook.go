@@ -31,6 +31,9 @@ type (
 
 		ObserveDraws func(hook.DrawObserver) // set by the world; called before Run
 
+		UseFormerNumbers func()                      // likewise; see trial.Mode
+		WorkFrom         func(n uint64) (was uint64) // set by the world: Workload.From with 64 bits
+
 		NoClauses bool // the observer needs no descriptions of faults
 
 		// Unplanned makes all further decisions follow the seed, whatever the plan, and leaves them
@@ -41,7 +44,6 @@ type (
 		LengthenStalls func(bound time.Duration) bool // see lengthenStalls
 		StallFree      func(seed uint64) bool         // whether a seed has no stalls under any bound
 		ObserveClock   func(read func())              // has read called in kernel context when Go code reads the wall clock
-		ShuffleSyncMap func()                         // lets the seed decide the order of all keys, not only of pointers
 	}]
 	machineHooks = hook.Private[struct{ Stepped func(d int64) }]
 )

@@ -39,9 +39,10 @@ type rtWorld struct {
 	maxLive   int64  // likewise for goroutines
 	crowded   bool   // maxLive was exceeded
 	readClock func() // if not nil, called in kernel context when a program reads the wall clock
-	shuffles  bool   // the seed decides the order of all keys of a sync.Map
 	drew      hook.DrawObserver
 	looped    uint64 // steps made by loops that reach no scheduling point
+
+	formerNumbers bool // draws and the order of maps are those that old saved failures need
 }
 
 // An rtSchedule says how package runtime chooses who runs next: its dstSchedule.

@@ -47,7 +47,7 @@ func rtCall(point bool) (user unsafe.Pointer, quiet, due bool) { return nil, fal
 func rtCharge() bool                                           { return false }
 func rtDraw()                                                  {}
 func rtWork(uint64) uint64                                     { return 0 }
-func rtWorkFrom(uint32) uint32                                 { return 0 }
+func rtWorkFrom(uint64) uint64                                 { return 0 }
 func rtNextTimer() int64                                       { return 0 }
 func rtTimers() int64                                          { return 0 }
 func rtPendingTimers(*rtWorld, uint32, []int64) int            { return 0 }

@@ -53,7 +53,7 @@ func rtCall(point bool) (user unsafe.Pointer, quiet, due bool)
 func rtCharge() bool
 func rtDraw()
 func rtWork(key uint64) uint64
-func rtWorkFrom(n uint32) (was uint32)
+func rtWorkFrom(n uint64) (was uint64)
 func rtNextTimer() int64
 func rtTimers() int64
 func rtPendingTimers(w *rtWorld, machine uint32, due []int64) int

@@ -105,7 +105,6 @@ func (w *World) SetMaxStall(d time.Duration) {
 	hooks.Requested, hooks.LengthenStalls = w.requested, w.lengthenStalls
 	hooks.StallFree = func(seed uint64) bool { return drawStallMix(NewStream(seed, "stalls"), true) == nil }
 	hooks.ObserveClock = func(read func()) { w.rt.readClock = read }
-	hooks.ShuffleSyncMap = func() { w.rt.shuffles = true }
 }
 
 // SetStalls says whether goroutines of the machine may stall. Under some seeds none does. It is

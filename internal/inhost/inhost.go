@@ -21,7 +21,6 @@ import (
 	_ "unsafe" // for linkname
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/inhost/stage"
@@ -172,7 +171,6 @@ func inHost(t *testing.T) {
 		if hunting() {
 			sched.Enter()
 			current.clock.set(sched.Current().Machines()[0], current.run.Request())
-			hook.Of(sched.Current()).ShuffleSyncMap()
 			sched.Leave()
 		}
 		if err := disk.give(h); err != nil {

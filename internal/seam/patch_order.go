@@ -7,8 +7,8 @@ func orderPatches(release string) []Patch {
 	return slices.Concat(mapPatches(release), syncMapPatches(), printPatches())
 }
 
-// mapPatches maintain an entry list for maps whose keys can contain addresses. See
-// files/internal/runtime/maps/dst_order.go.txt.
+// mapPatches maintain an entry list for maps whose keys can contain addresses, and shuffle other
+// large maps. See dst_order.go.txt and dst_shuffle.go.txt in files/internal/runtime/maps.
 func mapPatches(release string) []Patch {
 	const dir = "internal/runtime/maps/"
 	inserts := func(file, function string) Patch {
@@ -33,8 +33,9 @@ func mapPatches(release string) []Patch {
 			{In: "func (t *table) split(", Find: "\tmask := ", Replace: "\tleft.dstJoin(m.dstOrder())\n\tright.dstJoin(m.dstOrder())\n$0"},
 			moves("func (t *table) grow("),
 			moves("func (t *table) split("),
-			{In: "func (it *Iter) Init(", Find: "\tit.clearSeq = m.clearSeq\n", Replace: "$0\tif order := m.dstOrder(); order != nil {\n\t\tit.dstInit(order)\n\t}\n"},
-			{In: "func (it *Iter) Next(", Find: "\tif it.dirIdx < 0 {\n", Replace: "$0\t\tif it.dirIdx == dstByPosition {\n\t\t\tit.dstNext()\n\t\t\treturn\n\t\t}\n"},
+			{In: "func (it *Iter) Init(", Find: "\tit.clearSeq = m.clearSeq\n", Replace: "$0\tif order := m.dstOrder(); order != nil {\n\t\tit.dstInit(order)\n\t} else if m.dirLen > 0 && dstShuffles() {\n\t\tit.dstShuffle()\n\t}\n"},
+			{In: "func (it *Iter) Next(", Find: "\tif it.dirIdx < 0 {\n", Replace: "$0\t\tif it.dirIdx == dstByPosition {\n\t\t\tit.dstNext()\n\t\t\treturn\n\t\t}\n" +
+				"\t\tif it.dirIdx == dstBySlot {\n\t\t\tit.dstNextSlot()\n\t\t\treturn\n\t\t}\n"},
 		}},
 		{File: dir + "map.go", Edits: []Edit{
 			{In: "func NewMap(", Find: "\tfor i := range directory {\n", Replace: "\torder := dstNewOrder(mt)\n$0"},

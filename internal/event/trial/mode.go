@@ -12,6 +12,10 @@ type Mode struct {
 	Schedule string // the scheduling strategy; "" leaves it to the seed
 	Stalls   Stalls
 	Start    time.Duration // if not 0, by how much a tool sets the wall clock ahead, in place of its own choice
+
+	// FormerNumbers selects the random numbers and the order of maps of the releases that wrote saved
+	// failures up to version 9. Consecutive numbers are correlated, so only their files run with it.
+	FormerNumbers bool `json:",omitempty"`
 }
 
 // Stalls says which goroutines stall. In the zero value, that is left to Chaos.

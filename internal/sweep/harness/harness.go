@@ -205,24 +205,6 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	h.finish(stopped)
 }
 
-// Fuzz lets Go's fuzzing engine choose seeds, and bytes that change their random decisions.
-func Fuzz(f *testing.F, sim trial.Simulation, opts Options) {
-	f.Helper()
-	if opts.Expect != nil {
-		f.Fatal("dst: Fuzz does not accept ExpectFailure, since the fuzzing engine ends at the first failure; use Run")
-	}
-	for seed := range opts.Seeds {
-		f.Add(seed+1, make([]byte, 16))
-	}
-	f.Fuzz(func(t *testing.T, seed uint64, bytes []byte) {
-		h := newHarness(t, sim, opts)
-		h.fuzzing = true
-		h.begin(sweep.New, sweep.Seeds{{Lo: seed, Hi: seed}})
-		defer h.finish("")
-		h.runTest(t, input{Run: sweep.Run{Seed: seed}, bytes: bytes}, nil)
-	})
-}
-
 // chooseSeeds loads the saved failures, and returns the seeds to run on this machine.
 func (h *harness) chooseSeeds() sweep.Seeds {
 	h.t.Helper()

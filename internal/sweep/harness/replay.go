@@ -26,9 +26,14 @@ const searchTime = 2 * time.Minute
 // replays reports whether the user's flags let the saved failures run.
 func (h *harness) replays() bool { return h.set.Verify || !h.set.OneSeed() }
 
+// inputOf returns the input for the saved run of a file.
+func inputOf(f *saved.Failure) input {
+	return input{Run: sweep.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
+}
+
 // replay runs a saved failure as a subtest.
 func (h *harness) replay(f *saved.Failure) {
-	in := input{Run: sweep.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
+	in := inputOf(f)
 	h.t.Run(in.Subtest(), func(t *testing.T) {
 		h.replayed = true
 		defer func() {
@@ -93,6 +98,18 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 	return conclude(r, report.Found, fmt.Sprintf("%s. A search found its failure again under seed %d", note, seed))
 }
 
+// doubtFormerNumbers adds a note to a run that fails only with the random numbers of earlier releases.
+func (h *harness) doubtFormerNumbers(r *run) {
+	req := h.request(r.input)
+	if !req.FormerNumbers || !r.out.Failed() || r.out.Runaway {
+		return
+	}
+	req.FormerNumbers = false
+	if !h.rerun(r.Seed, req).Failed() {
+		r.out.Notes = append(r.out.Notes, "this run needs the random numbers of the older dst that saved it, which repeated too often; if its failure is a collision of random values, remove the file")
+	}
+}
+
 // confirm runs an input that has failed in a rerun. If it does not fail again, that is its failure.
 func (h *harness) confirm(t *testing.T, in input) *run {
 	r := h.firstRun(t, in)
@@ -150,10 +167,12 @@ type searchRun struct {
 //
 //dst:ignore wallclock outside of worlds
 func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent string) {
-	req, total, ran := h.request(input{file: f, searched: true}), f.SearchSeeds(), uint64(0)
+	total, ran := f.SearchSeeds(), uint64(0)
 	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for i := uint64(0); i <= total; i++ {
-		key := searchRun{cmp.Or(i, f.Seed), req.Mode} // the file's own seed comes first
+		in := input{Run: sweep.Run{Seed: cmp.Or(i, f.Seed)}, file: f, searched: true} // the file's own seed comes first
+		req := h.request(in)
+		key := searchRun{in.Seed, req.Mode}
 		failure, known := h.searched[key]
 		if !known {
 			if h.searching > searchTime && !h.set.Verify || h.timeLeft() < reserve {

@@ -37,6 +37,7 @@ type input struct {
 	again     bool // it has run before, and has written its files
 	bytes     []byte
 	start     time.Duration // see trial.Hooks.Vary
+	former    bool          // it is a fuzz input that needs trial.Mode.FormerNumbers
 }
 
 // A run is the first run of an input, which decides its verdict.
@@ -56,12 +57,14 @@ func (h *harness) request(in input) trial.Request {
 	if in.file == nil {
 		mode := h.opts.Mode
 		mode.Start = in.start
+		mode.FormerNumbers = in.former
 		return trial.Request{Mode: mode, Bytes: in.bytes}
 	}
 	req := trial.Request{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
 	if in.file.Version == 1 { // has no schedule
 		req.Mode = h.opts.Mode
 	}
+	req.FormerNumbers = in.file.FormerNumbers && in.Seed == in.file.Seed
 	if in.searched {
 		req.Plan, req.Scenario = nil, nil
 	} else if in.variation > 0 {
@@ -277,6 +280,7 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 	if in.file != nil {
 		r = h.pursue(t, r)
 	}
+	h.doubtFormerNumbers(r)
 	h.endTest(t, r, remote)
 	return r
 }

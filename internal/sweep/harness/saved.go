@@ -54,7 +54,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 		if r.file != nil || old.Err != nil || h.sweep.Crashes > 0 { // it may be what ended the process
 			continue
 		}
-		o := h.rerun(old.Seed, h.request(input{file: old}))
+		o := h.rerun(old.Seed, h.request(inputOf(old)))
 		if got := o.Summary(); got.Key == rep.Key() && describes(old, o.Failures[0]) && o.Failures[0].Cause().Like(rep.Failures[0].Cause()) {
 			if rate.Improve(old.Rate); old.Seed == r.Seed {
 				f, size = old, shrink.Size(got.Decisions)
@@ -130,6 +130,6 @@ func (h *harness) saveRate(rep *report.Report) error {
 	if f == nil || f.Shared || !f.Rate.Improve(h.rate(rep)) {
 		return nil
 	}
-	f.Mode = h.request(input{file: f}).Mode
+	f.Mode = h.request(inputOf(f)).Mode
 	return f.Write()
 }

@@ -20,7 +20,7 @@ import (
 
 // A saved failure is a text file:
 //
-//	dst saved failure 6
+//	dst saved failure 10
 //	# under 12 of 500 seeds
 //	# the message of the failure
 //	a line for each step of a point.Scenario
@@ -35,10 +35,12 @@ import (
 // Only the message and the plan are required. The steps are for the first call of Chaos, unless a
 // line names another. Version 1 has only the two comments and the plan. Version 3 adds "deviate"
 // lines to plans, version 4 stalls, version 5 binaries, version 6 steps, version 7 SQL errors,
-// version 8 faults of datagrams, and version 9 "real" lines. A file is written as the oldest version
-// from 4 on that can hold it, which more releases can read. Any line may be or end with a comment.
+// version 8 faults of datagrams, and version 9 "real" lines. Version 10 has the same lines, for a run
+// with other random numbers: see [trial.Mode.FormerNumbers]. A run with the former ones is written as
+// the oldest version from 4 on that can hold it. Any line may be or end with a comment.
 const (
-	version         = 9
+	version         = 10
+	realVersion     = 9
 	datagramVersion = 8
 	sqlVersion      = 7
 	stepsVersion    = 6
@@ -159,6 +161,7 @@ func (s *Failure) parse(content string) error {
 	case !hasPlan || !strings.HasSuffix(strings.TrimRight(content, " \t"), "\n"):
 		s.Suspect = fmt.Errorf("the file looks truncated (if it is complete, add the line %q)", endLine)
 	}
+	s.FormerNumbers = s.Version <= realVersion
 	err := s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
 	s.Plan = s.Scenario.Plan(*s.Plan)
 	return err
@@ -185,8 +188,10 @@ func (s *Failure) currentVersion() int {
 		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
 	}
 	switch {
-	case len(s.Binaries.Only(installed.Layout...)) > 0:
+	case !s.FormerNumbers:
 		return version
+	case len(s.Binaries.Only(installed.Layout...)) > 0:
+		return realVersion
 	case has(point.Kind.OnDatagram):
 		return datagramVersion
 	case has(func(k point.Kind) bool { return k == point.Reject }):
