@@ -87,6 +87,7 @@ func (w *World) watch() {
 	done := false
 	defer func() {
 		if !done { // a check called t.FailNow: without its watcher the world must not go on
+			w.awaitEnd()
 			sched.Enter()
 			w.stop()
 			sched.Leave()

@@ -38,28 +38,45 @@ func (r running) Failing() {
 
 // fail keeps a failure. It is called in kernel context.
 func (w *World) fail(f event.Failure) {
-	if w.out.Returned && !w.ended.Load() {
-		// The body's deferred calls may have closed what hosts are using: see settleSteps.
-		if h := w.hostOf(sched.CurrentProcess()); h == nil || !h.startedLate {
-			w.log(h, "ignored, since the body has returned: "+f.Message)
-			w.warn(lateFailure)
-			return
-		}
+	switch {
+	case w.ended.Load():
+		w.keep(f)
+	case w.lingering: // the run is over, except for the panics in progress
+	case w.isLate():
+		w.log(w.hostOf(sched.CurrentProcess()), "ignored, since the body has returned: "+f.Message)
+		w.warn(lateFailure)
+	default:
+		w.keep(f)
 	}
-	w.keep(f)
+}
+
+// isLate reports whether the caller's failures are ignored because the body has returned. Its deferred
+// calls may have closed what hosts are using: see settleSteps.
+func (w *World) isLate() bool {
+	if !w.out.Returned {
+		return false
+	}
+	h := w.hostOf(sched.CurrentProcess())
+	return h == nil || !h.startedLate
 }
 
 const lateFailure = "a failure after the body returned was ignored (-v -dst.v=2 shows it); make the body wait for the work that it starts"
 
 // keep is like fail, but counts the failure even if the body has returned.
 func (w *World) keep(f event.Failure) {
+	f.At = w.sw.Elapsed()
+	w.keepAt(len(w.out.Failures), f)
+}
+
+// keepAt is like keep, for a failure that has its time and belongs at an index of the list.
+func (w *World) keepAt(index int, f event.Failure) {
 	if !w.out.IsKnown(f) {
 		if !w.failed && !w.ended.Load() {
 			w.noteOpening(f)
 		}
 		w.failing()
 	}
-	w.out.Fail(f)
+	w.out.Insert(index, f)
 }
 
 // note adds a line to the report of a failure, unless it has that line.
@@ -119,10 +136,16 @@ func (w *World) report(stop bool, f event.Failure) {
 	sched.Leave()
 }
 
-// stop ends the world because of a failure, in kernel context.
+// stop ends the world because of a failure, in kernel context. A panic in progress may be the cause,
+// so the world lingers until that has its verdict.
 func (w *World) stop() {
 	w.over = true
-	w.sw.Stop(errStopped)
+	stopped := false
+	w.afterPanics(nil, atWorldEnd, func() {
+		stopped = true
+		w.sw.Stop(errStopped)
+	})
+	w.lingering = w.lingering || !stopped
 }
 
 // Failf marks the seed as failed, as [testing.T.Errorf] marks a test. The run

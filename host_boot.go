@@ -113,6 +113,7 @@ func (h *Host) boot() {
 		h.spawn(&task{kind: taskMain}, func() {
 			h.remember()
 			err := main()
+			h.awaitPanics()
 			h.w.sw.FinishCriticalSections()
 			h.returned(err)
 		})
@@ -220,7 +221,7 @@ func (h *Host) end(e life.Ending) {
 			*b.exit, b.killer = w.recorder.Locate(*b.exit), nil
 		}
 	}
-	if len(w.out.Failures) == 0 {
+	if !w.lingering {
 		b.Report(who, c)
 	}
 }

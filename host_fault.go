@@ -131,6 +131,7 @@ func (in *injector) Decided(d sched.Decision) {
 // whether to go ahead. If the kill is postponed, a non-nil kill is called at the exact time. The
 // caller sleeps until then, unless it is the victim or cannot sleep.
 func (h *Host) scriptKill(clause string, kill func()) bool {
+	h.awaitPanics()
 	h.w.sw.FinishCriticalSections()
 	canSleep := !sched.InKernel()
 	sched.Enter()

@@ -126,6 +126,7 @@ func init() {
 	if sched.Available() {
 		kernel.SetHooks(panicked, osExit)
 		kernel.OnRecovery(recovered)
+		kernel.OnPanicStage(panicStage)
 	}
 }
 
@@ -153,6 +154,7 @@ func osExit(code int) {
 	if w == nil || w.sw != sched.Current() {
 		return
 	}
+	w.awaitOwnProcess()
 	w.sw.FinishCriticalSections()
 	sched.Enter()
 	p := kernel.Of(sched.CurrentProcess())
@@ -167,8 +169,12 @@ func osExit(code int) {
 	case !p.Child() && w.hooks.Exiting != nil:
 		w.hooks.Exiting(w.hostOf(sched.CurrentProcess()).label(), code)
 	}
+	const exited = "a deferred function then exited"
 	if err := kernel.Panicking(); err != nil && !w.panics {
-		w.failCaught(err, panics.Origin(), "a deferred function then exited")
+		w.failCaught(err, panics.Origin(), exited)
+		w.endUnwinding(w.ownUnwinding())
+	} else {
+		w.abandon(w.ownUnwinding(), exited)
 	}
 	p.End(code & 0xff)
 	leave(true)

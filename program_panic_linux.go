@@ -16,6 +16,29 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
+// panicStage implements [kernel.OnPanicStage]. It changes nothing in the run.
+func panicStage(stage kernel.PanicStage, value any) {
+	w := current.Load()
+	if w == nil || w.sw != sched.Current() {
+		return
+	}
+	text := panics.Describe(value) // the value belongs to the program, and not to the kernel
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	u := w.ownUnwinding()
+	switch {
+	case stage == kernel.PanicBegins:
+		w.beginUnwinding(w.hostOf(sched.CurrentProcess()).processName(currentProcess()), value, text)
+	case u == nil:
+	case stage == kernel.PanicRecovered:
+		u.recovered = true
+	case stage == kernel.PanicEnds:
+		w.endUnwinding(u)
+	case stage == kernel.GoroutineExits:
+		w.abandon(u, "a deferred function then ended the goroutine")
+	}
+}
+
 // panicked is called on a goroutine of a world whose panic nothing recovers
 // from, after its deferred calls, or that the runtime found in a state that it
 // cannot go on from (fatal). It does not return for a goroutine of ours.
@@ -28,18 +51,36 @@ func panicked(v any, fatal bool) {
 	if fatal {
 		what, says = "had a fatal error", "fatal error"
 	} else {
+		w.awaitOwnProcess()
 		w.sw.FinishCriticalSections()
 	}
-	value, whole := fmt.Sprint(v), string(debug.Stack())
+	sched.EnterCall()
+	u := w.ownUnwinding()
+	var first unwinding // if v is the value of a later panic, in a deferred call
+	if u != nil && u.nested && !fatal {
+		first = *u
+	}
+	sched.LeaveCall()
+	last, whole := fmt.Sprint(v), string(debug.Stack())
+	value := last
+	if first.nested {
+		value = fmt.Sprint(first.value)
+	}
 	stack := cutStack(whole)
 	sched.Enter()
 	h, p := w.hostOf(sched.CurrentProcess()), kernel.Of(sched.CurrentProcess())
 	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(value), Stack: event.Callers()}
 	f.Detail = cutStack(string(debug.Stack())) // in kernel context, the paths are real
+	subject := h.processName(p) + " " + what + ": "
+	f.Message = subject + value
+	if first.nested {
+		f.Stack = event.ProgramStack(first.stack)
+		f.Former = subject + last
+	}
 	f.Place = event.Innermost(f.Stack)
 	if h == nil {
-		f.Message = "the test itself " + what + ": " + value
-		w.fail(f)
+		w.failPanic(u, f)
+		w.endUnwinding(u)
 		w.stop()
 		leave(true)
 	}
@@ -47,9 +88,9 @@ func panicked(v any, fatal bool) {
 	ending.RuntimeError = fatal || panics.ClassOfText(value) != panics.Explicit
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
 		h.suggestAllowPanics(ending)
-		f.Message = h.processName(p) + " " + what + ": " + value
-		w.fail(f)
+		w.failPanic(u, f)
 	}
+	w.endUnwinding(u)
 	sched.Leave()
 	goroutine, _, _ := strings.Cut(whole, "\n")
 	f.Message = says + ": " + value
@@ -96,12 +137,17 @@ func (w *World) failCaught(err runtime.Error, stack []event.Frame, how string) {
 	}
 	f.Message = fmt.Sprintf("%s panicked: %v (%s)", h.processName(currentProcess()), err, how)
 	f.Detail = cutStack(string(debug.Stack()))
-	w.fail(f)
+	u := w.ownUnwinding()
+	f.Recovered = u != nil && u.recovered
+	w.failPanic(u, f)
 	w.note("if " + h.name + " causes this runtime error on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
 }
 
-// processName names p, which is a process of the host or nil, in a failure.
+// processName names p, which is a process of the host or nil, in a failure. H is nil for the test.
 func (h *Host) processName(p *process) string {
+	if h == nil {
+		return "the test itself"
+	}
 	if p != nil && p.Child() {
 		return "host " + h.name + ": program " + p.Program()
 	}

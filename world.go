@@ -73,6 +73,9 @@ type World struct {
 	missing  *recipe // that has ended this attempt at the run: see Host.CacheDir
 	restarts int     // for that reason
 
+	unwindings []*unwinding // oldest first
+	lingering  bool         // a failure has ended the test, and only those panics still count
+
 	failed bool        // see failing
 	over   bool        // a failure has ended the world
 	ended  atomic.Bool // the run is over
@@ -127,10 +130,11 @@ func (w *World) main(body func(*World)) {
 		w.trackPoints(point.All)
 		sched.Leave()
 	}
+	defer w.awaitEnd() // after t.Fatal too
 	body(w)
 	w.finalChecks()
 	sched.Enter()
-	w.out.Returned, w.over = true, true
+	w.out.Returned, w.over = !w.lingering, true
 	w.sw.EndStalls()
 	if w.hooks.Returned != nil {
 		w.hooks.Returned()
@@ -162,6 +166,7 @@ func (w *World) main(body func(*World)) {
 // conclude adds what is known only after the run, which ended with err.
 func (w *World) conclude(err error) {
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned
+	w.concludePanics(err)
 	if w.assertions != nil {
 		w.checkAssertions()
 	}

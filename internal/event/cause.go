@@ -90,6 +90,19 @@ func (c Cause) Like(d Cause) bool {
 	return c.Key == d.Key && alike(strings.Fields(c.Wording), strings.Fields(d.Wording))
 }
 
+// Causes is a set of causes, none of which is like another.
+type Causes []Cause
+
+// Add adds the cause of f, and reports whether it is new.
+func (set *Causes) Add(f Failure) bool {
+	c := f.Cause()
+	if slices.ContainsFunc(*set, c.Like) {
+		return false
+	}
+	*set = append(*set, c)
+	return true
+}
+
 func alike(a, b []string) bool {
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
 		a, b = a[1:], b[1:]

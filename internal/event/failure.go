@@ -42,6 +42,9 @@ type Failure struct {
 	// Locking reports that the goroutine is blocked on a mutex.
 	Locking bool `json:"locking,omitempty"`
 
+	// Recovered reports that the program has recovered from the panic.
+	Recovered bool `json:"-"`
+
 	// Waited is how long Eventually or the limit of virtual time has waited in vain, or 0.
 	Waited time.Duration `json:"-"`
 

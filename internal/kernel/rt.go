@@ -74,6 +74,21 @@ func SetHooks(onPanic func(v any, fatal bool), onExit func(code int)) { rtSetHoo
 // skipping that many inner calls of the same function.
 func OnRecovery(f func(err runtime.Error, entry uintptr, skip int)) { rtSetRecovered(f) }
 
+// A PanicStage is a step in the progress of a goroutine's panics.
+type PanicStage uint8
+
+// The stages.
+const (
+	PanicBegins    PanicStage = iota // before the deferred calls; one of them may panic too
+	PanicRecovered                   // a deferred call has recovered the last panic, and has yet to return
+	PanicEnds                        // that call has returned
+	GoroutineExits                   // a deferred call has called runtime.Goexit, which discards the panics
+)
+
+// OnPanicStage sets the function that a goroutine of a world calls at each stage, possibly in kernel
+// context. The value is that of a panic that begins, and nil otherwise.
+func OnPanicStage(f func(stage PanicStage, value any)) { rtSetStageHook(f) }
+
 // Panicking returns the runtime error for which the calling goroutine runs deferred functions, or nil.
 func Panicking() runtime.Error { return rtPanicking() }
 

@@ -20,4 +20,5 @@ func rtAllowC()                                                         {}
 func rtSetShortcuts(netShortcuts)                                       {}
 
 func rtSetRecovered(func(runtime.Error, uintptr, int)) {}
+func rtSetStageHook(func(PanicStage, any))             {}
 func rtPanicking() runtime.Error                       { return nil }

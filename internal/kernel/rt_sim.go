@@ -13,6 +13,7 @@ import (
 
 func rtSetHooks(onPanic func(v any, fatal bool), onExit func(code int))
 func rtSetRecovered(f func(err runtime.Error, entry uintptr, skip int))
+func rtSetStageHook(f func(stage PanicStage, value any))
 func rtPanicking() runtime.Error
 func rtSetTraps(traps *trapTable)
 func rtSetKernel(f func(c *Call) (r1, r2, errno uintptr))

@@ -10,6 +10,9 @@ func processPatches() []Patch {
 		{File: "runtime/panic.go", Edits: []Edit{
 			{In: "func gopanic(", Find: "debug.panicnil.Load() != 1", Replace: "!dstPanicnil()"},
 			{In: "func gopanic(", Find: "panicnil.IncNonDefault()", Replace: "dstCountNilPanic()"},
+			{In: "func gopanic(", Find: "\trunningPanicDefers.Add(1)\n", Replace: "$0\tdstStage(dstPanicBegins, e)\n"},
+			{In: "func gorecover(", Find: "\tp.recovered = true\n", Replace: "$0\tdstRecovers(p)\n"},
+			{In: "func Goexit(", Find: "\tp.goexit = true\n", Replace: "$0\tif getg()._panic != nil {\n\t\tdstStage(dstGoroutineExits, nil)\n\t}\n"},
 			{In: "func (p *_panic) nextDefer(", Find: "\t\t\tmcall(recovery)", Replace: "\t\t\tdstRecovered(p)\n$0"},
 			{In: "func fatalpanic(", Find: "\tvar docrash bool\n", Replace: "$0\tif msgs != nil {\n\t\tdstPanicked(msgs.arg, false)\n\t}\n"},
 			{In: "func throw(", Find: "\t\tprint(\"\\n\")\n", Replace: "$0\t\tdstWhy(s)\n"},

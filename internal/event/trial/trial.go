@@ -158,6 +158,7 @@ type Outcome struct {
 	Events   *event.Run // if requested
 	Failures []event.Failure
 	Omitted  int                // failures beyond maxFailures
+	causes   event.Causes       // of Failures, once they have reached that number
 	Gaps     []string           // what hosts needed that is not simulated
 	Notes    []string           // for the report of a failure
 	Binaries installed.Manifest // the real files that hosts ran
@@ -192,8 +193,12 @@ type Outcome struct {
 	Known     bool // all failures match KnownFailure or -dst.known
 }
 
-// maxFailures bounds the failures that are kept. Later ones are often consequences of the first.
-const maxFailures = 20
+const (
+	// maxFailures bounds the failures that are kept. Later ones are often consequences of the first.
+	maxFailures = 20
+	// maxFurtherCauses bounds those that are kept in addition, because they are like none of the others.
+	maxFurtherCauses = 20
+)
 
 // Fail records a failure at the current time. During the run it is called in kernel context.
 func (o *Outcome) Fail(f event.Failure) {
@@ -208,18 +213,21 @@ func (o *Outcome) Diverged(difference error, note string) {
 }
 
 // FailAt records a failure at f.At, which must not precede an earlier failure.
-func (o *Outcome) FailAt(f event.Failure) {
+func (o *Outcome) FailAt(f event.Failure) { o.Insert(len(o.Failures), f) }
+
+// Insert records a failure at f.At, and at an index of Failures.
+func (o *Outcome) Insert(index int, f event.Failure) {
 	if o.IsKnown(f) {
 		if len(o.SetAside) < maxFailures {
 			o.SetAside = append(o.SetAside, f)
 		}
 		return
 	}
-	if len(o.Failures) == maxFailures {
+	if len(o.Failures) >= maxFailures && !o.addCause(f) {
 		o.Omitted++
 		return
 	}
-	o.Failures = append(o.Failures, f)
+	o.Failures = slices.Insert(o.Failures, index, f)
 	if o.Events != nil {
 		i := len(o.Events.Events)
 		for i > 0 && o.Events.Events[i-1].At > f.At {
@@ -227,6 +235,19 @@ func (o *Outcome) FailAt(f event.Failure) {
 		}
 		o.Events.Events = slices.Insert(o.Events.Events, i, &event.Event{Kind: event.Check, At: f.At, Text: f.Message, Line: f.Place.String()})
 	}
+}
+
+// addCause reports whether f, which is beyond maxFailures, is kept for its cause.
+func (o *Outcome) addCause(f event.Failure) bool {
+	if len(o.Failures) >= maxFailures+maxFurtherCauses {
+		return false
+	}
+	if o.causes == nil {
+		for _, old := range o.Failures {
+			o.causes.Add(old)
+		}
+	}
+	return o.causes.Add(f)
 }
 
 // IsKnown reports whether f is to be set aside. During the run it is called in kernel context.

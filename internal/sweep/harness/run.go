@@ -3,10 +3,12 @@ package harness
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
@@ -126,11 +128,33 @@ func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Reque
 		o.Fail(event.Failure{Kind: event.EarlyExit, Message: "body ended early, by runtime.Goexit"})
 	}
 	if o.EndKnown(); len(o.Failures) > 0 {
-		f, re := o.Failures[0], h.opts.Expect
-		expected := re != nil && (re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former))
+		h.revealPanic(o)
+		expected := h.expects(o.Failures[0])
 		o.Expected, o.Known = o.Known || expected, o.Known && !expected
 	}
 	return o, logged
+}
+
+// expects reports whether a failure matches ExpectFailure.
+func (h *harness) expects(f event.Failure) bool {
+	re := h.opts.Expect
+	return re != nil && (re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former))
+}
+
+// revealPanic makes an unexpected, unrecovered panic the first failure of a run that has failed as
+// expected.
+func (h *harness) revealPanic(o *trial.Outcome) {
+	if o.Known || !h.expects(o.Failures[0]) {
+		return
+	}
+	i := slices.IndexFunc(o.Failures, func(f event.Failure) bool {
+		return f.Kind == event.Panic && !f.Recovered && !h.expects(f)
+	})
+	if i < 0 {
+		return
+	}
+	o.Notes = append(o.Notes, "the expected failure came first; if the panic follows from it, add the panic to the pattern of dst.ExpectFailure: "+text.FirstLine(o.Failures[0].Message))
+	o.Failures = o.Failures[i:]
 }
 
 // execute returns the run that counts for a seed: see [trial.Outcome.Appeal].

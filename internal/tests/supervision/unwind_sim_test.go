@@ -1,0 +1,205 @@
+//go:build dst
+
+package supervision
+
+import (
+	"errors"
+	"os"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+// slowPanic starts a worker that panics, and returns while its deferred calls are running. Last is the
+// last of them.
+func slowPanic(delay time.Duration, last func()) {
+	var wg sync.WaitGroup
+	wg.Add(1)
+	go func() {
+		defer last()
+		defer time.Sleep(delay)
+		defer wg.Done()
+		panic("the first panic")
+	}()
+	wg.Wait()
+}
+
+func nothing() {}
+
+func recoverAll() { _ = recover() }
+
+func recoverAndPanic() {
+	if r := recover(); r != nil {
+		time.Sleep(time.Second)
+		panic(r)
+	}
+}
+
+// interruptions are what may follow while a panic runs its deferred calls. Each passes if the panic is
+// recovered, unless it fails by itself.
+var interruptions = map[string]func(t *testing.T, w *dst.World, start func()){
+	"body returns": func(_ *testing.T, w *dst.World, start func()) { w.Host("app").Do(start) },
+	"body's own":   func(_ *testing.T, _ *dst.World, start func()) { start() },
+	"crash": func(_ *testing.T, w *dst.World, start func()) {
+		app := w.Host("app")
+		app.Do(start)
+		app.Crash()
+	},
+	"main returns": func(_ *testing.T, w *dst.World, start func()) {
+		w.Host("app", func() error {
+			start()
+			return nil
+		})
+		time.Sleep(time.Minute)
+	},
+	"exit": func(_ *testing.T, w *dst.World, start func()) {
+		w.Host("app", func() error {
+			start()
+			os.Exit(0)
+			return nil
+		})
+		time.Sleep(time.Minute)
+	},
+	"fails: Fatalf": func(_ *testing.T, w *dst.World, start func()) {
+		w.Host("app").Do(start)
+		w.Fatalf("a consequence")
+	},
+	"fails: Failf": func(_ *testing.T, w *dst.World, start func()) {
+		w.Host("app").Do(start)
+		w.Failf("a consequence")
+	},
+	"fails: t.Fatal": func(t *testing.T, w *dst.World, start func()) {
+		t.Helper()
+		w.Host("app").Do(start)
+		t.Fatal("a consequence")
+	},
+	"fails: Always": func(_ *testing.T, w *dst.World, start func()) {
+		w.Host("app").Do(start)
+		w.Always("order", func() error { return errors.New("a consequence") })
+	},
+	"fails: second panic": func(_ *testing.T, w *dst.World, start func()) {
+		w.Host("app").Do(func() {
+			start()
+			panic("a consequence")
+		})
+	},
+}
+
+// discards are deferred calls that keep a panic from ending its process.
+var discards = map[string]func(){
+	"then exited":              func() { os.Exit(0) },
+	"then ended the goroutine": runtime.Goexit,
+	"never returned":           func() { select {} },
+}
+
+func init() {
+	child.Tests["unwinding"] = func(t *testing.T) {
+		last := map[string]func(){"nothing": nothing, "recover": recoverAll, "again": recoverAndPanic}[os.Getenv("LAST")]
+		dst.Run(t, func(w *dst.World) {
+			interruptions[os.Getenv("CASE")](t, w, func() { slowPanic(5*time.Second, last) })
+		}, dst.Seeds(3), dst.Limit(61*time.Second))
+	}
+	child.Tests["discarded"] = func(t *testing.T) {
+		discard := discards[os.Getenv("CASE")]
+		dst.Run(t, func(w *dst.World) {
+			w.Host("app").Go(func() { slowPanic(0, discard) })
+			time.Sleep(time.Second)
+		}, dst.Seeds(1))
+	}
+	child.Tests["deadlocked panic"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("app").Do(func() {
+				var mu sync.Mutex
+				defer mu.Lock()
+				mu.Lock()
+				panic("the first panic")
+			})
+		}, dst.Seeds(1))
+	}
+	child.Tests["two panics of a goroutine"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("app").Do(func() {
+				defer panic("a consequence")
+				panic("the first panic")
+			})
+		}, dst.Seeds(1))
+	}
+	child.Tests["paused panic"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			app := w.Host("app")
+			app.Do(func() { slowPanic(time.Second, nothing) })
+			app.Pause()
+		}, dst.Seeds(1))
+	}
+	child.Tests["panic after expected"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Failf("the planted bug")
+			w.Host("app").Do(func() { panic("another bug") })
+		}, dst.Seeds(1), dst.ExpectFailure(os.Getenv("PATTERN")))
+	}
+}
+
+func TestPanicInProgress(t *testing.T) {
+	for name := range interruptions {
+		t.Run(name, func(t *testing.T) {
+			run := func(last string) child.Result {
+				return child.RunEnv(t, "unwinding", []string{"CASE=" + name, "LAST=" + last})
+			}
+			headline := "of virtual time: host app panicked: the first panic"
+			if name == "body's own" {
+				headline = "of virtual time: the test itself panicked: the first panic"
+			}
+			run("nothing").Has(t, "3 of 3 seeds failed", headline)
+			twin := run("recover").HasNot(t, "the first panic", "panicked at")
+			if strings.HasPrefix(name, "fails") {
+				twin.Has(t, "a consequence")
+			} else {
+				twin.Passes(t)
+			}
+		})
+	}
+}
+
+func TestPanicRecoveredAndRepeated(t *testing.T) {
+	child.RunEnv(t, "unwinding", []string{"CASE=body returns", "LAST=again"}).Has(t, "host app panicked: the first panic")
+}
+
+func TestPanicDiscarded(t *testing.T) {
+	for how := range discards {
+		child.RunEnv(t, "discarded", []string{"CASE=" + how}).Has(t, "host app panicked: the first panic (a deferred function "+how+")")
+	}
+}
+
+func TestFirstPanicIsHeadline(t *testing.T) {
+	for _, name := range []string{"deadlocked panic", "two panics of a goroutine"} {
+		child.Run(t, name).Has(t, "of virtual time: host app panicked: the first panic")
+	}
+}
+
+func TestPanicWithoutVerdict(t *testing.T) {
+	child.Run(t, "paused panic", "-test.v").Passes(t).Says(t, "host app panicked at unwind_sim_test.go:")
+}
+
+func TestPanicAfterExpectedFailure(t *testing.T) {
+	child.RunEnv(t, "panic after expected", []string{"PATTERN=planted"}).
+		Has(t, "of virtual time: host app panicked: another bug", "the expected failure came first")
+	child.RunEnv(t, "panic after expected", []string{"PATTERN=planted|another bug"}).Passes(t)
+}
+
+// A worker that goes on in the deferred call that recovered its panic is correct.
+func TestEndlessRecovery(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("app").Do(func() {
+			slowPanic(0, func() {
+				for _ = recover(); ; {
+					time.Sleep(time.Second)
+				}
+			})
+		})
+	})
+}
