@@ -18,6 +18,7 @@ import (
 type Group struct {
 	Message string            `json:"message"` // the first line, for Mildest
 	Known   bool              `json:"known,omitempty"`
+	Later   bool              `json:"-"` // another failure of each seed came first
 	Seeds   uint64            `json:"seeds"`
 	Mildest uint64            `json:"mildest"`          // the seed with the fewest and mildest faults
 	Faults  map[string]uint64 `json:"faults,omitempty"` // the seeds with each kind of fault
@@ -62,7 +63,11 @@ func Table(groups []Group, passing Group) string {
 		if g.Known {
 			message = "(known) " + message
 		}
-		fmt.Fprintf(w, "%5d\t%7d\t%s\t%s\n", g.Seeds, g.Mildest, message, g.shared(passing))
+		shared := "(follows another failure)"
+		if !g.Later {
+			shared = g.shared(passing)
+		}
+		fmt.Fprintf(w, "%5d\t%7d\t%s\t%s\n", g.Seeds, g.Mildest, message, shared)
 		for _, other := range g.Others {
 			fmt.Fprintf(w, "\t%7s\t%s\t\n", "also", Group{Message: other}.brief([]Group{g}))
 		}
@@ -70,6 +75,9 @@ func Table(groups []Group, passing Group) string {
 	_ = w.Flush() // a Builder does not fail
 	if more := len(groups) - mostRows; more > 0 {
 		fmt.Fprintf(&b, "and %s\n", text.Count(more, "rarer failure"))
+	}
+	if slices.ContainsFunc(groups, func(g Group) bool { return g.Later }) {
+		b.WriteString("to diagnose a failure that follows another, set the first aside with -dst.known=REGEXP\n")
 	}
 	return padding.ReplaceAllString(b.String(), "\n")
 }

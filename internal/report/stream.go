@@ -101,6 +101,9 @@ type Sweep struct {
 	CutShort uint64  `json:"cutShort,omitempty"` // the seeds among Known that ended early
 	Failures []Group `json:"failures,omitempty"`
 
+	// LaterFailures are those that no seed had as its first.
+	LaterFailures []Group `json:"laterFailures,omitempty"`
+
 	// OtherFailure is set if the test has failed without a failed seed or a report, as by a missed probe.
 	OtherFailure bool `json:"otherFailure,omitempty"`
 }

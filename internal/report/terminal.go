@@ -16,6 +16,7 @@ const (
 	fullBlocks     = 5 // reports of a test that are shown in full
 	listedSeeds    = 12
 	listedFailures = 3 // of one run
+	listedCauses   = 8 // failures of one run, if they have different causes
 	stackFrames    = 4
 	messageLines   = 8
 	detailLines    = 12
@@ -51,8 +52,13 @@ func (r *Report) Block() string {
 	b.add("", indent(r.detail()))
 	b.add("", r.Failures[0].Advice)
 	shown := []string{r.Failures[0].Message}
+	var causes event.Causes
 	for _, f := range r.Failures {
-		if len(shown) == listedFailures || slices.Contains(shown, f.Message) {
+		most := listedFailures
+		if causes.Add(f) {
+			most = listedCauses
+		}
+		if len(shown) >= most || slices.Contains(shown, f.Message) {
 			continue
 		}
 		shown = append(shown, f.Message)

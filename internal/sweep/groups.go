@@ -30,6 +30,7 @@ type Sample struct {
 	Verdict report.Verdict
 	Faults  trial.Faults
 	Took    time.Duration
+	Later   bool `json:",omitempty"` // another failure of the seed came first
 }
 
 // A group holds the seeds that have failed for one cause.
@@ -48,6 +49,7 @@ type group struct {
 type check struct {
 	event.Key
 	known bool
+	later bool
 }
 
 // A numbered sample has its position among the failures of a sweep.
@@ -56,7 +58,7 @@ type numbered struct {
 	number int
 }
 
-func (g *group) check() check { return check{g.causes[0].Key, g.Known} }
+func (g *group) check() check { return check{g.causes[0].Key, g.Known, g.Later} }
 
 func (g *group) covers(c event.Cause, phrasing string) bool {
 	return g.varied || g.phrasing == phrasing && slices.ContainsFunc(g.causes, c.Like)
@@ -105,14 +107,25 @@ func (g *group) absorb(other *group) {
 	g.Mildest, g.Message = g.samples[0].Seed, g.samples[0].Message
 }
 
-func sampleOf(r *Result) *Sample {
-	f := r.Run.Failures[0]
-	return &Sample{r.Run.Seed, f.Cause(), text.FirstLine(f.Message), r.Run.Verdict, r.Faults, r.Took}
+func sampleOf(r *Result, f event.Failure) *Sample {
+	return &Sample{Seed: r.Run.Seed, Cause: f.Cause(), Message: text.FirstLine(f.Message), Verdict: r.Run.Verdict, Faults: r.Faults, Took: r.Took}
+}
+
+// addLater adds a sample for each cause of a run but the first.
+func (s *Sweep) addLater(r *Result) {
+	var causes event.Causes
+	for i, f := range r.Run.Failures {
+		if causes.Add(f) && i > 0 {
+			x := sampleOf(r, f)
+			x.Later = true
+			s.add(entry{Failed: x})
+		}
+	}
 }
 
 func (s *Sweep) addSample(x Sample) {
-	k := check{x.Cause.Key, x.Verdict == report.Known}
-	if s.grouped++; !k.known {
+	k := check{x.Cause.Key, x.Verdict == report.Known, x.Later}
+	if s.grouped++; !k.known && !k.later {
 		s.failed = append(s.failed, x.Seed)
 	}
 	if len(s.early[k]) == maxEarly {
@@ -142,7 +155,7 @@ func (s *Sweep) phrasing(k check, c event.Cause) string {
 // join adds a failure to the group that covers it, or to a new one.
 func (s *Sweep) join(k check, x numbered) {
 	added := &group{
-		Group:  report.Group{Known: k.known, Mildest: x.Seed, Message: x.Message},
+		Group:  report.Group{Known: k.known, Later: k.later, Mildest: x.Seed, Message: x.Message},
 		causes: []event.Cause{x.Cause}, texts: []string{x.Message}, samples: []Sample{x.Sample},
 		phrasing: s.phrasing(k, x.Cause), first: x.number,
 	}
@@ -213,7 +226,7 @@ func (s *Sweep) SeedsOf(r *report.Report) []uint64 {
 // Causes returns the number of causes for which seeds have failed.
 func (s *Sweep) Causes() (n int) {
 	for _, g := range s.groups {
-		if !g.Known {
+		if !g.Known && !g.Later {
 			n++
 		}
 	}
@@ -234,11 +247,26 @@ func (s *Sweep) Summarize() {
 	})
 }
 
-// Groups returns the distinct failures, in the order in which they first occurred.
+// Groups returns the distinct first failures of the seeds, in the order in which they first occurred.
 func (s *Sweep) Groups() (list []report.Group) {
 	for _, g := range s.groups {
-		g.Others = g.others()
-		list = append(list, g.Group)
+		if !g.Later {
+			g.Others = g.others()
+			list = append(list, g.Group)
+		}
+	}
+	return list
+}
+
+// LaterGroups is like Groups, for the failures that have only ever followed another.
+func (s *Sweep) LaterGroups() (list []report.Group) {
+	neverFirst := func(c event.Cause) bool { return s.groupOf(c).Seeds == 0 }
+	for _, g := range s.groups {
+		if !g.Later || !slices.ContainsFunc(g.causes, neverFirst) {
+			continue
+		}
+		seeds := slices.Compact(slices.Sorted(slices.Values(g.seeds))) // a seed may have several of the causes
+		list = append(list, report.Group{Message: g.Message, Later: true, Seeds: uint64(len(seeds)), Mildest: g.Mildest, Others: g.others()})
 	}
 	return list
 }
@@ -248,7 +276,7 @@ func (s *Sweep) Table() string {
 	if s.Count.Failed < 2 && s.Count.Known == 0 {
 		return ""
 	}
-	return report.Table(s.Groups(), s.Passing)
+	return report.Table(append(s.Groups(), s.LaterGroups()...), s.Passing)
 }
 
 // Samples returns the seeds to diagnose, in order: the mildest of each cause, the mildest cause first,
@@ -257,7 +285,7 @@ func (s *Sweep) Samples() (list []Sample) {
 	for rank := range MaxSamples {
 		var round, further []Sample
 		for _, g := range s.groups {
-			if rank < len(g.samples) && g.samples[rank].Verdict == report.Failed {
+			if !g.Later && rank < len(g.samples) && g.samples[rank].Verdict == report.Failed {
 				x := g.samples[rank]
 				x.Cause = g.causes[0]
 				round = append(round, x)

@@ -147,9 +147,12 @@ func (s *Sweep) End(r *Result) {
 	s.Probes.Add(r.Probes)
 	s.addPoints(r)
 	if v := r.Run.Verdict; v == report.Failed || v == report.Crashed || v == report.Known {
-		s.add(entry{Failed: sampleOf(r)})
+		s.add(entry{Failed: sampleOf(r, r.Run.Failures[0])})
 	} else if v == report.Passed {
 		s.Passing.Add(r.Faults)
+	}
+	if r.Run.Verdict == report.Failed || r.Run.Verdict == report.Expected {
+		s.addLater(r)
 	}
 }
 
@@ -166,6 +169,7 @@ func (s *Sweep) Finish(incomplete string) {
 		s.emit(report.Entry{Points: s.points})
 	}
 	s.Count.Seeds, s.Count.Incomplete, s.Count.Failures = s.Seeds.Len(), incomplete, s.Groups()
+	s.Count.LaterFailures = s.LaterGroups()
 	if !s.Until.IsZero() {
 		s.Count.Seeds = s.Count.Ran
 	}

@@ -201,6 +201,8 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	}
 	if opts.Expect == nil { // failing runs end early, so they miss probes
 		coverage.Check(t, s.Probes, opts.Missed, h.notice)
+	} else if !t.Failed() {
+		h.noticeUnexpected()
 	}
 	h.finish(stopped)
 }

@@ -62,6 +62,15 @@ func (h *harness) noticeUncounted(r *run) {
 	}
 }
 
+// noticeUnexpected shows the failures that have followed those of ExpectFailure, and do not match it.
+func (h *harness) noticeUnexpected() {
+	for _, g := range h.sweep.LaterGroups() {
+		if !h.opts.Expect.MatchString(g.Message) {
+			h.notice(fmt.Sprintf("in seed %d, another failure followed the expected one: %s", g.Mildest, g.Message))
+		}
+	}
+}
+
 // noticeBetweenRuns is like notice, for a caller that does not hold the lock running.
 func (h *harness) noticeBetweenRuns(message string) {
 	running.Lock()

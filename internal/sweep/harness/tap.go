@@ -14,7 +14,7 @@ import (
 )
 
 // A tap watches the log of a run and notes the messages of t.Error and t.Fatal, which the log itself
-// does not distinguish from those of t.Log. Unless some failures are known, it needs only the first.
+// does not distinguish from those of t.Log.
 type tap struct {
 	run    trial.Running
 	known  func(message string) bool // or nil
@@ -52,9 +52,6 @@ func (t *tap) note(line []byte, now time.Duration) {
 		e.message = append(e.message, line[len(indentation):]...)
 		return
 	}
-	if len(t.errors) > 0 && t.known == nil {
-		return
-	}
 	stack := make([]uintptr, 64)
 	if stack = stack[:runtime.Callers(3, stack)]; !callsError(stack) {
 		return
@@ -85,24 +82,24 @@ func callsError(stack []uintptr) bool {
 	return false
 }
 
-// fail adds the failures that a run reported through testing.T, up to the first that is not known.
+// fail adds the failures that a run reported through testing.T.
 // Logged is the run's buffered log. Patterns match it as a whole, unless it has a known error that
 // would then hide another.
 func (t *tap) fail(o *trial.Outcome, logged string) {
 	whole := strings.TrimSpace(logged)
 	if len(t.errors) == 0 { // t.Fail, or a subtest
 		o.Fail(event.Failure{Kind: event.FailedCheck, Message: "t.Error, t.Fail or the like was called", Detail: logged, Former: whole})
-	} else if len(t.errors) > 1 && t.known(whole) {
+	} else if len(t.errors) > 1 && t.known != nil && t.known(whole) {
 		whole = ""
 	}
+	failedBefore := len(o.Failures) > 0
 	for _, e := range t.errors {
 		f := e.failure()
-		if f.Former = whole; len(o.Failures) > 0 { // it stays last, where ExpectFailure ignores it
+		f.Former = whole
+		if failedBefore { // it follows the world's failures, the first of which ExpectFailure looks at
 			f.At = o.Elapsed()
 		}
-		if o.FailAt(f); !o.IsKnown(f) {
-			return
-		}
+		o.FailAt(f)
 	}
 }
 
