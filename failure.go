@@ -149,7 +149,8 @@ func (w *World) stop() {
 }
 
 // Failf marks the seed as failed, as [testing.T.Errorf] marks a test. The run
-// goes on. It may be called from any goroutine of the world.
+// goes on. It may be called from any goroutine of the world. The failure has the line of the call,
+// or of its caller if the calling function has called [testing.T.Helper].
 func (w *World) Failf(format string, args ...any) {
 	w.in()
 	w.report(false, failedCheck(fmt.Sprintf(format, args...)))
@@ -165,13 +166,6 @@ func (w *World) Fatalf(format string, args ...any) {
 func (w *World) fatal(f event.Failure) {
 	w.report(true, f)
 	runtime.Goexit()
-}
-
-// failedCheck returns a failure at the call of the exported function that calls it.
-func failedCheck(message string) event.Failure {
-	pc, file, line, _ := runtime.Caller(2)
-	place := event.FrameOf(runtime.Frame{PC: pc, File: file, Line: line})
-	return event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(message), Message: place.String() + ": " + message}
 }
 
 // cutStack reduces a stack of debug.Stack to what lies between the panic and

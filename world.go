@@ -62,6 +62,7 @@ type World struct {
 	awaiting   map[openCheck]int   // calls in progress
 	delegates  map[uint32]delegate // by the goroutine that waits for it
 	assertions *antithesis.Capture // of the body, or nil
+	helpers    helpers
 
 	request  *trial.Request
 	body     *sched.Process // the test's own

@@ -1,0 +1,73 @@
+package dst
+
+import (
+	"runtime"
+	_ "unsafe" // for go:linkname
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/sched"
+)
+
+// failedCheck returns a failure at the call of the exported function that calls it. If that call is in
+// a function that has called t.Helper, the failure is at the call of that function.
+func failedCheck(message string) event.Failure {
+	pc, file, line, _ := runtime.Caller(2)
+	call := event.FrameOf(runtime.Frame{PC: pc, File: file, Line: line})
+	place := outsideHelpers(call)
+	f := event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(message), Message: place.String() + ": " + message}
+	if place != call {
+		f.Former = call.String() + ": " + message
+	}
+	return f
+}
+
+// outsideHelpers returns call, a frame of the calling goroutine, or its first caller that is no helper.
+// If the program has no such frame, it returns the outermost helper.
+func outsideHelpers(call event.Frame) event.Frame {
+	w := current.Load()
+	if w == nil || w.sw != sched.Current() {
+		return call
+	}
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	if len(w.helpers.names) == 0 {
+		return call
+	}
+	stack := event.Callers()
+	for i := 1; i < len(stack) && w.helpers.names[stack[i-1].Function]; i++ {
+		call = event.Frame{File: stack[i].File, Line: stack[i].Line}
+	}
+	return call
+}
+
+// helpers holds the functions that have called t.Helper in a world. It is used in kernel context.
+type helpers struct {
+	calls map[uintptr]bool
+	names map[string]bool
+}
+
+// helperHook is called by the package testing of simulation builds, with the return address of a call
+// of t.Helper.
+//
+//go:linkname helperHook
+var helperHook func(pc uintptr) //nolint:unused // read by package testing
+
+func init() { helperHook = markHelper }
+
+func markHelper(pc uintptr) {
+	w := current.Load()
+	if w == nil || w.sw != sched.Current() {
+		return
+	}
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	if w.helpers.calls[pc] {
+		return
+	}
+	if w.helpers.calls == nil {
+		w.helpers = helpers{calls: map[uintptr]bool{}, names: map[string]bool{}}
+	}
+	frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+	w.helpers.calls[pc] = true
+	w.helpers.names[frame.Function] = true
+}
