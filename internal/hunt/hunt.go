@@ -111,7 +111,7 @@ func Run(ctx context.Context, s Settings) *Result {
 	rec, b := record{settings: s}, new(builder)
 	defer b.close()
 	known, err := readBaseline(s.Baseline, s.Accept)
-	tests := s.Requests == "" && !s.idle()
+	tests := s.Requests == ""
 	if err == nil && s.Requests != "" {
 		err = rec.huntRequests(ctx)
 	} else if err == nil && tests {
@@ -120,7 +120,9 @@ func Run(ctx context.Context, s Settings) *Result {
 			rec.tagged = b.findTagged()
 		}
 	}
-	if err == nil && tests {
+	if err == nil && tests && s.idle() {
+		err = rec.checkSelection(ctx, b)
+	} else if err == nil && tests {
 		err = rec.collect(ctx, b)
 	}
 	if err == nil && s.Accept { // another shard may have added to the file since
@@ -189,6 +191,25 @@ func (r *record) collect(ctx context.Context, b *builder) error {
 	r.took = b.clock.now().Sub(began)
 	work.diagnose(ctx)
 	r.tests, r.groups = work.finish()
+	return nil
+}
+
+// checkSelection builds the packages of a shard without seeds and lists their tests, so that it
+// rejects the same packages and patterns as the other shards.
+func (r *record) checkSelection(ctx context.Context, b *builder) error {
+	arrivals := make(chan []*Test, len(r.packages))
+	selected, err := r.build(ctx, b, arrivals)
+	if err != nil {
+		return err
+	}
+	close(arrivals)
+	for tests := range arrivals {
+		selected = append(selected, tests...)
+	}
+	r.interrupted = ctx.Err() != nil
+	if len(selected) == 0 && len(r.omissions) == 0 && !r.interrupted {
+		r.omissions = append(r.omissions, ci.Omission{Reason: ci.NoTests, Message: noMatch})
+	}
 	return nil
 }
 
