@@ -54,6 +54,9 @@ func (r *Result) reportGuesses() (guesses []guess) {
 		r.warnings = append(r.warnings, printable(fmt.Sprintf("For %s that could not run otherwise, the hunt %s.",
 			text.Count(len(guesses), "test"), guess(nil).plus(slices.Concat(guesses...)...).describe(r.settings.With))))
 	}
+	r.noticeTests("tests that fail with a guess are skipped without it, as under -with none", (*Test).failsOnlyWithGuess)
+	r.noticeTests("failing tests got one database for several variables; if they need separate ones, set those with -env",
+		func(t *Test) bool { return len(t.failures) > 0 && t.guess.sharesDatabase() })
 	return guesses
 }
 
@@ -99,9 +102,6 @@ func (t *Test) needsOthers() bool {
 // notices returns the remarks of the text report, for JSON.
 func (r *Result) notices() []string {
 	list := slices.Concat(r.settings.Notices, r.warnings)
-	for _, f := range r.misguessed {
-		list = append(list, fmt.Sprintf("notice: %s %s: %s", f.Tests[0].Name(), misguessedHeading, f.Cause))
-	}
 	if r.Next != "" {
 		list = append(list, r.lastAdvice())
 	}

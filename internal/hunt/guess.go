@@ -39,6 +39,23 @@ func (g guess) hasSchema() bool {
 	return slices.ContainsFunc(g, func(a addition) bool { return a.schema != schema{} })
 }
 
+// sharesDatabase reports whether the guess sets several variables to the same URL or DSN.
+func (g guess) sharesDatabase() bool {
+	names := map[string]string{} // by their value
+	for _, a := range g {
+		name, value, _ := strings.Cut(a.variable, "=")
+		_, part := customary.Variable(name)
+		if part != customary.URL && part != customary.DSN {
+			continue
+		}
+		if names[value] != "" && names[value] != name {
+			return true
+		}
+		names[value] = name
+	}
+	return false
+}
+
 // apply returns the settings with the flags of a guess. They have yet to be resolved.
 func (g guess) apply(s Settings) (Settings, error) {
 	items := slices.Clone(s.With.items)

@@ -28,8 +28,6 @@ type heading struct{ name, explanation string }
 
 func (h heading) String() string { return h.name + h.explanation }
 
-const misguessedHeading = "fails with a guess, and is skipped without it"
-
 // A class orders listings by their effect on the exit status.
 type class int
 
@@ -103,7 +101,6 @@ func (r *Result) listings() (all []*listing) {
 	add(heading{"fails in simulation", ", under every seed: the test is broken or needs something that is not simulated"},
 		unchecked, r.Simulated, fixed(1), r.lack)
 	add(heading{"not reproduced", ": failed, but not when the same seed was run again"}, unchecked, r.Undecided, fixed(0), culprit)
-	add(heading{misguessedHeading, " (a warning)"}, warning, r.misguessed, fixed(1), r.lack)
 	add(heading{"goroutine leaks", " (some seeds)"}, warning, r.Left, fixed(1), culprit)
 	add(heading{"timing-sensitive", fmt.Sprintf(" (fails only under stalls of over %v; a warning)", sched.DefaultMaxStall)},
 		warning, r.TimingSensitive, likelihood, culprit)

@@ -34,7 +34,7 @@ func (t *Test) note(s *seed) {
 func (r *Result) reportNotes() {
 	for _, t := range r.tests {
 		r.Substitutions = extend(r.Substitutions, t.notes.Substitutions)
-		if !r.accepted(t) && len(t.misguessed) == 0 {
+		if !r.accepted(t) {
 			for _, sentence := range t.notes.Unsupported {
 				r.omit(ci.Omission{Reason: ci.Unsupported, Package: t.pkg.ImportPath, Test: t.name, Message: sentence})
 			}

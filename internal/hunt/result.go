@@ -19,11 +19,10 @@ type Result struct {
 	Report
 	record
 
-	origins    map[*ci.Occurrence]*tally // of the findings, except those with faults
-	misguessed []*ci.Finding             // warnings that JSON has only as notices
-	shortened  shortened
-	warnings   []string
-	purpose    string // of the command Next
+	origins   map[*ci.Occurrence]*tally // of the findings, except those with faults
+	shortened shortened
+	warnings  []string
+	purpose   string // of the command Next
 }
 
 // judge returns the result of a record, given the baseline, which may be nil. It runs nothing and
@@ -213,9 +212,6 @@ func (r *Result) addFindings(t *Test, shared sharedKinds) {
 		default:
 			add(&r.Undecided, c, ran)
 		}
-	}
-	for _, c := range t.misguessed {
-		add(&r.misguessed, c, ran)
 	}
 	for _, c := range t.races {
 		add(&r.Races, c, ran)

@@ -68,7 +68,6 @@ func insertBefore[T any](list []T, later func(T) bool, values ...T) []T {
 func (sc *scheduler) finish() ([]*Test, []*group) {
 	for _, t := range sc.tests {
 		t.setAsideSensitive()
-		t.setAsideMisguessed()
 	}
 	for _, g := range sc.groups {
 		g.attribute()

@@ -144,19 +144,10 @@ func (t *Test) settle() {
 	}
 }
 
-// setAsideMisguessed moves the lasting failures of a test that did not fail without its guess to a
-// list of their own. The guess may be wrong, so they do not make the hunt incomplete.
-func (t *Test) setAsideMisguessed() {
-	if t.guess == nil || len(t.search.plain.failed) > 0 {
-		return
-	}
-	t.failures = slices.DeleteFunc(t.failures, func(c *tally) bool {
-		lasting := c.always && c.Needs == nil
-		if lasting {
-			t.misguessed = append(t.misguessed, c)
-		}
-		return lasting
-	})
+// failsOnlyWithGuess reports whether the test always fails with its guess, and is skipped without it.
+func (t *Test) failsOnlyWithGuess() bool {
+	lasting := func(c *tally) bool { return c.always && c.Needs == nil }
+	return t.guess != nil && len(t.search.plain.failed) == 0 && slices.ContainsFunc(t.failures, lasting)
 }
 
 // become gives the test another state, but keeps its search.

@@ -29,9 +29,9 @@ func TestGuessesOnlyForLastingFailures(t *testing.T) {
 	}
 }
 
-// A wrong guess must not fail a hunt whose test would be skipped, nor may that rule hide a flaky test.
+// A test that runs only with its guess is judged like any other.
 func TestFailuresOfSkippedTestWithGuess(t *testing.T) {
-	for verdicts, want := range map[string]Status{"FFFFF": Clean, "FFFFp": Failed} {
+	for verdicts, want := range map[string]Status{"FFFFF": Incomplete, "FFFFp": Failed} {
 		test := tested("TestA", verdicts, 9, "failed")
 		test.guess, test.search = guess{{server: customary.Redis}}, &search{plain: *refused("s"), settled: true}
 		if r := judged(test, tested("TestB", "p", 0, "")); r.Status != want || len(r.listings()) != 1 {

@@ -31,7 +31,6 @@ type Test struct {
 	failed, raced                   []sample
 	failures, races, leaks, inGroup []*tally
 	sensitive                       []*tally // failures and races that need long stalls, a rare moment or a past date
-	misguessed                      []*tally // failures that it does not have without its guess
 	suspect                         bool     // it has failed alone, under ordinary stalls
 	unset                           []string // see wire.Facts
 	notes                           wire.Notes
