@@ -17,7 +17,7 @@ func (r *Result) omit(o ci.Omission) {
 
 // CI returns the result for the JUnit and SARIF renderers.
 func (r *Result) CI() *ci.Run {
-	run := &ci.Run{Tool: "dst hunt", Kinds: r.kinds(), Incomplete: r.Incomplete}
+	run := &ci.Run{Tool: "dst hunt", Kinds: r.kinds(), Incomplete: r.Incomplete, Notices: r.Notices}
 	if h := r.requests; h != nil {
 		for _, q := range h.Requests {
 			run.Tests = append(run.Tests, ci.Test{Package: h.pkg.ImportPath, Name: q.Title, Skipped: !q.Judged})

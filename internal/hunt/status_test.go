@@ -53,3 +53,23 @@ func TestIncomplete(t *testing.T) {
 		})
 	}
 }
+
+func TestNoticesReachCI(t *testing.T) {
+	r := judged(tested("TestA", "pp", 0, ""))
+	r.Notices = []string{"notice: not checked"}
+
+	var junit, sarif strings.Builder
+	if err := errors.Join(r.CI().JUnit(&junit), r.CI().SARIF(&sarif)); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"<system-out>notice: not checked</system-out>", `errors="0"`} {
+		if !strings.Contains(junit.String(), want) {
+			t.Errorf("JUnit lacks %s:\n%s", want, &junit)
+		}
+	}
+	for _, want := range []string{`"text": "notice: not checked"`, `"executionSuccessful": true`} {
+		if !strings.Contains(sarif.String(), want) {
+			t.Errorf("SARIF lacks %s:\n%s", want, &sarif)
+		}
+	}
+}

@@ -19,6 +19,7 @@ type Run struct {
 	Tests      []Test
 	Kinds      []Kind // most serious first
 	Incomplete []Omission
+	Notices    []string // remarks that do not affect the status
 }
 
 // A Test is a test that was selected to run.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report/sarif"
@@ -24,6 +25,7 @@ type (
 		Skipped  int        `xml:"skipped,attr"`
 		Errors   int        `xml:"errors,attr"`
 		Cases    []testcase `xml:"testcase"`
+		Output   string     `xml:"system-out,omitempty"`
 	}
 	testcase struct {
 		Package string   `xml:"classname,attr"`
@@ -52,6 +54,9 @@ func (r *Run) JUnit(w io.Writer) error {
 		if o.Test == "" {
 			all.add(testcase{Package: cmp.Or(o.Package, r.Tool), Name: "[" + string(o.Reason) + "]", Error: o.element()})
 		}
+	}
+	if len(r.Notices) > 0 {
+		all.Suites = append(all.Suites, &suite{Name: r.Tool + " notices", Output: strings.Join(r.Notices, "\n")})
 	}
 	data, err := xml.MarshalIndent(all, "", "  ")
 	if err != nil {

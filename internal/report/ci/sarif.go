@@ -9,7 +9,7 @@ import (
 
 // SARIF writes a log for code scanning.
 func (r *Run) SARIF(w io.Writer) error {
-	run := sarif.Run{Tool: r.Tool, URL: r.Kinds[0].URL}
+	run := sarif.Run{Tool: r.Tool, URL: r.Kinds[0].URL, Notices: r.Notices}
 	for _, o := range r.Incomplete {
 		run.Incomplete = append(run.Incomplete, "incomplete: "+o.String())
 	}

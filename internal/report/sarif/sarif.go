@@ -35,6 +35,7 @@ type Run struct {
 	Rules              []Rule
 	Results            []Result
 	Incomplete         []string // requested work that was not done; any entry marks the run unsuccessful
+	Notices            []string // remarks that leave the run successful
 }
 
 // A Rule is a kind of result.
@@ -137,6 +138,9 @@ func (r Run) Write(w io.Writer) error {
 	inv := invocation{Successful: len(r.Incomplete) == 0}
 	for _, text := range r.Incomplete {
 		inv.Notifications = append(inv.Notifications, notification{Error, literal(text)})
+	}
+	for _, text := range r.Notices {
+		inv.Notifications = append(inv.Notifications, notification{Warning, literal(text)})
 	}
 	results := []result{} // null would mean that the tool did not start
 	for _, x := range r.Results {
