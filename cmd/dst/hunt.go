@@ -157,6 +157,9 @@ func (o *huntOptions) parse(args []string) error {
 	if line.Own().Has("requests", "trial") {
 		return o.parseRequests(line.Own(), serviceArgs)
 	}
+	if line.BinaryFlags().Has("test.run") {
+		return errors.New("-test.run after -args would override the hunt's choice of one test for each run; use -run")
+	}
 	oneFault, reports := line.Own().Has("fault"), o.json || o.sarif != "" || o.junit != "" || o.Accept
 	o.Faults = o.Faults || oneFault
 	c, err := o.readShared(line.Own(), reports || o.Baseline != "")

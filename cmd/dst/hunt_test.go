@@ -50,6 +50,8 @@ func TestHuntOptions(t *testing.T) {
 		{"DST_HOST=h", "-env DST_HOST", quiet},
 
 		{"", "-seeds 0", `invalid value "0" for flag -seeds: expected at least 1 seed`},
+		{"", "./p -args -test.run=TestA", "use -run"},
+		{"", "./p -args -test.run TestA", "use -run"},
 		{"", "-seeds=", `invalid value "" for flag -seeds`},
 		{"", "-seeds kept", "a hunt has no saved failures"},
 		{"", "-dst.time=0", "flag -dst.time: expected a duration above 0"},
