@@ -28,3 +28,26 @@ func TestInterruptEndsSlowConfirmation(t *testing.T) {
 		t.Errorf("reproduced %v, lost %q, notes %q; want a finding that says it was not confirmed", c.reproduced, test.lost, c.Notes)
 	}
 }
+
+// The group's package has the guesses of all its tests, and that of a test only its own.
+func TestGroupIsDiagnosedInItsOwnPackage(t *testing.T) {
+	withBinary := func() *Test {
+		test := tested("TestA", "p", 0, "")
+		test.pkg.temp = t.TempDir()
+		test.pkg.Dir = t.TempDir()
+		binary := filepath.Join(t.TempDir(), "a.test")
+		if err := os.WriteFile(binary, []byte("#!/bin/sh\n: >ran\n"), 0o777); err != nil {
+			t.Fatal(err)
+		}
+		test.pkg.current = new(atomic.Pointer[linkage])
+		test.pkg.current.Store(&linkage{binary: binary})
+		return test
+	}
+	failure := orderFailure{seed: &seed{number: 1}, reproduced: true, varies: true}
+	g := &group{pkg: withBinary().pkg, tests: []*Test{withBinary()}, failures: []orderFailure{failure}}
+
+	g.diagnose(t.Context())
+	if _, err := os.Stat(filepath.Join(g.pkg.Dir, "ran")); err != nil {
+		t.Errorf("the group's binary did not run: %v", err)
+	}
+}

@@ -59,7 +59,8 @@ func (g *group) diagnose(ctx context.Context) {
 	}
 	for _, f := range g.failures {
 		if f.reproduced && f.varies && !g.failsAlone(f) {
-			if again, err := g.tests[0].runAgain(ctx, g.request(0), f.number, longestDiagnosis); err == nil {
+			all := &Test{pkg: g.pkg, cost: g.tests[0].cost} // a test's own package lacks the others' guesses
+			if again, err := all.runAgain(ctx, g.request(0), f.number, longestDiagnosis); err == nil {
 				f.diagnosis, f.page = again.diagnosis, again.page
 			}
 		}
