@@ -27,6 +27,7 @@ type Test struct {
 	extra                           uint64 // further seeds, in search of a failure that a group had
 	ordinary                        uint64 // seeds that have passed in an ordinary executable
 	callsC                          bool
+	countsAllocs                    bool
 	cases                           map[string]caseCount
 	failed, raced                   []sample
 	failures, races, leaks, inGroup []*tally
@@ -70,6 +71,7 @@ func (t *Test) add(s *seed) {
 		}
 	}
 	t.callsC = t.callsC || s.Ordinary
+	t.countsAllocs = t.countsAllocs || s.CountsAllocs
 	t.survived = t.survived || s.failure == nil || s.verdict != report.Crashed && s.failure.Kind != event.Runaway && s.InitExit == ""
 	before := len(t.failed) + len(t.raced)
 	t.unset = merge(t.unset, s.Unset)

@@ -3,6 +3,7 @@ package hunt
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
 )
@@ -33,9 +34,19 @@ func listTests(names []string) string {
 	return text.List(names)
 }
 
+// hidesSpecs reports whether the process has ended in a Ginkgo suite under every seed. Unlike a
+// subtest, a spec has no name until it has ended, so the hunt cannot skip it.
+func (t *Test) hidesSpecs() bool {
+	isGinkgo := func(path string) bool { return strings.Contains(path, "/ginkgo") }
+	imports := slices.Concat(t.pkg.TestImports, t.pkg.XTestImports)
+	return t.ran > 0 && t.cases[t.name].fatal == t.ran && slices.ContainsFunc(imports, isGinkgo)
+}
+
 // reportUnchecked names the tests to which a part of the hunt did not apply.
 func (r *Result) reportUnchecked() {
 	r.reportOrdinary()
+	r.noticeTests("allocation counts are always zero, so checks of them fail or mean nothing", func(t *Test) bool { return t.countsAllocs })
+	r.noticeTests("if a Ginkgo spec has hung or exited, later specs did not run; exclude it with -ginkgo.skip", (*Test).hidesSpecs)
 	if r.settings.Faults {
 		r.noticeTests("tests that fail without a fault get none", func(t *Test) bool { return t.passed == 0 && len(t.failed)+len(t.raced) > 0 })
 		r.noticeTests("too many fault points, so the later ones were left out", func(t *Test) bool { return t.clean != nil && t.clean.MorePoints })

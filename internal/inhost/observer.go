@@ -89,6 +89,10 @@ func (observer) Getenv(name string) {
 	})
 }
 
+func (observer) CountsAllocations() {
+	record(func() { current.countsAllocs = true })
+}
+
 // ReportSpec records the result of a Ginkgo spec as that of a subtest.
 func ReportSpec(s Spec) {
 	record(func() {

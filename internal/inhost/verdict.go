@@ -41,6 +41,7 @@ type seedState struct {
 	unset        []string // see wire.Facts
 	longStalls   bool     // likewise
 	initExit     string   // likewise
+	countsAllocs bool     // likewise
 	concluded    bool
 }
 
@@ -145,6 +146,7 @@ func (s *seedState) finish(o *trial.Outcome) {
 	o.Clock = s.clock.describe()
 	facts := wire.Facts{Races: s.races(o), Leaks: s.leaks, LeaksChecked: s.leaksChecked, Unset: s.unset, LongStalls: s.longStalls, InitExit: s.initExit, Notes: s.stage.Notes()}
 	facts.Start, facts.Crossing = o.Clock.Start, o.Clock.Crossing != nil
+	facts.CountsAllocs = s.countsAllocs
 	facts.Connections = s.recording.finish()
 	o.Opaque, facts.Ordinary = s.ordinary != nil, s.ordinary != nil
 	callsC[o.Seed()] = facts.Ordinary

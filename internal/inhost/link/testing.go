@@ -27,6 +27,9 @@ var testingPatches = []seam.Patch{
 		{In: "func fRunner(", Find: "\tfn(f)\n", Replace: "\tdstStarted(f.name)\n$0"},
 		{In: "func fRunner(", Find: "f.report()\n", Replace: "$0\t\tf.dstEnded()\n"},
 	}},
+	{File: "testing/allocs.go", Edits: []seam.Edit{
+		{In: "func AllocsPerRun(", Find: "\tdefer runtime.GOMAXPROCS(", Replace: "\tif dstObserver != nil { dstObserver.CountsAllocations() }\n$0"},
+	}},
 	{File: "testing/example.go", Edits: []seam.Edit{
 		{In: "func runExamples(", Find: "runExample(eg)", Replace: "dstRunExample(eg)"},
 	}},
@@ -50,6 +53,7 @@ type dstTestObserver = interface {
 	Ended(test string, skipped, hasSubtests bool, races int)
 	AllEnded()
 	Getenv(name string)
+	CountsAllocations()
 }
 
 var (

@@ -63,4 +63,5 @@ type Observer = interface {
 	Ended(test string, skipped, hasSubtests bool, races int)
 	AllEnded()
 	Getenv(name string)
+	CountsAllocations()
 }

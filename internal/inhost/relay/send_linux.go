@@ -72,6 +72,7 @@ func (observer) Started(test string) {
 
 func (observer) Failed(test string) { send(Event{Kind: Failed, Name: test, Stack: callers()}) }
 func (observer) Continues() bool    { return false }
+func (observer) CountsAllocations() {} // an ordinary executable has real counts
 func (observer) AllEnded()          { send(Event{Kind: AllEnded}) }
 
 func (observer) Logged(test string, at runtime.Frame, message string) {

@@ -66,6 +66,7 @@ type Facts struct {
 	Start        time.Time  // by the wall clock
 	Crossing     bool       `json:",omitempty"` // the start time put a [trial.Crossing] next to a reading of the clock
 	Ordinary     bool       `json:",omitempty"` // the tests call C, so they ran in an ordinary executable
+	CountsAllocs bool       `json:",omitempty"` // a test has called testing.AllocsPerRun
 	InitExit     string     // the exit status and last output, if the process ended during initialization
 	Aftermath    *Aftermath `json:",omitempty"` // if the request has Faults
 	Notes
