@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -26,7 +27,7 @@ type verdict struct {
 	doubts    []doubt
 }
 
-// A confirmation is the result of the experiments on a suspected leak. It is zero if the leak has
+// A confirmation is the result of the experiments on a suspected leak or hang. It is zero if the leak has
 // ended with time.
 type confirmation struct {
 	stands     bool
@@ -42,8 +43,11 @@ func (v *verdict) judge(ctx context.Context, s *subject, p wire.Point, f wire.Fa
 		run = s.run(ctx, wire.Faults{Fault: f, Patience: longPatience})
 		found = s.rules.Judge(runOf(run))
 	}
+	gap := s.rules.Gap(runOf(run))
 	if f.Kind == wire.Lost {
-		found = append(found, s.rules.JudgePair(p, runOf(runs[wire.Reset]), runOf(run))...)
+		twice, unclear := s.rules.JudgePair(p, runOf(runs[wire.Reset]), runOf(run))
+		found = append(found, twice...)
+		gap = cmp.Or(gap, unclear)
 	}
 	if f.Kind == wire.Replay && len(found) == 0 && runOf(run).FailsOnItsOwn() {
 		found = append(found, onefault.FailsOnDuplicate(p, s.declaration()))
@@ -56,7 +60,7 @@ func (v *verdict) judge(ctx context.Context, s *subject, p wire.Point, f wire.Fa
 			v.doubts = append(v.doubts, doubt{s, p, f, c.doubt, c.incomplete})
 		}
 	}
-	if gap := s.rules.Gap(runOf(run)); gap != "" && len(found) == 0 {
+	if gap != "" && len(found) == 0 {
 		v.doubts = append(v.doubts, doubt{s, p, f, describeGap(gap, run), gap.Suspicious()})
 	}
 }
@@ -70,6 +74,9 @@ func describeGap(gap onefault.Gap, run *seed) string {
 
 // confirm checks that a leak outlasts the long patience, and the calls that a failed test has skipped.
 func (x sighting) confirm(ctx context.Context) confirmation {
+	if x.Consequence == onefault.Hang && x.run.Aftermath.Ending == wire.Returned {
+		return x.confirmOverdue(ctx)
+	}
 	if x.Consequence != onefault.Leak {
 		return confirmation{stands: true}
 	}
@@ -90,7 +97,19 @@ func (x sighting) confirm(ctx context.Context) confirmation {
 	if rules.SkipsCleanup(runOf(again)) && found[i].ReleasedIn(runOf(x.subject.run(ctx, faults))) {
 		return confirmation{doubt: x.Place.Func() + " leaves its cleanup to a later call, which the failed test skips"}
 	}
+	if rules.MayReleaseLater(found[i], runOf(again)) {
+		return confirmation{doubt: x.Clause + ", unless a call that the failed test skips releases it; defer that call"}
+	}
 	return confirmation{stands: true}
+}
+
+// confirmOverdue checks that a call which has outlasted the test's timeout is neither slow nor idle.
+func (x sighting) confirmOverdue(ctx context.Context) confirmation {
+	patient := wire.Faults{Fault: x.fault, Hold: hangTime, Continue: true, Patience: longPatience}
+	if x.subject.rules.StillOverdue(x.Finding, runOf(x.subject.run(ctx, patient))) {
+		return confirmation{stands: true}
+	}
+	return confirmation{doubt: string(onefault.TimedOut)}
 }
 
 // addDoubts adds an omission or a notice for each reason, with the first run that has it. Omissions

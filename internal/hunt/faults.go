@@ -66,7 +66,7 @@ func (b *builder) imports(module string) ([]onefault.Package, error) {
 }
 
 func (s *subject) variant(f wire.Faults) wire.Variant {
-	f.Deadline, f.MostDatagrams = s.clean.At+hangTime, 10*s.clean.Datagrams+spareDatagrams
+	f.Deadline, f.MostDatagrams = s.clean.At+hangTime+f.Hold, 10*s.clean.Datagrams+spareDatagrams
 	f.AtOnce = slices.ContainsFunc(s.clean.Points, func(p wire.Point) bool { return p.Call == f.Fault.Call && p.Datagram != nil && p.Datagram.Final })
 	return wire.Variant{Test: s.name, Pattern: s.pattern, Skip: s.skip, Faults: f}
 }

@@ -4,6 +4,7 @@ package inhost
 
 import (
 	"os"
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -29,7 +30,35 @@ func (r *faultRun) returned() {
 func (r *faultRun) continues() bool {
 	const most = 100
 	r.continued++
-	return r.Hit != nil && request.Faults.Continue && r.continued <= most
+	r.Looped = r.continued > most
+	return r.Hit != nil && request.Faults.Continue && !r.Looped
+}
+
+// failing is called outside kernel context when a test is about to fail.
+func (r *faultRun) failing() {
+	var first bool
+	record(func() {
+		first = r.Hit != nil && r.Hit.FailedAt == 0
+		if first {
+			r.Hit.Failing = r.held.Current().Stack
+			r.Hit.FailedAt = r.net.World().Elapsed()
+		}
+	})
+	if first && request.Faults.Hold > 0 {
+		time.Sleep(request.Faults.Hold)
+	}
+}
+
+// recovered is the hook for a runtime error that a catch-all has recovered from.
+func (r *faultRun) recovered(event.Failure) {
+	if r.process == nil || sched.CurrentProcess() != r.process {
+		return
+	}
+	g := r.held.Current()
+	sameLine := func(old wire.Goroutine) bool { return event.Innermost(old.Frames) == event.Innermost(g.Frames) }
+	if !slices.ContainsFunc(r.Recovered, sameLine) {
+		r.Recovered = append(r.Recovered, g)
+	}
 }
 
 // result returns the aftermath once the world has ended. Without its list of remains, a run must not

@@ -226,6 +226,7 @@ func follow(o *harness.Options) {
 	}
 	if request.Faults != nil {
 		o.Hooks.Visited, o.Hooks.Vary = current.faults.visited, nil
+		o.Hooks.Recovered = current.faults.recovered
 		o.Hooks.Panicked = func(f event.Failure) { current.panic = &f; current.faults.panicked() }
 	}
 	if len(request.Variants) > 0 {

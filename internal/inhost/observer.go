@@ -48,6 +48,9 @@ func (observer) Logged(test string, at runtime.Frame, message string) {
 
 func (observer) Failed(test string) {
 	stack := callers()
+	if request.Faults != nil {
+		current.faults.failing()
+	}
 	record(func() {
 		current.fail(test, stack, func() string { return current.writes.of(sched.CurrentGoroutine()) })
 	})

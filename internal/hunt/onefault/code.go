@@ -33,11 +33,14 @@ type source struct {
 	usesTesting bool
 	helpers     []span // see helperFuncs
 	procedures  []span // the functions without results
+	returning   []span // the branches that end in a return statement, with their conditions
+	choices     []span // the select statements, and the if statements with an else block
 	acquiring   []int  // the lines of acquisitions
 	locks       []lockCall
 	discarded   map[int][]string // by line, the functions whose last result is not used
 	valued      map[int][]string // likewise, those with several results
 	called      map[int][]string // likewise, all
+	cases       map[int][]int    // by the line of a select statement, those of its cases
 	deferred    []string         // the functions that a defer statement calls
 }
 
@@ -63,7 +66,7 @@ func (c *Code) source(name string) *source {
 }
 
 func parseSource(name string) *source {
-	s := &source{discarded: map[int][]string{}, valued: map[int][]string{}, called: map[int][]string{}}
+	s := &source{discarded: map[int][]string{}, valued: map[int][]string{}, called: map[int][]string{}, cases: map[int][]int{}}
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, nil, parser.SkipObjectResolution)
 	if err != nil { // such as a generated file that is gone
@@ -80,6 +83,7 @@ func parseSource(name string) *source {
 		}
 	}
 	ast.Inspect(file, func(n ast.Node) bool {
+		s.addBranches(fset, n)
 		switch n := n.(type) {
 		case *ast.BlockStmt:
 			for _, statement := range acquisitions(n) {
@@ -107,6 +111,41 @@ func parseSource(name string) *source {
 		return true
 	})
 	return s
+}
+
+// addBranches records the branches of a statement.
+func (s *source) addBranches(fset *token.FileSet, n ast.Node) {
+	line := func(p token.Pos) int { return fset.Position(p).Line }
+	var branch []ast.Stmt
+	switch n := n.(type) {
+	case *ast.SelectStmt:
+		first := line(n.Pos())
+		s.choices = append(s.choices, span{first, line(n.End())})
+		for _, clause := range n.Body.List {
+			s.cases[first] = append(s.cases[first], line(clause.Pos()))
+		}
+	case *ast.IfStmt:
+		branch = n.Body.List
+		if _, ok := n.Else.(*ast.BlockStmt); ok {
+			s.choices = append(s.choices, span{line(n.Pos()), line(n.End())})
+		}
+	case *ast.CommClause:
+		branch = n.Body
+	case *ast.CaseClause:
+		branch = n.Body
+	}
+	if len(branch) == 0 {
+		return
+	}
+	if last, ok := branch[len(branch)-1].(*ast.ReturnStmt); ok {
+		s.returning = append(s.returning, span{line(n.Pos()), line(last.End())})
+	}
+}
+
+// awaitsContext reports whether a frame is at a select statement with a case for the end of a context.
+func (c *Code) awaitsContext(f event.Frame) bool {
+	s := c.source(f.File)
+	return slices.ContainsFunc(s.cases[f.Line], func(line int) bool { return slices.Contains(s.called[line], "Done") })
 }
 
 // acquisitions returns the calls of a block that have Go's form for acquiring a resource: the call,

@@ -20,6 +20,8 @@ const (
 	Exited   Gap = "the process exited"
 	Panicked Gap = "a panic was deliberate, or the test may have caused it"
 	Hung     Gap = "the test hung, and may have caused that itself"
+	TimedOut Gap = "the test failed only after a wait, so its own timeout may have ended a hang"
+	Resent   Gap = "the test failed after a request was sent again outside of its call, so it may be applied twice"
 	Retrying Gap = "the test did not end, but kept sending datagrams, which counts as retrying"
 	Busy     Gap = "a goroutine never blocks after the test, so leaks were not checked"
 	Cut      Gap = "the process exits early without a fault, so leaks were not checked"
@@ -53,6 +55,10 @@ func (t Test) Gap(r Run) Gap {
 		return Busy
 	case t.Clean.Ending != wire.Returned:
 		return Cut
+	case len(t.trial(r).newlyRecovered()) > 0:
+		return Panicked
+	case r.timedOut() && r.Hit.FailedAt > t.Clean.At+shortestTimeout: // a test may also just sleep
+		return TimedOut
 	}
 	return ""
 }

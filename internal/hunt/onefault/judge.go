@@ -78,23 +78,28 @@ func (t Test) trial(r Run) *trial {
 	return j
 }
 
-// Judge returns the panic, the hang or the leaks that a run shows.
+// Judge returns the panics, the hang or the leaks that a run shows.
 func (t Test) Judge(r Run) []Finding {
 	if r.Aftermath == nil || r.Hit == nil {
 		return t.crash(r.Crash)
 	}
 	j := t.trial(r)
-	if r.Ending == wire.Panicked {
+	return append(j.recoveredPanics(), j.ending()...)
+}
+
+// ending returns the findings in the state in which the test has ended.
+func (j *trial) ending() []Finding {
+	if j.Ending == wire.Panicked {
 		return j.panic()
 	}
 	if found := j.lock(); found != nil {
 		return found
 	}
 	switch {
-	case r.Ending == wire.Hung:
+	case j.Ending == wire.Hung:
 		return j.hang()
-	case r.Ending == wire.Returned && t.Clean.Ending == wire.Returned:
-		return j.leaks()
+	case j.Ending == wire.Returned && j.clean.Ending == wire.Returned:
+		return append(j.overdue(), j.leaks()...)
 	}
 	return nil
 }
@@ -167,6 +172,25 @@ func (j *trial) panic() []Finding {
 	return []Finding{{Panic, place, j.Line(g.Frames), place.Func() + " panics", []Exhibit{{"it panics", g.Frames}}, nil}}
 }
 
+// newlyRecovered returns the runtime errors of non-test code that only the run with the fault has.
+func (j *trial) newlyRecovered() []wire.Goroutine {
+	return slices.DeleteFunc(slices.Clone(j.Recovered), func(g wire.Goroutine) bool {
+		sameLine := func(usual wire.Goroutine) bool { return event.Innermost(usual.Frames) == event.Innermost(g.Frames) }
+		return !j.isOwn(g.Frames) || slices.ContainsFunc(j.clean.Recovered, sameLine)
+	})
+}
+
+// recoveredPanics reports the runtime errors that a catch-all, such as that of net/http, has hidden.
+func (j *trial) recoveredPanics() (found []Finding) {
+	for _, g := range j.newlyRecovered() {
+		if !j.mayBeMisused(g) {
+			clause := g.Frames[0].Func() + " panics, and the panic is recovered"
+			found = append(found, Finding{Panic, g.Frames[0], j.Line(g.Frames), clause, []Exhibit{{"it panics", g.Frames}}, nil})
+		}
+	}
+	return found
+}
+
 // mayBeMisused reports whether the test may have caused the panic of a goroutine, by going on after
 // the call with the fault.
 func (j *trial) mayBeMisused(g wire.Goroutine) bool {
@@ -217,15 +241,31 @@ func (j *trial) hang() []Finding {
 		if !j.isOwn(g.Frames) || !j.holdsUpTest(g) || j.retries(g) || j.awaitsPeer(g) {
 			continue
 		}
-		place, clause := j.Line(g.Frames), fmt.Sprintf("the test is blocked (%s)", g.State)
-		if call, inCall := j.callOf(g.Stack); j.Hit.Kind.OnDatagram() {
-			clause += fmt.Sprintf(", and nothing was sent again for %v", (j.At - max(j.Hit.At, j.Hit.LastNear)).Round(time.Second))
-		} else if program, _ := j.split(g.Frames); inCall && g.Go == j.faulted.Go {
-			place = program[fork(program, call.Frames)]
-		}
-		return []Finding{{Hang, place, j.Line(g.Frames), place.Func() + " never returns", []Exhibit{{clause, g.Frames}}, nil}}
+		return j.neverReturns(g, fmt.Sprintf("the test is blocked (%s)", g.State))
 	}
 	return nil
+}
+
+// neverReturns returns the finding for a blocked goroutine. It says so if a correct program could be
+// blocked in the same way, since only the user knows the intent.
+func (j *trial) neverReturns(g wire.Goroutine, clause string) []Finding {
+	place := j.Line(g.Frames)
+	if call, inCall := j.callOf(g.Stack); j.Hit.Kind.OnDatagram() {
+		clause += fmt.Sprintf(", and nothing was sent again for %v", (j.At - max(j.Hit.At, j.Hit.LastNear)).Round(time.Second))
+	} else if program, _ := j.split(g.Frames); inCall && g.Go == j.faulted.Go {
+		place = program[fork(program, call.Frames)]
+	}
+	exhibits := []Exhibit{{clause, g.Frames}}
+	if j.awaitsContext(g.Frames[0]) {
+		exhibits = append(exhibits, Exhibit{Clause: "The call also waits for a context. If its callers must set a deadline, give the test one."})
+	}
+	accepts := func(other wire.Goroutine) bool {
+		return j.isOwn(other.Frames) && strings.Contains(other.Callee, ".Accept")
+	}
+	if j.Hit.Kind == wire.Refused && g.Go == j.faulted.Go && slices.ContainsFunc(j.Goroutines, accepts) {
+		exhibits = append(exhibits, Exhibit{Clause: "If the dial only wakes the program's own listener, it is hardly ever refused."})
+	}
+	return []Finding{{Hang, place, j.Line(g.Frames), place.Func() + " never returns", exhibits, nil}}
 }
 
 // holdsUpTest reports whether the test expects a goroutine's call to return, and has done nothing to
@@ -244,15 +284,16 @@ var idempotent = []string{"GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"}
 
 // JudgePair returns the finding for a request that is applied twice. The program has sent it again
 // after a lost response, and the test fails then, but passes if the first one does not arrive.
-func (t Test) JudgePair(p wire.Point, reset, lost Run) []Finding {
+// There is a gap instead if the second request may be a new one.
+func (t Test) JudgePair(p wire.Point, reset, lost Run) ([]Finding, Gap) {
 	method, path, _ := strings.Cut(p.Name.Subject, " ")
 	switch {
 	case reset.Aftermath == nil || lost.Aftermath == nil || reset.Hit == nil || lost.Hit == nil:
-		return nil
+		return nil, ""
 	case !reset.Passed || !lost.Failed || !lost.Hit.Resent || strings.HasPrefix(path, "/") && slices.Contains(idempotent, method):
-		return nil
+		return nil, ""
 	case !lost.Hit.SameBytes && p.Visits > 1: // it may be the next round of a loop
-		return nil
+		return nil, ""
 	}
 	j := t.trial(lost)
 	// A request of another goroutine of the test, or of its next call, is a new one.
@@ -260,11 +301,11 @@ func (t Test) JudgePair(p wire.Point, reset, lost Run) []Finding {
 	if j.direct {
 		resending = resending[:1]
 	} else if j.isOwn(j.faulted.Frames) { // in the background, a retry looks like the next round of a loop
-		return nil
+		return nil, Resent
 	}
 	if !slices.ContainsFunc(resending, func(g wire.Goroutine) bool { _, ok := j.callOf(g.Stack); return ok }) {
-		return nil
+		return nil, Resent
 	}
 	stack := t.Caller(lost)
-	return []Finding{{Twice, stack[0], j.Line(stack), fmt.Sprintf("%s is sent again and applied twice", p.Name.Subject), nil, nil}}
+	return []Finding{{Twice, stack[0], j.Line(stack), fmt.Sprintf("%s is sent again and applied twice", p.Name.Subject), nil, nil}}, ""
 }

@@ -90,6 +90,9 @@ func (j *trial) leaks() (found []Finding) {
 			if len(r.blocked.Stack) > 0 {
 				found[i].Exhibits = append(found[i].Exhibits, r.blocked)
 			}
+			if r.spins {
+				found[i].Exhibits = append(found[i].Exhibits, Exhibit{Clause: "A computation that ends much later looks the same."})
+			}
 		}
 	}
 	return found
@@ -100,6 +103,15 @@ func (j *trial) leaks() (found []Finding) {
 func (t Test) SkipsCleanup(r Run) bool {
 	acquires := func(s *source, line int, _ string) bool { return slices.Contains(s.acquiring, line) }
 	return r.Failed && !t.Code.calledAs(t.Caller(r), acquires)
+}
+
+// MayReleaseLater reports whether a call that no experiment can reach may release a leak: the test
+// keeps the receiver of the failed call, and bypasses its own cleanup, as with t.Error and return.
+func (t Test) MayReleaseLater(f Finding, r Run) bool {
+	program, _ := t.Code.split(t.Caller(r))
+	keepsReceiver := len(program) > 0 && isMethod(program[len(program)-1])
+	ofCaller := slices.ContainsFunc(f.leaked, func(left resource) bool { return !left.accepted })
+	return keepsReceiver && ofCaller && t.SkipsCleanup(r) && t.skipsCalls(r)
 }
 
 // ReleasedIn reports whether the test of another run has ended without the resources of a leak.

@@ -26,6 +26,7 @@ type Faults struct {
 	Deadline time.Duration // virtual time of the world at which the test counts as hung, after a fault
 	Patience time.Duration // that goroutines and connections have to end after the test
 	Continue bool          // after the fault, t.FailNow returns, so that a test reaches its remaining calls
+	Hold     time.Duration // for which the first t.Fail after the fault blocks, as if a timeout were longer
 
 	// MostDatagrams ends the run of a test that keeps sending after the fault of a datagram, which
 	// could take long in real time. The test then counts as hung.
@@ -152,6 +153,9 @@ type Hit struct {
 
 	Later [][]event.Frame // the first distinct stacks of later calls, before any test failed
 
+	Failing  Stack // that first called t.Fail after the fault; zero if none did
+	FailedAt time.Duration
+
 	// The request was sent again, and answered, before any test failed.
 	Resent    bool
 	SameBytes bool
@@ -181,6 +185,10 @@ type Aftermath struct {
 
 	MorePoints bool // Points is cut off
 	Busy       bool // a goroutine never blocks, so the remains were listed before the patience was over
+
+	Looped bool // a test called t.FailNow so often that it no longer returned, despite Faults.Continue
+
+	Recovered []Goroutine // when they recovered from a runtime error by accident; one for each line
 
 	Reports string // the directory for the package's reports, or ""
 
