@@ -29,15 +29,20 @@ func outsideHelpers(call event.Frame) event.Frame {
 		return call
 	}
 	sched.EnterCall()
-	defer sched.LeaveCall()
-	if len(w.helpers.names) == 0 {
-		return call
+	var stack []event.Frame
+	if len(w.helpers.names) > 0 {
+		stack = event.Callers()
 	}
-	stack := event.Callers()
+	place := call
 	for i := 1; i < len(stack) && w.helpers.names[stack[i-1].Function]; i++ {
-		call = event.Frame{File: stack[i].File, Line: stack[i].Line}
+		place = event.Frame{File: stack[i].File, Line: stack[i].Line}
 	}
-	return call
+	if place == call {
+		sched.LeaveCall()
+	} else {
+		sched.Leave() // the caller reads what the kernel has written
+	}
+	return place
 }
 
 // helpers holds the functions that have called t.Helper in a world. It is used in kernel context.
