@@ -63,8 +63,8 @@ func runMySQL(c *Container, args []string) int {
 	}
 	in.LargeLog = true
 	config := c.mysqlConfig(args)
+	c.removeAll(mysql.Socket + ".lock") // of a server that was killed
 	if c.initialized() {
-		c.removeAll(mysql.Socket + ".lock") // of a server that was killed
 		return c.serve(c.mysqlRewrite, c.mysqlArgs(in, config), c.listening)
 	}
 	c.pause(60)

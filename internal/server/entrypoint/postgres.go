@@ -33,6 +33,7 @@ const (
 )
 
 func runPostgres(c *Container, args []string) int {
+	c.pgRemoveSocketLocks()
 	if c.initialized() {
 		c.print(stdout, "", "PostgreSQL Database directory appears to contain a database; Skipping initialization", "")
 		c.removeAll(path.Join(c.DataDir(), postgres.LockFile)) // it may say that an earlier server is ready
@@ -83,6 +84,16 @@ func runPostgres(c *Container, args []string) int {
 		"", "PostgreSQL init process complete; ready for start up.", "")
 	c.open()
 	return p.Wait()
+}
+
+// pgRemoveSocketLocks removes the lock files of an earlier server's sockets. A kill can leave one
+// empty, and the server then refuses to start. They outlive a data directory in a tmpfs.
+func (c *Container) pgRemoveSocketLocks() {
+	for _, name := range slices.Concat(c.list(pgSocketDir), c.list("/tmp")) {
+		if strings.HasPrefix(path.Base(name), ".s.PGSQL.") && path.Ext(name) == ".lock" {
+			c.removeAll(name)
+		}
+	}
 }
 
 func pgLogLine(message string) string {
