@@ -67,6 +67,7 @@ type session struct {
 	sender      *wire.Sender[wire.Input]
 	started     atomic.Bool
 	interrupted atomic.Int32 // by this signal, before the start
+	asideDir    string       // holds the files that were not copied back, or ""
 }
 
 // serve handles the container's messages. Ended reports whether the error is the command's result.
@@ -87,7 +88,7 @@ func (s *session) serve(out io.Reader) (ended bool, _ error) {
 		case m.Module != nil:
 			go s.download(*m.Module)
 		case m.File != nil:
-			problems = append(problems, copyBack(m.File, s.start))
+			problems = append(problems, s.copyBack(m.File))
 		case m.Problem != nil:
 			problems = append(problems, m.Problem)
 		case m.Exit != nil && m.Exit.Status != 0:

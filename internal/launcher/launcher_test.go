@@ -18,7 +18,6 @@ import (
 	"golang.org/x/mod/zip"
 
 	"github.com/dstkit/dst/internal/gocmd"
-	"github.com/dstkit/dst/internal/launcher/wire"
 	"github.com/dstkit/dst/internal/seam"
 )
 
@@ -35,6 +34,7 @@ func tree(t *testing.T, files map[string]string) string {
 	}
 	t.Setenv("HOME", dir+"/home")
 	t.Setenv("TMPDIR", dir+"/tmp")
+	t.Setenv("XDG_CACHE_HOME", "")
 	t.Setenv("GOWORK", "")
 	return dir
 }
@@ -145,16 +145,15 @@ func TestDirectories(t *testing.T) {
 	}
 }
 
-func TestCopyBack(t *testing.T) {
-	dir := t.TempDir()
-	start := &wire.Start{Named: []string{dir + "/out", dir + "/log", dir + "/traces"}, Appended: []string{dir + "/log"}}
-	for path, want := range map[string]string{"/out": "x", "/log": "xx", "/traces/a/b": "x", "/other": "", "/traces/../other": ""} {
-		file := &wire.File{Path: dir + path, Mode: 0o644, Data: []byte("x")}
-		err := errors.Join(copyBack(file, start), copyBack(file, start))
-		if data, _ := os.ReadFile(dir + path); (err == nil) != (want != "") || string(data) != want {
-			t.Errorf("%s: %v, and the file has %q", path, err, data)
-		}
+// described returns the session of dst test in a directory, up to the start of its container.
+func described(t *testing.T, dir string, args ...string) *session {
+	t.Helper()
+	l := &launch{Settings: new(Settings), toolchain: &seam.Toolchain{GOMODCACHE: dir + "/modules"}, source: dir + "/modules/dst"}
+	start, _, err := l.describe(append([]string{"test"}, args...), dir, dir)
+	if err != nil {
+		t.Fatal(err)
 	}
+	return &session{launch: l, start: start}
 }
 
 func TestModules(t *testing.T) {

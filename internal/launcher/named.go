@@ -1,9 +1,7 @@
 package launcher
 
 import (
-	"cmp"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -86,7 +84,7 @@ func addNamed(start *wire.Start, mounts *mountSet, words []string, dir string) e
 			mounts.add(path, false)
 		}
 	}
-	paths = slices.Concat(paths, mounts.linked, pathsIn(testFlags(words), dirs...))
+	paths = slices.Concat(paths, mounts.linked, pathsIn(testFlags(words), dirs...), profiles(words, dir))
 	results := pathsIn(valuesOf(words, "-dst.json", "DST_JSON"), dirs...)
 	slices.Sort(paths)
 	for _, path := range slices.Compact(paths) {
@@ -120,6 +118,12 @@ func testFlags(words []string) []string {
 	return valuesOf(words, names...)
 }
 
+// profiles returns the paths of the profiles that go test writes into its -outputdir.
+func profiles(words []string, dir string) []string {
+	files := valuesOf(words, "-blockprofile", "-coverprofile", "-cpuprofile", "-memprofile", "-mutexprofile", "-trace")
+	return pathsIn(files, pathsIn(valuesOf(words, "-outputdir"), dir)...)
+}
+
 // isPipe reports whether a path leads to a stream that the container lacks.
 func isPipe(path string) bool {
 	if slices.Contains([]string{"/dev/stdout", "/dev/stderr", "/dev/fd/1", "/dev/fd/2"}, path) {
@@ -135,25 +139,4 @@ func outermost(dir string) string {
 		dir = filepath.Dir(dir)
 	}
 	return dir
-}
-
-// copyBack stores a file that the command has written at or below a named path.
-func copyBack(f *wire.File, start *wire.Start) error {
-	if f.Path != filepath.Clean(f.Path) || !slices.ContainsFunc(start.Named, func(path string) bool { return gocmd.Within(f.Path, path) }) {
-		return fmt.Errorf("expected a file that the command names, found %s", f.Path)
-	}
-	how := os.O_TRUNC
-	if slices.Contains(start.Appended, f.Path) {
-		how = os.O_APPEND
-	}
-	_ = os.MkdirAll(filepath.Dir(f.Path), 0o777) // or else the file cannot be opened
-	file, err := os.OpenFile(f.Path, os.O_WRONLY|os.O_CREATE|how, f.Mode.Perm())
-	if err == nil {
-		_, err = file.Write(f.Data)
-		err = cmp.Or(err, file.Close())
-	}
-	if err != nil {
-		return fmt.Errorf("cannot copy a file out of the container: %w", err)
-	}
-	return nil
 }

@@ -88,7 +88,7 @@ func (s *supervisor) mounted(path string) bool {
 		slices.ContainsFunc(s.Volumes, func(dir string) bool { return gocmd.Within(path, dir) })
 }
 
-// A snapshot has the regular files at and below the named paths.
+// A snapshot has the regular files and symbolic links at and below the named paths.
 type snapshot map[string]fs.FileInfo
 
 func (s *supervisor) snapshot() snapshot {
@@ -99,7 +99,8 @@ func (s *supervisor) snapshot() snapshot {
 			case err != nil:
 			case info.IsDir() && (s.mounted(path) || path == tempDir):
 				return fs.SkipDir
-			case info.Mode().IsRegular() && !s.mounted(path):
+			case s.mounted(path):
+			case info.Mode().IsRegular() || info.Mode().Type() == fs.ModeSymlink:
 				files[path] = info
 			}
 			return nil
@@ -112,7 +113,7 @@ func (s *supervisor) snapshot() snapshot {
 func (s *supervisor) sendChanged(before snapshot) (first error) {
 	after := s.snapshot()
 	for _, path := range slices.Sorted(maps.Keys(after)) {
-		data, err := os.ReadFile(path)
+		data, err := content(path, after[path])
 		if first = cmp.Or(first, err); err != nil {
 			continue
 		}
@@ -127,4 +128,13 @@ func (s *supervisor) sendChanged(before snapshot) (first error) {
 		s.out.Send(wire.Output{File: &wire.File{Path: path, Mode: after[path].Mode(), Data: data}})
 	}
 	return first
+}
+
+// content returns the data of a regular file, or the target of a symbolic link.
+func content(path string, info fs.FileInfo) ([]byte, error) {
+	if info.Mode().IsRegular() {
+		return os.ReadFile(path)
+	}
+	target, err := os.Readlink(path)
+	return []byte(target), err
 }

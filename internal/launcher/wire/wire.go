@@ -68,7 +68,7 @@ type Started struct {
 	Memory int64 // in bytes
 }
 
-// A File is a regular file.
+// A File is a regular file. From the container, it may also be a symbolic link, with its target as Data.
 type File struct {
 	Path string
 	Mode fs.FileMode
