@@ -94,7 +94,9 @@ func (s *Settings) runFlags() []string {
 // describe returns the first message for a command, and the engine's flags for its directories. Dir
 // is the working directory, and target that after -C.
 func (l *launch) describe(args []string, dir, target string) (*wire.Start, []string, error) {
-	reports, err := cache.ReportDir("container") // an entry shows that the mount works
+	mounts := newMountSet(l.toolchain.GOMODCACHE)
+	mounts.addProject(target)
+	reports, err := cache.ReportDirIn(mounts.reportsParent(target), "container") // an entry shows that the mount works
 	if err != nil {
 		return nil, nil, fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}
@@ -108,8 +110,6 @@ func (l *launch) describe(args []string, dir, target string) (*wire.Start, []str
 		rerun.Called + "=" + strings.Join(slices.Concat(l.prefix, gocmd.Called()), "\n"), rerun.Outside + "=" + strings.Join(names(os.Environ()), " "),
 	})
 
-	mounts := newMountSet(l.toolchain.GOMODCACHE)
-	mounts.addProject(target)
 	if work := os.Getenv("GOWORK"); filepath.IsAbs(work) {
 		mounts.addWorkspace(filepath.Clean(work))
 	}
@@ -124,7 +124,7 @@ func (l *launch) describe(args []string, dir, target string) (*wire.Start, []str
 		flags = append(flags, "--volume="+volumes()[i]+":"+path)
 	}
 	// Files that are written beside the mounts, as in /tmp, come back too.
-	for _, m := range append([]wire.Mount{{Dir: target}}, mounts.list...) {
+	for _, m := range append([]wire.Mount{{Dir: target}, {Dir: gocmd.Absolute(dir, os.TempDir())}}, mounts.list...) {
 		if !ofImage(m.Dir) {
 			start.Named = append(start.Named, outermost(m.Dir))
 		}
@@ -161,7 +161,7 @@ func volumes() []string {
 // startProblem describes a container that the engine could not start.
 func (l *launch) startProblem(message string) error {
 	return &wire.Problem{Subject: "engine", Found: fmt.Sprintf("%s cannot start a container: %s", l.engine, strings.Join(strings.Fields(lastLines(message, 3)), " ")),
-		Remedy: "check " + flagsVariable + ", and that the engine may share the project's directory and " + os.TempDir()}
+		Remedy: "check " + flagsVariable + ", and that the engine may share the project's directory and " + l.Reports}
 }
 
 // Remove removes dst's images and volumes.

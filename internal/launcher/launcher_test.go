@@ -145,6 +145,44 @@ func TestDirectories(t *testing.T) {
 	}
 }
 
+func TestReports(t *testing.T) {
+	for _, tt := range []struct{ name, dir, variable, value, want string }{
+		{name: "project at home", dir: "home/app", want: "home"},
+		{name: "no project", dir: "tmp", want: "home"},
+		{name: "cache elsewhere", dir: "home/app", variable: "XDG_CACHE_HOME", value: "app", want: "home"},
+		{name: "temporary directory at home", dir: "home/app", variable: "TMPDIR", value: "home/shared", want: "home/shared"},
+		{name: "project elsewhere", dir: "app", want: "tmp"},
+		{name: "no home", dir: "tmp", variable: "HOME", value: "missing", want: "tmp"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			root := tree(t, map[string]string{"home/app/go.mod": "module app\n", "app/go.mod": "module app\n", "home/shared/a": ""})
+			if tt.variable != "" {
+				t.Setenv(tt.variable, filepath.Join(root, tt.value))
+			}
+			start := described(t, filepath.Join(root, tt.dir)).start
+			want := filepath.Join(root, tt.want)
+			if !gocmd.Within(start.Reports, want) {
+				t.Errorf("the reports are in %s, want them below %s", start.Reports, want)
+			}
+			for _, m := range start.Mounts {
+				if tt.want == "home" && !gocmd.Within(m.Dir, want) {
+					t.Errorf("%s is mounted, but is outside of the home directory", m.Dir)
+				}
+			}
+		})
+	}
+}
+
+func TestReportsWithoutHome(t *testing.T) {
+	root := tree(t, map[string]string{})
+	t.Setenv("HOME", "")
+	t.Chdir(root + "/tmp")
+	reports := described(t, root+"/tmp").start.Reports
+	if filepath.Dir(reports) != root+"/tmp" {
+		t.Errorf("the reports are in %s, want them in the temporary directory", reports)
+	}
+}
+
 // described returns the session of dst test in a directory, up to the start of its container.
 func described(t *testing.T, dir string, args ...string) *session {
 	t.Helper()

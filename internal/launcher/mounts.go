@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
+	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/gocmd/modcopy"
 	"github.com/dstkit/dst/internal/launcher/wire"
@@ -44,6 +45,26 @@ func ofImage(dir string) bool {
 func (m *mountSet) mountable(dir string) bool {
 	real := gocmd.Physical(dir)
 	return !ofImage(dir) && !gocmd.Within(m.home, real) && real != m.temp && !gocmd.Within(gocmd.Physical("/tmp"), real)
+}
+
+// reportsParent returns the directory in which to keep reports, once the project at target is added.
+// Some engines, such as Colima, share only the home directory with their virtual machine, so reports
+// go there. A project outside of it may use an engine that does not share it, and TMPDIR decides.
+func (m *mountSet) reportsParent(target string) string {
+	projectElsewhere := m.covers(target) && !gocmd.Within(gocmd.Physical(target), m.home)
+	hasHome := filepath.IsAbs(m.home) && gocmd.IsDir(m.home)
+	if !hasHome || projectElsewhere || gocmd.Within(m.temp, m.home) {
+		return os.TempDir()
+	}
+	dir, err := os.UserCacheDir()
+	if err != nil || !gocmd.Within(gocmd.Physical(dir), m.home) {
+		dir = filepath.Join(m.home, ".cache")
+	}
+	err = os.MkdirAll(cache.ReportRoot(dir, os.Getuid()), 0o700)
+	if err != nil { // the home directory is read-only
+		return os.TempDir()
+	}
+	return dir
 }
 
 // covers reports whether the container can write to a path.

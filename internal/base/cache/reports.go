@@ -22,14 +22,17 @@ func ReportRoot(temp string, uid int) string { return filepath.Join(temp, fmt.Sp
 // ReportDir returns a directory for reports, and removes its old ones. It is in the temporary
 // directory, where CI jobs collect it. That may be shared, so a subdirectory that other users created
 // or can access is not used.
-func ReportDir(name string) (string, error) {
-	top := ReportRoot(os.TempDir(), os.Getuid())
+func ReportDir(name string) (string, error) { return ReportDirIn(os.TempDir(), name) }
+
+// ReportDirIn is [ReportDir] with temp in place of the temporary directory.
+func ReportDirIn(temp, name string) (string, error) {
+	top := ReportRoot(temp, os.Getuid())
 	if target, err := os.Readlink(top); err == nil && isOwnLink(top) && filepath.IsAbs(target) {
 		top = target
 	}
 	err := os.Mkdir(top, 0o700)
 	if errors.Is(err, fs.ErrExist) && !isPrivateDir(top) {
-		top, err = os.MkdirTemp("", "dst-*")
+		top, err = os.MkdirTemp(temp, "dst-*")
 	}
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return "", err

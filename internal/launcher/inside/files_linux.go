@@ -45,7 +45,7 @@ func (s *supervisor) prepare() (snapshot, error) {
 	}
 	if info.Mode().Perm()&0o077 != 0 { // dst would not use it
 		return nil, &wire.Problem{Subject: "mounts", Found: fmt.Sprintf("expected the permissions 0700 for %s in the container, found %#o", s.Reports, info.Mode().Perm()),
-			Remedy: "set TMPDIR to a shared directory whose file system keeps permissions"}
+			Remedy: "set TMPDIR to a shared directory whose file system keeps permissions, preferably in your home directory"}
 	}
 	owner := info.Sys().(*syscall.Stat_t)
 	s.user = syscall.Credential{Uid: owner.Uid, Gid: owner.Gid}
