@@ -129,6 +129,8 @@ func (l *launch) describe(args []string, dir, target string) (*wire.Start, []str
 			start.Named = append(start.Named, outermost(m.Dir))
 		}
 	}
+	start.Empty = mounts.empty
+	start.Named = append(start.Named, mounts.empty...)
 	slices.Sort(start.Named)
 	start.Named = slices.Compact(start.Named)
 	start.Mounts, l.Reports = mounts.list, start.Reports

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/mod/zip"
 
 	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/launcher/wire"
 	"github.com/dstkit/dst/internal/seam"
 )
 
@@ -142,6 +143,22 @@ func TestDirectories(t *testing.T) {
 		if slices.Sort(mounts); strings.Join(mounts, " ") != tt.mounts || strings.Join(copied, " ") != tt.copied {
 			t.Errorf("%s in %s: mounts %q and copies %q, want %q and %q", tt.args, tt.dir, mounts, copied, tt.mounts, tt.copied)
 		}
+	}
+}
+
+// Nothing in a mount would show that the engine does not share an empty directory.
+func TestEmptyDirectory(t *testing.T) {
+	root := tree(t, map[string]string{"home/app/go.mod": "module app\n"})
+	traces := root + "/traces"
+	if err := os.Mkdir(traces, 0o777); err != nil {
+		t.Fatal(err)
+	}
+	start := described(t, root+"/home/app", "-dst.trace="+traces).start
+	if slices.ContainsFunc(start.Mounts, func(m wire.Mount) bool { return m.Dir == traces }) {
+		t.Errorf("%s is mounted", traces)
+	}
+	if !slices.Contains(start.Empty, traces) || !slices.Contains(start.Named, traces) {
+		t.Errorf("%s is not both created (%q) and copied back (%q)", traces, start.Empty, start.Named)
 	}
 }
 

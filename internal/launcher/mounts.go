@@ -24,6 +24,7 @@ type mountSet struct {
 	list                 []wire.Mount
 	visited              map[string]bool
 	linked               []string // further files and directories that the project refers to
+	empty                []string // directories that are created in the container instead
 	err                  error
 }
 
@@ -80,13 +81,12 @@ func (m *mountSet) add(dir string, readOnly bool) {
 	case !m.mountable(dir):
 		m.err = cmp.Or[error](m.err, &wire.Problem{Subject: "mounts", Found: dir + " cannot be mounted, because it contains your home, temporary or system files",
 			Remedy: "move the module to a directory of its own"})
+	case len(entries) == 0: // nothing would show whether the engine shares it, so its files could be lost
+		m.empty = append(m.empty, dir)
 	case strings.Contains(dir, ":"):
 		m.err = cmp.Or[error](m.err, &wire.Problem{Subject: "mounts", Found: dir + " cannot be mounted, because its path has a colon", Remedy: "rename it"})
 	default:
-		mount := wire.Mount{Dir: dir, ReadOnly: readOnly}
-		if len(entries) > 0 {
-			mount.Witness = entries[0].Name()
-		}
+		mount := wire.Mount{Dir: dir, ReadOnly: readOnly, Witness: entries[0].Name()}
 		m.list = append(slices.DeleteFunc(m.list, func(o wire.Mount) bool { return o.Dir == dir || !readOnly && gocmd.Within(o.Dir, dir) }), mount)
 	}
 }

@@ -22,11 +22,16 @@ const tempDir = "/var/tmp/dst"
 // checkMounts finds the directories that the engine does not share. It mounts an empty one for each.
 func (s *supervisor) checkMounts() error {
 	for _, m := range s.Mounts {
+		remedy := "add it to the directories that the engine shares with its virtual machine, and do not use a remote engine"
+		if m.Dir == s.Reports {
+			remedy += "; or set TMPDIR to a shared directory, preferably in your home directory"
+		} else {
+			remedy += "; or move it to a shared directory"
+		}
+		if m.Witness == "" && gocmd.IsDir(m.Dir) {
+			return &wire.Problem{Subject: "mounts", Found: "expected the file " + m.Dir + " in the container, found a directory", Remedy: remedy}
+		}
 		if !gocmd.Exists(filepath.Join(m.Dir, m.Witness)) {
-			remedy := "add it to the directories that the engine shares with its virtual machine, and do not use a remote engine"
-			if m.Dir == s.Reports {
-				remedy += "; or set TMPDIR to a shared directory"
-			}
 			return &wire.Problem{Subject: "mounts", Found: fmt.Sprintf("%s is empty in the container: expected %s in it", m.Dir, m.Witness), Remedy: remedy}
 		}
 	}
@@ -58,6 +63,9 @@ func (s *supervisor) prepare() (snapshot, error) {
 	errs = append(errs, os.Symlink(s.Reports, link), s.give(link))
 	if !s.mounted(s.Dir) {
 		errs = append(errs, os.MkdirAll(s.Dir, 0o777))
+	}
+	for _, dir := range s.Empty {
+		errs = append(errs, os.MkdirAll(dir, 0o777))
 	}
 	for _, path := range s.Named {
 		// A word that is no path may fail here. The command reports one that is.

@@ -48,6 +48,7 @@ type Start struct {
 	Named     []string // paths outside of the mounts, at which the command may write files
 	Appended  []string // those among them that start empty, and are appended to the real files
 	Files     []File   // the other ones that exist
+	Empty     []string // the empty directories among them
 
 	Stdout, Stderr *Terminal // nil if the launcher's is no terminal
 	Joined         bool      // they are one file
@@ -57,7 +58,7 @@ type Start struct {
 type Mount struct {
 	Dir      string
 	ReadOnly bool
-	Witness  string // the name of an entry, or ""
+	Witness  string // the name of an entry, or "" for a file
 }
 
 // A Terminal is the size of a terminal, as a struct winsize.
