@@ -22,9 +22,10 @@ import (
 type RestartPolicy uint8
 
 const (
-	// RestartOnFailure, the default, restarts a program that exits with a nonzero status, if it has
-	// lived while a fault was in effect or another host was recovering. Otherwise the exit fails the
-	// seed. Once the test has called [World.Chaos], the same applies to functions that call os.Exit.
+	// RestartOnFailure, the default, restarts a program that exits with a nonzero status within 30
+	// minutes of a fault or of another host's recovery, if it has lived through that. Otherwise the exit
+	// fails the seed. Once the test has called [World.Chaos], the same applies to functions that call
+	// os.Exit.
 	RestartOnFailure = RestartPolicy(life.OnFailure)
 
 	// RestartAlways restarts the host after any exit, and after [Host.Crash] or a fatal signal. A
@@ -189,6 +190,7 @@ func (h *Host) circumstances(e life.Ending) life.Circumstances {
 		c.Exposure = life.BadDisk
 	}
 	c.Serving = !w.out.Returned && (c.Chaos == life.Target || w.checker.Serves(chaosHost{h.m, h}))
+	hook.Of(w.net).Stranded(h.m.Stack())
 	return h.current.Circumstances(e, c)
 }
 

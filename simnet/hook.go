@@ -23,6 +23,8 @@ type hooks struct {
 
 	Silenced func(*Connection) // called when a fault starts to discard its segments
 
+	Stumbled func(host string, opened time.Duration) // called when a program uses a broken connection
+
 	Muted bool // suppresses both Told hooks, during changes that the test has not requested
 
 	// These are set by the network.
@@ -31,6 +33,7 @@ type hooks struct {
 	Breaker  func(*Connection) (rule string, client, server bool) // see [Connection.breaker]
 	Retrying func(horizon time.Duration) bool                     // see [Network.retrying]
 	GiveUp   func(horizon time.Duration)                          // see [Network.giveUp]
+	Stranded func(*Stack)                                         // see [Stack.stranded]
 
 	// Resolve is set by the network. It returns the name server's response, or nil, and its delay.
 	Resolve func(query []byte, tcp bool) ([]byte, time.Duration)
@@ -76,6 +79,7 @@ func (n *Network) setHooks() {
 	own.Truncate, own.Delay, own.Move = (*Connection).truncate, (*Connection).delay, (*Stack).move
 	own.ResetClient, own.Broken, own.Retrying, own.GiveUp = (*Connection).resetClient, (*TCP).broken, n.retrying, n.giveUp
 	own.Breaker = (*Connection).breaker
+	own.Stranded = (*Stack).stranded
 	own.Resolve = func(query []byte, tcp bool) ([]byte, time.Duration) { return n.DNS().respond(query, "", tcp) }
 	own.HostAt = func(addr netip.Addr) string {
 		if s := n.byAddr(addr.Unmap()); s != nil {

@@ -203,6 +203,7 @@ func (t *TCP) Close() {
 		t.closed = true
 		return
 	}
+	t.noteUse()
 	n := t.s.n
 	n.tcpEnter()
 	t.close()

@@ -11,6 +11,7 @@ type Circumstances struct {
 	Starting bool // the process had yet to initialize its packages
 	Serving  bool // its host has listened on a port, and is needed by a workload or after a fault
 	Looping  bool // it is the last of too many in a row that failed soon after their start
+	Expired  bool // it has had an exposure, but too long ago for that to count
 
 	Chaos       Chaos
 	AllowPanics bool
@@ -126,8 +127,7 @@ func Judge(e Ending, c Circumstances) Verdict {
 // judgeMain is Judge without regard to tasks.
 func judgeMain(e Ending, c Circumstances) Verdict {
 	always := c.Policy == Always
-	// A function may exit to script its own crash, which the test follows up with Host.Restart.
-	supervised := c.Main == Program || c.Main == Function && (c.Chaos != NoChaos || c.Policy != OnFailure)
+	supervised := c.supervised()
 	// Hiccups go on after the faults, so they must not excuse a crash loop then.
 	exposed := c.Exposure > Hiccup || c.Exposure == Hiccup && (c.Chaos != Ended || !c.Looping)
 	excused := supervised && exposed && c.Policy != Never
@@ -162,10 +162,16 @@ func judgeMain(e Ending, c Circumstances) Verdict {
 		return restartIf(true)
 	case excused || always && !c.Looping:
 		return Verdict{Host: Restart, Seed: Noticed}
-	case !supervised:
+	case !supervised && !c.Expired:
 		return Verdict{Seed: Noticed}
 	}
 	return Verdict{Seed: Unexpected}
+}
+
+// supervised reports whether the process is restarted after an excused exit. A function may instead
+// exit to script its own crash, which the test follows up with Host.Restart.
+func (c Circumstances) supervised() bool {
+	return c.Main == Program || c.Main == Function && (c.Chaos != NoChaos || c.Policy != OnFailure)
 }
 
 func restartIf(condition bool) Verdict {

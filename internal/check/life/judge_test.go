@@ -52,15 +52,18 @@ var rules = []rule{
 		when{{}, {Exposure: Fault, Task: Awaited}, {Serving: true, Asked: Signal}, {Serving: true, Policy: Never}}, Verdict{Host: Done}},
 	{"is ended by `Signal`, or exits within 30 s of SIGTERM, SIGINT or SIGQUIT", slices.Concat(exits, signaled),
 		when{{Asked: Signal}, {Asked: Signal, Exposure: Fault, Chaos: Ended, Task: Awaited}}, Verdict{}},
-	{"is a function that calls `os.Exit`, and the test has not called `Chaos`", exits,
+	{"is a function that calls `os.Exit`, the test has not called `Chaos`, and no [excuse has expired](#restarts)", exits,
 		when{{Main: Function}, {Main: Function, Exposure: Fault, Task: Background}}, Verdict{Seed: Noticed}},
-	{"exits with a nonzero status, and has lived through a fault or another host's recovery", exits,
+	{"exits with a nonzero status, soon after a fault or another host's recovery", exits,
 		when{
 			{Exposure: Fault}, {Exposure: Hiccup, Chaos: Target, Looping: true}, {Exposure: Recovery, Chaos: Ended, Looping: true}, {Exposure: Fault, Starting: true},
 			{Main: Function, Exposure: Fault, Chaos: Bystander, Task: Awaited},
 		}, Verdict{Host: Restart, Seed: Noticed}},
 	{"exits with a nonzero status in a healthy world", exits,
-		when{{}, {Chaos: Target}, {Main: Function, Chaos: Ended}, {Policy: Always, Looping: true}, {Exposure: Hiccup, Chaos: Ended, Looping: true}}, Verdict{Seed: Unexpected}},
+		when{
+			{}, {Chaos: Target}, {Main: Function, Chaos: Ended}, {Main: Function, Expired: true},
+			{Policy: Always, Looping: true}, {Exposure: Hiccup, Chaos: Ended, Looping: true},
+		}, Verdict{Seed: Unexpected}},
 
 	// Policies.
 	{"", slices.Concat(succeeds, crashed, signaled), when{{Policy: Always}, {Policy: Always, Looping: true}}, Verdict{Host: Restart}},

@@ -30,11 +30,15 @@ type Subject struct {
 // Report records the failure or notice that the verdict of a finished process calls for, if any.
 // Saved failures are recognized by the wording of their messages.
 func (p *Process) Report(who Subject, c Circumstances) {
+	s, host := p.service.sup, p.service.host
+	r := &report{Failure: event.Failure{Kind: event.EarlyExit, Host: host}, process: p}
+	if p.Verdict.Seed == Continues && p.blamesOldRot(c) {
+		r.Message = "host " + host + " failed long after its disk had rotted"
+		s.reports = append(s.reports, r)
+	}
 	if p.Verdict.Seed != Noticed && p.Verdict.Seed != Unexpected {
 		return
 	}
-	s, host := p.service.sup, p.service.host
-	r := &report{Failure: event.Failure{Kind: event.EarlyExit, Host: host}, process: p}
 	main, reason := "main of host "+host, "main returned"
 	if who.Program != "" {
 		main = "program " + who.Program + " on host " + host
@@ -81,6 +85,10 @@ func (r *report) explain(who Subject, c Circumstances, reason string) {
 			Always:    "It is in a crash loop, although no fault is in effect and no other host is recovering.",
 			Never:     "With RestartNever, no fault excuses an exit.",
 		}[c.Policy]
+		if c.Expired && c.Policy == OnFailure {
+			objection = fmt.Sprintf("A fault excuses an exit for %v, and the last one was longer ago.", excuseTime)
+			r.retried = !c.supervised()
+		}
 		r.Detail = fmt.Sprintf("Boot %d ended at %.6fs. %s\n", who.Boot, r.process.service.sup.World.Elapsed().Seconds(), objection)
 	}
 	r.Detail += "If the process is meant to end here, check Host.Err afterwards.\n"

@@ -58,6 +58,7 @@ type Supervisor struct {
 	healed    time.Duration // when Chaos last ended
 	deadline  time.Duration // until when recovering hosts excuse exits
 	aftermath time.Duration // until when the processes that lived through a fault count as recovering
+	watched   time.Duration // see Watch
 }
 
 // A Service is what a host keeps from one boot to the next.
@@ -84,12 +85,15 @@ type Process struct {
 
 	// These serve the check Stops.
 	Overdue func()        // if set, called before the kill at the end of the grace period
+	Ending  func()        // if set, called when the process ends, while its goroutines still exist
 	GaveUp  []event.Frame // the call of http.Server.Shutdown that has timed out in that period, or nil
 
 	service    *Service
 	main       Main
 	booted     time.Duration
-	hiccups    uint64           // of the world, at that time
+	hiccups    uint64           // of the world, when the process last observed them
+	exposedAt  time.Duration    // when its Exposure was last renewed
+	stumbledAt time.Duration    // see Stumble
 	recovering bool             // it follows an outage, and the world has not settled since
 	signals    []syscall.Signal // that the test has sent
 	askedUntil time.Duration    // when the last request to terminate expires
@@ -139,15 +143,21 @@ func (p *Process) observe() {
 			p.expose(Recovery)
 		}
 	}
-	if s.World.Hiccups() > p.hiccups {
-		p.expose(Hiccup)
-	}
+	p.observeHiccups()
 	if s.World.Elapsed() < s.aftermath && slices.ContainsFunc(s.services, p.survivor) {
 		p.expose(Recovery)
 	}
 	if faulty {
 		p.expose(Fault)
 		s.extend()
+	}
+}
+
+func (p *Process) observeHiccups() {
+	count := p.service.sup.World.Hiccups()
+	if count > p.hiccups {
+		p.hiccups = count
+		p.expose(Hiccup)
 	}
 }
 
@@ -158,7 +168,10 @@ func (p *Process) survivor(other *Service) bool {
 	return q != p && q.End == nil && q.Exposure >= Fault && (q.main != NoMain || other.listened())
 }
 
-func (p *Process) expose(e Exposure) { p.Exposure = max(p.Exposure, e) }
+func (p *Process) expose(e Exposure) {
+	p.Exposure = max(p.Exposure, e)
+	p.exposedAt = max(p.exposedAt, p.service.sup.World.Elapsed())
+}
 
 // extend lets recovering hosts excuse exits for the next recoveryTime.
 func (s *Supervisor) extend() { s.deadline = s.World.Elapsed() + recoveryTime }
@@ -229,11 +242,16 @@ func (p *Process) Circumstances(e Ending, c Circumstances) Circumstances {
 	if e.ByItself() && e.Failed() {
 		p.observe()
 	}
-	c.Main, c.Policy, c.Exposure, c.Starting = p.main, v.Policy, max(c.Exposure, p.Exposure), !p.Began
+	c.Main, c.Policy, c.Starting = p.main, v.Policy, !p.Began
+	c.Expired = p.expired()
+	if !c.Expired {
+		c.Exposure = max(c.Exposure, p.Exposure)
+	}
 	c.Looping = v.streak+1 >= loopLength && !p.stayedUp(0)
 	comingBack := c.Chaos == Ended && p.recovering && v.server && !p.stayedUp(0)
 	c.Serving = c.Serving && (v.server || v.listened()) || comingBack
-	if c.Chaos >= Bystander && e.Failed() && !v.listened() && slices.ContainsFunc(v.sup.services, p.precedes) {
+	starting := !v.listened() && p.age() <= excuseTime
+	if c.Chaos >= Bystander && e.Failed() && starting && slices.ContainsFunc(v.sup.services, p.precedes) {
 		c.Exposure = max(c.Exposure, Recovery)
 	}
 	switch {
@@ -256,6 +274,9 @@ func (p *Process) precedes(other *Service) bool {
 // Finish records the end of the process, and lets the other processes see it.
 func (p *Process) Finish(e Ending, c Circumstances) {
 	v, s := p.service, p.service.sup
+	if p.Ending != nil {
+		p.Ending()
+	}
 	if !slices.ContainsFunc(s.troubled, func(v *Service) bool { return v.process.unsettled() }) {
 		for _, v := range s.troubled {
 			v.process.recovering = false

@@ -423,6 +423,14 @@ var notices = map[string]struct {
 		w.Host("api", func() error { os.Exit(3); return nil })
 		time.Sleep(time.Second)
 	}, []string{"main of host api failed (exit status 3) and stayed down"}},
+	"stops long after rot": {func(w *dst.World) {
+		h := w.Host("api", func() error { select {} })
+		for !w.Chaos(dst.Chaos{Kinds: dst.RottingDisks, Until: time.Minute}).Excuses(h) {
+			time.Sleep(2 * time.Minute)
+		}
+		time.Sleep(time.Hour)
+		h.Do(func() { panic("bad data") })
+	}, []string{"host api failed long after its disk had rotted"}},
 	"returns instead of starting again": {func(w *dst.World) {
 		h := w.Host("api", service()).WaitTCP(80)
 		faults := w.Chaos(dst.Chaos{Kinds: dst.Stalls})
