@@ -1,6 +1,8 @@
 package leaks
 
 import (
+	"math"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -50,7 +52,11 @@ func TestTrend(t *testing.T) {
 	}{
 		"full pool":         {func(int) int { return 16 }, 360, LevelsOff, 1},
 		"large pool":        {func(n int) int { return min(360*n, 2000) }, 360, LevelsOff, 8},
-		"ever slower":       {func(n int) int { return 1024 - 1024>>n }, 360, LevelsOff, 4},
+		"ever slower":       {func(n int) int { return 1024 - 1024>>n }, 360, LevelsOff, 13},
+		"slowly slower":     {func(n int) int { return int(100 * (1 - math.Pow(0.9, float64(n)))) }, 360, LevelsOff, 33},
+		"still filling":     {func(n int) int { return int(1000 * (1 - math.Pow(0.95, float64(n)))) }, 360, SlowsDown, 32},
+		"pool, then leak":   {func(n int) int { return min(50*n, 50) + 10*n }, 360, KeepsGrowing, 9},
+		"leak under a pool": {func(n int) int { return min(200*n, 1000) + n }, 360, KeepsGrowing, 32},
 		"oscillating":       {func(n int) int { return n % 2 * 5 }, 360, LevelsOff, 3},
 		"leak":              {func(n int) int { return n }, 360, KeepsGrowing, 8},
 		"leak with pauses":  {func(n int) int { return (n + 1) / 2 }, 360, KeepsGrowing, 15},
@@ -64,6 +70,44 @@ func TestTrend(t *testing.T) {
 		}
 		if got != c.want || len(trend)-1 != c.repetitions {
 			t.Errorf("%s: got course %d for %v, want %d after %d repetitions", name, got, trend, c.want, c.repetitions)
+		}
+	}
+}
+
+// Real trends are noisy, and the verdicts must hold for most of them.
+func TestRandomTrends(t *testing.T) {
+	const runs = 400
+	random := rand.New(rand.NewPCG(1, 2))
+	// Each repetition looks up random keys in a cache, and each of 100 operations may leak.
+	courses := func(keys, lookups int, leak float64) map[Course]int {
+		count := map[Course]int{}
+		for range runs {
+			cached := map[int]bool{}
+			leaked := 0
+			trend := Trend{0}
+			course := Undecided
+			for course == Undecided {
+				for range lookups {
+					cached[random.IntN(keys)] = true
+				}
+				for range 100 {
+					if random.Float64() < leak {
+						leaked++
+					}
+				}
+				trend = append(trend, len(cached)+leaked)
+				course = trend.Judge(360 * (len(trend) - 1))
+			}
+			count[course]++
+		}
+		return count
+	}
+	for _, c := range []struct{ keys, lookups int }{{10, 5}, {20, 10}, {100, 40}, {1000, 120}, {1000, 360}} {
+		if n := courses(c.keys, c.lookups, 0)[KeepsGrowing]; n > runs/200 {
+			t.Errorf("%+v: %d of %d caches count as leaks", c, n, runs)
+		}
+		if n := courses(c.keys, c.lookups, 0.2)[LevelsOff]; n > 0 {
+			t.Errorf("%+v: %d of %d leaks beside a cache pass without a notice", c, n, runs)
 		}
 	}
 }

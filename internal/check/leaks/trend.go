@@ -10,6 +10,13 @@ const (
 	largestPool = 2048 // members
 )
 
+// A leak keeps its pace, while a cache of random keys fills ever more slowly. These are the shares of
+// its earlier pace that a trend must keep.
+const (
+	steadyPace = 0.9  // from its first half to its second
+	finalPace  = 0.75 // from its second third to its last, after maxGrowths
+)
+
 // A Trend holds the level of a class before the first repetition of the load, and after each one.
 type Trend []int
 
@@ -21,17 +28,20 @@ const (
 	Undecided Course = iota
 	LevelsOff
 	KeepsGrowing
+	SlowsDown // it still grows after maxGrowths, but ever more slowly
 )
 
 // Peak returns the highest level so far.
 func (t Trend) Peak() int { return slices.Max(t) }
 
-// grew reports whether the last repetition has set a new peak, at half of the earlier pace or
-// more. A cache of random keys fills ever more slowly, while a leak keeps its pace.
-func (t Trend) grew() bool {
-	earlier := t[:len(t)-1]
-	gain := t[len(t)-1] - earlier.Peak()
-	return gain > 0 && 2*gain*(len(earlier)-1) >= earlier.Peak()-t[0]
+// grew reports whether the last repetition has set a new peak.
+func (t Trend) grew() bool { return t[len(t)-1] > t[:len(t)-1].Peak() }
+
+// keepsPace reports whether the last n repetitions have gained a share of what the n before them did.
+func (t Trend) keepsPace(n int, share float64) bool {
+	middle := t[:len(t)-n].Peak()
+	earlier := middle - t[:len(t)-2*n].Peak()
+	return float64(t.Peak()-middle) >= share*float64(earlier)
 }
 
 // Judge judges a trend after a repetition. Calls is the number of operations in all repetitions.
@@ -43,16 +53,27 @@ func (t Trend) Judge(calls int) Course {
 		}
 		return LevelsOff
 	}
-	if n := t.growths(); n >= minGrowths && calls >= enoughCalls || n >= maxGrowths || t.Peak() > largestPool {
+	repetitions := len(t) - 1
+	enough := t.growths() >= minGrowths && calls >= enoughCalls
+	switch {
+	case t.Peak() > largestPool, enough && t.keepsPace(repetitions/2, steadyPace):
+		return KeepsGrowing
+	case t.growths() < maxGrowths:
+		return Undecided
+	case t.keepsPace(repetitions/3, finalPace): // a pool that filled at first has hidden the leak's pace
 		return KeepsGrowing
 	}
-	return Undecided
+	return SlowsDown
 }
 
 // Exhausts reports whether the trend explains why the service has stopped working.
-// A pool often grows once, by a few members.
+// A pool often grows by a few members, most of them in the first repetition.
 func (t Trend) Exhausts() bool {
-	return t.growths() > 1 || t.growths() == 1 && t.Peak()-t[0] >= minGrowths
+	if t.growths() == 0 {
+		return false
+	}
+	gain := t.Peak() - t[0]
+	return gain >= minGrowths || t.growths() > 1 && 2*gain >= 3*(t[1]-t[0])
 }
 
 func (t Trend) growths() (count int) {

@@ -31,6 +31,9 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 			return
 		}
 		levels := l.settle(abovePeak, budget)
+		if trends == nil {
+			l.noteUnrepeated(suspects, first, levels)
+		}
 		next, courses := map[leaks.Class]leaks.Trend{}, map[leaks.Class]leaks.Course{}
 		for c, n := range levels {
 			if t := trendOf(c); t != nil {
@@ -42,12 +45,42 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 		}
 		trends, suspects = next, l.unreported(levels.Select(func(c leaks.Class) bool { return next[c] != nil }))
 		for _, c := range suspects {
-			if courses[c] == leaks.KeepsGrowing {
+			switch courses[c] {
+			case leaks.KeepsGrowing:
 				l.reportGrowth(c, trends[c].Evidence())
+			case leaks.SlowsDown:
+				l.doubt(c, "NoLeaks could not tell a leak from a cache that is still filling")
 			}
 		}
 		suspects = l.unreported(suspects)
 	}
+}
+
+// manyResources is more than a service usually creates once, as it does a lazy singleton.
+const manyResources = 8
+
+// noteUnrepeated warns of large classes that the operations have not created, either before the faults
+// or in the first repetition. Their cause was not repeated, so their trend says nothing.
+func (l *leakCheck) noteUnrepeated(suspects []leaks.Class, before, after leaks.Levels) {
+	for _, c := range suspects {
+		unusual := l.filled.Usual(c) == 0 && !c.Broken // a pool may keep broken connections until it needs them
+		if unusual && before[c] >= manyResources && after[c] == before[c] {
+			l.doubt(c, "NoLeaks could not repeat the cause of a possible leak, such as a request of the body or a scripted disk fault")
+		}
+	}
+}
+
+// doubt ends the check of a class with a notice.
+func (l *leakCheck) doubt(c leaks.Class, reason string) {
+	sched.Enter()
+	defer sched.Leave()
+	l.reported = append(l.reported, c)
+	members := l.census()[c]
+	if len(members) == 0 { // its process has just ended
+		return
+	}
+	place := leaks.Leak{Class: c, Example: leaks.Typical(members)}.Place()
+	l.w.Warn(fmt.Sprintf("%s: host %s keeps %vs in %s (dst.AllowLeak accepts this)", reason, c.Host, c.Kind, place.Func()))
 }
 
 // concludeOutage is called when no operation succeeds any more. A class that has grown until then has
@@ -72,7 +105,7 @@ func (l *leakCheck) reportGrowth(c leaks.Class, evidence string) {
 		return
 	}
 	sched.Enter()
-	l.w.Note("if these grow with the data by design, pass dst.AllowLeak to dst.Run; if a timeout releases them, set a longer Workload.Patience")
+	l.w.Note("if these grow with the data by design, or fill a large pool, pass dst.AllowLeak to dst.Run; if a timeout releases them, set a longer Workload.Patience")
 	sched.Leave()
 	l.report(leaks.Leak{Class: c, Example: leaks.Typical(members), Count: len(members), Evidence: evidence})
 }

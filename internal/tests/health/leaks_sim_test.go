@@ -232,3 +232,22 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 	})
 	dst.Run(t, test, dst.Seeds(1), dst.KnownFailure("after its deadline|neverDone"), dst.ExpectFailure("file leak"))
 }
+
+// The cache fills during the first repetitions, and then only the leak grows.
+func TestLeakBesideAPool(t *testing.T) {
+	test := func(bug bool) func(*dst.World) {
+		return alone(func(*dst.World) func(int) error {
+			var open []*os.File
+			return func(id int) error {
+				if len(open) >= 300 && (!bug || id%20 != 0) {
+					return nil
+				}
+				f, err := openTable(id)
+				open = append(open, f)
+				return err
+			}
+		})
+	}
+	dst.Run(t, test(false), dst.Seeds(1))
+	dst.Run(t, test(true), dst.Seeds(1), dst.ExpectFailure("file leak: .* the number grew"))
+}
