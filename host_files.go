@@ -15,8 +15,8 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/kernel/image"
-	"github.com/dstkit/dst/internal/kernel/image/dirtree"
 	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -187,6 +187,9 @@ func (h *Host) importDir(r *recipe) error {
 			w.out.Binaries.Add(b)
 		}
 		w.out.Binaries.Add(installed.Binary{Path: "cached" + strings.ReplaceAll(r.dir, "/", ":"), Digest: c.Digest})
+		for _, notice := range c.Notices {
+			w.warn("when " + r.dir + " was built, " + notice)
+		}
 		return h.m.Disk().Import(r.dir, c.Files)
 	}
 	if w.restarts >= maxCachedDirs {
@@ -205,13 +208,13 @@ func (r *recipe) load() {
 }
 
 // run calls the build function in a world of its own.
-func (r *recipe) run() (files []dirtree.File, _ installed.Manifest, err error) {
+func (r *recipe) run(im *image.Image) (err error) {
 	s := &simulation{c: config{resources: limit.Defaults()}, body: func(w *World) {
 		h := w.Host(r.host)
 		r.build(w, h)
 		sched.Enter()
 		defer sched.Leave()
-		files, err = h.m.Disk().Export(r.dir)
+		im.Files, err = h.m.Disk().Export(r.dir)
 	}}
 	w := s.run(1, trial.Request{})
 	if slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.ranGo }) {
@@ -227,5 +230,11 @@ func (r *recipe) run() (files []dirtree.File, _ installed.Manifest, err error) {
 	} else if !out.Returned {
 		err = errors.New("its build function did not return")
 	}
-	return files, out.Binaries, err
+	im.Binaries = out.Binaries
+	for _, p := range out.Probes {
+		if p.Kind == probing.Warning {
+			im.Notices = append(im.Notices, p.Name)
+		}
+	}
+	return err
 }

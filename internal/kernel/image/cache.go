@@ -21,6 +21,7 @@ type Image struct {
 	Files    []dirtree.File     // parents first
 	Binaries installed.Manifest // that built it
 	Digest   installed.Digest   // of Files
+	Notices  []string           // of the world that built it
 
 	inputs []installed.Binary // what else the build has used: see installed.Inputs
 }
@@ -31,6 +32,7 @@ type header struct {
 	Binaries  installed.Manifest
 	Inputs    []installed.Binary
 	Digest    installed.Digest
+	Notices   []string
 	Entries   []entry
 }
 
@@ -49,8 +51,9 @@ func (im *Image) noteInputs() {
 
 // Get returns the image for a key from dst's cache. It calls build if there is none, or if that one
 // is damaged or was built by another simulator or with other installed files. Without a writable
-// cache, it always calls build. After an error, the image is only good for [Image.Outdated].
-func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (*Image, error) {
+// cache, it always calls build, which sets Files, Binaries and Notices. After an error, the image is only
+// good for [Image.Outdated].
+func Get(key string, build func(*Image) error) (*Image, error) {
 	// The workers of a sweep start together, and one build is enough.
 	file, err := cache.Open(cache.Images, fmt.Sprintf("%x", sha256.Sum256([]byte(key))))
 	if err == nil {
@@ -61,7 +64,7 @@ func Get(key string, build func() ([]dirtree.File, installed.Manifest, error)) (
 		}
 	}
 	im := new(Image)
-	im.inputs = installed.Inputs(func() { im.Files, im.Binaries, err = build() })
+	im.inputs = installed.Inputs(func() { err = build(im) })
 	if err != nil {
 		return im, err
 	}
@@ -86,7 +89,7 @@ func digest(files []dirtree.File) installed.Digest {
 }
 
 func (im *Image) write(w io.Writer) error {
-	h := header{Simulator: simulator(), Binaries: im.Binaries, Inputs: im.inputs, Digest: im.Digest}
+	h := header{Simulator: simulator(), Binaries: im.Binaries, Inputs: im.inputs, Digest: im.Digest, Notices: im.Notices}
 	var data []byte
 	offsets := map[string]int{}
 	for _, f := range im.Files {
@@ -113,7 +116,7 @@ func read(path string) *Image {
 	if err != nil || json.Unmarshal(line, &h) != nil || h.Simulator != simulator() || slices.ContainsFunc(slices.Concat(h.Binaries, h.Inputs), findCheckout().changed) {
 		return nil
 	}
-	im := &Image{Binaries: h.Binaries, Digest: h.Digest, inputs: h.Inputs}
+	im := &Image{Binaries: h.Binaries, Digest: h.Digest, Notices: h.Notices, inputs: h.Inputs}
 	for _, e := range h.Entries {
 		if e.Offset < 0 || e.Size < 0 || e.Size > len(data)-e.Offset {
 			return nil

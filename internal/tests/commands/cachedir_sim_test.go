@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/tests/child"
@@ -17,6 +18,14 @@ import (
 func TestChild(t *testing.T) { child.Main(t) }
 
 func init() {
+	child.Tests["cached notice"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a").CacheDir("/var/lib", "", func(w *dst.World, _ *dst.Host) {
+				w.Host("loader", func() error { os.Exit(3); return nil })
+				time.Sleep(time.Second)
+			})
+		}, dst.Seeds(1))
+	}
 	child.Tests["cache"] = func(t *testing.T) {
 		key, program, nested := os.Getenv("KEY"), os.Getenv("PROGRAM"), os.Getenv("NESTED") != ""
 		dst.Run(t, func(w *dst.World) {
@@ -88,6 +97,13 @@ func TestCacheDir(t *testing.T) {
 	run(0)
 	if uncached := run(1, "XDG_CACHE_HOME="+files[0]); uncached != cold {
 		t.Errorf("without a cache %s, with one %s", uncached, cold)
+	}
+}
+
+func TestCacheDirKeepsNotices(t *testing.T) {
+	env := []string{"XDG_CACHE_HOME=" + t.TempDir()}
+	for range 2 { // the second process reads the cache
+		child.RunEnv(t, "cached notice", env).Passes(t).Says(t, "when /var/lib was built", "exit status 3")
 	}
 }
 
