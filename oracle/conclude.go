@@ -29,7 +29,7 @@ func register(o hook.Oracle) {
 func newRecorder(ask func([]op) iter.Seq[question]) *recorder {
 	r := new(recorder)
 	register(hook.Oracle{Conclude: func() hook.Conclusion {
-		c := hook.Conclusion{Checked: r.asked, Informed: slices.ContainsFunc(r.ops, op.informs)}
+		c := hook.Conclusion{Checked: r.asked, Informed: slices.ContainsFunc(r.ops, op.informs), Violated: r.verdict != nil}
 		if r.asked && r.verdict == nil {
 			err := r.check(ask)
 			if _, c.Undecided = errors.AsType[*Undecided](err); !c.Undecided {
@@ -79,7 +79,7 @@ func (e *Effects[K]) violations() []error {
 
 // conclude leaves out missing and partial effects, which the end of the run may have cut off.
 func (e *Effects[K]) conclude(w *sched.World) hook.Conclusion {
-	c := hook.Conclusion{Checked: e.r.asked, Informed: e.informed}
+	c := hook.Conclusion{Checked: e.r.asked, Informed: e.informed, Violated: e.violated != nil}
 	if e.r.asked && e.r.verdict == nil && len(e.observed) > 0 {
 		c.Violation = e.audit(w, e.observed).lasting(e.promise)
 	}

@@ -70,6 +70,16 @@ func init() {
 	for name, use := range map[string]func(*dst.World, *oracle.Effects[int]){
 		"unchecked":  func(*dst.World, *oracle.Effects[int]) {},
 		"unobserved": func(_ *dst.World, e *oracle.Effects[int]) { _ = e.Check() },
+		"discarded":  func(_ *dst.World, e *oracle.Effects[int]) { _ = e.Compare([]int{1, 1}) },
+		"retried": func(_ *dst.World, e *oracle.Effects[int]) {
+			_ = e.Compare([]int{2})
+			_ = e.Compare([]int{1})
+		},
+		"discarded read": func(*dst.World, *oracle.Effects[int]) {
+			r := oracle.NewRegister(7)
+			_, _ = r.Read(is(8, nil))
+			_ = r.Check()
+		},
 		"sometimes": func(w *dst.World, e *oracle.Effects[int]) {
 			if w.Seed() == 2 {
 				_ = e.Compare([]int{1})
@@ -90,6 +100,50 @@ func TestIdleOracleGetsANotice(t *testing.T) {
 	child.Run(t, "unchecked").Passes(t).Says(t, "the oracle at conclude_sim_test.go:", "never checked")
 	child.Run(t, "unobserved").Passes(t).Says(t, "so it checked nothing")
 	child.Run(t, "sometimes").Passes(t).HasNot(t, "the oracle")
+}
+
+func TestDiscardedViolationGetsANotice(t *testing.T) {
+	const notice = "returned an error, and the test passed"
+	child.Run(t, "discarded").Passes(t).Says(t, notice)
+	child.Run(t, "discarded read").Passes(t).Says(t, notice)
+	child.Run(t, "reported").Has(t, "invented effect").HasNot(t, notice)
+	child.Run(t, "retried").Passes(t).HasNot(t, notice)
+}
+
+// polled returns a test of a queue whose worker polls, and whose body ends with a sleep.
+func polled(poll, sleep time.Duration) func(*testing.T) {
+	return func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("worker").Go(func() {
+				for {
+					time.Sleep(poll)
+				}
+			})
+			e := oracle.NewEffects[int](oracle.ExactlyOnce)
+			enqueue := dst.Op{Name: "enqueue", Do: func(_ context.Context, c dst.Call) error {
+				return e.Request(c.ID, func() error { e.Observe(c.ID); return nil })
+			}}
+			w.Host("queue").Clients(dst.Workload{Until: time.Second, Checks: dst.Returns}, enqueue).Wait()
+			time.Sleep(sleep)
+			w.Eventually("each job runs once", time.Minute, e.Check)
+		}, dst.Seeds(1))
+	}
+}
+
+func init() {
+	child.Tests["reported"] = func(t *testing.T) {
+		dst.Run(t, func(*dst.World) { t.Error(oracle.NewEffects[int](oracle.ExactlyOnce).Compare([]int{1})) })
+	}
+	child.Tests["busy worker"] = polled(10*time.Millisecond, 0)
+	child.Tests["busy worker, long body"] = polled(10*time.Millisecond, 2*time.Minute)
+	child.Tests["idle worker"] = polled(time.Second, 0)
+}
+
+func TestShortWaitForRepeatsGetsANotice(t *testing.T) {
+	const notice = "wait for repeated effects"
+	child.Run(t, "busy worker").Passes(t).Says(t, notice)
+	child.Run(t, "busy worker, long body").Passes(t).HasNot(t, notice)
+	child.Run(t, "idle worker").Passes(t).HasNot(t, notice)
 }
 
 func TestKnownViolationHidesNoOther(t *testing.T) {

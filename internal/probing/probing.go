@@ -27,11 +27,12 @@ const (
 
 	Oracle      // the site is where an oracle was created; true if the test checked it
 	OracleCheck // likewise, for one that it checked; true if that had something to judge
+	OracleError // likewise, for one whose last check returned an error
 )
 
 func (k Kind) String() string {
 	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning", "Operation", "Program", "Workload",
-		"Oracle", "OracleCheck"}[k]
+		"Oracle", "OracleCheck", "OracleError"}[k]
 }
 
 // Linked reports whether the program has probes.

@@ -18,6 +18,7 @@ type Oracle struct {
 type Conclusion struct {
 	Checked   bool  // the test has called Check or Compare
 	Informed  bool  // such a call had a result or an effect to judge
+	Violated  bool  // the last such call has returned an error
 	Violation error // that arose after the last call, and that nothing can undo
 	Undecided bool  // the search for such a violation gave up
 }

@@ -15,8 +15,9 @@ import (
 )
 
 const (
-	repeatTime  = 10 * time.Minute // outlasts the usual leases and retry delays
-	repeatSteps = 3000             // that even a short run may spend on it
+	repeatTime   = 10 * time.Minute // outlasts the usual leases and retry delays
+	repeatSteps  = 3000             // that even a short run may spend on it
+	shortestWait = 2 * time.Minute  // after the workloads, that needs no notice
 )
 
 // awaitRepeats lets the world idle if an oracle has observed effects that must not repeat, as a job
@@ -34,6 +35,12 @@ func (w *Checker) awaitRepeats() {
 		pause := min(max(waited/4, time.Second), duration-waited)
 		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
 		waited += pause
+	}
+	sched.Enter()
+	defer sched.Leave()
+	recent := func(c *Clients) bool { return w.sw.Elapsed()-c.end < shortestWait }
+	if w.sw.Steps() >= steps && slices.ContainsFunc(w.workloads, recent) {
+		w.Warn(fmt.Sprintf("hosts that poll cut the wait for repeated effects short; after the workload, sleep for %v, or until leases have expired", shortestWait))
 	}
 }
 
@@ -101,6 +108,8 @@ func (w *Checker) concludeOracle(place event.Frame, c hook.Conclusion) {
 			Kind: event.FailedCheck, Place: place, Name: event.Topic(c.Violation.Error()),
 			Message: fmt.Sprintf("%v: after the oracle's last check: %v", place, c.Violation),
 		})
+	} else if c.Violated && len(w.out.Failures)+len(w.out.SetAside) == 0 {
+		w.Probe(trial.Site{Kind: probing.OracleError, Name: place.String()}, true)
 	} else if c.Undecided {
 		w.Warn(fmt.Sprintf("the operations after the last check of the oracle at %v took too long to judge; use fewer clients or more keys", place))
 	}

@@ -54,6 +54,10 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
 				warn(fmt.Sprintf("the oracle at %s saw no effect and no successful read in %d seeds, so it checked nothing", n.Name, n.Reached))
 			}
+		case probing.OracleError:
+			if !t.Failed() { // the test may have passed the error to t
+				warn(fmt.Sprintf("in %s, the last check of the oracle at %s returned an error, and the test passed; report it with World.Failf", text.Count(n.Reached, "seed"), n.Name))
+			}
 		case probing.Chaos:
 			const idle = "Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)"
 			switch {
