@@ -122,6 +122,17 @@ func (s Symptom) Repaired(after Batch) bool {
 	return 5*s.Failures >= s.Calls && after.share(s.Error) == 0
 }
 
+// Rare reports whether a batch of the usual length could well miss the symptom by chance.
+func (s Symptom) Rare() bool {
+	const fewFailures = 5
+	return s.Failures < fewFailures || 10*s.Failures < s.Calls
+}
+
+// Surges reports whether the symptom's error is frequent, and has over twice its usual share.
+func (s Symptom) Surges(usual, now Batch) bool {
+	return !s.Rare() && now.share(s.Error) > 2*usual.share(s.Error)
+}
+
 // Fades reports whether the share of the symptom's error has fallen below a half of what it was.
 func (s Symptom) Fades(before, after Batch) bool {
 	return 2*after.share(s.Error) < before.share(s.Error)

@@ -55,15 +55,17 @@ func (w *Checker) Conclude(vary func(Terms) trial.Simulation) {
 
 // A control is a run that is only evidence about another.
 type control struct {
-	faultFree  bool   // no fault follows the first call of Host.Clients
-	alone      uint64 // if not 0, the workload with this number only tries its subset, and the run ends
-	fullMix    bool   // no workload is narrowed
-	allBatches bool   // Recovers runs as much load as for a lasting error
+	faultFree   bool   // no fault follows the first call of Host.Clients
+	alone       uint64 // if not 0, the workload with this number only tries its subset, and the run ends
+	fullMix     bool   // no workload is narrowed
+	allBatches  bool   // Recovers runs as much load as for a lasting error
+	longBatches bool   // as for a rare one
 }
 
 // evidence is the result of a control.
 type evidence struct {
 	errors   recovery.Errors  // of its operations
+	load     recovery.Batch   // the calls of all batches of Recovers
 	fading   []recovery.Error // under more load
 	complete bool             // it got as far as it had to
 	failed   bool
@@ -114,7 +116,8 @@ func (w appeal) decide() trial.Simulation {
 	lasting := w.lasting != nil && f.Key() == w.lasting.failure.Key()
 	narrowed := slices.DeleteFunc(slices.Clone(w.workloads), func(c *Clients) bool { return !c.narrowed })
 	faultFree := func() evidence {
-		return w.consult(control{faultFree: true, fullMix: len(narrowed) == 0, allBatches: lasting || w.checkedLoad.has(f.At)})
+		allBatches := lasting || w.checkedLoad.has(f.At)
+		return w.consult(control{faultFree: true, fullMix: len(narrowed) == 0, allBatches: allBatches, longBatches: w.rareError})
 	}
 	for _, c := range narrowed {
 		counted := c.counted && f.Kind == event.FailedCheck
@@ -126,6 +129,10 @@ func (w appeal) decide() trial.Simulation {
 		}
 	}
 	if !lasting {
+		stoppedWorking := f.Check == "failing" && w.checkedLoad.has(f.At)
+		if stoppedWorking && (!w.faulted() || faultFree().failed) {
+			w.Note("the test also fails without faults; if the operation uses up a stock by design, have it return nil for that refusal")
+		}
 		return nil
 	}
 	e := faultFree()
@@ -137,6 +144,9 @@ func (w appeal) decide() trial.Simulation {
 		setAside("Recovers could not tell whether an error is by design, since the test does not reach Clients.Wait without faults")
 	case !e.errors.Has(w.lasting.Error) && !w.fades():
 		return nil
+	case e.errors.Has(w.lasting.Error) && w.lasting.Surges(e.load, w.seen.load) && !w.fades():
+		// The data that the faults have left may explain that, so it is no failure.
+		setAside("an error that also occurs without faults is over twice as frequent after them")
 	}
 	return w.vary(t)
 }

@@ -52,6 +52,7 @@ type Checker struct {
 	lastChecks  bool           // NoLeaks and Stops have begun
 	checkedLoad period         // in which Recovers has last run its batches
 	lasting     *lastingError  // that Recovers has reported, or nil
+	rareError   bool           // has made Recovers run a long batch
 	failedStop  *event.Failure // or nil
 }
 

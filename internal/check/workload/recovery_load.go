@@ -48,6 +48,13 @@ func (c *Clients) batchRounds(first bool) int {
 	return max(c.rounds()/share, (calls-1)/c.load.Clients+1)
 }
 
+// longRounds returns the length of a batch that is to meet a rare error again.
+func (c *Clients) longRounds() int {
+	const factor = 8
+	usual := c.batchRounds(false)
+	return max(usual, min(factor*usual, int(c.load.Patience/c.load.Interval)))
+}
+
 func resultsOf(attempts []*attempt) (batch recovery.Batch) {
 	for _, a := range attempts {
 		batch = append(batch, recovery.Call{Error: a.error(), Failed: a.failed})
@@ -58,6 +65,10 @@ func resultsOf(attempts []*attempt) (batch recovery.Batch) {
 // checkUnderLoad reports the errors of a mix that outlast the patience.
 func (c *Clients) checkUnderLoad(m mix) {
 	lasting, batches := c.awaitCleanBatch(m)
+	load := resultsOf(slices.Concat(batches...))
+	sched.Enter()
+	c.w.seen.load = append(c.w.seen.load, load...)
+	sched.Leave()
 	switch terms := c.w.terms; {
 	case len(lasting) == 0 || terms.allBatches:
 		return
@@ -67,7 +78,7 @@ func (c *Clients) checkUnderLoad(m mix) {
 		after := resultsOf(c.runBatch(m, c.batchRounds(false)))
 		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Repaired(after) })
 	case terms.moreLoad:
-		c.noteFading(lasting, resultsOf(slices.Concat(batches...)))
+		c.noteFading(lasting, load)
 	}
 	for _, s := range lasting {
 		c.reportLasting(m, s, batches[len(batches)-1][s.First])
@@ -81,9 +92,16 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 	var earlier []recovery.Errors
 	clean := func() bool {
 		first := batches == nil
-		batches = append(batches, c.runBatch(m, c.batchRounds(first)))
+		rounds := c.batchRounds(first)
+		// The errors of the first batch are mostly those of broken connections, and do not recur.
+		rare := len(batches) > 1 && slices.ContainsFunc(lasting, recovery.Symptom.Rare)
+		if rare || !first && w.terms.longBatches {
+			rounds = c.longRounds()
+		}
+		batches = append(batches, c.runBatch(m, rounds))
 		sched.Enter()
 		defer sched.Leave()
+		w.rareError = w.rareError || rare
 		batch, errs := resultsOf(batches[len(batches)-1]), recovery.Errors{}
 		if !first {
 			batch.AddFrequent(w.seen.errors)

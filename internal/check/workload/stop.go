@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
@@ -41,6 +42,8 @@ func (c *Clients) checkStop(h Host) {
 	b, checked := h.Life(), h.UnderTest() != nil && h.HasMain() && !h.Paused()
 	signal, grace := h.StopPolicy()
 	if checked {
+		began := w.sw.Elapsed()
+		b.Ending = func() { w.noteAbandonedWait(h, began) }
 		b.Overdue = func() {
 			f := c.failure("stop of "+h.String(), "host %s is still running %v after %s", h.String(), grace, h.StopSignal())
 			w.stopUnlessKnown(w.Blame(f, h.MainGoroutine()))
@@ -55,6 +58,21 @@ func (c *Clients) checkStop(h Host) {
 	h.Stop()
 	if f := c.stopFailure(h, b, signal); f != nil {
 		w.fatalUnlessKnown(*f)
+	}
+}
+
+// noteAbandonedWait warns if a process ends while its shutdown, which began at the given time, has long
+// been waiting for a WaitGroup. A timeout has then cut the wait short. It is called in kernel context.
+func (w *Checker) noteAbandonedWait(h Host, began time.Duration) {
+	const long = time.Second
+	p := h.UnderTest()
+	if p == nil || w.Failed() || w.sw.Elapsed()-began < long {
+		return
+	}
+	for _, g := range inventory.New(w.sw).Goroutines(p.Scheduled()) {
+		if g.State == "sync.WaitGroup.Wait" && g.Since >= began && w.sw.Elapsed()-g.Since >= long {
+			w.Warn(fmt.Sprintf("the stop of host %s may have given up: its process ended while %v still waited for a WaitGroup", h.String(), event.Innermost(g.Frames)))
+		}
 	}
 }
 

@@ -192,3 +192,43 @@ func TestKnownLateReturnHidesNoHang(t *testing.T) {
 	})
 	dst.Run(t, test, dst.Seeds(1), dst.KnownFailure("after its deadline"), dst.ExpectFailure("has not returned 3m0s after"))
 }
+
+// afterReset returns a test whose one operation is told whether a connection has been reset.
+func afterReset(do func(call int, damaged bool) error) func(*dst.World) {
+	return func(w *dst.World) {
+		w.Host("backend", backend).WaitTCP(7)
+		var l link
+		calls := 0
+		damaged := false
+		load := dst.Workload{Clients: 1, Checks: dst.Recovers}
+		clients := w.Host("app").Clients(load, op("ping", func() error {
+			calls++
+			if err := l.ping(true); err != nil {
+				damaged = true
+				return err
+			}
+			return do(calls, damaged)
+		}))
+		time.Sleep(10 * time.Second)
+		w.Net().Connections("app", "backend")[0].Reset()
+		clients.Wait()
+	}
+}
+
+// The error hits the first two batches of load after the workload, and then one call in 100.
+func TestRareDamage(t *testing.T) {
+	test := func(fails func(call int, damaged bool) bool) func(*dst.World) {
+		return afterReset(func(call int, damaged bool) error {
+			if (call == 125 || call%100 == 50) && fails(call, damaged) {
+				return errors.New("shard is closed")
+			}
+			return nil
+		})
+	}
+	lasts := func(_ int, damaged bool) bool { return damaged }
+	heals := func(call int, damaged bool) bool { return damaged && call < 400 }
+	byDesign := func(int, bool) bool { return true }
+	dst.Run(t, test(lasts), dst.Seeds(1), dst.ExpectFailure("still fails .* shard is closed"))
+	dst.Run(t, test(heals), dst.Seeds(1))
+	dst.Run(t, test(byDesign), dst.Seeds(1))
+}
