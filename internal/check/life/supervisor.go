@@ -85,7 +85,7 @@ type Process struct {
 
 	// These serve the check Stops.
 	Overdue func()        // if set, called before the kill at the end of the grace period
-	Ending  func()        // if set, called when the process ends, while its goroutines still exist
+	OnEnd   func()        // if set, called when the process ends, while its goroutines still exist
 	GaveUp  []event.Frame // the call of http.Server.Shutdown that has timed out in that period, or nil
 
 	service    *Service
@@ -274,8 +274,8 @@ func (p *Process) precedes(other *Service) bool {
 // Finish records the end of the process, and lets the other processes see it.
 func (p *Process) Finish(e Ending, c Circumstances) {
 	v, s := p.service, p.service.sup
-	if p.Ending != nil {
-		p.Ending()
+	if p.OnEnd != nil {
+		p.OnEnd()
 	}
 	if !slices.ContainsFunc(s.troubled, func(v *Service) bool { return v.process.unsettled() }) {
 		for _, v := range s.troubled {

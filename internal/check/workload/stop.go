@@ -43,7 +43,7 @@ func (c *Clients) checkStop(h Host) {
 	signal, grace := h.StopPolicy()
 	if checked {
 		began := w.sw.Elapsed()
-		b.Ending = func() { w.noteAbandonedWait(h, began) }
+		b.OnEnd = func() { w.noteAbandonedWait(h, began) }
 		b.Overdue = func() {
 			f := c.failure("stop of "+h.String(), "host %s is still running %v after %s", h.String(), grace, h.StopSignal())
 			w.stopUnlessKnown(w.Blame(f, h.MainGoroutine()))
