@@ -141,7 +141,7 @@ func (w *World) report(stop bool, f event.Failure) {
 func (w *World) stop() {
 	w.over = true
 	stopped := false
-	w.afterPanics(nil, atWorldEnd, func() {
+	w.afterPanics(nil, nil, func() {
 		stopped = true
 		w.sw.Stop(errStopped)
 	})

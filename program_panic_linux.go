@@ -51,13 +51,15 @@ func panicked(v any, fatal bool) {
 	if fatal {
 		what, says = "had a fatal error", "fatal error"
 	} else {
-		w.awaitOwnProcess()
 		w.sw.FinishCriticalSections()
 	}
 	sched.EnterCall()
+	if fatal {
+		w.abandon(w.ownUnwinding(), "a deferred function then had a fatal error")
+	}
 	u := w.ownUnwinding()
 	var first unwinding // if v is the value of a later panic, in a deferred call
-	if u != nil && u.nested && !fatal {
+	if u != nil && u.nested {
 		first = *u
 	}
 	sched.LeaveCall()
@@ -78,9 +80,11 @@ func panicked(v any, fatal bool) {
 		f.Former = subject + last
 	}
 	f.Place = event.Innermost(f.Stack)
+	if u != nil {
+		u.judged = true
+	}
 	if h == nil {
 		w.failPanic(u, f)
-		w.endUnwinding(u)
 		w.stop()
 		leave(true)
 	}
@@ -90,12 +94,15 @@ func panicked(v any, fatal bool) {
 		h.suggestAllowPanics(ending)
 		w.failPanic(u, f)
 	}
-	w.endUnwinding(u)
 	sched.Leave()
+	if !fatal {
+		w.awaitOwnProcess()
+	}
 	goroutine, _, _ := strings.Cut(whole, "\n")
 	f.Message = says + ": " + value
 	write(2, f.Message+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
 	sched.Enter()
+	w.endUnwinding(u)
 	if p != nil {
 		if !p.Child() {
 			h.end(ending)
@@ -138,7 +145,10 @@ func (w *World) failCaught(err runtime.Error, stack []event.Frame, how string) {
 	f.Message = fmt.Sprintf("%s panicked: %v (%s)", h.processName(currentProcess()), err, how)
 	f.Detail = cutStack(string(debug.Stack()))
 	u := w.ownUnwinding()
-	f.Recovered = u != nil && u.recovered
+	if u != nil && u.recovered {
+		f.Recovered = true
+		u.judged = true
+	}
 	w.failPanic(u, f)
 	w.note("if " + h.name + " causes this runtime error on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
 }

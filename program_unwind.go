@@ -15,30 +15,30 @@ import (
 
 // An unwinding is a panic whose deferred calls are running. One of them may yet recover it, so it is
 // no failure so far. Meanwhile those calls may wake other goroutines, which then fail too, end the
-// process, or let the body return. Whatever would destroy the goroutine therefore waits for it.
+// process, or let the body return. Whatever would destroy the goroutine therefore waits for it: see
+// afterPanics.
 //
 // Unless noted, the functions in this file are called in kernel context.
 type unwinding struct {
-	goroutine uint32
-	process   *sched.Process
-	subject   string // who panicked, as a failure names it
-	value     any
-	text      string // see panics.Describe
-	stack     []uintptr
-	began     time.Duration
-	earlier   int // how many failures precede it
+	panicID
+	process *sched.Process
+	subject string // who panicked, as a failure names it
+	value   any
+	text    string // see panics.Describe
+	stack   []uintptr
+	earlier int // how many failures precede it
 
 	late      bool // it began when failures no longer counted
 	nested    bool // one of its deferred calls has panicked too
 	recovered bool // but the deferred call has not returned, and may panic again
+	judged    bool // it has become a failure, or has ended its process
 }
 
-// How long to wait for the deferred calls of a panic, from its beginning.
-const (
-	stuckAfter   = 20 * time.Minute       // at the end of the world; TCP gives up on a black hole sooner
-	exitPatience = time.Minute            // at the end of a process, or once the panic is recovered
-	stopPatience = 100 * time.Millisecond // during a planned stop, whose duration is checked
-)
+// A panicID identifies a panic in all attempts at a run.
+type panicID struct {
+	goroutine uint32
+	began     time.Duration
+}
 
 // ownUnwinding returns the panic of the calling goroutine, or nil.
 func (w *World) ownUnwinding() *unwinding {
@@ -57,8 +57,8 @@ func (w *World) beginUnwinding(subject string, value any, text string) {
 	switch {
 	case u == nil:
 		u = &unwinding{
-			goroutine: sched.CurrentGoroutine(), process: sched.CurrentProcess(), subject: subject,
-			began: w.sw.Elapsed(), earlier: len(w.out.Failures), late: w.lingering || w.isLate(),
+			panicID: panicID{sched.CurrentGoroutine(), w.sw.Elapsed()}, process: sched.CurrentProcess(),
+			subject: subject, earlier: len(w.out.Failures), late: w.lingering || w.isLate(),
 		}
 		w.unwindings = append(w.unwindings, u)
 	case !u.recovered:
@@ -107,6 +107,7 @@ func (w *World) counts(u *unwinding) bool {
 // it has been recovered.
 func (w *World) abandon(u *unwinding, reason string) {
 	if u != nil && !u.recovered && w.counts(u) {
+		u.judged = true
 		stack := event.ProgramStack(u.stack)
 		w.failPanic(u, event.Failure{
 			Kind: event.Panic, Host: w.hostOf(u.process).label(), Name: event.Shape(u.text),
@@ -117,93 +118,7 @@ func (w *World) abandon(u *unwinding, reason string) {
 	w.endUnwinding(u)
 }
 
-// A patience returns how long after its beginning a panic is still waited for.
-type patience func(*unwinding) time.Duration
-
-// atWorldEnd is the patience of a world that is about to end.
-func atWorldEnd(u *unwinding) time.Duration {
-	if u.recovered {
-		return exitPatience
-	}
-	return stuckAfter
-}
-
-// atProcessEnd returns the patience for the panics of the processes that are about to end.
-func (w *World) atProcessEnd(ends func(*sched.Process) bool) patience {
-	return func(u *unwinding) time.Duration {
-		switch {
-		case u.recovered || !ends(u.process):
-			return 0
-		case w.hostOf(u.process).current.Stopping:
-			return stopPatience
-		}
-		return exitPatience
-	}
-}
-
 const neverReturned = "a deferred function never returned"
-
-// afterPanics calls then as soon as no panic is left to wait for, which may be at once. If own is not
-// nil, only the panics that began before it count, so no two goroutines wait for each other.
-func (w *World) afterPanics(own *unwinding, wait patience, then func()) {
-	now := w.sw.Elapsed()
-	for _, u := range slices.Clone(w.unwindings) {
-		if u == own {
-			break
-		}
-		age := now - u.began
-		switch {
-		case u.late || u.process.Dead() || u.process.Paused():
-		case age < wait(u):
-			pause := max(age/4, time.Microsecond)
-			w.sw.SetLimit(max(w.limit, now+pause+exitPatience)) // the wait is not the program's fault
-			w.sw.After(pause, func() { w.afterPanics(own, wait, then) })
-			return
-		case wait(u) == stuckAfter:
-			w.abandon(u, neverReturned)
-		}
-	}
-	then()
-}
-
-// awaitPanics blocks for as long as afterPanics waits. It is called outside kernel context, and
-// otherwise does nothing.
-func (w *World) awaitPanics(wait patience) {
-	if sched.InKernel() {
-		return
-	}
-	var waiter sched.Waiter
-	over := false
-	sched.EnterCall()
-	w.afterPanics(w.ownUnwinding(), wait, func() {
-		over = true
-		waiter.Wake()
-	})
-	mustWait := !over
-	sched.LeaveCall()
-	if mustWait {
-		waiter.Wait("the deferred calls of a panic")
-	}
-}
-
-// awaitOwnProcess is awaitPanics for a goroutine that is about to end its own process.
-func (w *World) awaitOwnProcess() {
-	own := sched.CurrentProcess()
-	w.awaitPanics(w.atProcessEnd(func(p *sched.Process) bool { return p == own && p != w.body }))
-}
-
-// awaitPanics is World.awaitPanics for a goroutine that is about to end all processes of the host.
-func (h *Host) awaitPanics() {
-	h.w.awaitPanics(h.w.atProcessEnd(func(p *sched.Process) bool { return h.w.hostOf(p) == h }))
-}
-
-// awaitEnd is awaitPanics for a goroutine that is about to end the world.
-func (w *World) awaitEnd() {
-	sched.EnterCall()
-	w.lingering = w.lingering || !w.out.Returned && len(w.unwindings) > 0
-	sched.LeaveCall()
-	w.awaitPanics(atWorldEnd)
-}
 
 // concludePanics judges the panics that are left when the run has ended with err. It is called outside
 // of the world.
@@ -218,8 +133,9 @@ func (w *World) concludePanics(err error) {
 	}
 	for _, u := range slices.Clone(w.unwindings) {
 		isBlocked := slices.ContainsFunc(blocked, func(b sched.Wait) bool { return b.Number == u.goroutine })
-		harmless := u.recovered && panics.ClassOfText(u.text) == panics.Explicit
+		harmless := w.rehearsals.recovered[u.panicID] || u.recovered && panics.ClassOfText(u.text) == panics.Explicit
 		switch {
+		case u.judged:
 		case isBlocked && u.began <= oldEnough && !u.late:
 			w.abandon(u, neverReturned)
 		case !harmless && w.counts(u):

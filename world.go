@@ -75,7 +75,9 @@ type World struct {
 	restarts int     // for that reason
 
 	unwindings []*unwinding // oldest first
-	lingering  bool         // a failure has ended the test, and only those panics still count
+	delaying   []*unwinding // those that have delayed the end of a process
+	rehearsals rehearsals
+	lingering  bool // a failure has ended the test, and only those panics still count
 
 	failed bool        // see failing
 	over   bool        // a failure has ended the world

@@ -31,6 +31,7 @@ type Runner func(Simulation, Request) *Outcome
 type Request struct {
 	Mode
 	Live bool // print the log as it is written
+	Once bool // the body cannot start again once its hosts are running
 
 	Trace     bool // record steps
 	Decisions bool // record random decisions

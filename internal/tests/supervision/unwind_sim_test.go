@@ -5,9 +5,11 @@ package supervision
 import (
 	"errors"
 	"os"
+	"os/signal"
 	"runtime"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -49,6 +51,17 @@ var interruptions = map[string]func(t *testing.T, w *dst.World, start func()){
 		app := w.Host("app")
 		app.Do(start)
 		app.Crash()
+	},
+	"stop": func(_ *testing.T, w *dst.World, start func()) {
+		app := w.Host("app", func() error {
+			signals := make(chan os.Signal, 1)
+			signal.Notify(signals, syscall.SIGTERM)
+			<-signals
+			start()
+			return nil
+		})
+		time.Sleep(time.Second)
+		app.Stop()
 	},
 	"main returns": func(_ *testing.T, w *dst.World, start func()) {
 		w.Host("app", func() error {
@@ -94,6 +107,7 @@ var interruptions = map[string]func(t *testing.T, w *dst.World, start func()){
 var discards = map[string]func(){
 	"then exited":              func() { os.Exit(0) },
 	"then ended the goroutine": runtime.Goexit,
+	"then had a fatal error":   func() { new(sync.Mutex).Unlock() },
 	"never returned":           func() { select {} },
 }
 
@@ -128,6 +142,14 @@ func init() {
 				panic("the first panic")
 			})
 		}, dst.Seeds(1))
+	}
+	child.Tests["known panic"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("app").Do(func() {
+				slowPanic(time.Second, nothing)
+				panic("another bug")
+			})
+		}, dst.Seeds(1), dst.KnownFailure("the first panic"))
 	}
 	child.Tests["paused panic"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
@@ -166,7 +188,9 @@ func TestPanicInProgress(t *testing.T) {
 }
 
 func TestPanicRecoveredAndRepeated(t *testing.T) {
-	child.RunEnv(t, "unwinding", []string{"CASE=body returns", "LAST=again"}).Has(t, "host app panicked: the first panic")
+	for _, name := range []string{"body returns", "main returns", "crash"} {
+		child.RunEnv(t, "unwinding", []string{"CASE=" + name, "LAST=again"}).Has(t, "host app panicked: the first panic")
+	}
 }
 
 func TestPanicDiscarded(t *testing.T) {
@@ -202,4 +226,29 @@ func TestEndlessRecovery(t *testing.T) {
 			})
 		})
 	})
+}
+
+func TestKnownPanicHidesNoOther(t *testing.T) {
+	child.Run(t, "known panic").Has(t, "of virtual time: host app panicked: another bug")
+}
+
+// The wait for a panic must not be part of a run in which the panic is recovered.
+func TestRecoveredPanicDelaysNoEnd(t *testing.T) {
+	for name, end := range map[string]func(*dst.Host){
+		"crash": (*dst.Host).Crash,
+		"exit":  func(h *dst.Host) { h.Do(func() { os.Exit(0) }) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				app := w.Host("app")
+				app.Go(func() {
+					time.Sleep(time.Second)
+					t.Error("the process has outlived its end")
+				})
+				app.Do(func() { slowPanic(time.Minute, recoverAll) })
+				end(app)
+				time.Sleep(time.Hour / 2)
+			}, dst.Seeds(3))
+		})
+	}
 }
