@@ -149,3 +149,26 @@ func TestNaNKeysAndClear(t *testing.T) {
 		}
 	})
 }
+
+// As in Go, a sync.Map keeps its order, and another with the same keys has its own.
+func TestEachSyncMapHasItsOrder(t *testing.T) {
+	run(t, 1, func(w *dst.World) {
+		var m sync.Map
+		for key := range 50 {
+			m.Store(key, key)
+		}
+		var orders [2][]any
+		for i := range orders {
+			for key := range m.Range {
+				orders[i] = append(orders[i], key)
+			}
+		}
+		if !slices.Equal(orders[0], orders[1]) {
+			w.Failf("one map has the orders %v and %v", orders[0], orders[1])
+		}
+		first := orderOfSyncMap()
+		if slices.Equal(first, orderOfSyncMap()) {
+			w.Failf("two maps have the order %v", first)
+		}
+	})
+}
