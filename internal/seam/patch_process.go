@@ -94,9 +94,9 @@ func processPatches() []Patch {
 			// World.Failf skips the functions that call Helper, as t.Errorf does.
 			{In: "func (c *common) Helper(", Find: "\tif _, found := ", Replace: "\tif dstHelper != nil {\n\t\tdstHelper(pc[0])\n\t}\n$0"},
 			// Package harness sees each line of a test's log, and may hold it back.
-			{In: "type common struct {", Find: "type common struct {\n", Replace: "$0\tdstTap func(line []byte) []byte\n"},
+			{In: "type common struct {", Find: "type common struct {\n", Replace: "$0\tdstTap func(line []byte) []byte\n\tdstWatch func(line []byte)\n"},
 			{Find: "\t\to.writeLine(line",
-				Replace: "\t\tif o.c.dstTap != nil {\n\t\t\tif line = o.c.dstTap(line); line == nil {\n\t\t\t\tcontinue\n\t\t\t}\n\t\t}\n$0"},
+				Replace: "\t\tif o.c.dstTap != nil {\n\t\t\tif line = o.c.dstTap(line); line == nil {\n\t\t\t\tcontinue\n\t\t\t}\n\t\t}\n\t\to.c.dstShowParents(line)\n$0"},
 		}},
 		// Package os checks once whether the system has descriptors of processes (pidfd). Hosts
 		// have them, the real machine may not. But os.FindProcess gets none on a host: only a

@@ -96,11 +96,15 @@ func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Reque
 	starting := req.Starting
 	req.Returned = func() { atReturn, errorsAtReturn = h.state.get(), len(log.errors) }
 	req.Starting = func(r trial.Running) {
+		if log.run != nil { // the world starts again, and its first attempt does not count
+			h.state.rewind(status{logged: before.logged})
+			log = tap{known: log.known}
+		}
 		if log.run = r; starting != nil {
 			starting(r)
 		}
 	}
-	restore := h.state.isolate(log.filter)
+	restore := h.state.isolate(log.filter, log.watch)
 	o = sim.Run(seed, req)
 	restore()
 	for _, line := range log.held {

@@ -17,6 +17,7 @@ type testState struct {
 	chatty                    *unsafe.Pointer // prints the log at once, under -v
 	parent                    *unsafe.Pointer
 	tap                       *func([]byte) []byte // added by package seam
+	watch                     *func([]byte)        // likewise; it sees the lines of subtests
 
 	standIn unsafe.Pointer // an unused test; see isolate
 }
@@ -38,6 +39,7 @@ func stateOf(t *testing.T) *testState {
 		mu: field[sync.RWMutex](v, "mu"), output: field[[]byte](v, "output"), parallel: field[[]*testing.T](v, "sub"),
 		failed: field[bool](v, "failed"), skipped: field[bool](v, "skipped"), finished: field[bool](v, "finished"),
 		chatty: field[unsafe.Pointer](v, "chatty"), parent: field[unsafe.Pointer](v, "parent"), tap: field[func([]byte) []byte](v, "dstTap"),
+		watch:   field[func([]byte)](v, "dstWatch"),
 		standIn: unsafe.Pointer(field[byte](reflect.ValueOf(new(testing.T)), "common")),
 	}
 }
@@ -86,12 +88,13 @@ func (s *testState) buffer() (restore func()) {
 
 // isolate passes the log through a tap, and keeps t.Fail from marking the enclosing tests. A
 // failure may be expected or provoked, and those marks cannot be undone: parallel tests set them too.
-func (s *testState) isolate(tap func([]byte) []byte) (restore func()) {
+func (s *testState) isolate(tap func([]byte) []byte, watch func([]byte)) (restore func()) {
 	swap := func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		*s.parent, s.standIn = s.standIn, *s.parent
 		*s.tap, tap = tap, *s.tap
+		*s.watch, watch = watch, *s.watch
 	}
 	swap()
 	return swap

@@ -21,6 +21,8 @@ type tap struct {
 	held   [][]byte                  // lines that have yet to be printed
 	errors []loggedError
 	open   bool // the last error may have more lines
+
+	subtests bool // have logged something
 }
 
 type loggedError struct {
@@ -43,6 +45,14 @@ func (t *tap) filter(line []byte) []byte {
 	}
 	line, t.held = bytes.Join(t.held, indentation), nil
 	return line
+}
+
+// watch receives a line of a subtest, which prints it itself.
+func (t *tap) watch(line []byte) {
+	if w := sched.Current(); w != nil {
+		t.subtests = true
+		t.note(line, w.Elapsed())
+	}
 }
 
 // note keeps a line if it belongs to an error.
@@ -86,11 +96,15 @@ func callsError(stack []uintptr) bool {
 // Logged is the run's buffered log. Patterns match it as a whole, unless it has a known error that
 // would then hide another.
 func (t *tap) fail(o *trial.Outcome, logged string) {
+	const unnamed = "t.Error, t.Fail or the like was called"
 	whole := strings.TrimSpace(logged)
-	if len(t.errors) == 0 { // t.Fail, or a subtest
-		o.Fail(event.Failure{Kind: event.FailedCheck, Message: "t.Error, t.Fail or the like was called", Detail: logged, Former: whole})
+	if len(t.errors) == 0 { // t.Fail
+		o.Fail(event.Failure{Kind: event.FailedCheck, Message: unnamed, Detail: logged, Former: whole})
 	} else if len(t.errors) > 1 && t.known != nil && t.known(whole) {
 		whole = ""
+	}
+	if t.subtests { // earlier releases had this message for their failures
+		whole = unnamed + "\n" + whole
 	}
 	failedBefore := len(o.Failures) > 0
 	for _, e := range t.errors {

@@ -23,6 +23,11 @@ var laterFailures = map[string]func(t *testing.T, w *dst.World){
 		t.Error("a notification came early")
 		t.Error("a read was stale")
 	},
+	"a subtest is broken": func(t *testing.T, _ *dst.World) {
+		t.Helper()
+		t.Run("early", func(t *testing.T) { t.Error("a notification came early") })
+		t.Run("broken", func(t *testing.T) { t.Error("a subtest is broken") })
+	},
 	"main of host app failed": func(_ *testing.T, w *dst.World) {
 		w.Host("app", func() error {
 			os.Exit(3)
@@ -84,6 +89,7 @@ func TestLaterFailureHasRow(t *testing.T) {
 			t.Errorf("no row for %q:\n%s", message, r.Out)
 		}
 		child.RunEnv(t, "later", []string{"LATER=" + message}, "-dst.seed=7").Has(t, message)
+		child.RunEnv(t, "later", []string{"LATER=" + message}, "-dst.known=came early").Has(t, "1 of 10 seeds failed", message)
 	}
 	child.Run(t, "later").Has(t, "10 of 10 seeds failed").HasNot(t, "follows another")
 }
