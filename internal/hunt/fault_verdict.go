@@ -74,7 +74,7 @@ func describeGap(gap onefault.Gap, run *seed) string {
 
 // confirm checks that a leak outlasts the long patience, and the calls that a failed test has skipped.
 func (x sighting) confirm(ctx context.Context) confirmation {
-	if x.Consequence == onefault.Hang && x.run.Aftermath.Ending == wire.Returned {
+	if x.Overdue != nil {
 		return x.confirmOverdue(ctx)
 	}
 	if x.Consequence != onefault.Leak {
@@ -105,11 +105,19 @@ func (x sighting) confirm(ctx context.Context) confirmation {
 
 // confirmOverdue checks that a call which has outlasted the test's timeout is neither slow nor idle.
 func (x sighting) confirmOverdue(ctx context.Context) confirmation {
+	rules := x.subject.rules
 	patient := wire.Faults{Fault: x.fault, Hold: hangTime, Continue: true, Patience: longPatience}
-	if x.subject.rules.StillOverdue(x.Finding, runOf(x.subject.run(ctx, patient))) {
-		return confirmation{stands: true}
+	patient.FindLost = runOf(x.run).LastWait()
+	if !rules.StillOverdue(x.Finding, runOf(x.subject.run(ctx, patient))) {
+		return confirmation{doubt: string(onefault.TimedOut)}
 	}
-	return confirmation{doubt: string(onefault.TimedOut)}
+	// A program that polls may exceed a limit in so long a run, which does not clear it.
+	patient.Hold = longBackoff
+	later := runOf(x.subject.run(ctx, patient))
+	if rules.Gap(later) != onefault.Stopped && !rules.StillOverdue(x.Finding, later) {
+		return confirmation{doubt: string(onefault.TimedOut)}
+	}
+	return confirmation{stands: true}
 }
 
 // addDoubts adds an omission or a notice for each reason, with the first run that has it. Omissions

@@ -19,6 +19,7 @@ const (
 	hangTime      = 5 * time.Minute // beyond the time of the run without a fault
 	shortPatience = 10 * time.Second
 	longPatience  = 5 * time.Minute
+	longBackoff   = time.Hour // for which a call may pause after its test has timed out
 )
 
 // spareDatagrams is how many datagrams any test may send after a fault, beyond its usual traffic.

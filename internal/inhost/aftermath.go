@@ -82,8 +82,18 @@ func (r *faultRun) abandon() {
 func (r *faultRun) panicked() {
 	if !r.complete && r.process != nil {
 		r.end(wire.Panicked)
-		r.Goroutines, r.complete = []wire.Goroutine{r.held.Current()}, true
+		r.Goroutines, r.complete = r.goroutines(), true
+		if r.Hit != nil && r.Hit.FailedAt == 0 {
+			r.Hit.FailedAt = r.At
+		}
 	}
+}
+
+// findLost runs on a new goroutine of the test's process, outside kernel context.
+func (r *faultRun) findLost() {
+	sched.Enter()
+	defer sched.Leave()
+	r.held.FindLost()
 }
 
 // listRemains lists the descriptors and the other goroutines of the calling process. It is called

@@ -216,6 +216,9 @@ func (r *faultRun) hit() {
 	r.Hit, r.pending = r.pending, nil
 	r.Hit.Kind, r.Hit.At = request.Faults.Fault.Kind, w.Elapsed()
 	w.After(max(0, request.Faults.Deadline-w.Elapsed()), r.giveUp)
+	if request.Faults.FindLost > 0 {
+		w.After(request.Faults.FindLost-w.Elapsed(), func() { r.process.Go(r.findLost) })
+	}
 }
 
 // giveUp ends the tests as hung, unless they have ended.

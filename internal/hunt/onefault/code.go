@@ -33,8 +33,7 @@ type source struct {
 	usesTesting bool
 	helpers     []span // see helperFuncs
 	procedures  []span // the functions without results
-	returning   []span // the branches that end in a return statement, with their conditions
-	choices     []span // the select statements, and the if statements with an else block
+	bypassing   []span // the branches that return, and the choices that release something in a branch
 	acquiring   []int  // the lines of acquisitions
 	locks       []lockCall
 	discarded   map[int][]string // by line, the functions whose last result is not used
@@ -120,14 +119,16 @@ func (s *source) addBranches(fset *token.FileSet, n ast.Node) {
 	switch n := n.(type) {
 	case *ast.SelectStmt:
 		first := line(n.Pos())
-		s.choices = append(s.choices, span{first, line(n.End())})
+		if releases(n) {
+			s.bypassing = append(s.bypassing, span{first, line(n.End())})
+		}
 		for _, clause := range n.Body.List {
 			s.cases[first] = append(s.cases[first], line(clause.Pos()))
 		}
 	case *ast.IfStmt:
 		branch = n.Body.List
-		if _, ok := n.Else.(*ast.BlockStmt); ok {
-			s.choices = append(s.choices, span{line(n.Pos()), line(n.End())})
+		if _, ok := n.Else.(*ast.BlockStmt); ok && releases(n) {
+			s.bypassing = append(s.bypassing, span{line(n.Pos()), line(n.End())})
 		}
 	case *ast.CommClause:
 		branch = n.Body
@@ -138,7 +139,7 @@ func (s *source) addBranches(fset *token.FileSet, n ast.Node) {
 		return
 	}
 	if last, ok := branch[len(branch)-1].(*ast.ReturnStmt); ok {
-		s.returning = append(s.returning, span{line(n.Pos()), line(last.End())})
+		s.bypassing = append(s.bypassing, span{line(n.Pos()), line(last.End())})
 	}
 }
 

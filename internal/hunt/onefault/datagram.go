@@ -39,5 +39,5 @@ func (r Run) FailsOnItsOwn() bool {
 // FailsOnDuplicate returns the finding for a test that fails if the datagram of a point arrives twice.
 func FailsOnDuplicate(p wire.Point, test event.Frame) Finding {
 	exhibits := []Exhibit{{"it is read", p.Datagram.Reader}}
-	return Finding{Duplicate, test, event.Frame{}, ownName(test) + " fails on a duplicate", exhibits, nil}
+	return Finding{Duplicate, test, event.Frame{}, ownName(test) + " fails on a duplicate", exhibits, nil, nil}
 }

@@ -32,6 +32,7 @@ type Finding struct {
 	Line        event.Frame // of the module, or zero
 	Clause      string      // what happens, without the fault
 	Exhibits    []Exhibit
+	Overdue     *wire.Goroutine // of a hang behind the test's timeout, or nil
 
 	leaked []resource
 }
@@ -118,7 +119,7 @@ func (t Test) crash(stack []event.Frame) []Finding {
 		return nil
 	}
 	exhibits := []Exhibit{{"it crashes", slices.Compact(slices.Clone(stack))}}
-	return []Finding{{Panic, from[0], t.Code.Line(from), from[0].Func() + " crashes the process", exhibits, nil}}
+	return []Finding{{Panic, from[0], t.Code.Line(from), from[0].Func() + " crashes the process", exhibits, nil, nil}}
 }
 
 // Caller returns the stack of the call that got the fault. If that was on a goroutine of the standard
@@ -160,8 +161,8 @@ func (j *trial) callOf(s wire.Stack) (call wire.Stack, ok bool) {
 // panic reports a panic that is not a deliberate way to stop at an error.
 func (j *trial) panic() []Finding {
 	g := j.Goroutines[0]
-	if !j.isOwn(g.Frames) {
-		return nil
+	if !j.isOwn(g.Frames) { // it may be how the test times out
+		return j.overdue()
 	}
 	place := g.Frames[0]
 	deliberate := slices.Contains(j.source(place.File).called[place.Line], "panic") || strings.HasPrefix(g.Callee, "log.")
@@ -169,7 +170,7 @@ func (j *trial) panic() []Finding {
 	if deliberate || passesOn || j.mayBeMisused(g) {
 		return nil
 	}
-	return []Finding{{Panic, place, j.Line(g.Frames), place.Func() + " panics", []Exhibit{{"it panics", g.Frames}}, nil}}
+	return []Finding{{Panic, place, j.Line(g.Frames), place.Func() + " panics", []Exhibit{{"it panics", g.Frames}}, nil, nil}}
 }
 
 // newlyRecovered returns the runtime errors of non-test code that only the run with the fault has.
@@ -185,7 +186,7 @@ func (j *trial) recoveredPanics() (found []Finding) {
 	for _, g := range j.newlyRecovered() {
 		if !j.mayBeMisused(g) {
 			clause := g.Frames[0].Func() + " panics, and the panic is recovered"
-			found = append(found, Finding{Panic, g.Frames[0], j.Line(g.Frames), clause, []Exhibit{{"it panics", g.Frames}}, nil})
+			found = append(found, Finding{Panic, g.Frames[0], j.Line(g.Frames), clause, []Exhibit{{"it panics", g.Frames}}, nil, nil})
 		}
 	}
 	return found
@@ -227,7 +228,7 @@ func (j *trial) lock() []Finding {
 				if locked.Function == f.Function && locked.Line > 0 && j.hasReturned(call) {
 					return []Finding{{Leak, f, j.Line(program[i:]), f.Func() + " leaves a mutex locked", []Exhibit{
 						{"the mutex was locked", []event.Frame{locked}}, {"a goroutine is blocked on it", w.Stack},
-					}, nil}}
+					}, nil, nil}}
 				}
 			}
 		}
@@ -235,7 +236,8 @@ func (j *trial) lock() []Finding {
 	return nil
 }
 
-// hang reports a call of the module's non-test code in which the test is blocked.
+// hang reports a call of the module's non-test code in which the test is blocked, or else the calls
+// that it has given up on before it blocked.
 func (j *trial) hang() []Finding {
 	for _, g := range j.Goroutines {
 		if !j.isOwn(g.Frames) || !j.holdsUpTest(g) || j.retries(g) || j.awaitsPeer(g) {
@@ -243,7 +245,7 @@ func (j *trial) hang() []Finding {
 		}
 		return j.neverReturns(g, fmt.Sprintf("the test is blocked (%s)", g.State))
 	}
-	return nil
+	return j.overdue()
 }
 
 // neverReturns returns the finding for a blocked goroutine. It says so if a correct program could be
@@ -265,7 +267,7 @@ func (j *trial) neverReturns(g wire.Goroutine, clause string) []Finding {
 	if j.Hit.Kind == wire.Refused && g.Go == j.faulted.Go && slices.ContainsFunc(j.Goroutines, accepts) {
 		exhibits = append(exhibits, Exhibit{Clause: "If the dial only wakes the program's own listener, it is hardly ever refused."})
 	}
-	return []Finding{{Hang, place, j.Line(g.Frames), place.Func() + " never returns", exhibits, nil}}
+	return []Finding{{Hang, place, j.Line(g.Frames), place.Func() + " never returns", exhibits, nil, nil}}
 }
 
 // holdsUpTest reports whether the test expects a goroutine's call to return, and has done nothing to
@@ -307,5 +309,5 @@ func (t Test) JudgePair(p wire.Point, reset, lost Run) ([]Finding, Gap) {
 		return nil, Resent
 	}
 	stack := t.Caller(lost)
-	return []Finding{{Twice, stack[0], j.Line(stack), fmt.Sprintf("%s is sent again and applied twice", p.Name.Subject), nil, nil}}, ""
+	return []Finding{{Twice, stack[0], j.Line(stack), fmt.Sprintf("%s is sent again and applied twice", p.Name.Subject), nil, nil, nil}}, ""
 }

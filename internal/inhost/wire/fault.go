@@ -27,6 +27,7 @@ type Faults struct {
 	Patience time.Duration // that goroutines and connections have to end after the test
 	Continue bool          // after the fault, t.FailNow returns, so that a test reaches its remaining calls
 	Hold     time.Duration // for which the first t.Fail after the fault blocks, as if a timeout were longer
+	FindLost time.Duration // virtual time at which goroutines that nothing can wake are marked, or 0
 
 	// MostDatagrams ends the run of a test that keeps sending after the fault of a datagram, which
 	// could take long in real time. The test then counts as hung.
@@ -153,8 +154,8 @@ type Hit struct {
 
 	Later [][]event.Frame // the first distinct stacks of later calls, before any test failed
 
-	Failing  Stack // that first called t.Fail after the fault; zero if none did
-	FailedAt time.Duration
+	Failing  Stack         // that first called t.Fail after the fault; zero if none did
+	FailedAt time.Duration // of that call, or else of a panic
 
 	// The request was sent again, and answered, before any test failed.
 	Resent    bool
@@ -192,7 +193,7 @@ type Aftermath struct {
 
 	Reports string // the directory for the package's reports, or ""
 
-	// These remain at the end. After a panic, there is only the goroutine that has panicked.
+	// These remain at the end. After a panic, there are only goroutines, and the first has panicked.
 	Goroutines  []Goroutine
 	Descriptors []Descriptor
 	Locks       []LockWait
