@@ -58,41 +58,46 @@ func panicked(v any, fatal bool) {
 		w.abandon(w.ownUnwinding(), "a deferred function then had a fatal error")
 	}
 	u := w.ownUnwinding()
-	var first unwinding // if v is the value of a later panic, in a deferred call
-	if u != nil && u.nested {
-		first = *u
+	nested := u != nil && u.nested // v may be the value of a later panic, in a deferred call
+	first := v
+	if nested {
+		first = u.value
 	}
 	sched.LeaveCall()
 	last, whole := fmt.Sprint(v), string(debug.Stack())
 	value := last
-	if first.nested {
-		value = fmt.Sprint(first.value)
+	if nested {
+		value = fmt.Sprint(first)
 	}
 	stack := cutStack(whole)
 	sched.Enter()
 	h, p := w.hostOf(sched.CurrentProcess()), kernel.Of(sched.CurrentProcess())
-	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(value), Stack: event.Callers()}
-	f.Detail = cutStack(string(debug.Stack())) // in kernel context, the paths are real
-	subject := h.processName(p) + " " + what + ": "
-	f.Message = subject + value
-	if first.nested {
-		f.Stack = event.ProgramStack(first.stack)
-		f.Former = subject + last
+	detail := cutStack(string(debug.Stack())) // in kernel context, the paths are real
+	failure := func(value string, frames []event.Frame) event.Failure {
+		return event.Failure{
+			Kind: event.Panic, Host: h.label(), Name: event.Shape(value), Message: h.processName(p) + " " + what + ": " + value,
+			Stack: frames, Place: event.Innermost(frames), Detail: detail,
+		}
 	}
-	f.Place = event.Innermost(f.Stack)
+	f := failure(last, event.Callers())
+	failures := []event.Failure{f}
+	if value != last {
+		f = failure(value, event.ProgramStack(u.stack))
+		failures = slices.Insert(failures, 0, f)
+	}
 	if u != nil {
 		u.judged = true
 	}
 	if h == nil {
-		w.failPanic(u, f)
+		w.failPanic(u, failures...)
 		w.stop()
 		leave(true)
 	}
 	ending := life.Ending{Cause: life.Panicked, Code: 2, Text: what + ": " + value}
-	ending.RuntimeError = fatal || panics.ClassOfText(value) != panics.Explicit
+	ending.RuntimeError = fatal || panics.ClassOfText(value) != panics.Explicit || panics.ClassOfText(last) != panics.Explicit
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
 		h.suggestAllowPanics(ending)
-		w.failPanic(u, f)
+		w.failPanic(u, failures...)
 	}
 	sched.Leave()
 	if !fatal {

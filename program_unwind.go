@@ -78,20 +78,25 @@ func (w *World) endUnwinding(u *unwinding) {
 	w.unwindings = slices.DeleteFunc(w.unwindings, func(other *unwinding) bool { return other == u })
 }
 
-// failPanic records f as of the beginning of u, before the failures that u may have caused. U may be
+// failPanic records failures as of the beginning of u, before those that u may have caused. U may be
 // nil, as for a fatal error.
-func (w *World) failPanic(u *unwinding, f event.Failure) {
-	if u == nil || u.late {
-		w.fail(f)
-		return
-	}
-	f.At = u.began
-	before := len(w.out.Failures)
-	w.keepAt(u.earlier, f)
-	for _, later := range w.unwindings[slices.Index(w.unwindings, u)+1:] {
-		later.earlier += len(w.out.Failures) - before
+func (w *World) failPanic(u *unwinding, failures ...event.Failure) {
+	for _, f := range failures {
+		if u == nil || u.late {
+			w.fail(f)
+			continue
+		}
+		f.At = u.began
+		before := len(w.out.Failures)
+		w.keepAt(u.earlier, f)
+		for _, later := range w.unwindings[slices.Index(w.unwindings, u):] {
+			later.earlier += len(w.out.Failures) - before
+		}
 	}
 }
+
+// isRuntimeError reports whether u would probably fail the seed even if it were recovered.
+func (u *unwinding) isRuntimeError() bool { return panics.ClassOfText(u.text) != panics.Explicit }
 
 // counts reports whether u would fail the seed if nothing recovered it.
 func (w *World) counts(u *unwinding) bool {
@@ -99,7 +104,7 @@ func (w *World) counts(u *unwinding) bool {
 	if h == nil {
 		return true
 	}
-	e := life.Ending{Cause: life.Panicked, Code: 2, RuntimeError: panics.ClassOfText(u.text) != panics.Explicit}
+	e := life.Ending{Cause: life.Panicked, Code: 2, RuntimeError: u.isRuntimeError()}
 	return life.Judge(e, h.circumstances(e)).Seed == life.Fails
 }
 
@@ -133,7 +138,7 @@ func (w *World) concludePanics(err error) {
 	}
 	for _, u := range slices.Clone(w.unwindings) {
 		isBlocked := slices.ContainsFunc(blocked, func(b sched.Wait) bool { return b.Number == u.goroutine })
-		harmless := w.rehearsals.recovered[u.panicID] || u.recovered && panics.ClassOfText(u.text) == panics.Explicit
+		harmless := w.rehearsals.recovered[u.panicID] || u.recovered && !u.isRuntimeError()
 		switch {
 		case u.judged:
 		case isBlocked && u.began <= oldEnough && !u.late:

@@ -81,7 +81,11 @@ func (w *World) afterPanics(own *unwinding, ends doomed, then func()) {
 		case u.late, u.judged, cannotEnd, ends != nil && !ends(u.process):
 		case u.recovered && age >= repanicTimeout:
 		case age >= stuckAfter:
-			w.abandon(u, neverReturned)
+			// A goroutine that waits here may hold a lock that the deferred calls need.
+			blockedByWait := slices.Contains(w.delaying, u) && !u.isRuntimeError()
+			if !blockedByWait {
+				w.abandon(u, neverReturned)
+			}
 		case ends == nil || w.delayEnd(u):
 			pause := max(age/4, time.Microsecond)
 			w.sw.SetLimit(max(w.limit, now+pause+time.Minute)) // the wait is not the program's fault

@@ -230,6 +230,23 @@ func TestEndlessRecovery(t *testing.T) {
 
 func TestKnownPanicHidesNoOther(t *testing.T) {
 	child.Run(t, "known panic").Has(t, "of virtual time: host app panicked: another bug")
+	child.Run(t, "two panics of a goroutine", "-dst.known=first").Has(t, "of virtual time: host app panicked: a consequence")
+	child.Run(t, "two panics of a goroutine", "-dst.known=consequence").Has(t, "of virtual time: host app panicked: the first panic")
+}
+
+// A goroutine that exits with a lock held keeps the deferred calls from reaching recover.
+func TestExitBlocksRecovery(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("app").Do(func() {
+			var mu sync.Mutex
+			mu.Lock()
+			slowPanic(0, func() {
+				mu.Lock()
+				_ = recover()
+			})
+			os.Exit(0)
+		})
+	}, dst.Seeds(1))
 }
 
 // The wait for a panic must not be part of a run in which the panic is recovered.
