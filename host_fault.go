@@ -67,17 +67,6 @@ func (h *Host) endSession(c *simnet.Connection) {
 	try()
 }
 
-// watchExcuses gives the supervisor what it needs to tell when a fault no longer excuses an exit.
-func (w *World) watchExcuses() {
-	w.sw.BeforeJump(func(to int64) { w.supervisor.Watch(time.Duration(to - sched.Epoch)) })
-	hook.Of(w.net).Stumbled = func(host string, opened time.Duration) {
-		h := w.lookup(host)
-		if h != nil {
-			h.current.Stumble(opened)
-		}
-	}
-}
-
 // An injector numbers the scripted faults and the kills of a run, records them, and applies the
 // change that a diagnosis requests. It implements [sched.Observer].
 type injector struct {

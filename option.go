@@ -28,6 +28,7 @@ type config struct {
 	panic      bool // that hosts do is no failure
 	gc         bool // is what hosts can see
 	antithesis bool // assertions are probes
+	lenient    bool // see life.Supervisor.Lenient
 
 	allowedLeaks *[]string // names of functions, or nil; a pointer keeps the type comparable
 }

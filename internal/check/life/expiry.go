@@ -34,18 +34,34 @@ func (s *Supervisor) Watch(until time.Duration) {
 	}
 }
 
-// Stumble notes that the process uses a broken connection, which was opened at the given time. If
-// a fault may have broken it, the process learns of that fault only now.
+// Stumble notes that the process uses a broken connection, which was opened at the given time.
 func (p *Process) Stumble(opened time.Duration) {
-	if p.Exposure >= Fault && opened <= p.exposedAt {
-		p.stumbledAt = p.service.sup.World.Elapsed()
-	}
+	p.disconnected = p.disconnected || p.Exposure >= Fault && opened <= p.exposedAt
 }
 
 // expired reports whether the process's exposure is too old to excuse an exit.
 func (p *Process) expired() bool {
-	return p.Exposure != Healthy && p.service.sup.World.Elapsed()-max(p.exposedAt, p.stumbledAt) > excuseTime
+	s := p.service.sup
+	if p.Exposure == Healthy || s.Lenient && p.disconnected {
+		return false
+	}
+	return s.World.Elapsed()-p.exposedAt > excuseTime
 }
+
+// Doubtful returns the hosts whose exits fail the seed although the fault may have caused them. A
+// program can learn only hours later that it has lost a connection.
+func (s *Supervisor) Doubtful() (hosts []string) {
+	for _, r := range s.reports {
+		if r.expired && r.process.disconnected {
+			hosts = append(hosts, r.Host)
+		}
+	}
+	return hosts
+}
+
+// FailedLate reports whether a process of the host has failed by itself, at an age at which an excuse
+// could have expired.
+func (s *Supervisor) FailedLate(host string) bool { return slices.Contains(s.failedLate, host) }
 
 // blamesOldRot reports whether the process has failed, and only rot of long ago excuses that. The
 // damage lasts, so this excuse cannot expire.

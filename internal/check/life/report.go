@@ -17,6 +17,7 @@ type report struct {
 	process *Process
 	polled  bool // Host.Running makes up for it
 	retried bool // a later boot that reaches main makes up for it
+	expired bool // it fails the seed only because its excuse is too old
 }
 
 // A Subject names a process in a report.
@@ -88,6 +89,7 @@ func (r *report) explain(who Subject, c Circumstances, reason string) {
 		if c.Expired && c.Policy == OnFailure {
 			objection = fmt.Sprintf("A fault excuses an exit for %v, and the last one was longer ago.", excuseTime)
 			r.retried = !c.supervised()
+			r.expired = true
 		}
 		r.Detail = fmt.Sprintf("Boot %d ended at %.6fs. %s\n", who.Boot, r.process.service.sup.World.Elapsed().Seconds(), objection)
 	}

@@ -59,6 +59,9 @@ type Supervisor struct {
 	deadline  time.Duration // until when recovering hosts excuse exits
 	aftermath time.Duration // until when the processes that lived through a fault count as recovering
 	watched   time.Duration // see Watch
+
+	Lenient    bool     // excuses do not expire for the processes that a fault has disconnected
+	failedLate []string // see FailedLate
 }
 
 // A Service is what a host keeps from one boot to the next.
@@ -88,18 +91,18 @@ type Process struct {
 	OnEnd   func()        // if set, called when the process ends, while its goroutines still exist
 	GaveUp  []event.Frame // the call of http.Server.Shutdown that has timed out in that period, or nil
 
-	service    *Service
-	main       Main
-	booted     time.Duration
-	hiccups    uint64           // of the world, when the process last observed them
-	exposedAt  time.Duration    // when its Exposure was last renewed
-	stumbledAt time.Duration    // see Stumble
-	recovering bool             // it follows an outage, and the world has not settled since
-	signals    []syscall.Signal // that the test has sent
-	askedUntil time.Duration    // when the last request to terminate expires
-	outage     bool             // it was ended from outside, which is a fault until the next boot
-	diskFailed *time.Duration   // when its disk last did, or nil
-	diskRotted bool
+	service      *Service
+	main         Main
+	booted       time.Duration
+	hiccups      uint64           // of the world, when the process last observed them
+	exposedAt    time.Duration    // when its Exposure was last renewed
+	disconnected bool             // a fault may have broken one of its connections
+	recovering   bool             // it follows an outage, and the world has not settled since
+	signals      []syscall.Signal // that the test has sent
+	askedUntil   time.Duration    // when the last request to terminate expires
+	outage       bool             // it was ended from outside, which is a fault until the next boot
+	diskFailed   *time.Duration   // when its disk last did, or nil
+	diskRotted   bool
 }
 
 // Add returns the service of a new host.
@@ -276,6 +279,9 @@ func (p *Process) Finish(e Ending, c Circumstances) {
 	v, s := p.service, p.service.sup
 	if p.OnEnd != nil {
 		p.OnEnd()
+	}
+	if e.ByItself() && e.Failed() && p.age() > excuseTime {
+		s.failedLate = append(s.failedLate, v.host)
 	}
 	if !slices.ContainsFunc(s.troubled, func(v *Service) bool { return v.process.unsettled() }) {
 		for _, v := range s.troubled {

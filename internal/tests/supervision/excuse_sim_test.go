@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -121,43 +122,70 @@ func TestDeadConnectionExcusesALateExit(t *testing.T) {
 		"crash":      func(s scene) { s.db.Restart() },
 		"power loss": func(s scene) { s.db.PowerLoss(); s.db.Restart() },
 	} {
-		test := func(delay time.Duration) func(*dst.World) {
+		test := func(service func(net.Conn)) func(*dst.World) {
 			return func(w *dst.World) {
-				fault(newScene(w, func(c net.Conn) {
-					time.Sleep(5 * time.Hour)
-					_, _ = c.Write([]byte("ping"))
-					_, _ = c.Read(make([]byte, 1))
-					_ = c.Close()
-					time.Sleep(delay)
-				}))
+				fault(newScene(w, service))
 				time.Sleep(10 * time.Hour)
 			}
 		}
 		t.Run(name, func(t *testing.T) {
-			dst.Run(t, test(10*time.Minute), dst.Seeds(1))
-			dst.Run(t, test(2*time.Hour), dst.Seeds(1), dst.ExpectFailure("giving up"))
+			dst.Run(t, test(callHourly), dst.Seeds(1))
+			dst.Run(t, test(ignoreErrors), dst.Seeds(1), dst.ExpectFailure("giving up"))
 		})
+	}
+}
+
+// callHourly returns at its first call after its reader has failed, as a client of net/rpc would.
+func callHourly(c net.Conn) {
+	var broken atomic.Bool
+	go func() {
+		_, _ = io.Copy(io.Discard, c)
+		_ = c.Close()
+		broken.Store(true)
+	}()
+	for !broken.Load() {
+		_, _ = c.Write([]byte("ping"))
+		time.Sleep(time.Hour)
+	}
+}
+
+// ignoreErrors returns after five hours, whatever happens to its connection.
+func ignoreErrors(c net.Conn) {
+	for range 5 * 60 {
+		_, _ = c.Write([]byte("ping"))
+		time.Sleep(time.Minute)
 	}
 }
 
 // A black hole lasts for as long as the process waits on its connection.
 func TestLongTimeoutInABlackHole(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		s := newScene(w, func(c net.Conn) {
-			_ = c.SetReadDeadline(time.Now().Add(3 * time.Hour))
-			_, _ = c.Read(make([]byte, 1))
+		w.Host("web", func() error {
+			return http.ListenAndServe(":80", http.HandlerFunc(func(http.ResponseWriter, *http.Request) { time.Sleep(time.Hour) }))
 		})
-		s.Net().Connections("api", "db")[0].BlackHole()
+		s := newScene(w, func(net.Conn) {
+			dialer := net.Dialer{KeepAlive: -1}
+			client := http.Client{Transport: &http.Transport{DialContext: dialer.DialContext}, Timeout: 3 * time.Hour}
+			if resp, err := client.Get("http://web/"); err == nil {
+				_ = resp.Body.Close()
+				select {}
+			}
+		})
+		s.Net().Connections("api", "web")[0].BlackHole()
 		time.Sleep(4 * time.Hour)
 	}, dst.Seeds(1))
 }
 
-// A connection that the fault never touched does not renew the excuse when its peer closes it.
+// A connection that the fault never touched excuses nothing when its peer closes it.
 func TestLaterConnectionsExcuseNothing(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		w.Host("web", func() error { return http.ListenAndServe(":80", http.NotFoundHandler()) })
 		s := newScene(w, func(c net.Conn) {
-			_, _ = c.Read(make([]byte, 1))
+			_ = c.Close()
+			time.Sleep(90 * time.Second)
+			if _, err := net.DialTimeout("tcp", "db:5432", time.Second); err == nil {
+				select {} // without the fault, it never exits
+			}
 			for range 20 {
 				time.Sleep(10 * time.Minute)
 				if web, err := net.Dial("tcp", "web:80"); err == nil {
@@ -167,7 +195,7 @@ func TestLaterConnectionsExcuseNothing(t *testing.T) {
 				}
 			}
 		})
-		s.Net().Connections("api", "db")[0].Reset()
+		outages["partition"](s, time.Minute)
 		time.Sleep(4 * time.Hour)
 	}, dst.Seeds(1), dst.ExpectFailure("giving up"))
 }
