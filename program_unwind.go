@@ -26,7 +26,8 @@ type unwinding struct {
 	value   any
 	text    string // see panics.Describe
 	stack   []uintptr
-	earlier int // how many failures precede it
+	earlier int           // how many failures precede it
+	at      time.Duration // later than began if it was recovered and raised again
 
 	late      bool // it began when failures no longer counted
 	nested    bool // one of its deferred calls has panicked too
@@ -54,6 +55,10 @@ func (w *World) ownUnwinding() *unwinding {
 // beginUnwinding records that the calling goroutine panics.
 func (w *World) beginUnwinding(subject string, value any, text string) {
 	u := w.ownUnwinding()
+	if u != nil && u.recovered && w.sw.Elapsed()-u.began >= repanicTimeout { // this one is unrelated
+		w.endUnwinding(u)
+		u = nil
+	}
 	switch {
 	case u == nil:
 		u = &unwinding{
@@ -65,6 +70,7 @@ func (w *World) beginUnwinding(subject string, value any, text string) {
 		u.nested = true
 		return
 	}
+	u.at = w.sw.Elapsed()
 	u.value = value
 	u.text = text
 	u.nested = false
@@ -86,7 +92,7 @@ func (w *World) failPanic(u *unwinding, failures ...event.Failure) {
 			w.fail(f)
 			continue
 		}
-		f.At = u.began
+		f.At = u.at
 		before := len(w.out.Failures)
 		w.keepAt(u.earlier, f)
 		for _, later := range w.unwindings[slices.Index(w.unwindings, u):] {

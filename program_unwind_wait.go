@@ -66,19 +66,26 @@ func (w *World) delayEnd(u *unwinding) bool {
 // A doomed function selects the processes that are about to end. If it is nil, the world is.
 type doomed func(*sched.Process) bool
 
-// afterPanics calls then as soon as no panic is left to wait for, which may be at once. If own is not
-// nil, only the panics that began before it count, so no two goroutines wait for each other. It is
-// called in kernel context.
+// afterPanics calls then as soon as none of the current panics is left to wait for, which may be at
+// once. If own is not nil, only the panics that began before it count, so no two goroutines wait for
+// each other. It is called in kernel context.
 func (w *World) afterPanics(own *unwinding, ends doomed, then func()) {
+	list := w.unwindings
+	if own != nil {
+		list = list[:slices.Index(list, own)]
+	}
+	w.pollPanics(slices.Clone(list), ends, then)
+}
+
+// pollPanics implements afterPanics for a list of panics.
+func (w *World) pollPanics(list []*unwinding, ends doomed, then func()) {
 	now := w.sw.Elapsed()
-	for _, u := range slices.Clone(w.unwindings) {
-		if u == own {
-			break
-		}
+	for _, u := range list {
 		age := now - u.began
+		over := u.judged || !slices.Contains(w.unwindings, u)
 		cannotEnd := u.process.Dead() || u.process.Paused()
 		switch {
-		case u.late, u.judged, cannotEnd, ends != nil && !ends(u.process):
+		case u.late, over, cannotEnd, ends != nil && !ends(u.process):
 		case u.recovered && age >= repanicTimeout:
 		case age >= stuckAfter:
 			// A goroutine that waits here may hold a lock that the deferred calls need.
@@ -89,7 +96,7 @@ func (w *World) afterPanics(own *unwinding, ends doomed, then func()) {
 		case ends == nil || w.delayEnd(u):
 			pause := max(age/4, time.Microsecond)
 			w.sw.SetLimit(max(w.limit, now+pause+time.Minute)) // the wait is not the program's fault
-			w.sw.After(pause, func() { w.afterPanics(own, ends, then) })
+			w.sw.After(pause, func() { w.pollPanics(list, ends, then) })
 			return
 		}
 	}

@@ -269,3 +269,35 @@ func TestRecoveredPanicDelaysNoEnd(t *testing.T) {
 		})
 	}
 }
+
+// Some panic is always in progress in these programs, and each is recovered.
+func TestPanicsWithoutEnd(t *testing.T) {
+	var restarting func()
+	restarting = func() {
+		defer func() {
+			_ = recover()
+			restarting()
+		}()
+		defer time.Sleep(time.Second)
+		time.Sleep(time.Second)
+		panic("recovered")
+	}
+	overlapping := func() {
+		for range time.Tick(time.Second) {
+			slowPanic(3*time.Second, recoverAll)
+		}
+	}
+	for _, program := range []func(){restarting, overlapping} {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("other").Go(program)
+			app := w.Host("app")
+			app.Go(program)
+			time.Sleep(25*time.Minute + 1500*time.Millisecond)
+			before := w.Elapsed()
+			app.Crash()
+			if took := w.Elapsed() - before; took > time.Second {
+				w.Failf("the crash took %v", took)
+			}
+		}, dst.Seeds(1))
+	}
+}
