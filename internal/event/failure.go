@@ -88,6 +88,11 @@ func (f *Failure) Identity() string {
 	return line
 }
 
+// Matches reports whether match accepts the failure's message, or that of an earlier release.
+func (f *Failure) Matches(match func(message string) bool) bool {
+	return match(f.Message) || f.Former != "" && match(f.Former)
+}
+
 // Key returns the identity of the check that failed.
 func (f *Failure) Key() Key {
 	if f.Name == "" && f.Place == (Frame{}) {

@@ -256,7 +256,7 @@ func (o *Outcome) IsKnown(f event.Failure) bool {
 	if o.Knows == nil || f.Kind == event.ToolError || o.Runaway {
 		return false
 	}
-	return o.Knows(f.Message) || f.Former != "" && o.Knows(f.Former)
+	return f.Matches(o.Knows)
 }
 
 // EndKnown stops setting failures aside. If the run has no others, they become its failures.

@@ -141,8 +141,7 @@ func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Reque
 
 // expects reports whether a failure matches ExpectFailure.
 func (h *harness) expects(f event.Failure) bool {
-	re := h.opts.Expect
-	return re != nil && (re.MatchString(f.Message) || f.Former != "" && re.MatchString(f.Former))
+	return h.opts.Expect != nil && f.Matches(h.opts.Expect.MatchString)
 }
 
 // revealPanic makes an unexpected, unrecovered panic the first failure of a run that has failed as

@@ -23,7 +23,7 @@ func (h *harness) saves() bool { return h.opts.Expect == nil && !h.fuzzing && h.
 
 // describes reports whether a file was saved for a failure, by this release or an earlier one.
 func describes(file *saved.Failure, f event.Failure) bool {
-	return file.Describes(f.Message) || f.Former != "" && file.Describes(f.Former)
+	return f.Matches(file.Describes)
 }
 
 // changedBinaries lists the binaries of a run that differ from those of its saved failure.
