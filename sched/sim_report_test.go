@@ -98,12 +98,13 @@ func TestEscape(t *testing.T) {
 // A loop that looks at memory until another goroutine, or a timer, has changed it gives
 // them their turns, at the same points in every run.
 func TestLoopThatNeedsOthers(t *testing.T) {
+	const wait = 20 * time.Millisecond // hundreds of turns, and far from the watchdog's limit
 	run := func(gc int) (uint64, int) {
 		defer debug.SetGCPercent(debug.SetGCPercent(gc))
 		w := sched.New(1)
 		n := 0
 		err := w.Run(func() {
-			ctx, stop := context.WithTimeout(context.Background(), time.Second)
+			ctx, stop := context.WithTimeout(context.Background(), wait)
 			defer stop()
 			for ctx.Err() == nil {
 				n++
@@ -118,7 +119,7 @@ func TestLoopThatNeedsOthers(t *testing.T) {
 			for !ready.Load() {
 				n++
 			}
-			ctx, stop = context.WithTimeout(context.Background(), time.Second)
+			ctx, stop = context.WithTimeout(context.Background(), wait)
 			defer stop()
 		again:
 			if n++; ctx.Err() == nil {
