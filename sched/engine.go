@@ -107,7 +107,7 @@ func (w *World) loop() {
 		if w.done || w.problem != nil {
 			return
 		}
-		if err := w.watchdog.verdict(); err != nil {
+		if err := w.watchdog.verdict(w); err != nil {
 			w.problem = err
 			return
 		}

@@ -52,7 +52,8 @@ type SpinError struct {
 
 	Program string // the installed program that spins, if it is not Go code
 
-	grew int64 // bytes of memory, if it was heading for that limit
+	machine uint32 // the number of Host
+	grew    int64  // bytes of memory, if it was heading for that limit
 }
 
 func (e *SpinError) Error() string {

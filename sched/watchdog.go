@@ -14,7 +14,7 @@ import (
 // on a machine that was suspended, and CPU time alone also if others in this process use it.
 const (
 	spinTick  = 250 * time.Millisecond
-	spinLimit = 10 * time.Second
+	spinLimit = slowdown * 10 * time.Second
 )
 
 // watchTick is how often the watchdog looks. A program can allocate gigabytes in a second.
@@ -93,9 +93,10 @@ func Rest() {
 	}
 }
 
-// verdict returns the error that ends the run, or nil.
-func (d *watchdog) verdict() error {
+// verdict returns the error that ends the run of w, or nil.
+func (d *watchdog) verdict(w *World) error {
 	if e := d.err.Load(); e != nil {
+		e.Host = w.nameOf(e.machine) // the watchdog's goroutine must not read the world's names
 		return e
 	}
 	return nil // not e: that would be a nil pointer in an error, which is not nil
@@ -153,7 +154,7 @@ func (d *watchdog) look(w *World) {
 		return
 	}
 	if goid, id := rtHolder(w.rt); goid != 0 {
-		e := &SpinError{Host: w.nameOf(id), After: stuck.Round(time.Second), Stack: allStacks()[goid]}
+		e := &SpinError{machine: id, After: stuck.Round(time.Second), Stack: allStacks()[goid]}
 		if grew := d.memory.growth(w) - d.grown; grew > w.limits[limit.Memory]/8 {
 			e.grew = grew
 			bloated.Store(true)
