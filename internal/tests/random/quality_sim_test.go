@@ -9,6 +9,7 @@ import (
 	"math"
 	oldrand "math/rand"
 	"math/rand/v2"
+	"sync"
 	"testing"
 	"time"
 
@@ -209,8 +210,9 @@ func TestAcrossPlaces(t *testing.T) {
 		},
 		"goroutines": func(_ *dst.World, draw func()) {
 			for range 3 * triples {
-				go draw()
-				time.Sleep(time.Millisecond)
+				var drawing sync.WaitGroup
+				drawing.Go(draw)
+				drawing.Wait()
 			}
 		},
 		"operations": func(w *dst.World, draw func()) { w.Repeat(3*triples, func(int) { draw() }) },
