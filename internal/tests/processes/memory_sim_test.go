@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"regexp"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -163,6 +164,28 @@ func TestWeakPointersStay(t *testing.T) {
 		t.Error("a weak pointer of a host is still there when its world has ended")
 	}
 }
+
+// Processes share compiled regular expressions, which outlive the process that compiled them.
+func TestRegexpKeepsNoProcess(t *testing.T) {
+	var held weak.Pointer[[1000]byte]
+	dst.Run(t, func(w *dst.World) {
+		w.Host("a").Do(func() {
+			heldByProcess = new([1000]byte)
+			held = weak.Make(heldByProcess)
+			for _, pattern := range []string{`only here: .*`, `^only here: (?s:.)\d$`} {
+				regexp.MustCompile(pattern)
+			}
+		})
+	}, dst.Seeds(1))
+	for range 3 {
+		runtime.GC()
+	}
+	if held.Value() != nil {
+		t.Error("the package variables of a process are still in memory when its world has ended")
+	}
+}
+
+var heldByProcess *[1000]byte
 
 // Each process may trace its execution, whoever else does, and learns nothing of the
 // machine by it.
