@@ -160,6 +160,8 @@ func (p *Process) sysMmap(c *Call) (uintptr, syscall.Errno) {
 	if !fixed {
 		addr = p.k.place(m.size)
 	}
+	// This flag only saves later page faults, and would clear memory for each hole in the file.
+	flags &^= syscall.MAP_POPULATE
 	at, errno := realSyscall(syscall.SYS_MMAP, addr, size, prot, uintptr(flags), fd, uintptr(off))
 	if errno != 0 {
 		if m.s != nil {
