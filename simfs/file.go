@@ -96,7 +96,7 @@ func (n *Inode) WriteAt(b []byte, off int64) (int, syscall.Errno) {
 // cheaper than an allocation for each write.
 func (d *Disk) keep(n int) []byte {
 	const largest = 1 << 15
-	if n > largest/8 {
+	if n >= PageSize { // a page may keep its piece for long
 		return make([]byte, n)
 	}
 	if n > len(d.arena) {

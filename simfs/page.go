@@ -1,6 +1,7 @@
 package simfs
 
 import (
+	"slices"
 	"unsafe"
 
 	"github.com/dstkit/dst/sched"
@@ -25,6 +26,9 @@ type page struct {
 	b      []byte
 	shared bool
 }
+
+// reservedPage stands for all pages that are allocated, but were never written.
+var reservedPage = &page{shared: true}
 
 // content is a file's bytes. A nil page is a hole.
 type content struct {
@@ -119,11 +123,15 @@ func (c *content) replace(index int64, pg *page) {
 	c.pages[index] = pg
 }
 
-// put writes b, which must not cross a page, at off.
+// put writes b, which must not cross a page, at off. It may keep b, so that must never change.
 func (c *content) put(b []byte, off int64) {
-	from := int(off % PageSize)
-	pg := c.own(int(off/PageSize), from+len(b))
-	copy(pg.b[from:], b)
+	if len(b) == PageSize {
+		c.replace(off/PageSize, &page{b: b[:PageSize:PageSize], shared: true})
+	} else {
+		from := int(off % PageSize)
+		pg := c.own(int(off/PageSize), from+len(b))
+		copy(pg.b[from:], b)
+	}
 	c.size = max(c.size, off+int64(len(b)))
 }
 
@@ -174,9 +182,11 @@ func (c *content) erase(off, end int64, keep bool) {
 
 // reserve allocates the pages of a range that are holes.
 func (c *content) reserve(off, end int64) {
+	count := int((end + PageSize - 1) / PageSize)
+	c.pages = slices.Grow(c.pages, max(0, count-len(c.pages)))
 	for index := off / PageSize; index*PageSize < end; index++ {
 		if c.at(index) == nil {
-			c.own(int(index), 0)
+			c.replace(index, reservedPage)
 		}
 	}
 }
@@ -207,7 +217,7 @@ func (c *content) share(from *content) {
 	c.pages = append(c.pages[:0], from.pages...)
 	c.size = from.size
 	for _, pg := range c.pages {
-		if pg != nil {
+		if pg != nil && !pg.shared {
 			pg.shared = true
 		}
 	}

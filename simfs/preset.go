@@ -1,5 +1,7 @@
 package simfs
 
+import "slices"
+
 // The files that a new disk has are durable from the beginning and have no log. Most
 // directories are filled when they are first used, since most hosts never look into them.
 
@@ -78,7 +80,7 @@ func (n *Inode) PresetDefault(name string, gen func() []byte) {
 
 // plain turns a generated file into a regular one with the same content, which is durable.
 func (n *Inode) plain() {
-	content, mtime := n.Content(), n.mtime
+	content, mtime := slices.Clone(n.Content()), n.mtime
 	n.kind, n.system = Regular, false
 	for off := 0; off < len(content); off += PageSize {
 		n.data.put(content[off:min(len(content), off+PageSize)], int64(off))
