@@ -123,7 +123,8 @@ func (a adapter) FaultEnded(number int) {
 	}
 }
 
-func (a adapter) Hosts() (all []chaos.Host) {
+func (a adapter) Hosts() []chaos.Host {
+	all := make([]chaos.Host, 0, len(a.w.hosts))
 	for _, h := range a.w.hosts {
 		all = append(all, chaosHost{h.m, h})
 	}

@@ -62,7 +62,7 @@ type stalls struct {
 	budget  stallBudget
 	late    *lateWakeups      // nil until the first request to a server
 	replies *replyStalls      // or nil
-	visits  map[uint64]uint64 // of a site by a goroutine, while decisions are recorded
+	visits  siteTable[uint64] // of a site by a goroutine, while decisions are recorded
 }
 
 // A stall is in progress. Its event ends it.
@@ -121,7 +121,7 @@ func (m *Machine) SetStalls(on bool) {
 	}
 	if !s.drawn && s.bound > 0 {
 		if s.drawn, s.mix = true, drawStallMix(NewStream(w.seed, "stalls"), s.everywhere); s.mix != nil {
-			s.budget, s.visits = newStallBudget(s.bound, w.rt.now), map[uint64]uint64{}
+			s.budget = newStallBudget(s.bound, w.rt.now)
 			s.rt = rtStalls{s.mix.key, s.mix.masks, w.decideStall}
 			rtSetStalls(w.rt, &s.rt)
 		}
@@ -158,15 +158,22 @@ func (w *World) Stalled() time.Duration {
 // decideStall reports whether the calling goroutine stalls.
 func (w *World) decideStall(at stallPoint) bool {
 	s, p, ds := &w.stalls, CurrentProcess(), w.decisions
-	late := w.classifyWakeup(p.m, at)
+	var late lateWakeup
+	if s.late != nil && at.moment == Waking {
+		late = w.classifyWakeup(p.m, at)
+	}
 	if !p.m.stalls && late.party == nil || at.locked && !s.underLocks {
 		return false
 	}
-	d, enabled := Decision{Choice: ChooseStall, Key: at.site ^ at.goroutine}, late.party != nil || s.mix.enables(at)
+	// This runs at most scheduling points, so the Decision is made only when it is needed.
+	key := at.site ^ at.goroutine
+	var nth uint64
+	enabled := late.party != nil || s.mix.enables(at)
 	forReply := s.replies != nil && at.moment == Running
 	if ds != nil && (enabled || forReply) {
-		s.visits[d.Key]++
-		d.Nth = s.visits[d.Key]
+		visits := s.visits.at(key)
+		*visits++
+		nth = *visits
 	}
 	for _, st := range s.active {
 		if s.mix.whole && st.process == p {
@@ -180,7 +187,7 @@ func (w *World) decideStall(at stallPoint) bool {
 	s.budget.advance(w.rt.now, len(s.active) > 0)
 	var length stallLength
 	if ds != nil && ds.plan != nil && !ds.plan.Stalls {
-		length.most = int64(ds.plan.kept[d].Delay)
+		length.most = int64(ds.plan.kept[Decision{Choice: ChooseStall, Key: key, Nth: nth}].Delay)
 	} else if late.party != nil {
 		length = w.drawLateness(at, late)
 	} else {
@@ -191,7 +198,7 @@ func (w *World) decideStall(at stallPoint) bool {
 			length = w.drawForReply(p, at)
 		}
 	}
-	return length.most > 0 && w.beginStall(p, d, at, length)
+	return length.most > 0 && w.beginStall(p, Decision{Choice: ChooseStall, Key: key, Nth: nth}, at, length)
 }
 
 // beginStall records a stall of the calling goroutine and schedules its end. It returns false if

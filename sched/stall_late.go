@@ -78,13 +78,10 @@ type lateWakeup struct {
 	least  float64 // the chance of the later ones
 }
 
-// classifyWakeup classifies the calling goroutine's arrival at a site on machine m.
+// classifyWakeup classifies a wakeup of the calling goroutine on machine m, after the first request.
 func (w *World) classifyWakeup(m *Machine, at stallPoint) lateWakeup {
 	const steadyChance = 1.0 / 32
 	l := w.stalls.late
-	if l == nil || at.moment != Waking {
-		return lateWakeup{}
-	}
 	if server := l.machines[m]; server != nil && l.kinds&lateServers != 0 {
 		return lateWakeup{server, at.goroutine, steadyChance}
 	}

@@ -61,7 +61,7 @@ type stallMix struct {
 	long   float64 // the share of the others that use all credit
 	whole  bool    // a stall affects all goroutines of a process
 	jitter bool    // stalls are short, and frequent at all sites
-	sites  map[uint64]siteVisits
+	sites  siteTable[siteVisits]
 
 	frequent bool // most stalls end at once, so more of them may begin
 }
@@ -78,7 +78,7 @@ func drawStallMix(r *Stream, requested bool) *stallMix {
 	if n := r.N(4); n == 0 || n == 1 && !requested {
 		return nil
 	}
-	m := &stallMix{key: r.Uint64(), sites: map[uint64]siteVisits{}}
+	m := &stallMix{key: r.Uint64()}
 	m.aimed = [...]float64{0, 0.5, 1}[r.N(3)]
 	m.long = [...]float64{0.1, 0.9}[r.N(2)]
 	// Programs have from ten to thousands of sites.
@@ -116,13 +116,12 @@ type stallLength struct {
 func (m *stallMix) draw(machine *Machine, at stallPoint, budget *stallBudget) stallLength {
 	// The chance falls with each visit, and recovers with time, so stalls go on throughout a run.
 	site, now := at.site+uint64(machine.id), budget.at
-	v := m.sites[site]
+	v := m.sites.at(site)
 	if now-v.since > int64(time.Second) {
 		v.recent, v.since = v.recent/2, now
 	}
 	v.recent++
 	v.all++
-	m.sites[site] = v
 	r := Stream{state: mix(mix(m.key+site) ^ v.all)}
 	if ds := machine.w.decisions; ds != nil {
 		r.state ^= ds.salt ^ ds.change(r.state)

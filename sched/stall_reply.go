@@ -13,8 +13,7 @@ import "time"
 
 // replyStalls holds the state of those stalls.
 type replyStalls struct {
-	sites  map[uint64]replySite // by site and machine
-	sent   map[*Machine]int64   // when it last sent a message
+	sites  siteTable[replySite] // by site and machine
 	booked int64                // as in stallBudget, which counts only the ordinary stalls
 }
 
@@ -38,7 +37,10 @@ func (w *World) stallForReplies(on bool) {
 	if s.replies, s.budget.reserve = nil, 0; on {
 		// Code that runs for the first time attracts ordinary stalls, which would leave no credit.
 		s.budget.reserve = s.budget.bound / 10
-		s.replies = &replyStalls{sites: map[uint64]replySite{}, sent: map[*Machine]int64{}}
+		s.replies = new(replyStalls)
+		for _, m := range w.machines {
+			m.sent = 0
+		}
 	}
 	s.rt.masks = s.masks()
 }
@@ -51,7 +53,7 @@ func (w *World) sending() {
 		return
 	}
 	p := CurrentProcess()
-	s.replies.sent[p.m] = w.rt.now
+	p.m.sent = w.rt.now
 	for _, st := range s.active {
 		if st.process == p && st.onTrial.most > 0 {
 			s.budget.advance(w.rt.now, true)
@@ -64,7 +66,7 @@ func (w *World) sending() {
 // drawForReply decides on a stall of the calling goroutine until a reply has arrived.
 func (w *World) drawForReply(p *Process, at stallPoint) stallLength {
 	s, now := &w.stalls, w.rt.now
-	hasSent := now-s.replies.sent[p.m] < sendingMoment
+	hasSent := now-p.m.sent < sendingMoment
 	if !hasSent && w.rt.runnable == 0 || s.budget.credit < sendingMoment || s.replies.booked > now+stallBurst*stallSpacing {
 		return stallLength{}
 	}
@@ -74,19 +76,16 @@ func (w *World) drawForReply(p *Process, at stallPoint) stallLength {
 		}
 	}
 	key := at.site + uint64(p.m.id)
-	site := s.replies.sites[key]
+	site := s.replies.sites.at(key)
 	site.visits++
 	r := Stream{state: mix(mix(s.mix.key-key) ^ site.visits)}
 	if ds := w.decisions; ds != nil {
 		r.state ^= ds.salt ^ ds.change(r.state)
 	}
-	chosen := r.Chance(0.5 / float64(uint64(1)<<site.tries))
-	if chosen {
-		site.tries++
-	}
-	if s.replies.sites[key] = site; !chosen {
+	if !r.Chance(0.5 / float64(uint64(1)<<site.tries)) {
 		return stallLength{}
 	}
+	site.tries++
 	s.replies.booked = max(s.replies.booked, now) + replySpacing
 	// The first wakeup is the reply, unless the process has other traffic. If none comes, the stall
 	// usually leaves some credit for others.

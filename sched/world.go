@@ -35,7 +35,7 @@ type World struct {
 	rt       *rtWorld // what package runtime works with
 	queue    eventQueue
 	free     []*funcEvent // for At to use again
-	streams  map[string]*Stream
+	streams  map[streamName]*Stream
 	machines []*Machine        // by number; the first is that of the test itself
 	others   uint32            // processes started that were no machine's first
 	places   map[uint32]string // names in the trace of what is no machine; see Name
@@ -72,7 +72,7 @@ const DefaultLimit = 24 * time.Hour
 
 // New returns a world that has not begun. The seed decides everything.
 func New(seed uint64) *World {
-	w := &World{seed: seed, streams: map[string]*Stream{}, limit: Epoch + int64(DefaultLimit)}
+	w := &World{seed: seed, streams: map[streamName]*Stream{}, limit: Epoch + int64(DefaultLimit)}
 	w.rt = rtNewWorld(NewStream(seed, "sched").state)
 	w.LimitResources(limit.None())
 	w.drawStrategy()
@@ -137,8 +137,10 @@ func (w *World) NewStream(names ...string) *Stream {
 	return s
 }
 
+type streamName struct{ name, host string }
+
 func (w *World) stream(name, host string) *Stream {
-	key := name + "\x00" + host
+	key := streamName{name, host}
 	s := w.streams[key]
 	if s == nil {
 		s = w.NewStream(name, host)
