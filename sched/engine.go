@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"runtime"
 	"time"
+
+	"github.com/dstkit/dst/internal/base/limit"
 )
 
 // Run runs main as the world's first goroutine. When main returns, Run destroys
@@ -27,6 +29,7 @@ func (w *World) Run(main func()) error {
 	}
 	w.setCalm()
 	w.rt.schedule.script = w.script
+	sampleSparsely(w.limits[limit.Memory])
 	releaseMemory()
 	collectBetweenRuns()
 	w.watchdog.start(w) // before rtBegin: it starts a goroutine that must not belong to the world

@@ -77,6 +77,19 @@ func (s heapSample) weight() int64 {
 	return int64(size / -math.Expm1(-size/float64(max(runtime.MemProfileRate, 1))))
 }
 
+// sampleSparsely lowers the rate of the heap profiler, whose stack traces take a hundredth of a run.
+// A large memory limit still leaves enough samples for largestAllocator. A rate that the user has
+// chosen stays.
+func sampleSparsely(memoryLimit int64) {
+	const usual, sparse, enoughSamples = 512 << 10, 4<<20 + 1, 256
+	switch {
+	case runtime.MemProfileRate == usual && memoryLimit >= enoughSamples*sparse:
+		runtime.MemProfileRate = sparse
+	case runtime.MemProfileRate == sparse && memoryLimit < enoughSamples*sparse:
+		runtime.MemProfileRate = usual
+	}
+}
+
 // bloated is set when a run exceeds a limit.
 var bloated atomic.Bool
 

@@ -7,7 +7,7 @@ func allocPatches() []Patch {
 		// Package sched collects garbage between runs, when little is reachable. With this minimum
 		// heap, most runs need no other collection.
 		{File: "runtime/mgcpacer.go", Edits: []Edit{
-			{Find: "(1-goexperiment.HeapMinimum512KiBInt)*(4<<20)", Replace: "(1-goexperiment.HeapMinimum512KiBInt)*(128<<20)"},
+			{Find: "(1-goexperiment.HeapMinimum512KiBInt)*(4<<20)", Replace: "(1-goexperiment.HeapMinimum512KiBInt)*(256<<20)"},
 		}},
 		{File: "runtime/mem_linux.go", Edits: []Edit{
 			{In: "func sysMapOS(", Find: "\tif debug.disablethp != 0 {\n", Replace: "\tdstMapped(v, n)\n$0"},
