@@ -3,7 +3,9 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -16,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/dstkit/dst/internal/report"
 )
 
 // A workload is a simulation test.
@@ -24,7 +28,10 @@ type workload struct {
 	seeds     int    // in each round
 	unit      string // of work, if that is not a seed; the test then has the flag -units
 	portable  bool   // the baseline gets a copy of the working tree's directory
+	checks    string // of a cluster, the file that sets dst.AllChecks
 }
+
+func (w workload) isCluster() bool { return w.checks != "" }
 
 // A lab builds and runs workloads.
 type lab struct {
@@ -85,10 +92,13 @@ func (l *lab) execute(dir, name string, args ...string) (string, usage, error) {
 	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool { return strings.HasPrefix(v, "DST_") })
 	out, err := cmd.CombinedOutput()
 	if err != nil {
-		return "", usage{}, fmt.Errorf("%s: %w\n%.2000s", cmd, err, out)
+		err = fmt.Errorf("%s: %w\n%.2000s", cmd, err, out)
 	}
 	state := cmd.ProcessState
-	return string(out), usage{cpu: state.UserTime() + state.SystemTime(), peakKiB: state.SysUsage().(*syscall.Rusage).Maxrss}, nil
+	if state == nil {
+		return "", usage{}, err
+	}
+	return string(out), usage{cpu: state.UserTime() + state.SystemTime(), peakKiB: state.SysUsage().(*syscall.Rusage).Maxrss}, err
 }
 
 // baseline returns a directory with the baseline's source. Its path is the same each time, so that
@@ -120,7 +130,8 @@ func (l *lab) build(tree string, w workload, flags ...string) (string, error) {
 	return binary, err
 }
 
-// sweep runs the seeds from first to last, which must pass. Each binary has a cache of its own.
+// sweep runs the seeds from first to last, which must pass unless they test a cluster. Each binary has
+// a cache of its own.
 func (l *lab) sweep(binary string, w workload, first, last int) (usage, error) {
 	unitsFile := binary + ".units"
 	args := []string{"XDG_CACHE_HOME=" + binary + ".cache", binary, "-test.run=^" + w.test + "$", fmt.Sprintf("-dst.seeds=%d-%d", first, last)}
@@ -129,7 +140,14 @@ func (l *lab) sweep(binary string, w workload, first, last int) (usage, error) {
 	} else {
 		args = append(args, "-dst.workers=0", "-units="+unitsFile)
 	}
+	results := fmt.Sprintf("%s.%d-%d.json", binary, first, last)
+	if w.isCluster() {
+		args = append(args, "-dst.shrink=0", "-dst.json="+results)
+	}
 	out, used, err := l.execute(l.temp, "env", args...)
+	if w.isCluster() && ranSeeds(results) == last-first+1 { // some find real bugs
+		err = nil
+	}
 	if strings.Contains(out, "no tests to run") {
 		return used, fmt.Errorf("%s has no %s; choose a later revision", w.dir, w.test)
 	}
@@ -140,4 +158,17 @@ func (l *lab) sweep(binary string, w workload, first, last int) (usage, error) {
 		}
 	}
 	return used, err
+}
+
+// ranSeeds returns the number of seeds with a result in a file of -dst.json, and removes the file.
+func ranSeeds(path string) (n int) {
+	content, _ := os.ReadFile(path)
+	_ = os.Remove(path)
+	for line := range bytes.Lines(content) {
+		var entry report.Entry
+		if json.Unmarshal(line, &entry) == nil && entry.Ended != nil {
+			n++
+		}
+	}
+	return n
 }

@@ -29,7 +29,10 @@ var (
 	httpCrash = workload{dir: "internal/compare", test: "TestHTTPCrash", seeds: 4000}
 	sleeps    = workload{dir: "internal/compare", test: "TestSleeps", seeds: 1000}
 	naiveCalm = workload{dir: "examples/udpservice", test: "TestNaiveCalm", seeds: 5000}
-	nats      = workload{dir: "examples/nats", test: "TestOrders", seeds: 15}
+	etcd      = workload{dir: "examples/etcd", test: "TestStore", seeds: 20, checks: "etcd_test.go"}
+	nats      = workload{dir: "examples/nats", test: "TestOrders", seeds: 20, checks: "nats_test.go"}
+	raft      = workload{dir: "examples/raft", test: "TestLinearizable", seeds: 20, checks: "sim_test.go"}
+	serf      = workload{dir: "examples/serf", test: "TestTags", seeds: 20, checks: "serf_test.go"}
 	chaos     = workload{dir: "examples/databases/cost", test: "TestChaos", seeds: 20, unit: "boots", portable: true}
 	queries   = workload{dir: "examples/databases/cost", test: "TestQueries", seeds: 3, unit: "queries", portable: true}
 	idle      = workload{dir: "examples/databases/cost", test: "TestIdle", seeds: 10, unit: "idle minutes", portable: true}
@@ -47,8 +50,15 @@ type measurement struct {
 var measurements = []measurement{
 	{"speed/HTTPCrash", (*lab).speedup, httpCrash},
 	{"speed/NaiveCalm", (*lab).speedup, naiveCalm},
-	{"speed/NATS", (*lab).speedup, nats},
 	{"speed/Sleeps", (*lab).speedup, sleeps},
+	{"cluster/etcd", (*lab).speedup, etcd},
+	{"cluster/NATS", (*lab).speedup, nats},
+	{"cluster/raft", (*lab).speedup, raft},
+	{"cluster/Serf", (*lab).speedup, serf},
+	{"checks/etcd", (*lab).checkingCost, etcd},
+	{"checks/NATS", (*lab).checkingCost, nats},
+	{"checks/raft", (*lab).checkingCost, raft},
+	{"checks/Serf", (*lab).checkingCost, serf},
 	{"postgres/Chaos", (*lab).speedup, chaos},
 	{"postgres/Queries", (*lab).speedup, queries},
 	{"postgres/Idle", (*lab).speedup, idle},
@@ -56,6 +66,7 @@ var measurements = []measurement{
 	{"memory/HTTPCrash", (*lab).memory, httpCrash},
 	{"memory/NaiveCalm", (*lab).memory, naiveCalm},
 	{"memory/Main", (*lab).memory, restarts},
+	{"memory/raft", (*lab).memory, raft},
 }
 
 func main() {
@@ -78,7 +89,7 @@ func run() error {
 	}
 	selected := slices.DeleteFunc(slices.Clone(measurements), func(m measurement) bool { return !pattern.MatchString(m.name) })
 	if len(selected) == 0 {
-		return fmt.Errorf("-run %q matches no measurement; try speed, postgres, linking or memory", pattern)
+		return fmt.Errorf("-run %q matches no measurement; try speed, cluster, checks, postgres, linking or memory", pattern)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -108,6 +109,40 @@ func (l *lab) linkingCost(w workload) (string, error) {
 	return c.describe(cmp.Or(w.unit, "seeds"), "with nats-server linked", "without"), nil
 }
 
+// checkingCost compares a cluster's test with a copy that has no ready-made checks.
+func (l *lab) checkingCost(w workload) (string, error) {
+	file, err := filepath.Abs(filepath.Join(w.dir, w.checks))
+	if err != nil {
+		return "", err
+	}
+	source, err := os.ReadFile(file)
+	if err != nil {
+		return "", err
+	}
+	edited := filepath.Join(l.temp, "unchecked.go")
+	overlay := filepath.Join(l.temp, "overlay.json")
+	err = errors.Join(
+		os.WriteFile(edited, bytes.ReplaceAll(source, []byte("dst.AllChecks"), []byte("dst.Checks(0)")), 0o666),
+		os.WriteFile(overlay, fmt.Appendf(nil, `{"Replace": {%q: %q}}`, file, edited), 0o666),
+	)
+	if err != nil {
+		return "", err
+	}
+	checked, err := l.build(".", w)
+	if err != nil {
+		return "", err
+	}
+	unchecked, err := l.build(".", w, "-overlay="+overlay)
+	if err != nil {
+		return "", err
+	}
+	c, err := l.compare([2]string{checked, unchecked}, w)
+	if err != nil {
+		return "", err
+	}
+	return c.describe("seeds", "with the checks", "without"), nil
+}
+
 // memory reports the peak resident memory of sweeps of increasing length.
 func (l *lab) memory(w workload) (string, error) {
 	binary, err := l.build(".", w)
@@ -115,7 +150,11 @@ func (l *lab) memory(w workload) (string, error) {
 		return "", err
 	}
 	var peaks []string
-	for _, seeds := range []int{1000, 10_000, 30_000} {
+	lengths := []int{1000, 10_000, 30_000}
+	if w.isCluster() {
+		lengths = []int{100, 1000}
+	}
+	for _, seeds := range lengths {
 		used, err := l.sweep(binary, w, 1, seeds)
 		if err != nil {
 			return "", err
