@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"log"
 	"net"
 	"os"
 	"regexp"
@@ -167,11 +168,12 @@ func TestWeakPointersStay(t *testing.T) {
 
 // Processes share compiled regular expressions, which outlive the process that compiled them.
 func TestRegexpKeepsNoProcess(t *testing.T) {
-	var held weak.Pointer[[1000]byte]
+	var held weak.Pointer[bytes.Buffer]
 	dst.Run(t, func(w *dst.World) {
 		w.Host("a").Do(func() {
-			heldByProcess = new([1000]byte)
-			held = weak.Make(heldByProcess)
+			output := new(bytes.Buffer)
+			log.SetOutput(output)
+			held = weak.Make(output)
 			for _, pattern := range []string{`only here: .*`, `^only here: (?s:.)\d$`} {
 				regexp.MustCompile(pattern)
 			}
@@ -184,8 +186,6 @@ func TestRegexpKeepsNoProcess(t *testing.T) {
 		t.Error("the package variables of a process are still in memory when its world has ended")
 	}
 }
-
-var heldByProcess *[1000]byte
 
 // Each process may trace its execution, whoever else does, and learns nothing of the
 // machine by it.
