@@ -192,6 +192,9 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	for {
 		err := f()
 		if err == nil {
+			sched.EnterCall()
+			w.checker.Confirm()
+			sched.LeaveCall()
 			return
 		}
 		left := end - w.sw.Elapsed()

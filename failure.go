@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
@@ -91,6 +92,10 @@ func (w *World) failing() {
 	if w.recorder != nil && !w.failed && !w.ended.Load() {
 		w.noteBlocked(w.sw.Blocked())
 	}
+	if !w.failed && !w.ended.Load() && w.request.Extent != trial.Whole {
+		// The failure has yet to be recorded, and a panic in progress to get its verdict.
+		w.sw.After(time.Millisecond, w.stop)
+	}
 	w.failed = true
 }
 
@@ -123,7 +128,7 @@ func (w *World) stopFailure(err error) event.Failure {
 	} else if e, ok := errors.AsType[*sched.EscapeError](err); ok {
 		f.Kind, f.Host, f.Name = event.Escape, e.Host, e.Stack
 	}
-	return f
+	return w.locateExcess(f, hook.Of(w.sw).ExcessOf(err))
 }
 
 // report keeps a failure and, with stop, ends the world.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/check/antithesis"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/workload"
@@ -119,7 +118,7 @@ func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) 
 	if how.Stalls.Set {
 		w.sw.SetMaxStall(how.Stalls.Max)
 	}
-	w.sw.LimitResources(limit.None().With(c.resources))
+	w.limitResources(c.resources, how.Watch)
 	if c.antithesis {
 		w.captureAssertions()
 	}
@@ -172,6 +171,10 @@ func (w *World) main(body func(*World)) {
 
 // conclude adds what is known only after the run, which ended with err.
 func (w *World) conclude(err error) {
+	excess := hook.Of(w.sw).ExcessOf(err)
+	w.out.Livelock = excess.Steps
+	w.out.Busy = excess.Pace
+	w.out.PeakPace = hook.Of(w.sw).PeakPace(w.sw)
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned
 	w.concludePanics(err)
 	if w.antithesis {

@@ -43,6 +43,7 @@ func (w *World) Run(main func()) error {
 	if w.trace != nil {
 		w.trace.drain(w.rt)
 	}
+	w.endSamples()
 	processes := w.processes() // before rtLeave: the list is the kernel's data
 	rtLeave(true)
 	rtEnd(w.rt, processes)
@@ -102,7 +103,9 @@ func (w *World) loop() {
 			w.problem = w.escaped()
 		}
 		if w.problem == nil && w.exceeded() {
-			w.problem = w.resourceError()
+			if err := w.resourceError(); err != nil {
+				w.problem = err
+			}
 		}
 		if err := w.interrupt.Load(); err != nil && !w.done {
 			w.Stop(*err)

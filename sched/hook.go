@@ -28,6 +28,12 @@ type (
 
 		Deadlocked func(*World) bool // set by the world: see World.deadlocked
 
+		// The world sets these for livelocks: see pace.go.
+		LimitPace func(*World, hook.Pace)
+		Throttle  func(w *World, bound hook.Pace, from uint64)
+		PeakPace  func(*World) uint64
+		ExcessOf  func(error) hook.Excess
+
 		Inspector *inspector // set by the world
 
 		ObserveDraws func(hook.DrawObserver) // set by the world; called before Run

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
@@ -16,6 +17,7 @@ type ResourceError struct {
 	max      int64
 	user     *Machine // that used the most, or nil if unknown
 	detail   string
+	excess   hook.Excess
 }
 
 var resourceMeanings = [len(limit.Set{})]string{
@@ -71,7 +73,8 @@ func (m *Machine) exceeds(r limit.Resource) {
 	if m.w.excess.Load() == nil {
 		var pc [stackDepth]uintptr
 		runtime.Callers(3, pc[:])
-		m.w.exceed(&ResourceError{r, m.w.limits[r], m, formatStack(pc[:])})
+		excess := hook.Excess{Samples: []hook.Sample{{Host: m.name, Stack: trimStack(pc[:])}}}
+		m.w.exceed(&ResourceError{r, m.w.limits[r], m, formatStack(pc[:]), excess})
 	}
 }
 
@@ -90,18 +93,27 @@ func (w *World) exceeded() bool {
 	return w.rt.crowded || w.rt.steps > w.rt.maxSteps || w.excess.Load() != nil
 }
 
-// resourceError describes the exceeded limit. The engine calls it.
+// resourceError describes the exceeded limit, or returns nil. The engine calls it.
 func (w *World) resourceError() *ResourceError {
-	bloated.Store(true)
-	if e := w.excess.Load(); e != nil {
-		if e.resource == limit.Memory {
-			e.user, e.detail = w.largestAllocator()
-		}
-		return e
+	e := w.excess.Load()
+	switch {
+	case e != nil && e.resource == limit.Memory:
+		e.user, e.detail = w.largestAllocator()
+	case e != nil:
+	case w.rt.crowded:
+		e = w.topUser(limit.Goroutines)
+	default:
+		return w.checkSteps()
 	}
-	r, use := limit.Steps, func(p *Process) int64 { return int64(p.rt.steps) }
-	if w.rt.crowded {
-		r, use = limit.Goroutines, func(p *Process) int64 { return p.rt.live }
+	bloated.Store(true)
+	return e
+}
+
+// topUser returns the error for the limit on steps or goroutines.
+func (w *World) topUser(r limit.Resource) *ResourceError {
+	use := func(p *Process) int64 { return int64(p.rt.steps) } //nolint:gosec // it is below the limit
+	if r == limit.Goroutines {
+		use = func(p *Process) int64 { return p.rt.live }
 	}
 	top := w.base()
 	for _, m := range w.machines {
@@ -111,7 +123,8 @@ func (w *World) resourceError() *ResourceError {
 			}
 		}
 	}
-	return &ResourceError{r, w.limits[r], top.m, fmt.Sprintf("it accounts for %d of the %v\n%s", use(top), r, top.commonStack())}
+	detail := fmt.Sprintf("it accounts for %d of the %v\n%s", use(top), r, top.commonStack())
+	return &ResourceError{resource: r, max: w.limits[r], user: top.m, detail: detail}
 }
 
 // commonStack describes where most of the process's newest goroutines are blocked.
@@ -134,9 +147,7 @@ var lowLevel = []string{"runtime.", "syscall.", "internal/", "net.(*netFD)", "st
 // formatStack formats the program counters up to the first zero. It omits low-level frames at
 // the top, since failures show only the first few.
 func formatStack(pc []uintptr) string {
-	if end := slices.Index(pc, 0); end >= 0 {
-		pc = pc[:end]
-	}
+	pc = trimStack(pc)
 	for len(pc) > 1 {
 		name := runtime.FuncForPC(pc[0] - 1).Name()
 		if !isPlumbing(name) && !slices.ContainsFunc(lowLevel, func(p string) bool { return strings.HasPrefix(name, p) }) {

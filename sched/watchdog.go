@@ -126,6 +126,7 @@ func watch(tick *time.Ticker, stop chan bool) {
 //go:norace
 func (d *watchdog) enforce(w *World) {
 	if !w.exceeded() {
+		d.overdue = 0 // a throttled run exceeds its steps now and then
 		d.memory.check(w)
 		return
 	}

@@ -57,6 +57,7 @@ type World struct {
 	interrupt atomic.Pointer[error]
 
 	limits limit.Set
+	pacer  pacer
 	excess atomic.Pointer[ResourceError] // found by the kernel or the watchdog
 
 	strategy string      // how the next goroutine is chosen
@@ -83,6 +84,10 @@ func New(seed uint64) *World {
 	hook.Of(w).ObserveDraws = func(o hook.DrawObserver) { w.rt.drew = o }
 	hook.Of(w).UseFormerNumbers = func() { w.rt.formerNumbers = true }
 	hook.Of(w).WorkFrom = rtWorkFrom
+	hook.Of(w).LimitPace = (*World).limitPace
+	hook.Of(w).Throttle = (*World).throttle
+	hook.Of(w).PeakPace = (*World).peakPace
+	hook.Of(w).ExcessOf = excessOf
 	w.NewMachine("").Boot()
 	return w
 }
@@ -255,6 +260,7 @@ func (w *World) deadlocked() bool {
 
 // fireTimers runs the timers of package time that are due.
 func (w *World) fireTimers() {
+	w.keepPace()
 	if rtTimers(); len(w.stalls.active) > 0 {
 		w.noticeWakeups()
 	}

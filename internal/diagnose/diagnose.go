@@ -52,6 +52,7 @@ type inquiry struct {
 	run       *event.Run      // the minimized run
 	past      []*event.Event  // its events up to the failure
 	values    []string        // see findValues
+	extent    trial.Extent    // of the reruns for a search
 	recovered map[string]bool // see findRecovered
 	needs     []need          // see testDecisions
 	evidence  []report.Evidence
@@ -76,6 +77,10 @@ func Diagnose(c Case) (*Result, error) {
 	}
 	q := &inquiry{Case: c, patience: max(10*time.Since(start), c.Budget/4)}
 	target := first.Summary()
+	q.extent = trial.ToFailure
+	if first.Workload == 0 {
+		q.extent = trial.ToEndOfBody
+	}
 	q.search = shrink.Search{RunAll: q.runAll, RunHere: q.once, Width: c.Runs.Width, Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions}
 
 	q.deadline = start.Add(time.Hour) // this takes few runs, and decides whether a hunt fails
@@ -150,6 +155,7 @@ func (q *inquiry) runAll(list []trial.Request) []trial.Summary {
 	}
 	for i := range list {
 		list[i].Timeout = q.patience
+		list[i].Extent = q.extent
 	}
 	return q.Runs.RunAll(list)
 }

@@ -28,11 +28,13 @@ const (
 	Oracle      // the site is where an oracle was created; true if the test checked it
 	OracleCheck // likewise, for one that it checked; true if that had something to judge
 	OracleError // likewise, for one whose last check returned an error
+
+	Experiment // the site is a part of a ready-made check that the run came to; true if it made it
 )
 
 func (k Kind) String() string {
 	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning", "Operation", "Program", "Workload",
-		"Oracle", "OracleCheck", "OracleError"}[k]
+		"Oracle", "OracleCheck", "OracleError", "Experiment"}[k]
 }
 
 // Linked reports whether the program has probes.

@@ -37,6 +37,7 @@ type Result struct {
 	Points    *report.Points  `json:",omitzero"`
 	Faults    trial.Faults    `json:",omitzero"`
 	Took      time.Duration
+	Workload  uint64 `json:",omitzero"` // see [trial.Outcome]
 	Output    []byte `json:",omitzero"` // that the worker printed
 	Announced bool   `json:",omitzero"` // the worker has shown the failure to the user
 

@@ -157,10 +157,9 @@ func (w appeal) decide() trial.Simulation {
 
 // fades reports whether the lasting error of a world becomes rare if its run goes on with more load.
 func (w appeal) fades() bool {
-	other, how := w.terms, *w.request
+	other := w.terms
 	other.moreLoad, other.result = true, new(evidence)
-	how.Hooks, how.Stop, how.Live, how.Events, how.Trace, how.Packets = trial.Hooks{}, nil, false, false, false, false
-	w.run(w.vary(other), how)
+	w.run(w.vary(other), w.request.Unobserved())
 	return slices.Contains(other.result.fading, w.lasting.Error)
 }
 
@@ -195,7 +194,7 @@ func (w appeal) consult(c control) evidence {
 // tryAlone is the whole of a control that finds out whether the subset needs the other operations.
 func (c *Clients) tryAlone() {
 	w := c.w
-	works := c.succeedAll(c.subset, "does not work alone", 0)
+	works := c.succeedAll(c.subset, "does not work alone", tour{})
 	sched.Enter()
 	w.seen.complete = works && !w.Failed()
 	w.Stop()

@@ -46,6 +46,9 @@ type Checker struct {
 	faults  int      // of Chaos, and those that the test has scripted since its first workload
 	targets []target // of the latter
 
+	confirmed bool   // see Confirm
+	loaded    uint64 // the steps until the checks of a workload last began
+
 	// These are for an appeal.
 	seen        evidence
 	repeatedAt  time.Duration  // when NoLeaks began to repeat the workload, or 0
@@ -84,7 +87,10 @@ func (w *Checker) Serves(h Host) bool {
 }
 
 // ChaosFault notes a fault of Chaos.
-func (w *Checker) ChaosFault() { w.faults++ }
+func (w *Checker) ChaosFault() {
+	w.faults++
+	w.confirmed = false
+}
 
 // ScriptedFault notes a fault that the test requests, and reports whether the run must omit it.
 func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
@@ -99,6 +105,10 @@ func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
 	}
 	return w.terms.faultFree
 }
+
+// Confirm notes that a condition for which the test has waited holds. After the end of Chaos, that
+// shows that the hosts have come back.
+func (w *Checker) Confirm() { w.confirmed = w.Chaos() != nil && !w.Chaos().Running() }
 
 // Repeating reports whether NoLeaks has begun to repeat the workload.
 func (w *Checker) Repeating() bool { return w.repeatedAt > 0 }
@@ -118,6 +128,7 @@ func (w *Checker) persist(patience time.Duration, done func() bool) bool {
 // poll is persist with pauses that double from first to longest.
 func (w *Checker) poll(patience, first, longest time.Duration, done func() bool) bool {
 	excused, longest := time.Duration(0), max(longest, time.Millisecond)
+	tooLong := w.beginWait()
 	for pause := first; ; pause = min(2*pause, longest) {
 		start := w.sw.Elapsed()
 		if done() {
@@ -126,11 +137,30 @@ func (w *Checker) poll(patience, first, longest time.Duration, done func() bool)
 			return false
 		}
 		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
+		if tooLong() {
+			w.endBlackHoles()
+		}
 		if took := w.sw.Elapsed() - start; excused < maxTCPWait && w.retrying() {
 			excused += took
 		} else {
 			patience -= took
 		}
+	}
+}
+
+// endBlackHoles makes TCP give up now, and not in a quarter of an hour. It waits for the verdicts of
+// Deadlines, which an operation would escape.
+func (w *Checker) endBlackHoles() {
+	sched.Enter()
+	defer sched.Leave()
+	undecided := func(a *attempt) bool { return a.overdue.Queued() }
+	for _, c := range w.workloads {
+		if c.inFlight > 0 || slices.ContainsFunc(c.abandoned, undecided) {
+			return
+		}
+	}
+	if !w.Chaos().Running() {
+		hook.Of(w.net).GiveUp(tcpHorizon)
 	}
 }
 
@@ -242,14 +272,20 @@ func (w *Checker) checkHosts() {
 	}
 	sched.Enter()
 	w.lastChecks = true
+	if !w.Failed() {
+		w.out.Workload = w.sw.Steps()
+	}
 	sched.Leave()
+	if w.request.Extent == trial.ToEndOfBody {
+		return
+	}
 	if w.leaks != nil {
 		w.leaks.check()
 	}
 	if slices.ContainsFunc(workloads, func(c *Clients) bool { return c.load.Checks != 0 }) {
 		w.awaitRepeats()
 	}
-	if i := slices.IndexFunc(workloads, func(c *Clients) bool { return c.load.Checks&Stops != 0 }); i >= 0 {
+	if i := slices.IndexFunc(workloads, func(c *Clients) bool { return c.load.Checks&Stops != 0 }); i >= 0 && w.affords(gracefulStops) {
 		workloads[i].checkStops()
 	}
 }

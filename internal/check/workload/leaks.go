@@ -23,6 +23,9 @@ const (
 // warmUpPause follows each operation of the warm-up.
 const warmUpPause = 200 * time.Millisecond
 
+// warmUpSteps is how many steps a warm-up may take before it stops waiting, unless the seed is thorough.
+const warmUpSteps = 2000
+
 // A leakCheck is the state of [NoLeaks]. The inventory and the baselines are used in kernel context.
 type leakCheck struct {
 	w         *Checker
@@ -48,7 +51,11 @@ func (c *Clients) warmUp() {
 	l := w.leaks
 	l.workloads = append(l.workloads, c)
 	sched.Leave()
-	c.succeedAll(c.ops, fmt.Sprintf("has not succeeded in %v, before any fault", c.load.Patience), warmUpPause)
+
+	// Mode.Thorough must not change this part of the run.
+	last := w.sw.Steps() + warmUpSteps
+	hurried := func() bool { return !w.inShare(rarely) && w.sw.Steps() > last }
+	c.succeedAll(c.ops, fmt.Sprintf("has not succeeded in %v, before any fault", c.load.Patience), tour{warmUpPause, hurried})
 	for waited, until := time.Duration(0), settleTime; waited < min(until, maxSettleTime); {
 		time.Sleep(time.Second) //dst:ignore wallclock virtual: it runs in a world
 		waited += time.Second
@@ -58,6 +65,9 @@ func (c *Clients) warmUp() {
 			until = waited + settleTime
 		}
 		sched.Leave()
+		if hurried() {
+			break
+		}
 	}
 }
 
@@ -105,14 +115,40 @@ type surplus func(leaks.Levels) []leaks.Class
 func (l *leakCheck) check() {
 	// Waiting is not free if the hosts have background work, and a pool may never shrink.
 	budget := l.w.sw.Steps() / 4
-	levels := l.settle(l.quiet.Suspects, budget)
-	usual := &l.filled
-	if slices.ContainsFunc(l.workloads, (*Clients).isShort) {
-		usual = &l.quiet
+	growth, suspected := anyGrowth, true
+	if !l.w.includes(rarely) {
+		growth, suspected = l.glance()
 	}
-	if suspects := l.unreported(usual.Suspects(levels)); len(suspects) > 0 {
+	if !suspected || !l.w.affords(growth) {
+		return
+	}
+	levels := l.settle(l.quiet.Suspects, budget)
+	if suspects := l.unreported(l.usual().Suspects(levels)); len(suspects) > 0 {
 		l.checkGrowth(suspects, levels, budget)
 	}
+}
+
+// glance applies the proofs after a short wait, and returns the experiment that the suspects deserve.
+// A leak on every call of an operation leaves more than a pool usually holds.
+func (l *leakCheck) glance() (growth experiment, suspected bool) {
+	const callsPerLeak = 10
+	levels := l.settle(l.quiet.Suspects, cheapWait)
+	suspects := l.unreported(l.usual().Suspects(levels))
+	c := l.workloads[0]
+	many := max(manyResources, c.rounds()*c.load.Clients/callsPerLeak)
+	isLarge := func(class leaks.Class) bool { return levels[class] >= l.usual().Usual(class)+many }
+	if slices.ContainsFunc(suspects, isLarge) {
+		return largeGrowth, true
+	}
+	return anyGrowth, len(suspects) > 0
+}
+
+// usual returns the baseline above which growth is suspected.
+func (l *leakCheck) usual() *leaks.Baseline {
+	if slices.ContainsFunc(l.workloads, (*Clients).isShort) {
+		return &l.quiet
+	}
+	return &l.filled
 }
 
 // isShort reports whether the first rounds may have been most of the workload.
@@ -136,10 +172,14 @@ const (
 func (l *leakCheck) settle(over surplus, budget uint64) (levels leaks.Levels) {
 	w, patience := l.w, l.workloads[0].load.Patience
 	overdue, steps := w.sw.Elapsed(), w.sw.Steps()
+	spent := func() bool { return w.sw.Steps()-steps > budget }
 	var left []leaks.Class
 	early := w.poll(patience, censusPause, patience/6, func() bool {
 		if len(left) > 0 { // a census costs in proportion to its size, so large ones are further apart
-			time.Sleep(min(time.Duration(levels[left[0]])*censusPause, patience/2)) //dst:ignore wallclock virtual: it runs in a world
+			end := w.sw.Elapsed() + min(time.Duration(levels[left[0]])*censusPause, patience/2)
+			for w.sw.Elapsed() < end && !spent() {
+				time.Sleep(min(end-w.sw.Elapsed(), time.Second)) //dst:ignore wallclock virtual: it runs in a world
+			}
 		}
 		census := l.census()
 		if levels == nil {
@@ -148,7 +188,7 @@ func (l *leakCheck) settle(over surplus, budget uint64) (levels leaks.Levels) {
 		levels.Lower(census)
 		left = l.unreported(over(levels))
 		locking := func(c leaks.Class) bool { return slices.ContainsFunc(census[c], leaks.Resource.Locking) }
-		return len(left) == 0 || w.sw.Steps()-steps > budget && !slices.ContainsFunc(left, locking)
+		return len(left) == 0 || spent() && !slices.ContainsFunc(left, locking)
 	})
 	if early {
 		overdue = 0

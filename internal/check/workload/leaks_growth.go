@@ -26,7 +26,10 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 		return levels.Select(func(c leaks.Class) bool { return trendOf(c) != nil && levels[c] > trendOf(c).Peak() })
 	}
 	var stored []growth // files that a restart is to judge; it would erase the other suspects, so it comes last
-	for ; len(suspects) > 0; budget = noBudget {
+	for len(suspects) > 0 {
+		if r.count >= hurriedRepetitions || r.count > 0 && l.w.isSmall() {
+			budget = noBudget
+		}
 		if !r.repeat(slices.Concat(suspects, classesOf(stored))) {
 			l.concludeOutage(suspects, trends)
 			break
@@ -63,6 +66,10 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 	}
 	l.judgeByRestart(stored)
 }
+
+// hurriedRepetitions is how many repetitions of a large run limit the wait that follows them. Most pools
+// have leveled off by then.
+const hurriedRepetitions = 3
 
 // manyResources is more than a service usually creates once, as it does a lazy singleton.
 const manyResources = 8

@@ -17,12 +17,18 @@ func (c *Clients) checkRecovery() {
 	sched.Enter()
 	engine, wanted := w.Chaos(), c.load.Checks != 0 && !c.checked
 	c.checked = true
+	if wanted {
+		w.loaded = w.sw.Steps()
+	}
+	isBack := w.confirmed && !w.includes(often)
 	sched.Leave()
 	if !wanted {
 		return
 	} else if engine != nil {
 		engine.Wait()
-		w.AwaitRecovery()
+		if !isBack {
+			w.AwaitRecovery()
+		}
 	}
 	c.outlastOpen()
 	if c.checkReturns(); c.load.Checks&Recovers == 0 {
@@ -32,11 +38,13 @@ func (c *Clients) checkRecovery() {
 	underLoad := w.terms.allBatches || w.faulted() && w.healed() && c.keeps("the load after the faults of workload")
 	w.checkedLoad = period{w.sw.Elapsed(), forever}
 	sched.Leave()
+	spared := underLoad && !w.terms.allBatches && !w.affords(loadAfterFaults)
+	underLoad = underLoad && !spared
 	if underLoad && c.subset != nil { // before another operation can repair anything
 		c.narrow()
 		c.checkUnderLoad(c.subset)
 	}
-	if c.succeedAll(c.ops, "still fails "+c.afterPatience(), 0) && underLoad {
+	if c.succeedAll(c.ops, "still fails "+c.afterPatience(), tour{hurried: func() bool { return spared }}) && underLoad {
 		c.checkUnderLoad(c.ops)
 	}
 	c.checkReturns()
@@ -80,12 +88,21 @@ func (c *Clients) failureOf(a *attempt, name, predicate string) event.Failure {
 }
 
 func (c *Clients) checkReturns() {
+	hung := func(a *attempt) event.Failure { return c.failureOf(a, "hung", "has not returned "+c.afterPatience()) }
+	forgo := c.w.awaitKnown()
+	known := func(a *attempt) bool {
+		return forgo(func() event.Failure { return hung(a) })
+	}
 	var stuck []*attempt
-	if c.load.Checks&Returns == 0 || c.w.persist(c.load.Patience, func() bool { stuck = c.stuck(); return len(stuck) == 0 }) {
+	returned := func() bool {
+		stuck = slices.DeleteFunc(c.stuck(), known)
+		return len(stuck) == 0
+	}
+	if c.load.Checks&Returns == 0 || c.w.persist(c.load.Patience, returned) {
 		return
 	}
 	for _, a := range stuck {
-		c.w.fatalUnlessKnown(c.failureOf(a, "hung", "has not returned "+c.afterPatience()))
+		c.w.fatalUnlessKnown(hung(a))
 		sched.Enter()
 		a.op.hangs = true
 		sched.Leave()
@@ -106,21 +123,33 @@ func (c *Clients) stuck() (list []*attempt) {
 
 // succeedAll makes each operation of a mix succeed once for each client, since a client may have a
 // session of its own. The clients take turns: minimization cannot remove these operations, so they must
-// not race. A pause follows each success. The result is false after a known failure.
-func (c *Clients) succeedAll(m mix, predicate string, pause time.Duration) bool {
+// not race. The result is false after a known failure.
+func (c *Clients) succeedAll(m mix, predicate string, t tour) bool {
+	failing := func(a *attempt) event.Failure { return c.failureOf(a, "failing", predicate+": "+a.failure) }
 	for client := range c.load.Clients {
-		failed := c.succeedAs(client, m, pause)
+		failed := c.succeedAs(client, m, t, failing)
 		for _, op := range m {
 			if a := failed[op]; a != nil {
-				c.w.fatalUnlessKnown(c.failureOf(a, "failing", predicate+": "+a.failure))
+				c.w.fatalUnlessKnown(failing(a))
 			}
 		}
 		if len(failed) > 0 {
 			return false
 		}
+		if t.isHurried() {
+			break
+		}
 	}
 	return true
 }
+
+// A tour says how succeedAll takes the clients through the operations.
+type tour struct {
+	pause   time.Duration // after each success
+	hurried func() bool   // if set and true, there are no further pauses and clients
+}
+
+func (t tour) isHurried() bool { return t.hurried != nil && t.hurried() }
 
 // orderedPasses is how often succeedAs tries the operations in turn, before it adds batches of load. An
 // operation may need another order, or a concurrent one, as a poll needs a publish.
@@ -128,12 +157,13 @@ const orderedPasses = 5
 
 // succeedAs runs the operations in turn until each has succeeded. All are repeated, since one may
 // depend on the effect of another. It returns the last attempt of those that never have.
-func (c *Clients) succeedAs(client int, m mix, pause time.Duration) map[*operation]*attempt {
+func (c *Clients) succeedAs(client int, m mix, t tour, failing func(*attempt) event.Failure) map[*operation]*attempt {
 	pending := map[*operation]*attempt{}
 	for _, op := range m {
 		pending[op] = nil
 	}
 	passes := 0
+	forgo := c.w.awaitKnown()
 	c.w.persist(c.load.Patience, func() bool {
 		for _, op := range m {
 			if len(pending) == 0 {
@@ -141,8 +171,12 @@ func (c *Clients) succeedAs(client int, m mix, pause time.Duration) map[*operati
 			}
 			if a := c.perform(turn{Call: Call{Client: client, ID: c.nextID()}, op: op}); !a.failed {
 				delete(pending, op)
-				time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
-			} else if _, ok := pending[op]; ok {
+				if !t.isHurried() {
+					time.Sleep(t.pause) //dst:ignore wallclock virtual: it runs in a world
+				}
+			} else if _, ok := pending[op]; ok && forgo(func() event.Failure { return failing(a) }) {
+				delete(pending, op)
+			} else if ok {
 				pending[op] = a
 			}
 		}

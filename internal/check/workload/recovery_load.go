@@ -73,7 +73,7 @@ func (c *Clients) checkUnderLoad(m mix) {
 	case len(lasting) == 0 || terms.allBatches:
 		return
 	case len(m) < len(c.ops): // what the other operations do not repair is left to the check of the full mix
-		c.succeedAll(c.ops, "still fails "+c.afterPatience(), 0)
+		c.succeedAll(c.ops, "still fails "+c.afterPatience(), tour{})
 		c.runBatch(c.ops, c.batchRounds(false))
 		after := resultsOf(c.runBatch(m, c.batchRounds(false)))
 		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Repaired(after) })
@@ -90,6 +90,10 @@ func (c *Clients) checkUnderLoad(m mix) {
 func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches [][]*attempt) {
 	w := c.w
 	var earlier []recovery.Errors
+	forgo := w.awaitKnown()
+	known := func(s recovery.Symptom) bool {
+		return forgo(func() event.Failure { return c.lastingFailure(m, s, batches[len(batches)-1][s.First]) })
+	}
 	clean := func() bool {
 		first := batches == nil
 		rounds := c.batchRounds(first)
@@ -107,6 +111,10 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 			batch.AddFrequent(w.seen.errors)
 		}
 		lasting = slices.DeleteFunc(batch.Symptoms(), func(s recovery.Symptom) bool { return !recovery.Lasting(s.Error, c.usual, earlier) })
+		lasting = slices.DeleteFunc(lasting, known)
+		if !first && slices.ContainsFunc(lasting, isInfrequent) && !w.terms.allBatches && !w.affords(rareErrors) {
+			lasting = slices.DeleteFunc(lasting, isInfrequent)
+		}
 		for _, s := range lasting {
 			errs[s.Error] = true
 		}
@@ -119,6 +127,9 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 	}
 	return lasting, batches
 }
+
+// isInfrequent reports whether an error hits few calls, as one by design usually does.
+func isInfrequent(s recovery.Symptom) bool { return 4*s.Failures < s.Calls }
 
 // noteFading is the part of a control that runs four times the load so far. A read of what a failed
 // write has never stored becomes rare as other writes succeed, while damage keeps its share.
@@ -135,14 +146,18 @@ func (c *Clients) noteFading(lasting []recovery.Symptom, before recovery.Batch) 
 	}
 }
 
-// reportLasting reports a symptom of the last batch, with its first attempt.
-func (c *Clients) reportLasting(m mix, s recovery.Symptom, a *attempt) {
-	w := c.w
+// lastingFailure returns the failure for a symptom of the last batch, with its first attempt.
+func (c *Clients) lastingFailure(m mix, s recovery.Symptom, a *attempt) event.Failure {
 	extent := fmt.Sprintf("%d of %d calls under load", s.Failures, s.Calls)
 	if len(m) < len(c.ops) {
 		extent += fmt.Sprint(" of only ", m)
 	}
-	f := c.failureOf(a, "failing", fmt.Sprintf("still fails %s: %s (%s)", c.afterPatience(), a.failure, extent))
+	return c.failureOf(a, "failing", fmt.Sprintf("still fails %s: %s (%s)", c.afterPatience(), a.failure, extent))
+}
+
+func (c *Clients) reportLasting(m mix, s recovery.Symptom, a *attempt) {
+	w := c.w
+	f := c.lastingFailure(m, s, a)
 	sched.Enter()
 	w.lasting = &lastingError{s, f}
 	sched.Leave()

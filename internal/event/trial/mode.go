@@ -16,6 +16,10 @@ type Mode struct {
 	// FormerNumbers selects the random numbers and the order of maps of the releases that wrote saved
 	// failures up to version 9. Consecutive numbers are correlated, so only their files run with it.
 	FormerNumbers bool `json:",omitempty"`
+
+	// Thorough makes the experiments of the ready-made checks that the seed would leave out. The run is
+	// the same until its faults have ended.
+	Thorough bool `json:",omitempty"`
 }
 
 // Stalls says which goroutines stall. In the zero value, that is left to Chaos.

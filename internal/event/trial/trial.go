@@ -33,6 +33,9 @@ type Request struct {
 	Live bool // print the log as it is written
 	Once bool // the body cannot start again once its hosts are running
 
+	Extent Extent
+	Watch  Watch
+
 	Trace     bool // record steps
 	Decisions bool // record random decisions
 	Events    bool // record events
@@ -66,6 +69,32 @@ type Request struct {
 
 	Hooks `json:"-"`
 }
+
+// Unobserved returns a request for the same run that records and shows nothing.
+func (r Request) Unobserved() Request {
+	return Request{
+		Mode: r.Mode, Once: r.Once, Extent: r.Extent, Watch: r.Watch, Plan: r.Plan, Scenario: r.Scenario, Change: r.Change,
+		Bytes: r.Bytes, Future: r.Future, From: r.From, Mutation: r.Mutation, Timeout: r.Timeout, Paste: r.Paste,
+		Hooks: Hooks{Reseed: r.Reseed},
+	}
+}
+
+// A Watch looks for a livelock. It does not apply to a test that sets a limit on steps.
+type Watch struct {
+	Pace     hook.Pace // whose excess stops the run, or zero
+	Throttle uint64    // if not 0, the run is instead held to Pace from this step on
+	Steps    uint64    // if not 0, replaces the default limit
+}
+
+// An Extent says how much of a run is needed.
+type Extent uint8
+
+// The extents.
+const (
+	Whole       Extent = iota
+	ToFailure          // the first failure ends the run
+	ToEndOfBody        // likewise, and the checks that follow the body are left out
+)
 
 // Hooks follow the progress of a run. Each is optional.
 type Hooks struct {
@@ -185,6 +214,13 @@ type Outcome struct {
 	Packets    bytes.Buffer
 	CaptureErr error // why packets are missing, there or in the test's own capture
 
+	Workload uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
+	Optional bool   // Mode.Thorough has decided on a part of a ready-made check
+
+	PeakPace uint64 // the most steps in a window of Request.Watch
+	Busy     bool   // the run was stopped for exceeding that pace
+	Livelock bool   // it was stopped for that or any other number of steps
+
 	Runaway   bool // a resource limit ended the run, so repeating it is expensive
 	Abandoned bool // at Request.Timeout
 	Forced    bool // Host.Boot killed a process that Request.Change was to spare
@@ -253,7 +289,7 @@ func (o *Outcome) addCause(f event.Failure) bool {
 
 // IsKnown reports whether f is to be set aside. During the run it is called in kernel context.
 func (o *Outcome) IsKnown(f event.Failure) bool {
-	if o.Knows == nil || f.Kind == event.ToolError || o.Runaway {
+	if o.Knows == nil || f.Kind == event.ToolError || o.Runaway && !o.Livelock {
 		return false
 	}
 	return f.Matches(o.Knows)

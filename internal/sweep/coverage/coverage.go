@@ -58,6 +58,10 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 			if !t.Failed() { // the test may have passed the error to t
 				warn(fmt.Sprintf("in %s, the last check of the oracle at %s returned an error, and the test passed; report it with World.Failf", text.Count(n.Reached, "seed"), n.Name))
 			}
+		case probing.Experiment:
+			if n.Good == 0 && !t.Failed() {
+				warn(fmt.Sprintf("%s left out %s to save time; seeds 1, 41, 81 and so on always include that", text.Count(n.Reached, "seed"), n.Name))
+			}
 		case probing.Chaos:
 			const idle = "Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)"
 			switch {

@@ -42,7 +42,9 @@ func (h *harness) newReport(r *run) *report.Report {
 	}
 	if r.unrelated {
 		rep.Saved = ""
-		if h.request(r.input).Mode == h.opts.Mode { // the seed alone gives this run
+		mode := h.request(r.input).Mode
+		mode.Thorough = mode.Thorough && r.out.Optional
+		if mode == h.opts.Mode { // the seed alone gives this run
 			rep.Rerun = h.commands.Rerun + h.flag(input{Run: sweep.Run{Seed: r.Seed}})
 		}
 	}

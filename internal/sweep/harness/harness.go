@@ -95,6 +95,10 @@ type harness struct {
 	allowed    time.Duration // by go test's -timeout, at the start
 	longest    time.Duration // real time of the slowest run
 
+	norm     *norm // nil until a run is suspected of a livelock
+	expense  expense
+	overruns uint64 // seeds that have exceeded the limit on steps
+
 	saved     []*saved.Failure                  // by earlier sweeps
 	cases     map[*report.Report]*saved.Failure // the regression cases of reports
 	diagnoses map[event.Cause]int               // so far
@@ -199,6 +203,9 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	if stopped == "" {
 		h.conclude()
 	}
+	if notice := h.expense.notice(); notice != "" && opts.Tool == nil {
+		h.notice(notice)
+	}
 	if opts.Expect == nil { // failing runs end early, so they miss probes
 		coverage.Check(t, s.Probes, opts.Missed, h.notice)
 	} else if !t.Failed() {
@@ -286,8 +293,7 @@ func (h *harness) nextSeed() {
 		}
 		return
 	}
-	h.longest = max(h.longest, remote.Took)
-	h.sweep.End(remote)
+	h.end(remote)
 	if !testing.Verbose() { // a subtest would stay in memory
 		h.print(string(remote.Output))
 		return

@@ -65,8 +65,14 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 	if r.result.Run.Verdict != report.Passed && !unrelated || f.Suspect != nil {
 		return conclude(r, report.Applied, "")
 	}
+	// The run may have grown since it was saved, so that its seed now leaves out the check that failed.
+	in := r.input
+	in.thorough = true
+	if r.out.Optional && h.rerun(in.Seed, h.request(in)).Failed() {
+		return conclude(h.confirm(t, in), report.Applied, "")
+	}
 	doubt := doubtOf(f, r.out)
-	for in := r.input; f.Scenario != nil && in.variation < variations(r.out); {
+	for f.Scenario != nil && in.variation < variations(r.out) {
 		in.variation++
 		o := h.rerun(in.Seed, h.request(in))
 		if o.Failed() {
@@ -88,8 +94,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		}
 		return conclude(r, report.Lost, fmt.Sprintf("%s. %s; %s", note, extent, advice))
 	}
-	in := r.input
-	in.Seed, in.searched = seed, true
+	in.Seed, in.searched, in.variation = seed, true, 0
 	r = h.confirm(t, in)
 	if !describes(f, r.out.Failures[0]) {
 		r.unrelated = true
@@ -170,7 +175,7 @@ func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent stri
 	total, ran := f.SearchSeeds(), uint64(0)
 	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for i := uint64(0); i <= total; i++ {
-		in := input{Run: sweep.Run{Seed: cmp.Or(i, f.Seed)}, file: f, searched: true} // the file's own seed comes first
+		in := input{Run: sweep.Run{Seed: cmp.Or(i, f.Seed)}, file: f, searched: true, thorough: true} // the file's own seed comes first
 		req := h.request(in)
 		key := searchRun{in.Seed, req.Mode}
 		failure, known := h.searched[key]

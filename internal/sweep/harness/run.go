@@ -36,6 +36,7 @@ type input struct {
 	file      *saved.Failure
 	variation int  // of the file's scenario, from 1; 0 for the saved run
 	searched  bool // the seed is from a search for the file's failure
+	thorough  bool // see trial.Mode.Thorough
 	again     bool // it has run before, and has written its files
 	bytes     []byte
 	start     time.Duration // see trial.Hooks.Vary
@@ -67,6 +68,7 @@ func (h *harness) request(in input) trial.Request {
 		req.Mode = h.opts.Mode
 	}
 	req.FormerNumbers = in.file.FormerNumbers && in.Seed == in.file.Seed
+	req.Thorough = in.thorough
 	if in.searched {
 		req.Plan, req.Scenario = nil, nil
 	} else if in.variation > 0 {
@@ -86,6 +88,9 @@ func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Reque
 	var log tap
 	if h.opts.Hooks != nil {
 		req.Hooks = *h.opts.Hooks
+	}
+	if h.opts.Expect != nil { // see revealPanic
+		req.Extent = trial.Whole
 	}
 	if req.Reseed != nil {
 		seed = req.Reseed(seed)
@@ -163,18 +168,23 @@ func (h *harness) revealPanic(o *trial.Outcome) {
 // execute returns the run that counts for a seed: see [trial.Outcome.Appeal].
 func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
 	control := func(sim trial.Simulation, how trial.Request) *trial.Outcome {
-		defer h.state.buffer()()
-		defer h.state.rewind(h.state.get())
-		result, _ := h.executeOnce(sim, o.Seed(), how) // the request may have changed the seed
-		return result
+		return h.control(sim, o.Seed(), how) // the request may have changed the seed
 	}
 	for sim, before := h.sim, h.state.get(); sim != nil; sim = o.Appeal(control) {
 		h.state.dropLog(before)
-		if o, logged = h.executeOnce(sim, seed, req); !o.Failed() || o.Appeal == nil {
+		if o, logged = h.watch(sim, seed, req); !o.Failed() || o.Appeal == nil {
 			break
 		}
 	}
 	return o, logged
+}
+
+// control makes a run that is only evidence about another, and discards what the body logs.
+func (h *harness) control(sim trial.Simulation, seed uint64, req trial.Request) *trial.Outcome {
+	defer h.state.buffer()()
+	defer h.state.rewind(h.state.get())
+	o, _ := h.executeOnce(sim, seed, req)
+	return o
 }
 
 // rerun runs a seed and discards what the body logs.
@@ -242,6 +252,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	}
 	o.Known = o.Known && o.Expected
 	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Points: points, Faults: o.Faults, Took: time.Since(start)}
+	r.result.Workload = o.Workload
 	return r
 }
 
@@ -337,8 +348,7 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 		r.result.Run = report.SeedOf(o, false)
 	}
 	r.result.Announced = remote != nil && remote.Announced
-	h.longest = max(h.longest, r.result.Took)
-	h.sweep.End(&r.result)
+	h.end(&r.result)
 	h.printLine(t, r)
 	if o.CaptureErr != nil {
 		h.notice(o.CaptureErr.Error())
@@ -347,12 +357,36 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 	switch r.result.Run.Verdict {
 	case report.Failed:
 		t.Fail()
-		h.runaway = o.Runaway && r.file == nil
+		h.noteRunaway(r)
 		h.reportFailure(t, r)
 	case report.Expected:
 		h.reportExpected(t, r)
 	case report.Skipped:
 		skip(t, r.logged)
+	}
+}
+
+// end records the result of a run in this process or in a worker.
+func (h *harness) end(r *sweep.Result) {
+	h.longest = max(h.longest, r.Took)
+	if r.Run.Verdict == report.Passed && !r.Run.Saved {
+		h.expense.add(r.Run.Seed, r.Workload)
+	}
+	h.sweep.End(r)
+}
+
+// noteRunaway ends the sweep after a seed that has exceeded a resource limit. A livelock ends it
+// only if most seeds have run into their limit on steps.
+func (h *harness) noteRunaway(r *run) {
+	const several = 3
+	o := r.out
+	switch {
+	case r.file != nil || o.Busy:
+	case o.Livelock:
+		h.overruns++
+		h.runaway = h.overruns >= several && 2*h.overruns > h.sweep.Count.Ran
+	default:
+		h.runaway = o.Runaway
 	}
 }
 

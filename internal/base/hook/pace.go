@@ -1,0 +1,22 @@
+package hook
+
+import "time"
+
+// A Pace bounds the steps that a world makes in each window of virtual time. The zero Pace has no bound.
+type Pace struct {
+	Steps  uint64
+	Window time.Duration
+}
+
+// An Excess describes a run that has exceeded a resource limit or its pace.
+type Excess struct {
+	Pace    bool     // it has exceeded that, and no limit
+	Steps   bool     // it has made too many steps, in either sense
+	Samples []Sample // the last steps if so; otherwise one for the place that has used the most
+}
+
+// A Sample is where a goroutine was at one time.
+type Sample struct {
+	Host  string
+	Stack []uintptr
+}

@@ -1,0 +1,123 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event/trial"
+)
+
+// A run is suspected of a livelock if it is far busier than the test's first seeds. Those are the same
+// in every process, so a seed still has one result. They run only when a suspicion needs them.
+const (
+	window     = 10 * time.Second // of virtual time
+	busySteps  = 500_000          // in a window; fewer are never suspected
+	busyFactor = 20               // times the median peak of the first seeds
+	firstSeeds = 5
+)
+
+// A norm is what the first seeds of a test have in the median.
+type norm struct {
+	peak, steps uint64
+	busy        bool // most of them are, so the test has no livelocks other than by its limit
+}
+
+// pace returns the pace whose excess is suspected. The norm may be nil.
+func (n *norm) pace() hook.Pace {
+	switch {
+	case n == nil:
+		return hook.Pace{Steps: busySteps, Window: window}
+	case n.busy:
+		return hook.Pace{}
+	}
+	return hook.Pace{Steps: max(busySteps, busyFactor*n.peak), Window: window}
+}
+
+// watch is executeOnce for a run that may be a livelock.
+func (h *harness) watch(sim trial.Simulation, seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
+	if h.opts.Tool != nil || h.opts.Seeds < firstSeeds {
+		return h.executeOnce(sim, seed, req)
+	}
+	before := h.state.get()
+	run := func(watch trial.Watch) {
+		h.state.dropLog(before)
+		req.Watch = watch
+		o, logged = h.executeOnce(sim, seed, req)
+	}
+	run(trial.Watch{Pace: h.norm.pace()})
+	if o.Busy && h.norm == nil {
+		h.norm = h.measureNorm()
+		if pace := h.norm.pace(); pace != req.Watch.Pace {
+			run(trial.Watch{Pace: pace})
+		}
+	}
+	if o.Busy && !h.onlyPassesTime(sim, seed, req, o.Steps()) {
+		// It may be finite work, or a loop that the test waits for.
+		const leastSteps, factor = 10_000_000, 100
+		run(trial.Watch{Steps: max(leastSteps, factor*h.norm.steps)})
+	}
+	return o, logged
+}
+
+// measureNorm runs the first seeds.
+func (h *harness) measureNorm() *norm {
+	var peaks, steps []uint64
+	busy := 0
+	for seed := uint64(1); seed <= firstSeeds; seed++ {
+		req := trial.Request{Mode: h.opts.Mode, Extent: trial.ToEndOfBody, Watch: trial.Watch{Pace: h.norm.pace()}}
+		o := h.control(h.sim, seed, req)
+		if o.Busy {
+			busy++
+		}
+		if 2*busy > firstSeeds {
+			return &norm{busy: true}
+		}
+		peaks = append(peaks, o.PeakPace)
+		steps = append(steps, o.Steps())
+	}
+	return &norm{peak: median(peaks), steps: median(steps)}
+}
+
+func median(list []uint64) uint64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
+
+// onlyPassesTime reports whether a run that was stopped after so many steps also passes on a slow
+// machine, with few further steps. Work would take as many as before, so those of the loop achieve nothing.
+func (h *harness) onlyPassesTime(sim trial.Simulation, seed uint64, req trial.Request, steps uint64) bool {
+	allowed := req.Watch.Pace.Steps
+	const parts, slowdown = 100, 10 // a short window keeps the timeouts of the hosts from expiring
+	slow := hook.Pace{Steps: allowed / parts / slowdown, Window: window / parts}
+	req.Watch = trial.Watch{Pace: slow, Throttle: steps, Steps: steps + 2*allowed}
+	req.Extent = trial.ToEndOfBody
+	o := h.control(sim, seed, req.Unobserved())
+	return !o.Failed() && !o.Livelock
+}
+
+// An expense follows the steps of a sweep's passing seeds.
+type expense struct {
+	first      []uint64 // of the first ones
+	most, seed uint64
+}
+
+func (e *expense) add(seed, steps uint64) {
+	const sample = 101
+	if len(e.first) < sample {
+		e.first = append(e.first, steps)
+	}
+	if steps > e.most {
+		e.most = steps
+		e.seed = seed
+	}
+}
+
+// notice returns a notice about a seed that has cost far more than the others, or "".
+func (e *expense) notice() string {
+	const leastSteps, factor = 100_000, 20
+	if len(e.first) < firstSeeds || e.most < max(leastSteps, factor*median(e.first)) {
+		return ""
+	}
+	usual := max(median(e.first), 1)
+	return fmt.Sprintf("seed %d passed, but took %d steps, %d times the median; look for a retry without a pause (-dst.seed=%[1]d -v -dst.v=2 shows its log)",
+		e.seed, e.most, e.most/usual)
+}

@@ -1,0 +1,99 @@
+package dst
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+)
+
+// limitResources applies the test's limits, and the watch if the test leaves the steps to dst.
+func (w *World) limitResources(limits limit.Set, watch trial.Watch) {
+	limits = limit.None().With(limits)
+	if limits[limit.Steps] != limit.Defaults()[limit.Steps] {
+		watch = trial.Watch{}
+	}
+	if watch.Steps > 0 {
+		limits[limit.Steps] = min(limits[limit.Steps], int64(watch.Steps)) //nolint:gosec // a run's steps fit
+	}
+	w.sw.LimitResources(limits)
+	switch hooks := hook.Of(w.sw); {
+	case watch.Throttle > 0:
+		hooks.Throttle(w.sw, watch.Pace, watch.Throttle)
+	case watch.Pace.Steps > 0:
+		hooks.LimitPace(w.sw, watch.Pace)
+	}
+}
+
+// A busyLine is a line of the program at which a host has made steps.
+type busyLine struct {
+	host  string
+	stack []event.Frame // the first one that has led there
+	steps int
+}
+
+// busyLines returns the lines of the samples, starting with the busiest.
+func busyLines(samples []hook.Sample) (lines []busyLine) {
+	for _, s := range samples {
+		stack := event.ProgramStack(s.Stack)
+		if len(stack) == 0 {
+			continue
+		}
+		i := slices.IndexFunc(lines, func(l busyLine) bool { return l.host == s.Host && l.stack[0] == stack[0] })
+		if i < 0 {
+			i = len(lines)
+			lines = append(lines, busyLine{host: s.Host, stack: stack})
+		}
+		lines[i].steps++
+	}
+	slices.SortStableFunc(lines, func(a, b busyLine) int { return cmp.Compare(b.steps, a.steps) })
+	return lines
+}
+
+func (l busyLine) String() string {
+	who := "host " + l.host
+	if l.host == "" {
+		who = "the test body"
+	}
+	return fmt.Sprintf("%s is busy in %s (%v)", who, l.stack[0].Func(), l.stack[0])
+}
+
+// locateExcess completes the failure of a run that has exceeded a limit or its pace.
+func (w *World) locateExcess(f event.Failure, excess hook.Excess) event.Failure {
+	const shownLines = 4
+	lines := busyLines(excess.Samples)
+	if len(lines) > 0 {
+		f.Stack = lines[0].stack
+	}
+	if !excess.Steps {
+		return f
+	}
+	f.Former = f.Message
+	if pace := w.request.Watch.Pace; excess.Pace {
+		f.Message = fmt.Sprintf("the run made over %d steps in %v, far more than other seeds; look for a retry without a pause; "+
+			"if it is intended, set a limit instead, as with %s=steps=off or dst.LimitResources(dst.Resources{Steps: ...})",
+			pace.Steps, pace.Window, limit.Variable)
+	}
+	if len(lines) == 0 {
+		f.Message = "livelock: " + f.Message
+		return f
+	}
+	f.Name = "livelock"
+	f.Host = lines[0].host
+	f.Place = lines[0].stack[0]
+	f.Message = fmt.Sprintf("livelock: %v: %s", lines[0], f.Message)
+	var detail strings.Builder
+	for _, l := range lines[:min(len(lines), shownLines)] {
+		fmt.Fprintf(&detail, "in %d of the last steps, %v\n", l.steps, l)
+		for _, caller := range l.stack[1:] {
+			fmt.Fprintf(&detail, "\tcalled from %s (%v)\n", caller.Func(), caller)
+		}
+	}
+	f.Detail = detail.String()
+	return f
+}
