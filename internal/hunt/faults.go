@@ -25,6 +25,9 @@ const (
 // spareDatagrams is how many datagrams any test may send after a fault, beyond its usual traffic.
 const spareDatagrams = 50_000
 
+// spareSteps is the same for steps.
+const spareSteps = 500_000
+
 // A subject is a test that has passed without a fault.
 type subject struct {
 	*Test
@@ -68,6 +71,7 @@ func (b *builder) imports(module string) ([]onefault.Package, error) {
 
 func (s *subject) variant(f wire.Faults) wire.Variant {
 	f.Deadline, f.MostDatagrams = s.clean.At+hangTime+f.Hold, 10*s.clean.Datagrams+spareDatagrams
+	f.SpareSteps = 20*s.clean.Steps + spareSteps
 	f.AtOnce = slices.ContainsFunc(s.clean.Points, func(p wire.Point) bool { return p.Call == f.Fault.Call && p.Datagram != nil && p.Datagram.Final })
 	return wire.Variant{Test: s.name, Pattern: s.pattern, Skip: s.skip, Faults: f}
 }

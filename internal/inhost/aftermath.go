@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/kernel"
@@ -16,6 +17,10 @@ import (
 // end records how the tests have ended.
 func (r *faultRun) end(how wire.Ending) {
 	r.Ending, r.At, r.Failed = how, r.net.World().Elapsed(), len(current.failures) > 0
+	w := r.net.World()
+	r.Steps = w.Steps()
+	r.Slowed = r.slowFrom > 0 && r.Steps > r.slowFrom
+	hook.Of(w).Throttle(w, hook.Pace{}, 0)
 }
 
 // returned is called by the test's process, outside kernel context, when all tests have ended.

@@ -48,8 +48,9 @@ type faultRun struct {
 	dials     dials
 	datagrams datagrams
 
-	continued int  // calls of t.FailNow that have returned
-	complete  bool // the aftermath has what remains at the end
+	slowFrom  uint64 // the step, or 0
+	continued int    // calls of t.FailNow that have returned
+	complete  bool   // the aftermath has what remains at the end
 }
 
 // A pointKey is equal for the calls of a [wire.Point].
@@ -216,9 +217,22 @@ func (r *faultRun) hit() {
 	r.Hit, r.pending = r.pending, nil
 	r.Hit.Kind, r.Hit.At = request.Faults.Fault.Kind, w.Elapsed()
 	w.After(max(0, request.Faults.Deadline-w.Elapsed()), r.giveUp)
+	r.slowLater()
 	if request.Faults.FindLost > 0 {
 		w.After(request.Faults.FindLost-w.Elapsed(), func() { r.process.Go(r.findLost) })
 	}
+}
+
+// slowLater implements [wire.Faults.SpareSteps].
+func (r *faultRun) slowLater() {
+	const window = 100 * time.Millisecond
+	w, spare := r.net.World(), request.Faults.SpareSteps
+	if spare == 0 || r.Ending != "" {
+		return
+	}
+	windows := uint64(max((request.Faults.Deadline-w.Elapsed())/window, 1)) //nolint:gosec // it is positive
+	r.slowFrom = w.Steps() + spare
+	hook.Of(w).Throttle(w, hook.Pace{Steps: spare/windows + 1, Window: window}, r.slowFrom)
 }
 
 // giveUp ends the tests as hung, unless they have ended.

@@ -98,11 +98,17 @@ func (j *trial) ending() []Finding {
 	}
 	switch {
 	case j.Ending == wire.Hung:
+		if found := j.looping(); found != nil {
+			return found
+		}
 		return j.hang()
 	case j.Ending == wire.Returned && j.clean.Ending == wire.Returned:
-		return append(j.overdue(), j.leaks()...)
+		if found := append(j.overdue(), j.leaks()...); found != nil {
+			return found
+		}
+		return j.spinning()
 	}
-	return nil
+	return j.exhausting()
 }
 
 // crash reports a fatal error in non-test code. A stack may overflow in any function that the

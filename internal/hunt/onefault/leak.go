@@ -91,7 +91,7 @@ func (j *trial) leaks() (found []Finding) {
 				found[i].Exhibits = append(found[i].Exhibits, r.blocked)
 			}
 			if r.spins {
-				found[i].Exhibits = append(found[i].Exhibits, Exhibit{Clause: "A computation that ends much later looks the same."})
+				found[i].Exhibits = append(found[i].Exhibits, mayEnd)
 			}
 		}
 	}

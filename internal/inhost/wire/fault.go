@@ -33,6 +33,10 @@ type Faults struct {
 	// could take long in real time. The test then counts as hung.
 	MostDatagrams int
 
+	// SpareSteps may follow the fault. The run then slows down, so that as many more take it to the
+	// Deadline. A loop that ends at some time still ends, and one that never does counts as hung.
+	SpareSteps uint64
+
 	AtOnce bool // a duplicate follows its original at once: see [Datagram.Final]
 }
 
@@ -181,6 +185,8 @@ type Aftermath struct {
 	Ending Ending
 	At     time.Duration // of the ending
 	Failed bool          // a test had failed by then
+	Steps  uint64        // until then
+	Slowed bool          // they had exceeded Faults.SpareSteps
 
 	Datagrams int // that the process has sent within its host
 
