@@ -95,6 +95,7 @@ func (c *Cluster[C]) lateWrite(write func(ctx context.Context, client int, value
 	if err != nil {
 		return "", fmt.Errorf("a write fails: %w", err)
 	}
+	c.notePace()
 	return value, nil
 }
 
@@ -108,8 +109,14 @@ type quorumReader[C any] struct {
 	refusedSince time.Duration // of the first round in which all nodes but one have refused, or 0
 }
 
-// followerGrace is how long after the leader the followers may begin to serve.
-const followerGrace = 5 * time.Second
+// followerGrace returns how long after the leader the followers may begin to serve.
+func (c *Cluster[C]) followerGrace() time.Duration {
+	const usual = 5 * time.Second
+	if c.pacer.scaled {
+		return c.spec.Load.Until / (usualUntil / usual)
+	}
+	return usual
+}
 
 // each returns nil if the nodes serve read as they should.
 func (r *quorumReader[C]) each(nodes []*member[C], read func(*member[C]) error) error {
@@ -147,7 +154,7 @@ func (r *quorumReader[C]) learn(refused bool) {
 		r.formed = true
 	case r.refusedSince == 0:
 		r.refusedSince = now
-	case now-r.refusedSince >= followerGrace:
+	case now-r.refusedSince >= r.c.followerGrace():
 		r.formed = true
 		r.leaderOnly = true
 	}

@@ -16,6 +16,7 @@ type Cluster[C any] struct {
 	spec   Spec[C] // with its defaults
 	config configurator
 	client *dst.Host
+	pacer  pacer
 
 	declared int                          // nodes, including former members
 	current  atomic.Pointer[[]*member[C]] // replaced as a whole
@@ -56,9 +57,10 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 		sizes = []int{3, 3, 5}
 	}
 	size := sizes[w.Stream("cluster size").IntN(len(sizes))]
+	pacer := pacer{adapts: spec.Quorum && spec.leavesTimes(), booted: w.Elapsed()}
 	spec.setDefaults(size)
 
-	c := &Cluster[C]{w: w, spec: spec, config: configurator{w, spec.Args, spec.Files, map[string]int{}}}
+	c := &Cluster[C]{w: w, spec: spec, pacer: pacer, config: configurator{w, spec.Args, spec.Files, map[string]int{}}}
 	var members []*member[C]
 	for range size {
 		members = append(members, c.declare())

@@ -39,7 +39,7 @@ type gossipLoad[C any] struct {
 
 	// Each node falls silent at some time during the faults, until the views have been compared.
 	// Otherwise its next announcement would repair the loss of the last.
-	silentAfter [maxSize + 1]time.Duration // by index, from the start of the faults
+	silentAfter [maxSize + 1]float64 // by index, as a share of the workload
 	compared    atomic.Bool
 }
 
@@ -47,7 +47,7 @@ func (calls gossipCalls[C]) start(c *Cluster[C]) load[C] {
 	l := &gossipLoad[C]{Cluster: c, calls: calls}
 	random := c.w.Stream("cluster gossip")
 	for i := range l.silentAfter {
-		l.silentAfter[i] = time.Duration(random.Float64() * float64(c.spec.Load.Until))
+		l.silentAfter[i] = random.Float64()
 	}
 	return load[C]{ops: []dst.Op{{Name: "announce", Weight: 100, Do: l.announceOp}}, goal: "all views converge", catchUp: l.catchUp}
 }
@@ -56,7 +56,8 @@ func (l *gossipLoad[C]) announceOp(ctx context.Context, call dst.Call) error {
 	members := l.members()
 	m := members[call.Client%len(members)]
 	since := time.Duration(l.loadStart.Load())
-	silent := since > 0 && l.w.Elapsed()-since > l.silentAfter[m.Index] && !l.compared.Load()
+	speaks := time.Duration(l.silentAfter[m.Index] * float64(l.spec.Load.Until))
+	silent := since > 0 && l.w.Elapsed()-since > speaks && !l.compared.Load()
 	if !silent {
 		return l.announce(ctx, m, valueOf(call))
 	}

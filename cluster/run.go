@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst"
 )
@@ -40,7 +41,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	}
 	c.upgrade(start + chaos.Until)
 	sleep(start + c.spec.Load.Until - c.w.Elapsed())
-	faults.Wait()
+	c.awaitEnd(faults, start+chaos.Until)
 	c.healed.Store(true)
 
 	c.check()
@@ -61,6 +62,16 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 		}
 	}
 	c.check()
+}
+
+// awaitEnd waits until the faults have healed. [dst.Faults.Wait] then lets programs idle for 10
+// seconds, in which one may still exit. Most seeds leave that out, since settle shows that they work.
+func (c *Cluster[C]) awaitEnd(faults *dst.Faults, end time.Duration) {
+	if c.spec.Chaos.Degraded || c.w.Stream("cluster idle").IntN(5) == 1 {
+		faults.Wait()
+		return
+	}
+	sleep(end + firstPause - c.w.Elapsed())
 }
 
 // startLoads sets loads and judges, and returns their operations.

@@ -57,8 +57,10 @@ type Spec[C any] struct {
 	// Upgrade, if set, replaces Main on one node after another during the faults.
 	Upgrade func() error
 
-	// Load configures the clients. The defaults differ from those of [dst.Workload] in two fields:
-	// there is a client for each node, but at least three, and Timeout is 2 seconds.
+	// Load configures the clients. The defaults differ from those of [dst.Workload]:
+	// there is a client for each node, but at least three, and Timeout is 2 seconds. With Quorum, and
+	// no Until or Interval, a service that elects a leader in less than a second gets its 120 rounds in
+	// as little as 10 seconds.
 	Load dst.Workload
 
 	// Chaos configures the faults. The promises fill in Kinds, Ready and, unless either is set, Down
@@ -85,10 +87,14 @@ func (s *Spec[C]) check() error {
 	return nil
 }
 
+func (s *Spec[C]) leavesTimes() bool {
+	return s.Load.Until == 0 && s.Load.Interval == 0 && s.Chaos.Until == 0
+}
+
 func (s *Spec[C]) setDefaults(size int) {
 	s.Load.Clients = cmp.Or(s.Load.Clients, max(size, 3))
 	s.Load.Timeout = cmp.Or(s.Load.Timeout, 2*time.Second)
 	s.Load.Patience = cmp.Or(s.Load.Patience, 3*time.Minute)
-	s.Load.Until = cmp.Or(s.Load.Until, s.Chaos.Until, 30*time.Second)
+	s.Load.Until = cmp.Or(s.Load.Until, s.Chaos.Until, usualUntil)
 	s.Chaos.Until = cmp.Or(s.Chaos.Until, s.Load.Until)
 }
