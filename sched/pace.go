@@ -3,6 +3,7 @@ package sched
 import (
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
@@ -18,6 +19,7 @@ type pacer struct {
 	began int64  // of the current window
 	first uint64 // its first step
 	most  uint64 // steps in one of the earlier windows
+	calm  int64  // when the last window with fewer steps than bound ended
 
 	overrun *ResourceError // once the run is only going on for samples
 	traced  *Trace         // the run's own trace meanwhile
@@ -43,9 +45,15 @@ func (w *World) throttle(bound hook.Pace, from uint64) {
 // peakPace returns the most steps in one window so far.
 func (w *World) peakPace() uint64 { return max(w.pacer.most, w.rt.steps-w.pacer.first) }
 
+// busyFor returns for how long every window up to now has reached the pace.
+func (w *World) busyFor() time.Duration { return time.Duration(w.rt.now - w.pacer.calm) }
+
 func (w *World) beginWindow() {
 	p := &w.pacer
 	p.most = w.peakPace()
+	if w.rt.steps-p.first < p.bound.Steps {
+		p.calm = w.rt.now
+	}
 	p.began = w.rt.now
 	p.first = w.rt.steps
 	if p.overrun != nil {

@@ -35,6 +35,12 @@ func (n *norm) pace() hook.Pace {
 	return hook.Pace{Steps: max(busySteps, busyFactor*n.peak), Window: window}
 }
 
+// limit returns the steps after which any suspected run is a livelock.
+func (n *norm) limit() uint64 {
+	const least, factor = 10_000_000, 100
+	return max(least, factor*n.steps)
+}
+
 // watch is executeOnce for a run that may be a livelock.
 func (h *harness) watch(sim trial.Simulation, seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
 	if h.opts.Tool != nil || h.opts.Seeds < firstSeeds {
@@ -54,9 +60,7 @@ func (h *harness) watch(sim trial.Simulation, seed uint64, req trial.Request) (o
 		}
 	}
 	if o.Busy && !h.onlyPassesTime(sim, seed, req, o.Steps()) {
-		// It may be finite work, or a loop that the test waits for.
-		const leastSteps, factor = 10_000_000, 100
-		run(trial.Watch{Steps: max(leastSteps, factor*h.norm.steps)})
+		run(trial.Watch{Steps: h.norm.limit()}) // it is finite work, or a loop that the test waits for
 	}
 	return o, logged
 }
@@ -91,7 +95,17 @@ func (h *harness) onlyPassesTime(sim trial.Simulation, seed uint64, req trial.Re
 	req.Watch = trial.Watch{Pace: slow, Throttle: steps, Steps: steps + 2*allowed}
 	req.Extent = trial.ToEndOfBody
 	o := h.control(sim, seed, req.Unobserved())
-	return !o.Failed() && !o.Livelock
+	const stillBusy = time.Second
+	switch {
+	case o.Failed() || o.Livelock:
+		return false
+	case o.BusyFor < stillBusy:
+		return true
+	}
+	// The test may have ended before work that it does not wait for. At full speed, such work ends too.
+	req.Watch = trial.Watch{Pace: slow, Throttle: h.norm.limit(), Steps: h.norm.limit()}
+	o = h.control(sim, seed, req.Unobserved())
+	return o.Livelock || o.BusyFor >= stillBusy
 }
 
 // An expense follows the steps of a sweep's passing seeds.

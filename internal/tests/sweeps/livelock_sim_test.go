@@ -1,0 +1,132 @@
+//go:build dst
+
+package sweeps
+
+import (
+	"context"
+	"os"
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+func retry(pause time.Duration) error {
+	for {
+		time.Sleep(pause)
+	}
+}
+
+func work(steps int) error {
+	for range steps {
+		runtime.Gosched()
+	}
+	return nil
+}
+
+// oddSeed runs one main under seed 7, and a calm one under the others.
+func oddSeed(odd func() error) func(*dst.World) {
+	return func(w *dst.World) {
+		if w.Seed() == 7 {
+			w.Host("a", odd)
+		} else {
+			w.Host("a", func() error { return retry(10 * time.Millisecond) })
+		}
+		time.Sleep(10 * time.Second)
+	}
+}
+
+func init() {
+	busy := func() error { return retry(10 * time.Microsecond) }
+	child.Tests["livelock"] = func(t *testing.T) { dst.Run(t, oddSeed(busy), dst.Seeds(20)) }
+	child.Tests["passing-livelock"] = func(t *testing.T) {
+		dst.Run(t, oddSeed(func() error {
+			for end := time.Now().Add(5 * time.Second); time.Now().Before(end); {
+				runtime.Gosched()
+			}
+			return nil
+		}), dst.Seeds(20))
+	}
+	child.Tests["always-busy"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a", busy)
+			time.Sleep(4 * time.Second)
+		}, dst.Seeds(5))
+	}
+	child.Tests["much-work"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			steps := 100
+			if w.Seed() == 7 {
+				steps = 2_000_000
+			}
+			w.Host("a").Do(func() { _ = work(steps) })
+		}, dst.Seeds(20))
+	}
+	child.Tests["much-background-work"] = func(t *testing.T) {
+		dst.Run(t, oddSeed(func() error { return work(2_000_000) }), dst.Seeds(20))
+	}
+	child.Tests["late-steps"] = func(t *testing.T) {
+		runs, completed := 0, 0
+		dst.Run(t, func(w *dst.World) {
+			runs++
+			lose(w)
+			time.Sleep(time.Minute)
+			completed++
+		})
+		if completed < runs {
+			t.Log("some reruns were cut short")
+		}
+	}
+	child.Tests["rare-leak"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			if os.Getenv("LARGE") != "" {
+				w.Host("peer", func() error { return retry(2 * time.Millisecond) })
+			}
+			var kept []*os.File
+			leak := func(_ context.Context, call dst.Call) error {
+				if call.ID%20 != 0 {
+					return nil
+				}
+				f, err := os.Open("/")
+				kept = append(kept, f)
+				return err
+			}
+			w.Host("app").Clients(dst.Workload{Checks: dst.NoLeaks}, dst.Op{Name: "open", Do: leak}).Wait()
+		})
+	}
+}
+
+func TestLivelockLetsTheSweepGoOn(t *testing.T) {
+	const line = "livelock: host a is busy in sweeps.retry (livelock_sim_test.go:18)"
+	for _, workers := range []string{"-dst.workers=0", "-dst.workers=2"} {
+		child.Run(t, "livelock", workers).Has(t, "1 of 20 seeds failed", "seed 7 failed", line, "far more than other seeds")
+	}
+	child.RunEnv(t, "livelock", []string{"DST_LIMITS=steps=100000"}).Has(t, "1 of 20 seeds failed", line, "steps limit of 100000")
+	child.Run(t, "passing-livelock").Has(t, "1 of 20 seeds failed", "livelock: host a is busy")
+	child.Run(t, "livelock", "-dst.known=livelock").Passes(t).Says(t, "1 had a known failure")
+}
+
+func TestExpensiveSeedIsNoLivelock(t *testing.T) {
+	const notice = "seed 7 passed, but took"
+	child.Run(t, "much-work").Passes(t).Says(t, notice)
+	child.Run(t, "much-background-work").Passes(t).Says(t, notice)
+	child.RunEnv(t, "livelock", []string{"DST_LIMITS=steps=off"}).Passes(t).Says(t, notice)
+	child.Run(t, "always-busy").Passes(t).HasNot(t, "passed, but took")
+}
+
+func TestLimitOnStepsStopsAHopelessSweep(t *testing.T) {
+	child.RunEnv(t, "livelock", []string{"DST_LIMITS=steps=100"}).Has(t, "stopped after a seed exceeded a resource limit", "3 of seeds 1-20 ran")
+}
+
+func TestRerunsEndAtTheirFailure(t *testing.T) {
+	child.Run(t, "late-steps", "-dst.seed=14", "-dst.workers=0", "-dst.shrink=10s").Has(t, "minimized run", "some reruns were cut short")
+}
+
+func TestSavedFailureGetsAllExperiments(t *testing.T) {
+	p := newProject(t, "rare-leak")
+	p.run("LARGE=1", "-dst.seed=2").Passes(t).Says(t, "1 seed left out the repetitions of NoLeaks")
+	p.run("-dst.seed=2", "-dst.shrink=1s").Has(t, "file leak")
+	p.run("LARGE=1", "-dst.seeds=kept", "-dst.shrink=0").Has(t, "file leak").HasNot(t, "out of date")
+}
