@@ -89,7 +89,7 @@ func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Reque
 	if h.opts.Hooks != nil {
 		req.Hooks = *h.opts.Hooks
 	}
-	if h.opts.Expect != nil { // see revealPanic
+	if h.opts.Expect != nil || h.opts.Tool != nil { // a later failure may become the first: see revealPanic
 		req.Extent = trial.Whole
 	}
 	if req.Reseed != nil {

@@ -34,7 +34,7 @@ func oddSeed(odd func() error) func(*dst.World) {
 		} else {
 			w.Host("a", func() error { return retry(10 * time.Millisecond) })
 		}
-		time.Sleep(10 * time.Second)
+		time.Sleep(4 * time.Second)
 	}
 }
 
@@ -43,7 +43,7 @@ func init() {
 	child.Tests["livelock"] = func(t *testing.T) { dst.Run(t, oddSeed(busy), dst.Seeds(20)) }
 	child.Tests["passing-livelock"] = func(t *testing.T) {
 		dst.Run(t, oddSeed(func() error {
-			for end := time.Now().Add(5 * time.Second); time.Now().Before(end); {
+			for end := time.Now().Add(time.Second); time.Now().Before(end); {
 				runtime.Gosched()
 			}
 			return nil
@@ -51,21 +51,21 @@ func init() {
 	}
 	child.Tests["always-busy"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
-			w.Host("a", busy)
-			time.Sleep(4 * time.Second)
+			w.Host("a", func() error { return work(510_000) })
+			time.Sleep(time.Second)
 		}, dst.Seeds(5))
 	}
 	child.Tests["much-work"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			steps := 100
 			if w.Seed() == 7 {
-				steps = 2_000_000
+				steps = 1_600_000
 			}
 			w.Host("a").Do(func() { _ = work(steps) })
 		}, dst.Seeds(20))
 	}
 	child.Tests["much-background-work"] = func(t *testing.T) {
-		dst.Run(t, oddSeed(func() error { return work(2_000_000) }), dst.Seeds(20))
+		dst.Run(t, oddSeed(func() error { return work(700_000) }), dst.Seeds(20))
 	}
 	child.Tests["late-steps"] = func(t *testing.T) {
 		runs, completed := 0, 0
