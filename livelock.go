@@ -74,10 +74,13 @@ func (w *World) locateExcess(f event.Failure, excess hook.Excess) event.Failure 
 		return f
 	}
 	f.Former = f.Message
-	if pace := w.request.Watch.Pace; excess.Pace {
-		f.Message = fmt.Sprintf("the run made over %d steps in %v, far more than other seeds; look for a retry without a pause; "+
-			"if it is intended, set a limit instead, as with %s=steps=off or dst.LimitResources(dst.Resources{Steps: ...})",
-			pace.Steps, pace.Window, limit.Variable)
+	const advice = ", far more than other seeds; look for a retry without a pause; if it is intended, turn this rule off with " +
+		limit.Variable + "=steps=off, or with a limit in dst.LimitResources(dst.Resources{Steps: ...})"
+	switch watch := w.request.Watch; {
+	case excess.Pace:
+		f.Message = fmt.Sprintf("the run made over %d steps in %v%s", watch.Pace.Steps, watch.Pace.Window, advice)
+	case watch.Steps > 0:
+		f.Message = fmt.Sprintf("the run made over %d steps%s", w.sw.ResourceLimit(limit.Steps), advice)
 	}
 	if len(lines) == 0 {
 		f.Message = "livelock: " + f.Message

@@ -175,7 +175,7 @@ func (w *World) conclude(err error) {
 	w.out.Livelock = excess.Steps
 	w.out.Busy = excess.Pace
 	w.out.PeakPace = hook.Of(w.sw).PeakPace(w.sw)
-	w.out.BusyFor = hook.Of(w.sw).BusyFor(w.sw)
+	w.out.LastPace = excess.Last
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned
 	w.concludePanics(err)
 	if w.antithesis {

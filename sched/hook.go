@@ -32,7 +32,6 @@ type (
 		LimitPace func(*World, hook.Pace)
 		Throttle  func(w *World, bound hook.Pace, from uint64)
 		PeakPace  func(*World) uint64
-		BusyFor   func(*World) time.Duration
 		ExcessOf  func(error) hook.Excess
 
 		Inspector *inspector // set by the world

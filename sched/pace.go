@@ -19,10 +19,10 @@ type pacer struct {
 	began int64  // of the current window
 	first uint64 // its first step
 	most  uint64 // steps in one of the earlier windows
-	calm  int64  // when the last window with fewer steps than bound ended
 
-	overrun *ResourceError // once the run is only going on for samples
-	traced  *Trace         // the run's own trace meanwhile
+	overrun   *ResourceError // once the run is only going on for samples
+	sampledAt int64          // since when
+	traced    *Trace         // the run's own trace meanwhile
 }
 
 // sampledSteps is how many further steps show what keeps a run busy.
@@ -45,15 +45,9 @@ func (w *World) throttle(bound hook.Pace, from uint64) {
 // peakPace returns the most steps in one window so far.
 func (w *World) peakPace() uint64 { return max(w.pacer.most, w.rt.steps-w.pacer.first) }
 
-// busyFor returns for how long every window up to now has reached the pace.
-func (w *World) busyFor() time.Duration { return time.Duration(w.rt.now - w.pacer.calm) }
-
 func (w *World) beginWindow() {
 	p := &w.pacer
 	p.most = w.peakPace()
-	if w.rt.steps-p.first < p.bound.Steps {
-		p.calm = w.rt.now
-	}
 	p.began = w.rt.now
 	p.first = w.rt.steps
 	if p.overrun != nil {
@@ -89,6 +83,7 @@ func (w *World) checkSteps() *ResourceError {
 	default:
 		p.overrun = w.topUser(limit.Steps)
 		p.overrun.excess = hook.Excess{Steps: true, Pace: !overLimit}
+		p.sampledAt = w.rt.now
 		p.traced = w.trace
 		w.Record()
 		w.rt.maxSteps = w.rt.steps + sampledSteps
@@ -104,6 +99,7 @@ func (w *World) endSamples() {
 	w.problem = w.pacer.overrun
 	t := w.trace
 	excess := &w.pacer.overrun.excess
+	excess.Last = hook.Pace{Steps: sampledSteps, Window: time.Duration(w.rt.now - w.pacer.sampledAt)}
 	for _, s := range t.Steps {
 		if s.stack != 0 {
 			excess.Samples = append(excess.Samples, hook.Sample{Host: w.nameOf(s.Host), Stack: trimStack(t.stacks[s.stack][:])})

@@ -87,7 +87,6 @@ func New(seed uint64) *World {
 	hook.Of(w).LimitPace = (*World).limitPace
 	hook.Of(w).Throttle = (*World).throttle
 	hook.Of(w).PeakPace = (*World).peakPace
-	hook.Of(w).BusyFor = (*World).busyFor
 	hook.Of(w).ExcessOf = excessOf
 	w.NewMachine("").Boot()
 	return w

@@ -12,7 +12,8 @@ type Pace struct {
 type Excess struct {
 	Pace    bool     // it has exceeded that, and no limit
 	Steps   bool     // it has made too many steps, in either sense
-	Samples []Sample // the last steps if so; otherwise one for the place that has used the most
+	Last    Pace     // of the last steps if so
+	Samples []Sample // of those steps; otherwise one for the place that has used the most
 }
 
 // A Sample is where a goroutine was at one time.

@@ -217,10 +217,10 @@ type Outcome struct {
 	Workload uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
 	Optional bool   // Mode.Thorough has decided on a part of a ready-made check
 
-	PeakPace uint64        // the most steps in a window of Request.Watch
-	BusyFor  time.Duration // for which it had been at that pace when it ended
-	Busy     bool          // the run was stopped for exceeding that pace
-	Livelock bool          // it was stopped for that or any other number of steps
+	PeakPace uint64    // the most steps in a window of Request.Watch
+	Busy     bool      // the run was stopped for exceeding that pace
+	Livelock bool      // it was stopped for that or any other number of steps
+	LastPace hook.Pace // just before that
 
 	Runaway   bool // a resource limit ended the run, so repeating it is expensive
 	Abandoned bool // at Request.Timeout

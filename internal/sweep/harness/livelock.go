@@ -37,7 +37,7 @@ func (n *norm) pace() hook.Pace {
 
 // limit returns the steps after which any suspected run is a livelock.
 func (n *norm) limit() uint64 {
-	const least, factor = 10_000_000, 100
+	const least, factor = 5_000_000, 50
 	return max(least, factor*n.steps)
 }
 
@@ -59,8 +59,13 @@ func (h *harness) watch(sim trial.Simulation, seed uint64, req trial.Request) (o
 			run(trial.Watch{Pace: pace})
 		}
 	}
-	if o.Busy && !h.onlyPassesTime(sim, seed, req, o.Steps()) {
-		run(trial.Watch{Steps: h.norm.limit()}) // it is finite work, or a loop that the test waits for
+	if !o.Busy {
+		return o, logged
+	}
+	stopped := o
+	run(trial.Watch{Steps: h.norm.limit()})
+	if !o.Failed() && o.Workload > 0 && h.onlyPassesTime(sim, req, stopped, o) {
+		run(trial.Watch{Pace: h.norm.pace()})
 	}
 	return o, logged
 }
@@ -86,26 +91,20 @@ func (h *harness) measureNorm() *norm {
 
 func median(list []uint64) uint64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
 
-// onlyPassesTime reports whether a run that was stopped after so many steps also passes on a slow
-// machine, with few further steps. Work would take as many as before, so those of the loop achieve nothing.
-func (h *harness) onlyPassesTime(sim trial.Simulation, seed uint64, req trial.Request, steps uint64) bool {
-	allowed := req.Watch.Pace.Steps
-	const parts, slowdown = 100, 10 // a short window keeps the timeouts of the hosts from expiring
-	slow := hook.Pace{Steps: allowed / parts / slowdown, Window: window / parts}
-	req.Watch = trial.Watch{Pace: slow, Throttle: steps, Steps: steps + 2*allowed}
+// onlyPassesTime reports whether a run that was stopped, and has passed in full, takes far fewer steps
+// when it is held to half its speed. Work takes as many as before, so those of the loop achieve nothing.
+func (h *harness) onlyPassesTime(sim trial.Simulation, req trial.Request, stopped, full *trial.Outcome) bool {
+	const short = 100 * time.Millisecond // so that the pauses let few timeouts expire
+	last := stopped.LastPace
+	half := hook.Pace{Steps: last.Steps*uint64(short)/uint64(max(last.Window, 1))/2 + 1, Window: short}
+	from := stopped.Steps() - h.norm.pace().Steps // about when its window began
+	req.Watch = trial.Watch{Pace: half, Throttle: from, Steps: h.norm.limit()}
 	req.Extent = trial.ToEndOfBody
-	o := h.control(sim, seed, req.Unobserved())
-	const stillBusy = time.Second
-	switch {
-	case o.Failed() || o.Livelock:
+	slow := h.control(sim, full.Seed(), req.Unobserved())
+	if min(slow.Workload, full.Workload) < from { // it has failed, or was busy only in the last checks
 		return false
-	case o.BusyFor < stillBusy:
-		return true
 	}
-	// The test may have ended before work that it does not wait for. At full speed, such work ends too.
-	req.Watch = trial.Watch{Pace: slow, Throttle: h.norm.limit(), Steps: h.norm.limit()}
-	o = h.control(sim, seed, req.Unobserved())
-	return o.Livelock || o.BusyFor >= stillBusy
+	return 4*(slow.Workload-from) < 3*(full.Workload-from)
 }
 
 // An expense follows the steps of a sweep's passing seeds.

@@ -59,13 +59,22 @@ func init() {
 		dst.Run(t, func(w *dst.World) {
 			steps := 100
 			if w.Seed() == 7 {
-				steps = 1_600_000
+				steps = 700_000
 			}
 			w.Host("a").Do(func() { _ = work(steps) })
 		}, dst.Seeds(20))
 	}
 	child.Tests["much-background-work"] = func(t *testing.T) {
 		dst.Run(t, oddSeed(func() error { return work(700_000) }), dst.Seeds(20))
+	}
+	child.Tests["work-with-timeout"] = func(t *testing.T) {
+		dst.Run(t, oddSeed(func() error {
+			end := time.Now().Add(3 * time.Second)
+			for i := 0; i < 700 && time.Now().Before(end); i++ {
+				_ = work(1000)
+			}
+			return nil
+		}), dst.Seeds(20))
 	}
 	child.Tests["late-steps"] = func(t *testing.T) {
 		runs, completed := 0, 0
@@ -112,6 +121,7 @@ func TestExpensiveSeedIsNoLivelock(t *testing.T) {
 	const notice = "seed 7 passed, but took"
 	child.Run(t, "much-work").Passes(t).Says(t, notice)
 	child.Run(t, "much-background-work").Passes(t).Says(t, notice)
+	child.Run(t, "work-with-timeout").Passes(t).Says(t, notice)
 	child.RunEnv(t, "livelock", []string{"DST_LIMITS=steps=off"}).Passes(t).Says(t, notice)
 	child.Run(t, "always-busy").Passes(t).HasNot(t, "passed, but took")
 }
