@@ -3,12 +3,14 @@ package cluster
 import "time"
 
 // Heartbeats make idle time expensive, and more so the faster they are. A service with fast elections
-// therefore gets the same operations and faults in less time.
+// therefore gets as many operations and faults in less time.
 const (
 	usualUntil    = 30 * time.Second
-	usualInterval = 250 * time.Millisecond // that of dst.Workload
 	shortestUntil = 10 * time.Second
 	elections     = 30 // that fit into a workload
+
+	// A usual workload has 120 rounds. Clients of a short one miss more of theirs while they wait.
+	scaledRounds = 180
 )
 
 // A pacer measures how long the first election of a cluster takes.
@@ -38,5 +40,5 @@ func (c *Cluster[C]) notePace() {
 	c.pacer.scaled = true
 	c.spec.Load.Until = until
 	c.spec.Chaos.Until = until
-	c.spec.Load.Interval = until / (usualUntil / usualInterval)
+	c.spec.Load.Interval = until / scaledRounds
 }

@@ -59,7 +59,7 @@ type Spec[C any] struct {
 
 	// Load configures the clients. The defaults differ from those of [dst.Workload]:
 	// there is a client for each node, but at least three, and Timeout is 2 seconds. With Quorum, and
-	// no Until or Interval, a service that elects a leader in less than a second gets its 120 rounds in
+	// no Until or Interval, a service that elects a leader in less than a second gets 180 rounds in
 	// as little as 10 seconds.
 	Load dst.Workload
 
