@@ -131,7 +131,7 @@ func TestLimitOnStepsStopsAHopelessSweep(t *testing.T) {
 }
 
 func TestRerunsEndAtTheirFailure(t *testing.T) {
-	child.Run(t, "late-steps", "-dst.seed=14", "-dst.workers=0", "-dst.shrink=10s").Has(t, "minimized run", "some reruns were cut short")
+	newProject(t, "late-steps").run("-dst.seed=14", "-dst.workers=0", "-dst.shrink=10s").Has(t, "minimized run", "some reruns were cut short")
 }
 
 func TestSavedFailureGetsAllExperiments(t *testing.T) {
