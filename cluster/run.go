@@ -67,7 +67,8 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 // awaitEnd waits until the faults have healed. [dst.Faults.Wait] then lets programs idle for 10
 // seconds, in which one may still exit. Most seeds leave that out, since settle shows that they work.
 func (c *Cluster[C]) awaitEnd(faults *dst.Faults, end time.Duration) {
-	if c.spec.Chaos.Degraded || c.w.Stream("cluster idle").IntN(5) == 1 {
+	mustWait := c.spec.Chaos.Degraded || c.spec.Upgrade != nil // the last node has only just been upgraded
+	if mustWait || c.w.Stream("cluster idle").IntN(5) == 1 {
 		faults.Wait()
 		return
 	}
