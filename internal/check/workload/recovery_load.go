@@ -112,7 +112,8 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		}
 		lasting = slices.DeleteFunc(batch.Symptoms(), func(s recovery.Symptom) bool { return !recovery.Lasting(s.Error, c.usual, earlier) })
 		lasting = slices.DeleteFunc(lasting, known)
-		if !first && slices.ContainsFunc(lasting, isInfrequent) && !w.terms.allBatches && !w.affords(rareErrors) {
+		recursRarely := !first && slices.ContainsFunc(lasting, isInfrequent)
+		if recursRarely && !w.terms.allBatches && !w.affords(rareErrors) {
 			lasting = slices.DeleteFunc(lasting, isInfrequent)
 		}
 		for _, s := range lasting {

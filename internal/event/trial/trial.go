@@ -290,7 +290,8 @@ func (o *Outcome) addCause(f event.Failure) bool {
 
 // IsKnown reports whether f is to be set aside. During the run it is called in kernel context.
 func (o *Outcome) IsKnown(f event.Failure) bool {
-	if o.Knows == nil || f.Kind == event.ToolError || o.Runaway && !o.Livelock {
+	endsSweep := o.Runaway && !o.Livelock
+	if o.Knows == nil || f.Kind == event.ToolError || endsSweep {
 		return false
 	}
 	return f.Matches(o.Knows)

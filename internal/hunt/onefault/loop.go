@@ -39,7 +39,9 @@ func (j *trial) looping() []Finding {
 // stops a loop, so the loop must then be the one that got the fault.
 func (j *trial) spinning() []Finding {
 	g, ok := j.busiest()
-	if !j.Busy || j.clean.Busy || !ok || j.Failed && g.Go != j.faulted.Go {
+	newlyBusy := j.Busy && !j.clean.Busy
+	mayBeUnstopped := j.Failed && g.Go != j.faulted.Go
+	if !newlyBusy || !ok || mayBeUnstopped {
 		return nil
 	}
 	return j.loop(Leak, g.Frames, "it stays busy after the test")
