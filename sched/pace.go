@@ -82,7 +82,7 @@ func (w *World) checkSteps() *ResourceError {
 		w.beginWindow()
 	default:
 		p.overrun = w.topUser(limit.Steps)
-		p.overrun.excess = hook.Excess{Steps: true, Pace: !overLimit}
+		p.overrun.excess = &hook.Excess{Steps: true, Pace: !overLimit}
 		p.sampledAt = w.rt.now
 		p.traced = w.trace
 		w.Record()
@@ -98,7 +98,7 @@ func (w *World) endSamples() {
 	}
 	w.problem = w.pacer.overrun
 	t := w.trace
-	excess := &w.pacer.overrun.excess
+	excess := w.pacer.overrun.excess
 	excess.Last = hook.Pace{Steps: sampledSteps, Window: time.Duration(w.rt.now - w.pacer.sampledAt)}
 	for _, s := range t.Steps {
 		if s.stack != 0 {
@@ -118,8 +118,8 @@ func trimStack(pc []uintptr) []uintptr {
 
 // excessOf describes a result of [World.Run] that is a [ResourceError].
 func excessOf(err error) hook.Excess {
-	if e, ok := errors.AsType[*ResourceError](err); ok {
-		return e.excess
+	if e, ok := errors.AsType[*ResourceError](err); ok && e.excess != nil {
+		return *e.excess
 	}
 	return hook.Excess{}
 }

@@ -17,7 +17,7 @@ type ResourceError struct {
 	max      int64
 	user     *Machine // that used the most, or nil if unknown
 	detail   string
-	excess   hook.Excess
+	excess   *hook.Excess // a pointer, so that the type is comparable
 }
 
 var resourceMeanings = [len(limit.Set{})]string{
@@ -73,7 +73,7 @@ func (m *Machine) exceeds(r limit.Resource) {
 	if m.w.excess.Load() == nil {
 		var pc [stackDepth]uintptr
 		runtime.Callers(3, pc[:])
-		excess := hook.Excess{Samples: []hook.Sample{{Host: m.name, Stack: trimStack(pc[:])}}}
+		excess := &hook.Excess{Samples: []hook.Sample{{Host: m.name, Stack: trimStack(pc[:])}}}
 		m.w.exceed(&ResourceError{r, m.w.limits[r], m, formatStack(pc[:]), excess})
 	}
 }
