@@ -104,6 +104,7 @@ func (w *World) declare(name string) *Host {
 	h.service = w.supervisor.Add(name, h.m)
 	h.m.Disk().Preset("etc", installRoots)
 	w.hosts = append(w.hosts, h)
+	w.chaosHosts = append(w.chaosHosts, chaosHost{h.m, h})
 	if w.recorder != nil {
 		h.disk = w.recorder.Host(name, h.m.Disk())
 	}

@@ -38,6 +38,7 @@ type World struct {
 	work       sched.Workload        // each goroutine's own random numbers …
 	rng        *rand.Rand            // … for the test
 	hosts      []*Host               // by number minus one
+	chaosHosts []chaos.Host          // the same hosts
 	spread     simtime.Spread        // of hosts' clocks
 	limit      time.Duration         // of virtual time
 	programs   bool                  // some are registered

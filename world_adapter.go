@@ -123,13 +123,7 @@ func (a adapter) FaultEnded(number int) {
 	}
 }
 
-func (a adapter) Hosts() []chaos.Host {
-	all := make([]chaos.Host, 0, len(a.w.hosts))
-	for _, h := range a.w.hosts {
-		all = append(all, chaosHost{h.m, h})
-	}
-	return all
-}
+func (a adapter) Hosts() []chaos.Host { return slices.Clone(a.w.chaosHosts) }
 
 func (a adapter) CheckedHosts() (all []workload.Host) {
 	for _, h := range a.w.hosts {

@@ -88,7 +88,7 @@ type heldGoroutine struct {
 }
 
 // hold adds the calling goroutine to the stall.
-func (st *stall) hold(at stallPoint) {
+func (st *stall) hold(at *stallPoint) {
 	st.locked = st.locked || at.locked
 	g, id := rtSelf()
 	st.held = append(st.held, heldGoroutine{g, id})
@@ -156,7 +156,8 @@ func (w *World) Stalled() time.Duration {
 }
 
 // decideStall reports whether the calling goroutine stalls.
-func (w *World) decideStall(at stallPoint) bool {
+func (w *World) decideStall(point stallPoint) bool {
+	at := &point // each copy would wait for the separate stores of its fields
 	s, p, ds := &w.stalls, CurrentProcess(), w.decisions
 	var late lateWakeup
 	if s.late != nil && at.moment == Waking {
@@ -203,9 +204,9 @@ func (w *World) decideStall(at stallPoint) bool {
 
 // beginStall records a stall of the calling goroutine and schedules its end. It returns false if
 // the plan drops the decision.
-func (w *World) beginStall(p *Process, d Decision, at stallPoint, length stallLength) bool {
-	s, st := &w.stalls, &stall{process: p, margin: length.margin, forReply: length.forReply}
-	if length.onTrial {
+func (w *World) beginStall(p *Process, d Decision, at *stallPoint, length stallLength) bool {
+	s, st := &w.stalls, &stall{process: p, margin: length.margin, forReply: length.reply != noReply}
+	if length.reply == replyOnTrial {
 		st.onTrial, length = length, stallLength{most: sendingMoment}
 	}
 	if ds := w.decisions; ds != nil {

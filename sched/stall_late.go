@@ -79,7 +79,7 @@ type lateWakeup struct {
 }
 
 // classifyWakeup classifies a wakeup of the calling goroutine on machine m, after the first request.
-func (w *World) classifyWakeup(m *Machine, at stallPoint) lateWakeup {
+func (w *World) classifyWakeup(m *Machine, at *stallPoint) lateWakeup {
 	const steadyChance = 1.0 / 32
 	l := w.stalls.late
 	if server := l.machines[m]; server != nil && l.kinds&lateServers != 0 {
@@ -104,7 +104,7 @@ func (w *World) classifyWakeup(m *Machine, at stallPoint) lateWakeup {
 }
 
 // drawLateness decides how late a wakeup is.
-func (w *World) drawLateness(at stallPoint, wake lateWakeup) stallLength {
+func (w *World) drawLateness(at *stallPoint, wake lateWakeup) stallLength {
 	p := wake.party
 	p.wakeups[wake.series]++
 	p.advance(max(p.at, w.rt.now), false)

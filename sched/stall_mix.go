@@ -101,19 +101,18 @@ func drawStallMix(r *Stream, requested bool) *stallMix {
 }
 
 // enables reports whether a stall may begin at a site. The runtime makes the same test.
-func (m *stallMix) enables(at stallPoint) bool { return mix(at.site^m.key)&m.masks[at.moment] == 0 }
+func (m *stallMix) enables(at *stallPoint) bool { return mix(at.site^m.key)&m.masks[at.moment] == 0 }
 
 // A stallLength says when a stall ends. The zero value means no stall.
 type stallLength struct {
 	most    int64
 	wakeups uint64 // if not 0: after this many wakeups in the process, plus margin
 	margin  int64
-
-	forReply, onTrial bool // see replyStalls
+	reply   replyKind
 }
 
 // draw decides on a stall at an enabled site.
-func (m *stallMix) draw(machine *Machine, at stallPoint, budget *stallBudget) stallLength {
+func (m *stallMix) draw(machine *Machine, at *stallPoint, budget *stallBudget) stallLength {
 	// The chance falls with each visit, and recovers with time, so stalls go on throughout a run.
 	site, now := at.site+uint64(machine.id), budget.at
 	v := m.sites.at(site)

@@ -23,6 +23,15 @@ type replySite struct {
 	tries  int // each halves the chance of the next, so all sites get a turn
 }
 
+// A replyKind says whether a stall waits for a reply.
+type replyKind uint8
+
+const (
+	noReply      replyKind = iota
+	replyDue               // the process has just sent a message
+	replyOnTrial           // it has yet to send one
+)
+
 const (
 	sendingMoment = int64(200 * time.Microsecond) // how long before or after a site a message counts
 	replySpacing  = stallSpacing / 4
@@ -64,7 +73,7 @@ func (w *World) sending() {
 }
 
 // drawForReply decides on a stall of the calling goroutine until a reply has arrived.
-func (w *World) drawForReply(p *Process, at stallPoint) stallLength {
+func (w *World) drawForReply(p *Process, at *stallPoint) stallLength {
 	s, now := &w.stalls, w.rt.now
 	hasSent := now-p.m.sent < sendingMoment
 	if !hasSent && w.rt.runnable == 0 || s.budget.credit < sendingMoment || s.replies.booked > now+stallBurst*stallSpacing {
@@ -87,11 +96,15 @@ func (w *World) drawForReply(p *Process, at stallPoint) stallLength {
 	}
 	site.tries++
 	s.replies.booked = max(s.replies.booked, now) + replySpacing
+	kind := replyOnTrial
+	if hasSent {
+		kind = replyDue
+	}
 	// The first wakeup is the reply, unless the process has other traffic. If none comes, the stall
 	// usually leaves some credit for others.
 	return stallLength{
 		most:    min(logUniform(&r, s.bound.Nanoseconds()/8+1, 2*s.bound.Nanoseconds()), s.budget.credit),
 		wakeups: drawWakeups(&r), margin: logUniform(&r, 10*minStall, 100*minStall),
-		forReply: true, onTrial: !hasSent,
+		reply: kind,
 	}
 }

@@ -53,6 +53,7 @@ type Disk struct {
 	dirty     []*Inode // with a log, or tainted
 	arena     []byte   // memory for the data in logs
 	arenaSize int
+	stream    *sched.Stream // see draws
 
 	metadataAge, dataAge time.Duration // see SetWriteback
 	pulls                bool          // pullStores is registered with the world

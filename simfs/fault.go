@@ -151,7 +151,12 @@ func matches(pattern, where string) bool {
 }
 
 // draws returns the stream for faults.
-func (d *Disk) draws() *sched.Stream { return d.world.Stream("disk") }
+func (d *Disk) draws() *sched.Stream {
+	if d.stream == nil {
+		d.stream = d.world.Stream("disk")
+	}
+	return d.stream
+}
 
 // on begins the next decision about the file.
 func (n *Inode) on(c sched.Choice) *sched.Stream {

@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -82,7 +81,7 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 		e.UpdateStalls(h)
 	}
 	e.chooseLockStalls()
-	e.aiming = aiming{kinds: slices.DeleteFunc(e.possible(), func(k *kind) bool { return k.aim == nil }), targets: map[*kind]int{}, named: map[sched.Thing]bool{}}
+	e.aiming = newAiming(e.possible())
 	e.Redraw()
 	e.mix.extras = e.drawExtras()
 	return e, nil

@@ -69,7 +69,7 @@ func (e *Engine) drawExtras() map[*kind]float64 {
 	extras, alone := map[*kind]float64{}, len(timed(e.possible())) == 0
 	for _, k := range e.aiming.kinds {
 		if d := e.draws(k.name, 0); k.draw == nil && (d.N(3) == 0 || alone) {
-			extras[k] = math.Exp2(2*d.Float64() - 1)
+			extras[k.kind] = math.Exp2(2*d.Float64() - 1)
 		}
 	}
 	return extras

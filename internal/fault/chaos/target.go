@@ -25,10 +25,10 @@ const (
 
 // A target is the moment before or after the calls at a point.
 type target struct {
-	name  sched.Thing // the subject of its decisions
-	key   uint64      // of name
-	kinds []*kind     // that can be aimed at it
-	seen  [2]bool     // whether it has had a visit on a connection, and one without
+	name  sched.Thing  // the subject of its decisions
+	key   uint64       // of name
+	kinds []*aimedKind // that can be aimed at it
+	seen  [2]bool      // whether it has had a visit on a connection, and one without
 
 	// The first visit of each process may be a part of recovery, so those count as a second target.
 	visits [2]uint64 // the later ones, and the first ones
@@ -42,13 +42,30 @@ type target struct {
 
 // aiming is an engine's state for the faults that are aimed at targets.
 type aiming struct {
-	key     uint64            // selects the visits that get a fault
-	kinds   []*kind           // that are selected and possible
-	targets map[*kind]int     // how many are known
-	rates   map[*kind]float64 // faults for each nanosecond and target; nil if out of date
-	version int
+	key     uint64       // selects the visits that get a fault
+	kinds   []*aimedKind // that are selected and possible
+	current bool         // their rates are up to date
+	version int          // of those rates
 
 	named map[sched.Thing]bool // the names of the targets
+}
+
+// An aimedKind is a kind with the state of its targets.
+type aimedKind struct {
+	*kind
+	targets int     // how many are known
+	rate    float64 // faults for each nanosecond and target
+}
+
+// newAiming returns the state for those of the kinds that can be aimed.
+func newAiming(kinds []*kind) aiming {
+	a := aiming{named: map[sched.Thing]bool{}}
+	for _, k := range kinds {
+		if k.aim != nil {
+			a.kinds = append(a.kinds, &aimedKind{kind: k})
+		}
+	}
+	return a
 }
 
 // addKinds adds the kinds that suit a visit to its target. One point may have messages of the same
@@ -57,8 +74,8 @@ func (e *Engine) addKinds(t *target, h Host, v *track.Visit) {
 	for _, k := range e.aiming.kinds {
 		if pick(v.After, k.aim.after, k.aim.before)&v.Op != 0 && !slices.Contains(t.kinds, k) && k.aim.suits(e, h, v) {
 			t.kinds = append(t.kinds, k)
-			e.aiming.targets[k] += int(min(t.visits[0], 1) + min(t.visits[1], 1)) //nolint:gosec // at most 2
-			e.aiming.rates = nil
+			k.targets += int(min(t.visits[0], 1) + min(t.visits[1], 1)) //nolint:gosec // at most 2
+			e.aiming.current = false
 		}
 	}
 	if len(t.kinds) == 0 || t.name != "" {
@@ -87,11 +104,12 @@ func (e *Engine) Redraw() {
 // updateRates divides the mix's faults among the targets.
 func (e *Engine) updateRates() {
 	a := &e.aiming
-	a.rates = map[*kind]float64{}
+	a.current = true
 	a.version++
 	for _, k := range a.kinds {
-		if share := e.mix.share(k); share > 0 {
-			a.rates[k] = aimedShare * k.aim.pace * share / float64(e.mix.interval) / float64(max(a.targets[k], minTargets))
+		k.rate = 0
+		if share := e.mix.share(k.kind); share > 0 {
+			k.rate = aimedShare * k.aim.pace * share / float64(e.mix.interval) / float64(max(k.targets, minTargets))
 		}
 	}
 }
@@ -111,9 +129,9 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 	t.boot, t.latest = v.Boot, now
 	if t.visits[first]++; t.visits[first] == 1 {
 		for _, k := range t.kinds {
-			e.aiming.targets[k]++
+			k.targets++
 		}
-		e.aiming.rates = nil
+		e.aiming.current = false
 	}
 	var (
 		k      *kind
@@ -125,8 +143,8 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 		}
 	} else if len(t.listed) > 0 && int64(t.listed[0].Nth>>kindBits) <= now-e.start {
 		number = t.listed[0].Nth
-		if i := slices.IndexFunc(t.kinds, func(k *kind) bool { return k.position() == number%(1<<kindBits) }); i >= 0 {
-			k = t.kinds[i]
+		if i := slices.IndexFunc(t.kinds, func(k *aimedKind) bool { return k.position() == number%(1<<kindBits) }); i >= 0 {
+			k = t.kinds[i].kind
 		}
 	}
 	if k == nil || verdict.Decided() || !k.aim.suits(e, h, v) {
@@ -147,13 +165,13 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 // drawKind returns the kind of the random fault at the latest visit, which is usually nil.
 func (e *Engine) drawKind(t *target, first int) *kind {
 	a := &e.aiming
-	if a.rates == nil {
+	if !a.current {
 		e.updateRates()
 	}
 	if t.version != a.version {
 		t.version, t.rate = a.version, 0
 		for _, k := range t.kinds {
-			t.rate += a.rates[k]
+			t.rate += k.rate
 		}
 	}
 	elapsed := float64(e.sim.Now()-e.start) + headStart*float64(e.config.Until)
@@ -163,8 +181,8 @@ func (e *Engine) drawKind(t *target, first int) *kind {
 	}
 	x *= t.rate / chance
 	for _, k := range t.kinds {
-		if x -= a.rates[k]; x < 0 {
-			return k
+		if x -= k.rate; x < 0 {
+			return k.kind
 		}
 	}
 	return nil
@@ -180,5 +198,6 @@ func uniform(key, n uint64) float64 {
 
 // leftToTargets reports whether a timed fault is dropped, because an aimed one takes its place.
 func (e *Engine) leftToTargets(f *fault) bool {
-	return !f.listed() && e.aiming.targets[f.kind] > 0 && e.draws("aimed", f.index).Float64() < aimedShare
+	hasTargets := slices.ContainsFunc(e.aiming.kinds, func(k *aimedKind) bool { return k.kind == f.kind && k.targets > 0 })
+	return !f.listed() && hasTargets && e.draws("aimed", f.index).Float64() < aimedShare
 }

@@ -92,7 +92,8 @@ func (e *Engine) adaptMix() {
 	if !slices.Equal(selected.kinds, e.mix.kinds) {
 		e.world.Logf("chaos: selected %s", join(selected.kinds))
 	}
-	e.mix.selection, e.aiming.rates = selected, nil
+	e.mix.selection = selected
+	e.aiming.current = false
 }
 
 // sparing returns the candidates for a mix. If a restart would erase damage that a check looks for, a
