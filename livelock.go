@@ -23,6 +23,8 @@ func (w *World) limitResources(limits limit.Set, watch trial.Watch) {
 	}
 	w.sw.LimitResources(limits)
 	switch hooks := hook.Of(w.sw); {
+	case watch.Pause > 0:
+		hooks.PauseAt(w.sw, watch.Throttle, watch.Pause)
 	case watch.Throttle > 0:
 		hooks.Throttle(w.sw, watch.Pace, watch.Throttle)
 	case watch.Pace.Steps > 0:
@@ -74,7 +76,7 @@ func (w *World) locateExcess(f event.Failure, excess hook.Excess) event.Failure 
 		return f
 	}
 	f.Former = f.Message
-	const advice = ", far more than other seeds; look for a retry without a pause; if it is intended, turn this rule off with " +
+	const advice = ", far more than other seeds; look for a loop that hardly pauses; if it is intended, turn this rule off with " +
 		limit.Variable + "=steps=off, or with a limit in dst.LimitResources(dst.Resources{Steps: ...})"
 	switch watch := w.request.Watch; {
 	case excess.Pace:
@@ -86,6 +88,7 @@ func (w *World) locateExcess(f event.Failure, excess hook.Excess) event.Failure 
 		f.Message = "livelock: " + f.Message
 		return f
 	}
+	w.out.BusyLine = lines[0].String()
 	f.Name = "livelock"
 	f.Host = lines[0].host
 	f.Place = lines[0].stack[0]

@@ -31,6 +31,7 @@ type (
 		// The world sets these for livelocks: see pace.go.
 		LimitPace func(*World, hook.Pace)
 		Throttle  func(w *World, bound hook.Pace, from uint64)
+		PauseAt   func(w *World, step uint64, d time.Duration)
 		PeakPace  func(*World) uint64
 		ExcessOf  func(error) hook.Excess
 

@@ -16,6 +16,8 @@ type pacer struct {
 	throttled bool      // its excess only ends the window early, as under a CPU quota
 	from      uint64    // the step before which it does not apply
 
+	pause time.Duration // if not 0, passes at once after the step from
+
 	began int64  // of the current window
 	first uint64 // its first step
 	most  uint64 // steps in one of the earlier windows
@@ -42,6 +44,13 @@ func (w *World) throttle(bound hook.Pace, from uint64) {
 	w.limitPace(bound)
 }
 
+// pauseAt lets time pass after a step, as if the machine had been suspended.
+func (w *World) pauseAt(step uint64, d time.Duration) {
+	w.pacer.pause = d
+	w.pacer.from = step
+	w.beginWindow()
+}
+
 // peakPace returns the most steps in one window so far.
 func (w *World) peakPace() uint64 { return max(w.pacer.most, w.rt.steps-w.pacer.first) }
 
@@ -56,6 +65,9 @@ func (w *World) beginWindow() {
 	w.rt.maxSteps = w.stepLimit()
 	if p.bound.Steps > 0 {
 		w.rt.maxSteps = min(w.rt.maxSteps, max(p.first, p.from)+p.bound.Steps)
+	}
+	if p.pause > 0 {
+		w.rt.maxSteps = min(w.rt.maxSteps, p.from)
 	}
 }
 
@@ -77,6 +89,10 @@ func (w *World) checkSteps() *ResourceError {
 	switch {
 	case p.overrun != nil:
 		return p.overrun
+	case p.pause > 0 && !overLimit:
+		w.rt.now += int64(p.pause)
+		p.pause = 0
+		w.beginWindow()
 	case p.throttled && !overLimit:
 		w.rt.now = max(w.rt.now, p.began+int64(p.bound.Window))
 		w.beginWindow()

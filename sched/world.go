@@ -86,6 +86,7 @@ func New(seed uint64) *World {
 	hook.Of(w).WorkFrom = rtWorkFrom
 	hook.Of(w).LimitPace = (*World).limitPace
 	hook.Of(w).Throttle = (*World).throttle
+	hook.Of(w).PauseAt = (*World).pauseAt
 	hook.Of(w).PeakPace = (*World).peakPace
 	hook.Of(w).ExcessOf = excessOf
 	w.NewMachine("").Boot()

@@ -81,9 +81,10 @@ func (r Request) Unobserved() Request {
 
 // A Watch looks for a livelock. It does not apply to a test that sets a limit on steps.
 type Watch struct {
-	Pace     hook.Pace // whose excess stops the run, or zero
-	Throttle uint64    // if not 0, the run is instead held to Pace from this step on
-	Steps    uint64    // if not 0, replaces the default limit
+	Pace     hook.Pace     // whose excess stops the run, or zero
+	Throttle uint64        // if not 0, the run is instead held to Pace from this step on
+	Pause    time.Duration // if not 0, only this much time is lost, at that step
+	Steps    uint64        // if not 0, replaces the default limit
 }
 
 // An Extent says how much of a run is needed.
@@ -221,6 +222,7 @@ type Outcome struct {
 	Busy     bool      // the run was stopped for exceeding that pace
 	Livelock bool      // it was stopped for that or any other number of steps
 	LastPace hook.Pace // just before that
+	BusyLine string    // likewise, with its host, or ""
 
 	Runaway   bool // a resource limit ended the run, so repeating it is expensive
 	Abandoned bool // at Request.Timeout

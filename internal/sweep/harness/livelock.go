@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event/trial"
 )
 
@@ -21,7 +22,10 @@ const (
 // A norm is what the first seeds of a test have in the median.
 type norm struct {
 	peak, steps uint64
-	busy        bool // most of them are, so the test has no livelocks other than by its limit
+
+	// If most of them are busy, the test has no livelocks other than by its limit. This is then the
+	// first of those, stopped as a suspect.
+	busy *trial.Outcome
 }
 
 // pace returns the pace whose excess is suspected. The norm may be nil.
@@ -29,7 +33,7 @@ func (n *norm) pace() hook.Pace {
 	switch {
 	case n == nil:
 		return hook.Pace{Steps: busySteps, Window: window}
-	case n.busy:
+	case n.busy != nil:
 		return hook.Pace{}
 	}
 	return hook.Pace{Steps: max(busySteps, busyFactor*n.peak), Window: window}
@@ -60,28 +64,43 @@ func (h *harness) watch(sim trial.Simulation, seed uint64, req trial.Request) (o
 		}
 	}
 	if !o.Busy {
+		h.warnOfBusyNorm(sim, req, o)
 		return o, logged
 	}
 	stopped := o
 	run(trial.Watch{Steps: h.norm.limit()})
-	if !o.Failed() && o.Workload > 0 && h.onlyPassesTime(sim, req, stopped, o) {
+	if h.onlyPassesTime(sim, req, stopped, o) {
 		run(trial.Watch{Pace: h.norm.pace()})
 	}
 	return o, logged
 }
 
+// warnOfBusyNorm makes the experiments for one seed of a test that is busy in most of them. Such a
+// test may be a benchmark, so the result is only a notice.
+func (h *harness) warnOfBusyNorm(sim trial.Simulation, req trial.Request, o *trial.Outcome) {
+	if h.norm == nil || h.norm.busy == nil || h.norm.busy.Seed() != o.Seed() {
+		return
+	}
+	stopped := h.norm.busy
+	if stopped.BusyLine == "" || !h.onlyPassesTime(sim, req, stopped, o) {
+		return
+	}
+	const format = "%s, which only lets time pass; most seeds are that busy, so none fails as a livelock (%s=steps=off accepts this)"
+	o.Probes = append(o.Probes, trial.Warning(fmt.Sprintf(format, stopped.BusyLine, limit.Variable)))
+}
+
 // measureNorm runs the first seeds.
 func (h *harness) measureNorm() *norm {
 	var peaks, steps []uint64
-	busy := 0
+	var busy []*trial.Outcome
 	for seed := uint64(1); seed <= firstSeeds; seed++ {
 		req := trial.Request{Mode: h.opts.Mode, Extent: trial.ToEndOfBody, Watch: trial.Watch{Pace: h.norm.pace()}}
 		o := h.control(h.sim, seed, req)
 		if o.Busy {
-			busy++
+			busy = append(busy, o)
 		}
-		if 2*busy > firstSeeds {
-			return &norm{busy: true}
+		if 2*len(busy) > firstSeeds {
+			return &norm{busy: busy[0]}
 		}
 		peaks = append(peaks, o.PeakPace)
 		steps = append(steps, o.Steps())
@@ -91,20 +110,35 @@ func (h *harness) measureNorm() *norm {
 
 func median(list []uint64) uint64 { return slices.Sorted(slices.Values(list))[len(list)/2] }
 
-// onlyPassesTime reports whether a run that was stopped, and has passed in full, takes far fewer steps
-// when it is held to half its speed. Work takes as many as before, so those of the loop achieve nothing.
+// onlyPassesTime reports whether a run that was stopped, and has passed in full, takes fewer steps
+// when it has less time. Work takes as many as before, so those of the loop achieve nothing.
 func (h *harness) onlyPassesTime(sim trial.Simulation, req trial.Request, stopped, full *trial.Outcome) bool {
-	const short = 100 * time.Millisecond // so that the pauses let few timeouts expire
-	last := stopped.LastPace
-	half := hook.Pace{Steps: last.Steps*uint64(short)/uint64(max(last.Window, 1))/2 + 1, Window: short}
-	from := stopped.Steps() - h.norm.pace().Steps // about when its window began
-	req.Watch = trial.Watch{Pace: half, Throttle: from, Steps: h.norm.limit()}
-	req.Extent = trial.ToEndOfBody
-	slow := h.control(sim, full.Seed(), req.Unobserved())
-	if min(slow.Workload, full.Workload) < from { // it has failed, or was busy only in the last checks
+	from := max(stopped.Steps()-stopped.PeakPace, 1) // about when its window began
+	busyOnlyInChecks := full.Workload <= from
+	if full.Failed() || busyOnlyInChecks {
 		return false
 	}
-	return 4*(slow.Workload-from) < 3*(full.Workload-from)
+	stepsWith := func(watch trial.Watch) uint64 {
+		req.Watch = watch
+		req.Watch.Steps = 2 * full.Steps()
+		req.Extent = trial.ToEndOfBody
+		return h.control(sim, full.Seed(), req.Unobserved()).Workload
+	}
+	last := stopped.LastPace
+	step := max(last.Window/time.Duration(last.Steps), 1) //nolint:gosec // there are few samples
+
+	// Half the speed makes a difference that other changes of the run cannot hide.
+	const short = 100 * time.Millisecond                              // so that the pauses let few timeouts expire
+	half := hook.Pace{Steps: uint64(short/step)/2 + 1, Window: short} //nolint:gosec // it is positive
+	slow := stepsWith(trial.Watch{Pace: half, Throttle: from})
+	if slow < from || 4*(slow-from) >= 3*(full.Workload-from) { // it is 0 after a failure
+		return false
+	}
+
+	// That may also have cut work short at its deadline. One brief pause does not.
+	const lost, tolerance = 25_000, 5_000 // steps
+	paused := stepsWith(trial.Watch{Pause: lost * step, Throttle: stopped.Steps()})
+	return max(paused, full.Workload)-min(paused, full.Workload) > tolerance
 }
 
 // An expense follows the steps of a sweep's passing seeds.

@@ -26,6 +26,38 @@ func work(steps int) error {
 	return nil
 }
 
+// drain does not notice that its channel is closed.
+func drain(selects bool) error {
+	jobs := make(chan int)
+	close(jobs)
+	tick := time.Tick(time.Second)
+	for selects {
+		select {
+		case <-jobs:
+		case <-tick:
+		}
+	}
+	for {
+		<-jobs
+	}
+}
+
+// workUntil makes 700,000 steps, unless its time is up before.
+func workUntil(timeout time.Duration) error {
+	end := time.Now().Add(timeout)
+	for i := 0; i < 700 && time.Now().Before(end); i++ {
+		_ = work(1000)
+	}
+	return nil
+}
+
+func spinForASecond() error {
+	for end := time.Now().Add(time.Second); time.Now().Before(end); {
+		runtime.Gosched()
+	}
+	return nil
+}
+
 // oddSeed runs one main under seed 7, and a calm one under the others.
 func oddSeed(odd func() error) func(*dst.World) {
 	return func(w *dst.World) {
@@ -41,10 +73,24 @@ func oddSeed(odd func() error) func(*dst.World) {
 func init() {
 	busy := func() error { return retry(10 * time.Microsecond) }
 	child.Tests["livelock"] = func(t *testing.T) { dst.Run(t, oddSeed(busy), dst.Seeds(20)) }
-	child.Tests["passing-livelock"] = func(t *testing.T) {
+	child.Tests["passing-livelock"] = func(t *testing.T) { dst.Run(t, oddSeed(spinForASecond), dst.Seeds(20)) }
+	child.Tests["constant-livelock"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a").Do(func() { _ = spinForASecond() })
+		}, dst.Seeds(5))
+	}
+	child.Tests["closed-select"] = func(t *testing.T) {
+		dst.Run(t, oddSeed(func() error { return drain(true) }), dst.Seeds(20))
+	}
+	child.Tests["closed-receive"] = func(t *testing.T) {
+		dst.Run(t, oddSeed(func() error { return drain(false) }), dst.Seeds(20))
+	}
+	child.Tests["closed-latch"] = func(t *testing.T) {
 		dst.Run(t, oddSeed(func() error {
-			for end := time.Now().Add(time.Second); time.Now().Before(end); {
-				runtime.Gosched()
+			ready := make(chan int)
+			close(ready)
+			for range 700_000 {
+				<-ready
 			}
 			return nil
 		}), dst.Seeds(20))
@@ -68,13 +114,7 @@ func init() {
 		dst.Run(t, oddSeed(func() error { return work(700_000) }), dst.Seeds(20))
 	}
 	child.Tests["work-with-timeout"] = func(t *testing.T) {
-		dst.Run(t, oddSeed(func() error {
-			end := time.Now().Add(3 * time.Second)
-			for i := 0; i < 700 && time.Now().Before(end); i++ {
-				_ = work(1000)
-			}
-			return nil
-		}), dst.Seeds(20))
+		dst.Run(t, oddSeed(func() error { return workUntil(850 * time.Millisecond) }), dst.Seeds(20))
 	}
 	child.Tests["late-steps"] = func(t *testing.T) {
 		runs, completed := 0, 0
@@ -117,13 +157,27 @@ func TestLivelockLetsTheSweepGoOn(t *testing.T) {
 	child.Run(t, "livelock", "-dst.known=livelock").Passes(t).Says(t, "1 had a known failure")
 }
 
+func TestLoopOnAClosedChannelIsALivelock(t *testing.T) {
+	const line = "livelock: host a is busy in sweeps.drain (livelock_sim_test.go:"
+	child.Run(t, "closed-select").Has(t, "1 of 20 seeds failed", line)
+	child.Run(t, "closed-receive").Has(t, "1 of 20 seeds failed", line)
+	child.Run(t, "closed-latch").Passes(t)
+}
+
+func TestLivelockInMostSeedsGetsANotice(t *testing.T) {
+	for _, workers := range []string{"-dst.workers=0", "-dst.workers=2"} {
+		child.Run(t, "constant-livelock", workers).Passes(t).Says(t, "host a is busy in sweeps.spinForASecond", "only lets time pass")
+	}
+	child.RunEnv(t, "constant-livelock", []string{"DST_LIMITS=steps=off"}).Passes(t).HasNot(t, "is busy")
+}
+
 func TestExpensiveSeedIsNoLivelock(t *testing.T) {
 	const notice = "seed 7 passed, but took"
 	child.Run(t, "much-work").Passes(t).Says(t, notice)
 	child.Run(t, "much-background-work").Passes(t).Says(t, notice)
 	child.Run(t, "work-with-timeout").Passes(t).Says(t, notice)
 	child.RunEnv(t, "livelock", []string{"DST_LIMITS=steps=off"}).Passes(t).Says(t, notice)
-	child.Run(t, "always-busy").Passes(t).HasNot(t, "passed, but took")
+	child.Run(t, "always-busy").Passes(t).HasNot(t, "passed, but took", "is busy")
 }
 
 func TestLimitOnStepsStopsAHopelessSweep(t *testing.T) {
