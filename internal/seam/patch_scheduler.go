@@ -83,14 +83,14 @@ func schedulerPatches() []Patch {
 			// An operation on channels is a scheduling point, if the seed asks for that, even if
 			// it does not block.
 			{In: "func selectgo(", Find: "\tif debugSelect {\n\t\tprint(\"select: cas0=\"", Replace: "\tif dstPoints != 0 {\n\t\tdstSelectPoint(cas0, nsends+nrecvs, block)\n\t}\n$0"},
-			{In: "func selectgo(", Find: "\tgoto retc\n\nsend:\n", Replace: "\tdstDrained()\n$0"},
+			{In: "func selectgo(", Find: "\tgoto retc\n\nsend:\n", Replace: "\tdstDrained(dstDrainedSelect)\n$0"},
 		}},
 		{File: "runtime/chan.go", Edits: []Edit{
 			{In: "type hchan struct {", Find: "\tbubble   *synctestBubble\n", Replace: "$0\tdst      uintptr // how many channels were made before it, and itself\n"},
 			{In: "func makechan(", Find: "\tlockInit(&c.lock, lockRankHchan)\n", Replace: "\tc.dst = dstChans.Add(1)\n$0"},
 			{In: "func chansend(", Find: "\tif debugChan {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, dstSend, block)\n\t}\n$0"},
 			{In: "func chanrecv(", Find: "\tif debugChan {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, dstReceive, block)\n\t}\n$0"},
-			{In: "func chanrecv(", Find: "\tif c.timer != nil {\n\t\tc.timer.maybeRunChan(c)\n", Replace: "\tif c.closed != 0 && c.qcount == 0 {\n\t\tdstDrained()\n\t}\n$0"},
+			{In: "func chanrecv(", Find: "\tif c.timer != nil {\n\t\tc.timer.maybeRunChan(c)\n", Replace: "\tif c.closed != 0 && c.qcount == 0 {\n\t\tdstDrained(dstDrainedReceive)\n\t}\n$0"},
 			{In: "func closechan(", Find: "\tif c.bubble != nil && getg().bubble != c.bubble {\n", Replace: "\tif dstPoints != 0 {\n\t\tdstChanPoint(c, dstClose, false)\n\t}\n$0"},
 		}},
 		{File: "runtime/sema.go", Edits: []Edit{

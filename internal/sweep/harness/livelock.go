@@ -85,7 +85,7 @@ func (h *harness) warnOfBusyNorm(sim trial.Simulation, req trial.Request, o *tri
 	if stopped.BusyLine == "" || !h.onlyPassesTime(sim, req, stopped, o) {
 		return
 	}
-	const format = "%s, which only lets time pass; most seeds are that busy, so none fails as a livelock (%s=steps=off accepts this)"
+	const format = "an experiment showed that %s only to let time pass; most seeds are that busy, so none fails as a livelock (%s=steps=off accepts this)"
 	o.Probes = append(o.Probes, trial.Warning(fmt.Sprintf(format, stopped.BusyLine, limit.Variable)))
 }
 
@@ -128,7 +128,8 @@ func (h *harness) onlyPassesTime(sim trial.Simulation, req trial.Request, stoppe
 	step := max(last.Window/time.Duration(last.Steps), 1) //nolint:gosec // there are few samples
 
 	// Half the speed makes a difference that other changes of the run cannot hide.
-	const short = 100 * time.Millisecond                              // so that the pauses let few timeouts expire
+	// The windows are short, so that the pauses let few timeouts expire.
+	const short = 100 * time.Millisecond
 	half := hook.Pace{Steps: uint64(short/step)/2 + 1, Window: short} //nolint:gosec // it is positive
 	slow := stepsWith(trial.Watch{Pace: half, Throttle: from})
 	if slow < from || 4*(slow-from) >= 3*(full.Workload-from) { // it is 0 after a failure
@@ -165,6 +166,6 @@ func (e *expense) notice() string {
 		return ""
 	}
 	usual := max(median(e.first), 1)
-	return fmt.Sprintf("seed %d passed, but took %d steps, %d times the median; look for a retry without a pause (-dst.seed=%[1]d -v -dst.v=2 shows its log)",
+	return fmt.Sprintf("seed %d passed, but took %d steps, %d times the median; if that is not real work, look for a loop that hardly pauses (-dst.seed=%[1]d -v -dst.v=2 shows its log)",
 		e.seed, e.most, e.most/usual)
 }

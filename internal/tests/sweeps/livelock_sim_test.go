@@ -59,14 +59,16 @@ func spinForASecond() error {
 }
 
 // oddSeed runs one main under seed 7, and a calm one under the others.
-func oddSeed(odd func() error) func(*dst.World) {
+func oddSeed(odd func() error) func(*dst.World) { return oddSeedFor(4*time.Second, odd) }
+
+func oddSeedFor(d time.Duration, odd func() error) func(*dst.World) {
 	return func(w *dst.World) {
 		if w.Seed() == 7 {
 			w.Host("a", odd)
 		} else {
 			w.Host("a", func() error { return retry(10 * time.Millisecond) })
 		}
-		time.Sleep(4 * time.Second)
+		time.Sleep(d)
 	}
 }
 
@@ -80,16 +82,16 @@ func init() {
 		}, dst.Seeds(5))
 	}
 	child.Tests["closed-select"] = func(t *testing.T) {
-		dst.Run(t, oddSeed(func() error { return drain(true) }), dst.Seeds(20))
+		dst.Run(t, oddSeedFor(700*time.Millisecond, func() error { return drain(true) }), dst.Seeds(20))
 	}
 	child.Tests["closed-receive"] = func(t *testing.T) {
-		dst.Run(t, oddSeed(func() error { return drain(false) }), dst.Seeds(20))
+		dst.Run(t, oddSeedFor(700*time.Millisecond, func() error { return drain(false) }), dst.Seeds(20))
 	}
 	child.Tests["closed-latch"] = func(t *testing.T) {
 		dst.Run(t, oddSeed(func() error {
 			ready := make(chan int)
 			close(ready)
-			for range 700_000 {
+			for range 6_000_000 {
 				<-ready
 			}
 			return nil
@@ -161,12 +163,12 @@ func TestLoopOnAClosedChannelIsALivelock(t *testing.T) {
 	const line = "livelock: host a is busy in sweeps.drain (livelock_sim_test.go:"
 	child.Run(t, "closed-select").Has(t, "1 of 20 seeds failed", line)
 	child.Run(t, "closed-receive").Has(t, "1 of 20 seeds failed", line)
-	child.Run(t, "closed-latch").Passes(t)
+	child.Run(t, "closed-latch").Passes(t).Says(t, "seed 7 passed, but took")
 }
 
 func TestLivelockInMostSeedsGetsANotice(t *testing.T) {
 	for _, workers := range []string{"-dst.workers=0", "-dst.workers=2"} {
-		child.Run(t, "constant-livelock", workers).Passes(t).Says(t, "host a is busy in sweeps.spinForASecond", "only lets time pass")
+		child.Run(t, "constant-livelock", workers).Passes(t).Says(t, "host a is busy in sweeps.spinForASecond", "only to let time pass")
 	}
 	child.RunEnv(t, "constant-livelock", []string{"DST_LIMITS=steps=off"}).Passes(t).HasNot(t, "is busy")
 }
