@@ -11,7 +11,11 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/dstkit/dst/internal/tests/seeded"
 )
+
+func init() { seeded.Rapid() }
 
 // An object is the real thing: it carries out one operation after another, and says what
 // comes back, and whether the operation was possible.

@@ -6,7 +6,11 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/dstkit/dst/internal/tests/seeded"
 )
+
+func init() { seeded.Rapid() }
 
 // What one decision draws depends on no other one.
 func TestDecisionsAreApart(t *testing.T) {

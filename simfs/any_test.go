@@ -9,8 +9,11 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/dstkit/dst/internal/tests/seeded"
 	"github.com/dstkit/dst/sched"
 )
+
+func init() { seeded.Rapid() }
 
 // TestAny: under the harsher model the name of a synced file may be lost, and so
 // may an earlier change without the later one.

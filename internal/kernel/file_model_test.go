@@ -15,8 +15,11 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/dstkit/dst/internal/tests/seeded"
 	"github.com/dstkit/dst/internal/tests/transcript"
 )
+
+func init() { seeded.Rapid() }
 
 // A fileWalk makes random calls in a directory of one side, and logs their results.
 type fileWalk struct {

@@ -13,7 +13,11 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/dstkit/dst/internal/tests/seeded"
 )
+
+func init() { seeded.Rapid() }
 
 // Headers that a file may have, and what becomes of them.
 var headers = []struct{ name, src, marked string }{
