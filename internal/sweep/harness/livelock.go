@@ -24,8 +24,26 @@ type norm struct {
 	peak, steps uint64
 
 	// If most of them are busy, the test has no livelocks other than by its limit. This is then the
-	// first of those, stopped as a suspect.
-	busy *trial.Outcome
+	// first of those.
+	busy *suspect
+}
+
+// A suspect is a run that was stopped for its pace. Unlike its outcome, it does not keep a world alive.
+type suspect struct {
+	seed        uint64
+	from, steps uint64        // about when its last window began, and when it was stopped
+	step        time.Duration // the mean length of its last steps
+	line        string        // see trial.Outcome.BusyLine
+}
+
+func suspectOf(o *trial.Outcome) suspect {
+	return suspect{
+		seed:  o.Seed(),
+		from:  max(o.Steps()-o.PeakPace, 1),
+		steps: o.Steps(),
+		step:  max(o.LastPace.Window/time.Duration(o.LastPace.Steps), 1), //nolint:gosec // there are few samples
+		line:  o.BusyLine,
+	}
 }
 
 // pace returns the pace whose excess is suspected. The norm may be nil.
@@ -67,7 +85,7 @@ func (h *harness) watch(sim trial.Simulation, seed uint64, req trial.Request) (o
 		h.warnOfBusyNorm(sim, req, o)
 		return o, logged
 	}
-	stopped := o
+	stopped := suspectOf(o)
 	run(trial.Watch{Steps: h.norm.limit()})
 	if h.onlyPassesTime(sim, req, stopped, o) {
 		run(trial.Watch{Pace: h.norm.pace()})
@@ -78,29 +96,29 @@ func (h *harness) watch(sim trial.Simulation, seed uint64, req trial.Request) (o
 // warnOfBusyNorm makes the experiments for one seed of a test that is busy in most of them. Such a
 // test may be a benchmark, so the result is only a notice.
 func (h *harness) warnOfBusyNorm(sim trial.Simulation, req trial.Request, o *trial.Outcome) {
-	if h.norm == nil || h.norm.busy == nil || h.norm.busy.Seed() != o.Seed() {
+	if h.norm == nil || h.norm.busy == nil || h.norm.busy.seed != o.Seed() {
 		return
 	}
-	stopped := h.norm.busy
-	if stopped.BusyLine == "" || !h.onlyPassesTime(sim, req, stopped, o) {
+	stopped := *h.norm.busy
+	if stopped.line == "" || !h.onlyPassesTime(sim, req, stopped, o) {
 		return
 	}
 	const format = "an experiment showed that %s only to let time pass; most seeds are that busy, so none fails as a livelock (%s=steps=off accepts this)"
-	o.Probes = append(o.Probes, trial.Warning(fmt.Sprintf(format, stopped.BusyLine, limit.Variable)))
+	o.Probes = append(o.Probes, trial.Warning(fmt.Sprintf(format, stopped.line, limit.Variable)))
 }
 
 // measureNorm runs the first seeds.
 func (h *harness) measureNorm() *norm {
 	var peaks, steps []uint64
-	var busy []*trial.Outcome
+	var busy []suspect
 	for seed := uint64(1); seed <= firstSeeds; seed++ {
 		req := trial.Request{Mode: h.opts.Mode, Extent: trial.ToEndOfBody, Watch: trial.Watch{Pace: h.norm.pace()}}
 		o := h.control(h.sim, seed, req)
 		if o.Busy {
-			busy = append(busy, o)
+			busy = append(busy, suspectOf(o))
 		}
 		if 2*len(busy) > firstSeeds {
-			return &norm{busy: busy[0]}
+			return &norm{busy: &busy[0]}
 		}
 		peaks = append(peaks, o.PeakPace)
 		steps = append(steps, o.Steps())
@@ -112,8 +130,8 @@ func median(list []uint64) uint64 { return slices.Sorted(slices.Values(list))[le
 
 // onlyPassesTime reports whether a run that was stopped, and has passed in full, takes fewer steps
 // when it has less time. Work takes as many as before, so those of the loop achieve nothing.
-func (h *harness) onlyPassesTime(sim trial.Simulation, req trial.Request, stopped, full *trial.Outcome) bool {
-	from := max(stopped.Steps()-stopped.PeakPace, 1) // about when its window began
+func (h *harness) onlyPassesTime(sim trial.Simulation, req trial.Request, stopped suspect, full *trial.Outcome) bool {
+	from := stopped.from
 	busyOnlyInChecks := full.Workload <= from
 	if full.Failed() || busyOnlyInChecks {
 		return false
@@ -124,13 +142,11 @@ func (h *harness) onlyPassesTime(sim trial.Simulation, req trial.Request, stoppe
 		req.Extent = trial.ToEndOfBody
 		return h.control(sim, full.Seed(), req.Unobserved()).Workload
 	}
-	last := stopped.LastPace
-	step := max(last.Window/time.Duration(last.Steps), 1) //nolint:gosec // there are few samples
 
 	// Half the speed makes a difference that other changes of the run cannot hide.
 	// The windows are short, so that the pauses let few timeouts expire.
 	const short = 100 * time.Millisecond
-	half := hook.Pace{Steps: uint64(short/step)/2 + 1, Window: short} //nolint:gosec // it is positive
+	half := hook.Pace{Steps: uint64(short/stopped.step)/2 + 1, Window: short} //nolint:gosec // it is positive
 	slow := stepsWith(trial.Watch{Pace: half, Throttle: from})
 	if slow < from || 4*(slow-from) >= 3*(full.Workload-from) { // it is 0 after a failure
 		return false
@@ -138,7 +154,7 @@ func (h *harness) onlyPassesTime(sim trial.Simulation, req trial.Request, stoppe
 
 	// That may also have cut work short at its deadline. One brief pause does not.
 	const lost, tolerance = 25_000, 5_000 // steps
-	paused := stepsWith(trial.Watch{Pause: lost * step, Throttle: stopped.Steps()})
+	paused := stepsWith(trial.Watch{Pause: lost * stopped.step, Throttle: stopped.steps})
 	return max(paused, full.Workload)-min(paused, full.Workload) > tolerance
 }
 
