@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"runtime"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -18,6 +19,13 @@ type (
 		// The world sets these for Chaos.
 		StallForReplies func(on bool) // see stallForReplies
 		Sending         func()        // see sending
+
+		// The world sets these for faults at lines of code: see lines.go.
+		WatchLines func(*World, func(m *Machine, locked bool) (held bool))
+		HoldCaller func(*World) (release func())
+		MaxStall   func(*World) (bound, now time.Duration)
+		StackHash  func() uint64            // of the calling goroutine, in this executable; 0 if unknown
+		StartLine  func(*runtime.Frame) int // of the frame's function
 
 		PowerLosses []hook.PowerLoss // so far
 		Crashes     []hook.Crash

@@ -3,6 +3,7 @@
 package sched
 
 import (
+	"runtime"
 	"unsafe"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -37,6 +38,8 @@ func rtWatches()                                               { needsSim() }
 func rtWatch()                                                 { needsSim() }
 func rtPark(why string, since int64)                           { needsSim() }
 func rtWake(g uintptr, id uint32)                              {}
+func rtStackHash() uint64                                      { return 0 }
+func rtStartLine(*runtime.Frame) int                           { return 0 }
 func rtWoke()                                                  {}
 func rtSetStalls(*rtWorld, *rtStalls)                          {}
 func rtUnstall(*rtWorld, uintptr, uint32)                      {}

@@ -3,6 +3,7 @@
 package sched
 
 import (
+	"runtime"
 	"unsafe"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -47,6 +48,8 @@ func rtWoke()
 func rtSetStalls(w *rtWorld, s *rtStalls)
 func rtUnstall(w *rtWorld, g uintptr, id uint32)
 func rtInKernel() bool
+func rtStackHash() uint64
+func rtStartLine(f *runtime.Frame) int
 func rtSelf() (g uintptr, id uint32)
 func rtProcessUser() unsafe.Pointer
 func rtCall(point bool) (user unsafe.Pointer, quiet, due bool)

@@ -58,6 +58,7 @@ type stalls struct {
 	mix        *stallMix // nil if the seed has no stalls
 
 	rt      rtStalls
+	arrived func(m *Machine, locked bool) (held bool) // see watchLines
 	active  []*stall
 	budget  stallBudget
 	late    *lateWakeups      // nil until the first request to a server
@@ -122,7 +123,7 @@ func (m *Machine) SetStalls(on bool) {
 	if !s.drawn && s.bound > 0 {
 		if s.drawn, s.mix = true, drawStallMix(NewStream(w.seed, "stalls"), s.everywhere); s.mix != nil {
 			s.budget = newStallBudget(s.bound, w.rt.now)
-			s.rt = rtStalls{s.mix.key, s.mix.masks, w.decideStall}
+			s.rt = rtStalls{s.mix.key, s.masks(), w.decideStall}
 			rtSetStalls(w.rt, &s.rt)
 		}
 	}
@@ -159,6 +160,12 @@ func (w *World) Stalled() time.Duration {
 func (w *World) decideStall(point stallPoint) bool {
 	at := &point // each copy would wait for the separate stores of its fields
 	s, p, ds := &w.stalls, CurrentProcess(), w.decisions
+	if s.arrived != nil && at.moment == Running && s.arrived(p.m, at.locked) {
+		return true
+	}
+	if s.mix == nil {
+		return false
+	}
 	var late lateWakeup
 	if s.late != nil && at.moment == Waking {
 		late = w.classifyWakeup(p.m, at)

@@ -61,11 +61,14 @@ func (p *lateParty) earn(now int64) {
 
 // masks returns the sites at which the runtime has to ask, unless the whole process is stalled.
 func (s *stalls) masks() [moments]uint64 {
-	masks := s.mix.masks
+	masks := noSites
+	if s.mix != nil {
+		masks = s.mix.masks
+	}
 	if s.late != nil {
 		masks[Waking] = 0
 	}
-	if s.replies != nil {
+	if s.replies != nil || s.arrived != nil {
 		masks[Running] = 0
 	}
 	return masks

@@ -89,6 +89,11 @@ func New(seed uint64) *World {
 	hook.Of(w).PauseAt = (*World).pauseAt
 	hook.Of(w).PeakPace = (*World).peakPace
 	hook.Of(w).ExcessOf = excessOf
+	hook.Of(w).WatchLines = (*World).watchLines
+	hook.Of(w).HoldCaller = (*World).holdCaller
+	hook.Of(w).MaxStall = (*World).maxStall
+	hook.Of(w).StackHash = rtStackHash
+	hook.Of(w).StartLine = rtStartLine
 	w.NewMachine("").Boot()
 	return w
 }

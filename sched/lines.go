@@ -1,0 +1,41 @@
+package sched
+
+import (
+	"math"
+	"time"
+)
+
+// watchLines has arrived called before each operation at which a host's goroutine could stall, or ends
+// that if it is nil. Locked says that the goroutine holds a lock. Watching does not change the run. It is
+// called in kernel context, as is arrived.
+func (w *World) watchLines(arrived func(m *Machine, locked bool) (held bool)) {
+	s := &w.stalls
+	s.arrived = arrived
+	s.rt.decide = w.decideStall
+	if len(s.active) == 0 || !s.mix.whole { // otherwise the runtime asks at every site
+		s.rt.masks = s.masks()
+	}
+	rtSetStalls(w.rt, &s.rt)
+}
+
+// maxStall returns the bound on stalls, and the part of it that recent stalls have left.
+func (w *World) maxStall() (bound, now time.Duration) {
+	s := &w.stalls
+	if s.mix == nil {
+		return s.bound, s.bound
+	}
+	budget := s.budget
+	budget.advance(w.rt.now, len(s.active) > 0)
+	return s.bound, time.Duration(max(budget.credit, 0))
+}
+
+// noSites holds the masks of a world without stalls.
+var noSites = [moments]uint64{math.MaxUint64, math.MaxUint64, math.MaxUint64}
+
+// holdCaller returns the function that lets the calling goroutine continue, once the function of
+// watchLines has reported it as held.
+func (w *World) holdCaller() (release func()) {
+	g, id := rtSelf()
+	w.note(KindFault, CurrentProcess().id, uint64(id))
+	return func() { rtUnstall(w.rt, g, id) }
+}
