@@ -28,6 +28,9 @@ type ownHooks struct {
 	Faulty func() bool // set by the disk: see [Disk.failing]
 
 	FailSync func(*Inode) // set by the disk: see [Inode.failSync]
+
+	Files  func() []hook.StoredFile                // set by the disk: see [Disk.storedFiles]
+	Damage func(path string, offset int, cut bool) // set by the disk: see [Disk.damage]
 }
 
 type privateHooks = hook.Private[ownHooks]
