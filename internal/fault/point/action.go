@@ -23,6 +23,10 @@ const (
 	Partition Kind = "partition"  // Links, For
 	Rule      Kind = "rule"       // Rule, For, and Links with one empty end each; none means all packets
 
+	// These crash a host, and damage a file before it boots.
+	FlipBit Kind = "flip-bit" // Hosts, For, File, Keep: the offset of the byte whose lowest bit flips
+	CutFile Kind = "cut-file" // Hosts, For, File, Keep
+
 	Custom Kind = "custom" // a function of the test
 
 	// These apply to the connection of the point's message.
@@ -77,6 +81,10 @@ type Action struct {
 	Keep  int           `json:",omitempty"` // the number of bytes that still arrive
 	Err   syscall.Errno `json:",omitempty"`
 	SQL   SQLError      `json:",omitempty"`
+	File  string        `json:",omitempty"`
+
+	// Stall is how long the goroutine at the point stays there while the others of its process run.
+	Stall time.Duration `json:",omitempty"`
 }
 
 // errorNames holds the errors with which a disk can fail a call.
@@ -99,6 +107,32 @@ func (a *Action) Rules() (rules []string) {
 	}
 	return rules
 }
+
+// StallTimes returns how long the goroutine of a stall stays at its point before the fault begins, and
+// how long afterwards.
+func (a *Action) StallTimes() (before, after time.Duration) {
+	switch a.Kind {
+	case Stop:
+		return 0, a.Stall
+	case Pause:
+		return 0, a.For + a.Stall
+	}
+	return a.Stall, 0
+}
+
+// Damage describes an action of kind [FlipBit] or [CutFile].
+func (a *Action) Damage(host string) string {
+	if a.Kind == CutFile {
+		return fmt.Sprintf("%s crashed, and its file %s was cut to %d bytes", host, a.File, a.Keep)
+	}
+	return fmt.Sprintf("%s crashed, and a bit flipped in byte %d of its file %s", host, a.Keep, a.File)
+}
+
+// Kills reports whether faults of this kind end a process at once, and do nothing else to it.
+func (k Kind) Kills() bool { return k == Crash || k == PowerLoss }
+
+// Interrupts reports whether faults of this kind end or pause a process, and do nothing else to it.
+func (k Kind) Interrupts() bool { return k.Kills() || k == Stop || k == Pause }
 
 // OnConnection reports whether faults of this kind apply to the connection of a message.
 func (k Kind) OnConnection() bool {

@@ -22,15 +22,16 @@ const (
 	Send
 	Receive
 	Connect // the point is named after the host that is dialed
+	Run     // a line of a Go program: see [LineName]
 
 	Changes  = Create | Truncate | Write | Sync | Rename | Remove
 	Messages = Send | Receive
 	Network  = Messages | Connect
-	All      = Read | Changes | Network
+	All      = Read | Changes | Network // the system calls
 )
 
 // verbs lists the operations in the order of their bits.
-var verbs = [...]string{"reads", "creates", "truncates", "writes", "syncs", "renames", "removes", "sends", "receives", "connects"}
+var verbs = [...]string{"reads", "creates", "truncates", "writes", "syncs", "renames", "removes", "sends", "receives", "connects", "runs"}
 
 // String returns a verb such as "syncs".
 func (op Op) String() string {
@@ -100,10 +101,11 @@ func (n Name) Predicate() string {
 	return s + " to " + n.Peer
 }
 
-// Compare orders names by host, then files before messages, then by subject.
+// Compare orders names by host, then files before messages before lines, then by subject.
 func (n Name) Compare(other Name) int {
 	return cmp.Or(
-		cmp.Compare(n.Host, other.Host), cmp.Compare(min(n.Op&Network, 1), min(other.Op&Network, 1)), cmp.Compare(n.Subject, other.Subject),
+		cmp.Compare(n.Host, other.Host), cmp.Compare(n.Op&Run, other.Op&Run),
+		cmp.Compare(min(n.Op&Network, 1), min(other.Op&Network, 1)), cmp.Compare(n.Subject, other.Subject),
 		cmp.Compare(n.Peer, other.Peer), cmp.Compare(n.Role, other.Role), cmp.Compare(n.Op, other.Op),
 	)
 }

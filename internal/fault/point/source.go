@@ -19,6 +19,9 @@ func (s *Scenario) Source() (lines []string) {
 		if step.Later > 0 {
 			line += ".Later(" + durationSource(step.Later) + ")"
 		}
+		if step.Stall > 0 {
+			line += ".Stall(" + durationSource(step.Stall) + ")"
+		}
 		if line += step.faultSource(); i < len(s.Steps)-1 {
 			line += "."
 		}
@@ -59,6 +62,8 @@ func (s *Step) pointSource() string {
 		source = hostSource(s.Host) + ".After"
 	}
 	switch {
+	case s.Op == Run:
+		source += "Line("
 	case s.Op == Connect:
 		source += "Connect("
 	case s.Op&Messages == 0:
@@ -108,6 +113,15 @@ func (s *Step) faultSource() string {
 		return ".SQLError(dst." + sqlErrorNames[s.SQL] + ")"
 	case Move:
 		statements, end = []string{"h := " + hostSource(s.Hosts[0]), "h.Crash()", "h.ChangeAddr()"}, "h.Restart"
+	case CutFile:
+		statements = []string{"h := " + hostSource(s.Hosts[0]), "h.Crash()", fmt.Sprintf("_ = h.Disk().Truncate(%q, %d)", s.File, s.Keep)}
+		end = "h.Restart"
+	case FlipBit:
+		statements = []string{
+			"h := " + hostSource(s.Hosts[0]), "h.Crash()", fmt.Sprintf("b, _ := h.Disk().ReadFile(%q)", s.File),
+			fmt.Sprintf("if len(b) > 0 { b[%d%%len(b)] ^= 1; _ = h.Disk().WriteFile(%q, b) }", s.Keep, s.File),
+		}
+		end = "h.Restart"
 	case Unplug:
 		statements = []string{fmt.Sprintf("w.Net().Down(%q)", s.Hosts[0])}
 	case ClockStep:

@@ -2,6 +2,7 @@ package point
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -35,6 +36,8 @@ func (p *Place) Matches(v *Visit) bool {
 	switch {
 	case p.After != v.After || p.Op&v.Op == 0 || p.Host != v.Host:
 		return false
+	case v.Op == Run:
+		return matchesLine(p.Pattern, v.Subject)
 	case v.Op == Connect:
 		return matchedPrefixes(p.Pattern, v.Subject)[len(v.Subject)]
 	case v.Op&Messages == 0:
@@ -83,9 +86,19 @@ func (s *Step) Check() error {
 		return fmt.Errorf("expected a positive duration, found %v", s.For)
 	case s.Later < 0 || s.For < 0:
 		return fmt.Errorf("expected a duration that is not negative, found %v", min(s.Later, s.For))
+	case s.Stall < 0:
+		return fmt.Errorf("expected a stall that is not negative, found %v", s.Stall)
+	case s.Stall > 0 && k != "" && !k.Interrupts():
+		return fmt.Errorf("a stall goes with a crash, power loss, stop or pause, found the fault %q", k)
+	case s.Stall > 0 && s.Later > 0:
+		return errors.New("a stall keeps the goroutine at its point, so the fault cannot also come later")
+	case s.Op == Run && s.After:
+		return fmt.Errorf("expected a point before a line, found the point %v", s.Place)
+	case s.Op == Run && CheckLine(s.Pattern) != nil:
+		return CheckLine(s.Pattern)
 	case s.Keep < 0:
 		return fmt.Errorf("expected a size that is not negative, found %d", s.Keep)
-	case k == Fail && (s.After || s.Op&Network != 0):
+	case k == Fail && (s.After || s.Op&(Network|Run) != 0):
 		return fmt.Errorf("expected a point before an operation on a file, found the point %v", s.Place)
 	case k != Fail && k.OnCall() && (s.After || s.Op != Send):
 		return fmt.Errorf("expected a point before a message is sent, found the point %v", s.Place)

@@ -15,7 +15,7 @@ import (
 // kinds lists the kinds that a saved step can have.
 var kinds = []Kind{
 	Crash, PowerLoss, Stop, Move, Pause, Unplug, ClockStep, Partition, Rule,
-	Reset, Expire, BlackHole, Cutoff, Delay, EndSession, Fail, Reject, Drop, Duplicate, Late,
+	Reset, Expire, BlackHole, Cutoff, Delay, EndSession, Fail, Reject, Drop, Duplicate, Late, FlipBit, CutFile,
 }
 
 // String returns the line for a step in a saved failure: its place, and then words with a value each.
@@ -39,7 +39,10 @@ func (s Step) String() string {
 	add("on", strings.Join(s.Hosts, ","), len(s.Hosts) > 0)
 	add("with", strconv.Quote(s.Rule), s.Rule != "")
 	add("links", strings.Join(links, ","), len(links) > 0)
-	add("keep", strconv.Itoa(s.Keep), s.Kind == Cutoff)
+	add("file", strconv.Quote(s.File), s.File != "")
+	add("keep", strconv.Itoa(s.Keep), s.Kind == Cutoff || s.Kind == CutFile)
+	add("byte", strconv.Itoa(s.Keep), s.Kind == FlipBit)
+	span("stall", s.Stall)
 	add("error", ErrorName(s.Err), s.Err != 0)
 	add("error", string(s.SQL), s.SQL != "")
 	span("by", s.By)
@@ -122,14 +125,16 @@ func (s *Step) set(word, value string) (err error) {
 		if s.Nth, err = strconv.Atoi(value); err != nil || s.Nth < 1 {
 			return fmt.Errorf("expected a positive number, found %q", value)
 		}
-	case "keep":
+	case "file":
+		s.File = value
+	case "keep", "byte":
 		if s.Keep, err = strconv.Atoi(value); err != nil {
 			return fmt.Errorf("expected a number of bytes, found %q", value)
 		}
-	case "later", "for", "by":
+	case "later", "for", "by", "stall":
 		const longest = 365 * 24 * time.Hour // so that no sum overflows
 		d, err := time.ParseDuration(value)
-		if *map[string]*time.Duration{"later": &s.Later, "for": &s.For, "by": &s.By}[word] = d; err != nil || d.Abs() > longest {
+		if *map[string]*time.Duration{"later": &s.Later, "for": &s.For, "by": &s.By, "stall": &s.Stall}[word] = d; err != nil || d.Abs() > longest {
 			return fmt.Errorf("expected a duration such as 12ms, found %q", value)
 		}
 	case "do":
@@ -179,6 +184,7 @@ func (s *Step) complete() error {
 		{k == "", `a fault such as "do crash"`},
 		{onHosts && len(s.Hosts) == 0, `hosts such as "on a,b"`},
 		{k == Partition && len(s.Links) == 0, `links such as "links a>b,b>a"`},
+		{(k == FlipBit || k == CutFile) && s.File == "", `a path such as 'file "/data/log"'`},
 		{k == Rule && s.Rule == "", `a rule such as 'with "drop 25%"'`},
 		{k == Fail && s.Err == 0, `"error EIO" or "error ENOSPC"`},
 		{k == Reject && s.SQL == "", `"error timeout" or "error deadlock"`},

@@ -54,6 +54,10 @@ func (t *Tracker) Acted(a *Act) {
 			}
 		}
 	}
+	atLine := a.Site != nil && a.Site == t.line.Site
+	if atLine && t.History != nil && a.Decision.Choice == sched.ChooseFault {
+		t.History.Visits = append(t.History.Visits, t.line)
+	}
 	if a.At, a.Visits = t.net.World().Elapsed(), t.Visits(); t.History != nil {
 		t.History.Acts = append(t.History.Acts, a)
 	}

@@ -24,7 +24,8 @@ type host struct {
 	siblings map[point.Name]int // the number of sites that each generalization covers
 	cache    map[string]*Site   // by Tracker.key
 	files    map[*simfs.Inode]*file
-	file     *file // the latest of those, or nil
+	lines    []*Site // by the index of the line
+	file     *file   // the latest of those, or nil
 
 	datagrams [32]struct { // by a hash of the label and the peer
 		recent

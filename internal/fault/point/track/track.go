@@ -19,6 +19,8 @@ import (
 type Site struct {
 	point.Tally
 	Index int // among the sites of the run, from 0
+
+	earlier []int // for each visit of a line: how many visits the history had
 }
 
 // A Visit is one time that a host is at a site.
@@ -33,6 +35,7 @@ type Visit struct {
 	Call       *point.Call        // valid like the visit itself, and not in a history
 	Err        syscall.Errno      // the disk has failed the call, so this is no visit
 	Function   string             // in a history: see [point.Tally.Functions]
+	Locked     bool               // of a line: the goroutine holds a lock
 
 	// Statements are those that the call is about to execute, if this is its first visit. They are
 	// valid like Call.
@@ -60,6 +63,11 @@ type Tracker struct {
 	hosts      []*host // by the ID of their machines; nil until the first call
 	sites      []*Site
 	functions  map[stack]string // see [Tracker.function]
+
+	watched []bool // by the ID of a machine: see WatchLines
+	chains  *chainCache
+	latest  []*chain // by the number of a goroutine
+	line    Visit    // the latest of a line
 
 	datagrams protocol.DatagramNamer
 	key       []byte // for looking up sites
