@@ -30,11 +30,12 @@ const (
 	OracleError // likewise, for one whose last check returned an error
 
 	Experiment // the site is a part of a ready-made check that the run came to; true if it made it
+	Progress   // the site is a host of Host.Clients; true unless its operations failed most of the time
 )
 
 func (k Kind) String() string {
 	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning", "Operation", "Program", "Workload",
-		"Oracle", "OracleCheck", "OracleError", "Experiment"}[k]
+		"Oracle", "OracleCheck", "OracleError", "Experiment", "Progress"}[k]
 }
 
 // Linked reports whether the program has probes.

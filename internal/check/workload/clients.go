@@ -55,6 +55,7 @@ type Clients struct {
 	vouched  bool          // an operation succeeded, or minimization dropped one that might have
 
 	goodTurns, badTurns int // see count
+	progress            progress
 
 	narrowed  bool            // the subset has replaced ops
 	counted   bool            // the test has called Succeeded for an operation outside the subset
@@ -160,7 +161,9 @@ func (w *Checker) checkWorkloads() {
 	for _, c := range workloads {
 		// Without any success the seed fails, unless one of Recovers has vouched for the workload.
 		exempt := c.goodTurns == 0 && (c.load.Checks&Recovers == 0 || c.badTurns == 0)
-		w.Probe(trial.Site{Kind: probing.Workload, Name: c.h.String()}, c.badTurns < 9*c.goodTurns || exempt)
+		works := c.badTurns < 9*c.goodTurns
+		w.Probe(trial.Site{Kind: probing.Workload, Name: c.h.String()}, works || exempt)
+		w.Probe(trial.Site{Kind: probing.Progress, Name: c.h.String()}, !works || !c.starves() || w.faults == 0)
 	}
 	sched.Leave()
 	for _, c := range workloads {

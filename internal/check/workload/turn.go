@@ -84,6 +84,7 @@ func (c *Clients) draw(from timetable, m mix, client, round int) turn {
 func (c *Clients) count(a *attempt) {
 	sched.Enter()
 	defer sched.Leave()
+	c.noteProgress(a.succeeded)
 	if a.succeeded {
 		c.goodTurns++
 	} else {

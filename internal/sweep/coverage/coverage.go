@@ -46,6 +46,11 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 				warn(fmt.Sprintf("in %d of %s, 90%% or more of the operations of Host.Clients on %s failed, so the test checked little (-v -dst.v=2 shows their errors)",
 					bad, text.Count(n.Reached, "seed"), n.Name))
 			}
+		case probing.Progress:
+			if bad := n.Reached - n.Good; bad > n.Good && !allowMissed && !t.Failed() {
+				warn(fmt.Sprintf("in %d of %s, the operations of Host.Clients on %s failed for over three quarters of the time; if the service is slow to recover from faults, raise the Until of the workload and of Chaos",
+					bad, text.Count(n.Reached, "seed"), n.Name))
+			}
 		case probing.Oracle:
 			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
 				warn(fmt.Sprintf("the oracle at %s was never checked in %d seeds; call its Check or Compare", n.Name, n.Reached))
