@@ -17,6 +17,10 @@ type Mode struct {
 	// failures up to version 9. Consecutive numbers are correlated, so only their files run with it.
 	FormerNumbers bool `json:",omitempty"`
 
+	// FormerChaos makes Chaos draw its faults as for saved failures up to version 10: none at lines or in
+	// sequences, no rounds, and the same targets for all callers.
+	FormerChaos bool `json:",omitempty"`
+
 	// Thorough makes the experiments of the ready-made checks that the seed would leave out. The run is
 	// the same until its faults have ended.
 	Thorough bool `json:",omitempty"`

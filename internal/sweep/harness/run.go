@@ -61,6 +61,7 @@ func (h *harness) request(in input) trial.Request {
 		mode := h.opts.Mode
 		mode.Start = in.start
 		mode.FormerNumbers = in.former
+		mode.FormerChaos = in.former
 		return trial.Request{Mode: mode, Bytes: in.bytes}
 	}
 	req := trial.Request{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
@@ -68,6 +69,7 @@ func (h *harness) request(in input) trial.Request {
 		req.Mode = h.opts.Mode
 	}
 	req.FormerNumbers = in.file.FormerNumbers && in.Seed == in.file.Seed
+	req.FormerChaos = in.file.FormerChaos && in.Seed == in.file.Seed
 	req.Thorough = in.thorough
 	if in.searched {
 		req.Plan, req.Scenario = nil, nil

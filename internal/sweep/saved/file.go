@@ -20,7 +20,7 @@ import (
 
 // A saved failure is a text file:
 //
-//	dst saved failure 10
+//	dst saved failure 11
 //	# under 12 of 500 seeds
 //	# the message of the failure
 //	a line for each step of a point.Scenario
@@ -37,9 +37,11 @@ import (
 // lines to plans, version 4 stalls, version 5 binaries, version 6 steps, version 7 SQL errors,
 // version 8 faults of datagrams, and version 9 "real" lines. Version 10 has the same lines, for a run
 // with other random numbers: see [trial.Mode.FormerNumbers]. A run with the former ones is written as
-// the oldest version from 4 on that can hold it. Any line may be or end with a comment.
+// the oldest version from 4 on that can hold it. Version 11 adds steps at lines, stalls and damaged
+// files, and is for a run without [trial.Mode.FormerChaos]. Any line may be or end with a comment.
 const (
-	version         = 10
+	version         = 11
+	numbersVersion  = 10
 	realVersion     = 9
 	datagramVersion = 8
 	sqlVersion      = 7
@@ -162,6 +164,7 @@ func (s *Failure) parse(content string) error {
 		s.Suspect = fmt.Errorf("the file looks truncated (if it is complete, add the line %q)", endLine)
 	}
 	s.FormerNumbers = s.Version <= realVersion
+	s.FormerChaos = s.Version <= numbersVersion
 	err := s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
 	s.Plan = s.Scenario.Plan(*s.Plan)
 	return err
@@ -188,8 +191,10 @@ func (s *Failure) currentVersion() int {
 		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
 	}
 	switch {
-	case !s.FormerNumbers:
+	case !s.FormerNumbers && !s.FormerChaos:
 		return version
+	case !s.FormerNumbers:
+		return numbersVersion
 	case len(s.Binaries.Only(installed.Layout...)) > 0:
 		return realVersion
 	case has(point.Kind.OnDatagram):

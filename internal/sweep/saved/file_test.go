@@ -49,3 +49,19 @@ func TestCommentsOnAnyLine(t *testing.T) {
 		t.Error("a truncated file with comments was accepted")
 	}
 }
+
+func TestVersionSelectsChaos(t *testing.T) {
+	for header, former := range map[string]bool{"dst saved failure 10\n": true, "dst saved failure 11\n": false} {
+		path := filepath.Join(t.TempDir(), "1")
+		if err := os.WriteFile(path, []byte(header+"# a write was lost\nall latency\nend\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		f := read(path, 1)
+		if f.Err != nil || f.FormerNumbers || f.FormerChaos != former {
+			t.Errorf("%q: got %+v, want FormerChaos to be %v", header, f, former)
+		}
+		if got := f.currentVersion(); got != f.Version {
+			t.Errorf("%q would be written as version %d", header, got)
+		}
+	}
+}
