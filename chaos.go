@@ -79,7 +79,7 @@ const (
 	NameTrouble                    // the DNS server fails, is slow, or does not respond
 	Crashes                        // a process is killed and restarted
 	PowerLosses                    // a machine loses power, and possibly unsynced data
-	Pauses                         // a process is paused
+	Pauses                         // a process is paused, also between two statements
 	RestartStorm                   // a host crashes repeatedly while it starts
 	AllAtOnce                      // all hosts crash or lose power together, if Down allows it
 	ClockSteps                     // a wall clock steps by up to 128 ms, which NTP tolerates
@@ -90,7 +90,7 @@ const (
 
 	// These are not in DefaultKinds, because only some services promise to survive them.
 	LyingDisks     // fsync succeeds without persisting anything
-	RottingDisks   // data read back differs from the data written
+	RottingDisks   // data read back differs from the data written, or a file is cut; on a minority of the hosts
 	ClockJumps     // a wall clock steps by up to a day
 	DamagedPackets // a payload bit is flipped, and the checksum still matches
 
@@ -133,7 +133,9 @@ type Faults struct {
 // Each seed picks some of the kinds and a rate for each, so runs range from fault-free to severe,
 // and some have only one kind. Half of the crashes, resets and the like are aimed at a [Point], so
 // that rare operations get as many as frequent ones. [Loss], [Duplication] and [Reordering] are also
-// aimed at single datagrams. Each fault is logged. Links and disks that the test has not configured
+// aimed at single datagrams. In many seeds, a process is also paused, stopped or killed while one of
+// its goroutines is stalled at a line of code, and faults wait while the workload of [Host.Clients]
+// makes too little progress. Each fault is logged. Links and disks that the test has not configured
 // get the latencies of a data center and an SSD.
 //
 // Chaos must be called from the test's body. It panics if there is no target host, if c is
@@ -189,8 +191,8 @@ func (f *Faults) Count(k Kinds) (n int) {
 	return f.engine.Count(chaos.Kinds(k))
 }
 
-// Excuses reports whether the disk of h was full, failing or rotting since h last booted. Use it to
-// ignore expected errors. The process may also exit with an error or call panic without failing the
+// Excuses reports whether the disk of h was full or failing since h last booted, or has rotted. Use it
+// to ignore expected errors. The process may also exit with an error or call panic without failing the
 // seed, but only within 30 seconds of a full or failing disk.
 func (f *Faults) Excuses(h *Host) bool {
 	f.w.in()

@@ -82,6 +82,22 @@ func (h *Host) AfterFile(op FileOp, pattern string) Point {
 	return h.point(point.Place{After: true, Op: op.check(point.Changes), Pattern: pattern})
 }
 
+// BeforeLine returns the point at which a goroutine of the host has got to a line of a Go program, and
+// is about to use a lock, a channel, an atomic variable or a system call there or in a function that
+// the line calls. The pattern is the name of a function, and the number of lines after its first:
+//
+//	kv.BeforeLine("raft.go:dispatchLogs+4") // the file is optional, and a method has no type
+//	kv.BeforeLine("dispatchLogs+*")         // any line of it
+//	kv.BeforeLine("serve.func+2")           // two lines into a function literal within serve
+//
+// The first such operation of a call counts for the line of that call, and not for one in the callee.
+func (h *Host) BeforeLine(pattern string) Point {
+	if err := point.CheckLine(pattern); err != nil {
+		panic("dst: BeforeLine: " + err.Error())
+	}
+	return h.point(point.Place{Op: point.Run, Pattern: pattern})
+}
+
 func (op FileOp) check(allowed point.Op) point.Op {
 	if op == 0 || op&(op-1) != 0 || point.Op(op)&^allowed != 0 {
 		panic(fmt.Sprintf("dst: expected one operation such as dst.FileSync, found %#x; dst.FileRead is only for BeforeFile", uint16(op)))
@@ -153,7 +169,11 @@ func (w *World) newScenario(p Point, previous *script.Scenario) *Scenario {
 	place := event.Innermost(event.Callers())
 	sched.Enter()
 	defer sched.Leave()
-	return &Scenario{w, w.scenarios.Add(w.trackPoints(p.step.Op), p.step, place, previous)}
+	points := w.trackPoints(p.step.Op)
+	if p.step.Op == point.Run {
+		chaosHost{p.host.m, p.host}.WatchLines()
+	}
+	return &Scenario{w, w.scenarios.Add(points, p.step, place, previous)}
 }
 
 // edit changes the scenario's step for a method.
@@ -296,6 +316,16 @@ func (s *Scenario) On(hosts ...string) *Scenario {
 // Later lets the host continue at the point, and begins the fault d after it.
 func (s *Scenario) Later(d time.Duration) *Scenario {
 	return s.edit("Later", func(step *point.Step) { step.Later = d })
+}
+
+// Stall keeps the goroutine at the point for d, while the others of its process run. A crash or power
+// loss follows the stall, a stop begins with it, and a pause precedes it. Without a fault, the goroutine
+// just continues late.
+func (s *Scenario) Stall(d time.Duration) *Scenario {
+	if d <= 0 {
+		panic(fmt.Sprintf("dst: Stall(%v): expected a positive duration", d))
+	}
+	return s.edit("Stall", func(step *point.Step) { step.Stall = d })
 }
 
 // mustExist returns a copy of some names, and panics unless they are those of hosts.

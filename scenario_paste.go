@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/script"
 	"github.com/dstkit/dst/sched"
@@ -37,6 +38,9 @@ func (w *World) pasteScenario() bool {
 		s := w.newScenario(Point{w.Host(step.Host), point.Step{Place: step.Place, Nth: step.Nth}}, previous)
 		if step.Later > 0 {
 			s.Later(step.Later)
+		}
+		if step.Stall > 0 {
+			s.Stall(step.Stall)
 		}
 		s.pasteFault(step.Host, step.Action)
 		w.paste.last, previous = s, s.state
@@ -74,6 +78,13 @@ func (w *World) beginFault(a point.Action) (end func()) {
 		h := w.Host(a.Hosts[0])
 		h.Crash()
 		h.ChangeAddr()
+		return h.Restart
+	case point.FlipBit, point.CutFile:
+		h := w.Host(a.Hosts[0])
+		h.Crash()
+		sched.Enter()
+		defer sched.Leave()
+		hook.Of(h.m.Disk()).Damage(a.File, a.Keep, a.Kind == point.CutFile)
 		return h.Restart
 	case point.ClockStep:
 		c := w.Host(a.Hosts[0]).Clock()

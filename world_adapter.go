@@ -30,6 +30,7 @@ func (w *World) newChaos(c Chaos) *chaos.Engine {
 		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
 		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), SQLErrors: sqlErrors, Degraded: c.Degraded,
 		KeepsDamage: w.checker.Has(workload.Recovers | workload.NoLeaks),
+		Former:      w.request.FormerChaos,
 		Listed:      listedFaults(w.request.Plan), Scenario: w.request.Scenario,
 	})
 	if err != nil {
@@ -104,9 +105,16 @@ func (a adapter) Recorder() *record.Recorder      { return a.w.recorder }
 
 func (a adapter) Chaos() *chaos.Engine     { return a.w.chaos }
 func (a adapter) SetChaos(e *chaos.Engine) { a.w.setChaos(e) }
-func (a adapter) ChaosEnded()              { a.w.supervisor.Healed(); a.w.healAll() }
 func (a adapter) ClocksDrift() bool        { return a.w.spread.Drift != 0 }
 func (a adapter) ProbeChaos(injected bool) { a.w.probe(trial.Site{Kind: probing.Chaos}, injected) }
+
+func (a adapter) ChaosEnded() {
+	a.w.supervisor.Healed()
+	a.w.healAll()
+	if !a.w.scenarios.NeedLines() {
+		a.w.points.UnwatchLines()
+	}
+}
 
 func (a adapter) FaultBegan(f chaos.Fault) {
 	a.w.supervisor.Fault(false)
@@ -138,6 +146,8 @@ func (a adapter) Host(name string) chaos.Host {
 	}
 	return nil
 }
+
+func (a adapter) Starved() time.Duration { return a.w.checker.Starved() }
 
 func (a adapter) Postponement(host chaos.Host) time.Duration {
 	h := host.(chaosHost).h
@@ -217,8 +227,12 @@ func (c chaosHost) EndSession(s *simnet.Connection) { c.h.endSession(s) }
 
 func (c chaosHost) StopSignal() string { return c.h.stopSignalName() }
 
-func (c chaosHost) SetStalls(on bool) {
-	c.h.w.sw.Machines()[slices.Index(c.h.w.hosts, c.h)].SetStalls(on)
+func (c chaosHost) SetStalls(on bool) { c.scheduled().SetStalls(on) }
+func (c chaosHost) WatchLines()       { c.h.w.points.WatchLines(c.scheduled()) }
+func (c chaosHost) OwnsLocks() bool   { return c.h.current.pkg != nil }
+
+func (c chaosHost) scheduled() *sched.Machine {
+	return c.h.w.sw.Machines()[slices.Index(c.h.w.hosts, c.h)]
 }
 
 func (c chaosHost) Life() *life.Process             { return c.h.current.Process }

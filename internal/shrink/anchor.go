@@ -19,16 +19,20 @@ type anchoring struct {
 // others come in the order of how well they survive edits, and those before the exact one are worth
 // a try. There are none if no visit is available.
 func (a anchoring) steps() (list []point.Step, exact int) {
+	if a.Stall > 0 || a.Site != nil && a.Site.Op == point.Run {
+		return a.stalledSteps()
+	}
+	anywhere := func(v *track.Visit) bool { return v.Op != point.Run }
 	involved := func(v *track.Visit) bool {
 		hasEnd := func(l [2]string) bool { return l[0] == v.Host || l[1] == v.Host }
-		return len(a.Hosts)+len(a.Links) == 0 || slices.Contains(a.Hosts, v.Host) || slices.ContainsFunc(a.Links, hasEnd)
+		affected := len(a.Hosts)+len(a.Links) == 0 || slices.Contains(a.Hosts, v.Host) || slices.ContainsFunc(a.Links, hasEnd)
+		return affected && anywhere(v)
 	}
 	if a.Connection != nil {
 		involved = func(v *track.Visit) bool { return v.Connection == a.Connection }
 	}
 	aimed := func(v *track.Visit) bool { return v.Site == a.Site && (!a.Kind.OnCall() || !v.After) }
 	sends := func(v *track.Visit) bool { return involved(v) && v.Op == point.Send }
-	anywhere := func(*track.Visit) bool { return true }
 	add := func(i int, delayed bool) {
 		if i < 0 {
 			return
@@ -63,6 +67,25 @@ func (a anchoring) steps() (list []point.Step, exact int) {
 	want := a.step(last, true)
 	add(last, true)
 	return list, slices.IndexFunc(list, func(s point.Step) bool { return s.String() == want.String() })
+}
+
+// stalledSteps is like steps for an act at a line, or with a stall. Many failures need neither, and a
+// fix tends to move the line, so the steps of the plain fault come first.
+func (a anchoring) stalledSteps() (list []point.Step, exact int) {
+	i := a.last(func(v *track.Visit) bool { return v.Site == a.Site })
+	if i < 0 {
+		return nil, 0
+	}
+	plain := *a.Act
+	delay, _ := a.StallTimes()
+	plain.Stall = 0
+	plain.Site = nil
+	plain.At += delay
+	for plain.Visits < len(a.visits) && a.visits[plain.Visits].At < plain.At {
+		plain.Visits++
+	}
+	list, _ = anchoring{&plain, a.visits, a.from}.steps()
+	return append(list, a.step(i, false)), len(list)
 }
 
 // last returns the latest selected visit before the act, or -1.
@@ -100,6 +123,9 @@ func (a anchoring) step(i int, delayed bool) point.Step {
 		if s.Matches(&a.visits[j].Visit) {
 			s.Nth++
 		}
+	}
+	if v.Op == point.Run {
+		s.Nth = v.Site.VisitsBetween(a.from, i)
 	}
 	if delayed && !a.Kind.OnCall() {
 		s.Later = a.At - v.At

@@ -213,6 +213,7 @@ func (w *writer) roundDurations() {
 	for i, d := range w.drafts {
 		s := d.Step
 		s.Later, s.For, s.By = round(s.Later), round(s.For), round(s.By)
+		s.Stall = round(s.Stall)
 		w.try(w.with(i, s))
 	}
 }

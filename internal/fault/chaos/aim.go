@@ -42,7 +42,7 @@ var (
 	aimedCrash     = aimKill(func(f *fault, _ *sched.Stream) (point.Kind, []Host) { return point.Crash, f.order })
 	aimedPowerLoss = aimKill(func(f *fault, _ *sched.Stream) (point.Kind, []Host) { return point.PowerLoss, f.order })
 	aimedAllAtOnce = aimKill(func(f *fault, d *sched.Stream) (point.Kind, []Host) {
-		return killKind(d.N(4) > 0), f.e.targets()
+		return killKind(d.N(4) > 0 && !f.e.sparesPower), f.e.targets()
 	})
 
 	aimedPause = &aim{effects, point.Receive, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
@@ -163,6 +163,8 @@ func (f *fault) aimAt(v *track.Visit, verdict *point.Verdict, later time.Duratio
 	f.site, f.plan = v.Site, f.Text+pick(v.After, ", after ", ", before ")+v.Site.String()
 	switch {
 	case effect == nil || f.resource != process || verdict == nil:
+	case f.action.Kind.Interrupts() && (v.Op == point.Run || f.action.Stall > 0):
+		f.stallAt(v, verdict)
 	case later > 0:
 		f.begin = func() { f.after(later, effect) }
 	default:

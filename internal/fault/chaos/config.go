@@ -27,6 +27,8 @@ type Config struct {
 
 	KeepsDamage bool // a check looks for damage that a restart would erase
 
+	Former bool // see trial.Mode.FormerChaos
+
 	repeats *repetition // or nil
 
 	// These are set for a rerun.
@@ -76,7 +78,11 @@ func (e *Engine) configure() (err error) {
 
 // possible returns the selected kinds that can be drawn and whose preconditions hold.
 func (e *Engine) possible() []*kind {
-	return slices.DeleteFunc(e.config.Kinds.rows(), func(k *kind) bool { return k.draw == nil && k.aim == nil || k.needs != nil && !k.needs(e) })
+	return slices.DeleteFunc(e.config.Kinds.rows(), func(k *kind) bool {
+		drawable := k.draw != nil || k.aim != nil
+		excluded := e.config.Former && k.recent
+		return !drawable || excluded || k.needs != nil && !k.needs(e)
+	})
 }
 
 // SetDefaults gives unconfigured links and disks the behavior of a data center and an SSD.

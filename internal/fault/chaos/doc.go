@@ -2,7 +2,8 @@
 //
 // A timed fault follows from the seed, its index and what the workload uses, and an aimed one from
 // the seed and a visit of a fault point. Neither depends on earlier faults, so a rerun can omit one
-// and keep the rest. A rerun can also take its faults from the steps of a scenario.
+// and keep the rest. For that reason, faults wait for [rounds] or a [sequence] only in a run without
+// such a list. A rerun can also take its faults from the steps of a scenario.
 //
 // To add a kind, write a draw function such as [pause] or an [aim], and add a row to the table of
 // kinds. All bits of dst.Kinds are in use, so the row shares that of a similar kind, or has a higher

@@ -19,13 +19,18 @@ type Engine struct {
 	net              *simnet.Network
 	points           *track.Tracker
 	config           Config
-	named            []Host // config.Hosts, resolved
-	namedNetworkOnly []Host // config.NetworkOnly, resolved
-	clients          []Host // config.Clients, resolved
-	nth              int    // among the world's engines, from 1
+	named            []Host  // config.Hosts, resolved
+	namedNetworkOnly []Host  // config.NetworkOnly, resolved
+	clients          []Host  // config.Clients, resolved
+	nth              int     // among the world's engines, from 1
+	selected         []*kind // the rows of config.Kinds
 	mix              mix
 	adapted          mixInput // of the last adaptMix
-	start, end       int64    // virtual time
+	style            style
+	rounds           rounds
+	sequenceEnd      int64 // of the latest sequence
+	sparesPower      bool  // the run has crashes in place of power losses
+	start, end       int64 // virtual time
 
 	stopped    bool
 	done       chan struct{} // closed once stopped
@@ -38,6 +43,7 @@ type Engine struct {
 	recovering map[Host]bool   // restarted, and not yet known to be ready
 	stopping   map[Host]func() // after SIGTERM: what to do once the process has ended
 	broken     []string        // by degrade
+	damaged    []Host          // whose disks have rotted, also under earlier engines
 
 	sites      []site // by index
 	activities map[Host]*activity
@@ -59,6 +65,7 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 	if previous != nil { // the faults that degrade left are still active
 		e.nth, e.number, e.active = previous.nth+1, previous.number, previous.active
 		e.stopping = previous.stopping
+		e.damaged = previous.damaged
 	}
 	if c.repeats != nil { // its draws depend on this number
 		e.nth = c.repeats.of.nth
@@ -72,6 +79,10 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 			e.steps = append(e.steps, step{Trigger: point.Trigger{Step: s.Steps[i]}, index: i})
 		}
 	}
+	e.selected = e.config.Kinds.rows()
+	e.style = e.drawStyle()
+	e.sparesPower = e.drawSparesPower()
+	e.rounds = e.drawRounds()
 	e.mix = drawMix(e.draws("mix", 0), timed(e.possible()), everything, e.config.Until)
 	e.mix.selection = selection{} // see adaptMix
 	onlyStalls := len(e.possible()) == 0
@@ -84,6 +95,9 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 	e.aiming = newAiming(e.possible())
 	e.Redraw()
 	e.mix.extras = e.drawExtras()
+	for _, h := range w.Hosts() {
+		e.watchLines(h)
+	}
 	return e, nil
 }
 

@@ -35,6 +35,11 @@ type fault struct {
 	site       *track.Site        // that it is aimed at, or nil
 	connection *simnet.Connection // that it applies to, or nil
 
+	action    point.Action // of a step or a fault at a line
+	act       *track.Act   // noted ahead of the first effect, which it stands for, or nil
+	latest    *track.Act   // or nil
+	displaces bool         // see Engine.inTheWay
+
 	postponed time.Duration // in total
 	ended     bool
 
@@ -50,19 +55,24 @@ func (e *Engine) newFault(k *kind, key sched.Thing, index uint64) *fault {
 
 // acted notes an effect of the fault that begins now.
 func (f *fault) acted(a point.Action) *track.Act {
+	if noted := f.act; noted != nil {
+		f.act = nil
+		return noted
+	}
 	a.Origin = f.Kind
 	act := &track.Act{
 		Action: a, Connection: f.connection, Site: f.site,
 		Decision: sched.Decision{Choice: sched.ChooseFault, Key: f.Key(), Nth: f.index}, Chaos: f.e.nth - 1, From: f.e.firstVisit,
 	}
 	f.e.points.Acted(act)
+	f.latest = act
 	return act
 }
 
 // inject draws a timed fault and attempts it.
 func (e *Engine) inject(index uint64, remaining time.Duration) {
 	e.SetDefaults()
-	if e.adaptMix(); len(e.mix.kinds) == 0 {
+	if e.adaptMix(); len(e.mix.kinds) == 0 || e.rests() {
 		return
 	}
 	d := e.draws("fault", index)
@@ -81,11 +91,17 @@ func (e *Engine) inject(index uint64, remaining time.Duration) {
 
 // attempt begins a fault, unless it is incomplete or the limits or the run's plan exclude it.
 func (e *Engine) attempt(f *fault) (begun bool) {
-	if begun = f.begin != nil && e.allows(f) && f.chosen(); begun {
-		e.begin(f)
-		e.world.ProbeChaos(true)
+	if f.begin == nil {
+		return false
 	}
-	return begun
+	displaced := e.inTheWay(f)
+	if !e.allowsWithout(f, displaced) || !f.chosen() {
+		return false
+	}
+	e.begin(f)
+	e.displace(displaced)
+	e.world.ProbeChaos(true)
+	return true
 }
 
 // chosen makes the decision through which a plan can omit the fault.
@@ -102,6 +118,9 @@ func (e *Engine) begin(f *fault) {
 	e.world.Logf("fault %d: %s", f.Number, cmp.Or(f.plan, f.Text))
 	e.world.FaultBegan(f.Fault)
 	e.active, e.begun = append(e.active, f), append(e.begun, f)
+	if f.rots && !slices.Contains(e.damaged, f.claimed[0]) {
+		e.damaged = append(e.damaged, f.claimed[0])
+	}
 	e.act(f.begin)
 	if f.duration > 0 {
 		f.after(f.duration, func() { e.finish(f) })
@@ -129,8 +148,11 @@ func (e *Engine) Heal() {
 	}
 }
 
-// Excuses reports whether an active fault allows h to exit with an error or panic.
+// Excuses reports whether an active fault or lasting damage allows h to exit with an error or panic.
 func (e *Engine) Excuses(h Host) bool {
+	if !e.config.Former && slices.Contains(e.damaged, h) {
+		return true
+	}
 	return slices.ContainsFunc(e.active, func(f *fault) bool { return f.excuses && slices.Contains(f.claimed, h) })
 }
 

@@ -13,7 +13,7 @@ type kind struct {
 	bit        uint8 // in Kinds
 	name       string
 	class      sched.Class
-	weight     float64            // higher for kinds that find more bugs
+	weight     float64            // higher for kinds that find more bugs; at lines, the faults in a run
 	diskWeight float64            // replaces weight, if set, once a target has written to its disk
 	udpWeight  float64            // likewise, once a host has received a datagram
 	affects    usage              // what a workload must use for the kind to have an effect
@@ -21,6 +21,9 @@ type kind struct {
 	optIn      bool               // not in the default set
 	variant    bool               // of an earlier kind with the same bit, so a set does not list it
 	follows    bool               // a variant that is also in each mix that has that kind
+	recent     bool               // not in the runs of Config.Former
+	sequence   func(*sequence)    // adds its faults, for drawSequence
+	odds       float64            // of a kind at lines: its chance in a run that has such faults
 
 	// draw fills in a fault without changing the world. It leaves begin nil to skip the fault.
 	// A kind without draw has no timed faults.
@@ -30,9 +33,11 @@ type kind struct {
 }
 
 const (
+	partitionsBit  = 0
 	reorderingBit  = 5
 	crashesBit     = 11
 	powerLossesBit = 12
+	pausesBit      = 13
 	stallsBit      = 27
 
 	sqlTimeoutsBit  = 32
@@ -59,7 +64,7 @@ var kinds = [...]kind{
 	{bit: 9, name: "resets", class: sched.ClassConnection, weight: 6, draw: reset, aim: aimedReset, affects: network | tcp},
 	{bit: 10, name: "name trouble", class: sched.ClassNetwork, weight: 0.5, draw: failDNS, affects: dns},
 	{bit: crashesBit, name: "crashes", class: sched.ClassKill, weight: 4, draw: crash, aim: aimedCrash, needs: oneMayFail},
-	{bit: powerLossesBit, name: "power losses", class: sched.ClassKill, weight: 6, diskWeight: 16, draw: powerLoss, aim: aimedPowerLoss, needs: oneMayFail},
+	{bit: powerLossesBit, name: "power losses", class: sched.ClassKill, weight: 6, diskWeight: 16, draw: powerLoss, aim: aimedPowerLoss, needs: mayLosePower},
 	{bit: 13, name: "pauses", class: sched.ClassPause, weight: 2, draw: pause, aim: aimedPause, needs: oneMayFail},
 	{bit: 14, name: "restart storms", class: sched.ClassKill, weight: 1, draw: storm, needs: oneMayFail},
 	{bit: 15, name: "all at once", class: sched.ClassKill, weight: 3, diskWeight: 32, draw: allAtOnce, aim: aimedAllAtOnce, needs: allMayFail},
@@ -85,12 +90,22 @@ var kinds = [...]kind{
 	{bit: 3, name: "lost datagrams", class: sched.ClassNetwork, aim: aimedDrop, variant: true, follows: true},
 	{bit: 4, name: "duplicated datagrams", class: sched.ClassNetwork, aim: aimedDuplicate, variant: true, follows: true},
 	{bit: reorderingBit, name: "late datagrams", class: sched.ClassNetwork, aim: aimedLateness, variant: true, follows: true},
+	{bit: pausesBit, name: "pauses at lines", class: sched.ClassPause, odds: 0.9, weight: 32, aim: pauseAtLine, needs: oneMayFail, variant: true, recent: true},
+	{bit: 26, name: "restarts at lines", class: sched.ClassShutdown, odds: 0.25, weight: 8, aim: stopAtLine, needs: mayStallAndEnd, variant: true, recent: true},
+	{bit: crashesBit, name: "crashes at lines", class: sched.ClassKill, odds: 0.6, weight: 16, aim: crashAtLine, needs: mayStallAndEnd, variant: true, recent: true},
+	{bit: powerLossesBit, name: "power losses at lines", class: sched.ClassKill, odds: 0.25, weight: 8, aim: powerLossAtLine, needs: mayStallAndLosePower, variant: true, recent: true},
+	{bit: partitionsBit, name: "shifting majorities", class: sched.ClassKill, weight: 8, draw: drawSequence, sequence: shiftMajority, needs: mayShift, affects: cuttable, variant: true, recent: true},
+	{bit: partitionsBit, name: "relapses", class: sched.ClassKill, weight: 4, draw: drawSequence, sequence: relapse, needs: mayRelapse, affects: cuttable, variant: true, recent: true},
+	{bit: partitionsBit, name: "lone wakeups", class: sched.ClassPause, weight: 2, draw: drawSequence, sequence: wakeAlone, needs: mayWakeAlone, affects: cuttable, variant: true, recent: true},
+	{bit: 22, name: "damaged files", class: sched.ClassKill, weight: 64, draw: damageFile, needs: oneMayFail, optIn: true, variant: true, recent: true},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }
 func severalTargets(e *Engine) bool { return len(e.targets()) > 1 }
+func mayReplicate(e *Engine) bool   { return len(e.targets()) > 2 }
 func hasNAT(e *Engine) bool         { return len(e.net.Gateways()) > 0 }
 func oneMayFail(e *Engine) bool     { return e.config.Down >= 0 }
+func mayLosePower(e *Engine) bool   { return oneMayFail(e) && !e.sparesPower }
 func allMayFail(e *Engine) bool     { return severalTargets(e) && e.config.Down == len(e.targets()) }
 
 // Kinds is a set of fault kinds. Its low 32 bits are those of dst.Kinds.

@@ -3,6 +3,9 @@ package chaos
 import (
 	"cmp"
 	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/fault/point"
 )
 
 // A resource is a part of a host that only one fault at a time may affect.
@@ -33,14 +36,20 @@ func (e *Engine) holds(h Host, r resource) bool {
 func (e *Engine) maxDown(n int) int { return max(0, cmp.Or(e.config.Down, max(1, (n-1)/2))) }
 
 // allows reports whether adding f to everything that is already broken stays within the limits.
-func (e *Engine) allows(f *fault) bool {
+func (e *Engine) allows(f *fault) bool { return e.allowsWithout(f, nil) }
+
+// allowsWithout is like allows, if some active faults end.
+func (e *Engine) allowsWithout(f *fault, ending []*fault) bool {
 	if slices.ContainsFunc(f.claimed, func(h Host) bool { return !e.available(h, f.resource) }) {
+		return false
+	}
+	if f.rots && !e.mayDamage(f.claimed[0]) {
 		return false
 	}
 	if f.resource != process && len(f.links) == 0 {
 		return true
 	}
-	down, n := e.downWith(f)
+	down, n := e.downWith(f, ending)
 	return down <= e.maxDown(n)
 }
 
@@ -49,31 +58,34 @@ func (e *Engine) available(h Host, r resource) bool {
 	return h.Running() && !h.Paused() && !e.holds(h, r) && e.stopping[h] == nil
 }
 
-// downWith returns how many of the n targets would count as down if f began.
-func (e *Engine) downWith(f *fault) (down, n int) {
+// downWith returns how many of the n targets would count as down if f began, and some faults ended.
+func (e *Engine) downWith(f *fault, ending []*fault) (down, n int) {
 	hosts := slices.DeleteFunc(slices.Clone(e.targets()), Host.Done)
 	n = len(hosts)
 	up := slices.DeleteFunc(hosts, func(h Host) bool {
-		return !e.available(h, process) || e.recovering[h] || f.holds(h, process)
+		released := slices.ContainsFunc(ending, func(other *fault) bool { return other.holds(h, process) })
+		staysDown := !e.available(h, process) && !released
+		return staysDown || e.recovering[h] || f.holds(h, process)
 	})
 	down = n - len(up)
 	if !e.config.Split {
-		down += e.isolated(f, up, n)
+		down += e.isolated(f, ending, up, n)
 	}
 	return down, n
 }
 
 // isolated counts the hosts in up that, with f, could not exchange packets with a majority of all
 // n hosts, themselves included. Of two equal halves, one counts.
-func (e *Engine) isolated(f *fault, up []Host, n int) int {
-	cut := map[link]bool{}
+func (e *Engine) isolated(f *fault, ending []*fault, up []Host, n int) int {
+	cut, healed := map[link]bool{}, map[link]bool{}
 	for _, other := range append(slices.Clip(e.active), f) {
 		for _, l := range other.links {
-			cut[l] = true
+			pick(slices.Contains(ending, other), healed, cut)[l] = true
 		}
 	}
 	reaches := func(a, b Host) bool {
-		return !cut[link{a.String(), b.String()}] && e.net.Reaches(a.String(), b.String())
+		l := link{a.String(), b.String()}
+		return !cut[l] && (healed[l] || e.net.Reaches(l[0], l[1]))
 	}
 	inMinority, inHalf := 0, 0
 	for _, a := range up {
@@ -90,4 +102,42 @@ func (e *Engine) isolated(f *fault, up []Host, n int) int {
 		}
 	}
 	return inMinority + inHalf/2
+}
+
+// inTheWay returns the active faults that end early to make room for f. See [fault.admitPause].
+func (e *Engine) inTheWay(f *fault) (others []*fault) {
+	if !f.displaces {
+		return nil
+	}
+	for _, other := range e.active {
+		if other.isDisplaceable() {
+			others = append(others, other)
+		}
+	}
+	return others
+}
+
+// isDisplaceable reports whether the hosts that f keeps down count as up as soon as it ends.
+func (f *fault) isDisplaceable() bool {
+	switch {
+	case f.kind == nil || f.latest == nil:
+		return false
+	case f.resource != process:
+		return len(f.links) > 0
+	case f.latest.Kind == point.Pause:
+		return true
+	}
+	isDown := func(h Host) bool { return !h.Running() && f.e.stopping[h] == nil }
+	return f.e.config.Ready == nil && len(f.claimed) == 1 && isDown(f.claimed[0])
+}
+
+func (e *Engine) displace(others []*fault) {
+	for _, f := range others {
+		e.world.Logf("fault %d ends early", f.Number)
+		if a := f.latest; f.resource == process {
+			before, _ := a.StallTimes()
+			a.For = min(a.For, max(e.sim.Elapsed()-a.At-before, time.Nanosecond))
+		}
+		e.finish(f)
+	}
 }

@@ -59,6 +59,37 @@ func drawMix(d *sched.Stream, candidates []*kind, used usage, until time.Duratio
 	return m
 }
 
+// A style says which of the faults that need much of a run to themselves it has.
+type style uint8
+
+const (
+	ordinary      style = iota
+	withLines           // following lines takes time, and their faults use up the limit Down
+	onlySequences       // if any is possible; other faults would get in their way
+)
+
+func (e *Engine) drawStyle() style {
+	if e.config.Former {
+		return ordinary
+	}
+	// Without replicas, most bugs need one of the many ordinary kinds, which faults at lines keep away.
+	const fewKinds = 4
+	styles := []style{ordinary, onlySequences, withLines, withLines, withLines, withLines}
+	if !mayReplicate(e) && len(timed(e.possible())) > fewKinds {
+		styles = []style{ordinary, ordinary, ordinary, withLines}
+	}
+	return styles[e.draws("style", 0).N(len(styles))]
+}
+
+// drawSparesPower reports whether the run does without power losses. A service that does not sync would
+// otherwise show little but its known loss of data.
+func (e *Engine) drawSparesPower() bool {
+	if e.config.Former || e.config.Kinds&crashes == 0 {
+		return false
+	}
+	return e.config.Kinds&powerLosses == 0 || e.draws("no power losses", 0).N(4) == 0
+}
+
 // timed returns the kinds that have timed faults.
 func timed(list []*kind) []*kind {
 	return slices.DeleteFunc(list, func(k *kind) bool { return k.draw == nil })
@@ -68,10 +99,12 @@ func timed(list []*kind) []*kind {
 func (e *Engine) drawExtras() map[*kind]float64 {
 	extras, alone := map[*kind]float64{}, len(timed(e.possible())) == 0
 	for _, k := range e.aiming.kinds {
-		if d := e.draws(k.name, 0); k.draw == nil && (d.N(3) == 0 || alone) {
+		onlyAimed := k.draw == nil && !k.atLines()
+		if d := e.draws(k.name, 0); onlyAimed && (d.N(3) == 0 || alone) {
 			extras[k.kind] = math.Exp2(2*d.Float64() - 1)
 		}
 	}
+	e.drawLineShares(extras)
 	return extras
 }
 

@@ -46,7 +46,7 @@ func (f *fault) claimVictims(how point.Kind, hosts []Host) {
 
 func crash(f *fault, d *sched.Stream)     { outage(f, d, f.order[:1], false) }
 func powerLoss(f *fault, d *sched.Stream) { outage(f, d, f.order[:1], true) }
-func allAtOnce(f *fault, d *sched.Stream) { outage(f, d, f.order, d.N(4) > 0) }
+func allAtOnce(f *fault, d *sched.Stream) { outage(f, d, f.order, d.N(4) > 0 && !f.e.sparesPower) }
 
 func killKind(power bool) point.Kind { return pick(power, point.PowerLoss, point.Crash) }
 
@@ -246,7 +246,7 @@ func storm(f *fault, d *sched.Stream) {
 	var at time.Duration
 	for i := range cycles {
 		c := &cycles[i]
-		c.kill, c.power = at, d.N(2) == 1
+		c.kill, c.power = at, d.N(2) == 1 && !f.e.sparesPower
 		c.boot = at + between(d, 10*time.Microsecond, f.e.mix.long/8)
 		at = c.boot + between(d, 10*time.Microsecond, f.e.mix.long/8)
 	}

@@ -18,7 +18,7 @@ type step struct {
 // do not allow waits for the next visit.
 func (e *Engine) offerStep(v *track.Visit, verdict *point.Verdict) {
 	s := &e.steps[0]
-	if s.due || !s.Reached(&v.Visit) || verdict.Decided() {
+	if s.due || !s.Reached(&v.Visit) || verdict.Decided() || e.endangersLock(v, s.Kind) {
 		return
 	}
 	at := &scene{*v, verdict}
@@ -41,11 +41,15 @@ func (e *Engine) takeStep(at *scene) {
 		return
 	}
 	f := e.newFault(selected[i], point.StepSubject, uint64(s.index))
-	if f.perform(s.Action, at); f.begin == nil || !e.allows(f) {
+	if f.perform(s.Action, at); f.begin == nil {
+		return
+	}
+	f.aimAt(&at.Visit, at.verdict, 0)
+	f.displaces = s.Op == point.Run && s.Kind == point.Pause && !e.allows(f) // it may be microseconds early
+	if !e.allowsWithout(f, e.inTheWay(f)) {
 		return
 	}
 	e.steps = e.steps[1:]
-	f.aimAt(&at.Visit, at.verdict, 0)
 	e.attempt(f)
 }
 
@@ -59,7 +63,10 @@ func (f *fault) perform(a point.Action, at *scene) {
 		}
 		f.order = append(f.order, h)
 	}
+	f.action = a
 	switch a.Kind {
+	case point.FlipBit, point.CutFile:
+		f.damage(a)
 	case point.Crash, point.PowerLoss, point.Move:
 		f.interrupt(nil, a.Kind, f.order, a.For)
 	case point.Stop:

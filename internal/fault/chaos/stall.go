@@ -12,6 +12,7 @@ func (e *Engine) stalls() bool { return e.config.Kinds&(1<<stallsBit) != 0 }
 // UpdateStalls turns a host's stalls on or off. The world calls it at each boot, which may add a
 // target or remove one.
 func (e *Engine) UpdateStalls(h Host) {
+	e.watchLines(h)
 	if e.stalls() && e.config.repeats == nil {
 		h.SetStalls(!e.stopped && (e.IsTarget(h) || slices.Contains(e.clients, h)))
 		hook.Of(e.sim).StallForReplies(!e.stopped && len(e.world.Hosts()) > 1)

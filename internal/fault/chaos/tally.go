@@ -6,13 +6,15 @@ import (
 )
 
 // Tally adds the faults of e, which may be nil, to t. A fault that kills hosts counts as its crashes
-// and power losses, whatever its kind.
+// and power losses, unless it damages files.
 func (e *Engine) Tally(t *trial.Faults) {
 	if e == nil || e.config.repeats != nil {
 		return
 	}
 	for _, f := range e.begun {
 		switch {
+		case f.rots:
+			t.Add(f.kind.name, trial.Corrupts, 1)
 		case f.crashes+f.powerLosses > 0:
 			t.Add(kindOfBit(crashesBit).name, trial.Kills, f.crashes)
 			t.Add(kindOfBit(powerLossesBit).name, trial.LosesData, f.powerLosses)

@@ -25,15 +25,16 @@ const (
 
 // A target is the moment before or after the calls at a point.
 type target struct {
-	name  sched.Thing  // the subject of its decisions
-	key   uint64       // of name
-	kinds []*aimedKind // that can be aimed at it
-	seen  [2]bool      // whether it has had a visit on a connection, and one without
+	name   sched.Thing  // the subject of its decisions
+	key    uint64       // of name
+	kinds  []*aimedKind // that can be aimed at it
+	caller uint64       // see targets
+	seen   [2]bool      // whether it has had a visit on a connection, and one without
 
 	// The first visit of each process may be a part of recovery, so those count as a second target.
-	visits [2]uint64 // the later ones, and the first ones
-	boot   int       // of the latest visit
-	latest int64     // when that was
+	visits *[2]uint64 // the later ones, and the first ones; see also Engine.counterOf
+	boot   int        // of the latest visit
+	latest int64      // when that was
 
 	listed  []sched.Decision // in Config.Listed, and not yet injected
 	rate    float64          // the sum of the rates of kinds
@@ -47,7 +48,8 @@ type aiming struct {
 	current bool         // their rates are up to date
 	version int          // of those rates
 
-	named map[sched.Thing]bool // the names of the targets
+	named map[sched.Thing]bool  // the names of the targets
+	lines map[string]*[2]uint64 // see counterOf
 }
 
 // An aimedKind is a kind with the state of its targets.
@@ -59,7 +61,7 @@ type aimedKind struct {
 
 // newAiming returns the state for those of the kinds that can be aimed.
 func newAiming(kinds []*kind) aiming {
-	a := aiming{named: map[sched.Thing]bool{}}
+	a := aiming{named: map[sched.Thing]bool{}, lines: map[string]*[2]uint64{}}
 	for _, k := range kinds {
 		if k.aim != nil {
 			a.kinds = append(a.kinds, &aimedKind{kind: k})
@@ -68,20 +70,37 @@ func newAiming(kinds []*kind) aiming {
 	return a
 }
 
+// counterOf returns the counter for the target of a visit. All hosts share that of a line, so that a
+// line that only the leader runs gets as many faults as one that all run.
+func (e *Engine) counterOf(v *track.Visit) *[2]uint64 {
+	if v.Op != point.Run {
+		return new([2]uint64)
+	}
+	if e.aiming.lines[v.Subject] == nil {
+		e.aiming.lines[v.Subject] = new([2]uint64)
+	}
+	return e.aiming.lines[v.Subject]
+}
+
 // addKinds adds the kinds that suit a visit to its target. One point may have messages of the same
 // name over TCP and over UDP, so this is called for the first visit of each.
 func (e *Engine) addKinds(t *target, h Host, v *track.Visit) {
 	for _, k := range e.aiming.kinds {
 		if pick(v.After, k.aim.after, k.aim.before)&v.Op != 0 && !slices.Contains(t.kinds, k) && k.aim.suits(e, h, v) {
 			t.kinds = append(t.kinds, k)
-			k.targets += int(min(t.visits[0], 1) + min(t.visits[1], 1)) //nolint:gosec // at most 2
-			e.aiming.current = false
+			if v.Op != point.Run { // otherwise another host has made those visits, and has counted the line
+				k.targets += int(min(t.visits[0], 1) + min(t.visits[1], 1)) //nolint:gosec // at most 2
+				e.aiming.current = false
+			}
 		}
 	}
 	if len(t.kinds) == 0 || t.name != "" {
 		return
 	}
 	t.name = sched.Thing("chaos " + strconv.Itoa(e.nth) + pick(v.After, " after ", " before ") + v.Site.String())
+	if t.caller != 0 {
+		t.name += sched.Thing(" from " + strconv.FormatUint(t.caller, 16))
+	}
 	for e.aiming.named[t.name] { // a request and a pushed message may have the same description
 		t.name += "'"
 	}
@@ -125,7 +144,7 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 	if len(t.kinds) == 0 || now == previous {
 		return
 	}
-	first := pick(t.boot != v.Boot, 1, 0)
+	first := pick(t.boot != v.Boot && v.Op != point.Run, 1, 0)
 	t.boot, t.latest = v.Boot, now
 	if t.visits[first]++; t.visits[first] == 1 {
 		for _, k := range t.kinds {
@@ -147,16 +166,22 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 			k = t.kinds[i].kind
 		}
 	}
-	if k == nil || verdict.Decided() || !k.aim.suits(e, h, v) {
+	if k == nil || verdict.Decided() || !k.aim.suits(e, h, v) || e.rests() {
 		return
 	}
 	f, d := e.newFault(k, t.name, number), e.draws(string(t.name), number)
 	f.duration, f.order = e.mix.duration(d), []Host{h}
+	if k.aim == pauseAtLine && !f.admitPause(time.Duration(now-previous)) {
+		return
+	}
 	var later time.Duration
 	if v.After && k.class == sched.ClassKill {
 		later = moment(d)
 	}
 	k.aim.draw(f, d, &scene{*v, verdict})
+	if e.endangersLock(v, f.action.Kind) {
+		return
+	}
 	if f.aimAt(v, verdict, later); e.attempt(f) && len(t.listed) > 0 {
 		t.listed = t.listed[1:]
 	}

@@ -32,7 +32,7 @@ func (e *Engine) AwaitUpgrade(h Host) {
 // reserve is one attempt of AwaitUpgrade. With force, it ignores the limits.
 func (e *Engine) reserve(h Host, force bool) bool {
 	_, stopping := e.stopping[h]
-	down, n := e.downWith(&fault{resource: process, claimed: []Host{h}})
+	down, n := e.downWith(&fault{resource: process, claimed: []Host{h}}, nil)
 	switch {
 	case stopping:
 		return false

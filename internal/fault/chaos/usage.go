@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
 
@@ -88,7 +89,14 @@ func (e *Engine) adaptMix() {
 	if len(candidates) == 0 || e.blind() {
 		candidates, used = slices.Clone(possible), everything
 	}
-	selected := drawMix(e.draws("mix", 0), e.sparing(candidates), used, e.config.Until).selection
+	candidates = e.sparing(candidates)
+	if e.style == onlySequences && slices.ContainsFunc(candidates, (*kind).isSequence) {
+		candidates = slices.DeleteFunc(candidates, func(k *kind) bool { return !k.isSequence() })
+	}
+	selected := drawMix(e.draws("mix", 0), candidates, used, e.config.Until).selection
+	if used&diskWrites != 0 {
+		e.favorPowerLosses(&selected, candidates)
+	}
 	if !slices.Equal(selected.kinds, e.mix.kinds) {
 		e.world.Logf("chaos: selected %s", join(selected.kinds))
 	}
@@ -96,11 +104,31 @@ func (e *Engine) adaptMix() {
 	e.aiming.current = false
 }
 
-// sparing returns the candidates for a mix. If a restart would erase damage that a check looks for, a
-// fifth of the seeds give up the kinds that end processes, provided that others can do damage.
-func (e *Engine) sparing(candidates []*kind) []*kind {
+// favorPowerLosses usually adds that kind to a selection without it. Most bugs of a store without replicas
+// need one, so this makes up for the runs that spare power.
+func (e *Engine) favorPowerLosses(s *selection, candidates []*kind) {
+	k := kindOfBit(powerLossesBit)
+	missing := len(s.kinds) > 0 && slices.Contains(candidates, k) && !slices.Contains(s.kinds, k)
+	if !missing || e.config.Former || mayReplicate(e) || e.draws("more power losses", 0).N(8) == 0 {
+		return
+	}
+	s.kinds = append(s.kinds, k)
+	s.weights = append(s.weights, s.sum)
+	s.sum *= 2
+}
+
+// sparesProcesses reports whether the run gives up the kinds that end processes. A fifth of the seeds do
+// if a restart would erase damage that a check looks for. It also returns the stream for related draws.
+func (e *Engine) sparesProcesses() (bool, *sched.Stream) {
 	d := e.draws("no restarts", 0)
-	if !e.config.KeepsDamage || d.N(5) != 0 {
+	return e.config.KeepsDamage && d.N(5) == 0, d
+}
+
+// sparing returns the candidates for a mix. It applies sparesProcesses, provided that other kinds can do
+// damage.
+func (e *Engine) sparing(candidates []*kind) []*kind {
+	spares, d := e.sparesProcesses()
+	if !spares {
 		return candidates
 	}
 	rest := slices.DeleteFunc(slices.Clone(candidates), (*kind).endsProcesses)

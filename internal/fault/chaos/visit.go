@@ -1,6 +1,8 @@
 package chaos
 
 import (
+	"cmp"
+
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -9,14 +11,47 @@ import (
 // A site is what the engine knows about a fault point.
 type site struct {
 	host    *activity
-	latest  int64      // when a message last passed it
-	targets [2]*target // before and after
+	latest  int64 // when a message last passed it
+	targets targets
+	callers map[uint64]*targets // for a change of a file: see [track.Tracker.Caller]
+}
+
+// targets are those before and after a point.
+type targets struct {
+	sides  [2]*target
+	caller uint64 // or 0
+}
+
+// maxCallers limits the callers that a point tells apart.
+const maxCallers = 64
+
+// targetOf returns the target of a visit. One file may hold a log and a vote, so its changes have targets
+// for each caller.
+func (e *Engine) targetOf(s *site, v *track.Visit) *target {
+	both := &s.targets
+	if v.Op&point.Changes != 0 && !e.config.Former {
+		caller := e.points.Caller()
+		if s.callers == nil {
+			s.callers = map[uint64]*targets{}
+		}
+		if s.callers[caller] == nil && len(s.callers) < maxCallers {
+			s.callers[caller] = &targets{caller: caller}
+		}
+		both = cmp.Or(s.callers[caller], both)
+	}
+	t := &both.sides[pick(v.After, 1, 0)]
+	if *t == nil {
+		*t = &target{visits: e.counterOf(v), latest: e.start - 1, caller: both.caller}
+	}
+	return *t
 }
 
 // An activity is what the engine knows about the points of one host.
 type activity struct {
 	Host
 	done     [2]point.Op // the operations that it has begun, and completed
+	boot     int         // of its latest visit
+	booted   int64       // when it made the first visit of that boot
 	triggers []*trigger
 	onDisk   func(point.Op, *point.Verdict) // is called before each write and fsync, or is nil
 }
@@ -46,6 +81,10 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 	if s.host == nil {
 		s.host = e.activityOf(e.host(v.Host))
 	}
+	if s.host.boot != v.Boot {
+		s.host.boot = v.Boot
+		s.host.booted = e.sim.Now()
+	}
 	if s.host.done[side]&v.Op == 0 { // the workload may have begun to use another facility
 		s.host.done[side] |= v.Op
 		e.adaptMix()
@@ -61,10 +100,7 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 	if len(e.steps) > 0 {
 		e.offerStep(v, verdict)
 	}
-	if s.targets[side] == nil {
-		s.targets[side] = &target{latest: e.start - 1}
-	}
-	t := s.targets[side]
+	t := e.targetOf(s, v)
 	if seen := &t.seen[pick(v.Connection != nil, 0, 1)]; !*seen {
 		*seen = true
 		e.addKinds(t, s.host.Host, v)

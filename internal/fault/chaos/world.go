@@ -16,7 +16,11 @@ type World interface {
 	ClocksDrift() bool     // the test has configured clock drift
 	ChaosEnded()           // calls [Engine.Heal], then heals the network and all hosts
 	Logf(format string, args ...any)
+	Note(text string)         // adds a line to the report, should the run fail
 	ProbeChaos(injected bool) // lets a sweep detect that no seed had a fault
+
+	// Starved returns for how long in all a workload has had failures and no successes.
+	Starved() time.Duration
 
 	FaultBegan(Fault) // directly after the fault's ChooseFault decision, before any effect
 	FaultEnded(number int)
@@ -39,6 +43,8 @@ type Host interface {
 	Terminate()         // sends the stop signal, and SIGKILL after a grace period
 	StopSignal() string // its name
 	SetStalls(on bool)
+	WatchLines()     // makes the lines of its programs fault points
+	OwnsLocks() bool // its process shares no variables with the test
 	Pause()
 	Resume()
 	Excuse(rots bool)          // notes the end of a disk fault, for which the process may still stop

@@ -69,6 +69,12 @@ func (s *Scenario) visited(v *track.Visit, verdict *point.Verdict) {
 	}
 	at, release := *v, func() {}
 	s.phase, s.misfit = due, s.unfit(v)
+	if s.trigger.Stall > 0 {
+		before, after := s.trigger.StallTimes()
+		wake := verdict.Suspend()
+		s.w.sw.After(before, func() { s.begin(&at, nil, func() { s.w.sw.After(after, wake) }) })
+		return
+	}
 	if k := s.trigger.Kind; s.trigger.Later == 0 && (k == "" || k.OnCall() || k.OnConnection()) {
 		s.begin(&at, verdict, release)
 		return

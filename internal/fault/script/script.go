@@ -63,6 +63,11 @@ func (w *Scenarios) Visit(v *track.Visit, verdict *point.Verdict) {
 	}
 }
 
+// NeedLines reports whether a scenario has its point at a line.
+func (w *Scenarios) NeedLines() bool {
+	return slices.ContainsFunc(w.list, func(s *Scenario) bool { return s.trigger.Op == point.Run })
+}
+
 // Missed returns the failure of the first scenario whose fault has not happened, or nil.
 func (w *Scenarios) Missed() *event.Failure {
 	sched.Enter()

@@ -30,6 +30,7 @@ func (h *fakeHost) Running() bool     { return !h.down }
 func (h *fakeHost) Paused() bool      { return false }
 func (h *fakeHost) Done() bool        { return false }
 func (h *fakeHost) Pause()            {}
+func (h *fakeHost) WatchLines()       {}
 func (h *fakeHost) Boot()             { h.down = false; h.world.record("boot") }
 
 type step struct {
@@ -77,7 +78,10 @@ func (f *fakeWorld) Hosts() []chaos.Host { return slices.Clone(f.hosts) }
 func (f *fakeWorld) ClocksDrift() bool   { return false }
 func (f *fakeWorld) ChaosEnded()         { f.engine.Heal() }
 func (f *fakeWorld) Logf(string, ...any) {}
+func (f *fakeWorld) Note(string)         {}
 func (f *fakeWorld) ProbeChaos(bool)     {}
+
+func (f *fakeWorld) Starved() time.Duration { return 0 }
 
 func (f *fakeWorld) Host(name string) chaos.Host {
 	if i := slices.IndexFunc(f.hosts, func(h chaos.Host) bool { return h.String() == name }); i >= 0 {

@@ -1,0 +1,63 @@
+package chaos
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+)
+
+// damageFile kills a host, and flips a bit in one of its files or cuts it short. Each kind of file has
+// the same chance, so that one snapshot does not hide among many segments of a log.
+func damageFile(f *fault, d *sched.Stream) {
+	if len(f.e.damaged) > 0 && d.N(2) == 0 { // the limit may allow no other
+		f.prefer(func(h Host) bool { return slices.Contains(f.e.damaged, h) })
+	}
+	byKind := map[string][]hook.StoredFile{}
+	for _, file := range hook.Of(f.order[0].Disk()).Files() {
+		byKind[point.Mask(file.Path)] = append(byKind[point.Mask(file.Path)], file)
+	}
+	if len(byKind) == 0 {
+		return
+	}
+	files := byKind[slices.Sorted(maps.Keys(byKind))[d.N(len(byKind))]]
+	file := files[d.N(len(files))]
+	a := point.Action{Kind: point.FlipBit, File: file.Path, For: f.duration, Keep: d.N(file.Used)}
+	if d.N(4) == 0 {
+		a.Kind = point.CutFile
+	}
+	f.damage(a)
+}
+
+const damageNote = "RottingDisks has damaged a file of %s; if that host may then refuse to start, let the clients use the others"
+
+// damage fills in a fault from an action of kind FlipBit or CutFile.
+func (f *fault) damage(a point.Action) {
+	h := f.order[0]
+	f.claimVictims(point.Crash, f.order[:1])
+	f.Text = a.Damage(h.String())
+	f.rots = true
+	a.Hosts = f.Hosts
+	f.begin = func() {
+		f.act = f.acted(a)
+		f.e.world.Note(fmt.Sprintf(damageNote, h))
+		f.kill(point.Crash, a.For, func() {
+			if !h.Running() {
+				hook.Of(h.Disk()).Damage(a.File, a.Keep, a.Kind == point.CutFile)
+			}
+			f.after(a.For, func() { f.e.finish(f) })
+		})
+	}
+	f.end = func() { f.e.boot(h) }
+}
+
+// mayDamage reports whether h may get lasting damage. Other hosts have to repair that, so it is limited
+// to a minority even if more may go down.
+func (e *Engine) mayDamage(h Host) bool {
+	n := len(e.targets())
+	most := max(1, min(e.maxDown(n), (n-1)/2))
+	return e.config.Former || slices.Contains(e.damaged, h) || len(e.damaged) < most
+}

@@ -1,0 +1,169 @@
+package chaos
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
+	"github.com/dstkit/dst/sched"
+)
+
+// A fault at a line of code interrupts the process, and stalls the goroutine that is at that line. So
+// the other goroutines get ahead of it just when much is happening.
+var (
+	pauseAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
+		until := f.e.config.Until
+		f.pause(between(d, until/30, until/5)) // that outlasts the timeouts of most services
+		f.drawStall(d, point.Pause, f.duration)
+	}}
+	stopAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
+		downtime := f.duration
+		f.begin = f.restart(downtime)
+		f.drawStall(d, point.Stop, downtime)
+	}}
+	crashAtLine     = killAtLine(point.Crash)
+	powerLossAtLine = killAtLine(point.PowerLoss)
+)
+
+func killAtLine(how point.Kind) *aim {
+	return &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
+		downtime := f.duration
+		f.interrupt(nil, how, f.order, downtime)
+		f.drawStall(d, how, downtime)
+	}}
+}
+
+// maxStall returns the bound on stalls, which is zero if the test has excluded them, and the longest
+// stall that may begin now.
+func (e *Engine) maxStall() (bound, now time.Duration) {
+	if !e.stalls() {
+		return 0, 0
+	}
+	return hook.Of(e.sim).MaxStall(e.sim)
+}
+
+// drawStall sets the action of a fault at a line.
+func (f *fault) drawStall(d *sched.Stream, kind point.Kind, length time.Duration) {
+	bound, longest := f.e.maxStall()
+	shortest := pick(kind.Kills(), bound/2, bound/8) // the others have to save something before a kill
+	stall := between(d, shortest, bound)
+	if kind != point.Pause { // a pause breaks the bound anyway
+		stall = min(stall, longest)
+	}
+	f.action = point.Action{Kind: kind, Hosts: f.Hosts, For: length, Stall: stall}
+}
+
+// mayStallAndEnd is a precondition. Without a stall, a process that ends at a line leaves the same state
+// as at its next system call.
+func mayStallAndEnd(e *Engine) bool {
+	bound, _ := e.maxStall()
+	return oneMayFail(e) && bound > 0
+}
+
+func mayStallAndLosePower(e *Engine) bool { return mayStallAndEnd(e) && mayLosePower(e) }
+
+func (k *kind) atLines() bool { return k.aim != nil && k.aim.before == point.Run }
+
+// drawLineShares adds kinds at lines to the extras, if the run has that style.
+func (e *Engine) drawLineShares(extras map[*kind]float64) {
+	if e.style != withLines {
+		return
+	}
+	spares, _ := e.sparesProcesses()
+	for _, k := range e.aiming.kinds {
+		if !k.atLines() || k.endsProcesses() && spares {
+			continue
+		}
+		if d := e.draws(k.name, 0); d.Float64() < k.odds {
+			faults := k.weight * math.Exp2(2*d.Float64()-1) // in a run, whatever its pace
+			extras[k.kind] = faults * float64(e.mix.interval) / (aimedShare * float64(e.config.Until))
+		}
+	}
+}
+
+// admitPause reports whether a pause at a line may begin, given for how long its host has not been there.
+//
+// The rare lines, such as those of an election, run when another fault has used up the limit Down. A pause
+// at one of them therefore ends the other faults. It also delays new ones, since it shows a bug only if
+// the other hosts get ahead in the meantime.
+func (f *fault) admitPause(absence time.Duration) bool {
+	e := f.e
+	if age := e.sim.Now() - e.activityOf(f.order[0]).booted; age < int64(e.config.Until/300) {
+		return false // a process that is starting has many rare lines, and no state that could become stale
+	}
+	f.displaces = mayReplicate(e) && absence > e.config.Until/16
+	return f.displaces || !slices.ContainsFunc(e.active, func(other *fault) bool { return other.kind == f.kind })
+}
+
+// watchLines makes the lines of h fault points if the run has faults for them.
+func (e *Engine) watchLines(h Host) {
+	drawn := slices.ContainsFunc(e.aiming.kinds, func(k *aimedKind) bool { return k.atLines() && e.mix.share(k.kind) > 0 })
+	scripted := slices.ContainsFunc(e.steps, func(s step) bool { return s.Op == point.Run })
+	if (drawn || scripted) && !e.stopped && e.IsTarget(h) {
+		h.WatchLines()
+	}
+}
+
+// endangersLock reports whether a fault would keep a lock from the test, which may share it with the host.
+// A kill does not: see [runOut].
+func (e *Engine) endangersLock(v *track.Visit, kind point.Kind) bool {
+	return v.Locked && !kind.Kills() && !e.sites[v.Site.Index].host.OwnsLocks()
+}
+
+// runOut is how long a stalled goroutine runs before its process is killed, if it shares variables with
+// the test. It leaves any critical section in that time, and has too little to repair the state on disk.
+const runOut = 50 * time.Microsecond
+
+// stallAt makes f, which interrupts a process, keep the goroutine of a visit there as its action says.
+func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
+	a := f.action
+	effect, end := f.begin, f.end
+	delay, rest := a.StallTimes()
+	stall := delay + rest
+	if a.Kind.Kills() && !f.e.sites[v.Site.Index].host.OwnsLocks() {
+		delay += runOut
+	}
+	wake := func() {}
+	f.begin = func() {
+		wake = sync.OnceFunc(verdict.Suspend())
+		f.act = f.acted(a)
+		f.after(delay, effect)
+		f.after(stall, wake)
+		if a.Kind == point.Pause {
+			f.after(a.For, end)
+		}
+	}
+	f.end = func() {
+		end()
+		wake()
+	}
+	if a.Kind == point.Pause {
+		f.duration = stall
+	}
+	if a.Stall > 0 {
+		f.describeStall(v)
+	}
+}
+
+func (f *fault) describeStall(v *track.Visit) {
+	where := pick(v.Op == point.Run, "at "+v.Subject, "that "+v.Site.Predicate())
+	length := text.Span(f.action.Stall)
+	switch kind := f.action.Kind; {
+	case kind.Kills():
+		verb := pick(kind == point.PowerLoss, "lose power", "crash")
+		f.plan = fmt.Sprintf("%s will %s once its goroutine %s has stalled for %v", f.order[0], verb, where, length)
+		f.Text += fmt.Sprintf(" after its goroutine %s had stalled for %v", where, length)
+	case kind == point.Stop:
+		f.Text += fmt.Sprintf(" while its goroutine %s stalled for %v", where, length)
+		f.plan = f.Text
+	default:
+		f.Text += fmt.Sprintf(", and its goroutine %s woke %v after the others", where, length)
+		f.plan = f.Text
+	}
+}

@@ -1,0 +1,234 @@
+//go:build dst
+
+package chaos
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+// seedsWhere returns in how many of some seeds a run has returned true.
+func seedsWhere(t *testing.T, seeds int, run func(*dst.World) bool) (n int) {
+	dst.Run(t, func(w *dst.World) {
+		if run(w) {
+			n++
+		}
+	}, dst.Seeds(seeds))
+	return n
+}
+
+// slowStarter runs a server that needs some time after each start, and returns its clients. Their
+// operations fail during that time, and before firstSuccess.
+func slowStarter(w *dst.World, startup, firstSuccess time.Duration) *dst.Clients {
+	ready, restarted := false, false
+	server := w.Host("server", func() error {
+		if restarted {
+			time.Sleep(startup)
+		}
+		ready = true
+		select {}
+	})
+	server.OnDown(func() { ready, restarted = false, true })
+	time.Sleep(time.Second)
+	return w.Host("client").Clients(dst.Workload{}, dst.Op{Name: "put", Do: func(context.Context, dst.Call) error {
+		if !ready || w.Elapsed() < firstSuccess {
+			return errors.New("not ready")
+		}
+		return nil
+	}})
+}
+
+func TestFaultsWaitForProgress(t *testing.T) {
+	starved := seedsWhere(t, 100, func(w *dst.World) bool {
+		clients := slowStarter(w, 2*time.Second, 0)
+		w.Chaos(dst.Chaos{Kinds: dst.Crashes})
+		clients.Wait()
+		return clients.Succeeded("put") < 90
+	})
+	if starved > 25 {
+		t.Errorf("in %d of 100 seeds, under a quarter of the operations succeeded", starved)
+	}
+}
+
+func TestWorkloadWithoutSuccessesGetsFaults(t *testing.T) {
+	crashes := func(firstSuccess time.Duration) (n int) {
+		dst.Run(t, func(w *dst.World) {
+			clients := slowStarter(w, 0, firstSuccess)
+			faults := w.Chaos(dst.Chaos{Kinds: dst.Crashes, Until: 25 * time.Second})
+			faults.Wait()
+			clients.Wait()
+			n += faults.Count(dst.Crashes)
+		}, dst.Seeds(40))
+		return n
+	}
+	if failing, working := crashes(26*time.Second), crashes(0); 2*failing < working {
+		t.Errorf("a workload without successes got %d crashes, and another %d", failing, working)
+	}
+}
+
+func init() {
+	child.Tests["slow start"] = func(t *testing.T) {
+		startup, _ := time.ParseDuration(os.Getenv("STARTUP"))
+		dst.Run(t, func(w *dst.World) {
+			clients := slowStarter(w, startup, 0)
+			time.Sleep(4 * time.Second)
+			w.Host("server").Restart()
+			w.Chaos(dst.Chaos{Kinds: dst.Crashes})
+			clients.Wait()
+		}, dst.Seeds(20))
+	}
+}
+
+func TestNoticeOfStarvation(t *testing.T) {
+	const notice = "failed for over three quarters of the time"
+	child.RunEnv(t, "slow start", []string{"STARTUP=1m"}).Says(t, notice)
+	child.RunEnv(t, "slow start", []string{"STARTUP=100ms"}).Passes(t).HasNot(t, notice)
+}
+
+func TestManySeedsCrashWithoutPowerLosses(t *testing.T) {
+	onlyCrashes := seedsWhere(t, 200, func(w *dst.World) bool {
+		w.Host("a", appendForever)
+		faults := w.Chaos(dst.Chaos{Until: 5 * time.Second})
+		faults.Wait()
+		return faults.Count(dst.Crashes) > 0 && faults.Count(dst.PowerLosses) == 0
+	})
+	if onlyCrashes < 30 {
+		t.Errorf("only %d of 200 seeds had crashes and no power loss", onlyCrashes)
+	}
+}
+
+var record = bytes.Repeat([]byte("x"), 64)
+
+func appendForever() error {
+	log, err := os.OpenFile("/log", os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	for ; err == nil; time.Sleep(250 * time.Millisecond) {
+		_, _ = log.Write(record)
+		_ = log.Sync()
+	}
+	return err
+}
+
+// splitBrain models three replicas, of which any connected majority decides once a second. It reports
+// whether a majority has decided without a replica that knew the latest decision.
+func splitBrain(w *dst.World, syncs bool) (split bool) {
+	var hosts []*dst.Host
+	known := map[*dst.Host]int{}
+	for _, name := range []string{"a", "b", "c"} {
+		h := w.Host(name, func() error { select {} })
+		h.OnDown(func() {
+			if !syncs {
+				known[h] = 0
+			}
+		})
+		hosts = append(hosts, h)
+	}
+	connected := func(a, b *dst.Host) bool {
+		return a.Running() && b.Running() && w.Net().Reaches(a.Name(), b.Name()) && w.Net().Reaches(b.Name(), a.Name())
+	}
+	faults := w.Chaos(dst.Chaos{Kinds: dst.Partitions | dst.PowerLosses, Down: 1})
+	for latest := 0; w.Elapsed() < 30*time.Second; time.Sleep(time.Second) {
+		var majority []*dst.Host
+		newest := 0
+		for _, h := range hosts {
+			if slices.ContainsFunc(hosts, func(other *dst.Host) bool { return other != h && connected(h, other) }) {
+				majority = append(majority, h)
+				newest = max(newest, known[h])
+			}
+		}
+		if len(majority) > 0 {
+			survives := slices.ContainsFunc(hosts, func(h *dst.Host) bool { return known[h] == latest })
+			split = split || newest < latest && survives
+			latest++
+		}
+		for _, h := range majority {
+			known[h] = latest
+		}
+	}
+	faults.Wait()
+	return split
+}
+
+func TestMajorityShifts(t *testing.T) {
+	forgetful := seedsWhere(t, 100, func(w *dst.World) bool { return splitBrain(w, false) })
+	durable := seedsWhere(t, 100, func(w *dst.World) bool { return splitBrain(w, true) })
+	if forgetful < 20 || durable > 0 {
+		t.Errorf("%d of 100 seeds split replicas that do not sync, and %d those that do", forgetful, durable)
+	}
+}
+
+// snapshots runs three replicas that have written a snapshot long ago. One that finds it damaged calls
+// onDamage, and exits with the result unless that is nil.
+func snapshots(w *dst.World, kinds dst.Kinds, onDamage func(host string) error) {
+	for _, name := range []string{"a", "b", "c"} {
+		h := w.Host(name, func() error {
+			if data, err := os.ReadFile("/snapshot"); err == nil && !bytes.Equal(data, record) {
+				if err := onDamage(name); err != nil {
+					return err
+				}
+			}
+			return appendForever()
+		})
+		if err := h.Disk().WriteFile("/snapshot", record); err != nil {
+			w.Fatalf("%v", err)
+		}
+	}
+	w.Chaos(dst.Chaos{Kinds: kinds, Down: 3}).Wait()
+}
+
+func TestRotDamagesOldFilesOfAMinority(t *testing.T) {
+	damagedSeeds := func(kinds dst.Kinds) int {
+		return seedsWhere(t, 60, func(w *dst.World) bool {
+			damaged := map[string]bool{}
+			snapshots(w, kinds, func(host string) error { damaged[host] = true; return nil })
+			if len(damaged) > 1 {
+				w.Failf("the snapshots of %d replicas are damaged", len(damaged))
+			}
+			return len(damaged) > 0
+		})
+	}
+	if with, without := damagedSeeds(dst.DefaultKinds|dst.RottingDisks), damagedSeeds(dst.DefaultKinds); with < 12 || without > 0 {
+		t.Errorf("%d of 60 seeds damaged a snapshot with RottingDisks, and %d without", with, without)
+	}
+}
+
+func init() {
+	child.Tests["snapshots"] = func(t *testing.T) {
+		fixed := os.Getenv("FIXED") != ""
+		dst.Run(t, func(w *dst.World) {
+			snapshots(w, dst.RottingDisks|dst.Crashes, func(string) error {
+				if fixed {
+					return errors.New("bad checksum")
+				}
+				w.Failf("a replica has loaded damaged data")
+				return nil
+			})
+		}, dst.Seeds(20))
+	}
+}
+
+func TestDamageIsSaved(t *testing.T) {
+	dir := t.TempDir()
+	child.RunIn(t, dir, "snapshots", []string{"DST_SHRINK=1m"}, "-test.failfast").Has(t, "snapshot: corrupted by the disk", "RottingDisks has damaged a file of ")
+	files, _ := filepath.Glob(filepath.Join(dir, "testdata/dst/TestChild/*"))
+	if len(files) != 1 {
+		t.Fatalf("want one saved failure, found %q", files)
+	}
+	if saved := child.ReadFile(t, files[0]); !strings.Contains(saved, ` file "/snapshot" `) {
+		t.Errorf("the file has no step that damages the snapshot:\n%s", saved)
+	}
+	child.RunIn(t, dir, "snapshots", nil, "-dst.seeds=kept").Has(t, "a replica has loaded damaged data")
+}
+
+func TestReplicaMayRefuseDamagedFile(t *testing.T) {
+	child.RunEnv(t, "snapshots", []string{"FIXED=1"}, "-dst.check").Passes(t)
+}

@@ -1,0 +1,239 @@
+//go:build dst
+
+package points
+
+import (
+	"fmt"
+	"net"
+	"os"
+	"regexp"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+// A leader must write entries only in its own term, 0.
+type leader struct {
+	leads   atomic.Bool
+	term    atomic.Int32
+	racy    bool // it reads the term after its role
+	intrude func()
+}
+
+func (l *leader) propose() {
+	term := l.term.Load()
+	if !l.leads.Load() {
+		return
+	}
+	if l.racy {
+		term = l.term.Load() // line 6 of the function
+	}
+	if term != 0 {
+		l.intrude()
+	}
+}
+
+func (l *leader) main() error {
+	l.leads.Store(true)
+	c, err := net.ListenPacket("udp", ":7")
+	if err != nil {
+		return err
+	}
+	follower, err := net.ResolveUDPAddr("udp", "b:7")
+	if err != nil {
+		return err
+	}
+	go func() {
+		_, _, _ = c.ReadFrom(make([]byte, 8))
+		l.leads.Store(false)
+		time.Sleep(time.Millisecond) // to store the term
+		l.term.Store(1)
+	}()
+	for range time.Tick(200 * time.Millisecond) {
+		l.propose()
+		_, _ = c.WriteTo([]byte("entry"), follower)
+	}
+	return nil
+}
+
+// follow takes over after a second of silence.
+func follow() error {
+	c, err := net.ListenPacket("udp", ":7")
+	if err != nil {
+		return err
+	}
+	for err == nil {
+		_ = c.SetReadDeadline(time.Now().Add(time.Second))
+		_, _, err = c.ReadFrom(make([]byte, 8))
+	}
+	former, _ := net.ResolveUDPAddr("udp", "a:7")
+	_, _ = c.WriteTo([]byte("mine"), former)
+	select {}
+}
+
+func election(w *dst.World, racy bool, intrude func()) *dst.Host {
+	w.Host("b", follow)
+	return w.Host("a", (&leader{racy: racy, intrude: intrude}).main)
+}
+
+func pauseLeader(w *dst.World) {
+	w.Chaos(dst.Chaos{Hosts: []string{"a"}, Kinds: dst.Pauses | dst.Stalls}).Wait()
+}
+
+func TestPauseBetweenStatements(t *testing.T) {
+	intrusions := func(racy bool) int {
+		return share(t, 200, func(w *dst.World) (intruded bool) {
+			election(w, racy, func() { intruded = true })
+			pauseLeader(w)
+			return intruded
+		})
+	}
+	if racy, correct := intrusions(true), intrusions(false); racy == 0 || correct > 0 {
+		t.Errorf("%d seeds hit the race, and %d its correct twin", racy, correct)
+	}
+}
+
+func TestScenarioAtALine(t *testing.T) {
+	intrusions := func(line string, stall time.Duration) int {
+		return share(t, 10, func(w *dst.World) (intruded bool) {
+			a := election(w, true, func() { intruded = true })
+			w.At(a.BeforeLine(line).Nth(2)).Stall(stall).Pause().For(2 * time.Second).Wait()
+			time.Sleep(time.Second)
+			return intruded
+		})
+	}
+	if n := intrusions("propose+6", 10*time.Millisecond); n != 10 {
+		t.Errorf("a stall between the reads hit the race in %d of 10 seeds", n)
+	}
+	if n := intrusions("propose+6", time.Microsecond) + intrusions("line_sim_test.go:propose+2", 10*time.Millisecond); n > 0 {
+		t.Errorf("a short stall, or one before the reads, hit the race in %d seeds", n)
+	}
+}
+
+func init() {
+	child.Tests["election"] = func(t *testing.T) {
+		racy := os.Getenv("FIXED") == ""
+		dst.Run(t, func(w *dst.World) {
+			election(w, racy, func() { w.Failf("an entry has the wrong term") })
+			pauseLeader(w)
+		}, dst.Seeds(200))
+	}
+}
+
+func TestFaultAtALineIsSaved(t *testing.T) {
+	p := saveFailure(t, "election", `BeforeLine("line_sim_test.go:propose+6")`, ".Stall(")
+	if saved := child.ReadFile(t, p.file()); !strings.Contains(saved, `before a runs "line_sim_test.go:propose+6"`) {
+		t.Errorf("the file has no step at the line:\n%s", saved)
+	}
+	p.replay(report.Applied).Has(t, "an entry has the wrong term")
+	child.RunEnv(t, "election", []string{"FIXED=1"}, "-dst.seeds=40", "-dst.check").Passes(t)
+}
+
+func TestCoverageOfLines(t *testing.T) {
+	r := child.RunEnv(t, "election", []string{"FIXED=1"}, "-dst.seeds=40", "-dst.points").Passes(t)
+	if !regexp.MustCompile(`faults hit [1-9]\d* of \d+ lines of code`).MatchString(r.Out) {
+		t.Errorf("the report has no count of lines:\n%s", r.Out)
+	}
+}
+
+// tally keeps two counters equal, and saves them ten times a second. It reports whether it has found them
+// unequal after a crash.
+func tally(w *dst.World, guard func(*sync.Mutex, func())) (torn bool) {
+	w.Host("a", func() error {
+		if saved, _ := os.ReadFile("/counts"); len(saved) == 2 && saved[0] != saved[1] {
+			torn = true
+		}
+		var (
+			mu            sync.Mutex
+			debit, credit atomic.Int32
+		)
+		go func() {
+			for range time.Tick(100 * time.Millisecond) {
+				mu.Lock()
+				counts := []byte{byte(debit.Load()), byte(credit.Load())}
+				mu.Unlock()
+				_ = os.WriteFile("/counts", counts, 0o600)
+			}
+		}()
+		for range time.Tick(73 * time.Millisecond) {
+			guard(&mu, func() {
+				debit.Add(1)
+				credit.Add(1)
+			})
+		}
+		return nil
+	})
+	w.Chaos(dst.Chaos{Kinds: dst.Crashes | dst.Stalls, Until: 10 * time.Second}).Wait()
+	return torn
+}
+
+func TestStallThenCrash(t *testing.T) {
+	unguarded := share(t, 200, func(w *dst.World) bool { return tally(w, func(_ *sync.Mutex, f func()) { f() }) })
+	guarded := share(t, 100, func(w *dst.World) bool {
+		return tally(w, func(mu *sync.Mutex, f func()) {
+			mu.Lock()
+			defer mu.Unlock()
+			f()
+		})
+	})
+	if unguarded < 3 || guarded > 0 {
+		t.Errorf("%d seeds saved unequal counters, and %d with a lock", unguarded, guarded)
+	}
+}
+
+// A process that ended within its critical section would leave the test's lock locked.
+func TestLinesSpareSharedLocks(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		var (
+			mu    sync.Mutex
+			count atomic.Int32
+		)
+		w.Host("a", func() error {
+			for range time.Tick(50 * time.Millisecond) {
+				mu.Lock()
+				fmt.Fprintln(os.Stderr, "counting")
+				count.Add(1)
+				mu.Unlock()
+			}
+			return nil
+		})
+		w.Chaos(dst.Chaos{Kinds: dst.Crashes | dst.Restarts | dst.Stalls, Until: 10 * time.Second}).Wait()
+		if !mu.TryLock() {
+			w.Failf("the lock was left locked")
+		}
+	}, dst.Seeds(100))
+}
+
+func TestRareCallerGetsFaults(t *testing.T) {
+	put := func(f *os.File, slot int64, value byte) {
+		_, _ = f.WriteAt([]byte{value}, slot)
+		_ = f.Sync()
+	}
+	torn := share(t, 100, func(w *dst.World) (torn bool) {
+		w.Host("a", func() error {
+			saved, _ := os.ReadFile("/db")
+			torn = torn || len(saved) > 1 && saved[0] != saved[1]
+			f, err := os.OpenFile("/db", os.O_RDWR|os.O_CREATE, 0o600)
+			for ; err == nil; time.Sleep(20 * time.Millisecond) {
+				put(f, 2, 1)
+				if w.Rand().IntN(750) == 0 {
+					term := byte(w.Elapsed()/time.Second) + 1
+					put(f, 0, term)
+					put(f, 1, term)
+				}
+			}
+			return err
+		})
+		w.Chaos(dst.Chaos{Kinds: dst.Crashes}).Wait()
+		return torn
+	})
+	if torn < 15 {
+		t.Errorf("only %d of 100 seeds crashed between the two rare writes", torn)
+	}
+}
