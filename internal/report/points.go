@@ -124,7 +124,7 @@ func (p *Points) Ran() (n uint64) {
 
 // Ranked returns the points in the order in which they deserve attention. Those without a hit come
 // first, and reads of files come after the other operations. Among equals, a host that no fault hit
-// comes last, since it is probably a client of the test.
+// comes last, since it is probably a client of the test. Lines of code follow all system calls.
 func (p *Points) Ranked() []Point {
 	targets := map[string]bool{}
 	for _, q := range p.List {
@@ -132,6 +132,7 @@ func (p *Points) Ranked() []Point {
 	}
 	return slices.SortedStableFunc(slices.Values(p.List), func(a, b Point) int {
 		return cmp.Or(
+			falseFirst(a.isLine(), b.isLine()),
 			falseFirst(len(a.Hits) > 0, len(b.Hits) > 0),
 			falseFirst(a.Op == point.Read, b.Op == point.Read),
 			falseFirst(!targets[a.Host], !targets[b.Host]),
@@ -166,13 +167,18 @@ func (p *Points) Title(test string) string {
 	return fmt.Sprintf("%s (Run %d)", test, p.Call+1)
 }
 
-// Counts returns a text such as "41 fault points on 3 hosts in 100 seeds; no fault hit 6".
+// Counts returns a text such as "41 fault points on 3 hosts in 100 seeds; no fault hit 6". It leaves
+// out the lines of code, which are far more.
 func (p *Points) Counts() string {
 	seeds := text.Count(p.Ran(), "seed")
-	if len(p.List) == 0 {
+	calls := Points{List: slices.DeleteFunc(slices.Clone(p.List), Point.isLine)}
+	switch {
+	case len(p.List) == 0:
 		return "no fault points in " + seeds + "; they are counted only after World.Chaos or World.At"
+	case len(calls.List) == 0:
+		return "no fault points at files or messages in " + seeds
 	}
-	counts := fmt.Sprintf("%s on %s in %s; ", text.Count(len(p.List), "fault point"), text.Count(len(p.Hosts()), "host"), seeds)
+	counts := fmt.Sprintf("%s on %s in %s; ", text.Count(len(calls.List), "fault point"), text.Count(len(calls.Hosts()), "host"), seeds)
 	if n := len(p.missed()); n > 0 {
 		return counts + fmt.Sprintf("no fault hit %d", n)
 	}
@@ -180,7 +186,28 @@ func (p *Points) Counts() string {
 }
 
 func (p *Points) missed() []Point {
-	return slices.DeleteFunc(p.Ranked(), func(p Point) bool { return len(p.Hits) > 0 })
+	return slices.DeleteFunc(p.Ranked(), func(p Point) bool { return len(p.Hits) > 0 || p.isLine() })
+}
+
+func (p Point) isLine() bool { return p.Op == point.Run }
+
+// lineCoverage returns a line about the points at lines of code, on whichever host, if there are any.
+func (p *Points) lineCoverage() []string {
+	hit := map[string]bool{}
+	for _, q := range p.List {
+		if q.isLine() {
+			hit[q.Subject] = hit[q.Subject] || len(q.Hits) > 0
+		}
+	}
+	if len(hit) == 0 {
+		return nil
+	}
+	missed := slices.DeleteFunc(slices.Sorted(maps.Keys(hit)), func(name string) bool { return hit[name] })
+	counts := fmt.Sprintf("faults hit %d of %s of code", len(hit)-len(missed), text.Count(len(hit), "line"))
+	if len(missed) == 0 {
+		return []string{counts}
+	}
+	return []string{counts + ", but not " + listFirst(missed, 3, func(name string) string { return name })}
 }
 
 // Line returns the counts, followed by the first points that no fault hit.
@@ -192,7 +219,7 @@ func (p *Points) Line() string {
 // BlindSpots returns a few lines about the code that no seed reached, and about the errors of passing
 // seeds. Each starts with a newline.
 func (p *Points) BlindSpots() (lines string) {
-	for _, line := range slices.Concat(p.codeLines(), p.errorLines(errlog.Logged, "hosts"), p.errorLines(errlog.Returned, "operations")) {
+	for _, line := range slices.Concat(p.lineCoverage(), p.codeLines(), p.errorLines(errlog.Logged, "hosts"), p.errorLines(errlog.Returned, "operations")) {
 		lines += "\n" + line
 	}
 	return lines
