@@ -169,7 +169,9 @@ func (c *Cluster[C]) restartAll(kinds dst.Kinds) bool {
 	if !allowed || random.IntN(3) != 1 {
 		return false
 	}
-	powerLoss := kinds&dst.PowerLosses != 0 && random.IntN(2) == 1
+	faults := c.faults.Load()
+	onlyCrashes := faults.Count(dst.Crashes) > 0 && faults.Count(dst.PowerLosses) == 0 // a power loss could hide their bug
+	powerLoss := kinds&dst.PowerLosses != 0 && !onlyCrashes && random.IntN(2) == 1
 	c.w.Logf("cluster: restarting all nodes")
 	for _, m := range c.targets() {
 		if powerLoss {

@@ -53,7 +53,7 @@ type feedLoad[C any] struct {
 	mu        sync.Mutex
 	latest    int64 // the highest revision of an acknowledged write
 	compacted int64 // the highest that a client has tried to compact
-	watchers  [4]*watcher[C]
+	watchers  [6]*watcher[C]
 	ended     bool
 }
 
@@ -66,7 +66,10 @@ func (calls feedCalls[C]) start(c *Cluster[C]) load[C] {
 		{Name: "watch", Weight: 18, Do: l.watchOp},
 	}
 	if calls.compact != nil {
-		ops = append(ops, dst.Op{Name: "compact", Weight: 7, Do: l.compactOp})
+		// Frequent compactions meet more faults. Rare ones leave a history that a watch can repeat.
+		weights := []int{1, 7, 20}
+		weight := weights[c.w.Stream("cluster compactions").IntN(len(weights))]
+		ops = append(ops, dst.Op{Name: "compact", Weight: weight, Do: l.compactOp})
 	}
 	return load[C]{ops: ops, goal: "the nodes list and watch a new write", catchUp: l.catchUp, check: l.model.Check, end: l.endWatches}
 }
@@ -113,6 +116,16 @@ func (l *feedLoad[C]) write(ctx context.Context, client int, key, value string) 
 	return revision, err
 }
 
+// change deletes or writes a key, and returns the revision of that.
+func (l *feedLoad[C]) change(ctx context.Context, call dst.Call) (int64, error) {
+	if l.w.Rand().IntN(2) == 0 {
+		if revision, err := l.write(ctx, call.Client, l.key(), ""); revision != 0 || err != nil {
+			return revision, err
+		}
+	}
+	return l.write(ctx, call.Client, l.key(), valueOf(call))
+}
+
 func (l *feedLoad[C]) listOp(ctx context.Context, call dst.Call) error {
 	return l.list(clientName(call.Client), func(list request[C]) error { return l.callAny(ctx, call.Client, list) })
 }
@@ -145,7 +158,7 @@ func (l *feedLoad[C]) compactOp(ctx context.Context, call dst.Call) error {
 	l.mu.Unlock()
 	if repeats {
 		var err error
-		if revision, err = l.write(ctx, call.Client, l.key(), valueOf(call)); err != nil {
+		if revision, err = l.change(ctx, call); err != nil {
 			return err
 		}
 	}

@@ -68,12 +68,18 @@ func (l *feedLoad[C]) watchOp(ctx context.Context, call dst.Call) error {
 	members := l.members()
 	m := members[l.w.Rand().IntN(len(members))]
 	from := l.revision()
+	down := slices.IndexFunc(members, func(m *member[C]) bool { return !m.Running() })
 
 	l.mu.Lock()
 	slot := l.watcherToReplace()
-	if old := l.watchers[slot]; old != nil {
+	old := l.watchers[slot]
+	if old != nil {
 		old.cancel()
-		from = l.restart(old, from)
+	}
+	from = l.restart(old, from)
+	if down >= 0 && l.w.Rand().IntN(2) == 0 { // a client that waits for it sees all that it recovers
+		m = members[down]
+		from = max(l.compacted, 1)
 	}
 	lifetime := context.WithoutCancel(ctx)
 	if l.ended { // NoLeaks repeats the operations, and nothing would end the watch
@@ -94,16 +100,16 @@ func (l *feedLoad[C]) watcherToReplace() int {
 	return l.w.Rand().IntN(len(l.watchers) / 2)
 }
 
-// restart returns the start of a watcher's successor: where it has stopped, a future revision, or
-// other. It is called with l.mu held.
+// restart returns the start of the successor of a watcher, which may be nil: where it has stopped, a
+// near or distant future revision, or other. It is called with l.mu held.
 func (l *feedLoad[C]) restart(old *watcher[C], other int64) int64 {
-	const maxAhead = 10
+	const maxDoublings = 10
 	random := l.w.Rand()
 	switch choice := random.IntN(5); {
-	case choice < 2 && old.next.Load() >= l.compacted:
+	case choice < 2 && old != nil && old.next.Load() >= l.compacted:
 		return old.next.Load()
 	case choice == 2:
-		return l.latest + 1 + random.Int64N(maxAhead)
+		return l.latest + 1 + random.Int64N(2<<random.IntN(maxDoublings))
 	}
 	return other
 }
