@@ -5,6 +5,7 @@ package etcd_test
 import (
 	"context"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -56,6 +57,22 @@ func write(ctx context.Context, c *clientv3.Client, key, value string) (int64, e
 	}
 	resp, err := c.Put(ctx, key, value)
 	if err != nil {
+		return 0, err
+	}
+	return resp.Header.Revision, nil
+}
+
+// writeAfterRead writes in a transaction that also reads a recent revision, which may be gone.
+func writeAfterRead(ctx context.Context, c *clientv3.Client, key, value string) (int64, error) {
+	current, err := c.Get(ctx, key)
+	if err != nil || value == "" {
+		return write(ctx, c, key, value)
+	}
+	read := clientv3.OpGet(key, clientv3.WithRev(max(current.Header.Revision-rand.Int64N(4), 1)))
+	resp, err := c.Txn(ctx).Then(read, clientv3.OpPut(key, value)).Commit()
+	if errors.Is(err, rpctypes.ErrCompacted) {
+		return 0, oracle.NotDone(err)
+	} else if err != nil {
 		return 0, err
 	}
 	return resp.Header.Revision, nil

@@ -29,9 +29,13 @@ watch-progress-notify-interval: {{pick 100000000 600000000000}} # nanoseconds
 
 func TestStore(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		watcher := watch
-		if w.Rand().IntN(4) == 1 {
+		writer, watcher := write, watch
+		switch w.Rand().IntN(10) { // a bug in one feature must not hide the others
+		case 1:
 			watcher = watchWithProgress
+		case 2:
+			w.Logf("writes also read an earlier revision")
+			writer = writeAfterRead
 		}
 		c := cluster.New(w, cluster.Spec[*clientv3.Client]{
 			Main:    dst.Main("go.etcd.io/etcd/server/v3@v3.7.5", "--config-file=/etc/etcd.yaml"),
@@ -44,7 +48,7 @@ func TestStore(t *testing.T) {
 		})
 		c.Run(
 			cluster.Map(put, get, swap),
-			cluster.Feed(write, list, watcher, compact),
+			cluster.Feed(writer, list, watcher, compact),
 			cluster.Op("defragment", 3, defragment),
 			cluster.Membership(join, leave),
 		)

@@ -21,7 +21,7 @@ type server struct {
 	name string
 }
 
-// connect also creates the stream, with a replica on each node.
+// connect also creates the stream if it is missing, with a replica on each node.
 func connect(n *cluster.Node) (server, error) {
 	conn, err := nats.Connect(n.Name(), nats.IgnoreDiscoveredServers(), nats.MaxReconnects(-1), nats.PingInterval(5*time.Second))
 	if err != nil {
@@ -29,8 +29,11 @@ func connect(n *cluster.Node) (server, error) {
 	}
 	js, err := jetstream.New(conn)
 	if err == nil {
+		_, err = js.Stream(context.Background(), "orders")
+	}
+	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		config := jetstream.StreamConfig{Name: "orders", Replicas: len(n.Peers), Duplicates: 24 * time.Hour}
-		_, err = js.CreateOrUpdateStream(context.Background(), config)
+		_, err = js.CreateStream(context.Background(), config)
 	}
 	if err != nil {
 		conn.Close()
@@ -55,7 +58,18 @@ func publish(ctx context.Context, s server, order string, options ...jetstream.P
 			break
 		}
 	}
+	if errors.Is(err, jetstream.ErrNoStreamResponse) && isDeleted(ctx, s) {
+		return jetstream.ErrStreamNotFound
+	}
 	return err
+}
+
+// isDeleted tells a stream that is gone from one without a leader.
+func isDeleted(ctx context.Context, s server) bool {
+	attempt, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
+	defer cancel()
+	_, err := s.Stream(attempt, "orders")
+	return errors.Is(err, jetstream.ErrStreamNotFound)
 }
 
 // read returns the messages of the server's own replica.

@@ -12,7 +12,7 @@ import (
 )
 
 // orders checks that each replica of a stream has each acknowledged message once, and in order.
-func orders(syncInterval string, publish func(context.Context, server, string) error) func(*dst.World) {
+func orders(syncInterval string, kinds dst.Kinds, publish func(context.Context, server, string) error) func(*dst.World) {
 	config := `
 server_name: {{.Name}}
 ping_interval: "5s"
@@ -26,7 +26,8 @@ cluster { name: shop, port: 6222, routes: [{{peers "nats://%s:6222"}}] }`
 			Quorum:  true,
 			Durable: true,
 			// Publish ignores its context while the client reconnects.
-			Load: dst.Workload{Interval: time.Second, Checks: dst.AllChecks &^ dst.Deadlines},
+			Load:  dst.Workload{Interval: time.Second, Checks: dst.AllChecks &^ dst.Deadlines},
+			Chaos: dst.Chaos{Kinds: kinds},
 		})
 		c.Run(cluster.Log(publish, read))
 	}
@@ -36,12 +37,18 @@ cluster { name: shop, port: 6222, routes: [{{peers "nats://%s:6222"}}] }`
 // assume that a disk never fails.
 var known = dst.KnownFailure(`connection leak: .* host client .*createConn|assert.Unreachable .*(encountered \w+ error|flush failed|Reset clustered state)`)
 
-func TestOrders(t *testing.T) { dst.Run(t, orders("always", publishWithID), known, dst.Antithesis()) }
+func TestOrders(t *testing.T) {
+	dst.Run(t, orders("always", dst.DefaultKinds, publishWithID), known, dst.Antithesis())
+}
 
 func TestDefaultSync(t *testing.T) {
-	dst.Run(t, orders("2m", publishWithID), known, dst.Seeds(100), dst.ExpectFailure("violated|still false"))
+	dst.Run(t, orders("2m", dst.DefaultKinds, publishWithID), known, dst.Seeds(100), dst.ExpectFailure("violated|still false"))
+}
+
+func TestRottingDisks(t *testing.T) {
+	dst.Run(t, orders("always", dst.DefaultKinds|dst.RottingDisks, publishWithID), known, dst.Seeds(100), dst.ExpectFailure("violated|still false"))
 }
 
 func TestWithoutIDs(t *testing.T) {
-	dst.Run(t, orders("always", publishWithoutID), known, dst.Seeds(100), dst.ExpectFailure("at most once violated"))
+	dst.Run(t, orders("always", dst.DefaultKinds, publishWithoutID), known, dst.Seeds(100), dst.ExpectFailure("at most once violated"))
 }

@@ -13,9 +13,18 @@ import (
 type guard struct {
 	*raft.NetworkTransport
 	rpcs chan raft.RPC
+	flaw flaw
 }
 
-func newGuard(t *raft.NetworkTransport) *guard { return &guard{t, make(chan raft.RPC)} }
+func newGuard(t *raft.NetworkTransport, f flaw) *guard { return &guard{t, make(chan raft.RPC), f} }
+
+// SetHeartbeatHandler leaves heartbeats to the main loop. The handler would change the term while that
+// loop still acts as the leader: https://github.com/hashicorp/raft/issues/695.
+func (g *guard) SetHeartbeatHandler(handle func(raft.RPC)) {
+	if g.flaw == fastHeartbeats {
+		g.NetworkTransport.SetHeartbeatHandler(handle)
+	}
+}
 
 // start lets a node receive. It is none if the node could not be made.
 func (g *guard) start(node *raft.Raft) {

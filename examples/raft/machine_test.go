@@ -61,3 +61,19 @@ func (v values) Persist(sink raft.SnapshotSink) error {
 	}
 	return sink.Close()
 }
+
+// A reportingLog tells the model in which terms its node acts as the leader.
+type reportingLog struct {
+	raft.LogStore
+	model *oracle.Machine
+}
+
+func (l reportingLog) StoreLogs(entries []*raft.Log) error {
+	for _, e := range entries {
+		// A time loses its monotonic reading on the network, so this node has created the entry.
+		if e.AppendedAt != e.AppendedAt.Round(0) { //nolint:staticcheck // Equal ignores that reading
+			l.model.Lead(e.Term)
+		}
+	}
+	return l.LogStore.StoreLogs(entries)
+}

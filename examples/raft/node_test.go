@@ -25,6 +25,7 @@ const (
 	neverSyncs      flaw = "neverSyncs"      // the log is not synced
 	trustsSnapshots flaw = "trustsSnapshots" // raft.FileSnapshotStore gets no extra syncs
 	readsVerify     flaw = "readsVerify"     // reads rely on VerifyLeader alone
+	fastHeartbeats  flaw = "fastHeartbeats"  // the transport handles heartbeats, as it does by default
 )
 
 const dir = "/var/lib/raft"
@@ -64,20 +65,14 @@ func openNode(host *cluster.Node, model *oracle.Machine, f flaw) (*node, error) 
 	if f == forgetsVote {
 		stable = raft.NewInmemStore()
 	}
-	n, transport := &node{flaw: f, machine: &machine{model: model, values: values{}}}, newGuard(tcp)
+	n, transport := &node{flaw: f, machine: &machine{model: model, values: values{}}}, newGuard(tcp, f)
 	err := raft.BootstrapCluster(c, logs, stable, snapshots, transport, raft.Configuration{Servers: servers})
 	if err == nil || errors.Is(err, raft.ErrCantBootstrap) {
-		n.Raft, err = raft.NewRaft(c, n.machine, logs, stable, snapshots, transport)
+		n.Raft, err = raft.NewRaft(c, n.machine, reportingLog{logs, model}, stable, snapshots, transport)
 	}
 	if err != nil {
 		return nil, err
 	}
-	n.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
-		if o.Data == raft.Leader {
-			model.Lead(n.CurrentTerm())
-		}
-		return false
-	}))
 	transport.start(n.Raft)
 	return n, nil
 }

@@ -41,6 +41,10 @@ var known = dst.KnownFailure(`goroutine leak: .* raft\.(\(\*netPipeline\)|\(\*Ra
 
 func TestLinearizable(t *testing.T) { dst.Run(t, store(none), known) }
 
+func TestFastHeartbeats(t *testing.T) {
+	dst.Run(t, store(fastHeartbeats), known, dst.Seeds(300), dst.ExpectFailure("(election|state machine) safety violated"))
+}
+
 func TestFlaws(t *testing.T) {
 	const symptoms = "violated|still (fails|false)|panic|fatal error|returned an error"
 	for _, f := range []flaw{forgetsVote, neverSyncs, trustsSnapshots, readsVerify} {
