@@ -26,6 +26,9 @@ func (c *Cluster[C]) await(goal string, nodes []*member[C], attempt func() error
 	c.w.Eventually(goal, patience, func() error {
 		for {
 			err := c.checkRunning(nodes, downSince)
+			if errors.Is(err, errAbandoned) {
+				return nil // see settle
+			}
 			if err == nil {
 				err = attempt()
 			}
@@ -73,6 +76,11 @@ func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]t
 		switch {
 		case !known:
 			downSince[m] = now
+		case now-since >= maxOutage && c.mayAbandon(m):
+			c.w.Logf("cluster: going on without node %s, which does not start with its damaged files", m.Name())
+			others := c.others(m)
+			c.current.Store(&others)
+			return errAbandoned
 		case now-since >= maxOutage && !m.supervised.Load(): // a peer may hear of it only when TCP gives up
 			c.w.Fatalf("stopped node: %s does not stay up: %s", m.Name(), lastWords(m.Host))
 		}
@@ -81,6 +89,15 @@ func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]t
 		}
 	}
 	return down
+}
+
+var errAbandoned = errors.New("a node is no longer a member")
+
+// mayAbandon reports whether a node may stay down for good. It is right to refuse damaged files, and
+// only a minority of the nodes get any.
+func (c *Cluster[C]) mayAbandon(m *member[C]) bool {
+	faults := c.faults.Load()
+	return c.healed.Load() && faults.Count(dst.RottingDisks) > 0 && faults.Excuses(m.Host)
 }
 
 // lastWords says how a host's process has ended.

@@ -106,7 +106,7 @@ func (c *Cluster[C]) startLoads(workloads []Workload[C]) (ops []dst.Op) {
 	return ops
 }
 
-// settle waits until the nodes have caught up in each workload.
+// settle waits until the nodes have caught up in each workload. It starts over if one is abandoned.
 func (c *Cluster[C]) settle(when string, nodes []*member[C]) {
 	for _, l := range c.judges {
 		caughtUp := l.catchUp(nodes)
@@ -115,6 +115,14 @@ func (c *Cluster[C]) settle(when string, nodes []*member[C]) {
 			c.check() // a violation is a better report than the timeout that it may cause
 			return err
 		})
+		abandoned := func(m *member[C]) bool { return !slices.Contains(c.members(), m) }
+		if rest := slices.DeleteFunc(slices.Clone(nodes), abandoned); len(rest) < len(nodes) {
+			if len(rest) == 0 {
+				c.w.Fatalf("stopped node: %s does not stay up: %s", nodes[0].Name(), lastWords(nodes[0].Host))
+			}
+			c.settle(when, rest)
+			return
+		}
 	}
 }
 

@@ -360,3 +360,30 @@ func TestDegraded(t *testing.T) {
 		})
 	})
 }
+
+func TestNodeMayRefuseDamagedFiles(t *testing.T) {
+	// A node refuses to start if its file is damaged. With a bug, it does so after any restart.
+	run := func(w *dst.World, buggy bool) (refused bool) {
+		const state = "the state of a node"
+		spec := cluster.Spec[string]{
+			Sizes: []int{3}, Quorum: true, Durable: true, Load: shortLoad,
+			Chaos: dst.Chaos{Kinds: dst.Crashes | dst.RottingDisks},
+			Open: func(n *cluster.Node) (string, error) {
+				data, err := os.ReadFile("/state")
+				if errors.Is(err, fs.ErrNotExist) {
+					return n.Name(), n.Disk().WriteFile("/state", []byte(state))
+				}
+				if string(data) != state || buggy {
+					refused = true
+					os.Exit(1)
+				}
+				return n.Name(), nil
+			},
+		}
+		cluster.New(w, spec).Run(ping(works))
+		return refused
+	}
+	t.Run("happens", func(t *testing.T) { happens(t, func(w *dst.World) bool { return run(w, false) }) })
+	t.Run("twin", func(t *testing.T) { dst.Run(t, func(w *dst.World) { run(w, false) }, dst.Seeds(20)) })
+	t.Run("bug", func(t *testing.T) { fails(t, "stay up|come back|succeeded", func(w *dst.World) { run(w, true) }) })
+}
