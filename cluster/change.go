@@ -28,6 +28,9 @@ func (ms membership[C]) start(c *Cluster[C]) load[C] {
 	if c.spec.Chaos.Degraded {
 		panic("cluster: Membership needs all nodes, but Chaos.Degraded leaves some broken; use them in separate tests")
 	}
+	if c.spec.Chaos.Kinds&dst.RottingDisks != 0 {
+		panic("cluster: Membership needs all nodes, but one may refuse to start after RottingDisks; use them in separate tests")
+	}
 	return load[C]{change: func() {
 		random := c.w.Stream("cluster membership")
 		if random.IntN(2) == 0 {

@@ -215,6 +215,11 @@ func TestBadInput(t *testing.T) {
 		{"Run: expected a workload with operations", run(cluster.Membership[string](accept, accept))},
 		{"Run: expected workloads such as", run(cluster.Workload[string]{})},
 		{`two workloads have an operation "ping"`, run(ping(works), ping(works))},
+		{"after RottingDisks; use them in separate tests", func(w *dst.World) {
+			spec := idleSpec(3)
+			spec.Chaos.Kinds = dst.RottingDisks
+			cluster.New(w, spec).Run(ping(works), cluster.Membership[string](accept, accept))
+		}},
 		{"Membership needs all nodes", func(w *dst.World) {
 			spec := idleSpec(3)
 			spec.Chaos.Degraded = true
