@@ -144,12 +144,12 @@ func TestChaosLimits(t *testing.T) {
 		}
 		worst[int(most.Load())]++
 		runs++
-	}, dst.Seeds(fewer(60)))
+	}, dst.Seeds(fewer(180)))
 	t.Logf("hosts broken at once, in how many runs: %v", worst)
 	for i := range 32 {
 		if k := dst.Kinds(1 << i); k != dst.Stalls && k.String() != "" {
 			t.Logf("%6d %v", counts[k], k)
-			if runs >= 60 && counts[k] == 0 {
+			if runs >= 180 && counts[k] == 0 {
 				t.Errorf("%v occurred in none of %d runs", k, runs)
 			}
 		}
