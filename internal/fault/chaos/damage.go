@@ -18,7 +18,8 @@ func damageFile(f *fault, d *sched.Stream) {
 	}
 	byKind := map[string][]hook.StoredFile{}
 	for _, file := range hook.Of(f.order[0].Disk()).Files() {
-		byKind[point.Mask(file.Path)] = append(byKind[point.Mask(file.Path)], file)
+		pattern := point.Mask(file.Path)
+		byKind[pattern] = append(byKind[pattern], file)
 	}
 	if len(byKind) == 0 {
 		return

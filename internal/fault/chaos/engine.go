@@ -23,7 +23,7 @@ type Engine struct {
 	namedNetworkOnly []Host  // config.NetworkOnly, resolved
 	clients          []Host  // config.Clients, resolved
 	nth              int     // among the world's engines, from 1
-	selected         []*kind // the rows of config.Kinds
+	selected         []*kind // the rows of config.Kinds; a draw that used the table would be a cycle
 	mix              mix
 	adapted          mixInput // of the last adaptMix
 	style            style

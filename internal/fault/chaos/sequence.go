@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -93,7 +92,7 @@ func (s *sequence) addKill(h Host, downtime time.Duration, prefersPower bool) {
 	mayCutPower := kinds&powerLosses != 0 && !s.e.sparesPower
 	power := mayCutPower && (prefersPower || kinds&crashes == 0)
 	s.add(pick[uint8](power, powerLossesBit, crashesBit), []Host{h}, func(f *fault) {
-		f.interrupt(nil, pick(power, point.PowerLoss, point.Crash), f.order, downtime)
+		f.interrupt(nil, killKind(power), f.order, downtime)
 	})
 }
 
