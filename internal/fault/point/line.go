@@ -11,6 +11,9 @@ import (
 // closureName matches the parts that the compiler adds to the name of a function for one within it.
 var closureName = regexp.MustCompile(`^((func|gowrap|deferwrap)?\d+)?$`)
 
+// swapSuffix matches what dstrewrite swap adds to the name of a file, which must not change a run.
+var swapSuffix = regexp.MustCompile(`_dst([._])`)
+
 // LineName returns the subject of the point at a line, such as "raft.go:dispatchLogs+4". The number
 // counts from the start of the function, so edits elsewhere in the file do not change it. A function
 // literal is named after the function around it, as in "raft.go:run.func+2".
@@ -31,7 +34,8 @@ func LineName(file, function string, offset int) string {
 	if literal && !numberedInit {
 		name += ".func"
 	}
-	return path.Base(file) + ":" + name + "+" + strconv.Itoa(offset)
+	file = swapSuffix.ReplaceAllString(path.Base(file), "$1")
+	return file + ":" + name + "+" + strconv.Itoa(offset)
 }
 
 // linePattern accepts no directory and no type. A line directive can make the offset negative.

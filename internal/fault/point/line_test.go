@@ -21,6 +21,17 @@ func TestLineNameIgnoresInlining(t *testing.T) {
 	}
 }
 
+func TestLineNameIgnoresSwap(t *testing.T) {
+	for file, want := range map[string]string{
+		"node_dst.go": "node.go", "node_dst_linux.go": "node_linux.go", "node_dst_test.go": "node_test.go",
+		"dst.go": "dst.go", "node_dstore.go": "node_dstore.go",
+	} {
+		if got := LineName("/src/"+file, "kv.put", 4); got != want+":put+4" {
+			t.Errorf("a line of %s is named %s, want one of %s", file, got, want)
+		}
+	}
+}
+
 func TestLinePatterns(t *testing.T) {
 	const name = "raft.go:dispatchLogs+14"
 	for pattern, want := range map[string]bool{
