@@ -171,6 +171,7 @@ func byDefault(n int) *scheduler {
 }
 
 func TestSlowSuites(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(2)) // the advice is for the cores of play
 	const ms = time.Millisecond
 	for _, tt := range []struct {
 		costs   []time.Duration
