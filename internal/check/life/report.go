@@ -33,6 +33,7 @@ type Subject struct {
 func (p *Process) Report(who Subject, c Circumstances) {
 	s, host := p.service.sup, p.service.host
 	r := &report{Failure: event.Failure{Kind: event.EarlyExit, Host: host}, process: p}
+	p.service.onBadDisk = c.Exposure == BadDisk
 	if p.Verdict.Seed == Continues && p.blamesOldRot(c) {
 		r.Message = "host " + host + " failed long after its disk had rotted"
 		s.reports = append(s.reports, r)
@@ -133,9 +134,16 @@ func (s *Supervisor) Conclude() (failures []event.Failure, notices []string) {
 		}
 	}
 	for _, v := range s.troubled {
-		if v.looping() {
+		if v.looping() && v.onBadDisk {
+			notices = append(notices, v.badDiskNotice())
+		} else if v.looping() {
 			notices = append(notices, "host "+v.host+" was in a crash loop when the body returned; end the faults and call Faults.Wait or Host.WaitTCP to check that it recovers")
 		}
 	}
 	return failures, notices
+}
+
+// badDiskNotice describes a service that may stay down, since its files are damaged or its disk fails.
+func (v *Service) badDiskNotice() string {
+	return "host " + v.host + " kept failing with damaged files or a failing disk, which it may" + seeOutput
 }

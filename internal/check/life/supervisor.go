@@ -76,6 +76,8 @@ type Service struct {
 	unstable bool     // an earlier process has failed by itself
 	job      bool     // the previous process ended successfully, and was restarted
 	streak   int      // processes in a row that were restarted before they had stayed up
+
+	onBadDisk bool // a fault of its disk allowed the latest process to end
 }
 
 // A Process is one boot of a service.
