@@ -76,13 +76,12 @@ func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]t
 		switch {
 		case !known:
 			downSince[m] = now
-		case now-since >= maxOutage && c.mayAbandon(m):
-			c.w.Logf("cluster: going on without node %s, which does not start with its damaged files", m.Name())
-			others := c.others(m)
-			c.current.Store(&others)
-			return errAbandoned
 		case now-since >= maxOutage && !m.supervised.Load(): // a peer may hear of it only when TCP gives up
-			c.w.Fatalf("stopped node: %s does not stay up: %s", m.Name(), lastWords(m.Host))
+			words := lastWords(m.Host)
+			if c.abandon(m) {
+				return errAbandoned
+			}
+			c.w.Fatalf("stopped node: %s does not stay up: %s", m.Name(), words)
 		}
 		if forming && m.Err() != nil {
 			m.Restart()
@@ -93,11 +92,22 @@ func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]t
 
 var errAbandoned = errors.New("a node is no longer a member")
 
-// mayAbandon reports whether a node may stay down for good. It is right to refuse damaged files, and
-// only a minority of the nodes get any.
-func (c *Cluster[C]) mayAbandon(m *member[C]) bool {
+// abandon goes on without a node that stays down, and reports whether it may. The node is right to
+// refuse damaged files, and only a minority of the nodes get any.
+func (c *Cluster[C]) abandon(m *member[C]) bool {
 	faults := c.faults.Load()
-	return c.healed.Load() && faults.Count(dst.RottingDisks) > 0 && faults.Excuses(m.Host)
+	if !c.healed.Load() || !faults.Excuses(m.Host) {
+		return false
+	}
+	m.Restart() // only lasting damage also excuses the next process
+	if !faults.Excuses(m.Host) {
+		return false
+	}
+	c.w.Logf("cluster: going on without node %s, which does not start with its damaged files", m.Name())
+	m.Crash()
+	others := c.others(m)
+	c.current.Store(&others)
+	return true
 }
 
 // lastWords says how a host's process has ended.
