@@ -53,6 +53,7 @@ type feedLoad[C any] struct {
 	mu        sync.Mutex
 	latest    int64 // the highest revision of an acknowledged write
 	compacted int64 // the highest that a client has tried to compact
+	discarded int64 // the highest of an acknowledged compaction
 	watchers  [6]*watcher[C]
 	ended     bool
 }
@@ -166,7 +167,13 @@ func (l *feedLoad[C]) compactOp(ctx context.Context, call dst.Call) error {
 	l.mu.Lock()
 	l.compacted = max(l.compacted, revision)
 	l.mu.Unlock()
-	return l.callAny(ctx, call.Client, func(ctx context.Context, c C) error { return l.calls.compact(ctx, c, revision) })
+	err := l.callAny(ctx, call.Client, func(ctx context.Context, c C) error { return l.calls.compact(ctx, c, revision) })
+	if err == nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.discarded = max(l.discarded, revision)
+	}
+	return err
 }
 
 func (l *feedLoad[C]) catchUp(nodes []*member[C]) func() error {

@@ -79,7 +79,7 @@ func (l *feedLoad[C]) watchOp(ctx context.Context, call dst.Call) error {
 	from = l.restart(old, from)
 	if down >= 0 && l.w.Rand().IntN(2) == 0 { // a client that waits for it sees all that it recovers
 		m = members[down]
-		from = max(l.compacted, 1)
+		from = max(l.discarded, 1)
 	}
 	lifetime := context.WithoutCancel(ctx)
 	if l.ended { // NoLeaks repeats the operations, and nothing would end the watch

@@ -29,7 +29,8 @@ type load[C any] struct {
 }
 
 // Op is an operation without an oracle, such as a snapshot, a defragmentation or a transfer of
-// leadership. Each of the other workloads has a total weight of 100.
+// leadership. Each of the other workloads has a total weight of 100. A quarter of the seeds raise
+// a smaller weight to 30, so that a rare operation meets the short steps of recovery.
 //
 // If [Cluster.Run] gets no other workload, the first Op also shows whether the cluster works: every
 // node has to serve it, before and after the faults. A leader is enough if all other nodes respond with
@@ -38,6 +39,8 @@ func Op[C any](name string, weight int, do func(context.Context, C) error) Workl
 	require("Op", "do", do != nil)
 	return Workload[C]{op[C]{name, weight, do}.start}
 }
+
+const raisedWeight = 30
 
 type op[C any] struct {
 	name   string
@@ -51,8 +54,12 @@ func (o op[C]) start(c *Cluster[C]) load[C] {
 	serve := func(m *member[C]) error {
 		return c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error { return m.call(ctx, o.do) })
 	}
+	weight := o.weight
+	if weight >= 0 && c.w.Stream("cluster weight of "+o.name).IntN(4) == 0 {
+		weight = max(weight, raisedWeight)
+	}
 	return load[C]{
-		ops:    []dst.Op{{Name: o.name, Weight: o.weight, Do: do}},
+		ops:    []dst.Op{{Name: o.name, Weight: weight, Do: do}},
 		goal:   "every node serves " + o.name,
 		health: func(nodes []*member[C]) error { return reader.each(nodes, serve) },
 	}
