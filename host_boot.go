@@ -217,6 +217,9 @@ func (h *Host) end(e life.Ending) {
 	if hooks := hook.Of(w.sw); e.Abrupt(c.Asked) {
 		hooks.Crashes = append(hooks.Crashes, hook.Crash{Host: h.name, At: w.sw.Elapsed(), Pauses: h.m.Pauses()})
 	}
+	if b.pkg == nil && hook.Of(w.sw).IsStalled(chaosHost{h.m, h}.scheduled()) {
+		w.endedInStall = true
+	}
 	if w.recorder != nil {
 		b.exit = new(e.Event(c.Asked))
 		if b.exit.Host = h.name; b.exit.Fate == event.Exited || b.exit.Fate == event.Aborted || b.exit.Fate == event.Panicked {
@@ -330,6 +333,18 @@ func (w *World) concludeEndings() {
 		for _, n := range notices {
 			w.warn(n)
 		}
+	}
+}
+
+// noteLostLock names a cause of hangs that the scheduler cannot rule out. It knows that a goroutine holds
+// a lock only from a call of Lock or RLock.
+func (w *World) noteLostLock() {
+	hangs := func(f event.Failure) bool {
+		return f.Kind == event.Hang || f.Kind == event.TimedOut && f.Goroutine != 0
+	}
+	if w.endedInStall && slices.ContainsFunc(w.out.Failures, hangs) {
+		w.note("a process ended while a goroutine was stalled; if that held a lock that the test shares, " +
+			"take the lock with Lock, and not with TryLock or a channel")
 	}
 }
 

@@ -171,7 +171,7 @@ func (w *World) newScenario(p Point, previous *script.Scenario) *Scenario {
 	defer sched.Leave()
 	points := w.trackPoints(p.step.Op)
 	if p.step.Op == point.Run {
-		chaosHost{p.host.m, p.host}.WatchLines()
+		chaosHost{p.host.m, p.host}.WatchLines(true)
 	}
 	return &Scenario{w, w.scenarios.Add(points, p.step, place, previous)}
 }

@@ -80,6 +80,8 @@ type World struct {
 	rehearsals rehearsals
 	lingering  bool // a failure has ended the test, and only those panics still count
 
+	endedInStall bool // a process that shares the test's variables: see noteLostLock
+
 	failed bool        // see failing
 	over   bool        // a failure has ended the world
 	ended  atomic.Bool // the run is over
@@ -190,6 +192,7 @@ func (w *World) conclude(err error) {
 	}
 	w.noteExecutables()
 	w.noteCgo(err)
+	w.noteLostLock()
 	if w.recorder != nil {
 		w.recorder.Finish()
 	}

@@ -227,9 +227,9 @@ func (c chaosHost) EndSession(s *simnet.Connection) { c.h.endSession(s) }
 
 func (c chaosHost) StopSignal() string { return c.h.stopSignalName() }
 
-func (c chaosHost) SetStalls(on bool) { c.scheduled().SetStalls(on) }
-func (c chaosHost) WatchLines()       { c.h.w.points.WatchLines(c.scheduled()) }
-func (c chaosHost) OwnsLocks() bool   { return c.h.current.pkg != nil }
+func (c chaosHost) SetStalls(on bool)          { c.scheduled().SetStalls(on) }
+func (c chaosHost) WatchLines(everyVisit bool) { c.h.w.points.WatchLines(c.scheduled(), everyVisit) }
+func (c chaosHost) OwnsLocks() bool            { return c.h.current.pkg != nil }
 
 func (c chaosHost) scheduled() *sched.Machine {
 	return c.h.w.sw.Machines()[slices.Index(c.h.w.hosts, c.h)]

@@ -24,6 +24,7 @@ type (
 		WatchLines func(*World, func(m *Machine, locked bool) (held bool))
 		HoldCaller func(*World) (release func())
 		MaxStall   func(*World) (bound, now time.Duration)
+		IsStalled  func(*Machine) bool      // whether it has a goroutine in a stall
 		StackHash  func() uint64            // of the calling goroutine, in this executable; 0 if unknown
 		StartLine  func(*runtime.Frame) int // of the frame's function
 

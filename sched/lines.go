@@ -2,6 +2,7 @@ package sched
 
 import (
 	"math"
+	"slices"
 	"time"
 )
 
@@ -29,6 +30,10 @@ func (w *World) maxStall() (bound, now time.Duration) {
 	return s.bound, time.Duration(max(budget.credit, 0))
 }
 
+func (m *Machine) isStalled() bool {
+	return m.held > 0 || slices.ContainsFunc(m.w.stalls.active, func(st *stall) bool { return st.process.m == m })
+}
+
 // noSites holds the masks of a world without stalls.
 var noSites = [moments]uint64{math.MaxUint64, math.MaxUint64, math.MaxUint64}
 
@@ -36,6 +41,11 @@ var noSites = [moments]uint64{math.MaxUint64, math.MaxUint64, math.MaxUint64}
 // watchLines has reported it as held.
 func (w *World) holdCaller() (release func()) {
 	g, id := rtSelf()
-	w.note(KindFault, CurrentProcess().id, uint64(id))
-	return func() { rtUnstall(w.rt, g, id) }
+	p := CurrentProcess()
+	w.note(KindFault, p.id, uint64(id))
+	p.m.held++
+	return func() {
+		p.m.held--
+		rtUnstall(w.rt, g, id)
+	}
 }

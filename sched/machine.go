@@ -17,6 +17,7 @@ type Machine struct {
 	clock        *rtClock // which package runtime reads, too
 	rate         rate
 	stalls       bool           // its goroutines may stall
+	held         int            // goroutines that faults keep at their lines
 	sent         int64          // when it last sent a message: see replyStalls
 	processes    []*Process     // that live, in the order of their start
 	starts       map[string]int // calls of Start, by name

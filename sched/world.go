@@ -92,6 +92,7 @@ func New(seed uint64) *World {
 	hook.Of(w).WatchLines = (*World).watchLines
 	hook.Of(w).HoldCaller = (*World).holdCaller
 	hook.Of(w).MaxStall = (*World).maxStall
+	hook.Of(w).IsStalled = (*Machine).isStalled
 	hook.Of(w).StackHash = rtStackHash
 	hook.Of(w).StartLine = rtStartLine
 	w.NewMachine("").Boot()

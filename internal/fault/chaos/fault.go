@@ -123,7 +123,10 @@ func (e *Engine) begin(f *fault) {
 	}
 	e.act(f.begin)
 	if f.duration > 0 {
-		f.after(f.duration, func() { e.finish(f) })
+		f.after(f.duration, func() {
+			e.finish(f)
+			e.drawSequel(f)
+		})
 	}
 }
 

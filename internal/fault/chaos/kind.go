@@ -35,6 +35,7 @@ type kind struct {
 const (
 	partitionsBit  = 0
 	reorderingBit  = 5
+	resetsBit      = 9
 	crashesBit     = 11
 	powerLossesBit = 12
 	pausesBit      = 13
@@ -60,8 +61,8 @@ var kinds = [...]kind{
 	{bit: 6, name: "corruption", class: sched.ClassNetwork, weight: 0.5, draw: somePackets("corrupt", "corrupted"), affects: network},
 	{bit: 7, name: "slow links", class: sched.ClassNetwork, weight: 1, draw: slowLink, affects: network},
 	{bit: 8, name: "narrow links", class: sched.ClassNetwork, weight: 0.5, draw: narrowLink, affects: network},
-	{bit: 9, name: "rebinds", class: sched.ClassNetwork, weight: 0.5, draw: rebind, needs: hasNAT},
-	{bit: 9, name: "resets", class: sched.ClassConnection, weight: 6, draw: reset, aim: aimedReset, affects: network | tcp},
+	{bit: resetsBit, name: "rebinds", class: sched.ClassNetwork, weight: 0.5, draw: rebind, needs: hasNAT},
+	{bit: resetsBit, name: "resets", class: sched.ClassConnection, weight: 6, draw: reset, aim: aimedReset, affects: network | tcp},
 	{bit: 10, name: "name trouble", class: sched.ClassNetwork, weight: 0.5, draw: failDNS, affects: dns},
 	{bit: crashesBit, name: "crashes", class: sched.ClassKill, weight: 4, draw: crash, aim: aimedCrash, needs: oneMayFail},
 	{bit: powerLossesBit, name: "power losses", class: sched.ClassKill, weight: 6, diskWeight: 16, draw: powerLoss, aim: aimedPowerLoss, needs: mayLosePower},

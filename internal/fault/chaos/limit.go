@@ -117,13 +117,13 @@ func (e *Engine) inTheWay(f *fault) (others []*fault) {
 	return others
 }
 
-// isDisplaceable reports whether the hosts that f keeps down count as up as soon as it ends.
+// isDisplaceable reports whether f may end early, and its hosts then count as up at once.
 func (f *fault) isDisplaceable() bool {
 	switch {
 	case f.kind == nil || f.latest == nil:
 		return false
 	case f.resource != process:
-		return len(f.links) > 0
+		return len(f.links) > 0 && f.duration < f.e.config.Until/6 // a longer one is to outlast a timeout
 	case f.latest.Kind == point.Pause:
 		return true
 	}

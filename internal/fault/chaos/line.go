@@ -87,16 +87,25 @@ func (e *Engine) drawLineShares(extras map[*kind]float64) {
 	}
 }
 
-// admitPause reports whether a pause at a line may begin, given for how long its host has not been there.
+// admitAtLine reports whether a fault at a line may begin, given for how long its host has not been there.
+func (f *fault) admitAtLine(absence time.Duration) bool {
+	e := f.e
+	if f.kind.aim == stopAtLine {
+		return true
+	}
+	if age := e.sim.Now() - e.activityOf(f.order[0]).booted; age < int64(e.config.Until/300) {
+		return false // a process that is starting has many rare lines, and no state that could become stale
+	}
+	return f.kind.aim != pauseAtLine || f.admitPause(absence)
+}
+
+// admitPause reports whether a pause at a line may begin.
 //
 // The rare lines, such as those of an election, run when another fault has used up the limit Down. A pause
 // at one of them therefore ends the other faults. It also delays new ones, since it shows a bug only if
 // the other hosts get ahead in the meantime.
 func (f *fault) admitPause(absence time.Duration) bool {
 	e := f.e
-	if age := e.sim.Now() - e.activityOf(f.order[0]).booted; age < int64(e.config.Until/300) {
-		return false // a process that is starting has many rare lines, and no state that could become stale
-	}
 	f.displaces = mayReplicate(e) && absence > e.config.Until/16
 	return f.displaces || !slices.ContainsFunc(e.active, func(other *fault) bool { return other.kind == f.kind })
 }
@@ -106,7 +115,7 @@ func (e *Engine) watchLines(h Host) {
 	drawn := slices.ContainsFunc(e.aiming.kinds, func(k *aimedKind) bool { return k.atLines() && e.mix.share(k.kind) > 0 })
 	scripted := slices.ContainsFunc(e.steps, func(s step) bool { return s.Op == point.Run })
 	if (drawn || scripted) && !e.stopped && e.IsTarget(h) {
-		h.WatchLines()
+		h.WatchLines(scripted)
 	}
 }
 
@@ -126,7 +135,9 @@ func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
 	effect, end := f.begin, f.end
 	delay, rest := a.StallTimes()
 	stall := delay + rest
-	if a.Kind.Kills() && !f.e.sites[v.Site.Index].host.OwnsLocks() {
+	h := f.e.sites[v.Site.Index].host.Host
+	runsOut := a.Kind.Kills() && !h.OwnsLocks()
+	if runsOut {
 		delay += runOut
 	}
 	wake := func() {}
@@ -135,6 +146,9 @@ func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
 		f.act = f.acted(a)
 		f.after(delay, effect)
 		f.after(stall, wake)
+		if runsOut {
+			f.after(stall, func() { h.SetStalls(false) }) // until its next boot
+		}
 		if a.Kind == point.Pause {
 			f.after(a.For, end)
 		}

@@ -171,7 +171,7 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 	}
 	f, d := e.newFault(k, t.name, number), e.draws(string(t.name), number)
 	f.duration, f.order = e.mix.duration(d), []Host{h}
-	if k.aim == pauseAtLine && !f.admitPause(time.Duration(now-previous)) {
+	if k.atLines() && !f.admitAtLine(time.Duration(now-previous)) {
 		return
 	}
 	var later time.Duration

@@ -43,8 +43,8 @@ type Host interface {
 	Terminate()         // sends the stop signal, and SIGKILL after a grace period
 	StopSignal() string // its name
 	SetStalls(on bool)
-	WatchLines()     // makes the lines of its programs fault points
-	OwnsLocks() bool // its process shares no variables with the test
+	WatchLines(everyVisit bool) // makes the lines of its programs fault points
+	OwnsLocks() bool            // its process shares no variables with the test
 	Pause()
 	Resume()
 	Excuse(rots bool)          // notes the end of a disk fault, for which the process may still stop

@@ -30,7 +30,7 @@ func (h *fakeHost) Running() bool     { return !h.down }
 func (h *fakeHost) Paused() bool      { return false }
 func (h *fakeHost) Done() bool        { return false }
 func (h *fakeHost) Pause()            {}
-func (h *fakeHost) WatchLines()       {}
+func (h *fakeHost) WatchLines(bool)   {}
 func (h *fakeHost) Boot()             { h.down = false; h.world.record("boot") }
 
 type step struct {

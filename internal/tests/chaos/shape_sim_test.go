@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -164,6 +166,78 @@ func TestMajorityShifts(t *testing.T) {
 	if forgetful < 20 || durable > 0 {
 		t.Errorf("%d of 100 seeds split replicas that do not sync, and %d those that do", forgetful, durable)
 	}
+}
+
+func init() {
+	child.Tests["split brain"] = func(t *testing.T) {
+		syncs := os.Getenv("FIXED") != ""
+		dst.Run(t, func(w *dst.World) {
+			if splitBrain(w, syncs) {
+				w.Failf("the replicas have split")
+			}
+		}, dst.Seeds(20))
+	}
+	child.Tests["backlog"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			if backlog(w, dst.Partitions|dst.Resets) {
+				w.Failf("a replica has missed a backlog")
+			}
+		}, dst.Seeds(40))
+	}
+}
+
+// checkReplay saves a child's first failure, and checks that it still fails.
+func checkReplay(t *testing.T, name, failure string) {
+	dir := t.TempDir()
+	child.RunIn(t, dir, name, []string{"DST_SHRINK=1m"}, "-test.failfast").Has(t, failure)
+	child.RunIn(t, dir, name, nil, "-dst.seeds=kept", "-dst.check").Has(t, failure).HasNot(t, "no longer applies", "differ")
+}
+
+func TestSequenceIsSaved(t *testing.T) {
+	checkReplay(t, "split brain", "the replicas have split")
+	child.RunEnv(t, "split brain", []string{"FIXED=1"}, "-dst.check").Passes(t)
+}
+
+// backlog has one of three replicas send a counter to another, and reports whether that has missed
+// the values of a whole second.
+func backlog(w *dst.World, kinds dst.Kinds) (missed bool) {
+	w.Host("c", func() error { select {} })
+	w.Host("b", func() error {
+		listener, err := net.Listen("tcp", ":7")
+		for latest := 0; err == nil; {
+			var c net.Conn
+			c, err = listener.Accept()
+			for n := 0; err == nil; latest = n {
+				_, err = fmt.Fscan(c, &n)
+				missed = missed || n-latest > 10
+				n = max(n, latest)
+			}
+			err = c.Close()
+		}
+		return err
+	}).WaitTCP(7)
+	w.Host("a", func() error {
+		for n := 0; ; time.Sleep(100 * time.Millisecond) {
+			c, err := net.Dial("tcp", "b:7")
+			for ; err == nil; n++ {
+				time.Sleep(100 * time.Millisecond)
+				_, err = fmt.Fprintln(c, n)
+			}
+		}
+	})
+	w.Chaos(dst.Chaos{Kinds: kinds}).Wait()
+	return missed
+}
+
+func TestPartitionLosesBacklog(t *testing.T) {
+	// With more kinds, a seed rarely selects both partitions and independent resets.
+	const kinds = dst.Partitions | dst.InterfaceOutages | dst.Clogging | dst.Loss | dst.SlowLinks | dst.ClockSteps | dst.ClockDrift
+	with := seedsWhere(t, 200, func(w *dst.World) bool { return backlog(w, kinds|dst.Resets) })
+	without := seedsWhere(t, 40, func(w *dst.World) bool { return backlog(w, kinds) })
+	if with < 45 || without > 0 {
+		t.Errorf("a replica missed a backlog in %d of 200 seeds with Resets, and in %d without", with, without)
+	}
+	checkReplay(t, "backlog", "a replica has missed a backlog")
 }
 
 // snapshots runs three replicas that have written a snapshot long ago. One that finds it damaged calls

@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"os/signal"
 	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -142,9 +144,9 @@ func TestCoverageOfLines(t *testing.T) {
 	}
 }
 
-// tally keeps two counters equal, and saves them ten times a second. It reports whether it has found them
+// tally keeps two counters equal, and saves them at an interval and soon after each change. It reports whether it has found them
 // unequal after a crash.
-func tally(w *dst.World, guard func(*sync.Mutex, func())) (torn bool) {
+func tally(w *dst.World, kinds dst.Kinds, interval time.Duration, guard func(*sync.Mutex, func())) (torn bool) {
 	w.Host("a", func() error {
 		if saved, _ := os.ReadFile("/counts"); len(saved) == 2 && saved[0] != saved[1] {
 			torn = true
@@ -153,12 +155,15 @@ func tally(w *dst.World, guard func(*sync.Mutex, func())) (torn bool) {
 			mu            sync.Mutex
 			debit, credit atomic.Int32
 		)
+		save := func() {
+			mu.Lock()
+			counts := []byte{byte(debit.Load()), byte(credit.Load())}
+			mu.Unlock()
+			_ = os.WriteFile("/counts", counts, 0o600)
+		}
 		go func() {
-			for range time.Tick(100 * time.Millisecond) {
-				mu.Lock()
-				counts := []byte{byte(debit.Load()), byte(credit.Load())}
-				mu.Unlock()
-				_ = os.WriteFile("/counts", counts, 0o600)
+			for range time.Tick(interval) {
+				save()
 			}
 		}()
 		for range time.Tick(73 * time.Millisecond) {
@@ -166,24 +171,42 @@ func tally(w *dst.World, guard func(*sync.Mutex, func())) (torn bool) {
 				debit.Add(1)
 				credit.Add(1)
 			})
+			time.Sleep(time.Millisecond)
+			save()
 		}
 		return nil
 	})
-	w.Chaos(dst.Chaos{Kinds: dst.Crashes | dst.Stalls, Until: 10 * time.Second}).Wait()
+	w.Chaos(dst.Chaos{Kinds: kinds, Until: 10 * time.Second}).Wait()
 	return torn
 }
 
+func unguarded(_ *sync.Mutex, f func()) { f() }
+
+func guarded(mu *sync.Mutex, f func()) {
+	mu.Lock()
+	defer mu.Unlock()
+	f()
+}
+
 func TestStallThenCrash(t *testing.T) {
-	unguarded := share(t, 200, func(w *dst.World) bool { return tally(w, func(_ *sync.Mutex, f func()) { f() }) })
-	guarded := share(t, 100, func(w *dst.World) bool {
-		return tally(w, func(mu *sync.Mutex, f func()) {
-			mu.Lock()
-			defer mu.Unlock()
-			f()
-		})
-	})
-	if unguarded < 3 || guarded > 0 {
-		t.Errorf("%d seeds saved unequal counters, and %d with a lock", unguarded, guarded)
+	const (
+		kinds    = dst.Crashes | dst.Stalls
+		interval = 100 * time.Millisecond
+	)
+	racy := share(t, 200, func(w *dst.World) bool { return tally(w, kinds, interval, unguarded) })
+	locked := share(t, 100, func(w *dst.World) bool { return tally(w, kinds, interval, guarded) })
+	if racy < 3 || locked > 0 {
+		t.Errorf("%d seeds saved unequal counters, and %d with a lock", racy, locked)
+	}
+}
+
+// A stall is too short to meet a rare checkpoint often.
+func TestPauseThenCrash(t *testing.T) {
+	const kinds = dst.Pauses | dst.Crashes | dst.Stalls
+	racy := share(t, 200, func(w *dst.World) bool { return tally(w, kinds, time.Second, unguarded) })
+	locked := share(t, 100, func(w *dst.World) bool { return tally(w, kinds, time.Second, guarded) })
+	if racy < 18 || locked > 0 {
+		t.Errorf("%d seeds saved unequal counters, and %d with a lock", racy, locked)
 	}
 }
 
@@ -208,6 +231,40 @@ func TestLinesSpareSharedLocks(t *testing.T) {
 			w.Failf("the lock was left locked")
 		}
 	}, dst.Seeds(100))
+}
+
+func init() {
+	child.Tests["channel as a lock"] = func(t *testing.T) {
+		kind := map[string]dst.Kinds{"crash": dst.Crashes, "stop": dst.Restarts}[os.Getenv("FAULT")]
+		dst.Run(t, func(w *dst.World) {
+			lock := make(chan struct{}, 1)
+			step := func() {
+				lock <- struct{}{}
+				<-lock
+			}
+			w.Host("a", func() error {
+				go func() {
+					for range time.Tick(50 * time.Millisecond) {
+						step()
+					}
+				}()
+				stop := make(chan os.Signal, 1)
+				signal.Notify(stop, syscall.SIGTERM)
+				<-stop
+				return nil
+			})
+			w.Chaos(dst.Chaos{Kinds: kind | dst.Stalls, Until: 10 * time.Second}).Wait()
+			w.Within("step", time.Minute, step)
+		}, dst.Seeds(1000))
+	}
+}
+
+// The scheduler cannot tell such a lock from another channel, so the report has to name this cause.
+func TestEndUnderUnknownLockIsNoted(t *testing.T) {
+	for _, fault := range []string{"crash", "stop"} {
+		r := child.RunEnv(t, "channel as a lock", []string{"FAULT=" + fault}, "-test.failfast")
+		r.Has(t, "a process ended while a goroutine was stalled")
+	}
 }
 
 func TestRareCallerGetsFaults(t *testing.T) {

@@ -6,8 +6,15 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// WatchLines makes the lines of a machine's Go programs fault points.
-func (t *Tracker) WatchLines(m *sched.Machine) {
+// Random faults need only a sample of the visits of a line that runs all the time.
+const (
+	hotVisits = 1024
+	hotStride = 8
+)
+
+// WatchLines makes the lines of a machine's Go programs fault points. A scenario needs every visit.
+func (t *Tracker) WatchLines(m *sched.Machine, everyVisit bool) {
+	t.everyVisit = t.everyVisit || everyVisit
 	if t.watched == nil {
 		hook.Of(t.world).WatchLines(t.world, t.arrived)
 	}
@@ -45,6 +52,9 @@ func (t *Tracker) arrived(m *sched.Machine, locked bool) (held bool) {
 	s.Visits++
 	if t.History != nil {
 		s.earlier = append(s.earlier, len(t.History.Visits))
+	}
+	if s.Visits > hotVisits && s.Visits%hotStride != 0 && !t.everyVisit {
+		return false
 	}
 
 	t.Calls++

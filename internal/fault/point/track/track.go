@@ -64,10 +64,11 @@ type Tracker struct {
 	sites      []*Site
 	functions  map[stack]string // see [Tracker.function]
 
-	watched []bool // by the ID of a machine: see WatchLines
-	chains  *chainCache
-	latest  []*chain // by the number of a goroutine
-	line    Visit    // the latest of a line
+	watched    []bool // by the ID of a machine: see WatchLines
+	everyVisit bool   // of a line is reported
+	chains     *chainCache
+	latest     []*chain // by the number of a goroutine
+	line       Visit    // the latest of a line
 
 	datagrams protocol.DatagramNamer
 	key       []byte // for looking up sites

@@ -1,0 +1,91 @@
+package chaos
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
+)
+
+// drawSequel may inject another fault, as a random one ends. A plan can omit it like any other.
+func (e *Engine) drawSequel(ended *fault) {
+	if e.config.Former || e.stopped || ended.key == point.StepSubject {
+		return
+	}
+	d := e.draws(string(ended.key)+" sequel", ended.index)
+	switch {
+	case d.N(2) == 0:
+	case len(ended.links) > 0:
+		e.dropBacklog(ended)
+	case ended.kind.aim == pauseAtLine:
+		e.crashAfterPause(ended, d)
+	}
+}
+
+// newSequel returns a fault of the first selected kind that fits, or nil.
+func (e *Engine) newSequel(ended *fault, fits func(*kind) bool) *fault {
+	i := slices.IndexFunc(e.selected, fits)
+	if i < 0 {
+		return nil
+	}
+	return e.newFault(e.selected[i], ended.key+" sequel", ended.index)
+}
+
+// dropBacklog resets the connections between replicas that a long partition has cut.
+//
+// The little that a test sends fits in a socket's buffer, so TCP would deliver it all after the
+// partition. A replica that keeps running would then never need a snapshot, as it does under load.
+func (e *Engine) dropBacklog(partition *fault) {
+	f := e.newSequel(partition, func(k *kind) bool { return k.bit == resetsBit && k.class == sched.ClassConnection })
+	if f == nil || !mayReplicate(e) || partition.duration < e.config.Until/30 {
+		return
+	}
+	connections := e.connectionsOver(partition.links)
+	if len(connections) == 0 {
+		return
+	}
+	f.Hosts = partition.Hosts
+	f.Text = "the connections across a partition were reset as it healed"
+	f.duration = time.Nanosecond
+	f.begin = func() {
+		for _, c := range connections {
+			f.connection = c
+			f.acted(point.Action{Kind: point.Reset})
+			c.Reset()
+		}
+	}
+	e.attempt(f)
+}
+
+// connectionsOver returns the open connections between targets that use one of the links.
+func (e *Engine) connectionsOver(links []link) (list []*simnet.Connection) {
+	for _, l := range links {
+		if !e.IsTarget(e.host(l[0])) || !e.IsTarget(e.host(l[1])) {
+			continue
+		}
+		for _, c := range e.net.Connections(l[0], l[1]) {
+			if !slices.Contains(list, c) {
+				list = append(list, c)
+			}
+		}
+	}
+	return list
+}
+
+// crashAfterPause kills a process just after its late goroutine has woken, if the run has crashes at
+// lines. A pause makes all timers fire, so a checkpoint is taken during the stall however rare it is.
+func (e *Engine) crashAfterPause(pause *fault, d *sched.Stream) {
+	f := e.newSequel(pause, func(k *kind) bool { return k.aim == crashAtLine })
+	if f == nil || e.mix.share(f.kind) == 0 {
+		return
+	}
+	f.order = pause.order
+	f.interrupt(nil, point.Crash, f.order, e.mix.duration(d))
+	e.sim.After(runOut, func() {
+		if !e.stopped {
+			e.attempt(f)
+		}
+	})
+}
