@@ -203,9 +203,9 @@ func TestStallThenCrash(t *testing.T) {
 // A stall is too short to meet a rare checkpoint often.
 func TestPauseThenCrash(t *testing.T) {
 	const kinds = dst.Pauses | dst.Crashes | dst.Stalls
-	racy := share(t, 200, func(w *dst.World) bool { return tally(w, kinds, time.Second, unguarded) })
+	racy := share(t, 800, func(w *dst.World) bool { return tally(w, kinds, time.Second, unguarded) })
 	locked := share(t, 100, func(w *dst.World) bool { return tally(w, kinds, time.Second, guarded) })
-	if racy < 18 || locked > 0 {
+	if racy < 65 || locked > 0 {
 		t.Errorf("%d seeds saved unequal counters, and %d with a lock", racy, locked)
 	}
 }
