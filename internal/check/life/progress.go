@@ -40,9 +40,11 @@ func (s *Supervisor) Pending() bool {
 // Missing returns a notice for each host that has not come back.
 func (s *Supervisor) Missing() (notices []string) {
 	for _, v := range s.services {
-		if v.progress() != back && v.onBadDisk {
+		switch {
+		case v.progress() == back:
+		case v.onBadDisk:
 			notices = append(notices, v.badDiskNotice())
-		} else if v.progress() != back {
+		default:
 			notices = append(notices, "host "+v.host+" had not come back when Faults.Wait returned: it was down, or not listening as before"+seeOutput)
 		}
 	}

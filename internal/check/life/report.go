@@ -134,9 +134,11 @@ func (s *Supervisor) Conclude() (failures []event.Failure, notices []string) {
 		}
 	}
 	for _, v := range s.troubled {
-		if v.looping() && v.onBadDisk {
+		switch {
+		case !v.looping():
+		case v.onBadDisk:
 			notices = append(notices, v.badDiskNotice())
-		} else if v.looping() {
+		default:
 			notices = append(notices, "host "+v.host+" was in a crash loop when the body returned; end the faults and call Faults.Wait or Host.WaitTCP to check that it recovers")
 		}
 	}

@@ -144,8 +144,8 @@ func TestCoverageOfLines(t *testing.T) {
 	}
 }
 
-// tally keeps two counters equal, and saves them at an interval and soon after each change. It reports whether it has found them
-// unequal after a crash.
+// tally keeps two counters equal, and saves them at an interval and soon after each change. It
+// reports whether it has found them unequal after a crash.
 func tally(w *dst.World, kinds dst.Kinds, interval time.Duration, guard func(*sync.Mutex, func())) (torn bool) {
 	w.Host("a", func() error {
 		if saved, _ := os.ReadFile("/counts"); len(saved) == 2 && saved[0] != saved[1] {
