@@ -19,7 +19,8 @@ const (
 // await is [dst.World.Eventually] for a goal that needs the nodes to run. Its pauses grow, since each
 // attempt adds calls.
 func (c *Cluster[C]) await(goal string, nodes []*member[C], attempt func() error) {
-	patience := c.patience()
+	revivals := time.Duration(len(c.suspects())) * 2 * revivalDelay // each may also wait for a pause
+	patience := c.patience() + revivals
 	start := c.w.Elapsed()
 	nextRevival := start + revivalDelay
 	downSince := map[*member[C]]time.Duration{}

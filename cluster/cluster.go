@@ -43,6 +43,7 @@ type member[C any] struct {
 
 	restarts atomic.Int64 // how often its process has ended
 	readyAt  atomic.Int64 // the value of restarts when it last caught up
+	revivals atomic.Int64 // how often revive has restarted it
 }
 
 // New declares the hosts and boots the nodes. It returns when [Spec.Open] has succeeded for each.

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -123,16 +124,24 @@ func (c *Cluster[C]) followRestarts(m *member[C]) {
 const revivalDelay = 20 * time.Second
 
 // revive restarts a node that has had a disk error, as its operator would. Some services stop working
-// then, but do not exit.
+// then, but do not exit. Such nodes take turns, because one with damaged files always qualifies.
 func (c *Cluster[C]) revive() {
-	faults := c.faults.Load()
-	for _, m := range c.members() {
-		if faults != nil && m.Running() && faults.Excuses(m.Host) {
-			c.w.Logf("cluster: restarting node %s, which may have given up after a disk error", m.Name())
-			m.Restart()
-			return
-		}
+	suspects := c.suspects()
+	if len(suspects) == 0 {
+		return
 	}
+	m := slices.MinFunc(suspects, func(a, b *member[C]) int { return cmp.Compare(a.revivals.Load(), b.revivals.Load()) })
+	m.revivals.Add(1)
+	c.w.Logf("cluster: restarting node %s, which may have given up after a disk error", m.Name())
+	m.Restart()
+}
+
+// suspects returns the running nodes that may have given up after a disk error.
+func (c *Cluster[C]) suspects() []*member[C] {
+	faults := c.faults.Load()
+	return slices.DeleteFunc(slices.Clone(c.members()), func(m *member[C]) bool {
+		return faults == nil || !m.Running() || !faults.Excuses(m.Host)
+	})
 }
 
 // reviving returns op with a call of revive whenever all operations have failed for a while. That
@@ -172,6 +181,11 @@ func (c *Cluster[C]) restartAll(kinds dst.Kinds) bool {
 	faults := c.faults.Load()
 	onlyCrashes := faults.Count(dst.Crashes) > 0 && faults.Count(dst.PowerLosses) == 0 // a power loss could hide their bug
 	powerLoss := kinds&dst.PowerLosses != 0 && !onlyCrashes && random.IntN(2) == 1
+	for _, l := range c.loads {
+		if l.beforeRestart != nil {
+			l.beforeRestart()
+		}
+	}
 	c.w.Logf("cluster: restarting all nodes")
 	for _, m := range c.targets() {
 		if powerLoss {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/oracle"
@@ -72,10 +73,16 @@ func (calls feedCalls[C]) start(c *Cluster[C]) load[C] {
 		weight := weights[c.w.Stream("cluster compactions").IntN(len(weights))]
 		ops = append(ops, dst.Op{Name: "compact", Weight: weight, Do: l.compactOp})
 	}
-	return load[C]{ops: ops, goal: "the nodes list and watch a new write", catchUp: l.catchUp, check: l.model.Check, end: l.endWatches}
+	return load[C]{
+		ops: ops, goal: "the nodes list and watch a new write",
+		catchUp: l.catchUp, check: l.model.Check, end: l.endWatches, beforeRestart: l.eraseLastWrite,
+	}
 }
 
-const feedKeys = 5
+const (
+	feedKeys    = 5
+	lateFeedKey = "f-late" // see writeLate
+)
 
 func (l *feedLoad[C]) key() string { return fmt.Sprint("f", l.w.Rand().IntN(feedKeys)) }
 
@@ -163,17 +170,34 @@ func (l *feedLoad[C]) compactOp(ctx context.Context, call dst.Call) error {
 			return err
 		}
 	}
+	return l.compact(ctx, call.Client, revision)
+}
 
+func (l *feedLoad[C]) compact(ctx context.Context, client int, revision int64) error {
 	l.mu.Lock()
 	l.compacted = max(l.compacted, revision)
 	l.mu.Unlock()
-	err := l.callAny(ctx, call.Client, func(ctx context.Context, c C) error { return l.calls.compact(ctx, c, revision) })
+	err := l.callAny(ctx, client, func(ctx context.Context, c C) error { return l.calls.compact(ctx, c, revision) })
 	if err == nil {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.discarded = max(l.discarded, revision)
 	}
 	return err
+}
+
+// eraseLastWrite ends the history with a deletion, and compacts it there. No key then has the
+// current revision, so the store has to recover that in another way.
+func (l *feedLoad[C]) eraseLastWrite() {
+	_ = l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error { // the model knows of a failure
+		revision, err := l.write(ctx, 0, lateFeedKey, "")
+		if err != nil || revision == 0 || l.calls.compact == nil {
+			return err
+		}
+		return l.compact(ctx, 0, revision)
+	})
+	const maxDoublings = 11
+	sleep(time.Millisecond << l.w.Rand().IntN(maxDoublings)) // a compaction may go on in the background
 }
 
 func (l *feedLoad[C]) catchUp(nodes []*member[C]) func() error {
@@ -194,7 +218,7 @@ func (l *feedLoad[C]) catchUp(nodes []*member[C]) func() error {
 func (l *feedLoad[C]) writeLate() (int64, error) {
 	var revision atomic.Int64 // the call may outlive its attempt
 	_, err := l.lateWrite(func(ctx context.Context, client int, value string) error {
-		r, err := l.write(ctx, client, "f-late", value)
+		r, err := l.write(ctx, client, lateFeedKey, value)
 		revision.Store(r)
 		return err
 	})

@@ -26,6 +26,8 @@ type load[C any] struct {
 	check  func() error                   // judges the history so far
 	change func()                         // runs during the faults
 	end    func()                         // stops its background work
+
+	beforeRestart func() // makes the last calls before all nodes restart
 }
 
 // Op is an operation without an oracle, such as a snapshot, a defragmentation or a transfer of

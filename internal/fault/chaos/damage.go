@@ -14,7 +14,7 @@ import (
 // the same chance, so that one snapshot does not hide among many segments of a log.
 func damageFile(f *fault, d *sched.Stream) {
 	if len(f.e.damaged) > 0 && d.N(2) == 0 { // the limit may allow no other
-		f.prefer(func(h Host) bool { return slices.Contains(f.e.damaged, h) })
+		f.prefer(f.e.isDamaged)
 	}
 	byKind := map[string][]hook.StoredFile{}
 	for _, file := range hook.Of(f.order[0].Disk()).Files() {
@@ -60,5 +60,16 @@ func (f *fault) damage(a point.Action) {
 func (e *Engine) mayDamage(h Host) bool {
 	n := len(e.targets())
 	most := max(1, min(e.maxDown(n), (n-1)/2))
-	return e.config.Former || slices.Contains(e.damaged, h) || len(e.damaged) < most
+	return e.config.Former || e.isDamaged(h) || len(e.damaged) < most
 }
+
+// damagedFirst moves the hosts with lasting damage to the front. They may stay down anyway, so
+// breaking others in their place could exceed the limit Down.
+func (e *Engine) damagedFirst(hosts []Host) []Host {
+	rank := func(h Host) int { return pick(e.isDamaged(h), 0, 1) }
+	slices.SortStableFunc(hosts, func(a, b Host) int { return rank(a) - rank(b) })
+	return hosts
+}
+
+// isDamaged reports whether h has lasting damage.
+func (e *Engine) isDamaged(h Host) bool { return !e.config.Former && slices.Contains(e.damaged, h) }

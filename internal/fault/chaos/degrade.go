@@ -9,7 +9,7 @@ import (
 // degrade breaks as many hosts as may be down, until the world is healed.
 func (e *Engine) degrade() {
 	hosts, d := e.targets(), e.draws("broken", 0)
-	for i, h := range shuffled(d, hosts)[:min(e.maxDown(len(hosts)), len(hosts))] {
+	for i, h := range e.damagedFirst(shuffled(d, hosts))[:min(e.maxDown(len(hosts)), len(hosts))] {
 		name, f := h.String(), &fault{e: e, index: uint64(i)}
 		mode := [...]struct {
 			key, kind, text string // saved failures hold a hash of key

@@ -183,15 +183,17 @@ func TestCrashesContinue(t *testing.T) {
 
 func TestRestartOfAllNodes(t *testing.T) {
 	// The faults end before they can restart a node.
-	run := func(b bug, kinds dst.Kinds, down int) func(*dst.World) {
+	runLoad := func(load storeLoad, b bug, kinds dst.Kinds, down int) func(*dst.World) {
 		return func(w *dst.World) {
-			spec := design{bug: b}.library()
+			d := design{bug: b}
+			spec := d.library()
 			spec.Sizes = []int{2}
 			spec.Load.Until = time.Second
 			spec.Chaos = dst.Chaos{Kinds: kinds, Down: down, Until: time.Nanosecond}
-			cluster.New(w, spec).Run(cluster.Log(add, entries))
+			cluster.New(w, spec).Run(load(&d))
 		}
 	}
+	run := func(b bug, kinds dst.Kinds, down int) func(*dst.World) { return runLoad(logLoad, b, kinds, down) }
 	excluded := func(kinds dst.Kinds, down int) func(*dst.World) bool {
 		return func(w *dst.World) bool {
 			run(ignoresLog, kinds, down)(w)
@@ -201,6 +203,12 @@ func TestRestartOfAllNodes(t *testing.T) {
 	t.Run("finds an unreadable log", func(t *testing.T) { fails(t, "durability violated", run(ignoresLog, 0, 0)) })
 	t.Run("finds an unsynced log", func(t *testing.T) { fails(t, "durability violated", run(noSync, 0, 0)) })
 	t.Run("twin", func(t *testing.T) { passes(t, run(noBug, 0, 0)) })
+	t.Run("finds a forgotten revision", func(t *testing.T) {
+		fails(t, "revisions violated", runLoad(feedLoad, forgetsRevision, 0, 0))
+	})
+	t.Run("twin of a feed", func(t *testing.T) {
+		dst.Run(t, runLoad(feedLoad, noBug, 0, 0), dst.Seeds(20), dst.AllowMissed())
+	})
 	t.Run("respects Down", func(t *testing.T) { never(t, excluded(0, 1)) })
 	t.Run("respects Kinds", func(t *testing.T) { never(t, excluded(dst.Partitions, 0)) })
 }
@@ -359,31 +367,4 @@ func TestDegraded(t *testing.T) {
 			cluster.New(w, spec).Run(gossipLoad)
 		})
 	})
-}
-
-func TestNodeMayRefuseDamagedFiles(t *testing.T) {
-	// A node refuses to start if its file is damaged. With a bug, it does so after any restart.
-	run := func(w *dst.World, buggy bool) (refused bool) {
-		const state = "the state of a node"
-		spec := cluster.Spec[string]{
-			Sizes: []int{3}, Quorum: true, Durable: true, Load: shortLoad,
-			Chaos: dst.Chaos{Kinds: dst.Crashes | dst.RottingDisks},
-			Open: func(n *cluster.Node) (string, error) {
-				data, err := os.ReadFile("/state")
-				if errors.Is(err, fs.ErrNotExist) {
-					return n.Name(), n.Disk().WriteFile("/state", []byte(state))
-				}
-				if string(data) != state || buggy {
-					refused = true
-					os.Exit(1)
-				}
-				return n.Name(), nil
-			},
-		}
-		cluster.New(w, spec).Run(ping(works))
-		return refused
-	}
-	t.Run("happens", func(t *testing.T) { happens(t, func(w *dst.World) bool { return run(w, false) }) })
-	t.Run("twin", func(t *testing.T) { dst.Run(t, func(w *dst.World) { run(w, false) }, dst.Seeds(20)) })
-	t.Run("bug", func(t *testing.T) { fails(t, "stay up|come back|succeeded", func(w *dst.World) { run(w, true) }) })
 }

@@ -35,6 +35,7 @@ const (
 	refusesSlowWrite  // a write that took long is reported as refused
 	listsPresent      // a list of the past returns the present
 	dropsTombstone    // compaction drops a delete at exactly its revision
+	forgetsRevision   // recovery drops a compacted delete at the end of the log
 	earlyProgress     // a watch reports progress before its backlog
 	resumesEarly      // a watch's client reconnects at its last event
 	resumesAtPresent  // a watch's client reconnects at the current revision
@@ -141,6 +142,9 @@ func (s *store) recoverLog() error {
 	if s.bug == replaysLast && len(records) > 0 {
 		records = append(records, records[len(records)-1])
 	}
+	if s.bug == forgetsRevision && endsWithCompactedDelete(records) {
+		records = records[:len(records)-1]
+	}
 
 	s.file, err = os.Create("/log.new")
 	if err != nil {
@@ -163,6 +167,12 @@ func (s *store) recoverLog() error {
 		s.apply(s.publish(r), r)
 	}
 	return nil
+}
+
+func endsWithCompactedDelete(records []record) bool {
+	compacted, err := os.ReadFile("/compacted")
+	last := len(records)
+	return err == nil && last > 0 && number(string(compacted)) == last && records[last-1].value == ""
 }
 
 func (s *store) persist(records ...record) error {
@@ -275,6 +285,9 @@ func (s *store) call(ctx context.Context, q request, reply func(string)) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		s.compacted = max(s.compacted, q.revision)
+		if s.bug == forgetsRevision {
+			return os.WriteFile("/compacted", fmt.Append(nil, s.compacted), 0o600)
+		}
 	case watchVerb:
 		return s.watch(ctx, q.revision, reply)
 	case pullVerb:
