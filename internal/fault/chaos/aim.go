@@ -32,8 +32,13 @@ const effects = point.Changes | point.Send
 
 // aimKill returns the aim of a kind that kills.
 func aimKill(draw func(*fault, *sched.Stream) (point.Kind, []Host)) *aim {
-	return &aim{effects, effects | point.Receive, 1.25, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
+	return &aim{effects, effects | point.Receive, 1.25, onTarget, func(f *fault, d *sched.Stream, s *scene) {
 		how, hosts := draw(f, d)
+		f.cutsShutdown = s.Op&point.Changes != 0 && f.e.mayCutShutdown(hosts)
+		if f.cutsShutdown {
+			f.interrupt(nil, how, hosts, f.duration)
+			return
+		}
 		f.interrupt(d, how, hosts, f.outlast(d, f.duration))
 	}}
 }
@@ -171,9 +176,7 @@ func (f *fault) aimAt(v *track.Visit, verdict *point.Verdict, later time.Duratio
 		f.begin = func() {
 			release := verdict.Suspend()
 			e.sim.After(0, func() {
-				if !f.ended {
-					e.act(effect)
-				}
+				f.apply(effect)
 				release()
 			})
 		}

@@ -40,6 +40,8 @@ type fault struct {
 	latest    *track.Act   // or nil
 	displaces bool         // see Engine.inTheWay
 
+	cutsShutdown bool // it kills a host that another fault has claimed: see Engine.mayCutShutdown
+
 	postponed time.Duration // in total
 	ended     bool
 
@@ -153,7 +155,7 @@ func (e *Engine) Heal() {
 
 // Excuses reports whether an active fault or lasting damage allows h to exit with an error or panic.
 func (e *Engine) Excuses(h Host) bool {
-	if !e.config.Former && slices.Contains(e.damaged, h) {
+	if e.isDamaged(h) {
 		return true
 	}
 	return slices.ContainsFunc(e.active, func(f *fault) bool { return f.excuses && slices.Contains(f.claimed, h) })
@@ -168,10 +170,17 @@ func (f *fault) after(d time.Duration, step func()) {
 	f.e.sim.After(d, func() {
 		if f.postponed > before {
 			f.after(f.postponed-before, step)
-		} else if !f.ended {
-			f.e.act(step)
+		} else {
+			f.apply(step)
 		}
 	})
+}
+
+// apply runs step, unless the fault has ended.
+func (f *fault) apply(step func()) {
+	if !f.ended {
+		f.e.act(step)
+	}
 }
 
 // prolong usually returns d, but sometimes up to two thirds of the run, to outlast failure detectors,

@@ -40,7 +40,8 @@ func (e *Engine) allows(f *fault) bool { return e.allowsWithout(f, nil) }
 
 // allowsWithout is like allows, if some active faults end.
 func (e *Engine) allowsWithout(f *fault, ending []*fault) bool {
-	if slices.ContainsFunc(f.claimed, func(h Host) bool { return !e.available(h, f.resource) }) {
+	taken := func(h Host) bool { return !e.available(h, f.resource) }
+	if !f.cutsShutdown && slices.ContainsFunc(f.claimed, taken) {
 		return false
 	}
 	if f.rots && !e.mayDamage(f.claimed[0]) {

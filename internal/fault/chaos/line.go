@@ -51,7 +51,13 @@ func (e *Engine) maxStall() (bound, now time.Duration) {
 // drawStall sets the action of a fault at a line.
 func (f *fault) drawStall(d *sched.Stream, kind point.Kind, length time.Duration) {
 	bound, longest := f.e.maxStall()
-	shortest := pick(kind.Kills(), bound/2, bound/8) // the others have to save something before a kill
+	shortest := bound / 8
+	switch {
+	case kind.Kills(): // the others have to save something first
+		shortest = bound / 2
+	case kind == point.Stop: // a quick shutdown is over before a long stall
+		shortest = bound / 256
+	}
 	stall := between(d, shortest, bound)
 	if kind != point.Pause { // a pause breaks the bound anyway
 		stall = min(stall, longest)
@@ -119,16 +125,6 @@ func (e *Engine) watchLines(h Host) {
 	}
 }
 
-// endangersLock reports whether a fault would keep a lock from the test, which may share it with the host.
-// A kill does not: see [runOut].
-func (e *Engine) endangersLock(v *track.Visit, kind point.Kind) bool {
-	return v.Locked && !kind.Kills() && !e.sites[v.Site.Index].host.OwnsLocks()
-}
-
-// runOut is how long a stalled goroutine runs before its process is killed, if it shares variables with
-// the test. It leaves any critical section in that time, and has too little to repair the state on disk.
-const runOut = 50 * time.Microsecond
-
 // stallAt makes f, which interrupts a process, keep the goroutine of a visit there as its action says.
 func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
 	a := f.action
@@ -136,9 +132,16 @@ func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
 	delay, rest := a.StallTimes()
 	stall := delay + rest
 	h := f.e.sites[v.Site.Index].host.Host
-	runsOut := a.Kind.Kills() && !h.OwnsLocks()
-	if runsOut {
-		delay += runOut
+	switch {
+	case h.OwnsLocks():
+	case a.Kind == point.Stop: // without a handler, the signal ends the process at once
+		delay += shortRunOut
+	case a.Kind.Kills():
+		kill := effect
+		effect = func() {
+			h.SetStalls(false) // until its next boot
+			f.e.runOut(h, func() { f.apply(kill) })
+		}
 	}
 	wake := func() {}
 	f.begin = func() {
@@ -146,9 +149,6 @@ func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
 		f.act = f.acted(a)
 		f.after(delay, effect)
 		f.after(stall, wake)
-		if runsOut {
-			f.after(stall, func() { h.SetStalls(false) }) // until its next boot
-		}
 		if a.Kind == point.Pause {
 			f.after(a.For, end)
 		}

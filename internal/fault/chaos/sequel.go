@@ -83,7 +83,7 @@ func (e *Engine) crashAfterPause(pause *fault, d *sched.Stream) {
 	}
 	f.order = pause.order
 	f.interrupt(nil, point.Crash, f.order, e.mix.duration(d))
-	e.sim.After(runOut, func() {
+	e.runOut(f.order[0], func() {
 		if !e.stopped {
 			e.attempt(f)
 		}

@@ -54,6 +54,7 @@ type activity struct {
 	booted   int64       // when it made the first visit of that boot
 	triggers []*trigger
 	onDisk   func(point.Op, *point.Verdict) // is called before each write and fsync, or is nil
+	onChange func(*point.Verdict)           // is called before each change of a file, or is nil
 }
 
 func (e *Engine) activityOf(h Host) *activity {
@@ -93,6 +94,9 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 		e.offerMessage(s, v)
 	} else if !v.After && s.host.onDisk != nil {
 		s.host.onDisk(v.Op, verdict)
+	}
+	if s.host.onChange != nil && !v.After && v.Op&point.Changes != 0 {
+		s.host.onChange(verdict)
 	}
 	if v.Op == point.Send && !v.After {
 		hook.Of(e.sim).Sending()

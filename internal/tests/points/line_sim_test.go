@@ -4,6 +4,7 @@ package points
 
 import (
 	"fmt"
+	"log"
 	"net"
 	"os"
 	"os/signal"
@@ -212,25 +213,33 @@ func TestPauseThenCrash(t *testing.T) {
 
 // A process that ended within its critical section would leave the test's lock locked.
 func TestLinesSpareSharedLocks(t *testing.T) {
-	dst.Run(t, func(w *dst.World) {
-		var (
-			mu    sync.Mutex
-			count atomic.Int32
-		)
-		w.Host("a", func() error {
-			for range time.Tick(50 * time.Millisecond) {
-				mu.Lock()
-				fmt.Fprintln(os.Stderr, "counting")
-				count.Add(1)
-				mu.Unlock()
-			}
-			return nil
+	for _, c := range []struct {
+		name    string
+		kinds   dst.Kinds
+		section func()
+	}{
+		{"output", dst.Crashes | dst.Restarts, func() {
+			fmt.Fprintln(os.Stderr, "counting")
+			new(atomic.Int32).Add(1)
+		}},
+		{"the time zone is read from disk", dst.Crashes | dst.Pauses, func() { log.Print("counting") }},
+		{"a second lock", dst.Restarts, func() { guarded(new(sync.Mutex), func() {}) }},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				var mu sync.Mutex
+				w.Host("a", func() error {
+					for range time.Tick(200 * time.Millisecond) {
+						go guarded(&mu, c.section)
+						guarded(&mu, c.section)
+					}
+					return nil
+				})
+				w.Chaos(dst.Chaos{Kinds: c.kinds | dst.Stalls, Until: 10 * time.Second}).Wait()
+				w.Within("the lock", time.Minute, mu.Lock)
+			}, dst.Seeds(100))
 		})
-		w.Chaos(dst.Chaos{Kinds: dst.Crashes | dst.Restarts | dst.Stalls, Until: 10 * time.Second}).Wait()
-		if !mu.TryLock() {
-			w.Failf("the lock was left locked")
-		}
-	}, dst.Seeds(100))
+	}
 }
 
 func init() {
