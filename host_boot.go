@@ -343,8 +343,8 @@ func (w *World) noteLostLock() {
 		return f.Kind == event.Hang || f.Kind == event.TimedOut && f.Goroutine != 0
 	}
 	if w.endedInStall && slices.ContainsFunc(w.out.Failures, hangs) {
-		w.note("a process ended while a goroutine was stalled; if that held a lock that the test shares, " +
-			"take the lock with Lock, and not with TryLock or a channel")
+		w.note("a process ended while a goroutine was stalled; a lock that the test shares stays locked if the process " +
+			"took it with TryLock or a channel, or blocked or used a file while it held the lock")
 	}
 }
 

@@ -135,7 +135,8 @@ func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
 	switch {
 	case h.OwnsLocks():
 	case a.Kind == point.Stop: // without a handler, the signal ends the process at once
-		delay += shortRunOut
+		delay += longRunOut
+		stall += longRunOut
 	case a.Kind.Kills():
 		kill := effect
 		effect = func() {

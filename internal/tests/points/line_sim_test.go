@@ -223,6 +223,7 @@ func TestLinesSpareSharedLocks(t *testing.T) {
 			new(atomic.Int32).Add(1)
 		}},
 		{"the time zone is read from disk", dst.Crashes | dst.Pauses, func() { log.Print("counting") }},
+		{"the time zone, and SIGTERM", dst.Restarts, func() { log.Print("counting") }},
 		{"a second lock", dst.Restarts, func() { guarded(new(sync.Mutex), func() {}) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
