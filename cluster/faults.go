@@ -168,7 +168,7 @@ func (c *Cluster[C]) reviving(op dst.Op) dst.Op {
 	return op
 }
 
-// restartAll restarts all nodes at once in some seeds, and reports whether it has. Damage on disk
+// restartAll restarts all nodes in some seeds, and reports whether it has. Damage on disk
 // often shows only then.
 func (c *Cluster[C]) restartAll(kinds dst.Kinds) bool {
 	const kills = dst.Crashes | dst.PowerLosses
@@ -181,13 +181,18 @@ func (c *Cluster[C]) restartAll(kinds dst.Kinds) bool {
 	faults := c.faults.Load()
 	onlyCrashes := faults.Count(dst.Crashes) > 0 && faults.Count(dst.PowerLosses) == 0 // a power loss could hide their bug
 	powerLoss := kinds&dst.PowerLosses != 0 && !onlyCrashes && random.IntN(2) == 1
+	var aftermath time.Duration
 	for _, l := range c.loads {
 		if l.beforeRestart != nil {
-			l.beforeRestart()
+			aftermath = max(aftermath, l.beforeRestart())
 		}
 	}
 	c.w.Logf("cluster: restarting all nodes")
-	for _, m := range c.targets() {
+	nodes := c.targets()
+	for _, m := range nodes {
+		if aftermath > 0 {
+			sleep(time.Duration(random.Int64N(int64(aftermath))) / time.Duration(len(nodes)))
+		}
 		if powerLoss {
 			m.PowerLoss()
 		} else {

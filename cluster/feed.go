@@ -79,10 +79,7 @@ func (calls feedCalls[C]) start(c *Cluster[C]) load[C] {
 	}
 }
 
-const (
-	feedKeys    = 5
-	lateFeedKey = "f-late" // see writeLate
-)
+const feedKeys = 5
 
 func (l *feedLoad[C]) key() string { return fmt.Sprint("f", l.w.Rand().IntN(feedKeys)) }
 
@@ -188,16 +185,25 @@ func (l *feedLoad[C]) compact(ctx context.Context, client int, revision int64) e
 
 // eraseLastWrite ends the history with a deletion, and compacts it there. No key then has the
 // current revision, so the store has to recover that in another way.
-func (l *feedLoad[C]) eraseLastWrite() {
-	_ = l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error { // the model knows of a failure
-		revision, err := l.write(ctx, 0, lateFeedKey, "")
+//
+// A compaction may go on in the background. An earlier one takes most of its work, so that it
+// fits into the time in which the nodes go down.
+func (l *feedLoad[C]) eraseLastWrite() (aftermath time.Duration) {
+	l.writeAndCompact("last")
+	sleep(l.spec.Load.Timeout)
+	l.writeAndCompact("")
+	return time.Second
+}
+
+// writeAndCompact makes a write, and compacts at its revision. The model allows for a failure of either.
+func (l *feedLoad[C]) writeAndCompact(value string) {
+	_ = l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
+		revision, err := l.write(ctx, 0, "f-last", value)
 		if err != nil || revision == 0 || l.calls.compact == nil {
 			return err
 		}
 		return l.compact(ctx, 0, revision)
 	})
-	const maxDoublings = 11
-	sleep(time.Millisecond << l.w.Rand().IntN(maxDoublings)) // a compaction may go on in the background
 }
 
 func (l *feedLoad[C]) catchUp(nodes []*member[C]) func() error {
@@ -218,7 +224,7 @@ func (l *feedLoad[C]) catchUp(nodes []*member[C]) func() error {
 func (l *feedLoad[C]) writeLate() (int64, error) {
 	var revision atomic.Int64 // the call may outlive its attempt
 	_, err := l.lateWrite(func(ctx context.Context, client int, value string) error {
-		r, err := l.write(ctx, client, lateFeedKey, value)
+		r, err := l.write(ctx, client, "f-late", value)
 		revision.Store(r)
 		return err
 	})

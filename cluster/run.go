@@ -14,7 +14,7 @@ import (
 //  2. Clients run the operations, while [dst.World.Chaos] injects faults.
 //  3. The faults heal. Another write has to reach every node, and the oracles judge the history.
 //  4. It makes the checks of [dst.Workload.Checks] that precede the end of the body.
-//  5. With [Spec.Durable], a third of the seeds restart all nodes at once, and repeat phase 3.
+//  5. With [Spec.Durable], a third of the seeds restart all nodes, and repeat phase 3.
 //
 // Each wait lasts for [dst.Workload.Patience]. A node that has had a disk error, and keeps the cluster
 // from recovering, is restarted.
