@@ -183,8 +183,8 @@ func (c *Cluster[C]) restartAll(kinds dst.Kinds) bool {
 	powerLoss := kinds&dst.PowerLosses != 0 && !onlyCrashes && random.IntN(2) == 1
 	var aftermath time.Duration
 	for _, l := range c.loads {
-		if l.beforeRestart != nil {
-			aftermath = max(aftermath, l.beforeRestart())
+		if l.beforeCrash != nil && !powerLoss { // the delay would let a late sync save the last writes
+			aftermath = max(aftermath, l.beforeCrash())
 		}
 	}
 	c.w.Logf("cluster: restarting all nodes")

@@ -75,7 +75,7 @@ func (calls feedCalls[C]) start(c *Cluster[C]) load[C] {
 	}
 	return load[C]{
 		ops: ops, goal: "the nodes list and watch a new write",
-		catchUp: l.catchUp, check: l.model.Check, end: l.endWatches, beforeRestart: l.eraseLastWrite,
+		catchUp: l.catchUp, check: l.model.Check, end: l.endWatches, beforeCrash: l.eraseLastWrite,
 	}
 }
 

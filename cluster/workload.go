@@ -28,9 +28,9 @@ type load[C any] struct {
 	change func()                         // runs during the faults
 	end    func()                         // stops its background work
 
-	// beforeRestart makes the last calls before all nodes restart. It returns for how long the nodes
+	// beforeCrash makes the last calls before all nodes crash. It returns for how long the nodes
 	// may go on working on them. Each node goes down at another moment of that time.
-	beforeRestart func() (aftermath time.Duration)
+	beforeCrash func() (aftermath time.Duration)
 }
 
 // Op is an operation without an oracle, such as a snapshot, a defragmentation or a transfer of

@@ -206,6 +206,9 @@ func TestRestartOfAllNodes(t *testing.T) {
 	t.Run("finds a forgotten revision", func(t *testing.T) {
 		fails(t, "revisions violated", runLoad(feedLoad, forgetsRevision, 0, 0))
 	})
+	t.Run("finds a feed's late sync", func(t *testing.T) {
+		dst.Run(t, runLoad(feedLoad, lateSync, 0, 0), dst.Seeds(60), dst.ExpectFailure("violated"))
+	})
 	t.Run("twin of a feed", func(t *testing.T) {
 		dst.Run(t, runLoad(feedLoad, noBug, 0, 0), dst.Seeds(20), dst.AllowMissed())
 	})

@@ -28,6 +28,7 @@ const (
 
 	staleReads        // followers answer without asking the primary
 	noSync            // the primary acknowledges before the disk has a write
+	lateSync          // it syncs just after the acknowledgement
 	splitSwap         // a swap compares and writes in two steps
 	lateRevision      // a write returns the revision at the time of its response
 	replaysLast       // recovery appends the last record again
@@ -183,6 +184,10 @@ func (s *store) persist(records ...record) error {
 	_, err := s.file.WriteString(text.String())
 	if err != nil || s.bug == noSync {
 		return err
+	}
+	if s.bug == lateSync {
+		time.AfterFunc(10*time.Millisecond, func() { _ = s.file.Sync() })
+		return nil
 	}
 	return s.file.Sync()
 }
