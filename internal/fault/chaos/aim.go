@@ -34,7 +34,7 @@ const effects = point.Changes | point.Send
 func aimKill(draw func(*fault, *sched.Stream) (point.Kind, []Host)) *aim {
 	return &aim{effects, effects | point.Receive, 1.25, onTarget, func(f *fault, d *sched.Stream, s *scene) {
 		how, hosts := draw(f, d)
-		f.cutsShutdown = s.Op&point.Changes != 0 && f.e.mayCutShutdown(hosts)
+		f.cutsShutdown = f.e.mayCutShutdown(hosts, s.Op)
 		if f.cutsShutdown {
 			f.interrupt(nil, how, hosts, f.duration)
 			return
@@ -174,11 +174,16 @@ func (f *fault) aimAt(v *track.Visit, verdict *point.Verdict, later time.Duratio
 		f.begin = func() { f.after(later, effect) }
 	default:
 		f.begin = func() {
-			release := verdict.Suspend()
-			e.sim.After(0, func() {
-				f.apply(effect)
-				release()
-			})
+			e.whileSuspended(verdict, func() { f.apply(effect) })
 		}
 	}
+}
+
+// whileSuspended holds the goroutine of a visit, and calls act from outside of its process.
+func (e *Engine) whileSuspended(verdict *point.Verdict, act func()) {
+	release := verdict.Suspend()
+	e.sim.After(0, func() {
+		act()
+		release()
+	})
 }

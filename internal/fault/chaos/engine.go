@@ -27,6 +27,8 @@ type Engine struct {
 	mix              mix
 	adapted          mixInput // of the last adaptMix
 	style            style
+	stores           []Host // see noteStore
+	woken            wakeup // the latest
 	rounds           rounds
 	sequenceEnd      int64 // of the latest sequence
 	sparesPower      bool  // the run has crashes in place of power losses
@@ -94,10 +96,7 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 	e.chooseLockStalls()
 	e.aiming = newAiming(e.possible())
 	e.Redraw()
-	e.mix.extras = e.drawExtras()
-	for _, h := range w.Hosts() {
-		e.watchLines(h)
-	}
+	e.selectExtras()
 	return e, nil
 }
 

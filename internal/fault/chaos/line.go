@@ -19,7 +19,11 @@ import (
 var (
 	pauseAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
 		until := f.e.config.Until
-		f.pause(between(d, until/30, until/5)) // that outlasts the timeouts of most services
+		shortest, longest := until/30, until/5 // that outlasts the timeouts of most services
+		if f.e.style == onlyPauses {
+			shortest, longest = until/20, until/10
+		}
+		f.pause(between(d, shortest, longest))
 		f.drawStall(d, point.Pause, f.duration)
 	}}
 	stopAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
@@ -51,11 +55,8 @@ func (e *Engine) maxStall() (bound, now time.Duration) {
 // drawStall sets the action of a fault at a line.
 func (f *fault) drawStall(d *sched.Stream, kind point.Kind, length time.Duration) {
 	bound, longest := f.e.maxStall()
-	shortest := bound / 8
-	switch {
-	case kind.Kills(): // the others have to save something first
-		shortest = bound / 2
-	case kind == point.Stop: // a quick shutdown is over before a long stall
+	shortest := bound / 2   // the others may have to save something first
+	if kind == point.Stop { // a quick shutdown is over before a long stall
 		shortest = bound / 256
 	}
 	stall := between(d, shortest, bound)
@@ -76,20 +77,21 @@ func mayStallAndLosePower(e *Engine) bool { return mayStallAndEnd(e) && mayLoseP
 
 func (k *kind) atLines() bool { return k.aim != nil && k.aim.before == point.Run }
 
-// drawLineShares adds kinds at lines to the extras, if the run has that style.
+// drawLineShares adds the kinds at lines that the run's style has to the extras.
 func (e *Engine) drawLineShares(extras map[*kind]float64) {
-	if e.style != withLines {
-		return
-	}
 	spares, _ := e.sparesProcesses()
 	for _, k := range e.aiming.kinds {
 		if !k.atLines() || k.endsProcesses() && spares {
 			continue
 		}
-		if d := e.draws(k.name, 0); d.Float64() < k.odds {
-			faults := k.weight * math.Exp2(2*d.Float64()-1) // in a run, whatever its pace
-			extras[k.kind] = faults * float64(e.mix.interval) / (aimedShare * float64(e.config.Until))
+		var faults float64 // in a run, whatever its pace
+		switch d := e.draws(k.name, 0); {
+		case e.style == onlyPauses && k.aim == pauseAtLine:
+			faults = 12 * k.weight // most come during another pause, and are dropped
+		case e.style == withLines && d.Float64() < k.odds:
+			faults = k.weight * math.Exp2(2*d.Float64()-1)
 		}
+		extras[k.kind] = faults * float64(e.mix.interval) / (aimedShare * float64(e.config.Until))
 	}
 }
 
@@ -109,10 +111,10 @@ func (f *fault) admitAtLine(absence time.Duration) bool {
 //
 // The rare lines, such as those of an election, run when another fault has used up the limit Down. A pause
 // at one of them therefore ends the other faults. It also delays new ones, since it shows a bug only if
-// the other hosts get ahead in the meantime.
+// the other hosts get ahead in the meantime. In a run with only pauses, every line counts as rare.
 func (f *fault) admitPause(absence time.Duration) bool {
 	e := f.e
-	f.displaces = mayReplicate(e) && absence > e.config.Until/16
+	f.displaces = e.style == onlyPauses || mayReplicate(e) && absence > e.config.Until/16
 	return f.displaces || !slices.ContainsFunc(e.active, func(other *fault) bool { return other.kind == f.kind })
 }
 
@@ -157,6 +159,7 @@ func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
 	f.end = func() {
 		end()
 		wake()
+		f.e.woken = wakeup{h, f.e.sim.Now()}
 	}
 	if a.Kind == point.Pause {
 		f.duration = stall

@@ -33,13 +33,7 @@ func (e *Engine) runOut(h Host, kill func()) {
 		watched.onChange = nil
 		kill()
 	})
-	endEarly := func(verdict *point.Verdict) {
-		release := verdict.Suspend()
-		e.sim.After(0, func() {
-			end()
-			release()
-		})
-	}
+	endEarly := func(verdict *point.Verdict) { e.whileSuspended(verdict, end) }
 	e.sim.After(shortRunOut, func() { watched.onChange = endEarly })
 	e.sim.After(longRunOut, end)
 }

@@ -59,28 +59,6 @@ func drawMix(d *sched.Stream, candidates []*kind, used usage, until time.Duratio
 	return m
 }
 
-// A style says which of the faults that need much of a run to themselves it has.
-type style uint8
-
-const (
-	ordinary      style = iota
-	withLines           // following lines takes time, and their faults use up the limit Down
-	onlySequences       // if any is possible; other faults would get in their way
-)
-
-func (e *Engine) drawStyle() style {
-	if e.config.Former {
-		return ordinary
-	}
-	// Without replicas, most bugs need one of the many ordinary kinds, which faults at lines keep away.
-	const fewKinds = 4
-	styles := []style{ordinary, onlySequences, withLines, withLines, withLines, withLines}
-	if !mayReplicate(e) && len(timed(e.possible())) > fewKinds {
-		styles = []style{ordinary, ordinary, ordinary, withLines}
-	}
-	return styles[e.draws("style", 0).N(len(styles))]
-}
-
 // drawSparesPower reports whether the run does without power losses. A service that does not sync would
 // otherwise show little but its known loss of data.
 func (e *Engine) drawSparesPower() bool {
@@ -95,17 +73,20 @@ func timed(list []*kind) []*kind {
 	return slices.DeleteFunc(list, func(k *kind) bool { return k.draw == nil })
 }
 
-// drawExtras selects some of the kinds that are only aimed. If there are no others, it selects all.
-func (e *Engine) drawExtras() map[*kind]float64 {
+// selectExtras selects some of the kinds that are only aimed. If there are no others, it selects all.
+func (e *Engine) selectExtras() {
 	extras, alone := map[*kind]float64{}, len(timed(e.possible())) == 0
 	for _, k := range e.aiming.kinds {
-		onlyAimed := k.draw == nil && !k.atLines()
+		onlyAimed := k.draw == nil && !k.atLines() && e.style != onlyPauses
 		if d := e.draws(k.name, 0); onlyAimed && (d.N(3) == 0 || alone) {
 			extras[k.kind] = math.Exp2(2*d.Float64() - 1)
 		}
 	}
 	e.drawLineShares(extras)
-	return extras
+	e.mix.extras = extras
+	for _, h := range e.world.Hosts() {
+		e.watchLines(h)
+	}
 }
 
 // share returns the part of the mix's faults that are of kind k.

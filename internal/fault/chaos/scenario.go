@@ -68,7 +68,7 @@ func (f *fault) perform(a point.Action, at *scene) {
 	case point.FlipBit, point.CutFile:
 		f.damage(a)
 	case point.Crash, point.PowerLoss, point.Move:
-		f.cutsShutdown = a.Kind.Kills() && at.Op&point.Changes != 0 && e.mayCutShutdown(f.order)
+		f.cutsShutdown = a.Kind.Kills() && e.mayCutShutdown(f.order, at.Op)
 		f.interrupt(nil, a.Kind, f.order, a.For)
 	case point.Stop:
 		f.begin = f.restart(a.For)

@@ -32,7 +32,7 @@ type target struct {
 	seen   [2]bool      // whether it has had a visit on a connection, and one without
 
 	// The first visit of each process may be a part of recovery, so those count as a second target.
-	visits *[2]uint64 // the later ones, and the first ones; see also Engine.counterOf
+	visits *[2]uint64 // the later ones, and the first ones; see also Engine.newTarget
 	boot   int        // of the latest visit
 	latest int64      // when that was
 
@@ -48,8 +48,8 @@ type aiming struct {
 	current bool         // their rates are up to date
 	version int          // of those rates
 
-	named map[sched.Thing]bool  // the names of the targets
-	lines map[string]*[2]uint64 // see counterOf
+	named map[sched.Thing]bool // the names of the targets
+	lines map[string][]*target // those of each line, on all hosts
 }
 
 // An aimedKind is a kind with the state of its targets.
@@ -61,7 +61,7 @@ type aimedKind struct {
 
 // newAiming returns the state for those of the kinds that can be aimed.
 func newAiming(kinds []*kind) aiming {
-	a := aiming{named: map[sched.Thing]bool{}, lines: map[string]*[2]uint64{}}
+	a := aiming{named: map[sched.Thing]bool{}, lines: map[string][]*target{}}
 	for _, k := range kinds {
 		if k.aim != nil {
 			a.kinds = append(a.kinds, &aimedKind{kind: k})
@@ -70,16 +70,16 @@ func newAiming(kinds []*kind) aiming {
 	return a
 }
 
-// counterOf returns the counter for the target of a visit. All hosts share that of a line, so that a
-// line that only the leader runs gets as many faults as one that all run.
-func (e *Engine) counterOf(v *track.Visit) *[2]uint64 {
-	if v.Op != point.Run {
-		return new([2]uint64)
+// newTarget returns a target for a visit. All hosts share the counter of a line, so that a line that
+// only the leader runs gets as many faults as one that all run.
+func (e *Engine) newTarget(v *track.Visit, caller uint64) *target {
+	t := &target{visits: new([2]uint64), latest: e.start - 1, caller: caller}
+	if v.Op == point.Run {
+		lines := e.aiming.lines
+		lines[v.Subject] = append(lines[v.Subject], t)
+		t.visits = lines[v.Subject][0].visits
 	}
-	if e.aiming.lines[v.Subject] == nil {
-		e.aiming.lines[v.Subject] = new([2]uint64)
-	}
-	return e.aiming.lines[v.Subject]
+	return t
 }
 
 // addKinds adds the kinds that suit a visit to its target. One point may have messages of the same
@@ -166,7 +166,7 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 			k = t.kinds[i].kind
 		}
 	}
-	if k == nil || verdict.Decided() || !k.aim.suits(e, h, v) || e.rests() {
+	if k == nil || verdict.Decided() || !k.aim.suits(e, h, v) || e.rests() || e.passesOver(t, h, v) {
 		return
 	}
 	f, d := e.newFault(k, t.name, number), e.draws(string(t.name), number)

@@ -80,6 +80,9 @@ type mixInput struct {
 // adaptMix selects the run's kinds among those that can have an effect. The selection changes only
 // when the workload starts to use another facility.
 func (e *Engine) adaptMix() {
+	if e.style == onlyPauses {
+		return
+	}
 	used, possible := e.usage(), timed(e.possible())
 	if e.adapted.possible != nil && used == e.adapted.used && slices.Equal(possible, e.adapted.possible) {
 		return

@@ -31,6 +31,9 @@ func (e *Engine) targetOf(s *site, v *track.Visit) *target {
 	both := &s.targets
 	if v.Op&point.Changes != 0 && !e.config.Former {
 		caller := e.points.Caller()
+		if caller != 0 {
+			e.noteStore(s.host.Host)
+		}
 		if s.callers == nil {
 			s.callers = map[uint64]*targets{}
 		}
@@ -41,7 +44,7 @@ func (e *Engine) targetOf(s *site, v *track.Visit) *target {
 	}
 	t := &both.sides[pick(v.After, 1, 0)]
 	if *t == nil {
-		*t = &target{visits: e.counterOf(v), latest: e.start - 1, caller: both.caller}
+		*t = e.newTarget(v, both.caller)
 	}
 	return *t
 }
