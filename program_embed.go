@@ -78,6 +78,7 @@ func Embed[T any](h *Host, open func() (T, error), stop func(T) error) *Embedded
 		enter := func(phase embedPhase) {
 			in.update(func(s *embedding) {
 				s.place, s.main, s.phase, s.since = place, sched.CurrentGoroutine(), phase, h.w.sw.Elapsed()
+				in.boot.Opened = phase != opening
 			})
 		}
 		enter(opening)

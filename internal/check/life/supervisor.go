@@ -83,6 +83,7 @@ type Service struct {
 // A Process is one boot of a service.
 type Process struct {
 	Began    bool     // its packages are initialized
+	Opened   bool     // the library of Embed is ready
 	Stopping bool     // it has the grace period of Host.Stop
 	Exposure Exposure // at most Fault: see BadDisk
 	End      *Ending  // nil while it is alive
@@ -334,7 +335,7 @@ func (v *Service) Backoff() time.Duration {
 // looping reports whether the service keeps failing soon after it starts.
 func (v *Service) looping() bool {
 	p := v.process
-	return v.streak >= loopLength && !v.job && (p.Restarting() || p.End == nil && !v.listened() && !p.stayedUp(0))
+	return v.streak >= loopLength && !v.job && (p.Restarting() || p.End == nil && !v.listened() && !p.Opened && !p.stayedUp(0))
 }
 
 // Restarting reports whether the process has ended, and its service is about to restart.

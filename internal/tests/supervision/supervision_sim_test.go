@@ -419,6 +419,23 @@ var notices = map[string]struct {
 		db.Crash()
 		time.Sleep(time.Minute)
 	}, []string{"and was restarted", "host api was in a crash loop when the body returned"}},
+	"library opens at last": {func(w *dst.World) {
+		db := w.Host("db", service())
+		db.WaitTCP(80)
+		h := w.Host("api").RestartPolicy(dst.RestartAlways)
+		attempts := 0
+		dst.Embed(h, func() (int, error) {
+			if attempts++; 1 < attempts && attempts < 8 {
+				os.Exit(1)
+			}
+			return attempts, nil
+		}, nil)
+		db.Crash() // excuses the exits
+		h.Restart()
+		for attempts < 8 && w.Elapsed() < 5*time.Minute {
+			time.Sleep(100 * time.Millisecond)
+		}
+	}, nil},
 	"function exits": {func(w *dst.World) {
 		w.Host("api", func() error { os.Exit(3); return nil })
 		time.Sleep(time.Second)
