@@ -102,6 +102,7 @@ func (h *Host) boot() {
 		main, kind = b.pkg.run, life.Program
 	}
 	b.Process, h.current = h.service.Boot(kind), b
+	hook.Of(h.m.Disk()).CachesZone = b.pkg == nil && !h.w.request.FormerChaos
 	h.w.checker.WatchOpens(chaosHost{h.m, h})
 	if r := h.w.recorder; r != nil && !h.underTest() {
 		r.Run.Installed = append(r.Run.Installed, h.name)

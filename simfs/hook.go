@@ -20,6 +20,10 @@ type ownHooks struct {
 	// that do not create or change the name see it.
 	Fallback func(dir *Inode, name string) *Inode
 
+	// CachesZone lets a Go program look for its time zone without waiting for the disk. It does that
+	// in its first call of log.Print, perhaps under a lock that a crash would keep from the test.
+	CachesZone bool
+
 	// Install is set by the disk: see [Disk.install].
 	Install func(program External)
 

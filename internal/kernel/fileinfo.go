@@ -235,7 +235,7 @@ func (p *Process) slow(c *Call, spec *callSpec) syscall.Errno {
 		class = simfs.WriteCall
 	case spec.has(slowSync):
 		class = simfs.SyncCall
-	case !spec.has(slowMetadata):
+	case !spec.has(slowMetadata) || p.opensCachedZone(c):
 		return 0
 	}
 	// Only calls on files of the disk are slow, not those on sockets and pipes,

@@ -33,7 +33,7 @@ func current() *Process { return Of(sched.CurrentProcess()) }
 // run first, whose calls then take effect first. On a real machine that is
 // decided by which processor is faster.
 func serveCall(c *Call) (r1, r2, errno uintptr) {
-	sp, quiet := sched.BeginCall(!locked(c))
+	sp, quiet := sched.BeginCall(!locked(c) && !looksForZone(c))
 	// Process 0 is the test itself. It has no host, so no address to send from.
 	// Its other calls go to the real machine; only socket(2) gets here
 	// (trapWorld), so that a mistake is reported where it is made.
@@ -84,6 +84,18 @@ func serveCall(c *Call) (r1, r2, errno uintptr) {
 // point: another goroutine could run into that lock and wait for ever, or this
 // one could be destroyed while it holds it.
 func locked(c *Call) bool { return c.Trap == syscall.SYS_WRITE && c.Arg[0] <= 2 }
+
+// looksForZone is [Process.opensCachedZone] outside of kernel context. Such a call is a part of writing
+// a line of a log, so it is no scheduling point either.
+func looksForZone(c *Call) bool {
+	if c.Trap != syscall.SYS_OPENAT {
+		return false
+	}
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	p := current()
+	return p != nil && p.opensCachedZone(c)
+}
 
 // seamPoller is the poller that package internal/poll calls. Each method enters
 // kernel context, and the two that wait park between attempts, as serveCall

@@ -12,7 +12,7 @@ import (
 // the process run on briefly before it ends, so that its goroutines leave their critical sections.
 const (
 	shortRunOut = 50 * time.Microsecond  // for sections that do not block
-	longRunOut  = 400 * time.Microsecond // for those that read a file, as the first use of time.Local does
+	longRunOut  = 400 * time.Microsecond // for those that read a file, such as that of a time zone
 )
 
 // endangersLock reports whether a fault would keep a lock from the test. A kill does not, because

@@ -19,6 +19,8 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/tests/child"
+	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simnet"
 )
 
 // A leader must write entries only in its own term, 0.
@@ -222,7 +224,7 @@ func TestLinesSpareSharedLocks(t *testing.T) {
 			fmt.Fprintln(os.Stderr, "counting")
 			new(atomic.Int32).Add(1)
 		}},
-		{"the time zone is read from disk", dst.Crashes | dst.Pauses, func() { log.Print("counting") }},
+		{"the time zone", dst.Crashes | dst.Pauses, func() { log.Print("counting") }},
 		{"the time zone, and SIGTERM", dst.Restarts, func() { log.Print("counting") }},
 		{"a second lock", dst.Restarts, func() { guarded(new(sync.Mutex), func() {}) }},
 	} {
@@ -241,6 +243,22 @@ func TestLinesSpareSharedLocks(t *testing.T) {
 			}, dst.Seeds(100))
 		})
 	}
+}
+
+// A crash during that lookup would keep a lock around the first call of log.Print from the test.
+func TestMissingTimeZoneNeedsNoDisk(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("a")
+		h.Disk().SetFaults(simfs.Faults{MetadataLatency: simnet.Uniform(time.Second, 2*time.Second)})
+		h.Do(func() { log.Print("the first line") })
+		if took := w.Elapsed(); took >= time.Second {
+			w.Failf("the first line took %v", took)
+		}
+		h.Do(func() { _, _ = os.ReadFile("/etc/other") })
+		if took := w.Elapsed(); took < time.Second {
+			w.Failf("another lookup took only %v", took)
+		}
+	}, dst.Seeds(1))
 }
 
 func init() {
