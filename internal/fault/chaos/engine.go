@@ -32,6 +32,7 @@ type Engine struct {
 	rounds           rounds
 	sequenceEnd      int64 // of the latest sequence
 	sparesPower      bool  // the run has crashes in place of power losses
+	crashesPauses    bool  // see leadsToCrash
 	start, end       int64 // virtual time
 
 	stopped    bool

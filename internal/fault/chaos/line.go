@@ -18,12 +18,7 @@ import (
 // the other goroutines get ahead of it just when much is happening.
 var (
 	pauseAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
-		until := f.e.config.Until
-		shortest, longest := until/30, until/5 // that outlasts the timeouts of most services
-		if f.e.style == onlyPauses {
-			shortest, longest = until/20, until/10
-		}
-		f.pause(between(d, shortest, longest))
+		f.pause(f.drawPauseAtLine(d))
 		f.drawStall(d, point.Pause, f.duration)
 	}}
 	stopAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
@@ -41,6 +36,18 @@ func killAtLine(how point.Kind) *aim {
 		f.interrupt(nil, how, f.order, downtime)
 		f.drawStall(d, how, downtime)
 	}}
+}
+
+// drawPauseAtLine returns the length of such a pause.
+func (f *fault) drawPauseAtLine(d *sched.Stream) time.Duration {
+	until := f.e.config.Until
+	switch {
+	case f.e.style == onlyPauses:
+		return between(d, until/20, until/10)
+	case f.leadsToCrash():
+		return between(d, until/300, until/100)
+	}
+	return between(d, until/30, until/5) // that outlasts the timeouts of most services
 }
 
 // maxStall returns the bound on stalls, which is zero if the test has excluded them, and the longest
@@ -90,6 +97,9 @@ func (e *Engine) drawLineShares(extras map[*kind]float64) {
 			faults = 12 * k.weight // most come during another pause, and are dropped
 		case e.style == withLines && d.Float64() < k.odds:
 			faults = k.weight * math.Exp2(2*d.Float64()-1)
+			if k.aim == crashAtLine {
+				e.crashesPauses = mayReplicate(e) && d.N(2) == 0
+			}
 		}
 		extras[k.kind] = faults * float64(e.mix.interval) / (aimedShare * float64(e.config.Until))
 	}

@@ -16,10 +16,9 @@ func (e *Engine) drawSequel(ended *fault) {
 	}
 	d := e.draws(string(ended.key)+" sequel", ended.index)
 	switch {
-	case d.N(2) == 0:
-	case len(ended.links) > 0:
+	case len(ended.links) > 0 && d.N(2) == 1:
 		e.dropBacklog(ended)
-	case ended.kind.aim == pauseAtLine:
+	case ended.kind.aim == pauseAtLine && (ended.leadsToCrash() || d.N(2) == 1):
 		e.crashAfterPause(ended, d)
 	}
 }
@@ -82,10 +81,18 @@ func (e *Engine) crashAfterPause(pause *fault, d *sched.Stream) {
 		return
 	}
 	f.order = pause.order
-	f.interrupt(nil, point.Crash, f.order, e.mix.duration(d))
+	downtime := e.mix.duration(d)
+	if pause.leadsToCrash() {
+		downtime = min(downtime, pause.duration)
+	}
+	f.interrupt(nil, point.Crash, f.order, downtime)
 	e.runOut(f.order[0], func() {
 		if !e.stopped {
 			e.attempt(f)
 		}
 	})
 }
+
+// leadsToCrash reports whether a pause at a line only prepares a crash. It is then short, so that
+// a run reaches many of a large program's lines. Replicas with disks get long pauses in other runs.
+func (f *fault) leadsToCrash() bool { return f.e.crashesPauses && writesDisk(f.order[0]) }
