@@ -334,8 +334,15 @@ func (v *Service) Backoff() time.Duration {
 
 // looping reports whether the service keeps failing soon after it starts.
 func (v *Service) looping() bool {
+	if v.streak < loopLength || v.job {
+		return false
+	}
 	p := v.process
-	return v.streak >= loopLength && !v.job && (p.Restarting() || p.End == nil && !v.listened() && !p.Opened && !p.stayedUp(0))
+	if p.Restarting() {
+		return true
+	}
+	serves := v.listened() || p.Opened
+	return p.End == nil && !serves && !p.stayedUp(0)
 }
 
 // Restarting reports whether the process has ended, and its service is about to restart.

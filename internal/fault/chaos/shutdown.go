@@ -42,7 +42,10 @@ func (f *fault) restart(downtime time.Duration) (begin func()) {
 // mayCutShutdown reports whether a kill is for one host, which changes a file as it shuts down.
 // Many programs save their state then, and the host already counts as down.
 func (e *Engine) mayCutShutdown(hosts []Host, op point.Op) bool {
-	return !e.config.Former && op&point.Changes != 0 && len(hosts) == 1 && e.stopping[hosts[0]] != nil
+	if e.config.Former || op&point.Changes == 0 {
+		return false
+	}
+	return len(hosts) == 1 && e.stopping[hosts[0]] != nil
 }
 
 // awaitShutdowns blocks until no host is shutting down, which the grace period bounds.

@@ -35,7 +35,11 @@ func (e *Engine) drawStyle() style {
 // noteStore is called when the Go program of h changes a file. Three such targets are probably
 // replicas with a leader, which a pause can depose.
 func (e *Engine) noteStore(h Host) {
-	if e.style != undecided || e.mix.interval == 0 || slices.Contains(e.stores, h) || !e.IsTarget(h) {
+	faultFree := e.mix.interval == 0
+	if e.style != undecided || faultFree {
+		return
+	}
+	if slices.Contains(e.stores, h) || !e.IsTarget(h) {
 		return
 	}
 	e.stores = append(e.stores, h)

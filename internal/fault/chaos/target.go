@@ -166,7 +166,10 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 			k = t.kinds[i].kind
 		}
 	}
-	if k == nil || verdict.Decided() || !k.aim.suits(e, h, v) || e.rests() || e.passesOver(t, h, v) {
+	if k == nil || verdict.Decided() || !k.aim.suits(e, h, v) {
+		return
+	}
+	if e.rests() || e.passesOver(t, h, v) {
 		return
 	}
 	f, d := e.newFault(k, t.name, number), e.draws(string(t.name), number)
