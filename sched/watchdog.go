@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/cpu"
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
@@ -142,7 +143,7 @@ func (d *watchdog) enforce(w *World) {
 //
 //go:norace
 func (d *watchdog) look(w *World) {
-	now, cpu := time.Now(), cpuTime() //dst:ignore wallclock it watches real time
+	now, cpu := time.Now(), cpu.Own() //dst:ignore wallclock it watches real time
 	// The compiler lets long loops yield now and then. Those steps show no progress.
 	if steps := w.rt.steps - w.rt.looped; steps != d.steps || d.since.IsZero() {
 		d.steps, d.since, d.cpu = steps, now, cpu

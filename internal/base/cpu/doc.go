@@ -1,0 +1,2 @@
+// Package cpu measures CPU time, which depends little on the load of the machine.
+package cpu
