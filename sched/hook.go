@@ -46,7 +46,8 @@ type (
 
 		Inspector *inspector // set by the world
 
-		ObserveDraws func(hook.DrawObserver) // set by the world; called before Run
+		ObserveDraws    func(hook.DrawObserver)           // set by the world; called before Run
+		ObserveAccesses func(*World, hook.AccessObserver) // likewise
 
 		UseFormerNumbers func()                      // likewise; see trial.Mode
 		WorkFrom         func(n uint64) (was uint64) // set by the world: Workload.From with 64 bits

@@ -58,6 +58,7 @@ func rtEnter()                                                 {}
 func rtLeave(sync bool)                                        {}
 func rtList(p *rtProcess, buf []goroutineInfo) int             { return 0 }
 func rtNoteUses(w *rtWorld)                                    {}
+func rtObserveAccesses(w *rtWorld, o hook.AccessObserver)      {}
 func rtUsesOf(w *rtWorld, at uintptr, buf []useInfo) int       { return 0 }
 func rtHeap(int64) (allocated, stacks int64)                   { return 0, 0 }
 func rtCollectStopped() int64                                  { return 0 }

@@ -67,6 +67,7 @@ func rtNewest(p *rtProcess) (g uintptr)
 func rtInspect(g uintptr, info *hook.Goroutine) (older, parent uintptr)
 func rtFindLost()
 func rtNoteUses(w *rtWorld)
+func rtObserveAccesses(w *rtWorld, o hook.AccessObserver)
 func rtUsesOf(w *rtWorld, at uintptr, buf []useInfo) int
 func rtHeap(goroutines int64) (allocated, stacks int64)
 func rtCollectStopped() (reachable int64)

@@ -91,6 +91,7 @@ func New(seed uint64) *World {
 	hook.Of(w).ExcessOf = excessOf
 	hook.Of(w).WatchLines = (*World).watchLines
 	hook.Of(w).HoldCaller = (*World).holdCaller
+	hook.Of(w).ObserveAccesses = (*World).observeAccesses
 	hook.Of(w).MaxStall = (*World).maxStall
 	hook.Of(w).IsStalled = (*Machine).isStalled
 	hook.Of(w).StackHash = rtStackHash

@@ -82,7 +82,7 @@ func schedulerPatches() []Patch {
 			{In: "func (c *hchan) sortkey()", Find: "\treturn uintptr(unsafe.Pointer(c))\n", Replace: "\treturn c.dst\n"},
 			// An operation on channels is a scheduling point, if the seed asks for that, even if
 			// it does not block.
-			{In: "func selectgo(", Find: "\tif debugSelect {\n\t\tprint(\"select: cas0=\"", Replace: "\tif dstPoints != 0 {\n\t\tdstSelectPoint(cas0, nsends+nrecvs, block)\n\t}\n$0"},
+			{In: "func selectgo(", Find: "\tif debugSelect {\n\t\tprint(\"select: cas0=\"", Replace: "\tif dstPoints != 0 {\n\t\tdstSelectPoint(cas0, nsends+nrecvs, nsends, block)\n\t}\n$0"},
 			{In: "func selectgo(", Find: "\tgoto retc\n\nsend:\n", Replace: "\tdstDrained(dstDrainedSelect)\n$0"},
 		}},
 		{File: "runtime/chan.go", Edits: []Edit{
