@@ -27,6 +27,8 @@ type hooks struct {
 
 	Muted bool // suppresses both Told hooks, during changes that the test has not requested
 
+	LabelRule func(n *Network, name, label string) // set by the network: names a rule in the log
+
 	// These are set by the network.
 	Faulty   func() bool                                          // see [Network.faulty]
 	Broken   func(*TCP) bool                                      // see [TCP.broken]
@@ -76,6 +78,7 @@ func (n *Network) own() *hooks { return hook.In(&n.privateHooks) }
 func (n *Network) setHooks() {
 	own := n.own()
 	own.Faulty, own.Ends, own.Describer = n.faulty, (*TCP).end, n.describer
+	own.LabelRule = (*Network).labelRule
 	own.Truncate, own.Delay, own.Move = (*Connection).truncate, (*Connection).delay, (*Stack).move
 	own.ResetClient, own.Broken, own.Retrying, own.GiveUp = (*Connection).resetClient, (*TCP).broken, n.retrying, n.giveUp
 	own.Breaker = (*Connection).breaker

@@ -1,6 +1,7 @@
 package simnet
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -77,13 +78,14 @@ type RuleCounters struct {
 type activeRule struct {
 	omitted bool // it is consulted and counts hits, but affects no packet: see sched.World.Injects
 
-	name string
-	fn   func(*Packet) Verdict // or:
-	text *Rule
-	from *Stack // the hosts that text names, or nil
-	to   *Stack
-	c    RuleCounters
-	flow map[flowKey]uint64 // packets seen, of each flow, if text asks for that
+	name  string
+	label string                // replaces name in the log, if set
+	fn    func(*Packet) Verdict // or:
+	text  *Rule
+	from  *Stack // the hosts that text names, or nil
+	to    *Stack
+	c     RuleCounters
+	flow  map[flowKey]uint64 // packets seen, of each flow, if text asks for that
 }
 
 // A rulePath is the subject of a rule's random decisions: the packets from one host to another.
@@ -155,6 +157,8 @@ func (n *Network) addRule(call string, a *activeRule) {
 	n.refresh()
 	n.fault(faultRule, a.from, a.to)
 }
+
+func (n *Network) labelRule(name, label string) { n.rule(name).label = label }
 
 // RemoveRule removes a rule. Packets under way keep their fate.
 func (n *Network) RemoveRule(name string) {
@@ -242,7 +246,7 @@ func (n *Network) judge(p *path, d *Datagram) (s outcome) {
 			continue
 		}
 		if a.c.Hits++; a.c.Hits == 1 {
-			n.tell("rule %q matches its first packet: %s > %s, %v %v > %v", a.name, p.from.name, p.to.name, d.proto, d.src, d.dst)
+			n.tell("rule %q matches its first packet: %s > %s, %v %v > %v", cmp.Or(a.label, a.name), p.from.name, p.to.name, d.proto, d.src, d.dst)
 		}
 		if a.omitted {
 			continue

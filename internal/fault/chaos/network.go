@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -35,12 +36,16 @@ func (f *fault) addRule(action string, links [][2]string) (packets string) {
 	if packets = "all packets"; links != nil {
 		packets = "packets " + strings.Join(directions, " and ") + " " + f.Hosts[0]
 	}
-	// A rule's name is hashed into the keys of its decisions.
-	name := func(i int) string { return fmt.Sprintf("chaos: fault %d%s", f.index, pick(i == 0, "", ", back")) }
+	label := func(fault uint64, i int) string {
+		return fmt.Sprintf("chaos: fault %d%s", fault, pick(i == 0, "", ", back"))
+	}
+	// A rule's name is hashed into the keys of its decisions, so it must not change when faults are omitted.
+	name := func(i int) string { return label(f.index, i) }
 	f.begin = func() {
 		f.acted(a)
 		for i, rule := range rules {
 			net.Rule(name(i), rule)
+			hook.Of(net).LabelRule(net, name(i), label(uint64(f.Number), i)) //nolint:gosec // it is positive
 		}
 	}
 	f.end = func() {
