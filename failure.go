@@ -1,8 +1,10 @@
 package dst
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"reflect"
 	"regexp"
 	"runtime"
 	"slices"
@@ -71,13 +73,45 @@ func (w *World) keep(f event.Failure) {
 
 // keepAt is like keep, for a failure that has its time and belongs at an index of the list.
 func (w *World) keepAt(index int, f event.Failure) {
+	f.ReplicaOf = w.firstReplica(f.Host)
 	if !w.out.IsKnown(f) {
 		if !w.failed && !w.ended.Load() {
 			w.noteOpening(f)
+			if f.Kind == event.TimedOut && w.request.Extent == trial.Whole {
+				w.out.BlockedAtFailure = w.sw.Blocked()
+			}
 		}
 		w.failing()
 	}
 	w.out.Insert(index, f)
+}
+
+// firstReplica returns the name of the first host with the same main as the named one, if that is
+// another host.
+func (w *World) firstReplica(name string) string {
+	h := w.lookup(name)
+	if h == nil || h.main == nil {
+		return ""
+	}
+	for _, other := range w.hosts[:slices.Index(w.hosts, h)] {
+		if other.main != nil && other.mainID() == h.mainID() {
+			return other.name
+		}
+	}
+	return ""
+}
+
+// A mainID is the same for hosts that run the same code.
+type mainID struct {
+	code    uintptr
+	program string
+}
+
+func (h *Host) mainID() mainID {
+	if m := mainPackageOf(h.main); m != nil {
+		return mainID{program: m.name}
+	}
+	return mainID{code: cmp.Or(h.opener, reflect.ValueOf(h.main).Pointer())}
 }
 
 // note adds a line to the report of a failure, unless it has that line.
@@ -95,6 +129,9 @@ func (w *World) failing() {
 	if !w.failed && !w.ended.Load() && w.request.Extent != trial.Whole {
 		// The failure has yet to be recorded, and a panic in progress to get its verdict.
 		w.sw.After(time.Millisecond, w.stop)
+	}
+	if !w.failed {
+		w.out.Journal.MarkFailure()
 	}
 	w.failed = true
 }

@@ -24,6 +24,7 @@ type Host struct {
 	w        *World
 	name     string
 	main     func() error // nil: nothing runs there but what Do and Go start
+	opener   uintptr      // the code of the open function of Embed, or 0
 	env      map[string]string
 	args     []string
 	input    []byte // of the process's standard input

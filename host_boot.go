@@ -170,6 +170,10 @@ func (h *Host) kill(e life.Ending) {
 func (h *Host) crash() { h.kill(life.Ending{Cause: life.Crashed, Text: "crashed"}) }
 
 func (h *Host) losePower() {
+	if h.w.injector.change.KeepPower {
+		h.crash()
+		return
+	}
 	h.end(life.Ending{Cause: life.PowerLost, Text: "lost power"})
 	h.m.PowerLoss(h.w.sw.Stream("disk"))
 }

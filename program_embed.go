@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os/signal"
+	"reflect"
 	"slices"
 	"sync"
 	"syscall"
@@ -71,6 +72,9 @@ func Embed[T any](h *Host, open func() (T, error), stop func(T) error) *Embedded
 		panic(fmt.Sprintf("dst: Embed in host %q: expected a function that opens the library, found nil", h.name))
 	}
 	e, place := &Embedded[T]{h: h}, event.Innermost(event.Callers())
+	sched.Enter()
+	h.opener = reflect.ValueOf(open).Pointer()
+	sched.Leave()
 	h.w.Host(h.name, func() error {
 		term, cancel := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 		defer cancel()

@@ -61,6 +61,8 @@ func (w *World) trackPoints(wanted point.Op) *track.Tracker {
 		w.points = track.New(w.net)
 		w.points.Visited, w.points.Locate, w.points.History = w.visited, w.request.Points, w.out.History
 		w.points.KeepSQL = w.request.Statements
+		w.points.Change = w.request.Change.Stall
+		w.points.Held = w.held
 		w.sys.trackPoints(w.points)
 	}
 	w.points.Wanted |= wanted
@@ -75,6 +77,12 @@ func (w *World) visited(v *track.Visit, verdict *point.Verdict) {
 	w.scenarios.Visit(v, verdict)
 	if w.chaos.Running() {
 		w.chaos.Visit(v, verdict)
+	}
+}
+
+func (w *World) held(a point.Action) {
+	if w.recorder != nil {
+		w.recorder.Held(a)
 	}
 }
 
@@ -129,6 +137,17 @@ func (a adapter) FaultEnded(number int) {
 	if r := a.w.recorder; r != nil {
 		r.Fault(number).End = a.w.sw.Elapsed()
 	}
+}
+
+func (a adapter) TookStep(s point.Step) {
+	w := a.w
+	if w.failed || w.checker.Repeating() {
+		return
+	}
+	if w.out.Taken == nil {
+		w.out.Taken = &point.Scenario{Chaos: w.request.Scenario.Chaos}
+	}
+	w.out.Taken.Steps = append(w.out.Taken.Steps, s)
 }
 
 func (a adapter) Hosts() []chaos.Host { return slices.Clone(a.w.chaosHosts) }

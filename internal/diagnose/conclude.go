@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -57,6 +58,7 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		q.evidence = slices.DeleteFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Timing })
 	}
 	for i, v := range q.evidence {
+		addStacks(&q.evidence[i])
 		if v.Repeats > 0 {
 			q.evidence[i].Clause += fmt.Sprintf(" (%d times)", v.Repeats+1)
 		}
@@ -70,12 +72,37 @@ func (q *inquiry) conclude() *report.Diagnosis {
 	}
 	d.Leads = len(q.evidence) > 0 && topicOf(&q.evidence[0]).leads(q, &q.evidence[0])
 	d.Headline = q.headline(d)
-	if q.passing != nil {
-		if other := q.record(*q.passing); other != nil {
-			d.Difference = event.Compare(withoutFaults(q.run), withoutFaults(other))
+	return d
+}
+
+// addStacks adds the stacks of the first events that show some evidence.
+func addStacks(v *report.Evidence) {
+	const most = 6
+	for _, e := range v.Events {
+		known := slices.ContainsFunc(v.Stacks, func(s report.Stack) bool { return slices.Equal(s.Frames, e.Stack) })
+		if len(e.Stack) > 0 && !known && len(v.Stacks) < most {
+			v.Stacks = append(v.Stacks, report.Stack{Title: e.String(), Frames: e.Stack})
 		}
 	}
-	return d
+}
+
+// compare adds to d how the run differs from milder ones.
+func (q *inquiry) compare(d *report.Diagnosis) {
+	d.CrashSuffices = q.crashSuffices()
+	if d.CrashSuffices {
+		d.Headline += " A crash suffices: it needs no power loss."
+	}
+	if q.passing == nil {
+		return
+	}
+	other := q.record(*q.passing)
+	if other == nil {
+		return
+	}
+	d.Difference = event.Compare(withoutFaults(q.run), withoutFaults(other))
+	if diff := d.Difference; diff != nil {
+		d.Departures = q.contrast(other, cmp.Or(diff.Here, diff.There).At)
+	}
 }
 
 // withoutFaults returns what the program did in a run. That a run without a fault lacks that fault

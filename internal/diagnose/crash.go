@@ -136,12 +136,23 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	previous := lastOf(done)
 	if decided && len(missed) > 0 {
 		missed = filter(missed, func(e *event.Event) bool { return e.Go == lastOf(missed).Go })
-		v.Proof, v.Details = report.Required, []string{"the test passes if that happens later, after " + steps(missed)}
+		outcome := "the test passes"
+		if q.other != nil {
+			outcome = "this failure is gone"
+		}
+		v.Proof, v.Details = report.Required, []string{outcome + " if that happens later, after " + steps(missed)}
 	} else {
 		missed = filter(missed, func(e *event.Event) bool { return lost == nil && (previous == nil || e.Go == previous.Go) })
 	}
 	upcoming := filter(missed, func(e *event.Event) bool { return e.At >= since })
 	next := firstOf(upcoming)
+	if !decided && q.landmark(previous) != previous {
+		previous = lastOf(filter(done, func(e *event.Event) bool { return e.Mutates() && in.At-e.At < prompt }))
+		next = nil
+		done = done[:slices.Index(done, previous)+1]
+	} else if !decided {
+		next = q.landmark(next)
+	}
 	point := between(previous, next)
 	if lost == nil && decided && len(missed) > 0 {
 		if t := q.temporariesOf(done, missed, in); len(t) > 0 && !t.prepares(lastOf(missed)) {
@@ -234,6 +245,9 @@ const oneStep = 2 * time.Microsecond
 // not just before. It returns the candidates up to that one, or else all that lie ahead.
 func (q *inquiry) missedEffects(c trial.Change, candidate func(*event.Event) bool) (list []*event.Event, decided bool) {
 	in := q.run.Injections[c.Postpone-1]
+	if q.tangled() {
+		return nil, false
+	}
 	until := func(t time.Duration) trial.Request {
 		c.By = t - in.At
 		return q.changed(c)
@@ -246,12 +260,16 @@ func (q *inquiry) missedEffects(c trial.Change, candidate func(*event.Event) boo
 	slices.SortStableFunc(upcoming, func(a, b *event.Event) int { return cmp.Compare(finished(a), finished(b)) })
 	after := func(i int) trial.Request { return until(finished(upcoming[min(i, len(upcoming)-1)]) + 1) }
 	step := func(i int) int { return i + max(1, i/3) }
-	for lo, hi := 0, 0; lo < min(len(upcoming), 300); lo, hi = hi+1, step(hi) {
-		if !q.search.Run(after(hi), after(step(hi)), after(step(step(hi)))).Passed {
+	most := 300
+	if len(q.chatter) > 0 { // among replicas, a much later kill meets another state altogether
+		most = 6
+	}
+	for lo, hi := 0, 0; lo < min(len(upcoming), most); lo, hi = hi+1, step(hi) {
+		if !q.clears(q.search.Run(after(hi), after(step(hi)), after(step(step(hi))))) {
 			continue
 		}
-		i := lo + sort.Search(min(hi, len(upcoming)-1)-lo, func(n int) bool { return q.search.Run(after(lo + n)).Passed })
-		if t := finished(upcoming[i]) - oneStep; t > in.At && q.search.Run(until(t)).Passed {
+		i := lo + sort.Search(min(hi, len(upcoming)-1)-lo, func(n int) bool { return q.clears(q.search.Run(after(lo + n))) })
+		if t := finished(upcoming[i]) - oneStep; t > in.At && q.clears(q.search.Run(until(t))) {
 			break
 		}
 		// The test may have passed only because it ended before the kill.

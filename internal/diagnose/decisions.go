@@ -3,6 +3,7 @@ package diagnose
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
@@ -18,6 +19,7 @@ type need struct {
 	choice    sched.Choice
 	decisions []sched.Decision
 	proof     report.Proof
+	decisive  bool // see report.Evidence
 }
 
 // testDecisions reruns the minimized run without each of its decisions, latest first. Where a kind
@@ -52,6 +54,9 @@ func (q *inquiry) testDecisions() {
 	}
 	for i := range q.needs {
 		q.needs[i].proof = q.prove(without[i:]...)
+		if n := &q.needs[i]; n.choice == sched.ChooseFault && len(n.decisions) == 1 {
+			n.decisive = q.exposesOther(without[i])
+		}
 	}
 }
 
@@ -69,7 +74,7 @@ func (q *inquiry) explainDecisions() {
 		case n.choice == sched.ChoosePower, len(events) == 1 && slices.Contains(q.explained, events[0]):
 			continue
 		case n.choice == sched.ChooseOperation:
-			v = operations(n.decisions)
+			v = q.operations(n.decisions)
 		case len(n.decisions) > 1:
 			v = q.several(n, events)
 		case n.choice == sched.ChooseStall:
@@ -93,7 +98,11 @@ func (q *inquiry) explainDecisions() {
 		default:
 			v = diskFault(n.choice, events[0])
 		}
-		if v.Proof = n.proof; v.Proof == report.Required || v.Topic != report.Timing {
+		v.Proof = n.proof
+		if n.decisive {
+			q.markDecisive(&v)
+		}
+		if v.Proof == report.Required || v.Topic != report.Timing {
 			q.add(v)
 		}
 	}
@@ -130,7 +139,7 @@ func (q *inquiry) random() map[*event.Event]bool {
 }
 
 // operations describes what is left of the calls of World.Repeat and Host.Clients.
-func operations(list []sched.Decision) report.Evidence {
+func (q *inquiry) operations(list []sched.Decision) report.Evidence {
 	names := []string{text.Count(len(list), "operation")}
 	if len(list) <= shrink.Few {
 		names = nil
@@ -138,7 +147,21 @@ func operations(list []sched.Decision) report.Evidence {
 			names = append(names, d.String())
 		}
 	}
-	return report.Evidence{Topic: report.Workload, Clause: "the workload ran " + text.List(names)}
+	v := report.Evidence{Topic: report.Workload, Clause: "the workload ran " + text.List(names)}
+	if len(list) <= shrink.Few || q.search.Plan.KeepsAll(sched.ChooseOperation) {
+		return v
+	}
+	var left []string
+	for _, op := range q.run.Operations {
+		key := sched.Thing(op.Text).Key()
+		if !slices.Contains(left, op.Text) && slices.ContainsFunc(list, func(d sched.Decision) bool { return d.Key == key }) {
+			left = append(left, op.Text)
+		}
+	}
+	if len(left) > 0 {
+		v.Clause += " (" + strings.Join(left, ", ") + ")"
+	}
+	return v
 }
 
 // fault describes a fault of Chaos or of the test, with what it interrupted.
@@ -156,6 +179,13 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 	if f.Kind == event.Fault && (f.End == 0 || f.End > q.failure.At) { // its text has the planned duration
 		v.Clause += " (not yet over at the failure)"
 	}
+	if f.Class == sched.ClassPause && len(f.Hosts) == 1 {
+		if held := q.holdDuring(f.Hosts[0], f.At); held != nil { // that line is its place
+			v.Clause += inStack(held.Stack)
+			v.Events = append(v.Events, held)
+			return v
+		}
+	}
 	during := filter(q.past, func(e *event.Event) bool {
 		involved := len(f.Hosts) == 0 || slices.Contains(f.Hosts, e.Host) || slices.Contains(f.Hosts, e.To)
 		return involved && max(e.At, e.End) >= f.At && (f.End == 0 || e.At <= f.End)
@@ -169,6 +199,7 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 		before := filter(own, func(e *event.Event) bool { return e.At <= f.At })
 		done, next := lastOf(before), firstOf(own[len(before):])
 		if f.Class == sched.ClassPause {
+			done, next = q.landmark(done), q.landmark(next)
 			v.Clause += between(done, next)
 			v.Events = append(v.Events, done, next)
 		} else if slices.Contains(during, next) {

@@ -23,7 +23,8 @@ type Case struct {
 	Failed   *trial.Outcome
 	Plan     *sched.Plan     // that Failed followed, or nil
 	Scenario *point.Scenario // likewise
-	Budget   time.Duration   // of real time; a few runs are made even without any
+	Budget   Budget
+	Progress func(reruns, faults int) // is called between runs, or is nil
 }
 
 // A Result is a diagnosis with the means to repeat the run that it describes.
@@ -32,20 +33,24 @@ type Result struct {
 	Plan     *sched.Plan
 	Scenario *point.Scenario // the steps that Plan takes, or nil
 	Size     int             // see [shrink.Size]
+	Cost     time.Duration   // the CPU time of one run
 }
 
 // ErrNotReproduced reports that a rerun differed from the run that failed.
 var ErrNotReproduced = errors.New("the same seed ran differently the second time, so the test or the program depends on " +
 	"something outside the simulation; find it with -dst.check")
 
-// manySteps take about a second. The real time of a run would make the result depend on the machine.
-const manySteps = 500_000
+// manySteps of a real service take a few tenths of a second. The time of a run would make the result
+// depend on the machine.
+const manySteps = 25_000
 
 // An inquiry is a diagnosis in progress.
 type inquiry struct {
 	Case
 	search   shrink.Search
-	deadline time.Time     // of the current phase
+	start    time.Time
+	cost     time.Duration // the CPU time of the failing run
+	limit    limit
 	patience time.Duration // for one rerun, which may never end without its fault
 
 	failure   event.Failure   // of the minimized run
@@ -54,10 +59,12 @@ type inquiry struct {
 	values    []string        // see findValues
 	extent    trial.Extent    // of the reruns for a search
 	recovered map[string]bool // see findRecovered
-	needs     []need          // see testDecisions
+	chatter   map[route]bool
+	needs     []need // see testDecisions
 	evidence  []report.Evidence
 	explained []*event.Event // the faults of the injections that have evidence
 	passing   *trial.Request // the nearest run that passes, or nil
+	other     *trial.Summary // of that run, if it has another failure instead
 
 	generators bool             // the program seeds random number generators
 	suspected  report.Flakiness // what has changed the outcome of a rerun with the same draws, if anything
@@ -67,23 +74,31 @@ type inquiry struct {
 //
 //dst:ignore wallclock the budget is real time, outside of worlds
 func Diagnose(c Case) (*Result, error) {
-	start, slow := time.Now(), len(c.Failed.Binaries) > 0 || c.Failed.Steps() > manySteps
-	first := c.Runs.Run(trial.Request{Plan: c.Plan, Scenario: c.Scenario, Decisions: true, Events: slow})
+	start := time.Now()
+	first := c.Runs.Run(trial.Request{Plan: c.Plan, Scenario: c.Scenario, Decisions: true})
 	if len(first.Failures) == 0 || first.Fingerprint() != c.Failed.Fingerprint() {
 		return nil, ErrNotReproduced
 	}
 	if c.Plan == nil {
 		c.Plan = sched.Whole()
 	}
-	q := &inquiry{Case: c, patience: max(10*time.Since(start), c.Budget/4)}
+	q := &inquiry{Case: c, start: start, cost: first.CPU}
+	q.patience = c.Budget.Time / 4
+	if c.Budget.CPU > 0 {
+		q.patience = min(q.patience, q.allowance()/4)
+	}
+	q.patience = max(q.patience, 10*time.Since(start))
 	target := first.Summary()
 	q.extent = trial.ToFailure
 	if first.Workload == 0 {
 		q.extent = trial.ToEndOfBody
 	}
-	q.search = shrink.Search{RunAll: q.runAll, RunHere: q.once, Width: c.Runs.Width, Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions}
+	q.search = shrink.Search{
+		RunAll: q.runAll, RunHere: q.once, HasTime: q.hasTime, Width: c.Runs.Width,
+		Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
+	}
 
-	q.deadline = start.Add(time.Hour) // this takes few runs, and decides whether a hunt fails
+	// This has no limit, since it takes few runs, and decides whether a hunt fails.
 	var passesFrom time.Time
 	v, chance, ok := q.explainCrossing()
 	if !ok {
@@ -95,23 +110,12 @@ func Diagnose(c Case) (*Result, error) {
 		}
 		q.add(v)
 		d := q.conclude()
+		q.compare(d)
 		d.Chance, d.PassesFrom = chance, passesFrom
 		return q.result(d), nil
 	}
-	q.deadline = start.Add(c.Budget * 2 / 3) // the rest is for evidence
-	// A hunt needs the kind of a failure more than a smaller run.
-	hunted := c.Failed.Clock != nil && q.search.Faults() == 0
-	if hunted {
-		q.explainDraws()
-	}
-	if slow {
-		q.search.Coarsen(first.Events.Effects)
-	}
-	if q.search.Minimize(); !hunted && (!slow || q.search.Faults() == 0) {
-		q.explainDraws()
-	}
-	q.search.Script()
-	q.deadline = start.Add(c.Budget)
+	q.minimize()
+	q.allow(1, q.search.Runs+evidenceRuns)
 	shown, err := q.recordMinimized()
 	if err != nil {
 		return nil, err
@@ -125,34 +129,56 @@ func Diagnose(c Case) (*Result, error) {
 	q.gather(topics)
 	d := q.conclude()
 	d.Minimized = shown.Fingerprint() != first.Fingerprint()
+	q.allow(1, q.search.Runs+closingRuns)
+	q.compare(d)
 	q.offerScenario(d)
-	q.deadline = time.Now().Add(min(time.Until(q.deadline), time.Second)) // it takes hundreds of runs, and says least
+	q.limit.runs = 0
+	q.limit.most = q.search.CPU + time.Second // it takes hundreds of runs, and says least
 	d.Inevitable = q.inevitable()
 	return q.result(d), nil
 }
 
+// minimize makes the search's run as small as its part of the budget allows.
+func (q *inquiry) minimize() {
+	s := &q.search
+	q.allow(searchShare, searchRuns)
+	// A hunt needs the kind of a failure more than a smaller run.
+	hunted := q.Failed.Clock != nil && s.Faults() == 0
+	if hunted {
+		q.explainDraws()
+	}
+	slow := len(q.Failed.Binaries) > 0 || q.Failed.Steps() > manySteps
+	if slow {
+		s.Coarsen()
+	}
+	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
+	settled := slow && 0 < s.ChaosFaults() && s.ChaosFaults() < shrink.Few
+	if settled {
+		q.allow(searchShare, max(tidyRuns, s.Runs+minTidyRuns))
+		s.Tidy()
+	}
+	s.Minimize()
+	if !hunted && (!slow || s.Faults() == 0) {
+		q.explainDraws()
+	}
+	s.Script()
+	s.Expired = s.Expired && !settled
+}
+
 func (q *inquiry) result(d *report.Diagnosis) *Result {
 	scenario := q.search.Scenario.Taken(&q.search.Plan)
-	return &Result{d, scenario.Plan(q.search.Plan), scenario, shrink.Size(q.search.Made)}
+	return &Result{d, scenario.Plan(q.search.Plan), scenario, shrink.Size(q.search.Made), q.cost}
 }
 
 // once runs a variant of the minimized run in this process, even if time has run out.
 func (q *inquiry) once(req trial.Request) *trial.Outcome {
 	req.Scenario, req.Timeout = cmp.Or(req.Scenario, q.search.Scenario), q.patience
-	return q.Runs.Run(req)
-}
-
-// hasTime reports whether another rerun may start, and notes if it may not.
-func (q *inquiry) hasTime() bool {
-	ok := time.Now().Before(q.deadline) //dst:ignore wallclock outside of worlds
-	q.search.Expired = q.search.Expired || !ok
-	return ok
+	o := q.Runs.Run(req)
+	q.search.CPU += o.CPU
+	return o
 }
 
 func (q *inquiry) runAll(list []trial.Request) []trial.Summary {
-	if !q.hasTime() {
-		return nil
-	}
 	for i := range list {
 		list[i].Timeout = q.patience
 		list[i].Extent = q.extent
@@ -191,6 +217,7 @@ func (q *inquiry) examine(run *event.Run, failure event.Failure) {
 		}
 	}
 	q.values, q.recovered = q.findValues(), q.findRecovered()
+	q.chatter = q.findChatter()
 }
 
 // insert adds an event to the minimized run, before the failure, and returns it.

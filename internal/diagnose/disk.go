@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
@@ -55,10 +56,14 @@ type loss struct {
 
 // explainLostData adds what power losses took from the files that were read afterwards.
 func (q *inquiry) explainLostData() {
-	const most = 1000 // changes to look at, since each takes a pass over the events
+	const most = 1000 // changes of one power loss to look at, since each takes a pass over the events
 	var list []loss
-	for _, e := range last(filter(q.past, func(e *event.Event) bool { return e.Kind == event.Loss || e.Kind == event.Name }), most) {
-		i := slices.Index(q.past, e)
+	seen := map[time.Duration]int{}
+	for i, e := range q.past {
+		if e.Kind != event.Loss && e.Kind != event.Name || seen[e.At] == most {
+			continue
+		}
+		seen[e.At]++
 		reader, directness := findReader(e, q.past[i+1:])
 		if reader == nil {
 			continue
@@ -73,12 +78,22 @@ func (q *inquiry) explainLostData() {
 		named := strings.Contains(q.failure.Message, path.Base(e.File))
 		list = append(list, loss{e, findOrigin(e, q.past[:i]), reader, []int{unless(required), unless(named), directness, -int(e.At), -int(reader.At)}})
 	}
-	if len(list) == 0 {
-		return
-	}
 	slices.SortStableFunc(list, func(a, b loss) int { return slices.Compare(a.score, b.score) })
+	for i := 0; len(list) > 0; i++ {
+		first := list[0]
+		together := func(l loss) bool { return l.change.At == first.change.At && l.change.Host == first.change.Host }
+		// Unless minimization has undone the harmless losses, any of them may be the damage.
+		unreduced := q.search.Expired || q.search.Plan.KeepsAll(sched.ChoosePower)
+		if i == 0 || unreduced || first.score[0] == 0 {
+			q.addLosses(filter(list, together))
+		}
+		list = slices.DeleteFunc(list, together)
+	}
+}
+
+// addLosses adds the losses of one power loss, of which the most relevant comes first.
+func (q *inquiry) addLosses(list []loss) {
 	first := list[0]
-	list = slices.DeleteFunc(list, func(l loss) bool { return l.change.At != first.change.At || l.change.Host != first.change.Host })
 	v := report.Evidence{Topic: report.LostData, Proof: report.Observed, Clause: "a power loss on host " + first.change.Host + " " + first.String()}
 	if first.score[0] == 0 {
 		v.Proof = report.Required

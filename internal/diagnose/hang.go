@@ -3,6 +3,7 @@ package diagnose
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -52,6 +53,9 @@ func (q *inquiry) explainHang() {
 		if q.failure.Kind == event.Panic && e.Host != q.failure.Host && e.Blocked.Task && !e.Blocked.Locking() {
 			continue // a client that waits for its response
 		}
+		if q.isBystander(e.Blocked) {
+			continue
+		}
 		// A receive loop in the user's code is probably idle too. It is shown for want of anything else.
 		threshold := suspicious
 		inLibrary := !event.Innermost(e.Blocked.Stack).InMainModule() && e.At-e.Blocked.Since >= 10*longWait
@@ -70,6 +74,9 @@ func (q *inquiry) explainHang() {
 		}
 	}
 	if exited := slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Exit && !v.Vague }); len(stuck) > 0 && (hung || !exited) {
+		if q.addAwaited(stuck[0], byNumber) {
+			return
+		}
 		q.addBlocked(report.Blocked, stuck[:min(len(stuck), 4)])
 	}
 }
@@ -81,12 +88,47 @@ func (q *inquiry) explainBlamed(byNumber map[uint32]*event.Event) bool {
 	if e == nil || q.failure.Goroutine == 0 {
 		return false
 	}
+	if q.failure.Kind != event.Leak && q.addAwaited(e, byNumber) {
+		return true
+	}
 	if chain, deadlock := lockChain(e, byNumber); deadlock {
 		q.addBlocked(report.Deadlock, chain)
 	} else if len(chain) > 1 || !q.covered(e) {
 		q.addBlocked(report.Blocked, chain)
 	}
 	return true
+}
+
+// addAwaited adds the stuck goroutine for which e waits, and reports whether there is one.
+func (q *inquiry) addAwaited(e *event.Event, byNumber map[uint32]*event.Event) bool {
+	waiters := q.waitChain(e)
+	if len(waiters) == 1 {
+		return false
+	}
+	slices.Reverse(waiters)
+	topic := report.Blocked
+	chain, deadlock := lockChain(waiters[0], byNumber)
+	if deadlock {
+		topic = report.Deadlock
+	}
+	v := q.blockedEvidence(topic, chain)
+	v.Vague = v.Vague && q.mayBeIdle(e)
+	for _, w := range waiters[1:] {
+		v.Details = append(v.Details, "waiting for it: "+q.blocked(w, "blocked"))
+		v.Events = append(v.Events, w)
+	}
+	q.add(v)
+	return true
+}
+
+// lateness matches the messages of checks that have waited in vain.
+var lateness = regexp.MustCompile(`(?i)time[ds]? ?out|deadline|\bhang|hung|stuck|block|wait|never|still|(within|after|in|for) [\d.]+ ?[mµ]?[smh]`)
+
+// isBystander reports whether the failure is a wrong answer, and either has a known cause, or a
+// goroutine only waits for input.
+func (q *inquiry) isBystander(g *event.Goroutine) bool {
+	wrongAnswer := q.failure.Kind == event.FailedCheck && !lateness.MatchString(q.failure.Identity())
+	return wrongAnswer && (q.isolated() || !g.Locking() && !g.Sending())
 }
 
 // isServing reports whether a goroutine waits for its next request or item of work: where one did
@@ -119,16 +161,29 @@ func (q *inquiry) outOfWork(g *event.Goroutine) bool {
 }
 
 func (q *inquiry) addBlocked(topic report.Topic, list []*event.Event) {
+	q.add(q.blockedEvidence(topic, list))
+}
+
+// mayBeIdle reports whether nothing ties a blocked goroutine to the failure.
+func (q *inquiry) mayBeIdle(e *event.Event) bool {
+	g := e.Blocked
+	switch {
+	case q.failure.Kind == event.Hang, e.Go == q.failure.Goroutine, g.Task, g.Locking():
+		return false
+	}
+	return q.failure.Kind != event.TimedOut || g.Suspicion() < suspicious || q.outOfWork(g)
+}
+
+func (q *inquiry) blockedEvidence(topic report.Topic, list []*event.Event) report.Evidence {
 	v := report.Evidence{Topic: topic, Proof: report.Observed, Clause: q.blocked(list[0], "blocked"), Events: list}
-	g, kind := list[0].Blocked, q.failure.Kind
-	v.Vague = kind != event.Hang && list[0].Go != q.failure.Goroutine && !g.Task && !g.Locking() && (kind != event.TimedOut || g.Suspicion() < suspicious || q.outOfWork(g))
+	v.Vague = q.mayBeIdle(list[0])
 	if topic == report.Deadlock {
 		v.Clause = q.blocked(list[0], "deadlocked")
 	}
 	for _, e := range list[1:] {
 		v.Details = append(v.Details, q.blocked(e, "blocked"))
 	}
-	q.add(v)
+	return v
 }
 
 // lockChain follows a goroutine to the holder of the lock that it needs, and so on. It reports a
@@ -193,7 +248,7 @@ func blockedIn(g *event.Goroutine) string {
 		return ""
 	}
 	via := ""
-	if i := slices.IndexFunc(g.Stack, event.Frame.InMainModule); i == 1 {
+	if i := event.OwnFrame(g.Stack); i == 1 {
 		via = fmt.Sprintf(" via %s", g.Stack[i])
 	} else if i > 1 {
 		via = fmt.Sprintf(" via %s at %s", g.Stack[i-1].Func(), g.Stack[i])

@@ -56,12 +56,22 @@ func (q *inquiry) stuck() string {
 
 // fragile reports whether many faults are left. Removing any one of them changes the rest of the
 // run, so that the test may then pass by luck.
-func (q *inquiry) fragile() bool { return q.search.Faults() > 2*shrink.Few }
+func (q *inquiry) fragile() bool {
+	if q.tangled() {
+		return true
+	}
+	// A power loss has a decision for each file, and a rule for each packet.
+	parts := len(shrink.Of(sched.ChoosePower, q.search.Made)) + len(shrink.Of(sched.ChooseRule, q.search.Made))
+	if q.search.Scenario == nil {
+		parts = 0
+	}
+	return q.search.Faults()-parts > 2*shrink.Few
+}
 
 // proven reports whether a rerun has shown that the failure needs v, and not by luck.
 func (q *inquiry) proven(v *report.Evidence) bool {
 	lingers := len(v.Events) > 0 && v.Events[0].Silence != nil && q.waiting() // its effect does not depend on the other faults
-	return v.Proof == report.Required && (!q.fragile() || lingers && !v.Vague)
+	return isDecisive(v) && (!q.fragile() || lingers && !v.Vague)
 }
 
 // onlyCandidate reports whether a crash is proven at its point, or nothing else can be the cause.

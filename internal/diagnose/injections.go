@@ -85,12 +85,19 @@ func (q *inquiry) explainInjections() {
 			if v = q.fault(in.Fault); v.Vague && isSetting(in.Fault) {
 				v.Topic = report.Timing
 			}
+		case q.damageOf(in) >= 0:
+			v = q.killWithDamage(in)
+		case q.holdDuring(in.Exit.Host, in.At) != nil && lost == nil:
+			v = q.killAtLine(in.Exit)
 		case lost != nil && lost.At == in.At && lost.Events[0].Host == in.Exit.Host:
 			v = q.kill(k, numbers[0], lost)
 		case !located && i < 3:
 			v = q.kill(k, numbers[0], nil)
 		default:
 			v = q.otherKill(in)
+		}
+		if in.Exit != nil {
+			q.addLastWords(&v, in.Exit)
 		}
 		found := v.Proof == report.Required
 		switch {
@@ -102,6 +109,10 @@ func (q *inquiry) explainInjections() {
 			continue
 		default:
 			v.Proof = report.Observed
+		}
+		decides := func(n need) bool { return n.decisive && q.run.Effects[n.decisions[0]] == in.Fault }
+		if q.other != nil && !slices.Contains(required, k) && (found || slices.ContainsFunc(q.needs, decides)) {
+			q.markDecisive(&v)
 		}
 		located, q.explained = located || found, append(q.explained, in.Fault)
 		q.add(v)

@@ -84,7 +84,7 @@ func (r *recorder) Width() int { return 1 }
 
 func (r *recorder) Run(req trial.Request) *trial.Outcome {
 	o := r.Rerunner.Run(req)
-	r.focused = r.focused || !req.Events
+	r.focused = r.focused || !req.Events || req.Accesses != nil
 	r.Reruns = append(r.Reruns, rerun{Request: describe(req), Events: o.Events})
 	return o
 }
@@ -102,7 +102,7 @@ func (r *recorder) RunAll(list []trial.Request) []trial.Summary {
 func (r *recorder) begin(q *inquiry, next report.Topic) {
 	old := q.search // it remembers results, which the fixture would lack
 	q.Runs, q.search = r, shrink.Search{
-		RunAll: old.RunAll, RunHere: old.RunHere, Width: r.Width,
+		RunAll: old.RunAll, RunHere: old.RunHere, HasTime: old.HasTime, Width: r.Width, Runs: old.Runs, CPU: old.CPU,
 		Target: old.Target, Plan: old.Plan, Scenario: old.Scenario, Made: old.Made, Expired: old.Expired,
 	}
 	old.Target.Decisions, r.Reruns = nil, nil
@@ -111,7 +111,6 @@ func (r *recorder) begin(q *inquiry, next report.Topic) {
 
 // finish writes the fixture and ends the process, since later diagnoses are not scored.
 func (r *recorder) finish(q *inquiry, path string) {
-	q.passing = nil
 	r.Report, r.OutOfTime = explanation(*q.conclude()), q.search.Expired && !q.hasTime()
 	d, err := encode(r.fixture, verbatim)
 	data, compressErr := d.compress()
@@ -138,7 +137,7 @@ func init() {
 	i := position(report.Schedule) + 1
 	next := topics[i].name
 	restart := step(func(q *inquiry) {
-		if r.focused || shrink.Stalled(q.search.Made) > 0 {
+		if r.focused || shrink.Stalled(q.search.Made) > 0 || len(q.run.Holds) > 0 {
 			r.begin(q, next)
 		}
 	})

@@ -3,7 +3,6 @@ package diagnose
 import (
 	"cmp"
 	"slices"
-	"time"
 
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
@@ -23,8 +22,7 @@ func (q *inquiry) narrowSchedule() bool {
 	if hasDefaultSchedule(q.search.Plan) && len(q.search.Plan.Deviations) == 0 {
 		return false
 	}
-	end := q.deadline
-	q.deadline = end.Add(-time.Until(end) / 3) //dst:ignore wallclock the rest is for evidence
+	q.allow(scheduleShare, q.search.Runs+evidenceRuns)
 	n := narrowing{q, q.search.Plan, q.search.Fails}
 	n.narrow()
 	if r := q.search.Run(trial.Request{Plan: new(n.plan)}); q.search.Fails(r) {
@@ -33,7 +31,8 @@ func (q *inquiry) narrowSchedule() bool {
 		n.plan = q.search.Plan
 	}
 	n.sharpen()
-	q.search.Plan, q.deadline = n.plan, end
+	q.search.Plan = n.plan
+	q.allow(1, q.search.Runs+evidenceRuns)
 	return true
 }
 

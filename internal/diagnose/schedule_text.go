@@ -116,6 +116,10 @@ func (q *inquiry) addRace(r race) {
 		v.Details = []string{fmt.Sprintf("%s continued right after %s %s", late.who(), r.until.who(), r.until.did("ran"))}
 	}
 	v.Events = append(v.Events, q.addRow(r.rival, "runs"))
+	if r.Case == 0 {
+		from, to := time.Duration(r.began-sched.Epoch), time.Duration(r.rival.When-sched.Epoch)
+		q.addSides(&v, delay{host: late.host, late: late.Go, stack: late.stack, from: from, to: to + oneStep}, r.rival)
+	}
 	q.add(v)
 }
 

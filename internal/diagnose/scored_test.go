@@ -111,8 +111,8 @@ func (p *player) play(req trial.Request) rerun {
 
 // setDeadline makes time run out where it did in the recording, and nowhere else.
 func (p *player) setDeadline() {
-	if p.q.deadline = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC); p.f.OutOfTime && p.played >= len(p.f.Reruns) {
-		p.q.deadline = time.Time{}
+	if p.f.OutOfTime && p.played >= len(p.f.Reruns) {
+		p.q.limit.deadline = time.Unix(1, 0)
 	}
 }
 
@@ -129,7 +129,7 @@ func (f *fixture) explain() (string, error) {
 	p.setDeadline()
 	q.Case = Case{Runs: p, Failed: new(trial.Outcome)}
 	q.search = shrink.Search{
-		RunAll: q.runAll, RunHere: q.once, Width: p.Width,
+		RunAll: q.runAll, RunHere: q.once, HasTime: q.hasTime, Width: p.Width,
 		Target: s.Target, Plan: s.Plan, Scenario: s.Scenario, Made: s.Made, Expired: s.Expired,
 	}
 	q.examine(&run, s.Failure)
@@ -137,7 +137,6 @@ func (f *fixture) explain() (string, error) {
 	if p.missing != nil {
 		return "", fmt.Errorf("the fixture lacks the reruns %q; record it again", p.missing)
 	}
-	q.passing = nil
 	return explanation(*q.conclude()), nil
 }
 

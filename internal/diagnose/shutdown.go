@@ -12,10 +12,14 @@ import (
 // requests it left unanswered.
 func (q *inquiry) shutdown(f *event.Event) report.Evidence {
 	host, i := f.Hosts[0], slices.Index(q.past, f)
-	previous := lastOf(q.effects(sinceBoot(q.past[:i+1], host), host))
+	previous := q.landmark(lastOf(q.effects(sinceBoot(q.past[:i+1], host), host)))
 	v := report.Evidence{Topic: report.Crash, Clause: f.Text + between(previous, nil), Events: []*event.Event{f}}
-	if m := lastOf(q.received(host, f.At)); m != nil && (previous == nil || m.End > previous.At) {
+	if m := q.landmark(lastOf(q.received(host, f.At))); m != nil && (previous == nil || m.End > previous.At) {
 		v.Clause, previous = f.Text+" after "+name(m)+" arrived from "+m.Host, m
+	}
+	if held := q.holdDuring(host, f.At); held != nil { // that line is its place
+		v.Clause = f.Text
+		previous = held
 	}
 	if i < 0 { // the run had already failed
 		v.Vague = true

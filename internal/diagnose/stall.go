@@ -63,6 +63,7 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 	if rival, ok := q.overtaker(d, e); ok {
 		v.Clause += fmt.Sprintf(", while %s %s", rival.who(), rival.did("ran"))
 		v.Events = append(v.Events, q.addRow(rival, "runs"))
+		q.addSides(&v, delay{host: e.Host, late: e.Go, stack: event.ProgramStack(e.Stall.Stack), from: e.At, to: e.At + d.Delay}, rival)
 	}
 	return v
 }

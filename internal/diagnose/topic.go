@@ -36,7 +36,7 @@ type strength int
 // faults. A fault whose effect is unknown follows the faults, packets and calls whose effect is known.
 const (
 	provenLoss     strength = iota + 1 // it says more than the power loss that caused it
-	provenStall                        // the longest stall of a run without faults
+	provenStall                        // the longest stall of a run without faults, or the stall of a fault
 	provenEffect                       // a fault, with the operation that it broke
 	provenDraw                         // a map's order or a random number, in a run that needs no random fault
 	concurrency                        // of the few operations that a run without faults needs
@@ -99,6 +99,10 @@ var topics = []topic{
 	{
 		name:     report.Stall,
 		required: strengths{provenStall, provenTiming}, observed: asSuspect, leads: (*inquiry).proven, opening: failsAfter,
+	},
+	{
+		name: report.Race, find: []search{(*inquiry).explainHolds},
+		required: strengths{provenStall, provenStall}, observed: asSuspect, leads: (*inquiry).proven, opening: failsAfter,
 	},
 	{
 		name:     report.Timing,
@@ -168,7 +172,7 @@ func topicOf(v *report.Evidence) *topic {
 
 func strengthOf(v *report.Evidence) strength {
 	s := topicOf(v).observed
-	if v.Proof == report.Required {
+	if isDecisive(v) {
 		s = cmp.Or(topicOf(v).required, s)
 	}
 	if v.Vague {

@@ -17,6 +17,7 @@ type Cause struct {
 
 // Cause returns the cause of the failure, as far as the failure itself shows it.
 func (f *Failure) Cause() Cause {
+	f = f.OnFirstReplica()
 	switch {
 	case f.Kind == TimedOut && f.Goroutine != 0 && len(f.Stack) > 0:
 		// The methods of a type tend to share a mutex, and it is chance which one finds it locked.

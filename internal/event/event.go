@@ -151,6 +151,8 @@ type Event struct {
 
 	Function string `json:"-"` // Packet, Message: the sender, if the protocol is binary and unknown
 
+	Stack []Frame `json:"-"` // that Line is from, except for packets; shared
+
 	Diverts bool `json:"-"` // Fault, Script: it drops, delays or duplicates one datagram
 
 	Disruption *Disruption `json:"-"` // Fault, Script; or nil
@@ -261,6 +263,9 @@ type Run struct {
 	Calls, Operations []*Event // in the order of their start
 	Listeners         []Listener
 	Installed         []string // the hosts that have run an installed program as their main
+
+	Holds    []Hold
+	Accesses []SharedAccess // if requested
 
 	Effects    map[sched.Decision]*Event // the event that each random decision was about
 	Injections []*Injection              // up to the failure; a rerun refers to them by position

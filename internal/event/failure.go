@@ -2,6 +2,7 @@ package event
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -36,6 +37,9 @@ type Failure struct {
 	Stack   []Frame       `json:"stack,omitempty"`  // of a panic, a probe or a blocked goroutine
 	Detail  string        `json:"detail,omitempty"` // goroutine dumps, logs or advice
 	Advice  string        `json:"advice,omitempty"` // about the call in Stack that is blocked
+
+	// ReplicaOf is the first host with the same main as Host, if that is another one.
+	ReplicaOf string `json:"replicaOf,omitempty"`
 
 	// Goroutine is the number of the blocked goroutine that the failure is about, or 0.
 	Goroutine uint32 `json:"goroutine,omitempty"`
@@ -93,8 +97,26 @@ func (f *Failure) Matches(match func(message string) bool) bool {
 	return match(f.Message) || f.Former != "" && match(f.Former)
 }
 
+// OnFirstReplica returns the failure as the first host with the same main would have it. Replicas are
+// values, like numbers.
+func (f *Failure) OnFirstReplica() *Failure {
+	if f.ReplicaOf == "" {
+		return f
+	}
+	moved := *f
+	moved.Host = f.ReplicaOf
+	moved.ReplicaOf = ""
+	moved.Message = strings.Replace(f.Message, "host "+f.Host+" ", "host "+f.ReplicaOf+" ", 1)
+	moved.Brief = strings.Replace(f.Brief, "host "+f.Host+" ", "host "+f.ReplicaOf+" ", 1)
+	if check, ok := strings.CutSuffix(f.Name, " of "+f.Host); ok {
+		moved.Name = check + " of " + f.ReplicaOf
+	}
+	return &moved
+}
+
 // Key returns the identity of the check that failed.
 func (f *Failure) Key() Key {
+	f = f.OnFirstReplica()
 	if f.Name == "" && f.Place == (Frame{}) {
 		return Key{Kind: f.Kind, Name: Shape(f.Identity())}
 	}
@@ -114,12 +136,15 @@ func Shape(message string) string {
 	return strings.Join(shape, " ")
 }
 
+// tally matches a remark such as "(6 are missing in all)", which a smaller run may lack.
+var tally = regexp.MustCompile(`(?m) \(\d+ [a-z ]+\)$`)
+
 // Gist returns the leading words of a message's [Shape], without short ones, which tend to be names.
 // One check may report several errors, and minimization must not turn one of them into another.
 func Gist(message string) string {
 	const most = 16
 	var gist []string
-	for word := range strings.FieldsSeq(Shape(message)) {
+	for word := range strings.FieldsSeq(Shape(tally.ReplaceAllString(message, ""))) {
 		if len(word) > 2 && len(gist) < most && !slices.Contains(gist, word) {
 			gist = append(gist, word)
 		}

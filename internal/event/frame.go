@@ -3,6 +3,7 @@ package event
 import (
 	"fmt"
 	"path"
+	"regexp"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -132,10 +133,27 @@ func IsParallelDial(pcs []uintptr) bool {
 // the line of the user's own code that led there.
 func Lines(pcs []uintptr) (line, via string) {
 	stack := ProgramStack(pcs)
-	if i := slices.IndexFunc(stack, Frame.InMainModule); i > 0 {
+	if i := OwnFrame(stack); i > 0 {
 		via = stack[i].String()
 	}
 	return Innermost(stack).String(), via
+}
+
+// launcher matches the functions to which a package main hands over the whole program.
+var launcher = regexp.MustCompile(`\.(Main|Run|Execute)(C|Context)?(#.*)?$`)
+
+// OwnFrame returns the index of the innermost frame of a stack in the user's own code, or -1. The line
+// that only launches a program does not count, since it leads to everything.
+func OwnFrame(stack []Frame) int {
+	const launchDepth = 2 // main, and a function such as realMain
+	i := slices.IndexFunc(stack, Frame.InMainModule)
+	if i <= 0 || i < len(stack)-launchDepth {
+		return i
+	}
+	if stack[len(stack)-1].inModule("main") && launcher.MatchString(stack[i-1].Function) {
+		return -1
+	}
+	return i
 }
 
 // Callers returns the [ProgramStack] of the calling goroutine.

@@ -18,6 +18,7 @@ type Goroutine struct {
 	Idle   bool          // it sleeps, accepts connections, or is in a call of package dst
 	Usual  bool          // a goroutine was resting at the same place before the first fault, if events are recorded
 	Socket *Socket       // that it is blocked on, if events are recorded; or nil
+	Parent uint32        // the goroutine that started it, if that is alive and events are recorded
 	Rhythm Rhythm        // of its place, if events are recorded
 }
 
@@ -50,6 +51,9 @@ func GoroutineOf(w *sched.Wait, task bool) *Goroutine {
 func (g *Goroutine) Locking() bool {
 	return strings.HasPrefix(g.Reason, "sync.") && strings.HasSuffix(g.Reason, "Lock")
 }
+
+// Sending reports whether g is blocked on a send to a channel.
+func (g *Goroutine) Sending() bool { return strings.HasPrefix(g.Reason, "chan send") }
 
 // Suspicion ranks goroutines by how likely they are stuck rather than idle. An idle goroutine
 // selects, receives or reads, and usually does so in a loop of a library.

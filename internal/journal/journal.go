@@ -22,6 +22,8 @@ type Journal struct {
 	lines   []Line
 	buf     []byte // the texts, one after the other
 	dropped int    // lines
+	digest  digest // of the dropped lines
+	failure int    // the number of lines before MarkFailure
 }
 
 // maxJournal bounds the texts in a journal, in bytes.
@@ -82,8 +84,12 @@ func (j *Journal) shrink() {
 	j.drop(i + 1)
 }
 
-// drop forgets the first n lines.
+// drop forgets the first n lines, apart from their digest.
 func (j *Journal) drop(n int) {
+	for i := range n {
+		e := j.entry(i)
+		j.digest.add(e, j.precedesFailure(e))
+	}
 	cut := j.lines[n-1].end
 	j.buf = j.buf[:copy(j.buf, j.buf[cut:])]
 	kept := copy(j.lines, j.lines[n:])
@@ -114,22 +120,6 @@ func (j *Journal) Written(host string, f func(l Line, text string)) {
 			f(l, j.text(i))
 		}
 	}
-}
-
-// Len returns how many lines there are.
-func (j *Journal) Len() int { return len(j.lines) }
-
-// Tail renders the last n lines, after a note of how many came before them.
-func (j *Journal) Tail(n int) string {
-	var b strings.Builder
-	first := max(0, len(j.lines)-n)
-	if before := j.dropped + first; before > 0 {
-		fmt.Fprintf(&b, "… %d lines before\n", before)
-	}
-	for i := first; i < len(j.lines); i++ {
-		j.lines[i].Write(&b, j.text(i))
-	}
-	return b.String()
 }
 
 // Write renders a line: virtual time since the start, host, text.

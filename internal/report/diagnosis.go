@@ -45,6 +45,12 @@ type Diagnosis struct {
 	// ScenarioSeed is a seed that failed at the same check with Scenario in place of Chaos, or nil.
 	ScenarioSeed *uint64 `json:"scenarioSeed,omitempty"`
 
+	// CrashSuffices is set if the seed has lost power, but the failure needs only crashes.
+	CrashSuffices bool `json:"crashSuffices,omitempty"`
+
+	// Departures holds what hosts did that they did not in the nearest passing run, most telling first.
+	Departures []Departure `json:"departures,omitempty"`
+
 	Run        *event.Run        `json:"-"`
 	Timeline   []*event.Event    `json:"-"` // the events of Run that matter, most important first
 	Values     []string          `json:"-"` // words of the failure message that occur in events
@@ -53,16 +59,18 @@ type Diagnosis struct {
 
 // Evidence is one fact about a failing run.
 type Evidence struct {
-	Topic   Topic          `json:"topic"`
-	Proof   Proof          `json:"proof"`
-	Clause  string         `json:"clause"`            // can follow "It fails because"
-	Details []string       `json:"details,omitempty"` // a line each
-	Vague   bool           `json:"-"`                 // it names a fault, but not the operation that the fault broke
-	Select  bool           `json:"-"`                 // it names the choice of a select
-	Places  []string       `json:"places,omitempty"`  // the lines of the module that it blames, as path:line; "" for other code
-	Repeats int            `json:"repeats,omitempty"` // how often it happened again
-	At      time.Duration  `json:"at"`
-	Events  []*event.Event `json:"-"` // that show it, most important first
+	Topic    Topic          `json:"topic"`
+	Proof    Proof          `json:"proof"`
+	Clause   string         `json:"clause"`            // can follow "It fails because"
+	Details  []string       `json:"details,omitempty"` // a line each
+	Vague    bool           `json:"-"`                 // it names a fault, but not the operation that the fault broke
+	Select   bool           `json:"-"`                 // it names the choice of a select
+	Places   []string       `json:"places,omitempty"`  // the lines of the module that it blames, as path:line; "" for other code
+	Stacks   []Stack        `json:"stacks,omitempty"`
+	Decisive bool           `json:"-"`                 // it is not required, but the run has another failure without it
+	Repeats  int            `json:"repeats,omitempty"` // how often it happened again
+	At       time.Duration  `json:"at"`
+	Events   []*event.Event `json:"-"` // that show it, most important first
 }
 
 // A Topic classifies evidence.
@@ -77,6 +85,7 @@ const (
 	Fault    Topic = "fault" // of any other kind
 	Schedule Topic = "schedule"
 	Stall    Topic = "stall"
+	Race     Topic = "race"  // with a goroutine that a fault has delayed
 	Clock    Topic = "clock" // the time at which a hunted test runs
 	MapOrder Topic = "map order"
 	Random   Topic = "random" // a number that the program drew, or the seed of its generator
@@ -140,15 +149,38 @@ func (d *Diagnosis) Topic() Topic {
 
 // Lines formats the diagnosis for a terminal, in about n lines. The timeline is cut first.
 func (d *Diagnosis) Lines(n int) []string {
-	const minRows = 4
+	const width = 120
+	fresh := slices.DeleteFunc(slices.Clone(d.Departures), func(x Departure) bool {
+		return x.Echo || slices.ContainsFunc(d.Evidence, func(v Evidence) bool { return slices.Contains(v.Events, x.Event) })
+	})
+	return d.lines(n, departureLines(fresh[:min(len(fresh), FewDepartures)], width))
+}
+
+// FullLines is like Lines, for a file.
+func (d *Diagnosis) FullLines() []string {
+	const lines, width = 200, 400
+	return d.lines(lines, departureLines(d.Departures, width))
+}
+
+// stacks returns those of all evidence.
+func (d *Diagnosis) stacks() (list []Stack) {
+	for _, v := range d.Evidence {
+		list = append(list, v.Stacks...)
+	}
+	return list
+}
+
+func (d *Diagnosis) lines(n int, departures []string) []string {
+	const minRows, raceFrames = 4, 5
 	lines := []string{d.Headline}
 	if d.Minimized {
 		lines = []string{d.Subject() + ":", d.Headline}
 	}
 	omitted := 0
 	for i, e := range d.Evidence {
-		// No other fact shows what a program asked of its database.
-		if e.Topic != Database && (omitted > 0 || i > 1 && i < len(d.Evidence)-1 && len(lines) >= n) {
+		// No other fact shows what a program asked of its database, or what a power loss undid.
+		essential := e.Topic == Database || e.Topic == LostData && len(lines) < 3*n
+		if !essential && (omitted > 0 || i > 1 && i < len(d.Evidence)-1 && len(lines) >= n) {
 			omitted++
 			continue
 		}
@@ -158,12 +190,21 @@ func (d *Diagnosis) Lines(n int) []string {
 		for _, detail := range e.Details {
 			lines = append(lines, "    "+detail)
 		}
+		if e.Topic == Race {
+			for _, side := range e.Stacks[:min(2, len(e.Stacks))] {
+				lines = append(lines, "    "+side.Title+": "+callChain(side.Frames, raceFrames))
+			}
+		}
 	}
 	if omitted > 0 {
 		lines = append(lines, fmt.Sprintf("(%d more facts are on the page)", omitted))
 	}
 	if len(d.Timeline) > 1 {
 		lines = append(lines, d.rows(max(n-len(lines), minRows))...)
+	}
+	if len(departures) > 0 {
+		lines = append(lines, "only in the failing run:")
+		lines = append(lines, departures...)
 	}
 	const fewSteps = 3 // without a complete minimization, more are mostly needless
 	if n := len(d.Scenario); n > 0 && (d.Complete || d.ScenarioSeed != nil || n <= fewSteps) {

@@ -127,7 +127,10 @@ func (r *Report) Text(o *trial.Outcome) string {
 	b.add("rerun: ", r.Rerun)
 	b.add("packets: ", r.Packets)
 	b.add("page: ", r.Page)
-	b.add("\ndiagnosis:\n", indent(strings.Join(r.Explanation, "\n")))
+	if d := r.Diagnosis; d != nil {
+		b.add("\ndiagnosis:\n", indent(strings.Join(d.FullLines(), "\n")))
+		b.add("\nstacks of that run:\n", formatStacks(d.stacks()))
+	}
 	for _, f := range r.Failures {
 		b.add("\nthe original run failed at "+text.Seconds(f.At)+": ", f.Message+"\n"+f.Detail)
 		for i := 0; f.Detail == "" && i < len(f.Stack); i++ {
@@ -149,8 +152,9 @@ func (r *Report) Text(o *trial.Outcome) string {
 		layout += fmt.Sprintf("%s %-8s %s\n", fact.Digest, fact.Aspect, fact.Path)
 	}
 	b.add("\nother real files that hosts read, looked up or listed (zeros if absent):\n", indent(layout))
+	b.add("\nblocked goroutines, when the original run failed:\n", formatStacks(blockedStacks(o.BlockedAtFailure)))
 	b.add("\nhosts:\n", o.Hosts.String())
-	b.add("\nlog (virtual time, host, text; - is the test):\n", o.Journal.Tail(o.Journal.Len()))
+	b.add("\nlog (virtual time, host, text; - is the test):\n", o.Journal.Text())
 	return text.Printable(strings.Join(b, "\n") + "\n")
 }
 

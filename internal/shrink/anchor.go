@@ -112,13 +112,7 @@ func (a anchoring) next(selects func(*track.Visit) bool) int {
 // as the act did.
 func (a anchoring) step(i int, delayed bool) point.Step {
 	v := &a.visits[i]
-	s := point.Step{Action: a.Action, Function: v.Function, Place: point.Place{
-		Host: v.Host, After: v.After, Op: v.Op, Response: v.Op&point.Messages != 0 && v.Role != point.Request,
-		Pattern: v.Site.Subject, Peer: v.Site.Peer,
-	}}
-	if !s.Matches(&v.Visit) { // the host had too many names
-		s.Pattern = point.Mask(v.Subject)
-	}
+	s := point.Step{Action: a.Action, Function: v.Function, Place: v.Place()}
 	for j := a.from; j <= i; j++ {
 		if s.Matches(&a.visits[j].Visit) {
 			s.Nth++

@@ -24,9 +24,13 @@ type draft struct {
 // without an equivalent step stay in the plan. If time has run out, it makes two runs at most.
 func (s *Search) Script() {
 	s.script()
-	if s.Scenario != nil && drawnFaults(s.Made) > 0 && !s.Expired { // a fault may have had no effect until the steps changed the run
-		s.script()
+	faults := s.ChaosFaults()
+	isSimple := faults == 0 || faults == 1 && s.isScripted()
+	if isSimple || s.Expired {
+		return
 	}
+	s.refocus(thoroughly)
+	s.script() // also, a fault may have had no effect until the steps changed the run
 }
 
 // drawnFaults counts the faults of Chaos among some decisions, apart from the steps of a scenario.
@@ -35,16 +39,11 @@ func drawnFaults(list []sched.Decision) int {
 }
 
 func (s *Search) script() {
-	if n := len(Of(sched.ChooseFault, s.Made)); n == 0 || n > Few && s.Expired {
+	if n := len(Of(sched.ChooseFault, s.Made)); n == 0 || s.Expired && (n > Few || s.isScripted()) {
 		return
 	}
 	acts, visits := s.history()
-	if len(acts) > maxSteps { // a long chain of needless steps would not outlast an edit either
-		if s.isolate(thoroughly); drawnFaults(s.Made) == 0 {
-			acts, visits = s.history()
-		}
-	}
-	if len(acts) == 0 || len(acts) > maxSteps {
+	if len(acts) == 0 || len(acts) > maxSteps { // a long chain of needless steps would not outlast an edit either
 		return
 	}
 	var drafts []draft
@@ -54,24 +53,35 @@ func (s *Search) script() {
 			drafts, from = append(drafts, draft{steps[exact], steps[:exact+1]}), max(a.Visits, from)
 		}
 	}
-	w := writer{Search: s, chaos: acts[0].Chaos, rest: withoutActs(s.Plan, acts), drafts: drafts}
-	if len(drafts) == 0 {
+	w := &writer{Search: s, chaos: acts[0].Chaos, rest: withoutActs(s.Plan, acts), drafts: drafts}
+	req := w.request(drafts, w.rest)
+	exact := len(drafts) > 0 && w.adopt(drafts, req, s.RunHere(req).Summary())
+	switch {
+	case exact:
+	case s.isScripted():
+		w = s.ownWriter()
+	case len(drafts) == 0 || !w.rescue():
 		return
 	}
-	req := w.request(drafts, w.rest)
-	exact := w.adopt(drafts, req, s.RunHere(req).Summary())
-	drawn, runs := drawnFaults(w.rest.Keep), briefly
-	if len(acts) > Few || drawn > 0 || !exact {
-		runs = thoroughly
+	w.weakenSteps()
+	w.dropSteps()
+	w.simplifySteps()
+	w.roundDurations()
+	if s.Plan.KeepsAll(sched.ChoosePower) && !s.Expired {
+		s.reduce(sched.ChoosePower)
 	}
-	if len(acts)+drawn > 1 && w.tryFew(acts, visits, runs) || exact || w.rescue() {
-		w.dropSteps()
-		w.simplifySteps()
-		w.roundDurations()
-		if s.Plan.KeepsAll(sched.ChoosePower) && !s.Expired {
-			s.reduce(sched.ChoosePower)
-		}
+}
+
+// isScripted reports whether all faults of Chaos are steps of the scenario.
+func (s *Search) isScripted() bool { return s.Scenario != nil && drawnFaults(s.Made) == 0 }
+
+// ownWriter returns a writer that starts from the search's scenario.
+func (s *Search) ownWriter() *writer {
+	w := &writer{Search: s, chaos: s.Scenario.Chaos, rest: s.Plan}
+	for _, step := range s.Scenario.Steps {
+		w.drafts = append(w.drafts, draft{step, []point.Step{step}})
 	}
+	return w
 }
 
 // history returns the acts of Chaos before the failure, and the visits of the run. There are no acts
@@ -120,11 +130,7 @@ func (w *writer) request(drafts []draft, rest sched.Plan) trial.Request {
 // adopt makes a request the search's smallest run if it has failed, after taking all of its steps.
 func (w *writer) adopt(drafts []draft, req trial.Request, r trial.Summary) bool {
 	taken := slices.DeleteFunc(slices.Clone(r.Decisions), func(d sched.Decision) bool { return !point.IsStepDecision(d) })
-	unreadable := func(d draft) bool { // such as one without a duration, at the very end of Chaos
-		_, err := point.ParseStep(d.String())
-		return err != nil
-	}
-	if !w.Fails(r) || len(taken) < len(drafts) || slices.ContainsFunc(drafts, unreadable) {
+	if !w.Fails(r) || len(taken) < len(drafts) || slices.ContainsFunc(req.Scenario.Steps, isUnreadable) {
 		return false
 	}
 	w.drafts, w.rest, w.Plan, w.Scenario, w.Made = drafts, *req.Plan, *req.Plan, req.Scenario, r.Decisions
@@ -179,6 +185,23 @@ func (w *writer) with(i int, s point.Step) []draft {
 	list := slices.Clone(w.drafts)
 	list[i].Step = s
 	return list
+}
+
+// weakenSteps tries a crash in place of each power loss.
+func (w *writer) weakenSteps() {
+	for i := range w.drafts {
+		if w.drafts[i].Kind != point.PowerLoss {
+			continue
+		}
+		list := slices.Clone(w.drafts)
+		d := &list[i]
+		d.Kind = point.Crash
+		d.simpler = slices.Clone(d.simpler)
+		for j := range d.simpler {
+			d.simpler[j].Kind = point.Crash
+		}
+		w.try(list)
+	}
 }
 
 // dropSteps removes the steps that the failure does not need, such as most kills of a restart storm.

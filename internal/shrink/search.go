@@ -2,8 +2,10 @@ package shrink
 
 import (
 	"cmp"
+	"fmt"
 	"hash/maphash"
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -14,20 +16,23 @@ import (
 // A Search reruns a failing seed. It runs each request once, and uses spare cores for the requests
 // that may come next, so a search that finishes has the same result on any number of cores.
 type Search struct {
-	RunAll  func([]trial.Request) []trial.Summary // returns nil if time has run out
-	Width   func() int                            // how many requests RunAll takes
-	RunHere func(trial.Request) *trial.Outcome    // runs even if time has run out
-	Target  trial.Summary                         // of the run that failed
+	RunAll  func([]trial.Request) []trial.Summary
+	HasTime func() bool                        // for another run
+	Width   func() int                         // how many requests RunAll takes
+	RunHere func(trial.Request) *trial.Outcome // runs even if time has run out
+	Target  trial.Summary                      // of the run that failed
 
 	Plan     sched.Plan       // the smallest so far that fails like Target
 	Scenario *point.Scenario  // that Plan's steps belong to, or nil; it applies to requests without one
 	Made     []sched.Decision // under Plan, up to the failure
 	Runs     int              // that were looked at
+	CPU      time.Duration    // that they have taken
 	Expired  bool             // some request was not run for lack of time
 
-	exact   bool // the values in the message must stay the same too
-	redraws uint64
-	results map[uint64]*result
+	exact     bool // the values in the message must stay the same too
+	coarsened bool // Coarsen has given up on that
+	redraws   uint64
+	results   map[uint64]*result
 }
 
 type result struct {
@@ -46,6 +51,13 @@ func (s *Search) Fails(r trial.Summary) bool {
 func (s *Search) Run(req trial.Request, next ...trial.Request) trial.Summary {
 	req.Scenario = cmp.Or(req.Scenario, s.Scenario)
 	key := hash(req)
+	if r := s.results[key]; r != nil && r.used {
+		return r.Summary
+	}
+	if !s.HasTime() {
+		s.Expired = true
+		return trial.Summary{}
+	}
 	if s.results[key] == nil {
 		batch, keys := []trial.Request{req}, []uint64{key}
 		for i := 0; i < len(next) && len(batch) < s.Width(); i++ {
@@ -63,14 +75,9 @@ func (s *Search) Run(req trial.Request, next ...trial.Request) trial.Summary {
 		}
 	}
 	r := s.results[key]
-	if r == nil {
-		s.Expired = true
-		return trial.Summary{}
-	}
-	if !r.used {
-		r.used = true
-		s.Runs++
-	}
+	r.used = true
+	s.Runs++
+	s.CPU += r.CPU
 	return r.Summary
 }
 
@@ -117,6 +124,9 @@ func hash(req trial.Request) uint64 {
 	}
 	for i := 0; req.Scenario != nil && i < len(req.Scenario.Steps); i++ {
 		h = h*31 + maphash.String(seed, req.Scenario.Steps[i].String())
+	}
+	if req.Scenario != nil && len(req.Scenario.Cues) > 0 {
+		h = h*31 + maphash.String(seed, fmt.Sprintf("%#v", req.Scenario.Cues))
 	}
 	for _, c := range p.Calm {
 		h = h*31 + maphash.Comparable(seed, c)

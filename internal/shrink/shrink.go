@@ -69,12 +69,12 @@ func (s *Search) Minimize() {
 		s.try(listed)
 	}
 	// A report is clearest if it is about the very key or request that the seed's message names.
-	if s.exact = s.Faults() > 0; s.exact {
+	if s.exact = s.Faults() > 0 && !s.coarsened; s.exact {
 		s.pass(true)
 		s.exact = false
 	}
-	if drawnFaults(s.Made) > exactFaults && !s.Expired {
-		s.isolate(briefly)
+	if drawnFaults(s.Made) > exactFaults && !s.Expired && !s.coarsened {
+		s.refocus(briefly)
 	}
 	loose := s.Faults() > exactFaults || len(Of(sched.ChooseStall, s.Made)) > 0
 	for before := -1; before != Size(s.Made) && !s.Expired; {
@@ -101,6 +101,16 @@ const exactFaults = 3
 // Faults counts the faults in the smallest run so far.
 func (s *Search) Faults() int {
 	return len(slices.DeleteFunc(slices.Clone(s.Made), func(d sched.Decision) bool { return !IsFault(d) }))
+}
+
+// ChaosFaults counts those of the faults that Chaos injects.
+func (s *Search) ChaosFaults() (n int) {
+	for i := range s.Made {
+		if s.Made[i].Choice == sched.ChooseFault {
+			n++
+		}
+	}
+	return n
 }
 
 // pass reduces each kind of decision once. Without retime it leaves timing and the schedule alone.
@@ -163,6 +173,11 @@ func (s *Search) removeKinds() {
 func (s *Search) reduce(c sched.Choice) {
 	own, most := Of(c, s.Made), 2*Few
 	switch {
+	case c == sched.ChooseFault && s.isScripted(): // a step counts visits from the one before it
+		if !s.tryScenario(s.Plan, nil) {
+			s.ownWriter().dropSteps()
+		}
+		return
 	case Timing(c) && slices.ContainsFunc(s.Made, IsFault):
 		// Beside a fault, timing mostly decides where the fault lands. Single latencies explain nothing.
 		s.try(Only(s.Plan, c, nil))

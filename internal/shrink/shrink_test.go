@@ -17,6 +17,7 @@ var failed = event.Key{Kind: event.FailedCheck}
 // those in first. It also returns the number of batches.
 func minimize(all, first []sched.Decision, width int, fails func([]sched.Decision) bool) (s *Search, batches int) {
 	s = &Search{Plan: *sched.Whole(), Made: first, Target: trial.Summary{Key: failed}, Width: func() int { return width }}
+	s.HasTime = func() bool { return true }
 	s.RunAll = func(list []trial.Request) (results []trial.Summary) {
 		batches++
 		for _, req := range list {
@@ -91,7 +92,7 @@ func TestAnotherErrorIsAnotherFailure(t *testing.T) {
 func TestNoTime(t *testing.T) {
 	made := decisions(3, sched.ChooseLoss)
 	s := &Search{Plan: *sched.Whole(), Made: made, Target: trial.Summary{Key: failed}, Width: func() int { return 1 }}
-	s.RunAll = func([]trial.Request) []trial.Summary { return nil }
+	s.HasTime = func() bool { return false }
 	if s.Minimize(); !s.Expired || !s.Plan.Kinds[sched.ChooseLoss] || s.Plan.Calm != nil || !slices.Equal(s.Made, made) {
 		t.Errorf("the run changed: %+v", s)
 	}

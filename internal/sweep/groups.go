@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
@@ -29,7 +28,6 @@ type Sample struct {
 	Message string
 	Verdict report.Verdict
 	Faults  trial.Faults
-	Took    time.Duration
 	Later   bool `json:",omitempty"` // another failure of the seed came first
 }
 
@@ -108,7 +106,7 @@ func (g *group) absorb(other *group) {
 }
 
 func sampleOf(r *Result, f event.Failure) *Sample {
-	return &Sample{Seed: r.Run.Seed, Cause: f.Cause(), Message: text.FirstLine(f.Message), Verdict: r.Run.Verdict, Faults: r.Faults, Took: r.Took}
+	return &Sample{Seed: r.Run.Seed, Cause: f.Cause(), Message: text.FirstLine(f.Message), Verdict: r.Run.Verdict, Faults: r.Faults}
 }
 
 // addLater adds a sample for each cause of a run but the first.

@@ -40,16 +40,28 @@ var terminal = sync.OnceValue(func() *os.File {
 
 // ShowProgress updates the progress line after a seed.
 func (s *Sweep) ShowProgress() {
-	p, now := &s.progress, time.Now() //dst:ignore wallclock outside of worlds
+	p := &s.progress
+	p.ran++
+	p.show(func(now time.Time) string { return p.text(s, now) })
+}
+
+// ShowStatus puts a text on the progress line, and reports whether there is a terminal for it.
+func (s *Sweep) ShowStatus(text string) bool {
+	s.progress.show(func(time.Time) string { return s.Test.Name + ": " + text })
+	return terminal() != nil
+}
+
+// show updates the line if that is due.
+func (p *progress) show(text func(now time.Time) string) {
+	now := time.Now() //dst:ignore wallclock outside of worlds
 	if p.began.IsZero() {
 		p.began = now
 	}
-	p.ran++
 	if now.Sub(p.began) < quiet || now.Sub(p.last) < often || terminal() == nil {
 		return
 	}
 	p.last, p.shown = now, true
-	fmt.Fprintf(terminal(), "\r\x1b[K%s", p.text(s, now))
+	fmt.Fprintf(terminal(), "\r\x1b[K%s", text(now))
 }
 
 func (p *progress) text(s *Sweep, now time.Time) string {

@@ -56,6 +56,7 @@ func (c *Clients) checkStop(h Host, dialed map[dial]bool) {
 		}
 		b.Overdue = func() {
 			f := c.failure("stop of "+h.String(), "host %s is still running %v after %s", h.String(), grace, h.StopSignal())
+			f.Host = h.String()
 			w.stopUnlessKnown(w.Blame(f, h.MainGoroutine()))
 		}
 	} else if b.Stopping && b.End != nil && b.End.FailedStop(signal) {

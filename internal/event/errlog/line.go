@@ -36,15 +36,7 @@ func classify(line string) (kind Kind, message string) {
 	if line == "" || line[0] == ' ' || line[0] == '\t' || inStack(line) {
 		return "", ""
 	}
-	r := parseFields(line)
-	if r.message == "" || r.level == unknown {
-		stated, rest := cutHeader(r.loose)
-		r.level, r.message = cmp.Or(r.level, stated), cmp.Or(r.message, rest)
-	}
-	if n := quotedLen(r.message); n == len(r.message) { // as in klog
-		r.message = unquote(r.message)
-	}
-	message = cmp.Or(strings.TrimPrefix(strings.TrimSuffix(r.message, ":")+r.errors, ": "), line)
+	r, message := parse(line)
 	switch {
 	case r.level == detail:
 		return "", ""
@@ -56,6 +48,29 @@ func classify(line string) (kind Kind, message string) {
 		return Other, message + r.alarms
 	}
 	return "", ""
+}
+
+// parse returns the fields of a line, and its message with any errors.
+func parse(line string) (r record, message string) {
+	r = parseFields(line)
+	if r.message == "" || r.level == unknown {
+		stated, rest := cutHeader(r.loose)
+		r.level, r.message = cmp.Or(r.level, stated), cmp.Or(r.message, rest)
+	}
+	if n := quotedLen(r.message); n == len(r.message) { // as in klog
+		r.message = unquote(r.message)
+	}
+	return r, cmp.Or(strings.TrimPrefix(strings.TrimSuffix(r.message, ":")+r.errors, ": "), line)
+}
+
+// Message returns a line of a log without its time, level and fields, apart from errors. It returns "" for
+// a line of a stack trace.
+func Message(line string) string {
+	if strings.TrimSpace(line) == "" || line[0] == '\t' || inStack(line) {
+		return ""
+	}
+	_, message := parse(line)
+	return message
 }
 
 // inStack reports whether a line that is not indented belongs to a Go stack trace.

@@ -36,6 +36,12 @@ type Recorder struct {
 	resting  map[string]bool // stacks; nil until the first fault
 	rhythms  rhythms
 	silenced []*simnet.Connection
+	parents  map[uint32]uint32 // of the goroutines at the failure
+
+	// These are for Watch.
+	window  event.Window
+	reads   map[stream]event.SocketRead     // the next of each
+	earlier map[uint32][]event.SharedAccess // by goroutine
 
 	faults  map[int]*event.Event        // of Chaos, by number
 	fault   *event.Event                // the last one, of Chaos or the test
@@ -89,7 +95,10 @@ func (r *Recorder) Add(e event.Event) *event.Event {
 }
 
 // An origin is where a stack is in the program: see [event.Lines] and [event.Messenger].
-type origin struct{ line, via, messenger string }
+type origin struct {
+	line, via, messenger string
+	stack                []event.Frame
+}
 
 // origin returns the origin of the calling goroutine.
 func (r *Recorder) origin() origin {
@@ -99,6 +108,7 @@ func (r *Recorder) origin() origin {
 	if !known {
 		stack := slices.Clone(pcs[:n])
 		o.line, o.via = event.Lines(stack)
+		o.stack = event.ProgramStack(stack)
 		o.messenger = event.Messenger(stack)
 		r.lines[pcs] = o
 	}
@@ -109,6 +119,7 @@ func (r *Recorder) origin() origin {
 func (r *Recorder) Locate(e event.Event) event.Event {
 	o := r.origin()
 	e.Line, e.Via = o.line, o.via
+	e.Stack = o.stack
 	return e
 }
 
@@ -169,6 +180,7 @@ func (r *Recorder) noteResting(class sched.Class) {
 // blocked goroutines.
 func (r *Recorder) Failing(waits []sched.Wait) {
 	r.rhythms.sample(waits, r.world.Elapsed())
+	r.parents = hook.Of(r.world).Inspector.Parents(r.world)
 	for _, c := range r.silenced {
 		if rule, client, server := hook.Of(r.net).Breaker(c); client || server {
 			r.rules[rule].Silence = &event.Silence{Src: c.ClientAddr.String(), Dst: c.ServerAddr.String(), Client: client, Server: server}
@@ -180,6 +192,8 @@ func (r *Recorder) Failing(waits []sched.Wait) {
 func (r *Recorder) Blocked(w *sched.Wait, g *event.Goroutine) {
 	e := r.Add(event.Event{Kind: event.Wait, Host: w.Process, Text: w.State, Left: w.Left, Line: event.Innermost(g.Stack).String(), Blocked: g})
 	e.Go, g.Socket, g.Usual = w.Number, r.socketOf(w), len(g.Stack) > 0 && r.resting[fmt.Sprint(g.Stack)] && !g.Locking()
+	g.Parent = r.parents[w.Number]
+	e.Stack = g.Stack
 	g.Rhythm = r.rhythms.places[placeOf(w)]
 	for _, u := range w.For {
 		e.For = append(e.For, event.User{Host: u.Process, Go: u.Number, Line: event.FrameOf(u.Locked).String(), Ended: u.Ended, Killed: u.Killed})

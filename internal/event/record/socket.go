@@ -36,6 +36,8 @@ func (r *Recorder) Socket(host string, c *point.SocketCall) {
 		if l := (event.Listener{Host: host, Proto: proto, Addr: c.Local}); !r.listened[l] {
 			r.listened[l], r.Run.Listeners = true, append(r.Run.Listeners, l)
 		}
+	case c.Op == point.Receive && c.Err == 0 && host == r.window.Host:
+		r.read(c)
 	case networkErrors[c.Err] != "" && len(r.Run.Calls) < mostCalls && !r.stopped:
 		e := event.Event{
 			Kind: event.Call, At: r.world.Elapsed(), Go: g, Host: host, Op: socketOps[c.Op], Proto: proto,

@@ -43,6 +43,8 @@ type Request struct {
 	Points    bool // tally fault points, with their source lines, and errors
 	History   bool // record the visits of fault points, and the effects of faults
 
+	Accesses *event.Window `json:"-"` // with Events: record the accesses in it
+
 	Statements bool // the visits of fault points have the text of SQL statements
 
 	Plan     *sched.Plan     `json:"-"` // to follow, or nil
@@ -165,6 +167,9 @@ type Change struct {
 	Postpone int
 	By       time.Duration
 
+	Stall     track.StallChange
+	KeepPower bool // each power loss is a mere crash
+
 	Shift time.Duration // moves the start time of a run that has a [WallClock]
 }
 
@@ -201,8 +206,12 @@ type Outcome struct {
 	Errors   *errlog.Set     // likewise
 	History  *track.History  // if requested
 	Visits   []time.Duration // see Request.Paste
+	Taken    *point.Scenario // the steps that Request.Scenario had before the failure, or nil
+	CPU      time.Duration   // that a rerun has taken
 	Faults   Faults
 	Noticed  int // how often a mutation made a difference
+
+	BlockedAtFailure []sched.Wait // if the first failure is a timeout
 
 	// While the run lasts, failures that Knows matches go to SetAside instead of Failures.
 	Knows    func(message string) bool // see Request.Known
@@ -325,17 +334,22 @@ type Summary struct {
 	Expected  bool
 	Forced    bool
 	Steps     uint64
+	CPU       time.Duration
+	Taken     *point.Scenario
 	Decisions []sched.Decision // up to the first failure, if recorded; may be omitted for a Future
 }
 
 // Summary summarizes the outcome.
 func (o *Outcome) Summary() Summary {
 	if !o.Failed() {
-		return Summary{Passed: !o.Skipped && !o.Abandoned && !o.CutShort(), Steps: o.Steps()}
+		return Summary{Passed: !o.Skipped && !o.Abandoned && !o.CutShort(), Steps: o.Steps(), CPU: o.CPU}
 	}
 	f := &o.Failures[0]
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
-	return Summary{Key: f.Key(), Message: f.Identity(), Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late)}
+	return Summary{
+		Key: f.Key(), Message: f.Identity(), Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), CPU: o.CPU,
+		Taken: o.Taken, Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),
+	}
 }
 
 // A Rerunner runs one seed of a test again, without output and without affecting its verdict.

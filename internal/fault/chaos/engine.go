@@ -51,8 +51,9 @@ type Engine struct {
 	sites      []site // by index
 	activities map[Host]*activity
 	aiming     aiming
-	steps      []step // of config.Scenario
-	firstVisit int    // in the history of points
+	steps      []step  // of config.Scenario
+	casting    casting // of its cues
+	firstVisit int     // in the history of points
 }
 
 // New validates c and draws the run's mix of faults. Previous is the world's last engine, or nil.
@@ -81,6 +82,8 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 		for i := range s.Steps {
 			e.steps = append(e.steps, step{Trigger: point.Trigger{Step: s.Steps[i]}, index: i})
 		}
+		e.casting.cues = s.Cues
+		e.awaitCue()
 	}
 	e.selected = e.config.Kinds.rows()
 	e.style = e.drawStyle()

@@ -65,6 +65,7 @@ func (f *fault) acted(a point.Action) *track.Act {
 	act := &track.Act{
 		Action: a, Connection: f.connection, Site: f.site,
 		Decision: sched.Decision{Choice: sched.ChooseFault, Key: f.Key(), Nth: f.index}, Chaos: f.e.nth - 1, From: f.e.firstVisit,
+		Start: time.Duration(f.e.start - sched.Epoch),
 	}
 	f.e.points.Acted(act)
 	f.latest = act

@@ -131,7 +131,7 @@ func (f *fault) admitPause(absence time.Duration) bool {
 // watchLines makes the lines of h fault points if the run has faults for them.
 func (e *Engine) watchLines(h Host) {
 	drawn := slices.ContainsFunc(e.aiming.kinds, func(k *aimedKind) bool { return k.atLines() && e.mix.share(k.kind) > 0 })
-	scripted := slices.ContainsFunc(e.steps, func(s step) bool { return s.Op == point.Run })
+	scripted := e.plansStep(func(s point.Step) bool { return s.Op == point.Run })
 	if (drawn || scripted) && !e.stopped && e.IsTarget(h) {
 		h.WatchLines(scripted)
 	}
@@ -139,6 +139,7 @@ func (e *Engine) watchLines(h Host) {
 
 // stallAt makes f, which interrupts a process, keep the goroutine of a visit there as its action says.
 func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
+	f.action.Stall = f.e.points.Stall(f.action.Stall)
 	a := f.action
 	effect, end := f.begin, f.end
 	delay, rest := a.StallTimes()
@@ -160,6 +161,7 @@ func (f *fault) stallAt(v *track.Visit, verdict *point.Verdict) {
 	f.begin = func() {
 		wake = sync.OnceFunc(verdict.Suspend())
 		f.act = f.acted(a)
+		f.e.points.Held(a)
 		f.after(delay, effect)
 		f.after(stall, wake)
 		if a.Kind == point.Pause {

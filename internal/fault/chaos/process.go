@@ -35,6 +35,7 @@ func (f *fault) interrupt(d *sched.Stream, how point.Kind, hosts []Host, downtim
 		points = f.drawRepeats(d, points[0])
 		f.aimAtMessages(points[1:])
 	}
+	f.plan = list(hosts) + pick(how == point.PowerLoss, " will lose power", " will crash") + " now"
 	f.killAt(d, how, points, func() {})
 }
 

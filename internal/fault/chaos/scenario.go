@@ -50,7 +50,10 @@ func (e *Engine) takeStep(at *scene) {
 		return
 	}
 	e.steps = e.steps[1:]
-	e.attempt(f)
+	if e.attempt(f) {
+		e.world.TookStep(s.Step)
+	}
+	e.awaitCue()
 }
 
 // perform fills in a fault from an action. It leaves begin nil if the configuration rules that out.

@@ -104,6 +104,9 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 	if v.Op == point.Send && !v.After {
 		hook.Of(e.sim).Sending()
 	}
+	if len(e.steps) == 0 && len(e.casting.cues) > 0 {
+		e.offerCue(v)
+	}
 	if len(e.steps) > 0 {
 		e.offerStep(v, verdict)
 	}

@@ -3,6 +3,7 @@ package chaos
 import (
 	"time"
 
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
@@ -24,6 +25,7 @@ type World interface {
 
 	FaultBegan(Fault) // directly after the fault's ChooseFault decision, before any effect
 	FaultEnded(number int)
+	TookStep(point.Step) // of Config.Scenario
 
 	// Postponement is called once when a kill is due. A positive result delays the kill and the
 	// rest of its fault. Hosts that are killed together share the longest delay.

@@ -143,12 +143,14 @@ func IsStepDecision(d sched.Decision) bool {
 type Scenario struct {
 	Steps []Step
 	Chaos int `json:",omitempty"` // how many calls of dst.World.Chaos precede the one that injects them
+
+	Cues []Cue `json:",omitempty"` // in place of Steps, for a search; they are never saved
 }
 
 // Plan returns p with a decision for each step of s, which may be nil, and for no other steps.
 func (s *Scenario) Plan(p sched.Plan) *sched.Plan {
 	p.Keep = slices.DeleteFunc(slices.Clone(p.Keep), IsStepDecision)
-	for i := 0; s != nil && i < len(s.Steps); i++ {
+	for i := 0; s != nil && i < len(s.Steps)+len(s.Cues); i++ {
 		p.Keep = append(p.Keep, sched.Decision{Choice: sched.ChooseFault, Key: StepSubject.Key(), Nth: uint64(i)}) //nolint:gosec // not negative
 	}
 	return &p

@@ -70,6 +70,8 @@ func (s *Scenario) visited(v *track.Visit, verdict *point.Verdict) {
 	at, release := *v, func() {}
 	s.phase, s.misfit = due, s.unfit(v)
 	if s.trigger.Stall > 0 {
+		s.trigger.Stall = s.w.points.Stall(s.trigger.Stall)
+		s.w.points.Held(s.trigger.Action)
 		before, after := s.trigger.StallTimes()
 		wake := verdict.Suspend()
 		s.w.sw.After(before, func() { s.begin(&at, nil, func() { s.w.sw.After(after, wake) }) })

@@ -30,10 +30,7 @@ var (
 	timelineScript string
 )
 
-const (
-	compressAbove = 100 << 10 // bytes of JSON
-	plainLines    = 100       // of the diagnosis, for a browser without scripts
-)
+const compressAbove = 100 << 10 // bytes of JSON
 
 // data is the input of the scripts.
 type data struct {
@@ -53,7 +50,7 @@ func Write(w io.Writer, r *report.Report) error {
 		plain = append(plain, f.Message)
 	}
 	if d := r.Diagnosis; d != nil && d.Run != nil {
-		page.Timeline, plain = newTimeline(d), append(plain, d.Lines(plainLines)...)
+		page.Timeline, plain = newTimeline(d), append(plain, d.FullLines()...)
 	}
 	title := fmt.Sprintf("%s, seed %d", r.Test, r.Seed)
 	if r.Saved != "" {

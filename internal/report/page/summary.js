@@ -51,8 +51,10 @@ const unbroken = word => word.startsWith('-') && word.length < 40 ? html`<span c
 const command = line => line && html`<code class="command" title="Click to copy">${line.split(/( )/).map(unbroken)}</code>`;
 const link = (rows, title) => html`<button class="link" data-rows="${rows.join()}">${title}</button>`;
 
+const frame = s => html`<span title="${s.file}">  ${s.function?.split('/').pop()}  ${s.file.split('/').pop()}:${s.line}</span>\n`;
+const stack = s => html`<pre class="note"><b>${s.title}</b>\n${s.frames?.map(frame)}</pre>`;
+
 function failure(f) {
-	const frame = s => html`<span title="${s.file}">  ${s.function?.split('/').pop()}  ${s.file.split('/').pop()}:${s.line}</span>\n`;
 	return [
 		html`<pre>${highlight(f.message)}</pre>`,
 		f.stack && html`<pre class="note">${f.stack.map(frame)}</pre>`,
@@ -75,6 +77,7 @@ function evidence(v, i) {
 		${rows && link(rows, count(rows.length, 'event'))}
 		<p>${highlight(v.clause)}</p>
 		${i < 2 ? list : fold('Details', list)}
+		${v.topic === 'race' ? [v.stacks?.slice(0, 2).map(stack), fold('More stacks', v.stacks?.slice(2).map(stack))] : fold('Stacks', v.stacks?.map(stack))}
 		${v.topic === 'deadlock' && html`<div class="locks">${rows?.map(i => lockWait(events[i]))}</div>`}
 	</div>`;
 }
@@ -95,6 +98,18 @@ function difference() {
 	}
 	return html`<dl><dt>failing</dt><dd>${side(here)} ${here && link([timeline.here], 'show')}</dd>
 		<dt>passing</dt><dd class="passing">${side(there)}</dd></dl>`;
+}
+
+// departures has a column for each host. The most telling ones, which come first in the data, are bold.
+function departures() {
+	const telling = 6;
+	const list = (diagnosis?.departures ?? []).map((d, rank) => ({...d, rank})).sort((a, b) => a.at - b.at);
+	const item = d => html`<li class="${d.rank < telling && 'telling'}">${link(timeline?.departures[d.rank] ?? [], (d.at / 1e9).toFixed(3) + 's')}
+		<span title="${d.text}">${highlight(shorten(d.text, 160))}</span> ${d.repeats && html`<span class="note">and ${d.repeats} similar</span>`}
+		${d.stack && fold(d.stack[0].function.split('/').pop(), html`<pre class="note">${d.stack.map(frame)}</pre>`)}</li>`;
+	const hosts = [...new Set(list.map(d => d.host))];
+	const column = host => html`<div><b>${host}</b><ol>${list.filter(d => d.host === host).map(item)}</ol></div>`;
+	return list.length > 0 && html`<div class="departures">${hosts.map(column)}</div>`;
 }
 
 // failures keeps the facts of the minimized run apart from those of the seed's original run.
@@ -129,7 +144,8 @@ function summary() {
 			${failures()}
 			${section('Notes', report.notes?.map(note => html`<p class="note">${note}</p>`))}
 			${section('Not simulated', report.notSimulated?.map(gap => html`<p class="note">${gap}</p>`))}
-		</div></div>`;
+		</div></div>
+		${section('Only in the failing run', departures())}`;
 }
 
 $('summary').innerHTML = summary();

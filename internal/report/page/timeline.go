@@ -28,6 +28,8 @@ type timeline struct {
 	Rows      []row         `json:"rows"`
 	Evidence  [][]int       `json:"evidence"` // the rows of each Evidence
 
+	Departures [][]int `json:"departures,omitempty"` // the row of each Departure
+
 	// The first difference from a passing run. Either side may be missing.
 	Here  *int `json:"here,omitempty"`
 	There *row `json:"there,omitempty"`
@@ -78,6 +80,15 @@ func newTimeline(d *report.Diagnosis) *timeline {
 	}
 	for i, v := range d.Evidence {
 		t.Evidence[i] = find(v.Events...)
+	}
+	for _, x := range d.Departures {
+		rows := find(x.Event)
+		t.Departures = append(t.Departures, rows)
+		for _, i := range rows {
+			t.Rows[i].Level = levelWhy
+			t.Rows[i].Label = x.Text
+			t.Rows[i].Outcome = ""
+		}
 	}
 	if diff := d.Difference; diff != nil {
 		if rows := find(diff.Here); rows != nil {

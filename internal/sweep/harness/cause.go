@@ -15,6 +15,7 @@ import (
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
+	"github.com/dstkit/dst/sched"
 )
 
 const (
@@ -22,11 +23,12 @@ const (
 	maxListed  = 3   // failed seeds whose subtests and logs are shown without -v
 	maxCauses  = 3   // of a test that are diagnosed
 
-	// By default, the first diagnosis of a cause gets the time of budgetRuns runs, within limits.
-	budgetRuns   = 200
-	minBudget    = 10 * time.Second
-	maxBudget    = time.Minute
-	sampleBudget = 3 * time.Second // for each further seed, if budgetRuns of its runs fit
+	// These bound the CPU time of a diagnosis by default.
+	maxBudget    = 6 * time.Minute
+	sampleBudget = 3 * time.Second // for each further seed of a cause, if usualRuns of its runs fit
+
+	usualRuns = 200              // of a diagnosis
+	usualTime = 20 * time.Second // likewise, if its runs are cheap
 
 	diagnosisLines = 10
 	expectedLines  = 8 // for the diagnosis of an expected failure
@@ -36,7 +38,7 @@ const (
 func (h *harness) newReport(r *run) *report.Report {
 	rep := &report.Report{
 		Package: testbin.Package(), Test: h.test.Name, Seed: r.Seed, Saved: r.Saved, Ran: h.sweep.Count.Ran, Expected: r.out.Expected,
-		Failures: r.out.Failures, Omitted: r.out.Omitted, Gaps: r.out.Gaps, LogTail: r.out.Journal.Tail(logLines),
+		Failures: r.out.Failures, Omitted: r.out.Omitted, Gaps: r.out.Gaps, LogTail: r.out.Journal.Excerpt(sched.Epoch+int64(r.out.Failures[0].At), logLines),
 		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Notes: slices.Clone(r.out.Notes),
 		Binaries: r.out.Binaries.Only(installed.Code), Layout: r.out.Binaries.Only(installed.Layout...),
 	}
@@ -109,7 +111,7 @@ func (h *harness) sweeping() bool { return h.opts.Tool == nil && h.sweep.Seeds.L
 
 // farFromEnd reports whether the sweep will take much longer than a diagnosis, at some time per seed.
 func (h *harness) farFromEnd(perSeed time.Duration) bool {
-	const long, manySeeds = 5 * maxBudget, 100_000
+	const long, manySeeds = 5 * time.Minute, 100_000
 	left := h.sweep.Left().Len()
 	if h.set.Time != setting.Unset && time.Until(h.sweep.Until) < long { //dst:ignore wallclock outside of worlds
 		return false
@@ -122,7 +124,8 @@ func (h *harness) reserve() time.Duration {
 	if !h.sweeping() || h.sweep.Count.Failed == 0 || h.set.Shrink == 0 {
 		return 0
 	}
-	return min(max(defaultBudget(h.longest), h.set.Shrink)/3*4, h.allowed/3)
+	usual := min(max(usualRuns*h.longest, usualTime), maxBudget)
+	return min(max(usual, h.set.Shrink)/3*4, h.allowed/3)
 }
 
 // diagnoseSamples diagnoses the seeds with the fewest and mildest faults, when a sweep has ended.
@@ -151,7 +154,7 @@ func (h *harness) diagnoseSamples() {
 		} else if leads {
 			delete(h.diagnoses, x.Cause) // that of the first failure was provisional
 		}
-		if h.budget(x.Cause, x.Took, false) == 0 && (!leads || diagnosed || s.Reports[at].Seed == x.Seed) {
+		if h.budget(x.Cause, false).Time == 0 && (!leads || diagnosed || s.Reports[at].Seed == x.Seed) {
 			continue
 		}
 		s.Current = sweep.Run{Seed: x.Seed}
@@ -229,31 +232,48 @@ func unrepeatable(k event.FailureKind) bool {
 	return k == event.Race || k == event.Divergence || k == event.ToolError || k == event.Runaway
 }
 
-func defaultBudget(run time.Duration) time.Duration {
-	return min(max(budgetRuns*run, minBudget), maxBudget)
+// budget returns the limits for the diagnosis of a run. It has no time if the run is not to be diagnosed.
+func (h *harness) budget(cause event.Cause, saved bool) diagnose.Budget {
+	n := h.diagnoses[cause]
+	further := n > 0 && !saved
+	if n == 0 && len(h.diagnoses) == maxCauses || further && n >= sweep.MaxSamples {
+		return diagnose.Budget{}
+	}
+	// A diagnosis may overrun by a quarter of its time and a few runs.
+	left := max((h.timeLeft()-2*time.Second-3*h.longest)/4*3, 0)
+	if h.set.Shrink == setting.Unset {
+		switch {
+		case !further:
+			return diagnose.Budget{Time: left, CPU: maxBudget}
+		case usualRuns*h.cost <= sampleBudget:
+			return diagnose.Budget{Time: left, CPU: sampleBudget}
+		}
+		return diagnose.Budget{}
+	}
+	requested := max(h.set.Shrink-h.spent, 0)
+	moreSeeds := h.sweep.Left().Len() > 1 && h.sweep.Sampled == 0 && h.opts.Expect == nil
+	if h.sweep.Causes() > len(h.diagnoses)+1 || moreSeeds {
+		requested -= requested / 3 // for other failures
+	}
+	if further {
+		requested = min(requested, sampleBudget)
+	}
+	return diagnose.Budget{Time: min(requested, left)}
 }
 
-// budget returns the real time for the diagnosis of a run, or 0 if it is not to be diagnosed.
-func (h *harness) budget(cause event.Cause, took time.Duration, saved bool) time.Duration {
-	n, needed := h.diagnoses[cause], budgetRuns*took
-	if n == 0 && len(h.diagnoses) == maxCauses {
-		return 0
-	}
-	budget := defaultBudget(took)
-	if h.set.Shrink != setting.Unset {
-		more := h.sweep.Causes() > len(h.diagnoses)+1 || h.sweep.Left().Len() > 1 && h.sweep.Sampled == 0 && h.opts.Expect == nil
-		if budget = h.set.Shrink - h.spent; more {
-			budget -= budget / 3 // for other failures
+// progress returns a function that shows how far the diagnosis of a run has come. Without a terminal, it
+// prints a line each minute.
+//
+//dst:ignore wallclock outside of worlds
+func (h *harness) progress(r *run) func(reruns, faults int) {
+	printed := time.Now()
+	return func(reruns, faults int) {
+		line := fmt.Sprintf("diagnosing seed %d: %s, %s of Chaos left", r.Seed, text.Count(reruns, "rerun"), text.Count(faults, "fault"))
+		if !h.sweep.ShowStatus(line) && time.Since(printed) >= time.Minute {
+			printed = time.Now()
+			h.say(h.t, line)
 		}
 	}
-	if n > 0 && !saved {
-		if n >= sweep.MaxSamples || needed > sampleBudget && h.set.Shrink == setting.Unset {
-			return 0
-		}
-		budget = min(budget, sampleBudget)
-	}
-	// A diagnosis may overrun by a quarter of its budget and a few runs.
-	return max(min(budget, (h.timeLeft()-2*time.Second-3*h.longest)/4*3), 0)
 }
 
 // diagnose adds a diagnosis of about so many lines to a report. It returns nil if there is none.
@@ -261,8 +281,8 @@ func (h *harness) budget(cause event.Cause, took time.Duration, saved bool) time
 //dst:ignore wallclock outside of worlds
 func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Result {
 	cause := h.sweep.CauseOf(rep)
-	budget := h.budget(cause, r.result.Took, r.file != nil)
-	if budget == 0 || r.out.Runaway || slices.ContainsFunc(r.out.Failures, func(f event.Failure) bool { return unrepeatable(f.Kind) }) {
+	budget := h.budget(cause, r.file != nil)
+	if budget.Time == 0 || r.out.Runaway || slices.ContainsFunc(r.out.Failures, func(f event.Failure) bool { return unrepeatable(f.Kind) }) {
 		return nil
 	}
 	h.diagnoses[cause]++
@@ -279,12 +299,14 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 		return o
 	})
 	defer runs.Close()
-	d, err := diagnose.Diagnose(diagnose.Case{Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario, Budget: budget})
+	d, err := diagnose.Diagnose(diagnose.Case{Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario, Budget: budget, Progress: h.progress(r)})
+	h.sweep.ClearProgress()
 	h.spent += time.Since(start)
 	if err != nil {
 		rep.Notes = append(rep.Notes, "no diagnosis: "+err.Error())
 		return nil
 	}
+	h.cost = d.Cost
 	rep.Diagnosis, rep.Explanation = d.Diagnosis, d.Lines(lines)
 	if !d.Minimized {
 		rep.Debug = h.commands.Debug + h.flag(r.input)
@@ -296,6 +318,6 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 // suggestContinuing gives an incomplete diagnosis the command that continues from a rerun.
 func (h *harness) suggestContinuing(rep *report.Report, rerun string) {
 	if !rep.Diagnosis.Complete {
-		rep.Continue = fmt.Sprintf("%s -dst.shrink=%dm", rerun, 5*max(h.set.Shrink, maxBudget)/time.Minute)
+		rep.Continue = fmt.Sprintf("%s -dst.shrink=%dm", rerun, 5*max(h.set.Shrink, time.Minute)/time.Minute)
 	}
 }

@@ -103,6 +103,7 @@ type harness struct {
 	cases     map[*report.Report]*saved.Failure // the regression cases of reports
 	diagnoses map[event.Cause]int               // so far
 	spent     time.Duration                     // on them
+	cost      time.Duration                     // the CPU time of the run that was diagnosed last
 	searched  map[searchRun]event.Failure       // the messages of each run's failure, if any
 	searching time.Duration                     // spent on those runs
 }

@@ -81,6 +81,9 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 			doubt = ""
 		}
 	}
+	if hit, found := h.searchPoints(f); found {
+		return conclude(h.confirm(t, hit), report.Found, "the saved run passes, but a search at the points of its faults found its failure again")
+	}
 	if doubt == "" {
 		return conclude(r, report.Applied, "")
 	}
@@ -101,6 +104,34 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
 	}
 	return conclude(r, report.Found, fmt.Sprintf("%s. A search found its failure again under seed %d", note, seed))
+}
+
+// searchPoints looks for a saved failure at the points of its faults, under -dst.verify. There, a bug that
+// a fix has only moved is far more frequent than in new seeds. Half of the runs keep the file's seed,
+// and so its configuration.
+func (h *harness) searchPoints(f *saved.Failure) (hit input, found bool) {
+	const searches = 100
+	if !h.set.Verify || f.Scenario == nil {
+		return input{}, false
+	}
+	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
+	for n := uint64(1); n <= searches && h.timeLeft() > reserve; n++ {
+		in := inputOf(f)
+		in.Seed += n % 2 * n
+		in.searched = true
+		in.thorough = true
+		plan, cues := shrink.Resample(f.Scenario, n)
+		in.aimed = &trial.Request{Plan: plan, Scenario: cues}
+		o := h.rerun(in.Seed, h.request(in))
+		if !o.Failed() || !describes(f, o.Failures[0]) {
+			continue
+		}
+		in.aimed = &trial.Request{Plan: o.Taken.Plan(*plan), Scenario: o.Taken}
+		if h.rerun(in.Seed, h.request(in)).Failed() {
+			return in, true
+		}
+	}
+	return input{}, false
 }
 
 // doubtFormerNumbers adds a note to a run that fails only with the random numbers of earlier releases.

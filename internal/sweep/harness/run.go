@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/cpu"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -34,10 +35,11 @@ func skip(t *testing.T, logged string) {
 type input struct {
 	sweep.Run
 	file      *saved.Failure
-	variation int  // of the file's scenario, from 1; 0 for the saved run
-	searched  bool // the seed is from a search for the file's failure
-	thorough  bool // see trial.Mode.Thorough
-	again     bool // it has run before, and has written its files
+	variation int            // of the file's scenario, from 1; 0 for the saved run
+	searched  bool           // the seed is from a search for the file's failure
+	thorough  bool           // see trial.Mode.Thorough
+	again     bool           // it has run before, and has written its files
+	aimed     *trial.Request // has the plan and the scenario of that search, if it was at the file's points
 	bytes     []byte
 	start     time.Duration // see trial.Hooks.Vary
 	former    bool          // it is a fuzz input that needs trial.Mode.FormerNumbers
@@ -71,7 +73,10 @@ func (h *harness) request(in input) trial.Request {
 	req.FormerNumbers = in.file.FormerNumbers && in.Seed == in.file.Seed
 	req.FormerChaos = in.file.FormerChaos && in.Seed == in.file.Seed
 	req.Thorough = in.thorough
-	if in.searched {
+	if in.aimed != nil {
+		req.Plan = in.aimed.Plan
+		req.Scenario = in.aimed.Scenario
+	} else if in.searched {
 		req.Plan, req.Scenario = nil, nil
 	} else if in.variation > 0 {
 		req.Plan, req.Scenario = shrink.Variation(*req.Plan, req.Scenario, in.variation)
@@ -193,7 +198,9 @@ func (h *harness) control(sim trial.Simulation, seed uint64, req trial.Request) 
 func (h *harness) rerun(seed uint64, req trial.Request) *trial.Outcome {
 	defer h.state.buffer()()
 	defer h.state.rewind(h.state.get())
+	before := cpu.Total()
 	o, _ := h.execute(seed, req)
+	o.CPU = cpu.Total() - before
 	return o
 }
 
@@ -306,6 +313,9 @@ func (h *harness) label(in input, o *trial.Outcome) {
 func (h *harness) flag(in input) string {
 	if h.fuzzing {
 		return "" // the name of the test selects the input
+	}
+	if in.aimed != nil {
+		return " -dst.verify"
 	}
 	return " " + in.Flag()
 }

@@ -25,6 +25,7 @@ type Act struct {
 	Decision sched.Decision // only Key and Nth
 	Chaos    int            // see [point.Scenario]
 	From     int            // the number of visits before that call of Chaos
+	Start    time.Duration  // of that call
 
 	At     time.Duration // since the world began
 	Visits int           // how many preceded it

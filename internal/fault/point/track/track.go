@@ -42,6 +42,18 @@ type Visit struct {
 	Statements []protocol.Statement
 }
 
+// Place returns the place of the visit's point.
+func (v *Visit) Place() point.Place {
+	p := point.Place{
+		Host: v.Host, After: v.After, Op: v.Op, Response: v.Op&point.Messages != 0 && v.Role != point.Request,
+		Pattern: v.Site.Subject, Peer: v.Site.Peer,
+	}
+	if !p.Matches(&v.Visit) { // the host had too many names
+		p.Pattern = point.Mask(v.Subject)
+	}
+	return p
+}
+
 // A Tracker follows the calls of one run.
 type Tracker struct {
 	// Visited is called for each visit, which is valid until it returns. It may change the verdict.
@@ -52,6 +64,9 @@ type Tracker struct {
 	Identify bool     // find only their functions
 	KeepSQL  bool     // the statements of visits have their text
 	History  *History // if set, gets the visits and faults
+
+	Held   func(point.Action) // is called on a goroutine that a fault begins to hold at its point
+	Change StallChange
 
 	Calls uint64 // how many of the wanted ones have been reported
 
@@ -84,6 +99,17 @@ type Tracker struct {
 func New(n *simnet.Network) *Tracker {
 	hooks := hook.Of(n)
 	return &Tracker{net: n, world: n.World(), hostAt: hooks.HostAt, describer: hooks.Describer, plaintexts: protocol.NewPlaintexts(n.World())}
+}
+
+// A StallChange gives the fault that begins at some time another stall. The zero value changes none.
+type StallChange struct{ At, Length time.Duration }
+
+// Stall returns the stall of a fault that begins now.
+func (t *Tracker) Stall(planned time.Duration) time.Duration {
+	if t.Change.At > 0 && t.Change.At == t.world.Elapsed() {
+		return t.Change.Length
+	}
+	return planned
 }
 
 // Close releases the tracker.

@@ -18,7 +18,7 @@ func TestIsolatesTheFaultsThatMatter(t *testing.T) {
 	hosts := []string{"x", "x", "x", "x", "x", "a", "b", "x"}
 	faults := decisions(len(hosts), sched.ChooseFault)
 	failure := event.Failure{Kind: event.FailedCheck, Message: "lost write", At: time.Hour}
-	history := func() *track.History {
+	history := func(hosts []string) *track.History {
 		h := new(track.History)
 		for i, host := range hosts {
 			v := track.Visit{Visit: point.Visit{Host: host, After: true, Op: point.Sync, Subject: "/log"}, Site: new(track.Site)}
@@ -32,12 +32,19 @@ func TestIsolatesTheFaultsThatMatter(t *testing.T) {
 	}
 	for _, needed := range [][]string{{"a"}, {"b"}, {"a", "b"}} {
 		s := &Search{Width: func() int { return 1 }, Plan: *sched.Whole(), Made: faults}
+		s.HasTime = func() bool { return true }
 		s.Target = trial.Summary{Key: failure.Key(), Message: failure.Message}
-		s.RunHere = func(trial.Request) *trial.Outcome {
-			return &trial.Outcome{World: sched.New(1), Failures: []event.Failure{failure}, History: history()}
+		s.RunHere = func(req trial.Request) *trial.Outcome {
+			crashed := hosts
+			if req.Scenario != nil {
+				crashed = crashedHosts(req.Scenario)
+			}
+			return &trial.Outcome{World: sched.New(1), Failures: []event.Failure{failure}, History: history(crashed)}
 		}
 		s.RunAll = func(list []trial.Request) []trial.Summary {
-			failed, crashed := s.Target, crashedHosts(list[0].Scenario)
+			failed := s.Target
+			failed.Taken = stepsOf(list[0].Scenario)
+			crashed := crashedHosts(failed.Taken)
 			failed.Decisions = Of(sched.ChooseFault, list[0].Plan.Keep)
 			spared := func(host string) bool { return !slices.Contains(crashed, host) }
 			if drawnFaults(failed.Decisions) == len(faults) || len(failed.Decisions) == len(crashed) && !slices.ContainsFunc(needed, spared) {
@@ -56,4 +63,17 @@ func crashedHosts(s *point.Scenario) (hosts []string) {
 		hosts = append(hosts, s.Steps[i].Hosts...)
 	}
 	return hosts
+}
+
+// stepsOf returns the steps that a scenario takes if each cue stays on its own host.
+func stepsOf(s *point.Scenario) *point.Scenario {
+	if s == nil || s.Cues == nil {
+		return s
+	}
+	taken := new(point.Scenario)
+	for _, cue := range s.Cues {
+		cue.Place = point.Place{Host: cue.Victim(), After: true, Op: point.Sync, Pattern: "/log"}
+		taken.Steps = append(taken.Steps, cue.Step)
+	}
+	return taken
 }

@@ -1,0 +1,182 @@
+package diagnose
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event"
+)
+
+// instant bounds the virtual time that a goroutine takes without blocking.
+const instant = time.Millisecond
+
+// A delay is a time in which one goroutine did not run, although others of its host did.
+type delay struct {
+	host     string
+	late     uint32
+	stack    []event.Frame // of the late goroutine
+	rivals   []uint32      // the goroutines that can matter; nil if all can
+	from, to time.Duration
+	accesses []event.SharedAccess // of the host, around the delay
+}
+
+// A conflict is an object that another goroutine used during a delay, and the late one next to it.
+type conflict struct {
+	own, rival *event.SharedAccess
+	index      int  // of rival
+	after      bool // own follows rival
+	changed    bool // the earlier of the two has changed an atomic variable
+	distance   int  // of own from the delay, in accesses of the late goroutine
+}
+
+func (c *conflict) String() string {
+	verbs := map[hook.Access]string{
+		hook.AccessAtomic: "used an atomic variable", hook.AccessWait: "waited on an object of package sync", hook.AccessLock: "requested a lock",
+		hook.AccessSend: "sent on or closed a channel", hook.AccessReceive: "waited on a channel",
+	}
+	verb, own := verbs[c.rival.Kind], "had used it"
+	switch {
+	case c.after && c.changed:
+		verb = "changed an atomic variable"
+		own = "then used it"
+	case c.after:
+		own = "then used it"
+	case c.changed:
+		own = "had changed it"
+	}
+	return fmt.Sprintf("goroutine %d %s in %s; the late one %s in %s", c.rival.Go, verb, placeOf(c.rival.Stack), own, placeOf(c.own.Stack))
+}
+
+// conflict returns the likeliest conflict of a delay, or nil.
+func (d *delay) conflict() (best *conflict) {
+	const nearby = 64
+	changes := d.changes()
+	var before, after []int
+	rivals := map[uintptr][]int{}
+	for i, a := range d.accesses {
+		switch {
+		case a.Read != nil || len(a.Stack) == 0:
+		case a.Go == d.late && a.At <= d.from && len(rivals) == 0:
+			before = append(before, i)
+		case a.Go == d.late:
+			after = append(after, i)
+		case d.isRival(&a):
+			rivals[a.Object] = append(rivals[a.Object], i)
+		}
+	}
+	slices.Reverse(before)
+
+	for _, side := range [][]int{after, before} {
+		for distance, i := range side[:min(len(side), nearby)] {
+			own := &d.accesses[i]
+			for _, j := range rivals[own.Object] {
+				c := &conflict{own: own, rival: &d.accesses[j], index: j, after: i > j, changed: changes[min(i, j)], distance: distance}
+				if c.mayOnlyRead() && !changes[i] && !changes[j] {
+					continue
+				}
+				if best == nil || slices.Compare(c.rank(), best.rank()) < 0 {
+					best = c
+				}
+			}
+		}
+	}
+	return best
+}
+
+// rank is lower for a likelier conflict. Metrics and logs are shared too, but they tend to be in another
+// module than the goroutine's own loop, and to be used from the same line on both sides.
+func (c *conflict) rank() []int {
+	stack := c.own.Stack
+	foreign := !stack[0].InMainModule() && moduleOf(stack[0]) != moduleOf(stack[len(stack)-1])
+	symmetric := stack[0] == c.rival.Stack[0]
+	isCounter := symmetric && c.own.Kind == hook.AccessAtomic
+	return []int{unless(!foreign), unless(c.changed && !symmetric), unless(!isCounter), unless(c.after), c.distance}
+}
+
+func (d *delay) isRival(a *event.SharedAccess) bool {
+	during := d.from <= a.At && a.At <= d.to
+	return during && (d.rivals == nil || slices.Contains(d.rivals, a.Go))
+}
+
+// mayOnlyRead reports whether both sides may have only read a variable, or waited for the same signal.
+func (c *conflict) mayOnlyRead() bool {
+	kind := c.own.Kind
+	return kind == c.rival.Kind && kind != hook.AccessLock && kind != hook.AccessSend
+}
+
+// changes reports for each access to an atomic variable whether the next one finds another value.
+func (d *delay) changes() []bool {
+	changes := make([]bool, len(d.accesses))
+	latest := map[uintptr]int{}
+	for i, a := range d.accesses {
+		if a.Kind != hook.AccessAtomic || len(a.Stack) == 0 {
+			continue
+		}
+		if previous, ok := latest[a.Object]; ok {
+			changes[previous] = d.accesses[previous].Word != a.Word
+		}
+		latest[a.Object] = i
+	}
+	return changes
+}
+
+// moduleOf returns the directory of a frame's module without its version, or else that of its package.
+func moduleOf(f event.Frame) string {
+	module, _, _ := strings.Cut(path.Dir(f.File), "@v")
+	return module
+}
+
+// wakingRead returns the read from a socket that has led to access i, or nil. It follows the work back
+// through channels and go statements.
+func (d *delay) wakingRead(i int) *event.SharedAccess {
+	current := &d.accesses[i]       // the earliest access that is known to belong to the work
+	var starter *event.SharedAccess // the last read of that goroutine's parent
+	for j := i - 1; j >= 0; j-- {
+		a := &d.accesses[j]
+		if a.Go == current.Parent && a.Read != nil && starter == nil {
+			starter = a
+		}
+		if a.Go != current.Go {
+			continue
+		}
+		if sender := d.sender(j, i); sender >= 0 {
+			return d.wakingRead(sender)
+		}
+		switch {
+		case current.At-a.At > prompt: // a timer has woken it
+			return nil
+		case a.Read != nil:
+			return a
+		}
+		current, i, starter = a, j, nil
+	}
+	if starter != nil && current.At-starter.At < instant {
+		return starter
+	}
+	return nil
+}
+
+// sender returns the access of another goroutine that has ended a wait for channels, or -1. The wait
+// began with access i, and next is the access that follows it.
+func (d *delay) sender(i, next int) int {
+	wait := d.accesses[i]
+	var channels []uintptr
+	for _, a := range slices.Backward(d.accesses[:i+1]) {
+		if a.Go != wait.Go || a.Kind != hook.AccessReceive {
+			break
+		}
+		channels = append(channels, a.Object)
+	}
+	for j := i + 1; j < next; j++ {
+		a := &d.accesses[j]
+		wakes := a.Kind == hook.AccessSend && slices.Contains(channels, a.Object)
+		if wakes && d.accesses[next].At-a.At < instant {
+			return j
+		}
+	}
+	return -1
+}

@@ -1,0 +1,56 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/errlog"
+	"github.com/dstkit/dst/internal/report"
+)
+
+// killAtLine describes a kill whose place is the line of a held goroutine.
+func (q *inquiry) killAtLine(exit *event.Event) report.Evidence {
+	held := q.holdDuring(exit.Host, exit.At)
+	clause := fmt.Sprintf("%s %s while goroutine %d was held%s", exit.Host, exit.Text, held.Go, inStack(held.Stack))
+	return report.Evidence{Topic: report.Crash, Clause: clause, Events: []*event.Event{exit, held}}
+}
+
+// damageOf returns the position of the damage to a file that comes with a kill of Chaos, or -1.
+func (q *inquiry) damageOf(in *event.Injection) int {
+	if in.Fault == nil || in.Fault.Kind != event.Fault {
+		return -1
+	}
+	return slices.IndexFunc(q.past, func(e *event.Event) bool {
+		return e.Kind == event.Damage && e.Host == in.Exit.Host && e.At == in.Exit.At
+	})
+}
+
+// killWithDamage describes such a kill by the damage, and by the code that read the file next.
+func (q *inquiry) killWithDamage(in *event.Injection) report.Evidence {
+	i := q.damageOf(in)
+	v := report.Evidence{Topic: report.Disk, Clause: in.Fault.Text, Events: []*event.Event{q.past[i]}}
+	if reader, _ := findReader(q.past[i], q.past[i+1:]); reader != nil {
+		v.Details = []string{"accessed afterwards by " + doing(reader)}
+		v.Events = append(v.Events, reader)
+	}
+	v.Events = append(v.Events, in.Exit)
+	return v
+}
+
+// addLastWords adds what a replica logged just before a kill, which its messages do not show.
+func (q *inquiry) addLastWords(v *report.Evidence, exit *event.Event) {
+	const recent, most = 200 * time.Millisecond, 2
+	if len(q.chatter) == 0 || q.tangled() {
+		return
+	}
+	lines := filter(life(q.run, exit), func(e *event.Event) bool {
+		return e.Kind == event.Log && e.Host == exit.Host && exit.At-e.At < recent
+	})
+	for _, e := range last(lines, most) {
+		v.Details = append(v.Details, fmt.Sprintf("%s earlier, it had logged: %s", text.Span(exit.At-e.At), text.Shorten(errlog.Message(e.Text), 120)))
+		v.Events = append(v.Events, e)
+	}
+}

@@ -1,0 +1,39 @@
+package diagnose
+
+import (
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
+)
+
+// In a program with several bugs, no rerun may pass: without the fault, a later check finds another
+// failure. The fault is then not required, but it is decisive.
+
+// exposesOther reports whether a run without a fault fails at another check, and remembers that failure.
+func (q *inquiry) exposesOther(without trial.Request) bool {
+	r := q.search.Run(without)
+	if r.Key == (event.Key{}) || r.Key == q.search.Target.Key {
+		return false
+	}
+	if q.passing == nil {
+		q.passing = &without
+		q.other = &r
+	}
+	return q.clears(r)
+}
+
+// clears reports whether a rerun ends as the run does without its last fault: it passes, or has only
+// the other failure.
+func (q *inquiry) clears(r trial.Summary) bool {
+	return r.Passed || q.other != nil && r.Key == q.other.Key
+}
+
+// markDecisive notes that the run has the other failure without some evidence.
+func (q *inquiry) markDecisive(v *report.Evidence) {
+	v.Proof = report.Observed
+	v.Decisive = true
+	v.Details = append(v.Details, "without that, the run has another failure instead: "+text.Shorten(q.other.Message, 100))
+}
+
+func isDecisive(v *report.Evidence) bool { return v.Proof == report.Required || v.Decisive }

@@ -1,0 +1,79 @@
+package record
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+)
+
+const maxAccesses = 1 << 19
+
+// Held records that a fault keeps the calling goroutine where it is.
+func (r *Recorder) Held(a point.Action) {
+	before, after := a.StallTimes()
+	e := r.Add(r.Locate(event.Event{
+		Kind: event.Stall, Host: sched.CurrentProcess().Machine().Name(), End: r.world.Elapsed() + before + after,
+		Text: fmt.Sprintf("goroutine %d is stalled", sched.CurrentGoroutine()),
+	}))
+	r.Run.Holds = append(r.Run.Holds, event.Hold{Event: e, Kind: a.Kind, Stall: a.Stall})
+}
+
+// Watch records the accesses in a window. It is called before the run.
+func (r *Recorder) Watch(w event.Window) {
+	r.window = w
+	r.reads = map[stream]event.SocketRead{}
+	r.earlier = map[uint32][]event.SharedAccess{}
+	hook.Of(r.world).ObserveAccesses(r.world, func(object uintptr, kind hook.Access, word uint32) {
+		r.access(event.SharedAccess{Kind: kind, Object: object, Word: word})
+	})
+}
+
+// access adds an access of the calling goroutine. Of those before the window, it keeps each goroutine's
+// last ones, since they say what it was waiting for.
+func (r *Recorder) access(a event.SharedAccess) {
+	const selectCases = 8
+	a.At = r.world.Elapsed()
+	a.Go = sched.CurrentGoroutine()
+	if a.At > r.window.To || len(r.Run.Accesses) >= maxAccesses || sched.CurrentProcess().Machine().Name() != r.window.Host {
+		return
+	}
+	if a.At < r.window.From {
+		list := r.earlier[a.Go]
+		r.earlier[a.Go] = append(list[max(0, len(list)-selectCases):], a)
+		return
+	}
+	r.Run.Accesses = slices.Insert(r.Run.Accesses, 0, r.earlier[a.Go]...)
+	delete(r.earlier, a.Go)
+	a.Stack = r.origin().stack
+	for g := range hook.Of(r.world).Inspector.Lineage {
+		if g.Number != a.Go {
+			a.Parent = g.Number
+			break
+		}
+	}
+	r.Run.Accesses = append(r.Run.Accesses, a)
+}
+
+// A stream identifies what a socket receives.
+type stream struct {
+	src  string
+	port uint16
+}
+
+// read adds a successful read of the watched host.
+func (r *Recorder) read(c *point.SocketCall) {
+	s := stream{port: c.Local.Port()}
+	if !c.UDP {
+		s.src = netip.AddrPortFrom(c.Remote.Addr().Unmap(), c.Remote.Port()).String()
+	}
+	read := r.reads[s]
+	read.Src = s.src
+	read.Port = s.port
+	r.access(event.SharedAccess{Read: &read})
+	r.reads[s] = event.SocketRead{Nth: read.Nth + 1, Previous: r.world.Elapsed()}
+}

@@ -1,0 +1,94 @@
+package shrink
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+)
+
+// The numbers of attempts after which refocus gives up on a run with many faults.
+const (
+	briefly    = 100
+	thoroughly = 240 // if minimization was stuck
+)
+
+// readable is the number of faults that a reader can follow.
+const readable = 4
+
+// refocus searches again, with few faults at the points of the run's own, and repeats that on each hit.
+// Where each fault sets the stage for the next, removing them one by one gets nowhere.
+func (s *Search) refocus(attempts int) {
+	s.trimFaults()
+	for s.HasTime() {
+		acts, visits := s.history()
+		if !s.searchAgain(newSampler(s, acts, visits), attempts) {
+			return
+		}
+		s.trimFaults()
+		if s.Scenario != nil && len(s.Scenario.Steps) == 1 {
+			return
+		}
+	}
+}
+
+// trimFaults removes the faults after the one that does the damage, which a check may see much later.
+// The run stays the same up to there.
+func (s *Search) trimFaults() {
+	faults := Of(sched.ChooseFault, s.Made)
+	plan, scenario := s.Plan, s.Scenario
+	sort.Search(len(faults)-1, func(last int) bool {
+		p := Only(plan, sched.ChooseFault, faults[:last+1])
+		return s.tryScenario(p, scenario.Taken(&p))
+	})
+}
+
+// searchAgain adopts the first of a sampler's attempts that fails, and reports whether there is one.
+func (s *Search) searchAgain(from *sampler, attempts int) bool {
+	const perFault = 4
+	if from.size <= 1 {
+		return false
+	}
+	if from.size <= readable {
+		attempts = attempts * perFault * from.size / briefly
+	}
+	var list []trial.Request
+	for n := range attempts {
+		list = append(list, from.attempt(n))
+	}
+	for i, req := range list {
+		r := s.Run(req, list[i+1:]...)
+		if s.Fails(r) && s.tryScenario(*req.Plan, r.Taken) {
+			return true
+		}
+	}
+	return false
+}
+
+// tryScenario adopts a plan with another scenario, which may be nil, if their run fails.
+func (s *Search) tryScenario(p sched.Plan, scenario *point.Scenario) bool {
+	req := trial.Request{Plan: scenario.Plan(p), Scenario: scenario}
+	if scenario == nil {
+		req.Scenario = new(point.Scenario) // not that of the search
+	}
+	if slices.ContainsFunc(req.Scenario.Steps, isUnreadable) {
+		return false
+	}
+	r := s.Run(req)
+	if !s.Fails(r) {
+		return false
+	}
+	s.Plan = *req.Plan
+	s.Scenario = scenario
+	s.Made = r.Decisions
+	return true
+}
+
+// isUnreadable reports whether a step cannot be saved, such as one without a duration at the very end
+// of Chaos.
+func isUnreadable(s point.Step) bool {
+	_, err := point.ParseStep(s.String())
+	return err != nil
+}

@@ -1,0 +1,179 @@
+package shrink
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
+	"github.com/dstkit/dst/sched"
+)
+
+// maxCues bounds the cues of an attempt that repeats its faults.
+const maxCues = 10
+
+// A sampler draws runs that resemble a failing one, but have fewer faults. They keep its seed, which
+// has also chosen the configuration and the workload.
+type sampler struct {
+	plan   sched.Plan
+	faults []sched.Decision // of the run
+	acts   []*track.Act
+	visits []track.Visit
+	size   int // of the run; an attempt has fewer faults
+	random *sched.Stream
+}
+
+func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
+	m := &sampler{plan: s.Plan, faults: Of(sched.ChooseFault, s.Made), acts: acts, visits: visits}
+	if len(acts) > 0 { // one fault may have many acts, as a restart storm has
+		m.size = max(len(m.faults), min(len(acts), readable+1))
+	}
+	m.random = sched.NewStream(uint64(len(visits)), "sampler")
+	return m
+}
+
+// attempt returns attempt n, from 0. The first ones have the last faults at their own times.
+func (m *sampler) attempt(n int) trial.Request {
+	const faithful = 2
+	sizes := [...]int{1, 2, 1, 2, 3, readable, m.size / 2}
+	size := min(sizes[n%len(sizes)], m.size-1)
+	p := m.plan
+	if n >= faithful {
+		p = redrawPower(p, uint64(n))
+	}
+	if n%4 != 3 { // few failures need these, and they are hard to remove later
+		p = Only(Only(p, sched.ChooseLoss, nil), sched.ChooseStall, nil)
+	}
+	// The longer few faults have not sufficed, the likelier it is that many contribute.
+	cautious := n%5 == 4 || n > briefly/5 && n%5 == 1
+	if allDrawn := drawnFaults(m.faults) == len(m.faults); cautious && allDrawn && len(m.faults) > 1 {
+		return trial.Request{Plan: new(Only(p, sched.ChooseFault, m.someFaults())), Scenario: new(point.Scenario)}
+	}
+	if cautious {
+		size = m.size * 3 / 4
+	}
+
+	chosen := m.acts[max(0, len(m.acts)-size):]
+	if n >= 2*faithful && m.random.N(3) > 0 {
+		chosen = m.someActs(size)
+	}
+	cues := m.cues(chosen)
+	if n >= faithful {
+		cues = repeat(m.hasten(cues), min(maxCues, m.size-1), m.random)
+	}
+	scenario := &point.Scenario{Cues: cues, Chaos: m.acts[0].Chaos}
+	p = Only(withoutActs(p, m.acts), sched.ChooseFault, nil)
+	return trial.Request{Plan: scenario.Plan(p), Scenario: scenario}
+}
+
+// someFaults returns the last fault and half of the others. Some, such as a slow disk, have no cue.
+func (m *sampler) someFaults() []sched.Decision {
+	list := slices.Clone(m.faults)
+	for len(list) > (len(m.faults)+1)/2 {
+		i := m.random.N(len(list) - 1)
+		list = slices.Delete(list, i, i+1)
+	}
+	return list
+}
+
+// someActs draws n acts. It prefers the latest, rare kinds, and those on the host of the last one.
+func (m *sampler) someActs(n int) []*track.Act {
+	kinds := map[point.Kind]int{}
+	for _, a := range m.acts {
+		kinds[a.Kind]++
+	}
+	final := m.acts[len(m.acts)-1]
+	rank := map[*track.Act]float64{}
+	for i, a := range m.acts {
+		age := float64(len(m.acts) - i)
+		weight := 8/(age*age) + 1/float64(kinds[a.Kind])
+		if a.Victim() == final.Victim() {
+			weight *= 2
+		}
+		rank[a] = m.random.Exp() / weight // the lowest are a weighted sample
+	}
+	list := slices.SortedStableFunc(slices.Values(m.acts), func(a, b *track.Act) int { return cmp.Compare(rank[a], rank[b]) })
+	list = list[:min(n, len(list))]
+	return slices.DeleteFunc(slices.Clone(m.acts), func(a *track.Act) bool { return !slices.Contains(list, a) })
+}
+
+// cues returns cues for some acts, at about their own times.
+func (m *sampler) cues(acts []*track.Act) (cues []point.Cue) {
+	previous := &track.Act{At: acts[0].Start, Visits: acts[0].From}
+	for _, a := range acts {
+		cue := point.Cue{Step: point.Step{Action: a.Action}, Delay: a.At - previous.At, Fresh: len(cues) == 0}
+		steps, exact := anchoring{a, m.visits, previous.Visits}.steps()
+		needsPlace := a.Connection != nil || a.Kind.OnCall() || a.Stall > 0
+		mayBeAimed := a.Site != nil || a.Kind.Kills()
+		switch {
+		case len(steps) > 0 && (needsPlace || mayBeAimed && m.random.N(4) > 0):
+			cue.Step = steps[exact]
+			// The cue waits until about the visit before its own, so a rare point may come earlier.
+			cue.Delay -= cue.Later
+			cue.Delay -= cue.Delay / time.Duration(max(cue.Nth, 1))
+			cue.Nth = 1
+		case needsPlace:
+			continue
+		}
+		cues = append(cues, cue)
+		previous = a
+	}
+	return cues
+}
+
+// hasten moves cues to a random earlier time, which leaves room for repetitions.
+func (m *sampler) hasten(cues []point.Cue) []point.Cue {
+	if len(cues) > 0 {
+		cues[0].Delay = time.Duration(float64(cues[0].Delay) * m.random.Float64())
+	}
+	return cues
+}
+
+// repeat returns as many rounds of some cues as fit into a limit, and at least one. Each round is
+// another chance, since trimFaults removes those after the hit.
+func repeat(round []point.Cue, limit int, random *sched.Stream) (cues []point.Cue) {
+	if len(round) == 0 {
+		return nil
+	}
+	for range max(1, limit/len(round)) {
+		first := round[0]
+		first.Fresh = true
+		first.Shift = max(0, random.N(6)-1)
+		first.Nth = max(1, random.N(4))
+		if len(cues) > 0 {
+			first.Delay = round[len(round)-1].For
+			first.Share = (1 + 3*random.Float64()) / 25 // for the service to recover
+		}
+		cues = append(append(cues, first), round[1:]...)
+	}
+	return cues
+}
+
+// Resample returns the nth search, from 1, for the failure of a scenario in a changed program. It
+// repeats the faults on any host that gets to their points, with the whole workload and random timing.
+// A fix tends to move lines, so half of the searches take any line of the same function.
+func Resample(s *point.Scenario, n uint64) (*sched.Plan, *point.Scenario) {
+	const lines = 30
+	random := sched.NewStream(n, "resample")
+	var round []point.Cue
+	for _, step := range s.Steps {
+		round = append(round, point.Cue{Step: step})
+	}
+	round[0].Share = random.Float64() * random.Float64() / 2
+	cues := repeat(round, maxCues, random)
+	anyLine := random.N(2) == 0
+	for i := range cues {
+		if cue := &cues[i]; cue.Op == point.Run && anyLine {
+			function, _, _ := strings.Cut(cue.Pattern, "+")
+			cue.Pattern = function + "+*"
+			cue.Nth += random.N(lines)
+		}
+	}
+	p := Only(*sched.Whole(), sched.ChooseFault, nil)
+	p.Salt = n
+	resampled := &point.Scenario{Cues: cues, Chaos: s.Chaos}
+	return resampled.Plan(p), resampled
+}
