@@ -1,10 +1,8 @@
 package diagnose
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -106,10 +104,12 @@ func (q *inquiry) addSides(v *report.Evidence, late delay, rival operation) {
 	v.Stacks = append(v.Stacks, report.Stack{Title: "meanwhile: " + rival.who(), Frames: rival.stack})
 }
 
+// accessMargin surrounds a delay. The late goroutine may sync a file between two accesses.
+const accessMargin = 20 * time.Millisecond
+
 // watch returns d with the accesses around it, if there is time for a rerun.
 func (q *inquiry) watch(d delay) *delay {
-	const margin = 20 * time.Millisecond // the late goroutine may sync a file between two accesses
-	window := &event.Window{Host: d.host, From: d.from - margin, To: min(d.to+margin, q.failure.At)}
+	window := &event.Window{Host: d.host, From: d.from - accessMargin, To: min(d.to+accessMargin, q.failure.At)}
 	if run := q.record(trial.Request{Plan: &q.search.Plan, Accesses: window}); run != nil {
 		d.accesses = run.Accesses
 	}
@@ -139,27 +139,6 @@ func (q *inquiry) addRival(v *report.Evidence, d *delay, c *conflict) {
 	}
 	v.Details = append(v.Details, line)
 	v.Events = append(v.Events, m)
-}
-
-// messagesOf returns the messages that a host has got by a read, which may be nil.
-func (q *inquiry) messagesOf(a *event.SharedAccess, host string) []*event.Event {
-	if a == nil {
-		return nil
-	}
-	read := a.Read
-	list := filter(q.received(host, a.At), func(m *event.Event) bool {
-		fromSender := m.Src == read.Src || read.Src == "" && m.Proto == "udp"
-		return fromSender && strings.HasSuffix(m.Dst, fmt.Sprint(":", read.Port))
-	})
-	slices.SortStableFunc(list, func(a, b *event.Event) int { return cmp.Compare(a.End, b.End) })
-	fresh := filter(list, func(m *event.Event) bool { return m.End > read.Previous })
-	switch {
-	case read.Src == "" && len(fresh) != 1: // datagrams wait in a queue
-		return last(list[:min(read.Nth+1, len(list))], 1)
-	case len(fresh) == 0: // the rest of a message
-		return last(list, 1)
-	}
-	return fresh
 }
 
 // lastEffects returns the last effect of each goroutine during a delay, latest first.

@@ -150,7 +150,8 @@ func OwnFrame(stack []Frame) int {
 	if i <= 0 || i < len(stack)-launchDepth {
 		return i
 	}
-	if stack[len(stack)-1].inModule("main") && launcher.MatchString(stack[i-1].Function) {
+	outermost, _, _ := strings.Cut(stack[len(stack)-1].Function, "#") // the copy in another program
+	if outermost == "main.main" && launcher.MatchString(stack[i-1].Function) {
 		return -1
 	}
 	return i

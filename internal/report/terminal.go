@@ -76,7 +76,7 @@ func (r *Report) Block() string {
 	}
 	b = append(b, r.Explanation...)
 	if r.Diagnosis == nil {
-		b.add("end of the log:\n", indent(r.LogTail))
+		b.add("log up to the failure:\n", indent(r.LogTail))
 	}
 	b = append(b, r.Notes...)
 	for _, gap := range r.Gaps {

@@ -28,8 +28,14 @@ type sampler struct {
 
 func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 	m := &sampler{plan: s.Plan, faults: Of(sched.ChooseFault, s.Made), acts: acts, visits: visits}
-	if len(acts) > 0 { // one fault may have many acts, as a restart storm has
-		m.size = max(len(m.faults), min(len(acts), readable+1))
+	switch {
+	case len(acts) == 0:
+	case s.isScripted():
+		m.size = len(m.faults)
+	default:
+		// A drawn fault may have many acts, as a restart storm has. Even a step in place of a single
+		// act is a gain, since it outlasts edits.
+		m.size = max(len(m.faults), min(len(acts), readable+1), 2)
 	}
 	m.random = sched.NewStream(uint64(len(visits)), "sampler")
 	return m

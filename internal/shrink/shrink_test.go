@@ -89,6 +89,13 @@ func TestAnotherErrorIsAnotherFailure(t *testing.T) {
 	}
 }
 
+func TestCountIsValue(t *testing.T) {
+	s := Search{Target: trial.Summary{Key: failed, Message: "v5 is not present (6 are missing in all)"}}
+	if !s.Fails(trial.Summary{Key: failed, Message: "v2 is not present"}) {
+		t.Error("the loss of one value counts as another failure than that of several")
+	}
+}
+
 func TestNoTime(t *testing.T) {
 	made := decisions(3, sched.ChooseLoss)
 	s := &Search{Plan: *sched.Whole(), Made: made, Target: trial.Summary{Key: failed}, Width: func() int { return 1 }}

@@ -74,7 +74,14 @@ func (s *Scenario) visited(v *track.Visit, verdict *point.Verdict) {
 		s.w.points.Held(s.trigger.Action)
 		before, after := s.trigger.StallTimes()
 		wake := verdict.Suspend()
-		s.w.sw.After(before, func() { s.begin(&at, nil, func() { s.w.sw.After(after, wake) }) })
+		wakeLater := func() {
+			pausesOwnHost := s.trigger.Kind == point.Pause && len(s.trigger.Hosts) == 0
+			if pausesOwnHost && !s.w.Host(at.Host).Paused() { // a diagnosis has omitted the pause
+				after = 0
+			}
+			s.w.sw.After(after, wake)
+		}
+		s.w.sw.After(before, func() { s.begin(&at, nil, wakeLater) })
 		return
 	}
 	if k := s.trigger.Kind; s.trigger.Later == 0 && (k == "" || k.OnCall() || k.OnConnection()) {

@@ -118,6 +118,27 @@ func TestPageInBrowser(t *testing.T) {
 	})
 }
 
+func TestDeparturesInBrowser(t *testing.T) {
+	r := retry()
+	d := r.Diagnosis
+	stack := d.Failure.Stack
+	d.Evidence[0].Topic = report.Race
+	d.Evidence[0].Stacks = []report.Stack{{Title: markup, Frames: stack}}
+	for _, host := range []string{"a", "b", "c", "d", markup} {
+		e := &event.Event{Kind: event.File, Op: event.Remove, At: 3e9, Host: host, File: markup + strings.Repeat("/x", 99), Stack: stack}
+		d.Run.Events = append(d.Run.Events, e)
+		d.Departures = append(d.Departures, report.DepartureOf(e))
+	}
+	browse(t, render(t, r), []step{
+		{`all('img').length`, "0"},
+		{`text('.evidence pre')`, markup + " pay.Charge b.go:9"},
+		{`text('.departures b')`, "a|b|c|d|" + markup},
+		{`new Set(all('.departures > div').map(e => e.offsetTop)).size`, "1"},
+		{`document.documentElement.scrollWidth <= innerWidth`, "true"},
+		{`all('.departures .link')[2].click(), text('.selected b')`, "c"},
+	})
+}
+
 func TestHostileTextInBrowser(t *testing.T) {
 	const want = markup + `\u001b\u202e` + "\ufffd"
 	browse(t, render(t, hostile()), []step{

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
@@ -104,6 +105,8 @@ func (f *fakeWorld) FaultBegan(fault chaos.Fault) {
 	}
 	f.began, f.active[fault.Number] = append(f.began, fault), fault
 }
+
+func (*fakeWorld) TookStep(point.Step) {}
 
 func (f *fakeWorld) FaultEnded(number int) {
 	if _, ok := f.active[number]; !ok {

@@ -137,11 +137,11 @@ func init() {
 // How a process ends, and what that means for the seed.
 func TestProcessEnds(t *testing.T) {
 	child.Run(t, "hostpanic").Has(t, "seed 1 failed at 1.00", "s of virtual time: host a panicked: assignment to entry in nil map", "host_sim_test.go:",
-		"then at 2.0", ": host a panicked: in Do", "Do has returned, a runs: false, exit status 2").
-		Reports(t, "s -        a runs: false\n", "s -        a restarts\n", "s -        a runs: true\n")
-	child.Run(t, "mainerror").Has(t, "main of host a returned an error: no quorum", "a runs: false, no quorum")
+		"then at 2.0", ": host a panicked: in Do").
+		Reports(t, "Do has returned, a runs: false, exit status 2", "s -        a runs: false\n", "s -        a restarts\n", "s -        a runs: true\n")
+	child.Run(t, "mainerror").Has(t, "main of host a returned an error: no quorum").Reports(t, "a runs: false, no quorum")
 	child.Run(t, "fatallog").Passes(t)
-	child.Run(t, "fatalerror").Has(t, "host a had a fatal error: sync: unlock of unlocked mutex", "host_sim_test.go:", "went on")
+	child.Run(t, "fatalerror").Has(t, "host a had a fatal error: sync: unlock of unlocked mutex", "host_sim_test.go:").Reports(t, "went on")
 	dst.Run(t, func(w *dst.World) {
 		h := w.Host("a", func() error {
 			go func() { time.Sleep(time.Second); w.Failf("a goroutine has outlived main") }()

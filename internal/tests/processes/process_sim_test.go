@@ -247,7 +247,7 @@ func init() {
 }
 
 func TestProgramPanics(t *testing.T) {
-	child.Run(t, "programpanic").Has(t, "host a: program /usr/bin/bad panicked: no way", "process_sim_test.go:", "bad: exit status 2")
+	child.Run(t, "programpanic").Has(t, "host a: program /usr/bin/bad panicked: no way", "process_sim_test.go:").Reports(t, "bad: exit status 2")
 	child.Run(t, "exec").Has(t, "fork/exec /bin/true: fork/exec of /bin/true is refused in a simulated host", "World.Program", ", true",
 		"exec of /bin/true is refused", "not simulated: host a: execve")
 }

@@ -201,9 +201,9 @@ func init() {
 func TestTesting(t *testing.T) {
 	child.Run(t, "fatal", "-test.v").Has(t, "stop of 2", "deferred 1", "deferred 2", "deferred 4", "after Run",
 		"--- PASS: TestChild/seed=1", "--- FAIL: TestChild/seed=2", "--- FAIL: TestChild/seed=3", "--- PASS: TestChild/seed=4")
-	child.Run(t, "error").Has(t, "bad value", "--- FAIL: TestChild/seed=1", "of virtual time: run_sim_test.go:", "went on")
+	child.Run(t, "error").Has(t, "bad value", "--- FAIL: TestChild/seed=1", "of virtual time: run_sim_test.go:").Reports(t, "went on")
 	child.Run(t, "skip", "-test.v").Passes(t).Says(t, "not here", "--- SKIP: TestChild/seed=1", "--- SKIP: TestChild (")
-	child.Run(t, "hostfatal").Has(t, "on the host", "the body goes on, and a runs: true")
+	child.Run(t, "hostfatal").Has(t, "on the host").Reports(t, "the body goes on, and a runs: true")
 }
 
 func init() {

@@ -1,0 +1,42 @@
+package diagnose
+
+import (
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/sched"
+)
+
+// The reruns take no real time here, so only their reported cost can end the search.
+func TestBudgetCountsRerunsAndCPUTime(t *testing.T) {
+	for cost, want := range map[time.Duration]int{
+		10 * time.Millisecond: 1000,
+		time.Second:           searchRuns,
+		time.Second * 3 / 2:   searchRuns,
+		10 * time.Second:      24,
+	} {
+		for _, width := range []int{1, 7} {
+			q := &inquiry{Case: Case{Budget: Budget{Time: time.Hour, CPU: 6 * time.Minute}}, start: time.Now(), cost: cost}
+			q.search = shrink.Search{HasTime: q.hasTime, Width: func() int { return width }}
+			q.search.RunAll = func(list []trial.Request) (results []trial.Summary) {
+				for range list {
+					results = append(results, trial.Summary{CPU: cost})
+				}
+				return results
+			}
+			var list []trial.Request
+			for salt := range uint64(2000) {
+				list = append(list, trial.Request{Plan: &sched.Plan{Salt: salt}})
+			}
+			q.allow(searchShare, searchRuns)
+			for i := range list {
+				q.search.Run(list[i], list[i+1:]...)
+			}
+			if q.search.Runs != want {
+				t.Errorf("runs of %v on %d cores: got %d reruns, want %d", cost, width, q.search.Runs, want)
+			}
+		}
+	}
+}

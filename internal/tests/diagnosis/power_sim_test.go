@@ -1,0 +1,78 @@
+//go:build dst
+
+package diagnosis
+
+import (
+	"bufio"
+	"io"
+	"os"
+	"time"
+
+	"github.com/dstkit/dst"
+)
+
+// acknowledging has a host that acknowledges each byte once it has written it through wrap.
+func acknowledging(wrap func(*os.File) io.Writer, faults func(*dst.World)) func(*dst.World) {
+	return func(w *dst.World) {
+		acknowledged := 0
+		w.Host("a", func() error {
+			f := appendTo("/log")
+			if len(must(os.ReadFile("/log"))) < acknowledged {
+				w.Failf("an acknowledged byte is missing")
+			}
+			for log := wrap(f); ; time.Sleep(200 * time.Millisecond) {
+				must(log.Write([]byte("x")))
+				acknowledged++
+			}
+		})
+		time.Sleep(time.Second)
+		faults(w)
+	}
+}
+
+// twoPowerLosses undoes a rename in the first, and only a status file in the second.
+func twoPowerLosses(w *dst.World) {
+	h := w.Host("a", func() error {
+		must(os.ReadFile("/data/db"))
+		must(os.ReadFile("/data/status"))
+		must(must(os.OpenFile("/data/status", os.O_WRONLY, 0)).WriteString(time.Now().String()))
+		select {}
+	})
+	check(h.Disk().WriteFile("/data/db", []byte("old")))
+	check(h.Disk().WriteFile("/data/status", make([]byte, 100)))
+	h.Do(func() {
+		f := must(os.Create("/data/new"))
+		must(f.WriteString("new"))
+		check(f.Sync())
+		check(os.Rename("/data/new", "/data/db"))
+	})
+	var status []byte
+	for range 2 {
+		time.Sleep(100 * time.Millisecond)
+		status = must(h.Disk().ReadFile("/data/status"))
+		h.PowerLoss()
+		h.Restart()
+	}
+	reverted := string(status) != string(must(h.Disk().ReadFile("/data/status")))
+	time.Sleep(time.Second)
+	if reverted && string(must(h.Disk().ReadFile("/data/db"))) != "new" {
+		w.Failf("the store has gone back")
+	}
+}
+
+func init() {
+	buffered := func(f *os.File) io.Writer { return bufio.NewWriterSize(f, 16) }
+	unsynced := func(f *os.File) io.Writer { return f }
+	chaos := func(w *dst.World) { w.Chaos(dst.Chaos{Kinds: dst.PowerLosses}).Wait() }
+	script := func(w *dst.World) {
+		w.Host("a").PowerLoss()
+		w.Host("a").Restart()
+		time.Sleep(time.Second)
+	}
+	const suffices = "A crash suffices"
+	add("buffered", scenario{body: acknowledging(buffered, chaos), want: []string{"because a crashed…" + suffices}, not: []string{"lost power"}})
+	add("buffered-script", scenario{body: acknowledging(buffered, script), want: []string{suffices}})
+	add("unbuffered", scenario{body: acknowledging(unsynced, chaos), want: []string{"because a power loss"}, not: []string{suffices}})
+	add("unbuffered-script", scenario{body: acknowledging(unsynced, script), want: []string{"because a power loss"}, not: []string{suffices}})
+	add("two-power-losses", scenario{body: twoPowerLosses, budget: "1ns", want: []string{"brought back the previous data/db", "of status"}})
+}
