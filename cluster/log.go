@@ -157,7 +157,7 @@ func (l *logLoad[C]) describeOthers(wrong *member[C]) string {
 		case l.model.CompareReplica(m.Name(), entries) != nil:
 			states = append(states, fmt.Sprintf("%s is also wrong (%d entries)", m.Name(), len(entries)))
 		default:
-			states = append(states, fmt.Sprintf("%s is right (%d entries)", m.Name(), len(entries)))
+			states = append(states, fmt.Sprintf("%s is right so far (%d entries)", m.Name(), len(entries)))
 		}
 	}
 	return "other replicas: " + cmp.Or(strings.Join(states, ", "), "none")

@@ -20,6 +20,7 @@ type delay struct {
 	late     uint32
 	stack    []event.Frame // of the late goroutine
 	rivals   []uint32      // the goroutines that can matter; nil if all can
+	decider  event.Frame   // the line of the rival that has to run first, if known
 	from, to time.Duration
 	accesses []event.SharedAccess // of the host, around the delay
 }
@@ -78,7 +79,7 @@ func (d *delay) conflict() (best *conflict) {
 				if c.mayOnlyRead() && !changes[i] && !changes[j] {
 					continue
 				}
-				if best == nil || slices.Compare(c.rank(), best.rank()) < 0 {
+				if best == nil || slices.Compare(d.rank(c), d.rank(best)) < 0 {
 					best = c
 				}
 			}
@@ -89,12 +90,12 @@ func (d *delay) conflict() (best *conflict) {
 
 // rank is lower for a likelier conflict. Metrics and logs are shared too, but they tend to be in another
 // module than the goroutine's own loop, and to be used from the same line on both sides.
-func (c *conflict) rank() []int {
+func (d *delay) rank(c *conflict) []int {
 	stack := c.own.Stack
 	foreign := !stack[0].InMainModule() && moduleOf(stack[0]) != moduleOf(stack[len(stack)-1])
 	symmetric := stack[0] == c.rival.Stack[0]
-	isCounter := symmetric && c.own.Kind == hook.AccessAtomic
-	return []int{unless(!foreign), unless(c.changed && !symmetric), unless(!isCounter), unless(c.after), c.distance}
+	decides := c.rival.Stack[0] == d.decider
+	return []int{unless(!foreign), unless(!symmetric), unless(decides), unless(c.changed), unless(c.after), c.distance}
 }
 
 func (d *delay) isRival(a *event.SharedAccess) bool {

@@ -39,54 +39,60 @@ func behaviorOf(e *event.Event, hosts []string) (behavior, bool) {
 		b.text = string(e.Fate)
 	case e.Kind == event.Name, e.Kind == event.Loss, e.Kind == event.Damage:
 		b.text = string(e.Fate) + point.Mask(e.File)
-	case e.Fate == event.Done && (e.Op == event.Remove || e.Op == event.Truncate):
-		b.text = fmt.Sprint(e.Op, e.Stack[:min(len(e.Stack), callers)])
+	case e.Fate == event.Done && e.Op == event.Truncate:
+		b.text = e.Line
+	case e.Fate == event.Done && e.Op == event.Remove:
+		b.text = fmt.Sprint(e.Stack[:min(len(e.Stack), callers)])
 	}
 	return b, b.text != ""
 }
 
-// A repertoire says when each host of a run showed each behavior.
-type repertoire map[behavior]map[string][]time.Duration
+// A repertoire says when the hosts of a passing run showed each behavior.
+type repertoire struct {
+	events map[behavior][]*event.Event // in chronological order
 
-func repertoireOf(run *event.Run) repertoire {
-	r := repertoire{}
+	firstFault time.Duration
+	restarts   bool // a host has booted since then
+}
+
+func repertoireOf(run *event.Run, firstFault time.Duration) repertoire {
+	r := repertoire{events: map[behavior][]*event.Event{}, firstFault: firstFault}
 	for _, e := range run.Events {
-		b, ok := behaviorOf(e, run.Hosts)
-		if !ok {
-			continue
+		if b, ok := behaviorOf(e, run.Hosts); ok {
+			r.events[b] = append(r.events[b], e)
 		}
-		if r[b] == nil {
-			r[b] = map[string][]time.Duration{}
-		}
-		r[b][e.Host] = append(r[b][e.Host], e.At)
+		r.restarts = r.restarts || e.Kind == event.Boot && e.At > firstFault
 	}
 	return r
 }
 
 // shows reports whether a host shows a behavior from some time on.
 func (r repertoire) shows(b behavior, host string, since time.Duration) bool {
-	return slices.ContainsFunc(r[b][host], func(at time.Duration) bool { return at >= since })
+	return slices.ContainsFunc(r.events[b], func(e *event.Event) bool { return e.Host == host && e.At >= since })
 }
 
-// isStartup reports whether several hosts show a behavior before some time, unlike the election of one.
-func (r repertoire) isStartup(b behavior, until time.Duration) bool {
-	hosts := 0
-	for _, times := range r[b] { //dst:ignore maporder it only counts
-		if times[0] < until {
-			hosts++
-		}
-	}
-	return hosts > 1
+// recurs reports whether any host shows a behavior after the first fault.
+func (r repertoire) recurs(b behavior) bool {
+	latest := lastOf(r.events[b])
+	return latest != nil && latest.At >= r.firstFault
+}
+
+// isStartup reports whether a behavior is a part of every start, as far as the run shows. An election
+// happens on one host, and a start with an empty disk does not recur.
+func (r repertoire) isStartup(b behavior) bool {
+	list := r.events[b]
+	onSeveral := slices.ContainsFunc(list, func(e *event.Event) bool { return e.At < r.firstFault && e.Host != list[0].Host })
+	return onSeveral && (!r.restarts || r.recurs(b))
 }
 
 // contrast returns what each host did in the minimized run and not in a passing one, from the time at
 // which the two part. The most telling departures come first.
 func (q *inquiry) contrast(passing *event.Run, since time.Duration) []report.Departure {
-	usual := repertoireOf(passing)
 	firstFault := since
 	if f := firstOf(filter(q.past, func(e *event.Event) bool { return e.Fault != "" })); f != nil {
 		firstFault = min(since, f.At)
 	}
+	usual := repertoireOf(passing, firstFault)
 	type occurrence struct {
 		behavior
 		host string
@@ -98,30 +104,33 @@ func (q *inquiry) contrast(passing *event.Run, since time.Duration) []report.Dep
 		if !ok || e.At < since {
 			continue
 		}
-		if usual.shows(b, e.Host, since) || usual.isStartup(b, firstFault) {
-			continue
-		}
 		if i, seen := index[occurrence{b, e.Host}]; seen {
 			list[i].Repeats++
-			continue
+		} else if !usual.shows(b, e.Host, since) {
+			index[occurrence{b, e.Host}] = len(list)
+			list = append(list, report.DepartureOf(e))
 		}
-		index[occurrence{b, e.Host}] = len(list)
-		list = append(list, report.DepartureOf(e))
 	}
-	return q.selectDepartures(list, usual)
+
+	// Any restart causes departures. A run that survives the same faults shows which.
+	harmless := usual
+	if len(list) > 1 && q.search.ChaosFaults() > 0 {
+		harmless = repertoireOf(cmp.Or(q.survivor(), passing), firstFault)
+	}
+	list = slices.DeleteFunc(list, func(d report.Departure) bool {
+		b, _ := behaviorOf(d.Event, q.run.Hosts)
+		return harmless.isStartup(b)
+	})
+	return q.selectDepartures(list, usual, harmless)
 }
 
 // selectDepartures orders chronological departures by how telling they are, and leaves out the least.
-func (q *inquiry) selectDepartures(list []report.Departure, usual repertoire) []report.Departure {
-	var harmless repertoire // any restart causes many departures
-	if len(list) > report.FewDepartures {
-		harmless = q.survivor()
-	}
+func (q *inquiry) selectDepartures(list []report.Departure, usual, harmless repertoire) []report.Departure {
 	ranks := map[*event.Event]int{}
 	var change *event.Event // the next one that no passing run has
 	for _, d := range slices.Backward(list) {
 		b, _ := behaviorOf(d.Event, q.run.Hosts)
-		rank := 1 + unless(harmless[b] == nil) + unless(usual[b] == nil)
+		rank := 1 + unless(!harmless.recurs(b)) + unless(!usual.recurs(b))
 		switch {
 		case rank == 1 && d.Event.Op == event.Remove:
 			change = d.Event
@@ -157,18 +166,15 @@ func (q *inquiry) selectDepartures(list []report.Departure, usual repertoire) []
 	return append(firsts, echoes...)
 }
 
-// survivor returns the repertoire of a run that passes with the same faults and other timing, or nil.
-func (q *inquiry) survivor() repertoire {
+// survivor returns a run that passes with the same faults and other timing, or nil.
+func (q *inquiry) survivor() *event.Run {
 	const attempts = 2
 	for salt := range uint64(attempts) {
 		p := q.search.Plan
 		p.Salt += salt + 1
 		req := trial.Request{Plan: &p}
-		if !q.search.Run(req).Passed {
-			continue
-		}
-		if run := q.record(req); run != nil {
-			return repertoireOf(run)
+		if q.clears(q.search.Run(req)) {
+			return q.record(req)
 		}
 	}
 	return nil

@@ -180,6 +180,9 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 			v.Details = append(v.Details, "before sending that, it had received "+name(m))
 		}
 	}
+	if decided && next != nil && next.Mutates() {
+		q.addEarlyResponses(&v, in.Exit, next)
+	}
 	v.Events = append(v.Events, previous, earlier)
 	q.addUnanswered(&v, filter(events, func(e *event.Event) bool { return e.To == host || e.Host == host }), lastOf)
 	v.Events = append(v.Events, last(done, 3)...)

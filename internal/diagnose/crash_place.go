@@ -14,7 +14,7 @@ import (
 // killAtLine describes a kill whose place is the line of a held goroutine.
 func (q *inquiry) killAtLine(exit *event.Event) report.Evidence {
 	held := q.holdDuring(exit.Host, exit.At)
-	clause := fmt.Sprintf("%s %s while goroutine %d was held%s", exit.Host, exit.Text, held.Go, inStack(held.Stack))
+	clause := fmt.Sprintf("%s %s after goroutine %d had been held%s", exit.Host, exit.Text, held.Go, inStack(held.Stack))
 	return report.Evidence{Topic: report.Crash, Clause: clause, Events: []*event.Event{exit, held}}
 }
 
@@ -38,6 +38,23 @@ func (q *inquiry) killWithDamage(in *event.Injection) report.Evidence {
 	}
 	v.Events = append(v.Events, in.Exit)
 	return v
+}
+
+// addEarlyResponses adds what other goroutines had just answered when a kill prevented a change of a
+// file. A response may have promised that change.
+func (q *inquiry) addEarlyResponses(v *report.Evidence, exit, prevented *event.Event) {
+	const most = 2
+	responses := filter(q.effects(life(q.run, exit), exit.Host), func(e *event.Event) bool {
+		return e.Request != nil && e.Go != prevented.Go && exit.At-e.At < prompt
+	})
+	for _, e := range last(responses, most) {
+		if q.landmark(e) != nil {
+			v.Details = append(v.Details, "another goroutine had already finished "+doing(e))
+			v.Events = append(v.Events, e)
+		}
+	}
+	v.Details = slices.Compact(v.Details)
+	v.Stacks = append(v.Stacks, report.Stack{Title: "prevented: " + doing(prevented), Frames: prevented.Stack})
 }
 
 // addLastWords adds what a replica logged just before a kill, which its messages do not show.

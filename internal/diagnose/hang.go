@@ -38,6 +38,12 @@ func (q *inquiry) explainHang() {
 	}
 	slices.SortStableFunc(waits, func(a, b *event.Event) int { return cmp.Compare(rank(b), rank(a)) })
 	hung := q.failure.Kind == event.Hang
+	if q.hasWaitedInVain() {
+		if handler := q.abandonedHandler(waits); handler != nil && !q.covered(handler) {
+			q.addChain(q.waitChain(handler), byNumber)
+			return
+		}
+	}
 	var stuck []*event.Event
 	for _, e := range waits {
 		chain, deadlock := lockChain(e, byNumber)
@@ -74,7 +80,8 @@ func (q *inquiry) explainHang() {
 		}
 	}
 	if exited := slices.ContainsFunc(q.evidence, func(v report.Evidence) bool { return v.Topic == report.Exit && !v.Vague }); len(stuck) > 0 && (hung || !exited) {
-		if q.addAwaited(stuck[0], byNumber) {
+		if chain := q.waitChain(stuck[0]); len(chain) > 1 && !q.mayBeIdle(stuck[0]) {
+			q.addChain(chain, byNumber)
 			return
 		}
 		q.addBlocked(report.Blocked, stuck[:min(len(stuck), 4)])
@@ -88,7 +95,8 @@ func (q *inquiry) explainBlamed(byNumber map[uint32]*event.Event) bool {
 	if e == nil || q.failure.Goroutine == 0 {
 		return false
 	}
-	if q.failure.Kind != event.Leak && q.addAwaited(e, byNumber) {
+	if chain := q.waitChain(e); len(chain) > 1 && q.failure.Kind != event.Leak {
+		q.addChain(chain, byNumber)
 		return true
 	}
 	if chain, deadlock := lockChain(e, byNumber); deadlock {
@@ -99,12 +107,8 @@ func (q *inquiry) explainBlamed(byNumber map[uint32]*event.Event) bool {
 	return true
 }
 
-// addAwaited adds the stuck goroutine for which e waits, and reports whether there is one.
-func (q *inquiry) addAwaited(e *event.Event, byNumber map[uint32]*event.Event) bool {
-	waiters := q.waitChain(e)
-	if len(waiters) == 1 {
-		return false
-	}
+// addChain adds the goroutine at the end of a [inquiry.waitChain], and those that wait for it.
+func (q *inquiry) addChain(waiters []*event.Event, byNumber map[uint32]*event.Event) {
 	slices.Reverse(waiters)
 	topic := report.Blocked
 	chain, deadlock := lockChain(waiters[0], byNumber)
@@ -112,22 +116,30 @@ func (q *inquiry) addAwaited(e *event.Event, byNumber map[uint32]*event.Event) b
 		topic = report.Deadlock
 	}
 	v := q.blockedEvidence(topic, chain)
-	v.Vague = v.Vague && q.mayBeIdle(e)
+	v.Vague = false
 	for _, w := range waiters[1:] {
+		if q.outOfWork(w.Blocked) {
+			continue
+		}
 		v.Details = append(v.Details, "waiting for it: "+q.blocked(w, "blocked"))
 		v.Events = append(v.Events, w)
 	}
 	q.add(v)
-	return true
 }
 
 // lateness matches the messages of checks that have waited in vain.
 var lateness = regexp.MustCompile(`(?i)time[ds]? ?out|deadline|\bhang|hung|stuck|block|wait|never|still|(within|after|in|for) [\d.]+ ?[mµ]?[smh]`)
 
+// hasWaitedInVain reports whether the failure is about something that has not happened in time.
+func (q *inquiry) hasWaitedInVain() bool {
+	f := &q.failure
+	return f.Kind == event.TimedOut || f.Kind == event.FailedCheck && lateness.MatchString(f.Identity())
+}
+
 // isBystander reports whether the failure is a wrong answer, and either has a known cause, or a
 // goroutine only waits for input.
 func (q *inquiry) isBystander(g *event.Goroutine) bool {
-	wrongAnswer := q.failure.Kind == event.FailedCheck && !lateness.MatchString(q.failure.Identity())
+	wrongAnswer := q.failure.Kind == event.FailedCheck && !q.hasWaitedInVain()
 	return wrongAnswer && (q.isolated() || !g.Locking() && !g.Sending())
 }
 

@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -37,11 +38,16 @@ func (q *inquiry) awaited(e *event.Event) []*event.Event {
 		return nil
 	}
 	return filter(stuck, func(w *event.Event) bool {
-		isWorker := w.Blocked.Parent == e.Go && blockedSince(w, g.Since-instant) && !g.Sending()
+		isChild := w.Blocked.Parent == e.Go && blockedSince(w, g.Since-instant)
+		isWorker := isChild && !g.Sending() && !awaitsSignal(w.Blocked) // that may be its parent's
 		// One that waits for the same channel cannot be at its other end.
 		isPartner := hasUser(e, w.Go) && !hasUser(w, e.Go)
 		return w.Host == e.Host && w.Line != e.Line && (isWorker || isPartner)
 	})
+}
+
+func awaitsSignal(g *event.Goroutine) bool {
+	return g.Call == "" && (strings.HasPrefix(g.Reason, "chan receive") || g.Reason == "select")
 }
 
 func hasUser(wait *event.Event, goroutine uint32) bool {
@@ -72,11 +78,49 @@ func (q *inquiry) openRequest(e *event.Event) *event.Event {
 		if g.Socket != nil {
 			return m.To == g.Socket.Peer && m.Go == e.Go
 		}
-		return inLibrary && m.IsRequest && (m.At-g.Since).Abs() < instant
+		mayBeOwn := m.Go == e.Go || inLibrary && m.IsRequest
+		return mayBeOwn && (m.At-g.Since).Abs() < instant
 	}))
-	isResponse := func(m *event.Event) bool { return m.Request == request }
-	if request == nil || slices.ContainsFunc(q.past, isResponse) {
+	if request == nil || q.isAnswered(request) {
 		return nil
 	}
 	return request
+}
+
+// isAnswered reports whether a message has a response. In an unknown protocol, that is any later message
+// in the other direction.
+func (q *inquiry) isAnswered(request *event.Event) bool {
+	return slices.ContainsFunc(q.past, func(m *event.Event) bool {
+		if request.IsRequest {
+			return m.Request == request
+		}
+		returns := m.Src == request.Dst && m.Dst == request.Src
+		return returns && m.IsMessage() && m.At >= request.End
+	})
+}
+
+// abandonedHandler returns a goroutine that has been stuck since a request arrived, although the client
+// has given up, or nil. A long poll differs in that its client still waits.
+func (q *inquiry) abandonedHandler(waits []*event.Event) *event.Event {
+	closed := map[string]bool{}
+	for _, e := range q.past {
+		if strings.Contains(e.Flags, "FIN") {
+			closed[e.Src] = true
+		}
+	}
+	requests := filter(q.past, func(m *event.Event) bool {
+		return m.Kind == event.Message && m.Request == nil && m.Fate == event.Delivered
+	})
+	handlers := filter(waits, func(w *event.Event) bool {
+		g := w.Blocked
+		if g.Task || w.At-g.Since < longWait || !q.looksStuck(w) {
+			return false
+		}
+		m := lastOf(filter(requests, func(m *event.Event) bool { return m.To == w.Host && m.End <= g.Since }))
+		if m == nil || g.Since-m.End > prompt {
+			return false
+		}
+		return closed[m.Src] && !q.isAnswered(m)
+	})
+	return firstOf(handlers)
 }

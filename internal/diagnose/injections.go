@@ -59,7 +59,8 @@ func (q *inquiry) unproven(n int) (numbers []int, needless bool) {
 	}
 	without := q.search.Run(q.changed(trial.Change{OmitFrom: n + 1}))
 	needless = q.search.Fails(without) && !without.Forced
-	for k := len(all); k > n && len(numbers) < 2 && (n == 0 || !needless || isSetting(all[n-1].Fault)); k-- {
+	hasRoom := func(k int) bool { return len(numbers) < 2 || all[k-1].Exit != nil && all[k-1].At == all[k].At } // hosts that went down together
+	for k := len(all); k > n && hasRoom(k) && (n == 0 || !needless || isSetting(all[n-1].Fault)); k-- {
 		numbers = append(numbers, k)
 	}
 	return numbers, needless

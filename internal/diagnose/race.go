@@ -48,7 +48,7 @@ func (q *inquiry) addHold(h event.Hold, without trial.Summary) {
 	case point.Stop:
 		v.Clause = fmt.Sprintf("%s was stalled for %s of a shutdown%s", who, length, inStack(e.Stack))
 	default:
-		v.Clause = fmt.Sprintf("%s was stalled for the last %s before its process was killed%s", who, length, inStack(e.Stack))
+		v.Clause = fmt.Sprintf("%s was stalled for %s just before its process was killed%s", who, length, inStack(e.Stack))
 	}
 	v.Stacks = []report.Stack{{Title: "late: " + who, Frames: e.Stack}}
 	d := q.watch(delay{host: e.Host, late: e.Go, stack: e.Stack, from: e.At, to: e.End})
@@ -80,11 +80,19 @@ func inStack(stack []event.Frame) string {
 	return ", in " + placeOf(stack)
 }
 
-// holdDuring returns the hold of a goroutine of a host at some time, or nil.
+// holdDuring returns the hold of a goroutine of a host at some time, or nil. A process may run on
+// briefly before a kill, so a hold that has just ended counts until its goroutine has an effect.
 func (q *inquiry) holdDuring(host string, at time.Duration) *event.Event {
 	for _, h := range slices.Backward(q.run.Holds) {
-		if e := h.Event; e.Host == host && e.At <= at && at <= e.End+instant {
-			return e
+		held := h.Event
+		if held.Host != host || at < held.At || held.End+instant < at {
+			continue
+		}
+		ranOn := slices.ContainsFunc(q.effects(q.past, host), func(e *event.Event) bool {
+			return e.Go == held.Go && held.End <= e.At && e.At <= at
+		})
+		if !ranOn {
+			return held
 		}
 	}
 	return nil
@@ -95,6 +103,7 @@ func (q *inquiry) addSides(v *report.Evidence, late delay, rival operation) {
 	v.Stacks = []report.Stack{{Title: "late: " + goroutineName(late.late, late.host), Frames: late.stack}}
 	if rival.host == late.host {
 		late.rivals = []uint32{rival.Go}
+		late.decider = event.Innermost(rival.stack)
 		d := q.watch(late)
 		if c := d.conflict(); c != nil {
 			q.addRival(v, d, c)

@@ -205,4 +205,23 @@ func trim(r *event.Run, same func() bool) {
 			}
 		}
 	}
+	trimStretches(r, same)
+}
+
+// trimStretches removes ever shorter stretches of events that the explanation does not need, from a run as
+// long as that of a cluster.
+func trimStretches(r *event.Run, same func() bool) {
+	const huge = 600
+	for size := len(r.Events) / 2; size > 0 && len(r.Events) > huge; size /= 2 {
+		for end := len(r.Events); end >= size; end -= size {
+			all := r.Events
+			essential := filter(all[end-size:end], func(e *event.Event) bool {
+				return e.Kind == event.Check || e.Kind == event.Exit || e.Kind == event.Boot
+			})
+			r.Events = slices.Concat(all[:end-size], essential, all[end:])
+			if !same() {
+				r.Events = all
+			}
+		}
+	}
 }

@@ -16,6 +16,9 @@ func (d *delay) wakingRead(i int) *event.SharedAccess {
 	senders := d.senders()
 	for {
 		current := &d.accesses[i]
+		if current.Go == d.late { // it has passed on a token, and no work
+			return nil
+		}
 		if current.Read != nil {
 			return current
 		}

@@ -33,7 +33,32 @@ func stuckBehindHandler(w *dst.World) {
 	})
 }
 
+// abandonedRequest has a handler that is stuck after its client has timed out, and a harmless long poll.
+func abandonedRequest(w *dst.World) {
+	w.Host("api", func() error {
+		return http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/watch" {
+				<-make(chan int)
+			}
+			<-make(chan int) // @abandoned
+		}))
+	}).WaitTCP(80)
+	w.Host("watcher").Go(func() { check(must(http.Get("http://api/watch")).Body.Close()) })
+	time.Sleep(time.Second)
+	client := &http.Client{Timeout: time.Second}
+	w.Host("client").Do(func() {
+		w.Eventually("a call", 10*time.Second, func() error {
+			response, err := client.Get("http://api/work")
+			if err != nil {
+				return err
+			}
+			return response.Body.Close()
+		})
+	})
+}
+
 func init() {
+	add("abandoned-request", scenario{body: abandonedRequest, want: []string{"It fails while goroutine … of api …@abandoned"}})
 	add("stuck-behind-handler", scenario{
 		body: stuckBehindHandler,
 		want: []string{"It fails while goroutine … of api is blocked on chan send in … (@stuckSend)", "waiting for it: …@clientGet"},
