@@ -36,7 +36,7 @@ type conflict struct {
 
 func (c *conflict) String() string {
 	verbs := map[hook.Access]string{
-		hook.AccessAtomic: "used an atomic variable", hook.AccessWait: "waited on an object of package sync", hook.AccessLock: "requested a lock",
+		hook.AccessAtomic: "used an atomic variable or a sync object", hook.AccessWait: "waited on a sync object", hook.AccessLock: "requested a lock",
 		hook.AccessSend: "sent on or closed a channel", hook.AccessReceive: "waited on a channel",
 	}
 	verb, own := verbs[c.rival.Kind], "had used it"
@@ -76,7 +76,8 @@ func (d *delay) conflict() (best *conflict) {
 			own := &d.accesses[i]
 			for _, j := range rivals[own.Object] {
 				c := &conflict{own: own, rival: &d.accesses[j], index: j, after: i > j, changed: changes[min(i, j)], distance: distance}
-				if c.mayOnlyRead() && !changes[i] && !changes[j] {
+				onlyReads := c.mayOnlyRead() && !changes[i] && !changes[j]
+				if (onlyReads || c.isSymmetric()) && c.rival.Stack[0] != d.decider {
 					continue
 				}
 				if best == nil || slices.Compare(d.rank(c), d.rank(best)) < 0 {
@@ -88,14 +89,25 @@ func (d *delay) conflict() (best *conflict) {
 	return best
 }
 
+// isSymmetric reports whether both sides are at the same line, as in a counter or a getter. A function
+// that only locks counts as a part of its caller.
+func (c *conflict) isSymmetric() bool {
+	site := func(stack []event.Frame) event.Frame {
+		for len(stack) > 1 && strings.HasSuffix(strings.ToLower(stack[0].Function), "lock") {
+			stack = stack[1:]
+		}
+		return stack[0]
+	}
+	return site(c.own.Stack) == site(c.rival.Stack)
+}
+
 // rank is lower for a likelier conflict. Metrics and logs are shared too, but they tend to be in another
-// module than the goroutine's own loop, and to be used from the same line on both sides.
+// module than the goroutine's own loop.
 func (d *delay) rank(c *conflict) []int {
 	stack := c.own.Stack
 	foreign := !stack[0].InMainModule() && moduleOf(stack[0]) != moduleOf(stack[len(stack)-1])
-	symmetric := stack[0] == c.rival.Stack[0]
 	decides := c.rival.Stack[0] == d.decider
-	return []int{unless(!foreign), unless(!symmetric), unless(decides), unless(c.changed), unless(c.after), c.distance}
+	return []int{unless(!foreign), unless(!c.isSymmetric()), unless(decides), unless(c.changed), unless(c.after), c.distance}
 }
 
 func (d *delay) isRival(a *event.SharedAccess) bool {

@@ -117,10 +117,13 @@ func (q *inquiry) contrast(passing *event.Run, since time.Duration) []report.Dep
 	if len(list) > 1 && q.search.ChaosFaults() > 0 {
 		harmless = repertoireOf(cmp.Or(q.survivor(), passing), firstFault)
 	}
-	list = slices.DeleteFunc(list, func(d report.Departure) bool {
+	rest := filter(list, func(d report.Departure) bool {
 		b, _ := behaviorOf(d.Event, q.run.Hosts)
-		return harmless.isStartup(b)
+		return !harmless.isStartup(b)
 	})
+	if harmless.restarts || len(list) > report.FewDepartures { // otherwise there is room for doubtful ones
+		list = rest
+	}
 	return q.selectDepartures(list, usual, harmless)
 }
 

@@ -59,7 +59,7 @@ func (q *inquiry) addEarlyResponses(v *report.Evidence, exit, prevented *event.E
 
 // addLastWords adds what a replica logged just before a kill, which its messages do not show.
 func (q *inquiry) addLastWords(v *report.Evidence, exit *event.Event) {
-	const recent, most = 200 * time.Millisecond, 2
+	const recent, most = time.Second, 2
 	if len(q.chatter) == 0 || q.tangled() {
 		return
 	}

@@ -180,8 +180,10 @@ func (q *inquiry) addBlocked(topic report.Topic, list []*event.Event) {
 func (q *inquiry) mayBeIdle(e *event.Event) bool {
 	g := e.Blocked
 	switch {
-	case q.failure.Kind == event.Hang, e.Go == q.failure.Goroutine, g.Task, g.Locking():
+	case q.failure.Kind == event.Hang, e.Go == q.failure.Goroutine, g.Locking():
 		return false
+	case g.Task:
+		return q.mayBeLongPoll(e)
 	}
 	return q.failure.Kind != event.TimedOut || g.Suspicion() < suspicious || q.outOfWork(g)
 }

@@ -71,7 +71,7 @@ func (q *inquiry) openRequest(e *event.Event) *event.Event {
 		return nil
 	}
 	inLibrary := g.Call != "" || !event.Innermost(g.Stack).InMainModule()
-	request := lastOf(filter(q.past, func(m *event.Event) bool {
+	sent := filter(q.past, func(m *event.Event) bool {
 		if !m.IsMessage() || m.Host != e.Host || m.Fate != event.Delivered {
 			return false
 		}
@@ -80,11 +80,16 @@ func (q *inquiry) openRequest(e *event.Event) *event.Event {
 		}
 		mayBeOwn := m.Go == e.Go || inLibrary && m.IsRequest
 		return mayBeOwn && (m.At-g.Since).Abs() < instant
-	}))
-	if request == nil || q.isAnswered(request) {
-		return nil
+	})
+	for _, m := range slices.Backward(sent) {
+		if !q.isAnswered(m) {
+			return m
+		}
+		if m.Go == e.Go { // its own last message
+			break
+		}
 	}
-	return request
+	return nil
 }
 
 // isAnswered reports whether a message has a response. In an unknown protocol, that is any later message
@@ -123,4 +128,17 @@ func (q *inquiry) abandonedHandler(waits []*event.Event) *event.Event {
 		return closed[m.Src] && !q.isAnswered(m)
 	})
 	return firstOf(handlers)
+}
+
+// mayBeLongPoll reports whether a goroutine waits for a server that has kept answering others while a
+// check was false.
+func (q *inquiry) mayBeLongPoll(e *event.Event) bool {
+	request := q.openRequest(e)
+	if request == nil || q.failure.Waited == 0 {
+		return false
+	}
+	return slices.ContainsFunc(q.past, func(m *event.Event) bool {
+		recent := m.At > request.End && q.failure.At-m.At < q.failure.Waited/4
+		return recent && m.Request != nil && m.Host == request.To
+	})
 }

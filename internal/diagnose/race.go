@@ -22,6 +22,9 @@ func (q *inquiry) explainHolds() {
 	}
 	holds := filter(q.run.Holds, func(h event.Hold) bool { return h.Stall > 0 && h.Event.At < q.failure.At })
 	for _, h := range slices.Backward(last(holds, maxRaces)) {
+		if h.Kind.Kills() && h != holds[len(holds)-1] { // its stall also moves the later faults
+			continue
+		}
 		with := func(stall time.Duration) trial.Request {
 			return q.changed(trial.Change{Stall: track.StallChange{At: h.Event.At, Length: stall}})
 		}

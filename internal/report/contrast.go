@@ -35,9 +35,6 @@ func DepartureOf(e *event.Event) Departure {
 		d.Text = "logs: " + errlog.Message(e.Text)
 	case event.File:
 		d.Text = string(e.Op) + "s " + e.File
-		if e.Op == event.Truncate && e.Size == 0 {
-			d.Text = "writes " + e.File + " anew"
-		}
 	}
 	return d
 }
