@@ -99,7 +99,11 @@ func (q *inquiry) addLosses(list []loss) {
 		v.Proof = report.Required
 	}
 	v.Details = []string{"accessed afterwards by " + doing(first.reader)}
-	for i, l := range list[:min(len(list), 3)] {
+	shown := 3
+	if q.search.Expired { // the one that matters may be any of them
+		shown = 12
+	}
+	for i, l := range list[:min(len(list), shown)] {
 		if v.Events = append(v.Events, l.change, l.origin, l.reader); i > 0 {
 			v.Details = append(v.Details, "it also "+l.String())
 		}
