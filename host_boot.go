@@ -229,6 +229,8 @@ func (h *Host) end(e life.Ending) {
 		b.exit = new(e.Event(c.Asked))
 		if b.exit.Host = h.name; b.exit.Fate == event.Exited || b.exit.Fate == event.Aborted || b.exit.Fate == event.Panicked {
 			*b.exit, b.killer = w.recorder.Locate(*b.exit), nil
+		} else if e.Cause == life.Exited {
+			b.exit.Stack = event.Callers()
 		}
 	}
 	if !w.lingering {

@@ -46,6 +46,9 @@ func (q *inquiry) scheduleMatters() bool {
 	if q.drawn() || q.Failed.Opaque || q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, isKill) {
 		return false
 	}
+	if q.settled && len(q.chatter) > 0 { // there, it mostly decides which replica leads
+		return false
+	}
 	p := q.search.Plan
 	p.Calm, p.Deviations = shrink.DefaultSchedule(), nil
 	return q.search.Faults() == 0 || q.search.Run(trial.Request{Plan: &p}).Passed

@@ -16,7 +16,7 @@ import (
 
 // These bound the departures of one host.
 const (
-	maxLogLines = 8
+	maxLogLines = 10
 	maxChanges  = 5 // of files, and exits
 )
 
@@ -124,27 +124,50 @@ func (q *inquiry) contrast(passing *event.Run, since time.Duration) []report.Dep
 	if harmless.restarts || len(list) > report.FewDepartures { // otherwise there is room for doubtful ones
 		list = rest
 	}
-	return q.selectDepartures(list, usual, harmless)
+	q.sortDepartures(list, usual, harmless)
+	return q.selectDepartures(list)
 }
 
-// selectDepartures orders chronological departures by how telling they are, and leaves out the least.
-func (q *inquiry) selectDepartures(list []report.Departure, usual, harmless repertoire) []report.Departure {
-	ranks := map[*event.Event]int{}
-	var change *event.Event // the next one that no passing run has
+// sortDepartures orders chronological departures by how telling they are. Hosts take turns, and a burst
+// of lines yields to the first lines of later ones.
+func (q *inquiry) sortDepartures(list []report.Departure, usual, harmless repertoire) {
+	ranks := map[*event.Event][]int{}
+	var removal *event.Event // the next one that no passing run has
 	for _, d := range slices.Backward(list) {
 		b, _ := behaviorOf(d.Event, q.run.Hosts)
 		rank := 1 + unless(!harmless.recurs(b)) + unless(!usual.recurs(b))
 		switch {
 		case rank == 1 && d.Event.Op == event.Remove:
-			change = d.Event
+			removal = d.Event
 			rank = 0
-		case b.kind == event.Log && change != nil && change.At-d.At < prompt: // it may say why
+		case b.kind == event.Log && removal != nil && removal.At-d.At < prompt: // it may say why
 			rank = 0
 		}
-		ranks[d.Event] = rank
+		ranks[d.Event] = []int{rank}
 	}
-	slices.SortStableFunc(list, func(a, b report.Departure) int { return cmp.Compare(ranks[a.Event], ranks[b.Event]) })
+	type queue struct {
+		host string
+		rank int
+	}
+	latest := map[queue]*event.Event{}
+	bursts, lines := map[queue]int{}, map[queue]int{}
+	for _, d := range list {
+		k := queue{d.Host, ranks[d.Event][0]}
+		previous := latest[k]
+		if previous == nil || d.Event.Kind != event.Log || d.At-previous.At > instant {
+			bursts[k]++
+			lines[k] = 0
+		}
+		lines[k]++
+		latest[k] = d.Event
+		ranks[d.Event] = append(ranks[d.Event], bursts[k]+2*lines[k])
+	}
+	slices.SortStableFunc(list, func(a, b report.Departure) int { return slices.Compare(ranks[a.Event], ranks[b.Event]) })
+}
 
+// selectDepartures keeps the first departures of each host, and moves those that another host had first to
+// the end.
+func (q *inquiry) selectDepartures(list []report.Departure) []report.Departure {
 	var firsts, echoes []report.Departure
 	index := map[behavior]int{}
 	logLines, changes := map[string]int{}, map[string]int{}

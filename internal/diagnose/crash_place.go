@@ -18,6 +18,17 @@ func (q *inquiry) killAtLine(exit *event.Event) report.Evidence {
 	return report.Evidence{Topic: report.Crash, Clause: clause, Events: []*event.Event{exit, held}}
 }
 
+// isFailedStop reports whether the failure is the call of os.Exit with which a stopped process has ended.
+func (q *inquiry) isFailedStop(exit *event.Event) bool {
+	isFailure := q.failure.Kind == event.EarlyExit && q.failure.Host == exit.Host && q.failure.At-exit.At < instant
+	return isFailure && len(exit.Stack) > 0
+}
+
+func failedStop(exit *event.Event) report.Evidence {
+	clause := fmt.Sprintf("%s %s, and exited in %s", exit.Host, exit.Text, placeOf(exit.Stack))
+	return report.Evidence{Topic: report.Crash, Clause: clause, Events: []*event.Event{exit}}
+}
+
 // damageOf returns the position of the damage to a file that comes with a kill of Chaos, or -1.
 func (q *inquiry) damageOf(in *event.Injection) int {
 	if in.Fault == nil || in.Fault.Kind != event.Fault {

@@ -39,6 +39,8 @@ func (q *inquiry) testDecisions() {
 		switch {
 		case shrink.Timing(c) && !q.scheduleMatters():
 			continue
+		case c == sched.ChooseFault && q.tangled(): // only the last one can go without moving the others
+			single = 1
 		case c == sched.ChooseFault:
 			single = min(single, shrink.Few)
 		case single > shrink.Few || c == sched.ChooseOperation:

@@ -52,6 +52,7 @@ type inquiry struct {
 	cost     time.Duration // the CPU time of the failing run
 	limit    limit
 	patience time.Duration // for one rerun, which may never end without its fault
+	settled  bool          // a slow run has been reduced to a few faults
 
 	failure   event.Failure   // of the minimized run
 	run       *event.Run      // the minimized run
@@ -152,8 +153,8 @@ func (q *inquiry) minimize() {
 		s.Coarsen()
 	}
 	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
-	settled := slow && 0 < s.ChaosFaults() && s.ChaosFaults() < shrink.Few
-	if settled {
+	q.settled = slow && 0 < s.ChaosFaults() && s.ChaosFaults() < shrink.Few
+	if q.settled {
 		q.allow(searchShare, max(tidyRuns, s.Runs+minTidyRuns))
 		s.Tidy()
 	}
@@ -162,7 +163,7 @@ func (q *inquiry) minimize() {
 		q.explainDraws()
 	}
 	s.Script()
-	s.Expired = s.Expired && !settled
+	s.Expired = s.Expired && !q.settled
 }
 
 func (q *inquiry) result(d *report.Diagnosis) *Result {

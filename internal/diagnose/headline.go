@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
@@ -15,9 +16,11 @@ func (q *inquiry) headline(d *report.Diagnosis) string {
 	case d.Leads && d.Evidence[0].Proof == report.Observed && !d.Complete:
 		return lead(&d.Evidence[0]) + " Time ran out before reruns could confirm that."
 	case d.Leads:
-		return lead(&d.Evidence[0]) + q.stuck()
+		return lead(&d.Evidence[0]) + q.stuck() + q.otherFaults()
 	case q.Failed.Opaque:
 		return "The test calls C, so reruns cannot tell whether the schedule, map order or a random number decides."
+	case !d.Complete && q.tangled():
+		return "Time ran out before a cause was found. Many faults are left, and any of those below may only set the timing."
 	case !d.Complete:
 		return "Time ran out before a cause was found."
 	case q.fragile():
@@ -52,6 +55,16 @@ func (q *inquiry) stuck() string {
 		}
 	}
 	return ""
+}
+
+// otherFaults returns a sentence about the rest of the faults of replicas. The last one often only
+// exposes what an earlier one has broken.
+func (q *inquiry) otherFaults() string {
+	n := q.search.ChaosFaults()
+	if n < 2 || len(q.chatter) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" The run has %d faults in all.", n)
 }
 
 // fragile reports whether many faults are left. Removing any one of them changes the rest of the

@@ -32,7 +32,7 @@ func (q *inquiry) testInjections(n int) (required []int) {
 		return nil
 	}
 	var without []trial.Request
-	for k := n - 1; k > 0 && len(without) < 2*shrink.Few; k-- {
+	for k := n - 1; k > 0 && len(without) < 2*shrink.Few && !q.tangled(); k-- {
 		without = append(without, q.changed(trial.Change{Omit: k, OmitFrom: n + 1}))
 	}
 	required = []int{n}
@@ -86,6 +86,8 @@ func (q *inquiry) explainInjections() {
 			if v = q.fault(in.Fault); v.Vague && isSetting(in.Fault) {
 				v.Topic = report.Timing
 			}
+		case q.isFailedStop(in.Exit):
+			v = failedStop(in.Exit)
 		case q.damageOf(in) >= 0:
 			v = q.killWithDamage(in)
 		case q.holdDuring(in.Exit.Host, in.At) != nil && lost == nil:

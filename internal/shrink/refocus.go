@@ -22,7 +22,7 @@ const readable = 4
 // Where each fault sets the stage for the next, removing them one by one gets nowhere.
 func (s *Search) refocus(attempts int) {
 	s.trimFaults()
-	for s.HasTime() {
+	for s.ChaosFaults() > 0 && s.HasTime() {
 		acts, visits := s.history()
 		if !s.searchAgain(newSampler(s, acts, visits), attempts) {
 			return

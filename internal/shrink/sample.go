@@ -53,6 +53,9 @@ func (m *sampler) attempt(n int) trial.Request {
 	if n%4 != 3 { // few failures need these, and they are hard to remove later
 		p = Only(Only(p, sched.ChooseLoss, nil), sched.ChooseStall, nil)
 	}
+	if n%6 == 5 && m.size > readable {
+		return m.faultFree(p)
+	}
 	// The longer few faults have not sufficed, the likelier it is that many contribute.
 	cautious := n%5 == 4 || n > briefly/5 && n%5 == 1
 	if allDrawn := drawnFaults(m.faults) == len(m.faults); cautious && allDrawn && len(m.faults) > 1 {
@@ -73,6 +76,15 @@ func (m *sampler) attempt(n int) trial.Request {
 	scenario := &point.Scenario{Cues: cues, Chaos: m.acts[0].Chaos}
 	p = Only(withoutActs(p, m.acts), sched.ChooseFault, nil)
 	return trial.Request{Plan: scenario.Plan(p), Scenario: scenario}
+}
+
+// faultFree returns an attempt without Chaos, whose faults may have only set the timing for one that the
+// test scripts. A healthy workload may then run into another bug first, so half of them omit it.
+func (m *sampler) faultFree(p sched.Plan) trial.Request {
+	if m.random.N(2) == 0 {
+		p = Only(p, sched.ChooseOperation, nil)
+	}
+	return trial.Request{Plan: new(Only(p, sched.ChooseFault, nil)), Scenario: new(point.Scenario)}
 }
 
 // someFaults returns the last fault and half of the others. Some, such as a slow disk, have no cue.
