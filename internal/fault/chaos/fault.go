@@ -75,12 +75,17 @@ func (f *fault) acted(a point.Action) *track.Act {
 // inject draws a timed fault and attempts it.
 func (e *Engine) inject(index uint64, remaining time.Duration) {
 	e.SetDefaults()
-	if e.adaptMix(); len(e.mix.kinds) == 0 || e.rests() {
+	if e.adaptMix(); len(e.mix.kinds) == 0 {
 		return
 	}
 	d := e.draws("fault", index)
 	k := e.mix.kind(d)
 	f := e.newFault(k, sched.Thing(fmt.Sprint("chaos ", e.nth)), index)
+	// A draw may set timers, which change the run even if the fault never begins. So a rerun skips what
+	// the seed has skipped, unless its plan lists that.
+	if e.rests() && !f.listed() && !f.hasListedSequence() {
+		return
+	}
 	f.remaining, f.duration, f.order = remaining, e.mix.duration(d), e.mix.order(d, e.targets())
 	if len(f.order) == 0 || e.leftToTargets(f) {
 		return

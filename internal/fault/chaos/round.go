@@ -17,7 +17,7 @@ type rounds struct {
 
 func (e *Engine) drawRounds() rounds {
 	d := e.draws("rounds", 0)
-	if e.config.Former || e.config.Listed != nil || d.N(8) == 0 {
+	if e.config.Former || e.config.repeats != nil || d.N(8) == 0 {
 		return rounds{}
 	}
 	until := e.config.Until
@@ -25,9 +25,9 @@ func (e *Engine) drawRounds() rounds {
 }
 
 // rests reports whether random faults have to wait, for the workload or for a pause at a rare line.
-// Otherwise it may begin a round.
+// Otherwise it may begin a round. Listed faults never wait, but their run keeps track too: see Engine.inject.
 func (e *Engine) rests() bool {
-	if e.config.Listed == nil && slices.ContainsFunc(e.active, func(f *fault) bool { return f.displaces }) {
+	if e.config.repeats == nil && slices.ContainsFunc(e.active, func(f *fault) bool { return f.displaces }) {
 		return true
 	}
 	r, now := &e.rounds, e.sim.Now()

@@ -22,11 +22,20 @@ const maxSequence = 8
 
 func (k *kind) isSequence() bool { return k.sequence != nil }
 
+func (f *fault) sequenceKey() sched.Thing { return f.key + " sequence" }
+
+// hasListedSequence reports whether f stands for a sequence with a fault in Config.Listed.
+func (f *fault) hasListedSequence() bool {
+	return slices.ContainsFunc(f.e.config.Listed, func(d sched.Decision) bool {
+		return d.Nth/maxSequence == f.index && d.Key == f.sequenceKey().Key()
+	})
+}
+
 // drawSequence schedules the faults of a sequence, unless they would disturb those of an earlier one.
-// A rerun has to schedule them all, since its plan decides.
 func drawSequence(f *fault, d *sched.Stream) {
 	e := f.e
-	if e.config.Listed == nil && e.sim.Now() < e.sequenceEnd {
+	planned := e.config.repeats != nil || f.hasListedSequence()
+	if e.sim.Now() < e.sequenceEnd && !planned {
 		return
 	}
 	s := &sequence{fault: f, d: d}
@@ -106,7 +115,7 @@ func (s *sequence) add(bit uint8, hosts []Host, fill func(*fault)) {
 			return
 		}
 		k := e.selected[slices.IndexFunc(e.selected, func(k *kind) bool { return k.bit == bit })]
-		f := e.newFault(k, s.key+" sequence", index)
+		f := e.newFault(k, s.sequenceKey(), index)
 		f.order = hosts
 		fill(f)
 		e.attempt(f)

@@ -67,7 +67,7 @@ type wakeup struct {
 // lines that other hosts are running too, for a while. It also avoids a host that has just woken,
 // whose late goroutine would otherwise be paused at one line after another.
 func (e *Engine) passesOver(t *target, h Host, v *track.Visit) bool {
-	if e.style != onlyPauses || e.config.Listed != nil {
+	if e.style != onlyPauses {
 		return false
 	}
 	now, until := e.sim.Now(), int64(e.config.Until)

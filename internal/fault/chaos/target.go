@@ -152,24 +152,17 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 		}
 		e.aiming.current = false
 	}
-	var (
-		k      *kind
-		number uint64
-	)
-	if e.config.Listed == nil {
-		if k = e.drawKind(t, first); k != nil {
-			number = uint64((previous+now+1)/2-e.start)<<kindBits | k.position()
-		}
-	} else if len(t.listed) > 0 && int64(t.listed[0].Nth>>kindBits) <= now-e.start {
-		number = t.listed[0].Nth
-		if i := slices.IndexFunc(t.kinds, func(k *aimedKind) bool { return k.position() == number%(1<<kindBits) }); i >= 0 {
-			k = t.kinds[i].kind
-		}
+	possible := func(k *kind) bool { return k != nil && !verdict.Decided() && k.aim.suits(e, h, v) }
+	k := e.drawKind(t, first)
+	due := possible(k) && !e.rests() && !e.passesOver(t, h, v)
+	var number uint64
+	if e.config.Listed != nil {
+		k, number = t.listedAt(now - e.start)
+		due = possible(k)
+	} else if due {
+		number = uint64((previous+now+1)/2-e.start)<<kindBits | k.position()
 	}
-	if k == nil || verdict.Decided() || !k.aim.suits(e, h, v) {
-		return
-	}
-	if e.rests() || e.passesOver(t, h, v) {
+	if !due {
 		return
 	}
 	f, d := e.newFault(k, t.name, number), e.draws(string(t.name), number)
@@ -188,6 +181,20 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 	if f.aimAt(v, verdict, later); e.attempt(f) && len(t.listed) > 0 {
 		t.listed = t.listed[1:]
 	}
+}
+
+// listedAt returns the kind and number of the listed fault that is due after some time, or nil.
+func (t *target) listedAt(elapsed int64) (*kind, uint64) {
+	if len(t.listed) == 0 || int64(t.listed[0].Nth>>kindBits) > elapsed {
+		return nil, 0
+	}
+	number := t.listed[0].Nth
+	for _, k := range t.kinds {
+		if k.position() == number%(1<<kindBits) {
+			return k.kind, number
+		}
+	}
+	return nil, 0
 }
 
 // drawKind returns the kind of the random fault at the latest visit, which is usually nil.

@@ -3,7 +3,7 @@ package bench
 
 import "github.com/dstkit/dst/internal/event/trial"
 
-// Simulate runs body, a func(*dst.World), once under seed 1. Its hosts may panic.
+// Simulate runs body, a func(*dst.World), once under seed 1 or that of how.Reseed. Its hosts may panic.
 var Simulate func(body any, how trial.Request) *trial.Outcome
 
 // Run runs body, a func(*dst.World), under one seed and returns its first failure. Package dst
