@@ -122,6 +122,9 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	}
 	// Only a sync saves data. After any other effect, a power loss is harmless by luck.
 	missed, decided := q.missedEffects(trial.Change{Postpone: k, OmitFrom: final + 1}, func(e *event.Event) bool {
+		if q.isChatter(e) { // a later heartbeat only moves the next election
+			return false
+		}
 		return finished(e) >= since && (lost == nil || e.Kind == event.Sync)
 	})
 	var actor *event.Event
@@ -195,6 +198,9 @@ func (q *inquiry) addAftermath(v *report.Evidence, exit, change *event.Event) {
 	after := filter(q.past, func(e *event.Event) bool { return max(e.At, e.End) >= exit.At })
 	boot := firstOf(filter(after, func(e *event.Event) bool { return e.Kind == event.Boot && e.Host == exit.Host }))
 	q.addTraffic(v, filter(after, func(e *event.Event) bool {
+		if q.isChatter(message(e)) {
+			return false
+		}
 		return e.Kind == event.Packet && e.To == exit.Host && e.Dropped() && (e.Size > 0 || e.Flags == "SYN") && (boot == nil || e.End <= boot.At)
 	}))
 	if reader := firstOf(filter(after, func(e *event.Event) bool {

@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -99,6 +100,15 @@ func (q *inquiry) addLosses(list []loss) {
 		v.Proof = report.Required
 	}
 	v.Details = []string{"accessed afterwards by " + doing(first.reader)}
+	var namesakes []string
+	for _, l := range list {
+		if path.Base(l.change.File) == path.Base(first.change.File) && !slices.Contains(namesakes, l.change.File) {
+			namesakes = append(namesakes, l.change.File)
+		}
+	}
+	if len(namesakes) > 1 {
+		v.Details = append(v.Details, "it changed several files of that name: "+text.List(namesakes[:min(len(namesakes), shrink.Few)]))
+	}
 	shown := 3
 	if q.search.Expired { // the one that matters may be any of them
 		shown = 12

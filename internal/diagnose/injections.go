@@ -59,11 +59,30 @@ func (q *inquiry) unproven(n int) (numbers []int, needless bool) {
 	}
 	without := q.search.Run(q.changed(trial.Change{OmitFrom: n + 1}))
 	needless = q.search.Fails(without) && !without.Forced
-	hasRoom := func(k int) bool { return len(numbers) < 2 || all[k-1].Exit != nil && all[k-1].At == all[k].At } // hosts that went down together
+	hasRoom := func(k int) bool {
+		if len(numbers) < 2 {
+			return true
+		}
+		in, next := all[k-1], all[k]
+		if in.Exit == nil || next.Exit == nil {
+			return false
+		}
+		return in.Exit.Host != next.Exit.Host && all[len(all)-1].At-in.At < longWait // hosts that went down together
+	}
 	for k := len(all); k > n && hasRoom(k) && (n == 0 || !needless || isSetting(all[n-1].Fault)); k-- {
 		numbers = append(numbers, k)
 	}
 	return numbers, needless
+}
+
+// needOf returns the need that consists of a fault of Chaos, or the zero need.
+func (q *inquiry) needOf(fault *event.Event) need {
+	for _, n := range q.needs {
+		if n.choice == sched.ChooseFault && len(n.decisions) == 1 && q.run.Effects[n.decisions[0]] == fault {
+			return n
+		}
+	}
+	return need{}
 }
 
 // explainInjections adds evidence about kills and about the test's scripted faults.
@@ -103,8 +122,10 @@ func (q *inquiry) explainInjections() {
 			q.addLastWords(&v, in.Exit)
 		}
 		found := v.Proof == report.Required
+		step := q.needOf(in.Fault)
+		isRequired := slices.Contains(required, k) || q.search.Scenario != nil && step.proof == report.Required
 		switch {
-		case slices.Contains(required, k), found && !needless:
+		case isRequired, found && !needless:
 			v.Proof = report.Required
 		case found && slices.ContainsFunc(v.Events, func(e *event.Event) bool { return e != nil && e.Mutates() }):
 			v.Proof = report.Observed // a test that inspects the disk sees an unfinished update without the kill too
@@ -113,8 +134,7 @@ func (q *inquiry) explainInjections() {
 		default:
 			v.Proof = report.Observed
 		}
-		decides := func(n need) bool { return n.decisive && q.run.Effects[n.decisions[0]] == in.Fault }
-		if q.other != nil && !slices.Contains(required, k) && (found || slices.ContainsFunc(q.needs, decides)) {
+		if q.other != nil && !isRequired && (found || step.decisive) {
 			q.markDecisive(&v)
 		}
 		located, q.explained = located || found, append(q.explained, in.Fault)

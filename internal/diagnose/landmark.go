@@ -23,9 +23,16 @@ func (q *inquiry) findChatter() map[route]bool {
 		if counts[there] >= many && counts[back] >= many {
 			chatter[there] = true
 			chatter[back] = true
+			chatter[route{from: e.Host, to: e.To}] = true // for what they send through the standard library
+			chatter[route{from: e.To, to: e.Host}] = true
 		}
 	}
 	return chatter
+}
+
+// isChatter reports whether e is a message on such a route, and has no value from the failure.
+func (q *inquiry) isChatter(e *event.Event) bool {
+	return e.IsMessage() && q.chatter[route{e.Line, e.Host, e.To}] && !q.hasValue(e)
 }
 
 // tangled reports whether replicas have had many faults. Any change then lets the run pass by luck.
@@ -37,7 +44,7 @@ func (q *inquiry) landmark(e *event.Event) *event.Event {
 	if e == nil || !e.IsMessage() || q.hasValue(e) {
 		return e
 	}
-	if q.chatter[route{e.Line, e.Host, e.To}] || q.tangled() {
+	if q.isChatter(e) || q.tangled() {
 		return nil
 	}
 	shape := event.Shape(name(e))

@@ -152,7 +152,7 @@ func (q *inquiry) addUnanswered(v *report.Evidence, events []*event.Event, pick 
 		answered[e.Request] = answered[e.Request] || e.Request != nil && e.Fate == event.Delivered && e.End-e.Request.At < prompt
 	}
 	open := filter(events, func(e *event.Event) bool { return e.IsRequest && e.Fate == event.Delivered && !answered[e] })
-	open = last(open, 100)
+	open = last(slices.DeleteFunc(open, q.isChatter), 100)
 	repeated := filter(open, func(e *event.Event) bool { return q.repetition(e) != nil })
 	if m := cmp.Or(pick(filter(open, q.hasValue)), pick(repeated), pick(open)); m != nil {
 		q.addExchange(v, m)

@@ -129,6 +129,9 @@ func (r *Report) Text(o *trial.Outcome) string {
 	b.add("page: ", r.Page)
 	if d := r.Diagnosis; d != nil {
 		b.add("\ndiagnosis:\n", indent(strings.Join(d.FullLines(), "\n")))
+		if d.Minimized {
+			b.add("\nthe minimized run failed at "+text.Seconds(d.Failure.At)+": ", d.Failure.Message)
+		}
 		b.add("\nstacks of that run:\n", formatStacks(d.stacks()))
 	}
 	for _, f := range r.Failures {
