@@ -1,10 +1,8 @@
 package dst
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"reflect"
 	"regexp"
 	"runtime"
 	"slices"
@@ -84,34 +82,6 @@ func (w *World) keepAt(index int, f event.Failure) {
 		w.failing()
 	}
 	w.out.Insert(index, f)
-}
-
-// firstReplica returns the name of the first host with the same main as the named one, if that is
-// another host.
-func (w *World) firstReplica(name string) string {
-	h := w.lookup(name)
-	if h == nil || h.main == nil {
-		return ""
-	}
-	for _, other := range w.hosts[:slices.Index(w.hosts, h)] {
-		if other.main != nil && other.mainID() == h.mainID() {
-			return other.name
-		}
-	}
-	return ""
-}
-
-// A mainID is the same for hosts that run the same code.
-type mainID struct {
-	code    uintptr
-	program string
-}
-
-func (h *Host) mainID() mainID {
-	if m := mainPackageOf(h.main); m != nil {
-		return mainID{program: m.name}
-	}
-	return mainID{code: cmp.Or(h.opener, reflect.ValueOf(h.main).Pointer())}
 }
 
 // note adds a line to the report of a failure, unless it has that line.

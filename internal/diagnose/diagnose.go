@@ -73,7 +73,7 @@ type inquiry struct {
 
 // Diagnose explains a failure.
 //
-//dst:ignore wallclock the budget is real time, outside of worlds
+//dst:ignore wallclock outside of worlds
 func Diagnose(c Case) (*Result, error) {
 	start := time.Now()
 	first := c.Runs.Run(trial.Request{Plan: c.Plan, Scenario: c.Scenario, Decisions: true})

@@ -128,7 +128,8 @@ func (q *inquiry) addChain(waiters []*event.Event, byNumber map[uint32]*event.Ev
 }
 
 // lateness matches the messages of checks that have waited in vain.
-var lateness = regexp.MustCompile(`(?i)time[ds]? ?out|deadline|\bhang|hung|stuck|block|wait|never|still|(within|after|in|for) [\d.]+ ?[mµ]?[smh]`)
+var lateness = regexp.MustCompile(`(?i)time[ds]? ?out|deadline|\bhang|hung|stuck|blocked|wait|never|still|` +
+	`(not|n't) (finish|return|complete|stop|exit|arrive|done)|no (reply|response|progress)|(within|after|in|for) [\d.]+ ?[mµ]?[smh]`)
 
 // hasWaitedInVain reports whether the failure is about something that has not happened in time.
 func (q *inquiry) hasWaitedInVain() bool {
@@ -140,7 +141,8 @@ func (q *inquiry) hasWaitedInVain() bool {
 // goroutine only waits for input.
 func (q *inquiry) isBystander(g *event.Goroutine) bool {
 	wrongAnswer := q.failure.Kind == event.FailedCheck && !q.hasWaitedInVain()
-	return wrongAnswer && (q.isolated() || !g.Locking() && !g.Sending())
+	awaitsInput := !g.Locking() && !g.Sending()
+	return wrongAnswer && (q.isolated() || awaitsInput)
 }
 
 // isServing reports whether a goroutine waits for its next request or item of work: where one did

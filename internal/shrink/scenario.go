@@ -39,7 +39,9 @@ func drawnFaults(list []sched.Decision) int {
 }
 
 func (s *Search) script() {
-	if n := len(Of(sched.ChooseFault, s.Made)); n == 0 || s.Expired && (n > Few || s.isScripted()) {
+	faults := s.ChaosFaults()
+	worthOvertime := faults <= Few && !s.isScripted()
+	if faults == 0 || s.Expired && !worthOvertime {
 		return
 	}
 	acts, visits := s.history()

@@ -57,7 +57,10 @@ func handOver() error {
 // oneFailsToStop has two replicas and a host with another main, one of which fails to stop.
 func oneFailsToStop(w *dst.World) {
 	proxy := func() error { return errors.Join(handOver()) }
-	hosts := []*dst.Host{w.Host("alpha", handOver), w.Host("beta", handOver), w.Host("proxy", proxy)}
+	replica := func(name string) func() error {
+		return func() error { return errors.Join(os.Setenv("NAME", name), handOver()) }
+	}
+	hosts := []*dst.Host{w.Host("alpha", replica("alpha")), w.Host("beta", replica("beta")), w.Host("proxy", proxy)}
 	hosts[w.Rand().IntN(len(hosts))].Env("LEADER=1")
 	idle := dst.Op{Name: "idle", Do: func(context.Context, dst.Call) error { return nil }}
 	w.Host("client").Clients(dst.Workload{Until: time.Second, Checks: dst.Stops}, idle).Wait()
