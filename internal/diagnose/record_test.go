@@ -38,6 +38,7 @@ type state struct {
 	Scenario  *point.Scenario
 	Made      []sched.Decision
 	Expired   bool
+	Settled   bool
 	Evidence  []report.Evidence
 	Explained []*event.Event
 }
@@ -106,7 +107,7 @@ func (r *recorder) begin(q *inquiry, next report.Topic) {
 		Target: old.Target, Plan: old.Plan, Scenario: old.Scenario, Made: old.Made, Expired: old.Expired,
 	}
 	old.Target.Decisions, r.Reruns = nil, nil
-	r.State, r.err = clone(state{next, q.failure, q.run, old.Target, old.Plan, old.Scenario, old.Made, old.Expired, q.evidence, q.explained})
+	r.State, r.err = clone(state{next, q.failure, q.run, old.Target, old.Plan, old.Scenario, old.Made, old.Expired, q.settled, q.evidence, q.explained})
 }
 
 // finish writes the fixture and ends the process, since later diagnoses are not scored.

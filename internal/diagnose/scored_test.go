@@ -120,7 +120,7 @@ func (p *player) setDeadline() {
 func (f *fixture) explain() (string, error) {
 	s, run := &f.State, *f.State.Run
 	run.Events = slices.Clone(run.Events)
-	q := &inquiry{explained: slices.Clone(s.Explained)}
+	q := &inquiry{explained: slices.Clone(s.Explained), settled: s.Settled}
 	for _, v := range s.Evidence {
 		v.Details, v.Events = slices.Clone(v.Details), slices.Clone(v.Events)
 		q.evidence = append(q.evidence, v)
@@ -156,6 +156,11 @@ func importFixture(t *testing.T, name string, f *fixture) {
 		t.Fatalf("the replay differs from the recording (-recorded +replayed), error %v:\n%s", err, cmp.Diff(want, got))
 	}
 	f.Report, f.State.Failure.Detail, f.State.Run.Head = "", "", event.Head{}
+	made := f.State.Made
+	f.State.Made = filter(made, func(d sched.Decision) bool { return !shrink.Timing(d.Choice) })
+	if !same() {
+		f.State.Made = made
+	}
 	maps.DeleteFunc(f.State.Run.Effects, func(d sched.Decision, _ *event.Event) bool { return !slices.Contains(f.State.Made, d) })
 	trim(f.State.Run, same)
 	for _, r := range f.Reruns {
