@@ -167,6 +167,11 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	if next != nil && next.Request != nil && next.Request.Text != "" && next.Request.End > in.At { // it was not yet in progress
 		point = strings.TrimPrefix(between(previous, nil)+", before receiving "+name(next.Request), ",")
 	}
+	unconfirmed := !decided && lost == nil && point != ""
+	if unconfirmed && len(q.chatter) > 0 { // a replica has always just done something
+		v.Details = append(v.Details, "no rerun has shown that its place matters:"+point)
+		point = ""
+	}
 	v.Clause = host + " " + in.Exit.Text + cmp.Or(point, at(in.Fault))
 	// An interrupted update often starts in another file, or in another call of the user's.
 	earlier := lastOf(filter(done, func(e *event.Event) bool {
