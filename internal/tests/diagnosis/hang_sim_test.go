@@ -65,7 +65,8 @@ func init() {
 	})
 	add("wrong-answer", scenario{
 		body: func(w *dst.World) {
-			w.Host("client").Go(func() { <-make(chan int) })
+			watch := func(events chan int) { <-events }
+			w.Host("client").Go(func() { watch(make(chan int)) })
 			time.Sleep(time.Minute)
 			w.Failf("the sum is 3, want 4")
 		},
