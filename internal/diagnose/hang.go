@@ -134,7 +134,10 @@ var lateness = regexp.MustCompile(`(?i)time[ds]? ?out|deadline|\bhang|hung|stuck
 // hasWaitedInVain reports whether the failure is about something that has not happened in time.
 func (q *inquiry) hasWaitedInVain() bool {
 	f := &q.failure
-	return f.Kind == event.TimedOut || f.Kind == event.FailedCheck && lateness.MatchString(f.Identity())
+	if f.Kind != event.FailedCheck {
+		return f.Kind == event.TimedOut
+	}
+	return lateness.MatchString(strings.TrimPrefix(f.Identity(), f.Place.String()))
 }
 
 // isBystander reports whether the failure is a wrong answer, and either has a known cause, or a
