@@ -151,7 +151,7 @@ func (q *inquiry) isBystander(g *event.Goroutine) bool {
 // isServing reports whether a goroutine waits for its next request or item of work: where one did
 // before any fault, on a server's socket, or directly in a function that the test has started.
 func isServing(g *event.Goroutine) bool {
-	receives := strings.HasPrefix(g.Reason, "chan receive") || g.Reason == "select"
+	receives := g.Receiving()
 	return g.Usual || g.Socket != nil && g.Socket.Serves || receives && g.Task && len(g.Stack) == 1 && g.Call == ""
 }
 
@@ -161,7 +161,7 @@ func isServing(g *event.Goroutine) bool {
 func (q *inquiry) keepsWorking(e *event.Event) bool {
 	g, waited := e.Blocked, q.failure.Waited
 	deadlock := q.failure.Kind == event.Hang && waited == 0
-	if deadlock || g.Locking() || g.Socket != nil || strings.HasPrefix(g.Reason, "chan send") || g.Rhythm.Longest == 0 {
+	if deadlock || g.Locking() || g.Socket != nil || g.Sending() || g.Rhythm.Longest == 0 {
 		return false
 	}
 	return e.At-g.Since <= 2*g.Rhythm.Longest && (waited == 0 || e.At-g.Rhythm.Latest <= waited/2)
@@ -171,7 +171,7 @@ func (q *inquiry) keepsWorking(e *event.Event) bool {
 // for a while: earlier waits at its place have ended, and the failure needs no race, as a lost wakeup
 // would.
 func (q *inquiry) outOfWork(g *event.Goroutine) bool {
-	awaitsWork := strings.HasPrefix(g.Reason, "chan receive") || g.Reason == "select" || g.Reason == "sync.Cond.Wait"
+	awaitsWork := g.Receiving() || g.Reason == "sync.Cond.Wait"
 	return awaitsWork && g.Rhythm.Longest > 0 && !g.Task && g.Call == "" && !slices.ContainsFunc(q.evidence, func(v report.Evidence) bool {
 		return v.Proof == report.Required && (v.Topic == report.Schedule || v.Topic == report.Stall)
 	})

@@ -38,16 +38,19 @@ func (q *inquiry) awaited(e *event.Event) []*event.Event {
 		return nil
 	}
 	return filter(stuck, func(w *event.Event) bool {
+		if w.Host != e.Host || w.Line == e.Line {
+			return false
+		}
 		isChild := w.Blocked.Parent == e.Go && blockedSince(w, g.Since-instant)
 		isWorker := isChild && !g.Sending() && !awaitsSignal(w.Blocked) // that may be its parent's
 		// One that waits for the same channel cannot be at its other end.
 		isPartner := hasUser(e, w.Go) && !hasUser(w, e.Go)
-		return w.Host == e.Host && w.Line != e.Line && (isWorker || isPartner)
+		return isWorker || isPartner
 	})
 }
 
 func awaitsSignal(g *event.Goroutine) bool {
-	return g.Call == "" && (strings.HasPrefix(g.Reason, "chan receive") || g.Reason == "select")
+	return g.Call == "" && g.Receiving()
 }
 
 func hasUser(wait *event.Event, goroutine uint32) bool {

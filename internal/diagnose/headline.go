@@ -84,7 +84,8 @@ func (q *inquiry) fragile() bool {
 // proven reports whether a rerun has shown that the failure needs v, and not by luck.
 func (q *inquiry) proven(v *report.Evidence) bool {
 	lingers := len(v.Events) > 0 && v.Events[0].Silence != nil && q.waiting() // its effect does not depend on the other faults
-	return isDecisive(v) && (!q.fragile() || lingers && !v.Vague)
+	beyondLuck := !q.fragile() || lingers && !v.Vague
+	return isDecisive(v) && beyondLuck
 }
 
 // onlyCandidate reports whether a crash is proven at its point, or nothing else can be the cause.

@@ -59,6 +59,9 @@ func (q *inquiry) unproven(n int) (numbers []int, needless bool) {
 	}
 	without := q.search.Run(q.changed(trial.Change{OmitFrom: n + 1}))
 	needless = q.search.Fails(without) && !without.Forced
+	if needless && n > 0 && !isSetting(all[n-1].Fault) {
+		return nil, needless
+	}
 	hasRoom := func(k int) bool {
 		if len(numbers) < 2 {
 			return true
@@ -69,7 +72,7 @@ func (q *inquiry) unproven(n int) (numbers []int, needless bool) {
 		}
 		return in.Exit.Host != next.Exit.Host && all[len(all)-1].At-in.At < longWait // hosts that went down together
 	}
-	for k := len(all); k > n && hasRoom(k) && (n == 0 || !needless || isSetting(all[n-1].Fault)); k-- {
+	for k := len(all); k > n && hasRoom(k); k-- {
 		numbers = append(numbers, k)
 	}
 	return numbers, needless
@@ -134,7 +137,8 @@ func (q *inquiry) explainInjections() {
 		default:
 			v.Proof = report.Observed
 		}
-		if q.other != nil && !isRequired && (found || step.decisive) {
+		changesFailure := q.other != nil && (found || step.decisive)
+		if changesFailure && !isRequired {
 			q.markDecisive(&v)
 		}
 		located, q.explained = located || found, append(q.explained, in.Fault)

@@ -55,13 +55,18 @@ func (g *Goroutine) Locking() bool {
 // Sending reports whether g is blocked on a send to a channel.
 func (g *Goroutine) Sending() bool { return strings.HasPrefix(g.Reason, "chan send") }
 
+// Receiving reports whether g is blocked on a receive from a channel, or in a select.
+func (g *Goroutine) Receiving() bool {
+	return strings.HasPrefix(g.Reason, "chan receive") || g.Reason == "select"
+}
+
 // Suspicion ranks goroutines by how likely they are stuck rather than idle. An idle goroutine
 // selects, receives or reads, and usually does so in a loop of a library.
 func (g *Goroutine) Suspicion() (rank int) {
 	if len(g.Stack) == 0 || g.Idle {
 		return 0
 	}
-	if g.Locking() || strings.HasPrefix(g.Reason, "chan send") {
+	if g.Locking() || g.Sending() {
 		rank += 3
 	} else if strings.HasPrefix(g.Reason, "sync.") {
 		rank++

@@ -180,7 +180,9 @@ func (d *Diagnosis) lines(n int, departures []string) []string {
 	for i, e := range d.Evidence {
 		// No other fact shows what a program asked of its database, or what a power loss undid.
 		essential := e.Topic == Database || e.Topic == LostData && len(lines) < 3*n
-		if !essential && (omitted > 0 || i > 1 && i < len(d.Evidence)-1 && len(lines) >= n) {
+		inMiddle := 1 < i && i < len(d.Evidence)-1
+		full := omitted > 0 || inMiddle && len(lines) >= n
+		if full && !essential {
 			omitted++
 			continue
 		}

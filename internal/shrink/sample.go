@@ -58,7 +58,8 @@ func (m *sampler) attempt(n int) trial.Request {
 	}
 	// The longer few faults have not sufficed, the likelier it is that many contribute.
 	cautious := n%5 == 4 || n > briefly/5 && n%5 == 1
-	if allDrawn := drawnFaults(m.faults) == len(m.faults); cautious && allDrawn && len(m.faults) > 1 {
+	allDrawn := drawnFaults(m.faults) == len(m.faults)
+	if cautious && allDrawn && len(m.faults) > 1 {
 		return trial.Request{Plan: new(Only(p, sched.ChooseFault, m.someFaults())), Scenario: new(point.Scenario)}
 	}
 	if cautious {
@@ -126,15 +127,19 @@ func (m *sampler) cues(acts []*track.Act) (cues []point.Cue) {
 		steps, exact := anchoring{a, m.visits, previous.Visits}.steps()
 		needsPlace := a.Connection != nil || a.Kind.OnCall() || a.Stall > 0
 		mayBeAimed := a.Site != nil || a.Kind.Kills()
-		switch {
-		case len(steps) > 0 && (needsPlace || mayBeAimed && m.random.N(4) > 0):
+		if len(steps) == 0 && needsPlace {
+			continue
+		}
+		keepsPlace := needsPlace
+		if !needsPlace && mayBeAimed && len(steps) > 0 {
+			keepsPlace = m.random.N(4) > 0
+		}
+		if keepsPlace {
 			cue.Step = steps[exact]
 			// The cue waits until about the visit before its own, so a rare point may come earlier.
 			cue.Delay -= cue.Later
 			cue.Delay -= cue.Delay / time.Duration(max(cue.Nth, 1))
 			cue.Nth = 1
-		case needsPlace:
-			continue
 		}
 		cues = append(cues, cue)
 		previous = a

@@ -69,7 +69,8 @@ func (s *Search) Minimize() {
 		s.try(listed)
 	}
 	// A report is clearest if it is about the very key or request that the seed's message names.
-	if s.exact = s.Faults() > 0 && !s.coarsened; s.exact {
+	if s.Faults() > 0 && !s.coarsened {
+		s.exact = true
 		s.pass(true)
 		s.exact = false
 	}

@@ -35,7 +35,8 @@ func (e *Engine) chooseLockStalls() {
 	}
 	on := e.config.Down < 0 || len(e.possible()) == 0
 	ends := func(s point.Step) bool { return !slices.Contains(names(harmless.rows()), s.Origin) }
-	if !on && harmless != 0 && !e.config.Degraded && !e.plansStep(ends) && e.draws("lock stalls", 0).N(4) == 0 {
+	mayGiveUp := harmless != 0 && !e.config.Degraded && !e.plansStep(ends)
+	if !on && mayGiveUp && e.draws("lock stalls", 0).N(4) == 0 {
 		on, e.config.Kinds = true, e.config.Kinds&(harmless|1<<stallsBit)
 	}
 	e.sim.StallUnderLocks(on)
