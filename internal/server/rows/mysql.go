@@ -65,6 +65,13 @@ func (s mySession) tables() (list []table, err error) {
 	return list, err
 }
 
+func (mySession) objects() string {
+	return "SELECT concat('database ', schema_name) FROM information_schema.schemata;" +
+		"SELECT concat('user ', user) FROM mysql.user;" +
+		"SELECT concat('column ', table_name, '.', column_name, ' ', column_type) FROM information_schema.columns WHERE table_schema" + myOwn + ";" +
+		"SELECT concat('index ', table_name, '.', index_name) FROM information_schema.statistics WHERE table_schema" + myOwn
+}
+
 func (mySession) routines() string {
 	return "SELECT lower(routine_name) FROM information_schema.routines WHERE routine_schema" + myOwn
 }

@@ -34,27 +34,45 @@ func Postgres(h *dst.Host, port uint16, user string) (list []*Database, err erro
 type pgSession struct{ postgres.Session }
 
 func (pgSession) decode(row string) []dbwire.Cell      { return dbwire.PostgresRow([]byte(row)) }
-func (pgSession) from(t table) string                  { return "ONLY " + t.quoted }
 func (pgSession) literal(_ column, text string) string { return postgres.Literal(text) }
 func (pgSession) insertion() string                    { return "OVERRIDING SYSTEM VALUE VALUES" }
 
+func (pgSession) from(t table) string {
+	if t.partitioned {
+		return t.quoted
+	}
+	return "ONLY " + t.quoted
+}
+
 // pgColumns lists the columns of the user's tables. Without a primary key, a unique index on columns
 // that cannot be NULL serves as the key.
-const pgColumns = `SELECT c.oid::regclass, c.relnamespace::regnamespace || '.' || quote_ident(c.relname), a.attname, a.attnum = ANY (k.indkey)
+const pgColumns = `SELECT c.oid::regclass, c.relnamespace::regnamespace || '.' || quote_ident(c.relname), a.attname, a.attnum = ANY (k.indkey), c.relkind
 FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid
 LEFT JOIN LATERAL (
 	SELECT indkey FROM pg_index WHERE indrelid = c.oid AND indisunique AND indpred IS NULL AND indexprs IS NULL
 	AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (indkey) AND (NOT attnotnull OR attgenerated <> ''))
 	ORDER BY indisprimary DESC, indexrelid LIMIT 1) k ON true
-WHERE c.relkind = 'r' AND c.relpersistence <> 't' AND c.oid >= 16384 AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
+WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND c.relpersistence <> 't' AND c.oid >= 16384
+AND a.attnum > 0 AND NOT a.attisdropped AND a.attgenerated = ''
 ORDER BY c.oid, a.attnum`
 
 func (s pgSession) tables() (list []table, err error) {
 	rows, err := query(s, pgColumns)
 	for _, r := range rows {
-		list = addColumn(list, table{name: r[0], quoted: r[1]}, column{name: r[2], quoted: postgres.Identifier(r[2]), key: r[3] == "t"})
+		t := table{name: r[0], quoted: r[1], partitioned: r[4] == "p"}
+		list = addColumn(list, t, column{name: r[2], quoted: postgres.Identifier(r[2]), key: r[3] == "t"})
 	}
 	return list, err
+}
+
+func (pgSession) objects() string {
+	return `SELECT 'database ' || datname FROM pg_database;
+SELECT 'role ' || rolname FROM pg_roles;
+SELECT 'schema ' || nspname FROM pg_namespace WHERE nspname !~ '^pg_';
+SELECT 'function ' || proname FROM pg_proc WHERE oid >= 16384;
+SELECT format('column %s.%s %s', c.oid::regclass, attname, atttypid::regtype)
+FROM pg_class c JOIN pg_attribute ON attrelid = c.oid WHERE attrelid >= 16384 AND relpersistence <> 't' AND attnum > 0
+AND relnamespace <> 'pg_toast'::regnamespace`
 }
 
 // Extensions are written in C, and a function that is not volatile cannot write.

@@ -23,6 +23,8 @@ type table struct {
 	name    string // for reports
 	quoted  string
 	columns []column
+
+	partitioned bool // in PostgreSQL; its rows are those of its partitions
 }
 
 type column struct {
@@ -37,6 +39,7 @@ type session interface {
 	decode(row string) []dbwire.Cell
 
 	tables() ([]table, error)
+	objects() string   // queries for a [Schema]
 	routines() string  // a query for the names of the functions that may write, in lower case
 	from(table) string // selects only the rows of the table itself
 	literal(column, string) string
@@ -263,15 +266,25 @@ func (t table) undo(sql *strings.Builder, s session, current, saved []string) {
 		}
 		fmt.Fprintf(sql, "DELETE FROM %s WHERE %s;", s.from(t), strings.Join(conditions, " AND "))
 	}
-	for _, row := range lacking {
+	const perStatement = 100
+	for batch := range slices.Chunk(lacking, perStatement) {
+		fmt.Fprintf(sql, "INSERT INTO %s (%s) %s %s;", t.quoted, t.columnList(), s.insertion(), t.tuples(s, batch))
+	}
+}
+
+// tuples returns rows in the syntax of VALUES.
+func (t table) tuples(s session, rows []string) string {
+	var tuples []string
+	for _, row := range rows {
 		var values []string
 		for i, cell := range s.decode(row) {
 			if values = append(values, "NULL"); !cell.Null {
 				values[i] = s.literal(t.columns[i], cell.Text)
 			}
 		}
-		fmt.Fprintf(sql, "INSERT INTO %s (%s) %s (%s);", t.quoted, t.columnList(), s.insertion(), strings.Join(values, ", "))
+		tuples = append(tuples, "("+strings.Join(values, ", ")+")")
 	}
+	return strings.Join(tuples, ", ")
 }
 
 // Advance makes all sequences skip some values.
