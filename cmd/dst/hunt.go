@@ -44,6 +44,7 @@ Add a version to download and test another module: dst hunt golang.org/x/sync/..
 	-requests=FILE  hunt in a web service instead: send it the requests of a .http file, each with a
 	                fault at every SQL statement and concurrently with the others, and compare its rows
 	                and responses with those of clean runs
+	-fail-on=low    with -requests: fail from this priority up: high, medium, low or warning
 	-trial=3:lost:2 run only this trial of a finding, and print whole statements and stacks
 	-seed=42        run only this seed, and print the test's output and the full diagnosis
 	-focus=NAME     with -seed: report only the failure of this test or subtest
@@ -89,6 +90,7 @@ type huntOptions struct {
 	json         bool
 	sarif, junit string
 	replay       bool // print one run, of -seed or -fault
+	ofRequests   bool // the arguments have -requests
 }
 
 // flags returns the hunt's own flags, except for some short spellings of the shared ones.
@@ -122,6 +124,9 @@ func (o *huntOptions) flags(except ...string) *flag.FlagSet {
 	flags.StringVar(&o.Record, "record", "", "")
 	flags.StringVar(&o.Requests, "requests", "", "")
 	flags.Var(&o.Trial, "trial", "")
+	if o.ofRequests { // tests may have a flag of this name
+		flags.Var(&o.FailOn, "fail-on", "")
+	}
 	flags.BoolVar(&o.json, "json", false, "")
 	flags.StringVar(&o.sarif, "sarif", "", "")
 	flags.StringVar(&o.junit, "junit", "", "")
@@ -133,6 +138,7 @@ func (o *huntOptions) flags(except ...string) *flag.FlagSet {
 // parse sets the options from the arguments and the environment.
 func (o *huntOptions) parse(args []string) error {
 	args, serviceArgs := cutServiceArgs(args)
+	o.ofRequests = namesRequests(args)
 	flags, args := o.flags(), dialect.JoinStalls(args)
 	line, err := gocmd.Syntax{Verb: "test", Own: flags, Mixed: true}.Parse(args)
 	if leading := line.Leading(); len(line.Packages()) > 0 { // after them, -part and -from are the tests' flags

@@ -15,10 +15,15 @@ import (
 // cutServiceArgs separates the arguments of a service from those of a hunt of its requests.
 func cutServiceArgs(args []string) (own, service []string) {
 	end := slices.Index(args, "--")
-	if end < 0 || !slices.ContainsFunc(args[:end], regexp.MustCompile(`^--?requests(=|$)`).MatchString) {
+	if end < 0 || !namesRequests(args[:end]) {
 		return args, nil
 	}
 	return args[:end], args[end+1:]
+}
+
+// namesRequests reports whether some arguments have the flag -requests.
+func namesRequests(args []string) bool {
+	return slices.ContainsFunc(args, regexp.MustCompile(`^--?requests(=|$)`).MatchString)
 }
 
 // parseRequests checks and completes the options of a hunt of requests.
@@ -36,7 +41,7 @@ func (o *huntOptions) parseRequests(own gocmd.Flags, serviceArgs []string) error
 	case o.Accept && o.Baseline == "":
 		return errors.New("-accept needs -baseline=FILE, to which it writes")
 	}
-	allowed := strings.Fields("requests trial env env-file copy with json sarif junit baseline accept time dst.time part dst.part C tags run skip v")
+	allowed := strings.Fields("requests trial fail-on env env-file copy with json sarif junit baseline accept time dst.time part dst.part C tags run skip v")
 	for _, f := range slices.Concat(own, o.Flags) {
 		if !slices.Contains(allowed, f.Name) {
 			return fmt.Errorf("the flag -%s does not apply to a hunt of requests; remove it", f.Name)

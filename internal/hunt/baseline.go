@@ -40,6 +40,9 @@ func entry(kind string, o *ci.Occurrence, f *ci.Finding) string {
 // may show only in a shuffled run, above all with few seeds, and is then hard to tell from an effect
 // of the order.
 func (r *Result) otherEntry(o *ci.Occurrence, f *ci.Finding) string {
+	if o.Trial != nil { // another race at its statement may have been fixed since
+		return o.Entry + raceSuffix(o)
+	}
 	if slices.Contains(r.Ordered, f) {
 		return entry("flaky", o, f)
 	} else if c := r.origins[o]; slices.Contains(r.Flaky, f) && (c.doubtful || c.test.extra > 0) {
@@ -137,6 +140,11 @@ func (b *baseline) accept(r *Result) error {
 				at = len(lines)
 			}
 			lines = slices.Insert(lines, at, w.Entry)
+		}
+	}
+	for _, f := range r.findings() {
+		for _, w := range f.Tests {
+			delete(upgraded, w.Entry) // it may also be a former entry of another finding
 		}
 	}
 	if !shard {

@@ -6,7 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/report/ci"
 )
@@ -67,11 +66,15 @@ func (r *Result) outdated() map[*ci.Occurrence][]string {
 	}
 	entries := map[*ci.Occurrence][]string{}
 	for _, k := range r.kinds() {
-		if k.ID == raceRule || k.ID == timingRule || k.ID == clockRule || k.ID == faultRule || strings.HasPrefix(k.ID, requestRule) { // these have no former entries
+		if k.ID == raceRule || k.ID == timingRule || k.ID == clockRule || k.ID == faultRule { // these have no former entries
 			continue
 		}
 		for _, now := range k.Findings {
 			for _, o := range now.Tests {
+				if o.Trial != nil {
+					entries[o] = o.Former
+					continue
+				}
 				f := r.origins[o].formerFinding()
 				entries[o] = slices.DeleteFunc(r.origins[o].formerEntries(k.ID, f), func(e string) bool { return current[e] })
 				if f.ID != now.ID && hasUniqueID(f, all) { // an entry of version 1 may cover other findings too

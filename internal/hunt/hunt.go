@@ -52,9 +52,10 @@ type Settings struct {
 
 	Duplicates bool // with Faults, a test that fails when a datagram arrives twice is a finding
 
-	Requests string           // the file of requests for the service in Patterns, whose arguments are Args; or ""
-	Trial    requests.Trial   // Replay runs this one, unless it is zero
-	GoTest   firsttest.GoTest // builds that service
+	Requests string            // the file of requests for the service in Patterns, whose arguments are Args; or ""
+	Trial    requests.Trial    // Replay runs this one, unless it is zero
+	FailOn   requests.Priority // the lowest at which a finding of a request fails the hunt
+	GoTest   firsttest.GoTest  // builds that service
 
 	fileEnv []string       // the variables of EnvFiles
 	copies  []service.Copy // Copies, with absolute paths

@@ -79,6 +79,9 @@ func (r *Result) unlisted() []ci.Omission {
 
 // listings returns a listing for each cause, the most important first.
 func (r *Result) listings() (all []*listing) {
+	if r.requests != nil {
+		return r.requestListings()
+	}
 	add := func(h heading, c class, findings []*ci.Finding, likelihood func(*ci.Finding) float64, cause func(*ci.Finding) string) {
 		for _, f := range findings {
 			l := &listing{h, c, likelihood(f), cause(f), []*ci.Finding{f}}
@@ -90,8 +93,6 @@ func (r *Result) listings() (all []*listing) {
 	}
 	fixed := func(p float64) func(*ci.Finding) float64 { return func(*ci.Finding) float64 { return p } }
 	add(heading{name: "mishandled errors"}, failing, r.Faults, fixed(1), func(*ci.Finding) string { return "" })
-	add(heading{name: "wrong results of requests"}, failing, r.Requests, fixed(1), func(*ci.Finding) string { return "" })
-	add(heading{"doubtful results of requests", " (warnings)"}, warning, r.RequestWarnings, fixed(1), func(*ci.Finding) string { return "" })
 	for _, f := range r.Flaky {
 		add(heading{name: f.Kind.Title()}, failing, []*ci.Finding{f}, likelihood, culprit)
 	}

@@ -36,7 +36,7 @@ func (r *Result) Print(out io.Writer) error {
 	if r.settings.Verbose() || r.Page == "" {
 		bounds = everything
 	} else if r.settings.Requests != "" { // a finding takes half a screen, and each failed request needs an edit
-		bounds.findingLines, bounds.briefs, bounds.omissions, bounds.messageLines = 45, 20, 10, 30
+		bounds.findingLines, bounds.briefs, bounds.omissions, bounds.messageLines = 60, max(20, len(r.Requests)+len(r.Undecided)), 10, 30
 	}
 	if r.requests != nil && r.settings.Verbose() {
 		r.requests.printCleanRun(w)
@@ -82,7 +82,12 @@ func (b layout) printListings(w io.Writer, all []*listing) {
 	}
 	fmt.Fprintf(w, "%s, which the page and -v describe:\n", text.Count(len(rest), "more cause"))
 	for _, l := range rest[:min(len(rest), b.briefs)] {
-		fmt.Fprintf(w, "  %s: %s: %s\n", l.heading.name, l.tests()[0].Name(), text.Shorten(l.findings[0].Cause, briefCause)+knownNote(l.class == inBaseline))
+		first := l.tests()[0]
+		cause := text.Shorten(l.findings[0].Cause, briefCause)
+		if first.Trial != nil && first.Trial.Subjects != nil {
+			cause += " (" + first.Trial.Differs() + ")"
+		}
+		fmt.Fprintf(w, "  %s: %s: %s\n", l.heading.name, first.Name(), cause+knownNote(l.class == inBaseline))
 	}
 	if len(rest) > b.briefs {
 		fmt.Fprintln(w, "  …")

@@ -7,6 +7,7 @@ import (
 	"github.com/dstkit/dst/internal/inhost/wire"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
+	"github.com/dstkit/dst/internal/requests"
 )
 
 // A Report is the output of dst hunt -json. Released fields keep their names and meaning.
@@ -33,11 +34,14 @@ type Report struct {
 	ClockSensitive  []*ci.Finding       `json:"clockSensitive"`            // fail only at a very rare moment, such as midnight, or before some date
 	Faults          []*ci.Finding       `json:"faults,omitempty"`          // bugs in the handling of errors, with Settings.Faults
 	Requests        []*ci.Finding       `json:"requests,omitempty"`        // bugs of a service, with Settings.Requests
-	RequestWarnings []*ci.Finding       `json:"requestWarnings,omitempty"` // of kinds that are often harmless
+	RequestWarnings []*ci.Finding       `json:"requestWarnings,omitempty"` // those below Settings.FailOn
 	Substitutions   []wire.Substitution `json:"substitutions,omitempty"`
 	Notices         []string            `json:"notices,omitempty"` // the notices, warnings and advice of the text report
 	Page            string              `json:"page,omitempty"`    // the path of the hunt's HTML page
 	Next            string              `json:"next,omitempty"`    // the command that pins the hunt's guesses, and includes what it left out
+
+	RequestsUnconfirmed []*ci.Finding     `json:"requestsUnconfirmed,omitempty"` // did not recur in a new world, and do not affect the status
+	SetAside            []requests.Excuse `json:"setAside,omitempty"`
 }
 
 // reportVersion changes when a field changes its meaning, but not when one is added.
@@ -164,6 +168,7 @@ func (r *Report) kinds() []ci.Kind {
 			Help: "The test failed only when a boundary such as midnight fell into a very short part of it, as between two readings of the clock, " +
 				"or only when it started before some date. Read the clock once, or inject it. The command in the message reproduces the failure."}},
 		{Findings: r.Undecided, Prefix: "not reproduced: ", Omits: ci.NotReproduced, Rule: sarif.Rule{ID: "undecided"}},
+		{Findings: r.RequestsUnconfirmed, Prefix: "not confirmed: ", Rule: sarif.Rule{ID: requestRule + "-unconfirmed"}},
 		{Findings: r.Simulated, Prefix: "fails under every seed: ", Omits: ci.AlwaysFails, Rule: sarif.Rule{ID: "simulated"}},
 	}
 }

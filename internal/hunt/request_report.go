@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -82,20 +81,18 @@ func (s Settings) selectsRequest(r *requests.Request) bool {
 
 // judgeRequests adds the findings, the totals and the omissions of a hunt of requests.
 func (r *Result) judgeRequests() {
-	h, t := r.requests, &RequestTotals{Requests: len(r.requests.Requests), Unconfirmed: r.requests.Unconfirmed}
+	h, t := r.requests, &RequestTotals{Requests: len(r.requests.Requests), Unconfirmed: len(r.requests.Unconfirmed)}
 	r.Totals.Requests, r.Totals.Packages, r.Seeds = t, 1, "1"
-	for _, f := range h.Findings {
-		if f[0].Kind.Describe().Warning {
-			r.RequestWarnings = append(r.RequestWarnings, r.requestFinding(f))
-		} else {
-			r.Requests = append(r.Requests, r.requestFinding(f))
-		}
-	}
+	r.addRequestFindings()
 	var idle, alike, unanswered []string
 	unread := false // the rows after some request
 	for _, q := range h.Requests {
 		if q.Problem != "" {
 			r.omit(ci.Omission{Reason: ci.Unfinished, Package: h.pkg.ImportPath, Test: q.Title, Message: q.Problem})
+		}
+		if q.Obstacle != "" {
+			message := "its statements got resets in place of errors, which a driver may hide: an injected error " + q.Obstacle
+			r.omit(ci.Omission{Reason: ci.Unsupported, Package: h.pkg.ImportPath, Test: q.Title, Message: message})
 		}
 		t.Statements, t.Pairs, t.Missed = t.Statements+q.Statements, t.Pairs+q.Pairs, t.Missed+q.Missed
 		t.Trials, t.Worlds, t.Resets = t.Trials+q.Trials, t.Worlds+q.Worlds, t.Resets+q.Resets
@@ -104,7 +101,7 @@ func (r *Result) judgeRequests() {
 		}
 		if t.Succeeded++; q.ChangesRows() {
 			t.Writing++
-		} else if q.Clean.Unended != nil {
+		} else if q.Clean.Unended != nil || q.Clean.Altered != "" {
 			unread = true
 		} else if !slices.Contains([]string{"GET", "HEAD", "OPTIONS"}, q.Method) {
 			idle = extend(idle, []string{q.Title})
@@ -134,46 +131,33 @@ func (r *Result) judgeRequests() {
 	if r.interrupted && len(h.Findings) > 0 {
 		r.notice("the hunt was interrupted, so its findings may not have been confirmed in new worlds")
 	}
-	if t.Resets > 0 {
-		r.notice("%s had a reset instead of an error, which a driver may hide; connect without TLS, as with sslmode=disable", text.Count(t.Resets, "statement"))
-	}
 	if t.Missed > 0 {
 		r.notice("%s did not reach their statements, which vary from run to run", text.Count(t.Missed, "trial"))
 	}
 	r.purpose, r.Next = "To pin these guesses:", h.pinned
+	r.noteExcuses()
 }
 
-// requestFinding returns a finding with an occurrence for each request that shows it.
-func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
-	p, first := r.requests.pkg, sightings[0]
-	place := event.Innermost(first.Stack())
-	f := &ci.Finding{Cause: printable(strings.TrimPrefix(place.String()+": "+first.Clause(), ": ")), Site: r.requestSite(first)}
-	f.File, f.Line = r.settings.Requests, r.requests.Requests[first.Blamed()-1].Line
-	if f.Artifact = p.root.Artifact(absolute(f.File)); within(place.File, p.Module.Dir) {
-		f.File, f.Line, f.Artifact = p.relative(place.File), place.Line, p.root.Artifact(place.File)
-	}
-	f.ID = p.ImportPath + ": " + f.Site
-	for _, s := range sightings {
-		o := &ci.Occurrence{Failed: 1, Trial: r.requests.Describe(s)}
-		o.Package, o.Test, o.Seed, o.Ran = p.ImportPath, r.requests.Requests[s.Blamed()-1].Title, 1, 1
-		o.Failures = []event.Failure{{Kind: event.FailedCheck, Name: string(s.Kind), Message: f.Cause, Place: place, Stack: s.Stack()}}
-		o.Rerun = r.settings.requestCommand("-trial", s.String())
-		o.Entry = requestRule + " " + p.ImportPath + " " + r.requestSite(s)
-		if !slices.ContainsFunc(f.Tests, func(other *ci.Occurrence) bool { return other.Test == o.Test }) {
-			f.Tests = append(f.Tests, o)
+// noteExcuses says what the rules have set aside, and how the list can change the verdicts.
+func (r *Result) noteExcuses() {
+	h := r.requests
+	r.SetAside = h.Excuses()
+	if r.SetAside != nil {
+		lines := []string{"rules have set these aside; a line # @strict with a rule, table, column or URL overrides that:"}
+		for _, e := range r.SetAside {
+			lines = append(lines, fmt.Sprintf("    %s: %s (%s)", e.Rule, text.List(abridged(e.Subjects)), e.Reason))
 		}
+		r.notice("%s", strings.Join(lines, "\n"))
 	}
-	return f
-}
-
-// requestSite names the cause of a sighting in a way that survives edits.
-func (r *Result) requestSite(s *requests.Sighting) string {
-	return canonical(fmt.Sprint(r.requests.Requests[s.Blamed()-1].Title, " ", s.Kind, ": ", s.Culprit.Label))
-}
-
-func absolute(path string) string {
-	abs, _ := filepath.Abs(path) // it has been opened
-	return abs
+	if unknown := h.UnknownOverrides(); len(unknown) > 0 {
+		r.notice("expected a rule, or a table, column or URL that the list changes, after # @strict and # @harmless; found %s", text.List(unknown))
+	}
+	if unread := h.Unread(); unread != nil {
+		r.notice("no GET reads these changed tables, so findings about them may rank too low: %s", text.List(unread))
+	}
+	if len(r.Requests) > 0 {
+		r.notice("if a table, column or call need not be exact, name it in the list, as in # @harmless users.last_seen")
+	}
 }
 
 // printCleanRun prints a line for each request.
@@ -230,8 +214,9 @@ func replayTrial(ctx context.Context, s Settings, w io.Writer) (Status, error) {
 		}
 	}
 	status, verdict := Clean, "no finding in this trial"
-	if kind := h.Replayed.Kind; kind != "" {
-		if verdict = event.Innermost(h.Replayed.Stack()).String() + ": " + h.Replayed.Clause(); !kind.Describe().Warning {
+	if h.Replayed.Kind != "" {
+		verdict = event.Innermost(h.Replayed.Stack()).String() + ": " + h.Replayed.Clause()
+		if h.Replayed.Priority >= s.FailOn {
 			status = Failed
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -88,7 +87,7 @@ func (r *Result) judgeTests() {
 		r.Totals.Shortened, r.Totals.FewestSeeds, r.Totals.SecondsForAll = len(s.tests), s.fewest, r.timeForAll().Seconds()
 	}
 	for _, k := range r.kinds() {
-		if k.ID == faultRule || strings.HasPrefix(k.ID, requestRule) { // those have their order and their entries
+		if k.ID == faultRule || r.requests != nil { // those have their order and their entries
 			continue
 		}
 		if rank(k.Findings); k.ID == timingRule { // baselines do not list these

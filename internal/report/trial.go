@@ -19,6 +19,23 @@ type Trial struct {
 	Found    []string       `json:"found,omitempty"`
 	Remedy   string         `json:"remedy,omitempty"`
 	Output   []string       `json:"output,omitempty"` // the last lines of the service
+
+	Priority string   `json:"priority,omitempty"` // as -fail-on accepts it
+	Subjects []string `json:"subjects,omitempty"` // the tables, columns and calls that differ
+	Rule     string   `json:"rule,omitempty"`     // that has lowered the finding to a warning
+	Reason   string   `json:"reason,omitempty"`   // of that rule
+	Variants []string `json:"variants,omitempty"` // the other rivals and lines with which the request shows it
+}
+
+// Differs returns the subjects as a short text.
+func (t *Trial) Differs() string { return text.Shorten(strings.Join(t.Subjects, ", "), 60) }
+
+// Excuse says why the trial is only a warning, or returns "".
+func (t *Trial) Excuse() string {
+	if t.Rule == "" {
+		return ""
+	}
+	return fmt.Sprintf("%s (rule %s)", t.Reason, t.Rule)
 }
 
 // A TrialRequest is a request of a trial.
@@ -89,6 +106,12 @@ func (t *Trial) Lines(whole bool) []string {
 			}
 			lines, heading = append(lines, fmt.Sprintf("%-9s %s", heading, row)), ""
 		}
+	}
+	if t.Variants != nil {
+		lines = append(lines, "also:     "+text.Shorten(strings.Join(t.Variants, ", "), 4*width))
+	}
+	if t.Rule != "" {
+		lines = append(lines, "excused:  "+t.Excuse())
 	}
 	if t.Remedy != "" {
 		lines = append(lines, "remedy:   "+t.Remedy)

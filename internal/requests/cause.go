@@ -13,6 +13,10 @@ import (
 // blame sets the culprit. In a race, that is the last write to a table with wrong rows, by either
 // request: it acts on what was read too early.
 func (s *Sighting) blame() {
+	s.wrongTables = map[string]bool{}
+	for _, f := range s.All() {
+		s.wrongTables[wire.BareName(f.Table)] = true
+	}
 	steps := s.Outcome.Steps
 	at := slices.IndexFunc(steps, func(step wire.Step) bool { return step.Hit })
 	escape := slices.IndexFunc(steps, func(step wire.Step) bool { return step.Escapes && s.concerns(step) })
@@ -59,8 +63,7 @@ func (s *Sighting) Blamed() int {
 
 // concerns reports whether a step uses a table whose rows are wrong.
 func (s *Sighting) concerns(step wire.Step) bool {
-	tables := tablesOf(step)
-	return slices.ContainsFunc(s.All(), func(f judge.Fact) bool { return slices.Contains(tables, bareName(f.Table)) })
+	return slices.ContainsFunc(step.Tables, func(table string) bool { return s.wrongTables[table] })
 }
 
 func (s *Sighting) lastOutcome() *wire.Outcome { return cmp.Or(s.Retry, s.Outcome) }
@@ -83,17 +86,20 @@ func (s *Sighting) Stack() []event.Frame {
 
 // cause is equal for the sightings at one line.
 func (s *Sighting) cause() string {
-	if s.Kind == judge.LoserFails || s.Kind == judge.DoneTwice { // most handlers of a service have this flaw, or none
+	switch {
+	case s.Kind == judge.LoserFails, s.Kind == judge.DoneTwice: // most handlers of a service have this flaw, or none
 		return fmt.Sprint(s.Kind, s.Outcome.Deadlock)
-	} else if s.Kind == judge.RepeatedMessage { // each later statement can fail
+	case s.Kind == judge.RepeatedMessage: // each later statement can fail
 		return fmt.Sprint(s.Kind, s.FirstMessage())
-	} else if s.Stack() == nil {
+	case s.Kind == judge.Incidental:
+		return fmt.Sprint(s.Kind, s.Subjects())
+	case s.Stack() == nil:
 		return fmt.Sprint(s.Kind, s.Culprit.Site)
 	}
 	return fmt.Sprint(s.Kind, event.Innermost(s.Stack()))
 }
 
-// A Finding is the sightings of one cause. The first has been confirmed in a new world.
+// A Finding is the sightings of one cause. Reports show the first, which has been repeated in a new world.
 type Finding []*Sighting
 
 // group returns the sightings by cause.
@@ -113,7 +119,31 @@ func group(sightings []*Sighting) (list []Finding) {
 			merged[i] = append(merged[i], f...)
 		}
 	}
-	return merged
+	var causes []Finding
+	for _, f := range merged {
+		causes = append(causes, f.split()...)
+	}
+	return causes
+}
+
+// split separates the races that get different columns or tables wrong. They may need different fixes,
+// even if they end at one line.
+func (f Finding) split() (parts []Finding) {
+	for _, s := range f {
+		s.Kin = f
+		subjects := s.Subjects()
+		isShared := func(subject string) bool { return slices.Contains(subjects, subject) }
+		i := slices.IndexFunc(parts, func(part Finding) bool {
+			others := part[0].Subjects()
+			return s.Kind != judge.Race || slices.Equal(others, subjects) || slices.ContainsFunc(others, isShared)
+		})
+		if i < 0 {
+			parts = append(parts, Finding{s})
+		} else {
+			parts[i] = append(parts[i], s)
+		}
+	}
+	return parts
 }
 
 // sharesCause reports whether the sightings at two lines have one cause. They do if they show in the
@@ -148,11 +178,11 @@ func (f Finding) requests() (numbers []int) {
 	return slices.Compact(numbers)
 }
 
-// candidates returns the sightings to confirm: the plainest first, and then other trials.
+// candidates returns the sightings to confirm: the most serious and plainest first, and then other trials.
 func (f Finding) candidates() []*Sighting {
 	const most = 4
 	plainness := func(s *Sighting) int {
-		return slices.Index([]wire.Action{wire.Clean, wire.Error, wire.Hold, wire.Cut, wire.Lost, wire.Kill}, s.Action)
+		return slices.Index([]wire.Action{wire.Clean, wire.Error, wire.Hold, wire.Deadlock, wire.Cut, wire.Lost, wire.Kill}, s.Action)
 	}
 	// The last of a race's sightings has the shortest overlap.
 	sorted := slices.SortedStableFunc(slices.Values(f), func(a, b *Sighting) int {
@@ -160,7 +190,8 @@ func (f Finding) candidates() []*Sighting {
 		if a.Action == wire.Hold {
 			order = -order
 		}
-		return cmp.Or(a.Culprit.Actor-b.Culprit.Actor, plainness(a)-plainness(b), a.State-b.State, a.Request-b.Request, a.Rival-b.Rival, order)
+		return cmp.Or(cmp.Compare(b.Priority, a.Priority), a.Culprit.Actor-b.Culprit.Actor, plainness(a)-plainness(b),
+			a.State-b.State, a.Request-b.Request, a.Rival-b.Rival, order)
 	})
 	var first, rest []*Sighting
 	for _, s := range sorted {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/requests/judge"
@@ -27,6 +28,8 @@ func (s *Sighting) Remedy() string {
 		return "send this statement through the transaction, not through the pool"
 	case s.Kind == judge.LoserFails && s.Outcome.Deadlock:
 		return "this was a deadlock: lock rows in the same order everywhere, or retry the transaction"
+	case s.Action == wire.Deadlock && (s.Kind == judge.FalseSuccess || s.Kind == judge.PartialWrite):
+		return "a deadlock has rolled back the whole transaction: return the error, or start again from BEGIN"
 	case s.Action == wire.Cut && (s.Kind == judge.LostData || s.Kind == judge.FalseSuccess):
 		return "check Rows.Err after the loop, and return that error"
 	}
@@ -40,11 +43,19 @@ var actions = map[wire.Action]struct{ note, format string }{
 	wire.Lost:  {"← response lost", "%[1]s runs, but its response is lost"},
 	wire.Kill:  {"← killed", "the service is killed after %[1]s"},
 	wire.Hold:  {"← was held", "%[2]s is held before %[1]s"},
+
+	wire.Deadlock: {"← deadlock", "%[1]s fails with a deadlock, which rolls back its transaction"},
 }
 
 // Describe returns a sighting for reports.
 func (h *Hunt) Describe(s *Sighting) *report.Trial {
 	t := &report.Trial{ID: s.String(), Kind: string(s.Kind), Summary: "without a fault", Remedy: s.Remedy(), Output: s.Outcome.Output}
+	t.Priority = s.Priority.String()
+	t.Subjects = s.Subjects()
+	if s.Rule != nil {
+		t.Rule = s.Rule.Name
+		t.Reason = s.Rule.Reason
+	}
 	add := func(number int, o *wire.Outcome, actor int, suffix string) {
 		r := h.Requests[number-1]
 		t.Requests = append(t.Requests, report.TrialRequest{Title: r.Title + suffix, Line: r.Line, Status: o.Replies[actor].First.Status})
@@ -76,15 +87,42 @@ func (h *Hunt) Describe(s *Sighting) *report.Trial {
 		} else if step.Escapes {
 			shown.Note = "← outside the transaction"
 		}
-		shown.Matters = step.Hit || step.Site == s.Culprit.Site || step.Writes || s.Action == wire.Hold && (s.concerns(step) || sharesTable(step, s.Culprit))
+		shown.Matters = s.matters(step)
 		t.Steps = append(t.Steps, shown)
 	}
 	t.Expected, t.Found = s.Sentences()
 	return t
 }
 
+// matters reports whether a brief report shows a step.
+func (s *Sighting) matters(step wire.Step) bool {
+	if step.Hit || step.Writes || step.Site == s.Culprit.Site {
+		return true
+	}
+	return s.Action == wire.Hold && (s.concerns(step) || sharesTable(step, s.Culprit))
+}
+
+// Variants describes the other rivals and lines with which a finding shows in the request of a sighting.
+func (h *Hunt) Variants(f Finding, shown *Sighting) (list []string) {
+	variant := func(s *Sighting) string {
+		if s.Action == wire.Hold {
+			other := s.Request + s.Rival - s.Blamed()
+			return "against " + h.Requests[other-1].Title
+		}
+		return strings.TrimSpace(fmt.Sprint(event.Innermost(s.Stack()), " ", s.Culprit.Label))
+	}
+	seen := map[string]bool{variant(shown): true}
+	for _, s := range f {
+		if s.Blamed() == shown.Blamed() && !seen[variant(s)] {
+			seen[variant(s)] = true
+			list = append(list, fmt.Sprintf("%s (-trial %v)", variant(s), s.Trial))
+		}
+	}
+	return list
+}
+
 func sharesTable(a, b wire.Step) bool {
-	return slices.ContainsFunc(tablesOf(a), func(table string) bool { return slices.Contains(tablesOf(b), table) })
+	return slices.ContainsFunc(a.Tables, func(table string) bool { return slices.Contains(b.Tables, table) })
 }
 
 // Result describes what a request has done in the survey.
@@ -96,6 +134,9 @@ func (r *Request) Result() string {
 	result := describeReply(r.Clean.Replies[0]) + ", " + text.Count(len(statements), "statement")
 	if tables := r.changedTables(); tables != nil {
 		result += ", changes " + text.List(tables)
+	}
+	if r.Clean.Altered != "" {
+		result += ", changes the schema"
 	}
 	return result
 }

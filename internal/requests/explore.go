@@ -3,7 +3,6 @@ package requests
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
@@ -19,10 +18,29 @@ type Sighting struct {
 	Retry   *wire.Outcome // or nil
 	Culprit wire.Step     // the statement to look at; zero if there is none
 
-	planned []wire.Step // in the clean run of its request
+	Priority     Priority
+	Confirmation Confirmation
+	Kin          Finding // the sightings that released versions reported as one cause with this one
+
+	planned     []wire.Step     // in the clean run of its request
+	wrongTables map[string]bool // as steps name them
+
+	// What it was judged by.
+	profiles []*profile // of its request and its rival; nil for a leak
+	mask     judge.Mask
+	serial   judge.Serial // of a race
 
 	// repeat runs the trial and the clean runs that it is compared with, each in a new world.
 	repeat func(*lab) (*Sighting, error)
+}
+
+// judge sets the verdict on a fault or a race.
+func (s *Sighting) judge() {
+	if s.Action == wire.Hold {
+		s.Verdict = s.mask.Race(s.serial, s.Outcome)
+	} else {
+		s.Verdict = s.mask.Fault(s.profiles[0].clean, s.Outcome, s.Retry)
+	}
 }
 
 // An experiment runs a trial and judges it. With fresh, it uses only new worlds.
@@ -56,7 +74,7 @@ func (l *lab) explore() (*profile, error) {
 		}
 		p.sticky = p.sticky || p.leaks
 	}
-	if err := l.injectFaults(p); err != nil || len(withoutRoutine(p.clean.Changes, l.hunt.Requests)) == 0 {
+	if err := l.injectFaults(p); err != nil || len(l.hunt.policy.Work(p.clean.Changes)) == 0 {
 		return nil, err
 	}
 	return p, l.race(p, p.Request)
@@ -71,13 +89,19 @@ func (l *lab) try(t Trial, e experiment) (*Sighting, error) {
 	if err != nil {
 		return nil, err
 	}
-	if s.repeat = func(l *lab) (*Sighting, error) { return e(l, true) }; s.Kind != "" {
+	s.repeat = func(l *lab) (*Sighting, error) { return e(l, true) }
+
+	missedItsPoint := t.Action != wire.Clean && !s.Outcome.Hit
+	switch {
+	case s.Kind != "":
+		s.Priority = l.hunt.priority(s)
 		l.state.sightings = append(l.state.sightings, s)
-	} else if !s.Outcome.Hit && t.Action != wire.Clean {
+	case missedItsPoint:
 		l.coverage.Missed++
 	}
-	if s.Outcome.Reset {
+	if s.Outcome.Obstacle != "" {
 		l.coverage.Resets++
+		l.coverage.Obstacle = s.Outcome.Obstacle
 	}
 	if l.hunt.Only != nil && (l.hunt.Replayed == nil || s.Kind != "") {
 		l.hunt.Replayed = s
@@ -135,24 +159,30 @@ func (p *profile) plan(t Trial) wire.Trial {
 func (p *profile) fault(t Trial) experiment {
 	return func(l *lab, fresh bool) (*Sighting, error) {
 		o, err := l.runAsPlanned(p.plan(t), fresh || p.sticky, func(o *wire.Outcome) bool { return o.Hit || t.Action == wire.Clean })
-		s := &Sighting{Trial: t, Outcome: o, planned: p.clean.Steps}
-		if err != nil || !o.Hit && (t.Action != wire.Clean || judge.Health(o) == "") {
-			return s, err
+		if err != nil {
+			return nil, err
+		}
+		s := &Sighting{Trial: t, Outcome: o, planned: p.clean.Steps, profiles: []*profile{p}, mask: p.mask}
+		failsWithoutFault := t.Action == wire.Clean && judge.Health(o) != ""
+		if !o.Hit && !failsWithoutFault {
+			return s, nil
 		}
 		if p.mask.NeedsRetry(p.clean, o) {
-			if s.Retry, err = l.run(wire.Trial{Request: p.req, Continue: true}, false); err != nil || s.Retry.Disturbed && judge.Health(s.Retry) == "" {
+			s.Retry, err = l.run(wire.Trial{Request: p.req, Continue: true}, false)
+			if err != nil || s.Retry.Disturbed && judge.Health(s.Retry) == "" {
 				return s, err
 			}
 		}
-		if s.Verdict = p.mask.Fault(p.clean, o, s.Retry); s.Kind == judge.PartialWrite && judge.SaysLater(s.Retry) {
+		s.judge()
+		if s.Kind == judge.PartialWrite && judge.SaysLater(s.Retry) {
 			if err := p.retryLater(l, s); err != nil {
 				return s, err
 			}
 		}
 		if fresh && s.Len() > 0 {
-			mask := maps.Clone(p.mask) // findings are confirmed in parallel
-			err = l.widen(mask, p)
-			s.Verdict = mask.Fault(p.clean, o, s.Retry)
+			s.mask = p.mask.Join() // findings are confirmed in parallel
+			err = l.widen(s.mask, p)
+			s.judge()
 		}
 		s.blame()
 		return s, err
@@ -166,7 +196,8 @@ func (p *profile) retryLater(l *lab, s *Sighting) error {
 	defer l.close()
 	o, err := l.run(wire.Trial{Request: p.req, Continue: true, Jump: lease}, false)
 	if err == nil && o.Replies[0].OK() && !o.Disturbed {
-		s.Retry, s.Verdict = o, p.mask.Fault(p.clean, s.Outcome, o)
+		s.Retry = o
+		s.judge()
 	}
 	return err
 }

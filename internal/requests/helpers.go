@@ -23,7 +23,7 @@ func findHelpers(list []*Request) helpers {
 			for i := 0; r.Clean != nil && i < len(r.Clean.Steps); i++ {
 				step := r.Clean.Steps[i]
 				stack := found.skip(step.Stack)
-				if len(stack) < 2 || tablesOf(step) == nil { // such as COMMIT
+				if len(stack) < 2 || step.Tables == nil { // such as COMMIT
 					continue
 				}
 				if sent[stack[0]] == nil {

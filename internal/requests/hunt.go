@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"io"
 	"runtime"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/requests/httpfile"
+	"github.com/dstkit/dst/internal/requests/judge"
 )
 
 // Options select the work of a hunt.
@@ -27,13 +27,15 @@ type Options struct {
 type Hunt struct {
 	Options
 	Requests    []*Request
-	Findings    []Finding
-	Unconfirmed int       // causes that did not recur in a new world
+	Findings    []Finding // the likeliest first
+	Unconfirmed []Finding // those that did not recur in a new world
 	Replayed    *Sighting // of Options.Only, whatever its verdict; nil if there is no such trial
 
-	service *Service
-	file    *httpfile.File
-	helpers helpers
+	service  *Service
+	file     *httpfile.File
+	helpers  helpers
+	surveyed judge.Survey
+	policy   judge.Policy
 }
 
 // Run hunts with the requests of a file. After an error, the result has what was done before.
@@ -60,18 +62,28 @@ func Run(ctx context.Context, s *Service, file *httpfile.File, o Options) (*Hunt
 	for _, r := range selected {
 		sightings = append(sightings, r.sightings...)
 	}
-	if h.Findings = group(sightings); o.Only != nil || len(h.Findings) == 0 { // that trial has had new worlds
+	h.Findings = group(sightings)
+	if o.Only != nil || len(h.Findings) == 0 { // that trial has had new worlds
 		return h, nil
 	}
 	fmt.Fprintf(o.Progress, "confirming %s in new worlds\n", text.Count(len(h.Findings), "finding"))
-	return h, h.confirm(ctx)
+	err := h.confirm(ctx)
+	rank(h.Findings)
+	return h, errors.Join(err, saveFixture(h))
 }
 
 // selected returns the requests that get trials.
 func (h *Hunt) selected() (list []*Request) {
 	classes := map[string][]*Request{}
 	for _, r := range h.Requests {
-		if h.Only != nil && h.Only.State != r.Index+1 || r.Clean == nil || !r.OK() && r.Clean.Crash == nil || !h.Selects(r) {
+		isWanted := h.Selects(r) && (h.Only == nil || h.Only.State == r.Index+1)
+		crashes := r.Clean != nil && r.Clean.Crash != nil
+		if !isWanted || !r.OK() && !crashes {
+			continue
+		}
+		if r.Clean.Altered != "" {
+			r.Problem = fmt.Sprintf("%s: expected %s to change only rows, found that it changes the schema (%s), which trials cannot undo; "+
+				"with -skip, it is only sent to prepare the later requests", h.locate(r), r.Title, r.Clean.Altered)
 			continue
 		}
 		if alike := classes[r.class]; len(alike) == perClass {
@@ -111,39 +123,6 @@ func (h *Hunt) explore(ctx context.Context, r *Request, now round) {
 		err = errors.New("the hunt was interrupted")
 	}
 	r.Problem = fmt.Sprintf("%s: %s has not had all of its trials: %v", h.locate(r), r.Title, err)
-}
-
-// confirm keeps the findings of which a sighting recurs in a new world, and puts that one first. After
-// an interruption, it keeps those that it has not checked.
-func (h *Hunt) confirm(ctx context.Context) error {
-	errs, coverages := make([]error, len(h.Findings)), make([]Coverage, len(h.Findings))
-	states := make([]*Request, len(h.Findings))
-	parallel(len(h.Findings), func(i int) {
-		f := h.Findings[i]
-		h.Findings[i], states[i] = nil, h.Requests[f[0].State-1]
-		for _, s := range f.candidates() {
-			l := &lab{ctx: ctx, hunt: h, state: h.Requests[s.State-1], coverage: &coverages[i]}
-			again, err := s.repeat(l)
-			if l.close(); err == nil && again.Kind == s.Kind {
-				h.Findings[i], errs[i] = slices.Insert(f, 0, again), nil
-				return
-			} else if ctx.Err() != nil {
-				h.Findings[i] = slices.Insert(f, 0, s)
-				return
-			} else if err != nil {
-				errs[i] = fmt.Errorf("cannot confirm trial %v: %w", s.Trial, err)
-			}
-		}
-	})
-	for i, r := range states {
-		r.Trials, r.Worlds = r.Trials+coverages[i].Trials, r.Worlds+coverages[i].Worlds
-	}
-	suspected := len(h.Findings)
-	h.Findings = slices.DeleteFunc(h.Findings, func(f Finding) bool { return f == nil })
-	if h.Unconfirmed = suspected - len(h.Findings); ctx.Err() != nil {
-		return nil
-	}
-	return errors.Join(errs...)
 }
 
 // parallel calls f with the numbers below n, on all cores.

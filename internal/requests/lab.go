@@ -3,8 +3,11 @@ package requests
 import (
 	"context"
 	"errors"
+	"fmt"
+	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/requests/httpfile"
 	"github.com/dstkit/dst/internal/requests/judge"
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -130,24 +133,39 @@ type profile struct {
 
 // start runs a request for the first time.
 func (l *lab) start(r *Request) (p *profile, err error) {
-	p = &profile{Request: r, mask: judge.Mask{}}
+	p = &profile{Request: r, mask: l.hunt.policy.Mask(judge.Varying{})}
 	if p.req, err = l.bind(r); err == nil {
 		p.clean, err = l.run(wire.Trial{Request: p.req}, false)
 	}
 	return p, err
 }
 
-var errVaries = errors.New("two clean runs have different effects, so there is nothing to compare with; -skip leaves it out")
+var errVaries = errors.New("two clean runs have different effects, so there is nothing to compare with")
+
+// variation returns errVaries with the difference between two clean runs.
+func (p *profile) variation(again *wire.Outcome) error {
+	const shownFacts, width = 3, 200
+	describe := func(o *wire.Outcome, facts []string) string {
+		status := fmt.Sprint("status ", o.Replies[0].First.Status)
+		shown := append([]string{status}, facts[:min(shownFacts, len(facts))]...)
+		return text.Shorten(strings.Join(shown, "; "), width)
+	}
+	first, second := p.mask.Compare(p.clean.Changes, again.Changes).Sentences()
+	return fmt.Errorf("%w\nfirst run:  %s\nsecond run: %s\nset aside what differs with a line # @harmless TABLE, or leave the request out with -skip",
+		errVaries, describe(p.clean, first), describe(again, second))
+}
 
 // learn runs a request again, to learn its mask. That is over a minute later, so that most times differ.
 func (l *lab) learn(p *profile) (again *wire.Outcome, err error) {
 	if again, err = l.run(wire.Trial{Request: p.req, Jump: time.Minute}, false); err != nil {
 		return nil, err
 	}
-	if p.mask.Learn(p.clean, again); p.mask.Repeats(p.clean, again) {
+	p.mask.Learn(p.clean, again)
+	if p.mask.Repeats(p.clean, again) {
 		return again, nil
 	}
-	p.mask, p.sticky = judge.Mask{}, true
+	p.mask = l.hunt.policy.Mask(judge.Varying{})
+	p.sticky = true
 	if p.Request != l.state { // its first run was not in a new world
 		if p.clean, err = l.run(wire.Trial{Request: p.req}, true); err != nil {
 			return nil, err
@@ -157,8 +175,9 @@ func (l *lab) learn(p *profile) (again *wire.Outcome, err error) {
 		return nil, err
 	}
 	l.close()
-	if p.mask.Learn(p.clean, again); !p.mask.Repeats(p.clean, again) {
-		return nil, errVaries
+	p.mask.Learn(p.clean, again)
+	if !p.mask.Repeats(p.clean, again) {
+		return nil, p.variation(again)
 	}
 	return again, nil
 }

@@ -2,7 +2,6 @@ package requests
 
 import (
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
@@ -53,7 +52,7 @@ func (l *lab) pairUp(a *profile, rival *Request) (*pair, error) {
 		}
 		if b, err = l.start(rival); err == nil && (!b.clean.Replies[0].OK() || judge.Health(b.clean) != "") {
 			return nil, nil
-		} else if err == nil && len(withoutRoutine(b.clean.Changes, l.hunt.Requests)) == 0 {
+		} else if err == nil && len(l.hunt.policy.Work(b.clean.Changes)) == 0 {
 			return nil, nil
 		} else if err == nil {
 			if rival.Index > a.Index {
@@ -67,14 +66,13 @@ func (l *lab) pairUp(a *profile, rival *Request) (*pair, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	p := &pair{profiles: [2]*profile{a, b}, mask: maps.Clone(a.mask)}
-	maps.Copy(p.mask, b.mask)
+	p := &pair{profiles: [2]*profile{a, b}, mask: a.mask.Join(b.mask)}
 	if p.serial, err = p.runSerially(l, false, false); errors.Is(err, errUnhealthy) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err
 	}
-	if a != b && !judge.SharesRow(withoutRoutine(a.clean.Changes, l.hunt.Requests), b.clean.Changes) && p.mask.Independent(p.serial) {
+	if a != b && !judge.SharesRow(l.hunt.policy.Work(a.clean.Changes), b.clean.Changes) && p.mask.Independent(p.serial) {
 		return nil, nil
 	}
 	return p, nil
@@ -119,20 +117,21 @@ func (p *pair) overtake(held int, t Trial) experiment {
 	return func(l *lab, fresh bool) (*Sighting, error) {
 		p := p
 		if fresh { // findings are confirmed in parallel
-			p = &pair{p.profiles, maps.Clone(p.mask), p.serial, p.settled}
+			p = &pair{p.profiles, p.mask.Join(), p.serial, p.settled}
 		}
 		o, err := l.runAsPlanned(plan, fresh || p.sticky(), planned)
-		s := &Sighting{Trial: t, Outcome: o, planned: own.clean.Steps}
+		s := &Sighting{Trial: t, Outcome: o, planned: own.clean.Steps, profiles: []*profile{own, rival}, mask: p.mask}
 		if err != nil || len(o.Replies) < len(p.profiles) {
 			return s, err
 		}
-		verdict := func(serial judge.Serial) judge.Verdict {
+		compareWith := func(serial judge.Serial) {
+			s.serial = serial
 			if held == 1 {
-				serial = serial.Swap()
+				s.serial = serial.Swap()
 			}
-			return p.mask.Race(serial, o)
+			s.judge()
 		}
-		s.Verdict = verdict(p.serial)
+		compareWith(p.serial)
 		if s.Len() > 0 && !p.settled { // the second request may write values that it does not write alone
 			again, err := p.runSerially(l, false, true)
 			if err != nil {
@@ -141,7 +140,7 @@ func (p *pair) overtake(held int, t Trial) experiment {
 			p.settled = true
 			p.mask.Learn(p.serial[0].Both, again[0].Both)
 			p.mask.Learn(p.serial[1].Both, again[1].Both)
-			s.Verdict = verdict(p.serial)
+			s.judge()
 		}
 		if fresh && s.Kind != "" && !p.sticky() && judge.Health(o) == "" {
 			if err := errors.Join(l.widen(p.mask, own), l.widen(p.mask, rival)); err != nil {
@@ -151,7 +150,7 @@ func (p *pair) overtake(held int, t Trial) experiment {
 			if err != nil {
 				return unjudged(s, err)
 			}
-			s.Verdict = verdict(serial)
+			compareWith(serial)
 		}
 		s.blame()
 		return s, nil

@@ -11,7 +11,6 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/requests/httpfile"
 	"github.com/dstkit/dst/internal/requests/judge"
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -33,8 +32,10 @@ type Request struct {
 	Coverage
 
 	ok      bool
+	sent    wire.Request    // in the survey
 	class   string          // equal for requests with the same statements
 	uses    map[string]bool // the tables in those
+	reads   map[string]bool // those of them that it reads
 	changes []wire.Change   // without those that any request makes
 
 	fingerprint uint64 // of every world in the state before it
@@ -53,7 +54,8 @@ type Coverage struct {
 	Missed     int      // trials whose statement was not reached
 	Trials     int
 	Worlds     int
-	Resets     int // errors that could only be resets
+	Resets     int    // errors that could only be resets
+	Obstacle   string // the reason for one of those
 }
 
 // titleOf returns the method and the path as the file has them, with only the last part of each capture.
@@ -90,12 +92,13 @@ func (h *Hunt) survey() error {
 		}
 	}
 	h.service.setup, h.helpers = setup, findHelpers(h.Requests)
+	err := h.learnPolicy()
 	for _, r := range h.Requests {
 		if r.Clean != nil {
-			r.summarize(h.Requests, setup.Background)
+			r.summarize(h.policy, setup.Background)
 		}
 	}
-	return nil
+	return err
 }
 
 func (h *Hunt) sendList() (list []*Request, background wire.Background, err error) {
@@ -122,6 +125,7 @@ func (h *Hunt) sendList() (list []*Request, background wire.Background, err erro
 		if r.Clean, err = w.run(wire.Trial{Request: &req, Keep: true, Learn: true}); err != nil {
 			return nil, background, fmt.Errorf("%s: %w", h.locate(r), err)
 		}
+		r.sent = req
 		session.Capture(written, req, r.Clean.Replies[0].Last)
 		if r.ok = r.Clean.Replies[0].OK() && !judge.IsRefusal(r.Clean); !r.ok {
 			r.Problem = fmt.Sprintf("%s: expected %s to succeed without faults, found %s", h.locate(r), r.Title, failure(r.Clean))
@@ -167,51 +171,30 @@ func failure(o *wire.Outcome) string {
 }
 
 // summarize notes what a request touches.
-func (r *Request) summarize(all []*Request, background wire.Background) {
+func (r *Request) summarize(policy judge.Policy, background wire.Background) {
 	r.uses = map[string]bool{}
+	r.reads = map[string]bool{}
 	var sites []wire.Site
 	for _, s := range r.Clean.Steps {
 		if slices.Contains(background.Sites, s.Site) {
 			continue
 		}
 		sites = append(sites, s.Site)
-		for _, table := range tablesOf(s) {
+		for _, table := range s.Tables {
 			r.uses[table] = true
+			r.reads[table] = r.reads[table] || !slices.Contains(s.Written, table)
 		}
 	}
 	r.class = fmt.Sprint(r.Method, sites)
-	r.changes = withoutRoutine(r.Clean.Changes, all)
+	r.changes = policy.Work(r.Clean.Changes)
 	for _, c := range r.changes { // foreign keys and triggers reach further tables
-		r.uses[bareName(c.Table)] = true
+		r.uses[wire.BareName(c.Table)] = true
 	}
-}
-
-func tablesOf(s wire.Step) (tables []string) {
-	for _, statement := range protocol.ParseQuery(s.SQL, nil).Statements {
-		for _, a := range statement.Tables {
-			tables = append(tables, a.Table)
-		}
-	}
-	return tables
-}
-
-// bareName returns the name of a table as statements are parsed.
-func bareName(table string) string {
-	return strings.ToLower(strings.Trim(table[strings.LastIndexByte(table, '.')+1:], `"`))
-}
-
-// withoutRoutine leaves out the times that even a GET updates, such as a user's last visit.
-func withoutRoutine(changes []wire.Change, all []*Request) []wire.Change {
-	return slices.DeleteFunc(slices.Clone(changes), func(c wire.Change) bool {
-		return !judge.ChangesRows(&wire.Outcome{Changes: []wire.Change{c}}) && c.Op == wire.Update && slices.ContainsFunc(all, func(r *Request) bool {
-			return r.Method == http.MethodGet && r.Clean != nil && slices.ContainsFunc(r.Clean.Changes, func(d wire.Change) bool { return d.Table == c.Table })
-		})
-	})
 }
 
 // touches reports whether r changes a table that other uses.
 func (r *Request) touches(other *Request) bool {
-	return slices.ContainsFunc(r.changes, func(c wire.Change) bool { return other.uses[bareName(c.Table)] })
+	return slices.ContainsFunc(r.changes, func(c wire.Change) bool { return other.uses[wire.BareName(c.Table)] })
 }
 
 // perClass is how many requests with the same statements get faults, and how many race with a request.

@@ -29,7 +29,7 @@ func (t Trial) String() string {
 	return s
 }
 
-var trialSyntax = regexp.MustCompile(`^([1-9]\d{0,5}):(clean|error|cut|lost|kill|hold):(\d{1,6})(?::([1-9]\d{0,5})\+([1-9]\d{0,5}))?$`)
+var trialSyntax = regexp.MustCompile(`^([1-9]\d{0,5}):(clean|error|deadlock|cut|lost|kill|hold):(\d{1,6})(?::([1-9]\d{0,5})\+([1-9]\d{0,5}))?$`)
 
 // Set parses the result of String.
 func (t *Trial) Set(s string) error {
@@ -60,17 +60,23 @@ func hasEffect(s wire.Step) bool { return (s.Writes || s.Commits) && !s.Redirect
 // faultsAt returns the faults for a step of a clean run. A kill shows more than a lost response only
 // if the request has more to do.
 func faultsAt(steps []wire.Step, i int) []wire.Action {
-	switch {
-	case !isTarget(steps[i]):
+	step := steps[i]
+	if !isTarget(step) {
 		return nil
-	case steps[i].HasRows && !steps[i].Writes:
-		return []wire.Action{wire.Error, wire.Cut}
-	case !steps[i].Commits:
-		return []wire.Action{wire.Error}
-	case slices.ContainsFunc(steps[i+1:], hasEffect):
-		return []wire.Action{wire.Error, wire.Lost, wire.Kill}
 	}
-	return []wire.Action{wire.Error, wire.Lost}
+	actions := []wire.Action{wire.Error}
+	if step.Locks {
+		actions = append(actions, wire.Deadlock)
+	}
+	switch {
+	case step.HasRows && !step.Writes:
+		return append(actions, wire.Cut)
+	case !step.Commits:
+		return actions
+	case slices.ContainsFunc(steps[i+1:], hasEffect):
+		return append(actions, wire.Lost, wire.Kill)
+	}
+	return append(actions, wire.Lost)
 }
 
 // isWorthHolding reports whether a request has an effect from a step on, or reads back what it has just

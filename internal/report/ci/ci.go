@@ -71,7 +71,8 @@ type Occurrence struct {
 	Entry    string `json:"entry"`           // its line in a baseline
 	Known    bool   `json:"known"`           // the baseline has it
 
-	Trial *report.Trial `json:"trial,omitempty"` // of dst hunt -requests
+	Trial  *report.Trial `json:"trial,omitempty"` // of dst hunt -requests
+	Former []string      `json:"-"`               // with Trial: the entries that released versions may have written
 
 	// Needs lists the tests after which this one passes, if it fails alone under every seed.
 	Needs []string `json:"needs,omitempty"`

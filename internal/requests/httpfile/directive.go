@@ -39,6 +39,25 @@ func (p *parser) parseDirective(comment string) error {
 		return p.addCapture(Capture{args[1], args[2], args[3]})
 	case "respond":
 		return p.file.addResponse(m[2])
+	case "strict":
+		return addSubjects(&p.file.Strict, m[2])
+	case "harmless":
+		return addSubjects(&p.file.Harmless, m[2])
+	}
+	return nil
+}
+
+// addSubjects adds the tables, columns and URLs of a directive to a list. URLs lose their schemes.
+func addSubjects(list *[]string, args string) error {
+	words := strings.Fields(strings.ReplaceAll(args, ",", " "))
+	if len(words) == 0 {
+		return expected("a table, a column or a URL", "nothing", "add one, such as users.last_seen or api.example.com/search")
+	}
+	for _, word := range words {
+		if _, rest, ok := strings.Cut(word, "://"); ok {
+			word = rest
+		}
+		*list = append(*list, strings.TrimSuffix(word, "/"))
 	}
 	return nil
 }

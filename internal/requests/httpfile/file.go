@@ -28,6 +28,8 @@ type File struct {
 	Requests  []*Request
 	Responses []service.FixedResponse
 
+	Strict, Harmless []string // the words of the lines "# @strict" and "# @harmless"
+
 	responseFiles map[int]string    // the files that hold the bodies of Responses, by index
 	included      map[string][]byte // the files that bodies include
 	environment   map[string]string // from http-client.env.json

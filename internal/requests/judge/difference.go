@@ -37,6 +37,17 @@ func (d Difference) Len() int { return len(d.Lacking) + len(d.Extra) }
 // All returns the facts that differ.
 func (d Difference) All() []Fact { return slices.Concat(d.Lacking, d.Extra) }
 
+// Subjects returns the tables, columns and calls that differ, in sorted order.
+func (d Difference) Subjects() (list []string) {
+	for _, f := range d.All() {
+		if f.Subject != "" {
+			list = append(list, f.Subject)
+		}
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
 // FirstMessage identifies the first extra message by its host and path or its subject, or returns "".
 func (d Difference) FirstMessage() string {
 	i := slices.IndexFunc(d.Extra, Fact.isMessage)
@@ -51,10 +62,11 @@ func (d Difference) FirstMessage() string {
 // Sentences describes the lacking and the extra facts. Of a new row that resembles one on the other
 // side, it shows only the columns that differ.
 func (d Difference) Sentences() (expected, found []string) {
+	const nearby = 20 // both sides are sorted, and comparing all pairs would take quadratic time
 	describe := func(facts, others []Fact) (list []string) {
-		for _, f := range facts {
+		for i, f := range facts {
 			shown, prefix := f.leaves, ""
-			for _, g := range others {
+			for _, g := range others[min(max(0, i-nearby), len(others)):min(i+nearby, len(others))] {
 				if rest := minus(f.leaves, g.leaves); g.Op == f.Op && g.Table == f.Table && len(rest) > 0 && len(rest) < len(shown) {
 					shown, prefix = rest, "… "
 				}

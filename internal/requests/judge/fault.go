@@ -10,12 +10,19 @@ import (
 // NeedsRetry reports whether a request has failed after some of its effects. If the response to its
 // last write was lost, no service can know that it has had all of them.
 func (m Mask) NeedsRetry(clean, got *wire.Outcome) bool {
+	m = m.forRequests(clean)
+	whole := m
+	whole.whole = true
+	return m.needsRetry(clean, got) || whole.needsRetry(clean, got)
+}
+
+func (m Mask) needsRetry(clean, got *wire.Outcome) bool {
 	if Health(got) != "" || m.claimsSuccess(clean.Replies[0], got.Replies[0]) {
 		return false
 	} else if !m.hasEffect(clean, got) { // it may have left a key in Redis
 		return got.UsedCache && m.hasEffect(clean, clean)
 	}
-	return got.Action == wire.Error || !m.isDone(clean, got)
+	return got.Action.Rejects() || !m.isDone(clean, got)
 }
 
 // SaysLater reports whether a request has got a status after which clients try again.
@@ -35,22 +42,29 @@ func (m Mask) isDone(clean, got *wire.Outcome) bool {
 // within returns the changes of got that are of a kind that clean runs have. Others record the
 // failure, or come from a restart.
 func within(clean []wire.Change, got *wire.Outcome) []wire.Change {
-	return slices.DeleteFunc(slices.Clone(got.Changes), func(c wire.Change) bool {
-		return !slices.ContainsFunc(clean, func(d wire.Change) bool { return tableOf(c) == tableOf(d) })
-	})
+	tables := map[string]bool{}
+	for _, c := range clean {
+		tables[tableOf(c)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(got.Changes), func(c wire.Change) bool { return !tables[tableOf(c)] })
 }
 
 // Fault judges a request that has had a fault. Retry is the outcome of the same request after it, if
 // [Mask.NeedsRetry] holds, and otherwise nil.
 func (m Mask) Fault(clean, got, retry *wire.Outcome) Verdict {
+	return m.forRequests(clean).weigh(func(m Mask) Verdict { return m.fault(clean, got, retry) })
+}
+
+func (m Mask) fault(clean, got, retry *wire.Outcome) Verdict {
 	status := got.Replies[0].First.Status
+	retried := retry != nil && m.needsRetry(clean, got)
 	switch {
 	case Health(got) != "":
 		return Verdict{Kind: Health(got)}
-	case retry != nil && m.hasEffect(clean, got):
+	case retry != nil && Health(retry) != "":
+		return Verdict{Kind: Health(retry)}
+	case retried && (m.hasEffect(clean, got) || m.skipsRetry(clean, got, retry)):
 		return m.retried(clean, got, retry)
-	case retry != nil && !m.hasEffect(clean, retry) && retry.Replies[0].First.Status == clean.Replies[0].First.Status && retry.Replies[0].OK() && !got.Replies[0].OK():
-		return m.retried(clean, got, retry) // it passes for a duplicate; a token for one use would be refused
 	case m.claimsSuccess(clean.Replies[0], got.Replies[0]):
 		return m.succeeded(clean, got)
 	case isDenial(status) || status == http.StatusNotFound:
@@ -59,69 +73,51 @@ func (m Mask) Fault(clean, got, retry *wire.Outcome) Verdict {
 	return Verdict{}
 }
 
+// skipsRetry reports whether the service has treated the retry of a failed request as a duplicate. The
+// refusal of a single-use token does not count.
+func (m Mask) skipsRetry(clean, got, retry *wire.Outcome) bool {
+	reply := retry.Replies[0]
+	succeeds := reply.OK() && reply.First.Status == clean.Replies[0].First.Status
+	return succeeds && !got.Replies[0].OK() && !m.hasEffect(clean, retry)
+}
+
 func isDenial(status int) bool {
 	return status == http.StatusUnauthorized || status == http.StatusForbidden
 }
 
 // succeeded judges a request that reports success despite its fault.
 func (m Mask) succeeded(clean, got *wire.Outcome) Verdict {
-	v := m.rank(FalseSuccess, clean.Changes, within(clean.Changes, got))
-	if v.Kind == Orphans { // unlike after a race or a failure, the service has ignored an error
-		v.Kind = FalseSuccess
+	s := m.suspect(FalseSuccess, clean.Changes, within(clean.Changes, got))
+	s.clean = clean
+	s.got = got
+	onlyMoreMessages := s.Extra != nil && every(s.Extra, Fact.isMessage)
+	s.Repeated = onlyMoreMessages || repeatsWrite(clean, got)
+	if lost := m.lostData(clean, got); s.Kind == "" && lost.Lacking != nil {
+		s.Verdict = Verdict{Kind: LostData, Difference: lost}
 	}
-	late := got.Replies[0].First.Status == http.StatusAccepted || slices.ContainsFunc(got.Steps, func(s wire.Step) bool { return s.Hit && s.Late })
-	onlyLacks := v.Extra == nil && (late || every(v.Lacking, Fact.isMessage) || m.admitsLess(clean, got))
-	if v.Kind == FalseSuccess && (onlyLacks || clean.Safe) {
-		v.Kind = BestEffort
+	return s.excuse()
+}
+
+// repeatsWrite reports whether the service has sent a write more often than in the clean run.
+func repeatsWrite(clean, got *wire.Outcome) bool {
+	planned := map[wire.Point]bool{}
+	for _, s := range clean.Steps {
+		planned[s.Point] = true
 	}
-	v.Repeated = slices.ContainsFunc(got.Steps, func(s wire.Step) bool {
-		return s.Writes && !slices.ContainsFunc(clean.Steps, func(c wire.Step) bool { return c.Point == s.Point }) && s.Nth > 0
-	}) || v.Extra != nil && every(v.Extra, Fact.isMessage)
-	if lost := m.lostData(clean, got); v.Kind == "" && lost.Lacking != nil {
-		if v = (Verdict{Kind: LostData, Difference: lost}); !clean.Safe && !every(m.Facts(clean.Changes), func(f Fact) bool { return isIncidental(f, nil) }) {
-			v.Kind = BestEffort // the request has done its real work
-		}
-	}
-	return v
+	return slices.ContainsFunc(got.Steps, func(s wire.Step) bool { return s.Writes && s.Nth > 0 && !planned[s.Point] })
 }
 
 // retried judges the state after a partial write and a retry.
 func (m Mask) retried(clean, got, retry *wire.Outcome) Verdict {
-	if Health(retry) != "" {
-		return Verdict{Kind: Health(retry)}
+	s := m.suspect(PartialWrite, clean.Changes, within(clean.Changes, retry))
+	s.clean = clean
+	s.got = got
+	s.retry = retry
+	s.alone = [][]wire.Change{clean.Changes}
+	s.undone = m.Compare(clean.Changes, within(clean.Changes, got))
+	s.Untouched = !m.hasEffect(clean, got)
+	if s.Lacking == nil && slices.ContainsFunc(s.Extra, Fact.isMessage) {
+		s.Kind = RepeatedMessage
 	}
-	v, want := m.rank(PartialWrite, clean.Changes, within(clean.Changes, retry)), m.Facts(clean.Changes)
-	v.Untouched = !m.hasEffect(clean, got)
-	undone := m.Compare(clean.Changes, within(clean.Changes, got))
-
-	// Without an outbox, any service can lose the message that follows a commit. A mere error should not
-	// cost a call, though. A client that has got no session can log in.
-	dispensable := func(f Fact) bool {
-		return f.Op == wire.Mail || f.Op == wire.Call && got.Action != wire.Error || isIncidental(f, want) ||
-			f.Op == wire.Insert && len(want) > 1 && (sessionTable.MatchString(f.Table) || tokenTable.MatchString(f.Table))
-	}
-	// A row that no clean run has is usually marked as pending or failed, and another message undoes the first.
-	unfinished := func(f Fact) bool {
-		return (f.Op == wire.Insert || f.isMessage()) && !f.among(want) || isIncidental(f, want)
-	}
-	killed := got.Replies[0].First.Status == 0
-	switch {
-	case undone.Len() == 0 && (v.Kind != PartialWrite || clean.Safe):
-		return Verdict{}
-	case undone.Len() == 0:
-		v.Kind = DoneTwice
-	case v.Kind != PartialWrite:
-	case killed && isDenial(retry.Replies[0].First.Status), clean.Safe: // the session was in memory, or a read has side effects
-		v.Kind = Leftover
-	case v.Extra == nil && every(v.Lacking, dispensable):
-		v.Kind = BestEffort
-	case v.Lacking != nil:
-	case every(v.Extra, unfinished), slices.ContainsFunc(v.Extra, func(f Fact) bool { return f.Op == wire.Call && unfinished(f) }):
-		v.Kind = Leftover
-	case slices.ContainsFunc(v.Extra, Fact.isMessage):
-		v.Kind = RepeatedMessage
-	case undone.Extra == nil && every(undone.Lacking, dispensable):
-		v.Kind = DoneTwice
-	}
-	return v
+	return s.excuse()
 }

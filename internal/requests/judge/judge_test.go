@@ -70,7 +70,7 @@ func TestFault(t *testing.T) {
 	cached := outcome(500, "")
 	cached.UsedCache = true
 	rejected.Action, read.Safe = wire.Error, true
-	mask := Mask{{"orders", "id"}: true, {"users", "last_seen"}: true, {"users", "confirmed"}: true, {"tokens", "until"}: true}
+	mask := Policy{}.Mask(Varying{{"orders", "id"}: true, {"users", "last_seen"}: true, {"users", "confirmed"}: true, {"tokens", "until"}: true})
 	for _, c := range []struct {
 		name              string
 		clean, got, retry *wire.Outcome
@@ -87,14 +87,14 @@ func TestFault(t *testing.T) {
 		{"other empty JSON", outcome(200, "", insert("orders", "id=1 more=null")), outcome(200, "", insert("orders", "id=1 more={}")), nil, ""},
 		{"no session", outcome(200, "", session), outcome(200, ""), nil, FalseSuccess},
 		{"time that matters", outcome(200, "", confirm), outcome(200, ""), nil, FalseSuccess},
-		{"time of a visit", outcome(200, "", visit), outcome(200, ""), nil, ""},
+		{"only write is a time", outcome(200, "", visit), outcome(200, ""), nil, FalseSuccess},
 		{"expiry that is revoked", outcome(200, "", revoke), outcome(200, ""), nil, FalseSuccess},
-		{"expiry that slides", outcome(200, "", prolong), outcome(200, ""), nil, ""},
-		{"no audit row", outcome(200, "", order, audit), outcome(200, "", order), nil, Incidental},
+		{"only write moves a time", outcome(200, "", prolong), outcome(200, ""), nil, FalseSuccess},
+		{"table with the name of a log", outcome(200, "", order, audit), outcome(200, "", order), nil, FalseSuccess},
 		{"a log is the work", outcome(200, "", audit), outcome(200, ""), nil, FalseSuccess},
 		{"no mail", outcome(200, "", order, mail), outcome(200, "", order), nil, BestEffort},
-		{"work after the response", outcome(200, "", order), late, nil, BestEffort},
-		{"counter of a read", read, outcome(200, ""), nil, BestEffort},
+		{"only write follows the response", outcome(200, "", order), late, nil, FalseSuccess},
+		{"only write of a GET", read, outcome(200, ""), nil, FalseSuccess},
 		{"honest count", outcome(200, `{"done":2}`, order, item), outcome(200, `{"done":1}`, order), nil, BestEffort},
 		{"wrong count", outcome(200, `{"done":2}`, order, item), outcome(200, `{"done":2}`, order), nil, FalseSuccess},
 		{"old value is read back", outcome(200, `{"left":90}`, order, debit), outcome(200, `{"left":100}`, order), nil, FalseSuccess},
@@ -118,8 +118,6 @@ func TestFault(t *testing.T) {
 		{"retry is refused", outcome(200, "", order, item), outcome(500, "", order), outcome(409, "", order), PartialWrite},
 		{"retry duplicates", outcome(200, "", order, item), outcome(500, "", order), outcome(200, "", order, order, item), PartialWrite},
 		{"kill before the mail", outcome(200, "", order, mail), outcome(0, "", order), outcome(200, "", order, order, mail), DoneTwice},
-		{"kill before the log", outcome(200, "", order, audit), outcome(0, "", order), outcome(200, "", order, order, audit), DoneTwice},
-		{"no session after signup", outcome(200, "", order, session), rejected, outcome(409, "", order), BestEffort},
 		{"pending row", outcome(200, "", order), outcome(500, "", insert("orders", "id=1 state=new")),
 			outcome(200, "", insert("orders", "id=1 state=new"), order), Leftover},
 		{"session lost in a kill", outcome(200, "", order, item), outcome(0, "", order), outcome(401, "", order), Leftover},
@@ -171,11 +169,11 @@ func TestRace(t *testing.T) {
 		{"serialization failure", adds, [2]int{500, 200}, []wire.Change{credit("1")}, LoserFails},
 		{"counts twice", once, [2]int{200, 200}, []wire.Change{credit("2")}, Race},
 		{"both win", once, [2]int{200, 200}, []wire.Change{credit("1")}, BothSucceed},
-		{"both delete", deletes, [2]int{200, 200}, []wire.Change{user}, ""},
+		{"both delete", deletes, [2]int{200, 200}, []wire.Change{user}, BothSucceed},
 		{"child of a deleted row", posts, [2]int{200, 200}, []wire.Change{post, user}, Orphans},
 		{"cascade takes a new child", guarded, [2]int{200, 200}, []wire.Change{user}, Race},
 		{"new child is refused", guarded, [2]int{404, 200}, []wire.Change{user}, ""},
-		{"each ends the other's session", logouts, [2]int{200, 200}, logouts[1].First.Changes, ""},
+		{"each ends the other's session", logouts, [2]int{200, 200}, logouts[1].First.Changes, BothSucceed},
 		{"loser is reported", adds, [2]int{409, 200}, []wire.Change{credit("1"), alert}, ""},
 		{"winners cause a call", adds, [2]int{200, 200}, []wire.Change{credit("2"), alert}, Race},
 		{"deleted row returns", edits, [2]int{200, 200}, []wire.Change{credit("1")}, Race},
@@ -191,7 +189,7 @@ func TestRaceWithItself(t *testing.T) {
 	set := func(table, column, value string) wire.Change {
 		return update(table, "id=1 "+column+"=NULL", "id=1 "+column+"="+value)
 	}
-	mask := Mask{{"users", "devices"}: true, {"plans", "until"}: true}
+	mask := Policy{}.Mask(Varying{{"users", "devices"}: true, {"plans", "until"}: true})
 	until := func(value string) wire.Change { return set("plans", "until", value) }
 	for _, c := range []struct {
 		name             string
@@ -205,8 +203,7 @@ func TestRaceWithItself(t *testing.T) {
 		{"all elements", set("users", "devices", "{a}"), set("users", "devices", "{b,c}"), set("users", "devices", "{d,e}"), [2]string{"[1]", "[2]"}, ""},
 		{"one month for two", until("2026-01-31T00:00:01Z"), until("2026-03-02T00:00:01Z"), until("2026-01-31T00:07:00Z"), [2]string{"[1]", "[1]"}, Race},
 		{"two months", until("1769817601"), until("1772409601"), until("1772410020"), [2]string{"[1]", "[2]"}, ""},
-		{"login session", set("sessions", "n", "1"), set("sessions", "n", "2"), set("sessions", "n", "1"), [2]string{"[1]", "[1]"}, Incidental},
-		{"other session", set("game_sessions", "n", "1"), set("game_sessions", "n", "2"), set("game_sessions", "n", "1"), [2]string{"[1]", "[1]"}, Race},
+		{"table with the name of sessions", set("sessions", "n", "1"), set("sessions", "n", "2"), set("sessions", "n", "1"), [2]string{"[1]", "[1]"}, Race},
 	} {
 		order := Order{outcome(200, "[1]", c.first), outcome(200, "[2]", c.both)}
 		got := &wire.Outcome{Replies: []wire.Reply{reply(200, c.bodies[0]), reply(200, c.bodies[1])}, Changes: []wire.Change{c.got}}
@@ -254,7 +251,7 @@ func TestLearn(t *testing.T) {
 		return outcome(http.StatusOK, "<input value="+token+">", insert("notes", "id="+id+" at="+at+` body={"n":1,"token":"`+token+`"} password=plain-text`))
 	}
 	a, b := run("1", "2026-01-01T00:00:01Z", "a1"), run("2", "2026-01-01T00:01:02Z", "b2")
-	m := Mask{}
+	m := Policy{}.Mask(Varying{})
 	if m.Repeats(a, b) {
 		t.Error("the runs agree without a mask")
 	}
@@ -292,7 +289,7 @@ func TestIsRefusal(t *testing.T) {
 
 func TestLearnRandomDay(t *testing.T) {
 	run := func(at string) *wire.Outcome { return outcome(http.StatusOK, "", insert("jobs", "id=1 due="+at)) }
-	m, a := Mask{}, run("2026-01-05T00:00:01Z")
+	m, a := Policy{}.Mask(Varying{}), run("2026-01-05T00:00:01Z")
 	if m.Learn(a, run("2026-01-09T00:01:01Z")); !m.Repeats(a, run("2026-01-07T00:00:01Z")) {
 		t.Errorf("a day that varies is not masked by %v", m)
 	}

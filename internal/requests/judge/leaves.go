@@ -109,11 +109,13 @@ func (l leaf) isZero() bool {
 	return slices.Contains([]string{"", "0", "false", null, "0001-01-01T00:00:00Z", "00000000-0000-0000-0000-000000000000"}, l.value)
 }
 
-// hasValueOf reports whether two leaves have the same text or the same number.
-func (l leaf) hasValueOf(other leaf) bool {
-	a, errA := strconv.ParseFloat(l.value, 64)
-	b, errB := strconv.ParseFloat(other.value, 64)
-	return l.value == other.value || errA == nil && errB == nil && a == b
+// canonical returns the value, which is equal for all spellings of a number.
+func (l leaf) canonical() string {
+	number, err := strconv.ParseFloat(l.value, 64)
+	if err != nil {
+		return l.value
+	}
+	return strconv.FormatFloat(number, 'g', -1, 64)
 }
 
 // minus subtracts multisets.

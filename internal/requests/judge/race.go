@@ -3,6 +3,7 @@ package judge
 import (
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/requests/wire"
 )
@@ -18,6 +19,7 @@ func (s Serial) Swap() Serial { return Serial{s[1], s[0]} }
 
 // Independent reports whether two requests have the sum of their effects in both orders.
 func (m Mask) Independent(s Serial) bool {
+	m = m.forRequests(s[0].First, s[1].First)
 	sum := slices.Concat(m.Facts(s[0].First.Changes), m.Facts(s[1].First.Changes))
 	return !slices.ContainsFunc(s[:], func(o Order) bool {
 		return !o.Both.Replies[0].OK() || difference(sum, m.Facts(o.Both.Changes)).Len() > 0
@@ -27,17 +29,22 @@ func (m Mask) Independent(s Serial) bool {
 // Race judges two concurrent requests. Their changes must be those of a serial order. A request that
 // has failed may also have had no effect.
 func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
-	// A request that panics because its object has just been deleted would have failed anyway.
-	deletes := slices.ContainsFunc(got.Changes, func(c wire.Change) bool { return c.Op == wire.Delete })
-	if kind := Health(got); kind != "" && (kind != Panic || got.Down || !deletes) {
-		return Verdict{Kind: kind}
+	return m.forRequests(s[0].First, s[1].First).weigh(func(m Mask) Verdict { return m.race(s, got) })
+}
+
+func (m Mask) race(s Serial, got *wire.Outcome) Verdict {
+	crash := &suspicion{Verdict: Verdict{Kind: Health(got)}, mask: m, got: got, found: m.Facts(got.Changes)}
+	health := crash.excuse()
+	if health.Kind != "" && health.Rule == nil {
+		return health
 	}
 	allowed := [][]wire.Change{s[0].Both.Changes, s[1].Both.Changes}
 	var failed [2]bool
 	for i, reply := range got.Replies {
-		// As the second of two, a request may succeed in other words.
+		// The second response may differ and still mean success.
 		second := s[1-i].Both.Replies[0]
-		if failed[i] = !m.claimsSuccess(s[i].First.Replies[0], reply) && !m.claimsSuccess(second, reply); failed[i] {
+		failed[i] = !m.claimsSuccess(s[i].First.Replies[0], reply) && !m.claimsSuccess(second, reply)
+		if failed[i] {
 			allowed = append(allowed, s[1-i].First.Changes)
 		}
 	}
@@ -48,31 +55,77 @@ func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
 	if failed[0] || failed[1] {
 		changes = within(slices.Concat(allowed...), got)
 	}
-	nearest := slices.MinFunc(allowed, func(a, b []wire.Change) int {
-		return m.Compare(a, changes).Len() - m.Compare(b, changes).Len()
-	})
-	v := m.rank(Race, nearest, changes)
-	if v.Kind != "" {
-		return v
-	} else if got.Crash != nil {
-		return Verdict{Kind: LoserPanics}
+	var candidates []*suspicion
+	for _, want := range allowed {
+		candidates = append(candidates, m.suspect(Race, want, changes))
+	}
+	nearest := slices.MinFunc(candidates, func(a, b *suspicion) int { return a.Len() - b.Len() })
+	nearest.alone = [][]wire.Change{s[0].First.Changes, s[1].First.Changes}
+	switch {
+	case nearest.Kind != "":
+		return nearest.excuse()
+	case health.Kind != "":
+		return health
 	}
 	for i, reply := range got.Replies {
 		if isServerError(reply) && !isServerError(s[1-i].Both.Replies[0]) {
 			return Verdict{Kind: LoserFails}
 		}
 	}
-	if !failed[0] && !failed[1] && !s[0].Both.Replies[0].OK() && !s[1].Both.Replies[0].OK() {
-		if lost := m.lostWrites(s, got); lost != nil {
-			return Verdict{Kind: Race, Difference: Difference{Lacking: lost}}
-		} else if !deletes {
-			return Verdict{Kind: BothSucceed}
+	switch {
+	case failed[0] || failed[1]:
+		return Verdict{}
+	case !s[0].Both.Replies[0].OK() && !s[1].Both.Replies[0].OK():
+		return m.bothSucceeded(s, got)
+	case s[0] == s[1]:
+		return m.sameResponse(s[0], got)
+	}
+	return Verdict{}
+}
+
+// bothSucceeded judges two successful requests of which the second fails in both serial orders.
+func (m Mask) bothSucceeded(s Serial, got *wire.Outcome) Verdict {
+	if lost := m.lostWrites(s, got); lost != nil {
+		return Verdict{Kind: Race, Difference: Difference{Lacking: lost}}
+	}
+	if spent := spentTwice(s, got); spent != nil {
+		return Verdict{Kind: Race, Difference: Difference{Extra: replyFacts(spent)}}
+	}
+	return Verdict{Kind: BothSucceed}
+}
+
+// spentTwice returns the values of a deleted row that both responses hand out, as when a voucher is
+// redeemed twice. An HTTP DELETE may just return what it has deleted.
+func spentTwice(s Serial, got *wire.Outcome) (spent []leaf) {
+	if s[0].First.Idempotent || s[1].First.Idempotent {
+		return nil
+	}
+	stored := map[string]bool{}
+	for _, c := range got.Changes {
+		if c.Op != wire.Delete {
+			continue
+		}
+		for _, l := range minus(fieldLeaves(c.Old), fieldLeaves(c.Key)) {
+			stored[l.canonical()] = !l.isZero()
 		}
 	}
-	// A request that races with itself should get each of the values that it gets in turn, as of a counter.
-	inTurn := []wire.Reply{s[0].First.Replies[0], s[0].Both.Replies[0]}
-	if s[0] == s[1] && !failed[0] && !failed[1] && m.hasOtherValues(inTurn[0], inTurn[1]) && m.claimsSuccess(inTurn[0], inTurn[1]) &&
-		m.Compare(s[0].First.Changes, s[0].Both.Changes).Lacking != nil && !m.hasOtherValues(got.Replies[0], got.Replies[1]) {
+	isStored := func(value string) bool { return stored[leaf{value: value}.canonical()] }
+	first := replyLeaves(got.Replies[0])
+	for _, l := range minus(first, minus(first, replyLeaves(got.Replies[1]))) {
+		if isStored(l.value) || slices.ContainsFunc(strings.Fields(l.value), isStored) {
+			spent = append(spent, l)
+		}
+	}
+	return spent
+}
+
+// sameResponse judges the responses of a request that has raced with itself. It should get each of the
+// values that it gets in turn, as of a counter.
+func (m Mask) sameResponse(order Order, got *wire.Outcome) Verdict {
+	inTurn := []wire.Reply{order.First.Replies[0], order.Both.Replies[0]}
+	counts := m.hasOtherValues(inTurn[0], inTurn[1]) && m.claimsSuccess(inTurn[0], inTurn[1])
+	overwrites := m.Compare(order.First.Changes, order.Both.Changes).Lacking != nil
+	if counts && overwrites && !m.hasOtherValues(got.Replies[0], got.Replies[1]) {
 		return Verdict{Kind: SameResponse, Difference: m.replyDifference(inTurn, got.Replies)}
 	}
 	return Verdict{}
@@ -82,11 +135,14 @@ func (m Mask) Race(s Serial, got *wire.Outcome) Verdict {
 // that the race has deleted do not count.
 func (m Mask) lostWrites(s Serial, got *wire.Outcome) (lost []Fact) {
 	found := m.Facts(got.Changes)
+	deleted := map[[2]string]bool{}
+	for _, f := range found {
+		deleted[[2]string{f.Table, f.Key}] = f.Op == wire.Delete
+	}
 	for _, order := range s {
-		want := m.Facts(order.First.Changes)
-		for _, f := range difference(want, found).Lacking {
-			deleted := slices.ContainsFunc(found, func(g Fact) bool { return g.Op == wire.Delete && g.Table == f.Table && g.Key == f.Key })
-			if !deleted && !isIncidental(f, want) && !f.among(lost) {
+		known := identities(lost)
+		for _, f := range difference(m.Facts(order.First.Changes), found).Lacking {
+			if !deleted[[2]string{f.Table, f.Key}] && !known[f.identity] {
 				lost = append(lost, f)
 			}
 		}

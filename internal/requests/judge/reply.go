@@ -36,9 +36,12 @@ func (m Mask) claimsSuccess(clean, got wire.Reply) bool {
 	if len(other) == 1 && other[0].value == "false" && strings.Count(other[0].path, ".") == 1 { // such as {"created": false}
 		return false
 	}
+	known := map[string]bool{}
+	for _, l := range want {
+		known[l.path] = true
+	}
 	return !slices.ContainsFunc(other, func(l leaf) bool {
-		known := slices.ContainsFunc(want, func(w leaf) bool { return w.path == l.path })
-		return verdictField.MatchString(l.path) || !known && !l.isZero()
+		return verdictField.MatchString(l.path) || !known[l.path] && !l.isZero()
 	})
 }
 
@@ -48,18 +51,6 @@ func (m Mask) otherValues(clean, got wire.Reply) []leaf {
 }
 
 func (m Mask) hasOtherValues(clean, got wire.Reply) bool { return len(m.otherValues(clean, got)) > 0 }
-
-// admitsLess reports whether a reply may say what was left out, as another count does. A value that
-// was only read back from a row that should have changed says no such thing.
-func (m Mask) admitsLess(clean, got *wire.Outcome) bool {
-	var stale []leaf
-	for _, c := range clean.Changes {
-		if c.Op == wire.Update {
-			stale = append(stale, minus(fieldLeaves(c.Old), fieldLeaves(c.New))...)
-		}
-	}
-	return slices.ContainsFunc(m.otherValues(clean.Replies[0], got.Replies[0]), func(l leaf) bool { return !slices.ContainsFunc(stale, l.hasValueOf) })
-}
 
 // lostData returns the values that a successful reply lacks, and those that it has in their place.
 // Unless it was computed from only some rows, it returns nothing if those are not all zero.
@@ -71,6 +62,9 @@ func (m Mask) lostData(clean, got *wire.Outcome) (d Difference) {
 	return Difference{replyFacts(minus(want, have)), replyFacts(minus(have, want))}
 }
 
+// response is the operation of a fact about a response.
+const response wire.Op = "response"
+
 // replyFacts returns a fact for each leaf, except for cookies and mere markup.
 func replyFacts(leaves []leaf) (list []Fact) {
 	for _, l := range leaves {
@@ -78,7 +72,7 @@ func replyFacts(leaves []leaf) (list []Fact) {
 			l = leaf{"text", strings.TrimSpace(l.value[strings.IndexByte(l.value, '>')+1:])}
 		}
 		if l != (leaf{"text", ""}) && !strings.HasPrefix(l.path, "Set-Cookie ") {
-			list = append(list, Fact{Op: "response"}.with([]leaf{l}))
+			list = append(list, Fact{Op: response}.with([]leaf{l}))
 		}
 	}
 	return list

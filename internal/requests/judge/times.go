@@ -9,11 +9,8 @@ import (
 	"time"
 )
 
-var (
-	// A number counts as a time if it is near the start of a simulation, which is 1767225600 s.
-	timeValue   = regexp.MustCompile(`^(20\d\d-\d\d-\d\d[ T]\d\d:\d\d.{0,40}|1[78]\d{8}(\d{3}){0,3}(\.\d+)?)$`)
-	bookkeeping = regexp.MustCompile(`(?i)(^|[._])(last|updated?|modified|changed|accessed|seen)[^.]*$`)
-)
+// A number counts as a time if it is near the start of a simulation, which is 1767225600 s.
+var timeValue = regexp.MustCompile(`^(20\d\d-\d\d-\d\d[ T]\d\d:\d\d.{0,40}|1[78]\d{8}(\d{3}){0,3}(\.\d+)?)$`)
 
 // firstDay begins some hours before a simulation does. The trials of a world take minutes or a few
 // hours, so neither "now" nor "in 30 days" moves to another day.
@@ -43,12 +40,12 @@ func daysOf(values []string) (days []string) {
 	return days
 }
 
-// day returns the entry of a [Mask] which says that even the day of a time varies.
-func (p place) day() place { return place{p.table, p.path + " (day)"} }
+// day returns the entry of a [Varying] which says that even the day of a time varies.
+func (p Place) day() Place { return Place{p.Table, p.Path + " (day)"} }
 
 // maskTime returns the masked form of a time at a place.
-func (m Mask) maskTime(p place, value string) string {
-	if m[p.day()] {
+func (m Mask) maskTime(p Place, value string) string {
+	if m.varying[p.day()] {
 		return anyTime
 	}
 	return dayOf(value)

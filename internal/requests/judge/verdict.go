@@ -1,9 +1,7 @@
 package judge
 
 import (
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -63,7 +61,7 @@ var descriptions = map[Kind]Description{
 	Race: {Clause: "concurrent requests have a result that no serial order has",
 		Remedy: "check and write in one statement, write only the changed columns, or read the row with FOR UPDATE"},
 
-	Incidental:   {"a log or a session gets other rows", "if it must be exact, write it in the request's transaction", true},
+	Incidental:   {"a side effect differs from the fault-free run", "if it must be exact, write it in the request's transaction", true},
 	Orphans:      {"rows remain that refer to a deleted row", "add a foreign key, or delete them in the same transaction", true},
 	Leftover:     {"a failed request leaves traces that its retry does not remove", "if nothing cleans them up, make these writes in one transaction", true},
 	BestEffort:   {"a request succeeds without some of its side effects or details", "if they must happen, return the error, or store them for a job to retry", true},
@@ -79,8 +77,11 @@ var descriptions = map[Kind]Description{
 type Verdict struct {
 	Kind Kind
 	Difference
-	Repeated  bool // the service itself has sent a statement again
-	Untouched bool // the failed attempt has changed no row
+	Rule      *Rule // that has lowered it to a warning, or nil
+	Repeated  bool  // the service itself has sent a statement again
+	Untouched bool  // the failed attempt has changed no row
+
+	undone Difference // between that attempt and the clean run
 }
 
 // Remedy returns the usual fix. For some kinds, that depends on what has gone wrong.
@@ -94,6 +95,8 @@ func (v Verdict) Remedy() string {
 	case v.Kind == PartialWrite && v.Extra == nil && (v.Untouched || every(v.Lacking, Fact.isMessage)):
 		return "mark the work as done only after it is, or undo the mark on an error"
 	case v.Kind != Race:
+	case has(v.Extra, response):
+		return "use the row only if this request has deleted it: check the affected rows, or use DELETE with RETURNING"
 	case has(v.Lacking, wire.Delete):
 		return "do not let an update insert a row that is gone, and lock the parent row before deleting or adding its children"
 	case has(v.Lacking, wire.Insert) && v.Extra == nil:
@@ -119,65 +122,4 @@ func Health(o *wire.Outcome) Kind {
 		return OpenTransaction
 	}
 	return ""
-}
-
-var (
-	logTable     = regexp.MustCompile(`(?i)(^|[._"])(audits?|logs?|history|histories|events?|activity|activities|metrics|stats|attempts)($|[_"])`)
-	sessionTable = regexp.MustCompile(`(?i)(^|[."])((user|auth|login|http|web)_)?sessions?"?$`)
-	tokenTable   = regexp.MustCompile(`(?i)(^|[."])(access|auth|refresh)_?tokens?"?$`)
-)
-
-// isIncidental reports whether a fact only accompanies the work that the expected facts stand for.
-func isIncidental(f Fact, want []Fact) bool {
-	accompanies := func(f Fact) bool {
-		return f.Op == wire.Insert && logTable.MatchString(f.Table) || f.Op == wire.Update && sessionTable.MatchString(f.Table)
-	}
-	return accompanies(f) && (sessionTable.MatchString(f.Table) || len(want) == 0 || !every(want, accompanies))
-}
-
-// rank returns the verdict on a difference, whose kind is the given one unless the facts are harmless.
-// Want and got are the changes that were compared.
-func (m Mask) rank(kind Kind, want, got []wire.Change) Verdict {
-	d, expected := m.Compare(want, got), m.Facts(want)
-	essential := slices.DeleteFunc(d.All(), func(f Fact) bool { return isIncidental(f, expected) })
-	switch {
-	case d.Len() == 0:
-		kind = ""
-	case len(essential) == 0:
-		kind = Incidental
-	case every(essential, m.orphans(want, got, d)):
-		kind = Orphans
-	}
-	return Verdict{Kind: kind, Difference: d}
-}
-
-// generatedKey matches a key such as a UUID, which no other column has by chance.
-var generatedKey = regexp.MustCompile(`^[\w-]{16,}$`)
-
-// orphans returns a test for the facts of d that stand for a row that should not exist, and that has
-// the key of a deleted row.
-func (m Mask) orphans(want, got []wire.Change, d Difference) func(Fact) bool {
-	refers := func(c wire.Change) bool {
-		return slices.ContainsFunc(got, func(parent wire.Change) bool {
-			return parent.Op == wire.Delete && parent.Table != c.Table && len(parent.Key) == 1 &&
-				slices.ContainsFunc(slices.Concat(c.Old, c.New), func(f wire.Field) bool {
-					return f.Value == parent.Key[0].Value && (generatedKey.MatchString(f.Value) || names(f.Name, parent.Table))
-				})
-		})
-	}
-	return func(f Fact) bool {
-		changes := got
-		if f.among(d.Lacking) != (f.Op == wire.Delete) || f.Op == wire.Update {
-			return false
-		} else if f.Op == wire.Delete {
-			changes = want
-		}
-		return slices.ContainsFunc(changes, func(c wire.Change) bool { return c.Op == f.Op && refers(c) && f.among(m.factsOf(c)) })
-	}
-}
-
-// names reports whether a column such as user_id is named after a table such as app_users.
-func names(column, table string) bool {
-	stem := strings.Trim(strings.TrimSuffix(strings.ToLower(column), "id"), "_y")
-	return stem != "" && strings.Contains(strings.ToLower(table), stem)
 }

@@ -16,6 +16,9 @@ func (w *watcher) isJob(step *wire.Step, inJobsTransaction bool) bool {
 	goroutine, opaque := sched.CurrentGoroutine(), step.Stack == nil
 	if w.learning && (!opaque || strings.Contains(step.Label, " ")) {
 		w.jobSites[step.Site] = true
+		for _, table := range step.Tables {
+			w.jobTables[table] = true
+		}
 	}
 	if w.jobSites[step.Site] && !opaque {
 		w.jobs[goroutine] = true

@@ -44,3 +44,30 @@ func (w *watcher) place(s protocol.Statement) *place {
 	p.site = wire.Site(hash.Sum64())
 	return p
 }
+
+// writeLabels has the start of a label for each verb that writes.
+var writeLabels = map[event.Verb]string{
+	event.Insert: "INSERT INTO ",
+	event.Update: "UPDATE ",
+	event.Delete: "DELETE FROM ",
+	event.Merge:  "MERGE INTO ",
+}
+
+// nameTables adds the tables of a query to its step. A statement that writes only in its WITH clause
+// is named after its first write.
+func nameTables(step *wire.Step, q *event.Query) {
+	for i, statement := range q.Statements {
+		for _, a := range statement.Tables {
+			step.Tables = append(step.Tables, a.Table)
+			if writeLabels[a.Verb] == "" {
+				continue
+			}
+			isFirstWrite := i == 0 && step.Written == nil
+			if isFirstWrite && writeLabels[statement.Verb] == "" {
+				step.OuterLabel = step.Label
+				step.Label = writeLabels[a.Verb] + point.Mask(a.Table)
+			}
+			step.Written = append(step.Written, a.Table)
+		}
+	}
+}

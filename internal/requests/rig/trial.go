@@ -43,12 +43,18 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 	}
 	if t.Learn {
 		o.Background = wire.Background{Sites: slices.Sorted(maps.Keys(r.jobSites)), Messages: slices.Sorted(maps.Keys(r.jobMessages)), Unanswered: r.unanswered}
+		o.Background.Tables = slices.Sorted(maps.Keys(r.jobTables))
 	}
 	if t.Request == nil {
 		return o, nil
 	}
 	o.Action, o.Safe = t.Action, t.Request.Method == http.MethodGet || t.Request.Method == http.MethodHead
+	o.Idempotent = t.Request.Method == http.MethodPut || t.Request.Method == http.MethodDelete
 	r.output, r.crash = nil, nil
+	before, err := r.schema(t)
+	if err != nil {
+		return nil, err
+	}
 	r.observe(t, o)
 	o.Crash, o.Output, o.Down, o.UsedCache = r.crash, r.output, !r.service.Running(), r.usedCache
 	if err := r.service.Err(); o.Down && o.Crash == nil && (t.Action != wire.Kill || !o.Hit) {
@@ -58,9 +64,32 @@ func (r *rig) run(t *wire.Trial) (*wire.Outcome, error) {
 	if r.saved = r.saved && !t.Keep; t.Blind || o.Unended != nil {
 		return o, nil
 	}
+	after, err := r.schema(t)
+	if err != nil {
+		return nil, err
+	}
+	o.Altered = before.Altered(after)
+	if o.Altered != "" { // the saved tables may be gone
+		return o, nil
+	}
 	changes, err := r.readChanges()
 	o.Changes = append(changes, r.messages...)
 	return o, err
+}
+
+// schema returns the objects of all databases. That is slow, so only a trial with Learn gets any.
+func (r *rig) schema(t *wire.Trial) (all rows.Schema, err error) {
+	if !t.Learn {
+		return nil, nil
+	}
+	for _, d := range r.databases {
+		objects, err := d.Schema()
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, objects...)
+	}
+	return all, nil
 }
 
 // pause lets background jobs run until the trial begins.

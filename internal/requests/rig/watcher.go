@@ -1,6 +1,7 @@
 package rig
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -29,6 +30,9 @@ type watcher struct {
 	queries  map[string]*event.Query
 	routines []string // the stored functions that may write
 
+	process         *sched.Process  // of the service, once it has used the network
+	requestMessages map[string]bool // the labels of the messages that requests have sent
+
 	window   *window       // nil between trials
 	messages []wire.Change // since the rows were restored
 	active   time.Duration // when a request last did something
@@ -38,6 +42,7 @@ type watcher struct {
 
 	// Background jobs wait at their statements during a trial, so that they change nothing there.
 	jobSites    map[wire.Site]bool
+	jobTables   map[string]bool
 	jobMessages map[string]bool
 	unanswered  []string        // among those
 	jobs        map[uint32]bool // goroutines that have been at those sites
@@ -48,7 +53,8 @@ type watcher struct {
 
 func newWatcher(setup *wire.Setup) watcher {
 	w := watcher{kinds: map[string]customary.Server{}, places: map[placeKey]*place{}, queries: map[string]*event.Query{},
-		jobSites: map[wire.Site]bool{}, jobMessages: map[string]bool{}, jobs: map[uint32]bool{}}
+		jobSites: map[wire.Site]bool{}, jobMessages: map[string]bool{}, jobs: map[uint32]bool{},
+		jobTables: map[string]bool{}, requestMessages: map[string]bool{}}
 	for _, s := range setup.Servers {
 		w.kinds[s.Host] = s.Kind
 	}
@@ -87,6 +93,9 @@ func newWindow(t *wire.Trial, o *wire.Outcome) *window {
 
 // visited is the hook for fault points.
 func (w *watcher) visited(v *track.Visit, verdict *point.Verdict) {
+	if v.Host == serviceHost && v.Op == point.Send {
+		w.process = sched.CurrentProcess()
+	}
 	c := v.Connection
 	if c == nil || c.Client != serviceHost || w.kinds[c.Server] == "" {
 		return
@@ -129,7 +138,11 @@ func (w *watcher) sending(s *session, v *track.Visit, verdict *point.Verdict) {
 		p := w.place(statement)
 		step := wire.Step{Point: wire.Point{Site: p.site}, Label: statement.Label, SQL: statement.SQL, Stack: p.stack}
 		inTransaction := s.begin != nil
+		nameTables(&step, q)
 		s.follow(&step, q, w.hidesWrite(step))
+		if inTransaction && w.kinds[s.Server] == customary.MySQL {
+			step.Locks = step.Writes || lockingRead.MatchString(step.SQL)
+		}
 		if s.job = w.isJob(&step, inTransaction && s.job); !s.job {
 			w.unread, s.running, w.active = true, true, v.At
 			if w.record(s, &step); step.Hit {
@@ -140,6 +153,8 @@ func (w *watcher) sending(s *session, v *track.Visit, verdict *point.Verdict) {
 		}
 	}
 }
+
+var lockingRead = regexp.MustCompile(`(?i)\b(FOR\s+(UPDATE|SHARE)|IN\s+SHARE\s+MODE)\b`)
 
 // opaqueWrites lists the statements that may write, although they are not parsed as writes of a table.
 var opaqueWrites = []string{"CALL", "DO", "EXECUTE", "COPY", "TRUNCATE"}
@@ -189,11 +204,14 @@ func (w *watcher) act(s *session, v *track.Visit, i int, verdict *point.Verdict)
 	switch step := win.outcome.Steps[len(win.outcome.Steps)-1]; {
 	case win.trial.Action == wire.Hold:
 		win.suspended = verdict.Suspend()
-	case win.trial.Action != wire.Error:
+	case !win.trial.Action.Rejects():
 		win.target = s
 	case !v.Rejectable():
-		win.outcome.Reset = true
+		win.outcome.Obstacle = v.Obstacle()
 		hook.Of(w.net).ResetClient(s.Connection)
+	case win.trial.Action == wire.Deadlock:
+		v.Reject(verdict, point.Deadlock)
+		s.begin = nil
 	case step.Label == "COMMIT": // code that retries transactions does so after this error
 		v.Reject(verdict, point.Deadlock)
 	default:
@@ -219,7 +237,7 @@ func (w *watcher) responding(s *session, v *track.Visit, verdict *point.Verdict)
 		read = protocol.PostgresResult
 	}
 	result := read(write)
-	if win.outcome.Steps[i].HasRows = result.SecondRow > 0; result.Error != "" && win.trial.Action != wire.Error {
+	if win.outcome.Steps[i].HasRows = result.SecondRow > 0; result.Error != "" && !win.trial.Action.Rejects() {
 		win.outcome.SQLError, win.outcome.Deadlock = result.Error, win.outcome.Deadlock || result.Deadlock
 	}
 	if win.target != s {

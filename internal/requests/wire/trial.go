@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/event"
@@ -35,6 +36,7 @@ type Port struct {
 // Background is what the service does while it has no request.
 type Background struct {
 	Sites      []Site
+	Tables     []string // that its statements name
 	Messages   []string // their labels, without variable parts
 	Unanswered []string // those of calls for which there is no fixed response
 }
@@ -59,7 +61,13 @@ const (
 	Lost  Action = "lost"  // it runs, and its connection is reset before the response
 	Kill  Action = "kill"  // it runs, and the service is killed before the response
 	Hold  Action = "hold"  // it waits until a rival request has ended or is blocked
+
+	// Deadlock rolls back the statement's transaction, and then fails the statement, as InnoDB does.
+	Deadlock Action = "deadlock"
 )
+
+// Rejects reports whether the action makes the server return an error for the statement.
+func (a Action) Rejects() bool { return a == Error || a == Deadlock }
 
 // A Trial sends a request and observes its effects. It starts from the saved state: the rows, the
 // keys of Redis and the cookies after the last trial with Keep.
@@ -83,16 +91,19 @@ type Trial struct {
 
 // An Outcome is what a trial has observed.
 type Outcome struct {
-	Action  Action
-	Safe    bool    // the request is a GET or a HEAD
-	Replies []Reply // to the request, and to its rival
-	Steps   []Step
-	Changes []Change
+	Action     Action
+	Safe       bool    // the request is a GET or a HEAD
+	Idempotent bool    // the request is a PUT or a DELETE
+	Replies    []Reply // to the request, and to its rival
+	Steps      []Step
+	Changes    []Change
 
 	Hit       bool // the action has happened
-	Reset     bool // it was to be an error, but could only be a reset
 	UsedCache bool // the service has sent a command to Redis
 	Disturbed bool // a background job has run during the trial
+
+	Obstacle string // why the statement got a reset in place of an error, or ""
+	Altered  string // with Learn: an object that the request has created, altered or dropped, or ""
 
 	SQLError string // the last one that a server has returned, unless the trial injects one
 	Deadlock bool   // a server has reported one
@@ -129,6 +140,11 @@ type Step struct {
 	SQL   string
 	Stack []event.Frame // in the service's own module, innermost first
 
+	Tables     []string // that it names, in lower case
+	Written    []string // those of them that it writes
+	OuterLabel string   // if Label comes from a WITH clause, the label of the outer statement
+
+	Locks      bool // it takes row locks in a transaction of MySQL
 	Writes     bool
 	Commits    bool // its writes, or those of its transaction, become visible
 	HasRows    bool // its result has several rows, between which it can be cut
@@ -158,6 +174,12 @@ type Change struct {
 	Table    string  // for a call, its method and its host
 	Key      []Field // of a row; all columns if its table has no key
 	Old, New []Field
+}
+
+// BareName returns the name of a change's table as [Step.Tables] has it.
+func BareName(table string) string {
+	name := table[strings.LastIndexByte(table, '.')+1:]
+	return strings.ToLower(strings.Trim(name, `"`))
 }
 
 // The fields of messages.

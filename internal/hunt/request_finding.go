@@ -1,0 +1,152 @@
+package hunt
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/requests"
+	verdicts "github.com/dstkit/dst/internal/requests/judge"
+)
+
+// addRequestFindings sorts the findings of a hunt of requests by whether they fail it.
+func (r *Result) addRequestFindings() {
+	for _, f := range r.requests.Findings {
+		if f[0].Priority >= r.settings.FailOn {
+			r.Requests = append(r.Requests, r.requestFinding(f))
+		} else {
+			r.RequestWarnings = append(r.RequestWarnings, r.requestFinding(f))
+		}
+	}
+	for _, sightings := range r.requests.Unconfirmed {
+		f := r.requestFinding(sightings)
+		first := sightings[0]
+		if first.Confirmation == requests.Unexplained && first.Priority >= r.settings.FailOn {
+			r.Undecided = append(r.Undecided, f)
+		} else {
+			r.RequestsUnconfirmed = append(r.RequestsUnconfirmed, f)
+		}
+	}
+	r.separateRaces()
+}
+
+// requestFinding returns a finding with an occurrence for each request that shows it.
+func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
+	p, first := r.requests.pkg, sightings[0]
+	place := event.Innermost(first.Stack())
+	f := &ci.Finding{Cause: printable(strings.TrimPrefix(place.String()+": "+first.Clause(), ": ")), Site: r.requestSite(first, first.Kind, first.Culprit.Label)}
+	f.File, f.Line = r.settings.Requests, r.requests.Requests[first.Blamed()-1].Line
+	if f.Artifact = p.root.Artifact(absolute(f.File)); within(place.File, p.Module.Dir) {
+		f.File, f.Line, f.Artifact = p.relative(place.File), place.Line, p.root.Artifact(place.File)
+	}
+	f.ID = p.ImportPath + ": " + f.Site
+	for _, s := range sightings {
+		title := r.requests.Requests[s.Blamed()-1].Title
+		if slices.ContainsFunc(f.Tests, func(other *ci.Occurrence) bool { return other.Test == title }) {
+			continue
+		}
+		o := &ci.Occurrence{Failed: 1, Trial: r.requests.Describe(s)}
+		o.Report = report.Report{Package: p.ImportPath, Test: title, Seed: 1, Ran: 1}
+		o.Trial.Variants = r.requests.Variants(sightings, s)
+		o.Failures = []event.Failure{{Kind: event.FailedCheck, Name: string(s.Kind), Message: f.Cause, Place: place, Stack: s.Stack()}}
+		o.Rerun = r.settings.requestCommand("-trial", s.String())
+		if first.Confirmation != requests.Confirmed { // it needs the trials before it
+			state := r.requests.Requests[s.State-1].Title
+			o.Rerun = r.settings.requestCommand("-run", "^"+regexp.QuoteMeta(state)+"$")
+		}
+		o.Entry = r.requestEntry(s, s.Kind, s.Culprit.Label)
+		o.Former = r.formerRequestEntries(s)
+		f.Tests = append(f.Tests, o)
+	}
+	return f
+}
+
+// requestSite names the cause of a sighting in a way that survives edits.
+func (r *Result) requestSite(s *requests.Sighting, kind verdicts.Kind, label string) string {
+	return canonical(fmt.Sprint(r.requests.Requests[s.Blamed()-1].Title, " ", kind, ": ", label))
+}
+
+func (r *Result) requestEntry(s *requests.Sighting, kind verdicts.Kind, label string) string {
+	return requestRule + " " + r.requests.pkg.ImportPath + " " + r.requestSite(s, kind, label)
+}
+
+// formerRequestEntries returns the other entries that released versions may have written for a sighting.
+// They chose among its kin differently, ignored WITH in labels, and excused more.
+func (r *Result) formerRequestEntries(s *requests.Sighting) (entries []string) {
+	kinds := []verdicts.Kind{s.Kind}
+	if s.Len() > 0 {
+		kinds = append(kinds, verdicts.Incidental, verdicts.Orphans, verdicts.BestEffort, verdicts.Leftover, verdicts.DoneTwice)
+	}
+	for _, kin := range s.Kin {
+		if kin.Blamed() != s.Blamed() {
+			continue
+		}
+		label := cmp.Or(kin.Culprit.OuterLabel, kin.Culprit.Label)
+		for _, kind := range kinds {
+			entries = extend(entries, []string{r.requestEntry(s, kind, label)})
+		}
+	}
+	return entries
+}
+
+// separateRaces adds what differs to the names of races that end at the same statement of a request.
+func (r *Result) separateRaces() {
+	count := map[string]int{}
+	for _, f := range r.findings() {
+		for _, o := range f.Tests {
+			count[o.Entry]++
+		}
+	}
+	for _, f := range r.findings() {
+		for i, o := range f.Tests {
+			if count[o.Entry] == 1 {
+				continue
+			}
+			o.Entry += raceSuffix(o)
+			if i == 0 {
+				f.Site += raceSuffix(o)
+				f.ID += raceSuffix(o)
+			}
+		}
+	}
+}
+
+// raceSuffix returns the text that tells the entry of a race from that of another, or "".
+func raceSuffix(o *ci.Occurrence) string {
+	if o.Trial.Kind != string(verdicts.Race) || o.Trial.Subjects == nil {
+		return ""
+	}
+	subject, _, _ := strings.Cut(o.Trial.Subjects[0], "/") // a path may have IDs and secrets
+	return " (" + canonical(subject) + ")"
+}
+
+func absolute(path string) string {
+	abs, _ := filepath.Abs(path) // it has been opened
+	return abs
+}
+
+// requestListings returns the listings of a hunt of requests, whose findings are already ranked.
+func (r *Result) requestListings() (all []*listing) {
+	add := func(c class, findings []*ci.Finding, h heading) {
+		for _, f := range findings {
+			l := &listing{heading: h, class: c, findings: []*ci.Finding{f}}
+			l.heading.name = cmp.Or(h.name, "priority "+f.Tests[0].Trial.Priority)
+			if f.Known {
+				l.class = inBaseline
+			}
+			all = append(all, l)
+		}
+	}
+	add(failing, r.Requests, heading{})
+	add(unchecked, r.Undecided, heading{"not reproduced", " in a new world; it may depend on what earlier trials left in the service's memory"})
+	add(warning, r.RequestWarnings, heading{explanation: " (does not affect the exit status)"})
+	add(warning, r.RequestsUnconfirmed, heading{"not confirmed", " in a new world; either it is a warning, or even clean runs differ in a shared one"})
+	slices.SortStableFunc(all, func(a, b *listing) int { return cmp.Compare(a.class, b.class) })
+	return all
+}

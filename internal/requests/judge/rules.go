@@ -1,0 +1,206 @@
+package judge
+
+import (
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/requests/wire"
+)
+
+// A Rule is a reason why a difference from the clean runs may be harmless. Exactly one of its
+// functions is set. No rule reads meaning into the name of a table or a column.
+type Rule struct {
+	Name, Reason string
+
+	// call matches a call that has no effect, as its protocol defines. Such a call is not compared.
+	call func(outgoing) bool
+
+	// fact matches a fact to set aside. A finding that needs such facts becomes [Incidental].
+	fact func(Mask, Fact) bool
+
+	// finding matches a finding whose kind is among from. It becomes a warning of the kind to.
+	finding func(*suspicion) bool
+	from    []Kind
+	to      Kind
+}
+
+// declared is the rule for the lines "# @harmless". Only this one may excuse a request's only write.
+var declared = &Rule{Name: "harmless", Reason: "the list says so", fact: Mask.isDeclaredHarmless}
+
+// rules lists all excuses. The first one that matches applies.
+var rules = []*Rule{
+	{Name: "safe-call", Reason: "GET, HEAD and OPTIONS change nothing", call: outgoing.isSafe},
+	{Name: "credential-call", Reason: "it gets an OAuth token or checks a captcha", call: outgoing.isForCredentials},
+	{Name: "idempotency-key", Reason: "the server ignores a repeated key", call: outgoing.repeatsKey},
+
+	declared,
+	{Name: "idempotent-call", Reason: "an equal PUT or DELETE may be repeated", fact: Mask.isIdempotentCall},
+	{Name: "moved-time", Reason: "a time only moves within its day", fact: Mask.isMovedTime},
+	{Name: "routine", Reason: "even a repeated GET writes this", fact: Mask.isRoutine},
+	{Name: "log", Reason: "many requests append to this table, and nothing reads it", fact: Mask.isLogEntry},
+	{Name: "session", Reason: "this table holds the client's login", fact: Mask.isSessionUpdate},
+
+	{Name: "after-response", Reason: "the response did not promise this work",
+		finding: (*suspicion).lacksLateWork, from: []Kind{FalseSuccess}, to: BestEffort},
+	{Name: "other-response", Reason: "the response has other values, and may report what is missing",
+		finding: (*suspicion).admitsLess, from: []Kind{FalseSuccess}, to: BestEffort},
+	{Name: "response-detail", Reason: "the request has made all of its writes",
+		finding: (*suspicion).hasWritten, from: []Kind{LostData}, to: BestEffort},
+	{Name: "lost-follow-up", Reason: "only a mail, a call or a login is missing",
+		finding: (*suspicion).lacksFollowUps, from: []Kind{FalseSuccess, PartialWrite}, to: BestEffort},
+	{Name: "orphans", Reason: "the rows have the key of a deleted row",
+		finding: (*suspicion).hasOnlyOrphans, from: []Kind{PartialWrite, Race}, to: Orphans},
+	{Name: "logged-out", Reason: "the kill ended the login, so the retry was refused",
+		finding: (*suspicion).lostItsLogin, from: []Kind{PartialWrite}, to: Leftover},
+	{Name: "done-twice", Reason: "the first attempt had done its work",
+		finding: (*suspicion).wasDone, from: []Kind{PartialWrite, RepeatedMessage}, to: DoneTwice},
+	{Name: "marked-attempt", Reason: "the failed attempt is marked as such, or undone by a call",
+		finding: (*suspicion).marksAttempt, from: []Kind{PartialWrite, RepeatedMessage}, to: Leftover},
+	{Name: "loser-panics", Reason: "its object was deleted, so the request would have failed anyway",
+		finding: (*suspicion).survivesDelete, from: []Kind{Panic}, to: LoserPanics},
+}
+
+// An outgoing is a call of another host.
+type outgoing struct {
+	wire.Change
+	earlierKeys map[string]bool // see key
+}
+
+// key returns the idempotency key with the method and the host, or "" if the call has none.
+func (c outgoing) key() string {
+	key := fieldOf(c.New, wire.IdempotencyKey)
+	if key == "" {
+		return ""
+	}
+	return c.Table + " " + key
+}
+
+func (c outgoing) repeatsKey() bool { return c.key() != "" && c.earlierKeys[c.key()] }
+
+func (c outgoing) isSafe() bool {
+	return hasMethod(c.Table, http.MethodGet, http.MethodHead, http.MethodOptions)
+}
+
+// isForCredentials recognizes the token request of RFC 6749, and the endpoint that reCAPTCHA, hCaptcha
+// and Turnstile have in common.
+func (c outgoing) isForCredentials() bool {
+	form, _ := url.ParseQuery(fieldOf(c.New, wire.CallBody)) // other bodies have no such field
+	return form.Has("grant_type") || strings.HasSuffix(subjectOf(c.Change), "/siteverify")
+}
+
+// hasMethod reports whether the [wire.Change.Table] of a call has one of some methods.
+func hasMethod(table string, methods ...string) bool {
+	method, _, _ := strings.Cut(table, " ")
+	return slices.Contains(methods, method)
+}
+
+func (m Mask) isDeclaredHarmless(f Fact) bool { return covers(m.policy.Harmless, f.Subject) }
+
+func (Mask) isIdempotentCall(f Fact) bool {
+	return f.repeated && hasMethod(f.Table, http.MethodPut, http.MethodDelete)
+}
+
+func (Mask) isMovedTime(f Fact) bool { return f.withinDay }
+
+// isRoutine does not match what a request may have written with a statement of its own: a GET that
+// charges for each use does not make a deposit routine.
+func (m Mask) isRoutine(f Fact) bool {
+	return m.policy.routine[f.effect()] && (f.IsTime() || !m.ownTables[wire.BareName(f.Table)])
+}
+
+func (m Mask) isLogEntry(f Fact) bool { return f.Op == wire.Insert && m.policy.logs[f.Table] }
+
+func (m Mask) isSessionUpdate(f Fact) bool { return f.Op == wire.Update && m.policy.sessions[f.Table] }
+
+// ruleFor returns the first rule that matches and that the list has not turned off, or nil.
+func (p Policy) ruleFor(matches func(*Rule) bool) *Rule {
+	for _, r := range rules {
+		if matches(r) && !slices.Contains(p.Strict, r.Name) {
+			return r
+		}
+	}
+	return nil
+}
+
+// callRule returns the rule by which a call is not compared, or nil.
+func (p Policy) callRule(c outgoing) *Rule {
+	if c.Op != wire.Call || covers(p.Strict, subjectOf(c.Change)) {
+		return nil
+	}
+	return p.ruleFor(func(r *Rule) bool { return r.call != nil && r.call(c) })
+}
+
+// factRule returns the rule that sets a fact aside, or nil.
+func (m Mask) factRule(f Fact) *Rule {
+	rule := m.policy.ruleFor(func(r *Rule) bool { return r.fact != nil && r.fact(m, f) })
+	isOnlyWrite := m.onlyWrites[f.Table] && rule != declared
+	if isOnlyWrite || covers(m.policy.Strict, f.Subject) {
+		return nil
+	}
+	return rule
+}
+
+// excuse returns the verdict on a suspicion, which is a warning if a rule matches.
+func (s *suspicion) excuse() Verdict {
+	policy := s.mask.policy
+	isStrict := slices.ContainsFunc(s.All(), func(f Fact) bool { return covers(policy.Strict, f.Subject) })
+	lacksAllWrites := s.Kind != LostData && len(s.expected) > 0 && len(s.Lacking) == len(s.expected) && s.Extra == nil
+	if isStrict || lacksAllWrites {
+		return s.Verdict
+	}
+	s.Rule = policy.ruleFor(func(r *Rule) bool { return slices.Contains(r.from, s.Kind) && r.finding(s) })
+	if s.Rule != nil {
+		s.Kind = s.Rule.to
+	}
+	return s.Verdict
+}
+
+// weigh judges a trial without the facts that rules set aside. If that finds nothing, it judges the
+// trial with them, and what it then finds is a warning.
+func (m Mask) weigh(judge func(Mask) Verdict) Verdict {
+	v := judge(m)
+	if v.Kind != "" {
+		return v
+	}
+	m.whole = true
+	v = judge(m)
+	if v.Kind == "" || v.Kind.Describe().Warning {
+		return v
+	}
+	v.Kind = Incidental
+	v.Rule = declared // only it leaves out a column of a new row
+	for _, f := range slices.Concat(v.undone.All(), v.All()) {
+		if f.rule != nil {
+			v.Rule = f.rule
+		}
+	}
+	return v
+}
+
+// forRequests returns the mask for trials of the requests with these clean runs. If rules would set
+// aside all writes of one of them, they do not apply to the tables of its own statements.
+func (m Mask) forRequests(clean ...*wire.Outcome) Mask {
+	m.ownTables = map[string]bool{}
+	for _, o := range clean {
+		for _, step := range o.Steps {
+			for _, table := range step.Written {
+				m.ownTables[table] = m.ownTables[table] || !m.policy.routineLines[lineOf(step)]
+			}
+		}
+	}
+	onlyWrites := map[string]bool{}
+	for _, o := range clean {
+		if m.Facts(o.Changes) != nil {
+			continue
+		}
+		for _, f := range m.allFacts(o.Changes) {
+			isOwn := m.ownTables[wire.BareName(f.Table)] || !m.policy.routine[f.effect()]
+			loses := len(clean) > 1 && f.Op == wire.Update && !f.IsTime() // in a race, even a GET's counter
+			onlyWrites[f.Table] = onlyWrites[f.Table] || isOwn || loses
+		}
+	}
+	m.onlyWrites = onlyWrites
+	return m
+}
