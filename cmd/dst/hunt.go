@@ -15,6 +15,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/hunt"
 )
@@ -193,10 +194,16 @@ func (o *huntOptions) parse(args []string) error {
 }
 
 func runHunt(args []string, stdout, stderr io.Writer) error {
-	o := huntOptions{Settings: hunt.Settings{Command: gocmd.Command("hunt"), Progress: stderr}}
+	o := huntOptions{Settings: hunt.Settings{Command: gocmd.Command("hunt")}}
 	if err := o.parse(args); err != nil {
 		return gocmd.UsageError(fmt.Sprintf("hunt: %v; see dst help hunt", err))
 	}
+	o.FindSecrets()
+	terminal := stderr
+	jsonOut := secret.Writer{To: stdout, Filter: o.Secrets.JSON}
+	stdout = secret.Writer{To: stdout, Filter: o.Secrets.Text}
+	stderr = secret.Writer{To: stderr, Filter: o.Secrets.Text}
+	o.Progress = stderr
 	printNotices(stderr, o.Notices)
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -212,15 +219,15 @@ func runHunt(args []string, stdout, stderr io.Writer) error {
 		status, err := hunt.Replay(ctx, o.Settings, stdout)
 		return huntExit(status, err, stderr)
 	}
-	progress := gocmd.NewProgress(stderr)
+	progress := gocmd.NewProgress(terminal)
 	if !o.Verbose() {
-		o.Progress = progress
+		o.Progress = secret.Writer{To: progress, Filter: o.Secrets.Text}
 	}
 	r := hunt.Run(ctx, o.Settings)
 	progress.Close()
-	err := writeReports(r.CI(), o.junit, o.sarif)
+	err := writeReports(r.CI(), o.junit, o.sarif, o.Secrets)
 	if o.json {
-		err = errors.Join(err, gocmd.PrintJSON(stdout, r))
+		err = errors.Join(err, gocmd.PrintJSON(jsonOut, r))
 	} else {
 		err = errors.Join(err, r.Print(stdout))
 	}

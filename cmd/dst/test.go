@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
@@ -43,7 +44,7 @@ func runTest(args []string, stderr io.Writer) error {
 	}
 	defer func() { _, _ = stream.Close(), os.Remove(stream.Name()) }() // a leftover is harmless
 	write := func(status error) error {
-		return writeReports(ci.Sweeps(stream, sarif.Repository(dir), status), own.Value("junit"), own.Value("sarif"))
+		return writeReports(ci.Sweeps(stream, sarif.Repository(dir), status), own.Value("junit"), own.Value("sarif"), secret.Set{})
 	}
 	// Writing first ensures that an earlier run's reports do not survive if this process is killed.
 	path, err := filepath.Abs(stream.Name())

@@ -86,17 +86,19 @@ func readBaseline(path string, create bool) (*baseline, error) {
 // mark marks the findings that the baseline has, and returns a warning for each entry of version 1
 // that matches. One that matches failures on several identical lines marks none, as any may be new.
 func (b *baseline) mark(r *Result) (warnings []string) {
-	known := map[string]bool{}
+	listed := map[string]bool{}
 	for _, line := range b.lines {
-		known[canonical(line)] = true
+		listed[canonical(line)] = true
 	}
+	// Earlier releases wrote entries with their secrets.
+	known := func(entry string) bool { return listed[entry] || listed[r.settings.Secrets.Text(entry)] }
 	all, outdated := r.findings(), r.outdated()
 	for _, f := range slices.Concat(all, r.ClockSensitive) {
-		old, unique := known[canonical(f.ID)], hasUniqueID(f, all)
+		old, unique := known(canonical(f.ID)), hasUniqueID(f, all)
 		f.Known = true
 		for _, w := range f.Tests {
-			w.Known = known[w.Entry] || known[r.otherEntry(w, f)] || old && unique
-			if i := slices.IndexFunc(outdated[w], func(e string) bool { return known[e] }); i >= 0 && !w.Known {
+			w.Known = known(w.Entry) || known(r.otherEntry(w, f)) || old && unique
+			if i := slices.IndexFunc(outdated[w], known); i >= 0 && !w.Known {
 				w.Known = true
 				warnings = merge(warnings, []string{"This old baseline entry may cover several findings. Run -accept to upgrade it:\n    " + outdated[w][i]})
 			}
@@ -122,7 +124,8 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 func (b *baseline) accept(r *Result) error {
 	lines := slices.Clone(b.lines)
 	index := func(entry string) int {
-		return slices.IndexFunc(lines, func(line string) bool { return canonical(line) == entry })
+		forms := []string{entry, r.settings.Secrets.Text(entry)}
+		return slices.IndexFunc(lines, func(line string) bool { return slices.Contains(forms, canonical(line)) })
 	}
 	upgraded, outdated, shard := map[string]bool{}, r.outdated(), r.settings.Shard.Divided()
 	for _, f := range r.findings() {
@@ -139,7 +142,7 @@ func (b *baseline) accept(r *Result) error {
 			if at < 0 {
 				at = len(lines)
 			}
-			lines = slices.Insert(lines, at, w.Entry)
+			lines = slices.Insert(lines, at, r.settings.Secrets.Text(w.Entry))
 		}
 	}
 	for _, f := range r.findings() {

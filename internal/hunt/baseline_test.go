@@ -111,6 +111,29 @@ example.com/m: the tests ended with exit status #
 	}
 }
 
+// A new entry has no secret, and an entry with one still matches.
+func TestBaselineWithSecret(t *testing.T) {
+	const header = "# dst hunt baseline, version 2\n"
+	const old = header + "flaky example.com/m TestExit bad key MADE#UP\n"
+	hidden := strings.Replace(old, "MADE#UP", "[redacted:KEY]", 1)
+	for before, want := range map[string]string{header: hidden, hidden: hidden, old: old} {
+		rec := recordOf(flaky("TestExit", 0, "bad key MADE42UP"))
+		rec.settings.Env = []string{"KEY=MADE42UP"}
+		rec.settings.FindSecrets()
+		path := baselineFile(t, before)
+		b, err := readBaseline(path, false)
+		if err == nil {
+			err = b.accept(judge(rec, nil))
+		}
+		if got := contents(t, path); err != nil || got != want {
+			t.Fatalf("got %v and\n%swant\n%s", err, got, want)
+		}
+		if judge(rec, b).Status != Clean {
+			t.Errorf("the finding is not known with\n%s", want)
+		}
+	}
+}
+
 func TestBadBaseline(t *testing.T) {
 	for file, want := range map[string]string{
 		"# dst hunt baseline, version 5\nanything": ":1: expected a baseline of version 4 or older, found version 5",

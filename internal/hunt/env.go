@@ -8,12 +8,35 @@ import (
 
 	"github.com/dstkit/dst/internal/base/customary"
 	"github.com/dstkit/dst/internal/base/dotenv"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/rerun"
 )
 
 // maxFileEnv bounds the bytes of the variables from files. The request of a test binary holds them,
 // and is itself one variable, which Linux limits to 128 KiB.
 const maxFileEnv = 48 << 10
+
+// An envFile is the result of reading a file of variables, which may be a pipe.
+type envFile struct {
+	env []string
+	err error
+}
+
+// FindSecrets sets Secrets from the user's variables. The files of a downloaded module and the
+// hunt's later guesses are public. The hunt filters its pages and baseline; the caller must filter
+// all other output.
+func (s *Settings) FindSecrets() {
+	all := inherited(s.Env...)
+	s.envFiles = map[string]envFile{}
+	for _, name := range s.EnvFiles {
+		env, err := dotenv.Read(name)
+		if !os.IsNotExist(err) {
+			s.envFiles[name] = envFile{env, err}
+			all = append(all, env...)
+		}
+	}
+	s.Secrets = secret.Find(all)
+}
 
 // resolve finds the files that the flags name, and completes the servers. Dir is that of a downloaded
 // module, or "".
@@ -27,11 +50,14 @@ func (s *Settings) resolve(dir string) error {
 		s.copies = append(s.copies, abs)
 	}
 	for _, name := range s.EnvFiles {
-		env, err := dotenv.Read(userFile(dir, name))
-		if err != nil {
-			return fmt.Errorf("-env-file: %w", err)
+		file, read := s.envFiles[name]
+		if !read {
+			file.env, file.err = dotenv.Read(userFile(dir, name))
 		}
-		s.fileEnv = override(s.fileEnv, env)
+		if file.err != nil {
+			return fmt.Errorf("-env-file: %w", file.err)
+		}
+		s.fileEnv = override(s.fileEnv, file.env)
 	}
 	if size := len(strings.Join(s.fileEnv, "")); size > maxFileEnv {
 		return fmt.Errorf("-env-file: expected at most %d bytes of variables, found %d; let the tests read large values from files", maxFileEnv, size)

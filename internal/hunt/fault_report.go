@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -151,9 +150,9 @@ func (x sighting) writePage(ctx context.Context, rep *report.Report) {
 		d := rep.Diagnosis
 		d.Run, d.Timeline = run, slices.DeleteFunc(slices.Clone(run.Events), func(e *event.Event) bool { return e.Kind != event.Script })
 		d.Evidence[0].Events = d.Timeline
-		var b bytes.Buffer
 		path := filepath.Join(dir, fmt.Sprintf("%s_fault=%d-%s_%s.html", x.subject.name, x.fault.Call, x.fault.Kind, x.Consequence))
-		if err = cmp.Or(html.Write(&b, rep), os.WriteFile(path, b.Bytes(), 0o600)); err == nil {
+		err = x.subject.pkg.settings.writePage(path, func(w io.Writer) error { return html.Write(w, rep) })
+		if err == nil {
 			rep.Page = path
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/firsttest"
@@ -56,6 +57,9 @@ type Settings struct {
 	Trial    requests.Trial    // Replay runs this one, unless it is zero
 	FailOn   requests.Priority // the lowest at which a finding of a request fails the hunt
 	GoTest   firsttest.GoTest  // builds that service
+
+	Secrets  secret.Set         // see [Settings.FindSecrets]
+	envFiles map[string]envFile // those that it has read, by name
 
 	fileEnv []string       // the variables of EnvFiles
 	copies  []service.Copy // Copies, with absolute paths

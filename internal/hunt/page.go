@@ -35,21 +35,21 @@ func (r *Result) writePages() error {
 			case o.Fault != "": // its page is in its place already
 			case o.Trial != nil: // the index shows all of it
 			case o.Page != "" && gocmd.Exists(o.Page): // a crash may have lost its events
-				err = errors.Join(err, writeFile(path, func(w io.Writer) error { return copyFile(w, o.Page) }))
+				err = errors.Join(err, r.settings.writePage(path, func(w io.Writer) error { return copyFile(w, o.Page) }))
 				o.Page = path
 			case n == 0 || o.Page != "":
-				err = errors.Join(err, writeFile(path, func(w io.Writer) error { return page.Write(w, &o.Report) }))
+				err = errors.Join(err, r.settings.writePage(path, func(w io.Writer) error { return page.Write(w, &o.Report) }))
 				o.Page = path
 			}
 		}
 	}
 	r.Page = filepath.Join(dir, "index.html")
-	return errors.Join(err, writeFile(r.Page, func(w io.Writer) error { return page.WriteIndex(w, r.index(listings)) }))
+	return errors.Join(err, r.settings.writePage(r.Page, func(w io.Writer) error { return page.WriteIndex(w, r.index(listings)) }))
 }
 
-func writeFile(path string, write func(io.Writer) error) error {
+func (s *Settings) writePage(path string, write func(io.Writer) error) error {
 	var b bytes.Buffer
-	return cmp.Or(write(&b), os.WriteFile(path, b.Bytes(), 0o600))
+	return cmp.Or(write(&b), os.WriteFile(path, []byte(s.Secrets.Markup(b.String())), 0o600))
 }
 
 func copyFile(w io.Writer, path string) error {

@@ -28,6 +28,7 @@ type process struct {
 	tests    []string // nil if it did not get past initialization
 	seeds    []*seed  // that ended
 	reported bool
+	files    []string // of its report
 	cpu      time.Duration
 	overrun  time.Duration // real time of the seed that a signal ended
 	loaded   time.Duration // real time spent on cached directories and queries
@@ -142,6 +143,9 @@ func (p *pkg) execOnce(ctx context.Context, a *allowance, req wire.Request, stdo
 	} else if info, err := stream.Stat(); s != nil && err == nil && !proc.loading { // the seed has run since the last write
 		proc.overrun = time.Since(info.ModTime()) //dst:ignore wallclock a command, outside of worlds
 	}
+	for _, path := range proc.files {
+		proc.err = cmp.Or(s.Secrets.File(path), proc.err)
+	}
 	return proc
 }
 
@@ -162,6 +166,7 @@ func (proc *process) read(stream io.Reader) (running *seed) {
 			running = &seed{number: *line.Started}
 		case line.Report != nil && len(proc.seeds) == 1:
 			proc.seeds[0].diagnosis, proc.seeds[0].page, proc.reported = line.Report.Diagnosis, line.Report.Page, true
+			proc.files = []string{line.Report.File, line.Report.Page}
 		case running == nil: // the reruns of a diagnosis send facts too
 		case line.Facts != nil:
 			running.Facts = *line.Facts
