@@ -10,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/hunt"
@@ -63,17 +64,22 @@ func (o *draftOptions) run(args []string, output string, stdout, stderr io.Write
 	if gocmd.Exists(output) { // before the build, which may take minutes
 		return fmt.Errorf("requests: %s exists; remove it, or choose another name", output)
 	}
+	o.FindSecrets()
+	stderr = secret.Writer{To: stderr, Filter: o.Secrets.Text}
 	o.Patterns, o.Args, o.Command, o.Progress = args[1:2], args[min(3, len(args)):], gocmd.Command("hunt"), stderr
 	d, err := o.draft(args[0])
 	if err != nil {
-		return fmt.Errorf("requests: %w", err)
+		return fmt.Errorf("requests: %s", o.Secrets.Text(err.Error()))
 	}
 	for _, f := range d.Failures {
 		fmt.Fprintln(stderr, f)
 	}
 	fmt.Fprintf(stderr, "%d of %s worked. Correct the others, and add any routes that %s omits.\n",
 		d.Operations-len(d.Failures), text.Count(d.Operations, "operation"), args[0])
-	return writeList(output, d.Format(), len(d.File.Requests), stdout)
+	// The requests need their values, but the comments after them quote the service's responses.
+	list := string(d.File.Format())
+	comments := o.Secrets.Text(strings.TrimPrefix(string(d.Format()), list))
+	return writeList(output, []byte(list+comments), len(d.File.Requests), stdout)
 }
 
 func (o *draftOptions) draft(path string) (*openapi.Draft, error) {
