@@ -7,13 +7,16 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/dotenv"
+	"github.com/dstkit/dst/internal/base/secret"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -36,7 +39,7 @@ status 1.
 The test goes into a separate module, ./simtest, so your go.mod does not change. If your module
 already requires dst, it goes beside the package.
 
-	-env KEY=VALUE     set a variable of the program; may be repeated
+	-env KEY=VALUE     set a variable of the program; may be repeated. -env KEY passes on its value
 	-env-file FILE     set the variables in a file such as .env; may be repeated, and -env wins
 	-copy FILE:PATH    put a file or directory on the program's disk; may be repeated
 	-tags LIST         build with these tags
@@ -47,6 +50,7 @@ already requires dst, it goes beside the package.
 type initCommand struct {
 	firsttest.Options
 	asJSON, dry bool
+	secrets     secret.Set
 }
 
 func runInit(args []string, stdout, stderr io.Writer) error {
@@ -55,7 +59,7 @@ func runInit(args []string, stdout, stderr io.Writer) error {
 		return gocmd.UsageError(text.OneLine(fmt.Sprintf("init: %v; see dst help init", err)))
 	}
 	if err := c.run(stdout, stderr); err != nil {
-		return errors.New("init: " + text.Printable(err.Error()))
+		return errors.New("init: " + text.Printable(c.secrets.Text(err.Error())))
 	}
 	return nil
 }
@@ -84,7 +88,10 @@ func (c *initCommand) parse(args []string) error {
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	c.Env, c.Flags = lastValues(append(fromFiles, c.Env...)), args[:len(args)-flags.NArg()]
+	given := slices.Concat(fromFiles, c.Env)
+	c.Env = lastValues(given)
+	c.secrets = secret.Find(given)
+	c.Flags = c.secrets.Args(args[:len(args)-flags.NArg()])
 	if flags.NArg() > 1 {
 		return fmt.Errorf("expected one package, found %q; put init's flags before it, and the program's arguments after --", flags.Args())
 	}
@@ -93,8 +100,12 @@ func (c *initCommand) parse(args []string) error {
 }
 
 func (c *initCommand) addEnv(value string) error {
+	inherited, isSet := os.LookupEnv(value)
+	if isSet {
+		value += "=" + inherited
+	}
 	if strings.Index(value, "=") < 1 {
-		return errors.New("expected KEY=VALUE")
+		return errors.New("expected KEY=VALUE, or the name of a variable that is set")
 	}
 	c.Env = append(c.Env, value)
 	return nil
@@ -152,6 +163,9 @@ func goTest(stderr io.Writer) firsttest.GoTest {
 }
 
 func (c *initCommand) run(stdout, stderr io.Writer) error {
+	jsonOut := secret.Writer{To: stdout, Filter: c.secrets.JSON}
+	stdout = secret.Writer{To: stdout, Filter: c.secrets.Text}
+	stderr = secret.Writer{To: stderr, Filter: c.secrets.Text}
 	progress := stdout
 	if c.asJSON || c.dry {
 		defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
@@ -182,6 +196,9 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
+	if c.secrets.Text(string(source)) != string(source) {
+		fmt.Fprintln(stderr, "warning: the test contains secret values; replace them before you commit it. -n and -json redact them")
+	}
 	command := gocmd.Command(append([]string{"test"}, test.Args()...)...)
 	if !c.dry {
 		if err := test.Write(source, progress); err != nil {
@@ -189,14 +206,18 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 		}
 		if failure == nil {
 			fmt.Fprintln(progress, "running the new test")
-			if testModules(test.Args(), stderr) != nil {
+			passed, err := c.runNewTest(test.Args(), progress, stderr)
+			if err != nil {
+				return err
+			}
+			if !passed {
 				failure = fmt.Errorf("the service works without faults, but its new test fails: see above. To repeat it: %s", command)
 			}
 		}
 	}
 	switch {
 	case c.asJSON:
-		err = gocmd.PrintJSON(stdout, struct {
+		err = gocmd.PrintJSON(jsonOut, struct {
 			File       string            `json:"file"`
 			Text       string            `json:"text"`
 			Run        string            `json:"run"`
@@ -209,4 +230,29 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 		fmt.Fprintln(stdout, "run it:", command)
 	}
 	return cmp.Or(failure, err)
+}
+
+// reportLine matches the directory in which a failed test has left a report for each seed.
+var reportLine = regexp.MustCompile(`(?m)^\s*report: (/.*)/Test[^/\n]*\.txt$`)
+
+// runNewTest runs go test with its output in stdout, and hides the secrets in its report files.
+func (c *initCommand) runNewTest(args []string, stdout, stderr io.Writer) (passed bool, err error) {
+	log, err := os.CreateTemp("", "dst-output-")
+	if err != nil {
+		return false, err
+	}
+	defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
+	os.Stdout = log // go test inherits it
+	passed = testModules(args, stderr) == nil
+
+	output, err := os.ReadFile(log.Name())
+	fmt.Fprintf(stdout, "%s", output)
+	match := reportLine.FindStringSubmatch(string(output))
+	if match != nil {
+		reports, _ := fs.Glob(os.DirFS(match[1]), "Test*_seed=*") // the pattern is valid
+		for _, name := range reports {
+			err = errors.Join(err, c.secrets.File(filepath.Join(match[1], name)))
+		}
+	}
+	return passed, errors.Join(err, log.Close(), os.Remove(log.Name()))
 }
