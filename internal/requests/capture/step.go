@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"net/http/cookiejar"
 	"net/url"
 	"regexp"
 	"slices"
@@ -43,6 +44,16 @@ func (s *step) kept() bool {
 
 func (s *step) writes() bool {
 	return s.Request.Method != http.MethodGet && s.Request.Method != http.MethodHead
+}
+
+// nextMethod returns the method with which a hunt follows the redirect of s.
+func (s *step) nextMethod() string {
+	movedPost := s.Response.Status <= http.StatusFound && s.Request.Method == http.MethodPost
+	seeOther := s.Response.Status == http.StatusSeeOther && s.writes()
+	if movedPost || seeOther {
+		return http.MethodGet
+	}
+	return s.Request.Method
 }
 
 var (
@@ -94,7 +105,8 @@ func linkSteps(steps []*step) {
 	for i, s := range steps {
 		s.position = i
 		target := s.url.String()
-		if from := redirects[target]; from != nil && (!s.writes() || from.Response.Status >= http.StatusTemporaryRedirect) {
+		from := redirects[target]
+		if from != nil && s.Request.Method == from.nextMethod() {
 			s.follows, from.followed = from, true
 			delete(redirects, target)
 		}
@@ -114,21 +126,26 @@ func linkSteps(steps []*step) {
 
 // followCookies decides which cookies each step has to send by itself.
 func followCookies(steps []*step) {
-	jar, issued := map[string]string{}, map[[2]string]bool{}
+	jar, _ := cookiejar.New(nil) // it never fails
+	issued := map[[2]string]bool{}
 	for _, s := range steps {
+		supplied := map[[2]string]bool{}
+		for _, c := range jar.Cookies(s.url) {
+			supplied[[2]string{c.Name, c.Value}] = true
+		}
 		s.cookies = slices.DeleteFunc((&http.Request{Header: s.Request.Header}).Cookies(), func(c *http.Cookie) bool {
 			return trackingCookie.MatchString(c.Name)
 		})
 		s.ownJar = slices.ContainsFunc(s.cookies, func(c *http.Cookie) bool {
-			return issued[[2]string{c.Name, c.Value}] && jar[c.Name] != c.Value
+			return issued[[2]string{c.Name, c.Value}] && !supplied[[2]string{c.Name, c.Value}]
 		})
 		if !s.ownJar {
-			s.cookies = slices.DeleteFunc(s.cookies, func(c *http.Cookie) bool { return jar[c.Name] == c.Value })
+			s.cookies = slices.DeleteFunc(s.cookies, func(c *http.Cookie) bool { return supplied[[2]string{c.Name, c.Value}] })
 		}
 		for _, c := range (&http.Response{Header: s.Response.Header}).Cookies() {
 			issued[[2]string{c.Name, c.Value}] = true
 			if !s.ownJar {
-				jar[c.Name] = c.Value
+				jar.SetCookies(s.url, []*http.Cookie{{Name: c.Name, Value: c.Value, Path: c.Path}})
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/cookiejar"
 	"net/url"
 	"slices"
 	"strings"
@@ -54,7 +55,10 @@ func redirect(req wire.Request, resp wire.Response) (next wire.Request, ok bool)
 	if err != nil || to.Hostname() != from.Hostname() && !(customary.Address{Host: to.Hostname()}).Local() || !strings.HasPrefix(to.Scheme, "http") {
 		return req, false
 	}
-	if req.URL = to.String(); resp.Status != http.StatusTemporaryRedirect && resp.Status != http.StatusPermanentRedirect {
+	req.URL = to.String()
+	movedPost := resp.Status <= http.StatusFound && req.Method == http.MethodPost
+	seeOther := resp.Status == http.StatusSeeOther && req.Method != http.MethodHead
+	if movedPost || seeOther {
 		req.Method, req.Body, req.Header = http.MethodGet, nil, req.Header.Clone()
 		req.Header.Del("Content-Type")
 	}
@@ -88,7 +92,7 @@ func (r *rig) send(req wire.Request, cookies *jar) (resp wire.Response) {
 	server.Atomically(func() {
 		if in, body := parseResponse(raw, out); in != nil {
 			resp = wire.Response{Status: in.StatusCode, Header: in.Header, Body: body}
-			cookies.store(in.Cookies(), now)
+			cookies.store(out.URL.Path, in.Cookies(), now)
 		}
 	})
 	return resp
@@ -138,24 +142,40 @@ func (s stream) Read(b []byte) (int, error)  { return s.rw.Read(b) }
 func (s stream) Write(b []byte) (int, error) { return s.rw.Write(b) }
 func (s stream) RemoteAddr() net.Addr        { return &net.TCPAddr{} }
 
-// A jar holds cookies. All requests go to one service, so it ignores their domains and whether they
-// are secure.
-type jar []*http.Cookie
+// A jar lists the cookies that responses have set or deleted. Each trial needs a copy, which a
+// [cookiejar.Jar] cannot provide, so each request replays the list into a new one.
+type jar []setCookie
 
-func (j *jar) store(cookies []*http.Cookie, now time.Time) {
+type setCookie struct {
+	url    *url.URL
+	cookie *http.Cookie
+}
+
+// cookieURL gives all cookies one secure origin, since all requests go to one service.
+func cookieURL(path string) *url.URL {
+	return &url.URL{Scheme: "https", Host: serviceHost, Path: path}
+}
+
+// store adds the cookies of a response. They never expire later, since trials advance the clock.
+func (j *jar) store(path string, cookies []*http.Cookie, now time.Time) {
 	for _, c := range cookies {
-		*j = slices.DeleteFunc(*j, func(old *http.Cookie) bool { return old.Name == c.Name && old.Path == c.Path })
-		if expired := c.MaxAge < 0 || c.MaxAge == 0 && !c.Expires.IsZero() && c.Expires.Before(now); !expired {
-			*j = append(*j, c)
+		stored := &http.Cookie{Name: c.Name, Value: c.Value, Quoted: c.Quoted, Path: c.Path}
+		expired := c.MaxAge == 0 && !c.Expires.IsZero() && !c.Expires.After(now)
+		if expired || c.MaxAge < 0 {
+			stored.MaxAge = -1
 		}
+		*j = append(*j, setCookie{cookieURL(path), stored})
 	}
 }
 
 // addTo adds the cookies for a request's path, except those that it names itself.
 func (j *jar) addTo(req *http.Request) {
-	for _, c := range *j {
-		if _, err := req.Cookie(c.Name); err != nil && strings.HasPrefix(req.URL.Path+"/", strings.TrimSuffix(c.Path, "/")+"/") {
-			req.AddCookie(c)
-		}
+	current, _ := cookiejar.New(nil) // it never fails
+	for _, set := range *j {
+		current.SetCookies(set.url, []*http.Cookie{set.cookie})
+	}
+	named := func(c *http.Cookie) bool { return len(req.CookiesNamed(c.Name)) > 0 }
+	for _, c := range slices.DeleteFunc(current.Cookies(cookieURL(req.URL.Path)), named) {
+		req.AddCookie(c)
 	}
 }
