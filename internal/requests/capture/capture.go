@@ -29,7 +29,7 @@ var credential = regexp.MustCompile(`(?i)passw|pwd|secret|token|api.?key|auth(or
 // need. The exchanges are in the order in which their requests were sent.
 func List(exchanges []Exchange) (f *httpfile.File, warnings []string) {
 	steps, warnings := selectSteps(exchanges)
-	w := &writer{file: &httpfile.File{}, index: newIndex(steps), warnings: warnings, taken: map[string]bool{"base": true}}
+	w := &writer{file: &httpfile.File{}, index: newIndex(steps), warnings: warnings, taken: map[string]int{"base": 1}}
 	// Only later steps can make a step necessary, so one pass from the end finds all.
 	for _, s := range slices.Backward(steps) {
 		if !s.kept() {
@@ -60,8 +60,8 @@ func List(exchanges []Exchange) (f *httpfile.File, warnings []string) {
 type writer struct {
 	file     *httpfile.File
 	index    *index
-	taken    map[string]bool // names of requests and variables
-	literals []string        // names of the credentials that have a warning
+	taken    map[string]int // names of requests and variables, with the last suffix tried for each
+	literals []string       // names of the credentials that have a warning
 	warnings []string
 }
 
@@ -112,9 +112,10 @@ var notInName = regexp.MustCompile(`\W+`)
 func (w *writer) unique(base string) string {
 	base = cmp.Or(strings.Trim(notInName.ReplaceAllString(base, "_"), "_"), "value")
 	name := base
-	for n := 2; w.taken[name]; n++ {
-		name = fmt.Sprint(base, n)
+	for w.taken[name] > 0 {
+		w.taken[base]++
+		name = fmt.Sprint(base, w.taken[base])
 	}
-	w.taken[name] = true
+	w.taken[name] = 1
 	return name
 }

@@ -103,3 +103,27 @@ func TestListIsBounded(t *testing.T) {
 		t.Errorf("got %d requests and the warnings %q", len(f.Requests), warnings)
 	}
 }
+
+// TestListIsLinear counts allocations as a measure of work.
+func TestListIsLinear(t *testing.T) {
+	for _, test := range []struct{ name, response, received, sent string }{
+		{"distinct ids", "[%s0]", `{"id":"abcdefg#"},`, `"abcdefg#",`},
+		{"one repeated id", "[%s0]", `{"shop_id":7},`, `{"user_id":7},`},
+		{"page", "Content-Type: text/html|%s", `<input name=id value=abcdefg#>`, `"abcdefg#",`},
+	} {
+		allocations := func(n int) float64 {
+			var received, sent strings.Builder
+			for i := range n {
+				received.WriteString(strings.ReplaceAll(test.received, "#", strconv.Itoa(i)))
+				sent.WriteString(strings.ReplaceAll(test.sent, "#", strconv.Itoa(i)))
+			}
+			session := "GET /items => 200|" + test.response + "\nDELETE /items|[%s0] => 200"
+			exchanges := readExchanges(fmt.Sprintf(session, &received, &sent))
+			return testing.AllocsPerRun(1, func() { List(exchanges) })
+		}
+		growth := allocations(250) / allocations(50)
+		if growth > 8 {
+			t.Errorf("%s: 5 times the values take %.0f times the allocations", test.name, growth)
+		}
+	}
+}

@@ -17,20 +17,33 @@ import (
 
 // A source is a place in a response from which a value can be captured.
 type source struct {
-	httpfile.Capture
-	step     *step
+	selection
 	name     string // what the value is, such as item_id
 	variable string // once it is defined
 }
 
 // An index finds the sources of the values in requests.
 type index struct {
-	sources   map[string][]*source // by value, the earliest first
-	firstSent map[string]int       // the position of the first request with a value
+	sources   map[string][]*source  // by value, the earliest first
+	firstSent map[string]int        // the position of the first request with a value
+	inJSON    map[slot]bool         // the names and values that have a source in a JSON body
+	selected  map[selection]string  // results of Capture.Find, which reads a whole response
+	matches   map[string][][][]byte // by pattern, in the page that is being added
+}
+
+// A selection is a capture from the response of one step.
+type selection struct {
+	httpfile.Capture
+	step *step
 }
 
 func newIndex(steps []*step) *index {
-	x := &index{map[string][]*source{}, map[string]int{}}
+	x := &index{
+		sources:   map[string][]*source{},
+		firstSent: map[string]int{},
+		inJSON:    map[slot]bool{},
+		selected:  map[selection]string{},
+	}
 	for _, s := range steps {
 		rewrite(s, func(at slot) string {
 			if _, ok := x.firstSent[at.value]; !ok {
@@ -47,6 +60,9 @@ func newIndex(steps []*step) *index {
 // occurrence. A value such as 2 can occur by chance, so the names have to fit too.
 func (x *index) find(s *step, at slot) *source {
 	name := qualify(at.name, s.resource)
+	if !identifying.MatchString(name) && !distinctive(at.value) {
+		return nil
+	}
 	var created []*source
 	for _, src := range x.sources[at.value] {
 		if src.step.position >= s.position {
@@ -55,8 +71,7 @@ func (x *index) find(s *step, at slot) *source {
 		echo := x.firstSent[at.value] <= src.step.position
 		fits := identifying.MatchString(name) && entity(name) == entity(src.name) && identifying.MatchString(src.name)
 		if fits && (!echo || number.MatchString(at.value)) || distinctive(at.value) && !echo {
-			// A pattern or an XPath may select another value first.
-			if value, _ := src.Find(src.step.Request, src.step.Response); value == at.value {
+			if x.selects(src, at.value) {
 				return src
 			}
 		} else if src.step.Request.Method == http.MethodPost && ownID.MatchString(src.From) {
@@ -68,6 +83,19 @@ func (x *index) find(s *step, at slot) *source {
 		return created[0]
 	}
 	return nil
+}
+
+// selects reports whether src captures value. A pattern or an XPath may select another one first.
+func (x *index) selects(src *source, value string) bool {
+	if strings.HasPrefix(src.From, "response.body.$") {
+		return true
+	}
+	found, ok := x.selected[src.selection]
+	if !ok {
+		found, _ = src.Find(src.step.Request, src.step.Response)
+		x.selected[src.selection] = found
+	}
+	return found == value
 }
 
 var (
@@ -110,7 +138,8 @@ func entity(name string) string {
 
 func (x *index) add(s *step, value, name, from, pattern string) {
 	if value != "" {
-		x.sources[value] = append(x.sources[value], &source{Capture: httpfile.Capture{From: "response." + from, Pattern: pattern}, step: s, name: name})
+		c := httpfile.Capture{From: "response." + from, Pattern: pattern}
+		x.sources[value] = append(x.sources[value], &source{selection: selection{c, s}, name: name})
 	}
 }
 
@@ -120,8 +149,12 @@ func (x *index) addResponse(s *step) {
 		if wrapper.MatchString(leaf.owner) {
 			leaf.owner = s.resource
 		}
-		if !leaf.isKey && !leaf.unusual {
-			x.add(s, leaf.value, qualify(leaf.name, leaf.owner), "body."+leaf.path, "")
+		// find prefers the first of equal sources, but counts the objects that were created.
+		field := slot{name: qualify(leaf.name, leaf.owner), value: leaf.value}
+		repeated := x.inJSON[field] && !ownID.MatchString("response.body."+leaf.path)
+		if !leaf.isKey && !leaf.unusual && !repeated {
+			x.inJSON[field] = true
+			x.add(s, field.value, field.name, "body."+leaf.path, "")
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(resp.Header)) {
@@ -152,9 +185,14 @@ func (x *index) addResponse(s *step) {
 const byPosition = "(?s)"
 
 // positionOf extends a pattern with one group, so that it skips its matches before value.
-func positionOf(value, pattern string, page []byte) string {
+func (x *index) positionOf(value, pattern string, page []byte) string {
 	const most = 100
-	n := slices.IndexFunc(regexp.MustCompile(pattern).FindAllSubmatch(page, most), func(m [][]byte) bool { return string(m[1]) == value })
+	matches, ok := x.matches[pattern]
+	if !ok {
+		matches = regexp.MustCompile(pattern).FindAllSubmatch(page, most)
+		x.matches[pattern] = matches
+	}
+	n := slices.IndexFunc(matches, func(m [][]byte) bool { return string(m[1]) == value })
 	if n <= 0 {
 		return pattern
 	}
@@ -177,7 +215,7 @@ func (x *index) addLink(s *step, link, from, prefix string) {
 		}
 		pattern := regexp.QuoteMeta(segments[i]) + "/" + shape
 		if prefix == byPosition {
-			pattern = positionOf(segment, pattern, s.Response.Body)
+			pattern = x.positionOf(segment, pattern, s.Response.Body)
 		} else {
 			pattern = prefix + pattern
 		}
@@ -191,6 +229,7 @@ func (x *index) addLink(s *step, link, from, prefix string) {
 }
 
 func (x *index) addPage(s *step) {
+	x.matches = map[string][][][]byte{}
 	page := html.NewTokenizer(bytes.NewReader(s.Response.Body))
 	for page.Next() != html.ErrorToken {
 		element := page.Token()
