@@ -51,11 +51,16 @@ func runRequests(args []string, stdout, stderr io.Writer) error {
 		return gocmd.UsageError("requests: expected flags, and then one file, as in dst requests -o api.http session.har")
 	}
 	in.path = fs.Arg(0)
-	var err error
-	if in.data, err = os.ReadFile(in.path); err != nil {
+	f, err := os.Open(in.path)
+	if err != nil {
 		return fmt.Errorf("requests: %w", err)
 	}
-	list, warnings, err := in.convert()
+	in.data, err = io.ReadAll(io.LimitReader(f, har.MaxSize+1))
+	err = errors.Join(err, f.Close())
+	if err != nil {
+		return fmt.Errorf("requests: %w", err)
+	}
+	list, warnings, err := in.fromHAR()
 	if err != nil {
 		return fmt.Errorf("requests: %s: %w", in.path, err)
 	}
@@ -78,16 +83,11 @@ func writeList(output string, data []byte, requests int, stdout io.Writer) error
 	return nil
 }
 
-// convert tries each kind of input.
-func (in requestsInput) convert() (list *httpfile.File, warnings []string, err error) {
-	if list, warnings, err = in.fromHAR(); !errors.Is(err, har.ErrOtherFormat) {
-		return list, warnings, err
-	}
-	return nil, nil, errors.New("expected a HAR file, found another format; export one from the Network tab of a browser's developer tools, or name the service's main package after an OpenAPI file")
-}
-
 func (in requestsInput) fromHAR() (*httpfile.File, []string, error) {
 	exchanges, omissions, err := har.Parse(in.data)
+	if errors.Is(err, har.ErrOtherFormat) {
+		return nil, nil, errors.New("expected a HAR file, found another format; export one from the Network tab of a browser's developer tools, or name the service's main package after an OpenAPI file")
+	}
 	if err != nil {
 		return nil, nil, err
 	}

@@ -18,6 +18,9 @@ import (
 	"github.com/dstkit/dst/internal/requests/wire"
 )
 
+// MaxSize is the size of the largest archive in bytes. A conversion holds all of it in memory.
+const MaxSize = 256 << 20
+
 // ErrOtherFormat is the error for data that does not resemble an archive.
 var ErrOtherFormat = errors.New("not a HAR file")
 
@@ -55,6 +58,9 @@ type content struct {
 // Parse returns the exchanges of an archive in the order in which they started. The warnings name
 // what the browser left out.
 func Parse(data []byte) (exchanges []capture.Exchange, warnings []string, err error) {
+	if len(data) > MaxSize {
+		return nil, nil, fmt.Errorf("expected at most %d MiB, found more; record a shorter session", MaxSize>>20)
+	}
 	if data, err = text.Decode(data); err != nil {
 		return nil, nil, err
 	}

@@ -54,3 +54,10 @@ func TestOtherFormats(t *testing.T) {
 		}
 	}
 }
+
+func TestSizeLimit(t *testing.T) {
+	_, _, err := Parse(make([]byte, MaxSize+1))
+	if err == nil || !strings.Contains(err.Error(), "expected at most 256 MiB") {
+		t.Errorf("got %v", err)
+	}
+}
