@@ -24,7 +24,7 @@ import (
 type library struct {
 	files   map[string]json.RawMessage
 	members map[string]map[string]json.RawMessage // of objects and arrays, by reference
-	schemas map[string]*schema                    // by reference
+	schemas map[string]*schema                    // by the JSON of a reference and its siblings
 	err     error                                 // the first one
 }
 
@@ -44,14 +44,62 @@ func (l *library) read(path string) (json.RawMessage, error) {
 		return nil, err
 	}
 	var tree any
-	decoder := json.NewDecoder(bytes.NewReader(data))
-	if decoder.UseNumber(); decoder.Decode(&tree) != nil {
-		err = yaml.Unmarshal(data, &tree)
+	if json.Valid(data) {
+		decoder := json.NewDecoder(bytes.NewReader(data))
+		decoder.UseNumber()
+		err = decoder.Decode(&tree)
+	} else {
+		tree, err = decodeYAML(data)
 	}
 	if err == nil {
 		l.files[path], err = json.Marshal(l.normalize(tree, path))
 	}
 	return l.files[path], err
+}
+
+func decodeYAML(data []byte) (any, error) {
+	var root yaml.Node
+	err := yaml.Unmarshal(data, &root)
+	if err == nil {
+		err = root.Decode(new(any)) // rejects aliases that form a cycle or expand too much
+	}
+	if err != nil || len(root.Content) == 0 {
+		return nil, err
+	}
+	return fromYAML(root.Content[0]), nil
+}
+
+// fromYAML returns the value of a valid node. A scalar that JSON lacks, such as 2026-03-01 or
+// 01234, is a string, except in the schema of a number.
+func fromYAML(n *yaml.Node) any {
+	switch tag := n.ShortTag(); {
+	case n.Kind == yaml.AliasNode:
+		return fromYAML(n.Alias)
+	case n.Kind == yaml.SequenceNode:
+		array := []any{}
+		for _, element := range n.Content {
+			array = append(array, fromYAML(element))
+		}
+		return array
+	case n.Kind == yaml.MappingNode:
+		var members map[string]yaml.Node
+		_ = n.Decode(&members)
+		object := map[string]any{}
+		for key, member := range members {
+			object[key] = fromYAML(&member)
+		}
+		if object["type"] == "integer" || object["type"] == "number" {
+			_ = n.Decode(&object)
+		}
+		return object
+	case tag == "!!null":
+		return nil
+	case tag == "!!bool":
+		return strings.EqualFold(n.Value, "true")
+	case tag != "!!str" && json.Valid([]byte(n.Value)):
+		return json.RawMessage(n.Value)
+	}
+	return n.Value
 }
 
 // normalize gives the maps of a decoded file string keys, and completes its references.
@@ -129,28 +177,43 @@ type reference struct {
 
 func (r *reference) target() *string { return &r.Ref }
 
-// follow adds the fields of the object that v refers to. Many specifications have values of the wrong
-// type here and there, which it leaves out.
+// follow adds the fields of the object that v refers to. In a chain of references, the nearest
+// field wins. Many specifications have values of the wrong type here and there, which it omits.
 func (l *library) follow(v interface{ target() *string }) {
 	const maxChain = 20 // references may form a cycle
+	var chain []json.RawMessage
 	for ref, n := v.target(), 0; *ref != "" && n < maxChain && l.err == nil; n++ {
 		var data json.RawMessage
 		data, l.err = l.find(*ref)
 		*ref = ""
 		_ = json.Unmarshal(data, v)
+		chain = append(chain, data)
 	}
+	for _, data := range slices.Backward(chain) {
+		_ = json.Unmarshal(data, v)
+	}
+	*v.target() = ""
 }
 
 // resolve returns a schema in which all references have been replaced. The result may have cycles.
 func (l *library) resolve(s *schema) *schema {
 	if s == nil || s.resolved {
 		return s
-	} else if known := l.schemas[s.Ref]; known != nil {
-		return known
-	} else if s.Ref != "" {
-		l.schemas[s.Ref] = s
 	}
-	l.follow(s)
+	if s.Ref != "" {
+		// The fields beside a $ref override those of its target, but only for this use.
+		own, _ := json.Marshal(s) // it was decoded from JSON
+		known := l.schemas[string(own)]
+		if known != nil {
+			return known
+		}
+		s = &schema{reference: s.reference}
+		l.schemas[string(own)] = s
+		l.follow(s)
+		inherited := slices.Clone(s.Required)
+		_ = json.Unmarshal(own, s)
+		s.Required = append(s.Required, inherited...)
+	}
 	s.resolved = true
 	s.Items, s.AdditionalProperties = l.resolve(s.Items), l.resolve(s.AdditionalProperties)
 	for _, name := range slices.Sorted(maps.Keys(s.Properties)) {

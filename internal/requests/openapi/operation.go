@@ -78,7 +78,8 @@ func (op *operation) request(g *generator) (r *httpfile.Request, err error) {
 		r.URL += "/" + placeholder.ReplaceAllStringFunc(segment, func(name string) string {
 			name = strings.Trim(name, "{}")
 			link := g.objects.link(name, lastNoun(op.segments[:i]), true)
-			return cmp.Or(link, inURL(g.parameter(name, op.parameter("path", name))))
+			p := cmp.Or(op.parameter("path", name), new(parameter))
+			return p.serialize("simple", name, cmp.Or(link, g.parameter(name, p)), inURL)
 		})
 	}
 	if op.path != "/" && strings.HasSuffix(op.path, "/") {
@@ -89,9 +90,10 @@ func (op *operation) request(g *generator) (r *httpfile.Request, err error) {
 		switch p := &op.parameters[i]; {
 		case !p.Required || p != op.parameter(p.In, p.Name): // the operation overrides its path
 		case p.In == "query":
-			query = append(query, url.QueryEscape(p.Name)+"="+inURL(g.parameter(p.Name, p)))
+			query = append(query, p.serialize("form", p.Name, g.parameter(p.Name, p), inURL))
 		case p.In == "header":
-			r.Header = append(r.Header, httpfile.Field{Name: p.Name, Value: unquote(g.parameter(p.Name, p))})
+			value := p.serialize("simple", p.Name, g.parameter(p.Name, p), unquote)
+			r.Header = append(r.Header, httpfile.Field{Name: p.Name, Value: value})
 		}
 	}
 	if len(query) > 0 {
@@ -108,7 +110,7 @@ func (op *operation) request(g *generator) (r *httpfile.Request, err error) {
 		r.Body = cmp.Or(g.value("", op.body.Schema), "{}")
 	case op.contentType == formType:
 		r.Body = strings.Join(g.members(g.flatten(op.body.Schema), func(name, value string) string {
-			return url.QueryEscape(name) + "=" + inURL(value)
+			return op.body.Encoding[name].serialize("form", name, value, inURL)
 		}), "&")
 	default:
 		err = fmt.Errorf("dst drafts no body of type %s", op.contentType)
@@ -122,9 +124,10 @@ func unquote(value string) string {
 	return value
 }
 
-// inURL returns a JSON value, or the one element of an array, as a part of a URL or a form.
+// inURL returns a JSON value as a part of a URL or a form.
 func inURL(value string) string {
-	if value = unquote(strings.Trim(value, "[]")); strings.HasPrefix(value, "{{") {
+	value = unquote(value)
+	if strings.HasPrefix(value, "{{") {
 		return value
 	}
 	return strings.ReplaceAll(url.QueryEscape(value), "+", "%20")

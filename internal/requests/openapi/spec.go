@@ -47,9 +47,11 @@ type (
 		Required bool
 		Example  json.RawMessage
 		Schema   *schema
-		simple   // Swagger has these in place of Schema
+		encoding
+		simple // Swagger has these in place of Schema
 	}
 	mediaType struct {
+		Encoding map[string]encoding // of the fields of a form
 		Schema   *schema
 		Example  json.RawMessage
 		Examples map[string]*struct {
@@ -58,25 +60,25 @@ type (
 		}
 	}
 	simple struct {
-		Type             json.RawMessage // a name, or a list of names
-		Format, Pattern  string
-		Default          json.RawMessage
-		Enum             []json.RawMessage
-		Minimum, Maximum *float64
-		MinLength        uint64
-		MaxLength        *uint64
-		Items            *schema
+		Type             json.RawMessage   `json:",omitzero"` // a name, or a list of names
+		Format, Pattern  string            `json:",omitzero"`
+		Default          json.RawMessage   `json:",omitzero"`
+		Enum             []json.RawMessage `json:",omitzero"`
+		Minimum, Maximum *float64          `json:",omitzero"`
+		MinLength        uint64            `json:",omitzero"`
+		MaxLength        *uint64           `json:",omitzero"`
+		Items            *schema           `json:",omitzero"`
 	}
 	schema struct {
 		reference
 		simple
-		Example, Const       json.RawMessage
-		Examples             []json.RawMessage
-		ReadOnly             bool
-		Required             []string
-		Properties           map[string]*schema
-		AdditionalProperties *schema
-		AllOf, OneOf, AnyOf  []*schema
+		Example, Const       json.RawMessage    `json:",omitzero"`
+		Examples             []json.RawMessage  `json:",omitzero"`
+		ReadOnly             bool               `json:",omitzero"`
+		Required             []string           `json:",omitzero"`
+		Properties           map[string]*schema `json:",omitzero"`
+		AdditionalProperties *schema            `json:",omitzero"`
+		AllOf, OneOf, AnyOf  []*schema          `json:",omitzero"`
 
 		resolved bool
 	}
@@ -150,6 +152,9 @@ func (l *library) complete(m *method) *method {
 	for i := range m.Parameters {
 		p := &m.Parameters[i]
 		l.follow(p)
+		if p.Items != nil { // only in Swagger
+			p.CollectionFormat = cmp.Or(p.CollectionFormat, "csv")
+		}
 		switch p.Schema = l.resolve(cmp.Or(p.Schema, &schema{simple: p.simple})); p.In {
 		case "body":
 			body.Content["application/json"] = &mediaType{Schema: p.Schema}

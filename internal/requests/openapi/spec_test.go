@@ -41,6 +41,7 @@ func firstRequest(t *testing.T, path string) string {
 
 func TestRead(t *testing.T) {
 	const self = `{"$ref": "#/components/schemas/A"}`
+	const toB = `$ref: "#/components/schemas/B"`
 	for _, c := range []struct{ name, text, want string }{
 		{"Swagger in YAML", "\ufeffswagger: '2.0'\r\nbasePath: /api\r\npaths:\r\n  /a/:\r\n    post:\r\n      parameters:\r\n" +
 			"      - {in: body, name: b, schema: {properties: {count: {type: integer, minimum: 5}}}}\r\n", `/api/a/ {"count": 5}`},
@@ -50,6 +51,14 @@ func TestRead(t *testing.T) {
 		{"lengths", withSchema(`"A": {"properties": {"code": {"maxLength": 3}, "key": {"minLength": 6}}}`), `/a {"code": "de0", "key": "xxkey0"}`},
 		{"alternatives", withSchema(`"A": {"oneOf": [{"properties": {"a": {"const": 1}}}, {"type": "string"}]}`), `/a {"a": 1}`},
 		{"field of its own type", withSchema(`"A": {"properties": {"a": ` + self + `, "b": {"type": "boolean"}}}`), `/a {"b": false}`},
+		{"quoted keys", "\"openapi\": \"3.0.3\"\n\"paths\": {/a: {post: {}}}", "/a "},
+		{"YAML dates and codes", withSchema(`A: {example: [2026-03-01, 01234, +4930, 1.10, True, ~, .inf]}`), `/a ["2026-03-01","01234","+4930",1.10,true,null,".inf"]`},
+		{"unquoted strings", withSchema(`A: {properties: {a: {type: string, example: 1.10}, b: {type: string, enum: [true]}}}`), `/a {"a": "1.10", "b": "true"}`},
+		{"YAML numbers and merges", withSchema(`B: &b {type: integer, minimum: 0x10}, C: &c {n: *b}, A: {properties: {<<: *c, 1: *b}}`), `/a {"1": 16, "n": 16}`},
+		{"siblings of $ref", withSchema(`B: {example: 1}, A: {properties: {a: {` + toB + `, readOnly: true}, b: {` + toB + `}, c: {` + toB + `, example: 2}}}`), `/a {"b": 1, "c": 2}`},
+		{"required beside $ref", withSchema(`B: {required: [a_id], properties: {a_id: {const: 1}, b_id: {const: 2}}}, A: {items: {` + toB + `, required: [b_id]}}`), `/a [{"a_id": 1, "b_id": 2}]`},
+		{"siblings in a chain", withSchema(`B: {example: 1}, A: {` + toB + `, example: 2}`), `/a 2`},
+		{"cycle with siblings", withSchema(`A: {` + toB + `}, B: {properties: {a: {` + toB + `, type: object}}}`), `/a {"a": {}}`},
 		{"only itself", withSchema(`"A": ` + self), `/a "text0"`},
 		{"part of itself", withSchema(`"A": {"type": "object", "allOf": [` + self + `, ` + self + `]}`), `/a {"key0": "value"}`},
 	} {
@@ -96,6 +105,7 @@ func TestReadErrors(t *testing.T) {
 	defer server.Close()
 	for text, want := range map[string]string{
 		"":                                       `no field "openapi" or "swagger"`,
+		"a: &a [*a]":                             "contains itself",
 		"a: [":                                   "expected OpenAPI 3 or Swagger 2",
 		"openapi: 3.0.0":                         "expected operations under paths",
 		"swagger: '2.0'\npaths: {/a: }":          "expected",

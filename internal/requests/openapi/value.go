@@ -66,15 +66,21 @@ func literal(value json.RawMessage) string {
 	return httpfile.Quote(string(value))
 }
 
+// literal is like the function, but quotes a number or a Boolean that s declares as a string.
+func (s *schema) literal(value json.RawMessage) string {
+	written := literal(value)
+	if written != "" && s.is("string") && !strings.ContainsAny(written, `"[{`) {
+		return quoted(written)
+	}
+	return written
+}
+
 func quoted(s string) string {
 	data, _ := json.Marshal(s) // a string has no errors
 	return literal(data)
 }
 
 func (g *generator) parameter(name string, p *parameter) string {
-	if p == nil {
-		return "1"
-	}
 	return cmp.Or(literal(p.Example), g.value(name, p.Schema), "1")
 }
 
@@ -86,9 +92,9 @@ func (g *generator) value(name string, ref *schema) string {
 	g.active = append(g.active, ref)
 	defer func() { g.active = g.active[:len(g.active)-1] }()
 	s := g.flatten(ref)
-	example := cmp.Or(literal(s.Example), literal(s.Const), literal(s.Default))
+	example := cmp.Or(s.literal(s.Example), s.literal(s.Const), s.literal(s.Default))
 	if len(s.Examples) > 0 {
-		example = literal(s.Examples[0])
+		example = s.literal(s.Examples[0])
 	}
 	switch link := g.objects.link(name, g.subject, false); {
 	case s.Items != nil:
@@ -102,7 +108,7 @@ func (g *generator) value(name string, ref *schema) string {
 	case link != "":
 		return link
 	case len(s.Enum) > 0:
-		return literal(s.Enum[g.serial%len(s.Enum)])
+		return s.literal(s.Enum[g.serial%len(s.Enum)])
 	case example != "" && (g.serial == 0 || s.Pattern != ""):
 		return example
 	case s.is("boolean"):
