@@ -1,6 +1,7 @@
 package httpfile
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
@@ -28,9 +29,15 @@ var (
 		"$random.alphanumeric": "abcdefghijklmnopqrstuvwxyz0123456789",
 		"$random.hexadecimal":  "0123456789abcdef",
 	}
-	// dayjs converts the format of $datetime to a layout.
-	dayjs = strings.NewReplacer("rfc1123", http.TimeFormat, "iso8601", "2006-01-02T15:04:05.000Z", "YYYY", "2006", "yyyy", "2006",
-		"MM", "01", "DD", "02", "dd", "02", "HH", "15", "mm", "04", "ss", "05", "SSS", "000", "[", "", "]", "")
+	// dateToken matches text in brackets, or a field of a Day.js or .NET date format.
+	dateToken = regexp.MustCompile(`rfc1123|iso8601|\[[^\]]*\]|YYYY|yyyy|YY|M{1,4}|DD?|d{2,4}|HH?|hh?|mm?|ss?|SSS|[Aa]|ZZ?`)
+	layouts   = map[string]string{
+		"rfc1123": http.TimeFormat, "iso8601": "2006-01-02T15:04:05.000Z",
+		"YYYY": "2006", "yyyy": "2006", "YY": "06", "MMMM": "January", "MMM": "Jan", "MM": "01", "M": "1",
+		"DD": "02", "dd": "02", "D": "2", "dddd": "Monday", "ddd": "Mon",
+		"HH": "15", "hh": "03", "h": "3", "mm": "04", "m": "4", "ss": "05", "s": "5",
+		"A": "PM", "a": "pm", "ZZ": "-0700", "Z": "-07:00",
+	}
 	units = map[string]time.Duration{"ms": time.Millisecond, "s": time.Second, "m": time.Minute, "h": time.Hour, "d": 24 * time.Hour, "w": 7 * 24 * time.Hour}
 )
 
@@ -62,14 +69,14 @@ func (b *binder) dynamic(call string) (string, error) {
 			return string(letters), nil
 		}
 	case "$isoTimestamp":
-		return now.Format(dayjs.Replace("iso8601")), nil
+		return formatDate(now, "iso8601"), nil
 	case "$timestamp":
 		if t, ok := shift(now, args); ok {
 			return strconv.FormatInt(t.Unix(), 10), nil
 		}
 	case "$datetime", "$localDatetime":
 		if t, ok := shift(now, args[min(1, len(args)):]); ok && len(args) > 0 {
-			return t.Format(dayjs.Replace(strings.Trim(args[0], `"'`))), nil
+			return formatDate(t, strings.Trim(args[0], `"'`)), nil
 		}
 	case "$processEnv", "$dotenv":
 		return b.file.getenv(name, strings.Join(args, " "))
@@ -78,7 +85,22 @@ func (b *binder) dynamic(call string) (string, error) {
 			return string(data), nil
 		}
 	}
-	return "", expected("a dynamic variable such as $uuid, $randomInt 1 10 or $datetime iso8601 1 d", excerpt(call), "write a fixed value instead")
+	return "", expected("a dynamic variable such as $uuid, $randomInt 1 10 or $datetime iso8601 1 d", excerpt(call), "write a fixed value instead; "+escapeBraces)
+}
+
+// formatDate formats each field separately, since a Go layout cannot contain literal digits.
+func formatDate(t time.Time, format string) string {
+	return dateToken.ReplaceAllStringFunc(format, func(token string) string {
+		switch {
+		case token[0] == '[':
+			return token[1 : len(token)-1]
+		case token == "H":
+			return strconv.Itoa(t.Hour())
+		case token == "SSS":
+			return t.Format(".000")[1:]
+		}
+		return t.Format(layouts[token])
+	})
 }
 
 // integer returns an optional argument.
@@ -103,10 +125,13 @@ func shift(t time.Time, args []string) (shifted time.Time, ok bool) {
 }
 
 func (f *File) getenv(source, name string) (string, error) {
+	if strings.HasPrefix(name, "%") { // the editor's environment has the actual name
+		name = cmp.Or(f.environment[name[1:]], name[1:])
+	}
 	env, place := os.Environ(), "the environment"
 	var err error
 	if source == "$dotenv" {
-		place = f.beside(".env")
+		place = f.nearest(".env")
 		env, err = dotenv.Read(place)
 	}
 	for _, entry := range env {

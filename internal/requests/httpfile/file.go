@@ -30,9 +30,10 @@ type File struct {
 
 	Strict, Harmless []string // the words of the lines "# @strict" and "# @harmless"
 
-	responseFiles map[int]string    // the files that hold the bodies of Responses, by index
-	included      map[string][]byte // the files that bodies include
-	environment   map[string]string // from http-client.env.json
+	responseFiles  map[int]string    // the files that hold the bodies of Responses, by index
+	included       map[string][]byte // the files that bodies include
+	environment    map[string]string // from the editors' settings
+	environmentErr error             // matters only if a variable is undefined
 }
 
 // A Variable is a line such as "@token = {{login.response.body.$.token}}".
@@ -102,6 +103,19 @@ func (f *File) beside(path string) string {
 		return path
 	}
 	return filepath.Join(filepath.Dir(f.Path), path)
+}
+
+// nearest is like beside, but if no such file exists, it tries the parent directories.
+func (f *File) nearest(path string) string {
+	dir, _ := filepath.Abs(filepath.Dir(f.Path))
+	for !filepath.IsAbs(path) && dir != filepath.Dir(dir) {
+		_, err := os.Stat(filepath.Join(dir, path))
+		if err == nil {
+			return filepath.Join(dir, path)
+		}
+		dir = filepath.Dir(dir)
+	}
+	return f.beside(path)
 }
 
 var errTooLarge = expected(fmt.Sprintf("at most %d MiB", MaxSize>>20), "more", "use smaller bodies")

@@ -12,7 +12,8 @@ import (
 var (
 	identifier = regexp.MustCompile(`^[\w-]+$`)
 	// special matches the text that Parse or Bind would interpret or remove.
-	special = regexp.MustCompile(`\{\{+|\r|\A[\s\pZ\v\x85]+|\s+\z|(?m:^(?:` + methods + `) )|(?m:^[\t\v\f\pZ\x85]*(?:[#@>]|//|<[\s@>]))`)
+	special = regexp.MustCompile(`\{\{+|\r|\A[\s\pZ\v\x85]+|\s+\z|(?m:^(?:` + methods + `) )|(?m:^[\t\v\f\pZ\x85]*(?:[#@>]|//|<[\s@>]))|` +
+		`(?m:` + assertionLine.String() + `|` + foreignLine.String() + `|` + foreignOutsideText.String() + `)`)
 )
 
 // Quote returns a header value or a body that stands for the literal s. What the format cannot

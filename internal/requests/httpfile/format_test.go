@@ -26,7 +26,8 @@ func TestFormatRoundTrip(t *testing.T) {
 		for i := range 1 + random.IntN(3) {
 			body := ""
 			for range random.IntN(8) {
-				body += pick("\n", "\n", "\r", " ", "\u00a0", "\v", "{", "}}", "{{v}}", "#", "###", "//", "@a=1", "<", "< f", "<> f", "> {%", "GET /", "é", "\xff")
+				body += pick("\n", "\n", "\r", " ", "\u00a0", "\v", "{", "}}", "{{v}}", "#", "###", "//", "@a=1", "<", "< f", "<> f", "> {%", "GET /", "é", "\xff",
+					"?? status", "HTTP 200", "[Asserts]", "[Options]")
 			}
 			bodies = append(bodies, body)
 			want.Requests = append(want.Requests, &Request{

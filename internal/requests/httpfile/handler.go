@@ -31,13 +31,17 @@ func (p *parser) parseHandler() {
 	}
 }
 
-func (p *parser) parseScript(script string) error {
-	script = jsToken.ReplaceAllStringFunc(script, func(token string) string {
+func withoutComments(script string) string {
+	return jsToken.ReplaceAllStringFunc(script, func(token string) string {
 		if token[0] == '/' {
 			return ""
 		}
 		return token
 	})
+}
+
+func (p *parser) parseScript(script string) error {
+	script = withoutComments(script)
 	// These calls count inside client.test too.
 	for _, m := range setCall.FindAllStringSubmatch(script, -1) {
 		from := "response.body.$" + m[2]

@@ -25,8 +25,18 @@ var (
 	urlLine      = regexp.MustCompile(`^(?:\s*[?&]|\s+/)`)
 	httpVersion  = regexp.MustCompile(`\s+HTTP/[\d.]+(?: \(Prior Knowledge\))?$`)
 	headerLine   = regexp.MustCompile(`^((?:[\w!$%&'*+.^|~-]|\{\{[^{}]+\}\})+)\s*:(.*)$`)
-	handlerLine  = regexp.MustCompile(`^>\s*\{%|^> +\S+\.js\s*$`)
+	handlerLine  = regexp.MustCompile(`^>\s*\{%|^> +\S+\.(?:[cm]?js|ts|lua)\s*$`)
 	outputLine   = regexp.MustCompile(`^(?:>>!?|<>) `) // where JetBrains saves responses
+	headerOrBody = regexp.MustCompile(`^(?:[^\s=&?/:]+\s*:(?:$|[^/]|/$|/[^/])|[\[<]|\{$|\{[^{])`)
+)
+
+// These match the syntax of httpyac, Hurl and kulala, which must not become part of a body.
+var (
+	assertionLine = regexp.MustCompile(`^[ \t]*\?\? +(?:status|header|body|duration|js|xpath)\b`)
+	foreignLine   = regexp.MustCompile(`^[ \t]*(?:HTTP +(?:\d{3}|\*)|\[(?:Asserts|Captures)\]|\{\{[+@\w ]*|< *\{%.*)[ \t]*$`)
+	// Free text may have such lines by chance.
+	foreignOutsideText = regexp.MustCompile(`^[ \t]*(?:\?\? |HTTP/[\d.]+ +[\d*]|\{\{[^{}\n]+(?:\{|$)|run [#.]|` +
+		`\[(?:Options|Query|Form|Multipart|Cookies|BasicAuth)(?:\w*Params|FormData)?\]|(?:file|base64|hex),.*;)|^` + "```")
 )
 
 // A section is a part of the text between two separators.
@@ -67,9 +77,7 @@ func Parse(path string, data []byte) (*File, error) {
 		return nil, fmt.Errorf("%s:1: %w", path, err)
 	}
 	f := &File{Path: path, responseFiles: map[int]string{}, included: map[string][]byte{}}
-	if err := f.readEnvironment(); err != nil {
-		return nil, err
-	}
+	f.environmentErr = f.readEnvironment()
 	p := &parser{file: f, lines: strings.Split(string(data), "\n"), request: &Request{}}
 	for p.line < len(p.lines) && len(p.errs) <= maxErrors {
 		p.line++
@@ -123,6 +131,7 @@ func (p *parser) parseLine(line string) error {
 		p.file.Variables = append(p.file.Variables, Variable{m[1], strings.TrimSpace(m[2]), len(p.file.Requests)})
 		return nil
 	}
+	foreign := foreignLine.MatchString(line) || foreignOutsideText.MatchString(line) && !r.hasFreeText()
 	switch {
 	case commentLine.MatchString(line):
 		return p.parseDirective(trimmed)
@@ -132,10 +141,17 @@ func (p *parser) parseLine(line string) error {
 	case handlerLine.MatchString(trimmed):
 		p.section = afterBody
 		p.parseHandler()
+	case assertionLine.MatchString(line):
+		p.section = afterBody
+	case foreign:
+		p.section = skipping
+		return expected("a header or a body", excerpt(line)+" of another dialect", `remove that part, or include a body with such text by "< ./file"`)
 	case p.section == inHeader && trimmed == "":
 		p.section = inBody
-	case p.section == inHeader && r.Header == nil && urlLine.MatchString(line):
-		r.URL += httpVersion.ReplaceAllString(trimmed, "")
+	case p.section == inHeader && r.Header == nil && (urlLine.MatchString(line) || continues(line)):
+		r.URL += strings.TrimSpace(httpVersion.ReplaceAllString(" "+trimmed, ""))
+	case p.section == inHeader && continues(line):
+		r.Header[len(r.Header)-1].Value += " " + trimmed
 	case p.section == afterBody && trimmed != "", nextRequest.MatchString(line) && (p.body == nil || !r.hasFreeText()):
 		p.section = skipping
 		return expected("the end of the request", excerpt(line), "put a line ### between requests")
@@ -153,6 +169,13 @@ func (p *parser) parseLine(line string) error {
 	return nil
 }
 
+// continues reports whether a line is the continuation of a URL or a header.
+func continues(line string) bool {
+	indented := strings.HasPrefix(line, " ") || strings.HasPrefix(line, "\t")
+	line = strings.TrimSpace(line)
+	return indented && !headerOrBody.MatchString(line) && !nextRequest.MatchString(line)
+}
+
 // hasFreeText reports whether a line of the body may look like a request, as in a batch.
 func (r *Request) hasFreeText() bool {
 	return slices.ContainsFunc(r.Header, func(f Field) bool {
@@ -164,8 +187,12 @@ func (p *parser) parseRequestLine(line string) error {
 	p.section = skipping
 	m := requestLine.FindStringSubmatch(httpVersion.ReplaceAllString(line, ""))
 	switch {
+	case strings.HasPrefix(line, "HTTP/"): // a pasted response, which REST Client skips too
+		return nil
 	case strings.HasPrefix(line, "< "):
 		return expected("a request", "a pre-request script", `define its variables with "@name = value"`)
+	case strings.HasPrefix(line, "{{") && !reference.MatchString(line):
+		return expected("a request", "a script of another dialect", `define its variables with "@name = value"`)
 	case m == nil:
 		return expected(`a request such as "GET /items"`, excerpt(line), "start a comment with #")
 	case m[1] == "WEBSOCKET" || m[1] == "GRPC" || m[1] == "GRAPHQL":

@@ -57,7 +57,7 @@ body
 }
 
 func TestErrors(t *testing.T) {
-	doubling := "GET /{{v40}}\n@v0 =\n"
+	doubling := "GET /{{v40}}\n@v0 = x\n"
 	for i := range 40 {
 		doubling += fmt.Sprintf("@v%d = {{v%d}}{{v%[2]d}}\n", i+1, i)
 	}
@@ -68,6 +68,10 @@ func TestErrors(t *testing.T) {
 		{"GRPC a/b", "1: expected an HTTP method, found GRPC"},
 		{"< {%\nx()\n%}\nGET /", "1: expected a request, found a pre-request script"},
 		{"POST /\n{\n\"a\": 1}", "2: expected a header"},
+		{"POST /\nA: b\n  {\"a\": 1}", "3: expected a header"},
+		{"GET /a\n  GET /b", "2: expected a header"},
+		{"GET /\n\n> ./check.lua", "3: expected a handler between"},
+		{"{{\nf()\n}}\nGET /", "1: expected a request, found a script"},
 		{"GET /a\n\nGET /b", "3: expected the end of the request"},
 		{"POST /\n\n1\n# note\n{{a}}{{a}}", "5: expected a definition of {{a}}"},
 		{"@a = {{b}}\n@b = {{a}}\nGET /{{a}}", "3: expected a value for {{a}}, found the cycle a > b > a"},
@@ -107,5 +111,38 @@ func TestErrorsAreBounded(t *testing.T) {
 	lines := strings.Split(fmt.Sprint(err), "\n")
 	if len(lines) != maxErrors || !strings.HasPrefix(lines[2], "api.http:5: expected a definition of {{b1}}") {
 		t.Errorf("got %d errors:\n%v", len(lines), err)
+	}
+}
+
+func TestContinuedAndIgnoredLines(t *testing.T) {
+	const prose = "?? why\n[Options]\nHTTP/1.1 200 OK"
+	for _, test := range [][2]string{
+		{"GET /a/\n  b?\n  c=1:2&\n\td=3\n  HTTP/1.1", "GET http://localhost/a/b?c=1:2&d=3"},
+		{"GET /\nA: b,\n  c,\n  http://d\nE:\n  f", "GET http://localhost/|A: b, c, http://d|E: f"},
+		{"GET /\n  A: b\n  C: d", "GET http://localhost/|A: b|C: d"},
+		{"GET /\n?? status == 200", "GET http://localhost/"},
+		{"POST /\n\n{}\n\n?? status == 200\n?? body id exists\n<> old.json", "POST http://localhost/||{}"},
+		{"HTTP/1.1 200 OK\nA: b\n\n{}\n###\nGET /", "GET http://localhost/"},
+		{"POST /\nContent-Type: text/plain\n\n" + prose, "POST http://localhost/|Content-Type: text/plain||" + prose},
+	} {
+		f := parse(t, test[0])
+		req, err := f.NewSession().Bind(f.Requests[0])
+		if err != nil || show(req) != test[1] {
+			t.Errorf("%q:\n got %q, %v\nwant %q", test[0], show(req), err, test[1])
+		}
+	}
+}
+
+func TestOtherDialectsAreRefused(t *testing.T) {
+	for _, lines := range []string{
+		"HTTP 200", "HTTP *", "HTTP/1.1 200 OK", "[Asserts]", "[FormParams]", "file,a.bin;", "```json",
+		"{{\n  f()\n}}", "{{@response\n}}", "{{ test(() => { f() }) }}", "?? other", "< {%\n%}", "run #login",
+	} {
+		for _, request := range []string{"GET /\n", "GET /\n\n", "POST /\n\n{}\n"} {
+			_, err := Parse("api.http", []byte(request+lines))
+			if !strings.Contains(fmt.Sprint(err), "another dialect") {
+				t.Errorf("%q: got %v", request+lines, err)
+			}
+		}
 	}
 }

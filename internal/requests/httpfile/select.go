@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	source   = regexp.MustCompile(`^(request|response)\.(body|headers|cookies)(?:\.(.+))?$`)
+	source   = regexp.MustCompile(`^(request|response)\.(body|headers|cookies)(?:\.(?:asJson\.|asXml\.)?(.+))?$`)
 	jsonStep = regexp.MustCompile(`^(?:\.?\[(?:(-?\d+)|["']([^"']+)["']|\?\(@\.([\w-]+)\s*===?\s*["']?([^"')]*)["']?\))\]|\.([^\s.\[\]*]+))`)
 	xpath    = regexp.MustCompile(`^//([\w-]+|\*)(?:\[@([\w-]+)\s*=\s*["']([^"']*)["']\])?(?:/@([\w-]+)|/text\(\))?$`)
 )

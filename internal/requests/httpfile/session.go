@@ -17,6 +17,7 @@ import (
 var (
 	includeLine = regexp.MustCompile(`^<(@[\w-]*)?\s+(\S.*?)\s*$`)
 	formSpace   = regexp.MustCompile(`\s+=[ \t]*|\s*&\s*|\n\s*`)
+	formEscape  = regexp.MustCompile(`%&\s*[\w.\[\]-]+\s*=|%[%&=+]`)
 	notInURL    = regexp.MustCompile(`%[[:xdigit:]]{2}|[^\w.~:/?\[\]@!$&'()*+,;=-]`)
 	basicLogin  = regexp.MustCompile(`^(?i:basic)\s+([^\s:]+)(?::|\s+)(.*)$`)
 )
@@ -67,9 +68,10 @@ type binder struct {
 	line     int  // being expanded
 	errs     []lineError
 
-	active []string // the variables being expanded, outermost first
-	draws  int      // dynamic variables so far
-	cost   int      // bytes so far, of all nested expansions
+	active []string          // the variables being expanded, outermost first
+	values map[string]string // of the expanded variables, so that a random one is drawn once
+	draws  int               // dynamic variables so far
+	cost   int               // bytes so far, of all nested expansions
 }
 
 func (b *binder) fail(err error) {
@@ -82,13 +84,14 @@ func (b *binder) bind(r *Request) wire.Request {
 	if b.position = slices.Index(b.file.Requests, r); b.position < 0 {
 		b.position = len(b.file.Requests)
 	}
+	b.values = map[string]string{}
 	req := wire.Request{Method: r.Method, Header: http.Header{}, NoRedirect: r.NoRedirect, NoCookieJar: r.NoCookieJar}
 	for _, field := range r.Header {
 		b.line = field.Line
 		b.addHeader(req.Header, b.expand(field.Name), b.expand(field.Value))
 	}
 	b.line = r.Line
-	req.URL = b.absolute(b.expand(r.URL), req.Header.Get("Host"))
+	req.URL = b.absolute(b.expand(r.URL), req.Header)
 	if r.Body != "" {
 		req.Body = b.body(r, strings.ToLower(req.Header.Get("Content-Type")))
 	}
@@ -109,12 +112,17 @@ func (b *binder) addHeader(header http.Header, name, value string) {
 		b.fail(expected("a plain request", "X-Request-Type: GraphQL", `remove the header, and write the body as {"query": "..."}`))
 	case strings.ContainsAny(strings.TrimSpace(value), "\r\n\x00"):
 		b.fail(expected("one line as the value of "+name, excerpt(value), "capture a smaller part of the response"))
+	case name == "Cookie" && header.Get(name) != "":
+		value = header.Get(name) + "; " + value
+		header.Del(name)
 	}
 	header.Add(name, strings.TrimSpace(value))
 }
 
-func (b *binder) absolute(target, host string) string {
+// absolute completes a URL, and moves its user and password to the header.
+func (b *binder) absolute(target string, header http.Header) string {
 	target, _, _ = strings.Cut(target, "#")
+	target = strings.TrimSpace(target)
 	if first, _, _ := strings.Cut(target, "/"); first == "" {
 		target = "http://localhost" + target
 	} else if !strings.HasPrefix(target, first+"//") || !strings.HasSuffix(first, ":") {
@@ -125,6 +133,12 @@ func (b *binder) absolute(target, host string) string {
 		b.fail(expected("an HTTP URL", excerpt(target), "write it like /items or http://localhost/items"))
 		return ""
 	}
+	if u.User != nil && header.Get("Authorization") == "" {
+		password, _ := u.User.Password()
+		(&http.Request{Header: header}).SetBasicAuth(u.User.Username(), password)
+	}
+	u.User = nil
+	host := header.Get("Host")
 	if scheme, rest, ok := strings.Cut(host, "://"); ok {
 		u.Scheme, host = scheme, rest
 	}
@@ -144,10 +158,20 @@ func escapeInvalid(s string) string {
 
 func escape(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
 
+// encodeFormEscape percent-encodes one of JetBrains' escapes, such as %+. In "rate=5%&next=1", the
+// ampersand starts a field instead.
+func encodeFormEscape(match string) string {
+	if len(match) > len("%&") {
+		return match
+	}
+	return escape(match[1:])
+}
+
 func (b *binder) body(r *Request, contentType string) []byte {
 	written := r.Body
 	form := strings.HasPrefix(contentType, "application/x-www-form-urlencoded") && !includeLine.MatchString(written)
 	if form {
+		written = formEscape.ReplaceAllStringFunc(written, encodeFormEscape)
 		written = formSpace.ReplaceAllStringFunc(written, strings.TrimSpace)
 	}
 	lines := strings.Split(written, "\n")
@@ -176,7 +200,7 @@ func (b *binder) include(name string, variables bool) string {
 	data, ok := b.file.included[name]
 	if !ok {
 		var err error
-		data, err = readFile(b.file.beside(name))
+		data, err = readFile(b.file.nearest(name))
 		b.fail(err)
 		if b.checking && err == nil {
 			b.file.included[name] = data

@@ -27,6 +27,9 @@ func parse(t *testing.T, source string) *File {
 func inDirectory(t *testing.T, files map[string]string) {
 	t.Chdir(t.TempDir())
 	for name, data := range files {
+		if err := os.MkdirAll(filepath.Dir(name), 0o700); err != nil {
+			t.Fatal(err)
+		}
 		if err := os.WriteFile(filepath.FromSlash(name), []byte(data), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -83,6 +86,14 @@ func TestBind(t *testing.T) {
 		{"GET /{{$timestamp}}/{{$timestamp -1 h}}/{{$isoTimestamp}}", "GET http://localhost/1767225600/1767222000/2026-01-01T00:00:00.000Z"},
 		{"GET /\nA: {{$datetime rfc1123 1 M}}\nB: {{$datetime 'DD.MM.YYYY HH' 2 d}}", "GET http://localhost/|A: Sun, 01 Feb 2026 00:00:00 GMT|B: 03.01.2026 00"},
 		{"GET /{{$randomInt 5 6}}/{{$random.integer(-2, -1)}}", "GET http://localhost/5/-2"},
+		{"POST /\n\n{{$datetime 'YYYY-MM-DDT12:30:00' 1 d}}", "POST http://localhost/||2026-01-02T12:30:00"},
+		{"POST /\n\n{{$datetime 'ddd D MMM YY [at] H:mm A, ssSSS Z' 7 ms}}", "POST http://localhost/||Thu 1 Jan 26 at 0:00 AM, 00007 +00:00"},
+		{"POST /\n" + form + "\n\na = 1 %+ 1 %= 2 & b = x %& y%%", "POST http://localhost/|" + form + "||a=1%20%2B%201%20%3D%202&b=x%20%26%20y%25"},
+		{"POST /\n" + form + "\n\nrate=5%&b=1", "POST http://localhost/|" + form + "||rate=5%25&b=1"},
+		{"GET http://user:p%61ss@h/", "GET http://h/|Authorization: Basic dXNlcjpwYXNz"},
+		{"GET http://user:pass@h/\nAuthorization: Bearer a", "GET http://h/|Authorization: Bearer a"},
+		{"GET /\nCookie: a=1\ncookie: b=2", "GET http://localhost/|Cookie: a=1; b=2"},
+		{"GET /a # note", "GET http://localhost/a"},
 	} {
 		req, err := bindLast(parse(t, test[0]), wire.Response{})
 		if got := show(req); err != nil || got != test[1] {
@@ -102,6 +113,7 @@ func TestCaptures(t *testing.T) {
 		{ref: "r.response.body.items[-1].name", body: object, want: "yé"},
 		{ref: "r.response.body.$['a-b']", body: object, want: `{"c": [1]}`},
 		{ref: "r.response.body.$.items[?(@.name == 'yé')].id", body: object, want: "2"},
+		{ref: "r.response.body.asJson.$[0]", body: "[7]", want: "7"},
 		{ref: "r.response.body.$.[0]", body: "[7]", want: "7"},
 		{ref: "r.response.body.*", body: "{{plain}}", want: "{{plain}}"},
 		{ref: "r.response.headers.location", want: "/items/42?new"},
@@ -164,5 +176,59 @@ func TestRandomValuesRepeat(t *testing.T) {
 	}
 	if len(distinct) != 8 {
 		t.Errorf("got the values %v, want 4 for each request", distinct)
+	}
+}
+
+func TestVariableHasOneValueInARequest(t *testing.T) {
+	f := parse(t, "@a = {{$guid}}\n@b = {{a}}\nPOST /\nA: {{a}}\n\n{{b}}")
+	req, err := bindLast(f, wire.Response{})
+	if err != nil || req.Header.Get("A") != string(req.Body) {
+		t.Errorf("got %s, %v", show(req), err)
+	}
+}
+
+func TestFilesInParentDirectories(t *testing.T) {
+	inDirectory(t, map[string]string{
+		".vscode/settings.json": `{
+			// Don't use tabs.
+			"files.exclude": {"**/*.o": true}, /* no objects */
+			"rest-client.environmentVariables": {
+				"$shared": {"base": "http://h", "key": "KEY", "user": "other"},
+				"local": {"base": "{{$shared base}}/v1",},
+				"prod": {"base": "http://prod"},
+			},
+		}`,
+		"http-client.env.json": `{"$schema": "schema.json", "staging": {"user": "ann"}}`,
+		".env":                 "KEY=far",
+		"a/.env":               "KEY=near",
+		"a/b/body.txt":         "text",
+	})
+	t.Chdir("a/b")
+	f := parse(t, "POST {{base}}/{{user}}/{{$dotenv KEY}}/{{$dotenv %key}}\n\n< a/b/body.txt")
+	req, err := bindLast(f, wire.Response{})
+	if err != nil || show(req) != "POST http://h/v1/ann/near/near||text" {
+		t.Errorf("got %s, %v", show(req), err)
+	}
+}
+
+func TestInvalidEnvironmentMattersOnlyIfNeeded(t *testing.T) {
+	for _, name := range []string{".vscode/settings.json", "http-client.private.env.json"} {
+		inDirectory(t, map[string]string{name: "{"})
+		parse(t, "GET /")
+		_, err := Parse("api.http", []byte("GET /{{a}}"))
+		if !strings.Contains(fmt.Sprint(err), filepath.Base(name)+": expected JSON") {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}
+
+func TestErrorNamesTheEscapeForBraces(t *testing.T) {
+	for _, body := range []string{`{{ printf "%s" .Name }}`, "{{.Name}}", "{{#each a}}", "{{$a := 1}}", "{{name}}"} {
+		_, err := Parse("api.http", []byte("POST /\n\n"+body))
+		message := fmt.Sprint(err)
+		advisesDefinition := strings.Contains(message, "add a line")
+		if !strings.Contains(message, Quote("{{")) || advisesDefinition != (body == "{{name}}") {
+			t.Errorf("%s: got %v", body, err)
+		}
 	}
 }

@@ -9,13 +9,16 @@ import (
 
 var (
 	reference       = regexp.MustCompile(`\{\{[^{}\n]+\}\}`)
+	variableName    = regexp.MustCompile(`^[\pL\d_][\pL\d_.-]*$`)
 	requestVariable = regexp.MustCompile(`^(.+?)\.((?:request|response)\..*)$`)
 )
+
+const escapeBraces = "to send the braces as text, write {{$base64 e3s=}} for {{"
 
 // expand replaces the references in s by their values.
 func (b *binder) expand(s string) string {
 	return reference.ReplaceAllStringFunc(s, func(ref string) string {
-		// A reference has a cost of its own, since definitions can multiply even empty values.
+		// A reference has a cost of its own, which bounds the depth of definitions.
 		if !b.spend(256) {
 			return ""
 		}
@@ -42,7 +45,7 @@ func (b *binder) spend(bytes int) bool {
 }
 
 func (b *binder) lookup(name string) (string, error) {
-	if strings.HasPrefix(name, "$") {
+	if strings.HasPrefix(name, "$") && !strings.HasPrefix(name, "$shared ") {
 		return b.dynamic(name)
 	}
 	m := requestVariable.FindStringSubmatch(name)
@@ -63,15 +66,27 @@ func (b *binder) lookup(name string) (string, error) {
 	if m != nil {
 		return "", expected("an earlier request named "+excerpt(m[1]), "none", fmt.Sprintf(`put "# @name %s" above it; requests are sent from top to bottom`, m[1]))
 	}
-	value, ok := b.file.definition(name, b.position)
-	if !ok {
-		return "", expected("a definition of {{"+name+"}}", "none", fmt.Sprintf(`add a line "@%s = value", or capture it in an earlier request`, name))
+	value, ok := b.values[name]
+	if ok {
+		return value, nil
+	}
+	value, ok = b.file.definition(name, b.position)
+	switch {
+	case ok:
+	case !variableName.MatchString(name):
+		return "", expected("a variable", "{{"+name+"}}", "dst runs no scripts; "+escapeBraces)
+	case b.file.environmentErr != nil:
+		return "", b.file.environmentErr
+	default:
+		remedy := fmt.Sprintf(`add a line "@%s = value", or capture it in an earlier request; %s`, name, escapeBraces)
+		return "", expected("a definition of {{"+name+"}}", "none", remedy)
 	}
 	if slices.Contains(b.active, name) {
 		return "", expected("a value for {{"+name+"}}", "the cycle "+strings.Join(b.active, " > ")+" > "+name, "define one of them without the others")
 	}
 	b.active = append(b.active, name)
 	value = b.expand(value)
+	b.values[name] = value
 	b.active = b.active[:len(b.active)-1]
 	return value, nil
 }
