@@ -38,6 +38,12 @@ func (f *File) Format() []byte {
 		}
 		fmt.Fprintln(&b, "# @respond", strings.TrimSpace(fmt.Sprintf("%s %s %d %s", r.Method, r.URL, r.Status, body)))
 	}
+	for _, word := range f.Strict {
+		fmt.Fprintln(&b, "# @strict", word)
+	}
+	for _, word := range f.Harmless {
+		fmt.Fprintln(&b, "# @harmless", word)
+	}
 	f.writeVariables(&b, 0)
 	for i, r := range f.Requests {
 		if b.Len() > 0 {

@@ -22,6 +22,8 @@ func TestFormatRoundTrip(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		pick := func(choices ...string) string { return choices[random.IntN(len(choices))] }
 		want := &File{Path: "api.http", Responses: []service.FixedResponse{{Method: pick("", "PUT"), URL: "http://a/b", Status: 204, Body: []byte{}}}}
+		want.Strict = []string{"log", "example.com/a"}
+		want.Harmless = []string{"users.seen"}
 		var bodies []string
 		for i := range 1 + random.IntN(3) {
 			body := ""
