@@ -131,12 +131,7 @@ func group(sightings []*Sighting) (list []Finding) {
 func (f Finding) split() (parts []Finding) {
 	for _, s := range f {
 		s.Kin = f
-		subjects := s.Subjects()
-		isShared := func(subject string) bool { return slices.Contains(subjects, subject) }
-		i := slices.IndexFunc(parts, func(part Finding) bool {
-			others := part[0].Subjects()
-			return s.Kind != judge.Race || slices.Equal(others, subjects) || slices.ContainsFunc(others, isShared)
-		})
+		i := slices.IndexFunc(parts, func(part Finding) bool { return s.Kind != judge.Race || s.isSameRace(part[0]) })
 		if i < 0 {
 			parts = append(parts, Finding{s})
 		} else {
@@ -144,6 +139,16 @@ func (f Finding) split() (parts []Finding) {
 		}
 	}
 	return parts
+}
+
+// isSameRace reports whether two races get a common column wrong, or only exchange the roles of two
+// requests at one line.
+func (s *Sighting) isSameRace(t *Sighting) bool {
+	own := s.Subjects()
+	others := t.Subjects()
+	overlaps := slices.ContainsFunc(others, func(subject string) bool { return slices.Contains(own, subject) })
+	mirrors := s.Request == t.Rival && s.Rival == t.Request && s.cause() == t.cause()
+	return overlaps || mirrors || slices.Equal(own, others)
 }
 
 // sharesCause reports whether the sightings at two lines have one cause. They do if they show in the

@@ -14,9 +14,9 @@ type Fixture struct {
 	Requests []FixtureRequest
 	Trials   []FixtureTrial // of the confirmed findings
 
-	Repeated       []int
-	Authorizations []string
-	JobTables      []string
+	Repeated  []int
+	Headers   []string
+	JobTables []string
 }
 
 // A FixtureRequest is a request in the survey.

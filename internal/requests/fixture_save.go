@@ -15,7 +15,7 @@ func init() { saveFixture = (*Hunt).save }
 
 // save writes the fixture of a hunt beside its list.
 func (h *Hunt) save() error {
-	f := Fixture{Outcomes: []*wire.Outcome{nil}, Authorizations: h.surveyed.Authorizations, JobTables: h.surveyed.JobTables}
+	f := Fixture{Outcomes: []*wire.Outcome{nil}, Headers: h.surveyed.Headers, JobTables: h.surveyed.JobTables}
 	index := func(o *wire.Outcome) int {
 		if !slices.Contains(f.Outcomes, o) {
 			f.Outcomes = append(f.Outcomes, o)

@@ -68,7 +68,7 @@ func Run(ctx context.Context, s *Service, file *httpfile.File, o Options) (*Hunt
 	}
 	fmt.Fprintf(o.Progress, "confirming %s in new worlds\n", text.Count(len(h.Findings), "finding"))
 	err := h.confirm(ctx)
-	rank(h.Findings)
+	h.rank()
 	return h, errors.Join(err, saveFixture(h))
 }
 

@@ -17,7 +17,7 @@ func (h *Hunt) learnPolicy() error {
 		if r.OK() {
 			h.helpers.trim(r.Clean)
 			h.surveyed.Clean = append(h.surveyed.Clean, r.Clean)
-			h.surveyed.Authorizations = append(h.surveyed.Authorizations, r.sent.Header.Values("Authorization")...)
+			h.surveyed.Headers = append(h.surveyed.Headers, fmt.Sprint(r.sent.Header))
 		}
 	}
 	err := h.repeatReads()

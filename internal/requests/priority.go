@@ -3,6 +3,8 @@ package requests
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"net/http"
 	"slices"
 
 	"github.com/dstkit/dst/internal/requests/judge"
@@ -41,17 +43,60 @@ func (h *Hunt) priority(s *Sighting) Priority {
 		return Low
 	case s.Kind.Describe().Warning:
 		return Warning
-	case s.Kind == judge.Race:
+	case s.Kind == judge.Race && !h.racesWithDelete(s):
 		return High
-	case slices.ContainsFunc(s.All(), func(f judge.Fact) bool { return h.isRead(f.Table) }):
+	case s.isOutage() && (s.Action == wire.Clean || s.Action == wire.Hold):
+		return High
+	case s.isOutage(), s.LacksAll, h.isVisible(s):
 		return Medium
 	}
 	return Low
 }
 
-// rank sorts findings, the likeliest first.
-func rank(findings []Finding) {
-	slices.SortStableFunc(findings, func(a, b Finding) int { return cmp.Compare(b[0].Priority, a[0].Priority) })
+// racesWithDelete reports whether one request of a race only deletes, and the other either inserts or
+// leaves the deletion intact. What is wrong then mostly belongs to an object that is gone.
+func (h *Hunt) racesWithDelete(s *Sighting) bool {
+	if s.Request == s.Rival {
+		return false
+	}
+	has := func(o *wire.Outcome, op wire.Op) bool {
+		return slices.ContainsFunc(s.mask.Facts(o.Changes), func(f judge.Fact) bool { return f.Op == op })
+	}
+	for i, number := range []int{s.Request, s.Rival} {
+		own := s.serial[i].First
+		deletes := h.Requests[number-1].Method == http.MethodDelete || has(own, wire.Delete) && !has(own, wire.Insert)
+		isIntact := s.mask.Compare(own.Changes, s.Outcome.Changes).Lacking == nil
+		if deletes && (isIntact || has(s.serial[1-i].First, wire.Insert)) {
+			return true
+		}
+	}
+	return false
+}
+
+// isVisible reports whether what is wrong is a response, a call, or a table that the list reads.
+func (h *Hunt) isVisible(s *Sighting) bool {
+	hasCall := slices.ContainsFunc(s.All(), func(f judge.Fact) bool { return f.Op == wire.Call })
+	return s.Kind == judge.LostData || hasCall || slices.ContainsFunc(slices.Sorted(maps.Keys(s.wrongTables)), h.isRead)
+}
+
+// outages lists the kinds that take down the service, a route or a connection.
+var outages = []judge.Kind{judge.Exit, judge.Hang, judge.OpenTransaction, judge.ConnectionLeak}
+
+func (s *Sighting) isOutage() bool {
+	return slices.Contains(outages, s.Kind) || s.Kind == judge.Panic && s.lastOutcome().Down
+}
+
+// rank sorts the findings by priority, and within that by the first sign of harm that they have.
+func (h *Hunt) rank() {
+	firstSign := func(s *Sighting) int {
+		undoesRival := s.Kind == judge.Race && s.Request != s.Rival && s.Lacking != nil
+		isVisible := h.isVisible(s)
+		signs := []bool{s.isOutage(), s.LacksAll, s.Priority == High && undoesRival && isVisible, s.Kind == judge.LostData, isVisible, true}
+		return slices.Index(signs, true)
+	}
+	slices.SortStableFunc(h.Findings, func(a, b Finding) int {
+		return cmp.Or(cmp.Compare(b[0].Priority, a[0].Priority), cmp.Compare(firstSign(a[0]), firstSign(b[0])))
+	})
 }
 
 // isRead reports whether a request of the list that changes nothing reads a table.

@@ -41,10 +41,10 @@ func lineOf(s wire.Step) line { return line{event.Innermost(s.Stack), s.Label} }
 
 // A Survey is what a service does without faults.
 type Survey struct {
-	Clean          []*wire.Outcome // of the requests that have succeeded
-	Repeated       []*wire.Outcome // of GETs that were sent again
-	Authorizations []string        // the values of that header in the requests
-	JobTables      []string        // that background jobs use
+	Clean     []*wire.Outcome // of the requests that have succeeded
+	Repeated  []*wire.Outcome // of GETs that were sent again
+	Headers   []string        // of each request, as text
+	JobTables []string        // that background jobs use
 }
 
 // Learn finds the routine writes, the logs and the sessions of a service.
@@ -94,19 +94,25 @@ func (s Survey) logs() map[string]bool {
 // generatedKey matches a value such as a UUID, which no other column has by chance.
 var generatedKey = regexp.MustCompile(`^[\w+/=.-]{16,}$`)
 
-// sessions returns the tables in which a request stores a cookie or a bearer token, and nothing else.
+// sessions returns the tables of logins. A login inserts into only one table, and the row has a
+// generated value that the client gets as a cookie or sends in a header.
 func (s Survey) sessions() map[string]bool {
 	sessions := map[string]bool{}
+	headers := strings.Join(s.Headers, "\n")
 	for _, o := range s.Clean {
 		inserted := tablesWith(o.Changes, wire.Insert)
-		credentials := strings.Join(slices.Concat(s.Authorizations, o.Replies[0].First.Header.Values("Set-Cookie")), "\n")
-		isCredential := func(f wire.Field) bool {
-			return generatedKey.MatchString(f.Value) && strings.Contains(credentials, f.Value)
+		if len(inserted) != 1 {
+			continue
 		}
-		for _, c := range o.Changes {
-			if len(inserted) == 1 && c.Op == wire.Insert && slices.ContainsFunc(c.New, isCredential) {
-				sessions[c.Table] = true
-			}
+		cookies := strings.Join(o.Replies[0].First.Header.Values("Set-Cookie"), "\n")
+		isCredential := func(f wire.Field) bool {
+			value := strings.TrimPrefix(f.Value, `\x`)                                      // of PostgreSQL's bytea
+			isSent := strings.Contains(cookies, value) || strings.Count(headers, value) > 1 // unlike an idempotency key
+			return generatedKey.MatchString(value) && isSent
+		}
+		first := slices.IndexFunc(o.Changes, func(c wire.Change) bool { return c.Op == wire.Insert })
+		if slices.ContainsFunc(o.Changes[first].New, isCredential) {
+			sessions[inserted[0]] = true
 		}
 	}
 	return sessions

@@ -40,7 +40,6 @@ var rules = []*Rule{
 	{Name: "moved-time", Reason: "a time only moves within its day", fact: Mask.isMovedTime},
 	{Name: "routine", Reason: "even a repeated GET writes this", fact: Mask.isRoutine},
 	{Name: "log", Reason: "many requests append to this table, and nothing reads it", fact: Mask.isLogEntry},
-	{Name: "session", Reason: "this table holds the client's login", fact: Mask.isSessionUpdate},
 
 	{Name: "after-response", Reason: "the response did not promise this work",
 		finding: (*suspicion).lacksLateWork, from: []Kind{FalseSuccess}, to: BestEffort},
@@ -112,8 +111,6 @@ func (m Mask) isRoutine(f Fact) bool {
 
 func (m Mask) isLogEntry(f Fact) bool { return f.Op == wire.Insert && m.policy.logs[f.Table] }
 
-func (m Mask) isSessionUpdate(f Fact) bool { return f.Op == wire.Update && m.policy.sessions[f.Table] }
-
 // ruleFor returns the first rule that matches and that the list has not turned off, or nil.
 func (p Policy) ruleFor(matches func(*Rule) bool) *Rule {
 	for _, r := range rules {
@@ -146,8 +143,7 @@ func (m Mask) factRule(f Fact) *Rule {
 func (s *suspicion) excuse() Verdict {
 	policy := s.mask.policy
 	isStrict := slices.ContainsFunc(s.All(), func(f Fact) bool { return covers(policy.Strict, f.Subject) })
-	lacksAllWrites := s.Kind != LostData && len(s.expected) > 0 && len(s.Lacking) == len(s.expected) && s.Extra == nil
-	if isStrict || lacksAllWrites {
+	if isStrict || s.LacksAll {
 		return s.Verdict
 	}
 	s.Rule = policy.ruleFor(func(r *Rule) bool { return slices.Contains(r.from, s.Kind) && r.finding(s) })

@@ -16,7 +16,6 @@ var (
 	newTrace   = insert("tickets", "id=1 what=order")
 	newLedger  = insert("audit_log", "id=1 cents=5")
 	newLogin   = insert("seats", "id=1 value=0123456789abcdef")
-	usedLogin  = update("seats", "id=1 uses=1", "id=1 uses=2")
 	soldSeat   = update("sessions", "id=1 free=9", "id=1 free=8")
 	viewed     = update("pages", "id=1 balance=1", "id=1 balance=2")
 	touched    = update("carts", "id=1 at=2026-01-01T00:00:01Z", "id=1 at=2026-01-01T00:00:09Z")
@@ -39,8 +38,8 @@ func shopSurvey() Survey {
 			success(newOrder, newTrace, newLedger), success(newItem, newTrace, newLedger), success(soldSeat, newTrace, newLedger),
 			success(newLogin), readsLedger,
 		},
-		Repeated:       []*wire.Outcome{success(viewed)},
-		Authorizations: []string{"Bearer 0123456789abcdef"},
+		Repeated: []*wire.Outcome{success(viewed)},
+		Headers:  []string{"Bearer 0123456789abcdef", "Bearer 0123456789abcdef"},
 	}
 }
 
@@ -107,7 +106,6 @@ func ruleCases() map[string]struct{ harmless, bug scene } {
 		"moved-time":      {loses(touched), loses(paid)},
 		"routine":         {loses(viewed), faulty(deposits, success(newOrder), nil)},
 		"log":             {loses(newTrace), loses(newLedger)},
-		"session":         {loses(usedLogin), loses(soldSeat)},
 		"after-response": {
 			faulty(whole, withStep(success(newOrder), wire.Step{Hit: true, Late: true}), nil),
 			faulty(whole, withStep(success(newOrder), wire.Step{Hit: true}), nil),
@@ -163,7 +161,7 @@ func TestRules(t *testing.T) {
 }
 
 func TestNoRuleExcusesTheOnlyWrite(t *testing.T) {
-	for _, c := range []wire.Change{newTrace, usedLogin, touched, viewed, newReceipt} {
+	for _, c := range []wire.Change{newTrace, touched, viewed, newReceipt} {
 		clean := withStep(success(c), wire.Step{Written: []string{c.Table}})
 		got := withStep(success(), wire.Step{Hit: true, Late: true})
 		if v := shopMask().Fault(clean, got, nil); v.Kind != FalseSuccess {

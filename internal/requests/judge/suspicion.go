@@ -23,6 +23,7 @@ func (m Mask) suspect(kind Kind, want, got []wire.Change) *suspicion {
 	s.Difference = difference(s.expected, s.found)
 	if s.Len() > 0 {
 		s.Kind = kind
+		s.LacksAll = s.found == nil
 	}
 	return s
 }

@@ -79,6 +79,7 @@ type Verdict struct {
 	Difference
 	Rule      *Rule // that has lowered it to a warning, or nil
 	Repeated  bool  // the service itself has sent a statement again
+	LacksAll  bool  // none of the expected changes has happened
 	Untouched bool  // the failed attempt has changed no row
 
 	undone Difference // between that attempt and the clean run
