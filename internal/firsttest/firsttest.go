@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -38,10 +39,11 @@ type Test struct {
 	cwd     string
 	target  *target
 	place   place
-	cgo     programs.CgoUse
-	runner  programs.Func // for a main package
+	cgo     func() programs.CgoUse // on demand, since it lists all packages twice
+	runner  programs.Func          // for a main package
 
-	survey *discover.Survey
+	invocation *gocmd.Invocation
+	survey     *discover.Survey
 
 	temp string // has the binaries
 	last *simulation
@@ -72,13 +74,21 @@ func New(ctx context.Context, options Options, progress io.Writer) (t *Test, err
 	if t.place, err = choosePlace(t.target, t.cwd); err != nil {
 		return nil, err
 	}
-	invocation, err := newInvocation(progress)
+	t.invocation, err = newInvocation(progress)
 	if err != nil {
 		return nil, err
 	}
-	t.chooseRunner(invocation)
-	sources, _ := programs.FindSources(invocation, t.target.mainName(t.cwd)) // the build reports errors
+	name := t.target.mainName(t.cwd)
+	sources, err := programs.FindSources(t.invocation, name, programs.Main)
+	if err == nil { // otherwise the build reports it
+		t.target.sources = sources
+	}
 	t.survey = discover.NewSurvey(t.target.location(), sources)
+	t.cgo = sync.OnceValue(func() programs.CgoUse {
+		use, _ := programs.FindCgo(t.invocation, name) // the build reports errors
+		return use
+	})
+	t.chooseRunner()
 	return t, nil
 }
 
@@ -129,10 +139,11 @@ func (t *Test) observeBest(goTest GoTest) (err error) {
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}
 	err = t.observe(goTest)
-	if t.runner == programs.Main && t.cgo.Package != "" && (err != nil || len(t.checks) == 0 && t.seen.MissingServers() == nil) {
+	failed := err != nil || len(t.checks) == 0 && t.seen.MissingServers() == nil
+	if failed && t.runner == programs.Main && t.cgo().Package != "" {
 		// It may have called C, or lack a feature without it.
 		first, inconclusive := *t, err != nil || t.seen.Failure != ""
-		t.runner = programs.Executable
+		t.useExecutable()
 		if err = t.observe(goTest); len(t.checks) == 0 && !inconclusive {
 			*t, err = first, nil
 		}
@@ -159,6 +170,7 @@ func (t *Test) observe(goTest GoTest) error {
 	if err := s.linkSetups(t.options.Servers); err != nil {
 		return err
 	}
+	s.restoreRuns()
 	roots := []string{t.target.Module.Dir, t.target.Dir}
 	if t.cwd != filepath.Dir(t.cwd) { // the whole machine is no project
 		roots = slices.Insert(roots, 0, t.cwd)
@@ -170,7 +182,11 @@ func (t *Test) observe(goTest GoTest) error {
 	if t.tool = nil; s.tool != nil && t.seen.Plan.Migration.Package == s.tool.ImportPath {
 		t.tool = s.tool
 	}
-	if t.seen.Serves() {
+	// Without a test to write, a second seed only tells UDP clients from servers.
+	hasUDP := slices.ContainsFunc(t.seen.Ports, func(p observer.Port) bool { return p.Network == "udp" })
+	if t.seen.Serves() && t.options.NoTest && !hasUDP {
+		t.checks = chooseChecks(t.seen.Ports, t.seen.Ports)
+	} else if t.seen.Serves() {
 		again, err := search.Observe(t.seen.Plan, 2)
 		if err != nil {
 			return err

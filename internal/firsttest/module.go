@@ -19,7 +19,7 @@ import (
 	"github.com/dstkit/dst/internal/rerun"
 )
 
-type goEnv struct{ GOWORK, GOMODCACHE string }
+type goEnv struct{ GOWORK, GOMODCACHE, GOENV string }
 
 const moduleComment = "// Simulation tests are a module of their own, so that dst does not affect production builds.\n"
 

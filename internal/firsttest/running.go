@@ -2,12 +2,12 @@ package firsttest
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os/exec"
-	"slices"
 	"strings"
 
-	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/service"
 	"github.com/dstkit/dst/internal/service/observer"
@@ -26,10 +26,7 @@ type Running struct {
 
 // Start is like [Test.Observe], for a tool that goes on to run the service itself.
 func (t *Test) Start(progress io.Writer, goTest GoTest) (*Running, error) {
-	// Many services also link a driver for SQLite, which they do not call on another database.
-	if t.runner == programs.Executable && slices.ContainsFunc(t.survey.Drivers, customary.Server.SQL) {
-		t.runner = programs.Main
-	}
+	fmt.Fprintf(progress, "starting %s\n", text.OneLine(t.options.Package))
 	if err := t.observeBest(t.announced(progress, goTest)); err != nil {
 		return nil, err
 	}
@@ -39,6 +36,7 @@ func (t *Test) Start(progress io.Writer, goTest GoTest) (*Running, error) {
 		what, flags, args := t.nextFlags()
 		return nil, &NotServing{t.problem(), what, flags, args}
 	}
+	t.last.keepRuns()
 	trials := func() *exec.Cmd { return t.last.command("-test.run=TestTrials", "-test.timeout=0") }
 	return &Running{t.seen.Plan.Description, t.target.location(), t.seen.Ports, t.guesses(), trials}, nil
 }

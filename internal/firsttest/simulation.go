@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/mod/module"
 
+	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -39,6 +40,9 @@ type simulation struct {
 	dir    string  // temporary; has the binary
 	tool   *target // a program of the module that applies migrations, or nil
 	linked bool    // the binary has it
+
+	key  *cache.Key // of the binary; nil if it is not cached
+	runs *runCache  // nil if runs are not cached
 }
 
 // Link adds a program to the binary. That has room for one, apart from the service.
@@ -47,14 +51,18 @@ func (s *simulation) Link(p programs.Location) bool {
 		return t.entry == nil
 	} else if s.tool == nil {
 		s.tool = &target{Name: "main", ImportPath: p.Path, Dir: p.Dir, Module: t.Module, version: t.version}
+		sources, err := programs.FindSources(s.test.invocation, s.tool.mainName(s.test.cwd), programs.Main)
+		if err == nil { // otherwise the build reports it
+			s.tool.sources = sources
+		}
 		s.linked = s.build() == nil
 	}
 	return s.linked
 }
 
-// build compiles the binary without writing to the user's tree: the package exists only in an
+// compile builds the binary without writing to the user's tree: the package exists only in an
 // overlay, and a separate module is replaced by a temporary one.
-func (s *simulation) build() error {
+func (s *simulation) compile() error {
 	t := s.test
 	module, parent := t.place.module, t.place.dir
 	if t.place.separate {
@@ -137,8 +145,8 @@ func (s *simulation) linkSetups(servers []service.Server) error {
 	return nil
 }
 
-// Run runs the binary.
-func (s *simulation) Run(plan observer.Plan, seed int) (*discover.Observation, error) {
+// run runs the binary.
+func (s *simulation) run(plan observer.Plan, seed int) (*discover.Observation, error) {
 	report, events := s.file(observer.ReportFile), s.file("events.json")
 	data, err := json.Marshal(plan)
 	if err = errors.Join(err, os.WriteFile(s.file(observer.PlanFile), data, 0o600), os.RemoveAll(report), os.RemoveAll(events)); err != nil {

@@ -27,6 +27,8 @@ type target struct {
 
 	version string // a module version or git revision; "" for the working tree
 	entry   *entry // nil for a main package
+
+	sources []programs.Sources // with its dependencies; nil if some did not load
 }
 
 type listedModule struct {

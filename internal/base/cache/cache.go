@@ -27,15 +27,16 @@ type Kind string
 
 // The kinds of entries.
 const (
-	GOROOTs     Kind = "goroot"    // for simulation builds; they link to Tools
-	Tools       Kind = "tools"     // patched compilers and linkers
-	Built       Kind = "built"     // marks that a standard library was compiled
-	Executables Kind = "bin"       // copies of the dst command, for dst env
-	Sources     Kind = "source"    // copies of dst's module, for dst hunt
-	Revisions   Kind = "revisions" // git commits, for dst.Main
-	Versions    Kind = "versions"  // wrappers of module versions, for dst.Main
-	Images      Kind = "images"    // of Host.CacheDir
-	Binaries    Kind = "hunted"    // test binaries, for dst hunt
+	GOROOTs      Kind = "goroot"    // for simulation builds; they link to Tools
+	Tools        Kind = "tools"     // patched compilers and linkers
+	Built        Kind = "built"     // marks that a standard library was compiled
+	Executables  Kind = "bin"       // copies of the dst command, for dst env
+	Sources      Kind = "source"    // copies of dst's module, for dst hunt
+	Revisions    Kind = "revisions" // git commits, for dst.Main
+	Versions     Kind = "versions"  // wrappers of module versions, for dst.Main
+	Images       Kind = "images"    // of Host.CacheDir
+	Binaries     Kind = "hunted"    // test binaries, for dst hunt
+	Observations Kind = "observed"  // of services, for dst hunt -requests
 )
 
 // Path returns the path of an entry in the cache directory root.
@@ -70,6 +71,7 @@ var policies = []policy{
 	{Versions, "versions", `^[0-9a-f]{24}$`, 30 * day, 2 * day},
 	{Images, "images", `^[0-9a-f]{64}$`, 7 * day, 0},
 	{Binaries, "test binaries", `^[0-9a-f]{24}$`, 7 * day, 15 * time.Minute},
+	{Observations, "observations", `^[0-9a-f]{24}$`, 7 * day, 15 * time.Minute},
 }
 
 // These start the names of temporary entries, which a killed process leaves behind.

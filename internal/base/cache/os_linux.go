@@ -28,3 +28,9 @@ func lastRead(info fs.FileInfo) time.Time {
 func inherit(f *os.File) {
 	_, _, _ = syscall.Syscall(syscall.SYS_FCNTL, f.Fd(), syscall.F_SETFD, 0) // the descriptor is valid
 }
+
+// lastChange returns when a file was last written or replaced. Unlike the modification time, a tool
+// such as cp -p cannot set it.
+func lastChange(info fs.FileInfo) time.Time {
+	return time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix())
+}

@@ -22,6 +22,8 @@ type listedPackage struct {
 	BuildID                string
 	GoFiles, CgoFiles      []string
 	CXXFiles, SwigCXXFiles []string
+	CFiles, HFiles, SFiles []string
+	SysoFiles, EmbedFiles  []string
 	Standard, DepOnly      bool
 	Deps                   []string
 	Module                 *listedModule
@@ -33,7 +35,7 @@ type listedPackage struct {
 
 type listedModule struct {
 	Path, Version, Sum string
-	GoVersion          string
+	GoVersion, GoMod   string
 	Main               bool
 	Replace            *listedModule
 }

@@ -63,7 +63,7 @@ func hasHost(plan observer.Plan, name string) bool {
 // follow finds a database server among the destinations of the service, and provides it.
 func (s *Search) follow(o *Observation) *Observation {
 	for _, dial := range s.destinations(o) {
-		if dial.Network == "udp" || slices.Contains([]uint16{53, 80, 443}, dial.Port) || slices.Contains(s.examined, dial) || len(s.examined) == maxExamined {
+		if dial.noDatabase() || slices.Contains(s.examined, dial) || len(s.examined) == maxExamined {
 			continue
 		}
 		s.examined = append(s.examined, dial)
@@ -84,6 +84,11 @@ func (s *Search) follow(o *Observation) *Observation {
 		}
 	}
 	return nil
+}
+
+// noDatabase reports whether the destination is for datagrams, DNS, the web or mail.
+func (d Dial) noDatabase() bool {
+	return d.Network == "udp" || slices.Contains([]uint16{25, 53, 80, 443, 465, 587}, d.Port)
 }
 
 // named reports whether the destination can be a new host of a plan.

@@ -100,8 +100,8 @@ func (s *Search) substitute(o *Observation) *Observation {
 		}
 	}
 	for _, root := range s.Roots {
-		if dir := filepath.Join(root, o.namesake); gocmd.IsDir(dir) && safeToCopy(dir, root) {
-			add(service.Copy{From: dir, To: o.namesake, IsDir: true})
+		if dir := filepath.Join(root, o.Namesake); gocmd.IsDir(dir) && safeToCopy(dir, root) {
+			add(service.Copy{From: dir, To: o.Namesake, IsDir: true})
 		}
 	}
 	for _, plan := range first(plans, maxTries) {
@@ -152,7 +152,7 @@ func (s *Search) tryDirectories(o *Observation) *Observation {
 		}
 		plan := o.Plan
 		plan.Dirs = append(slices.Clip(plan.Dirs), dir)
-		if next := s.observe(plan); !slices.Contains(next.notDirs, dir) && next.surpasses(o) {
+		if next := s.observe(plan); !slices.Contains(next.NotDirs, dir) && next.surpasses(o) {
 			return next
 		}
 	}

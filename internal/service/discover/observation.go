@@ -19,23 +19,24 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-// An Observation is what the service did in one run.
+// An Observation is what the service did in one run. It is cached as JSON, so all of its fields
+// must be exported.
 type Observation struct {
 	observer.Report
-	Plan observer.Plan
+	Plan observer.Plan `json:"-"`
 
 	Exit    *event.Event // nil if the process did not end
 	Failure string       // why the simulator failed the run, or ""
 	Output  []string
 	Notes   []string // of the simulator, such as features that it lacks
 	Missing []string // paths that the service neither found nor created, the latest last
-	notDirs []string // directories that it tried to use as files
+	NotDirs []string // directories that it tried to use as files
 	Dials   []Dial
 	Lookups []string
 
-	namesake   string            // a missing path with the program's own name, or ""
-	created    map[string]bool   // by host: the service or its Migration has sent CREATE TABLE
-	noTable    map[string]bool   // by host: a table was missing, other than while the service started
+	Namesake   string            // a missing path with the program's own name, or ""
+	Created    map[string]bool   // by host: the service or its Migration has sent CREATE TABLE
+	NoTable    map[string]bool   // by host: a table was missing, other than while the service started
 	Rejections map[string]string // by host: the last error of a database
 }
 
@@ -107,7 +108,7 @@ func (o *Observation) logins(d service.Server) []observer.Contact {
 
 // hasTables reports whether anything has created tables in the database on a host.
 func (o *Observation) hasTables(host string) bool {
-	return o.created[host] ||
+	return o.Created[host] ||
 		slices.ContainsFunc(o.Plan.Servers, func(d service.Server) bool { return d.Host == host && d.HasSchema() })
 }
 
@@ -121,7 +122,7 @@ func (o *Observation) behavior() string {
 		facts = append(facts, fmt.Sprint(p.Network, p.Request.Name, p.Request.Path, p.Status, p.Uses))
 	}
 	for _, d := range o.Plan.Servers {
-		facts = append(facts, fmt.Sprint(d.Host, o.Reached(d), o.hasTables(d.Host), o.noTable[d.Host], o.Rejections[d.Host] != ""))
+		facts = append(facts, fmt.Sprint(d.Host, o.Reached(d), o.hasTables(d.Host), o.NoTable[d.Host], o.Rejections[d.Host] != ""))
 		for _, c := range o.logins(d) {
 			facts = append(facts, fmt.Sprintf("%#v", c))
 		}
@@ -142,14 +143,14 @@ func (o *Observation) addNeeds(ended *Observation) {
 		o.Contacts = appendNew(o.Contacts, c)
 	}
 	for _, d := range o.Plan.Servers {
-		o.noTable[d.Host] = o.noTable[d.Host] || ended.noTable[d.Host]
+		o.NoTable[d.Host] = o.NoTable[d.Host] || ended.NoTable[d.Host]
 	}
 }
 
 // Read completes the observation of a command from the events of its run.
 func (o *Observation) Read(run *event.Run, command string) {
 	existed := map[string]bool{}
-	o.created, o.noTable, o.Rejections = map[string]bool{}, map[string]bool{}, map[string]string{}
+	o.Created, o.NoTable, o.Rejections = map[string]bool{}, map[string]bool{}, map[string]string{}
 	for _, e := range run.Events {
 		switch {
 		case e.Kind == event.Message:
@@ -174,7 +175,7 @@ func (o *Observation) Read(run *event.Run, command string) {
 		case e.Error == syscall.ENOENT.Error():
 			o.Missing = append(slices.DeleteFunc(o.Missing, func(name string) bool { return name == e.File }), e.File)
 		case e.Error == syscall.EISDIR.Error():
-			o.notDirs = appendNew(o.notDirs, e.File)
+			o.NotDirs = appendNew(o.NotDirs, e.File)
 		}
 	}
 	for _, c := range o.Contacts {
@@ -184,10 +185,10 @@ func (o *Observation) Read(run *event.Run, command string) {
 	}
 	// Profilers and command-line libraries look for the executable, also in the working directory.
 	if slices.Contains(o.Missing, "/"+command) && !existed["/"+command] {
-		o.namesake = "/" + command
+		o.Namesake = "/" + command
 	}
 	o.Missing = slices.DeleteFunc(o.Missing, func(name string) bool {
-		return existed[name] || optional(name) || name == o.namesake || strings.HasSuffix(name, "bin/"+command)
+		return existed[name] || optional(name) || name == o.Namesake || strings.HasSuffix(name, "bin/"+command)
 	})
 	for _, query := range o.Queries {
 		var m dnsmessage.Message
@@ -207,7 +208,7 @@ var sqlError = regexp.MustCompile(`^(?:ERROR|FATAL) (\w+)`)
 // noteMessage records what the service and a database say about tables.
 func (o *Observation) noteMessage(e *event.Event) {
 	if e.Host == observer.Server && createTable.MatchString(e.Text) {
-		o.created[e.To] = true
+		o.Created[e.To] = true
 	}
 	m := sqlError.FindStringSubmatch(e.Text)
 	if m == nil || e.To != observer.Server || e.Proto != string(customary.Postgres) && e.Proto != string(customary.MySQL) {
@@ -216,7 +217,7 @@ func (o *Observation) noteMessage(e *event.Event) {
 	// A service that migrates its database starts with a query for its version table.
 	if starting := o.Serves() && e.At < o.Boot+o.Ports[0].Since; !starting {
 		o.Rejections[e.Host] = e.Text
-		o.noTable[e.Host] = o.noTable[e.Host] || m[1] == "42P01" || m[1] == "1146"
+		o.NoTable[e.Host] = o.NoTable[e.Host] || m[1] == "42P01" || m[1] == "1146"
 	}
 }
 

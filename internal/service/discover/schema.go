@@ -35,11 +35,11 @@ var (
 // createSchema tries the project's ways to create tables, for a service that may lack them.
 func (s *Search) createSchema(o *Observation) *Observation {
 	for _, d := range o.Plan.Servers {
-		if d.Program == "" || !d.Kind.SQL() || d.GivenSchema || !o.Reached(d) || o.Serves() && o.hasTables(d.Host) && !o.noTable[d.Host] {
+		if d.Program == "" || !d.Kind.SQL() || d.GivenSchema || !o.Reached(d) || o.Serves() && o.hasTables(d.Host) && !o.NoTable[d.Host] {
 			continue
 		}
 		rank := func(o *Observation) []int {
-			return []int{count(o.Serves()), o.reachedCount(), count(!o.noTable[d.Host]), count(o.hasTables(d.Host))}
+			return []int{count(o.Serves()), o.reachedCount(), count(!o.NoTable[d.Host]), count(o.hasTables(d.Host))}
 		}
 		for plan := range s.schemaPlans(o, d) {
 			if s.isNew(o, plan) {

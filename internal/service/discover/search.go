@@ -53,8 +53,42 @@ type Search struct {
 
 // Run starts with the user's description, and observes the service until nothing new turns up. The
 // plan of the result has the complete description.
+//
+// The user's requests are edited often and seldom reveal a need. So Run first searches without
+// them, in runs that a Simulation can cache, and then checks the result with them.
 func (s *Search) Run(d service.Description) (*Observation, error) {
-	plan := observer.Plan{Description: d, Requests: s.Requests}
+	o := s.complete(d, nil)
+	if s.Requests != nil && len(o.Ports) > 0 && !s.suitsRequests(o) {
+		o = s.complete(d, s.Requests)
+	}
+	return o, s.err
+}
+
+// suitsRequests reports whether the user's requests need nothing beyond what o has shown.
+func (s *Search) suitsRequests(o *Observation) bool {
+	if !o.Serves() || o.MissingServers() != nil {
+		return false
+	}
+	plan := o.Plan
+	plan.Requests = s.Requests
+	plan.Paths = nil
+	next := s.observe(plan)
+	failed := !next.Serves() || next.ServerErrors || len(next.Plan.Skip) > len(plan.Skip)
+	lacksTable := slices.ContainsFunc(plan.Servers, func(d service.Server) bool { return next.NoTable[d.Host] })
+	if failed || lacksTable {
+		return false
+	}
+	return subset(next.Missing, o.Missing) && subset(next.Contacts, o.Contacts) &&
+		subset(slices.DeleteFunc(s.destinations(next), Dial.noDatabase), o.Dials)
+}
+
+func subset[T comparable](part, whole []T) bool {
+	return !slices.ContainsFunc(part, func(v T) bool { return !slices.Contains(whole, v) })
+}
+
+// complete is one search, in which each run sends the given requests.
+func (s *Search) complete(d service.Description, requests []wire.Request) *Observation {
+	plan := observer.Plan{Description: d, Requests: requests}
 	s.ownArgs = len(d.Args) > 0
 	plan.Paths, plan.Posts = s.Survey.paths()
 	for _, server := range customary.Servers {
@@ -73,7 +107,7 @@ func (s *Search) Run(d service.Description) (*Observation, error) {
 		o = s.minimize(o)
 	}
 	o.Dials = s.destinations(o)
-	return o, s.err
+	return o
 }
 
 // starts yields the first observation of each attempt, given that of the user's description. An
