@@ -79,11 +79,12 @@ func (t *Test) nextFlags() (what string, flags, args []string) {
 	o := t.seen
 	flags, args = append(t.guesses(), t.options.Flags...), o.Plan.Args
 	own := filepath.Join(t.target.Module.Dir, ".env")
-	switch names := slices.Concat(t.survey.Complaints(o)...); {
+	variable := t.survey.NamedVariable(o)
+	switch {
 	case gocmd.Exists(own) && !gocmd.IsDir(own) && t.options.EnvFiles == nil:
 		return "To pass your own variables", append(slices.Clip(t.options.Flags), "-env-file", relative(t.cwd, own)), args
-	case len(names) > 0:
-		return "To set the variable that it names, replace VALUE in", append(flags, "-env", names[0]+"=VALUE"), args
+	case variable != "":
+		return "To set the variable that it names, replace VALUE in", append(flags, "-env", variable+"=VALUE"), args
 	case len(o.Missing) > 0:
 		return "To give it the last file that it missed, replace FILE in", append(flags, "-copy", "FILE:"+o.Missing[len(o.Missing)-1]), args
 	}

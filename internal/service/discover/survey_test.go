@@ -121,3 +121,26 @@ func TestFindSchemas(t *testing.T) {
 		t.Errorf("got the tool %+v, want m/cmd/migrate", tool)
 	}
 }
+
+func TestNamedVariable(t *testing.T) {
+	_, s := project(t, map[string]string{"main.go": `package main
+var _ = []string{"SHOP_", "v2.1.0", "schema.sql", "api.example.com", "user_roles", "dry-run", "NEEDS_UPGRADE", "SHOP_KEY"}
+var _ = os.Getenv("JWT_SECRET")`})
+	for line, want := range map[string]string{
+		"the tables lack the steps [v2.1.0]":  "",
+		"missing file schema.sql":             "",
+		"error: cannot reach api.example.com": "",
+		"the table user_roles is required":    "",
+		"you must pass -dry-run":              "",
+		"fatal: the state is NEEDS_UPGRADE":   "",
+		"error: ER_NO_SUCH_TABLE":             "",
+		"v2.1.0: SHOP_KEY is not set":         "SHOP_KEY",
+		"bad SHOP_KEY":                        "SHOP_KEY",
+		"OTHER_KEY is required":               "OTHER_KEY",
+		"jwt.secret is too short":             "JWT_SECRET",
+	} {
+		if got := s.NamedVariable(&Observation{Output: []string{line}}); got != want {
+			t.Errorf("%s: got %q, want %q", line, got, want)
+		}
+	}
+}

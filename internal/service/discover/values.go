@@ -41,6 +41,7 @@ var (
 	configVariable = ending("(CONFIG|CONF|CFG)(_PATH|_FILE)?")
 	placeholder    = regexp.MustCompile(`(?i)^(<.*>|\{\{.*\}\}|your[_ -].*|x{3,}|\.\.\.)$`)
 	complaint      = regexp.MustCompile(`(?i)requir|missing|not set|unset|must|empty|invalid|error|fail|panic|fatal`)
+	wantsValue     = regexp.MustCompile(`(?i)\b(variables?|env|environment|required|set|unset|must|empty|missing|invalid)\b`)
 	logLevel       = regexp.MustCompile(`^(DEBUG|INFO|ERROR|FATAL|PANIC)$`)
 	mereWarning    = regexp.MustCompile(`(?i)default|warn`)
 )
@@ -104,6 +105,23 @@ func (s *Survey) Complaints(o *Observation) [][]string {
 		return first(others, 3)
 	}
 	return first(errs, 3)
+}
+
+// NamedVariable returns a variable that the end of a program's output names, or "". The search can
+// afford to try every complaint, but advice needs evidence that a word is not a version, a file, a
+// table or an error code.
+func (s *Survey) NamedVariable(o *Observation) string {
+	for _, name := range slices.Concat(s.Complaints(o)...) {
+		prefixed := slices.ContainsFunc(s.prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+		known := s.read[name] || s.required[name] || prefixed && s.described[name]
+		printed := slices.ContainsFunc(o.lastWords(), func(line string) bool {
+			return strings.Contains(line, name) && (prefixed || wantsValue.MatchString(line))
+		})
+		if known || printed {
+			return name
+		}
+	}
+	return ""
 }
 
 // variablesIn returns the variables that a line of output may mean, the most likely first. It may
