@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -27,9 +28,10 @@ type Options struct {
 	service.Description                // with absolute paths
 	Requests            []wire.Request // that may reveal what it needs
 	Tags                string
-	EnvFiles            []string // from which some of Env come
-	Flags               []string // the words of the command line that say all this
-	NoTest              bool     // the service is only run, and no test is written
+	EnvFiles            []string      // from which some of Env come
+	Flags               []string      // the words of the command line that say all this
+	NoTest              bool          // the service is only run, and no test is written
+	Time                time.Duration // of -time, for all observations together; 0 means no limit
 }
 
 // A Test is the first simulation test of a service.
@@ -45,8 +47,9 @@ type Test struct {
 	invocation *gocmd.Invocation
 	survey     *discover.Survey
 
-	temp string // has the binaries
-	last *simulation
+	temp  string // has the binaries
+	last  *simulation
+	spent time.Duration // of Options.Time
 
 	seen   *discover.Observation
 	again  *discover.Observation // of the same plan under another seed, or nil
@@ -139,6 +142,9 @@ func (t *Test) observeBest(goTest GoTest) (err error) {
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}
 	err = t.observe(goTest)
+	if errors.Is(err, errSlowStart) {
+		return err
+	}
 	failed := err != nil || len(t.checks) == 0 && t.seen.MissingServers() == nil
 	if failed && t.runner == programs.Main && t.cgo().Package != "" {
 		// It may have called C, or lack a feature without it.

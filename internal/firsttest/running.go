@@ -37,7 +37,7 @@ func (t *Test) Start(progress io.Writer, goTest GoTest) (*Running, error) {
 		return nil, &NotServing{t.problem(), what, flags, args}
 	}
 	t.last.keepRuns()
-	trials := func() *exec.Cmd { return t.last.command("-test.run=TestTrials", "-test.timeout=0") }
+	trials := func() *exec.Cmd { return t.last.command(t.ctx, "-test.run=TestTrials", "-test.timeout=0") }
 	return &Running{t.seen.Plan.Description, t.target.location(), t.seen.Ports, t.guesses(), trials}, nil
 }
 

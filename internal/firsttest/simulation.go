@@ -2,15 +2,18 @@ package firsttest
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/mod/module"
 
@@ -118,9 +121,9 @@ func (s *simulation) requireObserver(overlay *gocmd.Overlay, dir string) (modcop
 
 func (s *simulation) file(name string) string { return filepath.Join(s.dir, name) }
 
-// command returns a command that runs the binary. It ends with the observation's context.
-func (s *simulation) command(args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(s.test.ctx, s.file("observer.test"), args...)
+// command returns a command that runs the binary.
+func (s *simulation) command(ctx context.Context, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, s.file("observer.test"), args...)
 	cmd.Dir = s.dir
 	cmd.Env = slices.DeleteFunc(append(cmd.Environ(), "TMPDIR="+s.dir), func(v string) bool {
 		return strings.HasPrefix(v, "DST_") && !strings.HasPrefix(v, "DST_LIMITS=") && !strings.HasPrefix(v, installed.PathVariable+"=")
@@ -145,6 +148,28 @@ func (s *simulation) linkSetups(servers []service.Server) error {
 	return nil
 }
 
+var errSlowStart = errors.New("the start took too long")
+
+// runInTime runs the binary for at most the rest of [Options.Time], and returns its output.
+//
+//dst:ignore wallclock a command, outside of worlds
+func (s *simulation) runInTime(args ...string) ([]byte, error) {
+	t := s.test
+	limit := cmp.Or(t.options.Time, math.MaxInt64)
+	ctx, cancel := context.WithTimeout(t.ctx, limit-t.spent)
+	defer cancel()
+	cmd := s.command(ctx, args...)
+	cmd.WaitDelay = time.Second
+	began := time.Now()
+	output, err := cmd.CombinedOutput() //dst:ignore escape the simulation is a process of its own
+	t.spent += time.Since(began)
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return nil, fmt.Errorf("%w: expected %s to serve within -time=%v, found it still starting; allow more with -time",
+			errSlowStart, t.target.ImportPath, limit)
+	}
+	return output, err
+}
+
 // run runs the binary.
 func (s *simulation) run(plan observer.Plan, seed int) (*discover.Observation, error) {
 	report, events := s.file(observer.ReportFile), s.file("events.json")
@@ -152,8 +177,10 @@ func (s *simulation) run(plan observer.Plan, seed int) (*discover.Observation, e
 	if err = errors.Join(err, os.WriteFile(s.file(observer.PlanFile), data, 0o600), os.RemoveAll(report), os.RemoveAll(events)); err != nil {
 		return nil, err
 	}
-	cmd := s.command("-test.run=TestObserve", "-test.timeout=5m", "-dst.shrink=0", "-dst.events="+events, fmt.Sprint("-dst.seed=", seed))
-	output, status := cmd.CombinedOutput() //dst:ignore escape the simulation is a process of its own
+	output, status := s.runInTime("-test.run=TestObserve", "-test.timeout=0", "-dst.shrink=0", "-dst.events="+events, fmt.Sprint("-dst.seed=", seed))
+	if errors.Is(status, errSlowStart) {
+		return nil, status
+	}
 
 	o := &discover.Observation{Plan: plan}
 	reportData, reportErr := os.ReadFile(report)

@@ -20,7 +20,7 @@ import (
 // OpenService builds the service in the settings' one package, and finds out what it needs, as dst init
 // does. The first requests of the file help with that. The caller must close the service.
 func OpenService(ctx context.Context, s Settings, file *httpfile.File) (_ *requests.Service, err error) {
-	options := firsttest.Options{Package: s.Patterns[0], Tags: s.Flags.Value("tags"), EnvFiles: s.EnvFiles, NoTest: true}
+	options := firsttest.Options{Package: s.Patterns[0], Tags: s.Flags.Value("tags"), EnvFiles: s.EnvFiles, NoTest: true, Time: s.Time}
 	if options.Description, err = s.describeService(); err != nil {
 		return nil, err
 	}
