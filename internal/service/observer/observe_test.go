@@ -44,6 +44,7 @@ func Run(t *testing.T, pkg string, commands Commands) {
 			t.Error(err)
 		}
 	})
+	t.Chdir(os.Getenv(DirVariable)) // undone before the report is written
 	dst.Run(t, func(w *dst.World) {
 		o := &observer{w: w, plan: plan, programs: commands.main}
 		o.startServers() // this abandons the run if it has to fill the cache
@@ -72,6 +73,7 @@ func Run(t *testing.T, pkg string, commands Commands) {
 
 // Trials runs the trials of dst hunt -requests on the service in a package.
 func Trials(t *testing.T, pkg string, commands Commands) {
+	t.Chdir(os.Getenv(DirVariable))
 	if err := rig.Serve(pkg, commands.main); err != nil {
 		t.Fatal(err)
 	}

@@ -21,6 +21,9 @@ const (
 	ReportFile = "report.json"
 )
 
+// DirVariable names the user's working directory, in which setup programs start.
+const DirVariable = "DSTOBSERVER_DIR"
+
 // The hosts of an observation, and of the generated test.
 const (
 	Server = "server"
