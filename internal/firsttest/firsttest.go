@@ -83,6 +83,9 @@ func New(ctx context.Context, options Options, progress io.Writer) (t *Test, err
 	}
 	name := t.target.mainName(t.cwd)
 	sources, err := programs.FindSources(t.invocation, name, programs.Main)
+	if errors.Is(err, programs.ErrDownload) {
+		return nil, err
+	}
 	if err == nil { // otherwise the build reports it
 		t.target.sources = sources
 	}
