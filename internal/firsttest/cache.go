@@ -81,7 +81,10 @@ func (t *Test) toolFiles() ([]string, error) {
 		return nil, err
 	}
 	files := []string{env[0].GOWORK, env[0].GOENV, command, filepath.Join(t.place.module, "go.mod")}
-	err := fs.WalkDir(os.DirFS(library), ".", func(name string, _ fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(library), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() && slices.Contains([]string{".git", "testdata"}, entry.Name()) {
+			return fs.SkipDir
+		}
 		switch filepath.Ext(name) {
 		case ".go", ".s", ".mod":
 			files = append(files, filepath.Join(library, name))

@@ -37,6 +37,7 @@ const (
 	Images       Kind = "images"    // of Host.CacheDir
 	Binaries     Kind = "hunted"    // test binaries, for dst hunt
 	Observations Kind = "observed"  // of services, for dst hunt -requests
+	Digests      Kind = "digests"   // of large installed files
 )
 
 // Path returns the path of an entry in the cache directory root.
@@ -72,6 +73,7 @@ var policies = []policy{
 	{Images, "images", `^[0-9a-f]{64}$`, 7 * day, 0},
 	{Binaries, "test binaries", `^[0-9a-f]{24}$`, 7 * day, 15 * time.Minute},
 	{Observations, "observations", `^[0-9a-f]{24}$`, 7 * day, 15 * time.Minute},
+	{Digests, "digests", `^[0-9a-f]{24}$`, 7 * day, 15 * time.Minute},
 }
 
 // These start the names of temporary entries, which a killed process leaves behind.

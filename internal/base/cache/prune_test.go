@@ -44,6 +44,7 @@ func (f *fixture) add(kind Kind, days int) string {
 		GOROOTs: "go1.26.8-%020x", Tools: "go1.26.8-%020x", Built: "go1.26.8-%020x", Executables: "dst-%020x",
 		Sources: "dst@v0.%d.0", Revisions: "0123456789ab-%012x", Versions: "%024x", Images: "%064x", Binaries: "%024x",
 		Observations: "%024x",
+		Digests:      "%024x",
 	}[kind]
 	return f.addNamed(kind, fmt.Sprintf(format, len(f.paths)), days)
 }

@@ -6,6 +6,8 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"hash"
+	"hash/crc32"
 	"io"
 	"os"
 	"path/filepath"
@@ -32,6 +34,7 @@ type header struct {
 	Binaries  installed.Manifest
 	Inputs    []installed.Binary
 	Digest    installed.Digest
+	Checksum  uint32
 	Notices   []string
 	Entries   []entry
 }
@@ -81,15 +84,27 @@ func Get(key string, build func(*Image) error) (*Image, error) {
 
 func digest(files []dirtree.File) installed.Digest {
 	h := sha256.New()
+	hashFiles(h, files)
+	return installed.DigestOf(h.Sum(nil))
+}
+
+// checksum detects damage to a cached image, many times faster than its digest would.
+func (im *Image) checksum() uint32 {
+	h := crc32.NewIEEE()
+	fmt.Fprintln(h, im.Digest)
+	hashFiles(h, im.Files)
+	return h.Sum32()
+}
+
+func hashFiles(h hash.Hash, files []dirtree.File) {
 	for _, f := range files {
 		fmt.Fprintf(h, "%q %d %d %d %d %d %d\n", f.Path, f.Kind, f.Mode, f.UID, f.GID, len(f.Data), f.Hole)
 		h.Write(f.Data)
 	}
-	return installed.DigestOf(h.Sum(nil))
 }
 
 func (im *Image) write(w io.Writer) error {
-	h := header{Simulator: simulator(), Binaries: im.Binaries, Inputs: im.inputs, Digest: im.Digest, Notices: im.Notices}
+	h := header{Simulator: simulator(), Binaries: im.Binaries, Inputs: im.inputs, Digest: im.Digest, Checksum: im.checksum(), Notices: im.Notices}
 	var data []byte
 	offsets := map[string]int{}
 	for _, f := range im.Files {
@@ -124,7 +139,7 @@ func read(path string) *Image {
 		e.Data = slices.Clip(data[e.Offset:][:e.Size])
 		im.Files = append(im.Files, e.File)
 	}
-	if digest(im.Files) != h.Digest {
+	if im.checksum() != h.Checksum {
 		return nil
 	}
 	return im

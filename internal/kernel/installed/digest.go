@@ -7,7 +7,10 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"strings"
 	"sync"
+
+	"github.com/dstkit/dst/internal/base/cache"
 )
 
 // A Digest is the first 16 hexadecimal digits of a SHA-256 sum.
@@ -31,6 +34,47 @@ func (v Version) Digest() (Digest, error) {
 	if d, ok := digests.known[v]; ok {
 		return d, nil
 	}
+	d, err := v.cachedDigest()
+	if err != nil {
+		return "", err
+	}
+	if digests.known == nil {
+		digests.known = map[Version]Digest{}
+	}
+	digests.known[v] = d
+	return d, nil
+}
+
+// cachedDigest shares the digests of large files among processes. Hashing a database server with its
+// libraries takes longer than booting it.
+func (v Version) cachedDigest() (Digest, error) {
+	const large = 1 << 20
+	if v.size < large {
+		return v.computeDigest()
+	}
+	key := cache.Key{}.WithFiles(v.path)
+	entry, err := cache.Open(cache.Digests, key.Name())
+	if err != nil {
+		return v.computeDigest()
+	}
+	defer entry.Close() //nolint:errcheck // a damaged entry is written again
+	stored, _ := io.ReadAll(entry)
+	text, checksum, _ := strings.Cut(string(stored), " ")
+	if checksum == key.With(text).Name() {
+		return Digest(text), nil
+	}
+	d, err := v.computeDigest()
+	if err != nil {
+		return "", err
+	}
+	_ = entry.Replace(func(w io.Writer) error {
+		_, err := io.WriteString(w, string(d)+" "+key.With(string(d)).Name())
+		return err
+	})
+	return d, nil
+}
+
+func (v Version) computeDigest() (Digest, error) {
 	file, err := os.Open(v.path)
 	if err != nil {
 		return "", err
@@ -40,11 +84,7 @@ func (v Version) Digest() (Digest, error) {
 	if _, err := io.Copy(h, file); err != nil {
 		return "", err
 	}
-	if digests.known == nil {
-		digests.known = map[Version]Digest{}
-	}
-	digests.known[v] = DigestOf(h.Sum(nil))
-	return digests.known[v], nil
+	return DigestOf(h.Sum(nil)), nil
 }
 
 // watchers holds the digests of the inputs, by path, for each active call of Inputs.
