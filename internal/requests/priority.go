@@ -43,7 +43,7 @@ func (h *Hunt) priority(s *Sighting) Priority {
 		return Low
 	case s.Kind.Describe().Warning:
 		return Warning
-	case s.Kind == judge.Race && !h.racesWithDelete(s):
+	case s.Kind == judge.Race && !h.racesWithDelete(s) && !s.Renumbers():
 		return High
 	case s.isOutage() && (s.Action == wire.Clean || s.Action == wire.Hold):
 		return High
@@ -65,7 +65,7 @@ func (h *Hunt) racesWithDelete(s *Sighting) bool {
 	for i, number := range []int{s.Request, s.Rival} {
 		own := s.serial[i].First
 		deletes := h.Requests[number-1].Method == http.MethodDelete || has(own, wire.Delete) && !has(own, wire.Insert)
-		isIntact := s.mask.Compare(own.Changes, s.Outcome.Changes).Lacking == nil
+		isIntact := !s.mask.Compare(own.Changes, s.Outcome.Changes).Omits()
 		if deletes && (isIntact || has(s.serial[1-i].First, wire.Insert)) {
 			return true
 		}

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -46,6 +47,30 @@ func (d Difference) Subjects() (list []string) {
 	}
 	slices.Sort(list)
 	return slices.Compact(list)
+}
+
+// Omits reports whether an expected change has not happened at all, even with another value.
+func (d Difference) Omits() bool {
+	changed := map[[2]string]bool{}
+	for _, f := range d.Extra {
+		changed[[2]string{f.Subject, f.Key}] = true
+	}
+	return slices.ContainsFunc(d.Lacking, func(f Fact) bool { return f.Op == wire.Delete || !changed[[2]string{f.Subject, f.Key}] })
+}
+
+// Renumbers reports whether the only difference is a number in a new row that is too small by one, as
+// when two rows get the same position in a list.
+func (d Difference) Renumbers() bool {
+	if len(d.Lacking) != 1 || len(d.Extra) != 1 || d.Extra[0].Op != wire.Insert {
+		return false
+	}
+	want := minus(d.Lacking[0].leaves, d.Extra[0].leaves)
+	got := minus(d.Extra[0].leaves, d.Lacking[0].leaves)
+	if len(want) != 1 || len(got) != 1 {
+		return false
+	}
+	number, err := strconv.Atoi(got[0].value)
+	return err == nil && want[0] == leaf{got[0].path, strconv.Itoa(number + 1)}
 }
 
 // FirstMessage identifies the first extra message by its host and path or its subject, or returns "".
