@@ -14,7 +14,7 @@ import (
 func writeTrial(b *strings.Builder, t *report.Trial) {
 	fmt.Fprintf(b, "<p class=line>%s</p>\n", escape(t.Summary))
 	if t.Expected != nil || t.Found != nil {
-		expected := cmp.Or(strings.Join(t.Expected, "\n"), "no such effect")
+		expected := cmp.Or(strings.Join(t.Expected, "\n"), "nothing more")
 		found := cmp.Or(strings.Join(t.Found, "\n"), "none of that")
 		fmt.Fprintf(b, "<table class=trial><tr><th>expected<th>found<tr><td><pre>%s</pre><td><pre>%s</pre></table>\n", escape(expected), escape(found))
 	}
