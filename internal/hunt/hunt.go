@@ -137,6 +137,9 @@ func Run(ctx context.Context, s Settings) *Result {
 		err = known.accept(judge(rec, nil))
 	}
 	rec.fail(err)
+	if rec.requests != nil { // only now, so that a baseline has the order of the list
+		rec.requests.Rank()
+	}
 	r := judge(rec, known)
 	if tests {
 		r.advise()

@@ -122,8 +122,12 @@ func raceSuffix(o *ci.Occurrence) string {
 	if o.Trial.Kind != string(verdicts.Race) || o.Trial.Subjects == nil {
 		return ""
 	}
-	subject, _, _ := strings.Cut(o.Trial.Subjects[0], "/") // a path may have IDs and secrets
-	return " (" + canonical(subject) + ")"
+	var names []string
+	for _, subject := range o.Trial.Subjects {
+		name, _, _ := strings.Cut(subject, "/") // a path may have IDs and secrets
+		names = append(names, name)
+	}
+	return " (" + canonical(strings.Join(names, ", ")) + ")"
 }
 
 func absolute(path string) string {

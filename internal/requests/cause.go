@@ -131,7 +131,7 @@ func group(sightings []*Sighting) (list []Finding) {
 func (f Finding) split() (parts []Finding) {
 	for _, s := range f {
 		s.Kin = f
-		i := slices.IndexFunc(parts, func(part Finding) bool { return s.Kind != judge.Race || s.isSameRace(part[0]) })
+		i := slices.IndexFunc(parts, func(part Finding) bool { return s.Kind != judge.Race || s.addsNothingTo(part[0]) })
 		if i < 0 {
 			parts = append(parts, Finding{s})
 		} else {
@@ -141,14 +141,16 @@ func (f Finding) split() (parts []Finding) {
 	return parts
 }
 
-// isSameRace reports whether two races get a common column wrong, or only exchange the roles of two
-// requests at one line.
-func (s *Sighting) isSameRace(t *Sighting) bool {
-	own := s.Subjects()
-	others := t.Subjects()
-	overlaps := slices.ContainsFunc(others, func(subject string) bool { return slices.Contains(own, subject) })
-	mirrors := s.Request == t.Rival && s.Rival == t.Request && s.cause() == t.cause()
-	return overlaps || mirrors || slices.Equal(own, others)
+// addsNothingTo reports whether a race gets only columns wrong that another does, or is between the
+// same two requests at the same line.
+func (s *Sighting) addsNothingTo(t *Sighting) bool {
+	known := t.Subjects()
+	hasOthers := slices.ContainsFunc(s.Subjects(), func(subject string) bool { return !slices.Contains(known, subject) })
+	return !hasOthers || s.hasRequestsOf(t) && s.cause() == t.cause()
+}
+
+func (s *Sighting) hasRequestsOf(t *Sighting) bool {
+	return s.Request == t.Request && s.Rival == t.Rival || s.Request == t.Rival && s.Rival == t.Request
 }
 
 // sharesCause reports whether the sightings at two lines have one cause. They do if they show in the
@@ -167,11 +169,7 @@ func (f Finding) sharesCause(g Finding) bool {
 
 // covers reports whether f has all requests and pairs of g.
 func (f Finding) covers(g Finding) bool {
-	return !slices.ContainsFunc(g, func(s *Sighting) bool {
-		return !slices.ContainsFunc(f, func(t *Sighting) bool {
-			return s.Request == t.Request && s.Rival == t.Rival || s.Request == t.Rival && s.Rival == t.Request
-		})
-	})
+	return !slices.ContainsFunc(g, func(s *Sighting) bool { return !slices.ContainsFunc(f, s.hasRequestsOf) })
 }
 
 // requests returns the numbers of the requests that are blamed.

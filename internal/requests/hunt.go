@@ -27,7 +27,7 @@ type Options struct {
 type Hunt struct {
 	Options
 	Requests    []*Request
-	Findings    []Finding // the likeliest first
+	Findings    []Finding // in the order of the list, until [Hunt.Rank]
 	Unconfirmed []Finding // those that did not recur in a new world
 	Replayed    *Sighting // of Options.Only, whatever its verdict; nil if there is no such trial
 
@@ -68,7 +68,6 @@ func Run(ctx context.Context, s *Service, file *httpfile.File, o Options) (*Hunt
 	}
 	fmt.Fprintf(o.Progress, "confirming %s in new worlds\n", text.Count(len(h.Findings), "finding"))
 	err := h.confirm(ctx)
-	h.rank()
 	return h, errors.Join(err, saveFixture(h))
 }
 

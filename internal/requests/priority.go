@@ -86,8 +86,8 @@ func (s *Sighting) isOutage() bool {
 	return slices.Contains(outages, s.Kind) || s.Kind == judge.Panic && s.lastOutcome().Down
 }
 
-// rank sorts the findings by priority, and within that by the first sign of harm that they have.
-func (h *Hunt) rank() {
+// Rank sorts the findings by priority, and within that by the first sign of harm that they have.
+func (h *Hunt) Rank() {
 	firstSign := func(s *Sighting) int {
 		undoesRival := s.Kind == judge.Race && s.Request != s.Rival && s.Lacking != nil
 		isVisible := h.isVisible(s)
