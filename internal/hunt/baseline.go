@@ -40,8 +40,8 @@ func entry(kind string, o *ci.Occurrence, f *ci.Finding) string {
 // may show only in a shuffled run, above all with few seeds, and is then hard to tell from an effect
 // of the order.
 func (r *Result) otherEntry(o *ci.Occurrence, f *ci.Finding) string {
-	if o.Trial != nil { // another race at its statement may have been fixed since
-		return o.Entry + raceSuffix(o)
+	if o.Trial != nil { // another finding at its statement may have been fixed since
+		return o.Entry + entrySuffix(o)
 	}
 	if slices.Contains(r.Ordered, f) {
 		return entry("flaky", o, f)

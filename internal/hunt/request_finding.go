@@ -33,7 +33,7 @@ func (r *Result) addRequestFindings() {
 			r.RequestsUnconfirmed = append(r.RequestsUnconfirmed, f)
 		}
 	}
-	r.separateRaces()
+	r.separateEntries()
 }
 
 // requestFinding returns a finding with an occurrence for each request that shows it.
@@ -95,8 +95,8 @@ func (r *Result) formerRequestEntries(s *requests.Sighting) (entries []string) {
 	return entries
 }
 
-// separateRaces adds what differs to the names of races that end at the same statement of a request.
-func (r *Result) separateRaces() {
+// separateEntries adds what differs to the names of findings that have the same request, kind and statement.
+func (r *Result) separateEntries() {
 	count := map[string]int{}
 	for _, f := range r.findings() {
 		for _, o := range f.Tests {
@@ -108,18 +108,18 @@ func (r *Result) separateRaces() {
 			if count[o.Entry] == 1 {
 				continue
 			}
-			o.Entry += raceSuffix(o)
+			o.Entry += entrySuffix(o)
 			if i == 0 {
-				f.Site += raceSuffix(o)
-				f.ID += raceSuffix(o)
+				f.Site += entrySuffix(o)
+				f.ID += entrySuffix(o)
 			}
 		}
 	}
 }
 
-// raceSuffix returns the text that tells the entry of a race from that of another, or "".
-func raceSuffix(o *ci.Occurrence) string {
-	if o.Trial.Kind != string(verdicts.Race) || o.Trial.Subjects == nil {
+// entrySuffix returns the text that tells the entry of a finding from that of another, or "".
+func entrySuffix(o *ci.Occurrence) string {
+	if o.Trial.Subjects == nil {
 		return ""
 	}
 	var names []string

@@ -40,6 +40,9 @@ func (s *Sighting) blame() {
 	if slices.Reverse(writes); len(writes) > 0 {
 		s.Culprit = writes[max(0, slices.IndexFunc(writes, s.concerns))]
 	}
+	if s.Culprit.Actor == 0 && s.Culprit.Label == steps[at].Label { // a later one may have its own race
+		s.Culprit = steps[at]
+	}
 }
 
 // steps returns the steps of the trial in the order in which the servers have got them.
@@ -126,12 +129,12 @@ func group(sightings []*Sighting) (list []Finding) {
 	return causes
 }
 
-// split separates the races that get different columns or tables wrong. They may need different fixes,
-// even if they end at one line.
+// split separates the races, and the ignored errors, that get different columns or tables wrong. They
+// may need different fixes, even if they are in one request or end at one line.
 func (f Finding) split() (parts []Finding) {
 	for _, s := range f {
 		s.Kin = f
-		i := slices.IndexFunc(parts, func(part Finding) bool { return s.Kind != judge.Race || s.addsNothingTo(part[0]) })
+		i := slices.IndexFunc(parts, func(part Finding) bool { return slices.ContainsFunc(part, s.addsNothingTo) })
 		if i < 0 {
 			parts = append(parts, Finding{s})
 		} else {
@@ -141,12 +144,20 @@ func (f Finding) split() (parts []Finding) {
 	return parts
 }
 
-// addsNothingTo reports whether a race gets only columns wrong that another does, or is between the
-// same two requests at the same line.
+// addsNothingTo reports whether a sighting is the same bug as an earlier one of its kind.
 func (s *Sighting) addsNothingTo(t *Sighting) bool {
 	known := t.Subjects()
 	hasOthers := slices.ContainsFunc(s.Subjects(), func(subject string) bool { return !slices.Contains(known, subject) })
-	return !hasOthers || s.hasRequestsOf(t) && s.cause() == t.cause()
+	sameLine := s.cause() == t.cause()
+	switch s.Kind {
+	case judge.Race:
+		exchangesRoles := s.Request != t.Request && s.hasRequestsOf(t)
+		return !hasOthers || sameLine && exchangesRoles
+	case judge.FalseSuccess:
+		return !hasOthers || sameLine
+	default:
+		return true
+	}
 }
 
 func (s *Sighting) hasRequestsOf(t *Sighting) bool {

@@ -34,3 +34,30 @@ func TestGroup(t *testing.T) {
 		}
 	}
 }
+
+func TestSplit(t *testing.T) {
+	at := func(kind judge.Kind, line int, subjects ...string) *Sighting {
+		s := &Sighting{Trial: Trial{Request: 1, Rival: 1}, Outcome: &wire.Outcome{}}
+		s.Kind = kind
+		s.Culprit.Stack = []event.Frame{{File: "main.go", Line: line}}
+		for _, subject := range subjects {
+			s.Lacking = append(s.Lacking, judge.Fact{Subject: subject})
+		}
+		return s
+	}
+	const ignored, race = judge.FalseSuccess, judge.Race
+	for name, c := range map[string]struct {
+		first, second *Sighting
+		want          int
+	}{
+		"one race":            {at(race, 10, "units", "version"), at(race, 10, "units"), 1},
+		"two races":           {at(race, 10, "units", "version"), at(race, 10, "price", "version"), 2},
+		"an ignored function": {at(ignored, 10, "orders", "items"), at(ignored, 20, "items"), 1},
+		"two ignored errors":  {at(ignored, 10, "orders"), at(ignored, 20, "items"), 2},
+		"a helper":            {at(ignored, 10, "orders"), at(ignored, 10, "items"), 1},
+	} {
+		if got := group([]*Sighting{c.first, c.second}); len(got) != c.want {
+			t.Errorf("%s: got %d findings, want %d", name, len(got), c.want)
+		}
+	}
+}

@@ -167,6 +167,7 @@ func (p *profile) fault(t Trial) experiment {
 		if !o.Hit && !failsWithoutFault {
 			return s, nil
 		}
+		o.UsedCache = o.UsedCache || p.sticky // its memory may hold what Redis would
 		if p.mask.NeedsRetry(p.clean, o) {
 			s.Retry, err = l.run(wire.Trial{Request: p.req, Continue: true}, false)
 			if err != nil || s.Retry.Disturbed && judge.Health(s.Retry) == "" {

@@ -47,7 +47,7 @@ func (h *Hunt) priority(s *Sighting) Priority {
 		return High
 	case s.isOutage() && (s.Action == wire.Clean || s.Action == wire.Hold):
 		return High
-	case s.isOutage(), s.LacksAll, h.isVisible(s):
+	case s.isOutage(), s.LacksAll && !s.Outcome.Safe, h.isVisible(s):
 		return Medium
 	}
 	return Low

@@ -23,7 +23,7 @@ type Fact struct {
 	leaves    []leaf
 	identity  string       // equal for equal facts
 	row       *wire.Change // or message; nil for a response
-	withinDay bool         // a time replaces another of the same day
+	withinDay bool         // a time replaces an earlier one of the same day
 	repeated  bool         // an equal call precedes this one
 	rule      *Rule        // that sets it aside, or nil
 }
@@ -94,20 +94,21 @@ func (m Mask) updates(row Fact) (list []Fact) {
 	before := fieldLeaves(row.row.Old)
 	after := fieldLeaves(row.row.New)
 	gone := minus(before, after)
-	oldDays := map[leaf]bool{}
+	come := minus(after, before)
+	oldTimes := map[leaf]string{} // by their masked forms
 	for _, l := range gone {
 		if timeValue.MatchString(l.value) {
-			oldDays[leaf{l.path, m.maskTime(Place{row.Table, l.path}, l.value)}] = true
+			oldTimes[leaf{l.path, m.maskTime(Place{row.Table, l.path}, l.value)}] = l.value
 		}
 	}
 	replaced := map[string]bool{}
-	for _, l := range m.apply(row.Table, minus(after, before)) {
+	for i, l := range m.apply(row.Table, slices.Clone(come)) {
 		if timeValue.MatchString(l.value) && m.policy.routine[effect{wire.Update, row.Subject + "." + l.path}] {
 			l.value = dayOf(l.value) // it may be stored only now and then, so that no two clean runs show it
 		}
 		f := row.with([]leaf{l})
 		f.Subject += "." + l.path
-		f.withinDay = oldDays[l]
+		f.withinDay = oldTimes[l] != "" && oldTimes[l] < come[i].value
 		list = append(list, f)
 		replaced[l.path] = true
 	}

@@ -18,7 +18,7 @@ type Policy struct {
 	Strict, Harmless []string
 
 	routine      map[effect]bool // of repeated GETs
-	routineLines map[line]bool   // the statements that write those
+	routineLines map[line]bool   // statements that are no request's own
 	logs         map[string]bool // tables
 	sessions     map[string]bool // tables
 }
@@ -50,17 +50,39 @@ type Survey struct {
 // Learn finds the routine writes, the logs and the sessions of a service.
 func (p *Policy) Learn(s Survey) {
 	p.routine = map[effect]bool{}
-	p.routineLines = map[line]bool{}
 	for _, o := range s.Repeated {
 		for _, f := range (Mask{}).allFacts(o.Changes) {
 			p.routine[f.effect()] = true
 		}
-		for _, step := range o.Steps {
-			p.routineLines[lineOf(step)] = step.Writes
-		}
 	}
+	p.routineLines = s.routineLines()
 	p.logs = s.logs()
 	p.sessions = s.sessions()
+}
+
+// routineLines returns the writes of repeated GETs that other handlers send too, as middleware does.
+func (s Survey) routineLines() map[line]bool {
+	handlers := map[line][]string{}
+	for _, o := range slices.Concat(s.Clean, s.Repeated) {
+		var handler []wire.Site
+		for _, step := range o.Steps {
+			handler = append(handler, step.Site)
+		}
+		slices.Sort(handler)
+		name := fmt.Sprint(slices.Compact(handler))
+		for _, step := range o.Steps {
+			if step.Writes && !slices.Contains(handlers[lineOf(step)], name) {
+				handlers[lineOf(step)] = append(handlers[lineOf(step)], name)
+			}
+		}
+	}
+	lines := map[line]bool{}
+	for _, o := range s.Repeated {
+		for _, step := range o.Steps {
+			lines[lineOf(step)] = len(handlers[lineOf(step)]) > 1
+		}
+	}
+	return lines
 }
 
 // logs returns the tables to which several kinds of work append, and which nothing else uses.

@@ -3,6 +3,7 @@ package judge
 import (
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -91,7 +92,12 @@ func (m Mask) bothSucceeded(s Serial, got *wire.Outcome) Verdict {
 	if spent := spentTwice(s, got); spent != nil {
 		return Verdict{Kind: Race, Difference: Difference{Extra: replyFacts(spent)}}
 	}
-	return Verdict{Kind: BothSucceed}
+	status := func(r wire.Reply) []Fact { return replyFacts([]leaf{{"status", strconv.Itoa(r.Last.Status)}}) }
+	both := &suspicion{mask: m, found: m.Facts(got.Changes), sameRows: true}
+	both.Kind = Race
+	both.Lacking = status(s[1].Both.Replies[0])
+	both.Extra = status(got.Replies[0])
+	return both.excuse()
 }
 
 // spentTwice returns the values of a deleted row that both responses hand out, as when a voucher is

@@ -33,15 +33,15 @@ var declared = &Rule{Name: "harmless", Reason: "the list says so", fact: Mask.is
 var rules = []*Rule{
 	{Name: "safe-call", Reason: "GET, HEAD and OPTIONS change nothing", call: outgoing.isSafe},
 	{Name: "credential-call", Reason: "it gets an OAuth token or checks a captcha", call: outgoing.isForCredentials},
-	{Name: "idempotency-key", Reason: "the server ignores a repeated key", call: outgoing.repeatsKey},
+	{Name: "idempotency-key", Reason: "a repetition with the same key does not count", call: outgoing.repeatsKey},
 
 	declared,
 	{Name: "idempotent-call", Reason: "an equal PUT or DELETE may be repeated", fact: Mask.isIdempotentCall},
-	{Name: "moved-time", Reason: "a time only moves within its day", fact: Mask.isMovedTime},
+	{Name: "moved-time", Reason: "a time only advances within its day", fact: Mask.isMovedTime},
 	{Name: "routine", Reason: "even a repeated GET writes this", fact: Mask.isRoutine},
 	{Name: "log", Reason: "many requests append to this table, and nothing reads it", fact: Mask.isLogEntry},
 
-	{Name: "after-response", Reason: "the response did not promise this work",
+	{Name: "after-response", Reason: "this work follows the response",
 		finding: (*suspicion).lacksLateWork, from: []Kind{FalseSuccess}, to: BestEffort},
 	{Name: "other-response", Reason: "the response has other values, and may report what is missing",
 		finding: (*suspicion).admitsLess, from: []Kind{FalseSuccess}, to: BestEffort},
@@ -49,6 +49,8 @@ var rules = []*Rule{
 		finding: (*suspicion).hasWritten, from: []Kind{LostData}, to: BestEffort},
 	{Name: "lost-follow-up", Reason: "only a mail, a call or a login is missing",
 		finding: (*suspicion).lacksFollowUps, from: []Kind{FalseSuccess, PartialWrite}, to: BestEffort},
+	{Name: "both-succeed", Reason: "the rows are right",
+		finding: (*suspicion).hasSameRows, from: []Kind{Race}, to: BothSucceed},
 	{Name: "orphans", Reason: "the rows have the key of a deleted row",
 		finding: (*suspicion).hasOnlyOrphans, from: []Kind{PartialWrite, Race}, to: Orphans},
 	{Name: "logged-out", Reason: "the kill ended the login, so the retry was refused",
@@ -142,7 +144,11 @@ func (m Mask) factRule(f Fact) *Rule {
 // excuse returns the verdict on a suspicion, which is a warning if a rule matches.
 func (s *suspicion) excuse() Verdict {
 	policy := s.mask.policy
-	isStrict := slices.ContainsFunc(s.All(), func(f Fact) bool { return covers(policy.Strict, f.Subject) })
+	concerned := s.All()
+	if s.sameRows {
+		concerned = s.found
+	}
+	isStrict := slices.ContainsFunc(concerned, func(f Fact) bool { return covers(policy.Strict, f.Subject) })
 	if isStrict || s.LacksAll {
 		return s.Verdict
 	}
@@ -193,7 +199,7 @@ func (m Mask) forRequests(clean ...*wire.Outcome) Mask {
 		}
 		for _, f := range m.allFacts(o.Changes) {
 			isOwn := m.ownTables[wire.BareName(f.Table)] || !m.policy.routine[f.effect()]
-			loses := len(clean) > 1 && f.Op == wire.Update && !f.IsTime() // in a race, even a GET's counter
+			loses := len(clean) > 1 && f.Op == wire.Update && !f.IsTime() // an update in a race
 			onlyWrites[f.Table] = onlyWrites[f.Table] || isOwn || loses
 		}
 	}

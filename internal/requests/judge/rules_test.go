@@ -108,7 +108,7 @@ func ruleCases() map[string]struct{ harmless, bug scene } {
 		"log":             {loses(newTrace), loses(newLedger)},
 		"after-response": {
 			faulty(whole, withStep(success(newOrder), wire.Step{Hit: true, Late: true}), nil),
-			faulty(whole, withStep(success(newOrder), wire.Step{Hit: true}), nil),
+			faulty(outcome(202, "", newOrder, newItem), withStep(outcome(202, "", newOrder), wire.Step{Hit: true}), nil),
 		},
 		"other-response": {
 			faulty(counted, outcome(200, `{"n":1}`, newOrder), nil),
@@ -123,7 +123,8 @@ func ruleCases() map[string]struct{ harmless, bug scene } {
 			racing(Serial{{success(newItem), success(user)}, {success(user), outcome(404, "", user)}}, success(user, newItem)),
 			racing(Serial{redeems, redeems}, success(coupon, newItem, newItem)),
 		},
-		"logged-out": {halfDone(newOrder, newItem, 0, 401), halfDone(newOrder, newItem, 500, 401)},
+		"both-succeed": {racing(Serial{redeems, redeems}, success(coupon, newItem)), racing(Serial{redeems, redeems}, success(coupon))},
+		"logged-out":   {halfDone(newOrder, newItem, 0, 401), halfDone(newOrder, newItem, 500, 401)},
 		"done-twice": {
 			faulty(success(newOrder, newReceipt), outcome(0, "", newOrder), success(newOrder, newOrder, newReceipt)),
 			faulty(whole, outcome(0, "", newOrder), success(newOrder, newOrder, newItem)),
@@ -174,10 +175,34 @@ func TestNoRuleExcusesTheOnlyWrite(t *testing.T) {
 	}
 }
 
+func TestShortenedExpiry(t *testing.T) {
+	expires := update("carts", "id=1 at=2026-01-01T01:00:00Z", "id=1 at=2026-01-01T00:00:09Z")
+	if v := loses(expires)(shopMask()); v.Kind != FalseSuccess {
+		t.Errorf("found %q", v.Kind)
+	}
+}
+
+// A GET's only write is excused if it is middleware's, and not if it is the handler's own.
+func TestRoutineWrite(t *testing.T) {
+	read := func(site wire.Site) *wire.Outcome {
+		counted := withStep(success(viewed), wire.Step{Label: "UPDATE pages", Writes: true, Written: []string{"pages"}})
+		return withStep(counted, wire.Step{Point: wire.Point{Site: site}})
+	}
+	for other, want := range map[wire.Site]Kind{1: FalseSuccess, 2: Incidental} {
+		var p Policy
+		p.Learn(Survey{Clean: []*wire.Outcome{read(1), read(other)}, Repeated: []*wire.Outcome{read(1)}})
+		if v := p.Mask(nil).Fault(read(1), success(), nil); v.Kind != want {
+			t.Errorf("found %q, want %q", v.Kind, want)
+		}
+	}
+}
+
 func TestStrictSubjects(t *testing.T) {
+	once := Order{success(soldSeat), outcome(409, "", soldSeat)}
 	for subject, s := range map[string]scene{
 		"tickets":             loses(newTrace),
 		"carts.at":            loses(touched),
+		"sessions":            racing(Serial{once, once}, success(soldSeat)),
 		"mail":                loses(newReceipt),
 		"pay.example.com/sms": repeatsCall("GET", "target=/sms/send?to=1"),
 	} {

@@ -1,7 +1,6 @@
 package judge
 
 import (
-	"net/http"
 	"slices"
 
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -15,6 +14,7 @@ type suspicion struct {
 
 	clean, got, retry *wire.Outcome   // a race has only got
 	alone             [][]wire.Change // the changes of each request in a clean run
+	sameRows          bool            // of a race: only a status differs from the serial orders
 }
 
 // suspect compares changes. The suspicion has the given kind, or "" if they are equal.
@@ -29,9 +29,8 @@ func (m Mask) suspect(kind Kind, want, got []wire.Change) *suspicion {
 }
 
 func (s *suspicion) lacksLateWork() bool {
-	accepted := s.got.Replies[0].First.Status == http.StatusAccepted
 	late := slices.ContainsFunc(s.got.Steps, func(step wire.Step) bool { return step.Hit && step.Late })
-	return s.Extra == nil && (accepted || late)
+	return s.Extra == nil && late
 }
 
 // admitsLess reports whether a response may say what was left out, as another count does. A value that
@@ -49,6 +48,8 @@ func (s *suspicion) admitsLess() bool {
 	others := s.mask.otherValues(s.clean.Replies[0], s.got.Replies[0])
 	return s.Extra == nil && slices.ContainsFunc(others, func(l leaf) bool { return !stale[l.canonical()] })
 }
+
+func (s *suspicion) hasSameRows() bool { return s.sameRows }
 
 func (s *suspicion) hasWritten() bool { return !s.clean.Safe && len(s.expected) > 0 }
 

@@ -70,7 +70,7 @@ var descriptions = map[Kind]Description{
 	SameResponse: {"concurrent requests get the same response, although no serial order gives that", "if the value must be unique, get it from the write with RETURNING", true},
 	LoserFails:   {"the loser of a race gets a server error", "return status 404 or 409, or retry the transaction", true},
 	LoserPanics:  {"a request panics when its object has just been deleted", "check for the absence of the row, and return status 404", true},
-	BothSucceed:  {"two concurrent requests succeed, although the second fails in a serial order", "check the number of affected rows", true},
+	BothSucceed:  {"two concurrent requests succeed, although the second fails in a serial order", "put the check into the write's condition, and check the number of affected rows", true},
 }
 
 // A Verdict is the judgement of an outcome. Its Kind is "" if that is right.
@@ -97,7 +97,7 @@ func (v Verdict) Remedy() string {
 		return "mark the work as done only after it is, or undo the mark on an error"
 	case v.Kind != Race:
 	case has(v.Extra, response):
-		return "use the row only if this request has deleted it: check the affected rows, or use DELETE with RETURNING"
+		return "claim the row with an UPDATE or a DELETE that only one request can match, and check the affected rows"
 	case has(v.Lacking, wire.Delete):
 		return "do not let an update insert a row that is gone, and lock the parent row before deleting or adding its children"
 	case has(v.Lacking, wire.Insert) && v.Extra == nil:

@@ -140,7 +140,7 @@ func (w *watcher) sending(s *session, v *track.Visit, verdict *point.Verdict) {
 		inTransaction := s.begin != nil
 		nameTables(&step, q)
 		s.follow(&step, q, w.hidesWrite(step))
-		if inTransaction && w.kinds[s.Server] == customary.MySQL {
+		if w.kinds[s.Server] == customary.MySQL {
 			step.Locks = step.Writes || lockingRead.MatchString(step.SQL)
 		}
 		if s.job = w.isJob(&step, inTransaction && s.job); !s.job {

@@ -144,7 +144,7 @@ type Step struct {
 	Written    []string // those of them that it writes
 	OuterLabel string   // if Label comes from a WITH clause, the label of the outer statement
 
-	Locks      bool // it takes row locks in a transaction of MySQL
+	Locks      bool // it takes row locks in MySQL
 	Writes     bool
 	Commits    bool // its writes, or those of its transaction, become visible
 	HasRows    bool // its result has several rows, between which it can be cut
