@@ -7,11 +7,9 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -230,29 +228,4 @@ func (c *initCommand) run(stdout, stderr io.Writer) error {
 		fmt.Fprintln(stdout, "run it:", command)
 	}
 	return cmp.Or(failure, err)
-}
-
-// reportLine matches the directory in which a failed test has left a report for each seed.
-var reportLine = regexp.MustCompile(`(?m)^\s*report: (/.*)/Test[^/\n]*\.txt$`)
-
-// runNewTest runs go test with its output in stdout, and hides the secrets in its report files.
-func (c *initCommand) runNewTest(args []string, stdout, stderr io.Writer) (passed bool, err error) {
-	log, err := os.CreateTemp("", "dst-output-")
-	if err != nil {
-		return false, err
-	}
-	defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
-	os.Stdout = log // go test inherits it
-	passed = testModules(args, stderr) == nil
-
-	output, err := os.ReadFile(log.Name())
-	fmt.Fprintf(stdout, "%s", output)
-	match := reportLine.FindStringSubmatch(string(output))
-	if match != nil {
-		reports, _ := fs.Glob(os.DirFS(match[1]), "Test*_seed=*") // the pattern is valid
-		for _, name := range reports {
-			err = errors.Join(err, c.secrets.File(filepath.Join(match[1], name)))
-		}
-	}
-	return passed, errors.Join(err, log.Close(), os.Remove(log.Name()))
 }

@@ -52,7 +52,7 @@ func quoteJSON(s string) string {
 // Markup hides the secrets in the text and attributes of XML or HTML that dst has written, and in
 // the data of a page.
 func (s Set) Markup(document string) string {
-	if len(s.forms) == 0 {
+	if s.Empty() {
 		return document
 	}
 	return markupText.ReplaceAllStringFunc(document, func(match string) string {
@@ -90,7 +90,7 @@ func (s Set) script(element string) string {
 // File hides the secrets in a page or text report that a test binary may have written.
 func (s Set) File(path string) error {
 	data, err := os.ReadFile(path)
-	if len(s.forms) == 0 || os.IsNotExist(err) {
+	if s.Empty() || os.IsNotExist(err) {
 		return nil
 	}
 	if err != nil {

@@ -25,6 +25,9 @@ type Set struct {
 	forms     map[string][]form // by their first minShortened bytes
 }
 
+// Empty reports whether the set hides nothing.
+func (s Set) Empty() bool { return len(s.forms) == 0 }
+
 // A form is a secret in one encoding, with the name of its variable.
 type form struct{ text, name string }
 

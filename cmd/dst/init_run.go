@@ -1,0 +1,54 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/dstkit/dst/internal/report"
+)
+
+// runNewTest runs go test. If there are secrets, it hides them in the output and in the report files.
+func (c *initCommand) runNewTest(args []string, stdout, stderr io.Writer) (passed bool, err error) {
+	if c.secrets.Empty() {
+		return testModules(args, stderr) == nil, nil
+	}
+	dir, err := os.MkdirTemp("", "dst-output-")
+	if err != nil {
+		return false, err
+	}
+	defer os.RemoveAll(dir) //nolint:errcheck // only the user can read it
+	log, logErr := os.Create(filepath.Join(dir, "log"))
+	results, resultsErr := os.Create(filepath.Join(dir, "results"))
+	if err := errors.Join(logErr, resultsErr); err != nil {
+		return false, err
+	}
+	if err := os.Setenv("DST_JSON", results.Name()); err != nil {
+		return false, err
+	}
+	defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
+	os.Stdout = log // go test inherits it
+	passed = testModules(args, stderr) == nil
+
+	output, err := os.ReadFile(log.Name())
+	fmt.Fprintf(stdout, "%s", output)
+	for entry, readErr := range report.Read(results) {
+		err = errors.Join(err, readErr)
+		if entry.Report != nil && entry.Report.File != "" {
+			err = errors.Join(err, c.hideInReports(filepath.Dir(entry.Report.File)))
+		}
+	}
+	return passed, errors.Join(err, log.Close(), results.Close())
+}
+
+// hideInReports filters the reports in a directory. The results name only one for each failure.
+func (c *initCommand) hideInReports(dir string) (err error) {
+	names, _ := fs.Glob(os.DirFS(dir), "Test*_seed=*") // the pattern is valid
+	for _, name := range names {
+		err = errors.Join(err, c.secrets.File(filepath.Join(dir, name)))
+	}
+	return err
+}
