@@ -134,7 +134,7 @@ func group(sightings []*Sighting) (list []Finding) {
 func (f Finding) split() (parts []Finding) {
 	for _, s := range f {
 		s.Kin = f
-		i := slices.IndexFunc(parts, func(part Finding) bool { return slices.ContainsFunc(part, s.addsNothingTo) })
+		i := slices.IndexFunc(parts, s.addsNothingTo)
 		if i < 0 {
 			parts = append(parts, Finding{s})
 		} else {
@@ -144,20 +144,23 @@ func (f Finding) split() (parts []Finding) {
 	return parts
 }
 
-// addsNothingTo reports whether a sighting is the same bug as an earlier one of its kind.
-func (s *Sighting) addsNothingTo(t *Sighting) bool {
-	known := t.Subjects()
-	hasOthers := slices.ContainsFunc(s.Subjects(), func(subject string) bool { return !slices.Contains(known, subject) })
-	sameLine := s.cause() == t.cause()
+// addsNothingTo reports whether a sighting is the same bug as earlier ones of its kind. A race is only
+// compared with the first, since a chain of similar races can connect unrelated ones.
+func (s *Sighting) addsNothingTo(f Finding) bool {
 	switch s.Kind {
 	case judge.Race:
-		exchangesRoles := s.Request != t.Request && s.hasRequestsOf(t)
-		return !hasOthers || sameLine && exchangesRoles
+		exchangesRoles := s.Request != f[0].Request && s.hasRequestsOf(f[0])
+		return s.hasOnlySubjectsOf(f[0]) || exchangesRoles && s.cause() == f[0].cause()
 	case judge.FalseSuccess:
-		return !hasOthers || sameLine
+		return slices.ContainsFunc(f, func(t *Sighting) bool { return s.cause() == t.cause() || s.hasOnlySubjectsOf(t) })
 	default:
 		return true
 	}
+}
+
+func (s *Sighting) hasOnlySubjectsOf(t *Sighting) bool {
+	known := t.Subjects()
+	return !slices.ContainsFunc(s.Subjects(), func(subject string) bool { return !slices.Contains(known, subject) })
 }
 
 func (s *Sighting) hasRequestsOf(t *Sighting) bool {

@@ -35,13 +35,26 @@ func difference(want, got []Fact) Difference {
 // Len returns the number of facts that differ.
 func (d Difference) Len() int { return len(d.Lacking) + len(d.Extra) }
 
+// essential returns the number of facts that differ, and that no rule sets aside.
+func (d Difference) essential() int {
+	return len(slices.DeleteFunc(d.All(), func(f Fact) bool { return f.rule != nil }))
+}
+
 // All returns the facts that differ.
 func (d Difference) All() []Fact { return slices.Concat(d.Lacking, d.Extra) }
 
-// Subjects returns the tables, columns and calls that differ, in sorted order.
+// Subjects returns the tables, columns and calls that differ, in sorted order. It leaves out the columns
+// of a row that should not exist, or that is missing.
 func (d Difference) Subjects() (list []string) {
+	deleted := map[[2]string]bool{}
 	for _, f := range d.All() {
-		if f.Subject != "" {
+		if f.Op == wire.Delete {
+			deleted[[2]string{f.Table, f.Key}] = true
+		}
+	}
+	for _, f := range d.All() {
+		isOfDeleted := f.Op == wire.Update && deleted[[2]string{f.Table, f.Key}]
+		if f.Subject != "" && !isOfDeleted {
 			list = append(list, f.Subject)
 		}
 	}

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strconv"
@@ -60,7 +61,9 @@ func (m Mask) race(s Serial, got *wire.Outcome) Verdict {
 	for _, want := range allowed {
 		candidates = append(candidates, m.suspect(Race, want, changes))
 	}
-	nearest := slices.MinFunc(candidates, func(a, b *suspicion) int { return a.Len() - b.Len() })
+	nearest := slices.MinFunc(candidates, func(a, b *suspicion) int {
+		return cmp.Or(a.essential()-b.essential(), a.Len()-b.Len())
+	})
 	nearest.alone = [][]wire.Change{s[0].First.Changes, s[1].First.Changes}
 	switch {
 	case nearest.Kind != "":

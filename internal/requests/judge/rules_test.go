@@ -250,3 +250,15 @@ func BenchmarkBulk(b *testing.B) {
 		})
 	}
 }
+
+// The race has the rows of one order, apart from more log entries than separate it from the other.
+func TestNearestOrderIgnoresWhatIsSetAside(t *testing.T) {
+	s := Serial{
+		{success(newOrder), success(newOrder)},
+		{success(newItem), success(newOrder, newItem, newTrace, newTrace)},
+	}
+	v := racing(s, success(newOrder, newTrace, newTrace))(shopMask())
+	if got := v.Subjects(); !slices.Equal(got, []string{"tickets"}) {
+		t.Errorf("found %q about %q", v.Kind, got)
+	}
+}

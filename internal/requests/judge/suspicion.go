@@ -75,8 +75,8 @@ func (s *suspicion) lostItsLogin() bool {
 }
 
 func (s *suspicion) wasDone() bool {
-	if every(s.undone.All(), func(f Fact) bool { return f.rule != nil }) {
-		return !every(s.All(), func(f Fact) bool { return f.rule != nil })
+	if s.undone.essential() == 0 {
+		return s.essential() > 0
 	}
 	onlyRepeatsRows := s.Kind == PartialWrite && s.Lacking == nil
 	return onlyRepeatsRows && s.undone.Extra == nil && every(s.undone.Lacking, s.isFollowUp)
