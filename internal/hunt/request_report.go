@@ -63,6 +63,7 @@ func (r *record) huntRequests(ctx context.Context) error {
 		guessed.Args = service.Args
 		pinned = printable(guessed.requestCommand(service.Guesses...))
 	}
+	r.checkDatabase(service)
 	began := time.Now() //dst:ignore wallclock a command, outside of worlds
 	h, err := requests.Run(ctx, service, file, options)
 	r.requests, r.interrupted, r.took = &requestRecord{h, p, pinned}, ctx.Err() != nil, time.Since(began) //dst:ignore wallclock likewise
@@ -182,8 +183,11 @@ func (t *RequestTotals) summary(r *Result) string {
 			text.Count(t.Statements, "statement"), text.Count(t.Pairs, "pair"), text.Count(t.Trials, "trial"), r.Totals.Seconds,
 			text.Count(len(r.Requests), "finding"), text.Count(len(r.RequestWarnings), "warning"))
 	}
-	if t.Unconfirmed > 0 {
-		line += fmt.Sprintf(", %d not confirmed", t.Unconfirmed)
+	if n := len(r.Undecided); n > 0 {
+		line += fmt.Sprintf(", %d not reproduced", n)
+	}
+	if n := len(r.RequestsUnconfirmed); n > 0 {
+		line += fmt.Sprintf(", %d not confirmed", n)
 	}
 	if len(r.Incomplete) > 0 {
 		line += " (incomplete)"

@@ -93,3 +93,20 @@ func (s Settings) requestCommand(flags ...string) string {
 	}
 	return s.command(nil, s.Command, wire.Request{}, args)
 }
+
+// checkDatabase records an error if the service has asked for another kind of SQL server than -with
+// names, since the hunt then says nothing about the named one.
+func (r *record) checkDatabase(s *requests.Service) {
+	var given []customary.Server
+	for _, server := range r.settings.With.Servers {
+		if server.Kind.SQL() {
+			given = append(given, server.Kind)
+		}
+	}
+	for _, server := range s.Servers {
+		if given != nil && server.Kind.SQL() && !slices.Contains(given, server.Kind) {
+			r.fail(fmt.Errorf("expected the service to use %s, found that it connects to %s; select its database with -env, or name both in -with",
+				given[0].Title(), server.Kind.Title()))
+		}
+	}
+}

@@ -14,7 +14,11 @@ import (
 // request: it acts on what was read too early.
 func (s *Sighting) blame() {
 	s.wrongTables = map[string]bool{}
-	for _, f := range s.All() {
+	facts := s.All()
+	if s.Action == wire.Hold && s.Len() > 0 && s.Subjects() == nil { // only responses differ
+		facts = s.mask.Facts(s.Outcome.Changes)
+	}
+	for _, f := range facts {
 		s.wrongTables[wire.BareName(f.Table)] = true
 	}
 	steps := s.Outcome.Steps

@@ -107,7 +107,7 @@ func (h *Hunt) Variants(f Finding, shown *Sighting) (list []string) {
 	variant := func(s *Sighting) string {
 		if s.Action == wire.Hold {
 			other := s.Request + s.Rival - s.Blamed()
-			return "against " + h.Requests[other-1].Title
+			return strings.TrimSpace(fmt.Sprint(event.Innermost(s.Stack()), " against ", h.Requests[other-1].Title))
 		}
 		return strings.TrimSpace(fmt.Sprint(event.Innermost(s.Stack()), " ", s.Culprit.Label))
 	}

@@ -74,7 +74,7 @@ func (l *lab) explore() (*profile, error) {
 		}
 		p.sticky = p.sticky || p.leaks
 	}
-	if err := l.injectFaults(p); err != nil || len(l.hunt.policy.Work(p.clean.Changes)) == 0 {
+	if err := l.injectFaults(p); err != nil || len(l.hunt.policy.Work(p.clean)) == 0 {
 		return nil, err
 	}
 	return p, l.race(p, p.Request)

@@ -92,7 +92,7 @@ func (h *Hunt) Excuses() (list []Excuse) {
 		if s.Rule == nil {
 			continue
 		}
-		subjects := s.Subjects()
+		subjects := s.Excused()
 		if subjects == nil {
 			subjects = []string{h.Requests[s.Blamed()-1].Title}
 		}

@@ -86,17 +86,29 @@ func (s *Sighting) isOutage() bool {
 	return slices.Contains(outages, s.Kind) || s.Kind == judge.Panic && s.lastOutcome().Down
 }
 
-// Rank sorts the findings by priority, and within that by the first sign of harm that they have.
+// Rank sorts the findings, the likeliest first.
 func (h *Hunt) Rank() {
-	firstSign := func(s *Sighting) int {
-		undoesRival := s.Kind == judge.Race && s.Request != s.Rival && s.Lacking != nil
-		isVisible := h.isVisible(s)
-		signs := []bool{s.isOutage(), s.LacksAll, s.Priority == High && undoesRival && isVisible, s.Kind == judge.LostData, isVisible, true}
-		return slices.Index(signs, true)
-	}
 	slices.SortStableFunc(h.Findings, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(b[0].Priority, a[0].Priority), cmp.Compare(firstSign(a[0]), firstSign(b[0])))
+		return cmp.Or(cmp.Compare(b[0].Priority, a[0].Priority), cmp.Compare(h.harm(b[0]), h.harm(a[0])))
 	})
+}
+
+// harm orders the sightings of one priority.
+func (h *Hunt) harm(s *Sighting) int {
+	undoesRival := s.Priority == High && s.Request != s.Rival && s.Lacking != nil
+	switch {
+	case s.isOutage():
+		return 5
+	case s.LacksAll:
+		return 4
+	case !h.isVisible(s):
+		return 0
+	case undoesRival:
+		return 3
+	case s.Kind == judge.LostData:
+		return 2
+	}
+	return 1
 }
 
 // isRead reports whether a request of the list that changes nothing reads a table.

@@ -52,7 +52,7 @@ func (l *lab) pairUp(a *profile, rival *Request) (*pair, error) {
 		}
 		if b, err = l.start(rival); err == nil && (!b.clean.Replies[0].OK() || judge.Health(b.clean) != "") {
 			return nil, nil
-		} else if err == nil && len(l.hunt.policy.Work(b.clean.Changes)) == 0 {
+		} else if err == nil && len(l.hunt.policy.Work(b.clean)) == 0 {
 			return nil, nil
 		} else if err == nil {
 			if rival.Index > a.Index {
@@ -72,7 +72,7 @@ func (l *lab) pairUp(a *profile, rival *Request) (*pair, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	if a != b && !judge.SharesRow(l.hunt.policy.Work(a.clean.Changes), b.clean.Changes) && p.mask.Independent(p.serial) {
+	if a != b && !judge.SharesRow(l.hunt.policy.Work(a.clean), b.clean.Changes) && p.mask.Independent(p.serial) {
 		return nil, nil
 	}
 	return p, nil

@@ -186,7 +186,7 @@ func (r *Request) summarize(policy judge.Policy, background wire.Background) {
 		}
 	}
 	r.class = fmt.Sprint(r.Method, sites)
-	r.changes = policy.Work(r.Clean.Changes)
+	r.changes = policy.Work(r.Clean)
 	for _, c := range r.changes { // foreign keys and triggers reach further tables
 		r.uses[wire.BareName(c.Table)] = true
 	}

@@ -23,7 +23,8 @@ type Fact struct {
 	leaves    []leaf
 	identity  string       // equal for equal facts
 	row       *wire.Change // or message; nil for a response
-	withinDay bool         // a time replaces an earlier one of the same day
+	withinDay bool         // a time replaces another of the same day
+	backward  bool         // a time replaces a later one, as when a session is revoked
 	repeated  bool         // an equal call precedes this one
 	rule      *Rule        // that sets it aside, or nil
 }
@@ -95,10 +96,10 @@ func (m Mask) updates(row Fact) (list []Fact) {
 	after := fieldLeaves(row.row.New)
 	gone := minus(before, after)
 	come := minus(after, before)
-	oldTimes := map[leaf]string{} // by their masked forms
+	oldTimes := map[string]string{} // by path
 	for _, l := range gone {
 		if timeValue.MatchString(l.value) {
-			oldTimes[leaf{l.path, m.maskTime(Place{row.Table, l.path}, l.value)}] = l.value
+			oldTimes[l.path] = l.value
 		}
 	}
 	replaced := map[string]bool{}
@@ -108,7 +109,10 @@ func (m Mask) updates(row Fact) (list []Fact) {
 		}
 		f := row.with([]leaf{l})
 		f.Subject += "." + l.path
-		f.withinDay = oldTimes[l] != "" && oldTimes[l] < come[i].value
+		if old, ok := oldTimes[l.path]; ok {
+			f.withinDay = m.maskTime(Place{row.Table, l.path}, old) == l.value
+			f.backward = come[i].value < old
+		}
 		list = append(list, f)
 		replaced[l.path] = true
 	}

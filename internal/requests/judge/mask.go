@@ -14,7 +14,7 @@ type Mask struct {
 
 	whole      bool            // facts that rules set aside count too
 	ownTables  map[string]bool // that the requests write with statements that are not routine
-	onlyWrites map[string]bool // tables to which no rule applies
+	onlyWrites map[string]bool // subjects to which no rule applies
 }
 
 // Mask returns a mask for a service. It shares varying, to which [Mask.Learn] adds.

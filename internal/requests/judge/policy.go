@@ -204,10 +204,9 @@ func (p Policy) Uncounted(s Survey, each func(r *Rule, subject string)) {
 	}
 }
 
-// Work returns the changes that are compared, without the times that are updated routinely.
-func (p Policy) Work(changes []wire.Change) []wire.Change {
-	isVisit := func(f Fact) bool { return f.IsTime() && p.routine[f.effect()] }
-	return slices.DeleteFunc(p.Counted(changes), func(c wire.Change) bool {
-		return c.Op == wire.Update && every(Mask{}.allFacts([]wire.Change{c}), isVisit)
-	})
+// Work returns the changes of a clean run that are compared, without the routine notes of a visit.
+func (p Policy) Work(o *wire.Outcome) []wire.Change {
+	m := p.Mask(nil).forRequests(o)
+	isVisit := func(f Fact) bool { return m.isRoutine(f) && (f.IsTime() || f.Op == wire.Insert) }
+	return slices.DeleteFunc(p.Counted(o.Changes), func(c wire.Change) bool { return every(m.allFacts([]wire.Change{c}), isVisit) })
 }

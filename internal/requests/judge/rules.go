@@ -103,12 +103,13 @@ func (Mask) isIdempotentCall(f Fact) bool {
 	return f.repeated && hasMethod(f.Table, http.MethodPut, http.MethodDelete)
 }
 
-func (Mask) isMovedTime(f Fact) bool { return f.withinDay }
+func (Mask) isMovedTime(f Fact) bool { return f.withinDay && !f.backward }
 
 // isRoutine does not match what a request may have written with a statement of its own: a GET that
 // charges for each use does not make a deposit routine.
 func (m Mask) isRoutine(f Fact) bool {
-	return m.policy.routine[f.effect()] && (f.IsTime() || !m.ownTables[wire.BareName(f.Table)])
+	advancesTime := f.IsTime() && !f.backward
+	return m.policy.routine[f.effect()] && (advancesTime || !m.ownTables[wire.BareName(f.Table)])
 }
 
 func (m Mask) isLogEntry(f Fact) bool { return f.Op == wire.Insert && m.policy.logs[f.Table] }
@@ -134,7 +135,7 @@ func (p Policy) callRule(c outgoing) *Rule {
 // factRule returns the rule that sets a fact aside, or nil.
 func (m Mask) factRule(f Fact) *Rule {
 	rule := m.policy.ruleFor(func(r *Rule) bool { return r.fact != nil && r.fact(m, f) })
-	isOnlyWrite := m.onlyWrites[f.Table] && rule != declared
+	isOnlyWrite := m.onlyWrites[f.Subject] && rule != declared
 	if isOnlyWrite || covers(m.policy.Strict, f.Subject) {
 		return nil
 	}
@@ -168,7 +169,8 @@ func (m Mask) weigh(judge func(Mask) Verdict) Verdict {
 	}
 	m.whole = true
 	v = judge(m)
-	if v.Kind == "" || v.Kind.Describe().Warning {
+	isOtherWarning := v.Kind.Describe().Warning && v.essential() > 0
+	if v.Len() == 0 || isOtherWarning {
 		return v
 	}
 	v.Kind = Incidental
@@ -182,7 +184,7 @@ func (m Mask) weigh(judge func(Mask) Verdict) Verdict {
 }
 
 // forRequests returns the mask for trials of the requests with these clean runs. If rules would set
-// aside all writes of one of them, they do not apply to the tables of its own statements.
+// aside all writes of one of them, they do not apply to those that are its own.
 func (m Mask) forRequests(clean ...*wire.Outcome) Mask {
 	m.ownTables = map[string]bool{}
 	for _, o := range clean {
@@ -197,10 +199,16 @@ func (m Mask) forRequests(clean ...*wire.Outcome) Mask {
 		if m.Facts(o.Changes) != nil {
 			continue
 		}
-		for _, f := range m.allFacts(o.Changes) {
-			isOwn := m.ownTables[wire.BareName(f.Table)] || !m.policy.routine[f.effect()]
-			loses := len(clean) > 1 && f.Op == wire.Update && !f.IsTime() // an update in a race
-			onlyWrites[f.Table] = onlyWrites[f.Table] || isOwn || loses
+		facts := m.allFacts(o.Changes)
+		own := slices.DeleteFunc(slices.Clone(facts), func(f Fact) bool { return m.policy.routine[f.effect()] })
+		if len(own) == 0 {
+			own = slices.DeleteFunc(facts, func(f Fact) bool {
+				mayBeLostInRace := len(clean) > 1 && f.Op == wire.Update && !f.IsTime()
+				return !m.ownTables[wire.BareName(f.Table)] && !mayBeLostInRace
+			})
+		}
+		for _, f := range own {
+			onlyWrites[f.Subject] = true
 		}
 	}
 	m.onlyWrites = onlyWrites

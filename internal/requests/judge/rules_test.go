@@ -262,3 +262,20 @@ func TestNearestOrderIgnoresWhatIsSetAside(t *testing.T) {
 		t.Errorf("found %q about %q", v.Kind, got)
 	}
 }
+
+// Middleware slides the expiry of a session, which a logout then shortens.
+func TestLogoutBesideRoutineTimes(t *testing.T) {
+	const day = "2026-01-01T"
+	session := func(seen, until string) wire.Change {
+		return update("t", "id=1 seen="+day+"00:01 until="+day+"01:01", "id=1 seen="+day+seen+" until="+day+until)
+	}
+	var p Policy
+	p.Learn(Survey{Repeated: []*wire.Outcome{success(session("00:02", "01:02"))}})
+	logout := withStep(success(session("00:02", "00:02")), wire.Step{Written: []string{"t"}})
+	if v := p.Mask(nil).Fault(logout, success(session("00:01", "00:02")), nil); v.Kind != Incidental {
+		t.Errorf("without the middleware's write: found %q", v.Kind)
+	}
+	if v := p.Mask(nil).Fault(logout, success(session("00:02", "01:02")), nil); v.Kind != FalseSuccess {
+		t.Errorf("without the logout's write: found %q", v.Kind)
+	}
+}

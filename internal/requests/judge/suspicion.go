@@ -28,9 +28,10 @@ func (m Mask) suspect(kind Kind, want, got []wire.Change) *suspicion {
 	return s
 }
 
+// lacksLateWork allows other values in a new row, as in that of a job which is marked as failed.
 func (s *suspicion) lacksLateWork() bool {
-	late := slices.ContainsFunc(s.got.Steps, func(step wire.Step) bool { return step.Hit && step.Late })
-	return s.Extra == nil && late
+	onlyInserts := every(s.Extra, func(f Fact) bool { return f.Op == wire.Insert })
+	return s.got.HitLate() && onlyInserts && len(s.Extra) <= len(s.Lacking)
 }
 
 // admitsLess reports whether a response may say what was left out, as another count does. A value that

@@ -85,6 +85,15 @@ type Verdict struct {
 	undone Difference // between that attempt and the clean run
 }
 
+// Excused returns the subjects to which the verdict's rule has applied.
+func (v Verdict) Excused() []string {
+	own := slices.DeleteFunc(v.All(), func(f Fact) bool { return f.rule != v.Rule })
+	if len(own) == 0 { // the rule is about the whole finding
+		return v.Subjects()
+	}
+	return Difference{Extra: own}.Subjects()
+}
+
 // Remedy returns the usual fix. For some kinds, that depends on what has gone wrong.
 func (v Verdict) Remedy() string {
 	has := func(facts []Fact, op wire.Op) bool {

@@ -182,7 +182,11 @@ func (r *rig) observe(t *wire.Trial, o *wire.Outcome) {
 	for i := range o.Replies {
 		o.Replies[i].Hung = !w.ended[i]
 	}
-	if r.settle(); ended && !r.await(txTime, func() bool { return r.unended() == nil }) {
+	r.settle()
+	if o.HitLate() { // a goroutine may retry after a pause
+		sleep(longTail)
+	}
+	if ended && !r.await(txTime, func() bool { return r.unended() == nil }) {
 		o.Unended = r.unended()
 	}
 	o.Open, o.Used = r.countConnections()

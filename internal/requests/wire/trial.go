@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -119,6 +120,11 @@ type Outcome struct {
 	Output      []string   // the last lines of the service
 	Fingerprint uint64
 	Err         string // why there is no outcome; the world has then ended
+}
+
+// HitLate reports whether a fault has hit work that follows the response.
+func (o *Outcome) HitLate() bool {
+	return o.Action != Hold && slices.ContainsFunc(o.Steps, func(s Step) bool { return s.Hit && s.Late })
 }
 
 // A Reply is what the client got for a request.
