@@ -58,6 +58,10 @@ type Search struct {
 // them, in runs that a Simulation can cache, and then checks the result with them.
 func (s *Search) Run(d service.Description) (*Observation, error) {
 	o := s.complete(d, nil)
+	connectsOnDemand := o.Serves() && len(o.Plan.Servers) == 0
+	if connectsOnDemand && s.Requests != nil { // most edits leave the first request as it is
+		o = s.complete(d, s.Requests[:1])
+	}
 	if s.Requests != nil && len(o.Ports) > 0 && !s.suitsRequests(o) {
 		o = s.complete(d, s.Requests)
 	}
