@@ -243,7 +243,10 @@ func (w *watcher) responding(s *session, v *track.Visit, verdict *point.Verdict)
 	if win.target != s {
 		return
 	}
-	switch win.target = nil; {
+	step := &win.outcome.Steps[i]
+	step.Late = win.ended[step.Actor] // the service may never receive this response
+	win.target = nil
+	switch {
 	case win.trial.Action == wire.Kill:
 		win.suspended = verdict.Suspend()
 	case win.trial.Action == wire.Cut && result.SecondRow > 0:
