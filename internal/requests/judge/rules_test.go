@@ -279,3 +279,13 @@ func TestLogoutBesideRoutineTimes(t *testing.T) {
 		t.Errorf("without the logout's write: found %q", v.Kind)
 	}
 }
+
+func TestAcceptedWork(t *testing.T) {
+	for function, want := range map[string]Kind{"handler": FalseSuccess, "worker": BestEffort} {
+		got := outcome(202, "", newOrder)
+		got.Steps = []wire.Step{{Stack: []event.Frame{{Function: "handler"}}}, {Stack: []event.Frame{{Function: function}}, Hit: true}}
+		if v := shopMask().Fault(outcome(202, "", newOrder, newItem), got, nil); v.Kind != want {
+			t.Errorf("%s: found %q, want %q", function, v.Kind, want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"net/http"
 	"slices"
 
 	"github.com/dstkit/dst/internal/requests/wire"
@@ -31,7 +32,22 @@ func (m Mask) suspect(kind Kind, want, got []wire.Change) *suspicion {
 // lacksLateWork allows other values in a new row, as in that of a job which is marked as failed.
 func (s *suspicion) lacksLateWork() bool {
 	onlyInserts := every(s.Extra, func(f Fact) bool { return f.Op == wire.Insert })
-	return s.got.HitLate() && onlyInserts && len(s.Extra) <= len(s.Lacking)
+	isLate := s.got.HitLate() || s.hitAcceptedWork()
+	return isLate && onlyInserts && len(s.Extra) <= len(s.Lacking)
+}
+
+// hitAcceptedWork reports whether the response has status 202, and the fault has hit a goroutine other
+// than the handler's. That goroutine may happen to get its result before the client does.
+func (s *suspicion) hitAcceptedWork() bool {
+	outermost := func(step wire.Step) string {
+		if step.Stack == nil {
+			return ""
+		}
+		return step.Stack[len(step.Stack)-1].Function
+	}
+	steps := s.got.Steps
+	elsewhere := slices.ContainsFunc(steps, func(step wire.Step) bool { return step.Hit && outermost(step) != outermost(steps[0]) })
+	return elsewhere && s.got.Replies[0].First.Status == http.StatusAccepted
 }
 
 // admitsLess reports whether a response may say what was left out, as another count does. A value that
