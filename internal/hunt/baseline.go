@@ -97,7 +97,8 @@ func (b *baseline) mark(r *Result) (warnings []string) {
 		old, unique := known(canonical(f.ID)), hasUniqueID(f, all)
 		f.Known = true
 		for _, w := range f.Tests {
-			w.Known = known(w.Entry) || known(r.otherEntry(w, f)) || old && unique
+			hasEntry := known(w.Entry) || known(r.otherEntry(w, f))
+			w.Known = hasEntry || old && unique
 			if i := slices.IndexFunc(outdated[w], known); i >= 0 && !w.Known {
 				w.Known = true
 				warnings = merge(warnings, []string{"This old baseline entry may cover several findings. Run -accept to upgrade it:\n    " + outdated[w][i]})

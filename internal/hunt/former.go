@@ -66,7 +66,7 @@ func (r *Result) outdated() map[*ci.Occurrence][]string {
 	}
 	entries := map[*ci.Occurrence][]string{}
 	for _, k := range r.kinds() {
-		if k.ID == raceRule || k.ID == timingRule || k.ID == clockRule || k.ID == faultRule { // these have no former entries
+		if slices.Contains([]string{raceRule, timingRule, clockRule, faultRule}, k.ID) { // these have no former entries
 			continue
 		}
 		for _, now := range k.Findings {

@@ -41,9 +41,14 @@ func (r *Result) requestFinding(sightings requests.Finding) *ci.Finding {
 	p, first := r.requests.pkg, sightings[0]
 	place := event.Innermost(first.Stack())
 	f := &ci.Finding{Cause: printable(strings.TrimPrefix(place.String()+": "+first.Clause(), ": ")), Site: r.requestSite(first, first.Kind, first.Culprit.Label)}
-	f.File, f.Line = r.settings.Requests, r.requests.Requests[first.Blamed()-1].Line
-	if f.Artifact = p.root.Artifact(absolute(f.File)); within(place.File, p.Module.Dir) {
-		f.File, f.Line, f.Artifact = p.relative(place.File), place.Line, p.root.Artifact(place.File)
+	if within(place.File, p.Module.Dir) {
+		f.File = p.relative(place.File)
+		f.Line = place.Line
+		f.Artifact = p.root.Artifact(place.File)
+	} else {
+		f.File = r.settings.Requests
+		f.Line = r.requests.Requests[first.Blamed()-1].Line
+		f.Artifact = p.root.Artifact(absolute(f.File))
 	}
 	f.ID = p.ImportPath + ": " + f.Site
 	for _, s := range sightings {

@@ -168,7 +168,9 @@ func (s *Sighting) hasOnlySubjectsOf(t *Sighting) bool {
 }
 
 func (s *Sighting) hasRequestsOf(t *Sighting) bool {
-	return s.Request == t.Request && s.Rival == t.Rival || s.Request == t.Rival && s.Rival == t.Request
+	same := s.Request == t.Request && s.Rival == t.Rival
+	exchanged := s.Request == t.Rival && s.Rival == t.Request
+	return same || exchanged
 }
 
 // sharesCause reports whether the sightings at two lines have one cause. They do if they show in the

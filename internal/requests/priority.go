@@ -114,7 +114,8 @@ func (h *Hunt) harm(s *Sighting) int {
 // isRead reports whether a request of the list that changes nothing reads a table.
 func (h *Hunt) isRead(table string) bool {
 	return slices.ContainsFunc(h.Requests, func(r *Request) bool {
-		return r.OK() && (r.Clean.Safe || len(r.changes) == 0) && r.reads[wire.BareName(table)]
+		onlyReads := r.OK() && (r.Clean.Safe || len(r.changes) == 0)
+		return onlyReads && r.reads[wire.BareName(table)]
 	})
 }
 

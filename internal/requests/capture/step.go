@@ -48,9 +48,7 @@ func (s *step) writes() bool {
 
 // nextMethod returns the method with which a hunt follows the redirect of s.
 func (s *step) nextMethod() string {
-	movedPost := s.Response.Status <= http.StatusFound && s.Request.Method == http.MethodPost
-	seeOther := s.Response.Status == http.StatusSeeOther && s.writes()
-	if movedPost || seeOther {
+	if s.Request.BecomesGet(s.Response.Status) {
 		return http.MethodGet
 	}
 	return s.Request.Method

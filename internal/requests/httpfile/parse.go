@@ -148,7 +148,7 @@ func (p *parser) parseLine(line string) error {
 		return expected("a header or a body", excerpt(line)+" of another dialect", `remove that part, or include a body with such text by "< ./file"`)
 	case p.section == inHeader && trimmed == "":
 		p.section = inBody
-	case p.section == inHeader && r.Header == nil && (urlLine.MatchString(line) || continues(line)):
+	case p.section == inHeader && r.Header == nil && continuesURL(line):
 		r.URL += strings.TrimSpace(httpVersion.ReplaceAllString(" "+trimmed, ""))
 	case p.section == inHeader && continues(line):
 		r.Header[len(r.Header)-1].Value += " " + trimmed
@@ -168,6 +168,8 @@ func (p *parser) parseLine(line string) error {
 	}
 	return nil
 }
+
+func continuesURL(line string) bool { return urlLine.MatchString(line) || continues(line) }
 
 // continues reports whether a line is the continuation of a URL or a header.
 func continues(line string) bool {

@@ -56,9 +56,7 @@ func redirect(req wire.Request, resp wire.Response) (next wire.Request, ok bool)
 		return req, false
 	}
 	req.URL = to.String()
-	movedPost := resp.Status <= http.StatusFound && req.Method == http.MethodPost
-	seeOther := resp.Status == http.StatusSeeOther && req.Method != http.MethodHead
-	if movedPost || seeOther {
+	if req.BecomesGet(resp.Status) {
 		req.Method, req.Body, req.Header = http.MethodGet, nil, req.Header.Clone()
 		req.Header.Del("Content-Type")
 	}

@@ -16,6 +16,13 @@ type Request struct {
 	NoCookieJar bool // it neither sends the cookies of earlier responses, nor stores its own
 }
 
+// BecomesGet reports whether a browser follows a redirect with this status by a GET without a body.
+func (r Request) BecomesGet(status int) bool {
+	movedPost := status <= http.StatusFound && r.Method == http.MethodPost
+	seeOther := status == http.StatusSeeOther && r.Method != http.MethodHead
+	return movedPost || seeOther
+}
+
 // A Response is an HTTP response.
 type Response struct {
 	Status int // 0 if there was none
