@@ -11,7 +11,7 @@ require (
 
 require (
 	github.com/golang/snappy v0.0.1 // indirect
-	go.yaml.in/yaml/v3 v3.0.5 // indirect
+	go.yaml.in/yaml/v3 v3.0.6 // indirect
 )
 
 require (
