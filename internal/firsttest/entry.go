@@ -5,12 +5,13 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/base/gosource"
 )
 
 // entryNames are the functions that may run a library as a service, in order of preference.
@@ -74,12 +75,12 @@ func findEntry(t *target) (*entry, error) {
 			continue
 		}
 		e := &entry{name: name, fails: f.Results.NumFields() == 1}
-		if e.fails && types.ExprString(f.Results.List[0].Type) != "error" {
+		if e.fails && gosource.Expr(f.Results.List[0].Type) != "error" {
 			continue
 		}
 		for _, p := range f.Params.List {
 			for _, n := range p.Names {
-				e.args = append(e.args, e.argument(n.Name, types.ExprString(p.Type), structs, "/var/lib/"+t.shortName()))
+				e.args = append(e.args, e.argument(n.Name, gosource.Expr(p.Type), structs, "/var/lib/"+t.shortName()))
 			}
 		}
 		if len(e.args) == f.Params.NumFields() && !slices.Contains(e.args, argument{}) {
@@ -109,7 +110,7 @@ func (e *entry) argument(name, typ string, structs map[string]*ast.StructType, d
 			if !n.IsExported() {
 				continue
 			}
-			if a := e.argument(n.Name, types.ExprString(f.Type), nil, dataDir); a.expr != "" {
+			if a := e.argument(n.Name, gosource.Expr(f.Type), nil, dataDir); a.expr != "" {
 				fields = append(fields, n.Name+": "+a.expr)
 			}
 		}

@@ -5,13 +5,13 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/gosource"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -68,7 +68,7 @@ func enclosing(source []byte, line int) (name string, start int) {
 			continue
 		}
 		if fn.Recv.NumFields() > 0 {
-			name = strings.TrimPrefix(types.ExprString(fn.Recv.List[0].Type), "*") + "."
+			name = strings.TrimPrefix(gosource.Expr(fn.Recv.List[0].Type), "*") + "."
 		}
 		return name + fn.Name.Name, start
 	}

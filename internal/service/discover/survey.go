@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"go/ast"
+	"go/doc"
 	"go/parser"
 	"go/token"
-	"go/types"
 	"maps"
 	"os"
 	"path"
@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/customary"
+	"github.com/dstkit/dst/internal/base/gosource"
 	"github.com/dstkit/dst/internal/gocmd/programs"
 	"github.com/dstkit/dst/internal/service/observer"
 )
@@ -173,7 +174,7 @@ func (s *Survey) readFields(typ ast.Expr, stem string) {
 			next := stem + strings.TrimSuffix(upperSnake(name), "_") + "_"
 			if _, inline := inner.(*ast.StructType); inline {
 				s.readFields(inner, next)
-			} else if isAddress(next+"HOST") && types.Universe.Lookup(types.ExprString(inner)) == nil { // a struct that is declared elsewhere
+			} else if isAddress(next+"HOST") && !doc.IsPredeclared(gosource.Expr(inner)) { // a struct that is declared elsewhere
 				for part := range strings.FieldsSeq("URL DSN ADDR HOST PORT USER USERNAME PASSWORD NAME DATABASE SSLMODE") {
 					s.described[next+part] = true
 				}
@@ -183,7 +184,7 @@ func (s *Survey) readFields(typ ast.Expr, stem string) {
 }
 
 func (s *Survey) readCall(call *ast.CallExpr, routes *routeFile) {
-	if len(call.Args) == 1 && validVariable.MatchString(stringOf(call.Args[0])) && envCall.MatchString(types.ExprString(call.Fun)) {
+	if len(call.Args) == 1 && validVariable.MatchString(stringOf(call.Args[0])) && envCall.MatchString(gosource.Expr(call.Fun)) {
 		s.read[stringOf(call.Args[0])] = true
 	}
 	selector, ok := call.Fun.(*ast.SelectorExpr)
