@@ -9,9 +9,9 @@
 //
 // # Use
 //
-// [Find] asks the go command which toolchain it uses, and refuses what is not
+// [Find] asks the go command which toolchain it uses, and selects another if that is not
 // [Supported]. [Make] makes a [Tree] of it in the cache folder: a GOROOT that consists
-// of links to the user's, but for the files that differ. With GOROOT set to that, any go
+// mostly of links to the user's, but for the files that differ. With GOROOT set to that, any go
 // command, and all tools that run one, make simulation builds. [Diff] prints the patches
 // for reading.
 //

@@ -2,7 +2,6 @@ package seam
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 )
 
@@ -18,6 +17,8 @@ type Edit struct {
 type Patch struct {
 	File  string // path below GOROOT/src, slash separated
 	Edits []Edit
+
+	optional *feature // nil if simulations need the patch
 }
 
 // An AnchorError reports that a GOROOT's file does not read as a patch expects.
@@ -28,6 +29,7 @@ type AnchorError struct {
 	Anchor  string // text looked for
 	Want    int    // how often it was expected
 	Got     int    // how often it was found; -1 when In itself was not found
+	Loss    string // if the patch is optional, what a user notices without it
 }
 
 func (e *AnchorError) Error() string {
@@ -75,18 +77,21 @@ func (p *Patch) Apply(src string) (string, error) {
 	return src, nil
 }
 
-var closing = regexp.MustCompile(`(?m)^[})].*$`)
-
 // declaration finds the top-level declaration of a gofmt-ed file that starts
 // with head: from the line that begins with it to the line that closes it.
 func declaration(src, head string) (start, end int, ok bool) {
-	i := strings.Index("\n"+src, "\n"+head)
-	if i < 0 || strings.Contains(src[i+1:], "\n"+head) {
+	if !strings.HasPrefix(src, head) {
+		start = strings.Index(src, "\n"+head) + 1
+	}
+	if !strings.HasPrefix(src[start:], head) || strings.Contains(src[start:], "\n"+head) {
 		return 0, 0, false
 	}
-	loc := closing.FindStringIndex(src[i:])
-	if loc == nil {
-		return 0, 0, false
+	end = start
+	for line := range strings.Lines(src[start:]) {
+		if line[0] == '}' || line[0] == ')' {
+			return start, end + len(strings.TrimSuffix(line, "\n")), true
+		}
+		end += len(line)
 	}
-	return i, i + loc[1], true
+	return 0, 0, false
 }

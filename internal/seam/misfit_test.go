@@ -25,6 +25,7 @@ func TestTryListsEveryMisfit(t *testing.T) {
 		{File: "runtime/proc.go", Anchor: "runqput(", Want: 1, Got: 2},
 		{File: "runtime/gone.go", Anchor: "y", Want: 1, Got: 0},
 	}}
+	got.Patched = nil
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

@@ -3,7 +3,7 @@ package seam
 // allocPatches tune memory management for sweeps, in which the whole heap and all goroutines are
 // replaced many times a second. No run can observe them. See files/runtime/dst_alloc.go.txt.
 func allocPatches() []Patch {
-	return []Patch{
+	return feature{loss: "seeds spend more time on memory management"}.of([]Patch{
 		// Package sched collects garbage between runs, when little is reachable. With this minimum
 		// heap, most runs need no other collection.
 		{File: "runtime/mgcpacer.go", Edits: []Edit{
@@ -32,5 +32,5 @@ func allocPatches() []Patch {
 		{File: "runtime/mgcscavenge.go", Edits: []Edit{
 			{In: "func gcPaceScavenger(", Find: "\tgcPercentGoal += ", Replace: "\tgcPercentGoal = max(gcPercentGoal, gcController.heapMinimum)\n$0"},
 		}},
-	}
+	}...)
 }

@@ -29,11 +29,10 @@ func compilerPatches() []Patch {
 			{Find: "// StaticName returns a name backed by a", Replace: "// DstShared is set while a variable is initialized that all simulated processes share, and\n// DstTable if that is a table.\nvar DstShared, DstTable bool\n\n$0"},
 		}},
 		{File: "cmd/compile/internal/pkginit/init.go", Edits: []Edit{
-			{Find: "\nimport (\n", Replace: "$0\t\"cmd/compile/internal/dst\"\n"},
 			{In: "func MakeTask()", Find: "\tvar fns []*obj.LSym ", Replace: "\tvar dstFns []*obj.LSym // those that each simulated process calls\n$0"},
 			{In: "func MakeTask()", Find: "\t\t\t\ts.StaticInit(n)\n", Replace: "\t\t\t\tdstStaticInit(&s, n)\n"},
 			{In: "func MakeTask()", Find: "\t\tfns = append(fns, fn.Nname.Linksym())\n",
-				Replace: "$0\t\tif fn.Sym().Name == \"init\" && dstEach || fn.Sym().Name != \"init\" && !dst.SharedAt(fn.Pos()) {\n\t\t\tdstFns = append(dstFns, fn.Nname.Linksym())\n\t\t}\n"},
+				Replace: "$0\t\tif dstAtEachBoot(fn) {\n\t\t\tdstFns = append(dstFns, fn.Nname.Linksym())\n\t\t}\n"},
 			// Package runtime takes any state but 1 and 2 for that of a package which is not
 			// initialized yet.
 			{In: "func MakeTask()", Find: "objw.Uint32(lsym, ot, 0)", Replace: "objw.Uint32(lsym, ot, 4+uint32(len(dstFns)))"},
@@ -55,8 +54,24 @@ func compilerPatches() []Patch {
 		{File: "cmd/link/internal/ld/data.go", Edits: []Edit{
 			{In: "func (ctxt *Link) dodata(", Find: "\t\tst := state.symType(s)\n", Replace: "\t\tst := state.dstPlace(s, state.symType(s))\n"},
 			{In: "func (p *GCProg) AddSym(", Find: "\tldr := p.ctxt.loader\n", Replace: "\tif dstFlat[s] {\n\t\treturn\n\t}\n$0"},
-			{In: "func (ctxt *Link) textaddress(", Find: "\tif *flagRandLayout != 0 {\n", Replace: "\tctxt.dstGroupHot()\n$0"},
 			{In: "func (state *dodataState) dodataSect(", Find: "\t// Set alignment, construct result\n", Replace: "\tdstSort(symn, sl)\n\n$0"},
 		}},
 	}
+}
+
+// layoutPatches place the functions that most seeds call together.
+func layoutPatches() []Patch {
+	layout := feature{"short seeds are slower", []string{"cmd/link/internal/ld/dst_hot.go"}}
+	return layout.of(Patch{File: "cmd/link/internal/ld/data.go", Edits: []Edit{
+		{In: "func (ctxt *Link) textaddress(", Find: "\tif *flagRandLayout != 0 {\n", Replace: "\tctxt.dstGroupHot()\n$0"},
+	}})
+}
+
+// defaultsPatches make the compiler faster.
+func defaultsPatches() []Patch {
+	defaults := feature{"builds take longer", []string{"cmd/compile/internal/dst/defaults.go"}}
+	return defaults.of(Patch{File: "cmd/compile/internal/gc/main.go", Edits: []Edit{
+		{Find: "\nimport (\n", Replace: "$0\t\"cmd/compile/internal/dst\"\n"},
+		{In: "func Main(", Find: "\tbase.ParseFlags()\n", Replace: "$0\tdst.SetDefaults()\n"},
+	}})
 }

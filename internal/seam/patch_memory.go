@@ -20,7 +20,12 @@ func memoryPatches() []Patch {
 		{File: "time/zoneinfo_unix.go", Edits: []Edit{
 			{In: "func initLocal()", Find: "\ttz, ok := ", Replace: "\tif !dstInProcess() {\n\t\tlocalLoc.name = \"UTC\"\n\t\treturn\n\t}\n$0"},
 		}},
-		// These make the variables of a process smaller, or faster to initialize.
+	}
+}
+
+// bootPatches make the variables of a process smaller, or faster to initialize.
+func bootPatches() []Patch {
+	return feature{"processes boot more slowly", []string{"internal/godebug/dst.go"}}.of([]Patch{
 		{File: "encoding/base64/base64.go", Edits: []Edit{
 			sharedValue("StdEncoding", "dstStd"), sharedValue("RawStdEncoding", "dstRawStd"),
 			sharedValue("URLEncoding", "dstURL"), sharedValue("RawURLEncoding", "dstRawURL"),
@@ -30,7 +35,7 @@ func memoryPatches() []Patch {
 			{Find: "table [64]divisor", Replace: "table *[64]divisor"},
 			{Find: "\t\tcacheBase10.Lock()\n", Replace: "$0\t\tif cacheBase10.table == nil {\n\t\t\tcacheBase10.table = new([64]divisor)\n\t\t}\n"},
 		}},
-	}
+	}...)
 }
 
 // sharedValue moves the initial value of a variable to a new one, which the compiler's tables.go

@@ -32,18 +32,6 @@ func randomPatches(release string) []Patch {
 		}},
 		// These ask on behalf of the program: for them, rand draws.
 		draws("math/rand/rand.go"), draws("math/rand/v2/rand.go"), draws("os/tempfile.go"), draws("net/dnsclient.go"), draws(maphash),
-		// A diagnosis can replace the seed of a generator, which may come from the clock.
-		{File: "math/rand/rng.go", Edits: []Edit{
-			{In: "func (rng *rngSource) Seed(", Find: "\trng.tap = 0\n", Replace: "\tseed = int64(dstSeeded(uint64(seed)))\n$0"},
-		}},
-		{File: "math/rand/v2/pcg.go", Edits: []Edit{
-			{In: "func NewPCG(", Find: "PCG{seed1, seed2}", Replace: "PCG{dstSeeded(seed1), dstSeeded(seed2)}"},
-			{In: "func (p *PCG) Seed(", Find: "= seed1", Replace: "= dstSeeded(seed1)"},
-			{In: "func (p *PCG) Seed(", Find: "= seed2", Replace: "= dstSeeded(seed2)"},
-		}},
-		{File: "math/rand/v2/chacha8.go", Edits: []Edit{
-			{Find: "c.state.Init(seed)", Replace: "c.state.Init(dstSeededBytes(seed))", Count: 2},
-		}},
 		{File: "internal/runtime/maps/table.go", Edits: []Edit{
 			{In: "func (it *Iter) Init(", Find: " = rand()\n", Replace: " = dstIterRand()\n", Count: 2},
 		}},
@@ -63,4 +51,22 @@ func draws(file string) Patch {
 	return Patch{File: file, Edits: []Edit{
 		{Find: "//go:linkname runtime_rand runtime.rand\n", Replace: "//go:linkname runtime_rand runtime.dst_rand\n"},
 	}}
+}
+
+// seedPatches let a diagnosis replace the seed of a generator, which may come from the clock.
+func seedPatches() []Patch {
+	seeds := feature{"a diagnosis cannot name the seed of a random generator", []string{"math/rand/dst.go", "math/rand/v2/dst.go"}}
+	return seeds.of([]Patch{
+		{File: "math/rand/rng.go", Edits: []Edit{
+			{In: "func (rng *rngSource) Seed(", Find: "\trng.tap = 0\n", Replace: "\tseed = int64(dstSeeded(uint64(seed)))\n$0"},
+		}},
+		{File: "math/rand/v2/pcg.go", Edits: []Edit{
+			{In: "func NewPCG(", Find: "PCG{seed1, seed2}", Replace: "PCG{dstSeeded(seed1), dstSeeded(seed2)}"},
+			{In: "func (p *PCG) Seed(", Find: "= seed1", Replace: "= dstSeeded(seed1)"},
+			{In: "func (p *PCG) Seed(", Find: "= seed2", Replace: "= dstSeeded(seed2)"},
+		}},
+		{File: "math/rand/v2/chacha8.go", Edits: []Edit{
+			{Find: "c.state.Init(seed)", Replace: "c.state.Init(dstSeededBytes(seed))", Count: 2},
+		}},
+	}...)
 }

@@ -34,7 +34,7 @@ func syncPatches() []Patch {
 		}},
 		{File: "cmd/compile/internal/ssagen/ssa.go", Edits: []Edit{
 			{In: "func buildssa(", Find: "\ts.stmtList(fn.Body)\n", Replace: "\ts.dstEntry()\n$0"},
-			{In: "func (s *state) stmt(", Find: "\t\ts.newValue1I(ssa.OpInlMark, types.TypeVoid, n.Index, s.mem())\n", Replace: "$0\t\ts.dstInlined(n)\n"},
+			{In: "func (s *state) stmt(", Find: "OpInlMark, types.TypeVoid, n.Index, s.mem())\n", Replace: "$0\t\ts.dstInlined(n)\n"},
 			{In: "func (s *state) intrinsicCall(", Find: "\tv := findIntrinsic(", Replace: "\ts.dstSync(n)\n$0"},
 			{In: "func (s *state) call(", Find: "\ts.prevCall = nil\n", Replace: "\tif k == callNormal {\n\t\ts.dstSync(n)\n\t}\n$0"},
 		}},

@@ -1,5 +1,7 @@
 package seam
 
+import "slices"
+
 // patches returns the edits for a Go release ("1.26", "1.27").
 func patches(release string) []Patch {
 	list := compilerPatches()
@@ -14,12 +16,12 @@ func patches(release string) []Patch {
 	list = append(list, kernelPatches()...)
 	list = append(list, processPatches()...)
 	list = append(list, collectPatches(release)...)
-	list = append(list, allocPatches()...)
-	list = append(list, memoPatches()...)
 	list = append(list, netPatches()...)
 	list = append(list, orderPatches(release)...)
 	list = append(list, tlsPatch(), httpPatch())
 	list = append(list, linknamePatch())
 	list = append(list, portablePatches(release)...)
-	return list
+
+	// The optional patches come last, so that no anchor above can depend on them.
+	return slices.Concat(list, allocPatches(), memoPatches(), bootPatches(), layoutPatches(), seedPatches(), defaultsPatches())
 }

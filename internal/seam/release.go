@@ -14,16 +14,28 @@ import (
 // Supported lists the Go releases that the patches are made for.
 func Supported() []string { return []string{"1.26", "1.27"} }
 
+// fallback is the version that dst selects if the installed one is not supported.
+const fallback = "go1.27.3"
+
+// Newest returns the last of the [Supported] releases.
+func Newest() string { return Supported()[len(Supported())-1] }
+
+// isNewer reports whether a version, or a preview, belongs to a release after the supported ones.
+func isNewer(v string) bool { return version.Compare(version.Lang(Number(v)), "go"+Newest()) > 0 }
+
 // A ReleaseError refuses a Go release that no patches are made for.
 type ReleaseError struct {
 	Found  string // what the GOROOT calls itself, e.g. "go1.25.4" or "devel"
 	GOROOT string
+	Advice string // why no supported release was selected, and how to get one
 }
 
 func (e *ReleaseError) Error() string {
-	s := Supported()
-	return fmt.Sprintf("simulation builds need Go %s (a release, no development or preview version), found %s in %s; install one of these, or select one with GOTOOLCHAIN, e.g. GOTOOLCHAIN=go%s.0",
-		strings.Join(s, " or "), e.Found, e.GOROOT, s[len(s)-1])
+	message := fmt.Sprintf("simulation builds need Go %s, found %s in %s; %s", strings.Join(Supported(), " or "), e.Found, e.GOROOT, e.Advice)
+	if isNewer(e.Found) {
+		message += fmt.Sprintf("; to try %s itself, set %s=on", Number(e.Found), NewerVariable)
+	}
+	return message
 }
 
 // A PlatformError refuses a target that cannot be simulated.

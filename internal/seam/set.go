@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-//go:embed all:files
+//go:embed all:files names
 var embedded embed.FS
 
 // A set is all that makes one simulation build differ from the GOROOT.
@@ -28,6 +28,11 @@ func setFor(release string) (*set, error) {
 	if err != nil {
 		return nil, err
 	}
+	names, err := embedded.ReadFile("names/go" + release + ".go.txt")
+	if err != nil {
+		return nil, err
+	}
+	added["cmd/compile/internal/dst/names/names.go"] = string(names)
 	return &set{patches: patches(release), added: added}, nil
 }
 
@@ -58,27 +63,19 @@ type change struct {
 	added  bool // the GOROOT has no such file
 }
 
-// changes applies the set to t's GOROOT, in memory, ordered by file.
+// changes applies the set to t's GOROOT, in memory, ordered by file. It leaves out each optional
+// feature that does not fit, with a notice.
 func (s *set) changes(t *Toolchain) ([]change, error) {
 	byFile := make(map[string]*change)
 	for _, p := range s.patches {
-		c := byFile[p.File]
-		if c == nil {
-			data, err := os.ReadFile(filepath.Join(t.GOROOT, "src", filepath.FromSlash(p.File)))
-			if err != nil {
-				return nil, fmt.Errorf("%s does not fit the simulation patches: expected the file src/%s: %w; use an unmodified Go of a supported release", t.Version, p.File, err)
-			}
-			c = &change{file: p.File, before: string(data), after: string(data)}
-			byFile[p.File] = c
+		err := p.applyTo(byFile, t)
+		if err != nil && p.optional != nil {
+			notify("an optional patch does not fit src/%s of %s, so %s; update dst", p.File, t.Version, p.optional.loss)
+			return s.without(p.optional).changes(t)
 		}
-		after, err := p.Apply(c.after)
 		if err != nil {
-			if ae, ok := errors.AsType[*AnchorError](err); ok {
-				ae.Version = t.Version
-			}
 			return nil, err
 		}
-		c.after = after
 	}
 	for _, file := range slices.Sorted(maps.Keys(s.added)) {
 		text := s.added[file]
@@ -95,4 +92,24 @@ func (s *set) changes(t *Toolchain) ([]change, error) {
 	}
 	sort.Slice(list, func(i, j int) bool { return list[i].file < list[j].file })
 	return list, nil
+}
+
+// applyTo adds the edits of p to the change of its file.
+func (p *Patch) applyTo(byFile map[string]*change, t *Toolchain) error {
+	c := byFile[p.File]
+	if c == nil {
+		data, err := os.ReadFile(filepath.Join(t.GOROOT, "src", filepath.FromSlash(p.File)))
+		if err != nil {
+			return fmt.Errorf("%s does not fit the simulation patches: expected the file src/%s: %w; use an unmodified Go of a supported release", t.Version, p.File, err)
+		}
+		c = &change{file: p.File, before: string(data)}
+		c.after = c.before
+		byFile[p.File] = c
+	}
+	after, err := p.Apply(c.after)
+	if ae, ok := errors.AsType[*AnchorError](err); ok {
+		ae.Version = t.Version
+	}
+	c.after = after
+	return err
 }

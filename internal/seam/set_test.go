@@ -1,7 +1,8 @@
 package seam
 
 import (
-	"go/format"
+	"go/parser"
+	"go/token"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -53,14 +54,18 @@ func TestPatchesFit(t *testing.T) {
 				}
 				if strings.HasSuffix(c.file, ".go") {
 					// This Go may be older than the one that is patched.
-					_, was := format.Source([]byte(c.before))
-					if _, err := format.Source([]byte(c.after)); err != nil && (c.added || was == nil) {
+					if err := parse(c.after); err != nil && (c.added || parse(c.before) == nil) {
 						t.Errorf("%s is no Go once patched: %v", c.file, err)
 					}
 				}
 			}
 		})
 	}
+}
+
+func parse(source string) error {
+	_, err := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution)
+	return err
 }
 
 func TestAddedFiles(t *testing.T) {

@@ -20,47 +20,49 @@ type Toolchain struct {
 	GOROOT     string
 	Version    string // from GOROOT/VERSION, e.g. "go1.26.8"
 	Reported   string // by the go command, e.g. "go1.26.8-X:nodwarf5"
-	Release    string // one of Supported
+	Release    string // whose patches apply: one of Supported
 	GOOS       string
 	GOARCH     string
 	GOMODCACHE string
 	GOCACHE    string
 	GOFLAGS    string // effective, whether from the environment or from go env -w
+
+	GOEXPERIMENT string
 }
 
-// Find asks the go command in PATH which toolchain it uses in dir ("" is the
-// working directory), and refuses a release or platform that has no patches.
-func Find(dir string) (*Toolchain, error) { return find(dir, nil) }
+// Find asks the go command in PATH which toolchain it uses in dir ("" is the working directory). If
+// that release is not supported, Find selects one that is, where GOTOOLCHAIN and the module allow it.
+func Find(dir string) (*Toolchain, error) { return query{dir: dir}.find() }
 
 // FindFor is like [Find] for a platform other than that of the environment.
 func FindFor(dir, goos, goarch string) (*Toolchain, error) {
-	return find(dir, []string{"GOOS=" + goos, "GOARCH=" + goarch})
+	return query{dir, []string{"GOOS=" + goos, "GOARCH=" + goarch}}.find()
 }
 
-func find(dir string, vars []string) (*Toolchain, error) {
+// A query is the directory and the additional variables with which go env runs.
+type query struct {
+	dir  string
+	vars []string
+}
+
+// A goEnv is the answer of go env.
+type goEnv struct {
+	GOROOT, GOVERSION, GOTOOLCHAIN string
+	GOOS, GOARCH, GOEXPERIMENT     string
+	GOMODCACHE, GOCACHE, GOFLAGS   string
+	GOMOD, GOWORK                  string
+
+	command string // the path of the go command
+	version string // from GOROOT/VERSION
+}
+
+func (q query) find() (*Toolchain, error) {
 	forgetRemovedTree()
-	gocmd, err := exec.LookPath("go")
+	permitted, err := permitsNewer()
 	if err != nil {
-		return nil, fmt.Errorf("expected a go command in PATH, found none (%w); install Go, or add its bin directory to PATH", err)
+		return nil, err
 	}
-	cmd := exec.Command(gocmd, "env", "-json", "GOROOT", "GOVERSION", "GOOS", "GOARCH", "GOMODCACHE", "GOCACHE", "GOFLAGS")
-	cmd.Dir = dir
-	cmd.Env = append(cmd.Environ(), vars...)
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output() //dst:ignore escape the go command knows its own root
-	if err != nil {
-		return nil, fmt.Errorf("cannot find the Go toolchain: %s env failed: %w\n%s", gocmd, err, strings.TrimSpace(stderr.String()))
-	}
-	var env struct{ GOROOT, GOVERSION, GOOS, GOARCH, GOMODCACHE, GOCACHE, GOFLAGS string }
-	if err := json.Unmarshal(out, &env); err != nil {
-		return nil, fmt.Errorf("cannot find the Go toolchain: expected JSON from %s env -json, found %q: %w", gocmd, out, err)
-	}
-	if env.GOROOT == "" {
-		return nil, errors.New("the go command names no GOROOT; set GOROOT to a Go installation")
-	}
-	env.GOROOT = originOf(env.GOROOT)
-	v, err := readVersion(env.GOROOT)
+	env, err := q.ask()
 	if err != nil {
 		return nil, err
 	}
@@ -68,21 +70,59 @@ func find(dir string, vars []string) (*Toolchain, error) {
 	if !platform.Supported(env.GOOS, env.GOARCH) {
 		return nil, &PlatformError{env.GOOS, env.GOARCH}
 	}
-	release, ok := releaseOf(v)
-	if !ok {
-		return nil, &ReleaseError{Found: v, GOROOT: env.GOROOT}
+	release, supported := releaseOf(env.version)
+	switch {
+	case supported:
+	case permitted && isNewer(env.version):
+		release = Newest()
+	default:
+		env, err = q.selectSupported(env)
+		if err != nil {
+			return nil, err
+		}
+		release, _ = releaseOf(env.version)
 	}
 	// A go command and a GOROOT of two versions do not build anything; the
 	// compiler's own message about it is hard to read.
-	if Number(env.GOVERSION) != Number(v) {
-		return nil, fmt.Errorf("the go command %s is %s, but GOROOT %s holds %s; unset GOROOT, or put GOROOT/bin first in PATH", gocmd, env.GOVERSION, env.GOROOT, v)
+	if Number(env.GOVERSION) != Number(env.version) {
+		return nil, fmt.Errorf("the go command %s is %s, but GOROOT %s holds %s; unset GOROOT, or put GOROOT/bin first in PATH", env.command, env.GOVERSION, env.GOROOT, env.version)
 	}
 	return &Toolchain{
-		GOROOT: filepath.Clean(env.GOROOT), Version: v, Reported: env.GOVERSION, Release: release,
-		GOOS: env.GOOS, GOARCH: env.GOARCH,
+		GOROOT: filepath.Clean(env.GOROOT), Version: env.version, Reported: env.GOVERSION, Release: release,
+		GOOS: env.GOOS, GOARCH: env.GOARCH, GOEXPERIMENT: env.GOEXPERIMENT,
 		GOMODCACHE: env.GOMODCACHE, GOCACHE: env.GOCACHE, GOFLAGS: env.GOFLAGS,
 	}, nil
 }
+
+func (q query) ask() (*goEnv, error) {
+	gocmd, err := exec.LookPath("go")
+	if err != nil {
+		return nil, fmt.Errorf("expected a go command in PATH, found none (%w); install Go, or add its bin directory to PATH", err)
+	}
+	cmd := exec.Command(gocmd, "env", "-json", "GOROOT", "GOVERSION", "GOTOOLCHAIN", "GOOS", "GOARCH", "GOEXPERIMENT",
+		"GOMODCACHE", "GOCACHE", "GOFLAGS", "GOMOD", "GOWORK")
+	cmd.Dir = q.dir
+	cmd.Env = append(cmd.Environ(), q.vars...)
+	var stderr bytes.Buffer
+	cmd.Stderr = &stderr
+	out, err := cmd.Output() //dst:ignore escape the go command knows its own root
+	if err != nil {
+		return nil, fmt.Errorf("cannot find the Go toolchain: %s env failed: %w\n%s", gocmd, err, strings.TrimSpace(stderr.String()))
+	}
+	env := &goEnv{command: gocmd}
+	if err := json.Unmarshal(out, env); err != nil {
+		return nil, fmt.Errorf("cannot find the Go toolchain: expected JSON from %s env -json, found %q: %w", gocmd, out, err)
+	}
+	if env.GOROOT == "" {
+		return nil, errors.New("the go command names no GOROOT; set GOROOT to a Go installation")
+	}
+	env.GOROOT = originOf(env.GOROOT)
+	env.version, err = readVersion(env.GOROOT)
+	return env, err
+}
+
+// Newer reports whether the toolchain is of a release that only [NewerVariable] permits.
+func (t *Toolchain) Newer() bool { return isNewer(t.Version) }
 
 // Go is the go command that belongs to the GOROOT.
 func (t *Toolchain) Go() string { return filepath.Join(t.GOROOT, "bin", "go"+exeSuffix) }

@@ -2,7 +2,6 @@ package seam
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -10,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -47,7 +45,7 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 	if built(dir) { // by the process that had the lock
 		return dir, nil
 	}
-	fmt.Fprintf(say, "dst: building the compiler of %s for simulation (once per Go version; under a minute on two cores)\n", t.Version)
+	fmt.Fprintf(say, "dst: building the compiler of %s for simulation (once per Go version; up to a minute on two idle cores)\n", t.Version)
 	start := time.Now()
 	root := filepath.Join(dir, "goroot")
 	files = maps.Clone(files)
@@ -71,12 +69,7 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 	// The compiler also refuses a go command whose version differs from its own.
 	ldflags := "-ldflags=-w -X cmd/internal/objabi.dstKey=" + key + " -X 'runtime.buildVersion=" + t.Reported + "'"
 	args := []string{"build", "-pgo=off", ldflags, "-o", tmp + string(filepath.Separator)}
-	// No debugging information and fewer collections shorten the build. The standard library keeps
-	// its flags, since the build cache probably has it.
-	const quick = "-dwarf=false -d=gcstart=800"
-	args = append(args, "-gcflags=cmd/...="+quick)
-	// Inlining triples the time to compile this package, which is little of the compiler's work.
-	args = append(args, "-gcflags=cmd/compile/internal/ssagen=-l "+quick)
+	args = append(args, quickFlags()...)
 	for _, tool := range toolNames {
 		args = append(args, "cmd/"+tool)
 	}
@@ -94,37 +87,8 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 			return "", cacheError(err)
 		}
 	}
-	fmt.Fprintf(say, "dst: built in %v\n", time.Since(start).Round(time.Second))
+	fmt.Fprintf(say, "dst: built in %v; the first test takes about twice as long to compile\n", time.Since(start).Round(time.Second))
 	return dir, nil
-}
-
-// others are the architectures for which there are no simulation builds.
-var others = []string{"386", "ARM", "LOONG64", "MIPS", "MIPS64", "PPC64", "RISCV64", "S390X", "Wasm"}
-
-// rules finds the functions of such a file that the rest of the compiler refers to.
-var rules = regexp.MustCompile(`(?m)^func (rewrite(?:Block|Value)[0-9A-Za-z]+)(\(\w \*\w+\) bool) \{$`)
-
-// leaveOut replaces the files with the compiler's rules for other architectures by nearly
-// empty ones: they are generated, huge, and most of what takes long to compile.
-func (t *Toolchain) leaveOut(files map[string]file) error {
-	for _, arch := range others {
-		for _, part := range []string{"", "latelower", "splitload"} {
-			name := "src/cmd/compile/internal/ssa/rewrite" + arch + part + ".go"
-			source, err := os.ReadFile(filepath.Join(t.GOROOT, filepath.FromSlash(name)))
-			if errors.Is(err, fs.ErrNotExist) {
-				continue
-			}
-			if err != nil {
-				return err
-			}
-			text := "package ssa\n"
-			for _, f := range rules.FindAllSubmatch(source, -1) {
-				text += fmt.Sprintf("\nfunc %s%s { panic(\"not for simulation\") }\n", f[1], f[2])
-			}
-			files[name] = file{text: text}
-		}
-	}
-	return nil
 }
 
 // built reports whether all tools are in dir. Each gets there by a rename, so it is complete.

@@ -18,13 +18,13 @@ import (
 )
 
 // treeFormat is part of every tree's key. Raise it when the layout of trees changes.
-const treeFormat = 1
+const treeFormat = 2
 
 // originName is a file of a tree that names the GOROOT which it was made from.
 const originName = "dst-origin"
 
 // A Tree is a GOROOT for simulation builds, in the cache folder. It is the user's own
-// with other files in some places: all the rest are links.
+// with other files in some places: the rest are links or copies.
 type Tree struct {
 	GOROOT string // the tree
 	Key    string // names the contents: equal keys are equal trees
@@ -87,6 +87,9 @@ type file struct {
 func keyOf(t *Toolchain, files map[string]file) string {
 	h := sha256.New()
 	fmt.Fprintf(h, "format %d\ngo %s\ngoroot %s\n", treeFormat, cmp.Or(t.Reported, t.Version), t.GOROOT)
+	if t.usesSIMD() {
+		fmt.Fprintln(h, "simd")
+	}
 	for _, name := range sortedNames(files) {
 		f := files[name]
 		fmt.Fprintf(h, "%s %q %s\n", name, f.link, digest(f.text))
@@ -95,7 +98,7 @@ func keyOf(t *Toolchain, files map[string]file) string {
 }
 
 // plant makes dir a copy of root, except for the given files. Folders in which nothing
-// differs are links, and so are all other files.
+// differs are links, and so are all other files, unless they are [copied].
 //
 // It needs no lock. Each entry appears complete, by a rename or as a link, and all processes
 // that make the same tree write the same. Entries that are right are left alone, so a build
@@ -156,10 +159,17 @@ func plantFolder(dir, root, folder string, differ []string, files map[string]fil
 		return err
 	}
 	for _, e := range list {
-		if name := e.Name(); !other[name] {
-			if err := link(filepath.Join(from, name), filepath.Join(to, name), linked[name]); err != nil {
-				return err
-			}
+		name := e.Name()
+		switch {
+		case other[name]:
+			continue
+		case copied(folder):
+			err = mirror(filepath.Join(from, name), filepath.Join(to, name))
+		default:
+			err = link(filepath.Join(from, name), filepath.Join(to, name), linked[name])
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil
@@ -223,9 +233,24 @@ func digest(s string) string {
 // FirstBuild reports whether this is the first build with this tree, build cache and race setting,
 // and so has to compile the standard library. Of concurrent builds, exactly one is the first.
 func (tree *Tree) FirstBuild(gocache string, race bool) bool {
-	mark := filepath.Join(cache.Built.Path(tree.cache, tree.Key), digest(gocache)[:16]+"-race="+strconv.FormatBool(race))
-	// If the marker cannot be created, the only effect is a repeated message.
-	return cache.Use(filepath.Dir(mark)) != nil || !os.IsExist(os.Mkdir(mark, 0o750))
+	return tree.Mark(digest(gocache)[:16] + "-race=" + strconv.FormatBool(race))
+}
+
+// Mark records a fact about the tree in the cache, and reports whether it is new.
+func (tree *Tree) Mark(fact string) bool {
+	return setMark(cache.Built.Path(tree.cache, tree.Key), fact)
+}
+
+// Marked reports whether [Tree.Mark] has recorded a fact.
+func (tree *Tree) Marked(fact string) bool {
+	_, err := os.Stat(filepath.Join(cache.Built.Path(tree.cache, tree.Key), fact))
+	return err == nil
+}
+
+// setMark creates a marker in an entry of the cache, and reports whether it was missing. If it cannot
+// be created, the only effect is that a message or a test is repeated.
+func setMark(entry, name string) bool {
+	return cache.Use(entry) != nil || !os.IsExist(os.Mkdir(filepath.Join(entry, name), 0o750))
 }
 
 var exeSuffix = map[string]string{"windows": ".exe"}[runtime.GOOS]

@@ -23,6 +23,7 @@ func checkTree(t *testing.T, tc *Toolchain, tree *Tree) {
 		"src/runtime/proc.go": strings.Replace(fakeFile, "\trunqput(gp)", "\tif !held(gp) {\n\t\trunqput(gp)\n\t}", 1),
 		"src/runtime/asm.s":   "TEXT y(SB)\n",
 		"src/runtime/held.go": "package runtime\n\nfunc held(gp *g) bool { return false }\n",
+		"src/runtime/same.go": "package runtime\n",
 		"src/new/new.go":      "package new\n",
 		"dst-origin":          tc.GOROOT + "\n",
 	}
@@ -31,7 +32,7 @@ func checkTree(t *testing.T, tc *Toolchain, tree *Tree) {
 			t.Errorf("%s is\n%s\nwant\n%s", name, got, text)
 		}
 	}
-	for name, isFolder := range map[string]bool{"VERSION": false, "bin": true, "src/runtime/same.go": false, "src/fmt": true} {
+	for name, isFolder := range map[string]bool{"VERSION": false, "bin": true, "src/fmt": true} {
 		target, err := os.Readlink(filepath.Join(tree.GOROOT, name))
 		if err != nil || target != filepath.Join(tc.GOROOT, name) {
 			t.Errorf("%s is no link to the GOROOT's, but %q, %v", name, target, err)
@@ -54,6 +55,26 @@ func TestMake(t *testing.T) {
 	must(t, err)
 	if found.GOROOT != tc.GOROOT {
 		t.Errorf("from within the tree, found %s, want %s", found.GOROOT, tc.GOROOT)
+	}
+}
+
+// The go command indexes a package only if its directory has no links.
+func TestLargePackagesAreCopies(t *testing.T) {
+	tc, cache := fakeToolchain(t, t.TempDir(), "go1.26.8"), t.TempDir()
+	for _, text := range []string{"package debug\n", "package debug // edited\n"} {
+		write(t, filepath.Join(tc.GOROOT, "src/runtime/debug/stack.go"), text)
+		tree, err := fakeMake(fakeSet(), tc, cache)
+		must(t, err)
+		entries, err := os.ReadDir(filepath.Join(tree.GOROOT, "src/runtime"))
+		must(t, err)
+		for _, e := range entries {
+			if e.Type() == fs.ModeSymlink {
+				t.Errorf("%s is a link", e.Name())
+			}
+		}
+		if got := read(t, filepath.Join(tree.GOROOT, "src/runtime/debug/stack.go")); got != text {
+			t.Errorf("the copy is %q, want %q", got, text)
+		}
 	}
 }
 

@@ -16,7 +16,7 @@ var TestSettings = append(strings.Fields("known workers schedule shrink stop tra
 
 var (
 	// general names the variables that both commands honour, and that have no flag.
-	general = strings.Fields("parts limits path cache_size container container_image container_flags")
+	general = strings.Fields("parts limits path cache_size container container_image container_flags newer_go")
 
 	// private names the variables that dst sets for its own processes, and that of the workflow in
 	// docs/ci.md.

@@ -54,7 +54,7 @@ func New(dir, goroot, toolkit string) (*Overlay, error) {
 			return nil, err
 		}
 		text := string(data)
-		for _, patch := range testingPatches {
+		for _, patch := range TestingPatches {
 			if patch.File != "testing/"+f.Name() {
 				continue
 			}

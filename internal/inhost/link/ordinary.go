@@ -76,7 +76,7 @@ func (o *Overlay) Ordinary(dir, goroot, toolkit string, tests []string) (*gocmd.
 	for _, name := range []Optional{Servers, Docker} { // these run in the simulator
 		errs = append(errs, ordinary.Add(filepath.Join(toolkit, "inhost", string(name), "forward.go"), "package "+string(name)+"\n"))
 	}
-	for _, patch := range testingPatches {
+	for _, patch := range TestingPatches {
 		file := filepath.Join(goroot, "src", patch.File)
 		source, readErr := os.ReadFile(file)
 		text, err := patch.Apply(string(source))

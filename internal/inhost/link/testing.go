@@ -2,8 +2,8 @@ package link
 
 import "github.com/dstkit/dst/internal/seam"
 
-// testingPatches let package inhost take over where a test binary begins, and observe its tests.
-var testingPatches = []seam.Patch{
+// TestingPatches let package inhost take over where a test binary begins, and observe its tests.
+var TestingPatches = []seam.Patch{
 	{File: "testing/testing.go", Edits: []seam.Edit{
 		{In: "func MainStart(", Find: "\tInit()\n", Replace: `$0	// Processes share the list, and -test.shuffle changes its order.
 	tests = append([]InternalTest(nil), tests...)
