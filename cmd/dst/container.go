@@ -42,12 +42,12 @@ func runInContainer(s *launcher.Settings, verb string, args []string, stdout, st
 
 // examineContainer is dst doctor for the container, and for the machine that it sees.
 func examineContainer(s *launcher.Settings, args []string, stdout, stderr io.Writer) error {
-	asJSON, err := gocmd.OnlyFlag("doctor", "json", args)
+	flags, err := parseDoctor(args)
 	if err != nil {
 		return err
 	}
 	var out bytes.Buffer
-	c, err := s.Run([]string{"doctor", "-json"}, &out, stderr)
+	c, err := s.Run(slices.Concat([]string{"doctor"}, args, []string{"-json"}), &out, stderr)
 	var rows, inner []row
 	add := func(known bool, name, found string) {
 		if known {
@@ -69,5 +69,5 @@ func examineContainer(s *launcher.Settings, args []string, stdout, stderr io.Wri
 			inner[i].Found = c.Reports
 		}
 	}
-	return printRows(append(rows, inner...), asJSON, stdout)
+	return printRows(append(rows, inner...), flags.json, stdout)
 }

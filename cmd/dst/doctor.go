@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -27,8 +28,25 @@ type finding struct {
 	Remedy string `json:"remedy,omitempty"` // what to do about it
 }
 
+const doctorHelp = `With -selftest, it also builds and runs a simulation. That checks that your Go's runs are
+deterministic and its processes isolated, and takes a minute or two if nothing is compiled yet.`
+
+// doctorFlags are the flags of dst doctor.
+type doctorFlags struct{ json, selfTest bool }
+
+func parseDoctor(args []string) (flags doctorFlags, err error) {
+	fs := flag.NewFlagSet("doctor", flag.ContinueOnError)
+	fs.SetOutput(io.Discard)
+	fs.BoolVar(&flags.json, "json", false, "")
+	fs.BoolVar(&flags.selfTest, "selftest", false, "")
+	if err := fs.Parse(args); err != nil {
+		return flags, gocmd.UsageError(fmt.Sprintf("doctor: %v; it takes -json and -selftest", err))
+	}
+	return flags, gocmd.NoArgs("doctor", fs.Args())
+}
+
 func runDoctor(args []string, stdout, stderr io.Writer) error {
-	asJSON, err := gocmd.OnlyFlag("doctor", "json", args)
+	flags, err := parseDoctor(args)
 	if err != nil {
 		return err
 	}
@@ -38,7 +56,32 @@ func runDoctor(args []string, stdout, stderr io.Writer) error {
 			all = append(all, cacheSize())
 		}
 	}
-	return printRows(all, asJSON, stdout)
+	if flags.selfTest {
+		all = append(all, row{finding: selfTest(stderr)})
+	}
+	return printRows(all, flags.json, stdout)
+}
+
+// selfTest runs the self-test, and prints the output of a failure.
+func selfTest(stderr io.Writer) finding {
+	t, err := seam.Find("")
+	if err != nil {
+		return finding{"self-test", "missing", "not run", "it needs a supported Go"}
+	}
+	if err := gocmd.SelfTest(t, stderr); err != nil {
+		fmt.Fprintf(stderr, "%s: %v\n", program, err)
+		return finding{"self-test", "missing", "failed with " + t.Version, "use an unmodified Go " + strings.Join(seam.Supported(), " or ") + ", or update dst"}
+	}
+	return finding{"self-test", "ok", "runs are deterministic, and processes are isolated", ""}
+}
+
+// release reports which Go simulation builds use.
+func release(t *seam.Toolchain) finding {
+	found := t.Version + " in " + t.GOROOT
+	if t.Newer() {
+		return finding{"go", "limited", found + " is newer than the supported releases", "dst doctor -selftest shows whether it works"}
+	}
+	return finding{"go", "ok", found, ""}
 }
 
 // printRows prints the result of doctor. If something is missing, it returns the exit status.
@@ -73,7 +116,7 @@ func examine() []finding {
 	if err != nil {
 		list = append(list, finding{"go", "missing", err.Error(), "check that go version reports Go " + strings.Join(seam.Supported(), " or ")})
 	} else {
-		list = append(list, finding{"go", "ok", t.Version + " in " + t.GOROOT, ""}, requirement(t), raceDetector(t))
+		list = append(list, release(t), requirement(t), raceDetector(t))
 	}
 	list = append(list, cacheDir(), folder("reports", os.TempDir(), "set TMPDIR to a writable directory"), kernel())
 	return append(list, commands(), server("postgres", "postgres"), server("mysql", "mysqld", "mariadbd"),

@@ -10,24 +10,39 @@ import (
 	"github.com/dstkit/dst/internal/seam"
 )
 
-// Prepare finds the toolchain for dir and makes the one for simulation.
+// Prepare finds the toolchain for dir and makes the one for simulation. A release after the supported
+// ones has to pass the self-test once.
 func Prepare(dir string, stderr io.Writer) (*seam.Toolchain, *seam.Tree, error) {
 	t, err := seam.Find(dir)
 	if err != nil {
 		return nil, nil, err
 	}
+	tree, err := makeTree(t, stderr)
+	if !t.Newer() {
+		return t, tree, err
+	}
+	if err == nil && !tree.Marked(passedSelfTest) {
+		err = SelfTest(t, stderr)
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("%w\ndst cannot use %s; update dst, or unset %s", err, t.Version, seam.NewerVariable)
+	}
+	return t, tree, nil
+}
+
+func makeTree(t *seam.Toolchain, stderr io.Writer) (*seam.Tree, error) {
 	root, err := cache.Dir()
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	if _, err := cache.Limit(); err != nil { // before the build, which may take a minute
-		return nil, nil, err
+		return nil, err
 	}
 	tree, err := seam.Make(t, root, stderr)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	return t, tree, cache.Trim()
+	return tree, cache.Trim()
 }
 
 // Env prints the environment in which plain go commands make simulation builds.

@@ -1,0 +1,116 @@
+package gocmd
+
+import (
+	"context"
+	"embed"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/seam"
+)
+
+//go:embed testdata/selftest
+var selfTestFiles embed.FS
+
+const (
+	passedSelfTest = "self-test" // the mark of a tree
+
+	// selfTestLimit ends a run of the test binary, whose own timeout a broken runtime may not honor.
+	selfTestLimit = 5 * time.Minute
+
+	// selfTestVariables is the length of the large initializer, which a compiler may split.
+	selfTestVariables = 3000
+)
+
+// SelfTest checks that the simulation builds of a toolchain are deterministic, and that their
+// processes are isolated.
+func SelfTest(t *seam.Toolchain, stderr io.Writer) error {
+	tree, err := makeTree(t, stderr)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(stderr, "dst: running the self-test with %s (about a minute on two cores, if nothing is compiled yet)\n", t.Version)
+	dir, err := os.MkdirTemp("", "dst-selftest-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // a leftover is harmless
+	if err := writeSelfTest(dir); err != nil {
+		return err
+	}
+	if err := runSelfTest(t, tree, dir); err != nil {
+		return err
+	}
+	tree.Mark(passedSelfTest)
+	tree.FirstBuild(t.GOCACHE, false) // the next build need not announce the standard library
+	return nil
+}
+
+// writeSelfTest writes the module of the self-test into dir.
+func writeSelfTest(dir string) error {
+	source, err := Source()
+	if err != nil {
+		return err
+	}
+	files, err := fs.Sub(selfTestFiles, "testdata/selftest")
+	if err != nil {
+		return err
+	}
+	if err := os.CopyFS(dir, files); err != nil {
+		return err
+	}
+	mod := fmt.Appendf(nil, "module selftest\n\ngo %s.0\n\nrequire %s v0.0.0\n\nreplace %[2]s => %[3]q\n", seam.Supported()[0], Module, source)
+	return errors.Join(
+		os.WriteFile(filepath.Join(dir, "go.mod"), mod, 0o600),
+		os.WriteFile(filepath.Join(dir, "state", "large.go"), largeInitializer(), 0o600),
+	)
+}
+
+// largeInitializer returns a file of package state that alternates between variables that each
+// process initializes and error values, which are initialized once.
+func largeInitializer() []byte {
+	var declarations, counters, errs strings.Builder
+	for i := range selfTestVariables {
+		fmt.Fprintf(&declarations, "var counter%d = newCounter()\n", i)
+		fmt.Fprintf(&counters, "%d: counter%[1]d,\n", i)
+		if i%10 == 0 {
+			fmt.Fprintf(&declarations, "var Err%d = newError()\n", i)
+			fmt.Fprintf(&errs, "Err%d,\n", i)
+		}
+	}
+	const file = "package state\n\n%s\nvar counters = map[int]*int{\n%s}\n\nfunc Errors() []error {\nreturn []error{\n%s}\n}\n"
+	return fmt.Appendf(nil, file, &declarations, &counters, &errs)
+}
+
+// runSelfTest builds the module in dir, and runs its tests twice. The second process has more threads
+// and collects garbage constantly, and must repeat the traces that the first has saved.
+func runSelfTest(t *seam.Toolchain, tree *seam.Tree, dir string) error {
+	binary := filepath.Join(dir, "self.test")
+	build, err := Simulated(context.Background(), t, tree, "test", "dst", "-vet=off", "-ldflags=-w", "-c", "-o", binary)
+	if err != nil {
+		return err
+	}
+	build.Dir = dir
+	if _, err := Output(build); err != nil {
+		return fmt.Errorf("the self-test does not build:\n%w", err)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), selfTestLimit) //dst:ignore wallclock a command, outside of worlds
+	defer cancel()
+	for _, settings := range [][]string{{"GOMAXPROCS=1"}, {"GOMAXPROCS=4", "GOGC=1"}} {
+		run := exec.CommandContext(ctx, binary, "-test.failfast", "-dst.check", "-dst.shrink=0", "-dst.workers=0", "-dst.trace=traces")
+		run.Dir = dir
+		run.Env = append(settings, "TMPDIR="+dir) // none of the user's settings applies
+		run.WaitDelay = time.Second
+		if out, err := run.CombinedOutput(); err != nil { //dst:ignore escape a command, outside of worlds
+			return fmt.Errorf("the self-test fails (%w):\n%s", err, strings.TrimSpace(string(out)))
+		}
+	}
+	return nil
+}
