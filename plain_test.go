@@ -35,7 +35,7 @@ func TestTagWithoutSimulator(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary")
 	}
-	cmd := exec.Command("go", "test", "-tags=dst", "-run=^$", ".")
+	cmd := exec.Command("go", "test", "-vet=off", "-tags=dst", "-run=^$", ".")
 	out, err := cmd.Output() // the go command's own lines, such as its downloads, are on stderr
 	const want = "dst: this test binary was built without the simulator; run: go run "
 	if err == nil || !strings.HasPrefix(string(out), want) || strings.Count(string(out), "dst: ") != 1 {

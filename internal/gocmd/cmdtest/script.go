@@ -69,7 +69,7 @@ func Run(t *testing.T, more map[string]func(ts *testscript.TestScript, neg bool,
 			e.Setenv(cache.LimitVariable, "off") // the cache is the user's
 			e.Setenv("CGO_ENABLED", env.CGO_ENABLED)
 			e.Setenv("GOENV", "off")
-			e.Setenv("GOFLAGS", "")
+			e.Setenv("GOFLAGS", "-vet=off") // it would analyze the standard library for each set of tags
 			e.Setenv("GOPROXY", "off")
 			e.Setenv("PROXY", env.GOPROXY)
 			e.Setenv("USERGOPATH", env.GOPATH)

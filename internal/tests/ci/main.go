@@ -1,8 +1,8 @@
 // Command ci does the work of the scripts in .ci that needs more than a shell. It runs in the
 // repository's root.
 //
-//	ci results [-later PACKAGES]   summarizes the output of go test -json, and fails on unlisted skips
-//	ci rest sim|plain              prints the packages that the short tests in simulation leave open
+//	ci results [-short]            summarizes the output of go test -json, and fails on unlisted skips
+//	ci rest sim|plain              prints what the short tests in simulation leave open
 //	ci typecheck [-tests] PATTERN  type-checks packages without compiling anything
 //	ci touched [-all] <FILES       prints the tests that a change of those files calls for
 package main
@@ -31,21 +31,34 @@ func run(args []string) error {
 	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
 	switch args[0] {
 	case "results":
-		later := flags.String("later", "", "the `packages` whose skips a later run judges")
+		short := flags.Bool("short", false, "allow the skips that a run of the rest will judge")
 		_ = flags.Parse(args[1:]) // it exits on an error
 		allowed, err := readSkips(os.DirFS("."))
 		if err != nil {
 			return err
 		}
-		for dir := range strings.FieldsSeq(*later) {
-			allowed = append(allowed, skipRule{dir: dir, test: "*"})
+		if *short {
+			r, err := loadRest()
+			if err != nil {
+				return err
+			}
+			allowed = append(allowed, r.skipRules()...)
 		}
 		return summarize(os.Stdout, os.Stdin, allowed)
 	case "rest":
 		if len(args) != 2 || args[1] != "sim" && args[1] != "plain" {
 			return fmt.Errorf("expected rest sim or rest plain, found %q", args)
 		}
-		return printRest(args[1] == "sim")
+		r, err := loadRest()
+		if err != nil {
+			return err
+		}
+		words := r.inPlain
+		if args[1] == "sim" {
+			words = r.simArguments()
+		}
+		fmt.Println(strings.Join(words, "\n"))
+		return nil
 	case "typecheck":
 		tests := flags.Bool("tests", false, "also check the tests")
 		_ = flags.Parse(args[1:]) // it exits on an error

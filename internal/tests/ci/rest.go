@@ -1,7 +1,7 @@
 package main
 
 import (
-	"fmt"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -13,28 +13,53 @@ const (
 	shortPrinter = "./internal/sweep/testbin"
 )
 
-// printRest prints the packages that have to run without -short in simulation, or in the plain build.
-func printRest(inSim bool) error {
+// A remainder is what a run with -short in simulation leaves open.
+type remainder struct {
+	inSim   map[string][]string // tests by package
+	inPlain []string            // packages
+}
+
+func loadRest() (remainder, error) {
 	sim, err := load(".", simTags)
 	if err != nil {
-		return err
+		return remainder{}, err
 	}
 	plain, err := load(".", "")
 	if err != nil {
-		return err
+		return remainder{}, err
 	}
-	simRest, plainRest := rest(sim, plain)
-	if !inSim {
-		simRest = plainRest
-	}
-	fmt.Println(strings.Join(simRest, "\n"))
-	return nil
+	return rest(sim, plain), nil
 }
 
-// rest returns the packages whose tests are not complete after a run with -short in simulation. A
-// package runs in the plain build if some of its files are only there. A package that -short affects
-// runs again in simulation, unless all its tests are in the plain build too.
-func rest(sim, plain graph) (inSim, inPlain []string) {
+// simArguments returns the arguments of go test that select the remainder in simulation.
+func (r remainder) simArguments() []string {
+	packages := slices.Sorted(maps.Keys(r.inSim))
+	var tests []string
+	for _, dir := range packages {
+		tests = append(tests, r.inSim[dir]...)
+	}
+	return append(packages, "-run=^("+strings.Join(tests, "|")+")$")
+}
+
+// skipRules allows the tests of the remainder to skip, since a later run judges them.
+func (r remainder) skipRules() (rules []skipRule) {
+	for _, dir := range slices.Sorted(maps.Keys(r.inSim)) {
+		for _, test := range r.inSim[dir] {
+			rules = append(rules, skipRule{dir, test})
+		}
+	}
+	for _, dir := range r.inPlain {
+		rules = append(rules, skipRule{dir, "*"})
+	}
+	return rules
+}
+
+// rest returns the remainder. A package runs in the plain build if some of its files are only there.
+// A test that -short affects runs again in simulation, unless all tests of its package are in the
+// plain build too.
+func rest(sim, plain graph) remainder {
+	inSim := map[string][]string{}
+	var inPlain []string
 	var callers []string // of testing.Short, such as testscript and rapid
 	for _, p := range sim {
 		if p.ImportPath != shortPrinter && contains(p.Dir, p.GoFiles, shortCall) {
@@ -45,12 +70,12 @@ func rest(sim, plain graph) (inSim, inPlain []string) {
 		if !s.hasTests() {
 			continue
 		}
-		linked := sim.distances(s)
-		if !contains(s.Dir, s.testFiles(), shortCall) && !slices.ContainsFunc(callers, func(name string) bool { _, ok := linked[name]; return ok }) {
+		tests := sim.shortened(s, callers)
+		if len(tests) == 0 {
 			continue
 		}
 		if p := plain.find(s.ImportPath); p == nil || !subset(s.testFiles(), p.testFiles()) {
-			inSim = append(inSim, s.ImportPath)
+			inSim[s.ImportPath] = tests
 		} else {
 			inPlain = append(inPlain, s.ImportPath)
 		}
@@ -61,7 +86,7 @@ func rest(sim, plain graph) (inSim, inPlain []string) {
 		}
 	}
 	slices.Sort(inPlain)
-	return inSim, slices.Compact(inPlain)
+	return remainder{inSim, slices.Compact(inPlain)}
 }
 
 func subset(a, b []string) bool {

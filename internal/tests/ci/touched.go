@@ -96,12 +96,12 @@ func (c checkout) touched(files []string, limit int) (targets []target) {
 			changed, sources = append(changed, owner), append(sources, owner)
 		}
 	}
-	_, inPlain := rest(c.sim, c.plain)
+	remaining := rest(c.sim, c.plain)
 	for _, name := range changed {
 		s, p := c.sim.find(name), c.plain.find(name)
 		if c.exists(path.Join(name, scriptDir)) { // all scripts together take many minutes
 			targets = append(targets, target{short, name})
-		} else if p != nil && slices.Contains(inPlain, name) {
+		} else if p != nil && slices.Contains(remaining.inPlain, name) {
 			if targets = append(targets, target{plain, name}); s != nil && !subset(s.files(), p.files()) {
 				targets = append(targets, target{full, name})
 			}

@@ -26,10 +26,11 @@ func sample(t *testing.T) checkout {
 		{"near/a_test.go", "package near\n// ../manual/page.md\n"},
 		{"far/a_test.go", imports("far_test", "near")},
 		{"helper/a.go", "package helper\n// " + shortCall + "\n"},
-		{"tool/a_test.go", imports("tool", "helper")},
+		{"tool/a_test.go", imports("tool", "helper") + "func TestScript() { helper.Run() }\n"},
 		{"tool/testdata/script/one.txt", "follow manual/page.md\n"},
 		{"tool/testdata/script/two.txt", ""},
-		{"world/a_test.go", sim + imports("world", "testdata/service") + "// " + shortCall + "\n"},
+		{"world/a_test.go", sim + imports("world", "testdata/service") + "func TestQuick() {}\nfunc TestSweep() { _ = cases }\n"},
+		{"world/b_test.go", sim + "package world\nvar cases = seeds\nfunc seeds() { " + shortCall + " }\n"},
 		{"testdata/service/a.go", "package service\n"},
 		{"twofold/a.go", sim + "package twofold\n"},
 		{"twofold/b.go", notSim + "package twofold\n"},
@@ -58,7 +59,8 @@ func sample(t *testing.T) checkout {
 
 func TestRest(t *testing.T) {
 	c := sample(t)
-	if got, want := fmt.Sprint(rest(c.sim, c.plain)), "[./world] [./tool ./twofold]"; got != want {
+	r := rest(c.sim, c.plain)
+	if got, want := fmt.Sprint(r.simArguments(), r.inPlain), "[./world -run=^(TestSweep)$] [./tool ./twofold]"; got != want {
 		t.Errorf("rest = %s, want %s", got, want)
 	}
 }
