@@ -12,13 +12,27 @@ import (
 	"github.com/dstkit/dst/passes"
 	"github.com/dstkit/dst/passes/escape"
 	"github.com/dstkit/dst/passes/ignore"
+	"github.com/dstkit/dst/passes/internal/order"
 	"github.com/dstkit/dst/passes/internal/report"
 	"github.com/dstkit/dst/passes/mapiter"
 )
 
+// skipPackagesWithoutFacts saves the analysis of most of the standard library, as dstvet does.
+func skipPackagesWithoutFacts(t *testing.T) {
+	run := order.Analyzer.Run
+	t.Cleanup(func() { order.Analyzer.Run = run })
+	order.Analyzer.Run = func(pass *analysis.Pass) (any, error) {
+		if !passes.HasFacts(pass.Pkg.Path()) {
+			return new(order.Result), nil
+		}
+		return run(pass)
+	}
+}
+
 // Loading the standard library takes most of the time, so one run serves all analyzers. Each reports
 // on the packages below its own name.
 func TestAnalyzers(t *testing.T) {
+	skipPackagesWithoutFacts(t)
 	combined := &analysis.Analyzer{Name: "combined", Doc: "runs the analyzer that a package is for"}
 	byName := map[string]*analysis.Analyzer{}
 	var patterns []string
@@ -38,12 +52,14 @@ func TestAnalyzers(t *testing.T) {
 }
 
 func TestEscapeInSimulation(t *testing.T) {
+	skipPackagesWithoutFacts(t)
 	report.Sim = true
 	defer func() { report.Sim = false }()
 	analysistest.Run(t, analysistest.TestData(), escape.Analyzer, "escape/sim")
 }
 
 func TestMapiterFixes(t *testing.T) {
+	skipPackagesWithoutFacts(t)
 	analysistest.RunWithSuggestedFixes(t, analysistest.TestData(), mapiter.Analyzer, "mapiter/fix")
 }
 

@@ -112,6 +112,9 @@ func TestLedger(t *testing.T)   { dst.Run(t, keepsPromises(ledger.None, client.N
 func TestShutdown(t *testing.T) { dst.Run(t, drains(ledger.None)) }
 
 func TestFlaws(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	for _, c := range []struct {
 		name    string
 		body    func(*dst.World)

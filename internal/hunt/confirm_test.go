@@ -12,6 +12,9 @@ import (
 )
 
 func TestInterruptEndsSlowConfirmation(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for five seconds")
+	}
 	test := tested("TestSlow", "Fp", 0, "unlucky")
 	test.failures[0].reproduced, test.pkg.temp = false, t.TempDir()
 	binary := filepath.Join(t.TempDir(), "slow.test")

@@ -101,6 +101,9 @@ func broken(w *dst.World, names []string, split bool) int {
 // The limits hold after every step, whatever the seed has, and each kind of fault occurs. In the
 // end everyKind is well.
 func TestChaosLimits(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	counts := map[dst.Kinds]int{}
 	runs, worst := 0, map[int]int{}
 	dst.Run(t, func(w *dst.World) {

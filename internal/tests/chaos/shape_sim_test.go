@@ -230,6 +230,9 @@ func backlog(w *dst.World, kinds dst.Kinds) (missed bool) {
 }
 
 func TestPartitionLosesBacklog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	// With more kinds, a seed rarely selects both partitions and independent resets.
 	const kinds = dst.Partitions | dst.InterfaceOutages | dst.Clogging | dst.Loss | dst.SlowLinks | dst.ClockSteps | dst.ClockDrift
 	with := seedsWhere(t, 200, func(w *dst.World) bool { return backlog(w, kinds|dst.Resets) })
@@ -304,5 +307,8 @@ func TestDamageIsSaved(t *testing.T) {
 }
 
 func TestReplicaMayRefuseDamagedFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	child.RunEnv(t, "snapshots", []string{"FIXED=1"}, "-dst.check").Passes(t)
 }

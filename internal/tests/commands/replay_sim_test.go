@@ -86,6 +86,9 @@ func TestRefusingEnvironment(t *testing.T) {
 }
 
 func TestOtherBinaryIsReported(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	first, second, dir := buildABI(t), buildABI(t, "-O1"), t.TempDir()
 	run := func(program string, env ...string) child.Result {
 		return child.RunIn(t, dir, "versions", append(env, "PROGRAM="+program, "DST_SHRINK=10s"), "-test.v")
@@ -109,6 +112,9 @@ func TestOtherBinaryIsReported(t *testing.T) {
 }
 
 func TestOtherFilesAreReported(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	needCommands(t)
 	dir, prefix := t.TempDir(), t.TempDir()
 	write := func(name, content string) {

@@ -42,6 +42,9 @@ var childTest *testing.T
 func TestChild(t *testing.T) { child.Main(t) }
 
 func TestDiagnosis(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	marks := []string{"…", ".*"}
 	files, _ := filepath.Glob("*_test.go")
 	for _, file := range files {
@@ -53,6 +56,7 @@ func TestDiagnosis(t *testing.T) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(scenarios)) {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			s, args := scenarios[name], []string{"-test.failfast", "-test.timeout=10m", "-dst.shrink=5m"}
 			if s.seed != 0 {
 				args = append(args, fmt.Sprint("-dst.seed=", s.seed))

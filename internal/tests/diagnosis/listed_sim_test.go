@@ -45,6 +45,9 @@ func needsAllHosts(w *dst.World) {
 
 // Minimization starts from the list of a run's faults, so that list has to give the same run.
 func TestListedFaultsGiveSameRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	defer sched.Rest()
 	for seed := range uint64(150) {
 		req := trial.Request{Decisions: true, Extent: trial.ToEndOfBody}

@@ -158,6 +158,10 @@ func init() {
 }
 
 func TestMinimizesWhenLeaderMoves(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	failed := 0
 	for seed := 1; failed < 8 && seed < 100; seed++ {
 		r := child.RunIn(t, t.TempDir(), "rotating-leader", nil, fmt.Sprint("-dst.seed=", seed), "-dst.shrink=5m")
@@ -172,6 +176,10 @@ func TestMinimizesWhenLeaderMoves(t *testing.T) {
 }
 
 func TestVerifySearchesAtPoints(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	dir := t.TempDir()
 	child.RunIn(t, dir, "rotating-leader", nil, "-dst.seeds=30", "-test.failfast", "-dst.shrink=5m").Has(t, "w.At(")
 	verify := func(env ...string) child.Result {

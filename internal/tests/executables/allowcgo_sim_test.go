@@ -1,4 +1,4 @@
-//go:build dst && cgo && amd64
+//go:build dst && cgo && executables && amd64
 
 package executables_test
 

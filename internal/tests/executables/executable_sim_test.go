@@ -1,6 +1,7 @@
-// Without a C compiler, the go command turns cgo off.
+// Without a C compiler, the go command turns cgo off. Linking these tests compiles the standard
+// library again, which -short cannot prevent, so they have a tag.
 
-//go:build dst && cgo
+//go:build dst && cgo && executables
 
 package executables_test
 

@@ -161,6 +161,9 @@ func TestPatienceWithTCP(t *testing.T) {
 }
 
 func TestPlanted(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	for _, c := range []struct {
 		bug    bug
 		checks dst.Checks

@@ -44,6 +44,9 @@ func fileCache(size int) func(*dst.World) func(int) error {
 func openTable(id int) (*os.File, error) { return os.Create(fmt.Sprint("/table", id)) }
 
 func TestGrowth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	const leak = `file leak: .* opened in health.openTable .* the number grew`
 	one := dst.Seeds(1)
 	dst.Run(t, alone(fileCache(1000)), one)
@@ -145,6 +148,9 @@ func ping(c net.Conn) error {
 // A client keeps its broken connections, the first of which precedes the workload. They grow only if the
 // check repeats the faults.
 func TestLeakNeedsFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	for name, faults := range map[string]func(*dst.World){
 		"chaos":    func(w *dst.World) { w.Chaos(dst.Chaos{Clients: []string{"app"}, Kinds: dst.Resets | dst.Crashes}) },
 		"scenario": func(w *dst.World) { w.At(w.Host("app").AfterRequest("*").Nth(5)).Reset() },
@@ -318,6 +324,9 @@ func (s segments) rotate(l *segmentLog, name string) error {
 
 // Files that a store does not need after a restart are a leak. The doubt "log segments" is the correct twin.
 func TestSegmentsLeak(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	for name, s := range map[string]segments{
 		"not needed":   {kept: unbounded},
 		"opened twice": {kept: unbounded, replays: true, twice: true},

@@ -58,6 +58,9 @@ func pingOnce() error {
 
 // Some calls also fail by design, but only from the middle of the faults on.
 func TestPartialRecovery(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	test := func(bug bool) func(*dst.World) {
 		return withResets(dst.Workload{Clients: 1}, func() []dst.Op {
 			var pool [4]link
@@ -109,6 +112,9 @@ func TestOneOperationRepairs(t *testing.T) {
 }
 
 func TestOperationsNeedOneAnother(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
 	for name, setup := range map[string]func() []dst.Op{
 		"after a fault": func() []dst.Op {
 			var l link

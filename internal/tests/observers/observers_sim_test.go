@@ -129,6 +129,9 @@ func init() {
 }
 
 func TestHooksDoNotChangeEvents(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	events := func(hook string) []string {
 		file := filepath.Join(t.TempDir(), "events.json")
 		child.RunEnv(t, "scenario", []string{"HOOK=" + hook}, "-dst.events="+file).Passes(t)

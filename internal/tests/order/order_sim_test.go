@@ -69,6 +69,7 @@ func wantClauses(t *testing.T, out string, clauses []string) {
 func TestDiagnosis(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			for _, seeds := range []string{"1-100", "101-200"} {
 				r := child.RunIn(t, t.TempDir(), name, diagnosing, "-dst.seeds="+seeds).Has(t, "It fails")
 				wantClauses(t, r.Out, c.clauses)

@@ -192,6 +192,9 @@ func guarded(mu *sync.Mutex, f func()) {
 }
 
 func TestStallThenCrash(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	const (
 		kinds    = dst.Crashes | dst.Stalls
 		interval = 100 * time.Millisecond
@@ -205,6 +208,9 @@ func TestStallThenCrash(t *testing.T) {
 
 // A stall is too short to meet a rare checkpoint often.
 func TestPauseThenCrash(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	const kinds = dst.Pauses | dst.Crashes | dst.Stalls
 	racy := share(t, 800, func(w *dst.World) bool { return tally(w, kinds, time.Second, unguarded) })
 	locked := share(t, 100, func(w *dst.World) bool { return tally(w, kinds, time.Second, guarded) })

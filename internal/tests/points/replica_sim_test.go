@@ -47,6 +47,9 @@ func pausesOfReplicas(w *dst.World, kinds dst.Kinds, disks int) (ofLeader, pause
 }
 
 func TestSomeSeedsOnlyPauseTheLeader(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	const seeds = 60
 	dedicated := func(kinds dst.Kinds, disks int) int {
 		return share(t, seeds, func(w *dst.World) bool {
@@ -82,6 +85,9 @@ func TestEqualReplicasGetPauses(t *testing.T) {
 }
 
 func TestShortPausesLeadToCrashes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	const seeds = 100
 	dense := share(t, seeds, func(w *dst.World) bool {
 		crashes := 0

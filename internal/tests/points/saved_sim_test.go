@@ -99,6 +99,9 @@ func (p project) replay(want report.Replay, env ...string) child.Result {
 }
 
 func TestSavedScenarioLasts(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	p := newProject(t)
 	saved := child.ReadFile(t, p.file())
 	if !strings.Contains(saved, "\n"+`after kv sends response "PUT /k*" to client `) || strings.Contains(saved, "keep fault") {
@@ -113,12 +116,18 @@ func TestSavedScenarioLasts(t *testing.T) {
 }
 
 func TestSavedScenarioFollowsItsFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	p := saveFailure(t, "checkpoint", `File(dst.File`, `"/state")`)
 	p.replay(report.Applied, "FIXED=1").Passes(t).HasNot(t, "out of date")
 	p.replay(report.Applied).Has(t, "the state file is empty")
 }
 
 func TestSavedScenarioThatNoLongerApplies(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	p := newProject(t)
 	const reason = `is out of date: Chaos no longer injects its fault after kv sends response "PUT /k*"`
 	p.replay(report.Lost, "EDIT=keys", "FIXED=1").Passes(t).Says(t, reason, "did not find its failure")

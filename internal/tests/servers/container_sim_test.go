@@ -14,6 +14,9 @@ import (
 
 // A server that is killed between creating a lock file and writing to it leaves the file empty.
 func TestContainerStartsAfterKill(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a database server many times")
+	}
 	sibling(t, "postgres", "")
 	image, _ := entrypoint.Lookup("postgres")
 	installation, err := image.Find()

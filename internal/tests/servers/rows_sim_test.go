@@ -80,6 +80,9 @@ INSERT INTO "o'dd"."Pets" VALUES ('it''s', 1), ('rex', 2);`
 }
 
 func TestMySQLRows(t *testing.T) {
+	if testing.Short() {
+		t.Skip("initializes a MySQL server")
+	}
 	sibling(t, "mariadbd", "")
 	const schema = `CREATE TABLE users (id int AUTO_INCREMENT PRIMARY KEY, name text, twice int AS (2 * n) STORED, n int,
 	data blob, doc json, b bit(3), e enum('good'), f float, at timestamp(3) NULL ON UPDATE current_timestamp(3));

@@ -147,6 +147,9 @@ func init() {
 }
 
 func TestReportShowsStatements(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a database server many times")
+	}
 	sibling(t, "postgres", "")
 	child.RunIn(t, t.TempDir(), "lost update", nil, "-dst.shrink=1s", "-test.timeout=10m").
 		Has(t, `read "SELECT n, pg_sleep(1) FROM counter" and later wrote "UPDATE counter SET n = 0 + 1;"`, "in between, another connection from ")

@@ -60,6 +60,9 @@ func init() {
 }
 
 func TestReportShowsEndedSession(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a database server many times")
+	}
 	sibling(t, "postgres", "")
 	child.RunIn(t, t.TempDir(), "ended session", nil, "-dst.shrink=5m", "-test.timeout=10m").
 		Has(t, "a connection from api to db:5432 was ended by the server", `"DO 'BEGIN PERFORM pg_sleep(5); END'" from api`, ` got "FATAL 57P01`)

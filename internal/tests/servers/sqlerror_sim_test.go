@@ -140,6 +140,9 @@ func TestChaosRefusesUnknownSQLError(t *testing.T) {
 }
 
 func TestChaosFindsMissingRollback(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a database server many times")
+	}
 	sibling(t, "postgres", "")
 	dir := t.TempDir()
 	run := func(env string, args ...string) child.Result {

@@ -54,6 +54,7 @@ func firstLines(text string, n int) string {
 }
 
 func TestSavedFailureFormats(t *testing.T) {
+	t.Parallel()
 	old, current := oldProject(t, "lose"), newProject(t, "lose")
 	current.run("-dst.seeds=500").Has(t)
 	for _, p := range []project{old, releasedProject(t, "lose", "v2"), releasedProject(t, "lose", "v3"), releasedProject(t, "lose", "v4"), current} {

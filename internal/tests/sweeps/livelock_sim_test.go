@@ -150,6 +150,10 @@ func init() {
 }
 
 func TestLivelockLetsTheSweepGoOn(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("runs seeds up to their limit of steps")
+	}
 	const line = "livelock: host a is busy in sweeps.retry (livelock_sim_test.go:18)"
 	for _, workers := range []string{"-dst.workers=0", "-dst.workers=2"} {
 		child.Run(t, "livelock", workers).Has(t, "1 of 20 seeds failed", "seed 7 failed", line, "far more than other seeds")
@@ -160,6 +164,10 @@ func TestLivelockLetsTheSweepGoOn(t *testing.T) {
 }
 
 func TestLoopOnAClosedChannelIsALivelock(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("runs seeds up to their limit of steps")
+	}
 	const line = "livelock: host a is busy in sweeps.drain (livelock_sim_test.go:"
 	child.Run(t, "closed-select").Has(t, "1 of 20 seeds failed", line)
 	child.Run(t, "closed-receive").Has(t, "1 of 20 seeds failed", line)
@@ -167,6 +175,10 @@ func TestLoopOnAClosedChannelIsALivelock(t *testing.T) {
 }
 
 func TestLivelockInMostSeedsGetsANotice(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("runs seeds up to their limit of steps")
+	}
 	for _, workers := range []string{"-dst.workers=0", "-dst.workers=2"} {
 		child.Run(t, "constant-livelock", workers).Passes(t).Says(t, "host a is busy in sweeps.spinForASecond", "only to let time pass")
 	}
@@ -174,6 +186,10 @@ func TestLivelockInMostSeedsGetsANotice(t *testing.T) {
 }
 
 func TestExpensiveSeedIsNoLivelock(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("runs seeds up to their limit of steps")
+	}
 	const notice = "seed 7 passed, but took"
 	child.Run(t, "much-work").Passes(t).Says(t, notice)
 	child.Run(t, "much-background-work").Passes(t).Says(t, notice)
@@ -191,6 +207,10 @@ func TestRerunsEndAtTheirFailure(t *testing.T) {
 }
 
 func TestSavedFailureGetsAllExperiments(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	p := newProject(t, "rare-leak")
 	p.run("LARGE=1", "-dst.seed=2").Passes(t).Says(t, "1 seed left out the repetitions of NoLeaks")
 	p.run("-dst.seed=2", "-dst.shrink=1s").Has(t, "file leak")

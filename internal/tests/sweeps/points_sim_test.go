@@ -73,6 +73,10 @@ func sweepPoints(t *testing.T, words ...string) (child.Result, *report.Points, [
 }
 
 func TestPointsOfSweep(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	r, want, fingerprints := sweepPoints(t, "-dst.points", "-dst.workers=0")
 	r.Passes(t).Says(t, "fault points on 1 host in 60 seeds; ", "6 seeds (-dst.seed=10) kv: dropped * files", "add -cover")
 	_, page, _ := strings.Cut(r.Out, "; page: ")

@@ -29,12 +29,17 @@ func TestReleasedFailuresFindTheirBugs(t *testing.T) {
 }
 
 func TestReleasedScenarioFindsItsBug(t *testing.T) {
+	t.Parallel()
 	releasedProject(t, "released", "v6").run("-test.run=TestChild/chaos", "-dst.seeds=kept").
 		Has(t, "--- FAIL: TestChild/chaos/kept=2", "an acknowledged key is lost", "It fails because a power loss on host store").
 		HasNot(t, "out of date")
 }
 
 func TestReleasedFailuresOfChecks(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	for _, c := range []struct {
 		child, test, seed, failure string
 		scenario                   bool // it applies without a search

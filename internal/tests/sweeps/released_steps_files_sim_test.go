@@ -6,6 +6,7 @@ import "testing"
 
 // The saved step must itself cause the failure. A search could find these bugs without it.
 func TestReleasedStepsFindTheirBugs(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ test, seed, failure, cause string }{
 		{"timeout", "1", "an order is lost", "failed with a timeout on db"},
 		{"deadlock", "1", "an order is lost", "failed with a deadlock on db"},

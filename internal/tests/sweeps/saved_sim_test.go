@@ -82,6 +82,10 @@ func (p project) write(name, text string) {
 }
 
 func TestRerunKeepsFailureRate(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
 	p := newProject(t, "lose")
 	p.run("-dst.seeds=500").Has(t, "12 of 500 seeds failed")
 	before := p.read(saved14)
@@ -111,6 +115,7 @@ func TestSavedFailureRunsWithOneSeed(t *testing.T) {
 }
 
 func TestStaleSavedFailure(t *testing.T) {
+	t.Parallel()
 	p := newProject(t, "lose")
 	p.run("-dst.seed=14").Has(t)
 	p.run("SENDER=c", "FIXED=1").Passes(t).Says(t, saved14+" is out of date", "A search of 299 seeds did not find")
@@ -165,6 +170,7 @@ func TestFilesBesideSavedFailures(t *testing.T) {
 
 // While another bug fails every run, a regression case can be minimized to nothing.
 func TestUnrelatedFailureKeepsSavedFailure(t *testing.T) {
+	t.Parallel()
 	for _, seeds := range []string{"-dst.seeds=kept", "-dst.seed=14", "-dst.seeds=600"} {
 		p := releasedProject(t, "lose-and-break", "v2")
 		before := p.read(saved14)

@@ -120,6 +120,10 @@ func init() {
 // A failure is made smaller, fails in another process in the same way, and is kept until it is
 // mended.
 func TestSmaller(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	dir := t.TempDir()
 	run := func(env string, args ...string) child.Result {
 		return child.RunIn(t, dir, "lossy", []string{env}, args...)

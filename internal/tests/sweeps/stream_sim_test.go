@@ -172,6 +172,7 @@ func TestContinueMinimizing(t *testing.T) {
 }
 
 func TestDiagnosisIsIndependentOfWorkers(t *testing.T) {
+	t.Parallel()
 	alone, parallel := newProject(t, "lossy"), newProject(t, "lossy")
 	_, a := alone.results("-dst.seeds=2", "-dst.workers=0")
 	_, b := parallel.results("-dst.seeds=2", "-dst.workers=4")

@@ -90,6 +90,7 @@ func TestRowsByCause(t *testing.T) {
 }
 
 func TestMildestSeedIsDiagnosed(t *testing.T) {
+	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "one check", nil, "-dst.shrink=1m").Has(t)
 	matches(t, r, `^    seed \d+ failed.*: 0 power losses and [1-3] crashes\n.* seeds failed at the same check.*\n(.*\n)? +It fails because store crashed`)
 }

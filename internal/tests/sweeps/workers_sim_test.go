@@ -115,6 +115,9 @@ func init() {
 
 // Something else may end the test's process while workers run the seeds. The sweep goes on.
 func TestKilledSweep(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
 	cmd := child.Command(t, "dealt-killed", nil, "-dst.seeds=20000", "-dst.v", "-dst.workers=2")
 	var errors strings.Builder
 	cmd.Stderr = &errors
