@@ -2,9 +2,6 @@
 
 newer=go1.27.3 # the second supported release; go downloads it
 
-# The modules whose tests need PostgreSQL and Redis.
-with_databases=(examples/{databases,recipes,shop})
-
 # By default the race detector sleeps for a second at exit, and the tests start hundreds of processes.
 export GORACE=atexit_sleep_ms=0
 

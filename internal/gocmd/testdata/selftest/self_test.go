@@ -37,7 +37,7 @@ func TestIsolation(t *testing.T) {
 		a.Do(claim)
 		b.Do(claim)
 		a.Crash()
-		a.Restart()
+		a.Boot(nil)
 		a.Do(claim)
 	})
 }
