@@ -61,6 +61,9 @@ type trial struct {
 }
 
 func try(release, goroot string) (*trial, error) {
+	if _, err := os.Stat(filepath.Join(goroot, "src", "runtime")); err != nil {
+		return nil, fmt.Errorf("expected a GOROOT as the argument, found %q: %w", goroot, err)
+	}
 	goroot = seam.Origin(goroot)
 	if release == "" {
 		release = seam.PatchesFor(goroot)

@@ -56,6 +56,8 @@ func TestPlantedChanges(t *testing.T) {
 		{"field", "runtime/runtime2.go", "type g struct {", "type g struct {\n\tfirst int", "type g has changed"},
 		{"patch of hunts", "testing/allocs.go", "GOMAXPROCS(1)", "GOMAXPROCS(2)", "func AllocsPerRun has changed"},
 		{"optional", "regexp/regexp.go", "syntax.Perl, false", "syntax.Perl, 0", "(optional; without it, each process compiles"},
+		{"constraint", "math/exp_asm.go", "amd64 ||", "", "the build constraint has changed"},
+		{"watched", "cmd/compile/internal/noder/reader.go", `Lookup("init")`, `Lookup("init.part")`, "pkgInitOrder has changed"},
 		{"comment", "sync/cond.go", "\tt := runtime_", "\n\t// A ticket.\n\tt := runtime_", ""},
 		{"other function", "sync/cond.go", "&Cond{L: l}", "new(Cond)", ""},
 	} {

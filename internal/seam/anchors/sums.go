@@ -19,16 +19,27 @@ type record struct {
 	Files   map[string]map[string]string // by file below GOROOT/src, then by declaration
 }
 
-// newRecord hashes each declaration of a GOROOT that differs in the patched text of its file.
+// constraint is the name under which a file's build constraint is recorded.
+const constraint = "the build constraint"
+
+// watched lists declarations of patched files that the patches depend on, but do not edit.
+var watched = map[string][]string{
+	"cmd/compile/internal/noder/reader.go":     {"func (r *reader) pkgInit", "func (r *reader) pkgInitOrder"},
+	"cmd/compile/internal/staticinit/sched.go": {"func tryWrapGlobalInit", "func OutlineMapInits"},
+	"regexp/regexp.go":                         {"type Regexp"},
+}
+
+// newRecord hashes each declaration of a GOROOT that is watched, or that differs in the patched text
+// of its file.
 func newRecord(goroot, version string, patched map[string]string) record {
 	r := record{version, map[string]map[string]string{}}
 	for _, file := range slices.Sorted(maps.Keys(patched)) {
 		sums := hashFile(goroot, file)
 		after := hashDeclarations(patched[file])
-		maps.DeleteFunc(sums, func(name, sum string) bool { return after[name] == sum })
-		if len(sums) > 0 {
-			r.Files[file] = sums
-		}
+		maps.DeleteFunc(sums, func(name, sum string) bool {
+			return after[name] == sum && name != constraint && !slices.Contains(watched[file], name)
+		})
+		r.Files[file] = sums
 	}
 	return r
 }
@@ -94,6 +105,9 @@ func hashDeclarations(source string) map[string]string {
 // nameOf returns a name such as "func (s *state) addr" for the tokens of a declaration, or "" for
 // imports. A group has the name of its first member.
 func nameOf(words []string) string {
+	if len(words) == 2 && words[0] == "package" {
+		return constraint
+	}
 	if len(words) < 3 || words[0] == "import" {
 		return ""
 	}
