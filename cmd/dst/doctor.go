@@ -79,7 +79,7 @@ func selfTest(stderr io.Writer) finding {
 func release(t *seam.Toolchain) finding {
 	found := t.Version + " in " + t.GOROOT
 	if t.Newer() {
-		return finding{"go", "limited", found + " is newer than the supported releases", "dst doctor -selftest shows whether it works"}
+		return finding{"go", "limited", found + " is newer than the supported releases", "dst uses it only if it passes the self-test"}
 	}
 	return finding{"go", "ok", found, ""}
 }

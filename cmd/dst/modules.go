@@ -130,6 +130,8 @@ func testIn(dir string, args []string, stderr io.Writer) error {
 
 // testModule runs go test with arguments that select packages of the module whose root is dir.
 func testModule(dir string, args []string, stderr io.Writer) error {
+	// If dst selects a toolchain, the next module must not inherit it: its rerun commands would not.
+	defer setenv([]string{"GOTOOLCHAIN=" + os.Getenv("GOTOOLCHAIN")})()
 	if firsttest.IsTestModule(dir) {
 		defer isolate(dir)()
 		if err := firsttest.CheckVersion(dir); err != nil {

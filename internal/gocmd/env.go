@@ -10,24 +10,20 @@ import (
 	"github.com/dstkit/dst/internal/seam"
 )
 
-// Prepare finds the toolchain for dir and makes the one for simulation. A release after the supported
-// ones has to pass the self-test once.
+// Prepare finds the toolchain for dir and makes the one for simulation.
 func Prepare(dir string, stderr io.Writer) (*seam.Toolchain, *seam.Tree, error) {
 	t, err := seam.Find(dir)
 	if err != nil {
 		return nil, nil, err
 	}
 	tree, err := makeTree(t, stderr)
-	if !t.Newer() {
-		return t, tree, err
+	if err == nil {
+		err = admit(t, tree, stderr)
 	}
-	if err == nil && !tree.Marked(passedSelfTest) {
-		err = SelfTest(t, stderr)
-	}
-	if err != nil {
+	if err != nil && t.Newer() {
 		return nil, nil, fmt.Errorf("%w\ndst cannot use %s; update dst, or unset %s", err, t.Version, seam.NewerVariable)
 	}
-	return t, tree, nil
+	return t, tree, err
 }
 
 func makeTree(t *seam.Toolchain, stderr io.Writer) (*seam.Tree, error) {

@@ -53,7 +53,7 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 		if race {
 			with = " with the race detector"
 		}
-		fmt.Fprintf(stderr, "%s: compiling the standard library of %s for simulation%s (once per Go version; then it comes from the build cache)\n", p, t.Version, with)
+		fmt.Fprintf(stderr, "%s: compiling the standard library of %s for simulation%s (once per Go version; with the simulator, a minute or two on two cores)\n", p, t.Version, with)
 	}
 	vars := append(pinned(tree, executable()), variable{rerun.Variable, testCommand(line.Chdir().Words())}, variable{rerun.Terminal, terminal()})
 	if command == "test" {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"time"
 
@@ -20,7 +21,9 @@ import (
 var selfTestFiles embed.FS
 
 const (
-	passedSelfTest = "self-test" // the mark of a tree
+	// These mark a tree.
+	passedSelfTest = "self-test-passed"
+	failedSelfTest = "self-test-failed"
 
 	// selfTestLimit ends a run of the test binary, whose own timeout a broken runtime may not honor.
 	selfTestLimit = 5 * time.Minute
@@ -30,18 +33,17 @@ const (
 )
 
 // SelfTest checks that the simulation builds of a toolchain are deterministic, and that their
-// processes are isolated.
+// processes are isolated. After a failure, the files that its report names remain.
 func SelfTest(t *seam.Toolchain, stderr io.Writer) error {
 	tree, err := makeTree(t, stderr)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(stderr, "dst: running the self-test with %s (about a minute on two cores, if nothing is compiled yet)\n", t.Version)
+	fmt.Fprintf(stderr, "dst: running the self-test with %s (a minute or two on two cores, if nothing is compiled yet)\n", t.Version)
 	dir, err := os.MkdirTemp("", "dst-selftest-")
 	if err != nil {
 		return err
 	}
-	defer func() { _ = os.RemoveAll(dir) }() // a leftover is harmless
 	if err := writeSelfTest(dir); err != nil {
 		return err
 	}
@@ -50,6 +52,18 @@ func SelfTest(t *seam.Toolchain, stderr io.Writer) error {
 	}
 	tree.Mark(passedSelfTest)
 	tree.FirstBuild(t.GOCACHE, false) // the next build need not announce the standard library
+	return errors.Join(tree.Unmark(failedSelfTest), os.RemoveAll(dir))
+}
+
+// admit refuses a toolchain that has failed the self-test. A release after the supported ones has to
+// pass it once.
+func admit(t *seam.Toolchain, tree *seam.Tree, stderr io.Writer) error {
+	switch {
+	case tree.Marked(failedSelfTest):
+		return fmt.Errorf("%s in %s has failed the self-test; use another Go, or repeat dst doctor -selftest", t.Version, t.GOROOT)
+	case t.Newer() && !tree.Marked(passedSelfTest):
+		return SelfTest(t, stderr)
+	}
 	return nil
 }
 
@@ -98,6 +112,7 @@ func runSelfTest(t *seam.Toolchain, tree *seam.Tree, dir string) error {
 		return err
 	}
 	build.Dir = dir
+	build.Env = append(build.Env, "GOARCH="+runtime.GOARCH)
 	if _, err := Output(build); err != nil {
 		return fmt.Errorf("the self-test does not build:\n%w", err)
 	}
@@ -108,7 +123,12 @@ func runSelfTest(t *seam.Toolchain, tree *seam.Tree, dir string) error {
 		run.Dir = dir
 		run.Env = append(settings, "TMPDIR="+dir) // none of the user's settings applies
 		run.WaitDelay = time.Second
-		if out, err := run.CombinedOutput(); err != nil { //dst:ignore escape a command, outside of worlds
+		out, err := run.CombinedOutput() //dst:ignore escape a command, outside of worlds
+		if run.ProcessState == nil {
+			return fmt.Errorf("cannot start the self-test: %w; set TMPDIR to a directory that allows executables", err)
+		}
+		if err != nil {
+			tree.Mark(failedSelfTest)
 			return fmt.Errorf("the self-test fails (%w):\n%s", err, strings.TrimSpace(string(out)))
 		}
 	}

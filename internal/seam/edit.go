@@ -42,9 +42,9 @@ func (e *AnchorError) Error() string {
 		version = "this Go release"
 	}
 	if e.Got < 0 {
-		return fmt.Sprintf("%s does not fit the simulation patches: %s has no declaration %q; use an unmodified Go of a supported release", version, e.File, e.In)
+		return fmt.Sprintf("%s does not fit the simulation patches: %s has no declaration %q; update dst, or use an unmodified Go of a supported release", version, e.File, e.In)
 	}
-	return fmt.Sprintf("%s does not fit the simulation patches: %s: anchor %q found %d times in %s, expected %d; use an unmodified Go of a supported release",
+	return fmt.Sprintf("%s does not fit the simulation patches: %s: anchor %q found %d times in %s, expected %d; update dst, or use an unmodified Go of a supported release",
 		version, e.File, firstLine(e.Anchor), e.Got, where, e.Want)
 }
 

@@ -82,7 +82,7 @@ func (s *set) changes(t *Toolchain) ([]change, error) {
 		// An overlay would replace such a file without a word.
 		_, err := os.Lstat(filepath.Join(t.GOROOT, "src", filepath.FromSlash(file)))
 		if byFile[file] != nil || err == nil {
-			return nil, fmt.Errorf("%s does not fit the simulation patches: it already has src/%s, which they add; use an unmodified Go of a supported release", t.Version, file)
+			return nil, fmt.Errorf("%s does not fit the simulation patches: it already has src/%s, which they add; update dst, or use an unmodified Go of a supported release", t.Version, file)
 		}
 		byFile[file] = &change{file: file, after: text, added: true}
 	}
@@ -100,7 +100,7 @@ func (p *Patch) applyTo(byFile map[string]*change, t *Toolchain) error {
 	if c == nil {
 		data, err := os.ReadFile(filepath.Join(t.GOROOT, "src", filepath.FromSlash(p.File)))
 		if err != nil {
-			return fmt.Errorf("%s does not fit the simulation patches: expected the file src/%s: %w; use an unmodified Go of a supported release", t.Version, p.File, err)
+			return fmt.Errorf("%s does not fit the simulation patches: expected the file src/%s: %w; update dst, or use an unmodified Go of a supported release", t.Version, p.File, err)
 		}
 		c = &change{file: p.File, before: string(data)}
 		c.after = c.before

@@ -45,7 +45,7 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 	if built(dir) { // by the process that had the lock
 		return dir, nil
 	}
-	fmt.Fprintf(say, "dst: building the compiler of %s for simulation (once per Go version; up to a minute on two idle cores)\n", t.Version)
+	fmt.Fprintf(say, "dst: building the compiler of %s for simulation (once per Go version; half a minute to two minutes on two cores)\n", t.Version)
 	start := time.Now()
 	root := filepath.Join(dir, "goroot")
 	files = maps.Clone(files)
@@ -87,7 +87,7 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 			return "", cacheError(err)
 		}
 	}
-	fmt.Fprintf(say, "dst: built in %v; the first test takes about twice as long to compile\n", time.Since(start).Round(time.Second))
+	fmt.Fprintf(say, "dst: built in %v\n", time.Since(start).Round(time.Second))
 	return dir, nil
 }
 

@@ -247,6 +247,11 @@ func (tree *Tree) Marked(fact string) bool {
 	return err == nil
 }
 
+// Unmark removes a fact.
+func (tree *Tree) Unmark(fact string) error {
+	return os.RemoveAll(filepath.Join(cache.Built.Path(tree.cache, tree.Key), fact))
+}
+
 // setMark creates a marker in an entry of the cache, and reports whether it was missing. If it cannot
 // be created, the only effect is that a message or a test is repeated.
 func setMark(entry, name string) bool {
