@@ -11,6 +11,9 @@ func RunRequest(body func(*World), seed uint64, how trial.Request) *trial.Outcom
 	return (&simulation{body: body}).Run(seed, how)
 }
 
+// Breakpoint is what -dst.stop calls.
+var Breakpoint = &breakpoint
+
 // These are called in kernel context.
 var (
 	TimeoutsOf   = func(h *Host) []time.Duration { return chaosHost{h.m, h}.Timeouts() }

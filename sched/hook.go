@@ -15,6 +15,8 @@ type (
 		ObserveStalls func(Stall) (ended func())
 		Requested     func(server *Machine) // set by the world, or nil: the caller sends data to a server
 		WallOf        *Machine              // if not nil, new machines start with its wall time
+		Break         func()                // if not nil, it is called once the clock reaches BreakAt
+		BreakAt       int64
 
 		// The world sets these for Chaos.
 		StallForReplies func(on bool) // see stallForReplies

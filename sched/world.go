@@ -181,6 +181,16 @@ func (w *World) note(kind Kind, host uint32, what uint64) {
 	if w.trace != nil {
 		w.trace.add(w.rt, kind, host, what)
 	}
+	w.breakIfDue(w.rt.now)
+}
+
+// breakIfDue stops in the debugger. A breakpoint is not an event, since that would change the run.
+func (w *World) breakIfDue(now int64) {
+	h := hook.In(&w.worldHooks)
+	if h.Break != nil && now >= h.BreakAt {
+		h.Break()
+		h.Break = nil
+	}
 }
 
 // Schedule queues e to run h at the virtual time when. A time that has passed means at
@@ -276,6 +286,7 @@ func (w *World) fireTimers() {
 
 // jump moves the clock to t, unless it is past that: time that passes while nobody runs.
 func (w *World) jump(t int64) {
+	w.breakIfDue(t)
 	for _, f := range w.beforeJump {
 		f(t)
 	}

@@ -54,8 +54,8 @@ type Request struct {
 	Future   uint64          // if not 0, selects new random decisions after From
 	From     time.Duration
 	Mutation Mutation
-	Stop     []time.Duration // virtual times of debugger breakpoints
-	Timeout  time.Duration   // if not 0, the real time after which the run is abandoned
+	Stop     *time.Duration // the virtual time of a breakpoint
+	Timeout  time.Duration  // if not 0, the real time after which the run is abandoned
 
 	// Paste, if set, replaces its call of Chaos as the lines of its Source would. A step without a
 	// fault collects Outcome.Visits.

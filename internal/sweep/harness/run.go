@@ -223,7 +223,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	req.Packets, req.Live = set.Pcap != "", set.Verbose >= 2
 	req.Points = h.collectsPoints() && in.file == nil
 	if set.Stop != setting.Unset {
-		req.Stop = []time.Duration{set.Stop}
+		req.Stop = new(set.Stop)
 	}
 	if h.opts.Expect != nil || h.opts.Known != nil { // the log has to be captured to be matched
 		defer h.state.buffer()()

@@ -1,0 +1,34 @@
+//go:build dstsim
+
+package dst_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/event/trial"
+)
+
+func TestBreakpointLeavesRunUnchanged(t *testing.T) {
+	var seconds int
+	body := func(*dst.World) {
+		for seconds = range 5 {
+			time.Sleep(time.Second)
+		}
+	}
+	var stops []int
+	original := *dst.Breakpoint
+	defer func() { *dst.Breakpoint = original }()
+	*dst.Breakpoint = func() { stops = append(stops, seconds) }
+
+	plain := dst.RunRequest(body, 1, trial.Request{})
+	stopped := dst.RunRequest(body, 1, trial.Request{Stop: new(2500 * time.Millisecond)})
+	if !slices.Equal(stops, []int{2}) {
+		t.Errorf("stopped after %v whole seconds, want once after 2", stops)
+	}
+	if plain.Fingerprint() != stopped.Fingerprint() {
+		t.Error("the breakpoint changes the fingerprint")
+	}
+}
