@@ -142,8 +142,12 @@ func withoutUnusedImports(source string) string {
 // quickFlags returns flags that shorten the build of the tools. The standard library keeps its flags,
 // since the build cache probably has it.
 func quickFlags() []string {
-	const quick = "-dwarf=false -d=gcstart=800"
-	flags := []string{"-gcflags=cmd/...=" + quick}
+	const concurrent = "-dwarf=false -d=gcstart=800"
+	quick := concurrent
+	if runtime.NumCPU() <= 2 { // the other packages keep both cores busy
+		quick += " -c=1"
+	}
+	flags := []string{"-gcflags=cmd/...=" + quick, "-gcflags=cmd/compile/internal/ssa=" + concurrent}
 	// Inlining triples the time to compile this package, which is little of the compiler's work.
 	flags = append(flags, "-gcflags=cmd/compile/internal/ssagen=-l "+quick)
 	rarelyRun := []string{"s390x", "wasm", "loadpe", "loadmacho", "loadxcoff", "inlheur", "pgoir"}
