@@ -1,6 +1,7 @@
 package seam
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -10,9 +11,9 @@ import (
 // copied reports whether a directory of a tree has copies of the GOROOT's files in place of links.
 // The go command does not index a directory that contains a link, so each command would parse all
 // its files again. These few have most of the files.
-func copied(folder string) bool {
+func copied(dir string) bool {
 	for _, large := range []string{"src/net/", "src/os/", "src/runtime/", "src/syscall/"} {
-		if strings.HasPrefix(folder+"/", large) {
+		if strings.HasPrefix(dir+"/", large) {
 			return true
 		}
 	}
@@ -23,6 +24,9 @@ func copied(folder string) bool {
 // modification time of its original.
 func mirror(from, to string) error {
 	original, err := os.Stat(from)
+	if errors.Is(err, fs.ErrNotExist) { // a dangling link
+		return nil
+	}
 	if err != nil {
 		return err
 	}

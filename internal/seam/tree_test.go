@@ -355,3 +355,12 @@ func must(t *testing.T, err error) {
 		t.Fatal(err)
 	}
 }
+
+// A distribution may link to files of a package that is not installed.
+func TestMakeWithDanglingLink(t *testing.T) {
+	tc := fakeToolchain(t, t.TempDir(), "go1.26.8")
+	must(t, os.Symlink("missing", filepath.Join(tc.GOROOT, "src/runtime/race.syso")))
+	tree, err := fakeMake(fakeSet(), tc, t.TempDir())
+	must(t, err)
+	checkTree(t, tc, tree)
+}
