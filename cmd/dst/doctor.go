@@ -132,6 +132,10 @@ func requirement(t *seam.Toolchain) finding {
 		f.State, f.Found, f.Remedy = "missing", "no go.mod in this directory or any parent", "change to your module's directory"
 		return f
 	}
+	if _, err := gocmd.Output(exec.Command(t.Go(), "list", "-m")); err != nil {
+		f.State, f.Found, f.Remedy = "missing", strings.Join(strings.Fields(err.Error()), " "), "check that go list -m works"
+		return f
+	}
 	if tests := firsttest.TestModuleOf(filepath.Dir(path)); tests != "" {
 		f.State, f.Found = "ok", "simulation tests in "+tests
 		return f

@@ -39,6 +39,10 @@ func SelfTest(t *seam.Toolchain, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
+	return selfTest(t, tree, stderr)
+}
+
+func selfTest(t *seam.Toolchain, tree *seam.Tree, stderr io.Writer) error {
 	fmt.Fprintf(stderr, "dst: running the self-test with %s (a minute or two on two cores, if nothing is compiled yet)\n", t.Version)
 	dir, err := os.MkdirTemp("", "dst-selftest-")
 	if err != nil {
@@ -62,7 +66,7 @@ func admit(t *seam.Toolchain, tree *seam.Tree, stderr io.Writer) error {
 	case tree.Marked(failedSelfTest):
 		return fmt.Errorf("%s in %s has failed the self-test; use another Go, or repeat dst doctor -selftest", t.Version, t.GOROOT)
 	case t.Newer() && !tree.Marked(passedSelfTest):
-		return SelfTest(t, stderr)
+		return selfTest(t, tree, stderr)
 	}
 	return nil
 }
