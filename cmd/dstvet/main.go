@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strings"
 
@@ -52,6 +53,9 @@ The build flags of go vet also apply.
 func main() {
 	args := os.Args[1:]
 	if isProtocol(args) {
+		if os.Getenv("GOGC") == "" {
+			debug.SetGCPercent(400) // a process analyzes one package, and frees little of it
+		}
 		passes.AddFlags(flag.CommandLine)
 		flag.String("cachekey", "", "cache results separately for each `key`")
 		unitchecker.Main(withRetired(forUnit(args))...) //dst:ignore wallclock its debug log
