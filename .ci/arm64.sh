@@ -50,7 +50,7 @@ arm64_tests() (
 	export GOARCH=arm64 CC=aarch64-linux-gnu-gcc
 	"$bin/dst" test -C examples/databases -tags planted -vet=off -c -o "$1/servers.test" ./servers
 	"$bin/dst" test -vet=off -c -o "$1/" ./internal/tests/{commands,mysql} ./internal/kernel/native{,/stub}
-	CGO_ENABLED=1 "$bin/dst" test -vet=off -c -o "$1/" ./internal/tests/executables
+	CGO_ENABLED=1 "$bin/dst" test -tags executables -vet=off -c -o "$1/" ./internal/tests/executables
 	# The machine has no compiler, so its cc copies the one program that the tests compile.
 	"$CC" -mbranch-protection=standard internal/tests/commands/testdata/abi.c -w -pthread -lm -lrt -o "$1/abi"
 	printf '#!/bin/bash\ncp /work/abi "${!#}"\n' >"$1/cc"
