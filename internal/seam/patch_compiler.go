@@ -73,5 +73,8 @@ func defaultsPatches() []Patch {
 	return defaults.of(Patch{File: "cmd/compile/internal/gc/main.go", Edits: []Edit{
 		{Find: "\nimport (\n", Replace: "$0\t\"cmd/compile/internal/dst\"\n"},
 		{In: "func Main(", Find: "\tbase.ParseFlags()\n", Replace: "$0\tdst.SetDefaults()\n"},
+		// With -linkobj=/dev/null, only the export data is wanted, as for a linter.
+		{In: "func Main(", Find: "\t\tif nextFunc < len(typecheck.Target.Funcs) {\n",
+			Replace: "\t\tif base.Flag.LinkObj == os.DevNull {\n\t\t\tbreak\n\t\t}\n$0"},
 	}})
 }
