@@ -13,10 +13,11 @@ import (
 
 func TestBreakpointLeavesRunUnchanged(t *testing.T) {
 	var seconds int
-	body := func(*dst.World) {
+	body := func(w *dst.World) {
 		for seconds = range 5 {
 			time.Sleep(time.Second)
 		}
+		w.Fatalf("the end")
 	}
 	var stops []int
 	original := *dst.Breakpoint
@@ -30,5 +31,9 @@ func TestBreakpointLeavesRunUnchanged(t *testing.T) {
 	}
 	if plain.Fingerprint() != stopped.Fingerprint() {
 		t.Error("the breakpoint changes the fingerprint")
+	}
+	dst.RunRequest(body, 1, trial.Request{Stop: &plain.Failures[0].At})
+	if len(stops) != 2 {
+		t.Error("no stop at the time of the failure")
 	}
 }

@@ -65,6 +65,7 @@ const lateFailure = "a failure after the body returned was ignored (-v -dst.v=2 
 
 // keep is like fail, but counts the failure even if the body has returned.
 func (w *World) keep(f event.Failure) {
+	w.breakIfDue(w.sw.Now())
 	f.At = w.sw.Elapsed()
 	w.keepAt(len(w.out.Failures), f)
 }

@@ -181,15 +181,13 @@ func (w *World) note(kind Kind, host uint32, what uint64) {
 	if w.trace != nil {
 		w.trace.add(w.rt, kind, host, what)
 	}
-	w.breakIfDue(w.rt.now)
+	w.reach(w.rt.now)
 }
 
-// breakIfDue stops in the debugger. A breakpoint is not an event, since that would change the run.
-func (w *World) breakIfDue(now int64) {
-	h := hook.In(&w.worldHooks)
-	if h.Break != nil && now >= h.BreakAt {
-		h.Break()
-		h.Break = nil
+// reach reports a time to the hook for breakpoints.
+func (w *World) reach(now int64) {
+	if reaches := hook.In(&w.worldHooks).Reaches; reaches != nil {
+		reaches(now)
 	}
 }
 
@@ -286,7 +284,7 @@ func (w *World) fireTimers() {
 
 // jump moves the clock to t, unless it is past that: time that passes while nobody runs.
 func (w *World) jump(t int64) {
-	w.breakIfDue(t)
+	w.reach(t)
 	for _, f := range w.beforeJump {
 		f(t)
 	}

@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"math"
@@ -19,6 +18,7 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/artifact"
+	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
@@ -52,7 +52,7 @@ func Supervise(passed func([]*Sweep)) {
 		return
 	}
 	testbin.KeepToolchain()
-	if status, err := os.ReadFile("/proc/self/status"); err != nil || !bytes.Contains(status, []byte("\nTracerPid:\t0\n")) {
+	if !setting.Untraced() {
 		return // a debugger needs the tests in this process
 	}
 	if path, err := tempFile("sweep-*.txt"); err == nil && os.Setenv(recordVar, path) == nil {

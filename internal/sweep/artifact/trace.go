@@ -35,7 +35,7 @@ func (t Test) CompareTrace(dir string, o *trial.Outcome) error {
 	} else if err != nil {
 		return fmt.Errorf("the trace of an earlier run cannot be read; remove it: %s: %w", path, err)
 	} else if d := o.Trace().DiffText(earlier); d != nil {
-		note := "\nthe earlier run is in " + path
+		note := "\nthe earlier run is in " + path + "; a rerun compares with it only under the same -dst.trace"
 		if earlier.Version() == 1 {
 			note += "\nan older version of dst wrote it, and a seed may run differently in this one; remove the file to record it again"
 		}

@@ -110,6 +110,9 @@ func Load() (Settings, error) {
 	if d := number(&err, "stalls", trial.ParseMaxStall, "true, false or a bound such as 200ms"); d != Unset {
 		s.Stalls = trial.StallsUpTo(d)
 	}
+	if err == nil && s.Stop != Unset && Untraced() {
+		return s, fmt.Errorf("%s: expected a debugger, found none; run the test with dlv", lookup("stop").Source)
+	}
 	if s.Workers > 1024 {
 		return s, fmt.Errorf("%s: expected a number of processes up to 1024", lookup("workers").Source)
 	}
@@ -119,6 +122,12 @@ func Load() (Settings, error) {
 		}
 	}
 	return s, err
+}
+
+// Untraced reports whether it is certain that no debugger is attached to this process.
+func Untraced() bool {
+	status, err := os.ReadFile("/proc/self/status")
+	return err == nil && strings.Contains(string(status), "\nTracerPid:\t0\n")
 }
 
 // number parses a setting that cannot be negative, and sets *failed if it is invalid.

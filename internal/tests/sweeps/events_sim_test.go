@@ -115,6 +115,7 @@ func TestCompareEvents(t *testing.T) {
 	child.Run(t, "unsynced", "-dst.seed=2", "-dst.compare="+path).Says(t, "seed 2 first differs from seed 3 of ", "here:  0.00", "there: 0.00")
 	child.Run(t, "unsynced", "-dst.seed=2", "-dst.compare="+path+"x").Has(t, "there is nothing to compare with: ")
 	child.Run(t, "unsynced", "-dst.stop=soon").Has(t, "-dst.stop=soon: expected a duration")
+	child.Run(t, "unsynced", "-dst.stop=1s").Has(t, "-dst.stop=1s: expected a debugger")
 }
 
 // A failure that is run again gets a headline that is true, on the terminal and on a page.
