@@ -50,16 +50,16 @@ func runDoctor(args []string, stdout, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
-	var all []row
+	var all, tested []row
+	if flags.selfTest { // first, since its result decides whether the Go is refused
+		tested = []row{{finding: selfTest(stderr)}}
+	}
 	for _, f := range examine() {
 		if all = append(all, row{finding: f}); f.Name == "cache" {
 			all = append(all, cacheSize())
 		}
 	}
-	if flags.selfTest {
-		all = append(all, row{finding: selfTest(stderr)})
-	}
-	return printRows(all, flags.json, stdout)
+	return printRows(append(all, tested...), flags.json, stdout)
 }
 
 // selfTest runs the self-test, and prints the output of a failure.
@@ -77,6 +77,9 @@ func selfTest(stderr io.Writer) finding {
 
 // release reports which Go simulation builds use.
 func release(t *seam.Toolchain) finding {
+	if err := gocmd.Refusal(t); err != nil {
+		return finding{"go", "missing", err.Error(), ""}
+	}
 	found := t.Version + " in " + t.GOROOT
 	if t.Newer() {
 		return finding{"go", "limited", found + " is newer than the supported releases", "dst uses it only if it passes the self-test"}
@@ -114,7 +117,7 @@ func examine() []finding {
 	list := []finding{{"platform", "ok", system, ""}}
 	t, err := seam.Find("")
 	if err != nil {
-		list = append(list, finding{"go", "missing", err.Error(), "check that go version reports Go " + strings.Join(seam.Supported(), " or ")})
+		list = append(list, finding{"go", "missing", err.Error(), "see Other Go releases in docs/install.md"})
 	} else {
 		list = append(list, release(t), requirement(t), raceDetector(t))
 	}
@@ -133,7 +136,7 @@ func requirement(t *seam.Toolchain) finding {
 		return f
 	}
 	if _, err := gocmd.Output(exec.Command(t.Go(), "list", "-m")); err != nil {
-		f.State, f.Found, f.Remedy = "missing", strings.Join(strings.Fields(err.Error()), " "), "check that go list -m works"
+		f.State, f.Found, f.Remedy = "missing", strings.Join(strings.Fields(err.Error()), " "), "correct go.mod or go.work, or set GOTOOLCHAIN to a version that they allow"
 		return f
 	}
 	if tests := firsttest.TestModuleOf(filepath.Dir(path)); tests != "" {

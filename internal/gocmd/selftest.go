@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/cache"
 	"github.com/dstkit/dst/internal/seam"
 )
 
@@ -21,9 +22,8 @@ import (
 var selfTestFiles embed.FS
 
 const (
-	// These mark a tree.
-	passedSelfTest = "self-test-passed"
-	failedSelfTest = "self-test-failed"
+	passedSelfTest = "self-test-passed" // marks a tree
+	failedSelfTest = "self-test-failed" // marks a toolchain
 
 	// selfTestLimit ends a run of the test binary, whose own timeout a broken runtime may not honor.
 	selfTestLimit = 5 * time.Minute
@@ -31,6 +31,8 @@ const (
 	// selfTestVariables is the length of the large initializer, which a compiler may split.
 	selfTestVariables = 3000
 )
+
+var errSelfTest = errors.New("the self-test fails")
 
 // SelfTest checks that the simulation builds of a toolchain are deterministic, and that their
 // processes are isolated. After a failure, the files that its report names remain.
@@ -43,6 +45,11 @@ func SelfTest(t *seam.Toolchain, stderr io.Writer) error {
 }
 
 func selfTest(t *seam.Toolchain, tree *seam.Tree, stderr io.Writer) error {
+	root, err := cache.Dir()
+	if err != nil {
+		return err
+	}
+	passed, failed := tree.Mark(passedSelfTest), t.Mark(root, failedSelfTest)
 	fmt.Fprintf(stderr, "dst: running the self-test with %s (a minute or two on two cores, if nothing is compiled yet)\n", t.Version)
 	dir, err := os.MkdirTemp("", "dst-selftest-")
 	if err != nil {
@@ -51,22 +58,36 @@ func selfTest(t *seam.Toolchain, tree *seam.Tree, stderr io.Writer) error {
 	if err := writeSelfTest(dir); err != nil {
 		return err
 	}
-	if err := runSelfTest(t, tree, dir); err != nil {
+	err = runSelfTest(t, tree, dir)
+	if errors.Is(err, errSelfTest) {
+		failed.Set()
+		return errors.Join(err, passed.Clear())
+	}
+	if err != nil {
 		return err
 	}
-	tree.Mark(passedSelfTest)
+	passed.Set()
 	tree.FirstBuild(t.GOCACHE, false) // the next build need not announce the standard library
-	return errors.Join(tree.Unmark(failedSelfTest), os.RemoveAll(dir))
+	return errors.Join(failed.Clear(), os.RemoveAll(dir))
 }
 
 // admit refuses a toolchain that has failed the self-test. A release after the supported ones has to
 // pass it once.
 func admit(t *seam.Toolchain, tree *seam.Tree, stderr io.Writer) error {
-	switch {
-	case tree.Marked(failedSelfTest):
-		return fmt.Errorf("%s in %s has failed the self-test; use another Go, or repeat dst doctor -selftest", t.Version, t.GOROOT)
-	case t.Newer() && !tree.Marked(passedSelfTest):
+	if err := Refusal(t); err != nil {
+		return err
+	}
+	if t.Newer() && !tree.Mark(passedSelfTest).IsSet() {
 		return selfTest(t, tree, stderr)
+	}
+	return nil
+}
+
+// Refusal returns an error if the toolchain has failed its last self-test.
+func Refusal(t *seam.Toolchain) error {
+	root, err := cache.Dir()
+	if err == nil && t.Mark(root, failedSelfTest).IsSet() {
+		return fmt.Errorf("%s in %s has failed the self-test; use another Go, or repeat dst doctor -selftest", t.Version, t.GOROOT)
 	}
 	return nil
 }
@@ -123,7 +144,7 @@ func runSelfTest(t *seam.Toolchain, tree *seam.Tree, dir string) error {
 	ctx, cancel := context.WithTimeout(context.Background(), selfTestLimit) //dst:ignore wallclock a command, outside of worlds
 	defer cancel()
 	for _, settings := range [][]string{{"GOMAXPROCS=1"}, {"GOMAXPROCS=4", "GOGC=1"}} {
-		run := exec.CommandContext(ctx, binary, "-test.failfast", "-dst.check", "-dst.shrink=0", "-dst.workers=0", "-dst.trace=traces")
+		run := exec.CommandContext(ctx, binary, "-test.failfast", "-dst.check", "-dst.shrink=0", "-dst.workers=0", "-dst.trace=traces", "-values="+dir)
 		run.Dir = dir
 		run.Env = append(settings, "TMPDIR="+dir) // none of the user's settings applies
 		run.WaitDelay = time.Second
@@ -132,8 +153,7 @@ func runSelfTest(t *seam.Toolchain, tree *seam.Tree, dir string) error {
 			return fmt.Errorf("cannot start the self-test: %w; set TMPDIR to a directory that allows executables", err)
 		}
 		if err != nil {
-			tree.Mark(failedSelfTest)
-			return fmt.Errorf("the self-test fails (%w):\n%s", err, strings.TrimSpace(string(out)))
+			return fmt.Errorf("%w (%w):\n%s", errSelfTest, err, strings.TrimSpace(string(out)))
 		}
 	}
 	return nil

@@ -52,7 +52,7 @@ func (q query) selectSupported(env *goEnv) (*goEnv, error) {
 	case "":
 		return nil, refuse("this go command cannot switch versions, so install %s", wanted)
 	default:
-		return nil, refuse("GOTOOLCHAIN is %s, so set GOTOOLCHAIN=%s or install that version", env.GOTOOLCHAIN, wanted)
+		return nil, refuse("GOTOOLCHAIN is %s, so set GOTOOLCHAIN=%s", env.GOTOOLCHAIN, wanted)
 	}
 
 	q.vars = append(q.vars, "GOTOOLCHAIN="+wanted)
@@ -93,5 +93,5 @@ func firstSelection(installed, selected string) bool {
 	if err != nil {
 		return true
 	}
-	return setMark(cache.Built.Path(root, selected+"-"+digest(installed)[:20]), "selected")
+	return Mark{cache.Built.Path(root, selected+"-"+digest(installed)[:20]), "selected"}.Set()
 }

@@ -63,6 +63,9 @@ func (q query) find() (*Toolchain, error) {
 		return nil, err
 	}
 	env, err := q.ask()
+	if _, ran := errors.AsType[*exec.ExitError](err); ran {
+		return nil, fmt.Errorf("%w\nif it cannot obtain a toolchain, set GOTOOLCHAIN to one that you have, such as local or %s", err, fallback)
+	}
 	if err != nil {
 		return nil, err
 	}

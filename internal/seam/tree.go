@@ -11,7 +11,6 @@ import (
 	"path"
 	"path/filepath"
 	"runtime"
-	"strconv"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/cache"
@@ -228,34 +227,6 @@ func cacheError(err error) error {
 func digest(s string) string {
 	sum := sha256.Sum256([]byte(s))
 	return hex.EncodeToString(sum[:])
-}
-
-// FirstBuild reports whether this is the first build with this tree, build cache and race setting,
-// and so has to compile the standard library. Of concurrent builds, exactly one is the first.
-func (tree *Tree) FirstBuild(gocache string, race bool) bool {
-	return tree.Mark(digest(gocache)[:16] + "-race=" + strconv.FormatBool(race))
-}
-
-// Mark records a fact about the tree in the cache, and reports whether it is new.
-func (tree *Tree) Mark(fact string) bool {
-	return setMark(cache.Built.Path(tree.cache, tree.Key), fact)
-}
-
-// Marked reports whether [Tree.Mark] has recorded a fact.
-func (tree *Tree) Marked(fact string) bool {
-	_, err := os.Stat(filepath.Join(cache.Built.Path(tree.cache, tree.Key), fact))
-	return err == nil
-}
-
-// Unmark removes a fact.
-func (tree *Tree) Unmark(fact string) error {
-	return os.RemoveAll(filepath.Join(cache.Built.Path(tree.cache, tree.Key), fact))
-}
-
-// setMark creates a marker in an entry of the cache, and reports whether it was missing. If it cannot
-// be created, the only effect is that a message or a test is repeated.
-func setMark(entry, name string) bool {
-	return cache.Use(entry) != nil || !os.IsExist(os.Mkdir(filepath.Join(entry, name), 0o750))
 }
 
 var exeSuffix = map[string]string{"windows": ".exe"}[runtime.GOOS]

@@ -1,14 +1,20 @@
 package selftest
 
 import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
 	crand "crypto/rand"
+	"flag"
 	"fmt"
 	"hash/maphash"
 	"io"
 	"maps"
+	oldrand "math/rand"
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"path/filepath"
+	"reflect"
 	"slices"
 	"sync"
 	"testing"
@@ -71,16 +77,28 @@ var sources = map[string]func() string{
 	},
 	"goroutines": func() string { return race(func() error { return nil }) },
 	"timers":     func() string { return race(func() error { <-time.After(time.Hour); return nil }) },
-	"network": func() string {
-		return race(func() error {
-			response, err := http.Get("http://server/")
-			if err != nil {
-				return err
-			}
-			defer response.Body.Close()
-			_, err = io.ReadAll(response.Body)
-			return err
-		})
+	"sync.Map": func() (order string) {
+		var m sync.Map
+		for i := range 50 {
+			m.Store(i, i)
+			m.Store(&i, i)
+		}
+		for _, value := range m.Range {
+			order += fmt.Sprint(value, " ")
+		}
+		return order
+	},
+	"reflect": func() string {
+		return fmt.Sprint(reflect.ValueOf(map[string]int{"a": 1, "b": 2, "c": 3, "d": 4}).MapKeys())
+	},
+	"math/rand v1": func() string { return fmt.Sprint(oldrand.Int()) },
+	"os.MkdirTemp": func() string { return fmt.Sprint(os.MkdirTemp("", "")) },
+	"crypto/ecdsa": func() string {
+		key, err := ecdsa.GenerateKey(elliptic.P256(), crand.Reader)
+		if err != nil {
+			panic(err)
+		}
+		return fmt.Sprint(ecdsa.SignASN1(crand.Reader, key, make([]byte, 32)))
 	},
 }
 
@@ -102,29 +120,53 @@ func race(f func() error) (order string) {
 	return order
 }
 
-// Each source must follow the seed. A trace lacks most values, so they are saved for the next process.
+var values = flag.String("values", os.TempDir(), "the `directory` in which runs save their values")
+
+// Each source must follow the seed. The network comes last, since it uses most of the others.
 func TestDeterminism(t *testing.T) {
-	seen := map[string][]string{}
-	dst.Run(t, func(w *dst.World) {
-		w.Host("server", func() error { return http.ListenAndServe(":80", http.FileServer(http.Dir("/etc"))) }).WaitTCP(80)
-		w.Host("client").Do(func() {
-			for _, name := range slices.Sorted(maps.Keys(sources)) {
-				value := sources[name]()
-				seen[name] = append(seen[name], value)
-			}
+	for _, name := range slices.Sorted(maps.Keys(sources)) {
+		t.Run(name, func(t *testing.T) {
+			follows(t, name, func(*dst.World) {}, sources[name])
 		})
-	}, dst.Seeds(100))
-	for i, name := range slices.Sorted(maps.Keys(seen)) {
-		values := fmt.Append(nil, seen[name])
-		file := fmt.Sprint("source", i)
-		if earlier, err := os.ReadFile(file); err == nil && !slices.Equal(earlier, values) {
-			t.Errorf("runs are not deterministic: two processes differ in %s", name)
+	}
+	t.Run("network", func(t *testing.T) {
+		serve := func(w *dst.World) {
+			w.Host("server", func() error { return http.ListenAndServe(":80", http.FileServer(http.Dir("/etc"))) }).WaitTCP(80)
 		}
-		if err := os.WriteFile(file, values, 0o600); err != nil {
+		follows(t, "network", serve, func() string { return race(get) })
+	})
+}
+
+func get() error {
+	response, err := http.Get("http://server/")
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	_, err = io.ReadAll(response.Body)
+	return err
+}
+
+// follows checks one source. A trace lacks most values, so they are saved for the next process.
+func follows(t *testing.T, name string, setup func(*dst.World), source func() string) {
+	const seeds = 100
+	seen := map[uint64]string{}
+	dst.Run(t, func(w *dst.World) {
+		setup(w)
+		w.Host("client").Do(func() { seen[w.Seed()] = source() })
+	}, dst.Seeds(seeds))
+	for _, seed := range slices.Sorted(maps.Keys(seen)) {
+		file := filepath.Join(*values, fmt.Sprintf("%x-%d", name, seed))
+		earlier, err := os.ReadFile(file)
+		if err == nil && string(earlier) != seen[seed] {
+			t.Fatalf("runs are not deterministic: two processes differ in %s", name)
+		}
+		if err := os.WriteFile(file, []byte(seen[seed]), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if len(slices.Compact(seen[name])) == 1 {
-			t.Errorf("the seed has no effect on %s", name)
-		}
+	}
+	distinct := slices.Compact(slices.Sorted(maps.Values(seen)))
+	if len(seen) == seeds && len(distinct) == 1 {
+		t.Errorf("the seed has no effect on %s", name)
 	}
 }
