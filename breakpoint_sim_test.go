@@ -36,4 +36,8 @@ func TestBreakpointLeavesRunUnchanged(t *testing.T) {
 	if len(stops) != 2 {
 		t.Error("no stop at the time of the failure")
 	}
+	dst.RunRequest(body, 1, trial.Request{Stop: new(time.Hour)})
+	if len(stops) != 3 {
+		t.Error("no stop at the end of a run that is shorter")
+	}
 }

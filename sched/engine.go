@@ -40,6 +40,7 @@ func (w *World) Run(main func()) error {
 		main()
 	})
 	w.loop()
+	w.reach(never) // while the goroutines still exist
 	if w.trace != nil {
 		w.trace.drain(w.rt)
 	}

@@ -15,7 +15,7 @@ type (
 		ObserveStalls func(Stall) (ended func())
 		Requested     func(server *Machine) // set by the world, or nil: the caller sends data to a server
 		WallOf        *Machine              // if not nil, new machines start with its wall time
-		Reaches       func(now int64)       // if not nil, it is called at each note and before each jump
+		Reaches       func(now int64)       // if not nil, it is called at each note, before each jump and at the end
 
 		// The world sets these for Chaos.
 		StallForReplies func(on bool) // see stallForReplies
