@@ -4,6 +4,7 @@ package dst_test
 
 import (
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -12,21 +13,23 @@ import (
 )
 
 func TestBreakpointLeavesRunUnchanged(t *testing.T) {
-	var seconds int
+	var seconds atomic.Int32
 	body := func(w *dst.World) {
-		for seconds = range 5 {
+		seconds.Store(0)
+		for range 5 {
 			time.Sleep(time.Second)
+			seconds.Add(1)
 		}
 		w.Fatalf("the end")
 	}
-	var stops []int
+	var stops []int32
 	original := *dst.Breakpoint
 	defer func() { *dst.Breakpoint = original }()
-	*dst.Breakpoint = func() { stops = append(stops, seconds) }
+	*dst.Breakpoint = func() { stops = append(stops, seconds.Load()) }
 
 	plain := dst.RunRequest(body, 1, trial.Request{})
 	stopped := dst.RunRequest(body, 1, trial.Request{Stop: new(2500 * time.Millisecond)})
-	if !slices.Equal(stops, []int{2}) {
+	if !slices.Equal(stops, []int32{2}) {
 		t.Errorf("stopped after %v whole seconds, want once after 2", stops)
 	}
 	if plain.Fingerprint() != stopped.Fingerprint() {

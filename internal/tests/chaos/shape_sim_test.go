@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -32,18 +33,21 @@ func seedsWhere(t *testing.T, seeds int, run func(*dst.World) bool) (n int) {
 // slowStarter runs a server that needs some time after each start, and returns its clients. Their
 // operations fail during that time, and before firstSuccess.
 func slowStarter(w *dst.World, startup, firstSuccess time.Duration) *dst.Clients {
-	ready, restarted := false, false
+	var ready, restarted atomic.Bool
 	server := w.Host("server", func() error {
-		if restarted {
+		if restarted.Load() {
 			time.Sleep(startup)
 		}
-		ready = true
+		ready.Store(true)
 		select {}
 	})
-	server.OnDown(func() { ready, restarted = false, true })
+	server.OnDown(func() {
+		ready.Store(false)
+		restarted.Store(true)
+	})
 	time.Sleep(time.Second)
 	return w.Host("client").Clients(dst.Workload{}, dst.Op{Name: "put", Do: func(context.Context, dst.Call) error {
-		if !ready || w.Elapsed() < firstSuccess {
+		if !ready.Load() || w.Elapsed() < firstSuccess {
 			return errors.New("not ready")
 		}
 		return nil
@@ -124,12 +128,14 @@ func appendForever() error {
 // whether a majority has decided without a replica that knew the latest decision.
 func splitBrain(w *dst.World, syncs bool) (split bool) {
 	var hosts []*dst.Host
-	known := map[*dst.Host]int{}
+	known := map[*dst.Host]*atomic.Int32{}
 	for _, name := range []string{"a", "b", "c"} {
 		h := w.Host(name, func() error { select {} })
+		decision := new(atomic.Int32)
+		known[h] = decision
 		h.OnDown(func() {
 			if !syncs {
-				known[h] = 0
+				decision.Store(0)
 			}
 		})
 		hosts = append(hosts, h)
@@ -138,22 +144,22 @@ func splitBrain(w *dst.World, syncs bool) (split bool) {
 		return a.Running() && b.Running() && w.Net().Reaches(a.Name(), b.Name()) && w.Net().Reaches(b.Name(), a.Name())
 	}
 	faults := w.Chaos(dst.Chaos{Kinds: dst.Partitions | dst.PowerLosses, Down: 1})
-	for latest := 0; w.Elapsed() < 30*time.Second; time.Sleep(time.Second) {
+	for latest := int32(0); w.Elapsed() < 30*time.Second; time.Sleep(time.Second) {
 		var majority []*dst.Host
-		newest := 0
+		var newest int32
 		for _, h := range hosts {
 			if slices.ContainsFunc(hosts, func(other *dst.Host) bool { return other != h && connected(h, other) }) {
 				majority = append(majority, h)
-				newest = max(newest, known[h])
+				newest = max(newest, known[h].Load())
 			}
 		}
 		if len(majority) > 0 {
-			survives := slices.ContainsFunc(hosts, func(h *dst.Host) bool { return known[h] == latest })
+			survives := slices.ContainsFunc(hosts, func(h *dst.Host) bool { return known[h].Load() == latest })
 			split = split || newest < latest && survives
 			latest++
 		}
 		for _, h := range majority {
-			known[h] = latest
+			known[h].Store(latest)
 		}
 	}
 	faults.Wait()

@@ -20,7 +20,8 @@ func isIntact(state string) bool { return state == intactState }
 
 // refuseDamage runs nodes that start only if they accept their file, and reports whether one has not.
 // The service works while two of the three run.
-func refuseDamage(w *dst.World, chaos dst.Chaos, accepts func(state string) bool) (refused bool) {
+func refuseDamage(w *dst.World, chaos dst.Chaos, accepts func(state string) bool) bool {
+	var refused atomic.Bool
 	c := cluster.New(w, cluster.Spec[string]{
 		Sizes: []int{3}, Quorum: true, Durable: true, Load: shortLoad, Chaos: chaos,
 		Open: func(n *cluster.Node) (string, error) {
@@ -29,7 +30,7 @@ func refuseDamage(w *dst.World, chaos dst.Chaos, accepts func(state string) bool
 				return n.Name(), n.Disk().WriteFile("/state", []byte(intactState))
 			}
 			if !accepts(string(data)) {
-				refused = true
+				refused.Store(true)
 				os.Exit(1)
 			}
 			return n.Name(), nil
@@ -42,7 +43,7 @@ func refuseDamage(w *dst.World, chaos dst.Chaos, accepts func(state string) bool
 		}
 		return nil
 	}))
-	return refused
+	return refused.Load()
 }
 
 func TestNodeMayRefuseDamagedFiles(t *testing.T) {

@@ -106,11 +106,12 @@ func TestPauseBetweenStatements(t *testing.T) {
 
 func TestScenarioAtALine(t *testing.T) {
 	intrusions := func(line string, stall time.Duration) int {
-		return share(t, 10, func(w *dst.World) (intruded bool) {
-			a := election(w, true, func() { intruded = true })
+		return share(t, 10, func(w *dst.World) bool {
+			var intruded atomic.Bool
+			a := election(w, true, func() { intruded.Store(true) })
 			w.At(a.BeforeLine(line).Nth(2)).Stall(stall).Pause().For(2 * time.Second).Wait()
 			time.Sleep(time.Second)
-			return intruded
+			return intruded.Load()
 		})
 	}
 	if n := intrusions("propose+6", 10*time.Millisecond); n != 10 {

@@ -76,7 +76,8 @@ func TestCrashDuringShutdownIsSaved(t *testing.T) {
 
 // closeQuickly runs a program whose shutdown takes 2 ms. It reports whether a worker has used a resource
 // after the shutdown had closed it.
-func closeQuickly(w *dst.World, guard func(*sync.Mutex, func())) (misused bool) {
+func closeQuickly(w *dst.World, guard func(*sync.Mutex, func())) bool {
+	var misused atomic.Bool
 	w.Host("a", func() error {
 		var (
 			mu     sync.Mutex
@@ -86,7 +87,9 @@ func closeQuickly(w *dst.World, guard func(*sync.Mutex, func())) (misused bool) 
 			if closed.Load() {
 				return
 			}
-			misused = closed.Load() || misused
+			if closed.Load() {
+				misused.Store(true)
+			}
 		}
 		go func() {
 			for range time.Tick(50 * time.Millisecond) {
@@ -99,7 +102,7 @@ func closeQuickly(w *dst.World, guard func(*sync.Mutex, func())) (misused bool) 
 		return nil
 	})
 	w.Chaos(dst.Chaos{Kinds: dst.Restarts | dst.Stalls, Until: 10 * time.Second}).Wait()
-	return misused
+	return misused.Load()
 }
 
 func TestStallMeetsQuickShutdown(t *testing.T) {

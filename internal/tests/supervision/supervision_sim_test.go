@@ -423,16 +423,17 @@ var notices = map[string]struct {
 		db := w.Host("db", service())
 		db.WaitTCP(80)
 		h := w.Host("api").RestartPolicy(dst.RestartAlways)
-		attempts := 0
-		dst.Embed(h, func() (int, error) {
-			if attempts++; 1 < attempts && attempts < 8 {
+		var attempts atomic.Int32
+		dst.Embed(h, func() (int32, error) {
+			n := attempts.Add(1)
+			if 1 < n && n < 8 {
 				os.Exit(1)
 			}
-			return attempts, nil
+			return n, nil
 		}, nil)
 		db.Crash() // excuses the exits
 		h.Restart()
-		for attempts < 8 && w.Elapsed() < 5*time.Minute {
+		for attempts.Load() < 8 && w.Elapsed() < 5*time.Minute {
 			time.Sleep(100 * time.Millisecond)
 		}
 	}, nil},
