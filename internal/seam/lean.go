@@ -141,6 +141,8 @@ func withoutUnusedImports(source string) string {
 
 // quickFlags returns flags that shorten the build of the tools. The standard library keeps its flags,
 // since the build cache probably has it.
+//
+//dst:ignore escape the number of cores decides only how long the build takes
 func quickFlags() []string {
 	const concurrent = "-dwarf=false -d=gcstart=800"
 	quick := concurrent
