@@ -21,7 +21,7 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-var updateTables = flag.Bool("update", false, "rewrite the tables of docs/network-errors.md")
+var updateTables = flag.Bool("update", false, "rewrite the tables of errors.md")
 
 // A scene is a client on one host and a server on another, with three
 // connections: on "read" both wait for bytes, on "write" the client writes now
@@ -514,7 +514,7 @@ func onTheMachine(t *testing.T, network string, r tableRow, want map[string]stri
 	}
 }
 
-// Each table of docs/network-errors.md is what a simulation finds.
+// Each table of errors.md is what a simulation finds.
 func TestFaultTables(t *testing.T) {
 	checkTable(t, "TCP", table(t, "tcp", append(append([]tableRow(nil), streams...), hosts...)))
 	checkTable(t, "UDP", table(t, "udp", hosts))
@@ -523,7 +523,7 @@ func TestFaultTables(t *testing.T) {
 
 // checkTable compares a table with the one in the documentation.
 func checkTable(t *testing.T, name, got string) {
-	const file = "../../../docs/network-errors.md"
+	const file = "errors.md"
 	b, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
