@@ -1,0 +1,65 @@
+//go:build dst
+
+package dskit_test
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/cluster"
+	"github.com/dstkit/dst/examples/internal/finding"
+	"github.com/dstkit/dst/oracle"
+	"github.com/grafana/dskit/ring"
+)
+
+// Two owners give their partition different states in the same second. No fault is needed.
+func TestPartitionTie(t *testing.T) {
+	finding.Shows(t, 5, func(w *dst.World) error {
+		c := cluster.New(w, cluster.Spec[*node]{Open: settings{rejoin: time.Minute}.open, Sizes: []int{3}})
+		time.Sleep(5500 * time.Millisecond) // the partition is still pending
+		for i, state := range []ring.PartitionState{ring.PartitionActive, ring.PartitionInactive} {
+			do(w, c, c.Nodes()[i], func(ctx context.Context, n *node) error {
+				return n.owner.ChangePartitionState(ctx, state)
+			})
+		}
+		time.Sleep(5 * time.Minute)
+		return compareViews(w, c)
+	})
+}
+
+// A node restarts while it cannot reach the others, and joins only itself.
+func TestLoneRestart(t *testing.T) {
+	finding.Shows(t, 5, func(w *dst.World) error {
+		c := cluster.New(w, cluster.Spec[*node]{Open: settings{}.open, Sizes: []int{3}})
+		time.Sleep(20 * time.Second)
+		a := c.Nodes()[0]
+		a.Stop()
+		w.Net().Partition([]string{"a"}, []string{"b", "c"})
+		a.Restart()
+		time.Sleep(20 * time.Second)
+		w.Net().Heal()
+		time.Sleep(5 * time.Minute)
+		return compareViews(w, c)
+	})
+}
+
+func compareViews(w *dst.World, c *cluster.Cluster[*node]) error {
+	views := map[string]map[string]string{}
+	for _, host := range c.Nodes() {
+		do(w, c, host, func(ctx context.Context, n *node) error {
+			values, err := view(ctx, n)
+			views[host.Name()] = values
+			return err
+		})
+	}
+	return oracle.Agree(views)
+}
+
+// do makes a call that has to succeed.
+func do(w *dst.World, c *cluster.Cluster[*node], host *cluster.Node, call func(context.Context, *node) error) {
+	if err := c.Do(host, call); err != nil {
+		w.Fatalf("%v", err)
+	}
+}
