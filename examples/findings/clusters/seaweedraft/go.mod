@@ -1,0 +1,25 @@
+module github.com/dstkit/dst/examples/findings/clusters/seaweedraft
+
+go 1.26.0
+
+replace github.com/dstkit/dst => ../../../..
+
+tool github.com/dstkit/dst/cmd/dst
+
+require (
+	github.com/dstkit/dst v0.0.0
+	github.com/seaweedfs/raft v1.2.4
+	google.golang.org/grpc v1.83.2
+)
+
+require (
+	github.com/google/go-cmp v0.7.0 // indirect
+	github.com/rogpeppe/go-internal v1.16.0 // indirect
+	go.yaml.in/yaml/v3 v3.0.6 // indirect
+	golang.org/x/mod v0.44.0 // indirect
+	golang.org/x/net v0.65.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20260526163538-3dc84a4a5aaa // indirect
+	google.golang.org/protobuf v1.36.11 // indirect
+)
