@@ -20,13 +20,12 @@ addr_book_strict = false
 persistent_peers = "" # from the environment
 [consensus]
 timeout_propose = "1s"
-create_empty_blocks = {{pick true true false}}
-`
+create_empty_blocks = `
 
-func spec() cluster.Spec[string] {
+func spec(emptyBlocks string) cluster.Spec[string] {
 	return cluster.Spec[string]{
 		Main:    dst.Main("github.com/cometbft/cometbft/cmd/cometbft", "start", "--home", home),
-		Files:   map[string]string{home + "/config/config.toml": config},
+		Files:   map[string]string{home + "/config/config.toml": config + emptyBlocks},
 		Prepare: prepare,
 		Sizes:   []int{4}, // so that a majority is more than two thirds
 		Quorum:  true,
@@ -37,6 +36,6 @@ func spec() cluster.Spec[string] {
 
 func TestCluster(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		cluster.New(w, spec()).Run(cluster.Log(broadcast, transactions))
+		cluster.New(w, spec("{{pick true true false}}")).Run(cluster.Log(broadcast, transactions))
 	})
 }

@@ -37,8 +37,8 @@ type node struct {
 func idOf(n *cluster.Node) uint64      { return uint64(n.Index + 1) }
 func addressOf(n *cluster.Node) string { return n.Addr().String() + ":7000" }
 
-// expert has few workers and small buffers, since the defaults are for thousands of shards.
-func (s settings) expert() config.ExpertConfig {
+// hostConfig has few workers and small buffers, since the defaults are for thousands of shards.
+func (s settings) hostConfig(n *cluster.Node) config.NodeHostConfig {
 	e := config.ExpertConfig{
 		Engine: config.EngineConfig{ExecShards: 1, CommitShards: 1, ApplyShards: 1, SnapshotShards: 2, CloseShards: 1},
 		LogDB:  config.GetTinyMemLogDBConfig(),
@@ -48,18 +48,14 @@ func (s settings) expert() config.ExpertConfig {
 	if s.tan {
 		e.LogDBFactory = tan.Factory
 	}
-	return e
+	return config.NodeHostConfig{NodeHostDir: "/var/lib/dragonboat", RTTMillisecond: 50, RaftAddress: addressOf(n), Expert: e}
 }
 
 func open(n *cluster.Node, model *oracle.Machine, s settings) (*node, error) {
 	self := &node{id: idOf(n), model: model}
-	host, err := dragonboat.NewNodeHost(config.NodeHostConfig{
-		NodeHostDir:       "/var/lib/dragonboat",
-		RTTMillisecond:    50,
-		RaftAddress:       addressOf(n),
-		RaftEventListener: self,
-		Expert:            s.expert(),
-	})
+	hostConfig := s.hostConfig(n)
+	hostConfig.RaftEventListener = self
+	host, err := dragonboat.NewNodeHost(hostConfig)
 	if err != nil {
 		return nil, err
 	}
