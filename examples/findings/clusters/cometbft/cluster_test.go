@@ -37,5 +37,5 @@ func spec(emptyBlocks string) cluster.Spec[string] {
 func TestCluster(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		cluster.New(w, spec("{{pick true true false}}")).Run(cluster.Log(broadcast, transactions))
-	})
+	}, dst.Seeds(10))
 }

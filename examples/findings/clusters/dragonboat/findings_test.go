@@ -27,7 +27,7 @@ func TestFlagFile(t *testing.T) {
 			host, err := dragonboat.NewNodeHost(settings{}.hostConfig(n))
 			result = err
 			if host == nil && err == nil {
-				result = errors.New("NewNodeHost returned nil, nil")
+				result = errNoHost
 			}
 			return nil
 		})

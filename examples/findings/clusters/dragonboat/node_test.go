@@ -18,6 +18,8 @@ import (
 
 const shard = 1
 
+var errNoHost = errors.New("NewNodeHost returned nil, nil")
+
 // The settings are the same on all nodes of a run.
 type settings struct {
 	tan             bool // the log is in Tan instead of Pebble
@@ -58,6 +60,9 @@ func open(n *cluster.Node, model *oracle.Machine, s settings) (*node, error) {
 	host, err := dragonboat.NewNodeHost(hostConfig)
 	if err != nil {
 		return nil, err
+	}
+	if host == nil {
+		return nil, errNoHost
 	}
 	self.host = host
 

@@ -32,5 +32,5 @@ func TestCluster(t *testing.T) {
 			workloads = append(workloads, cluster.Op("snapshot", 3, snapshot))
 		}
 		cluster.New(w, spec(model)).Run(workloads...)
-	})
+	}, dst.Seeds(3))
 }

@@ -38,7 +38,7 @@ type node struct {
 }
 
 type state struct {
-	Index  uint64 // of the last command
+	Index  uint64 // counts the commands
 	Values map[string]string
 }
 
