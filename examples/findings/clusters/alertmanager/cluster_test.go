@@ -14,7 +14,7 @@ import (
 var known = []dst.Option{
 	dst.KnownFailure(`only in \w:\n(  .*\n|[-+]\s+"mutes .*\n)+  }$`),
 	dst.KnownFailure(`connection leak: .* opened in cluster\.dialTLSConn .*nothing refers`),
-	dst.KnownFailure(`connection leak: .* opened in cluster\.\(\*TLSTransport\)\.listen .*nothing refers`),
+	dst.KnownFailure(`(connection|socket) leak: .* opened in cluster\.\(\*TLSTransport\)\.listen .*nothing refers`),
 	dst.KnownFailure(`file leak: .* opened in silence\.openReplace`),
 }
 

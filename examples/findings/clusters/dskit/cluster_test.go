@@ -17,7 +17,7 @@ const onlyStatesDiffer = `only in \w:\n(  .*\n|[-+]\s+"state .*\n)+  }$`
 func TestCluster(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		s := settings{
-			rejoin: time.Minute, // without it, a split can last: see TestLoneRestart
+			rejoin: time.Minute, // without it, a split can last: see README.md
 			notify: time.Duration(w.Rand().IntN(2)) * time.Second,
 		}
 		c := cluster.New(w, cluster.Spec[*node]{

@@ -11,6 +11,8 @@ import (
 	"github.com/dstkit/dst/cluster"
 	"github.com/dstkit/dst/examples/internal/finding"
 	"github.com/dstkit/dst/oracle"
+	"github.com/go-kit/log"
+	"github.com/grafana/dskit/kv/memberlist"
 	"github.com/grafana/dskit/ring"
 )
 
@@ -29,18 +31,25 @@ func TestPartitionTie(t *testing.T) {
 	})
 }
 
-// A node restarts while it cannot reach the others, and joins only itself.
-func TestLoneRestart(t *testing.T) {
+// A partition changes after a new watcher has read the ring, but before its watch begins.
+func TestWatchGap(t *testing.T) {
 	finding.Shows(t, 5, func(w *dst.World) error {
-		c := cluster.New(w, cluster.Spec[*node]{Open: settings{}.open, Sizes: []int{3}})
-		time.Sleep(20 * time.Second)
+		c := cluster.New(w, cluster.Spec[*node]{Open: settings{rejoin: time.Minute}.open, Sizes: []int{3}})
+		time.Sleep(25 * time.Second) // the partition is active
 		a := c.Nodes()[0]
-		a.Stop()
-		w.Net().Partition([]string{"a"}, []string{"b", "c"})
-		a.Restart()
-		time.Sleep(20 * time.Second)
-		w.Net().Heal()
-		time.Sleep(5 * time.Minute)
+		w.At(a.BeforeLine("memberlist_client.go:WatchKey+*")).Stall(time.Millisecond)
+		do(w, c, a, func(ctx context.Context, n *node) error {
+			store, err := memberlist.NewClient(n.kv, ring.GetPartitionRingCodec())
+			if err != nil {
+				return err
+			}
+			n.partitions = ring.NewPartitionRingWatcher("ingester", partitionsKey, store, log.NewNopLogger(), nil)
+			if err := n.start(n.partitions); err != nil {
+				return err
+			}
+			return n.owner.ChangePartitionState(ctx, ring.PartitionInactive)
+		})
+		time.Sleep(3 * time.Minute)
 		return compareViews(w, c)
 	})
 }

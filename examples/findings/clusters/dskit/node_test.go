@@ -3,6 +3,7 @@
 package dskit_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -35,7 +36,8 @@ type settings struct {
 
 // A node is like an ingester: it registers in both rings, and watches them.
 type node struct {
-	names   []string           // of all nodes
+	names   []string // of all nodes
+	kv      *memberlist.KV
 	running []services.Service // in the order of their start
 
 	store     *memberlist.Client // for instancesKey
@@ -53,26 +55,26 @@ func (s settings) open(host *cluster.Node) (*node, error) {
 	flagext.DefaultValues(&config)
 	config.AdvertiseAddr = host.Addr().String()
 	config.Codecs = []codec.Codec{ring.GetCodec(), ring.GetPartitionRingCodec()}
-	config.RejoinInterval = s.rejoin
+	config.RejoinInterval = cmp.Or(s.rejoin, config.RejoinInterval)
 	config.NotifyInterval = s.notify
 	for _, peer := range host.Peers {
 		n.names = append(n.names, peer.Name())
 		config.JoinMembers = append(config.JoinMembers, "dns+"+peer.Name()+":7946")
 	}
 	resolver := dns.NewProvider(dns.GolangResolverType, 0, logger, nil)
-	kv := memberlist.NewKV(config, logger, resolver, prometheus.NewRegistry())
-	if err := n.start(kv); err != nil {
+	n.kv = memberlist.NewKV(config, logger, resolver, prometheus.NewRegistry())
+	if err := n.start(n.kv); err != nil {
 		return nil, err
 	}
-	if err := n.joinInstances(host, kv, logger); err != nil {
+	if err := n.joinInstances(host, logger); err != nil {
 		return nil, err
 	}
-	return n, n.joinPartitions(host, kv, logger)
+	return n, n.joinPartitions(host, logger)
 }
 
-func (n *node) joinInstances(host *cluster.Node, kv *memberlist.KV, logger log.Logger) error {
+func (n *node) joinInstances(host *cluster.Node, logger log.Logger) error {
 	var err error
-	n.store, err = memberlist.NewClient(kv, ring.GetCodec())
+	n.store, err = memberlist.NewClient(n.kv, ring.GetCodec())
 	if err != nil {
 		return err
 	}
@@ -98,8 +100,8 @@ func (n *node) joinInstances(host *cluster.Node, kv *memberlist.KV, logger log.L
 	return n.start(n.instances, n.instance)
 }
 
-func (n *node) joinPartitions(host *cluster.Node, kv *memberlist.KV, logger log.Logger) error {
-	store, err := memberlist.NewClient(kv, ring.GetPartitionRingCodec())
+func (n *node) joinPartitions(host *cluster.Node, logger log.Logger) error {
+	store, err := memberlist.NewClient(n.kv, ring.GetPartitionRingCodec())
 	if err != nil {
 		return err
 	}

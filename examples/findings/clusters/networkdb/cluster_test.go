@@ -10,6 +10,9 @@ import (
 	"github.com/dstkit/dst/cluster"
 )
 
+// onlySharedKeysDiffer matches the bug of TestEqualTimes.
+const onlySharedKeysDiffer = `only in \w:\n(  .*\n|[-+]\s+"(entry|watched) shared.*\n)+  }$`
+
 // All nodes and their watchers agree on the entries and the peers of each network.
 func TestCluster(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
@@ -33,5 +36,5 @@ func TestCluster(t *testing.T) {
 			},
 		})
 		c.Run(workloads...)
-	})
+	}, dst.KnownFailure(onlySharedKeysDiffer))
 }
