@@ -100,6 +100,10 @@ func (q *inquiry) addLosses(list []loss) {
 		v.Proof = report.Required
 	}
 	v.Details = []string{"accessed afterwards by " + doing(first.reader)}
+	if write := q.lateWrite(first); write != nil {
+		v.Details = append(v.Details, "the restored file has changed: it was still open, and was written"+at(write)+" after it had lost its name")
+		v.Events = append(v.Events, write)
+	}
 	var namesakes []string
 	for _, l := range list {
 		if path.Base(l.change.File) == path.Base(first.change.File) && !slices.Contains(namesakes, l.change.File) {
@@ -122,6 +126,23 @@ func (q *inquiry) addLosses(list []loss) {
 		v.Clause = fmt.Sprintf("a power loss on host %s undid %d changes that were read later; it %v", first.change.Host, len(list), first)
 	}
 	q.add(v)
+}
+
+// lateWrite returns the last write that reached the disk while a file was replaced or removed, if a power
+// loss then brought the file back. Such a file is neither the old state nor the new one.
+func (q *inquiry) lateWrite(l loss) *event.Event {
+	restored := l.change.Kind == event.Name && l.change.Fate != event.Gone
+	if !restored || l.origin == nil || l.reader.File != l.change.File {
+		return nil
+	}
+	between := q.past[slices.Index(q.past, l.origin):slices.Index(q.past, l.change)]
+	for _, e := range slices.Backward(between) {
+		stored := e.Fate != event.Lost && e.Fate != event.Failed
+		if e.Kind == event.Write && e.Host == l.change.Host && e.Inode == l.reader.Inode && stored {
+			return e
+		}
+	}
+	return nil
 }
 
 // String returns what the power loss did, as a predicate.

@@ -6,6 +6,7 @@ import (
 	"bufio"
 	"io"
 	"os"
+	"syscall"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -60,7 +61,35 @@ func twoPowerLosses(w *dst.World) {
 	}
 }
 
+// replaceOpenFile undoes a rename over a file that is still open, and that is written before or after it.
+func replaceOpenFile(writesLate bool) func(*dst.World) {
+	return func(w *dst.World) {
+		h := w.Host("a")
+		check(h.Disk().WriteFile("/data/db", []byte("old")))
+		check(h.Disk().WriteFile("/data/new", []byte("new")))
+		h.Do(func() {
+			old := must(os.OpenFile("/data/db", os.O_WRONLY|syscall.O_DSYNC, 0))
+			must(old.WriteString("O"))
+			check(os.Rename("/data/new", "/data/db"))
+			if writesLate {
+				must(old.WriteString("L"))
+			}
+		})
+		h.PowerLoss()
+		h.Boot(nil)
+		h.Do(func() {
+			if string(must(os.ReadFile("/data/db"))) != "new" {
+				w.Failf("the store has gone back")
+			}
+		})
+	}
+}
+
 func init() {
+	const changed = "the restored file has changed"
+	add("replaced-and-written", scenario{body: replaceOpenFile(true), want: []string{changed + "…power_sim_test.go"}})
+	add("written-and-replaced", scenario{body: replaceOpenFile(false), want: []string{"brought back"}, not: []string{changed}})
+
 	buffered := func(f *os.File) io.Writer { return bufio.NewWriterSize(f, 16) }
 	unsynced := func(f *os.File) io.Writer { return f }
 	chaos := func(w *dst.World) { w.Chaos(dst.Chaos{Kinds: dst.PowerLosses}).Wait() }
