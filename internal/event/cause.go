@@ -49,8 +49,8 @@ var (
 	label = regexp.MustCompile(`^(\pL{4,}) \pL+: `)
 
 	// composite matches the values that may contain spaces: quoted text, anything in brackets, a
-	// remark with a number in parentheses, and a list.
-	composite = regexp.MustCompile(`"(\\.|[^"\\])*"|\B'[^']*'\B|` + "`[^`]*`" + `|\S*\[.*?\]+|\S*\{.*?\}+|\([^()]*\d[^()]*\)|\S+(, \S+)+`)
+	// remark with a number in parentheses, the groups of oracle.Agree, and a list.
+	composite = regexp.MustCompile(`"(\\.|[^"\\])*"|\B'[^']*'\B|` + "`[^`]*`" + `|\S*\[.*?\]+|\S*\{.*?\}+|\([^()]*\d[^()]*\)|\(\S+(( =|,) \S+)+\)|\S+(, \S+)+`)
 	plainWord = regexp.MustCompile(`^\pL+(['/]\pL)?$`) // includes "can't" and "i/o"
 )
 

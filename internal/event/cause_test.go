@@ -21,6 +21,7 @@ func TestCauseOfMessages(t *testing.T) {
 		{"replicas differ: map[a:x b:y] and []", "replicas differ: map[] and [p q r]", true},
 		{"no index for apple, pear", "no index for fig", true},
 		{"no index for apple, pear, kiwi in shard 1", "no index for fig, lime in shard 2", true},
+		{"2 states differ (a = b = e, c = d); - is only in a", "3 states differ (a, b, c); - is only in b", true},
 		{"check: a is lost; b is lost; c is lost", "check: d is lost", true},
 		{"open /data/ab/cd: file exists", "open /data/ef: file exists", true},
 		{"missing effect: 1 is not present", "missing effect: 2 is not present (3 are missing in all)", true},
