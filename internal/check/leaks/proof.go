@@ -17,7 +17,7 @@ type Proof struct {
 
 // Proofs lists all proofs.
 var Proofs = []Proof{
-	{"nothing refers to it any more, so nothing can close it", unreferenced},
+	{"nothing refers to it any more, so nothing can close it but the garbage collector", unreferenced},
 	{"nothing can wake it any more", unwakeable},
 	{"its mutex is never unlocked", lockedOut},
 }
