@@ -81,6 +81,10 @@ func (f *file) writeAt(b []byte, off int64) (n int, end int64, errno syscall.Err
 	if !f.aligned(b, off) {
 		return 0, off, syscall.EINVAL
 	}
+	b, errno = f.fit(b, off)
+	if errno != 0 {
+		return 0, off, errno
+	}
 	n, errno = f.node.WriteAt(b, off)
 	// O_SYNC contains the bit of O_DSYNC. The latter leaves out metadata that
 	// is not needed to read the data back (open(2), "Synchronized I/O").

@@ -55,6 +55,7 @@ func (p *Process) pointOf(c *Call) *point.Call {
 		if n := f.node; (n.Kind() == simfs.Regular || n.IsDir() && op == point.Sync) && n.External() == nil && !n.InMemory() {
 			call := p.k.newCall(op)
 			call.File = n
+			call.Straddles = f.firstNewBlock(c) != 0
 			return call
 		}
 	case f.kind != kindStream && f.kind != kindUDP && (f.kind != kindUnix || f.unix.conn == nil):

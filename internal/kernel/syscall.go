@@ -83,6 +83,10 @@ func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *Wa
 	if verdict.Short && specOf(c.Trap & trapMask).args[1] == aBuf && c.Arg[2] > 1 {
 		verdict.Err, c.Arg[2] = 0, c.Arg[2]/2
 	}
+	if verdict.Partial && verdict.Err == syscall.ENOSPC && call.Straddles {
+		verdict.Err = 0
+		p.limitSpace(c)
+	}
 	if verdict.Err != 0 || verdict.Drop || verdict.Send != nil {
 		r1, errno = p.overrule(c, call, verdict)
 	} else if verdict.Detour != nil {

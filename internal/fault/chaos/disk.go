@@ -25,6 +25,7 @@ func (f *fault) fail(s *scene, err syscall.Errno) {
 	f.begin = func() {
 		f.acted(point.Action{Kind: point.Fail, Err: err})
 		s.verdict.Err = err
+		s.verdict.Partial = !f.e.config.Former
 	}
 }
 

@@ -34,6 +34,9 @@ func (e *Engine) targetOf(s *site, v *track.Visit) *target {
 		if caller != 0 {
 			e.noteStore(s.host.Host)
 		}
+		if !v.After && v.Call.Straddles { // few appends do, and only they can be cut short
+			caller++
+		}
 		if s.callers == nil {
 			s.callers = map[uint64]*targets{}
 		}

@@ -24,6 +24,10 @@ type Call struct {
 	File *simfs.Inode // of a descriptor, or nil
 	Path string       // absolute; set if File is not
 
+	// Straddles is set before a write that needs a new block after its first byte, so that a full disk
+	// can store a part of it.
+	Straddles bool
+
 	Connection *simnet.Connection // nil for a datagram
 	Client     bool               // the caller dialed the connection
 	Position   int64              // the sequence number of the first byte that is sent or received
@@ -51,6 +55,8 @@ type Verdict struct {
 	Drop  bool                // a datagram is not sent, although the call succeeds
 	Send  []byte              // a stream sends these few bytes in place of the call's, which succeeds
 	Takes func(time.Duration) // is passed the time for which the disk delays the call
+
+	Partial bool // with ENOSPC: a write stores what precedes its first new block; see [Call.Straddles]
 
 	Detour *hook.Detour // the call's first datagram arrives late, twice or never, also within a host
 }

@@ -144,6 +144,7 @@ func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict, a point.Actio
 	case a.Kind == point.Fail:
 		if injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err)), v.Host) {
 			verdict.Err = a.Err
+			verdict.Partial = !w.request.FormerChaos
 			w.Host(s.trigger.Host).Excuse(false)
 		}
 	case a.Kind == point.Reject:
