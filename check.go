@@ -7,6 +7,7 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -179,7 +180,8 @@ const longestWait = 1 << 62
 func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	w.in()
 	pause := min(max(within/100, time.Millisecond), time.Second)
-	end := w.sw.Elapsed() + min(within, longestWait)
+	start := w.sw.Elapsed()
+	end := start + min(within, longestWait)
 	defer w.beginCheck(openEventually)()
 	failure := failedCheck("")
 	failure.Kind, failure.Name, failure.Waited = event.TimedOut, event.Shape(name), within
@@ -194,6 +196,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		if err == nil {
 			sched.EnterCall()
 			w.checker.Confirm()
+			w.doubtRecovery(name, w.sw.Elapsed()-start)
 			sched.LeaveCall()
 			return
 		}
@@ -205,6 +208,17 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		}
 		time.Sleep(min(pause, left)) //dst:ignore wallclock virtual: it runs in a world
 	}
+}
+
+// doubtRecovery gives a notice if a goal was reached only about when TCP gave up on a black hole. That
+// is a bug if the service has a timeout of its own. It is called in kernel context.
+func (w *World) doubtRecovery(goal string, waited time.Duration) {
+	const long = 10 * time.Minute
+	if waited < long || w.chaos == nil || w.chaos.Count(chaos.Kinds(BlackHoles)) == 0 {
+		return
+	}
+	w.warn(fmt.Sprintf("%q took over %v after a black hole, so the service may rely on TCP to give up; "+
+		"if it should notice sooner, dst.Limit(10*time.Minute) makes such seeds fail", goal, long))
 }
 
 // watchOvertime fails the seed if the calling goroutine stays in [World.Eventually] for too long after

@@ -16,8 +16,8 @@ import (
 //  4. It makes the checks of [dst.Workload.Checks] that precede the end of the body.
 //  5. With [Spec.Durable], a third of the seeds restart all nodes, and repeat phase 3.
 //
-// Each wait lasts for [dst.Workload.Patience]. A node that has had a disk error, and keeps the cluster
-// from recovering, is restarted.
+// Each wait lasts for [dst.Workload.Patience], and 20 minutes more after a black hole, on which TCP
+// gives up late. A node that has had a disk error, and keeps the cluster from recovering, is restarted.
 //
 // Run must be called from the test's body, once. It uses [dst.Host.OnDown] unless the service is
 // durable. It panics if the workloads have no operation.

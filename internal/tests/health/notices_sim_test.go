@@ -5,8 +5,10 @@ package health
 import (
 	"context"
 	"errors"
+	"net/http"
 	"os"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -103,6 +105,32 @@ func byBody(closes bool) func(*dst.World) {
 	}
 }
 
+// pings has a client that replaces its connection when a response takes longer than timeout.
+func pings(timeout time.Duration) func(*dst.World) {
+	return func(w *dst.World) {
+		w.Host("server", func() error { return http.ListenAndServe(":80", http.NotFoundHandler()) }).WaitTCP(80)
+		var responses atomic.Int64
+		w.Host("client", func() error {
+			client := http.Client{Timeout: timeout}
+			for range time.Tick(time.Second) {
+				if resp, err := client.Head("http://server/"); err == nil {
+					_ = resp.Body.Close()
+					responses.Add(1)
+				}
+			}
+			return nil
+		})
+		w.Chaos(dst.Chaos{Kinds: dst.BlackHoles, Until: 4 * time.Minute}).Wait()
+		responses.Store(0)
+		w.Eventually("the client recovers", time.Hour, func() error {
+			if responses.Load() == 0 {
+				return errors.New("no response")
+			}
+			return nil
+		})
+	}
+}
+
 // Each bug passes with a notice, and its twin without one.
 var doubts = map[string]struct {
 	bug, twin func(*dst.World)
@@ -113,6 +141,7 @@ var doubts = map[string]struct {
 	"peers' streams":    {streams(map[string][]string{"a": {"b:80"}, "b": {"a:80"}, "app": {"b:82"}}), streams(nil), "only on connections of its peers"},
 	"log segments":      {segments{replays: true, kept: unbounded}.test, segments{replays: true, kept: 3}.test, "opens them again"},
 	"leak on full disk": {fullDisk(false), fullDisk(true), "NoLeaks could not repeat"},
+	"waits for TCP":     {pings(time.Hour), pings(time.Second), "after a black hole"},
 	"leak by the body":  {byBody(false), byBody(true), "NoLeaks could not repeat"},
 }
 
