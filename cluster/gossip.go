@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -82,7 +83,7 @@ func (l *gossipLoad[C]) catchUp(nodes []*member[C]) func() error {
 		}
 		if !converged {
 			if err := oracle.Agree(views); err != nil {
-				return err
+				return fmt.Errorf("%s\n%w", firstDifference(views), err)
 			}
 			converged = true
 			l.compared.Store(true)
@@ -108,6 +109,27 @@ func (l *gossipLoad[C]) views(nodes []*member[C]) (map[string]map[string]string,
 		views[m.Name()] = view
 	}
 	return views, nil
+}
+
+// firstDifference describes an entry on which two views differ, or returns "". The terminal shows only
+// the start of a diff, which may be all context.
+func firstDifference(views map[string]map[string]string) string {
+	nodes := slices.Sorted(maps.Keys(views))
+	for _, node := range nodes {
+		for _, key := range slices.Sorted(maps.Keys(views[node])) {
+			value := views[node][key]
+			for _, other := range nodes {
+				otherValue, found := views[other][key]
+				if !found {
+					return fmt.Sprintf("%q is %q on node %s, but node %s has no such entry", key, value, node, other)
+				}
+				if otherValue != value {
+					return fmt.Sprintf("%q is %q on node %s, but %q on node %s", key, value, node, otherValue, other)
+				}
+			}
+		}
+	}
+	return ""
 }
 
 // spread has each node announce a new value, and returns nil once all views have them.

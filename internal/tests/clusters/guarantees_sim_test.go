@@ -115,7 +115,7 @@ func TestPlantedBugs(t *testing.T) {
 		fails(t, "linearizability violated", test.run)
 	})
 	t.Run("gossip/no repair", func(t *testing.T) {
-		fails(t, "after the faults, all views converge", func(w *dst.World) {
+		fails(t, `after the faults, all views converge.*: "." is ".*" on node ., but ".*" on node`, func(w *dst.World) {
 			spec := noRepair.gossip()
 			spec.Chaos.Kinds = dst.Partitions
 			cluster.New(w, spec).Run(gossipLoad)
