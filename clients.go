@@ -152,8 +152,8 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *workload.Clien
 }
 
 // Wait blocks until all clients have finished. If no operation succeeded, the seed ends as with
-// [World.Fatalf]. With [Workload.Checks], Wait then blocks like [Faults.Wait], and makes the checks
-// [Returns] and [Recovers].
+// [World.Fatalf]; after [World.Chaos], Wait first retries them for [Workload.Patience]. With
+// [Workload.Checks], Wait also blocks like [Faults.Wait], and makes the checks [Returns] and [Recovers].
 func (c *Clients) Wait() {
 	c.w.in()
 	c.state.Wait()

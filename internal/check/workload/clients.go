@@ -127,10 +127,29 @@ func (c *Clients) active() bool { return c.w.sw.Elapsed() < c.end }
 func (c *Clients) Wait() {
 	c.running.Wait()
 	c.checkRecovery()
+	c.awaitFirstSuccess()
 	if f, failed := c.noSuccess(); failed {
 		c.w.report(f)
 		runtime.Goexit()
 	}
+}
+
+// awaitFirstSuccess keeps trying the operations of a workload that has had no success by the end of
+// Chaos. A black hole or a long backoff can outlast the rounds, even in a correct program.
+func (c *Clients) awaitFirstSuccess() {
+	sched.Enter()
+	engine := c.w.Chaos()
+	needed := !c.vouched && engine != nil && !engine.Running()
+	sched.Leave()
+	if !needed {
+		return
+	}
+	succeeds := func(op *operation) bool {
+		a := c.perform(turn{Call: Call{ID: c.nextID()}, op: op})
+		c.count(a)
+		return a.succeeded
+	}
+	c.w.persist(c.load.Patience, func() bool { return slices.ContainsFunc(c.ops, succeeds) })
 }
 
 // Stop implements dst.Clients.Stop.

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net"
+	"net/http"
 	"regexp"
 	"sync"
 	"sync/atomic"
@@ -90,6 +92,36 @@ func TestClientsOutlastChaos(t *testing.T) {
 			t.Errorf("the clients ran until %v, long after the first success", w.Elapsed())
 		}
 	})
+}
+
+// A client without keep-alive messages makes no progress until TCP gives up on its only connection.
+func TestFirstSuccessAfterBlackHole(t *testing.T) {
+	test := func(reconnects bool) func(*dst.World) {
+		return func(w *dst.World) {
+			w.Host("server", func() error { return http.ListenAndServe(":80", nil) }).WaitTCP(80)
+			w.At(w.Host("client").BeforeRequest("*").To("server")).BlackHole()
+			var connected atomic.Bool
+			w.Host("client").Go(func() {
+				conn, err := net.Dial("tcp", "server:80")
+				if err != nil {
+					w.Fatalf("%v", err)
+				}
+				_, _ = conn.Write([]byte("hello"))
+				_, _ = conn.Read(make([]byte, 1)) // until it times out
+				connected.Store(reconnects)
+			})
+			time.Sleep(time.Second)
+			w.Chaos(dst.Chaos{Kinds: dst.BlackHoles})
+			w.Host("client").Clients(dst.Workload{}, dst.Op{Name: "call", Do: func(context.Context, dst.Call) error {
+				if !connected.Load() {
+					return errors.New("not connected")
+				}
+				return nil
+			}}).Wait()
+		}
+	}
+	dst.Run(t, test(true), dst.AllowMissed())
+	failsWith(t, "never", "no operation succeeded", test(false))
 }
 
 func TestClientsFailures(t *testing.T) {
