@@ -144,7 +144,7 @@ func (s *Sweep) End(r *Result) {
 	if r.Run.CutShort {
 		s.Count.CutShort++
 	}
-	s.Probes.Add(r.Probes)
+	s.Probes.Add(r.Run.Seed, r.Probes)
 	s.addPoints(r)
 	if v := r.Run.Verdict; v == report.Failed || v == report.Crashed || v == report.Known {
 		s.add(entry{Failed: sampleOf(r, r.Run.Failures[0])})

@@ -38,6 +38,7 @@ func Warning(message string) Reached { return Reached{Site{probing.Warning, mess
 type Tally struct {
 	Site
 	Reached, Good uint64
+	First         uint64 // the first seed that reached it
 }
 
 // Tallies are the tallies of a sweep.
@@ -53,9 +54,12 @@ func (t *Tallies) Of(site Site) *Tally {
 }
 
 // Add counts the sites of one seed.
-func (t *Tallies) Add(sites []Reached) {
+func (t *Tallies) Add(seed uint64, sites []Reached) {
 	for _, r := range sites {
 		n := t.Of(r.Site)
+		if n.Reached == 0 {
+			n.First = seed
+		}
 		if n.Reached++; r.Good {
 			n.Good++
 		}

@@ -36,7 +36,7 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 				programs = append(programs, p)
 			}
 		case probing.Warning:
-			warn(fmt.Sprintf("in %s, %s", text.Count(n.Reached, "seed"), n.Name))
+			warn(fmt.Sprintf("in %s, %s (-dst.seed=%d)", text.Count(n.Reached, "seed"), n.Name, n.First))
 		case probing.Operation:
 			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
 				warn(fmt.Sprintf("operation %q never succeeded in %d seeds (-v -dst.v=2 shows its errors)", n.Name, n.Reached))

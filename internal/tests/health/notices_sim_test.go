@@ -168,7 +168,7 @@ func init() {
 func TestDoubtsGetNotices(t *testing.T) {
 	for name, c := range doubts {
 		t.Run(name, func(t *testing.T) {
-			child.Run(t, name, "-test.v").Passes(t).Says(t, c.notice)
+			child.Run(t, name, "-test.v").Passes(t).Says(t, c.notice, "(-dst.seed=1)")
 			child.Run(t, "twin of "+name, "-test.v").Passes(t).HasNot(t, "in 1 seed,")
 		})
 	}
