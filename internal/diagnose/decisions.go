@@ -43,6 +43,12 @@ func (q *inquiry) testDecisions() {
 			single = 1
 		case c == sched.ChooseFault:
 			single = min(single, shrink.Few)
+		case c == sched.ChoosePower && single > shrink.Few:
+			for _, group := range q.byPowerLoss(list) {
+				inGroup := func(d sched.Decision) bool { return slices.Contains(group, d) }
+				add(c, group, slices.DeleteFunc(slices.Clone(list), inGroup))
+			}
+			continue
 		case single > shrink.Few || c == sched.ChooseOperation:
 			single = 0
 		}
@@ -60,6 +66,23 @@ func (q *inquiry) testDecisions() {
 			n.decisive = q.exposesOther(without[i])
 		}
 	}
+}
+
+// byPowerLoss splits decisions about lost data into a group for each power loss of a host. If there
+// are too many for a rerun each, it returns one group.
+func (q *inquiry) byPowerLoss(list []sched.Decision) (groups [][]sched.Decision) {
+	const most = 10
+	for i, d := range list {
+		if i == 0 || q.run.Effects[d] != q.run.Effects[list[i-1]] {
+			groups = append(groups, nil)
+		}
+		end := len(groups) - 1
+		groups[end] = append(groups[end], d)
+	}
+	if len(groups) > most {
+		return [][]sched.Decision{list}
+	}
+	return groups
 }
 
 // explainDecisions says what each need did, unless the evidence about a kill or lost data does.

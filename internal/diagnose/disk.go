@@ -70,7 +70,10 @@ func (q *inquiry) explainLostData() {
 			continue
 		}
 		required := slices.ContainsFunc(q.needs, func(n need) bool {
-			other := func(d sched.Decision) bool { return d.At != sched.Epoch+int64(e.At) }
+			other := func(d sched.Decision) bool {
+				effect := q.run.Effects[d]
+				return d.At != sched.Epoch+int64(e.At) || effect != nil && effect.Host != e.Host
+			}
 			return n.choice == sched.ChoosePower && n.proof == report.Required && !slices.ContainsFunc(n.decisions, other)
 		})
 		if q.isOwnFile(e) && !required {

@@ -102,9 +102,23 @@ func (h *Host) disk(d simfs.DiskEvent) {
 	if e.Kind == "" {
 		return
 	}
-	if added := r.Add(e); e.Kind == event.Damage && r.latest.Choice == sched.ChooseWrite {
+	added := r.Add(e)
+	switch {
+	case e.Kind == event.Damage && r.latest.Choice == sched.ChooseWrite:
 		r.Run.Effects[r.latest] = added
+	case e.Kind == event.Loss || e.Kind == event.Name:
+		r.linkPowerLoss(added)
 	}
+}
+
+// linkPowerLoss makes the first change of a power loss the effect of all its decisions.
+func (r *Recorder) linkPowerLoss(change *event.Event) {
+	for _, d := range r.unpowered {
+		if d.At == r.world.Now() { // otherwise its power loss has changed nothing
+			r.Run.Effects[d] = change
+		}
+	}
+	r.unpowered = nil
 }
 
 // settle applies what a power loss left of one page of a write. The disk reports pages in the order

@@ -43,11 +43,12 @@ type Recorder struct {
 	reads   map[stream]event.SocketRead     // the next of each
 	earlier map[uint32][]event.SharedAccess // by goroutine
 
-	faults  map[int]*event.Event        // of Chaos, by number
-	fault   *event.Event                // the last one, of Chaos or the test
-	rules   map[string]*event.Event     // the fault behind each rule
-	latest  sched.Decision              // the last one
-	pending map[uint32][]sched.Decision // about the file operation that a goroutine is in
+	faults    map[int]*event.Event        // of Chaos, by number
+	fault     *event.Event                // the last one, of Chaos or the test
+	rules     map[string]*event.Event     // the fault behind each rule
+	latest    sched.Decision              // the last one
+	pending   map[uint32][]sched.Decision // about the file operation that a goroutine is in
+	unpowered []sched.Decision            // of a power loss whose changes the disk has yet to report
 }
 
 const depth = 64 // of the stacks in which a source line is looked for
@@ -131,6 +132,8 @@ func (r *Recorder) Decided(d sched.Decision) {
 	case d.Choice == sched.ChooseIO || d.Choice == sched.ChooseTime:
 		g := sched.CurrentGoroutine()
 		r.pending[g] = append(r.pending[g], d)
+	case d.Choice == sched.ChoosePower:
+		r.unpowered = append(r.unpowered, d)
 	}
 }
 
