@@ -21,11 +21,15 @@ func drawDisk(d *sched.Stream) (chance float64, latency time.Duration) {
 func (f *fault) fail(s *scene, err syscall.Errno) {
 	h := f.claim(disk)
 	f.Text = fmt.Sprintf("%v's disk failed a call with %s", h, point.ErrorName(err))
+	partial := err == syscall.ENOSPC && s.Call.Straddles && !f.e.config.Former
+	if partial {
+		f.Text += " after storing a part of its data"
+	}
 	f.duration, f.excuses = time.Nanosecond, true
 	f.begin = func() {
 		f.acted(point.Action{Kind: point.Fail, Err: err})
 		s.verdict.Err = err
-		s.verdict.Partial = !f.e.config.Former
+		s.verdict.Partial = partial
 	}
 }
 

@@ -105,5 +105,5 @@ func init() {
 }
 
 func TestPartialWriteIsSaved(t *testing.T) {
-	saveFailure(t, "partial", ".Fail(syscall.ENOSPC)").replay(report.Applied).Has(t, "partial record")
+	saveFailure(t, "partial", ".Fail(syscall.ENOSPC)").replay(report.Applied).Has(t, "partial record", "after storing a part")
 }
