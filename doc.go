@@ -20,7 +20,29 @@
 // The service is not written for this: it imports net, os and time, as always. [Main] runs an
 // unmodified main package as a host, from the current source or from a release. [Command] runs an
 // installed program, such as a database server; see also packages simpostgres, simmysql and simredis.
-// Package cluster has ready-made tests for replicated services.
+//
+// # Clients and checks
+//
+// [Host.Clients] runs a workload of operations from concurrent clients, while [World.Chaos]
+// injects random faults. Call Clients first:
+//
+//	put := dst.Op{Name: "put", Do: func(ctx context.Context, c dst.Call) error {
+//		return store.Put(ctx, c.ID)
+//	}}
+//	clients := w.Host("client").Clients(dst.Workload{Checks: dst.AllChecks}, put)
+//	w.Chaos(dst.Chaos{})
+//	clients.Wait()
+//
+// Operations may fail during the faults. [AllChecks] turns on these checks:
+//
+//   - [Deadlines]: each operation returns soon after its context's deadline, at the latest.
+//   - [Returns]: no operation hangs after the faults.
+//   - [Recovers]: the service works as well after the faults as without them.
+//   - [NoLeaks]: no host leaks goroutines, connections or files.
+//   - [Stops]: each host stops cleanly after SIGTERM.
+//
+// Package [github.com/dstkit/dst/oracle] checks the responses and the stored data. For a replicated
+// service, package [github.com/dstkit/dst/cluster] supplies the hosts, clients, faults and oracles.
 //
 // # Running
 //
@@ -86,7 +108,7 @@
 // What fails a seed:
 //
 //   - [World.Failf], [World.Fatalf], and package testing's own means
-//   - a check of [World.Always] or [World.Eventually]
+//   - a check of [World.Always], [World.Eventually] or [Workload.Checks]
 //   - a panic or fatal error, of body or of a host; it ends the host's process,
 //     and the others go on
 //   - a runtime error on a host that net/http, a middleware or another catch-all recovers from

@@ -24,6 +24,6 @@
 // The commands of the go command take its flags and arguments, and end with its exit code.
 // They use a copy of the Go installation that consists of links, with a changed compiler,
 // linker and standard library, and add the build tags dst, dstsim, netgo and osusergo to
-// yours. The first build with a Go version compiles the standard library, which takes a minute
-// or so. See docs/reference.md.
+// yours. The first build with a Go version compiles the standard library, which is slow: see
+// docs/measurements.md. docs/reference.md lists the commands and flags.
 package main

@@ -33,7 +33,7 @@
 //     would let the first override the second.
 //
 // The first build with a Go version compiles compiler, linker and standard library, which
-// takes a minute or so; afterwards they come from the cache.
+// is slow; afterwards they come from the cache.
 //
 // # Environment
 //
