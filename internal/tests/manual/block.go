@@ -10,7 +10,7 @@ import (
 var (
 	fileComment   = regexp.MustCompile(`\A// (\S+\.go)\n`)
 	statusComment = regexp.MustCompile(`# exits with status (\d{1,3})\n\z`)
-	number        = regexp.MustCompile(`(\\\.go:)?\d+(\\\.\d+)?`) // in text that is already quoted
+	number        = regexp.MustCompile(`0x[0-9a-f]+|(\\\.go:)?\d+(\\\.\d+)?`) // in text that is already quoted
 )
 
 // File returns the name in a Go block's first line, such as "// cmd/kv/main.go". Such a block is a
@@ -33,12 +33,12 @@ func (b Block) Status() (status int) {
 
 // Match checks that the lines of an output block occur in output, in the same order. Spacing is
 // ignored, and "…" stands for any text. Numbers may differ, because seeds give other runs in other
-// versions, except for line numbers in Go files.
+// versions, except for fingerprints and line numbers in Go files.
 func (b Block) Match(output string) error {
 	for line := range strings.Lines(b.Text) {
 		words := strings.Fields(regexp.QuoteMeta(line))
 		pattern := number.ReplaceAllStringFunc(strings.Join(words, `[ \t]+`), func(n string) string {
-			if strings.HasPrefix(n, `\.go:`) {
+			if strings.HasPrefix(n, `\.go:`) || strings.HasPrefix(n, "0x") {
 				return n + `\b`
 			}
 			return `[\d.]+`

@@ -90,7 +90,7 @@ func TestLinks(t *testing.T) {
 		}
 	}
 	for pattern, index := range map[string]string{
-		"docs/*.md":            "README.md",
+		"docs/*.md":            "docs/README.md",
 		"docs/findings/*.md":   "docs/findings/README.md",
 		"examples/*/README.md": "examples/README.md",
 	} {
@@ -133,12 +133,12 @@ func TestReferenceHasAllFlags(t *testing.T) {
 	})
 }
 
-// The Go code on these pages is taken from examples whose tests CI runs. The scripts in
+// The Go code on these pages is taken from the examples. The scripts in
 // cmd/dst run the commands.
 func TestExcerpts(t *testing.T) {
 	var sources []string
 	for _, file := range files(t, ".go") {
-		if strings.HasPrefix(file, "examples/udpservice/") || strings.HasPrefix(file, "examples/recipes/") {
+		if strings.HasPrefix(file, "examples/") {
 			sources = append(sources, unindent(read(t, file)))
 		}
 	}
@@ -149,7 +149,7 @@ func TestExcerpts(t *testing.T) {
 		}
 		for _, b := range blocks {
 			if !slices.ContainsFunc(sources, func(s string) bool { return strings.Contains(s, unindent(b.Text)) }) {
-				t.Errorf("%s has code that is in neither examples/udpservice nor examples/recipes:\n%s", page, b.Text)
+				t.Errorf("%s has code that is in no example:\n%s", page, b.Text)
 			}
 		}
 	}

@@ -42,10 +42,12 @@ dstvet . # exits with status 3
 }
 
 func TestMatch(t *testing.T) {
-	const output = "seed 12 failed (a.go:34)\nnoise\nok  \tm\t0.25s\n"
+	const output = "seed 12 failed (a.go:34)\nnoise 0x1a2\nok  \tm\t0.25s\n"
 	for shown, want := range map[string]bool{
 		"seed 2 failed (a.go:34)\n   ok m 1s\n": true,
 		"seed … (a.go:34)\n":                    true,
+		"noise 0x1a2\n":                         true,
+		"noise 0x1a3\n":                         false,
 		"seed 12 passed\n":                      false,
 		"seed 12 failed (a.go:3\n":              false,
 		"ok m\nnoise\n":                         false,
