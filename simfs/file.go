@@ -123,6 +123,7 @@ func (n *Inode) Store(part []byte, off int64) {
 func (n *Inode) put(part []byte, at int64) {
 	o := op{kind: opWrite, off: at, data: part}
 	o.extends = at+int64(len(part)) > n.data.size
+	o.fills = at%PageSize != 0 && (at+int64(len(part)))%PageSize == 0
 	if pg := n.data.at(at / PageSize); pg == nil || len(pg.b) == 0 {
 		o.allocates = true
 		if pg == nil && n.disk.limited() {

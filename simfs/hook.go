@@ -1,6 +1,10 @@
 package simfs
 
-import "github.com/dstkit/dst/internal/base/hook"
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/hook"
+)
 
 // hooks are the functions that a disk calls. It has one set for the test, which the methods of
 // [Disk] with the same names fill, and one for the simulator.
@@ -32,6 +36,8 @@ type ownHooks struct {
 	Faulty func() bool // set by the disk: see [Disk.failing]
 
 	FailSync func(*Inode) // set by the disk: see [Inode.failSync]
+
+	FillsPage func(*Inode) bool // set by the disk: see [Inode.fillsPage]
 
 	Files  func() []hook.StoredFile                // set by the disk: see [Disk.storedFiles]
 	Damage func(path string, offset int, cut bool) // set by the disk: see [Disk.damage]
@@ -70,6 +76,12 @@ func (d *Disk) deaf(k Kind) bool {
 func (n *Inode) failSync() {
 	n.failWriteBack()
 	n.tell(DiskEvent{What: SyncFailed})
+}
+
+// fillsPage reports whether an unsynced write fills the rest of a page. A log does not write to that
+// page again, so nothing would repair it after a failed fsync.
+func (n *Inode) fillsPage() bool {
+	return slices.ContainsFunc(n.log, func(o op) bool { return o.fills })
 }
 
 // steady reports whether n is a directory or a regular file whose reads can only be slow.

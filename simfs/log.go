@@ -20,6 +20,7 @@ type op struct {
 	kind      opKind
 	extends   bool // the file grew
 	allocates bool // the page was a hole, or reserved only
+	fills     bool // it began inside the page, and reached its end
 	off, end  int64
 	data      []byte
 	size      int64  // of the file afterwards

@@ -56,6 +56,7 @@ func (p *Process) pointOf(c *Call) *point.Call {
 			call := p.k.newCall(op)
 			call.File = n
 			call.Straddles = f.firstNewBlock(c) != 0
+			call.FillsPage = op == point.Sync && hook.Of(p.fs).FillsPage(n)
 			return call
 		}
 	case f.kind != kindStream && f.kind != kindUDP && (f.kind != kindUnix || f.unix.conn == nil):

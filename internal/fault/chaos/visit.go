@@ -34,7 +34,9 @@ func (e *Engine) targetOf(s *site, v *track.Visit) *target {
 		if caller != 0 {
 			e.noteStore(s.host.Host)
 		}
-		if !v.After && v.Call.Straddles { // few appends do, and only they can be cut short
+		// Few appends reach the end of a page, and a disk error does lasting damage only to those. So
+		// they count as another caller.
+		if !v.After && (v.Call.Straddles || v.Call.FillsPage) {
 			caller++
 		}
 		if s.callers == nil {

@@ -28,6 +28,9 @@ type Call struct {
 	// can store a part of it.
 	Straddles bool
 
+	// FillsPage is set before an fsync of a write that has filled the rest of a page.
+	FillsPage bool
+
 	Connection *simnet.Connection // nil for a datagram
 	Client     bool               // the caller dialed the connection
 	Position   int64              // the sequence number of the first byte that is sent or received

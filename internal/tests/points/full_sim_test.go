@@ -54,6 +54,49 @@ func TestFullDiskLeavesPartOfAWrite(t *testing.T) {
 	}
 }
 
+// syncRecords runs a program that syncs small records, and retries a failed fsync. With rewrite, it writes
+// the record again instead. It reports whether a final power loss takes a synced record.
+func syncRecords(w *dst.World, rewrite bool) (lost bool) {
+	record := bytes.Repeat([]byte("x"), 100)
+	synced := 0
+	h := w.Host("a", func() error {
+		log, err := os.Create("/log")
+		if err != nil {
+			return err
+		}
+		for range time.Tick(100 * time.Millisecond) {
+			if _, err := log.WriteAt(record, int64(synced)); err != nil {
+				continue
+			}
+			err := log.Sync()
+			if err != nil && !rewrite {
+				err = log.Sync()
+			}
+			if err == nil {
+				synced += len(record)
+			}
+		}
+		return nil
+	})
+	w.Chaos(dst.Chaos{Kinds: dst.FailingDisks, Until: 10 * time.Second}).Wait()
+	h.PowerLoss()
+	data, _ := h.Disk().ReadFile("/log")
+	return bytes.Count(data, []byte("x")) < synced
+}
+
+// The next append writes a partly filled page again, so few failed fsyncs of a log lose anything.
+func TestFailedSyncHitsFilledPage(t *testing.T) {
+	lost := func(rewrite bool) int {
+		return share(t, 100, func(w *dst.World) bool { return syncRecords(w, rewrite) })
+	}
+	if n := lost(false); n < 25 {
+		t.Errorf("only %d of 100 seeds lost a record", n)
+	}
+	if n := lost(true); n > 0 {
+		t.Errorf("%d seeds lost a record that the program had written again", n)
+	}
+}
+
 func TestFailStoresWhatFits(t *testing.T) {
 	for _, tt := range []struct {
 		name                       string
