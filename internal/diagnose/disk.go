@@ -103,6 +103,9 @@ func (q *inquiry) addLosses(list []loss) {
 		v.Proof = report.Required
 	}
 	v.Details = []string{"accessed afterwards by " + doing(first.reader)}
+	if first.change.Kind == event.Loss && isFailedSync(first.origin) {
+		v.Details = append(v.Details, "after a failed fsync, Linux keeps the data only in its cache: later fsyncs skip it, also in a new process")
+	}
 	if write := q.lateWrite(first); write != nil {
 		v.Details = append(v.Details, "the restored file has changed: it was still open, and was written"+at(write)+" after it had lost its name")
 		v.Events = append(v.Events, write)
@@ -177,7 +180,7 @@ func (l loss) String() string {
 // findOrigin returns the last operation before a power loss that the change undid, or the sync that
 // should have saved it but failed or lied. It returns nil if the program's calls do not explain it.
 func findOrigin(change *event.Event, before []*event.Event) *event.Event {
-	for _, e := range slices.Backward(before) {
+	for i, e := range slices.Backward(before) {
 		syncs := e.Kind == event.Sync && e.Fate != "" &&
 			(change.Kind == event.Loss && e.Inode == change.Inode || change.Kind == event.Name && e.File == path.Dir(change.File))
 		switch {
@@ -185,7 +188,7 @@ func findOrigin(change *event.Event, before []*event.Event) *event.Event {
 		case syncs && e.Fate != event.Done:
 			return e
 		case syncs, change.Kind == event.Loss && e.Inode == change.Inode && e.Fate == event.Synced:
-			return nil
+			return findFailedSync(change, before[:i])
 		case e.Fate == event.Failed || !e.Mutates():
 		case change.Kind == event.Loss:
 			if e.Inode == change.Inode && (e.Op == event.Truncate && e.Size != change.Kept || e.Kind == event.Write && e.Fate != event.Kept) {
@@ -196,6 +199,25 @@ func findOrigin(change *event.Event, before []*event.Event) *event.Event {
 		}
 	}
 	return nil
+}
+
+// findFailedSync returns the last failed fsync of a file that has lost data, or nil. Its pages stay
+// unwritten until the next power loss, whatever later fsyncs return.
+func findFailedSync(change *event.Event, before []*event.Event) *event.Event {
+	for _, e := range slices.Backward(before) {
+		switch {
+		case change.Kind != event.Loss || e.Host != change.Host || e.Inode != change.Inode:
+		case e.Kind == event.Loss:
+			return nil
+		case isFailedSync(e):
+			return e
+		}
+	}
+	return nil
+}
+
+func isFailedSync(e *event.Event) bool {
+	return e != nil && e.Kind == event.Sync && e.Fate == event.Failed
 }
 
 // findReader returns the operation that most directly observed a change before the file was

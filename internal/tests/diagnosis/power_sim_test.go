@@ -4,6 +4,7 @@ package diagnosis
 
 import (
 	"bufio"
+	"bytes"
 	"io"
 	"os"
 	"syscall"
@@ -85,7 +86,32 @@ func replaceOpenFile(writesLate bool) func(*dst.World) {
 	}
 }
 
+// retrySync appends a block, and retries its failed fsync before a power loss.
+func retrySync(w *dst.World) {
+	h := w.Host("a")
+	w.At(h.BeforeFile(dst.FileSync, "/log")).Fail(syscall.EIO)
+	block := bytes.Repeat([]byte("x"), 4096)
+	h.Do(func() {
+		f := appendTo("/log")
+		must(f.Write(block))
+		if f.Sync() != nil {
+			check(f.Sync())
+		}
+		must(f.WriteString("next"))
+		check(f.Sync())
+	})
+	h.PowerLoss()
+	h.Boot(nil)
+	h.Do(func() {
+		if !bytes.HasPrefix(must(os.ReadFile("/log")), block) {
+			w.Failf("a synced block is missing")
+		}
+	})
+}
+
 func init() {
+	add("retried-sync", scenario{body: retrySync, want: []string{"destroyed…had no effect", "later fsyncs skip"}})
+
 	const changed = "the restored file has changed"
 	add("replaced-and-written", scenario{body: replaceOpenFile(true), want: []string{changed + "…power_sim_test.go"}})
 	add("written-and-replaced", scenario{body: replaceOpenFile(false), want: []string{"brought back"}, not: []string{changed}})
