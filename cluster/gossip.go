@@ -16,7 +16,8 @@ import (
 // an entry of a replicated map.
 //
 // Announce sets the value of the named node, to which the call goes. View returns the value that a
-// node knows for each live node, by name. A node that has restarted may have lost its value.
+// node knows for each live node, by name. A node that has restarted may have lost its value. It then has
+// to learn the value from its peers, or they have to drop it.
 //
 // After the faults, all views have to converge without further announcements. Then a new value of each
 // node has to reach all views.
