@@ -47,6 +47,21 @@ func (q *inquiry) explainDiskErrors() {
 	}
 }
 
+// proveLossesBySyncs marks lost data as required if the fault that failed its fsync is. The power loss
+// has no decision about such data, so no rerun restores it alone.
+func (q *inquiry) proveLossesBySyncs() {
+	required := func(e *event.Event) bool {
+		return isFailedSync(e) && slices.ContainsFunc(q.evidence, func(v report.Evidence) bool {
+			return v.Proof == report.Required && slices.Contains(v.Events, e)
+		})
+	}
+	for i, v := range q.evidence {
+		if v.Topic == report.LostData && slices.ContainsFunc(v.Events, required) {
+			q.evidence[i].Proof = report.Required
+		}
+	}
+}
+
 // A loss is a change that a power loss made to a disk, and that the program then came across.
 type loss struct {
 	change *event.Event // Loss or Name
@@ -106,6 +121,10 @@ func (q *inquiry) addLosses(list []loss) {
 	if first.change.Kind == event.Loss && isFailedSync(first.origin) {
 		v.Details = append(v.Details, "after a failed fsync, Linux keeps the data only in its cache: later fsyncs skip it, also in a new process")
 	}
+	if q.keptBothNames(first) {
+		v.Details = append(v.Details, fmt.Sprintf("half of the rename was kept, so %s and %s are now one file: remove a temporary file before you create it again",
+			first.origin.File, first.origin.NewFile))
+	}
 	if write := q.lateWrite(first); write != nil {
 		v.Details = append(v.Details, "the restored file has changed: it was still open, and was written"+at(write)+" after it had lost its name")
 		v.Events = append(v.Events, write)
@@ -132,6 +151,20 @@ func (q *inquiry) addLosses(list []loss) {
 		v.Clause = fmt.Sprintf("a power loss on host %s undid %d changes that were read later; it %v", first.change.Host, len(list), first)
 	}
 	q.add(v)
+}
+
+// keptBothNames reports whether a power loss brought back the source of a rename, and left its target.
+func (q *inquiry) keptBothNames(l loss) bool {
+	rename := l.origin
+	if l.change.Fate != event.Back || rename == nil || rename.Op != event.Rename || rename.File != l.change.File {
+		return false
+	}
+	changesTarget := func(e *event.Event) bool {
+		unlinks := e.Kind == event.Name || e.Op == event.Rename || e.Op == event.Remove
+		names := e.File == rename.NewFile || e.NewFile == rename.NewFile
+		return unlinks && names && e.Host == rename.Host && e.At <= l.change.At
+	}
+	return !slices.ContainsFunc(q.past[slices.Index(q.past, rename)+1:], changesTarget)
 }
 
 // lateWrite returns the last write that reached the disk while a file was replaced or removed, if a power

@@ -113,7 +113,7 @@ var topics = []topic{
 		required: strengths{workload, workload}, observed: strengths{workload, workload}, leads: never, opening: failsAfter,
 	},
 	{
-		name: report.Disk, find: []search{(*inquiry).explainDiskErrors},
+		name: report.Disk, find: []search{(*inquiry).explainDiskErrors, (*inquiry).proveLossesBySyncs},
 		required: asCause, observed: strengths{damage, suspect}, leads: (*inquiry).noBetterCause, opening: failsAfter,
 	},
 	{

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/simfs"
 )
 
 // acknowledging has a host that acknowledges each byte once it has written it through wrap.
@@ -109,8 +110,35 @@ func retrySync(w *dst.World) {
 	})
 }
 
+// replaceTwice loses power after a rename. It fails if the temporary name is back, and if the next write
+// under that name changes the target, or leaves it alone.
+func replaceTwice(changesTarget bool) func(*dst.World) {
+	return func(w *dst.World) {
+		h := w.Host("a")
+		h.Disk().SetModel(simfs.Any)
+		check(h.Disk().WriteFile("/data/db", []byte("old")))
+		check(h.Disk().WriteFile("/data/tmp", []byte("new")))
+		h.Do(func() { check(os.Rename("/data/tmp", "/data/db")) })
+		h.PowerLoss()
+		h.Boot(nil)
+		h.Do(func() {
+			if _, err := os.ReadFile("/data/tmp"); err != nil {
+				return
+			}
+			check(os.WriteFile("/data/tmp", []byte("next"), 0o600))
+			content := string(must(os.ReadFile("/data/db")))
+			if (content == "next") == changesTarget {
+				w.Failf("the store has %s", content)
+			}
+		})
+	}
+}
+
 func init() {
-	add("retried-sync", scenario{body: retrySync, want: []string{"destroyed…had no effect", "later fsyncs skip"}})
+	const linked = "are now one file"
+	add("half-a-rename", scenario{body: replaceTwice(true), want: []string{"data/tmp and …data/db " + linked}})
+	add("undone-rename", scenario{body: replaceTwice(false), want: []string{"brought back"}, not: []string{linked}})
+	add("retried-sync", scenario{body: retrySync, want: []string{"because a power loss…had no effect", "later fsyncs skip"}})
 
 	const changed = "the restored file has changed"
 	add("replaced-and-written", scenario{body: replaceOpenFile(true), want: []string{changed + "…power_sim_test.go"}})
