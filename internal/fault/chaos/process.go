@@ -183,7 +183,10 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 	peers := slices.DeleteFunc(slices.Clone(f.e.targets()), func(h Host) bool { return slices.Contains(hosts, h) })
 	// During a partition, clients may get responses that no peer knows about. Without a disk, that is
 	// the main way to lose acknowledged data.
-	if odds := d.N(6); len(peers) > 0 && (odds == 0 || odds == 1 && !writesDisk(hosts[0])) {
+	odds := d.N(6)
+	isolates := odds == 0 || odds == 1 && !writesDisk(hosts[0])
+	mayPartition := f.e.config.Kinds&(1<<partitionsBit) != 0 || f.e.config.Former
+	if isolates && mayPartition && len(peers) > 0 {
 		f.aimAtMessages(points[1:]) // a message would cut the partition short
 		for _, peer := range peers {
 			links = append(links, twoWay(hosts, []Host{peer})...)

@@ -171,3 +171,22 @@ func TestClientsOfAServer(t *testing.T) {
 		t.Errorf("got %d stalls of the client, %d refused dials, %d restarts and %d disk faults; want all but the last", stalled, refused, restarts, diskFaults)
 	}
 }
+
+// A service that tolerates only crashes may fail in a partition, even in one that ends with a crash.
+func TestCrashesPartitionOnlyIfSelected(t *testing.T) {
+	cut := share(t, 30, func(w *dst.World) (cut bool) {
+		idle := func() error { select {} }
+		w.Host("a", idle)
+		w.Host("b", idle)
+		w.Chaos(dst.Chaos{Kinds: dst.Crashes | dst.PowerLosses, Until: 5 * time.Second})
+		for range 500 {
+			time.Sleep(10 * time.Millisecond)
+			bothUp := w.Host("a").Running() && w.Host("b").Running()
+			cut = cut || bothUp && !w.Net().Reaches("a", "b")
+		}
+		return cut
+	})
+	if cut > 0 {
+		t.Errorf("%d of 30 seeds had a partition", cut)
+	}
+}
