@@ -121,9 +121,9 @@ func (q *inquiry) addLosses(list []loss) {
 	if first.change.Kind == event.Loss && isFailedSync(first.origin) {
 		v.Details = append(v.Details, "after a failed fsync, Linux keeps the data only in its cache: later fsyncs skip it, also in a new process")
 	}
-	if q.keptBothNames(first) {
-		v.Details = append(v.Details, fmt.Sprintf("half of the rename was kept, so %s and %s are now one file: remove a temporary file before you create it again",
-			first.origin.File, first.origin.NewFile))
+	if rename := q.halfRename(first.change); rename != nil {
+		v.Details = append(v.Details, fmt.Sprintf("a power loss kept half of the rename%s, so %s and %s are now one file: "+
+			"remove a temporary file before you create it again", at(rename), rename.File, rename.NewFile))
 	}
 	if write := q.lateWrite(first); write != nil {
 		v.Details = append(v.Details, "the restored file has changed: it was still open, and was written"+at(write)+" after it had lost its name")
@@ -153,16 +153,27 @@ func (q *inquiry) addLosses(list []loss) {
 	q.add(v)
 }
 
-// keptBothNames reports whether a power loss brought back the source of a rename, and left its target.
-func (q *inquiry) keptBothNames(l loss) bool {
-	rename := l.origin
-	if l.change.Fate != event.Back || rename == nil || rename.Op != event.Rename || rename.File != l.change.File {
-		return false
+// halfRename returns the rename after which a power loss left both names of a changed file, or nil.
+// That may be the change's own power loss, or an earlier one.
+func (q *inquiry) halfRename(change *event.Event) *event.Event {
+	for i, e := range slices.Backward(q.past[:slices.Index(q.past, change)+1]) {
+		if e.Fate != event.Back || e.Host != change.Host || e.Inode != change.Inode {
+			continue
+		}
+		rename := findOrigin(e, q.past[:i])
+		if rename != nil && rename.Op == event.Rename && rename.File == e.File && q.keepsTarget(rename, e.At) {
+			return rename
+		}
 	}
+	return nil
+}
+
+// keepsTarget reports whether a renamed file still has its new name at a later time.
+func (q *inquiry) keepsTarget(rename *event.Event, until time.Duration) bool {
 	changesTarget := func(e *event.Event) bool {
 		unlinks := e.Kind == event.Name || e.Op == event.Rename || e.Op == event.Remove
 		names := e.File == rename.NewFile || e.NewFile == rename.NewFile
-		return unlinks && names && e.Host == rename.Host && e.At <= l.change.At
+		return unlinks && names && e.Host == rename.Host && e.At <= until
 	}
 	return !slices.ContainsFunc(q.past[slices.Index(q.past, rename)+1:], changesTarget)
 }

@@ -134,9 +134,29 @@ func replaceTwice(changesTarget bool) func(*dst.World) {
 	}
 }
 
+// tearThroughOldName rewrites the temporary file after a power loss, and loses power again.
+func tearThroughOldName(w *dst.World) {
+	h := w.Host("a")
+	h.Disk().SetModel(simfs.Any)
+	check(h.Disk().WriteFile("/data/db", []byte("whole")))
+	check(h.Disk().WriteFile("/data/tmp", []byte("whole")))
+	h.Do(func() { check(os.Rename("/data/tmp", "/data/db")) })
+	h.PowerLoss()
+	h.Boot(nil)
+	h.Do(func() { check(os.WriteFile("/data/tmp", []byte("whole"), 0o600)) })
+	h.PowerLoss()
+	h.Boot(nil)
+	h.Do(func() {
+		if string(must(os.ReadFile("/data/db"))) != "whole" {
+			w.Failf("the store is torn")
+		}
+	})
+}
+
 func init() {
 	const linked = "are now one file"
 	add("half-a-rename", scenario{body: replaceTwice(true), want: []string{"data/tmp and …data/db " + linked}})
+	add("torn-through-old-name", scenario{body: tearThroughOldName, want: []string{linked}})
 	add("undone-rename", scenario{body: replaceTwice(false), want: []string{"brought back"}, not: []string{linked}})
 	add("retried-sync", scenario{body: retrySync, want: []string{"because a power loss…had no effect", "later fsyncs skip"}})
 
