@@ -25,13 +25,13 @@ const budget = 1000
 // returns an error that matches the regular expression kind under some seed or, with FIXED=1, under
 // none. A library may have several bugs, so other errors are only logged. That includes a host that
 // panics in the background: the workload notices if the library does not recover.
-func Search(t *testing.T, kind string, workload func(w *dst.World) error) {
+func Search(t *testing.T, kind string, workload func(w *dst.World) error, opts ...dst.Option) {
 	t.Helper()
-	SearchSeeds(t, budget, kind, workload)
+	SearchSeeds(t, budget, kind, workload, opts...)
 }
 
 // SearchSeeds is [Search] for a bug that is too rare for the usual number of seeds.
-func SearchSeeds(t *testing.T, seeds int, kind string, workload func(w *dst.World) error) {
+func SearchSeeds(t *testing.T, seeds int, kind string, workload func(w *dst.World) error, opts ...dst.Option) {
 	t.Helper()
 	pattern := regexp.MustCompile(kind)
 	Shows(t, seeds, func(w *dst.World) error {
@@ -41,7 +41,7 @@ func SearchSeeds(t *testing.T, seeds int, kind string, workload func(w *dst.Worl
 			return nil
 		}
 		return err
-	}, dst.AllowPanics())
+	}, append(opts, dst.AllowPanics())...)
 }
 
 // Slow skips a search that needs hundreds of expensive seeds, unless SLOW=1 is set.

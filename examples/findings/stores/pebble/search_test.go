@@ -11,13 +11,16 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/examples/internal/finding"
 )
 
 var workload = finding.KV{Clients: 3, Durable: true, Open: openStore}
 
 func TestSearchCheckpoint(t *testing.T) {
-	finding.Search(t, `maintain: open the checkpoint: .*malformed manifest`, workload.Run)
+	// Pebble retries a failed flush without a pause, for as long as the disk is full.
+	spins := dst.KnownFailure(`livelock: host db is busy in pebble\.`)
+	finding.Search(t, `maintain: open the checkpoint: .*malformed manifest`, workload.Run, spins)
 }
 
 func openStore() (finding.Store, error) {
