@@ -21,7 +21,7 @@ import (
 )
 
 // startServer starts a member of a new cluster.
-func startServer(n *cluster.Node) (*raft.Raft, error) {
+func startServer(n *cluster.Node, fsm raft.FSM) (*raft.Raft, error) {
 	var servers []raft.Server
 	for _, peer := range n.Peers {
 		address := raft.ServerAddress(peer.Addr().String() + ":8300")
@@ -39,7 +39,7 @@ func startServer(n *cluster.Node) (*raft.Raft, error) {
 	if err := raft.BootstrapCluster(config, logs, logs, snapshots, transport, raft.Configuration{Servers: servers}); err != nil {
 		return nil, err
 	}
-	return raft.NewRaft(config, &raft.MockFSM{}, logs, logs, snapshots, transport)
+	return raft.NewRaft(config, fsm, logs, logs, snapshots, transport)
 }
 
 // write commits more commands than the log keeps after a snapshot.
@@ -50,6 +50,19 @@ func write(_ context.Context, r *raft.Raft) error {
 		}
 	}
 	return nil
+}
+
+// awaitCommit waits until one of the nodes leads and has committed commands, and returns that node.
+func awaitCommit(w *dst.World, c *cluster.Cluster[*raft.Raft], nodes []*cluster.Node) (leader *cluster.Node) {
+	w.Eventually("a leader commits", time.Minute, func() (err error) {
+		for _, leader = range nodes {
+			if err = c.Do(leader, write); err == nil {
+				break
+			}
+		}
+		return err
+	})
+	return leader
 }
 
 func snapshot(_ context.Context, r *raft.Raft) error { return r.Snapshot().Error() }
@@ -67,16 +80,9 @@ func describe(payload []byte) string {
 func TestLateSnapshot(t *testing.T) {
 	finding.Shows(t, 20, func(w *dst.World) error {
 		w.Net().Describe(8300, describe)
-		c := cluster.New(w, cluster.Spec[*raft.Raft]{Open: startServer, Sizes: []int{3}})
-		var leader *cluster.Node
-		w.Eventually("a leader commits", time.Minute, func() (err error) {
-			for _, leader = range c.Nodes() {
-				if err = c.Do(leader, write); err == nil {
-					break
-				}
-			}
-			return err
-		})
+		open := func(n *cluster.Node) (*raft.Raft, error) { return startServer(n, &raft.MockFSM{}) }
+		c := cluster.New(w, cluster.Spec[*raft.Raft]{Open: open, Sizes: []int{3}})
+		leader := awaitCommit(w, c, c.Nodes())
 		onLeader := func(calls ...func(context.Context, *raft.Raft) error) {
 			for _, call := range calls {
 				if err := c.Do(leader, call); err != nil {
