@@ -161,7 +161,8 @@ func (q *inquiry) halfRename(change *event.Event) *event.Event {
 			continue
 		}
 		rename := findOrigin(e, q.past[:i])
-		if rename != nil && rename.Op == event.Rename && rename.File == e.File && q.keepsTarget(rename, e.At) {
+		wasSource := rename != nil && rename.Op == event.Rename && rename.File == e.File
+		if wasSource && q.keepsTarget(rename, e.At) {
 			return rename
 		}
 	}
@@ -172,8 +173,8 @@ func (q *inquiry) halfRename(change *event.Event) *event.Event {
 func (q *inquiry) keepsTarget(rename *event.Event, until time.Duration) bool {
 	changesTarget := func(e *event.Event) bool {
 		unlinks := e.Kind == event.Name || e.Op == event.Rename || e.Op == event.Remove
-		names := e.File == rename.NewFile || e.NewFile == rename.NewFile
-		return unlinks && names && e.Host == rename.Host && e.At <= until
+		onTarget := e.Host == rename.Host && (e.File == rename.NewFile || e.NewFile == rename.NewFile)
+		return unlinks && onTarget && e.At <= until
 	}
 	return !slices.ContainsFunc(q.past[slices.Index(q.past, rename)+1:], changesTarget)
 }
@@ -188,7 +189,8 @@ func (q *inquiry) lateWrite(l loss) *event.Event {
 	between := q.past[slices.Index(q.past, l.origin):slices.Index(q.past, l.change)]
 	for _, e := range slices.Backward(between) {
 		stored := e.Fate != event.Lost && e.Fate != event.Failed
-		if e.Kind == event.Write && e.Host == l.change.Host && e.Inode == l.reader.Inode && stored {
+		sameFile := e.Host == l.change.Host && e.Inode == l.reader.Inode
+		if e.Kind == event.Write && sameFile && stored {
 			return e
 		}
 	}
