@@ -132,8 +132,12 @@ func (v *Service) Boot(main Main) *Process {
 	return p
 }
 
-// Repurpose notes that the host has another main, which need not be a server.
-func (v *Service) Repurpose() { v.server, v.unstable = false, false }
+// Repurpose notes that the host has another main. It need not be a server, and the failures of the
+// previous main do not count toward its crash loop.
+func (v *Service) Repurpose() {
+	v.server, v.unstable = false, false
+	v.streak = 0
+}
 
 // observe raises the process's exposure to the present state of the world.
 func (p *Process) observe() {

@@ -419,6 +419,19 @@ var notices = map[string]struct {
 		db.Crash()
 		time.Sleep(time.Minute)
 	}, []string{"and was restarted", "host api was in a crash loop when the body returned"}},
+	"shut down after a crash loop": {func(w *dst.World) {
+		db, api := deploy(w, 0)
+		db.Crash()
+		time.Sleep(time.Minute)
+		api.Boot(nil)
+	}, []string{"and was restarted"}},
+	"replaced after a crash loop": {func(w *dst.World) {
+		db, api := deploy(w, 0)
+		db.Crash()
+		time.Sleep(time.Minute)
+		api.Boot(func() error { select {} })
+		time.Sleep(time.Second)
+	}, []string{"and was restarted"}},
 	"library opens at last": {func(w *dst.World) {
 		db := w.Host("db", service())
 		db.WaitTCP(80)
