@@ -132,12 +132,8 @@ func (v *Service) Boot(main Main) *Process {
 	return p
 }
 
-// Repurpose notes that the host has another main. It need not be a server, and the failures of the
-// previous main do not count toward its crash loop.
-func (v *Service) Repurpose() {
-	v.server, v.unstable = false, false
-	v.streak = 0
-}
+// Repurpose notes that the host has another main, which need not be a server.
+func (v *Service) Repurpose() { v.server, v.unstable = false, false }
 
 // observe raises the process's exposure to the present state of the world.
 func (p *Process) observe() {
@@ -336,9 +332,10 @@ func (v *Service) Backoff() time.Duration {
 	return min(firstBackoff<<min(v.streak-1, 10), maxBackoff)
 }
 
-// looping reports whether the service keeps failing soon after it starts.
+// looping reports whether the service keeps failing soon after it starts. A new main that has not
+// failed is in no loop, although the streak continues: Host.Boot may have passed the same main again.
 func (v *Service) looping() bool {
-	if v.streak < loopLength || v.job {
+	if v.streak < loopLength || v.job || !v.unstable {
 		return false
 	}
 	p := v.process

@@ -346,6 +346,20 @@ func TestRestartAlways(t *testing.T) {
 	})
 }
 
+func TestBootDoesNotHideCrashLoop(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		h := w.Host("api").RestartPolicy(dst.RestartAlways)
+		for range 10 {
+			h.Boot(func() error {
+				time.Sleep(50 * time.Millisecond)
+				os.Exit(1)
+				return nil
+			})
+			time.Sleep(500 * time.Millisecond)
+		}
+	}, dst.ExpectFailure("main of host api failed"))
+}
+
 func TestRestartNever(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		db, api := deploy(w, 0)
