@@ -53,6 +53,8 @@ type (
 		UseFormerNumbers func()                      // likewise; see trial.Mode
 		WorkFrom         func(n uint64) (was uint64) // set by the world: Workload.From with 64 bits
 
+		Tidy bool // see trial.Mode; set before the run
+
 		NoClauses bool // the observer needs no descriptions of faults
 
 		// Unplanned makes all further decisions follow the seed, whatever the plan, and leaves them

@@ -21,6 +21,10 @@ type Mode struct {
 	// sequences, no rounds, and the same targets for all callers.
 	FormerChaos bool `json:",omitempty"`
 
+	// Tidy makes the run as for saved failures up to version 11. Where Linux or Go may do one of several
+	// things, the machine does the neatest, and the seed has no say.
+	Tidy bool `json:",omitempty"`
+
 	// Thorough makes the experiments of the ready-made checks that the seed would leave out. The run is
 	// the same until its faults have ended.
 	Thorough bool `json:",omitempty"`

@@ -9,9 +9,14 @@ import (
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
-// A fuzz input is a number and some bytes. In version 1 the number is the seed. In version 2 it is near
-// inputBase, since the engine changes numbers in small steps, and the seed is its lower 32 bits.
-const inputBase = 1 << 63
+// A fuzz input is a number and some bytes. In version 1 the number is the seed. In later versions the
+// seed is its lower 32 bits, and its range gives the version. Numbers start in the middle of their
+// range, since the engine changes them in small steps.
+const (
+	firstOfVersion2 = 2 << 61
+	firstOfVersion3 = 5 << 61
+	inputBase       = 6 << 61
+)
 
 // Fuzz lets Go's fuzzing engine choose seeds, and bytes that change their random decisions.
 func Fuzz(f *testing.F, sim trial.Simulation, opts Options) {
@@ -32,23 +37,29 @@ func Fuzz(f *testing.F, sim trial.Simulation, opts Options) {
 	})
 }
 
-// fuzzInput returns the run for an input of the engine. An input of version 1 may have failed with the
-// former random numbers, or with the current ones if the engine derived it from an input in its cache.
-// The engine itself searches only with the current ones.
+// fuzzInput returns the run for an input of the engine. An input of an older version may have failed
+// in the mode of its release, or in a later one if the engine derived it from an input in its cache.
+// The engine itself searches only in the current mode.
 func (h *harness) fuzzInput(number uint64, bytes []byte) input {
-	if number >= inputBase/2 {
-		return input{Run: sweep.Run{Seed: number & math.MaxUint32}, bytes: bytes}
-	}
 	in := input{Run: sweep.Run{Seed: number}, bytes: bytes}
-	if testbin.Flag("fuzzworker") == "true" {
+	if number >= firstOfVersion2 {
+		in.Seed &= math.MaxUint32
+	}
+	if number >= firstOfVersion3 || testbin.Flag("fuzzworker") == "true" {
 		return in
 	}
 	running.Lock()
 	defer running.Unlock()
-	former := in
+	fails := func(in input) bool { return h.rerun(in.Seed, h.request(in)).Failed() }
+	tidy := in
+	tidy.tidy = true
+	former := tidy
 	former.former = true
-	if h.rerun(former.Seed, h.request(former)).Failed() {
+	switch {
+	case number < firstOfVersion2 && fails(former):
 		return former
+	case fails(tidy):
+		return tidy
 	}
 	return in
 }

@@ -43,6 +43,7 @@ type input struct {
 	bytes     []byte
 	start     time.Duration // see trial.Hooks.Vary
 	former    bool          // it is a fuzz input that needs trial.Mode.FormerNumbers
+	tidy      bool          // likewise, trial.Mode.Tidy
 }
 
 // A run is the first run of an input, which decides its verdict.
@@ -64,6 +65,7 @@ func (h *harness) request(in input) trial.Request {
 		mode.Start = in.start
 		mode.FormerNumbers = in.former
 		mode.FormerChaos = in.former
+		mode.Tidy = in.tidy
 		return trial.Request{Mode: mode, Bytes: in.bytes}
 	}
 	req := trial.Request{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
@@ -72,6 +74,7 @@ func (h *harness) request(in input) trial.Request {
 	}
 	req.FormerNumbers = in.file.FormerNumbers && in.Seed == in.file.Seed
 	req.FormerChaos = in.file.FormerChaos && in.Seed == in.file.Seed
+	req.Tidy = in.file.Tidy && in.Seed == in.file.Seed
 	req.Thorough = in.thorough
 	if in.aimed != nil {
 		req.Plan = in.aimed.Plan

@@ -20,7 +20,7 @@ import (
 
 // A saved failure is a text file:
 //
-//	dst saved failure 11
+//	dst saved failure 12
 //	# under 12 of 500 seeds
 //	# the message of the failure
 //	a line for each step of a point.Scenario
@@ -38,9 +38,11 @@ import (
 // version 8 faults of datagrams, and version 9 "real" lines. Version 10 has the same lines, for a run
 // with other random numbers: see [trial.Mode.FormerNumbers]. A run with the former ones is written as
 // the oldest version from 4 on that can hold it. Version 11 adds steps at lines, stalls and damaged
-// files, and is for a run without [trial.Mode.FormerChaos]. Any line may be or end with a comment.
+// files, and is for a run without [trial.Mode.FormerChaos]. Version 12 is for a run without
+// [trial.Mode.Tidy]. Any line may be or end with a comment.
 const (
-	version         = 11
+	version         = 12
+	linesVersion    = 11
 	numbersVersion  = 10
 	realVersion     = 9
 	datagramVersion = 8
@@ -165,6 +167,7 @@ func (s *Failure) parse(content string) error {
 	}
 	s.FormerNumbers = s.Version <= realVersion
 	s.FormerChaos = s.Version <= numbersVersion
+	s.Tidy = s.Version <= linesVersion
 	err := s.Plan.UnmarshalText([]byte(strings.Join(lines, "\n")))
 	s.Plan = s.Scenario.Plan(*s.Plan)
 	return err
@@ -191,8 +194,10 @@ func (s *Failure) currentVersion() int {
 		return s.Scenario != nil && slices.ContainsFunc(s.Scenario.Steps, func(step point.Step) bool { return selects(step.Kind) })
 	}
 	switch {
-	case !s.FormerNumbers && !s.FormerChaos:
+	case !s.FormerNumbers && !s.FormerChaos && !s.Tidy:
 		return version
+	case !s.FormerNumbers && !s.FormerChaos:
+		return linesVersion
 	case !s.FormerNumbers:
 		return numbersVersion
 	case len(s.Binaries.Only(installed.Layout...)) > 0:

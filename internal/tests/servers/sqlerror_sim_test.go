@@ -157,8 +157,8 @@ func TestChaosFindsMissingRollback(t *testing.T) {
 		t.Fatalf("want one saved failure, found %q", files)
 	}
 	const step = `before app sends request "INSERT INTO orders" to db do sql-error error deadlock as "SQL deadlocks"`
-	if saved := child.ReadFile(t, files[0]); !strings.HasPrefix(saved, "dst saved failure 11\n") || !strings.Contains(saved, step) {
-		t.Errorf("want version 11 and the step %s, found:\n%s", step, saved)
+	if saved := child.ReadFile(t, files[0]); !strings.HasPrefix(saved, "dst saved failure 12\n") || !strings.Contains(saved, step) {
+		t.Errorf("want version 12 and the step %s, found:\n%s", step, saved)
 	}
 	run("DST_SHRINK=0", "-dst.seeds=kept").Has(t, "BEGIN failed with 25P02").HasNot(t, "out of date")
 	run("FIXED=1", "-dst.v=2").Passes(t).Says(t, "failed with a deadlock").HasNot(t, "out of date")
