@@ -33,6 +33,9 @@ func (h *harness) say(t *testing.T, message string) {
 
 // notice shows a message about the test, even if it passes.
 func (h *harness) notice(message string) {
+	if testbin.ClaimNotice(h.test.Name, message) {
+		return
+	}
 	if testing.Verbose() || testbin.OutputShown() {
 		h.say(h.t, strings.ReplaceAll(text.Printable(message), "\n", "\n    "))
 	}
