@@ -20,7 +20,8 @@ import (
 // The model has these guarantees, and a violation names the one that it breaks:
 //
 //   - state machine safety: an index has the same command on every node, also across restarts.
-//   - apply order: a process applies the commands in order, and neither skips nor repeats one.
+//   - apply order: a process applies the commands in order, and neither skips nor repeats one. A node
+//     does not skip one across a restart either.
 //   - election safety: a term has at most one leader.
 //
 // In a simulation, the first violation of each guarantee fails the seed as it happens. A node has the
@@ -36,6 +37,7 @@ type machineRecord struct {
 	entries    map[uint64]*entry
 	positions  map[string]position // by node
 	leaders    map[uint64]step     // by term
+	jumps      []move              // from a node's highest index, if it has one, to the first of a new process
 	violations map[string]bool     // by guarantee
 }
 
@@ -63,6 +65,9 @@ type position struct {
 	last       step
 	process    *sched.Process
 	continuous bool // the next command of that process has to follow it
+
+	highest  step // of all its processes
+	restored bool // since last
 }
 
 // A breach is a violation that has yet to be put into words.
@@ -84,7 +89,10 @@ func NewMachine() *Machine {
 func (m *Machine) As(node string) *Machine { return &Machine{m.machineRecord, node} }
 
 // Apply records that the node applies a command. Indexes may have gaps, if they are the same on all
-// nodes. A new process may start at any index.
+// nodes.
+//
+// A new process may repeat commands, but may not start beyond those that its node has reported, unless
+// it calls [Machine.Restore]. So call Apply before the command's effect is stored.
 func (m *Machine) Apply(index uint64, command string) {
 	process := sched.CurrentProcess()
 	m.record(step{number: index, command: command}, func(s step) *breach { return m.apply(s, process) })
@@ -95,6 +103,7 @@ func (m *Machine) Restore() {
 	m.record(step{}, func(s step) *breach {
 		p := m.positions[s.client]
 		p.continuous = false
+		p.restored = true
 		m.positions[s.client] = p
 		return nil
 	})
@@ -137,7 +146,11 @@ func (m *Machine) Check() error {
 
 func (m *machineRecord) apply(s step, process *sched.Process) *breach {
 	from := m.positions[s.client]
-	m.positions[s.client] = position{last: s, process: process, continuous: true}
+	highest := from.highest
+	if s.number >= highest.number {
+		highest = s
+	}
+	m.positions[s.client] = position{last: s, process: process, continuous: true, highest: highest}
 	e := m.entries[s.number]
 	if e == nil {
 		e = &entry{first: s}
@@ -147,7 +160,30 @@ func (m *machineRecord) apply(s step, process *sched.Process) *breach {
 	case e.first.command != s.command:
 		return &breach{"state machine safety", "an index has two different commands", []step{e.first, s}}
 	case from.continuous && from.process == process:
-		return m.checkMove(&move{from.last, s})
+		return cmp.Or(m.checkMove(&move{from.last, s}), m.checkJumps(s))
+	case !from.restored && process != nil: // outside of a simulation, the node may be older than the model
+		m.jumps = append(m.jumps, move{from.highest, s})
+		for _, index := range slices.Sorted(maps.Keys(m.entries)) {
+			if b := m.checkJumps(m.entries[index].first); b != nil {
+				return b
+			}
+		}
+	}
+	return m.checkJumps(s)
+}
+
+// checkJumps looks for a process that has started beyond a command which its node has never applied.
+func (m *machineRecord) checkJumps(command step) *breach {
+	const problem = "a node skipped a command when it started; if it has loaded a snapshot, or stores a command before " +
+		"it reports that, it has to call Machine.Restore"
+	for _, jump := range m.jumps {
+		switch {
+		case command.number >= jump.to.number:
+		case jump.from.outcome != done:
+			return &breach{"apply order", problem, []step{command, jump.to}}
+		case command.number > jump.from.number:
+			return &breach{"apply order", problem, []step{jump.from, command, jump.to}}
+		}
 	}
 	return nil
 }

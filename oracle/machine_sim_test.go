@@ -42,3 +42,42 @@ func TestMachineAcrossARestart(t *testing.T) {
 	dst.Run(t, replays("c1"), dst.Seeds(1))
 	dst.Run(t, replays("other"), dst.Seeds(1), dst.ExpectFailure("state machine safety violated"))
 }
+
+func TestMachineSkipsAtAStart(t *testing.T) {
+	type life = []machineStep
+	for _, c := range []struct {
+		name  string
+		lives []life
+		skips bool
+	}{
+		{"resumes", []life{{applies("", 1, 2)}, {applies("", 5)}}, false},
+		{"resumes after a partial replay", []life{{applies("", 1, 2)}, {applies("", 1)}, {applies("", 5)}}, false},
+		{"snapshot", []life{{applies("", 1)}, {restores(""), applies("", 6)}}, false},
+		{"snapshot before the restart", []life{{applies("", 1), restores("")}, {applies("", 6)}}, false},
+		{"skips", []life{{applies("", 1)}, {applies("", 5)}}, true},
+		{"skips long after a snapshot", []life{{restores(""), applies("", 2)}, {applies("", 6)}}, true},
+		{"starts late", []life{{applies("", 2)}}, true},
+	} {
+		options := []dst.Option{dst.Seeds(1)}
+		if c.skips {
+			options = append(options, dst.ExpectFailure("skipped a command when it started"))
+		}
+		for _, order := range []string{"ab", "ba"} {
+			t.Run(c.name+"/"+order, func(t *testing.T) {
+				lives := map[rune][]life{'a': c.lives, 'b': {{applies("", 1, 2, 5, 6)}}}
+				dst.Run(t, func(w *dst.World) {
+					m := oracle.NewMachine()
+					for _, name := range order {
+						for _, steps := range lives[name] {
+							w.Host(string(name)).Boot(nil).Do(func() {
+								for _, step := range steps {
+									step(m)
+								}
+							})
+						}
+					}
+				}, options...)
+			})
+		}
+	}
+}
