@@ -55,7 +55,9 @@ type Chaos struct {
 	SQLErrors []SQLError
 
 	// Degraded leaves Down hosts broken at the end, so that the healthy majority has to make
-	// progress without them. [World.HealAll] restores them.
+	// progress without them. [World.HealAll] restores them. They crash, lose power, or are paused or
+	// partitioned, as far as Kinds allows; if it allows none of these, they are partitioned. Hosts that
+	// are not yet Ready are among them.
 	Degraded bool
 }
 

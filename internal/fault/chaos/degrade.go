@@ -3,24 +3,66 @@ package chaos
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
-// degrade breaks as many hosts as may be down, until the world is healed.
-func (e *Engine) degrade() {
-	hosts, d := e.targets(), e.draws("broken", 0)
-	for i, h := range e.damagedFirst(shuffled(d, hosts))[:min(e.maxDown(len(hosts)), len(hosts))] {
+// A breakage is a way in which a host stays broken.
+type breakage struct {
+	key, kind, text string // saved failures hold a hash of key
+	bit             uint8
+	class           sched.Class
+	begin           func(*fault, Host)
+}
+
+var breakages = [...]breakage{
+	{" stays without power", "power losses", " lost power", powerLossesBit, sched.ClassKill, func(f *fault, h Host) { f.takeDown(h, true) }},
+	cutOff,
+	{" stays paused", "pauses", " was paused", pausesBit, sched.ClassPause, func(_ *fault, h Host) { h.Pause() }},
+	{" stays down", "crashes", " crashed", crashesBit, sched.ClassKill, func(f *fault, h Host) { f.takeDown(h, false) }},
+}
+
+var cutOff = breakage{
+	" stays cut off", "partitions", " was partitioned from all other hosts", partitionsBit, sched.ClassNetwork,
+	func(f *fault, h Host) { f.e.net.Partition([]string{h.String()}) },
+}
+
+// breakages returns those of the selected kinds, or else a partition, which destroys nothing.
+func (e *Engine) breakages() []breakage {
+	if hook.Of(e.sim).Tidy {
+		return breakages[:3]
+	}
+	selected := slices.DeleteFunc(slices.Clone(breakages[:]), func(b breakage) bool { return e.config.Kinds&(1<<b.bit) == 0 })
+	if len(selected) == 0 {
+		return []breakage{cutOff}
+	}
+	return selected
+}
+
+// unready returns the targets that will count as down just after the world has healed.
+func (e *Engine) unready() []Host {
+	if e.config.Ready == nil || hook.Of(e.sim).Tidy {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(e.targets()), func(h Host) bool {
+		_, stopping := e.stopping[h]
+		return h.Running() && !stopping && !e.recovering[h]
+	})
+}
+
+// degrade breaks as many hosts as may be down, until the world is healed. It begins with those that
+// count as down anyway.
+func (e *Engine) degrade(unready []Host) {
+	d := e.draws("broken", 0)
+	hosts := shuffled(d, e.targets())
+	rank := func(h Host) int { return pick(slices.Contains(unready, h), 0, 1) }
+	slices.SortStableFunc(e.damagedFirst(hosts), func(a, b Host) int { return rank(a) - rank(b) })
+	modes := e.breakages()
+	for i, h := range hosts[:min(e.maxDown(len(hosts)), len(hosts))] {
 		name, f := h.String(), &fault{e: e, index: uint64(i)}
-		mode := [...]struct {
-			key, kind, text string // saved failures hold a hash of key
-			class           sched.Class
-			begin           func()
-		}{
-			{" stays without power", "power losses", " lost power", sched.ClassKill, func() { f.takeDown(h, true) }},
-			{" stays cut off", "partitions", " was partitioned from all other hosts", sched.ClassNetwork, func() { e.net.Partition([]string{name}) }},
-			{" stays paused", "pauses", " was paused", sched.ClassPause, h.Pause},
-		}[d.N(3)]
-		f.key, f.begin = sched.Thing(name+mode.key), mode.begin
+		mode := modes[d.N(len(modes))]
+		f.key = sched.Thing(name + mode.key)
+		f.begin = func() { mode.begin(f, h) }
 		f.Fault = Fault{Kind: mode.kind, Hosts: []string{name}, Class: mode.class, Text: name + mode.text}
 		f.plan = f.Text + " (Degraded: until HealAll)"
 		if f.chosen() && h.Running() {

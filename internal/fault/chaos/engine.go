@@ -171,9 +171,13 @@ func (e *Engine) stop() {
 		e.UpdateStalls(h)
 	}
 	e.world.Logf("chaos ended (faults injected: %d); healing the network and all hosts", len(e.begun))
+	unready := e.unready()
 	e.act(e.world.ChaosEnded)
+	for _, h := range unready { // an upgrade has to wait for them
+		e.booted(h)
+	}
 	if e.config.Degraded {
-		e.degrade()
+		e.degrade(unready)
 	}
 	sched.Leave()
 	close(e.done)
