@@ -153,6 +153,7 @@ func (w *World) report(stop bool, f event.Failure) {
 // so the world lingers until that has its verdict.
 func (w *World) stop() {
 	w.over = true
+	w.supervisor.Rejected()
 	stopped := false
 	w.afterPanics(nil, nil, func() {
 		stopped = true

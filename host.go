@@ -27,8 +27,9 @@ type Host struct {
 	opener   uintptr      // the code of the open function of Embed, or 0
 	env      map[string]string
 	args     []string
-	input    []byte // of the process's standard input
-	maxFiles uint64 // 0: the default
+	moreArgs []string // see hook.Node
+	input    []byte   // of the process's standard input
+	maxFiles uint64   // 0: the default
 
 	m       *machine
 	service *life.Service

@@ -24,8 +24,8 @@ type RestartPolicy uint8
 const (
 	// RestartOnFailure, the default, restarts a program that exits with a nonzero status within 30
 	// minutes of a fault or of another host's recovery, if it has lived through that. Otherwise the exit
-	// fails the seed. Once the test has called [World.Chaos], the same applies to functions that call
-	// os.Exit.
+	// fails the seed, as it does if the program exits in the same way in a run without faults. Once the
+	// test has called [World.Chaos], the same applies to functions that call os.Exit.
 	RestartOnFailure = RestartPolicy(life.OnFailure)
 
 	// RestartAlways restarts the host after any exit, and after [Host.Crash] or a fatal signal. A
@@ -76,6 +76,7 @@ type boot struct {
 	tasks     []*task      // that the process has not finished
 	waits     []*wait      // that end with the process
 	timer     sched.Event  // kills a process that outlasts a planned stop, or restarts one that has ended
+	endedAt   time.Duration
 
 	exit   *event.Event     // nil unless events were requested
 	killer *event.Injection // the last attempt to end the process
@@ -98,6 +99,7 @@ func (h *Host) boot() {
 	if main == nil {
 		kind = life.NoMain
 	} else if b.pkg != nil {
+		b.pkg = b.pkg.with(h.moreArgs)
 		b.pkg.load(h.w, p, h.args)
 		main, kind = b.pkg.run, life.Program
 	}
@@ -218,7 +220,11 @@ func (h *Host) end(e life.Ending) {
 	if b.pkg != nil {
 		who.Program = b.pkg.name
 	}
+	if e.ByItself() && e.Failed() {
+		who.ReplicaOf = w.firstReplica(h.name)
+	}
 	b.Finish(e, c)
+	b.endedAt = w.sw.Elapsed()
 	if hooks := hook.Of(w.sw); e.Abrupt(c.Asked) {
 		hooks.Crashes = append(hooks.Crashes, hook.Crash{Host: h.name, At: w.sw.Elapsed(), Pauses: h.m.Pauses()})
 	}
@@ -249,8 +255,8 @@ func (h *Host) down() {
 		}
 	}
 	b.tasks = nil
-	if b.Verdict.Seed == life.Unexpected { // its output is complete only now
-		b.Quote(h.outputTail())
+	if b.Verdict.Seed != life.Continues || b.End.ByItself() && b.End.Failed() { // its output is complete only now
+		b.Quote(h.lastOutput())
 	}
 	if h.onDown != nil {
 		h.onDown()
@@ -338,7 +344,7 @@ func (w *World) concludeEndings() {
 	}
 	if len(w.out.Failures) == 0 {
 		for _, n := range notices {
-			w.warn(n)
+			w.warnWith(n.Message, n.Detail)
 		}
 	}
 }
@@ -363,21 +369,22 @@ func (h *Host) suggestAllowPanics(e life.Ending) {
 	}
 }
 
-// outputTail returns a clause that quotes the host's last line of output, for a failure's message,
-// and its last few lines if there are several.
-func (h *Host) outputTail() (last, tail string) {
+// lastOutput returns the end of the host's output.
+func (h *Host) lastOutput() (out life.Output) {
 	var lines []string
 	h.w.out.Journal.Written(h.name, func(_ journal.Line, s string) { lines = append(lines, text.WithoutColors(s)) })
 	n := len(lines)
 	if n > 0 && h.server.Reason != nil {
-		last = fmt.Sprintf("; last output: %.300s", h.server.Reason(lines))
+		out.Line = h.server.Reason(lines)
+		out.Clause = fmt.Sprintf("; last output: %.300s", out.Line)
 	} else if n > 0 {
-		last = fmt.Sprintf("; last output: %.200q", lines[n-1])
+		out.Line = lines[n-1]
+		out.Clause = fmt.Sprintf("; last output: %.200q", out.Line)
 	}
 	if n > 1 {
-		tail = strings.Join(lines[max(0, n-10):], "\n")
+		out.Tail = strings.Join(lines[max(0, n-10):], "\n")
 	}
-	return last, tail
+	return out
 }
 
 // shutdownHook is called by the net/http of simulation builds when the context of Server.Shutdown ends

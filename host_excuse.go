@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -29,12 +30,9 @@ func (s *simulation) appealExits(w *World) {
 	}
 	others := w.out.Appeal
 	w.out.Appeal = func(run trial.Runner) trial.Simulation {
-		plan := sched.Whole()
-		plan.KeepAll(sched.ChooseFault, false)
-		control := &lastWorld{simulation: s}
-		run(control, trial.Request{Mode: w.request.Mode, Bytes: w.request.Bytes, Plan: plan, Change: trial.Change{OmitFrom: 1}})
+		control := s.runWithoutFaults(w, run)
 		switch {
-		case !slices.ContainsFunc(hosts, control.world.supervisor.FailedLate):
+		case !slices.ContainsFunc(hosts, control.FailedLate):
 			lenient := *s
 			lenient.c.lenient = true
 			return &lenient
@@ -43,6 +41,38 @@ func (s *simulation) appealExits(w *World) {
 		}
 		return nil
 	}
+}
+
+// reviewExits adds a review for the exits that a fault has excused. If the program exits in the same way
+// without faults, the seed runs again, and nothing excuses them.
+func (s *simulation) reviewExits(w *World) {
+	excused := w.supervisor.Excused()
+	if len(excused) == 0 || s.c.inexcusable != nil || w.request.Once {
+		return
+	}
+	w.out.Review = func(run trial.Runner) trial.Simulation {
+		bounded := *s
+		bounded.c.limit = 2 * w.sw.Elapsed() // the body may wait for the effect of a fault forever
+		unprovoked := bounded.runWithoutFaults(w, run).Unprovoked()
+		recurs := func(e life.Exit) bool { return slices.ContainsFunc(unprovoked, e.Like) }
+		if !slices.ContainsFunc(excused, recurs) {
+			return nil
+		}
+		strict := *s
+		strict.c.inexcusable = unprovoked
+		return &strict
+	}
+}
+
+// runWithoutFaults runs the seed of w without anything that could excuse an exit.
+func (s *simulation) runWithoutFaults(w *World, run trial.Runner) *life.Supervisor {
+	plan := sched.Whole()
+	for _, choice := range []sched.Choice{sched.ChooseFault, sched.ChooseStall, sched.ChooseLoss, sched.ChooseBurst, sched.ChooseCorruption} {
+		plan.KeepAll(choice, false)
+	}
+	control := &lastWorld{simulation: s}
+	run(control, trial.Request{Mode: w.request.Mode, Bytes: w.request.Bytes, Plan: plan, Change: trial.Change{OmitFrom: 1}})
+	return &control.world.supervisor
 }
 
 // A lastWorld is a simulation that keeps the world of its run.

@@ -232,7 +232,7 @@ func (r *recipe) run(im *image.Image) (err error) {
 	}
 	im.Binaries = out.Binaries
 	for _, p := range out.Probes {
-		if p.Kind == probing.Warning {
+		if p.Kind == probing.Warning && p.Detail == "" {
 			im.Notices = append(im.Notices, p.Name)
 		}
 	}

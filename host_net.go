@@ -79,8 +79,9 @@ func (h *Host) notListening(protocol string, port uint16) event.Failure {
 	} else {
 		f.Message += fmt.Sprintf(" after %v; it listens on %s", listenTimeout, h.openPorts())
 	}
-	last, tail := h.outputTail()
-	f.Message, f.Detail = f.Message+last, tail
+	out := h.lastOutput()
+	f.Message += out.Clause
+	f.Detail = out.Tail
 	return f
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep/harness"
 	"github.com/dstkit/dst/internal/sweep/setting"
@@ -29,6 +30,8 @@ type config struct {
 	gc         bool // is what hosts can see
 	antithesis bool // assertions are probes
 	lenient    bool // see life.Supervisor.Lenient
+
+	inexcusable []life.Exit // see life.Supervisor.Inexcusable
 
 	allowedLeaks *[]string // names of functions, or nil; a pointer keeps the type comparable
 }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
@@ -111,6 +112,12 @@ func (w *World) probe(s trial.Site, ok bool) (answer uint64, failed bool) {
 
 // warn has the sweep print message once, even if the test passes. It is called in kernel context.
 func (w *World) warn(message string) { w.probe(trial.Site{Kind: probing.Warning, Name: message}, true) }
+
+// warnWith is like warn, and adds a detail that may differ between seeds, or be empty.
+func (w *World) warnWith(message, detail string) {
+	w.warn(message)
+	w.probe(trial.Site{Kind: probing.Warning, Name: message, Detail: text.WithoutNumbers(detail)}, true)
+}
 
 // buggify decides whether a call fires. That depends on the seed, the site, the host and how
 // many calls it made there, and on nothing else.

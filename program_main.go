@@ -98,6 +98,16 @@ func mainPackageOf(main func() error) *mainPackage {
 	return got.receiver
 }
 
+// with returns the program with further arguments, unless it has none of its own.
+func (m *mainPackage) with(args []string) *mainPackage {
+	if len(m.args) == 0 || len(args) == 0 {
+		return m
+	}
+	longer := *m
+	longer.args = slices.Concat(m.args, args)
+	return &longer
+}
+
 // load prepares a new process to run the program. If Main was given no arguments, it uses
 // inherited, which starts with a program name. It is called in kernel context.
 func (m *mainPackage) load(w *World, p *process, inherited []string) {

@@ -259,7 +259,7 @@ func (c chaosHost) Installed() bool                 { return c.h.current.pkg != 
 func (c chaosHost) Stop()                           { c.h.Stop() }
 func (c chaosHost) Log(line string)                 { c.h.w.log(c.h, line) }
 func (c chaosHost) Logf(format string, args ...any) { c.h.w.event(c.h, format, args...) }
-func (c chaosHost) OutputTail() (last, tail string) { return c.h.outputTail() }
+func (c chaosHost) LastOutput() life.Output         { return c.h.lastOutput() }
 
 func (c chaosHost) StopPolicy() (syscall.Signal, time.Duration) {
 	return c.h.server.StopSignal, c.h.grace()

@@ -10,6 +10,7 @@ import (
 // parameter is the build function of dst.Host.CacheDir, whose types this package cannot import.
 // Package internal/server wraps and documents the methods, most of which are called outside kernel context.
 type Host[Build any] interface {
+	Node
 	Configure(edit func(*Server))
 	Do(func()) bool
 	Run(program func() error, env []string) error

@@ -18,6 +18,9 @@ type report struct {
 	polled  bool // Host.Running makes up for it
 	retried bool // a later boot that reaches main makes up for it
 	expired bool // it fails the seed only because its excuse is too old
+	excused bool // it would fail the seed in a healthy world
+
+	sequel string // follows Message in a notice
 }
 
 // A Subject names a process in a report.
@@ -26,13 +29,16 @@ type Subject struct {
 	Program string // the argument of dst.Main or dst.Command, or ""
 	Task    string // the function of the test that was cut short, or ""
 	Awaited bool   // by Host.Do
+
+	ReplicaOf string // the first host with the same main, if that is another one
 }
 
 // Report records the failure or notice that the verdict of a finished process calls for, if any.
 // Saved failures are recognized by the wording of their messages.
 func (p *Process) Report(who Subject, c Circumstances) {
 	s, host := p.service.sup, p.service.host
-	r := &report{Failure: event.Failure{Kind: event.EarlyExit, Host: host}, process: p}
+	r := &report{Failure: event.Failure{Kind: event.EarlyExit, Host: host, ReplicaOf: who.ReplicaOf}, process: p}
+	p.replica = cmp.Or(who.ReplicaOf, host)
 	p.service.onBadDisk = c.Exposure == BadDisk
 	if p.Verdict.Seed == Continues && p.blamesOldRot(c) {
 		r.Message = "host " + host + " failed long after its disk had rotted"
@@ -55,14 +61,13 @@ func (p *Process) Report(who Subject, c Circumstances) {
 	case !p.End.Failed():
 		r.Message = fmt.Sprintf("host %s stopped serving in the middle of the test (%s)", host, reason)
 	case p.Restarting():
-		r.Message += " and was restarted"
-		if slices.ContainsFunc(s.reports, func(old *report) bool { return old.Message == r.Message }) {
-			return // a crash loop needs one notice
-		}
+		r.sequel = " and was restarted"
+		r.excused = c.Policy == OnFailure
 	case c.Late:
-		r.Message += " after the body returned"
+		r.sequel = " after the body returned"
 	default:
-		r.Message, r.retried = r.Message+" and stayed down", true
+		r.sequel = " and stayed down"
+		r.retried = true
 	}
 	s.reports = append(s.reports, r)
 }
@@ -97,17 +102,36 @@ func (r *report) explain(who Subject, c Circumstances, reason string) {
 	r.Detail += "If the process is meant to end here, check Host.Err afterwards.\n"
 }
 
-// Quote appends the process's last output to the message and the detail of its report.
-func (p *Process) Quote(last, tail string) {
-	for _, r := range p.service.sup.reports {
-		if r.process == p {
-			r.Message, r.Detail = r.Message+last, r.Detail+tail
-		}
+// An Output is the end of what a host has written.
+type Output struct {
+	Line   string // that explains an exit, usually the last
+	Clause string // quotes that line, for a failure's message
+	Tail   string // the last few lines, if there are several
+}
+
+// Quote adds the process's last output to its report.
+func (p *Process) Quote(out Output) { p.output = out }
+
+func (r *report) failure() event.Failure {
+	f := r.Failure
+	f.Message += r.process.output.Clause
+	f.Detail += r.process.output.Tail
+	return f
+}
+
+// A Notice is about an ending that does not fail the seed.
+type Notice struct{ Message, Detail string }
+
+func (p *Process) notice(message string) Notice {
+	if p.output.Line == "" {
+		return Notice{Message: message}
 	}
+	return Notice{message, "last output: " + p.output.Line}
 }
 
 // Examined notes that the test knows how the process ended.
 func (p *Process) Examined() {
+	p.expected = p.End != nil
 	s := p.service.sup
 	s.reports = slices.DeleteFunc(s.reports, func(r *report) bool { return r.process == p })
 }
@@ -125,21 +149,25 @@ func (v *Service) ReachedMain() {
 }
 
 // Conclude returns the failures and notices of a run that is over.
-func (s *Supervisor) Conclude() (failures []event.Failure, notices []string) {
+func (s *Supervisor) Conclude() (failures []event.Failure, notices []Notice) {
 	for _, r := range s.reports {
-		if r.process.Verdict.Seed == Unexpected {
-			failures = append(failures, r.Failure)
-		} else {
-			notices = append(notices, r.Message+", which does not fail the seed"+seeOutput)
+		switch {
+		case r.process.Verdict.Seed == Unexpected:
+			failures = append(failures, r.failure())
+		case r.excused && slices.ContainsFunc(s.Inexcusable, r.process.exit().Like):
+			r.Detail = "No fault excuses this exit, since it also happens in a run without faults.\n"
+			failures = append(failures, r.failure())
+		default:
+			notices = append(notices, r.process.notice(r.Message+r.sequel+", which does not fail the seed"+seeOutput))
 		}
 	}
 	for _, v := range s.troubled {
 		switch {
 		case !v.looping():
 		case v.onBadDisk:
-			notices = append(notices, v.badDiskNotice())
+			notices = append(notices, v.process.notice(v.badDiskNotice()))
 		default:
-			notices = append(notices, "host "+v.host+" was in a crash loop when the body returned; end the faults and call Faults.Wait or Host.WaitTCP to check that it recovers")
+			notices = append(notices, Notice{Message: "host " + v.host + " was in a crash loop when the body returned; end the faults and call Faults.Wait or Host.WaitTCP to check that it recovers"})
 		}
 	}
 	return failures, notices

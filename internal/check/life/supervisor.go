@@ -62,6 +62,9 @@ type Supervisor struct {
 
 	Lenient    bool     // excuses do not expire for the processes that a fault has disconnected
 	failedLate []string // see FailedLate
+
+	Inexcusable []Exit     // that a run without faults has had
+	unexposed   []*Process // that have failed without having lived through anything
 }
 
 // A Service is what a host keeps from one boot to the next.
@@ -108,6 +111,12 @@ type Process struct {
 	outage       bool             // it was ended from outside, which is a fault until the next boot
 	diskFailed   *time.Duration   // when its disk last did, or nil
 	diskRotted   bool
+
+	// These are set when it ends.
+	output   Output
+	replica  string     // the first host with its main
+	awaited  []*Service // see precedes
+	expected bool       // the test has examined its end
 }
 
 // Add returns the service of a new host.
@@ -288,6 +297,7 @@ func (p *Process) Finish(e Ending, c Circumstances) {
 	if e.ByItself() && e.Failed() && p.age() > excuseTime {
 		s.failedLate = append(s.failedLate, v.host)
 	}
+	p.noteUnexposed(e, c)
 	if !slices.ContainsFunc(s.troubled, func(v *Service) bool { return v.process.unsettled() }) {
 		for _, v := range s.troubled {
 			v.process.recovering = false

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/recovery"
@@ -25,6 +24,7 @@ type Terms struct {
 	control
 	usual         recovery.Errors // that a control has had or seen fade
 	moreLoad      bool            // it is a control that goes on after a lasting error
+	highCounts    bool            // it is a control in which the operations outside a subset seem more frequent
 	noRepetitions bool            // for NoLeaks
 	noRestarts    bool            // of its suspects
 	stopsFirst    string          // a host, for Stops
@@ -70,6 +70,7 @@ type evidence struct {
 	fading   []recovery.Error // under more load
 	complete bool             // it got as far as it had to
 	failed   bool
+	stalled  bool // its first failure is a lack of progress
 }
 
 // controls holds the evidence for the latest seed, which each rerun of a diagnosis needs again.
@@ -96,7 +97,7 @@ type appeal struct {
 func (w appeal) decide() trial.Simulation {
 	f, t := w.out.Failures[0], w.terms
 	setAside := func(format string, args ...any) {
-		t.notices = append(t.notices, fmt.Sprintf(format, args...)+": "+withoutValues(strings.TrimPrefix(f.Identity(), f.Place.String()+": ")))
+		t.notices = append(t.notices, fmt.Sprintf(format, args...)+": "+text.WithoutNumbers(strings.TrimPrefix(f.Identity(), f.Place.String()+": ")))
 	}
 	t.replaces = f.Identity()
 	switch {
@@ -124,8 +125,17 @@ func (w appeal) decide() trial.Simulation {
 		return w.consult(control{faultFree: true, fullMix: len(narrowed) == 0, allBatches: allBatches, longBatches: w.rareError})
 	}
 	for _, c := range narrowed {
-		counted := c.counted && f.Kind == event.FailedCheck
-		if counted || !w.consult(control{faultFree: true, alone: c.number}).complete || faultFree().failed {
+		var artifact bool
+		if isStall(f) {
+			alone := w.consult(control{faultFree: true, alone: c.number})
+			artifact = alone.stalled || !alone.complete && !alone.failed || faultFree().stalled
+		} else {
+			artifact = c.counted && f.Kind == event.FailedCheck && w.needsLowCount(f)
+			if faultFree().failed && !w.consult(control{faultFree: true, fullMix: true}).failed {
+				w.Note(fmt.Sprintf("the workload ended with only %v; if the test needs all operations to the end, set Workload.FixedMix", c.subset))
+			}
+		}
+		if artifact {
 			if t.fullMix, t.usual = true, nil; !lasting {
 				setAside("without the other operations, %v cannot be checked (set Workload.FixedMix if that is by design)", c.subset)
 			}
@@ -163,15 +173,17 @@ func (w appeal) fades() bool {
 	return slices.Contains(other.result.fading, w.lasting.Error)
 }
 
-// withoutValues elides the words with digits in a message, so that the seeds of a sweep share a notice.
-func withoutValues(message string) string {
-	words := strings.Fields(text.FirstLine(message))
-	for i, word := range words {
-		if strings.ContainsFunc(word, unicode.IsDigit) {
-			words[i] = "…"
-		}
-	}
-	return strings.Join(words, " ")
+// isStall reports whether a failure is a lack of progress. Only that can be an artifact of a narrowed
+// mix: a wrong result is wrong in any sequence of operations.
+func isStall(f event.Failure) bool { return f.Kind == event.TimedOut || f.Kind == event.Hang }
+
+// needsLowCount reports whether a failure vanishes if Clients.Succeeded makes up for the narrowed mix.
+func (w appeal) needsLowCount(f event.Failure) bool {
+	other := w.terms
+	other.highCounts = true
+	other.result = new(evidence)
+	o := w.run(w.vary(other), w.request.Unobserved())
+	return !slices.ContainsFunc(o.Failures, func(g event.Failure) bool { return g.Key() == f.Key() })
 }
 
 // consult returns the evidence of a control for the seed of a world.
@@ -186,6 +198,7 @@ func (w appeal) consult(c control) evidence {
 		plan.KeepAll(sched.ChooseFault, false)
 		o := w.run(w.vary(other), trial.Request{Mode: how.Mode, Bytes: how.Bytes, Plan: plan})
 		e.failed = o.Failed()
+		e.stalled = e.failed && isStall(o.Failures[0])
 		known.found[c] = e
 	}
 	return e

@@ -168,7 +168,11 @@ func (c *Clients) Succeeded(name string) int {
 	if i < 0 {
 		panic(fmt.Sprintf("dst: Succeeded: expected the Name of an Op, such as %q, found %q", c.ops[0].Name, name))
 	}
-	c.counted = c.counted || !slices.Contains(c.subset, c.ops[i])
+	dropped := !slices.Contains(c.subset, c.ops[i])
+	c.counted = c.counted || dropped
+	if dropped && c.narrowed && c.w.terms.highCounts {
+		return c.ops[i].succeeded + c.goodTurns
+	}
 	return c.ops[i].succeeded
 }
 

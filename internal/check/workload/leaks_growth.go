@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/sched"
 )
@@ -110,7 +111,7 @@ func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Clas
 	defer sched.Leave()
 	c := suspects[0]
 	l.w.Warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks %vs: it repeated the workload after the body, and no operation succeeded (%s)",
-		c.Host, c.Kind, withoutValues(l.workloads[0].ops[0].lastError)))
+		c.Host, c.Kind, text.WithoutNumbers(l.workloads[0].ops[0].lastError)))
 }
 
 func (l *leakCheck) reportGrowth(c leaks.Class, members []leaks.Resource, evidence string) {

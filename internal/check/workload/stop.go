@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event"
@@ -153,7 +154,7 @@ func (c *Clients) stopFailure(h Host, b *life.Process, signal syscall.Signal, ga
 	}
 	if !b.End.FailedStop(signal) && gaveUp == nil {
 		if b.End.CanceledWork() {
-			c.w.Warn(fmt.Sprintf("the stop of host %s may have canceled its final work; return nil if it has not: it %s", h.String(), withoutValues(b.End.Text)))
+			c.w.Warn(fmt.Sprintf("the stop of host %s may have canceled its final work; return nil if it has not: it %s", h.String(), text.WithoutNumbers(b.End.Text)))
 		}
 		return nil
 	}
@@ -167,8 +168,9 @@ func (c *Clients) stopFailure(h Host, b *life.Process, signal syscall.Signal, ga
 	}
 	f := c.failure("failed stop of "+h.String(), "host %s did not stop cleanly after %s: %s", h.String(), h.StopSignal(), how)
 	if f.Kind, f.Host = event.EarlyExit, h.String(); b.End.Err == nil {
-		last, tail := h.OutputTail()
-		f.Message, f.Detail = f.Message+last, tail
+		out := h.LastOutput()
+		f.Message += out.Clause
+		f.Detail = out.Tail
 	}
 	c.w.failedStop = &f
 	return &f

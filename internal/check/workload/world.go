@@ -52,7 +52,7 @@ type Host interface {
 
 	Log(line string)                 // adds a line to the host's log
 	Logf(format string, args ...any) // logs an event, with the host as its subject
-	OutputTail() (last, tail string) // quotes its output, for a failure's message and detail
+	LastOutput() life.Output         // quotes its output, for a failure's message and detail
 }
 
 // A Process is the running process of a [Host].

@@ -14,6 +14,8 @@ import (
 type Site struct {
 	Kind probing.Kind `json:",omitempty"`
 	Name string       `json:",omitempty"`
+
+	Detail string `json:",omitempty"` // of a warning, which then also has a site without it
 }
 
 // Key makes a site the subject of random decisions.
@@ -22,7 +24,7 @@ func (s Site) String() string { return fmt.Sprintf("probe.%v %q", s.Kind, s.Name
 
 // Compare orders sites.
 func (s Site) Compare(other Site) int {
-	return cmp.Or(cmp.Compare(s.Kind, other.Kind), strings.Compare(s.Name, other.Name))
+	return cmp.Or(cmp.Compare(s.Kind, other.Kind), strings.Compare(s.Name, other.Name), strings.Compare(s.Detail, other.Detail))
 }
 
 // A Reached is a site that a run reached. A run's list starts with the zero Site, for the run itself.
@@ -32,7 +34,9 @@ type Reached struct {
 }
 
 // Warning returns the entry by which a run has its sweep print a notice.
-func Warning(message string) Reached { return Reached{Site{probing.Warning, message}, true} }
+func Warning(message string) Reached {
+	return Reached{Site{Kind: probing.Warning, Name: message}, true}
+}
 
 // A Tally counts the seeds that reached a site, and those in which it was good.
 type Tally struct {
@@ -64,4 +68,14 @@ func (t *Tallies) Add(seed uint64, sites []Reached) {
 			n.Good++
 		}
 	}
+}
+
+// Details returns the tallies of a warning's details, in the order of their first seeds.
+func (t *Tallies) Details(warning string) (details Tallies) {
+	for _, n := range *t {
+		if n.Name == warning && n.Detail != "" {
+			details = append(details, n)
+		}
+	}
+	return details
 }

@@ -221,6 +221,9 @@ type Outcome struct {
 	// artifact of a ready-made check, it returns the simulation whose run replaces this one.
 	Appeal func(Runner) Simulation
 
+	// Review is like Appeal, for a run that has not failed but may owe that to a false excuse.
+	Review func(Runner) Simulation
+
 	Packets    bytes.Buffer
 	CaptureErr error // why packets are missing, there or in the test's own capture
 

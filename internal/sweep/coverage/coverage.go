@@ -36,7 +36,9 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 				programs = append(programs, p)
 			}
 		case probing.Warning:
-			warn(fmt.Sprintf("in %s, %s (-dst.seed=%d)", text.Count(n.Reached, "seed"), n.Name, n.First))
+			if n.Detail == "" {
+				warn(describeWarning(n, all.Details(n.Name)))
+			}
 		case probing.Operation:
 			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
 				warn(fmt.Sprintf("operation %q never succeeded in %d seeds (-v -dst.v=2 shows its errors)", n.Name, n.Reached))
@@ -128,4 +130,17 @@ func table(probes trial.Tallies, required map[trial.Site]bool) (rows, missed str
 		}
 	}
 	return rows, missed
+}
+
+// describeWarning returns one notice for a warning, with a line for each of its first details.
+func describeWarning(n *trial.Tally, details trial.Tallies) string {
+	const shown = 5
+	notice := fmt.Sprintf("in %s, %s (-dst.seed=%d)", text.Count(n.Reached, "seed"), n.Name, n.First)
+	for _, d := range details[:min(len(details), shown)] {
+		notice += fmt.Sprintf("\nseed %d: %s", d.First, d.Detail)
+	}
+	if more := len(details) - shown; more > 0 {
+		notice += fmt.Sprintf("\nand %d more", more)
+	}
+	return notice
 }

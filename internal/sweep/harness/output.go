@@ -58,10 +58,17 @@ func (h *harness) noticeUncounted(r *run) {
 	} else if r.out.Known {
 		h.notice(subject + " had a known failure: " + text.FirstLine(r.out.Failures[0].Message))
 	}
-	for _, p := range r.out.Probes {
-		if p.Kind == probing.Warning && !r.out.Failed() {
-			h.notice(fmt.Sprintf("in the run of %s, %s", subject, p.Name))
+	var sites trial.Tallies
+	sites.Add(r.Seed, r.out.Probes)
+	for _, p := range sites {
+		if p.Kind != probing.Warning || p.Detail != "" || r.out.Failed() {
+			continue
 		}
+		notice := fmt.Sprintf("in the run of %s, %s", subject, p.Name)
+		for _, d := range sites.Details(p.Name) {
+			notice += "\n" + d.Detail
+		}
+		h.notice(notice)
 	}
 }
 

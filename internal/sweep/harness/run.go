@@ -180,10 +180,17 @@ func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, log
 	control := func(sim trial.Simulation, how trial.Request) *trial.Outcome {
 		return h.control(sim, o.Seed(), how) // the request may have changed the seed
 	}
-	for sim, before := h.sim, h.state.get(); sim != nil; sim = o.Appeal(control) {
+	before := h.state.get()
+	for sim := h.sim; sim != nil; {
 		h.state.dropLog(before)
-		if o, logged = h.watch(sim, seed, req); !o.Failed() || o.Appeal == nil {
-			break
+		o, logged = h.watch(sim, seed, req)
+		switch {
+		case o.Failed() && o.Appeal != nil:
+			sim = o.Appeal(control)
+		case !o.Failed() && o.Review != nil && h.opts.Tool == nil:
+			sim = o.Review(control)
+		default:
+			sim = nil
 		}
 	}
 	return o, logged

@@ -72,6 +72,17 @@ var outages = map[string]func(scene, time.Duration){
 	},
 }
 
+// hasOutage reports whether one of the outages is in effect.
+func hasOutage(w *dst.World) bool {
+	db := w.Host("db")
+	if !db.Running() || db.Paused() || !w.Net().Reaches("api", "db") {
+		return true
+	}
+	var err error
+	db.Do(func() { err = os.WriteFile("/probe", []byte("data"), 0o600) })
+	return err != nil
+}
+
 func TestExcusesExpire(t *testing.T) {
 	const exitAt = 5 * time.Hour
 	test := func(fault func(scene)) func(*dst.World) {
@@ -87,7 +98,18 @@ func TestExcusesExpire(t *testing.T) {
 	for name, outage := range outages {
 		t.Run(name, func(t *testing.T) {
 			lasting := func(d time.Duration) func(*dst.World) {
-				return test(func(s scene) { outage(s, d) })
+				return func(w *dst.World) {
+					outage(newScene(w, func(c net.Conn) {
+						_ = c.Close()
+						due := time.After(exitAt)
+						time.Sleep(2 * time.Minute)
+						for !hasOutage(w) { // an exit without a fault would fail in any case
+							time.Sleep(exitAt)
+						}
+						<-due
+					}), d)
+					time.Sleep(exitAt)
+				}
 			}
 			dst.Run(t, lasting(exitAt-time.Hour), one, fails)
 			dst.Run(t, lasting(exitAt-20*time.Minute), one)

@@ -1,0 +1,26 @@
+package hook
+
+import "time"
+
+// A Node is what package cluster needs of a dst.Host beyond its exported methods. They are called
+// outside kernel context.
+type Node interface {
+	// AppendArgs adds arguments to those that the host's programs have from dst.Main, if they have any.
+	AppendArgs(args []string)
+
+	// Exit describes the end of the host's process. It is zero while that runs.
+	Exit() Exit
+
+	// Notice has the sweep print a message, followed by a detail without its numbers.
+	Notice(message, detail string)
+
+	// Tidy reports whether the run has trial.Mode.Tidy.
+	Tidy() bool
+}
+
+// An Exit is the end of a process.
+type Exit struct {
+	At      time.Duration // since the world began
+	Text    string        // such as "exited with status 1"
+	Overdue bool          // it was killed at the end of its grace period
+}
