@@ -19,10 +19,13 @@ func importPackage(t *testing.T) *build.Package {
 	return pkg
 }
 
-// A user has to be able to copy any part of the package.
+// A user has to be able to copy any part of the package, except for the few hooks in simulator.go.
 func TestImportsOnlyTheExportedAPI(t *testing.T) {
 	allowed := []string{"github.com/dstkit/dst", "github.com/dstkit/dst/oracle"}
-	for _, path := range importPackage(t).Imports {
+	for path, places := range importPackage(t).ImportPos {
+		if len(places) == 1 && places[0].Filename == "simulator.go" {
+			continue
+		}
 		root, _, _ := strings.Cut(path, "/")
 		standard := !strings.Contains(root, ".") && path != "unsafe"
 		if !standard && !slices.Contains(allowed, path) {

@@ -16,46 +16,63 @@ const (
 	maxOutage  = 30 * time.Second // of a node, when there are no faults
 )
 
-// await is [dst.World.Eventually] for a goal that needs the nodes to run. Its pauses grow, since each
-// attempt adds calls.
+// await is [dst.World.Eventually] for a goal that needs the nodes to run.
 func (c *Cluster[C]) await(goal string, nodes []*member[C], attempt func() error) {
-	revivals := time.Duration(len(c.suspects())) * 2 * revivalDelay // each may also wait for a pause
-	patience := c.patience() + revivals
+	patience := c.patience()
+	c.w.Eventually(goal, patience, func() error { return c.poll(nodes, patience, attempt) })
+}
+
+// poll makes attempts until one succeeds, or returns the last error. Its pauses grow, since each attempt
+// adds calls.
+func (c *Cluster[C]) poll(nodes []*member[C], patience time.Duration, attempt func() error) error {
 	start := c.w.Elapsed()
-	nextRevival := start + revivalDelay
+	lastProgress := start
+	nextRevival := revivalDelay
 	downSince := map[*member[C]]time.Duration{}
-	c.w.Eventually(goal, patience, func() error {
-		for {
-			err := c.checkRunning(nodes, downSince)
-			if errors.Is(err, errAbandoned) {
-				return nil // see settle
-			}
-			if err == nil {
-				err = attempt()
-			}
-			waited := c.w.Elapsed() - start
-			if err == nil || waited >= patience {
-				return err
-			}
-			if c.w.Elapsed() >= nextRevival {
-				c.revive()
-				nextRevival = c.w.Elapsed() + revivalDelay
-			}
-			sleep(min(firstPause+waited/4, revivalDelay, patience-waited))
+	for attempts := 1; ; attempts++ {
+		err := c.checkRunning(nodes, downSince)
+		if errors.Is(err, errAbandoned) {
+			return nil // see settle
 		}
-	})
+		if err == nil {
+			err = attempt()
+		}
+		if err == nil {
+			c.noticeRevival()
+			return nil
+		}
+		now := c.w.Elapsed()
+		if _, ok := errors.AsType[progressError](err); ok { // lost calls must not add up to a timeout
+			start += min(now-lastProgress, c.longTimeout())
+			lastProgress = now
+		}
+		waited := now - start
+		if waited >= patience {
+			return err
+		}
+		if attempts == 1 && !c.former {
+			c.w.Logf("cluster: retrying: %v", err)
+		}
+		if waited >= nextRevival {
+			c.revive(err)
+			nextRevival = c.w.Elapsed() - start + revivalDelay
+		}
+		sleep(min(firstPause+(now-lastProgress)/4, revivalDelay, patience-waited))
+	}
 }
 
 // patience returns how long a wait that begins now may last.
 func (c *Cluster[C]) patience() time.Duration {
+	revivals := time.Duration(len(c.suspects())) * 2 * revivalDelay // each may also wait for a pause
+	patience := c.spec.Load.Patience + revivals + c.backoff
 	switch faults := c.faults.Load(); {
 	case faults == nil:
 	case !c.healed.Load():
-		return c.spec.Load.Patience + c.spec.Chaos.Until + tcpTimeout
+		return patience + c.spec.Chaos.Until + tcpTimeout
 	case faults.Count(dst.BlackHoles) > 0:
-		return c.spec.Load.Patience + tcpTimeout
+		return patience + tcpTimeout
 	}
-	return c.spec.Load.Patience
+	return patience
 }
 
 // checkRunning returns an error if a node is down although there are no faults, and ends the seed if
@@ -63,7 +80,7 @@ func (c *Cluster[C]) patience() time.Duration {
 func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]time.Duration) error {
 	now := c.w.Elapsed()
 	forming := c.faults.Load() == nil
-	if !forming && now < time.Duration(c.loadStart.Load())+c.spec.Chaos.Until {
+	if !forming && !c.faultsHaveEnded() {
 		return nil
 	}
 	var down error
@@ -85,6 +102,7 @@ func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]t
 			c.w.Fatalf("stopped node: %s does not stay up: %s", m.Name(), words)
 		}
 		if forming && m.Err() != nil {
+			c.noticeExit(m, "while the cluster formed, and was restarted")
 			m.Restart()
 		}
 	}
@@ -105,10 +123,24 @@ func (c *Cluster[C]) abandon(m *member[C]) bool {
 		return false
 	}
 	c.w.Logf("cluster: going on without node %s, which does not start with its damaged files", m.Name())
+	c.noticeExit(m, "with damaged files, and the test went on without it")
 	m.Crash()
 	others := c.others(m)
 	c.current.Store(&others)
 	return true
+}
+
+// noticeExit reports an exit that the package has excused.
+func (c *Cluster[C]) noticeExit(m *member[C], circumstances string) {
+	last := "none"
+	if output := outputOf(m.Host); len(output) > 0 {
+		last = output[len(output)-1].Text
+	}
+	c.notice("a node exited "+circumstances, "last output of "+m.Name()+": "+last)
+}
+
+func outputOf(h *dst.Host) []dst.Line {
+	return slices.DeleteFunc(h.Output(), func(l dst.Line) bool { return strings.TrimSpace(l.Text) == "" })
 }
 
 // lastWords says how a host's process has ended.
@@ -117,7 +149,7 @@ func lastWords(h *dst.Host) string {
 	if err := h.Err(); err != nil {
 		words = err.Error()
 	}
-	output := slices.DeleteFunc(h.Output(), func(l dst.Line) bool { return strings.TrimSpace(l.Text) == "" })
+	output := outputOf(h)
 	if len(output) > 0 { // an error about the arguments comes first, and is followed by the usage
 		words += fmt.Sprintf("; first output: %q; last output: %q", output[0].Text, output[len(output)-1].Text)
 	}

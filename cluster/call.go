@@ -1,10 +1,10 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -55,8 +55,19 @@ func (c *Cluster[C]) attempt(timeout time.Duration, f func(context.Context) erro
 
 // call makes a call to the node, from the clients' host.
 func (m *member[C]) call(ctx context.Context, f request[C]) error {
+	err := m.send(ctx, f)
+	if err == nil {
+		m.servedAt.Store(int64(m.w.Elapsed()))
+	}
+	return m.wrap(err)
+}
+
+// byLastCall orders nodes by when they last served a call.
+func byLastCall[C any](a, b *member[C]) int { return cmp.Compare(a.servedAt.Load(), b.servedAt.Load()) }
+
+func (m *member[C]) send(ctx context.Context, f request[C]) error {
 	if m.library == nil {
-		return m.wrap(f(ctx, m.client))
+		return f(ctx, m.client)
 	}
 	var began atomic.Bool
 	err := m.library.Do(func(library C) error {
@@ -66,17 +77,17 @@ func (m *member[C]) call(ctx context.Context, f request[C]) error {
 	if !began.Load() {
 		err = oracle.NotDone(err)
 	}
-	return m.wrap(err)
+	return err
 }
 
 // callAny makes a call to the node that a client prefers, and to the following ones while they refuse
-// it. It passes over nodes that are down, since waiting for them would leave the client idle.
+// it. In most seeds it passes over nodes that are down, which would leave the client idle.
 func (c *Cluster[C]) callAny(ctx context.Context, client int, f request[C]) error {
 	members := c.members()
 	err := oracle.NotDone(errors.New("all nodes are down"))
 	for i := range members {
 		m := members[(client+i)%len(members)]
-		if !m.Running() {
+		if m.absent.Load() || !m.Running() && !c.unaided {
 			continue
 		}
 		err = m.call(ctx, f)
@@ -87,8 +98,11 @@ func (c *Cluster[C]) callAny(ctx context.Context, client int, f request[C]) erro
 	return err
 }
 
+// A writer makes a write of a workload, through the node that a client prefers.
+type writer = func(ctx context.Context, client int, value string) error
+
 // lateWrite makes a write of the package's own, each time with a new value and through another node.
-func (c *Cluster[C]) lateWrite(write func(ctx context.Context, client int, value string) error) (value string, err error) {
+func (c *Cluster[C]) lateWrite(write writer) (value string, err error) {
 	n := c.values.Add(1)
 	value = fmt.Sprint("late", n)
 	err = c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error { return write(ctx, int(n), value) })
@@ -97,65 +111,4 @@ func (c *Cluster[C]) lateWrite(write func(ctx context.Context, client int, value
 	}
 	c.notePace()
 	return value, nil
-}
-
-// A quorumReader checks the nodes of a service in which either all of them serve a call, or the
-// followers refuse it. It learns which while the cluster forms, and then expects the same.
-type quorumReader[C any] struct {
-	c *Cluster[C]
-
-	formed       bool
-	leaderOnly   bool
-	refusedSince time.Duration // of the first round in which all nodes but one have refused, or 0
-}
-
-// followerGrace returns how long after the leader the followers may begin to serve.
-func (c *Cluster[C]) followerGrace() time.Duration {
-	const usual = 5 * time.Second
-	if c.pacer.scaled {
-		return c.spec.Load.Until / (usualUntil / usual)
-	}
-	return usual
-}
-
-// each returns nil if the nodes serve read as they should.
-func (r *quorumReader[C]) each(nodes []*member[C], read func(*member[C]) error) error {
-	var refusal error
-	serving := 0
-	for _, m := range nodes {
-		err := read(m)
-		_, unreachable := errors.AsType[*net.OpError](err)
-		switch {
-		case err == nil:
-			serving++
-		case unreachable: // a failed dial has no effect either, but it is no follower's response
-			return err
-		case oracle.IsNotDone(err):
-			refusal = err
-		case serving > 0 && !r.formed:
-			return fmt.Errorf("%w (if only the leader serves this call, wrap the response of a follower with oracle.NotDone)", err)
-		default:
-			return err
-		}
-	}
-	if !r.formed && (refusal == nil || serving == 1) {
-		r.learn(refusal != nil)
-	}
-	if serving > 0 && r.leaderOnly {
-		return nil
-	}
-	return refusal
-}
-
-func (r *quorumReader[C]) learn(refused bool) {
-	now := r.c.w.Elapsed()
-	switch {
-	case !refused:
-		r.formed = true
-	case r.refusedSince == 0:
-		r.refusedSince = now
-	case now-r.refusedSince >= r.c.followerGrace():
-		r.formed = true
-		r.leaderOnly = true
-	}
 }

@@ -10,7 +10,7 @@ import (
 
 // Membership replaces one node during the faults, in half of the seeds. It boots a new node, whose
 // [Node.Joining] is set, and calls join. When the new node has caught up, it calls leave for another
-// one, and then shuts that down.
+// one, and then stops that gracefully.
 //
 // Both calls may go to any member. They are retried until they succeed, so they must return nil if
 // the change has already taken place. The new node may exit until it has joined, and is restarted.
@@ -47,7 +47,7 @@ func (c *Cluster[C]) add(join func(context.Context, C, *Node) error) {
 	m := c.declare()
 	m.Joining = true
 	c.w.Logf("cluster: adding node %s", m.Name())
-	defer m.supervise()()
+	defer c.supervise(m)()
 	c.prepare(m, append(c.Nodes(), m.Node))
 
 	booted := make(chan struct{})
@@ -56,6 +56,7 @@ func (c *Cluster[C]) add(join func(context.Context, C, *Node) error) {
 		c.boot(m)
 	}()
 	c.awaitChange("a new node joins", m, join)
+	m.joinedAt.Store(int64(c.w.Elapsed()))
 	<-booted
 	c.connect(m)
 
@@ -70,28 +71,44 @@ func (c *Cluster[C]) add(join func(context.Context, C, *Node) error) {
 
 func (c *Cluster[C]) remove(m *member[C], leave func(context.Context, C, *Node) error) {
 	c.w.Logf("cluster: removing node %s", m.Name())
-	defer m.supervise()() // it may exit when it learns of that
+	defer c.supervise(m)() // it may exit when it learns of that
 	c.awaitChange("a node leaves", m, leave)
 	others := c.others(m)
 	c.current.Store(&others)
 
 	sleep(c.spec.Load.Timeout) // for the calls that have already chosen it
-	_ = m.Err()                // see supervise
+	if m.Running() && !c.former {
+		c.stop(m)
+	}
+	_ = m.Err() // see supervise
 	m.Boot(nil)
+}
+
+// stop stops a node that has left. The faults may explain why that goes wrong, so it is only a notice.
+func (c *Cluster[C]) stop(m *member[C]) {
+	m.supervised.Store(false)
+	m.Stop()
+	if exit := m.simulator().Exit(); exit.Overdue || m.Err() != nil {
+		c.notice("a node that had left did not stop cleanly", "it "+exit.Text)
+	}
 }
 
 // supervise restarts the node whenever it exits, until end is called. Unlike dst.RestartAlways, it
 // accepts a crash loop: a program may refuse to run while it is not a member. A call of Err makes the
 // test responsible for an exit.
-func (m *member[C]) supervise() (end func()) {
+func (c *Cluster[C]) supervise(m *member[C]) (end func()) {
 	m.RestartPolicy(dst.RestartNever)
 	m.supervised.Store(true)
 	go func() {
 		for pause := time.Second; m.supervised.Load(); sleep(pause) {
-			if m.Err() != nil {
-				m.Restart()
-				pause = min(pause+time.Second, revivalDelay)
+			if m.Err() == nil {
+				continue
 			}
+			if joinedAt := time.Duration(m.joinedAt.Load()); joinedAt != 0 && m.simulator().Exit().At > joinedAt {
+				c.noticeExit(m, "after it had joined, and was restarted")
+			}
+			m.Restart()
+			pause = min(pause+time.Second, revivalDelay)
 		}
 	}()
 	return func() {
@@ -113,6 +130,9 @@ func (c *Cluster[C]) awaitChange(goal string, m *member[C], change func(context.
 	})
 }
 
+// upgradePatience is how long [dst.Host.Upgrade] waits for a node to catch up after the faults.
+const upgradePatience = time.Minute
+
 // upgrade makes a rolling upgrade, which takes until the end of the faults.
 func (c *Cluster[C]) upgrade(until time.Duration) {
 	if c.spec.Upgrade == nil {
@@ -120,8 +140,35 @@ func (c *Cluster[C]) upgrade(until time.Duration) {
 	}
 	members := c.members()
 	pause := (until - c.w.Elapsed()) / time.Duration(len(members)+1)
+	c.upgrading.Store(!c.former)
+	defer c.upgrading.Store(false)
+	due := c.w.Elapsed()
 	for _, i := range c.w.Stream("cluster upgrade").Perm(len(members)) {
-		sleep(max(pause, time.Second))
+		due += pause
+		if c.former {
+			due = c.w.Elapsed() + pause
+		}
+		sleep(max(due-c.w.Elapsed(), time.Second))
 		members[i].Upgrade(c.spec.Upgrade)
+		c.makeUpForLoad()
 	}
+}
+
+// makeUpForLoad runs the operations on a mix of versions that has come too late for the clients.
+func (c *Cluster[C]) makeUpForLoad() {
+	late := c.w.Elapsed() - time.Duration(c.loadStart.Load()) - c.spec.Load.Until
+	if late < 0 || c.former {
+		return
+	}
+	if late >= upgradePatience {
+		c.notice("a node was upgraded over a minute after the faults; if a restarted node cannot show that it has caught up, set Chaos.Ready", "")
+	}
+	if c.spec.Chaos.Degraded {
+		return
+	}
+	c.settle("during the upgrade, ", c.members())
+	load := c.spec.Load
+	load.Checks = 0
+	load.Until /= 10
+	c.client.Clients(load, c.ops...).Wait()
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/dstkit/dst"
 )
@@ -18,15 +19,29 @@ type Cluster[C any] struct {
 	client *dst.Host
 	pacer  pacer
 
+	// former is set for a saved failure of version 11 or older, whose run must not gain calls or faults.
+	former bool
+
+	// unaided is set in the seeds that go without the help that could hide a bug: the probes of restarted
+	// nodes, restarts during the faults, passing over nodes that are down, and a write before the reads.
+	unaided bool
+
 	declared int                          // nodes, including former members
 	current  atomic.Pointer[[]*member[C]] // replaced as a whole
 	values   atomic.Int64                 // of lateWrite, so far
 
 	// Run sets these.
 	loads  []load[C]
+	ops    []dst.Op
 	judges []load[C] // those that can tell whether a node has caught up
 	faults atomic.Pointer[dst.Faults]
 	healed atomic.Bool // the faults and the clients have ended
+
+	leaderOnly atomic.Bool // followers refuse the reads of some workload
+	upgrading  atomic.Bool
+	revived    atomic.Pointer[revival] // the last one, until the cluster works
+
+	backoff time.Duration // that TCP and the service may have reached in an outage of checkFailover
 
 	// These are times since the world began, or 0.
 	loadStart    atomic.Int64
@@ -36,10 +51,15 @@ type Cluster[C any] struct {
 // A member is a node with the means to call it.
 type member[C any] struct {
 	*Node
+	w       *dst.World
 	library *dst.Embedded[C] // nil with a Main
 	client  C
 
-	supervised atomic.Bool // it is joining or leaving, and may exit
+	supervised atomic.Bool  // it is joining or leaving, and may exit
+	joinedAt   atomic.Int64 // when Membership has added it, or 0
+	absent     atomic.Bool  // an experiment has taken it out of service
+	applies    atomic.Bool  // it has reported a command to the model of Machine
+	servedAt   atomic.Int64 // when a call to it last succeeded, or 0
 
 	restarts atomic.Int64 // how often its process has ended
 	readyAt  atomic.Int64 // the value of restarts when it last caught up
@@ -68,6 +88,8 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 	}
 	c.current.Store(&members)
 	c.client = w.Host("client")
+	c.former = members[0].simulator().Tidy()
+	c.unaided = !c.former && w.Stream("cluster help").IntN(4) == 1
 
 	for _, m := range members {
 		c.prepare(m, c.Nodes())
@@ -96,15 +118,15 @@ func (c *Cluster[C]) Nodes() []*Node {
 // members returns a slice that must not be changed.
 func (c *Cluster[C]) members() []*member[C] { return *c.current.Load() }
 
-// others returns the members except m.
-func (c *Cluster[C]) others(m *member[C]) []*member[C] {
-	return slices.DeleteFunc(slices.Clone(c.members()), func(other *member[C]) bool { return other == m })
+// others returns the members except some.
+func (c *Cluster[C]) others(except ...*member[C]) []*member[C] {
+	return slices.DeleteFunc(slices.Clone(c.members()), func(m *member[C]) bool { return slices.Contains(except, m) })
 }
 
 func (c *Cluster[C]) declare() *member[C] {
 	n := &Node{Host: c.w.Host(string(rune('a' + c.declared))), Index: c.declared}
 	c.declared++
-	return &member[C]{Node: n}
+	return &member[C]{Node: n, w: c.w}
 }
 
 func (c *Cluster[C]) prepare(m *member[C], peers []*Node) {

@@ -11,8 +11,8 @@
 //		c.Run(cluster.Map(put, get, nil))
 //	})
 //
-// The package supplies the hosts, the clients, the faults and the oracles. It uses only the exported
-// API of packages dst and oracle, so a test can replace any part of it.
+// The package supplies the hosts, the clients, the faults and the oracles. They are built on the
+// exported API of packages dst and oracle, so a test can replace any part of it.
 //
 // # Workloads
 //
@@ -22,7 +22,7 @@
 // # Calls
 //
 // A call gets the value that [Spec.Open] has returned for one node. Each client prefers a node of its
-// own, and passes over nodes that are down.
+// own, and in most seeds passes over nodes that are down.
 //
 // A call that returns nil has taken place. After an error, it may or may not take place, even later.
 // Wrap the error with [oracle.NotDone] if the call certainly has no effect, as when a follower refuses

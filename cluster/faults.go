@@ -1,9 +1,6 @@
 package cluster
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -13,15 +10,27 @@ import (
 // powerKinds are the kinds of faults that can cut a host's power.
 const powerKinds = dst.PowerLosses | dst.RestartStorm | dst.AllAtOnce
 
+// kinds returns the kinds of faults that the test or the promises select.
+func (c *Cluster[C]) kinds() dst.Kinds {
+	switch {
+	case c.spec.Chaos.Kinds != 0:
+		return c.spec.Chaos.Kinds
+	case c.spec.Durable:
+		return dst.DefaultKinds
+	}
+	// A node may exit at a disk error, regardless of Down.
+	return dst.DefaultKinds &^ (powerKinds | dst.FullDisks | dst.FailingDisks)
+}
+
+// faultsHaveEnded reports whether the time of Chaos is over.
+func (c *Cluster[C]) faultsHaveEnded() bool {
+	return c.w.Elapsed() >= time.Duration(c.loadStart.Load())+c.spec.Chaos.Until
+}
+
 // chooseChaos returns the faults that the service promises to survive.
 func (c *Cluster[C]) chooseChaos() dst.Chaos {
 	chaos := c.spec.Chaos
-	if chaos.Kinds == 0 {
-		chaos.Kinds = dst.DefaultKinds
-		if !c.spec.Durable { // a node may exit at a disk error, regardless of Down
-			chaos.Kinds &^= powerKinds | dst.FullDisks | dst.FailingDisks
-		}
-	}
+	chaos.Kinds = c.kinds()
 	if chaos.Down == 0 && !chaos.Split && !chaos.Degraded {
 		chaos.Down, chaos.Split = c.chooseLimits()
 	}
@@ -72,100 +81,6 @@ func (c *Cluster[C]) targets() []*member[C] {
 		}
 		return slices.Contains(chaos.NetworkOnly, m.Name()) || slices.Contains(chaos.Clients, m.Name())
 	})
-}
-
-func (c *Cluster[C]) followsRestarts() bool { return c.spec.Chaos.Ready == nil && !c.spec.Durable }
-
-// ready implements [dst.Chaos.Ready]. A node without durable state comes back empty, and the service
-// cannot afford to lose another one until it has caught up.
-func (c *Cluster[C]) ready() error {
-	for _, m := range c.members() {
-		if m.readyAt.Load() != m.restarts.Load() {
-			return m.wrap(errors.New("it has not caught up"))
-		}
-	}
-	return nil
-}
-
-const (
-	readyPoll = 500 * time.Millisecond
-
-	// A node that forwards its calls serves them before it has caught up. It gets this long to do so.
-	readyDelay = time.Second
-)
-
-// followRestarts notes, until the faults have healed, when a node has caught up after a restart.
-func (c *Cluster[C]) followRestarts(m *member[C]) {
-	m.OnDown(func() { m.restarts.Add(1) })
-	following := func() bool { return !c.healed.Load() && slices.Contains(c.members(), m) }
-	catchUp := func() {
-		caughtUp := c.judges[0].catchUp([]*member[C]{m})
-		for following() && (!m.Running() || caughtUp() != nil) {
-			sleep(readyPoll)
-		}
-	}
-	go func() {
-		for ; following(); sleep(readyPoll) {
-			restarts := m.restarts.Load()
-			if restarts == m.readyAt.Load() {
-				continue
-			}
-			catchUp()
-			sleep(readyDelay)
-			catchUp()
-			if following() {
-				m.readyAt.Store(restarts)
-			}
-		}
-	}()
-}
-
-// revivalDelay is how long a node gets to recover from a disk error by itself.
-const revivalDelay = 20 * time.Second
-
-// revive restarts a node that has had a disk error, as its operator would. Some services stop working
-// then, but do not exit. Such nodes take turns, because one with damaged files always qualifies.
-func (c *Cluster[C]) revive() {
-	suspects := c.suspects()
-	if len(suspects) == 0 {
-		return
-	}
-	m := slices.MinFunc(suspects, func(a, b *member[C]) int { return cmp.Compare(a.revivals.Load(), b.revivals.Load()) })
-	m.revivals.Add(1)
-	c.w.Logf("cluster: restarting node %s, which may have given up after a disk error", m.Name())
-	m.Restart()
-}
-
-// suspects returns the running nodes that may have given up after a disk error.
-func (c *Cluster[C]) suspects() []*member[C] {
-	faults := c.faults.Load()
-	return slices.DeleteFunc(slices.Clone(c.members()), func(m *member[C]) bool {
-		return faults == nil || !m.Running() || !faults.Excuses(m.Host)
-	})
-}
-
-// reviving returns op with a call of revive whenever all operations have failed for a while. That
-// happens during the faults, so only a durable service can afford it.
-func (c *Cluster[C]) reviving(op dst.Op) dst.Op {
-	if !c.spec.Durable {
-		return op
-	}
-	do := op.Do
-	op.Do = func(ctx context.Context, call dst.Call) error {
-		err := do(ctx, call)
-		now := c.w.Elapsed()
-		switch since := time.Duration(c.failingSince.Load()); {
-		case err == nil:
-			c.failingSince.Store(0)
-		case since == 0:
-			c.failingSince.Store(int64(now))
-		case now-since >= revivalDelay:
-			c.failingSince.Store(0)
-			c.revive()
-		}
-		return err
-	}
-	return op
 }
 
 // restartAll restarts all nodes in some seeds, and reports whether it has. Damage on disk

@@ -25,6 +25,10 @@ import (
 // when it cannot go on; a watch that stays open must deliver a change within ten times the timeout of
 // [Spec.Load], once the faults have healed.
 //
+// Both have to serve the revisions that no client has compacted. For one that the store has discarded by
+// itself, they return [oracle.NotDone]. Another error gets a notice, or fails the seed if the revision
+// is recent.
+//
 // Compact, which may be nil, discards the history before a revision.
 func Feed[C any](
 	write func(ctx context.Context, c C, key, value string) (revision int64, err error),
@@ -51,7 +55,10 @@ type feedLoad[C any] struct {
 	model  *oracle.Feed
 	reader quorumReader[C]
 
+	listsNoPast bool // even before the faults
+
 	mu        sync.Mutex
+	first     int64 // the revision of the first acknowledged write
 	latest    int64 // the highest revision of an acknowledged write
 	compacted int64 // the highest that a client has tried to compact
 	discarded int64 // the highest of an acknowledged compaction
@@ -75,7 +82,8 @@ func (calls feedCalls[C]) start(c *Cluster[C]) load[C] {
 	}
 	return load[C]{
 		ops: ops, goal: "the nodes list and watch a new write",
-		catchUp: l.catchUp, check: l.model.Check, end: l.endWatches, beforeCrash: l.eraseLastWrite,
+		catchUp: l.catchUp, inspect: l.inspect, write: l.put,
+		check: l.model.Check, end: l.endWatches, beforeCrash: l.eraseLastWrite,
 	}
 }
 
@@ -116,6 +124,7 @@ func (l *feedLoad[C]) write(ctx context.Context, client int, key, value string) 
 	if err == nil {
 		l.mu.Lock()
 		defer l.mu.Unlock()
+		l.first = cmp.Or(l.first, revision)
 		l.latest = max(l.latest, revision)
 	}
 	return revision, err
@@ -137,23 +146,27 @@ func (l *feedLoad[C]) listOp(ctx context.Context, call dst.Call) error {
 
 // list reads the current state, and an earlier one, through the node that via chooses.
 func (l *feedLoad[C]) list(client string, via func(request[C]) error) error {
-	model := l.model.As(client)
-	read := func(at int64) (values map[string]string, revision int64, err error) {
-		err = via(func(ctx context.Context, c C) (err error) {
-			values, revision, err = l.calls.list(ctx, c, at)
-			return err
-		})
-		return values, revision, err
-	}
-	if err := model.Read(func() (map[string]string, int64, error) { return read(0) }); err != nil {
+	err := l.model.As(client).Read(func() (map[string]string, int64, error) { return l.read(0, via) })
+	if err != nil {
 		return err
 	}
-	at := l.revision()
-	_ = model.ReadAt(at, func() (map[string]string, error) { // the store need not have it any more
-		values, _, err := read(at)
+	_ = l.listPast(client, l.revision(), via) // a client may be compacting it: see checkHistory
+	return nil
+}
+
+func (l *feedLoad[C]) listPast(client string, at int64, via func(request[C]) error) error {
+	return l.model.As(client).ReadAt(at, func() (map[string]string, error) {
+		values, _, err := l.read(at, via)
 		return values, err
 	})
-	return nil
+}
+
+func (l *feedLoad[C]) read(at int64, via func(request[C]) error) (values map[string]string, revision int64, err error) {
+	err = via(func(ctx context.Context, c C) (err error) {
+		values, revision, err = l.calls.list(ctx, c, at)
+		return err
+	})
+	return values, revision, err
 }
 
 func (l *feedLoad[C]) compactOp(ctx context.Context, call dst.Call) error {
@@ -207,9 +220,11 @@ func (l *feedLoad[C]) writeAndCompact(value string) {
 }
 
 func (l *feedLoad[C]) catchUp(nodes []*member[C]) func() error {
-	var awaited int64
-	return func() error {
-		revision, err := l.writeLate()
+	var awaited, revision int64
+	steps := l.newRounds(nodes)
+	read := l.reader.each(nodes, func(m *member[C]) error { return l.readNode(m, revision, steps[m]) })
+	return func() (err error) {
+		revision, err = l.writeLate()
 		if err != nil {
 			return err
 		}
@@ -217,14 +232,34 @@ func (l *feedLoad[C]) catchUp(nodes []*member[C]) func() error {
 		if err := l.checkWatchers(nodes, awaited); err != nil { // it is cheap, and may wait for TCP
 			return err
 		}
-		return l.reader.each(nodes, func(m *member[C]) error { return l.readNode(m, revision) })
+		return read()
 	}
+}
+
+func (l *feedLoad[C]) inspect(nodes []*member[C]) func() error {
+	l.mu.Lock()
+	latest := l.latest
+	l.mu.Unlock()
+	list := l.reader.each(nodes, l.listNode)
+	return func() error {
+		if err := l.checkWatchers(nodes, latest); err != nil {
+			return err
+		}
+		return list()
+	}
+}
+
+const lateFeedKey = "f-late"
+
+func (l *feedLoad[C]) put(ctx context.Context, client int, value string) error {
+	_, err := l.write(ctx, client, lateFeedKey, value)
+	return err
 }
 
 func (l *feedLoad[C]) writeLate() (int64, error) {
 	var revision atomic.Int64 // the call may outlive its attempt
 	_, err := l.lateWrite(func(ctx context.Context, client int, value string) error {
-		r, err := l.write(ctx, client, "f-late", value)
+		r, err := l.write(ctx, client, lateFeedKey, value)
 		revision.Store(r)
 		return err
 	})
@@ -232,13 +267,25 @@ func (l *feedLoad[C]) writeLate() (int64, error) {
 }
 
 // readNode lists a node's keys, and watches its history, which includes a revision.
-func (l *feedLoad[C]) readNode(m *member[C], revision int64) error {
-	err := l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
+func (l *feedLoad[C]) readNode(m *member[C], revision int64, r *round) error {
+	steps := []func() error{
+		func() error { return l.listNode(m) },
+		func() error { return l.watchNode(m, revision) },
+	}
+	hasClients := l.loadStart.Load() != 0 && !l.healed.Load()
+	if !hasClients && !l.former {
+		steps = append(steps, func() error { return l.checkHistory(m) })
+	}
+	return r.run(len(steps), func(i int) error { return steps[i]() })
+}
+
+func (l *feedLoad[C]) listNode(m *member[C]) error {
+	return l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
 		return l.list("reader of "+m.Name(), func(list request[C]) error { return m.call(ctx, list) })
 	})
-	if err != nil {
-		return err
-	}
+}
+
+func (l *feedLoad[C]) watchNode(m *member[C], revision int64) error {
 	l.mu.Lock()
 	oldest := min(max(l.compacted, 1), revision)
 	l.mu.Unlock()

@@ -49,12 +49,14 @@ func (l *feedLoad[C]) startWatcher(ctx context.Context, m *member[C], from int64
 
 func (w *watcher[C]) ended() bool { return w.result.Load() != nil }
 
+var errSilent = errors.New("it is open, but silent")
+
 // lacks returns an error unless the watcher has got as far as a revision.
 func (w *watcher[C]) lacks(revision int64) error {
 	if w.next.Load() > revision {
 		return nil
 	}
-	reason := w.node.wrap(errors.New("it is open, but silent"))
+	reason := w.node.wrap(errSilent)
 	if result := w.result.Load(); result != nil && *result != nil {
 		reason = *result
 	} else if result != nil {
@@ -132,28 +134,33 @@ func (l *feedLoad[C]) checkWatchers(nodes []*member[C], revision int64) error {
 // follow returns nil if a new watch on a node gets from one revision to another. Unless the watch
 // ends there, it also has to deliver a later write.
 func (l *feedLoad[C]) follow(m *member[C], from, last int64) error {
-	var w *watcher[C]
-	l.client.Do(func() { w = l.startWatcher(context.Background(), m, from) })
+	w := l.watchFrom(m, from)
 	defer l.client.Do(w.cancel)
-	wait := func(revision int64) {
-		for pause := time.Millisecond; w.lacks(revision) != nil && !w.ended() && pause < l.longTimeout(); pause *= 2 {
-			sleep(pause)
-		}
-	}
-
-	wait(last)
-	if err := w.lacks(last); err != nil {
+	if err := l.awaitRevision(w, last); err != nil {
 		return err
 	}
 	later, err := l.writeLate()
 	if err != nil {
 		return err
 	}
-	wait(later)
+	err = l.awaitRevision(w, later)
 	if w.ended() {
 		return nil
 	}
-	return w.lacks(later)
+	return err
+}
+
+func (l *feedLoad[C]) watchFrom(m *member[C], from int64) (w *watcher[C]) {
+	l.client.Do(func() { w = l.startWatcher(context.Background(), m, from) })
+	return w
+}
+
+// awaitRevision returns nil once a watcher has delivered a revision.
+func (l *feedLoad[C]) awaitRevision(w *watcher[C], revision int64) error {
+	for pause := time.Millisecond; w.lacks(revision) != nil && !w.ended() && pause < l.longTimeout(); pause *= 2 {
+		sleep(pause)
+	}
+	return w.lacks(revision)
 }
 
 func (l *feedLoad[C]) endWatches() {

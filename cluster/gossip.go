@@ -77,9 +77,14 @@ func (l *gossipLoad[C]) catchUp(nodes []*member[C]) func() error {
 	// While the load runs, the views keep changing.
 	converged := !l.healed.Load()
 	announced := map[string]string{}
+	views := map[string]map[string]string{}
+	reads := l.newRound()
+	read := func(i int) (err error) {
+		views[nodes[i].Name()], err = l.view(nodes[i])
+		return err
+	}
 	return func() error {
-		views, err := l.views(nodes)
-		if err != nil {
+		if err := reads.run(len(nodes), read); err != nil {
 			return err
 		}
 		if !converged {
@@ -93,23 +98,19 @@ func (l *gossipLoad[C]) catchUp(nodes []*member[C]) func() error {
 	}
 }
 
-func (l *gossipLoad[C]) views(nodes []*member[C]) (map[string]map[string]string, error) {
-	views := map[string]map[string]string{}
-	for _, m := range nodes {
-		view := map[string]string{} // an empty view equals a nil one
-		err := l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
-			return m.call(ctx, func(ctx context.Context, c C) error {
-				values, err := l.calls.view(ctx, c)
-				maps.Copy(view, values)
-				return err
-			})
+func (l *gossipLoad[C]) view(m *member[C]) (map[string]string, error) {
+	view := map[string]string{} // an empty view equals a nil one
+	err := l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
+		return m.call(ctx, func(ctx context.Context, c C) error {
+			values, err := l.calls.view(ctx, c)
+			maps.Copy(view, values)
+			return err
 		})
-		if err != nil {
-			return nil, err
-		}
-		views[m.Name()] = view
+	})
+	if err != nil {
+		return nil, err // the call may still be running
 	}
-	return views, nil
+	return view, nil
 }
 
 // firstDifference describes an entry on which two views differ, or returns "". The terminal shows only

@@ -75,6 +75,7 @@ func (calls machineCalls[C]) start(c *Cluster[C]) load[C] {
 		if len(commands) == 0 {
 			return nil, m.wrap(errors.New("it has not passed any submitted command, unchanged, to oracle.Machine.Apply"))
 		}
+		m.applies.Store(true)
 		return commands, nil
 	}
 	return l.load("submit", "every node applies a new command")
@@ -88,12 +89,16 @@ type logLoad[C any] struct {
 	read   func(*member[C]) ([]string, error)
 	model  *oracle.Effects[string]
 
-	violation atomic.Pointer[error] // the first
+	violation    atomic.Pointer[error]  // the first
+	acknowledged atomic.Pointer[string] // the last such entry
 }
 
 func (l *logLoad[C]) load(operation, goal string) load[C] {
 	do := func(ctx context.Context, call dst.Call) error { return l.append(ctx, call.Client, valueOf(call)) }
-	return load[C]{ops: []dst.Op{{Name: operation, Weight: 100, Do: do}}, goal: goal, catchUp: l.catchUp, check: l.check}
+	return load[C]{
+		ops: []dst.Op{{Name: operation, Weight: 100, Do: do}}, goal: goal,
+		catchUp: l.catchUp, inspect: l.inspect, write: l.append, check: l.check,
+	}
 }
 
 // own returns the entries of this workload.
@@ -103,9 +108,20 @@ func (l *logLoad[C]) own(entries []string) []string {
 
 func (l *logLoad[C]) append(ctx context.Context, client int, value string) error {
 	entry := l.prefix + value
-	return l.model.Request(entry, func() error {
+	err := l.model.Request(entry, func() error {
 		return l.callAny(ctx, client, func(ctx context.Context, c C) error { return l.add(ctx, c, entry) })
 	})
+	if err == nil {
+		l.acknowledged.Store(&entry)
+	}
+	return err
+}
+
+func (l *logLoad[C]) inspect(nodes []*member[C]) func() error {
+	reads := l.newRound()
+	return func() error {
+		return reads.run(len(nodes), func(i int) error { return l.compare(nodes[i], *l.acknowledged.Load()) })
+	}
 }
 
 // catchUp waits for the first entry that it has added. Replicas also agree while all are stale. Each

@@ -51,7 +51,7 @@ func (calls mapCalls[C]) start(c *Cluster[C]) load[C] {
 	if calls.swap == nil {
 		ops = []dst.Op{{Name: "put", Weight: 50, Do: l.putOp}, {Name: "get", Weight: 50, Do: l.getOp}}
 	}
-	return load[C]{ops: ops, goal: "the nodes serve every key", catchUp: l.catchUp, check: l.check}
+	return load[C]{ops: ops, goal: "the nodes serve every key", catchUp: l.catchUp, inspect: l.inspect, write: l.putLate, check: l.check}
 }
 
 // Clients contend for a few keys, and move on to others over time. A lost write would vanish under
@@ -129,9 +129,13 @@ func (l *mapLoad[C]) swap(ctx context.Context, client int, key, value string) er
 
 const lateKey = "late"
 
+func (l *mapLoad[C]) putLate(ctx context.Context, client int, value string) error {
+	return l.put(ctx, client, lateKey, value)
+}
+
 func (l *mapLoad[C]) catchUp(nodes []*member[C]) func() error {
 	write := func(ctx context.Context, client int, value string) error {
-		err := l.put(ctx, client, lateKey, value)
+		err := l.putLate(ctx, client, value)
 		if err != nil || l.calls.swap == nil {
 			return err
 		}
@@ -140,31 +144,33 @@ func (l *mapLoad[C]) catchUp(nodes []*member[C]) func() error {
 		}
 		return nil
 	}
+	read := l.inspect(nodes)
 	return func() error {
 		if _, err := l.lateWrite(write); err != nil {
 			return err
 		}
-		return l.reader.each(nodes, l.readNode)
+		return read()
 	}
 }
 
+func (l *mapLoad[C]) inspect(nodes []*member[C]) func() error {
+	gets := l.newRounds(nodes)
+	return l.reader.each(nodes, func(m *member[C]) error { return l.readNode(m, gets[m]) })
+}
+
 // readNode reads all keys once the faults have healed. Until then, a read might repair a loss.
-func (l *mapLoad[C]) readNode(m *member[C]) error {
+func (l *mapLoad[C]) readNode(m *member[C], gets *round) error {
 	keys := []string{lateKey}
 	if l.healed.Load() {
 		l.mu.Lock()
 		keys = slices.Sorted(maps.Keys(l.latest))
 		l.mu.Unlock()
 	}
-	for _, key := range keys {
-		err := l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
-			return l.get("reader of "+m.Name(), key, func(get request[C]) error { return m.call(ctx, get) })
+	return gets.run(len(keys), func(i int) error {
+		return l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
+			return l.get("reader of "+m.Name(), keys[i], func(get request[C]) error { return m.call(ctx, get) })
 		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	})
 }
 
 func (l *mapLoad[C]) check() error {

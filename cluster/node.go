@@ -30,11 +30,16 @@ type configurator struct {
 
 // configure gives a node its arguments and files.
 func (c *configurator) configure(n *Node) error {
-	args, err := c.expand("Args", c.args, n)
+	line, err := c.expand("Args", c.args, n)
 	if err != nil {
 		return err
 	}
-	n.Args(append([]string{n.Name()}, strings.Fields(args)...)...)
+	args, err := splitArgs(line)
+	if err != nil {
+		return fmt.Errorf("in Args: %w", err)
+	}
+	n.Args(append([]string{n.Name()}, args...)...)
+	n.simulator().AppendArgs(args)
 
 	for _, path := range slices.Sorted(maps.Keys(c.files)) {
 		content, err := c.expand(path, c.files[path], n)

@@ -14,10 +14,12 @@ import (
 //  2. Clients run the operations, while [dst.World.Chaos] injects faults.
 //  3. The faults heal. Another write has to reach every node, and the oracles judge the history.
 //  4. It makes the checks of [dst.Workload.Checks] that precede the end of the body.
-//  5. With [Spec.Durable], a third of the seeds restart all nodes, and repeat phase 3.
+//  5. With [Spec.Quorum], a third of the seeds repeat phase 3 without a minority of the nodes.
+//  6. With [Spec.Durable], a third of the seeds restart all nodes, and repeat phase 3.
 //
 // Each wait lasts for [dst.Workload.Patience], and 20 minutes more after a black hole, on which TCP
-// gives up late. A node that has had a disk error, and keeps the cluster from recovering, is restarted.
+// gives up late. A node that has had a disk error, and keeps the cluster from recovering, is restarted
+// with a notice.
 //
 // Run must be called from the test's body, once. It uses [dst.Host.OnDown] unless the service is
 // durable. It panics if the workloads have no operation.
@@ -25,10 +27,11 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	if c.loads != nil {
 		panic("cluster: Run was called twice; pass all workloads to one call")
 	}
-	ops := c.startLoads(workloads)
+	c.ops = c.startLoads(workloads)
 	c.settle("the cluster forms, so that ", c.members())
+	c.learnWrites()
 
-	clients := c.client.Clients(c.spec.Load, ops...)
+	clients := c.client.Clients(c.spec.Load, c.ops...)
 	start := c.w.Elapsed()
 	c.loadStart.Store(int64(start))
 	chaos := c.chooseChaos()
@@ -51,10 +54,12 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 		c.w.HealAll()
 	}
 	// This precedes the operations of Recovers, which could repair what the faults have broken.
-	c.settle("after the faults, ", c.members())
+	c.verify("after the faults, ")
 	clients.Wait()
+	c.checkWrites() // it may restart a node, which would hide a hung call from Returns
+	c.checkFailover()
 	if c.restartAll(chaos.Kinds) {
-		c.settle("after a restart of all nodes, ", c.members())
+		c.verify("after a restart of all nodes, ")
 	}
 	for _, l := range c.loads {
 		if l.end != nil {
@@ -62,6 +67,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 		}
 	}
 	c.check()
+	c.noticeStrangers()
 }
 
 // awaitEnd waits until the faults have healed. [dst.Faults.Wait] then lets programs idle for 10
@@ -98,9 +104,7 @@ func (c *Cluster[C]) startLoads(workloads []Workload[C]) (ops []dst.Op) {
 	}
 	if len(c.judges) == 0 {
 		l := c.loads[slices.IndexFunc(c.loads, func(l load[C]) bool { return l.health != nil })]
-		l.catchUp = func(nodes []*member[C]) func() error {
-			return func() error { return l.health(nodes) }
-		}
+		l.catchUp = l.health
 		c.judges = append(c.judges, l)
 	}
 	return ops
@@ -109,12 +113,7 @@ func (c *Cluster[C]) startLoads(workloads []Workload[C]) (ops []dst.Op) {
 // settle waits until the nodes have caught up in each workload. It starts over if one is abandoned.
 func (c *Cluster[C]) settle(when string, nodes []*member[C]) {
 	for _, l := range c.judges {
-		caughtUp := l.catchUp(nodes)
-		c.await(when+l.goal, nodes, func() error {
-			err := caughtUp()
-			c.check() // a violation is a better report than the timeout that it may cause
-			return err
-		})
+		c.await(when+l.goal, nodes, c.checking(l.catchUp(nodes)))
 		abandoned := func(m *member[C]) bool { return !slices.Contains(c.members(), m) }
 		if rest := slices.DeleteFunc(slices.Clone(nodes), abandoned); len(rest) < len(nodes) {
 			if len(rest) == 0 {
@@ -123,6 +122,33 @@ func (c *Cluster[C]) settle(when string, nodes []*member[C]) {
 			c.settle(when, rest)
 			return
 		}
+	}
+}
+
+// verify settles all nodes. An unaided seed first reads them, since a write can repair a loss. Some
+// correct services need one, though, so that is only a notice. After a black hole, time may explain it.
+func (c *Cluster[C]) verify(when string) {
+	var lag error
+	if c.unaided && c.faults.Load().Count(dst.BlackHoles) == 0 {
+		for _, l := range c.judges {
+			if l.inspect != nil && lag == nil {
+				lag = c.poll(c.members(), c.patience(), c.checking(l.inspect(c.members())))
+			}
+		}
+	}
+	c.settle(when, c.members())
+	if lag != nil {
+		c.notice(when+"the nodes caught up only once there was a new write, so an idle cluster would stay behind", lag.Error())
+	}
+}
+
+// checking returns attempt with a check of the oracles. A violation is a better report than the timeout
+// that it may cause.
+func (c *Cluster[C]) checking(attempt func() error) func() error {
+	return func() error {
+		err := attempt()
+		c.check()
+		return err
 	}
 }
 

@@ -14,12 +14,13 @@ import (
 // A Spec describes a service. C is what a call needs to reach one node: a client, an embedded
 // library, or a string with the node's name.
 type Spec[C any] struct {
-	// Main is each node's program, such as a result of [dst.Main] without arguments. If it is nil,
+	// Main is each node's program, such as a result of [dst.Main]. If it is nil,
 	// the nodes embed a library instead: see Open.
 	Main func() error
 
-	// Args is a [text/template] for the program's arguments, whose result is split at white space.
-	// Its data is the [Node], and it has three more functions:
+	// Args is a [text/template] for the program's arguments, which follow those of [dst.Main]. The result
+	// is split as by a shell, with quotes, continued lines and comments, but without variables.
+	// The template's data is the [Node], and it has three more functions:
 	//
 	//	{{peers "%s:7000"}}   a:7000,b:7000,c:7000; each %s stands for the name
 	//	{{pick 5 50 1000}}    one of the values: the seed chooses, and all nodes get the same
@@ -46,7 +47,8 @@ type Spec[C any] struct {
 	// Sizes are the numbers of nodes from which each seed picks one. The default is {3, 3, 5}.
 	Sizes []int
 
-	// Quorum says that the service needs a majority of its nodes. Otherwise any one node is enough.
+	// Quorum says that the service needs a majority of its nodes, and works with any majority. Otherwise
+	// the faults may leave only one node.
 	Quorum bool
 
 	// Durable says that the service syncs a write to disk before it acknowledges it. Nodes may then lose

@@ -23,10 +23,16 @@ type load[C any] struct {
 	catchUp func(nodes []*member[C]) func() error
 	goal    string
 
-	health func(nodes []*member[C]) error // stands in if no load has a catchUp
-	check  func() error                   // judges the history so far
-	change func()                         // runs during the faults
-	end    func()                         // stops its background work
+	// inspect is like catchUp, for the writes that were acknowledged. It makes no write of its own.
+	inspect func(nodes []*member[C]) func() error
+
+	write   writer
+	support writeSupport // that all nodes had for write before the faults
+
+	health func(nodes []*member[C]) func() error // stands in if no load has a catchUp
+	check  func() error                          // judges the history so far
+	change func()                                // runs during the faults
+	end    func()                                // stops its background work
 
 	// beforeCrash makes the last calls before all nodes crash. It returns for how long the nodes
 	// may go on working on them. Each node goes down at another moment of that time.
@@ -66,7 +72,7 @@ func (o op[C]) start(c *Cluster[C]) load[C] {
 	return load[C]{
 		ops:    []dst.Op{{Name: o.name, Weight: weight, Do: do}},
 		goal:   "every node serves " + o.name,
-		health: func(nodes []*member[C]) error { return reader.each(nodes, serve) },
+		health: func(nodes []*member[C]) func() error { return reader.each(nodes, serve) },
 	}
 }
 

@@ -13,7 +13,8 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-// The store keeps its state in memory, so it is not Durable: only one node at a time may forget.
+// The store keeps its state in memory, so it is not Durable: only one node at a time may forget. Its
+// leader is fixed, so it does not promise to work with any Quorum.
 func reliableStore(flaw reliable.Flaw) func(*dst.World) {
 	return func(w *dst.World) {
 		w.Net().SetDefault(simnet.Link{
@@ -23,10 +24,10 @@ func reliableStore(flaw reliable.Flaw) func(*dst.World) {
 			Reorder:   0.1,
 		})
 		c := cluster.New(w, cluster.Spec[*replica]{
-			Open:   func(n *cluster.Node) (*replica, error) { return startReplica(n.Index, flaw) },
-			Sizes:  []int{3},
-			Quorum: true,
-			Load:   dst.Workload{Until: 10 * time.Second, Interval: 100 * time.Millisecond, Timeout: 5 * time.Second},
+			Open:  func(n *cluster.Node) (*replica, error) { return startReplica(n.Index, flaw) },
+			Sizes: []int{3},
+			Chaos: dst.Chaos{Down: 1, Split: w.Rand().IntN(2) == 1},
+			Load:  dst.Workload{Until: 10 * time.Second, Interval: 100 * time.Millisecond, Timeout: 5 * time.Second},
 		})
 		c.Run(cluster.Log(appendEntry, readEntries))
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/cluster"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 const intactState = "the state of a node"
@@ -47,6 +48,8 @@ func refuseDamage(w *dst.World, chaos dst.Chaos, accepts func(state string) bool
 }
 
 func TestNodeMayRefuseDamagedFiles(t *testing.T) {
+	testbin.ExpectNotice(t, "the test went on without it")
+	testbin.ExpectNotice(t, "kept failing with damaged files")
 	chaos := dst.Chaos{Kinds: dst.Crashes | dst.RottingDisks}
 	degraded := dst.Chaos{Kinds: chaos.Kinds, Degraded: true}
 	t.Run("happens", func(t *testing.T) {
@@ -66,6 +69,7 @@ func TestNodeMayRefuseDamagedFiles(t *testing.T) {
 
 // A node with damaged files is excused for good, and must not get the restarts that another one needs.
 func TestNodeThatGivesUpBesideADamagedOne(t *testing.T) {
+	testbin.ExpectNotice(t, revived)
 	dst.Run(t, func(w *dst.World) {
 		var gaveUp [3]atomic.Bool
 		spec := idleSpec(len(gaveUp))

@@ -14,6 +14,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/cluster"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // A test shows that some seed does something by failing with this message.
@@ -172,7 +173,7 @@ func TestCrashesContinue(t *testing.T) {
 				spec := idleSpec(3)
 				spec.Main = nodes.main
 				spec.Quorum = true
-				spec.Chaos = dst.Chaos{Kinds: dst.Crashes, Ready: c.ready}
+				spec.Chaos = dst.Chaos{Kinds: dst.Crashes, Ready: c.ready, Hosts: []string{"b", "c"}}
 				spec.Load.Until = 20 * time.Second
 				cluster.New(w, spec).Run(ping(c.result))
 				return nodes.restarts("b") > 0 && nodes.restarts("c") > 0
@@ -225,8 +226,9 @@ func TestNodeThatGivesUpIsRestarted(t *testing.T) {
 		cluster.New(w, spec).Run(cluster.Map(put, get, swap))
 		return d.gaveUp.Load()
 	}
+	testbin.ExpectNotice(t, revived)
 	t.Run("happens", func(t *testing.T) { happens(t, recovers) })
-	t.Run("twin", func(t *testing.T) { passes(t, func(w *dst.World) { recovers(w) }) })
+	t.Run("twin", func(t *testing.T) { sweep(t, func(w *dst.World) { recovers(w) }) })
 }
 
 func TestBrokenNode(t *testing.T) {
@@ -311,7 +313,7 @@ func TestNodeThatExits(t *testing.T) {
 			c.Run(ping(works))
 		}
 	}
-	t.Run("while the cluster forms", func(t *testing.T) { passes(t, exits(2)) })
+	t.Run("while the cluster forms", func(t *testing.T) { notices(t, "last output of c: no peer answers", exits(2)) })
 	t.Run("always", func(t *testing.T) { fails(t, "no peer answers", exits(math.MaxInt64)) })
 	t.Run("with status 0", func(t *testing.T) {
 		fails(t, "stopped node: c does not stay up", func(w *dst.World) {
@@ -331,7 +333,8 @@ func TestNodeThatExits(t *testing.T) {
 
 func TestLeaderOnly(t *testing.T) {
 	t.Run("passes", func(t *testing.T) {
-		passes(t, func(w *dst.World) { cluster.New(w, idleSpec(3)).Run(ping(onlyLeader)) })
+		testbin.ExpectNotice(t, strangers)
+		notices(t, noFailover, func(w *dst.World) { cluster.New(w, idleSpec(3)).Run(ping(onlyLeader)) })
 	})
 	t.Run("advises NotDone", func(t *testing.T) {
 		fails(t, "wrap the response of a follower with oracle.NotDone", func(w *dst.World) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/cluster"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/oracle"
 )
 
@@ -106,6 +107,9 @@ func TestPlantedBugs(t *testing.T) {
 		{"machine/stale follower", machineLoad, neverReconnects, dst.Resets, 2, "after the faults, every node applies a new command"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if c.want == "state machine safety violated" {
+				testbin.ExpectNotice(t, "durability violated") // it follows
+			}
 			test := storeTest{design{bug: c.bug}, design.program, []storeLoad{c.load}, c.kinds, []int{c.nodes}}
 			fails(t, c.want, test.run)
 		})
@@ -136,7 +140,12 @@ func TestTwins(t *testing.T) {
 		{"library", storeTest{spec: design.library, loads: all}},
 		{"leader only", storeTest{design: design{leaderOnly: true}, spec: design.program, loads: all[:2]}},
 	} {
-		t.Run(c.name, func(t *testing.T) { passes(t, c.test.run) })
+		t.Run(c.name, func(t *testing.T) {
+			if c.test.design.leaderOnly {
+				testbin.ExpectNotice(t, noFailover)
+			}
+			passes(t, c.test.run)
+		})
 	}
 	t.Run("gossip", func(t *testing.T) {
 		passes(t, func(w *dst.World) { cluster.New(w, noBug.gossip()).Run(gossipLoad) })

@@ -47,6 +47,19 @@ func TestArgs(t *testing.T) {
 	})
 }
 
+func TestArgsFollowThoseOfMain(t *testing.T) {
+	passes(t, func(w *dst.World) {
+		spec := idleSpec(1)
+		spec.Main = dst.Main("../../../testdata/mains/first", "-config")
+		spec.Args = `"{{.Name}} 1.yml"`
+		node := cluster.New(w, spec).Nodes()[0]
+		time.Sleep(time.Second)
+		if got, want := node.Output()[0].Text, "[first -config a 1.yml] a 1.yml"; got != want {
+			w.Failf("got %q, want %q", got, want)
+		}
+	})
+}
+
 func TestPick(t *testing.T) {
 	picks := func(template, want string) func(*dst.World) bool {
 		return func(w *dst.World) bool { return arguments(w, template)[0] == want }

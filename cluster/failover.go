@@ -1,0 +1,160 @@
+package cluster
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst"
+)
+
+// An outage is a way to take a node out of service until the world heals.
+type outage struct {
+	kind  dst.Kinds
+	state string
+	begin func(*dst.Host)
+}
+
+// outages returns those that are among the kinds.
+func (c *Cluster[C]) outages() []outage {
+	all := []outage{
+		{dst.Crashes, "down", (*dst.Host).Crash},
+		{dst.PowerLosses, "without power", (*dst.Host).PowerLoss},
+		{dst.Restarts, "stopped", (*dst.Host).Stop},
+		{dst.Pauses, "paused", (*dst.Host).Pause},
+		{dst.Partitions, "partitioned", func(h *dst.Host) { c.w.Net().Partition([]string{h.Name()}) }},
+	}
+	return slices.DeleteFunc(all, func(o outage) bool { return o.kind&c.kinds() == 0 })
+}
+
+func (c *Cluster[C]) minority() int { return (len(c.members()) - 1) / 2 }
+
+// spareNodes returns without how many nodes checkFailover expects progress.
+func (c *Cluster[C]) spareNodes() int {
+	limit := min(cmp.Or(c.spec.Chaos.Down, maxSize), len(c.targets()))
+	mayBeDamaged := c.faults.Load().Count(dst.RottingDisks|dst.LyingDisks) > 0
+	switch {
+	case mayBeDamaged || c.spec.Chaos.Degraded:
+		return 0
+	case c.spec.Quorum:
+		return min(limit, c.minority())
+	case len(c.unproven()) > 0:
+		return min(limit, 1)
+	}
+	return 0
+}
+
+// checkFailover checks, in a third of the seeds, that the cluster works without a minority of its
+// nodes. If followers refuse all calls, nothing else shows that they have the data.
+func (c *Cluster[C]) checkFailover() {
+	if c.former {
+		return
+	}
+	random := c.w.Stream("cluster failover")
+	spare := c.spareNodes()
+	outages := c.outages()
+	possible := spare > 0 && len(outages) > 0
+	if !possible || random.IntN(3) != 1 || !c.awaitReady() {
+		return
+	}
+	how := outages[random.IntN(len(outages))]
+	nodes := c.targets()
+	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })
+	if random.IntN(2) == 1 { // the node that has served last is probably the leader
+		slices.SortStableFunc(nodes, byLastCall)
+		slices.Reverse(nodes)
+	}
+	absent := nodes[:spare]
+	stall := c.tryWithout(absent, how, c.patience())
+	if stall == nil {
+		return
+	}
+	detail := "no progress without " + names(absent)
+	if !c.spec.Quorum {
+		c.notice("the cluster does not fail over to the nodes that refuse every call, so nothing shows that they have the data; "+
+			"Log checks their replicas", detail)
+		return
+	}
+	others := nodes[spare:min(2*spare, len(nodes))]
+	if reason := c.ruleOutFixedLeader(absent, others, how); reason != "" {
+		c.w.Fatalf("failover violated: a majority makes no progress, %s\nwith %s %s: %v", reason, names(absent), how.state, stall)
+	}
+	c.notice("the cluster does not fail over, as Quorum promises; Chaos.Degraded makes that a failure, "+
+		"and a service with a fixed leader sets Chaos.Down in place of Quorum", detail)
+}
+
+// ruleOutFixedLeader returns why a fixed leader cannot explain that the cluster has stopped without some
+// nodes, or "". Such a service works without the others, and never without these.
+func (c *Cluster[C]) ruleOutFixedLeader(absent, others []*member[C], how outage) string {
+	switch {
+	case slices.ContainsFunc(c.unproven(), c.isIsolated):
+		return "since some nodes have never joined the cluster: they refuse all calls, and exchange no packets with it"
+	case len(others) > 0 && c.awaitReady() && c.tryWithout(others, how, c.patience()) != nil:
+		return "and neither does another one; if the service tolerates fewer failures than Quorum promises, set Chaos.Down"
+	case c.awaitReady() && c.tryWithout(absent, how, c.spec.Load.Until) == nil:
+		return "although the same one does in a second outage"
+	}
+	return ""
+}
+
+// tryWithout returns nil if the cluster works during an outage of some nodes. It has to work afterward.
+func (c *Cluster[C]) tryWithout(absent []*member[C], how outage, patience time.Duration) (stall error) {
+	c.w.Logf("cluster: expecting progress with %s %s", names(absent), how.state)
+	for _, m := range absent {
+		m.absent.Store(true)
+		how.begin(m.Host)
+	}
+	start := c.w.Elapsed()
+	rest := c.others(absent...)
+	for _, l := range c.judges {
+		stall = c.poll(rest, patience, c.checking(l.catchUp(rest)))
+		if stall != nil {
+			break
+		}
+	}
+	for _, m := range absent {
+		m.absent.Store(false)
+	}
+	c.backoff = max(c.backoff, min(c.w.Elapsed()-start, tcpTimeout))
+	c.w.HealAll()
+	c.settle("after an outage of some nodes, ", c.members())
+	return stall
+}
+
+// unproven returns the members that have never served a call or applied a command.
+func (c *Cluster[C]) unproven() []*member[C] {
+	isProven := func(m *member[C]) bool { return m.servedAt.Load() != 0 || m.applies.Load() }
+	return slices.DeleteFunc(slices.Clone(c.members()), isProven)
+}
+
+// isIsolated reports whether a node has exchanged packets with no host but that of the clients.
+func (c *Cluster[C]) isIsolated(m *member[C]) bool {
+	network := c.w.Net()
+	return !slices.ContainsFunc(network.Hosts(), func(host string) bool {
+		if host == m.Name() || host == c.client.Name() {
+			return false
+		}
+		return network.Counters(host, m.Name()).Delivered > 0
+	})
+}
+
+// noticeStrangers names the nodes of which nothing suggests that they belong to the cluster.
+func (c *Cluster[C]) noticeStrangers() {
+	if slices.ContainsFunc(c.unproven(), c.isIsolated) {
+		c.notice("some nodes refused every call and got no packet from a peer, so they may never have joined the cluster", "")
+	}
+}
+
+// names returns a phrase such as "nodes a, c".
+func names[C any](nodes []*member[C]) string {
+	var list []string
+	for _, m := range nodes {
+		list = append(list, m.Name())
+	}
+	if len(list) == 1 {
+		return "node " + list[0]
+	}
+	slices.Sort(list)
+	return "nodes " + strings.Join(list, ", ")
+}

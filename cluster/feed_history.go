@@ -1,0 +1,101 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/dstkit/dst/oracle"
+)
+
+// historyAttempts is how often a read of the past has to fail before the node counts as lacking it.
+const historyAttempts = 5
+
+// checkHistory checks that a node serves the past, while no client compacts it.
+func (l *feedLoad[C]) checkHistory(m *member[C]) error {
+	recent, err := l.writeLate()
+	if err != nil {
+		return err
+	}
+	last, err := l.writeLate()
+	if err != nil {
+		return err
+	}
+	if err := l.replay(m, recent, last); err != nil {
+		return err
+	}
+	if !l.healed.Load() {
+		err := insist(func() error { return l.listAt(m, recent) })
+		l.listsNoPast = l.listsNoPast || err != nil
+		l.noticeLack("lists of earlier revisions fail, so snapshot reads are not checked", err)
+		return nil
+	}
+	if !l.listsNoPast {
+		if err := l.listAt(m, recent); err != nil {
+			return fmt.Errorf("a list of the previous revision fails, unlike before the faults: %w", err)
+		}
+	}
+	return l.checkOldHistory(m, last)
+}
+
+// checkOldHistory reads from the first write that no client has compacted. An error only gets a notice,
+// since a store may also discard history by itself.
+func (l *feedLoad[C]) checkOldHistory(m *member[C], last int64) error {
+	oldest := func() int64 {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		return min(max(l.compacted+1, l.first), last)
+	}
+	if !l.listsNoPast {
+		l.noticeLack("a list fails at a revision that no client has compacted", insist(func() error { return l.listAt(m, oldest()) }))
+	}
+	err := insist(func() error { return l.replay(m, oldest(), last) })
+	if errors.Is(err, errSilent) {
+		return err
+	}
+	l.noticeLack("a watch fails on a backlog that no client has compacted", err)
+	return nil
+}
+
+// noticeLack gives a notice for an error that is no refusal.
+func (l *feedLoad[C]) noticeLack(message string, err error) {
+	if err != nil && !oracle.IsNotDone(err) {
+		l.notice(message+"; if the store discards that history by design, return oracle.NotDone", err.Error())
+	}
+}
+
+// insist repeats a read that fails, since the network may have lost it.
+func insist(read func() error) (err error) {
+	for range historyAttempts {
+		err = read()
+		if err == nil || oracle.IsNotDone(err) || errors.Is(err, errSilent) {
+			break
+		}
+		sleep(firstPause)
+	}
+	return err
+}
+
+func (l *feedLoad[C]) listAt(m *member[C], revision int64) error {
+	return l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
+		return l.listPast("reader of "+m.Name(), revision, func(list request[C]) error { return m.call(ctx, list) })
+	})
+}
+
+// replay returns nil if watches on a node get from one revision to another. A watch may end after any
+// change, and the next one resumes there.
+func (l *feedLoad[C]) replay(m *member[C], from, last int64) error {
+	for {
+		w := l.watchFrom(m, from)
+		err := l.awaitRevision(w, last)
+		l.client.Do(w.cancel)
+		next := w.next.Load()
+		if err == nil || next <= from {
+			return err
+		}
+		if next > last {
+			return nil
+		}
+		from = next
+	}
+}

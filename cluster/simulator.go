@@ -1,0 +1,12 @@
+package cluster
+
+import "github.com/dstkit/dst/internal/base/hook"
+
+// simulator returns the few things that the package needs beyond dst's exported API.
+func (n *Node) simulator() hook.Node { return *hook.Of(n.Host) }
+
+// notice has the sweep print a message, although the seed may pass. The details of a few seeds
+// follow it.
+func (c *Cluster[C]) notice(message, detail string) {
+	(*hook.Of(c.client)).Notice(message, detail)
+}

@@ -1,0 +1,76 @@
+//go:build dst
+
+package clusters
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/cluster"
+	"github.com/dstkit/dst/internal/sweep/testbin"
+	"github.com/dstkit/dst/oracle"
+)
+
+// A shortMemory is a store that fails reads of the past.
+type shortMemory struct {
+	lists, watches int64         // how many revisions they reach back
+	since          time.Duration // from when
+	err            error         // of the others; with nil, a watch stays silent
+}
+
+func (s shortMemory) run(w *dst.World) {
+	lacks := func(ctx context.Context, c caller, revision, reach int64) bool {
+		_, current, _ := list(ctx, c, 0)
+		return revision != 0 && revision < current-reach && w.Elapsed() >= s.since
+	}
+	shortList := func(ctx context.Context, c caller, at int64) (map[string]string, int64, error) {
+		if lacks(ctx, c, at, s.lists) {
+			return nil, 0, s.err
+		}
+		return list(ctx, c, at)
+	}
+	shortWatch := func(ctx context.Context, c caller, from int64, receive func(oracle.Change)) error {
+		if !lacks(ctx, c, from, s.watches) {
+			return noBug.watch(ctx, c, from, receive)
+		}
+		if s.err == nil {
+			<-ctx.Done()
+		}
+		return s.err
+	}
+	spec := design{}.library()
+	spec.Sizes = []int{1}
+	spec.Chaos.Kinds = dst.ClockDrift
+	cluster.New(w, spec).Run(cluster.Feed(write, shortList, shortWatch, nil))
+}
+
+func TestFeedChecksHistory(t *testing.T) {
+	const all = 1 << 30
+	for _, c := range []struct {
+		name            string
+		store           shortMemory
+		failure, notice string
+	}{
+		{"lists break", shortMemory{0, all, 3 * time.Second, errDown}, "a list of the previous revision fails", ""},
+		{"no backlog", shortMemory{all, 0, 0, errDown}, "does not deliver revision", ""},
+		{"silent on a backlog", shortMemory{all, 10, 0, nil}, "open, but silent", ""},
+		{"no lists", shortMemory{0, all, 0, errDown}, "", "snapshot reads are not checked"},
+		{"no old lists", shortMemory{10, all, 0, errDown}, "", "a list fails at a revision"},
+		{"no long backlog", shortMemory{all, 10, 0, errDown}, "", "a watch fails on a backlog"},
+		{"discards history", shortMemory{10, 10, 0, errRefused}, "", ""},
+		{"refuses lists", shortMemory{0, all, 0, errRefused}, "", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			if c.failure != "" {
+				fails(t, c.failure, c.store.run)
+				return
+			}
+			if c.notice != "" {
+				testbin.ExpectNotice(t, c.notice)
+			}
+			passes(t, c.store.run)
+		})
+	}
+}
