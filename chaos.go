@@ -87,7 +87,7 @@ const (
 	ClockSteps                     // a wall clock steps by up to 128 ms, which NTP tolerates
 	ClockDrift                     // a clock runs fast or slow by up to 500 parts per million
 	SlowDisks                      // disk operations are slow; an fsync takes up to a second
-	FullDisks                      // writes fail with ENOSPC
+	FullDisks                      // calls that need space fail with ENOSPC
 	FailingDisks                   // reads, writes or fsyncs fail with EIO
 
 	// These are not in DefaultKinds, because only some services promise to survive them.

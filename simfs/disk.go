@@ -85,6 +85,7 @@ func New(w *sched.World, host string) *Disk {
 	d.own().Faulty, d.own().Install, d.own().Steady = d.failing, d.install, (*Inode).steady
 	d.own().FailSync = (*Inode).failSync
 	d.own().FillsPage = (*Inode).fillsPage
+	d.own().Backed = (*Inode).backed
 	d.own().Files = d.storedFiles
 	d.own().Damage = d.damage
 	d.root = d.newInode(Directory, 0o755)

@@ -8,6 +8,7 @@ import (
 	"time"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -20,7 +21,7 @@ type Faults struct {
 
 	ReadError  float64 // a read fails with EIO
 	WriteError float64 // a write fails with EIO, and writes nothing
-	NoSpace    float64 // a write, or making a file, fails with ENOSPC
+	NoSpace    float64 // a write that needs a new block, or making a file, fails with ENOSPC
 	ReadFlip   float64 // a read returns one wrong bit; the next read is right again
 
 	// SyncError is the chance that fsync fails with EIO. As on Linux, the pages count as
@@ -246,16 +247,26 @@ func (n *Inode) readFaulty(b []byte, off int64) (int, syscall.Errno) {
 	return got, 0
 }
 
-// writeFault returns the error of a write to the file, or 0.
-func (n *Inode) writeFault() syscall.Errno {
+// writeFault returns the part of a write that the file takes, or its error.
+func (n *Inode) writeFault(b []byte, off int64) ([]byte, syscall.Errno) {
 	f, s := n.faults(), n.on(sched.ChooseIO)
-	switch {
-	case s.Chance(f.WriteError):
-		return syscall.EIO
-	case s.Chance(f.NoSpace):
-		return syscall.ENOSPC
+	if s.Chance(f.WriteError) {
+		return nil, syscall.EIO
 	}
-	return 0
+	if f.NoSpace == 0 {
+		return b, 0
+	}
+	var fits int64
+	if !hook.Of(n.disk.world).Tidy {
+		fits = n.backed(off, int64(len(b)))
+	}
+	switch {
+	case fits == int64(len(b)) || !s.Chance(f.NoSpace):
+		return b, 0
+	case fits > 0:
+		return b[:fits], 0
+	}
+	return nil, syscall.ENOSPC
 }
 
 // makeFault returns the error of making an entry in dir, or 0.

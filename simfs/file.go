@@ -61,9 +61,11 @@ func (n *Inode) WriteAt(b []byte, off int64) (int, syscall.Errno) {
 		n.memory.Pull(off, int64(len(b)))
 	}
 	if n.disk.faulty {
-		if errno := n.writeFault(); errno != 0 {
+		part, errno := n.writeFault(b, off)
+		if errno != 0 {
 			return 0, errno
 		}
+		b = part
 	}
 	if len(n.bad) > 0 {
 		if errno := n.mended(off, int64(len(b))); errno != 0 {
@@ -227,7 +229,7 @@ func (n *Inode) Allocate(mode int, off, length int64) syscall.Errno {
 		n.memory.Pull(off, length)
 	}
 	limited := n.disk.limited()
-	if limited && mode&AllocPunch == 0 && n.disk.used+n.data.holes(off, end) > n.disk.maxPages {
+	if n.disk.maxPages > 0 && mode&AllocPunch == 0 && n.data.holes(off, end) > max(n.disk.maxPages-n.disk.used, 0) {
 		return syscall.ENOSPC
 	}
 	n.disk.record(record{kind: recData, node: n}).save(n)

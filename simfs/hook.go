@@ -39,6 +39,8 @@ type ownHooks struct {
 
 	FillsPage func(*Inode) bool // set by the disk: see [Inode.fillsPage]
 
+	Backed func(n *Inode, off, length int64) int64 // set by the disk: see [Inode.backed]
+
 	Files  func() []hook.StoredFile                // set by the disk: see [Disk.storedFiles]
 	Damage func(path string, offset int, cut bool) // set by the disk: see [Disk.damage]
 }

@@ -3,6 +3,8 @@ package simfs
 import (
 	"strings"
 	"syscall"
+
+	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // The operations that change names.
@@ -270,8 +272,10 @@ func (d *Disk) Rename(oldAt *Inode, oldPath string, newAt *Inode, newPath string
 	case old.kind == Directory && old.size() > 0:
 		return syscall.ENOTEMPTY
 	}
-	if errno := to.dir.makeFault(); errno != 0 {
-		return errno
+	if old == nil || hook.Of(d.world).Tidy { // replacing an entry needs no space
+		if errno := to.dir.makeFault(); errno != 0 {
+			return errno
+		}
 	}
 	d = n.disk // which may be mounted on this one
 	r := record{

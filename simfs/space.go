@@ -42,6 +42,16 @@ func (d *Disk) room(c *content, off, n int64) int64 {
 	return n
 }
 
+// backed returns how many bytes at the start of a range have their blocks, so that writing them needs
+// no space.
+func (n *Inode) backed(off, length int64) int64 {
+	index := off / PageSize
+	for off >= 0 && index*PageSize-off < length && n.data.at(index) != nil {
+		index++
+	}
+	return min(max(index*PageSize-off, 0), length)
+}
+
 // A Usage is the result of statfs, in blocks of PageSize bytes.
 type Usage struct {
 	Blocks, Free       int64

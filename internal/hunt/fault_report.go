@@ -96,8 +96,6 @@ func (s *subject) describeFault(p wire.Point, kind wire.FaultKind) string {
 		return fmt.Sprintf("the connection to %s is reset after %s, and before the response", peer, name.Subject)
 	case kind == wire.SQLError:
 		return fmt.Sprintf("%s fails with a timeout on %s", name.Subject, peer)
-	case kind == wire.NoSpace && name.Op == point.Write:
-		return fmt.Sprintf("a write to %s is short, and the rest fails with ENOSPC", name.Subject)
 	}
 	return fmt.Sprintf("the call that %s fails with %s", name.Predicate(), strings.ToUpper(string(kind)))
 }

@@ -43,7 +43,6 @@ type faultRun struct {
 	pending  *wire.Hit
 	resent   exchange // the same request on another connection
 	likeness int      // of that one to the faulted request
-	fullFile string   // that has had a short write
 
 	dials     dials
 	datagrams datagrams
@@ -121,7 +120,7 @@ func (r *faultRun) visited(v *track.Visit, verdict *point.Verdict) {
 		case request.Faults.Fault.Call == r.calls:
 			r.inject(v, verdict)
 		case r.Hit != nil:
-			r.follow(v, verdict)
+			r.follow(v)
 		}
 	}
 }
@@ -140,7 +139,7 @@ func (r *faultRun) list(v *track.Visit) {
 		r.unanswered[v.Connection] = append(r.unanswered[v.Connection], listed{exchange{v.Connection, v.Subject}, len(r.Points)})
 	}
 	r.Points = append(r.Points, wire.Point{
-		Call: r.calls, Name: v.Site.Name, Stack: event.ProgramStack(slices.Clone(key.stack[:depth])), Visits: 1,
+		Call: r.calls, Name: v.Site.Name, Stack: event.ProgramStack(slices.Clone(key.stack[:depth])), Visits: 1, Fits: v.Call.Fits,
 		SQL: v.MayConflict() && v.Peer != v.Host, // the test's own server may be a mock, which expects certain statements
 	})
 }
@@ -184,10 +183,13 @@ func (r *faultRun) inject(v *track.Visit, verdict *point.Verdict) {
 	if kind == wire.NoSpace {
 		errno = syscall.ENOSPC
 	}
-	r.pending.Error = errno.Error()
-	if verdict.Err = errno; kind == wire.NoSpace && v.Op == point.Write {
-		verdict.Short, r.fullFile = true, v.Subject
+	if v.Call.Excludes(errno) {
+		r.pending = nil
+		return
 	}
+	r.pending.Error = errno.Error()
+	verdict.Err = errno
+	verdict.Partial = true
 	clause := func() string { return hostName + "'s disk failed a call with " + point.ErrorName(errno) }
 	r.net.World().Injects(sched.ClassDisk, clause, hostName)
 	r.hit()
@@ -257,14 +259,11 @@ func (r *faultRun) addLater(stack []event.Frame) {
 }
 
 // follow looks at a call after the fault.
-func (r *faultRun) follow(v *track.Visit, verdict *point.Verdict) {
+func (r *faultRun) follow(v *track.Visit) {
 	if r.wantsLater() {
 		r.addLater(event.Callers())
 	}
-	switch {
-	case v.Op == point.Write && v.Subject == r.fullFile && r.calls == request.Faults.Fault.Call+1: // the rest of a short write
-		verdict.Err = syscall.ENOSPC
-	case v.Connection != nil && v.Connection != r.faulted.connection && v.Subject == r.faulted.subject && len(current.failures) == 0:
+	if v.Connection != nil && v.Connection != r.faulted.connection && v.Subject == r.faulted.subject && len(current.failures) == 0 {
 		r.repeated(v)
 	}
 }

@@ -55,7 +55,8 @@ func (p *Process) pointOf(c *Call) *point.Call {
 		if n := f.node; (n.Kind() == simfs.Regular || n.IsDir() && op == point.Sync) && n.External() == nil && !n.InMemory() {
 			call := p.k.newCall(op)
 			call.File = n
-			call.Straddles = f.firstNewBlock(c) != 0
+			call.Straddles = p.firstNewBlock(f, c) != 0
+			call.Fits = !hook.Of(p.k.w).Tidy && !p.needsSpace(f, c, op)
 			call.FillsPage = op == point.Sync && hook.Of(p.fs).FillsPage(n)
 			return call
 		}
@@ -115,6 +116,7 @@ func (p *Process) pathPoint(c *Call, spec *callSpec, op point.Op) *point.Call {
 	}
 	call := p.k.newCall(op)
 	call.Path = a.Path
+	call.Fits = !hook.Of(p.k.w).Tidy && op != point.Sync && !p.addsEntry(&a, op)
 	return call
 }
 

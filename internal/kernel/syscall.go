@@ -80,9 +80,6 @@ func (p *Process) Serve(c *Call) (r1, r2 uintptr, errno syscall.Errno, block *Wa
 	if p.k.ObserveSocket != nil {
 		onSocket = p.socketCall(c)
 	}
-	if verdict.Short && specOf(c.Trap & trapMask).args[1] == aBuf && c.Arg[2] > 1 {
-		verdict.Err, c.Arg[2] = 0, c.Arg[2]/2
-	}
 	if verdict.Partial && verdict.Err == syscall.ENOSPC && call.Straddles {
 		verdict.Err = 0
 		p.limitSpace(c)

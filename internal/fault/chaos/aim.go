@@ -70,11 +70,13 @@ var (
 	}}
 	aimedOutage = &aim{point.Send, 0, 0.5, separable, separate}
 
-	aimedFullDisk    = &aim{point.Write | point.Create, 0, 1, onTarget, failCalls(syscall.ENOSPC)}
+	aimedFullDisk    = &aim{point.Write | point.Create, 0, 1, needsSpace, failCalls(syscall.ENOSPC)}
 	aimedFailingDisk = &aim{point.Read | point.Write | point.Sync, 0, 1, onTarget, failCalls(syscall.EIO)}
 )
 
 func onTarget(e *Engine, h Host, _ *track.Visit) bool { return e.IsTarget(h) }
+
+func needsSpace(e *Engine, h Host, v *track.Visit) bool { return e.IsTarget(h) && !v.Call.Fits }
 
 // breakable reports whether the visit is on a connection of a target that may be broken.
 func breakable(e *Engine, h Host, v *track.Visit) bool {

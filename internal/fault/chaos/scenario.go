@@ -21,6 +21,9 @@ func (e *Engine) offerStep(v *track.Visit, verdict *point.Verdict) {
 	if s.due || !s.Reached(&v.Visit) || verdict.Decided() || e.endangersLock(v, s.Kind) {
 		return
 	}
+	if v.Call.Excludes(s.Err) {
+		return
+	}
 	at := &scene{*v, verdict}
 	if s.Later == 0 {
 		e.takeStep(at)

@@ -36,7 +36,8 @@ func (e *Engine) targetOf(s *site, v *track.Visit) *target {
 		}
 		// Few appends reach the end of a page, and a disk error does lasting damage only to those. So
 		// they count as another caller.
-		if !v.After && (v.Call.Straddles || v.Call.FillsPage) {
+		allocates := v.Op == point.Write && !v.Call.Fits && !hook.Of(e.sim).Tidy
+		if !v.After && (allocates || v.Call.Straddles || v.Call.FillsPage) {
 			caller++
 		}
 		if s.callers == nil {

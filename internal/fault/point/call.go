@@ -24,6 +24,9 @@ type Call struct {
 	File *simfs.Inode // of a descriptor, or nil
 	Path string       // absolute; set if File is not
 
+	// Fits is set before a call on a file that needs no new block, so a full disk cannot fail it.
+	Fits bool
+
 	// Straddles is set before a write that needs a new block after its first byte, so that a full disk
 	// can store a part of it.
 	Straddles bool
@@ -41,6 +44,9 @@ type Call struct {
 	Payload Payload // before a Send, and after the Receive of a datagram
 }
 
+// Excludes reports whether Linux cannot fail the call with err.
+func (c *Call) Excludes(err syscall.Errno) bool { return err == syscall.ENOSPC && c.Fits }
+
 // A Payload is the data of a call, which may be in the program's memory.
 type Payload interface {
 	// Peek returns a copy of at most the first limit bytes, which is valid until the next call. It
@@ -54,7 +60,6 @@ type Verdict struct {
 
 	// These fields apply before a call.
 	Err   syscall.Errno       // a call on a file fails with this error
-	Short bool                // with Err: a write stores half of its bytes instead, if it can be split
 	Drop  bool                // a datagram is not sent, although the call succeeds
 	Send  []byte              // a stream sends these few bytes in place of the call's, which succeeds
 	Takes func(time.Duration) // is passed the time for which the disk delays the call

@@ -43,7 +43,7 @@ func (c *Code) Faults(p wire.Point) []wire.Fault {
 		kinds = []wire.FaultKind{wire.Reset, wire.Lost}
 	case op == point.Send:
 		kinds = []wire.FaultKind{wire.Reset}
-	case op == point.Write || op == point.Create:
+	case op == point.Write && !p.Fits || op == point.Create:
 		kinds = []wire.FaultKind{wire.NoSpace}
 	}
 	if p.SQL {

@@ -100,6 +100,7 @@ type Point struct {
 	Visits   int
 	Answered bool // the server has responded to that call
 	SQL      bool // that call can get an [SQLError]
+	Fits     bool // that call needs no space, so it cannot get [NoSpace]
 
 	Turn     Turn
 	Nth      int       // among the dials or datagrams of its stack, from 1
