@@ -9,6 +9,19 @@ func compilerPatches() []Patch {
 			{In: "func NewNameOffsetExpr(", Find: "\treturn NewLinksymOffsetExpr(pos, name.Linksym(), offset, typ)\n",
 				Replace: "\tn := NewLinksymOffsetExpr(pos, name.Linksym(), offset, typ)\n\tn.DstOf = name\n\treturn n\n"},
 		}},
+		{File: "cmd/compile/internal/ir/name.go", Edits: []Edit{
+			{Find: "type Name struct {\n\tminiExpr\n", Replace: "$0\tDstMutable bool // its package may change the variable, so it is no constant\n"},
+		}},
+		{File: "cmd/compile/internal/noder/writer.go", Edits: []Edit{
+			{Find: "func (pw *pkgWriter) collectDecls(noders []*noder) {\n", Replace: "$0\tpw.dstFindMutable(noders)\n"},
+			{In: "func (w *writer) varExt(", Find: "\tw.linkname(obj)\n", Replace: "$0\tw.Bool(dstMutable[obj])\n"},
+		}},
+		{File: "cmd/compile/internal/noder/reader.go", Edits: []Edit{
+			{In: "func (r *reader) varExt(", Find: "\tr.linkname(name)\n", Replace: "$0\tname.DstMutable = r.Bool()\n"},
+		}},
+		{File: "cmd/compile/internal/noder/linker.go", Edits: []Edit{
+			{In: "func (l *linker) relocVarExt(", Find: "\tl.linkname(w, name)\n", Replace: "$0\tw.Bool(name.DstMutable)\n"},
+		}},
 		{File: "cmd/compile/internal/ssagen/ssa.go", Edits: []Edit{
 			{In: "func (s *state) addr(", Find: "\t\treturn linksymOffset(no.Linksym, no.Offset_)\n",
 				Replace: "\t\tif no.DstOf != nil {\n\t\t\treturn s.dstAddr(no.DstOf, linksymOffset(no.Linksym, no.Offset_))\n\t\t}\n$0"},

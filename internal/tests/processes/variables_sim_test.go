@@ -181,3 +181,26 @@ func TestStackHasNoAddresses(t *testing.T) {
 		})
 	})
 }
+
+// A boot must not write to a variable that other processes use, which would also be a data race.
+func TestChangedVariablesAreNoConstants(t *testing.T) {
+	addresses := func() [4]any {
+		return [...]any{&globals.Assigned, &globals.Paired, &globals.Modified, &globals.ErrAssigned}
+	}
+	dst.Run(t, func(w *dst.World) {
+		outside, constant := addresses(), globals.Constant
+		w.Host("a").Do(func() {
+			for i, address := range addresses() {
+				if address == outside[i] {
+					w.Failf("variable %d is shared", i)
+				}
+			}
+			if !globals.Assigned.MatchString("a") || !globals.Modified.MatchString("a") || globals.ErrAssigned == nil {
+				w.Failf("the process has not initialized its variables")
+			}
+			if globals.Constant != constant {
+				w.Failf("a constant is not shared")
+			}
+		})
+	})
+}
