@@ -18,7 +18,7 @@ import (
 // errStopped is what the scheduler is given when a failure ends the run.
 var errStopped = errors.New("dst: stopped by a failure")
 
-// errAbandoned ends a rerun that takes too long.
+// errAbandoned ends a run that takes too long.
 var errAbandoned = errors.New("dst: abandoned")
 
 // running implements trial.Running.
@@ -135,6 +135,8 @@ func (w *World) stopFailure(err error) event.Failure {
 		return hang(e.Blocked, e.Limit/2)
 	} else if e, ok := errors.AsType[*sched.EscapeError](err); ok {
 		f.Kind, f.Host, f.Name = event.Escape, e.Host, e.Stack
+	} else if e, ok := errors.AsType[*sched.SpinError](err); ok {
+		return locateSpin(f, e.Host, hook.Of(w.sw).ExcessOf(err).Samples)
 	}
 	return w.locateExcess(f, hook.Of(w.sw).ExcessOf(err))
 }

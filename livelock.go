@@ -23,6 +23,8 @@ func (w *World) limitResources(limits limit.Set, watch trial.Watch) {
 	}
 	w.sw.LimitResources(limits)
 	switch hooks := hook.Of(w.sw); {
+	case watch.Stretch > 0:
+		hooks.Stretch(w.sw, watch.Stretch)
 	case watch.Pause > 0:
 		hooks.PauseAt(w.sw, watch.Throttle, watch.Pause)
 	case watch.Throttle > 0:
@@ -63,6 +65,51 @@ func (l busyLine) String() string {
 		who = "the test body"
 	}
 	return fmt.Sprintf("%s is busy in %s (%v)", who, l.stack[0].Func(), l.stack[0])
+}
+
+// locateSpin completes the failure of a goroutine that spins, from samples of its stack.
+func locateSpin(f event.Failure, host string, samples []hook.Sample) event.Failure {
+	f.Stack = loopStack(samples)
+	if len(f.Stack) == 0 {
+		return f
+	}
+	f.Name = event.Spin
+	f.Host = host
+	f.Place = f.Stack[0]
+	f.Former = f.Message
+	f.Message += fmt.Sprintf(" %s (%v)", f.Place.Func(), f.Place)
+	return f
+}
+
+// loopStack returns the stack of the loop in which a goroutine was sampled. The loop is in the
+// outermost function whose line varies, and the stack starts at the busiest line there.
+func loopStack(samples []hook.Sample) (loop []event.Frame) {
+	var stacks [][]event.Frame
+	for _, s := range samples {
+		if stack := event.ProgramStack(s.Stack); len(stack) > 0 {
+			stacks = append(stacks, stack)
+		}
+	}
+	for depth := 1; ; depth++ {
+		counts := map[event.Frame]int{}
+		var busiest event.Frame
+		for _, stack := range stacks {
+			if len(stack) < depth {
+				return loop
+			}
+			frame := stack[len(stack)-depth]
+			counts[frame]++
+			if counts[frame] > counts[busiest] {
+				busiest = frame
+			}
+		}
+		if len(counts) > 0 {
+			loop = slices.Insert(loop, 0, busiest)
+		}
+		if len(counts) != 1 {
+			return loop
+		}
+	}
 }
 
 // locateExcess completes the failure of a run that has exceeded a limit or its pace.

@@ -44,6 +44,10 @@ type (
 		PauseAt   func(w *World, step uint64, d time.Duration)
 		PeakPace  func(*World) uint64
 		ExcessOf  func(error) hook.Excess
+		Stretch   func(w *World, from uint64)   // lengthens pauses from a step on
+		Stretched func(w *World, d int64) int64 // returns how long a pause lasts
+
+		Deadline time.Time // if not zero, the real time that ends the run; set before it
 
 		Inspector *inspector // set by the world
 

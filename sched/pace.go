@@ -132,9 +132,12 @@ func trimStack(pc []uintptr) []uintptr {
 	return pc
 }
 
-// excessOf describes a result of [World.Run] that is a [ResourceError].
+// excessOf describes a result of [World.Run] that is a [ResourceError] or a [SpinError].
 func excessOf(err error) hook.Excess {
 	if e, ok := errors.AsType[*ResourceError](err); ok && e.excess != nil {
+		return *e.excess
+	}
+	if e, ok := errors.AsType[*SpinError](err); ok && e.excess != nil {
 		return *e.excess
 	}
 	return hook.Excess{}

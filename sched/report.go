@@ -52,8 +52,9 @@ type SpinError struct {
 
 	Program string // the installed program that spins, if it is not Go code
 
-	machine uint32 // the number of Host
-	grew    int64  // bytes of memory, if it was heading for that limit
+	machine uint32       // the number of Host
+	grew    int64        // bytes of memory, if it was heading for that limit
+	excess  *hook.Excess // a pointer, so that the type is comparable
 }
 
 func (e *SpinError) Error() string {

@@ -40,6 +40,7 @@ type rtWorld struct {
 	crowded   bool   // maxLive was exceeded
 	readClock func() // if not nil, called in kernel context when a program reads the wall clock
 	drew      hook.DrawObserver
+	slowFrom  uint64 // if not 0, the step after which pauses last longer
 	looped    uint64 // steps made by loops that reach no scheduling point
 
 	formerNumbers bool // draws and the order of maps are those that old saved failures need
@@ -118,6 +119,14 @@ type goroutineInfo struct {
 	_      uint32
 	parked int64       // when it last blocked
 	pc     [64]uintptr // its stack, while it waits
+}
+
+// A holder describes the goroutine that has the token: the runtime's dstHolder.
+type holder struct {
+	goid   uint64 // 0 if there is none
+	host   uint32 // its process
+	rests  uint32 // its system calls, and its waits for anything but a mutex
+	serves bool   // it is the engine, the watcher or an iterator, which need not rest
 }
 
 // A heapSample is an object sampled by the heap profiler: the runtime's dstSample.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/cpu"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
@@ -36,12 +37,15 @@ func (w *World) Slow() string {
 // A watchdog looks at one world from outside. The lock of watchdogs protects its fields, but
 // for err, which the engine reads.
 type watchdog struct {
-	steps uint64        // the step that was seen last
-	since time.Time     // when it was first seen
-	cpu   time.Duration // the CPU time of the process then
-	err   atomic.Pointer[SpinError]
+	looked time.Time     // when it last did
+	cpu    time.Duration // the CPU time of the process then
+	steps  uint64        // the step that it saw
+	stuck  time.Duration // at that step
+	spins  spinMeter
+	err    atomic.Pointer[SpinError]
 
-	longest time.Duration // that a step took
+	longest  time.Duration // that a step or a burst took
+	deadline time.Time     // of the run, or zero
 
 	memory  memoryGauge
 	grown   int64 // the gauge's reading when the current step was first seen
@@ -65,6 +69,7 @@ func (d *watchdog) start(w *World) {
 	}
 	watchdogs.worlds[w] = true
 	d.memory = newMemoryGauge()
+	d.deadline = hook.Of(w).Deadline
 	if watchdogs.stop == nil {
 		watchdogs.stop = make(chan bool)
 		// The ticker is made here: what package time initialises on first use must
@@ -138,32 +143,57 @@ func (d *watchdog) enforce(w *World) {
 	}
 }
 
-// look stops w if it has been at the same step for too long. It reads the counters of a world
-// that runs, on another thread: it does not matter if it sees an old value.
+// look stops w if it spins or is past its deadline. It reads the counters of a world that runs, on
+// another thread: it does not matter if it sees an old value.
 //
 //go:norace
 func (d *watchdog) look(w *World) {
 	now, cpu := time.Now(), cpu.Own() //dst:ignore wallclock it watches real time
+	if !d.deadline.IsZero() && now.After(d.deadline) {
+		_, stack := w.sampleHolder()
+		w.Interrupt(&hook.OvertimeError{Stack: stack})
+	}
+	tick := min(now.Sub(d.looked), cpu-d.cpu)
+	d.stuck += tick
 	// The compiler lets long loops yield now and then. Those steps show no progress.
-	if steps := w.rt.steps - w.rt.looped; steps != d.steps || d.since.IsZero() {
-		d.steps, d.since, d.cpu = steps, now, cpu
+	if steps := w.rt.steps - w.rt.looped; steps != d.steps || d.looked.IsZero() {
+		d.steps = steps
+		d.stuck = 0
 		d.grown = d.memory.growth(w)
-		return
 	}
-	stuck := min(now.Sub(d.since), cpu-d.cpu)
+	d.looked = now
+	d.cpu = cpu
+	if h := rtHolder(w.rt, nil); h.goid != 0 && d.err.Load() == nil {
+		d.judge(w, h, d.spins.add(h, tick))
+	}
+}
+
+// judge stops w if it has been at one step for too long, or its holder in one burst.
+//
+//go:norace
+func (d *watchdog) judge(w *World, h holder, b *burst) {
+	stuck := d.stuck
+	if w.limits[limit.Steps] <= limit.Defaults()[limit.Steps] { // otherwise the test expects to be busy
+		stuck = max(stuck, d.spins.length(b))
+	}
 	d.longest = max(d.longest, stuck)
-	if d.err.Load() != nil || stuck < spinLimit {
+	if stuck < spinLimit/2 {
 		return
 	}
-	if goid, id := rtHolder(w.rt); goid != 0 {
-		e := &SpinError{machine: id, After: stuck.Round(time.Second), Stack: allStacks()[goid]}
-		if grew := d.memory.growth(w) - d.grown; grew > w.limits[limit.Memory]/8 {
-			e.grew = grew
-			bloated.Store(true)
-		}
-		// First the error, then the flags that make the engine look for it.
-		d.err.Store(e)
-		w.rt.spin = 1
-		w.rt.stop = 1
+	if sampled, stack := w.sampleHolder(); sampled == h {
+		b.samples = append(b.samples, hook.Sample{Stack: stack})
 	}
+	if stuck < spinLimit {
+		return
+	}
+	e := &SpinError{machine: h.host, After: spinLimit, Stack: allStacks()[h.goid]}
+	e.excess = &hook.Excess{Samples: b.samples}
+	if grew := d.memory.growth(w) - d.grown; grew > w.limits[limit.Memory]/8 {
+		e.grew = grew
+		bloated.Store(true)
+	}
+	// First the error, then the flags that make the engine look for it.
+	d.err.Store(e)
+	w.rt.spin = 1
+	w.rt.stop = 1
 }

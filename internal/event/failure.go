@@ -27,6 +27,9 @@ const (
 	ToolError   FailureKind = "error"      // dst was misused, or could not do what was requested
 )
 
+// Spin is the Name of a [Runaway] failure whose Stack is in a loop that never blocks.
+const Spin = "spin"
+
 // A Failure is one thing that went wrong in a run.
 type Failure struct {
 	Kind    FailureKind   `json:"kind"`

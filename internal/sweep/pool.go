@@ -117,7 +117,7 @@ func (p *Pool) startAt(at uint64) {
 
 func (p *Pool) queue(w *worker, at uint64) {
 	if seed, ok := p.sweep.Seeds.At(at); ok {
-		w.send(Job{Seed: seed}.encode())
+		w.send(Job{Seed: seed, Until: max(p.sweep.Until.UnixMilli(), 0)}.encode())
 	}
 }
 

@@ -40,7 +40,7 @@ func (r *Rerunner) start() {
 
 func (r *Rerunner) job(req trial.Request) []byte {
 	req.Mode = r.base.Mode
-	return Job{r.failed.Seed(), &req, (*planFields)(req.Plan)}.encode()
+	return Job{Seed: r.failed.Seed(), Rerun: &req, Plan: (*planFields)(req.Plan)}.encode()
 }
 
 // Width counts this process and the workers that have reproduced the failure so far.

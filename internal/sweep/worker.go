@@ -28,6 +28,7 @@ type Job struct {
 	Seed  uint64
 	Rerun *trial.Request `json:",omitzero"` // nil for a seed's first run
 	Plan  *planFields    `json:",omitzero"` // carries Rerun.Plan
+	Until int64          `json:",omitzero"` // that of the sweep, in Unix milliseconds
 }
 
 // A Result is what a job returns.
@@ -40,6 +41,7 @@ type Result struct {
 	Workload  uint64 `json:",omitzero"` // see [trial.Outcome]
 	Output    []byte `json:",omitzero"` // that the worker printed
 	Announced bool   `json:",omitzero"` // the worker has shown the failure to the user
+	CutOff    string `json:",omitzero"` // if the seed has outlasted -dst.time, how far it came
 
 	Summary trial.Summary `json:",omitzero"` // of a rerun
 }

@@ -13,7 +13,7 @@ type Excess struct {
 	Pace    bool     // it has exceeded that, and no limit
 	Steps   bool     // it has made too many steps, in either sense
 	Last    Pace     // of the last steps if so
-	Samples []Sample // of those steps; otherwise one for the place that has used the most
+	Samples []Sample // of those steps or of a spin; otherwise one for the place that has used the most
 }
 
 // A Sample is where a goroutine was at one time.
@@ -21,3 +21,10 @@ type Sample struct {
 	Host  string
 	Stack []uintptr
 }
+
+// An OvertimeError ends a run at its deadline in real time.
+type OvertimeError struct {
+	Stack []uintptr // of the goroutine that was running, if any
+}
+
+func (*OvertimeError) Error() string { return "the run is past its deadline" }

@@ -86,6 +86,7 @@ type Watch struct {
 	Pace     hook.Pace     // whose excess stops the run, or zero
 	Throttle uint64        // if not 0, the run is instead held to Pace from this step on
 	Pause    time.Duration // if not 0, only this much time is lost, at that step
+	Stretch  uint64        // if not 0, sleeps and timers last longer from this step on
 	Steps    uint64        // if not 0, replaces the default limit
 }
 
@@ -237,7 +238,7 @@ type Outcome struct {
 	BusyLine string    // likewise, with its host, or ""
 
 	Runaway   bool // a resource limit ended the run, so repeating it is expensive
-	Abandoned bool // at Request.Timeout
+	Abandoned bool // at Request.Timeout, or at the sweep's deadline
 	Forced    bool // Host.Boot killed a process that Request.Change was to spare
 	Returned  bool // the body returned
 	Skipped   bool // by t.Skip

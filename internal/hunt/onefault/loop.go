@@ -17,10 +17,20 @@ func (j *trial) loop(c Consequence, stack []event.Frame, clause string) []Findin
 	return []Finding{{Consequence: c, Place: line, Line: line, Clause: line.Func() + " loops without end", Exhibits: []Exhibit{{clause, stack}, mayEnd}}}
 }
 
-// exhausting reports a loop that has used up a resource, such as the output, before the test could end.
+// exhausting reports a loop that has stopped the run: it has never blocked, or has used up a resource,
+// such as the output, before the test could end.
 func (j *trial) exhausting() []Finding {
 	f := j.Failure
-	if f.Kind != event.Runaway || j.At > 0 || !j.isOwn(f.Stack) {
+	if f.Kind != event.Runaway || !j.isOwn(f.Stack) {
+		return nil
+	}
+	// A failed test may have skipped the call that stops a loop which was busy before the fault.
+	wasInLoop := func(g wire.Goroutine) bool {
+		return isRunnable(g) && slices.ContainsFunc(g.Frames, func(at event.Frame) bool { return at.Function == f.Place.Function })
+	}
+	mayBeUnstopped := j.clean.Busy || j.Failed && slices.ContainsFunc(j.Hit.Goroutines[1:], wasInLoop)
+	afterTest := j.At > 0
+	if afterTest && (f.Name != event.Spin || mayBeUnstopped) {
 		return nil
 	}
 	return j.loop(Hang, f.Stack, f.Message)

@@ -94,6 +94,7 @@ type harness struct {
 	runaway    bool          // a seed exceeded a resource limit
 	allowed    time.Duration // by go test's -timeout, at the start
 	longest    time.Duration // real time of the slowest run
+	cutOff     *sweep.Result // of the seed that has outlasted -dst.time, or nil
 
 	norm     *norm // nil until a run is suspected of a livelock
 	expense  expense
@@ -197,6 +198,10 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 			break
 		}
 		h.nextSeed()
+		if h.cutOff != nil {
+			stopped = h.reportCutOff(h.cutOff)
+			break
+		}
 		s.Done = i + 1
 		s.ShowProgress()
 	}
@@ -281,6 +286,10 @@ func (h *harness) nextSeed() {
 	seed, _ := h.sweep.Seeds.At(h.sweep.Done)
 	in := input{Run: sweep.Run{Seed: seed}}
 	remote := h.pool.Next(h.noticeBetweenRuns)
+	if remote != nil && remote.CutOff != "" {
+		h.cutOff = remote
+		return
+	}
 	if remote == nil || remote.Run.Verdict == report.Failed || remote.Run.Verdict == report.Expected && h.sweep.Count.Expected == 0 {
 		before, reports := h.state.get(), slices.Clone(h.sweep.Reports)
 		var passed bool

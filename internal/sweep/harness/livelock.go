@@ -8,6 +8,7 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
 )
 
 // A run is suspected of a livelock if it is far busier than the test's first seeds. Those are the same
@@ -17,6 +18,8 @@ const (
 	busySteps  = 500_000          // in a window; fewer are never suspected
 	busyFactor = 20               // times the median peak of the first seeds
 	firstSeeds = 5
+
+	periodicFactor = 4 // by which the pace of a periodic run may vary
 )
 
 // A norm is what the first seeds of a test have in the median.
@@ -81,16 +84,47 @@ func (h *harness) watch(sim trial.Simulation, seed uint64, req trial.Request) (o
 			run(trial.Watch{Pace: pace})
 		}
 	}
+	pace := req.Watch.Pace
+	for o.Busy && !req.Tidy && h.isPeriodic(sim, req, o) {
+		pace.Steps *= periodicFactor // a livelock may still follow
+		run(trial.Watch{Pace: pace})
+	}
 	if !o.Busy {
 		h.warnOfBusyNorm(sim, req, o)
 		return o, logged
 	}
 	stopped := suspectOf(o)
-	run(trial.Watch{Steps: h.norm.limit()})
+	run(trial.Watch{Steps: h.norm.limit() * (pace.Steps / h.norm.pace().Steps)})
 	if h.onlyPassesTime(sim, req, stopped, o) {
-		run(trial.Watch{Pace: h.norm.pace()})
+		run(trial.Watch{Pace: pace})
 	}
 	return o, logged
+}
+
+// isPeriodic reports whether a run that was stopped for its pace only has short intervals, as for
+// heartbeats: it slows down if its pauses last longer, and no fault has made it busy.
+func (h *harness) isPeriodic(sim trial.Simulation, req trial.Request, stopped *trial.Outcome) bool {
+	pace := req.Watch.Pace
+	req = req.Unobserved()
+	runWith := func(watch trial.Watch) *trial.Outcome {
+		req.Watch = watch
+		return h.control(sim, stopped.Seed(), req)
+	}
+	start := runWith(trial.Watch{Steps: stopped.Steps() - pace.Steps/2})
+	speed := func(end *trial.Outcome) float64 {
+		return float64(end.Steps()-start.Steps()) / (end.Elapsed() - start.Elapsed()).Seconds()
+	}
+	stretched := runWith(trial.Watch{Stretch: start.Steps(), Steps: stopped.Steps()})
+	if slowsDown := 2*speed(stretched) < speed(stopped); !slowsDown {
+		return false
+	}
+
+	req.Plan = sched.Whole()
+	req.Plan.KeepAll(sched.ChooseFault, false)
+	req.Scenario = nil
+	req.Change = trial.Change{OmitFrom: 1}
+	pace.Steps /= periodicFactor
+	return runWith(trial.Watch{Pace: pace}).Busy
 }
 
 // warnOfBusyNorm makes the experiments for one seed of a test that is busy in most of them. Such a

@@ -99,6 +99,9 @@ func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Reque
 	if h.opts.Hooks != nil {
 		req.Hooks = *h.opts.Hooks
 	}
+	if !deadline.IsZero() {
+		req.Loading = loadUntimed
+	}
 	if h.opts.Expect != nil || h.opts.Tool != nil { // a later failure may become the first: see revealPanic
 		req.Extent = trial.Whole
 	}
@@ -261,7 +264,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	if len(o.Failures) == 0 && t.Failed() && !failed {
 		o.Fail(event.Failure{Kind: event.Race, Message: "the race detector or package testing found the failure that is told above"})
 	}
-	if !o.Skipped && !o.Runaway {
+	if !o.Skipped && !o.Runaway && !o.Abandoned {
 		if err := h.inspect(r, &set); err != nil {
 			o.Fail(event.Failure{Kind: event.ToolError, Message: err.Error()})
 		}
@@ -336,7 +339,7 @@ func (h *harness) runTest(t *testing.T, in input, remote *sweep.Result) *run {
 	running.Lock()
 	defer running.Unlock()
 	h.sweep.Start(in.Run)
-	r := h.firstRun(t, in)
+	r := h.timedRun(t, in)
 	if in.file != nil {
 		r = h.pursue(t, r)
 	}
@@ -351,7 +354,7 @@ func (h *harness) runQuietly(in input) bool {
 	running.Lock()
 	defer running.Unlock()
 	h.sweep.Start(in.Run)
-	r := h.firstRun(h.t, in)
+	r := h.timedRun(h.t, in)
 	if r.result.Run.Verdict != report.Passed {
 		return h.t.Run(in.Subtest(), func(t *testing.T) { h.endTest(t, r, nil) })
 	}
@@ -361,6 +364,16 @@ func (h *harness) runQuietly(in input) bool {
 
 // endTest records and reports the result of a first run.
 func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
+	if r.result.CutOff != "" {
+		if remote != nil { // there was no time to repeat its failure
+			r.result.Run = remote.Run
+		}
+		h.cutOff = &r.result
+		if t != h.t {
+			t.SkipNow()
+		}
+		return
+	}
 	o := r.out
 	if remote != nil && remote.Run.Verdict == report.Failed && r.result.Run.Verdict != report.Failed {
 		f := remote.Run.Failures[0]
@@ -419,7 +432,13 @@ func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement strin
 		return &sweep.Result{Summary: o.Summary(), Run: report.Seed{Fingerprint: o.Fingerprint()}}, ""
 	}
 	defer h.state.rewind(h.state.get())
-	r := h.firstRun(h.t, input{Run: sweep.Run{Seed: job.Seed}})
+	if job.Until > 0 {
+		h.sweep.Until = time.UnixMilli(job.Until)
+	}
+	r := h.timedRun(h.t, input{Run: sweep.Run{Seed: job.Seed}})
+	if r.result.CutOff != "" {
+		return &r.result, ""
+	}
 	h.printLine(h.t, r)
 	if err := r.out.CaptureErr; err != nil {
 		r.result.Probes = append(r.result.Probes, trial.Warning(err.Error()))
