@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/oracle"
 )
@@ -36,6 +37,7 @@ func TestExpiredLease(t *testing.T) {
 }
 
 func TestLateRead(t *testing.T) {
+	testbin.ExpectNotice(t, "returned an error, and the test passed")
 	read := func(value int, accept bool) func(*dst.World) {
 		return func(*dst.World) {
 			r := oracle.NewRegister(7)
@@ -53,6 +55,7 @@ func TestLateRead(t *testing.T) {
 }
 
 func TestUnfinishedAndAcceptedEffectsPass(t *testing.T) {
+	testbin.ExpectNotice(t, "returned an error, and the test passed")
 	dst.Run(t, func(*dst.World) {
 		unfinished := oracle.NewEffects[int](oracle.ExactlyOnce)
 		_ = unfinished.Check()
@@ -147,6 +150,7 @@ func TestShortWaitForRepeatsGetsANotice(t *testing.T) {
 }
 
 func TestKnownViolationHidesNoOther(t *testing.T) {
+	testbin.ExpectNotice(t, "had a known failure")
 	compare := func(found ...int) func(*dst.World) {
 		return func(w *dst.World) {
 			e := oracle.NewEffects[int](oracle.ExactlyOnce | oracle.InOrder)
@@ -165,6 +169,7 @@ func TestKnownViolationHidesNoOther(t *testing.T) {
 }
 
 func TestMayLoseInCrash(t *testing.T) {
+	testbin.ExpectNotice(t, "returned an error, and the test passed")
 	for name, c := range map[string]struct {
 		end   func(*dst.Host)
 		loses bool
@@ -191,6 +196,7 @@ func TestMayLoseInCrash(t *testing.T) {
 }
 
 func TestUnknownHost(t *testing.T) {
+	testbin.ExpectNotice(t, "1 was acknowledged, but is not present")
 	type effects = oracle.Effects[int]
 	for _, allow := range []func(*effects, string, time.Duration) *effects{(*effects).MayLose, (*effects).MayLoseInCrash} {
 		dst.Run(t, func(w *dst.World) {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/oracle"
 	"github.com/dstkit/dst/simnet"
 )
@@ -98,6 +99,7 @@ func TestRecordingChangesNothing(t *testing.T) {
 
 // A violation names hosts and virtual times, at the moment at which it comes about.
 func TestViolationInAWorld(t *testing.T) {
+	testbin.ExpectNotice(t, "returned an error, and the test passed")
 	dst.Run(t, func(w *dst.World) {
 		r := oracle.NewSet[int]() // for a set, a search is needed
 		a, b := w.Host("a"), w.Host("b")

@@ -21,7 +21,8 @@ func ExpectNotice(t testing.TB, part string) {
 	t.Cleanup(func() {
 		t.Helper()
 		given, _ := expected.LoadAndDelete(e)
-		if !given.(bool) && !t.Skipped() {
+		ranInFull := !t.Skipped() && !FiltersSubtests(t.Name())
+		if ranInFull && !given.(bool) {
 			t.Errorf("expected a notice with %q, found none", part)
 		}
 	})

@@ -28,10 +28,6 @@ func Notice(message string) {
 	}
 }
 
-// HideNotices leaves notices in the standard output, which go test hides if the tests pass. It is for
-// the init functions of dst's own tests that provoke them.
-func HideNotices() { noticeFile = "" }
-
 // OutputShown reports whether the standard output is the best way to the user. With -json it is
 // not: the tools that read it hide the output of passing tests too.
 func OutputShown() bool { return noticeFile == "" || Flag("v") == "true" }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 )
 
@@ -67,6 +68,7 @@ func TestFaultsWaitForProgress(t *testing.T) {
 }
 
 func TestWorkloadWithoutSuccessesGetsFaults(t *testing.T) {
+	testbin.ExpectNotice(t, "failed for over three quarters of the time")
 	crashes := func(firstSuccess time.Duration) (n int) {
 		dst.Run(t, func(w *dst.World) {
 			clients := slowStarter(w, 0, firstSuccess)

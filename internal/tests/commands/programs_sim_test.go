@@ -15,6 +15,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/kernel/native/stub"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // needCommands skips the test on a machine that refuses installed programs. CI checks that it does not.
@@ -148,6 +149,7 @@ func TestFaults(t *testing.T) {
 }
 
 func TestFailures(t *testing.T) {
+	testbin.ExpectNotice(t, "failed (exit status 127)")
 	program, dir := buildABI(t), t.TempDir()
 	content, err := os.ReadFile(program)
 	if err != nil {

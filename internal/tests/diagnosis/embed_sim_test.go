@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 func replayLog() {
@@ -48,6 +49,7 @@ func slowAfterCrash(w *dst.World) *dst.Embedded[int] {
 }
 
 func TestSlowOpenIsNoHang(t *testing.T) {
+	testbin.ExpectNotice(t, "failed for over three quarters of the time")
 	for _, kinds := range []dst.Kinds{dst.Crashes, dst.DefaultKinds} {
 		dst.Run(t, func(w *dst.World) {
 			load := dst.Workload{Clients: 1, Until: 5 * time.Second, Checks: dst.AllChecks}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/oracle"
 )
 
@@ -87,6 +88,7 @@ func appendLog(excused bool) func(*dst.World) {
 }
 
 func TestMayLose(t *testing.T) {
+	testbin.ExpectNotice(t, "returned an error, and the test passed")
 	dst.Run(t, appendLog(false), dst.Seeds(50), dst.ExpectFailure("missing effect"))
 	dst.Run(t, func(w *dst.World) {
 		e := oracle.NewEffects[int](oracle.ExactlyOnce).MayLose("db", time.Second)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // alone returns a test without faults, whose one client calls what setup returns.
@@ -209,6 +210,7 @@ func TestUnclosedBody(t *testing.T) {
 
 // The repetitions follow the body, which may have closed what the operations use.
 func TestClosedByBody(t *testing.T) {
+	testbin.ExpectNotice(t, "could not tell a leak from a pool")
 	dst.Run(t, func(w *dst.World) {
 		jobs := make(chan int)
 		defer close(jobs)

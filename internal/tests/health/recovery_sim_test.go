@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 func op(name string, do func() error) dst.Op {
@@ -163,6 +164,7 @@ func TestOperationsNeedOneAnother(t *testing.T) {
 }
 
 func TestCountsOnEachOperation(t *testing.T) {
+	testbin.ExpectNotice(t, "cannot be checked")
 	dst.Run(t, func(w *dst.World) {
 		nothing := func() error { return nil }
 		clients := w.Host("app").Clients(dst.Workload{Checks: dst.AllChecks}, op("a", nothing), op("b", nothing))

@@ -12,9 +12,11 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 func TestStops(t *testing.T) {
+	testbin.ExpectNotice(t, "stops well if it is stopped first")
 	slow := func() error { time.Sleep(20 * time.Second); return nil }
 	for _, c := range []struct {
 		name    string
@@ -110,6 +112,7 @@ func TestShutdownGivesUpOnAClient(t *testing.T) {
 
 // Shutdown polls at about 0.5 s and 1 s, so it times out although the stream has ended in between.
 func TestShutdownMissesTheEndOfAPeersStream(t *testing.T) {
+	testbin.ExpectNotice(t, "only on connections of its peers")
 	dst.Run(t, alone(func(w *dst.World) func(int) error {
 		for _, names := range [][2]string{{"a", "b"}, {"b", "a"}} {
 			open := func() (func(), error) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/probe"
 	_ "github.com/dstkit/dst/testdata/badinit"
@@ -18,6 +19,7 @@ import (
 func forever() { select {} }
 
 func TestSkippedWorkFails(t *testing.T) {
+	testbin.ExpectNotice(t, "followed the expected one: deadlock")
 	broken := func(w *dst.World) *dst.Host { return w.Host("a").Env("BAD_INIT=no DSN") }
 	const inInit = ` never ran: host a ended during package initialization \(exit status 1\); last output: ".*no DSN"`
 	for _, c := range []struct {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 func TestDiskExcusesOnlyAPromptStop(t *testing.T) {
@@ -37,6 +38,7 @@ func TestDiskExcusesOnlyAPromptStop(t *testing.T) {
 }
 
 func TestOnlyRotExcusesForGood(t *testing.T) {
+	testbin.ExpectNotice(t, "Chaos injected no fault")
 	stopLate := func(kind dst.Kinds) func(*dst.World) {
 		return func(w *dst.World) {
 			app := w.Host("app", func() error { select {} })

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/simfs"
 	"github.com/dstkit/dst/simnet"
 )
@@ -84,6 +85,7 @@ func hasOutage(w *dst.World) bool {
 }
 
 func TestExcusesExpire(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	const exitAt = 5 * time.Hour
 	test := func(fault func(scene)) func(*dst.World) {
 		return func(w *dst.World) {
@@ -138,6 +140,7 @@ func TestExcusesExpire(t *testing.T) {
 
 // A process may learn of a fault only hours later, from a connection that the fault has broken.
 func TestDeadConnectionExcusesALateExit(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	for name, fault := range map[string]func(scene){
 		"reset":      func(s scene) { s.Net().Connections("api", "db")[0].Reset() },
 		"black hole": func(s scene) { s.Net().Connections("api", "db")[0].BlackHole() },
@@ -181,6 +184,7 @@ func ignoreErrors(c net.Conn) {
 
 // A black hole lasts for as long as the process waits on its connection.
 func TestLongTimeoutInABlackHole(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	dst.Run(t, func(w *dst.World) {
 		w.Host("web", func() error {
 			return http.ListenAndServe(":80", http.HandlerFunc(func(http.ResponseWriter, *http.Request) { time.Sleep(time.Hour) }))
@@ -224,6 +228,7 @@ func TestLaterConnectionsExcuseNothing(t *testing.T) {
 
 // Without Chaos, a function may exit to script its own crash, and the test then restarts it.
 func TestFunctionOutlivesAScenario(t *testing.T) {
+	testbin.ExpectNotice(t, "and stayed down")
 	test := func(delay time.Duration, then func(*dst.Host)) func(*dst.World) {
 		return func(w *dst.World) {
 			app := w.Host("app", func() error {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 type item struct{ names []string }
@@ -98,6 +99,7 @@ func onHost(f func()) func(*dst.World) {
 }
 
 func TestCatchAllsHideNoRuntimeError(t *testing.T) {
+	testbin.ExpectNotice(t, "followed the expected one: host app panicked")
 	abort := func() { _ = recover(); panic(http.ErrAbortHandler) }
 	for _, c := range []struct {
 		name, want string

@@ -22,8 +22,6 @@ import (
 	"github.com/dstkit/dst/simnet"
 )
 
-func init() { testbin.HideNotices() }
-
 func TestChild(t *testing.T) { child.Main(t) }
 
 func service(args ...string) func() error {
@@ -70,6 +68,7 @@ func wantListening(w *dst.World, hosts ...*dst.Host) {
 }
 
 func TestCrashOnlyServicesSurviveChaos(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	for _, recovery := range []time.Duration{50 * time.Millisecond, 40 * time.Second} {
 		t.Run(recovery.String(), func(t *testing.T) {
 			dst.Run(t, func(w *dst.World) {
@@ -85,6 +84,7 @@ func TestCrashOnlyServicesSurviveChaos(t *testing.T) {
 }
 
 func TestWaitReturnsOnceHostsAreBack(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	dst.Run(t, func(w *dst.World) {
 		db, api := deploy(w, 20*time.Second, "-startup=15s")
 		w.Chaos(dst.Chaos{Kinds: dst.Crashes}).Wait()
@@ -93,6 +93,7 @@ func TestWaitReturnsOnceHostsAreBack(t *testing.T) {
 }
 
 func TestScriptedFaultsExcuseExits(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	for name, fault := range map[string]func(w *dst.World, db, api *dst.Host){
 		"crash":  func(_ *dst.World, db, _ *dst.Host) { db.Crash() },
 		"stop":   func(_ *dst.World, db, _ *dst.Host) { db.Stop() },
@@ -130,6 +131,7 @@ func TestScriptedFaultsExcuseExits(t *testing.T) {
 
 // A server can be recovering without a restart, as during an election or PostgreSQL's crash recovery.
 func TestRecoveryWithinAProcess(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	// The database closes its port for 20 seconds after each client that it has lost.
 	touchy := func() error {
 		for ; ; time.Sleep(20 * time.Second) {
@@ -161,6 +163,7 @@ func TestRecoveryWithinAProcess(t *testing.T) {
 }
 
 func TestRestartsBackOff(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	dst.Run(t, func(w *dst.World) {
 		db, api := deploy(w, 0)
 		db.Crash()
@@ -183,6 +186,7 @@ func TestRestartsBackOff(t *testing.T) {
 }
 
 func TestStartOrderUnderChaos(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	dst.Run(t, func(w *dst.World) {
 		w.Host("db", database(3*time.Second))
 		api := w.Host("api", service("-needs=db:5432"))
@@ -193,6 +197,7 @@ func TestStartOrderUnderChaos(t *testing.T) {
 
 // Under Chaos, goroutines stall and links lose packets even while no fault is in effect.
 func TestStallsAndLostPacketsExcuseExits(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	watchdog := func() error {
 		for {
 			begin := time.Now()
@@ -327,6 +332,7 @@ func TestSignalExcusesItsExit(t *testing.T) {
 }
 
 func TestRestartAlways(t *testing.T) {
+	testbin.ExpectNotice(t, "and was restarted")
 	dst.Run(t, func(w *dst.World) {
 		job := w.Host("job", service("-life=1s", "-status=0")).RestartPolicy(dst.RestartAlways)
 		flaky := w.Host("flaky", service("-life=15s")).RestartPolicy(dst.RestartAlways)

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 )
 
@@ -236,6 +237,7 @@ func TestKnownPanicHidesNoOther(t *testing.T) {
 
 // A goroutine that exits with a lock held keeps the deferred calls from reaching recover.
 func TestExitBlocksRecovery(t *testing.T) {
+	testbin.ExpectNotice(t, "before the panic could be judged")
 	dst.Run(t, func(w *dst.World) {
 		w.Host("app").Do(func() {
 			var mu sync.Mutex
@@ -272,6 +274,7 @@ func TestRecoveredPanicDelaysNoEnd(t *testing.T) {
 
 // Some panic is always in progress in these programs, and each is recovered.
 func TestPanicsWithoutEnd(t *testing.T) {
+	testbin.ExpectNotice(t, "before the panic could be judged")
 	var restarting func()
 	restarting = func() {
 		defer func() {

@@ -76,9 +76,8 @@ func TestClientsSurviveTheirHost(t *testing.T) {
 	}, dst.AllowMissed())
 }
 
-func init() { testbin.HideNotices() }
-
 func TestClientsOutlastChaos(t *testing.T) {
+	testbin.ExpectNotice(t, "so the test checked little")
 	dst.Run(t, func(w *dst.World) {
 		w.Host("server", slowServer)
 		w.Chaos(dst.Chaos{Until: time.Minute})
