@@ -83,7 +83,8 @@ func (s *subject) declaration() event.Frame {
 }
 
 // runLimit returns the real time after which a run with a fault is stopped, given that of one without.
-func runLimit(clean time.Duration) time.Duration { return 20*time.Second + 10*clean }
+// It lets the watchdog find a spin first, which takes ten seconds of CPU time, also on a busy machine.
+func runLimit(clean time.Duration) time.Duration { return 2*time.Minute + 10*clean }
 
 // unended returns the result of a run that an error or its time limit has stopped.
 func unended(err error) *seed {
