@@ -209,7 +209,7 @@ func (r *recipe) load() {
 
 // run calls the build function in a world of its own.
 func (r *recipe) run(im *image.Image) (err error) {
-	s := &simulation{c: config{resources: limit.Defaults()}, body: func(w *World) {
+	s := &simulation{c: config{resources: limit.Defaults(), noQuirks: true}, body: func(w *World) {
 		h := w.Host(r.host)
 		r.build(w, h)
 		sched.Enter()

@@ -29,6 +29,7 @@ type config struct {
 	panic      bool // that hosts do is no failure
 	gc         bool // is what hosts can see
 	antithesis bool // assertions are probes
+	noQuirks   bool
 	lenient    bool // see life.Supervisor.Lenient
 
 	inexcusable []life.Exit // see life.Supervisor.Inexcusable
@@ -162,6 +163,13 @@ func MaxStall(d time.Duration) Option {
 	}
 	return func(c *config) { c.Stalls = trial.StallsUpTo(d) }
 }
+
+// NoQuirks makes hosts tidier than real machines: timers are punctual, directories list in sorted
+// order, file timestamps are exact, and process IDs and inode numbers only count up. By default, the
+// seed decides each of these and a few more, within what Linux and Go do; see docs/quirks.md.
+//
+// It is for tests that assert exact times on a host, and it hides the bugs that need a quirk.
+func NoQuirks() Option { return func(c *config) { c.noQuirks = true } }
 
 // Resources holds the limits that stop a runaway program. A seed that exceeds one fails, and the
 // test runs no further seeds. A zero field keeps the default; a negative one removes the limit.

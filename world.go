@@ -106,6 +106,7 @@ func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) 
 	w.sys.init(w)
 	w.work = w.sw.Workload("work")
 	w.rng = rand.New(w.work)
+	hook.Of(w.sw).Quirks = !c.noQuirks
 	if c.gc {
 		w.sw.CollectGarbage()
 	}

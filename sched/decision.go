@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -38,6 +39,7 @@ const (
 	ChooseFault     // a fault of the test's: whether it happens, and how
 	ChooseOperation // an operation of the test's workload
 	ChooseStall     // a goroutine is stalled; see [Plan.Stalls]
+	ChooseQuirk     // a host does what Linux or Go may do, instead of the tidiest thing; see [Plan.Quirks]
 	choices
 )
 
@@ -62,6 +64,7 @@ var choiceTexts = [choices]struct{ name, one, all string }{
 	ChooseFault:      {"fault", "%s (fault %d)", "%d faults"},
 	ChooseOperation:  {"operation", "%s %d", "%d operations"},
 	ChooseStall:      {"stall", "a goroutine of %s was stalled (visit %d of a site)", "%d stalls"},
+	ChooseQuirk:      {"quirk", "%[1]s", "%d quirks of Linux and Go"},
 }
 
 func (c Choice) String() string { return choiceTexts[c].name }
@@ -161,6 +164,8 @@ type decisions struct {
 	salt  uint64              // changes all draws, if not 0: see Redraw
 	again map[Decision]uint64 // how many decisions had a mark, by identity
 	bytes []byte              // change the draws of some: see Change
+
+	quirks []Decision // kept apart from made: see drawQuirk
 }
 
 // begin notes a decision. It returns the number with which it is drawn, and whether its draws
@@ -175,16 +180,11 @@ func (ds *decisions) begin(w *World, c Choice, about Subject, d Decision) (as ui
 		d.Again = ds.again[same]
 		ds.again[same]++
 	}
-	if p := ds.plan; p != nil && len(p.Drop) > 0 && slices.ContainsFunc(p.Drop, func(o Decision) bool { return o.identity(p.ByMark) == d.identity(p.ByMark) }) {
+	nth, kept := ds.plan.keeps(d)
+	if !kept {
 		return 0, true
 	}
-	if p := ds.plan; p != nil && !p.KeepsAll(c) {
-		kept, ok := p.kept[d.identity(p.ByMark)]
-		if !ok {
-			return 0, true
-		}
-		d.Nth = kept.Nth
-	}
+	d.Nth = nth
 	// Most decisions have no effect: no loss, no fault. Those are dropped as soon as the next begins.
 	if n := len(ds.made); n > 0 && !ds.drawn {
 		ds.made = ds.made[:n-1]
@@ -211,10 +211,15 @@ func (w *World) Decisions() []Decision {
 	if ds == nil {
 		return nil
 	}
-	if n := len(ds.made); n > 0 && !ds.drawn {
-		return ds.made[:n-1]
+	made := ds.made
+	if n := len(made); n > 0 && !ds.drawn {
+		made = made[:n-1]
 	}
-	return ds.made
+	if len(ds.quirks) > 0 {
+		made = slices.Concat(made, ds.quirks)
+		slices.SortStableFunc(made, func(a, b Decision) int { return cmp.Compare(a.At, b.At) })
+	}
+	return made
 }
 
 // Missing returns the decisions that the plan keeps and that the run never made, or that had no
@@ -238,6 +243,7 @@ func (w *World) Missing() (list []Decision) {
 type Plan struct {
 	Kinds  [ChooseStall]bool // all decisions of these kinds are kept …
 	Stalls bool              // … and all stalls …
+	Quirks bool              // … and all quirks …
 	Keep   []Decision        // … and these
 	ByMark bool              // identify those by their marks, where they have one, instead of by their numbers
 	Salt   uint64            // if not 0: draw the schedule and what the network and disks do anew, but no faults and operations
@@ -258,10 +264,29 @@ func (p *Plan) KeepAll(c Choice, all bool) { *p.kind(c) = all }
 
 // kind hides that Kinds cannot grow, since its length is part of the API.
 func (p *Plan) kind(c Choice) *bool {
-	if c == ChooseStall {
+	switch c {
+	case ChooseStall:
 		return &p.Stalls
+	case ChooseQuirk:
+		return &p.Quirks
 	}
 	return &p.Kinds[c]
+}
+
+// keeps reports whether the plan keeps a decision, and under which number. A nil plan keeps all.
+func (p *Plan) keeps(d Decision) (nth uint64, ok bool) {
+	if p == nil {
+		return d.Nth, true
+	}
+	id := d.identity(p.ByMark)
+	if slices.ContainsFunc(p.Drop, func(o Decision) bool { return o.identity(p.ByMark) == id }) {
+		return 0, false
+	}
+	if p.KeepsAll(d.Choice) {
+		return d.Nth, true
+	}
+	kept, ok := p.kept[id]
+	return kept.Nth, ok
 }
 
 // Follow makes the world follow a plan. It is called before Run.

@@ -136,7 +136,7 @@ func (w *World) loop() {
 			w.problem = &LimitError{Limit: time.Duration(w.limit - Epoch), Goroutines: w.describe(), Waits: w.noted(), Blocked: w.Blocked()}
 			return
 		}
-		w.jump(next)
+		w.jump(w.wakeTime(next))
 	}
 }
 

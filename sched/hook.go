@@ -59,6 +59,8 @@ type (
 
 		Tidy bool // see trial.Mode; set before the run
 
+		Quirks bool // hosts may have quirks, unless Tidy is set; set before the run
+
 		NoClauses bool // the observer needs no descriptions of faults
 
 		// Unplanned makes all further decisions follow the seed, whatever the plan, and leaves them
@@ -70,5 +72,8 @@ type (
 		StallFree      func(seed uint64) bool         // whether a seed has no stalls under any bound
 		ObserveClock   func(read func())              // has read called in kernel context when Go code reads the wall clock
 	}]
-	machineHooks = hook.Private[struct{ Stepped func(d int64) }]
+	machineHooks = hook.Private[struct {
+		Stepped func(d int64)
+		Quirk   func(*Machine, hook.Quirk) uint64 // set by the machine: see Machine.quirk
+	}]
 )

@@ -16,6 +16,7 @@ type Machine struct {
 	boots        int
 	clock        *rtClock // which package runtime reads, too
 	rate         rate
+	quirks       [hook.NumQuirks]quirkDraw
 	stalls       bool           // its goroutines may stall
 	held         int            // goroutines that faults keep at their lines
 	sent         int64          // when it last sent a message: see replyStalls
@@ -48,6 +49,7 @@ func (w *World) NewMachine(name string) *Machine {
 	if like := hook.Of(w).WallOf; like != nil {
 		m.clock.wall = like.Wall() - m.Monotonic()
 	}
+	hook.Of(m).Quirk = (*Machine).quirk
 	w.machines = append(w.machines, m)
 	m.stalls = w.stalls.everywhere
 	return m

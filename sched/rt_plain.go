@@ -52,6 +52,7 @@ func rtDraw()                                                  {}
 func rtWork(uint64) uint64                                     { return 0 }
 func rtWorkFrom(uint64) uint64                                 { return 0 }
 func rtNextTimer() int64                                       { return 0 }
+func rtNextTestTimer(bound int64) int64                        { return bound }
 func rtTimers() int64                                          { return 0 }
 func rtPendingTimers(*rtWorld, uint32, []int64) int            { return 0 }
 func rtEnter()                                                 {}

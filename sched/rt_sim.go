@@ -58,6 +58,7 @@ func rtDraw()
 func rtWork(key uint64) uint64
 func rtWorkFrom(n uint64) (was uint64)
 func rtNextTimer() int64
+func rtNextTestTimer(bound int64) int64
 func rtTimers() int64
 func rtPendingTimers(w *rtWorld, machine uint32, due []int64) int
 func rtEnter()

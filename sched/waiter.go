@@ -32,7 +32,7 @@ func (wt *Waiter) Wait(why string) {
 		// common one, costs no switch to the engine and back.
 		for w.rt.runnable == 0 && w.rt.stop == 0 && !wt.woken {
 			next := w.nextDue()
-			if next > w.limit {
+			if next > w.limit || w.wakeTime(next) > next {
 				break // the engine deals with it
 			}
 			w.jump(next)

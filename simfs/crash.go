@@ -85,6 +85,7 @@ func (d *Disk) PowerLoss(s *sched.Stream) {
 
 func (d *Disk) lose(c chooser) {
 	d.off = false
+	d.freeNumbers = nil // deleted files may come back
 	files := d.dirtyFiles()
 	risk := d.atRisk(files)
 	d.expire() // after atRisk, so that the observer learns that old writes were kept

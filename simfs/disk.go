@@ -45,6 +45,8 @@ type Disk struct {
 
 	fallbacks uint64 // the number given last to an inode of the hook Fallback
 
+	freeNumbers []uint64 // of deleted inodes, sorted
+
 	inMemory  bool // see MountMemory
 	off       bool // the power is gone
 	model     Model
@@ -161,7 +163,15 @@ func presetVar(v *Inode) {
 	v.PresetDir("tmp", 0o1777)
 }
 
+// now returns the timestamp for a change of a file.
 func (d *Disk) now() int64 {
+	if lag := d.own().ClockLag; lag != nil {
+		return d.exactNow() - lag()
+	}
+	return d.exactNow()
+}
+
+func (d *Disk) exactNow() int64 {
 	if d.clock != nil {
 		return d.clock()
 	}
@@ -170,7 +180,10 @@ func (d *Disk) now() int64 {
 
 // SetClock sets the clock for the times of files: the host's wall clock. Without it they
 // have the world's time.
-func (d *Disk) SetClock(now func() int64) { d.clock = now }
+func (d *Disk) SetClock(now func() int64) {
+	d.clock = now
+	d.own().ClockLag = nil
+}
 
 func (d *Disk) newInode(kind Kind, mode uint32) *Inode {
 	d.inodes++
@@ -195,6 +208,7 @@ func (dir *Inode) make(kind Kind, mode uint32) (*Inode, syscall.Errno) {
 		d.live++
 	}
 	n := d.newInode(kind, mode)
+	n.reused = d.reuseNumber()
 	if d.owner != nil {
 		n.uid, n.gid = d.owner()
 	}

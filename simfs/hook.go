@@ -28,6 +28,10 @@ type ownHooks struct {
 	// in its first call of log.Print, perhaps under a lock that a crash would keep from the test.
 	CachesZone bool
 
+	// The kernel sets these for its quirks. They may be nil.
+	ClockLag     func() int64 // how far file timestamps are behind the clock
+	ReusesInodes func() bool
+
 	// Install is set by the disk: see [Disk.install].
 	Install func(program External)
 

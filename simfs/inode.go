@@ -28,6 +28,8 @@ type Inode struct {
 	uid  uint32
 	gid  uint32
 
+	reused uint64 // the number of a deleted file that it shows instead of ino, or 0
+
 	nlink   uint32
 	opens   uint32 // open file descriptions and mappings
 	gone    bool   // neither linked nor open: its space is free
@@ -133,7 +135,7 @@ func (n *Inode) Size() int64 {
 // Stat returns the inode's attributes.
 func (n *Inode) Stat() Attr {
 	a := Attr{
-		Ino: n.ino, Kind: n.kind, Mode: n.mode, Nlink: n.nlink, UID: n.uid, GID: n.gid, Rdev: n.rdev,
+		Ino: n.shownNumber(), Kind: n.kind, Mode: n.mode, Nlink: n.nlink, UID: n.uid, GID: n.gid, Rdev: n.rdev,
 		Size: n.Size(), // first: it may find that a generated file changed
 	}
 	a.Atime, a.Mtime, a.Ctime = n.atime, n.mtime, n.ctime
@@ -154,7 +156,7 @@ func (n *Inode) Content() []byte {
 	b := n.gen()
 	if string(b) != n.last {
 		n.last = string(b)
-		n.mtime = n.disk.now()
+		n.mtime = n.disk.exactNow() // resolvers would miss a second change of /etc/hosts within a tick
 		n.ctime = n.mtime
 	}
 	return b
@@ -246,6 +248,7 @@ func (n *Inode) free() {
 		return
 	}
 	n.gone = true
+	n.freeNumber()
 	if d := n.disk; d.limited() {
 		d.used -= n.data.allocated()
 		d.live--

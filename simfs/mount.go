@@ -140,6 +140,7 @@ func (d *Disk) MountMemory() {
 	}
 	m := New(d.world, d.host)
 	m.clock, m.owner, m.inodes, m.inMemory = d.clock, d.owner, firstInMemory, true
+	m.own().ClockLag = d.own().ClockLag
 	root := m.newInode(Directory, 0o1777)
 	root.parent, root.name, root.loaded = dev, "shm", true
 	m.root = d.root // for paths, which lead through the mount point

@@ -111,6 +111,7 @@ func (n *Inode) copyAttr(from *Inode) {
 func (d *Disk) clone() *Disk {
 	d.dirtyFiles() // takes over what processes wrote through mappings
 	c := *d
+	c.freeNumbers = nil
 	c.arena, c.arenaSize = nil, 0
 	c.system, c.postponed = slices.Clip(d.system), slices.Clip(d.postponed)
 	copies := map[*Inode]*Inode{}

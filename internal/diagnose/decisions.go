@@ -100,6 +100,10 @@ func (q *inquiry) explainDecisions() {
 			continue
 		case n.choice == sched.ChooseOperation:
 			v = q.operations(n.decisions)
+		case n.choice == sched.ChooseQuirk && n.proof != report.Required:
+			continue
+		case n.choice == sched.ChooseQuirk:
+			v = q.quirks(n.decisions)
 		case len(n.decisions) > 1:
 			v = q.several(n, events)
 		case n.choice == sched.ChooseStall:
@@ -131,6 +135,47 @@ func (q *inquiry) explainDecisions() {
 			q.add(v)
 		}
 	}
+}
+
+// quirks describes quirks without which the minimized run passes. They may only shift a fault or a
+// race, so the evidence is vague unless they also decide the outcome under other schedules.
+func (q *inquiry) quirks(list []sched.Decision) report.Evidence {
+	v := report.Evidence{Topic: report.Quirk}
+	var clauses []string
+	for _, d := range list {
+		clauses = append(clauses, d.String())
+	}
+	v.Clause = strings.Join(clauses, ", and ")
+	disturbed := q.search.Faults() > 0 || shrink.Stalled(q.search.Made) > 0
+	if disturbed && slices.ContainsFunc(list, shrink.IsLateTimers) {
+		v.Topic = report.Timing
+		v.Vague = true
+		return v
+	}
+	v.Vague = !q.decideUnderOtherSchedules(list)
+	return v
+}
+
+// decideUnderOtherSchedules reports whether the failure recurs under several random schedules with
+// some decisions, and under none without them.
+func (q *inquiry) decideUnderOtherSchedules(list []sched.Decision) bool {
+	const enough = 3
+	recurred := 0
+	for n := uint64(1); n <= controlSchedules && recurred < enough; n++ {
+		with := q.search.Plan
+		with.Calm = nil
+		with.Deviations = nil
+		with.Salt += n
+		without := with
+		without.Drop = list
+		if !q.search.Run(trial.Request{Plan: &without}).Passed {
+			return false
+		}
+		if q.search.Fails(q.search.Run(trial.Request{Plan: &with})) {
+			recurred++
+		}
+	}
+	return recurred == enough
 }
 
 // several describes decisions that were only tested together.

@@ -222,6 +222,8 @@ func (q *inquiry) flakiness() report.Flakiness {
 			return cmp.Or(q.suspected, report.ByRandom)
 		case v.Topic == report.Clock:
 			return report.ByClock
+		case v.Topic == report.Quirk:
+			return report.ByQuirk
 		case v.Select:
 			return report.BySelect
 		case v.Topic == report.Schedule, v.Topic == report.Stall:

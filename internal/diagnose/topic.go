@@ -36,6 +36,7 @@ type strength int
 // faults. A fault whose effect is unknown follows the faults, packets and calls whose effect is known.
 const (
 	provenLoss     strength = iota + 1 // it says more than the power loss that caused it
+	provenQuirk                        // the failure needs it under other schedules too
 	provenStall                        // the longest stall of a run without faults, or the stall of a fault
 	provenEffect                       // a fault, with the operation that it broke
 	provenDraw                         // a map's order or a random number, in a run that needs no random fault
@@ -103,6 +104,10 @@ var topics = []topic{
 	{
 		name: report.Race, find: []search{(*inquiry).explainHolds},
 		required: strengths{provenStall, provenStall}, observed: asSuspect, leads: (*inquiry).proven, opening: failsAfter,
+	},
+	{
+		name:     report.Quirk,
+		required: strengths{provenQuirk, provenTiming}, observed: asSuspect, leads: (*inquiry).proven, opening: failsAfter,
 	},
 	{
 		name:     report.Timing,

@@ -128,12 +128,12 @@ func (r *Result) listings() (all []*listing) {
 
 // likelihood estimates the share of real runs in which a flaky test fails. It is good only for ranking.
 //
-// Seeds draw map orders, random numbers and the choices of select as real runs do. But they prefer
-// unusual schedules, and a real machine has a stall the less often, the longer it is.
+// Seeds draw map orders, random numbers, quirks and the choices of select as real runs do. But they
+// prefer unusual schedules, and a real machine has a stall the less often, the longer it is.
 func likelihood(f *ci.Finding) float64 {
 	const unusual, commonStall = 0.1, 100 * time.Microsecond
 	switch f.Kind {
-	case report.ByMapOrder, report.ByRandom, report.BySelect:
+	case report.ByMapOrder, report.ByRandom, report.BySelect, report.ByQuirk:
 		return f.Share
 	case report.ByClock:
 		return f.Chance

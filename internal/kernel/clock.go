@@ -39,10 +39,15 @@ const uptime = int64(time.Hour)
 //	the clocks of processor time     no                     no
 func (p *Process) clock(id int) (int64, syscall.Errno) {
 	switch id {
-	case clockRealtime, clockRealtimeCoarse, clockTAI:
+	case clockRealtime, clockTAI:
 		return p.now(), 0
-	case clockMonotonic, clockMonotonicRaw, clockMonoCoarse, clockBoottime:
+	case clockMonotonic, clockMonotonicRaw, clockBoottime:
 		return p.m.sm.Monotonic() - sched.Epoch + uptime, 0
+	case clockRealtimeCoarse:
+		return p.fileTime(), 0
+	case clockMonoCoarse:
+		now, errno := p.clock(clockMonotonic)
+		return now - now%p.m.tick(), errno
 	case clockProcessCPU, clockThreadCPU:
 		if p.guest != nil {
 			return p.guest.CPUTime(), 0
@@ -63,12 +68,16 @@ func (p *Process) sysClockGettime(c *Call) (uintptr, syscall.Errno) {
 	return 0, put(c.Ptr[1], &ts)
 }
 
-// sysClockGetres is clock_getres(2): all clocks count nanoseconds.
+// sysClockGetres is clock_getres(2): all but the coarse clocks count nanoseconds.
 func (p *Process) sysClockGetres(c *Call) (uintptr, syscall.Errno) {
-	if _, errno := p.clock(int(int32(c.Arg[0]))); errno != 0 || c.Ptr[1] == nil {
+	id := int(int32(c.Arg[0])) //nolint:gosec // the argument is a C int
+	if _, errno := p.clock(id); errno != 0 || c.Ptr[1] == nil {
 		return 0, errno
 	}
 	ts := syscall.NsecToTimespec(1)
+	if id == clockRealtimeCoarse || id == clockMonoCoarse {
+		ts.Nsec = p.m.tick()
+	}
 	return 0, put(c.Ptr[1], &ts)
 }
 

@@ -27,6 +27,7 @@
 //	                             IP sockets, their options, interfaces
 //	unix*.go, pipe.go, eventfd.go, epoll.go
 //	                             local IPC, and event loops
+//	quirk.go, listing.go         where the seed chooses among the behaviors of Linux
 //	system.go, proc.go, clock.go /etc, /proc, clocks
 //
 // # Kernel context

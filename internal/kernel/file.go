@@ -188,7 +188,7 @@ func (p *Process) sysRead(c *Call) (uintptr, syscall.Errno) {
 		if len(b) == 0 {
 			return 0, 0 // nothing is taken, unlike by recvfrom
 		}
-		return p.receive(c, f, b, 0, nil, nil)
+		return p.receive(c, f, b[:p.readSize(f, len(b))], 0, nil, nil)
 	}
 	if f.kind >= kindPipe {
 		n, errno := p.readSpecial(c, f, b)
@@ -420,17 +420,12 @@ func (p *Process) sysLseek(c *Call) (uintptr, syscall.Errno) {
 	f.off = off
 	// rewinddir(3) sees files that were made since the listing began.
 	if off == 0 {
-		f.names = nil
+		f.listing = nil
 	}
 	return uintptr(off), 0
 }
 
 // sysGetdents is getdents64(2).
-//
-// The names are taken once, when the listing begins, and f.off counts them. So
-// a program that removes files while it reads the directory, as os.RemoveAll
-// does, misses none and sees none twice. POSIX leaves open whether files that
-// are made meanwhile appear (readdir(3p)).
 func (p *Process) sysGetdents(c *Call) (uintptr, syscall.Errno) {
 	f := p.lookup(c.Arg[0])
 	switch {
@@ -447,21 +442,13 @@ func (p *Process) sysGetdents(c *Call) (uintptr, syscall.Errno) {
 		f.node.Accessed()
 	}
 	f.node.Happened(simfs.EventAccess)
-	if f.names == nil {
-		f.names = f.node.Names()
-	}
 	buf := p.scratch[:min(len(p.scratch), int(uint32(c.Arg[2])))]
 	used := 0
-	for ; f.off < int64(len(f.names))+2; f.off++ {
-		name := ".."
-		switch {
-		case f.off == 0:
-			name = "."
-		case f.off > 1:
-			name = f.names[f.off-2]
-		}
+	for _, entry := range p.m.unlisted(f) {
+		name := entry.name
 		n := f.node.Entry(name)
 		if n == nil {
+			f.off = entry.next
 			continue // removed since the listing began
 		}
 		// Struct linux_dirent64: 19 bytes before the name, a zero byte after
@@ -477,11 +464,12 @@ func (p *Process) sysGetdents(c *Call) (uintptr, syscall.Errno) {
 		clear(e)
 		// d_ino, d_off (where the next entry is), d_reclen, d_type and d_name.
 		*(*uint64)(unsafe.Pointer(&e[0])) = n.Stat().Ino
-		*(*int64)(unsafe.Pointer(&e[8])) = f.off + 1
+		*(*int64)(unsafe.Pointer(&e[8])) = entry.next
 		*(*uint16)(unsafe.Pointer(&e[16])) = uint16(size)
 		e[18] = byte(modeOf(n.Kind()) >> 12)
 		copy(e[19:], name)
 		used += size
+		f.off = entry.next
 	}
 	if used > 0 {
 		sched.CopyOut(c.Ptr[1], buf[:used])

@@ -116,11 +116,10 @@ func (p *Process) CloseRange(first, last uint32, cloexec bool) {
 	}
 }
 
-// NewThreadID returns a number that no process or thread of the machine has had.
+// NewThreadID returns a number that no process or thread of the machine has had in this boot.
 func (p *Process) NewThreadID() int {
 	p.m.use(limit.Processes, 1)
-	p.m.lastPID++
-	return p.m.lastPID
+	return p.m.takePID()
 }
 
 // Terminate ends the process by a signal's default action.

@@ -28,9 +28,9 @@ type Machine struct {
 	fs    *simfs.Disk
 	clock *simtime.Clock
 
-	first   *Process   // nil while the machine is down
-	others  []*Process // that live, or are zombies, in the order of their start
-	lastPID int        // pids grow over boots, so that no log shows one pid for two processes
+	first  *Process   // nil while the machine is down
+	others []*Process // that live, or are zombies, in the order of their start
+	pids   int        // how many process IDs have been assigned: see nextPID
 
 	used      limit.Set // see usage.go
 	notStored int64     // of the bytes written, those known to take no disk space
@@ -63,7 +63,7 @@ type Machine struct {
 // NewMachine declares a machine that has not booted. The caller may keep a
 // value of its own with it as owner: see [sched.Machine].
 func (k *Kernel) NewMachine(name string, owner any) *Machine {
-	m := &Machine{k: k, sm: k.w.NewMachine(name), lastPID: 999}
+	m := &Machine{k: k, sm: k.w.NewMachine(name)}
 	m.sm.Owner = owner
 	m.stack = k.net.AddHost(name)
 	m.fs = simfs.New(k.w, name)
@@ -71,6 +71,8 @@ func (k *Kernel) NewMachine(name string, owner any) *Machine {
 	m.fs.SetClock(m.sm.Wall)
 	m.fs.SetOwner(m.creator)
 	hook.Of(m.fs).Runs = m.runs
+	hook.Of(m.fs).ClockLag = m.sinceTick
+	hook.Of(m.fs).ReusesInodes = m.reusesInodes
 	m.install()
 	k.machines = append(k.machines, m)
 	hook.Of(m.sm).Stepped = m.stepped
@@ -115,6 +117,9 @@ func (m *Machine) Boot(opts Options) *Process {
 	m.hostname, m.inotifyInstances, m.inotifyWatches = "", 0, 0
 	if m.hadGuest {
 		m.fs.MountMemory()
+	}
+	if m.pids > 0 && m.quirk(hook.ReusedPIDs) != 0 {
+		m.pids = 0
 	}
 	p := m.newProcess(sp, opts)
 	m.first = p

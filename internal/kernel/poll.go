@@ -271,6 +271,9 @@ func PollTry(ctx uintptr, mode int) (res int, w *sched.Waiter, reason string) {
 		return res, nil, ""
 	}
 	h.state, h.waited = pollWait, true
+	if mode == 'r' {
+		pd.f.awaited = true
+	}
 	if h.reason == "" {
 		h.reason = [2]string{"read ", "write "}[half(mode)] + pd.f.name()
 	}
@@ -394,7 +397,7 @@ func PollUnblock(ctx uintptr) {
 		// The goroutine was woken by readiness but has not run. In some runs
 		// (see New) the close wins, and it is told that the descriptor is
 		// closed, as if the poller had not asked epoll in time.
-		if h.waited && h.state == pollReady && pd.k.lazy {
+		if h.waited && h.state == pollReady && pd.missesReadiness() {
 			h.state = pollNil
 		}
 		h.unblock(false)

@@ -36,7 +36,7 @@ func installMachine(proc *simfs.Inode, top func(dir *simfs.Inode, file string, g
 		for i := range processors {
 			line("cpu"+itoa(i), 1)
 		}
-		fmt.Fprintf(&b, "intr 0\nctxt 0\nbtime %d\nprocesses %d\nprocs_running 1\nprocs_blocked 0\nsoftirq 0 0 0 0 0 0 0 0 0 0 0\n", boot, p.m.lastPID)
+		fmt.Fprintf(&b, "intr 0\nctxt 0\nbtime %d\nprocesses %d\nprocs_running 1\nprocs_blocked 0\nsoftirq 0 0 0 0 0 0 0 0 0 0 0\n", boot, firstPID-1+p.m.pids)
 		return b.String()
 	})
 	// The load is none: how busy the real machine is must not reach a program

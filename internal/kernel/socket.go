@@ -364,6 +364,7 @@ func (p *Process) sysIoctl(c *Call) (uintptr, syscall.Errno) {
 	// FIONREAD is the next datagram for UDP, and all that has come for a stream
 	// (udp(7), tcp(7)).
 	case sioInq:
+		f.measured = true
 		var n int32
 		switch {
 		case f.kind == kindUDP:

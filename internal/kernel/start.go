@@ -71,7 +71,7 @@ func (p *Process) standardFiles() []*file { return []*file{p.lookup(0), p.lookup
 // spawn returns a new process with the attributes that fork(2) and execve(2) preserve. Its
 // descriptors, numbered from 0, share the offsets and flags of files.
 func (p *Process) spawn(prog *program, argv []string, files []*file) *Process {
-	c := p.m.newProcess(p.m.start(p.m.childName(prog, p.m.lastPID+1)), Options{Args: argv, Output: p.opts.Output, Executable: prog.path})
+	c := p.m.newProcess(p.m.start(p.m.childName(prog, p.m.nextPID())), Options{Args: argv, Output: p.opts.Output, Executable: prog.path})
 	p.m.use(limit.Processes, 1)
 	c.cwd, c.umask, c.nofile, c.creds, c.pgid = p.cwd, p.umask, p.nofile, p.creds, p.pgid
 	c.signals.began = p.signals.inherited()

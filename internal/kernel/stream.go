@@ -246,6 +246,7 @@ func (p *Process) receiveStream(c *Call, f *file, b []byte, m *syscall.Msghdr, f
 	}
 	done := p.progress
 	if flags&syscall.MSG_PEEK != 0 {
+		f.measured = true
 		n := 0
 		if n, errno = f.sock.tcp.Recv(p.scratch[:min(want, len(p.scratch))], true); errno == 0 {
 			if m != nil {

@@ -230,7 +230,7 @@ func (p *Process) sysUtime(c *Call) (uintptr, syscall.Errno) {
 	if errno = changeable(n, errno); errno != 0 {
 		return 0, errno
 	}
-	times := [2]int64{p.now(), p.now()}
+	times := [2]int64{p.fileTime(), p.fileTime()}
 	if c.Ptr[1] != nil {
 		if errno := get(&times, c.Ptr[1]); errno != 0 {
 			return 0, errno
@@ -248,7 +248,7 @@ func (p *Process) utimes(fd uintptr, pathPtr, ptr unsafe.Pointer) (uintptr, sysc
 	if errno = changeable(n, errno); errno != 0 {
 		return 0, errno
 	}
-	now := syscall.NsecToTimeval(p.now())
+	now := syscall.NsecToTimeval(p.fileTime())
 	times := [2]syscall.Timeval{now, now}
 	if ptr != nil {
 		if errno := get(&times, ptr); errno != 0 {

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"unsafe"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
@@ -150,12 +151,11 @@ func (u *unixSock) bindAbstract(name string) {
 }
 
 // autobind gives a socket that has no name an abstract one: five hexadecimal
-// digits (unix(7), "Autobind feature"). Linux begins at a random number; here
-// they are counted, so that a run is the same each time.
+// digits (unix(7), "Autobind feature"). Linux begins at a random number.
 func (u *unixSock) autobind() {
 	for u.addr == "" {
 		u.p.autobind++
-		hex := hexa(uint64(u.p.autobind & 0xfffff))
+		hex := hexa((u.p.m.quirk(hook.RandomAutobind) + uint64(u.p.autobind)) & 0xfffff)
 		name := "\x00" + "00000"[len(hex):] + hex
 		if u.p.abstract[abstractName{u.kind, name}] == nil {
 			u.bindAbstract(name)

@@ -555,6 +555,9 @@ func (p *Process) pullUnixStream(c *Call, u *unixSock, s *iovWriter, flags int, 
 		return 0, syscall.EINVAL
 	}
 	peek := flags&syscall.MSG_PEEK != 0
+	if peek {
+		u.f.measured = true
+	}
 	copied := p.progress
 	p.progress = 0
 	// The program's memory is filled up to here.

@@ -89,6 +89,7 @@ const (
 	Clock    Topic = "clock" // the time at which a hunted test runs
 	MapOrder Topic = "map order"
 	Random   Topic = "random" // a number that the program drew, or the seed of its generator
+	Quirk    Topic = "quirk"  // of Linux or Go, such as the order of a directory
 	Timing   Topic = "timing"
 	Database Topic = "database"
 	Workload Topic = "workload"
@@ -112,6 +113,7 @@ const (
 	BySelect   Flakiness = "select"   // its choice among ready cases
 	ByClock    Flakiness = "clock"    // the date or the time of day
 	BySchedule Flakiness = "schedule" // the order of goroutines, or a stall
+	ByQuirk    Flakiness = "quirk"    // of Linux or Go
 	ByUnknown  Flakiness = "unknown"  // no rerun has shown any of these
 )
 
@@ -122,6 +124,8 @@ func (f Flakiness) Title() string {
 		return "flaky by map order"
 	case ByRandom:
 		return "flaky by random numbers"
+	case ByQuirk:
+		return "flaky by a quirk of Linux or Go"
 	case ByClock:
 		return "flaky by the clock"
 	case BySelect, BySchedule:

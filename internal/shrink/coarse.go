@@ -13,6 +13,7 @@ import (
 func (s *Search) Coarsen() {
 	s.coarsened = true
 	s.listFaults()
+	s.removeQuirks()
 	if s.tryScenario(Only(s.Plan, sched.ChooseFault, nil), nil) {
 		s.removeKinds()
 		s.removeOperationNames()

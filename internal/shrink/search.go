@@ -107,7 +107,7 @@ var seed = maphash.MakeSeed() //dst:ignore globalrand hashes are only compared
 // hash is equal for requests that produce the same run.
 func hash(req trial.Request) uint64 {
 	p := req.Plan
-	h := maphash.Comparable(seed, p.Kinds) + maphash.Comparable(seed, p.Stalls) + maphash.Comparable(seed, req.Change) +
+	h := maphash.Comparable(seed, p.Kinds) + maphash.Comparable(seed, [...]bool{p.Stalls, p.Quirks}) + maphash.Comparable(seed, req.Change) +
 		maphash.Comparable(seed, [...]uint64{p.Salt, req.Future, uint64(req.From)})
 	for _, list := range [][]sched.Decision{p.Keep, p.Drop} {
 		h *= 31

@@ -6,6 +6,7 @@ package shrink
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -22,9 +23,13 @@ func DefaultSchedule() [][2]uint64 { return [][2]uint64{{0, 1 << 63}} }
 // Timing reports whether decisions of a kind only choose how long something takes.
 func Timing(c sched.Choice) bool { return c == sched.ChooseLatency || c == sched.ChooseTime }
 
-// IsFault reports whether a decision is not timing, a stall or an operation of the workload.
+// IsFault reports whether a decision is not timing, a stall, a quirk or an operation of the workload.
 func IsFault(d sched.Decision) bool {
-	return !Timing(d.Choice) && d.Choice != sched.ChooseStall && d.Choice != sched.ChooseOperation
+	switch d.Choice {
+	case sched.ChooseStall, sched.ChooseQuirk, sched.ChooseOperation:
+		return false
+	}
+	return !Timing(d.Choice)
 }
 
 // Size counts decisions, with all timing as one.
@@ -50,7 +55,8 @@ func Kinds(made []sched.Decision) []sched.Choice {
 	all := []sched.Choice{
 		sched.ChooseFault, sched.ChoosePower, sched.ChooseProbe, sched.ChooseClock, sched.ChooseWrite, sched.ChooseIO,
 		sched.ChooseName, sched.ChooseRule, sched.ChooseReorder, sched.ChooseDuplicate, sched.ChooseCorruption,
-		sched.ChooseBurst, sched.ChooseLoss, sched.ChooseStall, sched.ChooseOperation, sched.ChooseTime, sched.ChooseLatency,
+		sched.ChooseBurst, sched.ChooseLoss, sched.ChooseStall, sched.ChooseOperation, sched.ChooseQuirk,
+		sched.ChooseTime, sched.ChooseLatency,
 	}
 	return slices.DeleteFunc(all, func(c sched.Choice) bool {
 		return !slices.ContainsFunc(made, func(d sched.Decision) bool { return d.Choice == c })
@@ -61,6 +67,7 @@ func Kinds(made []sched.Decision) []sched.Choice {
 // time runs out. The steps that can remove most come first.
 func (s *Search) Minimize() {
 	s.listFaults()
+	s.removeQuirks()
 	// Drawn stalls depend on each other through their budget. Listed ones do not.
 	stalls := Of(sched.ChooseStall, s.Made)
 	if none, listed := Only(s.Plan, sched.ChooseStall, nil), Only(s.Plan, sched.ChooseStall, stalls); len(stalls) == 0 {
@@ -94,6 +101,24 @@ func (s *Search) listFaults() {
 	for c := range s.Plan.Kinds {
 		s.Plan.Kinds[c] = s.Plan.Kinds[c] && len(Of(sched.Choice(c), s.Made)) > 0
 	}
+}
+
+// removeQuirks tries without quirks. Late timers shift the whole run, so they may have to stay for
+// now. The plan then lists the remaining quirks, so that a smaller run gets no others.
+func (s *Search) removeQuirks() {
+	quirks := Of(sched.ChooseQuirk, s.Made)
+	s.Plan = Only(s.Plan, sched.ChooseQuirk, quirks)
+	if len(quirks) == 0 || s.try(Only(s.Plan, sched.ChooseQuirk, nil)) {
+		return
+	}
+	if i := slices.IndexFunc(quirks, IsLateTimers); i >= 0 && len(quirks) > 1 {
+		s.try(Only(s.Plan, sched.ChooseQuirk, quirks[i:i+1]))
+	}
+}
+
+// IsLateTimers reports whether a decision is the quirk that makes timers late.
+func IsLateTimers(d sched.Decision) bool {
+	return d.Choice == sched.ChooseQuirk && d.Nth == uint64(hook.LateTimers)
 }
 
 // exactFaults is how many faults may stay in order to keep the message as it was.
@@ -140,12 +165,12 @@ func (s *Search) removeNoise() {
 	_ = s.try(both, ordered, untimed) || s.try(ordered, untimed) || s.try(untimed)
 }
 
-// removeKinds tries without stalls and the kinds of packet faults of which there are many: first
-// without all of them, then without each. They disturb the timing of the whole run, so other timings
-// get a try.
+// removeKinds tries without stalls, quirks and the kinds of packet faults of which there are many:
+// first without all of them, then without each. They disturb the timing of the whole run, so other
+// timings get a try.
 func (s *Search) removeKinds() {
 	kinds := slices.DeleteFunc(Kinds(s.Made), func(c sched.Choice) bool {
-		if c == sched.ChooseStall {
+		if c == sched.ChooseStall || c == sched.ChooseQuirk {
 			return false
 		}
 		return c < sched.ChooseLoss || c > sched.ChooseRule || len(Of(c, s.Made)) <= Few

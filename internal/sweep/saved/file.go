@@ -38,8 +38,8 @@ import (
 // version 8 faults of datagrams, and version 9 "real" lines. Version 10 has the same lines, for a run
 // with other random numbers: see [trial.Mode.FormerNumbers]. A run with the former ones is written as
 // the oldest version from 4 on that can hold it. Version 11 adds steps at lines, stalls and damaged
-// files, and is for a run without [trial.Mode.FormerChaos]. Version 12 is for a run without
-// [trial.Mode.Tidy]. Any line may be or end with a comment.
+// files, and is for a run without [trial.Mode.FormerChaos]. Version 12 adds quirks, and is for a run
+// without [trial.Mode.Tidy]. Any line may be or end with a comment.
 const (
 	version         = 12
 	linesVersion    = 11

@@ -1,0 +1,87 @@
+//go:build dst
+
+package quirks
+
+import (
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+)
+
+// pidFile restarts a daemon. The bug takes the daemon itself for the owner of its stale PID file.
+func pidFile(w *dst.World, v variant) {
+	start := func() {
+		if data, err := os.ReadFile("/pid"); err == nil {
+			pid := must(strconv.Atoi(string(data)))
+			stale := syscall.Kill(pid, 0) != nil || v == correct && pid == os.Getpid()
+			if !stale {
+				w.Failf("already running")
+			}
+		}
+		write("/pid", strconv.Itoa(os.Getpid()))
+	}
+	h := w.Host("a")
+	h.Do(start)
+	h.Crash()
+	h.Boot(nil)
+	h.Do(start)
+}
+
+// childPID kills a child by its stored ID. The bug keeps only 16 bits.
+func childPID(w *dst.World, v variant) {
+	w.Program("worker", func() int { select {} })
+	w.Host("a").Do(func() {
+		cmd := exec.Command("/usr/bin/worker")
+		check(cmd.Start())
+		pid := cmd.Process.Pid
+		if v == buggy {
+			pid &= 0xffff
+		}
+		if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
+			w.Failf("kill: %v", err)
+		}
+	})
+}
+
+// message sends one write to host a. The bug expects it in one read.
+func message(from, network, address string, size int) func(*dst.World, variant) {
+	return func(w *dst.World, v variant) {
+		hosts := map[string]*dst.Host{"a": w.Host("a"), "b": w.Host("b")}
+		hosts[from].Go(func() {
+			time.Sleep(time.Second)
+			c := must(net.Dial(network, address))
+			time.Sleep(time.Second)
+			must(c.Write(make([]byte, size)))
+		})
+		hosts["a"].Do(func() {
+			c := must(must(net.Listen(network, address)).Accept())
+			buf := make([]byte, size)
+			if v == correct {
+				must(io.ReadFull(c, buf))
+			} else if must(c.Read(buf)) < size {
+				w.Failf("truncated message")
+			}
+		})
+	}
+}
+
+func TestSmallWritesArriveWhole(t *testing.T) {
+	dst.Run(t, func(w *dst.World) { message("b", "tcp", "a:80", 1400)(w, buggy) }, dst.Seeds(10))
+	dst.Run(t, func(w *dst.World) { message("a", "tcp", "127.0.0.1:80", 30_000)(w, buggy) }, dst.Seeds(10))
+}
+
+func reachesAutobound(v variant) bool {
+	address := must(net.Listen("unix", "")).Addr().String()
+	if v == buggy {
+		address = "@00001"
+	}
+	_, err := net.Dial("unix", address)
+	return err == nil
+}
