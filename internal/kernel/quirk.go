@@ -56,7 +56,7 @@ func (m *Machine) takePID() int {
 // The units in which Linux passes a large write to the reader of a stream.
 const (
 	ethernetUnit = 1448  // a TCP segment with timestamps
-	loopbackUnit = 32768 // half of the initial window
+	loopbackUnit = 32741 // half of the initial window
 	unixUnit     = 36544 // see sendUnixStream
 )
 

@@ -36,7 +36,7 @@ func (q Quirk) Clause(host string) string {
 	if q == LateTimers {
 		return "timers fired up to 1ms late, and together if they were due close to each other"
 	}
-	return host + " " + quirkTexts[q]
+	return "host " + host + " " + quirkTexts[q]
 }
 
 // The most by which a timeout is late under [LateTimers].

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
 )
 
 // pidFile restarts a daemon. The bug takes the daemon itself for the owner of its stale PID file.
@@ -84,4 +85,32 @@ func reachesAutobound(v variant) bool {
 	}
 	_, err := net.Dial("unix", address)
 	return err == nil
+}
+
+// drainsBeforeClose sends a last datagram to a blocked reader. The bug closes without waiting for it.
+func drainsBeforeClose(v variant) bool {
+	c := must(net.ListenPacket("udp", "127.0.0.1:53"))
+	received := make(chan bool, 1)
+	go func() {
+		_, _, err := c.ReadFrom(make([]byte, 1))
+		received <- err == nil
+	}()
+	time.Sleep(time.Second)
+	must(c.WriteTo([]byte{1}, c.LocalAddr()))
+	if v == buggy {
+		check(c.Close())
+	}
+	return <-received
+}
+
+func init() {
+	child.Tests["poller"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { onHost(drainsBeforeClose)(w, buggy) }, dst.Seeds(seeds))
+	}
+}
+
+// This case is not in the table, since NoQuirks does not hide its bug.
+func TestCloseOvertakesData(t *testing.T) {
+	child.RunIn(t, t.TempDir(), "poller", nil, "-dst.shrink=1m").Has(t, "before Go's poller noticed")
+	dst.Run(t, func(w *dst.World) { onHost(drainsBeforeClose)(w, correct) }, dst.Seeds(seeds))
 }

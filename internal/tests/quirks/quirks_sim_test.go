@@ -19,8 +19,8 @@ const (
 
 const (
 	timers    = "timers fired up to 1ms late"
-	unsorted  = "It fails because a listed a directory unsorted"
-	coarse    = "It fails because a had coarse file timestamps"
+	unsorted  = "It fails because host a listed a directory unsorted"
+	coarse    = "It fails because host a had coarse file timestamps"
 	shortRead = "a had a short read from a socket"
 	seeds     = 40
 )
@@ -39,13 +39,13 @@ var cases = []struct {
 	{"rename", onHost(renamesOnce), unsorted},
 	{"reload", onHost(noticesChange), coarse},
 	{"newer", onHost(findsNewFile), coarse},
-	{"rotation", onHost(noticesRotation), "It fails because a gave a new file the inode number of a deleted one"},
-	{"pidfile", pidFile, "It fails because a reused its process IDs after a restart"},
-	{"children", childPID, "It fails because a assigned process IDs with gaps"},
+	{"rotation", onHost(noticesRotation), "It fails because host a gave a new file the inode number of a deleted one"},
+	{"pidfile", pidFile, "It fails because host a reused its process IDs after a restart"},
+	{"children", childPID, "It fails because host a assigned process IDs with gaps"},
 	{"remote", message("b", "tcp", "a:80", 2000), shortRead},
 	{"loopback", message("a", "tcp", "127.0.0.1:80", 40_000), shortRead},
 	{"unix", message("a", "unix", "/run/s", 40_000), shortRead},
-	{"autobind", onHost(reachesAutobound), "It fails because a gave an unnamed Unix socket a random address"},
+	{"autobind", onHost(reachesAutobound), "It fails because host a gave an unnamed Unix socket a random address"},
 }
 
 func init() {

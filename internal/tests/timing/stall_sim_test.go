@@ -132,7 +132,7 @@ func TestStallsAreBounded(t *testing.T) {
 		}
 		longest = max(longest, time.Since(start)-rounds*period)
 		return true
-	}, dst.MaxStall(bound), dst.Twice())
+	}, dst.MaxStall(bound), dst.Twice(), dst.NoQuirks())
 	if most := bound + rounds*period/10 + time.Millisecond; longest < bound || longest > most {
 		t.Errorf("the longest delay is %v, want %v to %v", longest, bound, most)
 	}
