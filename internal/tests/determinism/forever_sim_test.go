@@ -3,6 +3,7 @@
 package determinism
 
 import (
+	"context"
 	"errors"
 	"math"
 	"net"
@@ -36,7 +37,9 @@ func TestForEver(t *testing.T) {
 				})
 				time.Sleep(time.Second) // until it listens
 				w.Host("client").Do(func() {
-					if _, err := net.DialTimeout("tcp", "10.0.0.1:80", time.Minute); !errors.Is(err, os.ErrDeadlineExceeded) {
+					// The deadlines of the socket and of the dial's context race.
+					_, err := net.DialTimeout("tcp", "10.0.0.1:80", time.Minute)
+					if !errors.Is(err, os.ErrDeadlineExceeded) && !errors.Is(err, context.DeadlineExceeded) {
 						w.Failf("dialling over a link that takes for ever: %v", err)
 					}
 				})
