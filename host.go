@@ -36,6 +36,8 @@ type Host struct {
 	current *boot // the running process, or else the last one
 	onDown  func()
 
+	lastExit hook.Exit
+
 	hostHooks
 	server      hook.Server
 	stopTimeout time.Duration // 0: the default

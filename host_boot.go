@@ -76,7 +76,6 @@ type boot struct {
 	tasks     []*task      // that the process has not finished
 	waits     []*wait      // that end with the process
 	timer     sched.Event  // kills a process that outlasts a planned stop, or restarts one that has ended
-	endedAt   time.Duration
 
 	exit   *event.Event     // nil unless events were requested
 	killer *event.Injection // the last attempt to end the process
@@ -224,7 +223,8 @@ func (h *Host) end(e life.Ending) {
 		who.ReplicaOf = w.firstReplica(h.name)
 	}
 	b.Finish(e, c)
-	b.endedAt = w.sw.Elapsed()
+	unclean := e.Cause == life.Overdue || e.ByItself() && e.Failed() && e.Signal != h.server.StopSignal
+	h.lastExit = hook.Exit{At: w.sw.Elapsed(), Text: e.Text, Unclean: unclean && b.Stopping}
 	if hooks := hook.Of(w.sw); e.Abrupt(c.Asked) {
 		hooks.Crashes = append(hooks.Crashes, hook.Crash{Host: h.name, At: w.sw.Elapsed(), Pauses: h.m.Pauses()})
 	}

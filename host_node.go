@@ -2,7 +2,6 @@ package dst
 
 import (
 	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -17,11 +16,7 @@ func (p provided) AppendArgs(args []string) {
 func (p provided) Exit() hook.Exit {
 	sched.Enter()
 	defer sched.Leave()
-	b := p.h.current
-	if b.End == nil {
-		return hook.Exit{}
-	}
-	return hook.Exit{At: b.endedAt, Text: b.End.Text, Overdue: b.End.Cause == life.Overdue}
+	return p.h.lastExit
 }
 
 func (p provided) Notice(message, detail string) {

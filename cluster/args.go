@@ -11,8 +11,9 @@ import (
 var (
 	continuation = regexp.MustCompile(`^\\[ \t\r]*(\n|$)`)
 	comment      = regexp.MustCompile(`^#+([ \t\r].*)?(\n|$)`)
-	operator     = regexp.MustCompile(`^([|&;<]+(\s|$)|[12&]?>)`)
-	variable     = regexp.MustCompile(`^\$[A-Za-z_]`)
+	operator     = regexp.MustCompile(`^([|&;<]+(\s|$)|[12&]?>|~/)`)
+	variable     = regexp.MustCompile(`^\$([A-Za-z_@*$]|\d\b)`)
+	escapedJSON  = regexp.MustCompile(`^[^\s"]*\\"`)
 	substitution = regexp.MustCompile("^(\\$[({]|`)")
 )
 
@@ -92,10 +93,12 @@ func (s *splitter) readWord() error {
 	for !s.atEnd() {
 		var err error
 		switch next := s.rest[:1]; {
-		case s.skip(continuation), s.unescape(` "'`):
+		case s.skip(continuation), s.unescape(` "'$&;`):
+		case strings.HasPrefix(s.rest, `\?`), strings.HasPrefix(s.rest, `\*`):
+			err = fmt.Errorf("expected single quotes around %s, whose backslash may or may not be for a shell", s.word+strings.Fields(s.rest)[0])
 		case s.expands():
 			err = s.needsShell()
-		case next == "{" || next == "[":
+		case (next == "{" || next == "[") && !escapedJSON.MatchString(s.rest):
 			err = s.readBrackets()
 		case next == `"` || next == "'":
 			err = s.readQuoted(next)

@@ -16,6 +16,7 @@ func TestSplitArgs(t *testing.T) {
 		"-a # it's $x\n-b #channel":      {"-a", "-b", "#channel"},
 		`-p=["a","b"] {"id":{"x":"\""}}`: {`-p=["a","b"]`, `{"id":{"x":"\""}}`},
 		`^\d+$ [::1]:80 a?b&c it's é à`:  {`^\d+$`, "[::1]:80", "a?b&c", "it's", "é", "à"},
+		`{\"a\":[1]} pa\$s a\&b`:         {`{"a":[1]}`, "pa$s", "a&b"},
 		`$2a$10$abc orders.>`:            {"$2a$10$abc", "orders.>"},
 	} {
 		got, err := splitArgs(text)
@@ -29,7 +30,8 @@ func TestSplitArgsRefuses(t *testing.T) {
 	for want, texts := range map[string][]string{
 		"closing quote":   {`-a "x`, `-a='x`, `"x\"`},
 		"closing bracket": {`-c={"id": 1}`},
-		"needs a shell":   {"-a $HOME", `-a="$HOME/x"`, "node${ID}", "$(hostname)", "`id`", "-a &", "-a >log", "2>&1", "-a | tee"},
+		"needs a shell":   {"-a $HOME", `-a="$HOME/x"`, "node${ID}", "$(hostname)", "`id`", "-a &", "-a >log", "2>&1", "-a | tee", `"$@"`, "$1", "~/x"},
+		"single quotes":   {`d\?a=1`},
 	} {
 		for _, text := range texts {
 			got, err := splitArgs(text)

@@ -27,7 +27,7 @@ func (c *Cluster[C]) await(goal string, nodes []*member[C], attempt func() error
 func (c *Cluster[C]) poll(nodes []*member[C], patience time.Duration, attempt func() error) error {
 	start := c.w.Elapsed()
 	lastProgress := start
-	nextRevival := revivalDelay
+	nextRevival := start + revivalDelay
 	downSince := map[*member[C]]time.Duration{}
 	for attempts := 1; ; attempts++ {
 		err := c.checkRunning(nodes, downSince)
@@ -45,6 +45,7 @@ func (c *Cluster[C]) poll(nodes []*member[C], patience time.Duration, attempt fu
 		if _, ok := errors.AsType[progressError](err); ok { // lost calls must not add up to a timeout
 			start += min(now-lastProgress, c.longTimeout())
 			lastProgress = now
+			nextRevival = now + revivalDelay
 		}
 		waited := now - start
 		if waited >= patience {
@@ -53,9 +54,9 @@ func (c *Cluster[C]) poll(nodes []*member[C], patience time.Duration, attempt fu
 		if attempts == 1 && !c.former {
 			c.w.Logf("cluster: retrying: %v", err)
 		}
-		if waited >= nextRevival {
+		if now >= nextRevival {
 			c.revive(err)
-			nextRevival = c.w.Elapsed() - start + revivalDelay
+			nextRevival = c.w.Elapsed() + revivalDelay
 		}
 		sleep(min(firstPause+(now-lastProgress)/4, revivalDelay, patience-waited))
 	}

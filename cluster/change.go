@@ -78,18 +78,18 @@ func (c *Cluster[C]) remove(m *member[C], leave func(context.Context, C, *Node) 
 
 	sleep(c.spec.Load.Timeout) // for the calls that have already chosen it
 	if m.Running() && !c.former {
-		c.stop(m)
+		m.supervised.Store(false)
+		m.Stop()
+		c.noticeStop(m, "after it had left")
 	}
 	_ = m.Err() // see supervise
 	m.Boot(nil)
 }
 
-// stop stops a node that has left. The faults may explain why that goes wrong, so it is only a notice.
-func (c *Cluster[C]) stop(m *member[C]) {
-	m.supervised.Store(false)
-	m.Stop()
-	if exit := m.simulator().Exit(); exit.Overdue || m.Err() != nil {
-		c.notice("a node that had left did not stop cleanly", "it "+exit.Text)
+// noticeStop reports a graceful stop that has gone wrong. The faults may explain that.
+func (c *Cluster[C]) noticeStop(m *member[C], when string) {
+	if exit := m.simulator().Exit(); exit.Unclean {
+		c.notice("a node did not stop cleanly "+when, "it "+exit.Text)
 	}
 }
 
@@ -140,31 +140,39 @@ func (c *Cluster[C]) upgrade(until time.Duration) {
 	}
 	members := c.members()
 	pause := (until - c.w.Elapsed()) / time.Duration(len(members)+1)
-	c.upgrading.Store(!c.former)
-	defer c.upgrading.Store(false)
+	c.needsVotes.Store(!c.former)
+	defer c.needsVotes.Store(false)
 	due := c.w.Elapsed()
-	for _, i := range c.w.Stream("cluster upgrade").Perm(len(members)) {
+	for done, i := range c.w.Stream("cluster upgrade").Perm(len(members)) {
 		due += pause
 		if c.former {
 			due = c.w.Elapsed() + pause
 		}
 		sleep(max(due-c.w.Elapsed(), time.Second))
+		isLast := done == len(members)-1
+		if isLast && c.unaided && c.hasAllNodes() { // its upgrade would hide that the versions do not mix
+			sleep(until - c.w.Elapsed())
+			c.settle("during the upgrade, ", members)
+		}
 		members[i].Upgrade(c.spec.Upgrade)
+		c.noticeStop(members[i], "for its upgrade")
 		c.makeUpForLoad()
 	}
+}
+
+// hasAllNodes reports whether each node has to work as soon as the faults have ended.
+func (c *Cluster[C]) hasAllNodes() bool {
+	return !c.spec.Chaos.Degraded && c.kinds()&dst.RottingDisks == 0
 }
 
 // makeUpForLoad runs the operations on a mix of versions that has come too late for the clients.
 func (c *Cluster[C]) makeUpForLoad() {
 	late := c.w.Elapsed() - time.Duration(c.loadStart.Load()) - c.spec.Load.Until
-	if late < 0 || c.former {
+	if late < 0 || c.former || !c.hasAllNodes() {
 		return
 	}
-	if late >= upgradePatience {
+	if late >= upgradePatience && c.ready() != nil {
 		c.notice("a node was upgraded over a minute after the faults; if a restarted node cannot show that it has caught up, set Chaos.Ready", "")
-	}
-	if c.spec.Chaos.Degraded {
-		return
 	}
 	c.settle("during the upgrade, ", c.members())
 	load := c.spec.Load

@@ -37,8 +37,7 @@ type Cluster[C any] struct {
 	faults atomic.Pointer[dst.Faults]
 	healed atomic.Bool // the faults and the clients have ended
 
-	leaderOnly atomic.Bool // followers refuse the reads of some workload
-	upgrading  atomic.Bool
+	needsVotes atomic.Bool             // an upgrade or an outage is waiting for nodes to catch up
 	revived    atomic.Pointer[revival] // the last one, until the cluster works
 
 	backoff time.Duration // that TCP and the service may have reached in an outage of checkFailover
@@ -54,6 +53,8 @@ type member[C any] struct {
 	w       *dst.World
 	library *dst.Embedded[C] // nil with a Main
 	client  C
+
+	beganAsFollower bool // it refused a write before the faults
 
 	supervised atomic.Bool  // it is joining or leaving, and may exit
 	joinedAt   atomic.Int64 // when Membership has added it, or 0

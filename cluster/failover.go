@@ -35,7 +35,7 @@ func (c *Cluster[C]) spareNodes() int {
 	limit := min(cmp.Or(c.spec.Chaos.Down, maxSize), len(c.targets()))
 	mayBeDamaged := c.faults.Load().Count(dst.RottingDisks|dst.LyingDisks) > 0
 	switch {
-	case mayBeDamaged || c.spec.Chaos.Degraded:
+	case mayBeDamaged:
 		return 0
 	case c.spec.Quorum:
 		return min(limit, c.minority())
@@ -55,7 +55,7 @@ func (c *Cluster[C]) checkFailover() {
 	spare := c.spareNodes()
 	outages := c.outages()
 	possible := spare > 0 && len(outages) > 0
-	if !possible || random.IntN(3) != 1 || !c.awaitReady() {
+	if !possible || random.IntN(3) != 1 {
 		return
 	}
 	how := outages[random.IntN(len(outages))]
@@ -76,9 +76,8 @@ func (c *Cluster[C]) checkFailover() {
 			"Log checks their replicas", detail)
 		return
 	}
-	others := nodes[spare:min(2*spare, len(nodes))]
-	if reason := c.ruleOutFixedLeader(absent, others, how); reason != "" {
-		c.w.Fatalf("failover violated: a majority makes no progress, %s\nwith %s %s: %v", reason, names(absent), how.state, stall)
+	if reason := c.ruleOutFixedLeader(absent, nodes[spare:], how); reason != "" {
+		c.w.Fatalf("failover violated: a majority makes no progress\nwith %s %s: %v\n%s", names(absent), how.state, stall, reason)
 	}
 	c.notice("the cluster does not fail over, as Quorum promises; Chaos.Degraded makes that a failure, "+
 		"and a service with a fixed leader sets Chaos.Down in place of Quorum", detail)
@@ -87,19 +86,28 @@ func (c *Cluster[C]) checkFailover() {
 // ruleOutFixedLeader returns why a fixed leader cannot explain that the cluster has stopped without some
 // nodes, or "". Such a service works without the others, and never without these.
 func (c *Cluster[C]) ruleOutFixedLeader(absent, others []*member[C], how outage) string {
-	switch {
-	case slices.ContainsFunc(c.unproven(), c.isIsolated):
-		return "since some nodes have never joined the cluster: they refuse all calls, and exchange no packets with it"
-	case len(others) > 0 && c.awaitReady() && c.tryWithout(others, how, c.patience()) != nil:
-		return "and neither does another one; if the service tolerates fewer failures than Quorum promises, set Chaos.Down"
-	case c.awaitReady() && c.tryWithout(absent, how, c.spec.Load.Until) == nil:
-		return "although the same one does in a second outage"
+	if slices.ContainsFunc(c.unproven(), c.isIsolated) {
+		return "some nodes have never joined the cluster: they refuse all calls, and get no packet from it"
+	}
+	const advice = "; one of the remaining nodes may not take part, or the service needs a lower Chaos.Down"
+	mayBeLeader := func(m *member[C]) bool { return !m.beganAsFollower }
+	if c.spec.Chaos.Degraded || !slices.ContainsFunc(absent, mayBeLeader) {
+		return "a fixed leader does not excuse that" + advice
+	}
+	for group := range slices.Chunk(others, len(absent)) {
+		if c.tryWithout(group, how, c.patience()) != nil {
+			return "the cluster also stops without " + names(group) + advice
+		}
+	}
+	if c.tryWithout(absent, how, c.spec.Load.Until) == nil {
+		return "the same majority does in a second outage"
 	}
 	return ""
 }
 
 // tryWithout returns nil if the cluster works during an outage of some nodes. It has to work afterward.
 func (c *Cluster[C]) tryWithout(absent []*member[C], how outage, patience time.Duration) (stall error) {
+	c.awaitReady()
 	c.w.Logf("cluster: expecting progress with %s %s", names(absent), how.state)
 	for _, m := range absent {
 		m.absent.Store(true)

@@ -274,7 +274,8 @@ func (l *feedLoad[C]) readNode(m *member[C], revision int64, r *round) error {
 	}
 	hasClients := l.loadStart.Load() != 0 && !l.healed.Load()
 	if !hasClients && !l.former {
-		steps = append(steps, func() error { return l.checkHistory(m) })
+		checkHistory := func() error { return l.checkHistory(m) }
+		steps = append(steps, func() error { return insist(checkHistory) })
 	}
 	return r.run(len(steps), func(i int) error { return steps[i]() })
 }
@@ -292,5 +293,14 @@ func (l *feedLoad[C]) watchNode(m *member[C], revision int64) error {
 	if l.follow(m, oldest, revision) == nil { // a store may also discard history by itself
 		return nil
 	}
-	return l.follow(m, revision, revision)
+	if l.former {
+		return l.follow(m, revision, revision)
+	}
+	return insist(func() error {
+		latest, err := l.writeLate()
+		if err != nil {
+			return err
+		}
+		return l.follow(m, latest, latest)
+	})
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // historyAttempts is how often a read of the past has to fail before the node counts as lacking it.
-const historyAttempts = 5
+const historyAttempts = 12
 
 // checkHistory checks that a node serves the past, while no client compacts it.
 func (l *feedLoad[C]) checkHistory(m *member[C]) error {
@@ -44,7 +44,7 @@ func (l *feedLoad[C]) checkOldHistory(m *member[C], last int64) error {
 	oldest := func() int64 {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return min(max(l.compacted+1, l.first), last)
+		return min(max(l.compacted, l.first), last)
 	}
 	if !l.listsNoPast {
 		l.noticeLack("a list fails at a revision that no client has compacted", insist(func() error { return l.listAt(m, oldest()) }))
@@ -64,7 +64,7 @@ func (l *feedLoad[C]) noticeLack(message string, err error) {
 	}
 }
 
-// insist repeats a read that fails, since the network may have lost it.
+// insist repeats a read that fails, since the network may have lost one of its calls.
 func insist(read func() error) (err error) {
 	for range historyAttempts {
 		err = read()

@@ -76,6 +76,5 @@ func (r *quorumReader[C]) learn(refused bool) {
 	case now-r.refusedSince >= r.c.followerGrace():
 		r.formed = true
 		r.leaderOnly = true
-		r.c.leaderOnly.Store(true)
 	}
 }

@@ -16,6 +16,8 @@ const (
 	readyDelay = time.Second
 )
 
+var errBehind = errors.New("it has not caught up")
+
 func (c *Cluster[C]) followsRestarts() bool { return c.spec.Chaos.Ready == nil && !c.spec.Durable }
 
 func (m *member[C]) isReady() bool { return m.readyAt.Load() == m.restarts.Load() }
@@ -25,7 +27,7 @@ func (m *member[C]) isReady() bool { return m.readyAt.Load() == m.restarts.Load(
 func (c *Cluster[C]) ready() error {
 	for _, m := range c.members() {
 		if !m.isReady() {
-			return m.wrap(errors.New("it has not caught up"))
+			return m.wrap(errBehind)
 		}
 	}
 	return nil
@@ -70,7 +72,7 @@ func (c *Cluster[C]) probe(m *member[C]) func() bool {
 			return false
 		}
 		err := caughtUp()
-		if !oracle.IsNotDone(err) || !c.upgrading.Load() {
+		if !oracle.IsNotDone(err) || !c.needsVotes.Load() {
 			return err == nil
 		}
 		refusals++
@@ -112,14 +114,27 @@ func (c *Cluster[C]) votes(follower *member[C]) bool {
 	return hasVoted
 }
 
-// awaitReady reports whether a cluster that has settled can afford to lose nodes.
-func (c *Cluster[C]) awaitReady() bool {
+// awaitReady waits until a cluster that has settled can afford to lose nodes. A node that cannot show
+// that it has caught up gets all the time that it may take.
+func (c *Cluster[C]) awaitReady() {
 	if ready := c.spec.Chaos.Ready; ready != nil {
-		return c.poll(c.members(), c.spec.Load.Patience, ready) == nil
+		_ = c.poll(c.members(), c.patience(), ready)
+		return
 	}
-	if c.ready() == nil {
-		return true
+	c.needsVotes.Store(true)
+	defer c.needsVotes.Store(false)
+	for _, m := range c.members() {
+		if m.isReady() {
+			continue
+		}
+		sleep(readyDelay)
+		caughtUp := c.probe(m)
+		_ = c.poll(c.members(), c.patience(), func() error {
+			if caughtUp() {
+				return nil
+			}
+			return m.wrap(errBehind)
+		})
+		m.readyAt.Store(m.restarts.Load())
 	}
-	sleep(readyDelay)
-	return !c.leaderOnly.Load() // otherwise each node has shown a new write
 }

@@ -41,6 +41,7 @@ func (c *Cluster[C]) learnWrites() {
 		least := writeAccepted
 		for index := 0; index < len(c.members()) && least > writeFails; index++ {
 			support, _ := c.writeThrough(l, index)
+			c.members()[index].beganAsFollower = support == writeRefused
 			least = min(least, support)
 		}
 		c.judges[i].support = least

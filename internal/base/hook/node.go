@@ -8,7 +8,7 @@ type Node interface {
 	// AppendArgs adds arguments to those that the host's programs have from dst.Main, if they have any.
 	AppendArgs(args []string)
 
-	// Exit describes the end of the host's process. It is zero while that runs.
+	// Exit describes the last process of the host that has ended.
 	Exit() Exit
 
 	// Notice has the sweep print a message, followed by a detail without its numbers.
@@ -22,5 +22,5 @@ type Node interface {
 type Exit struct {
 	At      time.Duration // since the world began
 	Text    string        // such as "exited with status 1"
-	Overdue bool          // it was killed at the end of its grace period
+	Unclean bool          // it was being stopped, and has failed or outlasted its grace period
 }

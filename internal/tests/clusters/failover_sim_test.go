@@ -3,6 +3,7 @@
 package clusters
 
 import (
+	"context"
 	"os"
 	"sync/atomic"
 	"testing"
@@ -155,4 +156,32 @@ func TestUpgradeOfRefusingFollowers(t *testing.T) {
 			w.Failf("the last upgrade was at %v, before %d writes", at, writesSince.Load())
 		}
 	})
+}
+
+// The followers refuse reads, so only an outage of one shows whether the other has rejoined.
+func TestRestartedFollowerMustRejoin(t *testing.T) {
+	run := func(recovery time.Duration) func(*dst.World) {
+		return func(w *dst.World) {
+			nodes := &census{w: w}
+			spec := quorumSpec(3)
+			spec.Main = nodes.main
+			spec.Chaos.Hosts = []string{"b", "c"}
+			c := cluster.New(w, spec)
+			votes := func(n *cluster.Node) bool {
+				return reaches(w, primary, n) && (nodes.restarts(n.Name()) == 0 || nodes.uptime(n.Name()) > recovery)
+			}
+			mayWrite := func(node string) error {
+				if node == primary && count(c.Nodes()[1:], votes) == 0 {
+					return errDown
+				}
+				return onlyLeader(node)
+			}
+			for _, n := range c.Nodes() { // they exchange no packets, so each has to serve some call
+				_ = c.Do(n, func(context.Context, string) error { return nil })
+			}
+			c.Run(newIdeal(mayWrite, onlyLeader).mapLoad())
+		}
+	}
+	t.Run("bug", func(t *testing.T) { fails(t, "failover violated", run(24*time.Hour)) })
+	t.Run("twin", func(t *testing.T) { sweep(t, run(40*time.Second)) })
 }

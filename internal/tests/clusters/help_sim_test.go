@@ -193,6 +193,12 @@ func TestNodeThatHasLeftStopsGracefully(t *testing.T) {
 	}
 	t.Run("panics", func(t *testing.T) { fails(t, "closed twice", run(func() error { panic("closed twice") })) })
 	t.Run("hangs", func(t *testing.T) { notices(t, "it outlasted SIGTERM", run(idle)) })
+	t.Run("exits", func(t *testing.T) {
+		notices(t, "it exited with status", run(func() error {
+			log.Fatal("close failed")
+			return nil
+		}))
+	})
 	t.Run("fails", func(t *testing.T) { notices(t, errDown.Error(), run(func() error { return errDown })) })
 	t.Run("twin", func(t *testing.T) { sweep(t, run(func() error { return nil })) })
 }
@@ -219,4 +225,20 @@ func TestLastReadsNeedNoLuck(t *testing.T) {
 	}
 	t.Run("bug", func(t *testing.T) { fails(t, "after the faults, the nodes serve every key.*node e", run("k5")) })
 	t.Run("twin", func(t *testing.T) { sweep(t, run("")) })
+}
+
+func TestLastUpgradeDoesNotHideIncompatibleVersions(t *testing.T) {
+	run := func(compatible bool) func(*dst.World) {
+		return func(w *dst.World) {
+			upgraded := &census{w: w}
+			spec := idleSpec(3)
+			spec.Upgrade = upgraded.main
+			spec.Chaos.Kinds = dst.ClockDrift
+			c := cluster.New(w, spec)
+			isNew := func(n *cluster.Node) bool { return upgraded.boots[n.Index].Load() > 0 }
+			c.Run(ping(failsIf(func(string) bool { return !compatible && count(c.Nodes(), isNew)%3 != 0 })))
+		}
+	}
+	t.Run("bug", func(t *testing.T) { fails(t, "during the upgrade", run(false)) })
+	t.Run("twin", func(t *testing.T) { sweep(t, run(true)) })
 }

@@ -41,7 +41,7 @@ func (s shortMemory) run(w *dst.World) {
 		return s.err
 	}
 	spec := design{}.library()
-	spec.Sizes = []int{1}
+	spec.Sizes = []int{2}
 	spec.Chaos.Kinds = dst.ClockDrift
 	cluster.New(w, spec).Run(cluster.Feed(write, shortList, shortWatch, nil))
 }
@@ -59,7 +59,7 @@ func TestFeedChecksHistory(t *testing.T) {
 		{"no lists", shortMemory{0, all, 0, errDown}, "", "snapshot reads are not checked"},
 		{"no old lists", shortMemory{10, all, 0, errDown}, "", "a list fails at a revision"},
 		{"no long backlog", shortMemory{all, 10, 0, errDown}, "", "a watch fails on a backlog"},
-		{"discards history", shortMemory{10, 10, 0, errRefused}, "", ""},
+		{"discards history", shortMemory{1, 1, 0, errRefused}, "", ""},
 		{"refuses lists", shortMemory{0, all, 0, errRefused}, "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
