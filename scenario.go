@@ -255,8 +255,7 @@ func (s *Scenario) Duplicate(d time.Duration) *Scenario {
 
 // Fail makes the call at a point of [Host.BeforeFile] fail with an error such as [syscall.ENOSPC].
 // A failed fsync has Linux's effect: a power loss can take the data, even after a later fsync.
-// ENOSPC waits for a call that needs space, such as a write into a new block of 4 KiB. Such a write
-// stores the bytes before that block.
+// With ENOSPC, a write that extends a file across a multiple of 4 KiB stores the bytes before it.
 func (s *Scenario) Fail(err syscall.Errno) *Scenario {
 	if err == 0 {
 		panic("dst: Fail: expected an error such as syscall.EIO, found 0")

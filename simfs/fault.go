@@ -8,7 +8,6 @@ import (
 	"time"
 	"unsafe"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -21,7 +20,7 @@ type Faults struct {
 
 	ReadError  float64 // a read fails with EIO
 	WriteError float64 // a write fails with EIO, and writes nothing
-	NoSpace    float64 // a write that needs a new block, or making a file, fails with ENOSPC
+	NoSpace    float64 // a write, or making a file, fails with ENOSPC
 	ReadFlip   float64 // a read returns one wrong bit; the next read is right again
 
 	// SyncError is the chance that fsync fails with EIO. As on Linux, the pages count as
@@ -257,7 +256,7 @@ func (n *Inode) writeFault(b []byte, off int64) ([]byte, syscall.Errno) {
 		return b, 0
 	}
 	var fits int64
-	if !hook.Of(n.disk.world).Tidy {
+	if n.disk.actsFull() {
 		fits = n.backed(off, int64(len(b)))
 	}
 	switch {

@@ -56,7 +56,7 @@ func TestFaults(t *testing.T) {
 		d, n := newDisk()
 		for errno, f := range map[syscall.Errno]Faults{syscall.EIO: {WriteError: 1, ReadError: 1}, syscall.ENOSPC: {NoSpace: 1}} {
 			d.SetFaults(f, "/var/lib/*")
-			if got, e := n.WriteAt(page, 2*PageSize); got != 0 || e != errno {
+			if got, e := n.WriteAt(page, 0); got != 0 || e != errno {
 				t.Errorf("write: %d, %v; want %v", got, e, errno)
 			}
 			must(t, d, "/tmp/"+utoa(uint64(errno))) // no rule is for it
@@ -257,7 +257,7 @@ func TestNoSpaceStoresWhatFits(t *testing.T) {
 	d := New(sched.New(1), "a")
 	f := must(t, d, "/tmp/f")
 	ok(t, f.Allocate(AllocKeepSize, 0, PageSize))
-	d.SetFaults(Faults{NoSpace: 1})
+	d.Disturb(Faults{NoSpace: 1})
 	if n, errno := f.WriteAt(make([]byte, PageSize), 96); n != 4000 || errno != 0 {
 		t.Errorf("wrote %d, %v; want 4000 bytes", n, errno)
 	}

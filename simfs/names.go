@@ -3,8 +3,6 @@ package simfs
 import (
 	"strings"
 	"syscall"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // The operations that change names.
@@ -272,7 +270,7 @@ func (d *Disk) Rename(oldAt *Inode, oldPath string, newAt *Inode, newPath string
 	case old.kind == Directory && old.size() > 0:
 		return syscall.ENOTEMPTY
 	}
-	if old == nil || hook.Of(d.world).Tidy { // replacing an entry needs no space
+	if old == nil || !d.actsFull() { // replacing an entry needs no space
 		if errno := to.dir.makeFault(); errno != 0 {
 			return errno
 		}

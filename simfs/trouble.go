@@ -3,12 +3,15 @@ package simfs
 import (
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
 // Disturb adds faults to those of [Disk.SetFaults], for all files. Of two chances the larger
 // one counts; latencies are added. Each call replaces the faults of the one before; the zero Faults
 // end them. The faults that a test has set stay as they are.
+//
+// Here, NoSpace fails only the calls that need a new block or directory entry.
 func (d *Disk) Disturb(f Faults) {
 	sched.Enter()
 	defer sched.Leave()
@@ -17,6 +20,12 @@ func (d *Disk) Disturb(f Faults) {
 		d.trouble = &f
 	}
 	d.faulty = len(d.rules) > 0 || d.trouble != nil
+}
+
+// actsFull reports whether ENOSPC spares the calls that need no space. That of SetFaults does not: the
+// test has chosen those files, and on a copy-on-write file system any write may fail.
+func (d *Disk) actsFull() bool {
+	return d.trouble != nil && d.trouble.NoSpace > 0 && !hook.Of(d.world).Tidy
 }
 
 // failing reports whether the disk is full, or SetFaults has made it worse than slow.

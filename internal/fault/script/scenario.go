@@ -64,7 +64,7 @@ func (s *Scenario) visited(v *track.Visit, verdict *point.Verdict) {
 	if s.Counts && s.trigger.Matches(&v.Visit) {
 		s.w.out.Visits = append(s.w.out.Visits, s.w.sw.Elapsed())
 	}
-	if s.phase != awaiting || !s.trigger.Reached(&v.Visit) || v.Call.Excludes(s.trigger.Err) {
+	if s.phase != awaiting || !s.trigger.Reached(&v.Visit) {
 		return
 	}
 	at, release := *v, func() {}
@@ -145,6 +145,9 @@ func (s *Scenario) disrupt(v *track.Visit, verdict *point.Verdict, a point.Actio
 		if injects(sched.ClassDisk, fmt.Sprintf("%s's disk failed a call with %s", v.Host, point.ErrorName(a.Err)), v.Host) {
 			verdict.Err = a.Err
 			verdict.Partial = !w.request.FormerChaos
+			if v.Call.Excludes(verdict.Err) {
+				w.Note("the scenario's call needed no new block, so ext4 would not fail it with ENOSPC")
+			}
 			w.Host(s.trigger.Host).Excuse(false)
 		}
 	case a.Kind == point.Reject:
@@ -273,8 +276,6 @@ func (s *Scenario) verdict() (f *event.Failure, reached bool) {
 		return nil, s.phase != awaiting
 	case s.phase == due:
 		f.Message = fmt.Sprintf("%v: the body returned before the fault at the point %v began; call the scenario's Wait", s.place, t.Place)
-	case t.Seen >= max(t.Nth, 1):
-		f.Message = fmt.Sprintf("%v: ENOSPC cannot happen at the point %v, since its calls needed no new block; use EIO, or write more", s.place, t.Place)
 	case t.Seen > 0:
 		f.Message = fmt.Sprintf("%v: the scenario's point %v was reached %s, but Nth is %d", s.place, t.Place, text.Count(t.Seen, "time"), t.Nth)
 	default:

@@ -107,6 +107,7 @@ func TestFailStoresWhatFits(t *testing.T) {
 		{"large new file", syscall.ENOSPC, 0, 0, 20000, 4096},
 		{"overwrite and extend", syscall.ENOSPC, 8192, 100, 9000, 8092},
 		{"within a block", syscall.ENOSPC, 0, 0, 4096, 0},
+		{"overwrite", syscall.ENOSPC, 9000, 4000, 200, 0},
 		{"other error", syscall.EIO, 4000, 4000, 200, 0},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -50,9 +50,6 @@ func TestFullDiskFailsOnlyCallsThatNeedSpace(t *testing.T) {
 	for name, fill := range map[string]func(*dst.World, *dst.Host){
 		"chaos": func(w *dst.World, _ *dst.Host) { w.Chaos(dst.Chaos{Kinds: dst.FullDisks, Until: 10 * time.Second}) },
 		"size":  func(_ *dst.World, h *dst.Host) { h.Disk().SetSize(4096, 0) },
-		"scenario": func(w *dst.World, h *dst.Host) {
-			w.At(h.BeforeFile(dst.FileWrite, "*")).Fail(syscall.ENOSPC)
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			failed := share(t, 20, func(w *dst.World) (failed bool) {
@@ -96,5 +93,5 @@ func init() {
 }
 
 func TestImpossibleFullDiskIsReported(t *testing.T) {
-	child.Run(t, "needs-no-space").Has(t, "ENOSPC cannot happen at the point").HasNot(t, "no space left")
+	child.Run(t, "needs-no-space").Has(t, "no space left", "ext4 would not fail")
 }
