@@ -91,8 +91,11 @@ func (c *Cluster[C]) ruleOutFixedLeader(absent, others []*member[C], how outage)
 	}
 	const advice = "; one of the remaining nodes may not take part, or the service needs a lower Chaos.Down"
 	mayBeLeader := func(m *member[C]) bool { return !m.beganAsFollower }
-	if c.spec.Chaos.Degraded || !slices.ContainsFunc(absent, mayBeLeader) {
-		return "a fixed leader does not excuse that" + advice
+	if c.spec.Chaos.Degraded {
+		return "Degraded demands that of any majority" + advice
+	}
+	if !slices.ContainsFunc(absent, mayBeLeader) {
+		return "no fixed leader is absent, since only former followers are" + advice
 	}
 	for group := range slices.Chunk(others, len(absent)) {
 		if c.tryWithout(group, how, c.patience()) != nil {
@@ -124,7 +127,7 @@ func (c *Cluster[C]) tryWithout(absent []*member[C], how outage, patience time.D
 	for _, m := range absent {
 		m.absent.Store(false)
 	}
-	c.backoff = max(c.backoff, min(c.w.Elapsed()-start, tcpTimeout))
+	c.backoff = max(c.backoff, min(c.w.Elapsed()-start, tcpTimeout).Round(time.Second))
 	c.w.HealAll()
 	c.settle("after an outage of some nodes, ", c.members())
 	return stall

@@ -78,6 +78,7 @@ func (calls machineCalls[C]) start(c *Cluster[C]) load[C] {
 		m.applies.Store(true)
 		return commands, nil
 	}
+	l.machine = calls.model
 	return l.load("submit", "every node applies a new command")
 }
 
@@ -88,6 +89,8 @@ type logLoad[C any] struct {
 	add    func(context.Context, C, string) error
 	read   func(*member[C]) ([]string, error)
 	model  *oracle.Effects[string]
+
+	machine *oracle.Machine // or nil
 
 	violation    atomic.Pointer[error]  // the first
 	acknowledged atomic.Pointer[string] // the last such entry
@@ -120,7 +123,12 @@ func (l *logLoad[C]) append(ctx context.Context, client int, value string) error
 func (l *logLoad[C]) inspect(nodes []*member[C]) func() error {
 	reads := l.newRound()
 	return func() error {
-		return reads.run(len(nodes), func(i int) error { return l.compare(nodes[i], *l.acknowledged.Load()) })
+		return reads.run(len(nodes), func(i int) error {
+			if l.machine != nil && hasRestored(l.machine, nodes[i].Node) { // only its next command shows where it is
+				return nil
+			}
+			return l.compare(nodes[i], *l.acknowledged.Load())
+		})
 	}
 }
 

@@ -1,6 +1,9 @@
 package cluster
 
-import "github.com/dstkit/dst/internal/base/hook"
+import (
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/oracle"
+)
 
 // simulator returns the few things that the package needs beyond dst's exported API.
 func (n *Node) simulator() hook.Node { return *hook.Of(n.Host) }
@@ -10,3 +13,6 @@ func (n *Node) simulator() hook.Node { return *hook.Of(n.Host) }
 func (c *Cluster[C]) notice(message, detail string) {
 	(*hook.Of(c.client)).Notice(message, detail)
 }
+
+// hasRestored reports whether a node has loaded a snapshot since its last command.
+func hasRestored(model *oracle.Machine, n *Node) bool { return hook.Of(model).Restored(n.Name()) }

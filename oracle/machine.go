@@ -33,12 +33,24 @@ type Machine struct {
 
 // A machineRecord is used between r.enter and r.leave.
 type machineRecord struct {
+	machineHooks
+
 	r          recorder // it has no operations; its verdict is the first violation
 	entries    map[uint64]*entry
 	positions  map[string]position // by node
 	leaders    map[uint64]step     // by term
 	jumps      []move              // from a node's highest index, if it has one, to the first of a new process
 	violations map[string]bool     // by guarantee
+}
+
+type machineHooks = hook.Private[struct{ Restored func(node string) bool }]
+
+// restored reports whether a node has loaded a snapshot since its last command. It may then have more
+// than [Machine.Applied] returns.
+func (m *machineRecord) restored(node string) bool {
+	m.r.enter()
+	defer m.r.leave(true)
+	return m.positions[node].restored
 }
 
 // A step is a report of a node.
@@ -79,6 +91,7 @@ type breach struct {
 // NewMachine returns the record of a machine that has applied nothing.
 func NewMachine() *Machine {
 	m := &machineRecord{entries: map[uint64]*entry{}, positions: map[string]position{}, leaders: map[uint64]step{}, violations: map[string]bool{}}
+	hook.In(&m.machineHooks).Restored = m.restored
 	register(hook.Oracle{Conclude: func() hook.Conclusion {
 		return hook.Conclusion{Checked: true, Informed: len(m.entries)+len(m.leaders) > 0}
 	}})
