@@ -219,11 +219,12 @@ func (h *Host) end(e life.Ending) {
 	if b.pkg != nil {
 		who.Program = b.pkg.name
 	}
-	if e.ByItself() && e.Failed() {
+	failed := e.ByItself() && e.Failed()
+	if failed {
 		who.ReplicaOf = w.firstReplica(h.name)
 	}
 	b.Finish(e, c)
-	unclean := e.Cause == life.Overdue || e.ByItself() && e.Failed() && e.Signal != h.server.StopSignal
+	unclean := e.Cause == life.Overdue || failed && e.Signal != h.server.StopSignal
 	h.lastExit = hook.Exit{At: w.sw.Elapsed(), Text: e.Text, Unclean: unclean && b.Stopping}
 	if hooks := hook.Of(w.sw); e.Abrupt(c.Asked) {
 		hooks.Crashes = append(hooks.Crashes, hook.Crash{Host: h.name, At: w.sw.Elapsed(), Pauses: h.m.Pauses()})

@@ -128,7 +128,8 @@ func (w appeal) decide() trial.Simulation {
 		var artifact bool
 		if isStall(f) {
 			alone := w.consult(control{faultFree: true, alone: c.number})
-			artifact = alone.stalled || !alone.complete && !alone.failed || faultFree().stalled
+			neverTried := !alone.complete && !alone.failed
+			artifact = alone.stalled || neverTried || faultFree().stalled
 		} else {
 			artifact = c.counted && f.Kind == event.FailedCheck && w.needsLowCount(f)
 			if faultFree().failed && !w.consult(control{faultFree: true, fullMix: true}).failed {
