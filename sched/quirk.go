@@ -19,11 +19,16 @@ func (m *Machine) quirk(q hook.Quirk) uint64 {
 	return d.key
 }
 
+func (w *World) hasQuirks() bool {
+	hooks := hook.In(&w.worldHooks)
+	return hooks.Quirks && !hooks.Tidy
+}
+
 // drawQuirk enables a quirk in half of the seeds. It does not use Stream.On, because it may be called
 // between the draws of another decision, and because a plan's salt must not change the result.
 func (m *Machine) drawQuirk(q hook.Quirk) uint64 {
 	w := m.w
-	if hooks := hook.Of(w); hooks.Tidy || !hooks.Quirks {
+	if !w.hasQuirks() {
 		return 0
 	}
 	d := Decision{Choice: ChooseQuirk, Key: Thing(m.name).Key(), Nth: uint64(q), At: w.Now()}
@@ -54,6 +59,10 @@ func (w *World) wakeTime(due int64) int64 {
 	test := w.machines[0]
 	punctual := test.quirks[hook.LateTimers] == quirkDraw{made: true}
 	if punctual || due <= w.rt.now || due >= w.limit {
+		return due
+	}
+	// The search may reorder the runtime's heap of timers, which must not change a run without quirks.
+	if !w.hasQuirks() {
 		return due
 	}
 	latest := w.queue.latestWake(0, min(due+int64(hook.RuntimeSlack), w.limit))
