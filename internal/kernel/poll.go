@@ -408,6 +408,7 @@ func PollUnblock(ctx uintptr) {
 func (pd *pollDesc) update() {
 	r, w := pd.f.ready()
 	if r {
+		pd.f.arrivedAt = pd.k.w.Now()
 		pd.half[0].unblock(true)
 	}
 	if w {

@@ -68,21 +68,34 @@ const (
 func (p *Process) readSize(f *file, size int) int {
 	waited := f.awaited
 	f.awaited = false
-	if size <= ethernetUnit || f.measured {
-		return size
-	}
-	if len(f.polls) == 0 || len(f.watches) > 0 {
+	if f.measured || len(f.polls) == 0 || len(f.watches) > 0 {
 		return size
 	}
 	unit, unread := f.arrivals()
-	units := (min(size, unread) - 1) / unit
 	// Within a host, all data has arrived when the write returns. Only a waiting reader is earlier.
-	if units <= 0 || unit != ethernetUnit && !waited {
-		return size
+	arriving := waited
+	offset := 0
+	if unit == ethernetUnit { // small writes share segments
+		arriving = p.k.w.Now()-f.arrivedAt < int64(time.Millisecond)
+		offset = f.burst % unit
 	}
+	if boundaries := (offset + min(size, unread) - 1) / unit; arriving && boundaries > 0 {
+		if units := p.arrivedUnits(f, boundaries); units > 0 {
+			size = units*unit - offset
+		}
+	}
+	f.burst += size
+	if size >= unread {
+		f.burst = 0
+	}
+	return size
+}
+
+// arrivedUnits returns at which of a read's boundaries between units it is cut, from 1, or else 0.
+func (p *Process) arrivedUnits(f *file, boundaries int) int {
 	key := p.m.quirk(hook.ShortReads)
 	if key == 0 {
-		return size
+		return 0
 	}
 	// The first large read is always cut, and later ones less and less, so bulk transfers stay fast.
 	const often = 4
@@ -90,9 +103,9 @@ func (p *Process) readSize(f *file, size int) int {
 	cut := draws.N(often+int(f.largeReads)) < often
 	f.largeReads++
 	if !cut {
-		return size
+		return 0
 	}
-	return unit * (1 + draws.N(units))
+	return 1 + draws.N(boundaries)
 }
 
 // arrivals returns the unit in which a socket receives a stream, and how many of its bytes are unread.

@@ -114,3 +114,37 @@ func TestCloseOvertakesData(t *testing.T) {
 	child.RunIn(t, t.TempDir(), "poller", nil, "-dst.shrink=1m").Has(t, "before Go's poller noticed")
 	dst.Run(t, func(w *dst.World) { onHost(drainsBeforeClose)(w, correct) }, dst.Seeds(seeds))
 }
+
+// receive has host a read a connection on which b has sent 3000 bytes.
+func receive(w *dst.World, read func(net.Conn)) {
+	w.Host("b").Go(func() {
+		time.Sleep(time.Second)
+		must(must(net.Dial("tcp", "a:80")).Write(make([]byte, 3000)))
+	})
+	w.Host("a").Do(func() { read(must(must(net.Listen("tcp", ":80")).Accept())) })
+}
+
+// records reads records that are smaller than a segment. The bug expects each in one read.
+func records(w *dst.World, v variant) {
+	receive(w, func(c net.Conn) {
+		record := make([]byte, 100)
+		for range 30 {
+			if v == correct {
+				must(io.ReadFull(c, record))
+			} else if must(c.Read(record)) < len(record) {
+				w.Failf("truncated record")
+			}
+		}
+	})
+}
+
+func TestQueuedDataIsReadWhole(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		receive(w, func(c net.Conn) {
+			time.Sleep(time.Second)
+			if n := must(c.Read(make([]byte, 4000))); n != 3000 {
+				w.Failf("read %d of 3000 bytes", n)
+			}
+		})
+	}, dst.Seeds(seeds))
+}

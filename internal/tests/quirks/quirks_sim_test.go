@@ -43,6 +43,7 @@ var cases = []struct {
 	{"pidfile", pidFile, "It fails because host a reused its process IDs after a restart"},
 	{"children", childPID, "It fails because host a assigned process IDs with gaps"},
 	{"remote", message("b", "tcp", "a:80", 2000), shortRead},
+	{"records", records, shortRead},
 	{"loopback", message("a", "tcp", "127.0.0.1:80", 40_000), shortRead},
 	{"unix", message("a", "unix", "/run/s", 40_000), shortRead},
 	{"autobind", onHost(reachesAutobound), "It fails because host a gave an unnamed Unix socket a random address"},
