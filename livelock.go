@@ -81,6 +81,15 @@ func locateSpin(f event.Failure, host string, samples []hook.Sample) event.Failu
 	return f
 }
 
+// noticeSpin names a loop that the end of the body has saved from the watchdog. It is called in kernel
+// context.
+func (w *World) noticeSpin() {
+	if loop := loopStack(hook.Of(w.sw).Spinning(w.sw)); len(loop) > 0 {
+		w.warnWith("a goroutine was still computing without blocking when the body returned, so it may loop without end",
+			fmt.Sprintf("in %s (%v)", loop[0].Func(), loop[0]))
+	}
+}
+
 // loopStack returns the stack of the loop in which a goroutine was sampled. The loop is in the
 // outermost function whose line varies, and the stack starts at the busiest line there.
 func loopStack(samples []hook.Sample) (loop []event.Frame) {

@@ -162,6 +162,7 @@ func (w *World) main(body func(*World)) {
 			w.warn("the world ended before a function passed to Host.Go started; use Host.Do to wait for it")
 		}
 	}
+	w.noticeSpin()
 	var notices []string
 	for c, n := range w.awaiting {
 		if n > 0 && !c.process.Dead() {

@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -50,4 +51,28 @@ func (w *World) sampleHolder() (holder, []uintptr) {
 	stack := make([]uintptr, 128)
 	h := rtHolder(w.rt, stack)
 	return h, trimStack(stack)
+}
+
+// A suspect is a goroutine whose burst is long, but not yet a spin.
+type suspect struct {
+	goid    uint64
+	samples []hook.Sample
+}
+
+// spinning returns the samples of a suspect that is still computing. It is called in kernel context.
+func (w *World) spinning() []hook.Sample {
+	s := w.watchdog.suspect.Load()
+	if s == nil {
+		return nil
+	}
+	computes := func(g goroutineInfo) bool { return g.goid == s.goid && g.reason == "runnable" }
+	for _, m := range w.machines {
+		for _, p := range m.processes {
+			infos := make([]goroutineInfo, p.rt.live+1)
+			if slices.ContainsFunc(infos[:rtList(p.rt, infos)], computes) {
+				return s.samples
+			}
+		}
+	}
+	return nil
 }

@@ -44,6 +44,8 @@ type watchdog struct {
 	spins  spinMeter
 	err    atomic.Pointer[SpinError]
 
+	suspect atomic.Pointer[suspect] // or nil; the engine reads this too
+
 	longest  time.Duration // that a step or a burst took
 	deadline time.Time     // of the run, or zero
 
@@ -177,11 +179,15 @@ func (d *watchdog) judge(w *World, h holder, b *burst) {
 		stuck = max(stuck, d.spins.length(b))
 	}
 	d.longest = max(d.longest, stuck)
-	if stuck < spinLimit/2 {
+	if stuck < spinLimit/20 {
+		if s := d.suspect.Load(); s != nil && s.goid == h.goid {
+			d.suspect.Store(nil)
+		}
 		return
 	}
 	if sampled, stack := w.sampleHolder(); sampled == h {
 		b.samples = append(b.samples, hook.Sample{Stack: stack})
+		d.suspect.Store(&suspect{h.goid, b.samples})
 	}
 	if stuck < spinLimit {
 		return

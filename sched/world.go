@@ -88,6 +88,7 @@ func New(seed uint64) *World {
 	hook.Of(w).Throttle = (*World).throttle
 	hook.Of(w).PauseAt = (*World).pauseAt
 	hook.Of(w).PeakPace = (*World).peakPace
+	hook.Of(w).Spinning = (*World).spinning
 	hook.Of(w).ExcessOf = excessOf
 	hook.Of(w).Stretch = func(w *World, from uint64) { w.rt.slowFrom = from }
 	hook.Of(w).Stretched = func(w *World, d int64) int64 { return rtStretched(w.rt, d) }

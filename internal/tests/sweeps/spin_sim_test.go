@@ -7,12 +7,15 @@ import (
 	"os"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/sweep/harness"
 	"github.com/dstkit/dst/internal/tests/child"
+	"github.com/dstkit/dst/sched"
 )
 
 // visitAll draws until it has seen three members, beside a ticker that shares its lock.
@@ -46,6 +49,15 @@ func every(n int, f func()) func() {
 	}
 }
 
+// hasSuspect reports whether the watchdog has noticed a long computation. How much virtual time that
+// takes depends on the machine.
+func hasSuspect() bool {
+	sched.Enter()
+	defer sched.Leave()
+	w := sched.Current()
+	return hook.Of(w).Spinning(w) != nil
+}
+
 func init() {
 	child.Tests["spin"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
@@ -58,6 +70,22 @@ func init() {
 			}
 			time.Sleep(10 * time.Minute)
 		}, dst.Seeds(3))
+	}
+	child.Tests["brief-spin"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			var blocks atomic.Bool
+			rest := func() {
+				if blocks.Load() {
+					select {}
+				}
+			}
+			w.Host("a", func() error { return visitAll(2, every(5000, rest)) })
+			for !hasSuspect() {
+				time.Sleep(100 * time.Millisecond)
+			}
+			blocks.Store(os.Getenv("BLOCKS") != "")
+			time.Sleep(100 * time.Millisecond)
+		}, dst.Seeds(1))
 	}
 	// Seed 7 computes for hours, in many short pieces.
 	child.Tests["endless-work"] = func(t *testing.T) {
@@ -93,4 +121,14 @@ func TestSeedEndsSoonAfterTheTime(t *testing.T) {
 	run("14s", "-dst.time=1ms", "-dst.seed=7").Has(t, message, "-dst.seed=7").HasNot(t, "spins", "passed")
 	run("1s", "-dst.time=1ms", "-dst.seeds=7-18", "-dst.workers=12").Has(t, message).HasNot(t, "worker ended")
 	run("1m", "-dst.time=1ms", "-dst.seed=6").Passes(t).HasNot(t, "cut off")
+}
+
+func TestSpinThatOutlivesTheBody(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("computes for seconds")
+	}
+	const notice = "may loop without end"
+	child.Run(t, "brief-spin").Passes(t).Says(t, notice, "spin_sim_test.go:")
+	child.RunEnv(t, "brief-spin", []string{"BLOCKS=1"}).Passes(t).HasNot(t, notice)
 }
