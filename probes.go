@@ -32,6 +32,8 @@ type probed struct {
 	active bool              // a Buggify fires under this seed
 	calls  map[string]uint64 // of a Buggify, by host
 	value  uint64            // of a Knob
+
+	example string // see trial.Reached
 }
 
 // Chances of Buggify and Knob: that a site is active under a seed, and that a call of one fires.
@@ -116,7 +118,9 @@ func (w *World) warn(message string) { w.probe(trial.Site{Kind: probing.Warning,
 // warnWith is like warn, and adds a detail that may differ between seeds, or be empty.
 func (w *World) warnWith(message, detail string) {
 	w.warn(message)
-	w.probe(trial.Site{Kind: probing.Warning, Name: message, Detail: text.WithoutNumbers(detail)}, true)
+	site := trial.Site{Kind: probing.Warning, Name: message, Detail: text.WithoutNumbers(detail)}
+	w.probe(site, true)
+	w.probes[site].example = fmt.Sprintf("%.300s", text.FirstLine(text.WithoutColors(detail)))
 }
 
 // buggify decides whether a call fires. That depends on the seed, the site, the host and how
@@ -152,7 +156,7 @@ func (w *World) reached() (list []trial.Reached) {
 	list = append(list, trial.Reached{Good: true})
 	for _, at := range slices.SortedFunc(maps.Keys(w.probes), trial.Site.Compare) {
 		p := w.probes[at]
-		list = append(list, trial.Reached{Site: at, Good: p.good && (at.Kind > probing.Unreachable || !p.bad)})
+		list = append(list, trial.Reached{Site: at, Good: p.good && (at.Kind > probing.Unreachable || !p.bad), Example: p.example})
 	}
 	return list
 }

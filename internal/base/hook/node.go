@@ -11,7 +11,7 @@ type Node interface {
 	// Exit describes the last process of the host that has ended.
 	Exit() Exit
 
-	// Notice has the sweep print a message, followed by a detail without its numbers.
+	// Notice has the sweep print a message, followed by a detail.
 	Notice(message, detail string)
 
 	// Tidy reports whether the run has trial.Mode.Tidy.

@@ -31,11 +31,13 @@ func (s Site) Compare(other Site) int {
 type Reached struct {
 	Site
 	Good bool `json:",omitempty"` // the condition held, the Buggify fired or the Knob was changed
+
+	Example string `json:",omitempty"` // the Detail with its numbers
 }
 
 // Warning returns the entry by which a run has its sweep print a notice.
 func Warning(message string) Reached {
-	return Reached{Site{Kind: probing.Warning, Name: message}, true}
+	return Reached{Site: Site{Kind: probing.Warning, Name: message}, Good: true}
 }
 
 // A Tally counts the seeds that reached a site, and those in which it was good.
@@ -43,6 +45,7 @@ type Tally struct {
 	Site
 	Reached, Good uint64
 	First         uint64 // the first seed that reached it
+	Example       string `json:",omitempty"` // of that seed
 }
 
 // Tallies are the tallies of a sweep.
@@ -63,6 +66,7 @@ func (t *Tallies) Add(seed uint64, sites []Reached) {
 		n := t.Of(r.Site)
 		if n.Reached == 0 {
 			n.First = seed
+			n.Example = r.Example
 		}
 		if n.Reached++; r.Good {
 			n.Good++

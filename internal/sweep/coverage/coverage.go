@@ -137,7 +137,7 @@ func describeWarning(n *trial.Tally, details trial.Tallies) string {
 	const shown = 5
 	notice := fmt.Sprintf("in %s, %s (-dst.seed=%d)", text.Count(n.Reached, "seed"), n.Name, n.First)
 	for _, d := range details[:min(len(details), shown)] {
-		notice += fmt.Sprintf("\nseed %d: %s", d.First, d.Detail)
+		notice += fmt.Sprintf("\nseed %d: %s", d.First, d.Example)
 	}
 	if more := len(details) - shown; more > 0 {
 		notice += fmt.Sprintf("\nand %d more", more)

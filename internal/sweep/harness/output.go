@@ -66,7 +66,7 @@ func (h *harness) noticeUncounted(r *run) {
 		}
 		notice := fmt.Sprintf("in the run of %s, %s", subject, p.Name)
 		for _, d := range sites.Details(p.Name) {
-			notice += "\n" + d.Detail
+			notice += "\n" + d.Example
 		}
 		h.notice(notice)
 	}

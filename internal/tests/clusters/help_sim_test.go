@@ -174,7 +174,7 @@ func TestRestartDoesNotHideTheExitOfANewNode(t *testing.T) {
 		}
 	}
 	t.Run("bug", func(t *testing.T) {
-		notices(t, "last output of d: … … no snapshot", run(2*time.Second))
+		notices(t, "no snapshot", run(2*time.Second))
 	})
 	t.Run("twin", func(t *testing.T) { sweep(t, run(0)) })
 }
@@ -194,7 +194,7 @@ func TestNodeThatHasLeftStopsGracefully(t *testing.T) {
 	t.Run("panics", func(t *testing.T) { fails(t, "closed twice", run(func() error { panic("closed twice") })) })
 	t.Run("hangs", func(t *testing.T) { notices(t, "it outlasted SIGTERM", run(idle)) })
 	t.Run("exits", func(t *testing.T) {
-		notices(t, "it exited with status", run(func() error {
+		notices(t, "it exited with status 1", run(func() error {
 			log.Fatal("close failed")
 			return nil
 		}))

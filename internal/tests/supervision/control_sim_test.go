@@ -40,7 +40,7 @@ func TestFaultExcusesOnlyWhatItCauses(t *testing.T) {
 			dst.Run(t, run(regularly), dst.Seeds(1), dst.AllowMissed(), dst.ExpectFailure("main of host a failed.*giving up"))
 		})
 		t.Run(name+"/twin", func(t *testing.T) {
-			testbin.ExpectNotice(t, "last output: … … giving up at tick …")
+			testbin.ExpectNotice(t, "giving up at tick ")
 			dst.Run(t, run(func(w *dst.World, _ int) bool { return !w.Net().Reaches("a", "b") }), dst.Seeds(5), dst.AllowMissed())
 		})
 	}
