@@ -54,7 +54,7 @@ var rules = []rule{
 		when{{Asked: Signal}, {Asked: Signal, Exposure: Fault, Chaos: Ended, Task: Awaited}}, Verdict{}},
 	{"is a function that calls `os.Exit`, the test has not called `Chaos`, and no [excuse has expired](#restarts)", exits,
 		when{{Main: Function}, {Main: Function, Exposure: Fault, Task: Background}}, Verdict{Seed: Noticed}},
-	{"exits with a nonzero status, soon after a fault or another host's recovery", exits,
+	{"exits with a nonzero status, soon after a fault or another host's recovery, but not in a [run without faults](#restarts)", exits,
 		when{
 			{Exposure: Fault}, {Exposure: Hiccup, Chaos: Target, Looping: true}, {Exposure: Recovery, Chaos: Ended, Looping: true}, {Exposure: Fault, Starting: true},
 			{Main: Function, Exposure: Fault, Chaos: Bystander, Task: Awaited},
