@@ -116,6 +116,7 @@ func TestOperationsNeedOneAnother(t *testing.T) {
 	if testing.Short() {
 		t.Skip("makes long experiments")
 	}
+	testbin.ExpectNotice(t, `"add" cannot be checked`)
 	for name, setup := range map[string]func() []dst.Op{
 		"after a fault": func() []dst.Op {
 			var l link

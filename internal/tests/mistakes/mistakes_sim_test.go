@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // The kinds of failure that can be a right report.
@@ -86,6 +87,9 @@ func TestTwins(t *testing.T) {
 	skipIfShort(t)
 	for _, p := range pairs {
 		t.Run(p.name, func(t *testing.T) {
+			if p.name == "SubscriberNotRemoved" {
+				testbin.ExpectNotice(t, "failed for over three quarters of the time")
+			}
 			dst.Run(t, func(w *dst.World) { p.program(w, false) })
 		})
 	}
