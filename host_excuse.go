@@ -59,7 +59,7 @@ func (s *simulation) reviewExits(w *World) {
 			return nil
 		}
 		strict := *s
-		strict.c.inexcusable = unprovoked
+		strict.c.inexcusable = &unprovoked
 		return &strict
 	}
 }

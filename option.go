@@ -32,7 +32,7 @@ type config struct {
 	noQuirks   bool
 	lenient    bool // see life.Supervisor.Lenient
 
-	inexcusable []life.Exit // see life.Supervisor.Inexcusable
+	inexcusable *[]life.Exit // see life.Supervisor; a pointer, so that the type is comparable
 
 	allowedLeaks *[]string // names of functions, or nil; a pointer keeps the type comparable
 }

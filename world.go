@@ -101,7 +101,9 @@ func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) 
 	w.net.Told = func(string, ...any) {} // a test may call it from the function that replaces it
 	hook.Of(w.sw).Violated = func(err error) { w.Failf("%v", err) }
 	w.supervisor.Lenient = c.lenient
-	w.supervisor.Inexcusable = c.inexcusable
+	if c.inexcusable != nil {
+		w.supervisor.Inexcusable = *c.inexcusable
+	}
 	w.watchExcuses()
 	w.sys.init(w)
 	w.work = w.sw.Workload("work")
