@@ -139,7 +139,7 @@ func (c *Cluster[C]) unproven() []*member[C] {
 	return slices.DeleteFunc(slices.Clone(c.members()), isProven)
 }
 
-// isIsolated reports whether a node has exchanged packets with no host but that of the clients.
+// isIsolated reports whether a node has received packets from no host but that of the clients.
 func (c *Cluster[C]) isIsolated(m *member[C]) bool {
 	network := c.w.Net()
 	return !slices.ContainsFunc(network.Hosts(), func(host string) bool {
@@ -150,7 +150,7 @@ func (c *Cluster[C]) isIsolated(m *member[C]) bool {
 	})
 }
 
-// noticeStrangers names the nodes of which nothing suggests that they belong to the cluster.
+// noticeStrangers gives a notice if nothing suggests that some node belongs to the cluster.
 func (c *Cluster[C]) noticeStrangers() {
 	if slices.ContainsFunc(c.unproven(), c.isIsolated) {
 		c.notice("some nodes refused every call and got no packet from a peer, so they may never have joined the cluster", "")

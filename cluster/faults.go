@@ -50,7 +50,7 @@ func (c *Cluster[C]) chooseChaos() dst.Chaos {
 // progress. The others go as far as the promises allow.
 func (c *Cluster[C]) chooseLimits() (down int, split bool) {
 	size := len(c.members())
-	minority := (size - 1) / 2
+	minority := c.minority()
 	most := size - 1
 	if c.spec.Durable {
 		most = size

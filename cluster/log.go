@@ -93,7 +93,7 @@ type logLoad[C any] struct {
 	machine *oracle.Machine // or nil
 
 	violation    atomic.Pointer[error]  // the first
-	acknowledged atomic.Pointer[string] // the last such entry
+	acknowledged atomic.Pointer[string] // the last entry that was acknowledged
 }
 
 func (l *logLoad[C]) load(operation, goal string) load[C] {
