@@ -83,19 +83,30 @@ func (l *feedLoad[C]) listAt(m *member[C], revision int64) error {
 }
 
 // replay returns nil if watches on a node get from one revision to another. A watch may end after any
-// change, and the next one resumes there.
+// change, and the next one resumes there. One that stays open has to go on by itself.
 func (l *feedLoad[C]) replay(m *member[C], from, last int64) error {
 	for {
 		w := l.watchFrom(m, from)
-		err := l.awaitRevision(w, last)
+		err := l.awaitBacklog(w, last)
 		l.client.Do(w.cancel)
 		next := w.next.Load()
-		if err == nil || next <= from {
+		if err == nil || next <= from || errors.Is(err, errSilent) {
 			return err
 		}
 		if next > last {
 			return nil
 		}
 		from = next
+	}
+}
+
+// awaitBacklog is like awaitRevision, but waits for as long as the watcher makes progress.
+func (l *feedLoad[C]) awaitBacklog(w *watcher[C], last int64) error {
+	for {
+		before := w.next.Load()
+		err := l.awaitRevision(w, last)
+		if !errors.Is(err, errSilent) || w.next.Load() == before {
+			return err
+		}
 	}
 }

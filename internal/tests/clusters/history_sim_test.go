@@ -74,3 +74,34 @@ func TestFeedChecksHistory(t *testing.T) {
 		})
 	}
 }
+
+func TestFeedDoesNotResumeASilentWatch(t *testing.T) {
+	// A watch replays a backlog in batches. The bug never sends the second one, and the twin is slow.
+	run := func(pause time.Duration) func(*dst.World) {
+		return func(w *dst.World) {
+			const batch = 10
+			watch := func(ctx context.Context, c caller, from int64, receive func(oracle.Change)) error {
+				_, current, _ := list(ctx, c, 0)
+				afterFaults := w.Elapsed() > 30*time.Second
+				return noBug.watch(ctx, c, from, func(change oracle.Change) {
+					if afterFaults && change.Revision == from+batch && change.Revision < current {
+						select {
+						case <-time.After(pause):
+						case <-ctx.Done():
+						}
+					}
+					if ctx.Err() == nil {
+						receive(change)
+					}
+				})
+			}
+			spec := design{}.library()
+			spec.Sizes = []int{2}
+			spec.Load.Until = 5 * time.Second
+			spec.Chaos = dst.Chaos{Kinds: dst.ClockDrift, Until: 30 * time.Second}
+			cluster.New(w, spec).Run(cluster.Feed(write, list, watch, nil))
+		}
+	}
+	t.Run("bug", func(t *testing.T) { fails(t, "open, but silent", run(time.Hour)) })
+	t.Run("twin", func(t *testing.T) { passes(t, run(time.Second)) })
+}
