@@ -1,11 +1,13 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/oracle"
 )
 
 // Membership replaces one node during the faults, in half of the seeds. It boots a new node, whose
@@ -13,7 +15,8 @@ import (
 // one, and then stops that gracefully.
 //
 // Both calls may go to any member. They are retried until they succeed, so they must return nil if
-// the change has already taken place. The new node may exit until it has joined, and is restarted.
+// the change has already taken place. An error that no fault explains gets a notice, unless it is
+// [oracle.NotDone]. The new node may exit until it has joined, and is restarted.
 func Membership[C any](join, leave func(ctx context.Context, via C, n *Node) error) Workload[C] {
 	require("Membership", "join", join != nil)
 	require("Membership", "leave", leave != nil)
@@ -121,13 +124,23 @@ func (c *Cluster[C]) supervise(m *member[C]) (end func()) {
 // awaitChange calls change for a node, through each of the members in turn, until it succeeds.
 func (c *Cluster[C]) awaitChange(goal string, m *member[C], change func(context.Context, C, *Node) error) {
 	attempts := 0
+	var unexplained error
 	c.await(goal, c.others(m), func() error {
 		attempts++
 		first := attempts
-		return c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error {
+		err := c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error {
 			return c.callAny(ctx, first, func(ctx context.Context, via C) error { return change(ctx, via, m.Node) })
 		})
+		faultFree := c.faults.Load().Count(^dst.Kinds(0)) == 0
+		if faultFree && !oracle.IsNotDone(err) {
+			unexplained = cmp.Or(unexplained, err)
+		}
+		return err
 	})
+	if unexplained != nil {
+		c.notice(goal+" only when the call is retried, although there was no fault; "+
+			"if the service asks for that, return oracle.NotDone", unexplained.Error())
+	}
 }
 
 // upgradePatience is how long [dst.Host.Upgrade] waits for a node to catch up after the faults.

@@ -242,3 +242,23 @@ func TestLastUpgradeDoesNotHideIncompatibleVersions(t *testing.T) {
 	t.Run("bug", func(t *testing.T) { fails(t, "during the upgrade", run(false)) })
 	t.Run("twin", func(t *testing.T) { sweep(t, run(true)) })
 }
+
+func TestRetryDoesNotHideAFailedChange(t *testing.T) {
+	// Each change fails at its first attempt. The twin says that the caller should try again.
+	run := func(first error) func(*dst.World) {
+		return func(w *dst.World) {
+			var tried sync.Map
+			change := func(_ context.Context, _ string, n *cluster.Node) error {
+				if _, again := tried.LoadOrStore(n, true); again {
+					return nil
+				}
+				return first
+			}
+			spec := idleSpec(3)
+			spec.Chaos.Kinds = dst.Crashes
+			cluster.New(w, spec).Run(ping(works), cluster.Membership(change, change))
+		}
+	}
+	t.Run("bug", func(t *testing.T) { notices(t, "only when the call is retried", run(errDown)) })
+	t.Run("twin", func(t *testing.T) { sweep(t, run(errRefused)) })
+}
