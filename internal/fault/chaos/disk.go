@@ -57,6 +57,24 @@ func fullDisk(f *fault, d *sched.Stream) {
 	f.disturb(simfs.Faults{NoSpace: p}, "failed %.3g%% of writes with ENOSPC", 100*p)
 }
 
+// noticeFittingWrites gives a notice if the only kind that fails calls could not fail any write.
+func (e *Engine) noticeFittingWrites() {
+	if e.config.Kinds&badDisks != 1<<fullDisksBit {
+		return
+	}
+	wrote := false
+	for _, h := range e.targets() {
+		a := e.activityOf(h)
+		if a.grew {
+			return
+		}
+		wrote = wrote || a.done[0]&point.Write != 0
+	}
+	if wrote {
+		e.world.Warn("FullDisks could fail no write, since none needed a new block of 4 KiB; write more, or add FailingDisks")
+	}
+}
+
 func failingDisk(f *fault, d *sched.Stream) {
 	p, _ := drawDisk(d)
 	mode := d.N(3)

@@ -39,6 +39,7 @@ const (
 	crashesBit     = 11
 	powerLossesBit = 12
 	pausesBit      = 13
+	fullDisksBit   = 19
 	stallsBit      = 27
 
 	sqlTimeoutsBit  = 32
@@ -46,7 +47,7 @@ const (
 
 	crashes, powerLosses Kinds = 1 << crashesBit, 1 << powerLossesBit
 
-	badDisks Kinds = 1<<19 | 1<<20 // the default kinds that fail calls
+	badDisks Kinds = 1<<fullDisksBit | 1<<20 // the default kinds that fail calls
 )
 
 // kinds lists the kinds. Saved failures hold their names and positions, so new ones go at the end.
@@ -72,7 +73,7 @@ var kinds = [...]kind{
 	{bit: 16, name: "clock steps", class: sched.ClassClock, weight: 1, draw: clockStep},
 	{bit: 17, name: "clock drift", class: sched.ClassClock, weight: 0.5, draw: clockDrift},
 	{bit: 18, name: "slow disks", class: sched.ClassDisk, weight: 1, draw: slowDisk, affects: diskAccess},
-	{bit: 19, name: "full disks", class: sched.ClassDisk, weight: 0.5, draw: fullDisk, aim: aimedFullDisk, affects: diskWrites},
+	{bit: fullDisksBit, name: "full disks", class: sched.ClassDisk, weight: 0.5, draw: fullDisk, aim: aimedFullDisk, affects: diskWrites},
 	{bit: 20, name: "failing disks", class: sched.ClassDisk, weight: 0.5, draw: failingDisk, aim: aimedFailingDisk, affects: diskAccess},
 	{bit: 21, name: "lying disks", class: sched.ClassDisk, weight: 1, draw: lyingDisk, optIn: true, affects: diskWrites},
 	{bit: 22, name: "rotting disks", class: sched.ClassDisk, weight: 1, draw: rottingDisk, optIn: true, affects: diskAccess},

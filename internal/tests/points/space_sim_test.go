@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/internal/tests/child"
 )
 
@@ -94,4 +95,27 @@ func init() {
 
 func TestImpossibleFullDiskIsReported(t *testing.T) {
 	child.Run(t, "needs-no-space").Has(t, "no space left", "ext4 would not fail")
+}
+
+func TestFullDiskWithoutEffectIsReported(t *testing.T) {
+	appends := func(size int, kinds dst.Kinds) func(*dst.World) {
+		return func(w *dst.World) {
+			w.Host("a", func() error {
+				f, err := os.Create("/log")
+				for err == nil {
+					_, _ = f.Write(make([]byte, size))
+					time.Sleep(100 * time.Millisecond)
+				}
+				return err
+			})
+			time.Sleep(time.Second)
+			w.Chaos(dst.Chaos{Kinds: kinds, Until: 10 * time.Second}).Wait()
+		}
+	}
+	t.Run("small", func(t *testing.T) {
+		testbin.ExpectNotice(t, "FullDisks could fail no write")
+		dst.Run(t, appends(8, dst.FullDisks), dst.AllowMissed())
+	})
+	t.Run("large", func(t *testing.T) { dst.Run(t, appends(1000, dst.FullDisks)) })
+	t.Run("with EIO", func(t *testing.T) { dst.Run(t, appends(8, dst.FullDisks|dst.FailingDisks)) })
 }

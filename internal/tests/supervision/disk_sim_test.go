@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 func TestDiskExcusesOnlyAPromptStop(t *testing.T) {
@@ -38,10 +37,14 @@ func TestDiskExcusesOnlyAPromptStop(t *testing.T) {
 }
 
 func TestOnlyRotExcusesForGood(t *testing.T) {
-	testbin.ExpectNotice(t, "Chaos injected no fault")
 	stopLate := func(kind dst.Kinds) func(*dst.World) {
 		return func(w *dst.World) {
-			app := w.Host("app", func() error { select {} })
+			app := w.Host("app", func() error {
+				for {
+					_ = os.WriteFile("/tmp/state", []byte("x"), 0o600) // only the late panic is of interest
+					time.Sleep(100 * time.Millisecond)
+				}
+			})
 			faults := w.Chaos(dst.Chaos{Kinds: kind, Until: 10 * time.Second})
 			faults.Wait()
 			time.Sleep(time.Minute)
