@@ -19,6 +19,15 @@ func (m *Machine) quirk(q hook.Quirk) uint64 {
 	return d.key
 }
 
+// runtimeQuirk is [Machine.quirk] for package runtime, which counts its quirks from 0. The test's body
+// has none of them.
+func runtimeQuirk(p *Process, quirk int) uint64 {
+	if p.m.id == 0 {
+		return 0
+	}
+	return p.m.quirk(hook.ClockJitter + hook.Quirk(quirk)) //nolint:gosec // one of three
+}
+
 func (w *World) hasQuirks() bool {
 	hooks := hook.In(&w.worldHooks)
 	return hooks.Quirks && !hooks.Tidy

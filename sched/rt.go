@@ -40,6 +40,7 @@ type rtWorld struct {
 	crowded   bool   // maxLive was exceeded
 	readClock func() // if not nil, called in kernel context when a program reads the wall clock
 	drew      hook.DrawObserver
+	quirk     func(p *Process, quirk int) uint64
 	slowFrom  uint64 // if not 0, the step after which pauses last longer
 	looped    uint64 // steps made by loops that reach no scheduling point
 

@@ -75,6 +75,7 @@ const DefaultLimit = 24 * time.Hour
 func New(seed uint64) *World {
 	w := &World{seed: seed, streams: map[streamName]*Stream{}, limit: Epoch + int64(DefaultLimit)}
 	w.rt = rtNewWorld(NewStream(seed, "sched").state)
+	w.rt.quirk = runtimeQuirk
 	w.LimitResources(limit.None())
 	w.drawStrategy()
 	w.stalls.bound = DefaultMaxStall

@@ -17,6 +17,9 @@ const (
 	ShortReads
 	LatePoller
 	RandomAutobind
+	ClockJitter // package runtime has this and the next two, in this order
+	EqualTimes
+	SplitPools
 	NumQuirks
 )
 
@@ -29,6 +32,9 @@ var quirkTexts = [NumQuirks]string{
 	ShortReads:        "had a short read from a socket, which returned only part of the data that was sent",
 	LatePoller:        "closed a descriptor before Go's poller noticed that it was ready",
 	RandomAutobind:    "gave an unnamed Unix socket a random address",
+	ClockJitter:       "had jitter in its clock readings, so ticks were uneven and the wall and monotonic clocks disagreed",
+	EqualTimes:        "read the same time twice from the wall clock, as two cores or a coarse clock source do",
+	SplitPools:        "missed items of a sync.Pool that were put on another core",
 }
 
 // Clause says what a host with the quirk did.

@@ -19,6 +19,7 @@ const (
 
 const (
 	timers    = "timers fired up to 1ms late"
+	inexact   = "It fails because host a had jitter in its clock readings"
 	unsorted  = "It fails because host a listed a directory unsorted"
 	coarse    = "It fails because host a had coarse file timestamps"
 	shortRead = "a had a short read from a socket"
@@ -35,6 +36,10 @@ var cases = []struct {
 	{"deadline", onHost(readsUntilDeadline), timers},
 	{"sleep", onHost(countsSleeps), "It fails because " + timers},
 	{"nanosleep", onHost(countsNanosleeps), "It fails because " + timers},
+	{"ticks", onHost(acceptsEveryTick), inexact},
+	{"step", onHost(seesNoClockStep), inexact},
+	{"ids", onHost(makesUniqueIDs), "It fails because host a read the same time twice"},
+	{"pool", onHost(keepsCount), "It fails because host a missed items of a sync.Pool"},
 	{"segments", onHost(replaysSegments), unsorted},
 	{"rename", onHost(renamesOnce), unsorted},
 	{"reload", onHost(noticesChange), coarse},
