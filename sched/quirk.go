@@ -75,7 +75,7 @@ func (w *World) wakeTime(due int64) int64 {
 		return due
 	}
 	latest := w.queue.latestWake(0, min(due+int64(hook.RuntimeSlack), w.limit))
-	if latest > due {
+	if latest > due && w.rt.bodyHasTimers {
 		latest = rtNextTestTimer(latest)
 	}
 	if latest <= due {

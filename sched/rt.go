@@ -45,6 +45,7 @@ type rtWorld struct {
 	looped    uint64 // steps made by loops that reach no scheduling point
 
 	formerNumbers bool // draws and the order of maps are those that old saved failures need
+	bodyHasTimers bool // the test's body has set a timer
 }
 
 // An rtSchedule says how package runtime chooses who runs next: its dstSchedule.
