@@ -66,27 +66,33 @@ const (
 // Only reads through Go's poller are cut. Other event loops may conclude from a short read that the
 // buffer is empty (epoll(7)).
 func (p *Process) readSize(f *file, size int) int {
-	waited := f.awaited
-	f.awaited = false
 	if f.measured || len(f.polls) == 0 || len(f.watches) > 0 {
 		return size
 	}
 	unit, unread := f.arrivals()
-	// Within a host, all data has arrived when the write returns. Only a waiting reader is earlier.
-	arriving := waited
-	offset := 0
-	if unit == ethernetUnit { // small writes share segments
-		arriving = p.k.w.Now()-f.arrivedAt < int64(time.Millisecond)
-		offset = f.burst % unit
+	if unread == 0 {
+		return size
 	}
+	now := p.k.w.Now()
+	remote := unit == ethernetUnit
+	// Between hosts, writes in quick succession share segments.
+	const longestGap = int64(100 * time.Microsecond)
+	if f.drainedAt != 0 && (!remote || now-f.drainedAt > longestGap) {
+		f.burst = 0
+	}
+	// Within a host, all data has arrived when the write returns. Only a waiting reader is earlier.
+	arriving := (remote || f.awaited) && now-f.arrivedAt < int64(time.Millisecond)
+	offset := f.burst % unit
 	if boundaries := (offset + min(size, unread) - 1) / unit; arriving && boundaries > 0 {
 		if units := p.arrivedUnits(f, boundaries); units > 0 {
 			size = units*unit - offset
 		}
 	}
-	f.burst += size
+	f.burst += min(size, unread)
+	f.drainedAt = 0
 	if size >= unread {
-		f.burst = 0
+		f.drainedAt = now
+		f.awaited = false
 	}
 	return size
 }

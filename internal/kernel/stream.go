@@ -135,6 +135,9 @@ func (p *Process) sysAccept(c *Call) (uintptr, syscall.Errno) {
 // Long vectors are sent in parts. All but the last are marked as having more to
 // come, as by MSG_MORE, so that the parts make no difference to the segments.
 func (p *Process) sendStream(c *Call, f *file, b []byte, m *syscall.Msghdr, flags int) (uintptr, syscall.Errno) {
+	if f.drainedAt != 0 { // the peer may have waited for this
+		f.burst = 0
+	}
 	t, done := f.sock.tcp, p.progress
 	for {
 		part, last := b[min(done, len(b)):], true

@@ -127,13 +127,8 @@ func receive(w *dst.World, read func(net.Conn)) {
 // records reads records that are smaller than a segment. The bug expects each in one read.
 func records(w *dst.World, v variant) {
 	receive(w, func(c net.Conn) {
-		record := make([]byte, 100)
 		for range 30 {
-			if v == correct {
-				must(io.ReadFull(c, record))
-			} else if must(c.Read(record)) < len(record) {
-				w.Failf("truncated record")
-			}
+			readRecord(w, c, 100, v)
 		}
 	})
 }
@@ -146,5 +141,73 @@ func TestQueuedDataIsReadWhole(t *testing.T) {
 				w.Failf("read %d of 3000 bytes", n)
 			}
 		})
+	}, dst.Seeds(seeds))
+}
+
+// readRecord reads a record. The bug expects it in one read.
+func readRecord(w *dst.World, c net.Conn, size int, v variant) {
+	record := make([]byte, size)
+	if v == correct {
+		must(io.ReadFull(c, record))
+	} else if must(c.Read(record)) < size {
+		w.Fatalf("truncated record")
+	}
+}
+
+// converse connects a sender to a receiver on host a. The receiver is waiting when the sender begins.
+func converse(w *dst.World, from string, send, receive func(net.Conn)) {
+	hosts := map[string]*dst.Host{"a": w.Host("a"), "b": w.Host("b")}
+	hosts[from].Go(func() {
+		time.Sleep(time.Second)
+		c := must(net.Dial("tcp", "a:80"))
+		time.Sleep(time.Second)
+		send(c)
+	})
+	hosts["a"].Do(func() { receive(must(must(net.Listen("tcp", ":80")).Accept())) })
+}
+
+// streamOfWrites sends each record with a write of its own. TCP packs those into full segments.
+func streamOfWrites(w *dst.World, v variant) {
+	send := func(c net.Conn) {
+		for range 60 {
+			must(c.Write(make([]byte, 50)))
+			time.Sleep(10 * time.Microsecond)
+		}
+	}
+	converse(w, "b", send, func(c net.Conn) {
+		for range 60 {
+			readRecord(w, c, 50, v)
+		}
+	})
+}
+
+func bodyAfterHeader(w *dst.World, v variant) {
+	converse(w, "a", func(c net.Conn) { must(c.Write(make([]byte, 4+50_000))) }, func(c net.Conn) {
+		readRecord(w, c, 4, correct)
+		readRecord(w, c, 50_000, v)
+	})
+}
+
+// Writes that are far apart, or that await a response, have a segment each.
+func TestSeparateWritesArriveWhole(t *testing.T) {
+	exchange := func(w *dst.World, await, respond func(net.Conn)) {
+		send := func(c net.Conn) {
+			for range 60 {
+				must(c.Write(make([]byte, 50)))
+				await(c)
+			}
+		}
+		converse(w, "b", send, func(c net.Conn) {
+			for range 60 {
+				readRecord(w, c, 50, buggy)
+				respond(c)
+			}
+		})
+	}
+	dst.Run(t, func(w *dst.World) {
+		exchange(w, func(net.Conn) { time.Sleep(5 * time.Millisecond) }, func(net.Conn) {})
+	}, dst.Seeds(seeds))
+	dst.Run(t, func(w *dst.World) {
+		exchange(w, func(c net.Conn) { readRecord(w, c, 1, correct) }, func(c net.Conn) { must(c.Write([]byte{1})) })
 	}, dst.Seeds(seeds))
 }
