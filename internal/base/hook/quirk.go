@@ -33,7 +33,7 @@ var quirkTexts = [NumQuirks]string{
 	LatePoller:        "closed a descriptor before Go's poller noticed that it was ready",
 	RandomAutobind:    "gave an unnamed Unix socket a random address",
 	ClockJitter:       "had jitter in its clock readings, so ticks were uneven and the wall and monotonic clocks disagreed",
-	EqualTimes:        "read the same time twice from the wall clock, as two cores or a coarse clock source do",
+	EqualTimes:        "had two goroutines read the same time from the wall clock, as on two cores",
 	SplitPools:        "missed items of a sync.Pool that were put on another core",
 }
 

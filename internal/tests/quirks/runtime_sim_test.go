@@ -3,7 +3,9 @@
 package quirks
 
 import (
+	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -46,19 +48,53 @@ func seesNoClockStep(v variant) bool {
 	return true
 }
 
+// makesUniqueIDs has concurrent requests take their IDs from the clock. The twin reads it under a lock.
 func makesUniqueIDs(v variant) bool {
-	var last int64
-	for range 20 {
-		id := time.Now().UnixNano()
-		if v == correct {
-			id = max(id, last+1)
-		}
-		if id <= last {
-			return false
-		}
-		last = id
+	var mu sync.Mutex
+	var requests sync.WaitGroup
+	var ids [4]int64
+	for i := range ids {
+		requests.Go(func() {
+			if v == correct {
+				mu.Lock()
+				defer mu.Unlock()
+			}
+			ids[i] = time.Now().UnixNano()
+		})
 	}
-	return true
+	requests.Wait()
+	slices.Sort(ids[:])
+	return len(slices.Compact(ids[:])) == len(ids)
+}
+
+// A reading that follows another one is later, however the goroutines have communicated.
+func TestOrderedReadingsDiffer(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("a").Do(func() {
+			var latest atomic.Int64
+			var readers sync.WaitGroup
+			sent := make(chan int64, 100)
+			follow := func(earlier int64) int64 {
+				now := time.Now().UnixNano()
+				if now <= earlier {
+					w.Failf("read %d after %d", now, earlier)
+				}
+				return now
+			}
+			sent <- 0
+			for range 20 {
+				readers.Go(func() { follow(follow(0)) })
+				readers.Go(func() { latest.Store(follow(latest.Load())) })
+				readers.Go(func() { sent <- follow(<-sent) })
+				readers.Go(func() {
+					start := follow(0)
+					time.Sleep(5 * time.Microsecond)
+					follow(start + 5000)
+				})
+			}
+			readers.Wait()
+		})
+	}, dst.Seeds(seeds))
 }
 
 // keepsCount counts requests in an object that it takes from a pool.
