@@ -100,13 +100,12 @@ func (l *feedLoad[C]) replay(m *member[C], from, last int64) error {
 	}
 }
 
-// awaitBacklog is like awaitRevision, but waits for as long as the watcher makes progress.
+// awaitBacklog is like awaitRevision, but accepts a watcher that is only slow.
 func (l *feedLoad[C]) awaitBacklog(w *watcher[C], last int64) error {
-	for {
-		before := w.next.Load()
-		err := l.awaitRevision(w, last)
-		if !errors.Is(err, errSilent) || w.next.Load() == before {
+	for end := l.w.Elapsed() + l.spec.Load.Patience; l.w.Elapsed() < end; {
+		if err := l.awaitRevision(w, last); !errors.Is(err, errSlow) {
 			return err
 		}
 	}
+	return nil
 }

@@ -21,6 +21,8 @@ type watcher[C any] struct {
 	cancel context.CancelFunc
 	next   atomic.Int64          // the revision from which to resume
 	result atomic.Pointer[error] // nil until the watch has returned
+
+	silentAt atomic.Int64 // when it will count as silent, unless it delivers another change
 }
 
 // startWatcher must be called on the clients' host.
@@ -38,6 +40,7 @@ func (l *feedLoad[C]) startWatcher(ctx context.Context, m *member[C], from int64
 		return l.calls.watch(ctx, c, from, func(change oracle.Change) {
 			record(change)
 			w.next.Store(change.Revision + 1)
+			w.silentAt.Store(int64(l.w.Elapsed() + l.longTimeout()))
 		})
 	}
 	l.client.Go(func() {
@@ -49,7 +52,10 @@ func (l *feedLoad[C]) startWatcher(ctx context.Context, m *member[C], from int64
 
 func (w *watcher[C]) ended() bool { return w.result.Load() != nil }
 
-var errSilent = errors.New("it is open, but silent")
+var (
+	errSilent = errors.New("it is open, but silent")
+	errSlow   = errors.New("it is slow, and still catching up; to allow for that, raise Load.Patience")
+)
 
 // lacks returns an error unless the watcher has got as far as a revision.
 func (w *watcher[C]) lacks(revision int64) error {
@@ -57,10 +63,13 @@ func (w *watcher[C]) lacks(revision int64) error {
 		return nil
 	}
 	reason := w.node.wrap(errSilent)
-	if result := w.result.Load(); result != nil && *result != nil {
+	switch result := w.result.Load(); {
+	case result != nil && *result != nil:
 		reason = *result
-	} else if result != nil {
+	case result != nil:
 		reason = w.node.wrap(errors.New("it has ended"))
+	case w.node.w.Elapsed() < time.Duration(w.silentAt.Load()):
+		reason = w.node.wrap(errSlow)
 	}
 	return fmt.Errorf("a watch from revision %d does not deliver revision %d: %w", w.from, revision, reason)
 }

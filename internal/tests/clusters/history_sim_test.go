@@ -105,3 +105,19 @@ func TestFeedDoesNotResumeASilentWatch(t *testing.T) {
 	t.Run("bug", func(t *testing.T) { fails(t, "open, but silent", run(time.Hour)) })
 	t.Run("twin", func(t *testing.T) { passes(t, run(time.Second)) })
 }
+
+func TestFeedCallsASlowWatchSlow(t *testing.T) {
+	watch := func(ctx context.Context, c caller, from int64, receive func(oracle.Change)) error {
+		return noBug.watch(ctx, c, from, func(change oracle.Change) {
+			time.Sleep(5 * time.Second)
+			receive(change)
+		})
+	}
+	fails(t, "it is slow.*raise Load.Patience", func(w *dst.World) {
+		spec := design{}.library()
+		spec.Sizes = []int{2}
+		spec.Load = dst.Workload{}
+		spec.Chaos.Kinds = dst.ClockDrift
+		cluster.New(w, spec).Run(cluster.Feed(write, list, watch, nil))
+	})
+}
