@@ -10,13 +10,13 @@ import (
 	"github.com/dstkit/dst/oracle"
 )
 
-// Membership replaces one node during the faults, in half of the seeds. It boots a new node, whose
-// [Node.Joining] is set, and calls join. When the new node has caught up, it calls leave for another
-// one, and then stops that gracefully.
+// Membership replaces one node in half of the seeds, usually during the faults. It boots a new node,
+// whose [Node.Joining] is set, and calls join. When the new node has caught up, it calls leave for
+// another one, and then stops that gracefully.
 //
 // Both calls may go to any member. They are retried until they succeed, so they must return nil if
-// the change has already taken place. An error that no fault explains gets a notice, unless it is
-// [oracle.NotDone]. The new node may exit until it has joined, and is restarted.
+// the change has already taken place. In the seeds that make it before the faults, an error other than
+// [oracle.NotDone] gets a notice. The new node may exit until it has joined, and is restarted.
 func Membership[C any](join, leave func(ctx context.Context, via C, n *Node) error) Workload[C] {
 	require("Membership", "join", join != nil)
 	require("Membership", "leave", leave != nil)
@@ -40,7 +40,9 @@ func (ms membership[C]) start(c *Cluster[C]) load[C] {
 			return
 		}
 		old := c.members()[random.IntN(len(c.members()))]
-		sleep(time.Duration(random.Float64() * float64(c.spec.Chaos.Until) / 2))
+		if c.faults.Load() != nil {
+			sleep(time.Duration(random.Float64() * float64(c.spec.Chaos.Until) / 2))
+		}
 		c.add(ms.join)
 		c.remove(old, ms.leave)
 	}}
@@ -65,7 +67,7 @@ func (c *Cluster[C]) add(join func(context.Context, C, *Node) error) {
 
 	members := append(slices.Clone(c.members()), m)
 	c.current.Store(&members)
-	if c.followsRestarts() {
+	if c.followsRestarts() && c.faults.Load() != nil { // otherwise chooseChaos will follow it
 		m.restarts.Add(1) // it is empty
 		c.followRestarts(m)
 	}
@@ -131,8 +133,7 @@ func (c *Cluster[C]) awaitChange(goal string, m *member[C], change func(context.
 		err := c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error {
 			return c.callAny(ctx, first, func(ctx context.Context, via C) error { return change(ctx, via, m.Node) })
 		})
-		faultFree := c.faults.Load().Count(^dst.Kinds(0)) == 0
-		if faultFree && !oracle.IsNotDone(err) {
+		if c.faults.Load() == nil && !oracle.IsNotDone(err) {
 			unexplained = cmp.Or(unexplained, err)
 		}
 		return err

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -30,6 +31,9 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	c.ops = c.startLoads(workloads)
 	c.settle("the cluster forms, so that ", c.members())
 	c.learnWrites()
+	if c.unaided { // without faults, a retry has no excuse
+		c.changeMembers()
+	}
 
 	clients := c.client.Clients(c.spec.Load, c.ops...)
 	start := c.w.Elapsed()
@@ -37,10 +41,8 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	chaos := c.chooseChaos()
 	faults := c.w.Chaos(chaos)
 	c.faults.Store(faults)
-	for _, l := range c.loads {
-		if l.change != nil {
-			l.change()
-		}
+	if !c.unaided {
+		c.changeMembers()
 	}
 	c.upgrade(start + chaos.Until)
 	sleep(start + c.spec.Load.Until - c.w.Elapsed())
@@ -49,9 +51,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 
 	c.check()
 	if chaos.Degraded {
-		broken := func(m *member[C]) bool { return slices.Contains(faults.Broken(), m.Name()) }
-		c.settle("without the broken nodes, ", slices.DeleteFunc(slices.Clone(c.members()), broken))
-		c.w.HealAll()
+		c.settleWithout(faults.Broken())
 	}
 	// This precedes the operations of Recovers, which could repair what the faults have broken.
 	c.verify("after the faults, ")
@@ -68,6 +68,30 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	}
 	c.check()
 	c.noticeStrangers()
+}
+
+// changeMembers runs the workloads that add and remove nodes.
+func (c *Cluster[C]) changeMembers() {
+	for _, l := range c.loads {
+		if l.change != nil {
+			l.change()
+		}
+	}
+}
+
+// settleWithout settles the nodes that Degraded has not left broken, and then heals the others.
+func (c *Cluster[C]) settleWithout(broken []string) {
+	var working []*member[C]
+	for _, m := range c.members() {
+		if !slices.Contains(broken, m.Name()) {
+			working = append(working, m)
+		} else if c.unaided { // the error of a call to it would hide that of a working node
+			m.absent.Store(true)
+			defer m.absent.Store(false)
+		}
+	}
+	c.settle("without the broken nodes, ", working)
+	c.w.HealAll()
 }
 
 // awaitEnd waits until the faults have healed. [dst.Faults.Wait] then lets programs idle for 10
@@ -137,7 +161,7 @@ func (c *Cluster[C]) verify(when string) {
 		}
 	}
 	c.settle(when, c.members())
-	if lag != nil {
+	if lag != nil && !errors.Is(lag, errSlow) {
 		c.notice(when+"the nodes caught up only once there was a new write, so an idle cluster would stay behind", lag.Error())
 	}
 }

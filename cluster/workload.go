@@ -31,7 +31,7 @@ type load[C any] struct {
 
 	health func(nodes []*member[C]) func() error // stands in if no load has a catchUp
 	check  func() error                          // judges the history so far
-	change func()                                // runs during the faults
+	change func()                                // runs during the faults, or in an unaided seed before them
 	end    func()                                // stops its background work
 
 	// beforeCrash makes the last calls before all nodes crash. It returns for how long the nodes

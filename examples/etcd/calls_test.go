@@ -133,7 +133,7 @@ func join(ctx context.Context, c *clientv3.Client, n *cluster.Node) error {
 	if errors.Is(err, rpctypes.ErrPeerURLExist) {
 		return nil
 	}
-	return err
+	return markRefusal(err)
 }
 
 func leave(ctx context.Context, c *clientv3.Client, n *cluster.Node) error {
@@ -145,6 +145,14 @@ func leave(ctx context.Context, c *clientv3.Client, n *cluster.Node) error {
 		if slices.Contains(member.PeerURLs, peerURL(n)) {
 			_, err = c.MemberRemove(ctx, member.ID)
 		}
+	}
+	return markRefusal(err)
+}
+
+// markRefusal marks the error with which etcd postpones a change while its members are newly connected.
+func markRefusal(err error) error {
+	if errors.Is(err, rpctypes.ErrUnhealthy) {
+		return oracle.NotDone(err)
 	}
 	return err
 }

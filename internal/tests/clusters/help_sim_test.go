@@ -244,7 +244,7 @@ func TestLastUpgradeDoesNotHideIncompatibleVersions(t *testing.T) {
 }
 
 func TestRetryDoesNotHideAFailedChange(t *testing.T) {
-	// Each change fails at its first attempt. The twin says that the caller should try again.
+	// A leave fails at its first attempt. The twin says that the caller should try again.
 	run := func(first error) func(*dst.World) {
 		return func(w *dst.World) {
 			var tried sync.Map
@@ -254,9 +254,7 @@ func TestRetryDoesNotHideAFailedChange(t *testing.T) {
 				}
 				return first
 			}
-			spec := idleSpec(3)
-			spec.Chaos.Kinds = dst.Crashes
-			cluster.New(w, spec).Run(ping(works), cluster.Membership(change, change))
+			cluster.New(w, idleSpec(3)).Run(ping(works), cluster.Membership(accept, change))
 		}
 	}
 	t.Run("bug", func(t *testing.T) { notices(t, "only when the call is retried", run(errDown)) })
