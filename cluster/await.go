@@ -102,7 +102,7 @@ func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]t
 			}
 			c.w.Fatalf("stopped node: %s does not stay up: %s", m.Name(), words)
 		}
-		if forming && m.Err() != nil {
+		if forming && !m.supervised.Load() && m.Err() != nil {
 			c.noticeExit(m, "while the cluster formed, and was restarted")
 			m.Restart()
 		}

@@ -260,3 +260,24 @@ func TestRetryDoesNotHideAFailedChange(t *testing.T) {
 	t.Run("bug", func(t *testing.T) { notices(t, "only when the call is retried", run(errDown)) })
 	t.Run("twin", func(t *testing.T) { sweep(t, run(errRefused)) })
 }
+
+func TestNewNodeMayExitUntilItHasJoined(t *testing.T) {
+	sweep(t, func(w *dst.World) {
+		var joined atomic.Bool
+		spec := idleSpec(3)
+		spec.Chaos.Kinds = dst.ClockDrift
+		spec.Main = func() error {
+			if hostname() == "d" && !joined.Load() {
+				log.Fatal("not a member")
+			}
+			return idle()
+		}
+		join := func(context.Context, string, *cluster.Node) error {
+			time.Sleep(100 * time.Millisecond)
+			joined.Store(true)
+			return nil
+		}
+		gate := failsIf(func(node string) bool { return !w.Host(node).Running() })
+		cluster.New(w, spec).Run(ping(gate), cluster.Membership(join, accept))
+	})
+}
