@@ -83,7 +83,11 @@ func (p *Process) readSize(f *file, size int) int {
 	// Within a host, all data has arrived when the write returns. Only a waiting reader is earlier.
 	arriving := (remote || f.awaited) && now-f.arrivedAt < int64(time.Millisecond)
 	offset := f.burst % unit
-	if boundaries := (offset + min(size, unread) - 1) / unit; arriving && boundaries > 0 {
+	boundaries := (offset + min(size, unread) - 1) / unit
+	if f.kind == kindUnix {
+		offset, boundaries = f.unix.nextBoundary(min(size, unread))
+	}
+	if arriving && boundaries > 0 {
 		if units := p.arrivedUnits(f, boundaries); units > 0 {
 			size = units*unit - offset
 		}
@@ -95,6 +99,16 @@ func (p *Process) readSize(f *file, size int) int {
 		f.awaited = false
 	}
 	return size
+}
+
+// nextBoundary returns how much of the first queued message has been read. It counts one boundary if a
+// read goes beyond that message, and the message is a full unit. A Unix socket never splits a small write.
+func (u *unixSock) nextBoundary(size int) (offset, boundaries int) {
+	m := u.queue[0]
+	if len(m.b) == unixUnit && m.read+size > unixUnit {
+		return m.read, 1
+	}
+	return m.read, 0
 }
 
 // arrivedUnits returns at which of a read's boundaries between units it is cut, from 1, or else 0.

@@ -211,3 +211,24 @@ func TestSeparateWritesArriveWhole(t *testing.T) {
 		exchange(w, func(c net.Conn) { readRecord(w, c, 1, correct) }, func(c net.Conn) { must(c.Write([]byte{1})) })
 	}, dst.Seeds(seeds))
 }
+
+// A Unix socket queues each write by itself, so only a large one is cut.
+func TestSmallUnixWritesArriveWhole(t *testing.T) {
+	const records, size = 200, 1000
+	dst.Run(t, func(w *dst.World) {
+		w.Host("a").Do(func() {
+			listener := must(net.Listen("unix", "/run/s"))
+			go func() {
+				c := must(net.Dial("unix", "/run/s"))
+				time.Sleep(time.Second)
+				for range records {
+					must(c.Write(make([]byte, size)))
+				}
+			}()
+			c := must(listener.Accept())
+			for range 2 * records {
+				readRecord(w, c, size/2, buggy)
+			}
+		})
+	}, dst.Seeds(seeds))
+}
