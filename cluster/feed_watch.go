@@ -22,7 +22,7 @@ type watcher[C any] struct {
 	next   atomic.Int64          // the revision from which to resume
 	result atomic.Pointer[error] // nil until the watch has returned
 
-	silentAt atomic.Int64 // when it will count as silent, unless it delivers another change
+	silentAt atomic.Int64 // when it will count as silent, unless it gets to a later revision
 }
 
 // startWatcher must be called on the clients' host.
@@ -39,8 +39,9 @@ func (l *feedLoad[C]) startWatcher(ctx context.Context, m *member[C], from int64
 		}
 		return l.calls.watch(ctx, c, from, func(change oracle.Change) {
 			record(change)
-			w.next.Store(change.Revision + 1)
-			w.silentAt.Store(int64(l.w.Elapsed() + l.longTimeout()))
+			if before := w.next.Swap(change.Revision + 1); before <= change.Revision {
+				w.silentAt.Store(int64(l.w.Elapsed() + l.longTimeout()))
+			}
 		})
 	}
 	l.client.Go(func() {

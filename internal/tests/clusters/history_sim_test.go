@@ -121,3 +121,19 @@ func TestFeedCallsASlowWatchSlow(t *testing.T) {
 		cluster.New(w, spec).Run(cluster.Feed(write, list, watch, nil))
 	})
 }
+
+func TestFeedDoesNotCallAStalledWatchSlow(t *testing.T) {
+	// After one change, the watch only repeats how far it has come.
+	watch := func(ctx context.Context, c caller, from int64, receive func(oracle.Change)) error {
+		return noBug.watch(ctx, c, from, func(change oracle.Change) {
+			receive(change)
+			for ctx.Err() == nil {
+				receive(oracle.Change{Revision: change.Revision})
+				time.Sleep(time.Second)
+			}
+		})
+	}
+	fails(t, "open, but silent", func(w *dst.World) {
+		cluster.New(w, design{}.library()).Run(cluster.Feed(write, list, watch, nil))
+	})
+}
