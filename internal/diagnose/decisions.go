@@ -141,19 +141,26 @@ func (q *inquiry) explainDecisions() {
 // race, so the evidence is vague unless they also decide the outcome under other schedules.
 func (q *inquiry) quirks(list []sched.Decision) report.Evidence {
 	v := report.Evidence{Topic: report.Quirk}
+	disturbed := q.search.Faults() > 0 || shrink.Stalled(q.search.Made) > 0
+	if disturbed && slices.ContainsFunc(list, shrink.IsLateTimers) {
+		v.Topic = report.Timing
+	}
+	v.Vague = v.Topic == report.Timing || !q.decideUnderOtherSchedules(list)
+	if v.Vague && len(list) > 1 {
+		v.Clause = untestedGroup(sched.ChooseQuirk, len(list))
+		return v
+	}
 	var clauses []string
 	for _, d := range list {
 		clauses = append(clauses, d.String())
 	}
 	v.Clause = strings.Join(clauses, ", and ")
-	disturbed := q.search.Faults() > 0 || shrink.Stalled(q.search.Made) > 0
-	if disturbed && slices.ContainsFunc(list, shrink.IsLateTimers) {
-		v.Topic = report.Timing
-		v.Vague = true
-		return v
-	}
-	v.Vague = !q.decideUnderOtherSchedules(list)
 	return v
+}
+
+// untestedGroup describes decisions that were removed only all at once.
+func untestedGroup(c sched.Choice, n int) string {
+	return "the run included a group of " + c.All(n) + ", tested only together"
 }
 
 // decideUnderOtherSchedules reports whether the failure recurs under several random schedules with
@@ -180,7 +187,7 @@ func (q *inquiry) decideUnderOtherSchedules(list []sched.Decision) bool {
 
 // several describes decisions that were only tested together.
 func (q *inquiry) several(n need, events []*event.Event) report.Evidence {
-	v := report.Evidence{Topic: report.Fault, Vague: true, Clause: "the run included a group of " + n.choice.All(len(n.decisions)) + ", tested only together"}
+	v := report.Evidence{Topic: report.Fault, Vague: true, Clause: untestedGroup(n.choice, len(n.decisions))}
 	switch {
 	case n.choice == sched.ChooseLatency:
 		v.Topic, v.Clause = report.Timing, "packets had particular latencies"

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
 )
 
 // acceptsEveryTick passes ticks through a rate limit of one event for each period.
@@ -148,4 +149,33 @@ func TestPoolReturnsItemAtOnce(t *testing.T) {
 			}
 		})
 	}, dst.Seeds(seeds))
+}
+
+func init() {
+	child.Tests["group"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			var works bool
+			w.Host("racer").Do(func() {
+				order := make(chan int, 4)
+				for i := range cap(order) {
+					go func() { order <- i }()
+				}
+				works = [...]int{<-order, <-order, <-order, <-order} != [...]int{2, 0, 3, 1}
+			})
+			for _, name := range []string{"a", "b", "c", "d", "e", "f"} {
+				w.Host(name).Do(func() { works = works || keepsCount(buggy) })
+			}
+			if !works {
+				w.Failf("wrong result")
+			}
+		}, dst.Seeds(10_000))
+	}
+}
+
+// A list of quirks would mislead if they may only have shifted a race.
+func TestUntestedQuirksAreNotNamed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes a failure")
+	}
+	child.RunIn(t, t.TempDir(), "group", nil, "-dst.shrink=1m", "-test.failfast").Has(t, "6 quirks of Linux and Go, tested only together")
 }
