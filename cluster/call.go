@@ -55,6 +55,7 @@ func (c *Cluster[C]) attempt(timeout time.Duration, f func(context.Context) erro
 
 // call makes a call to the node, from the clients' host.
 func (m *member[C]) call(ctx context.Context, f request[C]) error {
+	m.calls.Add(1)
 	err := m.send(ctx, f)
 	if err == nil {
 		m.servedAt.Store(int64(m.w.Elapsed()))

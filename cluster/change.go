@@ -130,10 +130,12 @@ func (c *Cluster[C]) awaitChange(goal string, m *member[C], change func(context.
 	c.await(goal, c.others(m), func() error {
 		attempts++
 		first := attempts
+		ownCalls := m.calls.Load()
 		err := c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error {
 			return c.callAny(ctx, first, func(ctx context.Context, via C) error { return change(ctx, via, m.Node) })
 		})
-		if c.faults.Load() == nil && !oracle.IsNotDone(err) {
+		removesItself := m.calls.Load() > ownCalls // it may stop before it responds
+		if c.faults.Load() == nil && !removesItself && !oracle.IsNotDone(err) {
 			unexplained = cmp.Or(unexplained, err)
 		}
 		return err

@@ -60,6 +60,7 @@ type member[C any] struct {
 	joinedAt   atomic.Int64 // when Membership has added it, or 0
 	absent     atomic.Bool  // an experiment has taken it out of service
 	applies    atomic.Bool  // it has reported a command to the model of Machine
+	calls      atomic.Int64 // that were made to it
 	servedAt   atomic.Int64 // when a call to it last succeeded, or 0
 
 	restarts atomic.Int64 // how often its process has ended

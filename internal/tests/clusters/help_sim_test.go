@@ -281,3 +281,15 @@ func TestNewNodeMayExitUntilItHasJoined(t *testing.T) {
 		cluster.New(w, spec).Run(ping(gate), cluster.Membership(join, accept))
 	})
 }
+
+func TestNodeThatRemovesItselfNeedNotRespond(t *testing.T) {
+	sweep(t, func(w *dst.World) {
+		leave := func(_ context.Context, via string, n *cluster.Node) error {
+			if via == n.Name() {
+				return errDown
+			}
+			return nil
+		}
+		cluster.New(w, idleSpec(3)).Run(ping(works), cluster.Membership(accept, leave))
+	})
+}
