@@ -103,10 +103,10 @@ func (c *Cluster[C]) callAny(ctx context.Context, client int, f request[C]) erro
 type writer = func(ctx context.Context, client int, value string) error
 
 // lateWrite makes a write of the package's own, each time with a new value and through another node.
-func (c *Cluster[C]) lateWrite(write writer) (value string, err error) {
+func (c *Cluster[C]) lateWrite(write writer) (string, error) {
 	n := c.values.Add(1)
-	value = fmt.Sprint("late", n)
-	err = c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error { return write(ctx, int(n), value) })
+	value := fmt.Sprint("late", n) // never assigned again, since the call may outlive its attempt
+	err := c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error { return write(ctx, int(n), value) })
 	if err != nil {
 		return "", fmt.Errorf("a write fails: %w", err)
 	}
