@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/cluster"
+	"github.com/dstkit/dst/examples/internal/finding"
 	"github.com/dstkit/dst/oracle"
 )
 
@@ -23,6 +24,9 @@ func spec(model *oracle.Machine) cluster.Spec[*node] {
 }
 
 func TestCluster(t *testing.T) {
+	if finding.Fixed() {
+		t.Skip("the library has bugs for which this directory has no fix; see README.md")
+	}
 	dst.Run(t, func(w *dst.World) {
 		model := oracle.NewMachine()
 		workloads := []cluster.Workload[*node]{cluster.Machine(model, submit), cluster.Map(put, get, nil)}
