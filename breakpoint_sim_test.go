@@ -28,18 +28,18 @@ func TestBreakpointLeavesRunUnchanged(t *testing.T) {
 	*dst.Breakpoint = func() { stops = append(stops, seconds.Load()) }
 
 	plain := dst.RunRequest(body, 1, trial.Request{})
-	stopped := dst.RunRequest(body, 1, trial.Request{Stop: new(2500 * time.Millisecond)})
+	stopped := dst.RunRequest(body, 1, trial.Request{Record: trial.Record{Stop: new(2500 * time.Millisecond)}})
 	if !slices.Equal(stops, []int32{2}) {
 		t.Errorf("stopped after %v whole seconds, want once after 2", stops)
 	}
 	if plain.Fingerprint() != stopped.Fingerprint() {
 		t.Error("the breakpoint changes the fingerprint")
 	}
-	dst.RunRequest(body, 1, trial.Request{Stop: &plain.Failures[0].At})
+	dst.RunRequest(body, 1, trial.Request{Record: trial.Record{Stop: &plain.Failures[0].At}})
 	if len(stops) != 2 {
 		t.Error("no stop at the time of the failure")
 	}
-	dst.RunRequest(body, 1, trial.Request{Stop: new(time.Hour)})
+	dst.RunRequest(body, 1, trial.Request{Record: trial.Record{Stop: new(time.Hour)}})
 	if len(stops) != 3 {
 		t.Error("no stop at the end of a run that is shorter")
 	}

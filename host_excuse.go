@@ -71,7 +71,7 @@ func (s *simulation) runWithoutFaults(w *World, run trial.Runner) *life.Supervis
 		plan.KeepAll(choice, false)
 	}
 	control := &lastWorld{simulation: s}
-	run(control, trial.Request{Mode: w.request.Mode, Bytes: w.request.Bytes, Plan: plan, Change: trial.Change{OmitFrom: 1}})
+	run(control, trial.Request{Input: trial.Input{Mode: w.request.Mode, Bytes: w.request.Bytes, Plan: plan, Change: trial.Change{OmitFrom: 1}}})
 	return &control.world.supervisor
 }
 

@@ -42,7 +42,7 @@ func TestPasteEqualsPastedLines(t *testing.T) {
 		for seed := range uint64(3) {
 			got := dst.RunRequest(func(w *dst.World) {
 				pollUnder(w, func() func() { return w.Chaos(dst.Chaos{}).Wait })
-			}, seed, trial.Request{Paste: &point.Script{Scenario: point.Scenario{Steps: []point.Step{step}}}})
+			}, seed, trial.Request{Input: trial.Input{Paste: &point.Script{Scenario: point.Scenario{Steps: []point.Step{step}}}}})
 			want := dst.RunRequest(func(w *dst.World) {
 				pollUnder(w, func() func() {
 					s := w.At(w.Host("a").BeforeRequest("GET /").To("b").Nth(2))

@@ -20,15 +20,15 @@ func TestBudgetCountsRerunsAndCPUTime(t *testing.T) {
 		for _, width := range []int{1, 7} {
 			q := &inquiry{Case: Case{Budget: Budget{Time: time.Hour, CPU: 6 * time.Minute}}, start: time.Now(), cost: cost}
 			q.search = shrink.Search{HasTime: q.hasTime, Width: func() int { return width }}
-			q.search.RunAll = func(list []trial.Request) (results []trial.Summary) {
+			q.search.RunAll = func(list []trial.Input) (results []trial.Summary) {
 				for range list {
 					results = append(results, trial.Summary{CPU: cost})
 				}
 				return results
 			}
-			var list []trial.Request
+			var list []trial.Input
 			for salt := range uint64(2000) {
-				list = append(list, trial.Request{Plan: &sched.Plan{Salt: salt}})
+				list = append(list, trial.Input{Plan: &sched.Plan{Salt: salt}})
 			}
 			q.allow(searchShare, searchRuns)
 			for i := range list {

@@ -51,7 +51,7 @@ func (q *inquiry) scheduleMatters() bool {
 	}
 	p := q.search.Plan
 	p.Calm, p.Deviations = shrink.DefaultSchedule(), nil
-	return q.search.Faults() == 0 || q.search.Run(trial.Request{Plan: &p}).Passed
+	return q.search.Faults() == 0 || q.search.Run(trial.Input{Plan: &p}).Passed
 }
 
 // conclude turns the evidence into a diagnosis.

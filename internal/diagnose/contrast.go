@@ -198,7 +198,7 @@ func (q *inquiry) survivor() *event.Run {
 	for salt := range uint64(attempts) {
 		p := q.search.Plan
 		p.Salt += salt + 1
-		req := trial.Request{Plan: &p}
+		req := trial.Input{Plan: &p}
 		if q.clears(q.search.Run(req)) {
 			return q.record(req)
 		}

@@ -262,7 +262,7 @@ func (q *inquiry) missedEffects(c trial.Change, candidate func(*event.Event) boo
 	if q.tangled() {
 		return nil, false
 	}
-	until := func(t time.Duration) trial.Request {
+	until := func(t time.Duration) trial.Input {
 		c.By = t - in.At
 		return q.changed(c)
 	}
@@ -272,7 +272,7 @@ func (q *inquiry) missedEffects(c trial.Change, candidate func(*event.Event) boo
 	}
 	upcoming := filter(q.effects(run.Events, in.Exit.Host), func(e *event.Event) bool { return candidate(e) && finished(e) < in.At+lookahead })
 	slices.SortStableFunc(upcoming, func(a, b *event.Event) int { return cmp.Compare(finished(a), finished(b)) })
-	after := func(i int) trial.Request { return until(finished(upcoming[min(i, len(upcoming)-1)]) + 1) }
+	after := func(i int) trial.Input { return until(finished(upcoming[min(i, len(upcoming)-1)]) + 1) }
 	step := func(i int) int { return i + max(1, i/3) }
 	most := 300
 	if len(q.chatter) > 0 { // among replicas, a much later kill meets another state altogether

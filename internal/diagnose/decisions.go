@@ -28,10 +28,10 @@ func (q *inquiry) testDecisions() {
 	if q.drawn() || q.Failed.Opaque { // there, any change may give a goroutine another thread's draws
 		return
 	}
-	var without []trial.Request
+	var without []trial.Input
 	add := func(c sched.Choice, removed, kept []sched.Decision) {
 		p := shrink.Only(q.search.Plan, c, kept)
-		q.needs, without = append(q.needs, need{choice: c, decisions: removed}), append(without, trial.Request{Plan: &p})
+		q.needs, without = append(q.needs, need{choice: c, decisions: removed}), append(without, trial.Input{Plan: &p})
 	}
 	for _, c := range shrink.Kinds(q.search.Made) {
 		list := shrink.Of(c, q.search.Made)
@@ -175,10 +175,10 @@ func (q *inquiry) decideUnderOtherSchedules(list []sched.Decision) bool {
 		with.Salt += n
 		without := with
 		without.Drop = list
-		if !q.search.Run(trial.Request{Plan: &without}).Passed {
+		if !q.search.Run(trial.Input{Plan: &without}).Passed {
 			return false
 		}
-		if q.search.Fails(q.search.Run(trial.Request{Plan: &with})) {
+		if q.search.Fails(q.search.Run(trial.Input{Plan: &with})) {
 			recurred++
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // failure. The fault is then not required, but it is decisive.
 
 // exposesOther reports whether a run without a fault fails at another check, and remembers that failure.
-func (q *inquiry) exposesOther(without trial.Request) bool {
+func (q *inquiry) exposesOther(without trial.Input) bool {
 	r := q.search.Run(without)
 	if r.Key == (event.Key{}) || r.Key == q.search.Target.Key {
 		return false

@@ -64,7 +64,7 @@ type inquiry struct {
 	needs     []need // see testDecisions
 	evidence  []report.Evidence
 	explained []*event.Event // the faults of the injections that have evidence
-	passing   *trial.Request // the nearest run that passes, or nil
+	passing   *trial.Input   // the nearest run that passes, or nil
 	other     *trial.Summary // of that run, if it has another failure instead
 
 	generators bool             // the program seeds random number generators
@@ -76,7 +76,7 @@ type inquiry struct {
 //dst:ignore wallclock outside of worlds
 func Diagnose(c Case) (*Result, error) {
 	start := time.Now()
-	first := c.Runs.Run(trial.Request{Plan: c.Plan, Scenario: c.Scenario, Decisions: true})
+	first := c.Runs.Run(trial.Request{Input: trial.Input{Plan: c.Plan, Scenario: c.Scenario}, Record: trial.Record{Decisions: true}})
 	if len(first.Failures) == 0 || first.Fingerprint() != c.Failed.Fingerprint() {
 		return nil, ErrNotReproduced
 	}
@@ -179,7 +179,7 @@ func (q *inquiry) once(req trial.Request) *trial.Outcome {
 	return o
 }
 
-func (q *inquiry) runAll(list []trial.Request) []trial.Summary {
+func (q *inquiry) runAll(list []trial.Input) []trial.Summary {
 	for i := range list {
 		list[i].Timeout = q.patience
 		list[i].Extent = q.extent
@@ -188,17 +188,20 @@ func (q *inquiry) runAll(list []trial.Request) []trial.Summary {
 }
 
 // record returns the events of a variant of the minimized run, or nil if time has run out.
-func (q *inquiry) record(req trial.Request) *event.Run {
+func (q *inquiry) record(in trial.Input) *event.Run { return q.recordAccesses(in, nil) }
+
+// recordAccesses is like record, and includes the accesses in a window, which may be nil.
+func (q *inquiry) recordAccesses(in trial.Input, window *event.Window) *event.Run {
 	if !q.hasTime() {
 		return nil
 	}
-	req.Events = true
-	return q.once(req).Events
+	return q.once(trial.Request{Input: in, Record: trial.Record{Events: true, Accesses: window}}).Events
 }
 
 // recordMinimized examines the run under the search's plan.
 func (q *inquiry) recordMinimized() (*trial.Outcome, error) {
-	o := q.Runs.Run(trial.Request{Plan: &q.search.Plan, Scenario: q.search.Scenario, Events: true})
+	in := trial.Input{Plan: &q.search.Plan, Scenario: q.search.Scenario}
+	o := q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true}})
 	summary := o.Summary()
 	if !q.search.Fails(summary) {
 		return nil, ErrNotReproduced
@@ -233,7 +236,7 @@ func (q *inquiry) insert(e *event.Event) *event.Event {
 
 // prove runs the first of some variants of the minimized run, and returns whether that shows what
 // it leaves out to be required. The others are likely to be requested next.
-func (q *inquiry) prove(variants ...trial.Request) report.Proof {
+func (q *inquiry) prove(variants ...trial.Input) report.Proof {
 	if !q.search.Run(variants[0], variants[1:]...).Passed {
 		return report.Observed
 	}
@@ -244,8 +247,8 @@ func (q *inquiry) prove(variants ...trial.Request) report.Proof {
 }
 
 // changed returns the request for the minimized run with a change to its injections.
-func (q *inquiry) changed(c trial.Change) trial.Request {
-	return trial.Request{Plan: &q.search.Plan, Change: c}
+func (q *inquiry) changed(c trial.Change) trial.Input {
+	return trial.Input{Plan: &q.search.Plan, Change: c}
 }
 
 // filter returns the elements for which keep is true.

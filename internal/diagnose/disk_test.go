@@ -33,7 +33,7 @@ func TestBlamesOnlyTheHostWhoseLossMatters(t *testing.T) {
 			Made:    made,
 			HasTime: func() bool { return true },
 			Width:   func() int { return 1 },
-			RunAll: func(list []trial.Request) []trial.Summary {
+			RunAll: func(list []trial.Input) []trial.Summary {
 				return []trial.Summary{{Passed: !slices.Contains(list[0].Plan.Keep, harmful)}}
 			},
 		}

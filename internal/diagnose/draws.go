@@ -27,7 +27,7 @@ func (q *inquiry) explainDraws() {
 	if q.Failed.Opaque {
 		return
 	}
-	log, failing := new(drawLog), trial.Request{Plan: &q.search.Plan}
+	log, failing := new(drawLog), trial.Input{Plan: &q.search.Plan}
 	if !q.search.Fails(q.observed(failing, log.record)) || len(log.sites) == 0 && q.search.Faults() > 0 {
 		return
 	}
@@ -42,7 +42,7 @@ func (q *inquiry) explainDraws() {
 		}
 	}
 	for _, d := range q.otherStarts() {
-		if q.replayed(trial.Request{Plan: controls[0].Plan, Change: trial.Change{Shift: d}}, log, redraw{}).Passed {
+		if q.replayed(trial.Input{Plan: controls[0].Plan, Change: trial.Change{Shift: d}}, log, redraw{}).Passed {
 			q.suspected = report.ByClock
 			return
 		}
@@ -78,7 +78,8 @@ func (q *inquiry) isJitter(p sched.Plan, log *drawLog, fix redraw) bool {
 	p.Focus.Log = true
 	operations := func(r redraw) []sched.Operation {
 		q.search.Runs++
-		return q.once(trial.Request{Plan: &p, Draws: func() hook.DrawObserver { return log.replay(r) }}).Operations()
+		hooks := trial.Hooks{Draws: func() hook.DrawObserver { return log.replay(r) }}
+		return q.once(trial.Request{Input: trial.Input{Plan: &p}, Hooks: hooks}).Operations()
 	}
 	// The first effect of another delay is that a goroutine wakes up at another time.
 	const slack = 2 * time.Microsecond // for computing with other values
@@ -100,22 +101,21 @@ func (q *inquiry) drawn() bool {
 
 // observed runs a request in this process with an observer of its draws. The summary is zero if
 // time has run out.
-func (q *inquiry) observed(req trial.Request, observer func() hook.DrawObserver) trial.Summary {
+func (q *inquiry) observed(req trial.Input, observer func() hook.DrawObserver) trial.Summary {
 	if !q.hasTime() {
 		return trial.Summary{}
 	}
 	q.search.Runs++
-	req.Draws = observer
-	return q.once(req).Summary()
+	return q.once(trial.Request{Input: req, Hooks: trial.Hooks{Draws: observer}}).Summary()
 }
 
-func (q *inquiry) replayed(req trial.Request, log *drawLog, r redraw) trial.Summary {
+func (q *inquiry) replayed(req trial.Input, log *drawLog, r redraw) trial.Summary {
 	return q.observed(req, func() hook.DrawObserver { return log.replay(r) })
 }
 
 // controls returns the search's run without faults and stalls, under several schedules. The first
 // has the default one.
-func (q *inquiry) controls() (list []trial.Request) {
+func (q *inquiry) controls() (list []trial.Input) {
 	plain := q.search.Plan
 	for c := range sched.ChooseStall + 1 {
 		if !shrink.Timing(c) && c != sched.ChooseOperation {
@@ -127,7 +127,7 @@ func (q *inquiry) controls() (list []trial.Request) {
 		if p.Calm, p.Deviations, p.Salt = nil, nil, p.Salt+n; n == 0 {
 			p.Calm = shrink.DefaultSchedule()
 		}
-		list = append(list, trial.Request{Plan: &p})
+		list = append(list, trial.Input{Plan: &p})
 	}
 	return list
 }

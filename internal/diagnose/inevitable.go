@@ -18,9 +18,9 @@ const continuations = 20
 func (q *inquiry) inevitable() string {
 	original := cmp.Or(q.Scenario, new(point.Scenario)) // not that of the search
 	doomed := func(from time.Duration) bool {
-		var list []trial.Request
+		var list []trial.Input
 		for n := range uint64(continuations) {
-			list = append(list, trial.Request{Plan: q.Plan, Scenario: original, From: from, Future: n + 1})
+			list = append(list, trial.Input{Plan: q.Plan, Scenario: original, From: from, Future: n + 1})
 		}
 		for i := range list {
 			if !q.search.Fails(q.search.Run(list[i], list[i+1:]...)) {

@@ -31,7 +31,7 @@ func (q *inquiry) testInjections(n int) (required []int) {
 	if n == 0 {
 		return nil
 	}
-	var without []trial.Request
+	var without []trial.Input
 	for k := n - 1; k > 0 && len(without) < 2*shrink.Few && !q.tangled(); k-- {
 		without = append(without, q.changed(trial.Change{Omit: k, OmitFrom: n + 1}))
 	}

@@ -58,7 +58,10 @@ func (q *inquiry) offerScenario(d *report.Diagnosis) {
 
 // paste runs a seed with a script in place of Chaos.
 func (q *inquiry) paste(script point.Script, seed uint64) *trial.Outcome {
-	o := q.Runs.Run(trial.Request{Paste: &script, Timeout: q.patience, Hooks: trial.Hooks{Reseed: func(uint64) uint64 { return seed }}})
+	o := q.Runs.Run(trial.Request{
+		Input: trial.Input{Paste: &script, Timeout: q.patience},
+		Hooks: trial.Hooks{Reseed: func(uint64) uint64 { return seed }},
+	})
 	q.search.Runs++
 	q.search.CPU += o.CPU
 	return o

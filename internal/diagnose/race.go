@@ -25,7 +25,7 @@ func (q *inquiry) explainHolds() {
 		if h.Kind.Kills() && h != holds[len(holds)-1] { // its stall also moves the later faults
 			continue
 		}
-		with := func(stall time.Duration) trial.Request {
+		with := func(stall time.Duration) trial.Input {
 			return q.changed(trial.Change{Stall: track.StallChange{At: h.Event.At, Length: stall}})
 		}
 		fails := func(stall time.Duration) bool { return q.search.Fails(q.search.Run(with(stall))) }
@@ -122,7 +122,7 @@ const accessMargin = 20 * time.Millisecond
 // watch returns d with the accesses around it, if there is time for a rerun.
 func (q *inquiry) watch(d delay) *delay {
 	window := &event.Window{Host: d.host, From: d.from - accessMargin, To: min(d.to+accessMargin, q.failure.At)}
-	if run := q.record(trial.Request{Plan: &q.search.Plan, Accesses: window}); run != nil {
+	if run := q.recordAccesses(trial.Input{Plan: &q.search.Plan}, window); run != nil {
 		d.accesses = run.Accesses
 	}
 	return &d

@@ -90,11 +90,11 @@ func (r *recorder) Run(req trial.Request) *trial.Outcome {
 	return o
 }
 
-func (r *recorder) RunAll(list []trial.Request) []trial.Summary {
+func (r *recorder) RunAll(list []trial.Input) []trial.Summary {
 	results := r.Rerunner.RunAll(list)
 	for i, s := range results {
 		s.Decisions = nil
-		r.Reruns = append(r.Reruns, rerun{Request: describe(list[i]), Summary: s})
+		r.Reruns = append(r.Reruns, rerun{Request: describe(trial.Request{Input: list[i]}), Summary: s})
 	}
 	return results
 }

@@ -25,7 +25,7 @@ func (q *inquiry) narrowSchedule() bool {
 	q.allow(scheduleShare, q.search.Runs+evidenceRuns)
 	n := narrowing{q, q.search.Plan, q.search.Fails}
 	n.narrow()
-	if r := q.search.Run(trial.Request{Plan: new(n.plan)}); q.search.Fails(r) {
+	if r := q.search.Run(trial.Input{Plan: new(n.plan)}); q.search.Fails(r) {
 		q.search.Plan, q.search.Made = n.plan, r.Decisions
 		q.search.Minimize() // some decisions were needed only to keep the random schedule in place
 		n.plan = q.search.Plan
@@ -50,7 +50,7 @@ func (q *inquiry) explainSchedule() {
 	races := n.races()
 	slices.SortStableFunc(races, func(a, b race) int { return cmp.Compare(a.lines(), b.lines()) })
 	for _, r := range slices.Backward(last(races, maxRaces)) {
-		if q.independentOfNoise(n.plan, r.other, r.At) && q.prove(trial.Request{Plan: &r.other}) == report.Required {
+		if q.independentOfNoise(n.plan, r.other, r.At) && q.prove(trial.Input{Plan: &r.other}) == report.Required {
 			q.addRace(r)
 		}
 	}
@@ -58,7 +58,7 @@ func (q *inquiry) explainSchedule() {
 	if len(q.evidence) == before {
 		p.Deviations = nil
 	}
-	if q.prove(trial.Request{Plan: &p}) == report.Required {
+	if q.prove(trial.Input{Plan: &p}) == report.Required {
 		q.add(report.Evidence{
 			Topic: report.Timing, Proof: report.Required, Vague: true,
 			Clause: "the run had a particular schedule, which also affects timing, map order and random numbers",
@@ -73,11 +73,11 @@ func (q *inquiry) explainDefaultSchedule() {
 	}) {
 		return
 	}
-	var others []trial.Request
+	var others []trial.Input
 	for salt := range uint64(otherSchedules) {
 		p := q.search.Plan
 		p.Calm, p.Salt = nil, p.Salt+salt
-		others = append(others, trial.Request{Plan: &p})
+		others = append(others, trial.Input{Plan: &p})
 	}
 	for len(others) > 0 && !q.search.Run(others[0], others[1:]...).Passed {
 		others = others[1:]
@@ -94,7 +94,7 @@ func (q *inquiry) explainDefaultSchedule() {
 	// Only the earliest deviation departs from the failing run itself.
 	races := n.races()
 	if len(races) > 0 && len(races) == len(n.plan.Deviations) && q.independentOfNoise(q.search.Plan, n.plan, races[0].At) {
-		q.prove(trial.Request{Plan: &n.plan})
+		q.prove(trial.Input{Plan: &n.plan})
 		q.addDefaultRace(races[0], len(races)-1)
 	}
 }
@@ -128,14 +128,14 @@ func (n *narrowing) races() (list []race) {
 		// The rival is the operation before which the delay must not end.
 		until := func(j int) sched.Plan { return replace(n.plan, i, sched.Deviation{At: d.At, Until: ops[j].At}) }
 		j := n.boundary(len(ops)-1, -1, until)
-		if d.Case == 0 && !n.wanted(n.search.Run(trial.Request{Plan: new(until(j))})) {
+		if d.Case == 0 && !n.wanted(n.search.Run(trial.Input{Plan: new(until(j))})) {
 			continue // it lies beyond the log, or only the time that passes matters
 		}
 		r := race{d, operationOf(run, contested), operationOf(run, ops[j]), nil, ops[0].When, replace(n.plan, i)}
 		if k := indexAt(ops, d.Until); k >= 0 {
 			r.until = new(operationOf(run, ops[k]))
 		}
-		if j > 0 && n.search.Run(trial.Request{Plan: new(until(j - 1))}).Passed {
+		if j > 0 && n.search.Run(trial.Input{Plan: new(until(j - 1))}).Passed {
 			r.other = until(j - 1)
 		}
 		list = append(list, r)

@@ -37,7 +37,7 @@ func replace(p sched.Plan, i int, with ...sched.Deviation) sched.Plan {
 
 // try adopts p if it has the wanted outcome.
 func (n *narrowing) try(p sched.Plan) bool {
-	ok := n.wanted(n.search.Run(trial.Request{Plan: &p}))
+	ok := n.wanted(n.search.Run(trial.Input{Plan: &p}))
 	if ok {
 		n.plan = p
 	}
@@ -48,9 +48,9 @@ func (n *narrowing) try(p sched.Plan) bool {
 // a good variant, which is next to a bad one unless time ran out.
 func (n *narrowing) boundary(good, bad int, variant func(int) sched.Plan) int {
 	for max(good-bad, bad-good) > 1 {
-		var list []trial.Request
+		var list []trial.Input
 		for _, i := range shrink.Midpoints(min(good, bad), max(good, bad), n.Runs.Width()) {
-			list = append(list, trial.Request{Plan: new(variant(i))})
+			list = append(list, trial.Input{Plan: new(variant(i))})
 		}
 		if middle := (good + bad) / 2; n.wanted(n.search.Run(list[0], list[1:]...)) {
 			good = middle
@@ -67,13 +67,13 @@ func (q *inquiry) focused(p sched.Plan, f sched.Focus) *trial.Outcome {
 		return &trial.Outcome{World: sched.New(0), Abandoned: true}
 	}
 	q.search.Runs++
-	return q.once(trial.Request{Plan: &p})
+	return q.once(trial.Request{Input: trial.Input{Plan: &p}})
 }
 
 // narrow finds the last step of the random schedule that the outcome needs, replaces that step by
 // deviations, and repeats on the steps before it. A step that cannot be replaced ends the search.
 func (n *narrowing) narrow() {
-	steps := int(n.search.Run(trial.Request{Plan: new(n.plan)}).Steps)
+	steps := int(n.search.Run(trial.Input{Plan: new(n.plan)}).Steps)
 	for round := 0; !n.try(n.defaultFrom(0)) && round < maxDeviations && steps > 0; round++ {
 		steps = n.boundary(steps, 0, n.defaultFrom) - 1
 		if !n.try(n.defaultFrom(steps+1)) || !n.imitate(steps) {

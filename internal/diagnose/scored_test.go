@@ -93,8 +93,8 @@ func (p *player) Run(req trial.Request) *trial.Outcome {
 	return &trial.Outcome{Events: p.play(req).Events}
 }
 
-func (p *player) RunAll(list []trial.Request) []trial.Summary {
-	return []trial.Summary{p.play(list[0]).Summary}
+func (p *player) RunAll(list []trial.Input) []trial.Summary {
+	return []trial.Summary{p.play(trial.Request{Input: list[0]}).Summary}
 }
 
 func (p *player) play(req trial.Request) rerun {

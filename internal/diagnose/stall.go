@@ -72,7 +72,7 @@ func (q *inquiry) stall(d sched.Decision) report.Evidence {
 func (q *inquiry) withStall(d sched.Decision, length time.Duration) trial.Summary {
 	list := shrink.Of(sched.ChooseStall, q.search.Made)
 	list[slices.Index(list, d)].Delay = length
-	return q.search.Run(trial.Request{Plan: new(shrink.Only(q.search.Plan, sched.ChooseStall, list))})
+	return q.search.Run(trial.Input{Plan: new(shrink.Only(q.search.Plan, sched.ChooseStall, list))})
 }
 
 // overtaker returns the operation of the program that a stall has to outlast.

@@ -54,7 +54,7 @@ func (s *Search) searchAgain(from *sampler, attempts int) bool {
 	if from.size <= readable {
 		attempts = attempts * perFault * from.size / briefly
 	}
-	var list []trial.Request
+	var list []trial.Input
 	for n := range attempts {
 		list = append(list, from.attempt(n))
 	}
@@ -69,7 +69,7 @@ func (s *Search) searchAgain(from *sampler, attempts int) bool {
 
 // tryScenario adopts a plan with another scenario, which may be nil, if their run fails.
 func (s *Search) tryScenario(p sched.Plan, scenario *point.Scenario) bool {
-	req := trial.Request{Plan: scenario.Plan(p), Scenario: scenario}
+	req := trial.Input{Plan: scenario.Plan(p), Scenario: scenario}
 	if scenario == nil {
 		req.Scenario = new(point.Scenario) // not that of the search
 	}

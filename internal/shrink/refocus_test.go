@@ -41,7 +41,7 @@ func TestIsolatesTheFaultsThatMatter(t *testing.T) {
 			}
 			return &trial.Outcome{World: sched.New(1), Failures: []event.Failure{failure}, History: history(crashed)}
 		}
-		s.RunAll = func(list []trial.Request) []trial.Summary {
+		s.RunAll = func(list []trial.Input) []trial.Summary {
 			failed := s.Target
 			failed.Taken = stepsOf(list[0].Scenario)
 			crashed := crashedHosts(failed.Taken)

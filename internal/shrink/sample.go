@@ -42,7 +42,7 @@ func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 }
 
 // attempt returns attempt n, from 0. The first ones have the last faults at their own times.
-func (m *sampler) attempt(n int) trial.Request {
+func (m *sampler) attempt(n int) trial.Input {
 	const faithful = 2
 	sizes := [...]int{1, 2, 1, 2, 3, readable, m.size / 2}
 	size := min(sizes[n%len(sizes)], m.size-1)
@@ -60,7 +60,7 @@ func (m *sampler) attempt(n int) trial.Request {
 	cautious := n%5 == 4 || n > briefly/5 && n%5 == 1
 	allDrawn := drawnFaults(m.faults) == len(m.faults)
 	if cautious && allDrawn && len(m.faults) > 1 {
-		return trial.Request{Plan: new(Only(p, sched.ChooseFault, m.someFaults())), Scenario: new(point.Scenario)}
+		return trial.Input{Plan: new(Only(p, sched.ChooseFault, m.someFaults())), Scenario: new(point.Scenario)}
 	}
 	if cautious {
 		size = m.size * 3 / 4
@@ -76,16 +76,16 @@ func (m *sampler) attempt(n int) trial.Request {
 	}
 	scenario := &point.Scenario{Cues: cues, Chaos: m.acts[0].Chaos}
 	p = Only(withoutActs(p, m.acts), sched.ChooseFault, nil)
-	return trial.Request{Plan: scenario.Plan(p), Scenario: scenario}
+	return trial.Input{Plan: scenario.Plan(p), Scenario: scenario}
 }
 
 // faultFree returns an attempt without Chaos, whose faults may have only set the timing for one that the
 // test scripts. A healthy workload may then run into another bug first, so half of them omit it.
-func (m *sampler) faultFree(p sched.Plan) trial.Request {
+func (m *sampler) faultFree(p sched.Plan) trial.Input {
 	if m.random.N(2) == 0 {
 		p = Only(p, sched.ChooseOperation, nil)
 	}
-	return trial.Request{Plan: new(Only(p, sched.ChooseFault, nil)), Scenario: new(point.Scenario)}
+	return trial.Input{Plan: new(Only(p, sched.ChooseFault, nil)), Scenario: new(point.Scenario)}
 }
 
 // someFaults returns the last fault and half of the others. Some, such as a slow disk, have no cue.

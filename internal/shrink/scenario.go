@@ -57,7 +57,7 @@ func (s *Search) script() {
 	}
 	w := &writer{Search: s, chaos: acts[0].Chaos, rest: withoutActs(s.Plan, acts), drafts: drafts}
 	req := w.request(drafts, w.rest)
-	exact := len(drafts) > 0 && w.adopt(drafts, req, s.RunHere(req).Summary())
+	exact := len(drafts) > 0 && w.adopt(drafts, req, s.RunHere(trial.Request{Input: req}).Summary())
 	switch {
 	case exact:
 	case s.isScripted():
@@ -89,7 +89,7 @@ func (s *Search) ownWriter() *writer {
 // history returns the acts of Chaos before the failure, and the visits of the run. There are no acts
 // if they come from several calls of Chaos.
 func (s *Search) history() ([]*track.Act, []track.Visit) {
-	o := s.RunHere(trial.Request{Plan: &s.Plan, Scenario: s.Scenario, History: true})
+	o := s.RunHere(trial.Request{Input: trial.Input{Plan: &s.Plan, Scenario: s.Scenario}, Record: trial.Record{History: true}})
 	if !s.Fails(o.Summary()) {
 		return nil, nil
 	}
@@ -121,16 +121,16 @@ type writer struct {
 	drafts []draft
 }
 
-func (w *writer) request(drafts []draft, rest sched.Plan) trial.Request {
+func (w *writer) request(drafts []draft, rest sched.Plan) trial.Input {
 	s := &point.Scenario{Chaos: w.chaos}
 	for _, d := range drafts {
 		s.Steps = append(s.Steps, d.Step)
 	}
-	return trial.Request{Plan: s.Plan(rest), Scenario: s}
+	return trial.Input{Plan: s.Plan(rest), Scenario: s}
 }
 
 // adopt makes a request the search's smallest run if it has failed, after taking all of its steps.
-func (w *writer) adopt(drafts []draft, req trial.Request, r trial.Summary) bool {
+func (w *writer) adopt(drafts []draft, req trial.Input, r trial.Summary) bool {
 	taken := slices.DeleteFunc(slices.Clone(r.Decisions), func(d sched.Decision) bool { return !point.IsStepDecision(d) })
 	if !w.Fails(r) || len(taken) < len(drafts) || slices.ContainsFunc(req.Scenario.Steps, isUnreadable) {
 		return false
@@ -142,7 +142,7 @@ func (w *writer) adopt(drafts []draft, req trial.Request, r trial.Summary) bool 
 // try adopts some drafts if their run fails. What a power loss destroys depends on all that preceded
 // it, so other outcomes get a try too.
 func (w *writer) try(drafts []draft) bool {
-	list := []trial.Request{w.request(drafts, w.rest)}
+	list := []trial.Input{w.request(drafts, w.rest)}
 	for n := uint64(1); n <= redraws && len(Of(sched.ChoosePower, w.Made)) > 0; n++ {
 		list = append(list, w.request(drafts, redrawPower(w.rest, n)))
 	}

@@ -2,8 +2,6 @@ package shrink
 
 import (
 	"cmp"
-	"fmt"
-	"hash/maphash"
 	"slices"
 	"time"
 
@@ -16,7 +14,7 @@ import (
 // A Search reruns a failing seed. It runs each request once, and uses spare cores for the requests
 // that may come next, so a search that finishes has the same result on any number of cores.
 type Search struct {
-	RunAll  func([]trial.Request) []trial.Summary
+	RunAll  func([]trial.Input) []trial.Summary
 	HasTime func() bool                        // for another run
 	Width   func() int                         // how many requests RunAll takes
 	RunHere func(trial.Request) *trial.Outcome // runs even if time has run out
@@ -48,9 +46,9 @@ func (s *Search) Fails(r trial.Summary) bool {
 
 // Run returns the summary of a request, which must have a plan. If it has to be run, requests from
 // next run beside it. The summary is zero if time has run out.
-func (s *Search) Run(req trial.Request, next ...trial.Request) trial.Summary {
+func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	req.Scenario = cmp.Or(req.Scenario, s.Scenario)
-	key := hash(req)
+	key := req.Key()
 	if r := s.results[key]; r != nil && r.used {
 		return r.Summary
 	}
@@ -59,11 +57,11 @@ func (s *Search) Run(req trial.Request, next ...trial.Request) trial.Summary {
 		return trial.Summary{}
 	}
 	if s.results[key] == nil {
-		batch, keys := []trial.Request{req}, []uint64{key}
+		batch, keys := []trial.Input{req}, []uint64{key}
 		for i := 0; i < len(next) && len(batch) < s.Width(); i++ {
 			other := next[i]
 			other.Scenario = cmp.Or(other.Scenario, s.Scenario)
-			if h := hash(other); s.results[h] == nil && !slices.Contains(keys, h) {
+			if h := other.Key(); s.results[h] == nil && !slices.Contains(keys, h) {
 				batch, keys = append(batch, other), append(keys, h)
 			}
 		}
@@ -83,15 +81,15 @@ func (s *Search) Run(req trial.Request, next ...trial.Request) trial.Summary {
 
 // try adopts p if its run fails like the target. Next holds the plans that may be tried after it.
 func (s *Search) try(p sched.Plan, next ...sched.Plan) bool {
-	var list []trial.Request
+	var list []trial.Input
 	for n := range s.redraws + 1 {
 		redrawn := p
 		redrawn.Salt += n
-		list = append(list, trial.Request{Plan: &redrawn})
+		list = append(list, trial.Input{Plan: &redrawn})
 	}
 	own := len(list)
 	for i := range next {
-		list = append(list, trial.Request{Plan: &next[i]})
+		list = append(list, trial.Input{Plan: &next[i]})
 	}
 	for i, req := range list[:own] {
 		if r := s.Run(req, list[i+1:]...); s.Fails(r) && (i == 0 || Size(r.Decisions) < Size(s.Made)) {
@@ -100,36 +98,4 @@ func (s *Search) try(p sched.Plan, next ...sched.Plan) bool {
 		}
 	}
 	return false
-}
-
-var seed = maphash.MakeSeed() //dst:ignore globalrand hashes are only compared
-
-// hash is equal for requests that produce the same run.
-func hash(req trial.Request) uint64 {
-	p := req.Plan
-	h := maphash.Comparable(seed, p.Kinds) + maphash.Comparable(seed, [...]bool{p.Stalls, p.Quirks}) + maphash.Comparable(seed, req.Change) +
-		maphash.Comparable(seed, [...]uint64{p.Salt, req.Future, uint64(req.From)})
-	for _, list := range [][]sched.Decision{p.Keep, p.Drop} {
-		h *= 31
-		for _, d := range list {
-			d.At, d.About = 0, "" // a run may reach it at another time
-			if !p.ByMark {
-				d.Mark, d.Again = 0, 0
-			}
-			h += maphash.Comparable(seed, d)
-		}
-	}
-	for _, d := range p.Deviations {
-		h = h*31 + maphash.Comparable(seed, d)
-	}
-	for i := 0; req.Scenario != nil && i < len(req.Scenario.Steps); i++ {
-		h = h*31 + maphash.String(seed, req.Scenario.Steps[i].String())
-	}
-	if req.Scenario != nil && len(req.Scenario.Cues) > 0 {
-		h = h*31 + maphash.String(seed, fmt.Sprintf("%#v", req.Scenario.Cues))
-	}
-	for _, c := range p.Calm {
-		h = h*31 + maphash.Comparable(seed, c)
-	}
-	return h
 }

@@ -18,7 +18,7 @@ var failed = event.Key{Kind: event.FailedCheck}
 func minimize(all, first []sched.Decision, width int, fails func([]sched.Decision) bool) (s *Search, batches int) {
 	s = &Search{Plan: *sched.Whole(), Made: first, Target: trial.Summary{Key: failed}, Width: func() int { return width }}
 	s.HasTime = func() bool { return true }
-	s.RunAll = func(list []trial.Request) (results []trial.Summary) {
+	s.RunAll = func(list []trial.Input) (results []trial.Summary) {
 		batches++
 		for _, req := range list {
 			made := slices.DeleteFunc(slices.Clone(all), func(d sched.Decision) bool {

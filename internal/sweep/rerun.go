@@ -9,7 +9,7 @@ import (
 type Rerunner struct {
 	pool   *Pool
 	failed *trial.Outcome
-	base   trial.Request
+	base   trial.Input
 	local  func(trial.Request) *trial.Outcome
 
 	all, trusted []*worker
@@ -17,8 +17,8 @@ type Rerunner struct {
 }
 
 // Rerunner gives the pool's cores to the reruns of a failure, until the result is closed. Base is
-// the request that reproduces the failure, and local runs a request in this process.
-func (p *Pool) Rerunner(failed *trial.Outcome, base trial.Request, local func(trial.Request) *trial.Outcome) *Rerunner {
+// the input that reproduces the failure, and local runs a request in this process.
+func (p *Pool) Rerunner(failed *trial.Outcome, base trial.Input, local func(trial.Request) *trial.Outcome) *Rerunner {
 	p.stop()
 	r := &Rerunner{pool: p, failed: failed, base: base, local: local, responded: make(chan *worker, p.size)}
 	for range p.size - 1 {
@@ -38,7 +38,7 @@ func (r *Rerunner) start() {
 	})
 }
 
-func (r *Rerunner) job(req trial.Request) []byte {
+func (r *Rerunner) job(req trial.Input) []byte {
 	req.Mode = r.base.Mode
 	return Job{Seed: r.failed.Seed(), Rerun: &req, Plan: (*planFields)(req.Plan)}.encode()
 }
@@ -59,14 +59,14 @@ func (r *Rerunner) Run(req trial.Request) *trial.Outcome { return r.local(req) }
 
 // RunAll runs the first request in this process and the others in workers. A request that ends its
 // worker has the zero Summary, and the worker is replaced.
-func (r *Rerunner) RunAll(list []trial.Request) []trial.Summary {
+func (r *Rerunner) RunAll(list []trial.Input) []trial.Summary {
 	workers := r.trusted[:len(list)-1]
 	r.trusted = r.trusted[len(workers):]
 	for i, w := range workers {
 		w.send(r.job(list[i+1]))
 	}
 	summaries := make([]trial.Summary, len(list))
-	summaries[0] = r.Run(list[0]).Summary()
+	summaries[0] = r.Run(trial.Request{Input: list[0]}).Summary()
 	for i, w := range workers {
 		if got := w.receive(); got != nil {
 			summaries[i+1], r.trusted = got.Summary, append(r.trusted, w)

@@ -45,14 +45,14 @@ func TestRerunner(t *testing.T) {
 			t.Fatalf("the width is %d, want %d", got, want)
 		}
 	}
-	r := p.Rerunner(failed, trial.Request{Future: differs}, local)
+	r := p.Rerunner(failed, trial.Input{Future: differs}, local)
 	wantWidth(r, 1)
 	r.Close()
 
-	r = p.Rerunner(failed, trial.Request{}, local)
+	r = p.Rerunner(failed, trial.Input{}, local)
 	wantWidth(r, 3)
 	drop := []sched.Decision{{Key: math.MaxUint64, About: "a > b", At: 5}}
-	got := r.RunAll([]trial.Request{{}, {Future: exits}, {Plan: &sched.Plan{Drop: drop}}})
+	got := r.RunAll([]trial.Input{{}, {Future: exits}, {Plan: &sched.Plan{Drop: drop}}})
 	if !reflect.DeepEqual(got[:2], []trial.Summary{failed.Summary(), {}}) || !slices.Equal(got[2].Decisions, drop) {
 		t.Errorf("got the summaries %+v", got)
 	}

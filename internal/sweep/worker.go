@@ -26,9 +26,9 @@ import (
 // A Job is a run that is requested from a worker.
 type Job struct {
 	Seed  uint64
-	Rerun *trial.Request `json:",omitzero"` // nil for a seed's first run
-	Plan  *planFields    `json:",omitzero"` // carries Rerun.Plan
-	Until int64          `json:",omitzero"` // that of the sweep, in Unix milliseconds
+	Rerun *trial.Input `json:",omitzero"` // nil for a seed's first run
+	Plan  *planFields  `json:",omitzero"` // carries Rerun.Plan
+	Until int64        `json:",omitzero"` // that of the sweep, in Unix milliseconds
 }
 
 // A Result is what a job returns.

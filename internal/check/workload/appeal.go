@@ -170,7 +170,7 @@ func (w appeal) decide() trial.Simulation {
 func (w appeal) fades() bool {
 	other := w.terms
 	other.moreLoad, other.result = true, new(evidence)
-	w.run(w.vary(other), w.request.Unobserved())
+	w.run(w.vary(other), trial.Request{Input: w.request.Input})
 	return slices.Contains(other.result.fading, w.lasting.Error)
 }
 
@@ -183,7 +183,7 @@ func (w appeal) needsLowCount(f event.Failure) bool {
 	other := w.terms
 	other.highCounts = true
 	other.result = new(evidence)
-	o := w.run(w.vary(other), w.request.Unobserved())
+	o := w.run(w.vary(other), trial.Request{Input: w.request.Input})
 	return !slices.ContainsFunc(o.Failures, func(g event.Failure) bool { return g.Key() == f.Key() })
 }
 
@@ -197,7 +197,7 @@ func (w appeal) consult(c control) evidence {
 	if !ok {
 		other, plan := Terms{control: c, noRepetitions: true, result: &e}, sched.Whole()
 		plan.KeepAll(sched.ChooseFault, false)
-		o := w.run(w.vary(other), trial.Request{Mode: how.Mode, Bytes: how.Bytes, Plan: plan})
+		o := w.run(w.vary(other), trial.Request{Input: trial.Input{Mode: how.Mode, Bytes: how.Bytes, Plan: plan}})
 		e.failed = o.Failed()
 		e.stalled = e.failed && isStall(o.Failures[0])
 		known.found[c] = e

@@ -29,13 +29,14 @@ type Runner func(Simulation, Request) *Outcome
 
 // A Request says how to run a seed. The zero Request is a plain run.
 type Request struct {
-	Mode
-	Live bool // print the log as it is written
-	Once bool // the body cannot start again once its hosts are running
+	Input
+	Record
+	Hooks
+}
 
-	Extent Extent
-	Watch  Watch
-
+// A Record says what to record or show of a run. None of it changes the run.
+type Record struct {
+	Live      bool // print the log as it is written
 	Trace     bool // record steps
 	Decisions bool // record random decisions
 	Events    bool // record events
@@ -43,65 +44,20 @@ type Request struct {
 	Points    bool // tally fault points, with their source lines, and errors
 	History   bool // record the visits of fault points, and the effects of faults
 
-	Accesses *event.Window `json:"-"` // with Events: record the accesses in it
-
-	Statements bool // the visits of fault points have the text of SQL statements
-
-	Plan     *sched.Plan     `json:"-"` // to follow, or nil
-	Scenario *point.Scenario // for Chaos, or nil; the plan has a decision for each step to be taken
-	Change   Change          // to the run's injections
-	Bytes    []byte          // by which a fuzzing engine changes decisions
-	Future   uint64          // if not 0, selects new random decisions after From
-	From     time.Duration
-	Mutation Mutation
-	Stop     *time.Duration // the virtual time of a breakpoint
-	Timeout  time.Duration  // if not 0, the real time after which the run is abandoned
-
-	// Paste, if set, replaces its call of Chaos as the lines of its Source would. A step without a
-	// fault collects Outcome.Visits.
-	Paste *point.Script `json:",omitempty"`
-
-	// Draws, if set, is called before each world of the run, and returns the observer of its draws.
-	// Such a request cannot be sent to another process.
-	Draws func() hook.DrawObserver `json:"-"`
-
-	// Known reports whether the test sets aside a failure with this message. It is nil if the test has
-	// no such patterns. During the run it is called in kernel context.
-	Known func(message string) bool `json:"-"`
-
-	Hooks `json:"-"`
+	Statements bool           // the visits of fault points have the text of SQL statements
+	Accesses   *event.Window  // with Events: record the accesses in it
+	Stop       *time.Duration // the virtual time of a breakpoint
 }
 
-// Unobserved returns a request for the same run that records and shows nothing.
-func (r Request) Unobserved() Request {
-	return Request{
-		Mode: r.Mode, Once: r.Once, Extent: r.Extent, Watch: r.Watch, Plan: r.Plan, Scenario: r.Scenario, Change: r.Change,
-		Bytes: r.Bytes, Future: r.Future, From: r.From, Mutation: r.Mutation, Timeout: r.Timeout, Paste: r.Paste,
-		Hooks: Hooks{Reseed: r.Reseed},
-	}
-}
-
-// A Watch looks for a livelock. It does not apply to a test that sets a limit on steps.
-type Watch struct {
-	Pace     hook.Pace     // whose excess stops the run, or zero
-	Throttle uint64        // if not 0, the run is instead held to Pace from this step on
-	Pause    time.Duration // if not 0, only this much time is lost, at that step
-	Stretch  uint64        // if not 0, sleeps and timers last longer from this step on
-	Steps    uint64        // if not 0, replaces the default limit
-}
-
-// An Extent says how much of a run is needed.
-type Extent uint8
-
-// The extents.
-const (
-	Whole       Extent = iota
-	ToFailure          // the first failure ends the run
-	ToEndOfBody        // likewise, and the checks that follow the body are left out
-)
-
-// Hooks follow the progress of a run. Each is optional.
+// Hooks connect a run to its caller, so they cannot be sent to another process. Each is optional.
 type Hooks struct {
+	// Draws is called before each world of the run, and returns the observer of its draws.
+	Draws func() hook.DrawObserver
+
+	// Known reports whether the test sets aside a failure with this message. During the run it is
+	// called in kernel context.
+	Known func(message string) bool
+
 	// Reseed is called first, and returns the seed to run in place of the sweep's.
 	Reseed func(seed uint64) uint64
 
@@ -159,33 +115,6 @@ type Running interface {
 	// package testing, and so reaches the outcome only later.
 	Failing()
 }
-
-// A Change alters the faults of a run that are no random decisions. It refers to them by their
-// position in [event.Run.Injections], counted from 1; 0 means none.
-type Change struct {
-	Omit     int
-	OmitFrom int // this injection and all later ones
-	Postpone int
-	By       time.Duration
-
-	Stall     track.StallChange
-	KeepPower bool // each power loss is a mere crash
-
-	Shift time.Duration // moves the start time of a run that has a [WallClock]
-}
-
-// A Mutation breaks the machines in a way that no service with data can survive, so a test that
-// still passes checks too little.
-type Mutation int
-
-// The mutations.
-const (
-	None         Mutation = iota
-	NoFileSync            // fsync of files does nothing
-	NoDirSync             // fsync of directories does nothing, and entries are lost independently
-	ResetDisk             // a host that restarts has its initial disk
-	DuplicateUDP          // datagrams arrive twice
-)
 
 // An Outcome is everything that is known about a finished run.
 type Outcome struct {
@@ -360,8 +289,8 @@ func (o *Outcome) Summary() Summary {
 type Rerunner interface {
 	// Run runs a request in this process.
 	Run(Request) *Outcome
-	// RunAll runs at most Width requests at the same time.
-	RunAll([]Request) []Summary
-	// Width returns how many requests can run at the same time now. It is at least 1.
+	// RunAll runs at most Width inputs at the same time.
+	RunAll([]Input) []Summary
+	// Width returns how many inputs can run at the same time now. It is at least 1.
 	Width() int
 }

@@ -54,7 +54,10 @@ func Serve(pkg string, programs launch.Programs) error {
 // runWorld returns the first command that is no trial in this world.
 func runWorld(l *link, setup *wire.Setup, programs launch.Programs, main service.Program) (next wire.Command) {
 	r := new(rig)
-	how := trial.Request{Mode: trial.Mode{Schedule: "uniform", Stalls: trial.StallsUpTo(0)}, Statements: true, Once: true}
+	how := trial.Request{
+		Input:  trial.Input{Mode: trial.Mode{Schedule: "uniform", Stalls: trial.StallsUpTo(0)}, Once: true},
+		Record: trial.Record{Statements: true},
+	}
 	how.Hooks = trial.Hooks{
 		Starting: func(trial.Running) { *r = newRig(setup) }, // a world starts again after filling a cache
 		Visited:  r.visited, Wrote: r.wrote, Panicked: r.panicked, Recovered: r.panicked, Exiting: r.exiting,

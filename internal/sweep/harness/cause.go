@@ -294,7 +294,7 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 		if req.Paste != nil { // neither a saved failure nor a fuzz input applies to the edited test
 			req.Mode, req.Bytes = h.opts.Mode, nil
 		}
-		o := h.rerun(r.Seed, req)
+		o := h.observe(r.Seed, req)
 		h.label(r.input, o)
 		return o
 	})

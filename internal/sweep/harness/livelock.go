@@ -105,7 +105,7 @@ func (h *harness) watch(sim trial.Simulation, seed uint64, req trial.Request) (o
 // heartbeats: it slows down if its pauses last longer, and no fault has made it busy.
 func (h *harness) isPeriodic(sim trial.Simulation, req trial.Request, stopped *trial.Outcome) bool {
 	pace := req.Watch.Pace
-	req = req.Unobserved()
+	req = trial.Request{Input: req.Input}
 	runWith := func(watch trial.Watch) *trial.Outcome {
 		req.Watch = watch
 		return h.control(sim, stopped.Seed(), req)
@@ -146,7 +146,7 @@ func (h *harness) measureNorm() *norm {
 	var peaks, steps []uint64
 	var busy []suspect
 	for seed := uint64(1); seed <= firstSeeds; seed++ {
-		req := trial.Request{Mode: h.opts.Mode, Extent: trial.ToEndOfBody, Watch: trial.Watch{Pace: h.norm.pace()}}
+		req := trial.Request{Input: trial.Input{Mode: h.opts.Mode, Extent: trial.ToEndOfBody, Watch: trial.Watch{Pace: h.norm.pace()}}}
 		o := h.control(h.sim, seed, req)
 		if o.Busy {
 			busy = append(busy, suspectOf(o))
@@ -174,7 +174,7 @@ func (h *harness) onlyPassesTime(sim trial.Simulation, req trial.Request, stoppe
 		req.Watch = watch
 		req.Watch.Steps = 2 * full.Steps()
 		req.Extent = trial.ToEndOfBody
-		return h.control(sim, full.Seed(), req.Unobserved()).Workload
+		return h.control(sim, full.Seed(), trial.Request{Input: req.Input}).Workload
 	}
 
 	// Half the speed makes a difference that other changes of the run cannot hide.

@@ -45,7 +45,7 @@ func (h *harness) tryMutation(m mutation) (verdict string) {
 			return "unknown: stopped " + why
 		}
 		seed, _ := h.sweep.Seeds.At(i)
-		o := h.rerun(seed, trial.Request{Mode: h.opts.Mode, Mutation: m.kind})
+		o := h.rerun(seed, trial.Input{Mode: h.opts.Mode, Mutation: m.kind})
 		if o.Failed() {
 			if h.rerun(seed, h.request(input{})).Failed() {
 				h.t.Fatalf("dst: -dst.mutate needs a test that passes, but seed %d fails without a mutation\nrerun: %s -dst.seed=%[1]d", seed, h.commands.Rerun)

@@ -121,12 +121,12 @@ func (h *harness) searchPoints(f *saved.Failure) (hit input, found bool) {
 		in.searched = true
 		in.thorough = true
 		plan, cues := shrink.Resample(f.Scenario, n)
-		in.aimed = &trial.Request{Plan: plan, Scenario: cues}
+		in.aimed = &trial.Input{Plan: plan, Scenario: cues}
 		o := h.rerun(in.Seed, h.request(in))
 		if !o.Failed() || !describes(f, o.Failures[0]) {
 			continue
 		}
-		in.aimed = &trial.Request{Plan: o.Taken.Plan(*plan), Scenario: o.Taken}
+		in.aimed = &trial.Input{Plan: o.Taken.Plan(*plan), Scenario: o.Taken}
 		if h.rerun(in.Seed, h.request(in)).Failed() {
 			return in, true
 		}

@@ -35,11 +35,11 @@ func skip(t *testing.T, logged string) {
 type input struct {
 	sweep.Run
 	file      *saved.Failure
-	variation int            // of the file's scenario, from 1; 0 for the saved run
-	searched  bool           // the seed is from a search for the file's failure
-	thorough  bool           // see trial.Mode.Thorough
-	again     bool           // it has run before, and has written its files
-	aimed     *trial.Request // has the plan and the scenario of that search, if it was at the file's points
+	variation int          // of the file's scenario, from 1; 0 for the saved run
+	searched  bool         // the seed is from a search for the file's failure
+	thorough  bool         // see trial.Mode.Thorough
+	again     bool         // it has run before, and has written its files
+	aimed     *trial.Input // has the plan and the scenario of that search, if it was at the file's points
 	bytes     []byte
 	start     time.Duration // see trial.Hooks.Vary
 	former    bool          // it is a fuzz input that needs trial.Mode.FormerNumbers
@@ -58,17 +58,17 @@ type run struct {
 	unrelated bool // its failure turned up in the search for another, saved one
 }
 
-// request returns the request that reproduces an input.
-func (h *harness) request(in input) trial.Request {
+// request returns what reproduces the run of an input.
+func (h *harness) request(in input) trial.Input {
 	if in.file == nil {
 		mode := h.opts.Mode
 		mode.Start = in.start
 		mode.FormerNumbers = in.former
 		mode.FormerChaos = in.former
 		mode.Tidy = in.tidy
-		return trial.Request{Mode: mode, Bytes: in.bytes}
+		return trial.Input{Mode: mode, Bytes: in.bytes}
 	}
-	req := trial.Request{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
+	req := trial.Input{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
 	if in.file.Version == 1 { // has no schedule
 		req.Mode = h.opts.Mode
 	}
@@ -97,7 +97,9 @@ func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Reque
 	var errorsAtReturn int
 	var log tap
 	if h.opts.Hooks != nil {
+		draws := req.Draws
 		req.Hooks = *h.opts.Hooks
+		req.Draws = draws
 	}
 	if !deadline.IsZero() {
 		req.Loading = loadUntimed
@@ -208,7 +210,12 @@ func (h *harness) control(sim trial.Simulation, seed uint64, req trial.Request) 
 }
 
 // rerun runs a seed and discards what the body logs.
-func (h *harness) rerun(seed uint64, req trial.Request) *trial.Outcome {
+func (h *harness) rerun(seed uint64, in trial.Input) *trial.Outcome {
+	return h.observe(seed, trial.Request{Input: in})
+}
+
+// observe is like rerun, for a run that is recorded or has hooks.
+func (h *harness) observe(seed uint64, req trial.Request) *trial.Outcome {
 	defer h.state.buffer()()
 	defer h.state.rewind(h.state.get())
 	before := cpu.Total()
@@ -231,7 +238,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	if in.again {
 		set.Trace, set.Events, set.Compare, set.Verbose, set.Stop = "", "", "", 0, setting.Unset
 	}
-	req := h.request(in)
+	req := trial.Request{Input: h.request(in)}
 	req.Trace, req.Events = h.opts.Twice || set.Trace != "", set.Events != "" || set.Compare != ""
 	req.Packets, req.Live = set.Pcap != "", set.Verbose >= 2
 	req.Points = h.collectsPoints() && in.file == nil
@@ -282,9 +289,8 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 func (h *harness) inspect(r *run, set *setting.Settings) error {
 	o := r.out
 	if h.opts.Twice {
-		req := h.request(r.input) // without recordings, which shows that they change nothing
-		req.Trace = true
-		other := h.rerun(r.Seed, req)
+		// This run has no other recordings, which shows that they change nothing.
+		other := h.observe(r.Seed, trial.Request{Input: h.request(r.input), Record: trial.Record{Trace: true}})
 		if d := o.Trace().Diff(other.Trace()); d != nil {
 			o.Diverged(d, "")
 		} else if a, b := o.Fingerprint(), other.Fingerprint(); a != b {

@@ -50,7 +50,7 @@ func TestListedFaultsGiveSameRun(t *testing.T) {
 	}
 	defer sched.Rest()
 	for seed := range uint64(150) {
-		req := trial.Request{Decisions: true, Extent: trial.ToEndOfBody}
+		req := trial.Request{Input: trial.Input{Extent: trial.ToEndOfBody}, Record: trial.Record{Decisions: true}}
 		req.Reseed = func(uint64) uint64 { return seed }
 		drawn := bench.Simulate(needsAllHosts, req)
 		req.Plan = new(shrink.Only(*sched.Whole(), sched.ChooseFault, shrink.Of(sched.ChooseFault, drawn.Decisions())))
