@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/antithesis"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -72,12 +73,12 @@ func (w *World) noteInertSDKs() {
 		build := l.program.Build
 		published = published || l.program.Versioned() && antithesis.Version(build) != ""
 		if remedy := antithesis.Remedy(build, linked.TestBuild); remedy != "" {
-			w.warn(fmt.Sprintf("dst.Antithesis cannot see the assertions of %s, whose SDK is turned off; %s", l.name, remedy))
+			w.warn(notice.AntithesisProgram.With(l.name, remedy))
 		}
 	}
 	unneeded := published && errors.Is(w.uncaptured, antithesis.ErrNoSDK)
 	if w.uncaptured != nil && !unneeded {
-		w.warn("dst.Antithesis cannot see assertions in the test body: " + w.uncaptured.Error())
+		w.warn(notice.AntithesisBody.With(w.uncaptured))
 	}
 }
 

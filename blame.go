@@ -106,7 +106,7 @@ func (w *World) noteOpening(f event.Failure) {
 			if stack := w.blame(f, e.main, w.sw.Blocked()).Stack; len(stack) > 0 {
 				note += fmt.Sprintf("; it is in %s (%v)", stack[0].Func(), stack[0])
 			}
-			w.note(note)
+			w.out.Note(note)
 		}
 	}
 }

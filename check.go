@@ -2,9 +2,12 @@ package dst
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/chaos"
@@ -141,29 +144,21 @@ func (w *World) finalChecks() {
 // An openCheck is a kind of call in a process, whose check is made only when it returns.
 type openCheck struct {
 	process *sched.Process
-	notice  string // for a world that ends first
+	notice  *notice.Kind // for a world that ends first
 }
 
-// The notices of open checks.
-const (
-	openEventually = "a call of Eventually was still waiting when the body returned, so it checked nothing"
-	openWithin     = "a call of Within was still running when the body returned, so it checked nothing"
-	openDo         = "a function passed to Scenario.Do was still running when the body returned, so the rest of it checked nothing; call the scenario's Wait"
-)
-
-// beginCheck counts an open check of the calling process, until end is called.
-func (w *World) beginCheck(notice string) (end func()) {
-	c := openCheck{sched.CurrentProcess(), notice}
-	add := func(n int) {
+// beginCheck notes an open check of the calling process, until end is called.
+func (w *World) beginCheck(kind *notice.Kind) (end func()) {
+	c := openCheck{sched.CurrentProcess(), kind}
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	w.awaiting = append(w.awaiting, c)
+	return func() {
 		sched.EnterCall()
 		defer sched.LeaveCall()
-		if w.awaiting == nil {
-			w.awaiting = map[openCheck]int{}
-		}
-		w.awaiting[c] += n
+		i := slices.Index(w.awaiting, c)
+		w.awaiting = slices.Delete(w.awaiting, i, i+1)
 	}
-	add(1)
-	return func() { add(-1) }
 }
 
 // longestWait is beyond all limits.
@@ -182,7 +177,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	pause := min(max(within/100, time.Millisecond), time.Second)
 	start := w.sw.Elapsed()
 	end := start + min(within, longestWait)
-	defer w.beginCheck(openEventually)()
+	defer w.beginCheck(notice.OpenEventually)()
 	failure := failedCheck("")
 	failure.Kind, failure.Name, failure.Waited = event.TimedOut, event.Shape(name), within
 	because := func(reason string) event.Failure {
@@ -217,14 +212,12 @@ func (w *World) doubtRecovery(goal string, waited time.Duration) {
 	if waited < long || w.chaos == nil || w.chaos.Count(chaos.Kinds(BlackHoles)) == 0 {
 		return
 	}
-	w.warn(fmt.Sprintf("%q took over %v after a black hole, so the service may rely on TCP to give up; "+
-		"if it should notice sooner, dst.Limit(10*time.Minute) makes such seeds fail", goal, long))
+	w.warn(notice.SlowRecovery.With(goal, long))
 }
 
 // watchOvertime fails the seed if the calling goroutine stays in [World.Eventually] for too long after
 // the end of its time. The watch lasts until stop is called.
 func (w *World) watchOvertime(end time.Duration, failure func() event.Failure) (stop func()) {
-	const overtime = 20 * time.Minute // TCP gives up on a black hole sooner
 	var timer sched.Event
 	sched.EnterCall()
 	defer sched.LeaveCall()
@@ -233,7 +226,7 @@ func (w *World) watchOvertime(end time.Duration, failure func() event.Failure) (
 	poll = func() {
 		switch {
 		case p.Dead(), hook.Of(w.sw).Deadlocked(w.sw): // the report of a deadlock has all stacks
-		case w.sw.Elapsed()-end < overtime && !w.awaitsOpen(goroutine):
+		case w.sw.Elapsed()-end < limit.TCPGivesUp && !w.awaitsOpen(goroutine):
 			w.sw.Schedule(&timer, w.sw.Now()+int64(time.Second), poll)
 		default:
 			w.fail(adapter{w}.Blame(failure(), goroutine))
@@ -258,7 +251,7 @@ func (w *World) Within(name string, d time.Duration, f func()) {
 	w.in()
 	failure := failedCheck(fmt.Sprintf("%q has not returned after %v", name, d))
 	failure.Kind, failure.Name = event.TimedOut, event.Shape(name)
-	defer w.beginCheck(openWithin)()
+	defer w.beginCheck(notice.OpenWithin)()
 	var timer sched.Event
 	sched.Enter()
 	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"regexp"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
@@ -45,7 +45,7 @@ func (w *World) fail(f event.Failure) {
 	case w.lingering: // the run is over, except for the panics in progress
 	case w.isLate():
 		w.log(w.hostOf(sched.CurrentProcess()), "ignored, since the body has returned: "+f.Message)
-		w.warn(lateFailure)
+		w.warn(notice.LateFailure.With())
 	default:
 		w.keep(f)
 	}
@@ -60,8 +60,6 @@ func (w *World) isLate() bool {
 	h := w.hostOf(sched.CurrentProcess())
 	return h == nil || !h.startedLate
 }
-
-const lateFailure = "a failure after the body returned was ignored (-v -dst.v=2 shows it); make the body wait for the work that it starts"
 
 // keep is like fail, but counts the failure even if the body has returned.
 func (w *World) keep(f event.Failure) {
@@ -85,12 +83,8 @@ func (w *World) keepAt(index int, f event.Failure) {
 	w.out.Insert(index, f)
 }
 
-// note adds a line to the report of a failure, unless it has that line.
-func (w *World) note(text string) {
-	if !slices.Contains(w.out.Notes, text) {
-		w.out.Notes = append(w.out.Notes, text)
-	}
-}
+// warn gives the test a notice, even if it passes. It is called in kernel context.
+func (w *World) warn(n notice.Notice) { w.out.Notices.Add(n) }
 
 // failing records the blocked goroutines at the first failure. It is called in kernel context.
 func (w *World) failing() {

@@ -315,6 +315,17 @@ func (w supervised) Hiccups() uint64 {
 	return uint64(w.sw.Stalled()) + w.net.Total().Lost
 }
 
+// watchExcuses gives the supervisor what it needs to tell when a fault no longer excuses an exit.
+func (w *World) watchExcuses() {
+	w.sw.BeforeJump(func(to int64) { w.supervisor.Watch(time.Duration(to - sched.Epoch)) })
+	hook.Of(w.net).Stumbled = func(host string, opened time.Duration) {
+		h := w.lookup(host)
+		if h != nil {
+			h.current.Stumble(opened)
+		}
+	}
+}
+
 // awaitRecovery blocks until all hosts have come back after Chaos. It is called outside kernel context.
 func (w *World) awaitRecovery() {
 	for deadline := w.sw.Elapsed() + life.Patience; !w.recovered(deadline); {
@@ -331,8 +342,8 @@ func (w *World) recovered(deadline time.Duration) bool {
 	} else if w.sw.Elapsed() < deadline && w.supervisor.Pending() {
 		return false
 	}
-	for _, notice := range w.supervisor.Missing() {
-		w.warn(notice)
+	for _, n := range w.supervisor.Missing() {
+		w.warn(n)
 	}
 	return true
 }
@@ -345,7 +356,7 @@ func (w *World) concludeEndings() {
 	}
 	if len(w.out.Failures) == 0 {
 		for _, n := range notices {
-			w.warnWith(n.Message, n.Detail)
+			w.warn(n)
 		}
 	}
 }
@@ -357,7 +368,7 @@ func (w *World) noteLostLock() {
 		return f.Kind == event.Hang || f.Kind == event.TimedOut && f.Goroutine != 0
 	}
 	if w.endedInStall && slices.ContainsFunc(w.out.Failures, hangs) {
-		w.note("a process ended while a goroutine was stalled; a lock that the test shares stays locked if the process " +
+		w.out.Note("a process ended while a goroutine was stalled; a lock that the test shares stays locked if the process " +
 			"took it with TryLock or a channel, or blocked or used a file while it held the lock")
 	}
 }
@@ -366,7 +377,7 @@ func (w *World) noteLostLock() {
 // os.Exit, which a fault would have excused.
 func (h *Host) suggestAllowPanics(e life.Ending) {
 	if !e.RuntimeError && h.circumstances(e).Exposure >= life.Recovery {
-		h.w.note("if " + h.name + " panics on purpose when a server is down, and production restarts it, pass dst.AllowPanics() to dst.Run")
+		h.w.out.Note("if " + h.name + " panics on purpose when a server is down, and production restarts it, pass dst.AllowPanics() to dst.Run")
 	}
 }
 

@@ -12,11 +12,11 @@ import (
 
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/kernel/image"
 	"github.com/dstkit/dst/internal/kernel/installed"
-	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -187,8 +187,8 @@ func (h *Host) importDir(r *recipe) error {
 			w.out.Binaries.Add(b)
 		}
 		w.out.Binaries.Add(installed.Binary{Path: "cached" + strings.ReplaceAll(r.dir, "/", ":"), Digest: c.Digest})
-		for _, notice := range c.Notices {
-			w.warn("when " + r.dir + " was built, " + notice)
+		for _, n := range c.Notices {
+			w.warn(n.Prefixed("when " + r.dir + " was built, "))
 		}
 		return h.m.Disk().Import(r.dir, c.Files)
 	}
@@ -231,10 +231,6 @@ func (r *recipe) run(im *image.Image) (err error) {
 		err = errors.New("its build function did not return")
 	}
 	im.Binaries = out.Binaries
-	for _, p := range out.Probes {
-		if p.Kind == probing.Warning && p.Detail == "" {
-			im.Notices = append(im.Notices, p.Name)
-		}
-	}
+	im.Notices = slices.DeleteFunc(out.Notices, func(n notice.Notice) bool { return n.ID.IsHint() })
 	return err
 }

@@ -2,6 +2,7 @@ package dst
 
 import (
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -19,10 +20,10 @@ func (p provided) Exit() hook.Exit {
 	return p.h.lastExit
 }
 
-func (p provided) Notice(message, detail string) {
+func (p provided) Notice(kind *notice.Kind, detail string, args ...any) {
 	sched.Enter()
 	defer sched.Leave()
-	p.h.w.warnWith(message, detail)
+	p.h.w.warn(kind.With(args...).Detailed(detail))
 }
 
 func (p provided) Tidy() bool { return p.h.w.request.Tidy }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 )
@@ -85,8 +86,7 @@ func locateSpin(f event.Failure, host string, samples []hook.Sample) event.Failu
 // context.
 func (w *World) noticeSpin() {
 	if loop := loopStack(hook.Of(w.sw).Spinning(w.sw)); len(loop) > 0 {
-		w.warnWith("a goroutine was still computing without blocking when the body returned, so it may loop without end",
-			fmt.Sprintf("in %s (%v)", loop[0].Func(), loop[0]))
+		w.warn(notice.StillComputing.With().Detailed(fmt.Sprintf("in %s (%v)", loop[0].Func(), loop[0])))
 	}
 }
 

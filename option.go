@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/limit"
-	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep/harness"
 	"github.com/dstkit/dst/internal/sweep/setting"
@@ -30,9 +29,6 @@ type config struct {
 	gc         bool // is what hosts can see
 	antithesis bool // assertions are probes
 	noQuirks   bool
-	lenient    bool // see life.Supervisor.Lenient
-
-	inexcusable *[]life.Exit // see life.Supervisor; a pointer, so that the type is comparable
 
 	allowedLeaks *[]string // names of functions, or nil; a pointer keeps the type comparable
 }

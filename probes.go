@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
@@ -32,8 +31,6 @@ type probed struct {
 	active bool              // a Buggify fires under this seed
 	calls  map[string]uint64 // of a Buggify, by host
 	value  uint64            // of a Knob
-
-	example string // see trial.Reached
 }
 
 // Chances of Buggify and Knob: that a site is active under a seed, and that a call of one fires.
@@ -112,17 +109,6 @@ func (w *World) probe(s trial.Site, ok bool) (answer uint64, failed bool) {
 	return 0, failed
 }
 
-// warn has the sweep print message once, even if the test passes. It is called in kernel context.
-func (w *World) warn(message string) { w.probe(trial.Site{Kind: probing.Warning, Name: message}, true) }
-
-// warnWith is like warn, and adds a detail that may differ between seeds, or be empty.
-func (w *World) warnWith(message, detail string) {
-	w.warn(message)
-	site := trial.Site{Kind: probing.Warning, Name: message, Detail: text.WithoutNumbers(detail)}
-	w.probe(site, true)
-	w.probes[site].example = fmt.Sprintf("%.300s", text.FirstLine(text.WithoutColors(detail)))
-}
-
 // buggify decides whether a call fires. That depends on the seed, the site, the host and how
 // many calls it made there, and on nothing else.
 func (w *World) buggify(s trial.Site, p *probed) uint64 {
@@ -156,7 +142,7 @@ func (w *World) reached() (list []trial.Reached) {
 	list = append(list, trial.Reached{Good: true})
 	for _, at := range slices.SortedFunc(maps.Keys(w.probes), trial.Site.Compare) {
 		p := w.probes[at]
-		list = append(list, trial.Reached{Site: at, Good: p.good && (at.Kind > probing.Unreachable || !p.bad), Example: p.example})
+		list = append(list, trial.Reached{Site: at, Good: p.good && (at.Kind > probing.Unreachable || !p.bad)})
 	}
 	return list
 }

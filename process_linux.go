@@ -7,6 +7,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/antithesis"
 	"github.com/dstkit/dst/internal/check/panics"
@@ -56,6 +57,7 @@ func (s *system) init(w *World) {
 		if gap := [2]string{name, detail}; !listed[gap] {
 			listed[gap] = true
 			w.out.Gaps = append(w.out.Gaps, fmt.Sprintf("host %s: %s: %s", m.Name(), name, detail))
+			w.warn(notice.NotSimulated.With(notice.Host(m.Name()), name, detail))
 		}
 	}
 }

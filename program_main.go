@@ -13,6 +13,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event"
@@ -322,7 +323,7 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 // noteExecutables tells a report what the programs of Executable lack. It is called after the run.
 func (w *World) noteExecutables() {
 	for _, x := range w.executions {
-		w.note(fmt.Sprintf("%s ran as an ordinary executable (build %s), without dst's goroutine schedules, the race detector and probes", x.name, x.digest()))
+		w.out.Note(fmt.Sprintf("%s ran as an ordinary executable (build %s), without dst's goroutine schedules, the race detector and probes", x.name, x.digest()))
 	}
 }
 
@@ -339,21 +340,21 @@ func (w *World) noteCgo(err error) {
 		h := w.hosts[number-1]
 		used := "C code on host " + h.name + " used the real disk, which all seeds share, while Go used the simulated one"
 		w.log(h, "C has used the real file "+strconv.Quote(path))
-		w.note(fmt.Sprintf("%s (file %q); %s", used, path, w.adviseExecutable(h)))
+		w.out.Note(fmt.Sprintf("%s (file %q); %s", used, path, w.adviseExecutable(h)))
 		if !failed {
-			w.warn(used + ", so faults did not reach its files; " + w.adviseExecutable(h))
+			w.warn(notice.RealDisk.With(notice.Host(h.name), w.adviseExecutable(h)))
 		}
 	}
 	if escape := callOfC(err); escape != nil {
 		name, _, _ := strings.Cut(escape.Host, "/")                  // a child process follows its host
 		if h := w.lookup(name); h != nil && w.hooks.CalledC == nil { // a hunt has its own advice
-			w.note("host " + name + " needs cgo; " + w.adviseExecutable(h))
+			w.out.Note("host " + name + " needs cgo; " + w.adviseExecutable(h))
 		}
 	} else if failed && testbin.BuildSetting("CGO_ENABLED") == "0" {
 		if h, found := w.findStub(); found && w.hooks.LacksCgo != nil {
 			w.hooks.LacksCgo()
 		} else if found {
-			w.note("a package needs cgo, but the test was built with CGO_ENABLED=0; " + w.adviseExecutable(h))
+			w.out.Note("a package needs cgo, but the test was built with CGO_ENABLED=0; " + w.adviseExecutable(h))
 		}
 	}
 }

@@ -155,7 +155,7 @@ func (w *World) failCaught(err runtime.Error, stack []event.Frame, how string) {
 		u.judged = true
 	}
 	w.failPanic(u, f)
-	w.note("if " + h.name + " causes this runtime error on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
+	w.out.Note("if " + h.name + " causes this runtime error on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
 }
 
 // processName names p, which is a process of the host or nil, in a failure. H is nil for the test.

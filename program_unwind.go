@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event"
@@ -151,7 +152,7 @@ func (w *World) concludePanics(err error) {
 			w.abandon(u, neverReturned)
 		case !harmless && w.counts(u):
 			place := event.Innermost(event.ProgramStack(u.stack))
-			w.warn(fmt.Sprintf("%s panicked at %v, and was destroyed during the deferred calls, before the panic could be judged", u.subject, place))
+			w.warn(notice.UnjudgedPanic.With(notice.Host(w.hostOf(u.process).label()), place))
 		}
 	}
 }

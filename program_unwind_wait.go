@@ -5,13 +5,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/sched"
 )
 
 // How long to wait for the deferred calls of a panic, from its beginning.
 const (
-	stuckAfter     = 20 * time.Minute // TCP gives up on a black hole sooner
-	repanicTimeout = time.Minute      // once it is recovered; the deferred call may go on forever
+	stuckAfter     = limit.TCPGivesUp
+	repanicTimeout = time.Minute // once it is recovered; the deferred call may go on forever
 )
 
 // maxRehearsals bounds how often a run starts again because of a panic.

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/script"
@@ -294,7 +295,7 @@ func (s *Scenario) Do(f func()) *Scenario {
 	}
 	return s.choose("Do", point.Custom, func(*point.Step) {
 		s.state.Do = func() {
-			defer s.w.beginCheck(openDo)()
+			defer s.w.beginCheck(notice.OpenScenario)()
 			f()
 		}
 	})

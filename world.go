@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/antithesis"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/workload"
@@ -59,7 +60,7 @@ type World struct {
 
 	supervisor life.Supervisor
 	checker    *workload.Checker
-	awaiting   map[openCheck]int   // calls in progress
+	awaiting   []openCheck         // calls in progress
 	delegates  map[uint32]delegate // by the goroutine that waits for it
 	assertions *antithesis.Capture // of the body, or nil
 	uncaptured error               // why assertions is nil
@@ -90,7 +91,7 @@ type World struct {
 // current is the world that runs, if any: there is one at a time.
 var current atomic.Pointer[World]
 
-func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) *World {
+func newWorld(seed uint64, c *config, how *trial.Request) *World {
 	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.Cgo, antithesis: c.antithesis, hooks: how.Hooks, request: how}
 	w.out.World, w.supervisor.World = w.sw, supervised{w}
 	if how.Points {
@@ -100,10 +101,7 @@ func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) 
 	hook.Of(w.net).Told = func(format string, args ...any) { w.out.Journal.AddLate(w.sw.Now(), format, args) }
 	w.net.Told = func(string, ...any) {} // a test may call it from the function that replaces it
 	hook.Of(w.sw).Violated = func(err error) { w.Failf("%v", err) }
-	w.supervisor.Lenient = c.lenient
-	if c.inexcusable != nil {
-		w.supervisor.Inexcusable = *c.inexcusable
-	}
+	w.supervisor.Excuses = how.Terms.Excuses
 	w.watchExcuses()
 	w.sys.init(w)
 	w.work = w.sw.Workload("work")
@@ -112,10 +110,10 @@ func newWorld(seed uint64, c *config, terms workload.Terms, how *trial.Request) 
 	if c.gc {
 		w.sw.CollectGarbage()
 	}
-	w.limit = cmp.Or(c.limit, sched.DefaultLimit)
+	w.limit = cmp.Or(how.Terms.Limit, c.limit, sched.DefaultLimit)
 	w.sw.SetLimit(w.limit)
 	w.scenarios = script.New(adapter{w}, w.net, how, &w.out)
-	w.checker = workload.New(adapter{w}, w.net, how, terms, &w.out)
+	w.checker = workload.New(adapter{w}, w.net, how, &w.out)
 	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.scenarios, c.allowedFunctions(), w.limit
 	if how.Schedule != "" {
 		if err := w.sw.SetStrategy(how.Schedule); err != nil {
@@ -161,19 +159,14 @@ func (w *World) main(body func(*World)) {
 	}
 	for _, h := range w.hosts {
 		if slices.ContainsFunc(h.current.tasks, func(t *task) bool { return t.kind == taskGo && t.goroutine == 0 }) {
-			w.warn("the world ended before a function passed to Host.Go started; use Host.Do to wait for it")
+			w.warn(notice.UnstartedGo.With())
 		}
 	}
 	w.noticeSpin()
-	var notices []string
-	for c, n := range w.awaiting {
-		if n > 0 && !c.process.Dead() {
-			notices = append(notices, c.notice)
+	for _, c := range w.awaiting {
+		if !c.process.Dead() {
+			w.warn(c.notice.With())
 		}
-	}
-	slices.Sort(notices)
-	for _, notice := range notices {
-		w.warn(notice)
 	}
 }
 
@@ -201,6 +194,8 @@ func (w *World) conclude(err error) {
 	if w.recorder != nil {
 		w.recorder.Finish()
 	}
+	w.checker.Conclude()
+	w.out.Exits = w.supervisor.Exits()
 }
 
 // settleSteps bounds for how long hosts go on when body has returned: until they wait, so

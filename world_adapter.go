@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event"
@@ -100,8 +101,8 @@ func (w *World) closePoints() {
 type adapter struct{ w *World }
 
 func (a adapter) Logf(format string, args ...any) { a.w.event(nil, format, args...) }
-func (a adapter) Warn(message string)             { a.w.warn(message) }
-func (a adapter) Note(text string)                { a.w.note(text) }
+func (a adapter) Warn(n notice.Notice)            { a.w.warn(n) }
+func (a adapter) Note(text string)                { a.w.out.Note(text) }
 func (a adapter) Probe(site trial.Site, ok bool)  { a.w.probe(site, ok) }
 func (a adapter) Fail(f event.Failure)            { a.w.fail(f) }
 func (a adapter) Failed() bool                    { return a.w.failed }

@@ -8,11 +8,12 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/base/notice"
 )
 
 const (
 	firstPause = 50 * time.Millisecond
-	tcpTimeout = 20 * time.Minute // after which TCP has given up on a black hole
 	maxOutage  = 30 * time.Second // of a node, when there are no faults
 )
 
@@ -69,9 +70,9 @@ func (c *Cluster[C]) patience() time.Duration {
 	switch faults := c.faults.Load(); {
 	case faults == nil:
 	case !c.healed.Load():
-		return patience + c.spec.Chaos.Until + tcpTimeout
+		return patience + c.spec.Chaos.Until + limit.TCPGivesUp
 	case faults.Count(dst.BlackHoles) > 0:
-		return patience + tcpTimeout
+		return patience + limit.TCPGivesUp
 	}
 	return patience
 }
@@ -137,7 +138,7 @@ func (c *Cluster[C]) noticeExit(m *member[C], circumstances string) {
 	if output := outputOf(m.Host); len(output) > 0 {
 		last = output[len(output)-1].Text
 	}
-	c.notice("a node exited "+circumstances, "last output of "+m.Name()+": "+last)
+	c.notice(notice.NodeExited, "last output of "+m.Name()+": "+last, circumstances)
 }
 
 func outputOf(h *dst.Host) []dst.Line {

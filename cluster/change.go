@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/oracle"
 )
 
@@ -94,7 +95,7 @@ func (c *Cluster[C]) remove(m *member[C], leave func(context.Context, C, *Node) 
 // noticeStop reports a graceful stop that has gone wrong. The faults may explain that.
 func (c *Cluster[C]) noticeStop(m *member[C], when string) {
 	if exit := m.simulator().Exit(); exit.Unclean {
-		c.notice("a node did not stop cleanly "+when, "it "+exit.Text)
+		c.notice(notice.NodeStop, "it "+exit.Text, when)
 	}
 }
 
@@ -141,8 +142,7 @@ func (c *Cluster[C]) awaitChange(goal string, m *member[C], change func(context.
 		return err
 	})
 	if unexplained != nil {
-		c.notice(goal+" only when the call is retried, although there was no fault; "+
-			"if the service asks for that, return oracle.NotDone", unexplained.Error())
+		c.notice(notice.MembershipRetried, unexplained.Error(), goal)
 	}
 }
 
@@ -188,7 +188,7 @@ func (c *Cluster[C]) makeUpForLoad() {
 		return
 	}
 	if late >= upgradePatience && c.ready() != nil {
-		c.notice("a node was upgraded over a minute after the faults; if a restarted node cannot show that it has caught up, set Chaos.Ready", "")
+		c.notice(notice.LateUpgrade, "")
 	}
 	c.settle("during the upgrade, ", c.members())
 	load := c.spec.Load

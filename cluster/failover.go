@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/limit"
+	"github.com/dstkit/dst/internal/base/notice"
 )
 
 // An outage is a way to take a node out of service until the world heals.
@@ -72,15 +74,13 @@ func (c *Cluster[C]) checkFailover() {
 	}
 	detail := "no progress without " + names(absent)
 	if !c.spec.Quorum {
-		c.notice("the cluster does not fail over to the nodes that refuse every call, so nothing shows that they have the data; "+
-			"Log checks their replicas", detail)
+		c.notice(notice.NodesUnproven, detail)
 		return
 	}
 	if reason := c.ruleOutFixedLeader(absent, nodes[spare:], how); reason != "" {
 		c.w.Fatalf("failover violated: a majority makes no progress\nwith %s %s: %v\n%s", names(absent), how.state, stall, reason)
 	}
-	c.notice("the cluster does not fail over, as Quorum promises; Chaos.Degraded makes that a failure, "+
-		"and a service with a fixed leader sets Chaos.Down in place of Quorum", detail)
+	c.notice(notice.NoFailover, detail)
 }
 
 // ruleOutFixedLeader returns why a fixed leader cannot explain that the cluster has stopped without some
@@ -127,7 +127,7 @@ func (c *Cluster[C]) tryWithout(absent []*member[C], how outage, patience time.D
 	for _, m := range absent {
 		m.absent.Store(false)
 	}
-	c.backoff = max(c.backoff, min(c.w.Elapsed()-start, tcpTimeout).Round(time.Second))
+	c.backoff = max(c.backoff, min(c.w.Elapsed()-start, limit.TCPGivesUp).Round(time.Second))
 	c.w.HealAll()
 	c.settle("after an outage of some nodes, ", c.members())
 	return stall
@@ -153,7 +153,7 @@ func (c *Cluster[C]) isIsolated(m *member[C]) bool {
 // noticeStrangers gives a notice if nothing suggests that some node belongs to the cluster.
 func (c *Cluster[C]) noticeStrangers() {
 	if slices.ContainsFunc(c.unproven(), c.isIsolated) {
-		c.notice("some nodes refused every call and got no packet from a peer, so they may never have joined the cluster", "")
+		c.notice(notice.NodesNeverJoined, "")
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/oracle"
 )
 
@@ -27,7 +28,7 @@ func (l *feedLoad[C]) checkHistory(m *member[C]) error {
 	if !l.healed.Load() {
 		err := insist(func() error { return l.listAt(m, recent) })
 		l.listsNoPast = l.listsNoPast || err != nil
-		l.noticeLack("lists of earlier revisions fail, so snapshot reads are not checked", err)
+		l.noticeLack(notice.NoSnapshotReads, err)
 		return nil
 	}
 	if !l.listsNoPast {
@@ -47,20 +48,20 @@ func (l *feedLoad[C]) checkOldHistory(m *member[C], last int64) error {
 		return min(max(l.compacted, l.first), last)
 	}
 	if !l.listsNoPast {
-		l.noticeLack("a list fails at a revision that no client has compacted", insist(func() error { return l.listAt(m, oldest()) }))
+		l.noticeLack(notice.ListLacksHistory, insist(func() error { return l.listAt(m, oldest()) }))
 	}
 	err := insist(func() error { return l.replay(m, oldest(), last) })
 	if errors.Is(err, errSilent) {
 		return err
 	}
-	l.noticeLack("a watch fails on a backlog that no client has compacted", err)
+	l.noticeLack(notice.WatchLacksHistory, err)
 	return nil
 }
 
 // noticeLack gives a notice for an error that is no refusal.
-func (l *feedLoad[C]) noticeLack(message string, err error) {
+func (l *feedLoad[C]) noticeLack(kind *notice.Kind, err error) {
 	if err != nil && !oracle.IsNotDone(err) {
-		l.notice(message+"; if the store discards that history by design, return oracle.NotDone", err.Error())
+		l.notice(kind, err.Error())
 	}
 }
 

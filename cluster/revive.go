@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/notice"
 )
 
 // revivalDelay is how long a node gets to recover from a disk error by itself.
@@ -38,8 +39,7 @@ func (c *Cluster[C]) revive(symptom error) {
 func (c *Cluster[C]) noticeRevival() {
 	r := c.revived.Swap(nil)
 	if r != nil && c.w.Elapsed()-r.at < c.spec.Load.Patience {
-		c.notice("after a disk error, the cluster worked only once a node was restarted, "+
-			"which is a bug unless that node gives up on purpose", r.symptom.Error())
+		c.notice(notice.NodeRevived, r.symptom.Error())
 	}
 }
 

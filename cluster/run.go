@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/notice"
 )
 
 // Run tests the cluster with the workloads, in these phases:
@@ -162,7 +163,7 @@ func (c *Cluster[C]) verify(when string) {
 	}
 	c.settle(when, c.members())
 	if lag != nil && !errors.Is(lag, errSlow) {
-		c.notice(when+"the nodes caught up only once there was a new write, so an idle cluster would stay behind", lag.Error())
+		c.notice(notice.IdleLag, lag.Error(), when)
 	}
 }
 

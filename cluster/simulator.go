@@ -2,16 +2,16 @@ package cluster
 
 import (
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/oracle"
 )
 
 // simulator returns the few things that the package needs beyond dst's exported API.
 func (n *Node) simulator() hook.Node { return *hook.Of(n.Host) }
 
-// notice has the sweep print a message, although the seed may pass. The details of a few seeds
-// follow it.
-func (c *Cluster[C]) notice(message, detail string) {
-	(*hook.Of(c.client)).Notice(message, detail)
+// notice gives the test a notice, although the seed may pass. The details of a few seeds follow it.
+func (c *Cluster[C]) notice(kind *notice.Kind, detail string, args ...any) {
+	(*hook.Of(c.client)).Notice(kind, detail, args...)
 }
 
 // hasRestored reports whether a node has loaded a snapshot since its last command.

@@ -91,7 +91,7 @@ func Diagnose(c Case) (*Result, error) {
 	q.patience = max(q.patience, 10*time.Since(start))
 	target := first.Summary()
 	q.extent = trial.ToFailure
-	if first.Workload == 0 {
+	if first.BodySteps == 0 {
 		q.extent = trial.ToEndOfBody
 	}
 	q.search = shrink.Search{

@@ -20,7 +20,6 @@ const (
 
 	Antithesis // the option of that name is on
 	Chaos      // World.Chaos was called; true if it injected a fault
-	Warning    // the site is a message for the user
 	Operation  // an operation of Host.Clients ran; true if it succeeded
 	Program    // the site is an argument of dst.Main that a host ran
 	Workload   // the site is a host of Host.Clients; true unless nearly all operations failed
@@ -34,7 +33,7 @@ const (
 )
 
 func (k Kind) String() string {
-	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Warning", "Operation", "Program", "Workload",
+	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Operation", "Program", "Workload",
 		"Oracle", "OracleCheck", "OracleError", "Experiment", "Progress"}[k]
 }
 

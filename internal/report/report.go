@@ -3,6 +3,7 @@
 package report
 
 import (
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/kernel/installed"
 )
@@ -20,6 +21,7 @@ type Report struct {
 	Failures  []event.Failure `json:"failures"`          // of Seed's own run; at least one
 	Omitted   int             `json:"omitted,omitempty"` // further failures
 	Gaps      []string        `json:"notSimulated,omitempty"`
+	Hints     notice.List     `json:"hints,omitempty"` // the notices that may explain the failure
 	Diagnosis *Diagnosis      `json:"diagnosis,omitempty"`
 
 	Binaries installed.Manifest `json:"binaries,omitempty"` // that dst.Command ran

@@ -7,8 +7,10 @@ import (
 	"io"
 	"iter"
 	"os"
+	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 )
@@ -61,6 +63,7 @@ type Seed struct {
 	Verdict  Verdict         `json:"verdict"`
 	Failures []event.Failure `json:"failures,omitempty"`
 	Gaps     []string        `json:"notSimulated,omitempty"`
+	Notices  []notice.ID     `json:"notices,omitempty"`
 	CutShort bool            `json:"cutShort,omitempty"` // by a known failure
 	Strategy string          `json:"strategy,omitempty"`
 
@@ -74,6 +77,11 @@ type Seed struct {
 func SeedOf(o *trial.Outcome, saved bool) Seed {
 	s := Seed{Seed: o.Seed(), Saved: saved, Verdict: Passed, Failures: o.Failures, Gaps: o.Gaps, Strategy: o.Strategy()}
 	s.Fingerprint, s.Steps, s.Elapsed, s.Stalled = o.Fingerprint(), o.Steps(), o.Elapsed(), o.Stalled()
+	for _, n := range o.Notices {
+		if !slices.Contains(s.Notices, n.ID) {
+			s.Notices = append(s.Notices, n.ID)
+		}
+	}
 	switch {
 	case o.Expected && o.Known:
 		s.Verdict, s.CutShort = Known, o.CutShort()
@@ -103,6 +111,8 @@ type Sweep struct {
 
 	// LaterFailures are those that no seed had as its first.
 	LaterFailures []Group `json:"laterFailures,omitempty"`
+
+	Notices notice.Tallies `json:"notices,omitempty"` // including hidden ones
 
 	// OtherFailure is set if the test has failed without a failed seed or a report, as by a missed probe.
 	OtherFailure bool `json:"otherFailure,omitempty"`

@@ -79,8 +79,8 @@ func (r *Report) Block() string {
 		b.add("log up to the failure:\n", indent(r.LogTail))
 	}
 	b = append(b, r.Notes...)
-	for _, gap := range r.Gaps {
-		b.add("possibly unrelated, not simulated: ", gap)
+	for _, hint := range r.Hints {
+		b.add("possibly unrelated, ", hint.Text())
 	}
 	b.add("rerun: ", r.Rerun)
 	b.add("rerun minimized: ", r.RerunMinimized)

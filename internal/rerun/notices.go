@@ -11,7 +11,7 @@ import (
 // Notices is the environment variable that names the file of notices: messages that the user has
 // to see even if the tests pass, in which case go test hides their output. Test binaries append
 // to the file, and the dst command prints it when go test has ended. Each run has a new file.
-const Notices = "DST_NOTICES"
+const Notices = "DST_NOTICE_FILE"
 
 const noticeEnd = "\x00"
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -243,6 +244,20 @@ func (s *Sweep) Summarize() {
 		r.Seeds, seen[cause] = s.SeedsOf(r), true
 		return false
 	})
+	s.pruneHints()
+}
+
+// pruneHints leaves each hint to the first report that has it, unless it is harmless.
+func (s *Sweep) pruneHints() {
+	var shown []*notice.Tally
+	for _, r := range s.Reports {
+		r.Hints = slices.DeleteFunc(r.Hints, func(n notice.Notice) bool {
+			t := s.Count.Notices.Add(n)
+			repeated := slices.Contains(shown, t)
+			shown = append(shown, t)
+			return repeated || t.Harmless
+		})
+	}
 }
 
 // Groups returns the distinct first failures of the seeds, in the order in which they first occurred.

@@ -15,14 +15,14 @@ type mark byte
 
 const (
 	seedStarted mark = '\t' // the next seed is running
-	seedPassed  mark = '\r' // the next seed has passed, without faults or probes
+	seedPassed  mark = '\r' // the next seed has passed, without faults, probes or notices
 )
 
 const minMarks = 256 // that fit after a State
 
 // isPlain reports whether seedPassed stands for all that r adds to a State.
 func (r *Result) isPlain() bool {
-	return r.Run.Verdict == report.Passed && !r.Run.Saved && !r.Run.CutShort && len(r.Probes) == 0 && r.Faults.Total == 0
+	return r.Run.Verdict == report.Passed && !r.Run.Saved && !r.Run.CutShort && len(r.Probes)+len(r.Notices) == 0 && r.Faults.Total == 0
 }
 
 // applyMarks applies the marks of a line to its State.

@@ -9,8 +9,8 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -53,7 +53,7 @@ func TestMarks(t *testing.T) {
 		case 3:
 			r.Faults.Add("crash", 0, 1)
 		case 4:
-			r.Probes = append(r.Probes, trial.Warning("slow"))
+			r.Notices.Add(notice.LateError.With())
 		}
 		if random.IntN(4) > 0 { // or a worker has run it
 			s.Start(Run{Seed: seed})

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -59,7 +60,7 @@ func NewPool(s *Sweep, set *setting.Settings, byDefault uint64) *Pool {
 
 // Next returns a worker's result for the sweep's next seed, or nil if the seed has to run in this
 // process. A seed that ended its worker has to, so that the supervisor reports the crash.
-func (p *Pool) Next(warn func(string)) *Result {
+func (p *Pool) Next(warn func(notice.Notice)) *Result {
 	at, size := p.sweep.Done, uint64(p.size)
 	if at < p.local || p.ahead == nil && !p.start() {
 		return nil
@@ -78,10 +79,10 @@ func (p *Pool) Next(warn func(string)) *Result {
 	p.ahead[at%size] = nil
 	if p.lost++; p.lost < maxLost {
 		seed, _ := p.sweep.Seeds.At(at)
-		warn(fmt.Sprintf("a worker ended without a result for seed %d; repeating it in the test process", seed))
+		warn(notice.WorkerLost.With(seed))
 		p.startAt(at + size)
 	} else if p.lost == maxLost {
-		warn("continuing with fewer workers, since they exit before running a seed; can two processes of this test run at once?")
+		warn(notice.FewerWorkers.With())
 	}
 	return nil
 }

@@ -2,14 +2,13 @@ package sweep
 
 import (
 	"cmp"
-	"fmt"
 	"os"
 	"slices"
 	"syscall"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/sweep/setting"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // Seeds is a set of seeds.
@@ -19,10 +18,10 @@ type Seeds = dialect.Seeds
 const timedSeeds = 1_000_000_000_000
 
 // Requested returns the seeds that the user requested, or nil.
-func Requested(set *setting.Settings) (Seeds, error) {
+func Requested(set *setting.Settings, warn func(notice.Notice)) (Seeds, error) {
 	seeds, doubt, err := set.Requested()
 	if doubt != "" {
-		testbin.Notice(doubt)
+		warn(notice.DoubtfulSetting.With(doubt))
 	}
 	if seeds == nil && err == nil && set.Time > 0 && !set.Verify && !set.Mutate {
 		return dialect.Count(timedSeeds), nil
@@ -31,10 +30,10 @@ func Requested(set *setting.Settings) (Seeds, error) {
 }
 
 // Move applies -dst.from to the seeds of a test.
-func Move(seeds Seeds, set *setting.Settings) (Seeds, error) {
+func Move(seeds Seeds, set *setting.Settings, warn func(notice.Notice)) (Seeds, error) {
 	moved, err := set.Move(seeds)
 	if err == nil && !slices.Equal(moved, seeds) {
-		testbin.Notice(fmt.Sprintf("seeds start at %d (%s)", moved[0].Lo, set.From.Source))
+		warn(notice.SeedsMoved.With(moved[0].Lo, set.From.Source))
 	}
 	return moved, err
 }
@@ -46,7 +45,7 @@ func Unsharded(part dialect.Value) (bool, error) {
 }
 
 // Divide returns this machine's share of the requested seeds.
-func Divide(seeds Seeds, part dialect.Value) (Seeds, error) {
+func Divide(seeds Seeds, part dialect.Value, warn func(notice.Notice)) (Seeds, error) {
 	if seeds.Len() <= 1 {
 		return seeds, nil // a failure that runs again
 	}
@@ -59,11 +58,10 @@ func Divide(seeds Seeds, part dialect.Value) (Seeds, error) {
 	}
 	mine := p.Pick(seeds)
 	if doubt != "" {
-		testbin.Notice(doubt)
+		warn(notice.DoubtfulSetting.With(doubt))
 	}
 	if p.Divided() {
-		testbin.Notice(fmt.Sprintf("seeds %s, shard %d of %d (%s): %s\nThe other seeds run only if the other shards run the same tests. If they do not, set DST_PART=1/1.",
-			seeds, p.N, p.Of, p.Source, cmp.Or(mine.String(), "none")))
+		warn(notice.Shard.With(seeds, p.N, p.Of, p.Source, cmp.Or(mine.String(), "none")))
 	}
 	return mine, nil
 }

@@ -38,8 +38,8 @@ var interrupts = []os.Signal{syscall.SIGHUP, syscall.SIGINT, syscall.SIGQUIT, sy
 // Supervise protects results from whatever ends the test process, such as a stack overflow, os.Exit
 // or the OOM killer. It runs the tests in a child process, and after a crash starts another that
 // continues with the next seed. It returns only in the process that is to run the tests. If all
-// tests ran and passed, the supervisor calls passed before it exits.
-func Supervise(passed func([]*Sweep)) {
+// tests ran and passed, the supervisor calls check, which can still fail them.
+func Supervise(check func([]*Sweep) (ok bool)) {
 	path := os.Getenv(recordVar)
 	defer func() { _ = os.Setenv(recordVar, unsupervised) }()
 	defer testbin.JoinLogs()
@@ -56,7 +56,7 @@ func Supervise(passed func([]*Sweep)) {
 		return // a debugger needs the tests in this process
 	}
 	if path, err := tempFile("sweep-*.txt"); err == nil && os.Setenv(recordVar, path) == nil {
-		supervise(path, passed)
+		supervise(path, check)
 		_ = os.Remove(path)
 	}
 }
@@ -101,7 +101,7 @@ func crashPath(record string) string { return strings.TrimSuffix(record, ".txt")
 // cannot start the first.
 //
 //dst:ignore wallclock outside of worlds
-func supervise(path string, passed func([]*Sweep)) {
+func supervise(path string, check func([]*Sweep) (ok bool)) {
 	signals := make(chan os.Signal, 10)
 	for _, s := range interrupts {
 		if !signal.Ignored(s) {
@@ -136,8 +136,8 @@ func supervise(path string, passed func([]*Sweep)) {
 		_, _ = os.Remove(crashPath(path)), os.Remove(path)
 		if interrupted || unfinished || restarts > 0 {
 			r.summarize(path, interrupted)
-		} else if state.Success() && !slices.ContainsFunc(args, selectsTests) {
-			passed(r.sweeps)
+		} else if state.Success() && !slices.ContainsFunc(args, selectsTests) && !check(r.sweeps) {
+			os.Exit(1)
 		}
 		if state.Success() {
 			mergeLogs(filepath.Dir(filepath.Dir(path)))

@@ -145,11 +145,13 @@ func (s *Sweep) End(r *Result) {
 		s.Count.CutShort++
 	}
 	s.Probes.Add(r.Run.Seed, r.Probes)
+	s.Count.Notices.AddSeed(r.Run.Seed, r.Notices)
 	s.addPoints(r)
 	if v := r.Run.Verdict; v == report.Failed || v == report.Crashed || v == report.Known {
 		s.add(entry{Failed: sampleOf(r, r.Run.Failures[0])})
 	} else if v == report.Passed {
 		s.Passing.Add(r.Faults)
+		s.Count.Notices.Clear(r.Notices)
 	}
 	if r.Run.Verdict == report.Failed || r.Run.Verdict == report.Expected {
 		s.addLater(r)

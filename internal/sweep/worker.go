@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/rerun"
@@ -35,10 +36,11 @@ type Job struct {
 type Result struct {
 	Run       report.Seed
 	Probes    []trial.Reached `json:",omitzero"`
+	Notices   notice.List     `json:",omitzero"`
 	Points    *report.Points  `json:",omitzero"`
 	Faults    trial.Faults    `json:",omitzero"`
 	Took      time.Duration
-	Workload  uint64 `json:",omitzero"` // see [trial.Outcome]
+	BodySteps uint64 `json:",omitzero"` // see [trial.Facts]
 	Output    []byte `json:",omitzero"` // that the worker printed
 	Announced bool   `json:",omitzero"` // the worker has shown the failure to the user
 	CutOff    string `json:",omitzero"` // if the seed has outlasted -dst.time, how far it came

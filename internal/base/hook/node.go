@@ -1,6 +1,10 @@
 package hook
 
-import "time"
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/base/notice"
+)
 
 // A Node is what package cluster needs of a dst.Host beyond its exported methods. They are called
 // outside kernel context.
@@ -11,8 +15,8 @@ type Node interface {
 	// Exit describes the last process of the host that has ended.
 	Exit() Exit
 
-	// Notice has the sweep print a message, followed by a detail.
-	Notice(message, detail string)
+	// Notice gives a notice with a detail, which may be empty, and the arguments of its format.
+	Notice(kind *notice.Kind, detail string, args ...any)
 
 	// Tidy reports whether the run has trial.Mode.Tidy.
 	Tidy() bool

@@ -7,10 +7,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Variable is the environment variable that overrides limits, in the syntax of [Parse].
 const Variable = "DST_LIMITS"
+
+// TCPGivesUp is a virtual time within which TCP gives up on a black hole.
+const TCPGivesUp = 20 * time.Minute
 
 // A Resource corresponds to a field of dst.Resources.
 type Resource int

@@ -25,11 +25,34 @@ func (e Exit) Like(other Exit) bool {
 	return e.replica == other.replica && e.status == other.status && e.words.Like(other.words)
 }
 
-// Excused returns the exits that would have failed the seed in a healthy world.
-func (s *Supervisor) Excused() (exits []Exit) {
+// Excuses change which exits a fault excuses, after a control has shown more.
+type Excuses struct {
+	Lenient     bool   // excuses do not expire for the processes that a fault has disconnected
+	Inexcusable []Exit // that a control has had
+}
+
+// Exits are the exits of a run that a control is compared with, or those of the control.
+type Exits struct {
+	Excused    []Exit // that would have failed the seed in a healthy world
+	Unprovoked []Exit // that nothing excuses
+
+	// Doubtful names the hosts whose exits fail the seed although the fault may have caused them. A
+	// program can learn only hours later that it has lost a connection.
+	Doubtful []string
+
+	// FailedLate names those that have failed at an age at which an excuse could have expired.
+	FailedLate []string
+}
+
+// Exits returns the exits of a run that is over.
+func (s *Supervisor) Exits() Exits {
+	exits := Exits{Unprovoked: s.unprovoked(), FailedLate: s.failedLate}
 	for _, r := range s.reports {
 		if r.excused {
-			exits = append(exits, r.process.exit())
+			exits.Excused = append(exits.Excused, r.process.exit())
+		}
+		if r.expired && r.process.disconnected {
+			exits.Doubtful = append(exits.Doubtful, r.Host)
 		}
 	}
 	return exits
@@ -50,9 +73,9 @@ func (p *Process) noteUnexposed(e Ending, c Circumstances) {
 	}
 }
 
-// Unprovoked returns the exits of a control that nothing excuses. A process cannot have been waiting for
+// unprovoked returns the exits of a control that nothing excuses. A process cannot have been waiting for
 // a host that has never listened.
-func (s *Supervisor) Unprovoked() (exits []Exit) {
+func (s *Supervisor) unprovoked() (exits []Exit) {
 	isServer := func(v *Service) bool { return v.server || v.listened() }
 	for _, p := range s.unexposed {
 		if !p.expected && !slices.ContainsFunc(p.awaited, isServer) {

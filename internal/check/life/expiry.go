@@ -48,21 +48,6 @@ func (p *Process) expired() bool {
 	return s.World.Elapsed()-p.exposedAt > excuseTime
 }
 
-// Doubtful returns the hosts whose exits fail the seed although the fault may have caused them. A
-// program can learn only hours later that it has lost a connection.
-func (s *Supervisor) Doubtful() (hosts []string) {
-	for _, r := range s.reports {
-		if r.expired && r.process.disconnected {
-			hosts = append(hosts, r.Host)
-		}
-	}
-	return hosts
-}
-
-// FailedLate reports whether a process of the host has failed by itself, at an age at which an excuse
-// could have expired.
-func (s *Supervisor) FailedLate(host string) bool { return slices.Contains(s.failedLate, host) }
-
 // blamesOldRot reports whether the process has failed, and only rot of long ago excuses that. The
 // damage lasts, so this excuse cannot expire.
 func (p *Process) blamesOldRot(c Circumstances) bool {

@@ -1,6 +1,10 @@
 package life
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/notice"
+)
 
 // A progress says how far a service has come back after Chaos.
 type progress uint8
@@ -38,14 +42,14 @@ func (s *Supervisor) Pending() bool {
 }
 
 // Missing returns a notice for each host that has not come back.
-func (s *Supervisor) Missing() (notices []string) {
+func (s *Supervisor) Missing() (notices []notice.Notice) {
 	for _, v := range s.services {
 		switch {
 		case v.progress() == back:
 		case v.onBadDisk:
-			notices = append(notices, v.badDiskNotice())
+			notices = append(notices, notice.ExitOnBadDisk.With(notice.Host(v.host)))
 		default:
-			notices = append(notices, "host "+v.host+" had not come back when Faults.Wait returned: it was down, or not listening as before"+seeOutput)
+			notices = append(notices, notice.NotBack.With(notice.Host(v.host)))
 		}
 	}
 	return notices

@@ -5,10 +5,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 )
-
-const seeOutput = "; -v -dst.v=2 shows its output"
 
 // A report is the failure or notice for an ending. It counts when the run is over, unless the test
 // has examined that ending.
@@ -20,7 +19,7 @@ type report struct {
 	expired bool // it fails the seed only because its excuse is too old
 	excused bool // it would fail the seed in a healthy world
 
-	sequel string // follows Message in a notice
+	notice notice.Notice // if the ending does not fail the seed
 }
 
 // A Subject names a process in a report.
@@ -41,32 +40,32 @@ func (p *Process) Report(who Subject, c Circumstances) {
 	p.replica = cmp.Or(who.ReplicaOf, host)
 	p.service.onBadDisk = c.Exposure == BadDisk
 	if p.Verdict.Seed == Continues && p.blamesOldRot(c) {
-		r.Message = "host " + host + " failed long after its disk had rotted"
+		r.notice = notice.ExitAfterRot.With(notice.Host(host))
 		s.reports = append(s.reports, r)
 	}
 	if p.Verdict.Seed != Noticed && p.Verdict.Seed != Unexpected {
 		return
 	}
-	main, reason := "main of host "+host, "main returned"
+	main, reason := "main of", "main returned"
 	if who.Program != "" {
-		main = "program " + who.Program + " on host " + host
+		main = "program " + who.Program + " on"
 	}
 	if p.End.Cause != Returned {
 		reason = Status(p.End.Code, p.End.Signal)
 	}
-	r.Message = fmt.Sprintf("%s failed (%s)", main, reason)
+	r.Message = fmt.Sprintf("%s host %s failed (%s)", main, host, reason)
 	switch {
 	case p.Verdict.Seed == Unexpected:
 		r.explain(who, c, reason)
 	case !p.End.Failed():
-		r.Message = fmt.Sprintf("host %s stopped serving in the middle of the test (%s)", host, reason)
+		r.notice = notice.StoppedServing.With(notice.Host(host), reason)
 	case p.Restarting():
-		r.sequel = " and was restarted"
+		r.notice = notice.ExitRestarted.With(main, notice.Host(host), reason)
 		r.excused = c.Policy == OnFailure
 	case c.Late:
-		r.sequel = " after the body returned"
+		r.notice = notice.ExitAfterBody.With(main, notice.Host(host), reason)
 	default:
-		r.sequel = " and stayed down"
+		r.notice = notice.ExitStayedDown.With(main, notice.Host(host), reason)
 		r.retried = true
 	}
 	s.reports = append(s.reports, r)
@@ -119,14 +118,12 @@ func (r *report) failure() event.Failure {
 	return f
 }
 
-// A Notice is about an ending that does not fail the seed.
-type Notice struct{ Message, Detail string }
-
-func (p *Process) notice(message string) Notice {
+// withOutput adds the process's last output to a notice.
+func (p *Process) withOutput(n notice.Notice) notice.Notice {
 	if p.output.Line == "" {
-		return Notice{Message: message}
+		return n
 	}
-	return Notice{message, "last output: " + p.output.Line}
+	return n.Detailed("last output: " + p.output.Line)
 }
 
 // Examined notes that the test knows how the process ended.
@@ -149,7 +146,7 @@ func (v *Service) ReachedMain() {
 }
 
 // Conclude returns the failures and notices of a run that is over.
-func (s *Supervisor) Conclude() (failures []event.Failure, notices []Notice) {
+func (s *Supervisor) Conclude() (failures []event.Failure, notices []notice.Notice) {
 	for _, r := range s.reports {
 		switch {
 		case r.process.Verdict.Seed == Unexpected:
@@ -158,22 +155,17 @@ func (s *Supervisor) Conclude() (failures []event.Failure, notices []Notice) {
 			r.Detail = "No fault excuses this exit, since it also happens in a run without faults.\n"
 			failures = append(failures, r.failure())
 		default:
-			notices = append(notices, r.process.notice(r.Message+r.sequel+", which does not fail the seed"+seeOutput))
+			notices = append(notices, r.process.withOutput(r.notice))
 		}
 	}
 	for _, v := range s.troubled {
 		switch {
 		case !v.looping():
 		case v.onBadDisk:
-			notices = append(notices, v.process.notice(v.badDiskNotice()))
+			notices = append(notices, v.process.withOutput(notice.ExitOnBadDisk.With(notice.Host(v.host))))
 		default:
-			notices = append(notices, Notice{Message: "host " + v.host + " was in a crash loop when the body returned; end the faults and call Faults.Wait or Host.WaitTCP to check that it recovers"})
+			notices = append(notices, notice.CrashLoop.With(notice.Host(v.host)))
 		}
 	}
 	return failures, notices
-}
-
-// badDiskNotice describes a service that may stay down, since its files are damaged or its disk fails.
-func (v *Service) badDiskNotice() string {
-	return "host " + v.host + " kept failing with damaged files or a failing disk, which it may" + seeOutput
 }

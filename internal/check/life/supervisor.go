@@ -60,11 +60,9 @@ type Supervisor struct {
 	aftermath time.Duration // until when the processes that lived through a fault count as recovering
 	watched   time.Duration // see Watch
 
-	Lenient    bool     // excuses do not expire for the processes that a fault has disconnected
-	failedLate []string // see FailedLate
-
-	Inexcusable []Exit     // that a run without faults has had
-	unexposed   []*Process // that have failed without having lived through anything
+	Excuses
+	failedLate []string   // see Exits
+	unexposed  []*Process // that have failed without having lived through anything
 }
 
 // A Service is what a host keeps from one boot to the next.

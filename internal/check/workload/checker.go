@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/script"
@@ -38,7 +39,8 @@ type Checker struct {
 	net     *simnet.Network
 	out     *trial.Outcome
 	request *trial.Request
-	terms   Terms
+	terms   *trial.Terms      // of the request
+	facts   *trial.CheckFacts // of the outcome
 
 	workloads []*Clients
 	leaks     *leakCheck // nil unless a workload has NoLeaks
@@ -49,20 +51,22 @@ type Checker struct {
 	confirmed bool   // see Confirm
 	loaded    uint64 // the steps until the checks of a workload last began
 
-	// These are for an appeal.
-	seen        evidence
-	repeatedAt  time.Duration  // when NoLeaks began to repeat the workload, or 0
-	restartedAt time.Duration  // when NoLeaks first restarted a suspect, or 0
-	lastChecks  bool           // NoLeaks and Stops have begun
-	checkedLoad period         // in which Recovers has last run its batches
-	lasting     *lastingError  // that Recovers has reported, or nil
-	rareError   bool           // has made Recovers run a long batch
-	failedStop  *event.Failure // or nil
+	lastChecks bool // NoLeaks and Stops have begun
 }
 
 // New returns the checker of a world that has yet to run.
-func New(w World, net *simnet.Network, request *trial.Request, terms Terms, out *trial.Outcome) *Checker {
-	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: terms}
+func New(w World, net *simnet.Network, request *trial.Request, out *trial.Outcome) *Checker {
+	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks}
+}
+
+// Conclude completes the facts of a world that has ended.
+func (w *Checker) Conclude() {
+	w.facts.Faulted = w.faulted()
+	for _, c := range w.workloads {
+		if c.narrowed {
+			w.facts.Narrowed = append(w.facts.Narrowed, trial.NarrowedMix{Workload: c.number, Subset: c.subset.String(), Counted: c.counted})
+		}
+	}
 }
 
 // A target is a host at which the test has aimed a class of faults.
@@ -103,7 +107,7 @@ func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
 			w.targets = append(w.targets, t)
 		}
 	}
-	return w.terms.faultFree
+	return w.terms.FaultFree
 }
 
 // Confirm notes that a condition for which the test has waited holds. After the end of Chaos, that
@@ -111,13 +115,12 @@ func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
 func (w *Checker) Confirm() { w.confirmed = w.Chaos() != nil && !w.Chaos().Running() }
 
 // Repeating reports whether NoLeaks has begun to repeat the workload.
-func (w *Checker) Repeating() bool { return w.repeatedAt > 0 }
+func (w *Checker) Repeating() bool { return w.facts.RepeatedAt > 0 }
 
 const (
 	forever       = 1 << 62 // beyond all limits of virtual time
 	deadlineGrace = 5 * time.Second
-	tcpHorizon    = 20 * time.Minute // keep-alive probes that are further away do not extend a wait
-	maxTCPWait    = time.Hour        // of one check
+	maxTCPWait    = time.Hour // of one check
 )
 
 // persist calls done until it reports true, and reports false if patience runs out first.
@@ -160,7 +163,7 @@ func (w *Checker) endBlackHoles() {
 		}
 	}
 	if !w.Chaos().Running() {
-		hook.Of(w.net).GiveUp(tcpHorizon)
+		hook.Of(w.net).GiveUp(limit.TCPGivesUp)
 	}
 }
 
@@ -170,9 +173,9 @@ func (w *Checker) retrying() bool {
 	sched.Enter()
 	defer sched.Leave()
 	if w.lastChecks {
-		hook.Of(w.net).GiveUp(tcpHorizon)
+		hook.Of(w.net).GiveUp(limit.TCPGivesUp)
 	}
-	return hook.Of(w.net).Retrying(tcpHorizon)
+	return hook.Of(w.net).Retrying(limit.TCPGivesUp)
 }
 
 // failure returns the failure of a check of the workload, at the call of Host.Clients.
@@ -267,13 +270,13 @@ func (w *Checker) checkHosts() {
 			c.Wait()
 		}
 	}
-	if w.terms.faultFree { // a control is about the operations
+	if w.terms.OperationsOnly {
 		return
 	}
 	sched.Enter()
 	w.lastChecks = true
 	if !w.Failed() {
-		w.out.Workload = w.sw.Steps()
+		w.out.BodySteps = w.sw.Steps()
 	}
 	sched.Leave()
 	if w.request.Extent == trial.ToEndOfBody {

@@ -85,11 +85,11 @@ func (w *Checker) Add(h Host, origin Origin, load Config, ops []Op) *Clients {
 	}
 	w.workloads = append(w.workloads, c)
 	c.number, c.usual = uint64(len(w.workloads)), recovery.Errors{}
-	maps.Copy(c.usual, w.terms.usual)
+	maps.Copy(c.usual, w.terms.Usual)
 	if c.subset = c.drawSubset(); c.number == 1 {
-		w.seen.errors = recovery.Errors{}
+		w.facts.Errors = recovery.Errors{}
 	}
-	if earlier := w.terms.replaces; earlier != "" && c.number == 1 {
+	if earlier := w.terms.Replaces; earlier != "" && c.number == 1 {
 		w.Logf("this run replaces one whose failure a check's own experiment may have caused: %s", earlier)
 	}
 	return c
@@ -97,7 +97,7 @@ func (w *Checker) Add(h Host, origin Origin, load Config, ops []Op) *Clients {
 
 // Start starts the clients, after the warm-up if there is one.
 func (c *Clients) Start() {
-	if c.number == c.w.terms.alone {
+	if c.number == c.w.terms.Alone {
 		c.tryAlone()
 	}
 	if c.load.Checks&NoLeaks != 0 {
@@ -115,7 +115,7 @@ func (c *Clients) begin() {
 	defer sched.Leave()
 	now := c.w.sw.Elapsed()
 	c.reserved, c.start, c.end, c.vouched = c.lastID, now, now+c.load.Until, false
-	if c.w.terms.faultFree { // the body may wait for the effect of a fault forever
+	if c.w.terms.OperationsOnly { // the body may wait for the effect of a fault forever
 		c.w.sw.SetLimit(min(c.end+2*c.load.Patience+time.Hour, forever))
 	}
 }
@@ -170,7 +170,7 @@ func (c *Clients) Succeeded(name string) int {
 	}
 	dropped := !slices.Contains(c.subset, c.ops[i])
 	c.counted = c.counted || dropped
-	if dropped && c.narrowed && c.w.terms.highCounts {
+	if dropped && c.narrowed && c.w.terms.HighCounts {
 		return c.ops[i].succeeded + c.goodTurns
 	}
 	return c.ops[i].succeeded

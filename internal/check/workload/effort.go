@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
@@ -100,7 +101,7 @@ func (w *Checker) awaitKnown() (forgo func(failure func() event.Failure) bool) {
 		if !w.out.IsKnown(f) || w.isForced() {
 			return false
 		}
-		w.Warn("a check did not wait for a failure that would be known")
+		w.Warn(notice.KnownEndsWait.With())
 		return true
 	}
 }

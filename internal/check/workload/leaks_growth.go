@@ -1,9 +1,9 @@
 package workload
 
 import (
-	"fmt"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/sched"
@@ -60,7 +60,7 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 					l.reportGrowth(c, g.members, g.evidence)
 				}
 			case leaks.SlowsDown:
-				l.doubt(c, l.census()[c], "NoLeaks could not tell a leak from a cache that is still filling")
+				l.doubt(c, l.census()[c], notice.LeakOrCache)
 			}
 		}
 		suspects = l.unreported(suspects)
@@ -81,13 +81,13 @@ func (l *leakCheck) noteUnrepeated(suspects []leaks.Class, before, after leaks.L
 	for _, c := range suspects {
 		unusual := l.filled.Usual(c) == 0 && !c.Broken // a pool may keep broken connections until it needs them
 		if unusual && before[c] >= manyResources && after[c] == before[c] {
-			l.doubt(c, l.census()[c], "NoLeaks could not repeat the cause of a possible leak, such as a request of the body or a scripted disk fault")
+			l.doubt(c, l.census()[c], notice.LeakNotRepeated)
 		}
 	}
 }
 
 // doubt ends the check of a class with a notice.
-func (l *leakCheck) doubt(c leaks.Class, members []leaks.Resource, reason string) {
+func (l *leakCheck) doubt(c leaks.Class, members []leaks.Resource, reason *notice.Kind) {
 	sched.Enter()
 	defer sched.Leave()
 	l.reported = append(l.reported, c)
@@ -95,7 +95,7 @@ func (l *leakCheck) doubt(c leaks.Class, members []leaks.Resource, reason string
 		return
 	}
 	place := leaks.Leak{Class: c, Example: leaks.Typical(members)}.Place()
-	l.w.Warn(fmt.Sprintf("%s: host %s keeps %vs in %s (dst.AllowLeak accepts this)", reason, c.Host, c.Kind, place.Func()))
+	l.w.Warn(reason.With(notice.Host(c.Host), c.Kind, place.Func()))
 }
 
 // concludeOutage is called when no operation succeeds any more. A class that has grown until then has
@@ -110,8 +110,7 @@ func (l *leakCheck) concludeOutage(suspects []leaks.Class, trends map[leaks.Clas
 	sched.Enter()
 	defer sched.Leave()
 	c := suspects[0]
-	l.w.Warn(fmt.Sprintf("NoLeaks could not tell whether host %s leaks %vs: it repeated the workload after the body, and no operation succeeded (%s)",
-		c.Host, c.Kind, text.WithoutNumbers(l.workloads[0].ops[0].lastError)))
+	l.w.Warn(notice.LeakWithoutLoad.With(notice.Host(c.Host), c.Kind, text.WithoutNumbers(l.workloads[0].ops[0].lastError)))
 }
 
 func (l *leakCheck) reportGrowth(c leaks.Class, members []leaks.Resource, evidence string) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -31,7 +32,7 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 	sched.Enter()
 	defer sched.Leave()
 	w, r := l.w, &repetitions{leakCheck: l}
-	if w.terms.noRepetitions || w.Failed() {
+	if w.terms.NoRepetitions || w.Failed() {
 		return nil
 	}
 	// A workload that ended before the warm-up has left nothing, and one that is active goes on by itself.
@@ -51,7 +52,7 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 	w.sw.EndStalls()
 	hook.Of(w.sw).Unplanned = true
 	w.StopRecording()
-	w.repeatedAt = w.sw.Elapsed()
+	w.facts.RepeatedAt = w.sw.Elapsed()
 	return r
 }
 
@@ -97,7 +98,7 @@ func (r *repetitions) beginFaults(suspects []leaks.Class) (end func()) {
 	if r.engine != nil {
 		var err error
 		if engine, err = r.engine.Repeat(w.Chaos(), spared); err != nil {
-			w.Warn("NoLeaks could not repeat the faults of Chaos: " + err.Error())
+			w.Warn(notice.LeakWithoutChaos.With(err))
 		} else {
 			w.SetChaos(engine)
 			w.Go(engine.Run)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/check/leaks"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -32,7 +33,7 @@ func classesOf(list []growth) (classes []leaks.Class) {
 func (l *leakCheck) canRestart(c leaks.Class) bool {
 	sched.Enter()
 	defer sched.Leave()
-	return c.Kind == leaks.File && !l.w.terms.noRestarts && l.w.Host(c.Host).HasMain()
+	return c.Kind == leaks.File && !l.w.terms.NoRestarts && l.w.Host(c.Host).HasMain()
 }
 
 // judgeByRestart reports the growing classes of files that their hosts do not open again.
@@ -56,7 +57,7 @@ func (l *leakCheck) judgeByRestart(list []growth) {
 			l.restart(c.Host)
 		}
 		if l.census().Reopens(c.Process, files) {
-			l.doubt(c, files, "NoLeaks takes a growing number of files for data, since a restart opens them again")
+			l.doubt(c, files, notice.LeakOrData)
 		} else {
 			l.reportGrowth(c, files, g.evidence)
 		}
@@ -67,7 +68,7 @@ func (l *leakCheck) judgeByRestart(list []growth) {
 func (l *leakCheck) restart(host string) {
 	w := l.w
 	sched.Enter()
-	w.restartedAt = cmp.Or(w.restartedAt, w.sw.Elapsed())
+	w.facts.RestartedAt = cmp.Or(w.facts.RestartedAt, w.sw.Elapsed())
 	w.Logf("NoLeaks: restart of %s, to see which files it needs", host)
 	h := w.Host(host)
 	w.Interrupt(h, point.Crash)

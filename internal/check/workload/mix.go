@@ -2,6 +2,7 @@ package workload
 
 import (
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strconv"
 	"sync"
@@ -43,7 +44,7 @@ func (m mix) String() string {
 // of the workload, since one operation can repair what another has broken. It returns nil for the
 // other seeds. It is called in kernel context.
 func (c *Clients) drawSubset() mix {
-	if c.load.Checks&Recovers == 0 || c.load.FixedMix || len(c.ops) < 2 || c.w.terms.fullMix {
+	if c.load.Checks&Recovers == 0 || c.load.FixedMix || len(c.ops) < 2 || c.w.terms.FullMix {
 		return nil
 	}
 	s := c.w.sw.Stream("clients").On(sched.ChooseOther, sched.Thing("subset"), c.number)
@@ -127,4 +128,15 @@ func (c *Clients) planBatch(m mix, rounds int) [][]turn {
 		}
 	}
 	return turns
+}
+
+// tryAlone is the whole of a control that finds out whether the subset needs the other operations.
+func (c *Clients) tryAlone() {
+	w := c.w
+	works := c.succeedAll(c.subset, "does not work alone", tour{})
+	sched.Enter()
+	w.facts.Complete = works && !w.Failed()
+	w.Stop()
+	sched.Leave()
+	runtime.Goexit()
 }

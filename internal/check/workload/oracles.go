@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -40,7 +41,7 @@ func (w *Checker) awaitRepeats() {
 	defer sched.Leave()
 	recent := func(c *Clients) bool { return w.sw.Elapsed()-c.end < shortestWait }
 	if w.sw.Steps() >= steps && slices.ContainsFunc(w.workloads, recent) {
-		w.Warn(fmt.Sprintf("hosts that poll cut the wait for repeated effects short; after the workload, sleep for %v, or until leases have expired", shortestWait))
+		w.Warn(notice.OracleWaitCutShort.With(shortestWait))
 	}
 }
 
@@ -111,7 +112,7 @@ func (w *Checker) concludeOracle(place event.Frame, c hook.Conclusion) {
 	} else if c.Violated && len(w.out.Failures)+len(w.out.SetAside) == 0 {
 		w.Probe(trial.Site{Kind: probing.OracleError, Name: place.String()}, true)
 	} else if c.Undecided {
-		w.Warn(fmt.Sprintf("the operations after the last check of the oracle at %v took too long to judge; use fewer clients or more keys", place))
+		w.Warn(notice.OracleTooSlow.With(place))
 	}
 	w.Probe(trial.Site{Kind: probing.Oracle, Name: place.String()}, c.Checked)
 	if c.Checked {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/sched"
 )
@@ -35,10 +36,10 @@ func (c *Clients) checkRecovery() {
 		return
 	}
 	sched.Enter()
-	underLoad := w.terms.allBatches || w.faulted() && w.healed() && c.keeps("the load after the faults of workload")
-	w.checkedLoad = period{w.sw.Elapsed(), forever}
+	underLoad := w.terms.AllBatches || w.faulted() && w.healed() && c.keeps("the load after the faults of workload")
+	w.facts.Loaded = trial.Period{From: w.sw.Elapsed(), To: forever}
 	sched.Leave()
-	spared := underLoad && !w.terms.allBatches && !w.affords(loadAfterFaults)
+	spared := underLoad && !w.terms.AllBatches && !w.affords(loadAfterFaults)
 	underLoad = underLoad && !spared
 	if underLoad && c.subset != nil { // before another operation can repair anything
 		c.narrow()
@@ -50,11 +51,12 @@ func (c *Clients) checkRecovery() {
 	c.checkReturns()
 	sched.Enter()
 	defer sched.Leave()
-	w.seen.complete, w.checkedLoad.to = w.terms.alone == 0, w.sw.Elapsed()-1
+	w.facts.Complete = w.terms.Alone == 0
+	w.facts.Loaded.To = w.sw.Elapsed() - 1
 }
 
 // faulted reports whether the run has had a fault. It is called in kernel context.
-func (w *Checker) faulted() bool { return w.faults > 0 && !w.terms.faultFree }
+func (w *Checker) faulted() bool { return w.faults > 0 && !w.terms.FaultFree }
 
 // healed reports whether the network works and all hosts run. A service that the test or
 // Chaos.Degraded leaves broken cannot be as good as before. It is called in kernel context.

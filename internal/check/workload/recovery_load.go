@@ -7,6 +7,7 @@ import (
 
 	"github.com/dstkit/dst/internal/check/recovery"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -15,19 +16,13 @@ import (
 func (c *Clients) noteError(a *attempt) {
 	a.failed, a.failure = true, a.problem
 	if w := c.w; c.load.Checks&Recovers != 0 && a.op.succeeded > 0 {
-		if w.seen.errors[a.error()] = true; !w.faulted() {
+		if w.facts.Errors[a.error()] = true; !w.faulted() {
 			c.usual[a.error()] = true
 		}
 	}
 }
 
 func (a *attempt) error() recovery.Error { return recovery.ErrorOf(a.op.Name, a.failure) }
-
-// A lastingError is an error that has recurred in every batch of load, with its failure.
-type lastingError struct {
-	recovery.Symptom
-	failure event.Failure
-}
 
 // batchRounds returns the length of a batch after the faults. Every seed pays for the first one, so that
 // is short, and a single round if no call has failed. Later ones must meet an error again.
@@ -67,17 +62,17 @@ func (c *Clients) checkUnderLoad(m mix) {
 	lasting, batches := c.awaitCleanBatch(m)
 	load := resultsOf(slices.Concat(batches...))
 	sched.Enter()
-	c.w.seen.load = append(c.w.seen.load, load...)
+	c.w.facts.Load = append(c.w.facts.Load, load...)
 	sched.Leave()
 	switch terms := c.w.terms; {
-	case len(lasting) == 0 || terms.allBatches:
+	case len(lasting) == 0 || terms.AllBatches:
 		return
 	case len(m) < len(c.ops): // what the other operations do not repair is left to the check of the full mix
 		c.succeedAll(c.ops, "still fails "+c.afterPatience(), tour{})
 		c.runBatch(c.ops, c.batchRounds(false))
 		after := resultsOf(c.runBatch(m, c.batchRounds(false)))
 		lasting = slices.DeleteFunc(lasting, func(s recovery.Symptom) bool { return !s.Repaired(after) })
-	case terms.moreLoad:
+	case terms.MoreLoad:
 		c.noteFading(lasting, load)
 	}
 	for _, s := range lasting {
@@ -99,28 +94,28 @@ func (c *Clients) awaitCleanBatch(m mix) (lasting []recovery.Symptom, batches []
 		rounds := c.batchRounds(first)
 		// The errors of the first batch are mostly those of broken connections, and do not recur.
 		rare := len(batches) > 1 && slices.ContainsFunc(lasting, recovery.Symptom.Rare)
-		if rare || !first && w.terms.longBatches {
+		if rare || !first && w.terms.LongBatches {
 			rounds = c.longRounds()
 		}
 		batches = append(batches, c.runBatch(m, rounds))
 		sched.Enter()
 		defer sched.Leave()
-		w.rareError = w.rareError || rare
+		w.facts.RareError = w.facts.RareError || rare
 		batch, errs := resultsOf(batches[len(batches)-1]), recovery.Errors{}
 		if !first {
-			batch.AddFrequent(w.seen.errors)
+			batch.AddFrequent(w.facts.Errors)
 		}
 		lasting = slices.DeleteFunc(batch.Symptoms(), func(s recovery.Symptom) bool { return !recovery.Lasting(s.Error, c.usual, earlier) })
 		lasting = slices.DeleteFunc(lasting, known)
 		recursRarely := !first && slices.ContainsFunc(lasting, isInfrequent)
-		if recursRarely && !w.terms.allBatches && !w.affords(rareErrors) {
+		if recursRarely && !w.terms.AllBatches && !w.affords(rareErrors) {
 			lasting = slices.DeleteFunc(lasting, isInfrequent)
 		}
 		for _, s := range lasting {
 			errs[s.Error] = true
 		}
 		earlier = append(earlier, errs)
-		return len(lasting) == 0 && !w.terms.allBatches
+		return len(lasting) == 0 && !w.terms.AllBatches
 	}
 	recovered := w.poll(c.load.Patience, time.Second, c.load.Patience/3, clean)
 	for !recovered && len(batches) < recovery.MinBatches {
@@ -142,7 +137,7 @@ func (c *Clients) noteFading(lasting []recovery.Symptom, before recovery.Batch) 
 	defer sched.Leave()
 	for _, s := range lasting {
 		if s.Fades(before, after) {
-			c.w.seen.fading = append(c.w.seen.fading, s.Error)
+			c.w.facts.Fading = append(c.w.facts.Fading, s.Error)
 		}
 	}
 }
@@ -160,7 +155,7 @@ func (c *Clients) reportLasting(m mix, s recovery.Symptom, a *attempt) {
 	w := c.w
 	f := c.lastingFailure(m, s, a)
 	sched.Enter()
-	w.lasting = &lastingError{s, f}
+	w.facts.Lasting = &trial.LastingError{Symptom: s, Failure: f}
 	sched.Leave()
 	w.fatalUnlessKnown(f)
 }

@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/inventory"
 	"github.com/dstkit/dst/internal/check/life"
@@ -28,12 +29,12 @@ func (c *Clients) checkStops() {
 	hosts := w.CheckedHosts()
 	dialed := w.dialed()
 	sched.Leave()
-	if i := slices.IndexFunc(hosts, func(h Host) bool { return h.String() == w.terms.stopsFirst }); i >= 0 {
+	if i := slices.IndexFunc(hosts, func(h Host) bool { return h.String() == w.terms.StopsFirst }); i >= 0 {
 		time.Sleep(idleBeforeStop) //dst:ignore wallclock virtual: it runs in a world
 		hosts = slices.Concat(hosts[:i], hosts[i+1:], hosts[i:i+1])
 	}
 	for _, h := range slices.Backward(hosts) {
-		if !slices.Contains(w.terms.stopsWell, h.String()) {
+		if !slices.Contains(w.terms.StopsWell, h.String()) {
 			c.checkStop(h, dialed)
 		}
 	}
@@ -53,7 +54,7 @@ func (c *Clients) checkStop(h Host, dialed map[dial]bool) {
 				gaveUp = call
 				return
 			}
-			w.Warn(fmt.Sprintf("http.Server.Shutdown (%v) timed out, but only on connections of its peers, which does not fail the seed", event.Innermost(call)))
+			w.Warn(notice.StopWaitsForPeers.With(event.Innermost(call)))
 		}
 		b.Overdue = func() {
 			f := c.failure("stop of "+h.String(), "host %s is still running %v after %s", h.String(), grace, h.StopSignal())
@@ -61,7 +62,7 @@ func (c *Clients) checkStop(h Host, dialed map[dial]bool) {
 			w.stopUnlessKnown(w.Blame(f, h.MainGoroutine()))
 		}
 	} else if b.Stopping && b.End != nil && b.End.FailedStop(signal) {
-		w.Warn(fmt.Sprintf("host %s failed when the test stopped it; the check Stops judges only the hosts that run when the body returns", h.String()))
+		w.Warn(notice.StopByTest.With(notice.Host(h.String())))
 	}
 	sched.Leave()
 	if !checked {
@@ -140,7 +141,7 @@ func (w *Checker) noteAbandonedWait(h Host, began time.Duration) {
 	}
 	for _, g := range inventory.New(w.sw).Goroutines(p.Scheduled()) {
 		if g.State == "sync.WaitGroup.Wait" && g.Since >= began && w.sw.Elapsed()-g.Since >= long {
-			w.Warn(fmt.Sprintf("the stop of host %s may have given up: its process ended while %v still waited for a WaitGroup", h.String(), event.Innermost(g.Frames)))
+			w.Warn(notice.StopGaveUp.With(notice.Host(h.String()), event.Innermost(g.Frames)))
 		}
 	}
 }
@@ -154,12 +155,12 @@ func (c *Clients) stopFailure(h Host, b *life.Process, signal syscall.Signal, ga
 	}
 	if !b.End.FailedStop(signal) && gaveUp == nil {
 		if b.End.CanceledWork() {
-			c.w.Warn(fmt.Sprintf("the stop of host %s may have canceled its final work; return nil if it has not: it %s", h.String(), text.WithoutNumbers(b.End.Text)))
+			c.w.Warn(notice.StopCanceledWork.With(notice.Host(h.String()), text.WithoutNumbers(b.End.Text)))
 		}
 		return nil
 	}
 	if b.HadBadDisk() { // Close is right to report a write that has failed earlier
-		c.w.Warn(fmt.Sprintf("host %s failed to stop after a fault of its disk, which does not fail the seed", h.String()))
+		c.w.Warn(notice.StopOnBadDisk.With(notice.Host(h.String())))
 		return nil
 	}
 	how := "it " + strings.ReplaceAll(b.End.Text, "\n", "; ")
@@ -172,6 +173,6 @@ func (c *Clients) stopFailure(h Host, b *life.Process, signal syscall.Signal, ga
 		f.Message += out.Clause
 		f.Detail = out.Tail
 	}
-	c.w.failedStop = &f
+	c.w.facts.FailedStop = &f
 	return &f
 }

@@ -189,7 +189,7 @@ func (c *Clients) launch(t turn, a *attempt) {
 		return
 	}
 	a.problem = "its goroutine or process exited"
-	if r := c.w.Recorder(); r != nil && c.w.repeatedAt == 0 {
+	if r := c.w.Recorder(); r != nil && c.w.facts.RepeatedAt == 0 {
 		a.event = r.Operation(c.h.String(), t.op.Name, t.ID)
 	}
 	a.task = c.h.Start(c.origin, func() {
@@ -206,7 +206,7 @@ func (c *Clients) launch(t turn, a *attempt) {
 		a.problem = fmt.Sprintf("still running after %v", patience)
 		a.task.Abandon()
 	}))
-	if c.load.Checks&Deadlines != 0 && c.w.repeatedAt == 0 {
+	if c.load.Checks&Deadlines != 0 && c.w.facts.RepeatedAt == 0 {
 		c.watchDeadline(a)
 	}
 }

@@ -31,8 +31,7 @@ type World interface {
 	Blame(f event.Failure, goroutine uint32) event.Failure
 	Fail(event.Failure)
 	Failed() bool
-	Stop()       // ends the world after a failure
-	Note(string) // adds a line to the report of a failure
+	Stop() // ends the world after a failure
 	Probe(site trial.Site, ok bool)
 }
 

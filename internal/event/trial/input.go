@@ -17,6 +17,7 @@ type Input struct {
 	Once   bool // the body cannot start again once its hosts are running
 	Extent Extent
 	Watch  Watch
+	Terms  Terms `json:"-"` // each process makes its own appeals
 
 	Plan     *sched.Plan     `json:"-"` // to follow, or nil
 	Scenario *point.Scenario // for Chaos, or nil; the plan has a decision for each step to be taken

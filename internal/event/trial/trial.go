@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -23,9 +24,6 @@ import (
 type Simulation interface {
 	Run(seed uint64, how Request) *Outcome
 }
-
-// A Runner runs a simulation under a given seed, without output and without affecting the test.
-type Runner func(Simulation, Request) *Outcome
 
 // A Request says how to run a seed. The zero Request is a plain run.
 type Request struct {
@@ -123,9 +121,10 @@ type Outcome struct {
 	Journal  journal.Journal
 	Events   *event.Run // if requested
 	Failures []event.Failure
-	Omitted  int                // failures beyond maxFailures
-	causes   event.Causes       // of Failures, once they have reached that number
-	Gaps     []string           // what hosts needed that is not simulated
+	Omitted  int          // failures beyond maxFailures
+	causes   event.Causes // of Failures, once they have reached that number
+	Gaps     []string     // what hosts needed that is not simulated
+	Notices  notice.List
 	Notes    []string           // for the report of a failure
 	Binaries installed.Manifest // the real files that hosts ran
 	Hosts    fmt.Stringer       // a line for each host, with its final state
@@ -135,8 +134,8 @@ type Outcome struct {
 	Points   []point.Tally   // if requested
 	Errors   *errlog.Set     // likewise
 	History  *track.History  // if requested
-	Visits   []time.Duration // see Request.Paste
-	Taken    *point.Scenario // the steps that Request.Scenario had before the failure, or nil
+	Visits   []time.Duration // see Input.Paste
+	Taken    *point.Scenario // the steps that Input.Scenario had before the failure, or nil
 	CPU      time.Duration   // that a rerun has taken
 	Faults   Faults
 	Noticed  int // how often a mutation made a difference
@@ -144,31 +143,16 @@ type Outcome struct {
 	BlockedAtFailure []sched.Wait // if the first failure is a timeout
 
 	// While the run lasts, failures that Knows matches go to SetAside instead of Failures.
-	Knows    func(message string) bool // see Request.Known
+	Knows    func(message string) bool // see Hooks.Known
 	SetAside []event.Failure
 
-	// Appeal, if set, is called once the run is known to have failed. If the first failure may be an
-	// artifact of a ready-made check, it returns the simulation whose run replaces this one.
-	Appeal func(Runner) Simulation
+	Facts
+	Packets  bytes.Buffer
+	Optional bool // Mode.Thorough has decided on a part of a ready-made check
 
-	// Review is like Appeal, for a run that has not failed but may owe that to a false excuse.
-	Review func(Runner) Simulation
-
-	Packets    bytes.Buffer
-	CaptureErr error // why packets are missing, there or in the test's own capture
-
-	Workload uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
-	Optional bool   // Mode.Thorough has decided on a part of a ready-made check
-
-	PeakPace uint64    // the most steps in a window of Request.Watch
-	Busy     bool      // the run was stopped for exceeding that pace
-	Livelock bool      // it was stopped for that or any other number of steps
-	LastPace hook.Pace // just before that
-	BusyLine string    // likewise, with its host, or ""
-
-	Runaway   bool // a resource limit ended the run, so repeating it is expensive
-	Abandoned bool // at Request.Timeout, or at the sweep's deadline
-	Forced    bool // Host.Boot killed a process that Request.Change was to spare
+	Abandoned bool // at Input.Timeout, or at the sweep's deadline
+	Unsettled bool // that has happened to a control run, so the result may be an artifact
+	Forced    bool // Host.Boot killed a process that Input.Change was to spare
 	Returned  bool // the body returned
 	Skipped   bool // by t.Skip
 	Expected  bool // the first failure matches ExpectFailure, or all are known
@@ -216,6 +200,13 @@ func (o *Outcome) Insert(index int, f event.Failure) {
 			i--
 		}
 		o.Events.Events = slices.Insert(o.Events.Events, i, &event.Event{Kind: event.Check, At: f.At, Text: f.Message, Line: f.Place.String()})
+	}
+}
+
+// Note adds a line to the report of a failure, unless it has that line.
+func (o *Outcome) Note(line string) {
+	if !slices.Contains(o.Notes, line) {
+		o.Notes = append(o.Notes, line)
 	}
 }
 
@@ -274,6 +265,9 @@ type Summary struct {
 
 // Summary summarizes the outcome.
 func (o *Outcome) Summary() Summary {
+	if o.Unsettled {
+		return Summary{Steps: o.Steps(), CPU: o.CPU}
+	}
 	if !o.Failed() {
 		return Summary{Passed: !o.Skipped && !o.Abandoned && !o.CutShort(), Steps: o.Steps(), CPU: o.CPU}
 	}

@@ -5,6 +5,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
@@ -71,7 +72,7 @@ func (e *Engine) noticeFittingWrites() {
 		wrote = wrote || a.done[0]&point.Write != 0
 	}
 	if wrote {
-		e.world.Warn("FullDisks could fail no write, since none needed a new block of 4 KiB; write more, or add FailingDisks")
+		e.world.Warn(notice.DiskNeverFull.With())
 	}
 }
 

@@ -3,6 +3,7 @@ package chaos
 import (
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
@@ -18,7 +19,7 @@ type World interface {
 	ChaosEnded()           // calls [Engine.Heal], then heals the network and all hosts
 	Logf(format string, args ...any)
 	Note(text string)         // adds a line to the report, should the run fail
-	Warn(message string)      // has the sweep print a notice
+	Warn(notice.Notice)       // has the sweep print a notice
 	ProbeChaos(injected bool) // lets a sweep detect that no seed had a fault
 
 	// Starved returns for how long in all a workload has had failures and no successes.

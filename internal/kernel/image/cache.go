@@ -14,6 +14,7 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/cache"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/kernel/image/dirtree"
 	"github.com/dstkit/dst/internal/kernel/installed"
 )
@@ -23,7 +24,7 @@ type Image struct {
 	Files    []dirtree.File     // parents first
 	Binaries installed.Manifest // that built it
 	Digest   installed.Digest   // of Files
-	Notices  []string           // of the world that built it
+	Notices  notice.List        // of the world that built it
 
 	inputs []installed.Binary // what else the build has used: see installed.Inputs
 }
@@ -35,7 +36,7 @@ type header struct {
 	Inputs    []installed.Binary
 	Digest    installed.Digest
 	Checksum  uint32
-	Notices   []string
+	Notices   notice.List
 	Entries   []entry
 }
 

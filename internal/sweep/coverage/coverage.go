@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -19,7 +20,7 @@ const enoughSeeds = 100
 
 // Check logs the probes of a sweep, and fails t if one that should be true sometimes never was. It
 // must be called below dst.Run, whose caller determines which probes in test files count.
-func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string)) {
+func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(notice.Notice)) {
 	t.Helper()
 	var seeds uint64
 	var probes trial.Tallies
@@ -35,48 +36,42 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 			if p := linked.Lookup(n.Name); p != nil && !p.Versioned() {
 				programs = append(programs, p)
 			}
-		case probing.Warning:
-			if n.Detail == "" {
-				warn(describeWarning(n, all.Details(n.Name)))
-			}
 		case probing.Operation:
 			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
-				warn(fmt.Sprintf("operation %q never succeeded in %d seeds (-v -dst.v=2 shows its errors)", n.Name, n.Reached))
+				warn(notice.OperationNeverSucceeds.With(n.Name, n.Reached))
 			}
 		case probing.Workload:
 			if bad := n.Reached - n.Good; bad > n.Good && !allowMissed && !t.Failed() {
-				warn(fmt.Sprintf("in %d of %s, 90%% or more of the operations of Host.Clients on %s failed, so the test checked little (-v -dst.v=2 shows their errors)",
-					bad, text.Count(n.Reached, "seed"), n.Name))
+				warn(notice.WorkloadFails.With(bad, text.Count(n.Reached, "seed"), notice.Host(n.Name)))
 			}
 		case probing.Progress:
 			if bad := n.Reached - n.Good; bad > n.Good && !allowMissed && !t.Failed() {
-				warn(fmt.Sprintf("in %d of %s, the operations of Host.Clients on %s failed for over three quarters of the time; if the service is slow to recover from faults, raise the Until of the workload and of Chaos",
-					bad, text.Count(n.Reached, "seed"), n.Name))
+				warn(notice.WorkloadStarves.With(bad, text.Count(n.Reached, "seed"), notice.Host(n.Name)))
 			}
 		case probing.Oracle:
 			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
-				warn(fmt.Sprintf("the oracle at %s was never checked in %d seeds; call its Check or Compare", n.Name, n.Reached))
+				warn(notice.OracleUnchecked.With(n.Name, n.Reached))
 			}
 		case probing.OracleCheck:
 			if n.Good == 0 && n.Reached > 1 && !allowMissed && !t.Failed() {
-				warn(fmt.Sprintf("the oracle at %s saw no effect and no successful read in %d seeds, so it checked nothing", n.Name, n.Reached))
+				warn(notice.OracleEmpty.With(n.Name, n.Reached))
 			}
 		case probing.OracleError:
 			if !t.Failed() { // the test may have passed the error to t
-				warn(fmt.Sprintf("in %s, the last check of the oracle at %s returned an error, and the test passed; report it with World.Failf", text.Count(n.Reached, "seed"), n.Name))
+				warn(notice.OracleErrorIgnored.With(text.Count(n.Reached, "seed"), n.Name))
 			}
 		case probing.Experiment:
 			if n.Good == 0 && !t.Failed() {
-				warn(fmt.Sprintf("%s left out %s to save time; seeds 1, 41, 81 and so on always include that", text.Count(n.Reached, "seed"), n.Name))
+				warn(notice.ExperimentLeftOut.With(text.Count(n.Reached, "seed"), n.Name))
 			}
 		case probing.Chaos:
-			const idle = "Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)"
+			idle := notice.NoFaults.With(n.Reached)
 			switch {
 			case n.Good > 0 || allowMissed || t.Failed():
 			case n.Reached >= enoughSeeds:
-				t.Errorf(idle, n.Reached)
+				t.Error(idle.Message)
 			case n.Reached > 1: // a single seed may well have no fault
-				warn(fmt.Sprintf(idle, n.Reached))
+				warn(idle)
 			}
 		default:
 			probes = append(probes, n)
@@ -94,7 +89,7 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(string))
 		var sites []sourceSite
 		for _, source := range sources {
 			if source.problem != "" && !allowMissed {
-				warn("cannot check for probes that were never reached: " + source.problem)
+				warn(notice.ProbesUnknown.With(source.problem))
 			}
 			sites = append(sites, source.sitesOf(event.Callers())...)
 		}
@@ -130,17 +125,4 @@ func table(probes trial.Tallies, required map[trial.Site]bool) (rows, missed str
 		}
 	}
 	return rows, missed
-}
-
-// describeWarning returns one notice for a warning, with a line for each of its first details.
-func describeWarning(n *trial.Tally, details trial.Tallies) string {
-	const shown = 5
-	notice := fmt.Sprintf("in %s, %s (-dst.seed=%d)", text.Count(n.Reached, "seed"), n.Name, n.First)
-	for _, d := range details[:min(len(details), shown)] {
-		notice += fmt.Sprintf("\nseed %d: %s", d.First, d.Example)
-	}
-	if more := len(details) - shown; more > 0 {
-		notice += fmt.Sprintf("\nand %d more", more)
-	}
-	return notice
 }

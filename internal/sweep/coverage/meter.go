@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -149,6 +150,12 @@ type coveredPackage struct{ sites []codeSite }
 // covered holds the packages in the order of their registration.
 var covered []*coveredPackage
 
+// problems says why some of those have no sites.
+var problems notice.List
+
+// Problems returns a notice for each package whose code a [Meter] could not list.
+func Problems() notice.List { return problems }
+
 // loadPackage finds the sites of a package. The standard library and the simulator have none.
 func loadPackage(data []byte, dir string) *coveredPackage {
 	p := new(coveredPackage)
@@ -163,7 +170,7 @@ func loadPackage(data []byte, dir string) *coveredPackage {
 		p.sites, err = findSites(meta, dir)
 	}
 	if err != nil {
-		testbin.Notice(fmt.Sprintf("-dst.points cannot list the unreached code of %s: %v", meta.path, err))
+		problems.Add(notice.PointsWithoutCode.With(meta.path, err))
 	}
 	return p
 }

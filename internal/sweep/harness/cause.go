@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
@@ -38,7 +39,7 @@ const (
 func (h *harness) newReport(r *run) *report.Report {
 	rep := &report.Report{
 		Package: testbin.Package(), Test: h.test.Name, Seed: r.Seed, Saved: r.Saved, Ran: h.sweep.Count.Ran, Expected: r.out.Expected,
-		Failures: r.out.Failures, Omitted: r.out.Omitted, Gaps: r.out.Gaps, LogTail: r.out.Journal.Excerpt(sched.Epoch+int64(r.out.Failures[0].At), logLines),
+		Failures: r.out.Failures, Omitted: r.out.Omitted, Gaps: r.out.Gaps, Hints: h.hintsOf(r.out), LogTail: r.out.Journal.Excerpt(sched.Epoch+int64(r.out.Failures[0].At), logLines),
 		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Notes: slices.Clone(r.out.Notes),
 		Binaries: r.out.Binaries.Only(installed.Code), Layout: r.out.Binaries.Only(installed.Layout...),
 	}
@@ -71,7 +72,7 @@ func (h *harness) newReport(r *run) *report.Report {
 // reportExpected explains the first expected failure, if the user is likely to look.
 func (h *harness) reportExpected(t *testing.T, r *run) {
 	if f := r.out.Failures[0]; f.Kind == event.ToolError && h.sweep.Count.Expected == 1 {
-		h.notice("ExpectFailure matched, but the test did not find a bug, since it could not run: " + f.Message)
+		h.notice(notice.ExpectedToolError.With(f.Message))
 	}
 	if h.sweep.Count.Expected == 1 && (h.requested || testing.Verbose()) {
 		rep := h.newReport(r)
@@ -289,6 +290,7 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 	h.sweep.Enter(sweep.Diagnosing)
 	defer h.sweep.Enter(sweep.Idle)
 	start, base := time.Now(), h.request(r.input)
+	h.clearHints(r)
 	runs := h.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
 		req.Mode, req.Bytes = base.Mode, base.Bytes
 		if req.Paste != nil { // neither a saved failure nor a fuzz input applies to the edited test

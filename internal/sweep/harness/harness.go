@@ -17,7 +17,9 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/check/appeal"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
@@ -37,10 +39,7 @@ func init() {
 		testbin.Args = os.Args
 	}
 	if sched.Available() && testing.Testing() {
-		sweep.Supervise(func(all []*sweep.Sweep) {
-			saved.NoticeUnclaimed(all)
-			saved.NoticeNoTestdata()
-		})
+		sweep.Supervise(checkPackage)
 		_ = os.Unsetenv(rerun.Notices) // programs that the tests start print their own
 	}
 	if testing.Testing() {
@@ -84,6 +83,8 @@ type harness struct {
 	sweep    *sweep.Sweep
 	pool     *sweep.Pool
 	meter    coverage.Meter
+	appeals  appeal.Settler
+	general  notice.List // see noticeOnce
 
 	fuzzing    bool
 	quiet      bool          // nothing shows or needs the subtests of passing seeds
@@ -96,7 +97,6 @@ type harness struct {
 	longest    time.Duration // real time of the slowest run
 	cutOff     *sweep.Result // of the seed that has outlasted -dst.time, or nil
 
-	norm     *norm // nil until a run is suspected of a livelock
 	expense  expense
 	overruns uint64 // seeds that have exceeded the limit on steps
 
@@ -134,12 +134,14 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	opts.Stalls = cmp.Or(set.Stalls, opts.Stalls)
 	count, _ := calls.LoadOrStore(t, new(atomic.Int32))
 	t.Cleanup(func() { calls.Delete(t) })
-	return &harness{
+	h := &harness{
 		t: t, state: stateOf(t), sim: sim, opts: opts, set: set,
 		test:     artifact.Test{Name: t.Name(), Call: int(count.(*atomic.Int32).Add(1)) - 1},
 		commands: testbin.CommandsFor(t.Name(), &set, opts.Expect != nil),
 		cases:    map[*report.Report]*saved.Failure{}, diagnoses: map[event.Cause]int{}, searched: map[searchRun]event.Failure{},
 	}
+	h.appeals = appeal.Settler{Control: h.control, Mode: opts.Mode, Seeds: opts.Seeds, Tool: opts.Tool != nil}
+	return h
 }
 
 // begin creates the sweep with [sweep.Begin] or [sweep.New].
@@ -209,11 +211,9 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	if stopped == "" {
 		h.conclude()
 	}
-	if notice := h.expense.notice(); notice != "" && opts.Tool == nil {
-		h.notice(notice)
-	}
+	h.noticeExpense()
 	if opts.Expect == nil { // failing runs end early, so they miss probes
-		coverage.Check(t, s.Probes, opts.Missed, h.notice)
+		h.noticeSeeds()
 	} else if !t.Failed() {
 		h.noticeUnexpected()
 	}
@@ -223,17 +223,17 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 // chooseSeeds loads the saved failures, and returns the seeds to run on this machine.
 func (h *harness) chooseSeeds() sweep.Seeds {
 	h.t.Helper()
-	seeds, err := sweep.Requested(&h.set)
+	seeds, err := sweep.Requested(&h.set, h.noticeOnce)
 	if h.requested = seeds != nil; !h.requested {
 		seeds = dialect.Count(h.opts.Seeds)
 	}
 	if err == nil && h.opts.Expect == nil { // other seeds may have no match
-		seeds, err = sweep.Move(seeds, &h.set)
+		seeds, err = sweep.Move(seeds, &h.set, h.noticeOnce)
 	}
 	switch {
 	case err != nil || !h.requested:
 	case h.opts.Expect == nil:
-		seeds, err = sweep.Divide(seeds, h.set.Part)
+		seeds, err = sweep.Divide(seeds, h.set.Part, h.noticeOnce)
 	default: // one shard's seeds may have no match
 		h.exhaustive, err = sweep.Unsharded(h.set.Part)
 		h.exhaustive = h.exhaustive && h.set.Time == setting.Unset
@@ -242,7 +242,7 @@ func (h *harness) chooseSeeds() sweep.Seeds {
 		h.t.Fatalf("dst: %v", err)
 	}
 	if h.saves() {
-		if h.saved, err = saved.Load(h.test, h.notice); err != nil {
+		if h.saved, err = saved.Load(h.test, h.noticeOnce); err != nil {
 			h.t.Errorf("dst: %v", err)
 		}
 		if err := saved.CheckShipped(h.test); err != nil && h.replays() {
@@ -252,7 +252,7 @@ func (h *harness) chooseSeeds() sweep.Seeds {
 	if h.set.Verify && len(h.saved) > 0 {
 		seeds, h.verified = saved.Verification(h.saved)
 	} else if h.set.Verify {
-		testbin.Notice("-dst.verify: tests without saved failures have nothing to verify, and ran their usual seeds")
+		h.noticeOnce(notice.NothingToVerify.With())
 	}
 	return seeds
 }
@@ -346,14 +346,14 @@ func (h *harness) conclude() {
 	h.t.Helper()
 	switch n := h.sweep.Count; {
 	case len(h.sweep.Seeds) == 0 && len(h.saved) == 0:
-		testbin.Notice("tests with no seeds to run and no saved failures were skipped")
+		h.noticeOnce(notice.NoSeeds.With())
 		h.markSkipped()
 	case n.Ran == 0 && !h.replayed && !h.t.Failed():
-		testbin.Notice("tests of which -run or -skip excluded every seed were skipped")
+		h.noticeOnce(notice.SeedsExcluded.With())
 		h.markSkipped()
 	case n.Skipped > 0 && n.Skipped == n.Ran:
 		if h.markSkipped(); h.opts.Tool == nil {
-			h.notice("t.Skip was called under every seed, so the test is skipped")
+			h.notice(notice.SeedsSkipped.With())
 		}
 	case h.opts.Expect != nil && n.Ran > 0 && n.Expected == 0:
 		h.t.Errorf("dst: expected a failure matching %#q, found none in %s; run more seeds, or remove dst.ExpectFailure if the bug is fixed",
@@ -364,9 +364,9 @@ func (h *harness) conclude() {
 	case n.Known > 0:
 		h.concludeKnown()
 	case h.verified != "" && n.Skipped > 0:
-		h.notice(fmt.Sprintf("-dst.verify has no conclusion, since %d of %s were skipped", n.Skipped, text.Count(n.Ran, "seed")))
+		h.notice(notice.VerifySkipped.With(n.Skipped, text.Count(n.Ran, "seed")))
 	case h.verified != "" && n.Ran == h.sweep.Seeds.Len():
-		h.notice(h.verified)
+		h.show(h.verified)
 	case h.requested && n.Ran > 1:
 		h.say(h.t, fmt.Sprintf("%d of %d seeds passed", n.Ran-n.Skipped, n.Ran))
 	}
@@ -376,15 +376,16 @@ func (h *harness) conclude() {
 func (h *harness) concludeKnown() {
 	n := h.sweep.Count
 	passed := n.Ran - n.Skipped - n.Known
-	message := fmt.Sprintf("%d of %s passed, and %d had a known failure", passed, text.Count(n.Ran, "seed"), n.Known)
+	sequel := ""
 	if passed == 0 {
-		message += ", so the test is skipped"
+		sequel += ", so the test is skipped"
 		h.markSkipped()
 	}
 	if n.CutShort > 0 {
-		message += fmt.Sprintf("\nin %s, a known failure ended the run, and the rest of it was not checked", text.Count(n.CutShort, "seed"))
+		sequel += fmt.Sprintf("\nin %s, a known failure ended the run, and the rest of it was not checked", text.Count(n.CutShort, "seed"))
 	}
-	h.notice(message + "\n" + strings.TrimSuffix(h.sweep.Table(), "\n"))
+	sequel += "\n" + strings.TrimSuffix(h.sweep.Table(), "\n")
+	h.notice(notice.KnownFailures.With(passed, text.Count(n.Ran, "seed"), n.Known, sequel))
 }
 
 // markSkipped is like t.SkipNow, but lets the test continue.

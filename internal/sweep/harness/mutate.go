@@ -32,7 +32,7 @@ func (h *harness) mutate() {
 	for _, m := range mutations {
 		table += fmt.Sprintf("\n%s: %s", m.effect, h.tryMutation(m))
 	}
-	h.notice(table)
+	h.show(table)
 }
 
 // tryMutation runs seeds with a mutation until one fails.

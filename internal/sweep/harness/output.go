@@ -11,7 +11,6 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
-	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/page"
 	"github.com/dstkit/dst/internal/sweep"
@@ -31,8 +30,8 @@ func (h *harness) say(t *testing.T, message string) {
 	}
 }
 
-// notice shows a message about the test, even if it passes.
-func (h *harness) notice(message string) {
+// show shows a result that the user has asked for, even if the test passes.
+func (h *harness) show(message string) {
 	if testbin.ClaimNotice(h.test.Name, message) {
 		return
 	}
@@ -42,50 +41,6 @@ func (h *harness) notice(message string) {
 	if !testbin.OutputShown() {
 		testbin.Notice(fmt.Sprintf("%s %s: %s", testbin.Package(), h.test.Name, message))
 	}
-}
-
-// noticeUncounted shows what the summary of a sweep would, for the runs that none covers: saved
-// failures, and the inputs of a fuzz test while the engine is off.
-func (h *harness) noticeUncounted(r *run) {
-	subject := "the input"
-	if r.file != nil {
-		subject = r.file.Path
-	} else if !h.fuzzing || testbin.Flag("fuzz") != "" {
-		return
-	}
-	if r.out.CutShort() {
-		h.notice(subject + " was not checked to its end, because of a known failure: " + text.FirstLine(r.out.Failures[0].Message))
-	} else if r.out.Known {
-		h.notice(subject + " had a known failure: " + text.FirstLine(r.out.Failures[0].Message))
-	}
-	var sites trial.Tallies
-	sites.Add(r.Seed, r.out.Probes)
-	for _, p := range sites {
-		if p.Kind != probing.Warning || p.Detail != "" || r.out.Failed() {
-			continue
-		}
-		notice := fmt.Sprintf("in the run of %s, %s", subject, p.Name)
-		for _, d := range sites.Details(p.Name) {
-			notice += "\n" + d.Example
-		}
-		h.notice(notice)
-	}
-}
-
-// noticeUnexpected shows the failures that have followed those of ExpectFailure, and do not match it.
-func (h *harness) noticeUnexpected() {
-	for _, g := range h.sweep.LaterGroups() {
-		if !h.opts.Expect.MatchString(g.Message) {
-			h.notice(fmt.Sprintf("in seed %d, another failure followed the expected one: %s", g.Mildest, g.Message))
-		}
-	}
-}
-
-// noticeBetweenRuns is like notice, for a caller that does not hold the lock running.
-func (h *harness) noticeBetweenRuns(message string) {
-	running.Lock()
-	defer running.Unlock()
-	h.notice(message)
 }
 
 // print prints between two runs, since a parallel test's world must not block on os.Stdout.
@@ -163,6 +118,7 @@ func (h *harness) finish(stopped string) {
 	h.t.Helper()
 	s := h.sweep
 	s.Summarize()
+	h.failForNotices()
 	var err error
 	for _, rep := range s.Reports {
 		err = errors.Join(err, h.saveRate(rep), writePage(rep))

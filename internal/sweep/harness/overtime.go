@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
@@ -62,11 +63,11 @@ func (h *harness) reportCutOff(r *sweep.Result) (stopped string) {
 	if len(r.Run.Failures) > 0 {
 		message += "\nuntil then, it had this failure: " + r.Run.Failures[0].Message
 	}
-	message += fmt.Sprintf("\nlook for an endless loop, or raise -dst.time; rerun: %s -dst.seed=%d", h.commands.Rerun, r.Run.Seed)
+	n := notice.SeedCutOff.With(message, h.commands.Rerun, r.Run.Seed)
 	if r.Took < unusual*h.longest && r.Run.Verdict != report.Failed {
-		h.notice(message)
+		h.notice(n)
 		return ""
 	}
-	h.t.Errorf("dst: %s", message)
+	h.t.Errorf("dst: %s", n.Message)
 	return "after a seed was cut off"
 }

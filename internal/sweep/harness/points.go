@@ -3,9 +3,11 @@ package harness
 import (
 	"testing"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/artifact"
+	"github.com/dstkit/dst/internal/sweep/coverage"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
@@ -20,7 +22,7 @@ func (h *harness) beginPoints() {
 		h.sweep.CollectPoints()
 	} else if h.set.Points && h.opts.Expect != nil {
 		// Such a sweep ends at its first failure, and shards do not divide its seeds.
-		testbin.Notice("-dst.points: tests with dst.ExpectFailure are left out")
+		h.noticeOnce(notice.PointsLeftOut.With())
 	}
 }
 
@@ -32,6 +34,9 @@ func (h *harness) tally(seed uint64, req trial.Request, run func() *trial.Outcom
 	}
 	var o *trial.Outcome
 	code := h.meter.Measure(func() { o = run() })
+	for _, n := range coverage.Problems() {
+		h.noticeOnce(n)
+	}
 	p := report.PointsOf(seed, o.Points)
 	p.Code, p.Passed, p.Errors = code, 1, report.ErrorsOf(seed, o.Errors.List)
 	if testing.CoverMode() != "" {
@@ -47,6 +52,6 @@ func (h *harness) showPoints() {
 		dir = func() (string, error) { return h.t.ArtifactDir(), nil }
 	}
 	if line := h.sweep.ReportPoints(dir); line != "" {
-		h.notice(line)
+		h.show(line)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
@@ -46,10 +47,18 @@ func (h *harness) replay(f *saved.Failure) {
 			return
 		}
 		if r := h.runTest(t, in, nil); r.result.Run.Replay == report.Lost && !t.Failed() && f.Suspect == nil {
-			h.notice(r.note)
+			h.notice(notice.SavedLost.With(r.note, adviceFor(f)))
 			t.SkipNow()
 		}
 	})
+}
+
+// adviceFor says what to do with a saved failure that a search has not found.
+func adviceFor(f *saved.Failure) string {
+	if f.Shared {
+		return "it may belong to another test, since older versions of dst let tests share this directory"
+	}
+	return "remove the file if the bug is fixed"
 }
 
 // pursue returns the run that decides about a saved failure, given the saved run. If that has passed,
@@ -91,11 +100,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 	h.say(t, text.OneLine(fmt.Sprintf("searching up to %s for the failure of %s, whose saved run no longer applies", text.Count(f.SearchSeeds(), "seed"), f.Path)))
 	seed, found, extent := h.search(f)
 	if !found {
-		advice := "remove the file if the bug is fixed"
-		if f.Shared {
-			advice = "it may belong to another test, since older versions of dst let tests share this directory"
-		}
-		return conclude(r, report.Lost, fmt.Sprintf("%s. %s; %s", note, extent, advice))
+		return conclude(r, report.Lost, note+". "+extent)
 	}
 	in.Seed, in.searched, in.variation = seed, true, 0
 	r = h.confirm(t, in)

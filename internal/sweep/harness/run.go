@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/cpu"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -87,11 +88,9 @@ func (h *harness) request(in input) trial.Input {
 	return req
 }
 
-const lateError = "a call such as t.Error after the body returned was ignored; make the body wait for the work that it starts"
-
 // executeOnce runs a seed; every run goes through it. What the body reports through testing.T becomes
 // part of the outcome and does not affect the test's status.
-func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
+func (h *harness) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
 	before, parallel := h.state.set(status{}), len(*h.state.parallel)
 	var atReturn status
 	var errorsAtReturn int
@@ -125,7 +124,7 @@ func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Reque
 		}
 	}
 	restore := h.state.isolate(log.filter, log.watch)
-	o = sim.Run(seed, req)
+	o = h.sim.Run(seed, req)
 	restore()
 	for _, line := range log.held {
 		fmt.Fprint(h.t.Output(), string(line))
@@ -133,7 +132,7 @@ func (h *harness) executeOnce(sim trial.Simulation, seed uint64, req trial.Reque
 	after := h.state.set(before)
 	if o.Returned {
 		if after.failed != atReturn.failed || len(log.errors) > errorsAtReturn {
-			o.Probes = append(o.Probes, trial.Warning(lateError))
+			o.Notices.Add(notice.LateError.With())
 		}
 		after, log.errors = atReturn, log.errors[:errorsAtReturn]
 	}
@@ -180,32 +179,25 @@ func (h *harness) revealPanic(o *trial.Outcome) {
 	o.Failures = o.Failures[i:]
 }
 
-// execute returns the run that counts for a seed: see [trial.Outcome.Appeal].
-func (h *harness) execute(seed uint64, req trial.Request) (o *trial.Outcome, logged string) {
-	control := func(sim trial.Simulation, how trial.Request) *trial.Outcome {
-		return h.control(sim, o.Seed(), how) // the request may have changed the seed
-	}
+// execute returns the run that counts for a seed, once its appeals are settled. Of its input, it has
+// only the start time.
+func (h *harness) execute(seed uint64, req trial.Request) *run {
+	r := new(run)
 	before := h.state.get()
-	for sim := h.sim; sim != nil; {
-		h.state.dropLog(before)
-		o, logged = h.watch(sim, seed, req)
-		switch {
-		case o.Failed() && o.Appeal != nil:
-			sim = o.Appeal(control)
-		case !o.Failed() && o.Review != nil && h.opts.Tool == nil:
-			sim = o.Review(control)
-		default:
-			sim = nil
-		}
-	}
-	return o, logged
+	h.appeals.Settle(seed, req, func(seed uint64, req trial.Request) *trial.Outcome {
+		h.state.dropLog(before) // that of a replaced run
+		r.start = req.Start
+		r.out, r.logged = h.executeOnce(seed, req)
+		return r.out
+	})
+	return r
 }
 
 // control makes a run that is only evidence about another, and discards what the body logs.
-func (h *harness) control(sim trial.Simulation, seed uint64, req trial.Request) *trial.Outcome {
+func (h *harness) control(seed uint64, req trial.Request) *trial.Outcome {
 	defer h.state.buffer()()
 	defer h.state.rewind(h.state.get())
-	o, _ := h.executeOnce(sim, seed, req)
+	o, _ := h.executeOnce(seed, req)
 	return o
 }
 
@@ -219,7 +211,7 @@ func (h *harness) observe(seed uint64, req trial.Request) *trial.Outcome {
 	defer h.state.buffer()()
 	defer h.state.rewind(h.state.get())
 	before := cpu.Total()
-	o, _ := h.execute(seed, req)
+	o := h.execute(seed, req).out
 	o.CPU = cpu.Total() - before
 	return o
 }
@@ -249,19 +241,17 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 		defer h.state.buffer()()
 	}
 	start, before, failed := time.Now(), h.state.get(), t.Failed()
-	var o *trial.Outcome
-	var logged string
-	points := h.tally(in.Seed, req, func() *trial.Outcome {
-		o, logged = h.execute(in.Seed, req)
-		return o
-	})
-	for n, again := 0, h.opts.Hooks != nil && h.opts.Hooks.Vary != nil; again && len(o.Failures) == 0; n++ {
-		if req.Start, again = h.opts.Hooks.Vary(o, n); again {
-			in.start = req.Start
-			o, logged = h.execute(in.Seed, req)
-		}
+	if h.opts.Hooks != nil {
+		req.Vary = h.opts.Hooks.Vary
 	}
-	r := &run{input: in, out: o, logged: logged}
+	var r *run
+	points := h.tally(in.Seed, req, func() *trial.Outcome {
+		r = h.execute(in.Seed, req)
+		return r.out
+	})
+	in.start = r.start
+	r.input = in
+	o := r.out
 	// An expected failure must not hide those that are found from here on.
 	var expected []event.Failure
 	if o.Expected {
@@ -281,7 +271,10 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	}
 	o.Known = o.Known && o.Expected
 	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Points: points, Faults: o.Faults, Took: time.Since(start)}
-	r.result.Workload = o.Workload
+	r.result.BodySteps = o.BodySteps
+	if !h.fuzzing { // see noticeUncounted
+		r.result.Notices = o.Notices
+	}
 	return r
 }
 
@@ -308,7 +301,7 @@ func (h *harness) inspect(r *run, set *setting.Settings) error {
 	if set.Compare != "" {
 		var difference string
 		if difference, errs[2] = artifact.CompareEvents(set.Compare, o.Events); errs[2] == nil {
-			h.notice(difference)
+			h.show(difference)
 		}
 	}
 	if set.Events != "" {
@@ -391,9 +384,6 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 	r.result.Announced = remote != nil && remote.Announced
 	h.end(&r.result)
 	h.printLine(t, r)
-	if o.CaptureErr != nil {
-		h.notice(o.CaptureErr.Error())
-	}
 	h.noticeUncounted(r)
 	switch r.result.Run.Verdict {
 	case report.Failed:
@@ -411,7 +401,7 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 func (h *harness) end(r *sweep.Result) {
 	h.longest = max(h.longest, r.Took)
 	if r.Run.Verdict == report.Passed && !r.Run.Saved {
-		h.expense.add(r.Run.Seed, r.Workload)
+		h.expense.add(r.Run.Seed, r.BodySteps)
 	}
 	h.sweep.End(r)
 }
@@ -446,9 +436,6 @@ func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement strin
 		return &r.result, ""
 	}
 	h.printLine(h.t, r)
-	if err := r.out.CaptureErr; err != nil {
-		r.result.Probes = append(r.result.Probes, trial.Warning(err.Error()))
-	}
 	if r.result.Run.Verdict == report.Failed && h.opts.Tool == nil {
 		announcement = h.test.Name + ": " + h.newReport(r).Announcement()
 	}

@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/artifact"
@@ -39,7 +40,7 @@ func seedOf(name string) (seed uint64, ok bool) {
 }
 
 // Load reads a test's saved failures, and ignores other files in their directories.
-func Load(t artifact.Test, warn func(string)) (list []*Failure, failed error) {
+func Load(t artifact.Test, warn func(notice.Notice)) (list []*Failure, failed error) {
 	for i, dir := range dirs(t) {
 		entries, err := os.ReadDir(dir)
 		if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) {
@@ -56,7 +57,7 @@ func Load(t artifact.Test, warn func(string)) (list []*Failure, failed error) {
 			case named:
 				list = append(list, s)
 			case s.Version > 1 || s.Err == nil && s.Suspect == nil:
-				warn(s.Path + " did not run: expected a saved failure to be named after its seed; rename or remove it")
+				warn(notice.SavedMisnamed.With(s.Path))
 			}
 		}
 	}
@@ -74,13 +75,14 @@ func New(t artifact.Test, seed uint64) *Failure {
 	}
 }
 
-// NoticeUnclaimed reports the directories of saved failures that belong to none of the sweeps.
-func NoticeUnclaimed(all []*sweep.Sweep) {
+// Unclaimed returns notices for the directories of saved failures that belong to none of the sweeps.
+func Unclaimed(all []*sweep.Sweep) (notices notice.List) {
 	files, _ := filepath.Glob(filepath.Join(root, "*", "*")) // the pattern is valid
 	for _, path := range files {
 		claims := func(s *sweep.Sweep) bool { return slices.Contains(dirs(s.Test), filepath.Dir(path)) }
 		if _, ok := seedOf(filepath.Base(path)); ok && !slices.ContainsFunc(all, claims) {
-			testbin.Notice(fmt.Sprintf("%s: no test ran the saved failures in %s; if their test was renamed, rename the directory too", testbin.Package(), filepath.Dir(path)))
+			notices.Add(notice.SavedUnclaimed.With(testbin.Package(), filepath.Dir(path)))
 		}
 	}
+	return notices
 }

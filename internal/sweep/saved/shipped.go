@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/linked"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/internal/sweep/artifact"
@@ -37,13 +38,14 @@ func CheckShipped(t artifact.Test) error {
 	return nil
 }
 
-// NoticeNoTestdata reports that the package had a testdata directory when the binary was built, and
-// has none here. Tests that loop over its files, such as fuzz targets, pass without them.
-func NoticeNoTestdata() {
+// MissingTestdata returns a notice if the package had a testdata directory when the binary was built,
+// and has none here. Tests that loop over its files, such as fuzz targets, pass without them.
+func MissingTestdata() notice.List {
 	if _, existed := built(rerun.Testdata); !existed {
-		return
+		return nil
 	}
-	if _, err := os.Stat(rerun.Testdata); err != nil {
-		testbin.Notice(fmt.Sprintf("%s: expected the directory testdata, as when this binary was built, found none under %s; %s", testbin.Package(), testbin.Dir, shipAdvice))
+	if _, err := os.Stat(rerun.Testdata); err == nil {
+		return nil
 	}
+	return notice.List{notice.NoTestdata.With(testbin.Package(), testbin.Dir, shipAdvice)}
 }

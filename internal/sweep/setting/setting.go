@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
@@ -29,6 +30,7 @@ type Settings struct {
 	Schedule, Trace, Pcap, Events, Compare, JSON string
 	Stalls                                       trial.Stalls
 	Known                                        *regexp.Regexp // or nil
+	Notices                                      notice.Policy
 }
 
 // flags holds the flags that were given. They are parsed when a test runs, so that an error is
@@ -52,6 +54,7 @@ func init() {
 		"from":     "start a count of seeds at this `seed` instead of 1; new starts at one that no earlier run had",
 		"time":     "run seeds for this `duration` in each test, and pass if none fails",
 		"known":    "set aside the seeds whose failures all match this `regexp`",
+		"notices":  "make notices fail their tests, or hide them, by a `list` such as all=fail,shard=hide; dst help notices has the IDs",
 		"part":     "run this `shard` of the requested seeds: 3/8 is the third of eight",
 		"workers":  "run sweeps and minimize failures in `n` processes; 0 uses only the test process",
 		"schedule": "use this scheduling `strategy` for every seed",
@@ -107,6 +110,11 @@ func Load() (Settings, error) {
 			return s, fmt.Errorf("%s: %w", v.Source, invalid)
 		}
 	}
+	var invalid error
+	s.Notices, invalid = notice.ParsePolicy(lookup("notices").Text)
+	if invalid != nil {
+		return s, fmt.Errorf("%s: %w", lookup("notices").Source, invalid)
+	}
 	if d := number(&err, "stalls", trial.ParseMaxStall, "true, false or a bound such as 200ms"); d != Unset {
 		s.Stalls = trial.StallsUpTo(d)
 	}
@@ -122,6 +130,24 @@ func Load() (Settings, error) {
 		}
 	}
 	return s, err
+}
+
+// NoticesOfArgs returns the value of -dst.notices in a process that never parses its flags. The
+// tests report an invalid one.
+func NoticesOfArgs() notice.Policy {
+	list := lookup("notices").Text
+	for i, arg := range os.Args {
+		name, value, joined := strings.Cut(arg, "=")
+		switch {
+		case name != "-dst.notices" && name != "--dst.notices":
+		case joined:
+			list = value
+		case i+1 < len(os.Args):
+			list = os.Args[i+1]
+		}
+	}
+	policy, _ := notice.ParsePolicy(list)
+	return policy
 }
 
 // Untraced reports whether it is certain that no debugger is attached to this process.

@@ -54,7 +54,7 @@ func TestMissing(t *testing.T) {
 			if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
 				t.Errorf("got %v, %v, want no saved failure", files, err)
 			}
-			child.RunEnv(t, "expected "+c.name, []string{"DST_NOTICES="}).Passes(t).Says(t, "did not find a bug", c.want)
+			child.RunEnv(t, "expected "+c.name, []string{"DST_NOTICE_FILE="}).Passes(t).Says(t, "did not find a bug", c.want)
 		})
 	}
 }

@@ -1,0 +1,302 @@
+package appeal
+
+import (
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/check/recovery"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// An example is a run, and what one appeal makes of it.
+type example struct {
+	appeal, name string
+
+	in      trial.Input
+	run     evidence
+	control func(trial.Input) evidence // nil if no control run may be made
+	setup   func(*hearing)             // or nil
+
+	want   *trial.Input // nil if the run stands
+	notice *notice.Kind // that the appeal gives, or nil
+	notes  int          // that it adds to the report
+}
+
+var (
+	wrong   = event.Failure{Kind: event.FailedCheck, Message: "wrong", At: time.Minute}
+	stall   = event.Failure{Kind: event.TimedOut, Message: "stall", At: time.Minute}
+	badStop = event.Failure{Kind: event.EarlyExit, Message: "stop", Host: "a"}
+	failing = event.Failure{Kind: event.TimedOut, Message: "failing", Check: "failing", At: time.Minute}
+
+	conflict = recovery.ErrorOf("put", "conflict")
+	lasting  = &trial.LastingError{Symptom: recovery.Symptom{Error: conflict}, Failure: failing}
+	narrowed = []trial.NarrowedMix{{Workload: 1, Subset: `"get"`, Counted: true}}
+	loaded   = trial.Period{To: time.Hour}
+
+	usual = hook.Pace{Steps: busySteps, Window: window}
+	busy  = evidence{
+		steps: 600_000, elapsed: 12 * time.Second,
+		Facts: trial.Facts{Busy: true, BusyLine: "a loop", PeakPace: busySteps, LastPace: hook.Pace{Steps: 100, Window: time.Millisecond}},
+	}
+	inFull = evidence{steps: 2_000_000, Facts: trial.Facts{BodySteps: 2_000_000}}
+)
+
+// examples has, for each appeal, a run that it acts on and a twin that it leaves alone.
+var examples = []example{{
+	appeal: "usual pace", name: "the first seeds are nearly as busy",
+	in: watchedAt(usual), run: busy, control: always(evidence{Facts: trial.Facts{PeakPace: 100_000}}),
+	want: new(watchedAt(hook.Pace{Steps: 2_000_000, Window: window})),
+}, {
+	appeal: "usual pace", name: "the first seeds are quiet",
+	in: watchedAt(usual), run: busy, control: always(evidence{}),
+}, {
+	appeal: "short intervals", name: "heartbeats",
+	in: watchedAt(usual), run: busy, control: periodic(evidence{Facts: trial.Facts{Busy: true}}),
+	want: new(watchedAt(hook.Pace{Steps: periodicFactor * busySteps, Window: window})),
+}, {
+	appeal: "short intervals", name: "retries after a fault",
+	in: watchedAt(usual), run: busy, control: periodic(evidence{}),
+}, {
+	appeal: "busy run", name: "stopped for its pace",
+	in: watchedAt(usual), run: busy, setup: func(h *hearing) { h.norm = new(norm) },
+	want: &trial.Input{Watch: trial.Watch{Steps: 5_000_000}},
+}, {
+	appeal: "busy run", name: "stopped again as a livelock",
+	in: watchedAt(usual), run: busy, setup: suspected,
+}, {
+	appeal: "idle loop", name: "fewer steps in less time",
+	in: trial.Input{Watch: trial.Watch{Steps: 5_000_000}}, run: inFull, setup: suspected, control: bodySteps(1_000_000),
+	want: new(watchedAt(usual)),
+}, {
+	appeal: "idle loop", name: "work",
+	in: trial.Input{Watch: trial.Watch{Steps: 5_000_000}}, run: inFull, setup: suspected, control: bodySteps(2_000_000),
+}, {
+	appeal: "busy test", name: "fewer steps in less time",
+	run: inFull, setup: busyNorm, control: bodySteps(1_000_000),
+	notice: notice.BusyTest,
+}, {
+	appeal: "busy test", name: "work",
+	run: inFull, setup: busyNorm, control: bodySteps(2_000_000),
+}, {
+	appeal: "late exit", name: "only after a fault",
+	run: exited(life.Exits{Doubtful: []string{"a"}}, wrong), control: always(evidence{}),
+	want: under(trial.Terms{Excuses: life.Excuses{Lenient: true}}),
+}, {
+	appeal: "late exit", name: "also without faults",
+	run: exited(life.Exits{Doubtful: []string{"a"}}, wrong), control: always(exited(life.Exits{FailedLate: []string{"a"}})),
+}, {
+	appeal: "unprovoked exit", name: "also without faults",
+	run: exited(life.Exits{Excused: []life.Exit{{}}}), control: always(exited(life.Exits{Unprovoked: []life.Exit{{}}})),
+	want: under(trial.Terms{Excuses: life.Excuses{Inexcusable: []life.Exit{{}}}}),
+}, {
+	appeal: "unprovoked exit", name: "only after a fault",
+	run: exited(life.Exits{Excused: []life.Exit{{}}}), control: always(evidence{}),
+}, {
+	appeal: "stop order", name: "after another host",
+	run:  checked(trial.CheckFacts{FailedStop: &badStop}, badStop),
+	want: under(trial.Terms{Replaces: "stop", StopsFirst: "a", StopsWell: []string{""}, NoRepetitions: true}), notice: notice.StopOrder,
+}, {
+	appeal: "stop order", name: "as the first",
+	in: *under(trial.Terms{StopsFirst: "a"}), run: checked(trial.CheckFacts{FailedStop: &badStop}, badStop),
+}, {
+	appeal: "restart by NoLeaks", name: "a failure after it",
+	run:  checked(trial.CheckFacts{RestartedAt: time.Second}, wrong),
+	want: under(trial.Terms{Replaces: "wrong", NoRestarts: true}),
+}, {
+	appeal: "restart by NoLeaks", name: "a failure before it",
+	run: checked(trial.CheckFacts{RestartedAt: time.Hour}, wrong),
+}, {
+	appeal: "repetition by NoLeaks", name: "a failure in it",
+	run:  checked(trial.CheckFacts{RepeatedAt: time.Second}, wrong),
+	want: under(trial.Terms{Replaces: "wrong", NoRepetitions: true}), notice: notice.LeakOrPool,
+}, {
+	appeal: "repetition by NoLeaks", name: "the leak itself",
+	run: checked(trial.CheckFacts{RepeatedAt: time.Second}, event.Failure{Kind: event.Leak, At: time.Minute}),
+}, {
+	appeal: "narrowed mix", name: "the subset stalls without faults",
+	run: checked(trial.CheckFacts{Narrowed: narrowed}, stall), control: always(checked(trial.CheckFacts{}, stall)),
+	want: under(trial.Terms{Replaces: "stall", FullMix: true}), notice: notice.NarrowedMix,
+}, {
+	appeal: "narrowed mix", name: "the subset works without faults",
+	run: checked(trial.CheckFacts{Narrowed: narrowed}, stall), control: always(checked(trial.CheckFacts{Complete: true})),
+}, {
+	appeal: "used-up stock", name: "also without faults",
+	run: checked(trial.CheckFacts{Faulted: true, Loaded: loaded}, failing), control: always(checked(trial.CheckFacts{}, failing)),
+	notes: 1,
+}, {
+	appeal: "used-up stock", name: "only after a fault",
+	run: checked(trial.CheckFacts{Faulted: true, Loaded: loaded}, failing), control: always(evidence{}),
+}, {
+	appeal: "usual error", name: "also without faults",
+	run:     checked(trial.CheckFacts{Lasting: lasting}, failing),
+	control: always(checked(trial.CheckFacts{Complete: true, Errors: recovery.Errors{conflict: true}})),
+	want:    under(trial.Terms{Replaces: "failing", Usual: recovery.Errors{conflict: true}}),
+}, {
+	appeal: "usual error", name: "only after a fault",
+	run: checked(trial.CheckFacts{Lasting: lasting}, failing), control: always(checked(trial.CheckFacts{Complete: true})),
+}, {
+	appeal: "start time", name: "a pass",
+	setup: variesStart,
+	want:  &trial.Input{Mode: trial.Mode{Start: time.Hour}},
+}, {
+	appeal: "start time", name: "a failure",
+	run: checked(trial.CheckFacts{}, wrong), setup: variesStart,
+}}
+
+func checked(facts trial.CheckFacts, failures ...event.Failure) evidence {
+	return evidence{Facts: trial.Facts{Checks: facts}, failures: failures, failed: len(failures) > 0}
+}
+
+func exited(exits life.Exits, failures ...event.Failure) evidence {
+	return evidence{Facts: trial.Facts{Exits: exits}, failures: failures, failed: len(failures) > 0}
+}
+
+func under(terms trial.Terms) *trial.Input { return &trial.Input{Terms: terms} }
+
+func watchedAt(pace hook.Pace) trial.Input { return trial.Input{Watch: trial.Watch{Pace: pace}} }
+
+func always(e evidence) func(trial.Input) evidence {
+	return func(trial.Input) evidence { return e }
+}
+
+func bodySteps(n uint64) func(trial.Input) evidence {
+	return always(evidence{Facts: trial.Facts{BodySteps: n}})
+}
+
+// periodic returns the control runs of a busy run that slows down with longer pauses.
+func periodic(faultFree evidence) func(trial.Input) evidence {
+	return func(in trial.Input) evidence {
+		switch {
+		case in.Terms.FaultFree:
+			return faultFree
+		case in.Watch.Stretch > 0:
+			return evidence{steps: busy.steps, elapsed: time.Hour}
+		}
+		return evidence{steps: in.Watch.Steps, elapsed: time.Second}
+	}
+}
+
+func suspected(h *hearing) { h.suspect = &suspect{busy, usual} }
+func busyNorm(h *hearing)  { h.norm = &norm{busy: &suspect{busy, usual}} }
+
+func variesStart(h *hearing) {
+	h.vary = func(*trial.Outcome, int) (time.Duration, bool) { return time.Hour, true }
+}
+
+func TestAppeals(t *testing.T) {
+	for _, e := range examples {
+		t.Run(e.appeal+"/"+e.name, func(t *testing.T) {
+			i := slices.IndexFunc(appeals, func(a appeal) bool { return a.name == e.appeal })
+			if i < 0 {
+				t.Fatal("the table has no such appeal")
+			}
+			h := &hearing{Settler: new(Settler), first: e.in, in: e.in, run: e.run, out: new(trial.Outcome)}
+			h.control = func(_ uint64, in trial.Input) evidence {
+				if e.control == nil {
+					t.Fatalf("unexpected control run: %+v", in)
+				}
+				return e.control(in)
+			}
+			if e.setup != nil {
+				e.setup(h)
+			}
+			if got := appeals[i].decide(h); !reflect.DeepEqual(got, e.want) {
+				t.Errorf("got the replacement\n%+v\nwant\n%+v", got, e.want)
+			}
+			var got, want []notice.ID
+			for _, n := range slices.Concat(h.setAside, h.out.Notices) {
+				got = append(got, n.ID)
+			}
+			if e.notice != nil {
+				want = append(want, e.notice.ID)
+			}
+			if !slices.Equal(got, want) || len(h.out.Notes) != e.notes {
+				t.Errorf("got the notices %v and the notes %q, want %v and %d", got, h.out.Notes, want, e.notes)
+			}
+		})
+	}
+}
+
+func TestEachAppealHasTwins(t *testing.T) {
+	for _, a := range appeals {
+		found := map[bool]bool{}
+		for _, e := range examples {
+			if e.appeal == a.name {
+				found[e.want != nil || e.notice != nil || e.notes > 0] = true
+			}
+		}
+		if len(found) < 2 {
+			t.Errorf("%s: expected an example that it acts on, and one that it leaves alone", a.name)
+		}
+	}
+}
+
+// lateExits runs a program whose exit needs the appeal "late exit", and counts its control runs.
+type lateExits struct {
+	controls []trial.Input
+	abandon  bool
+}
+
+func (*lateExits) run(seed uint64, r trial.Request) *trial.Outcome {
+	o := &trial.Outcome{World: sched.New(seed)}
+	if !r.Terms.Excuses.Lenient {
+		o.Failures = []event.Failure{wrong}
+		o.Exits.Doubtful = []string{"a"}
+	}
+	return o
+}
+
+func (l *lateExits) control(seed uint64, r trial.Request) *trial.Outcome {
+	l.controls = append(l.controls, r.Input)
+	return &trial.Outcome{World: sched.New(seed), Abandoned: l.abandon}
+}
+
+func TestRerunsShareControlRuns(t *testing.T) {
+	var l lateExits
+	s := Settler{Control: l.control}
+	for salt := range uint64(3) {
+		if s.Settle(7, trial.Request{Input: trial.Input{Plan: &sched.Plan{Salt: salt}}}, l.run).Failed() {
+			t.Fatal("the run was not replaced")
+		}
+	}
+	if len(l.controls) != 1 {
+		t.Errorf("three runs of a seed made %d control runs, want 1", len(l.controls))
+	}
+	s.Settle(8, trial.Request{}, l.run)
+	if len(l.controls) != 2 {
+		t.Error("another seed has made no control run of its own")
+	}
+}
+
+func TestAbandonedControlRunDecidesNothing(t *testing.T) {
+	l := lateExits{abandon: true}
+	s := Settler{Control: l.control}
+	r := trial.Request{Input: trial.Input{Timeout: time.Second}}
+	if got := s.Settle(7, r, l.run).Summary(); got.Passed || got.Message != "" {
+		t.Errorf("got %+v, want neither a pass nor a failure", got)
+	}
+	if got := l.controls[0].Timeout; got != time.Second {
+		t.Errorf("the control run has the timeout %v, want that of the request", got)
+	}
+	l.abandon = false
+	if !s.Settle(7, r, l.run).Summary().Passed {
+		t.Error("the abandoned control run was cached")
+	}
+}
+
+func TestEndlessAppealIsAnError(t *testing.T) {
+	var l lateExits
+	s := Settler{Control: l.control}
+	ignoresTerms := func(seed uint64, _ trial.Request) *trial.Outcome { return l.run(seed, trial.Request{}) }
+	failures := s.Settle(7, trial.Request{}, ignoresTerms).Failures
+	if last := failures[len(failures)-1]; last.Kind != event.ToolError {
+		t.Errorf("got the failure %+v, want an error of dst", last)
+	}
+}

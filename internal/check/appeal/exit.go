@@ -1,0 +1,56 @@
+package appeal
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// lateExit is for exits that come too long after a fault to be excused, although it may have caused
+// them. They stand if the host also exits without faults. Otherwise the fault excuses them.
+func lateExit(h *hearing) *trial.Input {
+	doubtful := h.run.Exits.Doubtful
+	if !h.run.failed || len(doubtful) == 0 {
+		return nil
+	}
+	failedLate := h.consult(undisturbed(h.in)).Exits.FailedLate
+	if slices.ContainsFunc(doubtful, func(host string) bool { return slices.Contains(failedLate, host) }) {
+		return nil
+	}
+	terms := h.in.Terms
+	terms.Excuses.Lenient = true
+	return h.under(terms)
+}
+
+// unprovokedExit is for the exits that a fault has excused. If the program exits in the same way
+// without faults, nothing excuses them.
+func unprovokedExit(h *hearing) *trial.Input {
+	excused := h.run.Exits.Excused
+	isStrict := len(h.in.Terms.Excuses.Inexcusable) > 0
+	if h.run.failed || len(excused) == 0 || isStrict || h.Tool {
+		return nil
+	}
+	control := undisturbed(h.in)
+	control.Terms.Limit = 2 * h.run.elapsed // the body may wait for the effect of a fault forever
+	unprovoked := h.consult(control).Exits.Unprovoked
+	recurs := func(e life.Exit) bool { return slices.ContainsFunc(unprovoked, e.Like) }
+	if !slices.ContainsFunc(excused, recurs) {
+		return nil
+	}
+	terms := h.in.Terms
+	terms.Excuses.Inexcusable = unprovoked
+	return h.under(terms)
+}
+
+// undisturbed returns the fault-free input without the test's surroundings. A lost packet, a stall or
+// a disk that the test has set up would excuse an exit too, or keep a host busy.
+func undisturbed(in trial.Input) trial.Input {
+	in = in.FaultFree()
+	for _, choice := range []sched.Choice{sched.ChooseStall, sched.ChooseLoss, sched.ChooseBurst, sched.ChooseCorruption} {
+		in.Plan.KeepAll(choice, false)
+	}
+	in.Change.OmitFrom = 1
+	return in
+}

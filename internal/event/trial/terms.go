@@ -1,0 +1,100 @@
+package trial
+
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/check/recovery"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/sched"
+)
+
+// Terms say how a run that package appeal requests differs from the ordinary run of its seed.
+type Terms struct {
+	Replaces string // the failure of the run before this one, or ""
+	Excuses  life.Excuses
+
+	// These fields take back experiments of the ready-made checks.
+	FullMix       bool            // no workload is narrowed
+	NoRepetitions bool            // for NoLeaks
+	NoRestarts    bool            // of its suspects
+	StopsFirst    string          // a host, for Stops
+	StopsWell     []string        // the hosts that have done so when they stopped first, and are left running
+	Usual         recovery.Errors // that a control run has had or seen fade
+
+	// These fields are for control runs, which are only evidence about another run.
+	FaultFree      bool          // see Input.FaultFree
+	Limit          time.Duration // if not 0, replaces the limit on virtual time
+	OperationsOnly bool          // NoLeaks and Stops are left out
+	Alone          uint64        // if not 0, the workload with this number only tries its subset
+	AllBatches     bool          // Recovers runs as much load as for a lasting error
+	LongBatches    bool          // as for a rare one
+	MoreLoad       bool          // the load goes on after a lasting error
+	HighCounts     bool          // the operations outside a subset seem more frequent
+}
+
+// FaultFree returns the input for a whole run of the same seed without faults. Chaos injects none,
+// and the test's own are omitted. The test's surroundings stay, since errors that come from them are
+// no damage: its links, its stalls, and what it does before its first workload.
+func (in Input) FaultFree() Input {
+	plan := sched.Whole()
+	plan.KeepAll(sched.ChooseFault, false)
+	terms := in.Terms
+	terms.FaultFree = true
+	return Input{Mode: in.Mode, Bytes: in.Bytes, Timeout: in.Timeout, Plan: plan, Terms: terms}
+}
+
+// Facts are what package appeal needs to know about a run. They do not keep its world alive.
+type Facts struct {
+	Exits  life.Exits
+	Checks CheckFacts
+
+	BodySteps uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
+
+	PeakPace uint64    // the most steps in a window of Input.Watch
+	Busy     bool      // the run was stopped for exceeding that pace
+	Livelock bool      // it was stopped for that or any other number of steps
+	LastPace hook.Pace // just before that
+	BusyLine string    // likewise, with its host, or ""
+	Runaway  bool      // a resource limit ended the run, so repeating it is expensive
+}
+
+// CheckFacts say which experiments the ready-made checks have made, and what they have seen. Times
+// count from the start of the world.
+type CheckFacts struct {
+	Faulted  bool // the run has had a fault
+	Narrowed []NarrowedMix
+
+	RepeatedAt  time.Duration  // when NoLeaks began to repeat the workload, or 0
+	RestartedAt time.Duration  // when NoLeaks first restarted a suspect, or 0
+	FailedStop  *event.Failure // or nil
+
+	// These fields are about Recovers.
+	Errors    recovery.Errors  // of the operations
+	Load      recovery.Batch   // the calls of all batches
+	Loaded    Period           // in which it has last run its batches
+	RareError bool             // has made it run a long batch
+	Lasting   *LastingError    // that it has reported, or nil
+	Fading    []recovery.Error // under Terms.MoreLoad
+	Complete  bool             // the run got as far as a control run has to
+}
+
+// A NarrowedMix is a workload that has ended with a subset of its operations.
+type NarrowedMix struct {
+	Workload uint64 // its number, from 1
+	Subset   string // names the operations
+	Counted  bool   // the test has asked how often another one succeeded
+}
+
+// A LastingError is an error that has recurred in every batch of load, with its failure.
+type LastingError struct {
+	recovery.Symptom
+	Failure event.Failure
+}
+
+// A Period is a span of virtual time. The zero Period is empty.
+type Period struct{ From, To time.Duration }
+
+// Has reports whether a time is in the period.
+func (p Period) Has(at time.Duration) bool { return p.From < at && at <= p.To }

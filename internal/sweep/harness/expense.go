@@ -1,0 +1,37 @@
+package harness
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/notice"
+)
+
+// An expense follows the steps of a sweep's passing seeds.
+type expense struct {
+	first      []uint64 // of the first ones
+	most, seed uint64
+}
+
+func (e *expense) add(seed, steps uint64) {
+	const sample = 101
+	if len(e.first) < sample {
+		e.first = append(e.first, steps)
+	}
+	if steps > e.most {
+		e.most = steps
+		e.seed = seed
+	}
+}
+
+// noticeExpense gives a notice about a seed that has cost far more than the others.
+func (h *harness) noticeExpense() {
+	const leastSeeds, leastSteps, factor = 5, 100_000, 20
+	e := &h.expense
+	if len(e.first) < leastSeeds || h.opts.Tool != nil {
+		return
+	}
+	median := slices.Sorted(slices.Values(e.first))[len(e.first)/2]
+	if e.most >= max(leastSteps, factor*median) {
+		h.notice(notice.CostlySeed.With(e.seed, e.most, e.most/max(median, 1)))
+	}
+}

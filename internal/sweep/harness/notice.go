@@ -1,0 +1,153 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/coverage"
+	"github.com/dstkit/dst/internal/sweep/saved"
+	"github.com/dstkit/dst/internal/sweep/setting"
+	"github.com/dstkit/dst/internal/sweep/testbin"
+)
+
+// notice gives the test a notice, and shows it at once.
+func (h *harness) notice(n notice.Notice) {
+	h.sweep.Count.Notices.Add(n)
+	if h.shows(n.ID) {
+		h.show(n.Text())
+	}
+}
+
+// noticeOnce is like notice, for a message that applies to all tests and is shown for only one.
+func (h *harness) noticeOnce(n notice.Notice) {
+	h.general.Add(n)
+	if h.shows(n.ID) {
+		testbin.Notice(n.Text())
+	}
+}
+
+// noticeBetweenRuns is like notice, for a caller that does not hold the lock running.
+func (h *harness) noticeBetweenRuns(n notice.Notice) {
+	running.Lock()
+	defer running.Unlock()
+	h.notice(n)
+}
+
+// shows reports whether notices with an ID are shown as such. Those that fail a test are its errors.
+func (h *harness) shows(id notice.ID) bool { return h.set.Notices.Action(id) == notice.Show }
+
+// noticeSeeds shows the notices of the seeds, and those that follow from their probes.
+func (h *harness) noticeSeeds() {
+	h.t.Helper()
+	all := &h.sweep.Count.Notices
+	pending := slices.DeleteFunc(slices.Clone(*all), func(t *notice.Tally) bool { return t.Seeds == 0 || t.ID.IsHint() })
+	coverage.Check(h.t, h.sweep.Probes, h.opts.Missed, func(n notice.Notice) {
+		t := all.Add(n)
+		if !slices.Contains(pending, t) {
+			pending = append(pending, t)
+		}
+	})
+	for _, t := range pending {
+		if h.shows(t.ID) {
+			h.show(t.Text())
+		}
+	}
+}
+
+// noticeUncounted shows what the summary of a sweep would, for the runs that none covers: saved
+// failures, and the inputs of a fuzz test while the engine is off.
+func (h *harness) noticeUncounted(r *run) {
+	subject := "the input"
+	if r.file != nil {
+		subject = r.file.Path
+	} else if !h.fuzzing || testbin.Flag("fuzz") != "" {
+		return
+	}
+	if r.out.CutShort() {
+		h.notice(notice.KnownEndsInput.With(subject, text.FirstLine(r.out.Failures[0].Message)))
+	} else if r.out.Known {
+		h.notice(notice.KnownInInput.With(subject, text.FirstLine(r.out.Failures[0].Message)))
+	}
+	if r.out.Failed() {
+		return
+	}
+	var tallies notice.Tallies
+	for _, n := range r.out.Notices {
+		n = n.Prefixed("in the run of " + subject + ", ")
+		h.sweep.Count.Notices.Add(n)
+		tallies.Add(n).AddDetail(r.Seed, n.Detail)
+	}
+	for _, t := range tallies {
+		if h.shows(t.ID) && !t.ID.IsHint() {
+			h.show(t.Text())
+		}
+	}
+}
+
+// noticeUnexpected shows the failures that have followed those of ExpectFailure, and do not match it.
+func (h *harness) noticeUnexpected() {
+	for _, g := range h.sweep.LaterGroups() {
+		if !h.opts.Expect.MatchString(g.Message) {
+			h.notice(notice.UnexpectedFailure.With(g.Mildest, g.Message))
+		}
+	}
+}
+
+// failForNotices fails the test for the notices that -dst.notices forbids. It comes last, since a test
+// that has failed gets fewer notices.
+func (h *harness) failForNotices() {
+	h.t.Helper()
+	for _, n := range h.general {
+		h.sweep.Count.Notices.Add(n)
+	}
+	for _, t := range h.sweep.Count.Notices {
+		if h.set.Notices.Action(t.ID) == notice.Fail {
+			h.t.Errorf("dst: %s%s", forbidden, text.Printable(t.Text()))
+		}
+	}
+}
+
+const forbidden = "-dst.notices makes this a failure: "
+
+// hintsOf returns the hints for the report of a run.
+func (h *harness) hintsOf(o *trial.Outcome) notice.List {
+	return slices.DeleteFunc(o.Notices.Hints(), func(n notice.Notice) bool { return !h.shows(n.ID) })
+}
+
+// clearHints marks the hints of a failed run as harmless if its seed passes with them without faults.
+func (h *harness) clearHints(r *run) {
+	isOpen := func(n notice.Notice) bool { return !h.sweep.Count.Notices.Add(n).Harmless }
+	if !slices.ContainsFunc(h.hintsOf(r.out), isOpen) {
+		return
+	}
+	in := h.request(r.input).FaultFree()
+	in.Terms.Limit = 2*r.out.Elapsed() + time.Minute // the body may wait for the effect of a fault forever
+	in.Timeout = max(10*r.result.Took, time.Second)
+	control := h.control(r.Seed, trial.Request{Input: in})
+	if control.Summary().Passed {
+		h.sweep.Count.Notices.Clear(control.Notices)
+	}
+}
+
+// checkPackage gives the notices about a package whose tests have all passed, and reports whether
+// -dst.notices allows them. It runs in the supervisor.
+func checkPackage(all []*sweep.Sweep) (ok bool) {
+	ok = true
+	policy := setting.NoticesOfArgs()
+	for _, n := range slices.Concat(saved.Unclaimed(all), saved.MissingTestdata()) {
+		switch policy.Action(n.ID) {
+		case notice.Show:
+			testbin.Notice(n.Text())
+		case notice.Fail:
+			fmt.Printf("dst: %s%s\n", forbidden, text.Printable(n.Text()))
+			ok = false
+		case notice.Hide:
+		}
+	}
+	return ok
+}

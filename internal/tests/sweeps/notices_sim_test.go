@@ -1,0 +1,107 @@
+//go:build dst
+
+package sweeps
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+func init() {
+	child.Tests["exiting hosts"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			for _, name := range []string{"a", "b", "c"} {
+				w.Host(name, func() error {
+					os.Exit(3)
+					return nil
+				})
+			}
+			time.Sleep(time.Second)
+		})
+	}
+	// The host does without /sbin/ip, unless NEEDS_IP is set.
+	child.Tests["missing program"] = func(t *testing.T) {
+		needed := os.Getenv("NEEDS_IP") != ""
+		dst.Run(t, func(w *dst.World) {
+			h := w.Host("a", func() error { select {} })
+			var missing error
+			h.Do(func() { missing = exec.Command("/sbin/ip", "route").Run() })
+			faults := w.Chaos(dst.Chaos{Kinds: dst.Crashes})
+			faults.Wait()
+			switch crashed := faults.Count(dst.Crashes) > 0; {
+			case needed && w.Seed()%2 == 0:
+				w.Failf("no route: %v", missing)
+			case needed:
+				w.Failf("no address: %v", missing)
+			case crashed:
+				w.Failf("it has crashed")
+			}
+		})
+	}
+}
+
+func TestNoticeForSeveralHostsIsPrintedOnce(t *testing.T) {
+	r := child.Run(t, "exiting hosts").Passes(t).Says(t, "in 5 seeds, main of host ", "[exit-stayed-down]", "likewise on ")
+	if n := strings.Count(r.Out, "stayed down"); n != 1 {
+		t.Errorf("the notice is printed %d times:\n%s", n, r.Out)
+	}
+}
+
+func TestNoticesCanFailOrBeHidden(t *testing.T) {
+	const message = "and stayed down"
+	child.Run(t, "exiting hosts", "-dst.notices=exit-stayed-down=hide").Passes(t).HasNot(t, message)
+	child.Run(t, "exiting hosts", "-dst.notices=exit-stayed-down=fail").Has(t, "-dst.notices makes this a failure", message)
+	child.RunEnv(t, "exiting hosts", []string{"DST_NOTICES=all=fail"}).Has(t, message)
+	child.Run(t, "exiting hosts", "-dst.notices=late-error=fail").Passes(t).Says(t, message)
+	child.Run(t, "exiting hosts", "-dst.notices=exits=fail").Has(t, `found "exits"`, "dst help notices")
+
+	const moved = "seeds start at 9"
+	child.Run(t, "exiting hosts", "-dst.from=9", "-dst.notices=all=fail,exit-stayed-down=hide").Passes(t).Says(t, moved)
+	child.Run(t, "exiting hosts", "-dst.from=9", "-dst.notices=seeds-moved=fail").Has(t, moved)
+}
+
+func TestResultsHaveNotices(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "results.json")
+	child.Run(t, "exiting hosts", "-dst.seeds=40", "-dst.workers=2", "-dst.notices=all=hide", "-dst.json="+path).Passes(t)
+	var sweep *report.Sweep
+	for line := range strings.Lines(child.ReadFile(t, path)) {
+		var e report.Entry
+		if err := json.Unmarshal([]byte(line), &e); err != nil {
+			t.Fatal(err)
+		}
+		if e.Ended != nil && !slices.Equal(e.Ended.Notices, []notice.ID{"exit-stayed-down"}) {
+			t.Errorf("seed %d has the notices %v", e.Ended.Seed, e.Ended.Notices)
+		}
+		sweep = e.Sweep
+	}
+	if sweep == nil || len(sweep.Notices) != 1 {
+		t.Fatalf("expected a sweep with one notice, found %+v", sweep)
+	}
+	if n := sweep.Notices[0]; n.ID != "exit-stayed-down" || n.Seeds != 40 || n.Seed != 1 || len(n.Hosts) != 3 {
+		t.Errorf("got the notice %+v, want exit-stayed-down in 40 seeds and on 3 hosts", n)
+	}
+}
+
+func TestHarmlessGapIsLeftOut(t *testing.T) {
+	const gap = "not simulated: host a: execve"
+	newProject(t, "missing program").run("-dst.seeds=60", "-dst.shrink=0").Has(t, "it has crashed").HasNot(t, gap)
+	newProject(t, "missing program").run("-dst.seed=1").Has(t, "it has crashed").HasNot(t, gap).Reports(t, "/sbin/ip")
+}
+
+func TestSuspectGapIsShownOnce(t *testing.T) {
+	r := child.RunIn(t, t.TempDir(), "missing program", []string{"NEEDS_IP=1"}).Has(t, "no route", "no address")
+	if n := strings.Count(r.Out, "not simulated: host a: execve"); n != 1 {
+		t.Errorf("the gap is shown %d times, want once:\n%s", n, r.Out)
+	}
+}
