@@ -26,9 +26,17 @@ import (
 // The option sets ANTITHESIS_SDK_LOCAL_OUTPUT in every simulated process.
 func Antithesis() Option { return func(c *config) { c.antithesis = true } }
 
-// assertion handles a line of the SDK's output from h, or from the test body if h is nil. During
+// assertions turns the output of the SDK into probes and failures.
+type assertions struct {
+	w          *World
+	capture    *antithesis.Capture // of the body, or nil
+	uncaptured error               // why it is nil
+}
+
+// handle handles a line of the SDK's output from h, or from the test body if h is nil. During
 // the run it is called in kernel context.
-func (w *World) assertion(h *Host, line []byte) {
+func (as *assertions) handle(h *Host, line []byte) {
+	w := as.w
 	var record struct {
 		Assert *antithesis.Assertion `json:"antithesis_assert"`
 	}
@@ -36,7 +44,7 @@ func (w *World) assertion(h *Host, line []byte) {
 		return
 	}
 	if err := json.Unmarshal(line, &record); err != nil {
-		w.keep(event.Failure{Kind: event.ToolError, Message: fmt.Sprintf("%s: expected a line of JSON in $%s, found %.100q: %v", h.subject(), antithesis.Variable, line, err)})
+		w.status.keep(event.Failure{Kind: event.ToolError, Message: fmt.Sprintf("%s: expected a line of JSON in $%s, found %.100q: %v", h.subject(), antithesis.Variable, line, err)})
 		return
 	}
 	a := record.Assert
@@ -47,12 +55,12 @@ func (w *World) assertion(h *Host, line []byte) {
 	site := trial.Site{Kind: kind, Name: a.Message}
 	switch {
 	case !known:
-		w.keep(event.Failure{Kind: event.ToolError, Message: fmt.Sprintf("%s: assertion %q has the type %q; expected always, sometimes or reachability", h.subject(), a.Message, a.Type)})
+		w.status.keep(event.Failure{Kind: event.ToolError, Message: fmt.Sprintf("%s: assertion %q has the type %q; expected always, sometimes or reachability", h.subject(), a.Message, a.Type)})
 	case a.Hit:
 		holds := kind == probing.Reached || kind != probing.Unreachable && a.Condition
-		if _, failed := w.probe(site, holds); failed {
+		if _, failed := w.probes.Reach(site, holds); failed {
 			place := event.CallerAt(a.Location.File, a.Location.Line)
-			w.keep(event.Failure{
+			w.status.keep(event.Failure{
 				Kind: event.FailedCheck, Name: a.Message, Place: place, Detail: fmt.Sprintf("%.4000s", a.Details),
 				Message: fmt.Sprintf("%s: assert.%s does not hold: %q at %v", h.subject(), cmp.Or(a.Display, a.Type), a.Message, place),
 			})
@@ -60,39 +68,39 @@ func (w *World) assertion(h *Host, line []byte) {
 	}
 }
 
-// captureAssertions starts collecting the test body's assertions, before the run.
-func (w *World) captureAssertions() {
-	w.probe(trial.Site{Kind: probing.Antithesis}, true)
-	w.assertions, w.uncaptured = antithesis.Start()
+// start starts collecting the test body's assertions, before the run.
+func (as *assertions) start() {
+	as.w.probes.Reach(trial.Site{Kind: probing.Antithesis}, true)
+	as.capture, as.uncaptured = antithesis.Start()
 }
 
 // noteInertSDKs warns of the copies of the SDK whose assertions the run could not see.
-func (w *World) noteInertSDKs() {
+func (as *assertions) noteInertSDKs() {
 	published := false // a program from elsewhere has the SDK, so the test's packages need none
-	for _, l := range w.loads {
+	for _, l := range as.w.programs.loads {
 		build := l.program.Build
 		published = published || l.program.Versioned() && antithesis.Version(build) != ""
 		if remedy := antithesis.Remedy(build, linked.TestBuild); remedy != "" {
-			w.warn(notice.AntithesisProgram.With(l.name, remedy))
+			as.w.warn(notice.AntithesisProgram.With(l.name, remedy))
 		}
 	}
-	unneeded := published && errors.Is(w.uncaptured, antithesis.ErrNoSDK)
-	if w.uncaptured != nil && !unneeded {
-		w.warn(notice.AntithesisBody.With(w.uncaptured))
+	unneeded := published && errors.Is(as.uncaptured, antithesis.ErrNoSDK)
+	if as.uncaptured != nil && !unneeded {
+		as.w.warn(notice.AntithesisBody.With(as.uncaptured))
 	}
 }
 
-// checkAssertions handles the test body's assertions, after the run.
-func (w *World) checkAssertions() {
-	w.noteInertSDKs()
-	if w.assertions == nil {
+// conclude handles the test body's assertions, after the run.
+func (as *assertions) conclude() {
+	as.noteInertSDKs()
+	if as.capture == nil {
 		return
 	}
-	lines, err := w.assertions.Stop()
+	lines, err := as.capture.Stop()
 	if err != nil {
-		w.keep(event.Failure{Kind: event.ToolError, Message: "reading the test body's Antithesis assertions: " + err.Error()})
+		as.w.status.keep(event.Failure{Kind: event.ToolError, Message: "reading the test body's Antithesis assertions: " + err.Error()})
 	}
 	for line := range bytes.Lines(lines) {
-		w.assertion(nil, line)
+		as.handle(nil, line)
 	}
 }

@@ -144,13 +144,13 @@ type Faults struct {
 // invalid, or if an earlier call is still injecting faults.
 func (w *World) Chaos(c Chaos) *Faults {
 	w.in()
-	if h := w.hostOf(sched.CurrentProcess()); h != nil {
+	if h := hostOf(sched.CurrentProcess()); h != nil {
 		panic(fmt.Sprintf("dst: Chaos was called by host %q; call it from the test's body, which faults cannot kill", h.name))
 	}
-	if w.pasteScenario() {
+	if w.faults.paste.replacesChaos() {
 		return &Faults{w: w}
 	}
-	engine := w.newChaos(c)
+	engine := w.faults.newChaos(c)
 	go engine.Run()
 	return &Faults{w: w, engine: engine}
 }
@@ -162,7 +162,7 @@ func (w *World) Chaos(c Chaos) *Faults {
 func (f *Faults) Wait() {
 	f.w.in()
 	if f.engine == nil {
-		f.w.paste.last.Wait()
+		f.w.faults.paste.last.Wait()
 		return
 	}
 	f.engine.Wait()

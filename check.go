@@ -53,6 +53,13 @@ const (
 	AllChecks = Returns | Deadlines | Recovers | NoLeaks | Stops
 )
 
+// checks holds the checks of a world's test that are in progress.
+type checks struct {
+	w      *World
+	always []check
+	open   []openCheck
+}
+
 // A check is something that has to hold always.
 type check struct {
 	name string
@@ -72,18 +79,18 @@ type check struct {
 func (w *World) Always(name string, f func() error) {
 	w.in()
 	sched.Enter()
-	first := len(w.checks) == 0
-	w.checks = append(w.checks, check{name: name, f: f})
+	first := len(w.checks.always) == 0
+	w.checks.always = append(w.checks.always, check{name: name, f: f})
 	sched.Leave()
 	if first {
-		w.sw.Watch(w.watch)
+		w.sw.Watch(w.checks.watch)
 	}
 }
 
 // watch is called after every step.
-func (w *World) watch() {
+func (c *checks) watch() {
 	sched.Enter()
-	checks, over := w.checks, w.over
+	checks, over := c.always, c.w.status.over
 	sched.Leave()
 	if over {
 		return
@@ -91,20 +98,20 @@ func (w *World) watch() {
 	done := false
 	defer func() {
 		if !done { // a check called t.FailNow: without its watcher the world must not go on
-			w.awaitEnd()
+			c.w.status.awaitEnd()
 			sched.Enter()
-			w.stop()
+			c.w.status.stop()
 			sched.Leave()
 		}
 	}()
-	w.broken(checks)
+	c.broken(checks)
 	done = true
 }
 
 // broken runs the checks and ends the world if one does not hold.
-func (w *World) broken(checks []check) bool {
+func (c *checks) broken(checks []check) bool {
 	for i := range checks {
-		if err := checks[i].f(); err != nil && w.violated(i, fmt.Sprintf("%q does not hold: %v", checks[i].name, err)) {
+		if err := checks[i].f(); err != nil && c.violated(i, fmt.Sprintf("%q does not hold: %v", checks[i].name, err)) {
 			return true
 		}
 	}
@@ -113,31 +120,32 @@ func (w *World) broken(checks []check) bool {
 
 // violated records a violation of check i, and reports whether it ends the world. Known violations
 // are recorded once. The check stays in force, since it may yet fail in another way.
-func (w *World) violated(i int, message string) bool {
+func (c *checks) violated(i int, message string) bool {
+	w := c.w
 	sched.Enter()
 	defer sched.Leave()
-	c := &w.checks[i]
-	f := event.Failure{Kind: event.FailedCheck, Name: c.name, Message: message}
-	if message != c.known && !w.out.IsKnown(f) {
-		w.fail(f)
-		w.stop()
+	violated := &c.always[i]
+	f := event.Failure{Kind: event.FailedCheck, Name: violated.name, Message: message}
+	if message != violated.known && !w.out.IsKnown(f) {
+		w.status.fail(f)
+		w.status.stop()
 		return true
 	}
-	if c.known == "" {
-		w.fail(f)
+	if violated.known == "" {
+		w.status.fail(f)
 	}
-	c.known = message
+	violated.known = message
 	return false
 }
 
-// finalChecks runs when body has returned.
-func (w *World) finalChecks() {
+// final runs when body has returned.
+func (c *checks) final() {
 	sched.Enter()
-	checks := w.checks
+	checks := c.always
 	sched.Leave()
-	if !w.broken(checks) {
-		w.checker.Finish()
-		w.checkScenarios()
+	if !c.broken(checks) {
+		c.w.checker.Finish()
+		c.w.faults.checkScenarios()
 	}
 }
 
@@ -147,17 +155,26 @@ type openCheck struct {
 	notice  *notice.Kind // for a world that ends first
 }
 
-// beginCheck notes an open check of the calling process, until end is called.
-func (w *World) beginCheck(kind *notice.Kind) (end func()) {
-	c := openCheck{sched.CurrentProcess(), kind}
+// begin notes an open check of the calling process, until end is called.
+func (c *checks) begin(kind *notice.Kind) (end func()) {
+	open := openCheck{sched.CurrentProcess(), kind}
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	w.awaiting = append(w.awaiting, c)
+	c.open = append(c.open, open)
 	return func() {
 		sched.EnterCall()
 		defer sched.LeaveCall()
-		i := slices.Index(w.awaiting, c)
-		w.awaiting = slices.Delete(w.awaiting, i, i+1)
+		i := slices.Index(c.open, open)
+		c.open = slices.Delete(c.open, i, i+1)
+	}
+}
+
+// noticeOpen gives notices for the checks that are open when the world ends. It is called in kernel context.
+func (c *checks) noticeOpen() {
+	for _, open := range c.open {
+		if !open.process.Dead() {
+			c.w.warn(open.notice.With())
+		}
 	}
 }
 
@@ -177,7 +194,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	pause := min(max(within/100, time.Millisecond), time.Second)
 	start := w.sw.Elapsed()
 	end := start + min(within, longestWait)
-	defer w.beginCheck(notice.OpenEventually)()
+	defer w.checks.begin(notice.OpenEventually)()
 	failure := failedCheck("")
 	failure.Kind, failure.Name, failure.Waited = event.TimedOut, event.Shape(name), within
 	because := func(reason string) event.Failure {
@@ -185,13 +202,13 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		f.Message = fmt.Sprintf("%v: %q still false after %v: %s", f.Place, name, within, reason)
 		return f
 	}
-	defer w.watchOvertime(end, func() event.Failure { return because("its function has not returned") })()
+	defer w.checks.watchOvertime(end, func() event.Failure { return because("its function has not returned") })()
 	for {
 		err := f()
 		if err == nil {
 			sched.EnterCall()
 			w.checker.Confirm()
-			w.doubtRecovery(name, w.sw.Elapsed()-start)
+			w.checks.doubtRecovery(name, w.sw.Elapsed()-start)
 			sched.LeaveCall()
 			return
 		}
@@ -199,7 +216,7 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		if left <= 0 {
 			last := because(fmt.Sprint(err))
 			last.Former = fmt.Sprintf("%v: not within %v: %q: %v", last.Place, within, name, err)
-			w.fatal(last)
+			w.status.fatal(last)
 		}
 		time.Sleep(min(pause, left)) //dst:ignore wallclock virtual: it runs in a world
 	}
@@ -207,17 +224,18 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 
 // doubtRecovery gives a notice if a goal was reached only about when TCP gave up on a black hole. That
 // is a bug if the service has a timeout of its own. It is called in kernel context.
-func (w *World) doubtRecovery(goal string, waited time.Duration) {
+func (c *checks) doubtRecovery(goal string, waited time.Duration) {
 	const long = 10 * time.Minute
-	if waited < long || w.chaos == nil || w.chaos.Count(chaos.Kinds(BlackHoles)) == 0 {
+	if waited < long || c.w.faults.chaos == nil || c.w.faults.chaos.Count(chaos.Kinds(BlackHoles)) == 0 {
 		return
 	}
-	w.warn(notice.SlowRecovery.With(goal, long))
+	c.w.warn(notice.SlowRecovery.With(goal, long))
 }
 
 // watchOvertime fails the seed if the calling goroutine stays in [World.Eventually] for too long after
 // the end of its time. The watch lasts until stop is called.
-func (w *World) watchOvertime(end time.Duration, failure func() event.Failure) (stop func()) {
+func (c *checks) watchOvertime(end time.Duration, failure func() event.Failure) (stop func()) {
+	w := c.w
 	var timer sched.Event
 	sched.EnterCall()
 	defer sched.LeaveCall()
@@ -226,11 +244,11 @@ func (w *World) watchOvertime(end time.Duration, failure func() event.Failure) (
 	poll = func() {
 		switch {
 		case p.Dead(), hook.Of(w.sw).Deadlocked(w.sw): // the report of a deadlock has all stacks
-		case w.sw.Elapsed()-end < limit.TCPGivesUp && !w.awaitsOpen(goroutine):
+		case w.sw.Elapsed()-end < limit.TCPGivesUp && !w.waits.awaitsOpen(goroutine):
 			w.sw.Schedule(&timer, w.sw.Now()+int64(time.Second), poll)
 		default:
-			w.fail(adapter{w}.Blame(failure(), goroutine))
-			w.stop()
+			w.status.fail(adapter{w}.Blame(failure(), goroutine))
+			w.status.stop()
 		}
 	}
 	w.sw.Schedule(&timer, w.sw.Now()+int64(max(end-w.sw.Elapsed(), 0)+time.Second), poll)
@@ -251,14 +269,14 @@ func (w *World) Within(name string, d time.Duration, f func()) {
 	w.in()
 	failure := failedCheck(fmt.Sprintf("%q has not returned after %v", name, d))
 	failure.Kind, failure.Name = event.TimedOut, event.Shape(name)
-	defer w.beginCheck(notice.OpenWithin)()
+	defer w.checks.begin(notice.OpenWithin)()
 	var timer sched.Event
 	sched.Enter()
 	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()
 	w.sw.Schedule(&timer, w.sw.Now()+int64(min(max(d, 0), longestWait)), fire(func() {
 		if !p.Dead() {
-			w.fail(adapter{w}.Blame(failure, goroutine))
-			w.stop()
+			w.status.fail(adapter{w}.Blame(failure, goroutine))
+			w.status.stop()
 		}
 	}))
 	sched.Leave()

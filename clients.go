@@ -128,7 +128,7 @@ func (h *Host) Clients(load Workload, ops ...Op) *Clients {
 func (h *Host) newClients(origin *task, load Workload, ops []Op) *workload.Clients {
 	sched.Enter()
 	defer sched.Leave()
-	if caller := h.w.hostOf(sched.CurrentProcess()); caller != nil {
+	if caller := hostOf(sched.CurrentProcess()); caller != nil {
 		panic(fmt.Sprintf("dst: Clients was called by host %q; call it from the test's body", caller.name))
 	}
 	h.mustRun("Clients")
@@ -136,7 +136,7 @@ func (h *Host) newClients(origin *task, load Workload, ops []Op) *workload.Clien
 	if err := cmp.Or(err, checkOps(ops)); err != nil {
 		panic("dst: Clients: " + err.Error())
 	}
-	if load.Checks&NoLeaks != 0 && h.w.chaos.Running() {
+	if load.Checks&NoLeaks != 0 && h.w.faults.chaos.Running() {
 		panic("dst: Clients: NoLeaks compares with a state before the faults, but Chaos is running; call Clients before World.Chaos, or use Checks: dst.AllChecks &^ dst.NoLeaks")
 	}
 	var operations []workload.Op

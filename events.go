@@ -1,16 +1,14 @@
 package dst
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/record"
 	"github.com/dstkit/dst/internal/journal"
-	"github.com/dstkit/dst/sched"
 )
 
 // record makes a world that has yet to run record its events.
@@ -36,24 +34,5 @@ func (w *World) event(h *Host, format string, args ...any) {
 	}
 }
 
-// noteBlocked records the goroutines that are blocked when the run fails, and returns the stack
-// of the one that looks most stuck.
-func (w *World) noteBlocked(waits []sched.Wait) []event.Frame {
-	tasks := map[uint32]bool{}
-	for _, h := range w.hosts {
-		for _, t := range h.current.tasks {
-			tasks[t.goroutine] = t.kind != taskMain
-		}
-	}
-	if w.recorder != nil {
-		w.recorder.Failing(waits)
-	}
-	list := []*event.Goroutine{{}}
-	for i := range waits {
-		g := event.GoroutineOf(&waits[i], tasks[waits[i].Number])
-		if list = append(list, g); w.recorder != nil {
-			w.recorder.Blocked(&waits[i], g)
-		}
-	}
-	return slices.MaxFunc(list, func(a, b *event.Goroutine) int { return cmp.Compare(a.Suspicion(), b.Suspicion()) }).Stack
-}
+// warn gives the test a notice, even if it passes. It is called in kernel context.
+func (w *World) warn(n notice.Notice) { w.out.Notices.Add(n) }

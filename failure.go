@@ -6,10 +6,13 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/check/livelock"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
@@ -29,98 +32,111 @@ type running struct {
 
 func (r running) Request() trial.Request { return *r.how }
 
-func (r running) Fatal(f event.Failure) { r.w.fatal(f) }
+func (r running) Fatal(f event.Failure) { r.w.status.fatal(f) }
 
 func (r running) Failing() {
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	r.w.failing()
+	r.w.status.failing()
+}
+
+// A status says whether a world has failed and how far it is from its end, and records its failures.
+type status struct {
+	w *World
+
+	failed    bool        // see failing
+	over      bool        // a failure has ended the world
+	lingering bool        // it has ended the test, and only the panics in progress still count
+	ended     atomic.Bool // the run is over
+
+	endedInStall bool // a process that shares the test's variables: see noteLostLock
 }
 
 // fail keeps a failure. It is called in kernel context.
-func (w *World) fail(f event.Failure) {
+func (s *status) fail(f event.Failure) {
 	switch {
-	case w.ended.Load():
-		w.keep(f)
-	case w.lingering: // the run is over, except for the panics in progress
-	case w.isLate():
-		w.log(w.hostOf(sched.CurrentProcess()), "ignored, since the body has returned: "+f.Message)
-		w.warn(notice.LateFailure.With())
+	case s.ended.Load():
+		s.keep(f)
+	case s.lingering: // the run is over, except for the panics in progress
+	case s.isLate():
+		s.w.log(hostOf(sched.CurrentProcess()), "ignored, since the body has returned: "+f.Message)
+		s.w.warn(notice.LateFailure.With())
 	default:
-		w.keep(f)
+		s.keep(f)
 	}
 }
 
 // isLate reports whether the caller's failures are ignored because the body has returned. Its deferred
 // calls may have closed what hosts are using: see settleSteps.
-func (w *World) isLate() bool {
-	if !w.out.Returned {
+func (s *status) isLate() bool {
+	if !s.w.out.Returned {
 		return false
 	}
-	h := w.hostOf(sched.CurrentProcess())
+	h := hostOf(sched.CurrentProcess())
 	return h == nil || !h.startedLate
 }
 
 // keep is like fail, but counts the failure even if the body has returned.
-func (w *World) keep(f event.Failure) {
+func (s *status) keep(f event.Failure) {
+	w := s.w
 	w.breakIfDue(w.sw.Now())
 	f.At = w.sw.Elapsed()
-	w.keepAt(len(w.out.Failures), f)
+	s.keepAt(len(w.out.Failures), f)
 }
 
 // keepAt is like keep, for a failure that has its time and belongs at an index of the list.
-func (w *World) keepAt(index int, f event.Failure) {
-	f.ReplicaOf = w.firstReplica(f.Host)
+func (s *status) keepAt(index int, f event.Failure) {
+	w := s.w
+	f.ReplicaOf = w.hosts.firstReplica(f.Host)
 	if !w.out.IsKnown(f) {
-		if !w.failed && !w.ended.Load() {
-			w.noteOpening(f)
+		if !s.failed && !s.ended.Load() {
+			w.waits.noteOpening(f)
 			if f.Kind == event.TimedOut && w.request.Extent == trial.Whole {
 				w.out.BlockedAtFailure = w.sw.Blocked()
 			}
 		}
-		w.failing()
+		s.failing()
 	}
 	w.out.Insert(index, f)
 }
 
-// warn gives the test a notice, even if it passes. It is called in kernel context.
-func (w *World) warn(n notice.Notice) { w.out.Notices.Add(n) }
-
 // failing records the blocked goroutines at the first failure. It is called in kernel context.
-func (w *World) failing() {
-	if w.recorder != nil && !w.failed && !w.ended.Load() {
-		w.noteBlocked(w.sw.Blocked())
+func (s *status) failing() {
+	w := s.w
+	if w.recorder != nil && !s.failed && !s.ended.Load() {
+		w.waits.noteBlocked(w.sw.Blocked())
 	}
-	if !w.failed && !w.ended.Load() && w.request.Extent != trial.Whole {
+	if !s.failed && !s.ended.Load() && w.request.Extent != trial.Whole {
 		// The failure has yet to be recorded, and a panic in progress to get its verdict.
-		w.sw.After(time.Millisecond, w.stop)
+		w.sw.After(time.Millisecond, s.stop)
 	}
-	if !w.failed {
+	if !s.failed {
 		w.out.Journal.MarkFailure()
 	}
-	w.failed = true
+	s.failed = true
 }
 
 // failStopped records the error with which the scheduler ended the run.
-func (w *World) failStopped(err error) {
-	f := w.stopFailure(err)
-	if !w.over || w.out.Returned || f.Kind != event.Hang {
-		w.fail(f)
-	} else if n := len(w.out.Failures); n > 0 {
+func (s *status) failStopped(err error) {
+	f := s.stopFailure(err)
+	if !s.over || s.w.out.Returned || f.Kind != event.Hang {
+		s.fail(f)
+	} else if n := len(s.w.out.Failures); n > 0 {
 		// A check has ended the run when nothing else could run. That is one failure, and the stacks of
 		// the other goroutines may explain it.
-		w.out.Failures[n-1].Detail += f.Detail
+		s.w.out.Failures[n-1].Detail += f.Detail
 	}
 }
 
 // stopFailure returns the failure for an error with which the scheduler ended the run.
-func (w *World) stopFailure(err error) event.Failure {
+func (s *status) stopFailure(err error) event.Failure {
+	w := s.w
 	message, detail, _ := strings.Cut(err.Error(), "\n")
 	f := event.Failure{Kind: event.Runaway, Message: message, Detail: strings.TrimPrefix(detail, "\n")}
 	hang := func(waits []sched.Wait, openedBy time.Duration) event.Failure {
-		f.Kind, f.Stack = event.Hang, w.noteBlocked(waits)
+		f.Kind, f.Stack = event.Hang, w.waits.noteBlocked(waits)
 		f.Place = event.Innermost(f.Stack)
-		return w.blameOpen(f, waits, openedBy)
+		return w.waits.blameOpen(f, waits, openedBy)
 	}
 	if e, ok := errors.AsType[*sched.DeadlockError](err); ok {
 		return hang(e.Blocked, w.sw.Elapsed())
@@ -130,32 +146,55 @@ func (w *World) stopFailure(err error) event.Failure {
 	} else if e, ok := errors.AsType[*sched.EscapeError](err); ok {
 		f.Kind, f.Host, f.Name = event.Escape, e.Host, e.Stack
 	} else if e, ok := errors.AsType[*sched.SpinError](err); ok {
-		return locateSpin(f, e.Host, hook.Of(w.sw).ExcessOf(err).Samples)
+		return livelock.LocateSpin(f, e.Host, hook.Of(w.sw).ExcessOf(err).Samples)
 	}
-	return w.locateExcess(f, hook.Of(w.sw).ExcessOf(err))
+	return livelock.LocateExcess(f, hook.Of(w.sw).ExcessOf(err), w.request.Watch, &w.out)
 }
 
 // report keeps a failure and, with stop, ends the world.
-func (w *World) report(stop bool, f event.Failure) {
+func (s *status) report(stop bool, f event.Failure) {
 	sched.Enter()
-	w.fail(f)
+	s.fail(f)
 	if stop {
-		w.stop()
+		s.stop()
 	}
 	sched.Leave()
 }
 
 // stop ends the world because of a failure, in kernel context. A panic in progress may be the cause,
 // so the world lingers until that has its verdict.
-func (w *World) stop() {
-	w.over = true
-	w.supervisor.Rejected()
+func (s *status) stop() {
+	s.over = true
+	s.w.supervisor.Rejected()
 	stopped := false
-	w.afterPanics(nil, nil, func() {
+	s.w.panics.AfterAll(func() {
 		stopped = true
-		w.sw.Stop(errStopped)
+		s.w.sw.Stop(errStopped)
 	})
-	w.lingering = w.lingering || !stopped
+	s.lingering = s.lingering || !stopped
+}
+
+// awaitEnd blocks a goroutine that is about to end the world: see [panics.Tracker].
+func (s *status) awaitEnd() {
+	sched.EnterCall()
+	s.lingering = s.lingering || !s.w.out.Returned && s.w.panics.Unwinding()
+	sched.LeaveCall()
+	s.w.panics.Await(nil)
+}
+
+// These methods implement [panics.World], with Fail.
+
+func (a adapter) HostName(p *sched.Process) string  { return hostOf(p).label() }
+func (a adapter) Ignores() bool                     { return a.w.status.lingering || a.w.status.isLate() }
+func (a adapter) KeepAt(index int, f event.Failure) { a.w.status.keepAt(index, f) }
+
+func (a adapter) Counts(p *sched.Process, runtimeError bool) bool {
+	h := hostOf(p)
+	if h == nil {
+		return true
+	}
+	e := life.Ending{Cause: life.Panicked, Code: 2, RuntimeError: runtimeError}
+	return life.Judge(e, h.circumstances(e)).Seed == life.Fails
 }
 
 // Failf marks the seed as failed, as [testing.T.Errorf] marks a test. The run
@@ -163,18 +202,18 @@ func (w *World) stop() {
 // or of its caller if the calling function has called [testing.T.Helper].
 func (w *World) Failf(format string, args ...any) {
 	w.in()
-	w.report(false, failedCheck(fmt.Sprintf(format, args...)))
+	w.status.report(false, failedCheck(fmt.Sprintf(format, args...)))
 }
 
 // Fatalf marks the seed as failed and ends its world. The calling goroutine
 // exits: its deferred calls run as far as they do not wait.
 func (w *World) Fatalf(format string, args ...any) {
 	w.in()
-	w.fatal(failedCheck(fmt.Sprintf(format, args...)).CausedBy(args...))
+	w.status.fatal(failedCheck(fmt.Sprintf(format, args...)).CausedBy(args...))
 }
 
-func (w *World) fatal(f event.Failure) {
-	w.report(true, f)
+func (s *status) fatal(f event.Failure) {
+	s.report(true, f)
 	runtime.Goexit()
 }
 

@@ -108,7 +108,7 @@ func (w *World) declare(name string) *Host {
 	h.service = w.supervisor.Add(name, h.m)
 	h.m.Disk().Preset("etc", installRoots)
 	w.hosts = append(w.hosts, h)
-	w.chaosHosts = append(w.chaosHosts, chaosHost{h.m, h})
+	w.faults.hosts = append(w.faults.hosts, chaosHost{h.m, h})
 	if w.recorder != nil {
 		h.disk = w.recorder.Host(name, h.m.Disk())
 	}
@@ -333,26 +333,4 @@ func (h *Host) subject() string {
 		return "the test"
 	}
 	return "host " + h.name
-}
-
-type hosts []*Host
-
-// String has a line for each host, with its state.
-func (hs hosts) String() string {
-	var b strings.Builder
-	for _, h := range hs {
-		state := "running"
-		switch {
-		case h.m.Paused():
-			state = "paused"
-		case h.m.Process() == nil && h.current.Done():
-			state = "done"
-		case h.m.Process() == nil && h.current.err() != nil:
-			state = "down: " + h.current.err().Error()
-		case h.m.Process() == nil:
-			state = "down"
-		}
-		fmt.Fprintf(&b, "    %-12s %-12v boot %d, %s\n", h.name, h.m.Stack().Addr(), h.m.Boots(), state)
-	}
-	return b.String()
 }

@@ -108,8 +108,8 @@ func (h *Host) boot() {
 	if r := h.w.recorder; r != nil && !h.underTest() {
 		r.Run.Installed = append(r.Run.Installed, h.name)
 	}
-	if h.w.chaos != nil {
-		h.w.chaos.UpdateStalls(chaosHost{h.m, h})
+	if h.w.faults.chaos != nil {
+		h.w.faults.chaos.UpdateStalls(chaosHost{h.m, h})
 	}
 	if main != nil {
 		h.mutate()
@@ -128,6 +128,11 @@ func (h *Host) underTest() bool {
 	return h.m.Process() != nil && (h.current.pkg == nil || h.current.pkg.digest() != "")
 }
 
+// awaitPanics blocks a goroutine that is about to end all processes of the host: see [panics.Tracker].
+func (h *Host) awaitPanics() {
+	h.w.panics.Await(func(p *sched.Process) bool { return hostOf(p) == h })
+}
+
 // returned ends the process whose main returned. It runs on main's goroutine, outside kernel context.
 func (h *Host) returned(err error) {
 	sched.Enter()
@@ -141,7 +146,7 @@ func (h *Host) returned(err error) {
 		e.Text = "exited with an error: " + err.Error()
 	}
 	if life.Judge(e, h.circumstances(e)).Seed == life.Fails {
-		h.w.fail(event.Failure{Kind: event.EarlyExit, Host: h.name, Message: fmt.Sprintf("main of host %s returned an error: %v", h.name, err)})
+		h.w.status.fail(event.Failure{Kind: event.EarlyExit, Host: h.name, Message: fmt.Sprintf("main of host %s returned an error: %v", h.name, err)})
 	}
 	h.kill(e)
 	leave(true)
@@ -171,7 +176,7 @@ func (h *Host) kill(e life.Ending) {
 func (h *Host) crash() { h.kill(life.Ending{Cause: life.Crashed, Text: "crashed"}) }
 
 func (h *Host) losePower() {
-	if h.w.injector.change.KeepPower {
+	if h.w.faults.injector.change.KeepPower {
 		h.crash()
 		return
 	}
@@ -182,12 +187,12 @@ func (h *Host) losePower() {
 // circumstances returns those of the process, if it ends now.
 func (h *Host) circumstances(e life.Ending) life.Circumstances {
 	w := h.w
-	c := life.Circumstances{AllowPanics: w.panics, Late: w.out.Returned && !h.startedLate}
+	c := life.Circumstances{AllowPanics: w.config.panic, Late: w.out.Returned && !h.startedLate}
 	switch {
-	case w.chaos == nil:
-	case !w.chaos.Running():
+	case w.faults.chaos == nil:
+	case !w.faults.chaos.Running():
 		c.Chaos = life.Ended
-	case w.chaos.IsTarget(chaosHost{h.m, h}):
+	case w.faults.chaos.IsTarget(chaosHost{h.m, h}):
 		c.Chaos = life.Target
 	default:
 		c.Chaos = life.Bystander
@@ -202,7 +207,7 @@ func (h *Host) circumstances(e life.Ending) life.Circumstances {
 
 // badDisk reports whether a fault of the host's disk allows its process to stop.
 func (h *Host) badDisk() bool {
-	return h.current.BadDisk() || h.w.chaos != nil && h.w.chaos.Excuses(chaosHost{h.m, h})
+	return h.current.BadDisk() || h.w.faults.chaos != nil && h.w.faults.chaos.Excuses(chaosHost{h.m, h})
 }
 
 // end notes how the process is about to end, and judges that. The first cause wins.
@@ -221,7 +226,7 @@ func (h *Host) end(e life.Ending) {
 	}
 	failed := e.ByItself() && e.Failed()
 	if failed {
-		who.ReplicaOf = w.firstReplica(h.name)
+		who.ReplicaOf = w.hosts.firstReplica(h.name)
 	}
 	b.Finish(e, c)
 	unclean := e.Cause == life.Overdue || failed && e.Signal != h.server.StopSignal
@@ -230,7 +235,7 @@ func (h *Host) end(e life.Ending) {
 		hooks.Crashes = append(hooks.Crashes, hook.Crash{Host: h.name, At: w.sw.Elapsed(), Pauses: h.m.Pauses()})
 	}
 	if b.pkg == nil && hook.Of(w.sw).IsStalled(chaosHost{h.m, h}.scheduled()) {
-		w.endedInStall = true
+		w.status.endedInStall = true
 	}
 	if w.recorder != nil {
 		b.exit = new(e.Event(c.Asked))
@@ -240,7 +245,7 @@ func (h *Host) end(e life.Ending) {
 			b.exit.Stack = event.Callers()
 		}
 	}
-	if !w.lingering {
+	if !w.status.lingering {
 		b.Report(who, c)
 	}
 }
@@ -262,8 +267,8 @@ func (h *Host) down() {
 	if h.onDown != nil {
 		h.onDown()
 	}
-	if w.chaos != nil {
-		w.chaos.Exited(chaosHost{h.m, h})
+	if w.faults.chaos != nil {
+		w.faults.chaos.Exited(chaosHost{h.m, h})
 	}
 	if b.Restarting() {
 		w.sw.Schedule(&b.timer, w.sw.Now()+int64(h.service.Backoff()), fire(h.restartByItself))
@@ -286,7 +291,7 @@ func (b *boot) err() error {
 
 // restartByItself ends a backoff.
 func (h *Host) restartByItself() {
-	if h.w.chaos == nil || h.w.chaos.Restarts(chaosHost{h.m, h}) {
+	if h.w.faults.chaos == nil || h.w.faults.chaos.Restarts(chaosHost{h.m, h}) {
 		h.w.event(h, "restarts, since it %s", h.current.End.Text)
 		h.boot()
 	}
@@ -305,11 +310,11 @@ type supervised struct{ *World }
 
 func (w supervised) Faulty() bool {
 	diskFails := func(h *Host) bool { return hook.Of(h.m.Disk()).Faulty() }
-	return w.chaos.Faulty() || w.injector.scripted && (hook.Of(w.net).Faulty() || slices.ContainsFunc(w.hosts, diskFails))
+	return w.faults.chaos.Faulty() || w.faults.injector.scripted && (hook.Of(w.net).Faulty() || slices.ContainsFunc(w.hosts, diskFails))
 }
 
 func (w supervised) Hiccups() uint64 {
-	if w.chaos == nil {
+	if w.faults.chaos == nil {
 		return 0
 	}
 	return uint64(w.sw.Stalled()) + w.net.Total().Lost
@@ -319,7 +324,7 @@ func (w supervised) Hiccups() uint64 {
 func (w *World) watchExcuses() {
 	w.sw.BeforeJump(func(to int64) { w.supervisor.Watch(time.Duration(to - sched.Epoch)) })
 	hook.Of(w.net).Stumbled = func(host string, opened time.Duration) {
-		h := w.lookup(host)
+		h := w.hosts.lookup(host)
 		if h != nil {
 			h.current.Stumble(opened)
 		}
@@ -337,7 +342,7 @@ func (w *World) awaitRecovery() {
 func (w *World) recovered(deadline time.Duration) bool {
 	sched.Enter()
 	defer sched.Leave()
-	if w.chaos.Running() { // a later call
+	if w.faults.chaos.Running() { // a later call
 		return true
 	} else if w.sw.Elapsed() < deadline && w.supervisor.Pending() {
 		return false
@@ -363,12 +368,12 @@ func (w *World) concludeEndings() {
 
 // noteLostLock names a cause of hangs that the scheduler cannot rule out. It knows that a goroutine holds
 // a lock only from a call of Lock or RLock.
-func (w *World) noteLostLock() {
+func (s *status) noteLostLock() {
 	hangs := func(f event.Failure) bool {
 		return f.Kind == event.Hang || f.Kind == event.TimedOut && f.Goroutine != 0
 	}
-	if w.endedInStall && slices.ContainsFunc(w.out.Failures, hangs) {
-		w.out.Note("a process ended while a goroutine was stalled; a lock that the test shares stays locked if the process " +
+	if s.endedInStall && slices.ContainsFunc(s.w.out.Failures, hangs) {
+		s.w.out.Note("a process ended while a goroutine was stalled; a lock that the test shares stays locked if the process " +
 			"took it with TryLock or a channel, or blocked or used a file while it held the lock")
 	}
 }
@@ -415,7 +420,7 @@ func shutdownGaveUp() {
 	}
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	if h := w.hostOf(sched.CurrentProcess()); h != nil && h.current.OnGiveUp != nil {
+	if h := hostOf(sched.CurrentProcess()); h != nil && h.current.OnGiveUp != nil {
 		h.current.OnGiveUp(event.Callers())
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
@@ -67,66 +66,6 @@ func (h *Host) endSession(c *simnet.Connection) {
 	try()
 }
 
-// An injector numbers the scripted faults and the kills of a run, records them, and applies the
-// change that a diagnosis requests. It implements [sched.Observer].
-type injector struct {
-	w      *World
-	change trial.Change
-	count  int
-
-	scripted bool // the test has changed the network, a disk or a clock
-}
-
-// An injection is a fault that is due.
-type injection struct {
-	event.Injection
-	omit  bool
-	delay time.Duration
-}
-
-// next numbers a fault. It is called in kernel context.
-func (in *injector) next() *injection {
-	in.count++
-	c, due := in.change, &injection{Injection: event.Injection{At: in.w.sw.Elapsed()}}
-	due.omit = in.count == c.Omit || c.OmitFrom > 0 && in.count >= c.OmitFrom
-	if in.count == c.Postpone {
-		due.delay = c.By
-	}
-	if r := in.w.recorder; r != nil && !in.w.failed && !in.w.checker.Repeating() {
-		r.Run.Injections = append(r.Run.Injections, &due.Injection)
-	}
-	return due
-}
-
-// script is next for a fault that the calling goroutine requests.
-func (in *injector) script(class sched.Class, hosts []string, clause string) *injection {
-	due := in.next()
-	due.omit = in.w.checker.ScriptedFault(class, hosts) || due.omit
-	if r := in.w.recorder; r != nil && !due.omit {
-		due.Fault = r.Add(r.Locate(event.Event{Kind: event.Script, Class: class, Hosts: hosts, Text: clause}))
-	}
-	return due
-}
-
-func (in *injector) Injects(class sched.Class, hosts []string, clause string) bool {
-	if in.w.chaos.Acting() {
-		return true
-	} else if in.script(class, hosts, clause).omit {
-		return false
-	}
-	// Links are a host's surroundings, and a damaged file is there for the next boot to deal with.
-	if in.scripted = true; class != sched.ClassLink && class != sched.ClassFile && class != sched.ClassPause {
-		in.w.supervisor.Fault(class == sched.ClassDisk || class == sched.ClassClock)
-	}
-	return true
-}
-
-func (in *injector) Decided(d sched.Decision) {
-	if r := in.w.recorder; r != nil {
-		r.Decided(d)
-	}
-}
-
 // scriptKill is called before the test does something that may end the host's process, and reports
 // whether to go ahead. If the kill is postponed, a non-nil kill is called at the exact time. The
 // caller sleeps until then, unless it is the victim or cannot sleep.
@@ -135,11 +74,11 @@ func (h *Host) scriptKill(clause string, kill func()) bool {
 	h.w.sw.FinishCriticalSections()
 	canSleep := !sched.InKernel()
 	sched.Enter()
-	if h.w.recorder == nil && h.w.injector.change == (trial.Change{}) && !h.w.checker.Started() { // nothing needs its number
+	if h.w.recorder == nil && h.w.faults.injector.change == (trial.Change{}) && !h.w.checker.Started() { // nothing needs its number
 		sched.Leave()
 		return true
 	}
-	due := h.w.injector.script(sched.ClassKill, []string{h.name}, h.name+" "+clause)
+	due := h.w.faults.injector.script(sched.ClassKill, []string{h.name}, h.name+" "+clause)
 	h.current.killer, h.current.spared = &due.Injection, due.omit
 	deferred := due.delay > 0 && (!canSleep || h.self())
 	if due.delay > 0 && kill != nil {

@@ -30,7 +30,7 @@ import (
 func (h *Host) CopyDir(from, to string) *Host {
 	h.w.in()
 	if err := h.copyDir(from, to); err != nil {
-		h.w.fatal(failedCheck(fmt.Sprintf("CopyDir(%q, %q) of host %s: %v", from, to, h.name, err)))
+		h.w.status.fatal(failedCheck(fmt.Sprintf("CopyDir(%q, %q) of host %s: %v", from, to, h.name, err)))
 	}
 	return h
 }
@@ -49,7 +49,7 @@ func (h *Host) CopyFile(from, to string) *Host {
 	}
 	sched.Leave()
 	if err != nil {
-		h.w.fatal(failedCheck(fmt.Sprintf("CopyFile(%q, %q) of host %s: %v", from, to, h.name, err)))
+		h.w.status.fatal(failedCheck(fmt.Sprintf("CopyFile(%q, %q) of host %s: %v", from, to, h.name, err)))
 	}
 	return h
 }
@@ -134,14 +134,14 @@ func (h *Host) cacheDir(r *recipe) {
 	h.w.in()
 	sched.Enter()
 	err := h.importDir(r)
-	abandoned := h.w.missing != nil
+	abandoned := h.w.attempt.missing != nil
 	sched.Leave()
 	if abandoned { // without running deferred calls, which might report a failure
 		new(sched.Waiter).Wait("Host.CacheDir")
 	}
 	if err != nil {
 		message, place := fmt.Sprintf("cannot create %s on host %s: %v", r.dir, h.name, err), event.Innermost(event.Callers())
-		h.w.fatal(event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(message), Message: strings.TrimPrefix(place.String()+": "+message, ": ")})
+		h.w.status.fatal(event.Failure{Kind: event.FailedCheck, Place: place, Name: event.Topic(message), Message: strings.TrimPrefix(place.String()+": "+message, ": ")})
 	}
 }
 
@@ -171,7 +171,7 @@ const maxCachedDirs = 32
 // at a time.
 var cachedDirs []*cachedDir
 
-// importDir is called in kernel context. If the directory is not loaded, it sets w.missing and
+// importDir is called in kernel context. If the directory is not loaded, it sets w.attempt.missing and
 // stops the run.
 func (h *Host) importDir(r *recipe) error {
 	w := h.w
@@ -192,10 +192,10 @@ func (h *Host) importDir(r *recipe) error {
 		}
 		return h.m.Disk().Import(r.dir, c.Files)
 	}
-	if w.restarts >= maxCachedDirs {
+	if w.attempt.restarts >= maxCachedDirs {
 		return fmt.Errorf("expected at most %d different keys in a run; a key must be the same each time that a seed runs", maxCachedDirs)
 	}
-	w.missing = r
+	w.attempt.missing = r
 	w.sw.Stop(nil)
 	return nil
 }

@@ -46,7 +46,7 @@ func (h *Host) awaitPort(protocol string, port uint16) *Host {
 		sched.Enter()
 		open := h.listensOn(protocol, port)
 		down, restarting := h.m.Process() == nil, h.current.Restarting()
-		disrupted := h.w.chaos.Running() && !h.current.Done() && (down || h.current.Stopping || h.m.Paused())
+		disrupted := h.w.faults.chaos.Running() && !h.current.Done() && (down || h.current.Stopping || h.m.Paused())
 		sched.Leave()
 		switch {
 		case disrupted:
@@ -54,7 +54,7 @@ func (h *Host) awaitPort(protocol string, port uint16) *Host {
 		case open:
 			return h
 		case down && !restarting || waited >= listenTimeout:
-			h.w.fatal(h.notListening(protocol, port))
+			h.w.status.fatal(h.notListening(protocol, port))
 		}
 		time.Sleep(pause) //dst:ignore wallclock virtual: it runs in a world
 		waited += pause

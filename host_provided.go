@@ -6,6 +6,7 @@ import (
 	"syscall"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -98,3 +99,25 @@ func (p provided) KillChildren() {
 	defer sched.Leave()
 	p.h.m.KillOthers()
 }
+
+// These methods implement [hook.Node].
+
+func (p provided) AppendArgs(args []string) {
+	sched.Enter()
+	defer sched.Leave()
+	p.h.moreArgs = args
+}
+
+func (p provided) Exit() hook.Exit {
+	sched.Enter()
+	defer sched.Leave()
+	return p.h.lastExit
+}
+
+func (p provided) Notice(kind *notice.Kind, detail string, args ...any) {
+	sched.Enter()
+	defer sched.Leave()
+	p.h.w.warn(kind.With(args...).Detailed(detail))
+}
+
+func (p provided) Tidy() bool { return p.h.w.request.Tidy }

@@ -261,7 +261,7 @@ func (h *Host) Signal(sig syscall.Signal) {
 func (h *Host) Upgrade(main func() error) *Host {
 	h.w.in()
 	sched.Enter()
-	engine, caller := h.w.chaos, h.w.hostOf(sched.CurrentProcess())
+	engine, caller := h.w.faults.chaos, hostOf(sched.CurrentProcess())
 	sched.Leave()
 	switch {
 	case caller != nil:

@@ -44,10 +44,10 @@ func (s *system) installed(w *World) *native.System {
 func (s *system) init(w *World) {
 	s.k = kernel.New(w.sw, w.net)
 	s.k.Sent = track.Keep
-	if w.antithesis {
+	if w.config.antithesis {
 		s.k.Reporter = &kernel.Reporter{Variable: antithesis.Variable, Line: func(m *sched.Machine, line []byte) {
 			h, _ := m.Owner.(*Host)
-			w.assertion(h, line)
+			w.assertions.handle(h, line)
 		}}
 	}
 	listed := map[[2]string]bool{} // gaps; only the log has them for every host
@@ -103,7 +103,7 @@ func (s *system) machine(h *Host) *machine {
 func (h *Host) start() *process {
 	return h.m.Boot(kernel.Options{
 		Args:   h.args,
-		Env:    h.w.environment(h),
+		Env:    h.w.programs.environment(h),
 		NoFile: h.maxFiles,
 		Input:  h.input,
 		Output: func(fd int, at int64, line []byte) {
@@ -111,8 +111,8 @@ func (h *Host) start() *process {
 			if h.w.out.Errors != nil {
 				h.w.out.Errors.Logged(h.name, h.current.pkg != nil && h.current.pkg.digest() == "", string(line))
 			}
-			if h.w.hooks.Wrote != nil {
-				h.w.hooks.Wrote(h.name, line)
+			if h.w.request.Wrote != nil {
+				h.w.request.Wrote(h.name, line)
 			}
 		},
 	})
@@ -156,27 +156,27 @@ func osExit(code int) {
 	if w == nil || w.sw != sched.Current() {
 		return
 	}
-	w.awaitOwnProcess()
+	w.panics.AwaitOwnProcess()
 	w.sw.FinishCriticalSections()
 	sched.Enter()
 	p := kernel.Of(sched.CurrentProcess())
 	switch {
 	case p == nil:
-		leave(w.hostOf(sched.CurrentProcess()) != nil)
+		leave(hostOf(sched.CurrentProcess()) != nil)
 		return
 	case code < 0:
 		p.BrokenPipe()
 		leave(kernel.Of(sched.CurrentProcess()) == nil)
 		return
-	case !p.Child() && w.hooks.Exiting != nil:
-		w.hooks.Exiting(w.hostOf(sched.CurrentProcess()).label(), code)
+	case !p.Child() && w.request.Exiting != nil:
+		w.request.Exiting(hostOf(sched.CurrentProcess()).label(), code)
 	}
 	const exited = "a deferred function then exited"
-	if err := kernel.Panicking(); err != nil && !w.panics {
-		w.failCaught(err, panics.Origin(), exited)
-		w.endUnwinding(w.ownUnwinding())
+	if err := kernel.Panicking(); err != nil && !w.config.panic {
+		w.status.failCaught(err, panics.Origin(), exited)
+		w.panics.End()
 	} else {
-		w.abandon(w.ownUnwinding(), exited)
+		w.panics.Abandon(exited)
 	}
 	p.End(code & 0xff)
 	leave(true)

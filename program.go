@@ -8,6 +8,14 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
+// programs holds what a world knows about the programs that its hosts run.
+type programs struct {
+	w          *World
+	registered bool        // some are, by World.Program
+	loads      []load      // of programs of Main
+	executions []execution // of programs of Executable
+}
+
 // Program puts a program on every host: a file that os/exec and os.StartProcess can
 // run, as which main stands in for the machine's own. A name without a slash is that
 // of a file in /usr/bin; any other must be an absolute path. Hosts have a PATH then,
@@ -36,7 +44,7 @@ func (w *World) Program(name string, main func() int) {
 	if err := w.sys.program(path, main); err != nil {
 		panic(fmt.Sprintf("dst: Program(%q): %v", name, err))
 	}
-	w.programs = true
+	w.programs.registered = true
 	for _, h := range w.hosts {
 		if p := h.m.Process(); p != nil && p.Env()["PATH"] == "" {
 			p.Env()["PATH"] = defaultPath
@@ -48,8 +56,8 @@ func (w *World) Program(name string, main func() int) {
 const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 
 // environment is what a process of a host begins with.
-func (w *World) environment(h *Host) map[string]string {
-	if !w.programs {
+func (ps *programs) environment(h *Host) map[string]string {
+	if !ps.registered {
 		return h.env
 	}
 	env := map[string]string{"PATH": defaultPath}

@@ -120,15 +120,15 @@ func (m *mainPackage) load(w *World, p *process, inherited []string) {
 		p.Env()["PATH"] = defaultPath
 	}
 	if m.executable != nil {
-		w.executions = append(w.executions, execution{m, p, w.sw.Now()})
+		w.programs.executions = append(w.programs.executions, execution{m, p, w.sw.Now()})
 	}
 	if m.installed {
 		p.LoadNothing()
 		return
 	}
-	w.loads = append(w.loads, load{m, p.Machine()})
+	w.programs.loads = append(w.programs.loads, load{m, p.Machine()})
 	p.Load(m.program)
-	w.probe(trial.Site{Kind: probing.Program, Name: m.name}, true)
+	w.probes.Reach(trial.Site{Kind: probing.Program, Name: m.name}, true)
 }
 
 // run is the main function of a host whose process has loaded the program.
@@ -163,7 +163,7 @@ func (m *mainPackage) runChild() error {
 		result    error
 	)
 	sched.Enter()
-	h, parent := w.hostOf(sched.CurrentProcess()), currentProcess()
+	h, parent := hostOf(sched.CurrentProcess()), currentProcess()
 	ended := h.newWait()
 	var child *process
 	child = parent.StartChild(path.Base(m.command()), env, func(code int, sig syscall.Signal) {
@@ -234,9 +234,9 @@ func (m *mainPackage) runInstalled() {
 		err = programs.Run(p, m.name, m.executable)
 	}
 	sched.Enter()
-	h := w.hostOf(sched.CurrentProcess())
-	w.fail(event.Failure{Kind: event.EarlyExit, Host: h.name, Name: m.name, Message: fmt.Sprintf("host %s cannot run %s: %v", h.name, m.name, err)}.CausedBy(err))
-	w.stop()
+	h := hostOf(sched.CurrentProcess())
+	w.status.fail(event.Failure{Kind: event.EarlyExit, Host: h.name, Name: m.name, Message: fmt.Sprintf("host %s cannot run %s: %v", h.name, m.name, err)}.CausedBy(err))
+	w.status.stop()
 	p.End(127)
 	leave(true)
 }
@@ -284,13 +284,13 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 	if code != 2 && sig != syscall.SIGABRT { // the latter with GOTRACEBACK=crash
 		return
 	}
-	i := slices.IndexFunc(w.executions, func(x execution) bool { return x.process == p })
+	i := slices.IndexFunc(w.programs.executions, func(x execution) bool { return x.process == p })
 	if i < 0 {
 		return
 	}
 	var output []string
 	w.out.Journal.Written(h.name, func(l journal.Line, text string) {
-		if l.FD == 2 && l.At >= w.executions[i].start {
+		if l.FD == 2 && l.At >= w.programs.executions[i].start {
 			output = append(output, text)
 		}
 	})
@@ -303,14 +303,14 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 		what = "had a fatal error"
 	}
 	if p.Child() {
-		who += ": program " + w.executions[i].name
+		who += ": program " + w.programs.executions[i].name
 	}
 	ending := life.Ending{Cause: life.Panicked, Code: code, Signal: sig, Text: what + ": " + crash.Message}
 	aborted := strings.HasPrefix(crash.Message, "SIGABRT") // C's way to stop on purpose
 	ending.RuntimeError = crash.Fatal && !aborted || panics.ClassOfText(crash.Message) != panics.Explicit
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
 		h.suggestAllowPanics(ending)
-		w.fail(event.Failure{
+		w.status.fail(event.Failure{
 			Kind: event.Panic, Host: h.name, Name: event.Shape(crash.Message), Message: who + " " + ending.Text,
 			Stack: crash.Stack, Place: event.Innermost(crash.Stack), Detail: crash.Text,
 		})
@@ -321,9 +321,9 @@ func (h *Host) notePanic(p *process, code int, sig syscall.Signal) {
 }
 
 // noteExecutables tells a report what the programs of Executable lack. It is called after the run.
-func (w *World) noteExecutables() {
-	for _, x := range w.executions {
-		w.out.Note(fmt.Sprintf("%s ran as an ordinary executable (build %s), without dst's goroutine schedules, the race detector and probes", x.name, x.digest()))
+func (ps *programs) noteExecutables() {
+	for _, x := range ps.executions {
+		ps.w.out.Note(fmt.Sprintf("%s ran as an ordinary executable (build %s), without dst's goroutine schedules, the race detector and probes", x.name, x.digest()))
 	}
 }
 
@@ -334,27 +334,28 @@ type load struct {
 }
 
 // noteCgo leads to Executable if a run, which ended with err, shows that a host needs it.
-func (w *World) noteCgo(err error) {
-	failed := w.failed || len(w.out.Failures) > 0
+func (ps *programs) noteCgo(err error) {
+	w := ps.w
+	failed := w.status.failed || len(w.out.Failures) > 0
 	if number, path := takeFileOfC(); path != "" && int(number) <= len(w.hosts) {
 		h := w.hosts[number-1]
 		used := "C code on host " + h.name + " used the real disk, which all seeds share, while Go used the simulated one"
 		w.log(h, "C has used the real file "+strconv.Quote(path))
-		w.out.Note(fmt.Sprintf("%s (file %q); %s", used, path, w.adviseExecutable(h)))
+		w.out.Note(fmt.Sprintf("%s (file %q); %s", used, path, ps.adviseExecutable(h)))
 		if !failed {
-			w.warn(notice.RealDisk.With(notice.Host(h.name), w.adviseExecutable(h)))
+			w.warn(notice.RealDisk.With(notice.Host(h.name), ps.adviseExecutable(h)))
 		}
 	}
 	if escape := callOfC(err); escape != nil {
-		name, _, _ := strings.Cut(escape.Host, "/")                  // a child process follows its host
-		if h := w.lookup(name); h != nil && w.hooks.CalledC == nil { // a hunt has its own advice
-			w.out.Note("host " + name + " needs cgo; " + w.adviseExecutable(h))
+		name, _, _ := strings.Cut(escape.Host, "/")                          // a child process follows its host
+		if h := w.hosts.lookup(name); h != nil && w.request.CalledC == nil { // a hunt has its own advice
+			w.out.Note("host " + name + " needs cgo; " + ps.adviseExecutable(h))
 		}
 	} else if failed && testbin.BuildSetting("CGO_ENABLED") == "0" {
-		if h, found := w.findStub(); found && w.hooks.LacksCgo != nil {
-			w.hooks.LacksCgo()
+		if h, found := ps.findStub(); found && w.request.LacksCgo != nil {
+			w.request.LacksCgo()
 		} else if found {
-			w.out.Note("a package needs cgo, but the test was built with CGO_ENABLED=0; " + w.adviseExecutable(h))
+			w.out.Note("a package needs cgo, but the test was built with CGO_ENABLED=0; " + ps.adviseExecutable(h))
 		}
 	}
 }
@@ -369,24 +370,24 @@ func callOfC(err error) *sched.EscapeError {
 
 // findStub looks for the error of a package that is only a stub without cgo. The host is nil if the
 // error is in a failure's message.
-func (w *World) findStub() (_ *Host, found bool) {
+func (ps *programs) findStub() (_ *Host, found bool) {
 	complains := func(text string) bool {
 		text = strings.ToLower(text)
 		return slices.ContainsFunc([]string{"cgo_enabled", "requires cgo", "require cgo", "without cgo", "cgo is required"},
 			func(phrase string) bool { return strings.Contains(text, phrase) })
 	}
-	for _, h := range w.hosts {
-		if w.out.Journal.Written(h.name, func(_ journal.Line, text string) { found = found || complains(text) }); found {
+	for _, h := range ps.w.hosts {
+		if ps.w.out.Journal.Written(h.name, func(_ journal.Line, text string) { found = found || complains(text) }); found {
 			return h, true
 		}
 	}
-	return nil, slices.ContainsFunc(w.out.Failures, func(f event.Failure) bool { return complains(f.Message) })
+	return nil, slices.ContainsFunc(ps.w.out.Failures, func(f event.Failure) bool { return complains(f.Message) })
 }
 
 // adviseExecutable returns advice with the call that replaces the last program of Main on a host,
 // which may be nil.
-func (w *World) adviseExecutable(h *Host) string {
-	for _, l := range slices.Backward(w.loads) {
+func (ps *programs) adviseExecutable(h *Host) string {
+	for _, l := range slices.Backward(ps.loads) {
 		if h != nil && l.machine == h.m {
 			args := []string{strconv.Quote(l.name)}
 			for _, arg := range l.args {

@@ -25,17 +25,15 @@ func panicStage(stage kernel.PanicStage, value any) {
 	text := panics.Describe(value) // the value belongs to the program, and not to the kernel
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	u := w.ownUnwinding()
-	switch {
-	case stage == kernel.PanicBegins:
-		w.beginUnwinding(w.hostOf(sched.CurrentProcess()).processName(currentProcess()), value, text)
-	case u == nil:
-	case stage == kernel.PanicRecovered:
-		u.recovered = true
-	case stage == kernel.PanicEnds:
-		w.endUnwinding(u)
-	case stage == kernel.GoroutineExits:
-		w.abandon(u, "a deferred function then ended the goroutine")
+	switch stage {
+	case kernel.PanicBegins:
+		w.panics.Begin(hostOf(sched.CurrentProcess()).processName(currentProcess()), value, text)
+	case kernel.PanicRecovered:
+		w.panics.Recover()
+	case kernel.PanicEnds:
+		w.panics.End()
+	case kernel.GoroutineExits:
+		w.panics.Abandon("a deferred function then ended the goroutine")
 	}
 }
 
@@ -55,14 +53,9 @@ func panicked(v any, fatal bool) {
 	}
 	sched.EnterCall()
 	if fatal {
-		w.abandon(w.ownUnwinding(), "a deferred function then had a fatal error")
+		w.panics.Abandon("a deferred function then had a fatal error")
 	}
-	u := w.ownUnwinding()
-	nested := u != nil && u.nested // v may be the value of a later panic, in a deferred call
-	first := v
-	if nested {
-		first = u.value
-	}
+	first, firstStack, nested := w.panics.First() // v may be the value of a later panic, in a deferred call
 	sched.LeaveCall()
 	last, whole := fmt.Sprint(v), string(debug.Stack())
 	value := last
@@ -71,7 +64,7 @@ func panicked(v any, fatal bool) {
 	}
 	stack := cutStack(whole)
 	sched.Enter()
-	h, p := w.hostOf(sched.CurrentProcess()), kernel.Of(sched.CurrentProcess())
+	h, p := hostOf(sched.CurrentProcess()), kernel.Of(sched.CurrentProcess())
 	detail := cutStack(string(debug.Stack())) // in kernel context, the paths are real
 	failure := func(value string, frames []event.Frame) event.Failure {
 		return event.Failure{
@@ -82,37 +75,35 @@ func panicked(v any, fatal bool) {
 	f := failure(last, event.Callers())
 	failures := []event.Failure{f}
 	if value != last {
-		f = failure(value, event.ProgramStack(u.stack))
+		f = failure(value, event.ProgramStack(firstStack))
 		failures = slices.Insert(failures, 0, f)
 	}
-	if u != nil {
-		u.judged = true
-	}
+	w.panics.Judge()
 	if h == nil {
-		w.failPanic(u, failures...)
-		w.stop()
+		w.panics.Fail(failures...)
+		w.status.stop()
 		leave(true)
 	}
 	ending := life.Ending{Cause: life.Panicked, Code: 2, Text: what + ": " + value}
 	ending.RuntimeError = fatal || panics.ClassOfText(value) != panics.Explicit || panics.ClassOfText(last) != panics.Explicit
 	if life.Judge(ending, h.circumstances(ending)).Seed == life.Fails {
 		h.suggestAllowPanics(ending)
-		w.failPanic(u, failures...)
+		w.panics.Fail(failures...)
 	}
 	sched.Leave()
 	if !fatal {
-		w.awaitOwnProcess()
+		w.panics.AwaitOwnProcess()
 	}
 	goroutine, _, _ := strings.Cut(whole, "\n")
 	f.Message = says + ": " + value
 	write(2, f.Message+"\n\n"+goroutine+"\n"+withoutAddresses(stack))
 	sched.Enter()
-	w.endUnwinding(u)
+	w.panics.End()
 	if p != nil {
 		if !p.Child() {
 			h.end(ending)
-			if w.hooks.Panicked != nil {
-				w.hooks.Panicked(f)
+			if w.request.Panicked != nil {
+				w.request.Panicked(f)
 			}
 		}
 		p.End(2)
@@ -123,25 +114,26 @@ func panicked(v any, fatal bool) {
 // recovered implements [kernel.OnRecovery]. It changes nothing in the run.
 func recovered(err runtime.Error, entry uintptr, skip int) {
 	w := current.Load()
-	if w == nil || w.sw != sched.Current() || w.panics && w.hooks.Recovered == nil {
+	if w == nil || w.sw != sched.Current() || w.config.panic && w.request.Recovered == nil {
 		return
 	}
 	sched.EnterCall()
 	defer sched.LeaveCall()
 	class := panics.ClassOf(err)
 	if stack, ok := panics.Capture(entry, skip); ok && !stack.Intended(class) {
-		w.failCaught(err, stack.Program(), "recovered by "+stack.Guard().Func())
+		w.status.failCaught(err, stack.Program(), "recovered by "+stack.Guard().Func())
 	}
 }
 
 // failCaught fails the seed, once for each line, for a runtime error that the calling goroutine has
 // kept from ending its process as a panic. It is called in kernel context.
-func (w *World) failCaught(err runtime.Error, stack []event.Frame, how string) {
-	h := w.hostOf(sched.CurrentProcess())
+func (s *status) failCaught(err runtime.Error, stack []event.Frame, how string) {
+	w := s.w
+	h := hostOf(sched.CurrentProcess())
 	f := event.Failure{Kind: event.Panic, Host: h.label(), Name: event.Shape(err.Error()), Stack: stack, Place: event.Innermost(stack)}
-	if w.hooks.Recovered != nil {
+	if w.request.Recovered != nil {
 		f.Message = err.Error()
-		w.hooks.Recovered(f)
+		w.request.Recovered(f)
 		return
 	}
 	if h == nil || slices.ContainsFunc(w.out.Failures, func(old event.Failure) bool { return old.Key() == f.Key() }) {
@@ -149,12 +141,7 @@ func (w *World) failCaught(err runtime.Error, stack []event.Frame, how string) {
 	}
 	f.Message = fmt.Sprintf("%s panicked: %v (%s)", h.processName(currentProcess()), err, how)
 	f.Detail = cutStack(string(debug.Stack()))
-	u := w.ownUnwinding()
-	if u != nil && u.recovered {
-		f.Recovered = true
-		u.judged = true
-	}
-	w.failPanic(u, f)
+	w.panics.FailCaught(f)
 	w.out.Note("if " + h.name + " causes this runtime error on purpose, pass dst.KnownFailure or dst.AllowPanics() to dst.Run")
 }
 

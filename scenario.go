@@ -170,11 +170,11 @@ func (w *World) newScenario(p Point, previous *script.Scenario) *Scenario {
 	place := event.Innermost(event.Callers())
 	sched.Enter()
 	defer sched.Leave()
-	points := w.trackPoints(p.step.Op)
+	points := w.faults.trackPoints(p.step.Op)
 	if p.step.Op == point.Run {
 		chaosHost{p.host.m, p.host}.WatchLines(true)
 	}
-	return &Scenario{w, w.scenarios.Add(points, p.step, place, previous)}
+	return &Scenario{w, w.faults.scenarios.Add(points, p.step, place, previous)}
 }
 
 // edit changes the scenario's step for a method.
@@ -295,7 +295,7 @@ func (s *Scenario) Do(f func()) *Scenario {
 	}
 	return s.choose("Do", point.Custom, func(*point.Step) {
 		s.state.Do = func() {
-			defer s.w.beginCheck(notice.OpenScenario)()
+			defer s.w.checks.begin(notice.OpenScenario)()
 			f()
 		}
 	})
@@ -333,19 +333,11 @@ func (s *Scenario) Stall(d time.Duration) *Scenario {
 // mustExist returns a copy of some names, and panics unless they are those of hosts.
 func (w *World) mustExist(method string, names []string) []string {
 	for _, name := range names {
-		if w.lookup(name) == nil {
+		if w.hosts.lookup(name) == nil {
 			panic(fmt.Sprintf("dst: %s: there is no host %q; declare it first", method, name))
 		}
 	}
 	return slices.Clone(names)
-}
-
-// lookup returns the host with a name, or nil.
-func (w *World) lookup(name string) *Host {
-	if i := slices.IndexFunc(w.hosts, func(h *Host) bool { return h.name == name }); i >= 0 {
-		return w.hosts[i]
-	}
-	return nil
 }
 
 // Wait blocks until the fault has happened, and has ended if it has a duration; likewise for the
@@ -354,16 +346,16 @@ func (w *World) lookup(name string) *Host {
 func (s *Scenario) Wait() {
 	s.w.in()
 	if f := s.state.Wait(); f != nil {
-		s.w.fatal(*f)
+		s.w.status.fatal(*f)
 	}
 }
 
 // checkScenarios runs when the body has returned, and reports the first scenario that has not happened.
-func (w *World) checkScenarios() {
+func (fs *faults) checkScenarios() {
 	sched.Enter()
-	failed := w.failed
+	failed := fs.w.status.failed
 	sched.Leave()
-	if f := w.scenarios.Missed(); f != nil && !failed {
-		w.report(true, *f)
+	if f := fs.scenarios.Missed(); f != nil && !failed {
+		fs.w.status.report(true, *f)
 	}
 }

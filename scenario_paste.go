@@ -14,17 +14,19 @@ import (
 // A paste runs the lines that a report offers in place of World.Chaos, so that the report can say
 // whether they reproduce its failure. It makes the calls that point.Script.Source prints.
 type paste struct {
+	w     *World
 	calls int       // of World.Chaos so far
 	last  *Scenario // of the lines; its Wait stands in for those of Faults
 }
 
-// pasteScenario is called by World.Chaos, and reports whether the run's scenario replaces that call.
-func (w *World) pasteScenario() bool {
+// replacesChaos is called by World.Chaos, and reports whether the run's scenario replaces that call.
+func (p *paste) replacesChaos() bool {
+	w := p.w
 	lines := w.request.Paste
 	if lines == nil {
 		return false
 	}
-	if w.paste.calls++; w.paste.calls != lines.Chaos+1 {
+	if p.calls++; p.calls != lines.Chaos+1 {
 		return false
 	}
 	if lines.Latency {
@@ -43,7 +45,7 @@ func (w *World) pasteScenario() bool {
 			s.Stall(step.Stall)
 		}
 		s.pasteFault(step.Host, step.Action)
-		w.paste.last, previous = s, s.state
+		p.last, previous = s, s.state
 	}
 	return true
 }
@@ -67,12 +69,13 @@ func (s *Scenario) pasteFault(host string, a point.Action) {
 	case k.OnCall() || k.OnConnection():
 		s.choose(string(k), k, func(step *point.Step) { step.Action = a })
 	default:
-		s.Do(func() { time.AfterFunc(a.For, s.w.beginFault(a)) }) //dst:ignore wallclock virtual: it runs in a world
+		s.Do(func() { time.AfterFunc(a.For, s.w.faults.paste.beginFault(a)) }) //dst:ignore wallclock virtual: it runs in a world
 	}
 }
 
 // beginFault begins a fault for which Scenario has no method, and returns the function that ends it.
-func (w *World) beginFault(a point.Action) (end func()) {
+func (p *paste) beginFault(a point.Action) (end func()) {
+	w := p.w
 	switch a.Kind {
 	case point.Move:
 		h := w.Host(a.Hosts[0])

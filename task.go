@@ -170,15 +170,15 @@ func (h *Host) await(job *task, pending *wait) {
 	w := h.w
 	sched.EnterCall()
 	caller := sched.CurrentGoroutine()
-	if w.delegates == nil {
-		w.delegates = map[uint32]delegate{}
+	if w.waits.delegates == nil {
+		w.waits.delegates = map[uint32]delegate{}
 	}
-	w.delegates[caller] = delegate{h, job}
+	w.waits.delegates[caller] = delegate{h, job}
 	sched.LeaveCall()
 	pending.park("Host.Do on " + h.name)
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	delete(w.delegates, caller)
+	delete(w.waits.delegates, caller)
 }
 
 func (h *Host) do(job *task, f func()) *wait {

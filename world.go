@@ -10,19 +10,18 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
-	"github.com/dstkit/dst/internal/check/antithesis"
 	"github.com/dstkit/dst/internal/check/life"
+	"github.com/dstkit/dst/internal/check/livelock"
+	"github.com/dstkit/dst/internal/check/panics"
+	"github.com/dstkit/dst/internal/check/probes"
 	"github.com/dstkit/dst/internal/check/workload"
 	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/internal/event/record"
 	"github.com/dstkit/dst/internal/event/trial"
-	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
-	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/fault/script"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
-	"github.com/dstkit/dst/simrand"
 	"github.com/dstkit/dst/simtime"
 )
 
@@ -32,68 +31,53 @@ import (
 // that of body, and those of hosts. After its end a World answers [World.Seed],
 // [World.Steps], [World.Elapsed] and [World.Fingerprint]; anything else panics.
 type World struct {
-	seed       uint64
-	sw         *sched.World
-	net        *simnet.Network
-	sys        system                // what the hosts' processes have in common
-	work       sched.Workload        // each goroutine's own random numbers …
-	rng        *rand.Rand            // … for the test
-	hosts      []*Host               // by number minus one
-	chaosHosts []chaos.Host          // the same hosts
-	spread     simtime.Spread        // of hosts' clocks
-	limit      time.Duration         // of virtual time
-	programs   bool                  // some are registered
-	loads      []load                // of programs of Main
-	executions []execution           // of programs of Executable
-	panics     bool                  // of hosts are no failures
-	cgo        bool                  // hosts may call C
-	antithesis bool                  // assertions are probes
-	streams    map[string]*rand.Rand // by name
+	config  *config
+	request *trial.Request
+	attempt *attempt
+	out     trial.Outcome
 
-	out       trial.Outcome  // what there is to tell
-	chaos     *chaos.Engine  // the last, or nil
-	points    *track.Tracker // nil until Chaos or a scenario needs it
-	scenarios *script.Scenarios
-	paste     paste
-	checks    []check
-	probes    map[trial.Site]*probed // that the run came across
+	sw     *sched.World
+	net    *simnet.Network
+	sys    system         // what the hosts' processes have in common
+	body   *sched.Process // the test's own
+	hosts  hosts
+	spread simtime.Spread // of their clocks
 
-	supervisor life.Supervisor
-	checker    *workload.Checker
-	awaiting   []openCheck         // calls in progress
-	delegates  map[uint32]delegate // by the goroutine that waits for it
-	assertions *antithesis.Capture // of the body, or nil
-	uncaptured error               // why assertions is nil
-	helpers    helpers
-
-	request  *trial.Request
-	body     *sched.Process // the test's own
-	mutation trial.Mutation // what is wrong on purpose
-	hooks    trial.Hooks
-	injector injector
+	random   randomness
+	programs programs
+	faults   faults
+	waits    waits
+	helpers  helpers
 	recorder *record.Recorder // nil unless events were requested
 
-	missing  *recipe // that has ended this attempt at the run: see Host.CacheDir
-	restarts int     // for that reason
-
-	unwindings []*unwinding // oldest first
-	delaying   []*unwinding // those that have delayed the end of a process
-	rehearsals rehearsals
-	lingering  bool // a failure has ended the test, and only those panics still count
-
-	endedInStall bool // a process that shares the test's variables: see noteLostLock
-
-	failed bool        // see failing
-	over   bool        // a failure has ended the world
-	ended  atomic.Bool // the run is over
+	// These parts judge the run.
+	status     status
+	checks     checks
+	checker    *workload.Checker
+	supervisor life.Supervisor
+	panics     *panics.Tracker
+	probes     probes.Set
+	assertions assertions
 }
 
 // current is the world that runs, if any: there is one at a time.
 var current atomic.Pointer[World]
 
-func newWorld(seed uint64, c *config, how *trial.Request) *World {
-	w := &World{seed: seed, sw: sched.New(seed), panics: c.panic, cgo: c.Cgo, antithesis: c.antithesis, hooks: how.Hooks, request: how}
-	w.out.World, w.supervisor.World = w.sw, supervised{w}
+func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
+	w := &World{config: c, request: how, attempt: a, sw: sched.New(seed)}
+	w.out.World = w.sw
+	w.programs = programs{w: w}
+	w.faults = faults{w: w, paste: paste{w: w}, injector: injector{w: w, change: how.Change}}
+	w.waits = waits{w: w}
+	w.status.w = w
+	w.checks = checks{w: w}
+	w.supervisor.World = supervised{w}
+	w.assertions = assertions{w: w}
+	w.probes = probes.Set{
+		World: w.sw,
+		Host:  func() string { return hostOf(sched.CurrentProcess()).label() },
+		Logf:  func(host, format string, args ...any) { w.event(w.hosts.lookup(host), format, args...) },
+	}
 	if how.Points {
 		w.out.Errors = errlog.NewSet()
 	}
@@ -104,17 +88,17 @@ func newWorld(seed uint64, c *config, how *trial.Request) *World {
 	w.supervisor.Excuses = how.Terms.Excuses
 	w.watchExcuses()
 	w.sys.init(w)
-	w.work = w.sw.Workload("work")
-	w.rng = rand.New(w.work)
+	w.random.shared = rand.New(w.sw.Workload("work"))
 	hook.Of(w.sw).Quirks = !c.noQuirks
 	if c.gc {
 		w.sw.CollectGarbage()
 	}
-	w.limit = cmp.Or(how.Terms.Limit, c.limit, sched.DefaultLimit)
-	w.sw.SetLimit(w.limit)
-	w.scenarios = script.New(adapter{w}, w.net, how, &w.out)
+	limit := cmp.Or(how.Terms.Limit, c.limit, sched.DefaultLimit)
+	w.sw.SetLimit(limit)
+	w.panics = panics.NewTracker(adapter{w}, how, &w.out, limit, &a.rehearsals)
+	w.faults.scenarios = script.New(adapter{w}, w.net, how, &w.out)
 	w.checker = workload.New(adapter{w}, w.net, how, &w.out)
-	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.scenarios, c.allowedFunctions(), w.limit
+	w.checker.Scenarios, w.checker.AllowedLeaks, w.checker.Limit = w.faults.scenarios, c.allowedFunctions(), limit
 	if how.Schedule != "" {
 		if err := w.sw.SetStrategy(how.Schedule); err != nil {
 			panic("dst: " + err.Error()) // the name was checked
@@ -123,9 +107,9 @@ func newWorld(seed uint64, c *config, how *trial.Request) *World {
 	if how.Stalls.Set {
 		w.sw.SetMaxStall(how.Stalls.Max)
 	}
-	w.limitResources(c.resources, how.Watch)
+	livelock.Limit(w.sw, c.resources, how.Watch)
 	if c.antithesis {
-		w.captureAssertions()
+		w.assertions.start()
 	}
 	w.prepare(how)
 	return w
@@ -133,41 +117,37 @@ func newWorld(seed uint64, c *config, how *trial.Request) *World {
 
 // main is the world's first goroutine.
 func (w *World) main(body func(*World)) {
-	if w.cgo {
+	if w.config.Cgo {
 		allowC()
 	}
-	if w.body = sched.CurrentProcess(); w.hooks.Visited != nil {
+	if w.body = sched.CurrentProcess(); w.request.Visited != nil {
 		sched.Enter()
-		w.trackPoints(point.All)
+		w.faults.trackPoints(point.All)
 		sched.Leave()
 	}
-	defer w.awaitEnd() // after t.Fatal too
+	defer w.status.awaitEnd() // after t.Fatal too
 	body(w)
-	w.finalChecks()
+	w.checks.final()
 	sched.Enter()
-	w.out.Returned, w.over = !w.lingering, true
+	w.out.Returned, w.status.over = !w.status.lingering, true
 	w.sw.EndStalls()
-	if w.hooks.Returned != nil {
-		w.hooks.Returned()
+	if w.request.Returned != nil {
+		w.request.Returned()
 	}
 	sched.Leave()
 	w.sw.Settle(settleSteps)
 	sched.Enter()
 	defer sched.Leave()
-	if w.hooks.Returned != nil && slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.startedLate }) {
-		w.hooks.Returned()
+	if w.request.Returned != nil && slices.ContainsFunc(w.hosts, func(h *Host) bool { return h.startedLate }) {
+		w.request.Returned()
 	}
 	for _, h := range w.hosts {
 		if slices.ContainsFunc(h.current.tasks, func(t *task) bool { return t.kind == taskGo && t.goroutine == 0 }) {
 			w.warn(notice.UnstartedGo.With())
 		}
 	}
-	w.noticeSpin()
-	for _, c := range w.awaiting {
-		if !c.process.Dead() {
-			w.warn(c.notice.With())
-		}
-	}
+	livelock.NoticeSpin(&w.out)
+	w.checks.noticeOpen()
 }
 
 // conclude adds what is known only after the run, which ended with err.
@@ -178,19 +158,19 @@ func (w *World) conclude(err error) {
 	w.out.PeakPace = hook.Of(w.sw).PeakPace(w.sw)
 	w.out.LastPace = excess.Last
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned
-	w.concludePanics(err)
-	if w.antithesis {
-		w.checkAssertions()
+	w.panics.Conclude(err)
+	if w.config.antithesis {
+		w.assertions.conclude()
 	}
 	w.checker.ConcludeOracles()
 	w.concludeEndings()
-	w.chaos.Tally(&w.out.Faults)
+	w.faults.chaos.Tally(&w.out.Faults)
 	if err != nil && err != errStopped && err != errAbandoned {
-		w.failStopped(err)
+		w.status.failStopped(err)
 	}
-	w.noteExecutables()
-	w.noteCgo(err)
-	w.noteLostLock()
+	w.programs.noteExecutables()
+	w.programs.noteCgo(err)
+	w.status.noteLostLock()
 	if w.recorder != nil {
 		w.recorder.Finish()
 	}
@@ -208,14 +188,14 @@ func (w *World) in() {
 	if sched.Current() == w.sw {
 		return
 	}
-	if w.ended.Load() {
-		panic(fmt.Sprintf("dst: World of seed %d was used after its end", w.seed))
+	if w.status.ended.Load() {
+		panic(fmt.Sprintf("dst: World of seed %d was used after its end", w.sw.Seed()))
 	}
-	panic(fmt.Sprintf("dst: World of seed %d was used by a goroutine outside of it; only the goroutines of body and of its hosts, and those that they start, belong to it", w.seed))
+	panic(fmt.Sprintf("dst: World of seed %d was used by a goroutine outside of it; only the goroutines of body and of its hosts, and those that they start, belong to it", w.sw.Seed()))
 }
 
 // Seed returns the seed that everything in the world follows from.
-func (w *World) Seed() uint64 { return w.seed }
+func (w *World) Seed() uint64 { return w.sw.Seed() }
 
 // Steps returns how many scheduling steps the world has made.
 func (w *World) Steps() uint64 { return w.sw.Steps() }
@@ -231,32 +211,6 @@ func (w *World) Fingerprint() uint64 { return w.sw.Fingerprint() }
 func (w *World) Net() *simnet.Network {
 	w.in()
 	return w.net
-}
-
-// Rand returns the random numbers of the test's own workload. They follow from
-// the seed, and each goroutine of the world draws its own: a client that makes one
-// request less changes nothing for the others.
-func (w *World) Rand() *rand.Rand {
-	w.in()
-	return w.rng
-}
-
-// Stream returns random numbers of the test's own, as [World.Rand] does, under a
-// name: a draw from one stream moves no other, so that a decision added to the test's
-// faults, say, leaves its workload as it was. The same name gives the same stream.
-func (w *World) Stream(name string) *rand.Rand {
-	w.in()
-	sched.Enter()
-	defer sched.Leave()
-	r := w.streams[name]
-	if r == nil {
-		r = simrand.FromStream(w.sw.Stream("test " + name)) // none of the simulator's own
-		if w.streams == nil {
-			w.streams = map[string]*rand.Rand{}
-		}
-		w.streams[name] = r
-	}
-	return r
 }
 
 // Clocks sets the clocks of all hosts, those to be declared too, right and then
@@ -280,7 +234,7 @@ func (w *World) Logf(format string, args ...any) {
 	w.in()
 	text := fmt.Sprintf(format, args...)
 	sched.Enter()
-	h := w.hostOf(sched.CurrentProcess())
+	h := hostOf(sched.CurrentProcess())
 	if w.log(h, text); h != nil {
 		w.out.Errors.Logged(h.name, false, text)
 	}
@@ -289,16 +243,6 @@ func (w *World) Logf(format string, args ...any) {
 
 // log adds a line to the journal, in kernel context.
 func (w *World) log(h *Host, text string) { w.out.Journal.Add(w.sw.Now(), h.label(), text) }
-
-// hostOf returns the host that a process runs on; nil for the test itself. It is called in kernel
-// context.
-func (w *World) hostOf(p *sched.Process) *Host {
-	if p == nil {
-		return nil
-	}
-	h, _ := p.Machine().Owner.(*Host)
-	return h
-}
 
 // HealAll mends everything that is broken: the network ([simnet.Network.Heal]:
 // partitions, cuts, held packets, interfaces that are down or flap, rules, the name
@@ -310,18 +254,7 @@ func (w *World) HealAll() {
 	w.in()
 	sched.Enter()
 	defer sched.Leave()
-	w.healAll()
-}
-
-func (w *World) healAll() {
-	if w.chaos != nil {
-		w.chaos.Heal()
-	}
-	w.net.Heal()
-	for _, h := range w.hosts {
-		h.revive()
-		h.resume()
-	}
+	w.faults.healAll()
 }
 
 // revive boots the host if it is down and not done. It is called in kernel context.

@@ -13,89 +13,10 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
-	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
-
-// newChaos installs an engine that is ready to run.
-func (w *World) newChaos(c Chaos) *chaos.Engine {
-	sched.Enter()
-	defer sched.Leave()
-	var sqlErrors []point.SQLError
-	for _, e := range c.SQLErrors {
-		sqlErrors = append(sqlErrors, point.SQLError(e))
-	}
-	engine, err := chaos.New(adapter{w}, w.sw, w.net, w.trackPoints(point.All), w.chaos, chaos.Config{
-		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
-		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), SQLErrors: sqlErrors, Degraded: c.Degraded,
-		KeepsDamage: w.checker.Has(workload.Recovers | workload.NoLeaks),
-		Former:      w.request.FormerChaos,
-		Listed:      listedFaults(w.request.Plan), Scenario: w.request.Scenario,
-	})
-	if err != nil {
-		panic("dst: Chaos: " + err.Error())
-	}
-	w.setChaos(engine)
-	engine.SetDefaults()
-	return engine
-}
-
-func (w *World) setChaos(engine *chaos.Engine) {
-	w.chaos.Tally(&w.out.Faults)
-	w.chaos = engine
-}
-
-// listedFaults returns the faults that a plan keeps, or nil if it is nil or keeps all.
-func listedFaults(p *sched.Plan) []sched.Decision {
-	if p == nil || p.KeepsAll(sched.ChooseFault) {
-		return nil
-	}
-	return slices.DeleteFunc(append([]sched.Decision{}, p.Keep...), func(d sched.Decision) bool { return d.Choice != sched.ChooseFault })
-}
-
-// trackPoints starts to name fault points, unless it has, and adds to the operations whose visits
-// are passed on. It is called in kernel context.
-func (w *World) trackPoints(wanted point.Op) *track.Tracker {
-	if w.points == nil {
-		w.points = track.New(w.net)
-		w.points.Visited, w.points.Locate, w.points.History = w.visited, w.request.Points, w.out.History
-		w.points.KeepSQL = w.request.Statements
-		w.points.Change = w.request.Change.Stall
-		w.points.Held = w.held
-		w.sys.trackPoints(w.points)
-	}
-	w.points.Wanted |= wanted
-	return w.points
-}
-
-// visited passes a visit to a hunt, to the test's scenarios, and then to Chaos.
-func (w *World) visited(v *track.Visit, verdict *point.Verdict) {
-	if w.hooks.Visited != nil {
-		w.hooks.Visited(v, verdict)
-	}
-	w.scenarios.Visit(v, verdict)
-	if w.chaos.Running() {
-		w.chaos.Visit(v, verdict)
-	}
-}
-
-func (w *World) held(a point.Action) {
-	if w.recorder != nil {
-		w.recorder.Held(a)
-	}
-}
-
-// closePoints is called when an attempt at the run has ended.
-func (w *World) closePoints() {
-	if w.points == nil {
-		return
-	}
-	if w.points.Close(); w.request.Points {
-		w.out.Points = w.points.Tallies()
-	}
-}
 
 // An adapter implements [workload.World], which includes the worlds of Chaos and of scenarios.
 type adapter struct{ w *World }
@@ -103,25 +24,27 @@ type adapter struct{ w *World }
 func (a adapter) Logf(format string, args ...any) { a.w.event(nil, format, args...) }
 func (a adapter) Warn(n notice.Notice)            { a.w.warn(n) }
 func (a adapter) Note(text string)                { a.w.out.Note(text) }
-func (a adapter) Probe(site trial.Site, ok bool)  { a.w.probe(site, ok) }
-func (a adapter) Fail(f event.Failure)            { a.w.fail(f) }
-func (a adapter) Failed() bool                    { return a.w.failed }
-func (a adapter) Stop()                           { a.w.stop() }
+func (a adapter) Probe(site trial.Site, ok bool)  { a.w.probes.Reach(site, ok) }
+func (a adapter) Fail(f event.Failure)            { a.w.status.fail(f) }
+func (a adapter) Failed() bool                    { return a.w.status.failed }
+func (a adapter) Stop()                           { a.w.status.stop() }
 func (a adapter) Go(f func())                     { a.w.body.Go(f) }
 func (a adapter) HealAll()                        { a.w.HealAll() }
 func (a adapter) AwaitRecovery()                  { a.w.awaitRecovery() }
 func (a adapter) Recorder() *record.Recorder      { return a.w.recorder }
 
-func (a adapter) Chaos() *chaos.Engine     { return a.w.chaos }
-func (a adapter) SetChaos(e *chaos.Engine) { a.w.setChaos(e) }
+func (a adapter) Chaos() *chaos.Engine     { return a.w.faults.chaos }
+func (a adapter) SetChaos(e *chaos.Engine) { a.w.faults.setChaos(e) }
 func (a adapter) ClocksDrift() bool        { return a.w.spread.Drift != 0 }
-func (a adapter) ProbeChaos(injected bool) { a.w.probe(trial.Site{Kind: probing.Chaos}, injected) }
+func (a adapter) ProbeChaos(injected bool) {
+	a.w.probes.Reach(trial.Site{Kind: probing.Chaos}, injected)
+}
 
 func (a adapter) ChaosEnded() {
 	a.w.supervisor.Healed()
-	a.w.healAll()
-	if !a.w.scenarios.NeedLines() {
-		a.w.points.UnwatchLines()
+	a.w.faults.healAll()
+	if !a.w.faults.scenarios.NeedLines() {
+		a.w.faults.points.UnwatchLines()
 	}
 }
 
@@ -142,7 +65,7 @@ func (a adapter) FaultEnded(number int) {
 
 func (a adapter) TookStep(s point.Step) {
 	w := a.w
-	if w.failed || w.checker.Repeating() {
+	if w.status.failed || w.checker.Repeating() {
 		return
 	}
 	if w.out.Taken == nil {
@@ -151,7 +74,7 @@ func (a adapter) TookStep(s point.Step) {
 	w.out.Taken.Steps = append(w.out.Taken.Steps, s)
 }
 
-func (a adapter) Hosts() []chaos.Host { return slices.Clone(a.w.chaosHosts) }
+func (a adapter) Hosts() []chaos.Host { return slices.Clone(a.w.faults.hosts) }
 
 func (a adapter) CheckedHosts() (all []workload.Host) {
 	for _, h := range a.w.hosts {
@@ -161,7 +84,7 @@ func (a adapter) CheckedHosts() (all []workload.Host) {
 }
 
 func (a adapter) Host(name string) chaos.Host {
-	if h := a.w.lookup(name); h != nil {
+	if h := a.w.hosts.lookup(name); h != nil {
 		return chaosHost{h.m, h}
 	}
 	return nil
@@ -171,14 +94,14 @@ func (a adapter) Starved() time.Duration { return a.w.checker.Starved() }
 
 func (a adapter) Postponement(host chaos.Host) time.Duration {
 	h := host.(chaosHost).h
-	h.due = a.w.injector.next()
+	h.due = a.w.faults.injector.next()
 	return h.due.delay
 }
 
 func (a adapter) Kill(host chaos.Host, power bool, number int) {
 	h := host.(chaosHost).h
 	if h.due == nil {
-		h.due = a.w.injector.next()
+		h.due = a.w.faults.injector.next()
 	}
 	due := h.due
 	h.due, h.current.killer = nil, &due.Injection
@@ -219,8 +142,8 @@ func (adapter) Restore(host chaos.Host, kind point.Kind) {
 }
 
 func (a adapter) StopRecording() {
-	if a.w.points != nil {
-		a.w.points.History = nil
+	if a.w.faults.points != nil {
+		a.w.faults.points.History = nil
 	}
 	if a.w.recorder != nil {
 		a.w.recorder.Stop()
@@ -247,9 +170,11 @@ func (c chaosHost) EndSession(s *simnet.Connection) { c.h.endSession(s) }
 
 func (c chaosHost) StopSignal() string { return c.h.stopSignalName() }
 
-func (c chaosHost) SetStalls(on bool)          { c.scheduled().SetStalls(on) }
-func (c chaosHost) WatchLines(everyVisit bool) { c.h.w.points.WatchLines(c.scheduled(), everyVisit) }
-func (c chaosHost) OwnsLocks() bool            { return c.h.current.pkg != nil }
+func (c chaosHost) SetStalls(on bool) { c.scheduled().SetStalls(on) }
+func (c chaosHost) WatchLines(everyVisit bool) {
+	c.h.w.faults.points.WatchLines(c.scheduled(), everyVisit)
+}
+func (c chaosHost) OwnsLocks() bool { return c.h.current.pkg != nil }
 
 func (c chaosHost) scheduled() *sched.Machine {
 	return c.h.w.sw.Machines()[slices.Index(c.h.w.hosts, c.h)]
@@ -303,12 +228,7 @@ type operation struct {
 
 func (o *operation) Goroutine() uint32 { return o.goroutine }
 func (o *operation) Alive() bool       { return o.pending.b.End == nil }
-func (o *operation) HeldUp() bool      { return o.host.w.heldUp(o.delegate) }
-func (o *operation) AwaitsOpen() bool  { return o.host.w.awaitsOpen(o.goroutine) }
+func (o *operation) HeldUp() bool      { return o.host.w.waits.heldUp(o.delegate) }
+func (o *operation) AwaitsOpen() bool  { return o.host.w.waits.awaitsOpen(o.goroutine) }
 func (o *operation) Wait(why string)   { o.pending.park(why) }
 func (o *operation) Abandon()          { o.pending.finish() }
-
-// heldUp reports whether a fault keeps a task from running, or one that it waits for on another host.
-func (w *World) heldUp(d delegate) bool {
-	return d.task != nil && (d.host.m.Paused() || w.chaos.HoldsDisk(chaosHost{d.host.m, d.host}) || w.heldUp(w.delegates[d.goroutine]))
-}

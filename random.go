@@ -2,10 +2,44 @@ package dst
 
 import (
 	"fmt"
+	"math/rand/v2"
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simrand"
 )
+
+// randomness holds the test's own random numbers.
+type randomness struct {
+	shared  *rand.Rand            // from which each goroutine draws its own
+	streams map[string]*rand.Rand // by name
+}
+
+// Rand returns the random numbers of the test's own workload. They follow from
+// the seed, and each goroutine of the world draws its own: a client that makes one
+// request less changes nothing for the others.
+func (w *World) Rand() *rand.Rand {
+	w.in()
+	return w.random.shared
+}
+
+// Stream returns random numbers of the test's own, as [World.Rand] does, under a
+// name: a draw from one stream moves no other, so that a decision added to the test's
+// faults, say, leaves its workload as it was. The same name gives the same stream.
+func (w *World) Stream(name string) *rand.Rand {
+	w.in()
+	sched.Enter()
+	defer sched.Leave()
+	r := w.random.streams[name]
+	if r == nil {
+		r = simrand.FromStream(w.sw.Stream("test " + name)) // none of the simulator's own
+		if w.random.streams == nil {
+			w.random.streams = map[string]*rand.Rand{}
+		}
+		w.random.streams[name] = r
+	}
+	return r
+}
 
 // Repeat calls op n times, with 0 to n-1: the operations of a client, say. It is a loop that
 // the toolkit knows: when the test fails it looks for the operations that the failure needs,

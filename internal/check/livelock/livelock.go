@@ -1,4 +1,5 @@
-package dst
+// Package livelock watches a run for loops that do not end, and words their failures.
+package livelock
 
 import (
 	"cmp"
@@ -11,10 +12,11 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
 )
 
-// limitResources applies the test's limits, and the watch if the test leaves the steps to dst.
-func (w *World) limitResources(limits limit.Set, watch trial.Watch) {
+// Limit applies the test's limits to a world, and the watch if the test leaves the steps to dst.
+func Limit(sw *sched.World, limits limit.Set, watch trial.Watch) {
 	limits = limit.None().With(limits)
 	if limits[limit.Steps] != limit.Defaults()[limit.Steps] {
 		watch = trial.Watch{}
@@ -22,16 +24,16 @@ func (w *World) limitResources(limits limit.Set, watch trial.Watch) {
 	if watch.Steps > 0 {
 		limits[limit.Steps] = min(limits[limit.Steps], int64(watch.Steps)) //nolint:gosec // a run's steps fit
 	}
-	w.sw.LimitResources(limits)
-	switch hooks := hook.Of(w.sw); {
+	sw.LimitResources(limits)
+	switch hooks := hook.Of(sw); {
 	case watch.Stretch > 0:
-		hooks.Stretch(w.sw, watch.Stretch)
+		hooks.Stretch(sw, watch.Stretch)
 	case watch.Pause > 0:
-		hooks.PauseAt(w.sw, watch.Throttle, watch.Pause)
+		hooks.PauseAt(sw, watch.Throttle, watch.Pause)
 	case watch.Throttle > 0:
-		hooks.Throttle(w.sw, watch.Pace, watch.Throttle)
+		hooks.Throttle(sw, watch.Pace, watch.Throttle)
 	case watch.Pace.Steps > 0:
-		hooks.LimitPace(w.sw, watch.Pace)
+		hooks.LimitPace(sw, watch.Pace)
 	}
 }
 
@@ -68,8 +70,8 @@ func (l busyLine) String() string {
 	return fmt.Sprintf("%s is busy in %s (%v)", who, l.stack[0].Func(), l.stack[0])
 }
 
-// locateSpin completes the failure of a goroutine that spins, from samples of its stack.
-func locateSpin(f event.Failure, host string, samples []hook.Sample) event.Failure {
+// LocateSpin completes the failure of a goroutine that spins, from samples of its stack.
+func LocateSpin(f event.Failure, host string, samples []hook.Sample) event.Failure {
 	f.Stack = loopStack(samples)
 	if len(f.Stack) == 0 {
 		return f
@@ -82,11 +84,12 @@ func locateSpin(f event.Failure, host string, samples []hook.Sample) event.Failu
 	return f
 }
 
-// noticeSpin names a loop that the end of the body has saved from the watchdog. It is called in kernel
+// NoticeSpin names a loop that the end of the body has saved from the watchdog. It is called in kernel
 // context.
-func (w *World) noticeSpin() {
-	if loop := loopStack(hook.Of(w.sw).Spinning(w.sw)); len(loop) > 0 {
-		w.warn(notice.StillComputing.With().Detailed(fmt.Sprintf("in %s (%v)", loop[0].Func(), loop[0])))
+func NoticeSpin(out *trial.Outcome) {
+	sw := out.World
+	if loop := loopStack(hook.Of(sw).Spinning(sw)); len(loop) > 0 {
+		out.Notices.Add(notice.StillComputing.With().Detailed(fmt.Sprintf("in %s (%v)", loop[0].Func(), loop[0])))
 	}
 }
 
@@ -121,8 +124,8 @@ func loopStack(samples []hook.Sample) (loop []event.Frame) {
 	}
 }
 
-// locateExcess completes the failure of a run that has exceeded a limit or its pace.
-func (w *World) locateExcess(f event.Failure, excess hook.Excess) event.Failure {
+// LocateExcess completes the failure of a run that has exceeded a limit or the pace of its watch.
+func LocateExcess(f event.Failure, excess hook.Excess, watch trial.Watch, out *trial.Outcome) event.Failure {
 	const shownLines = 4
 	lines := busyLines(excess.Samples)
 	if len(lines) > 0 {
@@ -134,17 +137,17 @@ func (w *World) locateExcess(f event.Failure, excess hook.Excess) event.Failure 
 	f.Former = f.Message
 	const advice = ", far more than other seeds; look for a loop that hardly pauses; if it is intended, turn this rule off with " +
 		limit.Variable + "=steps=off, or with a limit in dst.LimitResources(dst.Resources{Steps: ...})"
-	switch watch := w.request.Watch; {
+	switch {
 	case excess.Pace:
 		f.Message = fmt.Sprintf("the run made over %d steps in %v%s", watch.Pace.Steps, watch.Pace.Window, advice)
 	case watch.Steps > 0:
-		f.Message = fmt.Sprintf("the run made over %d steps%s", w.sw.ResourceLimit(limit.Steps), advice)
+		f.Message = fmt.Sprintf("the run made over %d steps%s", out.ResourceLimit(limit.Steps), advice)
 	}
 	if len(lines) == 0 {
 		f.Message = "livelock: " + f.Message
 		return f
 	}
-	w.out.BusyLine = lines[0].String()
+	out.BusyLine = lines[0].String()
 	f.Name = "livelock"
 	f.Host = lines[0].host
 	f.Place = lines[0].stack[0]
