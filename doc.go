@@ -77,6 +77,7 @@
 //	-dst.verify        DST_VERIFY=1       confirm a fix with the saved failures and enough fresh seeds
 //	-dst.mutate        DST_MUTATE=1       report whether the test detects planted faults
 //	-dst.points        DST_POINTS=1       report fault points, errors and, with -cover, unreached code
+//	-dst.notices=LIST  DST_NOTICES=LIST   make notices fail or hide them, as in all=fail,shard=hide
 //	-dst.json=FILE     DST_JSON=FILE      append results to FILE, as JSON lines
 //	-dst.pcap=DIR      DST_PCAP=DIR       write the packets of each to a file in DIR, for Wireshark and tcpdump
 //	-dst.trace=DIR     DST_TRACE=DIR      keep the trace of each in DIR, and compare it with the one there

@@ -14,7 +14,7 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// A report vouches for its lines by a run with Request.Paste, so that must be the run that they give.
+// A report vouches for its lines by a run with Input.Paste, so that must be the run that they give.
 func TestPasteEqualsPastedLines(t *testing.T) {
 	defer sched.Rest()
 	type lines func(w *dst.World, s *dst.Scenario)

@@ -121,6 +121,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	}
 	if opts.Tool != nil { // it has a budget and a baseline of its own
 		set.Time, set.Known = setting.Unset, nil
+		set.Notices = nil
 	} else if set.Known != nil {
 		opts.Known = opts.Known.With(set.Known)
 	}

@@ -90,7 +90,13 @@ func (h *harness) noticeUncounted(r *run) {
 }
 
 // noticeUnexpected shows the failures that have followed those of ExpectFailure, and do not match it.
+// Of the seeds' own notices, only that about a capture is not a likely effect of the failure.
 func (h *harness) noticeUnexpected() {
+	for _, t := range h.sweep.Count.Notices {
+		if t.ID == notice.PacketsMissing.ID && h.shows(t.ID) {
+			h.show(t.Text())
+		}
+	}
 	for _, g := range h.sweep.LaterGroups() {
 		if !h.opts.Expect.MatchString(g.Message) {
 			h.notice(notice.UnexpectedFailure.With(g.Mildest, g.Message))

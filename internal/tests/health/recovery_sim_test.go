@@ -15,6 +15,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/sweep/testbin"
+	"github.com/dstkit/dst/simfs"
 )
 
 func op(name string, do func() error) dst.Op {
@@ -240,4 +241,22 @@ func TestRareDamage(t *testing.T) {
 	dst.Run(t, test(lasts), dst.Seeds(1), dst.ExpectFailure("still fails .* shard is closed"))
 	dst.Run(t, test(heals), dst.Seeds(1))
 	dst.Run(t, test(byDesign), dst.Seeds(1))
+}
+
+// The errors that come from a small disk are no damage, so the fault-free run has to keep that disk.
+func TestErrorsOfTheSurroundings(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("backend", backend).WaitTCP(7)
+		app := w.Host("app")
+		app.Disk().SetFaults(simfs.Faults{WriteError: 0.3})
+		start := w.Elapsed()
+		clients := app.Clients(dst.Workload{Checks: dst.Recovers}, op("ping", func() error {
+			if w.Elapsed()-start > 20*time.Second {
+				return os.WriteFile("/tmp/cache", []byte("x"), 0o600)
+			}
+			return pingOnce()
+		}))
+		w.Chaos(dst.Chaos{Kinds: dst.Resets})
+		clients.Wait()
+	})
 }

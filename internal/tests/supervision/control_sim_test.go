@@ -3,6 +3,7 @@
 package supervision
 
 import (
+	"context"
 	"log"
 	"testing"
 	"time"
@@ -44,4 +45,22 @@ func TestFaultExcusesOnlyWhatItCauses(t *testing.T) {
 			dst.Run(t, run(func(w *dst.World, _ int) bool { return !w.Net().Reaches("a", "b") }), dst.Seeds(5), dst.AllowMissed())
 		})
 	}
+}
+
+// The fault-free run keeps what the test does before its workload, which would excuse this exit too.
+func TestSurroundingsExcuseNoRegularExit(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("a", func() error {
+			time.Sleep(20 * time.Second)
+			log.Fatal("giving up")
+			return nil
+		})
+		client := w.Host("client")
+		time.Sleep(time.Second)
+		w.Net().Partition([]string{"a"})
+		w.HealAll()
+		clients := client.Clients(dst.Workload{}, dst.Op{Name: "nothing", Do: func(context.Context, dst.Call) error { return nil }})
+		w.Chaos(dst.Chaos{Kinds: dst.Partitions})
+		clients.Wait()
+	}, dst.Seeds(1), dst.AllowMissed(), dst.ExpectFailure("main of host a failed.*giving up"))
 }
