@@ -20,8 +20,9 @@ func importPackage(t *testing.T) *build.Package {
 }
 
 // A user has to be able to copy any part of the package, except for the few hooks in simulator.go.
+// The arguments of one of those come from the table of notices.
 func TestImportsOnlyTheExportedAPI(t *testing.T) {
-	allowed := []string{"github.com/dstkit/dst", "github.com/dstkit/dst/oracle"}
+	allowed := []string{"github.com/dstkit/dst", "github.com/dstkit/dst/oracle", "github.com/dstkit/dst/internal/base/notice"}
 	for path, places := range importPackage(t).ImportPos {
 		if len(places) == 1 && places[0].Filename == "simulator.go" {
 			continue

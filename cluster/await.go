@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/notice"
 )
 
@@ -70,9 +69,9 @@ func (c *Cluster[C]) patience() time.Duration {
 	switch faults := c.faults.Load(); {
 	case faults == nil:
 	case !c.healed.Load():
-		return patience + c.spec.Chaos.Until + limit.TCPGivesUp
+		return patience + c.spec.Chaos.Until + tcpGivesUp
 	case faults.Count(dst.BlackHoles) > 0:
-		return patience + limit.TCPGivesUp
+		return patience + tcpGivesUp
 	}
 	return patience
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
-	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/notice"
 )
 
@@ -127,7 +126,7 @@ func (c *Cluster[C]) tryWithout(absent []*member[C], how outage, patience time.D
 	for _, m := range absent {
 		m.absent.Store(false)
 	}
-	c.backoff = max(c.backoff, min(c.w.Elapsed()-start, limit.TCPGivesUp).Round(time.Second))
+	c.backoff = max(c.backoff, min(c.w.Elapsed()-start, tcpGivesUp).Round(time.Second))
 	c.w.HealAll()
 	c.settle("after an outage of some nodes, ", c.members())
 	return stall

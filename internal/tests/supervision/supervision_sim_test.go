@@ -427,7 +427,7 @@ var notices = map[string]struct {
 			return l.Close()
 		}).WaitTCP(80)
 		work(w)
-	}, []string{"host api stopped serving", "of the operations of Host.Clients on client failed"}},
+	}, []string{"host api stopped serving", "of the operations of Host.Clients on host client failed"}},
 	"restarted": {func(w *dst.World) {
 		db, api := deploy(w, 0)
 		db.Restart()
