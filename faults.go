@@ -40,7 +40,7 @@ func (fs *faults) newChaos(c Chaos) *chaos.Engine {
 		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
 		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), SQLErrors: sqlErrors, Degraded: c.Degraded,
 		KeepsDamage: w.checker.Has(workload.Recovers | workload.NoLeaks),
-		Former:      w.request.FormerChaos,
+		Mode:        w.request.Mode,
 		Listed:      listedFaults(w.request.Plan), Scenario: w.request.Scenario,
 	})
 	if err != nil {

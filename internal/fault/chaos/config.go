@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
@@ -25,9 +26,8 @@ type Config struct {
 	Kinds           Kinds
 	SQLErrors       []point.SQLError
 
-	KeepsDamage bool // a check looks for damage that a restart would erase
-
-	Former bool // see trial.Mode.FormerChaos
+	KeepsDamage bool       // a check looks for damage that a restart would erase
+	Mode        trial.Mode // of the run
 
 	repeats *repetition // or nil
 
@@ -80,8 +80,7 @@ func (e *Engine) configure() (err error) {
 func (e *Engine) possible() []*kind {
 	return slices.DeleteFunc(e.config.Kinds.rows(), func(k *kind) bool {
 		drawable := k.draw != nil || k.aim != nil
-		excluded := e.config.Former && k.recent
-		return !drawable || excluded || k.needs != nil && !k.needs(e)
+		return !drawable || !e.has(k.since) || k.needs != nil && !k.needs(e)
 	})
 }
 

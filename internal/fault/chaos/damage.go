@@ -60,7 +60,7 @@ func (f *fault) damage(a point.Action) {
 func (e *Engine) mayDamage(h Host) bool {
 	n := len(e.targets())
 	most := max(1, min(e.maxDown(n), (n-1)/2))
-	return e.config.Former || e.isDamaged(h) || len(e.damaged) < most
+	return !e.has(lastingDamage) || e.isDamaged(h) || len(e.damaged) < most
 }
 
 // damagedFirst moves the hosts with lasting damage to the front. They may stay down anyway, so
@@ -72,4 +72,4 @@ func (e *Engine) damagedFirst(hosts []Host) []Host {
 }
 
 // isDamaged reports whether h has lasting damage.
-func (e *Engine) isDamaged(h Host) bool { return !e.config.Former && slices.Contains(e.damaged, h) }
+func (e *Engine) isDamaged(h Host) bool { return e.has(lastingDamage) && slices.Contains(e.damaged, h) }

@@ -3,7 +3,6 @@ package chaos
 import (
 	"slices"
 
-	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -29,7 +28,7 @@ var cutOff = breakage{
 
 // breakages returns those of the selected kinds, or else a partition, which destroys nothing.
 func (e *Engine) breakages() []breakage {
-	if hook.Of(e.sim).Tidy {
+	if !e.has(strictDegrading) {
 		return breakages[:3]
 	}
 	selected := slices.DeleteFunc(slices.Clone(breakages[:]), func(b breakage) bool { return e.config.Kinds&(1<<b.bit) == 0 })
@@ -41,7 +40,7 @@ func (e *Engine) breakages() []breakage {
 
 // unready returns the targets that will count as down just after the world has healed.
 func (e *Engine) unready() []Host {
-	if e.config.Ready == nil || hook.Of(e.sim).Tidy {
+	if e.config.Ready == nil || !e.has(strictDegrading) {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(e.targets()), func(h Host) bool {

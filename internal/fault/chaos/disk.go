@@ -22,7 +22,7 @@ func drawDisk(d *sched.Stream) (chance float64, latency time.Duration) {
 func (f *fault) fail(s *scene, err syscall.Errno) {
 	h := f.claim(disk)
 	f.Text = fmt.Sprintf("%v's disk failed a call with %s", h, point.ErrorName(err))
-	partial := err == syscall.ENOSPC && s.Call.Straddles && !f.e.config.Former
+	partial := err == syscall.ENOSPC && s.Call.Straddles && f.e.has(partialWrites)
 	if partial {
 		f.Text += " after storing a part of its data"
 	}

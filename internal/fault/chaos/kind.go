@@ -21,7 +21,7 @@ type kind struct {
 	optIn      bool               // not in the default set
 	variant    bool               // of an earlier kind with the same bit, so a set does not list it
 	follows    bool               // a variant that is also in each mix that has that kind
-	recent     bool               // not in the runs of Config.Former
+	since      generation         // the first that has it, or 0
 	sequence   func(*sequence)    // adds its faults, for drawSequence
 	odds       float64            // of a kind at lines: its chance in a run that has such faults
 
@@ -92,14 +92,14 @@ var kinds = [...]kind{
 	{bit: 3, name: "lost datagrams", class: sched.ClassNetwork, aim: aimedDrop, variant: true, follows: true},
 	{bit: 4, name: "duplicated datagrams", class: sched.ClassNetwork, aim: aimedDuplicate, variant: true, follows: true},
 	{bit: reorderingBit, name: "late datagrams", class: sched.ClassNetwork, aim: aimedLateness, variant: true, follows: true},
-	{bit: pausesBit, name: "pauses at lines", class: sched.ClassPause, odds: 0.9, weight: 32, aim: pauseAtLine, needs: oneMayFail, variant: true, recent: true},
-	{bit: 26, name: "restarts at lines", class: sched.ClassShutdown, odds: 0.25, weight: 8, aim: stopAtLine, needs: mayStallAndEnd, variant: true, recent: true},
-	{bit: crashesBit, name: "crashes at lines", class: sched.ClassKill, odds: 0.6, weight: 16, aim: crashAtLine, needs: mayStallAndEnd, variant: true, recent: true},
-	{bit: powerLossesBit, name: "power losses at lines", class: sched.ClassKill, odds: 0.25, weight: 8, aim: powerLossAtLine, needs: mayStallAndLosePower, variant: true, recent: true},
-	{bit: partitionsBit, name: "shifting majorities", class: sched.ClassKill, weight: 8, draw: drawSequence, sequence: shiftMajority, needs: mayShift, affects: cuttable, variant: true, recent: true},
-	{bit: partitionsBit, name: "relapses", class: sched.ClassKill, weight: 4, draw: drawSequence, sequence: relapse, needs: mayRelapse, affects: cuttable, variant: true, recent: true},
-	{bit: partitionsBit, name: "lone wakeups", class: sched.ClassPause, weight: 2, draw: drawSequence, sequence: wakeAlone, needs: mayWakeAlone, affects: cuttable, variant: true, recent: true},
-	{bit: 22, name: "damaged files", class: sched.ClassKill, weight: 64, draw: damageFile, needs: oneMayFail, optIn: true, variant: true, recent: true},
+	{bit: pausesBit, name: "pauses at lines", class: sched.ClassPause, odds: 0.9, weight: 32, aim: pauseAtLine, needs: oneMayFail, variant: true, since: lineFaults},
+	{bit: 26, name: "restarts at lines", class: sched.ClassShutdown, odds: 0.25, weight: 8, aim: stopAtLine, needs: mayStallAndEnd, variant: true, since: lineFaults},
+	{bit: crashesBit, name: "crashes at lines", class: sched.ClassKill, odds: 0.6, weight: 16, aim: crashAtLine, needs: mayStallAndEnd, variant: true, since: lineFaults},
+	{bit: powerLossesBit, name: "power losses at lines", class: sched.ClassKill, odds: 0.25, weight: 8, aim: powerLossAtLine, needs: mayStallAndLosePower, variant: true, since: lineFaults},
+	{bit: partitionsBit, name: "shifting majorities", class: sched.ClassKill, weight: 8, draw: drawSequence, sequence: shiftMajority, needs: mayShift, affects: cuttable, variant: true, since: sequences},
+	{bit: partitionsBit, name: "relapses", class: sched.ClassKill, weight: 4, draw: drawSequence, sequence: relapse, needs: mayRelapse, affects: cuttable, variant: true, since: sequences},
+	{bit: partitionsBit, name: "lone wakeups", class: sched.ClassPause, weight: 2, draw: drawSequence, sequence: wakeAlone, needs: mayWakeAlone, affects: cuttable, variant: true, since: sequences},
+	{bit: 22, name: "damaged files", class: sched.ClassKill, weight: 64, draw: damageFile, needs: oneMayFail, optIn: true, variant: true, since: lastingDamage},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }

@@ -62,7 +62,7 @@ func drawMix(d *sched.Stream, candidates []*kind, used usage, until time.Duratio
 // drawSparesPower reports whether the run does without power losses. A service that does not sync would
 // otherwise show little but its known loss of data.
 func (e *Engine) drawSparesPower() bool {
-	if e.config.Former || e.config.Kinds&crashes == 0 {
+	if !e.has(profiles) || e.config.Kinds&crashes == 0 {
 		return false
 	}
 	return e.config.Kinds&powerLosses == 0 || e.draws("no power losses", 0).N(4) == 0

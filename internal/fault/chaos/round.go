@@ -17,7 +17,7 @@ type rounds struct {
 
 func (e *Engine) drawRounds() rounds {
 	d := e.draws("rounds", 0)
-	if e.config.Former || e.config.repeats != nil || d.N(8) == 0 {
+	if !e.has(profiles) || e.config.repeats != nil || d.N(8) == 0 {
 		return rounds{}
 	}
 	until := e.config.Until

@@ -11,7 +11,7 @@ import (
 
 // drawSequel may inject another fault, as a random one ends. A plan can omit it like any other.
 func (e *Engine) drawSequel(ended *fault) {
-	if e.config.Former || e.stopped || ended.key == point.StepSubject {
+	if !e.has(sequels) || e.stopped || ended.key == point.StepSubject {
 		return
 	}
 	d := e.draws(string(ended.key)+" sequel", ended.index)

@@ -18,7 +18,7 @@ const (
 )
 
 func (e *Engine) drawStyle() style {
-	if e.config.Former {
+	if !e.has(profiles) {
 		return ordinary
 	}
 	const fewKinds = 4

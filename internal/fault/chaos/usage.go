@@ -112,7 +112,7 @@ func (e *Engine) adaptMix() {
 func (e *Engine) favorPowerLosses(s *selection, candidates []*kind) {
 	k := kindOfBit(powerLossesBit)
 	missing := len(s.kinds) > 0 && slices.Contains(candidates, k) && !slices.Contains(s.kinds, k)
-	if !missing || e.config.Former || mayReplicate(e) || e.draws("more power losses", 0).N(8) == 0 {
+	if !missing || !e.has(profiles) || mayReplicate(e) || e.draws("more power losses", 0).N(8) == 0 {
 		return
 	}
 	s.kinds = append(s.kinds, k)

@@ -29,14 +29,14 @@ const maxCallers = 64
 // for each caller.
 func (e *Engine) targetOf(s *site, v *track.Visit) *target {
 	both := &s.targets
-	if v.Op&point.Changes != 0 && !e.config.Former {
+	if v.Op&point.Changes != 0 && e.has(callerTargets) {
 		caller := e.points.Caller()
 		if caller != 0 {
 			e.noteStore(s.host.Host)
 		}
 		// Few appends reach the end of a page, and a disk error does lasting damage only to those. So
 		// they count as another caller.
-		allocates := v.Op == point.Write && !v.Call.Fits && !hook.Of(e.sim).Tidy
+		allocates := v.Op == point.Write && !v.Call.Fits && e.has(allocationTargets)
 		if !v.After && (allocates || v.Call.Straddles || v.Call.FillsPage) {
 			caller++
 		}
