@@ -99,22 +99,17 @@ func separable(e *Engine, h Host, v *track.Visit) bool {
 		(e.IsTarget(h) && slices.Contains(others, peer) || e.IsTarget(peer) && slices.Contains(others, h))
 }
 
-// longOutage draws a duration that outlasts the retries of many clients.
-func (f *fault) longOutage(d *sched.Stream) time.Duration {
-	return between(d, f.e.config.Until/30, f.e.config.Until/2)
-}
-
 // outlast returns a long outage for a third of the faults on a server, and otherwise duration.
 func (f *fault) outlast(d *sched.Stream, duration time.Duration) time.Duration {
 	if d.N(3) > 0 || f.e.net.HostCounters(f.order[0].String()).PassiveOpens == 0 {
 		return duration
 	}
-	return max(duration, f.longOutage(d))
+	return max(duration, f.e.drawLength(d, longOutages))
 }
 
 // separate partitions a client from the server to which it is about to send a request.
 func separate(f *fault, d *sched.Stream, s *scene) {
-	f.cut(twoWay(f.order, []Host{f.e.host(s.Peer)}), f.longOutage(d))
+	f.cut(twoWay(f.order, []Host{f.e.host(s.Peer)}), f.e.drawLength(d, longOutages))
 }
 
 // truncate closes a connection within the message that is about to be sent. Parsers tend to go
@@ -129,7 +124,7 @@ func truncate(f *fault, d *sched.Stream, s *scene) {
 
 // replyLate delays a response until one of the client's timeouts has just expired, or is about to.
 func replyLate(f *fault, d *sched.Stream, s *scene) {
-	outage := f.longOutage(d)
+	outage := f.e.drawLength(d, longOutages)
 	delay := cmp.Or(nearTimeout(d, f.e.host(s.Peer), f.remaining), outage)
 	f.disrupt(s.Connection, s.Client, point.Action{Kind: point.Delay, For: delay})
 }

@@ -89,7 +89,7 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 	e.style = e.drawStyle()
 	e.sparesPower = e.drawSparesPower()
 	e.rounds = e.drawRounds()
-	e.mix = drawMix(e.draws("mix", 0), timed(e.possible()), everything, e.config.Until)
+	e.mix = e.drawMix(timed(e.possible()), everything)
 	e.mix.selection = selection{} // see adaptMix
 	onlyStalls := len(e.possible()) == 0
 	w.Logf("chaos: %s", pick(onlyStalls, "only stalls", e.mix.String()))

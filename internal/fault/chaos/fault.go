@@ -195,11 +195,11 @@ func (f *fault) prolong(d time.Duration) time.Duration {
 	if f.e.draws("long outages", 0).N(4) > 0 {
 		return d
 	}
-	draws, until := f.e.draws("long outage", f.index), f.e.config.Until
+	draws := f.e.draws("long outage", f.index)
 	if draws.N(3) > 0 {
 		return d
 	}
-	return max(d, between(draws, until/6, until/3*2))
+	return max(d, between(draws, f.e.length(longTimeout), 2*f.e.length(longestFault)))
 }
 
 // describe sets the fault's text to a clause followed by its duration.

@@ -124,7 +124,7 @@ func (f *fault) isDisplaceable() bool {
 	case f.kind == nil || f.latest == nil:
 		return false
 	case f.resource != process:
-		return len(f.links) > 0 && f.duration < f.e.config.Until/6 // a longer one is to outlast a timeout
+		return len(f.links) > 0 && f.duration < f.e.length(longTimeout) // a longer one is to outlast that
 	case f.latest.Kind == point.Pause:
 		return true
 	}

@@ -18,7 +18,7 @@ import (
 // the other goroutines get ahead of it just when much is happening.
 var (
 	pauseAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
-		f.pause(f.drawPauseAtLine(d))
+		f.pause(f.e.drawLength(d, f.pauseSpan()))
 		f.drawStall(d, point.Pause, f.duration)
 	}}
 	stopAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
@@ -38,16 +38,15 @@ func killAtLine(how point.Kind) *aim {
 	}}
 }
 
-// drawPauseAtLine returns the length of such a pause.
-func (f *fault) drawPauseAtLine(d *sched.Stream) time.Duration {
-	until := f.e.config.Until
+// pauseSpan returns the range of lengths for a pause at a line.
+func (f *fault) pauseSpan() span {
 	switch {
 	case f.e.style == onlyPauses:
-		return between(d, until/20, until/10)
+		return deposingPauses
 	case f.leadsToCrash():
-		return between(d, until/300, until/100)
+		return briefPauses
 	}
-	return between(d, until/30, until/5) // that outlasts the timeouts of most services
+	return usualPauses
 }
 
 // maxStall returns the bound on stalls, which is zero if the test has excluded them, and the longest
@@ -111,7 +110,7 @@ func (f *fault) admitAtLine(absence time.Duration) bool {
 	if f.kind.aim == stopAtLine {
 		return true
 	}
-	if age := e.sim.Now() - e.activityOf(f.order[0]).booted; age < int64(e.config.Until/300) {
+	if age := e.sim.Now() - e.activityOf(f.order[0]).booted; age < int64(e.length(startup)) {
 		return false // a process that is starting has many rare lines, and no state that could become stale
 	}
 	return f.kind.aim != pauseAtLine || f.admitPause(absence)
@@ -124,7 +123,7 @@ func (f *fault) admitAtLine(absence time.Duration) bool {
 // the other hosts get ahead in the meantime. In a run with only pauses, every line counts as rare.
 func (f *fault) admitPause(absence time.Duration) bool {
 	e := f.e
-	f.displaces = e.style == onlyPauses || mayReplicate(e) && absence > e.config.Until/16
+	f.displaces = e.style == onlyPauses || mayReplicate(e) && absence > e.length(rareVisit)
 	return f.displaces || !slices.ContainsFunc(e.active, func(other *fault) bool { return other.kind == f.kind })
 }
 

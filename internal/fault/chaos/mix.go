@@ -28,7 +28,8 @@ type selection struct {
 	sum     float64   // of weights
 }
 
-func drawMix(d *sched.Stream, candidates []*kind, used usage, until time.Duration) (m mix) {
+func (e *Engine) drawMix(candidates []*kind, used usage) (m mix) {
+	d := e.draws("mix", 0)
 	if d.N(32) == 0 {
 		return mix{}
 	}
@@ -47,11 +48,10 @@ func drawMix(d *sched.Stream, candidates []*kind, used usage, until time.Duratio
 		w := math.Exp2(4*d.Float64()-2) * math.Sqrt(k.weightFor(used))
 		m.kinds, m.weights, m.sum = append(m.kinds, k), append(m.weights, w), m.sum+w
 	}
-	// An election takes milliseconds in one service and seconds in another, so the pace varies.
-	m.interval = between(d, max(until/100, time.Millisecond), max(until/6, time.Millisecond))
-	m.long = min(between(d, m.interval/8, m.interval*4), until/3)
+	m.interval = between(d, max(e.length(faultIntervals.shortest), time.Millisecond), max(e.length(faultIntervals.longest), time.Millisecond))
+	m.long = min(between(d, m.interval/8, m.interval*4), e.length(longestFault))
 	m.short = m.long / 100
-	m.partition = min(between(d, m.interval/4, m.interval*8), until/3) // longer, to overlap other faults
+	m.partition = min(between(d, m.interval/4, m.interval*8), e.length(longestFault)) // longer, to overlap other faults
 	// Many bugs need two faults on one host: it acknowledges a write while partitioned, then crashes.
 	if m.victim = d.Float64(); d.N(2) == 1 {
 		m.victim = -1

@@ -144,7 +144,7 @@ func partition(f *fault, d *sched.Stream) {
 func (f *fault) partitionDuration(d *sched.Stream) time.Duration {
 	duration := f.prolong(between(d, f.e.mix.partition/10, f.e.mix.partition))
 	if f.e.adapted.used&datagrams != 0 && d.N(3) == 0 {
-		return max(duration, f.longOutage(d))
+		return max(duration, f.e.drawLength(d, longOutages))
 	}
 	return duration
 }

@@ -20,8 +20,7 @@ func (e *Engine) drawRounds() rounds {
 	if !e.has(profiles) || e.config.repeats != nil || d.N(8) == 0 {
 		return rounds{}
 	}
-	until := e.config.Until
-	return rounds{length: between(d, until/30, until/8), limit: 0.3 + 0.3*d.Float64(), earlier: e.world.Starved(), end: e.start}
+	return rounds{length: e.drawLength(d, roundLengths), limit: 0.3 + 0.3*d.Float64(), earlier: e.world.Starved(), end: e.start}
 }
 
 // rests reports whether random faults have to wait, for the workload or for a pause at a rare line.
@@ -38,7 +37,7 @@ func (e *Engine) rests() bool {
 		r.end = now + int64(r.length)
 		return false
 	}
-	if time.Duration(now-r.end) > e.config.Until/2 { // its successes are rare, with or without faults
+	if time.Duration(now-r.end) > e.length(halfOfRun) { // its successes are rare, with or without faults
 		r.length = 0
 	}
 	return r.length > 0

@@ -38,7 +38,7 @@ func (e *Engine) newSequel(ended *fault, fits func(*kind) bool) *fault {
 // partition. A replica that keeps running would then never need a snapshot, as it does under load.
 func (e *Engine) dropBacklog(partition *fault) {
 	f := e.newSequel(partition, func(k *kind) bool { return k.bit == resetsBit && k.class == sched.ClassConnection })
-	if f == nil || !mayReplicate(e) || partition.duration < e.config.Until/30 {
+	if f == nil || !mayReplicate(e) || partition.duration < e.length(shortTimeout) {
 		return
 	}
 	connections := e.connectionsOver(partition.links)

@@ -40,7 +40,7 @@ func drawSequence(f *fault, d *sched.Stream) {
 	}
 	s := &sequence{fault: f, d: d}
 	f.kind.sequence(s)
-	e.sequenceEnd = e.sim.Now() + int64(s.at+e.config.Until/30)
+	e.sequenceEnd = e.sim.Now() + int64(s.at+e.length(shortTimeout))
 }
 
 // shiftMajority cuts a minority off, so that it falls behind. Then it reconnects those hosts, kills
@@ -48,23 +48,21 @@ func drawSequence(f *fault, d *sched.Stream) {
 func shiftMajority(s *sequence) {
 	half := 1 + len(s.order)/2
 	pivot, behind, rest := s.order[0], s.order[1:half], s.order[half:]
-	s.at += s.addPartition(behind, s.drawOutage())
-	until := s.e.config.Until
-	downtime := between(s.d, time.Millisecond, until/60)
+	s.at += s.addPartition(behind, s.e.drawLength(s.d, fallingBehind))
+	downtime := between(s.d, time.Millisecond, s.e.length(quickRestart))
 	s.addKill(pivot, downtime, true)
 	if !s.e.config.Split { // there has to be a majority at all times
 		s.at += downtime + time.Microsecond
 	}
-	s.at += s.addPartition(rest, between(s.d, until/5, until/2)) // for an election, and new decisions
+	s.at += s.addPartition(rest, s.e.drawLength(s.d, takingOver))
 }
 
 // relapse lets a host fall behind, and interrupts it while it catches up.
 func relapse(s *sequence) {
-	until := s.e.config.Until
-	s.at += s.addPartition(s.order[:1], s.drawOutage())
+	s.at += s.addPartition(s.order[:1], s.e.drawLength(s.d, fallingBehind))
 	for range 1 + s.d.N(3) {
-		s.at += between(s.d, until/300, until/15)
-		length := between(s.d, until/300, until/10)
+		s.at += s.e.drawLength(s.d, catchingUp)
+		length := s.e.drawLength(s.d, relapses)
 		if s.d.N(2) == 0 {
 			s.addKill(s.order[0], length, s.d.N(2) == 0)
 		} else {
@@ -76,16 +74,10 @@ func relapse(s *sequence) {
 
 // wakeAlone pauses a host until the others have given up on it. When it resumes, only clients reach it.
 func wakeAlone(s *sequence) {
-	length := s.drawOutage()
+	length := s.e.drawLength(s.d, fallingBehind)
 	s.add(pausesBit, s.order[:1], func(f *fault) { f.pause(length) })
 	s.at += length - time.Millisecond
-	s.at += s.addPartition(s.order[:1], s.drawOutage())
-}
-
-// drawOutage returns a duration in which the other hosts can make progress.
-func (s *sequence) drawOutage() time.Duration {
-	until := s.e.config.Until
-	return between(s.d, until/15, until/4)
+	s.at += s.addPartition(s.order[:1], s.e.drawLength(s.d, fallingBehind))
 }
 
 // addPartition cuts hosts off from the others, and returns the time until that has healed.

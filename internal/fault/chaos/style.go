@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/fault/point/track"
 )
@@ -70,15 +71,15 @@ func (e *Engine) passesOver(t *target, h Host, v *track.Visit) bool {
 	if e.style != onlyPauses {
 		return false
 	}
-	now, until := e.sim.Now(), int64(e.config.Until)
-	idle := now - max(e.woken.at, e.start)
-	if idle > until/20 {
+	now := e.sim.Now()
+	idle := time.Duration(now - max(e.woken.at, e.start))
+	if idle > e.length(election) {
 		return false
 	}
-	if h == e.woken.host && idle < until/300 {
+	if h == e.woken.host && idle < e.length(startup) {
 		return true
 	}
 	return slices.ContainsFunc(e.aiming.lines[v.Subject], func(other *target) bool {
-		return other != t && now-other.latest < until/30
+		return other != t && time.Duration(now-other.latest) < e.length(shortTimeout)
 	})
 }

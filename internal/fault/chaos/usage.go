@@ -96,7 +96,7 @@ func (e *Engine) adaptMix() {
 	if e.style == onlySequences && slices.ContainsFunc(candidates, (*kind).isSequence) {
 		candidates = slices.DeleteFunc(candidates, func(k *kind) bool { return !k.isSequence() })
 	}
-	selected := drawMix(e.draws("mix", 0), candidates, used, e.config.Until).selection
+	selected := e.drawMix(candidates, used).selection
 	if used&diskWrites != 0 {
 		e.favorPowerLosses(&selected, candidates)
 	}
