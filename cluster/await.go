@@ -80,7 +80,7 @@ func (c *Cluster[C]) patience() time.Duration {
 // it stays down. Before the faults it restarts such a node, which may have exited for want of a peer.
 func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]time.Duration) error {
 	now := c.w.Elapsed()
-	forming := c.faults.Load() == nil
+	forming := c.beforeFaults()
 	if !forming && !c.faultsHaveEnded() {
 		return nil
 	}

@@ -88,7 +88,7 @@ func (c *Cluster[C]) callAny(ctx context.Context, client int, f request[C]) erro
 	err := oracle.NotDone(errors.New("all nodes are down"))
 	for i := range members {
 		m := members[(client+i)%len(members)]
-		if m.absent.Load() || !m.Running() && !c.unaided {
+		if m.absent.Load() || !m.Running() && !c.profile.unaided {
 			continue
 		}
 		err = m.call(ctx, f)

@@ -41,7 +41,7 @@ func (ms membership[C]) start(c *Cluster[C]) load[C] {
 			return
 		}
 		old := c.members()[random.IntN(len(c.members()))]
-		if c.faults.Load() != nil {
+		if !c.beforeFaults() {
 			sleep(time.Duration(random.Float64() * float64(c.spec.Chaos.Until) / 2))
 		}
 		c.add(ms.join)
@@ -68,7 +68,7 @@ func (c *Cluster[C]) add(join func(context.Context, C, *Node) error) {
 
 	members := append(slices.Clone(c.members()), m)
 	c.current.Store(&members)
-	if c.followsRestarts() && c.faults.Load() != nil { // otherwise chooseChaos will follow it
+	if c.followsRestarts() && !c.beforeFaults() { // otherwise chooseChaos will follow it
 		m.restarts.Add(1) // it is empty
 		c.followRestarts(m)
 	}
@@ -136,7 +136,7 @@ func (c *Cluster[C]) awaitChange(goal string, m *member[C], change func(context.
 			return c.callAny(ctx, first, func(ctx context.Context, via C) error { return change(ctx, via, m.Node) })
 		})
 		removesItself := m.calls.Load() > ownCalls // it may stop before it responds
-		if c.faults.Load() == nil && !removesItself && !oracle.IsNotDone(err) {
+		if c.beforeFaults() && !removesItself && !oracle.IsNotDone(err) {
 			unexplained = cmp.Or(unexplained, err)
 		}
 		return err
@@ -145,9 +145,6 @@ func (c *Cluster[C]) awaitChange(goal string, m *member[C], change func(context.
 		c.notice(notice.MembershipRetried, unexplained.Error(), goal)
 	}
 }
-
-// upgradePatience is how long [dst.Host.Upgrade] waits for a node to catch up after the faults.
-const upgradePatience = time.Minute
 
 // upgrade makes a rolling upgrade, which takes until the end of the faults.
 func (c *Cluster[C]) upgrade(until time.Duration) {
@@ -166,7 +163,7 @@ func (c *Cluster[C]) upgrade(until time.Duration) {
 		}
 		sleep(max(due-c.w.Elapsed(), time.Second))
 		isLast := done == len(members)-1
-		if isLast && c.unaided && c.hasAllNodes() { // its upgrade would hide that the versions do not mix
+		if isLast && c.profile.unaided && c.hasAllNodes() { // its upgrade would hide that the versions do not mix
 			sleep(until - c.w.Elapsed())
 			c.settle("during the upgrade, ", members)
 		}

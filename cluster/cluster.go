@@ -13,18 +13,15 @@ import (
 
 // A Cluster is a service on several hosts, with a host named "client" for its clients.
 type Cluster[C any] struct {
-	w      *dst.World
-	spec   Spec[C] // with its defaults
-	config configurator
-	client *dst.Host
-	pacer  pacer
+	w       *dst.World
+	spec    Spec[C] // with its defaults
+	config  configurator
+	client  *dst.Host
+	pacer   pacer
+	profile profile
 
 	// former is set for a saved failure of version 11 or older, whose run must not gain calls or faults.
 	former bool
-
-	// unaided is set in the seeds that go without the help that could hide a bug: the probes of restarted
-	// nodes, restarts during the faults, passing over nodes that are down, and a write before the reads.
-	unaided bool
 
 	declared int                          // nodes, including former members
 	current  atomic.Pointer[[]*member[C]] // replaced as a whole
@@ -79,19 +76,19 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 	if len(sizes) == 0 {
 		sizes = []int{3, 3, 5}
 	}
-	size := sizes[w.Stream("cluster size").IntN(len(sizes))]
+	profile := drawProfile(w, sizes)
 	pacer := pacer{adapts: spec.Quorum && spec.leavesTimes(), booted: w.Elapsed()}
-	spec.setDefaults(size)
+	spec.setDefaults(profile.size)
 
-	c := &Cluster[C]{w: w, spec: spec, pacer: pacer, config: configurator{w, spec.Args, spec.Files, map[string]int{}}}
+	c := &Cluster[C]{w: w, spec: spec, pacer: pacer, profile: profile, config: configurator{w, spec.Args, spec.Files, map[string]int{}}}
 	var members []*member[C]
-	for range size {
+	for range profile.size {
 		members = append(members, c.declare())
 	}
 	c.current.Store(&members)
 	c.client = w.Host("client")
 	c.former = members[0].simulator().Tidy()
-	c.unaided = !c.former && w.Stream("cluster help").IntN(4) == 1
+	c.profile.unaided = profile.unaided && !c.former
 
 	for _, m := range members {
 		c.prepare(m, c.Nodes())

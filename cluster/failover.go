@@ -49,14 +49,13 @@ func (c *Cluster[C]) spareNodes() int {
 // checkFailover checks, in a third of the seeds, that the cluster works without a minority of its
 // nodes. If followers refuse all calls, nothing else shows that they have the data.
 func (c *Cluster[C]) checkFailover() {
-	if c.former {
+	if c.former || !c.profile.failsOver {
 		return
 	}
 	random := c.w.Stream("cluster failover")
 	spare := c.spareNodes()
 	outages := c.outages()
-	possible := spare > 0 && len(outages) > 0
-	if !possible || random.IntN(3) != 1 {
+	if spare <= 0 || len(outages) == 0 {
 		return
 	}
 	how := outages[random.IntN(len(outages))]

@@ -22,6 +22,9 @@ func (c *Cluster[C]) kinds() dst.Kinds {
 	return dst.DefaultKinds &^ (powerKinds | dst.FullDisks | dst.FailingDisks)
 }
 
+// beforeFaults reports whether Chaos has yet to begin.
+func (c *Cluster[C]) beforeFaults() bool { return c.faults.Load() == nil }
+
 // faultsHaveEnded reports whether the time of Chaos is over.
 func (c *Cluster[C]) faultsHaveEnded() bool {
 	return c.w.Elapsed() >= time.Duration(c.loadStart.Load())+c.spec.Chaos.Until
@@ -59,17 +62,15 @@ func (c *Cluster[C]) chooseLimits() (down int, split bool) {
 	}
 	most = min(most, len(c.targets()))
 
-	random := c.w.Stream("cluster limits")
-	severe := random.IntN(2) == 1
 	down = min(max(minority, 1), most)
-	if severe && most > down {
-		down += 1 + random.IntN(most-down)
+	if c.profile.severe && most > down {
+		down += 1 + c.w.Stream("cluster limits").IntN(most-down)
 	}
 	c.w.Logf("cluster: at most %d of %d nodes go down at once", down, size)
 	if down == 0 {
 		down = -1 // zero would select the default
 	}
-	return down, severe || !c.spec.Quorum
+	return down, c.profile.severe || !c.spec.Quorum
 }
 
 // targets returns the members that faults may take down.
@@ -89,10 +90,10 @@ func (c *Cluster[C]) restartAll(kinds dst.Kinds) bool {
 	const kills = dst.Crashes | dst.PowerLosses
 	limited := c.spec.Chaos.Down != 0 && c.spec.Chaos.Down < len(c.targets())
 	allowed := c.spec.Durable && !limited && kinds&kills != 0
-	random := c.w.Stream("cluster restart")
-	if !allowed || random.IntN(3) != 1 {
+	if !allowed || !c.profile.restartsAll {
 		return false
 	}
+	random := c.w.Stream("cluster restart")
 	faults := c.faults.Load()
 	onlyCrashes := faults.Count(dst.Crashes) > 0 && faults.Count(dst.PowerLosses) == 0 // a power loss could hide their bug
 	powerLoss := kinds&dst.PowerLosses != 0 && !onlyCrashes && random.IntN(2) == 1

@@ -29,7 +29,7 @@ func (c *Cluster[C]) notePace() {
 	c.pacer.adapts = false
 	election := c.w.Elapsed() - c.pacer.booted
 	hadElection := election >= firstPause
-	if !hadElection || c.w.Stream("cluster pace").IntN(4) == 1 {
+	if !hadElection || c.profile.usualPace {
 		return
 	}
 	until := min(max(elections*election, shortestUntil), usualUntil).Round(time.Second)

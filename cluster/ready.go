@@ -36,7 +36,7 @@ func (c *Cluster[C]) ready() error {
 // followRestarts notes, until the faults have healed, when a node has caught up after a restart.
 func (c *Cluster[C]) followRestarts(m *member[C]) {
 	m.OnDown(func() { m.restarts.Add(1) })
-	if c.unaided && c.spec.Upgrade == nil { // the probe's writes could repair what the node has lost
+	if c.profile.unaided && c.spec.Upgrade == nil { // the probe's writes could repair what the node has lost
 		return
 	}
 	following := func() bool { return !c.healed.Load() && slices.Contains(c.members(), m) }

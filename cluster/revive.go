@@ -23,7 +23,7 @@ type revival struct {
 // then, but do not exit. Such nodes take turns, because one with damaged files always qualifies.
 func (c *Cluster[C]) revive(symptom error) {
 	suspects := c.suspects()
-	if len(suspects) == 0 || c.unaided && !c.faultsHaveEnded() {
+	if len(suspects) == 0 || c.profile.unaided && !c.faultsHaveEnded() {
 		return
 	}
 	m := slices.MinFunc(suspects, func(a, b *member[C]) int { return cmp.Compare(a.revivals.Load(), b.revivals.Load()) })

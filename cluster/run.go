@@ -32,7 +32,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	c.ops = c.startLoads(workloads)
 	c.settle("the cluster forms, so that ", c.members())
 	c.learnWrites()
-	if c.unaided { // without faults, a retry has no excuse
+	if c.profile.unaided { // without faults, a retry has no excuse
 		c.changeMembers()
 	}
 
@@ -42,7 +42,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	chaos := c.chooseChaos()
 	faults := c.w.Chaos(chaos)
 	c.faults.Store(faults)
-	if !c.unaided {
+	if !c.profile.unaided {
 		c.changeMembers()
 	}
 	c.upgrade(start + chaos.Until)
@@ -99,7 +99,7 @@ func (c *Cluster[C]) settleWithout(broken []string) {
 // seconds, in which one may still exit. Most seeds leave that out, since settle shows that they work.
 func (c *Cluster[C]) awaitEnd(faults *dst.Faults, end time.Duration) {
 	mustWait := c.spec.Chaos.Degraded || c.spec.Upgrade != nil // the last node has only just been upgraded
-	if mustWait || c.w.Stream("cluster idle").IntN(5) == 1 {
+	if mustWait || c.profile.idles {
 		faults.Wait()
 		return
 	}
@@ -154,7 +154,7 @@ func (c *Cluster[C]) settle(when string, nodes []*member[C]) {
 // correct services need one, though, so that is only a notice. After a black hole, time may explain it.
 func (c *Cluster[C]) verify(when string) {
 	var lag error
-	if c.unaided && c.faults.Load().Count(dst.BlackHoles) == 0 {
+	if c.profile.unaided && c.faults.Load().Count(dst.BlackHoles) == 0 {
 		for _, l := range c.judges {
 			if l.inspect != nil && lag == nil {
 				lag = c.poll(c.members(), c.patience(), c.checking(l.inspect(c.members())))

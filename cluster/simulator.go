@@ -7,7 +7,10 @@ import (
 	"github.com/dstkit/dst/oracle"
 )
 
-const tcpGivesUp = limit.TCPGivesUp
+const (
+	tcpGivesUp      = limit.TCPGivesUp
+	upgradePatience = hook.UpgradePatience
+)
 
 // simulator returns the few things that the package needs beyond dst's exported API.
 func (n *Node) simulator() hook.Node { return *hook.Of(n.Host) }

@@ -6,6 +6,9 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 )
 
+// UpgradePatience is how long dst.Host.Upgrade waits for other hosts once the faults have ended.
+const UpgradePatience = time.Minute
+
 // A Node is what package cluster needs of a dst.Host beyond its exported methods. They are called
 // outside kernel context.
 type Node interface {

@@ -16,9 +16,10 @@ const (
 
 // Faults counts the faults that Chaos has injected in a run.
 type Faults struct {
-	Kinds map[string]int // by name
-	Worst Severity
-	Total int
+	Kinds   map[string]int // by name
+	Worst   Severity
+	Total   int
+	Profile string `json:",omitempty"` // of the last call of Chaos, or "" if there was none
 }
 
 // Add counts n faults of a kind.

@@ -10,6 +10,7 @@ import (
 // A Mode holds the settings that determine a run, besides its seed and plan.
 type Mode struct {
 	Schedule string // the scheduling strategy; "" leaves it to the seed
+	Profile  string `json:",omitempty"` // of Chaos; likewise
 	Stalls   Stalls
 	Start    time.Duration // if not 0, by how much a tool sets the wall clock ahead, in place of its own choice
 

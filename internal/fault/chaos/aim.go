@@ -47,7 +47,7 @@ var (
 	aimedCrash     = aimKill(func(f *fault, _ *sched.Stream) (point.Kind, []Host) { return point.Crash, f.order })
 	aimedPowerLoss = aimKill(func(f *fault, _ *sched.Stream) (point.Kind, []Host) { return point.PowerLoss, f.order })
 	aimedAllAtOnce = aimKill(func(f *fault, d *sched.Stream) (point.Kind, []Host) {
-		return killKind(d.N(4) > 0 && !f.e.sparesPower), f.e.targets()
+		return killKind(d.N(4) > 0 && !f.e.profile.sparesPower), f.e.targets()
 	})
 
 	aimedPause = &aim{effects, point.Receive, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {

@@ -36,7 +36,7 @@ func (f *fault) fail(s *scene, err syscall.Errno) {
 
 // disturb makes f apply bad to a host's disk. The format continues "a's disk ".
 func (f *fault) disturb(bad simfs.Faults, format string, args ...any) {
-	if !f.e.blind() {
+	if !f.e.profile.blind {
 		f.prefer(usesDisk)
 	}
 	h := f.claim(disk)

@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -24,15 +25,14 @@ type Engine struct {
 	clients          []Host  // config.Clients, resolved
 	nth              int     // among the world's engines, from 1
 	selected         []*kind // the rows of config.Kinds; a draw that used the table would be a cycle
-	mix              mix
+	profile          profile
+	had              string // the name of the profile, once its main kinds have taken effect; until then mixed
+	selection        selection
 	adapted          mixInput // of the last adaptMix
-	style            style
-	stores           []Host // see noteStore
-	woken            wakeup // the latest
-	rounds           rounds
+	stores           []Host   // see noteStore
+	woken            wakeup   // the latest
+	rounds           roundState
 	sequenceEnd      int64 // of the latest sequence
-	sparesPower      bool  // the run has crashes in place of power losses
-	crashesPauses    bool  // see leadsToCrash
 	start, end       int64 // virtual time
 
 	stopped    bool
@@ -56,7 +56,7 @@ type Engine struct {
 	firstVisit int     // in the history of points
 }
 
-// New validates c and draws the run's mix of faults. Previous is the world's last engine, or nil.
+// New validates c and draws the run's profile. Previous is the world's last engine, or nil.
 func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, previous *Engine, c Config) (*Engine, error) {
 	if previous.Running() {
 		return nil, fmt.Errorf("an earlier call injects faults until %s; call its Wait or Stop first", journal.Since(previous.end))
@@ -86,22 +86,30 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 		e.awaitCue()
 	}
 	e.selected = e.config.Kinds.rows()
-	e.style = e.drawStyle()
-	e.sparesPower = e.drawSparesPower()
-	e.rounds = e.drawRounds()
-	e.mix = e.drawMix(timed(e.possible()), everything)
-	e.mix.selection = selection{} // see adaptMix
-	onlyStalls := len(e.possible()) == 0
-	w.Logf("chaos: %s", pick(onlyStalls, "only stalls", e.mix.String()))
-	w.ProbeChaos(onlyStalls)
-	for _, h := range w.Hosts() {
+	e.rounds = roundState{earlier: w.Starved(), end: e.start}
+	for _, h := range w.Hosts() { // the profile depends on whether the seed has stalls
 		e.UpdateStalls(h)
 	}
-	e.chooseLockStalls()
+	e.drawProfile()
+	onlyStalls := len(e.possible()) == 0
+	w.Logf("chaos: %s", pick(onlyStalls, "only stalls", fmt.Sprint(e.profile.pace)))
+	w.ProbeChaos(onlyStalls || c.Mode.Profile == faultFree)
 	e.aiming = newAiming(e.possible())
 	e.Redraw()
-	e.selectExtras()
+	e.watchAllLines()
 	return e, nil
+}
+
+func (e *Engine) stalls() bool { return e.config.Kinds&(1<<stallsBit) != 0 }
+
+// UpdateStalls turns a host's stalls on or off. The world calls it at each boot, which may add a
+// target or remove one.
+func (e *Engine) UpdateStalls(h Host) {
+	e.watchLines(h)
+	if e.stalls() && e.config.repeats == nil {
+		h.SetStalls(!e.stopped && (e.IsTarget(h) || slices.Contains(e.clients, h)))
+		hook.Of(e.sim).StallForReplies(!e.stopped && len(e.world.Hosts()) > 1)
+	}
 }
 
 // draws returns a stream that no plan changes, so omitting a fault leaves the others as they are.
@@ -113,8 +121,8 @@ func (e *Engine) draws(topic string, index uint64) *sched.Stream {
 func (e *Engine) Run() {
 	at := e.start
 	for index := uint64(1); ; index++ {
-		sched.Enter() // a visit may change the mix
-		at += e.mix.gap(e.draws("when", index))
+		sched.Enter()
+		at += e.profile.gap(e.draws("when", index))
 		sched.Leave()
 		if !e.sleep(min(at, e.end)) || at >= e.end {
 			break

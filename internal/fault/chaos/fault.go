@@ -75,18 +75,18 @@ func (f *fault) acted(a point.Action) *track.Act {
 // inject draws a timed fault and attempts it.
 func (e *Engine) inject(index uint64, remaining time.Duration) {
 	e.SetDefaults()
-	if e.adaptMix(); len(e.mix.kinds) == 0 {
+	if e.adaptMix(); len(e.selection.kinds) == 0 {
 		return
 	}
 	d := e.draws("fault", index)
-	k := e.mix.kind(d)
+	k := e.selection.kind(d)
 	f := e.newFault(k, sched.Thing(fmt.Sprint("chaos ", e.nth)), index)
 	// A draw may set timers, which change the run even if the fault never begins. So a rerun skips what
 	// the seed has skipped, unless its plan lists that.
 	if e.rests() && !f.listed() && !f.hasListedSequence() {
 		return
 	}
-	f.remaining, f.duration, f.order = remaining, e.mix.duration(d), e.mix.order(d, e.targets())
+	f.remaining, f.duration, f.order = remaining, e.profile.duration(d), e.profile.order(d, e.targets())
 	if len(f.order) == 0 || e.leftToTargets(f) {
 		return
 	}
@@ -190,9 +190,9 @@ func (f *fault) apply(step func()) {
 }
 
 // prolong usually returns d, but sometimes up to two thirds of the run, to outlast failure detectors,
-// leases and retry budgets. Only a quarter of the seeds do so, because a long outage blocks others.
+// leases and retry budgets. Only some seeds do so, because a long outage blocks others.
 func (f *fault) prolong(d time.Duration) time.Duration {
-	if f.e.draws("long outages", 0).N(4) > 0 {
+	if !f.e.profile.longOutages {
 		return d
 	}
 	draws := f.e.draws("long outage", f.index)

@@ -107,7 +107,7 @@ func severalTargets(e *Engine) bool { return len(e.targets()) > 1 }
 func mayReplicate(e *Engine) bool   { return len(e.targets()) > 2 }
 func hasNAT(e *Engine) bool         { return len(e.net.Gateways()) > 0 }
 func oneMayFail(e *Engine) bool     { return e.config.Down >= 0 }
-func mayLosePower(e *Engine) bool   { return oneMayFail(e) && !e.sparesPower }
+func mayLosePower(e *Engine) bool   { return oneMayFail(e) && !e.profile.sparesPower }
 func allMayFail(e *Engine) bool     { return severalTargets(e) && e.config.Down == len(e.targets()) }
 
 // Kinds is a set of fault kinds. Its low 32 bits are those of dst.Kinds.

@@ -2,7 +2,6 @@ package chaos
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"sync"
 	"time"
@@ -41,7 +40,7 @@ func killAtLine(how point.Kind) *aim {
 // pauseSpan returns the range of lengths for a pause at a line.
 func (f *fault) pauseSpan() span {
 	switch {
-	case f.e.style == onlyPauses:
+	case f.e.had == onlyPauses:
 		return deposingPauses
 	case f.leadsToCrash():
 		return briefPauses
@@ -83,25 +82,11 @@ func mayStallAndLosePower(e *Engine) bool { return mayStallAndEnd(e) && mayLoseP
 
 func (k *kind) atLines() bool { return k.aim != nil && k.aim.before == point.Run }
 
-// drawLineShares adds the kinds at lines that the run's style has to the extras.
-func (e *Engine) drawLineShares(extras map[*kind]float64) {
-	spares, _ := e.sparesProcesses()
-	for _, k := range e.aiming.kinds {
-		if !k.atLines() || k.endsProcesses() && spares {
-			continue
-		}
-		var faults float64 // in a run, whatever its pace
-		switch d := e.draws(k.name, 0); {
-		case e.style == onlyPauses && k.aim == pauseAtLine:
-			faults = 12 * k.weight // most come during another pause, and are dropped
-		case e.style == withLines && d.Float64() < k.odds:
-			faults = k.weight * math.Exp2(2*d.Float64()-1)
-			if k.aim == crashAtLine {
-				e.crashesPauses = mayReplicate(e) && d.N(2) == 0
-			}
-		}
-		extras[k.kind] = faults * float64(e.mix.interval) / (aimedShare * float64(e.config.Until))
-	}
+func (k *kind) pausesAtLines() bool { return k.aim == pauseAtLine }
+
+// shareAtLines returns the share that gives a run so many faults at lines, whatever its pace.
+func (e *Engine) shareAtLines(faults float64) float64 {
+	return faults * float64(e.profile.interval) / (aimedShare * float64(e.config.Until))
 }
 
 // admitAtLine reports whether a fault at a line may begin, given for how long its host has not been there.
@@ -123,16 +108,22 @@ func (f *fault) admitAtLine(absence time.Duration) bool {
 // the other hosts get ahead in the meantime. In a run with only pauses, every line counts as rare.
 func (f *fault) admitPause(absence time.Duration) bool {
 	e := f.e
-	f.displaces = e.style == onlyPauses || mayReplicate(e) && absence > e.length(rareVisit)
+	f.displaces = e.had == onlyPauses || mayReplicate(e) && absence > e.length(rareVisit)
 	return f.displaces || !slices.ContainsFunc(e.active, func(other *fault) bool { return other.kind == f.kind })
 }
 
 // watchLines makes the lines of h fault points if the run has faults for them.
 func (e *Engine) watchLines(h Host) {
-	drawn := slices.ContainsFunc(e.aiming.kinds, func(k *aimedKind) bool { return k.atLines() && e.mix.share(k.kind) > 0 })
+	drawn := slices.ContainsFunc(e.aiming.kinds, func(k *aimedKind) bool { return k.atLines() && e.share(k.kind) > 0 })
 	scripted := e.plansStep(func(s point.Step) bool { return s.Op == point.Run })
 	if (drawn || scripted) && !e.stopped && e.IsTarget(h) {
 		h.WatchLines(scripted)
+	}
+}
+
+func (e *Engine) watchAllLines() {
+	for _, h := range e.world.Hosts() {
+		e.watchLines(h)
 	}
 }
 
@@ -195,4 +186,55 @@ func (f *fault) describeStall(v *track.Visit) {
 		f.Text += fmt.Sprintf(", and its goroutine %s woke %v after the others", where, length)
 		f.plan = f.Text
 	}
+}
+
+// noteStore is called when the Go program of h changes a file. Three such targets are probably
+// replicas with a leader, which a pause can depose. Only then does the profile onlyPauses begin, in
+// which one pause at a line follows another, while the other replicas are healthy.
+func (e *Engine) noteStore(h Host) {
+	if e.profile.name != onlyPauses || e.had == onlyPauses {
+		return
+	}
+	if slices.Contains(e.stores, h) || !e.IsTarget(h) {
+		return
+	}
+	e.stores = append(e.stores, h)
+	mayPause := slices.ContainsFunc(e.possible(), e.profile.main)
+	asksForMore := e.config.Kinds&^Default() != 0
+	if len(e.stores) < 3 || !mayPause || asksForMore {
+		return
+	}
+	e.world.Logf("chaos: selected only pauses at lines")
+	e.had = onlyPauses
+	e.selection = selection{}
+	e.watchAllLines()
+	e.aiming.current = false
+}
+
+// A wakeup is the end of a fault that has held a goroutine.
+type wakeup struct {
+	host Host
+	at   int64
+}
+
+// passesOver reports whether a run with only pauses saves its time for a better visit of a line.
+//
+// A pause changes most if its host has a role of its own, such as the leader's, so it avoids the
+// lines that other hosts are running too, for a while. It also avoids a host that has just woken,
+// whose late goroutine would otherwise be paused at one line after another.
+func (e *Engine) passesOver(t *target, h Host, v *track.Visit) bool {
+	if e.had != onlyPauses {
+		return false
+	}
+	now := e.sim.Now()
+	idle := time.Duration(now - max(e.woken.at, e.start))
+	if idle > e.length(election) {
+		return false
+	}
+	if h == e.woken.host && idle < e.length(startup) {
+		return true
+	}
+	return slices.ContainsFunc(e.aiming.lines[v.Subject], func(other *target) bool {
+		return other != t && time.Duration(now-other.latest) < e.length(shortTimeout)
+	})
 }

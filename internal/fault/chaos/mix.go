@@ -11,27 +11,28 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// A mix is one seed's selection of fault kinds and its pace. The zero mix has no faults.
-type mix struct {
-	selection
-	extras      map[*kind]float64 // the shares of kinds that are only aimed, in addition to the selection's
-	interval    time.Duration     // mean time between faults
-	short, long time.Duration     // range of fault durations
-	partition   time.Duration     // maximum duration of a partition
-	victim      float64           // position in [0, 1) of the host that gets most faults; negative: none
+// A pace says how often faults come, and how long they last. The zero pace has no faults.
+type pace struct {
+	interval    time.Duration // mean time between faults
+	short, long time.Duration // range of fault durations
+	partition   time.Duration // maximum duration of a partition
+	victim      float64       // position in [0, 1) of the host that gets most faults; negative: none
 }
 
-// A selection holds the kinds of a mix.
+// A selection holds the timed kinds of a run.
 type selection struct {
 	kinds   []*kind
 	weights []float64 // of each kind
 	sum     float64   // of weights
 }
 
-func (e *Engine) drawMix(candidates []*kind, used usage) (m mix) {
+// drawMix draws a selection among some kinds, and a pace. They share a stream, but only the selection
+// is drawn again when the candidates change.
+func (e *Engine) drawMix(candidates []*kind, used usage) (s selection, m pace) {
 	d := e.draws("mix", 0)
-	if d.N(32) == 0 {
-		return mix{}
+	drawnFaultFree := d.N(32) == 0 && e.config.Mode.Profile == ""
+	if drawnFaultFree || e.profile.name == faultFree {
+		return selection{}, pace{}
 	}
 	// Few kinds find more bugs than many: each occurs more often, and none keeps the service from
 	// reaching the state in which another would hurt. So the number of kinds is log-uniform.
@@ -45,8 +46,7 @@ func (e *Engine) drawMix(candidates []*kind, used usage) (m mix) {
 	}
 	slices.SortStableFunc(candidates, func(a, b *kind) int { return cmp.Compare(rank[a], rank[b]) })
 	for _, k := range candidates[:min(n, len(candidates))] {
-		w := math.Exp2(4*d.Float64()-2) * math.Sqrt(k.weightFor(used))
-		m.kinds, m.weights, m.sum = append(m.kinds, k), append(m.weights, w), m.sum+w
+		s.add(k, math.Exp2(4*d.Float64()-2)*math.Sqrt(k.weightFor(used)))
 	}
 	m.interval = between(d, max(e.length(faultIntervals.shortest), time.Millisecond), max(e.length(faultIntervals.longest), time.Millisecond))
 	m.long = min(between(d, m.interval/8, m.interval*4), e.length(longestFault))
@@ -56,16 +56,13 @@ func (e *Engine) drawMix(candidates []*kind, used usage) (m mix) {
 	if m.victim = d.Float64(); d.N(2) == 1 {
 		m.victim = -1
 	}
-	return m
+	return s, m
 }
 
-// drawSparesPower reports whether the run does without power losses. A service that does not sync would
-// otherwise show little but its known loss of data.
-func (e *Engine) drawSparesPower() bool {
-	if !e.has(profiles) || e.config.Kinds&crashes == 0 {
-		return false
-	}
-	return e.config.Kinds&powerLosses == 0 || e.draws("no power losses", 0).N(4) == 0
+func (s *selection) add(k *kind, weight float64) {
+	s.kinds = append(s.kinds, k)
+	s.weights = append(s.weights, weight)
+	s.sum += weight
 }
 
 // timed returns the kinds that have timed faults.
@@ -73,35 +70,23 @@ func timed(list []*kind) []*kind {
 	return slices.DeleteFunc(list, func(k *kind) bool { return k.draw == nil })
 }
 
-// selectExtras selects some of the kinds that are only aimed. If there are no others, it selects all.
-func (e *Engine) selectExtras() {
-	extras, alone := map[*kind]float64{}, len(timed(e.possible())) == 0
-	for _, k := range e.aiming.kinds {
-		onlyAimed := k.draw == nil && !k.atLines() && e.style != onlyPauses
-		if d := e.draws(k.name, 0); onlyAimed && (d.N(3) == 0 || alone) {
-			extras[k.kind] = math.Exp2(2*d.Float64() - 1)
-		}
-	}
-	e.drawLineShares(extras)
-	e.mix.extras = extras
-	for _, h := range e.world.Hosts() {
-		e.watchLines(h)
-	}
-}
-
-// share returns the part of the mix's faults that are of kind k.
-func (m *mix) share(k *kind) float64 {
-	if m.interval == 0 {
+// share returns the part of the run's faults that are of kind k.
+func (e *Engine) share(k *kind) float64 {
+	switch e.had {
+	case faultFree:
 		return 0
+	case onlyPauses: // most come during another pause, and are dropped
+		return pick(k.pausesAtLines(), e.shareAtLines(12*k.weight), 0)
 	}
-	if i := slices.IndexFunc(m.kinds, func(other *kind) bool { return other == k || k.follows && other.bit == k.bit }); i >= 0 {
-		return m.weights[i]/m.sum + m.extras[k]
+	s := &e.selection
+	if i := slices.IndexFunc(s.kinds, func(other *kind) bool { return other == k || k.follows && other.bit == k.bit }); i >= 0 {
+		return s.weights[i]/s.sum + e.profile.extras[k]
 	}
-	return m.extras[k]
+	return e.profile.extras[k]
 }
 
 // gap draws the time from one fault to the next. A quarter of the faults come in bursts.
-func (m mix) gap(d *sched.Stream) int64 {
+func (m pace) gap(d *sched.Stream) int64 {
 	if m.interval == 0 {
 		return math.MaxInt64 / 2
 	}
@@ -112,25 +97,25 @@ func (m mix) gap(d *sched.Stream) int64 {
 	return int64(gap) + 1
 }
 
-func (m mix) kind(d *sched.Stream) *kind {
-	x := d.Float64() * m.sum
-	for i, w := range m.weights {
+func (s *selection) kind(d *sched.Stream) *kind {
+	x := d.Float64() * s.sum
+	for i, w := range s.weights {
 		if x -= w; x < 0 {
-			return m.kinds[i]
+			return s.kinds[i]
 		}
 	}
-	return m.kinds[len(m.kinds)-1]
+	return s.kinds[len(s.kinds)-1]
 }
 
-func (m mix) duration(d *sched.Stream) time.Duration {
+func (m pace) duration(d *sched.Stream) time.Duration {
 	return max(between(d, m.short, m.long), time.Microsecond)
 }
 
 // patience draws how long a fault waits for the call or message that it is aimed at.
-func (m mix) patience(d *sched.Stream) time.Duration { return between(d, m.interval/4, 2*m.interval) }
+func (m pace) patience(d *sched.Stream) time.Duration { return between(d, m.interval/4, 2*m.interval) }
 
 // order shuffles the hosts, and usually puts the victim first.
-func (m mix) order(d *sched.Stream, hosts []Host) []Host {
+func (m pace) order(d *sched.Stream, hosts []Host) []Host {
 	order := shuffled(d, hosts)
 	if d.N(4) > 0 && m.victim >= 0 && len(hosts) > 0 {
 		i := slices.Index(order, hosts[int(m.victim*float64(len(hosts)))])
@@ -139,7 +124,7 @@ func (m mix) order(d *sched.Stream, hosts []Host) []Host {
 	return order
 }
 
-func (m mix) String() string {
+func (m pace) String() string {
 	if m.interval == 0 {
 		return "a fault-free run"
 	}

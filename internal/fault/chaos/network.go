@@ -15,7 +15,7 @@ import (
 
 // drawSeverity makes the first draws of every packet fault.
 func drawSeverity(f *fault, d *sched.Stream) (percent float64, delay time.Duration) {
-	longest := max(min(f.e.mix.long, maxPacketDelay), time.Millisecond)
+	longest := max(min(f.e.profile.long, maxPacketDelay), time.Millisecond)
 	return 50 / float64(int(1)<<d.N(7)), between(d, time.Millisecond, longest)
 }
 
@@ -104,7 +104,7 @@ func failDNS(f *fault, d *sched.Stream) {
 	if !f.e.net.Named() { // no host has used the server
 		return
 	}
-	mode, delay := d.N(5), min(f.e.mix.long, 8*time.Second)
+	mode, delay := d.N(5), min(f.e.profile.long, 8*time.Second)
 	bad := [...]simnet.DNSFault{
 		{Answer: simnet.DNSServFail}, {Answer: simnet.DNSRefused}, {Answer: simnet.DNSSilent},
 		{Answer: simnet.DNSTruncated}, {Delay: simnet.Constant(delay)},

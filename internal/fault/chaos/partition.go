@@ -142,7 +142,7 @@ func partition(f *fault, d *sched.Stream) {
 // partitionDuration draws how long hosts are cut off. A UDP service has no connection that breaks, and
 // notices only when its retries run out, so a third of its partitions are long.
 func (f *fault) partitionDuration(d *sched.Stream) time.Duration {
-	duration := f.prolong(between(d, f.e.mix.partition/10, f.e.mix.partition))
+	duration := f.prolong(between(d, f.e.profile.partition/10, f.e.profile.partition))
 	if f.e.adapted.used&datagrams != 0 && d.N(3) == 0 {
 		return max(duration, f.e.drawLength(d, longOutages))
 	}

@@ -47,7 +47,9 @@ func (f *fault) claimVictims(how point.Kind, hosts []Host) {
 
 func crash(f *fault, d *sched.Stream)     { outage(f, d, f.order[:1], false) }
 func powerLoss(f *fault, d *sched.Stream) { outage(f, d, f.order[:1], true) }
-func allAtOnce(f *fault, d *sched.Stream) { outage(f, d, f.order, d.N(4) > 0 && !f.e.sparesPower) }
+func allAtOnce(f *fault, d *sched.Stream) {
+	outage(f, d, f.order, d.N(4) > 0 && !f.e.profile.sparesPower)
+}
 
 func killKind(power bool) point.Kind { return pick(power, point.PowerLoss, point.Crash) }
 
@@ -104,7 +106,7 @@ type crashPoint struct {
 	downtime  time.Duration
 }
 
-func drawCrashPoint(d *sched.Stream, m mix) crashPoint {
+func drawCrashPoint(d *sched.Stream, m pace) crashPoint {
 	p := crashPoint{onDisk: d.N(4) > 0, op: point.Sync, nth: [...]int{1, 1, 1, 1, 2, 2, 3, 5}[d.N(8)]}
 	p.fraction, p.delay = 1.5*d.Float64(), time.Duration(d.N(300_000))
 	if d.N(4) == 0 {
@@ -176,7 +178,7 @@ func (f *fault) aimAtMessages(points []crashPoint) {
 // outage kills hosts together and restarts them, up to four times: a faulty recovery often shows
 // only in the next one.
 func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
-	points := f.drawRepeats(d, drawCrashPoint(d, f.e.mix))
+	points := f.drawRepeats(d, drawCrashPoint(d, f.e.profile.pace))
 	f.claimVictims(killKind(power), hosts)
 	verb := pick(power, "lose power", "crash")
 	var links []link
@@ -207,7 +209,7 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 func (f *fault) drawRepeats(d *sched.Stream, first crashPoint) []crashPoint {
 	points := []crashPoint{first}
 	for len(points) < 4 && d.N(2) == 1 {
-		points = append(points, drawCrashPoint(d, f.e.mix))
+		points = append(points, drawCrashPoint(d, f.e.profile.pace))
 	}
 	return points
 }
@@ -250,9 +252,9 @@ func storm(f *fault, d *sched.Stream) {
 	var at time.Duration
 	for i := range cycles {
 		c := &cycles[i]
-		c.kill, c.power = at, d.N(2) == 1 && !f.e.sparesPower
-		c.boot = at + between(d, 10*time.Microsecond, f.e.mix.long/8)
-		at = c.boot + between(d, 10*time.Microsecond, f.e.mix.long/8)
+		c.kill, c.power = at, d.N(2) == 1 && !f.e.profile.sparesPower
+		c.boot = at + between(d, 10*time.Microsecond, f.e.profile.long/8)
+		at = c.boot + between(d, 10*time.Microsecond, f.e.profile.long/8)
 	}
 	f.Text, f.duration = killed(f.claimed, killKind(cycles[0].power)), cycles[len(cycles)-1].boot
 	f.plan = fmt.Sprintf("%v will crash or lose power %d times in %v", h, len(cycles), text.Span(f.duration))

@@ -9,18 +9,14 @@ import (
 // of the time. Otherwise a service that is slow to recover does little else, and never gets to a
 // snapshot or a compaction.
 type rounds struct {
-	length  time.Duration // of a round; 0: faults never wait
-	limit   float64       // the part of the time for which the workload may starve
-	earlier time.Duration // for how long it had starved when the engine began
-	end     int64         // of the latest round
+	length time.Duration // of a round; 0: faults never wait
+	limit  float64       // the part of the time for which the workload may starve
 }
 
-func (e *Engine) drawRounds() rounds {
-	d := e.draws("rounds", 0)
-	if !e.has(profiles) || e.config.repeats != nil || d.N(8) == 0 {
-		return rounds{}
-	}
-	return rounds{length: e.drawLength(d, roundLengths), limit: 0.3 + 0.3*d.Float64(), earlier: e.world.Starved(), end: e.start}
+type roundState struct {
+	earlier time.Duration // for how long the workload had starved when the engine began
+	end     int64         // of the latest round
+	givenUp bool          // its successes are rare, with or without faults
 }
 
 // rests reports whether random faults have to wait, for the workload or for a pause at a rare line.
@@ -30,15 +26,13 @@ func (e *Engine) rests() bool {
 		return true
 	}
 	r, now := &e.rounds, e.sim.Now()
-	if r.length == 0 || now < r.end {
+	if e.profile.rounds.length == 0 || r.givenUp || now < r.end {
 		return false
 	}
-	if float64(e.world.Starved()-r.earlier) <= r.limit*float64(now-e.start) {
-		r.end = now + int64(r.length)
+	if float64(e.world.Starved()-r.earlier) <= e.profile.rounds.limit*float64(now-e.start) {
+		r.end = now + int64(e.profile.rounds.length)
 		return false
 	}
-	if time.Duration(now-r.end) > e.length(halfOfRun) { // its successes are rare, with or without faults
-		r.length = 0
-	}
-	return r.length > 0
+	r.givenUp = time.Duration(now-r.end) > e.length(halfOfRun)
+	return !r.givenUp
 }

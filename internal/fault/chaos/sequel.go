@@ -77,11 +77,11 @@ func (e *Engine) connectionsOver(links []link) (list []*simnet.Connection) {
 // lines. A pause makes all timers fire, so a checkpoint is taken during the stall however rare it is.
 func (e *Engine) crashAfterPause(pause *fault, d *sched.Stream) {
 	f := e.newSequel(pause, func(k *kind) bool { return k.aim == crashAtLine })
-	if f == nil || e.mix.share(f.kind) == 0 {
+	if f == nil || e.share(f.kind) == 0 {
 		return
 	}
 	f.order = pause.order
-	downtime := e.mix.duration(d)
+	downtime := e.profile.duration(d)
 	if pause.leadsToCrash() {
 		downtime = min(downtime, pause.duration)
 	}
@@ -95,4 +95,4 @@ func (e *Engine) crashAfterPause(pause *fault, d *sched.Stream) {
 
 // leadsToCrash reports whether a pause at a line only prepares a crash. It is then short, so that
 // a run reaches many of a large program's lines. Replicas with disks get long pauses in other runs.
-func (f *fault) leadsToCrash() bool { return f.e.crashesPauses && writesDisk(f.order[0]) }
+func (f *fault) leadsToCrash() bool { return f.e.profile.crashesPauses && writesDisk(f.order[0]) }

@@ -90,7 +90,7 @@ func (s *sequence) addPartition(hosts []Host, length time.Duration) time.Duratio
 // addKill adds a power loss or a crash, as preferred if the run allows it.
 func (s *sequence) addKill(h Host, downtime time.Duration, prefersPower bool) {
 	kinds := s.e.config.Kinds
-	mayCutPower := kinds&powerLosses != 0 && !s.e.sparesPower
+	mayCutPower := kinds&powerLosses != 0 && !s.e.profile.sparesPower
 	power := mayCutPower && (prefersPower || kinds&crashes == 0)
 	s.add(pick[uint8](power, powerLossesBit, crashesBit), []Host{h}, func(f *fault) {
 		f.interrupt(nil, killKind(power), f.order, downtime)

@@ -5,12 +5,13 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// Tally adds the faults of e, which may be nil, to t. A fault that kills hosts counts as its crashes
-// and power losses, unless it damages files.
+// Tally adds the profile and the faults of e, which may be nil, to t. A fault that kills hosts counts as
+// its crashes and power losses, unless it damages files.
 func (e *Engine) Tally(t *trial.Faults) {
 	if e == nil || e.config.repeats != nil {
 		return
 	}
+	t.Profile = e.had
 	for _, f := range e.begun {
 		switch {
 		case f.rots:

@@ -116,6 +116,7 @@ func (e *Engine) addKinds(t *target, h Host, v *track.Visit) {
 // Redraw is called when the run's random decisions change, on an engine that may be nil.
 func (e *Engine) Redraw() {
 	if e != nil {
+		e.drawLeanings()
 		e.aiming.key = e.draws("aim", 0).Uint64()
 	}
 }
@@ -127,8 +128,8 @@ func (e *Engine) updateRates() {
 	a.version++
 	for _, k := range a.kinds {
 		k.rate = 0
-		if share := e.mix.share(k.kind); share > 0 {
-			k.rate = aimedShare * k.aim.pace * share / float64(e.mix.interval) / float64(max(k.targets, minTargets))
+		if share := e.share(k.kind); share > 0 {
+			k.rate = aimedShare * k.aim.pace * share / float64(e.profile.interval) / float64(max(k.targets, minTargets))
 		}
 	}
 }
@@ -166,7 +167,7 @@ func (e *Engine) offerTarget(t *target, h Host, v *track.Visit, verdict *point.V
 		return
 	}
 	f, d := e.newFault(k, t.name, number), e.draws(string(t.name), number)
-	f.duration, f.order = e.mix.duration(d), []Host{h}
+	f.duration, f.order = e.profile.duration(d), []Host{h}
 	if k.atLines() && !f.admitAtLine(time.Duration(now-previous)) {
 		return
 	}

@@ -83,7 +83,7 @@ func (f *fault) awaitMessage(d *sched.Stream, accepts func(*simnet.Connection) b
 		complete(nil)
 		return
 	}
-	f.atMessage(d, f.order[0], min(f.e.mix.patience(d), f.remaining/2+1), accepts, func(c *simnet.Connection) {
+	f.atMessage(d, f.order[0], min(f.e.profile.patience(d), f.remaining/2+1), accepts, func(c *simnet.Connection) {
 		if !f.e.stopped {
 			complete(c)
 			f.e.attempt(f)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/dstkit/dst/internal/fault/point"
-	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
 )
 
@@ -67,10 +66,6 @@ func (f *fault) prefer(suitable func(Host) bool) {
 	}
 }
 
-// blind reports whether this is one of the few seeds that ignore usage, so that a fault can also
-// hit the very first use of a facility.
-func (e *Engine) blind() bool { return e.draws("blind", 0).N(16) == 0 }
-
 // A mixInput is what the selection of kinds depends on, apart from the seed.
 type mixInput struct {
 	used     usage
@@ -80,7 +75,7 @@ type mixInput struct {
 // adaptMix selects the run's kinds among those that can have an effect. The selection changes only
 // when the workload starts to use another facility.
 func (e *Engine) adaptMix() {
-	if e.style == onlyPauses {
+	if e.had == onlyPauses {
 		return
 	}
 	used, possible := e.usage(), timed(e.possible())
@@ -89,21 +84,22 @@ func (e *Engine) adaptMix() {
 	}
 	e.adapted = mixInput{used, possible}
 	candidates := slices.DeleteFunc(slices.Clone(possible), func(k *kind) bool { return k.affects&^used != 0 })
-	if len(candidates) == 0 || e.blind() {
+	if len(candidates) == 0 || e.profile.blind {
 		candidates, used = slices.Clone(possible), everything
 	}
 	candidates = e.sparing(candidates)
-	if e.style == onlySequences && slices.ContainsFunc(candidates, (*kind).isSequence) {
-		candidates = slices.DeleteFunc(candidates, func(k *kind) bool { return !k.isSequence() })
+	if slices.ContainsFunc(candidates, e.profile.isMain) {
+		candidates = slices.DeleteFunc(candidates, func(k *kind) bool { return !e.profile.isMain(k) })
+		e.had = e.profile.name
 	}
-	selected := e.drawMix(candidates, used).selection
+	selected, _ := e.drawMix(candidates, used)
 	if used&diskWrites != 0 {
 		e.favorPowerLosses(&selected, candidates)
 	}
-	if !slices.Equal(selected.kinds, e.mix.kinds) {
+	if !slices.Equal(selected.kinds, e.selection.kinds) {
 		e.world.Logf("chaos: selected %s", join(selected.kinds))
 	}
-	e.mix.selection = selected
+	e.selection = selected
 	e.aiming.current = false
 }
 
@@ -112,32 +108,20 @@ func (e *Engine) adaptMix() {
 func (e *Engine) favorPowerLosses(s *selection, candidates []*kind) {
 	k := kindOfBit(powerLossesBit)
 	missing := len(s.kinds) > 0 && slices.Contains(candidates, k) && !slices.Contains(s.kinds, k)
-	if !missing || !e.has(profiles) || mayReplicate(e) || e.draws("more power losses", 0).N(8) == 0 {
-		return
+	if missing && e.profile.morePower && !mayReplicate(e) {
+		s.add(k, s.sum)
 	}
-	s.kinds = append(s.kinds, k)
-	s.weights = append(s.weights, s.sum)
-	s.sum *= 2
 }
 
-// sparesProcesses reports whether the run gives up the kinds that end processes. A fifth of the seeds do
-// if a restart would erase damage that a check looks for. It also returns the stream for related draws.
-func (e *Engine) sparesProcesses() (bool, *sched.Stream) {
-	d := e.draws("no restarts", 0)
-	return e.config.KeepsDamage && d.N(5) == 0, d
-}
-
-// sparing returns the candidates for a mix. It applies sparesProcesses, provided that other kinds can do
-// damage.
+// sparing returns the candidates for a mix. It applies profile.sparesProcesses, provided that other
+// kinds can do damage.
 func (e *Engine) sparing(candidates []*kind) []*kind {
-	spares, d := e.sparesProcesses()
-	if !spares {
+	if !e.profile.sparesProcesses {
 		return candidates
 	}
 	rest := slices.DeleteFunc(slices.Clone(candidates), (*kind).endsProcesses)
-	// Disk errors have a low weight, so they get half of these seeds to themselves.
 	disks := slices.DeleteFunc(slices.Clone(rest), func(k *kind) bool { return badDisks&(1<<k.bit) == 0 })
-	if len(disks) > 0 && d.N(2) == 0 {
+	if len(disks) > 0 && e.profile.onlyDiskErrors {
 		return disks
 	}
 	return pick(slices.ContainsFunc(rest, func(k *kind) bool { return k.aim != nil }), rest, candidates)
