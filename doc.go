@@ -73,6 +73,7 @@
 //	-dst.part=3/8      DST_PART=3/8       run the third of eight shards
 //	-dst.stalls        DST_STALLS=1       stall goroutines as a busy machine does ([MaxStall])
 //	-dst.schedule=pos  DST_SCHEDULE=pos   use this scheduling strategy ([Schedule])
+//	-dst.profile=lines DST_PROFILE=lines  use this profile of [World.Chaos]: see docs/chaos.md
 //	-dst.shrink=1m     DST_SHRINK=1m      limit the diagnosis of each test's failures; 0 disables it
 //	-dst.verify        DST_VERIFY=1       confirm a fix with the saved failures and enough fresh seeds
 //	-dst.mutate        DST_MUTATE=1       report whether the test detects planted faults

@@ -12,11 +12,12 @@ import (
 type Report struct {
 	Package  string   `json:"package"`
 	Test     string   `json:"test"`
-	Seed     uint64   `json:"seed"`            // the seed that is described
-	Seeds    []uint64 `json:"seeds,omitempty"` // all that failed for the same cause, in its first report
-	Ran      uint64   `json:"ran"`             // seeds
-	Saved    string   `json:"saved,omitempty"` // the name of the saved failure that ran instead of Seed
-	Expected bool     `json:"-"`               // by ExpectFailure
+	Seed     uint64   `json:"seed"`              // the seed that is described
+	Seeds    []uint64 `json:"seeds,omitempty"`   // all that failed for the same cause, in its first report
+	Ran      uint64   `json:"ran"`               // seeds
+	Saved    string   `json:"saved,omitempty"`   // the name of the saved failure that ran instead of Seed
+	Profile  string   `json:"profile,omitempty"` // of Chaos, in the run that is described
+	Expected bool     `json:"-"`                 // by ExpectFailure
 
 	Failures  []event.Failure `json:"failures"`          // of Seed's own run; at least one
 	Omitted   int             `json:"omitted,omitempty"` // further failures

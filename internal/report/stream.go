@@ -66,6 +66,7 @@ type Seed struct {
 	Notices  []notice.ID     `json:"notices,omitempty"`
 	CutShort bool            `json:"cutShort,omitempty"` // by a known failure
 	Strategy string          `json:"strategy,omitempty"`
+	Profile  string          `json:"profile,omitempty"` // of Chaos
 
 	Fingerprint uint64        `json:"fingerprint,string"`
 	Steps       uint64        `json:"steps"`
@@ -75,7 +76,7 @@ type Seed struct {
 
 // SeedOf returns the result of a run.
 func SeedOf(o *trial.Outcome, saved bool) Seed {
-	s := Seed{Seed: o.Seed(), Saved: saved, Verdict: Passed, Failures: o.Failures, Gaps: o.Gaps, Strategy: o.Strategy()}
+	s := Seed{Seed: o.Seed(), Saved: saved, Verdict: Passed, Failures: o.Failures, Gaps: o.Gaps, Strategy: o.Strategy(), Profile: o.Faults.Profile}
 	s.Fingerprint, s.Steps, s.Elapsed, s.Stalled = o.Fingerprint(), o.Steps(), o.Elapsed(), o.Stalled()
 	for _, n := range o.Notices {
 		if !slices.Contains(s.Notices, n.ID) {

@@ -82,6 +82,7 @@ func (r *Report) Block() string {
 	for _, hint := range r.Hints {
 		b.add("possibly unrelated, ", hint.Text())
 	}
+	b.add("Chaos profile: ", r.Profile)
 	b.add("rerun: ", r.Rerun)
 	b.add("rerun minimized: ", r.RerunMinimized)
 	b.add("continue minimizing: ", r.Continue)
@@ -124,6 +125,7 @@ func (r *Report) detail() (lines string) {
 // Text formats the report as a file, with everything that is known about the original run.
 func (r *Report) Text(o *trial.Outcome) string {
 	b := block{r.Test, fmt.Sprintf("seed %d, fingerprint %#016x, %d steps, %v of virtual time, schedule %s", r.Seed, o.Fingerprint(), o.Steps(), o.Elapsed(), o.Strategy())}
+	b.add("Chaos profile: ", r.Profile)
 	b.add("rerun: ", r.Rerun)
 	b.add("packets: ", r.Packets)
 	b.add("page: ", r.Page)

@@ -111,6 +111,10 @@ var (
 		"%s left out %s to save time; seeds 1, 41, 81 and so on always include that")
 	NoFaults = define("no-faults", Doubt,
 		"Chaos injected no fault in %d seeds; it returns at once, so keep the workload running or call Faults.Wait (dst.AllowMissed accepts this)")
+	ProfileWithoutChaos = define("profile-without-chaos", Doubt,
+		"the profile %q had no effect, since the test did not call World.Chaos")
+	ProfileRuledOut = define("profile-ruled-out", Doubt,
+		"Chaos used the profile %q, since %q needs %s")
 	DiskNeverFull = define("disk-never-full", Doubt,
 		"FullDisks could fail no write, since none needed a new block of 4 KiB; write more, or add FailingDisks")
 	ProbesUnknown = define("probes-unknown", Doubt,

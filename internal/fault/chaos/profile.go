@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -80,11 +81,11 @@ func CheckProfile(name string) error {
 }
 
 // ExplainProfile returns why a run has had another profile than the selected one, or none.
-func ExplainProfile(selected, had string) string {
+func ExplainProfile(selected, had string) notice.Notice {
 	if had == "" {
-		return fmt.Sprintf("the profile %q had no effect, since the test did not call World.Chaos", selected)
+		return notice.ProfileWithoutChaos.With(selected)
 	}
-	return fmt.Sprintf("Chaos used the profile %q, since %q needs %s", had, selected, presetNamed(selected).needs)
+	return notice.ProfileRuledOut.With(had, selected, presetNamed(selected).needs)
 }
 
 // A profile is the mode of a seed: all that it decides once for a call of Chaos.

@@ -133,6 +133,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	}
 	opts.Schedule, opts.Twice = cmp.Or(set.Schedule, opts.Schedule), opts.Twice || set.Check
 	opts.Stalls = cmp.Or(set.Stalls, opts.Stalls)
+	opts.Profile = cmp.Or(set.Profile, opts.Profile)
 	count, _ := calls.LoadOrStore(t, new(atomic.Int32))
 	t.Cleanup(func() { calls.Delete(t) })
 	h := &harness{

@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
@@ -72,6 +73,7 @@ func (h *harness) request(in input) trial.Input {
 	req := trial.Input{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
 	if in.file.Version == 1 { // has no schedule
 		req.Mode = h.opts.Mode
+		req.Profile = in.file.Profile
 	}
 	req.FormerNumbers = in.file.FormerNumbers && in.Seed == in.file.Seed
 	req.FormerChaos = in.file.FormerChaos && in.Seed == in.file.Seed
@@ -252,6 +254,9 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	in.start = r.start
 	r.input = in
 	o := r.out
+	if req.Profile != "" && req.Profile != o.Faults.Profile && o.Returned {
+		o.Notices.Add(chaos.ExplainProfile(req.Profile, o.Faults.Profile))
+	}
 	// An expected failure must not hide those that are found from here on.
 	var expected []event.Failure
 	if o.Expected {

@@ -12,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/sweep/artifact"
@@ -27,6 +28,7 @@ import (
 //	chaos 2
 //	the lines of a sched.Plan
 //	schedule pos
+//	profile lines
 //	stalls 50ms
 //	binary 5f1c2a9e0b7d4c33 "postgres"
 //	real entry 0000000000000000 "/usr/lib/ssl/openssl.cnf"
@@ -38,8 +40,8 @@ import (
 // version 8 faults of datagrams, and version 9 "real" lines. Version 10 has the same lines, for a run
 // with other random numbers: see [trial.Mode.FormerNumbers]. A run with the former ones is written as
 // the oldest version from 4 on that can hold it. Version 11 adds steps at lines, stalls and damaged
-// files, and is for a run without [trial.Mode.FormerChaos]. Version 12 adds quirks, and is for a run
-// without [trial.Mode.Tidy]. Any line may be or end with a comment.
+// files, and is for a run without [trial.Mode.FormerChaos]. Version 12 adds quirks and a selected
+// profile, and is for a run without [trial.Mode.Tidy]. Any line may be or end with a comment.
 const (
 	version         = 12
 	linesVersion    = 11
@@ -53,6 +55,7 @@ const (
 	headerLine      = "dst saved failure %d"
 	rateLine        = "# under %d of %d seeds"
 	schedulePrefix  = "schedule "
+	profilePrefix   = "profile "
 	stallsPrefix    = "stalls "
 	binaryLine      = "binary %s %q"
 	binaryPrefix    = "binary "
@@ -117,6 +120,11 @@ func (s *Failure) parse(content string) error {
 		case strings.HasPrefix(line, schedulePrefix):
 			s.Schedule = strings.TrimSpace(strings.TrimPrefix(line, schedulePrefix))
 			if err := sched.CheckStrategy(s.Schedule); err != nil {
+				return fmt.Errorf("line %d: %w", i+1, err)
+			}
+		case strings.HasPrefix(line, profilePrefix):
+			s.Profile = strings.TrimSpace(strings.TrimPrefix(line, profilePrefix))
+			if err := chaos.CheckProfile(s.Profile); err != nil {
 				return fmt.Errorf("line %d: %w", i+1, err)
 			}
 		case strings.HasPrefix(line, stallsPrefix):
@@ -224,6 +232,9 @@ func (s *Failure) Write() error {
 	b.WriteString(s.body)
 	if s.Schedule != "" {
 		b.WriteString(schedulePrefix + s.Schedule + "\n")
+	}
+	if s.Profile != "" {
+		b.WriteString(profilePrefix + s.Profile + "\n")
 	}
 	if s.Stalls.Set {
 		b.WriteString(stallsPrefix + s.Stalls.Max.String() + "\n")

@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -28,6 +29,7 @@ type Settings struct {
 	Check, Mutate, Verify, Points                bool
 	Shrink, Stop, Time                           time.Duration
 	Schedule, Trace, Pcap, Events, Compare, JSON string
+	Profile                                      string
 	Stalls                                       trial.Stalls
 	Known                                        *regexp.Regexp // or nil
 	Notices                                      notice.Policy
@@ -58,6 +60,7 @@ func init() {
 		"part":     "run this `shard` of the requested seeds: 3/8 is the third of eight",
 		"workers":  "run sweeps and minimize failures in `n` processes; 0 uses only the test process",
 		"schedule": "use this scheduling `strategy` for every seed",
+		"profile":  "use this `profile` of Chaos for every seed",
 		"shrink":   "limit the diagnosis of each test's failures to this `duration`; 0 disables it",
 		"stop":     "stop at a debugger breakpoint at this virtual `time`, such as 3.239ms",
 		"trace":    "save each seed's trace in this `directory`, or compare it with the trace saved there",
@@ -91,7 +94,7 @@ func Load() (Settings, error) {
 	const onOrOff = "true, false or a number"
 	s := Settings{
 		Choice:   dialect.Choice{Seed: lookup("seed"), Seeds: lookup("seeds"), From: lookup("from"), Part: lookup("part")},
-		Schedule: lookup("schedule").Text, Trace: lookup("trace").Text, Pcap: lookup("pcap").Text,
+		Schedule: lookup("schedule").Text, Profile: lookup("profile").Text, Trace: lookup("trace").Text, Pcap: lookup("pcap").Text,
 		Events: lookup("events").Text, Compare: lookup("compare").Text, JSON: lookup("json").Text,
 
 		Verbose: number(&err, "v", level, onOrOff),
@@ -128,6 +131,9 @@ func Load() (Settings, error) {
 		if err := sched.CheckStrategy(s.Schedule); err != nil {
 			return s, fmt.Errorf("%s: %w", lookup("schedule").Source, err)
 		}
+	}
+	if err := chaos.CheckProfile(s.Profile); err != nil {
+		return s, fmt.Errorf("%s: %w", lookup("profile").Source, err)
 	}
 	return s, err
 }

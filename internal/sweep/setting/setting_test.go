@@ -26,7 +26,7 @@ func TestLevels(t *testing.T) {
 }
 
 func TestInvalid(t *testing.T) {
-	for name, text := range map[string]string{"v": "loud", "workers": "5000", "shrink": "-1ns", "stop": "3", "schedule": "none"} {
+	for name, text := range map[string]string{"v": "loud", "workers": "5000", "shrink": "-1ns", "stop": "3", "schedule": "none", "profile": "none"} {
 		flags[name] = text
 		if _, err := Load(); err == nil || !strings.HasPrefix(err.Error(), "-dst."+name+"="+text+": ") {
 			t.Errorf("-dst.%s=%s: got error %v", name, text, err)

@@ -37,6 +37,9 @@ func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
 	if set.Schedule != "" {
 		flags += " -dst.schedule=" + set.Schedule
 	}
+	if set.Profile != "" {
+		flags += " -dst.profile=" + set.Profile
+	}
 	if set.Known != nil { // checks go on after a known failure
 		flags += " " + rerun.Word("-dst.known="+set.Known.String())
 	}

@@ -91,7 +91,7 @@ func TestChattyHostKeepsFaultsInReport(t *testing.T) {
 }
 
 func TestExcerptEndsAtFailure(t *testing.T) {
-	child.Run(t, "chatty", "-dst.seed=1").Has(t, "the last line before the failure\n        rerun:")
+	child.Run(t, "chatty", "-dst.seed=1").Has(t, "the last line before the failure\n        Chaos profile: ")
 }
 
 func TestReplicasShareRow(t *testing.T) {
