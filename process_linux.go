@@ -11,6 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/antithesis"
 	"github.com/dstkit/dst/internal/check/panics"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	_ "github.com/dstkit/dst/internal/hostdeps" // the linker looks for it
@@ -57,8 +58,20 @@ func (s *system) init(w *World) {
 		if gap := [2]string{name, detail}; !listed[gap] {
 			listed[gap] = true
 			w.out.Gaps = append(w.out.Gaps, fmt.Sprintf("host %s: %s: %s", m.Name(), name, detail))
-			w.warn(notice.NotSimulated.With(notice.Host(m.Name()), name, detail))
 		}
+		w.warn(notice.NotSimulated.With(notice.Host(m.Name()), name, detail, callSite()))
+	}
+}
+
+// callSite returns a clause with the innermost lines of the program on the calling goroutine's stack.
+func callSite() string {
+	switch stack := event.Callers(); len(stack) {
+	case 0:
+		return ""
+	case 1:
+		return fmt.Sprintf(", called at %v", stack[0])
+	default: // the first may be in a helper
+		return fmt.Sprintf(", called at %v from %v", stack[0], stack[1])
 	}
 }
 

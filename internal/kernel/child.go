@@ -134,7 +134,8 @@ func (e *ExecError) Is(target error) bool {
 // refuseExec reports a program that is not registered.
 func (p *Process) refuseExec(call, name string) error {
 	if p != nil && !p.dead {
-		p.unsupported(syscall.SYS_EXECVE, 0, call+" of "+name+", which is not a registered program")
+		g := gap{trap: syscall.SYS_EXECVE, selector: name}
+		_ = p.react(refusalOfCall(g.trap), g, call+" of "+name+", which is not a registered program", 0)
 	}
 	return &ExecError{call, name}
 }

@@ -4,6 +4,7 @@ package kernel
 
 import (
 	"cmp"
+	"runtime"
 	"slices"
 	"syscall"
 )
@@ -199,9 +200,12 @@ type gap struct {
 	trap     uintptr
 	selector string
 	value    uint64
+	callers  [gapFrames]uintptr // a program may do without a feature in one place, and need it in another
 }
 
-// react applies r, which may be nil, and returns the call's errno. Each gap is noted once.
+const gapFrames = 32
+
+// react applies r, which may be nil, and returns the call's errno. Each gap is noted once for each stack.
 func (p *Process) react(r *refusal, g gap, detail string, errno syscall.Errno) syscall.Errno {
 	if p.guest != nil {
 		if r == nil {
@@ -214,6 +218,7 @@ func (p *Process) react(r *refusal, g gap, detail string, errno syscall.Errno) s
 			return errno
 		}
 	}
+	runtime.Callers(2, g.callers[:])
 	if g.machine = p.m.sm.ID(); !p.k.reported[g] {
 		p.k.reported[g] = true
 		if p.k.Unsupported != nil {

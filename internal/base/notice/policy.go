@@ -44,10 +44,13 @@ func ParsePolicy(list string) (Policy, error) {
 	return p, nil
 }
 
+// Names reports whether the policy has an entry of its own for an ID.
+func (p Policy) Names(id ID) bool { return p[id] != "" }
+
 // Action returns the action for the notices with an ID.
 func (p Policy) Action(id ID) Action {
-	if action, named := p[id]; named {
-		return action
+	if p.Names(id) {
+		return p[id]
 	}
 	if p[all] == Hide || p[all] == Fail && id.class() == Doubt {
 		return p[all]
@@ -55,13 +58,13 @@ func (p Policy) Action(id ID) Action {
 	return Show
 }
 
-const usage = `A notice is a message that a test gets although it may pass. It ends with its ID in brackets.
+const usage = `A notice is a message that a test gets although it may pass. Its ID follows it in brackets.
 The flag -dst.notices, or DST_NOTICES, says what becomes of each:
 
 	dst test ./... -dst.notices=all=fail,costly-seed=show,shard=hide
 
-The ID all stands for those that the list does not name. With all=fail, the notices that are
-marked * are only shown, since they confirm a choice of yours or accompany a failure.
+The ID all stands for those that the list does not name. The entry all=fail leaves out the notices
+that are marked *, since they confirm a choice of yours or only accompany a failure.
 
 `
 

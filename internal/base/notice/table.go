@@ -126,7 +126,7 @@ var (
 	RealDisk = define("real-disk", Doubt,
 		"C code on %v used the real disk, which all seeds share, while Go used the simulated one, so faults did not reach its files; %s")
 	NotSimulated = define("not-simulated", Hint,
-		"not simulated: %v: %s: %s")
+		"not simulated: %v: %s: %s%s")
 )
 
 // Package cluster.
@@ -183,6 +183,8 @@ var (
 		"%s: expected the directory testdata, as when this binary was built, found none under %s; %s")
 	NothingToVerify = define("nothing-to-verify", Doubt,
 		"-dst.verify: tests without saved failures have nothing to verify, and ran their usual seeds")
+	VerifyWithProfile = define("verify-with-profile", Doubt,
+		"-dst.verify has no conclusion about the whole test, since all fresh seeds had the profile %q")
 	VerifySkipped = define("verify-skipped", Doubt,
 		"-dst.verify has no conclusion, since %d of %s were skipped")
 )
@@ -195,7 +197,7 @@ var (
 		"seeds %s, shard %d of %d (%s): %s\nThe other seeds run only if the other shards run the same tests. If they do not, set DST_PART=1/1.")
 	DoubtfulSetting = define("doubtful-setting", Doubt,
 		"%s")
-	NoSeeds = define("no-seeds", Doubt,
+	NoSeeds = define("no-seeds", Routine,
 		"tests with no seeds to run and no saved failures were skipped")
 	SeedsExcluded = define("seeds-excluded", Doubt,
 		"tests of which -run or -skip excluded every seed were skipped")

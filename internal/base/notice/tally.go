@@ -19,7 +19,8 @@ type Tally struct {
 	Seed    uint64   `json:"seed,omitempty"` // the first
 	Details []Detail `json:"details,omitempty"`
 
-	Harmless bool `json:"harmless,omitempty"` // it is a hint that a passing run has had
+	Action   Action `json:"action,omitempty"`   // once the test has ended
+	Harmless bool   `json:"harmless,omitempty"` // it is a hint that a passing run has had
 }
 
 // A Detail is a [Notice.Detail], with the first seed that had it.

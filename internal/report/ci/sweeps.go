@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report"
@@ -30,6 +31,9 @@ func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 		i := slices.IndexFunc(r.Tests, func(t Test) bool { return t.Package == e.Package && t.Name == e.Test })
 		if i < 0 {
 			i, r.Tests = len(r.Tests), append(r.Tests, Test{e.Package, e.Test, true})
+		}
+		if e.Sweep != nil {
+			r.addNotices(r.Tests[i], e.Sweep.Notices)
 		}
 		switch unfinished[i] = e.Sweep == nil; {
 		case e.Ended != nil && e.Ended.Verdict == report.Crashed && len(e.Ended.Failures) > 0: // it has no report
@@ -56,6 +60,19 @@ func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 	}
 	r.Kinds = []Kind{{Rule: sweepRule, Findings: findings}}
 	return r
+}
+
+// addNotices adds the notices of a test, as errors if they have failed it.
+func (r *Run) addNotices(test Test, notices notice.Tallies) {
+	for _, n := range notices {
+		switch n.Action {
+		case notice.Show:
+			r.Notices = append(r.Notices, test.Package+" "+test.Name+": "+n.Text())
+		case notice.Fail:
+			r.omit(ToolError, test, n.Text())
+		case notice.Hide:
+		}
+	}
 }
 
 // conclusive reports whether a run has passed or failed. A test without such a run is skipped.

@@ -39,6 +39,8 @@ func TestJUnitPassesOnlyWhatPassed(t *testing.T) {
 		{`"verdict":"known"`, "", `skipped="1" errors="0"`},
 		{`"verdict":"passed","replay":"lost"`, "", `skipped="1" errors="0"`},
 		{`"verdict":"crashed","failures":[{"message":"killed"}]`, "", `skipped="0" errors="1"`},
+		{`"verdict":"passed"`, `"notices":[{"id":"shard","message":"half","action":"show"}]`, `p TestA: half [shard]`},
+		{`"verdict":"passed"`, `"notices":[{"id":"shard","message":"half","action":"fail"}]`, `message="incomplete: half [shard]"`},
 		{`"verdict":"passed"`, `"otherFailure":true`, `skipped="0" errors="1"`},
 	} {
 		stream := prefix + `"ended":{` + c.ended + `}}` + prefix + `"sweep":{` + c.sweep + `}}`

@@ -214,9 +214,8 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		h.conclude()
 	}
 	h.noticeExpense()
-	if opts.Expect == nil { // failing runs end early, so they miss probes
-		h.noticeSeeds()
-	} else if !t.Failed() {
+	h.noticeSeeds()
+	if opts.Expect != nil && !t.Failed() {
 		h.noticeUnexpected()
 	}
 	h.finish(stopped)
@@ -367,6 +366,8 @@ func (h *harness) conclude() {
 		h.concludeKnown()
 	case h.verified != "" && n.Skipped > 0:
 		h.notice(notice.VerifySkipped.With(n.Skipped, text.Count(n.Ran, "seed")))
+	case h.verified != "" && h.opts.Profile != "":
+		h.notice(notice.VerifyWithProfile.With(h.opts.Profile))
 	case h.verified != "" && n.Ran == h.sweep.Seeds.Len():
 		h.show(h.verified)
 	case h.requested && n.Ran > 1:

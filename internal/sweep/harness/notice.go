@@ -41,22 +41,39 @@ func (h *harness) noticeBetweenRuns(n notice.Notice) {
 // shows reports whether notices with an ID are shown as such. Those that fail a test are its errors.
 func (h *harness) shows(id notice.ID) bool { return h.set.Notices.Action(id) == notice.Show }
 
+// action returns what becomes of a tally. A hint goes with a failure, and a seed's notice in a test with
+// ExpectFailure may be an effect of its bug, so those count only if the user names them.
+func (h *harness) action(t *notice.Tally) notice.Action {
+	mayBeEffect := h.opts.Expect != nil && t.Seeds > 0 && t.ID != notice.PacketsMissing.ID
+	if (t.ID.IsHint() || mayBeEffect) && !h.set.Notices.Names(t.ID) {
+		return notice.Hide
+	}
+	return h.set.Notices.Action(t.ID)
+}
+
+// showTallies shows those of some tallies that the user wants to see.
+func (h *harness) showTallies(tallies notice.Tallies) {
+	for _, t := range tallies {
+		if h.action(t) == notice.Show {
+			h.show(t.Text())
+		}
+	}
+}
+
 // noticeSeeds shows the notices of the seeds, and those that follow from their probes.
 func (h *harness) noticeSeeds() {
 	h.t.Helper()
 	all := &h.sweep.Count.Notices
-	pending := slices.DeleteFunc(slices.Clone(*all), func(t *notice.Tally) bool { return t.Seeds == 0 || t.ID.IsHint() })
-	coverage.Check(h.t, h.sweep.Probes, h.opts.Missed, func(n notice.Notice) {
-		t := all.Add(n)
-		if !slices.Contains(pending, t) {
-			pending = append(pending, t)
-		}
-	})
-	for _, t := range pending {
-		if h.shows(t.ID) {
-			h.show(t.Text())
-		}
+	pending := slices.DeleteFunc(slices.Clone(*all), func(t *notice.Tally) bool { return t.Seeds == 0 })
+	if h.opts.Expect == nil { // failing runs end early, so they miss probes
+		coverage.Check(h.t, h.sweep.Probes, h.opts.Missed, func(n notice.Notice) {
+			t := all.Add(n)
+			if !slices.Contains(pending, t) {
+				pending = append(pending, t)
+			}
+		})
 	}
+	h.showTallies(pending)
 }
 
 // noticeUncounted shows what the summary of a sweep would, for the runs that none covers: saved
@@ -82,21 +99,11 @@ func (h *harness) noticeUncounted(r *run) {
 		h.sweep.Count.Notices.Add(n)
 		tallies.Add(n).AddDetail(r.Seed, n.Detail)
 	}
-	for _, t := range tallies {
-		if h.shows(t.ID) && !t.ID.IsHint() {
-			h.show(t.Text())
-		}
-	}
+	h.showTallies(tallies)
 }
 
 // noticeUnexpected shows the failures that have followed those of ExpectFailure, and do not match it.
-// Of the seeds' own notices, only that about a capture is not a likely effect of the failure.
 func (h *harness) noticeUnexpected() {
-	for _, t := range h.sweep.Count.Notices {
-		if t.ID == notice.PacketsMissing.ID && h.shows(t.ID) {
-			h.show(t.Text())
-		}
-	}
 	for _, g := range h.sweep.LaterGroups() {
 		if !h.opts.Expect.MatchString(g.Message) {
 			h.notice(notice.UnexpectedFailure.With(g.Mildest, g.Message))
@@ -112,17 +119,23 @@ func (h *harness) failForNotices() {
 		h.sweep.Count.Notices.Add(n)
 	}
 	for _, t := range h.sweep.Count.Notices {
-		if h.set.Notices.Action(t.ID) == notice.Fail {
-			h.t.Errorf("dst: %s%s", forbidden, text.Printable(t.Text()))
+		t.Action = h.action(t)
+		if t.Action != notice.Fail {
+			continue
 		}
+		message := forbidden + t.Text()
+		if t.Seeds > 0 {
+			message += fmt.Sprintf("\nrerun: %s -dst.seed=%d", h.commands.Rerun, t.Seed)
+		}
+		h.t.Errorf("dst: %s", text.Printable(message))
 	}
 }
 
 const forbidden = "-dst.notices makes this a failure: "
 
-// hintsOf returns the hints for the report of a run.
+// hintsOf returns the hints for the report of a run. Those that the user names are ordinary notices.
 func (h *harness) hintsOf(o *trial.Outcome) notice.List {
-	return slices.DeleteFunc(o.Notices.Hints(), func(n notice.Notice) bool { return !h.shows(n.ID) })
+	return slices.DeleteFunc(o.Notices.Hints(), func(n notice.Notice) bool { return !h.shows(n.ID) || h.set.Notices.Names(n.ID) })
 }
 
 // clearHints marks the hints of a failed run as harmless if its seed passes with them without faults.
@@ -144,7 +157,7 @@ func (h *harness) clearHints(r *run) {
 // -dst.notices allows them. It runs in the supervisor.
 func checkPackage(all []*sweep.Sweep) (ok bool) {
 	ok = true
-	policy := setting.NoticesOfArgs()
+	policy, _ := setting.Notices() // the tests have accepted it
 	for _, n := range slices.Concat(saved.Unclaimed(all), saved.MissingTestdata()) {
 		switch policy.Action(n.ID) {
 		case notice.Show:

@@ -254,7 +254,8 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	in.start = r.start
 	r.input = in
 	o := r.out
-	if req.Profile != "" && req.Profile != o.Faults.Profile && o.Returned {
+	selectsProfile := req.Profile != "" && in.file == nil
+	if selectsProfile && req.Profile != o.Faults.Profile && o.Returned {
 		o.Notices.Add(chaos.ExplainProfile(req.Profile, o.Faults.Profile))
 	}
 	// An expected failure must not hide those that are found from here on.

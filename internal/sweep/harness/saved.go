@@ -116,9 +116,9 @@ func defaultSteps(p *sched.Plan) (n uint64) {
 }
 
 // rate returns how often seeds have failed for a report's cause. A list of seeds is no sample: they were
-// probably chosen because they fail.
+// probably chosen because they fail. Neither are the seeds of one profile.
 func (h *harness) rate(rep *report.Report) saved.Rate {
-	if len(h.sweep.Seeds) != 1 {
+	if len(h.sweep.Seeds) != 1 || h.opts.Profile != "" {
 		return saved.Rate{}
 	}
 	return saved.Rate{Failed: uint64(len(h.sweep.SeedsOf(rep))), Ran: h.sweep.Count.Ran}

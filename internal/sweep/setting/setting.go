@@ -114,9 +114,9 @@ func Load() (Settings, error) {
 		}
 	}
 	var invalid error
-	s.Notices, invalid = notice.ParsePolicy(lookup("notices").Text)
+	s.Notices, invalid = Notices()
 	if invalid != nil {
-		return s, fmt.Errorf("%s: %w", lookup("notices").Source, invalid)
+		return s, fmt.Errorf("-dst.notices or DST_NOTICES: %w", invalid)
 	}
 	if d := number(&err, "stalls", trial.ParseMaxStall, "true, false or a bound such as 200ms"); d != Unset {
 		s.Stalls = trial.StallsUpTo(d)
@@ -138,22 +138,22 @@ func Load() (Settings, error) {
 	return s, err
 }
 
-// NoticesOfArgs returns the value of -dst.notices in a process that never parses its flags. The
-// tests report an invalid one.
-func NoticesOfArgs() notice.Policy {
-	list := lookup("notices").Text
-	for i, arg := range os.Args {
+// Notices returns the policy of DST_NOTICES and of each -dst.notices, which add up. It reads the
+// arguments itself, since the supervisor never parses its flags.
+func Notices() (notice.Policy, error) {
+	lists := []string{os.Getenv(dialect.Variable("notices"))}
+	for i, arg := range commandLine {
 		name, value, joined := strings.Cut(arg, "=")
 		switch {
 		case name != "-dst.notices" && name != "--dst.notices":
 		case joined:
-			list = value
-		case i+1 < len(os.Args):
-			list = os.Args[i+1]
+			lists = append(lists, value)
+		case i+1 < len(commandLine):
+			lists = append(lists, commandLine[i+1])
 		}
 	}
-	policy, _ := notice.ParsePolicy(list)
-	return policy
+	lists = append(lists, flags["notices"]) // which a TestMain may have set
+	return notice.ParsePolicy(strings.Join(lists, ","))
 }
 
 // Untraced reports whether it is certain that no debugger is attached to this process.

@@ -14,9 +14,13 @@ import (
 // another program.
 func byGoTest() bool { return len(os.Args) > 1 && strings.HasPrefix(os.Args[1], "-test.") }
 
+// commandLine is the result of CompleteArgs, even if tests replace os.Args.
+var commandLine []string
+
 // CompleteArgs moves the flags of [rerun.Flags] to the command line. They follow the first flag of
 // go test, which has its value in the same word, and precede those that the user put after the packages.
 func CompleteArgs() {
+	defer func() { commandLine = os.Args }()
 	if !byGoTest() {
 		return
 	}

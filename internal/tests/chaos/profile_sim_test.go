@@ -129,3 +129,21 @@ func TestDrawnProfileIsNotSaved(t *testing.T) {
 		t.Errorf("the saved failure names a profile:\n%s", saved)
 	}
 }
+
+// The seeds of one profile say nothing about the rate of a failure in all seeds.
+func TestSelectedProfileMeasuresNoRate(t *testing.T) {
+	const name = "fails after a pause"
+	dir := t.TempDir()
+	child.RunIn(t, dir, name, []string{"DST_SHRINK=1m"}, "-dst.profile=pauses", "-dst.seeds=30").Has(t, "a host was paused")
+	files, err := filepath.Glob(filepath.Join(dir, "testdata/dst/TestChild/*"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("got the saved failures %q, %v", files, err)
+	}
+	if saved := child.ReadFile(t, files[0]); strings.Contains(saved, " seeds\n") {
+		t.Errorf("the saved failure has a rate:\n%s", saved)
+	}
+
+	const fixed = "idle hosts"
+	child.RunIn(t, dir, fixed, nil, "-dst.seeds=kept").Passes(t).HasNot(t, "[profile-ruled-out]")
+	child.RunIn(t, dir, fixed, nil, "-dst.verify", "-dst.profile=fault-free").Passes(t).Says(t, "[verify-with-profile]").HasNot(t, "confidence")
+}

@@ -4,6 +4,7 @@ package sweeps
 
 import (
 	"encoding/json"
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -49,6 +50,57 @@ func init() {
 			}
 		})
 	}
+}
+
+// probeThenNeed probes for /sbin/ip at each boot, and needs a program after a crash.
+func probeThenNeed(program string) func(*testing.T) {
+	return func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a", func() error {
+				_ = exec.Command("/sbin/ip", "-V").Run()
+				if os.Mkdir("/dirty", 0o700) != nil && exec.Command(program, "repair").Run() != nil {
+					return errors.New("cannot recover")
+				}
+				select {}
+			})
+			w.Chaos(dst.Chaos{Kinds: dst.Crashes}).Wait()
+		})
+	}
+}
+
+func init() {
+	child.Tests["needs ip"] = probeThenNeed("/sbin/ip")
+	child.Tests["needs fsck"] = probeThenNeed("/sbin/fsck")
+	child.Tests["expected with notice"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			go w.Eventually("it ends", time.Hour, func() error { return errors.New("not yet") })
+			time.Sleep(time.Second)
+			if w.Seed() == 3 {
+				w.Failf("planted")
+			}
+		}, dst.ExpectFailure("planted"))
+	}
+}
+
+func TestHarmlessGapHidesNoOther(t *testing.T) {
+	newProject(t, "needs fsck").run().Has(t, "not simulated: host a: execve: fork/exec of /sbin/fsck").HasNot(t, "exec of /sbin/ip, which is not a registered program, called")
+	newProject(t, "needs ip").run().Has(t, "not simulated: host a: execve: fork/exec of /sbin/ip")
+}
+
+// The notices of a test with ExpectFailure may be effects of its bug, so they count only if named.
+func TestQuietNoticesCountIfNamed(t *testing.T) {
+	const id = "[open-eventually]"
+	child.Run(t, "expected with notice", "-dst.notices=all=fail").Passes(t).HasNot(t, id)
+	child.Run(t, "expected with notice", "-dst.notices=open-eventually=show").Passes(t).Says(t, id)
+	child.Run(t, "expected with notice", "-dst.notices=open-eventually=fail").Has(t, id)
+	newProject(t, "missing program").run("-dst.seeds=60", "-dst.shrink=0", "-dst.notices=not-simulated=show").Has(t, "[not-simulated]")
+}
+
+func TestListsOfNoticesAddUp(t *testing.T) {
+	child.Run(t, "exiting hosts", "-dst.notices=all=fail", "-dst.notices=shard=hide").Has(t, "[exit-stayed-down]", "rerun: ")
+	env := []string{"DST_NOTICES=all=fail"}
+	child.RunEnv(t, "exiting hosts", env, "-dst.notices=shard=hide").Has(t, "[exit-stayed-down]")
+	child.RunEnv(t, "exiting hosts", env, "-dst.notices=all=show").Passes(t)
 }
 
 func TestNoticeForSeveralHostsIsPrintedOnce(t *testing.T) {
