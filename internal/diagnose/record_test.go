@@ -1,8 +1,8 @@
 package diagnose
 
 // This file and encoding_test.go record the fixtures that scored_test.go replays. For that,
-// benchmarks/testdata/diagnosis/run adds them to the package with -overlay, so they use nothing
-// from the other tests.
+// a script adds them to the package with -overlay, so they use nothing from the other tests. See
+// testdata/scored/README.md.
 
 import (
 	"errors"

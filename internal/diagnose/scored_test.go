@@ -30,7 +30,7 @@ const (
 	extension = ".json.gz"
 )
 
-// TestScored explains the scored failures of benchmarks/testdata/diagnosis from their fixtures.
+// TestScored explains the scored failures from their fixtures. See testdata/scored/README.md.
 func TestScored(t *testing.T) {
 	if *recorded != "" {
 		eachFixture(t, *recorded, importFixture)
@@ -48,7 +48,7 @@ func TestScored(t *testing.T) {
 		}
 		want, err := os.ReadFile(golden)
 		if diff := cmp.Diff(string(want), got); err != nil || diff != "" {
-			t.Errorf("explanation (-want +got), error %v:\n%s\nIf it is no worse by the benchmark's rubric, run with -update.", err, diff)
+			t.Errorf("explanation (-want +got), error %v:\n%s\nIf it is no worse by the rubric in testdata/scored/README.md, run with -update.", err, diff)
 		}
 	})
 }

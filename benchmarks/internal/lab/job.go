@@ -20,7 +20,6 @@ type Job struct {
 	Budget time.Duration
 	Output string // the path of the output files, without .stdout and .stderr
 
-	WithBuilds bool // the time of builds counts too
 }
 
 const (
@@ -50,8 +49,8 @@ func isolatedChild(unshare int) int {
 	return 0
 }
 
-// Run returns the job's standard output and its CPU time, by default without builds. It interrupts
-// the job when the budget is spent. The exit status is ignored, since tests are expected to fail.
+// Run returns the job's standard output and its CPU time, without builds. It interrupts the job
+// when the budget is spent. The exit status is ignored, since tests are expected to fail.
 //
 //dst:ignore wallclock a command, outside of worlds
 func (j *Job) Run(ctx context.Context) ([]byte, time.Duration, error) {
@@ -88,9 +87,7 @@ func (j *Job) Run(ctx context.Context) ([]byte, time.Duration, error) {
 		}
 		// The namespace's own /proc lists exactly the job's processes.
 		tree := processes(os.DirFS(fmt.Sprintf("/proc/%d/root/proc", pid)))
-		now := sampleOf(tree)
-		now.building = now.building && !j.WithBuilds
-		m.add(now)
+		m.add(sampleOf(tree))
 		// Servers leave zombies, since the job is the namespace's init and does not wait for orphans.
 		interval = max(sampleInterval, time.Duration(len(tree))*perProcess)
 		if m.used >= j.Budget+graceCPU {
