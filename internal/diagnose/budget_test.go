@@ -9,6 +9,22 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
+// A stub computes the summaries of reruns.
+type stub struct {
+	trial.Rerunner // nil, since no run is made in full
+	width          int
+	result         func(trial.Input) trial.Summary
+}
+
+func (s stub) Width() int { return s.width }
+
+func (s stub) RunAll(list []trial.Input) (results []trial.Summary) {
+	for _, in := range list {
+		results = append(results, s.result(in))
+	}
+	return results
+}
+
 // The reruns take no real time here, so only their reported cost can end the search.
 func TestBudgetCountsRerunsAndCPUTime(t *testing.T) {
 	for cost, want := range map[time.Duration]int{
@@ -19,13 +35,7 @@ func TestBudgetCountsRerunsAndCPUTime(t *testing.T) {
 	} {
 		for _, width := range []int{1, 7} {
 			q := &inquiry{Case: Case{Budget: Budget{Time: time.Hour, CPU: 6 * time.Minute}}, start: time.Now(), cost: cost}
-			q.search = shrink.Search{HasTime: q.hasTime, Width: func() int { return width }}
-			q.search.RunAll = func(list []trial.Input) (results []trial.Summary) {
-				for range list {
-					results = append(results, trial.Summary{CPU: cost})
-				}
-				return results
-			}
+			q.search = shrink.Search{Rerunner: stub{width: width, result: func(trial.Input) trial.Summary { return trial.Summary{CPU: cost} }}}
 			var list []trial.Input
 			for salt := range uint64(2000) {
 				list = append(list, trial.Input{Plan: &sched.Plan{Salt: salt}})

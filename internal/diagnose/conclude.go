@@ -46,7 +46,7 @@ func (q *inquiry) scheduleMatters() bool {
 	if q.drawn() || q.Failed.Opaque || q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, isKill) {
 		return false
 	}
-	if q.settled && len(q.chatter) > 0 { // there, it mostly decides which replica leads
+	if q.search.Settled && len(q.chatter) > 0 { // there, it mostly decides which replica leads
 		return false
 	}
 	p := q.search.Plan

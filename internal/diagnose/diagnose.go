@@ -4,7 +4,6 @@
 package diagnose
 
 import (
-	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -34,6 +33,7 @@ type Result struct {
 	Scenario *point.Scenario // the steps that Plan takes, or nil
 	Size     int             // see [shrink.Size]
 	Cost     time.Duration   // the CPU time of one run
+	Passes   string          // see [shrink.Search.Statistics]
 }
 
 // ErrNotReproduced reports that a rerun differed from the run that failed.
@@ -47,18 +47,14 @@ const manySteps = 25_000
 // An inquiry is a diagnosis in progress.
 type inquiry struct {
 	Case
-	search   shrink.Search
-	start    time.Time
-	cost     time.Duration // the CPU time of the failing run
-	limit    limit
-	patience time.Duration // for one rerun, which may never end without its fault
-	settled  bool          // a slow run has been reduced to a few faults
+	search shrink.Search
+	start  time.Time
+	cost   time.Duration // the CPU time of the failing run
 
 	failure   event.Failure   // of the minimized run
 	run       *event.Run      // the minimized run
 	past      []*event.Event  // its events up to the failure
 	values    []string        // see findValues
-	extent    trial.Extent    // of the reruns for a search
 	recovered map[string]bool // see findRecovered
 	chatter   map[route]bool
 	needs     []need // see testDecisions
@@ -84,19 +80,18 @@ func Diagnose(c Case) (*Result, error) {
 		c.Plan = sched.Whole()
 	}
 	q := &inquiry{Case: c, start: start, cost: first.CPU}
-	q.patience = c.Budget.Time / 4
+	patience := c.Budget.Time / 4
 	if c.Budget.CPU > 0 {
-		q.patience = min(q.patience, q.allowance()/4)
+		patience = min(patience, q.allowance()/4)
 	}
-	q.patience = max(q.patience, 10*time.Since(start))
 	target := first.Summary()
-	q.extent = trial.ToFailure
-	if first.BodySteps == 0 {
-		q.extent = trial.ToEndOfBody
-	}
 	q.search = shrink.Search{
-		RunAll: q.runAll, RunHere: q.once, HasTime: q.hasTime, Width: c.Runs.Width,
+		Rerunner: c.Runs, Progress: c.Progress, Extent: trial.ToFailure, Timeout: max(patience, 10*time.Since(start)),
+		Slow:   len(c.Failed.Binaries) > 0 || c.Failed.Steps() > manySteps,
 		Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
+	}
+	if first.BodySteps == 0 {
+		q.search.Extent = trial.ToEndOfBody
 	}
 
 	// This has no limit, since it takes few runs, and decides whether a hunt fails.
@@ -133,8 +128,8 @@ func Diagnose(c Case) (*Result, error) {
 	q.allow(1, q.search.Runs+closingRuns)
 	q.compare(d)
 	q.offerScenario(d)
-	q.limit.runs = 0
-	q.limit.most = q.search.CPU + time.Second // it takes hundreds of runs, and says least
+	q.search.Limit.Runs = 0
+	q.search.Limit.CPU = q.search.CPU + time.Second // it takes hundreds of runs, and says least
 	d.Inevitable = q.inevitable()
 	return q.result(d), nil
 }
@@ -148,43 +143,17 @@ func (q *inquiry) minimize() {
 	if hunted {
 		q.explainDraws()
 	}
-	slow := len(q.Failed.Binaries) > 0 || q.Failed.Steps() > manySteps
-	if slow {
-		s.Coarsen()
-	}
-	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
-	q.settled = slow && 0 < s.ChaosFaults() && s.ChaosFaults() < shrink.Few
-	if q.settled {
-		q.allow(searchShare, max(tidyRuns, s.Runs+minTidyRuns))
-		s.Tidy()
-	}
 	s.Minimize()
-	if !hunted && (!slow || s.Faults() == 0) {
+	if !hunted && (!s.Slow || s.Faults() == 0) {
 		q.explainDraws()
 	}
-	s.Script()
-	s.Expired = s.Expired && !q.settled
+	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
+	s.Expired = s.Expired && !s.Settled
 }
 
 func (q *inquiry) result(d *report.Diagnosis) *Result {
 	scenario := q.search.Scenario.Taken(&q.search.Plan)
-	return &Result{d, scenario.Plan(q.search.Plan), scenario, shrink.Size(q.search.Made), q.cost}
-}
-
-// once runs a variant of the minimized run in this process, even if time has run out.
-func (q *inquiry) once(req trial.Request) *trial.Outcome {
-	req.Scenario, req.Timeout = cmp.Or(req.Scenario, q.search.Scenario), q.patience
-	o := q.Runs.Run(req)
-	q.search.CPU += o.CPU
-	return o
-}
-
-func (q *inquiry) runAll(list []trial.Input) []trial.Summary {
-	for i := range list {
-		list[i].Timeout = q.patience
-		list[i].Extent = q.extent
-	}
-	return q.Runs.RunAll(list)
+	return &Result{d, scenario.Plan(q.search.Plan), scenario, shrink.Size(q.search.Made), q.cost, q.search.Statistics()}
 }
 
 // record returns the events of a variant of the minimized run, or nil if time has run out.
@@ -192,10 +161,10 @@ func (q *inquiry) record(in trial.Input) *event.Run { return q.recordAccesses(in
 
 // recordAccesses is like record, and includes the accesses in a window, which may be nil.
 func (q *inquiry) recordAccesses(in trial.Input, window *event.Window) *event.Run {
-	if !q.hasTime() {
+	if !q.search.HasTime() {
 		return nil
 	}
-	return q.once(trial.Request{Input: in, Record: trial.Record{Events: true, Accesses: window}}).Events
+	return q.search.RunHere(trial.Request{Input: in, Record: trial.Record{Events: true, Accesses: window}}).Events
 }
 
 // recordMinimized examines the run under the search's plan.

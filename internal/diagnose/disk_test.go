@@ -29,13 +29,11 @@ func TestBlamesOnlyTheHostWhoseLossMatters(t *testing.T) {
 		}
 		harmful := made[filesPerHost]
 		q.search = shrink.Search{
-			Plan:    sched.Plan{Keep: made},
-			Made:    made,
-			HasTime: func() bool { return true },
-			Width:   func() int { return 1 },
-			RunAll: func(list []trial.Input) []trial.Summary {
-				return []trial.Summary{{Passed: !slices.Contains(list[0].Plan.Keep, harmful)}}
-			},
+			Plan: sched.Plan{Keep: made},
+			Made: made,
+			Rerunner: stub{width: 1, result: func(in trial.Input) trial.Summary {
+				return trial.Summary{Passed: !slices.Contains(in.Plan.Keep, harmful)}
+			}},
 		}
 		q.testDecisions()
 		q.explainLostData()

@@ -72,14 +72,14 @@ func (q *inquiry) explainDraws() {
 func (q *inquiry) isJitter(p sched.Plan, log *drawLog, fix redraw) bool {
 	draws := log.drawn[fix.sites[0]]
 	if len(fix.sites) > 1 || fix.sites[0].source != hook.Number ||
-		!slices.ContainsFunc(draws, func(d hook.Draw) bool { return d.Goroutine != draws[0].Goroutine }) || !q.hasTime() {
+		!slices.ContainsFunc(draws, func(d hook.Draw) bool { return d.Goroutine != draws[0].Goroutine }) || !q.search.HasTime() {
 		return false
 	}
 	p.Focus.Log = true
 	operations := func(r redraw) []sched.Operation {
 		q.search.Runs++
 		hooks := trial.Hooks{Draws: func() hook.DrawObserver { return log.replay(r) }}
-		return q.once(trial.Request{Input: trial.Input{Plan: &p}, Hooks: hooks}).Operations()
+		return q.search.RunHere(trial.Request{Input: trial.Input{Plan: &p}, Hooks: hooks}).Operations()
 	}
 	// The first effect of another delay is that a goroutine wakes up at another time.
 	const slack = 2 * time.Microsecond // for computing with other values
@@ -102,11 +102,11 @@ func (q *inquiry) drawn() bool {
 // observed runs a request in this process with an observer of its draws. The summary is zero if
 // time has run out.
 func (q *inquiry) observed(req trial.Input, observer func() hook.DrawObserver) trial.Summary {
-	if !q.hasTime() {
+	if !q.search.HasTime() {
 		return trial.Summary{}
 	}
 	q.search.Runs++
-	return q.once(trial.Request{Input: req, Hooks: trial.Hooks{Draws: observer}}).Summary()
+	return q.search.RunHere(trial.Request{Input: req, Hooks: trial.Hooks{Draws: observer}}).Summary()
 }
 
 func (q *inquiry) replayed(req trial.Input, log *drawLog, r redraw) trial.Summary {

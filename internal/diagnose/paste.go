@@ -43,13 +43,13 @@ func (q *inquiry) offerScenario(d *report.Diagnosis) {
 		scripts = append(scripts, script)
 	}
 	for _, script := range scripts[1:] {
-		if !q.hasTime() || reproduces(script, own) {
+		if !q.search.HasTime() || reproduces(script, own) {
 			return
 		}
 	}
 	for seed := uint64(1); seed <= pasteSeeds; seed++ {
 		for _, script := range scripts {
-			if seed != own && (!q.hasTime() || reproduces(script, seed)) {
+			if seed != own && (!q.search.HasTime() || reproduces(script, seed)) {
 				return
 			}
 		}
@@ -59,7 +59,7 @@ func (q *inquiry) offerScenario(d *report.Diagnosis) {
 // paste runs a seed with a script in place of Chaos.
 func (q *inquiry) paste(script point.Script, seed uint64) *trial.Outcome {
 	o := q.Runs.Run(trial.Request{
-		Input: trial.Input{Paste: &script, Timeout: q.patience},
+		Input: trial.Input{Paste: &script, Timeout: q.search.Timeout},
 		Hooks: trial.Hooks{Reseed: func(uint64) uint64 { return seed }},
 	})
 	q.search.Runs++
@@ -76,7 +76,7 @@ func (q *inquiry) recount(s *point.Scenario) (variants []point.Script) {
 		visits []time.Duration
 	)
 	for i, step := range s.Steps {
-		if i >= len(taken) || !q.hasTime() {
+		if i >= len(taken) || !q.search.HasTime() {
 			return nil
 		}
 		counter := point.Scenario{Steps: append(slices.Clone(steps), point.Step{Place: step.Place}), Chaos: s.Chaos}

@@ -103,16 +103,16 @@ func (r *recorder) RunAll(list []trial.Input) []trial.Summary {
 func (r *recorder) begin(q *inquiry, next report.Topic) {
 	old := q.search // it remembers results, which the fixture would lack
 	q.Runs, q.search = r, shrink.Search{
-		RunAll: old.RunAll, RunHere: old.RunHere, HasTime: old.HasTime, Width: r.Width, Runs: old.Runs, CPU: old.CPU,
+		Rerunner: r, Extent: old.Extent, Timeout: old.Timeout, Limit: old.Limit, Settled: old.Settled, Runs: old.Runs, CPU: old.CPU,
 		Target: old.Target, Plan: old.Plan, Scenario: old.Scenario, Made: old.Made, Expired: old.Expired,
 	}
 	old.Target.Decisions, r.Reruns = nil, nil
-	r.State, r.err = clone(state{next, q.failure, q.run, old.Target, old.Plan, old.Scenario, old.Made, old.Expired, q.settled, q.evidence, q.explained})
+	r.State, r.err = clone(state{next, q.failure, q.run, old.Target, old.Plan, old.Scenario, old.Made, old.Expired, q.search.Settled, q.evidence, q.explained})
 }
 
 // finish writes the fixture and ends the process, since later diagnoses are not scored.
 func (r *recorder) finish(q *inquiry, path string) {
-	r.Report, r.OutOfTime = explanation(*q.conclude()), q.search.Expired && !q.hasTime()
+	r.Report, r.OutOfTime = explanation(*q.conclude()), q.search.Expired && !q.search.HasTime()
 	d, err := encode(r.fixture, verbatim)
 	data, compressErr := d.compress()
 	if err = errors.Join(r.err, err, compressErr, os.WriteFile(path, data, 0o666)); err != nil {

@@ -27,7 +27,7 @@ func (q *inquiry) narrowSchedule() bool {
 	n.narrow()
 	if r := q.search.Run(trial.Input{Plan: new(n.plan)}); q.search.Fails(r) {
 		q.search.Plan, q.search.Made = n.plan, r.Decisions
-		q.search.Minimize() // some decisions were needed only to keep the random schedule in place
+		q.search.Refine() // some decisions were needed only to keep the random schedule in place
 		n.plan = q.search.Plan
 	}
 	n.sharpen()

@@ -47,27 +47,18 @@ func (n *narrowing) try(p sched.Plan) bool {
 // boundary bisects between variant good, which has the wanted outcome, and variant bad. It returns
 // a good variant, which is next to a bad one unless time ran out.
 func (n *narrowing) boundary(good, bad int, variant func(int) sched.Plan) int {
-	for max(good-bad, bad-good) > 1 {
-		var list []trial.Input
-		for _, i := range shrink.Midpoints(min(good, bad), max(good, bad), n.Runs.Width()) {
-			list = append(list, trial.Input{Plan: new(variant(i))})
-		}
-		if middle := (good + bad) / 2; n.wanted(n.search.Run(list[0], list[1:]...)) {
-			good = middle
-		} else {
-			bad = middle
-		}
-	}
-	return good
+	input := func(i int) trial.Input { return trial.Input{Plan: new(variant(i))} }
+	wanted := func(in trial.Input, next ...trial.Input) bool { return n.wanted(n.search.Run(in, next...)) }
+	return shrink.Boundary(good, bad, n.Runs.Width(), input, wanted)
 }
 
 // focused runs p in this process. If time has run out, the outcome is that of an abandoned run.
 func (q *inquiry) focused(p sched.Plan, f sched.Focus) *trial.Outcome {
-	if p.Focus = f; !q.hasTime() {
+	if p.Focus = f; !q.search.HasTime() {
 		return &trial.Outcome{World: sched.New(0), Abandoned: true}
 	}
 	q.search.Runs++
-	return q.once(trial.Request{Input: trial.Input{Plan: &p}})
+	return q.search.RunHere(trial.Request{Input: trial.Input{Plan: &p}})
 }
 
 // narrow finds the last step of the random schedule that the outcome needs, replaces that step by

@@ -112,7 +112,7 @@ func (p *player) play(req trial.Request) rerun {
 // setDeadline makes time run out where it did in the recording, and nowhere else.
 func (p *player) setDeadline() {
 	if p.f.OutOfTime && p.played >= len(p.f.Reruns) {
-		p.q.limit.deadline = time.Unix(1, 0)
+		p.q.search.Limit.Deadline = time.Unix(1, 0)
 	}
 }
 
@@ -120,18 +120,18 @@ func (p *player) setDeadline() {
 func (f *fixture) explain() (string, error) {
 	s, run := &f.State, *f.State.Run
 	run.Events = slices.Clone(run.Events)
-	q := &inquiry{explained: slices.Clone(s.Explained), settled: s.Settled}
+	q := &inquiry{explained: slices.Clone(s.Explained)}
 	for _, v := range s.Evidence {
 		v.Details, v.Events = slices.Clone(v.Details), slices.Clone(v.Events)
 		q.evidence = append(q.evidence, v)
 	}
 	p := &player{q: q, f: f}
-	p.setDeadline()
 	q.Case = Case{Runs: p, Failed: new(trial.Outcome)}
 	q.search = shrink.Search{
-		RunAll: q.runAll, RunHere: q.once, HasTime: q.hasTime, Width: p.Width,
+		Rerunner: p, Settled: s.Settled,
 		Target: s.Target, Plan: s.Plan, Scenario: s.Scenario, Made: s.Made, Expired: s.Expired,
 	}
+	p.setDeadline()
 	q.examine(&run, s.Failure)
 	q.gather(topics[position(s.Topic):])
 	if p.missing != nil {

@@ -8,33 +8,51 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// Coarsen is the first step for a world so slow that there is time for few reruns. It reduces the
-// faults of Chaos, and removes other decisions only in large groups.
-func (s *Search) Coarsen() {
-	s.coarsened = true
-	s.listFaults()
-	s.removeQuirks()
-	if s.tryScenario(Only(s.Plan, sched.ChooseFault, nil), nil) {
-		s.removeKinds()
-		s.removeOperationNames()
-		s.trimOperations()
-		return
-	}
-	s.refocus(briefly)
-	if s.isScripted() {
-		s.ownWriter().weakenSteps()
+// listFaults limits the plan to the faults up to the failure. A smaller run may last longer, and must
+// not fail by a later one.
+func (s *Search) listFaults() {
+	s.Plan = Only(s.Plan, sched.ChooseFault, Of(sched.ChooseFault, s.Made))
+	for c := range s.Plan.Kinds {
+		s.Plan.Kinds[c] = s.Plan.Kinds[c] && len(Of(sched.Choice(c), s.Made)) > 0
 	}
 }
 
-// Tidy follows Coarsen with the cheap steps that help a reader most.
-func (s *Search) Tidy() {
-	if !s.isScripted() {
-		s.reduce(sched.ChooseFault)
+// removeQuirks tries without quirks. Late timers shift the whole run, so they may have to stay for
+// now. The plan then lists the remaining quirks, so that a smaller run gets no others.
+func (s *Search) removeQuirks() {
+	quirks := Of(sched.ChooseQuirk, s.Made)
+	s.Plan = Only(s.Plan, sched.ChooseQuirk, quirks)
+	if len(quirks) == 0 || s.try(Only(s.Plan, sched.ChooseQuirk, nil)) {
+		return
 	}
-	s.removeKinds()
-	s.removeOperationNames()
-	s.script()
-	s.trimOperations()
+	if i := slices.IndexFunc(quirks, IsLateTimers); i >= 0 && len(quirks) > 1 {
+		s.try(Only(s.Plan, sched.ChooseQuirk, quirks[i:i+1]))
+	}
+}
+
+// removeStalls tries without stalls, and else with a list of them. Drawn stalls depend on each other
+// through their budget, and listed ones do not.
+func (s *Search) removeStalls() {
+	stalls := Of(sched.ChooseStall, s.Made)
+	none := Only(s.Plan, sched.ChooseStall, nil)
+	listed := Only(s.Plan, sched.ChooseStall, stalls)
+	if len(stalls) == 0 {
+		s.Plan = none
+	} else if !s.try(none, listed) {
+		s.try(listed)
+	}
+}
+
+// settle lowers the limit of a slow run with few faults, since the rest only shortens that run.
+func (s *Search) settle() {
+	const (
+		runsInAll   = 50
+		runsFromNow = 15
+	)
+	if s.ChaosFaults() > 0 {
+		s.Settled = true
+		s.Limit.Runs = max(runsInAll, s.Runs+runsFromNow)
+	}
 }
 
 // removeOperationNames tries without all operations of each name, the most frequent first.
@@ -53,8 +71,8 @@ func (s *Search) removeOperationNames() {
 	}
 }
 
-// trimOperations keeps halving the operations from either end.
-func (s *Search) trimOperations() {
+// halveOperations keeps halving the operations from either end.
+func (s *Search) halveOperations() {
 	for {
 		ops := Of(sched.ChooseOperation, s.Made)
 		early, late := Only(s.Plan, sched.ChooseOperation, ops[:len(ops)/2]), Only(s.Plan, sched.ChooseOperation, ops[len(ops)/2:])

@@ -18,6 +18,12 @@ const (
 // readable is the number of faults that a reader can follow.
 const readable = 4
 
+// refocusThoroughly is the last resort for a run that still has several faults, or a drawn one.
+func (s *Search) refocusThoroughly() {
+	s.refocus(thoroughly)
+	s.countAs("script", s.script) // also, a fault may have had no effect until the steps changed the run
+}
+
 // refocus searches again, with few faults at the points of the run's own, and repeats that on each hit.
 // Where each fault sets the stage for the next, removing them one by one gets nowhere.
 func (s *Search) refocus(attempts int) {
@@ -54,17 +60,15 @@ func (s *Search) searchAgain(from *sampler, attempts int) bool {
 	if from.size <= readable {
 		attempts = attempts * perFault * from.size / briefly
 	}
-	var list []trial.Input
-	for n := range attempts {
-		list = append(list, from.attempt(n))
+	list, names := from.attempts(attempts)
+	found := false
+	for i := 0; i < len(list) && !found; i++ {
+		s.countAs(names[i], func() {
+			r := s.Run(list[i], list[i+1:]...)
+			found = s.Fails(r) && s.tryScenario(*list[i].Plan, r.Taken)
+		})
 	}
-	for i, req := range list {
-		r := s.Run(req, list[i+1:]...)
-		if s.Fails(r) && s.tryScenario(*req.Plan, r.Taken) {
-			return true
-		}
-	}
-	return false
+	return found
 }
 
 // tryScenario adopts a plan with another scenario, which may be nil, if their run fails.
@@ -73,17 +77,7 @@ func (s *Search) tryScenario(p sched.Plan, scenario *point.Scenario) bool {
 	if scenario == nil {
 		req.Scenario = new(point.Scenario) // not that of the search
 	}
-	if slices.ContainsFunc(req.Scenario.Steps, isUnreadable) {
-		return false
-	}
-	r := s.Run(req)
-	if !s.Fails(r) {
-		return false
-	}
-	s.Plan = *req.Plan
-	s.Scenario = scenario
-	s.Made = r.Decisions
-	return true
+	return !slices.ContainsFunc(req.Scenario.Steps, isUnreadable) && s.adopt(*req.Plan, scenario, s.Run(req))
 }
 
 // isUnreadable reports whether a step cannot be saved, such as one without a duration at the very end

@@ -41,64 +41,79 @@ func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 	return m
 }
 
-// attempt returns attempt n, from 0. The first ones have the last faults at their own times.
-func (m *sampler) attempt(n int) trial.Input {
-	const faithful = 2
-	sizes := [...]int{1, 2, 1, 2, 3, readable, m.size / 2}
-	size := min(sizes[n%len(sizes)], m.size-1)
-	p := m.plan
-	if n >= faithful {
-		p = redrawPower(p, uint64(n))
-	}
-	if n%4 != 3 { // few failures need these, and they are hard to remove later
-		p = Only(Only(p, sched.ChooseLoss, nil), sched.ChooseStall, nil)
-	}
-	if n%6 == 5 && m.size > readable {
-		return m.faultFree(p)
-	}
-	// The longer few faults have not sufficed, the likelier it is that many contribute.
-	cautious := n%5 == 4 || n > briefly/5 && n%5 == 1
-	allDrawn := drawnFaults(m.faults) == len(m.faults)
-	if cautious && allDrawn && len(m.faults) > 1 {
-		return trial.Input{Plan: new(Only(p, sched.ChooseFault, m.someFaults())), Scenario: new(point.Scenario)}
-	}
-	if cautious {
-		size = m.size * 3 / 4
-	}
+// A sample is one way to draw an attempt with fewer faults.
+type sample struct {
+	name string // as for a pass
+	draw func(*sampler, sched.Plan) trial.Input
+}
 
-	chosen := m.acts[max(0, len(m.acts)-size):]
-	if n >= 2*faithful && m.random.N(3) > 0 {
-		chosen = m.someActs(size)
+// samples lists the ways that take turns, since none is best for all failures.
+var samples = []sample{
+	{"last", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.lastActs(1)) }},
+	{"noisy", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(p, m.lastActs(2)) }},
+	{"most", (*sampler).most},
+	{"four", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(4)) }},
+	{"one", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(1)) }},
+	{"two", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(2)) }},
+	{"most", (*sampler).most},
+	{"three", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(3)) }},
+}
+
+// attempts returns n attempts, and the name of each. The first two have the last faults at their own times.
+func (m *sampler) attempts(n int) (list []trial.Input, names []string) {
+	for size := 1; size <= 2; size++ {
+		list = append(list, m.cued(quiet(m.plan), m.cues(m.lastActs(size))))
+		names = append(names, "faithful")
 	}
-	cues := m.cues(chosen)
-	if n >= faithful {
-		cues = repeat(m.hasten(cues), min(maxCues, m.size-1), m.random)
+	for len(list) < n {
+		for _, s := range samples {
+			list = append(list, s.draw(m, redrawPower(m.plan, uint64(len(list)))))
+			names = append(names, s.name)
+		}
 	}
+	return list[:n], names[:n]
+}
+
+// quiet returns p without packet loss and stalls. Few failures need them, and they are hard to remove later.
+func quiet(p sched.Plan) sched.Plan {
+	return Only(Only(p, sched.ChooseLoss, nil), sched.ChooseStall, nil)
+}
+
+// cued returns an attempt with cues in place of the run's faults.
+func (m *sampler) cued(p sched.Plan, cues []point.Cue) trial.Input {
 	scenario := &point.Scenario{Cues: cues, Chaos: m.acts[0].Chaos}
 	p = Only(withoutActs(p, m.acts), sched.ChooseFault, nil)
 	return trial.Input{Plan: scenario.Plan(p), Scenario: scenario}
 }
 
-// faultFree returns an attempt without Chaos, whose faults may have only set the timing for one that the
-// test scripts. A healthy workload may then run into another bug first, so half of them omit it.
-func (m *sampler) faultFree(p sched.Plan) trial.Input {
-	if m.random.N(2) == 0 {
-		p = Only(p, sched.ChooseOperation, nil)
+// repeated returns an attempt that has some acts at a random earlier time, and then several times more.
+func (m *sampler) repeated(p sched.Plan, acts []*track.Act) trial.Input {
+	cues := m.cues(acts)
+	if len(cues) > 0 {
+		cues[0].Delay = time.Duration(float64(cues[0].Delay) * m.random.Float64())
 	}
-	return trial.Input{Plan: new(Only(p, sched.ChooseFault, nil)), Scenario: new(point.Scenario)}
+	return m.cued(p, repeat(cues, min(maxCues, m.size-1), m.random))
 }
 
-// someFaults returns the last fault and half of the others. Some, such as a slow disk, have no cue.
-func (m *sampler) someFaults() []sched.Decision {
+// most returns an attempt for a failure to which many faults contribute. Drawn faults stay drawn, since
+// some, such as a slow disk, have no cue. It keeps the last of them, and half of the others.
+func (m *sampler) most(p sched.Plan) trial.Input {
+	if len(m.faults) == 1 || drawnFaults(m.faults) < len(m.faults) {
+		return m.repeated(quiet(p), m.someActs(m.size*3/4))
+	}
 	list := slices.Clone(m.faults)
 	for len(list) > (len(m.faults)+1)/2 {
 		i := m.random.N(len(list) - 1)
 		list = slices.Delete(list, i, i+1)
 	}
-	return list
+	return trial.Input{Plan: new(Only(quiet(p), sched.ChooseFault, list)), Scenario: new(point.Scenario)}
 }
 
-// someActs draws n acts. It prefers the latest, rare kinds, and those on the host of the last one.
+// lastActs returns the last n acts, but fewer than the run's size.
+func (m *sampler) lastActs(n int) []*track.Act { return m.acts[max(0, len(m.acts)-min(n, m.size-1)):] }
+
+// someActs draws n acts, but fewer than the run's size. It prefers the latest, rare kinds, and those on
+// the host of the last one.
 func (m *sampler) someActs(n int) []*track.Act {
 	kinds := map[point.Kind]int{}
 	for _, a := range m.acts {
@@ -115,7 +130,7 @@ func (m *sampler) someActs(n int) []*track.Act {
 		rank[a] = m.random.Exp() / weight // the lowest are a weighted sample
 	}
 	list := slices.SortedStableFunc(slices.Values(m.acts), func(a, b *track.Act) int { return cmp.Compare(rank[a], rank[b]) })
-	list = list[:min(n, len(list))]
+	list = list[:min(n, m.size-1, len(list))]
 	return slices.DeleteFunc(slices.Clone(m.acts), func(a *track.Act) bool { return !slices.Contains(list, a) })
 }
 
@@ -143,14 +158,6 @@ func (m *sampler) cues(acts []*track.Act) (cues []point.Cue) {
 		}
 		cues = append(cues, cue)
 		previous = a
-	}
-	return cues
-}
-
-// hasten moves cues to a random earlier time, which leaves room for repetitions.
-func (m *sampler) hasten(cues []point.Cue) []point.Cue {
-	if len(cues) > 0 {
-		cues[0].Delay = time.Duration(float64(cues[0].Delay) * m.random.Float64())
 	}
 	return cues
 }

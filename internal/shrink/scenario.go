@@ -20,24 +20,13 @@ type draft struct {
 	simpler []point.Step
 }
 
-// Script replaces the faults of Chaos by the steps of a scenario, if the run then still fails. Faults
-// without an equivalent step stay in the plan. If time has run out, it makes two runs at most.
-func (s *Search) Script() {
-	s.script()
-	faults := s.ChaosFaults()
-	isSimple := faults == 0 || faults == 1 && s.isScripted()
-	if isSimple || s.Expired {
-		return
-	}
-	s.refocus(thoroughly)
-	s.script() // also, a fault may have had no effect until the steps changed the run
-}
-
 // drawnFaults counts the faults of Chaos among some decisions, apart from the steps of a scenario.
 func drawnFaults(list []sched.Decision) int {
 	return len(slices.DeleteFunc(Of(sched.ChooseFault, list), point.IsStepDecision))
 }
 
+// script replaces the faults of Chaos by the steps of a scenario, if the run then still fails. Faults
+// without an equivalent step stay in the plan. If time has run out, it makes two runs at most.
 func (s *Search) script() {
 	faults := s.ChaosFaults()
 	worthOvertime := faults <= Few && !s.isScripted()
@@ -55,15 +44,14 @@ func (s *Search) script() {
 			drafts, from = append(drafts, draft{steps[exact], steps[:exact+1]}), max(a.Visits, from)
 		}
 	}
-	w := &writer{Search: s, chaos: acts[0].Chaos, rest: withoutActs(s.Plan, acts), drafts: drafts}
-	req := w.request(drafts, w.rest)
+	w := &writer{Search: s, chaos: acts[0].Chaos}
+	req := w.request(drafts, withoutActs(s.Plan, acts))
 	exact := len(drafts) > 0 && w.adopt(drafts, req, s.RunHere(trial.Request{Input: req}).Summary())
-	switch {
-	case exact:
-	case s.isScripted():
+	if !exact {
+		if !s.isScripted() {
+			return
+		}
 		w = s.ownWriter()
-	case len(drafts) == 0 || !w.rescue():
-		return
 	}
 	w.weakenSteps()
 	w.dropSteps()
@@ -74,12 +62,15 @@ func (s *Search) script() {
 	}
 }
 
+// weakenScenario tries a crash in place of each power loss of the search's scenario.
+func (s *Search) weakenScenario() { s.ownWriter().weakenSteps() }
+
 // isScripted reports whether all faults of Chaos are steps of the scenario.
 func (s *Search) isScripted() bool { return s.Scenario != nil && drawnFaults(s.Made) == 0 }
 
 // ownWriter returns a writer that starts from the search's scenario.
 func (s *Search) ownWriter() *writer {
-	w := &writer{Search: s, chaos: s.Scenario.Chaos, rest: s.Plan}
+	w := &writer{Search: s, chaos: s.Scenario.Chaos}
 	for _, step := range s.Scenario.Steps {
 		w.drafts = append(w.drafts, draft{step, []point.Step{step}})
 	}
@@ -116,8 +107,7 @@ func withoutActs(p sched.Plan, acts []*track.Act) sched.Plan {
 // A writer looks for the simplest scenario that fails.
 type writer struct {
 	*Search
-	chaos  int        // see [point.Scenario]
-	rest   sched.Plan // the decisions that no step replaces
+	chaos  int // see [point.Scenario]
 	drafts []draft
 }
 
@@ -132,19 +122,21 @@ func (w *writer) request(drafts []draft, rest sched.Plan) trial.Input {
 // adopt makes a request the search's smallest run if it has failed, after taking all of its steps.
 func (w *writer) adopt(drafts []draft, req trial.Input, r trial.Summary) bool {
 	taken := slices.DeleteFunc(slices.Clone(r.Decisions), func(d sched.Decision) bool { return !point.IsStepDecision(d) })
-	if !w.Fails(r) || len(taken) < len(drafts) || slices.ContainsFunc(req.Scenario.Steps, isUnreadable) {
+	complete := len(taken) >= len(drafts) && !slices.ContainsFunc(req.Scenario.Steps, isUnreadable)
+	if !complete || !w.Search.adopt(*req.Plan, req.Scenario, r) {
 		return false
 	}
-	w.drafts, w.rest, w.Plan, w.Scenario, w.Made = drafts, *req.Plan, *req.Plan, req.Scenario, r.Decisions
+	w.drafts = drafts
 	return true
 }
 
 // try adopts some drafts if their run fails. What a power loss destroys depends on all that preceded
 // it, so other outcomes get a try too.
 func (w *writer) try(drafts []draft) bool {
-	list := []trial.Input{w.request(drafts, w.rest)}
+	const redraws = 3
+	list := []trial.Input{w.request(drafts, w.Plan)}
 	for n := uint64(1); n <= redraws && len(Of(sched.ChoosePower, w.Made)) > 0; n++ {
-		list = append(list, w.request(drafts, redrawPower(w.rest, n)))
+		list = append(list, w.request(drafts, redrawPower(w.Plan, n)))
 	}
 	for i, req := range list {
 		if w.adopt(drafts, req, w.Run(req, list[i+1:]...)) {
@@ -160,26 +152,6 @@ func redrawPower(p sched.Plan, n uint64) sched.Plan {
 	p.KeepAll(sched.ChoosePower, true)
 	p.Salt += n
 	return p
-}
-
-// rescue tries the other steps and other timings, if the exact steps do not fail. Their run differs
-// by microseconds, and it gets other random packet faults.
-func (w *writer) rescue() bool {
-	const timings = 6
-	simplest := slices.Clone(w.drafts)
-	for i, d := range simplest {
-		simplest[i].Step = d.simpler[0]
-	}
-	for range timings {
-		if w.try(w.drafts) || w.try(simplest) {
-			return true
-		}
-		if w.rest.Salt++; slices.ContainsFunc(w.drafts, func(d draft) bool { return d.Kind == point.Rule }) {
-			w.rest = Only(w.rest, sched.ChooseRule, nil)
-			w.rest.KeepAll(sched.ChooseRule, true)
-		}
-	}
-	return false
 }
 
 // with returns the drafts with another step at position i.

@@ -14,11 +14,13 @@ import (
 // A Search reruns a failing seed. It runs each request once, and uses spare cores for the requests
 // that may come next, so a search that finishes has the same result on any number of cores.
 type Search struct {
-	RunAll  func([]trial.Input) []trial.Summary
-	HasTime func() bool                        // for another run
-	Width   func() int                         // how many requests RunAll takes
-	RunHere func(trial.Request) *trial.Outcome // runs even if time has run out
-	Target  trial.Summary                      // of the run that failed
+	Rerunner trial.Rerunner
+	Target   trial.Summary            // of the run that failed
+	Slow     bool                     // there is time for few reruns
+	Extent   trial.Extent             // of the reruns that Run makes
+	Timeout  time.Duration            // for one rerun, which may never end without its fault
+	Limit    Limit                    // for all reruns so far
+	Progress func(reruns, faults int) // is called between runs, or is nil
 
 	Plan     sched.Plan       // the smallest so far that fails like Target
 	Scenario *point.Scenario  // that Plan's steps belong to, or nil; it applies to requests without one
@@ -26,16 +28,40 @@ type Search struct {
 	Runs     int              // that were looked at
 	CPU      time.Duration    // that they have taken
 	Expired  bool             // some request was not run for lack of time
+	Settled  bool             // a slow run has been reduced to a few faults
 
-	exact     bool // the values in the message must stay the same too
-	coarsened bool // Coarsen has given up on that
-	redraws   uint64
-	results   map[uint64]*result
+	exact   bool // the values in the message must stay the same too
+	results map[uint64]*result
+	tallies []tally
+	current tally // of the pass that is running
+}
+
+// A Limit says when a search stops making reruns. The zero Limit has no end.
+type Limit struct {
+	Deadline  time.Time
+	Allowance time.Duration // of CPU time
+	Runs      int           // that may exceed the allowance
+	CPU       time.Duration // in any case; if 0, only the deadline counts
 }
 
 type result struct {
 	trial.Summary
 	used bool
+}
+
+// HasTime reports whether another rerun may start, and notes if it may not.
+func (s *Search) HasTime() bool {
+	if s.Progress != nil {
+		s.Progress(s.Runs, s.ChaosFaults())
+	}
+	l := s.Limit
+	late := !l.Deadline.IsZero() && !time.Now().Before(l.Deadline) //dst:ignore wallclock outside of worlds
+	spent := s.CPU >= l.CPU || s.CPU >= l.Allowance && s.Runs >= l.Runs
+	if late || l.CPU > 0 && spent {
+		s.Expired = true
+		return false
+	}
+	return true
 }
 
 // Fails reports whether a run failed like the target.
@@ -53,12 +79,11 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 		return r.Summary
 	}
 	if !s.HasTime() {
-		s.Expired = true
 		return trial.Summary{}
 	}
 	if s.results[key] == nil {
 		batch, keys := []trial.Input{req}, []uint64{key}
-		for i := 0; i < len(next) && len(batch) < s.Width(); i++ {
+		for i := 0; i < len(next) && len(batch) < s.Rerunner.Width(); i++ {
 			other := next[i]
 			other.Scenario = cmp.Or(other.Scenario, s.Scenario)
 			if h := other.Key(); s.results[h] == nil && !slices.Contains(keys, h) {
@@ -68,34 +93,52 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 		if s.results == nil {
 			s.results = map[uint64]*result{}
 		}
-		for i, r := range s.RunAll(batch) {
+		for i := range batch {
+			batch[i].Timeout = s.Timeout
+			batch[i].Extent = s.Extent
+		}
+		for i, r := range s.Rerunner.RunAll(batch) {
 			s.results[keys[i]] = &result{Summary: r}
 		}
 	}
 	r := s.results[key]
 	r.used = true
 	s.Runs++
+	s.current.reruns++
 	s.CPU += r.CPU
 	return r.Summary
 }
 
+// RunHere runs a request in this process, even if time has run out.
+func (s *Search) RunHere(req trial.Request) *trial.Outcome {
+	req.Scenario = cmp.Or(req.Scenario, s.Scenario)
+	req.Timeout = s.Timeout
+	o := s.Rerunner.Run(req)
+	s.current.reruns++
+	s.CPU += o.CPU
+	return o
+}
+
+// adopt makes a run the smallest so far, if it has failed like the target.
+func (s *Search) adopt(p sched.Plan, scenario *point.Scenario, r trial.Summary) bool {
+	if !s.Fails(r) {
+		return false
+	}
+	old := trial.Input{Plan: &s.Plan, Scenario: s.Scenario}
+	if old.Key() != (trial.Input{Plan: &p, Scenario: scenario}).Key() {
+		s.current.successes++
+	}
+	s.Plan = p
+	s.Scenario = scenario
+	s.Made = r.Decisions
+	return true
+}
+
 // try adopts p if its run fails like the target. Next holds the plans that may be tried after it.
 func (s *Search) try(p sched.Plan, next ...sched.Plan) bool {
-	var list []trial.Input
-	for n := range s.redraws + 1 {
-		redrawn := p
-		redrawn.Salt += n
-		list = append(list, trial.Input{Plan: &redrawn})
-	}
-	own := len(list)
+	var others []trial.Input
 	for i := range next {
-		list = append(list, trial.Input{Plan: &next[i]})
+		others = append(others, trial.Input{Plan: &next[i]})
 	}
-	for i, req := range list[:own] {
-		if r := s.Run(req, list[i+1:]...); s.Fails(r) && (i == 0 || Size(r.Decisions) < Size(s.Made)) {
-			s.Plan, s.Made = *req.Plan, r.Decisions
-			return true
-		}
-	}
-	return false
+	return s.adopt(p, s.Scenario, s.Run(trial.Input{Plan: &p}, others...))
 }

@@ -1,7 +1,6 @@
 package shrink
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -18,45 +17,24 @@ func Stalled(made []sched.Decision) (total time.Duration) {
 	return total
 }
 
-// mergeStalls tries one stall in place of several that may only add up to a delay.
-func (s *Search) mergeStalls() {
-	list := Of(sched.ChooseStall, s.Made)
-	if len(list) < 2 || len(list) > 2*Few {
-		return
-	}
-	total := lengths[lengthIndex(Stalled(list))+1]
-	slices.SortStableFunc(list, func(a, b sched.Decision) int { return cmp.Compare(b.Delay, a.Delay) })
-	for _, d := range list[:min(len(list), Few)] {
-		if d.Delay = total; s.try(Only(s.Plan, sched.ChooseStall, []sched.Decision{d})) {
-			return
-		}
-	}
-}
-
 // ShortenStalls makes each of a few stalls as short as the failure allows. The result is close to
-// passing, so this is the last step of a search.
-func (s *Search) ShortenStalls() {
+// passing, so this is the last pass of a search.
+func (s *Search) ShortenStalls() { s.countAs("shorten", s.shortenStalls) }
+
+func (s *Search) shortenStalls() {
 	list := Of(sched.ChooseStall, s.Made)
 	if len(list) > Few {
 		return
 	}
-	s.redraws = 0
 	for i := range list {
 		with := func(n int) sched.Plan {
 			changed := slices.Clone(list)
 			changed[i].Delay = lengths[n]
 			return Only(s.Plan, sched.ChooseStall, changed)
 		}
-		for lo, hi := 0, lengthIndex(list[i].Delay)+1; hi-lo > 1; {
-			var ahead []sched.Plan
-			for _, n := range Midpoints(lo, hi, s.Width()) {
-				ahead = append(ahead, with(n))
-			}
-			if middle := (lo + hi) / 2; s.try(with(middle), ahead...) {
-				hi, list[i].Delay = middle, lengths[middle]
-			} else {
-				lo = middle
-			}
+		longest := lengthIndex(list[i].Delay)
+		if n := Boundary(longest+1, 0, s.Rerunner.Width(), with, s.try); n <= longest {
+			list[i].Delay = lengths[n]
 		}
 	}
 }

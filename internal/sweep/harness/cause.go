@@ -308,6 +308,9 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 		rep.Notes = append(rep.Notes, "no diagnosis: "+err.Error())
 		return nil
 	}
+	if h.set.Verbose >= 1 {
+		h.say(h.t, fmt.Sprintf("minimized seed %d: %s", r.Seed, d.Passes))
+	}
 	h.cost = d.Cost
 	rep.Diagnosis, rep.Explanation = d.Diagnosis, d.Lines(lines)
 	if !d.Minimized {

@@ -1,0 +1,118 @@
+package shrink
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/dstkit/dst/sched"
+)
+
+// A pass is one way to make a failing run smaller.
+type pass struct {
+	name    string // one word, for -dst.v
+	applies func(*Search) bool
+	run     func(*Search)
+}
+
+// passes lists the passes in their order. Those that can remove most come first.
+var passes = slices.Concat(coarsePasses, finePasses, scriptPasses)
+
+// A slow run gets few reruns, so it first loses faults of Chaos, and then whole groups of decisions.
+var coarsePasses = []pass{
+	{"list", isSlow, (*Search).listFaults},
+	{"quirks", isSlow, (*Search).removeQuirks},
+	{"chaos", isSlow, func(s *Search) { s.tryScenario(Only(s.Plan, sched.ChooseFault, nil), nil) }},
+	{"refocus", isSlow, func(s *Search) { s.refocus(briefly) }},
+	{"weaken", isSlowAndScripted, (*Search).weakenScenario},
+	{"settle", hasFewFaults, (*Search).settle},
+	{"fault", hasFewDrawnFaults, func(s *Search) { s.reduce(sched.ChooseFault) }},
+	{"kinds", hasFewFaults, (*Search).removeKinds},
+	{"names", hasFewFaults, (*Search).removeOperationNames},
+	{"script", hasFewFaults, (*Search).script},
+	{"halve", hasFewFaults, (*Search).halveOperations},
+}
+
+// These passes remove single decisions, and are worth repeating once the schedule has changed.
+var finePasses = []pass{
+	{"list", always, (*Search).listFaults},
+	{"quirks", always, (*Search).removeQuirks},
+	{"stalls", always, (*Search).removeStalls},
+	{"exact", isCheapWithFaults, (*Search).reduceExactly},
+	{"refocus", isCheapAndTangled, func(s *Search) { s.refocus(briefly) }},
+	{"rounds", always, (*Search).reduceUntilStuck},
+}
+
+// A scenario outlasts edits, which drawn faults do not.
+var scriptPasses = []pass{
+	{"script", always, (*Search).script},
+	{"refocus", isStuck, (*Search).refocusThoroughly},
+}
+
+func always(*Search) bool { return true }
+
+func isSlow(s *Search) bool { return s.Slow }
+
+func isSlowAndScripted(s *Search) bool { return s.Slow && s.isScripted() }
+
+func hasFewFaults(s *Search) bool { return s.Slow && s.ChaosFaults() < Few }
+
+func hasFewDrawnFaults(s *Search) bool { return hasFewFaults(s) && !s.isScripted() }
+
+func isCheapWithFaults(s *Search) bool { return !s.Slow && s.Faults() > 0 }
+
+func isCheapAndTangled(s *Search) bool { return !s.Slow && drawnFaults(s.Made) > exactFaults }
+
+func isStuck(s *Search) bool { return !s.Expired && (s.ChaosFaults() > 1 || drawnFaults(s.Made) > 0) }
+
+// Minimize replaces s.Plan by smaller plans that fail in the same way, until it finds no more or
+// reaches the limit. Where it can, it replaces the faults of Chaos by the steps of a scenario.
+func (s *Search) Minimize() { s.apply(passes...) }
+
+// Refine removes the decisions that have become needless since Minimize.
+func (s *Search) Refine() { s.apply(finePasses...) }
+
+func (s *Search) apply(list ...pass) {
+	for _, p := range list {
+		if p.applies(s) {
+			s.countAs(p.name, func() { p.run(s) })
+		}
+	}
+}
+
+// A tally counts the work of the passes with one name.
+type tally struct {
+	name      string
+	reruns    int
+	successes int // the reruns that the search has adopted
+}
+
+// countAs calls f, and counts its work under a name. Where calls nest, the innermost name counts.
+func (s *Search) countAs(name string, f func()) {
+	i := slices.IndexFunc(s.tallies, func(t tally) bool { return t.name == name })
+	if i < 0 {
+		i = len(s.tallies)
+		s.tallies = append(s.tallies, tally{name: name})
+	}
+	outer := s.current
+	s.current = tally{}
+	f()
+	s.tallies[i].reruns += s.current.reruns
+	s.tallies[i].successes += s.current.successes
+	s.current = outer
+}
+
+// Statistics returns a line with the size of the run before and after minimization, and the
+// successes and reruns of each pass.
+func (s *Search) Statistics() string {
+	total := 0
+	each := ""
+	for _, t := range s.tallies {
+		total += t.reruns
+		if t.reruns+t.successes > 0 {
+			each += fmt.Sprintf(" %s=%d/%d", t.name, t.successes, t.reruns)
+		}
+	}
+	faults := len(Of(sched.ChooseFault, s.Target.Decisions))
+	return fmt.Sprintf("faults=%d->%d others=%d->%d reruns=%d%s",
+		faults, s.ChaosFaults(), Size(s.Target.Decisions)-faults, Size(s.Made)-s.ChaosFaults(), total, each)
+}

@@ -1,0 +1,131 @@
+package shrink
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+)
+
+// passTests has at least one row for each pass. The type run describes the words.
+var passTests = []struct {
+	pass    string
+	slow    bool
+	power   bool   // the faults are power losses
+	steps   string // the hosts on which a scenario has a fault at first
+	seed    string // the decisions of the seed
+	fails   func(run) bool
+	message func(run) string
+	want    string // the run after the pass
+}{
+	{pass: "quirks", seed: "quirk:a quirk:b loss:a", fails: needs("loss:a"), want: "loss:a preempted"},
+	{pass: "quirks", seed: "quirk:a loss:a", fails: needs("quirk:a"), want: "quirk:a loss:a preempted"},
+	{pass: "chaos", slow: true, seed: "fault:a fault:b loss:a", fails: needs("loss:a"), want: "loss:a preempted"},
+	{pass: "fault", slow: true, seed: "fault:a fault:b fault:c loss:a", fails: needs("fault:b"), want: "fault:b loss:a preempted"},
+	{pass: "kinds", slow: true, seed: "loss:a*6 duplicate:a*6 reorder:a", fails: needs("duplicate:a"), want: "duplicate:a*6 reorder:a"},
+	{pass: "names", slow: true, seed: "operation:get*9 operation:put*2", fails: needs("operation:put"), want: "operation:put*2 preempted"},
+	{pass: "halve", slow: true, seed: "operation:get*9 operation:put operation:get*22", fails: needs("operation:put"), want: "operation:get operation:put operation:get*2 preempted"},
+	{pass: "stalls", seed: "stall:a=1ms stall:b=1ms loss:a", fails: needs("loss:a"), want: "loss:a preempted"},
+	{pass: "rounds", seed: "latency:a*9 loss:a loss:b quirk:a fault:a*3 fault:b", fails: needs("loss:b fault:b"), want: "loss:b fault:b"},
+	{pass: "rounds", seed: "latency:a latency:b", fails: needs("latency:b preempted"), want: "latency:b preempted"},
+	{pass: "script", seed: "fault:a fault:b", fails: needs("fault:b", "crash@b"), want: "crash@b preempted"},
+	{pass: "script", power: true, seed: "fault:a", fails: needs("fault:a", "unplug@a", "crash@a"), want: "crash@a preempted"},
+	{pass: "weaken", slow: true, power: true, steps: "a b", fails: needs("unplug@a unplug@b", "crash@a unplug@b"), want: "crash@a unplug@b preempted"},
+	{pass: "script", seed: "fault:a", fails: needs("fault:a"), want: "fault:a preempted"},
+
+	// The first loss would suffice, but the message would then name another key.
+	{
+		pass: "exact", seed: "loss:a loss:b loss:c", fails: needs("loss:a", "loss:b"), want: "loss:b",
+		message: func(r run) string {
+			return map[bool]string{false: "key1 is lost", true: "key2 is lost"}[r.has("loss:b")]
+		},
+	},
+
+	// Each drawn crash sets the timing of the next, so the run passes without any one of them.
+	{pass: "refocus", seed: chain, fails: needs(chain, "crash@g"), want: "crash@g preempted"},
+	{pass: "refocus", seed: chain, fails: needs(chain, "crash@e"), want: "crash@e preempted"},
+	{pass: "refocus", seed: chain, fails: needs(chain, "crash@e crash@f"), want: "crash@e crash@f preempted"},
+	{pass: "refocus", seed: chain + " loss:a", fails: needs(chain, "crash@g loss:a"), want: "loss:a crash@g preempted"},
+
+	// No step has the effect of these faults, so only drawn ones can be left out.
+	{pass: "refocus", seed: chain, fails: needs("fault:b fault:g"), want: "fault:a fault:b fault:e fault:g preempted"},
+}
+
+const chain = "fault:a fault:b fault:c fault:d fault:e fault:f fault:g"
+
+func TestPasses(t *testing.T) {
+	for _, tt := range passTests {
+		t.Run(tt.pass, func(t *testing.T) {
+			for _, width := range []int{1, 8} {
+				f := &fake{decisions: parse(tt.seed), fails: tt.fails, message: tt.message, power: tt.power, width: width}
+				scenario := new(point.Scenario)
+				for host := range strings.FieldsSeq(tt.steps) {
+					scenario.Steps = append(scenario.Steps, afterSync(f.action(host)))
+				}
+				s := f.search(sched.Whole(), scenario.Taken(scenario.Plan(sched.Plan{})))
+				s.Slow = tt.slow
+				s.listFaults()
+				i := slices.IndexFunc(passes, func(p pass) bool { return p.name == tt.pass && p.applies(s) })
+				if i < 0 || s.Target.Passed {
+					t.Fatal("expected a failing run to which a pass of this name applies")
+				}
+				s.apply(passes[i])
+				_, _, words := f.follow(trial.Input{Plan: &s.Plan, Scenario: s.Scenario})
+				if got := words.String(); got != tt.want {
+					t.Errorf("width %d: got %q, want %q (%s)", width, got, tt.want, s.Statistics())
+				}
+			}
+		})
+	}
+}
+
+func TestEachPassHasATest(t *testing.T) {
+	tested := map[string]bool{"list": true, "settle": true} // these make no reruns, and have their own tests
+	for _, tt := range passTests {
+		tested[tt.pass] = true
+	}
+	for _, p := range passes {
+		if !tested[p.name] {
+			t.Errorf("the pass %q has no row in passTests", p.name)
+		}
+	}
+}
+
+// The failure needs every decision, so the search goes on until it reaches the limit.
+func TestSettle(t *testing.T) {
+	for seed, want := range map[string]int{"fault:a": 50, "": 30} {
+		f := &fake{decisions: parse(seed + " operation:put*200 loss:a*200")}
+		f.fails = func(r run) bool { return len(r) > len(f.decisions) && r.has(seed+" preempted") }
+		s := f.search(sched.Whole(), nil)
+		s.Slow = true
+		s.Limit = Limit{Runs: 30, CPU: 1}
+		s.Minimize()
+		if s.Runs != want || !s.Expired || s.Settled != (seed != "") {
+			t.Errorf("with %q: got %d reruns, expired %t, settled %t, want %d reruns", seed, s.Runs, s.Expired, s.Settled, want)
+		}
+	}
+}
+
+func TestStatistics(t *testing.T) {
+	f := &fake{decisions: parse("quirk:a fault:a fault:b loss:a"), fails: needs("fault:b", "crash@b")}
+	s := f.search(sched.Whole(), nil)
+	s.Minimize()
+	const want = "faults=2->1 others=2->0 reruns=10 quirks=1/1 noise=1/1 fault=1/4 loss=1/1 script=1/3"
+	if got := s.Statistics(); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
+func TestShortenStalls(t *testing.T) {
+	f := &fake{decisions: parse("stall:a=40ms")}
+	f.fails = func(r run) bool { return parse(r[0])[0].Delay > 1234*time.Microsecond }
+	s := f.search(sched.Whole(), nil)
+	s.ShortenStalls()
+	if got := Stalled(s.Made); got != 1300*time.Microsecond {
+		t.Errorf("got a stall of %v, want 1.3ms", got)
+	}
+}

@@ -1,0 +1,87 @@
+package shrink
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+var failed = event.Key{Kind: event.FailedCheck}
+
+// minimize minimizes a run with the first n decisions of a fake.
+func minimize(f *fake, n int) *Search {
+	s := f.search(sched.Whole(), nil)
+	s.Made = s.Made[:n]
+	s.Minimize()
+	return s
+}
+
+func TestFindsNeededDecisionsAtAnyWidth(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 2))
+	serial, parallel := 0, 0
+	for range 50 {
+		var all, needed run
+		for i := range 4 + rng.IntN(200) {
+			all = append(all, fmt.Sprint([]string{"loss:", "operation:", "fault:"}[i%3], i))
+		}
+		for _, i := range slices.Sorted(slices.Values(rng.Perm(len(all))[:rng.IntN(5)])) {
+			needed = append(needed, all[i])
+		}
+		narrow := &fake{decisions: parse(all.String()), fails: needs(needed.String()), width: 1}
+		wide := &fake{decisions: narrow.decisions, fails: narrow.fails, width: 8}
+		one := minimize(narrow, len(all))
+		eight := minimize(wide, len(all))
+		_, _, got := narrow.follow(trial.Input{Plan: &one.Plan})
+		if !slices.Equal(got, needed) {
+			t.Fatalf("kept %v, want %v", got, needed)
+		}
+		if !reflect.DeepEqual(one.Plan, eight.Plan) || one.Statistics() != eight.Statistics() {
+			t.Fatalf("width 8: %+v with %s; width 1: %+v with %s", eight.Plan, eight.Statistics(), one.Plan, one.Statistics())
+		}
+		serial += narrow.batches
+		parallel += wide.batches
+	}
+	if 3*parallel > 2*serial {
+		t.Errorf("width 8 took %d batches, want at most two thirds of %d", parallel, serial)
+	}
+}
+
+func TestIgnoresFaultsAfterTheFailure(t *testing.T) {
+	f := &fake{decisions: parse("fault:x*20 fault:a fault:x*128 fault:b fault:x*30 fault:late"), fails: needs("fault:a fault:b", "fault:late")}
+	s := minimize(f, 150)
+	if want := []sched.Decision{f.decisions[20], f.decisions[149]}; !slices.Equal(s.Made, want) {
+		t.Errorf("kept %v, want %v", s.Made, want)
+	}
+}
+
+func TestAnotherErrorIsAnotherFailure(t *testing.T) {
+	summary := func(message string) trial.Summary { return trial.Summary{Key: failed, Message: message} }
+	s := Search{Target: summary("get key7 from a: checksum mismatch")}
+	if !s.Fails(summary("get key12 from b: checksum mismatch")) || s.Fails(summary("get key7 from a: connection refused")) {
+		t.Error("want values to be ignored, and errors to be told apart")
+	}
+}
+
+func TestCountIsValue(t *testing.T) {
+	s := Search{Target: trial.Summary{Key: failed, Message: "v5 is not present (6 are missing in all)"}}
+	if !s.Fails(trial.Summary{Key: failed, Message: "v2 is not present"}) {
+		t.Error("the loss of one value counts as another failure than that of several")
+	}
+}
+
+func TestNoTime(t *testing.T) {
+	f := &fake{decisions: parse("loss:a*3"), fails: needs("")}
+	s := f.search(sched.Whole(), nil)
+	s.Limit.Deadline = time.Unix(1, 0)
+	s.Minimize()
+	if !s.Expired || !s.Plan.Kinds[sched.ChooseLoss] || s.Plan.Calm != nil || !slices.Equal(s.Made, f.decisions) {
+		t.Errorf("the run changed: %+v", s)
+	}
+}
