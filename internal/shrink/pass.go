@@ -40,6 +40,7 @@ var finePasses = []pass{
 	{"exact", isCheapWithFaults, (*Search).reduceExactly},
 	{"refocus", isCheapAndTangled, func(s *Search) { s.refocus(briefly) }},
 	{"rounds", always, (*Search).reduceUntilStuck},
+	{"merge", always, (*Search).mergeStalls},
 }
 
 // A scenario outlasts edits, which drawn faults do not.

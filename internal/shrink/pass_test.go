@@ -30,6 +30,7 @@ var passTests = []struct {
 	{pass: "names", slow: true, seed: "operation:get*9 operation:put*2", fails: needs("operation:put"), want: "operation:put*2 preempted"},
 	{pass: "halve", slow: true, seed: "operation:get*9 operation:put operation:get*22", fails: needs("operation:put"), want: "operation:get operation:put operation:get*2 preempted"},
 	{pass: "stalls", seed: "stall:a=1ms stall:b=1ms loss:a", fails: needs("loss:a"), want: "loss:a preempted"},
+	{pass: "merge", seed: "stall:a=3ms stall:b=2ms", fails: needs("stall:a=3ms stall:b=2ms", "stall:a=5.1ms"), want: "stall:a=5.1ms preempted"},
 	{pass: "rounds", seed: "latency:a*9 loss:a loss:b quirk:a fault:a*3 fault:b", fails: needs("loss:b fault:b"), want: "loss:b fault:b"},
 	{pass: "rounds", seed: "latency:a latency:b", fails: needs("latency:b preempted"), want: "latency:b preempted"},
 	{pass: "script", seed: "fault:a fault:b", fails: needs("fault:b", "crash@b"), want: "crash@b preempted"},

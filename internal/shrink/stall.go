@@ -1,6 +1,7 @@
 package shrink
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -15,6 +16,21 @@ func Stalled(made []sched.Decision) (total time.Duration) {
 		total, covered = total+time.Duration(end-max(covered, d.At)), end
 	}
 	return total
+}
+
+// mergeStalls tries one stall in place of several that may only add up to a delay.
+func (s *Search) mergeStalls() {
+	list := Of(sched.ChooseStall, s.Made)
+	if len(list) < 2 || len(list) > 2*Few {
+		return
+	}
+	total := lengths[lengthIndex(Stalled(list))+1]
+	slices.SortStableFunc(list, func(a, b sched.Decision) int { return cmp.Compare(b.Delay, a.Delay) })
+	for _, d := range list[:min(len(list), Few)] {
+		if d.Delay = total; s.try(Only(s.Plan, sched.ChooseStall, []sched.Decision{d})) {
+			return
+		}
+	}
 }
 
 // ShortenStalls makes each of a few stalls as short as the failure allows. The result is close to
