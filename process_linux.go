@@ -63,16 +63,17 @@ func (s *system) init(w *World) {
 	}
 }
 
-// callSite returns a clause with the innermost lines of the program on the calling goroutine's stack.
-func callSite() string {
-	switch stack := event.Callers(); len(stack) {
-	case 0:
-		return ""
-	case 1:
-		return fmt.Sprintf(", called at %v", stack[0])
-	default: // the first may be in a helper
-		return fmt.Sprintf(", called at %v from %v", stack[0], stack[1])
+// callSite returns a clause with the program's lines on the calling goroutine's stack, or "". The
+// innermost ones may be in helpers that harmless calls use too.
+func callSite() (clause string) {
+	const most = 6
+	link := ", called at "
+	stack := event.Callers()
+	for _, frame := range stack[:min(len(stack), most)] {
+		clause += link + frame.String()
+		link = " from "
 	}
+	return clause
 }
 
 func (s *system) observeFiles() {

@@ -46,6 +46,9 @@ func threeStores(w *dst.World) {
 }
 
 func TestProfiles(t *testing.T) {
+	if names := chaos.ProfileNames(); len(names) < len(profileLogs) {
+		t.Errorf("expected a profile for each row of profileLogs, found only %q", names)
+	}
 	for _, name := range chaos.ProfileNames() {
 		t.Run(name, func(t *testing.T) {
 			want, ok := profileLogs[name]

@@ -290,7 +290,6 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 	h.sweep.Enter(sweep.Diagnosing)
 	defer h.sweep.Enter(sweep.Idle)
 	start, base := time.Now(), h.request(r.input)
-	h.clearHints(r)
 	runs := h.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
 		req.Mode, req.Bytes = base.Mode, base.Bytes
 		if req.Paste != nil { // neither a saved failure nor a fuzz input applies to the edited test
@@ -298,6 +297,9 @@ func (h *harness) diagnose(r *run, rep *report.Report, lines int) *diagnose.Resu
 		}
 		o := h.observe(r.Seed, req)
 		h.label(r.input, o)
+		if len(o.Failures) == 0 && o.Returned {
+			h.sweep.Count.Notices.Clear(o.Notices)
+		}
 		return o
 	})
 	defer runs.Close()

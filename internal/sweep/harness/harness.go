@@ -357,8 +357,11 @@ func (h *harness) conclude() {
 			h.notice(notice.SeedsSkipped.With())
 		}
 	case h.opts.Expect != nil && n.Ran > 0 && n.Expected == 0:
-		h.t.Errorf("dst: expected a failure matching %#q, found none in %s; run more seeds, or remove dst.ExpectFailure if the bug is fixed",
-			h.opts.Expect, text.Count(n.Ran, "seed"))
+		advice := "run more seeds, or remove dst.ExpectFailure if the bug is fixed"
+		if h.opts.Profile != "" {
+			advice = "it may need another profile than " + h.opts.Profile
+		}
+		h.t.Errorf("dst: expected a failure matching %#q, found none in %s; %s", h.opts.Expect, text.Count(n.Ran, "seed"), advice)
 	case h.exhaustive && n.Ran > 1:
 		h.say(h.t, fmt.Sprintf("%d of %d seeds failed as expected", n.Expected, n.Ran))
 	case h.opts.Expect != nil || h.t.Failed():

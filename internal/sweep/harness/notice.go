@@ -3,7 +3,6 @@ package harness
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
@@ -124,8 +123,8 @@ func (h *harness) failForNotices() {
 			continue
 		}
 		message := forbidden + t.Text()
-		if t.Seeds > 0 {
-			message += fmt.Sprintf("\nrerun: %s -dst.seed=%d", h.commands.Rerun, t.Seed)
+		if t.Seeds > 0 && h.opts.Expect == nil { // one seed may lack the expected failure
+			message += fmt.Sprintf("\nrerun: %s -dst.notices=%s=fail -dst.seed=%d", h.commands.Rerun, t.ID, t.Seed)
 		}
 		h.t.Errorf("dst: %s", text.Printable(message))
 	}
@@ -136,21 +135,6 @@ const forbidden = "-dst.notices makes this a failure: "
 // hintsOf returns the hints for the report of a run. Those that the user names are ordinary notices.
 func (h *harness) hintsOf(o *trial.Outcome) notice.List {
 	return slices.DeleteFunc(o.Notices.Hints(), func(n notice.Notice) bool { return !h.shows(n.ID) || h.set.Notices.Names(n.ID) })
-}
-
-// clearHints marks the hints of a failed run as harmless if its seed passes with them without faults.
-func (h *harness) clearHints(r *run) {
-	isOpen := func(n notice.Notice) bool { return !h.sweep.Count.Notices.Add(n).Harmless }
-	if !slices.ContainsFunc(h.hintsOf(r.out), isOpen) {
-		return
-	}
-	in := h.request(r.input).FaultFree()
-	in.Terms.Limit = 2*r.out.Elapsed() + time.Minute // the body may wait for the effect of a fault forever
-	in.Timeout = max(10*r.result.Took, time.Second)
-	control := h.control(r.Seed, trial.Request{Input: in})
-	if control.Summary().Passed {
-		h.sweep.Count.Notices.Clear(control.Notices)
-	}
 }
 
 // checkPackage gives the notices about a package whose tests have all passed, and reports whether

@@ -210,7 +210,7 @@ func TestUnclosedBody(t *testing.T) {
 
 // The repetitions follow the body, which may have closed what the operations use.
 func TestClosedByBody(t *testing.T) {
-	testbin.ExpectNotice(t, "could not tell a leak from a pool")
+	testbin.ExpectNotice(t, "[leak-or-pool]")
 	dst.Run(t, func(w *dst.World) {
 		jobs := make(chan int)
 		defer close(jobs)

@@ -54,11 +54,13 @@ func init() {
 
 // probeThenNeed probes for /sbin/ip at each boot, and needs a program after a crash.
 func probeThenNeed(program string) func(*testing.T) {
+	start := func(name string) error { return exec.Command(name).Start() }
+	helper := func(name string) error { return start(name) }
 	return func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			w.Host("a", func() error {
-				_ = exec.Command("/sbin/ip", "-V").Run()
-				if os.Mkdir("/dirty", 0o700) != nil && exec.Command(program, "repair").Run() != nil {
+				_ = helper("/sbin/ip")
+				if os.Mkdir("/dirty", 0o700) != nil && helper(program) != nil {
 					return errors.New("cannot recover")
 				}
 				select {}
@@ -92,12 +94,12 @@ func TestQuietNoticesCountIfNamed(t *testing.T) {
 	const id = "[open-eventually]"
 	child.Run(t, "expected with notice", "-dst.notices=all=fail").Passes(t).HasNot(t, id)
 	child.Run(t, "expected with notice", "-dst.notices=open-eventually=show").Passes(t).Says(t, id)
-	child.Run(t, "expected with notice", "-dst.notices=open-eventually=fail").Has(t, id)
+	child.Run(t, "expected with notice", "-dst.notices=open-eventually=fail").Has(t, id).HasNot(t, "=fail -dst.seed")
 	newProject(t, "missing program").run("-dst.seeds=60", "-dst.shrink=0", "-dst.notices=not-simulated=show").Has(t, "[not-simulated]")
 }
 
 func TestListsOfNoticesAddUp(t *testing.T) {
-	child.Run(t, "exiting hosts", "-dst.notices=all=fail", "-dst.notices=shard=hide").Has(t, "[exit-stayed-down]", "rerun: ")
+	child.Run(t, "exiting hosts", "-dst.notices=all=fail", "-dst.notices=shard=hide").Has(t, " -dst.notices=exit-stayed-down=fail -dst.seed=1")
 	env := []string{"DST_NOTICES=all=fail"}
 	child.RunEnv(t, "exiting hosts", env, "-dst.notices=shard=hide").Has(t, "[exit-stayed-down]")
 	child.RunEnv(t, "exiting hosts", env, "-dst.notices=all=show").Passes(t)
