@@ -81,7 +81,7 @@ func (f *fakeWorld) ClocksDrift() bool   { return false }
 func (f *fakeWorld) ChaosEnded()         { f.engine.Heal() }
 func (f *fakeWorld) Logf(string, ...any) {}
 func (f *fakeWorld) Note(string)         {}
-func (f *fakeWorld) Warn(notice.Notice)         {}
+func (f *fakeWorld) Warn(notice.Notice)  {}
 func (f *fakeWorld) ProbeChaos(bool)     {}
 
 func (f *fakeWorld) Starved() time.Duration { return 0 }
