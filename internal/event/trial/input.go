@@ -56,7 +56,7 @@ func (in Input) Key() uint64 {
 	in.Scenario = nil
 	in.Paste = nil
 	in.Timeout = 0
-	fmt.Fprintf(&h, "%#v", in)
+	fmt.Fprintf(&h, "%#v", in) //dst:ignore escape its pointers are nil by now
 	return h.Sum64()
 }
 
