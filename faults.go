@@ -121,9 +121,8 @@ func (fs *faults) healAll() {
 // An injector numbers the scripted faults and the kills of a run, records them, and applies the
 // change that a diagnosis requests. It implements [sched.Observer].
 type injector struct {
-	w      *World
-	change trial.Change
-	count  int
+	w     *World
+	count int
 
 	scripted bool // the test has changed the network, a disk or a clock
 }
@@ -138,7 +137,7 @@ type injection struct {
 // next numbers a fault. It is called in kernel context.
 func (in *injector) next() *injection {
 	in.count++
-	c, due := in.change, &injection{Injection: event.Injection{At: in.w.sw.Elapsed()}}
+	c, due := in.w.request.Change, &injection{Injection: event.Injection{At: in.w.sw.Elapsed()}}
 	due.omit = in.count == c.Omit || c.OmitFrom > 0 && in.count >= c.OmitFrom
 	if in.count == c.Postpone {
 		due.delay = c.By
@@ -165,8 +164,10 @@ func (in *injector) Injects(class sched.Class, hosts []string, clause string) bo
 	} else if in.script(class, hosts, clause).omit {
 		return false
 	}
+	in.scripted = true
+
 	// Links are a host's surroundings, and a damaged file is there for the next boot to deal with.
-	if in.scripted = true; class != sched.ClassLink && class != sched.ClassFile && class != sched.ClassPause {
+	if class != sched.ClassLink && class != sched.ClassFile && class != sched.ClassPause {
 		in.w.supervisor.Fault(class == sched.ClassDisk || class == sched.ClassClock)
 	}
 	return true

@@ -176,7 +176,7 @@ func (h *Host) kill(e life.Ending) {
 func (h *Host) crash() { h.kill(life.Ending{Cause: life.Crashed, Text: "crashed"}) }
 
 func (h *Host) losePower() {
-	if h.w.faults.injector.change.KeepPower {
+	if h.w.request.Change.KeepPower {
 		h.crash()
 		return
 	}

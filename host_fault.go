@@ -74,7 +74,7 @@ func (h *Host) scriptKill(clause string, kill func()) bool {
 	h.w.sw.FinishCriticalSections()
 	canSleep := !sched.InKernel()
 	sched.Enter()
-	if h.w.recorder == nil && h.w.faults.injector.change == (trial.Change{}) && !h.w.checker.Started() { // nothing needs its number
+	if h.w.recorder == nil && h.w.request.Change == (trial.Change{}) && !h.w.checker.Started() { // nothing needs its number
 		sched.Leave()
 		return true
 	}

@@ -67,7 +67,7 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 	w := &World{config: c, request: how, attempt: a, sw: sched.New(seed)}
 	w.out.World = w.sw
 	w.programs = programs{w: w}
-	w.faults = faults{w: w, paste: paste{w: w}, injector: injector{w: w, change: how.Change}}
+	w.faults = faults{w: w, paste: paste{w: w}, injector: injector{w: w}}
 	w.waits = waits{w: w}
 	w.status.w = w
 	w.checks = checks{w: w}

@@ -18,7 +18,7 @@ import (
 type appeal struct {
 	name string
 
-	// decide returns the input of the run that replaces the case's, or nil if it has no objection.
+	// decide returns the input of the run that replaces the latest one, or nil if it has no objection.
 	decide func(*hearing) *trial.Input
 }
 

@@ -21,7 +21,8 @@ import (
 func stopOrder(h *hearing) *trial.Input {
 	f, terms := h.artifact()
 	stop := h.run.Checks.FailedStop
-	if f == nil || stop == nil || f.Key() != stop.Key() || f.Host == terms.StopsFirst {
+	isFailedStop := f != nil && stop != nil && f.Key() == stop.Key()
+	if !isFailedStop || f.Host == terms.StopsFirst {
 		return nil
 	}
 	terms.StopsWell = append(slices.Clone(terms.StopsWell), terms.StopsFirst)

@@ -28,8 +28,9 @@ func lateExit(h *hearing) *trial.Input {
 // without faults, nothing excuses them.
 func unprovokedExit(h *hearing) *trial.Input {
 	excused := h.run.Exits.Excused
+	passedWithExcuse := !h.run.failed && len(excused) > 0
 	isStrict := len(h.in.Terms.Excuses.Inexcusable) > 0
-	if h.run.failed || len(excused) == 0 || isStrict || h.Tool {
+	if !passedWithExcuse || isStrict || h.Tool {
 		return nil
 	}
 	control := undisturbed(h.in)
