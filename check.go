@@ -58,6 +58,7 @@ type checks struct {
 	w      *World
 	always []check
 	open   []openCheck
+	waits  []*openWait // in the order in which they began
 }
 
 // A check is something that has to hold always.
@@ -195,14 +196,9 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	start := w.sw.Elapsed()
 	end := start + min(within, longestWait)
 	defer w.checks.begin(notice.OpenEventually)()
-	failure := failedCheck("")
-	failure.Kind, failure.Name, failure.Waited = event.TimedOut, event.Shape(name), within
-	because := func(reason string) event.Failure {
-		f := failure
-		f.Message = fmt.Sprintf("%v: %q still false after %v: %s", f.Place, name, within, reason)
-		return f
-	}
-	defer w.checks.watchOvertime(end, func() event.Failure { return because("its function has not returned") })()
+	pending := &openWait{name: name, within: within, start: start, failure: failedCheck("")}
+	defer w.checks.beginWait(pending)()
+	defer w.checks.watchOvertime(end, func() event.Failure { return pending.timeout(notReturned) })()
 	for {
 		err := f()
 		if err == nil {
@@ -214,10 +210,9 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		}
 		left := end - w.sw.Elapsed()
 		if left <= 0 {
-			last := because(fmt.Sprint(err))
-			last.Former = fmt.Sprintf("%v: not within %v: %q: %v", last.Place, within, name, err)
-			w.status.fatal(last)
+			w.checks.expire(pending, err)
 		}
+		w.checks.retry(err)
 		time.Sleep(min(pause, left)) //dst:ignore wallclock virtual: it runs in a world
 	}
 }

@@ -142,7 +142,10 @@ func (s *status) stopFailure(err error) event.Failure {
 		return hang(e.Blocked, w.sw.Elapsed())
 	} else if e, ok := errors.AsType[*sched.LimitError](err); ok {
 		f.Waited = e.Limit
-		return hang(e.Blocked, e.Limit/2)
+		if f = hang(e.Blocked, e.Limit/2); f.Kind == event.Hang {
+			f = w.checks.blameWait(f)
+		}
+		return f
 	} else if e, ok := errors.AsType[*sched.EscapeError](err); ok {
 		f.Kind, f.Host, f.Name = event.Escape, e.Host, e.Stack
 	} else if e, ok := errors.AsType[*sched.SpinError](err); ok {

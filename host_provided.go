@@ -114,6 +114,8 @@ func (p provided) Exit() hook.Exit {
 	return p.h.lastExit
 }
 
+func (p provided) Retry(err error) { p.h.w.checks.retry(err) }
+
 func (p provided) Notice(kind *notice.Kind, detail string, args ...any) {
 	sched.Enter()
 	defer sched.Leave()

@@ -51,6 +51,7 @@ func (c *Cluster[C]) poll(nodes []*member[C], patience time.Duration, attempt fu
 		if waited >= patience {
 			return err
 		}
+		c.simulator().Retry(err)
 		if attempts == 1 && !c.former {
 			c.w.Logf("cluster: retrying: %v", err)
 		}

@@ -150,7 +150,12 @@ func (l *gossipLoad[C]) spread(nodes []*member[C], views map[string]map[string]s
 	}
 	for _, viewer := range nodes {
 		for _, m := range nodes {
-			if got, want := views[viewer.Name()][m.Name()], announced[m.Name()]; got != want {
+			want := announced[m.Name()]
+			got, found := views[viewer.Name()][m.Name()]
+			if !found {
+				return viewer.wrap(fmt.Errorf("its view has no entry for node %s, which has announced %q", m.Name(), want))
+			}
+			if got != want {
 				return viewer.wrap(fmt.Errorf("its view has %q for node %s, which has announced %q", got, m.Name(), want))
 			}
 		}

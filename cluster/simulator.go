@@ -15,9 +15,11 @@ const (
 // simulator returns the few things that the package needs beyond dst's exported API.
 func (n *Node) simulator() hook.Node { return *hook.Of(n.Host) }
 
+func (c *Cluster[C]) simulator() hook.Node { return *hook.Of(c.client) }
+
 // notice gives the test a notice, although the seed may pass. The details of a few seeds follow it.
 func (c *Cluster[C]) notice(kind *notice.Kind, detail string, args ...any) {
-	(*hook.Of(c.client)).Notice(kind, detail, args...)
+	c.simulator().Notice(kind, detail, args...)
 }
 
 // hasRestored reports whether a node has loaded a snapshot since its last command.

@@ -22,7 +22,7 @@ func (q *inquiry) explainFormerAddress() {
 		if pair := [2]string{p.Host, owners[dst.Addr()]}; p.To != "" {
 			owners[dst.Addr()] = p.To
 			delete(stale, [2]string{p.Host, p.To})
-		} else if pair[1] != "" && p.Dropped() {
+		} else if pair[1] != "" && p.Dropped() && p.Fate != event.Unreachable { // or it never left its host
 			if stale[pair] == nil {
 				pairs = append(pairs, pair)
 			}

@@ -106,6 +106,8 @@ func (e *Event) Outcome() string {
 		return "not delivered in full"
 	case e.Kind == Message && e.Fate != Delivered, e.Kind == Packet && e.Fate == "":
 		return "not delivered"
+	case e.Fate == Unreachable && e.To == "":
+		return "dropped (interface down)"
 	case e.Dropped():
 		return cmp.Or(outcomes[e.Fate], "dropped")
 	case e.Copy:
@@ -118,7 +120,7 @@ var outcomes = map[Fate]string{
 	"corrupted":     "corrupted and dropped",
 	"queue-dropped": "dropped (queue full)",
 	CutOff:          "dropped (partition)",
-	Unreachable:     "dropped (host down)",
+	Unreachable:     "dropped (host unreachable)",
 	Refused:         "refused (port closed)",
 	"buffer-full":   "dropped (receive buffer full)",
 	"no-neighbour":  "dropped (no such host)",

@@ -21,6 +21,10 @@ type Node interface {
 	// Notice gives a notice with a detail, which may be empty, and the arguments of its format.
 	Notice(kind *notice.Kind, detail string, args ...any)
 
+	// Retry notes the error of an attempt within the function of dst.World.Eventually, which may be
+	// the last one: see trial.Input.Patience.
+	Retry(err error)
+
 	// Tidy reports whether the run has trial.Mode.Tidy.
 	Tidy() bool
 }

@@ -128,6 +128,22 @@ func (w *Checker) persist(patience time.Duration, done func() bool) bool {
 	return w.poll(patience, 10*time.Millisecond, patience/30, done)
 }
 
+// insist is persist for a check that fails if patience runs out.
+func (w *Checker) insist(patience time.Duration, done func() bool) bool {
+	start := w.sw.Elapsed()
+	succeeded := false
+	w.persist(patience, func() bool {
+		succeeded = done()
+		return succeeded || w.request.Outlasts(w.sw.Elapsed()-start)
+	})
+	if succeeded {
+		sched.EnterCall()
+		w.out.LongestWait = max(w.out.LongestWait, w.sw.Elapsed()-start)
+		sched.LeaveCall()
+	}
+	return succeeded
+}
+
 // poll is persist with pauses that double from first to longest.
 func (w *Checker) poll(patience, first, longest time.Duration, done func() bool) bool {
 	excused, longest := time.Duration(0), max(longest, time.Millisecond)

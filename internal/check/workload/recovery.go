@@ -100,7 +100,7 @@ func (c *Clients) checkReturns() {
 		stuck = slices.DeleteFunc(c.stuck(), known)
 		return len(stuck) == 0
 	}
-	if c.load.Checks&Returns == 0 || c.w.persist(c.load.Patience, returned) {
+	if c.load.Checks&Returns == 0 || c.w.insist(c.load.Patience, returned) {
 		return
 	}
 	for _, a := range stuck {
@@ -166,7 +166,7 @@ func (c *Clients) succeedAs(client int, m mix, t tour, failing func(*attempt) ev
 	}
 	passes := 0
 	forgo := c.w.awaitKnown()
-	c.w.persist(c.load.Patience, func() bool {
+	c.w.insist(c.load.Patience, func() bool {
 		for _, op := range m {
 			if len(pending) == 0 {
 				break

@@ -27,12 +27,19 @@ type Input struct {
 	From     time.Duration
 	Mutation Mutation
 
+	// Patience, if not 0, makes a check fail once it has waited this long. Until then the run is the
+	// same as without it.
+	Patience time.Duration `json:",omitempty"`
+
 	// Paste, if set, replaces its call of Chaos as the lines of its Source would. A step without a
 	// fault collects Outcome.Visits.
 	Paste *point.Script `json:",omitempty"`
 
 	Timeout time.Duration // if not 0, the real time after which the run is abandoned
 }
+
+// Outlasts reports whether a check that has waited for d has used up the input's Patience.
+func (in *Input) Outlasts(d time.Duration) bool { return in.Patience > 0 && d >= in.Patience }
 
 var keySeed = maphash.MakeSeed() //dst:ignore globalrand keys are only compared
 

@@ -52,6 +52,8 @@ type Facts struct {
 
 	BodySteps uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
 
+	LongestWait time.Duration // of a check, apart from one that ran out of time
+
 	PeakPace uint64    // the most steps in a window of Input.Watch
 	Busy     bool      // the run was stopped for exceeding that pace
 	Livelock bool      // it was stopped for that or any other number of steps

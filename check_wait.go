@@ -1,0 +1,100 @@
+package dst
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/sched"
+)
+
+// An openWait is a call of World.Eventually in progress.
+type openWait struct {
+	name    string
+	within  time.Duration
+	start   time.Duration
+	failure event.Failure // has only the place of the call
+
+	// These fields are used in kernel context.
+	process   *sched.Process
+	goroutine uint32
+	last      error // of its attempts, or nil
+	expired   bool
+}
+
+// notReturned stands for the error of an attempt that is still running.
+const notReturned = "its function has not returned"
+
+// timeout returns the failure of a wait whose time is over.
+func (p *openWait) timeout(reason string) event.Failure {
+	f := p.failure
+	f.Kind = event.TimedOut
+	f.Name = event.Shape(p.name)
+	f.Waited = p.within
+	f.Message = fmt.Sprintf("%v: %q still false after %v: %s", f.Place, p.name, p.within, reason)
+	f.Former = fmt.Sprintf("%v: not within %v: %q: %s", f.Place, p.within, p.name, reason)
+	return f
+}
+
+// beginWait notes a wait of the calling goroutine, until end is called.
+func (c *checks) beginWait(p *openWait) (end func()) {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	p.process = sched.CurrentProcess()
+	p.goroutine = sched.CurrentGoroutine()
+	c.waits = append(c.waits, p)
+	return func() {
+		sched.EnterCall()
+		defer sched.LeaveCall()
+		c.waits = slices.DeleteFunc(c.waits, func(other *openWait) bool { return other == p })
+		if out := &c.w.out; !p.expired {
+			out.LongestWait = max(out.LongestWait, c.w.sw.Elapsed()-p.start)
+		}
+	}
+}
+
+// expire ends the run with the failure of the calling goroutine's wait.
+func (c *checks) expire(p *openWait, err error) {
+	sched.EnterCall()
+	p.expired = true
+	sched.LeaveCall()
+	c.w.status.fatal(p.timeout(fmt.Sprint(err)))
+}
+
+// retry notes a failed attempt of the calling goroutine's innermost wait, if it has one. It ends the
+// run if the wait has outlasted the patience of a diagnosis.
+func (c *checks) retry(err error) {
+	w := c.w
+	sched.EnterCall()
+	var p *openWait
+	for _, other := range c.waits {
+		if other.goroutine == sched.CurrentGoroutine() {
+			p = other
+		}
+	}
+	if p != nil {
+		p.last = err
+	}
+	sched.LeaveCall()
+	if p != nil && w.request.Outlasts(w.sw.Elapsed()-p.start) {
+		c.expire(p, err)
+	}
+}
+
+// blameWait returns the failure of a world that has reached its limit of virtual time. It is about
+// the oldest wait that is still making attempts, if there is one.
+func (c *checks) blameWait(hang event.Failure) event.Failure {
+	i := slices.IndexFunc(c.waits, func(p *openWait) bool { return p.last != nil && !p.process.Dead() })
+	if i < 0 {
+		return hang
+	}
+	p := c.waits[i]
+	f := p.timeout("")
+	f.Waited = c.w.sw.Elapsed() - p.start
+	f.Message = fmt.Sprintf("%v: %q still false after %s, at the run's limit of %v: %v", f.Place, p.name, text.Span(f.Waited), hang.Waited, p.last)
+	f.Former = hang.Message
+	f.Advice = fmt.Sprintf("the check would wait for %v; to allow that, raise dst.Limit", p.within)
+	return f
+}
