@@ -50,6 +50,11 @@ type Chaos struct {
 	// Kinds is the set from which each seed picks its fault kinds. Zero means [DefaultKinds].
 	Kinds Kinds
 
+	// MaxFaults limits the number of faults in a run, which makes its failures easier to read. The
+	// first then comes at a random time. A restart storm counts as one fault, and Stalls and Degraded
+	// do not count. Zero means no limit.
+	MaxFaults int
+
 	// SQLErrors adds these errors to the kinds. They hit commits and the statements that use a table,
 	// on connections to PostgreSQL or MySQL without TLS. See [Scenario.SQLError].
 	SQLErrors []SQLError

@@ -74,11 +74,13 @@ func (c *checks) retry(err error) {
 			p = other
 		}
 	}
+	overdue := p != nil && w.request.Outlasts(w.sw.Elapsed()-p.start)
+	w.out.Hurried = w.out.Hurried || overdue
 	if p != nil {
 		p.last = err
 	}
 	sched.LeaveCall()
-	if p != nil && w.request.Outlasts(w.sw.Elapsed()-p.start) {
+	if overdue {
 		c.expire(p, err)
 	}
 }

@@ -25,6 +25,7 @@ type faults struct {
 	scenarios *script.Scenarios
 	paste     paste
 	injector  injector
+	avoided   point.Needs // see Avoid
 }
 
 // newChaos installs an engine that is ready to run.
@@ -39,9 +40,12 @@ func (fs *faults) newChaos(c Chaos) *chaos.Engine {
 	engine, err := chaos.New(adapter{w}, w.sw, w.net, fs.trackPoints(point.All), fs.chaos, chaos.Config{
 		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
 		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), SQLErrors: sqlErrors, Degraded: c.Degraded,
+		MaxFaults:   c.MaxFaults,
+		Avoided:     fs.avoided,
 		KeepsDamage: w.checker.Has(workload.Recovers | workload.NoLeaks),
 		Mode:        w.request.Mode,
 		Listed:      listedFaults(w.request.Plan), Scenario: w.request.Scenario,
+		LoadEnd: w.request.LoadEnd(w.sw.Elapsed()),
 	})
 	if err != nil {
 		panic("dst: Chaos: " + err.Error())
@@ -152,6 +156,9 @@ func (in *injector) next() *injection {
 func (in *injector) script(class sched.Class, hosts []string, clause string) *injection {
 	due := in.next()
 	due.omit = in.w.checker.ScriptedFault(class, hosts) || due.omit
+	if class != sched.ClassLink {
+		in.w.out.Faults.Scripted |= point.FamilyOf(class)
+	}
 	if r := in.w.recorder; r != nil && !due.omit {
 		due.Fault = r.Add(r.Locate(event.Event{Kind: event.Script, Class: class, Hosts: hosts, Text: clause}))
 	}
@@ -177,6 +184,18 @@ func (in *injector) Decided(d sched.Decision) {
 	if r := in.w.recorder; r != nil {
 		r.Decided(d)
 	}
+}
+
+// spare keeps the avoided faults away from a new disk.
+func (fs *faults) spare(d *simfs.Disk) {
+	selector := func(f point.Family) func(string) bool {
+		if fs.avoided.Families()&f == 0 {
+			return nil
+		}
+		return func(path string) bool { return fs.avoided.Selects(f, &point.Name{Op: point.Write, Subject: path}) }
+	}
+	hook.Of(d).Undisturbed = selector(point.DiskErrors)
+	hook.Of(d).WrittenBack = selector(point.LostData)
 }
 
 // mutate makes the world wrong on purpose.

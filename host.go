@@ -85,6 +85,7 @@ func (w *World) host(name string, main []func() error) (h *Host, self bool) {
 	switch {
 	case h == nil:
 		h = w.declare(name)
+		w.faults.spare(h.m.Disk())
 		if program {
 			h.main = main[0]
 		}

@@ -4,9 +4,11 @@ import (
 	"errors"
 	"path"
 	"syscall"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/event/errlog"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -115,6 +117,21 @@ func (p provided) Exit() hook.Exit {
 }
 
 func (p provided) Retry(err error) { p.h.w.checks.retry(err) }
+
+func (p provided) TakeChaos() time.Duration {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	p.h.w.out.Cluster = true
+	return p.h.w.request.LoadEnd(p.h.w.sw.Elapsed())
+}
+
+func (p provided) LastError() string {
+	var lines []string
+	for _, l := range p.h.Output() {
+		lines = append(lines, l.Text)
+	}
+	return errlog.LastError(lines)
+}
 
 func (p provided) Notice(kind *notice.Kind, detail string, args ...any) {
 	sched.Enter()

@@ -1,6 +1,7 @@
 package dst
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"regexp"
@@ -9,7 +10,9 @@ import (
 
 	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/sweep/harness"
+	"github.com/dstkit/dst/internal/sweep/saved"
 	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/sched"
 )
@@ -142,6 +145,46 @@ func KnownFailure(pattern string) Option {
 		panic(fmt.Sprintf("dst: KnownFailure(%q): %v", pattern, err))
 	}
 	return func(c *config) { c.Known = c.Known.With(re) }
+}
+
+// Avoid leaves out the faults that a known bug requires, so that it does not hide other bugs, even
+// those with the same message. The report of a failure has the text for its cause:
+//
+//	dst.Run(t, body, dst.Avoid("disk-error at /data/*.idx"))
+//
+// The text is a family of faults: network, connection, pause, clock, slow-disk, restart, crash,
+// disk-error, lost-data or disk-damage. A pattern for a file, a message or a line may follow, as in a
+// [Point]. Semicolons separate several faults. With lost-data, hosts still lose power, but those
+// files keep their data. Other faults that the test scripts are not affected.
+//
+// The test gets a notice. A saved failure that needs such a fault counts as a [KnownFailure]. The
+// option may be repeated, and -dst.avoid adds to it. Avoid panics if the text is invalid.
+func Avoid(faults string) Option {
+	list, err := point.ParseNeeds(faults)
+	if err != nil {
+		panic("dst: Avoid: " + err.Error())
+	}
+	return func(c *config) { c.Mode = c.Avoiding(list) }
+}
+
+// Replay makes a test run one minimized failure, so that a bug can be filed as a single test. The
+// report of a failure has the call, whose text is that of a saved failure:
+//
+//	dst.Run(t, body, dst.Replay(16, `
+//		dst saved failure 12
+//		# main of host kv failed: corrupt index
+//		after kv writes "/data/index" do power-loss on kv for 17ms as "power losses"
+//		all power
+//		end`))
+//
+// The faults of the text replace those of [World.Chaos], also under package cluster. The test runs no
+// other seeds unless a flag requests them, and passes once the bug is fixed. Replay panics if the text is invalid.
+func Replay(seed uint64, failure string) Option {
+	f := saved.Inline(seed, failure)
+	if err := cmp.Or(f.Err, f.Suspect); err != nil {
+		panic(fmt.Sprintf("dst: Replay: %v; copy the whole text from the report", err))
+	}
+	return func(c *config) { c.Replay = f }
 }
 
 // DefaultMaxStall is the bound on stalls under [World.Chaos], -dst.stalls and dst hunt.

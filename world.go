@@ -67,7 +67,7 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 	w := &World{config: c, request: how, attempt: a, sw: sched.New(seed)}
 	w.out.World = w.sw
 	w.programs = programs{w: w}
-	w.faults = faults{w: w, paste: paste{w: w}, injector: injector{w: w}}
+	w.faults = faults{w: w, paste: paste{w: w}, injector: injector{w: w}, avoided: how.Avoided()}
 	w.waits = waits{w: w}
 	w.status.w = w
 	w.checks = checks{w: w}
@@ -165,6 +165,9 @@ func (w *World) conclude(err error) {
 	w.checker.ConcludeOracles()
 	w.concludeEndings()
 	w.faults.chaos.Tally(&w.out.Faults)
+	if len(hook.Of(w.sw).PowerLosses) > 0 {
+		w.out.Faults.Scripted |= point.LostData &^ w.out.Faults.Families
+	}
 	if err != nil && err != errStopped && err != errAbandoned {
 		w.status.failStopped(err)
 	}

@@ -97,7 +97,7 @@ func (c *Cluster[C]) checkRunning(nodes []*member[C], downSince map[*member[C]]t
 		case !known:
 			downSince[m] = now
 		case now-since >= maxOutage && !m.supervised.Load(): // a peer may hear of it only when TCP gives up
-			words := lastWords(m.Host)
+			words := c.lastWords(m)
 			if c.abandon(m) {
 				return errAbandoned
 			}
@@ -145,15 +145,22 @@ func outputOf(h *dst.Host) []dst.Line {
 	return slices.DeleteFunc(h.Output(), func(l dst.Line) bool { return strings.TrimSpace(l.Text) == "" })
 }
 
-// lastWords says how a host's process has ended.
-func lastWords(h *dst.Host) string {
+// lastWords says how a node's process has ended.
+func (c *Cluster[C]) lastWords(m *member[C]) string {
 	words := "it exited with status 0, or the test has stopped it"
-	if err := h.Err(); err != nil {
+	if err := m.Err(); err != nil {
 		words = err.Error()
 	}
-	output := outputOf(h)
-	if len(output) > 0 { // an error about the arguments comes first, and is followed by the usage
+	output := outputOf(m.Host)
+	if len(output) == 0 {
+		return words
+	}
+	last := m.simulator().LastError()
+	if last == "" || c.beforeFaults() { // an error about the arguments comes first, and is followed by the usage
 		words += fmt.Sprintf("; first output: %q; last output: %q", output[0].Text, output[len(output)-1].Text)
+	}
+	if last != "" {
+		words += "; last error: " + last
 	}
 	return words
 }

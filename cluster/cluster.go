@@ -41,6 +41,7 @@ type Cluster[C any] struct {
 
 	// These are times since the world began, or 0.
 	loadStart    atomic.Int64
+	loadEnd      atomic.Int64 // at the latest; minimization may move it
 	failingSince atomic.Int64 // all operations have failed
 }
 

@@ -27,7 +27,16 @@ func (c *Cluster[C]) beforeFaults() bool { return c.faults.Load() == nil }
 
 // faultsHaveEnded reports whether the time of Chaos is over.
 func (c *Cluster[C]) faultsHaveEnded() bool {
-	return c.w.Elapsed() >= time.Duration(c.loadStart.Load())+c.spec.Chaos.Until
+	return c.w.Elapsed() >= c.endAfter(c.spec.Chaos.Until)
+}
+
+// endAfter returns when the load or the faults end, given their duration.
+func (c *Cluster[C]) endAfter(until time.Duration) time.Duration {
+	end := time.Duration(c.loadStart.Load()) + until
+	if early := time.Duration(c.loadEnd.Load()); early > 0 {
+		return min(end, early)
+	}
+	return end
 }
 
 // chooseChaos returns the faults that the service promises to survive.

@@ -39,6 +39,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	clients := c.client.Clients(c.spec.Load, c.ops...)
 	start := c.w.Elapsed()
 	c.loadStart.Store(int64(start))
+	c.loadEnd.Store(int64(c.simulator().TakeChaos()))
 	chaos := c.chooseChaos()
 	faults := c.w.Chaos(chaos)
 	c.faults.Store(faults)
@@ -46,8 +47,8 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 		c.changeMembers()
 	}
 	c.upgrade(start + chaos.Until)
-	sleep(start + c.spec.Load.Until - c.w.Elapsed())
-	c.awaitEnd(faults, start+chaos.Until)
+	sleep(c.endAfter(c.spec.Load.Until) - c.w.Elapsed())
+	c.awaitEnd(faults, c.endAfter(chaos.Until))
 	c.healed.Store(true)
 
 	c.check()
@@ -142,7 +143,7 @@ func (c *Cluster[C]) settle(when string, nodes []*member[C]) {
 		abandoned := func(m *member[C]) bool { return !slices.Contains(c.members(), m) }
 		if rest := slices.DeleteFunc(slices.Clone(nodes), abandoned); len(rest) < len(nodes) {
 			if len(rest) == 0 {
-				c.w.Fatalf("stopped node: %s does not stay up: %s", nodes[0].Name(), lastWords(nodes[0].Host))
+				c.w.Fatalf("stopped node: %s does not stay up: %s", nodes[0].Name(), c.lastWords(nodes[0]))
 			}
 			c.settle(when, rest)
 			return

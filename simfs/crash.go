@@ -72,7 +72,10 @@ func (d *Disk) SyncAll() {
 // PowerOff is called when the power fails, before the processes are destroyed. From then on,
 // nothing has an effect on the medium, such as the closing of their files. PowerLoss has to
 // follow.
-func (d *Disk) PowerOff() { d.off = true }
+func (d *Disk) PowerOff() {
+	d.writeBackSelected()
+	d.off = true
+}
 
 // PowerLoss decides what is left of everything that was not synced: draws from s, within what the
 // model allows. Nothing is drawn if there is no choice.

@@ -108,7 +108,7 @@ var noFaults Faults
 
 // faults returns the faults that apply to the inode.
 func (n *Inode) faults() *Faults {
-	if t := n.disk.trouble; t != nil {
+	if t := n.disk.trouble; t != nil && !n.isUndisturbed() {
 		return t.over(n.ruled())
 	}
 	return n.ruled()

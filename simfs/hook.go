@@ -37,6 +37,10 @@ type ownHooks struct {
 
 	Steady func(*Inode) bool // set by the disk: see [Inode.steady]
 
+	// These select files and directories by their paths, or are nil.
+	Undisturbed func(path string) bool // the faults of [Disk.Disturb] spare them
+	WrittenBack func(path string) bool // they have been written back whenever the power fails
+
 	Faulty func() bool // set by the disk: see [Disk.failing]
 
 	FailSync func(*Inode) // set by the disk: see [Inode.failSync]
@@ -97,4 +101,24 @@ func (n *Inode) steady() bool {
 	}
 	f := n.faults()
 	return n.external != nil || f.ReadError == 0 && f.ReadFlip == 0
+}
+
+// isUndisturbed reports whether that hook selects the inode.
+func (n *Inode) isUndisturbed() bool {
+	selects := n.disk.own().Undisturbed
+	return selects != nil && selects(n.Where())
+}
+
+// writeBackSelected makes the inodes durable that the hook WrittenBack selects.
+func (d *Disk) writeBackSelected() {
+	selects := d.own().WrittenBack
+	if selects == nil {
+		return
+	}
+	for _, n := range d.all() {
+		if (n.kind == Regular || n.kind == Directory) && n.external == nil && selects(n.Where()) {
+			n.sync(false)
+			n.tell(DiskEvent{What: Synced})
+		}
+	}
 }

@@ -134,7 +134,11 @@ func (q *inquiry) timeline() []*event.Event {
 			}
 		}
 	}
-	for _, e := range slices.Backward(last(filter(q.past, func(e *event.Event) bool { return q.hasValue(e) && !q.isOwnFile(e) }), maxRelated)) {
+	past, progress := q.progress()
+	for _, e := range slices.Backward(progress) {
+		add(e)
+	}
+	for _, e := range slices.Backward(last(filter(past, func(e *event.Event) bool { return q.hasValue(e) && !q.isOwnFile(e) }), maxRelated)) {
 		add(e)
 	}
 	if len(list) == 1 {
@@ -143,6 +147,35 @@ func (q *inquiry) timeline() []*event.Event {
 		}
 	}
 	return list
+}
+
+// progress returns the events before the failure. If a wait has failed, it leaves out the polls and
+// retries that follow the last news in the hosts' logs, and also returns those lines.
+func (q *inquiry) progress() (past, news []*event.Event) {
+	const most = 3
+	if q.failure.Kind != event.TimedOut || q.failure.Waited == 0 {
+		return q.past, nil
+	}
+	type line struct {
+		behavior
+		host string
+	}
+	seen := map[line]bool{}
+	for _, e := range q.past {
+		b, ok := behaviorOf(e, q.run.Hosts)
+		switch {
+		case e.Kind == event.Fault || e.Kind == event.Script:
+			clear(seen)
+		case ok && e.Kind == event.Log && !seen[line{b, e.Host}]:
+			seen[line{b, e.Host}] = true
+			news = append(news, e)
+		}
+	}
+	until := q.failure.At - q.failure.Waited + prompt // the first poll has the values
+	if e := lastOf(news); e != nil {
+		until = max(until, e.At)
+	}
+	return filter(q.past, func(e *event.Event) bool { return e.At <= until }), last(news, most)
 }
 
 // maxRelated bounds the events in the timeline for one fact, and for the failure's values.

@@ -23,6 +23,7 @@ type Case struct {
 	Plan     *sched.Plan     // that Failed followed, or nil
 	Scenario *point.Scenario // likewise
 	Budget   Budget
+	Waited   time.Duration            // that the checks of passing seeds usually need at most, or 0
 	Progress func(reruns, faults int) // is called between runs, or is nil
 }
 
@@ -32,7 +33,10 @@ type Result struct {
 	Plan     *sched.Plan
 	Scenario *point.Scenario // the steps that Plan takes, or nil
 	Size     int             // see [shrink.Size]
-	Cost     time.Duration   // the CPU time of one run
+	Outcome  *trial.Outcome  // of that run
+	Brief    shrink.Variant  // a run with the same failure and a short plan, or else that run
+	Slow     bool            // see [shrink.Search]
+	Faults   int             // of Chaos in that run
 	Passes   string          // see [shrink.Search.Statistics]
 }
 
@@ -40,9 +44,9 @@ type Result struct {
 var ErrNotReproduced = errors.New("the same seed ran differently the second time, so the test or the program depends on " +
 	"something outside the simulation; find it with -dst.check")
 
-// manySteps of a real service take a few tenths of a second. The time of a run would make the result
+// ManySteps of a real service take a few tenths of a second. The time of a run would make the result
 // depend on the machine.
-const manySteps = 25_000
+const ManySteps = 25_000
 
 // An inquiry is a diagnosis in progress.
 type inquiry struct {
@@ -51,6 +55,7 @@ type inquiry struct {
 	start  time.Time
 	cost   time.Duration // the CPU time of the failing run
 
+	shown     *trial.Outcome  // the minimized run
 	failure   event.Failure   // of the minimized run
 	run       *event.Run      // the minimized run
 	past      []*event.Event  // its events up to the failure
@@ -63,6 +68,8 @@ type inquiry struct {
 	passing   *trial.Input   // the nearest run that passes, or nil
 	other     *trial.Summary // of that run, if it has another failure instead
 
+	mayBeTiming bool // the failure needs the faults only together with its exact timing
+
 	generators bool             // the program seeds random number generators
 	suspected  report.Flakiness // what has changed the outcome of a rerun with the same draws, if anything
 }
@@ -72,23 +79,24 @@ type inquiry struct {
 //dst:ignore wallclock outside of worlds
 func Diagnose(c Case) (*Result, error) {
 	start := time.Now()
-	first := c.Runs.Run(trial.Request{Input: trial.Input{Plan: c.Plan, Scenario: c.Scenario}, Record: trial.Record{Decisions: true}})
-	if len(first.Failures) == 0 || first.Fingerprint() != c.Failed.Fingerprint() {
-		return nil, ErrNotReproduced
+	first, patience, err := c.repeat()
+	if err != nil {
+		return nil, err
 	}
 	if c.Plan == nil {
 		c.Plan = sched.Whole()
 	}
 	q := &inquiry{Case: c, start: start, cost: first.CPU}
-	patience := c.Budget.Time / 4
+	timeout := c.Budget.Time / 4
 	if c.Budget.CPU > 0 {
-		patience = min(patience, q.allowance()/4)
+		timeout = min(timeout, q.allowance()/4)
 	}
 	target := first.Summary()
 	q.search = shrink.Search{
-		Rerunner: c.Runs, Progress: c.Progress, Extent: trial.ToFailure, Timeout: max(patience, 10*time.Since(start)),
-		Slow:   len(c.Failed.Binaries) > 0 || c.Failed.Steps() > manySteps,
-		Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
+		Rerunner: c.Runs, Progress: c.Progress, Extent: trial.ToFailure, Timeout: max(timeout, 10*time.Since(start)),
+		Patience: patience,
+		Slow:     len(c.Failed.Binaries) > 0 || c.Failed.Steps() > ManySteps,
+		Target:   target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
 	}
 	if first.BodySteps == 0 {
 		q.search.Extent = trial.ToEndOfBody
@@ -101,7 +109,7 @@ func Diagnose(c Case) (*Result, error) {
 		v, passesFrom, ok = q.explainPast()
 	}
 	if ok {
-		if _, err := q.recordMinimized(); err != nil {
+		if err := q.recordMinimized(); err != nil {
 			return nil, err
 		}
 		q.add(v)
@@ -110,21 +118,14 @@ func Diagnose(c Case) (*Result, error) {
 		d.Chance, d.PassesFrom = chance, passesFrom
 		return q.result(d), nil
 	}
-	q.minimize()
-	q.allow(1, q.search.Runs+evidenceRuns)
-	shown, err := q.recordMinimized()
-	if err != nil {
+	if err := q.reduce(); err != nil {
 		return nil, err
-	}
-	if q.scheduleMatters() && q.narrowSchedule() || shrink.Stalled(q.search.Made) > 0 && !q.drawn() {
-		q.search.ShortenStalls()
-		if shown, err = q.recordMinimized(); err != nil {
-			return nil, err
-		}
 	}
 	q.gather(topics)
 	d := q.conclude()
-	d.Minimized = shown.Fingerprint() != first.Fingerprint()
+	d.Minimized = q.shown.Fingerprint() != c.Failed.Fingerprint()
+	d.Later = q.shown.Failures[1:]
+	d.Cause = q.cause(d)
 	q.allow(1, q.search.Runs+closingRuns)
 	q.compare(d)
 	q.offerScenario(d)
@@ -132,6 +133,62 @@ func Diagnose(c Case) (*Result, error) {
 	q.search.Limit.CPU = q.search.CPU + time.Second // it takes hundreds of runs, and says least
 	d.Inevitable = q.inevitable()
 	return q.result(d), nil
+}
+
+// repeat runs the failure again and records its decisions. It returns the patience that reruns get, or
+// 0 if the failure shows only after the full wait.
+func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
+	const leastWait = 5 * time.Second
+	usual := shrink.PatienceFactor * max(c.Waited, c.Failed.LongestWait, leastWait)
+	original := shrink.Search{Target: c.Failed.Summary()}
+	for _, patience := range []time.Duration{usual, shrink.PatienceFactor * usual, 0} {
+		in := trial.Input{Plan: c.Plan, Scenario: c.Scenario, Patience: patience}
+		o := c.Runs.Run(trial.Request{Input: in, Record: trial.Record{Decisions: true}})
+		same := len(o.Failures) > 0 && o.Fingerprint() == c.Failed.Fingerprint()
+		if same || o.Hurried && original.Fails(o.Summary()) {
+			return o, patience, nil
+		}
+		if !o.Hurried {
+			break
+		}
+	}
+	return nil, 0, ErrNotReproduced
+}
+
+// reduce minimizes the run, and records the result with the full waits of its checks.
+func (q *inquiry) reduce() error {
+	s := &q.search
+	for {
+		q.minimize()
+		err := q.recordMinimized()
+		if err == nil {
+			break
+		}
+		if s.Patience == 0 {
+			return err
+		}
+		needed := 2 * q.shown.LongestWait
+		if needed <= s.Patience { // the run has another failure in the end
+			needed = 0
+		}
+		q.allow(scheduleShare, searchRuns)
+		s.Retreat(shrink.Variant{Plan: *q.Plan, Scenario: q.Scenario}, needed)
+	}
+	q.allow(1, s.Runs+evidenceRuns)
+
+	// These searches end next to a run that passes, so a shorter wait would mislead them. A slow run
+	// cannot afford the full one.
+	if q.failure.Kind == event.TimedOut && s.Slow && q.failure.Waited > s.Patience {
+		return nil
+	}
+	patience := s.Patience
+	s.Patience = 0
+	defer func() { s.Patience = patience }()
+	if q.scheduleMatters() && q.narrowSchedule() || shrink.Stalled(s.Made) > 0 && !q.drawn() {
+		s.ShortenStalls()
+		return q.recordMinimized()
+	}
+	return nil
 }
 
 // minimize makes the search's run as small as its part of the budget allows.
@@ -149,11 +206,46 @@ func (q *inquiry) minimize() {
 	}
 	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
 	s.Expired = s.Expired && !s.Settled
+	q.testTimings()
+}
+
+// testTimings removes the faults of Chaos that only shift the run, and finds out whether the failure
+// follows from the others under another timing too.
+func (q *inquiry) testTimings() {
+	s := &q.search
+	q.mayBeTiming = false
+	if s.Expired || s.ChaosFaults() == 0 || s.ChaosFaults() >= shrink.Few || q.Failed.Opaque {
+		return
+	}
+	q.allow(scheduleShare, s.Runs+timingRuns)
+	for s.RemoveShifter() {
+		s.Refine()
+		q.allow(scheduleShare, s.Runs+timingRuns)
+	}
+	q.mayBeTiming = s.ChaosFaults() > 0 && !s.Recurs()
+	s.Expired = false // what was found before stands
 }
 
 func (q *inquiry) result(d *report.Diagnosis) *Result {
-	scenario := q.search.Scenario.Taken(&q.search.Plan)
-	return &Result{d, scenario.Plan(q.search.Plan), scenario, shrink.Size(q.search.Made), q.cost, q.search.Statistics()}
+	s := &q.search
+	scenario := s.Scenario.Taken(&s.Plan)
+	return &Result{
+		Diagnosis: d, Plan: scenario.Plan(s.Plan), Scenario: scenario, Outcome: q.shown, Brief: q.brief(),
+		Size: shrink.Size(s.Made), Faults: s.ChaosFaults(), Slow: s.Slow, Passes: s.Statistics(),
+	}
+}
+
+// brief returns a run with the failure whose plan is short, or else the minimized run.
+func (q *inquiry) brief() shrink.Variant {
+	s := &q.search
+	v, ok := s.Brief()
+	if ok && q.failure.Kind == event.TimedOut && s.Patience > 0 { // it has yet to fail after the full wait
+		ok = s.Fails(q.Runs.Run(trial.Request{Input: v.Input()}).Summary())
+	}
+	if !ok {
+		return shrink.Variant{Plan: s.Plan, Scenario: s.Scenario}
+	}
+	return v
 }
 
 // record returns the events of a variant of the minimized run, or nil if time has run out.
@@ -167,17 +259,17 @@ func (q *inquiry) recordAccesses(in trial.Input, window *event.Window) *event.Ru
 	return q.search.RunHere(trial.Request{Input: in, Record: trial.Record{Events: true, Accesses: window}}).Events
 }
 
-// recordMinimized examines the run under the search's plan.
-func (q *inquiry) recordMinimized() (*trial.Outcome, error) {
+// recordMinimized examines the run under the search's plan, with the full waits of its checks.
+func (q *inquiry) recordMinimized() error {
 	in := trial.Input{Plan: &q.search.Plan, Scenario: q.search.Scenario}
-	o := q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true}})
-	summary := o.Summary()
+	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true}})
+	summary := q.shown.Summary()
 	if !q.search.Fails(summary) {
-		return nil, ErrNotReproduced
+		return ErrNotReproduced
 	}
 	q.search.Made = summary.Decisions
-	q.examine(o.Events, o.Failures[0])
-	return o, nil
+	q.examine(q.shown.Events, q.shown.Failures[0])
+	return nil
 }
 
 // examine makes a run the subject of all evidence.

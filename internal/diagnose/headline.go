@@ -14,9 +14,12 @@ import (
 func (q *inquiry) headline(d *report.Diagnosis) string {
 	switch {
 	case d.Leads && d.Evidence[0].Proof == report.Observed && !d.Complete:
-		return lead(&d.Evidence[0]) + " Time ran out before reruns could confirm that."
+		return lead(&d.Evidence[0], failsBecause) + " Time ran out before reruns could confirm that."
+	case d.Leads && d.Evidence[0].Proof == report.Required && q.doubtsFaults():
+		return lead(&d.Evidence[0], failsAfter) + q.stuck() + q.otherFaults() +
+			" It passes under other timings, with and without that fault, which may only shift the run."
 	case d.Leads:
-		return lead(&d.Evidence[0]) + q.stuck() + q.otherFaults()
+		return lead(&d.Evidence[0], failsBecause) + q.stuck() + q.otherFaults()
 	case q.Failed.Opaque:
 		return "The test calls C, so reruns cannot tell whether the schedule, map order or a random number decides."
 	case !d.Complete && q.tangled():
@@ -31,8 +34,9 @@ func (q *inquiry) headline(d *report.Diagnosis) string {
 	return "It fails without any random fault. No other cause was found."
 }
 
-// lead returns evidence as a sentence. The detail that its topic quotes moves into the clause.
-func lead(v *report.Evidence) string {
+// lead returns evidence as a sentence, with an opening in case it is required. The detail that its
+// topic quotes moves into the clause.
+func lead(v *report.Evidence, opening string) string {
 	t, f := topicOf(v), cmp.Or(firstOf(v.Events), new(event.Event))
 	switch n := len(v.Details); {
 	case n == 0:
@@ -42,7 +46,7 @@ func lead(v *report.Evidence) string {
 		v.Clause, v.Details = v.Clause+"; "+v.Details[0], v.Details[1:]
 	}
 	if v.Proof == report.Required {
-		return failsBecause + v.Clause + "."
+		return opening + v.Clause + "."
 	}
 	return t.opening + v.Clause + "."
 }

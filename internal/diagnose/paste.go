@@ -24,6 +24,9 @@ func (q *inquiry) offerScenario(d *report.Diagnosis) {
 		return
 	}
 	d.Scenario = s.Source()
+	if q.Failed.Cluster { // the test has no call of Chaos to replace
+		return
+	}
 	reproduces := func(script point.Script, seed uint64) bool {
 		// The message may differ, as by "after the faults".
 		r := q.paste(script, seed).Summary()

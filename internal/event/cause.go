@@ -88,7 +88,29 @@ func wording(line string) string {
 // Like reports whether two causes are probably the same: their wordings differ only in single words,
 // which may be keys or names.
 func (c Cause) Like(d Cause) bool {
-	return c.Key == d.Key && alike(strings.Fields(c.Wording), strings.Fields(d.Wording))
+	return c.Key == d.Key && Alike(c.Wording, d.Wording)
+}
+
+// Alike reports whether two wordings differ only in single words.
+func Alike(a, b string) bool { return alike(strings.Fields(a), strings.Fields(b)) }
+
+// LastError returns the wording of the innermost error in the failure's message. A short one, such as
+// "EOF", comes with the clauses that wrap it. It returns "" if there is none, or if a stack identifies
+// the failure.
+func (f *Failure) LastError() string {
+	const fewestWords = 4
+	if len(f.Stack) > 0 {
+		return ""
+	}
+	message := strings.TrimPrefix(f.OnFirstReplica().Identity(), f.Place.String()+": ")
+	clauses := strings.Split(message, ": ")
+	for i := len(clauses) - 1; i > 0; i-- {
+		words := wording(strings.Join(clauses[i:], ": "))
+		if len(strings.Fields(words))-strings.Count(words, value) >= fewestWords {
+			return words
+		}
+	}
+	return ""
 }
 
 // Causes is a set of causes, none of which is like another.

@@ -62,10 +62,11 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 	return become(argv, environ(vars))
 }
 
-// withoutDefaultTimeout keeps go test's ten minutes from ending the sweeps of -dst.time.
+// withoutDefaultTimeout keeps go test's ten minutes from ending the sweeps of -dst.time and -dst.budget.
 func withoutDefaultTimeout(line Line, inherited Flags) Line {
 	flags := slices.Concat(line.BinaryFlags(), parse("test", strings.Split(os.Getenv(rerun.Flags), "\n")).BinaryFlags())
-	if timed := os.Getenv("DST_TIME") != "" || flags.Has("dst.time", "time"); !timed || inherited.Has("timeout") {
+	timed := os.Getenv("DST_TIME")+os.Getenv("DST_BUDGET") != "" || flags.Has("dst.time", "time", "dst.budget")
+	if !timed || inherited.Has("timeout") {
 		return line
 	}
 	return line.prepend("-timeout=0")

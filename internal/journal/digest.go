@@ -101,6 +101,30 @@ func (j *Journal) Excerpt(until int64, n int) string {
 	return render(list[max(0, len(list)-n):])
 }
 
+// Progress is like Excerpt, for a wait that has failed. Polls and retries repeat their lines, so after
+// each note of the simulator it keeps only the first line of each form that a process has written.
+func (j *Journal) Progress(until int64, n int) string {
+	all := slices.Clone(j.digest.entries)
+	for i := range j.lines {
+		all = append(all, j.entry(i))
+	}
+	var list []entry
+	seen := map[uint64]bool{}
+	for _, e := range all {
+		isNote := e.late != nil
+		form := formOf(e.Host + " " + e.text)
+		switch {
+		case e.At > until, seen[form], e.Host == "" && !isNote:
+			continue
+		case isNote:
+			clear(seen)
+		}
+		seen[form] = true
+		list = append(list, e)
+	}
+	return render(list[max(0, len(list)-n):])
+}
+
 func render(list []entry) string {
 	var b strings.Builder
 	next := 0

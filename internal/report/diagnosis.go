@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -18,10 +19,14 @@ type Diagnosis struct {
 	Evidence []Evidence `json:"evidence"` // most important first
 	Leads    bool       `json:"leads"`    // the headline states the first evidence
 
-	Minimized bool          `json:"minimized"`
-	Complete  bool          `json:"complete"` // false if time ran out
-	Runs      int           `json:"runs"`
-	Failure   event.Failure `json:"failure"`
+	Minimized bool            `json:"minimized"`
+	Complete  bool            `json:"complete"` // false if time ran out
+	Runs      int             `json:"runs"`
+	Failure   event.Failure   `json:"failure"`
+	Later     []event.Failure `json:"later,omitempty"` // the run's further failures
+
+	// Cause is set if minimization has left few faults.
+	Cause *Cause `json:"cause,omitempty"`
 
 	// Stall is the least time for which goroutines had to be stalled, as far as the search got.
 	Stall time.Duration `json:"stall,omitempty"`
@@ -44,6 +49,9 @@ type Diagnosis struct {
 
 	// ScenarioSeed is a seed that failed at the same check with Scenario in place of Chaos, or nil.
 	ScenarioSeed *uint64 `json:"scenarioSeed,omitempty"`
+
+	// Replay holds the Go lines of a dst.Replay that fails, if there is no ScenarioSeed.
+	Replay []string `json:"replay,omitempty"`
 
 	// CrashSuffices is set if the seed has lost power, but the failure needs only crashes.
 	CrashSuffices bool `json:"crashSuffices,omitempty"`
@@ -157,13 +165,34 @@ func (d *Diagnosis) Lines(n int) []string {
 	fresh := slices.DeleteFunc(slices.Clone(d.Departures), func(x Departure) bool {
 		return x.Echo || slices.ContainsFunc(d.Evidence, func(v Evidence) bool { return slices.Contains(v.Events, x.Event) })
 	})
-	return d.lines(n, departureLines(fresh[:min(len(fresh), FewDepartures)], width))
+	const scriptLines = 16
+	return append(d.lines(n, departureLines(fresh[:min(len(fresh), FewDepartures)], width)), d.script(scriptLines)...)
 }
 
 // FullLines is like Lines, for a file.
 func (d *Diagnosis) FullLines() []string {
 	const lines, width = 200, 400
-	return d.lines(lines, departureLines(d.Departures, width))
+	return append(d.lines(lines, departureLines(d.Departures, width)), d.script(math.MaxInt)...)
+}
+
+// script formats the Go lines that reproduce the failure, unless they are more than most.
+func (d *Diagnosis) script(most int) []string {
+	title := "to run this failure as one test, pass to dst.Run:"
+	source := d.Replay
+	switch {
+	case d.ScenarioSeed != nil:
+		title = fmt.Sprintf("to script its faults, in place of w.Chaos (fails under seed %d):", *d.ScenarioSeed)
+		source = d.Scenario
+	case len(source) == 0:
+		return nil
+	case len(source) > most:
+		return []string{fmt.Sprintf("the report has a dst.Replay of %d lines, to run this failure as one test", len(source))}
+	}
+	lines := []string{title}
+	for _, line := range source {
+		lines = append(lines, "    "+text.OneLine(line))
+	}
+	return lines
 }
 
 // stacks returns those of all evidence.
@@ -211,17 +240,6 @@ func (d *Diagnosis) lines(n int, departures []string) []string {
 	if len(departures) > 0 {
 		lines = append(lines, "only in the failing run:")
 		lines = append(lines, departures...)
-	}
-	const fewSteps = 3 // without a complete minimization, more are mostly needless
-	if n := len(d.Scenario); n > 0 && (d.Complete || d.ScenarioSeed != nil || n <= fewSteps) {
-		title := "its faults, which did not reproduce the failure when scripted without w.Chaos:"
-		if d.ScenarioSeed != nil {
-			title = fmt.Sprintf("to script its faults, in place of w.Chaos (fails under seed %d):", *d.ScenarioSeed)
-		}
-		lines = append(lines, title)
-		for _, line := range d.Scenario {
-			lines = append(lines, "    "+line)
-		}
 	}
 	for i := range lines {
 		lines[i] = text.OneLine(lines[i])

@@ -10,7 +10,6 @@ import (
 	"text/tabwriter"
 
 	"github.com/dstkit/dst/internal/base/text"
-	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 )
 
@@ -20,10 +19,13 @@ type Group struct {
 	Known   bool              `json:"known,omitempty"`
 	Later   bool              `json:"-"` // another failure of each seed came first
 	Seeds   uint64            `json:"seeds"`
-	Mildest uint64            `json:"mildest"`          // the seed with the fewest and mildest faults
+	Mildest uint64            `json:"mildest"`          // the seed that was diagnosed, or else the cheapest
 	Faults  map[string]uint64 `json:"faults,omitempty"` // the seeds with each kind of fault
 	Free    uint64            `json:"faultFree,omitempty"`
 	Others  []string          `json:"-"` // messages of its seeds that are worded differently
+
+	Cause     *Cause   `json:"cause,omitempty"`     // or nil, if no seed has been minimized far enough
+	Minimized []uint64 `json:"minimized,omitempty"` // the seeds with that cause; the others only have such a message
 }
 
 // Add counts a seed.
@@ -57,43 +59,51 @@ func Table(groups []Group, passing Group) string {
 	slices.SortStableFunc(groups, func(a, b Group) int { return cmp.Compare(b.Seeds, a.Seeds) })
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "seeds\tmildest\tfailure\tfaults that they share")
+	fmt.Fprintln(w, "seeds\tminimized\tfailure\tfaults")
+	var messages []string
+	for _, g := range groups {
+		messages = append(messages, g.Message)
+	}
 	for _, g := range groups[:min(len(groups), mostRows)] {
-		message := g.brief(groups)
+		message := brief(g.Message, messages)
 		if g.Known {
 			message = "(known) " + message
 		}
-		shared := "(follows another failure)"
-		if !g.Later {
-			shared = g.shared(passing)
-		}
-		fmt.Fprintf(w, "%5d\t%7d\t%s\t%s\n", g.Seeds, g.Mildest, message, shared)
+		fmt.Fprintf(w, "%5d\t%9s\t%s\t%s\n", g.Seeds, g.examples(), message, g.faults(passing))
 		for _, other := range g.Others {
-			fmt.Fprintf(w, "\t%7s\t%s\t\n", "also", Group{Message: other}.brief([]Group{g}))
+			fmt.Fprintf(w, "\t%9s\t%s\t\n", "also", brief(other, []string{g.Message}))
 		}
 	}
 	_ = w.Flush() // a Builder does not fail
 	if more := len(groups) - mostRows; more > 0 {
 		fmt.Fprintf(&b, "and %s\n", text.Count(more, "rarer failure"))
 	}
-	if slices.ContainsFunc(groups, func(g Group) bool { return g.Later }) {
-		b.WriteString("to diagnose a failure that follows another, set the first aside with -dst.known=REGEXP\n")
+	if slices.ContainsFunc(groups, func(g Group) bool { return g.Cause != nil && g.Seeds > uint64(len(g.Minimized)) }) {
+		b.WriteString("the other seeds of a row were assigned to it by their message\n")
 	}
 	return padding.ReplaceAllString(b.String(), "\n")
 }
 
 var padding = regexp.MustCompile(` +\n`)
 
-// brief shortens the message for its column. If another row starts with the same words, it keeps the
-// end too, which has the innermost error.
-func (g Group) brief(all []Group) string {
-	const width = 72
-	start := func(g Group) string { return event.Shape(text.Shorten(g.Message, width)) }
-	message := []rune(strings.ReplaceAll(text.OneLine(g.Message), "\t", " "))
-	if len(message) > width && slices.ContainsFunc(all, func(o Group) bool { return o.Message != g.Message && start(o) == start(g) }) {
-		return string(message[:width/2-1]) + "…" + string(message[len(message)-width/2:])
+// examples returns the minimized seeds, or else an example in parentheses.
+func (g Group) examples() string {
+	const most = 3
+	if len(g.Minimized) == 0 {
+		return fmt.Sprintf("(%d)", g.Mildest)
 	}
-	return text.Shorten(string(message), width)
+	return ListSeeds(g.Minimized, most)
+}
+
+// faults says which faults the failure requires, as far as that is known.
+func (g Group) faults(passing Group) string {
+	switch {
+	case g.Cause != nil:
+		return text.OneLine(g.Cause.String())
+	case g.Later:
+		return "(follows another failure)"
+	}
+	return g.shared(passing)
 }
 
 // shared lists the kinds of faults that at least three quarters of the seeds have, starting with

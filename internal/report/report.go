@@ -10,14 +10,16 @@ import (
 
 // A Report describes one cause for which a test fails.
 type Report struct {
-	Package  string   `json:"package"`
-	Test     string   `json:"test"`
-	Seed     uint64   `json:"seed"`              // the seed that is described
-	Seeds    []uint64 `json:"seeds,omitempty"`   // all that failed for the same cause, in its first report
-	Ran      uint64   `json:"ran"`               // seeds
-	Saved    string   `json:"saved,omitempty"`   // the name of the saved failure that ran instead of Seed
-	Profile  string   `json:"profile,omitempty"` // of Chaos, in the run that is described
-	Expected bool     `json:"-"`                 // by ExpectFailure
+	Package   string   `json:"package"`
+	Test      string   `json:"test"`
+	Seed      uint64   `json:"seed"`                     // the seed that is described
+	Seeds     []uint64 `json:"seeds,omitempty"`          // all that failed for the same cause, in its first report
+	Minimized []uint64 `json:"minimizedSeeds,omitempty"` // those among Seeds whose minimized runs have shown that cause
+	Ran       uint64   `json:"ran"`                      // seeds
+	Saved     string   `json:"saved,omitempty"`          // the name of the saved failure that ran instead of Seed
+	Profile   string   `json:"profile,omitempty"`        // of Chaos, in the run that is described
+	Expected  bool     `json:"-"`                        // by ExpectFailure
+	Printed   bool     `json:"-"`                        // its block has been shown during the sweep
 
 	Failures  []event.Failure `json:"failures"`          // of Seed's own run; at least one
 	Omitted   int             `json:"omitted,omitempty"` // further failures
@@ -32,10 +34,11 @@ type Report struct {
 	LogTail     string   `json:"logTail,omitempty"`
 	Notes       []string `json:"notes,omitempty"` // caveats, and what dst could not do
 
-	Rerun          string `json:"rerun"`
-	RerunMinimized string `json:"rerunMinimized,omitempty"`
-	Continue       string `json:"continue,omitempty"` // the command that finishes an incomplete diagnosis
-	Debug          string `json:"debug,omitempty"`    // runs Diagnosis.Run in a debugger; accepts -dst.stop
+	Rerun          string   `json:"rerun"`
+	RerunMinimized string   `json:"rerunMinimized,omitempty"`
+	Continue       string   `json:"continue,omitempty"` // the command that finishes an incomplete diagnosis
+	SetAside       []string `json:"setAside,omitempty"` // flags, each of which sets the cause aside
+	Debug          string   `json:"debug,omitempty"`    // runs Diagnosis.Run in a debugger; accepts -dst.stop
 
 	File    string `json:"file,omitempty"`    // the path of the text report
 	Page    string `json:"page,omitempty"`    // the path of the HTML page
@@ -44,6 +47,14 @@ type Report struct {
 
 // Key identifies the check that failed.
 func (r *Report) Key() event.Key { return r.Failures[0].Key() }
+
+// Described returns the failures of the run that the diagnosis is about, or else those of the seed.
+func (r *Report) Described() []event.Failure {
+	if d := r.Diagnosis; d != nil && d.Minimized {
+		return append([]event.Failure{d.Failure}, d.Later...)
+	}
+	return r.Failures
+}
 
 // A Presenter takes over the reports of a test binary, for a tool that supplies the test itself.
 type Presenter interface {

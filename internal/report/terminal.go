@@ -25,13 +25,25 @@ const (
 
 // Blocks formats the reports of a test. Those shown in full come last, to stay on the screen.
 func Blocks(reports []*Report) string {
-	var b strings.Builder
-	full := min(len(reports), fullBlocks)
-	for _, r := range reports[full:] {
-		fmt.Fprintf(&b, "%s (%s)\n", text.OneLine(text.FirstLine(r.title(false))), text.Count(max(len(r.Seeds), 1), "seed"))
+	var summaries, blocks []string
+	for _, r := range reports {
+		if r.Printed || len(blocks) == fullBlocks {
+			summaries = append(summaries, r.summary()+"\n")
+		} else {
+			blocks = append(blocks, r.Block()+"\n")
+		}
 	}
-	for _, r := range reports[:full] {
-		fmt.Fprintln(&b, r.Block())
+	return strings.Join(slices.Concat(summaries, blocks), "")
+}
+
+// summary formats a report that has been printed before, or for which there is no room.
+func (r *Report) summary() string {
+	b := block{fmt.Sprintf("%s (%s)", text.OneLine(text.FirstLine(r.title(false))), text.Count(max(len(r.Seeds), 1), "seed"))}
+	b.add("", indent(r.panicStack()))
+	if r.Diagnosis != nil {
+		b.add("", text.OneLine(r.Diagnosis.Headline))
+		b.add("set aside: ", strings.Join(r.SetAside, " or "))
+		b.add("report: ", r.File)
 	}
 	return b.String()
 }
@@ -39,6 +51,7 @@ func Blocks(reports []*Report) string {
 // Announcement formats a failure that has yet to be diagnosed.
 func (r *Report) Announcement() string {
 	b := block{r.title(false)}
+	b.add("", indent(r.panicStack()))
 	b.add("rerun: ", r.Rerun)
 	b.add("report: ", r.File)
 	return b.String()
@@ -50,10 +63,11 @@ func (r *Report) Block() string {
 	timed := r.Diagnosis == nil || !r.Diagnosis.Minimized
 	b := block{r.title(timed)}
 	b.add("", indent(r.detail()))
-	b.add("", r.Failures[0].Advice)
-	shown := []string{r.Failures[0].Message}
+	failures := r.Described()
+	b.add("", failures[0].Advice)
+	shown := []string{failures[0].Message}
 	var causes event.Causes
-	for _, f := range r.Failures {
+	for _, f := range failures {
 		most := listedFailures
 		if causes.Add(f) {
 			most = listedCauses
@@ -67,16 +81,21 @@ func (r *Report) Block() string {
 		} else {
 			b.add("then: ", head(f.Message, listedFailures))
 		}
+		if f.Kind == event.Panic {
+			b.add("", indent(stackLines(f)))
+		}
 	}
-	if n := len(r.Failures) - len(shown) + r.Omitted; n > 0 {
-		b.add("and ", text.Count(n, "more failure"))
+	omitted := len(failures) - len(shown)
+	if timed {
+		omitted += r.Omitted
 	}
-	if slices.ContainsFunc(r.Seeds, func(seed uint64) bool { return seed != r.Seed || r.Saved != "" }) {
-		b.add(text.Count(len(r.Seeds), "seed")+" failed at the same check: ", ListSeeds(r.Seeds, listedSeeds))
+	if omitted > 0 {
+		b.add("and ", text.Count(omitted, "more failure"))
 	}
+	b.add("", r.seedsLine())
 	b = append(b, r.Explanation...)
 	if r.Diagnosis == nil {
-		b.add("log up to the failure:\n", indent(r.LogTail))
+		b.add(logTitle(r.Failures[0]), indent(r.LogTail))
 	}
 	b = append(b, r.Notes...)
 	for _, hint := range r.Hints {
@@ -86,14 +105,54 @@ func (r *Report) Block() string {
 	b.add("rerun: ", r.Rerun)
 	b.add("rerun minimized: ", r.RerunMinimized)
 	b.add("continue minimizing: ", r.Continue)
+	b.add("set aside: ", strings.Join(r.SetAside, " or "))
 	b.add("packets: ", r.Packets)
 	b.add("report: ", r.File)
 	b.add("page: ", r.Page)
 	return b.String()
 }
 
+func logTitle(f event.Failure) string {
+	if f.Kind == event.TimedOut {
+		return "log up to the last progress, without repeated lines:\n"
+	}
+	return "log up to the failure:\n"
+}
+
+// seedsLine lists the seeds with the report's cause, or is "" if there is no other.
+func (r *Report) seedsLine() string {
+	if !slices.ContainsFunc(r.Seeds, func(seed uint64) bool { return seed != r.Seed || r.Saved != "" }) {
+		return ""
+	}
+	assigned := slices.DeleteFunc(slices.Clone(r.Seeds), func(seed uint64) bool { return slices.Contains(r.Minimized, seed) })
+	count := text.Count(len(r.Seeds), "seed")
+	switch {
+	case len(r.Minimized) == 0:
+		return count + " failed at the same check: " + ListSeeds(r.Seeds, listedSeeds)
+	case len(assigned) == 0:
+		return count + " have this cause: " + ListSeeds(r.Seeds, listedSeeds)
+	}
+	return fmt.Sprintf("%s have this cause: %s by minimization, and by their message alone %s",
+		count, ListSeeds(r.Minimized, listedSeeds), ListSeeds(assigned, listedSeeds))
+}
+
+// panicStack returns the start of the stack, if the first failure is a panic.
+func (r *Report) panicStack() string {
+	if f := r.Described()[0]; f.Kind == event.Panic {
+		return stackLines(f)
+	}
+	return ""
+}
+
+func stackLines(f event.Failure) (lines string) {
+	for _, frame := range f.Stack {
+		lines += fmt.Sprintf("%s  %v\n", frame.Func(), frame)
+	}
+	return head(lines, stackFrames)
+}
+
 func (r *Report) title(timed bool) string {
-	f, subject, how := r.Failures[0], fmt.Sprintf("seed %d", r.Seed), ""
+	f, subject, how := r.Described()[0], fmt.Sprintf("seed %d", r.Seed), ""
 	if r.Saved != "" {
 		subject = "regression case " + r.Saved
 	}
@@ -106,15 +165,12 @@ func (r *Report) title(timed bool) string {
 }
 
 // detail returns the start of the first failure's stack or other details.
-func (r *Report) detail() (lines string) {
-	switch f := r.Failures[0]; {
+func (r *Report) detail() string {
+	switch f := r.Described()[0]; {
 	case f.Kind == event.Divergence, f.Kind == event.Escape, f.Kind == event.ToolError:
 		return head(f.Detail, findingLines)
 	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck || f.Kind == event.TimedOut || f.Kind == event.Leak):
-		for _, frame := range f.Stack {
-			lines += fmt.Sprintf("%s  %v\n", frame.Func(), frame)
-		}
-		return head(lines, stackFrames)
+		return stackLines(f)
 	case r.Diagnosis != nil && slices.ContainsFunc(r.Diagnosis.Evidence, func(e Evidence) bool { return e.Topic == Exit || e.Topic == Blocked || e.Topic == Deadlock }):
 		return "" // the evidence has the part that matters
 	default:

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -52,6 +54,27 @@ func (s *Search) settle() {
 	if s.ChaosFaults() > 0 {
 		s.Settled = true
 		s.Limit.Runs = max(runsInAll, s.Runs+runsFromNow)
+	}
+}
+
+// shortenLoad ends Chaos and the clients soon after the last fault, or else halfway to their last
+// operation. That makes all further reruns cheaper.
+func (s *Search) shortenLoad() {
+	const margin = time.Second
+	operations := Of(sched.ChooseOperation, s.Made)
+	if len(operations) == 0 {
+		return
+	}
+	first := operations[0].At
+	for _, d := range Of(sched.ChooseFault, s.Made) {
+		first = max(first, d.At)
+	}
+	soon := time.Duration(first-sched.Epoch) + margin
+	last := time.Duration(operations[len(operations)-1].At - sched.Epoch)
+	for _, end := range []time.Duration{soon, (soon + last) / 2} {
+		if end+margin > last || s.try(trial.WithLoadEnd(s.Plan, end)) {
+			return
+		}
 	}
 }
 

@@ -26,6 +26,7 @@ var coarsePasses = []pass{
 	{"weaken", isSlowAndScripted, (*Search).weakenScenario},
 	{"settle", hasFewFaults, (*Search).settle},
 	{"fault", hasFewDrawnFaults, func(s *Search) { s.reduce(sched.ChooseFault) }},
+	{"load", hasFewFaults, (*Search).shortenLoad},
 	{"kinds", hasFewFaults, (*Search).removeKinds},
 	{"names", hasFewFaults, (*Search).removeOperationNames},
 	{"script", hasFewFaults, (*Search).script},

@@ -27,7 +27,7 @@ type sampler struct {
 }
 
 func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
-	m := &sampler{plan: s.Plan, faults: Of(sched.ChooseFault, s.Made), acts: acts, visits: visits}
+	m := &sampler{plan: trial.WithLoadEnd(s.Plan, 0), faults: Of(sched.ChooseFault, s.Made), acts: acts, visits: visits}
 	switch {
 	case len(acts) == 0:
 	case s.isScripted():

@@ -234,7 +234,8 @@ func round(d time.Duration) time.Duration {
 // A fix often changes a file by other calls, such as a rename instead of a truncation. So half of
 // the variations move the steps at a change of a file to any change of that file.
 func Variation(p sched.Plan, s *point.Scenario, n int) (*sched.Plan, *point.Scenario) {
-	p.Salt += uint64(n) //nolint:gosec // n is positive
+	p = trial.WithLoadEnd(p, 0) // a step may come later
+	p.Salt += uint64(n)         //nolint:gosec // n is positive
 	kinds := []sched.Choice{sched.ChoosePower, sched.ChooseLatency, sched.ChooseTime, sched.ChooseRule}
 	if n%2 == 1 {
 		kinds = append(kinds, sched.ChooseOperation)

@@ -19,6 +19,7 @@ type Search struct {
 	Slow     bool                     // there is time for few reruns
 	Extent   trial.Extent             // of the reruns that Run makes
 	Timeout  time.Duration            // for one rerun, which may never end without its fault
+	Patience time.Duration            // of the checks in reruns, or 0; it grows with what passing reruns need
 	Limit    Limit                    // for all reruns so far
 	Progress func(reruns, faults int) // is called between runs, or is nil
 
@@ -32,6 +33,7 @@ type Search struct {
 
 	exact   bool // the values in the message must stay the same too
 	results map[uint64]*result
+	adopted []Variant // in their order
 	tallies []tally
 	current tally // of the pass that is running
 }
@@ -42,6 +44,12 @@ type Limit struct {
 	Allowance time.Duration // of CPU time
 	Runs      int           // that may exceed the allowance
 	CPU       time.Duration // in any case; if 0, only the deadline counts
+}
+
+// A Variant is a run of the search's seed.
+type Variant struct {
+	Plan     sched.Plan
+	Scenario *point.Scenario // or nil
 }
 
 type result struct {
@@ -94,7 +102,8 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 			s.results = map[uint64]*result{}
 		}
 		for i := range batch {
-			batch[i].Timeout = s.Timeout
+			batch[i].Timeout = s.timeout()
+			batch[i].Patience = s.Patience
 			batch[i].Extent = s.Extent
 		}
 		for i, r := range s.Rerunner.RunAll(batch) {
@@ -106,13 +115,29 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	s.Runs++
 	s.current.reruns++
 	s.CPU += r.CPU
+	if r.Hurried && !s.Fails(r.Summary) { // with more time, it may pass
+		r.Summary = trial.Summary{}
+	}
+	if s.Patience > 0 {
+		s.Patience = max(s.Patience, PatienceFactor*r.Waited)
+	}
 	return r.Summary
+}
+
+// timeout returns the real time for the next rerun, which ends soon after the deadline.
+func (s *Search) timeout() time.Duration {
+	if s.Limit.Deadline.IsZero() {
+		return s.Timeout
+	}
+	left := max(time.Until(s.Limit.Deadline), 0) //dst:ignore wallclock outside of worlds
+	return min(s.Timeout, left+s.Timeout/10)
 }
 
 // RunHere runs a request in this process, even if time has run out.
 func (s *Search) RunHere(req trial.Request) *trial.Outcome {
 	req.Scenario = cmp.Or(req.Scenario, s.Scenario)
 	req.Timeout = s.Timeout
+	req.Patience = s.Patience
 	o := s.Rerunner.Run(req)
 	s.current.reruns++
 	s.CPU += o.CPU
@@ -127,6 +152,7 @@ func (s *Search) adopt(p sched.Plan, scenario *point.Scenario, r trial.Summary) 
 	old := trial.Input{Plan: &s.Plan, Scenario: s.Scenario}
 	if old.Key() != (trial.Input{Plan: &p, Scenario: scenario}).Key() {
 		s.current.successes++
+		s.adopted = append(s.adopted, Variant{p, scenario})
 	}
 	s.Plan = p
 	s.Scenario = scenario

@@ -17,8 +17,8 @@ func failing(messages ...string) *Sweep {
 		f := event.Failure{Kind: event.FailedCheck, Place: event.Frame{File: "x_test.go", Line: 1}, Message: message}
 		f.Name = event.Topic(message)
 		s.End(&Result{Run: report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{f}}})
-		if s.ReportOf(f.Cause()) < 0 {
-			s.SetReport(len(s.Reports), &report.Report{Failures: []event.Failure{f}})
+		if s.IsNew(f.Cause()) {
+			s.AddReport(&report.Report{Seed: uint64(i + 1), Failures: []event.Failure{f}})
 		}
 	}
 	s.Summarize()
@@ -47,7 +47,7 @@ func TestRareWordingAmongManyKeys(t *testing.T) {
 	} {
 		s := failing(append(slices.Clone(common), c.last)...)
 		table := s.Table()
-		if len(s.Groups()) != c.rows || strings.Count(table, " also ") != c.others || strings.Contains(table, c.last) != (c.rows+c.others > 1) {
+		if len(firstGroups(s)) != c.rows || strings.Count(table, " also ") != c.others || strings.Contains(table, c.last) != (c.rows+c.others > 1) {
 			t.Errorf("want %d rows and %d other wordings with %q, got:\n%s", c.rows, c.others, c.last, table)
 		}
 	}
@@ -77,9 +77,9 @@ func TestGroups(t *testing.T) {
 		for _, r := range s.Reports {
 			seeds = append(seeds, r.Seeds)
 		}
-		counts := slices.EqualFunc(s.Groups(), seeds, func(g report.Group, list []uint64) bool { return g.Seeds == uint64(len(list)) })
+		counts := slices.EqualFunc(firstGroups(s), seeds, func(g report.Group, list []uint64) bool { return g.Seeds == uint64(len(list)) })
 		if got := fmt.Sprint(seeds); got != c.want || !counts {
-			t.Errorf("%s: got reports for %s and the groups %v, want %s", c.name, got, s.Groups(), c.want)
+			t.Errorf("%s: got reports for %s and the groups %v, want %s", c.name, got, firstGroups(s), c.want)
 		}
 	}
 }
@@ -90,4 +90,9 @@ func TestTableShowsWhereLongMessagesDiffer(t *testing.T) {
 	if !strings.Contains(table, "unexpected EOF") || !strings.Contains(table, "no such step") {
 		t.Errorf("the table lacks an error:\n%s", table)
 	}
+}
+
+func firstGroups(s *Sweep) []report.Group {
+	first, _ := s.Groups()
+	return first
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/cpu"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
@@ -147,6 +148,17 @@ func (p *Pool) dismiss(workers ...*worker) {
 			})
 		}
 	}
+}
+
+// CPU returns the CPU time of this process and of the workers that run seeds.
+func (p *Pool) CPU() time.Duration {
+	total := cpu.Total()
+	for _, w := range p.ahead {
+		if w != nil && w.process != nil {
+			total += cpu.Of(w.process.Pid)
+		}
+	}
+	return total
 }
 
 // Close ends all workers and waits for them.

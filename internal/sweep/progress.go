@@ -67,7 +67,7 @@ func (p *progress) show(text func(now time.Time) string) {
 func (p *progress) text(s *Sweep, now time.Time) string {
 	all, left := s.Seeds.Len(), s.Left().Len()
 	text := fmt.Sprintf("%s: %d of %d seeds", s.Test.Name, all-left, all)
-	if !s.Until.IsZero() {
+	if s.timed() {
 		text = fmt.Sprintf("%s: %d seeds", s.Test.Name, all-left)
 	}
 	if n := len(s.failed); n > 0 {
@@ -78,6 +78,9 @@ func (p *progress) text(s *Sweep, now time.Time) string {
 	seconds := float64(left) / rate
 	if !s.Until.IsZero() {
 		seconds = min(seconds, max(0, s.Until.Sub(now).Seconds()))
+	}
+	if s.Budget > 0 {
+		return text + fmt.Sprintf(", %v of CPU time left", max(0, s.Budget-s.CPU).Round(time.Second))
 	}
 	if seconds < 1e9 {
 		text += fmt.Sprintf(", %v left", time.Duration(seconds)*time.Second)

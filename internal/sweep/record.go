@@ -44,6 +44,8 @@ type entry struct {
 
 	Failed *Sample `json:",omitzero"`
 
+	Finding *Finding `json:",omitzero"`
+
 	Report *report.Report `json:",omitzero"`
 	Index  int            `json:",omitzero"`
 
@@ -142,6 +144,8 @@ func (s *Sweep) apply(e entry) {
 		}
 	case e.Failed != nil:
 		s.addSample(*e.Failed)
+	case e.Finding != nil:
+		s.applyFinding(e.Finding)
 	case e.Index < len(s.Reports):
 		s.Reports[e.Index] = e.Report
 	default:

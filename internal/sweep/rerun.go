@@ -21,6 +21,9 @@ type Rerunner struct {
 func (p *Pool) Rerunner(failed *trial.Outcome, base trial.Input, local func(trial.Request) *trial.Outcome) *Rerunner {
 	p.stop()
 	r := &Rerunner{pool: p, failed: failed, base: base, local: local, responded: make(chan *worker, p.size)}
+	if p.sweep.Budget > 0 { // many of their runs would turn out to be needless
+		return r
+	}
 	for range p.size - 1 {
 		r.start()
 	}

@@ -23,7 +23,7 @@ func Requested(set *setting.Settings, warn func(notice.Notice)) (Seeds, error) {
 	if doubt != "" {
 		warn(notice.DoubtfulSetting.With(doubt))
 	}
-	if seeds == nil && err == nil && set.Time > 0 && !set.Verify && !set.Mutate {
+	if seeds == nil && err == nil && set.Timed() && !set.Verify && !set.Mutate {
 		return dialect.Count(timedSeeds), nil
 	}
 	return seeds, err

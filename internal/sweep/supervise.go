@@ -195,7 +195,7 @@ func selectsTests(arg string) bool {
 func (r *record) summarize(path string, interrupted bool) {
 	var summary, seeds string
 	for _, s := range r.sweeps {
-		if len(s.Left()) > 0 && (s.Until.IsZero() || s.Phase < Finished) || len(s.failed) > 0 || len(s.Reports) > 0 {
+		if len(s.Left()) > 0 && (!s.timed() || s.Phase < Finished) || len(s.failed) > 0 || len(s.Reports) > 0 {
 			summary += fmt.Sprintf("dst: %v\n", s)
 		}
 		if len(s.failed) > 0 {

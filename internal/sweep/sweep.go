@@ -5,6 +5,7 @@ package sweep
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -18,11 +19,12 @@ import (
 type Sweep struct {
 	Plan
 	State
-	Reports []*report.Report // one for each cause
+	Reports []*report.Report // one for each cause, after Summarize
 	Err     error            // from writing the results stream
 
 	failed   []uint64
 	groups   []*group
+	findings []*Finding
 	early    map[check][]numbered // the first failures of each check
 	grouped  int                  // failures, including known ones
 	record   *record
@@ -44,17 +46,21 @@ type Plan struct {
 	Command string // runs the test again, given a flag that selects seeds
 	Stream  string // the path of the results stream, or ""
 
-	Until time.Time `json:",omitzero"` // when it stops starting seeds, under -dst.time
+	Until  time.Time     `json:",omitzero"` // when it stops starting seeds, under -dst.time
+	Budget time.Duration `json:",omitzero"` // of CPU time, under -dst.budget
 }
+
+// timed reports whether the sweep may end before its last seed.
+func (p *Plan) timed() bool { return !p.Until.IsZero() || p.Budget > 0 }
 
 // A State says how far a sweep has come.
 type State struct {
 	Phase    Phase
 	Current  Run
-	Replayed int    // saved failures that are done
-	Done     uint64 // seeds, including those that -run or -skip excluded
-	Sampled  int    // entries of Samples whose diagnosis has begun
-	Crashes  int    // of the test process
+	Replayed int           // saved failures that are done
+	Done     uint64        // seeds, including those that -run or -skip excluded
+	CPU      time.Duration // that the sweep has used, as of its latest check of -dst.budget
+	Crashes  int           // of the test process
 	Count    report.Sweep
 	Passing  report.Group
 	Probes   trial.Tallies
@@ -147,19 +153,24 @@ func (s *Sweep) End(r *Result) {
 	s.Probes.Add(r.Run.Seed, r.Probes)
 	s.Count.Notices.AddSeed(r.Run.Seed, r.Notices)
 	s.addPoints(r)
-	if v := r.Run.Verdict; v == report.Failed || v == report.Crashed || v == report.Known {
-		s.add(entry{Failed: sampleOf(r, r.Run.Failures[0])})
-	} else if v == report.Passed {
+	s.addFailures(r)
+	if r.Run.Verdict == report.Passed {
 		s.Passing.Add(r.Faults)
 		s.Count.Notices.Clear(r.Notices)
 	}
-	if r.Run.Verdict == report.Failed || r.Run.Verdict == report.Expected {
-		s.addLater(r)
-	}
 }
 
-// SetReport records a report at index i of s.Reports, which may be its length.
-func (s *Sweep) SetReport(i int, r *report.Report) { s.add(entry{Report: r, Index: i}) }
+// AddReport records a report. It replaces one for the same run and failure.
+func (s *Sweep) AddReport(r *report.Report) {
+	same := func(old *report.Report) bool {
+		return old.Seed == r.Seed && old.Saved == r.Saved && old.Failures[0].Cause() == r.Failures[0].Cause()
+	}
+	i := slices.IndexFunc(s.Reports, same)
+	if i < 0 {
+		i = len(s.Reports)
+	}
+	s.add(entry{Report: r, Index: i})
+}
 
 // Finish ends the sweep's results stream. Incomplete says why it stopped early, or is "".
 func (s *Sweep) Finish(incomplete string) {
@@ -170,9 +181,9 @@ func (s *Sweep) Finish(incomplete string) {
 	if s.points != nil {
 		s.emit(report.Entry{Points: s.points})
 	}
-	s.Count.Seeds, s.Count.Incomplete, s.Count.Failures = s.Seeds.Len(), incomplete, s.Groups()
-	s.Count.LaterFailures = s.LaterGroups()
-	if !s.Until.IsZero() {
+	s.Count.Seeds, s.Count.Incomplete = s.Seeds.Len(), incomplete
+	s.Count.Failures, s.Count.LaterFailures = s.Groups()
+	if s.timed() {
 		s.Count.Seeds = s.Count.Ran
 	}
 	s.emit(report.Entry{Sweep: &s.Count})

@@ -34,16 +34,17 @@ type Job struct {
 
 // A Result is what a job returns.
 type Result struct {
-	Run       report.Seed
-	Probes    []trial.Reached `json:",omitzero"`
-	Notices   notice.List     `json:",omitzero"`
-	Points    *report.Points  `json:",omitzero"`
-	Faults    trial.Faults    `json:",omitzero"`
-	Took      time.Duration
-	BodySteps uint64 `json:",omitzero"` // see [trial.Facts]
-	Output    []byte `json:",omitzero"` // that the worker printed
-	Announced bool   `json:",omitzero"` // the worker has shown the failure to the user
-	CutOff    string `json:",omitzero"` // if the seed has outlasted -dst.time, how far it came
+	Run         report.Seed
+	Probes      []trial.Reached `json:",omitzero"`
+	Notices     notice.List     `json:",omitzero"`
+	Points      *report.Points  `json:",omitzero"`
+	Faults      trial.Faults    `json:",omitzero"`
+	Took        time.Duration
+	BodySteps   uint64        `json:",omitzero"` // see [trial.Facts]
+	LongestWait time.Duration `json:",omitzero"` // likewise
+	Output      []byte        `json:",omitzero"` // that the worker printed
+	Announced   bool          `json:",omitzero"` // the worker has shown the failure to the user
+	CutOff      string        `json:",omitzero"` // if the seed has outlasted -dst.time, how far it came
 
 	Summary trial.Summary `json:",omitzero"` // of a rerun
 }

@@ -25,6 +25,13 @@ type Node interface {
 	// the last one: see trial.Input.Patience.
 	Retry(err error)
 
+	// TakeChaos notes that the caller, and not the test, is about to call dst.World.Chaos. It returns
+	// the result of trial.Input.LoadEnd.
+	TakeChaos() (loadEnd time.Duration)
+
+	// LastError returns the message of the error among the host's last lines of output, or "".
+	LastError() string
+
 	// Tidy reports whether the run has trial.Mode.Tidy.
 	Tidy() bool
 }

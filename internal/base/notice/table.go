@@ -161,6 +161,8 @@ var (
 var (
 	KnownFailures = define("known-failures", Routine,
 		"%d of %s passed, and %d had a known failure%s")
+	AvoidedFaults = define("avoided-faults", Routine,
+		"the seeds left out these faults: %s")
 	KnownInInput = define("known-in-input", Routine,
 		"%s had a known failure: %s")
 	KnownEndsInput = define("known-ends-input", Routine,

@@ -132,14 +132,16 @@ func (w *Checker) persist(patience time.Duration, done func() bool) bool {
 func (w *Checker) insist(patience time.Duration, done func() bool) bool {
 	start := w.sw.Elapsed()
 	succeeded := false
-	w.persist(patience, func() bool {
+	ended := w.persist(patience, func() bool {
 		succeeded = done()
 		return succeeded || w.request.Outlasts(w.sw.Elapsed()-start)
 	})
+	sched.EnterCall()
+	defer sched.LeaveCall()
 	if succeeded {
-		sched.EnterCall()
 		w.out.LongestWait = max(w.out.LongestWait, w.sw.Elapsed()-start)
-		sched.LeaveCall()
+	} else if ended {
+		w.out.Hurried = true
 	}
 	return succeeded
 }

@@ -114,7 +114,7 @@ func (c *Clients) begin() {
 	sched.Enter()
 	defer sched.Leave()
 	now := c.w.sw.Elapsed()
-	c.reserved, c.start, c.end, c.vouched = c.lastID, now, now+c.load.Until, false
+	c.reserved, c.start, c.end, c.vouched = c.lastID, now, min(now+c.load.Until, c.w.request.LoadEnd(now)), false
 	if c.w.terms.OperationsOnly { // the body may wait for the effect of a fault forever
 		c.w.sw.SetLimit(min(c.end+2*c.load.Patience+time.Hour, forever))
 	}

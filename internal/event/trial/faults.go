@@ -1,39 +1,28 @@
 package trial
 
-import "cmp"
-
-// A Severity says how much a fault demands of a service.
-type Severity uint8
-
-// The severities, from the mildest.
-const (
-	Disturbs   Severity = iota + 1 // the network, or timing
-	Interrupts                     // a pause or a planned restart
-	Kills                          // a crash, or a disk that fails calls
-	LosesData                      // a power loss
-	Corrupts                       // what only some services promise to survive
-)
+import "github.com/dstkit/dst/internal/fault/point"
 
 // Faults counts the faults that Chaos has injected in a run.
 type Faults struct {
-	Kinds   map[string]int // by name
-	Worst   Severity
-	Total   int
-	Profile string `json:",omitempty"` // of the last call of Chaos, or "" if there was none
+	Kinds    map[string]int // by name
+	Families point.Family
+	Total    int
+	Profile  string `json:",omitempty"` // of the last call of Chaos, or "" if there was none
+
+	Scripted point.Family `json:",omitempty"` // the families of the test's own faults, which are not counted
 }
 
+// All returns the families of all faults, including the test's own.
+func (f *Faults) All() point.Family { return f.Families | f.Scripted }
+
 // Add counts n faults of a kind.
-func (f *Faults) Add(kind string, s Severity, n int) {
+func (f *Faults) Add(kind string, family point.Family, n int) {
 	if n == 0 {
 		return
 	} else if f.Kinds == nil {
 		f.Kinds = map[string]int{}
 	}
 	f.Kinds[kind] += n
-	f.Worst, f.Total = max(f.Worst, s), f.Total+n
-}
-
-// Compare orders runs by their worst fault, and then by the number of their faults.
-func (f Faults) Compare(g Faults) int {
-	return cmp.Or(cmp.Compare(f.Worst, g.Worst), cmp.Compare(f.Total, g.Total))
+	f.Families |= family
+	f.Total += n
 }

@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -13,6 +14,13 @@ type Mode struct {
 	Profile  string `json:",omitempty"` // of Chaos; likewise
 	Stalls   Stalls
 	Start    time.Duration // if not 0, by how much a tool sets the wall clock ahead, in place of its own choice
+
+	// Avoid holds the faults that the run leaves out, as valid [point.Needs], or is "".
+	Avoid string `json:",omitempty"`
+
+	// Ignore has a line with the [event.Gist] of each failure that counts as known, so that another
+	// failure of the same seed can be diagnosed.
+	Ignore string `json:",omitempty"`
 
 	// FormerNumbers selects the random numbers and the order of maps of the releases that wrote saved
 	// failures up to version 9. Consecutive numbers are correlated, so only their files run with it.
@@ -29,6 +37,25 @@ type Mode struct {
 	// Thorough makes the experiments of the ready-made checks that the seed would leave out. The run is
 	// the same until its faults have ended.
 	Thorough bool `json:",omitempty"`
+}
+
+// Avoided returns the faults of Avoid.
+func (m Mode) Avoided() point.Needs {
+	if m.Avoid == "" {
+		return nil
+	}
+	list, _ := point.ParseNeeds(m.Avoid) // it was checked where the user gave it
+	return list
+}
+
+// Avoiding returns m with further faults to leave out.
+func (m Mode) Avoiding(more point.Needs) Mode {
+	list := m.Avoided()
+	for _, n := range more {
+		list = list.With(n)
+	}
+	m.Avoid = list.String()
+	return m
 }
 
 // Stalls says which goroutines stall. In the zero value, that is left to Chaos.

@@ -246,6 +246,13 @@ func (o *Outcome) EndKnown() {
 // Failed reports whether the run has a failure that is not known.
 func (o *Outcome) Failed() bool { return len(o.Failures) > 0 && !o.Known }
 
+// Repeats reports whether reruns can be compared with the run's first failure. A data race is only
+// reported once, and does not affect the failures before it.
+func (o *Outcome) Repeats() bool {
+	spoils := func(f event.Failure) bool { return !f.Kind.Repeats() && f.Kind != event.Race }
+	return o.Failures[0].Kind.Repeats() && !slices.ContainsFunc(o.Failures, spoils)
+}
+
 // CutShort reports whether a known failure ended the run before all of its checks were made.
 func (o *Outcome) CutShort() bool { return o.Known && !o.Returned }
 
@@ -257,6 +264,8 @@ type Summary struct {
 	Message   string    // its first line
 	Expected  bool
 	Forced    bool
+	Hurried   bool          // see Facts
+	Waited    time.Duration // the longest wait of a run that has passed
 	Steps     uint64
 	CPU       time.Duration
 	Taken     *point.Scenario
@@ -269,13 +278,13 @@ func (o *Outcome) Summary() Summary {
 		return Summary{Steps: o.Steps(), CPU: o.CPU}
 	}
 	if !o.Failed() {
-		return Summary{Passed: !o.Skipped && !o.Abandoned && !o.CutShort(), Steps: o.Steps(), CPU: o.CPU}
+		return Summary{Passed: !o.Skipped && !o.Abandoned && !o.CutShort(), Waited: o.LongestWait, Steps: o.Steps(), CPU: o.CPU}
 	}
 	f := &o.Failures[0]
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
 	return Summary{
 		Key: f.Key(), Message: f.Identity(), Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), CPU: o.CPU,
-		Taken: o.Taken, Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),
+		Hurried: o.Hurried, Taken: o.Taken, Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),
 	}
 }
 

@@ -24,16 +24,19 @@ type Config struct {
 	Ready           func() error
 	Until           time.Duration
 	Kinds           Kinds
+	MaxFaults       int
 	SQLErrors       []point.SQLError
 
-	KeepsDamage bool       // a check looks for damage that a restart would erase
-	Mode        trial.Mode // of the run
+	KeepsDamage bool        // a check looks for damage that a restart would erase
+	Mode        trial.Mode  // of the run
+	Avoided     point.Needs // those of Mode.Avoid
 
 	repeats *repetition // or nil
 
 	// These are set for a rerun.
 	Listed   []sched.Decision // the only faults that its plan keeps; nil if it keeps all
 	Scenario *point.Scenario  // or nil
+	LoadEnd  time.Duration    // see [trial.Input.LoadEnd]; unlike Until, it does not change the faults before it
 }
 
 // configure fills in the configuration's defaults and validates it.
@@ -66,6 +69,8 @@ func (e *Engine) configure() (err error) {
 		return fmt.Errorf("the limit Down is %d, but there are %d hosts; it is how many may be down at the same time", c.Down, n)
 	case c.Until < 0:
 		return fmt.Errorf("the duration Until is %v; it counts from the call and must not be negative", c.Until)
+	case c.MaxFaults < 0:
+		return fmt.Errorf("the limit MaxFaults is %d; expected a positive number, or 0 for no limit", c.MaxFaults)
 	case c.Degraded && c.Down < 0:
 		return errors.New("with Degraded, Down hosts stay broken, but a negative Down allows none")
 	case c.Degraded && 2*e.maxDown(n) >= n:

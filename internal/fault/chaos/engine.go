@@ -120,11 +120,15 @@ func (e *Engine) draws(topic string, index uint64) *sched.Stream {
 // Run injects faults until the configured time has passed or Stop is called.
 func (e *Engine) Run() {
 	at := e.start
+	end := e.end
+	if early := e.config.LoadEnd; e.config.repeats == nil && early < time.Duration(end-sched.Epoch) {
+		end = sched.Epoch + int64(early)
+	}
 	for index := uint64(1); ; index++ {
 		sched.Enter()
 		at += e.profile.gap(e.draws("when", index))
 		sched.Leave()
-		if !e.sleep(min(at, e.end)) || at >= e.end {
+		if !e.sleep(min(at, end)) || at >= end {
 			break
 		}
 		e.pollReady()

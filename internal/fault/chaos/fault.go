@@ -99,7 +99,7 @@ func (e *Engine) inject(index uint64, remaining time.Duration) {
 
 // attempt begins a fault, unless it is incomplete or the limits or the run's plan exclude it.
 func (e *Engine) attempt(f *fault) (begun bool) {
-	if f.begin == nil {
+	if f.begin == nil || e.avoids(f) || e.exceedsMax(f) {
 		return false
 	}
 	displaced := e.inTheWay(f)

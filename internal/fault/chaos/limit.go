@@ -142,3 +142,22 @@ func (e *Engine) displace(others []*fault) {
 		e.finish(f)
 	}
 }
+
+// avoids reports whether the user has set aside the failures that need f. Disks see to timed errors
+// and to lost data themselves.
+func (e *Engine) avoids(f *fault) bool {
+	if f.site == nil {
+		return e.config.Avoided.Selects(f.family(), nil)
+	}
+	return e.config.Avoided.Selects(f.family(), &f.site.Name)
+}
+
+// exceedsMax reports whether Config.MaxFaults rules f out. So few faults would all hit a service that
+// has only just started, so they begin at a random time. The steps of a scenario have no limit.
+func (e *Engine) exceedsMax(f *fault) bool {
+	if e.config.MaxFaults == 0 || f.key == point.StepSubject {
+		return false
+	}
+	wait := e.draws("first fault", 0).Float64() * float64(e.length(halfOfRun))
+	return len(e.begun) >= e.config.MaxFaults || e.sim.Now() < e.start+int64(wait)
+}

@@ -2,6 +2,7 @@ package chaos
 
 import (
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -15,26 +16,24 @@ func (e *Engine) Tally(t *trial.Faults) {
 	for _, f := range e.begun {
 		switch {
 		case f.rots:
-			t.Add(f.kind.name, trial.Corrupts, 1)
+			t.Add(f.kind.name, point.DiskDamage, 1)
 		case f.crashes+f.powerLosses > 0:
-			t.Add(kindOfBit(crashesBit).name, trial.Kills, f.crashes)
-			t.Add(kindOfBit(powerLossesBit).name, trial.LosesData, f.powerLosses)
+			t.Add(kindOfBit(crashesBit).name, point.Crashes, f.crashes)
+			t.Add(kindOfBit(powerLossesBit).name, point.Crashes|point.LostData, f.powerLosses)
 		case f.kind != nil:
-			t.Add(f.kind.name, f.kind.severity(), 1)
+			t.Add(f.kind.name, f.family(), 1)
 		}
 	}
 }
 
 func kindOfBit(bit int) *kind { return Kinds(1 << bit).rows()[0] }
 
-func (k *kind) severity() trial.Severity {
+func (f *fault) family() point.Family {
 	switch {
-	case k.optIn && k.class != sched.ClassKill && k.class != sched.ClassConnection:
-		return trial.Corrupts
-	case badDisks&(1<<k.bit) != 0 || k.class == sched.ClassKill:
-		return trial.Kills
-	case k.class == sched.ClassShutdown || k.class == sched.ClassPause:
-		return trial.Interrupts
+	case f.rots || f.kind.optIn && f.Class == sched.ClassDisk:
+		return point.DiskDamage
+	case badDisks&(1<<f.kind.bit) != 0:
+		return point.DiskErrors
 	}
-	return trial.Disturbs
+	return point.FamilyOf(f.Class)
 }

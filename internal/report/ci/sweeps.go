@@ -88,7 +88,7 @@ func (r *Run) omit(reason Reason, t Test, message string) {
 func findingOf(r *report.Report, root sarif.Root) *Finding {
 	first := r.Failures[0]
 	f := &Finding{
-		Cause: text.Printable(text.FirstLine(first.Message)), Tests: []*Occurrence{{Report: *r, Failed: max(len(r.Seeds), 1)}},
+		Cause: text.Printable(text.FirstLine(r.Described()[0].Message)), Tests: []*Occurrence{{Report: *r, Failed: max(len(r.Seeds), 1)}},
 		Site:     r.Test + " " + cmp.Or(first.Name, event.Shape(first.Message)),
 		Artifact: root.Artifact(filepath.Join(string(root), "go.mod")), Line: 1,
 	}

@@ -24,6 +24,9 @@ func Fuzz(f *testing.F, sim trial.Simulation, opts Options) {
 	if opts.Expect != nil {
 		f.Fatal("dst: Fuzz does not accept ExpectFailure, since the fuzzing engine ends at the first failure; use Run")
 	}
+	if opts.Replay != nil {
+		f.Fatal("dst: Fuzz does not accept Replay; use Run")
+	}
 	for seed := range opts.Seeds {
 		f.Add(inputBase+seed+1, make([]byte, 16))
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/appeal"
+	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
@@ -57,6 +58,7 @@ type Options struct {
 
 	Expect *regexp.Regexp // the failure that some seed must have, or nil
 	Known  *Patterns      // failures that do not fail the test
+	Replay *saved.Failure // runs in place of the default seeds, or nil
 
 	// These fields are for a tool that supplies the test itself, such as dst hunt.
 	Hooks *trial.Hooks     // of every run, or nil; Returned is reserved for the harness
@@ -97,14 +99,15 @@ type harness struct {
 	longest    time.Duration // real time of the slowest run
 	cutOff     *sweep.Result // of the seed that has outlasted -dst.time, or nil
 
+	seeding    bool      // more seeds may follow
+	seedsBegan time.Time // after the latest diagnoses
+
+	account  account
 	expense  expense
-	overruns uint64 // seeds that have exceeded the limit on steps
+	overruns uint64 // seeds that have exceeded a limit without ending the sweep
 
 	saved     []*saved.Failure                  // by earlier sweeps
 	cases     map[*report.Report]*saved.Failure // the regression cases of reports
-	diagnoses map[event.Cause]int               // so far
-	spent     time.Duration                     // on them
-	cost      time.Duration                     // the CPU time of the run that was diagnosed last
 	searched  map[searchRun]event.Failure       // the messages of each run's failure, if any
 	searching time.Duration                     // spent on those runs
 }
@@ -122,10 +125,16 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	if opts.Tool != nil { // it has a budget and a baseline of its own
 		set.Time, set.Known = setting.Unset, nil
 		set.Notices = nil
+		set.Budget = setting.Unset
+		set.Avoid = nil
 	} else if set.Known != nil {
 		opts.Known = opts.Known.With(set.Known)
 	}
-	if set.Verify || set.Points || set.Time != setting.Unset || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON) != "" {
+	if opts.Replay != nil && opts.Expect != nil {
+		t.Fatal("dst: Replay does not go with ExpectFailure; to keep a reproduction that does not fail the test, use KnownFailure")
+	}
+	opts.Mode = opts.Avoiding(set.Avoid)
+	if set.Verify || set.Points || set.Timed() || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON) != "" {
 		testbin.BypassCache() // it does not track files outside the module, or the clock
 	}
 	if set.JSON != "" && !filepath.IsAbs(set.JSON) {
@@ -140,7 +149,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 		t: t, state: stateOf(t), sim: sim, opts: opts, set: set,
 		test:     artifact.Test{Name: t.Name(), Call: int(count.(*atomic.Int32).Add(1)) - 1},
 		commands: testbin.CommandsFor(t.Name(), &set, opts.Expect != nil),
-		cases:    map[*report.Report]*saved.Failure{}, diagnoses: map[event.Cause]int{}, searched: map[searchRun]event.Failure{},
+		cases:    map[*report.Report]*saved.Failure{}, searched: map[searchRun]event.Failure{},
 	}
 	h.appeals = appeal.Settler{Control: h.control, Mode: opts.Mode, Seeds: opts.Seeds, Tool: opts.Tool != nil}
 	return h
@@ -157,8 +166,10 @@ func (h *harness) begin(create func(sweep.Plan) *sweep.Sweep, seeds sweep.Seeds)
 	if h.set.Time != setting.Unset {
 		plan.Until = time.Now().Add(h.set.Time) //dst:ignore wallclock outside of worlds
 	}
+	plan.Budget = max(h.set.Budget, 0)
 	h.sweep, h.allowed = create(plan), h.timeLeft()
 	h.pool = sweep.NewPool(h.sweep, &h.set, h.opts.Seeds)
+	h.account.base = h.pool.CPU() - h.sweep.CPU
 }
 
 // Run runs the saved failures and the requested seeds of a simulation, each as a subtest of t.
@@ -195,23 +206,13 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	// Package testing blames a race on the subtest in which it is found.
 	h.quiet = !testing.Verbose() && h.set.Verbose < 1 && !testbin.FiltersSubtests(h.test.Name) &&
 		testbin.Flag("failfast") != "true" && testbin.BuildSetting("-race") != "true"
-	stopped := ""
-	for i := s.Done; i < s.Seeds.Len() && (s.Count.Expected == 0 || h.exhaustive) && !s.TimeIsUp(); i++ {
-		if stopped = h.mustStop(); stopped != "" {
-			t.Errorf("dst: stopped %s\n%v", stopped, s)
-			break
-		}
-		h.nextSeed()
-		if h.cutOff != nil {
-			stopped = h.reportCutOff(h.cutOff)
-			break
-		}
-		s.Done = i + 1
-		s.ShowProgress()
-	}
-	h.diagnoseSamples()
+	stopped := h.runSweep()
+	h.ensureReports()
 	if stopped == "" {
 		h.conclude()
+	}
+	if h.opts.Avoid != "" && s.Count.Ran > 0 {
+		h.notice(notice.AvoidedFaults.With(h.opts.Avoid))
 	}
 	h.noticeExpense()
 	h.noticeSeeds()
@@ -221,14 +222,54 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	h.finish(stopped)
 }
 
+// runSweep alternates between seeds and diagnoses. It returns why the sweep is incomplete, or "".
+func (h *harness) runSweep() (stopped string) {
+	h.t.Helper()
+	for {
+		stopped, h.seeding = h.runSeeds()
+		if h.sweep.Budget > 0 {
+			h.pool.Close() // so that the CPU time of the workers is final
+		}
+		h.diagnoseSamples()
+		if !h.seeding || !h.hasSeedsLeft() {
+			return stopped
+		}
+	}
+}
+
+// runSeeds runs seeds until they end, or until diagnoses are due. Then more may follow.
+func (h *harness) runSeeds() (stopped string, more bool) {
+	h.t.Helper()
+	s := h.sweep
+	h.seedsBegan = time.Now() //dst:ignore wallclock outside of worlds
+	h.account.roundCPU = h.used()
+	for i := s.Done; i < s.Seeds.Len() && (s.Count.Expected == 0 || h.exhaustive) && !s.TimeIsUp(); i++ {
+		if stopped = h.mustStop(); stopped != "" {
+			h.t.Errorf("dst: stopped %s\n%v", stopped, s)
+			return stopped, false
+		}
+		h.nextSeed()
+		if h.cutOff != nil {
+			return h.reportCutOff(h.cutOff), false
+		}
+		s.Done = i + 1
+		s.ShowProgress()
+		if h.diagnosesAreDue() {
+			return "", !s.TimeIsUp()
+		}
+	}
+	return "", false
+}
+
 // chooseSeeds loads the saved failures, and returns the seeds to run on this machine.
 func (h *harness) chooseSeeds() sweep.Seeds {
 	h.t.Helper()
 	seeds, err := sweep.Requested(&h.set, h.noticeOnce)
-	if h.requested = seeds != nil; !h.requested {
+	h.requested = seeds != nil
+	if !h.requested && h.opts.Replay == nil {
 		seeds = dialect.Count(h.opts.Seeds)
 	}
-	if err == nil && h.opts.Expect == nil { // other seeds may have no match
+	if err == nil && h.opts.Expect == nil && seeds != nil { // other seeds may have no match
 		seeds, err = sweep.Move(seeds, &h.set, h.noticeOnce)
 	}
 	switch {
@@ -237,7 +278,7 @@ func (h *harness) chooseSeeds() sweep.Seeds {
 		seeds, err = sweep.Divide(seeds, h.set.Part, h.noticeOnce)
 	default: // one shard's seeds may have no match
 		h.exhaustive, err = sweep.Unsharded(h.set.Part)
-		h.exhaustive = h.exhaustive && h.set.Time == setting.Unset
+		h.exhaustive = h.exhaustive && !h.set.Timed()
 	}
 	if err != nil {
 		h.t.Fatalf("dst: %v", err)
@@ -249,6 +290,9 @@ func (h *harness) chooseSeeds() sweep.Seeds {
 		if err := saved.CheckShipped(h.test); err != nil && h.replays() {
 			h.t.Errorf("dst: %v", err)
 		}
+	}
+	if h.opts.Replay != nil {
+		h.saved = append(h.saved, h.opts.Replay)
 	}
 	if h.set.Verify && len(h.saved) > 0 {
 		seeds, h.verified = saved.Verification(h.saved)
@@ -291,6 +335,19 @@ func (h *harness) nextSeed() {
 		h.cutOff = remote
 		return
 	}
+	if remote != nil && h.isOldNews(remote) {
+		h.end(remote)
+		before := h.state.get()
+		h.t.Run(in.Subtest(), func(t *testing.T) {
+			t.Errorf("%s\nrerun: %s", text.Printable(remote.Run.Failures[0].Message), h.commands.Rerun+h.flag(in))
+		})
+		if testing.Verbose() {
+			h.print(string(remote.Output))
+		} else {
+			h.state.dropLog(before)
+		}
+		return
+	}
 	if remote == nil || remote.Run.Verdict == report.Failed || remote.Run.Verdict == report.Expected && h.sweep.Count.Expected == 0 {
 		before, reports := h.state.get(), slices.Clone(h.sweep.Reports)
 		var passed bool
@@ -315,6 +372,16 @@ func (h *harness) nextSeed() {
 			skip(t, "")
 		}
 	})
+}
+
+// isOldNews reports whether a seed that has failed in a worker is too slow to run again only for its
+// report file, since an earlier seed has had its message.
+func (h *harness) isOldNews(r *sweep.Result) bool {
+	repeats := !slices.ContainsFunc(r.Run.Failures, func(f event.Failure) bool { return !f.Kind.Repeats() })
+	if r.Run.Verdict != report.Failed || r.Run.Steps <= diagnose.ManySteps || !repeats || h.opts.Tool != nil {
+		return false
+	}
+	return h.sweep.Count.Failed >= maxListed && !h.sweep.IsNew(r.Run.Failures[0].Cause())
 }
 
 // mustStop returns why the next seed cannot run, or "".

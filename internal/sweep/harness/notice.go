@@ -103,7 +103,8 @@ func (h *harness) noticeUncounted(r *run) {
 
 // noticeUnexpected shows the failures that have followed those of ExpectFailure, and do not match it.
 func (h *harness) noticeUnexpected() {
-	for _, g := range h.sweep.LaterGroups() {
+	_, later := h.sweep.Groups()
+	for _, g := range later {
 		if !h.opts.Expect.MatchString(g.Message) {
 			h.notice(notice.UnexpectedFailure.With(g.Mildest, g.Message))
 		}

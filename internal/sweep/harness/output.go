@@ -121,6 +121,7 @@ func (h *harness) finish(stopped string) {
 	h.failForNotices()
 	var err error
 	for _, rep := range s.Reports {
+		h.suggestSetAside(rep)
 		err = errors.Join(err, h.saveRate(rep), writePage(rep))
 		if h.opts.Tool != nil {
 			h.opts.Tool.Show(rep)

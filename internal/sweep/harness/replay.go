@@ -69,6 +69,12 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		r.result.Run.Replay, r.note = result, note
 		return r
 	}
+	if h.needsAvoided(r) {
+		r.out.Expected = true
+		r.out.Known = true
+		r.result.Run = report.SeedOf(r.out, true)
+		return conclude(r, report.Applied, "")
+	}
 	// An unrelated known failure says nothing about the saved one.
 	unrelated := r.out.Known && !r.out.CutShort() && !slices.ContainsFunc(r.out.Failures, func(k event.Failure) bool { return describes(f, k) })
 	if r.result.Run.Verdict != report.Passed && !unrelated || f.Suspect != nil {
@@ -109,6 +115,16 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
 	}
 	return conclude(r, report.Found, fmt.Sprintf("%s. A search found its failure again under seed %d", note, seed))
+}
+
+// needsAvoided reports whether the run of a saved failure fails only with a fault that the test avoids.
+func (h *harness) needsAvoided(r *run) bool {
+	if h.opts.Avoid == "" || !r.out.Failed() || !r.out.Repeats() {
+		return false
+	}
+	req := h.request(r.input)
+	req.Mode = req.Avoiding(h.opts.Avoided())
+	return !h.rerun(r.Seed, req).Failed()
 }
 
 // searchPoints looks for a saved failure at the points of its faults, under -dst.verify. There, a bug that
@@ -173,7 +189,7 @@ func variations(o *trial.Outcome) int {
 
 // doubtOf returns why a passing run of a saved failure does not show that its bug is gone, or "".
 func doubtOf(f *saved.Failure, o *trial.Outcome) string {
-	missing := o.Missing()
+	missing := slices.DeleteFunc(o.Missing(), trial.IsLoadEnd)
 	if f.Scenario != nil { // variations make up for the others
 		missing = slices.DeleteFunc(missing, func(d sched.Decision) bool {
 			return !shrink.IsFault(d) || d.Choice == sched.ChoosePower || d.Choice == sched.ChooseRule

@@ -42,6 +42,7 @@ type input struct {
 	thorough  bool         // see trial.Mode.Thorough
 	again     bool         // it has run before, and has written its files
 	aimed     *trial.Input // has the plan and the scenario of that search, if it was at the file's points
+	ignore    string       // see trial.Mode.Ignore
 	bytes     []byte
 	start     time.Duration // see trial.Hooks.Vary
 	former    bool          // it is a fuzz input that needs trial.Mode.FormerNumbers
@@ -68,6 +69,7 @@ func (h *harness) request(in input) trial.Input {
 		mode.FormerNumbers = in.former
 		mode.FormerChaos = in.former
 		mode.Tidy = in.tidy
+		mode.Ignore = in.ignore
 		return trial.Input{Mode: mode, Bytes: in.bytes}
 	}
 	req := trial.Input{Mode: in.file.Mode, Plan: in.file.Plan, Scenario: in.file.Scenario}
@@ -79,6 +81,7 @@ func (h *harness) request(in input) trial.Input {
 	req.FormerChaos = in.file.FormerChaos && in.Seed == in.file.Seed
 	req.Tidy = in.file.Tidy && in.Seed == in.file.Seed
 	req.Thorough = in.thorough
+	req.Ignore = in.ignore
 	if in.aimed != nil {
 		req.Plan = in.aimed.Plan
 		req.Scenario = in.aimed.Scenario
@@ -111,8 +114,9 @@ func (h *harness) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 	if req.Reseed != nil {
 		seed = req.Reseed(seed)
 	}
-	if h.opts.Known != nil {
-		req.Known, log.known = h.opts.known, h.opts.known
+	if h.opts.Known != nil || req.Ignore != "" {
+		req.Known = h.opts.knownOrIn(req.Ignore)
+		log.known = req.Known
 	}
 	starting := req.Starting
 	req.Returned = func() { atReturn, errorsAtReturn = h.state.get(), len(log.errors) }
@@ -264,8 +268,8 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 		expected, o.Failures = o.Failures, nil
 		h.state.rewind(before)
 	}
-	if len(o.Failures) == 0 && t.Failed() && !failed {
-		o.Fail(event.Failure{Kind: event.Race, Message: "the race detector or package testing found the failure that is told above"})
+	if t.Failed() && !failed {
+		o.Fail(event.Failure{Kind: event.Race, Message: raceMessage})
 	}
 	if !o.Skipped && !o.Runaway && !o.Abandoned {
 		if err := h.inspect(r, &set); err != nil {
@@ -278,10 +282,32 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	o.Known = o.Known && o.Expected
 	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Points: points, Faults: o.Faults, Took: time.Since(start)}
 	r.result.BodySteps = o.BodySteps
+	r.result.LongestWait = o.LongestWait
 	if !h.fuzzing { // see noticeUncounted
 		r.result.Notices = o.Notices
 	}
 	return r
+}
+
+const raceMessage = "data race: the race detector's report is in the output of this seed"
+
+// adoptRace adds the data race of a worker's run to the same run in this process. The detector reports a
+// race only once in each process.
+func adoptRace(r *run, remote *sweep.Result) {
+	isRace := func(f event.Failure) bool { return f.Kind == event.Race }
+	i := slices.IndexFunc(remote.Run.Failures, isRace)
+	if i < 0 || slices.ContainsFunc(r.out.Failures, isRace) {
+		return
+	}
+	race := remote.Run.Failures[i]
+	race.Detail = string(remote.Output)
+	if r.out.Expected {
+		r.out.Failures = nil
+	}
+	r.out.Expected = false
+	r.out.Known = false
+	r.out.Failures = append(r.out.Failures, race)
+	r.result.Run = report.SeedOf(r.out, false)
 }
 
 // inspect compares a run with others and writes its artifacts.
@@ -380,6 +406,9 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 		return
 	}
 	o := r.out
+	if remote != nil {
+		adoptRace(r, remote)
+	}
 	if remote != nil && remote.Run.Verdict == report.Failed && r.result.Run.Verdict != report.Failed {
 		f := remote.Run.Failures[0]
 		f.Kind, f.Detail = event.Divergence, string(remote.Output)
@@ -406,20 +435,21 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 // end records the result of a run in this process or in a worker.
 func (h *harness) end(r *sweep.Result) {
 	h.longest = max(h.longest, r.Took)
+	h.account.seeds += r.Took
 	if r.Run.Verdict == report.Passed && !r.Run.Saved {
-		h.expense.add(r.Run.Seed, r.BodySteps)
+		h.expense.add(r.Run.Seed, r.BodySteps, r.LongestWait)
 	}
 	h.sweep.End(r)
 }
 
 // noteRunaway ends the sweep after a seed that has exceeded a resource limit. A livelock ends it
-// only if most seeds have run into their limit on steps.
+// only if most seeds have exceeded one, and so does any limit in a timed sweep.
 func (h *harness) noteRunaway(r *run) {
 	const several = 3
 	o := r.out
 	switch {
 	case r.file != nil || o.Busy:
-	case o.Livelock:
+	case o.Livelock, o.Runaway && h.set.Timed():
 		h.overruns++
 		h.runaway = h.overruns >= several && 2*h.overruns > h.sweep.Count.Ran
 	default:

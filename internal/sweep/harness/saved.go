@@ -36,14 +36,14 @@ func changedBinaries(f *saved.Failure, out *trial.Outcome) string {
 	return strings.Join(names, ", ")
 }
 
-// save stores a minimized run as the regression case of a report, which is to be at index at of the
-// sweep's reports. An earlier sweep's file is replaced only by a smaller run of its seed and failure.
-func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) error {
+// save stores a minimized run as the regression case of a report, in place of those that this sweep has
+// saved for the worse reports of its cause. An earlier sweep's file is replaced only by a smaller run of its seed and failure.
+func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*report.Report) error {
 	h.sweep.Enter(sweep.Diagnosing)
 	defer h.sweep.Enter(sweep.Idle)
 	f, size, rate := saved.New(h.test, r.Seed), math.MaxInt, h.rate(rep)
 	if r.file != nil {
-		if !describes(r.file, rep.Failures[0]) {
+		if r.file.IsInline() || !describes(r.file, rep.Failures[0]) {
 			return nil
 		} else if r.searched {
 			return h.saveAnew(r, rep, d)
@@ -52,6 +52,9 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 	}
 	for _, old := range h.saved {
 		if r.file != nil || old.Err != nil || h.sweep.Crashes > 0 { // it may be what ended the process
+			continue
+		}
+		if old.IsInline() || !describes(old, rep.Failures[0]) {
 			continue
 		}
 		o := h.rerun(old.Seed, h.request(inputOf(old)))
@@ -79,9 +82,10 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, at int) e
 	if r.file == nil && d.Minimized {
 		rep.RerunMinimized = h.commands.Rerun + kept
 	}
-	if at >= 0 && at < len(h.sweep.Reports) {
-		if old := h.cases[h.sweep.Reports[at]]; old != nil && old != f && !slices.Contains(h.saved, old) {
-			return os.Remove(old.Path) // a partly minimized run that this sweep saved
+	for _, other := range worse {
+		if old := h.cases[other]; old != nil && old != f && !slices.Contains(h.saved, old) {
+			delete(h.cases, other)
+			return os.Remove(old.Path)
 		}
 	}
 	return nil

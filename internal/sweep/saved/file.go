@@ -29,6 +29,7 @@ import (
 //	the lines of a sched.Plan
 //	schedule pos
 //	profile lines
+//	avoid "disk-error at /data/*.idx"
 //	stalls 50ms
 //	binary 5f1c2a9e0b7d4c33 "postgres"
 //	real entry 0000000000000000 "/usr/lib/ssl/openssl.cnf"
@@ -40,8 +41,8 @@ import (
 // version 8 faults of datagrams, and version 9 "real" lines. Version 10 has the same lines, for a run
 // with other random numbers: see [trial.Mode.FormerNumbers]. A run with the former ones is written as
 // the oldest version from 4 on that can hold it. Version 11 adds steps at lines, stalls and damaged
-// files, and is for a run without [trial.Mode.FormerChaos]. Version 12 adds quirks and a selected
-// profile, and is for a run without [trial.Mode.Tidy]. Any line may be or end with a comment.
+// files, and is for a run without [trial.Mode.FormerChaos]. Version 12 adds quirks, a selected
+// profile and avoided faults, and is for a run without [trial.Mode.Tidy]. Any line may be or end with a comment.
 const (
 	version         = 12
 	linesVersion    = 11
@@ -56,6 +57,8 @@ const (
 	rateLine        = "# under %d of %d seeds"
 	schedulePrefix  = "schedule "
 	profilePrefix   = "profile "
+	avoidLine       = "avoid %q"
+	avoidPrefix     = "avoid "
 	stallsPrefix    = "stalls "
 	binaryLine      = "binary %s %q"
 	binaryPrefix    = "binary "
@@ -97,6 +100,30 @@ func read(path string, seed uint64) *Failure {
 	return s
 }
 
+// Inline returns the failure whose text is a part of its test. Errors are in the result.
+func Inline(seed uint64, content string) *Failure {
+	s := &Failure{Path: inlinePath, Shared: true, Seed: seed, Version: 1, Plan: new(sched.Plan)}
+	s.Err = s.parse(content)
+	return s
+}
+
+// inlinePath stands for the file of an inline failure, also in the name of its subtest.
+const inlinePath = "dst.Replay"
+
+// IsInline reports whether s comes from [Inline].
+func (s *Failure) IsInline() bool { return s.Path == inlinePath }
+
+// Source returns the lines of the option of dst.Run that has the failure inline.
+func (s *Failure) Source() []string {
+	lines := []string{fmt.Sprintf("dst.Replay(%d, `", s.Seed)}
+	for line := range strings.Lines(s.text()) {
+		line = strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "`", "`+\"`\"+`")
+		lines = append(lines, "    "+line)
+	}
+	lines[len(lines)-1] += "`)"
+	return lines
+}
+
 func (s *Failure) parse(content string) error {
 	lines := strings.Split(content, "\n")
 	ended, hasPlan, first := false, false, true
@@ -125,6 +152,13 @@ func (s *Failure) parse(content string) error {
 		case strings.HasPrefix(line, profilePrefix):
 			s.Profile = strings.TrimSpace(strings.TrimPrefix(line, profilePrefix))
 			if err := chaos.CheckProfile(s.Profile); err != nil {
+				return fmt.Errorf("line %d: %w", i+1, err)
+			}
+		case strings.HasPrefix(line, avoidPrefix):
+			if !scans(fmt.Sscanf(line, avoidLine, &s.Avoid)) {
+				return fmt.Errorf(`line %d: expected a quoted list such as 'avoid "disk-error"', found %q`, i+1, line)
+			}
+			if _, err := point.ParseNeeds(s.Avoid); err != nil {
 				return fmt.Errorf("line %d: %w", i+1, err)
 			}
 		case strings.HasPrefix(line, stallsPrefix):
@@ -223,7 +257,9 @@ func (s *Failure) currentVersion() int {
 }
 
 // Write stores the failure in the current format.
-func (s *Failure) Write() error {
+func (s *Failure) Write() error { return artifact.WriteString(s.Path, 0o644, s.text()) }
+
+func (s *Failure) text() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, headerLine+"\n", s.currentVersion())
 	if s.Rate.measured() {
@@ -236,6 +272,9 @@ func (s *Failure) Write() error {
 	if s.Profile != "" {
 		b.WriteString(profilePrefix + s.Profile + "\n")
 	}
+	if s.Avoid != "" {
+		fmt.Fprintf(&b, avoidLine+"\n", s.Avoid)
+	}
 	if s.Stalls.Set {
 		b.WriteString(stallsPrefix + s.Stalls.Max.String() + "\n")
 	}
@@ -247,11 +286,20 @@ func (s *Failure) Write() error {
 		}
 	}
 	b.WriteString(endLine + "\n")
-	return artifact.WriteString(s.Path, 0o644, b.String())
+	return b.String()
 }
 
 // Replace stores another run in the file.
 func (s *Failure) Replace(plan *sched.Plan, scenario *point.Scenario, mode trial.Mode, message string) error {
+	if err := s.Set(plan, scenario, mode, message); err != nil {
+		return err
+	}
+	return s.Write()
+}
+
+// Set is like Replace, but leaves the file as it is.
+func (s *Failure) Set(plan *sched.Plan, scenario *point.Scenario, mode trial.Mode, message string) error {
+	mode.Ignore = "" // the file fails in any case
 	lines, err := (*point.Scenario)(nil).Plan(*plan).MarshalText()
 	if err != nil {
 		return err
@@ -266,5 +314,5 @@ func (s *Failure) Replace(plan *sched.Plan, scenario *point.Scenario, mode trial
 		}
 	}
 	s.body += string(lines)
-	return s.Write()
+	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -27,13 +28,17 @@ type Settings struct {
 
 	Verbose, Workers                             int
 	Check, Mutate, Verify, Points                bool
-	Shrink, Stop, Time                           time.Duration
+	Budget, Shrink, Stop, Time                   time.Duration
 	Schedule, Trace, Pcap, Events, Compare, JSON string
 	Profile                                      string
 	Stalls                                       trial.Stalls
 	Known                                        *regexp.Regexp // or nil
+	Avoid                                        point.Needs
 	Notices                                      notice.Policy
 }
+
+// Timed reports whether a sweep ends when its time is up.
+func (s *Settings) Timed() bool { return s.Time != Unset || s.Budget != Unset }
 
 // flags holds the flags that were given. They are parsed when a test runs, so that an error is
 // not buried under the usage of all flags.
@@ -55,6 +60,8 @@ func init() {
 		"seeds":    "run these `seeds`: 100 (the first hundred), 5-900, 1,7,9, or kept (only saved failures)",
 		"from":     "start a count of seeds at this `seed` instead of 1; new starts at one that no earlier run had",
 		"time":     "run seeds for this `duration` in each test, and pass if none fails",
+		"budget":   "spend this `CPU time` on the seeds of each test and on the diagnosis of their failures",
+		"avoid":    "leave out these `faults`, such as 'disk-error at /data/*.idx'; reports have the text for each cause",
 		"known":    "set aside the seeds whose failures all match this `regexp`",
 		"notices":  "make notices fail their tests, or hide them, by a `list` such as all=fail,shard=hide; dst help notices has the IDs",
 		"part":     "run this `shard` of the requested seeds: 3/8 is the third of eight",
@@ -105,6 +112,7 @@ func Load() (Settings, error) {
 		Workers: number(&err, "workers", strconv.Atoi, "a number of processes, or 0 to use only the test process"),
 		Shrink:  number(&err, "shrink", time.ParseDuration, "a duration such as 30s, or 0 to disable diagnosis"),
 		Stop:    number(&err, "stop", time.ParseDuration, "a duration since the start of the run, such as 3.239ms"),
+		Budget:  number(&err, "budget", positiveDuration, "a positive CPU time such as 10m"),
 		Time:    number(&err, "time", positiveDuration, "a positive duration such as 10m"),
 	}
 	if v := lookup("known"); v.Text != "" {
@@ -114,6 +122,12 @@ func Load() (Settings, error) {
 		}
 	}
 	var invalid error
+	if v := lookup("avoid"); v.Text != "" {
+		s.Avoid, invalid = point.ParseNeeds(v.Text)
+		if invalid != nil {
+			return s, fmt.Errorf("%s: %w", v.Source, invalid)
+		}
+	}
 	s.Notices, invalid = Notices()
 	if invalid != nil {
 		return s, fmt.Errorf("-dst.notices or DST_NOTICES: %w", invalid)

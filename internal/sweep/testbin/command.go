@@ -43,6 +43,9 @@ func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
 	if set.Known != nil { // checks go on after a known failure
 		flags += " " + rerun.Word("-dst.known="+set.Known.String())
 	}
+	if set.Avoid != nil {
+		flags += " " + rerun.Word("-dst.avoid="+set.Avoid.String())
+	}
 	if set.Stalls.Set {
 		flags += " -dst.stalls=" + set.Stalls.Max.String()
 	}

@@ -84,7 +84,7 @@ func Command(t *testing.T, name string, env []string, args ...string) *exec.Cmd 
 		t.Fatal(err)
 	}
 	cmd := exec.Command(exe, append([]string{"-test.run=^TestChild$", "-test.timeout=60s"}, args...)...)
-	cmd.Env = append(os.Environ(), "DST_CHILD="+name, "DST_SEED=", "DST_SEEDS=", "DST_FROM=", "DST_V=", "DST_CHECK=", "DST_SCHEDULE=", "DST_PROFILE=", "DST_STALLS=", "DST_TRACE=", "DST_PCAP=", "DST_JSON=", "DST_POINTS=", "DST_TIME=", "DST_KNOWN=", "DST_PART=1/1", "DST_LIMITS=", "DST_RECORD=", "DST_SHRINK=0", "TMPDIR="+t.TempDir())
+	cmd.Env = append(os.Environ(), "DST_CHILD="+name, "DST_SEED=", "DST_SEEDS=", "DST_FROM=", "DST_V=", "DST_CHECK=", "DST_SCHEDULE=", "DST_PROFILE=", "DST_STALLS=", "DST_TRACE=", "DST_PCAP=", "DST_JSON=", "DST_POINTS=", "DST_TIME=", "DST_BUDGET=", "DST_AVOID=", "DST_KNOWN=", "DST_PART=1/1", "DST_LIMITS=", "DST_RECORD=", "DST_SHRINK=0", "TMPDIR="+t.TempDir())
 	cmd.Env = append(cmd.Env, env...)
 	cmd.WaitDelay = time.Second
 	return cmd

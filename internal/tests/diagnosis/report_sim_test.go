@@ -95,9 +95,9 @@ func TestExcerptEndsAtFailure(t *testing.T) {
 }
 
 func TestReplicasShareRow(t *testing.T) {
-	r := child.Run(t, "one-fails-to-stop", "-dst.seeds=30").Has(t, "mildest")
-	_, table, _ := strings.Cut(r.Out, "mildest")
-	if strings.Count(table, "did not stop") != 2 || !strings.Contains(table, "host proxy") {
+	r := child.Run(t, "one-fails-to-stop", "-dst.seeds=30").Has(t, "seeds  minimized")
+	_, table, _ := strings.Cut(r.Out, "seeds  minimized")
+	if strings.Count(table, "cannot hand over") != 2 || !strings.Contains(table, "host proxy") {
 		t.Errorf("want one row for the replicas and one for the proxy, got%s", table)
 	}
 }

@@ -84,8 +84,8 @@ func thisLine() string {
 
 func TestLaterFailureHasRow(t *testing.T) {
 	for message := range laterFailures {
-		r := child.RunEnv(t, "later", []string{"LATER=" + message}).Has(t, "-dst.known=REGEXP")
-		if !regexp.MustCompile(`\n +1 +7 .*` + message + `.* \(follows another failure\)\n`).MatchString(r.Out) {
+		r := child.RunEnv(t, "later", []string{"LATER=" + message}).Has(t)
+		if !regexp.MustCompile(`\n +1 +\(7\) .*` + message + `.* \(follows another failure\)\n`).MatchString(r.Out) {
 			t.Errorf("no row for %q:\n%s", message, r.Out)
 		}
 		child.RunEnv(t, "later", []string{"LATER=" + message}, "-dst.seed=7").Has(t, message)

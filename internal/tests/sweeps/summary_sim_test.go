@@ -28,7 +28,7 @@ func init() {
 func TestSummary(t *testing.T) {
 	r := newProject(t, "summary").run().Has(t, "TestChild: seed 3 failed: ", "TestChild: seed 25 failed: ")
 	_, blocks, _ := strings.Cut(r.Out, "6 of 50 seeds failed\n")
-	child.Result{Out: blocks}.Says(t, "one of ten", "a rare one", "5 seeds failed at the same check: 3, 13, 23, 33, 43\n")
+	child.Result{Out: blocks}.Says(t, "one of ten", "a rare one", "5 seeds have this cause: 3, 13 by minimization, and by their message alone 23, 33, 43\n")
 	if strings.Count(r.Out, "rerun: ") != 4 || strings.Count(blocks, "page: ") != 2 {
 		t.Errorf("want two announcements and two blocks:\n%s", r.Out)
 	}
@@ -48,7 +48,7 @@ func TestExplanationIsOnLastScreen(t *testing.T) {
 
 // A diagnosis is printed at the end of its sweep, even if another process made it.
 func TestDiagnosisSurvives(t *testing.T) {
-	newProject(t, "fails-then-crashes").run().Has(t, "It fails", "same check: 1, 4\n", "3 of 5 seeds failed")
+	newProject(t, "fails-then-crashes").run().Has(t, "It fails", "1 by minimization, and by their message alone 4\n", "3 of 5 seeds failed")
 
 	cmd := child.Command(t, "sweep", nil, "-dst.v", "-dst.shrink=1ms")
 	var stderr strings.Builder

@@ -73,8 +73,8 @@ func matches(t *testing.T, r child.Result, patterns ...string) {
 }
 
 func TestTableOfFailures(t *testing.T) {
-	r := child.RunIn(t, t.TempDir(), "shallow", nil).Has(t, "seeds  mildest  failure")
-	matches(t, r, `^ +\d+ +\d+  .*data is gone after a power loss +power losses`, `^ +\d+ +\d+  .*the index is corrupt +crashes$`)
+	r := child.RunIn(t, t.TempDir(), "shallow", nil).Has(t, "seeds  minimized  failure")
+	matches(t, r, `^ +\d+ +\(\d+\)  .*data is gone after a power loss +power losses`, `^ +\d+ +\(\d+\)  .*the index is corrupt +crashes$`)
 }
 
 func TestRowsByCause(t *testing.T) {
@@ -89,10 +89,10 @@ func TestRowsByCause(t *testing.T) {
 	}
 }
 
-func TestMildestSeedIsDiagnosed(t *testing.T) {
+func TestCheapestSeedIsDiagnosed(t *testing.T) {
 	t.Parallel()
 	r := child.RunIn(t, t.TempDir(), "one check", nil, "-dst.shrink=1m").Has(t)
-	matches(t, r, `^    seed \d+ failed.*: 0 power losses and [1-3] crashes\n.* seeds failed at the same check.*\n(.*\n)? +It fails because store crashed`)
+	matches(t, r, `^    seed \d+ failed.*: 0 power losses and [1-3] crashes\n.* seeds have this cause.*\n(.*\n)? +It fails because store crashed`)
 }
 
 func TestKnownFailures(t *testing.T) {

@@ -1,0 +1,94 @@
+package diagnose
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
+)
+
+// cause returns what the minimized run has in common with others of its bug, or nil if it still has
+// too many faults to tell.
+func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
+	if !d.Complete || q.search.ChaosFaults() >= shrink.Few || q.fragile() {
+		return nil
+	}
+	c := &report.Cause{Error: q.failure.LastError(), MayBeTiming: q.doubtsFaults()}
+	injected := q.shown.Faults.Families &^ point.LostData // a power loss need not lose anything
+	families := injected | scriptedFamilies(d.Evidence)
+	for _, v := range d.Evidence {
+		if v.Topic == report.LostData && v.Proof == report.Required {
+			c.Faults = c.Faults.With(point.Need{Family: point.LostData, Point: fileOf(v.Events[0])})
+			families &^= point.Crashes
+		}
+	}
+	for family := point.Family(1); family <= families; family <<= 1 {
+		if families&family != 0 {
+			c.Faults = c.Faults.With(point.Need{Family: family, Point: q.pointOf(family)})
+		}
+	}
+	c.Avoidable = filter(c.Faults, func(n point.Need) bool { return n.Family&(injected|point.LostData) != 0 })
+	return c
+}
+
+// scriptedFamilies returns those of the test's own faults that the failure requires.
+func scriptedFamilies(evidence []report.Evidence) (all point.Family) {
+	for _, v := range evidence {
+		e := firstOf(v.Events)
+		switch {
+		case e == nil || v.Proof != report.Required || v.Topic == report.Timing:
+		case isKill(e):
+			all |= point.Crashes
+		case e.Injected:
+			all |= point.DiskErrors
+		case e.Kind == event.Script && !isSetting(e):
+			all |= point.FamilyOf(e.Class)
+		}
+	}
+	return all
+}
+
+// fileOf returns a pattern for the file that an event has damaged. A name is a part of its directory.
+func fileOf(e *event.Event) string {
+	file := e.File
+	if e.Kind == event.Name || slices.Contains([]event.Op{event.Create, event.Mkdir, event.Rename, event.Link}, e.Op) {
+		file = path.Dir(file)
+	}
+	return point.Mask(file)
+}
+
+// pointOf returns a pattern for the point that the last fault of a family was aimed at, or "". The
+// point of any other step only tells the time.
+func (q *inquiry) pointOf(family point.Family) string {
+	if family == point.DiskErrors {
+		if e := firstOf(filter(q.past, func(e *event.Event) bool { return e.Injected })); e != nil {
+			return fileOf(e)
+		}
+	}
+	scenario := q.search.Scenario.Taken(&q.search.Plan)
+	if scenario == nil {
+		return ""
+	}
+	for _, step := range slices.Backward(scenario.Steps) {
+		switch {
+		case step.Op == point.Run && step.Kind.Family() == family:
+			function, _, _ := strings.Cut(step.Pattern, "+")
+			return function + "+*"
+		case step.Kind.OnDatagram() && family == point.Partitions:
+			return step.Pattern
+		}
+	}
+	return ""
+}
+
+// doubtsFaults reports whether the faults may only set the timing of another bug. Damage to a file
+// and a race at a line show what a fault has done, however rare that is.
+func (q *inquiry) doubtsFaults() bool {
+	return q.mayBeTiming && !slices.ContainsFunc(q.evidence, func(v report.Evidence) bool {
+		return isDecisive(&v) && (v.Topic == report.LostData || v.Topic == report.Disk || v.Topic == report.Race)
+	})
+}

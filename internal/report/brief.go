@@ -1,0 +1,105 @@
+package report
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/dstkit/dst/internal/base/text"
+)
+
+// briefWidth is the width of the messages in a table.
+const briefWidth = 88
+
+// brief shortens a message for a table. It keeps the first words, those at which the message departs
+// from each of the others, and as much of both ends as fits. The innermost error is at the end.
+func brief(message string, others []string) string {
+	const leading, following = 3, 3
+	words := strings.Fields(text.OneLine(message))
+	shown := make([]bool, len(words))
+	render := func() string {
+		var parts []string
+		for i, word := range words {
+			if shown[i] {
+				parts = append(parts, word)
+			} else if i == 0 || shown[i-1] {
+				parts = append(parts, "…")
+			}
+		}
+		return strings.Join(parts, " ")
+	}
+	show := func(i int) (fits bool) {
+		if i >= len(words) || shown[i] {
+			return true
+		}
+		shown[i] = true
+		shown[i] = utf8.RuneCountInString(render()) <= briefWidth
+		return shown[i]
+	}
+
+	var departures []int
+	for _, other := range others {
+		departures = append(departures, commonStart(words, strings.Fields(other)))
+	}
+	slices.Sort(departures)
+	for i := range leading {
+		show(i)
+	}
+	for offset := range following {
+		for _, i := range slices.Backward(departures) {
+			show(i + offset)
+		}
+	}
+	fits := true
+	for i := 0; i < len(words) && fits; i++ {
+		fits = show(len(words)-1-i) && show(i/2)
+	}
+	whole := strings.Join(words, " ")
+	if utf8.RuneCountInString(whole) <= briefWidth || !shown[0] {
+		return text.Shorten(whole, briefWidth)
+	}
+	return render()
+}
+
+// commonStart returns the number of leading words in which two messages differ at most in values.
+func commonStart(a, b []string) int {
+	n := 0
+	for n < min(len(a), len(b)) && (a[n] == b[n] || isValue(a[n]) && isValue(b[n])) {
+		n++
+	}
+	return n
+}
+
+// isValue reports whether a word is likely to differ between seeds, as numbers and hosts do.
+func isValue(word string) bool {
+	letters := strings.TrimFunc(word, func(c rune) bool { return !unicode.IsLetter(c) })
+	return len(letters) <= 1 || strings.ContainsFunc(word, unicode.IsDigit)
+}
+
+// KnownPattern returns a pattern for -dst.known: the longest phrase of a message that has no values,
+// and that none of the other messages has. It returns "" if there is none.
+func KnownPattern(message string, others []string) string {
+	const mostWords, leastBytes = 8, 8
+	var phrases []string
+	var words []string
+	for word := range strings.SplitSeq(text.FirstLine(message)+" ", " ") {
+		if !isValue(word) {
+			words = append(words, word)
+			continue
+		}
+		for part := range slices.Chunk(words, mostWords) {
+			phrases = append(phrases, strings.Join(part, " "))
+		}
+		words = nil
+	}
+	slices.SortStableFunc(phrases, func(a, b string) int { return len(b) - len(a) })
+	for _, phrase := range phrases {
+		shared := slices.ContainsFunc(others, func(other string) bool { return strings.Contains(other, phrase) })
+		if len(phrase) >= leastBytes && !shared {
+			return regexp.QuoteMeta(phrase)
+		}
+	}
+	return ""
+}

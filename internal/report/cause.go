@@ -1,0 +1,45 @@
+package report
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+)
+
+// A Cause is what a minimized run shows about its bug. It has no hosts, times or values, so it can be
+// compared with that of another seed or another sweep.
+type Cause struct {
+	Faults point.Needs `json:"faults,omitempty"` // that the failure requires
+	Error  string      `json:"error,omitempty"`  // see [event.Failure.LastError]
+
+	Avoidable point.Needs `json:"-"` // those of Faults that the test does not script itself
+
+	// MayBeTiming is set if the failure recurs under no other timing, with or without the faults.
+	MayBeTiming bool `json:"mayBeTiming,omitempty"`
+}
+
+// Equal reports whether two failures have one cause, whatever their messages are.
+func (c *Cause) Equal(d *Cause) bool {
+	return c.Error != "" && c.Error == d.Error && slices.Equal(c.Faults, d.Faults)
+}
+
+// Resembles reports whether two failures with about the same message have one cause. One of them may
+// need further faults, which only prepare the others.
+func (c *Cause) Resembles(d *Cause) bool {
+	own := c.Faults.Families()
+	other := d.Faults.Families()
+	nested := (own.Covers(other) || other.Covers(own)) && (own == 0) == (other == 0)
+	return (nested || c.MayBeTiming || d.MayBeTiming) && event.Alike(c.Error, d.Error)
+}
+
+// String says which faults the failure requires.
+func (c *Cause) String() string {
+	switch {
+	case len(c.Faults) == 0:
+		return "requires no fault"
+	case c.MayBeTiming:
+		return "may require " + c.Faults.String()
+	}
+	return "requires " + c.Faults.String()
+}

@@ -1,0 +1,56 @@
+package shrink
+
+import (
+	"slices"
+	"time"
+
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+)
+
+// PatienceFactor is how many times as long a rerun waits as the runs that pass have needed.
+const PatienceFactor = 3
+
+// Retreat is called if the smallest run has failed only for lack of patience. It goes back to the last
+// run that fails with the new patience, or else to the original one.
+func (s *Search) Retreat(original Variant, patience time.Duration) {
+	s.Patience = patience
+	s.Settled = false
+	s.results = nil
+	list := slices.Concat([]Variant{original}, s.adopted)
+	s.adopted = nil
+	s.Plan = original.Plan
+	s.Scenario = original.Scenario
+	s.Made = s.Target.Decisions
+	s.countAs("retreat", func() {
+		variant := func(i int) Variant { return list[i] }
+		fails := func(v Variant, _ ...Variant) bool { return s.tryScenario(v.Plan, v.Scenario.Taken(&v.Plan)) }
+		Boundary(0, len(list)-1, 1, variant, fails)
+	})
+}
+
+// Brief returns the last of the smaller runs whose plan lists few decisions, if it has no more faults
+// than the smallest one. It has more operations or timing, which cost no lines.
+func (s *Search) Brief() (v Variant, ok bool) {
+	const mostLines = 8
+	for _, v := range slices.Backward(s.adopted) {
+		if len(Of(sched.ChooseFault, v.Plan.Keep)) > s.ChaosFaults() || v.Plan.KeepsAll(sched.ChooseFault) {
+			break
+		}
+		if len(v.Plan.Keep)+len(v.Plan.Deviations) <= mostLines {
+			return v, true
+		}
+	}
+	return Variant{}, false
+}
+
+// Input returns the request for the variant, without the steps that its plan leaves out.
+func (v Variant) Input() trial.Input {
+	taken := v.Scenario.Taken(&v.Plan)
+	in := trial.Input{Plan: taken.Plan(v.Plan), Scenario: taken}
+	if taken == nil {
+		in.Scenario = new(point.Scenario) // not that of the search
+	}
+	return in
+}

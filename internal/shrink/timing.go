@@ -1,0 +1,58 @@
+package shrink
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/sched"
+)
+
+// A run may pass without a fault only because all that follows has shifted. Other timings of the seed
+// tell such a fault from a cause.
+
+// timings returns how many other timings are worth a try.
+func (s *Search) timings() uint64 {
+	const slow, cheap = 4, 12
+	if s.Slow {
+		return slow
+	}
+	return cheap
+}
+
+// retimed returns p with its nth other schedule, and with latencies that are drawn anew.
+func retimed(p sched.Plan, n uint64) sched.Plan {
+	p.Salt += n
+	p.Calm = nil
+	p.Deviations = nil
+	for _, c := range []sched.Choice{sched.ChooseLatency, sched.ChooseTime} {
+		p = Only(p, c, nil)
+		p.KeepAll(c, true)
+	}
+	return p
+}
+
+// RemoveShifter looks for a fault of Chaos without which the run fails under another timing. It adopts
+// that run, and reports whether there is one. The faults share the attempts.
+func (s *Search) RemoveShifter() (found bool) {
+	faults := Of(sched.ChooseFault, s.Made)
+	s.countAs("timings", func() {
+		for i := 0; i < len(faults) && !found; i++ {
+			without := Only(s.Plan, sched.ChooseFault, slices.Delete(slices.Clone(faults), i, i+1))
+			attempts := max(s.timings()/uint64(len(faults)), 2)
+			for n := uint64(1); n <= attempts && !found; n++ {
+				found = s.tryScenario(retimed(without, n), s.Scenario.Taken(&without))
+			}
+		}
+	})
+	return found
+}
+
+// Recurs reports whether the smallest run also fails under another timing.
+func (s *Search) Recurs() (found bool) {
+	s.countAs("timings", func() {
+		for n := uint64(1); n <= s.timings() && !found; n++ {
+			found = s.Fails(s.Run(trial.Input{Plan: new(retimed(s.Plan, n))}))
+		}
+	})
+	return found
+}

@@ -1,0 +1,165 @@
+package harness
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/saved"
+)
+
+// explain diagnoses a run. If its report is then the best one of its cause, the minimized run is saved.
+func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagnose.Budget) {
+	s := h.sweep
+	d := h.diagnose(r, rep, budget, diagnosisLines)
+	s.AddReport(rep)
+	if d != nil {
+		finding := sweep.Finding{
+			Run: sweep.Run{Seed: rep.Seed, Saved: rep.Saved}, Failure: rep.Failures[0].Cause(), Faults: r.out.Faults.All(),
+			Cause: d.Cause, Size: d.Faults,
+		}
+		for _, f := range d.Outcome.SetAside {
+			finding.Follows = append(finding.Follows, f.Cause())
+		}
+		s.AddFinding(finding)
+	}
+	alike := s.ReportsLike(rep)
+	leads := alike[0] == rep
+	if d != nil && h.saves() && (leads || r.file != nil) {
+		if err := h.save(r, rep, d, alike[1:]); err != nil {
+			rep.Notes = append(rep.Notes, "cannot save the minimized run: "+err.Error())
+		}
+	}
+	h.writeFiles(t, r, rep)
+	s.AddReport(rep) // with its files
+	if d != nil && d.Slow && h.sweeping() && r.file == nil {
+		h.printEarly(rep, alike)
+	}
+}
+
+// printEarly shows the result of a slow diagnosis, unless the sweep is about to end. Alike holds the
+// reports of its cause.
+func (h *harness) printEarly(rep *report.Report, alike []*report.Report) {
+	s := h.sweep
+	if i := slices.IndexFunc(alike, func(r *report.Report) bool { return r.Printed }); i >= 0 && rep.Diagnosis.Cause != nil {
+		if alike[i].Diagnosis.Cause != nil && alike[0] != rep {
+			h.say(h.t, fmt.Sprintf("seed %d has the cause of seed %d", rep.Seed, alike[i].Seed))
+			return
+		}
+	}
+	_, _, more := h.nextCandidate()
+	if alike[0] != rep || !more && !h.hasSeedsLeft() {
+		return
+	}
+	rep.Seeds = s.SeedsOf(rep)
+	h.suggestSetAside(rep)
+	h.say(h.t, rep.Block())
+	rep.Printed = true
+}
+
+// suggestSetAside adds the flags that set a report's cause aside in further sweeps.
+func (h *harness) suggestSetAside(rep *report.Report) {
+	rep.SetAside = nil
+	if !h.sweeping() || rep.Diagnosis == nil {
+		return
+	}
+	if c := rep.Diagnosis.Cause; c != nil && len(c.Avoidable) > 0 && !c.MayBeTiming {
+		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.avoid="+h.set.Avoid.With(c.Avoidable.Narrowest()).String()))
+	}
+	pattern := report.KnownPattern(rep.Described()[0].Message, h.sweep.OtherMessages(rep))
+	if pattern == "" {
+		return
+	}
+	if h.set.Known != nil {
+		pattern = h.set.Known.String() + "|" + pattern
+	}
+	rep.SetAside = append(rep.SetAside, rerun.Word("-dst.known="+pattern))
+}
+
+// progress returns a function that shows how far the diagnosis of a run has come. Without a terminal, it
+// prints a line each minute.
+//
+//dst:ignore wallclock outside of worlds
+func (h *harness) progress(r *run) func(reruns, faults int) {
+	printed := time.Now()
+	return func(reruns, faults int) {
+		line := fmt.Sprintf("diagnosing seed %d: %s, %s of Chaos left", r.Seed, text.Count(reruns, "rerun"), text.Count(faults, "fault"))
+		if !h.sweep.ShowStatus(line) && time.Since(printed) >= time.Minute {
+			printed = time.Now()
+			h.say(h.t, line)
+		}
+	}
+}
+
+// diagnose adds a diagnosis of about so many lines to a report. It returns nil if there is none.
+func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, lines int) *diagnose.Result {
+	if budget.Time == 0 || r.out.Runaway || !r.out.Repeats() {
+		return nil
+	}
+	h.sweep.Enter(sweep.Diagnosing)
+	defer h.sweep.Enter(sweep.Idle)
+	base := h.request(r.input)
+	runs := h.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
+		req.Mode, req.Bytes = base.Mode, base.Bytes
+		if req.Paste != nil { // neither a saved failure nor a fuzz input applies to the edited test
+			req.Mode, req.Bytes = h.opts.Mode, nil
+			req.Ignore = base.Ignore
+		}
+		o := h.observe(r.Seed, req)
+		h.label(r.input, o)
+		if len(o.Failures) == 0 && o.Returned {
+			h.sweep.Count.Notices.Clear(o.Notices)
+		}
+		return o
+	})
+	defer runs.Close()
+	d, err := diagnose.Diagnose(diagnose.Case{
+		Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario,
+		Budget: budget, Waited: h.expense.usualWait(), Progress: h.progress(r),
+	})
+	h.sweep.ClearProgress()
+	if err != nil {
+		rep.Notes = append(rep.Notes, "no diagnosis: "+err.Error())
+		return nil
+	}
+	if h.set.Verbose >= 1 {
+		h.say(h.t, fmt.Sprintf("minimized seed %d: %s", r.Seed, d.Passes))
+	}
+	d.Replay = h.replaySource(r, d)
+	rep.Diagnosis, rep.Explanation = d.Diagnosis, d.Lines(lines)
+	if !d.Minimized {
+		rep.Debug = h.commands.Debug + h.flag(r.input)
+	} else if !base.FormerNumbers { // notes are about one run, except that of doubtFormerNumbers
+		rep.Notes = slices.Concat(d.Outcome.Notes, rep.Notes[len(r.out.Notes):])
+	}
+	h.suggestContinuing(rep, rep.Rerun)
+	return d
+}
+
+// replaySource returns the lines of a dst.Replay for a diagnosis that needs one, or nil.
+func (h *harness) replaySource(r *run, d *diagnose.Result) []string {
+	needed := d.ScenarioSeed == nil && (d.Faults > 0 || r.out.Cluster)
+	if !needed || !h.saves() || r.file != nil && r.file.IsInline() {
+		return nil
+	}
+	in := d.Brief.Input()
+	f := saved.Failure{Seed: r.Seed}
+	if f.Set(in.Plan, in.Scenario.Taken(in.Plan), h.request(r.input).Mode, d.Failure.Message) != nil {
+		return nil
+	}
+	return f.Source()
+}
+
+// suggestContinuing gives an incomplete diagnosis the command that continues from a rerun.
+func (h *harness) suggestContinuing(rep *report.Report, rerun string) {
+	if !rep.Diagnosis.Complete {
+		rep.Continue = fmt.Sprintf("%s -dst.shrink=%dm", rerun, 5*max(h.set.Shrink, time.Minute)/time.Minute)
+	}
+}

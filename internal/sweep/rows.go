@@ -1,0 +1,309 @@
+package sweep
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/report"
+)
+
+// A Finding is the result of a diagnosis. It is recorded before that begins, so that one which ends
+// the process is not repeated.
+type Finding struct {
+	Run
+	Failure event.Cause  // of the run
+	Faults  point.Family // likewise
+
+	Cause   *report.Cause `json:",omitempty"` // nil unless minimization has found it
+	Size    int           `json:",omitempty"` // the faults of Chaos in the minimized run
+	Follows []event.Cause `json:",omitempty"` // the ignored failures that the minimized run still has
+}
+
+// explains reports whether a seed with some faults can have the finding's cause.
+func (f *Finding) explains(faults point.Family) bool {
+	return faults.Covers(f.Cause.Faults.Families())
+}
+
+// AddFinding records a finding, in place of an earlier one for the same run and failure.
+func (s *Sweep) AddFinding(f Finding) { s.add(entry{Finding: &f}) }
+
+func (s *Sweep) applyFinding(f *Finding) {
+	s.findings = slices.DeleteFunc(s.findings, func(old *Finding) bool { return old.Run == f.Run && old.Failure == f.Failure })
+	s.findings = append(s.findings, f)
+}
+
+// findingsByGroup returns the findings under the names of their groups.
+func (s *Sweep) findingsByGroup() map[event.Cause][]*Finding {
+	all := map[event.Cause][]*Finding{}
+	for _, f := range s.findings {
+		name := s.nameOf(f.Failure)
+		all[name] = append(all[name], f)
+	}
+	return all
+}
+
+// A row holds the seeds with one cause. It is a group until diagnoses split it or join it with others.
+type row struct {
+	findings []*Finding // that have shown its cause
+	groups   []*group   // from which it has seeds
+	seeds    []uint64
+	counts   report.Group     // of the groups that it has whole
+	reports  []*report.Report // the best first
+}
+
+// sameCause reports whether two findings with causes belong in one row.
+func (s *Sweep) sameCause(f, g *Finding) bool {
+	follows := func(later, first *Finding) bool {
+		precedes := func(c event.Cause) bool { return s.nameOf(c) == s.nameOf(first.Failure) }
+		return slices.ContainsFunc(later.Follows, precedes) && slices.Equal(later.Cause.Faults, first.Cause.Faults)
+	}
+	if s.nameOf(f.Failure) == s.nameOf(g.Failure) {
+		return f.Cause.Resembles(g.Cause)
+	}
+	return f.Cause.Equal(g.Cause) || follows(f, g) || follows(g, f)
+}
+
+// rows divides the failures by their causes, in the order in which they first occurred.
+func (s *Sweep) rows() []*row {
+	rowOf := s.joinFindings()
+	findings := s.findingsByGroup()
+	var list []*row
+	use := func(r *row) *row {
+		if !slices.Contains(list, r) {
+			list = append(list, r)
+		}
+		return r
+	}
+	first := map[event.Cause]*row{} // of each group
+	for _, g := range s.groups {
+		own := slices.DeleteFunc(slices.Clone(findings[g.causes[0]]), func(f *Finding) bool { return g.Known || rowOf[f] == nil })
+		parts := g.divide(own, rowOf)
+		for _, r := range parts {
+			use(r).groups = append(r.groups, g)
+		}
+		if len(parts) == 1 {
+			parts[0].counts.Merge(g.Group)
+		}
+		if !g.Known {
+			first[g.causes[0]] = parts[0]
+		}
+	}
+	for _, rep := range s.Reports {
+		name := s.nameOf(rep.Failures[0].Cause())
+		r := cmp.Or(rowOf[s.findingOf(rep)], first[name], new(row)) // a saved failure may have no group
+		first[name] = cmp.Or(first[name], r)
+		use(r).reports = append(r.reports, rep)
+	}
+	for _, r := range list {
+		slices.Sort(r.seeds)
+		r.seeds = slices.Compact(r.seeds)
+		slices.SortStableFunc(r.reports, func(a, b *report.Report) int { return slices.Compare(s.rank(a), s.rank(b)) })
+	}
+	return list
+}
+
+// joinFindings returns a row for each finding with a cause.
+func (s *Sweep) joinFindings() map[*Finding]*row {
+	rowOf := map[*Finding]*row{}
+	for i, f := range s.findings {
+		if f.Cause == nil {
+			continue
+		}
+		r := new(row)
+		same := func(earlier *Finding) bool { return earlier.Cause != nil && s.sameCause(f, earlier) }
+		if j := slices.IndexFunc(s.findings[:i], same); j >= 0 {
+			r = rowOf[s.findings[j]]
+		}
+		r.findings = append(r.findings, f)
+		rowOf[f] = r
+	}
+	return rowOf
+}
+
+// divide adds the group's seeds to the rows of its findings, or to a new row if it has none. It returns
+// those rows. A seed that was not minimized goes to the most specific cause whose faults it has.
+func (g *group) divide(findings []*Finding, rowOf map[*Finding]*row) []*row {
+	var parts []*row
+	for _, f := range findings {
+		if !slices.Contains(parts, rowOf[f]) {
+			parts = append(parts, rowOf[f])
+		}
+	}
+	if parts == nil {
+		parts = []*row{{}}
+	}
+	specificity := func(f *Finding) int { return bits.Len16(uint16(f.Cause.Faults.Families())) }
+	slices.SortStableFunc(findings, func(a, b *Finding) int { return specificity(b) - specificity(a) })
+	for _, m := range g.members {
+		i := slices.IndexFunc(findings, func(f *Finding) bool { return f.Run == Run{Seed: m.seed} })
+		if i < 0 {
+			i = slices.IndexFunc(findings, func(f *Finding) bool { return f.explains(m.faults) })
+		}
+		r := parts[0]
+		if i >= 0 {
+			r = rowOf[findings[i]]
+		}
+		r.seeds = append(r.seeds, m.seed)
+	}
+	return parts
+}
+
+// findingOf returns the finding of a report, or nil.
+func (s *Sweep) findingOf(r *report.Report) *Finding {
+	run := Run{r.Seed, r.Saved}
+	failure := r.Failures[0].Cause()
+	for _, f := range s.findings {
+		if f.Run == run && f.Failure == failure {
+			return f
+		}
+	}
+	return nil
+}
+
+// rank orders the reports of a row. A saved failure comes first, since its subtest has failed. Then
+// come the clearest diagnoses.
+func (s *Sweep) rank(r *report.Report) []int {
+	f := s.findingOf(r)
+	switch {
+	case r.Saved != "":
+		return []int{0}
+	case f == nil || r.Diagnosis == nil:
+		return []int{3}
+	case f.Cause == nil:
+		return []int{2, f.Size}
+	}
+	return []int{1, len(f.Follows), f.Size}
+}
+
+func (s *Sweep) rowOf(rep *report.Report) *row {
+	for _, r := range s.rows() {
+		if slices.Contains(r.reports, rep) {
+			return r
+		}
+	}
+	return new(row)
+}
+
+// ReportsLike returns those of s.Reports that have the cause of one of them, the best first.
+func (s *Sweep) ReportsLike(rep *report.Report) []*report.Report { return s.rowOf(rep).reports }
+
+// SeedsOf returns the seeds that have failed for the cause of one of s.Reports.
+func (s *Sweep) SeedsOf(rep *report.Report) []uint64 { return s.rowOf(rep).seeds }
+
+// OtherMessages returns some messages of the rows other than that of one of s.Reports.
+func (s *Sweep) OtherMessages(rep *report.Report) []string {
+	var list []string
+	for _, r := range s.rows() {
+		for _, g := range r.groups {
+			if !slices.Contains(r.reports, rep) {
+				list = append(list, g.texts...)
+			}
+		}
+	}
+	return list
+}
+
+// minimized returns the seeds whose minimized runs have shown the row's cause.
+func (r *row) minimized() []uint64 {
+	var seeds []uint64
+	for _, f := range r.findings {
+		if f.Saved == "" {
+			seeds = append(seeds, f.Seed)
+		}
+	}
+	slices.Sort(seeds)
+	return slices.Compact(seeds)
+}
+
+// Summarize keeps the best report of each cause, and adds its seeds. Those of saved failures all stay.
+func (s *Sweep) Summarize() {
+	var kept []*report.Report
+	for _, r := range s.rows() {
+		for i, rep := range r.reports {
+			rep.Seeds = nil
+			rep.Ran = s.Count.Ran
+			if i == 0 {
+				rep.Seeds = r.seeds
+				rep.Minimized = r.minimized()
+			}
+			if i == 0 || rep.Saved != "" {
+				kept = append(kept, rep)
+			}
+		}
+	}
+	s.Reports = slices.DeleteFunc(s.Reports, func(r *report.Report) bool { return !slices.Contains(kept, r) })
+	s.pruneHints()
+}
+
+// pruneHints leaves each hint to the first report that has it, unless it is harmless.
+func (s *Sweep) pruneHints() {
+	var shown []*notice.Tally
+	for _, r := range s.Reports {
+		r.Hints = slices.DeleteFunc(r.Hints, func(n notice.Notice) bool {
+			t := s.Count.Notices.Add(n)
+			repeated := slices.Contains(shown, t)
+			shown = append(shown, t)
+			return repeated || t.Harmless
+		})
+	}
+}
+
+// summary returns the row as a part of the results. The row must have a group.
+func (s *Sweep) summary(r *row) report.Group {
+	lead := r.groups[0]
+	sum := r.counts
+	sum.Known, sum.Mildest, sum.Message = lead.Known, lead.Mildest, lead.Message
+	sum.Later = !slices.ContainsFunc(r.groups, func(g *group) bool { return !g.Later })
+	sum.Minimized = r.minimized()
+	if !sum.Known {
+		sum.Seeds = uint64(len(r.seeds))
+	}
+	if i := slices.IndexFunc(r.reports, func(rep *report.Report) bool { return rep.Diagnosis != nil }); i >= 0 {
+		rep := r.reports[i]
+		lead = s.groupOf(rep.Failures[0].Cause())
+		sum.Message = text.FirstLine(rep.Described()[0].Message)
+		sum.Cause = rep.Diagnosis.Cause
+		if rep.Saved == "" {
+			sum.Mildest = rep.Seed
+		}
+	}
+	for _, g := range r.groups {
+		if g == lead {
+			sum.Others = append(sum.Others, g.others()...)
+		} else {
+			sum.Others = append(sum.Others, g.Message)
+		}
+	}
+	sum.Others = sum.Others[:min(len(sum.Others), maxOthers)]
+	return sum
+}
+
+// Groups returns the causes of the seeds' failures, in the order in which they first occurred. The later
+// ones have only ever followed another failure.
+func (s *Sweep) Groups() (first, later []report.Group) {
+	for _, r := range s.rows() {
+		if len(r.groups) == 0 {
+			continue
+		}
+		if sum := s.summary(r); sum.Later {
+			later = append(later, sum)
+		} else {
+			first = append(first, sum)
+		}
+	}
+	return first, later
+}
+
+// Table returns the table of distinct failures, or "" if a report says as much.
+func (s *Sweep) Table() string {
+	if s.Count.Failed < 2 && s.Count.Known == 0 {
+		return ""
+	}
+	first, later := s.Groups()
+	return report.Table(append(first, later...), s.Passing)
+}

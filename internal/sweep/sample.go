@@ -1,0 +1,163 @@
+package sweep
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/report"
+)
+
+const (
+	maxAttempts = 3 // the seeds of one group that are diagnosed
+
+	// seedsPerAttempt is the size of a group, for each of its diagnoses so far, from which a further
+	// seed may show a second cause.
+	seedsPerAttempt = 5
+)
+
+// A Sample is a failure of a seed.
+type Sample struct {
+	Seed    uint64
+	Cause   event.Cause
+	Message string
+	Verdict report.Verdict
+	Faults  trial.Faults
+	Steps   uint64
+	Took    time.Duration
+	Ignore  string `json:",omitempty"` // the failures that came first: see [trial.Mode]
+}
+
+// Later reports whether another failure of the seed came first.
+func (x Sample) Later() bool { return x.Ignore != "" }
+
+// cost estimates the work of a diagnosis. Each fault adds reruns to a fixed number, and lost data
+// doubles them. It does not use times, so that each machine chooses the same seeds.
+func (x Sample) cost() float64 {
+	const fixed = 8
+	reruns := fixed + x.Faults.Total
+	if x.Faults.All()&point.LostData != 0 {
+		reruns *= 2
+	}
+	return float64(x.Steps) * float64(reruns)
+}
+
+// compareSamples puts cheap samples first, and the first failures of their seeds before later ones.
+func compareSamples(a, b Sample) int {
+	return cmp.Or(compareBool(a.Later(), b.Later()), cmp.Compare(a.cost(), b.cost()))
+}
+
+// compareBool puts false first.
+func compareBool(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
+}
+
+// selectSamples sorts samples, and keeps the cheapest for each combination of faults.
+func selectSamples(list []Sample) []Sample {
+	slices.SortStableFunc(list, compareSamples)
+	counts := map[point.Family]int{}
+	return slices.DeleteFunc(list, func(x Sample) bool {
+		faults := x.Faults.All().Broad()
+		counts[faults]++
+		return counts[faults] > maxAttempts
+	})
+}
+
+// addFailures adds a sample for each cause of a run. Only a run that has failed has more than one.
+func (s *Sweep) addFailures(r *Result) {
+	var causes event.Causes
+	for i, f := range r.Run.Failures {
+		counts := i == 0 && r.Run.Verdict != report.Expected || i > 0 && r.Run.Verdict != report.Known
+		if !causes.Add(f) || !counts {
+			continue
+		}
+		s.add(entry{Failed: &Sample{
+			Seed: r.Run.Seed, Cause: f.Cause(), Message: text.FirstLine(f.Message), Verdict: r.Run.Verdict,
+			Faults: r.Faults, Steps: r.Run.Steps, Took: r.Took, Ignore: Ignoring(r.Run.Failures[:i]),
+		}})
+	}
+}
+
+// Ignoring returns the value of [trial.Mode.Ignore] for some failures.
+func Ignoring(failures []event.Failure) string {
+	var lines []string
+	for _, f := range failures {
+		lines = append(lines, event.Gist(f.Message)+"\n")
+	}
+	slices.Sort(lines)
+	return strings.Join(slices.Compact(lines), "")
+}
+
+// A Candidate is a sample that is worth a diagnosis.
+type Candidate struct {
+	Sample
+	Purpose Purpose
+}
+
+// A Purpose says what a diagnosis is for.
+type Purpose int
+
+// The purposes, from the most urgent.
+const (
+	FirstOfMessage Purpose = iota
+	Unexplained            // the seed lacks the faults of the causes that its message has so far
+	Retry                  // the earlier seeds were not minimized far enough
+	Confirm                // the seed differs from the earlier ones, but may well have their cause
+)
+
+// Candidates returns the next seed to diagnose for each group that needs one. They are in the order
+// of their purposes, and then of their costs.
+func (s *Sweep) Candidates() []Candidate {
+	var list []Candidate
+	findings := s.findingsByGroup()
+	for _, g := range s.groups {
+		if c, ok := g.candidate(findings[g.causes[0]]); ok {
+			list = append(list, c)
+		}
+	}
+	slices.SortStableFunc(list, func(a, b Candidate) int {
+		return cmp.Or(cmp.Compare(a.Purpose, b.Purpose), compareSamples(a.Sample, b.Sample))
+	})
+	return list
+}
+
+// candidate returns the next sample to diagnose, given the group's findings.
+func (g *group) candidate(findings []*Finding) (Candidate, bool) {
+	tried := func(x Sample) bool {
+		return slices.ContainsFunc(findings, func(f *Finding) bool { return f.Run == Run{Seed: x.Seed} })
+	}
+	samples := slices.DeleteFunc(slices.Clone(g.samples), func(x Sample) bool {
+		return x.Verdict != report.Failed || !x.Cause.Kind.Repeats() || tried(x)
+	})
+	resolved := slices.DeleteFunc(slices.Clone(findings), func(f *Finding) bool { return f.Cause == nil })
+	switch {
+	case len(samples) == 0 || len(findings) >= maxAttempts:
+		return Candidate{}, false
+	case len(findings) == 0:
+		return Candidate{samples[0], FirstOfMessage}, true
+	case len(resolved) == 0:
+		return Candidate{samples[0], Retry}, true
+	}
+	unexplained := func(x Sample) bool {
+		return !slices.ContainsFunc(resolved, func(f *Finding) bool { return f.explains(x.Faults.All()) })
+	}
+	if i := slices.IndexFunc(samples, unexplained); i >= 0 {
+		return Candidate{samples[i], Unexplained}, true
+	}
+	dissimilar := func(x Sample) bool {
+		return !slices.ContainsFunc(findings, func(f *Finding) bool { return f.Faults.Broad() == x.Faults.All().Broad() })
+	}
+	i := max(slices.IndexFunc(samples, dissimilar), 0)
+	return Candidate{samples[i], Confirm}, len(g.members) >= seedsPerAttempt*len(findings)
+}

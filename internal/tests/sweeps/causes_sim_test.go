@@ -1,0 +1,267 @@
+//go:build dst
+
+package sweeps
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+const diagnosed = "-dst.shrink=1m"
+
+func idle() error { select {} }
+
+// withFaults injects some kinds of faults into a host for five seconds.
+func withFaults(w *dst.World, main func() error, kinds dst.Kinds) *dst.Faults {
+	w.Host("store", main)
+	faults := w.Chaos(dst.Chaos{Kinds: kinds, Until: 5 * time.Second})
+	faults.Wait()
+	return faults
+}
+
+// appender appends to a log and to an index, and counts the errors of each.
+func appender(failed map[string]*atomic.Int64) func() error {
+	return func() error {
+		for range time.Tick(100 * time.Millisecond) {
+			for _, name := range []string{"/log", "/index"} {
+				if os.WriteFile(name, make([]byte, 5000), 0o600) != nil {
+					failed[name].Add(1)
+				}
+			}
+		}
+		return nil
+	}
+}
+
+// oneMessage fails with one message for an error of the index, and for a crash.
+func oneMessage(w *dst.World) {
+	failed := map[string]*atomic.Int64{"/log": {}, "/index": {}}
+	faults := withFaults(w, appender(failed), dst.Crashes|dst.FailingDisks)
+	if failed["/index"].Load() > 0 || faults.Count(dst.Crashes) > 0 {
+		w.Fatalf("an entry is missing")
+	}
+}
+
+// threeChecks has one bug, which whichever check runs first finds.
+func threeChecks(w *dst.World) {
+	if withFaults(w, idle, dst.Crashes).Count(dst.Crashes) == 0 {
+		return
+	}
+	err := errors.New("the header of the index is empty")
+	switch w.Rand().IntN(3) {
+	case 0:
+		w.Fatalf("cannot read a key: %v", err)
+	case 1:
+		w.Fatalf("the replicas disagree: %v", err)
+	default:
+		w.Fatalf("the node does not start: %v", err)
+	}
+}
+
+// fiveBugs fails in five ways without any fault.
+func fiveBugs(w *dst.World) {
+	switch w.Seed() % 5 {
+	case 0:
+		w.Failf("a read was stale")
+	case 1:
+		w.Failf("a write was lost")
+	case 2:
+		w.Failf("the counter went back")
+	case 3:
+		w.Failf("the lock had two owners")
+	default:
+		w.Failf("an event came twice")
+	}
+}
+
+// shifted needs one timing in three. A crash is harmless, but decides the timing.
+func shifted(w *dst.World) {
+	faults := withFaults(w, idle, dst.Crashes)
+	order := make(chan int, 3)
+	for i := range 3 {
+		go func() { order <- i }()
+	}
+	if <-order == faults.Count(dst.Crashes)%3 {
+		w.Fatalf("the wrong worker was first")
+	}
+}
+
+// recovering needs a time to recover from a pause, or never does if that is 0. It does not survive two.
+func recovering(w *dst.World, needs time.Duration, polls *atomic.Int64) {
+	pauses := withFaults(w, idle, dst.Pauses).Count(dst.Pauses)
+	start := w.Elapsed()
+	w.Eventually("the store recovers", time.Hour, func() error {
+		polls.Add(1)
+		if pauses > 1 || pauses == 1 && (needs == 0 || w.Elapsed()-start < needs) {
+			return errors.New("it is still replaying")
+		}
+		return nil
+	})
+}
+
+func init() {
+	child.Tests["one message"] = func(t *testing.T) { dst.Run(t, oneMessage, dst.Seeds(40)) }
+	child.Tests["three checks"] = func(t *testing.T) { dst.Run(t, threeChecks, dst.Seeds(20)) }
+	child.Tests["five bugs"] = func(t *testing.T) { dst.Run(t, fiveBugs, dst.Seeds(10)) }
+	child.Tests["shifted"] = func(t *testing.T) { dst.Run(t, shifted, dst.Seeds(20)) }
+	child.Tests["consequence"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			faults := withFaults(w, idle, dst.Crashes|dst.ClockSteps)
+			if faults.Count(dst.Crashes) > 0 {
+				w.Failf("a write was lost")
+				w.Failf("the sum is wrong")
+				if faults.Count(dst.ClockSteps) > 0 {
+					w.Failf("a lease has ended early")
+				}
+			}
+		}, dst.Seeds(40))
+	}
+	child.Tests["recovering"] = func(t *testing.T) {
+		needs, _ := time.ParseDuration(os.Getenv("NEEDS"))
+		var polls atomic.Int64
+		var long int
+		dst.Run(t, func(w *dst.World) {
+			polls.Store(0)
+			defer func() {
+				if polls.Load() > 1000 {
+					long++
+				}
+			}()
+			recovering(w, needs, &polls)
+		})
+		fmt.Println("runs with the full wait:", long)
+	}
+	child.Tests["pending"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a", idle)
+			w.Eventually("views converge", 23*time.Minute, func() error { return errors.New("a lacks d") })
+		}, dst.Limit(10*time.Minute))
+	}
+	child.Tests["polled"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			polls := make(chan int)
+			w.Host("a", func() error {
+				fmt.Println("giving up on the leader")
+				for n := range polls {
+					fmt.Println("served request", n)
+				}
+				return nil
+			})
+			w.Eventually("a has a leader", time.Minute, func() error {
+				polls <- int(w.Elapsed())
+				return errors.New("it has none")
+			})
+		}, dst.Seeds(1))
+	}
+}
+
+var tableRow = regexp.MustCompile(`(?m)^ +\d+ +[\d(][\d, …)]*  \w+_test\.go.*$`)
+
+func rowsOf(t *testing.T, r child.Result, want int) string {
+	t.Helper()
+	rows := tableRow.FindAllString(r.Out, -1)
+	if len(rows) != want {
+		t.Errorf("got %d rows, want %d:\n%s", len(rows), want, r.Out)
+	}
+	return strings.Join(rows, "\n")
+}
+
+func TestRowIsSplitByFaults(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "one message", nil, diagnosed).Has(t, "by their message alone")
+	rowsOf(t, r, 2)
+	matches(t, r, `missing +requires crash$`, `missing +requires disk-error at /index$`)
+}
+
+func TestRowsAreJoinedByCause(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	rowsOf(t, child.RunIn(t, dir, "three checks", nil).Has(t), 3)
+	r := child.RunIn(t, dir, "three checks", nil, diagnosed).Has(t, "cannot read a key", "replicas disagree", "does not start")
+	rowsOf(t, r, 1)
+	if files, _ := os.ReadDir(dir + "/testdata/dst/TestChild"); len(files) != 1 {
+		t.Errorf("got the saved failures %v, want one", files)
+	}
+}
+
+func TestEachCauseIsDiagnosed(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "five bugs", nil, diagnosed).Has(t)
+	if rows := rowsOf(t, r, 5); strings.Count(rows, "requires no fault") != 5 {
+		t.Errorf("not every row has a cause:\n%s", r.Out)
+	}
+}
+
+// The second failure is a consequence of the first. The third needs a further fault.
+func TestLaterFailuresAreDiagnosed(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "consequence", nil, diagnosed).Has(t)
+	rowsOf(t, r, 2)
+	matches(t, r, `write was lost +requires crash\n +also .*the sum is wrong$`, `ended early +requires clock; crash$`)
+}
+
+func TestCauseIsSetAside(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	child.RunIn(t, dir, "one message", nil, diagnosed).Has(t, "set aside: '-dst.avoid=disk-error at /index'", "set aside: -dst.avoid=crash")
+	r := child.RunIn(t, dir, "one message", nil, diagnosed, "-dst.avoid=disk-error at /index").Has(t, "a known failure")
+	matches(t, r, `missing +requires crash$`)
+	rowsOf(t, r, 1)
+	child.RunIn(t, dir, "one message", nil, "-dst.avoid=crash; disk-error at /index").Passes(t).Says(t, "[avoided-faults]")
+	child.RunIn(t, t.TempDir(), "one message", nil, "-dst.avoid=crash; disk-error at /log").Has(t, "an entry is missing")
+	child.Run(t, "one message", "-dst.avoid=crashes").Has(t, "expected one of network,", `found "crashes"`)
+}
+
+func TestFaultThatOnlyShiftsIsNoCause(t *testing.T) {
+	t.Parallel()
+	for seed := 1; seed <= 10; seed++ {
+		r := child.RunIn(t, t.TempDir(), "shifted", nil, diagnosed, fmt.Sprint("-dst.seed=", seed))
+		r.HasNot(t, "because store crashed")
+	}
+	child.RunIn(t, t.TempDir(), "three checks", nil, diagnosed).Has(t, "because store crashed")
+}
+
+func TestRerunsWaitBriefly(t *testing.T) {
+	t.Parallel()
+	run := func(needs string) child.Result {
+		env := []string{"NEEDS=" + needs}
+		return child.RunIn(t, t.TempDir(), "recovering", env, diagnosed, "-dst.seed=2", "-dst.workers=0").Has(t, "still false after 1h0m0s")
+	}
+	// The seed, and its minimized run, which also gets the test of its script.
+	matches(t, run("0"), `^runs with the full wait: [23]$`, `minimized run .*\n +It fails because store was paused`)
+
+	// One pause only seems to fail, if reruns wait too briefly.
+	matches(t, run("10m"), `because store was paused.*\n +required: store was paused`)
+}
+
+func TestLimitNamesPendingCheck(t *testing.T) {
+	r := child.Run(t, "pending", "-dst.seed=1").Has(t, `"views converge" still false after`, "limit of 10m", "a lacks d", "raise dst.Limit")
+	r.HasNot(t, "made before dst.Run", "goroutine 1")
+}
+
+func TestFailedWaitShowsLastProgress(t *testing.T) {
+	for _, flag := range []string{"-dst.shrink=0", diagnosed} {
+		r := child.RunIn(t, t.TempDir(), "polled", nil, flag).Has(t, "giving up on the leader")
+		if n := strings.Count(r.Out, "served request"); n > 1 {
+			t.Errorf("with %s, the report has %d polls:\n%s", flag, n, r.Out)
+		}
+	}
+}
+
+func TestBudgetEndsSweep(t *testing.T) {
+	t.Parallel()
+	child.Run(t, "quick", "-dst.budget=200ms").Passes(t).HasNot(t, "remaining seeds", "stopped")
+	child.Run(t, "quick", "-dst.budget=1h", "-dst.seeds=20").Passes(t).Says(t, "20 of 20 seeds passed")
+	child.Run(t, "quick", "-dst.budget=0").Has(t, "expected a positive CPU time")
+	r := child.RunIn(t, t.TempDir(), "three checks", []string{"DST_SHRINK="}, "-dst.budget=5s").Has(t, "requires crash")
+	r.HasNot(t, "remaining seeds")
+}
