@@ -13,6 +13,16 @@ type Budget struct {
 	// CPU, if not 0, bounds a further limit, which depends on the cost of a run and not on the load of
 	// the machine. Runs that spare cores make ahead of need count only once they are needed.
 	CPU time.Duration
+
+	// Spare is set if another seed has the same failure. That is likelier to help than a long search.
+	Spare bool
+}
+
+func (b Budget) searchRuns() int {
+	if b.Spare {
+		return searchRuns / 2
+	}
+	return searchRuns
 }
 
 // A cheap seed gets the CPU time of allowanceRuns runs, within limits.
@@ -37,6 +47,9 @@ const (
 )
 
 func (q *inquiry) allowance() time.Duration {
+	if q.search.Settled {
+		return shrink.SettledAllowance
+	}
 	return min(max(allowanceRuns*q.cost, minAllowance), maxAllowance)
 }
 

@@ -14,7 +14,7 @@ import (
 // cause returns what the minimized run has in common with others of its bug, or nil if it still has
 // too many faults to tell.
 func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
-	if !d.Complete || q.search.ChaosFaults() >= shrink.Few || q.fragile() {
+	if !q.minimized || q.search.ChaosFaults() >= shrink.Few || q.fragile() {
 		return nil
 	}
 	c := &report.Cause{Error: q.failure.LastError(), MayBeTiming: q.doubtsFaults()}

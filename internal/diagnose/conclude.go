@@ -46,7 +46,7 @@ func (q *inquiry) scheduleMatters() bool {
 	if q.drawn() || q.Failed.Opaque || q.search.Faults() > shrink.Few || slices.ContainsFunc(q.past, isKill) {
 		return false
 	}
-	if q.search.Settled && len(q.chatter) > 0 { // there, it mostly decides which replica leads
+	if q.search.Settled && q.search.ChaosFaults() > 0 && len(q.chatter) > 0 { // there, it mostly decides which replica leads
 		return false
 	}
 	p := q.search.Plan
@@ -152,24 +152,24 @@ func (q *inquiry) timeline() []*event.Event {
 // progress returns the events before the failure. If a wait has failed, it leaves out the polls and
 // retries that follow the last news in the hosts' logs, and also returns those lines.
 func (q *inquiry) progress() (past, news []*event.Event) {
-	const most = 3
+	const most, repeating = 3, 3
 	if q.failure.Kind != event.TimedOut || q.failure.Waited == 0 {
 		return q.past, nil
 	}
-	type line struct {
-		behavior
-		host string
+	logs := filter(q.past, func(e *event.Event) bool { return e.Kind == event.Log && e.Host != "" })
+	counts := map[behavior]int{} // during the wait
+	for _, e := range logs {
+		if b, _ := behaviorOf(e, q.run.Hosts); e.At >= q.failure.At-q.failure.Waited {
+			counts[b]++
+		}
 	}
-	seen := map[line]bool{}
-	for _, e := range q.past {
+	seen := map[behavior]bool{}
+	for _, e := range logs {
 		b, ok := behaviorOf(e, q.run.Hosts)
-		switch {
-		case e.Kind == event.Fault || e.Kind == event.Script:
-			clear(seen)
-		case ok && e.Kind == event.Log && !seen[line{b, e.Host}]:
-			seen[line{b, e.Host}] = true
+		if ok && (!seen[b] || counts[b] < repeating) {
 			news = append(news, e)
 		}
+		seen[b] = true
 	}
 	until := q.failure.At - q.failure.Waited + prompt // the first poll has the values
 	if e := lastOf(news); e != nil {

@@ -23,6 +23,7 @@ type Case struct {
 	Plan     *sched.Plan     // that Failed followed, or nil
 	Scenario *point.Scenario // likewise
 	Budget   Budget
+	Suspects []string                 // the kinds of faults that most seeds with this failure have, the most telling first
 	Waited   time.Duration            // that the checks of passing seeds usually need at most, or 0
 	Progress func(reruns, faults int) // is called between runs, or is nil
 }
@@ -68,6 +69,7 @@ type inquiry struct {
 	passing   *trial.Input   // the nearest run that passes, or nil
 	other     *trial.Summary // of that run, if it has another failure instead
 
+	minimized   bool // the search has ended before its time
 	mayBeTiming bool // the failure needs the faults only together with its exact timing
 
 	generators bool             // the program seeds random number generators
@@ -94,9 +96,9 @@ func Diagnose(c Case) (*Result, error) {
 	target := first.Summary()
 	q.search = shrink.Search{
 		Rerunner: c.Runs, Progress: c.Progress, Extent: trial.ToFailure, Timeout: max(timeout, 10*time.Since(start)),
-		Patience: patience,
-		Slow:     len(c.Failed.Binaries) > 0 || c.Failed.Steps() > ManySteps,
-		Target:   target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
+		Patience: patience, Suspects: c.Suspects,
+		Slow:   len(c.Failed.Binaries) > 0 || c.Failed.Steps() > ManySteps,
+		Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
 	}
 	if first.BodySteps == 0 {
 		q.search.Extent = trial.ToEndOfBody
@@ -133,97 +135,6 @@ func Diagnose(c Case) (*Result, error) {
 	q.search.Limit.CPU = q.search.CPU + time.Second // it takes hundreds of runs, and says least
 	d.Inevitable = q.inevitable()
 	return q.result(d), nil
-}
-
-// repeat runs the failure again and records its decisions. It returns the patience that reruns get, or
-// 0 if the failure shows only after the full wait.
-func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
-	const leastWait = 5 * time.Second
-	usual := shrink.PatienceFactor * max(c.Waited, c.Failed.LongestWait, leastWait)
-	original := shrink.Search{Target: c.Failed.Summary()}
-	for _, patience := range []time.Duration{usual, shrink.PatienceFactor * usual, 0} {
-		in := trial.Input{Plan: c.Plan, Scenario: c.Scenario, Patience: patience}
-		o := c.Runs.Run(trial.Request{Input: in, Record: trial.Record{Decisions: true}})
-		same := len(o.Failures) > 0 && o.Fingerprint() == c.Failed.Fingerprint()
-		if same || o.Hurried && original.Fails(o.Summary()) {
-			return o, patience, nil
-		}
-		if !o.Hurried {
-			break
-		}
-	}
-	return nil, 0, ErrNotReproduced
-}
-
-// reduce minimizes the run, and records the result with the full waits of its checks.
-func (q *inquiry) reduce() error {
-	s := &q.search
-	for {
-		q.minimize()
-		err := q.recordMinimized()
-		if err == nil {
-			break
-		}
-		if s.Patience == 0 {
-			return err
-		}
-		needed := 2 * q.shown.LongestWait
-		if needed <= s.Patience { // the run has another failure in the end
-			needed = 0
-		}
-		q.allow(scheduleShare, searchRuns)
-		s.Retreat(shrink.Variant{Plan: *q.Plan, Scenario: q.Scenario}, needed)
-	}
-	q.allow(1, s.Runs+evidenceRuns)
-
-	// These searches end next to a run that passes, so a shorter wait would mislead them. A slow run
-	// cannot afford the full one.
-	if q.failure.Kind == event.TimedOut && s.Slow && q.failure.Waited > s.Patience {
-		return nil
-	}
-	patience := s.Patience
-	s.Patience = 0
-	defer func() { s.Patience = patience }()
-	if q.scheduleMatters() && q.narrowSchedule() || shrink.Stalled(s.Made) > 0 && !q.drawn() {
-		s.ShortenStalls()
-		return q.recordMinimized()
-	}
-	return nil
-}
-
-// minimize makes the search's run as small as its part of the budget allows.
-func (q *inquiry) minimize() {
-	s := &q.search
-	q.allow(searchShare, searchRuns)
-	// A hunt needs the kind of a failure more than a smaller run.
-	hunted := q.Failed.Clock != nil && s.Faults() == 0
-	if hunted {
-		q.explainDraws()
-	}
-	s.Minimize()
-	if !hunted && (!s.Slow || s.Faults() == 0) {
-		q.explainDraws()
-	}
-	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
-	s.Expired = s.Expired && !s.Settled
-	q.testTimings()
-}
-
-// testTimings removes the faults of Chaos that only shift the run, and finds out whether the failure
-// follows from the others under another timing too.
-func (q *inquiry) testTimings() {
-	s := &q.search
-	q.mayBeTiming = false
-	if s.Expired || s.ChaosFaults() == 0 || s.ChaosFaults() >= shrink.Few || q.Failed.Opaque {
-		return
-	}
-	q.allow(scheduleShare, s.Runs+timingRuns)
-	for s.RemoveShifter() {
-		s.Refine()
-		q.allow(scheduleShare, s.Runs+timingRuns)
-	}
-	q.mayBeTiming = s.ChaosFaults() > 0 && !s.Recurs()
-	s.Expired = false // what was found before stands
 }
 
 func (q *inquiry) result(d *report.Diagnosis) *Result {

@@ -101,28 +101,30 @@ func (j *Journal) Excerpt(until int64, n int) string {
 	return render(list[max(0, len(list)-n):])
 }
 
-// Progress is like Excerpt, for a wait that has failed. Polls and retries repeat their lines, so after
-// each note of the simulator it keeps only the first line of each form that a process has written.
+// Progress is like Excerpt, for a wait that has failed. It leaves out the lines that polls and retries
+// repeat after the simulator's last note, unless they have never occurred before.
 func (j *Journal) Progress(until int64, n int) string {
+	const repeating = 3
 	all := slices.Clone(j.digest.entries)
 	for i := range j.lines {
 		all = append(all, j.entry(i))
 	}
-	var list []entry
-	seen := map[uint64]bool{}
+	all = slices.DeleteFunc(all, func(e entry) bool { return e.At > until })
+	counts := map[uint64]int{}
 	for _, e := range all {
-		isNote := e.late != nil
-		form := formOf(e.Host + " " + e.text)
-		switch {
-		case e.At > until, seen[form], e.Host == "" && !isNote:
-			continue
-		case isNote:
-			clear(seen)
+		if e.late != nil {
+			clear(counts)
 		}
-		seen[form] = true
-		list = append(list, e)
+		counts[formOf(e.Host+" "+e.text)]++
 	}
-	return render(list[max(0, len(list)-n):])
+	seen := map[uint64]bool{}
+	all = slices.DeleteFunc(all, func(e entry) bool {
+		form := formOf(e.Host + " " + e.text)
+		repeats := seen[form] && counts[form] >= repeating
+		seen[form] = true
+		return repeats
+	})
+	return render(all[max(0, len(all)-n):])
 }
 
 func render(list []entry) string {

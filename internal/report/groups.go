@@ -106,17 +106,22 @@ func (g Group) faults(passing Group) string {
 	return g.shared(passing)
 }
 
-// shared lists the kinds of faults that at least three quarters of the seeds have, starting with
+// Suspects returns the kinds of faults that at least three quarters of the seeds have, starting with
 // those that are rarest among the passing seeds.
-func (g Group) shared(passing Group) string {
-	const mostKinds = 4
+func (g Group) Suspects(passing Group) []string {
 	excess := func(kind string) float64 {
 		return float64(g.Faults[kind])/float64(g.Seeds) - float64(passing.Faults[kind])/float64(max(passing.Seeds, 1))
 	}
 	kinds := slices.SortedFunc(maps.Keys(g.Faults), func(a, b string) int {
 		return cmp.Or(cmp.Compare(excess(b), excess(a)), cmp.Compare(a, b))
 	})
-	kinds = slices.DeleteFunc(kinds, func(k string) bool { return 4*g.Faults[k] < 3*g.Seeds })
+	return slices.DeleteFunc(kinds, func(k string) bool { return 4*g.Faults[k] < 3*g.Seeds })
+}
+
+// shared lists the first suspects.
+func (g Group) shared(passing Group) string {
+	const mostKinds = 4
+	kinds := g.Suspects(passing)
 	var words []string
 	for _, k := range kinds[:min(len(kinds), mostKinds)] {
 		if g.Faults[k] < g.Seeds {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -51,10 +53,33 @@ func (s *Search) settle() {
 		runsInAll   = 50
 		runsFromNow = 15
 	)
-	if s.ChaosFaults() > 0 {
-		s.Settled = true
-		s.Limit.Runs = max(runsInAll, s.Runs+runsFromNow)
+	s.Settled = true
+	s.Limit.Runs = max(runsInAll, s.Runs+runsFromNow)
+	s.Limit.Allowance = min(s.Limit.Allowance, SettledAllowance*2/3)
+}
+
+// SettledAllowance is the CPU time for the whole diagnosis of a run that has settled.
+const SettledAllowance = 20 * time.Second
+
+// narrowKinds tries with only the faults of the first suspected kind, of the first two, and so on.
+func (s *Search) narrowKinds() {
+	const most = 3
+	acts, _ := s.history()
+	for n := 1; n <= min(len(s.Suspects), most); n++ {
+		kept := slices.DeleteFunc(Of(sched.ChooseFault, s.Made), func(d sched.Decision) bool {
+			return !slices.ContainsFunc(acts, func(a *track.Act) bool {
+				return a.Decision.Key == d.Key && a.Decision.Nth == d.Nth && slices.Contains(s.Suspects[:n], kindOf(a))
+			})
+		})
+		if 0 < len(kept) && len(kept) < s.ChaosFaults() && s.try(Only(s.Plan, sched.ChooseFault, kept)) {
+			return
+		}
 	}
+}
+
+// kindOf returns the name under which [trial.Faults] counts an act.
+func kindOf(a *track.Act) string {
+	return cmp.Or(map[point.Kind]string{point.Crash: "crashes", point.PowerLoss: "power losses"}[a.Kind], a.Origin)
 }
 
 // shortenLoad ends Chaos and the clients soon after the last fault, or else halfway to their last

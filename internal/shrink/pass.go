@@ -22,6 +22,7 @@ var coarsePasses = []pass{
 	{"list", isSlow, (*Search).listFaults},
 	{"quirks", isSlow, (*Search).removeQuirks},
 	{"chaos", isSlow, func(s *Search) { s.tryScenario(Only(s.Plan, sched.ChooseFault, nil), nil) }},
+	{"narrow", isSlowWithSuspects, (*Search).narrowKinds},
 	{"refocus", isSlow, func(s *Search) { s.refocus(briefly) }},
 	{"weaken", isSlowAndScripted, (*Search).weakenScenario},
 	{"settle", hasFewFaults, (*Search).settle},
@@ -53,6 +54,10 @@ var scriptPasses = []pass{
 func always(*Search) bool { return true }
 
 func isSlow(s *Search) bool { return s.Slow }
+
+func isSlowWithSuspects(s *Search) bool {
+	return s.Slow && len(s.Suspects) > 0 && drawnFaults(s.Made) >= Few
+}
 
 func isSlowAndScripted(s *Search) bool { return s.Slow && s.isScripted() }
 

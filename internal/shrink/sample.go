@@ -18,16 +18,17 @@ const maxCues = 10
 // A sampler draws runs that resemble a failing one, but have fewer faults. They keep its seed, which
 // has also chosen the configuration and the workload.
 type sampler struct {
-	plan   sched.Plan
-	faults []sched.Decision // of the run
-	acts   []*track.Act
-	visits []track.Visit
-	size   int // of the run; an attempt has fewer faults
-	random *sched.Stream
+	plan     sched.Plan
+	faults   []sched.Decision // of the run
+	acts     []*track.Act
+	visits   []track.Visit
+	size     int      // of the run; an attempt has fewer faults
+	suspects []string // see Search
+	random   *sched.Stream
 }
 
 func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
-	m := &sampler{plan: trial.WithLoadEnd(s.Plan, 0), faults: Of(sched.ChooseFault, s.Made), acts: acts, visits: visits}
+	m := &sampler{plan: trial.WithLoadEnd(s.Plan, 0), faults: Of(sched.ChooseFault, s.Made), acts: acts, visits: visits, suspects: s.Suspects}
 	switch {
 	case len(acts) == 0:
 	case s.isScripted():
@@ -56,7 +57,7 @@ var samples = []sample{
 	{"one", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(1)) }},
 	{"two", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(2)) }},
 	{"most", (*sampler).most},
-	{"three", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(3)) }},
+	{"longer", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.longer(m.someActs(2))) }},
 }
 
 // attempts returns n attempts, and the name of each. The first two have the last faults at their own times.
@@ -112,8 +113,8 @@ func (m *sampler) most(p sched.Plan) trial.Input {
 // lastActs returns the last n acts, but fewer than the run's size.
 func (m *sampler) lastActs(n int) []*track.Act { return m.acts[max(0, len(m.acts)-min(n, m.size-1)):] }
 
-// someActs draws n acts, but fewer than the run's size. It prefers the latest, rare kinds, and those on
-// the host of the last one.
+// someActs draws n acts, but fewer than the run's size. It prefers the latest, rare and suspected
+// kinds, and those on the host of the last one.
 func (m *sampler) someActs(n int) []*track.Act {
 	kinds := map[point.Kind]int{}
 	for _, a := range m.acts {
@@ -124,6 +125,9 @@ func (m *sampler) someActs(n int) []*track.Act {
 	for i, a := range m.acts {
 		age := float64(len(m.acts) - i)
 		weight := 8/(age*age) + 1/float64(kinds[a.Kind])
+		if rank := slices.Index(m.suspects, kindOf(a)); rank >= 0 {
+			weight += 8 / float64((rank+1)*kinds[a.Kind])
+		}
 		if a.Victim() == final.Victim() {
 			weight *= 2
 		}
@@ -132,6 +136,18 @@ func (m *sampler) someActs(n int) []*track.Act {
 	list := slices.SortedStableFunc(slices.Values(m.acts), func(a, b *track.Act) int { return cmp.Compare(rank[a], rank[b]) })
 	list = list[:min(n, m.size-1, len(list))]
 	return slices.DeleteFunc(slices.Clone(m.acts), func(a *track.Act) bool { return !slices.Contains(list, a) })
+}
+
+// longer returns acts that last up to eight times as long. Many short faults may only add up to one
+// that a failure detector notices.
+func (m *sampler) longer(acts []*track.Act) (list []*track.Act) {
+	const longest = 10 * time.Second
+	for _, a := range acts {
+		stretched := *a
+		stretched.For = max(a.For, min(a.For<<(1+m.random.N(3)), longest))
+		list = append(list, &stretched)
+	}
+	return list
 }
 
 // cues returns cues for some acts, at about their own times.

@@ -20,6 +20,7 @@ type Search struct {
 	Extent   trial.Extent             // of the reruns that Run makes
 	Timeout  time.Duration            // for one rerun, which may never end without its fault
 	Patience time.Duration            // of the checks in reruns, or 0; it grows with what passing reruns need
+	Suspects []string                 // kinds of faults that the failure probably needs, the likeliest first
 	Limit    Limit                    // for all reruns so far
 	Progress func(reruns, faults int) // is called between runs, or is nil
 

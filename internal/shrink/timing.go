@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
@@ -47,11 +48,14 @@ func (s *Search) RemoveShifter() (found bool) {
 	return found
 }
 
-// Recurs reports whether the smallest run also fails under another timing.
-func (s *Search) Recurs() (found bool) {
+// Recurs reports whether the smallest run also fails if all that follows its faults is drawn anew, or
+// under another timing from its start. Those faults have ended by a given time.
+func (s *Search) Recurs(ended time.Duration) (found bool) {
 	s.countAs("timings", func() {
 		for n := uint64(1); n <= s.timings() && !found; n++ {
-			found = s.Fails(s.Run(trial.Input{Plan: new(retimed(s.Plan, n))}))
+			future := trial.Input{Plan: &s.Plan, From: ended, Future: n}
+			other := trial.Input{Plan: new(retimed(s.Plan, n))}
+			found = s.Fails(s.Run(future, other)) || s.Fails(s.Run(other))
 		}
 	})
 	return found

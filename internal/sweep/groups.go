@@ -185,3 +185,11 @@ func (s *Sweep) IsNew(c event.Cause) bool {
 
 // nameOf returns a value that is equal for the causes of one group. It may change when another seed fails.
 func (s *Sweep) nameOf(c event.Cause) event.Cause { return s.groupOf(c).causes[0] }
+
+// Suspects returns the kinds of faults that set the seeds with about the message of a cause apart.
+func (s *Sweep) Suspects(c event.Cause) []string {
+	if s.Passing.Seeds == 0 {
+		return nil
+	}
+	return s.groupOf(c).Suspects(s.Passing)
+}

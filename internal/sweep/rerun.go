@@ -19,7 +19,7 @@ type Rerunner struct {
 // Rerunner gives the pool's cores to the reruns of a failure, until the result is closed. Base is
 // the input that reproduces the failure, and local runs a request in this process.
 func (p *Pool) Rerunner(failed *trial.Outcome, base trial.Input, local func(trial.Request) *trial.Outcome) *Rerunner {
-	p.stop()
+	p.Close() // the CPU time of a worker is added to that of the run during which it exits
 	r := &Rerunner{pool: p, failed: failed, base: base, local: local, responded: make(chan *worker, p.size)}
 	if p.sweep.Budget > 0 { // many of their runs would turn out to be needless
 		return r

@@ -103,6 +103,7 @@ func Ignoring(failures []event.Failure) string {
 type Candidate struct {
 	Sample
 	Purpose Purpose
+	Spare   bool // another seed can follow, if this one is hard to minimize
 }
 
 // A Purpose says what a diagnosis is for.
@@ -141,23 +142,24 @@ func (g *group) candidate(findings []*Finding) (Candidate, bool) {
 		return x.Verdict != report.Failed || !x.Cause.Kind.Repeats() || tried(x)
 	})
 	resolved := slices.DeleteFunc(slices.Clone(findings), func(f *Finding) bool { return f.Cause == nil })
+	spare := len(samples) > 1 && len(findings)+1 < maxAttempts
 	switch {
 	case len(samples) == 0 || len(findings) >= maxAttempts:
 		return Candidate{}, false
 	case len(findings) == 0:
-		return Candidate{samples[0], FirstOfMessage}, true
+		return Candidate{samples[0], FirstOfMessage, spare}, true
 	case len(resolved) == 0:
-		return Candidate{samples[0], Retry}, true
+		return Candidate{samples[0], Retry, spare}, true
 	}
 	unexplained := func(x Sample) bool {
 		return !slices.ContainsFunc(resolved, func(f *Finding) bool { return f.explains(x.Faults.All()) })
 	}
 	if i := slices.IndexFunc(samples, unexplained); i >= 0 {
-		return Candidate{samples[i], Unexplained}, true
+		return Candidate{samples[i], Unexplained, spare}, true
 	}
 	dissimilar := func(x Sample) bool {
 		return !slices.ContainsFunc(findings, func(f *Finding) bool { return f.Faults.Broad() == x.Faults.All().Broad() })
 	}
 	i := max(slices.IndexFunc(samples, dissimilar), 0)
-	return Candidate{samples[i], Confirm}, len(g.members) >= seedsPerAttempt*len(findings)
+	return Candidate{samples[i], Confirm, spare}, len(g.members) >= seedsPerAttempt*len(findings)
 }

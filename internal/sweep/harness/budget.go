@@ -15,8 +15,8 @@ const (
 	maxDiagnosis = 6 * time.Minute
 	maxDiagnoses = 20 * time.Minute // of one test
 
-	// optionalCPU is for the diagnoses that will probably find no new cause. They also get half of the
-	// time that the seeds have taken.
+	// optionalCPU is for the diagnoses that will probably find no new cause. They also get as much
+	// time as the seeds have taken.
 	optionalCPU = 6 * time.Second
 
 	// A diagnosis has about usualRuns reruns, and makes fixedRuns of them even without time.
@@ -117,7 +117,7 @@ func (h *harness) candidates() (list []sweep.Candidate, cost time.Duration) {
 	if !h.sweeping() || h.set.Shrink == 0 {
 		return nil, 0
 	}
-	spare := optionalCPU + h.account.seeds/2 - h.account.optional
+	spare := optionalCPU + h.account.seeds - h.account.optional
 	for _, c := range h.sweep.Candidates() {
 		own := expectedCost(c.Took)
 		if isOptional(c.Purpose) {
@@ -144,6 +144,7 @@ func (h *harness) nextCandidate() (c sweep.Candidate, b diagnose.Budget, ok bool
 			}
 		}
 		if b := h.budget(c.Took, others); b.Time > 0 {
+			b.Spare = c.Spare && h.account.seeds > expectedCost(c.Took)
 			return c, b, true
 		}
 	}

@@ -122,7 +122,8 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 	defer runs.Close()
 	d, err := diagnose.Diagnose(diagnose.Case{
 		Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario,
-		Budget: budget, Waited: h.expense.usualWait(), Progress: h.progress(r),
+		Suspects: h.sweep.Suspects(r.out.Failures[0].Cause()),
+		Budget:   budget, Waited: h.expense.usualWait(), Progress: h.progress(r),
 	})
 	h.sweep.ClearProgress()
 	if err != nil {

@@ -1,0 +1,122 @@
+package diagnose
+
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/shrink"
+	"github.com/dstkit/dst/sched"
+)
+
+// repeat runs the failure again and records its decisions. It returns the patience that reruns get, or
+// 0 if the failure shows only after the full wait.
+func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
+	const leastWait = 5 * time.Second
+	usual := shrink.PatienceFactor * max(c.Waited, c.Failed.LongestWait, leastWait)
+	original := shrink.Search{Target: c.Failed.Summary()}
+	for _, patience := range []time.Duration{usual, shrink.PatienceFactor * usual, 0} {
+		in := trial.Input{Plan: c.Plan, Scenario: c.Scenario, Patience: patience}
+		o := c.Runs.Run(trial.Request{Input: in, Record: trial.Record{Decisions: true}})
+		same := len(o.Failures) > 0 && o.Fingerprint() == c.Failed.Fingerprint()
+		if same || o.Hurried && original.Fails(o.Summary()) {
+			return o, patience, nil
+		}
+		if !o.Hurried {
+			break
+		}
+	}
+	return nil, 0, ErrNotReproduced
+}
+
+// reduce minimizes the run, and records the result with the full waits of its checks.
+func (q *inquiry) reduce() error {
+	s := &q.search
+	for {
+		q.minimize()
+		err := q.recordMinimized()
+		if err == nil {
+			break
+		}
+		if s.Patience == 0 {
+			return err
+		}
+		needed := 2 * q.shown.LongestWait
+		if needed <= s.Patience { // the run has another failure in the end
+			needed = 0
+		}
+		q.allow(scheduleShare, s.Runs+timingRuns)
+		s.Retreat(shrink.Variant{Plan: *q.Plan, Scenario: q.Scenario}, needed)
+	}
+	q.testTiming()
+	q.allow(1, s.Runs+evidenceRuns)
+	return q.reduceSchedule()
+}
+
+// minimize makes the search's run as small as its part of the budget allows.
+func (q *inquiry) minimize() {
+	s := &q.search
+	s.Expired = false
+	q.allow(searchShare, q.Budget.searchRuns())
+	// A hunt needs the kind of a failure more than a smaller run.
+	hunted := q.Failed.Clock != nil && s.Faults() == 0
+	if hunted {
+		q.explainDraws()
+	}
+	s.Minimize()
+	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
+	q.minimized = !s.Expired || s.Settled
+	for q.hasFewFaults() {
+		q.allow(scheduleShare, s.Runs+timingRuns)
+		if !s.RemoveShifter() {
+			break
+		}
+		s.Refine()
+	}
+	if !hunted && (!s.Slow || s.Faults() == 0) {
+		q.explainDraws()
+	}
+	s.Expired = !q.minimized
+}
+
+// hasFewFaults reports whether minimization has left some faults of Chaos that can be tested singly.
+func (q *inquiry) hasFewFaults() bool {
+	n := q.search.ChaosFaults()
+	return q.minimized && 0 < n && n < shrink.Few && !q.Failed.Opaque
+}
+
+// testTiming finds out whether the failure follows from its faults, or needs their exact timing too.
+func (q *inquiry) testTiming() {
+	s := &q.search
+	if !q.hasFewFaults() {
+		return
+	}
+	var ended time.Duration
+	for _, d := range shrink.Of(sched.ChooseFault, s.Made) {
+		if e := q.run.Effects[d]; e != nil {
+			ended = max(ended, e.At, e.End)
+		}
+	}
+	q.allow(scheduleShare, s.Runs+timingRuns)
+	q.mayBeTiming = !s.Recurs(ended) && !s.Expired
+	s.Expired = false
+}
+
+// reduceSchedule narrows the schedule and shortens the stalls, where the failure needs them.
+func (q *inquiry) reduceSchedule() error {
+	s := &q.search
+	// These searches end next to a run that passes, so a shorter wait would mislead them. A slow run
+	// cannot afford the full one.
+	if s.Slow && s.Patience > 0 && q.failure.Kind == event.TimedOut && q.failure.Waited > s.Patience {
+		return nil
+	}
+	patience := s.Patience
+	s.Patience = 0
+	defer func() { s.Patience = patience }()
+	if q.scheduleMatters() && q.narrowSchedule() || shrink.Stalled(s.Made) > 0 && !q.drawn() {
+		s.ShortenStalls()
+		s.Expired = s.Expired && !s.Settled
+		return q.recordMinimized()
+	}
+	return nil
+}
