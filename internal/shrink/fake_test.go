@@ -15,7 +15,8 @@ import (
 
 // A run lists what happened in a run of a fake, with a word for each decision or step:
 //
-//	loss:a      a decision of the kind loss about the subject a; a drawn fault crashes its subject
+//	loss:a      a decision of the kind loss about the subject a; a drawn fault crashes its subject,
+//	            unless that is "paused"
 //	stall:a=2ms a stall, with its length
 //	crash@a     a step of a scenario, which crashes a
 //	unplug@a    likewise, with a power loss
@@ -70,7 +71,7 @@ func parse(words string) (list []sched.Decision) {
 		_, _ = fmt.Sscan(times, &n) // likewise
 		for range n {
 			d.Nth = uint64(1000 + len(list)) // no quirk has such a number
-			d.At = int64(len(list)) * int64(time.Second)
+			d.At = sched.Epoch + int64(len(list))*int64(time.Second)
 			list = append(list, d)
 		}
 	}
@@ -120,7 +121,10 @@ func (f *fake) Run(req trial.Request) *trial.Outcome {
 // action returns the effect of a drawn fault on a host.
 func (f *fake) action(host string) point.Action {
 	a := point.Action{Kind: point.Crash, Origin: "crashes", Hosts: []string{host}, For: time.Second}
-	if f.power {
+	if host == "paused" {
+		a.Kind = point.Pause
+		a.Origin = "pauses"
+	} else if f.power {
 		a.Kind = point.PowerLoss
 	}
 	return a
@@ -141,6 +145,9 @@ func (f *fake) summarize(in trial.Input) trial.Summary {
 // follow returns the decisions and the steps of an input's run, and its words.
 func (f *fake) follow(in trial.Input) (made []sched.Decision, taken *point.Scenario, words run) {
 	for _, d := range f.decisions {
+		if time.Duration(d.At-sched.Epoch) >= in.LoadEnd(0) {
+			break
+		}
 		i := slices.IndexFunc(in.Plan.Keep, func(kept sched.Decision) bool { return kept.Choice == d.Choice && kept.Nth == d.Nth })
 		if i >= 0 {
 			d.Delay = in.Plan.Keep[i].Delay

@@ -29,6 +29,9 @@ var passTests = []struct {
 	{pass: "kinds", slow: true, seed: "loss:a*6 duplicate:a*6 reorder:a", fails: needs("duplicate:a"), want: "duplicate:a*6 reorder:a"},
 	{pass: "names", slow: true, seed: "operation:get*9 operation:put*2", fails: needs("operation:put"), want: "operation:put*2 preempted"},
 	{pass: "halve", slow: true, seed: "operation:get*9 operation:put operation:get*22", fails: needs("operation:put"), want: "operation:get operation:put operation:get*2 preempted"},
+	{pass: "load", slow: true, seed: "operation:get fault:a operation:get*9", fails: needs("fault:a"), want: "operation:get fault:a operation:get preempted"},
+	{pass: "load", slow: true, seed: "operation:get*4 operation:put operation:get*6", fails: needs("operation:put"), want: "operation:get*4 operation:put operation:get preempted"},
+	{pass: "narrow", slow: true, seed: chain + " fault:paused", fails: needs("fault:paused"), want: "fault:paused preempted"},
 	{pass: "stalls", seed: "stall:a=1ms stall:b=1ms loss:a", fails: needs("loss:a"), want: "loss:a preempted"},
 	{pass: "merge", seed: "stall:a=3ms stall:b=2ms", fails: needs("stall:a=3ms stall:b=2ms", "stall:a=5.1ms"), want: "stall:a=5.1ms preempted"},
 	{pass: "rounds", seed: "latency:a*9 loss:a loss:b quirk:a fault:a*3 fault:b", fails: needs("loss:b fault:b"), want: "loss:b fault:b"},
@@ -69,6 +72,7 @@ func TestPasses(t *testing.T) {
 				}
 				s := f.search(sched.Whole(), scenario.Taken(scenario.Plan(sched.Plan{})))
 				s.Slow = tt.slow
+				s.Suspects = []string{"pauses"}
 				s.listFaults()
 				i := slices.IndexFunc(passes, func(p pass) bool { return p.name == tt.pass && p.applies(s) })
 				if i < 0 || s.Target.Passed {
@@ -98,14 +102,14 @@ func TestEachPassHasATest(t *testing.T) {
 
 // The failure needs every decision, so the search goes on until it reaches the limit.
 func TestSettle(t *testing.T) {
-	for seed, want := range map[string]int{"fault:a": 50, "": 30} {
+	for seed, want := range map[string]int{"fault:a": 50, chain: 30} {
 		f := &fake{decisions: parse(seed + " operation:put*200 loss:a*200")}
 		f.fails = func(r run) bool { return len(r) > len(f.decisions) && r.has(seed+" preempted") }
 		s := f.search(sched.Whole(), nil)
 		s.Slow = true
 		s.Limit = Limit{Runs: 30, CPU: 1}
 		s.Minimize()
-		if s.Runs != want || !s.Expired || s.Settled != (seed != "") {
+		if s.Runs != want || !s.Expired || s.Settled != (seed != chain) {
 			t.Errorf("with %q: got %d reruns, expired %t, settled %t, want %d reruns", seed, s.Runs, s.Expired, s.Settled, want)
 		}
 	}
@@ -128,5 +132,18 @@ func TestShortenStalls(t *testing.T) {
 	s.ShortenStalls()
 	if got := Stalled(s.Made); got != 1300*time.Microsecond {
 		t.Errorf("got a stall of %v, want 1.3ms", got)
+	}
+}
+
+// The run passes without its crash, but only under its own timing.
+func TestRemoveShifter(t *testing.T) {
+	for name, shifts := range map[string]bool{"shifter": true, "cause": false} {
+		f := &fake{decisions: parse("fault:a latency:a")}
+		f.fails = func(r run) bool { return r.has("fault:a") || shifts && r.has("latency:a preempted") }
+		s := f.search(sched.Whole(), nil)
+		s.Plan = Only(s.Plan, sched.ChooseLatency, nil)
+		if found := s.RemoveShifter(); found != shifts || (s.ChaosFaults() == 0) != shifts {
+			t.Errorf("%s: got %t, with %d faults left", name, found, s.ChaosFaults())
+		}
 	}
 }

@@ -226,6 +226,20 @@ func init() {
 			w.Eventually("a response", time.Minute, func() error { return get(url) })
 		})
 	}})
+	add("own interface is down", scenario{want: []string{"dropped (interface down)"}, not: []string{"former address", "host unreachable"}, body: func(w *dst.World) {
+		w.Host("api", ok).WaitTCP(80)
+		w.Host("client").Do(func() {
+			conn, err := net.Dial("tcp", "api:80")
+			check(err)
+			time.Sleep(time.Second)
+			w.Net().Down("client")
+			check(conn.(*net.TCPConn).CloseWrite())
+			check(conn.SetDeadline(time.Now().Add(time.Second)))
+			if _, err := io.ReadAll(conn); err != nil {
+				w.Fatalf("no EOF in time")
+			}
+		})
+	}})
 	add("operation keeps a lock", scenario{want: []string{`which ran the operation "leak", acquired the lock`}, body: func(w *dst.World) {
 		var mu sync.Mutex
 		var once sync.Once
