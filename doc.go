@@ -75,6 +75,8 @@
 //	-dst.schedule=pos  DST_SCHEDULE=pos   use this scheduling strategy ([Schedule])
 //	-dst.profile=lines DST_PROFILE=lines  use this profile of [World.Chaos]: see docs/chaos.md
 //	-dst.shrink=1m     DST_SHRINK=1m      limit the diagnosis of each test's failures; 0 disables it
+//	-dst.budget=10m    DST_BUDGET=10m     spend this CPU time on each test's seeds and diagnoses
+//	-dst.avoid=FAULTS  DST_AVOID=FAULTS   leave out the faults that a known bug requires ([Avoid])
 //	-dst.verify        DST_VERIFY=1       confirm a fix with the saved failures and enough fresh seeds
 //	-dst.mutate        DST_MUTATE=1       report whether the test detects planted faults
 //	-dst.points        DST_POINTS=1       report fault points, errors and, with -cover, unreached code
@@ -95,7 +97,7 @@
 //
 // The first failure of each check is printed at once, with the command that reruns it. Run then
 // minimizes and diagnoses it. The test's output ends with one block for each cause: the failure,
-// the seeds that failed at the same check, the explanation, and the paths of a text report and an
+// the seeds with that cause, the explanation, and the paths of a text report and an
 // HTML page. With go test's -artifacts these files are artifacts of the test; otherwise they are
 // in a directory dst-… of [os.TempDir].
 //

@@ -211,7 +211,7 @@ func MaxStall(d time.Duration) Option {
 func NoQuirks() Option { return func(c *config) { c.noQuirks = true } }
 
 // Resources holds the limits that stop a runaway program. A seed that exceeds one fails, and the
-// test runs no further seeds. A zero field keeps the default; a negative one removes the limit.
+// test runs no further seeds, except under -dst.time or -dst.budget. A zero field keeps the default; a negative one removes the limit.
 type Resources struct {
 	// Limits on the whole world. The failure names the host that uses the most.
 

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -17,14 +18,23 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 	if !q.minimized || q.search.ChaosFaults() >= shrink.Few || q.fragile() {
 		return nil
 	}
-	c := &report.Cause{Error: q.failure.LastError(), MayBeTiming: q.doubtsFaults()}
+	c := &report.Cause{MayBeTiming: q.doubtsFaults()}
 	injected := q.shown.Faults.Families &^ point.LostData // a power loss need not lose anything
 	families := injected | scriptedFamilies(d.Evidence)
 	for _, v := range d.Evidence {
 		if v.Topic == report.LostData && v.Proof == report.Required {
 			c.Faults = c.Faults.With(point.Need{Family: point.LostData, Point: fileOf(v.Events[0])})
 			families &^= point.Crashes
+			if len(v.Events) > 1 && v.Events[1].Mutates() { // the origin of the loss
+				c.Line = cmp.Or(c.Line, v.Events[1].Line)
+			}
 		}
+	}
+	if e := q.firstDiskError(); e != nil {
+		c.Line = cmp.Or(c.Line, e.Line)
+	}
+	if len(q.failure.Stack) == 0 || c.Line != "" { // many panics at different lines have one text
+		c.Error = q.failure.LastError()
 	}
 	for family := point.Family(1); family <= families; family <<= 1 {
 		if families&family != 0 {
@@ -52,6 +62,10 @@ func scriptedFamilies(evidence []report.Evidence) (all point.Family) {
 	return all
 }
 
+func (q *inquiry) firstDiskError() *event.Event {
+	return firstOf(filter(q.past, func(e *event.Event) bool { return e.Injected }))
+}
+
 // fileOf returns a pattern for the file that an event has damaged. A name is a part of its directory.
 func fileOf(e *event.Event) string {
 	file := e.File
@@ -64,10 +78,8 @@ func fileOf(e *event.Event) string {
 // pointOf returns a pattern for the point that the last fault of a family was aimed at, or "". The
 // point of any other step only tells the time.
 func (q *inquiry) pointOf(family point.Family) string {
-	if family == point.DiskErrors {
-		if e := firstOf(filter(q.past, func(e *event.Event) bool { return e.Injected })); e != nil {
-			return fileOf(e)
-		}
+	if e := q.firstDiskError(); e != nil && family == point.DiskErrors {
+		return fileOf(e)
 	}
 	scenario := q.search.Scenario.Taken(&q.search.Plan)
 	if scenario == nil {

@@ -95,13 +95,9 @@ func (c Cause) Like(d Cause) bool {
 func Alike(a, b string) bool { return alike(strings.Fields(a), strings.Fields(b)) }
 
 // LastError returns the wording of the innermost error in the failure's message. A short one, such as
-// "EOF", comes with the clauses that wrap it. It returns "" if there is none, or if a stack identifies
-// the failure.
+// "EOF", comes with the clauses that wrap it. It returns "" if there is none.
 func (f *Failure) LastError() string {
 	const fewestWords = 4
-	if len(f.Stack) > 0 {
-		return ""
-	}
 	message := strings.TrimPrefix(f.OnFirstReplica().Identity(), f.Place.String()+": ")
 	clauses := strings.Split(message, ": ")
 	for i := len(clauses) - 1; i > 0; i-- {

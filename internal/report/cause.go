@@ -13,6 +13,10 @@ type Cause struct {
 	Faults point.Needs `json:"faults,omitempty"` // that the failure requires
 	Error  string      `json:"error,omitempty"`  // see [event.Failure.LastError]
 
+	// Line is that of the write that was lost, or of the call that the disk has failed. It identifies
+	// the point better than a file does, since one function may write many.
+	Line string `json:"line,omitempty"`
+
 	Avoidable point.Needs `json:"-"` // those of Faults that the test does not script itself
 
 	// MayBeTiming is set if the failure recurs under no other timing, with or without the faults.
@@ -21,7 +25,8 @@ type Cause struct {
 
 // Equal reports whether two failures have one cause, whatever their messages are.
 func (c *Cause) Equal(d *Cause) bool {
-	return c.Error != "" && c.Error == d.Error && slices.Equal(c.Faults, d.Faults)
+	sameLine := c.Line != "" && c.Line == d.Line && c.Faults.Families() == d.Faults.Families()
+	return c.Error != "" && c.Error == d.Error && (sameLine || slices.Equal(c.Faults, d.Faults))
 }
 
 // Resembles reports whether two failures with about the same message have one cause. One of them may

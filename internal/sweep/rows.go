@@ -82,6 +82,9 @@ func (s *Sweep) rows() []*row {
 	first := map[event.Cause]*row{} // of each group
 	for _, g := range s.groups {
 		own := slices.DeleteFunc(slices.Clone(findings[g.causes[0]]), func(f *Finding) bool { return g.Known || rowOf[f] == nil })
+		if f := s.presumed(g); f != nil && len(own) == 0 {
+			own = []*Finding{f}
+		}
 		parts := g.divide(own, rowOf)
 		for _, r := range parts {
 			use(r).groups = append(r.groups, g)
@@ -105,6 +108,19 @@ func (s *Sweep) rows() []*row {
 		slices.SortStableFunc(r.reports, func(a, b *report.Report) int { return slices.Compare(s.rank(a), s.rank(b)) })
 	}
 	return list
+}
+
+// presumed returns the finding that a group probably shares with another, or nil. Its cause has a
+// line, and its run ends in the group's error.
+func (s *Sweep) presumed(g *group) *Finding {
+	x := g.samples[0]
+	for _, f := range s.findings {
+		specific := f.Cause != nil && f.Cause.Line != "" && f.Cause.Error != ""
+		if specific && !g.Known && f.Cause.Error == x.Error && f.explains(x.Faults.All()) {
+			return f
+		}
+	}
+	return nil
 }
 
 // joinFindings returns a row for each finding with a cause.

@@ -26,6 +26,7 @@ type Sample struct {
 	Seed    uint64
 	Cause   event.Cause
 	Message string
+	Error   string // see [event.Failure.LastError]
 	Verdict report.Verdict
 	Faults  trial.Faults
 	Steps   uint64
@@ -83,8 +84,8 @@ func (s *Sweep) addFailures(r *Result) {
 			continue
 		}
 		s.add(entry{Failed: &Sample{
-			Seed: r.Run.Seed, Cause: f.Cause(), Message: text.FirstLine(f.Message), Verdict: r.Run.Verdict,
-			Faults: r.Faults, Steps: r.Run.Steps, Took: r.Took, Ignore: Ignoring(r.Run.Failures[:i]),
+			Seed: r.Run.Seed, Cause: f.Cause(), Message: text.FirstLine(f.Message), Error: f.LastError(),
+			Verdict: r.Run.Verdict, Faults: r.Faults, Steps: r.Run.Steps, Took: r.Took, Ignore: Ignoring(r.Run.Failures[:i]),
 		}})
 	}
 }
@@ -123,7 +124,11 @@ func (s *Sweep) Candidates() []Candidate {
 	var list []Candidate
 	findings := s.findingsByGroup()
 	for _, g := range s.groups {
-		if c, ok := g.candidate(findings[g.causes[0]]); ok {
+		c, ok := g.candidate(findings[g.causes[0]])
+		if s.presumed(g) != nil && c.Purpose == FirstOfMessage {
+			c.Purpose = Confirm
+		}
+		if ok {
 			list = append(list, c)
 		}
 	}
