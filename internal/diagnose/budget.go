@@ -14,7 +14,7 @@ type Budget struct {
 	// the machine. Runs that spare cores make ahead of need count only once they are needed.
 	CPU time.Duration
 
-	// Spare is set if another seed has the same failure. That is likelier to help than a long search.
+	// Spare is set if another seed has the same failure, or more seeds follow. That is likelier to help than a long search.
 	Spare bool
 }
 

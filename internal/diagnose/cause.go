@@ -22,7 +22,7 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 	injected := q.shown.Faults.Families &^ point.LostData // a power loss need not lose anything
 	families := injected | scriptedFamilies(d.Evidence)
 	for _, v := range d.Evidence {
-		if v.Topic == report.LostData && v.Proof == report.Required {
+		if v.Topic == report.LostData && (v.Proof == report.Required || !d.Complete) {
 			c.Faults = c.Faults.With(point.Need{Family: point.LostData, Point: fileOf(v.Events[0])})
 			families &^= point.Crashes
 			if len(v.Events) > 1 && v.Events[1].Mutates() { // the origin of the loss

@@ -14,7 +14,7 @@ import (
 const briefWidth = 88
 
 // brief shortens a message for a table. It keeps the first words, those at which the message departs
-// from each of the others, and as much of both ends as fits. The innermost error is at the end.
+// from each of the others, and the end, which has the innermost error.
 func brief(message string, others []string) string {
 	const leading, following = 3, 3
 	words := strings.Fields(text.OneLine(message))
@@ -52,9 +52,13 @@ func brief(message string, others []string) string {
 			show(i + offset)
 		}
 	}
-	fits := true
-	for i := 0; i < len(words) && fits; i++ {
-		fits = show(len(words)-1-i) && show(i/2)
+	for i := len(words) - 1; i >= 0 && len(strings.Join(words[i:], " ")) <= briefWidth*2/5; i-- {
+		show(i)
+	}
+	for i := range words {
+		if !show(i) {
+			break
+		}
 	}
 	whole := strings.Join(words, " ")
 	if utf8.RuneCountInString(whole) <= briefWidth || !shown[0] {

@@ -135,7 +135,10 @@ func (w *writer) adopt(drafts []draft, req trial.Input, r trial.Summary) bool {
 func (w *writer) try(drafts []draft) bool {
 	const redraws = 3
 	list := []trial.Input{w.request(drafts, w.Plan)}
-	for n := uint64(1); n <= redraws && len(Of(sched.ChoosePower, w.Made)) > 0; n++ {
+	losesPower := func(d draft) bool { return d.Kind == point.PowerLoss }
+	weakened := slices.ContainsFunc(w.drafts, losesPower) && !slices.ContainsFunc(drafts, losesPower)
+	losesData := len(Of(sched.ChoosePower, w.Made)) > 0 && !weakened
+	for n := uint64(1); n <= redraws && losesData; n++ {
 		list = append(list, w.request(drafts, redrawPower(w.Plan, n)))
 	}
 	for i, req := range list {

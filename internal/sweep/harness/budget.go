@@ -144,7 +144,7 @@ func (h *harness) nextCandidate() (c sweep.Candidate, b diagnose.Budget, ok bool
 			}
 		}
 		if b := h.budget(c.Took, others); b.Time > 0 {
-			b.Spare = c.Spare && h.account.seeds > expectedCost(c.Took)
+			b.Spare = c.Spare && h.account.seeds > expectedCost(c.Took) || h.seeding && h.hasSeedsLeft()
 			return c, b, true
 		}
 	}
