@@ -18,7 +18,7 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 	if !q.minimized || q.search.ChaosFaults() >= shrink.Few || q.fragile() {
 		return nil
 	}
-	c := &report.Cause{MayBeTiming: q.doubtsFaults()}
+	c := new(report.Cause)
 	injected := q.shown.Faults.Families &^ point.LostData // a power loss need not lose anything
 	families := injected | scriptedFamilies(d.Evidence)
 	for _, v := range d.Evidence {
@@ -41,6 +41,7 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 			c.Faults = c.Faults.With(point.Need{Family: family, Point: q.pointOf(family)})
 		}
 	}
+	c.Unproven = len(c.Faults) > 0 && (q.doubtsFaults() || !d.Complete)
 	c.Avoidable = filter(c.Faults, func(n point.Need) bool { return n.Family&(injected|point.LostData) != 0 })
 	return c
 }

@@ -19,8 +19,8 @@ type Cause struct {
 
 	Avoidable point.Needs `json:"-"` // those of Faults that the test does not script itself
 
-	// MayBeTiming is set if the failure recurs under no other timing, with or without the faults.
-	MayBeTiming bool `json:"mayBeTiming,omitempty"`
+	// Unproven is set if the faults may only shift the run, or if time ran out before reruns tested them.
+	Unproven bool `json:"unproven,omitempty"`
 }
 
 // Equal reports whether two failures have one cause, whatever their messages are.
@@ -35,7 +35,7 @@ func (c *Cause) Resembles(d *Cause) bool {
 	own := c.Faults.Families()
 	other := d.Faults.Families()
 	nested := (own.Covers(other) || other.Covers(own)) && (own == 0) == (other == 0)
-	return (nested || c.MayBeTiming || d.MayBeTiming) && event.Alike(c.Error, d.Error)
+	return (nested || c.Unproven || d.Unproven) && event.Alike(c.Error, d.Error)
 }
 
 // String says which faults the failure requires.
@@ -43,7 +43,7 @@ func (c *Cause) String() string {
 	switch {
 	case len(c.Faults) == 0:
 		return "requires no fault"
-	case c.MayBeTiming:
+	case c.Unproven:
 		return "may require " + c.Faults.String()
 	}
 	return "requires " + c.Faults.String()

@@ -169,7 +169,8 @@ func (h *harness) hasSeedsLeft() bool {
 }
 
 // diagnosesAreDue reports whether the seeds should make way for diagnoses. Under -dst.budget, these get
-// up to two thirds of what was left when the seeds last began.
+// twice their expected cost, since each may lead to another, but at most two thirds of what was left
+// when the seeds last began.
 //
 //dst:ignore wallclock outside of worlds
 func (h *harness) diagnosesAreDue() bool {
@@ -180,7 +181,7 @@ func (h *harness) diagnosesAreDue() bool {
 	}
 	list, cost := h.candidates()
 	a.checked = time.Now()
-	if s.Budget > 0 && s.Budget-h.used() <= min(cost, (s.Budget-a.roundCPU)/3*2) {
+	if s.Budget > 0 && s.Budget-h.used() <= min(2*cost, (s.Budget-a.roundCPU)/3*2) {
 		return true
 	}
 	// Meanwhile, a slow failure may recur in a cheaper seed.

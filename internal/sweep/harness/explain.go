@@ -70,7 +70,7 @@ func (h *harness) suggestSetAside(rep *report.Report) {
 	if !h.sweeping() || rep.Diagnosis == nil {
 		return
 	}
-	if c := rep.Diagnosis.Cause; c != nil && len(c.Avoidable) > 0 && !c.MayBeTiming {
+	if c := rep.Diagnosis.Cause; c != nil && len(c.Avoidable) > 0 && !c.Unproven {
 		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.avoid="+h.set.Avoid.With(c.Avoidable.Narrowest()).String()))
 	}
 	pattern := report.KnownPattern(rep.Described()[0].Message, h.sweep.OtherMessages(rep))
