@@ -51,8 +51,8 @@ type Chaos struct {
 	Kinds Kinds
 
 	// MaxFaults limits the number of faults in a run, which makes its failures easier to read. The
-	// first then comes at a random time. A restart storm counts as one fault, and Stalls and Degraded
-	// do not count. Zero means no limit.
+	// first then comes at a random time. RestartStorm, AllAtOnce, Flapping and Clogging count as one
+	// fault each time, and Stalls and Degraded do not count. Zero means no limit.
 	MaxFaults int
 
 	// SQLErrors adds these errors to the kinds. They hit commits and the statements that use a table,

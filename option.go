@@ -154,7 +154,8 @@ func KnownFailure(pattern string) Option {
 //
 // The text is a family of faults: network, connection, pause, clock, slow-disk, restart, crash,
 // disk-error, lost-data or disk-damage. A pattern for a file, a message or a line may follow, as in a
-// [Point]. Semicolons separate several faults. With lost-data, hosts still lose power, but those
+// [Point]; a directory stands for the changes of its names, and not for the content of its files.
+// Semicolons separate several faults. With lost-data, hosts still lose power, but those
 // files keep their data. Other faults that the test scripts are not affected.
 //
 // The test gets a notice. A saved failure that needs such a fault counts as a [KnownFailure]. The
@@ -177,8 +178,10 @@ func Avoid(faults string) Option {
 //		all power
 //		end`))
 //
-// The faults of the text replace those of [World.Chaos], also under package cluster. The test runs no
-// other seeds unless a flag requests them, and passes once the bug is fixed. Replay panics if the text is invalid.
+// The faults of the text replace those of [World.Chaos], also under package cluster. The test runs
+// this failure in place of its default seeds. If an edit has removed the point of a fault, it searches
+// other seeds for the failure, and is skipped with a notice if it finds none. Replay panics if the
+// text is invalid.
 func Replay(seed uint64, failure string) Option {
 	f := saved.Inline(seed, failure)
 	if err := cmp.Or(f.Err, f.Suspect); err != nil {

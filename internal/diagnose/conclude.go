@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
 )
@@ -29,7 +30,12 @@ func (q *inquiry) add(e report.Evidence) {
 	}
 	same := func(v report.Evidence) bool { return v.Clause == e.Clause && v.Proof == e.Proof }
 	if i := slices.IndexFunc(q.evidence, same); i >= 0 {
-		q.evidence[i].Repeats++
+		known := &q.evidence[i]
+		known.Repeats++
+		if e.Topic == report.Disk && !slices.Equal(known.Details, e.Details) { // it has failed another call
+			known.Details = append(known.Details, e.Details...)
+			known.Events = append(known.Events, e.Events...)
+		}
 		return
 	}
 	q.evidence = append(q.evidence, e)
@@ -152,25 +158,17 @@ func (q *inquiry) timeline() []*event.Event {
 // progress returns the events before the failure. If a wait has failed, it leaves out the polls and
 // retries that follow the last news in the hosts' logs, and also returns those lines.
 func (q *inquiry) progress() (past, news []*event.Event) {
-	const most, repeating = 3, 3
+	const most = 3
 	if q.failure.Kind != event.TimedOut || q.failure.Waited == 0 {
 		return q.past, nil
 	}
 	logs := filter(q.past, func(e *event.Event) bool { return e.Kind == event.Log && e.Host != "" })
-	counts := map[behavior]int{} // during the wait
-	for _, e := range logs {
-		if b, _ := behaviorOf(e, q.run.Hosts); e.At >= q.failure.At-q.failure.Waited {
-			counts[b]++
-		}
+	form := func(e *event.Event) behavior {
+		b, _ := behaviorOf(e, q.run.Hosts)
+		return b
 	}
-	seen := map[behavior]bool{}
-	for _, e := range logs {
-		b, ok := behaviorOf(e, q.run.Hosts)
-		if ok && (!seen[b] || counts[b] < repeating) {
-			news = append(news, e)
-		}
-		seen[b] = true
-	}
+	late := func(e *event.Event) bool { return e.At >= q.failure.At-q.failure.Waited/2 }
+	news = journal.News(logs, form, late)
 	until := q.failure.At - q.failure.Waited + prompt // the first poll has the values
 	if e := lastOf(news); e != nil {
 		until = max(until, e.At)

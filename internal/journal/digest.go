@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/sched"
 )
 
 // A digest holds the lines of a long log that a reader needs: the notes of the simulator, such as
@@ -101,30 +102,42 @@ func (j *Journal) Excerpt(until int64, n int) string {
 	return render(list[max(0, len(list)-n):])
 }
 
-// Progress is like Excerpt, for a wait that has failed. It leaves out the lines that polls and retries
-// repeat after the simulator's last note, unless they have never occurred before.
+// Progress is like Excerpt, for a wait that has failed after the simulator's last note. It has only the
+// lines of [News].
 func (j *Journal) Progress(until int64, n int) string {
-	const repeating = 3
 	all := slices.Clone(j.digest.entries)
 	for i := range j.lines {
 		all = append(all, j.entry(i))
 	}
 	all = slices.DeleteFunc(all, func(e entry) bool { return e.At > until })
-	counts := map[uint64]int{}
+	start := int64(sched.Epoch)
 	for _, e := range all {
 		if e.late != nil {
-			clear(counts)
+			start = e.At
 		}
-		counts[formOf(e.Host+" "+e.text)]++
 	}
-	seen := map[uint64]bool{}
-	all = slices.DeleteFunc(all, func(e entry) bool {
-		form := formOf(e.Host + " " + e.text)
-		repeats := seen[form] && counts[form] >= repeating
-		seen[form] = true
-		return repeats
-	})
+	form := func(e entry) uint64 { return formOf(e.Host + " " + e.text) }
+	late := func(e entry) bool { return e.At > start+(until-start)/2 }
+	all = News(all, form, late)
 	return render(all[max(0, len(all)-n):])
+}
+
+// News returns the lines of a log without those of polls and retries, which recur late in a wait. It
+// keeps the first line of each such form.
+func News[Line any, Form comparable](log []Line, form func(Line) Form, late func(Line) bool) []Line {
+	recurs := map[Form]bool{}
+	for _, l := range log {
+		if late(l) {
+			recurs[form(l)] = true
+		}
+	}
+	seen := map[Form]bool{}
+	return slices.DeleteFunc(slices.Clone(log), func(l Line) bool {
+		f := form(l)
+		repeated := seen[f] && recurs[f]
+		seen[f] = true
+		return repeated
+	})
 }
 
 func render(list []entry) string {

@@ -82,28 +82,41 @@ func isValue(word string) bool {
 	return len(letters) <= 1 || strings.ContainsFunc(word, unicode.IsDigit)
 }
 
-// KnownPattern returns a pattern for -dst.known: the longest phrase of a message that has no values,
-// and that none of the other messages has. It returns "" if there is none.
-func KnownPattern(message string, others []string) string {
-	const mostWords, leastBytes = 8, 8
-	var phrases []string
+// KnownPattern returns a pattern for -dst.known that matches some messages, and none of the others.
+// It returns "" if it finds none.
+func KnownPattern(messages, others []string) string {
+	var phrases, patterns []string
+	for _, message := range messages {
+		if slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(message, phrase) }) {
+			continue
+		}
+		phrase := distinctPhrase(message, others)
+		if phrase == "" {
+			return ""
+		}
+		phrases = append(phrases, phrase)
+		patterns = append(patterns, regexp.QuoteMeta(phrase))
+	}
+	return strings.Join(patterns, "|")
+}
+
+// distinctPhrase returns the end of the longest phrase of a message that has no values, and that none
+// of the others has. It returns "" if there is none.
+func distinctPhrase(message string, others []string) string {
+	const mostWords, leastBytes = 10, 8
 	var words []string
-	for word := range strings.SplitSeq(text.FirstLine(message)+" ", " ") {
+	var best string
+	for word := range strings.SplitSeq(message+" ", " ") {
 		if !isValue(word) {
 			words = append(words, word)
 			continue
 		}
-		for part := range slices.Chunk(words, mostWords) {
-			phrases = append(phrases, strings.Join(part, " "))
+		phrase := strings.Join(words[max(0, len(words)-mostWords):], " ")
+		shared := slices.ContainsFunc(others, func(other string) bool { return strings.Contains(other, phrase) })
+		if len(phrase) >= max(leastBytes, len(best)) && !shared {
+			best = phrase
 		}
 		words = nil
 	}
-	slices.SortStableFunc(phrases, func(a, b string) int { return len(b) - len(a) })
-	for _, phrase := range phrases {
-		shared := slices.ContainsFunc(others, func(other string) bool { return strings.Contains(other, phrase) })
-		if len(phrase) >= leastBytes && !shared {
-			return regexp.QuoteMeta(phrase)
-		}
-	}
-	return ""
+	return best
 }

@@ -211,17 +211,19 @@ func (s *Sweep) ReportsLike(rep *report.Report) []*report.Report { return s.rowO
 // SeedsOf returns the seeds that have failed for the cause of one of s.Reports.
 func (s *Sweep) SeedsOf(rep *report.Report) []uint64 { return s.rowOf(rep).seeds }
 
-// OtherMessages returns some messages of the rows other than that of one of s.Reports.
-func (s *Sweep) OtherMessages(rep *report.Report) []string {
-	var list []string
+// Messages returns a message for each group in the row of one of s.Reports, and some of the other rows.
+func (s *Sweep) Messages(rep *report.Report) (own, others []string) {
+	own = []string{text.FirstLine(rep.Described()[0].Message)}
 	for _, r := range s.rows() {
 		for _, g := range r.groups {
-			if !slices.Contains(r.reports, rep) {
-				list = append(list, g.texts...)
+			if slices.Contains(r.reports, rep) {
+				own = append(own, g.Message)
+			} else {
+				others = append(others, g.texts...)
 			}
 		}
 	}
-	return list
+	return own, others
 }
 
 // minimized returns the seeds whose minimized runs have shown the row's cause.
@@ -269,7 +271,7 @@ func (s *Sweep) pruneHints() {
 	}
 }
 
-// summary returns the row as a part of the results. The row must have a group.
+// summary returns the row as a part of the results. The row must have seeds.
 func (s *Sweep) summary(r *row) report.Group {
 	lead := r.groups[0]
 	sum := r.counts
@@ -278,6 +280,9 @@ func (s *Sweep) summary(r *row) report.Group {
 	sum.Minimized = r.minimized()
 	if !sum.Known {
 		sum.Seeds = uint64(len(r.seeds))
+	}
+	if !sum.Known && !slices.Contains(r.seeds, sum.Mildest) { // the group is split
+		sum.Mildest = r.seeds[0]
 	}
 	if i := slices.IndexFunc(r.reports, func(rep *report.Report) bool { return rep.Diagnosis != nil }); i >= 0 {
 		rep := r.reports[i]
@@ -303,8 +308,8 @@ func (s *Sweep) summary(r *row) report.Group {
 // ones have only ever followed another failure.
 func (s *Sweep) Groups() (first, later []report.Group) {
 	for _, r := range s.rows() {
-		if len(r.groups) == 0 {
-			continue
+		if len(r.seeds) == 0 && !slices.ContainsFunc(r.groups, func(g *group) bool { return g.Known }) {
+			continue // it has only a saved failure
 		}
 		if sum := s.summary(r); sum.Later {
 			later = append(later, sum)

@@ -208,7 +208,7 @@ func outage(f *fault, d *sched.Stream, hosts []Host, power bool) {
 // drawRepeats returns a crash point followed by up to three more.
 func (f *fault) drawRepeats(d *sched.Stream, first crashPoint) []crashPoint {
 	points := []crashPoint{first}
-	for len(points) < 4 && d.N(2) == 1 {
+	for f.e.config.MaxFaults == 0 && len(points) < 4 && d.N(2) == 1 {
 		points = append(points, drawCrashPoint(d, f.e.profile.pace))
 	}
 	return points

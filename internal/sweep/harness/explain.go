@@ -71,16 +71,11 @@ func (h *harness) suggestSetAside(rep *report.Report) {
 		return
 	}
 	if c := rep.Diagnosis.Cause; c != nil && len(c.Avoidable) > 0 && !c.Unproven {
-		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.avoid="+h.set.Avoid.With(c.Avoidable.Narrowest()).String()))
+		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.avoid="+c.Avoidable.Narrowest().String()))
 	}
-	pattern := report.KnownPattern(rep.Described()[0].Message, h.sweep.OtherMessages(rep))
-	if pattern == "" {
-		return
+	if pattern := report.KnownPattern(h.sweep.Messages(rep)); pattern != "" {
+		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.known="+pattern))
 	}
-	if h.set.Known != nil {
-		pattern = h.set.Known.String() + "|" + pattern
-	}
-	rep.SetAside = append(rep.SetAside, rerun.Word("-dst.known="+pattern))
 }
 
 // progress returns a function that shows how far the diagnosis of a run has come. Without a terminal, it

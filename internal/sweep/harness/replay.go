@@ -55,6 +55,9 @@ func (h *harness) replay(f *saved.Failure) {
 
 // adviceFor says what to do with a saved failure that a search has not found.
 func adviceFor(f *saved.Failure) string {
+	if f.IsInline() {
+		return "if the bug is fixed, remove the option, so that the test runs its seeds"
+	}
 	if f.Shared {
 		return "it may belong to another test, since older versions of dst let tests share this directory"
 	}

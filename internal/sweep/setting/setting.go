@@ -50,9 +50,19 @@ type option struct {
 	bare bool // it needs no argument
 }
 
-func (o option) String() string        { return flags[o.name] }
-func (o option) Set(text string) error { flags[o.name] = text; return nil }
-func (o option) IsBoolFlag() bool      { return o.bare }
+func (o option) String() string   { return flags[o.name] }
+func (o option) IsBoolFlag() bool { return o.bare }
+
+// separators join the values of the flags that add up when they are repeated.
+var separators = map[string]string{"avoid": ";", "known": "|"}
+
+func (o option) Set(text string) error {
+	if old, separator := flags[o.name], separators[o.name]; old != "" && text != "" && separator != "" {
+		text = old + separator + text
+	}
+	flags[o.name] = text
+	return nil
+}
 
 func init() {
 	for name, usage := range map[string]string{

@@ -9,7 +9,7 @@ import (
 )
 
 func TestMaxFaults(t *testing.T) {
-	const kinds = dst.Pauses | dst.ClockSteps | dst.Partitions
+	const kinds = dst.Pauses | dst.Crashes | dst.Partitions
 	for limit, reached := range map[int]func(most int) bool{
 		0: func(most int) bool { return most > 2 },
 		2: func(most int) bool { return most == 2 },

@@ -150,7 +150,9 @@ func init() {
 		dst.Run(t, func(w *dst.World) {
 			polls := make(chan int)
 			w.Host("a", func() error {
-				fmt.Println("giving up on the leader")
+				for i := range 5 {
+					fmt.Println("replayed segment", i)
+				}
 				for n := range polls {
 					fmt.Println("served request", n)
 				}
@@ -216,7 +218,7 @@ func TestCauseIsSetAside(t *testing.T) {
 	r := child.RunIn(t, dir, "one message", nil, diagnosed, "-dst.avoid=disk-error at /index").Has(t, "a known failure")
 	matches(t, r, `missing +requires crash$`)
 	rowsOf(t, r, 1)
-	child.RunIn(t, dir, "one message", nil, "-dst.avoid=crash; disk-error at /index").Passes(t).Says(t, "[avoided-faults]")
+	child.RunIn(t, dir, "one message", nil, "-dst.avoid=crash", "-dst.avoid=disk-error at /index").Passes(t).Says(t, "[avoided-faults]")
 	child.RunIn(t, t.TempDir(), "one message", nil, "-dst.avoid=crash; disk-error at /log").Has(t, "an entry is missing")
 	child.Run(t, "one message", "-dst.avoid=crashes").Has(t, "expected one of network,", `found "crashes"`)
 }
@@ -250,7 +252,7 @@ func TestLimitNamesPendingCheck(t *testing.T) {
 
 func TestFailedWaitShowsLastProgress(t *testing.T) {
 	for _, flag := range []string{"-dst.shrink=0", diagnosed} {
-		r := child.RunIn(t, t.TempDir(), "polled", nil, flag).Has(t, "giving up on the leader")
+		r := child.RunIn(t, t.TempDir(), "polled", nil, flag).Has(t, "replayed segment 4")
 		if n := strings.Count(r.Out, "served request"); n > 1 {
 			t.Errorf("with %s, the report has %d polls:\n%s", flag, n, r.Out)
 		}
