@@ -57,7 +57,7 @@ var samples = []sample{
 	{"one", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(1)) }},
 	{"two", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(2)) }},
 	{"most", (*sampler).most},
-	{"longer", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.longer(m.someActs(2))) }},
+	{"three", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(3)) }},
 }
 
 // attempts returns n attempts, and the name of each. The first two have the last faults at their own times.
@@ -136,18 +136,6 @@ func (m *sampler) someActs(n int) []*track.Act {
 	list := slices.SortedStableFunc(slices.Values(m.acts), func(a, b *track.Act) int { return cmp.Compare(rank[a], rank[b]) })
 	list = list[:min(n, m.size-1, len(list))]
 	return slices.DeleteFunc(slices.Clone(m.acts), func(a *track.Act) bool { return !slices.Contains(list, a) })
-}
-
-// longer returns acts that last up to eight times as long. Many short faults may only add up to one
-// that a failure detector notices.
-func (m *sampler) longer(acts []*track.Act) (list []*track.Act) {
-	const longest = 10 * time.Second
-	for _, a := range acts {
-		stretched := *a
-		stretched.For = max(a.For, min(a.For<<(1+m.random.N(3)), longest))
-		list = append(list, &stretched)
-	}
-	return list
 }
 
 // cues returns cues for some acts, at about their own times.

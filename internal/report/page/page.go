@@ -46,7 +46,7 @@ func Write(w io.Writer, r *report.Report) error {
 		page.Seeds = append(page.Seeds, strconv.FormatUint(seed, 10))
 	}
 	plain := []string{r.Rerun}
-	for _, f := range r.Failures {
+	for _, f := range r.Described() {
 		plain = append(plain, f.Message)
 	}
 	if d := r.Diagnosis; d != nil && d.Run != nil {

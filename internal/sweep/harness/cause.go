@@ -104,7 +104,7 @@ func (h *harness) reportFailure(t *testing.T, r *run) {
 	if first && !r.result.Announced || testing.Verbose() {
 		h.say(t, rep.Announcement())
 	}
-	if r.file != nil || !h.sweeping() {
+	if r.file != nil || first && !h.sweeping() {
 		others := expectedCost(r.result.Took) * time.Duration(min(s.Left().Len(), 1)) //nolint:gosec // 0 or 1
 		budget := h.budget(r.result.Took, others)
 		h.charged(sweep.FirstOfMessage, func() { h.explain(t, r, rep, budget) })

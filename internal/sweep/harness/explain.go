@@ -40,25 +40,24 @@ func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagn
 	h.writeFiles(t, r, rep)
 	s.AddReport(rep) // with its files
 	if d != nil && d.Slow && h.sweeping() && r.file == nil {
-		h.printEarly(rep, alike)
+		h.printEarly(rep, alike[0])
 	}
 }
 
-// printEarly shows the result of a slow diagnosis, unless the sweep is about to end. Alike holds the
-// reports of its cause.
-func (h *harness) printEarly(rep *report.Report, alike []*report.Report) {
-	s := h.sweep
-	if i := slices.IndexFunc(alike, func(r *report.Report) bool { return r.Printed }); i >= 0 && rep.Diagnosis.Cause != nil {
-		if alike[i].Diagnosis.Cause != nil && alike[0] != rep {
-			h.say(h.t, fmt.Sprintf("seed %d has the cause of seed %d", rep.Seed, alike[i].Seed))
-			return
-		}
-	}
+// printEarly shows the result of a slow diagnosis, unless the sweep is about to end. Best is the best
+// report of its cause.
+func (h *harness) printEarly(rep, best *report.Report) {
 	_, _, more := h.nextCandidate()
-	if alike[0] != rep || !more && !h.hasSeedsLeft() {
+	if !more && !h.hasSeedsLeft() {
 		return
 	}
-	rep.Seeds = s.SeedsOf(rep)
+	if best != rep {
+		if rep.Diagnosis.Cause != nil {
+			h.say(h.t, fmt.Sprintf("seed %d has the cause of seed %d", rep.Seed, best.Seed))
+		}
+		return
+	}
+	rep.Seeds = h.sweep.SeedsOf(rep)
 	h.suggestSetAside(rep)
 	h.say(h.t, rep.Block())
 	rep.Printed = true
