@@ -29,7 +29,6 @@ func (b Budget) searchRuns() int {
 const (
 	allowanceRuns = 300
 	minAllowance  = 15 * time.Second
-	maxAllowance  = time.Minute
 )
 
 // A slow seed gets these numbers of reruns, even after its allowance is spent.
@@ -47,10 +46,7 @@ const (
 )
 
 func (q *inquiry) allowance() time.Duration {
-	if q.search.Settled {
-		return shrink.SettledAllowance
-	}
-	return min(max(allowanceRuns*q.cost, minAllowance), maxAllowance)
+	return min(max(allowanceRuns*q.cost, minAllowance), q.search.Allowance())
 }
 
 // allow begins a phase that lasts until a share of the budget is spent, and the diagnosis has made a

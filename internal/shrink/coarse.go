@@ -55,11 +55,17 @@ func (s *Search) settle() {
 	)
 	s.Settled = true
 	s.Limit.Runs = max(runsInAll, s.Runs+runsFromNow)
-	s.Limit.Allowance = min(s.Limit.Allowance, SettledAllowance*2/3)
+	s.Limit.Allowance = min(s.Limit.Allowance, s.Allowance()*2/3)
 }
 
-// SettledAllowance is the CPU time for the whole diagnosis of a run that has settled.
-const SettledAllowance = 20 * time.Second
+// Allowance bounds the CPU time that the whole diagnosis is worth, apart from a number of reruns. A slow
+// run with at most one fault can only lose operations, which are expensive to remove.
+func (s *Search) Allowance() time.Duration {
+	if s.Settled && s.ChaosFaults() <= 1 {
+		return 20 * time.Second
+	}
+	return time.Minute
+}
 
 // narrowKinds tries with only the faults of the first suspected kind, of the first two, and so on.
 func (s *Search) narrowKinds() {
