@@ -36,7 +36,7 @@ type Config struct {
 	// These are set for a rerun.
 	Listed   []sched.Decision // the only faults that its plan keeps; nil if it keeps all
 	Scenario *point.Scenario  // or nil
-	LoadEnd  time.Duration    // see [trial.Input.LoadEnd]; unlike Until, it does not change the faults before it
+	LoadEnd  time.Duration    // see [trial.Input.LoadEnd], or 0; unlike Until, it leaves the earlier faults alone
 }
 
 // configure fills in the configuration's defaults and validates it.

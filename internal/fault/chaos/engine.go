@@ -121,8 +121,8 @@ func (e *Engine) draws(topic string, index uint64) *sched.Stream {
 func (e *Engine) Run() {
 	at := e.start
 	end := e.end
-	if early := e.config.LoadEnd; e.config.repeats == nil && early < time.Duration(end-sched.Epoch) {
-		end = sched.Epoch + int64(early)
+	if early := e.config.LoadEnd; early > 0 && e.config.repeats == nil {
+		end = min(end, sched.Epoch+int64(early))
 	}
 	for index := uint64(1); ; index++ {
 		sched.Enter()

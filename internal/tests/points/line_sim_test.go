@@ -133,7 +133,7 @@ func init() {
 }
 
 func TestFaultAtALineIsSaved(t *testing.T) {
-	p := saveFailure(t, "election", `BeforeLine("line_sim_test.go:propose+6")`, ".Stall(")
+	p := saveFailure(t, "election", `before a runs "line_sim_test.go:propose+6"`, " stall ")
 	if saved := child.ReadFile(t, p.file()); !strings.Contains(saved, `before a runs "line_sim_test.go:propose+6"`) {
 		t.Errorf("the file has no step at the line:\n%s", saved)
 	}

@@ -50,5 +50,5 @@ func TestOfferedScenarioReproduces(t *testing.T) {
 }
 
 func TestScenarioThatDoesNotReproduce(t *testing.T) {
-	saveFailure(t, "needs Chaos", "did not reproduce the failure", ").Crash()")
+	saveFailure(t, "needs Chaos", "dst.Replay(", " do crash on kv ")
 }

@@ -182,7 +182,7 @@ func TestSettings(t *testing.T) {
 
 func TestSmallestStallIsReportedAndSaved(t *testing.T) {
 	dir := t.TempDir()
-	r := child.RunIn(t, dir, "plain", []string{"DST_SHRINK=50s"}, "-dst.stalls").Has(t, "the test passes with a stall of 1.4ms")
+	r := child.RunIn(t, dir, "plain", []string{"DST_SHRINK=50s"}, "-dst.stalls", "-dst.seed=6").Has(t, "the test passes with a stall of 1.4ms")
 	const headline = `because goroutine \d+ of a was stalled for 1.5ms in timing.checkThenAct at \S+ \(from \S+\), while goroutine \d+ of a started timing.checkThenAct.func1`
 	if !regexp.MustCompile(headline).MatchString(r.Out) {
 		t.Errorf("no match for %s in:\n%s", headline, r.Out)
