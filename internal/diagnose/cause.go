@@ -33,6 +33,7 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 	if e := q.firstDiskError(); e != nil {
 		c.Line = cmp.Or(c.Line, e.Line)
 	}
+	c.Line = cmp.Or(c.Line, interruptedLine(d.Evidence))
 	if len(q.failure.Stack) == 0 || c.Line != "" { // many panics at different lines have one text
 		c.Error = q.failure.LastError()
 	}
@@ -61,6 +62,18 @@ func scriptedFamilies(evidence []report.Evidence) (all point.Family) {
 		}
 	}
 	return all
+}
+
+// interruptedLine returns the line that has changed a file just before a kill whose point is required,
+// or "".
+func interruptedLine(evidence []report.Evidence) string {
+	for _, v := range evidence {
+		located := v.Topic == report.Crash && v.Proof == report.Required && !v.Vague
+		if e := firstOf(filter(v.Events, (*event.Event).Mutates)); located && e != nil {
+			return e.Line
+		}
+	}
+	return ""
 }
 
 func (q *inquiry) firstDiskError() *event.Event {

@@ -13,8 +13,9 @@ type Cause struct {
 	Faults point.Needs `json:"faults,omitempty"` // that the failure requires
 	Error  string      `json:"error,omitempty"`  // see [event.Failure.LastError]
 
-	// Line is that of the write that was lost, or of the call that the disk has failed. It identifies
-	// the point better than a file does, since one function may write many.
+	// Line is that of the write that was lost, of the call that the disk has failed, or of the update
+	// that a crash has interrupted. It identifies the point better than a file does, since one function
+	// may write many.
 	Line string `json:"line,omitempty"`
 
 	Avoidable point.Needs `json:"-"` // those of Faults that the test does not script itself
@@ -32,6 +33,10 @@ func (c *Cause) Equal(d *Cause) bool {
 // Resembles reports whether two failures with about the same message have one cause. One of them may
 // need further faults, which only prepare the others.
 func (c *Cause) Resembles(d *Cause) bool {
+	elsewhere := c.Line != "" && d.Line != "" && c.Line != d.Line
+	if elsewhere && c.Error != d.Error {
+		return false
+	}
 	own := c.Faults.Families()
 	other := d.Faults.Families()
 	nested := (own.Covers(other) || other.Covers(own)) && (own == 0) == (other == 0)

@@ -33,6 +33,7 @@ type group struct {
 type member struct {
 	seed   uint64
 	faults point.Family
+	error  string
 }
 
 // A check identifies the failures that may share a group.
@@ -133,7 +134,7 @@ func (s *Sweep) join(k check, x numbered) {
 		phrasing: s.phrasing(k, x.Cause), first: x.number,
 	}
 	if added.Add(x.Faults); !k.known {
-		added.members = []member{{x.Seed, x.Faults.All()}}
+		added.members = []member{x.member()}
 	}
 	s.groups = append(s.groups, added)
 	sameCheck := func(g *group) bool { return g.check() == k }

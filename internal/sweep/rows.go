@@ -24,9 +24,9 @@ type Finding struct {
 	Follows []event.Cause `json:",omitempty"` // the ignored failures that the minimized run still has
 }
 
-// explains reports whether a seed with some faults can have the finding's cause.
-func (f *Finding) explains(faults point.Family) bool {
-	return faults.Covers(f.Cause.Faults.Families())
+// explains reports whether a seed can have the finding's cause. A cause with a line ends in one error.
+func (f *Finding) explains(m member) bool {
+	return m.faults.Covers(f.Cause.Faults.Families()) && (f.Cause.Line == "" || f.Cause.Error == m.error)
 }
 
 // AddFinding records a finding, in place of an earlier one for the same run and failure.
@@ -116,7 +116,7 @@ func (s *Sweep) presumed(g *group) *Finding {
 	x := g.samples[0]
 	for _, f := range s.findings {
 		specific := f.Cause != nil && f.Cause.Line != "" && f.Cause.Error != ""
-		if specific && !g.Known && f.Cause.Error == x.Error && f.explains(x.Faults.All()) {
+		if specific && !g.Known && f.explains(x.member()) {
 			return f
 		}
 	}
@@ -158,7 +158,7 @@ func (g *group) divide(findings []*Finding, rowOf map[*Finding]*row) []*row {
 	for _, m := range g.members {
 		i := slices.IndexFunc(findings, func(f *Finding) bool { return f.Run == Run{Seed: m.seed} })
 		if i < 0 {
-			i = slices.IndexFunc(findings, func(f *Finding) bool { return f.explains(m.faults) })
+			i = slices.IndexFunc(findings, func(f *Finding) bool { return f.explains(m) })
 		}
 		r := parts[0]
 		if i >= 0 {

@@ -37,6 +37,8 @@ type Sample struct {
 // Later reports whether another failure of the seed came first.
 func (x Sample) Later() bool { return x.Ignore != "" }
 
+func (x Sample) member() member { return member{x.Seed, x.Faults.All(), x.Error} }
+
 // cost estimates the work of a diagnosis. Each fault adds reruns to a fixed number, and lost data
 // doubles them. It does not use times, so that each machine chooses the same seeds.
 func (x Sample) cost() float64 {
@@ -64,15 +66,21 @@ func compareBool(a, b bool) int {
 	return -1
 }
 
-// selectSamples sorts samples, and keeps the cheapest for each combination of faults.
+// selectSamples sorts samples, and keeps the cheapest for each combination of faults and error.
 func selectSamples(list []Sample) []Sample {
+	const most = 100 // errors may have values
+	type combination struct {
+		faults point.Family
+		error  string
+	}
 	slices.SortStableFunc(list, compareSamples)
-	counts := map[point.Family]int{}
-	return slices.DeleteFunc(list, func(x Sample) bool {
-		faults := x.Faults.All().Broad()
-		counts[faults]++
-		return counts[faults] > maxAttempts
+	counts := map[combination]int{}
+	list = slices.DeleteFunc(list, func(x Sample) bool {
+		c := combination{x.Faults.All().Broad(), x.Error}
+		counts[c]++
+		return counts[c] > maxAttempts
 	})
+	return list[:min(len(list), most)]
 }
 
 // addFailures adds a sample for each cause of a run. Only a run that has failed has more than one.
@@ -113,7 +121,7 @@ type Purpose int
 // The purposes, from the most urgent.
 const (
 	FirstOfMessage Purpose = iota
-	Unexplained            // the seed lacks the faults of the causes that its message has so far
+	Unexplained            // the seed lacks the faults or the error of the causes that its message has so far
 	Retry                  // the earlier seeds were not minimized far enough
 	Confirm                // the seed differs from the earlier ones, but may well have their cause
 )
@@ -157,7 +165,7 @@ func (g *group) candidate(findings []*Finding) (Candidate, bool) {
 		return Candidate{samples[0], Retry, spare}, true
 	}
 	unexplained := func(x Sample) bool {
-		return !slices.ContainsFunc(resolved, func(f *Finding) bool { return f.explains(x.Faults.All()) })
+		return !slices.ContainsFunc(resolved, func(f *Finding) bool { return f.explains(x.member()) })
 	}
 	if i := slices.IndexFunc(samples, unexplained); i >= 0 {
 		return Candidate{samples[i], Unexplained, spare}, true

@@ -67,6 +67,22 @@ func threeChecks(w *dst.World) {
 	}
 }
 
+// twoFiles rewrites two files in place, each at a line of its own.
+func twoFiles(w *dst.World) {
+	withFaults(w, func() error {
+		for _, name := range []string{"users", "orders"} {
+			if data, err := os.ReadFile("/" + name); err == nil && len(data) == 0 {
+				w.Fatalf("cannot start: the file of %s is empty", name)
+			}
+		}
+		for range time.Tick(100 * time.Millisecond) {
+			_ = os.WriteFile("/users", []byte("x"), 0o600)
+			_ = os.WriteFile("/orders", []byte("x"), 0o600)
+		}
+		return nil
+	}, dst.Crashes)
+}
+
 // fiveBugs fails in five ways without any fault.
 func fiveBugs(w *dst.World) {
 	switch w.Seed() % 5 {
@@ -111,6 +127,7 @@ func recovering(w *dst.World, needs time.Duration, polls *atomic.Int64) {
 func init() {
 	child.Tests["one message"] = func(t *testing.T) { dst.Run(t, oneMessage, dst.Seeds(40)) }
 	child.Tests["three checks"] = func(t *testing.T) { dst.Run(t, threeChecks, dst.Seeds(20)) }
+	child.Tests["two files"] = func(t *testing.T) { dst.Run(t, twoFiles, dst.Seeds(40)) }
 	child.Tests["five bugs"] = func(t *testing.T) { dst.Run(t, fiveBugs, dst.Seeds(10)) }
 	child.Tests["shifted"] = func(t *testing.T) { dst.Run(t, shifted, dst.Seeds(20)) }
 	child.Tests["consequence"] = func(t *testing.T) {
@@ -182,6 +199,13 @@ func TestRowIsSplitByFaults(t *testing.T) {
 	r := child.RunIn(t, t.TempDir(), "one message", nil, diagnosed).Has(t, "by their message alone")
 	rowsOf(t, r, 2)
 	matches(t, r, `missing +requires crash$`, `missing +requires disk-error at /index$`)
+}
+
+func TestRowIsSplitByLines(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "two files", nil, diagnosed).Has(t)
+	rowsOf(t, r, 2)
+	matches(t, r, `users is empty +requires crash$`, `orders is empty +requires crash$`)
 }
 
 func TestRowsAreJoinedByCause(t *testing.T) {
