@@ -52,7 +52,7 @@ func (h *harness) printEarly(rep, best *report.Report) {
 		return
 	}
 	if best != rep {
-		if rep.Diagnosis.Cause != nil {
+		if rep.Diagnosis.Cause != nil && rep.Seed != best.Seed {
 			h.say(h.t, fmt.Sprintf("seed %d has the cause of seed %d", rep.Seed, best.Seed))
 		}
 		return
