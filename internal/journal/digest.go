@@ -110,7 +110,7 @@ func (j *Journal) Progress(until int64, n int) string {
 		all = append(all, j.entry(i))
 	}
 	all = slices.DeleteFunc(all, func(e entry) bool { return e.At > until })
-	start := int64(sched.Epoch)
+	start := sched.Epoch
 	for _, e := range all {
 		if e.late != nil {
 			start = e.At
