@@ -33,15 +33,14 @@ func (c *Cause) Equal(d *Cause) bool {
 // Resembles reports whether two failures with about the same message have one cause. One of them may
 // need further faults, which only prepare the others.
 func (c *Cause) Resembles(d *Cause) bool {
-	elsewhere := c.Line != "" && d.Line != "" && c.Line != d.Line
-	if elsewhere && c.Error != d.Error {
-		return false
-	}
 	own := c.Faults.Families()
 	other := d.Faults.Families()
 	nested := (own.Covers(other) || other.Covers(own)) && (own == 0) == (other == 0)
 	return (nested || c.Unproven || d.Unproven) && event.Alike(c.Error, d.Error)
 }
+
+// IsElsewhere reports whether two causes have different lines.
+func (c *Cause) IsElsewhere(d *Cause) bool { return c.Line != "" && d.Line != "" && c.Line != d.Line }
 
 // String says which faults the failure requires.
 func (c *Cause) String() string {

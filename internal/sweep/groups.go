@@ -33,7 +33,7 @@ type group struct {
 type member struct {
 	seed   uint64
 	faults point.Family
-	error  string
+	words  string // see wordsOf
 }
 
 // A check identifies the failures that may share a group.
@@ -193,4 +193,9 @@ func (s *Sweep) Suspects(c event.Cause) []string {
 		return nil
 	}
 	return s.groupOf(c).Suspects(s.Passing)
+}
+
+// wordsOf returns the wording of a cause without single letters, which are the names of nodes.
+func wordsOf(c event.Cause) string {
+	return strings.Join(slices.DeleteFunc(strings.Fields(c.Wording), func(word string) bool { return len(word) == 1 }), " ")
 }

@@ -24,9 +24,9 @@ type Finding struct {
 	Follows []event.Cause `json:",omitempty"` // the ignored failures that the minimized run still has
 }
 
-// explains reports whether a seed can have the finding's cause. A cause with a line ends in one error.
+// explains reports whether a seed can have the finding's cause. A cause with a line has one message.
 func (f *Finding) explains(m member) bool {
-	return m.faults.Covers(f.Cause.Faults.Families()) && (f.Cause.Line == "" || f.Cause.Error == m.error)
+	return m.faults.Covers(f.Cause.Faults.Families()) && (f.Cause.Line == "" || wordsOf(f.Failure) == m.words)
 }
 
 // AddFinding records a finding, in place of an earlier one for the same run and failure.
@@ -51,6 +51,7 @@ func (s *Sweep) findingsByGroup() map[event.Cause][]*Finding {
 type row struct {
 	findings []*Finding // that have shown its cause
 	groups   []*group   // from which it has seeds
+	split    bool       // another row has seeds from one of them too
 	seeds    []uint64
 	counts   report.Group     // of the groups that it has whole
 	reports  []*report.Report // the best first
@@ -63,7 +64,8 @@ func (s *Sweep) sameCause(f, g *Finding) bool {
 		return slices.ContainsFunc(later.Follows, precedes) && slices.Equal(later.Cause.Faults, first.Cause.Faults)
 	}
 	if s.nameOf(f.Failure) == s.nameOf(g.Failure) {
-		return f.Cause.Resembles(g.Cause)
+		distinct := f.Cause.IsElsewhere(g.Cause) && wordsOf(f.Failure) != wordsOf(g.Failure)
+		return f.Cause.Resembles(g.Cause) && !distinct
 	}
 	return f.Cause.Equal(g.Cause) || follows(f, g) || follows(g, f)
 }
@@ -88,6 +90,7 @@ func (s *Sweep) rows() []*row {
 		parts := g.divide(own, rowOf)
 		for _, r := range parts {
 			use(r).groups = append(r.groups, g)
+			r.split = r.split || len(parts) > 1
 		}
 		if len(parts) == 1 {
 			parts[0].counts.Merge(g.Group)
@@ -116,7 +119,7 @@ func (s *Sweep) presumed(g *group) *Finding {
 	x := g.samples[0]
 	for _, f := range s.findings {
 		specific := f.Cause != nil && f.Cause.Line != "" && f.Cause.Error != ""
-		if specific && !g.Known && f.explains(x.member()) {
+		if specific && !g.Known && f.Cause.Error == x.Error && x.Faults.All().Covers(f.Cause.Faults.Families()) {
 			return f
 		}
 	}
@@ -294,10 +297,11 @@ func (s *Sweep) summary(r *row) report.Group {
 		}
 	}
 	for _, g := range r.groups {
-		if g == lead {
-			sum.Others = append(sum.Others, g.others()...)
-		} else {
+		switch {
+		case g != lead:
 			sum.Others = append(sum.Others, g.Message)
+		case !r.split: // or the group's other messages may be those of the other row
+			sum.Others = append(sum.Others, g.others()...)
 		}
 	}
 	sum.Others = sum.Others[:min(len(sum.Others), maxOthers)]

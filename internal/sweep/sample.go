@@ -37,7 +37,7 @@ type Sample struct {
 // Later reports whether another failure of the seed came first.
 func (x Sample) Later() bool { return x.Ignore != "" }
 
-func (x Sample) member() member { return member{x.Seed, x.Faults.All(), x.Error} }
+func (x Sample) member() member { return member{x.Seed, x.Faults.All(), wordsOf(x.Cause)} }
 
 // cost estimates the work of a diagnosis. Each fault adds reruns to a fixed number, and lost data
 // doubles them. It does not use times, so that each machine chooses the same seeds.
@@ -66,17 +66,17 @@ func compareBool(a, b bool) int {
 	return -1
 }
 
-// selectSamples sorts samples, and keeps the cheapest for each combination of faults and error.
+// selectSamples sorts samples, and keeps the cheapest for each combination of faults and words.
 func selectSamples(list []Sample) []Sample {
-	const most = 100 // errors may have values
+	const most = 100 // words may be values
 	type combination struct {
 		faults point.Family
-		error  string
+		words  string
 	}
 	slices.SortStableFunc(list, compareSamples)
 	counts := map[combination]int{}
 	list = slices.DeleteFunc(list, func(x Sample) bool {
-		c := combination{x.Faults.All().Broad(), x.Error}
+		c := combination{x.Faults.All().Broad(), wordsOf(x.Cause)}
 		counts[c]++
 		return counts[c] > maxAttempts
 	})
@@ -121,7 +121,7 @@ type Purpose int
 // The purposes, from the most urgent.
 const (
 	FirstOfMessage Purpose = iota
-	Unexplained            // the seed lacks the faults or the error of the causes that its message has so far
+	Unexplained            // the seed lacks the faults or the words of the causes that its message has so far
 	Retry                  // the earlier seeds were not minimized far enough
 	Confirm                // the seed differs from the earlier ones, but may well have their cause
 )

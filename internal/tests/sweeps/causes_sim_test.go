@@ -72,7 +72,7 @@ func twoFiles(w *dst.World) {
 	withFaults(w, func() error {
 		for _, name := range []string{"users", "orders"} {
 			if data, err := os.ReadFile("/" + name); err == nil && len(data) == 0 {
-				w.Fatalf("cannot start: the file of %s is empty", name)
+				w.Fatalf("cannot load the %s file: its content is too short", name)
 			}
 		}
 		for range time.Tick(100 * time.Millisecond) {
@@ -203,9 +203,9 @@ func TestRowIsSplitByFaults(t *testing.T) {
 
 func TestRowIsSplitByLines(t *testing.T) {
 	t.Parallel()
-	r := child.RunIn(t, t.TempDir(), "two files", nil, diagnosed).Has(t)
+	r := child.RunIn(t, t.TempDir(), "two files", nil, diagnosed).Has(t).HasNot(t, " also ")
 	rowsOf(t, r, 2)
-	matches(t, r, `users is empty +requires crash$`, `orders is empty +requires crash$`)
+	matches(t, r, `users file.* +requires crash$`, `orders file.* +requires crash$`)
 }
 
 func TestRowsAreJoinedByCause(t *testing.T) {
