@@ -81,7 +81,8 @@ func undivided(own, after gocmd.Flags) []string {
 	flags := slices.Concat(own, after)
 	given := func(name string) bool { return flags.Has(name, "dst."+name) || os.Getenv(dialect.Variable(name)) != "" }
 	part := cmp.Or(flags.Value("dst.part"), own.Value("part"), os.Getenv("DST_PART"), "1/1")
-	if part == "1/1" || given("seeds") || given("time") || given("budget") || given("seed") {
+	choosesSeeds := slices.ContainsFunc([]string{"seeds", "time", "budget", "seed"}, given)
+	if part == "1/1" || choosesSeeds {
 		return nil
 	}
 	return []string{"shard " + part + " is ignored: only the seeds of -seeds and -time are divided"}

@@ -115,6 +115,7 @@ func (q *inquiry) pointOf(family point.Family) string {
 // and a race at a line show what a fault has done, however rare that is.
 func (q *inquiry) doubtsFaults() bool {
 	return q.mayBeTiming && !slices.ContainsFunc(q.evidence, func(v report.Evidence) bool {
-		return isDecisive(&v) && (v.Topic == report.LostData || v.Topic == report.Disk || v.Topic == report.Race)
+		showsEffect := v.Topic == report.LostData || v.Topic == report.Disk || v.Topic == report.Race
+		return showsEffect && isDecisive(&v)
 	})
 }

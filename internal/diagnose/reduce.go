@@ -83,7 +83,8 @@ func (q *inquiry) minimize() {
 // hasFewFaults reports whether minimization has left some faults of Chaos that can be tested singly.
 func (q *inquiry) hasFewFaults() bool {
 	n := q.search.ChaosFaults()
-	return q.minimized && 0 < n && n < shrink.Few && !q.Failed.Opaque
+	few := 0 < n && n < shrink.Few
+	return q.minimized && few && !q.Failed.Opaque
 }
 
 // testTiming finds out whether the failure follows from its faults, or needs their exact timing too.
@@ -108,13 +109,15 @@ func (q *inquiry) reduceSchedule() error {
 	s := &q.search
 	// These searches end next to a run that passes, so a shorter wait would mislead them. A slow run
 	// cannot afford the full one.
-	if s.Slow && s.Patience > 0 && q.failure.Kind == event.TimedOut && q.failure.Waited > s.Patience {
+	hurried := s.Patience > 0 && q.failure.Kind == event.TimedOut && q.failure.Waited > s.Patience
+	if s.Slow && hurried {
 		return nil
 	}
 	patience := s.Patience
 	s.Patience = 0
 	defer func() { s.Patience = patience }()
-	if q.scheduleMatters() && q.narrowSchedule() || shrink.Stalled(s.Made) > 0 && !q.drawn() {
+	narrowed := q.scheduleMatters() && q.narrowSchedule()
+	if narrowed || shrink.Stalled(s.Made) > 0 && !q.drawn() {
 		s.ShortenStalls()
 		s.Expired = s.Expired && !s.Settled
 		return q.recordMinimized()

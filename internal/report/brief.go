@@ -18,6 +18,10 @@ const briefWidth = 88
 func brief(message string, others []string) string {
 	const leading, following = 3, 3
 	words := strings.Fields(text.OneLine(message))
+	whole := strings.Join(words, " ")
+	if utf8.RuneCountInString(whole) <= briefWidth {
+		return whole
+	}
 	shown := make([]bool, len(words))
 	render := func() string {
 		var parts []string
@@ -60,8 +64,7 @@ func brief(message string, others []string) string {
 			break
 		}
 	}
-	whole := strings.Join(words, " ")
-	if utf8.RuneCountInString(whole) <= briefWidth || !shown[0] {
+	if !shown[0] { // the first word is too long
 		return text.Shorten(whole, briefWidth)
 	}
 	return render()
@@ -69,8 +72,9 @@ func brief(message string, others []string) string {
 
 // commonStart returns the number of leading words in which two messages differ at most in values.
 func commonStart(a, b []string) int {
+	alike := func(x, y string) bool { return x == y || isValue(x) && isValue(y) }
 	n := 0
-	for n < min(len(a), len(b)) && (a[n] == b[n] || isValue(a[n]) && isValue(b[n])) {
+	for n < min(len(a), len(b)) && alike(a[n], b[n]) {
 		n++
 	}
 	return n

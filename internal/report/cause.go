@@ -27,7 +27,8 @@ type Cause struct {
 // Equal reports whether two failures have one cause, whatever their messages are.
 func (c *Cause) Equal(d *Cause) bool {
 	sameLine := c.Line != "" && c.Line == d.Line && c.Faults.Families() == d.Faults.Families()
-	return c.Error != "" && c.Error == d.Error && (sameLine || slices.Equal(c.Faults, d.Faults))
+	sameError := c.Error != "" && c.Error == d.Error
+	return sameError && (sameLine || slices.Equal(c.Faults, d.Faults))
 }
 
 // Resembles reports whether two failures with about the same message have one cause. One of them may

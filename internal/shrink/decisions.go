@@ -43,6 +43,13 @@ func Only(p sched.Plan, c sched.Choice, keep []sched.Decision) sched.Plan {
 	return p
 }
 
+// withAll returns p with every decision of kind c that a run makes.
+func withAll(p sched.Plan, c sched.Choice) sched.Plan {
+	p = Only(p, c, nil)
+	p.KeepAll(c, true)
+	return p
+}
+
 // Kinds returns the kinds of decisions in a run, starting with faults and ending with timing.
 func Kinds(made []sched.Decision) []sched.Choice {
 	all := []sched.Choice{

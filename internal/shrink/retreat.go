@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event/trial"
-	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -48,9 +47,5 @@ func (s *Search) Brief() (v Variant, ok bool) {
 // Input returns the request for the variant, without the steps that its plan leaves out.
 func (v Variant) Input() trial.Input {
 	taken := v.Scenario.Taken(&v.Plan)
-	in := trial.Input{Plan: taken.Plan(v.Plan), Scenario: taken}
-	if taken == nil {
-		in.Scenario = new(point.Scenario) // not that of the search
-	}
-	return in
+	return trial.Input{Plan: taken.Plan(v.Plan), Scenario: taken}
 }

@@ -151,8 +151,7 @@ func (w *writer) try(drafts []draft) bool {
 
 // redrawPower returns a plan under which power losses have their nth other outcome.
 func redrawPower(p sched.Plan, n uint64) sched.Plan {
-	p = Only(p, sched.ChoosePower, nil)
-	p.KeepAll(sched.ChoosePower, true)
+	p = withAll(p, sched.ChoosePower)
 	p.Salt += n
 	return p
 }
@@ -247,8 +246,7 @@ func Variation(p sched.Plan, s *point.Scenario, n int) (*sched.Plan, *point.Scen
 		p.Calm, p.Deviations, kinds = nil, nil, append(kinds, sched.ChooseStall)
 	}
 	for _, c := range kinds {
-		p = Only(p, c, nil)
-		p.KeepAll(c, true)
+		p = withAll(p, c)
 	}
 	varied := &point.Scenario{Steps: slices.Clone(s.Steps), Chaos: s.Chaos}
 	for i := range varied.Steps {

@@ -20,16 +20,13 @@ func (s *Search) timings() uint64 {
 	return cheap
 }
 
-// retimed returns p with its nth other schedule, and with latencies that are drawn anew.
+// retimed returns p with its nth other schedule, and with random latencies.
 func retimed(p sched.Plan, n uint64) sched.Plan {
 	p.Salt += n
 	p.Calm = nil
 	p.Deviations = nil
-	for _, c := range []sched.Choice{sched.ChooseLatency, sched.ChooseTime} {
-		p = Only(p, c, nil)
-		p.KeepAll(c, true)
-	}
-	return p
+	p = withAll(p, sched.ChooseLatency)
+	return withAll(p, sched.ChooseTime)
 }
 
 // RemoveShifter looks for a fault of Chaos without which the run fails under another timing. It adopts
@@ -48,7 +45,7 @@ func (s *Search) RemoveShifter() (found bool) {
 	return found
 }
 
-// Recurs reports whether the smallest run also fails if all that follows its faults is drawn anew, or
+// Recurs reports whether the smallest run also fails in a random continuation after its faults, or
 // under another timing from its start. Those faults have ended by a given time.
 func (s *Search) Recurs(ended time.Duration) (found bool) {
 	s.countAs("timings", func() {

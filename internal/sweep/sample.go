@@ -26,6 +26,7 @@ type Sample struct {
 	Seed    uint64
 	Cause   event.Cause
 	Message string
+	Words   string // see wordsOf
 	Error   string // see [event.Failure.LastError]
 	Verdict report.Verdict
 	Faults  trial.Faults
@@ -37,7 +38,7 @@ type Sample struct {
 // Later reports whether another failure of the seed came first.
 func (x Sample) Later() bool { return x.Ignore != "" }
 
-func (x Sample) member() member { return member{x.Seed, x.Faults.All(), wordsOf(x.Cause)} }
+func (x Sample) member() member { return member{x.Seed, x.Faults.All(), x.Words} }
 
 // cost estimates the work of a diagnosis. Each fault adds reruns to a fixed number, and lost data
 // doubles them. It does not use times, so that each machine chooses the same seeds.
@@ -76,7 +77,7 @@ func selectSamples(list []Sample) []Sample {
 	slices.SortStableFunc(list, compareSamples)
 	counts := map[combination]int{}
 	list = slices.DeleteFunc(list, func(x Sample) bool {
-		c := combination{x.Faults.All().Broad(), wordsOf(x.Cause)}
+		c := combination{x.Faults.All().Broad(), x.Words}
 		counts[c]++
 		return counts[c] > maxAttempts
 	})
@@ -91,8 +92,9 @@ func (s *Sweep) addFailures(r *Result) {
 		if !causes.Add(f) || !counts {
 			continue
 		}
+		cause := f.Cause()
 		s.add(entry{Failed: &Sample{
-			Seed: r.Run.Seed, Cause: f.Cause(), Message: text.FirstLine(f.Message), Error: f.LastError(),
+			Seed: r.Run.Seed, Cause: cause, Words: wordsOf(cause), Message: text.FirstLine(f.Message), Error: f.LastError(),
 			Verdict: r.Run.Verdict, Faults: r.Faults, Steps: r.Run.Steps, Took: r.Took, Ignore: Ignoring(r.Run.Failures[:i]),
 		}})
 	}

@@ -31,12 +31,11 @@ type account struct {
 	seeds     time.Duration // the sum of their real times
 	real, cpu time.Duration // of the diagnoses
 	optional  time.Duration // the part of cpu that counts against optionalCPU
-	diagnosed time.Time     // when the latest diagnosis ended, or zero
 
 	// These fields are for -dst.budget.
 	base     time.Duration // the difference between Pool.CPU and the sweep's CPU time
 	roundCPU time.Duration // the sweep's, when its seeds last began
-	checked  time.Time     // by seedsHaveBudget
+	checked  time.Time     // by diagnosesAreDue
 }
 
 // expectedCost estimates the CPU time of a diagnosis from that of its run. Reruns of a very slow one
@@ -62,8 +61,7 @@ func (h *harness) charged(p sweep.Purpose, f func()) {
 	before := h.used()
 	f()
 	cpu := h.used() - before
-	a.diagnosed = time.Now()
-	a.real += a.diagnosed.Sub(start)
+	a.real += time.Since(start)
 	a.cpu += cpu
 	if isOptional(p) {
 		a.optional += cpu
@@ -106,7 +104,7 @@ func (h *harness) budget(run, others time.Duration) diagnose.Budget {
 	switch {
 	case b.Time > 0 && (b.CPU > 0 || !limitsCPU):
 		return b
-	case a.diagnosed.IsZero() && left > 0 && h.timeLeft() > fixedRuns*run:
+	case a.real == 0 && left > 0 && h.timeLeft() > fixedRuns*run:
 		return diagnose.Budget{Time: 1} // the first failure at least gets its page
 	}
 	return diagnose.Budget{}

@@ -105,7 +105,10 @@ func (h *harness) reportFailure(t *testing.T, r *run) {
 		h.say(t, rep.Announcement())
 	}
 	if r.file != nil || first && !h.sweeping() {
-		others := expectedCost(r.result.Took) * time.Duration(min(s.Left().Len(), 1)) //nolint:gosec // 0 or 1
+		var others time.Duration
+		if len(s.Left()) > 0 { // a seed may fail too
+			others = expectedCost(r.result.Took)
+		}
 		budget := h.budget(r.result.Took, others)
 		h.charged(sweep.FirstOfMessage, func() { h.explain(t, r, rep, budget) })
 	}

@@ -146,7 +146,7 @@ func (h *harness) replaySource(r *run, d *diagnose.Result) []string {
 	}
 	in := d.Brief.Input()
 	f := saved.Failure{Seed: r.Seed}
-	if f.Set(in.Plan, in.Scenario.Taken(in.Plan), h.request(r.input).Mode, d.Failure.Message) != nil {
+	if f.Set(in.Plan, in.Scenario, h.request(r.input).Mode, d.Failure.Message) != nil {
 		return nil
 	}
 	return f.Source()
