@@ -155,6 +155,7 @@ func (w *World) conclude(err error) {
 	excess := hook.Of(w.sw).ExcessOf(err)
 	w.out.Livelock = excess.Steps
 	w.out.Busy = excess.Pace
+	w.out.Hurried = w.out.Hurried || excess.Pace && w.request.Patience > 0
 	w.out.PeakPace = hook.Of(w.sw).PeakPace(w.sw)
 	w.out.LastPace = excess.Last
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned

@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"time"
@@ -134,8 +135,12 @@ func trimStack(pc []uintptr) []uintptr {
 
 // excessOf describes a result of [World.Run] that is a [ResourceError] or a [SpinError].
 func excessOf(err error) hook.Excess {
-	if e, ok := errors.AsType[*ResourceError](err); ok && e.excess != nil {
-		return *e.excess
+	if e, ok := errors.AsType[*ResourceError](err); ok {
+		excess := *cmp.Or(e.excess, new(hook.Excess))
+		if e.user != nil && e.user.id != 0 {
+			excess.Host = e.user.name
+		}
+		return excess
 	}
 	if e, ok := errors.AsType[*SpinError](err); ok && e.excess != nil {
 		return *e.excess

@@ -97,7 +97,7 @@ func Diagnose(c Case) (*Result, error) {
 	q.search = shrink.Search{
 		Rerunner: c.Runs, Progress: c.Progress, Extent: trial.ToFailure, Timeout: max(timeout, 10*time.Since(start)),
 		Patience: patience, Suspects: c.Suspects,
-		Slow:   len(c.Failed.Binaries) > 0 || c.Failed.Steps() > ManySteps,
+		Slow:   len(c.Failed.Binaries) > 0 || c.Failed.Steps() > ManySteps || c.Failed.RanAway(),
 		Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
 	}
 	if first.BodySteps == 0 {
@@ -149,12 +149,14 @@ func (q *inquiry) result(d *report.Diagnosis) *Result {
 // brief returns a run with the failure whose plan is short, or else the minimized run.
 func (q *inquiry) brief() shrink.Variant {
 	s := &q.search
+	smallest := shrink.Variant{Plan: s.Plan, Scenario: s.Scenario}
 	v, ok := s.Brief()
-	if ok && q.failure.Kind == event.TimedOut && s.Patience > 0 { // it has yet to fail after the full wait
-		ok = s.Fails(q.Runs.Run(trial.Request{Input: v.Input()}).Summary())
+	if !ok || v.Input().Key() == smallest.Input().Key() || q.shown.Livelock {
+		return smallest
 	}
-	if !ok {
-		return shrink.Variant{Plan: s.Plan, Scenario: s.Scenario}
+	unconfirmed := q.failure.Kind == event.TimedOut && s.Patience > 0
+	if unconfirmed && !s.Fails(q.Runs.Run(trial.Request{Input: v.Input()}).Summary()) {
+		return smallest
 	}
 	return v
 }

@@ -13,13 +13,15 @@ import (
 // 0 if the failure shows only after the full wait.
 func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 	const leastWait = 5 * time.Second
+	const fullWait = 1000 * time.Hour // it still saves the experiments on a livelock
 	usual := shrink.PatienceFactor * max(c.Waited, c.Failed.LongestWait, leastWait)
 	original := shrink.Search{Target: c.Failed.Summary()}
-	for _, patience := range []time.Duration{usual, shrink.PatienceFactor * usual, 0} {
+	for _, patience := range []time.Duration{usual, shrink.PatienceFactor * usual, fullWait, 0} {
 		in := trial.Input{Plan: c.Plan, Scenario: c.Scenario, Patience: patience}
 		o := c.Runs.Run(trial.Request{Input: in, Record: trial.Record{Decisions: true}})
 		same := len(o.Failures) > 0 && o.Fingerprint() == c.Failed.Fingerprint()
-		if same || o.Hurried && original.Fails(o.Summary()) {
+		mayDiffer := o.Hurried || c.Failed.RanAway()
+		if same || mayDiffer && original.Fails(o.Summary()) {
 			return o, patience, nil
 		}
 		if !o.Hurried {
@@ -42,7 +44,7 @@ func (q *inquiry) reduce() error {
 			return err
 		}
 		needed := 2 * q.shown.LongestWait
-		if needed <= s.Patience { // the run has another failure in the end
+		if needed <= s.Patience { // the run has another failure in the end, or was only busy
 			needed = 0
 		}
 		q.allow(scheduleShare, s.Runs+timingRuns)
@@ -110,7 +112,7 @@ func (q *inquiry) reduceSchedule() error {
 	// These searches end next to a run that passes, so a shorter wait would mislead them. A slow run
 	// cannot afford the full one.
 	hurried := s.Patience > 0 && q.failure.Kind == event.TimedOut && q.failure.Waited > s.Patience
-	if s.Slow && hurried {
+	if s.Slow && hurried || q.shown.RanAway() {
 		return nil
 	}
 	patience := s.Patience

@@ -27,10 +27,8 @@ const (
 	ToolError   FailureKind = "error"      // dst was misused, or could not do what was requested
 )
 
-// Repeats reports whether reruns of a seed have such a failure again, at a bearable cost.
-func (k FailureKind) Repeats() bool {
-	return k != Race && k != Divergence && k != ToolError && k != Runaway
-}
+// Repeats reports whether reruns of a seed have such a failure again.
+func (k FailureKind) Repeats() bool { return k != Race && k != Divergence && k != ToolError }
 
 // Spin is the Name of a [Runaway] failure whose Stack is in a loop that never blocks.
 const Spin = "spin"

@@ -38,6 +38,15 @@ type Sample struct {
 // Later reports whether another failure of the seed came first.
 func (x Sample) Later() bool { return x.Ignore != "" }
 
+// isDiagnosable reports whether reruns can explain the failure. Those of a runaway are worth their cost
+// only if they can remove faults.
+func (x Sample) isDiagnosable() bool {
+	if x.Cause.Kind == event.Runaway && x.Faults.Total == 0 {
+		return false
+	}
+	return x.Verdict == report.Failed && x.Cause.Kind.Repeats()
+}
+
 func (x Sample) member() member { return member{x.Seed, x.Faults.All(), x.Words} }
 
 // cost estimates the work of a diagnosis. Each fault adds reruns to a fixed number, and lost data
@@ -154,7 +163,7 @@ func (g *group) candidate(findings []*Finding) (Candidate, bool) {
 		return slices.ContainsFunc(findings, func(f *Finding) bool { return f.Run == Run{Seed: x.Seed} })
 	}
 	samples := slices.DeleteFunc(slices.Clone(g.samples), func(x Sample) bool {
-		return x.Verdict != report.Failed || !x.Cause.Kind.Repeats() || tried(x)
+		return !x.isDiagnosable() || tried(x)
 	})
 	resolved := slices.DeleteFunc(slices.Clone(findings), func(f *Finding) bool { return f.Cause == nil })
 	spare := len(samples) > 1 && len(findings)+1 < maxAttempts

@@ -42,6 +42,7 @@ type Result struct {
 	Took        time.Duration
 	BodySteps   uint64        `json:",omitzero"` // see [trial.Facts]
 	LongestWait time.Duration `json:",omitzero"` // likewise
+	Busy        bool          `json:",omitzero"` // likewise
 	Output      []byte        `json:",omitzero"` // that the worker printed
 	Announced   bool          `json:",omitzero"` // the worker has shown the failure to the user
 	CutOff      string        `json:",omitzero"` // if the seed has outlasted -dst.time, how far it came

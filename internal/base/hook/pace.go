@@ -12,6 +12,7 @@ type Pace struct {
 type Excess struct {
 	Pace    bool     // it has exceeded that, and no limit
 	Steps   bool     // it has made too many steps, in either sense
+	Host    string   // that has used the most, or ""
 	Last    Pace     // of the last steps if so
 	Samples []Sample // of those steps or of a spin; otherwise one for the place that has used the most
 }

@@ -51,7 +51,8 @@ type Settler struct {
 	Seeds   uint64     // that the test runs by default
 	Tool    bool       // a tool such as dst hunt has supplied the test, and judges exits and loops itself
 
-	norm *norm // nil until a run is suspected of a livelock
+	norm      *norm                 // nil until a run is suspected of a livelock
+	livelocks map[controlKey]uint64 // see NoteLivelock
 
 	seed     uint64 // the latest; each rerun of its diagnosis needs the same control runs
 	controls map[controlKey]evidence
@@ -141,6 +142,9 @@ func (h *hearing) hear() (name string, next *trial.Input) {
 }
 
 func (h *hearing) conclude() *trial.Outcome {
+	if h.run.Busy && h.suspect != nil {
+		h.NoteLivelock(h.run.seed, h.first, h.run.steps)
+	}
 	if !h.out.Failed() {
 		for _, n := range h.setAside {
 			h.out.Notices.Add(n)

@@ -71,6 +71,12 @@ var examples = []example{{
 	appeal: "busy run", name: "stopped again as a livelock",
 	in: watchedAt(usual), run: busy, setup: suspected,
 }, {
+	appeal: "busy run", name: "in a rerun without patience for experiments",
+	in: trial.Input{Watch: trial.Watch{Pace: usual}, Patience: time.Minute}, run: busy,
+}, {
+	appeal: "busy run", name: "a worker has made the experiments",
+	in: watchedAt(usual), run: busy, setup: func(h *hearing) { h.NoteLivelock(busy.seed, h.first, busy.steps) },
+}, {
 	appeal: "idle loop", name: "fewer steps in less time",
 	in: trial.Input{Watch: trial.Watch{Steps: 5_000_000}}, run: inFull, setup: suspected, control: bodySteps(1_000_000),
 	want: new(watchedAt(usual)),

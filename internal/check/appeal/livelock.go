@@ -103,10 +103,27 @@ func (h *hearing) measureNorm() *norm {
 	return &norm{peak: peaks[firstSeeds/2], steps: steps[firstSeeds/2]}
 }
 
+// NoteLivelock records that the appeals of an input, perhaps in another process, have ended with a run
+// that was stopped for its pace after so many steps. Their experiments are then not repeated.
+func (s *Settler) NoteLivelock(seed uint64, in trial.Input, steps uint64) {
+	if s.livelocks == nil {
+		s.livelocks = map[controlKey]uint64{}
+	}
+	s.livelocks[controlKey{seed, in.Key()}] = steps
+}
+
+// doubtsLivelock reports whether the latest run was stopped for its pace, and needs experiments.
+func (h *hearing) doubtsLivelock() bool {
+	if !h.run.Busy || h.suspect != nil || h.in.Patience > 0 {
+		return false
+	}
+	return h.livelocks[controlKey{h.run.seed, h.first.Key()}] != h.run.steps
+}
+
 // shortIntervals allows a higher pace to a run that is only periodic, as with frequent heartbeats: it
 // slows down if its pauses last longer, and no fault has made it busy. A livelock may still follow.
 func shortIntervals(h *hearing) *trial.Input {
-	if !h.run.Busy || h.suspect != nil || h.in.Tidy {
+	if !h.doubtsLivelock() || h.in.Tidy {
 		return nil
 	}
 	pace := h.in.Watch.Pace
@@ -131,7 +148,7 @@ func shortIntervals(h *hearing) *trial.Input {
 
 // busyRun lets a run that was stopped for its pace go on, up to a limit on its steps.
 func busyRun(h *hearing) *trial.Input {
-	if !h.run.Busy || h.suspect != nil {
+	if !h.doubtsLivelock() {
 		return nil
 	}
 	h.suspect = &suspect{h.run, h.in.Watch.Pace}

@@ -62,6 +62,18 @@ func busyLines(samples []hook.Sample) (lines []busyLine) {
 	return lines
 }
 
+// loopLine returns a line that stands for the loop in any run. Several lines of a loop are about equally
+// busy, and it is chance which of them leads.
+func loopLine(lines []busyLine) event.Frame {
+	var busiest []event.Frame
+	for _, l := range lines {
+		if 10*l.steps >= 9*lines[0].steps {
+			busiest = append(busiest, l.stack[0])
+		}
+	}
+	return slices.MinFunc(busiest, func(a, b event.Frame) int { return cmp.Compare(a.String(), b.String()) })
+}
+
 func (l busyLine) String() string {
 	who := "host " + l.host
 	if l.host == "" {
@@ -132,6 +144,7 @@ func LocateExcess(f event.Failure, excess hook.Excess, watch trial.Watch, out *t
 		f.Stack = lines[0].stack
 	}
 	if !excess.Steps {
+		f.Host = excess.Host
 		return f
 	}
 	f.Former = f.Message
@@ -151,6 +164,10 @@ func LocateExcess(f event.Failure, excess hook.Excess, watch trial.Watch, out *t
 	f.Name = "livelock"
 	f.Host = lines[0].host
 	f.Place = lines[0].stack[0]
+	if watch != (trial.Watch{}) { // a hunt has none, and its baselines hold the message
+		f.Place = loopLine(lines)
+		f.Brief = "livelock in " + f.Place.Func()
+	}
 	f.Message = fmt.Sprintf("livelock: %v: %s", lines[0], f.Message)
 	var detail strings.Builder
 	for _, l := range lines[:min(len(lines), shownLines)] {

@@ -27,8 +27,8 @@ type Input struct {
 	From     time.Duration
 	Mutation Mutation
 
-	// Patience, if not 0, makes a check fail once it has waited this long. Until then the run is the
-	// same as without it.
+	// Patience, if not 0, makes a check fail once it has waited this long, and a run that is too busy
+	// fail without the experiments that tell a livelock from work. Until then the run is the same.
 	Patience time.Duration `json:",omitempty"`
 
 	// Paste, if set, replaces its call of Chaos as the lines of its Source would. A step without a

@@ -53,7 +53,7 @@ type Facts struct {
 	BodySteps uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
 
 	LongestWait time.Duration // of a check, apart from one that ran out of time
-	Hurried     bool          // a check has failed early, because of Input.Patience
+	Hurried     bool          // the run has failed early, because of Input.Patience
 	Cluster     bool          // package cluster, and not the test, calls Chaos
 
 	PeakPace uint64    // the most steps in a window of Input.Watch

@@ -253,6 +253,12 @@ func (o *Outcome) Repeats() bool {
 	return o.Failures[0].Kind.Repeats() && !slices.ContainsFunc(o.Failures, spoils)
 }
 
+// RanAway reports whether a livelock, a spin or a resource limit has ended the run. Its reruns are
+// slow, and those that real time ends stop at different steps.
+func (o *Outcome) RanAway() bool {
+	return o.Runaway || slices.ContainsFunc(o.Failures, func(f event.Failure) bool { return f.Kind == event.Runaway })
+}
+
 // CutShort reports whether a known failure ended the run before all of its checks were made.
 func (o *Outcome) CutShort() bool { return o.Known && !o.Returned }
 

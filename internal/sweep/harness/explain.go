@@ -8,6 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/rerun"
@@ -72,7 +73,9 @@ func (h *harness) suggestSetAside(rep *report.Report) {
 	if c := rep.Diagnosis.Cause; c != nil && len(c.Avoidable) > 0 && !c.Unproven {
 		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.avoid="+c.Avoidable.Narrowest().String()))
 	}
-	if pattern := report.KnownPattern(h.sweep.Messages(rep)); pattern != "" {
+	f := rep.Failures[0]
+	exceedsLimit := f.Kind == event.Runaway && f.Name == "" // see trial.Outcome.IsKnown
+	if pattern := report.KnownPattern(h.sweep.Messages(rep)); pattern != "" && !exceedsLimit {
 		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.known="+pattern))
 	}
 }
@@ -94,7 +97,8 @@ func (h *harness) progress(r *run) func(reruns, faults int) {
 
 // diagnose adds a diagnosis of about so many lines to a report. It returns nil if there is none.
 func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, lines int) *diagnose.Result {
-	if budget.Time == 0 || r.out.Runaway || !r.out.Repeats() {
+	tooSlow := r.out.RanAway() && (r.out.Faults.Total == 0 || h.opts.Tool != nil) // for what reruns could tell
+	if budget.Time == 0 || tooSlow || !r.out.Repeats() {
 		return nil
 	}
 	h.sweep.Enter(sweep.Diagnosing)

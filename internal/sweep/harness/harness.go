@@ -335,6 +335,9 @@ func (h *harness) nextSeed() {
 		h.cutOff = remote
 		return
 	}
+	if remote != nil && remote.Busy {
+		h.appeals.NoteLivelock(seed, h.request(in), remote.Run.Steps)
+	}
 	if remote != nil && h.isOldNews(remote) {
 		h.end(remote)
 		before := h.state.get()
@@ -377,7 +380,9 @@ func (h *harness) nextSeed() {
 // isOldNews reports whether a seed that has failed in a worker is too slow to run again only for its
 // report file, since an earlier seed has had its message.
 func (h *harness) isOldNews(r *sweep.Result) bool {
-	repeats := !slices.ContainsFunc(r.Run.Failures, func(f event.Failure) bool { return !f.Kind.Repeats() })
+	// A run beyond a limit may have to end the sweep.
+	special := func(f event.Failure) bool { return !f.Kind.Repeats() || f.Kind == event.Runaway && !r.Busy }
+	repeats := !slices.ContainsFunc(r.Run.Failures, special)
 	if r.Run.Verdict != report.Failed || r.Run.Steps <= diagnose.ManySteps || !repeats || h.opts.Tool != nil {
 		return false
 	}

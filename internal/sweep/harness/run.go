@@ -283,6 +283,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Points: points, Faults: o.Faults, Took: time.Since(start)}
 	r.result.BodySteps = o.BodySteps
 	r.result.LongestWait = o.LongestWait
+	r.result.Busy = o.Busy
 	if !h.fuzzing { // see noticeUncounted
 		r.result.Notices = o.Notices
 	}

@@ -1,0 +1,86 @@
+//go:build dst
+
+package sweeps
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/tests/child"
+)
+
+// afterCrashes runs a store that calls resume with the number of its earlier crashes. The first five
+// seeds have none, since they set the usual pace.
+func afterCrashes(resume func(crashes int) error) func(*testing.T) {
+	main := func() error {
+		boots, _ := os.ReadFile("/boots") // it is missing at first
+		if err := os.WriteFile("/boots", append(boots, 'x'), 0o600); err != nil {
+			return err
+		}
+		if len(boots) > 0 {
+			time.Sleep(6 * time.Second) // until the faults have ended
+			_ = resume(len(boots))
+		}
+		return idle()
+	}
+	return func(t *testing.T) {
+		t.Helper()
+		dst.Run(t, func(w *dst.World) {
+			if w.Seed() > 5 {
+				withFaults(w, main, dst.Crashes)
+				time.Sleep(20 * time.Second)
+			}
+		}, dst.Seeds(8))
+	}
+}
+
+func hoard(int) error {
+	var kept [][]byte
+	for len(kept) < 1<<20 {
+		kept = append(kept, make([]byte, 1<<20))
+		_ = work(100)
+	}
+	return nil
+}
+
+func init() {
+	child.Tests["livelock after crash"] = afterCrashes(func(int) error { return spinForASecond() })
+	child.Tests["memory after crash"] = afterCrashes(hoard)
+	child.Tests["work, then livelock"] = afterCrashes(func(crashes int) error {
+		end := time.Now().Add(time.Second)
+		for n := 0; crashes == 1 && n < 700 || crashes > 1 && time.Now().Before(end); n++ {
+			_ = work(1000)
+		}
+		return nil
+	})
+}
+
+func TestLivelockIsDiagnosed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("its runs are slow")
+	}
+	dir := t.TempDir()
+	child.RunIn(t, dir, "livelock after crash", nil, diagnosed, "-dst.v").Has(t, "because store crashed", "->1 others", "-dst.avoid=crash")
+	child.RunIn(t, dir, "livelock after crash", nil, "-dst.seeds=kept").Has(t, "livelock: host store is busy")
+}
+
+// After one crash the store is as busy, but it gets work done.
+func TestLivelockIsNotMinimizedToWork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("its runs are slow")
+	}
+	child.RunIn(t, t.TempDir(), "work, then livelock", nil, diagnosed, "-dst.v").Has(t, "livelock: host store", "->2 others")
+}
+
+func TestExceededLimitIsDiagnosed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("its runs are slow")
+	}
+	dir := t.TempDir()
+	env := []string{"DST_LIMITS=memory=64MiB"}
+	r := child.RunIn(t, dir, "memory after crash", env, diagnosed).Has(t, "because store crashed", "-dst.avoid=crash")
+	r.HasNot(t, "-dst.known") // it does not apply to limits
+	child.RunIn(t, dir, "memory after crash", env, "-dst.seeds=kept").Has(t, "exceeded the memory limit")
+}
