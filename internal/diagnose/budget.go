@@ -14,12 +14,16 @@ type Budget struct {
 	// the machine. Runs that spare cores make ahead of need count only once they are needed.
 	CPU time.Duration
 
-	// Spare is set if another seed has the same failure, or more seeds follow. That is likelier to help than a long search.
-	Spare bool
+	Spare bool // another seed with the same failure can follow, which is likelier to help than a long search
+	Tight bool // the time may not suffice for the diagnoses that follow
 }
 
-func (b Budget) searchRuns() int {
-	if b.Spare {
+// fruitlessRuns returns the value of [shrink.Limit.Fruitless].
+func (b Budget) fruitlessRuns() int {
+	switch {
+	case b.Spare:
+		return searchRuns / 6
+	case b.Tight:
 		return searchRuns / 2
 	}
 	return searchRuns
@@ -45,13 +49,24 @@ const (
 	scheduleShare = 8.0 / 9
 )
 
+// yields reports whether the search has given up on a slow run, and other seeds can use the time better.
+func (q *inquiry) yields() bool {
+	return q.search.Slow && q.search.Expired && !q.minimized && (q.Budget.Spare || q.Budget.Tight)
+}
+
 func (q *inquiry) allowance() time.Duration {
+	if q.yields() {
+		return 0
+	}
 	return min(max(allowanceRuns*q.cost, minAllowance), q.search.Allowance())
 }
 
 // allow begins a phase that lasts until a share of the budget is spent, and the diagnosis has made a
 // number of reruns.
 func (q *inquiry) allow(share float64, runs int) {
+	if q.yields() {
+		runs = min(runs, q.search.Runs+1)
+	}
 	part := func(d time.Duration) time.Duration { return time.Duration(share * float64(d)) }
 	q.search.Limit = shrink.Limit{Deadline: q.start.Add(part(q.Budget.Time)), Allowance: part(q.allowance()), Runs: runs, CPU: part(q.Budget.CPU)}
 }

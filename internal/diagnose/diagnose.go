@@ -96,7 +96,7 @@ func Diagnose(c Case) (*Result, error) {
 	target := first.Summary()
 	q.search = shrink.Search{
 		Rerunner: c.Runs, Progress: c.Progress, Extent: trial.ToFailure, Timeout: max(timeout, 10*time.Since(start)),
-		Patience: patience, Suspects: c.Suspects,
+		Patience: patience, Suspects: c.Suspects, Frugal: c.Budget.Tight,
 		Slow:   len(c.Failed.Binaries) > 0 || c.Failed.Steps() > ManySteps || c.Failed.RanAway(),
 		Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
 	}

@@ -13,8 +13,12 @@ import (
 // 0 if the failure shows only after the full wait.
 func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 	const leastWait = 5 * time.Second
+	const leastSaving = 6             // the factor that is worth the risk of minimizing to a run that is only slow
 	const fullWait = 1000 * time.Hour // it still saves the experiments on a livelock
 	usual := shrink.PatienceFactor * max(c.Waited, c.Failed.LongestWait, leastWait)
+	if own := c.Failed.Failures[0].Waited; own <= leastSaving*usual {
+		usual = max(usual, own+time.Second)
+	}
 	original := shrink.Search{Target: c.Failed.Summary()}
 	for _, patience := range []time.Duration{usual, shrink.PatienceFactor * usual, fullWait, 0} {
 		in := trial.Input{Plan: c.Plan, Scenario: c.Scenario, Patience: patience}
@@ -47,6 +51,7 @@ func (q *inquiry) reduce() error {
 		if needed <= s.Patience { // the run has another failure in the end, or was only busy
 			needed = 0
 		}
+		s.Expired = false
 		q.allow(scheduleShare, s.Runs+timingRuns)
 		s.Retreat(shrink.Variant{Plan: *q.Plan, Scenario: q.Scenario}, needed)
 	}
@@ -59,7 +64,8 @@ func (q *inquiry) reduce() error {
 func (q *inquiry) minimize() {
 	s := &q.search
 	s.Expired = false
-	q.allow(searchShare, q.Budget.searchRuns())
+	q.allow(searchShare, searchRuns)
+	s.Limit.Fruitless = q.Budget.fruitlessRuns()
 	// A hunt needs the kind of a failure more than a smaller run.
 	hunted := q.Failed.Clock != nil && s.Faults() == 0
 	if hunted {

@@ -54,14 +54,21 @@ func (s *Search) settle() {
 		runsFromNow = 15
 	)
 	s.Settled = true
+	s.Expired = false
 	s.Limit.Runs = max(runsInAll, s.Runs+runsFromNow)
+	if s.Frugal {
+		s.Limit.Runs = s.Runs + runsFromNow
+	}
 	s.Limit.Allowance = min(s.Limit.Allowance, s.Allowance()*2/3)
 }
 
 // Allowance bounds the CPU time that the whole diagnosis is worth, apart from a number of reruns. A slow
 // run with at most one fault can only lose operations, which are expensive to remove.
 func (s *Search) Allowance() time.Duration {
-	if s.Settled && s.ChaosFaults() <= 1 {
+	switch {
+	case s.Settled && s.Frugal:
+		return 6 * time.Second
+	case s.Settled && s.ChaosFaults() <= 1:
 		return 20 * time.Second
 	}
 	return time.Minute
@@ -73,9 +80,7 @@ func (s *Search) narrowKinds() {
 	acts, _ := s.history()
 	for n := 1; n <= min(len(s.Suspects), most); n++ {
 		kept := slices.DeleteFunc(Of(sched.ChooseFault, s.Made), func(d sched.Decision) bool {
-			return !slices.ContainsFunc(acts, func(a *track.Act) bool {
-				return a.Decision.Key == d.Key && a.Decision.Nth == d.Nth && slices.Contains(s.Suspects[:n], kindOf(a))
-			})
+			return !slices.Contains(s.Suspects[:n], kindOfFault(d, acts))
 		})
 		if 0 < len(kept) && len(kept) < s.ChaosFaults() && s.try(Only(s.Plan, sched.ChooseFault, kept)) {
 			return
@@ -101,7 +106,7 @@ func (s *Search) shortenLoad() {
 		first = max(first, d.At)
 	}
 	soon := time.Duration(first-sched.Epoch) + margin
-	last := time.Duration(operations[len(operations)-1].At - sched.Epoch)
+	last := lastOperation(s.Made)
 	for _, end := range []time.Duration{soon, (soon + last) / 2} {
 		if end+margin > last || s.try(trial.WithLoadEnd(s.Plan, end)) {
 			return

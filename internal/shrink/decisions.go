@@ -2,6 +2,7 @@ package shrink
 
 import (
 	"slices"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
@@ -34,6 +35,17 @@ func Size(made []sched.Decision) int {
 // Of returns the decisions of one kind.
 func Of(c sched.Choice, made []sched.Decision) []sched.Decision {
 	return slices.DeleteFunc(slices.Clone(made), func(d sched.Decision) bool { return d.Choice != c })
+}
+
+// timeOf returns when a decision was made, since the start of the world.
+func timeOf(d sched.Decision) time.Duration { return time.Duration(d.At - sched.Epoch) }
+
+// lastOperation returns the time of the last operation among some decisions, or 0.
+func lastOperation(made []sched.Decision) (at time.Duration) {
+	for _, d := range Of(sched.ChooseOperation, made) {
+		at = max(at, timeOf(d))
+	}
+	return at
 }
 
 // Only returns p with no decisions of kind c other than those in keep.

@@ -180,7 +180,7 @@ func stepsOf(s *point.Scenario) *point.Scenario {
 	if s == nil || s.Cues == nil {
 		return s
 	}
-	taken := new(point.Scenario)
+	taken := &point.Scenario{Steps: slices.Clone(s.Steps)}
 	for _, cue := range s.Cues {
 		taken.Steps = append(taken.Steps, afterSync(cue.Action))
 	}

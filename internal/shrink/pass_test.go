@@ -56,10 +56,19 @@ var passTests = []struct {
 	{pass: "refocus", seed: chain + " loss:a", fails: needs(chain, "crash@g loss:a"), want: "loss:a crash@g preempted"},
 
 	// No step has the effect of these faults, so only drawn ones can be left out.
-	{pass: "refocus", seed: chain, fails: needs("fault:b fault:g"), want: "fault:a fault:b fault:e fault:g preempted"},
+	{pass: "refocus", seed: chain, fails: needs("fault:b fault:g"), want: "fault:b fault:g preempted"},
+	{pass: "refocus", seed: "fault:paused*30 fault:a*4", fails: lasts("fault:a*4"), want: "fault:a*4 preempted"},
+
+	// The first crash does rare damage, which no step repeats. A later one exposes it.
+	{pass: "refocus", seed: chain, fails: needs(chain, "fault:a crash@g"), want: "fault:a crash@g preempted"},
 }
 
 const chain = "fault:a fault:b fault:c fault:d fault:e fault:f fault:g"
+
+// lasts returns the verdicts of a test that fails if a run ends in some words.
+func lasts(words string) func(run) bool {
+	return func(r run) bool { return strings.HasSuffix(r.String(), words+" preempted") }
+}
 
 func TestPasses(t *testing.T) {
 	for _, tt := range passTests {
@@ -112,6 +121,34 @@ func TestSettle(t *testing.T) {
 		if s.Runs != want || !s.Expired || s.Settled != (seed != chain) {
 			t.Errorf("with %q: got %d reruns, expired %t, settled %t, want %d reruns", seed, s.Runs, s.Expired, s.Settled, want)
 		}
+	}
+}
+
+// Each fault that a search removes buys further reruns.
+func TestSearchGoesOnWhileItGains(t *testing.T) {
+	const fruitless = 25
+	for needed, want := range map[string]int{"fault:a fault:b fault:c": 3, "": 123} {
+		f := &fake{decisions: parse("fault:x*40 fault:a fault:x*40 fault:b fault:x*40 fault:c")}
+		f.fails = func(r run) bool { return len(r) > len(f.decisions) || needed != "" && r.has(needed) }
+		s := f.search(sched.Whole(), nil)
+		s.Slow = true
+		s.Limit = Limit{Fruitless: fruitless, CPU: 1}
+		s.Minimize()
+		if s.ChaosFaults() != want || (s.Runs > fruitless) != (needed != "") {
+			t.Errorf("needing %q: got %d faults after %d reruns, want %d", needed, s.ChaosFaults(), s.Runs, want)
+		}
+	}
+}
+
+// Later operations repair the damage, unless the seed's other faults keep them away.
+func TestRefocusShortensLoad(t *testing.T) {
+	f := &fake{decisions: parse(chain + " operation:get*30 operation:repair")}
+	f.fails = func(r run) bool { return r.has(chain) || r.has("crash@g") && !r.has("operation:repair") }
+	s := f.search(sched.Whole(), nil)
+	s.Slow = true
+	s.refocus(briefly)
+	if s.ChaosFaults() != 1 {
+		t.Errorf("got %s, want one fault", s.Statistics())
 	}
 }
 

@@ -28,16 +28,45 @@ func (s *Search) refocusThoroughly() {
 // Where each fault sets the stage for the next, removing them one by one gets nowhere.
 func (s *Search) refocus(attempts int) {
 	s.trimFaults()
+	first := []*sample{faithful(1), faithful(2)}
+	row := 0
 	for s.ChaosFaults() > 0 && s.HasTime() {
 		acts, visits := s.history()
-		if !s.searchAgain(newSampler(s, acts, visits), attempts) {
+		if len(acts) == 0 {
 			return
 		}
-		s.trimFaults()
-		if s.Scenario != nil && len(s.Scenario.Steps) == 1 {
+		m := newSampler(s, acts, visits)
+		list := m.attempts(attemptsFor(m.size, attempts), first, row)
+		i := s.searchAgain(list)
+		if i < 0 {
 			return
+		}
+		hit := list[i]
+		if len(hit.Scenario.Cues) > 1 && s.isScripted() { // the first round may suffice
+			s.trimFaults()
+		}
+		if s.isScripted() && s.ChaosFaults() == 1 {
+			return
+		}
+		// What has worked once is likely to work again.
+		row += max(i+1-len(first), 0)
+		first = []*sample{hit.sample, hit.sample}
+		if s.ChaosFaults() <= readable {
+			first = []*sample{faithful(1), faithful(2)}
+			row = 0
 		}
 	}
+}
+
+// attemptsFor lowers a number of attempts for a run that is small already.
+func attemptsFor(size, attempts int) int {
+	switch {
+	case size <= 1:
+		return 0
+	case size <= readable:
+		return attempts * size * size * 3 / 2 / briefly
+	}
+	return attempts
 }
 
 // trimFaults removes the faults after the one that does the damage, which a check may see much later.
@@ -51,24 +80,26 @@ func (s *Search) trimFaults() {
 	})
 }
 
-// searchAgain adopts the first of a sampler's attempts that fails, and reports whether there is one.
-func (s *Search) searchAgain(from *sampler, attempts int) bool {
-	const perFault = 4
-	if from.size <= 1 {
-		return false
+// searchAgain adopts the first attempt that fails, and returns its index, or -1.
+func (s *Search) searchAgain(list []attempt) int {
+	var inputs []trial.Input
+	for _, a := range list {
+		inputs = append(inputs, a.Input)
 	}
-	if from.size <= readable {
-		attempts = attempts * perFault * from.size / briefly
-	}
-	list, names := from.attempts(attempts)
-	found := false
-	for i := 0; i < len(list) && !found; i++ {
-		s.countAs(names[i], func() {
-			r := s.Run(list[i], list[i+1:]...)
-			found = s.Fails(r) && s.tryScenario(*list[i].Plan, r.Taken)
+	for i, a := range list {
+		found := false
+		s.countAs(a.sample.name, func() {
+			r := s.Run(a.Input, inputs[i+1:]...)
+			if s.Fails(r) {
+				s.noteProgress() // so that there is time to confirm it
+				found = s.tryScenario(*a.Plan, r.Taken)
+			}
 		})
+		if found {
+			return i
+		}
 	}
-	return found
+	return -1
 }
 
 // tryScenario adopts a plan with another scenario, which may be nil, if their run fails.

@@ -17,6 +17,7 @@ func (s *Search) Retreat(original Variant, patience time.Duration) {
 	s.Patience = patience
 	s.Settled = false
 	s.results = nil
+	s.noteProgress()
 	list := slices.Concat([]Variant{original}, s.adopted)
 	s.adopted = nil
 	s.Plan = original.Plan

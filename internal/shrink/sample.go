@@ -12,67 +12,102 @@ import (
 	"github.com/dstkit/dst/sched"
 )
 
-// maxCues bounds the cues of an attempt that repeats its faults.
-const maxCues = 10
+const (
+	maxCues     = 10 // of an attempt that repeats its faults
+	restsInLoad = 10 // see sampler.rest
+)
 
 // A sampler draws runs that resemble a failing one, but have fewer faults. They keep its seed, which
 // has also chosen the configuration and the workload.
 type sampler struct {
 	plan     sched.Plan
+	scenario *point.Scenario  // or nil
 	faults   []sched.Decision // of the run
 	acts     []*track.Act
 	visits   []track.Visit
 	size     int      // of the run; an attempt has fewer faults
 	suspects []string // see Search
 	random   *sched.Stream
+
+	end  time.Duration // of the run's load, or its last act if that is later
+	rest time.Duration // that a short attempt gives the service after a fault, or 0 if none is short
 }
 
 func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
-	m := &sampler{plan: trial.WithLoadEnd(s.Plan, 0), faults: Of(sched.ChooseFault, s.Made), acts: acts, visits: visits, suspects: s.Suspects}
-	switch {
-	case len(acts) == 0:
-	case s.isScripted():
-		m.size = len(m.faults)
-	default:
+	m := &sampler{
+		plan: s.Plan, scenario: s.Scenario, faults: Of(sched.ChooseFault, s.Made),
+		acts: acts, visits: visits, suspects: s.Suspects,
+		random: sched.NewStream(uint64(len(visits)), "sampler"),
+	}
+	m.size = len(m.faults)
+	if !s.isScripted() {
 		// A drawn fault may have many acts, as a restart storm has. Even a step in place of a single
 		// act is a gain, since it outlasts edits.
 		m.size = max(len(m.faults), min(len(acts), readable+1), 2)
 	}
-	m.random = sched.NewStream(uint64(len(visits)), "sampler")
+	m.end = max(lastOperation(s.Made), acts[len(acts)-1].At)
+	if load := lastOperation(s.Target.Decisions) - acts[0].Start; s.Slow && load > 0 {
+		m.rest = max(load/restsInLoad, time.Second)
+	}
 	return m
 }
 
-// A sample is one way to draw an attempt with fewer faults.
+// A sample is one way to draw an attempt with fewer faults. Its argument is a plan with other timing.
 type sample struct {
 	name string // as for a pass
 	draw func(*sampler, sched.Plan) trial.Input
 }
 
-// samples lists the ways that take turns, since none is best for all failures.
+// samples lists the ways that take turns, since none is best for all failures. Bold ones, which keep
+// only a few faults, tend to succeed soon or never. So those in cautious.go get the later turns.
 var samples = []sample{
-	{"last", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.lastActs(1)) }},
+	{"last", func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.lastActs(1)) }},
 	{"noisy", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(p, m.lastActs(2)) }},
+	{"splice", (*sampler).splice},
+	{"four", func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.someActs(4)) }},
+	{"span", (*sampler).withoutSpan},
+	{"window", func(m *sampler, p sched.Plan) trial.Input { return m.short(p, m.window()) }},
+	{"thin", (*sampler).withoutKind},
+	{"two", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(1+m.random.N(2))) }},
+	{"splice", (*sampler).splice},
+	{"span", (*sampler).withoutSpan},
 	{"most", (*sampler).most},
-	{"four", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(4)) }},
-	{"one", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(1)) }},
-	{"two", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(2)) }},
-	{"most", (*sampler).most},
-	{"three", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(3)) }},
+	{"span", (*sampler).withoutSpan},
+	{"splice", (*sampler).splice},
+	{"thin", (*sampler).withoutKind},
+	{"span", (*sampler).withoutSpan},
 }
 
-// attempts returns n attempts, and the name of each. The first two have the last faults at their own times.
-func (m *sampler) attempts(n int) (list []trial.Input, names []string) {
-	for size := 1; size <= 2; size++ {
-		list = append(list, m.cued(quiet(m.plan), m.cues(m.lastActs(size))))
-		names = append(names, "faithful")
-	}
-	for len(list) < n {
-		for _, s := range samples {
-			list = append(list, s.draw(m, redrawPower(m.plan, uint64(len(list)))))
-			names = append(names, s.name)
+// An attempt is a run that a sample has drawn.
+type attempt struct {
+	trial.Input
+	sample *sample
+}
+
+// faithful has the last faults at their own times.
+func faithful(n int) *sample {
+	return &sample{"faithful", func(m *sampler, _ sched.Plan) trial.Input {
+		return m.cued(quiet(m.plan), m.cues(m.lastActs(n)))
+	}}
+}
+
+// attempts returns n attempts. Those of some samples come first, and then the table goes on from a row.
+func (m *sampler) attempts(n int, first []*sample, row int) (list []attempt) {
+	drawn := map[uint64]bool{}
+	for i := range n {
+		s := &samples[(row+max(i-len(first), 0))%len(samples)]
+		if i < len(first) {
+			s = first[i]
 		}
+		p := redrawPower(trial.WithLoadEnd(m.plan, 0), uint64(len(list)))
+		in := s.draw(m, p)
+		if drawn[in.Key()] { // a small run has few cautious attempts
+			in.Plan = new(redrawPower(*in.Plan, uint64(len(list))))
+		}
+		drawn[in.Key()] = true
+		list = append(list, attempt{in, s})
 	}
-	return list[:n], names[:n]
+	return list
 }
 
 // quiet returns p without packet loss and stalls. Few failures need them, and they are hard to remove later.
@@ -96,18 +131,47 @@ func (m *sampler) repeated(p sched.Plan, acts []*track.Act) trial.Input {
 	return m.cued(p, repeat(cues, min(maxCues, m.size-1), m.random))
 }
 
-// most returns an attempt for a failure to which many faults contribute. Drawn faults stay drawn, since
-// some, such as a slow disk, have no cue. It keeps the last of them, and half of the others.
+// short is like repeated, but has its acts early and close together, and then ends the load. That takes
+// less time, and leaves fewer operations to repair the damage.
+func (m *sampler) short(p sched.Plan, acts []*track.Act) trial.Input {
+	const rounds = 3
+	cues := m.cues(acts)
+	if m.rest == 0 || len(cues) == 0 {
+		return m.repeated(p, acts)
+	}
+	cues[0].Delay = min(cues[0].Delay, time.Duration(2*float64(m.rest)*m.random.Float64()))
+	for i := 1; i < len(cues); i++ {
+		cues[i].Delay = min(cues[i].Delay, cues[i-1].For+m.rest)
+	}
+	cues = repeat(cues, min(rounds*len(cues), maxCues, m.size-1), m.random)
+	at := acts[0].Start
+	for i := range cues {
+		cue := &cues[i]
+		cue.Delay += time.Duration(cue.Share * float64(restsInLoad*m.rest) / 2)
+		cue.Share = 0
+		at += cue.Delay + cue.Later + m.rest/4 // it also waits for its point
+	}
+	return m.cued(m.endingAfter(p, acts[len(acts)-1], at), cues)
+}
+
+// endingAfter returns p with a load that ends soon after an act, which has moved to another time.
+func (m *sampler) endingAfter(p sched.Plan, a *track.Act, at time.Duration) sched.Plan {
+	if m.rest == 0 {
+		return p
+	}
+	return trial.WithLoadEnd(p, at+min(m.end-a.At, a.For+m.rest))
+}
+
+// most returns an attempt for a failure to which many faults contribute.
 func (m *sampler) most(p sched.Plan) trial.Input {
-	if len(m.faults) == 1 || drawnFaults(m.faults) < len(m.faults) {
-		return m.repeated(quiet(p), m.someActs(m.size*3/4))
-	}
-	list := slices.Clone(m.faults)
-	for len(list) > (len(m.faults)+1)/2 {
-		i := m.random.N(len(list) - 1)
-		list = slices.Delete(list, i, i+1)
-	}
-	return trial.Input{Plan: new(Only(quiet(p), sched.ChooseFault, list)), Scenario: new(point.Scenario)}
+	return m.short(p, m.someActs(min((m.size+2)/2, 2*maxCues)))
+}
+
+// window returns a few consecutive acts, which may do the damage, and the last one, which exposes it.
+func (m *sampler) window() []*track.Act {
+	to := 1 + m.random.N(len(m.acts))
+	from := max(to-min(readable, m.size-2), 0)
+	return slices.Compact(slices.Concat(m.acts[from:to], m.lastActs(1)))
 }
 
 // lastActs returns the last n acts, but fewer than the run's size.

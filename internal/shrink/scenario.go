@@ -37,6 +37,9 @@ func (s *Search) script() {
 	if len(acts) == 0 || len(acts) > maxSteps { // a long chain of needless steps would not outlast an edit either
 		return
 	}
+	if s.Settled && s.Frugal && len(acts) >= Few { // there is no time to drop most kills of a restart storm
+		return
+	}
 	var drafts []draft
 	from := acts[0].From
 	for _, a := range acts {

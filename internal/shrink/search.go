@@ -17,6 +17,7 @@ type Search struct {
 	Rerunner trial.Rerunner
 	Target   trial.Summary            // of the run that failed
 	Slow     bool                     // there is time for few reruns
+	Frugal   bool                     // other diagnoses need the time more than a slow run needs fewer operations
 	Extent   trial.Extent             // of the reruns that Run makes
 	Timeout  time.Duration            // for one rerun, which may never end without its fault
 	Patience time.Duration            // of the checks in reruns, or 0; it grows with what passing reruns need
@@ -32,11 +33,12 @@ type Search struct {
 	Expired  bool             // some request was not run for lack of time
 	Settled  bool             // a slow run has been reduced to a few faults
 
-	exact   bool // the values in the message must stay the same too
-	results map[uint64]*result
-	adopted []Variant // in their order
-	tallies []tally
-	current tally // of the pass that is running
+	exact    bool // the values in the message must stay the same too
+	progress int  // the value of Runs when a fault of Chaos was last removed
+	results  map[uint64]*result
+	adopted  []Variant // in their order
+	tallies  []tally
+	current  tally // of the pass that is running
 }
 
 // A Limit says when a search stops making reruns. The zero Limit has no end.
@@ -45,6 +47,10 @@ type Limit struct {
 	Allowance time.Duration // of CPU time
 	Runs      int           // that may exceed the allowance
 	CPU       time.Duration // in any case; if 0, only the deadline counts
+
+	// Fruitless, if not 0, is how many reruns a slow run with many faults gets after each fault that it
+	// has lost, in place of Allowance and Runs.
+	Fruitless int
 }
 
 // A Variant is a run of the search's seed.
@@ -65,8 +71,11 @@ func (s *Search) HasTime() bool {
 	}
 	l := s.Limit
 	late := !l.Deadline.IsZero() && !time.Now().Before(l.Deadline) //dst:ignore wallclock outside of worlds
-	spent := s.CPU >= l.CPU || s.CPU >= l.Allowance && s.Runs >= l.Runs
-	if late || l.CPU > 0 && spent {
+	spent := s.CPU >= l.Allowance && s.Runs >= l.Runs
+	if l.Fruitless > 0 && s.Slow && !s.Settled {
+		spent = s.Runs-s.progress >= l.Fruitless
+	}
+	if late || l.CPU > 0 && (spent || s.CPU >= l.CPU) {
 		s.Expired = true
 		return false
 	}
@@ -155,11 +164,16 @@ func (s *Search) adopt(p sched.Plan, scenario *point.Scenario, r trial.Summary) 
 		s.current.successes++
 		s.adopted = append(s.adopted, Variant{p, scenario})
 	}
+	if len(Of(sched.ChooseFault, r.Decisions)) < s.ChaosFaults() {
+		s.noteProgress()
+	}
 	s.Plan = p
 	s.Scenario = scenario
 	s.Made = r.Decisions
 	return true
 }
+
+func (s *Search) noteProgress() { s.progress = s.Runs }
 
 // try adopts p if its run fails like the target. Next holds the plans that may be tried after it.
 func (s *Search) try(p sched.Plan, next ...sched.Plan) bool {

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"cmp"
+	"math"
 	"math/bits"
 	"slices"
 
@@ -113,8 +114,8 @@ func (s *Sweep) rows() []*row {
 	return list
 }
 
-// presumed returns the finding that a group probably shares with another, or nil. Its cause has a
-// line, and its run ends in the group's error.
+// presumed returns the finding that a group probably shares with another, or nil. Either its cause has a
+// line and its run ends in the group's error, or the group's failure occurs only after its own.
 func (s *Sweep) presumed(g *group) *Finding {
 	x := g.samples[0]
 	for _, f := range s.findings {
@@ -123,7 +124,27 @@ func (s *Sweep) presumed(g *group) *Finding {
 			return f
 		}
 	}
+	for _, f := range s.findings {
+		if g.Later && f.Cause != nil && s.alwaysFollows(g, s.groupOf(f.Failure)) {
+			return f
+		}
+	}
 	return nil
+}
+
+// alwaysFollows reports whether all seeds of a group also have another failure, and not by chance.
+func (s *Sweep) alwaysFollows(g, first *group) bool {
+	const significant = 0.01
+	if first.Later || len(g.members) < 2 || !g.causes[0].Kind.Repeats() {
+		return false
+	}
+	seeds := map[uint64]bool{}
+	for _, m := range first.members {
+		seeds[m.seed] = true
+	}
+	always := !slices.ContainsFunc(g.members, func(m member) bool { return !seeds[m.seed] })
+	rate := float64(len(seeds)) / float64(s.Count.Ran)
+	return always && math.Pow(rate, float64(len(g.members))) < significant
 }
 
 // joinFindings returns a row for each finding with a cause.

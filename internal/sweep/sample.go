@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -14,7 +15,10 @@ import (
 )
 
 const (
-	maxAttempts = 3 // the seeds of one group that are diagnosed
+	maxResolved = 3 // the seeds of one group whose causes are found
+	maxAttempts = 6 // the seeds of one group that are diagnosed
+
+	clearSize = 3 // a run with more faults is worth the attempt to find a clearer one
 
 	// seedsPerAttempt is the size of a group, for each of its diagnoses so far, from which a further
 	// seed may show a second cause.
@@ -50,14 +54,15 @@ func (x Sample) isDiagnosable() bool {
 func (x Sample) member() member { return member{x.Seed, x.Faults.All(), x.Words} }
 
 // cost estimates the work of a diagnosis. Each fault adds reruns to a fixed number, and lost data
-// doubles them. It does not use times, so that each machine chooses the same seeds.
+// doubles them. Most reruns leave out the waits that make a seed long. It does not use times, so that
+// each machine chooses the same seeds.
 func (x Sample) cost() float64 {
-	const fixed = 8
+	const fixed = 4
 	reruns := fixed + x.Faults.Total
 	if x.Faults.All()&point.LostData != 0 {
 		reruns *= 2
 	}
-	return float64(x.Steps) * float64(reruns)
+	return math.Sqrt(float64(x.Steps)) * float64(reruns)
 }
 
 // compareSamples puts cheap samples first, and the first failures of their seeds before later ones.
@@ -88,7 +93,7 @@ func selectSamples(list []Sample) []Sample {
 	list = slices.DeleteFunc(list, func(x Sample) bool {
 		c := combination{x.Faults.All().Broad(), x.Words}
 		counts[c]++
-		return counts[c] > maxAttempts
+		return counts[c] > maxResolved
 	})
 	return list[:min(len(list), most)]
 }
@@ -132,8 +137,9 @@ type Purpose int
 // The purposes, from the most urgent.
 const (
 	FirstOfMessage Purpose = iota
-	Unexplained            // the seed lacks the faults or the words of the causes that its message has so far
 	Retry                  // the earlier seeds were not minimized far enough
+	Unexplained            // the seed lacks the faults or the words of the causes that its message has so far
+	Sequel                 // the failure has followed another, whose consequence it may be
 	Confirm                // the seed differs from the earlier ones, but may well have their cause
 )
 
@@ -144,17 +150,29 @@ func (s *Sweep) Candidates() []Candidate {
 	findings := s.findingsByGroup()
 	for _, g := range s.groups {
 		c, ok := g.candidate(findings[g.causes[0]])
-		if s.presumed(g) != nil && c.Purpose == FirstOfMessage {
+		switch {
+		case c.Purpose <= Retry && s.presumed(g) != nil:
 			c.Purpose = Confirm
+			ok = ok && len(findings[g.causes[0]]) == 0
+		case g.Later:
+			c.Purpose = max(c.Purpose, Sequel)
 		}
 		if ok {
 			list = append(list, c)
 		}
 	}
 	slices.SortStableFunc(list, func(a, b Candidate) int {
-		return cmp.Or(cmp.Compare(a.Purpose, b.Purpose), compareSamples(a.Sample, b.Sample))
+		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), compareSamples(a.Sample, b.Sample))
 	})
 	return list
+}
+
+// urgency is the same for all messages without a cause, except runaways, whose reruns are slowest.
+func (c Candidate) urgency() Purpose {
+	if c.Cause.Kind == event.Runaway {
+		return max(c.Purpose, Unexplained)
+	}
+	return max(c.Purpose, Retry)
 }
 
 // candidate returns the next sample to diagnose, given the group's findings.
@@ -166,9 +184,9 @@ func (g *group) candidate(findings []*Finding) (Candidate, bool) {
 		return !x.isDiagnosable() || tried(x)
 	})
 	resolved := slices.DeleteFunc(slices.Clone(findings), func(f *Finding) bool { return f.Cause == nil })
-	spare := len(samples) > 1 && len(findings)+1 < maxAttempts
+	spare := len(samples) > 1 && samples[1].Later() == samples[0].Later() && len(findings)+1 < maxAttempts
 	switch {
-	case len(samples) == 0 || len(findings) >= maxAttempts:
+	case len(samples) == 0 || len(findings) >= maxAttempts || len(resolved) >= maxResolved:
 		return Candidate{}, false
 	case len(findings) == 0:
 		return Candidate{samples[0], FirstOfMessage, spare}, true
@@ -181,9 +199,12 @@ func (g *group) candidate(findings []*Finding) (Candidate, bool) {
 	if i := slices.IndexFunc(samples, unexplained); i >= 0 {
 		return Candidate{samples[i], Unexplained, spare}, true
 	}
+	if !slices.ContainsFunc(resolved, func(f *Finding) bool { return f.Size <= clearSize }) {
+		return Candidate{samples[0], Retry, true}, true
+	}
 	dissimilar := func(x Sample) bool {
 		return !slices.ContainsFunc(findings, func(f *Finding) bool { return f.Faults.Broad() == x.Faults.All().Broad() })
 	}
 	i := max(slices.IndexFunc(samples, dissimilar), 0)
-	return Candidate{samples[i], Confirm, spare}, len(g.members) >= seedsPerAttempt*len(findings)
+	return Candidate{samples[i], Confirm, true}, len(g.members) >= seedsPerAttempt*len(findings)
 }

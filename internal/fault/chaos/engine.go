@@ -83,6 +83,7 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 			e.steps = append(e.steps, step{Trigger: point.Trigger{Step: s.Steps[i]}, index: i})
 		}
 		e.casting.cues = s.Cues
+		e.casting.index = len(s.Steps)
 		e.awaitCue()
 	}
 	e.selected = e.config.Kinds.rows()

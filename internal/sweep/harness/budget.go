@@ -19,9 +19,11 @@ const (
 	// time as the seeds have taken.
 	optionalCPU = 6 * time.Second
 
-	// A diagnosis has about usualRuns reruns, and makes fixedRuns of them even without time.
+	// A diagnosis has about usualRuns reruns, and makes fixedRuns of them even without time. It also
+	// runs the seed and its minimized run in full.
 	usualRuns = 50
-	fixedRuns = 6
+	fixedRuns = 4
+	fullRuns  = 2
 
 	longSweep = 5 * time.Minute // may be interrupted, so it does not leave all diagnoses to its end
 )
@@ -38,13 +40,25 @@ type account struct {
 	checked  time.Time     // by diagnosesAreDue
 }
 
-// expectedCost estimates the CPU time of a diagnosis from that of its run. Reruns of a very slow one
-// tend to be much faster.
-func expectedCost(run time.Duration) time.Duration {
-	return min(max(usualRuns*run, 2*time.Second), 90*time.Second+fixedRuns*run)
+// rerunCost estimates the CPU time of a rerun from that of its seed. What makes a seed far slower than
+// the others is mostly a wait, which reruns leave out.
+func (h *harness) rerunCost(run time.Duration) time.Duration { return min(run, 2*h.meanSeed()) }
+
+func (h *harness) meanSeed() time.Duration {
+	return h.account.seeds / time.Duration(max(h.sweep.Count.Ran, 1)) //nolint:gosec // so many never run
 }
 
-func isOptional(p sweep.Purpose) bool { return p >= sweep.Retry }
+// fixedCost estimates the CPU time that a diagnosis takes even without a budget.
+func (h *harness) fixedCost(run time.Duration) time.Duration {
+	return fullRuns*run + fixedRuns*h.rerunCost(run)
+}
+
+// expectedCost estimates the CPU time of a diagnosis.
+func (h *harness) expectedCost(run time.Duration) time.Duration {
+	return min(max(usualRuns*h.rerunCost(run), 2*time.Second), 90*time.Second) + fullRuns*run
+}
+
+func isOptional(p sweep.Purpose) bool { return p == sweep.Confirm }
 
 // used returns the CPU time of the sweep. Workers that are about to exit are missing for a moment.
 func (h *harness) used() time.Duration {
@@ -77,20 +91,21 @@ func (h *harness) charged(p sweep.Purpose, f func()) {
 //dst:ignore wallclock outside of worlds
 func (h *harness) budget(run, others time.Duration) diagnose.Budget {
 	a := &h.account
-	own := expectedCost(run)
+	own := h.expectedCost(run)
+	var b diagnose.Budget
 	// Where the time does not suffice for all, a few complete diagnoses are better than many partial ones.
 	share := func(left time.Duration) time.Duration {
+		b.Tight = b.Tight || h.sweeping() && left < 3*(own+others)
 		if others > 0 {
 			fair := time.Duration(float64(left) * float64(own) / float64(own+others))
 			left = min(max(fair, 2*own), left/3*2)
 		}
-		return max(left-fixedRuns*run, 0)
+		return max(left-h.fixedCost(run), 0)
 	}
 	left := h.timeLeft() - 2*time.Second
 	if until := h.sweep.Until; !until.IsZero() && h.seeding {
 		left = min(left, time.Until(until))
 	}
-	var b diagnose.Budget
 	if h.set.Shrink != setting.Unset {
 		left = min(left, h.set.Shrink-a.real)
 	} else {
@@ -104,7 +119,7 @@ func (h *harness) budget(run, others time.Duration) diagnose.Budget {
 	switch {
 	case b.Time > 0 && (b.CPU > 0 || !limitsCPU):
 		return b
-	case a.real == 0 && left > 0 && h.timeLeft() > fixedRuns*run:
+	case a.real == 0 && left > 0 && h.timeLeft() > h.fixedCost(run):
 		return diagnose.Budget{Time: 1} // the first failure at least gets its page
 	}
 	return diagnose.Budget{}
@@ -117,7 +132,7 @@ func (h *harness) candidates() (list []sweep.Candidate, cost time.Duration) {
 	}
 	spare := optionalCPU + h.account.seeds - h.account.optional
 	for _, c := range h.sweep.Candidates() {
-		own := expectedCost(c.Took)
+		own := h.expectedCost(c.Took)
 		if isOptional(c.Purpose) {
 			if own > spare {
 				continue
@@ -137,12 +152,15 @@ func (h *harness) nextCandidate() (c sweep.Candidate, b diagnose.Budget, ok bool
 	for i, c := range list {
 		var others time.Duration
 		for _, later := range list[i+1:] {
-			if !isOptional(later.Purpose) {
-				others += expectedCost(later.Took)
+			if later.Purpose <= max(c.Purpose, sweep.Unexplained) && !isOptional(later.Purpose) {
+				others += h.expectedCost(later.Took)
 			}
 		}
-		if b := h.budget(c.Took, others); b.Time > 0 {
-			b.Spare = c.Spare && h.account.seeds > expectedCost(c.Took) || h.seeding && h.hasSeedsLeft()
+		b := h.budget(c.Took, others)
+		// Only the first report of a message gains from a diagnosis that cannot finish.
+		hopeless := c.Purpose != sweep.FirstOfMessage && b.CPU > 0 && b.CPU < usualRuns*h.rerunCost(c.Took)/2
+		if b.Time > 0 && !hopeless {
+			b.Spare = c.Spare
 			return c, b, true
 		}
 	}
@@ -184,7 +202,7 @@ func (h *harness) diagnosesAreDue() bool {
 	}
 	// Meanwhile, a slow failure may recur in a cheaper seed.
 	isReady := func(c sweep.Candidate) bool {
-		cheap := expectedCost(c.Took) < optionalCPU
+		cheap := h.expectedCost(c.Took) < optionalCPU
 		return c.Purpose == sweep.FirstOfMessage && (cheap || time.Since(h.seedsBegan) > longSweep)
 	}
 	return slices.ContainsFunc(list, isReady) && h.farFromEnd()
@@ -201,6 +219,5 @@ func (h *harness) farFromEnd() bool {
 	if s.Budget > 0 && s.Budget-s.CPU < maxDiagnoses {
 		return false
 	}
-	perSeed := h.account.seeds / time.Duration(max(s.Count.Ran, 1))    //nolint:gosec // so many never run
-	return left > manySeeds || time.Duration(left)*perSeed > longSweep //nolint:gosec // it is at most manySeeds
+	return left > manySeeds || time.Duration(left)*h.meanSeed() > longSweep //nolint:gosec // it is at most manySeeds
 }

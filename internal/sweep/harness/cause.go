@@ -107,7 +107,7 @@ func (h *harness) reportFailure(t *testing.T, r *run) {
 	if r.file != nil || first && !h.sweeping() {
 		var others time.Duration
 		if len(s.Left()) > 0 { // a seed may fail too
-			others = expectedCost(r.result.Took)
+			others = h.expectedCost(r.result.Took)
 		}
 		budget := h.budget(r.result.Took, others)
 		h.charged(sweep.FirstOfMessage, func() { h.explain(t, r, rep, budget) })
