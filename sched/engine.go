@@ -39,7 +39,9 @@ func (w *World) Run(main func()) error {
 		defer w.setDone()
 		main()
 	})
+	gauge := newMemoryGauge()
 	w.loop()
+	w.checkFinalMemory(gauge)
 	w.reach(never) // while the goroutines still exist
 	if w.trace != nil {
 		w.trace.drain(w.rt)

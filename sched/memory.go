@@ -47,6 +47,23 @@ func (g *memoryGauge) check(w *World) {
 	}
 }
 
+// checkFinalMemory applies the limit at the end of a run, which may have been too short for the watchdog.
+// Only the watchdog can collect garbage, and the engine cannot block, so it polls for a whole check.
+//
+//go:norace
+func (w *World) checkFinalMemory(g memoryGauge) {
+	if w.problem != nil || g.growth(w) <= w.limits[limit.Memory] {
+		return
+	}
+	checks := &w.watchdog.checks
+	for enough := checks.Load() + 2; checks.Load() < enough && !w.exceeded(); {
+		g.growth(w) // a call lets the collector stop this goroutine
+	}
+	if w.excess.Load() != nil {
+		w.problem = w.resourceError()
+	}
+}
+
 // largestAllocator estimates from the heap profile which machine holds the most memory, and where
 // it was allocated.
 func (w *World) largestAllocator() (*Machine, string) {

@@ -50,8 +50,9 @@ type watchdog struct {
 	deadline time.Time     // of the run, or zero
 
 	memory  memoryGauge
-	grown   int64 // the gauge's reading when the current step was first seen
-	overdue int   // ticks since the run exceeded a resource limit
+	checks  atomic.Uint64 // of the memory so far
+	grown   int64         // the gauge's reading when the current step was first seen
+	overdue int           // ticks since the run exceeded a resource limit
 }
 
 // watchdogs has the worlds that run, and the one goroutine that looks at all of them.
@@ -136,6 +137,7 @@ func (d *watchdog) enforce(w *World) {
 	if !w.exceeded() {
 		d.overdue = 0 // a throttled run exceeds its steps now and then
 		d.memory.check(w)
+		d.checks.Add(1)
 		return
 	}
 	d.overdue++
