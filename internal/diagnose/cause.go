@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -24,7 +25,9 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 	for _, v := range d.Evidence {
 		if v.Topic == report.LostData && (v.Proof == report.Required || !d.Complete) {
 			c.Faults = c.Faults.With(point.Need{Family: point.LostData, Point: fileOf(v.Events[0])})
-			families &^= point.Crashes
+			if !requiresLaterKill(d.Evidence, v.At) {
+				families &^= point.Crashes
+			}
 			if len(v.Events) > 1 && v.Events[1].Mutates() { // the origin of the loss
 				c.Line = cmp.Or(c.Line, v.Events[1].Line)
 			}
@@ -38,13 +41,25 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 		c.Error = q.failure.LastError()
 	}
 	for family := point.Family(1); family <= families; family <<= 1 {
+		need := point.Need{Family: family}
+		if family != point.Crashes || c.Line == "" { // any crash can interrupt the update of a file
+			need.Point = q.pointOf(family)
+		}
 		if families&family != 0 {
-			c.Faults = c.Faults.With(point.Need{Family: family, Point: q.pointOf(family)})
+			c.Faults = c.Faults.With(need)
 		}
 	}
 	c.Unproven = len(c.Faults) > 0 && (q.doubtsFaults() || !d.Complete)
 	c.Avoidable = filter(c.Faults, func(n point.Need) bool { return n.Family&(injected|point.LostData) != 0 })
 	return c
+}
+
+// requiresLaterKill reports whether the failure needs another crash or power loss after a time.
+func requiresLaterKill(evidence []report.Evidence, after time.Duration) bool {
+	later := func(e *event.Event) bool { return isKill(e) && e.At > after }
+	return slices.ContainsFunc(evidence, func(v report.Evidence) bool {
+		return v.Proof == report.Required && slices.ContainsFunc(v.Events, later)
+	})
 }
 
 // scriptedFamilies returns those of the test's own faults that the failure requires.

@@ -101,7 +101,11 @@ func (q *inquiry) otherKill(in *event.Injection) report.Evidence {
 	if slices.ContainsFunc(q.past, func(e *event.Event) bool {
 		return e.Kind == event.Exit && e.Host == in.Exit.Host && e != in.Exit && q.covered(e)
 	}) {
-		clause += " at another point, which may only set the timing"
+		clause += " at another point"
+		neededInOtherTimings := q.hasFewFaults() && !q.mayBeTiming && q.needOf(in.Fault).proof == report.Required
+		if !neededInOtherTimings {
+			clause += ", which may only set the timing"
+		}
 	}
 	return report.Evidence{Topic: report.Crash, Vague: true, Clause: clause + at(in.Fault), Events: []*event.Event{in.Exit}}
 }

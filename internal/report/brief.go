@@ -89,6 +89,7 @@ func isValue(word string) bool {
 // KnownPattern returns a pattern for -dst.known that matches some messages, and none of the others.
 // It returns "" if it finds none.
 func KnownPattern(messages, others []string) string {
+	const fewestWords = 3 // a shorter phrase may occur in failures that are yet to be found
 	var phrases, patterns []string
 	for _, message := range messages {
 		if slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(message, phrase) }) {
@@ -98,10 +99,28 @@ func KnownPattern(messages, others []string) string {
 		if phrase == "" {
 			return ""
 		}
+		if len(strings.Fields(phrase)) < fewestWords {
+			patterns = append(patterns, template(message))
+			continue
+		}
 		phrases = append(phrases, phrase)
 		patterns = append(patterns, regexp.QuoteMeta(phrase))
 	}
-	return strings.Join(patterns, "|")
+	return strings.Join(slices.Compact(patterns), "|")
+}
+
+// template returns a pattern for a message with any values.
+func template(message string) string {
+	const anything = ".*"
+	var words []string
+	for word := range strings.SplitSeq(message, " ") {
+		if !isValue(word) {
+			words = append(words, regexp.QuoteMeta(word))
+		} else if len(words) > 0 && words[len(words)-1] != anything {
+			words = append(words, anything)
+		}
+	}
+	return strings.TrimSuffix(strings.Join(words, " "), " "+anything)
 }
 
 // distinctPhrase returns the end of the longest phrase of a message that has no values, and that none

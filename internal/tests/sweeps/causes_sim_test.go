@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
@@ -83,6 +84,42 @@ func twoFiles(w *dst.World) {
 	}, dst.Crashes)
 }
 
+// twoCrashes survives a torn record, but not a second start after that.
+func twoCrashes(w *dst.World) {
+	const record = 5001
+	withFaults(w, func() error {
+		if _, err := os.Stat("/repaired"); err == nil {
+			w.Fatalf("the store was repaired before")
+		}
+		if data, err := os.ReadFile("/users"); err == nil && len(data)%record != 0 {
+			_ = os.WriteFile("/repaired", nil, 0o600)
+		}
+		f, err := os.OpenFile("/users", os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+		syscall.Sync()
+		for ; err == nil; time.Sleep(100 * time.Millisecond) {
+			_, err = f.Write(make([]byte, record))
+		}
+		return err
+	}, dst.Crashes|dst.PowerLosses)
+}
+
+func fourCrashes(w *dst.World) {
+	if withFaults(w, appender(nil), dst.Crashes).Count(dst.Crashes) >= 4 {
+		w.Fatalf("the store has run out of epochs")
+	}
+}
+
+// errorAndRestart ignores a disk error, which shows at the next start.
+func errorAndRestart(w *dst.World) {
+	failed := map[string]*atomic.Int64{"/log": {}, "/index": {}}
+	withFaults(w, func() error {
+		if failed["/index"].Load() > 0 {
+			w.Fatalf("an entry is missing")
+		}
+		return appender(failed)()
+	}, dst.Restarts|dst.FailingDisks)
+}
+
 // fiveBugs fails in five ways without any fault.
 func fiveBugs(w *dst.World) {
 	switch w.Seed() % 5 {
@@ -130,6 +167,9 @@ func init() {
 	child.Tests["two files"] = func(t *testing.T) { dst.Run(t, twoFiles, dst.Seeds(40)) }
 	child.Tests["five bugs"] = func(t *testing.T) { dst.Run(t, fiveBugs, dst.Seeds(10)) }
 	child.Tests["shifted"] = func(t *testing.T) { dst.Run(t, shifted, dst.Seeds(20)) }
+	child.Tests["two crashes"] = func(t *testing.T) { dst.Run(t, twoCrashes, dst.Seeds(40)) }
+	child.Tests["four crashes"] = func(t *testing.T) { dst.Run(t, fourCrashes, dst.Seeds(20)) }
+	child.Tests["error and restart"] = func(t *testing.T) { dst.Run(t, errorAndRestart, dst.Seeds(40)) }
 	child.Tests["consequence"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			faults := withFaults(w, idle, dst.Crashes|dst.ClockSteps)
@@ -254,6 +294,22 @@ func TestFaultThatOnlyShiftsIsNoCause(t *testing.T) {
 		r.HasNot(t, "because store crashed")
 	}
 	child.RunIn(t, t.TempDir(), "three checks", nil, diagnosed).Has(t, "because store crashed")
+}
+
+func TestCauseHasSecondCrash(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "two crashes", nil, diagnosed).Has(t)
+	matches(t, r, `requires crash; lost-data at /users$`)
+}
+
+func TestNeededCrashesAreNoShifters(t *testing.T) {
+	t.Parallel()
+	child.RunIn(t, t.TempDir(), "four crashes", nil, diagnosed).Has(t, "crashed at another point").HasNot(t, "set the timing")
+}
+
+func TestDiskErrorOutranksRestart(t *testing.T) {
+	t.Parallel()
+	child.RunIn(t, t.TempDir(), "error and restart", nil, diagnosed).Has(t, "It fails because store's disk")
 }
 
 func TestRerunsWaitBriefly(t *testing.T) {
