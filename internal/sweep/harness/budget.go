@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/setting"
 )
@@ -40,22 +41,37 @@ type account struct {
 	checked  time.Time     // by diagnosesAreDue
 }
 
-// rerunCost estimates the CPU time of a rerun from that of its seed. What makes a seed far slower than
-// the others is mostly a wait, which reruns leave out.
-func (h *harness) rerunCost(run time.Duration) time.Duration { return min(run, 2*h.meanSeed()) }
+// A price holds the CPU times that the runs of a diagnosis are expected to take.
+type price struct {
+	full, rerun time.Duration
+	runaway     bool
+}
+
+// priceOf returns the price for a run that has taken some time. What makes a seed far slower than the
+// others is mostly a wait, which reruns leave out. But those of a runaway are slow whenever they fail.
+func (h *harness) priceOf(took time.Duration, kind event.FailureKind) price {
+	if kind == event.Runaway {
+		return price{full: took, rerun: took, runaway: true}
+	}
+	return price{full: took, rerun: min(took, 2*h.meanSeed())}
+}
+
+func (h *harness) priceOfRun(r *run) price { return h.priceOf(r.result.Took, r.out.Failures[0].Kind) }
+
+// fixed returns the time that a diagnosis takes even without a budget.
+func (p price) fixed() time.Duration { return fullRuns*p.full + fixedRuns*p.rerun }
+
+// expected returns the time that a diagnosis usually takes.
+func (p price) expected() time.Duration {
+	return min(max(usualRuns*p.rerun, 2*time.Second), 90*time.Second) + fullRuns*p.full
+}
+
+func (h *harness) expectedCost(c sweep.Candidate) time.Duration {
+	return h.priceOf(c.Took, c.Cause.Kind).expected()
+}
 
 func (h *harness) meanSeed() time.Duration {
 	return h.account.seeds / time.Duration(max(h.sweep.Count.Ran, 1)) //nolint:gosec // so many never run
-}
-
-// fixedCost estimates the CPU time that a diagnosis takes even without a budget.
-func (h *harness) fixedCost(run time.Duration) time.Duration {
-	return fullRuns*run + fixedRuns*h.rerunCost(run)
-}
-
-// expectedCost estimates the CPU time of a diagnosis.
-func (h *harness) expectedCost(run time.Duration) time.Duration {
-	return min(max(usualRuns*h.rerunCost(run), 2*time.Second), 90*time.Second) + fullRuns*run
 }
 
 func isOptional(p sweep.Purpose) bool { return p == sweep.Confirm }
@@ -85,13 +101,13 @@ func (h *harness) charged(p sweep.Purpose, f func()) {
 	}
 }
 
-// budget returns the limits for the diagnosis of a run that has taken some time. Others is the expected
-// cost of the diagnoses that have yet to follow. The result has no time if there is too little.
+// budget returns the limits for a diagnosis. Others is the expected cost of the diagnoses that have
+// yet to follow. The result has no time if there is too little.
 //
 //dst:ignore wallclock outside of worlds
-func (h *harness) budget(run, others time.Duration) diagnose.Budget {
+func (h *harness) budget(p price, others time.Duration) diagnose.Budget {
 	a := &h.account
-	own := h.expectedCost(run)
+	own := p.expected()
 	var b diagnose.Budget
 	// Where the time does not suffice for all, a few complete diagnoses are better than many partial ones.
 	share := func(left time.Duration) time.Duration {
@@ -100,7 +116,7 @@ func (h *harness) budget(run, others time.Duration) diagnose.Budget {
 			fair := time.Duration(float64(left) * float64(own) / float64(own+others))
 			left = min(max(fair, 2*own), left/3*2)
 		}
-		return max(left-h.fixedCost(run), 0)
+		return max(left-p.fixed(), 0)
 	}
 	left := h.timeLeft() - 2*time.Second
 	if until := h.sweep.Until; !until.IsZero() && h.seeding {
@@ -116,10 +132,11 @@ func (h *harness) budget(run, others time.Duration) diagnose.Budget {
 	}
 	b.Time = share(min(left, time.Duration(1<<53))) // without a deadline, left is too large to multiply
 	limitsCPU := h.set.Shrink == setting.Unset || h.sweep.Budget > 0
+	affordsPage := !p.runaway && left > 0 && h.timeLeft() > p.fixed()
 	switch {
 	case b.Time > 0 && (b.CPU > 0 || !limitsCPU):
 		return b
-	case a.real == 0 && left > 0 && h.timeLeft() > h.fixedCost(run):
+	case a.real == 0 && affordsPage:
 		return diagnose.Budget{Time: 1} // the first failure at least gets its page
 	}
 	return diagnose.Budget{}
@@ -132,7 +149,11 @@ func (h *harness) candidates() (list []sweep.Candidate, cost time.Duration) {
 	}
 	spare := optionalCPU + h.account.seeds - h.account.optional
 	for _, c := range h.sweep.Candidates() {
-		own := h.expectedCost(c.Took)
+		p := h.priceOf(c.Took, c.Cause.Kind)
+		if budget := h.sweep.Budget; p.runaway && budget > 0 && p.fixed() > budget/2 {
+			continue // or the seeds would make way for it in vain
+		}
+		own := p.expected()
 		if isOptional(c.Purpose) {
 			if own > spare {
 				continue
@@ -153,12 +174,13 @@ func (h *harness) nextCandidate() (c sweep.Candidate, b diagnose.Budget, ok bool
 		var others time.Duration
 		for _, later := range list[i+1:] {
 			if later.Purpose <= max(c.Purpose, sweep.Unexplained) && !isOptional(later.Purpose) {
-				others += h.expectedCost(later.Took)
+				others += h.expectedCost(later)
 			}
 		}
-		b := h.budget(c.Took, others)
+		p := h.priceOf(c.Took, c.Cause.Kind)
+		b := h.budget(p, others)
 		// Only the first report of a message gains from a diagnosis that cannot finish.
-		hopeless := c.Purpose != sweep.FirstOfMessage && b.CPU > 0 && b.CPU < usualRuns*h.rerunCost(c.Took)/2
+		hopeless := c.Purpose != sweep.FirstOfMessage && b.CPU > 0 && b.CPU < usualRuns*p.rerun/2
 		if b.Time > 0 && !hopeless {
 			b.Spare = c.Spare
 			return c, b, true
@@ -202,7 +224,7 @@ func (h *harness) diagnosesAreDue() bool {
 	}
 	// Meanwhile, a slow failure may recur in a cheaper seed.
 	isReady := func(c sweep.Candidate) bool {
-		cheap := h.expectedCost(c.Took) < optionalCPU
+		cheap := h.expectedCost(c) < optionalCPU
 		return c.Purpose == sweep.FirstOfMessage && (cheap || time.Since(h.seedsBegan) > longSweep)
 	}
 	return slices.ContainsFunc(list, isReady) && h.farFromEnd()

@@ -78,7 +78,7 @@ func (h *harness) reportExpected(t *testing.T, r *run) {
 	}
 	if h.sweep.Count.Expected == 1 && (h.requested || testing.Verbose()) {
 		rep := h.newReport(r)
-		h.diagnose(r, rep, h.budget(r.result.Took, 0), expectedLines)
+		h.diagnose(r, rep, h.budget(h.priceOfRun(r), 0), expectedLines)
 		h.writeFiles(t, r, rep)
 		h.say(t, rep.Block())
 	}
@@ -107,9 +107,9 @@ func (h *harness) reportFailure(t *testing.T, r *run) {
 	if r.file != nil || first && !h.sweeping() {
 		var others time.Duration
 		if len(s.Left()) > 0 { // a seed may fail too
-			others = h.expectedCost(r.result.Took)
+			others = h.priceOfRun(r).expected()
 		}
-		budget := h.budget(r.result.Took, others)
+		budget := h.budget(h.priceOfRun(r), others)
 		h.charged(sweep.FirstOfMessage, func() { h.explain(t, r, rep, budget) })
 	}
 }
@@ -189,6 +189,20 @@ func (h *harness) ensureReports() {
 			s.AddReport(rep)
 		}
 		s.Enter(sweep.Idle)
+	}
+}
+
+// noteUndiagnosed adds a note to the reports of the messages for which the budget has not sufficed.
+func (h *harness) noteUndiagnosed() {
+	if !h.sweeping() || h.set.Shrink == 0 {
+		return
+	}
+	for _, c := range h.sweep.Candidates() {
+		for _, rep := range h.sweep.Reports {
+			if c.Purpose == sweep.FirstOfMessage && rep.Diagnosis == nil && rep.Failures[0].Cause().Like(c.Cause) {
+				rep.Notes = append(rep.Notes, "there was no time for a diagnosis; rerun the seed to get one")
+			}
+		}
 	}
 }
 

@@ -208,6 +208,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		testbin.Flag("failfast") != "true" && testbin.BuildSetting("-race") != "true"
 	stopped := h.runSweep()
 	h.ensureReports()
+	h.noteUndiagnosed()
 	if stopped == "" {
 		h.conclude()
 	}

@@ -4,6 +4,7 @@ package sweeps
 
 import (
 	"os"
+	"runtime"
 	"testing"
 	"time"
 
@@ -48,6 +49,21 @@ func hoard(int) error {
 func init() {
 	child.Tests["livelock after crash"] = afterCrashes(func(int) error { return spinForASecond() })
 	child.Tests["memory after crash"] = afterCrashes(hoard)
+	child.Tests["buffers"] = func(t *testing.T) {
+		t.Helper()
+		dst.Run(t, func(w *dst.World) {
+			w.Host("a", func() error {
+				buffers := make([][]byte, w.Seed())
+				for i := range 16 {
+					buffers[i%len(buffers)] = make([]byte, 8<<20)
+				}
+				time.Sleep(time.Hour)
+				runtime.KeepAlive(buffers)
+				return nil
+			})
+			time.Sleep(time.Second)
+		})
+	}
 	child.Tests["work, then livelock"] = afterCrashes(func(crashes int) error {
 		end := time.Now().Add(time.Second)
 		for n := 0; crashes == 1 && n < 700 || crashes > 1 && time.Now().Before(end); n++ {
@@ -83,4 +99,17 @@ func TestExceededLimitIsDiagnosed(t *testing.T) {
 	r := child.RunIn(t, dir, "memory after crash", env, diagnosed).Has(t, "because store crashed", "-dst.avoid=crash")
 	r.HasNot(t, "-dst.known") // it does not apply to limits
 	child.RunIn(t, dir, "memory after crash", env, "-dst.seeds=kept").Has(t, "exceeded the memory limit")
+}
+
+func TestRunawayIsNotDiagnosedBeyondBudget(t *testing.T) {
+	env := []string{"DST_LIMITS=memory=64MiB"}
+	r := child.RunIn(t, t.TempDir(), "memory after crash", env, "-dst.shrink=1ms").Has(t, "there was no time for a diagnosis")
+	r.HasNot(t, "page:")
+}
+
+// The run ends before the watchdog looks at it. The seed is the number of buffers that stay reachable.
+func TestMemoryIsCheckedAtTheEnd(t *testing.T) {
+	env := []string{"DST_LIMITS=memory=64MiB"}
+	child.RunEnv(t, "buffers", env, "-dst.seed=16").Has(t, "host a exceeded the memory limit")
+	child.RunEnv(t, "buffers", append(env, "GOGC=off"), "-dst.seed=1").Passes(t)
 }
