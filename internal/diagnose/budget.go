@@ -37,7 +37,7 @@ const (
 
 // A slow seed gets these numbers of reruns, even after its allowance is spent.
 const (
-	searchRuns   = 150 // in all, unless the search settles for fewer
+	searchRuns   = 150 // in all, or see Budget.fruitlessRuns
 	timingRuns   = 12
 	evidenceRuns = 40
 	closingRuns  = 5 // for the comparison with a passing run, and the script

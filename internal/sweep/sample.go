@@ -138,7 +138,7 @@ type Purpose int
 const (
 	FirstOfMessage Purpose = iota
 	Retry                  // the earlier seeds were not minimized far enough
-	Unexplained            // the seed lacks the faults or the words of the causes that its message has so far
+	Unexplained            // the causes of its message so far are unclear, or the seed lacks their faults or words
 	Sequel                 // the failure has followed another, whose consequence it may be
 	Confirm                // the seed differs from the earlier ones, but may well have their cause
 )
@@ -200,7 +200,7 @@ func (g *group) candidate(findings []*Finding) (Candidate, bool) {
 		return Candidate{samples[i], Unexplained, spare}, true
 	}
 	if !slices.ContainsFunc(resolved, func(f *Finding) bool { return f.Size <= clearSize }) {
-		return Candidate{samples[0], Retry, true}, true
+		return Candidate{samples[0], Unexplained, true}, true
 	}
 	dissimilar := func(x Sample) bool {
 		return !slices.ContainsFunc(findings, func(f *Finding) bool { return f.Faults.Broad() == x.Faults.All().Broad() })

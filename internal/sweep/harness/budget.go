@@ -124,7 +124,7 @@ func (h *harness) budget(p price, others time.Duration) diagnose.Budget {
 	}
 	if h.set.Shrink != setting.Unset {
 		left = min(left, h.set.Shrink-a.real)
-	} else {
+	} else if h.sweep.Budget == 0 {
 		b.CPU = min(share(maxDiagnoses-a.cpu), maxDiagnosis)
 	}
 	if h.sweep.Budget > 0 {
