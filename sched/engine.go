@@ -39,9 +39,7 @@ func (w *World) Run(main func()) error {
 		defer w.setDone()
 		main()
 	})
-	gauge := newMemoryGauge()
 	w.loop()
-	w.checkFinalMemory(gauge)
 	w.reach(never) // while the goroutines still exist
 	if w.trace != nil {
 		w.trace.drain(w.rt)
@@ -104,6 +102,9 @@ func (w *World) loop() {
 		}
 		if w.rt.escape != 0 && w.problem == nil {
 			w.problem = w.escaped()
+		}
+		if w.problem == nil && w.done {
+			w.awaitMemoryCheck()
 		}
 		if w.problem == nil && w.exceeded() {
 			if err := w.resourceError(); err != nil {

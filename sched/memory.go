@@ -31,36 +31,44 @@ func (g *memoryGauge) growth(w *World) int64 {
 	return allocated + stacks - g.base
 }
 
+// isDue reports whether the reachable memory may be above the limit.
+//
+//go:norace
+func (g *memoryGauge) isDue(w *World) bool {
+	most := w.limits[limit.Memory]
+	// The margin keeps a run just below the limit from collecting all the time.
+	return g.growth(w) > max(most, g.reachable+most/4)
+}
+
 // check ends the run if its reachable memory is above the limit.
 //
 //go:norace
 func (g *memoryGauge) check(w *World) {
 	most := w.limits[limit.Memory]
-	// The margin keeps a run just below the limit from collecting all the time.
-	if g.growth(w) <= max(most, g.reachable+most/4) {
+	if !g.isDue(w) {
 		return
 	}
 	reachable := rtCollectStopped()
 	_, stacks := rtHeap(w.rt.live)
-	if g.reachable = reachable + stacks - g.base; g.reachable > most {
+	reachable += stacks - g.base
+	if reachable > most {
 		w.exceed(&ResourceError{resource: limit.Memory, max: most})
 	}
+	g.reachable = reachable // last, since it ends awaitMemoryCheck
 }
 
-// checkFinalMemory applies the limit at the end of a run, which may have been too short for the watchdog.
-// Only the watchdog can collect garbage, and the engine cannot block, so it polls for a whole check.
+// awaitMemoryCheck is called in kernel context before memory becomes unreachable, since the watchdog may
+// not have seen it yet. Only the watchdog can collect garbage, and the caller cannot block, so it polls.
 //
 //go:norace
-func (w *World) checkFinalMemory(g memoryGauge) {
-	if w.problem != nil || g.growth(w) <= w.limits[limit.Memory] {
-		return
-	}
-	checks := &w.watchdog.checks
-	for enough := checks.Load() + 2; checks.Load() < enough && !w.exceeded(); {
-		g.growth(w) // a call lets the collector stop this goroutine
-	}
-	if w.excess.Load() != nil {
-		w.problem = w.resourceError()
+func (w *World) awaitMemoryCheck() {
+	d := &w.watchdog
+	enough := d.checks.Load() + 2 // the first may have begun already
+	for d.checks.Load() < enough && !w.exceeded() {
+		gauge := d.memory // a reading changes it
+		if !gauge.isDue(w) {
+			return
+		}
 	}
 }
 
