@@ -33,7 +33,7 @@ func (q *inquiry) add(e report.Evidence) {
 		known := &q.evidence[i]
 		known.Repeats++
 		if e.Topic == report.Disk && !slices.Equal(known.Details, e.Details) { // it has failed another call
-			known.Details = append(known.Details, e.Details...)
+			known.Details = slices.Concat(e.Details, known.Details) // the earliest leads, as in the cause
 			known.Events = append(known.Events, e.Events...)
 		}
 		return
