@@ -37,6 +37,7 @@ type Pool struct {
 	local   uint64    // the seeds before this position run in the test process
 	ahead   []*worker // the seed at position i is queued at ahead[i%size]; nil if not started
 	token   *os.File  // see tokenFD
+	offered bool      // the token has been put there, and not taken back
 	lost    int       // see maxLost
 	exiting sync.WaitGroup
 }
@@ -97,7 +98,8 @@ func (p *Pool) start() bool {
 		testbin.BypassCache()
 	}
 	token, fill, err := os.Pipe()
-	if err == nil && len(p.sweep.Reports) == 0 {
+	p.offered = err == nil && len(p.sweep.Reports) == 0
+	if p.offered {
 		fmt.Fprint(fill, "!")
 	}
 	closeAll(fill)
@@ -121,6 +123,17 @@ func (p *Pool) queue(w *worker, at uint64) {
 	if seed, ok := p.sweep.Seeds.At(at); ok {
 		w.send(Job{Seed: seed, Until: max(p.sweep.Until.UnixMilli(), 0)}.encode())
 	}
+}
+
+// OwesFailure reports whether a worker has printed a failure, while the sweep has yet to count one.
+// If not, no worker prints one any more.
+func (p *Pool) OwesFailure() bool {
+	if p.ahead == nil || !p.offered || p.sweep.Count.Failed > 0 {
+		return false
+	}
+	n, _ := p.token.Read(make([]byte, 1)) // it has no writer, so it does not block
+	p.offered = n == 0
+	return p.offered
 }
 
 // stop dismisses the workers that run ahead. Next starts new ones.

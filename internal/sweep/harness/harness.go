@@ -244,7 +244,10 @@ func (h *harness) runSeeds() (stopped string, more bool) {
 	s := h.sweep
 	h.seedsBegan = time.Now() //dst:ignore wallclock outside of worlds
 	h.account.roundCPU = h.used()
-	for i := s.Done; i < s.Seeds.Len() && (s.Count.Expected == 0 || h.exhaustive) && !s.TimeIsUp(); i++ {
+	for i := s.Done; i < s.Seeds.Len() && (s.Count.Expected == 0 || h.exhaustive); i++ {
+		if s.TimeIsUp() && !h.pool.OwesFailure() {
+			break
+		}
 		if stopped = h.mustStop(); stopped != "" {
 			h.t.Errorf("dst: stopped %s\n%v", stopped, s)
 			return stopped, false
@@ -255,7 +258,7 @@ func (h *harness) runSeeds() (stopped string, more bool) {
 		}
 		s.Done = i + 1
 		s.ShowProgress()
-		if h.diagnosesAreDue() {
+		if h.diagnosesAreDue() && !h.pool.OwesFailure() {
 			return "", !s.TimeIsUp()
 		}
 	}

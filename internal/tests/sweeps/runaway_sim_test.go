@@ -5,6 +5,7 @@ package sweeps
 import (
 	"os"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -52,7 +53,7 @@ func init() {
 	child.Tests["buffers"] = func(t *testing.T) {
 		t.Helper()
 		dst.Run(t, func(w *dst.World) {
-			w.Host("a", func() error {
+			a := w.Host("a", func() error {
 				buffers := make([][]byte, w.Seed())
 				for i := range 16 {
 					buffers[i%len(buffers)] = make([]byte, 8<<20)
@@ -62,7 +63,21 @@ func init() {
 				return nil
 			})
 			time.Sleep(time.Second)
+			if w.Seed() > 16 {
+				a.Crash()
+			}
 		})
+	}
+	child.Tests["failure behind slow seed"] = func(t *testing.T) {
+		t.Helper()
+		dst.Run(t, func(w *dst.World) {
+			switch w.Seed() {
+			case 2:
+				_ = work(10_000_000)
+			case 3:
+				w.Failf("a write was lost")
+			}
+		}, dst.Seeds(1))
 	}
 	child.Tests["work, then livelock"] = afterCrashes(func(crashes int) error {
 		end := time.Now().Add(time.Second)
@@ -107,9 +122,18 @@ func TestRunawayIsNotDiagnosedBeyondBudget(t *testing.T) {
 	r.HasNot(t, "page:")
 }
 
-// The run ends before the watchdog looks at it. The seed is the number of buffers that stay reachable.
+// The run or the host ends before the watchdog looks at it. The seed is the number of buffers that stay reachable.
 func TestMemoryIsCheckedAtTheEnd(t *testing.T) {
 	env := []string{"DST_LIMITS=memory=64MiB"}
 	child.RunEnv(t, "buffers", env, "-dst.seed=16").Has(t, "host a exceeded the memory limit")
+	child.RunEnv(t, "buffers", env, "-dst.seed=17").Has(t, "host a exceeded the memory limit")
 	child.RunEnv(t, "buffers", append(env, "GOGC=off"), "-dst.seed=1").Passes(t)
+}
+
+// One worker prints its failure while the other uses up the budget. On a busy machine, it may not get to.
+func TestAnnouncedFailureOutlastsBudget(t *testing.T) {
+	r := child.Run(t, "failure behind slow seed", "-dst.budget=200ms", "-dst.workers=2")
+	if r.Failed != strings.Contains(r.Out, "seed 3 failed") {
+		t.Errorf("the verdict contradicts the output:\n%s", r.Out)
+	}
 }
