@@ -22,6 +22,7 @@ type Case struct {
 	Failed   *trial.Outcome
 	Plan     *sched.Plan     // that Failed followed, or nil
 	Scenario *point.Scenario // likewise
+	Smallest *shrink.Variant // that an earlier diagnosis has reached, or nil
 	Budget   Budget
 	Suspects []string                 // the kinds of faults that most seeds with this failure have, the most telling first
 	Waited   time.Duration            // that the checks of passing seeds usually need at most, or 0
@@ -38,6 +39,7 @@ type Result struct {
 	Brief    shrink.Variant  // a run with the same failure and a short plan, or else that run
 	Slow     bool            // see [shrink.Search]
 	Faults   int             // of Chaos in that run
+	Gaining  bool            // see [shrink.Search.Gaining]
 	Passes   string          // see [shrink.Search.Statistics]
 }
 
@@ -142,7 +144,7 @@ func (q *inquiry) result(d *report.Diagnosis) *Result {
 	scenario := s.Scenario.Taken(&s.Plan)
 	return &Result{
 		Diagnosis: d, Plan: scenario.Plan(s.Plan), Scenario: scenario, Outcome: q.shown, Brief: q.brief(),
-		Size: shrink.Size(s.Made), Faults: s.ChaosFaults(), Slow: s.Slow, Passes: s.Statistics(),
+		Size: shrink.Size(s.Made), Faults: s.ChaosFaults(), Slow: s.Slow, Passes: s.Statistics(), Gaining: s.Gaining(),
 	}
 }
 

@@ -38,6 +38,9 @@ func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 // reduce minimizes the run, and records the result with the full waits of its checks.
 func (q *inquiry) reduce() error {
 	s := &q.search
+	if q.Smallest != nil {
+		s.Resume(*q.Smallest)
+	}
 	for {
 		q.minimize()
 		err := q.recordMinimized()
@@ -114,11 +117,14 @@ func (q *inquiry) testTiming() {
 
 // reduceSchedule narrows the schedule and shortens the stalls, where the failure needs them.
 func (q *inquiry) reduceSchedule() error {
+	const manyOperations = 50
 	s := &q.search
 	// These searches end next to a run that passes, so a shorter wait would mislead them. A slow run
 	// cannot afford the full one.
 	hurried := s.Patience > 0 && q.failure.Kind == event.TimedOut && q.failure.Waited > s.Patience
-	if s.Slow && hurried || q.shown.RanAway() {
+	// The schedule of a long run takes more reruns than all the rest.
+	tooLong := s.Frugal && len(shrink.Of(sched.ChooseOperation, s.Made)) > manyOperations
+	if s.Slow && (hurried || tooLong) || q.shown.RanAway() {
 		return nil
 	}
 	patience := s.Patience

@@ -140,6 +140,19 @@ func TestSearchGoesOnWhileItGains(t *testing.T) {
 	}
 }
 
+func TestResume(t *testing.T) {
+	f := &fake{decisions: parse("fault:x*40 fault:a fault:x*40"), fails: needs("fault:a")}
+	first := f.search(sched.Whole(), nil)
+	first.Slow = true
+	first.Limit = Limit{Runs: 3, CPU: 1}
+	first.Minimize()
+	second := f.search(sched.Whole(), nil)
+	second.Resume(Variant{first.Plan, first.Scenario})
+	if !first.Gaining() || second.ChaosFaults() != first.ChaosFaults() {
+		t.Errorf("got %s, and then %s", first.Statistics(), second.Statistics())
+	}
+}
+
 // Later operations repair the damage, unless the seed's other faults keep them away.
 func TestRefocusShortensLoad(t *testing.T) {
 	f := &fake{decisions: parse(chain + " operation:get*30 operation:repair")}

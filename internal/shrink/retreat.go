@@ -30,6 +30,17 @@ func (s *Search) Retreat(original Variant, patience time.Duration) {
 	})
 }
 
+// Gaining reports whether the search has run out of time soon after it has removed a fault.
+func (s *Search) Gaining() bool {
+	const recent = 60 // reruns
+	return s.Expired && s.progress > 0 && s.Runs-s.progress < recent
+}
+
+// Resume adopts the smallest run of an earlier search, if it still fails.
+func (s *Search) Resume(v Variant) {
+	s.countAs("resume", func() { s.tryScenario(v.Plan, v.Scenario) })
+}
+
 // Brief returns the last of the smaller runs whose plan lists few decisions, if it has no more faults
 // than the smallest one. It has more operations or timing, which cost no lines.
 func (s *Search) Brief() (v Variant, ok bool) {

@@ -20,9 +20,10 @@ type Finding struct {
 	Failure event.Cause  // of the run
 	Faults  point.Family // likewise
 
-	Cause   *report.Cause `json:",omitempty"` // nil unless minimization has found it
-	Size    int           `json:",omitempty"` // the faults of Chaos in the minimized run
-	Follows []event.Cause `json:",omitempty"` // the ignored failures that the minimized run still has
+	Cause     *report.Cause `json:",omitempty"` // nil unless minimization has found it
+	Size      int           `json:",omitempty"` // the faults of Chaos in the minimized run
+	Decisions int           `json:",omitempty"` // of any kind in that run
+	Follows   []event.Cause `json:",omitempty"` // the ignored failures that the minimized run still has
 }
 
 // explains reports whether a seed can have the finding's cause. A cause with a line has one message.
@@ -48,6 +49,11 @@ func (s *Sweep) findingsByGroup() map[event.Cause][]*Finding {
 	return all
 }
 
+// HasCause reports whether a diagnosis has found a cause for about the message of a failure.
+func (s *Sweep) HasCause(c event.Cause) bool {
+	return slices.ContainsFunc(s.findingsByGroup()[s.nameOf(c)], func(f *Finding) bool { return f.Cause != nil })
+}
+
 // A row holds the seeds with one cause. It is a group until diagnoses split it or join it with others.
 type row struct {
 	findings []*Finding // that have shown its cause
@@ -61,6 +67,11 @@ type row struct {
 // sameCause reports whether two findings with causes belong in one row.
 func (s *Sweep) sameCause(f, g *Finding) bool {
 	follows := func(later, first *Finding) bool {
+		// Among many operations, any other bug that needs no fault may show too.
+		const fewDecisions = 10
+		if len(later.Cause.Faults) == 0 && later.Decisions > fewDecisions {
+			return false
+		}
 		precedes := func(c event.Cause) bool { return s.nameOf(c) == s.nameOf(first.Failure) }
 		return slices.ContainsFunc(later.Follows, precedes) && slices.Equal(later.Cause.Faults, first.Cause.Faults)
 	}

@@ -58,3 +58,16 @@ func TestConsequenceSharesRow(t *testing.T) {
 		}
 	}
 }
+
+func TestBugsWithoutFaultsAreJoinedOnlyBySmallRuns(t *testing.T) {
+	for decisions, want := range map[int]int{2: 1, 150: 2} {
+		s := withSequel(5)
+		lost := s.Candidates()[0].Cause
+		diagnoseNext(s, new(report.Cause), 0)
+		sum := s.Candidates()[0]
+		s.AddFinding(Finding{Run: Run{Seed: sum.Seed}, Failure: sum.Cause, Cause: new(report.Cause), Decisions: decisions, Follows: []event.Cause{lost}})
+		if first, later := s.Groups(); len(first)+len(later) != want {
+			t.Errorf("with %d decisions: want %d rows, got\n%s", decisions, want, s.Table())
+		}
+	}
+}

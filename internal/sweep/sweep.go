@@ -160,12 +160,14 @@ func (s *Sweep) End(r *Result) {
 	}
 }
 
-// AddReport records a report. It replaces one for the same run and failure.
+// Replaces reports whether two reports are about the same run and failure.
+func Replaces(r, old *report.Report) bool {
+	return old.Seed == r.Seed && old.Saved == r.Saved && old.Failures[0].Cause() == r.Failures[0].Cause()
+}
+
+// AddReport records a report, in place of one that it [Replaces].
 func (s *Sweep) AddReport(r *report.Report) {
-	same := func(old *report.Report) bool {
-		return old.Seed == r.Seed && old.Saved == r.Saved && old.Failures[0].Cause() == r.Failures[0].Cause()
-	}
-	i := slices.IndexFunc(s.Reports, same)
+	i := slices.IndexFunc(s.Reports, func(old *report.Report) bool { return Replaces(r, old) })
 	if i < 0 {
 		i = len(s.Reports)
 	}

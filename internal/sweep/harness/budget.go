@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -64,6 +65,11 @@ func (p price) fixed() time.Duration { return fullRuns*p.full + fixedRuns*p.reru
 // expected returns the time that a diagnosis usually takes.
 func (p price) expected() time.Duration {
 	return min(max(usualRuns*p.rerun, 2*time.Second), 90*time.Second) + fullRuns*p.full
+}
+
+// fits reports whether a diagnosis has a chance to finish within a budget.
+func (p price) fits(b diagnose.Budget) bool {
+	return min(b.Time, cmp.Or(b.CPU, b.Time)) > usualRuns*p.rerun/2
 }
 
 func (h *harness) expectedCost(c sweep.Candidate) time.Duration {
@@ -180,7 +186,7 @@ func (h *harness) nextCandidate() (c sweep.Candidate, b diagnose.Budget, ok bool
 		p := h.priceOf(c.Took, c.Cause.Kind)
 		b := h.budget(p, others)
 		// Only the first report of a message gains from a diagnosis that cannot finish.
-		hopeless := c.Purpose != sweep.FirstOfMessage && b.CPU > 0 && b.CPU < usualRuns*p.rerun/2
+		hopeless := c.Purpose != sweep.FirstOfMessage && !p.fits(b)
 		if b.Time > 0 && !hopeless {
 			b.Spare = c.Spare
 			return c, b, true

@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/sched"
@@ -143,14 +144,19 @@ func (h *harness) diagnoseSamples() {
 	defer running.Unlock()
 	for {
 		c, budget, ok := h.nextCandidate()
+		urgent := ok && !isOptional(c.Purpose)
+		if !urgent && h.resumeDiagnosis() {
+			continue
+		}
 		if !ok {
 			return
 		}
-		h.charged(c.Purpose, func() { h.diagnoseSample(c.Sample, budget) })
+		h.charged(c.Purpose, func() { h.noteUnfinished(c.Sample, h.diagnoseSample(c.Sample, budget, nil)) })
 	}
 }
 
-func (h *harness) diagnoseSample(x sweep.Sample, budget diagnose.Budget) {
+// diagnoseSample returns the diagnosis of a sample, or nil. It starts from a smaller run, if one is given.
+func (h *harness) diagnoseSample(x sweep.Sample, budget diagnose.Budget, smallest *shrink.Variant) *diagnose.Result {
 	s := h.sweep
 	s.Current = sweep.Run{Seed: x.Seed}
 	s.AddFinding(sweep.Finding{Run: s.Current, Failure: x.Cause, Faults: x.Faults.All()})
@@ -158,14 +164,15 @@ func (h *harness) diagnoseSample(x sweep.Sample, budget diagnose.Budget) {
 	defer s.Enter(sweep.Idle)
 	r := h.runAgain(input{Run: s.Current, ignore: x.Ignore})
 	if r.out.Failed() && r.out.Failures[0].Cause().Like(x.Cause) {
-		h.explain(h.t, r, h.newReport(r), budget)
-		return
+		r.smallest = smallest
+		return h.explain(h.t, r, h.newReport(r), budget)
 	}
 	for _, rep := range s.Reports {
 		if rep.Seed == x.Seed && !x.Later() {
 			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.ErrNotReproduced.Error())
 		}
 	}
+	return nil
 }
 
 // ensureReports adds a report for each message that has none, because its seeds shared the row of

@@ -17,14 +17,15 @@ import (
 )
 
 // explain diagnoses a run. If its report is then the best one of its cause, the minimized run is saved.
-func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagnose.Budget) {
+func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagnose.Budget) *diagnose.Result {
 	s := h.sweep
+	replaced := slices.DeleteFunc(slices.Clone(s.Reports), func(old *report.Report) bool { return !sweep.Replaces(rep, old) })
 	d := h.diagnose(r, rep, budget, diagnosisLines)
 	s.AddReport(rep)
 	if d != nil {
 		finding := sweep.Finding{
 			Run: sweep.Run{Seed: rep.Seed, Saved: rep.Saved}, Failure: rep.Failures[0].Cause(), Faults: r.out.Faults.All(),
-			Cause: d.Cause, Size: d.Faults,
+			Cause: d.Cause, Size: d.Faults, Decisions: d.Size,
 		}
 		for _, f := range d.Outcome.SetAside {
 			finding.Follows = append(finding.Follows, f.Cause())
@@ -34,7 +35,7 @@ func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagn
 	alike := s.ReportsLike(rep)
 	leads := alike[0] == rep
 	if d != nil && h.saves() && (leads || r.file != nil) {
-		if err := h.save(r, rep, d, alike[1:]); err != nil {
+		if err := h.save(r, rep, d, slices.Concat(replaced, alike[1:])); err != nil {
 			rep.Notes = append(rep.Notes, "cannot save the minimized run: "+err.Error())
 		}
 	}
@@ -43,6 +44,7 @@ func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagn
 	if d != nil && d.Slow && h.sweeping() && r.file == nil {
 		h.printEarly(rep, alike[0])
 	}
+	return d
 }
 
 // printEarly shows the result of a slow diagnosis, unless the sweep is about to end. Best is the best
@@ -119,7 +121,7 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 	})
 	defer runs.Close()
 	d, err := diagnose.Diagnose(diagnose.Case{
-		Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario,
+		Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario, Smallest: r.smallest,
 		Suspects: h.sweep.Suspects(r.out.Failures[0].Cause()),
 		Budget:   budget, Waited: h.expense.usualWait(), Progress: h.progress(r),
 	})

@@ -102,9 +102,10 @@ type harness struct {
 	seeding    bool      // more seeds may follow
 	seedsBegan time.Time // after the latest diagnoses
 
-	account  account
-	expense  expense
-	overruns uint64 // seeds that have exceeded a limit without ending the sweep
+	account    account
+	expense    expense
+	unfinished []unfinished
+	overruns   uint64 // seeds that have exceeded a limit without ending the sweep
 
 	saved     []*saved.Failure                  // by earlier sweeps
 	cases     map[*report.Report]*saved.Failure // the regression cases of reports

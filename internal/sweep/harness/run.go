@@ -58,7 +58,8 @@ type run struct {
 	packets string // the path of the capture, or ""
 	note    string // on what became of a saved failure, or ""
 
-	unrelated bool // its failure turned up in the search for another, saved one
+	smallest  *shrink.Variant // from an earlier diagnosis, or nil
+	unrelated bool            // its failure turned up in the search for another, saved one
 }
 
 // request returns what reproduces the run of an input.
