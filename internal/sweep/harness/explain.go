@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -75,11 +76,21 @@ func (h *harness) suggestSetAside(rep *report.Report) {
 	if c := rep.Diagnosis.Cause; c != nil && len(c.Avoidable) > 0 && !c.Unproven {
 		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.avoid="+c.Avoidable.Narrowest().String()))
 	}
-	f := rep.Failures[0]
-	exceedsLimit := f.Kind == event.Runaway && f.Name == "" // see trial.Outcome.IsKnown
-	if pattern := report.KnownPattern(h.sweep.Messages(rep)); pattern != "" && !exceedsLimit {
+	if pattern := h.knownPattern(rep); pattern != "" {
 		rep.SetAside = append(rep.SetAside, rerun.Word("-dst.known="+pattern))
 	}
+}
+
+// knownPattern returns a value of -dst.known for a report's cause, or "".
+func (h *harness) knownPattern(rep *report.Report) string {
+	f := rep.Failures[0]
+	switch {
+	case f.Kind != event.Runaway:
+		return report.KnownPattern(h.sweep.Messages(rep))
+	case f.Name == "" || len(f.Stack) == 0: // an exceeded limit cannot be known
+		return ""
+	}
+	return regexp.QuoteMeta(f.Stack[0].Func() + " (") // the rest is the same for all loops
 }
 
 // progress returns a function that shows how far the diagnosis of a run has come. Without a terminal, it

@@ -13,6 +13,9 @@ import (
 	"github.com/dstkit/dst/internal/tests/child"
 )
 
+// unhurried lets slow reruns finish on a busy machine.
+const unhurried = "-dst.shrink=1h"
+
 // afterCrashes runs a store that calls resume with the number of its earlier crashes. The first five
 // seeds have none, since they set the usual pace.
 func afterCrashes(resume func(crashes int) error) func(*testing.T) {
@@ -93,7 +96,7 @@ func TestLivelockIsDiagnosed(t *testing.T) {
 		t.Skip("its runs are slow")
 	}
 	dir := t.TempDir()
-	child.RunIn(t, dir, "livelock after crash", nil, diagnosed, "-dst.v").Has(t, "because store crashed", "->1 others", "-dst.avoid=crash")
+	child.RunIn(t, dir, "livelock after crash", nil, unhurried, "-dst.v").Has(t, "because store crashed", "->1 others", "-dst.avoid=crash")
 	child.RunIn(t, dir, "livelock after crash", nil, "-dst.seeds=kept").Has(t, "livelock: host store is busy")
 }
 
@@ -102,7 +105,7 @@ func TestLivelockIsNotMinimizedToWork(t *testing.T) {
 	if testing.Short() {
 		t.Skip("its runs are slow")
 	}
-	child.RunIn(t, t.TempDir(), "work, then livelock", nil, diagnosed, "-dst.v").Has(t, "livelock: host store", "->2 others")
+	child.RunIn(t, t.TempDir(), "work, then livelock", nil, unhurried, "-dst.v").Has(t, "livelock: host store", "->2 others", `-dst.known=sweeps\.work`)
 }
 
 func TestExceededLimitIsDiagnosed(t *testing.T) {
@@ -111,7 +114,7 @@ func TestExceededLimitIsDiagnosed(t *testing.T) {
 	}
 	dir := t.TempDir()
 	env := []string{"DST_LIMITS=memory=64MiB"}
-	r := child.RunIn(t, dir, "memory after crash", env, diagnosed).Has(t, "because store crashed", "-dst.avoid=crash")
+	r := child.RunIn(t, dir, "memory after crash", env, unhurried).Has(t, "because store crashed", "-dst.avoid=crash")
 	r.HasNot(t, "-dst.known") // it does not apply to limits
 	child.RunIn(t, dir, "memory after crash", env, "-dst.seeds=kept").Has(t, "exceeded the memory limit")
 }
