@@ -1,0 +1,18 @@
+module github.com/dstkit/dst/benchmarks/causes/testdata/nats
+
+go 1.26.0
+
+replace github.com/dstkit/dst => ../../../..
+
+require github.com/dstkit/dst v0.0.0
+
+require github.com/nats-io/nats.go v1.56.0
+
+require (
+	github.com/google/go-cmp v0.7.0 // indirect
+	github.com/klauspost/compress v1.20.0 // indirect
+	github.com/nats-io/nkeys v0.4.16 // indirect
+	github.com/nats-io/nuid v1.0.1 // indirect
+	golang.org/x/crypto v0.57.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
+)
