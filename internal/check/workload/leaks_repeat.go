@@ -60,19 +60,38 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 func (r *repetitions) repeat(suspects []leaks.Class) bool {
 	w := r.w
 	endFaults := r.beginFaults(suspects)
+	attempts := r.runLoads()
+	endFaults()
+	r.calls += len(attempts)
+	// A cache that the faults let only a few calls reach would grow as steadily as a leak.
+	if r.engine != nil && mostlyFailed(attempts) && !w.request.Tidy {
+		attempts = append(attempts, r.runLoads()...)
+	}
+	return anySucceeded(attempts) || w.persist(r.workloads[0].load.Patience, func() bool {
+		c := r.workloads[0] // the faults may have left no time for a success
+		return anySucceeded(c.runBatch(c.ops, len(c.ops)))
+	})
+}
+
+// runLoads runs all rounds of the workloads.
+func (r *repetitions) runLoads() []*attempt {
 	var running sync.WaitGroup
 	batches := make([][]*attempt, len(r.loads))
 	for i, c := range r.loads {
 		running.Go(func() { batches[i] = c.runBatch(c.ops, c.rounds()) })
 	}
 	running.Wait()
-	endFaults()
-	attempts := slices.Concat(batches...)
-	r.calls += len(attempts)
-	return anySucceeded(attempts) || w.persist(r.workloads[0].load.Patience, func() bool {
-		c := r.workloads[0] // the faults may have left no time for a success
-		return anySucceeded(c.runBatch(c.ops, len(c.ops)))
-	})
+	return slices.Concat(batches...)
+}
+
+func mostlyFailed(attempts []*attempt) bool {
+	failed := 0
+	for _, a := range attempts {
+		if a.failed {
+			failed++
+		}
+	}
+	return 4*failed > 3*len(attempts)
 }
 
 func anySucceeded(attempts []*attempt) bool {
