@@ -13,7 +13,6 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
-	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -36,10 +35,6 @@ func (a adapter) Recorder() *record.Recorder      { return a.w.recorder }
 func (a adapter) Chaos() *chaos.Engine     { return a.w.faults.chaos }
 func (a adapter) SetChaos(e *chaos.Engine) { a.w.faults.setChaos(e) }
 func (a adapter) ClocksDrift() bool        { return a.w.spread.Drift != 0 }
-func (a adapter) ProbeChaos(injected bool) {
-	a.w.probes.Reach(trial.Site{Kind: probing.Chaos}, injected)
-}
-
 func (a adapter) ChaosEnded() {
 	a.w.supervisor.Healed()
 	a.w.faults.healAll()

@@ -30,11 +30,15 @@ const (
 
 	Experiment // the site is a part of a ready-made check that the run came to; true if it made it
 	Progress   // the site is a host of Host.Clients; true unless its operations failed most of the time
+
+	Fault   // the site is a kind of Chaos that could apply; true if it took effect
+	Turn    // the site is an operation of Host.Clients; true if it succeeded outside the checks
+	Profile // the site is the run's profile; true if one of its main kinds took effect
 )
 
 func (k Kind) String() string {
 	return [...]string{"", "Always", "Unreachable", "Sometimes", "Reached", "Buggify", "Knob", "Antithesis", "Chaos", "Operation", "Program", "Workload",
-		"Oracle", "OracleCheck", "OracleError", "Experiment", "Progress"}[k]
+		"Oracle", "OracleCheck", "OracleError", "Experiment", "Progress", "Fault", "Turn", "Profile"}[k]
 }
 
 // Linked reports whether the program has probes.

@@ -82,6 +82,7 @@ func (w *Checker) Add(h Host, origin Origin, load Config, ops []Op) *Clients {
 	c := &Clients{w: w, h: h, load: load, lastID: len(w.workloads) * idsPerWorkload, origin: origin, end: forever}
 	for _, op := range ops {
 		c.ops = append(c.ops, &operation{Op: op})
+		w.Probe(trial.Site{Kind: probing.Turn, Name: op.Name}, false)
 	}
 	w.workloads = append(w.workloads, c)
 	c.number, c.usual = uint64(len(w.workloads)), recovery.Errors{}

@@ -87,6 +87,7 @@ func (c *Clients) count(a *attempt) {
 	c.noteProgress(a.succeeded)
 	if a.succeeded {
 		c.goodTurns++
+		c.w.Probe(trial.Site{Kind: probing.Turn, Name: a.op.Name}, true)
 	} else {
 		c.badTurns++
 	}

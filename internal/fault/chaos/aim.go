@@ -10,6 +10,7 @@ import (
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
+	"github.com/dstkit/dst/simnet"
 )
 
 // An aim describes how faults of one kind happen at fault points.
@@ -81,7 +82,10 @@ func needsSpace(e *Engine, h Host, v *track.Visit) bool { return e.IsTarget(h) &
 // breakable reports whether the visit is on a connection of a target that may be broken.
 func breakable(e *Engine, h Host, v *track.Visit) bool {
 	c := v.Connection
-	return c != nil && !e.spares(c.Client) && !e.spares(c.Server) && (e.IsTarget(h) || e.IsTarget(e.host(v.Peer)))
+	if c == nil || c.Server == simnet.NameServer { // it is no host, and has a kind of its own
+		return false
+	}
+	return !e.spares(c.Client) && !e.spares(c.Server) && (e.IsTarget(h) || e.IsTarget(e.host(v.Peer)))
 }
 
 func isReply(e *Engine, h Host, v *track.Visit) bool {

@@ -69,7 +69,7 @@ func (e *Engine) degrade(unready []Host) {
 			e.begin(f)
 		}
 	}
-	e.world.ProbeChaos(len(e.broken) > 0)
+	e.world.Probe(anyFault, len(e.broken) > 0)
 }
 
 // Broken returns the hosts that Config.Degraded left broken.

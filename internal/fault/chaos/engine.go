@@ -25,12 +25,13 @@ type Engine struct {
 	clients          []Host  // config.Clients, resolved
 	nth              int     // among the world's engines, from 1
 	selected         []*kind // the rows of config.Kinds; a draw that used the table would be a cycle
+	allowed          []*kind // the possible ones, before the profile has given up any
 	profile          profile
 	had              string // the name of the profile, once its main kinds have taken effect; until then mixed
 	selection        selection
 	adapted          mixInput // of the last adaptMix
-	stores           []Host   // see noteStore
-	woken            wakeup   // the latest
+	former           formerMix
+	woken            wakeup // the latest
 	rounds           roundState
 	sequenceEnd      int64 // of the latest sequence
 	start, end       int64 // virtual time
@@ -91,10 +92,11 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 	for _, h := range w.Hosts() { // the profile depends on whether the seed has stalls
 		e.UpdateStalls(h)
 	}
+	e.allowed = e.possible()
 	e.drawProfile()
 	onlyStalls := len(e.possible()) == 0
 	w.Logf("chaos: %s", pick(onlyStalls, "only stalls", fmt.Sprint(e.profile.pace)))
-	w.ProbeChaos(onlyStalls || c.Mode.Profile == faultFree)
+	w.Probe(anyFault, onlyStalls || c.Mode.Profile == faultFree)
 	e.aiming = newAiming(e.possible())
 	e.Redraw()
 	e.watchAllLines()

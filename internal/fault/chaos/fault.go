@@ -108,7 +108,7 @@ func (e *Engine) attempt(f *fault) (begun bool) {
 	}
 	e.begin(f)
 	e.displace(displaced)
-	e.world.ProbeChaos(true)
+	e.world.Probe(anyFault, true)
 	return true
 }
 

@@ -18,6 +18,7 @@ const (
 	strictIsolation generation = 11 // a kill follows a partition only if Kinds has partitions
 
 	allocationTargets generation = 12 // writes that need a new block have targets of their own
+	portfolio         generation = 12 // presets have equal shares; former.go has the mix before it
 	strictDegrading   generation = 12 // Degraded keeps to Kinds, and prefers hosts that are not ready
 )
 

@@ -39,7 +39,9 @@ const (
 	crashesBit     = 11
 	powerLossesBit = 12
 	pausesBit      = 13
+	slowDisksBit   = 18
 	fullDisksBit   = 19
+	restartsBit    = 26
 	stallsBit      = 27
 
 	sqlTimeoutsBit  = 32
@@ -47,13 +49,19 @@ const (
 
 	crashes, powerLosses Kinds = 1 << crashesBit, 1 << powerLossesBit
 
-	badDisks Kinds = 1<<fullDisksBit | 1<<20 // the default kinds that fail calls
+	restarts  Kinds = 1 << restartsBit
+	pauses    Kinds = 1 << pausesBit
+	slowDisks Kinds = 1 << slowDisksBit
+
+	repeatedKills Kinds = 1<<14 | 1<<15                          // restart storms, and all hosts at once
+	cuts          Kinds = 1<<partitionsBit | 1<<1 | 1<<2 | 1<<28 // the kinds that make hosts unreachable
+	badDisks      Kinds = 1<<fullDisksBit | 1<<20                // the default kinds that fail calls
 )
 
 // kinds lists the kinds. Saved failures hold their names and positions, so new ones go at the end.
 var kinds = [...]kind{
 	{bit: 0, name: "partitions", class: sched.ClassNetwork, weight: 4, draw: partition, needs: severalHosts, affects: cuttable},
-	{bit: 0, name: "outages", class: sched.ClassNetwork, aim: aimedOutage, needs: severalHosts, variant: true},
+	{bit: 0, name: "outages", class: sched.ClassNetwork, aim: aimedOutage, affects: cuttable, needs: severalHosts, variant: true},
 	{bit: 1, name: "flapping", class: sched.ClassNetwork, weight: 1, draw: flap, needs: severalHosts, affects: cuttable},
 	{bit: 2, name: "clogging", class: sched.ClassNetwork, weight: 1, draw: clog, needs: severalHosts, affects: cuttable},
 	{bit: 3, name: "loss", class: sched.ClassNetwork, weight: 1, draw: somePackets("drop", "dropped"), affects: network},
@@ -72,9 +80,9 @@ var kinds = [...]kind{
 	{bit: 15, name: "all at once", class: sched.ClassKill, weight: 3, diskWeight: 32, draw: allAtOnce, aim: aimedAllAtOnce, needs: allMayFail},
 	{bit: 16, name: "clock steps", class: sched.ClassClock, weight: 1, draw: clockStep},
 	{bit: 17, name: "clock drift", class: sched.ClassClock, weight: 0.5, draw: clockDrift},
-	{bit: 18, name: "slow disks", class: sched.ClassDisk, weight: 1, draw: slowDisk, affects: diskAccess},
-	{bit: fullDisksBit, name: "full disks", class: sched.ClassDisk, weight: 0.5, draw: fullDisk, aim: aimedFullDisk, affects: diskWrites},
-	{bit: 20, name: "failing disks", class: sched.ClassDisk, weight: 0.5, draw: failingDisk, aim: aimedFailingDisk, affects: diskAccess},
+	{bit: slowDisksBit, name: "slow disks", class: sched.ClassDisk, weight: 1, draw: slowDisk, affects: diskAccess},
+	{bit: fullDisksBit, name: "full disks", class: sched.ClassDisk, weight: 4, draw: fullDisk, aim: aimedFullDisk, affects: diskWrites},
+	{bit: 20, name: "failing disks", class: sched.ClassDisk, weight: 4, draw: failingDisk, aim: aimedFailingDisk, affects: diskAccess},
 	{bit: 21, name: "lying disks", class: sched.ClassDisk, weight: 1, draw: lyingDisk, optIn: true, affects: diskWrites},
 	{bit: 22, name: "rotting disks", class: sched.ClassDisk, weight: 1, draw: rottingDisk, optIn: true, affects: diskAccess},
 	{bit: 23, name: "clock jumps", class: sched.ClassClock, weight: 1, draw: clockJump, optIn: true},
@@ -83,23 +91,24 @@ var kinds = [...]kind{
 	{bit: 26, name: "restarts", class: sched.ClassShutdown, weight: 3, draw: restart, aim: aimedRestart, needs: oneMayFail},
 	{bit: stallsBit, name: "stalls"},
 	{bit: 28, name: "interface outages", class: sched.ClassNetwork, weight: 2, udpWeight: 6, draw: unplug, affects: network},
-	{bit: 29, name: "truncations", class: sched.ClassConnection, aim: aimedTruncation},
-	{bit: 29, name: "ended sessions", class: sched.ClassConnection, aim: aimedSessionEnd},
-	{bit: 30, name: "late replies", class: sched.ClassConnection, aim: aimedLateReply},
+	{bit: 29, name: "truncations", class: sched.ClassConnection, aim: aimedTruncation, affects: network | tcp},
+	{bit: 29, name: "ended sessions", class: sched.ClassConnection, aim: aimedSessionEnd, affects: network | tcp},
+	{bit: 30, name: "late replies", class: sched.ClassConnection, aim: aimedLateReply, affects: network | tcp},
 	{bit: 31, name: "new addresses", class: sched.ClassKill, weight: 6, draw: move, needs: oneMayFail, optIn: true},
-	{bit: sqlTimeoutsBit, name: "SQL timeouts", class: sched.ClassConnection, aim: aimSQLError(point.Timeout), optIn: true},
-	{bit: sqlDeadlocksBit, name: "SQL deadlocks", class: sched.ClassConnection, aim: aimSQLError(point.Deadlock), optIn: true},
-	{bit: 3, name: "lost datagrams", class: sched.ClassNetwork, aim: aimedDrop, variant: true, follows: true},
-	{bit: 4, name: "duplicated datagrams", class: sched.ClassNetwork, aim: aimedDuplicate, variant: true, follows: true},
-	{bit: reorderingBit, name: "late datagrams", class: sched.ClassNetwork, aim: aimedLateness, variant: true, follows: true},
-	{bit: pausesBit, name: "pauses at lines", class: sched.ClassPause, odds: 0.9, weight: 32, aim: pauseAtLine, needs: oneMayFail, variant: true, since: lineFaults},
-	{bit: 26, name: "restarts at lines", class: sched.ClassShutdown, odds: 0.25, weight: 8, aim: stopAtLine, needs: mayStallAndEnd, variant: true, since: lineFaults},
-	{bit: crashesBit, name: "crashes at lines", class: sched.ClassKill, odds: 0.6, weight: 16, aim: crashAtLine, needs: mayStallAndEnd, variant: true, since: lineFaults},
-	{bit: powerLossesBit, name: "power losses at lines", class: sched.ClassKill, odds: 0.25, weight: 8, aim: powerLossAtLine, needs: mayStallAndLosePower, variant: true, since: lineFaults},
+	{bit: sqlTimeoutsBit, name: "SQL timeouts", class: sched.ClassConnection, aim: aimSQLError(point.Timeout), affects: network | tcp, optIn: true},
+	{bit: sqlDeadlocksBit, name: "SQL deadlocks", class: sched.ClassConnection, aim: aimSQLError(point.Deadlock), affects: network | tcp, optIn: true},
+	{bit: 3, name: "lost datagrams", class: sched.ClassNetwork, aim: aimedDrop, affects: datagrams, variant: true, follows: true},
+	{bit: 4, name: "duplicated datagrams", class: sched.ClassNetwork, aim: aimedDuplicate, affects: datagrams, variant: true, follows: true},
+	{bit: reorderingBit, name: "late datagrams", class: sched.ClassNetwork, aim: aimedLateness, affects: datagrams, variant: true, follows: true},
+	{bit: pausesBit, name: "pauses at lines", class: sched.ClassPause, odds: 0.9, weight: 32, aim: pauseAtLine, affects: code, needs: oneMayFail, variant: true, since: lineFaults},
+	{bit: 26, name: "restarts at lines", class: sched.ClassShutdown, odds: 0.25, weight: 8, aim: stopAtLine, affects: code, needs: mayStallAndEnd, variant: true, since: lineFaults},
+	{bit: crashesBit, name: "crashes at lines", class: sched.ClassKill, odds: 0.6, weight: 16, aim: crashAtLine, affects: code, needs: mayStallAndEnd, variant: true, since: lineFaults},
+	{bit: powerLossesBit, name: "power losses at lines", class: sched.ClassKill, odds: 0.25, weight: 8, aim: powerLossAtLine, affects: code, needs: mayStallAndLosePower, variant: true, since: lineFaults},
 	{bit: partitionsBit, name: "shifting majorities", class: sched.ClassKill, weight: 8, draw: drawSequence, sequence: shiftMajority, needs: mayShift, affects: cuttable, variant: true, since: sequences},
 	{bit: partitionsBit, name: "relapses", class: sched.ClassKill, weight: 4, draw: drawSequence, sequence: relapse, needs: mayRelapse, affects: cuttable, variant: true, since: sequences},
 	{bit: partitionsBit, name: "lone wakeups", class: sched.ClassPause, weight: 2, draw: drawSequence, sequence: wakeAlone, needs: mayWakeAlone, affects: cuttable, variant: true, since: sequences},
 	{bit: 22, name: "damaged files", class: sched.ClassKill, weight: 64, draw: damageFile, needs: oneMayFail, optIn: true, variant: true, since: lastingDamage},
+	{bit: pausesBit, name: "slow starts", class: sched.ClassPause, odds: 1, weight: 12, aim: slowStart, affects: code, needs: oneMayFail, variant: true, since: portfolio},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }
@@ -144,7 +153,12 @@ func (set Kinds) String() string {
 
 func join(rows []*kind) string { return strings.Join(names(rows), ", ") }
 
-func (k *kind) weightFor(used usage) float64 {
+func (k *kind) in(set Kinds) bool { return set&(1<<k.bit) != 0 }
+
+func (e *Engine) weightOf(k *kind, used usage) float64 {
+	if k.in(badDisks) && !e.has(portfolio) {
+		return formerDiskWeight
+	}
 	return max(k.weight, pick(used&diskWrites != 0, k.diskWeight, 0), pick(used&datagrams != 0, k.udpWeight, 0))
 }
 

@@ -20,6 +20,7 @@ var (
 		f.pause(f.e.drawLength(d, f.pauseSpan()))
 		f.drawStall(d, point.Pause, f.duration)
 	}}
+	slowStart  = &aim{point.Run, 0, 1, isStarting, pauseAtLine.draw}
 	stopAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
 		downtime := f.duration
 		f.begin = f.restart(downtime)
@@ -28,6 +29,15 @@ var (
 	crashAtLine     = killAtLine(point.Crash)
 	powerLossAtLine = killAtLine(point.PowerLoss)
 )
+
+// isStarting reports whether the visit is of a target whose process has only just begun.
+func isStarting(e *Engine, h Host, v *track.Visit) bool {
+	age := e.sim.Elapsed() // the first process may be older than the engine
+	if v.Boot > 1 {
+		age = time.Duration(e.sim.Now() - e.activityOf(h).booted)
+	}
+	return age < e.length(quickRestart) && e.IsTarget(h)
+}
 
 func killAtLine(how point.Kind) *aim {
 	return &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
@@ -95,7 +105,7 @@ func (f *fault) admitAtLine(absence time.Duration) bool {
 	if f.kind.aim == stopAtLine {
 		return true
 	}
-	if age := e.sim.Now() - e.activityOf(f.order[0]).booted; age < int64(e.length(startup)) {
+	if age := e.sim.Now() - e.activityOf(f.order[0]).booted; e.profile.sparesStartup && age < int64(e.length(startup)) {
 		return false // a process that is starting has many rare lines, and no state that could become stale
 	}
 	return f.kind.aim != pauseAtLine || f.admitPause(absence)
@@ -186,29 +196,6 @@ func (f *fault) describeStall(v *track.Visit) {
 		f.Text += fmt.Sprintf(", and its goroutine %s woke %v after the others", where, length)
 		f.plan = f.Text
 	}
-}
-
-// noteStore is called when the Go program of h changes a file. Three such targets are probably
-// replicas with a leader, which a pause can depose. Only then does the profile onlyPauses begin, in
-// which one pause at a line follows another, while the other replicas are healthy.
-func (e *Engine) noteStore(h Host) {
-	if e.profile.name != onlyPauses || e.had == onlyPauses {
-		return
-	}
-	if slices.Contains(e.stores, h) || !e.IsTarget(h) {
-		return
-	}
-	e.stores = append(e.stores, h)
-	mayPause := slices.ContainsFunc(e.possible(), e.profile.main)
-	asksForMore := e.config.Kinds&^Default() != 0
-	if len(e.stores) < 3 || !mayPause || asksForMore {
-		return
-	}
-	e.world.Logf("chaos: selected only pauses at lines")
-	e.had = onlyPauses
-	e.selection = selection{}
-	e.watchAllLines()
-	e.aiming.current = false
 }
 
 // A wakeup is the end of a fault that has held a goroutine.

@@ -42,11 +42,11 @@ func (e *Engine) drawMix(candidates []*kind, used usage) (s selection, m pace) {
 	}
 	rank := map[*kind]float64{}
 	for _, k := range candidates {
-		rank[k] = d.Exp() / k.weightFor(used) // the lowest n are a weighted sample
+		rank[k] = d.Exp() / e.weightOf(k, used) // the lowest n are a weighted sample
 	}
 	slices.SortStableFunc(candidates, func(a, b *kind) int { return cmp.Compare(rank[a], rank[b]) })
 	for _, k := range candidates[:min(n, len(candidates))] {
-		s.add(k, math.Exp2(4*d.Float64()-2)*math.Sqrt(k.weightFor(used)))
+		s.add(k, math.Exp2(4*d.Float64()-2)*math.Sqrt(e.weightOf(k, used)))
 	}
 	m.interval = between(d, max(e.length(faultIntervals.shortest), time.Millisecond), max(e.length(faultIntervals.longest), time.Millisecond))
 	m.long = min(between(d, m.interval/8, m.interval*4), e.length(longestFault))
@@ -59,9 +59,66 @@ func (e *Engine) drawMix(candidates []*kind, used usage) (s selection, m pace) {
 	return s, m
 }
 
+// selectKinds returns the selection among the timed kinds that can have an effect. Each group that
+// the profile has, such as its main kinds or its side kinds, gets the same share of the faults.
+func (e *Engine) selectKinds(candidates []*kind, used usage) selection {
+	p := &e.profile
+	if slices.ContainsFunc(e.possible(), func(k *kind) bool { return p.isMain(k) && k.affects&^e.adapted.used == 0 }) {
+		e.had = p.name
+	}
+	if e.had == onlyPauses {
+		return selection{}
+	}
+	usual, _ := e.drawMix(candidates, used)
+	if !slices.ContainsFunc(candidates, p.isMain) {
+		return usual
+	}
+	key := e.draws("kinds", 0).Uint64()
+	shuffle(candidates, key)
+	var main, optIn, sides []*kind
+	for _, k := range candidates {
+		switch {
+		case p.isMain(k):
+			if len(main) == 0 || rankOf(k, key) < mainChance {
+				main = append(main, k)
+			}
+		case k.optIn && p.favorsOptIn:
+			optIn = append(optIn, k)
+		case len(sides) < p.sides && !k.variant:
+			sides = append(sides, k)
+		}
+	}
+	var s selection
+	for _, group := range [][]*kind{main, optIn, sides} {
+		for _, k := range group {
+			s.add(k, 1/float64(len(group)))
+		}
+	}
+	if p.blended {
+		for i, k := range usual.kinds {
+			s.add(k, usual.weights[i]/usual.sum)
+		}
+	}
+	return s
+}
+
+// shuffle puts a list into the random order that a key selects. The order of two elements does not
+// depend on the others, so a selection changes little when the workload uses another facility.
+func shuffle[T fmt.Stringer](list []T, key uint64) {
+	slices.SortFunc(list, func(a, b T) int { return cmp.Compare(rankOf(a, key), rankOf(b, key)) })
+}
+
+func rankOf(x fmt.Stringer, key uint64) float64 { return uniform(sched.Thing(x.String()).Key(), key) }
+
+// mainChance is that of each main kind to be in a run.
+const mainChance = 2.0 / 3
+
 func (s *selection) add(k *kind, weight float64) {
-	s.kinds = append(s.kinds, k)
-	s.weights = append(s.weights, weight)
+	if !slices.Contains(s.kinds, k) {
+		s.kinds = append(s.kinds, k)
+		s.weights = append(s.weights, 0)
+	}
+	s.weights[slices.Index(s.kinds, k)] += weight
 	s.sum += weight
 }
 

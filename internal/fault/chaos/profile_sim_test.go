@@ -3,7 +3,10 @@
 package chaos_test
 
 import (
+	"io"
 	"log"
+	"math/bits"
+	"net"
 	"os"
 	"regexp"
 	"slices"
@@ -14,21 +17,41 @@ import (
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/harness"
 )
 
 // profileLogs has a row for each profile, with patterns for the log of a run on three stores. Some
 // seed must match the first, and none the second.
 var profileLogs = map[string]struct{ some, none string }{
-	"fault-free": {some: `a fault-free run`, none: `fault \d+:`},
-	"mixed":      {some: `fault \d+: .* partitioned`, none: `its goroutine`},
-	"pauses":     {some: `was paused .* its goroutine at`, none: `(?s)only pauses.*(chaos: selected|clock|disk)`},
-	"sequences":  {some: `selected shifting majorities`, none: `its goroutine|selected .*(clock|disks)`},
-	"lines":      {some: `will crash once its goroutine at`, none: `only pauses`},
+	"fault-free":   {some: `a fault-free run`, none: `fault \d+:`},
+	"mixed":        {some: `fault \d+: .* partitioned`, none: `its goroutine`},
+	"crashes":      {some: `will crash once its goroutine at`, none: `lost power`},
+	"power-losses": {some: `will lose power once its goroutine at`, none: `will crash once`},
+	"restarts":     {some: `SIGTERM while its goroutine at`, none: `once its goroutine`},
+	"slow-starts":  {some: `was paused .* its goroutine at`, none: `once its goroutine`},
+	"partitions":   {some: `fault \d+: .* partitioned`, none: `its goroutine`},
+	"connections":  {some: `was black-holed`, none: `its goroutine`},
+	"packets":      {some: `were duplicated`, none: `its goroutine`},
+	"disk-errors":  {some: `failed a call with ENOSPC`, none: `selected f\w+ disks\n(?s:.*)selected .*(crashes|restarts)`},
+	"recovery":     {some: `a's disk failed a call.*\n(.*\n){0,9}.*a will crash now\n`, none: `its goroutine`},
+	"delays":       {some: `disk was slow`, none: `its goroutine`},
+	"pauses":       {some: `was paused .* its goroutine at`, none: `its goroutine(?s:.*)(chaos: selected|disk failed a call)`},
+	"sequences":    {some: `selected shifting majorities`, none: `its goroutine`},
+	"lines":        {some: `will crash once its goroutine at`, none: `selected only`},
+	"few-outages":  {some: `fault 3:`, none: `fault 4:|'s disk`},
+	"few-errors":   {some: `fault 3:`, none: `fault 4:|crashed`},
 }
 
-// store rewrites a file until it is stopped.
+// store rewrites a file and exchanges messages with the host echo, until it is stopped.
 func store() error {
+	for _, network := range []string{"tcp", "udp"} {
+		go func() {
+			for range time.Tick(100 * time.Millisecond) {
+				ping(network)
+			}
+		}()
+	}
 	var writes atomic.Int64
 	for {
 		if err := os.WriteFile("/data", make([]byte, writes.Add(1)), 0o600); err != nil {
@@ -38,11 +61,90 @@ func store() error {
 	}
 }
 
+// ping ignores errors, since only the faults matter.
+func ping(network string) {
+	const timeout = 200 * time.Millisecond
+	c, err := (&net.Dialer{Timeout: timeout}).Dial(network, "echo.sim.internal:7")
+	if err != nil {
+		return
+	}
+	_ = c.SetDeadline(time.Now().Add(timeout))
+	_, _ = c.Write([]byte("ping\n"))
+	_, _ = c.Read(make([]byte, 8))
+	_ = c.Close()
+}
+
+func echo() error {
+	datagrams, err := net.ListenUDP("udp", &net.UDPAddr{Port: 7})
+	if err != nil {
+		return err
+	}
+	go func() { _, _ = io.Copy(io.Discard, datagrams) }()
+	l, err := net.ListenTCP("tcp", &net.TCPAddr{Port: 7})
+	if err != nil {
+		return err
+	}
+	for {
+		c, err := l.Accept()
+		if err != nil {
+			return err
+		}
+		go func() {
+			_, _ = io.Copy(c, c)
+			_ = c.Close()
+		}()
+	}
+}
+
 func threeStores(w *dst.World) {
-	for _, name := range []string{"a", "b", "c"} {
+	stores := []string{"a", "b", "c"}
+	w.Host("echo", echo)
+	for _, name := range stores {
 		w.Host(name, store)
 	}
-	w.Chaos(dst.Chaos{Until: 3 * time.Second}).Wait()
+	const until = time.Second
+	time.Sleep(until / 4)
+	w.Chaos(dst.Chaos{Hosts: stores, Down: len(stores), Until: until})
+	time.Sleep(until)
+}
+
+// observe runs threeStores with a profile, or the seeds' own, and passes each run to finished.
+func observe(t *testing.T, profile string, seeds int, finished func(*trial.Outcome)) {
+	t.Helper()
+	dst.Run(t, threeStores, dst.Seeds(seeds), harness.Option[dst.Option](func(o *harness.Options) {
+		o.Profile = profile
+		o.Hooks = &trial.Hooks{Finished: finished}
+	}))
+}
+
+func TestNoKindStarves(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs many seeds")
+	}
+	var tallies trial.Tallies
+	observe(t, "", 640, func(o *trial.Outcome) { tallies.Add(o.Seed(), o.Probes) })
+	effects := report.EffectsOf(tallies)
+	if want := bits.OnesCount32(uint32(dst.DefaultKinds &^ dst.Stalls)); len(effects.Kinds) != want {
+		t.Errorf("expected %d kinds, found %v", want, effects.Kinds)
+	}
+	for _, k := range effects.Kinds {
+		if 8*k.Seeds < k.Of {
+			t.Errorf("%s took effect in only %d of %d seeds", k.Name, k.Seeds, k.Of)
+		}
+	}
+	if starved := effects.Starved(); starved != "" {
+		t.Errorf("the sweep would report as starved:%s", starved)
+	}
+}
+
+func TestShortSweepHasEachProfile(t *testing.T) {
+	seeds := map[string]int{}
+	observe(t, "", 2*(len(profileLogs)-1), func(o *trial.Outcome) { seeds[o.Faults.Profile]++ })
+	for name := range profileLogs {
+		if n := seeds[name]; name != "fault-free" && (n < 1 || n > 2) {
+			t.Errorf("%d seeds had the profile %s", n, name)
+		}
+	}
 }
 
 func TestProfiles(t *testing.T) {
@@ -62,10 +164,7 @@ func TestProfiles(t *testing.T) {
 				}
 				logs = append(logs, o.Journal.Text())
 			}
-			dst.Run(t, threeStores, dst.Seeds(20), harness.Option[dst.Option](func(o *harness.Options) {
-				o.Profile = name
-				o.Hooks = &trial.Hooks{Finished: finished}
-			}))
+			observe(t, name, 20, finished)
 			if !slices.ContainsFunc(logs, regexp.MustCompile(want.some).MatchString) {
 				t.Errorf("no seed logged %#q", want.some)
 			}

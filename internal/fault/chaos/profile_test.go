@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -28,6 +29,14 @@ func TestPresetsAreDescribed(t *testing.T) {
 	}
 }
 
+func TestEachKindIsAMainOne(t *testing.T) {
+	for _, k := range (Default() &^ (1 << stallsBit)).rows() {
+		if !slices.ContainsFunc(presets, func(p preset) bool { return p.isMain(k) }) {
+			t.Errorf("no preset concentrates on %s", k)
+		}
+	}
+}
+
 // A saved failure of version 11 needs the profile that its release drew for its seed.
 func TestReleasedSeedsKeepTheirPresets(t *testing.T) {
 	for _, test := range []struct {
@@ -43,10 +52,10 @@ func TestReleasedSeedsKeepTheirPresets(t *testing.T) {
 		for seed := range uint64(24) {
 			e := &Engine{sim: sched.New(seed + 1), net: new(simnet.Network), nth: 1, named: make([]Host, test.targets)}
 			e.config = Config{Kinds: test.kinds, NetworkOnly: []string{}, Mode: trial.Mode{Tidy: true}}
-			got.WriteByte(e.drawPreset().name[0])
+			got.WriteByte(e.drawFormerPreset().name[0])
 		}
 		if got.String() != test.want {
-			t.Errorf("%d targets: got %s, want %s; give a new preset the generation that is not released", test.targets, &got, test.want)
+			t.Errorf("%d targets: got %s, want %s", test.targets, &got, test.want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -20,7 +21,34 @@ func (e *Engine) drawSequel(ended *fault) {
 		e.dropBacklog(ended)
 	case ended.kind.aim == pauseAtLine && (ended.leadsToCrash() || d.N(2) == 1):
 		e.crashAfterPause(ended, d)
+	case e.profile.name == recovery && ended.hasFailedCall():
+		e.restartSurvivor(ended, d)
 	}
+}
+
+func (f *fault) hasFailedCall() bool { return f.latest != nil && f.latest.Kind == point.Fail }
+
+// restartSurvivor restarts a process soon after it has survived a disk error. Until then its memory
+// may hide what the error has done to its files, and later a snapshot may replace them.
+func (e *Engine) restartSurvivor(diskError *fault, d *sched.Stream) {
+	h := diskError.claimed[0]
+	boot := e.activityOf(h).boot
+	allowed := e.config.Kinds & (crashes | restarts)
+	how := cmp.Or(allowed&pick(d.N(2) == 0, crashes, restarts), allowed)
+	downtime := between(d, time.Millisecond, e.length(quickRestart))
+	e.sim.After(e.drawLength(d, survivals), func() {
+		if e.stopped || e.activityOf(h).boot != boot {
+			return
+		}
+		f := e.newSequel(diskError, among(how))
+		f.order = []Host{h}
+		if how == crashes {
+			f.interrupt(nil, point.Crash, f.order, downtime)
+		} else {
+			f.begin = f.restart(downtime)
+		}
+		e.attempt(f)
+	})
 }
 
 // newSequel returns a fault of the first selected kind that fits, or nil.

@@ -34,6 +34,8 @@ var (
 	deposingPauses = span{election, 10}    // at a line, one after another
 	usualPauses    = span{shortTimeout, 5} // at a line; outlast the timeouts of most services
 
+	survivals = span{startup, 15} // from a disk error to a restart
+
 	fallingBehind = span{15, 4}        // the other hosts make progress
 	takingOver    = span{5, halfOfRun} // a new majority has an election, and makes decisions
 	catchingUp    = span{startup, 15}  // until a relapse

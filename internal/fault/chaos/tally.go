@@ -3,6 +3,7 @@ package chaos
 import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -13,6 +14,7 @@ func (e *Engine) Tally(t *trial.Faults) {
 		return
 	}
 	t.Profile = e.had
+	e.probeEffects()
 	for _, f := range e.begun {
 		switch {
 		case f.rots:
@@ -26,13 +28,43 @@ func (e *Engine) Tally(t *trial.Faults) {
 	}
 }
 
+// anyFault lets a sweep detect that no seed had a fault.
+var anyFault = trial.Site{Kind: probing.Chaos}
+
+// probeEffects tells the sweep which kinds could apply to the run, and whether they and the profile
+// have taken effect.
+func (e *Engine) probeEffects() {
+	var effective, probed Kinds
+	hadMain := false
+	for _, f := range e.begun {
+		if f.kind == nil || f.kind.in(badDisks) && !f.hasFailedCall() {
+			continue
+		}
+		effective |= 1<<f.kind.bit | pick(f.crashes > 0, crashes, 0) | pick(f.powerLosses > 0, powerLosses, 0)
+		hadMain = hadMain || e.profile.isMain(f.kind) || e.sequenceEnd > 0 && e.had == inSequence
+	}
+	if e.had == e.profile.name && e.profile.main != nil {
+		e.world.Probe(trial.Site{Kind: probing.Profile, Name: e.had}, hadMain)
+	}
+	if e.config.Mode.Profile != "" { // the user has chosen to leave kinds out
+		return
+	}
+	for _, k := range e.allowed {
+		applies := !k.variant && k.affects&^e.adapted.used == 0
+		if applies && !k.in(probed) {
+			probed |= 1 << k.bit
+			e.world.Probe(trial.Site{Kind: probing.Fault, Name: k.name}, k.in(effective))
+		}
+	}
+}
+
 func kindOfBit(bit int) *kind { return Kinds(1 << bit).rows()[0] }
 
 func (f *fault) family() point.Family {
 	switch {
 	case f.rots || f.kind.optIn && f.Class == sched.ClassDisk:
 		return point.DiskDamage
-	case badDisks&(1<<f.kind.bit) != 0:
+	case f.kind.in(badDisks):
 		return point.DiskErrors
 	}
 	return point.FamilyOf(f.Class)

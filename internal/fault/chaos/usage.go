@@ -18,6 +18,7 @@ const (
 	dns              // the name server
 	diskAccess       // reads or writes
 	diskWrites
+	code // lines of a Go program, if they are watched
 
 	everything = ^usage(0)
 )
@@ -35,6 +36,10 @@ func (e *Engine) usage() (used usage) {
 		begun := e.activityOf(h).done[0]
 		add(diskAccess, usesDisk(h) || begun&(point.Read|point.Write|point.Sync) != 0)
 		add(diskWrites, writesDisk(h) || begun&(point.Write|point.Sync) != 0)
+		if e.has(portfolio) {
+			add(diskAccess|diskWrites, begun&point.Create != 0)
+			add(code, begun&point.Run != 0)
+		}
 	}
 	hosts := e.world.Hosts()
 	add(dns, e.net.Named())
@@ -75,54 +80,22 @@ type mixInput struct {
 // adaptMix selects the run's kinds among those that can have an effect. The selection changes only
 // when the workload starts to use another facility.
 func (e *Engine) adaptMix() {
-	if e.had == onlyPauses {
-		return
-	}
 	used, possible := e.usage(), timed(e.possible())
 	if e.adapted.possible != nil && used == e.adapted.used && slices.Equal(possible, e.adapted.possible) {
 		return
 	}
 	e.adapted = mixInput{used, possible}
+	if e.had == onlyPauses {
+		return
+	}
 	candidates := slices.DeleteFunc(slices.Clone(possible), func(k *kind) bool { return k.affects&^used != 0 })
 	if len(candidates) == 0 || e.profile.blind {
 		candidates, used = slices.Clone(possible), everything
 	}
-	candidates = e.sparing(candidates)
-	if slices.ContainsFunc(candidates, e.profile.isMain) {
-		candidates = slices.DeleteFunc(candidates, func(k *kind) bool { return !e.profile.isMain(k) })
-		e.had = e.profile.name
-	}
-	selected, _ := e.drawMix(candidates, used)
-	if used&diskWrites != 0 {
-		e.favorPowerLosses(&selected, candidates)
-	}
-	if !slices.Equal(selected.kinds, e.selection.kinds) {
+	selected := pick(e.has(portfolio), e.selectKinds, e.selectFormerly)(candidates, used)
+	if len(selected.kinds) > 0 && !slices.Equal(selected.kinds, e.selection.kinds) {
 		e.world.Logf("chaos: selected %s", join(selected.kinds))
 	}
 	e.selection = selected
 	e.aiming.current = false
-}
-
-// favorPowerLosses usually adds that kind to a selection without it. Most bugs of a store without replicas
-// need one, so this makes up for the runs that spare power.
-func (e *Engine) favorPowerLosses(s *selection, candidates []*kind) {
-	k := kindOfBit(powerLossesBit)
-	missing := len(s.kinds) > 0 && slices.Contains(candidates, k) && !slices.Contains(s.kinds, k)
-	if missing && e.profile.morePower && !mayReplicate(e) {
-		s.add(k, s.sum)
-	}
-}
-
-// sparing returns the candidates for a mix. It applies profile.sparesProcesses, provided that other
-// kinds can do damage.
-func (e *Engine) sparing(candidates []*kind) []*kind {
-	if !e.profile.sparesProcesses {
-		return candidates
-	}
-	rest := slices.DeleteFunc(slices.Clone(candidates), (*kind).endsProcesses)
-	disks := slices.DeleteFunc(slices.Clone(rest), func(k *kind) bool { return badDisks&(1<<k.bit) == 0 })
-	if len(disks) > 0 && e.profile.onlyDiskErrors {
-		return disks
-	}
-	return pick(slices.ContainsFunc(rest, func(k *kind) bool { return k.aim != nil }), rest, candidates)
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
@@ -18,9 +19,9 @@ type World interface {
 	ClocksDrift() bool     // the test has configured clock drift
 	ChaosEnded()           // calls [Engine.Heal], then heals the network and all hosts
 	Logf(format string, args ...any)
-	Note(text string)         // adds a line to the report, should the run fail
-	Warn(notice.Notice)       // has the sweep print a notice
-	ProbeChaos(injected bool) // lets a sweep detect that no seed had a fault
+	Note(text string)       // adds a line to the report, should the run fail
+	Warn(notice.Notice)     // has the sweep print a notice
+	Probe(trial.Site, bool) // notes a fact about the run, which a sweep adds up
 
 	// Starved returns for how long in all a workload has had failures and no successes.
 	Starved() time.Duration

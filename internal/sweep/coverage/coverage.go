@@ -30,6 +30,7 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(notice.N
 		switch n.Kind {
 		case 0:
 			seeds = n.Reached
+		case probing.Fault, probing.Turn, probing.Profile: // see report.EffectsOf
 		case probing.Antithesis:
 			antithesis = true
 		case probing.Program:

@@ -48,7 +48,8 @@ func chatter(name string, others []string, pause time.Duration) func() error {
 			}
 			f, err := os.OpenFile("/var/lib/log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
 			if err != nil {
-				return err // the disk is full
+				time.Sleep(pause) // the disk is full, and an exit would not keep to Down
+				continue
 			}
 			fmt.Fprintln(f, i)
 			f.Sync()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
@@ -76,13 +77,13 @@ func (f *fakeWorld) run(w *dst.World, c chaos.Config) {
 	engine.Run()
 }
 
-func (f *fakeWorld) Hosts() []chaos.Host { return slices.Clone(f.hosts) }
-func (f *fakeWorld) ClocksDrift() bool   { return false }
-func (f *fakeWorld) ChaosEnded()         { f.engine.Heal() }
-func (f *fakeWorld) Logf(string, ...any) {}
-func (f *fakeWorld) Note(string)         {}
-func (f *fakeWorld) Warn(notice.Notice)  {}
-func (f *fakeWorld) ProbeChaos(bool)     {}
+func (f *fakeWorld) Hosts() []chaos.Host    { return slices.Clone(f.hosts) }
+func (f *fakeWorld) ClocksDrift() bool      { return false }
+func (f *fakeWorld) ChaosEnded()            { f.engine.Heal() }
+func (f *fakeWorld) Logf(string, ...any)    {}
+func (f *fakeWorld) Note(string)            {}
+func (f *fakeWorld) Warn(notice.Notice)     {}
+func (f *fakeWorld) Probe(trial.Site, bool) {}
 
 func (f *fakeWorld) Starved() time.Duration { return 0 }
 

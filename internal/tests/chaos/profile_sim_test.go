@@ -60,8 +60,8 @@ func TestResultsNameTheDrawnProfile(t *testing.T) {
 	if len(got) != seeds {
 		t.Errorf("%d of %d seeds name a profile", len(got), seeds)
 	}
-	// These hosts write no files, so the seeds that draw pauses run as mixed.
-	want := []string{"fault-free", "lines", "mixed", "sequences"}
+	// These hosts use no files or connections and run no lines, so the seeds for those run as mixed.
+	want := strings.Fields("crashes delays fault-free few-outages mixed packets partitions power-losses restarts sequences slow-starts")
 	slices.Sort(got)
 	if got = slices.Compact(got); !slices.Equal(got, want) {
 		t.Errorf("got the profiles %q, want %q", got, want)
@@ -86,11 +86,11 @@ func TestFaultFreeProfileNeedsNoFault(t *testing.T) {
 
 func TestProfileThatCannotApply(t *testing.T) {
 	child.RunEnv(t, "idle hosts", []string{"DST_PROFILE=linez"}).
-		Has(t, `DST_PROFILE=linez: expected a profile of Chaos, found "linez"; use one of these:`, "lines       for races")
-	child.Run(t, "only loss", "-dst.profile=lines").Passes(t).Says(t, `Chaos used the profile "mixed", since "lines" needs a target`)
-	child.Run(t, "idle hosts", "-dst.profile=pauses").Passes(t).Says(t, `"pauses" needs three targets that write files`)
+		Has(t, `DST_PROFILE=linez: expected a profile of Chaos, found "linez"; use one of these:`, "lines         for races")
+	child.Run(t, "only loss", "-dst.profile=lines").Passes(t).Says(t, `Chaos used the profile "mixed", since "lines" needs a Go program`)
+	child.Run(t, "idle hosts", "-dst.profile=disk-errors").Passes(t).Says(t, `"disk-errors" needs a target that uses its disk`)
 	child.Run(t, "no chaos", "-dst.profile=lines").Passes(t).Says(t, "the test did not call World.Chaos")
-	child.Run(t, "idle hosts", "-dst.profile=lines").Passes(t).HasNot(t, "profile")
+	child.Run(t, "idle hosts", "-dst.profile=crashes").Passes(t).HasNot(t, "profile")
 }
 
 func TestFailureKeepsItsProfile(t *testing.T) {
@@ -134,7 +134,7 @@ func TestDrawnProfileIsNotSaved(t *testing.T) {
 func TestSelectedProfileMeasuresNoRate(t *testing.T) {
 	const name = "fails after a pause"
 	dir := t.TempDir()
-	child.RunIn(t, dir, name, []string{"DST_SHRINK=1m"}, "-dst.profile=pauses", "-dst.seeds=30").Has(t, "a host was paused")
+	child.RunIn(t, dir, name, []string{"DST_SHRINK=1m"}, "-dst.profile=delays", "-dst.seeds=30").Has(t, "a host was paused")
 	files, err := filepath.Glob(filepath.Join(dir, "testdata/dst/TestChild/*"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("got the saved failures %q, %v", files, err)

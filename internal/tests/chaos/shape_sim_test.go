@@ -245,7 +245,7 @@ func TestPartitionLosesBacklog(t *testing.T) {
 	const kinds = dst.Partitions | dst.InterfaceOutages | dst.Clogging | dst.Loss | dst.SlowLinks | dst.ClockSteps | dst.ClockDrift
 	with := seedsWhere(t, 200, func(w *dst.World) bool { return backlog(w, kinds|dst.Resets) })
 	without := seedsWhere(t, 40, func(w *dst.World) bool { return backlog(w, kinds) })
-	if with < 45 || without > 0 {
+	if with < 20 || without > 0 {
 		t.Errorf("a replica missed a backlog in %d of 200 seeds with Resets, and in %d without", with, without)
 	}
 	checkReplay(t, "backlog", "a replica has missed a backlog")

@@ -124,6 +124,7 @@ func TestScenarioAtALine(t *testing.T) {
 
 func init() {
 	child.Tests["election"] = func(t *testing.T) {
+		t.Setenv("DST_PROFILE", "lines")
 		racy := os.Getenv("FIXED") == ""
 		dst.Run(t, func(w *dst.World) {
 			election(w, racy, func() { w.Failf("an entry has the wrong term") })
@@ -212,6 +213,7 @@ func TestPauseThenCrash(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs many seeds")
 	}
+	t.Setenv("DST_PROFILE", "lines")
 	const kinds = dst.Pauses | dst.Crashes | dst.Stalls
 	racy := share(t, 800, func(w *dst.World) bool { return tally(w, kinds, time.Second, unguarded) })
 	locked := share(t, 100, func(w *dst.World) bool { return tally(w, kinds, time.Second, guarded) })

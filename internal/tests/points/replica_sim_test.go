@@ -57,14 +57,11 @@ func TestSomeSeedsOnlyPauseTheLeader(t *testing.T) {
 			return ofLeader >= 8 && ofLeader >= pauses-2 && pauses == all
 		})
 	}
-	if n := dedicated(dst.DefaultKinds, 3); n < seeds/6 || n > seeds/2 {
-		t.Errorf("%d of %d seeds had only pauses of the leader, want about a third", n, seeds)
+	if n := dedicated(dst.DefaultKinds, 3); n < 3 {
+		t.Errorf("%d of %d seeds had only pauses of the leader, want those of one profile", n, seeds)
 	}
-	if n := dedicated(dst.DefaultKinds, 1); n > 1 {
-		t.Errorf("%d seeds had only those pauses, although just one host stores anything", n)
-	}
-	if n := dedicated(dst.DefaultKinds|dst.ClockJumps, 3); n > 1 {
-		t.Errorf("%d seeds had only those pauses, although the test asks for another kind", n)
+	if n := dedicated(dst.DefaultKinds|dst.ClockJumps, 0); n < 3 {
+		t.Errorf("without files, and with another kind, %d seeds had only those pauses", n)
 	}
 }
 
@@ -88,7 +85,8 @@ func TestShortPausesLeadToCrashes(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs many seeds")
 	}
-	const seeds = 100
+	t.Setenv("DST_PROFILE", "lines")
+	const seeds = 50
 	dense := share(t, seeds, func(w *dst.World) bool {
 		crashes := 0
 		for _, name := range []string{"a", "b", "c"} {

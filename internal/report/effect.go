@@ -1,0 +1,55 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/probing"
+)
+
+// Effects says how often the parts of a search have taken effect in a sweep.
+type Effects struct {
+	Kinds      []Effect `json:"kinds,omitempty"`      // a fault began; a disk error must also fail a call
+	Profiles   []Effect `json:"profiles,omitempty"`   // likewise, for one of its main kinds
+	Operations []Effect `json:"operations,omitempty"` // a call succeeded
+}
+
+// An Effect counts the seeds in which something took effect, and those in which it could have.
+type Effect struct {
+	Name  string `json:"name"`
+	Seeds uint64 `json:"seeds"`
+	Of    uint64 `json:"of"`
+}
+
+// EffectsOf returns the effects among the tallies of a sweep.
+func EffectsOf(all trial.Tallies) Effects {
+	sorted := slices.SortedFunc(slices.Values(all), func(a, b *trial.Tally) int { return a.Compare(b.Site) })
+	of := func(kind probing.Kind) (list []Effect) {
+		for _, n := range sorted {
+			if n.Kind == kind {
+				list = append(list, Effect{Name: n.Name, Seeds: n.Good, Of: n.Reached})
+			}
+		}
+		return list
+	}
+	return Effects{Kinds: of(probing.Fault), Profiles: of(probing.Profile), Operations: of(probing.Turn)}
+}
+
+// Starved returns a line, after a newline, for each part that took effect in few seeds. The bounds are
+// so far below the usual rates that chance rarely explains a line.
+func (e Effects) Starved() string {
+	const leastExpected = 5
+	lines := ""
+	add := func(list []Effect, oneIn uint64, format string) {
+		for _, x := range list {
+			if x.Of >= leastExpected*oneIn && x.Seeds*oneIn < x.Of {
+				lines += fmt.Sprintf("\n%d of %d seeds: "+format, x.Seeds, x.Of, x.Name)
+			}
+		}
+	}
+	add(e.Kinds, 20, "%s")
+	add(e.Profiles, 4, "the profile %s")
+	add(e.Operations, 8, "the operation %q")
+	return lines
+}
