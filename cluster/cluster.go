@@ -78,10 +78,7 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 		sizes = []int{3, 3, 5}
 	}
 	profile := drawProfile(w, sizes)
-	pacer := pacer{adapts: spec.Quorum && spec.leavesTimes(), booted: w.Elapsed()}
-	spec.setDefaults(profile.size)
-
-	c := &Cluster[C]{w: w, spec: spec, pacer: pacer, profile: profile, config: configurator{w, spec.Args, spec.Files, map[string]int{}}}
+	c := &Cluster[C]{w: w, spec: spec, profile: profile, config: configurator{w, spec.Args, spec.Files, map[string]int{}}}
 	var members []*member[C]
 	for range profile.size {
 		members = append(members, c.declare())
@@ -90,6 +87,12 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 	c.client = w.Host("client")
 	c.former = members[0].simulator().Tidy()
 	c.profile.unaided = profile.unaided && !c.former
+	if profile.dense && spec.leavesTimes() && !c.former {
+		c.spec.condense(profile.size)
+		w.Logf("cluster: a dense workload, with %d clients for %v", c.spec.Load.Clients, c.spec.Load.Until)
+	}
+	c.pacer = pacer{adapts: spec.Quorum && c.spec.leavesTimes(), booted: w.Elapsed()}
+	c.spec.setDefaults(profile.size)
 
 	for _, m := range members {
 		c.prepare(m, c.Nodes())

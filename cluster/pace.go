@@ -1,6 +1,9 @@
 package cluster
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Heartbeats make idle time expensive, and more so the faster they are. A service with fast elections
 // therefore gets as many operations and faults in less time.
@@ -12,6 +15,13 @@ const (
 	// A usual workload has 120 rounds. Clients of a short one miss more of theirs while they wait.
 	scaledRounds = 180
 )
+
+// condense makes the workload short and dense, so that more calls overlap each other and each fault.
+func (s *Spec[C]) condense(size int) {
+	s.Load.Clients = cmp.Or(s.Load.Clients, 2*max(size, 3))
+	s.Load.Until = 5 * time.Second
+	s.Load.Interval = 50 * time.Millisecond
+}
 
 // A pacer measures how long the first election of a cluster takes.
 type pacer struct {

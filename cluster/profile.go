@@ -11,6 +11,7 @@ type profile struct {
 	// nodes, restarts during the faults, passing over nodes that are down, and a write before the reads.
 	unaided bool
 
+	dense       bool // see Spec.condense
 	usualPace   bool // see notePace
 	severe      bool // see chooseLimits
 	idles       bool // see awaitEnd
@@ -22,6 +23,7 @@ func drawProfile(w *dst.World, sizes []int) profile {
 	return profile{
 		size:        sizes[w.Stream("cluster size").IntN(len(sizes))],
 		unaided:     w.Stream("cluster help").IntN(4) == 1,
+		dense:       w.Stream("cluster density").IntN(4) == 1,
 		usualPace:   w.Stream("cluster pace").IntN(4) == 1,
 		severe:      w.Stream("cluster limits").IntN(2) == 1,
 		idles:       w.Stream("cluster idle").IntN(5) == 1,

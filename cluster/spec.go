@@ -60,9 +60,9 @@ type Spec[C any] struct {
 	Upgrade func() error
 
 	// Load configures the clients. The defaults differ from those of [dst.Workload]:
-	// there is a client for each node, but at least three, and Timeout is 2 seconds. With Quorum, and
-	// no Until or Interval, a service that elects a leader in less than a second gets 180 rounds in
-	// as little as 10 seconds.
+	// there is a client for each node, but at least three, and Timeout is 2 seconds. Without an Until
+	// or Interval, some seeds have a dense load of 5 seconds, with twice the default clients. With
+	// Quorum, a service that elects a leader in less than a second then also gets shorter runs.
 	Load dst.Workload
 
 	// Chaos configures the faults. The promises fill in Kinds, Ready and, unless either is set, Down

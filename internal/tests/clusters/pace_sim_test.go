@@ -38,15 +38,22 @@ func elects(w *dst.World, election time.Duration, load dst.Workload) (took time.
 func TestFastServiceGetsItsOperationsInLessTime(t *testing.T) {
 	happens(t, func(w *dst.World) bool {
 		took, added := elects(w, 200*time.Millisecond, dst.Workload{})
-		return took < 11*time.Second && added >= 3*120
+		return took < 11*time.Second && added >= 3*120 && !isDense(took, added)
 	})
+}
+
+func isDense(took time.Duration, added int) bool { return took < 7*time.Second && added >= 6*90 }
+
+func TestSomeSeedsHaveADenseLoad(t *testing.T) {
+	happens(t, func(w *dst.World) bool { return isDense(elects(w, 0, dst.Workload{})) })
+	never(t, func(w *dst.World) bool { return isDense(elects(w, 0, dst.Workload{Until: 10 * time.Second})) })
 }
 
 func TestOtherServicesKeepTheirTime(t *testing.T) {
 	isShort := func(election time.Duration, load dst.Workload) func(*dst.World) bool {
 		return func(w *dst.World) bool {
-			took, _ := elects(w, election, load)
-			return took < 28*time.Second
+			took, added := elects(w, election, load)
+			return took < 28*time.Second && !isDense(took, added)
 		}
 	}
 	never(t, isShort(0, dst.Workload{}))
