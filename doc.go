@@ -76,6 +76,7 @@
 //	-dst.profile=lines DST_PROFILE=lines  use this profile of [World.Chaos]: see docs/chaos.md
 //	-dst.shrink=1m     DST_SHRINK=1m      limit the diagnosis of each test's failures; 0 disables it
 //	-dst.budget=10m    DST_BUDGET=10m     spend this CPU time on each test's seeds and diagnoses
+//	-dst.race=25%      DST_RACE=25%       spend this share of it on a build with the race detector
 //	-dst.avoid=FAULTS  DST_AVOID=FAULTS   leave out the faults that a known bug requires ([Avoid])
 //	-dst.verify        DST_VERIFY=1       confirm a fix with the saved failures and enough fresh seeds
 //	-dst.mutate        DST_MUTATE=1       report whether the test detects planted faults

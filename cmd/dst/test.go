@@ -29,7 +29,7 @@ func runTest(args []string, stderr io.Writer) error {
 	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
 	printNotices(stderr, undivided(own, line.BinaryFlags()))
 	if !own.Has("junit", "sarif") {
-		return testModules(args, stderr)
+		return testWithRaces(args, stderr)
 	}
 	if os.Getenv("DST_JSON") != "" || line.BinaryFlags().Has("dst.json") {
 		return gocmd.UsageError("test: -junit and -sarif cannot be used with -dst.json or DST_JSON")
@@ -52,7 +52,7 @@ func runTest(args []string, stderr io.Writer) error {
 		return err
 	}
 	// Sweeps read the variable, whose value is new, so go test does not take them from its cache.
-	status := testModules(args, stderr)
+	status := testWithRaces(args, stderr)
 	return cmp.Or(write(status), status)
 }
 

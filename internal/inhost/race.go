@@ -3,7 +3,6 @@ package inhost
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/dstkit/dst/internal/event"
 )
@@ -11,11 +10,9 @@ import (
 // parseRaces returns a failure for each report in the race detector's log. It is placed at the
 // access that comes first in the source, since their order in time depends on the seed.
 func parseRaces(log, module string) (races []event.Failure) {
-	for _, report := range strings.Split(log, "WARNING: DATA RACE\n")[1:] {
-		// Without its indentation, a report has the format of a traceback.
-		stacks := strings.Split(strings.NewReplacer("\n      ", "\n\t", "\n  ", "\n").Replace(report), "\n\n")
+	for _, race := range event.ParseRaces(log) {
 		var places []event.Frame
-		for _, access := range stacks[:min(2, len(stacks))] {
+		for _, access := range race.Accesses {
 			if stack := parseStack(access); len(stack) > 0 {
 				places = append(places, cmp.Or(userLine(stack, module), stack[0]))
 			}

@@ -106,6 +106,7 @@ type Sweep struct {
 	Expected   uint64 `json:"expected"`
 	Incomplete string `json:"incomplete,omitempty"` // why the sweep stopped early
 
+	Raced    uint64  `json:"raced,omitempty"` // the seeds that ran in the build of -dst.race
 	Known    uint64  `json:"known,omitempty"`
 	CutShort uint64  `json:"cutShort,omitempty"` // the seeds among Known that ended early
 	Failures []Group `json:"failures,omitempty"`
@@ -113,6 +114,7 @@ type Sweep struct {
 	// LaterFailures are those that no seed had as its first.
 	LaterFailures []Group `json:"laterFailures,omitempty"`
 
+	Effects Effects        `json:"effects,omitzero"`
 	Notices notice.Tallies `json:"notices,omitempty"` // including hidden ones
 
 	// OtherFailure is set if the test has failed without a failed seed or a report, as by a missed probe.

@@ -158,7 +158,7 @@ func (r *Report) title(timed bool) string {
 	}
 	if r.Expected {
 		how = " as expected"
-	} else if timed {
+	} else if timed && f.Kind != event.Race {
 		how = " at " + text.Seconds(f.At) + " of virtual time"
 	}
 	return fmt.Sprintf("%s failed%s: %s", subject, how, head(f.Message, messageLines))
@@ -167,7 +167,7 @@ func (r *Report) title(timed bool) string {
 // detail returns the start of the first failure's stack or other details.
 func (r *Report) detail() string {
 	switch f := r.Described()[0]; {
-	case f.Kind == event.Divergence, f.Kind == event.Escape, f.Kind == event.ToolError:
+	case f.Kind == event.Divergence, f.Kind == event.Escape, f.Kind == event.ToolError, f.Kind == event.Race && f.Name != "":
 		return head(f.Detail, findingLines)
 	case len(f.Stack) > 0 && (f.Kind == event.Panic || f.Kind == event.FailedCheck || f.Kind == event.TimedOut || f.Kind == event.Leak):
 		return stackLines(f)

@@ -54,3 +54,10 @@ func Word(s string) string {
 // Executable is the environment variable that tells the linker which command compiles the programs
 // of dst.Main.
 const Executable = "DST_EXECUTABLE"
+
+// RaceBuilds is the environment variable with a directory of test binaries for -dst.race. Each is
+// named [RaceBinary], and is at the path of its package's directory below that one.
+const (
+	RaceBuilds = "DST_RACE_BUILDS"
+	RaceBinary = "race.test"
+)

@@ -33,6 +33,7 @@ var distributing sync.Mutex
 // A Pool owns the worker processes of a sweep.
 type Pool struct {
 	sweep   *Sweep
+	binary  string // that the workers run
 	size    int
 	local   uint64    // the seeds before this position run in the test process
 	ahead   []*worker // the seed at position i is queued at ahead[i%size]; nil if not started
@@ -45,7 +46,7 @@ type Pool struct {
 // NewPool returns a pool without processes. The test process runs as many seeds as it does by
 // default, so that the checks that follow dst.Run see as much as they do without a sweep.
 func NewPool(s *Sweep, set *setting.Settings, byDefault uint64) *Pool {
-	p := &Pool{sweep: s, size: runtime.GOMAXPROCS(0), local: s.Done + byDefault} //dst:ignore escape outside of worlds
+	p := &Pool{sweep: s, binary: testbin.Self, size: runtime.GOMAXPROCS(0), local: s.Done + byDefault} //dst:ignore escape outside of worlds
 	if set.Workers != setting.Unset {
 		p.size, p.local = set.Workers, s.Done+min(byDefault, s.Left().Len()/uint64(set.Workers+1))
 	}
@@ -112,7 +113,7 @@ func (p *Pool) start() bool {
 
 // startAt starts the worker whose first seed is at the given position.
 func (p *Pool) startAt(at uint64) {
-	w, size := startWorker(p.sweep.Test, p.token), uint64(p.size)
+	w, size := startWorker(p.binary, p.sweep.Test, p.token), uint64(p.size)
 	p.ahead[at%size] = w
 	for i := range uint64(runAhead) {
 		p.queue(w, at+i*size)
@@ -134,6 +135,14 @@ func (p *Pool) OwesFailure() bool {
 	n, _ := p.token.Read(make([]byte, 1)) // it has no writer, so it does not block
 	p.offered = n == 0
 	return p.offered
+}
+
+// Use makes the workers for further seeds run a binary, which has the tests of this one.
+func (p *Pool) Use(binary string) {
+	if binary != p.binary {
+		p.Close()
+		p.binary = binary
+	}
 }
 
 // stop dismisses the workers that run ahead. Next starts new ones.

@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // A Rerunner reruns a failed seed in this process and in workers. It uses a worker only after that
@@ -31,7 +32,7 @@ func (p *Pool) Rerunner(failed *trial.Outcome, base trial.Input, local func(tria
 }
 
 func (r *Rerunner) start() {
-	w, job := startWorker(r.pool.sweep.Test, nil), r.job(r.base)
+	w, job := startWorker(testbin.Self, r.pool.sweep.Test, nil), r.job(r.base)
 	r.all = append(r.all, w)
 	// This runs beside a world, so it must not share locks with the test, as encoding/json would.
 	r.pool.exiting.Go(func() {

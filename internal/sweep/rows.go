@@ -312,6 +312,9 @@ func (s *Sweep) summary(r *row) report.Group {
 	sum := r.counts
 	sum.Known, sum.Mildest, sum.Message = lead.Known, lead.Mildest, lead.Message
 	sum.Later = !slices.ContainsFunc(r.groups, func(g *group) bool { return !g.Later })
+	if c := lead.causes[0]; c.Kind == event.Race && c.Name != "" { // races are added when their run has ended
+		sum.Later = false
+	}
 	sum.Minimized = r.minimized()
 	if !sum.Known {
 		sum.Seeds = uint64(len(r.seeds))

@@ -224,7 +224,7 @@ func (r *record) summarize(path string, interrupted bool) {
 
 // runTests runs the tests in a child process and forwards signals to it.
 func runTests(args []string, signals <-chan os.Signal) (state *os.ProcessState, interrupted bool, err error) {
-	p, err := testbin.Start(args, os.Environ(), os.Stdin, os.Stdout, os.Stderr)
+	p, err := testbin.Start(testbin.Self, args, os.Environ(), os.Stdin, os.Stdout, os.Stderr)
 	if err != nil {
 		return nil, false, err
 	}

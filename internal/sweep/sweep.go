@@ -60,6 +60,7 @@ type State struct {
 	Replayed int           // saved failures that are done
 	Done     uint64        // seeds, including those that -run or -skip excluded
 	CPU      time.Duration // that the sweep has used, as of its latest check of -dst.budget
+	RaceCPU  time.Duration // the part of it that -dst.race has used
 	Crashes  int           // of the test process
 	Count    report.Sweep
 	Passing  report.Group
@@ -185,6 +186,7 @@ func (s *Sweep) Finish(incomplete string) {
 	}
 	s.Count.Seeds, s.Count.Incomplete = s.Seeds.Len(), incomplete
 	s.Count.Failures, s.Count.LaterFailures = s.Groups()
+	s.Count.Effects = report.EffectsOf(s.Probes)
 	if s.timed() {
 		s.Count.Seeds = s.Count.Ran
 	}

@@ -78,7 +78,7 @@ func Assignment() (t artifact.Test, ok bool) {
 func Serve(run func(Job) (r *Result, announcement string)) {
 	jobs, results := json.NewDecoder(os.NewFile(jobsFD, "jobs")), json.NewEncoder(os.NewFile(resultsFD, "results"))
 	screen, token := os.NewFile(screenFD, "screen"), os.NewFile(tokenFD, "token")
-	takeOutput()
+	TakeOutput()
 	for j := (Job{}); jobs.Decode(&j) == nil; j = (Job{}) {
 		if j.Rerun != nil {
 			j.Rerun.Plan = (*sched.Plan)(j.Plan)
@@ -90,7 +90,7 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 				r.Announced = true
 			}
 		}
-		if output := takeOutput(); j.Rerun == nil {
+		if output := TakeOutput(); j.Rerun == nil {
 			r.Output = output
 		} else if j.Rerun.Future != 0 {
 			r.Summary.Decisions = nil // no plan reproduces them, and decoding them can cost as much as a run
@@ -101,15 +101,23 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 	}
 }
 
-// takeOutput returns what a worker has printed, and empties the file.
-func takeOutput() []byte {
+// TakeOutput returns what a worker has printed, and empties the file.
+func TakeOutput() []byte {
+	output := Output()
+	if output != nil {
+		_ = stdout.Truncate(0) // at worst, output is repeated
+	}
+	return output
+}
+
+// Output returns what this process, which must be a worker, has printed during its current job.
+func Output() []byte {
 	size, err := stdout.Seek(0, io.SeekEnd)
 	if err != nil || size == 0 {
 		return nil
 	}
 	output := make([]byte, size)
 	n, _ := stdout.ReadAt(output, 0)
-	_ = stdout.Truncate(0) // at worst, output is repeated
 	return output[:n]
 }
 
@@ -125,7 +133,7 @@ type worker struct {
 }
 
 // startWorker starts a worker for a call of dst.Run. A worker for reruns needs no token.
-func startWorker(t artifact.Test, token *os.File) *worker {
+func startWorker(binary string, t artifact.Test, token *os.File) *worker {
 	pipe := os.Pipe
 	if token != nil { // see awaitBatch
 		pipe = blockingPipe
@@ -138,7 +146,7 @@ func startWorker(t artifact.Test, token *os.File) *worker {
 	w := &worker{jobs: jobs, results: results, lines: bufio.NewReaderSize(results, 4*batchBytes)}
 	if test, err := json.Marshal(t); errors.Join(err, err1, err2, err3, err4, os.Remove(path)) == nil {
 		env := append(os.Environ(), workVar+"="+string(test))
-		w.process, _ = testbin.Start(workerArgs(t.Name), env, os.Stdin, output, output, jobsIn, resultsOut, stdout, cmp.Or(token, output))
+		w.process, _ = testbin.Start(binary, workerArgs(t.Name), env, os.Stdin, output, output, jobsIn, resultsOut, stdout, cmp.Or(token, output))
 	}
 	return w
 }

@@ -12,7 +12,7 @@ const prefix = "DST_"
 func Variable(setting string) string { return prefix + strings.ToUpper(setting) }
 
 // TestSettings names the -dst flags of a test binary.
-var TestSettings = append(strings.Fields("known avoid budget notices workers schedule profile shrink stop trace pcap events compare json v check mutate points verify"), Shared...)
+var TestSettings = append(strings.Fields("known avoid budget race notices workers schedule profile shrink stop trace pcap events compare json v check mutate points verify"), Shared...)
 
 var (
 	// general names the variables that both commands honour, and that have no flag.
@@ -20,7 +20,7 @@ var (
 
 	// private names the variables that dst sets for its own processes, and that of the workflow in
 	// docs/ci.md.
-	private = strings.Fields("command called outside flags executable terminal notice_file record work hunt hunt_programs git_url")
+	private = strings.Fields("command called outside flags executable terminal notice_file record work hunt hunt_programs race_builds git_url")
 )
 
 // Public reports whether a variable is one that users set for dst.

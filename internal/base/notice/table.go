@@ -114,7 +114,11 @@ var (
 	ProfileWithoutChaos = define("profile-without-chaos", Doubt,
 		"the profile %q had no effect, since the test did not call World.Chaos")
 	ProfileRuledOut = define("profile-ruled-out", Doubt,
-		"Chaos used the profile %q, since %q needs %s")
+		"Chaos used the profile %q, since %q needs %s; only what a seed does during Chaos counts")
+	Starved = define("starved", Routine,
+		"these took effect in few of the seeds that could have them:%s\nFor a fault, keep the workload running until Chaos ends, raise MaxFaults if it is set, or narrow Kinds. For an operation, check its errors and its weight.")
+	NoRaceSeeds = define("no-race-seeds", Doubt,
+		"-dst.race had no effect: the race build runs in workers, after the default seeds, and needs over ten more; allow more seeds and time, or use -race")
 	DiskNeverFull = define("disk-never-full", Doubt,
 		"FullDisks could fail no write, since none needed a new block of 4 KiB; write more, or add FailingDisks")
 	ProbesUnknown = define("probes-unknown", Doubt,
@@ -161,6 +165,8 @@ var (
 var (
 	KnownFailures = define("known-failures", Routine,
 		"%d of %s passed, and %d had a known failure%s")
+	KnownRace = define("known-race", Routine,
+		"a known failure: %s")
 	AvoidedFaults = define("avoided-faults", Routine,
 		"the seeds left out these faults: %s")
 	KnownInInput = define("known-in-input", Routine,
@@ -195,6 +201,8 @@ var (
 var (
 	SeedsMoved = define("seeds-moved", Routine,
 		"seeds start at %d (%s)")
+	RaceSeeds = define("race-seeds", Routine,
+		"%d of %s ran with the race detector; it misses most races between goroutines that do I/O and never overlap, so also run go test -race")
 	Shard = define("shard", Routine,
 		"seeds %s, shard %d of %d (%s): %s\nThe other seeds run only if the other shards run the same tests. If they do not, set DST_PART=1/1.")
 	DoubtfulSetting = define("doubtful-setting", Doubt,

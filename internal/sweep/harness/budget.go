@@ -39,6 +39,7 @@ type account struct {
 	// These fields are for -dst.budget.
 	base     time.Duration // the difference between Pool.CPU and the sweep's CPU time
 	roundCPU time.Duration // the sweep's, when its seeds last began
+	raceMark time.Duration // likewise, when nextRemote last returned
 	checked  time.Time     // by diagnosesAreDue
 }
 

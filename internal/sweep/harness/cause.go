@@ -44,6 +44,9 @@ func (h *harness) newReport(r *run) *report.Report {
 		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Notes: slices.Clone(r.out.Notes), Profile: r.out.Faults.Profile,
 		Binaries: r.out.Binaries.Only(installed.Code), Layout: r.out.Binaries.Only(installed.Layout...),
 	}
+	if h.raceBuild != "" && isRace(rep.Failures[0]) {
+		h.describeRace(rep, r)
+	}
 	if r.unrelated {
 		rep.Saved = ""
 		mode := h.request(r.input).Mode

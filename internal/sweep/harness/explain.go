@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -70,6 +71,10 @@ func (h *harness) printEarly(rep, best *report.Report) {
 // suggestSetAside adds the flags that set a report's cause aside in further sweeps.
 func (h *harness) suggestSetAside(rep *report.Report) {
 	rep.SetAside = nil
+	if f := rep.Failures[0]; isRace(f) && f.Name != "" {
+		functions := strings.Fields(regexp.QuoteMeta(f.Name))
+		rep.SetAside = []string{rerun.Word("-dst.known=data race: " + strings.Join(functions, " .* ") + ` \(`)}
+	}
 	if !h.sweeping() || rep.Diagnosis == nil {
 		return
 	}

@@ -102,6 +102,7 @@ type harness struct {
 	seeding    bool      // more seeds may follow
 	seedsBegan time.Time // after the latest diagnoses
 
+	raceBuild  string // the binary for -dst.race, or ""
 	account    account
 	expense    expense
 	unfinished []unfinished
@@ -128,6 +129,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 		set.Notices = nil
 		set.Budget = setting.Unset
 		set.Avoid = nil
+		set.Race = 0
 	} else if set.Known != nil {
 		opts.Known = opts.Known.With(set.Known)
 	}
@@ -185,6 +187,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		}
 		return
 	}
+	h.findRaceBuild()
 	seeds := h.chooseSeeds()
 	if opts.Expect != nil && seeds.Len() <= opts.Seeds && h.set.Workers == setting.Unset {
 		h.set.Workers = 0 // they repeat the test's setup and cleanup, which could fail a passing test
@@ -216,6 +219,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	if h.opts.Avoid != "" && s.Count.Ran > 0 {
 		h.notice(notice.AvoidedFaults.With(h.opts.Avoid))
 	}
+	h.noticeRaceShare()
 	h.noticeExpense()
 	h.noticeSeeds()
 	if opts.Expect != nil && !t.Failed() {
@@ -335,7 +339,7 @@ func (h *harness) resume() {
 func (h *harness) nextSeed() {
 	seed, _ := h.sweep.Seeds.At(h.sweep.Done)
 	in := input{Run: sweep.Run{Seed: seed}}
-	remote := h.pool.Next(h.noticeBetweenRuns)
+	remote := h.nextRemote()
 	if remote != nil && remote.CutOff != "" {
 		h.cutOff = remote
 		return

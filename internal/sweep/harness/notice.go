@@ -7,6 +7,7 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/coverage"
 	"github.com/dstkit/dst/internal/sweep/saved"
@@ -73,7 +74,13 @@ func (h *harness) noticeSeeds() {
 		})
 	}
 	h.showTallies(pending)
+	if starved := report.EffectsOf(h.sweep.Probes).Starved(); starved != "" && h.isSearch() {
+		h.notice(notice.Starved.With(starved))
+	}
 }
+
+// isSearch reports whether the user has asked for seeds in order to find new failures.
+func (h *harness) isSearch() bool { return h.requested && h.opts.Expect == nil && h.opts.Tool == nil }
 
 // noticeUncounted shows what the summary of a sweep would, for the runs that none covers: saved
 // failures, and the inputs of a fuzz test while the engine is off.

@@ -269,8 +269,8 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 		expected, o.Failures = o.Failures, nil
 		h.state.rewind(before)
 	}
-	if t.Failed() && !failed {
-		o.Fail(event.Failure{Kind: event.Race, Message: raceMessage})
+	if races := racesOfWorker(); len(races) > 0 || t.Failed() && !failed {
+		h.failForRaces(o, races)
 	}
 	if !o.Skipped && !o.Runaway && !o.Abandoned {
 		if err := h.inspect(r, &set); err != nil {
@@ -289,27 +289,6 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 		r.result.Notices = o.Notices
 	}
 	return r
-}
-
-const raceMessage = "data race: the race detector's report is in the output of this seed"
-
-// adoptRace adds the data race of a worker's run to the same run in this process. The detector reports a
-// race only once in each process.
-func adoptRace(r *run, remote *sweep.Result) {
-	isRace := func(f event.Failure) bool { return f.Kind == event.Race }
-	i := slices.IndexFunc(remote.Run.Failures, isRace)
-	if i < 0 || slices.ContainsFunc(r.out.Failures, isRace) {
-		return
-	}
-	race := remote.Run.Failures[i]
-	race.Detail = string(remote.Output)
-	if r.out.Expected {
-		r.out.Failures = nil
-	}
-	r.out.Expected = false
-	r.out.Known = false
-	r.out.Failures = append(r.out.Failures, race)
-	r.result.Run = report.SeedOf(r.out, false)
 }
 
 // inspect compares a run with others and writes its artifacts.
@@ -409,7 +388,7 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 	}
 	o := r.out
 	if remote != nil {
-		adoptRace(r, remote)
+		adoptRaces(r, remote)
 	}
 	if remote != nil && remote.Run.Verdict == report.Failed && r.result.Run.Verdict != report.Failed {
 		f := remote.Run.Failures[0]
@@ -427,6 +406,7 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 		t.Fail()
 		h.noteRunaway(r)
 		h.reportFailure(t, r)
+		h.reportLaterRaces(t, r)
 	case report.Expected:
 		h.reportExpected(t, r)
 	case report.Skipped:
@@ -474,7 +454,8 @@ func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement strin
 		return &r.result, ""
 	}
 	h.printLine(h.t, r)
-	if r.result.Run.Verdict == report.Failed && h.opts.Tool == nil {
+	// The results that a race build has ahead of the sweep are dropped when its share ends.
+	if r.result.Run.Verdict == report.Failed && h.opts.Tool == nil && h.set.Race == 0 {
 		announcement = h.test.Name + ": " + h.newReport(r).Announcement()
 	}
 	return &r.result, announcement

@@ -26,6 +26,7 @@ const Unset = -1
 type Settings struct {
 	dialect.Choice
 
+	Race                                         int // in percent
 	Verbose, Workers                             int
 	Check, Mutate, Verify, Points                bool
 	Budget, Shrink, Stop, Time                   time.Duration
@@ -71,6 +72,7 @@ func init() {
 		"from":     "start a count of seeds at this `seed` instead of 1; new starts at one that no earlier run had",
 		"time":     "run seeds for this `duration` in each test, and pass if none fails",
 		"budget":   "spend this `CPU time` on the seeds of each test and on the diagnosis of their failures",
+		"race":     "spend this `share` of -dst.budget, such as 25%, on a build with the race detector",
 		"avoid":    "leave out these `faults`, such as 'disk-error at /data/*.idx'; reports have the text for each cause",
 		"known":    "set aside the seeds whose failures all match this `regexp`",
 		"notices":  "make notices fail their tests, or hide them, by a `list` such as all=fail,shard=hide; dst help notices has the IDs",
@@ -137,6 +139,10 @@ func Load() (Settings, error) {
 		if invalid != nil {
 			return s, fmt.Errorf("%s: %w", v.Source, invalid)
 		}
+	}
+	s.Race, invalid = dialect.RacePercent(lookup("race"), lookup("budget"))
+	if invalid != nil {
+		return s, invalid
 	}
 	s.Notices, invalid = Notices()
 	if invalid != nil {

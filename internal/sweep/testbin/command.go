@@ -18,6 +18,7 @@ import (
 // Commands run one test again. A flag that selects seeds can be appended.
 type Commands struct {
 	Rerun string // in the way that this binary was started
+	Race  string // like Rerun, with the race detector if go test has built this binary
 	Debug string // under Delve, in the environment that dst env prints
 }
 
@@ -51,12 +52,15 @@ func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
 	}
 	run, binary, pkg := rerun.Word(rerun.RunPattern(test)), rerun.Word(Args[0]), rerun.Word(Package())
 	args := " -test.run=" + run + strings.ReplaceAll(modes, "-", "-test.") + flags
-	c := Commands{binary + args, "dlv exec " + binary + " --" + args}
+	c := Commands{Rerun: binary + args, Race: binary + args, Debug: "dlv exec " + binary + " --" + args}
 	if Flag("paniconexit0") == "true" { // go test sets it
-		c = Commands{goTest() + modes + " -run " + run + " " + pkg + flags, "dlv test " + pkg + " --" + args}
+		rest := modes + " -run " + run + " " + pkg + flags
+		c = Commands{Rerun: goTest() + rest, Race: goTest() + " -race" + rest, Debug: "dlv test " + pkg + " --" + args}
 	}
 	if limits := os.Getenv(limit.Variable); limits != "" {
-		c.Rerun = limit.Variable + "=" + rerun.Word(limits) + " " + c.Rerun
+		assignment := limit.Variable + "=" + rerun.Word(limits) + " "
+		c.Rerun = assignment + c.Rerun
+		c.Race = assignment + c.Race
 	}
 	return c
 }

@@ -7,14 +7,14 @@ import (
 	"unsafe"
 )
 
-// Start starts another process of this binary, which is killed when this one ends. It starts in
-// the same directory as this one did.
-func Start(args, env []string, files ...*os.File) (*os.Process, error) {
+// Start starts a process of a test binary, such as [Self], which is killed when this one ends. It
+// starts in the same directory as this one did.
+func Start(binary string, args, env []string, files ...*os.File) (*os.Process, error) {
 	attr := &os.ProcAttr{Env: env, Files: files, Sys: &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}}
 	if moved() {
 		attr.Dir = Dir
 	}
-	return os.StartProcess("/proc/self/exe", args, attr) //dst:ignore escape outside of worlds
+	return os.StartProcess(binary, args, attr) //dst:ignore escape outside of worlds
 }
 
 // IsTerminal reports whether f is a terminal.

@@ -10,7 +10,7 @@ import (
 
 // Simulations do not run on this platform, so these are never called.
 
-func Start(args, env []string, files ...*os.File) (*os.Process, error) {
+func Start(binary string, args, env []string, files ...*os.File) (*os.Process, error) {
 	return nil, errors.ErrUnsupported
 }
 func IsTerminal(*os.File) bool { return false }

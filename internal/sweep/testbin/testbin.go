@@ -17,6 +17,9 @@ import (
 // Dir is the directory in which the binary started. Tests may change directory.
 var Dir, _ = os.Getwd()
 
+// Self is the path of this binary.
+const Self = "/proc/self/exe"
+
 // physicalDir is Dir without symbolic links.
 var physicalDir, _ = syscall.Getwd()
 
