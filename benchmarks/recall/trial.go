@@ -16,10 +16,7 @@ import (
 	"github.com/dstkit/dst/internal/report"
 )
 
-const (
-	releaseCPU = 10 * time.Minute // shared by the tests of a release
-	batchSize  = 20               // seeds in one process
-)
+const releaseCPU = 10 * time.Minute // shared by the tests of a release
 
 // A trial is one test on one release.
 type trial struct {
@@ -93,23 +90,15 @@ func (t trial) sweep(ctx context.Context, c *lab.Copy) error {
 		return err
 	}
 	budget := releaseCPU / time.Duration(len(t.release.Tests))
-	var raw rawRuns
-	for raw.CPU < budget {
-		first := uint64(len(raw.Seeds)) + 1
-		seeds, cpu, err := c.Sweep(ctx, budget-raw.CPU, first, first+batchSize-1)
-		raw.CPU += cpu
-		outOfTime := errors.Is(err, lab.ErrNoSeed) && raw.CPU >= budget
-		if err != nil && !outOfTime {
-			return err
-		}
-		for _, seed := range seeds {
-			raw.Seeds = append(raw.Seeds, seedRun{Seed: seed})
-		}
-		if err := lab.WriteJSON(rawFile(c), raw); err != nil {
-			return err
-		}
+	seeds, cpu, err := c.SweepFor(ctx, budget)
+	if err != nil {
+		return err
 	}
-	return nil
+	raw := rawRuns{CPU: cpu}
+	for _, seed := range seeds {
+		raw.Seeds = append(raw.Seeds, seedRun{Seed: seed})
+	}
+	return lab.WriteJSON(rawFile(c), raw)
 }
 
 // build compiles the copy of the example with the trial's release.

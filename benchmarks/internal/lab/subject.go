@@ -64,7 +64,8 @@ type Copy struct {
 	BuildFlags []string // further flags of dst test -c
 	RunFlags   []string // further flags of the binary
 
-	w *Workspace
+	w    *Workspace
+	lane string // distinguishes the files of processes that run at once
 }
 
 // Copy makes a fresh copy of a subject. The findings' drivers are copied too, into the directory
@@ -155,13 +156,13 @@ func (c *Copy) Build(ctx context.Context, fixed bool) error {
 // Run runs the test without workers, with the given variables. It returns the runs that finished
 // and their CPU time.
 func (c *Copy) Run(ctx context.Context, budget time.Duration, env ...string) (runs []report.Seed, cpu time.Duration, err error) {
-	tmp := filepath.Join(c.Output, "tmp")
+	tmp := filepath.Join(c.Output, "tmp"+c.lane)
 	stream := filepath.Join(tmp, "results.json")
 	if err := errors.Join(os.RemoveAll(tmp), os.Mkdir(tmp, 0o777)); err != nil {
 		return nil, 0, err
 	}
 	j := Job{
-		Dir: filepath.Join(c.Root, c.Package), Budget: budget, Output: filepath.Join(c.Output, "test"),
+		Dir: filepath.Join(c.Root, c.Package), Budget: budget, Output: filepath.Join(c.Output, "test"+c.lane),
 		Args: append([]string{c.Binary(), "-test.run=" + rerun.RunPattern(c.Test)}, c.RunFlags...),
 		Env:  append([]string{"DST_JSON=" + stream, "DST_WORKERS=0", "TMPDIR=" + tmp}, env...),
 	}

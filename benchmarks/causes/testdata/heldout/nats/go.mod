@@ -1,8 +1,8 @@
-module github.com/dstkit/dst/benchmarks/causes/testdata/nats
+module github.com/dstkit/dst/benchmarks/causes/testdata/heldout/nats
 
 go 1.26.0
 
-replace github.com/dstkit/dst => ../../../..
+replace github.com/dstkit/dst => ../../../../..
 
 require github.com/dstkit/dst v0.0.0
 

@@ -1,8 +1,8 @@
-module github.com/dstkit/dst/benchmarks/causes/testdata/alertmanager
+module github.com/dstkit/dst/benchmarks/causes/testdata/heldout/alertmanager
 
 go 1.26.0
 
-replace github.com/dstkit/dst => ../../../..
+replace github.com/dstkit/dst => ../../../../..
 
 require github.com/dstkit/dst v0.0.0
 
