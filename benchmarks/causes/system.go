@@ -91,7 +91,7 @@ func tables(systems []*system) string {
 		old, now := s.results[before], s.results[after]
 		totals += lab.Row(s.Name, fmt.Sprintf("%.0f", now.CPU.Minutes()), strconv.Itoa(old.Seeds), strconv.Itoa(now.Seeds),
 			strconv.Itoa(len(old.Causes)), strconv.Itoa(len(now.Causes)))
-		causes := slices.AppendSeq(slices.Collect(maps.Keys(old.Causes)), maps.Keys(now.Causes))
+		causes := slices.Concat(slices.Sorted(maps.Keys(old.Causes)), slices.Sorted(maps.Keys(now.Causes)))
 		slices.SortFunc(causes, func(a, b string) int { return cmp.Or(now.Causes[a]-now.Causes[b], cmp.Compare(a, b)) })
 		for _, cause := range slices.Compact(causes) {
 			rates += lab.Row(s.Name, strings.ReplaceAll(cause, "|", `\|`), old.rate(cause), now.rate(cause))
