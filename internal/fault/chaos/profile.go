@@ -28,7 +28,7 @@ type profile struct {
 
 const (
 	fewFaults = 3
-	maxSides  = 16
+	maxSides  = 16 // enough for each kind to take effect in an eighth of the seeds
 )
 
 // drawProfile sets the engine's profile. Each choice has a stream of its own, so a new one changes no
@@ -116,7 +116,7 @@ func (e *Engine) drawExtra(k *kind) {
 	switch {
 	case p.isMain(k):
 		chance = max(k.odds, 0.5)
-	case k.atLines():
+	case k.atLines(): // they would use up Down
 	case k.optIn && p.favorsOptIn:
 		chance = 1
 	case p.sides > 0:

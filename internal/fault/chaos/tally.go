@@ -35,13 +35,13 @@ var anyFault = trial.Site{Kind: probing.Chaos}
 // have taken effect.
 func (e *Engine) probeEffects() {
 	var effective, probed Kinds
-	hadMain := false
+	hadMain := e.had == inSequence && e.sequenceEnd > 0 // the faults of a sequence have ordinary kinds
 	for _, f := range e.begun {
 		if f.kind == nil || f.kind.in(badDisks) && !f.hasFailedCall() {
 			continue
 		}
 		effective |= 1<<f.kind.bit | pick(f.crashes > 0, crashes, 0) | pick(f.powerLosses > 0, powerLosses, 0)
-		hadMain = hadMain || e.profile.isMain(f.kind) || e.sequenceEnd > 0 && e.had == inSequence
+		hadMain = hadMain || e.profile.isMain(f.kind)
 	}
 	if e.had == e.profile.name && e.profile.main != nil {
 		e.world.Probe(trial.Site{Kind: probing.Profile, Name: e.had}, hadMain)

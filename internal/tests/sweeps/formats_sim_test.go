@@ -58,11 +58,15 @@ func TestSavedFailureFormats(t *testing.T) {
 	old, current := oldProject(t, "lose"), newProject(t, "lose")
 	current.run("-dst.seeds=500").Has(t)
 	for _, p := range []project{old, releasedProject(t, "lose", "v2"), releasedProject(t, "lose", "v3"), releasedProject(t, "lose", "v4"), current} {
+		verified := "496 fresh seeds"
+		if p.dir == current.dir {
+			verified = "124 fresh seeds"
+		}
 		text := p.read(saved14)
 		for _, text := range []string{text, edited(text)} {
 			p.write(saved14, text)
 			p.run().Has(t, "--- FAIL: TestChild/kept=14", "the datagram is lost")
-			p.run("FIXED=1", "-dst.verify").Passes(t).Says(t, "124 fresh seeds")
+			p.run("FIXED=1", "-dst.verify").Passes(t).Says(t, verified)
 		}
 		for _, cut := range []string{"", firstLines(text, 2), text[:len(text)-6]} {
 			p.write(saved14, cut)
@@ -78,7 +82,7 @@ func TestOlderScheduleShowsNoFix(t *testing.T) {
 	p := releasedProject(t, "lose", "v3")
 	p.run("FIXED=1").Passes(t).HasNot(t, "out of date")
 	p.write(saved14, strings.Replace(p.read(saved14), "\nend\n", "\ndeviate 1 2 0 until 0 0 0 case 0\nend\n", 1))
-	p.run("FIXED=1").Passes(t).Says(t, "out of date", "an order of goroutines", "A search of 248 seeds did not find")
+	p.run("FIXED=1").Passes(t).Says(t, "out of date", "an order of goroutines", "A search of 992 seeds did not find")
 }
 
 func TestDamagedStalls(t *testing.T) {

@@ -23,7 +23,7 @@ const onlyLose = "-test.run=TestChild/lose"
 func TestReleasedFailuresFindTheirBugs(t *testing.T) {
 	p := releasedProject(t, "released", "v5")
 	p.run(onlyLose, "-dst.seeds=kept").Has(t, "--- FAIL: TestChild/lose/kept=14", "the datagram is lost")
-	p.run(onlyLose, "-dst.verify", "FIXED=1").Passes(t).Says(t, "74 fresh seeds")
+	p.run(onlyLose, "-dst.verify", "FIXED=1").Passes(t).Says(t, "296 fresh seeds")
 	p.run("-test.run=TestChild/chaos", "-dst.seeds=kept").
 		Has(t, "--- FAIL: TestChild/chaos/kept=4", "an acknowledged key is lost", "It fails because a power loss on host store")
 }
