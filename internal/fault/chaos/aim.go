@@ -85,7 +85,10 @@ func breakable(e *Engine, h Host, v *track.Visit) bool {
 	if c == nil || c.Server == simnet.NameServer { // it is no host, and has a kind of its own
 		return false
 	}
-	return !e.spares(c.Client) && !e.spares(c.Server) && (e.IsTarget(h) || e.IsTarget(e.host(v.Peer)))
+	if e.spares(c.Client) || e.spares(c.Server) {
+		return false
+	}
+	return e.IsTarget(h) || e.IsTarget(e.host(v.Peer))
 }
 
 func isReply(e *Engine, h Host, v *track.Visit) bool {

@@ -1,9 +1,6 @@
 package chaos
 
-import (
-	"math"
-	"slices"
-)
+import "slices"
 
 // A formerMix holds the choices of the generations before [portfolio]. Only their saved failures
 // run the code in this file, so none of its draws may change.
@@ -41,7 +38,7 @@ func (e *Engine) drawFormerExtra(k *kind) {
 	d := e.draws(k.name, 0)
 	if !k.atLines() {
 		if d.N(3) == 0 || len(timed(e.possible())) == 0 {
-			p.extras[k] = math.Exp2(2*d.Float64() - 1)
+			e.addExtra(k, d)
 		}
 		return
 	}
@@ -85,7 +82,7 @@ func (e *Engine) sparing(candidates []*kind) []*kind {
 		return candidates
 	}
 	rest := slices.DeleteFunc(slices.Clone(candidates), (*kind).endsProcesses)
-	disks := slices.DeleteFunc(slices.Clone(rest), func(k *kind) bool { return badDisks&(1<<k.bit) == 0 })
+	disks := slices.DeleteFunc(slices.Clone(rest), func(k *kind) bool { return !k.in(badDisks) })
 	if len(disks) > 0 && e.former.onlyDiskErrors {
 		return disks
 	}

@@ -145,19 +145,18 @@ func (k *kind) isOutage() bool { return k.in(crashes|powerLosses|restarts|pauses
 
 func (p *preset) isMain(k *kind) bool { return p.main != nil && p.main(k) }
 
-// suits reports whether the configuration allows p, given the possible kinds.
-func (p *preset) suits(e *Engine, possible []*kind) bool {
+// suits reports whether the configuration allows p.
+func (p *preset) suits(e *Engine) bool {
 	if p.requires != nil && !p.requires(e) {
 		return false
 	}
-	return p.main == nil || slices.ContainsFunc(possible, p.main)
+	return p.main == nil || slices.ContainsFunc(e.allowed, p.main)
 }
 
 // drawPreset deals the presets to consecutive seeds, so that even a short sweep has each of them. If
 // one does not suit the test, a random other one takes its place.
 func (e *Engine) drawPreset() *preset {
-	possible := e.possible()
-	suits := func(p *preset) bool { return p.suits(e, possible) }
+	suits := func(p *preset) bool { return p.suits(e) }
 	if p := presetNamed(e.config.Mode.Profile); p != nil {
 		return pick(suits(p), p, presetNamed(mixed))
 	}
