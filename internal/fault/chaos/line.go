@@ -92,6 +92,8 @@ func mayStallAndLosePower(e *Engine) bool { return mayStallAndEnd(e) && mayLoseP
 
 func (k *kind) atLines() bool { return k.aim != nil && k.aim.before == point.Run }
 
+func (k *kind) atAnyLine() bool { return k.atLines() && k.aim != slowStart }
+
 func (k *kind) pausesAtLines() bool { return k.aim == pauseAtLine }
 
 // shareAtLines returns the share that gives a run so many faults at lines, whatever its pace.
@@ -105,7 +107,8 @@ func (f *fault) admitAtLine(absence time.Duration) bool {
 	if f.kind.aim == stopAtLine {
 		return true
 	}
-	if age := e.sim.Now() - e.activityOf(f.order[0]).booted; e.profile.sparesStartup && age < int64(e.length(startup)) {
+	sparesStartup := e.profile.sparesStartup || !e.profile.isMain(f.kind)
+	if age := e.sim.Now() - e.activityOf(f.order[0]).booted; sparesStartup && age < int64(e.length(startup)) {
 		return false // a process that is starting has many rare lines, and no state that could become stale
 	}
 	return f.kind.aim != pauseAtLine || f.admitPause(absence)

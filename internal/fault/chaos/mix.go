@@ -84,7 +84,7 @@ func (e *Engine) selectKinds(candidates []*kind, used usage) selection {
 			}
 		case k.optIn && p.favorsOptIn:
 			optIn = append(optIn, k)
-		case len(sides) < p.sides && !k.variant:
+		case len(sides) < p.sides && !k.variant && e.weightOf(k, used) < commonWeight:
 			sides = append(sides, k)
 		}
 	}
@@ -94,7 +94,7 @@ func (e *Engine) selectKinds(candidates []*kind, used usage) selection {
 			s.add(k, 1/float64(len(group)))
 		}
 	}
-	if p.blended {
+	if p.sides > 0 {
 		for i, k := range usual.kinds {
 			s.add(k, usual.weights[i]/usual.sum)
 		}
@@ -110,8 +110,10 @@ func shuffle[T fmt.Stringer](list []T, key uint64) {
 
 func rankOf(x fmt.Stringer, key uint64) float64 { return uniform(sched.Thing(x.String()).Key(), key) }
 
-// mainChance is that of each main kind to be in a run.
-const mainChance = 2.0 / 3
+const (
+	mainChance   = 2.0 / 3 // of each main kind to be in a run
+	commonWeight = 4       // drawMix selects a kind of this weight so often that it need not be a side kind
+)
 
 func (s *selection) add(k *kind, weight float64) {
 	if !slices.Contains(s.kinds, k) {

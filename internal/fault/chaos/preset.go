@@ -20,6 +20,7 @@ type preset struct {
 	requires func(*Engine) bool // a precondition besides a possible main kind, or nil
 
 	pure          bool // it never has side kinds
+	noLines       bool // its side kinds include none at lines
 	few           bool // it has one to three faults
 	lengths       span // of its faults, if not the seed's own
 	sparesStartup bool // see fault.admitAtLine
@@ -42,18 +43,39 @@ const (
 	needsDisk = "a target that uses its disk, and "
 )
 
+// presets is in the order of the first seeds. A test has only five by default, so those differ most.
 var presets = []preset{
 	{name: faultFree, finds: "bugs that need no fault"},
-	{name: mixed, finds: "bugs that need faults of unrelated kinds"},
-	{
-		name: noPower, finds: "updates that a crash leaves half done",
-		needs: needsDown + "Crashes",
-		main:  among(crashes | repeatedKills), requires: selects(crashes),
-	},
 	{
 		name: onlyPower, finds: "missing fsyncs",
 		needs: needsDown + "PowerLosses",
 		main:  among(powerLosses | repeatedKills), requires: selects(powerLosses),
+	},
+	{
+		name: "connections", finds: "bugs in reconnecting and retrying",
+		needs: "a target with TCP connections, and a kind that breaks one",
+		main:  func(k *kind) bool { return k.class == sched.ClassConnection },
+	},
+	{
+		name: atLines, finds: "races between a goroutine and a pause, shutdown or crash",
+		needs: "a Go program that may go down, and either Pauses, or Stalls with Restarts, Crashes or PowerLosses",
+		main:  (*kind).atAnyLine, sparesStartup: true,
+	},
+	{
+		name: "partitions", finds: "split brains, and bugs in merging",
+		needs: "two hosts, and Partitions, Flapping, Clogging or InterfaceOutages",
+		main:  among(cuts),
+	},
+	{
+		name: recovery, finds: "files that a disk error has left damaged",
+		needs: needsDisk + "FullDisks or FailingDisks with Crashes or Restarts",
+		main:  among(badDisks), requires: selects(crashes | restarts),
+	},
+	{name: mixed, finds: "bugs that need faults of unrelated kinds", noLines: true},
+	{
+		name: noPower, finds: "updates that a crash leaves half done",
+		needs: needsDown + "Crashes",
+		main:  among(crashes | repeatedKills), requires: selects(crashes),
 	},
 	{
 		name: "restarts", finds: "bugs in shutting down and rejoining",
@@ -66,16 +88,6 @@ var presets = []preset{
 		main:  (*kind).leadsToSlowStart, requires: selects(pauses, crashes|restarts),
 	},
 	{
-		name: "partitions", finds: "split brains, and bugs in merging",
-		needs: "two hosts, and Partitions, Flapping, Clogging or InterfaceOutages",
-		main:  among(cuts),
-	},
-	{
-		name: "connections", finds: "bugs in reconnecting and retrying",
-		needs: "a target with TCP connections, and a kind that breaks one",
-		main:  func(k *kind) bool { return k.class == sched.ClassConnection },
-	},
-	{
 		name: "packets", finds: "reliance on the order or the arrival of messages",
 		needs: "two hosts, and a kind that affects packets or names",
 		main:  func(k *kind) bool { return k.class == sched.ClassNetwork && !k.in(cuts) },
@@ -84,11 +96,6 @@ var presets = []preset{
 		name: "disk-errors", finds: "errors that are ignored, or that leave a process broken",
 		needs: needsDisk + "FullDisks or FailingDisks",
 		main:  among(badDisks), pure: true,
-	},
-	{
-		name: recovery, finds: "files that a disk error has left damaged",
-		needs: needsDisk + "FullDisks or FailingDisks with Crashes or Restarts",
-		main:  among(badDisks), requires: selects(crashes | restarts),
 	},
 	{
 		name: "delays", finds: "reliance on timeouts and clocks",
@@ -101,14 +108,9 @@ var presets = []preset{
 		main:  (*kind).pausesAtLines, requires: severalTargets, sparesStartup: true,
 	},
 	{
-		name: atLines, finds: "races between a goroutine and a pause, shutdown or crash",
-		needs: "a Go program that may go down, and either Pauses, or Stalls with Restarts, Crashes or PowerLosses",
-		main:  func(k *kind) bool { return k.atLines() && k.aim != slowStart }, sparesStartup: true,
-	},
-	{
 		name: inSequence, finds: "lost decisions, and bugs in catching up",
 		needs: "two targets that may go down, and Partitions with Crashes, PowerLosses or Pauses",
-		main:  (*kind).isSequence,
+		main:  (*kind).isSequence, noLines: true,
 	},
 	{
 		name: "few-outages", finds: "bugs that need a long outage, and that further faults would hide",
@@ -168,7 +170,9 @@ func (e *Engine) drawPreset() *preset {
 	}
 	// Each deal has another order, or else a shard or a worker could get only some presets.
 	position, size := e.sim.Seed()-1, uint64(len(deck))
-	shuffle(deck, position/size)
+	if deal := position / size; deal > 0 {
+		shuffle(deck, deal)
+	}
 	if p := deck[position%size]; e.nth == 1 && suits(p) {
 		return p
 	}

@@ -15,8 +15,8 @@ type profile struct {
 	pace
 	rounds        rounds
 	extras        map[*kind]float64 // the shares of kinds that are only aimed, in addition to the selection's
-	sides         int               // the number of timed kinds besides the main ones
-	blended       bool              // it also has the kinds that the preset mixed would select
+	sides         int               // the number of rare kinds that a broad run has besides its main ones; 0 in a narrow run
+	withLines     bool              // a broad run also has the kinds of the preset lines
 	favorsOptIn   bool              // the kinds that the test has added to the default count as main ones
 	sparesPower   bool              // crashes replace power losses, so a service without fsync shows its other bugs
 	crashesPauses bool              // see fault.leadsToCrash
@@ -56,10 +56,8 @@ func (e *Engine) drawProfile() {
 	if p.few {
 		c.MaxFaults = min(1+e.draws("few", 0).N(fewFaults), cmp.Or(c.MaxFaults, fewFaults))
 	}
-	if d := e.draws("sides", 0); !p.pure && d.N(3) > 0 {
-		p.sides = 1 + d.N(maxSides)
-		p.favorsOptIn = d.N(4) > 0
-		p.blended = d.N(2) == 0
+	if !p.pure {
+		e.drawSides()
 	}
 	if e.sim.MayStall() && c.repeats == nil {
 		e.drawLockStalls()
@@ -74,6 +72,21 @@ func (e *Engine) drawProfile() {
 	if e.has(portfolio) {
 		e.ensureMainKind()
 	}
+}
+
+// drawSides decides whether the run is narrow or broad. A narrow run has only its main kinds, so a
+// frequent bug of another kind cannot end it. A broad run adds those of the presets mixed and lines,
+// which have thousands of points to cover and need more seeds than their own.
+func (e *Engine) drawSides() {
+	p := &e.profile
+	d := e.draws("sides", 0)
+	p.favorsOptIn = d.N(4) > 0
+	if d.N(3) == 0 {
+		return
+	}
+	p.sides = 1 + d.N(maxSides)
+	// Without replicas, faults at lines keep a service down for much of the run.
+	p.withLines = !p.noLines && d.Float64() < pick(mayReplicate(e), 0.8, 0.5)
 }
 
 // drawLeanings draws the last group of the profile's fields.
@@ -116,6 +129,8 @@ func (e *Engine) drawExtra(k *kind) {
 	switch {
 	case p.isMain(k):
 		chance = max(k.odds, 0.5)
+	case k.atAnyLine() && p.withLines:
+		chance = k.odds
 	case k.atLines(): // they would use up Down
 	case k.optIn && p.favorsOptIn:
 		chance = 1

@@ -21,21 +21,24 @@ import (
 	"github.com/dstkit/dst/internal/sweep/harness"
 )
 
-// profileLogs has a row for each profile, with patterns for the log of a run on three stores. Some
-// seed must match the first, and none the second.
-var profileLogs = map[string]struct{ some, none string }{
+// profileLogs has a row for each profile, with patterns for the log of a run on three stores.
+var profileLogs = map[string]struct {
+	some  string // at least one seed matches it
+	none  string // no seed does
+	broad string // some seeds do, but not the narrow ones
+}{
 	"fault-free":   {some: `a fault-free run`, none: `fault \d+:`},
 	"mixed":        {some: `fault \d+: .* partitioned`, none: `its goroutine`},
 	"crashes":      {some: `will crash once its goroutine at`, none: `lost power`},
-	"power-losses": {some: `will lose power once its goroutine at`, none: `will crash once`},
-	"restarts":     {some: `SIGTERM while its goroutine at`, none: `once its goroutine`},
-	"slow-starts":  {some: `was paused .* its goroutine at`, none: `once its goroutine`},
-	"partitions":   {some: `fault \d+: .* partitioned`, none: `its goroutine`},
-	"connections":  {some: `was black-holed`, none: `its goroutine`},
-	"packets":      {some: `were duplicated`, none: `its goroutine`},
+	"power-losses": {some: `will lose power once its goroutine at`, broad: `will crash once`},
+	"restarts":     {some: `SIGTERM while its goroutine at`, broad: `once its goroutine`},
+	"slow-starts":  {some: `was paused .* its goroutine at`, broad: `once its goroutine`},
+	"partitions":   {some: `fault \d+: .* partitioned`, broad: `its goroutine`},
+	"connections":  {some: `was black-holed`, broad: `its goroutine`},
+	"packets":      {some: `were duplicated`, broad: `its goroutine`},
 	"disk-errors":  {some: `failed a call with ENOSPC`, none: `selected f\w+ disks\n(?s:.*)selected .*(crashes|restarts)`},
-	"recovery":     {some: `a's disk failed a call.*\n(.*\n){0,9}.*a will crash now\n`, none: `its goroutine`},
-	"delays":       {some: `disk was slow`, none: `its goroutine`},
+	"recovery":     {some: `a's disk failed a call.*\n(.*\n){0,9}.*a will crash now\n`, broad: `its goroutine`},
+	"delays":       {some: `disk was slow`, broad: `its goroutine`},
 	"pauses":       {some: `was paused .* its goroutine at`, none: `its goroutine(?s:.*)(chaos: selected|disk failed a call)`},
 	"sequences":    {some: `selected shifting majorities`, none: `its goroutine`},
 	"lines":        {some: `will crash once its goroutine at`, none: `selected only`},
@@ -147,6 +150,15 @@ func TestShortSweepHasEachProfile(t *testing.T) {
 	}
 }
 
+func TestDefaultSeedsHaveDifferentFaults(t *testing.T) {
+	var got []string
+	observe(t, "", 5, func(o *trial.Outcome) { got = append(got, o.Faults.Profile) })
+	want := []string{"power-losses", "connections", "lines", "partitions", "recovery"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got the profiles %q, want %q", got, want)
+	}
+}
+
 func TestProfiles(t *testing.T) {
 	if names := chaos.ProfileNames(); len(names) < len(profileLogs) {
 		t.Errorf("expected a profile for each row of profileLogs, found only %q", names)
@@ -165,12 +177,25 @@ func TestProfiles(t *testing.T) {
 				logs = append(logs, o.Journal.Text())
 			}
 			observe(t, name, 20, finished)
-			if !slices.ContainsFunc(logs, regexp.MustCompile(want.some).MatchString) {
+			if countMatches(logs, want.some) == 0 {
 				t.Errorf("no seed logged %#q", want.some)
 			}
-			if i := slices.IndexFunc(logs, regexp.MustCompile(want.none).MatchString); i >= 0 {
-				t.Errorf("a seed logged %#q:\n%s", want.none, logs[i])
+			if n := countMatches(logs, want.none); want.none != "" && n > 0 {
+				t.Errorf("%d seeds logged %#q", n, want.none)
+			}
+			if n := countMatches(logs, want.broad); want.broad != "" && (n == 0 || n > len(logs)*3/4) {
+				t.Errorf("%d of %d seeds logged %#q, want only the broad ones", n, len(logs), want.broad)
 			}
 		})
 	}
+}
+
+func countMatches(logs []string, pattern string) (n int) {
+	re := regexp.MustCompile(pattern)
+	for _, text := range logs {
+		if re.MatchString(text) {
+			n++
+		}
+	}
+	return n
 }

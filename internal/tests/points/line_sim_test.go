@@ -299,7 +299,7 @@ func init() {
 // The scheduler cannot tell such a lock from another channel, so the report has to name this cause.
 func TestEndUnderUnknownLockIsNoted(t *testing.T) {
 	for _, fault := range []string{"crash", "stop"} {
-		r := child.RunEnv(t, "channel as a lock", []string{"FAULT=" + fault}, "-test.failfast")
+		r := child.RunEnv(t, "channel as a lock", []string{"FAULT=" + fault}, "-test.failfast", "-dst.profile=lines")
 		r.Has(t, "a process ended while a goroutine was stalled")
 	}
 }
