@@ -17,7 +17,12 @@ import (
 // the other goroutines get ahead of it just when much is happening.
 var (
 	pauseAtLine = &aim{point.Run, 0, 1, onTarget, func(f *fault, d *sched.Stream, _ *scene) {
-		f.pause(f.e.drawLength(d, f.pauseSpan()))
+		lengths := f.pauseSpan()
+		length := f.e.drawLength(d, lengths)
+		if f.e.has(portfolio) && lengths != briefPauses {
+			length = f.prolong(length)
+		}
+		f.pause(length)
 		f.drawStall(d, point.Pause, f.duration)
 	}}
 	slowStart  = &aim{point.Run, 0, 1, isStarting, pauseAtLine.draw}
