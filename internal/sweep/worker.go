@@ -40,8 +40,8 @@ type Result struct {
 	Points      *report.Points  `json:",omitzero"`
 	Faults      trial.Faults    `json:",omitzero"`
 	Took        time.Duration
-	BodySteps   uint64        `json:",omitzero"` // see [trial.Facts]
-	LongestWait time.Duration `json:",omitzero"` // likewise
+	OwnSteps    uint64        `json:",omitzero"` // of the body, without the load of checks
+	LongestWait time.Duration `json:",omitzero"` // see [trial.Facts]
 	Busy        bool          `json:",omitzero"` // likewise
 	Output      []byte        `json:",omitzero"` // that the worker printed
 	Announced   bool          `json:",omitzero"` // the worker has shown the failure to the user

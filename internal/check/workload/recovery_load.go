@@ -59,10 +59,14 @@ func resultsOf(attempts []*attempt) (batch recovery.Batch) {
 
 // checkUnderLoad reports the errors of a mix that outlast the patience.
 func (c *Clients) checkUnderLoad(m mix) {
+	start := c.w.sw.Steps()
 	lasting, batches := c.awaitCleanBatch(m)
 	load := resultsOf(slices.Concat(batches...))
 	sched.Enter()
 	c.w.facts.Load = append(c.w.facts.Load, load...)
+	if !c.w.lastChecks {
+		c.w.out.BatchSteps += c.w.sw.Steps() - start
+	}
 	sched.Leave()
 	switch terms := c.w.terms; {
 	case len(lasting) == 0 || terms.AllBatches:

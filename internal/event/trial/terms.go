@@ -50,7 +50,8 @@ type Facts struct {
 	Exits  life.Exits
 	Checks CheckFacts
 
-	BodySteps uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
+	BodySteps  uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
+	BatchSteps uint64 // the part of them that the load of the check Recovers took
 
 	LongestWait time.Duration // of a check, apart from one that ran out of time
 	Hurried     bool          // the run has failed early, because of Input.Patience

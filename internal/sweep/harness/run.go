@@ -282,7 +282,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	}
 	o.Known = o.Known && o.Expected
 	r.result = sweep.Result{Run: report.SeedOf(o, in.file != nil), Probes: o.Probes, Points: points, Faults: o.Faults, Took: time.Since(start)}
-	r.result.BodySteps = o.BodySteps
+	r.result.OwnSteps = o.BodySteps - min(o.BatchSteps, o.BodySteps)
 	r.result.LongestWait = o.LongestWait
 	r.result.Busy = o.Busy
 	if !h.fuzzing { // see noticeUncounted
@@ -419,7 +419,7 @@ func (h *harness) end(r *sweep.Result) {
 	h.longest = max(h.longest, r.Took)
 	h.account.seeds += r.Took
 	if r.Run.Verdict == report.Passed && !r.Run.Saved {
-		h.expense.add(r.Run.Seed, r.BodySteps, r.LongestWait)
+		h.expense.add(r.Run.Seed, r.OwnSteps, r.LongestWait)
 	}
 	h.sweep.End(r)
 }
