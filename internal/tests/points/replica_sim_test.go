@@ -50,7 +50,7 @@ func TestSomeSeedsOnlyPauseTheLeader(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs many seeds")
 	}
-	const seeds = 60
+	const seeds = 128
 	dedicated := func(kinds dst.Kinds, disks int) int {
 		return share(t, seeds, func(w *dst.World) bool {
 			ofLeader, pauses, all := pausesOfReplicas(w, kinds, disks)
