@@ -63,7 +63,8 @@ func deploy(w *dst.World, up func(context.Context, *sql.DB) error) {
 		})
 	}
 	w.Chaos(dst.Chaos{Until: duration}).Wait()
-	w.Eventually("the migrations succeed", 10*time.Minute, func() error { return *result.Load() })
+	// golang-migrate takes no deadline, and TCP needs over 15 minutes to give up on a black hole.
+	w.Eventually("the migrations succeed", 20*time.Minute, func() error { return *result.Load() })
 	w.Host("auditor").Do(func() {
 		var all, distinct int
 		w.Eventually("the database responds", time.Minute, func() error {
