@@ -28,6 +28,14 @@ func TestSeedCountsForItsFirstFailure(t *testing.T) {
 	}
 }
 
+func TestLabelsTellPanicsApart(t *testing.T) {
+	s := system{Labels: []label{{"in a", regexp.MustCompile(`a\.go:1`)}, {"in b", regexp.MustCompile(`b\.go:2`)}}}
+	got := s.causeOf(event.Failure{Kind: event.Panic, Message: "nil dereference", Place: event.Frame{File: "b.go", Line: 2}})
+	if got != "in b" {
+		t.Errorf("got the cause %q, want the one in b", got)
+	}
+}
+
 func TestPageHasTheResults(t *testing.T) {
 	systems, err := loadSystems(".")
 	if err != nil {

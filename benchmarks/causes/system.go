@@ -71,8 +71,12 @@ func (s *system) count(last sweep) tally {
 }
 
 func (s *system) causeOf(f event.Failure) string {
+	text := f.Message
+	if f.Kind == event.Panic { // all nil dereferences have one message
+		text += " at " + f.Place.String()
+	}
 	for _, l := range s.Labels {
-		if l.Failure.MatchString(f.Message) {
+		if l.Failure.MatchString(text) {
 			return l.Name
 		}
 	}
