@@ -62,7 +62,8 @@ func TestTen(t *testing.T) {
 		c := newCluster(w, n, true)
 		w.Eventually("the cluster forms", 2*time.Minute, c.complete)
 		const duration = time.Minute
-		clients := w.Host("operator").Clients(dst.Workload{Until: duration, Interval: 5 * time.Second, Checks: dst.AllChecks}, dst.Op{
+		const checks = dst.AllChecks &^ dst.Deadlines // UpdateNode takes no context
+		clients := w.Host("operator").Clients(dst.Workload{Until: duration, Interval: 5 * time.Second, Checks: checks}, dst.Op{
 			Name: "gossip",
 			Do: func(context.Context, dst.Call) error {
 				return c[w.Rand().IntN(n)].Do(func(m *memberlist.Memberlist) error { return m.UpdateNode(5 * time.Second) })
