@@ -41,6 +41,9 @@ type ownHooks struct {
 	Undisturbed func(path string) bool // the faults of [Disk.Disturb] spare them
 	WrittenBack func(path string) bool // they have been written back whenever the power fails
 
+	// Spared is the path of a file of dst's own that gets no random disk errors, or "".
+	Spared string
+
 	Faulty func() bool // set by the disk: see [Disk.failing]
 
 	FailSync func(*Inode) // set by the disk: see [Inode.failSync]
@@ -103,8 +106,11 @@ func (n *Inode) steady() bool {
 	return n.external != nil || f.ReadError == 0 && f.ReadFlip == 0
 }
 
-// isUndisturbed reports whether that hook selects the inode.
+// isUndisturbed reports whether that hook or Spared selects the inode.
 func (n *Inode) isUndisturbed() bool {
+	if spared := n.disk.own().Spared; spared != "" && spared == n.Where() && !hook.Of(n.disk.world).Tidy {
+		return true
+	}
 	selects := n.disk.own().Undisturbed
 	return selects != nil && selects(n.Where())
 }

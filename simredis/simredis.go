@@ -130,6 +130,9 @@ func (s *Server) configure(more string) {
 
 func (s *Server) boot(more string) {
 	s.configure(more)
+	sched.Enter()
+	hook.Of(s.Disk()).Spared = configFile // after a failed read, Redis would run with its defaults
+	sched.Leave()
 	server.EndSessionsWith(s.Host, s.port, s.killClient)
 	s.w.Host(s.Name(), dst.Command(s.program, configFile)).WaitTCP(s.port)
 }

@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
@@ -72,10 +73,19 @@ var (
 	aimedOutage = &aim{point.Send, 0, 0.5, separable, separate}
 
 	aimedFullDisk    = &aim{point.Write | point.Create, 0, 1, needsSpace, failCalls(syscall.ENOSPC)}
-	aimedFailingDisk = &aim{point.Read | point.Write | point.Sync, 0, 1, onTarget, failCalls(syscall.EIO)}
+	aimedFailingDisk = &aim{point.Read | point.Write | point.Sync, 0, 1, mayFail, failCalls(syscall.EIO)}
 )
 
 func onTarget(e *Engine, h Host, _ *track.Visit) bool { return e.IsTarget(h) }
+
+// mayFail reports whether the visit is of a target's file that may have a random error.
+func mayFail(e *Engine, h Host, v *track.Visit) bool {
+	spared := hook.Of(h.Disk()).Spared
+	if spared != "" && e.has(sparedFiles) && v.Call.File != nil && v.Call.File.Where() == spared {
+		return false
+	}
+	return e.IsTarget(h)
+}
 
 func needsSpace(e *Engine, h Host, v *track.Visit) bool { return e.IsTarget(h) && !v.Call.Fits }
 
