@@ -108,7 +108,7 @@ func (n *Inode) steady() bool {
 
 // isUndisturbed reports whether that hook or Spared selects the inode.
 func (n *Inode) isUndisturbed() bool {
-	if spared := n.disk.own().Spared; spared != "" && spared == n.Where() && !hook.Of(n.disk.world).Tidy {
+	if spared := n.disk.own().Spared; spared != "" && spared == n.Where() {
 		return true
 	}
 	selects := n.disk.own().Undisturbed

@@ -81,10 +81,10 @@ func onTarget(e *Engine, h Host, _ *track.Visit) bool { return e.IsTarget(h) }
 // mayFail reports whether the visit is of a target's file that may have a random error.
 func mayFail(e *Engine, h Host, v *track.Visit) bool {
 	spared := hook.Of(h.Disk()).Spared
-	if spared != "" && e.has(sparedFiles) && v.Call.File != nil && v.Call.File.Where() == spared {
-		return false
+	if spared == "" || v.Call.File == nil {
+		return e.IsTarget(h)
 	}
-	return e.IsTarget(h)
+	return e.IsTarget(h) && v.Call.File.Where() != spared
 }
 
 func needsSpace(e *Engine, h Host, v *track.Visit) bool { return e.IsTarget(h) && !v.Call.Fits }

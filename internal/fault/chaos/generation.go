@@ -19,7 +19,6 @@ const (
 
 	allocationTargets generation = 12 // writes that need a new block have targets of their own
 	portfolio         generation = 12 // presets have equal shares; former.go has the mix before it
-	sparedFiles       generation = 12 // the configuration of simredis gets no errors
 	strictDegrading   generation = 12 // Degraded keeps to Kinds, and prefers hosts that are not ready
 )
 
