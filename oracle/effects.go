@@ -40,7 +40,8 @@ type Effects[K comparable] struct {
 	informed bool      // a comparison has had an effect, or has missed one
 	violated *audit[K] // the last comparison, if it has failed
 
-	longest replica[K] // that CompareReplica has seen
+	longest    replica[K]         // that CompareReplica has seen
+	successors map[K]successor[K] // likewise
 
 	windows      map[string]time.Duration // by host: see MayLose
 	crashWindows map[string]time.Duration // see MayLoseInCrash

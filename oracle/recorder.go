@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"errors"
 	"iter"
 	"math"
@@ -200,7 +201,9 @@ func (r *recorder) look(ask func(ops []op) iter.Seq[question]) (known bool, verd
 	}
 	verdict = nil
 	for q := range ask(told(ops)) {
-		if verdict = q.answer(); verdict != nil {
+		err := q.answer()
+		verdict = cmp.Or(err, verdict)
+		if _, gaveUp := errors.AsType[*Undecided](err); err != nil && !gaveUp { // another key may have a violation
 			break
 		}
 	}

@@ -24,6 +24,13 @@ var growingChecks = []struct {
 	{"machine", prepareMachine},
 	{"replicas", prepareReplicas},
 	{"map", prepareMap},
+	{"store", prepareStore},
+	{"trims", prepareTrims},
+	{"deliveries", prepareDeliveries},
+	{"counters", sampler(sampleCounters).prepare},
+	{"lease", sampler(sampleLease).prepare},
+	{"strict serializable", sampleTransactions(oracle.StrictSerializable).prepare},
+	{"snapshot isolation", sampleTransactions(oracle.SnapshotIsolation).prepare},
 }
 
 func prepareFeed(r *rand.Rand, n int) func() error {
