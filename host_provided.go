@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/errlog"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -123,6 +124,13 @@ func (p provided) TakeChaos() time.Duration {
 	defer sched.LeaveCall()
 	p.h.w.out.Cluster = true
 	return p.h.w.request.LoadEnd(p.h.w.sw.Elapsed())
+}
+
+func (p provided) NoteTraffic(packets int, mayBeData bool) bool {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	p.h.w.out.Traffic = trial.Traffic{Packets: packets, MayBeData: mayBeData}
+	return p.h.w.request.Terms.Noisy
 }
 
 func (p provided) LastError() string {

@@ -36,7 +36,7 @@ func TestImportsOnlyTheExportedAPI(t *testing.T) {
 }
 
 func TestExportsFewNames(t *testing.T) {
-	const limit = 30
+	const limit = 90 // most are the fields of the calls
 	var names []string
 	for _, name := range importPackage(t).GoFiles {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)

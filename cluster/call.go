@@ -15,42 +15,40 @@ import (
 // A request is a function of the test, with its arguments and results bound.
 type request[C any] = func(context.Context, C) error
 
-// Do makes one call to a node, for a test that scripts its own steps. The call's context has a
-// deadline, and Do returns an error if the call ignores that for long.
+// Do makes one call to a node, for [Plan.CatchUp] or a test that scripts its own steps. The call's
+// context has a deadline, and Do returns an error if the call ignores that for long, or if n has left.
 //
-// Do panics if n is not a member.
+// Do panics if n is not a node of the cluster.
 func (c *Cluster[C]) Do(n *Node, f func(context.Context, C) error) error {
-	members := c.members()
-	i := slices.IndexFunc(members, func(m *member[C]) bool { return m.Node == n })
-	if i < 0 {
-		panic("cluster: Do: expected one of the cluster's Nodes, found another or a former member")
+	if !slices.Contains(nodesOf(c.everyNode()), n) {
+		panic("cluster: Do: expected one of the cluster's Nodes, found another")
 	}
-	return c.do(members[i], f)
+	return attempt(c.client, c.longTimeout(), func(ctx context.Context) error { return c.CallNode(ctx, n, f) })
 }
 
-// longTimeout is for calls that may take longer than an operation, such as reading a whole log.
-func (c *Cluster[C]) longTimeout() time.Duration { return 10 * c.spec.Load.Timeout }
+// Some calls may take longer than an operation, such as reading a whole log.
+const longFactor = 10
 
-func (c *Cluster[C]) do(m *member[C], f request[C]) error {
-	return c.attempt(c.longTimeout(), func(ctx context.Context) error { return m.call(ctx, f) })
+func (c *Cluster[C]) longTimeout() time.Duration { return longFactor * c.spec.Load.Timeout }
+
+// CallNode makes a call to one node, from an operation or [Plan.Write]. If n is not a member, it returns
+// an error of [oracle.NotDone].
+func (c *Cluster[C]) CallNode(ctx context.Context, n *Node, f func(context.Context, C) error) error {
+	m := c.memberOf(n)
+	if m == nil {
+		return oracle.NotDone(errors.New("the node is not a member"))
+	}
+	return m.call(ctx, f)
 }
 
-// attempt runs f on the clients' host. Like an operation, it is abandoned after twice its timeout.
-func (c *Cluster[C]) attempt(timeout time.Duration, f func(context.Context) error) error {
-	result := make(chan error, 1)
-	c.client.Go(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), timeout) //dst:ignore wallclock virtual: it runs in a world
-		defer cancel()
-		result <- f(ctx)
-	})
-	giveUp := time.NewTimer(2 * timeout) //dst:ignore wallclock virtual: it runs in a world
-	defer giveUp.Stop()
-	select {
-	case err := <-result:
-		return err
-	case <-giveUp.C:
-		return fmt.Errorf("a call is still running after %v", 2*timeout)
+// memberOf returns nil if n is not a member.
+func (c *Cluster[C]) memberOf(n *Node) *member[C] {
+	for _, m := range c.members() {
+		if m.Node == n {
+			return m
+		}
 	}
+	return nil
 }
 
 // call makes a call to the node, from the clients' host.
@@ -81,9 +79,10 @@ func (m *member[C]) send(ctx context.Context, f request[C]) error {
 	return err
 }
 
-// callAny makes a call to the node that a client prefers, and to the following ones while they refuse
-// it. In most seeds it passes over nodes that are down, which would leave the client idle.
-func (c *Cluster[C]) callAny(ctx context.Context, client int, f request[C]) error {
+// Call makes the call of an operation or of [Plan.Write]. It goes to the node that a client prefers, and
+// to the following ones while they respond with [oracle.NotDone]. In most seeds it passes over nodes
+// that are down, which would leave the client idle.
+func (c *Cluster[C]) Call(ctx context.Context, client int, f func(context.Context, C) error) error {
 	members := c.members()
 	err := oracle.NotDone(errors.New("all nodes are down"))
 	for i := range members {
@@ -102,11 +101,12 @@ func (c *Cluster[C]) callAny(ctx context.Context, client int, f request[C]) erro
 // A writer makes a write of a workload, through the node that a client prefers.
 type writer = func(ctx context.Context, client int, value string) error
 
-// lateWrite makes a write of the package's own, each time with a new value and through another node.
-func (c *Cluster[C]) lateWrite(write writer) (string, error) {
+// Probe makes a write for [Plan.Settle], and returns its value. Each time, write gets a new value and
+// another client, which it passes to [Cluster.Call].
+func (c *Cluster[C]) Probe(write func(ctx context.Context, client int, value string) error) (string, error) {
 	n := c.values.Add(1)
 	value := fmt.Sprint("late", n) // never assigned again, since the call may outlive its attempt
-	err := c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error { return write(ctx, int(n), value) })
+	err := c.driver().attempt(func(ctx context.Context) error { return write(ctx, int(n), value) })
 	if err != nil {
 		return "", fmt.Errorf("a write fails: %w", err)
 	}

@@ -21,21 +21,21 @@ import (
 func Membership[C any](join, leave func(ctx context.Context, via C, n *Node) error) Workload[C] {
 	require("Membership", "join", join != nil)
 	require("Membership", "leave", leave != nil)
-	return Workload[C]{membership[C]{join, leave}.start}
+	return Workload[C]{Start: membership[C]{join, leave}.start}
 }
 
 type membership[C any] struct {
 	join, leave func(context.Context, C, *Node) error
 }
 
-func (ms membership[C]) start(c *Cluster[C]) load[C] {
+func (ms membership[C]) start(_ *dst.World, c *Cluster[C]) Plan {
 	if c.spec.Chaos.Degraded {
 		panic("cluster: Membership needs all nodes, but Chaos.Degraded leaves some broken; use them in separate tests")
 	}
 	if c.spec.Chaos.Kinds&dst.RottingDisks != 0 {
 		panic("cluster: Membership needs all nodes, but one may refuse to start after RottingDisks; use them in separate tests")
 	}
-	return load[C]{change: func() {
+	return Plan{change: func() {
 		random := c.w.Stream("cluster membership")
 		if random.IntN(2) == 0 {
 			return
@@ -132,8 +132,8 @@ func (c *Cluster[C]) awaitChange(goal string, m *member[C], change func(context.
 		attempts++
 		first := attempts
 		ownCalls := m.calls.Load()
-		err := c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error {
-			return c.callAny(ctx, first, func(ctx context.Context, via C) error { return change(ctx, via, m.Node) })
+		err := c.driver().attempt(func(ctx context.Context) error {
+			return c.Call(ctx, first, func(ctx context.Context, via C) error { return change(ctx, via, m.Node) })
 		})
 		removesItself := m.calls.Load() > ownCalls // it may stop before it responds
 		if c.beforeFaults() && !removesItself && !oracle.IsNotDone(err) {

@@ -23,17 +23,18 @@ type Cluster[C any] struct {
 	// former is set for a saved failure of version 11 or older, whose run must not gain calls or faults.
 	former bool
 
-	declared int                          // nodes, including former members
-	current  atomic.Pointer[[]*member[C]] // replaced as a whole
-	values   atomic.Int64                 // of lateWrite, so far
+	declared atomic.Pointer[[]*member[C]] // including former members; replaced as a whole
+	current  atomic.Pointer[[]*member[C]] // likewise
+	values   atomic.Int64                 // of Probe, so far
 
 	// Run sets these.
-	loads  []load[C]
+	plans  []Plan
 	ops    []dst.Op
-	judges []load[C] // those that can tell whether a node has caught up
+	judges []judge
 	faults atomic.Pointer[dst.Faults]
 	healed atomic.Bool // the faults and the clients have ended
 
+	judgeCount atomic.Int64            // including those of AfterFaults
 	needsVotes atomic.Bool             // an upgrade or an outage is waiting for nodes to catch up
 	revived    atomic.Pointer[revival] // the last one, until the cluster works
 
@@ -79,6 +80,7 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 	}
 	profile := drawProfile(w, sizes)
 	c := &Cluster[C]{w: w, spec: spec, profile: profile, config: configurator{w, spec.Args, spec.Files, map[string]int{}}}
+	c.declared.Store(new([]*member[C]))
 	var members []*member[C]
 	for range profile.size {
 		members = append(members, c.declare())
@@ -87,6 +89,7 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 	c.client = w.Host("client")
 	c.former = members[0].simulator().Tidy()
 	c.profile.unaided = profile.unaided && !c.former
+	c.profile.lingers = profile.lingers && !c.former
 	if profile.dense && spec.leavesTimes() && !c.former {
 		c.spec.condense(profile.size)
 		w.Logf("cluster: a dense workload, with %d clients for %v", c.spec.Load.Clients, c.spec.Load.Until)
@@ -110,9 +113,18 @@ func New[C any](w *dst.World, spec Spec[C]) *Cluster[C] {
 }
 
 // Nodes returns the current members.
-func (c *Cluster[C]) Nodes() []*Node {
+func (c *Cluster[C]) Nodes() []*Node { return nodesOf(c.members()) }
+
+// Spec returns the cluster's description, with the defaults of its load. The load's times are final once
+// the cluster has formed.
+func (c *Cluster[C]) Spec() Spec[C] { return c.spec }
+
+// Healed reports whether the faults of [Cluster.Run] and the load during them have ended.
+func (c *Cluster[C]) Healed() bool { return c.healed.Load() }
+
+func nodesOf[C any](members []*member[C]) []*Node {
 	var nodes []*Node
-	for _, m := range c.members() {
+	for _, m := range members {
 		nodes = append(nodes, m.Node)
 	}
 	return nodes
@@ -127,9 +139,22 @@ func (c *Cluster[C]) others(except ...*member[C]) []*member[C] {
 }
 
 func (c *Cluster[C]) declare() *member[C] {
-	n := &Node{Host: c.w.Host(string(rune('a' + c.declared))), Index: c.declared}
-	c.declared++
-	return &member[C]{Node: n, w: c.w}
+	index := len(c.everyNode())
+	n := &Node{Host: c.w.Host(string(rune('a' + index))), Index: index}
+	m := &member[C]{Node: n, w: c.w}
+	c.declared.Store(new(append(slices.Clone(c.everyNode()), m)))
+	return m
+}
+
+// everyNode is like members, and includes the nodes that are joining or have left.
+func (c *Cluster[C]) everyNode() []*member[C] { return *c.declared.Load() }
+
+// lastExit returns when the process of any node last ended, or 0.
+func (c *Cluster[C]) lastExit() (at time.Duration) {
+	for _, m := range c.everyNode() {
+		at = max(at, m.simulator().Exit().At)
+	}
+	return at
 }
 
 func (c *Cluster[C]) prepare(m *member[C], peers []*Node) {
@@ -172,9 +197,9 @@ func (c *Cluster[C]) connect(m *member[C]) {
 }
 
 // wrap adds the node's name to an error, which may be nil.
-func (m *member[C]) wrap(err error) error {
+func (n *Node) wrap(err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("node %s: %w", m.Name(), err)
+	return fmt.Errorf("node %s: %w", n.Name(), err)
 }

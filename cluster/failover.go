@@ -117,7 +117,7 @@ func (c *Cluster[C]) tryWithout(absent []*member[C], how outage, patience time.D
 	start := c.w.Elapsed()
 	rest := c.others(absent...)
 	for _, l := range c.judges {
-		stall = c.poll(rest, patience, c.checking(l.catchUp(rest)))
+		stall = c.poll(rest, patience, c.checking(l.Settle(nodesOf(rest))))
 		if stall != nil {
 			break
 		}
@@ -130,6 +130,9 @@ func (c *Cluster[C]) tryWithout(absent []*member[C], how outage, patience time.D
 	c.settle("after an outage of some nodes, ", c.members())
 	return stall
 }
+
+// vouchFor notes that a node has applied a command.
+func (c *Cluster[C]) vouchFor(n *Node) { c.everyNode()[n.Index].applies.Store(true) }
 
 // unproven returns the members that have never served a call or applied a command.
 func (c *Cluster[C]) unproven() []*member[C] {

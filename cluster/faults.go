@@ -107,9 +107,9 @@ func (c *Cluster[C]) restartAll(kinds dst.Kinds) bool {
 	onlyCrashes := faults.Count(dst.Crashes) > 0 && faults.Count(dst.PowerLosses) == 0 // a power loss could hide their bug
 	powerLoss := kinds&dst.PowerLosses != 0 && !onlyCrashes && random.IntN(2) == 1
 	var aftermath time.Duration
-	for _, l := range c.loads {
-		if l.beforeCrash != nil && !powerLoss { // the delay would let a late sync save the last writes
-			aftermath = max(aftermath, l.beforeCrash())
+	for _, l := range c.plans {
+		if l.BeforeCrash != nil && !powerLoss { // the delay would let a late sync save the last writes
+			aftermath = max(aftermath, l.BeforeCrash())
 		}
 	}
 	c.w.Logf("cluster: restarting all nodes")

@@ -39,7 +39,7 @@ func Feed[C any](
 	require("Feed", "write", write != nil)
 	require("Feed", "list", list != nil)
 	require("Feed", "watch", watch != nil)
-	return Workload[C]{feedCalls[C]{write, list, watch, compact}.start}
+	return Of(feedCalls[C]{write, list, watch, compact})
 }
 
 type feedCalls[C any] struct {
@@ -50,24 +50,27 @@ type feedCalls[C any] struct {
 }
 
 type feedLoad[C any] struct {
-	*Cluster[C]
+	driver[C]
 	calls  feedCalls[C]
 	model  *oracle.Feed
 	reader quorumReader[C]
 
-	listsNoPast bool // even before the faults
+	embedded    bool        // the nodes are libraries
+	begun       atomic.Bool // the clients have started
+	listsNoPast bool        // even before the faults
 
 	mu        sync.Mutex
 	first     int64 // the revision of the first acknowledged write
 	latest    int64 // the highest revision of an acknowledged write
 	compacted int64 // the highest that a client has tried to compact
 	discarded int64 // the highest of an acknowledged compaction
-	watchers  [6]*watcher[C]
+	watchers  [6]*watcher
 	ended     bool
 }
 
-func (calls feedCalls[C]) start(c *Cluster[C]) load[C] {
-	l := &feedLoad[C]{Cluster: c, calls: calls, model: oracle.NewFeed(), reader: quorumReader[C]{c: c}}
+func (calls feedCalls[C]) start(d driver[C]) Plan {
+	l := &feedLoad[C]{driver: d, calls: calls, model: oracle.NewFeed(), reader: quorumReader[C]{driver: d}}
+	l.embedded = d.Spec().Main == nil
 	ops := []dst.Op{
 		{Name: "write", Weight: 35, Do: l.writeOp},
 		{Name: "delete", Weight: 20, Do: l.deleteOp},
@@ -77,13 +80,14 @@ func (calls feedCalls[C]) start(c *Cluster[C]) load[C] {
 	if calls.compact != nil {
 		// Frequent compactions meet more faults. Rare ones leave a history that a watch can repeat.
 		weights := []int{1, 7, 20}
-		weight := weights[c.w.Stream("cluster compactions").IntN(len(weights))]
+		weight := weights[d.w.Stream("cluster compactions").IntN(len(weights))]
 		ops = append(ops, dst.Op{Name: "compact", Weight: weight, Do: l.compactOp})
 	}
-	return load[C]{
-		ops: ops, goal: "the nodes list and watch a new write",
-		catchUp: l.catchUp, inspect: l.inspect, write: l.put,
-		check: l.model.Check, end: l.endWatches, beforeCrash: l.eraseLastWrite,
+	return Plan{
+		Ops: ops, Goal: "the nodes list and watch a new write",
+		Settle: l.catchUp, CatchUp: l.inspect, Write: l.put,
+		Check: l.model.Check, End: l.endWatches, BeforeCrash: l.eraseLastWrite,
+		Begin: func() { l.begun.Store(true) },
 	}
 }
 
@@ -115,7 +119,7 @@ func (l *feedLoad[C]) deleteOp(ctx context.Context, call dst.Call) error {
 
 func (l *feedLoad[C]) write(ctx context.Context, client int, key, value string) (int64, error) {
 	revision, err := l.model.As(clientName(client)).Write(key, value, func() (revision int64, err error) {
-		err = l.callAny(ctx, client, func(ctx context.Context, c C) (err error) {
+		err = l.Call(ctx, client, func(ctx context.Context, c C) (err error) {
 			revision, err = l.calls.write(ctx, c, key, value)
 			return err
 		})
@@ -141,7 +145,7 @@ func (l *feedLoad[C]) change(ctx context.Context, call dst.Call) (int64, error) 
 }
 
 func (l *feedLoad[C]) listOp(ctx context.Context, call dst.Call) error {
-	return l.list(clientName(call.Client), func(list request[C]) error { return l.callAny(ctx, call.Client, list) })
+	return l.list(clientName(call.Client), func(list request[C]) error { return l.Call(ctx, call.Client, list) })
 }
 
 // list reads the current state, and an earlier one, through the node that via chooses.
@@ -187,7 +191,7 @@ func (l *feedLoad[C]) compact(ctx context.Context, client int, revision int64) e
 	l.mu.Lock()
 	l.compacted = max(l.compacted, revision)
 	l.mu.Unlock()
-	err := l.callAny(ctx, client, func(ctx context.Context, c C) error { return l.calls.compact(ctx, c, revision) })
+	err := l.Call(ctx, client, func(ctx context.Context, c C) error { return l.calls.compact(ctx, c, revision) })
 	if err == nil {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -203,14 +207,14 @@ func (l *feedLoad[C]) compact(ctx context.Context, client int, revision int64) e
 // fits into the time in which the nodes go down.
 func (l *feedLoad[C]) eraseLastWrite() (aftermath time.Duration) {
 	l.writeAndCompact("last")
-	sleep(l.spec.Load.Timeout)
+	sleep(l.timeout)
 	l.writeAndCompact("")
 	return time.Second
 }
 
 // writeAndCompact makes a write, and compacts at its revision. The model allows for a failure of either.
 func (l *feedLoad[C]) writeAndCompact(value string) {
-	_ = l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
+	_ = l.attempt(func(ctx context.Context) error {
 		revision, err := l.write(ctx, 0, "f-last", value)
 		if err != nil || revision == 0 || l.calls.compact == nil {
 			return err
@@ -219,10 +223,10 @@ func (l *feedLoad[C]) writeAndCompact(value string) {
 	})
 }
 
-func (l *feedLoad[C]) catchUp(nodes []*member[C]) func() error {
+func (l *feedLoad[C]) catchUp(nodes []*Node) func() error {
 	var awaited, revision int64
 	steps := l.newRounds(nodes)
-	read := l.reader.each(nodes, func(m *member[C]) error { return l.readNode(m, revision, steps[m]) })
+	read := l.reader.each(nodes, func(m *Node) error { return l.readNode(m, revision, steps[m]) })
 	return func() (err error) {
 		revision, err = l.writeLate()
 		if err != nil {
@@ -236,7 +240,7 @@ func (l *feedLoad[C]) catchUp(nodes []*member[C]) func() error {
 	}
 }
 
-func (l *feedLoad[C]) inspect(nodes []*member[C]) func() error {
+func (l *feedLoad[C]) inspect(nodes []*Node) func() error {
 	l.mu.Lock()
 	latest := l.latest
 	l.mu.Unlock()
@@ -258,7 +262,7 @@ func (l *feedLoad[C]) put(ctx context.Context, client int, value string) error {
 
 func (l *feedLoad[C]) writeLate() (int64, error) {
 	var revision atomic.Int64 // the call may outlive its attempt
-	_, err := l.lateWrite(func(ctx context.Context, client int, value string) error {
+	_, err := l.Probe(func(ctx context.Context, client int, value string) error {
 		r, err := l.write(ctx, client, lateFeedKey, value)
 		revision.Store(r)
 		return err
@@ -267,12 +271,12 @@ func (l *feedLoad[C]) writeLate() (int64, error) {
 }
 
 // readNode lists a node's keys, and watches its history, which includes a revision.
-func (l *feedLoad[C]) readNode(m *member[C], revision int64, r *round) error {
+func (l *feedLoad[C]) readNode(m *Node, revision int64, r *round) error {
 	steps := []func() error{
 		func() error { return l.listNode(m) },
 		func() error { return l.watchNode(m, revision) },
 	}
-	hasClients := l.loadStart.Load() != 0 && !l.healed.Load()
+	hasClients := l.begun.Load() && !l.Healed()
 	if !hasClients && !l.former {
 		checkHistory := func() error { return l.checkHistory(m) }
 		steps = append(steps, func() error { return insist(checkHistory) })
@@ -280,13 +284,13 @@ func (l *feedLoad[C]) readNode(m *member[C], revision int64, r *round) error {
 	return r.run(len(steps), func(i int) error { return steps[i]() })
 }
 
-func (l *feedLoad[C]) listNode(m *member[C]) error {
-	return l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
-		return l.list("reader of "+m.Name(), func(list request[C]) error { return m.call(ctx, list) })
+func (l *feedLoad[C]) listNode(m *Node) error {
+	return l.attempt(func(ctx context.Context) error {
+		return l.list(readerName(m), func(list request[C]) error { return l.CallNode(ctx, m, list) })
 	})
 }
 
-func (l *feedLoad[C]) watchNode(m *member[C], revision int64) error {
+func (l *feedLoad[C]) watchNode(m *Node, revision int64) error {
 	l.mu.Lock()
 	oldest := min(max(l.compacted, 1), revision)
 	l.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 const historyAttempts = 12
 
 // checkHistory checks that a node serves the past, while no client compacts it.
-func (l *feedLoad[C]) checkHistory(m *member[C]) error {
+func (l *feedLoad[C]) checkHistory(m *Node) error {
 	recent, err := l.writeLate()
 	if err != nil {
 		return err
@@ -25,7 +25,7 @@ func (l *feedLoad[C]) checkHistory(m *member[C]) error {
 	if err := l.replay(m, recent, last); err != nil {
 		return err
 	}
-	if !l.healed.Load() {
+	if !l.Healed() {
 		err := insist(func() error { return l.listAt(m, recent) })
 		l.listsNoPast = l.listsNoPast || err != nil
 		l.noticeLack(notice.NoSnapshotReads, err)
@@ -41,7 +41,7 @@ func (l *feedLoad[C]) checkHistory(m *member[C]) error {
 
 // checkOldHistory reads from the first write that no client has compacted. An error only gets a notice,
 // since a store may also discard history by itself.
-func (l *feedLoad[C]) checkOldHistory(m *member[C], last int64) error {
+func (l *feedLoad[C]) checkOldHistory(m *Node, last int64) error {
 	oldest := func() int64 {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -77,15 +77,15 @@ func insist(read func() error) (err error) {
 	return err
 }
 
-func (l *feedLoad[C]) listAt(m *member[C], revision int64) error {
-	return l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
-		return l.listPast("reader of "+m.Name(), revision, func(list request[C]) error { return m.call(ctx, list) })
+func (l *feedLoad[C]) listAt(m *Node, revision int64) error {
+	return l.attempt(func(ctx context.Context) error {
+		return l.listPast(readerName(m), revision, func(list request[C]) error { return l.CallNode(ctx, m, list) })
 	})
 }
 
 // replay returns nil if watches on a node get from one revision to another. A watch may end after any
 // change, and the next one resumes there. One that stays open has to go on by itself.
-func (l *feedLoad[C]) replay(m *member[C], from, last int64) error {
+func (l *feedLoad[C]) replay(m *Node, from, last int64) error {
 	for {
 		w := l.watchFrom(m, from)
 		err := l.awaitBacklog(w, last)
@@ -102,8 +102,8 @@ func (l *feedLoad[C]) replay(m *member[C], from, last int64) error {
 }
 
 // awaitBacklog is like awaitRevision, but accepts a watcher that is only slow.
-func (l *feedLoad[C]) awaitBacklog(w *watcher[C], last int64) error {
-	for end := l.w.Elapsed() + l.spec.Load.Patience; l.w.Elapsed() < end; {
+func (l *feedLoad[C]) awaitBacklog(w *watcher, last int64) error {
+	for end := l.w.Elapsed() + l.Spec().Load.Patience; l.w.Elapsed() < end; {
 		if err := l.awaitRevision(w, last); !errors.Is(err, errSlow) {
 			return err
 		}

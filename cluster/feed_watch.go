@@ -15,8 +15,9 @@ import (
 )
 
 // A watcher is a watch that runs in the background.
-type watcher[C any] struct {
-	node   *member[C]
+type watcher struct {
+	world  *dst.World
+	node   *Node
 	from   int64
 	cancel context.CancelFunc
 	next   atomic.Int64          // the revision from which to resume
@@ -26,13 +27,13 @@ type watcher[C any] struct {
 }
 
 // startWatcher must be called on the clients' host.
-func (l *feedLoad[C]) startWatcher(ctx context.Context, m *member[C], from int64) *watcher[C] {
+func (l *feedLoad[C]) startWatcher(ctx context.Context, m *Node, from int64) *watcher {
 	ctx, cancel := context.WithCancel(ctx)
-	w := &watcher[C]{node: m, from: from, cancel: cancel}
+	w := &watcher{world: l.w, node: m, from: from, cancel: cancel}
 	w.next.Store(from)
 	record := l.model.As("watcher of " + m.Name()).Watch(from)
 	watch := func(ctx context.Context, c C) error {
-		if m.library != nil { // its graceful stop waits for the call
+		if l.embedded { // its graceful stop waits for the call
 			var stop context.CancelFunc
 			ctx, stop = signal.NotifyContext(ctx, syscall.SIGTERM)
 			defer stop()
@@ -45,13 +46,13 @@ func (l *feedLoad[C]) startWatcher(ctx context.Context, m *member[C], from int64
 		})
 	}
 	l.client.Go(func() {
-		err := m.call(ctx, watch)
+		err := l.CallNode(ctx, m, watch)
 		w.result.Store(&err)
 	})
 	return w
 }
 
-func (w *watcher[C]) ended() bool { return w.result.Load() != nil }
+func (w *watcher) ended() bool { return w.result.Load() != nil }
 
 var (
 	errSilent = errors.New("it is open, but silent")
@@ -59,7 +60,7 @@ var (
 )
 
 // lacks returns an error unless the watcher has got as far as a revision.
-func (w *watcher[C]) lacks(revision int64) error {
+func (w *watcher) lacks(revision int64) error {
 	if w.next.Load() > revision {
 		return nil
 	}
@@ -69,7 +70,7 @@ func (w *watcher[C]) lacks(revision int64) error {
 		reason = *result
 	case result != nil:
 		reason = w.node.wrap(errors.New("it has ended"))
-	case w.node.w.Elapsed() < time.Duration(w.silentAt.Load()):
+	case w.world.Elapsed() < time.Duration(w.silentAt.Load()):
 		reason = w.node.wrap(errSlow)
 	}
 	return fmt.Errorf("a watch from revision %d does not deliver revision %d: %w", w.from, revision, reason)
@@ -77,10 +78,10 @@ func (w *watcher[C]) lacks(revision int64) error {
 
 // watchOp replaces a watcher by one on any node, and then makes a write for it to see.
 func (l *feedLoad[C]) watchOp(ctx context.Context, call dst.Call) error {
-	members := l.members()
+	members := l.Nodes()
 	m := members[l.w.Rand().IntN(len(members))]
 	from := l.revision()
-	down := slices.IndexFunc(members, func(m *member[C]) bool { return !m.Running() })
+	down := slices.IndexFunc(members, func(m *Node) bool { return !m.Running() })
 
 	l.mu.Lock()
 	slot := l.watcherToReplace()
@@ -106,7 +107,7 @@ func (l *feedLoad[C]) watchOp(ctx context.Context, call dst.Call) error {
 // watcherToReplace prefers a watcher that has ended. Otherwise it spares half of them, so that those
 // live through whole faults. It is called with l.mu held.
 func (l *feedLoad[C]) watcherToReplace() int {
-	if i := slices.IndexFunc(l.watchers[:], func(w *watcher[C]) bool { return w == nil || w.ended() }); i >= 0 {
+	if i := slices.IndexFunc(l.watchers[:], func(w *watcher) bool { return w == nil || w.ended() }); i >= 0 {
 		return i
 	}
 	return l.w.Rand().IntN(len(l.watchers) / 2)
@@ -114,7 +115,7 @@ func (l *feedLoad[C]) watcherToReplace() int {
 
 // restart returns the start of the successor of a watcher, which may be nil: where it has stopped, a
 // near or distant future revision, or other. It is called with l.mu held.
-func (l *feedLoad[C]) restart(old *watcher[C], other int64) int64 {
+func (l *feedLoad[C]) restart(old *watcher, other int64) int64 {
 	const maxDoublings = 10
 	random := l.w.Rand()
 	switch choice := random.IntN(5); {
@@ -127,7 +128,7 @@ func (l *feedLoad[C]) restart(old *watcher[C], other int64) int64 {
 }
 
 // checkWatchers returns nil if the watchers of some nodes have delivered a revision, or have ended.
-func (l *feedLoad[C]) checkWatchers(nodes []*member[C], revision int64) error {
+func (l *feedLoad[C]) checkWatchers(nodes []*Node, revision int64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, w := range l.watchers {
@@ -143,7 +144,7 @@ func (l *feedLoad[C]) checkWatchers(nodes []*member[C], revision int64) error {
 
 // follow returns nil if a new watch on a node gets from one revision to another. Unless the watch
 // ends there, it also has to deliver a later write.
-func (l *feedLoad[C]) follow(m *member[C], from, last int64) error {
+func (l *feedLoad[C]) follow(m *Node, from, last int64) error {
 	w := l.watchFrom(m, from)
 	defer l.client.Do(w.cancel)
 	if err := l.awaitRevision(w, last); err != nil {
@@ -160,13 +161,13 @@ func (l *feedLoad[C]) follow(m *member[C], from, last int64) error {
 	return err
 }
 
-func (l *feedLoad[C]) watchFrom(m *member[C], from int64) (w *watcher[C]) {
+func (l *feedLoad[C]) watchFrom(m *Node, from int64) (w *watcher) {
 	l.client.Do(func() { w = l.startWatcher(context.Background(), m, from) })
 	return w
 }
 
 // awaitRevision returns nil once a watcher has delivered a revision.
-func (l *feedLoad[C]) awaitRevision(w *watcher[C], revision int64) error {
+func (l *feedLoad[C]) awaitRevision(w *watcher, revision int64) error {
 	for pause := time.Millisecond; w.lacks(revision) != nil && !w.ended() && pause < l.longTimeout(); pause *= 2 {
 		sleep(pause)
 	}

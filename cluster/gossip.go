@@ -27,7 +27,7 @@ func Gossip[C any](
 ) Workload[C] {
 	require("Gossip", "announce", announce != nil)
 	require("Gossip", "view", view != nil)
-	return Workload[C]{gossipCalls[C]{announce, view}.start}
+	return Of(gossipCalls[C]{announce, view})
 }
 
 type gossipCalls[C any] struct {
@@ -36,46 +36,52 @@ type gossipCalls[C any] struct {
 }
 
 type gossipLoad[C any] struct {
-	*Cluster[C]
+	driver[C]
 	calls gossipCalls[C]
 
 	// Each node falls silent at some time during the faults, until the views have been compared.
 	// Otherwise its next announcement would repair the loss of the last.
 	silentAfter [maxSize + 1]float64 // by index, as a share of the workload
+	loadStart   atomic.Int64         // since the world began, or 0
 	compared    atomic.Bool
 }
 
-func (calls gossipCalls[C]) start(c *Cluster[C]) load[C] {
-	l := &gossipLoad[C]{Cluster: c, calls: calls}
-	random := c.w.Stream("cluster gossip")
+func (calls gossipCalls[C]) start(d driver[C]) Plan {
+	l := &gossipLoad[C]{driver: d, calls: calls}
+	random := d.w.Stream("cluster gossip")
 	for i := range l.silentAfter {
 		l.silentAfter[i] = random.Float64()
 	}
-	return load[C]{ops: []dst.Op{{Name: "announce", Weight: 100, Do: l.announceOp}}, goal: "all views converge", catchUp: l.catchUp}
+	return Plan{
+		Ops:    []dst.Op{{Name: "announce", Weight: 100, Do: l.announceOp}},
+		Goal:   "all views converge",
+		Settle: l.catchUp,
+		Begin:  func() { l.loadStart.Store(int64(d.w.Elapsed())) },
+	}
 }
 
 func (l *gossipLoad[C]) announceOp(ctx context.Context, call dst.Call) error {
-	members := l.members()
+	members := l.Nodes()
 	m := members[call.Client%len(members)]
 	since := time.Duration(l.loadStart.Load())
-	speaks := time.Duration(l.silentAfter[m.Index] * float64(l.spec.Load.Until))
+	speaks := time.Duration(l.silentAfter[m.Index] * float64(l.Spec().Load.Until))
 	silent := since > 0 && l.w.Elapsed()-since > speaks && !l.compared.Load()
 	if !silent {
 		return l.announce(ctx, m, valueOf(call))
 	}
-	return m.call(ctx, func(ctx context.Context, c C) error {
+	return l.CallNode(ctx, m, func(ctx context.Context, c C) error {
 		_, err := l.calls.view(ctx, c)
 		return err
 	})
 }
 
-func (l *gossipLoad[C]) announce(ctx context.Context, m *member[C], value string) error {
-	return m.call(ctx, func(ctx context.Context, c C) error { return l.calls.announce(ctx, c, m.Name(), value) })
+func (l *gossipLoad[C]) announce(ctx context.Context, m *Node, value string) error {
+	return l.CallNode(ctx, m, func(ctx context.Context, c C) error { return l.calls.announce(ctx, c, m.Name(), value) })
 }
 
-func (l *gossipLoad[C]) catchUp(nodes []*member[C]) func() error {
+func (l *gossipLoad[C]) catchUp(nodes []*Node) func() error {
 	// While the load runs, the views keep changing.
-	converged := !l.healed.Load()
+	converged := !l.Healed()
 	announced := map[string]string{}
 	views := map[string]map[string]string{}
 	reads := l.newRound()
@@ -98,10 +104,10 @@ func (l *gossipLoad[C]) catchUp(nodes []*member[C]) func() error {
 	}
 }
 
-func (l *gossipLoad[C]) view(m *member[C]) (map[string]string, error) {
+func (l *gossipLoad[C]) view(m *Node) (map[string]string, error) {
 	view := map[string]string{} // an empty view equals a nil one
-	err := l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
-		return m.call(ctx, func(ctx context.Context, c C) error {
+	err := l.attempt(func(ctx context.Context) error {
+		return l.CallNode(ctx, m, func(ctx context.Context, c C) error {
 			values, err := l.calls.view(ctx, c)
 			maps.Copy(view, values)
 			return err
@@ -135,14 +141,14 @@ func firstDifference(views map[string]map[string]string) string {
 }
 
 // spread has each node announce a new value, and returns nil once all views have them.
-func (l *gossipLoad[C]) spread(nodes []*member[C], views map[string]map[string]string, announced map[string]string) error {
+func (l *gossipLoad[C]) spread(nodes []*Node, views map[string]map[string]string, announced map[string]string) error {
 	for _, m := range nodes {
 		name := m.Name()
 		// An earlier announcement or a restart may have replaced the value.
 		if announced[name] != "" && views[name][name] == announced[name] {
 			continue
 		}
-		value, err := l.lateWrite(func(ctx context.Context, _ int, value string) error { return l.announce(ctx, m, value) })
+		value, err := l.Probe(func(ctx context.Context, _ int, value string) error { return l.announce(ctx, m, value) })
 		if err != nil {
 			return err
 		}

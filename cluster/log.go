@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"github.com/dstkit/dst"
@@ -17,11 +18,11 @@ import (
 // replica, once and in order: see [oracle.Effects.CompareReplica].
 //
 // Add appends an entry. It may retry only if the service drops duplicates. Read returns all committed
-// entries of the node's own replica, which may lag behind.
+// entries of the node's own replica, which may lag behind. [LogCalls] has more operations.
 func Log[C any](add func(ctx context.Context, c C, entry string) error, read func(ctx context.Context, c C) ([]string, error)) Workload[C] {
 	require("Log", "add", add != nil)
 	require("Log", "read", read != nil)
-	return Workload[C]{logCalls[C]{add, read}.start}
+	return Of(logCalls[C]{add, read})
 }
 
 type logCalls[C any] struct {
@@ -29,23 +30,22 @@ type logCalls[C any] struct {
 	read func(context.Context, C) ([]string, error)
 }
 
-func (calls logCalls[C]) start(c *Cluster[C]) load[C] {
-	l := &logLoad[C]{Cluster: c, prefix: "entry-", add: calls.add, model: oracle.NewEffects[string](oracle.ExactlyOnce | oracle.InOrder)}
-	l.read = func(m *member[C]) ([]string, error) {
-		var entries []string
-		err := c.do(m, func(ctx context.Context, c C) (err error) {
-			entries, err = calls.read(ctx, c)
-			return err
-		})
-		if err != nil {
-			return nil, err // the call may still be running
-		}
-		if len(c.judges) > 1 { // the other workloads may write to the same log
-			entries = l.own(entries)
-		}
-		return entries, nil
+const logGoal = "a new entry reaches every replica"
+
+func (calls logCalls[C]) start(d driver[C]) Plan { return calls.newLoad(d).plan("append", logGoal) }
+
+func (calls logCalls[C]) newLoad(d driver[C]) *logLoad[C] {
+	l := &logLoad[C]{driver: d, prefix: "entry-", add: calls.add, model: oracle.NewEffects[string](oracle.ExactlyOnce | oracle.InOrder)}
+	l.read = func(n *Node) ([]string, error) { return l.fetchEntries(d.patientlyTo(n), calls.read) }
+	return l
+}
+
+func (l *logLoad[C]) fetchEntries(via route[C], read func(context.Context, C) ([]string, error)) ([]string, error) {
+	entries, err := fetch(via, read)
+	if l.hasSeveralJudges() { // the other workloads may write to the same log
+		entries = l.own(entries)
 	}
-	return l.load("append", "a new entry reaches every replica")
+	return entries, err
 }
 
 // Machine is the workload of a replicated state machine whose nodes report to model, which checks them
@@ -59,7 +59,7 @@ func Machine[C any](model *oracle.Machine, submit func(ctx context.Context, c C,
 		panic("cluster: Machine: expected the result of oracle.NewMachine, found nil")
 	}
 	require("Machine", "submit", submit != nil)
-	return Workload[C]{machineCalls[C]{model, submit}.start}
+	return Of(machineCalls[C]{model, submit})
 }
 
 type machineCalls[C any] struct {
@@ -67,40 +67,43 @@ type machineCalls[C any] struct {
 	submit func(context.Context, C, string) error
 }
 
-func (calls machineCalls[C]) start(c *Cluster[C]) load[C] {
+func (calls machineCalls[C]) start(d driver[C]) Plan {
 	// A proposal that the library forwards again may be committed twice.
-	l := &logLoad[C]{Cluster: c, prefix: "command-", add: calls.submit, model: oracle.NewEffects[string](oracle.AtLeastOnce | oracle.InOrder)}
-	l.read = func(m *member[C]) ([]string, error) {
+	l := &logLoad[C]{driver: d, prefix: "command-", add: calls.submit, model: oracle.NewEffects[string](oracle.AtLeastOnce | oracle.InOrder)}
+	l.read = func(m *Node) ([]string, error) {
 		commands := l.own(calls.model.Applied(m.Name()))
 		if len(commands) == 0 {
 			return nil, m.wrap(errors.New("it has not passed any submitted command, unchanged, to oracle.Machine.Apply"))
 		}
-		m.applies.Store(true)
+		d.vouchFor(m)
 		return commands, nil
 	}
 	l.machine = calls.model
-	return l.load("submit", "every node applies a new command")
+	return l.plan("submit", "every node applies a new command")
 }
 
 // A logLoad serves both [Log] and [Machine].
 type logLoad[C any] struct {
-	*Cluster[C]
+	driver[C]
 	prefix string // of its entries
 	add    func(context.Context, C, string) error
-	read   func(*member[C]) ([]string, error)
+	read   func(*Node) ([]string, error)
 	model  *oracle.Effects[string]
 
 	machine *oracle.Machine // or nil
 
-	violation    atomic.Pointer[error]  // the first
-	acknowledged atomic.Pointer[string] // the last entry that was acknowledged
+	violation atomic.Pointer[error] // the first
+	trims     trims
+
+	mu           sync.Mutex
+	acknowledged []string
 }
 
-func (l *logLoad[C]) load(operation, goal string) load[C] {
+func (l *logLoad[C]) plan(operation, goal string) Plan {
 	do := func(ctx context.Context, call dst.Call) error { return l.append(ctx, call.Client, valueOf(call)) }
-	return load[C]{
-		ops: []dst.Op{{Name: operation, Weight: 100, Do: do}}, goal: goal,
-		catchUp: l.catchUp, inspect: l.inspect, write: l.append, check: l.check,
+	return Plan{
+		Ops: []dst.Op{{Name: operation, Weight: 100, Do: do}}, Goal: goal,
+		Settle: l.catchUp, CatchUp: l.inspect, Write: l.append, Check: l.check,
 	}
 }
 
@@ -112,37 +115,47 @@ func (l *logLoad[C]) own(entries []string) []string {
 func (l *logLoad[C]) append(ctx context.Context, client int, value string) error {
 	entry := l.prefix + value
 	err := l.model.Request(entry, func() error {
-		return l.callAny(ctx, client, func(ctx context.Context, c C) error { return l.add(ctx, c, entry) })
+		return l.Call(ctx, client, func(ctx context.Context, c C) error { return l.add(ctx, c, entry) })
 	})
 	if err == nil {
-		l.acknowledged.Store(&entry)
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.acknowledged = append(l.acknowledged, entry)
 	}
 	return err
 }
 
-func (l *logLoad[C]) inspect(nodes []*member[C]) func() error {
+// acknowledgedEntries has at least one entry once the cluster has formed.
+func (l *logLoad[C]) acknowledgedEntries() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.acknowledged
+}
+
+func (l *logLoad[C]) inspect(nodes []*Node) func() error {
 	reads := l.newRound()
 	return func() error {
 		return reads.run(len(nodes), func(i int) error {
-			if l.machine != nil && hasRestored(l.machine, nodes[i].Node) { // only its next command shows where it is
+			if l.machine != nil && hasRestored(l.machine, nodes[i]) { // only its next command shows where it is
 				return nil
 			}
-			return l.compare(nodes[i], *l.acknowledged.Load())
+			acknowledged := l.acknowledgedEntries()
+			return l.compare(nodes[i], acknowledged[len(acknowledged)-1:])
 		})
 	}
 }
 
 // catchUp waits for the first entry that it has added. Replicas also agree while all are stale. Each
 // attempt adds another entry, since a follower may need newer ones before it gets a snapshot.
-func (l *logLoad[C]) catchUp(nodes []*member[C]) func() error {
+func (l *logLoad[C]) catchUp(nodes []*Node) func() error {
 	behind := slices.Clone(nodes)
-	awaited := ""
+	var awaited []string // the later ones count too, since a trim may discard the first
 	return func() error {
-		value, err := l.lateWrite(l.append)
-		if awaited == "" && err != nil {
+		value, err := l.Probe(l.append)
+		if err == nil {
+			awaited = append(awaited, l.prefix+value)
+		} else if awaited == nil {
 			return err
-		} else if awaited == "" {
-			awaited = l.prefix + value
 		}
 		for len(behind) > 0 {
 			if err := l.compare(behind[0], awaited); err != nil {
@@ -154,27 +167,40 @@ func (l *logLoad[C]) catchUp(nodes []*member[C]) func() error {
 	}
 }
 
-// compare judges a node's replica, and returns nil if it has the awaited entry.
-func (l *logLoad[C]) compare(m *member[C], awaited string) error {
+// compare judges a node's replica, and returns nil if it has an awaited entry.
+func (l *logLoad[C]) compare(m *Node, awaited []string) error {
 	entries, err := l.read(m)
 	if err != nil {
 		return err
 	}
 	if err := l.model.CompareReplica(m.Name(), entries); err != nil {
 		err = fmt.Errorf("%w\n%s", err, l.describeOthers(m))
-		l.violation.CompareAndSwap(nil, &err)
+		l.report(err)
 		return err
 	}
-	if !slices.Contains(entries, awaited) {
-		return m.wrap(fmt.Errorf("%s was acknowledged, but is not among its %d entries", awaited, len(entries)))
+	if !slices.ContainsFunc(awaited, func(entry string) bool { return slices.Contains(entries, entry) }) {
+		return m.wrap(fmt.Errorf("%s was acknowledged, but is not among its %d entries", awaited[0], len(entries)))
 	}
-	return nil
+	if !l.Healed() {
+		return nil
+	}
+	return m.wrap(l.trims.compare(entries))
+}
+
+// report keeps a violation for check. It ignores nil.
+func (l *logLoad[C]) report(violation error) {
+	if violation != nil {
+		l.violation.CompareAndSwap(nil, &violation)
+	}
 }
 
 // describeOthers tells a loss on one replica from a loss on all.
-func (l *logLoad[C]) describeOthers(wrong *member[C]) string {
+func (l *logLoad[C]) describeOthers(wrong *Node) string {
 	var states []string
-	for _, m := range l.others(wrong) {
+	for _, m := range l.Nodes() {
+		if m == wrong {
+			continue
+		}
 		switch entries, err := l.read(m); {
 		case err != nil:
 			states = append(states, m.Name()+" cannot be read")

@@ -13,6 +13,7 @@ import (
 )
 
 // Map is the workload of a linearizable key-value store, with [oracle.Map] as its model.
+// [MapCalls] has more operations.
 //
 // Get returns "" for a missing key. Swap, which may be nil, is compare-and-swap: it sets the key to
 // value if it holds old, and reports whether it did. Old is never "".
@@ -26,18 +27,27 @@ func Map[C any](
 ) Workload[C] {
 	require("Map", "put", put != nil)
 	require("Map", "get", get != nil)
-	return Workload[C]{mapCalls[C]{put, get, swap}.start}
+	return Of(MapCalls[C]{Put: put, Get: get, Swap: swap})
 }
 
-type mapCalls[C any] struct {
-	put  func(context.Context, C, string, string) error
-	get  func(context.Context, C, string) (string, error)
-	swap func(context.Context, C, string, string, string) (bool, error)
+// MapCalls describes, for [Of], a linearizable store with more operations than that of [Map].
+type MapCalls[C any] struct {
+	// Put, Get and the optional Swap are the functions of [Map].
+	Put  func(ctx context.Context, c C, key, value string) error
+	Get  func(ctx context.Context, c C, key string) (string, error)
+	Swap func(ctx context.Context, c C, key, old, value string) (bool, error)
+
+	// Delete is optional, and returns nil for a missing key too.
+	Delete func(ctx context.Context, c C, key string) error
+
+	// Scan is optional, and returns all keys with their values. It counts as a get of each key, so it
+	// need not be a snapshot. It may include other workloads' keys.
+	Scan func(ctx context.Context, c C) (map[string]string, error)
 }
 
 type mapLoad[C any] struct {
-	*Cluster[C]
-	calls  mapCalls[C]
+	driver[C]
+	calls  MapCalls[C]
 	model  *oracle.Map[string, string]
 	reader quorumReader[C]
 
@@ -45,13 +55,21 @@ type mapLoad[C any] struct {
 	latest map[string]string // the last value that a client has sent or seen, for each key in use
 }
 
-func (calls mapCalls[C]) start(c *Cluster[C]) load[C] {
-	l := &mapLoad[C]{Cluster: c, calls: calls, model: oracle.NewMap[string, string](), reader: quorumReader[C]{c: c}, latest: map[string]string{}}
+func (calls MapCalls[C]) start(d driver[C]) Plan {
+	require("MapCalls", "Put", calls.Put != nil)
+	require("MapCalls", "Get", calls.Get != nil)
+	l := &mapLoad[C]{driver: d, calls: calls, model: oracle.NewMap[string, string](), reader: quorumReader[C]{driver: d}, latest: map[string]string{}}
 	ops := []dst.Op{{Name: "put", Weight: 35, Do: l.putOp}, {Name: "get", Weight: 45, Do: l.getOp}, {Name: "swap", Weight: 20, Do: l.swapOp}}
-	if calls.swap == nil {
+	if calls.Swap == nil {
 		ops = []dst.Op{{Name: "put", Weight: 50, Do: l.putOp}, {Name: "get", Weight: 50, Do: l.getOp}}
 	}
-	return load[C]{ops: ops, goal: "the nodes serve every key", catchUp: l.catchUp, inspect: l.inspect, write: l.putLate, check: l.check}
+	if calls.Delete != nil {
+		ops = append(ops, dst.Op{Name: "map delete", Weight: 12, Do: l.deleteOp})
+	}
+	if calls.Scan != nil {
+		ops = append(ops, dst.Op{Name: "map scan", Weight: 8, Do: l.scanOp})
+	}
+	return Plan{Ops: ops, Goal: "the nodes serve every key", Settle: l.catchUp, CatchUp: l.inspect, Write: l.putLate, Check: l.check}
 }
 
 // Clients contend for a few keys, and move on to others over time. A lost write would vanish under
@@ -78,19 +96,19 @@ func (l *mapLoad[C]) putOp(ctx context.Context, call dst.Call) error {
 func (l *mapLoad[C]) put(ctx context.Context, client int, key, value string) error {
 	l.note(key, value)
 	return l.model.As(clientName(client)).Put(key, value, func() error {
-		return l.callAny(ctx, client, func(ctx context.Context, c C) error { return l.calls.put(ctx, c, key, value) })
+		return l.Call(ctx, client, func(ctx context.Context, c C) error { return l.calls.Put(ctx, c, key, value) })
 	})
 }
 
 func (l *mapLoad[C]) getOp(ctx context.Context, call dst.Call) error {
-	return l.get(clientName(call.Client), l.key(call), func(get request[C]) error { return l.callAny(ctx, call.Client, get) })
+	return l.get(clientName(call.Client), l.key(call), func(get request[C]) error { return l.Call(ctx, call.Client, get) })
 }
 
 // get reads a key through the node that via chooses.
 func (l *mapLoad[C]) get(client, key string, via func(request[C]) error) error {
 	value, err := l.model.As(client).Get(key, func() (value string, err error) {
 		err = via(func(ctx context.Context, c C) (err error) {
-			value, err = l.calls.get(ctx, c, key)
+			value, err = l.calls.Get(ctx, c, key)
 			return err
 		})
 		return value, err
@@ -99,6 +117,42 @@ func (l *mapLoad[C]) get(client, key string, via func(request[C]) error) error {
 		l.note(key, value)
 	}
 	return err
+}
+
+// oldKey returns a key that clients have stopped writing.
+func (l *mapLoad[C]) oldKey(call dst.Call) string {
+	const span = 6
+	return fmt.Sprint("k", max(call.ID/callsPerKey-1-l.w.Rand().IntN(span), 0))
+}
+
+// deleteOp now and then deletes an old key, so that no put hides its return.
+func (l *mapLoad[C]) deleteOp(ctx context.Context, call dst.Call) error {
+	key := l.key(call)
+	if l.w.Rand().IntN(6) == 0 {
+		key = l.oldKey(call)
+	}
+	l.note(key, "")
+	return l.model.As(clientName(call.Client)).Delete(key, func() error {
+		return l.Call(ctx, call.Client, func(ctx context.Context, c C) error { return l.calls.Delete(ctx, c, key) })
+	})
+}
+
+// scanOp judges only a few keys, so that the history grows in proportion to the operations.
+func (l *mapLoad[C]) scanOp(ctx context.Context, call dst.Call) error {
+	_, err := l.scan(l.from(ctx, call.Client), []string{l.key(call), l.key(call), l.oldKey(call), l.oldKey(call)})
+	return err
+}
+
+// scan records one scan as overlapping gets of some keys.
+func (l *mapLoad[C]) scan(via route[C], keys []string) (values map[string]string, err error) {
+	if len(keys) == 0 {
+		return fetch(via, l.calls.Scan)
+	}
+	_, err = l.model.As(via.client+", in a scan").Get(keys[0], func() (string, error) {
+		values, err = l.scan(via, keys[1:])
+		return values[keys[0]], err
+	})
+	return values, err
 }
 
 func (l *mapLoad[C]) swapOp(ctx context.Context, call dst.Call) error {
@@ -115,8 +169,8 @@ func (l *mapLoad[C]) swap(ctx context.Context, client int, key, value string) er
 	}
 
 	swapped, err := l.model.As(clientName(client)).PutIf(key, old, value, func() (swapped bool, err error) {
-		err = l.callAny(ctx, client, func(ctx context.Context, c C) (err error) {
-			swapped, err = l.calls.swap(ctx, c, key, old, value)
+		err = l.Call(ctx, client, func(ctx context.Context, c C) (err error) {
+			swapped, err = l.calls.Swap(ctx, c, key, old, value)
 			return err
 		})
 		return swapped, err
@@ -133,10 +187,10 @@ func (l *mapLoad[C]) putLate(ctx context.Context, client int, value string) erro
 	return l.put(ctx, client, lateKey, value)
 }
 
-func (l *mapLoad[C]) catchUp(nodes []*member[C]) func() error {
+func (l *mapLoad[C]) catchUp(nodes []*Node) func() error {
 	write := func(ctx context.Context, client int, value string) error {
 		err := l.putLate(ctx, client, value)
-		if err != nil || l.calls.swap == nil {
+		if err != nil || l.calls.Swap == nil {
 			return err
 		}
 		if err := l.swap(ctx, client, lateKey, value+"-swapped"); err != nil {
@@ -146,37 +200,56 @@ func (l *mapLoad[C]) catchUp(nodes []*member[C]) func() error {
 	}
 	read := l.inspect(nodes)
 	return func() error {
-		if _, err := l.lateWrite(write); err != nil {
+		if _, err := l.Probe(write); err != nil {
 			return err
 		}
 		return read()
 	}
 }
 
-func (l *mapLoad[C]) inspect(nodes []*member[C]) func() error {
+func (l *mapLoad[C]) inspect(nodes []*Node) func() error {
 	gets := l.newRounds(nodes)
-	return l.reader.each(nodes, func(m *member[C]) error { return l.readNode(m, gets[m]) })
+	return l.reader.each(nodes, func(m *Node) error { return l.readNode(m, gets[m]) })
 }
 
 // readNode reads all keys once the faults have healed. Until then, a read might repair a loss.
-func (l *mapLoad[C]) readNode(m *member[C], gets *round) error {
+func (l *mapLoad[C]) readNode(m *Node, gets *round) error {
 	keys := []string{lateKey}
-	if l.healed.Load() {
+	if l.Healed() {
 		l.mu.Lock()
 		keys = slices.Sorted(maps.Keys(l.latest))
 		l.mu.Unlock()
 	}
-	return gets.run(len(keys), func(i int) error {
-		return l.attempt(l.spec.Load.Timeout, func(ctx context.Context) error {
-			return l.get("reader of "+m.Name(), keys[i], func(get request[C]) error { return m.call(ctx, get) })
+	calls := len(keys)
+	if l.calls.Scan != nil {
+		calls++
+	}
+	return gets.run(calls, func(i int) error {
+		if i == len(keys) {
+			return l.scanNode(m, keys)
+		}
+		return l.attempt(func(ctx context.Context) error {
+			return l.get(readerName(m), keys[i], func(get request[C]) error { return l.CallNode(ctx, m, get) })
 		})
 	})
 }
 
-func (l *mapLoad[C]) check() error {
-	err := l.model.Check()
+func (l *mapLoad[C]) scanNode(n *Node, keys []string) error {
+	values, err := l.scan(l.patientlyTo(n), keys)
+	for _, key := range keys {
+		if value, listed := values[key]; listed && value == "" {
+			return fmt.Errorf("scan agreement violated: a scan lists a key without a value: %q on node %s", key, n.Name())
+		}
+	}
+	return err
+}
+
+func (l *mapLoad[C]) check() error { return nameViolation("linearizability", l.model.Check()) }
+
+// nameViolation adds the name of a guarantee to a violation, and returns any other result as it is.
+func nameViolation(guarantee string, err error) error {
 	if _, violated := errors.AsType[*oracle.Violation](err); violated {
-		return fmt.Errorf("linearizability violated: %w", err)
+		return fmt.Errorf("%s violated: %w", guarantee, err)
 	}
 	return err
 }

@@ -15,6 +15,7 @@ type profile struct {
 	usualPace   bool // see notePace
 	severe      bool // see chooseLimits
 	idles       bool // see awaitEnd
+	lingers     bool // see linger
 	failsOver   bool // see checkFailover
 	restartsAll bool // see restartAll
 }
@@ -27,6 +28,7 @@ func drawProfile(w *dst.World, sizes []int) profile {
 		usualPace:   w.Stream("cluster pace").IntN(4) == 1,
 		severe:      w.Stream("cluster limits").IntN(2) == 1,
 		idles:       w.Stream("cluster idle").IntN(5) == 1,
+		lingers:     w.Stream("cluster quiet").IntN(3) == 1,
 		failsOver:   w.Stream("cluster failover").IntN(3) == 1,
 		restartsAll: w.Stream("cluster restart").IntN(3) == 1,
 	}

@@ -12,7 +12,7 @@ import (
 // A quorumReader checks the nodes of a service in which either all of them serve a call, or the
 // followers refuse it. It learns which while the cluster forms, and then expects the same.
 type quorumReader[C any] struct {
-	c *Cluster[C]
+	driver[C]
 
 	formed       bool
 	leaderOnly   bool
@@ -29,8 +29,8 @@ func (c *Cluster[C]) followerGrace() time.Duration {
 }
 
 // each returns a function that is polled until the nodes serve read as they should.
-func (r *quorumReader[C]) each(nodes []*member[C], read func(*member[C]) error) func() error {
-	reads := r.c.newRound()
+func (r *quorumReader[C]) each(nodes []*Node, read func(*Node) error) func() error {
+	reads := r.newRound()
 	var refusal error
 	serving := 0
 	readNode := func(i int) error {
@@ -66,14 +66,26 @@ func (r *quorumReader[C]) each(nodes []*member[C], read func(*member[C]) error) 
 	}
 }
 
+// eachKey is like each, for a read of every key. Until the faults have healed it reads only the last,
+// since a read might repair a loss.
+func (r *quorumReader[C]) eachKey(nodes []*Node, keys []string, read func(route[C], string) error) func() error {
+	if !r.Healed() {
+		keys = keys[len(keys)-1:]
+	}
+	rounds := r.newRounds(nodes)
+	return r.each(nodes, func(n *Node) error {
+		return rounds[n].run(len(keys), func(i int) error { return read(r.to(n), keys[i]) })
+	})
+}
+
 func (r *quorumReader[C]) learn(refused bool) {
-	now := r.c.w.Elapsed()
+	now := r.w.Elapsed()
 	switch {
 	case !refused:
 		r.formed = true
 	case r.refusedSince == 0:
 		r.refusedSince = now
-	case now-r.refusedSince >= r.c.followerGrace():
+	case now-r.refusedSince >= r.followerGrace():
 		r.formed = true
 		r.leaderOnly = true
 	}

@@ -64,7 +64,7 @@ func (c *Cluster[C]) followRestarts(m *member[C]) {
 
 // probe returns a function that reports whether a node has caught up.
 func (c *Cluster[C]) probe(m *member[C]) func() bool {
-	caughtUp := c.judges[0].catchUp([]*member[C]{m})
+	caughtUp := c.judges[0].Settle([]*Node{m.Node})
 	refusals := 0
 	nextVote := 1
 	return func() bool {
@@ -87,7 +87,7 @@ func (c *Cluster[C]) probe(m *member[C]) func() bool {
 // votes reports whether a follower that refuses reads takes part in a write. It pauses a minority of the
 // other nodes, so that no majority is left without this one. A pause loses no state.
 func (c *Cluster[C]) votes(follower *member[C]) bool {
-	write := c.judges[0].write
+	write := c.judges[0].Write
 	mayPause := c.kinds()&dst.Pauses != 0 && c.spec.Chaos.Down >= 0
 	if write == nil || !c.spec.Quorum || !mayPause {
 		return false
@@ -104,7 +104,7 @@ func (c *Cluster[C]) votes(follower *member[C]) bool {
 		m.absent.Store(true)
 		m.Pause()
 	}
-	_, err := c.lateWrite(write)
+	_, err := c.Probe(write)
 	hasVoted := err == nil
 	for _, m := range paused {
 		hasVoted = hasVoted && m.Paused() // the end of Chaos resumes it

@@ -8,13 +8,13 @@ type round struct {
 	farthest   int
 }
 
-func (c *Cluster[C]) newRound() *round { return &round{startsOver: c.former} }
+func (d driver[C]) newRound() *round { return &round{startsOver: d.former} }
 
 // newRounds returns a round for each node.
-func (c *Cluster[C]) newRounds(nodes []*member[C]) map[*member[C]]*round {
-	rounds := map[*member[C]]*round{}
+func (d driver[C]) newRounds(nodes []*Node) map[*Node]*round {
+	rounds := map[*Node]*round{}
 	for _, m := range nodes {
-		rounds[m] = c.newRound()
+		rounds[m] = d.newRound()
 	}
 	return rounds
 }

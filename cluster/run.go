@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -15,9 +14,11 @@ import (
 //  1. It waits until the cluster has formed: a write has to reach every node.
 //  2. Clients run the operations, while [dst.World.Chaos] injects faults.
 //  3. The faults heal. Another write has to reach every node, and the oracles judge the history.
-//  4. It makes the checks of [dst.Workload.Checks] that precede the end of the body.
-//  5. With [Spec.Quorum], a third of the seeds repeat phase 3 without a minority of the nodes.
-//  6. With [Spec.Durable], a third of the seeds restart all nodes, and repeat phase 3.
+//  4. In a third of the seeds, the cluster has to become quiet: see [Spec.Noisy].
+//  5. It makes the checks of [dst.Workload.Checks] that precede the end of the body, and runs
+//     the workloads of [AfterFaults].
+//  6. With [Spec.Quorum], a third of the seeds repeat phase 3 without a minority of the nodes.
+//  7. With [Spec.Durable], a third of the seeds restart all nodes, and repeat phase 3.
 //
 // Each wait lasts for [dst.Workload.Patience], and 20 minutes more after a black hole, on which TCP
 // gives up late. A node that has had a disk error, and keeps the cluster from recovering, is restarted
@@ -26,12 +27,18 @@ import (
 // Run must be called from the test's body, once. It uses [dst.Host.OnDown] unless the service is
 // durable. It panics if the workloads have no operation.
 func (c *Cluster[C]) Run(workloads ...Workload[C]) {
-	if c.loads != nil {
+	if c.plans != nil {
 		panic("cluster: Run was called twice; pass all workloads to one call")
 	}
-	c.ops = c.startLoads(workloads)
+	_, c.ops = c.startPlans(workloads)
+	c.judges = judgesOf(c.plans)
+	if len(c.judges) == 0 {
+		c.judges = []judge{standIn(c.plans)}
+	}
+	c.judgeCount.Store(int64(len(c.judges)))
 	c.settle("the cluster forms, so that ", c.members())
 	c.learnWrites()
+	baseline := c.measureBaseline()
 	if c.profile.unaided { // without faults, a retry has no excuse
 		c.changeMembers()
 	}
@@ -39,6 +46,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	clients := c.client.Clients(c.spec.Load, c.ops...)
 	start := c.w.Elapsed()
 	c.loadStart.Store(int64(start))
+	callEach(c.plans, func(p Plan) func() { return p.Begin })
 	c.loadEnd.Store(int64(c.simulator().TakeChaos()))
 	chaos := c.chooseChaos()
 	faults := c.w.Chaos(chaos)
@@ -57,29 +65,20 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	}
 	// This precedes the operations of Recovers, which could repair what the faults have broken.
 	c.verify("after the faults, ")
+	c.linger(baseline)
 	clients.Wait()
 	c.checkWrites() // it may restart a node, which would hide a hung call from Returns
+	callEach(c.plans, func(p Plan) func() { return p.stable })
 	c.checkFailover()
 	if c.restartAll(chaos.Kinds) {
 		c.verify("after a restart of all nodes, ")
 	}
-	for _, l := range c.loads {
-		if l.end != nil {
-			l.end()
-		}
-	}
-	c.check()
+	c.conclude()
 	c.noticeStrangers()
 }
 
 // changeMembers runs the workloads that add and remove nodes.
-func (c *Cluster[C]) changeMembers() {
-	for _, l := range c.loads {
-		if l.change != nil {
-			l.change()
-		}
-	}
-}
+func (c *Cluster[C]) changeMembers() { callEach(c.plans, func(p Plan) func() { return p.change }) }
 
 // settleWithout settles the nodes that Degraded has not left broken, and then heals the others.
 func (c *Cluster[C]) settleWithout(broken []string) {
@@ -107,39 +106,10 @@ func (c *Cluster[C]) awaitEnd(faults *dst.Faults, end time.Duration) {
 	sleep(end + firstPause - c.w.Elapsed())
 }
 
-// startLoads sets loads and judges, and returns their operations.
-func (c *Cluster[C]) startLoads(workloads []Workload[C]) (ops []dst.Op) {
-	for _, workload := range workloads {
-		if workload.start == nil {
-			panic("cluster: Run: expected workloads such as cluster.Map(put, get, nil), found the zero value")
-		}
-		l := workload.start(c)
-		c.loads = append(c.loads, l)
-		for _, op := range l.ops {
-			if slices.ContainsFunc(ops, func(other dst.Op) bool { return other.Name == op.Name }) {
-				panic(fmt.Sprintf("cluster: Run: two workloads have an operation %q; pass each kind of workload once, and give each Op a name of its own", op.Name))
-			}
-			ops = append(ops, c.reviving(op))
-		}
-		if l.catchUp != nil {
-			c.judges = append(c.judges, l)
-		}
-	}
-	if len(ops) == 0 {
-		panic("cluster: Run: expected a workload with operations, such as cluster.Map or cluster.Op, found none")
-	}
-	if len(c.judges) == 0 {
-		l := c.loads[slices.IndexFunc(c.loads, func(l load[C]) bool { return l.health != nil })]
-		l.catchUp = l.health
-		c.judges = append(c.judges, l)
-	}
-	return ops
-}
-
 // settle waits until the nodes have caught up in each workload. It starts over if one is abandoned.
 func (c *Cluster[C]) settle(when string, nodes []*member[C]) {
 	for _, l := range c.judges {
-		c.await(when+l.goal, nodes, c.checking(l.catchUp(nodes)))
+		c.await(when+l.Goal, nodes, c.checking(l.Settle(nodesOf(nodes))))
 		abandoned := func(m *member[C]) bool { return !slices.Contains(c.members(), m) }
 		if rest := slices.DeleteFunc(slices.Clone(nodes), abandoned); len(rest) < len(nodes) {
 			if len(rest) == 0 {
@@ -157,8 +127,8 @@ func (c *Cluster[C]) verify(when string) {
 	var lag error
 	if c.profile.unaided && c.faults.Load().Count(dst.BlackHoles) == 0 {
 		for _, l := range c.judges {
-			if l.inspect != nil && lag == nil {
-				lag = c.poll(c.members(), c.patience(), c.checking(l.inspect(c.members())))
+			if l.CatchUp != nil && lag == nil {
+				lag = c.poll(c.members(), c.patience(), c.checking(l.CatchUp(c.Nodes())))
 			}
 		}
 	}
@@ -175,17 +145,5 @@ func (c *Cluster[C]) checking(attempt func() error) func() error {
 		err := attempt()
 		c.check()
 		return err
-	}
-}
-
-// check ends the seed if an oracle is violated.
-func (c *Cluster[C]) check() {
-	for _, l := range c.loads {
-		if l.check == nil {
-			continue
-		}
-		if err := l.check(); err != nil {
-			c.w.Fatalf("%v", err)
-		}
 	}
 }

@@ -68,6 +68,10 @@ type Spec[C any] struct {
 	// Chaos configures the faults. The promises fill in Kinds, Ready and, unless either is set, Down
 	// and Split. If only one of Chaos and Load has an Until, it applies to both.
 	Chaos dst.Chaos
+
+	// Noisy turns off the check that the cluster becomes quiet. That check fails if, after the faults and
+	// the load, the nodes keep exchanging more than about twice the packets of the new, idle cluster.
+	Noisy bool
 }
 
 // maxSize leaves a letter for the name of a node that joins.

@@ -2,78 +2,78 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/dstkit/dst"
 )
 
-// A Workload is a set of operations for [Cluster.Run], usually with an oracle. It has no state, so
-// seeds may share it.
+// A Workload is a set of operations for [Cluster.Run], usually with an oracle.
 type Workload[C any] struct {
-	start func(*Cluster[C]) load[C]
+	// Start is called once in each run, before the cluster has formed. It creates the workload's
+	// state, so that seeds may share a Workload.
+	Start func(*dst.World, *Cluster[C]) Plan
 }
 
-// A load is a workload in one run. Any of its fields may be missing.
-type load[C any] struct {
-	ops []dst.Op
+// A Plan is a workload in one run. Most workloads set Ops, Check and CatchUp. Any field may be
+// missing, and the functions may run at the same time as the operations.
+type Plan struct {
+	// Ops are the operations of the clients, which make their calls with [Cluster.Call] or
+	// [Cluster.CallNode]. The weights of a ready workload add up to about 100.
+	Ops []dst.Op
 
-	// catchUp returns a function that is polled until the nodes have all writes that precede its
-	// first call. Goal says the same in a failure.
-	catchUp func(nodes []*member[C]) func() error
-	goal    string
+	// Check judges the history so far. It is called many times, and an error fails the seed at once,
+	// unless it wraps [ErrUndecided].
+	Check func() error
 
-	// inspect is like catchUp, for the writes that were acknowledged. It makes no write of its own.
-	inspect func(nodes []*member[C]) func() error
+	// CatchUp begins a wait for some nodes. Its result reads them with [Cluster.Do], and returns nil if
+	// they have the writes that were acknowledged before the wait. It is polled, and its error fails
+	// the seed only if it outlasts [dst.Workload.Patience].
+	//
+	// Run waits when the cluster forms and after the faults. It also waits for a node that has restarted
+	// or joined during the faults, so only compare nodes with each other if [Cluster.Healed].
+	CatchUp func(nodes []*Node) (poll func() error)
 
-	write   writer
-	support writeSupport // that all nodes had for write before the faults
+	// Goal names such a wait in a failure, as in "every node has all orders".
+	Goal string
 
-	health func(nodes []*member[C]) func() error // stands in if no load has a catchUp
-	check  func() error                          // judges the history so far
-	change func()                                // runs during the faults, or in an unaided seed before them
-	end    func()                                // stops its background work
+	// Write makes a write for [Cluster.Probe]. One has to succeed before each wait, since replicas also
+	// agree while all are stale. Each node has to handle it after the faults as well as before them.
+	Write func(ctx context.Context, client int, value string) error
 
-	// beforeCrash makes the last calls before all nodes crash. It returns for how long the nodes
+	// Settle replaces the sequence of Write and CatchUp, for a wait that makes its own writes.
+	// Some seeds still call CatchUp first, to see whether the nodes catch up without a write.
+	Settle func(nodes []*Node) (poll func() error)
+
+	// Begin is called when the clients start, and End after the last wait.
+	Begin, End func()
+
+	// BeforeCrash makes the last calls before all nodes crash. It returns for how long the nodes
 	// may go on working on them. Each node goes down at another moment of that time.
-	beforeCrash func() (aftermath time.Duration)
+	BeforeCrash func() (aftermath time.Duration)
+
+	// Op, Membership and AfterFaults have no oracle, and add steps to Run.
+	health func(nodes []*Node) func() error // stands in if no plan can settle the nodes
+	change func()                           // runs during the faults, or in an unaided seed before them
+	linger func()                           // see Cluster.linger
+	stable func()                           // runs once the cluster has recovered
 }
 
-// Op is an operation without an oracle, such as a snapshot, a defragmentation or a transfer of
-// leadership. Each of the other workloads has a total weight of 100. A quarter of the seeds raise
-// a smaller weight to 30, so that a rare operation meets the short steps of recovery.
+// ErrUndecided is the verdict of a [Plan.Check] that could not tell whether the history is right. Wrap
+// it with the reason. If it is the last verdict of a run, the seed passes with a notice. An
+// [*oracle.Undecided] has the same effect.
+var ErrUndecided = errors.New("undecided")
+
+// Of returns the ready workload for one of the types [MapCalls], [StoreCalls], [LogCalls],
+// [QueueCalls], [CounterCalls], [IDCalls], [LeaseCalls] and [TransactionCalls]:
 //
-// If [Cluster.Run] gets no other workload, the first Op also shows whether the cluster works: every
-// node has to serve it, before and after the faults. A leader is enough if all other nodes respond with
-// [oracle.NotDone] from the start.
-func Op[C any](name string, weight int, do func(context.Context, C) error) Workload[C] {
-	require("Op", "do", do != nil)
-	return Workload[C]{op[C]{name, weight, do}.start}
-}
-
-const raisedWeight = 30
-
-type op[C any] struct {
-	name   string
-	weight int
-	do     request[C]
-}
-
-func (o op[C]) start(c *Cluster[C]) load[C] {
-	reader := &quorumReader[C]{c: c}
-	do := func(ctx context.Context, call dst.Call) error { return c.callAny(ctx, call.Client, o.do) }
-	serve := func(m *member[C]) error {
-		return c.attempt(c.spec.Load.Timeout, func(ctx context.Context) error { return m.call(ctx, o.do) })
-	}
-	weight := o.weight
-	if weight >= 0 && c.w.Stream("cluster weight of "+o.name).IntN(4) == 0 {
-		weight = max(weight, raisedWeight)
-	}
-	return load[C]{
-		ops:    []dst.Op{{Name: o.name, Weight: weight, Do: do}},
-		goal:   "every node serves " + o.name,
-		health: func(nodes []*member[C]) func() error { return reader.each(nodes, serve) },
-	}
+//	c.Run(cluster.Of(cluster.QueueCalls[*mq.Client]{Send: send, Receive: receive}))
+//
+// Name the fields, since later releases may add some. [Cluster.Run] panics if a required one is nil.
+func Of[C any](calls interface{ start(driver[C]) Plan }) Workload[C] {
+	start := func(_ *dst.World, c *Cluster[C]) Plan { return calls.start(c.driver()) }
+	return Workload[C]{Start: start}
 }
 
 // require panics if a workload lacks a function.
@@ -85,6 +85,9 @@ func require(workload, parameter string, present bool) {
 
 // clientName returns the name of a client in a violation.
 func clientName(client int) string { return fmt.Sprint("client ", client) }
+
+// readerName returns the name of the client that reads a node during a wait.
+func readerName(n *Node) string { return "reader of " + n.Name() }
 
 // valueOf returns the value that an operation writes. No other operation has it.
 func valueOf(call dst.Call) string { return fmt.Sprint("v", call.ID) }

@@ -19,10 +19,10 @@ const (
 )
 
 // writeThrough sends a write to the member at an index. The error says why that has not accepted it.
-func (c *Cluster[C]) writeThrough(l load[C], index int) (writeSupport, error) {
+func (c *Cluster[C]) writeThrough(l judge, index int) (writeSupport, error) {
 	m := c.members()[index]
 	start := int64(c.w.Elapsed())
-	_, err := c.lateWrite(func(ctx context.Context, _ int, value string) error { return l.write(ctx, index, value) })
+	_, err := c.Probe(func(ctx context.Context, _ int, value string) error { return l.Write(ctx, index, value) })
 	switch {
 	case err != nil:
 		return writeFails, err
@@ -35,7 +35,7 @@ func (c *Cluster[C]) writeThrough(l load[C], index int) (writeSupport, error) {
 // learnWrites notes the support that all nodes of a new cluster have for each workload.
 func (c *Cluster[C]) learnWrites() {
 	for i, l := range c.judges {
-		if l.write == nil || c.former {
+		if l.Write == nil || c.former {
 			continue
 		}
 		least := writeAccepted
@@ -55,7 +55,7 @@ func (c *Cluster[C]) checkWrites() {
 			continue
 		}
 		members := c.members()
-		writes := c.newRound()
+		writes := c.driver().newRound()
 		write := func(index int) error {
 			support, err := c.writeThrough(l, index)
 			if support >= l.support || members[index].Joining {

@@ -29,6 +29,9 @@ type Node interface {
 	// the result of trial.Input.LoadEnd.
 	TakeChaos() (loadEnd time.Duration)
 
+	// NoteTraffic sets trial.Facts.Traffic, and returns trial.Terms.Noisy.
+	NoteTraffic(packets int, mayBeData bool) (excused bool)
+
 	// LastError returns the message of the error among the host's last lines of output, or "".
 	LastError() string
 

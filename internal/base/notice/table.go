@@ -153,6 +153,10 @@ var (
 		"a node was upgraded over a minute after the faults; if a restarted node cannot show that it has caught up, set Chaos.Ready")
 	IdleLag = define("idle-lag", Doubt,
 		"%sthe nodes caught up only once there was a new write, so an idle cluster would stay behind")
+	NotQuiet = define("not-quiet", Doubt,
+		"the cluster stays busier than when it was new, but %s; if that is intended, set Spec.Noisy")
+	WorkloadUndecided = define("workload-undecided", Doubt,
+		"a workload could not tell whether its history is right")
 	NoSnapshotReads = define("no-snapshot-reads", Doubt,
 		"lists of earlier revisions fail, so snapshot reads are not checked"+byDesign)
 	ListLacksHistory = define("list-lacks-history", Doubt,

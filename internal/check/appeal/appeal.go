@@ -32,6 +32,7 @@ var appeals = []appeal{
 	{"busy test", busyTest},
 	{"late exit", lateExit},
 	{"unprovoked exit", unprovokedExit},
+	{"usual traffic", usualTraffic},
 	{"stop order", stopOrder},
 	{"restart by NoLeaks", restartByNoLeaks},
 	{"repetition by NoLeaks", repetitionByNoLeaks},

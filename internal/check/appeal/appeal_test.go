@@ -45,6 +45,10 @@ var (
 		steps: 600_000, elapsed: 12 * time.Second,
 		Facts: trial.Facts{Busy: true, BusyLine: "a loop", PeakPace: busySteps, LastPace: hook.Pace{Steps: 100, Window: time.Millisecond}},
 	}
+	loud = evidence{
+		failed: true, failures: []event.Failure{stall},
+		Facts: trial.Facts{Traffic: trial.Traffic{Packets: 100, MayBeData: true}},
+	}
 	inFull = evidence{steps: 2_000_000, Facts: trial.Facts{BodySteps: 2_000_000}}
 )
 
@@ -104,6 +108,13 @@ var examples = []example{{
 }, {
 	appeal: "unprovoked exit", name: "only after a fault",
 	run: exited(life.Exits{Excused: []life.Exit{{}}}), control: always(evidence{}),
+}, {
+	appeal: "usual traffic", name: "as loud without faults",
+	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: trial.Traffic{Packets: 60}}}),
+	want: under(trial.Terms{Replaces: "stall", Noisy: true}),
+}, {
+	appeal: "usual traffic", name: "quiet without faults",
+	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: trial.Traffic{Packets: 40}}}),
 }, {
 	appeal: "stop order", name: "after another host",
 	run:  checked(trial.CheckFacts{FailedStop: &badStop}, badStop),

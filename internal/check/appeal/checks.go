@@ -16,6 +16,21 @@ import (
 // The ready-made checks narrow a run's mix of operations, add load, and stop its hosts in an order of
 // their own. The appeals in this file find out whether that has caused the first failure.
 
+// usualTraffic accepts a cluster that does not become quiet if it has about as much traffic after the
+// same load without faults. A service may send all its data periodically.
+func usualTraffic(h *hearing) *trial.Input {
+	f, terms := h.artifact()
+	if f == nil || terms.Noisy || !h.run.Traffic.MayBeData || !isStall(f) {
+		return nil
+	}
+	control := h.consult(h.in.FaultFree())
+	if h.run.Traffic.Packets > 2*control.Traffic.Packets {
+		return nil
+	}
+	terms.Noisy = true
+	return h.under(terms)
+}
+
 // stopOrder gives a host that has failed to stop a run in which it stops first. It may need another
 // host to stop well, as to leave a cluster.
 func stopOrder(h *hearing) *trial.Input {
@@ -184,6 +199,7 @@ func (h *hearing) consultOperations(terms trial.Terms) evidence {
 	in := h.in
 	in.Terms = terms
 	in.Terms.Excuses = h.in.Terms.Excuses
+	in.Terms.Noisy = h.in.Terms.Noisy
 	in.Terms.OperationsOnly = true
 	return h.consult(in.FaultFree())
 }

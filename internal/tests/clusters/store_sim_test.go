@@ -51,6 +51,18 @@ const (
 	neverReconnects   // a follower stops replicating after an error
 	noRepair          // gossip sends each update once
 	ignoresNewMembers // gossip goes only to the nodes of the configuration
+
+	forgetsDeletes    // recovery undoes deletes, trims and acknowledgements
+	forgetsSerial     // recovery starts the IDs and tokens over
+	scansDeleted      // a scan lists deleted keys
+	trimsTooMuch      // a trim discards its bound
+	ignoresPurge      // a purge does nothing
+	neverExpires      // a lease or a delivery has no timeout
+	retriesBlindly    // a request is sent again, although it may have arrived
+	renewsForAnyone   // a renewal does not check the owner
+	releasesForAnyone // nor does a release
+	keepsOwnInTie     // a merge has no rule for equal versions
+	keepsTombstone    // a put does not replace a delete
 )
 
 const primary = "a"
