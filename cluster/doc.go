@@ -17,7 +17,9 @@
 // # Workloads
 //
 // A [Workload] owns its keys, its values and its oracle: see [Map], [Feed], [Log], [Machine] and
-// [Gossip]. [Op] and [Membership] add operations without an oracle. Workloads can run together.
+// [Gossip], and [Of] for stores, queues, counters, IDs, leases and transactions. [Op], [NodeOp], [Getters]
+// and [Membership] add operations without an oracle. Workloads can run together. To write your own,
+// return a [Plan].
 //
 // # Calls
 //
@@ -28,5 +30,5 @@
 // Wrap the error with [oracle.NotDone] if the call certainly has no effect, as when a follower refuses
 // it. The client then tries the next node.
 //
-// docs/clusters.md in dst's source is the manual.
+// docs/clusters.md and docs/workloads.md in dst's source are the manual.
 package cluster

@@ -12,10 +12,11 @@
 //	}
 //
 // There are models for a [Register], a [Map], a [Set], a [Queue], a [Lock], a [Log] to
-// which clients append, and a [Bank]. [Agree] compares states that have to be equal, such
+// which clients append, [Counters] and a [Bank]. [Agree] compares states that have to be equal, such
 // as those of replicas. [Effects] checks that inserts, jobs, payments or messages are neither lost
-// nor repeated, and needs no search. Neither do [Feed], a versioned store with watches, and [Machine],
-// a replicated state machine. Package cluster has a ready-made workload for several of these.
+// nor repeated, and needs no search. Neither do [Feed], a versioned store with watches, [Machine],
+// a replicated state machine, [Store], [Deliveries], [Lease] and [Transactions].
+// Package cluster has a ready-made workload for several of these.
 //
 // # What is checked
 //
