@@ -52,6 +52,7 @@ func (ms membership[C]) start(_ *dst.World, c *Cluster[C]) Plan {
 func (c *Cluster[C]) add(join func(context.Context, C, *Node) error) {
 	m := c.declare()
 	m.Joining = true
+	c.reconfigured = true
 	c.w.Logf("cluster: adding node %s", m.Name())
 	defer c.supervise(m)()
 	c.prepare(m, append(c.Nodes(), m.Node))

@@ -38,7 +38,8 @@ type Cluster[C any] struct {
 	needsVotes atomic.Bool             // an upgrade or an outage is waiting for nodes to catch up
 	revived    atomic.Pointer[revival] // the last one, until the cluster works
 
-	backoff time.Duration // that TCP and the service may have reached in an outage of checkFailover
+	reconfigured bool          // members may have changed their roles
+	backoff      time.Duration // that TCP and the service may have reached in an outage of checkFailover
 
 	// These are times since the world began, or 0.
 	loadStart    atomic.Int64

@@ -87,7 +87,9 @@ func (c *convergence[C, V]) catchUp(nodes []*Node) func() error {
 	if c.Healed() {
 		keys = c.keys.sorted()
 	}
+	var pause time.Duration // a failed comparison needs all reads again
 	return func() error {
+		sleep(pause)
 		err := steps.run(len(nodes)+len(keys), func(i int) (err error) {
 			if i < len(nodes) {
 				return c.shows(nodes[i], landmarks)
@@ -100,7 +102,11 @@ func (c *convergence[C, V]) catchUp(nodes []*Node) func() error {
 			return err
 		}
 		c.excuseLosses()
-		return c.compare(nodes, values)
+		err = c.compare(nodes, values)
+		if err != nil && c.Healed() {
+			pause = min(2*pause+time.Second, c.Spec().Load.Patience/8)
+		}
+		return err
 	}
 }
 

@@ -58,6 +58,9 @@ func (c *Cluster[C]) checkFailover() {
 	if spare <= 0 || len(outages) == 0 {
 		return
 	}
+	if c.reconfigured { // a new or evicted member may have to be stable for a while before it votes
+		sleep(max(c.spec.Load.Until, usualUntil))
+	}
 	how := outages[random.IntN(len(outages))]
 	nodes := c.targets()
 	random.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] })

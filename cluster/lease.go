@@ -175,9 +175,13 @@ func (l *leaseLoad[C]) probe(ctx context.Context, client int, value string) erro
 // serve returns nil if a node hands out the lease, or responds that a client has it. After the faults, a
 // lease has to expire by itself, and a lock has to be free once all its owners have released it.
 func (l *leaseLoad[C]) serve(n *Node) error {
-	err := l.cycle(l.to(n), fmt.Sprint("owner-", n.Name(), l.waits.Add(1)))
+	cycle := func() error { return l.cycle(l.to(n), fmt.Sprint("owner-", n.Name(), l.waits.Add(1))) }
+	err := cycle()
 	if !l.Healed() {
 		return unlessTaken(err)
+	}
+	if err == nil { // the release has to free it
+		err = cycle()
 	}
 	if !errors.Is(err, errTaken) {
 		return err

@@ -19,6 +19,8 @@ import (
 // If [Cluster.Run] gets no other workload, the first Op also shows whether the cluster works: every
 // node has to serve it, before and after the faults. A leader is enough if all other nodes respond with
 // [oracle.NotDone] from the start.
+//
+//go:noinline
 func Op[C any](name string, weight int, do func(context.Context, C) error) Workload[C] {
 	require("Op", "do", do != nil)
 	return Workload[C]{Start: func(_ *dst.World, c *Cluster[C]) Plan {
@@ -37,12 +39,15 @@ func Op[C any](name string, weight int, do func(context.Context, C) error) Workl
 // NodeOp is like [Op] for an administrator's command that names a node, such as one that evicts it or
 // makes it the leader. The call goes to a member, and n is any node. Nodes that are down or have left
 // get at least half of the calls. After the faults, some seeds name each node once more.
+//
+//go:noinline
 func NodeOp[C any](name string, weight int, do func(ctx context.Context, via C, n *Node) error) Workload[C] {
 	require("NodeOp", "do", do != nil)
 	about := func(m *member[C]) request[C] {
 		return func(ctx context.Context, via C) error { return do(ctx, via, m.Node) }
 	}
 	return Workload[C]{Start: func(w *dst.World, c *Cluster[C]) Plan {
+		c.reconfigured = true
 		call := func(ctx context.Context, call dst.Call) error {
 			nodes := c.everyNode()
 			absent := slices.DeleteFunc(slices.Clone(nodes), (*member[C]).Running)
@@ -84,6 +89,8 @@ func (c *Cluster[C]) callLate(name string, do request[C]) {
 //
 // A getter is any function of a C, and optionally a context, in either order. It gets no variadic
 // arguments, and its results other than an error are ignored. Getters panics on any other value.
+//
+//go:noinline
 func Getters[C any](getters ...any) Workload[C] {
 	require("Getters", "at least one getter", len(getters) > 0)
 	var calls []request[C]

@@ -134,6 +134,8 @@ func (c *Cluster[C]) conclude() {
 //
 // The clients then run for a sixth of [dst.Workload.Until]. A kind of workload may be both inside and
 // outside only if its calls use other keys in each.
+//
+//go:noinline
 func AfterFaults[C any](workloads ...Workload[C]) Workload[C] {
 	return Workload[C]{Start: func(_ *dst.World, c *Cluster[C]) Plan {
 		return Plan{stable: func() { c.runStable(workloads) }}

@@ -65,12 +65,17 @@ type Plan struct {
 // [*oracle.Undecided] has the same effect.
 var ErrUndecided = errors.New("undecided")
 
+// Constructors with closures are not inlined. Those would get the caller's name, and reports would take them
+// for lines of the test.
+
 // Of returns the ready workload for one of the types [MapCalls], [StoreCalls], [LogCalls],
 // [QueueCalls], [CounterCalls], [IDCalls], [LeaseCalls] and [TransactionCalls]:
 //
 //	c.Run(cluster.Of(cluster.QueueCalls[*mq.Client]{Send: send, Receive: receive}))
 //
 // Name the fields, since later releases may add some. [Cluster.Run] panics if a required one is nil.
+//
+//go:noinline
 func Of[C any](calls interface{ start(driver[C]) Plan }) Workload[C] {
 	start := func(_ *dst.World, c *Cluster[C]) Plan { return calls.start(c.driver()) }
 	return Workload[C]{Start: start}

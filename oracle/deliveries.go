@@ -103,7 +103,7 @@ func judgeArrivals(all []event[transit]) error {
 			}
 		case arriving:
 			if send == nil || send.outcome == failed {
-				return contradiction("integrity", "a consumer gets a message that the queue has not accepted", send, e)
+				return contradiction("integrity", "a consumer gets a message that is damaged, or that the queue has not accepted", send, e)
 			}
 			if request := receives[e.data.receive]; ack != nil && ack.ret < request.call {
 				return contradiction("acknowledgement", "a message comes again after a confirmed acknowledgement", send, ack, request, e)

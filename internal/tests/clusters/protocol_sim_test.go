@@ -76,7 +76,7 @@ func TestAfterFaults(t *testing.T) {
 	}
 	t.Run("wrong during faults", func(t *testing.T) { sweep(t, stable((*service).idLoad, forgetsSerial)) })
 	t.Run("always wrong", func(t *testing.T) {
-		fails(t, "in a stable cluster.*at least once violated", stable((*service).queueLoad, neverExpires))
+		fails(t, "protocol_sim_test.go.*in a stable cluster.*at least once violated", stable((*service).queueLoad, neverExpires))
 	})
 }
 
@@ -92,6 +92,31 @@ func TestNodeOpNamesAFormerMemberAfterTheFaults(t *testing.T) {
 		}
 		c.Run(ping(works), cluster.Membership(change, change), cluster.NodeOp("evict", 1, evict))
 	})
+}
+
+func TestFailoverWaitsForAnEvictedNodeToVote(t *testing.T) {
+	promotedAfter := func(delay time.Duration) func(*dst.World) {
+		return func(w *dst.World) {
+			c := cluster.New(w, quorumSpec(3))
+			var missing atomic.Int64 // the time that node a still needs in a whole cluster
+			isWhole := func() bool { return count(c.Nodes(), func(n *cluster.Node) bool { return reaches(w, "a", n) }) == 3 }
+			go func() {
+				for range time.Tick(time.Second) {
+					if isWhole() {
+						missing.Add(-int64(time.Second))
+					}
+				}
+			}()
+			evict := func(context.Context, string, *cluster.Node) error {
+				missing.Store(int64(delay))
+				return nil
+			}
+			gate := failsIf(func(string) bool { return missing.Load() > 0 && !isWhole() })
+			c.Run(newIdeal(gate, gate).mapLoad(), cluster.NodeOp("evict", 50, evict))
+		}
+	}
+	t.Run("soon", func(t *testing.T) { sweep(t, promotedAfter(20*time.Second)) })
+	t.Run("never", func(t *testing.T) { fails(t, "failover violated", promotedAfter(time.Hour)) })
 }
 
 func TestGetters(t *testing.T) {

@@ -280,7 +280,7 @@ func (s *service) lease(ttl time.Duration) cluster.Workload[string] {
 		},
 		Release: func(ctx context.Context, node, owner string) error {
 			return s.do(ctx, node, func() {
-				if s.owner == owner || s.bug == releasesForAnyone {
+				if s.owner == owner && s.bug != ignoresPurge || s.bug == releasesForAnyone {
 					s.owner = ""
 				}
 			})

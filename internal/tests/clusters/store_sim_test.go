@@ -56,7 +56,7 @@ const (
 	forgetsSerial     // recovery starts the IDs and tokens over
 	scansDeleted      // a scan lists deleted keys
 	trimsTooMuch      // a trim discards its bound
-	ignoresPurge      // a purge does nothing
+	ignoresPurge      // a purge or a release does nothing
 	neverExpires      // a lease or a delivery has no timeout
 	retriesBlindly    // a request is sent again, although it may have arrived
 	renewsForAnyone   // a renewal does not check the owner

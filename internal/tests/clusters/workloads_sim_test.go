@@ -79,6 +79,7 @@ var subjects = []struct {
 		{"late release", releasesForAnyone, dst.Stalls, "mutual exclusion violated"},
 		{"late renewal", renewsForAnyone, dst.Stalls, "mutual exclusion violated"},
 		{"tokens start over", forgetsSerial, dst.Crashes, "fencing violated"},
+		{"no release", ignoresPurge, dst.Stalls, "the lease becomes available"},
 		{"no expiry", neverExpires, dst.Stalls, "the lease becomes available"},
 	}},
 	{"lock", onService((*service).lockLoad), []plant{{"lost owner", ignoresLog, dst.Crashes, "mutual exclusion violated"}}},
