@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,12 +11,13 @@ import (
 	"time"
 
 	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/oracle"
 )
 
 // LeaseCalls describes, for [Of], one lease or lock. [oracle.Lease] lists its guarantees. Each attempt
 // to acquire it has a new owner, whose later calls may go to any node. After the faults, the lease has to
-// become available again.
+// become available again; an expiry that is over 30 seconds late gets a notice.
 type LeaseCalls[C any] struct {
 	// Acquire returns false if another owner has the lease. The token is 0 if the service has none.
 	Acquire func(ctx context.Context, c C, owner string) (token int64, acquired bool, err error)
@@ -50,7 +52,7 @@ type holder struct {
 	renewAt time.Duration // from when it renews the lease
 }
 
-var errTaken = errors.New("another owner has the lease")
+var errTaken = errors.New("the lease is taken, or its owner has lost it")
 
 func (calls LeaseCalls[C]) start(d driver[C]) Plan {
 	require("LeaseCalls", "Acquire", calls.Acquire != nil)
@@ -63,7 +65,7 @@ func (calls LeaseCalls[C]) start(d driver[C]) Plan {
 	return Plan{
 		Ops:  []dst.Op{{Name: "lease acquire", Weight: 55, Do: l.acquireOp}, {Name: "lease renew or release", Weight: 45, Do: l.holdOp}},
 		Goal: "the lease becomes available", Write: l.probe, Check: l.model.Check,
-		CatchUp: func(nodes []*Node) func() error { return reader.each(nodes, l.serve) },
+		CatchUp: func(nodes []*Node) func() error { return l.timeExpiry(reader.each(nodes, l.serve)) },
 	}
 }
 
@@ -160,12 +162,19 @@ func (l *leaseLoad[C]) release(via route[C], owner string) error {
 	return err
 }
 
-// cycle acquires and releases the lease.
+// cycle makes each call of the lease once.
 func (l *leaseLoad[C]) cycle(via route[C], owner string) error {
 	if err := l.acquire(via, holder{owner: owner}); err != nil {
 		return err
 	}
-	return l.release(via, owner)
+	if l.calls.Renew == nil {
+		return l.release(via, owner)
+	}
+	renewErr := l.renew(via, owner)
+	if err := l.release(via, owner); err != nil || renewErr == nil {
+		return err
+	}
+	return fmt.Errorf("renewal: %w", renewErr)
 }
 
 func (l *leaseLoad[C]) probe(ctx context.Context, client int, value string) error {
@@ -190,6 +199,25 @@ func (l *leaseLoad[C]) serve(n *Node) error {
 		l.releaseAll(l.to(n))
 	}
 	return n.wrap(err)
+}
+
+// timeExpiry returns poll with a notice if the lease outlasts its TTL by far. That breaks no guarantee.
+func (l *leaseLoad[C]) timeExpiry(poll func() error) func() error {
+	const grace = 30 * time.Second
+	var takenSince, takenFor time.Duration
+	return func() error {
+		err := poll()
+		switch {
+		case errors.Is(err, errTaken):
+			takenSince = cmp.Or(takenSince, l.w.Elapsed())
+			takenFor = l.w.Elapsed() - takenSince
+		case err != nil:
+			takenSince = 0
+		case l.calls.TTL > 0 && takenFor > 2*l.calls.TTL+grace:
+			l.notice(notice.LateExpiry, fmt.Sprint("it stayed taken for ", takenFor.Round(time.Second)))
+		}
+		return err
+	}
 }
 
 func (l *leaseLoad[C]) releaseAll(via route[C]) {

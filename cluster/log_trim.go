@@ -51,7 +51,16 @@ func (calls LogCalls[C]) start(d driver[C]) Plan {
 	basicOps := len(plan.Ops)
 
 	if calls.Trim != nil && d.oneIn(2, "trims") {
-		trim := func(ctx context.Context, call dst.Call) error { return l.trim(d.from(ctx, call.Client), calls.Trim) }
+		trim := func(ctx context.Context, call dst.Call) error {
+			acknowledged := l.acknowledgedEntries()
+			return l.trim(d.from(ctx, call.Client), calls.Trim, choose(d.w, acknowledged[len(acknowledged)/2:]))
+		}
+		plan.Write = func(ctx context.Context, client int, value string) error {
+			if err := l.trim(d.from(ctx, client), calls.Trim, l.acknowledgedEntries()[0]); err != nil {
+				return fmt.Errorf("trim: %w", err)
+			}
+			return l.append(ctx, client, value)
+		}
 		plan.Ops = append(plan.Ops, dst.Op{Name: "log trim", Weight: 4, Do: trim})
 	}
 	if calls.Purge != nil && d.oneIn(4, "purges") {
@@ -64,9 +73,7 @@ func (calls LogCalls[C]) start(d driver[C]) Plan {
 	return plan
 }
 
-func (l *logLoad[C]) trim(via route[C], trim func(context.Context, C, string) error) error {
-	acknowledged := l.acknowledgedEntries()
-	before := choose(l.w, acknowledged[len(acknowledged)/2:])
+func (l *logLoad[C]) trim(via route[C], trim func(context.Context, C, string) error, before string) error {
 	err := l.model.Trim(before, func() error {
 		return via.send(func(ctx context.Context, c C) error { return trim(ctx, c, before) })
 	})

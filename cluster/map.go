@@ -132,8 +132,12 @@ func (l *mapLoad[C]) deleteOp(ctx context.Context, call dst.Call) error {
 		key = l.oldKey(call)
 	}
 	l.note(key, "")
-	return l.model.As(clientName(call.Client)).Delete(key, func() error {
-		return l.Call(ctx, call.Client, func(ctx context.Context, c C) error { return l.calls.Delete(ctx, c, key) })
+	return l.delete(ctx, call.Client, key)
+}
+
+func (l *mapLoad[C]) delete(ctx context.Context, client int, key string) error {
+	return l.model.As(clientName(client)).Delete(key, func() error {
+		return l.Call(ctx, client, func(ctx context.Context, c C) error { return l.calls.Delete(ctx, c, key) })
 	})
 }
 
@@ -184,6 +188,11 @@ func (l *mapLoad[C]) swap(ctx context.Context, client int, key, value string) er
 const lateKey = "late"
 
 func (l *mapLoad[C]) putLate(ctx context.Context, client int, value string) error {
+	if l.calls.Delete != nil {
+		if err := l.delete(ctx, client, "k"); err != nil { // all other keys start with it
+			return fmt.Errorf("delete: %w", err)
+		}
+	}
 	return l.put(ctx, client, lateKey, value)
 }
 

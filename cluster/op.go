@@ -89,6 +89,7 @@ func (c *Cluster[C]) callLate(name string, do request[C]) {
 //
 // A getter is any function of a C, and optionally a context, in either order. It gets no variadic
 // arguments, and its results other than an error are ignored. Getters panics on any other value.
+// After the faults, each getter has to return in time on each node.
 //
 //go:noinline
 func Getters[C any](getters ...any) Workload[C] {
@@ -100,8 +101,27 @@ func Getters[C any](getters ...any) Workload[C] {
 	const weight = 20
 	return Workload[C]{Start: func(w *dst.World, c *Cluster[C]) Plan {
 		do := func(ctx context.Context, c C) error { return choose(w, calls)(ctx, c) }
-		return Op("getters", weight, do).Start(w, c)
+		plan := Op("getters", weight, do).Start(w, c)
+		plan.stable = func() { c.awaitReturns(calls) }
+		return plan
 	}}
+}
+
+// awaitReturns waits until each getter has returned on each node, even with an error other than a timeout.
+func (c *Cluster[C]) awaitReturns(getters []request[C]) {
+	d := c.driver()
+	nodes := c.Nodes()
+	calls := d.newRound()
+	call := func(i int) error {
+		return d.patientlyTo(nodes[i%len(nodes)]).send(func(ctx context.Context, c C) error {
+			err := getters[i/len(nodes)](ctx, c)
+			if ctx.Err() == nil {
+				return nil
+			}
+			return err
+		})
+	}
+	c.await("after the faults, every getter returns", c.members(), func() error { return calls.run(len(getters)*len(nodes), call) })
 }
 
 func adaptGetter[C any](getter any) request[C] {

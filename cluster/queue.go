@@ -1,7 +1,10 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"sync"
 	"sync/atomic"
 
@@ -39,6 +42,7 @@ type queueLoad[C any] struct {
 
 	mu           sync.Mutex
 	acknowledged map[string]bool
+	ackErr       error // of the last acknowledgement
 }
 
 func (calls QueueCalls[C]) start(d driver[C]) Plan {
@@ -93,12 +97,32 @@ func (l *queueLoad[C]) receive(via route[C], diligence int64) error {
 			record(message, nil)
 			return
 		}
-		record(message, ack)
-		l.mu.Lock()
-		defer l.mu.Unlock()
-		l.acknowledged[message] = true
+		record(message, func() error { return l.noteAck(message, ack()) })
 	}
 	return via.send(func(ctx context.Context, c C) error { return l.calls.Receive(ctx, c, deliver) })
+}
+
+func (l *queueLoad[C]) noteAck(message string, err error) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.ackErr = err
+	if err == nil || errors.Is(err, errors.ErrUnsupported) {
+		l.ackErr = nil
+		l.acknowledged[message] = true
+	}
+	return err
+}
+
+// checkAcks returns nil if the last acknowledgement has worked. Otherwise it sends a message for the next.
+func (l *queueLoad[C]) checkAcks() error {
+	l.mu.Lock()
+	err := l.ackErr
+	l.mu.Unlock()
+	if err == nil {
+		return nil
+	}
+	_, _ = l.Probe(l.send) // the wait tries again
+	return fmt.Errorf("an acknowledgement fails: %w", err)
 }
 
 func (l *queueLoad[C]) progress() int {
@@ -121,7 +145,7 @@ func (l *queueLoad[C]) catchUp(nodes []*Node) func() error {
 			err = receive()
 		}
 		if err == nil {
-			err = l.model.Drained()
+			err = cmp.Or(l.checkAcks(), l.model.Drained())
 		}
 		if err != nil && l.progress() > start {
 			return progressError{err}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/notice"
 )
 
@@ -19,7 +20,7 @@ const (
 type traffic struct {
 	packets int // between nodes
 	bursts  int // the slots in which a link had any of those; larger messages do not add to it
-	load    int // the calls and packets of other hosts
+	load    int // the bursts from other hosts
 }
 
 // window returns for how long traffic is measured. Fast heartbeats make idle time expensive.
@@ -30,52 +31,60 @@ func (c *Cluster[C]) window() time.Duration {
 	return usualWindow
 }
 
-// sentOnLinks returns the packets so far from each member to each other one.
-func (c *Cluster[C]) sentOnLinks() (sent []uint64) {
-	for _, from := range c.members() {
-		for _, to := range c.others(from) {
-			sent = append(sent, c.w.Net().Counters(from.Name(), to.Name()).Sent)
-		}
-	}
-	return sent
+// A link is one direction between two hosts, with its last counters.
+type link struct {
+	from, to       string
+	fromOutside    bool
+	packets, bytes uint64
 }
 
-// outsideLoad returns the calls so far, and the packets that the members have got from other hosts.
-func (c *Cluster[C]) outsideLoad() (load int) {
-	outsiders := slices.DeleteFunc(c.w.Net().Hosts(), func(host string) bool {
-		return slices.ContainsFunc(c.everyNode(), func(m *member[C]) bool { return m.Name() == host })
-	})
+// links returns those from each member to any other node, and those from other hosts to the members.
+func (c *Cluster[C]) links() (links []*link) {
 	for _, m := range c.members() {
-		load += int(m.calls.Load())
-		for _, host := range outsiders {
-			load += int(c.w.Net().Counters(host, m.Name()).Sent)
+		for _, host := range c.w.Net().Hosts() {
+			isNode := slices.ContainsFunc(c.everyNode(), func(n *member[C]) bool { return n.Name() == host })
+			if !isNode {
+				links = append(links, &link{from: host, to: m.Name(), fromOutside: true})
+			} else if host != m.Name() {
+				links = append(links, &link{from: m.Name(), to: host})
+			}
 		}
 	}
-	return load
+	return links
+}
+
+// sample adds the packets since the last sample. It leaves out a link without any payload, since TCP
+// probes each idle connection of a pool.
+func (t *traffic) sample(w *dst.World, links []*link) {
+	for _, l := range links {
+		now := w.Net().Counters(l.from, l.to)
+		switch {
+		case now.Bytes == l.bytes:
+		case l.fromOutside:
+			t.load++
+		default:
+			t.bursts++
+			t.packets += int(now.Sent - l.packets)
+		}
+		l.packets = now.Sent
+		l.bytes = now.Bytes
+	}
 }
 
 // measureTraffic lets the cluster idle for a window.
 func (c *Cluster[C]) measureTraffic() (t traffic) {
-	load := c.outsideLoad()
-	before := c.sentOnLinks()
+	links := c.links()
+	new(traffic).sample(c.w, links)
 	for range slotCount {
 		sleep(c.window() / slotCount)
-		after := c.sentOnLinks()
-		for link := range after {
-			packets := int(after[link] - before[link])
-			t.packets += packets
-			t.bursts += min(packets, 1)
-		}
-		before = after
+		t.sample(c.w, links)
 	}
-	t.load = c.outsideLoad() - load
 	return t
 }
 
 // measureBaseline returns the traffic of the new cluster, or nil if the seed does not check it.
 func (c *Cluster[C]) measureBaseline() *traffic {
-	nodesTalk := slices.ContainsFunc(c.sentOnLinks(), func(sent uint64) bool { return sent > 0 })
-	if !c.profile.lingers || c.spec.Noisy || !nodesTalk {
+	if !c.profile.lingers || c.spec.Noisy || len(c.members()) == 1 {
 		return nil
 	}
 	c.w.Logf("cluster: measuring the traffic of the idle cluster")
@@ -99,7 +108,9 @@ func (c *Cluster[C]) linger(baseline *traffic) {
 // awaitQuiet waits for a window with about the traffic of the new cluster.
 func (c *Cluster[C]) awaitQuiet(baseline traffic) {
 	const advice = "if the service never becomes idle by design, set Spec.Noisy"
-	slack := linkSlack * len(c.sentOnLinks())
+	size := len(c.members())
+	slack := linkSlack * size * (size - 1)
+	start := c.w.Elapsed()
 	exceeds := func(now, then int) bool { return now > 2*then+slack }
 	var rising []int // the packets of the latest windows, each with more than the one before
 
@@ -112,12 +123,13 @@ func (c *Cluster[C]) awaitQuiet(baseline traffic) {
 			return nil
 		}
 		counts := fmt.Sprintf("the idle nodes exchange %d packets in %v, against %d in the new cluster", now.packets, c.window().Round(time.Second/10), baseline.packets)
-		if now.load > 2*baseline.load+linkSlack*len(c.members()) {
+		hasLoad := now.load > 2*baseline.load+linkSlack
+		if hasLoad && c.w.Elapsed()-start > c.spec.Load.Patience/2 { // until then, TCP may deliver old calls
 			c.notice(notice.NotQuiet, counts, "other hosts keep sending to it")
 			return nil
 		}
 
-		if len(rising) > 0 && now.packets <= rising[len(rising)-1] {
+		if hasLoad || len(rising) > 0 && now.packets <= rising[len(rising)-1] {
 			rising = nil
 		}
 		rising = append(rising, now.packets)

@@ -98,6 +98,12 @@ func (l *storeLoad[C]) deleteOp(ctx context.Context, call dst.Call) error {
 }
 
 func (l *storeLoad[C]) probe(ctx context.Context, client int, value string) error {
+	if l.calls.Delete != nil {
+		remove := func(ctx context.Context, c C) error { return l.calls.Delete(ctx, c, storePrefix) }
+		if err := l.Call(ctx, client, remove); err != nil {
+			return fmt.Errorf("delete: %w", err)
+		}
+	}
 	key := storePrefix + value
 	l.excuseLosses()
 	err := l.model.Put(clientName(client), key, value, func() (string, error) {

@@ -155,6 +155,8 @@ var (
 		"%sthe nodes caught up only once there was a new write, so an idle cluster would stay behind")
 	NotQuiet = define("not-quiet", Doubt,
 		"the cluster stays busier than when it was new, but %s; if that is intended, set Spec.Noisy")
+	LateExpiry = define("late-expiry", Doubt,
+		"a lease that its owner had abandoned lasted far beyond LeaseCalls.TTL")
 	WorkloadUndecided = define("workload-undecided", Doubt,
 		"a workload could not tell whether its history is right")
 	NoSnapshotReads = define("no-snapshot-reads", Doubt,

@@ -131,6 +131,7 @@ func TestUpgradeOfRefusingFollowers(t *testing.T) {
 		var upgraded [3]atomic.Bool
 		var lastUpgrade, writesSince atomic.Int64
 		spec := cluster.Spec[string]{Main: nodes.main, Sizes: []int{3}, Quorum: true}
+		spec.Noisy = true // the load starts at once
 		spec.Chaos.Hosts = []string{"b", "c"}
 		spec.Upgrade = func() error {
 			if !upgraded[indexOf(os.Args[0])].Swap(true) {

@@ -31,6 +31,7 @@ func elects(w *dst.World, election time.Duration, load dst.Workload) (took time.
 	}
 	read := func(context.Context, string) ([]string, error) { return slices.Clone(log), nil }
 	spec := cluster.Spec[string]{Main: idle, Sizes: []int{3}, Quorum: true, Load: load, Chaos: dst.Chaos{Kinds: dst.Resets}}
+	spec.Noisy = true // the load starts at once
 	cluster.New(w, spec).Run(cluster.Log(add, read))
 	return last - election, added
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -140,6 +141,16 @@ func TestGetters(t *testing.T) {
 			cluster.New(w, idleSpec(1)).Run(cluster.Getters[string](errors.New))
 		})
 	})
+	t.Run("hangs", func(t *testing.T) {
+		fails(t, "every getter returns.*still running", func(w *dst.World) {
+			c := cluster.New(w, idleSpec(1))
+			c.Run(ping(works), cluster.Getters[string](func(string) {
+				if c.Healed() {
+					_ = idle()
+				}
+			}))
+		})
+	})
 	t.Run("no getter", func(t *testing.T) {
 		fails(t, `expected a function of string and optionally a context, found func\(time.Duration\)`, func(*dst.World) {
 			cluster.Getters[string](time.Sleep)
@@ -165,6 +176,36 @@ func TestQuiet(t *testing.T) {
 	usual := replicaDesign{}.spec()
 
 	t.Run("endless gossip", func(t *testing.T) { fails(t, "becomes quiet.*idle nodes exchange", storm(usual, chatter)) })
+	t.Run("to a former member", func(t *testing.T) {
+		join := func(_ context.Context, _ *replica, _ *cluster.Node) error { return nil }
+		leave := func(_ context.Context, r *replica, n *cluster.Node) error {
+			former := &net.UDPAddr{IP: n.Addr().AsSlice(), Port: 1}
+			go func() {
+				for range time.Tick(20 * time.Millisecond) {
+					_, _ = r.conn.WriteTo([]byte("retry"), former)
+				}
+			}()
+			return nil
+		}
+		fails(t, "becomes quiet", func(w *dst.World) {
+			cluster.New(w, usual).Run(cluster.Getters[*replica]((*replica).values), cluster.Membership(join, leave))
+		})
+	})
+	t.Run("keepalives of a pool", func(t *testing.T) {
+		sweep(t, func(w *dst.World) {
+			spec := design{}.library()
+			spec.Sizes = []int{2}
+			spec.Chaos.Kinds = dst.Stalls
+			spec.Load.Until = 15 * time.Second
+			pool := make(chan net.Conn, 1000)
+			connect := func(context.Context, caller) error {
+				conn, err := net.Dial("tcp4", primary+port)
+				pool <- conn
+				return err
+			}
+			cluster.New(w, spec).Run(mapLoad(nil), cluster.Op("connect", 1000, connect))
+		})
+	})
 	t.Run("turned off", func(t *testing.T) {
 		noisy := usual
 		noisy.Noisy = true

@@ -9,7 +9,9 @@ import (
 	"maps"
 	"net"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/dstkit/dst"
@@ -20,8 +22,9 @@ import (
 // A service has perfect replication, since its nodes share their state. Its calls cross the network, so
 // they can be lost, or take place late.
 type service struct {
-	w   *dst.World
-	bug bug
+	w      *dst.World
+	bug    bug
+	broken atomic.Bool // see rareCallsFail
 
 	mu      sync.Mutex
 	pending []func() // the calls, by the number in their request
@@ -89,6 +92,8 @@ func (s *service) recover() {
 			s.queue = nil
 			s.owner = ""
 			clear(s.counters)
+		case rareCallsFail:
+			s.broken.Store(true)
 		case forgetsSerial:
 			s.serial = 0
 		}
@@ -121,6 +126,13 @@ func (s *service) do(ctx context.Context, node string, f func()) error {
 	return err
 }
 
+func (s *service) doRare(ctx context.Context, node string, f func()) error {
+	if s.broken.Load() {
+		return errDown
+	}
+	return s.do(ctx, node, f)
+}
+
 func (s *service) mapLoad() cluster.Workload[string] {
 	return cluster.Of(cluster.MapCalls[string]{
 		Put: func(ctx context.Context, node, key, value string) error {
@@ -133,7 +145,10 @@ func (s *service) mapLoad() cluster.Workload[string] {
 			return query(ctx, s, node, func() string { return s.values[key] })
 		},
 		Delete: func(ctx context.Context, node, key string) error {
-			return s.do(ctx, node, func() {
+			return s.doRare(ctx, node, func() {
+				if s.bug == deletesPrefix {
+					maps.DeleteFunc(s.values, func(other, _ string) bool { return strings.HasPrefix(other, key) })
+				}
 				if value, found := s.values[key]; found {
 					s.deleted[key] = value
 					delete(s.values, key)
@@ -167,7 +182,7 @@ func (s *service) logLoad() cluster.Workload[string] {
 			})
 		},
 		Trim: func(ctx context.Context, node, before string) error {
-			return s.do(ctx, node, func() {
+			return s.doRare(ctx, node, func() {
 				start := slices.Index(s.log, before)
 				if s.bug == trimsTooMuch {
 					start++
@@ -219,7 +234,7 @@ func (s *service) receiver(isNext func(*message) bool) func(context.Context, str
 	return func(ctx context.Context, node string, deliver func(string, func() error)) error {
 		m, err := query(ctx, s, node, take)
 		if m != nil {
-			deliver(m.text, func() error { return s.do(ctx, node, func() { m.acknowledged = true }) })
+			deliver(m.text, func() error { return s.doRare(ctx, node, func() { m.acknowledged = true }) })
 		}
 		return err
 	}
@@ -264,12 +279,18 @@ func (s *service) lease(ttl time.Duration) cluster.Workload[string] {
 				}
 				s.owner = owner
 				s.expiry = s.w.Elapsed() + ttl
+				if s.bug == expiresLate {
+					s.expiry += 50 * time.Second
+				}
 				s.serial++
 				return s.serial
 			})
 			return token, token > 0, err
 		},
 		Renew: func(ctx context.Context, node, owner string) (bool, error) {
+			if s.broken.Load() {
+				return false, errDown
+			}
 			return query(ctx, s, node, func() bool {
 				held := s.owner == owner || s.bug == renewsForAnyone
 				if held {

@@ -61,6 +61,9 @@ const (
 	retriesBlindly    // a request is sent again, although it may have arrived
 	renewsForAnyone   // a renewal does not check the owner
 	releasesForAnyone // nor does a release
+	deletesPrefix     // a delete also hits the keys that start with its own
+	rareCallsFail     // after a restart, deletes, trims, renewals and acknowledgements fail
+	expiresLate       // a lease lasts far beyond its TTL
 	keepsOwnInTie     // a merge has no rule for equal versions
 	keepsTombstone    // a put does not replace a delete
 )

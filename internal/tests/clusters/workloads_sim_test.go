@@ -53,17 +53,21 @@ var subjects = []struct {
 	plants []plant
 }{
 	{"map", onService((*service).mapLoad), []plant{
+		{"delete of a prefix", deletesPrefix, dst.Stalls, "linearizability violated"},
+		{"no deletes", rareCallsFail, dst.Crashes, "delete: node .: no answer"},
 		{"deleted key returns", forgetsDeletes, dst.Crashes, "linearizability violated(?s:.*)delete k"},
 		{"scan of deleted keys", scansDeleted, dst.Stalls, "linearizability violated(?s:.*)in a scan"},
 	}},
 	{"log", onService((*service).logLoad), []plant{
 		{"trims its bound", trimsTooMuch, dst.Stalls, "durability violated"},
 		{"trimmed entries return", forgetsDeletes, dst.Crashes, "trimming violated"},
+		{"no trims", rareCallsFail, dst.Crashes, "trim: node .: no answer"},
 		{"no purge", ignoresPurge, dst.Stalls, "trimming violated.*purge"},
 		{"wrong only in a partition", staleReads, dst.Partitions, "log order violated"},
 	}},
 	{"queue", onService((*service).queueLoad), []plant{
 		{"lost message", ignoresLog, dst.Crashes, "at least once violated"},
+		{"no acknowledgements", rareCallsFail, dst.Crashes, "an acknowledgement fails: no answer"},
 		{"no redelivery", neverExpires, dst.Stalls, "does not come again"},
 		{"lost acknowledgement", forgetsDeletes, dst.Crashes, "acknowledgement violated"},
 	}},
@@ -80,6 +84,7 @@ var subjects = []struct {
 		{"late renewal", renewsForAnyone, dst.Stalls, "mutual exclusion violated"},
 		{"tokens start over", forgetsSerial, dst.Crashes, "fencing violated"},
 		{"no release", ignoresPurge, dst.Stalls, "the lease becomes available"},
+		{"no renewals", rareCallsFail, dst.Crashes, "renewal: node .: no answer"},
 		{"no expiry", neverExpires, dst.Stalls, "the lease becomes available"},
 	}},
 	{"lock", onService((*service).lockLoad), []plant{{"lost owner", ignoresLog, dst.Crashes, "mutual exclusion violated"}}},
@@ -117,6 +122,10 @@ func TestWorkloadTwins(t *testing.T) {
 	for _, s := range subjects {
 		t.Run(s.name, func(t *testing.T) { passes(t, s.test(noBug, 0)) })
 	}
+}
+
+func TestLateExpiry(t *testing.T) {
+	notices(t, "[late-expiry]", onService((*service).leaseLoad)(expiresLate, dst.Stalls))
 }
 
 func TestPromisesThatAreTooStrong(t *testing.T) {
