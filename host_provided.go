@@ -9,7 +9,6 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/errlog"
-	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -126,11 +125,12 @@ func (p provided) TakeChaos() time.Duration {
 	return p.h.w.request.LoadEnd(p.h.w.sw.Elapsed())
 }
 
-func (p provided) NoteTraffic(packets int, mayBeData bool) bool {
+func (p provided) Quiet() hook.Quiet { return p.h.w.request.Terms.Quiet }
+
+func (p provided) NoteTraffic(t hook.Traffic) {
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	p.h.w.out.Traffic = trial.Traffic{Packets: packets, MayBeData: mayBeData}
-	return p.h.w.request.Terms.Noisy
+	p.h.w.out.Traffic = t
 }
 
 func (p provided) LastError() string {

@@ -118,7 +118,7 @@ func (c *convergence[C, V]) shows(n *Node, landmarks []*landmark[V]) error {
 		}
 		got, err := c.read(n, want.key)
 		if err != nil {
-			return err
+			return fmt.Errorf("every node has to serve reads: %w", err)
 		}
 		if got != want.value {
 			return n.wrap(fmt.Errorf("it lacks %s: %q is %#v, not %#v", which, want.key, got, want.value))

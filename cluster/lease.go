@@ -19,7 +19,8 @@ import (
 // to acquire it has a new owner, whose later calls may go to any node. After the faults, the lease has to
 // become available again; an expiry that is over 30 seconds late gets a notice.
 type LeaseCalls[C any] struct {
-	// Acquire returns false if another owner has the lease. The token is 0 if the service has none.
+	// Acquire returns false if another owner has the lease, before ctx is done. The token is 0 if the
+	// service has none.
 	Acquire func(ctx context.Context, c C, owner string) (token int64, acquired bool, err error)
 
 	// Release does nothing, and returns nil, unless the owner has the lease. It is also called after an
@@ -57,14 +58,14 @@ var errTaken = errors.New("the lease is taken, or its owner has lost it")
 func (calls LeaseCalls[C]) start(d driver[C]) Plan {
 	require("LeaseCalls", "Acquire", calls.Acquire != nil)
 	require("LeaseCalls", "Release", calls.Release != nil)
-	if calls.TTL < 0 {
-		panic(fmt.Sprintf("cluster: LeaseCalls: expected a positive TTL, or 0 for a lock that never expires, found %v", calls.TTL))
+	if calls.TTL != 0 && calls.TTL < 100*time.Millisecond { // it could expire between two calls
+		panic(fmt.Sprintf("cluster: LeaseCalls: expected a TTL of at least 100ms, or 0 for a lock that never expires, found %v", calls.TTL))
 	}
 	l := &leaseLoad[C]{driver: d, calls: calls, model: oracle.NewLease(calls.TTL - min(clockError, calls.TTL/2))}
 	reader := &quorumReader[C]{driver: d}
 	return Plan{
 		Ops:  []dst.Op{{Name: "lease acquire", Weight: 55, Do: l.acquireOp}, {Name: "lease renew or release", Weight: 45, Do: l.holdOp}},
-		Goal: "the lease becomes available", Write: l.probe, Check: l.model.Check,
+		Goal: "the lease becomes available", Check: l.model.Check,
 		CatchUp: func(nodes []*Node) func() error { return l.timeExpiry(reader.each(nodes, l.serve)) },
 	}
 }
@@ -177,10 +178,6 @@ func (l *leaseLoad[C]) cycle(via route[C], owner string) error {
 	return fmt.Errorf("renewal: %w", renewErr)
 }
 
-func (l *leaseLoad[C]) probe(ctx context.Context, client int, value string) error {
-	return unlessTaken(l.cycle(l.from(ctx, client), "owner-"+value))
-}
-
 // serve returns nil if a node hands out the lease, or responds that a client has it. After the faults, a
 // lease has to expire by itself, and a lock has to be free once all its owners have released it.
 func (l *leaseLoad[C]) serve(n *Node) error {
@@ -189,16 +186,16 @@ func (l *leaseLoad[C]) serve(n *Node) error {
 	if !l.Healed() {
 		return unlessTaken(err)
 	}
-	if err == nil { // the release has to free it
-		err = cycle()
+	if err == nil {
+		if err = cycle(); err != nil {
+			err = fmt.Errorf("just after a release: %w", err)
+		}
 	}
-	if !errors.Is(err, errTaken) {
-		return err
-	}
-	if expiresInTime := l.calls.TTL > 0 && l.calls.TTL < l.Spec().Load.Patience/4; !expiresInTime {
+	expiresInTime := l.calls.TTL > 0 && l.calls.TTL < l.Spec().Load.Patience/4
+	if err != nil && !oracle.IsNotDone(err) && !expiresInTime {
 		l.releaseAll(l.to(n))
 	}
-	return n.wrap(err)
+	return err
 }
 
 // timeExpiry returns poll with a notice if the lease outlasts its TTL by far. That breaks no guarantee.

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -18,7 +19,8 @@ type LogCalls[C any] struct {
 	Read func(ctx context.Context, c C) ([]string, error)
 
 	// Trim is optional. It discards all entries that precede an acknowledged one, on all replicas. If that
-	// entry is gone too, it does nothing.
+	// entry is gone too, it does nothing. A log that keeps some, as the rest of a segment, returns
+	// [errors.ErrUnsupported] in place of nil.
 	Trim func(ctx context.Context, c C, before string) error
 
 	// Purge is optional, and discards all entries.
@@ -81,6 +83,8 @@ func (l *logLoad[C]) trim(via route[C], trim func(context.Context, C, string) er
 		l.trims.mu.Lock()
 		defer l.trims.mu.Unlock()
 		l.trims.bounds[before] = true
+	} else if errors.Is(err, errors.ErrUnsupported) {
+		return nil
 	}
 	return err
 }

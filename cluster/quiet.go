@@ -9,7 +9,10 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 )
 
+// One window is a cheap sample, which misses rare rounds of anti-entropy and the effect of more data. So a
+// failure stands only after a control run has surveyed both: see usualTraffic in internal/check/appeal.
 const (
+	surveyTime  = 2 * time.Minute
 	usualWindow = 10 * time.Second
 	slotCount   = 200 // into which a window is divided
 	linkSlack   = 5   // packets in a window, for timers whose period exceeds it
@@ -19,8 +22,12 @@ const (
 // traffic is what an idle cluster has sent in a window.
 type traffic struct {
 	packets int // between nodes
-	bursts  int // the slots in which a link had any of those; larger messages do not add to it
-	load    int // the bursts from other hosts
+	bursts  int // how often a link began to send those; longer exchanges do not add to it
+	load    int // the slots with packets from other hosts
+}
+
+func (t traffic) max(u traffic) traffic {
+	return traffic{max(t.packets, u.packets), max(t.bursts, u.bursts), max(t.load, u.load)}
 }
 
 // window returns for how long traffic is measured. Fast heartbeats make idle time expensive.
@@ -36,6 +43,7 @@ type link struct {
 	from, to       string
 	fromOutside    bool
 	packets, bytes uint64
+	busy           bool // in the last slot
 }
 
 // links returns those from each member to any other node, and those from other hosts to the members.
@@ -58,12 +66,16 @@ func (c *Cluster[C]) links() (links []*link) {
 func (t *traffic) sample(w *dst.World, links []*link) {
 	for _, l := range links {
 		now := w.Net().Counters(l.from, l.to)
+		wasBusy := l.busy
+		l.busy = now.Bytes > l.bytes
 		switch {
-		case now.Bytes == l.bytes:
+		case !l.busy:
 		case l.fromOutside:
 			t.load++
 		default:
-			t.bursts++
+			if !wasBusy {
+				t.bursts++
+			}
 			t.packets += int(now.Sent - l.packets)
 		}
 		l.packets = now.Sent
@@ -82,65 +94,88 @@ func (c *Cluster[C]) measureTraffic() (t traffic) {
 	return t
 }
 
-// measureBaseline returns the traffic of the new cluster, or nil if the seed does not check it.
-func (c *Cluster[C]) measureBaseline() *traffic {
-	if !c.profile.lingers || c.spec.Noisy || len(c.members()) == 1 {
+// measureLimit returns the most traffic that counts as quiet, or nil if the seed does not check that.
+func (c *Cluster[C]) measureLimit() *traffic {
+	size := len(c.members())
+	if !c.profile.lingers || c.spec.Noisy || size == 1 {
 		return nil
 	}
 	c.w.Logf("cluster: measuring the traffic of the idle cluster")
 	sleep(c.window() / 2) // for the news of the first writes to die down
-	return new(c.measureTraffic())
+	peak := c.measureTraffic()
+	for end := c.w.Elapsed() + surveyTime; c.surveysTraffic() && c.w.Elapsed() < end; {
+		peak = peak.max(c.measureTraffic())
+	}
+	slack := linkSlack * size * (size - 1)
+	limit := traffic{packets: 2*peak.packets + slack, bursts: 2*peak.bursts + slack, load: 2*peak.load + linkSlack}
+	c.noteTraffic(traffic{}, limit)
+	return &limit
 }
 
 // linger makes, in some seeds, the calls that follow the faults. The cluster then has to become quiet, and
 // to keep its data meanwhile.
-func (c *Cluster[C]) linger(baseline *traffic) {
+func (c *Cluster[C]) linger(limit *traffic) {
 	if !c.profile.lingers {
 		return
 	}
 	callEach(c.plans, func(p Plan) func() { return p.linger })
-	if baseline != nil {
-		c.awaitQuiet(*baseline)
+	switch {
+	case limit == nil || c.mayBeNoisy():
+	case c.surveysTraffic():
+		c.surveyTraffic(*limit)
+	default:
+		c.awaitQuiet(*limit)
 	}
 	c.settle("after the faults, ", c.members())
 }
 
-// awaitQuiet waits for a window with about the traffic of the new cluster.
-func (c *Cluster[C]) awaitQuiet(baseline traffic) {
-	const advice = "if the service never becomes idle by design, set Spec.Noisy"
-	size := len(c.members())
-	slack := linkSlack * size * (size - 1)
-	start := c.w.Elapsed()
-	exceeds := func(now, then int) bool { return now > 2*then+slack }
-	var rising []int // the packets of the latest windows, each with more than the one before
+// A trend holds the packets of the latest windows, each with a tenth more than the one before.
+type trend []int
 
+// grows adds a window, and reports whether the traffic keeps growing.
+func (t *trend) grows(packets int) bool {
+	if n := len(*t); n > 0 && 10*packets <= 11*(*t)[n-1] {
+		*t = nil
+	}
+	*t = append(*t, packets)
+	return len(*t) > growthSteps
+}
+
+// surveyTraffic notes the traffic that the data explains. Traffic that grows without clients has another cause.
+func (c *Cluster[C]) surveyTraffic(limit traffic) {
+	var peak traffic
+	var recent trend
+	for range surveyTime / c.window() {
+		now := c.measureTraffic()
+		if recent.grows(now.packets) && recent[0] > limit.packets {
+			return
+		}
+		peak = peak.max(now)
+	}
+	c.noteTraffic(peak, limit)
+}
+
+// awaitQuiet waits for a window within the limit.
+func (c *Cluster[C]) awaitQuiet(limit traffic) {
+	const advice = "if the service never becomes idle by design, set Spec.Noisy"
+	start := c.w.Elapsed()
+	var recent trend
 	c.await("after the faults, the cluster becomes quiet", c.members(), func() error {
 		now := c.measureTraffic()
-		isLoud := exceeds(now.packets, baseline.packets)
-		mayBeData := isLoud && !exceeds(now.bursts, baseline.bursts)
-		excused := c.simulator().NoteTraffic(now.packets, mayBeData)
-		if !isLoud {
+		c.noteTraffic(now, limit)
+		counts := fmt.Sprintf("the idle nodes send %d packets in %v, and the new cluster sent under %d",
+			now.packets, c.window().Round(time.Second/10), limit.packets/2)
+		hasLoad := now.load > limit.load
+		switch {
+		case now.packets <= limit.packets:
 			return nil
-		}
-		counts := fmt.Sprintf("the idle nodes exchange %d packets in %v, against %d in the new cluster", now.packets, c.window().Round(time.Second/10), baseline.packets)
-		hasLoad := now.load > 2*baseline.load+linkSlack
-		if hasLoad && c.w.Elapsed()-start > c.spec.Load.Patience/2 { // until then, TCP may deliver old calls
+		case hasLoad && c.w.Elapsed()-start > c.spec.Load.Patience/2: // until then, TCP may deliver old calls
 			c.notice(notice.NotQuiet, counts, "other hosts keep sending to it")
 			return nil
-		}
-
-		if hasLoad || len(rising) > 0 && now.packets <= rising[len(rising)-1] {
-			rising = nil
-		}
-		rising = append(rising, now.packets)
-		if len(rising) > growthSteps && 2*now.packets >= 3*rising[0] {
-			c.simulator().NoteTraffic(now.packets, false) // data does not grow without clients
-			c.w.Fatalf("growing traffic: %s\nsuccessive counts: %v; %s", counts, rising, advice)
-		}
-		if excused {
-			c.notice(notice.NotQuiet, counts, "it does so without faults too, as when its messages grow with its data")
-			return nil
+		case !hasLoad && recent.grows(now.packets):
+			c.w.Fatalf("growing traffic: %s\nsuccessive counts: %v; %s", counts, recent, advice)
 		}
 		return fmt.Errorf("%s\n%s", counts, advice)
 	})
+	c.noteTraffic(traffic{}, limit)
 }

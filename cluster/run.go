@@ -38,7 +38,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	c.judgeCount.Store(int64(len(c.judges)))
 	c.settle("the cluster forms, so that ", c.members())
 	c.learnWrites()
-	baseline := c.measureBaseline()
+	quiet := c.measureLimit()
 	if c.profile.unaided { // without faults, a retry has no excuse
 		c.changeMembers()
 	}
@@ -65,7 +65,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	}
 	// This precedes the operations of Recovers, which could repair what the faults have broken.
 	c.verify("after the faults, ")
-	c.linger(baseline)
+	c.linger(quiet)
 	clients.Wait()
 	c.checkWrites() // it may restart a node, which would hide a hung call from Returns
 	callEach(c.plans, func(p Plan) func() { return p.stable })
@@ -78,7 +78,11 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 }
 
 // changeMembers runs the workloads that add and remove nodes.
-func (c *Cluster[C]) changeMembers() { callEach(c.plans, func(p Plan) func() { return p.change }) }
+func (c *Cluster[C]) changeMembers() {
+	if !c.surveysTraffic() { // like a fault, a change may cause what the control run is compared with
+		callEach(c.plans, func(p Plan) func() { return p.change })
+	}
+}
 
 // settleWithout settles the nodes that Degraded has not left broken, and then heals the others.
 func (c *Cluster[C]) settleWithout(broken []string) {

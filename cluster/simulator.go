@@ -24,3 +24,10 @@ func (c *Cluster[C]) notice(kind *notice.Kind, detail string, args ...any) {
 
 // hasRestored reports whether a node has loaded a snapshot since its last command.
 func hasRestored(model *oracle.Machine, n *Node) bool { return hook.Of(model).Restored(n.Name()) }
+
+func (c *Cluster[C]) surveysTraffic() bool { return c.simulator().Quiet() == hook.SurveyTraffic }
+func (c *Cluster[C]) mayBeNoisy() bool     { return c.simulator().Quiet() == hook.AllowNoise }
+
+func (c *Cluster[C]) noteTraffic(t, limit traffic) {
+	c.simulator().NoteTraffic(hook.Traffic{Packets: t.packets, Bursts: t.bursts, MaxPackets: limit.packets, MaxBursts: limit.bursts})
+}

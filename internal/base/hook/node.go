@@ -29,8 +29,9 @@ type Node interface {
 	// the result of trial.Input.LoadEnd.
 	TakeChaos() (loadEnd time.Duration)
 
-	// NoteTraffic sets trial.Facts.Traffic, and returns trial.Terms.Noisy.
-	NoteTraffic(packets int, mayBeData bool) (excused bool)
+	// Quiet returns trial.Terms.Quiet, and NoteTraffic sets trial.Facts.Traffic.
+	Quiet() Quiet
+	NoteTraffic(Traffic)
 
 	// LastError returns the message of the error among the host's last lines of output, or "".
 	LastError() string
@@ -45,3 +46,15 @@ type Exit struct {
 	Text    string        // such as "exited with status 1"
 	Unclean bool          // it was being stopped, and has failed or outlasted its grace period
 }
+
+// A Quiet says how a run treats the traffic of an idle cluster.
+type Quiet uint8
+
+const (
+	DemandQuiet   Quiet = iota
+	AllowNoise          // a control run has explained it
+	SurveyTraffic       // as that control run, it measures the busiest of many windows
+)
+
+// Traffic is what an idle cluster sends in a window after its load, with the limits from before the load.
+type Traffic struct{ Packets, Bursts, MaxPackets, MaxBursts int }

@@ -47,7 +47,7 @@ var (
 	}
 	loud = evidence{
 		failed: true, failures: []event.Failure{stall},
-		Facts: trial.Facts{Traffic: trial.Traffic{Packets: 100, MayBeData: true}},
+		Facts: trial.Facts{Traffic: hook.Traffic{Packets: 100}},
 	}
 	inFull = evidence{steps: 2_000_000, Facts: trial.Facts{BodySteps: 2_000_000}}
 )
@@ -110,11 +110,15 @@ var examples = []example{{
 	run: exited(life.Exits{Excused: []life.Exit{{}}}), control: always(evidence{}),
 }, {
 	appeal: "usual traffic", name: "as loud without faults",
-	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: trial.Traffic{Packets: 60}}}),
-	want: under(trial.Terms{Replaces: "stall", Noisy: true}),
+	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{Packets: 60}}}),
+	want: under(trial.Terms{Replaces: "stall", Quiet: hook.AllowNoise}), notice: notice.NotQuiet,
+}, {
+	appeal: "usual traffic", name: "the new cluster is as loud at times",
+	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{MaxPackets: 100}}}),
+	want: under(trial.Terms{Replaces: "stall", Quiet: hook.AllowNoise}),
 }, {
 	appeal: "usual traffic", name: "quiet without faults",
-	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: trial.Traffic{Packets: 40}}}),
+	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{Packets: 40}}}),
 }, {
 	appeal: "stop order", name: "after another host",
 	run:  checked(trial.CheckFacts{FailedStop: &badStop}, badStop),

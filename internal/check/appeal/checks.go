@@ -1,11 +1,13 @@
 package appeal
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/recovery"
@@ -16,18 +18,23 @@ import (
 // The ready-made checks narrow a run's mix of operations, add load, and stop its hosts in an order of
 // their own. The appeals in this file find out whether that has caused the first failure.
 
-// usualTraffic accepts a cluster that does not become quiet if it has about as much traffic after the
-// same load without faults. A service may send all its data periodically.
+// usualTraffic accepts a cluster that does not become quiet if a fault-free run is as busy at times. If
+// that is so only after its load, the exchanges may have grown with the data, but not their number.
 func usualTraffic(h *hearing) *trial.Input {
 	f, terms := h.artifact()
-	if f == nil || terms.Noisy || !h.run.Traffic.MayBeData || !isStall(f) {
+	seen := h.run.Traffic
+	if f == nil || seen.Packets <= seen.MaxPackets || !h.isRepeatable() {
 		return nil
 	}
-	control := h.consult(h.in.FaultFree())
-	if h.run.Traffic.Packets > 2*control.Traffic.Packets {
+	usual := h.consultOperations(trial.Terms{Quiet: hook.SurveyTraffic, FullMix: true}).Traffic
+	switch {
+	case seen.Packets <= usual.MaxPackets:
+	case seen.Packets <= 2*usual.Packets && seen.Bursts <= usual.MaxBursts:
+		h.setAside.Add(notice.NotQuiet.With("it does so without faults too, as when its messages grow with its data"))
+	default:
 		return nil
 	}
-	terms.Noisy = true
+	terms.Quiet = hook.AllowNoise
 	return h.under(terms)
 }
 
@@ -199,7 +206,7 @@ func (h *hearing) consultOperations(terms trial.Terms) evidence {
 	in := h.in
 	in.Terms = terms
 	in.Terms.Excuses = h.in.Terms.Excuses
-	in.Terms.Noisy = h.in.Terms.Noisy
+	in.Terms.Quiet = cmp.Or(terms.Quiet, h.in.Terms.Quiet)
 	in.Terms.OperationsOnly = true
 	return h.consult(in.FaultFree())
 }

@@ -14,7 +14,7 @@ import (
 type Terms struct {
 	Replaces string // the failure of the run before this one, or ""
 	Excuses  life.Excuses
-	Noisy    bool // a cluster need not become quiet
+	Quiet    hook.Quiet
 
 	// These fields take back experiments of the ready-made checks.
 	FullMix       bool            // no workload is narrowed
@@ -57,7 +57,7 @@ type Facts struct {
 	LongestWait time.Duration // of a check, apart from one that ran out of time
 	Hurried     bool          // the run has failed early, because of Input.Patience
 	Cluster     bool          // package cluster, and not the test, calls Chaos
-	Traffic     Traffic
+	Traffic     hook.Traffic
 
 	PeakPace uint64    // the most steps in a window of Input.Watch
 	Busy     bool      // the run was stopped for exceeding that pace
@@ -65,12 +65,6 @@ type Facts struct {
 	LastPace hook.Pace // just before that
 	BusyLine string    // likewise, with its host, or ""
 	Runaway  bool      // a resource limit ended the run, so repeating it is expensive
-}
-
-// Traffic is the last measurement of a cluster that has to become quiet.
-type Traffic struct {
-	Packets   int
-	MayBeData bool // they are too many, but the amount of data may explain that
 }
 
 // CheckFacts say which experiments the ready-made checks have made, and what they have seen. Times

@@ -175,14 +175,16 @@ func TestQuiet(t *testing.T) {
 	chatter := func(r *replica) { r.sendEvery(100 * time.Millisecond) }
 	usual := replicaDesign{}.spec()
 
-	t.Run("endless gossip", func(t *testing.T) { fails(t, "becomes quiet.*idle nodes exchange", storm(usual, chatter)) })
+	t.Run("endless gossip", func(t *testing.T) { fails(t, "becomes quiet.*idle nodes send", storm(usual, chatter)) })
 	t.Run("to a former member", func(t *testing.T) {
 		join := func(_ context.Context, _ *replica, _ *cluster.Node) error { return nil }
 		leave := func(_ context.Context, r *replica, n *cluster.Node) error {
 			former := &net.UDPAddr{IP: n.Addr().AsSlice(), Port: 1}
 			go func() {
-				for range time.Tick(20 * time.Millisecond) {
-					_, _ = r.conn.WriteTo([]byte("retry"), former)
+				for range time.Tick(time.Second) {
+					for range 30 {
+						_, _ = r.conn.WriteTo([]byte("retry"), former)
+					}
 				}
 			}()
 			return nil
@@ -204,6 +206,23 @@ func TestQuiet(t *testing.T) {
 				return err
 			}
 			cluster.New(w, spec).Run(mapLoad(nil), cluster.Op("connect", 1000, connect))
+		})
+	})
+	t.Run("rare rounds that are out of step", func(t *testing.T) {
+		sweep(t, func(w *dst.World) {
+			spec := usual
+			spec.Sizes = []int{3}
+			spec.Chaos.Kinds = dst.Stalls
+			spec.Open = func(n *cluster.Node) (*replica, error) {
+				r, err := usual.Open(n)
+				time.AfterFunc(time.Duration(n.Index)*7*time.Second, func() {
+					for range 100 {
+						time.AfterFunc(time.Duration(w.Rand().Int64N(int64(time.Second))), func() { r.sendEvery(21 * time.Second) })
+					}
+				})
+				return r, err
+			}
+			cluster.New(w, spec).Run(cluster.Of(storeCalls()))
 		})
 	})
 	t.Run("turned off", func(t *testing.T) {

@@ -167,8 +167,17 @@ func (s *service) mapLoad() cluster.Workload[string] {
 	})
 }
 
-func (s *service) logLoad() cluster.Workload[string] {
-	return cluster.Of(cluster.LogCalls[string]{
+func (s *service) logLoad() cluster.Workload[string] { return cluster.Of(s.logCalls()) }
+
+// segmentLoad has a log whose only segment is never full.
+func (s *service) segmentLoad() cluster.Workload[string] {
+	calls := s.logCalls()
+	calls.Trim = func(context.Context, string, string) error { return errors.ErrUnsupported }
+	return cluster.Of(calls)
+}
+
+func (s *service) logCalls() cluster.LogCalls[string] {
+	return cluster.LogCalls[string]{
 		Add: func(ctx context.Context, node, entry string) error {
 			return s.do(ctx, node, func() { s.log = append(s.log, entry) })
 		},
@@ -197,7 +206,7 @@ func (s *service) logLoad() cluster.Workload[string] {
 				}
 			})
 		},
-	})
+	}
 }
 
 func (s *service) queueLoad() cluster.Workload[string] {
@@ -265,11 +274,29 @@ func (s *service) idLoad() cluster.Workload[string] {
 	}})
 }
 
-func (s *service) leaseLoad() cluster.Workload[string] { return s.lease(time.Second) }
-func (s *service) lockLoad() cluster.Workload[string]  { return s.lease(0) }
+func (s *service) leaseLoad() cluster.Workload[string] { return cluster.Of(s.lease(time.Second)) }
+func (s *service) lockLoad() cluster.Workload[string]  { return cluster.Of(s.lease(0)) }
 
-func (s *service) lease(ttl time.Duration) cluster.Workload[string] {
-	return cluster.Of(cluster.LeaseCalls[string]{
+// slowLockLoad has calls that take most of their time, and an Acquire that waits for the lock.
+func (s *service) slowLockLoad() cluster.Workload[string] {
+	calls := s.lease(0)
+	slow := calls
+	slow.Acquire = func(ctx context.Context, node, owner string) (token int64, acquired bool, err error) {
+		for !acquired && err == nil {
+			time.Sleep(time.Second)
+			token, acquired, err = calls.Acquire(ctx, node, owner)
+		}
+		return token, acquired, err
+	}
+	slow.Release = func(ctx context.Context, node, owner string) error {
+		time.Sleep(time.Second)
+		return calls.Release(ctx, node, owner)
+	}
+	return cluster.Of(slow)
+}
+
+func (s *service) lease(ttl time.Duration) cluster.LeaseCalls[string] {
+	return cluster.LeaseCalls[string]{
 		TTL: ttl,
 		Acquire: func(ctx context.Context, node, owner string) (int64, bool, error) {
 			token, err := query(ctx, s, node, func() int64 {
@@ -306,7 +333,7 @@ func (s *service) lease(ttl time.Duration) cluster.Workload[string] {
 				}
 			})
 		},
-	})
+	}
 }
 
 // transactions returns the workload of a database that provides one level, and promises another.

@@ -65,6 +65,7 @@ var subjects = []struct {
 		{"no purge", ignoresPurge, dst.Stalls, "trimming violated.*purge"},
 		{"wrong only in a partition", staleReads, dst.Partitions, "log order violated"},
 	}},
+	{"log with segments", onService((*service).segmentLoad), nil},
 	{"queue", onService((*service).queueLoad), []plant{
 		{"lost message", ignoresLog, dst.Crashes, "at least once violated"},
 		{"no acknowledgements", rareCallsFail, dst.Crashes, "an acknowledgement fails: no answer"},
@@ -88,6 +89,7 @@ var subjects = []struct {
 		{"no expiry", neverExpires, dst.Stalls, "the lease becomes available"},
 	}},
 	{"lock", onService((*service).lockLoad), []plant{{"lost owner", ignoresLog, dst.Crashes, "mutual exclusion violated"}}},
+	{"slow lock", onService((*service).slowLockLoad), nil},
 	{"serializable", onService(transactions(oracle.Serializable, oracle.Serializable)), []plant{
 		{"lost commit", noSync, dst.Stalls, "durability violated"},
 	}},
