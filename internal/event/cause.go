@@ -128,13 +128,18 @@ func alike(a, b []string) bool {
 	for len(a) > 0 && len(b) > 0 && a[0] == b[0] {
 		a, b = a[1:], b[1:]
 	}
-	if len(a) > 0 && len(b) > 0 && symptom.MatchString(a[0]) && symptom.MatchString(b[0]) {
+	if len(a) > 0 && len(b) > 0 && startsWithSymptom(a) && startsWithSymptom(b) {
 		return false
 	} else if len(a) <= 1 && len(b) <= 1 {
 		return true
 	}
 	resumes := func(i, j int) bool { return i < len(a) && j < len(b) && a[i] == b[j] && alike(a[i:], b[j:]) }
 	return resumes(1, 1) || resumes(1, 0) || resumes(0, 1)
+}
+
+// startsWithSymptom reports whether the first word is a symptom, or names a guarantee.
+func startsWithSymptom(words []string) bool {
+	return symptom.MatchString(words[0]) || len(words) > 1 && words[1] == "violated"
 }
 
 // symptom matches the words that say what went wrong. One in place of another is no mere value.

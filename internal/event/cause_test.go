@@ -33,6 +33,7 @@ func TestCauseOfMessages(t *testing.T) {
 		{"key a was lost, want 1", "key b was duplicated, want 1", false},
 		{"get k1: connection refused", "get k2: context deadline exceeded", false},
 		{"lost write: x=1", "phantom write: x=1", false},
+		{"wait: deletion violated: k1 is wrong", "wait: durability violated: k2 is wrong", false},
 		{"gave up; last error: no such host", "gave up; last error: bad checksum", false},
 	} {
 		a, b := cause(c.a), cause(c.b)
