@@ -27,6 +27,18 @@ compaction-batch-limit: {{pick 1 10 1000}}
 watch-progress-notify-interval: {{pick 100000000 600000000000}} # nanoseconds
 `
 
+func start(w *dst.World) *cluster.Cluster[*clientv3.Client] {
+	return cluster.New(w, cluster.Spec[*clientv3.Client]{
+		Main:    dst.Main("go.etcd.io/etcd/server/v3@v3.7.5", "--config-file=/etc/etcd.yaml"),
+		Files:   map[string]string{"/etc/etcd.yaml": config},
+		Open:    connect,
+		Sizes:   []int{1, 3, 3, 3, 5},
+		Quorum:  true,
+		Durable: true,
+		Load:    dst.Workload{Checks: dst.AllChecks},
+	})
+}
+
 func TestStore(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		writer, watcher := write, watch
@@ -37,16 +49,7 @@ func TestStore(t *testing.T) {
 			w.Logf("writes also read an earlier revision")
 			writer = writeAfterRead
 		}
-		c := cluster.New(w, cluster.Spec[*clientv3.Client]{
-			Main:    dst.Main("go.etcd.io/etcd/server/v3@v3.7.5", "--config-file=/etc/etcd.yaml"),
-			Files:   map[string]string{"/etc/etcd.yaml": config},
-			Open:    connect,
-			Sizes:   []int{1, 3, 3, 3, 5},
-			Quorum:  true,
-			Durable: true,
-			Load:    dst.Workload{Checks: dst.AllChecks},
-		})
-		c.Run(
+		start(w).Run(
 			cluster.Map(put, get, swap),
 			cluster.Feed(writer, list, watcher, compact),
 			cluster.Op("defragment", 3, defragment),

@@ -11,26 +11,27 @@ import (
 	"github.com/dstkit/dst/cluster"
 )
 
-// orders checks that each replica of a stream has each acknowledged message once, and in order.
-func orders(syncInterval string, kinds dst.Kinds, publish func(context.Context, server, string) error) func(*dst.World) {
+func start(w *dst.World, syncInterval string, kinds dst.Kinds) *cluster.Cluster[server] {
 	config := `
 server_name: {{.Name}}
 ping_interval: "5s"
 jetstream { store_dir: /var/lib/nats, sync_interval: "` + syncInterval + `" }
 cluster { name: shop, port: 6222, routes: [{{peers "nats://%s:6222"}}] }`
-	return func(w *dst.World) {
-		c := cluster.New(w, cluster.Spec[server]{
-			Main:    dst.Main("github.com/nats-io/nats-server/v2@v2.15.3", "-c", "/etc/nats.conf"),
-			Files:   map[string]string{"/etc/nats.conf": config},
-			Open:    connect,
-			Quorum:  true,
-			Durable: true,
-			// Publish ignores its context while the client reconnects.
-			Load:  dst.Workload{Interval: time.Second, Checks: dst.AllChecks &^ dst.Deadlines},
-			Chaos: dst.Chaos{Kinds: kinds},
-		})
-		c.Run(cluster.Log(publish, read))
-	}
+	return cluster.New(w, cluster.Spec[server]{
+		Main:    dst.Main("github.com/nats-io/nats-server/v2@v2.15.3", "-c", "/etc/nats.conf"),
+		Files:   map[string]string{"/etc/nats.conf": config},
+		Open:    connect,
+		Quorum:  true,
+		Durable: true,
+		// Publish ignores its context while the client reconnects.
+		Load:  dst.Workload{Interval: time.Second, Checks: dst.AllChecks &^ dst.Deadlines},
+		Chaos: dst.Chaos{Kinds: kinds},
+	})
+}
+
+// orders checks that each replica of a stream has each acknowledged message once, and in order.
+func orders(syncInterval string, kinds dst.Kinds, publish func(context.Context, server, string) error) func(*dst.World) {
+	return func(w *dst.World) { start(w, syncInterval, kinds).Run(cluster.Log(publish, read)) }
 }
 
 // nats.go does not close a connection whose handshake has failed. Some of the server's assertions
