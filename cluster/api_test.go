@@ -85,3 +85,16 @@ func declaredNames(file *ast.File) (names []string) {
 	})
 	return names
 }
+
+// The check for unused code does not follow calls through a generic interface.
+var _ = []func(driver[string]) Plan{
+	MapCalls[string]{}.start, StoreCalls[string]{}.start, LogCalls[string]{}.start, QueueCalls[string]{}.start,
+	CounterCalls[string]{}.start, IDCalls[string]{}.start, LeaseCalls[string]{}.start, TransactionCalls[string]{}.start,
+	logCalls[string]{}.start, machineCalls[string]{}.start, feedCalls[string]{}.start, gossipCalls[string]{}.start,
+}
+
+var (
+	_ = (*Cluster[string]).vouchFor
+	_ = (*Cluster[string]).hasSeveralJudges
+	_ = (*Cluster[string]).followerGrace
+)

@@ -40,6 +40,7 @@ type convergence[C any, V comparable] struct {
 	mu        sync.Mutex
 	forgotten time.Duration // the exit at the last call of forget
 	newest    *landmark[V]
+	awaited   *landmark[V] // by the latest wait
 	anchor    *landmark[V] // that all nodes had before the faults, so that no crash excuses its loss
 }
 
@@ -54,9 +55,13 @@ func (c *convergence[C, V]) noteProbe(key string, value V) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.newest = &landmark[V]{key, value}
-	if c.anchor == nil {
-		c.anchor = c.newest
-	}
+}
+
+// begin implements [Plan.Begin].
+func (c *convergence[C, V]) begin() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.anchor = c.awaited
 }
 
 // excuseLosses has to precede each write and comparison. Without Durable and Quorum, a node that
@@ -77,6 +82,7 @@ func (c *convergence[C, V]) excuseLosses() {
 func (c *convergence[C, V]) catchUp(nodes []*Node) func() error {
 	c.excuseLosses()
 	c.mu.Lock()
+	c.awaited = c.newest
 	landmarks := []*landmark[V]{c.newest, c.anchor}
 	c.mu.Unlock()
 	hasAllWrites := len(nodes) == len(c.Nodes()) || c.Spec().Quorum

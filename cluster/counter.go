@@ -139,5 +139,5 @@ func (calls CounterCalls[C]) startEventual(d driver[C]) Plan {
 		}
 		return err
 	}
-	return Plan{Ops: counterOps(d, add, read), Goal: "the counters converge", Write: probe, CatchUp: replicas.catchUp}
+	return Plan{Ops: counterOps(d, add, read), Goal: "the counters converge", Write: probe, CatchUp: replicas.catchUp, Begin: replicas.begin}
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"sync/atomic"
 
 	"github.com/dstkit/dst"
@@ -40,9 +39,9 @@ type queueLoad[C any] struct {
 
 	dropsSome bool // consumers leave some messages unacknowledged
 
-	mu           sync.Mutex
-	acknowledged map[string]bool
-	ackErr       error // of the last acknowledgement
+	// A library acknowledges on its own host, which may crash with a lock.
+	sends, acks atomic.Int64
+	ackErr      atomic.Pointer[error] // of the last acknowledgement
 }
 
 func (calls QueueCalls[C]) start(d driver[C]) Plan {
@@ -54,7 +53,7 @@ func (calls QueueCalls[C]) start(d driver[C]) Plan {
 	}
 	l := &queueLoad[C]{
 		driver: d, calls: calls, model: oracle.NewDeliveries(promise), reader: quorumReader[C]{driver: d},
-		dropsSome: d.oneIn(2, "careless consumers"), acknowledged: map[string]bool{},
+		dropsSome: d.oneIn(2, "careless consumers"),
 	}
 	receives := 55
 	if d.oneIn(2, "backlog") { // a fault can only lose the messages that are waiting
@@ -73,6 +72,7 @@ func (calls QueueCalls[C]) start(d driver[C]) Plan {
 
 func (l *queueLoad[C]) send(ctx context.Context, client int, value string) error {
 	message := "message-" + value
+	l.sends.Add(1)
 	return l.model.Send(clientName(client), message, func() error {
 		return l.Call(ctx, client, func(ctx context.Context, c C) error { return l.calls.Send(ctx, c, message) })
 	})
@@ -97,38 +97,29 @@ func (l *queueLoad[C]) receive(via route[C], diligence int64) error {
 			record(message, nil)
 			return
 		}
-		record(message, func() error { return l.noteAck(message, ack()) })
+		record(message, func() error { return l.noteAck(ack()) })
 	}
 	return via.send(func(ctx context.Context, c C) error { return l.calls.Receive(ctx, c, deliver) })
 }
 
-func (l *queueLoad[C]) noteAck(message string, err error) error {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.ackErr = err
+func (l *queueLoad[C]) noteAck(err error) error {
 	if err == nil || errors.Is(err, errors.ErrUnsupported) {
-		l.ackErr = nil
-		l.acknowledged[message] = true
+		l.acks.Add(1)
+		l.ackErr.Store(nil)
+	} else {
+		l.ackErr.Store(&err)
 	}
 	return err
 }
 
 // checkAcks returns nil if the last acknowledgement has worked. Otherwise it sends a message for the next.
 func (l *queueLoad[C]) checkAcks() error {
-	l.mu.Lock()
-	err := l.ackErr
-	l.mu.Unlock()
+	err := l.ackErr.Load()
 	if err == nil {
 		return nil
 	}
 	_, _ = l.Probe(l.send) // the wait tries again
-	return fmt.Errorf("an acknowledgement fails: %w", err)
-}
-
-func (l *queueLoad[C]) progress() int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return len(l.acknowledged)
+	return fmt.Errorf("an acknowledgement fails: %w", *err)
 }
 
 // catchUp receives through each node, and empties the queue unless clients are filling it.
@@ -137,17 +128,19 @@ func (l *queueLoad[C]) catchUp(nodes []*Node) func() error {
 	if l.begun.Load() && !l.Healed() {
 		return receive
 	}
+	enough := l.acks.Load() + 2*l.sends.Load() // a broken queue may never be empty
+	progress := func() int64 { return min(l.acks.Load(), enough) }
 	return func() error {
-		start := l.progress()
+		start := progress()
 		var err error
-		for before := -1; before < l.progress(); {
-			before = l.progress()
+		for before := start - 1; before < progress(); {
+			before = progress()
 			err = receive()
 		}
 		if err == nil {
 			err = cmp.Or(l.checkAcks(), l.model.Drained())
 		}
-		if err != nil && l.progress() > start {
+		if err != nil && progress() > start {
 			return progressError{err}
 		}
 		return err

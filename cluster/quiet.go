@@ -24,10 +24,11 @@ type traffic struct {
 	packets int // between nodes
 	bursts  int // how often a link began to send those; longer exchanges do not add to it
 	load    int // the slots with packets from other hosts
+	growing bool
 }
 
 func (t traffic) max(u traffic) traffic {
-	return traffic{max(t.packets, u.packets), max(t.bursts, u.bursts), max(t.load, u.load)}
+	return traffic{packets: max(t.packets, u.packets), bursts: max(t.bursts, u.bursts), load: max(t.load, u.load)}
 }
 
 // window returns for how long traffic is measured. Fast heartbeats make idle time expensive.
@@ -173,6 +174,8 @@ func (c *Cluster[C]) awaitQuiet(limit traffic) {
 			c.notice(notice.NotQuiet, counts, "other hosts keep sending to it")
 			return nil
 		case !hasLoad && recent.grows(now.packets):
+			now.growing = true
+			c.noteTraffic(now, limit)
 			c.w.Fatalf("growing traffic: %s\nsuccessive counts: %v; %s", counts, recent, advice)
 		}
 		return fmt.Errorf("%s\n%s", counts, advice)

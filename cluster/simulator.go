@@ -29,5 +29,8 @@ func (c *Cluster[C]) surveysTraffic() bool { return c.simulator().Quiet() == hoo
 func (c *Cluster[C]) mayBeNoisy() bool     { return c.simulator().Quiet() == hook.AllowNoise }
 
 func (c *Cluster[C]) noteTraffic(t, limit traffic) {
-	c.simulator().NoteTraffic(hook.Traffic{Packets: t.packets, Bursts: t.bursts, MaxPackets: limit.packets, MaxBursts: limit.bursts})
+	c.simulator().NoteTraffic(hook.Traffic{
+		Packets: t.packets, Bursts: t.bursts, Growing: t.growing,
+		MaxPackets: limit.packets, MaxBursts: limit.bursts,
+	})
 }

@@ -64,7 +64,7 @@ func (calls StoreCalls[C]) start(d driver[C]) Plan {
 	if calls.Scan != nil {
 		ops = append(ops, dst.Op{Name: "store scan", Weight: 5, Do: l.scanOp})
 	}
-	return Plan{Ops: ops, Goal: "the replicas converge", Write: l.probe, CatchUp: l.catchUp, Check: l.model.Check}
+	return Plan{Ops: ops, Goal: "the replicas converge", Write: l.probe, CatchUp: l.catchUp, Check: l.model.Check, Begin: l.begin}
 }
 
 // newKey returns one of the few keys for which clients contend at the time. Each gets only a few writes,

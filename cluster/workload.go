@@ -76,10 +76,13 @@ var ErrUndecided = errors.New("undecided")
 // Name the fields, since later releases may add some. [Cluster.Run] panics if a required one is nil.
 //
 //go:noinline
-func Of[C any](calls interface{ start(driver[C]) Plan }) Workload[C] {
+func Of[C any](calls readyCalls[C]) Workload[C] {
 	start := func(_ *dst.World, c *Cluster[C]) Plan { return calls.start(c.driver()) }
 	return Workload[C]{Start: start}
 }
+
+// readyCalls describes a ready workload.
+type readyCalls[C any] interface{ start(driver[C]) Plan }
 
 // require panics if a workload lacks a function.
 func require(workload, parameter string, present bool) {

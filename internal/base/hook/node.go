@@ -57,4 +57,8 @@ const (
 )
 
 // Traffic is what an idle cluster sends in a window after its load, with the limits from before the load.
-type Traffic struct{ Packets, Bursts, MaxPackets, MaxBursts int }
+type Traffic struct {
+	Packets, Bursts       int
+	MaxPackets, MaxBursts int
+	Growing               bool // which has ended the run
+}

@@ -117,6 +117,9 @@ var examples = []example{{
 	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{MaxPackets: 100}}}),
 	want: under(trial.Terms{Replaces: "stall", Quiet: hook.AllowNoise}),
 }, {
+	appeal: "usual traffic", name: "another failure during the wait",
+	run: evidence{failed: true, failures: []event.Failure{wrong}, Facts: loud.Facts},
+}, {
 	appeal: "usual traffic", name: "quiet without faults",
 	run: loud, control: always(evidence{Facts: trial.Facts{Traffic: hook.Traffic{Packets: 40}}}),
 }, {

@@ -26,6 +26,9 @@ func usualTraffic(h *hearing) *trial.Input {
 	if f == nil || seen.Packets <= seen.MaxPackets || !h.isRepeatable() {
 		return nil
 	}
+	if last := &h.run.failures[len(h.run.failures)-1]; !isStall(last) && !seen.Growing {
+		return nil // another failure has ended the wait
+	}
 	usual := h.consultOperations(trial.Terms{Quiet: hook.SurveyTraffic, FullMix: true}).Traffic
 	switch {
 	case seen.Packets <= usual.MaxPackets:
