@@ -61,7 +61,7 @@ func TestSerializable(t *testing.T) {
 }
 
 func TestRepeatableReadHasWriteSkew(t *testing.T) {
-	dst.Run(t, isolation(pgx.RepeatableRead, oracle.Serializable), dst.Seeds(50), dst.ExpectFailure(`serializability violated: write skew`))
+	dst.Run(t, isolation(pgx.RepeatableRead, oracle.Serializable), dst.Seeds(50), dst.ExpectFailure(`serializability violated: .*\(G2\)`))
 }
 
 func TestRepeatableReadIsSnapshotIsolation(t *testing.T) {
