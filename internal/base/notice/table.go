@@ -140,7 +140,7 @@ var (
 	NodeStop = define("node-stop", Doubt,
 		"a node did not stop cleanly %s")
 	NodeRevived = define("node-revived", Doubt,
-		"after a disk error, the cluster worked only once a node was restarted, which is a bug unless that node gives up on purpose")
+		"after a disk error, the cluster worked only once a node was restarted, which is a bug unless that node gives up on purpose or recovers slowly")
 	NodesNeverJoined = define("nodes-never-joined", Doubt,
 		"some nodes refused every call and got no packet from a peer, so they may never have joined the cluster")
 	NodesUnproven = define("nodes-unproven", Doubt,
