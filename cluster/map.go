@@ -101,17 +101,12 @@ func (l *mapLoad[C]) put(ctx context.Context, client int, key, value string) err
 }
 
 func (l *mapLoad[C]) getOp(ctx context.Context, call dst.Call) error {
-	return l.get(clientName(call.Client), l.key(call), func(get request[C]) error { return l.Call(ctx, call.Client, get) })
+	return l.get(l.from(ctx, call.Client), l.key(call))
 }
 
-// get reads a key through the node that via chooses.
-func (l *mapLoad[C]) get(client, key string, via func(request[C]) error) error {
-	value, err := l.model.As(client).Get(key, func() (value string, err error) {
-		err = via(func(ctx context.Context, c C) (err error) {
-			value, err = l.calls.Get(ctx, c, key)
-			return err
-		})
-		return value, err
+func (l *mapLoad[C]) get(via route[C], key string) error {
+	value, err := l.model.As(via.client).Get(key, func() (string, error) {
+		return fetch(via, func(ctx context.Context, c C) (string, error) { return l.calls.Get(ctx, c, key) })
 	})
 	if err == nil {
 		l.note(key, value)
@@ -238,7 +233,9 @@ func (l *mapLoad[C]) readNode(m *Node, gets *round) error {
 			return l.scanNode(m, keys)
 		}
 		return l.attempt(func(ctx context.Context) error {
-			return l.get(readerName(m), keys[i], func(get request[C]) error { return l.CallNode(ctx, m, get) })
+			via := l.through(ctx, m)
+			via.client = readerName(m)
+			return l.get(via, keys[i])
 		})
 	})
 }
