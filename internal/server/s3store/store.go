@@ -10,8 +10,6 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,24 +17,28 @@ import (
 
 	"github.com/johannesboyne/gofakes3"
 	"github.com/johannesboyne/gofakes3/backend/s3mem"
+
+	"github.com/dstkit/dst/internal/base/s3op"
 )
 
 var (
-	// implemented matches the operations that gofakes3 does not mistake for others.
-	implemented = regexp.MustCompile(`^((GET|HEAD|PUT|DELETE) (bucket|key)|POST bucket delete|` +
-		`GET bucket (location|tagging|uploads|versioning)|(GET|PUT|DELETE) key tagging|` +
-		`POST key uploads|PUT key (partNumber uploadId|X-Amz-Copy-Source)|(GET|POST|DELETE) key uploadId)$`)
-	// argument matches the query parameters that do not select an operation.
-	argument = regexp.MustCompile(`^((?i:x)-|response-|max-|(Signature|Expires|AWSAccessKeyId|prefix|` +
-		`delimiter|(key-|upload-id-)?marker|start-after|continuation-token|fetch-owner|` +
-		`list-type|encoding-type)=|part-number-marker=0?$|versionId=(null)?$)`)
-	// featureHeader matches the request headers that select an operation or a missing feature.
-	featureHeader = regexp.MustCompile(`^X-Amz-(Copy-Source($|.*Match)|(Bucket-)?Object-Lock|` +
-		`Write-Offset|If-|(Copy-Source-)?Server-Side-Encryption-Customer)`)
-	// objectHeader matches the X-Amz- headers to return. The rest are request IDs or echoes.
-	objectHeader = regexp.MustCompile(`^X-Amz-(Tagging|Storage|Server|Website|Checksum-(Crc|Sha))`)
+	// missingFeatures are the prefixes of request headers that gofakes3 would ignore.
+	missingFeatures = []string{
+		"X-Amz-Object-Lock", "X-Amz-Bucket-Object-Lock", "X-Amz-Write-Offset", "X-Amz-If-",
+		"X-Amz-Server-Side-Encryption-Customer", "X-Amz-Copy-Source-Server-Side",
+	}
+
+	// objectHeaders are the prefixes of Amazon's headers to return. The rest are request IDs or echoes.
+	objectHeaders = []string{
+		"X-Amz-Tagging", "X-Amz-Storage", "X-Amz-Server", "X-Amz-Website", "X-Amz-Checksum-Crc", "X-Amz-Checksum-Sha",
+	}
+
 	// headCodes holds the error codes of responses without a body, by status.
-	headCodes = map[int]gofakes3.ErrorCode{304: "NotModified", 416: "InvalidRange", 501: "NotImplemented"}
+	headCodes = map[int]gofakes3.ErrorCode{
+		http.StatusNotModified:                  gofakes3.ErrNotModified,
+		http.StatusRequestedRangeNotSatisfiable: gofakes3.ErrInvalidRange,
+		http.StatusNotImplemented:               gofakes3.ErrNotImplemented,
+	}
 )
 
 // A Store holds buckets. It is safe for concurrent use.
@@ -44,19 +46,25 @@ type Store struct {
 	mu        sync.Mutex
 	backend   backend
 	server    http.Handler
-	small     map[string]bool   // by unquoted ETag, whether a part is under 5 MiB
+	small     map[string]bool   // by unquoted ETag, whether a part is under minPart
 	completed map[string][]byte // the response bodies of completed uploads, by request
 }
 
 // A Response is the answer to a request and a summary of its effects.
 type Response struct {
-	Status   int
-	Header   http.Header // includes Content-Length
-	Body     []byte
-	Code     string   // S3's error code such as "NoSuchKey", also for HEAD; "" on success
-	Missing  string   // with NoSuchKey: "bucket/key" (the source, for a copy)
-	Deleted  []string // "bucket/key" of each existing object that the request has removed
-	Replaced bool     // the request has overwritten an existing object with other content
+	Status  int
+	Header  http.Header // includes Content-Length
+	Body    []byte
+	Code    gofakes3.ErrorCode // also for HEAD; "" on success
+	Missing string             // with NoSuchKey: "bucket/key" (the source, for a copy)
+	Deleted []string           // "bucket/key" of each existing object that the request has removed
+}
+
+// A request is the store's own copy of one, which it may change.
+type request struct {
+	s3op.Request
+	raw  *http.Request
+	body []byte
 }
 
 // New returns a store with no buckets.
@@ -75,20 +83,18 @@ func (s *Store) CreateBucket(name string) error {
 	return s.backend.CreateBucket(name)
 }
 
-// Serve performs a path-style request atomically. It reads body instead of r.Body.
-func (s *Store) Serve(r *http.Request, body []byte) Response {
+// Serve performs a request atomically. It reads body instead of r.Body.
+func (s *Store) Serve(parsed s3op.Request, r *http.Request, body []byte) Response {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r = r.Clone(r.Context())
-	r.Body = io.NopCloser(bytes.NewReader(body))
-	resp := s.route(r, body)
+	resp := s.route(request{parsed, r.Clone(r.Context()), body})
 	maps.DeleteFunc(resp.Header, func(name string, _ []string) bool {
-		return strings.HasPrefix(name, "X-Amz-") && !objectHeader.MatchString(name)
+		return strings.HasPrefix(name, "X-Amz-") && !hasAnyPrefix(name, objectHeaders)
 	})
-	if resp.Code == "NoSuchKey" && resp.Missing == "" {
-		resp.Missing = strings.TrimPrefix(r.URL.Path, "/")
+	if resp.Code == gofakes3.ErrNoSuchKey && resp.Missing == "" {
+		resp.Missing = parsed.Object()
 	}
-	if r.Method == "HEAD" || resp.Status == http.StatusNotModified {
+	if r.Method == http.MethodHead || resp.Status == http.StatusNotModified {
 		resp.Body = nil
 	}
 	length := cmp.Or(resp.Header.Get("Content-Length"), strconv.Itoa(len(resp.Body)))
@@ -96,235 +102,87 @@ func (s *Store) Serve(r *http.Request, body []byte) Response {
 	return resp
 }
 
-func (s *Store) route(r *http.Request, body []byte) Response {
-	bucket, key := split(r.URL.Path)
-	op := operation(r, key)
-	exists, _ := s.backend.BucketExists(bucket)
+func (s *Store) route(r request) Response {
+	exists, _ := s.backend.BucketExists(r.Bucket)
 	switch {
-	case !exists && bucket != "" && op != "PUT bucket":
+	case !exists && r.Bucket != "" && r.Op != s3op.CreateBucket:
 		return failure(gofakes3.ErrNoSuchBucket)
-	case !implemented.MatchString(op), slices.Contains(r.URL.Query()["uploadId"], ""):
-		return failure(gofakes3.ErrorMessage(gofakes3.ErrNotImplemented, op+" is not implemented"))
-	case exists && op == "PUT bucket":
-		return Response{Status: http.StatusOK, Header: http.Header{}} // as in us-east-1
-	case op == "GET key", op == "HEAD key":
+	case !r.isImplemented():
+		return failure(gofakes3.ErrNotImplemented)
+	case !r.matchesPayloadHash():
+		return badRequest("XAmzContentSHA256Mismatch")
+	case !r.matchesChecksums():
+		return failure(gofakes3.ErrBadDigest)
+	case exists && r.Op == s3op.CreateBucket:
+		return success(nil) // as in us-east-1
+	}
+	switch r.Op {
+	case s3op.GetObject, s3op.HeadObject:
 		return s.read(r)
-	case op == "PUT key", op == "PUT key X-Amz-Copy-Source", op == "DELETE key":
+	case s3op.PutObject, s3op.DeleteObject:
 		return s.write(r)
-	case op == "POST key uploadId":
-		return s.complete(r, body)
-	case op == "POST bucket delete":
-		return s.deleteObjects(r, bucket, body)
-	case op == "PUT key partNumber uploadId":
-		r.Header.Set("Content-Length", "1") // gofakes3 rejects 0 here, but reads r.ContentLength
+	case s3op.CopyObject, s3op.UploadPartCopy:
+		return s.copy(r)
+	case s3op.DeleteObjects:
+		return s.deleteObjects(r)
+	case s3op.ListObjects:
+		return s.list(r)
+	case s3op.UploadPart:
+		return s.uploadPart(r)
+	case s3op.CompleteMultipartUpload:
+		return s.complete(r)
+	case s3op.ListMultipartUploads:
+		return s.listUploads(r)
+	default:
+		return s.forward(r)
 	}
-	resp := s.forward(r)
-	switch {
-	case op == "PUT key partNumber uploadId" && resp.Code == "":
-		size, _ := strconv.Atoi(r.Header.Get("X-Amz-Decoded-Content-Length"))
-		s.small[strings.Trim(resp.Header.Get("ETag"), `"`)] = cmp.Or(size, len(body)) < 5<<20
-	case op == "GET bucket uploads" && resp.Code == "NoSuchUpload":
-		empty, _ := xml.Marshal(gofakes3.ListMultipartUploadsResult{Bucket: bucket})
-		return Response{Status: http.StatusOK, Header: resp.Header, Body: empty}
-	case r.URL.Query().Has("list-type") && !bytes.Contains(resp.Body, []byte("<KeyCount>")):
-		resp.Body = bytes.Replace(resp.Body, []byte("<Name>"), []byte("<KeyCount>0</KeyCount><Name>"), 1)
-	}
-	return resp
 }
 
-// operation describes what r asks for, such as "PUT key tagging".
-func operation(r *http.Request, key string) string {
-	op := r.Method + " key"
-	if key == "" {
-		op = r.Method + " bucket"
+// isImplemented reports whether gofakes3 would understand r, and not mistake it for another request.
+func (r request) isImplemented() bool {
+	query := r.raw.URL.Query()
+	hasVersion := cmp.Or(query.Get("versionId"), "null") != "null"
+	continuesParts := cmp.Or(query.Get("part-number-marker"), "0") != "0"
+	if hasVersion || continuesParts || slices.Contains(query["uploadId"], "") {
+		return false
 	}
-	query := r.URL.Query()
-	for _, name := range slices.Sorted(maps.Keys(query)) {
-		if !argument.MatchString(name + "=" + query.Get(name)) {
-			op += " " + name
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
-		if featureHeader.MatchString(name) {
-			op += " " + name
-		}
-	}
-	return op
+	isMissing := func(header string) bool { return hasAnyPrefix(header, missingFeatures) }
+	return r.Op != "" && !slices.ContainsFunc(slices.Sorted(maps.Keys(r.raw.Header)), isMissing)
+}
+
+func hasAnyPrefix(s string, prefixes []string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(s, prefix) })
 }
 
 // forward passes r to gofakes3, without the ETag conditions, which the caller has checked.
-func (s *Store) forward(r *http.Request) Response {
-	r.Header.Del("If-Match")
-	r.Header.Del("If-None-Match")
+func (s *Store) forward(r request) Response {
+	r.raw.Header.Del("If-Match")
+	r.raw.Header.Del("If-None-Match")
+	r.raw.URL.Path = "/" + r.Object()
+	r.raw.Body = io.NopCloser(bytes.NewReader(r.body))
 	w := httptest.NewRecorder()
-	s.server.ServeHTTP(w, r)
+	s.server.ServeHTTP(w, r.raw)
 	var result gofakes3.ErrorResult
 	if w.Code >= http.StatusNotModified && xml.Unmarshal(w.Body.Bytes(), &result) != nil {
 		result.Code = headCodes[w.Code]
 	}
-	return Response{Status: w.Code, Header: w.Header(), Body: w.Body.Bytes(), Code: string(result.Code)}
+	return Response{Status: w.Code, Header: w.Header(), Body: w.Body.Bytes(), Code: result.Code}
+}
+
+func success(body []byte) Response {
+	return Response{Status: http.StatusOK, Header: http.Header{}, Body: body}
+}
+
+// badRequest is like failure, for a code that gofakes3 does not know.
+func badRequest(code gofakes3.ErrorCode) Response {
+	resp := failure(code)
+	resp.Status = http.StatusBadRequest
+	return resp
 }
 
 func failure(err error) Response {
 	result := gofakes3.ErrorResultFromError(err)
 	body, _ := xml.Marshal(result)
 	header := http.Header{"Content-Type": {"application/xml"}}
-	return Response{Status: result.Code.Status(), Header: header, Body: body, Code: string(result.Code)}
-}
-
-func split(path string) (bucket, key string) {
-	bucket, key, _ = strings.Cut(strings.TrimPrefix(path, "/"), "/")
-	return bucket, key
-}
-
-// check evaluates If-Match and If-None-Match against an object, which is nil if it is missing.
-func check(header http.Header, object *gofakes3.Object) error {
-	conditions, err := gofakes3.ParseWriteConditions(header)
-	if err != nil {
-		return err
-	}
-	if object == nil {
-		return conditions.Check(false, "")
-	}
-	return conditions.Check(true, object.Metadata["ETag"])
-}
-
-func (s *Store) read(r *http.Request) Response {
-	object, err := s.backend.HeadObject(split(r.URL.Path))
-	if err != nil {
-		return failure(err)
-	}
-	modified, _ := http.ParseTime(object.Metadata["Last-Modified"])
-	since, err := http.ParseTime(r.Header.Get("If-Unmodified-Since"))
-	tooNew := err == nil && modified.After(since) && r.Header.Get("If-Match") == ""
-	if tooNew || check(http.Header{"If-Match": r.Header["If-Match"]}, object) != nil {
-		return failure(gofakes3.ErrPreconditionFailed)
-	}
-	if check(r.Header, object) != nil {
-		r.Header.Set("If-Modified-Since", object.Metadata["Last-Modified"]) // yields 304
-	} else if r.Header.Get("If-None-Match") != "" {
-		r.Header.Del("If-Modified-Since")
-	}
-	// gofakes3 rejects a suffix that is longer than the object, and overflows on a large end.
-	start, end, _ := strings.Cut(r.Header.Get("Range"), "-")
-	if n, _ := strconv.ParseInt(end, 10, 64); n > object.Size {
-		r.Header.Set("Range", start+"-"+strconv.FormatInt(object.Size, 10))
-	}
-	resp := s.forward(r)
-	resp.Header.Set("ETag", object.Metadata["ETag"])
-	return resp
-}
-
-// write performs a request that creates, replaces or deletes one object.
-func (s *Store) write(r *http.Request) Response {
-	before, _ := s.backend.HeadObject(split(r.URL.Path))
-	if err := check(r.Header, before); err != nil {
-		return failure(err)
-	}
-	resp := s.forward(r)
-	after, _ := s.backend.HeadObject(split(r.URL.Path))
-	switch {
-	case resp.Status == http.StatusOK:
-		resp.Replaced = before != nil && !bytes.Equal(before.Hash, after.Hash)
-		after.Metadata["ETag"] = gofakes3.FormatETag(after.Hash) // s3mem returns the stored map
-	case resp.Code == "NoSuchKey":
-		source, _ := url.QueryUnescape(r.Header.Get("X-Amz-Copy-Source"))
-		resp.Missing = strings.TrimPrefix(source, "/")
-	case before != nil && after == nil:
-		resp.Deleted = []string{strings.TrimPrefix(r.URL.Path, "/")}
-	}
-	return resp
-}
-
-func (s *Store) deleteObjects(r *http.Request, bucket string, body []byte) Response {
-	var request gofakes3.DeleteRequest
-	err := xml.Unmarshal(body, &request)
-	if err != nil || len(request.Objects) == 0 || len(request.Objects) > 1000 {
-		return failure(gofakes3.ErrMalformedXML)
-	}
-	if bytes.Contains(body, []byte("<ETag>")) {
-		return failure(gofakes3.ErrorMessage(gofakes3.ErrNotImplemented, "ETag is not implemented"))
-	}
-	var deleted []string
-	for _, object := range request.Objects {
-		if _, err := s.backend.HeadObject(bucket, object.Key); err == nil {
-			deleted = append(deleted, bucket+"/"+object.Key)
-		}
-	}
-	resp := s.forward(r)
-	resp.Deleted = slices.Compact(slices.Sorted(slices.Values(deleted)))
-	return resp
-}
-
-func (s *Store) complete(r *http.Request, body []byte) Response {
-	id := r.URL.Path + "?" + r.URL.Query().Get("uploadId") + string(body)
-	if result, ok := s.completed[id]; ok { // S3 lets a client retry after a lost response
-		return Response{Status: http.StatusOK, Header: http.Header{}, Body: bytes.Clone(result)}
-	}
-	var request gofakes3.CompleteMultipartUploadRequest
-	if err := xml.Unmarshal(body, &request); err != nil || len(request.Parts) == 0 {
-		return failure(gofakes3.ErrMalformedXML)
-	}
-	var previous gofakes3.CompletedPart
-	for _, part := range request.Parts {
-		if part.PartNumber <= previous.PartNumber {
-			return failure(gofakes3.ErrInvalidPartOrder)
-		}
-		if s.small[strings.Trim(previous.ETag, `"`)] {
-			resp := failure(gofakes3.ErrorCode("EntityTooSmall"))
-			resp.Status = http.StatusBadRequest
-			return resp
-		}
-		previous = part
-	}
-	resp := s.write(r)
-	var result gofakes3.CompleteMultipartUploadResult
-	if resp.Code == "" && xml.Unmarshal(resp.Body, &result) == nil {
-		object, _ := s.backend.HeadObject(split(r.URL.Path))
-		object.Metadata["ETag"] = result.ETag
-		s.completed[id] = bytes.Clone(resp.Body)
-	}
-	return resp
-}
-
-// backend corrects the listings of s3mem.
-type backend struct{ *s3mem.Backend }
-
-func (b backend) ListBuckets() ([]gofakes3.BucketInfo, error) {
-	buckets, err := b.Backend.ListBuckets()
-	slices.SortFunc(buckets, func(x, y gofakes3.BucketInfo) int { return cmp.Compare(x.Name, y.Name) })
-	return buckets, err
-}
-
-// ListBucket groups keys itself, because s3mem mishandles a delimiter at either end of a key.
-func (b backend) ListBucket(name string, p *gofakes3.Prefix, page gofakes3.ListBucketPage) (*gofakes3.ObjectList, error) {
-	list := gofakes3.NewObjectList()
-	cursor := gofakes3.ListBucketPage{Marker: page.Marker, MaxKeys: 1}
-	last := page.Marker
-	for {
-		next, err := b.Backend.ListBucket(name, &gofakes3.Prefix{HasPrefix: true, Prefix: p.Prefix}, cursor)
-		if err != nil || len(next.Contents) == 0 {
-			return list, err
-		}
-		if len(list.Contents)+len(list.CommonPrefixes) == int(page.MaxKeys) {
-			list.IsTruncated = page.MaxKeys > 0
-			list.NextMarker = last
-			return list, nil
-		}
-		entry := next.Contents[0]
-		if dir, _, ok := strings.Cut(entry.Key[len(p.Prefix):], p.Delimiter); ok && p.HasDelimiter {
-			last = p.Prefix + dir + p.Delimiter
-			cursor.Marker = max(entry.Key, last+"\xff") // sorts after all UTF-8 keys of the group
-			if last > page.Marker {
-				list.AddPrefix(last)
-			}
-			continue
-		}
-		object, _ := b.HeadObject(name, entry.Key)
-		entry.ETag = object.Metadata["ETag"]
-		entry.LastModified.Time, _ = http.ParseTime(object.Metadata["Last-Modified"])
-		list.Add(entry)
-		last = entry.Key
-		cursor.Marker = last
-	}
+	return Response{Status: result.Code.Status(), Header: header, Body: body, Code: result.Code}
 }

@@ -2,6 +2,7 @@ package s3store
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,7 +11,13 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/dstkit/dst/internal/base/s3op"
 )
+
+func (s *Store) serveRaw(r *http.Request, body []byte) Response {
+	return s.Serve(s3op.Parse("s3", r), r, body)
+}
 
 // client returns a function that sends requests to a new store with the bucket "bkt".
 func client(t testing.TB) func(send, body string) Response {
@@ -18,7 +25,7 @@ func client(t testing.TB) func(send, body string) Response {
 	if err := s.CreateBucket("bkt"); err != nil {
 		t.Fatal(err)
 	}
-	return func(send, body string) Response { return s.Serve(newRequest(send, body), []byte(body)) }
+	return func(send, body string) Response { return s.serveRaw(newRequest(send, body), []byte(body)) }
 }
 
 func TestInvalidBucketName(t *testing.T) {
@@ -37,7 +44,7 @@ func TestEffects(t *testing.T) {
 		{"HEAD /bkt/a", "", Response{Code: "NoSuchKey", Missing: "bkt/a"}},
 		{"PUT /bkt/a", "1", Response{}},
 		{"PUT /bkt/a", "1", Response{}},
-		{"PUT /bkt/a", "2", Response{Replaced: true}},
+		{"PUT /bkt/a", "2", Response{}},
 		{"PUT /bkt/", "", Response{}},
 		{"HEAD /bkt/a | Range: bytes=9-", "", Response{Code: "InvalidRange"}},
 		{"GET /bkt/a | If-None-Match: *", "", Response{Code: "NotModified"}},
@@ -48,14 +55,14 @@ func TestEffects(t *testing.T) {
 		{"PUT /bkt/b?uploadId=1&partNumber=2", parts[2], Response{}},
 		{"DELETE /bkt/b?uploadId=", "", Response{Code: "NotImplemented"}},
 		{"PUT /bkt/b?uploadId=&partNumber=2", "", Response{Code: "NotImplemented"}},
-		{"POST /bkt/b?uploadId=1", completion(2), Response{Replaced: true}},
+		{"POST /bkt/b?uploadId=1", completion(2), Response{}},
 		{"POST /bkt/b?uploadId=1", completion(2), Response{}},
 		{"DELETE /bkt/a", "", Response{Deleted: []string{"bkt/a"}}},
 		{"DELETE /bkt/a", "", Response{}},
 		{"POST /bkt?delete", deletion("b", "a", "b"), Response{Deleted: []string{"bkt/b"}}},
 	} {
 		resp := do(step.send, step.body)
-		got := Response{Code: resp.Code, Missing: resp.Missing, Deleted: resp.Deleted, Replaced: resp.Replaced}
+		got := Response{Code: resp.Code, Missing: resp.Missing, Deleted: resp.Deleted}
 		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", step.send, diff)
 		}

@@ -52,7 +52,7 @@ func TestTranscript(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	for i, got := range play(New().Serve) {
+	for i, got := range play(New().serveRaw) {
 		row := rows[i]
 		if len(lines) != 2*len(rows) || lines[2*i] != row.send {
 			t.Fatal("the transcript is out of date; use -record")
