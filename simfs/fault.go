@@ -447,6 +447,7 @@ func (d *Disk) idle(call string) {
 
 // reset empties the disk.
 func (d *Disk) reset() {
+	d.commit(d.seq()) // the root refers to its records by their numbers
 	clear(d.journal)
 	clear(d.dirty)
 	d.journal, d.dirty = d.journal[:0], d.dirty[:0]
