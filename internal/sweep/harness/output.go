@@ -92,6 +92,9 @@ func (h *harness) writeFiles(t *testing.T, r *run, rep *report.Report) {
 		dir, err = t.ArtifactDir(), nil
 	}
 	base := filepath.Join(dir, h.test.OutputName()+"_"+r.Subtest())
+	if r.ignore != "" && r.file == nil { // an earlier failure of the seed may have its own report
+		base += fmt.Sprint("-", 1+strings.Count(r.ignore, "\n"))
+	}
 	if err == nil && rep.Diagnosis != nil {
 		rep.Page = base + ".html"
 		err = writePage(rep)
