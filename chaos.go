@@ -12,7 +12,7 @@ import (
 // [DefaultKinds] of faults into all hosts with a main for 30 seconds.
 type Chaos struct {
 	// Hosts names the target hosts. The default is every host with a main, including hosts
-	// declared later, except those in NetworkOnly and Clients.
+	// declared later, except those in NetworkOnly and Clients, and those of package sims3.
 	Hosts []string
 
 	// NetworkOnly names dependencies and clients that get network faults but never go down. They
@@ -36,6 +36,10 @@ type Chaos struct {
 	// hosts, they may also fail simultaneously.
 	Down int
 
+	// CountZones makes Down count zones instead of hosts: see [Host.Zone]. A zone counts as down if any of
+	// its targets does. A host without a zone counts as a zone of its own.
+	CountZones bool
+
 	// Split allows partitions that leave no majority: partitioned hosts do not count toward Down.
 	// Use it for services that need not make progress until the faults end.
 	Split bool
@@ -58,6 +62,11 @@ type Chaos struct {
 	// SQLErrors adds these errors to the kinds. They hit commits and the statements that use a table,
 	// on connections to PostgreSQL or MySQL without TLS. See [Scenario.SQLError].
 	SQLErrors []SQLError
+
+	// LostDisks adds the fault of [Host.LoseDisk] to the kinds. The host then counts as down until Ready
+	// succeeds, or for good if that is nil. At most a minority of the targets, but at least one, are in
+	// that state at once.
+	LostDisks bool
 
 	// Degraded leaves Down hosts broken at the end, so that the healthy majority has to make
 	// progress without them. [World.HealAll] restores them. They crash, lose power, or are paused or

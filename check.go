@@ -262,9 +262,13 @@ func (c *checks) watchOvertime(end time.Duration, failure func() event.Failure) 
 // It is no failure if the caller's process ends first.
 func (w *World) Within(name string, d time.Duration, f func()) {
 	w.in()
+	defer w.checks.begin(notice.OpenWithin)()
+	w.within(name, d, f)
+}
+
+func (w *World) within(name string, d time.Duration, f func()) {
 	failure := failedCheck(fmt.Sprintf("%q has not returned after %v", name, d))
 	failure.Kind, failure.Name = event.TimedOut, event.Shape(name)
-	defer w.checks.begin(notice.OpenWithin)()
 	var timer sched.Event
 	sched.Enter()
 	p, goroutine := sched.CurrentProcess(), sched.CurrentGoroutine()

@@ -19,7 +19,7 @@
 //
 // The service is not written for this: it imports net, os and time, as always. [Main] runs an
 // unmodified main package as a host, from the current source or from a release. [Command] runs an
-// installed program, such as a database server; see also packages simpostgres, simmysql and simredis.
+// installed program, such as a database server; see also packages simpostgres, simmysql, simredis and sims3.
 //
 // # Clients and checks
 //

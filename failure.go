@@ -91,6 +91,7 @@ func (s *status) keepAt(index int, f event.Failure) {
 	if !w.out.IsKnown(f) {
 		if !s.failed && !s.ended.Load() {
 			w.waits.noteOpening(f)
+			w.askServers(f)
 			if f.Kind == event.TimedOut && w.request.Extent == trial.Whole {
 				w.out.BlockedAtFailure = w.sw.Blocked()
 			}
@@ -98,6 +99,18 @@ func (s *status) keepAt(index int, f event.Failure) {
 		s.failing()
 	}
 	w.out.Insert(index, f)
+}
+
+// askServers notes what ready-made servers know about a failure.
+func (w *World) askServers(f event.Failure) {
+	for _, h := range w.hosts {
+		if h.server.Explain == nil {
+			continue
+		}
+		for _, note := range h.server.Explain(f.Message) {
+			w.out.Note(note)
+		}
+	}
 }
 
 // failing records the blocked goroutines at the first failure. It is called in kernel context.

@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/internal/fault/script"
@@ -23,6 +24,7 @@ type faults struct {
 	hosts     []chaos.Host   // those of the world
 	points    *track.Tracker // nil until Chaos or a scenario needs it
 	scenarios *script.Scenarios
+	custom    custom.Faults
 	paste     paste
 	injector  injector
 	avoided   point.Needs // see Avoid
@@ -41,6 +43,9 @@ func (fs *faults) newChaos(c Chaos) *chaos.Engine {
 		Hosts: c.Hosts, NetworkOnly: c.NetworkOnly, Clients: c.Clients, Down: c.Down, Split: c.Split, Ready: c.Ready,
 		Until: c.Until, Kinds: chaos.Kinds(c.Kinds), SQLErrors: sqlErrors, Degraded: c.Degraded,
 		MaxFaults:   c.MaxFaults,
+		LostDisks:   c.LostDisks,
+		CountZones:  c.CountZones,
+		Custom:      fs.custom,
 		Avoided:     fs.avoided,
 		KeepsDamage: w.checker.Has(workload.Recovers | workload.NoLeaks),
 		Mode:        w.request.Mode,
@@ -50,6 +55,7 @@ func (fs *faults) newChaos(c Chaos) *chaos.Engine {
 	if err != nil {
 		panic("dst: Chaos: " + err.Error())
 	}
+	fs.noticeUnknownAvoided()
 	fs.setChaos(engine)
 	engine.SetDefaults()
 	return engine
@@ -115,6 +121,7 @@ func (fs *faults) healAll() {
 	if fs.chaos != nil {
 		fs.chaos.Heal()
 	}
+	fs.custom.Heal()
 	fs.w.net.Heal()
 	for _, h := range fs.w.hosts {
 		h.revive()

@@ -37,6 +37,10 @@ type Host struct {
 	onDown  func()
 
 	lastExit hook.Exit
+	zone     string
+
+	ranTask, ranMain bool           // see keepGivenFiles
+	diskGuard        hook.DiskGuard // or nil
 
 	hostHooks
 	server      hook.Server

@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/sched"
 )
@@ -310,6 +311,9 @@ type supervised struct{ *World }
 
 func (w supervised) Faulty() bool {
 	diskFails := func(h *Host) bool { return hook.Of(h.m.Disk()).Faulty() }
+	if slices.ContainsFunc(w.faults.custom, (*custom.Fault).Active) {
+		return true
+	}
 	return w.faults.chaos.Faulty() || w.faults.injector.scripted && (hook.Of(w.net).Faulty() || slices.ContainsFunc(w.hosts, diskFails))
 }
 
@@ -344,7 +348,7 @@ func (w *World) recovered(deadline time.Duration) bool {
 	defer sched.Leave()
 	if w.faults.chaos.Running() { // a later call
 		return true
-	} else if w.sw.Elapsed() < deadline && w.supervisor.Pending() {
+	} else if w.faults.custom.Busy() || w.sw.Elapsed() < deadline && w.supervisor.Pending() {
 		return false
 	}
 	for _, n := range w.supervisor.Missing() {

@@ -148,3 +148,21 @@ func (p provided) Notice(kind *notice.Kind, detail string, args ...any) {
 }
 
 func (p provided) Tidy() bool { return p.h.w.request.Tidy }
+
+func (p provided) GuardDisk(g hook.DiskGuard) {
+	sched.Enter()
+	defer sched.Leave()
+	p.h.diskGuard = g
+}
+
+func (p provided) Zone() string {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	return p.h.zone
+}
+
+func (p provided) Healing() bool {
+	sched.EnterCall()
+	defer sched.LeaveCall()
+	return p.h.w.faults.custom.Busy()
+}

@@ -153,10 +153,11 @@ func KnownFailure(pattern string) Option {
 //	dst.Run(t, body, dst.Avoid("disk-error at /data/*.idx"))
 //
 // The text is a family of faults: network, connection, pause, clock, slow-disk, restart, crash,
-// disk-error, lost-data or disk-damage. A pattern for a file, a message or a line may follow, as in a
-// [Point]; a directory stands for the changes of its names, and not for the content of its files.
-// Semicolons separate several faults. With lost-data, hosts still lose power, but those
-// files keep their data. Other faults that the test scripts are not affected.
+// disk-error, lost-data, disk-damage, lost-disk or custom. A pattern for a file, a message or a line may
+// follow, as in a [Point]; a directory stands for the changes of its names, and not for the content of its
+// files. "custom revoked key" selects one [Fault] by its name. Semicolons separate several faults. With
+// lost-data, hosts still lose power, but those files keep their data. Other faults that the test scripts
+// are not affected.
 //
 // The test gets a notice. A saved failure that needs such a fault counts as a [KnownFailure]. The
 // option may be repeated, and -dst.avoid adds to it. Avoid panics if the text is invalid.

@@ -28,6 +28,7 @@ func (*machine) Disk() *simfs.Disk               { return nil }
 func (*machine) Down()                           {}
 func (*machine) KillOthers()                     {}
 func (*machine) Listened() (time.Duration, bool) { return 0, false }
+func (*machine) LoseDisk()                       {}
 func (*machine) Pause()                          {}
 func (*machine) Paused() bool                    { return false }
 func (*machine) Pauses() hook.Pauses             { return nil }

@@ -209,6 +209,9 @@ func (s *Scenario) Crash() *Scenario { return s.choose("Crash", point.Crash, nil
 // PowerLoss cuts the host's power, as [Host.PowerLoss] does.
 func (s *Scenario) PowerLoss() *Scenario { return s.choose("PowerLoss", point.PowerLoss, nil) }
 
+// LoseDisk replaces the host's disk, as [Host.LoseDisk] does.
+func (s *Scenario) LoseDisk() *Scenario { return s.choose("LoseDisk", point.LoseDisk, nil) }
+
 // Stop starts a graceful stop of the host, as [Host.Stop] does.
 func (s *Scenario) Stop() *Scenario { return s.choose("Stop", point.Stop, nil) }
 
@@ -301,8 +304,8 @@ func (s *Scenario) Do(f func()) *Scenario {
 	})
 }
 
-// For ends a crash, power loss, stop, pause or partition after d: the host boots or resumes, or the
-// links are restored. Without it the fault lasts until the test ends it, as with [World.HealAll].
+// For ends a fault of hosts after d: they boot or resume, their links are restored, or [Fault.Heal] is
+// called. Without it the fault lasts until the test ends it, as with [World.HealAll].
 func (s *Scenario) For(d time.Duration) *Scenario {
 	if d <= 0 {
 		panic(fmt.Sprintf("dst: For(%v): expected a positive duration", d))
@@ -310,7 +313,7 @@ func (s *Scenario) For(d time.Duration) *Scenario {
 	return s.edit("For", func(step *point.Step) { step.For = d })
 }
 
-// On applies a crash, power loss, stop, pause or partition to these hosts, instead of the point's.
+// On applies a fault of hosts, such as a crash or a partition, to these hosts, instead of the point's.
 func (s *Scenario) On(hosts ...string) *Scenario {
 	return s.edit("On", func(step *point.Step) { step.Hosts = s.w.mustExist("On", hosts) })
 }

@@ -62,7 +62,9 @@ func (s *Scenario) pasteFault(host string, a point.Action) {
 			near, far = far, near
 		}
 		s.Partition(far...).On(near...).For(a.For)
-	case k == point.Crash || k == point.PowerLoss || k == point.Stop || k == point.Pause:
+	case k == point.Inject || k == point.Apply:
+		s.Inject(a.Origin).edit("Inject", func(step *point.Step) { step.Action = a })
+	case k.Interrupts() || k == point.LoseDisk:
 		s.choose(string(k), k, nil).On(a.Hosts...).For(a.For)
 	case k == point.Late:
 		s.Delay(a.For)

@@ -76,6 +76,7 @@ func (h *Host) spawn(t *task, f func()) {
 	h.processFor(t).Go(func() {
 		sched.EnterCall() // bookkeeping must not hide races between tasks
 		t.goroutine = sched.CurrentGoroutine()
+		h.keepGivenFiles(t)
 		b.Began = b.Began || t.kind == taskMain || b.pkg == nil
 		if t.kind == taskGo && h.w.out.Returned {
 			h.startedLate = true

@@ -43,6 +43,8 @@ type World struct {
 	hosts  hosts
 	spread simtime.Spread // of their clocks
 
+	zoneLinks []zoneLink
+
 	random   randomness
 	programs programs
 	faults   faults

@@ -47,7 +47,7 @@ func (a adapter) FaultBegan(f chaos.Fault) {
 	a.w.supervisor.Fault(false)
 	a.w.checker.ChaosFault()
 	if r := a.w.recorder; r != nil {
-		r.FaultBegan(f.Number, event.Event{Kind: event.Fault, Fault: f.Kind, Class: f.Class, Hosts: f.Hosts, Text: f.Text})
+		r.FaultBegan(f.Number, event.Event{Kind: event.Fault, Fault: f.Kind, Class: f.Class, Hosts: f.Hosts, Zone: f.Zone, Text: f.Text})
 	}
 }
 
@@ -93,7 +93,7 @@ func (a adapter) Postponement(host chaos.Host) time.Duration {
 	return h.due.delay
 }
 
-func (a adapter) Kill(host chaos.Host, power bool, number int) {
+func (a adapter) Kill(host chaos.Host, how point.Kind, number int) {
 	h := host.(chaosHost).h
 	if h.due == nil {
 		h.due = a.w.faults.injector.next()
@@ -105,7 +105,9 @@ func (a adapter) Kill(host chaos.Host, power bool, number int) {
 	}
 	switch {
 	case due.omit:
-	case power:
+	case how == point.LoseDisk:
+		h.loseDisk()
+	case how == point.PowerLoss:
 		h.losePower()
 	default:
 		h.crash()
@@ -118,6 +120,8 @@ func (adapter) Interrupt(host chaos.Host, kind point.Kind) (await func()) {
 		h.Crash()
 	case point.PowerLoss:
 		h.PowerLoss()
+	case point.LoseDisk:
+		h.LoseDisk()
 	case point.Pause:
 		h.Pause()
 	case point.Stop:
@@ -162,6 +166,10 @@ func (c chaosHost) Excuse(rots bool)                { c.h.current.DiskFault(rots
 func (c chaosHost) Move()                           { c.h.move() }
 func (c chaosHost) EndsSessions() bool              { return c.h.endsSessions() }
 func (c chaosHost) EndSession(s *simnet.Connection) { c.h.endSession(s) }
+
+func (c chaosHost) Zone() string      { return c.h.zone }
+func (c chaosHost) Managed() bool     { return c.h.server.Managed }
+func (c chaosHost) MayLoseDisk() bool { return c.h.diskGuard == nil || c.h.diskGuard.MayLose() }
 
 func (c chaosHost) StopSignal() string { return c.h.stopSignalName() }
 

@@ -18,6 +18,9 @@ import (
 // Both calls may go to any member. They are retried until they succeed, so they must return nil if
 // the change has already taken place. In the seeds that make it before the faults, an error other than
 // [oracle.NotDone] gets a notice. The new node may exit until it has joined, and is restarted.
+//
+// With [dst.Chaos.LostDisks], a node that has lost its disk never runs again. Membership calls leave for
+// it, and then adds a new node.
 func Membership[C any](join, leave func(ctx context.Context, via C, n *Node) error) Workload[C] {
 	require("Membership", "join", join != nil)
 	require("Membership", "leave", leave != nil)
@@ -34,6 +37,12 @@ func (ms membership[C]) start(_ *dst.World, c *Cluster[C]) Plan {
 	}
 	if c.spec.Chaos.Kinds&dst.RottingDisks != 0 {
 		panic("cluster: Membership needs all nodes, but one may refuse to start after RottingDisks; use them in separate tests")
+	}
+	if c.spec.Chaos.LostDisks && c.spec.Upgrade != nil {
+		panic("cluster: Membership replaces nodes after Chaos.LostDisks, but Upgrade needs fixed members; use them in separate tests")
+	}
+	if c.beforeFaults() {
+		c.disks.membership = &ms
 	}
 	return Plan{change: func() {
 		random := c.w.Stream("cluster membership")

@@ -19,6 +19,7 @@ type Cluster[C any] struct {
 	client  *dst.Host
 	pacer   pacer
 	profile profile
+	disks   diskLosses[C]
 
 	// former is set for a saved failure of version 11 or older, whose run must not gain calls or faults.
 	former bool
@@ -59,6 +60,7 @@ type member[C any] struct {
 	supervised atomic.Bool  // it is joining or leaving, and may exit
 	joinedAt   atomic.Int64 // when Membership has added it, or 0
 	absent     atomic.Bool  // an experiment has taken it out of service
+	retired    atomic.Bool  // see Cluster.retired
 	applies    atomic.Bool  // it has reported a command to the model of Machine
 	calls      atomic.Int64 // that were made to it
 	servedAt   atomic.Int64 // when a call to it last succeeded, or 0
@@ -143,6 +145,9 @@ func (c *Cluster[C]) declare() *member[C] {
 	index := len(c.everyNode())
 	n := &Node{Host: c.w.Host(string(rune('a' + index))), Index: index}
 	m := &member[C]{Node: n, w: c.w}
+	if c.spec.Chaos.LostDisks {
+		n.simulator().GuardDisk(diskGuard[C]{c, m})
+	}
 	c.declared.Store(new(append(slices.Clone(c.everyNode()), m)))
 	return m
 }

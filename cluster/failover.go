@@ -34,6 +34,9 @@ func (c *Cluster[C]) minority() int { return (len(c.members()) - 1) / 2 }
 // spareNodes returns without how many nodes checkFailover expects progress.
 func (c *Cluster[C]) spareNodes() int {
 	limit := min(cmp.Or(c.spec.Chaos.Down, maxSize), len(c.targets()))
+	if c.spec.Chaos.CountZones && limit > 0 { // see outageGroups
+		limit = maxSize
+	}
 	mayBeDamaged := c.faults.Load().Count(dst.RottingDisks|dst.LyingDisks) > 0
 	switch {
 	case mayBeDamaged:
@@ -68,7 +71,8 @@ func (c *Cluster[C]) checkFailover() {
 		slices.SortStableFunc(nodes, byLastCall)
 		slices.Reverse(nodes)
 	}
-	absent := nodes[:spare]
+	groups := c.outageGroups(nodes, spare)
+	absent := groups[0]
 	stall := c.tryWithout(absent, how, c.patience())
 	if stall == nil {
 		return
@@ -78,15 +82,31 @@ func (c *Cluster[C]) checkFailover() {
 		c.notice(notice.NodesUnproven, detail)
 		return
 	}
-	if reason := c.ruleOutFixedLeader(absent, nodes[spare:], how); reason != "" {
+	if reason := c.ruleOutFixedLeader(absent, groups[1:], how); reason != "" {
 		c.w.Fatalf("failover violated: a majority makes no progress\nwith %s %s: %v\n%s", names(absent), how.state, stall, reason)
 	}
 	c.notice(notice.NoFailover, detail)
 }
 
+// outageGroups divides nodes into those that may be absent together. If Chaos counts zones, each group is
+// within one.
+func (c *Cluster[C]) outageGroups(nodes []*member[C], size int) (groups [][]*member[C]) {
+	for _, m := range nodes {
+		i := slices.IndexFunc(groups, func(group []*member[C]) bool {
+			return len(group) < size && (!c.spec.Chaos.CountZones || m.sharesZone(group[0].Node))
+		})
+		if i < 0 {
+			groups = append(groups, []*member[C]{m})
+		} else {
+			groups[i] = append(groups[i], m)
+		}
+	}
+	return groups
+}
+
 // ruleOutFixedLeader returns why a fixed leader cannot explain that the cluster has stopped without some
 // nodes, or "". Such a service works without the others, and never without these.
-func (c *Cluster[C]) ruleOutFixedLeader(absent, others []*member[C], how outage) string {
+func (c *Cluster[C]) ruleOutFixedLeader(absent []*member[C], others [][]*member[C], how outage) string {
 	if slices.ContainsFunc(c.unproven(), c.isIsolated) {
 		return "some nodes have never joined the cluster: they refuse all calls, and get no packet from it"
 	}
@@ -98,7 +118,7 @@ func (c *Cluster[C]) ruleOutFixedLeader(absent, others []*member[C], how outage)
 	if !slices.ContainsFunc(absent, mayBeLeader) {
 		return "no fixed leader is absent, since only former followers are" + advice
 	}
-	for group := range slices.Chunk(others, len(absent)) {
+	for _, group := range others {
 		if c.tryWithout(group, how, c.patience()) != nil {
 			return "the cluster also stops without " + names(group) + advice
 		}

@@ -43,8 +43,10 @@ func (c *Cluster[C]) endAfter(until time.Duration) time.Duration {
 func (c *Cluster[C]) chooseChaos() dst.Chaos {
 	chaos := c.spec.Chaos
 	chaos.Kinds = c.kinds()
-	if chaos.Down == 0 && !chaos.Split && !chaos.Degraded {
+	hasLimits := chaos.Down != 0 || chaos.Split || chaos.CountZones
+	if !hasLimits && !chaos.Degraded {
 		chaos.Down, chaos.Split = c.chooseLimits()
+		chaos.LostDisks = chaos.LostDisks && chaos.Down > 0
 	}
 	if c.spec.Main != nil && !slices.Contains(chaos.Clients, c.client.Name()) {
 		chaos.Clients = append(slices.Clone(chaos.Clients), c.client.Name())
@@ -54,6 +56,9 @@ func (c *Cluster[C]) chooseChaos() dst.Chaos {
 		for _, m := range c.members() {
 			c.followRestarts(m)
 		}
+	}
+	if c.replacesNodes() {
+		chaos.Ready = c.whenReplaced(chaos.Ready)
 	}
 	return chaos
 }

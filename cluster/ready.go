@@ -18,7 +18,10 @@ const (
 
 var errBehind = errors.New("it has not caught up")
 
-func (c *Cluster[C]) followsRestarts() bool { return c.spec.Chaos.Ready == nil && !c.spec.Durable }
+func (c *Cluster[C]) followsRestarts() bool {
+	comesBackEmpty := !c.spec.Durable || c.spec.Chaos.LostDisks && !c.replacesNodes()
+	return c.spec.Chaos.Ready == nil && comesBackEmpty
+}
 
 func (m *member[C]) isReady() bool { return m.readyAt.Load() == m.restarts.Load() }
 
@@ -35,7 +38,9 @@ func (c *Cluster[C]) ready() error {
 
 // followRestarts notes, until the faults have healed, when a node has caught up after a restart.
 func (c *Cluster[C]) followRestarts(m *member[C]) {
-	m.OnDown(func() { m.restarts.Add(1) })
+	if !c.spec.Durable { // otherwise only a lost disk counts
+		m.OnDown(func() { m.restarts.Add(1) })
+	}
 	if c.profile.unaided && c.spec.Upgrade == nil { // the probe's writes could repair what the node has lost
 		return
 	}

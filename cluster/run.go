@@ -54,6 +54,7 @@ func (c *Cluster[C]) Run(workloads ...Workload[C]) {
 	if !c.profile.unaided {
 		c.changeMembers()
 	}
+	c.allowLostDisks()
 	c.upgrade(start + chaos.Until)
 	sleep(c.endAfter(c.spec.Load.Until) - c.w.Elapsed())
 	c.awaitEnd(faults, c.endAfter(chaos.Until))
@@ -108,6 +109,9 @@ func (c *Cluster[C]) awaitEnd(faults *dst.Faults, end time.Duration) {
 		return
 	}
 	sleep(end + firstPause - c.w.Elapsed())
+	for c.simulator().Healing() {
+		sleep(firstPause)
+	}
 }
 
 // settle waits until the nodes have caught up in each workload. It starts over if one is abandoned.

@@ -17,6 +17,11 @@ func (n *Node) simulator() hook.Node { return *hook.Of(n.Host) }
 
 func (c *Cluster[C]) simulator() hook.Node { return *hook.Of(c.client) }
 
+func (n *Node) sharesZone(other *Node) bool {
+	zone := n.simulator().Zone()
+	return zone != "" && zone == other.simulator().Zone()
+}
+
 // notice gives the test a notice, although the seed may pass. The details of a few seeds follow it.
 func (c *Cluster[C]) notice(kind *notice.Kind, detail string, args ...any) {
 	c.simulator().Notice(kind, detail, args...)

@@ -67,6 +67,9 @@ type Spec[C any] struct {
 
 	// Chaos configures the faults. The promises fill in Kinds, Ready and, unless either is set, Down
 	// and Split. If only one of Chaos and Load has an Until, it applies to both.
+	//
+	// Its LostDisks is a further promise: an acknowledged write outlasts the disk of any one node. That node
+	// restarts empty, or is replaced if the run has [Membership].
 	Chaos dst.Chaos
 
 	// Noisy turns off the check that the cluster becomes quiet. That check fails if, after the faults and

@@ -42,6 +42,7 @@ type Disk struct {
 	walks  uint64 // number of the last walk over all inodes
 	cookie uint32 // of the last rename
 	born   int64  // when it was made
+	given  *given // nil until something has run on the host
 
 	fallbacks uint64 // the number given last to an inode of the hook Fallback
 
@@ -90,6 +91,8 @@ func New(w *sched.World, host string) *Disk {
 	d.own().Backed = (*Inode).backed
 	d.own().Files = d.storedFiles
 	d.own().Damage = d.damage
+	d.own().KeepGiven = (*Disk).keepGiven
+	d.own().Replace = (*Disk).replace
 	d.root = d.newInode(Directory, 0o755)
 	d.root.parent = d.root
 	d.root.nlink = 2

@@ -54,6 +54,8 @@ type ownHooks struct {
 
 	Files  func() []hook.StoredFile                // set by the disk: see [Disk.storedFiles]
 	Damage func(path string, offset int, cut bool) // set by the disk: see [Disk.damage]
+
+	KeepGiven, Replace func(*Disk) // likewise: see [given]
 }
 
 type privateHooks = hook.Private[ownHooks]

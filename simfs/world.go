@@ -2,6 +2,7 @@ package simfs
 
 import (
 	"io/fs"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -35,6 +36,10 @@ func (d *Disk) WriteFile(path string, data []byte) error {
 	}
 	n.sync(false)
 	d.syncPath(path)
+	if d.given != nil {
+		kept := slices.Clone(data)
+		d.give("WriteFile", path, func() error { return d.WriteFile(path, kept) })
+	}
 	return nil
 }
 
@@ -70,6 +75,7 @@ func (d *Disk) MkdirAll(path string) error {
 	if errno := d.mkdirAll(path, 0o755); errno != 0 {
 		return &fs.PathError{Op: "mkdir", Path: path, Err: errno}
 	}
+	d.give("MkdirAll", path, func() error { return d.MkdirAll(path) })
 	d.syncPath(path)
 	return nil
 }
@@ -86,6 +92,7 @@ func (d *Disk) Remove(path string) error {
 	if errno != 0 {
 		return &fs.PathError{Op: "remove", Path: path, Err: errno}
 	}
+	d.give("Remove", path, func() error { return d.Remove(path) })
 	d.syncPath(parentOf(path))
 	return nil
 }
@@ -113,6 +120,7 @@ func (d *Disk) Chmod(path string, mode fs.FileMode) error {
 		errno = syscall.EROFS
 	}
 	if errno == 0 {
+		d.give("Chmod", path, func() error { return d.Chmod(path, mode) })
 		n.Chmod(unixMode(mode))
 		n.sync(false)
 	}

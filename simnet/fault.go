@@ -90,6 +90,16 @@ func (n *Network) SetLinkOneWay(from, to string, l Link) {
 	n.tell("link %s > %s %v", from, to, l)
 }
 
+// setZoneLink is like SetLink, but is no fault, and leaves the other links to the defaults of Chaos.
+func (n *Network) setZoneLink(a, b *Stack, l Link) {
+	l.check("SetZoneLink")
+	n.linked("SetZoneLink", a, b)
+	wasSet := n.linkSet
+	n.setLink(a, b, l)
+	n.setLink(b, a, l)
+	n.linkSet = wasSet
+}
+
 func (n *Network) setLink(from, to *Stack, l Link) {
 	p := n.path(from, to)
 	p.own, n.linkSet = true, true

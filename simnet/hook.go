@@ -57,6 +57,9 @@ type hooks struct {
 	HostAt    func(netip.Addr) string                                      // the host with an address, or ""
 	Describer func(a, b uint16) func([]byte) string                        // of either port, or nil: see [Network.Describe]
 
+	SetZoneLink func(a, b *Stack, l Link) // set by the network
+	S3          []string                  // the hosts of package sims3, whose requests are named in its terms
+
 	// These faults are set by the network too.
 	Truncate    func(c *Connection, fromClient bool, keep int)        // see [Connection.truncate]
 	Delay       func(c *Connection, fromClient bool, d time.Duration) // see [Connection.delay]
@@ -82,6 +85,7 @@ func (n *Network) setHooks() {
 	own.Truncate, own.Delay, own.Move = (*Connection).truncate, (*Connection).delay, (*Stack).move
 	own.ResetClient, own.Broken, own.Retrying, own.GiveUp = (*Connection).resetClient, (*TCP).broken, n.retrying, n.giveUp
 	own.Breaker = (*Connection).breaker
+	own.SetZoneLink = n.setZoneLink
 	own.Stranded = (*Stack).stranded
 	own.Resolve = func(query []byte, tcp bool) ([]byte, time.Duration) { return n.DNS().respond(query, "", tcp) }
 	own.HostAt = func(addr netip.Addr) string {

@@ -45,7 +45,9 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 		if family != point.Crashes || c.Line == "" { // any crash can interrupt the update of a file
 			need.Point = q.pointOf(family)
 		}
-		if families&family != 0 {
+		if families&family == point.CustomFaults {
+			c.Faults = q.withCustomFaults(c.Faults)
+		} else if families&family != 0 {
 			c.Faults = c.Faults.With(need)
 		}
 	}
@@ -53,6 +55,16 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 	c.Avoidable = filter(c.Faults, func(n point.Need) bool { return n.Family&(injected|point.LostData) != 0 })
 	return c
 }
+
+// withCustomFaults adds a need for each name among the run's custom faults. Scripted ones have no name.
+func (q *inquiry) withCustomFaults(needs point.Needs) point.Needs {
+	for _, e := range filter(q.past, isCustomFault) {
+		needs = needs.With(point.Need{Family: point.CustomFaults, Point: e.Fault})
+	}
+	return needs
+}
+
+func isCustomFault(e *event.Event) bool { return e != nil && e.Class == point.ClassCustom }
 
 // requiresLaterKill reports whether the failure needs another crash or power loss after a time.
 func requiresLaterKill(evidence []report.Evidence, after time.Duration) bool {
@@ -68,6 +80,8 @@ func scriptedFamilies(evidence []report.Evidence) (all point.Family) {
 		e := firstOf(v.Events)
 		switch {
 		case e == nil || v.Proof != report.Required || v.Topic == report.Timing:
+		case e.LostDisk:
+			all |= point.LostDisks
 		case isKill(e):
 			all |= point.Crashes
 		case e.Injected:

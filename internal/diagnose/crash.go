@@ -119,7 +119,8 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 	in := q.run.Injections[k-1]
 	host, v := in.Exit.Host, report.Evidence{Topic: report.Crash, Events: []*event.Event{in.Exit}}
 	events := life(q.run, in.Exit)
-	done := q.effects(events, host)
+	outlasts := func(e *event.Event) bool { return !in.Exit.LostDisk || e.IsMessage() }
+	done := filter(q.effects(events, host), outlasts)
 	since := in.At // from when effects were prevented
 	if slices.ContainsFunc(done, func(e *event.Event) bool { return e.At == since || finished(e) == since }) {
 		since++
@@ -129,7 +130,7 @@ func (q *inquiry) kill(k, final int, lost *report.Evidence) report.Evidence {
 		if q.isChatter(e) { // a later heartbeat only moves the next election
 			return false
 		}
-		return finished(e) >= since && (lost == nil || e.Kind == event.Sync)
+		return outlasts(e) && finished(e) >= since && (lost == nil || e.Kind == event.Sync)
 	})
 	var actor *event.Event
 	if lost != nil {

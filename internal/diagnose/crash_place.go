@@ -1,8 +1,10 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/text"
@@ -81,4 +83,29 @@ func (q *inquiry) addLastWords(v *report.Evidence, exit *event.Event) {
 		v.Details = append(v.Details, fmt.Sprintf("%s earlier, it had logged: %s", text.Span(exit.At-e.At), text.Shorten(errlog.Message(e.Text), 120)))
 		v.Events = append(v.Events, e)
 	}
+}
+
+// addUploads adds the objects that a host stored just before and after it lost its disk. They show where it
+// has resumed.
+func (q *inquiry) addUploads(v *report.Evidence, exit *event.Event) {
+	const most = 3
+	stored := filter(q.past, func(e *event.Event) bool { return e.Role == event.Stored && e.Request != nil && e.To == exit.Host })
+	if !exit.LostDisk || len(stored) == 0 {
+		return
+	}
+	before := filter(stored, func(e *event.Event) bool { return e.Request.At <= exit.At })
+	after := stored[len(before):]
+	describe := func(when string, responses []*event.Event) {
+		var names []string
+		for _, e := range responses {
+			names = append(names, name(e.Request))
+			v.Events = append(v.Events, e.Request)
+		}
+		v.Details = append(v.Details, when+": "+cmp.Or(strings.Join(names, ", "), "none"))
+	}
+	others := v.Details
+	v.Details = nil
+	describe("its last successful uploads before that", last(before, most))
+	describe("its first ones afterwards", after[:min(most, len(after))])
+	v.Details = append(v.Details, others...)
 }

@@ -256,6 +256,9 @@ func (q *inquiry) fault(f *event.Event) report.Evidence {
 	if f.Kind == event.Fault && (f.End == 0 || f.End > q.failure.At) { // its text has the planned duration
 		v.Clause += " (not yet over at the failure)"
 	}
+	if isCustomFault(f) {
+		return v
+	}
 	if f.Class == sched.ClassPause && len(f.Hosts) == 1 {
 		if held := q.holdDuring(f.Hosts[0], f.At); held != nil { // that line is its place
 			v.Clause += inStack(held.Stack)

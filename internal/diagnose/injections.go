@@ -123,6 +123,10 @@ func (q *inquiry) explainInjections() {
 		}
 		if in.Exit != nil {
 			q.addLastWords(&v, in.Exit)
+			q.addUploads(&v, in.Exit)
+		}
+		if in.Fault != nil && in.Fault.Zone != "" {
+			v.Clause += ", in an outage of zone " + in.Fault.Zone
 		}
 		found := v.Proof == report.Required
 		step := q.needOf(in.Fault)

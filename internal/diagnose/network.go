@@ -23,7 +23,7 @@ func name(e *event.Event) string {
 	case e.Request != nil && e.Request.Text != "":
 		return "the response to " + name(e.Request)
 	case e.Text != "":
-		return `"` + text.Shorten(e.Text, 60) + `"`
+		return `"` + e.Shorten(e.Text, 60) + `"`
 	case e.Kind == event.Message:
 		return fmt.Sprintf("a %d-byte message", e.Size)
 	case e.Size == 0 && e.Flags != "":
@@ -208,7 +208,7 @@ func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
 			return
 		}
 	}
-	again, label, outcome := q.repetition(request), text.Shorten(request.Label(), 60), ""
+	again, label, outcome := q.repetition(request), request.Shorten(request.Label(), 60), ""
 	switch {
 	case request.Fate != event.Delivered || q.run.Truncated || !request.IsRequest && again == nil:
 		return

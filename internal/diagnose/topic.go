@@ -38,7 +38,7 @@ const (
 	provenLoss     strength = iota + 1 // it says more than the power loss that caused it
 	provenQuirk                        // the failure needs it under other schedules too
 	provenStall                        // the longest stall of a run without faults, or the stall of a fault
-	provenError                        // of a disk; a later restart only exposes its damage
+	provenError                        // of a disk, or a custom fault; a later restart only exposes its damage
 	provenEffect                       // a fault, with the operation that it broke
 	provenDraw                         // a map's order or a random number, in a run that needs no random fault
 	concurrency                        // of the few operations that a run without faults needs
@@ -180,6 +180,9 @@ func strengthOf(v *report.Evidence) strength {
 	s := topicOf(v).observed
 	if isDecisive(v) {
 		s = cmp.Or(topicOf(v).required, s)
+	}
+	if e := firstOf(v.Events); e != nil && isDecisive(v) && (e.LostDisk || isCustomFault(e)) {
+		return provenError
 	}
 	if v.Vague {
 		return s.vague

@@ -141,3 +141,11 @@ func (e *Event) String() string {
 	}
 	return fmt.Sprintf("%s  %s  %s", text.Seconds(e.At), e.Who(), e.What())
 }
+
+// Shorten cuts a text about e to a width. It keeps the key of an object, since those differ at their ends.
+func (e *Event) Shorten(s string, width int) string {
+	if e.Role == ObjectRequest || e.Role == Upload {
+		return s
+	}
+	return text.Shorten(s, width)
+}

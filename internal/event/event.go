@@ -153,6 +153,9 @@ type Event struct {
 
 	Stack []Frame `json:"-"` // that Line is from, except for packets; shared
 
+	LostDisk bool   `json:"-"` // Exit
+	Zone     string `json:"-"` // Fault: the zone whose hosts it kills
+
 	Diverts bool `json:"-"` // Fault, Script: it drops, delays or duplicates one datagram
 
 	Disruption *Disruption `json:"-"` // Fault, Script; or nil
@@ -180,9 +183,12 @@ type Role uint8
 
 // The roles.
 const (
-	Command      Role = iota + 1 // an SQL statement or a Redis command to execute
-	Rejection                    // an error response of an SQL server
-	Cancellation                 // a request to cancel an SQL statement
+	Command       Role = iota + 1 // an SQL statement or a Redis command to execute
+	Rejection                     // an error response of an SQL server
+	Cancellation                  // a request to cancel an SQL statement
+	ObjectRequest                 // to S3, unless it is an Upload
+	Upload                        // a request to store an object in S3
+	Stored                        // its successful response
 )
 
 // A StallSite says where a goroutine was stalled.

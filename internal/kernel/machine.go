@@ -159,6 +159,15 @@ func (m *Machine) PowerLoss(s *sched.Stream) {
 	hooks.PowerLosses = append(hooks.PowerLosses, hook.PowerLoss{Host: m.Name(), At: m.k.w.Elapsed()})
 }
 
+// LoseDisk is a power loss after which the disk has only the files that the test has given it.
+func (m *Machine) LoseDisk() {
+	m.stack.PowerOff()
+	m.fs.PowerOff()
+	m.Down()
+	hook.Of(m.fs).Replace(m.fs)
+	m.powerLosses++
+}
+
 // bootID returns a UUID that changes at each power loss, by which programs know that there was one.
 func (m *Machine) bootID() string {
 	ids := sched.NewStream(m.k.w.Seed(), "boot_id", m.Name())

@@ -266,7 +266,7 @@ func (d *Diagnosis) rows(n int) (rows []string) {
 		if e.Kind == event.Check {
 			return "fails: " + text.Shorten(text.FirstLine(strings.TrimPrefix(e.Text, e.Line+": ")), 54)
 		}
-		return strings.TrimSuffix(text.Shorten(text.FirstLine(e.Caption()), 64)+": "+e.Outcome(), ": ")
+		return strings.TrimSuffix(e.Shorten(text.FirstLine(e.Caption()), 64)+": "+e.Outcome(), ": ")
 	}
 	type row struct {
 		*event.Event

@@ -22,7 +22,7 @@ func (a anchoring) steps() (list []point.Step, exact int) {
 	if a.Stall > 0 || a.Site != nil && a.Site.Op == point.Run {
 		return a.stalledSteps()
 	}
-	anywhere := func(v *track.Visit) bool { return v.Op != point.Run }
+	anywhere := func(v *track.Visit) bool { return v.Op&point.All != 0 }
 	involved := func(v *track.Visit) bool {
 		hasEnd := func(l [2]string) bool { return l[0] == v.Host || l[1] == v.Host }
 		affected := len(a.Hosts)+len(a.Links) == 0 || slices.Contains(a.Hosts, v.Host) || slices.ContainsFunc(a.Links, hasEnd)
@@ -31,7 +31,12 @@ func (a anchoring) steps() (list []point.Step, exact int) {
 	if a.Connection != nil {
 		involved = func(v *track.Visit) bool { return v.Connection == a.Connection }
 	}
-	aimed := func(v *track.Visit) bool { return v.Site == a.Site && (!a.Kind.OnCall() || !v.After) }
+	aimed := func(v *track.Visit) bool {
+		if v.Op == point.Ask && v.About != a.Origin {
+			return false
+		}
+		return v.Site == a.Site && (!a.Kind.OnCall() || !v.After)
+	}
 	sends := func(v *track.Visit) bool { return involved(v) && v.Op == point.Send }
 	add := func(i int, delayed bool) {
 		if i < 0 {

@@ -209,7 +209,7 @@ func (m *sampler) cues(acts []*track.Act) (cues []point.Cue) {
 		cue := point.Cue{Step: point.Step{Action: a.Action}, Delay: a.At - previous.At, Fresh: len(cues) == 0}
 		steps, exact := anchoring{a, m.visits, previous.Visits}.steps()
 		needsPlace := a.Connection != nil || a.Kind.OnCall() || a.Stall > 0
-		mayBeAimed := a.Site != nil || a.Kind.Kills()
+		mayBeAimed := a.Site != nil || a.Kind.Kills() || a.Kind == point.LoseDisk
 		if len(steps) == 0 && needsPlace {
 			continue
 		}

@@ -166,10 +166,10 @@ func (w *writer) with(i int, s point.Step) []draft {
 	return list
 }
 
-// weakenSteps tries a crash in place of each power loss.
+// weakenSteps tries a crash in place of each power loss or lost disk.
 func (w *writer) weakenSteps() {
 	for i := range w.drafts {
-		if w.drafts[i].Kind != point.PowerLoss {
+		if kind := w.drafts[i].Kind; kind != point.PowerLoss && kind != point.LoseDisk {
 			continue
 		}
 		list := slices.Clone(w.drafts)
@@ -204,10 +204,21 @@ func (w *writer) simplifySteps() {
 				break
 			}
 		}
+		w.advance(i)
 		if s := w.drafts[i].Step; s.Kind == point.Duplicate && s.For > 0 {
 			s.For = 0
 			w.try(w.with(i, s))
 		}
+	}
+}
+
+// advance tries an early visit for a step that needs some state, and so cannot have the first. After an
+// edit, the run may end before a late one.
+func (w *writer) advance(i int) {
+	const early = 4
+	if s := w.drafts[i].Step; s.Nth > 2*early {
+		s.Nth = early
+		w.try(w.with(i, s))
 	}
 }
 

@@ -26,6 +26,9 @@ type Server struct {
 	BeforeBoot func()
 	Reason     func(output []string) string // picks the line that explains an exit
 	EndSession func(Session) bool
+
+	Managed bool                          // it stands for a service that never goes down
+	Explain func(failure string) []string // returns notes for the report of the first failure
 }
 
 // A Session is a connection that a server has accepted.

@@ -38,7 +38,27 @@ type Node interface {
 
 	// Tidy reports whether the run has trial.Mode.Tidy.
 	Tidy() bool
+
+	// Healing reports whether a function of a dst.Fault is running.
+	Healing() bool
+
+	Zone() string // or ""; it may also be called in kernel context
+	GuardDisk(DiskGuard)
 }
+
+// A DiskGuard supervises the loss of a host's disk. Its methods are called in kernel context.
+type DiskGuard interface {
+	MayLose() bool // Chaos may take the disk now
+	Lost() Return
+}
+
+// A Return says how a host that has lost its disk comes back.
+type Return uint8
+
+const (
+	Reboot Return = iota
+	Retire        // without its main
+)
 
 // An Exit is the end of a process.
 type Exit struct {

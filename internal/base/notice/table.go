@@ -116,7 +116,7 @@ var (
 	ProfileRuledOut = define("profile-ruled-out", Doubt,
 		"Chaos used the profile %q, since %q needs %s; only what a seed does during Chaos counts")
 	Starved = define("starved", Routine,
-		"these took effect in few of the seeds that could have them:%s\nFor a fault, keep the workload running until Chaos ends, raise MaxFaults if it is set, or narrow Kinds. For an operation, check its errors and its weight.")
+		"these took effect in few of the seeds that could have them:%s\nFor a fault, keep the workload running until Chaos ends, raise MaxFaults if it is set, or narrow Kinds. Those of zones must fit Down, and a custom one may need a host that calls FaultApplies. For an operation, check its errors and its weight.")
 	NoRaceSeeds = define("no-race-seeds", Doubt,
 		"-dst.race had no effect: the race build runs in workers, after the default seeds, and needs over ten more; allow more seeds and time, or use -race")
 	DiskNeverFull = define("disk-never-full", Doubt,
@@ -159,6 +159,8 @@ var (
 		"a lease that its owner had abandoned lasted far beyond LeaseCalls.TTL")
 	WorkloadUndecided = define("workload-undecided", Doubt,
 		"a workload could not tell whether its history is right")
+	S3Unsupported = define("s3-unsupported", Doubt,
+		"%s does not implement a feature of S3, and responded with status 501")
 	NoSnapshotReads = define("no-snapshot-reads", Doubt,
 		"lists of earlier revisions fail, so snapshot reads are not checked"+byDesign)
 	ListLacksHistory = define("list-lacks-history", Doubt,
@@ -175,6 +177,8 @@ var (
 		"a known failure: %s")
 	AvoidedFaults = define("avoided-faults", Routine,
 		"the seeds left out these faults: %s")
+	AvoidsNothing = define("avoids-nothing", Doubt,
+		"a fault to avoid is unknown: %v")
 	KnownInInput = define("known-in-input", Routine,
 		"%s had a known failure: %s")
 	KnownEndsInput = define("known-ends-input", Routine,

@@ -5,6 +5,9 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/dstkit/dst/internal/base/s3op"
+	"github.com/dstkit/dst/internal/event"
 )
 
 const (
@@ -38,8 +41,18 @@ func (c conversation) http1() bool {
 			return known
 		}
 		h.length = max(h.length, 0)
+		var s3 s3op.Request
+		if c.s3 != "" {
+			s3 = parseS3(c.s3, c.client.rest()[:h.size])
+			h.text = s3.String()
+		}
 		request := takeHTTP(c.client, h, nil)
 		request.awaits = true
+		if s3.Op.Stores() {
+			request.role = event.Upload
+		} else if c.s3 != "" {
+			request.role = event.ObjectRequest
+		}
 		if switched := takeHTTPResponse(c.server, h.word, request); switched {
 			c.client.takeWrites(true)
 			c.server.takeWrites(true)
@@ -62,7 +75,10 @@ func takeHTTPResponse(s *stream, method string, request *unit) (switched bool) {
 		if interim || switched || method == "HEAD" || h.word == "204" || h.word == "304" {
 			h.length, h.chunked = 0, false
 		}
-		takeHTTP(s, h, request)
+		response := takeHTTP(s, h, request)
+		if request != nil && request.role == event.Upload && h.word == "200" {
+			response.role = event.Stored
+		}
 		if switched || !interim {
 			return switched
 		}

@@ -114,6 +114,8 @@ type dialog struct {
 	size   int     // of the current write
 	labels []Label // of the current write
 
+	s3 string // see Namer.S3
+
 	keepSQL  bool
 	executed []Statement // by the current write
 	atStart  bool        // the current write starts with a message, and the server has responded to all others

@@ -137,7 +137,9 @@ func (h *http1Dialect) header(d *dialog, from sender, b, start []byte, size int)
 			chunked = true
 		}
 	}
-	if from == client {
+	if from == client && d.s3 != "" {
+		d.request(parseS3(d.s3, b[:size]).String(), false, true)
+	} else if from == client {
 		d.request(d.intern(appendRequest(d.scratch[:0], httpMethod(start), word)), false, true)
 	} else {
 		request := ""
@@ -154,7 +156,7 @@ func (h *http1Dialect) header(d *dialog, from sender, b, start []byte, size int)
 				d.waiting[0].response.Continued = false
 			}
 			return size
-		case status == "204", status == "304", strings.HasPrefix(request, "HEAD "):
+		case status == "204", status == "304", strings.HasPrefix(request, "HEAD "), strings.HasPrefix(request, "Head"):
 			return size
 		case request == "": // it may have been HEAD, so the size of the body is unknown
 			d.sides[server].lost = true

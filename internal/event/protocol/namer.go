@@ -15,6 +15,7 @@ type Label struct {
 type Namer struct {
 	Describe   func([]byte) string // see simnet.Network.Describe; may be nil
 	Plaintexts *Plaintexts         // if nil, the content of TLS records is unknown
+	S3         string              // the name of the server, if it is one of package sims3
 	KeepSQL    bool                // statements have their text
 
 	// These fields are what Keep leaves for the first call of Name.
@@ -106,6 +107,7 @@ func (n *Namer) Name(fromClient bool, size int, data point.Payload) []Label {
 	}
 	d, from, b := n.live, senderOf(fromClient), data.Peek(maxPeek)
 	d.plaintexts, d.keepSQL = n.Plaintexts, n.KeepSQL
+	d.s3 = n.S3
 	d.write(from, outgoing{size, b})
 	if n.Describe != nil && len(b) > 0 {
 		if text := appendDescription(d.scratch[:0], n.Describe(b)); len(text) > 0 {

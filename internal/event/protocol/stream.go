@@ -135,6 +135,7 @@ func prefix(b []byte, n int) []byte { return b[:min(n, len(b))] }
 type conversation struct {
 	client, server *stream
 	plaintexts     map[recordID]plaintext
+	s3             string // see Namer.S3
 }
 
 // decode consumes the rest of both streams. Each decoder reports whether it recognized its

@@ -121,7 +121,7 @@ func (t *Tap) Messages() []Message {
 	room := maxUnits
 	for _, client := range t.clients {
 		client.room, client.peer.room = &room, &room
-		conversation{&client.stream, &client.peer.stream, t.plaintexts}.decode()
+		t.conversationOf(client).decode()
 		for _, e := range [...]*endpoint{client, client.peer} {
 			slices.SortStableFunc(e.segments, func(a, b segment) int { return a.start - b.start })
 			for _, u := range e.units {
@@ -146,6 +146,14 @@ func (t *Tap) Messages() []Message {
 		messages[i], index[s.unit] = m, i
 	}
 	return messages
+}
+
+func (t *Tap) conversationOf(client *endpoint) conversation {
+	c := conversation{client: &client.stream, server: &client.peer.stream, plaintexts: t.plaintexts}
+	if slices.Contains(hook.Of(t.network).S3, client.peer.host) {
+		c.s3 = client.peer.host
+	}
+	return c
 }
 
 // message adds to a decoded unit what the network did with its bytes.

@@ -45,7 +45,7 @@ func (c conversation) tlsAround(decode func(conversation)) bool {
 		return false
 	}
 	client, server := c.takeRecords(c.client), c.takeRecords(c.server)
-	decode(conversation{&client.stream, &server.stream, c.plaintexts})
+	decode(conversation{&client.stream, &server.stream, c.plaintexts, c.s3})
 	if server.partial {
 		client.awaitNothing()
 	}

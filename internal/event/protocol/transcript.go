@@ -20,7 +20,7 @@ func (t *Tap) Transcripts() (list []Transcript) {
 			continue
 		}
 		e.room, e.peer.room = new(maxUnits), new(maxUnits)
-		c := conversation{&e.stream, &e.peer.stream, t.plaintexts}
+		c := t.conversationOf(e)
 		c.tlsAround(func(inner conversation) { c = inner })
 		script := Transcript{Client: e.local, Server: e.remote, Sent: c.client.data, Received: c.server.data}
 		for _, w := range c.client.writes {

@@ -118,7 +118,7 @@ type Change struct {
 	By       time.Duration
 
 	Stall     track.StallChange
-	KeepPower bool // each power loss is a mere crash
+	KeepPower bool // each power loss or lost disk is a mere crash
 
 	Shift time.Duration // moves the start time of a run that has a [WallClock]
 }

@@ -89,7 +89,7 @@ func mayFail(e *Engine, h Host, v *track.Visit) bool {
 
 func needsSpace(e *Engine, h Host, v *track.Visit) bool { return e.IsTarget(h) && !v.Call.Fits }
 
-// breakable reports whether the visit is on a connection of a target that may be broken.
+// breakable reports whether the visit is on a connection that may be broken.
 func breakable(e *Engine, h Host, v *track.Visit) bool {
 	c := v.Connection
 	if c == nil || c.Server == simnet.NameServer { // it is no host, and has a kind of its own
@@ -98,7 +98,7 @@ func breakable(e *Engine, h Host, v *track.Visit) bool {
 	if e.spares(c.Client) || e.spares(c.Server) {
 		return false
 	}
-	return e.IsTarget(h) || e.IsTarget(e.host(v.Peer))
+	return e.isExposed(h) || e.isExposed(e.host(v.Peer))
 }
 
 func isReply(e *Engine, h Host, v *track.Visit) bool {
@@ -109,11 +109,11 @@ func inSession(e *Engine, h Host, v *track.Visit) bool {
 	return v.Role == point.Request && breakable(e, h, v) && e.host(v.Connection.Server).EndsSessions()
 }
 
-// separable reports whether the visit is of a request between a target and a network-only host.
+// separable reports whether the visit is of a request between an exposed host and a network-only one.
 func separable(e *Engine, h Host, v *track.Visit) bool {
 	peer, others := e.host(v.Peer), e.networkOnly()
-	return v.Role == point.Request && peer != nil &&
-		(e.IsTarget(h) && slices.Contains(others, peer) || e.IsTarget(peer) && slices.Contains(others, h))
+	return v.Role == point.Request && e.mayCut(h) && e.mayCut(peer) &&
+		(e.isExposed(h) && slices.Contains(others, peer) || e.isExposed(peer) && slices.Contains(others, h))
 }
 
 // outlast returns a long outage for a third of the faults on a server, and otherwise duration.
@@ -181,7 +181,10 @@ func (f *fault) aimAt(v *track.Visit, verdict *point.Verdict, later time.Duratio
 	e, effect := f.e, f.begin
 	f.site, f.plan = v.Site, f.Text+pick(v.After, ", after ", ", before ")+v.Site.String()
 	switch {
+	case v.Op == point.Ask:
+		f.plan = f.Text // it has the point
 	case effect == nil || f.resource != process || verdict == nil:
+	case f.kind.custom != nil: // see fault.injectCustom
 	case f.action.Kind.Interrupts() && (v.Op == point.Run || f.action.Stall > 0):
 		f.stallAt(v, verdict)
 	case later > 0:

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simfs"
@@ -26,6 +27,9 @@ type Config struct {
 	Kinds           Kinds
 	MaxFaults       int
 	SQLErrors       []point.SQLError
+	LostDisks       bool
+	CountZones      bool
+	Custom          custom.Faults
 
 	KeepsDamage bool        // a check looks for damage that a restart would erase
 	Mode        trial.Mode  // of the run
@@ -49,6 +53,15 @@ func (e *Engine) configure() (err error) {
 		}
 		c.Kinds |= 1 << pick(sqlError == point.Timeout, sqlTimeoutsBit, sqlDeadlocksBit)
 	}
+	if c.LostDisks {
+		c.Kinds |= 1 << lostDisksBit
+	}
+	e.selected = c.Kinds.rows()
+	for _, fault := range c.Custom {
+		k := customKind(fault)
+		c.Kinds |= 1 << k.bit
+		e.selected = append(e.selected, k)
+	}
 	if e.named, err = e.resolve("Hosts", c.Hosts); err != nil {
 		return err
 	}
@@ -58,15 +71,23 @@ func (e *Engine) configure() (err error) {
 	if e.clients, err = e.resolve("Clients", c.Clients); err != nil {
 		return err
 	}
-	switch n := len(e.targets()); {
+	if err := e.admitManaged(); err != nil {
+		return err
+	}
+	units := pick(c.CountZones, "zones", "hosts")
+	switch n := len(e.units(e.targets())); {
 	case n == 0 && len(c.Clients) > 0:
 		return errors.New("no host outside Clients and NetworkOnly has a main; declare the server first, or list it in Hosts")
 	case n == 0 && len(c.NetworkOnly) > 0:
 		return errors.New("no host outside NetworkOnly has a main; list a target in Hosts, and set Down to -1 if no host may go down")
 	case n == 0:
 		return errors.New("no host has a main; declare hosts with w.Host(name, main) first, or list the targets in Hosts")
+	case c.CountZones && !hasZones(e):
+		return errors.New("CountZones is set, but no target is in a zone; call Host.Zone first")
+	case c.LostDisks && c.Down < 0:
+		return errors.New("with LostDisks, hosts go down, but a negative Down allows none")
 	case c.Down > n:
-		return fmt.Errorf("the limit Down is %d, but there are %d hosts; it is how many may be down at the same time", c.Down, n)
+		return fmt.Errorf("the limit Down is %d, but there are %d %s; it is how many may be down at the same time", c.Down, n, units)
 	case c.Until < 0:
 		return fmt.Errorf("the duration Until is %v; it counts from the call and must not be negative", c.Until)
 	case c.MaxFaults < 0:
@@ -74,7 +95,7 @@ func (e *Engine) configure() (err error) {
 	case c.Degraded && c.Down < 0:
 		return errors.New("with Degraded, Down hosts stay broken, but a negative Down allows none")
 	case c.Degraded && 2*e.maxDown(n) >= n:
-		return fmt.Errorf("with Degraded, %d of %d hosts stay broken, which leaves no majority; Down must be at most %d", e.maxDown(n), n, (n-1)/2)
+		return fmt.Errorf("with Degraded, %d of %d %s stay broken, which leaves no majority; Down must be at most %d", e.maxDown(n), n, units, (n-1)/2)
 	case len(e.possible()) == 0 && !e.stalls():
 		return fmt.Errorf("no selected kind (%v) is possible with Down %d of %d hosts; raise Down or select other Kinds", c.Kinds, c.Down, n)
 	}
@@ -83,7 +104,7 @@ func (e *Engine) configure() (err error) {
 
 // possible returns the selected kinds that can be drawn and whose preconditions hold.
 func (e *Engine) possible() []*kind {
-	return slices.DeleteFunc(e.config.Kinds.rows(), func(k *kind) bool {
+	return slices.DeleteFunc(e.rows(), func(k *kind) bool {
 		drawable := k.draw != nil || k.aim != nil
 		return !drawable || !e.has(k.since) || k.needs != nil && !k.needs(e)
 	})

@@ -59,7 +59,7 @@ func (e *Engine) offerCue(v *track.Visit) {
 	s := c.cues[0].Step
 	left := time.Duration(c.due - e.sim.Now())
 	switch {
-	case s.Op == 0 && v.Op != point.Run:
+	case s.Op == 0 && v.Op&point.All != 0:
 		s.Place = v.Place()
 		s.Nth = 1
 		s.Later = max(left, 0)

@@ -55,14 +55,6 @@ func (f *fault) damage(a point.Action) {
 	f.end = func() { f.e.boot(h) }
 }
 
-// mayDamage reports whether h may get lasting damage. Other hosts have to repair that, so it is limited
-// to a minority even if more may go down.
-func (e *Engine) mayDamage(h Host) bool {
-	n := len(e.targets())
-	most := max(1, min(e.maxDown(n), (n-1)/2))
-	return !e.has(lastingDamage) || e.isDamaged(h) || len(e.damaged) < most
-}
-
 // damagedFirst moves the hosts with lasting damage to the front. They may stay down anyway, so
 // breaking others in their place could exceed the limit Down.
 func (e *Engine) damagedFirst(hosts []Host) []Host {

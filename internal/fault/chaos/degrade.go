@@ -3,6 +3,7 @@ package chaos
 import (
 	"slices"
 
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -15,10 +16,10 @@ type breakage struct {
 }
 
 var breakages = [...]breakage{
-	{" stays without power", "power losses", " lost power", powerLossesBit, sched.ClassKill, func(f *fault, h Host) { f.takeDown(h, true) }},
+	{" stays without power", "power losses", " lost power", powerLossesBit, sched.ClassKill, func(f *fault, h Host) { f.takeDown(h, point.PowerLoss) }},
 	cutOff,
 	{" stays paused", "pauses", " was paused", pausesBit, sched.ClassPause, func(_ *fault, h Host) { h.Pause() }},
-	{" stays down", "crashes", " crashed", crashesBit, sched.ClassKill, func(f *fault, h Host) { f.takeDown(h, false) }},
+	{" stays down", "crashes", " crashed", crashesBit, sched.ClassKill, func(f *fault, h Host) { f.takeDown(h, point.Crash) }},
 }
 
 var cutOff = breakage{
@@ -41,11 +42,11 @@ func (e *Engine) breakages() []breakage {
 // unready returns the targets that will count as down just after the world has healed.
 func (e *Engine) unready() []Host {
 	if e.config.Ready == nil || !e.has(strictDegrading) {
-		return nil
+		return slices.Clone(e.emptied)
 	}
 	return slices.DeleteFunc(slices.Clone(e.targets()), func(h Host) bool {
 		_, stopping := e.stopping[h]
-		return h.Running() && !stopping && !e.recovering[h]
+		return h.Running() && !stopping && !e.recovering[h] && !slices.Contains(e.emptied, h)
 	})
 }
 
@@ -57,7 +58,8 @@ func (e *Engine) degrade(unready []Host) {
 	rank := func(h Host) int { return pick(slices.Contains(unready, h), 0, 1) }
 	slices.SortStableFunc(e.damagedFirst(hosts), func(a, b Host) int { return rank(a) - rank(b) })
 	modes := e.breakages()
-	for i, h := range hosts[:min(e.maxDown(len(hosts)), len(hosts))] {
+	units := e.units(hosts)
+	for i, h := range slices.Concat(units[:min(e.maxDown(len(units)), len(units))]...) {
 		name, f := h.String(), &fault{e: e, index: uint64(i)}
 		mode := modes[d.N(len(modes))]
 		f.key = sched.Thing(name + mode.key)

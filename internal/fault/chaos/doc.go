@@ -12,7 +12,7 @@
 // To add a kind, write a draw function such as [pause] or an [aim], and add a row to the table of
 // kinds. All bits of dst.Kinds are in use, so the row shares that of a similar kind, or has a higher
 // bit that a field of [Config] selects. Its effects must call [fault.acted], or else a failure that
-// needs them cannot be saved as a scenario.
+// needs them cannot be saved as a scenario. A test's own faults become rows in [customKind].
 //
 // Everything runs in kernel context, except [Engine.Run], [Engine.Wait] and [Engine.Stop].
 package chaos

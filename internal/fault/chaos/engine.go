@@ -24,7 +24,7 @@ type Engine struct {
 	namedNetworkOnly []Host  // config.NetworkOnly, resolved
 	clients          []Host  // config.Clients, resolved
 	nth              int     // among the world's engines, from 1
-	selected         []*kind // the rows of config.Kinds; a draw that used the table would be a cycle
+	selected         []*kind // the rows of config.Kinds and Custom; a draw that used the table would be a cycle
 	allowed          []*kind // the possible ones, before the profile has given up any
 	profile          profile
 	had              string // the name of the profile, once its main kinds have taken effect; until then mixed
@@ -48,6 +48,7 @@ type Engine struct {
 	stopping   map[Host]func() // after SIGTERM: what to do once the process has ended
 	broken     []string        // by degrade
 	damaged    []Host          // whose disks have rotted, also under earlier engines
+	emptied    []Host          // that have lost their disks, and are not yet known to be ready; likewise
 
 	sites      []site // by index
 	activities map[Host]*activity
@@ -71,6 +72,7 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 		e.nth, e.number, e.active = previous.nth+1, previous.number, previous.active
 		e.stopping = previous.stopping
 		e.damaged = previous.damaged
+		e.emptied = previous.emptied
 	}
 	if c.repeats != nil { // its draws depend on this number
 		e.nth = c.repeats.of.nth
@@ -87,7 +89,6 @@ func New(w World, sim *sched.World, net *simnet.Network, points *track.Tracker, 
 		e.casting.index = len(s.Steps)
 		e.awaitCue()
 	}
-	e.selected = e.config.Kinds.rows()
 	e.rounds = roundState{earlier: w.Starved(), end: e.start}
 	for _, h := range w.Hosts() { // the profile depends on whether the seed has stalls
 		e.UpdateStalls(h)
@@ -160,11 +161,16 @@ func (e *Engine) sleep(until int64) bool {
 // pollReady calls the test's Ready function, which must run outside kernel context.
 func (e *Engine) pollReady() {
 	sched.Enter()
-	pending := len(e.recovering) > 0
+	refilling := e.refilling()
+	pending := e.config.Ready != nil && len(e.recovering)+len(refilling) > 0
+	begun := len(e.begun)
 	sched.Leave()
 	if pending && e.config.Ready() == nil {
 		sched.Enter()
 		clear(e.recovering)
+		if len(e.begun) == begun { // otherwise a disk may have been lost again
+			e.emptied = slices.DeleteFunc(e.emptied, func(h Host) bool { return slices.Contains(refilling, h) })
+		}
 		sched.Leave()
 	}
 }

@@ -30,6 +30,7 @@ type fault struct {
 	links      []link // cut at some time during the fault
 	excuses    bool   // the claimed hosts may exit with an error
 	rots       bool   // its damage to their disks outlasts it
+	empties    bool   // the claimed host loses its disk
 	begin, end func() // end is optional
 
 	site       *track.Site        // that it is aimed at, or nil
@@ -90,7 +91,7 @@ func (e *Engine) inject(index uint64, remaining time.Duration) {
 	if len(f.order) == 0 || e.leftToTargets(f) {
 		return
 	}
-	if k.class == sched.ClassNetwork {
+	if k.class == sched.ClassNetwork && !k.zonal {
 		f.involveNetworkOnly()
 	}
 	k.draw(f, d)
@@ -128,6 +129,9 @@ func (e *Engine) begin(f *fault) {
 	e.active, e.begun = append(e.active, f), append(e.begun, f)
 	if f.rots && !slices.Contains(e.damaged, f.claimed[0]) {
 		e.damaged = append(e.damaged, f.claimed[0])
+	}
+	if f.empties {
+		e.emptied = append(e.emptied, f.claimed[0])
 	}
 	e.act(f.begin)
 	if f.duration > 0 {

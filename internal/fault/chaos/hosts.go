@@ -22,6 +22,28 @@ func (e *Engine) resolve(field string, wanted []string) (found []Host, err error
 	return found, nil
 }
 
+// admitManaged keeps managed services from going down. They are targets only if Clients has no other
+// server.
+func (e *Engine) admitManaged() error {
+	if i := slices.IndexFunc(e.named, Host.Managed); i >= 0 {
+		return fmt.Errorf("host %q is a managed service, which never goes down; remove it from Hosts", e.named[i])
+	}
+	if len(e.targets()) == 0 && len(e.clients) > 0 {
+		e.named = slices.DeleteFunc(e.world.Hosts(), func(h Host) bool { return !h.Managed() })
+		e.namedNetworkOnly = slices.DeleteFunc(e.namedNetworkOnly, Host.Managed)
+		e.config.Down = -1
+	}
+	return nil
+}
+
+// isExposed reports whether all connections of h, which may be nil, get faults, whatever their other end.
+func (e *Engine) isExposed(h Host) bool {
+	if h == nil {
+		return false
+	}
+	return e.IsTarget(h) || h.Managed() || e.has(exposedClients) && slices.Contains(e.clients, h)
+}
+
 // targets returns the hosts that all kinds of faults apply to.
 func (e *Engine) targets() []Host {
 	if e.named != nil {
@@ -35,7 +57,7 @@ func (e *Engine) IsTarget(h Host) bool {
 	if e.named != nil {
 		return slices.Contains(e.named, h)
 	}
-	return h != nil && h.HasMain() && !slices.Contains(e.namedNetworkOnly, h) && !slices.Contains(e.clients, h)
+	return h != nil && h.HasMain() && !h.Managed() && !slices.Contains(e.namedNetworkOnly, h) && !slices.Contains(e.clients, h)
 }
 
 // networkOnly returns the hosts that may be partitioned from the targets, but never go down. Hosts

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 )
@@ -21,6 +22,9 @@ type kind struct {
 	optIn      bool               // not in the default set
 	variant    bool               // of an earlier kind with the same bit, so a set does not list it
 	follows    bool               // a variant that is also in each mix that has that kind
+	counted    bool               // a sweep counts its effects apart from those of the other kinds with its bit
+	zonal      bool               // it hits whole zones
+	custom     *custom.Fault      // of the test, or nil
 	since      generation         // the first that has it, or 0
 	sequence   func(*sequence)    // adds its faults, for drawSequence
 	odds       float64            // of a kind at lines: its chance in a run that has such faults
@@ -46,6 +50,9 @@ const (
 
 	sqlTimeoutsBit  = 32
 	sqlDeadlocksBit = 33
+	lostDisksBit    = 34
+	injectedBit     = 35 // of all custom kinds with functions
+	askedBit        = 36 // of the other custom kinds
 
 	crashes, powerLosses Kinds = 1 << crashesBit, 1 << powerLossesBit
 
@@ -109,6 +116,9 @@ var kinds = [...]kind{
 	{bit: partitionsBit, name: "lone wakeups", class: sched.ClassPause, weight: 2, draw: drawSequence, sequence: wakeAlone, needs: mayWakeAlone, affects: cuttable, variant: true, since: sequences},
 	{bit: 22, name: "damaged files", class: sched.ClassKill, weight: 64, draw: damageFile, needs: oneMayFail, optIn: true, variant: true, since: lastingDamage},
 	{bit: pausesBit, name: "slow starts", class: sched.ClassPause, odds: 1, weight: 12, aim: slowStart, affects: code, needs: oneMayFail, variant: true, since: portfolio},
+	{bit: lostDisksBit, name: "lost disks", class: sched.ClassKill, weight: 6, draw: loseDisk, aim: aimedDiskLoss, needs: oneMayFail, optIn: true},
+	{bit: partitionsBit, name: "zone partitions", class: sched.ClassNetwork, weight: 8, draw: partitionZone, needs: mayCutZones, affects: cuttable, variant: true, zonal: true, counted: true},
+	{bit: powerLossesBit, name: "zone power losses", class: sched.ClassKill, weight: 8, diskWeight: 16, draw: killZone, aim: aimZoneKill(), needs: mayKillZones, variant: true, zonal: true, counted: true},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }
@@ -117,7 +127,9 @@ func mayReplicate(e *Engine) bool   { return len(e.targets()) > 2 }
 func hasNAT(e *Engine) bool         { return len(e.net.Gateways()) > 0 }
 func oneMayFail(e *Engine) bool     { return e.config.Down >= 0 }
 func mayLosePower(e *Engine) bool   { return oneMayFail(e) && !e.profile.sparesPower }
-func allMayFail(e *Engine) bool     { return severalTargets(e) && e.config.Down == len(e.targets()) }
+func allMayFail(e *Engine) bool {
+	return severalTargets(e) && e.config.Down == len(e.units(e.targets()))
+}
 
 // Kinds is a set of fault kinds. Its low 32 bits are those of dst.Kinds.
 type Kinds uint64
@@ -162,7 +174,12 @@ func (e *Engine) weightOf(k *kind, used usage) float64 {
 	return max(k.weight, pick(used&diskWrites != 0, k.diskWeight, 0), pick(used&datagrams != 0, k.udpWeight, 0))
 }
 
-// position returns the index of k in the table.
-func (k *kind) position() uint64 { return uint64(slices.Index(allKinds.rows(), k)) } //nolint:gosec // k is in the table
+// position returns the index of k in the table. A custom kind has targets of its own, and needs none.
+func (k *kind) position() uint64 { return uint64(max(0, slices.Index(allKinds.rows(), k))) }
+
+// rows returns the kinds that the run has: those of the configuration that its profile has not given up.
+func (e *Engine) rows() []*kind {
+	return slices.DeleteFunc(slices.Clone(e.selected), func(k *kind) bool { return !k.in(e.config.Kinds) })
+}
 
 func (k *kind) String() string { return k.name }

@@ -32,7 +32,7 @@ func (e *Engine) holds(h Host, r resource) bool {
 	return slices.ContainsFunc(e.active, func(f *fault) bool { return f.holds(h, r) })
 }
 
-// maxDown returns how many of n hosts may be down.
+// maxDown returns how many of n units may be down.
 func (e *Engine) maxDown(n int) int { return max(0, cmp.Or(e.config.Down, max(1, (n-1)/2))) }
 
 // allows reports whether adding f to everything that is already broken stays within the limits.
@@ -59,15 +59,18 @@ func (e *Engine) available(h Host, r resource) bool {
 	return h.Running() && !h.Paused() && !e.holds(h, r) && e.stopping[h] == nil
 }
 
-// downWith returns how many of the n targets would count as down if f began, and some faults ended.
+// downWith returns how many of the n units would count as down if f began, and some faults ended. A host
+// that has lost its disk counts even if it has been retired, until its replacement is ready.
 func (e *Engine) downWith(f *fault, ending []*fault) (down, n int) {
-	hosts := slices.DeleteFunc(slices.Clone(e.targets()), Host.Done)
-	n = len(hosts)
-	up := slices.DeleteFunc(hosts, func(h Host) bool {
+	units := e.units(slices.DeleteFunc(slices.Concat(e.targets(), e.emptied), Host.Done))
+	n = len(units)
+	isDown := func(h Host) bool {
 		released := slices.ContainsFunc(ending, func(other *fault) bool { return other.holds(h, process) })
 		staysDown := !e.available(h, process) && !released
-		return staysDown || e.recovering[h] || f.holds(h, process)
-	})
+		unready := e.recovering[h] || slices.Contains(e.emptied, h)
+		return staysDown || unready || f.holds(h, process)
+	}
+	up := slices.DeleteFunc(units, func(u unit) bool { return slices.ContainsFunc(u, isDown) })
 	down = n - len(up)
 	if !e.config.Split {
 		down += e.isolated(f, ending, up, n)
@@ -75,24 +78,23 @@ func (e *Engine) downWith(f *fault, ending []*fault) (down, n int) {
 	return down, n
 }
 
-// isolated counts the hosts in up that, with f, could not exchange packets with a majority of all
-// n hosts, themselves included. Of two equal halves, one counts.
-func (e *Engine) isolated(f *fault, ending []*fault, up []Host, n int) int {
+// isolated counts the units in up that, with f, could not exchange packets with a majority of all
+// n units, themselves included. Of two equal halves, one counts.
+func (e *Engine) isolated(f *fault, ending []*fault, up []unit, n int) int {
 	cut, healed := map[link]bool{}, map[link]bool{}
 	for _, other := range append(slices.Clip(e.active), f) {
 		for _, l := range other.links {
 			pick(slices.Contains(ending, other), healed, cut)[l] = true
 		}
 	}
-	reaches := func(a, b Host) bool {
-		l := link{a.String(), b.String()}
-		return !cut[l] && (healed[l] || e.net.Reaches(l[0], l[1]))
+	isCut := func(l link) bool {
+		return l[0] != l[1] && (cut[l] || !healed[l] && !e.net.Reaches(l[0], l[1]))
 	}
 	inMinority, inHalf := 0, 0
 	for _, a := range up {
 		reached := 0
 		for _, b := range up {
-			if a == b || reaches(a, b) && reaches(b, a) {
+			if !slices.ContainsFunc(twoWay(a, b), isCut) {
 				reached++
 			}
 		}
@@ -123,6 +125,8 @@ func (f *fault) isDisplaceable() bool {
 	switch {
 	case f.kind == nil || f.latest == nil:
 		return false
+	case f.empties || f.kind.custom != nil:
+		return false
 	case f.resource != process:
 		return len(f.links) > 0 && f.duration < f.e.length(longTimeout) // a longer one is to outlast that
 	case f.latest.Kind == point.Pause:
@@ -146,6 +150,9 @@ func (e *Engine) displace(others []*fault) {
 // avoids reports whether the user has set aside the failures that need f. Disks see to timed errors
 // and to lost data themselves.
 func (e *Engine) avoids(f *fault) bool {
+	if f.kind.custom != nil {
+		return e.config.Avoided.Selects(point.CustomFaults, &point.Name{Subject: f.Kind})
+	}
 	if f.site == nil {
 		return e.config.Avoided.Selects(f.family(), nil)
 	}

@@ -82,7 +82,7 @@ func (e *Engine) selectKinds(candidates []*kind, used usage) selection {
 			if len(main) == 0 || rankOf(k, key) < mainChance {
 				main = append(main, k)
 			}
-		case k.optIn && p.favorsOptIn:
+		case e.favors(k):
 			optIn = append(optIn, k)
 		case len(sides) < p.sides && !k.variant && e.weightOf(k, used) < commonWeight:
 			sides = append(sides, k)

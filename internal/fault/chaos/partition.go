@@ -72,7 +72,7 @@ func (f *fault) cut(links []link, d time.Duration) {
 	f.duration, f.Hosts = d, slices.Compact(slices.Sorted(slices.Values(f.Hosts)))
 	switch near, far := point.Sides(links); len(links) {
 	case 2 * len(near) * len(far):
-		f.describe("%s %s partitioned from %s", text.List(near), pick(len(near) == 1, "was", "were"), text.List(far))
+		f.describe("%s %s partitioned from %s", f.side(near), pick(len(near) == 1, "was", "were"), f.side(far))
 	case len(near) * len(far):
 		f.describe("a one-way partition blocked packets from %s to %s", text.List(near), text.List(far))
 	default:

@@ -120,7 +120,7 @@ var presets = []preset{
 	{
 		name: "few-errors", finds: "bugs that need one failed call, and that further faults would hide",
 		needs: "a target that uses TCP or its disk, and a kind that fails those calls",
-		main:  func(k *kind) bool { return k.in(badDisks) || k.class == sched.ClassConnection }, pure: true, few: true,
+		main:  func(k *kind) bool { return k.in(badDisks|1<<askedBit) || k.class == sched.ClassConnection }, pure: true, few: true,
 	},
 }
 
@@ -143,7 +143,9 @@ func (k *kind) delays() bool {
 	return k.class == sched.ClassClock || k.in(pauses|slowDisks) && !k.variant
 }
 
-func (k *kind) isOutage() bool { return k.in(crashes|powerLosses|restarts|pauses|cuts) && !k.variant }
+func (k *kind) isOutage() bool {
+	return k.zonal || k.in(crashes|powerLosses|restarts|pauses|cuts|1<<lostDisksBit|1<<injectedBit) && !k.variant
+}
 
 func (p *preset) isMain(k *kind) bool { return p.main != nil && p.main(k) }
 

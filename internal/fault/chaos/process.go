@@ -35,7 +35,7 @@ func (f *fault) interrupt(d *sched.Stream, how point.Kind, hosts []Host, downtim
 		points = f.drawRepeats(d, points[0])
 		f.aimAtMessages(points[1:])
 	}
-	f.plan = list(hosts) + pick(how == point.PowerLoss, " will lose power", " will crash") + " now"
+	f.plan = f.side(f.Hosts) + " will " + killVerbs[how].future + " now"
 	f.killAt(d, how, points, func() {})
 }
 
@@ -43,6 +43,7 @@ func (f *fault) interrupt(d *sched.Stream, how point.Kind, hosts []Host, downtim
 func (f *fault) claimVictims(how point.Kind, hosts []Host) {
 	f.resource, f.claimed, f.duration = process, hosts, 0
 	f.Hosts, f.Text = names(hosts), killed(hosts, how)
+	f.Zone = f.zoneOf(f.Hosts)
 }
 
 func crash(f *fault, d *sched.Stream)     { outage(f, d, f.order[:1], false) }
@@ -53,9 +54,14 @@ func allAtOnce(f *fault, d *sched.Stream) {
 
 func killKind(power bool) point.Kind { return pick(power, point.PowerLoss, point.Crash) }
 
-func killed(hosts []Host, how point.Kind) string {
-	return list(hosts) + pick(how == point.PowerLoss, " lost power", " crashed") + pick(how == point.Move, " and moved to a new address", "")
+var killVerbs = map[point.Kind]struct{ future, past string }{
+	point.Crash:     {"crash", "crashed"},
+	point.Move:      {"crash", "crashed and moved to a new address"},
+	point.PowerLoss: {"lose power", "lost power"},
+	point.LoseDisk:  {"lose its disk", "lost its disk"},
 }
+
+func killed(hosts []Host, how point.Kind) string { return list(hosts) + " " + killVerbs[how].past }
 
 // kill kills the claimed hosts, after any postponement that the world requests, and calls then.
 func (f *fault) kill(how point.Kind, downtime time.Duration, then func()) {
@@ -66,7 +72,7 @@ func (f *fault) kill(how point.Kind, downtime time.Duration, then func()) {
 		}
 		for _, h := range victims() {
 			f.e.world.Logf("fault %d: %s", f.Number, killed([]Host{h}, how))
-			if f.takeDown(h, how == point.PowerLoss); how == point.Move && !h.Running() {
+			if f.takeDown(h, how); how == point.Move && !h.Running() {
 				h.Move()
 			}
 		}
@@ -83,14 +89,15 @@ func (f *fault) kill(how point.Kind, downtime time.Duration, then func()) {
 	}
 }
 
-// takeDown crashes h or cuts its power, and counts that.
-func (f *fault) takeDown(h Host, power bool) {
-	if power {
+// takeDown kills h, and counts that.
+func (f *fault) takeDown(h Host, how point.Kind) {
+	switch {
+	case how == point.PowerLoss:
 		f.powerLosses++
-	} else if h.Running() {
+	case how != point.LoseDisk && h.Running():
 		f.crashes++
 	}
-	f.e.world.Kill(h, power, f.Number)
+	f.e.world.Kill(h, how, f.Number)
 }
 
 // A crashPoint times one kill. Most bugs need a crash during or just after a write, an fsync or

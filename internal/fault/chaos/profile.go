@@ -89,6 +89,20 @@ func (e *Engine) drawSides() {
 	p.withLines = !p.noLines && d.Float64() < pick(mayReplicate(e), 0.8, 0.5)
 }
 
+// favors reports whether a kind that the test has asked for counts as a main one. A run has only some of
+// several custom kinds, so that one cannot hide the bugs of another.
+func (e *Engine) favors(k *kind) bool {
+	switch {
+	case !e.profile.favorsOptIn:
+		return false
+	case k.custom != nil:
+		return len(e.config.Custom) == 1 || e.draws("favor "+k.name, 0).N(2) == 0
+	case k.zonal:
+		return e.profile.sides > 0
+	}
+	return k.optIn
+}
+
 // drawLeanings draws the last group of the profile's fields.
 func (e *Engine) drawLeanings() {
 	e.profile.blind = e.draws("blind", 0).N(16) == 0
@@ -105,16 +119,19 @@ func (e *Engine) drawLockStalls() {
 	var harmless Kinds
 	needsOthers := false
 	for _, k := range e.possible() {
-		if k.class == sched.ClassNetwork || k.class == sched.ClassConnection || k.class == sched.ClassClock {
+		if k.class == sched.ClassNetwork || k.class == sched.ClassConnection || k.class == sched.ClassClock || k.bit == askedBit {
 			harmless |= 1 << k.bit
 		} else if e.has(portfolio) && e.profile.isMain(k) {
 			needsOthers = true
 		}
 	}
 	on := e.config.Down < 0 || len(e.possible()) == 0
-	ends := func(s point.Step) bool { return !slices.Contains(names(harmless.rows()), s.Origin) }
+	ends := func(s point.Step) bool {
+		return s.Kind != point.Apply && !slices.Contains(names(harmless.rows()), s.Origin)
+	}
 	needsOthers = needsOthers || e.config.Degraded || e.plansStep(ends)
-	mayGiveUp := harmless != 0 && !needsOthers
+	losesDisks := e.config.LostDisks && e.profile.favorsOptIn
+	mayGiveUp := harmless != 0 && !needsOthers && !losesDisks
 	odds := pick(e.has(portfolio) && e.profile.main != nil, 2, 4)
 	if !on && mayGiveUp && e.draws("lock stalls", 0).N(odds) == 0 {
 		on, e.config.Kinds = true, e.config.Kinds&(harmless|1<<stallsBit)
@@ -132,7 +149,7 @@ func (e *Engine) drawExtra(k *kind) {
 	case k.atAnyLine() && p.withLines:
 		chance = k.odds
 	case k.atLines(): // they would use up Down
-	case k.optIn && p.favorsOptIn:
+	case e.favors(k):
 		chance = 1
 	case p.sides > 0:
 		chance = 1.0 / 3

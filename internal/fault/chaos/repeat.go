@@ -32,7 +32,8 @@ func (f *fault) listed() bool {
 
 // ends reports whether the fault ends the process of one of some hosts.
 func (f *fault) ends(hosts []Host) bool {
-	return f.kind.endsProcesses() && slices.ContainsFunc(f.claimed, func(h Host) bool { return slices.Contains(hosts, h) })
+	mayEnd := f.kind.endsProcesses() || f.kind.custom != nil
+	return mayEnd && slices.ContainsFunc(f.claimed, func(h Host) bool { return slices.Contains(hosts, h) })
 }
 
 func (k *kind) endsProcesses() bool {

@@ -38,7 +38,7 @@ func (e *Engine) offerStep(v *track.Visit, verdict *point.Verdict) {
 }
 
 func (e *Engine) takeStep(at *scene) {
-	s, selected := e.steps[0], e.config.Kinds.rows()
+	s, selected := e.steps[0], e.rows()
 	i := slices.IndexFunc(selected, func(k *kind) bool { return k.name == s.Origin })
 	if i < 0 { // the test no longer asks for such faults
 		return
@@ -62,6 +62,10 @@ func (e *Engine) takeStep(at *scene) {
 // perform fills in a fault from an action. It leaves begin nil if the configuration rules that out.
 func (f *fault) perform(a point.Action, at *scene) {
 	e := f.e
+	if f.kind.custom != nil {
+		f.performCustom(a, at)
+		return
+	}
 	for _, name := range a.Hosts {
 		h := e.host(name)
 		if h == nil || !e.IsTarget(h) && (a.Kind != point.Unplug || !e.mayCut(h)) {
@@ -76,6 +80,9 @@ func (f *fault) perform(a point.Action, at *scene) {
 	case point.Crash, point.PowerLoss, point.Move:
 		f.cutsShutdown = a.Kind.Kills() && e.mayCutShutdown(f.order, at.Op)
 		f.interrupt(nil, a.Kind, f.order, a.For)
+	case point.LoseDisk:
+		f.loseDisk(a.For)
+	case point.Inject, point.Apply: // its origin is not a custom kind
 	case point.Stop:
 		f.begin = f.restart(a.For)
 	case point.Pause:

@@ -17,6 +17,8 @@ func (e *Engine) drawSequel(ended *fault) {
 	}
 	d := e.draws(string(ended.key)+" sequel", ended.index)
 	switch {
+	case e.config.LostDisks && ended.hasHeldUp() && d.N(2) == 1:
+		e.loseBacklog(ended, d)
 	case len(ended.links) > 0 && d.N(2) == 1:
 		e.dropBacklog(ended)
 	case ended.kind.aim == pauseAtLine && (ended.leadsToCrash() || d.N(2) == 1):

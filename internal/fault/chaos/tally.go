@@ -1,6 +1,8 @@
 package chaos
 
 import (
+	"slices"
+
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/probing"
@@ -51,7 +53,10 @@ func (e *Engine) probeEffects() {
 	}
 	for _, k := range e.allowed {
 		applies := !k.variant && k.affects&^e.adapted.used == 0
-		if applies && !k.in(probed) {
+		if k.counted {
+			hasBegun := slices.ContainsFunc(e.begun, func(f *fault) bool { return f.kind == k })
+			e.world.Probe(trial.Site{Kind: probing.Fault, Name: k.name}, hasBegun)
+		} else if applies && !k.in(probed) {
 			probed |= 1 << k.bit
 			e.world.Probe(trial.Site{Kind: probing.Fault, Name: k.name}, k.in(effective))
 		}
@@ -64,6 +69,8 @@ func (f *fault) family() point.Family {
 	switch {
 	case f.rots || f.kind.optIn && f.Class == sched.ClassDisk:
 		return point.DiskDamage
+	case f.empties:
+		return point.LostDisks
 	case f.kind.in(badDisks):
 		return point.DiskErrors
 	}

@@ -25,11 +25,11 @@ const (
 
 // A target is the moment before or after the calls at a point.
 type target struct {
-	name   sched.Thing  // the subject of its decisions
-	key    uint64       // of name
-	kinds  []*aimedKind // that can be aimed at it
-	caller uint64       // see targets
-	seen   [2]bool      // whether it has had a visit on a connection, and one without
+	name     sched.Thing  // the subject of its decisions
+	key      uint64       // of name
+	kinds    []*aimedKind // that can be aimed at it
+	*targets              // that it is one of
+	seen     [2]bool      // whether it has had a visit on a connection, and one without
 
 	// The first visit of each process may be a part of recovery, so those count as a second target.
 	visits *[2]uint64 // the later ones, and the first ones; see also Engine.newTarget
@@ -72,8 +72,8 @@ func newAiming(kinds []*kind) aiming {
 
 // newTarget returns a target for a visit. All hosts share the counter of a line, so that a line that
 // only the leader runs gets as many faults as one that all run.
-func (e *Engine) newTarget(v *track.Visit, caller uint64) *target {
-	t := &target{visits: new([2]uint64), latest: e.start - 1, caller: caller}
+func (e *Engine) newTarget(v *track.Visit, both *targets) *target {
+	t := &target{visits: new([2]uint64), latest: e.start - 1, targets: both}
 	if v.Op == point.Run {
 		lines := e.aiming.lines
 		lines[v.Subject] = append(lines[v.Subject], t)
@@ -86,6 +86,9 @@ func (e *Engine) newTarget(v *track.Visit, caller uint64) *target {
 // name over TCP and over UDP, so this is called for the first visit of each.
 func (e *Engine) addKinds(t *target, h Host, v *track.Visit) {
 	for _, k := range e.aiming.kinds {
+		if k.custom != t.custom {
+			continue
+		}
 		if pick(v.After, k.aim.after, k.aim.before)&v.Op != 0 && !slices.Contains(t.kinds, k) && k.aim.suits(e, h, v) {
 			t.kinds = append(t.kinds, k)
 			if v.Op != point.Run { // otherwise another host has made those visits, and has counted the line
@@ -100,6 +103,9 @@ func (e *Engine) addKinds(t *target, h Host, v *track.Visit) {
 	t.name = sched.Thing("chaos " + strconv.Itoa(e.nth) + pick(v.After, " after ", " before ") + v.Site.String())
 	if t.caller != 0 {
 		t.name += sched.Thing(" from " + strconv.FormatUint(t.caller, 16))
+	}
+	if t.custom != nil {
+		t.name += sched.Thing(" for " + t.custom.Name)
 	}
 	for e.aiming.named[t.name] { // a request and a pushed message may have the same description
 		t.name += "'"

@@ -32,7 +32,6 @@ func (e *Engine) usage() (used usage) {
 	}
 	targets := e.targets()
 	for _, h := range targets {
-		add(tcp, e.usesTCP(h))
 		begun := e.activityOf(h).done[0]
 		add(diskAccess, usesDisk(h) || begun&(point.Read|point.Write|point.Sync) != 0)
 		add(diskWrites, writesDisk(h) || begun&(point.Write|point.Sync) != 0)
@@ -46,6 +45,7 @@ func (e *Engine) usage() (used usage) {
 	add(network, len(hosts) > 1 || e.net.Named())
 	add(cuttable, e.mayIsolate() || len(targets) > 2 || len(e.networkOnly()) > 0)
 	for _, h := range hosts {
+		add(tcp, e.isExposed(h) && e.usesTCP(h))
 		add(datagrams, e.net.HostCounters(h.String()).InDatagrams > 0)
 	}
 	return used

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 )
@@ -13,21 +14,23 @@ type site struct {
 	host    *activity
 	latest  int64 // when a message last passed it
 	targets targets
+	custom  []targets           // for each of Config.Custom, so that their number is not limited by kindBits
 	callers map[uint64]*targets // for a change of a file: see [track.Tracker.Caller]
 }
 
 // targets are those before and after a point.
 type targets struct {
 	sides  [2]*target
-	caller uint64 // or 0
+	caller uint64        // or 0
+	custom *custom.Fault // the only kind that they have, or nil
 }
 
 // maxCallers limits the callers that a point tells apart.
 const maxCallers = 64
 
-// targetOf returns the target of a visit. One file may hold a log and a vote, so its changes have targets
+// targetsOf returns those of a visit. One file may hold a log and a vote, so its changes have targets
 // for each caller.
-func (e *Engine) targetOf(s *site, v *track.Visit) *target {
+func (e *Engine) targetsOf(s *site, v *track.Visit) *targets {
 	both := &s.targets
 	if v.Op&point.Changes != 0 && e.has(callerTargets) {
 		caller := e.points.Caller()
@@ -48,11 +51,21 @@ func (e *Engine) targetOf(s *site, v *track.Visit) *target {
 		}
 		both = cmp.Or(s.callers[caller], both)
 	}
-	t := &both.sides[pick(v.After, 1, 0)]
-	if *t == nil {
-		*t = e.newTarget(v, both.caller)
+	return both
+}
+
+// offerTargets offers a visit to the target on its side of the point.
+func (e *Engine) offerTargets(both *targets, h Host, v *track.Visit, verdict *point.Verdict) {
+	side := pick(v.After, 1, 0)
+	if both.sides[side] == nil {
+		both.sides[side] = e.newTarget(v, both)
 	}
-	return *t
+	t := both.sides[side]
+	if seen := &t.seen[pick(v.Connection != nil, 0, 1)]; !*seen {
+		*seen = true
+		e.addKinds(t, h, v)
+	}
+	e.offerTarget(t, h, v, verdict)
 }
 
 // An activity is what the engine knows about the points of one host.
@@ -91,6 +104,9 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 	s, side := &e.sites[v.Site.Index], pick(v.After, 1, 0)
 	if s.host == nil {
 		s.host = e.activityOf(e.host(v.Host))
+		for _, c := range e.config.Custom {
+			s.custom = append(s.custom, targets{custom: c})
+		}
 	}
 	if s.host.boot != v.Boot {
 		s.host.boot = v.Boot
@@ -120,12 +136,13 @@ func (e *Engine) Visit(v *track.Visit, verdict *point.Verdict) {
 	if len(e.steps) > 0 {
 		e.offerStep(v, verdict)
 	}
-	t := e.targetOf(s, v)
-	if seen := &t.seen[pick(v.Connection != nil, 0, 1)]; !*seen {
-		*seen = true
-		e.addKinds(t, s.host.Host, v)
+	e.offerTargets(e.targetsOf(s, v), s.host.Host, v, verdict)
+	for i := range s.custom {
+		both := &s.custom[i]
+		if v.Op&point.All != 0 || v.About == both.custom.Name {
+			e.offerTargets(both, s.host.Host, v, verdict)
+		}
 	}
-	e.offerTarget(t, s.host.Host, v, verdict)
 }
 
 // diskFailed records a call that a faulty disk has failed as an effect of that fault.

@@ -33,14 +33,17 @@ type World interface {
 	// Postponement is called once when a kill is due. A positive result delays the kill and the
 	// rest of its fault. Hosts that are killed together share the longest delay.
 	Postponement(Host) time.Duration
-	// Kill crashes h or cuts its power, as part of the fault with the given number.
-	Kill(h Host, power bool, number int)
+	// Kill crashes h, cuts its power or takes its disk, as part of the fault with the given number.
+	Kill(h Host, how point.Kind, number int)
 }
 
 // A Host is a simulated machine. Values for the same machine must be equal.
 type Host interface {
 	String() string // the host's name
 	HasMain() bool
+	Zone() string      // or ""
+	Managed() bool     // it stands for a service that never goes down
+	MayLoseDisk() bool // package cluster can afford that now
 	Running() bool
 	Paused() bool
 	Done() bool // the program has finished, and must not be restarted
@@ -67,6 +70,7 @@ type Fault struct {
 	Number int      // unique in the world, from 1
 	Kind   string   // such as "power losses"
 	Hosts  []string // empty if the fault affects the whole network
+	Zone   string   // whose hosts it kills, or ""
 	Class  sched.Class
 	Text   string // a past-tense clause, such as "a was paused for 30ms"
 }

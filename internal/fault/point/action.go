@@ -15,6 +15,7 @@ type Kind string
 const (
 	Crash     Kind = "crash"      // Hosts, For
 	PowerLoss Kind = "power-loss" // Hosts, For
+	LoseDisk  Kind = "lose-disk"  // Hosts, For
 	Stop      Kind = "stop"       // Hosts, For: a graceful stop
 	Move      Kind = "move"       // Hosts, For: a crash, and a restart with a new address
 	Pause     Kind = "pause"      // Hosts, For
@@ -28,6 +29,10 @@ const (
 	CutFile Kind = "cut-file" // Hosts, For, File, Keep
 
 	Custom Kind = "custom" // a function of the test
+
+	// These are faults of dst.World.AddFault, which Origin names.
+	Inject Kind = "inject" // Hosts, For
+	Apply  Kind = "apply"  // to the point's request; with For, also to those that follow
 
 	// These apply to the connection of the point's message.
 	Reset      Kind = "reset"
@@ -141,7 +146,7 @@ func (k Kind) OnConnection() bool {
 
 // OnCall reports whether faults of this kind must happen just before a call, which they change.
 func (k Kind) OnCall() bool {
-	return k == Fail || k == Reject || k == Cutoff || k == Delay || k.OnDatagram()
+	return k == Fail || k == Reject || k == Apply || k == Cutoff || k == Delay || k.OnDatagram()
 }
 
 // OnDatagram reports whether faults of this kind apply to a datagram that is about to be sent.

@@ -66,6 +66,8 @@ type Verdict struct {
 
 	Partial bool // with ENOSPC: a write stores what precedes its first new block; see [Call.Straddles]
 
+	Applies bool // the answer at a point of [Ask]
+
 	Detour *hook.Detour // the call's first datagram arrives late, twice or never, also within a host
 }
 
@@ -92,5 +94,5 @@ func (v *Verdict) Suspend() (release func()) {
 
 // Decided reports whether a fault is already aimed at the call.
 func (v *Verdict) Decided() bool {
-	return v.Hold != nil || v.Err != 0 || v.Drop || v.Send != nil || v.Detour != nil
+	return v.Hold != nil || v.Err != 0 || v.Drop || v.Send != nil || v.Detour != nil || v.Applies
 }

@@ -23,6 +23,7 @@ const (
 	Receive
 	Connect // the point is named after the host that is dialed
 	Run     // a line of a Go program: see [LineName]
+	Ask     // a stand-in asks whether a fault of the test applies to a request
 
 	Changes  = Create | Truncate | Write | Sync | Rename | Remove
 	Messages = Send | Receive
@@ -31,7 +32,7 @@ const (
 )
 
 // verbs lists the operations in the order of their bits.
-var verbs = [...]string{"reads", "creates", "truncates", "writes", "syncs", "renames", "removes", "sends", "receives", "connects", "runs"}
+var verbs = [...]string{"reads", "creates", "truncates", "writes", "syncs", "renames", "removes", "sends", "receives", "connects", "runs", "handles"}
 
 // String returns a verb such as "syncs".
 func (op Op) String() string {

@@ -25,11 +25,17 @@ const (
 	DiskErrors
 	LostData // in a power loss
 	DiskDamage
+	LostDisks
+	CustomFaults // those of dst.World.AddFault
 )
+
+// ClassCustom is the class of the faults of dst.World.AddFault, whose effects are unknown.
+const ClassCustom sched.Class = 128
 
 // familyNames is in the order of the bits. Flags, saved failures and results hold the names.
 var familyNames = []string{
 	"network", "connection", "pause", "clock", "slow-disk", "restart", "crash", "disk-error", "lost-data", "disk-damage",
+	"lost-disk", "custom",
 }
 
 // Faults within each of these sets can stand in for each other in many bugs.
@@ -51,6 +57,7 @@ var classFamilies = map[sched.Class]Family{
 	sched.ClassFile:       DiskDamage,
 	sched.ClassShutdown:   Restarts,
 	sched.ClassKill:       Crashes,
+	ClassCustom:           CustomFaults,
 }
 
 // Broad returns f with the families that can stand in for its own.
@@ -69,11 +76,13 @@ func (f Family) Covers(other Family) bool { return other&^f.Broad() == 0 }
 // A Need is a fault that a failure requires, without its hosts and times.
 type Need struct {
 	Family Family // a single one
-	Point  string // a pattern for the file, message or line; "" for any
+	Point  string // a pattern for the file, message or line, or the name of a custom fault; "" for any
 }
 
-// pointWord separates the family of a need from its point.
-const pointWord = " at "
+const (
+	pointWord    = " at "    // separates the family of a need from its point
+	customPrefix = "custom " // precedes the name of a fault
+)
 
 // String returns a text such as "disk-error at /data/*.log".
 func (n Need) String() string {
@@ -86,6 +95,9 @@ func (n Need) String() string {
 	if n.Point == "" {
 		return name
 	}
+	if n.Family == CustomFaults {
+		return customPrefix + n.Point
+	}
 	return name + pointWord + n.Point
 }
 
@@ -95,6 +107,10 @@ func (n Need) MarshalText() ([]byte, error) { return []byte(n.String()), nil }
 // UnmarshalText parses the text of [Need.String].
 func (n *Need) UnmarshalText(text []byte) error {
 	name, pattern, _ := strings.Cut(strings.TrimSpace(string(text)), pointWord)
+	if fault, ok := strings.CutPrefix(strings.TrimSpace(string(text)), customPrefix); ok {
+		name = customPrefix
+		pattern = fault
+	}
 	bit := slices.Index(familyNames, strings.TrimSpace(name))
 	if bit < 0 || strings.ContainsAny(pattern, "\r\n") {
 		const format = `expected one of %s, alone or as in "disk-error at /data/*.log", found %q`
@@ -150,7 +166,7 @@ func (list Needs) Families() (all Family) {
 func (list Needs) Narrowest() Need {
 	breadth := func(n Need) int {
 		if n.Point != "" {
-			return -int(n.Family) - int(DiskDamage)
+			return -int(n.Family) - int(CustomFaults)
 		}
 		return -int(n.Family) // the later families are the rarer ones
 	}
@@ -166,6 +182,8 @@ func (list Needs) Selects(f Family, at *Name) bool {
 			return false
 		case n.Point == "" || at == nil:
 			return n.Point == ""
+		case f == CustomFaults:
+			return n.Point == at.Subject
 		case at.Op == Run:
 			return matchesLine(n.Point, at.Subject)
 		case at.Op&Network != 0:

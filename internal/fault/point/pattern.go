@@ -2,6 +2,7 @@ package point
 
 import (
 	"iter"
+	"strconv"
 	"strings"
 )
 
@@ -40,6 +41,21 @@ func AppendMask[Text string | []byte](dst []byte, name Text) []byte {
 			dst = append(dst, '*')
 		}
 		i = end
+	}
+	return dst
+}
+
+// AppendKeyMask is like [AppendMask] for a request to an object store. It keeps the directories whose
+// names are one digit, with any padding, since those tend to be levels or versions.
+func AppendKeyMask(dst []byte, name string) []byte {
+	for element := range strings.SplitAfterSeq(name, "/") {
+		dir, isDir := strings.CutSuffix(element, "/")
+		number, err := strconv.ParseUint(dir, 10, 0)
+		if isDir && err == nil && number < 10 {
+			dst = append(dst, element...)
+		} else {
+			dst = AppendMask(dst, element)
+		}
 	}
 	return dst
 }

@@ -62,6 +62,8 @@ func (s *Step) pointSource() string {
 		source = hostSource(s.Host) + ".After"
 	}
 	switch {
+	case s.Op == Ask:
+		source = hostSource(s.Host) + ".InRequest("
 	case s.Op == Run:
 		source += "Line("
 	case s.Op == Connect:
@@ -84,7 +86,7 @@ func (s *Step) pointSource() string {
 }
 
 var methods = map[Kind]string{
-	Crash: "Crash", PowerLoss: "PowerLoss", Stop: "Stop", Pause: "Pause",
+	Crash: "Crash", PowerLoss: "PowerLoss", LoseDisk: "LoseDisk", Stop: "Stop", Pause: "Pause",
 	Reset: "Reset", Expire: "Expire", BlackHole: "BlackHole", EndSession: "EndSession", Drop: "Drop",
 }
 
@@ -99,8 +101,15 @@ func (s *Step) faultSource() string {
 	var statements []string
 	end := "w.Net().Heal"
 	switch s.Kind {
-	case Crash, PowerLoss, Stop, Pause:
+	case Crash, PowerLoss, LoseDisk, Stop, Pause:
 		return onHosts(s.Hosts, "."+methods[s.Kind]+"()")
+	case Inject:
+		return onHosts(s.Hosts, fmt.Sprintf(".Inject(%q)", s.Origin))
+	case Apply:
+		if s.For == 0 {
+			return fmt.Sprintf(".Inject(%q)", s.Origin)
+		}
+		return fmt.Sprintf(".Inject(%q).For(%s)", s.Origin, d)
 	case Cutoff:
 		return fmt.Sprintf(".Truncate(%d)", s.Keep)
 	case Delay, Late:

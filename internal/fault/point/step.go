@@ -19,6 +19,7 @@ type Visit struct {
 	Role    Role
 	Subject string // the actual path or name, without wildcards
 	Peer    string // or ""
+	About   string // the fault, for Ask
 }
 
 // A Place selects the visits of one or more points.
@@ -29,6 +30,7 @@ type Place struct {
 	Response bool   // selects the messages of a host that was dialed, instead of requests
 	Pattern  string // for the subject
 	Peer     string // a pattern, or "" for any
+	About    string `json:",omitempty"` // the fault, for Ask; "" for any
 }
 
 // Matches reports whether p selects v.
@@ -38,6 +40,8 @@ func (p *Place) Matches(v *Visit) bool {
 		return false
 	case v.Op == Run:
 		return matchesLine(p.Pattern, v.Subject)
+	case v.Op == Ask:
+		return (p.About == "" || p.About == v.About) && matchesMessage(p.Pattern, v.Subject)
 	case v.Op == Connect:
 		return matchedPrefixes(p.Pattern, v.Subject)[len(v.Subject)]
 	case v.Op&Messages == 0:
@@ -98,9 +102,16 @@ func (s *Step) Check() error {
 		return CheckLine(s.Pattern)
 	case s.Keep < 0:
 		return fmt.Errorf("expected a size that is not negative, found %d", s.Keep)
+	case k == Apply && (s.Op != Ask || s.After):
+		return fmt.Errorf("expected a point of InRequest for a fault without an Inject function, found the point %v", s.Place)
+	case s.Op == Ask && (k != "" && k != Apply || s.Stall > 0 || s.Later > 0):
+		return fmt.Errorf("the point %v takes only a fault without an Inject function, and no delay", s.Place)
+	case k == Inject && len(s.Hosts) > 1:
+		return fmt.Errorf("expected one host for the fault %q, found %d", s.Origin, len(s.Hosts))
+	case k == Apply && len(s.Hosts) == 0:
 	case k == Fail && (s.After || s.Op&(Network|Run) != 0):
 		return fmt.Errorf("expected a point before an operation on a file, found the point %v", s.Place)
-	case k != Fail && k.OnCall() && (s.After || s.Op != Send):
+	case k != Fail && k != Apply && k.OnCall() && (s.After || s.Op != Send):
 		return fmt.Errorf("expected a point before a message is sent, found the point %v", s.Place)
 	case k == Reject && s.Response:
 		return fmt.Errorf("expected a point before a request is sent, found the point %v", s.Place)

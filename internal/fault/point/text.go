@@ -16,6 +16,7 @@ import (
 var kinds = []Kind{
 	Crash, PowerLoss, Stop, Move, Pause, Unplug, ClockStep, Partition, Rule,
 	Reset, Expire, BlackHole, Cutoff, Delay, EndSession, Fail, Reject, Drop, Duplicate, Late, FlipBit, CutFile,
+	LoseDisk, Inject, Apply,
 }
 
 // String returns the line for a step in a saved failure: its place, and then words with a value each.
@@ -112,6 +113,9 @@ func ParseStep(line string) (s Step, err error) {
 		} else if err := s.set(word, value); err != nil {
 			return s, fmt.Errorf("after %q: %w", word, err)
 		}
+	}
+	if s.Op == Ask {
+		s.About = s.Origin
 	}
 	return s, errors.Join(s.complete(), s.Check())
 }

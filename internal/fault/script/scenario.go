@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
+	"github.com/dstkit/dst/internal/fault/custom"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
@@ -18,10 +20,11 @@ import (
 // A Scenario is the state of a dst.Scenario. Its fields are used in kernel context, and so are the
 // methods up to finish.
 type Scenario struct {
-	Fault  string   // the name of the method that chose it, or ""
-	Do     func()   // of a custom fault
-	Others []string // of a partition
-	Counts bool     // its visits go to Outcome.Visits
+	Fault  string        // the name of the method that chose it, or ""
+	Do     func()        // of dst.Scenario.Do
+	Custom *custom.Fault // of dst.Scenario.Inject
+	Others []string      // of a partition
+	Counts bool          // its visits go to Outcome.Visits
 
 	w        *Scenarios
 	place    event.Frame
@@ -123,16 +126,43 @@ func (s *Scenario) begin(v *track.Visit, verdict *point.Verdict, release func())
 	if s.misfit == "" && a.Kind != "" {
 		w.Logf("scenario: %s %v", s.Fault, s.trigger.Place)
 		w.points.Acted(&track.Act{Action: a, Site: v.Site})
-		if a.Kind.OnCall() || a.Kind.OnConnection() {
+		switch {
+		case a.Kind == point.Inject:
+			end = s.inject(release)
+		case a.Kind == point.Apply:
+			end = s.apply(v, verdict)
+		case a.Kind.OnCall() || a.Kind.OnConnection():
 			s.disrupt(v, verdict, a)
-		} else {
+		default:
 			stopping, end = s.interrupt()
 		}
 	}
-	if a.Kind != point.Custom {
+	if a.Kind != point.Custom && a.Kind != point.Inject {
 		release()
 	}
 	w.Go(func() { s.finish(release, stopping, end) })
+}
+
+// inject begins a custom fault with functions, and calls release. Its result, which may be nil, ends the fault.
+func (s *Scenario) inject(release func()) (end func()) {
+	host := cmp.Or(cmp.Or(s.trigger.Hosts...), s.trigger.Host)
+	if !s.w.sw.Injects(point.ClassCustom, func() string { return s.Custom.HitHost(host) }, host) {
+		release()
+		return nil
+	}
+	return s.Custom.Start(host, release, func() {})
+}
+
+// apply is like inject, for a fault that a stand-in asks about.
+func (s *Scenario) apply(v *track.Visit, verdict *point.Verdict) (end func()) {
+	if !s.w.sw.Injects(point.ClassCustom, func() string { return s.Custom.HitRequest(&v.Visit) }, v.Host) {
+		return nil
+	}
+	verdict.Applies = true
+	if s.trigger.For == 0 {
+		return nil
+	}
+	return s.Custom.Cover(s.trigger.Place)
 }
 
 // disrupt begins a fault on the call or the connection of a visit.

@@ -98,7 +98,7 @@ func (w *Scenarios) Repeat(list []*Scenario, spared []chaos.Host) (remove func()
 	own, copies := w.list, map[*Scenario]*Scenario{}
 	for _, s := range list {
 		step := s.trigger.Step
-		if slices.Contains([]point.Kind{point.Crash, point.PowerLoss, point.Stop}, step.Kind) && slices.ContainsFunc(spared, s.hits) {
+		if slices.Contains([]point.Kind{point.Crash, point.PowerLoss, point.LoseDisk, point.Stop}, step.Kind) && slices.ContainsFunc(spared, s.hits) {
 			continue
 		}
 		again := *s

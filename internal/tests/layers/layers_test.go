@@ -92,7 +92,11 @@ func (table layers) allows(dir, imported string) bool {
 		to := table.of(path.Clean("." + strings.TrimPrefix(imported, module)))
 		return to == from || to != nil && may(to.name)
 	}
-	return may("other modules") || dir == "oracle" && strings.HasPrefix(imported, "github.com/google/go-cmp/")
+	exception, ok := map[string]string{
+		"oracle":                  "github.com/google/go-cmp/",
+		"internal/server/s3store": "github.com/johannesboyne/gofakes3",
+	}[dir]
+	return may("other modules") || ok && strings.HasPrefix(imported, exception)
 }
 
 // TestImports reads the files of every platform and build tag, except tests.

@@ -34,6 +34,10 @@ type Act struct {
 // Acted notes an effect that begins now. A fault that was not aimed hits the last site of its
 // connection, or of the processes that it interrupts.
 func (t *Tracker) Acted(a *Act) {
+	kind := a.Kind
+	if kind == point.Inject || kind == point.Apply {
+		kind = point.Kind(a.Origin)
+	}
 	hit := func(s *Site) {
 		if s == nil {
 			return
@@ -41,14 +45,14 @@ func (t *Tracker) Acted(a *Act) {
 		if s.Hits == nil {
 			s.Hits = map[point.Kind]uint64{}
 		}
-		s.Hits[a.Kind]++
+		s.Hits[kind]++
 	}
 	switch {
 	case a.Site != nil:
 		hit(a.Site)
 	case a.Connection != nil:
 		hit(talkOn(a.Connection).last)
-	case a.Kind == point.Crash, a.Kind == point.PowerLoss, a.Kind == point.Stop, a.Kind == point.Move, a.Kind == point.Pause:
+	case a.Kind.Interrupts(), a.Kind == point.Move, a.Kind == point.LoseDisk:
 		for _, h := range t.hosts {
 			if h != nil && slices.Contains(a.Hosts, h.name) && h.boot == h.machine.Boots() {
 				hit(h.last)

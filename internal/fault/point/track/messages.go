@@ -1,6 +1,8 @@
 package track
 
 import (
+	"slices"
+
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/protocol"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -112,6 +114,9 @@ func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
 		return true
 	}
 	talk.Plaintexts, talk.KeepSQL = t.plaintexts, t.KeepSQL
+	if t.isS3(c.Connection.Server) {
+		talk.S3 = c.Connection.Server
+	}
 	talk.Describe = t.describer(c.Connection.ServerAddr.Port(), c.Connection.ClientAddr.Port())
 	d.start, d.end = c.Position, c.Position+int64(c.Size)
 	d.sending = append(d.sending[:0], talk.Name(c.Client, c.Size, c.Payload)...)
@@ -123,6 +128,8 @@ func (t *Tracker) write(talk *talk, d *direction, c *point.Call) bool {
 	}
 	return true
 }
+
+func (t *Tracker) isS3(host string) bool { return slices.Contains(hook.Of(t.net).S3, host) }
 
 // datagram finds the visit of a call on a UDP socket. Datagrams within a host have none.
 func (t *Tracker) datagram(h *host, c *point.Call) {

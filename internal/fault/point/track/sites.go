@@ -98,11 +98,19 @@ func (t *Tracker) file(h *host, c *point.Call) {
 func (t *Tracker) site(h *host, op point.Op, l protocol.Label, peer string) *Site {
 	key := append(append(t.key[:0], byte(op), byte(op>>8)), l.Role...)
 	peerAt := len(key)
-	key = append(point.AppendMask(key, peer), ' ')
-	subjectAt := len(key)
-	if l.Fixed {
-		key = append(key, l.Text...)
+	if t.isS3(peer) { // the 3 is not the number of a replica
+		key = append(key, peer...)
 	} else {
+		key = point.AppendMask(key, peer)
+	}
+	key = append(key, ' ')
+	subjectAt := len(key)
+	switch {
+	case l.Fixed:
+		key = append(key, l.Text...)
+	case t.isS3(h.name) || t.isS3(peer):
+		key = point.AppendKeyMask(key, l.Text)
+	default:
 		key = point.AppendMask(key, l.Text)
 	}
 	if l.Continued {

@@ -46,7 +46,7 @@ type Visit struct {
 func (v *Visit) Place() point.Place {
 	p := point.Place{
 		Host: v.Host, After: v.After, Op: v.Op, Response: v.Op&point.Messages != 0 && v.Role != point.Request,
-		Pattern: v.Site.Subject, Peer: v.Site.Peer,
+		Pattern: v.Site.Subject, Peer: v.Site.Peer, About: v.About,
 	}
 	if !p.Matches(&v.Visit) { // the host had too many names
 		p.Pattern = point.Mask(v.Subject)
@@ -186,6 +186,10 @@ func (t *Tracker) count(s *Site, c *point.Call) {
 	if c.After && c.Op&(point.Receive|point.Connect) == 0 {
 		return
 	}
+	t.countVisit(s)
+}
+
+func (t *Tracker) countVisit(s *Site) {
 	// Stacks are expensive, so they are sampled at visits 1, 2, 4, 8 and so on.
 	if s.Visits++; s.Visits&(s.Visits-1) == 0 && (t.Locate || t.Identify) {
 		t.locate(s)
