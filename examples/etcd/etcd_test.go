@@ -27,8 +27,8 @@ compaction-batch-limit: {{pick 1 10 1000}}
 watch-progress-notify-interval: {{pick 100000000 600000000000}} # nanoseconds
 `
 
-func start(w *dst.World) *cluster.Cluster[*clientv3.Client] {
-	return cluster.New(w, cluster.Spec[*clientv3.Client]{
+func spec() cluster.Spec[*clientv3.Client] {
+	return cluster.Spec[*clientv3.Client]{
 		Main:    dst.Main("go.etcd.io/etcd/server/v3@v3.7.5", "--config-file=/etc/etcd.yaml"),
 		Files:   map[string]string{"/etc/etcd.yaml": config},
 		Open:    connect,
@@ -36,8 +36,10 @@ func start(w *dst.World) *cluster.Cluster[*clientv3.Client] {
 		Quorum:  true,
 		Durable: true,
 		Load:    dst.Workload{Checks: dst.AllChecks},
-	})
+	}
 }
+
+func start(w *dst.World) *cluster.Cluster[*clientv3.Client] { return cluster.New(w, spec()) }
 
 func TestStore(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
@@ -55,5 +57,15 @@ func TestStore(t *testing.T) {
 			cluster.Op("defragment", 3, defragment),
 			cluster.Membership(join, leave),
 		)
+	})
+}
+
+// A member that has lost its disk is removed, and a new one is added.
+func TestLostDisks(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		replicated := spec()
+		replicated.Sizes = []int{3, 3, 5}
+		replicated.Chaos.LostDisks = true
+		cluster.New(w, replicated).Run(cluster.Map(put, get, swap), cluster.Membership(join, leave))
 	})
 }
