@@ -106,16 +106,18 @@ func (w *World) FaultApplies(fault, request string) bool {
 	const longest = 200
 	w.in()
 	subject := cmp.Or(text.Shorten(text.OneLine(request), longest), "a request")
+	sched.Enter()
 	applies, err := w.faults.ask(fault, subject)
 	if err != nil { // an HTTP server would recover a panic
+		sched.Leave()
 		w.status.fatal(failedCheck("FaultApplies: " + err.Error()))
 	}
+	sched.LeaveCall() // a question must not order goroutines for the race detector
 	return applies
 }
 
+// ask is called in kernel context.
 func (fs *faults) ask(name, subject string) (applies bool, err error) {
-	sched.EnterCall()
-	defer sched.LeaveCall()
 	f, err := fs.custom.Find(name)
 	if err != nil {
 		return false, err

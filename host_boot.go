@@ -126,7 +126,8 @@ func (h *Host) boot() {
 
 // underTest reports whether the host is up, and runs the user's code.
 func (h *Host) underTest() bool {
-	return h.m.Process() != nil && (h.current.pkg == nil || h.current.pkg.digest() != "")
+	isOwn := h.current.pkg == nil || h.current.pkg.digest() != ""
+	return h.m.Process() != nil && isOwn && !h.server.Managed
 }
 
 // awaitPanics blocks a goroutine that is about to end all processes of the host: see [panics.Tracker].

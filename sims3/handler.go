@@ -88,7 +88,7 @@ func (h *handler) perform(r *http.Request, body []byte) s3store.Response {
 		return h.either(slowDown, internalError).response()
 	}
 	response := h.store.Serve(parsed, r, body)
-	h.record(name, r, response)
+	h.record(parsed, r, response)
 	if response.Status == http.StatusNotImplemented {
 		(*hook.Of(h.w.Host(h.name))).Notice(notice.S3Unsupported, r.Method+" "+r.RequestURI, h.name)
 	}
@@ -117,11 +117,11 @@ func (f failure) response() s3store.Response {
 }
 
 // record adds a request that the store has performed to the history.
-func (h *handler) record(name string, r *http.Request, response s3store.Response) {
+func (h *handler) record(parsed s3op.Request, r *http.Request, response s3store.Response) {
 	client, _ := netip.ParseAddrPort(r.RemoteAddr)
 	network := h.w.Net()
 	now := h.w.Elapsed()
 	sched.Enter()
 	defer sched.Leave()
-	h.history.add(access{request: name, host: hook.Of(network).HostAt(client.Addr()), at: now}, response)
+	h.history.add(access{request: parsed, host: hook.Of(network).HostAt(client.Addr()), at: now}, response)
 }

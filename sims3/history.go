@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/s3op"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/server/s3store"
 )
@@ -17,13 +18,13 @@ const maxNotes = 2
 
 // A history remembers what has become of keys, for the report of a failure. It is used in kernel context.
 type history struct {
-	deletions map[string]access // the latest of each key, which starts with its bucket
+	deletions map[string]access // of the keys that are still gone, as "bucket/key"
 	misses    []miss            // the latest ones, of different keys
 }
 
 // An access is a request that the store has performed.
 type access struct {
-	request string
+	request s3op.Request
 	host    string
 	at      time.Duration
 }
@@ -38,6 +39,9 @@ type miss struct {
 func (h *history) add(a access, r s3store.Response) {
 	if h.deletions == nil {
 		h.deletions = map[string]access{}
+	}
+	if a.request.Op.Stores() && r.Code == "" {
+		delete(h.deletions, a.request.Object())
 	}
 	for _, key := range r.Deleted {
 		h.deletions[key] = a

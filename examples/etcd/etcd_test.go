@@ -60,12 +60,23 @@ func TestStore(t *testing.T) {
 	})
 }
 
+func startWithLostDisks(w *dst.World) *cluster.Cluster[*clientv3.Client] {
+	replicated := spec()
+	replicated.Sizes = []int{3, 3, 5}
+	replicated.Chaos.LostDisks = true
+	return cluster.New(w, replicated)
+}
+
 // A member that has lost its disk is removed, and a new one is added.
 func TestLostDisks(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		replicated := spec()
-		replicated.Sizes = []int{3, 3, 5}
-		replicated.Chaos.LostDisks = true
-		cluster.New(w, replicated).Run(cluster.Map(put, get, swap), cluster.Membership(join, leave))
+		startWithLostDisks(w).Run(cluster.Map(put, get, swap), cluster.Membership(join, leave))
 	})
+}
+
+// This deployment has a planted bug: it just restarts such a member.
+func TestEmptyMember(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		startWithLostDisks(w).Run(cluster.Map(put, get, swap))
+	}, dst.Seeds(20), dst.ExpectFailure("already been bootstrapped|Was the raft log corrupted"))
 }

@@ -3,6 +3,7 @@
 package ownfaults
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -325,4 +326,22 @@ func TestAmazonEndpoints(t *testing.T) {
 			}
 		})
 	}, dst.Seeds(1))
+}
+
+func TestChecksSpareStore(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		store := startStore(w)
+		put := dst.Op{Name: "put", Do: func(_ context.Context, c dst.Call) error {
+			if r := send("PUT", fmt.Sprint("http://s3/data/", c.ID), ""); r.status != http.StatusOK {
+				return fmt.Errorf("status %d", r.status)
+			}
+			return nil
+		}}
+		clients := w.Host("app").Clients(dst.Workload{Checks: dst.AllChecks, Until: until}, put)
+		w.Chaos(dst.Chaos{Clients: []string{"app"}, Until: until}).Wait()
+		clients.Wait()
+		if !store.Running() {
+			w.Failf("the store is down")
+		}
+	})
 }
