@@ -38,7 +38,7 @@ func (h *Host) loseDisk() {
 	if !h.w.faults.chaos.Acting() {
 		h.w.out.Faults.Scripted |= point.LostDisks
 	}
-	if guard := h.diskGuard; guard != nil && guard.Lost() == hook.Retire {
+	if guard := h.diskGuard; guard != nil && guard.Lost() {
 		h.main = nil
 		h.service.Repurpose()
 	}

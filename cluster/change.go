@@ -121,7 +121,7 @@ func (c *Cluster[C]) supervise(m *member[C]) (end func()) {
 				continue
 			}
 			if joinedAt := time.Duration(m.joinedAt.Load()); joinedAt != 0 && m.simulator().Exit().At > joinedAt {
-				c.noticeExit(m, "after it had joined, and was restarted")
+				c.noticeExitAfterJoin(m)
 			}
 			m.Restart()
 			pause = min(pause+time.Second, revivalDelay)
@@ -131,6 +131,13 @@ func (c *Cluster[C]) supervise(m *member[C]) (end func()) {
 		_ = m.Err() // a failure may have ended the seed
 		m.supervised.Store(false)
 		m.RestartPolicy(dst.RestartOnFailure)
+	}
+}
+
+func (c *Cluster[C]) noticeExitAfterJoin(m *member[C]) {
+	hadDiskError := !c.former && !c.beforeFaults() && c.faults.Load().Excuses(m.Host)
+	if !hadDiskError {
+		c.noticeExit(m, "after it had joined, and was restarted")
 	}
 }
 

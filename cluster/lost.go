@@ -4,8 +4,6 @@ import (
 	"errors"
 	"slices"
 	"sync/atomic"
-
-	"github.com/dstkit/dst/internal/base/hook"
 )
 
 // diskLosses is a cluster's state for [dst.Chaos.LostDisks].
@@ -15,7 +13,7 @@ type diskLosses[C any] struct {
 	latest     atomic.Pointer[member[C]]
 }
 
-// A diskGuard implements [hook.DiskGuard] for a node.
+// A diskGuard supervises the loss of a node's disk. The simulator calls its methods, which must not block.
 type diskGuard[C any] struct {
 	*Cluster[C]
 	node *member[C]
@@ -38,17 +36,17 @@ func (g diskGuard[C]) MayLose() bool {
 }
 
 // Lost takes the node out of service if it has to be replaced. With its old identity, it could vote twice.
-func (g diskGuard[C]) Lost() hook.Return {
+func (g diskGuard[C]) Lost() (retires bool) {
 	g.disks.latest.Store(g.node)
 	if g.disks.membership == nil {
 		if g.followsRestarts() {
 			g.node.restarts.Add(1)
 		}
-		return hook.Reboot
+		return false
 	}
 	g.node.retired.Store(true)
 	g.current.Store(new(g.others(g.node)))
-	return hook.Retire
+	return true
 }
 
 // retired returns the nodes that have lost their disks, and whose replacements have yet to catch up.

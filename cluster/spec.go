@@ -69,7 +69,7 @@ type Spec[C any] struct {
 	// and Split. If only one of Chaos and Load has an Until, it applies to both.
 	//
 	// Its LostDisks is a further promise: an acknowledged write outlasts the disk of any one node. That node
-	// restarts empty, or is replaced if the run has [Membership].
+	// restarts empty, or is replaced if the run has [Membership]. It needs Durable or Quorum.
 	Chaos dst.Chaos
 
 	// Noisy turns off the check that the cluster becomes quiet. That check fails if, after the faults and
@@ -90,6 +90,8 @@ func (s *Spec[C]) check() error {
 		return fmt.Errorf("expected an Open function that returns a %v, found nil; with Spec[string], calls get the node's name", reflect.TypeFor[C]())
 	case s.Main == nil && s.Upgrade != nil:
 		return errors.New("an Upgrade replaces a Main, found none; an embedded library cannot be upgraded")
+	case s.Chaos.LostDisks && !s.Durable && !s.Quorum:
+		return errors.New("expected Durable or Quorum with Chaos.LostDisks, found neither; without them, any crash may lose a write")
 	case slices.ContainsFunc(s.Sizes, badSize):
 		return fmt.Errorf("expected Sizes from 1 to %d, found %v", maxSize, s.Sizes)
 	}

@@ -212,11 +212,11 @@ func (w *writer) simplifySteps() {
 	}
 }
 
-// advance tries an early visit for a step that needs some state, and so cannot have the first. After an
+// advance tries an early visit for a lost disk, which has nothing to lose at the first. After an
 // edit, the run may end before a late one.
 func (w *writer) advance(i int) {
 	const early = 4
-	if s := w.drafts[i].Step; s.Nth > 2*early {
+	if s := w.drafts[i].Step; s.Kind == point.LoseDisk && s.Nth > 2*early {
 		s.Nth = early
 		w.try(w.with(i, s))
 	}

@@ -48,17 +48,9 @@ type Node interface {
 
 // A DiskGuard supervises the loss of a host's disk. Its methods are called in kernel context.
 type DiskGuard interface {
-	MayLose() bool // Chaos may take the disk now
-	Lost() Return
+	MayLose() bool        // Chaos may take the disk now
+	Lost() (retires bool) // the host then comes back without its main
 }
-
-// A Return says how a host that has lost its disk comes back.
-type Return uint8
-
-const (
-	Reboot Return = iota
-	Retire        // without its main
-)
 
 // An Exit is the end of a process.
 type Exit struct {

@@ -159,7 +159,7 @@ var (
 		"a lease that its owner had abandoned lasted far beyond LeaseCalls.TTL")
 	WorkloadUndecided = define("workload-undecided", Doubt,
 		"a workload could not tell whether its history is right")
-	S3Unsupported = define("s3-unsupported", Doubt,
+	S3Unsupported = define("store-unsupported", Doubt,
 		"%s does not implement a feature of S3, and responded with status 501")
 	NoSnapshotReads = define("no-snapshot-reads", Doubt,
 		"lists of earlier revisions fail, so snapshot reads are not checked"+byDesign)

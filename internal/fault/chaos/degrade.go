@@ -55,7 +55,12 @@ func (e *Engine) unready() []Host {
 func (e *Engine) degrade(unready []Host) {
 	d := e.draws("broken", 0)
 	hosts := shuffled(d, e.targets())
-	rank := func(h Host) int { return pick(slices.Contains(unready, h), 0, 1) }
+	rank := func(h Host) int {
+		if slices.Contains(e.emptied, h) { // it may need all others to recover
+			return -1
+		}
+		return pick(slices.Contains(unready, h), 0, 1)
+	}
 	slices.SortStableFunc(e.damagedFirst(hosts), func(a, b Host) int { return rank(a) - rank(b) })
 	modes := e.breakages()
 	units := e.units(hosts)

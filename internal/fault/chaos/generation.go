@@ -21,6 +21,7 @@ const (
 	portfolio         generation = 12 // presets have equal shares; former.go has the mix before it
 	strictDegrading   generation = 12 // Degraded keeps to Kinds, and prefers hosts that are not ready
 	exposedClients    generation = 12 // the connections of Clients to network-only hosts get faults
+	zones             generation = 12
 )
 
 // has reports whether the run's generation has a feature.

@@ -117,8 +117,8 @@ var kinds = [...]kind{
 	{bit: 22, name: "damaged files", class: sched.ClassKill, weight: 64, draw: damageFile, needs: oneMayFail, optIn: true, variant: true, since: lastingDamage},
 	{bit: pausesBit, name: "slow starts", class: sched.ClassPause, odds: 1, weight: 12, aim: slowStart, affects: code, needs: oneMayFail, variant: true, since: portfolio},
 	{bit: lostDisksBit, name: "lost disks", class: sched.ClassKill, weight: 6, draw: loseDisk, aim: aimedDiskLoss, needs: oneMayFail, optIn: true},
-	{bit: partitionsBit, name: "zone partitions", class: sched.ClassNetwork, weight: 8, draw: partitionZone, needs: mayCutZones, affects: cuttable, variant: true, zonal: true, counted: true},
-	{bit: powerLossesBit, name: "zone power losses", class: sched.ClassKill, weight: 8, diskWeight: 16, draw: killZone, aim: aimZoneKill(), needs: mayKillZones, variant: true, zonal: true, counted: true},
+	{bit: partitionsBit, name: "zone partitions", class: sched.ClassNetwork, weight: 8, draw: partitionZone, needs: mayCutZones, affects: cuttable, variant: true, zonal: true, counted: true, since: zones},
+	{bit: powerLossesBit, name: "zone power losses", class: sched.ClassKill, weight: 8, diskWeight: 16, draw: killZone, aim: aimZoneKill(), needs: mayKillZones, variant: true, zonal: true, counted: true, since: zones},
 }
 
 func severalHosts(e *Engine) bool   { return len(e.targets())+len(e.networkOnly()) > 1 }

@@ -52,6 +52,7 @@ func TestReleasedSeedsKeepTheirPresets(t *testing.T) {
 		for seed := range uint64(24) {
 			e := &Engine{sim: sched.New(seed + 1), net: new(simnet.Network), nth: 1, named: make([]Host, test.targets)}
 			e.config = Config{Kinds: test.kinds, NetworkOnly: []string{}, Mode: trial.Mode{Tidy: true}}
+			e.selected = test.kinds.rows()
 			got.WriteByte(e.drawFormerPreset().name[0])
 		}
 		if got.String() != test.want {

@@ -32,6 +32,8 @@ func (h *fakeHost) HasMain() bool     { return true }
 func (h *fakeHost) Running() bool     { return !h.down }
 func (h *fakeHost) Paused() bool      { return false }
 func (h *fakeHost) Done() bool        { return false }
+func (h *fakeHost) Managed() bool     { return false }
+func (h *fakeHost) Zone() string      { return "" }
 func (h *fakeHost) Pause()            {}
 func (h *fakeHost) WatchLines(bool)   {}
 func (h *fakeHost) Boot()             { h.down = false; h.world.record("boot") }
@@ -126,7 +128,7 @@ func (f *fakeWorld) Postponement(chaos.Host) time.Duration {
 	return 0
 }
 
-func (f *fakeWorld) Kill(h chaos.Host, _ bool, number int) {
+func (f *fakeWorld) Kill(h chaos.Host, _ point.Kind, number int) {
 	if fault := f.active[number]; fault.Class != sched.ClassKill || !slices.Contains(fault.Hosts, h.String()) || !f.engine.Acting() {
 		f.t.Errorf("%v was killed by %+v; acting: %v", h, fault, f.engine.Acting())
 	}

@@ -119,3 +119,11 @@ func TestFailoverKeepsToZones(t *testing.T) {
 	})
 	t.Run("zones", func(t *testing.T) { never(t, run(dst.Chaos{Kinds: dst.Crashes, CountZones: true})) })
 }
+
+func TestLostDisksNeedAnotherPromise(t *testing.T) {
+	fails(t, "expected Durable or Quorum", func(w *dst.World) {
+		spec := idleSpec(3)
+		spec.Chaos.LostDisks = true
+		cluster.New(w, spec)
+	})
+}

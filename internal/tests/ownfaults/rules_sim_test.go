@@ -266,7 +266,7 @@ func TestStoreReports(t *testing.T) {
 	results := filepath.Join(t.TempDir(), "results")
 	child.RunIn(t, t.TempDir(), "deleted", nil, "-dst.points", "-dst.json="+results).Has(t,
 		`app's "GetObject /data/read" got NoSuchKey: janitor had deleted the key at 0.01`,
-		`janitor deleted the key "data/listed"`, "s3-unsupported",
+		`janitor deleted the key "data/listed"`, "store-unsupported",
 	).HasNot(t, `"data/other"`)
 	if got := child.ReadFile(t, results); !strings.Contains(got, `"ListObjects /data/level/01/","peer":"s3"`) {
 		t.Errorf("the listing has no point of its own:\n%s", got)
@@ -344,4 +344,26 @@ func TestChecksSpareStore(t *testing.T) {
 			w.Failf("the store is down")
 		}
 	})
+}
+
+func TestDegradedBreaksEmptyHost(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		hosts := []*dst.Host{w.Host("a", idle), w.Host("b", idle), w.Host("c", idle)}
+		time.Sleep(time.Second)
+		for _, h := range hosts {
+			h.Do(func() { _ = os.Mkdir("/data", 0o700) })
+		}
+		never := func() error { return os.ErrNotExist }
+		faults := w.Chaos(dst.Chaos{LostDisks: true, Degraded: true, Kinds: dst.Pauses, Ready: never, Until: until})
+		time.Sleep(until - time.Millisecond)
+		for _, h := range hosts { // so that all count as down
+			h.Crash()
+		}
+		faults.Wait()
+		for _, h := range hosts {
+			if _, err := h.Disk().Stat("/data"); err != nil && !slices.Contains(faults.Broken(), h.Name()) {
+				w.Failf("%s is empty, but %v is broken", h.Name(), faults.Broken())
+			}
+		}
+	}, dst.Seeds(16))
 }
