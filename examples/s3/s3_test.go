@@ -56,7 +56,7 @@ func (a app) roundTrip(ctx context.Context, key string, size int, partSize uint3
 	if err != nil {
 		return err
 	}
-	defer body.Close()
+	defer func() { _ = body.Close() }()
 	got := bytes.NewBuffer(make([]byte, 0, size+bytes.MinRead))
 	_, err = io.Copy(got, body)
 	if err == nil && !bytes.Equal(got.Bytes(), data) {

@@ -52,7 +52,7 @@ func (a *app) missing(ctx context.Context) (n int, err error) {
 		return 0, err
 	}
 	restored, _ := sql.Open("sqlite", options.OutputPath)
-	defer restored.Close()
+	defer func() { _ = restored.Close() }()
 	err = restored.QueryRow(`SELECT count(*) FROM json_each(?) WHERE value NOT IN (SELECT id FROM t)`, ids).Scan(&n)
 	return n, err
 }

@@ -68,6 +68,8 @@ type request struct {
 }
 
 // New returns a store with no buckets.
+//
+//dst:ignore wallclock virtual: it runs in a world
 func New() *Store {
 	b := backend{s3mem.New()}
 	limit := gofakes3.WithMetadataSizeLimit(4 << 10) // 2 KiB in S3, but this counts request headers
