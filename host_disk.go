@@ -4,25 +4,12 @@ import (
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/fault/point"
-	"github.com/dstkit/dst/sched"
 )
 
 // LoseDisk is like [Host.PowerLoss], and also replaces the host's disk. The new one has only the files
 // that the test gave the host: those from before its main first began, and those that the test has since
 // written through [Host.Disk], [Host.CopyDir] and the like.
-func (h *Host) LoseDisk() {
-	h.w.in()
-	if !h.scriptKill("lost its disk", h.loseDisk) {
-		return
-	}
-	sched.Enter()
-	endsCaller := h.m.Process() != nil && h.self()
-	h.w.event(h, "loses its disk")
-	h.keepDown()
-	h.current.Verdict.Host = life.Down // even if it was done
-	h.loseDisk()
-	leave(endsCaller)
-}
+func (h *Host) LoseDisk() { h.scriptLoss("its disk", h.loseDisk) }
 
 // loseDisk is called in kernel context.
 func (h *Host) loseDisk() {

@@ -17,7 +17,7 @@ func (h *Host) Zone(name string) *Host {
 	h.w.in()
 	sched.Enter()
 	defer sched.Leave()
-	if name == "" || checkName(name) != "" {
+	if checkName(name) != "" {
 		panic(fmt.Sprintf("dst: Zone of host %q: expected a name of letters, digits and hyphens, found %q", h.name, name))
 	}
 	if h.zone != "" && h.zone != name {

@@ -53,17 +53,20 @@ func (h *Host) Crash() {
 // network meets silence instead of closed ports until the host boots, and what
 // was not synced to disk is kept or lost as the seed decides (see package simfs).
 // A host that is down, but not for this reason, loses power too.
-func (h *Host) PowerLoss() {
+func (h *Host) PowerLoss() { h.scriptLoss("power", h.losePower) }
+
+// scriptLoss takes the whole machine down for the test. It calls lose in kernel context.
+func (h *Host) scriptLoss(what string, lose func()) {
 	h.w.in()
-	if !h.scriptKill("lost power", h.losePower) {
+	if !h.scriptKill("lost "+what, lose) {
 		return
 	}
 	sched.Enter()
 	running, self := h.m.Process() != nil, h.self()
-	h.w.event(h, "loses power")
+	h.w.event(h, "loses %s", what)
 	h.keepDown()
 	h.current.Verdict.Host = life.Down // even if it was done
-	h.losePower()
+	lose()
 	leave(running && self)
 }
 

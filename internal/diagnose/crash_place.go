@@ -89,8 +89,11 @@ func (q *inquiry) addLastWords(v *report.Evidence, exit *event.Event) {
 // has resumed.
 func (q *inquiry) addUploads(v *report.Evidence, exit *event.Event) {
 	const most = 3
+	if !exit.LostDisk {
+		return
+	}
 	stored := filter(q.past, func(e *event.Event) bool { return e.Role == event.Stored && e.Request != nil && e.To == exit.Host })
-	if !exit.LostDisk || len(stored) == 0 {
+	if len(stored) == 0 {
 		return
 	}
 	before := filter(stored, func(e *event.Event) bool { return e.Request.At <= exit.At })

@@ -111,9 +111,13 @@ func inSession(e *Engine, h Host, v *track.Visit) bool {
 
 // separable reports whether the visit is of a request between an exposed host and a network-only one.
 func separable(e *Engine, h Host, v *track.Visit) bool {
-	peer, others := e.host(v.Peer), e.networkOnly()
-	return v.Role == point.Request && e.mayCut(h) && e.mayCut(peer) &&
-		(e.isExposed(h) && slices.Contains(others, peer) || e.isExposed(peer) && slices.Contains(others, h))
+	if v.Role != point.Request {
+		return false
+	}
+	peer := e.host(v.Peer)
+	others := e.networkOnly()
+	faces := func(a, b Host) bool { return slices.Contains(others, b) && e.isExposed(a) && e.mayCut(a) }
+	return faces(h, peer) || faces(peer, h)
 }
 
 // outlast returns a long outage for a third of the faults on a server, and otherwise duration.
