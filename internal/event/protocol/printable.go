@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode"
@@ -145,6 +146,7 @@ func squeeze(s string) string {
 	return out.String()
 }
 
+// Each match of a label contains one of secretStems.
 var (
 	secretLabel = regexp.MustCompile(`(?i:(?:password|passwd|\bpass|secret|authorization|cookie|(?:auth|access)_token|api[_-]?key)"?\s*[:=]\s*|password\s+(?:e?'|\$\w*\$)|identified\s+(?:(?:with|via)\s+\S+\s+)?(?:by|as|using)\s+['"])`)
 	// In an unknown format, a bare word may be a label too.
@@ -166,7 +168,15 @@ func RedactSQL(sql string) string {
 	return text.OneLine(strings.Join(strings.Fields(sql), " "))
 }
 
+// secretStems spare most texts the search for a label, which would take longer than the run that has
+// sent them. The last one is the long s, which a regular expression equates with an ordinary one.
+var secretStems = []string{"pass", "secret", "auth", "cookie", "_token", "api", "identified", "\u017f"}
+
 func cutAfter(label *regexp.Regexp, s string) string {
+	lower := strings.ToLower(s)
+	if !slices.ContainsFunc(secretStems, func(stem string) bool { return strings.Contains(lower, stem) }) {
+		return s
+	}
 	if at := label.FindStringIndex(s); at != nil {
 		return s[:at[1]] + hidden
 	}

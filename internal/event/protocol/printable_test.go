@@ -29,6 +29,16 @@ func TestPrintable(t *testing.T) {
 	}
 }
 
+func TestEachLabelIsRedacted(t *testing.T) {
+	for _, label := range []string{
+		"PASSWD=", "pass: ", "Secret=", "ſecret=", "Authorization: ", "Cookie: ", "access_token=", "API-Key: ", "IDENTIFIED BY '", "auth ",
+	} {
+		if got := Printable([]byte("use " + label + "hunter2")); !strings.HasSuffix(got, hidden) {
+			t.Errorf("after %q, got %q", label, got)
+		}
+	}
+}
+
 func TestPrintableIgnoresRandomBytes(t *testing.T) {
 	const tries = 2000
 	r := rand.New(rand.NewPCG(1, 0))
