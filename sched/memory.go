@@ -7,6 +7,7 @@ import (
 	"runtime/debug"
 	"sync/atomic"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/limit"
 )
 
@@ -94,6 +95,24 @@ func (w *World) largestAllocator() (*Machine, string) {
 	}
 	return w.machines[machines.first], fmt.Sprintf("it holds about %d MiB of heap, of which %d MiB were allocated at\n%s",
 		machines.most>>20, stacks.most>>20, formatStack(stacks.first[:]))
+}
+
+// An rtObject is an allocation that the runtime has noted.
+type rtObject struct {
+	size    int64
+	machine uint32
+	pc      [32]uintptr
+}
+
+// oversizedError returns the error for an object that alone exceeds the memory limit.
+func (w *World) oversizedError() *ResourceError {
+	o := &w.rt.oversized
+	m := w.machines[o.machine]
+	return &ResourceError{
+		resource: limit.Memory, max: w.limits[limit.Memory], user: m,
+		detail: fmt.Sprintf("it allocated one object of %d MiB at\n%s", o.size>>20, formatStack(o.pc[:])),
+		excess: &hook.Excess{Samples: []hook.Sample{{Host: m.name, Stack: trimStack(o.pc[:])}}},
+	}
 }
 
 // weight returns the bytes that s stands for: its size divided by its chance of being sampled.

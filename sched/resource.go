@@ -47,6 +47,7 @@ func (e *ResourceError) Error() string {
 func (w *World) LimitResources(s limit.Set) {
 	w.limits = s
 	w.rt.maxSteps, w.rt.maxLive = uint64(s[limit.Steps]), s[limit.Goroutines]+1 // and the engine
+	w.rt.maxObject = s[limit.Memory]
 }
 
 // ResourceLimit returns the limit on r.
@@ -90,13 +91,15 @@ func (w *World) exceed(e *ResourceError) {
 //
 //go:norace
 func (w *World) exceeded() bool {
-	return w.rt.crowded || w.rt.steps > w.rt.maxSteps || w.excess.Load() != nil
+	return w.rt.crowded || w.rt.oversized.size > 0 || w.rt.steps > w.rt.maxSteps || w.excess.Load() != nil
 }
 
 // resourceError describes the exceeded limit, or returns nil. The engine calls it.
 func (w *World) resourceError() *ResourceError {
 	e := w.excess.Load()
 	switch {
+	case w.rt.oversized.size > 0:
+		e = w.oversizedError()
 	case e != nil && e.resource == limit.Memory:
 		e.user, e.detail = w.largestAllocator()
 	case e != nil:

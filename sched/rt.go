@@ -41,8 +41,10 @@ type rtWorld struct {
 	readClock func() // if not nil, called in kernel context when a program reads the wall clock
 	drew      hook.DrawObserver
 	quirk     func(p *Process, quirk int) uint64
-	slowFrom  uint64 // if not 0, the step after which pauses last longer
-	looped    uint64 // steps made by loops that reach no scheduling point
+	slowFrom  uint64   // if not 0, the step after which pauses last longer
+	looped    uint64   // steps made by loops that reach no scheduling point
+	maxObject int64    // if not 0, a larger allocation ends the run
+	oversized rtObject // the first one, or zero
 
 	formerNumbers bool // draws and the order of maps are those that old saved failures need
 	bodyHasTimers bool // the test's body has set a timer

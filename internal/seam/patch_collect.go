@@ -38,6 +38,7 @@ func collectPatches(release string) []Patch {
 		}},
 		{File: "runtime/malloc.go", Edits: []Edit{
 			{Find: "!raceenabled && (size < c.tinyoffset", Replace: "!raceenabled && !dstNoTiny && (size < c.tinyoffset"},
+			{In: "func mallocgcLarge(", Find: "\tmp := acquirem()\n", Replace: "\tdstAllocatesLarge(size)\n$0"},
 		}},
 		{File: "runtime/malloc_generated.go", Edits: []Edit{generated}},
 		// All processes share the values of package unique, and std drops them by cleanups.

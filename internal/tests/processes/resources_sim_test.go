@@ -49,6 +49,7 @@ var runaways = []struct {
 }{
 	{"allocates", "memory", func(*dst.World) { hoard(func() { time.Sleep(time.Millisecond) }) }},
 	{"never-blocks", "memory", func(*dst.World) { hoard(func() {}) }},
+	{"one-object", "memory", func(*dst.World) { runtime.KeepAlive(make([]byte, tight.Memory+1)) }},
 	{"timers", "memory", func(*dst.World) {
 		for {
 			time.AfterFunc(1000*time.Hour, func() {})
