@@ -2,6 +2,7 @@ package dst
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -158,6 +159,9 @@ func (w *World) conclude(err error) {
 	w.out.Livelock = excess.Steps
 	w.out.Busy = excess.Pace
 	w.out.Hurried = w.out.Hurried || excess.Pace && w.request.Patience > 0
+	if _, spins := errors.AsType[*sched.SpinError](err); spins && w.request.SpinLimit > 0 {
+		w.out.Hurried = true
+	}
 	w.out.PeakPace = hook.Of(w.sw).PeakPace(w.sw)
 	w.out.LastPace = excess.Last
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned

@@ -48,7 +48,8 @@ type (
 		Stretch   func(w *World, from uint64)   // lengthens pauses from a step on
 		Stretched func(w *World, d int64) int64 // returns how long a pause lasts
 
-		Deadline time.Time // if not zero, the real time that ends the run; set before it
+		Deadline  time.Time     // if not zero, the real time that ends the run; set before it
+		SpinLimit time.Duration // if not 0, it replaces spinLimit; likewise
 
 		Inspector *inspector // set by the world
 

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -156,6 +157,23 @@ func TestSpinForever(t *testing.T) {
 		t.Fatalf("got %v", err)
 	}
 	mentions(t, err, "host busy spins", "TestSpinForever")
+}
+
+func TestShorterSpinLimit(t *testing.T) {
+	w := sched.New(1)
+	hook.Of(w).SpinLimit = 100 * time.Millisecond
+	err := w.Run(func() {
+		newProcess(w, "busy").Go(func() {
+			for { //nolint:staticcheck // it is to spin
+			}
+		})
+		for {
+			time.Sleep(time.Hour)
+		}
+	})
+	if spin, ok := errors.AsType[*sched.SpinError](err); !ok || spin.After >= 10*time.Second {
+		t.Fatalf("got %v", err)
+	}
 }
 
 func TestLoopOnTheClockEnds(t *testing.T) {

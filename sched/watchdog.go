@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"cmp"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -48,6 +49,7 @@ type watchdog struct {
 
 	longest  time.Duration // that a step or a burst took
 	deadline time.Time     // of the run, or zero
+	limit    time.Duration // for a spin
 
 	memory  memoryGauge
 	checks  atomic.Uint64 // of the memory so far
@@ -73,6 +75,7 @@ func (d *watchdog) start(w *World) {
 	watchdogs.worlds[w] = true
 	d.memory = newMemoryGauge()
 	d.deadline = hook.Of(w).Deadline
+	d.limit = cmp.Or(slowdown*hook.Of(w).SpinLimit, spinLimit)
 	if watchdogs.stop == nil {
 		watchdogs.stop = make(chan bool)
 		// The ticker is made here: what package time initialises on first use must
@@ -181,7 +184,7 @@ func (d *watchdog) judge(w *World, h holder, b *burst) {
 		stuck = max(stuck, d.spins.length(b))
 	}
 	d.longest = max(d.longest, stuck)
-	if stuck < spinLimit/20 {
+	if stuck < d.limit/20 {
 		if s := d.suspect.Load(); s != nil && s.goid == h.goid {
 			d.suspect.Store(nil)
 		}
@@ -191,10 +194,10 @@ func (d *watchdog) judge(w *World, h holder, b *burst) {
 		b.samples = append(b.samples, hook.Sample{Stack: stack})
 		d.suspect.Store(&suspect{h.goid, b.samples})
 	}
-	if stuck < spinLimit {
+	if stuck < d.limit {
 		return
 	}
-	e := &SpinError{machine: h.host, After: spinLimit, Stack: allStacks()[h.goid]}
+	e := &SpinError{machine: h.host, After: d.limit, Stack: allStacks()[h.goid]}
 	e.excess = &hook.Excess{Samples: b.samples}
 	if grew := d.memory.growth(w) - d.grown; grew > w.limits[limit.Memory]/8 {
 		e.grew = grew

@@ -98,7 +98,7 @@ func Diagnose(c Case) (*Result, error) {
 	target := first.Summary()
 	q.search = shrink.Search{
 		Rerunner: c.Runs, Progress: c.Progress, Extent: trial.ToFailure, Timeout: max(timeout, 10*time.Since(start)),
-		Patience: patience, Suspects: c.Suspects, Frugal: c.Budget.Tight,
+		Patience: patience, Spin: c.spinLimit(), Suspects: c.Suspects, Frugal: c.Budget.Tight,
 		Slow:   len(c.Failed.Binaries) > 0 || c.Failed.Steps() > ManySteps || c.Failed.RanAway(),
 		Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
 	}
@@ -177,6 +177,9 @@ func (q *inquiry) recordAccesses(in trial.Input, window *event.Window) *event.Ru
 // recordMinimized examines the run under the search's plan, with the full waits of its checks.
 func (q *inquiry) recordMinimized() error {
 	in := trial.Input{Plan: &q.search.Plan, Scenario: q.search.Scenario}
+	if q.Failed.Busy { // the experiments on a livelock are made only once, and take far longer if recorded
+		q.Runs.Run(trial.Request{Input: in})
+	}
 	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true}})
 	summary := q.shown.Summary()
 	if !q.search.Fails(summary) {

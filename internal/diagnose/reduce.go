@@ -22,6 +22,9 @@ func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 	original := shrink.Search{Target: c.Failed.Summary()}
 	for _, patience := range []time.Duration{usual, shrink.PatienceFactor * usual, fullWait, 0} {
 		in := trial.Input{Plan: c.Plan, Scenario: c.Scenario, Patience: patience}
+		if patience > 0 {
+			in.SpinLimit = c.spinLimit()
+		}
 		o := c.Runs.Run(trial.Request{Input: in, Record: trial.Record{Decisions: true}})
 		same := len(o.Failures) > 0 && o.Fingerprint() == c.Failed.Fingerprint()
 		mayDiffer := o.Hurried || c.Failed.RanAway()
@@ -33,6 +36,15 @@ func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 		}
 	}
 	return nil, 0, ErrNotReproduced
+}
+
+// spinLimit returns the value of [trial.Input.SpinLimit] for the search. A failure of another kind may
+// follow a long computation.
+func (c *Case) spinLimit() time.Duration {
+	if c.Failed.Failures[0].Key().IsSpin() {
+		return time.Second
+	}
+	return 0
 }
 
 // reduce minimizes the run, and records the result with the full waits of its checks.

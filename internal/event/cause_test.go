@@ -59,6 +59,19 @@ func TestCauseOfHangs(t *testing.T) {
 	}
 }
 
+func TestCauseOfSpins(t *testing.T) {
+	spin := func(function string, line int) Cause {
+		f := Failure{Kind: Runaway, Name: Spin, Place: Frame{Function: function, File: "store.go", Line: line}}
+		return f.Cause()
+	}
+	if a, b := spin("store.scan", 1), spin("store.scan", 2); a != b {
+		t.Errorf("two lines of one loop have the causes %v and %v", a, b)
+	}
+	if a, b := spin("store.scan", 1), spin("store.merge", 9); a.Like(b) {
+		t.Errorf("two loops share the cause %v", a)
+	}
+}
+
 func TestCauseOfLocks(t *testing.T) {
 	locking := func(function string) Cause {
 		f := Failure{Kind: TimedOut, Goroutine: 1, Locking: true, Stack: []Frame{{Function: function}}}

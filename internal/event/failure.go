@@ -129,6 +129,9 @@ func (f *Failure) Key() Key {
 	return Key{f.Kind, f.Place, f.Name}
 }
 
+// IsSpin reports whether the failure is that of a goroutine without a scheduling point.
+func (k Key) IsSpin() bool { return k.Kind == Runaway && k.Name == Spin }
+
 // Shape returns the first line of a message without the words that contain digits, which are
 // mostly values that differ from run to run.
 func Shape(message string) string {

@@ -25,8 +25,7 @@ func (m *sampler) splice(other sched.Plan) trial.Input {
 	at := timeOf(m.faults[n])
 	cues[0].Delay = at - tail[0].Start
 	final := tail[len(tail)-1]
-	p := m.endingAfter(m.plan, final, at+final.At-tail[0].At+m.rest/2)
-	return m.continued(p, m.faults[:n], cues)
+	return m.endingAfter(m.continued(m.plan, m.faults[:n], cues), final, at+final.At-tail[0].At+m.rest/2)
 }
 
 // withoutSpan leaves out from an eighth to half of the faults, in a row.

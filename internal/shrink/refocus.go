@@ -27,21 +27,24 @@ func (s *Search) refocusThoroughly() {
 // refocus searches again, with few faults at the points of the run's own, and repeats that on each hit.
 // Where each fault sets the stage for the next, removing them one by one gets nowhere.
 func (s *Search) refocus(attempts int) {
+	defer func() { s.horizon = 0 }()
 	s.trimFaults()
-	first := []*sample{faithful(1), faithful(2)}
+	first := faithfulSamples
 	row := 0
 	for s.ChaosFaults() > 0 && s.HasTime() {
 		acts, visits := s.history()
 		if len(acts) == 0 {
 			return
 		}
+		s.expectFailure()
 		m := newSampler(s, acts, visits)
-		list := m.attempts(attemptsFor(m.size, attempts), first, row)
-		i := s.searchAgain(list)
-		if i < 0 {
+		if m.size <= 1 {
 			return
 		}
-		hit := list[i]
+		hit := s.searchAgain(m.attempts(first, row, attemptsFor(m.size, attempts)))
+		if hit == nil {
+			return
+		}
 		if len(hit.Scenario.Cues) > 1 && s.isScripted() { // the first round may suffice
 			s.trimFaults()
 		}
@@ -49,10 +52,10 @@ func (s *Search) refocus(attempts int) {
 			return
 		}
 		// What has worked once is likely to work again.
-		row += max(i+1-len(first), 0)
+		row = hit.next
 		first = []*sample{hit.sample, hit.sample}
 		if s.ChaosFaults() <= readable {
-			first = []*sample{faithful(1), faithful(2)}
+			first = faithfulSamples
 			row = 0
 		}
 	}
@@ -60,11 +63,8 @@ func (s *Search) refocus(attempts int) {
 
 // attemptsFor lowers a number of attempts for a run that is small already.
 func attemptsFor(size, attempts int) int {
-	switch {
-	case size <= 1:
-		return 0
-	case size <= readable:
-		return attempts * size * size * 3 / 2 / briefly
+	if size <= readable {
+		return attempts * size * size * 5 / 4 / briefly
 	}
 	return attempts
 }
@@ -74,14 +74,15 @@ func attemptsFor(size, attempts int) int {
 func (s *Search) trimFaults() {
 	faults := Of(sched.ChooseFault, s.Made)
 	plan, scenario := s.Plan, s.Scenario
+	s.expectFailure()
 	sort.Search(len(faults)-1, func(last int) bool {
 		p := Only(plan, sched.ChooseFault, faults[:last+1])
 		return s.tryScenario(p, scenario.Taken(&p))
 	})
 }
 
-// searchAgain adopts the first attempt that fails, and returns its index, or -1.
-func (s *Search) searchAgain(list []attempt) int {
+// searchAgain adopts the first attempt that fails, and returns it, or nil.
+func (s *Search) searchAgain(list []attempt) *attempt {
 	var inputs []trial.Input
 	for _, a := range list {
 		inputs = append(inputs, a.Input)
@@ -91,15 +92,16 @@ func (s *Search) searchAgain(list []attempt) int {
 		s.countAs(a.sample.name, func() {
 			r := s.Run(a.Input, inputs[i+1:]...)
 			if s.Fails(r) {
-				s.noteProgress() // so that there is time to confirm it
+				s.effort.noteProgress() // so that there is time to confirm it
+				s.horizon = max(s.horizon, a.Horizon) // likewise
 				found = s.tryScenario(*a.Plan, r.Taken)
 			}
 		})
 		if found {
-			return i
+			return &a
 		}
 	}
-	return -1
+	return nil
 }
 
 // tryScenario adopts a plan with another scenario, which may be nil, if their run fails.

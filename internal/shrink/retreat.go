@@ -17,12 +17,13 @@ func (s *Search) Retreat(original Variant, patience time.Duration) {
 	s.Patience = patience
 	s.Settled = false
 	s.results = nil
-	s.noteProgress()
+	s.effort.noteProgress()
 	list := slices.Concat([]Variant{original}, s.adopted)
 	s.adopted = nil
 	s.Plan = original.Plan
 	s.Scenario = original.Scenario
 	s.Made = s.Target.Decisions
+	s.smallest = nil
 	s.countAs("retreat", func() {
 		variant := func(i int) Variant { return list[i] }
 		fails := func(v Variant, _ ...Variant) bool { return s.tryScenario(v.Plan, v.Scenario.Taken(&v.Plan)) }
@@ -33,7 +34,7 @@ func (s *Search) Retreat(original Variant, patience time.Duration) {
 // Gaining reports whether the search has run out of time soon after it has removed a fault.
 func (s *Search) Gaining() bool {
 	const recent = 60 // reruns
-	return s.Expired && s.progress > 0 && s.Runs-s.progress < recent
+	return s.Expired && s.effort.gained && s.effort.fruitless < recent
 }
 
 // Resume adopts the smallest run of an earlier search, if it still fails.

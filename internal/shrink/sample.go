@@ -1,7 +1,6 @@
 package shrink
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -27,18 +26,21 @@ type sampler struct {
 	visits   []track.Visit
 	size     int      // of the run; an attempt has fewer faults
 	suspects []string // see Search
+	victim   string   // see victimOf
 	random   *sched.Stream
 
-	end  time.Duration // of the run's load, or its last act if that is later
-	rest time.Duration // that a short attempt gives the service after a fault, or 0 if none is short
+	end   time.Duration // of the run's load, or its last act if that is later
+	grace time.Duration // see Search.grace
+	rest  time.Duration // that a short attempt gives the service after a fault, or 0 if none is short
 }
 
 func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 	m := &sampler{
 		plan: s.Plan, scenario: s.Scenario, faults: Of(sched.ChooseFault, s.Made),
-		acts: acts, visits: visits, suspects: s.Suspects,
+		acts: acts, visits: visits, suspects: s.Suspects, grace: s.grace(),
 		random: sched.NewStream(uint64(len(visits)), "sampler"),
 	}
+	m.victim = victimOf(s.failure().Message, acts)
 	m.size = len(m.faults)
 	if !s.isScripted() {
 		// A drawn fault may have many acts, as a restart storm has. Even a step in place of a single
@@ -63,7 +65,7 @@ type sample struct {
 var samples = []sample{
 	{"last", func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.lastActs(1)) }},
 	{"noisy", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(p, m.lastActs(2)) }},
-	{"splice", (*sampler).splice},
+	{"restart", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(p, m.afterRestart(2)) }},
 	{"four", func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.someActs(4)) }},
 	{"span", (*sampler).withoutSpan},
 	{"window", func(m *sampler, p sched.Plan) trial.Input { return m.short(p, m.window()) }},
@@ -82,30 +84,47 @@ var samples = []sample{
 type attempt struct {
 	trial.Input
 	sample *sample
+	next   int // the row of the table that follows it
 }
 
-// faithful has the last faults at their own times.
-func faithful(n int) *sample {
+// faithfulSamples come first. They have a few of the last acts, at their own times.
+var faithfulSamples = []*sample{
+	faithful((*sampler).lastActs, 1),
+	faithful((*sampler).lastOnVictim, 1),
+	faithful((*sampler).afterRestart, 2),
+	faithful((*sampler).lastActs, 2),
+	faithful((*sampler).lastOnVictim, 3),
+}
+
+func faithful(choose func(*sampler, int) []*track.Act, n int) *sample {
 	return &sample{"faithful", func(m *sampler, _ sched.Plan) trial.Input {
-		return m.cued(quiet(m.plan), m.cues(m.lastActs(n)))
+		return m.cued(quiet(m.plan), m.cues(choose(m, n)))
 	}}
 }
 
-// attempts returns n attempts. Those of some samples come first, and then the table goes on from a row.
-func (m *sampler) attempts(n int, first []*sample, row int) (list []attempt) {
+// attempts returns the distinct attempts of some samples, and then n from the table, starting at a row.
+func (m *sampler) attempts(first []*sample, row, n int) (list []attempt) {
+	const redraws = 8
 	drawn := map[uint64]bool{}
-	for i := range n {
-		s := &samples[(row+max(i-len(first), 0))%len(samples)]
-		if i < len(first) {
-			s = first[i]
+	for i := -len(first); i < n; i++ {
+		s := &samples[(row+max(i, 0))%len(samples)]
+		if i < 0 {
+			s = first[len(first)+i]
 		}
-		p := redrawPower(trial.WithLoadEnd(m.plan, 0), uint64(len(list)))
+		salt := uint64(len(list))
+		p := redrawPower(trial.WithLoadEnd(m.plan, 0), salt)
 		in := s.draw(m, p)
+		for left := redraws; left > 0 && drawn[in.Key()]; left-- {
+			in = s.draw(m, p)
+		}
+		if drawn[in.Key()] && i < 0 {
+			continue
+		}
 		if drawn[in.Key()] { // a small run has few cautious attempts
-			in.Plan = new(redrawPower(*in.Plan, uint64(len(list))))
+			in.Plan = new(redrawPower(*in.Plan, salt))
 		}
 		drawn[in.Key()] = true
-		list = append(list, attempt{in, s})
+		list = append(list, attempt{in, s, row + max(i+1, 0)})
 	}
 	return list
 }
@@ -128,7 +147,9 @@ func (m *sampler) repeated(p sched.Plan, acts []*track.Act) trial.Input {
 	if len(cues) > 0 {
 		cues[0].Delay = time.Duration(float64(cues[0].Delay) * m.random.Float64())
 	}
-	return m.cued(p, repeat(cues, min(maxCues, m.size-1), m.random))
+	in := m.cued(p, repeat(cues, min(maxCues, m.size-1), m.random))
+	in.Horizon = noHorizon
+	return in
 }
 
 // short is like repeated, but has its acts early and close together, and then ends the load. That takes
@@ -149,57 +170,25 @@ func (m *sampler) short(p sched.Plan, acts []*track.Act) trial.Input {
 		cue := &cues[i]
 		cue.Delay += time.Duration(cue.Share * float64(restsInLoad*m.rest) / 2)
 		cue.Share = 0
-		at += cue.Delay + cue.Later + m.rest/4 // it also waits for its point
+		at += cue.Delay + cue.Later + max(cue.Wait, m.rest)/4 // it also waits for its point
 	}
-	return m.cued(m.endingAfter(p, acts[len(acts)-1], at), cues)
+	return m.endingAfter(m.cued(p, cues), acts[len(acts)-1], at)
 }
 
-// endingAfter returns p with a load that ends soon after an act, which has moved to another time.
-func (m *sampler) endingAfter(p sched.Plan, a *track.Act, at time.Duration) sched.Plan {
+// endingAfter returns an attempt with a load that ends soon after an act, which has moved to another time.
+func (m *sampler) endingAfter(in trial.Input, a *track.Act, at time.Duration) trial.Input {
 	if m.rest == 0 {
-		return p
+		return in
 	}
-	return trial.WithLoadEnd(p, at+min(m.end-a.At, a.For+m.rest))
+	end := at + min(m.end-a.At, a.For+m.rest)
+	in.Plan = new(trial.WithLoadEnd(*in.Plan, end))
+	in.Horizon = end + m.grace
+	return in
 }
 
 // most returns an attempt for a failure to which many faults contribute.
 func (m *sampler) most(p sched.Plan) trial.Input {
 	return m.short(p, m.someActs(min((m.size+2)/2, 2*maxCues)))
-}
-
-// window returns a few consecutive acts, which may do the damage, and the last one, which exposes it.
-func (m *sampler) window() []*track.Act {
-	to := 1 + m.random.N(len(m.acts))
-	from := max(to-min(readable, m.size-2), 0)
-	return slices.Compact(slices.Concat(m.acts[from:to], m.lastActs(1)))
-}
-
-// lastActs returns the last n acts, but fewer than the run's size.
-func (m *sampler) lastActs(n int) []*track.Act { return m.acts[max(0, len(m.acts)-min(n, m.size-1)):] }
-
-// someActs draws n acts, but fewer than the run's size. It prefers the latest, rare and suspected
-// kinds, and those on the host of the last one.
-func (m *sampler) someActs(n int) []*track.Act {
-	kinds := map[point.Kind]int{}
-	for _, a := range m.acts {
-		kinds[a.Kind]++
-	}
-	final := m.acts[len(m.acts)-1]
-	rank := map[*track.Act]float64{}
-	for i, a := range m.acts {
-		age := float64(len(m.acts) - i)
-		weight := 8/(age*age) + 1/float64(kinds[a.Kind])
-		if rank := slices.Index(m.suspects, kindOf(a)); rank >= 0 {
-			weight += 8 / float64((rank+1)*kinds[a.Kind])
-		}
-		if a.Victim() == final.Victim() {
-			weight *= 2
-		}
-		rank[a] = m.random.Exp() / weight // the lowest are a weighted sample
-	}
-	list := slices.SortedStableFunc(slices.Values(m.acts), func(a, b *track.Act) int { return cmp.Compare(rank[a], rank[b]) })
-	list = list[:min(n, m.size-1, len(list))]
-	return slices.DeleteFunc(slices.Clone(m.acts), func(a *track.Act) bool { return !slices.Contains(list, a) })
 }
 
 // cues returns cues for some acts, at about their own times.
@@ -219,15 +208,35 @@ func (m *sampler) cues(acts []*track.Act) (cues []point.Cue) {
 		}
 		if keepsPlace {
 			cue.Step = steps[exact]
-			// The cue waits until about the visit before its own, so a rare point may come earlier.
 			cue.Delay -= cue.Later
-			cue.Delay -= cue.Delay / time.Duration(max(cue.Nth, 1))
-			cue.Nth = 1
+			m.aim(&cue, a, previous)
 		}
 		cues = append(cues, cue)
 		previous = a
 	}
 	return cues
+}
+
+// aim makes a cue wait until about the visit before that of its act, so a rare point may come earlier. A
+// fault that was aimed at a call on a file keeps its caller, since few of the calls may be vulnerable.
+func (m *sampler) aim(cue *point.Cue, a, previous *track.Act) {
+	var callers []uint64
+	for _, v := range m.visits[min(previous.Visits, a.Visits):a.Visits] {
+		if v.Caller != 0 && cue.Matches(&v.Visit) {
+			callers = append(callers, v.Caller)
+		}
+	}
+	visits := max(cue.Nth, 1)
+	if a.Site != nil && len(callers) > 0 {
+		cue.Caller = callers[len(callers)-1]
+		visits = len(slices.DeleteFunc(callers, func(caller uint64) bool { return caller != cue.Caller }))
+	}
+	interval := cue.Delay / time.Duration(visits)
+	cue.Delay -= interval
+	cue.Nth = 1
+	if m.rest > 0 {
+		cue.Wait = max(2*interval, m.rest)
+	}
 }
 
 // repeat returns as many rounds of some cues as fit into a limit, and at least one. Each round is

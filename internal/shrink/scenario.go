@@ -49,6 +49,7 @@ func (s *Search) script() {
 	}
 	w := &writer{Search: s, chaos: acts[0].Chaos}
 	req := w.request(drafts, withoutActs(s.Plan, acts))
+	req.Extent = s.Extent
 	exact := len(drafts) > 0 && w.adopt(drafts, req, s.RunHere(trial.Request{Input: req}).Summary())
 	if !exact {
 		if !s.isScripted() {
@@ -83,7 +84,8 @@ func (s *Search) ownWriter() *writer {
 // history returns the acts of Chaos before the failure, and the visits of the run. There are no acts
 // if they come from several calls of Chaos.
 func (s *Search) history() ([]*track.Act, []track.Visit) {
-	o := s.RunHere(trial.Request{Input: trial.Input{Plan: &s.Plan, Scenario: s.Scenario}, Record: trial.Record{History: true}})
+	in := trial.Input{Plan: &s.Plan, Scenario: s.Scenario, Extent: s.Extent}
+	o := s.RunHere(trial.Request{Input: in, Record: trial.Record{History: true}})
 	if !s.Fails(o.Summary()) {
 		return nil, nil
 	}

@@ -21,6 +21,7 @@ type Search struct {
 	Extent   trial.Extent             // of the reruns that Run makes
 	Timeout  time.Duration            // for one rerun, which may never end without its fault
 	Patience time.Duration            // of the checks in reruns, or 0; it grows with what passing reruns need
+	Spin     time.Duration            // the SpinLimit of reruns that have a Patience
 	Suspects []string                 // kinds of faults that the failure probably needs, the likeliest first
 	Limit    Limit                    // for all reruns so far
 	Progress func(reruns, faults int) // is called between runs, or is nil
@@ -33,8 +34,10 @@ type Search struct {
 	Expired  bool             // some request was not run for lack of time
 	Settled  bool             // a slow run has been reduced to a few faults
 
-	exact    bool // the values in the message must stay the same too
-	progress int  // the value of Runs when a fault of Chaos was last removed
+	exact    bool           // the values in the message must stay the same too
+	smallest *trial.Summary // of the run under Plan, or nil while that is the target
+	horizon  time.Duration  // of the requests that have none, or 0
+	effort   effort
 	results  map[uint64]*result
 	adopted  []Variant // in their order
 	tallies  []tally
@@ -73,7 +76,7 @@ func (s *Search) HasTime() bool {
 	late := !l.Deadline.IsZero() && !time.Now().Before(l.Deadline) //dst:ignore wallclock outside of worlds
 	spent := s.CPU >= l.Allowance && s.Runs >= l.Runs
 	if l.Fruitless > 0 && s.Slow && !s.Settled {
-		spent = s.Runs-s.progress >= l.Fruitless
+		spent = s.effort.fruitless >= float64(l.Fruitless)
 	}
 	if late || l.CPU > 0 && (spent || s.CPU >= l.CPU) {
 		s.Expired = true
@@ -84,6 +87,9 @@ func (s *Search) HasTime() bool {
 
 // Fails reports whether a run failed like the target.
 func (s *Search) Fails(r trial.Summary) bool {
+	if r.Key.IsSpin() && s.Target.Key.IsSpin() { // samples in real time decide on its line
+		return r.Expected == s.Target.Expected
+	}
 	return r.Key == s.Target.Key && r.Expected == s.Target.Expected &&
 		(r.Message == s.Target.Message || !s.exact && event.Gist(r.Message) == event.Gist(s.Target.Message))
 }
@@ -91,10 +97,15 @@ func (s *Search) Fails(r trial.Summary) bool {
 // Run returns the summary of a request, which must have a plan. If it has to be run, requests from
 // next run beside it. The summary is zero if time has run out.
 func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
-	req.Scenario = cmp.Or(req.Scenario, s.Scenario)
+	req = s.complete(req)
+	unbounded := req
+	unbounded.Horizon = 0
 	key := req.Key()
-	if r := s.results[key]; r != nil && r.used {
-		return r.Summary
+	verdictKey := unbounded.Key()
+	for _, known := range []uint64{key, verdictKey} {
+		if r := s.results[known]; r != nil && r.used {
+			return r.Summary
+		}
 	}
 	if !s.HasTime() {
 		return trial.Summary{}
@@ -102,8 +113,7 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	if s.results[key] == nil {
 		batch, keys := []trial.Input{req}, []uint64{key}
 		for i := 0; i < len(next) && len(batch) < s.Rerunner.Width(); i++ {
-			other := next[i]
-			other.Scenario = cmp.Or(other.Scenario, s.Scenario)
+			other := s.complete(next[i])
 			if h := other.Key(); s.results[h] == nil && !slices.Contains(keys, h) {
 				batch, keys = append(batch, other), append(keys, h)
 			}
@@ -112,8 +122,8 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 			s.results = map[uint64]*result{}
 		}
 		for i := range batch {
+			s.hurry(&batch[i])
 			batch[i].Timeout = s.timeout()
-			batch[i].Patience = s.Patience
 			batch[i].Extent = s.Extent
 		}
 		for i, r := range s.Rerunner.RunAll(batch) {
@@ -125,6 +135,10 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	s.Runs++
 	s.current.reruns++
 	s.CPU += r.CPU
+	s.effort.add(r.Summary)
+	if !r.Abandoned {
+		s.results[verdictKey] = r
+	}
 	if r.Hurried && !s.Fails(r.Summary) { // with more time, it may pass
 		r.Summary = trial.Summary{}
 	}
@@ -132,6 +146,21 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 		s.Patience = max(s.Patience, PatienceFactor*r.Waited)
 	}
 	return r.Summary
+}
+
+// complete gives a request the search's scenario and horizon, unless it has its own.
+func (s *Search) complete(in trial.Input) trial.Input {
+	in.Scenario = cmp.Or(in.Scenario, s.Scenario)
+	in.Horizon = cmp.Or(in.Horizon, s.horizon)
+	return in
+}
+
+// hurry makes a rerun fail before the usual limits, unless the search has no Patience.
+func (s *Search) hurry(in *trial.Input) {
+	if s.Patience > 0 {
+		in.Patience = s.Patience
+		in.SpinLimit = s.Spin
+	}
 }
 
 // timeout returns the real time for the next rerun, which ends soon after the deadline.
@@ -147,7 +176,7 @@ func (s *Search) timeout() time.Duration {
 func (s *Search) RunHere(req trial.Request) *trial.Outcome {
 	req.Scenario = cmp.Or(req.Scenario, s.Scenario)
 	req.Timeout = s.Timeout
-	req.Patience = s.Patience
+	s.hurry(&req.Input)
 	o := s.Rerunner.Run(req)
 	s.current.reruns++
 	s.CPU += o.CPU
@@ -165,15 +194,17 @@ func (s *Search) adopt(p sched.Plan, scenario *point.Scenario, r trial.Summary) 
 		s.adopted = append(s.adopted, Variant{p, scenario})
 	}
 	if len(Of(sched.ChooseFault, r.Decisions)) < s.ChaosFaults() {
-		s.noteProgress()
+		s.effort.noteProgress()
 	}
+	s.smallest = &r
 	s.Plan = p
 	s.Scenario = scenario
 	s.Made = r.Decisions
 	return true
 }
 
-func (s *Search) noteProgress() { s.progress = s.Runs }
+// failure returns the summary of the smallest run so far.
+func (s *Search) failure() *trial.Summary { return cmp.Or(s.smallest, &s.Target) }
 
 // try adopts p if its run fails like the target. Next holds the plans that may be tried after it.
 func (s *Search) try(p sched.Plan, next ...sched.Plan) bool {

@@ -54,6 +54,21 @@ func (s *Sweep) HasCause(c event.Cause) bool {
 	return slices.ContainsFunc(s.findingsByGroup()[s.nameOf(c)], func(f *Finding) bool { return f.Cause != nil })
 }
 
+// FaultFree returns the value of [trial.Mode.Ignore] for the failures that are known to need no fault,
+// apart from those of a cause's own check.
+func (s *Sweep) FaultFree(except event.Cause) string {
+	var failures []event.Failure
+	for _, f := range s.findings {
+		if f.Cause == nil || len(f.Cause.Faults) > 0 || f.Failure.Key == except.Key {
+			continue
+		}
+		for _, message := range s.groupOf(f.Failure).texts {
+			failures = append(failures, event.Failure{Message: message})
+		}
+	}
+	return Ignoring(failures)
+}
+
 // A row holds the seeds with one cause. It is a group until diagnoses split it or join it with others.
 type row struct {
 	findings []*Finding // that have shown its cause
@@ -290,14 +305,14 @@ func (s *Sweep) Summarize() {
 		}
 	}
 	s.Reports = slices.DeleteFunc(s.Reports, func(r *report.Report) bool { return !slices.Contains(kept, r) })
-	s.pruneHints()
+	s.PruneHints(s.Reports...)
 }
 
-// pruneHints leaves each hint to the first report that has it, unless it is harmless.
-func (s *Sweep) pruneHints() {
+// PruneHints leaves each hint to the first of some reports that has it, unless it is harmless.
+func (s *Sweep) PruneHints(reports ...*report.Report) {
 	var shown []*notice.Tally
-	for _, r := range s.Reports {
-		r.Hints = slices.DeleteFunc(r.Hints, func(n notice.Notice) bool {
+	for _, r := range reports {
+		r.Hints = slices.DeleteFunc(slices.Clone(r.Hints), func(n notice.Notice) bool {
 			t := s.Count.Notices.Add(n)
 			repeated := slices.Contains(shown, t)
 			shown = append(shown, t)

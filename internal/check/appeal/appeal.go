@@ -156,6 +156,7 @@ func (h *hearing) conclude() *trial.Outcome {
 
 // cachedControl makes a control run, unless the latest seed has needed it before.
 func (h *hearing) cachedControl(seed uint64, in trial.Input) evidence {
+	in.Horizon = 0 // its verdict may come later than that of the run
 	key := controlKey{seed, in.Key()}
 	if e, found := h.controls[key]; found {
 		return e

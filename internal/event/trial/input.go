@@ -35,7 +35,11 @@ type Input struct {
 	// fault collects Outcome.Visits.
 	Paste *point.Script `json:",omitempty"`
 
+	// SpinLimit, if not 0, makes a goroutine count as spinning after less real time than usual.
+	SpinLimit time.Duration `json:",omitempty"`
+
 	Timeout time.Duration // if not 0, the real time after which the run is abandoned
+	Horizon time.Duration `json:",omitempty"` // likewise, in virtual time, unless it has failed
 }
 
 // Outlasts reports whether a check that has waited for d has used up the input's Patience.
@@ -43,8 +47,8 @@ func (in *Input) Outlasts(d time.Duration) bool { return in.Patience > 0 && d >=
 
 var keySeed = maphash.MakeSeed() //dst:ignore globalrand keys are only compared
 
-// Key is equal for inputs that give the same run, unless that is abandoned. It differs between
-// processes.
+// Key is equal for inputs that give the same run, unless that exceeds its Timeout. It differs
+// between processes.
 func (in Input) Key() uint64 {
 	var h maphash.Hash
 	h.SetSeed(keySeed)

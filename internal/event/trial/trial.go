@@ -150,7 +150,7 @@ type Outcome struct {
 	Packets  bytes.Buffer
 	Optional bool // Mode.Thorough has decided on a part of a ready-made check
 
-	Abandoned bool // at Input.Timeout, or at the sweep's deadline
+	Abandoned bool // at Input.Timeout or Input.Horizon, or at the sweep's deadline
 	Unsettled bool // that has happened to a control run, so the result may be an artifact
 	Forced    bool // Host.Boot killed a process that Input.Change was to spare
 	Returned  bool // the body returned
@@ -266,10 +266,12 @@ func (o *Outcome) CutShort() bool { return o.Known && !o.Returned }
 // In the zero Summary the run has neither passed nor failed: it was skipped, cut short or lost.
 type Summary struct {
 	Passed    bool
-	Key       event.Key // of the first failure
-	Message   string    // its first line
+	Key       event.Key     // of the first failure
+	Message   string        // its first line
+	At        time.Duration // of that failure
 	Expected  bool
 	Forced    bool
+	Abandoned bool
 	Hurried   bool          // see Facts
 	Waited    time.Duration // the longest wait of a run that has passed
 	Steps     uint64
@@ -284,12 +286,13 @@ func (o *Outcome) Summary() Summary {
 		return Summary{Steps: o.Steps(), CPU: o.CPU}
 	}
 	if !o.Failed() {
-		return Summary{Passed: !o.Skipped && !o.Abandoned && !o.CutShort(), Waited: o.LongestWait, Steps: o.Steps(), CPU: o.CPU}
+		passed := !o.Skipped && !o.Abandoned && !o.CutShort()
+		return Summary{Passed: passed, Abandoned: o.Abandoned, Waited: o.LongestWait, Steps: o.Steps(), CPU: o.CPU}
 	}
 	f := &o.Failures[0]
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
 	return Summary{
-		Key: f.Key(), Message: f.Identity(), Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), CPU: o.CPU,
+		Key: f.Key(), Message: f.Identity(), At: f.At, Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), CPU: o.CPU,
 		Hurried: o.Hurried, Taken: o.Taken, Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),
 	}
 }

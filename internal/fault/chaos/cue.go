@@ -18,9 +18,9 @@ type casting struct {
 	actors []string // the target that plays each part
 	fixed  []string // the actors that keep their parts
 
-	due     int64          // when the delay of the first cue ends
-	visits  map[string]int // of its place by each host, since the previous fault
-	matches int            // the visits since due
+	due     int64            // when the delay of the first cue ends
+	matches int              // the visits of its place since due
+	visits  []map[string]int // of each cue's place by each host, since the previous fault
 }
 
 func (c *casting) actor(part string) string {
@@ -34,12 +34,22 @@ func (c *casting) isFree(actor string) bool {
 	return slices.Contains(c.actors, actor) && !slices.Contains(c.fixed, actor)
 }
 
-// awaitCue starts to wait for the next cue, if there is one.
+// awaitCue starts to wait for the next cue after a fault, if there is one.
 func (e *Engine) awaitCue() {
 	c := &e.casting
 	if len(c.cues) == 0 {
 		return
 	}
+	c.visits = nil
+	for range c.cues {
+		c.visits = append(c.visits, map[string]int{})
+	}
+	e.scheduleCue(e.sim.Now())
+}
+
+// scheduleCue begins the delay of the next cue at a time.
+func (e *Engine) scheduleCue(from int64) {
+	c := &e.casting
 	cue := &c.cues[0]
 	if targets := names(e.targets()); cue.Fresh && len(targets) > 0 {
 		shift := cue.Shift % len(targets)
@@ -47,15 +57,34 @@ func (e *Engine) awaitCue() {
 		c.actors = slices.Concat(targets[shift:], targets[:shift])
 		c.fixed = nil
 	}
-	c.due = e.sim.Now() + int64(cue.Delay) + int64(cue.Share*float64(e.config.Until))
-	c.visits = map[string]int{}
+	c.due = from + int64(cue.Delay) + int64(cue.Share*float64(e.config.Until))
 	c.matches = 0
+}
+
+// skipExpiredCues gives up on places that the run does not reach, perhaps for lack of an earlier fault.
+func (e *Engine) skipExpiredCues() {
+	c := &e.casting
+	for len(c.cues) > 1 && c.cues[0].Wait > 0 {
+		expiry := c.due + int64(c.cues[0].Wait)
+		if e.sim.Now() < expiry {
+			return
+		}
+		c.cues = c.cues[1:]
+		c.visits = c.visits[1:]
+		e.scheduleCue(expiry)
+	}
 }
 
 // offerCue replaces the next cue by a step if this visit is to trigger it. A run that has that step from
 // the start is the same.
 func (e *Engine) offerCue(v *track.Visit) {
 	c := &e.casting
+	e.skipExpiredCues()
+	for i := range c.cues {
+		if place := c.placeOn(v.Host, c.cues[i].Place); place.Matches(&v.Visit) {
+			c.visits[i][v.Host]++
+		}
+	}
 	s := c.cues[0].Step
 	left := time.Duration(c.due - e.sim.Now())
 	switch {
@@ -63,7 +92,7 @@ func (e *Engine) offerCue(v *track.Visit) {
 		s.Place = v.Place()
 		s.Nth = 1
 		s.Later = max(left, 0)
-	case !c.matchPlace(&s, v, left):
+	case left > 0 || !e.matchPlace(&s, v):
 		return
 	}
 	s.Action = s.Renamed(c.actor)
@@ -73,19 +102,25 @@ func (e *Engine) offerCue(v *track.Visit) {
 	c.index++
 }
 
-// matchPlace counts a visit, and reports whether it triggers the next cue. It then has moved s there.
-func (c *casting) matchPlace(s *point.Step, v *track.Visit, left time.Duration) bool {
-	actor := c.actor(s.Host)
-	s.Host = v.Host
-	if slices.Contains(c.parts, s.Peer) {
-		s.Peer = ""
+// placeOn returns the place of a cue on a host, with any target as its peer.
+func (c *casting) placeOn(host string, p point.Place) point.Place {
+	p.Host = host
+	if slices.Contains(c.parts, p.Peer) {
+		p.Peer = ""
 	}
-	if !s.Matches(&v.Visit) {
+	return p
+}
+
+// matchPlace reports whether a visit triggers the next cue, which is due. It then has moved s there.
+func (e *Engine) matchPlace(s *point.Step, v *track.Visit) bool {
+	c := &e.casting
+	actor := c.actor(s.Host)
+	s.Place = c.placeOn(v.Host, s.Place)
+	swaps := c.isFree(actor) && c.isFree(v.Host)
+	if !s.Matches(&v.Visit) || actor != v.Host && !swaps {
 		return false
 	}
-	c.visits[v.Host]++
-	swaps := c.isFree(actor) && c.isFree(v.Host)
-	if left > 0 || actor != v.Host && !swaps {
+	if caller := c.cues[0].Caller; caller != 0 && caller != e.points.Caller() {
 		return false
 	}
 	c.matches++
@@ -97,7 +132,7 @@ func (c *casting) matchPlace(s *point.Step, v *track.Visit, left time.Duration) 
 		c.actors[slices.Index(c.actors, v.Host)] = actor
 		c.actors[i] = v.Host
 	}
-	s.Nth = c.visits[v.Host]
+	s.Nth = c.visits[0][v.Host]
 	return true
 }
 

@@ -10,6 +10,9 @@ import "time"
 // without a place happens when the delay ends.
 type Cue struct {
 	Step
+	Caller uint64        // if not 0, only the visits from this stack count: see track.Tracker.Caller
+	Wait   time.Duration // if not 0, the cue gives way to the next one this long after its delay
+
 	Delay time.Duration
 	Share float64 // of the duration of Chaos, added to Delay
 	Fresh bool    // the parts are assigned anew, starting with this cue

@@ -50,12 +50,9 @@ type price struct {
 }
 
 // priceOf returns the price for a run that has taken some time. What makes a seed far slower than the
-// others is mostly a wait, which reruns leave out. But those of a runaway are slow whenever they fail.
+// others is mostly a wait or a runaway, which reruns cut short.
 func (h *harness) priceOf(took time.Duration, kind event.FailureKind) price {
-	if kind == event.Runaway {
-		return price{full: took, rerun: took, runaway: true}
-	}
-	return price{full: took, rerun: min(took, 2*h.meanSeed())}
+	return price{full: took, rerun: min(took, 2*h.meanSeed()), runaway: kind == event.Runaway}
 }
 
 func (h *harness) priceOfRun(r *run) price { return h.priceOf(r.result.Took, r.out.Failures[0].Kind) }

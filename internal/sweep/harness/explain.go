@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/rerun"
+	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/saved"
 )
@@ -29,8 +30,11 @@ func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagn
 			Run: sweep.Run{Seed: rep.Seed, Saved: rep.Saved}, Failure: rep.Failures[0].Cause(), Faults: r.out.Faults.All(),
 			Cause: d.Cause, Size: d.Faults, Decisions: d.Size,
 		}
+		ignored := h.opts.knownOrIn(r.ignore)
 		for _, f := range d.Outcome.SetAside {
-			finding.Follows = append(finding.Follows, f.Cause())
+			if f.Matches(ignored) {
+				finding.Follows = append(finding.Follows, f.Cause())
+			}
 		}
 		s.AddFinding(finding)
 	}
@@ -64,7 +68,9 @@ func (h *harness) printEarly(rep, best *report.Report) {
 	}
 	rep.Seeds = h.sweep.SeedsOf(rep)
 	h.suggestSetAside(rep)
-	h.say(h.t, rep.Block())
+	shown := *rep
+	h.sweep.PruneHints(&shown)
+	h.say(h.t, shown.Block())
 	rep.Printed = true
 }
 
@@ -122,6 +128,9 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 	h.sweep.Enter(sweep.Diagnosing)
 	defer h.sweep.Enter(sweep.Idle)
 	base := h.request(r.input)
+	if r.out.Faults.Total >= shrink.Few { // a bug that needs no fault would end many attempts
+		base.Ignore += h.sweep.FaultFree(r.out.Failures[0].Cause())
+	}
 	runs := h.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
 		req.Mode, req.Bytes = base.Mode, base.Bytes
 		if req.Paste != nil { // neither a saved failure nor a fuzz input applies to the edited test
@@ -156,8 +165,20 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 	} else if !base.FormerNumbers { // notes are about one run, except that of doubtFormerNumbers
 		rep.Notes = slices.Concat(d.Outcome.Notes, rep.Notes[len(r.out.Notes):])
 	}
+	h.noteEarlierFailure(r, rep, d.Outcome)
 	h.suggestContinuing(rep, rep.Rerun)
 	return d
+}
+
+// noteEarlierFailure adds a note if the minimized run first has a failure that only its diagnosis ignores.
+func (h *harness) noteEarlierFailure(r *run, rep *report.Report, minimized *trial.Outcome) {
+	ignored := h.opts.knownOrIn(r.ignore)
+	for _, f := range minimized.SetAside {
+		if f.At <= minimized.Failures[0].At && !f.Matches(ignored) {
+			rep.Notes = append(rep.Notes, "the minimized run has another failure first, which needs no fault: "+text.FirstLine(f.Message))
+			return
+		}
+	}
 }
 
 // replaySource returns the lines of a dst.Replay for a diagnosis that needs one, or nil.

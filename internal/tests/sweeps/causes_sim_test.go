@@ -161,7 +161,23 @@ func recovering(w *dst.World, needs time.Duration, polls *atomic.Int64) {
 	})
 }
 
+// hiddenBug has a bug that needs a crash, in one seed. Unless crashes keep interrupting it, the store
+// has another one first, which needs no fault.
+func hiddenBug(w *dst.World) {
+	var crashes int
+	if w.Seed() == 2 {
+		crashes = withFaults(w, appender(nil), dst.Crashes|dst.RestartStorm).Count(dst.Crashes)
+	}
+	if crashes < 5 {
+		w.Failf("a compaction has dropped a key")
+	}
+	if crashes > 0 {
+		w.Failf("the epoch went back")
+	}
+}
+
 func init() {
+	child.Tests["hidden bug"] = func(t *testing.T) { dst.Run(t, hiddenBug, dst.Seeds(3)) }
 	child.Tests["one message"] = func(t *testing.T) { dst.Run(t, oneMessage, dst.Seeds(40)) }
 	child.Tests["three checks"] = func(t *testing.T) { dst.Run(t, threeChecks, dst.Seeds(20)) }
 	child.Tests["two files"] = func(t *testing.T) { dst.Run(t, twoFiles, dst.Seeds(40)) }
@@ -273,6 +289,14 @@ func TestLaterFailuresAreDiagnosed(t *testing.T) {
 	r := child.RunIn(t, t.TempDir(), "consequence", nil, diagnosed).Has(t)
 	rowsOf(t, r, 2)
 	matches(t, r, `write was lost +requires crash\n +also .*the sum is wrong$`, `ended early +requires clock; crash$`)
+}
+
+func TestBugWithoutFaultsDoesNotEndMinimization(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	r := child.RunIn(t, dir, "hidden bug", nil, diagnosed).Has(t, "has another failure first, which needs no fault")
+	matches(t, r, `dropped a key +requires no fault$`, `went back +requires crash$`)
+	child.RunIn(t, dir, "hidden bug", nil, "-dst.seeds=kept").Has(t, "the epoch went back").HasNot(t, "out of date")
 }
 
 func TestCauseIsSetAside(t *testing.T) {

@@ -68,6 +68,16 @@ func (t *Tracker) Acted(a *Act) {
 	}
 }
 
+// addToHistory records a visit of the calling goroutine.
+func (t *Tracker) addToHistory(v *Visit) {
+	v.Function = t.function(v.Site)
+	v.Caller = 0
+	if v.Op&point.Network == 0 {
+		v.Caller = t.Caller()
+	}
+	t.History.Visits = append(t.History.Visits, *v)
+}
+
 // Visits returns the number of visits in the history.
 func (t *Tracker) Visits() int {
 	if t.History == nil {

@@ -35,6 +35,7 @@ type Visit struct {
 	Call       *point.Call        // valid like the visit itself, and not in a history
 	Err        syscall.Errno      // the disk has failed the call, so this is no visit
 	Function   string             // in a history: see [point.Tally.Functions]
+	Caller     uint64             // in a history, for a call on a file: see [Tracker.Caller]
 	Locked     bool               // of a line: the goroutine holds a lock
 
 	// Statements are those that the call is about to execute, if this is its first visit. They are
@@ -147,8 +148,7 @@ func (t *Tracker) Call(m *sched.Machine, c *point.Call) *point.Verdict {
 			v.Statements = talkOn(c.Connection).executed
 		}
 		if t.count(v.Site, c); t.History != nil && c.Err == 0 {
-			v.Function = t.function(v.Site)
-			t.History.Visits = append(t.History.Visits, *v)
+			t.addToHistory(v)
 		}
 		if wanted {
 			t.Visited(v, &t.verdict)
