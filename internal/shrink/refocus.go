@@ -92,7 +92,7 @@ func (s *Search) searchAgain(list []attempt) *attempt {
 		s.countAs(a.sample.name, func() {
 			r := s.Run(a.Input, inputs[i+1:]...)
 			if s.Fails(r) {
-				s.effort.noteProgress() // so that there is time to confirm it
+				s.effort.noteProgress()               // so that there is time to confirm it
 				s.horizon = max(s.horizon, a.Horizon) // likewise
 				found = s.tryScenario(*a.Plan, r.Taken)
 			}

@@ -136,7 +136,9 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	s.current.reruns++
 	s.CPU += r.CPU
 	s.effort.add(r.Summary)
-	if !r.Abandoned {
+	if r.Abandoned && req.Horizon > 0 { // its oracles have judged an incomplete history
+		r.Summary = trial.Summary{}
+	} else {
 		s.results[verdictKey] = r
 	}
 	if r.Hurried && !s.Fails(r.Summary) { // with more time, it may pass

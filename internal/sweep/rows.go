@@ -55,15 +55,17 @@ func (s *Sweep) HasCause(c event.Cause) bool {
 }
 
 // FaultFree returns the value of [trial.Mode.Ignore] for the failures that are known to need no fault,
-// apart from those of a cause's own check.
-func (s *Sweep) FaultFree(except event.Cause) string {
+// apart from those that could be taken for a given one.
+func (s *Sweep) FaultFree(except *event.Failure) string {
 	var failures []event.Failure
 	for _, f := range s.findings {
-		if f.Cause == nil || len(f.Cause.Faults) > 0 || f.Failure.Key == except.Key {
+		if f.Cause == nil || len(f.Cause.Faults) > 0 || f.Failure.Key == except.Cause().Key {
 			continue
 		}
 		for _, message := range s.groupOf(f.Failure).texts {
-			failures = append(failures, event.Failure{Message: message})
+			if event.Gist(message) != event.Gist(except.Message) {
+				failures = append(failures, event.Failure{Message: message})
+			}
 		}
 	}
 	return Ignoring(failures)

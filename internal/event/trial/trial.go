@@ -293,7 +293,7 @@ func (o *Outcome) Summary() Summary {
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
 	return Summary{
 		Key: f.Key(), Message: f.Identity(), At: f.At, Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), CPU: o.CPU,
-		Hurried: o.Hurried, Taken: o.Taken, Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),
+		Abandoned: o.Abandoned, Hurried: o.Hurried, Taken: o.Taken, Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),
 	}
 }
 

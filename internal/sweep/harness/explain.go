@@ -129,7 +129,7 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 	defer h.sweep.Enter(sweep.Idle)
 	base := h.request(r.input)
 	if r.out.Faults.Total >= shrink.Few { // a bug that needs no fault would end many attempts
-		base.Ignore += h.sweep.FaultFree(r.out.Failures[0].Cause())
+		base.Ignore += h.sweep.FaultFree(&r.out.Failures[0])
 	}
 	runs := h.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
 		req.Mode, req.Bytes = base.Mode, base.Bytes

@@ -163,7 +163,7 @@ func recovering(w *dst.World, needs time.Duration, polls *atomic.Int64) {
 
 // hiddenBug has a bug that needs a crash, in one seed. Unless crashes keep interrupting it, the store
 // has another one first, which needs no fault.
-func hiddenBug(w *dst.World) {
+func hiddenBug(w *dst.World, message string) {
 	var crashes int
 	if w.Seed() == 2 {
 		crashes = withFaults(w, appender(nil), dst.Crashes|dst.RestartStorm).Count(dst.Crashes)
@@ -172,12 +172,14 @@ func hiddenBug(w *dst.World) {
 		w.Failf("a compaction has dropped a key")
 	}
 	if crashes > 0 {
-		w.Failf("the epoch went back")
+		w.Failf("%s", message)
 	}
 }
 
 func init() {
-	child.Tests["hidden bug"] = func(t *testing.T) { dst.Run(t, hiddenBug, dst.Seeds(3)) }
+	child.Tests["hidden bug"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { hiddenBug(w, os.Getenv("MESSAGE")) }, dst.Seeds(3))
+	}
 	child.Tests["one message"] = func(t *testing.T) { dst.Run(t, oneMessage, dst.Seeds(40)) }
 	child.Tests["three checks"] = func(t *testing.T) { dst.Run(t, threeChecks, dst.Seeds(20)) }
 	child.Tests["two files"] = func(t *testing.T) { dst.Run(t, twoFiles, dst.Seeds(40)) }
@@ -294,9 +296,14 @@ func TestLaterFailuresAreDiagnosed(t *testing.T) {
 func TestBugWithoutFaultsDoesNotEndMinimization(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	r := child.RunIn(t, dir, "hidden bug", nil, diagnosed).Has(t, "has another failure first, which needs no fault")
+	env := []string{"MESSAGE=the epoch went back"}
+	r := child.RunIn(t, dir, "hidden bug", env, diagnosed).Has(t, "has another failure first, which needs no fault")
 	matches(t, r, `dropped a key +requires no fault$`, `went back +requires crash$`)
-	child.RunIn(t, dir, "hidden bug", nil, "-dst.seeds=kept").Has(t, "the epoch went back").HasNot(t, "out of date")
+	child.RunIn(t, dir, "hidden bug", env, "-dst.seeds=kept").Has(t, "the epoch went back").HasNot(t, "out of date")
+
+	// A failure is not ignored in its own diagnosis for having the words of another.
+	env = []string{"MESSAGE=a compaction has dropped a key"}
+	child.RunIn(t, t.TempDir(), "hidden bug", env, diagnosed).Has(t).HasNot(t, "no diagnosis")
 }
 
 func TestCauseIsSetAside(t *testing.T) {
