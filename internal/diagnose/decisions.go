@@ -100,6 +100,9 @@ func (q *inquiry) explainDecisions() {
 			continue
 		case n.choice == sched.ChooseOperation:
 			v = q.operations(n.decisions)
+			if n.proof == report.Required && len(n.decisions) > shrink.Few {
+				v.Clause += ", tested only together"
+			}
 		case n.choice == sched.ChooseQuirk && n.proof != report.Required:
 			continue
 		case n.choice == sched.ChooseQuirk:

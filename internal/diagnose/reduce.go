@@ -89,7 +89,7 @@ func (q *inquiry) minimize() {
 	s.Minimize()
 	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
 	s.Settled = s.Settled || s.Slow && s.ChaosFaults() < shrink.Few
-	q.minimized = !s.Expired || s.Settled
+	q.minimized = !s.Expired || s.Settled || s.Isolated()
 	for q.hasFewFaults() {
 		q.allow(scheduleShare, s.Runs+timingRuns)
 		if !s.RemoveShifter() {

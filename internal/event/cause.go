@@ -29,7 +29,8 @@ func (f *Failure) Cause() Cause {
 		return Cause{Key{Kind: Panic, Place: f.Place}, wording(f.Name)}
 	case f.Kind == EarlyExit && f.Name == "" && f.Place == (Frame{}): // hosts that differ in a number are replicas
 		return Cause{Key{Kind: EarlyExit, Name: Shape(f.Host)}, wording(Shape(f.Identity()))}
-	case f.Key().IsSpin(): // samples in real time decide on the line
+	case f.Kind == Runaway && f.Name != "":
+		// Samples decide on the line of a loop, and its pace on whether it is a spin or a livelock.
 		return Cause{Key: Key{Kind: Runaway, Place: Frame{Function: f.Place.Function}, Name: Spin}}
 	case f.Kind == Runaway && f.Name == "" && f.Place == (Frame{}): // the message names the host that uses most
 		return Cause{Key{Kind: Runaway}, wording(f.Identity())}

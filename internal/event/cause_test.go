@@ -67,6 +67,10 @@ func TestCauseOfSpins(t *testing.T) {
 	if a, b := spin("store.scan", 1), spin("store.scan", 2); a != b {
 		t.Errorf("two lines of one loop have the causes %v and %v", a, b)
 	}
+	livelock := Failure{Kind: Runaway, Name: "livelock", Place: Frame{Function: "store.scan", File: "store.go", Line: 1}}
+	if a, b := spin("store.scan", 1), livelock.Cause(); a != b {
+		t.Errorf("one loop has the causes %v and %v", a, b)
+	}
 	if a, b := spin("store.scan", 1), spin("store.merge", 9); a.Like(b) {
 		t.Errorf("two loops share the cause %v", a)
 	}

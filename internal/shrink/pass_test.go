@@ -140,6 +140,20 @@ func TestSearchGoesOnWhileItGains(t *testing.T) {
 	}
 }
 
+// The failure needs every operation, so time runs out after the faults.
+func TestIsolated(t *testing.T) {
+	for runs, want := range map[int]bool{1: false, 15: true} {
+		f := &fake{decisions: parse("fault:a fault:x*2 operation:put*200")}
+		f.fails = func(r run) bool { return r.has("fault:a") && len(r) > 200 }
+		s := f.search(sched.Whole(), nil)
+		s.Limit = Limit{Runs: runs, CPU: 1}
+		s.Minimize()
+		if !s.Expired || s.Isolated() != want {
+			t.Errorf("after %d reruns: got expired %t, isolated %t (%s)", runs, s.Expired, s.Isolated(), s.Statistics())
+		}
+	}
+}
+
 func TestResume(t *testing.T) {
 	f := &fake{decisions: parse("fault:x*40 fault:a fault:x*40"), fails: needs("fault:a")}
 	first := f.search(sched.Whole(), nil)

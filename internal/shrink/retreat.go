@@ -37,6 +37,13 @@ func (s *Search) Gaining() bool {
 	return s.Expired && s.effort.gained && s.effort.fruitless < recent
 }
 
+// Isolated reports whether the search has reduced the faults of Chaos to a few, but not to none. Even if
+// it has then run out of time, reruns can test each of them.
+func (s *Search) Isolated() bool {
+	n := s.ChaosFaults()
+	return s.effort.gained && 0 < n && n < Few
+}
+
 // Resume adopts the smallest run of an earlier search, if it still fails.
 func (s *Search) Resume(v Variant) {
 	s.countAs("resume", func() { s.tryScenario(v.Plan, v.Scenario) })

@@ -390,12 +390,17 @@ func (h *harness) nextSeed() {
 // report file, since an earlier seed has had its message.
 func (h *harness) isOldNews(r *sweep.Result) bool {
 	// A run beyond a limit may have to end the sweep.
-	special := func(f event.Failure) bool { return !f.Kind.Repeats() || f.Kind == event.Runaway && !r.Busy }
+	special := func(f event.Failure) bool {
+		isLoop := r.Busy || f.Key().IsSpin()
+		return !f.Kind.Repeats() || f.Kind == event.Runaway && !isLoop
+	}
 	repeats := !slices.ContainsFunc(r.Run.Failures, special)
-	if r.Run.Verdict != report.Failed || r.Run.Steps <= diagnose.ManySteps || !repeats || h.opts.Tool != nil {
+	if r.Run.Verdict != report.Failed || !repeats || h.opts.Tool != nil {
 		return false
 	}
-	return h.sweep.Count.Failed >= maxListed && !h.sweep.IsNew(r.Run.Failures[0].Cause())
+	first := &r.Run.Failures[0]
+	slow := r.Run.Steps > diagnose.ManySteps && h.sweep.Count.Failed >= maxListed
+	return (slow || first.Key().IsSpin()) && !h.sweep.IsNew(first.Cause())
 }
 
 // mustStop returns why the next seed cannot run, or "".
