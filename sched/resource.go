@@ -91,7 +91,8 @@ func (w *World) exceed(e *ResourceError) {
 //
 //go:norace
 func (w *World) exceeded() bool {
-	return w.rt.crowded || w.rt.oversized.size > 0 || w.rt.steps > w.rt.maxSteps || w.excess.Load() != nil
+	notedByRuntime := w.rt.crowded || w.rt.oversized.size > 0
+	return notedByRuntime || w.rt.steps > w.rt.maxSteps || w.excess.Load() != nil
 }
 
 // resourceError describes the exceeded limit, or returns nil. The engine calls it.

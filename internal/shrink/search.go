@@ -98,10 +98,13 @@ func (s *Search) Fails(r trial.Summary) bool {
 // next run beside it. The summary is zero if time has run out.
 func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	req = s.complete(req)
-	unbounded := req
-	unbounded.Horizon = 0
 	key := req.Key()
-	verdictKey := unbounded.Key()
+	verdictKey := key // of the same request without a horizon
+	if req.Horizon > 0 {
+		unbounded := req
+		unbounded.Horizon = 0
+		verdictKey = unbounded.Key()
+	}
 	for _, known := range []uint64{key, verdictKey} {
 		if r := s.results[known]; r != nil && r.used {
 			return r.Summary
