@@ -3,8 +3,10 @@
 package processes
 
 import (
+	"bytes"
 	"fmt"
 	"io"
+	"log"
 	"net"
 	"os"
 	"os/exec"
@@ -117,6 +119,49 @@ func TestMemoryLimitBlamesTheHolder(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		hoard(func() { w.Host("busy").Do(func() { runtime.KeepAlive(strings.Repeat("x", 1<<20)) }) })
 	}, dst.LimitResources(tight), dst.ExpectFailure("^the test body exceeded the memory limit"))
+}
+
+// The memory of a crashed process does not count, even if its timers have yet to expire.
+func TestMemoryEndsWithItsProcess(t *testing.T) {
+	holders := map[string]func(data []byte){
+		"function": func(data []byte) { time.AfterFunc(time.Hour, func() { runtime.KeepAlive(data) }) },
+		"variable": func(data []byte) {
+			log.SetOutput(bytes.NewBuffer(data)) // each process has its own logger
+			time.AfterFunc(time.Hour, func() {})
+		},
+	}
+	for name, hold := range holders {
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				h := w.Host("a").Boot(func() error {
+					hold(make([]byte, tight.Memory/4))
+					select {}
+				})
+				for range 10 {
+					time.Sleep(time.Second)
+					h.Crash()
+					h.Restart()
+				}
+			}, dst.Seeds(1), dst.LimitResources(tight))
+		})
+	}
+}
+
+// A timer that the test shares with a host still has its function after that host has crashed.
+func TestTimerOfCrashedProcessCanBeReset(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		fired := make(chan bool, 1)
+		shared := time.AfterFunc(time.Hour, func() { fired <- true })
+		h := w.Host("a")
+		h.Do(func() { shared.Reset(time.Second) })
+		h.Crash()
+		time.Sleep(time.Minute)
+		if len(fired) > 0 {
+			w.Fatalf("the timer of a dead process has fired")
+		}
+		shared.Reset(time.Second)
+		<-fired
+	})
 }
 
 // Garbage and overwritten data do not count, and measuring them does not change the run.
