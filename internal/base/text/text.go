@@ -46,6 +46,10 @@ func Decode(data []byte) ([]byte, error) {
 // Printable replaces the characters of s that a terminal would act on with Go escape sequences:
 // control characters other than newline and tab, bidirectional overrides, and invalid UTF-8.
 func Printable(s string) string {
+	unusual := func(r rune) bool { return r < ' ' || r > '~' }
+	if !strings.ContainsFunc(s, unusual) { // a recorded run has such a text for each packet
+		return s
+	}
 	var b strings.Builder
 	for len(s) > 0 {
 		r, n := utf8.DecodeRuneInString(s)

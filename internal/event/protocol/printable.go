@@ -43,7 +43,21 @@ func isText(s string) bool {
 	return true
 }
 
-var threeLetters = regexp.MustCompile(`[A-Za-z]{3}`)
+// hasWord reports whether a run of ASCII has three consecutive letters.
+func hasWord(run []byte) bool {
+	const least = 3
+	letters := 0
+	for _, c := range run {
+		letters++
+		if !unicode.IsLetter(rune(c)) {
+			letters = 0
+		}
+		if letters == least {
+			return true
+		}
+	}
+	return false
+}
 
 // embeddedStrings returns the runs of ASCII in binary data that are unlikely to be accidental.
 func embeddedStrings(b []byte) []string {
@@ -69,7 +83,7 @@ func embeddedStrings(b []byte) []string {
 			run, least = run[:n], min(5+len(b)/128, 12)
 		case counted:
 			run, least = run[:n], 1
-		case noisy || !threeLetters.Match(run):
+		case noisy || !hasWord(run):
 			least = 14
 		case high == 0:
 			least = 4
@@ -130,6 +144,7 @@ func wordLike(run []byte) bool {
 func squeeze(s string) string {
 	const many, few = 12, 3
 	var out strings.Builder
+	out.Grow(len(s))
 	for s != "" {
 		n := 1
 		for n < len(s) && s[n] == s[0] {
@@ -157,7 +172,11 @@ var (
 // redact hides passwords in URLs, and cuts s after a label that announces a credential. Where a
 // credential ends depends on the format, which is unknown.
 func redact(s string) string {
-	return urlPassword.ReplaceAllString(cutAfter(secretLabel, s), "${1}"+hidden+"@")
+	s = cutAfter(secretLabel, s)
+	if !strings.Contains(s, "://") {
+		return s
+	}
+	return urlPassword.ReplaceAllString(s, "${1}"+hidden+"@")
 }
 
 // RedactSQL returns a statement on one line, without the credentials that it may have.
