@@ -271,7 +271,7 @@ func (q *inquiry) missedEffects(c trial.Change, candidate func(*event.Event) boo
 		c.By = t - in.At
 		return q.changed(c)
 	}
-	run := q.record(until(in.At + lookahead))
+	run := q.recordUpToKill(until(in.At+lookahead), in)
 	if run == nil {
 		return nil, false
 	}
@@ -292,11 +292,18 @@ func (q *inquiry) missedEffects(c trial.Change, candidate func(*event.Event) boo
 			break
 		}
 		// The test may have passed only because it ended before the kill.
-		if run = q.record(after(i)); run == nil || len(run.Injections) < c.Postpone || run.Injections[c.Postpone-1].Exit == nil {
+		if run = q.recordUpToKill(after(i), in); run == nil || len(run.Injections) < c.Postpone || run.Injections[c.Postpone-1].Exit == nil {
 			break
 		}
 		q.passing = new(after(i))
 		return filter(q.effects(life(run, run.Injections[c.Postpone-1].Exit), in.Exit.Host), candidate), true
 	}
 	return upcoming, false
+}
+
+// recordUpToKill returns the events of a run in which an injection is postponed, until soon after that
+// has happened. Recording is several times as slow as a run.
+func (q *inquiry) recordUpToKill(in trial.Input, postponed *event.Injection) *event.Run {
+	in.Horizon = postponed.At + in.Change.By + lookahead
+	return q.record(in)
 }
