@@ -23,6 +23,7 @@ type Group struct {
 	Faults  map[string]uint64 `json:"faults,omitempty"` // the seeds with each kind of fault
 	Free    uint64            `json:"faultFree,omitempty"`
 	Others  []string          `json:"-"` // messages of its seeds that are worded differently
+	Apart   bool              `json:"-"` // its seeds lack the faults that the other rows with its message require
 
 	Cause     *Cause   `json:"cause,omitempty"`     // or nil, if no seed has been minimized far enough
 	Minimized []uint64 `json:"minimized,omitempty"` // the seeds with that cause; the others only have such a message
@@ -100,6 +101,8 @@ func (g Group) faults(passing Group) string {
 	switch {
 	case g.Cause != nil:
 		return text.OneLine(g.Cause.String())
+	case g.Apart:
+		return "(not those of the other rows with this message)"
 	case g.Later:
 		return "(follows another failure)"
 	}

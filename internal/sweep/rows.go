@@ -26,9 +26,16 @@ type Finding struct {
 	Follows   []event.Cause `json:",omitempty"` // the ignored failures that the minimized run still has
 }
 
+func (f *Finding) isOf(m member) bool { return f.Run == Run{Seed: m.seed} }
+
 // explains reports whether a seed can have the finding's cause. A cause with a line has one message.
 func (f *Finding) explains(m member) bool {
 	return m.faults.Covers(f.Cause.Faults.Families()) && (f.Cause.Line == "" || wordsOf(f.Failure) == m.words)
+}
+
+// admits reports whether a seed has the faults that the finding's cause is known to require.
+func (f *Finding) admits(m member) bool {
+	return f.Cause.Unproven || m.faults.Covers(f.Cause.Faults.Families())
 }
 
 // AddFinding records a finding, in place of an earlier one for the same run and failure.
@@ -104,35 +111,36 @@ func (s *Sweep) rows() []*row {
 	rowOf := s.joinFindings()
 	findings := s.findingsByGroup()
 	var list []*row
-	use := func(r *row) *row {
-		if !slices.Contains(list, r) {
-			list = append(list, r)
-		}
-		return r
-	}
-	first := map[event.Cause]*row{} // of each group
+	partsOf := map[event.Cause][]*row{} // of each group
 	for _, g := range s.groups {
 		own := slices.DeleteFunc(slices.Clone(findings[g.causes[0]]), func(f *Finding) bool { return g.Known || rowOf[f] == nil })
 		if f := s.presumed(g); f != nil && len(own) == 0 {
 			own = []*Finding{f}
 		}
-		parts := g.divide(own, rowOf)
+		parts := s.divide(g, own, rowOf)
 		for _, r := range parts {
-			use(r).groups = append(r.groups, g)
+			list = appendRow(list, r)
+			r.groups = append(r.groups, g)
 			r.split = r.split || len(parts) > 1
 		}
 		if len(parts) == 1 {
 			parts[0].counts.Merge(g.Group)
 		}
 		if !g.Known {
-			first[g.causes[0]] = parts[0]
+			partsOf[g.causes[0]] = parts
 		}
 	}
 	for _, rep := range s.Reports {
 		name := s.nameOf(rep.Failures[0].Cause())
-		r := cmp.Or(rowOf[s.findingOf(rep)], first[name], new(row)) // a saved failure may have no group
-		first[name] = cmp.Or(first[name], r)
-		use(r).reports = append(r.reports, rep)
+		r := rowOf[s.findingOf(rep)]
+		if partsOf[name] == nil { // a saved failure may have no group
+			partsOf[name] = []*row{cmp.Or(r, new(row))}
+		}
+		if r == nil {
+			r = partFor(rep, partsOf[name])
+		}
+		list = appendRow(list, r)
+		r.reports = append(r.reports, rep)
 	}
 	for _, r := range list {
 		slices.Sort(r.seeds)
@@ -142,18 +150,33 @@ func (s *Sweep) rows() []*row {
 	return list
 }
 
+// partFor returns the row with a report's seed, or else the first one.
+func partFor(rep *report.Report, parts []*row) *row {
+	i := slices.IndexFunc(parts, func(r *row) bool { return rep.Saved == "" && slices.Contains(r.seeds, rep.Seed) })
+	return parts[max(i, 0)]
+}
+
 // presumed returns the finding that a group probably shares with another, or nil. Either its cause has a
 // line and its run ends in the group's error, or the group's failure occurs only after its own.
 func (s *Sweep) presumed(g *group) *Finding {
 	x := g.samples[0]
-	for _, f := range s.findings {
-		specific := f.Cause != nil && f.Cause.Line != "" && f.Cause.Error != ""
-		if specific && !g.Known && f.Cause.Error == x.Error && x.Faults.All().Covers(f.Cause.Faults.Families()) {
-			return f
-		}
+	if f := s.withError(x.Error, x.Faults.All()); f != nil && !g.Known {
+		return f
 	}
 	for _, f := range s.findings {
 		if g.Later && f.Cause != nil && s.alwaysFollows(g, s.groupOf(f.Failure)) {
+			return f
+		}
+	}
+	return nil
+}
+
+// withError returns a finding whose cause has a line, ends in an error, and requires only some of the
+// given faults. It returns nil if there is none.
+func (s *Sweep) withError(lastError string, faults point.Family) *Finding {
+	for _, f := range s.findings {
+		specific := f.Cause != nil && f.Cause.Line != "" && f.Cause.Error != ""
+		if specific && f.Cause.Error == lastError && faults.Covers(f.Cause.Faults.Families()) {
 			return f
 		}
 	}
@@ -193,32 +216,70 @@ func (s *Sweep) joinFindings() map[*Finding]*row {
 	return rowOf
 }
 
-// divide adds the group's seeds to the rows of its findings, or to a new row if it has none. It returns
-// those rows. A seed that was not minimized goes to the most specific cause whose faults it has.
-func (g *group) divide(findings []*Finding, rowOf map[*Finding]*row) []*row {
+// divide adds a group's seeds to the rows of its findings, and returns those rows. A seed that was not
+// minimized goes to the most specific cause whose faults it has. Those without one get a further row.
+func (s *Sweep) divide(g *group, findings []*Finding, rowOf map[*Finding]*row) []*row {
 	var parts []*row
 	for _, f := range findings {
-		if !slices.Contains(parts, rowOf[f]) {
-			parts = append(parts, rowOf[f])
-		}
-	}
-	if parts == nil {
-		parts = []*row{{}}
+		parts = appendRow(parts, rowOf[f])
 	}
 	specificity := func(f *Finding) int { return bits.Len16(uint16(f.Cause.Faults.Families())) }
 	slices.SortStableFunc(findings, func(a, b *Finding) int { return specificity(b) - specificity(a) })
+	rest := new(row)
 	for _, m := range g.members {
-		i := slices.IndexFunc(findings, func(f *Finding) bool { return f.Run == Run{Seed: m.seed} })
-		if i < 0 {
-			i = slices.IndexFunc(findings, func(f *Finding) bool { return f.explains(m) })
-		}
-		r := parts[0]
-		if i >= 0 {
-			r = rowOf[findings[i]]
-		}
+		f := cmp.Or(findingFor(m, findings), s.withError(g.samples[0].Error, m.faults))
+		r := cmp.Or(rowOf[f], rest)
 		r.seeds = append(r.seeds, m.seed)
+		parts = appendRow(parts, r)
+	}
+	if len(parts) == 0 { // the failures are known
+		return []*row{rest}
 	}
 	return parts
+}
+
+// appendRow adds a row to a list that lacks it.
+func appendRow(list []*row, r *row) []*row {
+	if slices.Contains(list, r) {
+		return list
+	}
+	return append(list, r)
+}
+
+// findingFor returns the first of some findings that fits a seed best, or nil if it has the faults of none.
+func findingFor(m member, findings []*Finding) *Finding {
+	for _, fits := range []func(*Finding, member) bool{(*Finding).isOf, (*Finding).explains, (*Finding).admits} {
+		for _, f := range findings {
+			if fits(f, m) {
+				return f
+			}
+		}
+	}
+	return nil
+}
+
+// cheapest returns the best sample among the row's seeds, if its first group has kept one.
+func (r *row) cheapest() (Sample, bool) {
+	for _, x := range r.groups[0].samples {
+		if slices.Contains(r.seeds, x.Seed) {
+			return x, true
+		}
+	}
+	return Sample{}, false
+}
+
+// Unreported returns a sample for each row that has no report, and whose failure a rerun can show.
+func (s *Sweep) Unreported() []Sample {
+	var list []Sample
+	for _, r := range s.rows() {
+		if len(r.reports) > 0 {
+			continue
+		}
+		if x, ok := r.cheapest(); ok && x.isDiagnosable() && !x.Later() {
+			list = append(list, x)
+		}
+	}
+	return list
 }
 
 // findingOf returns the finding of a report, or nil.
@@ -338,7 +399,12 @@ func (s *Sweep) summary(r *row) report.Group {
 	}
 	if !sum.Known && !slices.Contains(r.seeds, sum.Mildest) { // the group is split
 		sum.Mildest = r.seeds[0]
+		if x, ok := r.cheapest(); ok {
+			sum.Mildest = x.Seed
+			sum.Message = x.Message
+		}
 	}
+	sum.Apart = r.split && len(r.findings) == 0
 	if i := slices.IndexFunc(r.reports, func(rep *report.Report) bool { return rep.Diagnosis != nil }); i >= 0 {
 		rep := r.reports[i]
 		lead = s.groupOf(rep.Failures[0].Cause())

@@ -1,6 +1,8 @@
 package sweep
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
@@ -69,5 +71,68 @@ func TestBugsWithoutFaultsAreJoinedOnlyBySmallRuns(t *testing.T) {
 		if first, later := s.Groups(); len(first)+len(later) != want {
 			t.Errorf("with %d decisions: want %d rows, got\n%s", decisions, want, s.Table())
 		}
+	}
+}
+
+// withOneMessage returns a sweep in which each seed has one family of faults, and loses a write.
+func withOneMessage(families ...point.Family) *Sweep {
+	s := New(Plan{})
+	for i, family := range families {
+		seed := uint64(i + 1)
+		lost := event.Failure{Kind: event.FailedCheck, Name: "lost", Message: fmt.Sprintf("write %d was lost", seed)}
+		s.End(&Result{
+			Run:    report.Seed{Seed: seed, Verdict: report.Failed, Failures: []event.Failure{lost}},
+			Faults: trial.Faults{Total: 1, Families: family},
+		})
+	}
+	return s
+}
+
+func TestSeedsWithoutTheRequiredFaultHaveTheirOwnRow(t *testing.T) {
+	s := withOneMessage(point.Crashes, point.DiskErrors, point.Crashes|point.DiskErrors, point.DiskErrors)
+	diagnoseNext(s, crash, 1)
+	rows, _ := s.Groups()
+	if len(rows) != 2 {
+		t.Fatalf("want 2 rows, got\n%s", s.Table())
+	}
+	rest := rows[1]
+	if rest.Seeds != 2 || rest.Cause != nil || rest.Mildest != 2 || rest.Message != "write 2 was lost" {
+		t.Errorf("want a row for seeds 2 and 4, got\n%s", s.Table())
+	}
+	if got := s.Unreported(); len(got) != 2 || got[1].Seed != 2 {
+		t.Errorf("want a report for each row, got samples %v", got)
+	}
+}
+
+func TestUnprovenFaultDoesNotSplitRow(t *testing.T) {
+	s := withOneMessage(point.Crashes, point.DiskErrors)
+	diagnoseNext(s, &report.Cause{Faults: crash.Faults, Unproven: true}, 1)
+	if rows, _ := s.Groups(); len(rows) != 1 {
+		t.Errorf("want 1 row, got\n%s", s.Table())
+	}
+}
+
+// The crash has another message only because another node has met the damage first.
+func TestSeedsWithoutTheRequiredFaultJoinRowWithTheirError(t *testing.T) {
+	s := New(Plan{})
+	for i, x := range []struct {
+		message string
+		faults  point.Family
+	}{
+		{"start: the log has no header", point.Crashes},
+		{"restore: the log has no header", point.DiskErrors},
+		{"restore: the log has no header", point.Crashes},
+	} {
+		name, _, _ := strings.Cut(x.message, ":")
+		failure := event.Failure{Kind: event.FailedCheck, Check: name, Message: x.message}
+		s.End(&Result{
+			Run:    report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{failure}},
+			Faults: trial.Faults{Total: 1, Families: x.faults},
+		})
+	}
+	diagnoseNext(s, &report.Cause{Faults: crash.Faults, Line: "log.go:1", Error: "the log has no header"}, 1)
+	diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.DiskErrors}}}, 1)
+	if rows, _ := s.Groups(); len(rows) != 2 || rows[0].Seeds != 2 {
+		t.Errorf("want seeds 1 and 3 in the first of 2 rows, got\n%s", s.Table())
 	}
 }

@@ -114,6 +114,9 @@ func (h *harness) reportFailure(t *testing.T, r *run) {
 			others = h.priceOfRun(r).expected()
 		}
 		budget := h.budget(h.priceOfRun(r), others)
+		if budget.Time == 0 && h.set.Shrink != 0 && h.opts.Tool == nil {
+			rep.Notes = append(rep.Notes, "there was no time for a diagnosis; raise the limit of -dst.budget, -dst.shrink or -timeout")
+		}
 		h.charged(sweep.FirstOfMessage, func() { h.explain(t, r, rep, budget) })
 	}
 }
@@ -178,8 +181,8 @@ func (h *harness) diagnoseSample(x sweep.Sample, budget diagnose.Budget, smalles
 	return nil
 }
 
-// ensureReports adds a report for each message that has none, because its seeds shared the row of
-// another when they failed.
+// ensureReports adds a report for each row that has none, because its seeds shared the row of another
+// when they failed.
 func (h *harness) ensureReports() {
 	s := h.sweep
 	if !h.sweeping() || s.Crashes >= sweep.MaxCrashes {
@@ -187,11 +190,11 @@ func (h *harness) ensureReports() {
 	}
 	running.Lock()
 	defer running.Unlock()
-	for _, c := range s.Candidates() {
-		if c.Later() || !s.IsNew(c.Cause) || len(s.Reports) >= maxReports || h.timeLeft() < time.Second+2*h.longest {
+	for _, x := range s.Unreported() {
+		if len(s.Reports) >= maxReports || h.timeLeft() < time.Second+2*h.longest {
 			continue
 		}
-		s.Current = sweep.Run{Seed: c.Seed}
+		s.Current = sweep.Run{Seed: x.Seed}
 		s.Enter(sweep.Diagnosing)
 		if r := h.runAgain(input{Run: s.Current}); r.out.Failed() {
 			rep := h.newReport(r)
@@ -209,7 +212,7 @@ func (h *harness) noteUndiagnosed() {
 	}
 	for _, c := range h.sweep.Candidates() {
 		for _, rep := range h.sweep.Reports {
-			if c.Purpose == sweep.FirstOfMessage && rep.Diagnosis == nil && rep.Failures[0].Cause().Like(c.Cause) {
+			if c.Purpose <= sweep.Unexplained && rep.Diagnosis == nil && rep.Failures[0].Cause().Like(c.Cause) {
 				rep.Notes = append(rep.Notes, "there was no time for a diagnosis; rerun the seed to get one")
 			}
 		}
