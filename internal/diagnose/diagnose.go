@@ -178,7 +178,10 @@ func (q *inquiry) recordAccesses(in trial.Input, window *event.Window) *event.Ru
 func (q *inquiry) recordMinimized() error {
 	in := trial.Input{Plan: &q.search.Plan, Scenario: q.search.Scenario}
 	if q.Failed.Busy { // the experiments on a livelock are made only once, and take far longer if recorded
-		q.Runs.Run(trial.Request{Input: in})
+		q.shown = q.Runs.Run(trial.Request{Input: in})
+		if !q.search.Fails(q.shown.Summary()) {
+			return ErrNotReproduced
+		}
 	}
 	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true}})
 	summary := q.shown.Summary()

@@ -41,7 +41,8 @@ func (s *Search) Gaining() bool {
 // it has then run out of time, reruns can test each of them.
 func (s *Search) Isolated() bool {
 	n := s.ChaosFaults()
-	return s.effort.gained && 0 < n && n < Few
+	reduced := n < len(Of(sched.ChooseFault, s.Target.Decisions))
+	return reduced && 0 < n && n < Few
 }
 
 // Resume adopts the smallest run of an earlier search, if it still fails.

@@ -55,7 +55,14 @@ func (h *harness) priceOf(took time.Duration, kind event.FailureKind) price {
 	return price{full: took, rerun: min(took, 2*h.meanSeed()), runaway: kind == event.Runaway}
 }
 
-func (h *harness) priceOfRun(r *run) price { return h.priceOf(r.result.Took, r.out.Failures[0].Kind) }
+// priceOfRun is like priceOf. A rerun leaves out the experiments that have judged a livelock.
+func (h *harness) priceOfRun(r *run) price {
+	p := h.priceOf(r.result.Took, r.out.Failures[0].Kind)
+	if r.out.Busy {
+		p.rerun = min(p.rerun, r.took)
+	}
+	return p
+}
 
 // fixed returns the time that a diagnosis takes even without a budget.
 func (p price) fixed() time.Duration { return fullRuns*p.full + fixedRuns*p.rerun }
@@ -166,6 +173,9 @@ func (h *harness) candidates() (list []sweep.Candidate, cost time.Duration) {
 		}
 		list = append(list, c)
 		cost += own
+		if c.Spare && c.Purpose == sweep.FirstOfMessage { // the other seeds may have another cause
+			cost += own
+		}
 	}
 	return list, cost
 }

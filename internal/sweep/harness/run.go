@@ -54,9 +54,10 @@ type run struct {
 	input
 	out     *trial.Outcome
 	result  sweep.Result
-	logged  string // through testing.T
-	packets string // the path of the capture, or ""
-	note    string // on what became of a saved failure, or ""
+	took    time.Duration // without the runs of its appeals
+	logged  string        // through testing.T
+	packets string        // the path of the capture, or ""
+	note    string        // on what became of a saved failure, or ""
 
 	smallest  *shrink.Variant // from an earlier diagnosis, or nil
 	unrelated bool            // its failure turned up in the search for another, saved one
@@ -188,13 +189,17 @@ func (h *harness) revealPanic(o *trial.Outcome) {
 
 // execute returns the run that counts for a seed, once its appeals are settled. Of its input, it has
 // only the start time.
+//
+//dst:ignore wallclock outside of worlds
 func (h *harness) execute(seed uint64, req trial.Request) *run {
 	r := new(run)
 	before := h.state.get()
 	h.appeals.Settle(seed, req, func(seed uint64, req trial.Request) *trial.Outcome {
 		h.state.dropLog(before) // that of a replaced run
 		r.start = req.Start
+		began := time.Now()
 		r.out, r.logged = h.executeOnce(seed, req)
+		r.took = time.Since(began)
 		return r.out
 	})
 	return r
