@@ -59,20 +59,29 @@ type suspect struct {
 	samples []hook.Sample
 }
 
-// spinning returns the samples of a suspect that is still computing. It is called in kernel context.
+// spinning returns the samples of a suspect that is still computing, or that was when its process
+// ended. It is called in kernel context.
 func (w *World) spinning() []hook.Sample {
-	s := w.watchdog.suspect.Load()
+	for _, m := range w.machines {
+		for _, p := range m.processes {
+			if samples := p.spinning(); samples != nil {
+				return samples
+			}
+		}
+	}
+	return w.killedSpin
+}
+
+// spinning returns the samples of the suspect, if it is a goroutine of the process and still computing.
+func (p *Process) spinning() []hook.Sample {
+	s := p.m.w.watchdog.suspect.Load()
 	if s == nil {
 		return nil
 	}
 	computes := func(g goroutineInfo) bool { return g.goid == s.goid && g.reason == "runnable" }
-	for _, m := range w.machines {
-		for _, p := range m.processes {
-			infos := make([]goroutineInfo, p.rt.live+1)
-			if slices.ContainsFunc(infos[:rtList(p.rt, infos)], computes) {
-				return s.samples
-			}
-		}
+	infos := make([]goroutineInfo, p.rt.live+1)
+	if !slices.ContainsFunc(infos[:rtList(p.rt, infos)], computes) {
+		return nil
 	}
-	return nil
+	return s.samples
 }

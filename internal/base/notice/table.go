@@ -24,7 +24,7 @@ var (
 	UnstartedGo = define("unstarted-go", Doubt,
 		"the world ended before a function passed to Host.Go started; use Host.Do to wait for it")
 	StillComputing = define("still-computing", Doubt,
-		"a goroutine was still computing without blocking when the body returned, so it may loop without end")
+		"a goroutine was still computing without blocking when the body returned or its process ended, so it may loop without end")
 	UnjudgedPanic = define("unjudged-panic", Doubt,
 		"%v panicked at %v, and was destroyed during the deferred calls, before the panic could be judged")
 )

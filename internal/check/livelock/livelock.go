@@ -96,8 +96,8 @@ func LocateSpin(f event.Failure, host string, samples []hook.Sample) event.Failu
 	return f
 }
 
-// NoticeSpin names a loop that the end of the body has saved from the watchdog. It is called in kernel
-// context.
+// NoticeSpin names a loop that the end of the body or of its process has saved from the watchdog. It is
+// called in kernel context.
 func NoticeSpin(out *trial.Outcome) {
 	sw := out.World
 	if loop := loopStack(hook.Of(sw).Spinning(sw)); len(loop) > 0 {

@@ -79,9 +79,12 @@ func init() {
 					select {}
 				}
 			}
-			w.Host("a", func() error { return visitAll(2, every(5000, rest)) })
+			h := w.Host("a", func() error { return visitAll(2, every(5000, rest)) })
 			for !hasSuspect() {
 				time.Sleep(100 * time.Millisecond)
+			}
+			if os.Getenv("CRASHES") != "" {
+				h.Crash()
 			}
 			blocks.Store(os.Getenv("BLOCKS") != "")
 			time.Sleep(100 * time.Millisecond)
@@ -130,5 +133,6 @@ func TestSpinThatOutlivesTheBody(t *testing.T) {
 	}
 	const notice = "may loop without end"
 	child.Run(t, "brief-spin").Passes(t).Says(t, notice, "spin_sim_test.go:")
+	child.RunEnv(t, "brief-spin", []string{"CRASHES=1"}).Passes(t).Says(t, notice, "spin_sim_test.go:")
 	child.RunEnv(t, "brief-spin", []string{"BLOCKS=1"}).Passes(t).HasNot(t, notice)
 }
