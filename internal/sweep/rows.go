@@ -26,12 +26,13 @@ type Finding struct {
 	Follows   []event.Cause `json:",omitempty"` // the ignored failures that the minimized run still has
 }
 
-func (f *Finding) isOf(m member) bool { return f.Run == Run{Seed: m.seed} }
-
 // explains reports whether a seed can have the finding's cause. A cause with a line has one message.
 func (f *Finding) explains(m member) bool {
 	return m.faults.Covers(f.Cause.Faults.Families()) && (f.Cause.Line == "" || wordsOf(f.Failure) == m.words)
 }
+
+// matches reports whether a seed has the very faults of the finding's cause, and not only similar ones.
+func (f *Finding) matches(m member) bool { return f.Cause.Faults.Families()&^m.faults == 0 }
 
 // admits reports whether a seed has the faults that the finding's cause is known to require.
 func (f *Finding) admits(m member) bool {
@@ -111,13 +112,14 @@ func (s *Sweep) rows() []*row {
 	rowOf := s.joinFindings()
 	findings := s.findingsByGroup()
 	var list []*row
+	apart := map[uint64]*row{}
 	partsOf := map[event.Cause][]*row{} // of each group
 	for _, g := range s.groups {
 		own := slices.DeleteFunc(slices.Clone(findings[g.causes[0]]), func(f *Finding) bool { return g.Known || rowOf[f] == nil })
 		if f := s.presumed(g); f != nil && len(own) == 0 {
 			own = []*Finding{f}
 		}
-		parts := s.divide(g, own, rowOf)
+		parts := s.divide(g, own, rowOf, apart)
 		for _, r := range parts {
 			list = appendRow(list, r)
 			r.groups = append(r.groups, g)
@@ -217,8 +219,9 @@ func (s *Sweep) joinFindings() map[*Finding]*row {
 }
 
 // divide adds a group's seeds to the rows of its findings, and returns those rows. A seed that was not
-// minimized goes to the most specific cause whose faults it has. Those without one get a further row.
-func (s *Sweep) divide(g *group, findings []*Finding, rowOf map[*Finding]*row) []*row {
+// minimized goes to the most specific cause whose faults it has. Those without one get a further row,
+// unless their failure follows another that has such a row. Apart has these rows by their seeds.
+func (s *Sweep) divide(g *group, findings []*Finding, rowOf map[*Finding]*row, apart map[uint64]*row) []*row {
 	var parts []*row
 	for _, f := range findings {
 		parts = appendRow(parts, rowOf[f])
@@ -229,6 +232,13 @@ func (s *Sweep) divide(g *group, findings []*Finding, rowOf map[*Finding]*row) [
 	for _, m := range g.members {
 		f := cmp.Or(findingFor(m, findings), s.withError(g.samples[0].Error, m.faults))
 		r := cmp.Or(rowOf[f], rest)
+		switch {
+		case f != nil || len(findings) == 0:
+		case g.Later:
+			r = cmp.Or(apart[m.seed], rest)
+		default:
+			apart[m.seed] = rest
+		}
 		r.seeds = append(r.seeds, m.seed)
 		parts = appendRow(parts, r)
 	}
@@ -248,11 +258,15 @@ func appendRow(list []*row, r *row) []*row {
 
 // findingFor returns the first of some findings that fits a seed best, or nil if it has the faults of none.
 func findingFor(m member, findings []*Finding) *Finding {
-	for _, fits := range []func(*Finding, member) bool{(*Finding).isOf, (*Finding).explains, (*Finding).admits} {
-		for _, f := range findings {
-			if fits(f, m) {
-				return f
-			}
+	criteria := []func(*Finding) bool{
+		func(f *Finding) bool { return f.Run == Run{Seed: m.seed} },
+		func(f *Finding) bool { return f.explains(m) && f.matches(m) },
+		func(f *Finding) bool { return f.explains(m) },
+		func(f *Finding) bool { return f.admits(m) },
+	}
+	for _, fits := range criteria {
+		if i := slices.IndexFunc(findings, fits); i >= 0 {
+			return findings[i]
 		}
 	}
 	return nil

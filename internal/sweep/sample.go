@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	maxResolved = 3 // the seeds of one group whose causes are found
+	maxResolved = 3 // the seeds of one group whose causes are found, unless others lack their faults
 	maxAttempts = 6 // the seeds of one group that are diagnosed
 
 	clearSize = 3 // a run with more faults is worth the attempt to find a clearer one
@@ -186,25 +186,33 @@ func (g *group) candidate(findings []*Finding) (Candidate, bool) {
 	resolved := slices.DeleteFunc(slices.Clone(findings), func(f *Finding) bool { return f.Cause == nil })
 	spare := len(samples) > 1 && samples[1].Later() == samples[0].Later() && len(findings)+1 < maxAttempts
 	switch {
-	case len(samples) == 0 || len(findings) >= maxAttempts || len(resolved) >= maxResolved:
+	case len(samples) == 0 || len(findings) >= maxAttempts:
 		return Candidate{}, false
 	case len(findings) == 0:
 		return Candidate{samples[0], FirstOfMessage, spare}, true
 	case len(resolved) == 0:
 		return Candidate{samples[0], Retry, spare}, true
 	}
-	unexplained := func(x Sample) bool {
-		return !slices.ContainsFunc(resolved, func(f *Finding) bool { return f.explains(x.member()) })
+	// lacking returns the index of the first sample that no cause fits, or -1.
+	lacking := func(fits func(*Finding, member) bool) int {
+		return slices.IndexFunc(samples, func(x Sample) bool {
+			return !slices.ContainsFunc(resolved, func(f *Finding) bool { return fits(f, x.member()) })
+		})
 	}
-	if i := slices.IndexFunc(samples, unexplained); i >= 0 {
+	enough := len(resolved) >= maxResolved
+	if i := lacking((*Finding).explains); i >= 0 && !enough {
 		return Candidate{samples[i], Unexplained, spare}, true
 	}
-	if !slices.ContainsFunc(resolved, func(f *Finding) bool { return f.Size <= clearSize }) {
+	isClear := slices.ContainsFunc(resolved, func(f *Finding) bool { return f.Size <= clearSize })
+	if !isClear && !enough {
 		return Candidate{samples[0], Unexplained, true}, true
+	}
+	if i := lacking((*Finding).matches); i >= 0 {
+		return Candidate{samples[i], Confirm, true}, true
 	}
 	dissimilar := func(x Sample) bool {
 		return !slices.ContainsFunc(findings, func(f *Finding) bool { return f.Faults.Broad() == x.Faults.All().Broad() })
 	}
 	i := max(slices.IndexFunc(samples, dissimilar), 0)
-	return Candidate{samples[i], Confirm, true}, len(g.members) >= seedsPerAttempt*len(findings)
+	return Candidate{samples[i], Confirm, true}, !enough && len(g.members) >= seedsPerAttempt*len(findings)
 }

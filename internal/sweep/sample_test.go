@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -134,5 +135,29 @@ func TestSeedsWithoutTheRequiredFaultJoinRowWithTheirError(t *testing.T) {
 	diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.DiskErrors}}}, 1)
 	if rows, _ := s.Groups(); len(rows) != 2 || rows[0].Seeds != 2 {
 		t.Errorf("want seeds 1 and 3 in the first of 2 rows, got\n%s", s.Table())
+	}
+}
+
+// A crash can stand in for a restart in many bugs, but the seeds that have only that may have another.
+func TestSeedWithOnlySimilarFaultIsDiagnosed(t *testing.T) {
+	const lost = point.Crashes | point.LostData
+	families := slices.Repeat([]point.Family{point.Restarts, point.Restarts | point.Clocks, point.Restarts | point.DiskErrors}, 6)
+	s := withOneMessage(append(families, lost, lost)...)
+	restart := &report.Cause{Faults: point.Needs{{Family: point.Restarts}}}
+	diagnoseNext(s, restart, 1)
+	if c := s.Candidates()[0]; c.Faults.All() != lost {
+		t.Fatalf("the next candidate has the faults %b, want %b", c.Faults.All(), lost)
+	}
+	diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.LostData}}}, 1)
+	if rows, _ := s.Groups(); len(rows) != 2 || rows[1].Seeds != 2 {
+		t.Errorf("want both seeds with lost data in the second of 2 rows, got\n%s", s.Table())
+	}
+}
+
+func TestConsequenceFollowsSeedWithoutTheRequiredFault(t *testing.T) {
+	s := withSequel(100)
+	diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.DiskErrors}}}, 1)
+	if first, later := s.Groups(); len(first)+len(later) != 2 {
+		t.Errorf("want a row for seed 1 and one for the others, got\n%s", s.Table())
 	}
 }
