@@ -47,6 +47,18 @@ type Result struct {
 var ErrNotReproduced = errors.New("the same seed ran differently the second time, so the test or the program depends on " +
 	"something outside the simulation; find it with -dst.check")
 
+// ErrNearLimit takes the place of [ErrNotReproduced] for a run that has exceeded a limit.
+var ErrNearLimit = errors.New("a second run of the seed stayed within the limit; memory and spins are measured " +
+	"in real time, so a run near their limits may pass or fail")
+
+// NotReproduced returns the error for a failure that a rerun did not have.
+func NotReproduced(kind event.FailureKind) error {
+	if kind == event.Runaway {
+		return ErrNearLimit
+	}
+	return ErrNotReproduced
+}
+
 // ManySteps of a real service take a few tenths of a second. The time of a run would make the result
 // depend on the machine.
 const ManySteps = 25_000
@@ -180,13 +192,13 @@ func (q *inquiry) recordMinimized() error {
 	if q.Failed.Busy { // the experiments on a livelock are made only once, and take far longer if recorded
 		q.shown = q.Runs.Run(trial.Request{Input: in})
 		if !q.search.Fails(q.shown.Summary()) {
-			return ErrNotReproduced
+			return NotReproduced(q.search.Target.Key.Kind)
 		}
 	}
 	q.shown = q.Runs.Run(trial.Request{Input: in, Record: trial.Record{Events: true}})
 	summary := q.shown.Summary()
 	if !q.search.Fails(summary) {
-		return ErrNotReproduced
+		return NotReproduced(q.search.Target.Key.Kind)
 	}
 	q.search.Made = summary.Decisions
 	q.examine(q.shown.Events, q.shown.Failures[0])

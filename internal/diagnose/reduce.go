@@ -35,14 +35,17 @@ func (c *Case) repeat() (*trial.Outcome, time.Duration, error) {
 			break
 		}
 	}
-	return nil, 0, ErrNotReproduced
+	return nil, 0, NotReproduced(c.Failed.Failures[0].Kind)
 }
+
+// SpinLimit is the time after which a rerun of a spin is stopped.
+const SpinLimit = time.Second
 
 // spinLimit returns the value of [trial.Input.SpinLimit] for the search. A failure of another kind may
 // follow a long computation.
 func (c *Case) spinLimit() time.Duration {
 	if c.Failed.Failures[0].Key().IsSpin() {
-		return time.Second
+		return SpinLimit
 	}
 	return 0
 }

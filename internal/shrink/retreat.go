@@ -37,12 +37,13 @@ func (s *Search) Gaining() bool {
 	return s.Expired && s.effort.gained && s.effort.fruitless < recent
 }
 
-// Isolated reports whether the search has reduced the faults of Chaos to a few, but not to none. Even if
-// it has then run out of time, reruns can test each of them.
+// Isolated reports whether a few faults of Chaos are left, after the search has removed others or has
+// long tried to. Even if it has then run out of time, reruns can test each of them.
 func (s *Search) Isolated() bool {
+	const long = 50 // reruns
 	n := s.ChaosFaults()
-	reduced := n < len(Of(sched.ChooseFault, s.Target.Decisions))
-	return reduced && 0 < n && n < Few
+	searched := n < len(Of(sched.ChooseFault, s.Target.Decisions)) || s.Runs >= long
+	return searched && 0 < n && n < Few
 }
 
 // Resume adopts the smallest run of an earlier search, if it still fails.

@@ -51,13 +51,17 @@ type price struct {
 
 // priceOf returns the price for a run that has taken some time. What makes a seed far slower than the
 // others is mostly a wait or a runaway, which reruns cut short.
-func (h *harness) priceOf(took time.Duration, kind event.FailureKind) price {
-	return price{full: took, rerun: min(took, 2*h.meanSeed()), runaway: kind == event.Runaway}
+func (h *harness) priceOf(took time.Duration, c event.Cause) price {
+	p := price{full: took, rerun: min(took, 2*h.meanSeed()), runaway: c.Kind == event.Runaway}
+	if c.IsSpin() { // the mean may be that of other spins
+		p.rerun = min(p.rerun, 2*diagnose.SpinLimit)
+	}
+	return p
 }
 
 // priceOfRun is like priceOf. A rerun leaves out the experiments that have judged a livelock.
 func (h *harness) priceOfRun(r *run) price {
-	p := h.priceOf(r.result.Took, r.out.Failures[0].Kind)
+	p := h.priceOf(r.result.Took, r.out.Failures[0].Cause())
 	if r.out.Busy {
 		p.rerun = min(p.rerun, r.took)
 	}
@@ -78,7 +82,7 @@ func (p price) fits(b diagnose.Budget) bool {
 }
 
 func (h *harness) expectedCost(c sweep.Candidate) time.Duration {
-	return h.priceOf(c.Took, c.Cause.Kind).expected()
+	return h.priceOf(c.Took, c.Cause).expected()
 }
 
 func (h *harness) meanSeed() time.Duration {
@@ -160,7 +164,7 @@ func (h *harness) candidates() (list []sweep.Candidate, cost time.Duration) {
 	}
 	spare := optionalCPU + h.account.seeds - h.account.optional
 	for _, c := range h.sweep.Candidates() {
-		p := h.priceOf(c.Took, c.Cause.Kind)
+		p := h.priceOf(c.Took, c.Cause)
 		if budget := h.sweep.Budget; p.runaway && budget > 0 && p.fixed() > budget/2 {
 			continue // or the seeds would make way for it in vain
 		}
@@ -191,7 +195,7 @@ func (h *harness) nextCandidate() (c sweep.Candidate, b diagnose.Budget, ok bool
 				others += h.expectedCost(later)
 			}
 		}
-		p := h.priceOf(c.Took, c.Cause.Kind)
+		p := h.priceOf(c.Took, c.Cause)
 		b := h.budget(p, others)
 		// Only the first report of a message gains from a diagnosis that cannot finish.
 		hopeless := c.Purpose != sweep.FirstOfMessage && !p.fits(b)

@@ -175,7 +175,7 @@ func (h *harness) diagnoseSample(x sweep.Sample, budget diagnose.Budget, smalles
 	}
 	for _, rep := range s.Reports {
 		if rep.Seed == x.Seed && !x.Later() {
-			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.ErrNotReproduced.Error())
+			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.NotReproduced(x.Cause.Kind).Error())
 		}
 	}
 	return nil

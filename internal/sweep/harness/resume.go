@@ -24,7 +24,7 @@ func (h *harness) resumeDiagnosis() bool {
 	for len(h.unfinished) > 0 {
 		u := h.unfinished[0]
 		h.unfinished = h.unfinished[1:]
-		p := h.priceOf(u.sample.Took, u.sample.Cause.Kind)
+		p := h.priceOf(u.sample.Took, u.sample.Cause)
 		b := h.budget(p, 0)
 		if h.sweep.HasCause(u.sample.Cause) || !p.fits(b) {
 			continue

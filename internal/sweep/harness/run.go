@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/dstkit/dst/internal/base/cpu"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
@@ -396,10 +398,7 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 		adoptRaces(r, remote)
 	}
 	if remote != nil && remote.Run.Verdict == report.Failed && r.result.Run.Verdict != report.Failed {
-		f := remote.Run.Failures[0]
-		f.Kind, f.Detail = event.Divergence, string(remote.Output)
-		f.Message += "\nbut only in another process: the test or the program depends on something outside the simulation; find it with -dst.check and -dst.trace"
-		o.Failures, o.Expected, o.Known = []event.Failure{f}, false, false
+		o.Failures, o.Expected, o.Known = []event.Failure{unrepeated(remote)}, false, false
 		r.result.Run = report.SeedOf(o, false)
 	}
 	r.result.Announced = remote != nil && remote.Announced
@@ -417,6 +416,18 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 	case report.Skipped:
 		skip(t, r.logged)
 	}
+}
+
+// unrepeated returns the failure of a worker's run, for a seed that has then passed in this process.
+func unrepeated(remote *sweep.Result) event.Failure {
+	f := remote.Run.Failures[0]
+	if f.Kind == event.Runaway && !remote.Busy {
+		f.Detail = strings.TrimSpace(diagnose.ErrNearLimit.Error() + "\n" + f.Detail)
+		return f
+	}
+	f.Kind, f.Detail = event.Divergence, string(remote.Output)
+	f.Message += "\nbut only in another process: the test or the program depends on something outside the simulation; find it with -dst.check and -dst.trace"
+	return f
 }
 
 // end records the result of a run in this process or in a worker.

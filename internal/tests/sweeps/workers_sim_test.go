@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -45,6 +46,14 @@ func init() {
 				os.Exit(3)
 			}
 		})
+	}
+	child.Tests["dealt-near-limit"] = func(t *testing.T) {
+		const most = 64 << 20
+		dst.Run(t, func(w *dst.World) {
+			if w.Seed() == 30 && os.Getenv("DST_WORK") != "" {
+				runtime.KeepAlive(make([]byte, most+1))
+			}
+		}, dst.LimitResources(dst.Resources{Memory: most}))
 	}
 	child.Tests["dealt-differs"] = func(t *testing.T) {
 		test := os.Getppid()
@@ -203,4 +212,10 @@ func TestFirstFailureAtOnce(t *testing.T) {
 	if err == nil || times != 2 || reruns != 2 {
 		t.Errorf("%v; seed 7 was told %d times, with %d commands for a rerun; want two", err, times, reruns)
 	}
+}
+
+// Memory is measured in real time, so the program is not to blame if only a worker exceeds the limit.
+func TestWorkerExceedsLimit(t *testing.T) {
+	r := child.Run(t, "dealt-near-limit", "-dst.seeds=60", "-dst.workers=2")
+	r.Has(t, "exceeded the memory limit", "a second run of the seed stayed within the limit").HasNot(t, "outside the simulation")
 }
