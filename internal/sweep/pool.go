@@ -172,6 +172,9 @@ func (p *Pool) dismiss(workers ...*worker) {
 	}
 }
 
+// Size returns the number of workers that run seeds.
+func (p *Pool) Size() int { return p.size }
+
 // CPU returns the CPU time of this process and of the workers that run seeds.
 func (p *Pool) CPU() time.Duration {
 	total := cpu.Total()

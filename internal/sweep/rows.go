@@ -112,14 +112,14 @@ func (s *Sweep) rows() []*row {
 	rowOf := s.joinFindings()
 	findings := s.findingsByGroup()
 	var list []*row
-	apart := map[uint64]*row{}
+	first := map[uint64]*row{}          // of each seed
 	partsOf := map[event.Cause][]*row{} // of each group
 	for _, g := range s.groups {
 		own := slices.DeleteFunc(slices.Clone(findings[g.causes[0]]), func(f *Finding) bool { return g.Known || rowOf[f] == nil })
 		if f := s.presumed(g); f != nil && len(own) == 0 {
 			own = []*Finding{f}
 		}
-		parts := s.divide(g, own, rowOf, apart)
+		parts := s.divide(g, own, rowOf, first)
 		for _, r := range parts {
 			list = appendRow(list, r)
 			r.groups = append(r.groups, g)
@@ -220,8 +220,8 @@ func (s *Sweep) joinFindings() map[*Finding]*row {
 
 // divide adds a group's seeds to the rows of its findings, and returns those rows. A seed that was not
 // minimized goes to the most specific cause whose faults it has. Those without one get a further row,
-// unless their failure follows another that has such a row. Apart has these rows by their seeds.
-func (s *Sweep) divide(g *group, findings []*Finding, rowOf map[*Finding]*row, apart map[uint64]*row) []*row {
+// unless the failure may be a consequence. Then they stay in the row that first has their seed.
+func (s *Sweep) divide(g *group, findings []*Finding, rowOf map[*Finding]*row, first map[uint64]*row) []*row {
 	var parts []*row
 	for _, f := range findings {
 		parts = appendRow(parts, rowOf[f])
@@ -231,14 +231,12 @@ func (s *Sweep) divide(g *group, findings []*Finding, rowOf map[*Finding]*row, a
 	rest := new(row)
 	for _, m := range g.members {
 		f := cmp.Or(findingFor(m, findings), s.withError(g.samples[0].Error, m.faults))
-		r := cmp.Or(rowOf[f], rest)
-		switch {
-		case f != nil || len(findings) == 0:
-		case g.Later:
-			r = cmp.Or(apart[m.seed], rest)
-		default:
-			apart[m.seed] = rest
+		r := rowOf[f]
+		if r == nil && g.Later && len(findings) > 0 {
+			r = first[m.seed]
 		}
+		r = cmp.Or(r, rest)
+		first[m.seed] = cmp.Or(first[m.seed], r)
 		r.seeds = append(r.seeds, m.seed)
 		parts = appendRow(parts, r)
 	}

@@ -217,6 +217,12 @@ func (h *harness) reserve() time.Duration {
 	return min(max(usual, h.set.Shrink)/3*4, h.allowed/3)
 }
 
+// wouldOverrun reports whether the budget is spent if the workers go on during a run of this process.
+func (h *harness) wouldOverrun(run time.Duration) bool {
+	processes := time.Duration(h.pool.Size() + 1)
+	return h.sweep.Budget > 0 && h.used()+processes*run > h.sweep.Budget
+}
+
 // hasSeedsLeft reports whether the sweep would go on after its diagnoses so far.
 func (h *harness) hasSeedsLeft() bool {
 	s := h.sweep

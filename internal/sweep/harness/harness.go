@@ -361,6 +361,9 @@ func (h *harness) nextSeed() {
 		return
 	}
 	if remote == nil || remote.Run.Verdict == report.Failed || remote.Run.Verdict == report.Expected && h.sweep.Count.Expected == 0 {
+		if remote != nil && h.wouldOverrun(remote.Took) {
+			h.pool.Close()
+		}
 		before, reports := h.state.get(), slices.Clone(h.sweep.Reports)
 		var passed bool
 		if remote == nil && h.quiet && h.sweep.Done >= h.opts.Seeds {
