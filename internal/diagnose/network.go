@@ -232,6 +232,9 @@ func (q *inquiry) addExchange(v *report.Evidence, m *event.Event) {
 	line := request.Host + " to " + request.To + ": " + label + " → " + outcome
 	if again != nil {
 		line, v.Vague = line+" → "+label, false
+		if again.To != request.To {
+			line += " to " + cmp.Or(again.To, again.Dst)
+		}
 	}
 	if !slices.ContainsFunc(append(slices.Clip(q.evidence), *v), func(v report.Evidence) bool { return slices.Contains(v.Details, line) }) {
 		v.Details, v.Events = append(v.Details, line), append(v.Events, request, again, response)

@@ -137,6 +137,21 @@ func init() {
 			w.Failf("a request has failed")
 		}
 	}})
+	add("retry on another host", scenario{want: []string{"client to a: GET / → no response → GET / to b"}, body: func(w *dst.World) {
+		serve := func() error { return http.ListenAndServe(":80", nil) }
+		w.Host("b", serve).WaitTCP(80)
+		w.At(w.Host("a", serve).WaitTCP(80).BeforeResponse("GET /")).Reset()
+		w.Host("client").Do(func() {
+			resp, err := http.Get("http://a/")
+			if err == nil {
+				check(resp.Body.Close())
+				return
+			}
+			time.Sleep(time.Second)
+			check(must(http.Get("http://b/")).Body.Close())
+			w.Failf("two hosts have served the request")
+		})
+	}})
 	add("overlap", scenario{want: []string{`the operations …overlapped`, `"load" was reading value (@emptyRead) just after "store" had been truncating value (@emptying)`}, body: func(w *dst.World) {
 		store := func(context.Context, dst.Call) error { return os.WriteFile("/value", []byte("x"), 0o600) } // @emptying
 		w.Host("app").Do(func() { check(store(context.Background(), dst.Call{})) })
