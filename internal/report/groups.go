@@ -80,7 +80,7 @@ func Table(groups []Group, passing Group) string {
 		fmt.Fprintf(&b, "and %s\n", text.Count(more, "rarer failure"))
 	}
 	if slices.ContainsFunc(groups, func(g Group) bool { return g.Cause != nil && g.Seeds > uint64(len(g.Minimized)) }) {
-		b.WriteString("the other seeds of a row were assigned to it by their message\n")
+		b.WriteString("the other seeds of a row were assigned to it by their message, and may have other causes\n")
 	}
 	return padding.ReplaceAllString(b.String(), "\n")
 }

@@ -138,19 +138,31 @@ func TestSeedsWithoutTheRequiredFaultJoinRowWithTheirError(t *testing.T) {
 	}
 }
 
-// A crash can stand in for a restart in many bugs, but the seeds that have only that may have another.
+// A partition can stand in for a pause in many bugs, but the seeds that have only that may have another.
 func TestSeedWithOnlySimilarFaultIsDiagnosed(t *testing.T) {
-	const lost = point.Crashes | point.LostData
-	families := slices.Repeat([]point.Family{point.Restarts, point.Restarts | point.Clocks, point.Restarts | point.DiskErrors}, 6)
+	families := slices.Repeat([]point.Family{point.Pauses, point.Pauses | point.Crashes, point.Pauses | point.DiskErrors}, 6)
+	const lost = point.Partitions | point.LostData
 	s := withOneMessage(append(families, lost, lost)...)
-	restart := &report.Cause{Faults: point.Needs{{Family: point.Restarts}}}
-	diagnoseNext(s, restart, 1)
+	diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.Pauses}}}, 1)
 	if c := s.Candidates()[0]; c.Faults.All() != lost {
 		t.Fatalf("the next candidate has the faults %b, want %b", c.Faults.All(), lost)
 	}
 	diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.LostData}}}, 1)
 	if rows, _ := s.Groups(); len(rows) != 2 || rows[1].Seeds != 2 {
 		t.Errorf("want both seeds with lost data in the second of 2 rows, got\n%s", s.Table())
+	}
+}
+
+func TestCrashDoesNotStandInForGracefulStop(t *testing.T) {
+	restart := &report.Cause{Faults: point.Needs{{Family: point.Restarts}}}
+	s := withOneMessage(point.Restarts, point.Crashes)
+	diagnoseNext(s, restart, 1)
+	if rows, _ := s.Groups(); len(rows) != 2 {
+		t.Errorf("want a row for the crash, got\n%s", s.Table())
+	}
+	diagnoseNext(s, crash, 1) // any end of the process will do
+	if rows, _ := s.Groups(); len(rows) != 1 {
+		t.Errorf("want 1 row after both diagnoses, got\n%s", s.Table())
 	}
 }
 

@@ -38,11 +38,8 @@ var familyNames = []string{
 	"lost-disk", "custom",
 }
 
-// Faults within each of these sets can stand in for each other in many bugs.
-const (
-	delays = Partitions | Connections | Pauses | Clocks | SlowDisks
-	exits  = Restarts | Crashes
-)
+// The faults among delays can stand in for each other in many bugs.
+const delays = Partitions | Connections | Pauses | Clocks | SlowDisks
 
 // FamilyOf returns the family of the mildest faults of a class.
 func FamilyOf(c sched.Class) Family { return classFamilies[c] }
@@ -62,10 +59,11 @@ var classFamilies = map[sched.Class]Family{
 
 // Broad returns f with the families that can stand in for its own.
 func (f Family) Broad() Family {
-	for _, set := range []Family{delays, exits} {
-		if f&set != 0 {
-			f |= set
-		}
+	if f&delays != 0 {
+		f |= delays
+	}
+	if f&Restarts != 0 { // a crash runs no code for a shutdown, so the reverse does not hold
+		f |= Crashes
 	}
 	return f
 }
