@@ -47,14 +47,14 @@ type World struct {
 	done      bool         // the main goroutine has ended
 	problem   error        // what stopped the run, if not its end
 	condemned []*rtProcess // killed from one of their own goroutines
+	trace     *Trace       // if recording
+	decisions *decisions   // if recording, or following a plan
+	observer  Observer     // or nil
+	firing    bool         // an event is running
+	watchdog  watchdog
+	notes     bool // NoteUses was called
 
 	killedSpin []hook.Sample // of a goroutine that was computing when its process ended, or nil
-	trace      *Trace        // if recording
-	decisions  *decisions    // if recording, or following a plan
-	observer   Observer      // or nil
-	firing     bool          // an event is running
-	watchdog   watchdog
-	notes      bool // NoteUses was called
 
 	interrupt atomic.Pointer[error]
 
