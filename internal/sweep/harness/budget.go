@@ -219,8 +219,8 @@ func (h *harness) reserve() time.Duration {
 
 // wouldOverrun reports whether the budget is spent if the workers go on during a run of this process.
 func (h *harness) wouldOverrun(run time.Duration) bool {
-	processes := time.Duration(h.pool.Size() + 1)
-	return h.sweep.Budget > 0 && h.used()+processes*run > h.sweep.Budget
+	cost := run * time.Duration(h.pool.Size()+1)
+	return h.sweep.Budget > 0 && h.used()+cost > h.sweep.Budget
 }
 
 // hasSeedsLeft reports whether the sweep would go on after its diagnoses so far.
