@@ -151,7 +151,10 @@ func (s *Sweep) divide(g *group, findings []*Finding, rowOf map[*Finding]*row, f
 	slices.SortStableFunc(findings, func(a, b *Finding) int { return specificity(b) - specificity(a) })
 	rest := new(row)
 	for _, m := range g.members {
-		f := cmp.Or(findingFor(m, findings), s.withError(g.samples[0].Error, m.faults))
+		f := findingFor(m, findings)
+		if f == nil {
+			f = s.withError(g.samples[0].Error, m.faults)
+		}
 		r := rowOf[f]
 		if r == nil && g.Later && len(findings) > 0 {
 			r = first[m.seed]
