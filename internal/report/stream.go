@@ -114,6 +114,7 @@ type Sweep struct {
 	// LaterFailures are those that no seed had as its first.
 	LaterFailures []Group `json:"laterFailures,omitempty"`
 
+	Passing Group          `json:"passing,omitzero"` // the seeds that have passed, and their faults
 	Effects Effects        `json:"effects,omitzero"`
 	Notices notice.Tallies `json:"notices,omitempty"` // including hidden ones
 

@@ -31,12 +31,12 @@ func (s *Sweep) applyMarks(line []byte) {
 		switch mark(m) {
 		case seedStarted:
 			seed, _ := s.Seeds.At(s.Done)
-			s.Phase, s.Current = Running, Run{Seed: seed}
+			s.Phase, s.Current = Running, report.Run{Seed: seed}
 		case seedPassed:
 			s.Phase = Idle
 			s.Done++
 			s.Count.Add(report.Passed)
-			s.Passing.Add(trial.Faults{})
+			s.Count.Passing.Add(trial.Faults{})
 		}
 	}
 }

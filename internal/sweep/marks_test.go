@@ -56,7 +56,7 @@ func TestMarks(t *testing.T) {
 			r.Notices.Add(notice.LateError.With())
 		}
 		if random.IntN(4) > 0 { // or a worker has run it
-			s.Start(Run{Seed: seed})
+			s.Start(report.Run{Seed: seed})
 			check()
 		}
 		s.End(r)

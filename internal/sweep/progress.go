@@ -70,7 +70,7 @@ func (p *progress) text(s *Sweep, now time.Time) string {
 	if s.timed() {
 		text = fmt.Sprintf("%s: %d seeds", s.Test.Name, all-left)
 	}
-	if n := len(s.failed); n > 0 {
+	if n := len(s.Failed); n > 0 {
 		text += fmt.Sprintf(", %d failed", n)
 	}
 	rate := float64(p.ran) / now.Sub(p.began).Seconds()

@@ -8,7 +8,9 @@ import (
 )
 
 func TestProgressText(t *testing.T) {
-	s := &Sweep{Plan: Plan{Test: artifact.Test{Name: "TestA"}, Seeds: Seeds{{Lo: 1, Hi: 1000}}}, State: State{Done: 250}, failed: []uint64{7, 9}}
+	s := New(Plan{Test: artifact.Test{Name: "TestA"}, Seeds: Seeds{{Lo: 1, Hi: 1000}}})
+	s.Done = 250
+	s.Failed = []uint64{7, 9}
 	began := time.Unix(1000, 0)
 	p := progress{began: began, ran: 200}
 	const want = "TestA: 250 of 1000 seeds, 2 failed, 20 a second, 37s left"

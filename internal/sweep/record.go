@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/triage"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -42,9 +43,9 @@ type entry struct {
 
 	Code []report.Site `json:",omitzero"` // to add to that of Points
 
-	Failed *Sample `json:",omitzero"`
+	Failed *report.Sample `json:",omitzero"`
 
-	Finding *Finding `json:",omitzero"`
+	Finding *report.Finding `json:",omitzero"`
 
 	Report *report.Report `json:",omitzero"`
 	Index  int            `json:",omitzero"`
@@ -143,9 +144,9 @@ func (s *Sweep) apply(e entry) {
 			s.points.AddCode(e.Code)
 		}
 	case e.Failed != nil:
-		s.addSample(*e.Failed)
+		s.AddSample(*e.Failed)
 	case e.Finding != nil:
-		s.applyFinding(e.Finding)
+		s.PutFinding(e.Finding)
 	case e.Index < len(s.Reports):
 		s.Reports[e.Index] = e.Report
 	default:
@@ -154,7 +155,11 @@ func (s *Sweep) apply(e entry) {
 }
 
 // New returns a sweep that is not recorded.
-func New(p Plan) *Sweep { return &Sweep{Plan: p} }
+func New(p Plan) *Sweep {
+	s := &Sweep{Plan: p}
+	s.Sorter = triage.New(&s.Count)
+	return s
+}
 
 func (r *record) newSweep(p Plan) *Sweep {
 	s := New(p)

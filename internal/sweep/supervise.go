@@ -195,11 +195,11 @@ func selectsTests(arg string) bool {
 func (r *record) summarize(path string, interrupted bool) {
 	var summary, seeds string
 	for _, s := range r.sweeps {
-		if len(s.Left()) > 0 && (!s.timed() || s.Phase < Finished) || len(s.failed) > 0 || len(s.Reports) > 0 {
+		if len(s.Left()) > 0 && (!s.timed() || s.Phase < Finished) || len(s.Failed) > 0 || len(s.Reports) > 0 {
 			summary += fmt.Sprintf("dst: %v\n", s)
 		}
-		if len(s.failed) > 0 {
-			seeds += fmt.Sprintf("all failed seeds of %s: %s\n", s.Test.Name, report.ListSeeds(s.failed, len(s.failed)))
+		if len(s.Failed) > 0 {
+			seeds += fmt.Sprintf("all failed seeds of %s: %s\n", s.Test.Name, report.ListSeeds(s.Failed, len(s.Failed)))
 		}
 		if s.Summarize(); interrupted || s.Phase < Finished {
 			summary += report.Blocks(s.Reports) + s.Table()

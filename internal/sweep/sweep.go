@@ -6,11 +6,11 @@ package sweep
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/triage"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -19,14 +19,9 @@ import (
 type Sweep struct {
 	Plan
 	State
-	Reports []*report.Report // one for each cause, after Summarize
-	Err     error            // from writing the results stream
+	*triage.Sorter
+	Err error // from writing the results stream
 
-	failed   []uint64
-	groups   []*group
-	findings []*Finding
-	early    map[check][]numbered // the first failures of each check
-	grouped  int                  // failures, including known ones
 	record   *record
 	id       int  // its index in the record
 	slot     slot // of its State
@@ -56,14 +51,13 @@ func (p *Plan) timed() bool { return !p.Until.IsZero() || p.Budget > 0 }
 // A State says how far a sweep has come.
 type State struct {
 	Phase    Phase
-	Current  Run
+	Current  report.Run
 	Replayed int           // saved failures that are done
 	Done     uint64        // seeds, including those that -run or -skip excluded
 	CPU      time.Duration // that the sweep has used, as of its latest check of -dst.budget
 	RaceCPU  time.Duration // the part of it that -dst.race has used
 	Crashes  int           // of the test process
 	Count    report.Sweep
-	Passing  report.Group
 	Probes   trial.Tallies
 }
 
@@ -80,31 +74,6 @@ const (
 	Over       // its test has ended
 )
 
-// A Run identifies a seed or a saved failure.
-type Run struct {
-	Seed  uint64
-	Saved string // the name of the file, or ""
-}
-
-// KeptFlag runs only the saved failures.
-const KeptFlag = "-dst.seeds=kept"
-
-// Subtest returns the name of the run's subtest.
-func (r Run) Subtest() string {
-	if r.Saved != "" {
-		return "kept=" + r.Saved
-	}
-	return "seed=" + strconv.FormatUint(r.Seed, 10)
-}
-
-// Flag returns the flag that repeats the run.
-func (r Run) Flag() string {
-	if r.Saved != "" {
-		return KeptFlag
-	}
-	return "-dst." + r.Subtest()
-}
-
 // Left returns the seeds that have not finished.
 func (s *Sweep) Left() Seeds { return s.Seeds.Slice(s.Done, s.Seeds.Len()) }
 
@@ -120,10 +89,10 @@ func (s *Sweep) Enter(p Phase) {
 }
 
 // Start records that a run starts in this process.
-func (s *Sweep) Start(r Run) {
+func (s *Sweep) Start(r report.Run) {
 	s.savePoints() // the run may end the process
 	s.Current = r
-	if next, ok := s.Seeds.At(s.Done); ok && r == (Run{Seed: next}) {
+	if next, ok := s.Seeds.At(s.Done); ok && r == (report.Run{Seed: next}) {
 		s.enterByMark(Running, seedStarted, s.Done)
 	} else {
 		s.Enter(Running)
@@ -154,26 +123,26 @@ func (s *Sweep) End(r *Result) {
 	s.Probes.Add(r.Run.Seed, r.Probes)
 	s.Count.Notices.AddSeed(r.Run.Seed, r.Notices)
 	s.addPoints(r)
-	s.addFailures(r)
+	for _, x := range r.Run.Samples(r.Faults, r.Took) {
+		s.add(entry{Failed: &x})
+	}
 	if r.Run.Verdict == report.Passed {
-		s.Passing.Add(r.Faults)
+		s.Count.Passing.Add(r.Faults)
 		s.Count.Notices.Clear(r.Notices)
 	}
 }
 
-// Replaces reports whether two reports are about the same run and failure.
-func Replaces(r, old *report.Report) bool {
-	return old.Seed == r.Seed && old.Saved == r.Saved && old.Failures[0].Cause() == r.Failures[0].Cause()
-}
-
-// AddReport records a report, in place of one that it [Replaces].
+// AddReport records a report, in place of one that it replaces.
 func (s *Sweep) AddReport(r *report.Report) {
-	i := slices.IndexFunc(s.Reports, func(old *report.Report) bool { return Replaces(r, old) })
+	i := slices.IndexFunc(s.Reports, func(old *report.Report) bool { return r.Replaces(old) })
 	if i < 0 {
 		i = len(s.Reports)
 	}
 	s.add(entry{Report: r, Index: i})
 }
+
+// AddFinding records a finding, in place of an earlier one for the same run and failure.
+func (s *Sweep) AddFinding(f report.Finding) { s.add(entry{Finding: &f}) }
 
 // Finish ends the sweep's results stream. Incomplete says why it stopped early, or is "".
 func (s *Sweep) Finish(incomplete string) {
@@ -204,8 +173,8 @@ func (s *Sweep) emit(e report.Entry) {
 // String says how far the sweep has come, and how to continue it.
 func (s *Sweep) String() string {
 	status := fmt.Sprintf("%s: %d of seeds %v ran", s.Test.Name, s.Count.Ran, s.Seeds)
-	if len(s.failed) > 0 {
-		status += fmt.Sprintf(", %d failed: %s", len(s.failed), report.ListSeeds(s.failed, 100))
+	if len(s.Failed) > 0 {
+		status += fmt.Sprintf(", %d failed: %s", len(s.Failed), report.ListSeeds(s.Failed, 100))
 	}
 	if s.Phase == Running {
 		status += fmt.Sprintf("; seed %d was running", s.Current.Seed)

@@ -24,14 +24,14 @@ func TestRecord(t *testing.T) {
 		return first.begin(Plan{Test: artifact.Test{Name: test}, Command: command, Seeds: seeds})
 	}
 	a := begin("TestA", "go test -run 'A b'", Seeds{{Lo: 1, Hi: 10}, {Lo: 20, Hi: 29}})
-	begin("TestB/x", "go test", Seeds{{Lo: 5, Hi: 5}}).Start(Run{Seed: 5})
+	begin("TestB/x", "go test", Seeds{{Lo: 5, Hi: 5}}).Start(report.Run{Seed: 5})
 	begin("TestA", "go test", Seeds{{Lo: 1, Hi: 3}})
 	a.End(&Result{Run: report.Seed{Seed: 9, Verdict: report.Failed, Failures: make([]event.Failure, 1)}})
 	size := first.size.Load()
 	for range 11 {
 		a.End(new(Result))
 	}
-	a.Start(Run{Seed: 22})
+	a.Start(report.Run{Seed: 22})
 	if first.size.Load() != size {
 		t.Error("the record grows with passing seeds")
 	}

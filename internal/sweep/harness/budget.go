@@ -8,7 +8,7 @@ import (
 
 	"github.com/dstkit/dst/internal/diagnose"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/report/triage"
 	"github.com/dstkit/dst/internal/sweep/setting"
 )
 
@@ -81,7 +81,7 @@ func (p price) fits(b diagnose.Budget) bool {
 	return min(b.Time, cmp.Or(b.CPU, b.Time)) > usualRuns*p.rerun/2
 }
 
-func (h *harness) expectedCost(c sweep.Candidate) time.Duration {
+func (h *harness) expectedCost(c triage.Candidate) time.Duration {
 	return h.priceOf(c.Took, c.Cause).expected()
 }
 
@@ -89,7 +89,7 @@ func (h *harness) meanSeed() time.Duration {
 	return h.account.seeds / time.Duration(max(h.sweep.Count.Ran, 1)) //nolint:gosec // so many never run
 }
 
-func isOptional(p sweep.Purpose) bool { return p == sweep.Confirm }
+func isOptional(p triage.Purpose) bool { return p == triage.Confirm }
 
 // used returns the CPU time of the sweep. Workers that are about to exit are missing for a moment.
 func (h *harness) used() time.Duration {
@@ -100,7 +100,7 @@ func (h *harness) used() time.Duration {
 // charged calls f, and adds its times to those of the diagnoses.
 //
 //dst:ignore wallclock outside of worlds
-func (h *harness) charged(p sweep.Purpose, f func()) {
+func (h *harness) charged(p triage.Purpose, f func()) {
 	a := &h.account
 	start := time.Now()
 	before := h.used()
@@ -158,7 +158,7 @@ func (h *harness) budget(p price, others time.Duration) diagnose.Budget {
 }
 
 // candidates returns those of the sweep that are worth their cost, and the sum of that.
-func (h *harness) candidates() (list []sweep.Candidate, cost time.Duration) {
+func (h *harness) candidates() (list []triage.Candidate, cost time.Duration) {
 	if !h.sweeping() || h.set.Shrink == 0 {
 		return nil, 0
 	}
@@ -177,7 +177,7 @@ func (h *harness) candidates() (list []sweep.Candidate, cost time.Duration) {
 		}
 		list = append(list, c)
 		cost += own
-		if c.Spare && c.Purpose == sweep.FirstOfMessage { // the other seeds may have another cause
+		if c.Spare && c.Purpose == triage.FirstOfMessage { // the other seeds may have another cause
 			cost += own
 		}
 	}
@@ -186,19 +186,19 @@ func (h *harness) candidates() (list []sweep.Candidate, cost time.Duration) {
 
 // nextCandidate returns the first candidate for which there is time. The optional ones get only what
 // the others leave.
-func (h *harness) nextCandidate() (c sweep.Candidate, b diagnose.Budget, ok bool) {
+func (h *harness) nextCandidate() (c triage.Candidate, b diagnose.Budget, ok bool) {
 	list, _ := h.candidates()
 	for i, c := range list {
 		var others time.Duration
 		for _, later := range list[i+1:] {
-			if later.Purpose <= max(c.Purpose, sweep.Unexplained) && !isOptional(later.Purpose) {
+			if later.Purpose <= max(c.Purpose, triage.Unexplained) && !isOptional(later.Purpose) {
 				others += h.expectedCost(later)
 			}
 		}
 		p := h.priceOf(c.Took, c.Cause)
 		b := h.budget(p, others)
 		// Only the first report of a message gains from a diagnosis that cannot finish.
-		hopeless := c.Purpose != sweep.FirstOfMessage && !p.fits(b)
+		hopeless := c.Purpose != triage.FirstOfMessage && !p.fits(b)
 		if b.Time > 0 && !hopeless {
 			b.Spare = c.Spare
 			return c, b, true
@@ -247,9 +247,9 @@ func (h *harness) diagnosesAreDue() bool {
 		return true
 	}
 	// Meanwhile, a slow failure may recur in a cheaper seed.
-	isReady := func(c sweep.Candidate) bool {
+	isReady := func(c triage.Candidate) bool {
 		cheap := h.expectedCost(c) < optionalCPU
-		return c.Purpose == sweep.FirstOfMessage && (cheap || time.Since(h.seedsBegan) > longSweep)
+		return c.Purpose == triage.FirstOfMessage && (cheap || time.Since(h.seedsBegan) > longSweep)
 	}
 	return slices.ContainsFunc(list, isReady) && h.farFromEnd()
 }

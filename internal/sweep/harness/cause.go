@@ -13,6 +13,7 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/kernel/installed"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/triage"
 	"github.com/dstkit/dst/internal/shrink"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/testbin"
@@ -52,7 +53,7 @@ func (h *harness) newReport(r *run) *report.Report {
 		mode := h.request(r.input).Mode
 		mode.Thorough = mode.Thorough && r.out.Optional
 		if mode == h.opts.Mode { // the seed alone gives this run
-			rep.Rerun = h.commands.Rerun + h.flag(input{Run: sweep.Run{Seed: r.Seed}})
+			rep.Rerun = h.commands.Rerun + h.flag(input{Run: report.Run{Seed: r.Seed}})
 		}
 	}
 	if len(rep.Binaries) > 0 {
@@ -117,7 +118,7 @@ func (h *harness) reportFailure(t *testing.T, r *run) {
 		if budget.Time == 0 && h.set.Shrink != 0 && h.opts.Tool == nil {
 			rep.Notes = append(rep.Notes, "there was no time for a diagnosis; raise the limit of -dst.budget, -dst.shrink or -timeout")
 		}
-		h.charged(sweep.FirstOfMessage, func() { h.explain(t, r, rep, budget) })
+		h.charged(triage.FirstOfMessage, func() { h.explain(t, r, rep, budget) })
 	}
 }
 
@@ -131,7 +132,7 @@ func (h *harness) focusOnSaved(r *run) *run {
 		return r
 	}
 	in := r.input
-	in.ignore = sweep.Ignoring(r.out.Failures[:i])
+	in.ignore = report.Ignoring(r.out.Failures[:i])
 	if focused := h.runAgain(in); focused.out.Failed() {
 		return focused
 	}
@@ -162,10 +163,10 @@ func (h *harness) diagnoseSamples() {
 }
 
 // diagnoseSample returns the diagnosis of a sample, or nil. It starts from a smaller run, if one is given.
-func (h *harness) diagnoseSample(x sweep.Sample, budget diagnose.Budget, smallest *shrink.Variant) *diagnose.Result {
+func (h *harness) diagnoseSample(x report.Sample, budget diagnose.Budget, smallest *shrink.Variant) *diagnose.Result {
 	s := h.sweep
-	s.Current = sweep.Run{Seed: x.Seed}
-	s.AddFinding(sweep.Finding{Run: s.Current, Failure: x.Cause, Faults: x.Faults.All()})
+	s.Current = report.Run{Seed: x.Seed}
+	s.AddFinding(report.Finding{Run: s.Current, Failure: x.Cause, Faults: x.Faults.All()})
 	s.Enter(sweep.Diagnosing)
 	defer s.Enter(sweep.Idle)
 	r := h.runAgain(input{Run: s.Current, ignore: x.Ignore})
@@ -194,7 +195,7 @@ func (h *harness) ensureReports() {
 		if len(s.Reports) >= maxReports || h.timeLeft() < time.Second+2*h.longest {
 			continue
 		}
-		s.Current = sweep.Run{Seed: x.Seed}
+		s.Current = report.Run{Seed: x.Seed}
 		s.Enter(sweep.Diagnosing)
 		if r := h.runAgain(input{Run: s.Current}); r.out.Failed() {
 			rep := h.newReport(r)
@@ -212,7 +213,7 @@ func (h *harness) noteUndiagnosed() {
 	}
 	for _, c := range h.sweep.Candidates() {
 		for _, rep := range h.sweep.Reports {
-			if c.Purpose <= sweep.Unexplained && rep.Diagnosis == nil && rep.Failures[0].Cause().Like(c.Cause) {
+			if c.Purpose <= triage.Unexplained && rep.Diagnosis == nil && rep.Failures[0].Cause().Like(c.Cause) {
 				rep.Notes = append(rep.Notes, "there was no time for a diagnosis; rerun the seed to get one")
 			}
 		}

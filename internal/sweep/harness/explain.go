@@ -22,12 +22,12 @@ import (
 // explain diagnoses a run. If its report is then the best one of its cause, the minimized run is saved.
 func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagnose.Budget) *diagnose.Result {
 	s := h.sweep
-	replaced := slices.DeleteFunc(slices.Clone(s.Reports), func(old *report.Report) bool { return !sweep.Replaces(rep, old) })
+	replaced := slices.DeleteFunc(slices.Clone(s.Reports), func(old *report.Report) bool { return !rep.Replaces(old) })
 	d := h.diagnose(r, rep, budget, diagnosisLines)
 	s.AddReport(rep)
 	if d != nil {
-		finding := sweep.Finding{
-			Run: sweep.Run{Seed: rep.Seed, Saved: rep.Saved}, Failure: rep.Failures[0].Cause(), Faults: r.out.Faults.All(),
+		finding := report.Finding{
+			Run: report.Run{Seed: rep.Seed, Saved: rep.Saved}, Failure: rep.Failures[0].Cause(), Faults: r.out.Faults.All(),
 			Cause: d.Cause, Size: d.Faults, Decisions: d.Size,
 		}
 		ignored := h.opts.knownOrIn(r.ignore)

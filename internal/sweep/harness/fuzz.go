@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -44,7 +45,7 @@ func Fuzz(f *testing.F, sim trial.Simulation, opts Options) {
 // in the mode of its release, or in a later one if the engine derived it from an input in its cache.
 // The engine itself searches only in the current mode.
 func (h *harness) fuzzInput(number uint64, bytes []byte) input {
-	in := input{Run: sweep.Run{Seed: number}, bytes: bytes}
+	in := input{Run: report.Run{Seed: number}, bytes: bytes}
 	if number >= firstOfVersion2 {
 		in.Seed &= math.MaxUint32
 	}

@@ -338,7 +338,7 @@ func (h *harness) resume() {
 // runs again in this process, so reporting needs to know nothing about workers.
 func (h *harness) nextSeed() {
 	seed, _ := h.sweep.Seeds.At(h.sweep.Done)
-	in := input{Run: sweep.Run{Seed: seed}}
+	in := input{Run: report.Run{Seed: seed}}
 	remote := h.nextRemote()
 	if remote != nil && remote.CutOff != "" {
 		h.cutOff = remote

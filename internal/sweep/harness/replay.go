@@ -16,7 +16,6 @@ import (
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/shrink"
-	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/saved"
 	"github.com/dstkit/dst/sched"
 )
@@ -29,7 +28,7 @@ func (h *harness) replays() bool { return h.set.Verify || !h.set.OneSeed() }
 
 // inputOf returns the input for the saved run of a file.
 func inputOf(f *saved.Failure) input {
-	return input{Run: sweep.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
+	return input{Run: report.Run{Seed: f.Seed, Saved: filepath.Base(f.Path)}, file: f}
 }
 
 // replay runs a saved failure as a subtest.
@@ -230,7 +229,7 @@ func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent stri
 	total, ran := f.SearchSeeds(), uint64(0)
 	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for i := uint64(0); i <= total; i++ {
-		in := input{Run: sweep.Run{Seed: cmp.Or(i, f.Seed)}, file: f, searched: true, thorough: true} // the file's own seed comes first
+		in := input{Run: report.Run{Seed: cmp.Or(i, f.Seed)}, file: f, searched: true, thorough: true} // the file's own seed comes first
 		req := h.request(in)
 		key := searchRun{in.Seed, req.Mode}
 		failure, known := h.searched[key]

@@ -2,18 +2,19 @@ package harness
 
 import (
 	"github.com/dstkit/dst/internal/diagnose"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/triage"
 	"github.com/dstkit/dst/internal/shrink"
-	"github.com/dstkit/dst/internal/sweep"
 )
 
 // An unfinished diagnosis has had to leave time for others. They may not need it.
 type unfinished struct {
-	sample   sweep.Sample
+	sample   report.Sample
 	smallest shrink.Variant
 }
 
 // noteUnfinished keeps the result of a diagnosis, which may be nil, if more time could find its cause.
-func (h *harness) noteUnfinished(x sweep.Sample, d *diagnose.Result) {
+func (h *harness) noteUnfinished(x report.Sample, d *diagnose.Result) {
 	if d != nil && d.Cause == nil && d.Gaining {
 		h.unfinished = append(h.unfinished, unfinished{x, shrink.Variant{Plan: *d.Plan, Scenario: d.Scenario}})
 	}
@@ -29,7 +30,7 @@ func (h *harness) resumeDiagnosis() bool {
 		if h.sweep.HasCause(u.sample.Cause) || !p.fits(b) {
 			continue
 		}
-		h.charged(sweep.Retry, func() { h.diagnoseSample(u.sample, b, &u.smallest) })
+		h.charged(triage.Retry, func() { h.diagnoseSample(u.sample, b, &u.smallest) })
 		return true
 	}
 	return false

@@ -37,7 +37,7 @@ func skip(t *testing.T, logged string) {
 
 // An input determines a run: a seed, possibly with a saved plan or the bytes of a fuzzing engine.
 type input struct {
-	sweep.Run
+	report.Run
 	file      *saved.Failure
 	variation int          // of the file's scenario, from 1; 0 for the saved run
 	searched  bool         // the seed is from a search for the file's failure
@@ -465,7 +465,7 @@ func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement strin
 	if job.Until > 0 {
 		h.sweep.Until = time.UnixMilli(job.Until)
 	}
-	r := h.timedRun(h.t, input{Run: sweep.Run{Seed: job.Seed}})
+	r := h.timedRun(h.t, input{Run: report.Run{Seed: job.Seed}})
 	if r.result.CutOff != "" {
 		return &r.result, ""
 	}

@@ -64,7 +64,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 			}
 		}
 	}
-	kept := " " + sweep.KeptFlag
+	kept := " " + report.KeptFlag
 	better := d.Size < size && r.file == nil
 	if h.set.Shrink != setting.Unset { // files under version control are refined only on request
 		better = d.Size < size || d.Size == size && defaultSteps(d.Plan) > defaultSteps(f.Plan)
@@ -102,7 +102,7 @@ func (h *harness) saveAnew(r *run, rep *report.Report, d *diagnose.Result) error
 		return err
 	}
 	rep.Notes = append(rep.Notes, "it is now saved as "+f.Path)
-	rep.Debug = h.commands.Debug + " " + sweep.KeptFlag
+	rep.Debug = h.commands.Debug + " " + report.KeptFlag
 	path, replaced := old.Path, f.Path != old.Path && !old.Shared
 	if *old = *f; replaced {
 		return os.Remove(path)

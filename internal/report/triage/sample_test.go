@@ -1,4 +1,4 @@
-package sweep
+package triage
 
 import (
 	"fmt"
@@ -12,27 +12,35 @@ import (
 	"github.com/dstkit/dst/internal/report"
 )
 
+// end adds the result of a seed.
+func end(s *Sorter, r report.Seed, faults trial.Faults) {
+	s.count.Add(r.Verdict)
+	for _, x := range r.Samples(faults, 0) {
+		s.AddSample(x)
+	}
+}
+
 // withSequel returns a sweep of some seeds. The first four lose a write, and then have a wrong sum.
-func withSequel(seeds uint64) *Sweep {
-	s := New(Plan{})
+func withSequel(seeds uint64) *Sorter {
+	s := New(new(report.Sweep))
 	for seed := uint64(1); seed <= seeds; seed++ {
-		r := &Result{Run: report.Seed{Seed: seed, Verdict: report.Passed}, Faults: trial.Faults{Total: 9, Families: point.Crashes}}
+		r := report.Seed{Seed: seed, Verdict: report.Passed}
 		if seed <= 4 {
-			r.Run.Verdict = report.Failed
-			r.Run.Failures = []event.Failure{
+			r.Verdict = report.Failed
+			r.Failures = []event.Failure{
 				{Kind: event.FailedCheck, Name: "lost", Message: "a write was lost"},
 				{Kind: event.FailedCheck, Name: "sum", Message: "the sum is wrong"},
 			}
 		}
-		s.End(r)
+		end(s, r, trial.Faults{Total: 9, Families: point.Crashes})
 	}
 	return s
 }
 
 // diagnoseNext records a result for the first candidate.
-func diagnoseNext(s *Sweep, cause *report.Cause, size int) {
+func diagnoseNext(s *Sorter, cause *report.Cause, size int) {
 	c := s.Candidates()[0]
-	s.AddFinding(Finding{Run: Run{Seed: c.Seed}, Failure: c.Cause, Cause: cause, Size: size})
+	s.PutFinding(&report.Finding{Run: report.Run{Seed: c.Seed}, Failure: c.Cause, Cause: cause, Size: size})
 }
 
 var crash = &report.Cause{Faults: point.Needs{{Family: point.Crashes}}}
@@ -68,7 +76,7 @@ func TestBugsWithoutFaultsAreJoinedOnlyBySmallRuns(t *testing.T) {
 		lost := s.Candidates()[0].Cause
 		diagnoseNext(s, new(report.Cause), 0)
 		sum := s.Candidates()[0]
-		s.AddFinding(Finding{Run: Run{Seed: sum.Seed}, Failure: sum.Cause, Cause: new(report.Cause), Decisions: decisions, Follows: []event.Cause{lost}})
+		s.PutFinding(&report.Finding{Run: report.Run{Seed: sum.Seed}, Failure: sum.Cause, Cause: new(report.Cause), Decisions: decisions, Follows: []event.Cause{lost}})
 		if first, later := s.Groups(); len(first)+len(later) != want {
 			t.Errorf("with %d decisions: want %d rows, got\n%s", decisions, want, s.Table())
 		}
@@ -76,15 +84,12 @@ func TestBugsWithoutFaultsAreJoinedOnlyBySmallRuns(t *testing.T) {
 }
 
 // withOneMessage returns a sweep in which each seed has one family of faults, and loses a write.
-func withOneMessage(families ...point.Family) *Sweep {
-	s := New(Plan{})
+func withOneMessage(families ...point.Family) *Sorter {
+	s := New(new(report.Sweep))
 	for i, family := range families {
 		seed := uint64(i + 1)
 		lost := event.Failure{Kind: event.FailedCheck, Name: "lost", Message: fmt.Sprintf("write %d was lost", seed)}
-		s.End(&Result{
-			Run:    report.Seed{Seed: seed, Verdict: report.Failed, Failures: []event.Failure{lost}},
-			Faults: trial.Faults{Total: 1, Families: family},
-		})
+		end(s, report.Seed{Seed: seed, Verdict: report.Failed, Failures: []event.Failure{lost}}, trial.Faults{Total: 1, Families: family})
 	}
 	return s
 }
@@ -115,7 +120,7 @@ func TestUnprovenFaultDoesNotSplitRow(t *testing.T) {
 
 // The crash has another message only because another node has met the damage first.
 func TestSeedsWithoutTheRequiredFaultJoinRowWithTheirError(t *testing.T) {
-	s := New(Plan{})
+	s := New(new(report.Sweep))
 	for i, x := range []struct {
 		message string
 		faults  point.Family
@@ -126,10 +131,7 @@ func TestSeedsWithoutTheRequiredFaultJoinRowWithTheirError(t *testing.T) {
 	} {
 		name, _, _ := strings.Cut(x.message, ":")
 		failure := event.Failure{Kind: event.FailedCheck, Check: name, Message: x.message}
-		s.End(&Result{
-			Run:    report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{failure}},
-			Faults: trial.Faults{Total: 1, Families: x.faults},
-		})
+		end(s, report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{failure}}, trial.Faults{Total: 1, Families: x.faults})
 	}
 	diagnoseNext(s, &report.Cause{Faults: crash.Faults, Line: "log.go:1", Error: "the log has no header"}, 1)
 	diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.DiskErrors}}}, 1)

@@ -1,4 +1,4 @@
-package sweep
+package triage
 
 import (
 	"cmp"
@@ -26,7 +26,7 @@ type group struct {
 	first    int           // the number of its first failure in the sweep
 	varied   bool          // any wording belongs to it
 	members  []member      // unless the failures are known
-	samples  []Sample      // see selectSamples
+	samples  []sample      // see selectSamples
 }
 
 // A member is a seed of a group.
@@ -44,7 +44,7 @@ type check struct {
 
 // A numbered sample has its position among the failures of a sweep.
 type numbered struct {
-	Sample
+	sample
 	number int
 }
 
@@ -97,10 +97,12 @@ func (g *group) absorb(other *group) {
 	g.Mildest, g.Message = g.samples[0].Seed, g.samples[0].Message
 }
 
-func (s *Sweep) addSample(x Sample) {
+// AddSample adds a failure. The groups depend on the order of the first ones.
+func (s *Sorter) AddSample(failure report.Sample) {
+	x := sample{failure, wordsOf(failure.Cause)}
 	k := check{x.Cause.Key, x.Verdict == report.Known}
 	if s.grouped++; !k.known && !x.Later() {
-		s.failed = append(s.failed, x.Seed)
+		s.Failed = append(s.Failed, x.Seed)
 	}
 	if len(s.early[k]) == maxEarly {
 		s.join(k, numbered{x, s.grouped})
@@ -118,7 +120,7 @@ func (s *Sweep) addSample(x Sample) {
 }
 
 // phrasing returns the phrasing of a cause among the early failures of its check.
-func (s *Sweep) phrasing(k check, c event.Cause) string {
+func (s *Sorter) phrasing(k check, c event.Cause) string {
 	var sample []event.Cause
 	for _, x := range s.early[k] {
 		sample = append(sample, x.Cause)
@@ -127,10 +129,10 @@ func (s *Sweep) phrasing(k check, c event.Cause) string {
 }
 
 // join adds a failure to the group that covers it, or to a new one.
-func (s *Sweep) join(k check, x numbered) {
+func (s *Sorter) join(k check, x numbered) {
 	added := &group{
 		Group:  report.Group{Known: k.known, Later: x.Later(), Mildest: x.Seed, Message: x.Message},
-		causes: []event.Cause{x.Cause}, texts: []string{x.Message}, samples: []Sample{x.Sample},
+		causes: []event.Cause{x.Cause}, texts: []string{x.Message}, samples: []sample{x.sample},
 		phrasing: s.phrasing(k, x.Cause), first: x.number,
 	}
 	if added.Add(x.Faults); !k.known {
@@ -152,7 +154,7 @@ func (s *Sweep) join(k check, x numbered) {
 }
 
 // merge replaces the selected groups by one, in the place of the first, and returns it.
-func (s *Sweep) merge(selected func(*group) bool) (first *group) {
+func (s *Sorter) merge(selected func(*group) bool) (first *group) {
 	rest := s.groups[:0]
 	for _, g := range s.groups {
 		switch {
@@ -169,7 +171,7 @@ func (s *Sweep) merge(selected func(*group) bool) (first *group) {
 }
 
 // groupOf returns the group of failed seeds that has a cause, or a group without seeds.
-func (s *Sweep) groupOf(c event.Cause) *group {
+func (s *Sorter) groupOf(c event.Cause) *group {
 	k := check{Key: c.Key}
 	phrasing := s.phrasing(k, c)
 	if i := slices.IndexFunc(s.groups, func(g *group) bool { return g.check() == k && g.covers(c, phrasing) }); i >= 0 {
@@ -179,20 +181,20 @@ func (s *Sweep) groupOf(c event.Cause) *group {
 }
 
 // IsNew reports whether no report has about the message of a cause.
-func (s *Sweep) IsNew(c event.Cause) bool {
+func (s *Sorter) IsNew(c event.Cause) bool {
 	name := s.nameOf(c)
 	return !slices.ContainsFunc(s.Reports, func(r *report.Report) bool { return s.nameOf(r.Failures[0].Cause()) == name })
 }
 
 // nameOf returns a value that is equal for the causes of one group. It may change when another seed fails.
-func (s *Sweep) nameOf(c event.Cause) event.Cause { return s.groupOf(c).causes[0] }
+func (s *Sorter) nameOf(c event.Cause) event.Cause { return s.groupOf(c).causes[0] }
 
 // Suspects returns the kinds of faults that set the seeds with about the message of a cause apart.
-func (s *Sweep) Suspects(c event.Cause) []string {
-	if s.Passing.Seeds == 0 {
+func (s *Sorter) Suspects(c event.Cause) []string {
+	if s.count.Passing.Seeds == 0 {
 		return nil
 	}
-	return s.groupOf(c).Suspects(s.Passing)
+	return s.groupOf(c).Suspects(s.count.Passing)
 }
 
 // wordsOf returns the wording of a cause without single letters, which are the names of nodes.

@@ -1,4 +1,4 @@
-package sweep
+package triage
 
 import (
 	"cmp"
@@ -14,17 +14,17 @@ import (
 
 // A row holds the seeds with one cause. It is a group until diagnoses split it or join it with others.
 type row struct {
-	findings []*Finding // that have shown its cause
-	groups   []*group   // from which it has seeds
-	split    bool       // another row has seeds from one of them too
+	findings []*report.Finding // that have shown its cause
+	groups   []*group          // from which it has seeds
+	split    bool              // another row has seeds from one of them too
 	seeds    []uint64
 	counts   report.Group     // of the groups that it has whole
 	reports  []*report.Report // the best first
 }
 
 // sameCause reports whether two findings with causes belong in one row.
-func (s *Sweep) sameCause(f, g *Finding) bool {
-	follows := func(later, first *Finding) bool {
+func (s *Sorter) sameCause(f, g *report.Finding) bool {
+	follows := func(later, first *report.Finding) bool {
 		// Among many operations, any other bug that needs no fault may show too.
 		const fewDecisions = 10
 		if len(later.Cause.Faults) == 0 && later.Decisions > fewDecisions {
@@ -41,16 +41,16 @@ func (s *Sweep) sameCause(f, g *Finding) bool {
 }
 
 // rows divides the failures by their causes, in the order in which they first occurred.
-func (s *Sweep) rows() []*row {
+func (s *Sorter) rows() []*row {
 	rowOf := s.joinFindings()
 	findings := s.findingsByGroup()
 	var list []*row
 	first := map[uint64]*row{}          // of each seed
 	partsOf := map[event.Cause][]*row{} // of each group
 	for _, g := range s.groups {
-		own := slices.DeleteFunc(slices.Clone(findings[g.causes[0]]), func(f *Finding) bool { return g.Known || rowOf[f] == nil })
+		own := slices.DeleteFunc(slices.Clone(findings[g.causes[0]]), func(f *report.Finding) bool { return g.Known || rowOf[f] == nil })
 		if f := s.presumed(g); f != nil && len(own) == 0 {
-			own = []*Finding{f}
+			own = []*report.Finding{f}
 		}
 		parts := s.divide(g, own, rowOf, first)
 		for _, r := range parts {
@@ -93,7 +93,7 @@ func partFor(rep *report.Report, parts []*row) *row {
 
 // presumed returns the finding that a group probably shares with another, or nil. Either its cause has a
 // line and its run ends in the group's error, or the group's failure occurs only after its own.
-func (s *Sweep) presumed(g *group) *Finding {
+func (s *Sorter) presumed(g *group) *report.Finding {
 	x := g.samples[0]
 	if f := s.withError(x.Error, x.Faults.All()); f != nil && !g.Known {
 		return f
@@ -107,7 +107,7 @@ func (s *Sweep) presumed(g *group) *Finding {
 }
 
 // alwaysFollows reports whether all seeds of a group also have another failure, and not by chance.
-func (s *Sweep) alwaysFollows(g, first *group) bool {
+func (s *Sorter) alwaysFollows(g, first *group) bool {
 	const significant = 0.01
 	if first.Later || len(g.members) < 2 || !g.causes[0].Kind.Repeats() {
 		return false
@@ -117,19 +117,19 @@ func (s *Sweep) alwaysFollows(g, first *group) bool {
 		seeds[m.seed] = true
 	}
 	always := !slices.ContainsFunc(g.members, func(m member) bool { return !seeds[m.seed] })
-	rate := float64(len(seeds)) / float64(s.Count.Ran)
+	rate := float64(len(seeds)) / float64(s.count.Ran)
 	return always && math.Pow(rate, float64(len(g.members))) < significant
 }
 
 // joinFindings returns a row for each finding with a cause.
-func (s *Sweep) joinFindings() map[*Finding]*row {
-	rowOf := map[*Finding]*row{}
+func (s *Sorter) joinFindings() map[*report.Finding]*row {
+	rowOf := map[*report.Finding]*row{}
 	for i, f := range s.findings {
 		if f.Cause == nil {
 			continue
 		}
 		r := new(row)
-		same := func(earlier *Finding) bool { return earlier.Cause != nil && s.sameCause(f, earlier) }
+		same := func(earlier *report.Finding) bool { return earlier.Cause != nil && s.sameCause(f, earlier) }
 		if j := slices.IndexFunc(s.findings[:i], same); j >= 0 {
 			r = rowOf[s.findings[j]]
 		}
@@ -142,13 +142,13 @@ func (s *Sweep) joinFindings() map[*Finding]*row {
 // divide adds a group's seeds to the rows of its findings, and returns those rows. A seed that was not
 // minimized goes to the most specific cause whose faults it has. Those without one get a further row,
 // unless the failure may be a consequence. Then they stay in the row that first has their seed.
-func (s *Sweep) divide(g *group, findings []*Finding, rowOf map[*Finding]*row, first map[uint64]*row) []*row {
+func (s *Sorter) divide(g *group, findings []*report.Finding, rowOf map[*report.Finding]*row, first map[uint64]*row) []*row {
 	var parts []*row
 	for _, f := range findings {
 		parts = appendRow(parts, rowOf[f])
 	}
-	specificity := func(f *Finding) int { return bits.Len16(uint16(f.Cause.Faults.Families())) }
-	slices.SortStableFunc(findings, func(a, b *Finding) int { return specificity(b) - specificity(a) })
+	specificity := func(f *report.Finding) int { return bits.Len16(uint16(f.Cause.Faults.Families())) }
+	slices.SortStableFunc(findings, func(a, b *report.Finding) int { return specificity(b) - specificity(a) })
 	rest := new(row)
 	for _, m := range g.members {
 		f := findingFor(m, findings)
@@ -179,35 +179,33 @@ func appendRow(list []*row, r *row) []*row {
 }
 
 // cheapest returns the best sample among the row's seeds, if its first group has kept one.
-func (r *row) cheapest() (Sample, bool) {
+func (r *row) cheapest() (sample, bool) {
 	for _, x := range r.groups[0].samples {
 		if _, found := slices.BinarySearch(r.seeds, x.Seed); found {
 			return x, true
 		}
 	}
-	return Sample{}, false
+	return sample{}, false
 }
 
 // Unreported returns a sample for each row that has no report, and whose failure a rerun can show.
-func (s *Sweep) Unreported() []Sample {
-	var list []Sample
+func (s *Sorter) Unreported() []report.Sample {
+	var list []report.Sample
 	for _, r := range s.rows() {
 		if len(r.reports) > 0 {
 			continue
 		}
 		if x, ok := r.cheapest(); ok && x.isDiagnosable() && !x.Later() {
-			list = append(list, x)
+			list = append(list, x.Sample)
 		}
 	}
 	return list
 }
 
 // findingOf returns the finding of a report, or nil.
-func (s *Sweep) findingOf(r *report.Report) *Finding {
-	run := Run{r.Seed, r.Saved}
-	failure := r.Failures[0].Cause()
+func (s *Sorter) findingOf(r *report.Report) *report.Finding {
 	for _, f := range s.findings {
-		if f.Run == run && f.Failure == failure {
+		if f.IsAbout(r) {
 			return f
 		}
 	}
@@ -216,7 +214,7 @@ func (s *Sweep) findingOf(r *report.Report) *Finding {
 
 // rank orders the reports of a row. A saved failure comes first, since its subtest has failed. Then
 // come the clearest diagnoses.
-func (s *Sweep) rank(r *report.Report) []int {
+func (s *Sorter) rank(r *report.Report) []int {
 	f := s.findingOf(r)
 	switch {
 	case r.Saved != "":
@@ -229,7 +227,7 @@ func (s *Sweep) rank(r *report.Report) []int {
 	return []int{1, len(f.Follows), f.Size}
 }
 
-func (s *Sweep) rowOf(rep *report.Report) *row {
+func (s *Sorter) rowOf(rep *report.Report) *row {
 	for _, r := range s.rows() {
 		if slices.Contains(r.reports, rep) {
 			return r
@@ -239,13 +237,13 @@ func (s *Sweep) rowOf(rep *report.Report) *row {
 }
 
 // ReportsLike returns those of s.Reports that have the cause of one of them, the best first.
-func (s *Sweep) ReportsLike(rep *report.Report) []*report.Report { return s.rowOf(rep).reports }
+func (s *Sorter) ReportsLike(rep *report.Report) []*report.Report { return s.rowOf(rep).reports }
 
 // SeedsOf returns the seeds that have failed for the cause of one of s.Reports.
-func (s *Sweep) SeedsOf(rep *report.Report) []uint64 { return s.rowOf(rep).seeds }
+func (s *Sorter) SeedsOf(rep *report.Report) []uint64 { return s.rowOf(rep).seeds }
 
 // Messages returns a message for each group in the row of one of s.Reports, and some of the other rows.
-func (s *Sweep) Messages(rep *report.Report) (own, others []string) {
+func (s *Sorter) Messages(rep *report.Report) (own, others []string) {
 	own = []string{text.FirstLine(rep.Described()[0].Message)}
 	for _, r := range s.rows() {
 		for _, g := range r.groups {
@@ -272,12 +270,12 @@ func (r *row) minimized() []uint64 {
 }
 
 // Summarize keeps the best report of each cause, and adds its seeds. Those of saved failures all stay.
-func (s *Sweep) Summarize() {
+func (s *Sorter) Summarize() {
 	var kept []*report.Report
 	for _, r := range s.rows() {
 		for i, rep := range r.reports {
 			rep.Seeds = nil
-			rep.Ran = s.Count.Ran
+			rep.Ran = s.count.Ran
 			if i == 0 {
 				rep.Seeds = r.seeds
 				rep.Minimized = r.minimized()
@@ -292,11 +290,11 @@ func (s *Sweep) Summarize() {
 }
 
 // PruneHints leaves each hint to the first of some reports that has it, unless it is harmless.
-func (s *Sweep) PruneHints(reports ...*report.Report) {
+func (s *Sorter) PruneHints(reports ...*report.Report) {
 	var shown []*notice.Tally
 	for _, r := range reports {
 		r.Hints = slices.DeleteFunc(slices.Clone(r.Hints), func(n notice.Notice) bool {
-			t := s.Count.Notices.Add(n)
+			t := s.count.Notices.Add(n)
 			repeated := slices.Contains(shown, t)
 			shown = append(shown, t)
 			return repeated || t.Harmless
@@ -305,7 +303,7 @@ func (s *Sweep) PruneHints(reports ...*report.Report) {
 }
 
 // summary returns the row as a part of the results. The row must have seeds.
-func (s *Sweep) summary(r *row) report.Group {
+func (s *Sorter) summary(r *row) report.Group {
 	lead := r.groups[0]
 	sum := r.counts
 	sum.Known, sum.Mildest, sum.Message = lead.Known, lead.Mildest, lead.Message
@@ -348,7 +346,7 @@ func (s *Sweep) summary(r *row) report.Group {
 
 // Groups returns the causes of the seeds' failures, in the order in which they first occurred. The later
 // ones have only ever followed another failure.
-func (s *Sweep) Groups() (first, later []report.Group) {
+func (s *Sorter) Groups() (first, later []report.Group) {
 	for _, r := range s.rows() {
 		if len(r.seeds) == 0 && !slices.ContainsFunc(r.groups, func(g *group) bool { return g.Known }) {
 			continue // it has only a saved failure
@@ -363,10 +361,10 @@ func (s *Sweep) Groups() (first, later []report.Group) {
 }
 
 // Table returns the table of distinct failures, or "" if a report says as much.
-func (s *Sweep) Table() string {
-	if s.Count.Failed < 2 && s.Count.Known == 0 {
+func (s *Sorter) Table() string {
+	if s.count.Failed < 2 && s.count.Known == 0 {
 		return ""
 	}
 	first, later := s.Groups()
-	return report.Table(append(first, later...), s.Passing)
+	return report.Table(append(first, later...), s.count.Passing)
 }

@@ -1,15 +1,11 @@
-package sweep
+package triage
 
 import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
-	"time"
 
-	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
-	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -25,38 +21,27 @@ const (
 	seedsPerAttempt = 5
 )
 
-// A Sample is a failure of a seed.
-type Sample struct {
-	Seed    uint64
-	Cause   event.Cause
-	Message string
-	Words   string // see wordsOf
-	Error   string // see [event.Failure.LastError]
-	Verdict report.Verdict
-	Faults  trial.Faults
-	Steps   uint64
-	Took    time.Duration
-	Ignore  string `json:",omitempty"` // the failures that came first: see [trial.Mode]
+// A sample has its words, which are compared often.
+type sample struct {
+	report.Sample
+	words string // see wordsOf
 }
 
-// Later reports whether another failure of the seed came first.
-func (x Sample) Later() bool { return x.Ignore != "" }
+func (x sample) member() member { return member{x.Seed, x.Faults.All(), x.words} }
 
 // isDiagnosable reports whether reruns can explain the failure. Those of a runaway are worth their cost
 // only if they can remove faults.
-func (x Sample) isDiagnosable() bool {
+func (x sample) isDiagnosable() bool {
 	if x.Cause.Kind == event.Runaway && x.Faults.Total == 0 {
 		return false
 	}
 	return x.Verdict == report.Failed && x.Cause.Kind.Repeats()
 }
 
-func (x Sample) member() member { return member{x.Seed, x.Faults.All(), x.Words} }
-
 // cost estimates the work of a diagnosis. Each fault adds reruns to a fixed number, and lost data
 // doubles them. Most reruns leave out the waits that make a seed long. It does not use times, so that
 // each machine chooses the same seeds.
-func (x Sample) cost() float64 {
+func (x sample) cost() float64 {
 	const fixed = 4
 	reruns := fixed + x.Faults.Total
 	if x.Faults.All()&point.LostData != 0 {
@@ -66,7 +51,7 @@ func (x Sample) cost() float64 {
 }
 
 // compareSamples puts cheap samples first, and the first failures of their seeds before later ones.
-func compareSamples(a, b Sample) int {
+func compareSamples(a, b sample) int {
 	return cmp.Or(compareBool(a.Later(), b.Later()), cmp.Compare(a.cost(), b.cost()))
 }
 
@@ -82,7 +67,7 @@ func compareBool(a, b bool) int {
 }
 
 // selectSamples sorts samples, and keeps the cheapest for each combination of faults and words.
-func selectSamples(list []Sample) []Sample {
+func selectSamples(list []sample) []sample {
 	const most = 100 // words may be values
 	type combination struct {
 		faults point.Family
@@ -90,43 +75,17 @@ func selectSamples(list []Sample) []Sample {
 	}
 	slices.SortStableFunc(list, compareSamples)
 	counts := map[combination]int{}
-	list = slices.DeleteFunc(list, func(x Sample) bool {
-		c := combination{x.Faults.All().Broad(), x.Words}
+	list = slices.DeleteFunc(list, func(x sample) bool {
+		c := combination{x.Faults.All().Broad(), x.words}
 		counts[c]++
 		return counts[c] > maxResolved
 	})
 	return list[:min(len(list), most)]
 }
 
-// addFailures adds a sample for each cause of a run. Only a run that has failed has more than one.
-func (s *Sweep) addFailures(r *Result) {
-	var causes event.Causes
-	for i, f := range r.Run.Failures {
-		counts := i == 0 && r.Run.Verdict != report.Expected || i > 0 && r.Run.Verdict != report.Known
-		if !causes.Add(f) || !counts {
-			continue
-		}
-		cause := f.Cause()
-		s.add(entry{Failed: &Sample{
-			Seed: r.Run.Seed, Cause: cause, Words: wordsOf(cause), Message: text.FirstLine(f.Message), Error: f.LastError(),
-			Verdict: r.Run.Verdict, Faults: r.Faults, Steps: r.Run.Steps, Took: r.Took, Ignore: Ignoring(r.Run.Failures[:i]),
-		}})
-	}
-}
-
-// Ignoring returns the value of [trial.Mode.Ignore] for some failures.
-func Ignoring(failures []event.Failure) string {
-	var lines []string
-	for _, f := range failures {
-		lines = append(lines, event.Gist(f.Message)+"\n")
-	}
-	slices.Sort(lines)
-	return strings.Join(slices.Compact(lines), "")
-}
-
 // A Candidate is a sample that is worth a diagnosis.
 type Candidate struct {
-	Sample
+	sample
 	Purpose Purpose
 	Spare   bool // another seed can follow, if this one is hard to minimize
 }
@@ -145,7 +104,7 @@ const (
 
 // Candidates returns the next seed to diagnose for each group that needs one. They are in the order
 // of their purposes, and then of their costs.
-func (s *Sweep) Candidates() []Candidate {
+func (s *Sorter) Candidates() []Candidate {
 	var list []Candidate
 	findings := s.findingsByGroup()
 	for _, g := range s.groups {
@@ -162,7 +121,7 @@ func (s *Sweep) Candidates() []Candidate {
 		}
 	}
 	slices.SortStableFunc(list, func(a, b Candidate) int {
-		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), compareSamples(a.Sample, b.Sample))
+		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), compareSamples(a.sample, b.sample))
 	})
 	return list
 }
@@ -176,14 +135,14 @@ func (c Candidate) urgency() Purpose {
 }
 
 // candidate returns the next sample to diagnose, given the group's findings.
-func (g *group) candidate(findings []*Finding) (Candidate, bool) {
-	tried := func(x Sample) bool {
-		return slices.ContainsFunc(findings, func(f *Finding) bool { return f.Run == Run{Seed: x.Seed} })
+func (g *group) candidate(findings []*report.Finding) (Candidate, bool) {
+	tried := func(x sample) bool {
+		return slices.ContainsFunc(findings, func(f *report.Finding) bool { return f.Run == report.Run{Seed: x.Seed} })
 	}
-	samples := slices.DeleteFunc(slices.Clone(g.samples), func(x Sample) bool {
+	samples := slices.DeleteFunc(slices.Clone(g.samples), func(x sample) bool {
 		return !x.isDiagnosable() || tried(x)
 	})
-	resolved := slices.DeleteFunc(slices.Clone(findings), func(f *Finding) bool { return f.Cause == nil })
+	resolved := slices.DeleteFunc(slices.Clone(findings), func(f *report.Finding) bool { return f.Cause == nil })
 	spare := len(samples) > 1 && samples[1].Later() == samples[0].Later() && len(findings)+1 < maxAttempts
 	switch {
 	case len(samples) == 0 || len(findings) >= maxAttempts:
@@ -194,24 +153,24 @@ func (g *group) candidate(findings []*Finding) (Candidate, bool) {
 		return Candidate{samples[0], Retry, spare}, true
 	}
 	// lacking returns the index of the first sample that no cause fits, or -1.
-	lacking := func(fits func(*Finding, member) bool) int {
-		return slices.IndexFunc(samples, func(x Sample) bool {
-			return !slices.ContainsFunc(resolved, func(f *Finding) bool { return fits(f, x.member()) })
+	lacking := func(fits func(*report.Finding, member) bool) int {
+		return slices.IndexFunc(samples, func(x sample) bool {
+			return !slices.ContainsFunc(resolved, func(f *report.Finding) bool { return fits(f, x.member()) })
 		})
 	}
 	enough := len(resolved) >= maxResolved
-	if i := lacking((*Finding).explains); i >= 0 && !enough {
+	if i := lacking(explains); i >= 0 && !enough {
 		return Candidate{samples[i], Unexplained, spare}, true
 	}
-	isClear := slices.ContainsFunc(resolved, func(f *Finding) bool { return f.Size <= clearSize })
+	isClear := slices.ContainsFunc(resolved, func(f *report.Finding) bool { return f.Size <= clearSize })
 	if !isClear && !enough {
 		return Candidate{samples[0], Unexplained, true}, true
 	}
-	if i := lacking((*Finding).matches); i >= 0 {
+	if i := lacking(matches); i >= 0 {
 		return Candidate{samples[i], Confirm, true}, true
 	}
-	dissimilar := func(x Sample) bool {
-		return !slices.ContainsFunc(findings, func(f *Finding) bool { return f.Faults.Broad() == x.Faults.All().Broad() })
+	dissimilar := func(x sample) bool {
+		return !slices.ContainsFunc(findings, func(f *report.Finding) bool { return f.Faults.Broad() == x.Faults.All().Broad() })
 	}
 	i := max(slices.IndexFunc(samples, dissimilar), 0)
 	return Candidate{samples[i], Confirm, true}, !enough && len(g.members) >= seedsPerAttempt*len(findings)

@@ -1,4 +1,4 @@
-package sweep
+package triage
 
 import (
 	"fmt"
@@ -7,18 +7,19 @@ import (
 	"testing"
 
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 )
 
 // failing returns a sweep whose seeds have failed at one line, with a report for each new cause.
-func failing(messages ...string) *Sweep {
-	s := New(Plan{})
+func failing(messages ...string) *Sorter {
+	s := New(new(report.Sweep))
 	for i, message := range messages {
 		f := event.Failure{Kind: event.FailedCheck, Place: event.Frame{File: "x_test.go", Line: 1}, Message: message}
 		f.Name = event.Topic(message)
-		s.End(&Result{Run: report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{f}}})
+		end(s, report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: []event.Failure{f}}, trial.Faults{})
 		if s.IsNew(f.Cause()) {
-			s.AddReport(&report.Report{Seed: uint64(i + 1), Failures: []event.Failure{f}})
+			s.Reports = append(s.Reports, &report.Report{Seed: uint64(i + 1), Failures: []event.Failure{f}})
 		}
 	}
 	s.Summarize()
@@ -92,7 +93,7 @@ func TestTableShowsWhereLongMessagesDiffer(t *testing.T) {
 	}
 }
 
-func firstGroups(s *Sweep) []report.Group {
+func firstGroups(s *Sorter) []report.Group {
 	first, _ := s.Groups()
 	return first
 }

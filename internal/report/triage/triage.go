@@ -1,0 +1,23 @@
+// Package triage divides the failures of a sweep by their causes, and chooses the seeds to diagnose.
+// It serves a running sweep, and the merged results of its shards.
+package triage
+
+import "github.com/dstkit/dst/internal/report"
+
+// A Sorter holds the failures of one call of dst.Run.
+type Sorter struct {
+	Reports []*report.Report // one for each cause, after Summarize
+	Failed  []uint64         // seeds
+
+	count    *report.Sweep
+	groups   []*group
+	findings []*report.Finding
+	early    map[check][]numbered // the first failures of each check
+	grouped  int                  // failures, including known ones
+}
+
+// New returns a sorter without failures. The caller keeps count up to date.
+func New(count *report.Sweep) *Sorter { return &Sorter{count: count} }
+
+// Findings returns the results of the diagnoses.
+func (s *Sorter) Findings() []*report.Finding { return s.findings }
