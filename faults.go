@@ -166,6 +166,9 @@ func (in *injector) script(class sched.Class, hosts []string, clause string) *in
 	if class != sched.ClassLink {
 		in.w.out.Faults.Scripted |= point.FamilyOf(class)
 	}
+	if class == sched.ClassDisk { // the class does not tell delays from errors
+		in.w.out.Faults.Scripted |= point.DiskErrors
+	}
 	if r := in.w.recorder; r != nil && !due.omit {
 		due.Fault = r.Add(r.Locate(event.Event{Kind: event.Script, Class: class, Hosts: hosts, Text: clause}))
 	}

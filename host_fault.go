@@ -6,6 +6,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/simnet"
 )
@@ -74,6 +75,7 @@ func (h *Host) scriptKill(clause string, kill func()) bool {
 	h.w.sw.FinishCriticalSections()
 	canSleep := !sched.InKernel()
 	sched.Enter()
+	h.w.out.Faults.Scripted |= point.Crashes
 	if h.w.recorder == nil && h.w.request.Change == (trial.Change{}) && !h.w.checker.Started() { // nothing needs its number
 		sched.Leave()
 		return true
