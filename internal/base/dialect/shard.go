@@ -29,7 +29,7 @@ func ShardVariables() (names []string) {
 	for _, e := range engines {
 		names = append(names, e.index, cmp.Or(e.total, PartsVariable))
 	}
-	return names
+	return append(names, slurmVariables[:]...)
 }
 
 // PartsVariable holds the number of shards, if the engine does not provide it.
@@ -60,6 +60,10 @@ func FindShard(part Value, env func(string) (string, bool)) (p Shard, doubt stri
 		}
 		return Shard{n, of, source}, "", nil
 	}
+	if id, _ := env(slurmVariables[0]); id != "" {
+		p, err = slurmShard(env)
+		return p, "", err
+	}
 	for _, e := range engines {
 		text, ok := env(e.index)
 		if !ok {
@@ -84,6 +88,36 @@ func FindShard(part Value, env func(string) (string, bool)) (p Shard, doubt stri
 		return whole, "", fmt.Errorf("%s=%s says how many machines there are, but nothing says which one this is: set DST_PART=3/%[2]s on the third of them", PartsVariable, total)
 	}
 	return whole, "", nil
+}
+
+// slurmVariables describe a task of a job array.
+var slurmVariables = [...]string{
+	"SLURM_ARRAY_TASK_ID", "SLURM_ARRAY_TASK_MIN", "SLURM_ARRAY_TASK_MAX", "SLURM_ARRAY_TASK_COUNT",
+}
+
+// slurmShard returns the position of a task among those of its array.
+func slurmShard(env func(string) (string, bool)) (Shard, error) {
+	const advice = "set DST_PART, such as 3/8 for the third of eight"
+	var values [len(slurmVariables)]uint64
+	for i, name := range slurmVariables {
+		text, _ := env(name)
+		n, err := strconv.ParseUint(text, 10, 32)
+		if err != nil {
+			return Shard{}, fmt.Errorf("%s: expected a number, found %q; %s", name, text, advice)
+		}
+		values[i] = n
+	}
+	id, first, last, count := values[0], values[1], values[2], values[3]
+	step := uint64(1)
+	if count > 1 {
+		step = max((last-first)/(count-1), 1)
+	}
+	evenlySpaced := first+step*(count-1) == last && (id-first)%step == 0
+	if !evenlySpaced || id < first || id > last {
+		const format = "expected a Slurm array of evenly spaced indices, found task %d among %d from %d to %d; %s"
+		return Shard{}, fmt.Errorf(format, id, count, first, last, advice)
+	}
+	return Shard{(id-first)/step + 1, count, "Slurm"}, nil
 }
 
 // Pick returns the seeds of the shard. The first shards get the remainder, one seed each.

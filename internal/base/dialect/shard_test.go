@@ -1,6 +1,7 @@
 package dialect
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -31,6 +32,11 @@ func TestPick(t *testing.T) {
 	}
 }
 
+func slurm(id, first, last, count int) string {
+	const format = "SLURM_ARRAY_TASK_ID=%d SLURM_ARRAY_TASK_MIN=%d SLURM_ARRAY_TASK_MAX=%d SLURM_ARRAY_TASK_COUNT=%d"
+	return fmt.Sprintf(format, id, first, last, count)
+}
+
 func TestAskedPart(t *testing.T) {
 	for _, tt := range []struct {
 		env       string
@@ -47,6 +53,14 @@ func TestAskedPart(t *testing.T) {
 		{env: "BUILDKITE_PARALLEL_JOB=7 BUILDKITE_PARALLEL_JOB_COUNT=8", n: 8, of: 8},
 		{env: "JOB_COMPLETION_INDEX=2 DST_PARTS=8", n: 3, of: 8},
 		{env: "TEST_RUN_NUMBER=1 DST_PARTS=8", n: 1, of: 8},
+		{env: slurm(0, 0, 7, 8), n: 1, of: 8},
+		{env: slurm(103, 101, 108, 8), n: 3, of: 8},
+		{env: slurm(12, 0, 12, 4), n: 4, of: 4},
+		{env: slurm(5, 5, 5, 1), n: 1, of: 1},
+		{env: slurm(5, 5, 5, 1), partition: "5/8", n: 5, of: 8},
+		{env: slurm(2, 1, 8, 3), err: "evenly spaced indices, found task 2 among 3 from 1 to 8"},
+		{env: slurm(2, 1, 7, 3), err: "evenly spaced"},
+		{env: "SLURM_ARRAY_TASK_ID=2", err: `SLURM_ARRAY_TASK_MIN: expected a number, found ""`},
 		{env: "JOB_COMPLETION_INDEX=2", n: 1, of: 1, doubt: "Kubernetes: JOB_COMPLETION_INDEX=2"},
 		{env: "JOB_COMPLETION_INDEX=8 DST_PARTS=8", err: "JOB_COMPLETION_INDEX=8 is beyond DST_PARTS=8"},
 		{env: "DST_PARTS=8", err: "nothing says which one this is"},
