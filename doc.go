@@ -83,6 +83,7 @@
 //	-dst.points        DST_POINTS=1       report fault points, errors and, with -cover, unreached code
 //	-dst.notices=LIST  DST_NOTICES=LIST   make notices fail or hide them, as in all=fail,shard=hide
 //	-dst.json=FILE     DST_JSON=FILE      append results to FILE, as JSON lines
+//	-dst.diagnose=GLOB DST_DIAGNOSE=GLOB  run no seeds, and diagnose the failures in the results of shards
 //	-dst.pcap=DIR      DST_PCAP=DIR       write the packets of each to a file in DIR, for Wireshark and tcpdump
 //	-dst.trace=DIR     DST_TRACE=DIR      keep the trace of each in DIR, and compare it with the one there
 //	-dst.v             DST_V=1            a line for each seed on standard output

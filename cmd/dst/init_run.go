@@ -46,7 +46,7 @@ func (c *initCommand) runNewTest(args []string, stdout, stderr io.Writer) (passe
 
 // hideInReports filters the reports in a directory. The results name only one for each failure.
 func (c *initCommand) hideInReports(dir string) (err error) {
-	names, _ := fs.Glob(os.DirFS(dir), "Test*_seed=*") // the pattern is valid
+	names, _ := fs.Glob(os.DirFS(dir), "Test*_*") // the pattern is valid
 	for _, name := range names {
 		err = errors.Join(err, c.secrets.File(filepath.Join(dir, name)))
 	}

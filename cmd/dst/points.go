@@ -1,8 +1,6 @@
 package main
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -14,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
@@ -82,7 +79,7 @@ func (m pointsByTest) read(path string) error {
 		return err
 	}
 	defer func() { _ = f.Close() }() // it is only read
-	stream, err := decoded(f)
+	stream, err := text.Decoded(f)
 	if err != nil {
 		return fmt.Errorf("cannot read %s: %w", path, err)
 	}
@@ -115,20 +112,6 @@ func (m pointsByTest) read(path string) error {
 		return fmt.Errorf("%s: expected fault points, found none; run dst test with -dst.points and -dst.json", path)
 	}
 	return nil
-}
-
-// decoded returns the text of a file. Results can be large, so it loads them into memory only if
-// they may start with a byte order mark.
-func decoded(f *os.File) (io.Reader, error) {
-	r := bufio.NewReader(f)
-	if first, _ := r.Peek(1); len(first) == 1 && first[0] < utf8.RuneSelf {
-		return r, nil
-	}
-	data, err := io.ReadAll(r)
-	if err == nil {
-		data, err = text.Normalize(data)
-	}
-	return bytes.NewReader(data), err
 }
 
 // entries returns the points as a results stream, sorted by test.

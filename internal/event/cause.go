@@ -2,6 +2,7 @@ package event
 
 import (
 	"cmp"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -12,12 +13,18 @@ import (
 // ignores which operation ran into a hang, and separates the errors that one check reports.
 type Cause struct {
 	Key
-	Wording string // of the message, if it matters; see [Cause.Like]
+	Wording string `json:"wording,omitempty"` // of the message, if it matters; see [Cause.Like]
 }
 
-// Cause returns the cause of the failure, as far as the failure itself shows it.
+// Cause returns the cause of the failure, as far as the failure itself shows it. Its place has no
+// directory, so that it is the same in every checkout.
 func (f *Failure) Cause() Cause {
-	f = f.OnFirstReplica()
+	c := f.OnFirstReplica().cause()
+	_, c.Place.File = path.Split(c.Place.File)
+	return c
+}
+
+func (f *Failure) cause() Cause {
 	switch {
 	case f.Kind == TimedOut && f.Goroutine != 0 && len(f.Stack) > 0:
 		// The methods of a type tend to share a mutex, and it is chance which one finds it locked.

@@ -87,9 +87,9 @@ func (f Failure) CausedBy(values ...any) Failure {
 
 // A Key is equal for failures of the same check.
 type Key struct {
-	Kind  FailureKind
-	Place Frame
-	Name  string
+	Kind  FailureKind `json:"kind"`
+	Place Frame       `json:"place,omitzero"`
+	Name  string      `json:"name,omitempty"`
 }
 
 // Identity returns the line by which failures are compared.

@@ -37,6 +37,7 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 			return path
 		})
 	case "test":
+		line = recordCommit(dir, line, inherited)
 		line = withoutDefaultTimeout(recordTestdata(t, line, inherited), inherited)
 		if os.Getenv(rerun.Flags) != "" && !inherited.Has("count") { // the test cache cannot see those flags
 			line = line.prepend("-count=1")

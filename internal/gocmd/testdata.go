@@ -14,7 +14,11 @@ func recordTestdata(t *seam.Toolchain, line Line, inherited Flags) Line {
 	if !line.Flags().Has("c", "o") {
 		return line
 	}
-	record := rerun.TestdataFlag(listPackages(t, line))
+	return addLinkerFlag(line, inherited, rerun.TestdataFlag(listPackages(t, line)))
+}
+
+// addLinkerFlag adds a flag, unless it is empty, to those that the user has set for the linker.
+func addLinkerFlag(line Line, inherited Flags, record string) Line {
 	if record == "" {
 		return line
 	}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -34,6 +35,25 @@ func EffectsOf(all trial.Tallies) Effects {
 		return list
 	}
 	return Effects{Kinds: of(probing.Fault), Profiles: of(probing.Profile), Operations: of(probing.Turn)}
+}
+
+// Merge adds the effects of other seeds.
+func (e *Effects) Merge(other Effects) {
+	e.Kinds = mergeEffects(e.Kinds, other.Kinds)
+	e.Profiles = mergeEffects(e.Profiles, other.Profiles)
+	e.Operations = mergeEffects(e.Operations, other.Operations)
+}
+
+func mergeEffects(list, other []Effect) []Effect {
+	for _, x := range other {
+		i, found := slices.BinarySearchFunc(list, x.Name, func(e Effect, name string) int { return cmp.Compare(e.Name, name) })
+		if !found {
+			list = slices.Insert(list, i, Effect{Name: x.Name})
+		}
+		list[i].Seeds += x.Seeds
+		list[i].Of += x.Of
+	}
+	return list
 }
 
 // Starved returns a line, after a newline, for each part that took effect in few seeds. The bounds are

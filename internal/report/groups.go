@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"iter"
 	"maps"
 	"regexp"
 	"slices"
@@ -25,18 +26,33 @@ type Group struct {
 	Others  []string          `json:"-"` // messages of its seeds that are worded differently
 	Apart   bool              `json:"-"` // its seeds lack the faults that the other rows with its message require
 
+	Uncounted bool  `json:"-"`               // the faults of its seeds were not recorded
+	Trend     Trend `json:"trend,omitempty"` // if there is an earlier report
+
 	Cause     *Cause   `json:"cause,omitempty"`     // or nil, if no seed has been minimized far enough
 	Minimized []uint64 `json:"minimized,omitempty"` // the seeds with that cause; the others only have such a message
 }
 
+// IsNew reports whether the cause is neither set aside nor in an earlier report, if there is one.
+func (g Group) IsNew() bool { return g.Trend == New && !g.Known }
+
 // Add counts a seed.
-func (g *Group) Add(f trial.Faults) {
-	if g.Seeds++; f.Total == 0 {
+func (g *Group) Add(f trial.Faults) { g.add(f.Total, maps.Keys(f.Kinds)) }
+
+// AddSample counts the seed of a sample.
+func (g *Group) AddSample(x *Sample) {
+	g.add(x.Faults, strings.FieldsFuncSeq(x.Kinds, func(c rune) bool { return c == '\n' }))
+}
+
+func (g *Group) add(faults int, kinds iter.Seq[string]) {
+	if g.Seeds++; faults <= 0 {
 		g.Free++
-	} else if g.Faults == nil {
+		return
+	}
+	if g.Faults == nil {
 		g.Faults = map[string]uint64{}
 	}
-	for kind := range f.Kinds {
+	for kind := range kinds {
 		g.Faults[kind]++
 	}
 }
@@ -52,12 +68,14 @@ func (g *Group) Merge(other Group) {
 	}
 }
 
-// Table formats the distinct failures of a sweep, the most frequent first.
+// Table formats the distinct failures of a sweep, the new and the most frequent first.
 // Passing describes the seeds without a failure.
 func Table(groups []Group, passing Group) string {
 	const mostRows = 20
 	groups = slices.Clone(groups)
-	slices.SortStableFunc(groups, func(a, b Group) int { return cmp.Compare(b.Seeds, a.Seeds) })
+	slices.SortStableFunc(groups, func(a, b Group) int {
+		return cmp.Or(falseFirst(!a.IsNew(), !b.IsNew()), cmp.Compare(b.Seeds, a.Seeds))
+	})
 	var b strings.Builder
 	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "seeds\tminimized\tfailure\tfaults")
@@ -69,8 +87,10 @@ func Table(groups []Group, passing Group) string {
 		message := brief(g.Message, messages)
 		if g.Known {
 			message = "(known) " + message
+		} else if g.Trend != "" {
+			message = fmt.Sprintf("(%s) %s", g.Trend, message)
 		}
-		fmt.Fprintf(w, "%5d\t%9s\t%s\t%s\n", g.Seeds, g.examples(), message, g.faults(passing))
+		fmt.Fprintf(w, "%5d\t%9s\t%s\t%s\n", g.Seeds, g.examples(), message, g.Requirement(passing))
 		for _, other := range g.Others {
 			fmt.Fprintf(w, "\t%9s\t%s\t\n", "also", brief(other, []string{g.Message}))
 		}
@@ -96,11 +116,13 @@ func (g Group) examples() string {
 	return ListSeeds(g.Minimized, most)
 }
 
-// faults says which faults the failure requires, as far as that is known.
-func (g Group) faults(passing Group) string {
+// Requirement says which faults the failure requires, as far as that is known.
+func (g Group) Requirement(passing Group) string {
 	switch {
 	case g.Cause != nil:
 		return text.OneLine(g.Cause.String())
+	case g.Uncounted:
+		return "(not recorded)"
 	case g.Apart:
 		return "(not those of the other rows with this message)"
 	case g.Later:

@@ -20,6 +20,7 @@ type Report struct {
 	Profile   string   `json:"profile,omitempty"`        // of Chaos, in the run that is described
 	Expected  bool     `json:"-"`                        // by ExpectFailure
 	Printed   bool     `json:"-"`                        // its block has been shown during the sweep
+	Untimed   bool     `json:"-"`                        // it was made from a sample, which lacks the time of its failure
 
 	Failures  []event.Failure `json:"failures"`          // of Seed's own run; at least one
 	Omitted   int             `json:"omitted,omitempty"` // further failures
@@ -40,9 +41,17 @@ type Report struct {
 	SetAside       []string `json:"setAside,omitempty"` // flags, each of which sets the cause aside
 	Debug          string   `json:"debug,omitempty"`    // runs Diagnosis.Run in a debugger; accepts -dst.stop
 
+	Case *Case `json:"savedFailure,omitempty"` // that the sweep has saved for the cause
+
 	File    string `json:"file,omitempty"`    // the path of the text report
 	Page    string `json:"page,omitempty"`    // the path of the HTML page
 	Packets string `json:"packets,omitempty"` // the path of the packet capture
+}
+
+// A Case is the file of a saved failure.
+type Case struct {
+	Path string `json:"path"` // relative to the directory of the package
+	Text string `json:"text"`
 }
 
 // Key identifies the check that failed.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,27 +45,34 @@ type Sample struct {
 	Message string        `json:"message"`
 	Error   string        `json:"error,omitempty"` // see [event.Failure.LastError]
 	Verdict Verdict       `json:"verdict"`
-	Faults  trial.Faults  `json:"faults"`
 	Steps   uint64        `json:"steps"`
 	Took    time.Duration `json:"took"`
 	Ignore  string        `json:"after,omitempty"` // the failures that came first: see [trial.Mode]
+
+	// These fields are from [trial.Faults].
+	Faults   int          `json:"faults,omitempty"`
+	Families point.Family `json:"families,omitempty"` // including the test's own
+	Kinds    string       `json:"kinds,omitempty"`    // their names, a line each; a map is too slow to decode
+	Profile  string       `json:"profile,omitempty"`
 }
 
 // Later reports whether another failure of the seed came first.
 func (x Sample) Later() bool { return x.Ignore != "" }
 
 // Samples returns a sample for each cause of a run. Only a run that has failed has more than one.
-func (s *Seed) Samples(faults trial.Faults, took time.Duration) []Sample {
-	var list []Sample
+func (s *Seed) Samples(faults trial.Faults, took time.Duration) []*Sample {
+	var list []*Sample
 	var causes event.Causes
 	for i, f := range s.Failures {
 		counts := i == 0 && s.Verdict != Expected || i > 0 && s.Verdict != Known
 		if !causes.Add(f) || !counts {
 			continue
 		}
-		list = append(list, Sample{
+		list = append(list, &Sample{
 			Seed: s.Seed, Cause: f.Cause(), Message: text.FirstLine(f.Message), Error: f.LastError(),
-			Verdict: s.Verdict, Faults: faults, Steps: s.Steps, Took: took, Ignore: Ignoring(s.Failures[:i]),
+			Verdict: s.Verdict, Steps: s.Steps, Took: took, Ignore: Ignoring(s.Failures[:i]),
+			Faults: faults.Total, Families: faults.All(), Profile: faults.Profile,
+			Kinds: strings.Join(slices.Sorted(maps.Keys(faults.Kinds)), "\n"),
 		})
 	}
 	return list

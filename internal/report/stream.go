@@ -8,8 +8,11 @@ import (
 	"iter"
 	"os"
 	"slices"
+	"sync"
+	"syscall"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -24,13 +27,75 @@ type Entry struct {
 	Version int    `json:"version"`
 	Package string `json:"package"`
 	Test    string `json:"test"`
+	Shard   uint64 `json:"shard,omitempty"` // from 1, if the sweep is divided
 
-	Started *uint64 `json:"started,omitempty"` // a seed
-	Ended   *Seed   `json:"ended,omitempty"`
-	Report  *Report `json:"report,omitempty"`
-	Points  *Points `json:"points,omitempty"`
-	Sweep   *Sweep  `json:"sweep,omitempty"`
+	Plan    *Plan    `json:"plan,omitempty"`
+	Sample  *Sample  `json:"sample,omitempty"` // precedes the end of its seed
+	Finding *Finding `json:"finding,omitempty"`
+	Outside *Outside `json:"outside,omitempty"`
+	Started *uint64  `json:"started,omitempty"` // a seed
+	Ended   *Seed    `json:"ended,omitempty"`
+	Report  *Report  `json:"report,omitempty"`
+	Points  *Points  `json:"points,omitempty"`
+	Sweep   *Sweep   `json:"sweep,omitempty"`
 }
+
+// A Plan is the first entry of a sweep. It tells whether results belong together, and what is missing.
+type Plan struct {
+	Call   int           `json:"call,omitempty"` // earlier calls of dst.Run by the same test
+	Code   Code          `json:"code"`
+	Seeds  dialect.Seeds `json:"seeds,omitempty"`  // of this shard
+	All    dialect.Seeds `json:"all,omitempty"`    // of all shards, if there are several
+	Shards uint64        `json:"shards,omitempty"` // likewise
+
+	// Each of the flags in these fields follows a space.
+	Command   string `json:"command"`             // runs the test again; it includes Settings
+	Settings  string `json:"settings,omitempty"`  // change the run of a seed
+	Selection string `json:"selection,omitempty"` // have chosen the seeds of all shards
+	Options   string `json:"options,omitempty"`   // have chosen what else the results hold
+
+	Open      bool `json:"open,omitempty"`      // the sweep can be complete without all its seeds
+	Brief     bool `json:"brief,omitempty"`     // passing seeds have no entries
+	Diagnosis bool `json:"diagnosis,omitempty"` // it diagnoses the seeds of other results, and runs none
+}
+
+// Code identifies what a test binary was built from.
+type Code struct {
+	Commit   string `json:"commit,omitempty"`
+	Modified bool   `json:"modified,omitempty"` // the checkout differed from Commit
+	Build    string `json:"build,omitempty"`    // the version of Go, and the build tags
+	Digest   string `json:"digest,omitempty"`   // of the binary
+}
+
+// Identity returns a value that is equal for the same code. Builds of one commit differ in their paths.
+func (c Code) Identity() Code {
+	if c.Commit != "" && !c.Modified {
+		c.Digest = ""
+	}
+	return c
+}
+
+// String names the commit, and the binary unless the commit determines it.
+func (c Code) String() string {
+	switch {
+	case c == Code{}:
+		return "unknown code"
+	case c.Commit == "":
+		return "binary " + c.Digest
+	case c.Modified:
+		return fmt.Sprintf("commit %.12s with changes, binary %s", c.Commit, c.Digest)
+	}
+	return fmt.Sprintf("commit %.12s", c.Commit)
+}
+
+// Outside describes a failure of a test binary that none of its sweeps shows.
+type Outside struct {
+	Message string `json:"message"`
+	Killed  bool   `json:"killed,omitempty"` // by a signal, so further tests may not have run
+}
+
+// FailedOutside is the message for a test that has failed without a failed seed.
+const FailedOutside = "the test failed outside its seeds; see the output of go test"
 
 // A Verdict says how a seed ended.
 type Verdict string
@@ -114,6 +179,10 @@ type Sweep struct {
 	// LaterFailures are those that no seed had as its first.
 	LaterFailures []Group `json:"laterFailures,omitempty"`
 
+	CPU          time.Duration `json:"cpu,omitempty"`          // with that of the workers
+	DiagnosisCPU time.Duration `json:"diagnosisCPU,omitempty"` // the part of it that diagnoses took
+	Wait         time.Duration `json:"wait,omitempty"`         // the longest of a check, in most passing seeds
+
 	Passing Group          `json:"passing,omitzero"` // the seeds that have passed, and their faults
 	Effects Effects        `json:"effects,omitzero"`
 	Notices notice.Tallies `json:"notices,omitempty"` // including hidden ones
@@ -139,14 +208,31 @@ func (s *Sweep) Add(v Verdict) {
 	}
 }
 
+// LogPath is the path of a stream that goes to the standard output, and is kept brief.
+const LogPath = "-"
+
+// log is not os.Stdout, whose lock the world of a parallel test must not have to wait for.
+var log = sync.OnceValue(func() *os.File { return os.NewFile(uintptr(syscall.Stdout), "stdout") })
+
 // Append adds an entry to a stream in a single write, so processes can share the file.
 func Append(path string, e Entry) error {
+	e.Version = StreamVersion
+	if path == LogPath {
+		return json.NewEncoder(log()).Encode(e)
+	}
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
 	if err != nil {
 		return err
 	}
-	e.Version = StreamVersion
 	return errors.Join(json.NewEncoder(f).Encode(e), f.Close())
+}
+
+// CheckVersion returns an error if the entry has another format than [StreamVersion].
+func (e *Entry) CheckVersion() error {
+	if e.Version != StreamVersion {
+		return fmt.Errorf("expected results in format version %d, found version %d; use one version of dst for the command and the tests", StreamVersion, e.Version)
+	}
+	return nil
 }
 
 // Read yields the entries of a stream. It ends after the first error.
@@ -155,8 +241,8 @@ func Read(r io.Reader) iter.Seq2[Entry, error] {
 		for d := json.NewDecoder(r); ; {
 			var e Entry
 			err := d.Decode(&e)
-			if err == nil && e.Version != StreamVersion {
-				err = fmt.Errorf("expected results in format version %d, found version %d; use one version of dst for the command and the tests", StreamVersion, e.Version)
+			if err == nil {
+				err = e.CheckVersion()
 			}
 			if errors.Is(err, io.EOF) || !yield(e, err) || err != nil {
 				return

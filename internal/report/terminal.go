@@ -158,7 +158,7 @@ func (r *Report) title(timed bool) string {
 	}
 	if r.Expected {
 		how = " as expected"
-	} else if timed && f.Kind != event.Race {
+	} else if timed && f.Kind != event.Race && !r.Untimed {
 		how = " at " + text.Seconds(f.At) + " of virtual time"
 	}
 	return fmt.Sprintf("%s failed%s: %s", subject, how, head(f.Message, messageLines))

@@ -80,6 +80,7 @@ func (r *record) open(path string) error {
 		case json.Unmarshal(line, &e) != nil: // the process was killed while it wrote the line
 		case e.Plan != nil:
 			s := r.newSweep(*e.Plan)
+			s.headed = true
 			r.sweeps, r.resumed = append(r.sweeps, s), append(r.resumed, s)
 		case e.Events != "":
 			r.events[e.Events]++

@@ -44,14 +44,14 @@ func Unsharded(part dialect.Value) (bool, error) {
 	return !p.Divided(), err
 }
 
-// Divide returns this machine's share of the requested seeds.
-func Divide(seeds Seeds, part dialect.Value, warn func(notice.Notice)) (Seeds, error) {
+// Divide returns this machine's share of the requested seeds, and its shard.
+func Divide(seeds Seeds, part dialect.Value, warn func(notice.Notice)) (Seeds, dialect.Shard, error) {
 	if seeds.Len() <= 1 {
-		return seeds, nil // a failure that runs again
+		return seeds, dialect.Shard{}, nil // a failure that runs again
 	}
 	p, doubt, err := dialect.FindShard(part, os.LookupEnv) // through package os, so that they are in the key of go's test cache
 	if err != nil {
-		return nil, err
+		return nil, p, err
 	}
 	if path, ok := syscall.Getenv("TEST_SHARD_STATUS_FILE"); ok {
 		_ = os.WriteFile(path, nil, 0o666) // Bazel fails a sharded test that does not create it
@@ -63,5 +63,5 @@ func Divide(seeds Seeds, part dialect.Value, warn func(notice.Notice)) (Seeds, e
 	if p.Divided() {
 		warn(notice.Shard.With(seeds, p.N, p.Of, p.Source, cmp.Or(mine.String(), "none")))
 	}
-	return mine, nil
+	return mine, p, nil
 }

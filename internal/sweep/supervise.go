@@ -134,9 +134,14 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 			continue
 		}
 		_, _ = os.Remove(crashPath(path)), os.Remove(path)
+		r.emitFailedTests()
+		if !unfinished {
+			r.emitExit(state)
+		}
 		if interrupted || unfinished || restarts > 0 {
 			r.summarize(path, interrupted)
 		} else if state.Success() && !slices.ContainsFunc(args, selectsTests) && !check(r.sweeps) {
+			emitOutside("", report.Outside{Message: "-dst.notices makes a notice about the package a failure"})
 			os.Exit(1)
 		}
 		if state.Success() {

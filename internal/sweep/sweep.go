@@ -26,6 +26,7 @@ type Sweep struct {
 	id       int  // its index in the record
 	slot     slot // of its State
 	progress progress
+	headed   bool // the stream has the Head
 
 	recordedDone uint64 // State.Done in the record, with its marks
 
@@ -38,8 +39,10 @@ type Sweep struct {
 type Plan struct {
 	Test    artifact.Test
 	Seeds   Seeds
-	Command string // runs the test again, given a flag that selects seeds
-	Stream  string // the path of the results stream, or ""
+	Command string      // runs the test again, given a flag that selects seeds
+	Stream  string      // the path of the results stream, or ""
+	Shard   uint64      // see [report.Entry]
+	Head    report.Plan // the first entry of the stream, unless it is zero
 
 	Until  time.Time     `json:",omitzero"` // when it stops starting seeds, under -dst.time
 	Budget time.Duration `json:",omitzero"` // of CPU time, under -dst.budget
@@ -105,6 +108,13 @@ func (s *Sweep) End(r *Result) {
 	if s.Phase != Running {
 		s.emit(report.Entry{Started: &r.Run.Seed})
 	}
+	var samples []*report.Sample
+	if !r.Run.Saved {
+		samples = r.Run.Samples(r.Faults, r.Took)
+	}
+	for _, x := range samples {
+		s.emit(report.Entry{Sample: x})
+	}
 	s.emit(report.Entry{Ended: &r.Run})
 	if r.isPlain() {
 		defer s.enterByMark(Idle, seedPassed, s.Done)
@@ -123,12 +133,26 @@ func (s *Sweep) End(r *Result) {
 	s.Probes.Add(r.Run.Seed, r.Probes)
 	s.Count.Notices.AddSeed(r.Run.Seed, r.Notices)
 	s.addPoints(r)
-	for _, x := range r.Run.Samples(r.Faults, r.Took) {
-		s.add(entry{Failed: &x})
-	}
+	s.AddSamples(samples)
 	if r.Run.Verdict == report.Passed {
 		s.Count.Passing.Add(r.Faults)
 		s.Count.Notices.Clear(r.Notices)
+	}
+}
+
+// AddSamples records the failures of seeds.
+func (s *Sweep) AddSamples(samples []*report.Sample) {
+	for _, x := range samples {
+		s.add(entry{Failed: x})
+	}
+}
+
+// Outcome returns the results so far.
+func (s *Sweep) Outcome() *report.Outcome {
+	id := report.TestID{Package: testbin.Package(), Test: s.Test.Name, Call: s.Test.Call}
+	return &report.Outcome{
+		TestID: id, Seeds: s.Seeds.Slice(0, s.Done), Count: s.Count, Rows: s.Rows(id),
+		FailedByProfile: s.FailedByProfile, Points: s.points,
 	}
 }
 
@@ -147,6 +171,9 @@ func (s *Sweep) AddFinding(f report.Finding) { s.add(entry{Finding: &f}) }
 // Finish ends the sweep's results stream. Incomplete says why it stopped early, or is "".
 func (s *Sweep) Finish(incomplete string) {
 	s.ClearProgress()
+	for _, f := range s.Findings() {
+		s.emit(report.Entry{Finding: f})
+	}
 	for _, r := range s.Reports {
 		s.emit(report.Entry{Report: r})
 	}
@@ -155,6 +182,7 @@ func (s *Sweep) Finish(incomplete string) {
 	}
 	s.Count.Seeds, s.Count.Incomplete = s.Seeds.Len(), incomplete
 	s.Count.Failures, s.Count.LaterFailures = s.Groups()
+	s.Count.CPU = s.CPU
 	s.Count.Effects = report.EffectsOf(s.Probes)
 	if s.timed() {
 		s.Count.Seeds = s.Count.Ran
@@ -164,8 +192,18 @@ func (s *Sweep) Finish(incomplete string) {
 }
 
 func (s *Sweep) emit(e report.Entry) {
-	if s.Stream != "" && s.Err == nil {
-		e.Package, e.Test = testbin.Package(), s.Test.Name
+	if s.Stream == "" {
+		return
+	}
+	if !s.headed && s.Head.Command != "" {
+		s.headed = true
+		s.emit(report.Entry{Plan: &s.Head})
+	}
+	routine := e.Started != nil || e.Ended != nil && e.Ended.Verdict == report.Passed
+	if s.Err == nil && (!routine || !s.Head.Brief) {
+		e.Package = testbin.Package()
+		e.Test = s.Test.Name
+		e.Shard = s.Shard
 		s.Err = report.Append(s.Stream, e)
 	}
 }

@@ -9,7 +9,10 @@ import (
 )
 
 // A Span is the seeds from Lo to Hi, inclusive.
-type Span struct{ Lo, Hi uint64 }
+type Span struct {
+	Lo uint64 `json:"lo"`
+	Hi uint64 `json:"hi"`
+}
 
 // Seeds is a set of seeds, as disjoint spans in ascending order.
 type Seeds []Span
@@ -44,6 +47,46 @@ func (s Seeds) At(i uint64) (seed uint64, ok bool) {
 		return one[0].Lo, true
 	}
 	return 0, false
+}
+
+// Upto returns the number of seeds that are at most a given one.
+func (s Seeds) Upto(seed uint64) (n uint64) {
+	for _, r := range s {
+		if r.Lo <= seed {
+			n += min(r.Hi, seed) - r.Lo + 1
+		}
+	}
+	return n
+}
+
+// With returns the seeds that are in s or among other, whose spans may have any order.
+func (s Seeds) With(other Seeds) Seeds {
+	if len(other) == 0 {
+		return s
+	}
+	return union(slices.Concat(s, other))
+}
+
+// Without returns the seeds that are not among other.
+func (s Seeds) Without(other Seeds) Seeds {
+	var rest Seeds
+spans:
+	for _, r := range s {
+		for _, hole := range other {
+			if hole.Hi < r.Lo || hole.Lo > r.Hi {
+				continue
+			}
+			if hole.Lo > r.Lo {
+				rest = append(rest, Span{r.Lo, hole.Lo - 1})
+			}
+			if hole.Hi >= r.Hi {
+				continue spans
+			}
+			r.Lo = hole.Hi + 1
+		}
+		rest = append(rest, r)
+	}
+	return rest
 }
 
 // String formats the seeds as -dst.seeds accepts them.

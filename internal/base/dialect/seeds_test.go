@@ -104,3 +104,26 @@ func TestAskedSeeds(t *testing.T) {
 		}
 	}
 }
+
+func TestSetOperations(t *testing.T) {
+	const size = 7
+	// setOf returns the seeds whose bits are set.
+	setOf := func(bits uint64) (s Seeds) {
+		for seed := range uint64(size) {
+			if bits>>seed&1 == 1 {
+				s = s.With(Seeds{{seed, seed}})
+			}
+		}
+		return s
+	}
+	for a := range uint64(1 << size) {
+		if got, want := setOf(a).Upto(3), setOf(a&0b1111).Len(); got != want {
+			t.Fatalf("%v has %d seeds up to 3, want %d", setOf(a), got, want)
+		}
+		for b := range uint64(1 << size) {
+			if !slices.Equal(setOf(a).With(setOf(b)), setOf(a|b)) || !slices.Equal(setOf(a).Without(setOf(b)), setOf(a&^b)) {
+				t.Fatalf("%v with %v is %v, and without it %v", setOf(a), setOf(b), setOf(a).With(setOf(b)), setOf(a).Without(setOf(b)))
+			}
+		}
+	}
+}

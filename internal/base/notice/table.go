@@ -213,6 +213,10 @@ var (
 		"seeds start at %d (%s)")
 	RaceSeeds = define("race-seeds", Routine,
 		"%d of %s ran with the race detector; it misses most races between goroutines that do I/O and never overlap, so also run go test -race")
+	OtherCode = define("other-code", Doubt,
+		"-dst.diagnose: the shards ran %v, and this is %v; their seeds may not fail here")
+	NoResults = define("no-results", Doubt,
+		"-dst.diagnose: %s has no results of this test, so it is skipped")
 	Shard = define("shard", Routine,
 		"seeds %s, shard %d of %d (%s): %s\nThe other seeds run only if the other shards run the same tests. If they do not, set DST_PART=1/1.")
 	DoubtfulSetting = define("doubtful-setting", Doubt,

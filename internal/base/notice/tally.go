@@ -62,6 +62,29 @@ func (list *Tallies) AddSeed(seed uint64, notices List) {
 	}
 }
 
+// Merge adds the tally of the same notice in other seeds.
+func (t *Tally) Merge(other *Tally) {
+	const mostDetails = 100 // each is compared with all others
+	if other.Seeds > 0 && (t.Seeds == 0 || other.Seed < t.Seed) {
+		t.Seed = other.Seed
+	}
+	t.Seeds += other.Seeds
+	t.Harmless = t.Harmless || other.Harmless
+	if other.Action == Fail {
+		t.Action = Fail
+	}
+	for _, host := range other.Hosts {
+		if !slices.Contains(t.Hosts, host) {
+			t.Hosts = append(t.Hosts, host)
+		}
+	}
+	for _, d := range other.Details {
+		if len(t.Details) < mostDetails {
+			t.AddDetail(d.Seed, d.Text)
+		}
+	}
+}
+
 // AddDetail adds a detail, unless it is empty or differs from an earlier one only in numbers.
 func (t *Tally) AddDetail(seed uint64, detail string) {
 	isAlike := func(d Detail) bool { return areAlike(d.Text, detail) }

@@ -13,7 +13,7 @@ import (
 // one bug, so causes are compared by families. Its bits can be combined.
 type Family uint16
 
-// The families.
+// The families. Results hold these bits, so a new family goes at the end.
 const (
 	Partitions  Family = 1 << iota // and other faults of packets
 	Connections                    // resets, black holes and the like
@@ -28,6 +28,9 @@ const (
 	LostDisks
 	CustomFaults // those of dst.World.AddFault
 )
+
+// AllFamilies has each family.
+const AllFamilies = ^Family(0)
 
 // ClassCustom is the class of the faults of dst.World.AddFault, whose effects are unknown.
 const ClassCustom sched.Class = 128

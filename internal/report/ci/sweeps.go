@@ -28,6 +28,9 @@ func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 			r.omit(ToolError, Test{}, "cannot read the results: "+err.Error())
 			break
 		}
+		if e.Outside != nil { // status has it
+			continue
+		}
 		i := slices.IndexFunc(r.Tests, func(t Test) bool { return t.Package == e.Package && t.Name == e.Test })
 		if i < 0 {
 			i, r.Tests = len(r.Tests), append(r.Tests, Test{e.Package, e.Test, true})
@@ -45,7 +48,7 @@ func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 		case e.Sweep != nil && e.Sweep.Incomplete != "":
 			r.omit(Unfinished, r.Tests[i], e.Sweep.Incomplete)
 		case e.Sweep != nil && e.Sweep.OtherFailure:
-			r.omit(ToolError, r.Tests[i], "the test failed outside its seeds; see the output of go test")
+			r.omit(ToolError, r.Tests[i], report.FailedOutside)
 		}
 	}
 	for i, t := range r.Tests {

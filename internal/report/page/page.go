@@ -1,4 +1,4 @@
-// Package page renders a report, or fault points, as one self-contained HTML file. A report is embedded
+// Package page renders a report, a sweep or fault points as one self-contained HTML file. A report is embedded
 // as JSON, and scripts draw it. The package avoids html/template, which would be initialized at
 // each boot of a host.
 package page
@@ -12,6 +12,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 
@@ -52,22 +54,38 @@ func Write(w io.Writer, r *report.Report) error {
 	if d := r.Diagnosis; d != nil && d.Run != nil {
 		page.Timeline, plain = newTimeline(d), append(plain, d.FullLines()...)
 	}
-	title := fmt.Sprintf("%s, seed %d", r.Test, r.Seed)
-	if r.Saved != "" {
-		title = r.Test + ", saved failure " + r.Saved
-	}
 	mediaType, encoded, err := page.encode()
 	if err != nil {
 		return err
 	}
 	_, err = strings.NewReplacer(
-		"{{title}}", escape(title),
+		"{{title}}", escape(titleOf(r)),
 		"{{plain}}", escape(strings.Join(plain, "\n")),
 		"{{type}}", mediaType,
 		"{{data}}", encoded,
 		"{{script}}", summaryScript+timelineScript,
 	).WriteString(w, head+layout)
 	return err
+}
+
+// Copy writes the page of a report from another process. Only the one at r.Page has a timeline.
+func Copy(w io.Writer, r *report.Report) error {
+	var content []byte
+	if filepath.Ext(r.Page) == ".html" {
+		content, _ = os.ReadFile(r.Page) // it may be on another machine
+	}
+	if start, _, _ := strings.Cut(head, "{{title}}"); !bytes.HasPrefix(content, []byte(start+escape(titleOf(r))+"<")) {
+		return Write(w, r)
+	}
+	_, err := w.Write(content)
+	return err
+}
+
+func titleOf(r *report.Report) string {
+	if r.Saved != "" {
+		return r.Test + ", saved failure " + r.Saved
+	}
+	return fmt.Sprintf("%s, seed %d", r.Test, r.Seed)
 }
 
 // encode returns the content of a script element. Neither encoding contains "<".

@@ -42,6 +42,12 @@ type check struct {
 	known bool
 }
 
+// A wording is that of a failure of a check.
+type wording struct {
+	check
+	words string
+}
+
 // A numbered sample has its position among the failures of a sweep.
 type numbered struct {
 	sample
@@ -79,6 +85,23 @@ func (g *group) others() (list []string) {
 	return list
 }
 
+// add adds a seed that has one of the group's causes.
+func (g *group) add(x sample) {
+	g.AddSample(&x.Sample)
+	g.Later = g.Later && x.Later()
+	if !g.Known {
+		g.members = append(g.members, x.member())
+	}
+	if !x.isOutdone(g.samples) {
+		g.addSamples(x)
+	}
+}
+
+func (g *group) addSamples(list ...sample) {
+	g.samples = selectSamples(append(g.samples, list...))
+	g.Mildest, g.Message = g.samples[0].Seed, g.samples[0].Message
+}
+
 // absorb adds the seeds of another group.
 func (g *group) absorb(other *group) {
 	g.Merge(other.Group)
@@ -93,8 +116,7 @@ func (g *group) absorb(other *group) {
 	}
 	g.Later = g.Later && other.Later
 	g.members = append(g.members, other.members...)
-	g.samples = selectSamples(append(g.samples, other.samples...))
-	g.Mildest, g.Message = g.samples[0].Seed, g.samples[0].Message
+	g.addSamples(other.samples...)
 }
 
 // AddSample adds a failure. The groups depend on the order of the first ones.
@@ -103,14 +125,14 @@ func (s *Sorter) AddSample(failure report.Sample) {
 	k := check{x.Cause.Key, x.Verdict == report.Known}
 	if s.grouped++; !k.known && !x.Later() {
 		s.Failed = append(s.Failed, x.Seed)
+		s.FailedByProfile[x.Profile]++
 	}
 	if len(s.early[k]) == maxEarly {
 		s.join(k, numbered{x, s.grouped})
 		return
-	} else if s.early == nil {
-		s.early = map[check][]numbered{}
 	}
 	// Each early failure may change the phrasings of the others, so they are grouped anew.
+	clear(s.phrasings)
 	s.early[k] = append(s.early[k], numbered{x, s.grouped})
 	s.groups = slices.DeleteFunc(s.groups, func(g *group) bool { return g.check() == k })
 	for _, x := range s.early[k] {
@@ -121,23 +143,32 @@ func (s *Sorter) AddSample(failure report.Sample) {
 
 // phrasing returns the phrasing of a cause among the early failures of its check.
 func (s *Sorter) phrasing(k check, c event.Cause) string {
-	var sample []event.Cause
-	for _, x := range s.early[k] {
-		sample = append(sample, x.Cause)
+	key := wording{k, c.Wording}
+	if phrasing, ok := s.phrasings[key]; ok {
+		return phrasing
 	}
-	return c.Phrasing(sample)
+	var early []event.Cause
+	for _, x := range s.early[k] {
+		early = append(early, x.Cause)
+	}
+	s.phrasings[key] = c.Phrasing(early)
+	return s.phrasings[key]
 }
 
 // join adds a failure to the group that covers it, or to a new one.
 func (s *Sorter) join(k check, x numbered) {
+	for _, g := range s.groups {
+		if g.Known == k.known && slices.Contains(g.causes, x.Cause) { // the usual case, which merges no groups
+			g.add(x.sample)
+			return
+		}
+	}
 	added := &group{
-		Group:  report.Group{Known: k.known, Later: x.Later(), Mildest: x.Seed, Message: x.Message},
-		causes: []event.Cause{x.Cause}, texts: []string{x.Message}, samples: []sample{x.sample},
+		Group:  report.Group{Known: k.known, Later: true},
+		causes: []event.Cause{x.Cause}, texts: []string{x.Message},
 		phrasing: s.phrasing(k, x.Cause), first: x.number,
 	}
-	if added.Add(x.Faults); !k.known {
-		added.members = []member{x.member()}
-	}
+	added.add(x.sample)
 	s.groups = append(s.groups, added)
 	sameCheck := func(g *group) bool { return g.check() == k }
 	// A wording that is like those of two groups shows that they differ only in values.

@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
 )
 
@@ -18,6 +19,7 @@ type row struct {
 	groups   []*group          // from which it has seeds
 	split    bool              // another row has seeds from one of them too
 	seeds    []uint64
+	faults   point.Family     // of all its seeds
 	counts   report.Group     // of the groups that it has whole
 	reports  []*report.Report // the best first
 }
@@ -95,7 +97,7 @@ func partFor(rep *report.Report, parts []*row) *row {
 // line and its run ends in the group's error, or the group's failure occurs only after its own.
 func (s *Sorter) presumed(g *group) *report.Finding {
 	x := g.samples[0]
-	if f := s.withError(x.Error, x.Faults.All()); f != nil && !g.Known {
+	if f := s.withError(x.Error, x.Families); f != nil && !g.Known {
 		return f
 	}
 	for _, f := range s.findings {
@@ -162,6 +164,7 @@ func (s *Sorter) divide(g *group, findings []*report.Finding, rowOf map[*report.
 		r = cmp.Or(r, rest)
 		first[m.seed] = cmp.Or(first[m.seed], r)
 		r.seeds = append(r.seeds, m.seed)
+		r.faults |= m.faults
 		parts = appendRow(parts, r)
 	}
 	if len(parts) == 0 { // the failures are known
@@ -302,6 +305,11 @@ func (s *Sorter) PruneHints(reports ...*report.Report) {
 	}
 }
 
+// hasSeeds reports whether the row has more than a saved failure.
+func (r *row) hasSeeds() bool {
+	return len(r.seeds) > 0 || slices.ContainsFunc(r.groups, func(g *group) bool { return g.Known })
+}
+
 // summary returns the row as a part of the results. The row must have seeds.
 func (s *Sorter) summary(r *row) report.Group {
 	lead := r.groups[0]
@@ -348,8 +356,8 @@ func (s *Sorter) summary(r *row) report.Group {
 // ones have only ever followed another failure.
 func (s *Sorter) Groups() (first, later []report.Group) {
 	for _, r := range s.rows() {
-		if len(r.seeds) == 0 && !slices.ContainsFunc(r.groups, func(g *group) bool { return g.Known }) {
-			continue // it has only a saved failure
+		if !r.hasSeeds() {
+			continue
 		}
 		if sum := s.summary(r); sum.Later {
 			later = append(later, sum)

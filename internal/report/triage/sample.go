@@ -27,12 +27,12 @@ type sample struct {
 	words string // see wordsOf
 }
 
-func (x sample) member() member { return member{x.Seed, x.Faults.All(), x.words} }
+func (x sample) member() member { return member{x.Seed, x.Families, x.words} }
 
 // isDiagnosable reports whether reruns can explain the failure. Those of a runaway are worth their cost
 // only if they can remove faults.
 func (x sample) isDiagnosable() bool {
-	if x.Cause.Kind == event.Runaway && x.Faults.Total == 0 {
+	if x.Cause.Kind == event.Runaway && x.Faults == 0 {
 		return false
 	}
 	return x.Verdict == report.Failed && x.Cause.Kind.Repeats()
@@ -43,8 +43,8 @@ func (x sample) isDiagnosable() bool {
 // each machine chooses the same seeds.
 func (x sample) cost() float64 {
 	const fixed = 4
-	reruns := fixed + x.Faults.Total
-	if x.Faults.All()&point.LostData != 0 {
+	reruns := fixed + x.Faults
+	if x.Families&point.LostData != 0 {
 		reruns *= 2
 	}
 	return math.Sqrt(float64(x.Steps)) * float64(reruns)
@@ -66,9 +66,22 @@ func compareBool(a, b bool) int {
 	return -1
 }
 
+const maxSamples = 100 // of a group; words may be values
+
+// isOutdone reports whether selectSamples would leave x out of a list that it has returned.
+func (x sample) isOutdone(list []sample) bool {
+	alike := 0
+	for i := range list {
+		y := &list[i]
+		if y.words == x.words && y.Families.Broad() == x.Families.Broad() && compareSamples(*y, x) <= 0 {
+			alike++
+		}
+	}
+	return alike >= maxResolved || len(list) == maxSamples && compareSamples(list[maxSamples-1], x) <= 0
+}
+
 // selectSamples sorts samples, and keeps the cheapest for each combination of faults and words.
 func selectSamples(list []sample) []sample {
-	const most = 100 // words may be values
 	type combination struct {
 		faults point.Family
 		words  string
@@ -76,11 +89,11 @@ func selectSamples(list []sample) []sample {
 	slices.SortStableFunc(list, compareSamples)
 	counts := map[combination]int{}
 	list = slices.DeleteFunc(list, func(x sample) bool {
-		c := combination{x.Faults.All().Broad(), x.words}
+		c := combination{x.Families.Broad(), x.words}
 		counts[c]++
 		return counts[c] > maxResolved
 	})
-	return list[:min(len(list), most)]
+	return list[:min(len(list), maxSamples)]
 }
 
 // A Candidate is a sample that is worth a diagnosis.
@@ -170,7 +183,7 @@ func (g *group) candidate(findings []*report.Finding) (Candidate, bool) {
 		return Candidate{samples[i], Confirm, true}, true
 	}
 	dissimilar := func(x sample) bool {
-		return !slices.ContainsFunc(findings, func(f *report.Finding) bool { return f.Faults.Broad() == x.Faults.All().Broad() })
+		return !slices.ContainsFunc(findings, func(f *report.Finding) bool { return f.Faults.Broad() == x.Families.Broad() })
 	}
 	i := max(slices.IndexFunc(samples, dissimilar), 0)
 	return Candidate{samples[i], Confirm, true}, !enough && len(g.members) >= seedsPerAttempt*len(findings)

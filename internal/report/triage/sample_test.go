@@ -16,7 +16,7 @@ import (
 func end(s *Sorter, r report.Seed, faults trial.Faults) {
 	s.count.Add(r.Verdict)
 	for _, x := range r.Samples(faults, 0) {
-		s.AddSample(x)
+		s.AddSample(*x)
 	}
 }
 
@@ -146,8 +146,8 @@ func TestSeedWithOnlySimilarFaultIsDiagnosed(t *testing.T) {
 	const lost = point.Partitions | point.LostData
 	s := withOneMessage(append(families, lost, lost)...)
 	diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.Pauses}}}, 1)
-	if c := s.Candidates()[0]; c.Faults.All() != lost {
-		t.Fatalf("the next candidate has the faults %b, want %b", c.Faults.All(), lost)
+	if c := s.Candidates()[0]; c.Families != lost {
+		t.Fatalf("the next candidate has the faults %b, want %b", c.Families, lost)
 	}
 	diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.LostData}}}, 1)
 	if rows, _ := s.Groups(); len(rows) != 2 || rows[1].Seeds != 2 {

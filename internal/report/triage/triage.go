@@ -9,15 +9,20 @@ type Sorter struct {
 	Reports []*report.Report // one for each cause, after Summarize
 	Failed  []uint64         // seeds
 
-	count    *report.Sweep
-	groups   []*group
-	findings []*report.Finding
-	early    map[check][]numbered // the first failures of each check
-	grouped  int                  // failures, including known ones
+	FailedByProfile map[string]uint64 // the number of those seeds
+
+	count     *report.Sweep
+	groups    []*group
+	findings  []*report.Finding
+	early     map[check][]numbered // the first failures of each check
+	phrasings map[wording]string   // a cache, while early stays the same
+	grouped   int                  // failures, including known ones
 }
 
 // New returns a sorter without failures. The caller keeps count up to date.
-func New(count *report.Sweep) *Sorter { return &Sorter{count: count} }
+func New(count *report.Sweep) *Sorter {
+	return &Sorter{count: count, FailedByProfile: map[string]uint64{}, early: map[check][]numbered{}, phrasings: map[wording]string{}}
+}
 
 // Findings returns the results of the diagnoses.
 func (s *Sorter) Findings() []*report.Finding { return s.findings }

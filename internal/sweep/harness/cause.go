@@ -139,7 +139,9 @@ func (h *harness) focusOnSaved(r *run) *run {
 	return r
 }
 
-func (h *harness) sweeping() bool { return h.opts.Tool == nil && h.sweep.Seeds.Len() > 1 }
+func (h *harness) sweeping() bool {
+	return h.opts.Tool == nil && (h.sweep.Seeds.Len() > 1 || h.set.Diagnose != "")
+}
 
 // diagnoseSamples diagnoses the candidates of a sweep, for as long as its budget lasts.
 func (h *harness) diagnoseSamples() {
@@ -166,7 +168,7 @@ func (h *harness) diagnoseSamples() {
 func (h *harness) diagnoseSample(x report.Sample, budget diagnose.Budget, smallest *shrink.Variant) *diagnose.Result {
 	s := h.sweep
 	s.Current = report.Run{Seed: x.Seed}
-	s.AddFinding(report.Finding{Run: s.Current, Failure: x.Cause, Faults: x.Faults.All()})
+	s.AddFinding(report.Finding{Run: s.Current, Failure: x.Cause, Faults: x.Families})
 	s.Enter(sweep.Diagnosing)
 	defer s.Enter(sweep.Idle)
 	r := h.runAgain(input{Run: s.Current, ignore: x.Ignore})

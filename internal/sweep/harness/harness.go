@@ -88,6 +88,9 @@ type harness struct {
 	appeals  appeal.Settler
 	general  notice.List // see noticeOnce
 
+	shard    dialect.Shard // zero unless the seeds are divided
+	allSeeds sweep.Seeds   // likewise
+
 	fuzzing    bool
 	quiet      bool          // nothing shows or needs the subtests of passing seeds
 	requested  bool          // the user chose the seeds
@@ -130,6 +133,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 		set.Budget = setting.Unset
 		set.Avoid = nil
 		set.Race = 0
+		set.Diagnose = ""
 	} else if set.Known != nil {
 		opts.Known = opts.Known.With(set.Known)
 	}
@@ -137,10 +141,13 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 		t.Fatal("dst: Replay does not go with ExpectFailure; to keep a reproduction that does not fail the test, use KnownFailure")
 	}
 	opts.Mode = opts.Avoiding(set.Avoid)
-	if set.Verify || set.Points || set.Timed() || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON) != "" {
+	if set.Verify || set.Points || set.Timed() || cmp.Or(set.Trace, set.Pcap, set.Events, set.Compare, set.JSON, set.Diagnose) != "" {
 		testbin.BypassCache() // it does not track files outside the module, or the clock
 	}
-	if set.JSON != "" && !filepath.IsAbs(set.JSON) {
+	if set.JSON == report.LogPath && !testbin.OutputShown() {
+		t.Fatal("dst: -dst.json=-: go test hides the output of packages that pass; add -v, or name a file")
+	}
+	if set.JSON != "" && set.JSON != report.LogPath && !filepath.IsAbs(set.JSON) {
 		set.JSON = filepath.Join(testbin.Dir, set.JSON)
 	}
 	opts.Schedule, opts.Twice = cmp.Or(set.Schedule, opts.Schedule), opts.Twice || set.Check
@@ -170,6 +177,10 @@ func (h *harness) begin(create func(sweep.Plan) *sweep.Sweep, seeds sweep.Seeds)
 		plan.Until = time.Now().Add(h.set.Time) //dst:ignore wallclock outside of worlds
 	}
 	plan.Budget = max(h.set.Budget, 0)
+	if plan.Stream != "" && h.opts.Tool == nil {
+		plan.Head = h.head(seeds)
+		plan.Shard = h.shard.N
+	}
 	h.sweep, h.allowed = create(plan), h.timeLeft()
 	h.pool = sweep.NewPool(h.sweep, &h.set, h.opts.Seeds)
 	h.account.base = h.pool.CPU() - h.sweep.CPU
@@ -185,6 +196,10 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 			sweep.Serve(h.serve)
 			t.SkipNow() // the code after Run is for the test process
 		}
+		return
+	}
+	if h.set.Diagnose != "" {
+		h.diagnoseResults()
 		return
 	}
 	h.findRaceBuild()
@@ -284,7 +299,7 @@ func (h *harness) chooseSeeds() sweep.Seeds {
 	switch {
 	case err != nil || !h.requested:
 	case h.opts.Expect == nil:
-		seeds, err = sweep.Divide(seeds, h.set.Part, h.noticeOnce)
+		seeds, err = h.divide(seeds)
 	default: // one shard's seeds may have no match
 		h.exhaustive, err = sweep.Unsharded(h.set.Part)
 		h.exhaustive = h.exhaustive && !h.set.Timed()
@@ -293,9 +308,7 @@ func (h *harness) chooseSeeds() sweep.Seeds {
 		h.t.Fatalf("dst: %v", err)
 	}
 	if h.saves() {
-		if h.saved, err = saved.Load(h.test, h.noticeOnce); err != nil {
-			h.t.Errorf("dst: %v", err)
-		}
+		h.loadSaved()
 		if err := saved.CheckShipped(h.test); err != nil && h.replays() {
 			h.t.Errorf("dst: %v", err)
 		}

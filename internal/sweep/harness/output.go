@@ -132,6 +132,9 @@ func (h *harness) finish(stopped string) {
 	}
 	if s.Phase < sweep.Finished {
 		s.Count.OtherFailure = h.t.Failed() && s.Count.Failed == 0 && len(s.Reports) == 0
+		s.CPU = h.used()
+		s.Count.DiagnosisCPU = h.account.cpu
+		s.Count.Wait = h.expense.usualWait()
 		s.Finish(stopped)
 		h.showPoints()
 	}
@@ -148,5 +151,30 @@ func (h *harness) finish(stopped string) {
 	if s.Count.Failed > 0 && s.Count.Ran > 1 {
 		h.t.Logf("%d of %d seeds failed", s.Count.Failed, s.Count.Ran)
 	}
-	fmt.Fprint(h.t.Output(), report.Blocks(s.Reports), s.Table())
+	fmt.Fprint(h.t.Output(), report.Blocks(s.Reports), s.Table(), h.writeFront())
+}
+
+// pageDir returns the directory for the pages about the whole sweep.
+func (h *harness) pageDir() (string, error) {
+	if testbin.Flag("artifacts") == "true" {
+		return h.t.ArtifactDir(), nil
+	}
+	return artifact.ReportDir()
+}
+
+// writeFront writes the page of a sweep with several causes, and returns the line that links it.
+func (h *harness) writeFront() string {
+	overview := &report.Overview{Status: report.StatusFailed, Tests: []*report.Outcome{h.sweep.Outcome()}}
+	if len(overview.Causes()) < 2 || !h.sweeping() || h.set.Diagnose != "" { // then dst report has the whole sweep
+		return ""
+	}
+	dir, err := h.pageDir()
+	path := filepath.Join(dir, h.test.OutputName()+"_sweep.html")
+	if err == nil {
+		err = artifact.Write(path, 0o600, func(w io.Writer) error { return page.WriteSweep(w, overview, dir) })
+	}
+	if err != nil {
+		return fmt.Sprintf("cannot write the page of the sweep: %v\n", err)
+	}
+	return "all causes: " + path + "\n"
 }

@@ -6,9 +6,7 @@ import (
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
-	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/internal/sweep/coverage"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // collectsPoints reports whether the seeds' first runs tally their fault points.
@@ -47,11 +45,7 @@ func (h *harness) tally(seed uint64, req trial.Request, run func() *trial.Outcom
 
 // showPoints writes the page of the sweep's fault points, and shows their summary.
 func (h *harness) showPoints() {
-	dir := artifact.ReportDir
-	if testbin.Flag("artifacts") == "true" {
-		dir = func() (string, error) { return h.t.ArtifactDir(), nil }
-	}
-	if line := h.sweep.ReportPoints(dir); line != "" {
+	if line := h.sweep.ReportPoints(h.pageDir); line != "" {
 		h.show(line)
 	}
 }

@@ -21,6 +21,16 @@ import (
 // saves reports whether the test has regression cases. Go saves fuzz inputs itself.
 func (h *harness) saves() bool { return h.opts.Expect == nil && !h.fuzzing && h.opts.Tool == nil }
 
+// loadSaved reads the test's saved failures.
+func (h *harness) loadSaved() {
+	h.t.Helper()
+	var err error
+	h.saved, err = saved.Load(h.test, h.noticeOnce)
+	if err != nil {
+		h.t.Errorf("dst: %v", err)
+	}
+}
+
 // describes reports whether a file was saved for a failure, by this release or an earlier one.
 func describes(file *saved.Failure, f event.Failure) bool {
 	return f.Matches(file.Describes)
@@ -78,6 +88,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 		rep.Debug = h.commands.Debug + kept
 	}
 	h.cases[rep] = f
+	rep.Case = f.Case()
 	h.suggestContinuing(rep, h.commands.Rerun+kept)
 	if r.file == nil && d.Minimized {
 		rep.RerunMinimized = h.commands.Rerun + kept
@@ -122,7 +133,8 @@ func defaultSteps(p *sched.Plan) (n uint64) {
 // rate returns how often seeds have failed for a report's cause. A list of seeds is no sample: they were
 // probably chosen because they fail. Neither are the seeds of one profile.
 func (h *harness) rate(rep *report.Report) saved.Rate {
-	if len(h.sweep.Seeds) != 1 || h.opts.Profile != "" {
+	isList := len(h.sweep.Seeds) != 1 && h.set.Diagnose == "" // shards leave gaps
+	if isList || h.opts.Profile != "" {
 		return saved.Rate{}
 	}
 	return saved.Rate{Failed: uint64(len(h.sweep.SeedsOf(rep))), Ran: h.sweep.Count.Ran}
@@ -135,5 +147,6 @@ func (h *harness) saveRate(rep *report.Report) error {
 		return nil
 	}
 	f.Mode = h.request(inputOf(f)).Mode
+	rep.Case = f.Case()
 	return f.Write()
 }

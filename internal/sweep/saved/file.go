@@ -15,6 +15,7 @@ import (
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/kernel/installed"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/artifact"
 	"github.com/dstkit/dst/sched"
 )
@@ -258,6 +259,9 @@ func (s *Failure) currentVersion() int {
 
 // Write stores the failure in the current format.
 func (s *Failure) Write() error { return artifact.WriteString(s.Path, 0o644, s.text()) }
+
+// Case returns the file as results hold it.
+func (s *Failure) Case() *report.Case { return &report.Case{Path: s.Path, Text: s.text()} }
 
 func (s *Failure) text() string {
 	var b strings.Builder

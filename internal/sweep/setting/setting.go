@@ -16,6 +16,7 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/chaos"
 	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/rerun"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -31,7 +32,7 @@ type Settings struct {
 	Check, Mutate, Verify, Points                bool
 	Budget, Shrink, Stop, Time                   time.Duration
 	Schedule, Trace, Pcap, Events, Compare, JSON string
-	Profile                                      string
+	Profile, Diagnose                            string
 	Stalls                                       trial.Stalls
 	Known                                        *regexp.Regexp // or nil
 	Avoid                                        point.Needs
@@ -55,7 +56,7 @@ func (o option) String() string   { return flags[o.name] }
 func (o option) IsBoolFlag() bool { return o.bare }
 
 // separators join the values of the flags that add up when they are repeated.
-var separators = map[string]string{"avoid": ";", "known": "|"}
+var separators = map[string]string{"avoid": ";", "known": "|", "diagnose": ":"}
 
 func (o option) Set(text string) error {
 	if old, separator := flags[o.name], separators[o.name]; old != "" && text != "" && separator != "" {
@@ -86,7 +87,8 @@ func init() {
 		"pcap":     "write each seed's packets to this `directory`, for Wireshark and tcpdump",
 		"events":   "write each seed's events to this `file`, as JSON lines",
 		"compare":  "print the first difference from the run that -dst.events wrote to this `file`",
-		"json":     "append results to this `file`, as JSON lines",
+		"json":     "append results to this `file`, as JSON lines; - prints them, for a log",
+		"diagnose": "run no seeds, and diagnose the failures in the results of shards; `files` is a pattern, or several between colons",
 		"v":        "print a line for each seed; -dst.v=2 also streams the output of hosts",
 		"stalls":   "stall goroutines as a busy machine does; -dst.stalls=200ms sets the bound, and 0 disables all stalls",
 		"check":    "run each seed twice and compare the runs step by step",
@@ -114,7 +116,7 @@ func Load() (Settings, error) {
 	s := Settings{
 		Choice:   dialect.Choice{Seed: lookup("seed"), Seeds: lookup("seeds"), From: lookup("from"), Part: lookup("part")},
 		Schedule: lookup("schedule").Text, Profile: lookup("profile").Text, Trace: lookup("trace").Text, Pcap: lookup("pcap").Text,
-		Events: lookup("events").Text, Compare: lookup("compare").Text, JSON: lookup("json").Text,
+		Events: lookup("events").Text, Compare: lookup("compare").Text, JSON: lookup("json").Text, Diagnose: lookup("diagnose").Text,
 
 		Verbose: number(&err, "v", level, onOrOff),
 		Check:   number(&err, "check", level, onOrOff) > 0,
@@ -168,22 +170,43 @@ func Load() (Settings, error) {
 	return s, err
 }
 
-// Notices returns the policy of DST_NOTICES and of each -dst.notices, which add up. It reads the
-// arguments itself, since the supervisor never parses its flags.
+// Given returns those of some settings that are set, as flags that each follow a space.
+func Given(names ...string) (flags string) {
+	for _, name := range names {
+		if text := lookup(name).Text; text != "" {
+			flags += " " + rerun.Word("-dst."+name+"="+text)
+		}
+	}
+	return flags
+}
+
+// Notices returns the policy of DST_NOTICES and of each -dst.notices, which add up.
 func Notices() (notice.Policy, error) {
-	lists := []string{os.Getenv(dialect.Variable("notices"))}
+	lists := append(values("notices"), flags["notices"]) // which a TestMain may have set
+	return notice.ParsePolicy(strings.Join(lists, ","))
+}
+
+// Last returns the value of a setting, even before the flags are parsed.
+func Last(setting string) string {
+	list := values(setting)
+	return strings.TrimSpace(list[len(list)-1])
+}
+
+// values returns the variable of a setting, and each of its flags. It reads the arguments itself, since
+// the supervisor never parses them.
+func values(setting string) []string {
+	lists := []string{os.Getenv(dialect.Variable(setting))}
 	for i, arg := range commandLine {
 		name, value, joined := strings.Cut(arg, "=")
 		switch {
-		case name != "-dst.notices" && name != "--dst.notices":
+		case name != "-dst."+setting && name != "--dst."+setting:
 		case joined:
 			lists = append(lists, value)
 		case i+1 < len(commandLine):
 			lists = append(lists, commandLine[i+1])
 		}
 	}
-	lists = append(lists, flags["notices"]) // which a TestMain may have set
-	return notice.ParsePolicy(strings.Join(lists, ","))
+	return lists
 }
 
 // Untraced reports whether it is certain that no debugger is attached to this process.

@@ -20,6 +20,8 @@ type Commands struct {
 	Rerun string // in the way that this binary was started
 	Race  string // like Rerun, with the race detector if go test has built this binary
 	Debug string // under Delve, in the environment that dst env prints
+
+	Settings string // the parts of Rerun that change the run of a seed
 }
 
 // CommandsFor returns the commands for a test. Verbose adds -v, without which go test hides the
@@ -57,8 +59,10 @@ func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
 		rest := modes + " -run " + run + " " + pkg + flags
 		c = Commands{Rerun: goTest() + rest, Race: goTest() + " -race" + rest, Debug: "dlv test " + pkg + " --" + args}
 	}
+	c.Settings = strings.TrimSuffix(modes, " -v") + flags
 	if limits := os.Getenv(limit.Variable); limits != "" {
 		assignment := limit.Variable + "=" + rerun.Word(limits) + " "
+		c.Settings += " " + strings.TrimSpace(assignment)
 		c.Rerun = assignment + c.Rerun
 		c.Race = assignment + c.Race
 	}

@@ -103,6 +103,10 @@ func (p project) results(words ...string) (all []report.Entry, reports []*report
 
 func TestResultsStream(t *testing.T) {
 	all, reports := newProject(t, "fails-then-crashes").results("-dst.seeds=40", "-dst.workers=2")
+	if plan := all[0].Plan; plan == nil || plan.Seeds.String() != "1-40" || plan.Code.Digest == "" {
+		t.Fatalf("the first entry is %+v, want the plan", all[0])
+	}
+	all = slices.DeleteFunc(all[1:], func(e report.Entry) bool { return e.Sample != nil || e.Finding != nil })
 	if len(all) != 2*40+2 {
 		t.Fatalf("got %d entries, want two for each seed, a report and the sweep", len(all))
 	}
@@ -116,7 +120,11 @@ func TestResultsStream(t *testing.T) {
 	if len(got.Failures) != 2 || got.Failures[0].Seeds+got.Failures[1].Seeds != 3 {
 		t.Errorf("got %+v, want two distinct failures in three seeds", got.Failures)
 	}
-	if want := (report.Sweep{Seeds: 40, Ran: 40, Failed: 3, Crashed: 1, Skipped: 1, Failures: got.Failures}); !reflect.DeepEqual(got, want) {
+	want := report.Sweep{
+		Seeds: 40, Ran: 40, Failed: 3, Crashed: 1, Skipped: 1, Failures: got.Failures,
+		Passing: report.Group{Seeds: 36, Free: 36}, CPU: max(got.CPU, 1), DiagnosisCPU: got.DiagnosisCPU,
+	}
+	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 	if !slices.Equal(reports[0].Seeds, []uint64{1, 4}) {

@@ -1,0 +1,154 @@
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/secret"
+	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/report/merge"
+	"github.com/dstkit/dst/internal/report/sarif"
+)
+
+const reportHelp = `Each file holds the results of dst test -dst.json=FILE, usually those of one shard, or a log
+with those of -dst.json=-. A seed counts once, however often it ran.
+
+	-html=FILE      write a page, and beside it one for each cause
+	-junit=FILE     write JUnit XML
+	-sarif=FILE     write a SARIF log for code scanning
+	-markdown=FILE  append a summary, as to $GITHUB_STEP_SUMMARY
+	-json=FILE      write the report, for -earlier or for a script
+	-earlier=FILE   mark each cause as new, ongoing, unseen or gone since that report
+	-fail-on=new    with -earlier, let ongoing causes pass
+	-save           add the saved failures in the results to this checkout
+
+The exit status is 0 if all passed, 1 with a failure, 2 for bad input, and 3 if the sweep is
+incomplete, with or without failures.`
+
+// A reportCommand holds the arguments of dst report.
+type reportCommand struct {
+	html, junit, sarif, markdown, json string
+	earlier                            string
+	onlyNew                            bool // only new causes fail
+	save                               bool
+	files                              []string
+}
+
+func runReport(args []string, stdout, _ io.Writer) error {
+	c, err := parseReport(args)
+	var o *report.Overview
+	if err == nil {
+		o, err = c.run(stdout)
+	}
+	if err != nil { // status 1 would say that a test has failed
+		return gocmd.UsageError("report: " + err.Error())
+	}
+	switch o.Status {
+	case report.StatusIncomplete:
+		return gocmd.ExitCode(3)
+	case report.StatusFailed:
+		return gocmd.ExitCode(1)
+	case report.StatusPassed:
+	}
+	return nil
+}
+
+func parseReport(args []string) (*reportCommand, error) {
+	c := new(reportCommand)
+	flags := flag.NewFlagSet("report", flag.ContinueOnError)
+	flags.SetOutput(io.Discard)
+	flags.StringVar(&c.html, "html", "", "")
+	flags.StringVar(&c.junit, "junit", "", "")
+	flags.StringVar(&c.sarif, "sarif", "", "")
+	flags.StringVar(&c.markdown, "markdown", "", "")
+	flags.StringVar(&c.json, "json", "", "")
+	flags.StringVar(&c.earlier, "earlier", "", "")
+	flags.BoolVar(&c.save, "save", false, "")
+	failOn := flags.String("fail-on", "any", "")
+	if err := flags.Parse(args); err != nil {
+		return nil, fmt.Errorf("%w; see dst help report", err)
+	}
+	c.onlyNew = *failOn == "new"
+	// A pattern such as *.json also matches the reports.
+	c.files = slices.DeleteFunc(flags.Args(), func(path string) bool { return sameFile(path, c.earlier) || sameFile(path, c.json) })
+	for _, path := range []string{c.html, c.junit, c.sarif, c.markdown, c.json} {
+		if merge.HasResults(path) { // as after "-json *.json"
+			return nil, fmt.Errorf("expected a file to write, found results in %s; write the flag as in -json=report.json", path)
+		}
+	}
+	switch {
+	case len(c.files) == 0 || slices.ContainsFunc(c.files, func(arg string) bool { return strings.HasPrefix(arg, "-") }):
+		return nil, errors.New("expected flags, and then the files that dst test -dst.json=FILE wrote")
+	case *failOn != "any" && !c.onlyNew:
+		return nil, fmt.Errorf("expected -fail-on=any or -fail-on=new, found %q", *failOn)
+	case c.onlyNew && c.earlier == "":
+		return nil, errors.New("-fail-on=new needs -earlier=FILE, with a report that -json has written")
+	}
+	return c, nil
+}
+
+func sameFile(a, b string) bool {
+	first, errA := os.Stat(a)
+	second, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(first, second)
+}
+
+// run merges the results, and writes and prints the reports.
+func (c *reportCommand) run(stdout io.Writer) (*report.Overview, error) {
+	results, err := merge.Read(c.files)
+	if err != nil {
+		return nil, err
+	}
+	o := results.Overview()
+	if err := c.compare(o); err != nil {
+		return nil, err
+	}
+	switch {
+	case len(o.Incomplete) > 0:
+		o.Status = report.StatusIncomplete
+	case len(o.Errors) > 0 || slices.ContainsFunc(o.Causes(), c.fails):
+		o.Status = report.StatusFailed
+	default:
+		o.Status = report.StatusPassed
+	}
+	dir, err := os.Getwd()
+	if err != nil {
+		return nil, err
+	}
+	saveErr := c.saveCases(o, dir)
+	pageErr := c.writePages(o)
+	_, err = io.WriteString(stdout, o.Text())
+	if c.html != "" && pageErr == nil {
+		fmt.Fprintln(stdout, "page:", c.html)
+	}
+	return o, errors.Join(err, saveErr, pageErr,
+		writeReports(ci.Merged(o, sarif.Repository(dir), c.fails), c.junit, c.sarif, secret.Set{}),
+		writeReport(c.json, func(w io.Writer) error { return merge.WriteOverview(w, o) }),
+		appendSummary(c.markdown, o))
+}
+
+func (c *reportCommand) fails(r *report.Row) bool { return !c.onlyNew || r.IsNew() }
+
+// compare applies -earlier. The first run of a job has no such report.
+func (c *reportCommand) compare(o *report.Overview) error {
+	if c.earlier == "" {
+		return nil
+	}
+	earlier, err := merge.ReadOverview(c.earlier)
+	if errors.Is(err, fs.ErrNotExist) {
+		o.Notices = append(o.Notices, report.Remark{Message: c.earlier + " does not exist, so every cause is new"})
+		earlier = new(report.Overview)
+	} else if err != nil {
+		return err
+	}
+	merge.Compare(o, earlier)
+	return nil
+}

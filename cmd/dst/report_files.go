@@ -1,0 +1,122 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"github.com/dstkit/dst/internal/gocmd"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/ci"
+	"github.com/dstkit/dst/internal/report/page"
+	"github.com/dstkit/dst/internal/rerun"
+)
+
+// appendSummary appends Markdown to a file, since other commands of a CI step may share it.
+func appendSummary(path string, o *report.Overview) error {
+	if path == "" {
+		return nil
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o666)
+	if err != nil {
+		return err
+	}
+	return errors.Join(ci.Markdown(f, o), f.Close())
+}
+
+// writePages applies -html, and removes the paths of other machines from the reports.
+func (c *reportCommand) writePages(o *report.Overview) error {
+	var errs []error
+	path, err := filepath.Abs(c.html)
+	if err != nil {
+		return err
+	}
+	for i, row := range o.Causes() {
+		for _, rep := range row.Reports {
+			for _, file := range []*string{&rep.File, &rep.Page, &rep.Packets} {
+				if !gocmd.Exists(*file) {
+					*file = ""
+				}
+			}
+		}
+		if c.html != "" {
+			rep := row.Reports[0]
+			target := fmt.Sprintf("%s-%d.html", strings.TrimSuffix(path, ".html"), i+1)
+			errs = append(errs, writeReport(target, func(w io.Writer) error { return page.Copy(w, rep) }))
+			rep.Page = target
+		}
+	}
+	errs = append(errs, writeReport(c.html, func(w io.Writer) error { return page.WriteSweep(w, o, filepath.Dir(path)) }))
+	return errors.Join(errs...)
+}
+
+// saveCases applies -save. Without that flag, it points out the saved failures that the checkout lacks.
+func (c *reportCommand) saveCases(o *report.Overview, dir string) error {
+	var errs []error
+	for _, row := range o.Causes() {
+		for _, rep := range row.Reports {
+			if rep.Case == nil || rep.Saved != "" {
+				continue
+			}
+			path, err := casePath(rep, dir)
+			switch {
+			case err == nil && gocmd.Exists(path):
+				rep.Notes = append(rep.Notes, "saved as "+path)
+			case !c.save:
+				rep.RerunMinimized = ""
+				rep.Notes = append(rep.Notes, "dst report -save adds the minimized run to a checkout")
+			case err != nil:
+				errs = append(errs, err)
+			default:
+				errs = append(errs, writeReport(path, func(w io.Writer) error { _, err := io.WriteString(w, rep.Case.Text); return err }))
+				rep.Notes = append(rep.Notes, "saved as "+path)
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// casePath returns the file that has a report's saved failure, or else an unused name for it.
+func casePath(rep *report.Report, dir string) (string, error) {
+	tests, _ := filepath.Split(filepath.FromSlash(rep.Case.Path))
+	if filepath.Dir(filepath.Clean(tests)) != filepath.FromSlash(rerun.SavedDir) {
+		return "", fmt.Errorf("expected a saved failure in a directory of %s, found %q", rerun.SavedDir, rep.Case.Path)
+	}
+	pkg, err := packageDir(rep.Package, dir)
+	if err != nil {
+		return "", err
+	}
+	base := filepath.Join(pkg, tests, strconv.FormatUint(rep.Seed, 10))
+	path := base
+	for n := 2; ; n++ {
+		old, err := os.ReadFile(path)
+		if err != nil || string(old) == rep.Case.Text {
+			return path, nil
+		}
+		path = fmt.Sprintf("%s-%d", base, n)
+	}
+}
+
+// packageDir returns the directory of a package, in the module of dir or in a separate one for its tests.
+func packageDir(pkg, dir string) (string, error) {
+	root := cmp.Or(gocmd.Enclosing(dir, "go.mod"), dir)
+	for _, module := range append(testModulesBelow(root), root) {
+		data, _ := os.ReadFile(filepath.Join(module, "go.mod")) // without one, there is no prefix
+		rest, ok := strings.CutPrefix(pkg+"/", modfile.ModulePath(data)+"/")
+		rest = filepath.Clean("./" + rest)
+		if path := filepath.Join(module, rest); ok && filepath.IsLocal(rest) && gocmd.Exists(path) {
+			return path, nil
+		}
+	}
+	return "", fmt.Errorf("-save: expected the package %q in %s, found none; run the command in its module", pkg, root)
+}

@@ -1,0 +1,201 @@
+package merge
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/rerun"
+)
+
+// A request is what the shards of one sweep have in common. A test may have results of several.
+type request struct {
+	selection string
+	shards    uint64 // 0 if it is not divided
+}
+
+// gaps collects what the sweep of a test lacks.
+type gaps struct {
+	reasons   []string
+	shards    map[string][]string // for each reason
+	seeds     dialect.Seeds
+	commands  []string // for the shards that must run again as a whole
+	allCutOff bool     // no shard of some request is complete
+}
+
+func (g *gaps) add(reason string, shard uint64) {
+	if !slices.Contains(g.reasons, reason) {
+		g.reasons = append(g.reasons, reason)
+	}
+	if shard > 0 {
+		g.shards[reason] = append(g.shards[reason], strconv.FormatUint(shard, 10))
+	}
+}
+
+// addGaps adds what is missing, with the commands that supply it.
+func (s *sweep) addGaps(o *report.Overview) {
+	remark := func(message string) report.Remark { return report.Remark{TestID: s.TestID, Message: message} }
+	all := slices.Concat(s.attempts, s.strangers)
+	if len(all) == 0 {
+		o.Incomplete = append(o.Incomplete, remark("there is only a diagnosis; add the results of the shards"))
+		return
+	}
+	for _, a := range s.strangers {
+		found, expected := a.Code.String(), s.Code.String()
+		if found == expected {
+			found, expected = a.Code.Build, s.Code.Build
+		}
+		message := fmt.Sprintf("%s: expected results of %s, like the others, found those of %s; remove them", a.path, expected, found)
+		o.Incomplete = appendNew(o.Incomplete, report.Remark{TestID: report.TestID{Package: s.Package}, Message: message})
+	}
+	if s.isFormer() {
+		s.addFormerGaps(o)
+		return
+	}
+	g := s.findGaps(all)
+	if g.allCutOff {
+		o.Notices = append(o.Notices, remark("no shard got to the end of this test, so any later tests of its package may not have run"))
+	}
+	if len(g.reasons) == 0 {
+		for _, a := range s.attempts {
+			if a.summary == nil && a.done.Len() == a.Seeds.Len() && !slices.ContainsFunc(s.attempts, a.isRepeatedBy) {
+				o.Notices = append(o.Notices, remark(a.path+" ends after the last seed, so its notices, probes and diagnoses are unknown"))
+			}
+		}
+		return
+	}
+	r := remark(g.message())
+	if len(g.seeds) > 0 {
+		a := all[0]
+		command := fmt.Sprintf("%s -dst.seeds=%v -dst.part=1/1%s%s", a.Command, g.seeds, a.Options, a.appendFlag())
+		r.Commands = []string{command}
+	}
+	r.Commands = append(r.Commands, g.commands...)
+	o.Incomplete = append(o.Incomplete, r)
+}
+
+func (a *attempt) request() request { return request{a.Selection, a.Shards} }
+
+// isRepeatedBy reports whether another attempt has completed the same shard.
+func (a *attempt) isRepeatedBy(other *attempt) bool {
+	return other.isComplete() && other.request() == a.request() && other.shard == a.shard
+}
+
+// findGaps checks each shard of each request among some attempts.
+func (s *sweep) findGaps(all []*attempt) *gaps {
+	type job struct {
+		request
+		shard uint64
+	}
+	best := map[job]*attempt{}
+	for _, a := range slices.Backward(s.attempts) {
+		j := job{a.request(), a.shard}
+		if best[j] == nil || !best[j].isComplete() {
+			best[j] = a
+		}
+	}
+	g := &gaps{shards: map[string][]string{}}
+	// Under -dst.from=new, each shard has its own idea of all seeds. The same one must always count.
+	models := slices.DeleteFunc(slices.Clone(all), func(a *attempt) bool { return a.isFormer })
+	slices.SortStableFunc(models, func(a, b *attempt) int { return cmp.Compare(a.All.String(), b.All.String()) })
+	checked := map[request]bool{}
+	for _, model := range models {
+		if checked[model.request()] {
+			continue
+		}
+		checked[model.request()] = true
+		completes := func(a *attempt) bool { return a.request() == model.request() && a.isComplete() }
+		g.allCutOff = g.allCutOff || !slices.ContainsFunc(all, completes)
+		for shard := min(model.Shards, 1); shard <= model.Shards; shard++ {
+			g.check(model, shard, best[job{model.request(), shard}], s.Seeds)
+		}
+	}
+	return g
+}
+
+// check adds what one shard of a model's request lacks, given its best attempt or nil.
+func (g *gaps) check(model *attempt, shard uint64, own *attempt, done dialect.Seeds) {
+	part := dialect.Shard{N: max(shard, 1), Of: max(model.Shards, 1)}
+	reason := "missing"
+	seeds := model.Seeds
+	switch {
+	case own != nil && own.isComplete():
+		return
+	case own != nil:
+		reason = own.ending()
+		seeds = own.Seeds
+	case part.Divided():
+		seeds = part.Pick(model.All)
+	}
+	if model.Open {
+		const format = "%s%s -dst.part=%d/%d%s%s"
+		g.commands = append(g.commands, fmt.Sprintf(format, model.Command, model.Selection, part.N, part.Of, model.Options, model.appendFlag()))
+		g.add(reason, shard)
+	} else if missing := seeds.Without(done); len(missing) > 0 {
+		g.seeds = g.seeds.With(missing)
+		g.add(reason, shard)
+	}
+}
+
+// message returns a text such as "shard 3: missing; shards 5 and 6: stopped by -failfast; 250 seeds did not run".
+func (g *gaps) message() string {
+	const listed = 20
+	var clauses []string
+	for _, reason := range g.reasons {
+		switch shards := g.shards[reason]; {
+		case len(shards) > listed:
+			reason = fmt.Sprintf("%d shards: %s", len(shards), reason)
+		case len(shards) > 1:
+			reason = fmt.Sprintf("shards %s: %s", text.List(shards), reason)
+		case len(shards) == 1:
+			reason = fmt.Sprintf("shard %s: %s", shards[0], reason)
+		}
+		clauses = append(clauses, reason)
+	}
+	if len(g.seeds) > 0 {
+		clauses = append(clauses, text.Count(g.seeds.Len(), "seed")+" without a result")
+	}
+	return strings.Join(clauses, "; ") + "; to complete the sweep, run"
+}
+
+// addFormerGaps is addGaps for results without plans.
+func (s *sweep) addFormerGaps(o *report.Overview) {
+	var completed dialect.Seeds
+	for _, a := range s.attempts {
+		if a.isComplete() {
+			completed = completed.With(a.done)
+		}
+	}
+	for _, a := range s.attempts {
+		isRepeated := len(a.done) > 0 && len(a.done.Without(completed)) == 0
+		if !a.isComplete() && !isRepeated {
+			o.Incomplete = append(o.Incomplete, report.Remark{TestID: s.TestID, Message: a.path + ": " + a.ending() + "; run that shard again"})
+		}
+	}
+	const message = "results of an earlier release do not record their shards or their code, so some may be missing"
+	o.Notices = appendNew(o.Notices, report.Remark{Message: message})
+}
+
+// appendFlag returns the flag that adds results to the attempt's file, so that the same command reads them.
+func (a *attempt) appendFlag() string {
+	path := a.path
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		path = "rest.json"
+	}
+	return " " + rerun.Word("-dst.json="+absolute(path))
+}
+
+// absolute returns a path for tests, which run in the directories of their packages.
+func absolute(path string) string {
+	if abs, err := filepath.Abs(path); err == nil {
+		return abs
+	}
+	return path
+}

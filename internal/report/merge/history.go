@@ -1,0 +1,167 @@
+package merge
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/report"
+)
+
+// Compare sets the trend of each cause, and adds those of an earlier report that have not recurred.
+func Compare(now, earlier *report.Overview) {
+	past := slices.DeleteFunc(slices.Clone(earlier.Absent), func(r *report.Row) bool { return r.Trend == report.Gone })
+	for _, t := range earlier.Tests {
+		past = append(past, t.Rows...)
+	}
+	if earlier.Status == report.StatusIncomplete { // or completing a sweep would hide its new causes
+		past = slices.DeleteFunc(past, (*report.Row).IsNew)
+	}
+	recurred := map[*report.Row]bool{}
+	for _, t := range now.Tests {
+		matches := findMatches(t.Rows, past)
+		for _, m := range matches {
+			recurred[m.old] = true
+		}
+		setTrends(t.Rows, matches)
+	}
+	for _, r := range now.Causes() {
+		if hasSurged(r) {
+			message := "an ongoing cause has become far more frequent, so a new bug may have its message: " + r.Message
+			now.Notices = append(now.Notices, report.Remark{TestID: r.TestID, Message: message})
+		}
+	}
+	for _, old := range past {
+		if !recurred[old] {
+			now.Absent = append(now.Absent, absence(old, now, earlier))
+		}
+	}
+}
+
+// A match says that a row may have the cause of an earlier one, since a check of each is similar.
+type match struct {
+	row, old      *report.Row
+	line, oldLine int
+	exact         bool // the checks have the same wording
+}
+
+// findMatches returns the matches of some rows, the most likely first.
+func findMatches(rows, past []*report.Row) (list []match) {
+	for _, row := range rows {
+		for _, old := range past {
+			sameTest := row.Package == old.Package && row.Test == old.Test
+			if sameTest && fitsFaults(row, old.Cause) {
+				list = append(list, matchChecks(row, old)...)
+			}
+		}
+	}
+	distance := func(m match) int {
+		d := max(m.line-m.oldLine, m.oldLine-m.line)
+		if !m.exact {
+			d += math.MaxInt32 / 2
+		}
+		return d
+	}
+	slices.SortStableFunc(list, func(a, b match) int { return cmp.Compare(distance(a), distance(b)) })
+	return list
+}
+
+// fitsFaults reports whether a row can have an earlier cause, which is nil if it was not diagnosed.
+func fitsFaults(row *report.Row, old *report.Cause) bool {
+	switch {
+	case old == nil:
+		return true
+	case row.Cause != nil:
+		return row.Cause.Resembles(old)
+	}
+	return old.Unproven || row.Families.Covers(old.Faults.Families())
+}
+
+func matchChecks(row, old *report.Row) (list []match) {
+	for _, c := range row.Checks {
+		for _, d := range old.Checks {
+			// Another word is a value if it also varies within a sweep, or if the check is certainly the same.
+			hasValues := varies(row, c) || varies(old, d) || c.Place.Line == d.Place.Line
+			exact := c.Wording == d.Wording
+			if unmoved(c.Key) == unmoved(d.Key) && (exact || hasValues && event.Alike(c.Wording, d.Wording)) {
+				list = append(list, match{row, old, c.Place.Line, d.Place.Line, exact})
+			}
+		}
+	}
+	return list
+}
+
+// varies reports whether a row has several wordings for a check.
+func varies(r *report.Row, c event.Cause) bool {
+	return slices.ContainsFunc(r.Checks, func(d event.Cause) bool { return d.Key == c.Key && d != c })
+}
+
+// unmoved returns what stays of a key when the code around it is edited.
+func unmoved(k event.Key) event.Key {
+	k.Place.Line = 0
+	k.Place.Function, _, _ = strings.Cut(k.Place.Function, ".func") // closures are numbered
+	k.Name = event.Shape(k.Name)
+	return k
+}
+
+// setTrends lets each earlier check account for only one line, so that it cannot hide a new bug at a
+// similar check. Several rows may share it only if they have its very words.
+func setTrends(rows []*report.Row, matches []match) {
+	type check struct {
+		old  *report.Row
+		line int
+	}
+	claims := map[check]match{}
+	for _, r := range rows {
+		r.Trend = report.New
+	}
+	for _, m := range matches {
+		claim, claimed := claims[check{m.old, m.oldLine}]
+		if m.row.Trend == report.Ongoing || claimed && (!m.exact || m.line != claim.line) {
+			continue
+		}
+		claims[check{m.old, m.oldLine}] = m
+		m.row.Trend = report.Ongoing
+		m.row.Earlier = float64(m.old.Seeds) / float64(max(m.old.Ran, 1))
+	}
+}
+
+// hasSurged reports whether a cause has far more seeds than its earlier rate explains.
+func hasSurged(r *report.Row) bool {
+	const factor, fewest = 10, 10
+	return r.Earlier > 0 && r.Seeds >= fewest && float64(r.Seeds) > factor*r.Earlier*float64(r.Ran)
+}
+
+// absence returns an earlier cause that has not recurred. It is gone if, at an unchanged rate, there is at
+// most a 5 % chance that all its seeds are among the earlier ones. Only passing seeds count, since
+// another failure may hide it, and only those of a sweep with the same settings.
+func absence(old *report.Row, now, earlier *report.Overview) *report.Row {
+	const significant = 0.05
+	r := *old
+	r.Earlier = 0
+	current := outcomeOf(now, r.TestID)
+	n := current.Count
+	passed := n.Ran - n.Failed - n.Known - n.Skipped - n.Expected
+	if fresh := current.Seeds.Without(outcomeOf(earlier, r.TestID).Seeds); fresh.Len() == n.Ran {
+		r.Passed += passed
+	} else { // repeating seeds adds no evidence
+		r.Passed = max(r.Passed, passed)
+	}
+	r.Trend = report.Unseen
+	chance := math.Pow(float64(r.Ran)/float64(r.Ran+r.Passed), float64(r.Seeds))
+	onlySaved := r.Seeds == 0 && n.Ran > 0 // each sweep runs it
+	if chance <= significant || onlySaved {
+		r.Trend = report.Gone
+	}
+	return &r
+}
+
+// outcomeOf returns the outcome of a test, which is empty if it did not run.
+func outcomeOf(o *report.Overview, id report.TestID) *report.Outcome {
+	if i := slices.IndexFunc(o.Tests, func(t *report.Outcome) bool { return t.TestID == id }); i >= 0 {
+		return o.Tests[i]
+	}
+	return new(report.Outcome)
+}

@@ -1,0 +1,142 @@
+package merge
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/report"
+)
+
+var testX = report.TestID{Package: "m", Test: "TestX"}
+
+// row returns a cause with ten seeds. Its check has a wording for each message.
+func row(line int, messages ...string) *report.Row {
+	r := &report.Row{TestID: testX, Group: report.Group{Seeds: 10}, Families: point.Crashes}
+	for _, message := range messages {
+		f := failure(line, message)
+		r.Checks = append(r.Checks, f.Cause())
+	}
+	return r
+}
+
+func requiring(family point.Family, r *report.Row) *report.Row {
+	r.Cause = &report.Cause{Faults: point.Needs{{Family: family}}}
+	return r
+}
+
+// night returns the overview of some seeds, compared with an earlier one that has been through its file.
+func night(t *testing.T, earlier *report.Overview, first, seeds uint64, rows ...*report.Row) *report.Overview {
+	t.Helper()
+	outcome := &report.Outcome{TestID: testX, Seeds: dialect.Seeds{{Lo: first, Hi: first + seeds - 1}}, Rows: rows}
+	outcome.Count.Ran = seeds
+	for _, r := range rows {
+		r.Ran = seeds
+		outcome.Count.Failed += r.Seeds
+	}
+	now := &report.Overview{Tests: []*report.Outcome{outcome}}
+	if earlier != nil {
+		Compare(now, storedCopy(t, earlier))
+	}
+	return now
+}
+
+func storedCopy(t *testing.T, o *report.Overview) *report.Overview {
+	t.Helper()
+	var b bytes.Buffer
+	path := filepath.Join(t.TempDir(), "report.json")
+	if err := errors.Join(WriteOverview(&b, o), os.WriteFile(path, b.Bytes(), 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	o, err := ReadOverview(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o
+}
+
+func TestNewAndOngoing(t *testing.T) {
+	type rows = []*report.Row
+	type trends = []report.Trend
+	const lost = "write 1 was lost"
+	for name, c := range map[string]struct {
+		earlier, now rows
+		want         trends
+	}{
+		"a moved check":               {rows{row(10, lost)}, rows{row(40, "write 2 was lost")}, trends{report.Ongoing}},
+		"another message":             {rows{row(10, lost)}, rows{row(10, "the replicas disagree")}, trends{report.New}},
+		"another key":                 {rows{row(10, "ann is absent", "bob is absent")}, rows{row(40, "eve is absent")}, trends{report.Ongoing}},
+		"a similar check elsewhere":   {rows{row(10, "the term went back")}, rows{row(40, "the index went back")}, trends{report.New}},
+		"a second line":               {rows{row(10, lost)}, rows{row(40, lost), row(12, lost)}, trends{report.New, report.Ongoing}},
+		"two moved lines":             {rows{row(10, lost), row(30, lost)}, rows{row(25, lost), row(45, lost)}, trends{report.Ongoing, report.Ongoing}},
+		"a second wording":            {rows{row(10, "put but absent")}, rows{row(10, "deleted but present"), row(10, "put but absent")}, trends{report.New, report.Ongoing}},
+		"other faults":                {rows{requiring(point.Crashes, row(10, lost))}, rows{requiring(point.DiskErrors, row(10, lost))}, trends{report.New}},
+		"similar faults":              {rows{requiring(point.Pauses, row(10, lost))}, rows{requiring(point.Partitions, row(10, lost))}, trends{report.Ongoing}},
+		"undiagnosed, with the fault": {rows{requiring(point.Crashes, row(10, lost))}, rows{row(10, lost)}, trends{report.Ongoing}},
+		"undiagnosed, without it":     {rows{requiring(point.DiskErrors, row(10, lost))}, rows{row(10, lost)}, trends{report.New}},
+	} {
+		var got trends
+		for _, r := range night(t, night(t, nil, 1, 1000, c.earlier...), 1001, 1000, c.now...).Tests[0].Rows {
+			got = append(got, r.Trend)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+func TestGoneNeedsEnoughSeeds(t *testing.T) {
+	check := func(name string, o *report.Overview, want report.Trend) {
+		t.Helper()
+		if len(o.Absent) != 1 || o.Absent[0].Trend != want {
+			t.Errorf("%s: want one cause that is %s, got\n%s", name, want, o.Text())
+		}
+	}
+	first := night(t, nil, 1, 1000, row(10, "lost"))
+	check("350 seeds", night(t, first, 1001, 350), report.Gone)
+	second := night(t, first, 1001, 349)
+	check("349 seeds", second, report.Unseen)
+	check("the same seeds again", night(t, second, 1001, 349), report.Unseen)
+	check("one further seed", night(t, second, 2001, 1), report.Gone)
+
+	everywhere := row(5, "cannot start")
+	everywhere.Seeds = 1000
+	check("behind another failure", night(t, first, 1001, 1000, everywhere), report.Unseen)
+
+	avoiding := night(t, nil, 1001, 1000)
+	avoiding.Tests[0].Settings = " -dst.avoid=crash"
+	Compare(avoiding, first)
+	check("with other settings", avoiding, report.Unseen)
+
+	if o := night(t, second, 2001, 1000, row(10, "lost")); o.Tests[0].Rows[0].Trend != report.Ongoing {
+		t.Errorf("an unseen cause has recurred, got\n%s", o.Text())
+	}
+	if o := night(t, night(t, first, 1001, 1000), 2001, 1000, row(10, "lost")); !o.Tests[0].Rows[0].IsNew() {
+		t.Errorf("a gone cause has recurred, got\n%s", o.Text())
+	}
+}
+
+func TestCauseStaysNewUntilItsSweepIsComplete(t *testing.T) {
+	for status, want := range map[report.Status]report.Trend{report.StatusIncomplete: report.New, report.StatusFailed: report.Ongoing} {
+		first := night(t, new(report.Overview), 1, 500, row(10, "lost"))
+		first.Status = status
+		if got := night(t, first, 1, 1000, row(10, "lost")).Tests[0].Rows[0].Trend; got != want {
+			t.Errorf("after a report that is %s: got %s, want %s", status, got, want)
+		}
+	}
+}
+
+func TestSurgeOfOngoingCause(t *testing.T) {
+	for seeds, want := range map[uint64]int{20: 0, 500: 1} {
+		r := row(10, "lost")
+		r.Seeds = seeds
+		if o := night(t, night(t, nil, 1, 1000, row(10, "lost")), 1001, 1000, r); len(o.Notices) != want {
+			t.Errorf("with %d seeds: want %d notices, got %v", seeds, want, o.Notices)
+		}
+	}
+}

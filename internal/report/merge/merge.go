@@ -1,0 +1,279 @@
+// Package merge combines the results of shards, finds what they lack, and compares their causes with
+// those of an earlier report.
+package merge
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/report/triage"
+	"github.com/dstkit/dst/internal/rerun"
+)
+
+// Results holds the contents of some files that -dst.json has written.
+type Results struct {
+	paths    []string
+	attempts map[report.TestID][]*attempt
+	codes    map[string]report.Code // for each package, that of most attempts, or in a tie the later one
+	votes    map[vote]int
+	remarks  report.Overview   // about the files
+	texts    map[string]string // of the samples, which mostly repeat them
+}
+
+type vote struct {
+	pkg  string
+	code report.Code
+}
+
+// Read reads files of results, or logs that contain results.
+func Read(paths []string) (*Results, error) {
+	all := &Results{
+		paths: paths, attempts: map[report.TestID][]*attempt{},
+		codes: map[string]report.Code{}, votes: map[vote]int{}, texts: map[string]string{},
+	}
+	for _, path := range paths {
+		if err := all.readFile(path); err != nil {
+			return nil, err
+		}
+	}
+	for _, list := range all.attempts {
+		for _, a := range list {
+			a.close()
+		}
+	}
+	return all, nil
+}
+
+// begin adds the attempt whose first entry is e.
+func (all *Results) begin(e *report.Entry, path string) *attempt {
+	a := &attempt{path: path, isFormer: e.Plan == nil}
+	if e.Plan != nil {
+		a.Plan = *e.Plan
+		a.shard = e.Shard
+	}
+	if !a.Diagnosis {
+		own := vote{e.Package, a.Code.Identity()}
+		all.votes[own]++
+		if all.votes[own] >= all.votes[vote{e.Package, all.codes[e.Package]}] {
+			all.codes[e.Package] = own.code
+		}
+	}
+	id := report.TestID{Package: e.Package, Test: e.Test, Call: a.Call, Settings: a.Settings}
+	all.attempts[id] = append(all.attempts[id], a)
+	return a
+}
+
+// tests returns the tests that have results, sorted by name.
+func (all *Results) tests() []report.TestID {
+	return slices.SortedFunc(maps.Keys(all.attempts), func(a, b report.TestID) int { return cmp.Compare(a.Label(), b.Label()) })
+}
+
+// A sweep holds all attempts at one test.
+type sweep struct {
+	report.Outcome
+	attempts  []*attempt // that count, the largest first
+	strangers []*attempt // that ran other code
+	diagnoses []*attempt // of -dst.diagnose
+	verdicts  map[uint64]report.Verdict
+	samples   []*report.Sample // in the order of their seeds
+}
+
+// sweepOf merges the seeds of a test.
+func (all *Results) sweepOf(id report.TestID) *sweep {
+	s := &sweep{Outcome: report.Outcome{TestID: id, Code: all.codes[id.Package]}}
+	for _, a := range all.attempts[id] {
+		switch {
+		case a.Diagnosis:
+			s.diagnoses = append(s.diagnoses, a)
+		case a.Code.Identity() != s.Code:
+			s.strangers = append(s.strangers, a)
+		default:
+			s.attempts = append(s.attempts, a)
+		}
+	}
+	slices.SortStableFunc(s.attempts, func(a, b *attempt) int { return cmp.Compare(b.done.Len(), a.done.Len()) })
+	s.mergeSeeds()
+	s.mergeSummaries()
+	return s
+}
+
+// mergeSeeds counts each seed once. If two runs of it differ, as with a data race, the failure counts.
+func (s *sweep) mergeSeeds() {
+	s.verdicts = map[uint64]report.Verdict{}
+	owners := map[uint64]*attempt{}
+	var done dialect.Seeds
+	for _, a := range s.attempts {
+		s.Shards = max(s.Shards, a.Shards)
+		done = append(done, a.done...)
+		for _, v := range a.verdicts {
+			if old, seen := s.verdicts[v.seed]; !seen || isFailure(v.Verdict) && !isFailure(old) {
+				s.verdicts[v.seed] = v.Verdict
+				owners[v.seed] = a
+			}
+		}
+	}
+	for _, a := range s.attempts {
+		for _, x := range a.samples {
+			if owners[x.Seed] == a && x.Verdict != report.Expected { // what follows an expected failure is a notice
+				s.samples = append(s.samples, x)
+			}
+		}
+	}
+	slices.SortStableFunc(s.samples, func(a, b *report.Sample) int { return cmp.Compare(a.Seed, b.Seed) })
+	for _, v := range s.verdicts {
+		s.Count.Add(v)
+	}
+	s.Seeds = dialect.Seeds{}.With(done)
+	s.Count.Ran = s.Seeds.Len()
+	s.Count.Seeds = s.Count.Ran
+}
+
+// sortFailures groups the failures as a single sweep does, with the diagnoses of all attempts.
+func (s *sweep) sortFailures() {
+	sorter := triage.New(&s.Count)
+	for _, x := range s.samples {
+		sorter.AddSample(*x)
+	}
+	// A diagnosis may be that of other results.
+	isStale := func(r report.Run) bool { return r.Saved == "" && !isFailure(s.verdicts[r.Seed]) }
+	var findings []*report.Finding
+	var reports []*report.Report
+	for _, a := range slices.Concat(s.diagnoses, s.attempts) {
+		findings = append(findings, a.findings...)
+		reports = append(reports, a.reports...)
+		reports = append(reports, a.unreported()...)
+	}
+	findings = slices.DeleteFunc(findings, func(f *report.Finding) bool { return isStale(f.Run) })
+	reports = slices.DeleteFunc(reports, func(r *report.Report) bool { return isStale(report.Run{Seed: r.Seed, Saved: r.Saved}) })
+	sorter.Adopt(findings, reports)
+	adopted := slices.Clone(sorter.Reports)
+	sorter.Summarize()
+	if s.isFormer() { // only their reports tell the causes of one message apart
+		sorter.Reports = adopted
+	}
+	s.Rows = sorter.Rows(s.TestID)
+	s.FailedByProfile = sorter.FailedByProfile
+	for _, r := range s.Rows {
+		s.completeRow(r)
+	}
+}
+
+func (s *sweep) isFormer() bool { return len(s.attempts) > 0 && s.attempts[0].isFormer }
+
+// unreported returns a report for each saved failure that has failed without one, as in a killed shard.
+func (a *attempt) unreported() (list []*report.Report) {
+	for _, run := range a.saved {
+		isAbout := func(r *report.Report) bool { return r.Saved != "" && r.Seed == run.Seed }
+		if !slices.ContainsFunc(a.reports, isAbout) {
+			name := strconv.FormatUint(run.Seed, 10)
+			list = append(list, &report.Report{Seed: run.Seed, Saved: name, Failures: run.Failures, Rerun: a.Command + " " + report.KeptFlag})
+		}
+	}
+	return list
+}
+
+// completeRow gives a row a report, if its shards have written none.
+func (s *sweep) completeRow(r *report.Row) {
+	if s.isFormer() {
+		r.Uncounted = true
+		r.Needs = r.Requirement(s.Count.Passing)
+		r.Families = point.AllFamilies
+	}
+	if len(r.Reports) == 0 && !r.Known {
+		c := r.Checks[0]
+		failure := event.Failure{Kind: c.Kind, Place: c.Place, Name: c.Name, Message: r.Message}
+		rerun := fmt.Sprintf("%s -dst.seed=%d", cmp.Or(s.attempts[0].Command, "dst test"), r.Mildest)
+		r.Reports = []*report.Report{{Seed: r.Mildest, Ran: r.Ran, Failures: []event.Failure{failure}, Rerun: rerun, Untimed: true}}
+	}
+	for _, rep := range r.Reports {
+		rep.Package = s.Package
+		rep.Test = s.Test
+	}
+}
+
+// Failures returns the seeds of a test and their samples. The outcome has no rows, and is nil if the test
+// has no results.
+func (all *Results) Failures(id report.TestID) (*report.Outcome, []*report.Sample, error) {
+	s := all.sweepOf(id)
+	if s.isFormer() {
+		return nil, nil, errors.New("expected results that record the faults of their seeds, found those of an earlier release; rerun a seed to diagnose it")
+	}
+	if len(s.attempts) > 0 {
+		return &s.Outcome, s.samples, nil
+	}
+	for _, other := range all.tests() {
+		if other.Package == id.Package && other.Test == id.Test && other.Settings != id.Settings {
+			return nil, nil, fmt.Errorf("expected the results of %s, found those of %s; use the flags of the shards", id.Label(), other.Label())
+		}
+	}
+	return nil, nil, nil
+}
+
+// Overview returns the merged results, without a status.
+func (all *Results) Overview() *report.Overview {
+	o := all.remarks
+	for _, id := range all.tests() {
+		s := all.sweepOf(id)
+		s.sortFailures()
+		o.Tests = append(o.Tests, &s.Outcome)
+		s.addGaps(&o)
+		s.addErrors(&o)
+		s.suggestDiagnosis(&o, all.paths)
+	}
+	return &o
+}
+
+// addErrors adds the failures of the test that are not those of seeds.
+func (s *sweep) addErrors(o *report.Overview) {
+	var messages []string
+	for _, n := range s.Count.Notices {
+		if n.Action == notice.Fail {
+			messages = append(messages, n.Text())
+		}
+	}
+	if messages == nil && s.Count.OtherFailure {
+		messages = []string{report.FailedOutside}
+	}
+	for _, message := range messages {
+		o.Errors = append(o.Errors, report.Remark{TestID: s.TestID, Message: message})
+	}
+}
+
+// suggestDiagnosis adds the command that diagnoses the causes, if the shards have left that out.
+func (s *sweep) suggestDiagnosis(o *report.Overview, paths []string) {
+	lacksOne := func(r *report.Row) bool {
+		return !r.Known && r.Checks[0].Kind.Repeats() && r.Seeds > 0 && r.Reports[0].Diagnosis == nil
+	}
+	if s.isFormer() || slices.ContainsFunc(s.diagnoses, (*attempt).isComplete) || !slices.ContainsFunc(s.Rows, lacksOne) {
+		return
+	}
+	a := s.attempts[0]
+	command := fmt.Sprintf("%s %s%s", a.Command, rerun.Word("-dst.diagnose="+patternFor(paths)), a.appendFlag())
+	const message = "some causes have no diagnosis; this command minimizes and saves them"
+	o.Notices = append(o.Notices, report.Remark{TestID: s.TestID, Message: message, Commands: []string{command}})
+}
+
+// patternFor returns a value of -dst.diagnose that names some files.
+func patternFor(paths []string) string {
+	var list []string
+	for _, path := range paths {
+		list = append(list, absolute(path))
+	}
+	pattern := filepath.Join(filepath.Dir(list[0]), "*"+filepath.Ext(list[0]))
+	slices.Sort(list)
+	if matches, _ := filepath.Glob(pattern); len(list) > 1 && slices.Equal(matches, list) {
+		return pattern
+	}
+	return strings.Join(list, ":")
+}

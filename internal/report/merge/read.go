@@ -1,0 +1,213 @@
+package merge
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math"
+	"os"
+	"slices"
+	"strconv"
+
+	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/report"
+)
+
+// entryStart begins each entry that dst writes, and occurs nowhere inside one. In a log, other text may
+// precede it, and after a kill so may the beginning of another entry.
+const entryStart = `{"version":`
+
+// A source is the writer of an entry.
+type source struct {
+	pkg, test string
+	shard     uint64
+}
+
+// A reader reads one file of results, or a log that has some.
+type reader struct {
+	*Results
+	path    string
+	current map[source]*attempt
+	killed  map[string]report.Remark // by package, unless the package has run again
+	entries int
+	damaged []uint64 // lines
+
+	// These fields are about the latest entry. See addRoutine.
+	last *attempt
+	head []byte // what precedes its content
+}
+
+func (all *Results) readFile(path string) error {
+	f, err := os.Open(path) //nolint:gosec // the user's own file
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }() // it is only read
+	content, err := text.Decoded(f)
+	if err != nil {
+		return fmt.Errorf("cannot read %s: %w", path, err)
+	}
+	r := &reader{Results: all, path: path, current: map[source]*attempt{}, killed: map[string]report.Remark{}}
+	lines := bufio.NewScanner(content)
+	lines.Buffer(make([]byte, 64<<10), math.MaxInt)
+	for number := uint64(1); lines.Scan(); number++ {
+		if err := r.addLine(lines.Bytes(), number); err != nil {
+			return fmt.Errorf("%s:%d: %w", path, number, err)
+		}
+	}
+	if err := lines.Err(); err != nil {
+		return fmt.Errorf("cannot read %s: %w", path, err)
+	}
+	r.conclude()
+	return nil
+}
+
+// conclude adds the remarks about the file.
+func (r *reader) conclude() {
+	const listed = 5
+	if len(r.damaged) > 0 {
+		message := fmt.Sprintf("%s: left out the truncated or damaged line %s", r.path, report.ListSeeds(r.damaged, listed))
+		r.remarks.Notices = append(r.remarks.Notices, report.Remark{Message: message})
+	}
+	if r.entries == 0 {
+		message := r.path + ": expected the JSON lines of -dst.json, found none; run its shard again, or leave the file out"
+		r.remarks.Incomplete = append(r.remarks.Incomplete, report.Remark{Message: message})
+	}
+	for _, pkg := range slices.Sorted(maps.Keys(r.killed)) {
+		r.remarks.Incomplete = append(r.remarks.Incomplete, r.killed[pkg])
+	}
+}
+
+func (r *reader) addLine(line []byte, number uint64) error {
+	if r.addRoutine(line) {
+		return nil
+	}
+	line = bytes.TrimSpace(line)
+	var e report.Entry
+	start := bytes.Index(line, []byte(entryStart))
+	if bytes.Count(line, []byte(entryStart)) > 1 { // LastIndex is far slower
+		start = bytes.LastIndex(line, []byte(entryStart))
+	}
+	mayBeEntry := start >= 0 || bytes.HasPrefix(line, []byte("{")) // another tool may have formatted it
+	if !mayBeEntry {
+		return nil
+	}
+	err := json.Unmarshal(line[max(start, 0):], &e)
+	switch {
+	case err != nil && start >= 0, err == nil && e.Package != "" && !isWellFormed(&e):
+		r.damaged = append(r.damaged, number)
+		return nil
+	case err != nil || e.Package == "" || e.Version == 0: // other JSON in a log
+		return nil
+	}
+	if err := e.CheckVersion(); err != nil {
+		return err
+	}
+	r.entries++
+	r.add(&e)
+	return nil
+}
+
+// isWellFormed reports whether an entry has what its readers rely on.
+func isWellFormed(e *report.Entry) bool {
+	const mostShards = 1 << 20
+	if p := e.Plan; p != nil {
+		reversed := func(s dialect.Span) bool { return s.Lo > s.Hi }
+		return e.Shard <= p.Shards && p.Shards <= mostShards && !slices.ContainsFunc(slices.Concat(p.Seeds, p.All), reversed)
+	}
+	if e.Sweep != nil {
+		return !slices.Contains(e.Sweep.Notices, nil)
+	}
+	return e.Report == nil || len(e.Report.Failures) > 0
+}
+
+// addRoutine adds the start or the end of a seed, if the line continues the latest attempt and has nothing
+// new but the verdict. Nearly all lines do, and decoding them would take most of the time.
+func (r *reader) addRoutine(line []byte) bool {
+	start := bytes.Index(line, r.head)
+	if r.last == nil || start < 0 {
+		return false
+	}
+	rest := line[start+len(r.head):]
+	if !bytes.HasSuffix(rest, []byte("}")) || bytes.Contains(rest, []byte(entryStart)) {
+		return false
+	}
+	if bytes.HasPrefix(rest, []byte(`"started":`)) {
+		return true
+	}
+	rest, ended := bytes.CutPrefix(rest, []byte(`"ended":{"seed":`))
+	digits, rest, _ := bytes.Cut(rest, []byte(`,"verdict":"`))
+	if !ended || !bytes.HasSuffix(rest, []byte("}}")) {
+		return false
+	}
+	seed, err := strconv.ParseUint(string(digits), 10, 64)
+	verdict, _, _ := bytes.Cut(rest, []byte(`"`))
+	switch {
+	case err != nil:
+		return false
+	case report.Verdict(verdict) == report.Passed:
+		r.last.end(seed, report.Passed)
+	case r.last.hasSamplesOf(seed):
+		r.last.end(seed, report.Verdict(verdict))
+	default:
+		return false
+	}
+	return true
+}
+
+// add adds an entry to the attempt that has written it.
+func (r *reader) add(e *report.Entry) {
+	if e.Outside != nil {
+		r.addOutside(e)
+		return
+	}
+	from := source{e.Package, e.Test, e.Shard}
+	a := r.current[from]
+	if a == nil || e.Plan != nil || a.isFormer && a.summary != nil {
+		a = r.begin(e, r.path)
+		r.current[from] = a
+		delete(r.killed, e.Package)
+	}
+	if a != r.last {
+		head, _ := json.Marshal(report.Entry{Version: e.Version, Package: e.Package, Test: e.Test, Shard: e.Shard}) // plain data
+		r.head = append(bytes.TrimSuffix(head, []byte("}")), ',')
+		r.last = a
+	}
+	if x := e.Sample; x != nil {
+		c := &x.Cause
+		r.share(&c.Place.Function, &c.Place.File, &c.Name, &c.Wording, &x.Error, &x.Ignore, &x.Kinds, &x.Profile)
+	}
+	a.add(e)
+}
+
+// share replaces some texts by earlier copies.
+func (all *Results) share(texts ...*string) {
+	for _, s := range texts {
+		if old, ok := all.texts[*s]; ok {
+			*s = old
+		} else {
+			all.texts[*s] = *s
+		}
+	}
+}
+
+func (r *reader) addOutside(e *report.Entry) {
+	remark := report.Remark{TestID: report.TestID{Package: e.Package, Test: e.Test}, Message: e.Outside.Message}
+	if e.Outside.Killed {
+		remark.Message = fmt.Sprintf("%s: %s; run that shard again", r.path, remark.Message)
+		r.killed[e.Package] = remark
+		return
+	}
+	r.remarks.Errors = appendNew(r.remarks.Errors, remark)
+}
+
+// appendNew adds a remark to a list, unless another shard has had it.
+func appendNew(list []report.Remark, r report.Remark) []report.Remark {
+	if slices.ContainsFunc(list, func(old report.Remark) bool { return old.String() == r.String() }) {
+		return list
+	}
+	return append(list, r)
+}

@@ -1,0 +1,99 @@
+package triage
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/internal/report"
+)
+
+// Rows returns the causes, the most frequent first. Those of saved failures may have no seeds.
+func (s *Sorter) Rows(id report.TestID) []*report.Row {
+	var list []*report.Row
+	for _, r := range s.rows() {
+		out := &report.Row{TestID: id, Ran: s.count.Ran, Reports: r.reports, Families: point.AllFamilies}
+		switch {
+		case r.hasSeeds():
+			out.Group = s.summary(r)
+		case len(r.reports) > 0:
+			out.Group = savedSummary(r.reports[0])
+		default:
+			continue
+		}
+		if len(r.seeds) > 0 {
+			out.First = r.seeds[0]
+			out.Families = r.faults
+		}
+		out.Needs = out.Requirement(s.count.Passing)
+		for _, g := range r.groups {
+			out.Checks = append(out.Checks, g.causes...)
+		}
+		for _, rep := range r.reports {
+			if c := rep.Failures[0].Cause(); !slices.Contains(out.Checks, c) {
+				out.Checks = append(out.Checks, c)
+			}
+		}
+		list = append(list, out)
+	}
+	slices.SortStableFunc(list, func(a, b *report.Row) int { return cmp.Compare(b.Seeds, a.Seeds) })
+	return list
+}
+
+// savedSummary returns the group of a saved failure whose cause no seed has had.
+func savedSummary(rep *report.Report) report.Group {
+	g := report.Group{Message: text.FirstLine(rep.Described()[0].Message), Mildest: rep.Seed, Uncounted: true}
+	if rep.Diagnosis != nil {
+		g.Cause = rep.Diagnosis.Cause
+	}
+	return g
+}
+
+// Adopt adds the findings and reports of other processes, after all samples. Each of many shards may have
+// diagnosed a cause, so it keeps only the first few with the same result.
+func (s *Sorter) Adopt(findings []*report.Finding, reports []*report.Report) {
+	type subject struct {
+		report.Run
+		failure event.Cause
+	}
+	type result struct {
+		name               event.Cause
+		faults, line, last string // of its cause
+		topic              report.Topic
+		saved              string
+	}
+	counts := map[result]int{}
+	kept := map[subject]bool{}
+	for _, f := range findings {
+		about := subject{f.Run, f.Failure}
+		if _, seen := kept[about]; seen || f.Cause == nil {
+			continue
+		}
+		r := result{name: s.nameOf(f.Failure), faults: f.Cause.String(), line: f.Cause.Line, last: f.Cause.Error, saved: f.Saved}
+		counts[r]++
+		kept[about] = counts[r] <= maxAttempts
+		if kept[about] {
+			s.findings = append(s.findings, f)
+		}
+	}
+	reports = slices.Clone(reports)
+	slices.SortStableFunc(reports, func(a, b *report.Report) int { return compareBool(a.Diagnosis == nil, b.Diagnosis == nil) })
+	for _, rep := range reports {
+		about := subject{report.Run{Seed: rep.Seed, Saved: rep.Saved}, rep.Failures[0].Cause()}
+		keep, hasCause := kept[about]
+		if !hasCause {
+			r := result{name: s.nameOf(about.failure), saved: rep.Saved}
+			if rep.Diagnosis != nil {
+				r.topic = rep.Diagnosis.Topic()
+			}
+			counts[r]++
+			keep = counts[r] == 1
+		}
+		if keep {
+			s.Reports = append(s.Reports, rep)
+		}
+		kept[about] = false // another shard may have had the same run
+	}
+}
