@@ -65,7 +65,7 @@ func (c *reportCommand) saveCases(o *report.Overview, dir string) error {
 	var errs []error
 	for _, row := range o.Causes() {
 		for _, rep := range row.Reports {
-			if rep.Case == nil || rep.Saved != "" {
+			if rep.Case == nil {
 				continue
 			}
 			path, err := casePath(rep, dir)
@@ -88,13 +88,16 @@ func (c *reportCommand) saveCases(o *report.Overview, dir string) error {
 
 // casePath returns the file that has a report's saved failure, or else an unused name for it.
 func casePath(rep *report.Report, dir string) (string, error) {
-	tests, _ := filepath.Split(filepath.FromSlash(rep.Case.Path))
-	if filepath.Dir(filepath.Clean(tests)) != filepath.FromSlash(rerun.SavedDir) {
+	tests, name := filepath.Split(filepath.FromSlash(rep.Case.Path))
+	if filepath.Dir(filepath.Clean(tests)) != filepath.FromSlash(rerun.SavedDir) || !filepath.IsLocal(name) {
 		return "", fmt.Errorf("expected a saved failure in a directory of %s, found %q", rerun.SavedDir, rep.Case.Path)
 	}
 	pkg, err := packageDir(rep.Package, dir)
 	if err != nil {
 		return "", err
+	}
+	if rep.Saved != "" { // the checkout may have it with another rate
+		return filepath.Join(pkg, tests, name), nil
 	}
 	base := filepath.Join(pkg, tests, strconv.FormatUint(rep.Seed, 10))
 	path := base

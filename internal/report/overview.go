@@ -111,8 +111,14 @@ func (r *Row) Rate() string {
 	if r.Seeds == 0 {
 		return "saved failure"
 	}
-	return fmt.Sprintf("%d of %d (%s)", r.Seeds, r.Ran, percent(float64(r.Seeds)/float64(r.Ran)))
+	rate := fmt.Sprintf("%d of %d (%s)", r.Seeds, r.Ran, percent(float64(r.Seeds)/float64(r.Ran)))
+	if r.isAbsent() {
+		return "was " + rate
+	}
+	return rate
 }
+
+func (r *Row) isAbsent() bool { return r.Trend == Unseen || r.Trend == Gone }
 
 func percent(fraction float64) string {
 	rounded, _ := strconv.ParseFloat(fmt.Sprintf("%.3g", 100*fraction), 64) // to avoid an exponent
@@ -122,7 +128,7 @@ func percent(fraction float64) string {
 // State says whether the cause is set aside, and how it relates to an earlier report.
 func (r *Row) State() string {
 	switch {
-	case r.Known:
+	case r.Known && !r.isAbsent():
 		return "known"
 	case r.Trend == Gone:
 		return "gone: " + text.Count(r.Passed, "seed") + " passed"
@@ -173,7 +179,7 @@ func (o *Overview) AllRows() (list []*Row) {
 
 // Causes returns the rows that have occurred and are not set aside.
 func (o *Overview) Causes() []*Row {
-	return slices.DeleteFunc(o.AllRows(), func(r *Row) bool { return r.Known || r.Trend == Unseen || r.Trend == Gone })
+	return slices.DeleteFunc(o.AllRows(), func(r *Row) bool { return r.Known || r.isAbsent() })
 }
 
 // Headline returns a text such as "failed: 3 causes (1 new) in 400 seeds of 2 tests".
@@ -245,7 +251,7 @@ func (o *Overview) Text() string {
 		}
 	}
 	for _, r := range o.Absent {
-		fmt.Fprintln(&b, block{r.State(), r.Label() + ": " + text.OneLine(r.Message), "was " + r.Rate()})
+		fmt.Fprintln(&b, block{r.State(), r.Label() + ": " + text.OneLine(r.Message), r.Rate()})
 	}
 	for _, s := range slices.Backward(o.Sections()) {
 		for _, r := range s.Remarks {

@@ -53,7 +53,7 @@ func (s *sweep) mergeSummaries() {
 	}
 	n.Notices = mergeNotices(notices)
 	if starved := n.Effects.Starved(); starved != "" {
-		n.Notices.Add(notice.Starved.With(starved))
+		n.Notices.Add(notice.Starved.With(starved)).Action = notice.Show
 	}
 }
 

@@ -39,7 +39,7 @@ func writeDiscovery(b *strings.Builder, o *report.Overview) {
 	}
 	slices.Sort(found)
 	at := func(fraction float64) string { return text.Span(time.Duration(fraction * float64(total))) }
-	fmt.Fprintf(b, "<h2>Causes by CPU time</h2>\n<p>The last new cause came after %s of the seeds' %s. ", at(found[len(found)-1]), at(1))
+	fmt.Fprintf(b, "<h2>Causes by CPU time</h2>\n<p>The last cause appeared after %s of the seeds' %s. ", at(found[len(found)-1]), at(1))
 	// The causes that were seen once estimate how many the next seeds have (Good and Turing).
 	if single > 0 {
 		fmt.Fprintf(b, "%s had only one seed, so more machines will probably find more.</p>\n", text.Count(single, "cause"))

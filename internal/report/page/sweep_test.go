@@ -40,7 +40,7 @@ func TestSweepInBrowser(t *testing.T) {
 		{`text('.causes a')`, s},
 		{`decodeURIComponent(all('.causes a')[0].getAttribute('href'))`, "./" + s + ".html"},
 		{`text('.causes td:last-child')`, "30 of 100 (30%)|1 of 100 (1%)"},
-		{`text('h2 + p').split('.')[0]`, "The last new cause came after 50s of the seeds' 1m40s"},
+		{`text('h2 + p').split('.')[0]`, "The last cause appeared after 50s of the seeds' 1m40s"},
 		{`all('.curve')[0].getAttribute('d')`, "M40.0 170.0H53.6V91.0H380.0V12.0H720.0"},
 		{`document.documentElement.scrollWidth <= innerWidth`, "true"},
 	})

@@ -220,10 +220,12 @@ func (s *Sorter) findingOf(r *report.Report) *report.Finding {
 func (s *Sorter) rank(r *report.Report) []int {
 	f := s.findingOf(r)
 	switch {
-	case r.Saved != "":
+	case r.Saved != "" && r.Diagnosis != nil:
 		return []int{0}
-	case f == nil || r.Diagnosis == nil:
+	case r.Saved != "": // as from a shard that has left diagnoses out
 		return []int{3}
+	case f == nil || r.Diagnosis == nil:
+		return []int{4}
 	case f.Cause == nil:
 		return []int{2, f.Size}
 	}

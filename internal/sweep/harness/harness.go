@@ -217,11 +217,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		return
 	}
 	h.beginPoints()
-	// A subtest that -run or -skip excludes does not advance the sweep, so these loops do.
-	for i := s.Replayed; i < len(h.saved) && s.Done == 0 && h.replays(); i++ {
-		h.replay(h.saved[i])
-		s.Replayed = i + 1
-	}
+	h.replaySaved()
 	// Package testing blames a race on the subtest in which it is found.
 	h.quiet = !testing.Verbose() && h.set.Verbose < 1 && !testbin.FiltersSubtests(h.test.Name) &&
 		testbin.Flag("failfast") != "true" && testbin.BuildSetting("-race") != "true"
@@ -241,6 +237,17 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		h.noticeUnexpected()
 	}
 	h.finish(stopped)
+}
+
+// replaySaved runs the saved failures. A subtest that -run or -skip excludes does not advance the sweep,
+// so this loop and that of runSeeds do.
+func (h *harness) replaySaved() {
+	h.t.Helper()
+	s := h.sweep
+	for i := s.Replayed; i < len(h.saved) && s.Done == 0 && h.replays(); i++ {
+		h.replay(h.saved[i])
+		s.Replayed = i + 1
+	}
 }
 
 // runSweep alternates between seeds and diagnoses. It returns why the sweep is incomplete, or "".

@@ -89,13 +89,18 @@ func (h *harness) diagnoseResults() {
 	defer h.pool.Close()
 	s := h.sweep
 	h.t.Cleanup(func() { s.Enter(sweep.Over) })
+	h.resume()
+	h.replaySaved()
 	if s.Done == 0 { // or a diagnosis has ended an earlier process
 		s.AddSamples(samples)
 		s.Done = outcome.Seeds.Len()
+		own := s.Count.Notices
 		s.Count = outcome.Count
-		s.Count.Notices = nil
+		s.Count.Notices = own
 	}
-	h.resume()
+	if h.failed() {
+		h.t.Fail()
+	}
 	h.account.seeds = outcome.SeedCPU()
 	h.expense.waits = []time.Duration{outcome.Count.Wait}
 	h.diagnoseSamples()
