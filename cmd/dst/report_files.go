@@ -62,7 +62,6 @@ func (c *reportCommand) writePages(o *report.Overview) error {
 
 // saveCases applies -save. Without that flag, it points out the saved failures that the checkout lacks.
 func (c *reportCommand) saveCases(o *report.Overview, dir string) error {
-	var errs []error
 	for _, row := range o.Causes() {
 		for _, rep := range row.Reports {
 			if rep.Case == nil {
@@ -76,14 +75,16 @@ func (c *reportCommand) saveCases(o *report.Overview, dir string) error {
 				rep.RerunMinimized = ""
 				rep.Notes = append(rep.Notes, "dst report -save adds the minimized run to a checkout")
 			case err != nil:
-				errs = append(errs, err)
+				return err
 			default:
-				errs = append(errs, writeReport(path, func(w io.Writer) error { _, err := io.WriteString(w, rep.Case.Text); return err }))
+				if err := writeReport(path, func(w io.Writer) error { _, err := io.WriteString(w, rep.Case.Text); return err }); err != nil {
+					return err
+				}
 				rep.Notes = append(rep.Notes, "saved as "+path)
 			}
 		}
 	}
-	return errors.Join(errs...)
+	return nil
 }
 
 // casePath returns the file that has a report's saved failure, or else an unused name for it.

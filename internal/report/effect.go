@@ -9,6 +9,22 @@ import (
 	"github.com/dstkit/dst/internal/probing"
 )
 
+// EnoughForProbes is how many seeds must have run before a probe that was never true fails the test.
+const EnoughForProbes = 100
+
+// Probes is the result of checking that the probes of a test have been true.
+type Probes struct {
+	Seeds       uint64   `json:"seeds"`
+	Missed      []string `json:"missed,omitempty"`      // the kind and the quoted name of each
+	OnlyFailure bool     `json:"onlyFailure,omitempty"` // the test would otherwise have passed
+}
+
+// MissedProbes returns the failure for some probes, each of which follows a newline.
+func MissedProbes(seeds uint64, lines string) string {
+	const advice = "Add faults, load or time to the test, or use dst.AllowMissed() if other tests cover them"
+	return fmt.Sprintf("probes that were never true in %d seeds:%s\n%s", seeds, lines, advice)
+}
+
 // Effects says how often the parts of a search have taken effect in a sweep.
 type Effects struct {
 	Kinds      []Effect `json:"kinds,omitempty"`      // a fault began; a disk error must also fail a call

@@ -131,9 +131,9 @@ func (r *Row) State() string {
 	case r.Known && !r.isAbsent():
 		return "known"
 	case r.Trend == Gone:
-		return "gone: " + text.Count(r.Passed, "seed") + " passed"
+		return "gone: " + text.Count(r.Passed, "seed") + " without it"
 	case r.Trend == Unseen:
-		return "unseen: " + text.Count(r.Passed, "seed") + " passed, too few to be sure"
+		return "unseen: " + text.Count(r.Passed, "seed") + " without it, too few to be sure"
 	case r.Earlier > 0:
 		return "ongoing, was " + percent(r.Earlier)
 	}
@@ -251,7 +251,7 @@ func (o *Overview) Text() string {
 		}
 	}
 	for _, r := range o.Absent {
-		fmt.Fprintln(&b, block{r.State(), r.Label() + ": " + text.OneLine(r.Message), r.Rate()})
+		fmt.Fprintln(&b, block{r.State(), r.Label() + ": " + text.OneLine(r.Message), r.Rate() + "; " + r.Needs})
 	}
 	for _, s := range slices.Backward(o.Sections()) {
 		for _, r := range s.Remarks {

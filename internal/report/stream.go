@@ -22,7 +22,7 @@ import (
 // and new kinds of entries do not change it.
 const StreamVersion = 1
 
-// An Entry is one line of the results stream. Exactly one of its pointers is set.
+// An Entry is one line of the results stream. Exactly one of the fields after Shard is set.
 type Entry struct {
 	Version int    `json:"version"`
 	Package string `json:"package"`
@@ -33,6 +33,7 @@ type Entry struct {
 	Sample  *Sample  `json:"sample,omitempty"` // precedes the end of its seed
 	Finding *Finding `json:"finding,omitempty"`
 	Outside *Outside `json:"outside,omitempty"`
+	Exited  bool     `json:"exited,omitempty"`  // the shard has run all tests of its package
 	Started *uint64  `json:"started,omitempty"` // a seed
 	Ended   *Seed    `json:"ended,omitempty"`
 	Report  *Report  `json:"report,omitempty"`
@@ -49,10 +50,11 @@ type Plan struct {
 	Shards uint64        `json:"shards,omitempty"` // likewise
 
 	// Each of the flags in these fields follows a space.
-	Command   string `json:"command"`             // runs the test again; it includes Settings
-	Settings  string `json:"settings,omitempty"`  // change the run of a seed
-	Selection string `json:"selection,omitempty"` // have chosen the seeds of all shards
-	Options   string `json:"options,omitempty"`   // have chosen what else the results hold
+	Command   string `json:"command"`                  // runs the test again; it includes Settings
+	Package   string `json:"packageCommand,omitempty"` // likewise, for all selected tests
+	Settings  string `json:"settings,omitempty"`       // change the run of a seed
+	Selection string `json:"selection,omitempty"`      // have chosen the seeds of all shards
+	Options   string `json:"options,omitempty"`        // have chosen what else the results hold
 
 	Open      bool `json:"open,omitempty"`      // the sweep can be complete without all its seeds
 	Brief     bool `json:"brief,omitempty"`     // passing seeds have no entries
@@ -184,6 +186,7 @@ type Sweep struct {
 	Wait         time.Duration `json:"wait,omitempty"`         // the longest of a check, in most passing seeds
 
 	Passing Group          `json:"passing,omitzero"` // the seeds that have passed, and their faults
+	Probes  *Probes        `json:"probes,omitempty"`
 	Effects Effects        `json:"effects,omitzero"`
 	Notices notice.Tallies `json:"notices,omitempty"` // including hidden ones
 

@@ -3,16 +3,44 @@ package sweep
 import (
 	"maps"
 	"os"
+	"path"
+	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/setting"
 	"github.com/dstkit/dst/internal/sweep/testbin"
+	"github.com/dstkit/dst/sched"
 )
 
-// The supervisor adds the failures outside of sweeps to the results stream. A report of the results
-// would otherwise pass although the tests have failed.
+// The results stream also has the failures outside of sweeps. A report of the results would otherwise
+// pass although the tests have failed.
+
+// emitFailure is called by t.Fail. It adds a failure that is due neither to a seed nor to a subtest.
+func emitFailure(test string) {
+	if sched.Current() != nil || isRun(test) {
+		return
+	}
+	stack := make([]uintptr, 100)
+	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack)]) // from the caller of t.Fail
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		isInherited := f.Function == "testing.(*common).Fail" || f.Function == "testing.(*T).dstEndedBefore"
+		isInRun := strings.HasPrefix(f.Function, "github.com/dstkit/dst/internal/sweep/harness.")
+		if isInherited || isInRun {
+			return
+		}
+	}
+	emitOutside(test, report.Outside{Message: report.FailedOutside})
+}
+
+// isRun reports whether a subtest is that of a seed or a saved failure.
+func isRun(test string) bool {
+	return strings.HasPrefix(path.Base(test), "seed=") || strings.HasPrefix(path.Base(test), "kept=")
+}
 
 // failedTests returns the tests that have failed, in the order of their names.
 func (r *record) failedTests() []string {
@@ -20,7 +48,8 @@ func (r *record) failedTests() []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.ended)), passed)
 }
 
-// emitFailedTests adds the tests that have failed although none of their sweeps has.
+// emitFailedTests adds the tests that have failed although none of their sweeps has, as for an
+// invalid setting.
 func (r *record) emitFailedTests() {
 	for _, test := range r.failedTests() {
 		explains := func(s *Sweep) bool {
@@ -33,18 +62,42 @@ func (r *record) emitFailedTests() {
 	}
 }
 
-// emitExit adds the end of the test process, unless that is due to the results of its tests.
+// emitExit adds the end of the test process, unless that is due to the results of its tests. A shard
+// adds a normal end instead of a kill, since it cannot see every kill.
 func (r *record) emitExit(state *os.ProcessState) {
-	if state == nil || state.Success() || state.ExitCode() == 1 && len(r.failedTests()) > 0 {
+	if state == nil {
 		return
 	}
-	message := "the test process ended outside a sweep: " + state.String()
-	emitOutside("", report.Outside{Message: message, Killed: killedBy(state) != 0})
+	killed := killedBy(state) != 0
+	normal := state.Success() || state.ExitCode() == 1 && len(r.failedTests()) > 0
+	i := slices.IndexFunc(r.sweeps, func(s *Sweep) bool { return s.Shard > 0 })
+	if i >= 0 && killed {
+		return
+	}
+	if !normal {
+		emitOutside("", report.Outside{Message: "the test process ended outside a sweep: " + state.String(), Killed: killed})
+	}
+	if i >= 0 {
+		emit(report.Entry{Shard: r.sweeps[i].Shard, Exited: true})
+	}
 }
 
-func emitOutside(test string, o report.Outside) {
-	if stream := setting.Last("json"); stream != "" && setting.Last("diagnose") == "" {
-		e := report.Entry{Package: testbin.Package(), Test: test, Outside: &o}
-		_ = report.Append(stream, e) // the exit status shows the failure in any case
+func emitOutside(test string, o report.Outside) { emit(report.Entry{Test: test, Outside: &o}) }
+
+// emit adds an entry that belongs to no sweep.
+func emit(e report.Entry) {
+	stream := setting.Last("json")
+	if stream == "" || setting.Last("diagnose") != "" {
+		return
 	}
+	e.Package = testbin.Package()
+	_ = report.Append(StreamPath(stream), e) // the exit status shows a failure in any case
+}
+
+// StreamPath returns the path for a value of -dst.json. Tests may change the directory.
+func StreamPath(value string) string {
+	if value == "" || value == report.LogPath || filepath.IsAbs(value) {
+		return value
+	}
+	return filepath.Join(testbin.Dir, value)
 }

@@ -79,6 +79,9 @@ type resumer interface {
 	DSTResume(recall func(test string) (ended, failed bool), record func(test string, failed bool))
 }
 
+// A watcher is the same, in a later release.
+type watcher interface{ DSTWatchFailures(func(test string)) }
+
 // attach prepares the supervised process.
 func attach(path string) error {
 	if err := current.open(path); err != nil {
@@ -86,6 +89,9 @@ func attach(path string) error {
 	}
 	if m, ok := any(new(testing.M)).(resumer); ok {
 		m.DSTResume(current.recall, current.testEnded)
+	}
+	if m, ok := any(new(testing.M)).(watcher); ok && setting.Last("json") != "" {
+		m.DSTWatchFailures(emitFailure)
 	}
 	f, err := os.Create(crashPath(path))
 	if err != nil {

@@ -215,6 +215,8 @@ var (
 		"%d of %s ran with the race detector; it misses most races between goroutines that do I/O and never overlap, so also run go test -race")
 	OtherCode = define("other-code", Doubt,
 		"-dst.diagnose: the shards ran %v, and this is %v; their seeds may not fail here")
+	NotRepeated = define("not-repeated", Doubt,
+		"-dst.diagnose: seed %d did not have its shard's failure here, so it has no diagnosis")
 	NoResults = define("no-results", Doubt,
 		"-dst.diagnose: %s has no results of this test, so it is skipped")
 	Shard = define("shard", Routine,

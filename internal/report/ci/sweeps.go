@@ -28,7 +28,7 @@ func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 			r.omit(ToolError, Test{}, "cannot read the results: "+err.Error())
 			break
 		}
-		if e.Outside != nil { // status has it
+		if e.Outside != nil || e.Exited { // status has it
 			continue
 		}
 		i := slices.IndexFunc(r.Tests, func(t Test) bool { return t.Package == e.Package && t.Name == e.Test })

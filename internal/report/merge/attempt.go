@@ -14,6 +14,7 @@ type attempt struct {
 	path     string
 	shard    uint64 // from 1, or 0 if the sweep is not divided
 	isFormer bool   // it is from a release that wrote no plans and no samples
+	exited   bool   // its process has run all tests
 
 	done     dialect.Seeds // in the order of their entries, until close
 	verdicts []verdict     // of the seeds that have not passed

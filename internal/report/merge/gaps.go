@@ -3,6 +3,7 @@ package merge
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,13 +22,18 @@ type request struct {
 	shards    uint64 // 0 if it is not divided
 }
 
+// A job is one shard of a request.
+type job struct {
+	request
+	shard uint64
+}
+
 // gaps collects what the sweep of a test lacks.
 type gaps struct {
-	reasons   []string
-	shards    map[string][]string // for each reason
-	seeds     dialect.Seeds
-	commands  []string // for the shards that must run again as a whole
-	allCutOff bool     // no shard of some request is complete
+	reasons  []string
+	shards   map[string][]string // for each reason
+	seeds    dialect.Seeds
+	commands []string // for the shards that must run again as a whole
 }
 
 func (g *gaps) add(reason string, shard uint64) {
@@ -52,23 +58,19 @@ func (s *sweep) addGaps(o *report.Overview) {
 		if found == expected {
 			found, expected = a.Code.Build, s.Code.Build
 		}
-		message := fmt.Sprintf("%s: expected results of %s, like the others, found those of %s; remove them", a.path, expected, found)
+		const advice = "remove them; shards need one binary, or else one commit without changes and one version of Go"
+		message := fmt.Sprintf("%s: expected results of %s, like the others, found those of %s; %s", a.path, expected, found, advice)
 		o.Incomplete = appendNew(o.Incomplete, report.Remark{TestID: report.TestID{Package: s.Package}, Message: message})
 	}
 	if s.isFormer() {
 		s.addFormerGaps(o)
 		return
 	}
-	g := s.findGaps(all)
-	if g.allCutOff {
-		o.Notices = append(o.Notices, remark("no shard got to the end of this test, so any later tests of its package may not have run"))
+	if a := all[0]; len(all) == 1 && a.shard == 0 && !a.isComplete() {
+		o.Notices = append(o.Notices, remark("any later tests of its package may not have run"))
 	}
+	g := s.findGaps(all)
 	if len(g.reasons) == 0 {
-		for _, a := range s.attempts {
-			if a.summary == nil && a.done.Len() == a.Seeds.Len() && !slices.ContainsFunc(s.attempts, a.isRepeatedBy) {
-				o.Notices = append(o.Notices, remark(a.path+" ends after the last seed, so its notices, probes and diagnoses are unknown"))
-			}
-		}
 		return
 	}
 	r := remark(g.message())
@@ -83,20 +85,37 @@ func (s *sweep) addGaps(o *report.Overview) {
 
 func (a *attempt) request() request { return request{a.Selection, a.Shards} }
 
-// isRepeatedBy reports whether another attempt has completed the same shard.
-func (a *attempt) isRepeatedBy(other *attempt) bool {
-	return other.isComplete() && other.request() == a.request() && other.shard == a.shard
+func (a *attempt) job() job { return job{a.request(), a.shard} }
+
+// commandFor returns a command that runs a shard of the attempt's request, and appends to its file.
+func (a *attempt) commandFor(command string, shard uint64) string {
+	return fmt.Sprintf("%s%s -dst.part=%d/%d%s%s", command, a.Selection, max(shard, 1), max(a.Shards, 1), a.Options, a.appendFlag())
+}
+
+// addPackageGaps adds what no test can show, given the attempts of each package's shards.
+func (all *Results) addPackageGaps(o *report.Overview, shards map[string][]*attempt) {
+	for _, pkg := range slices.Sorted(maps.Keys(shards)) {
+		if a := shards[pkg][0]; !slices.ContainsFunc(shards[pkg], func(a *attempt) bool { return a.exited }) {
+			const message = "no shard has run to its end, so there may be further tests; to find them, run"
+			commands := []string{a.commandFor(a.Package, a.shard)}
+			o.Incomplete = append(o.Incomplete, report.Remark{TestID: report.TestID{Package: pkg}, Message: message, Commands: commands})
+		}
+	}
+	for _, path := range all.empty {
+		r := report.Remark{Message: path + ": expected the JSON lines of -dst.json, found none"}
+		if len(shards) > 0 { // they know what is missing
+			o.Notices = append(o.Notices, r)
+		} else {
+			o.Incomplete = append(o.Incomplete, r)
+		}
+	}
 }
 
 // findGaps checks each shard of each request among some attempts.
 func (s *sweep) findGaps(all []*attempt) *gaps {
-	type job struct {
-		request
-		shard uint64
-	}
 	best := map[job]*attempt{}
 	for _, a := range slices.Backward(s.attempts) {
-		j := job{a.request(), a.shard}
+		j := a.job()
 		if best[j] == nil || !best[j].isComplete() {
 			best[j] = a
 		}
@@ -111,8 +130,6 @@ func (s *sweep) findGaps(all []*attempt) *gaps {
 			continue
 		}
 		checked[model.request()] = true
-		completes := func(a *attempt) bool { return a.request() == model.request() && a.isComplete() }
-		g.allCutOff = g.allCutOff || !slices.ContainsFunc(all, completes)
 		for shard := min(model.Shards, 1); shard <= model.Shards; shard++ {
 			g.check(model, shard, best[job{model.request(), shard}], s.Seeds)
 		}
@@ -122,8 +139,7 @@ func (s *sweep) findGaps(all []*attempt) *gaps {
 
 // check adds what one shard of a model's request lacks, given its best attempt or nil.
 func (g *gaps) check(model *attempt, shard uint64, own *attempt, done dialect.Seeds) {
-	part := dialect.Shard{N: max(shard, 1), Of: max(model.Shards, 1)}
-	reason := "missing"
+	reason := "no results"
 	seeds := model.Seeds
 	switch {
 	case own != nil && own.isComplete():
@@ -131,12 +147,12 @@ func (g *gaps) check(model *attempt, shard uint64, own *attempt, done dialect.Se
 	case own != nil:
 		reason = own.ending()
 		seeds = own.Seeds
-	case part.Divided():
-		seeds = part.Pick(model.All)
+	case shard > 0:
+		seeds = dialect.Shard{N: shard, Of: model.Shards}.Pick(model.All)
 	}
-	if model.Open {
-		const format = "%s%s -dst.part=%d/%d%s%s"
-		g.commands = append(g.commands, fmt.Sprintf(format, model.Command, model.Selection, part.N, part.Of, model.Options, model.appendFlag()))
+	lacksOnlyItsEnd := own != nil && own.done.Len() == seeds.Len()
+	if model.Open || lacksOnlyItsEnd {
+		g.commands = append(g.commands, model.commandFor(model.Command, shard))
 		g.add(reason, shard)
 	} else if missing := seeds.Without(done); len(missing) > 0 {
 		g.seeds = g.seeds.With(missing)
@@ -144,7 +160,7 @@ func (g *gaps) check(model *attempt, shard uint64, own *attempt, done dialect.Se
 	}
 }
 
-// message returns a text such as "shard 3: missing; shards 5 and 6: stopped by -failfast; 250 seeds did not run".
+// message returns a text such as "shard 3: no results; shards 5 and 6: stopped by -failfast".
 func (g *gaps) message() string {
 	const listed = 20
 	var clauses []string
@@ -160,7 +176,7 @@ func (g *gaps) message() string {
 		clauses = append(clauses, reason)
 	}
 	if len(g.seeds) > 0 {
-		clauses = append(clauses, text.Count(g.seeds.Len(), "seed")+" without a result")
+		clauses = append(clauses, text.Count(g.seeds.Len(), "seed")+" left")
 	}
 	return strings.Join(clauses, "; ") + "; to complete the sweep, run"
 }

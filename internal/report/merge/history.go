@@ -2,6 +2,7 @@ package merge
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -25,12 +26,11 @@ func Compare(now, earlier *report.Overview) {
 		for _, m := range matches {
 			recurred[m.old] = true
 		}
-		setTrends(t.Rows, matches)
-	}
-	for _, r := range now.Causes() {
-		if hasSurged(r) {
-			message := "an ongoing cause has become far more frequent, so a new bug may have its message: " + r.Message
-			now.Notices = append(now.Notices, report.Remark{TestID: r.TestID, Message: message})
+		for _, m := range setTrends(t.Rows, matches) {
+			if doubt := m.doubt(); doubt != "" {
+				message := fmt.Sprintf("a new bug may have the message of an ongoing cause, since that %s: %s", doubt, m.row.Message)
+				now.Notices = append(now.Notices, report.Remark{TestID: t.TestID, Message: message})
+			}
 		}
 	}
 	for _, old := range past {
@@ -107,8 +107,9 @@ func unmoved(k event.Key) event.Key {
 }
 
 // setTrends lets each earlier check account for only one line, so that it cannot hide a new bug at a
-// similar check. Several rows may share it only if they have its very words.
-func setTrends(rows []*report.Row, matches []match) {
+// similar check. Several rows may share it only if they have its very words. It returns the matches
+// that it has accepted.
+func setTrends(rows []*report.Row, matches []match) (accepted []match) {
 	type check struct {
 		old  *report.Row
 		line int
@@ -119,19 +120,35 @@ func setTrends(rows []*report.Row, matches []match) {
 	}
 	for _, m := range matches {
 		claim, claimed := claims[check{m.old, m.oldLine}]
-		if m.row.Trend == report.Ongoing || claimed && (!m.exact || m.line != claim.line) {
+		taken := claimed && (!m.exact || m.line != claim.line)
+		if m.row.Trend == report.Ongoing || taken || m.isRegression() {
 			continue
 		}
 		claims[check{m.old, m.oldLine}] = m
 		m.row.Trend = report.Ongoing
 		m.row.Earlier = float64(m.old.Seeds) / float64(max(m.old.Ran, 1))
+		accepted = append(accepted, m)
 	}
+	return accepted
 }
 
-// hasSurged reports whether a cause has far more seeds than its earlier rate explains.
-func hasSurged(r *report.Row) bool {
+// isRegression reports whether a saved failure fails again. Unlike seeds, it cannot have passed by chance.
+func (m match) isRegression() bool {
+	return m.old.Trend == report.Unseen && slices.ContainsFunc(m.row.Reports, func(r *report.Report) bool { return r.Saved != "" })
+}
+
+// doubt returns a clause if an accepted match may be wrong.
+func (m match) doubt() string {
 	const factor, fewest = 10, 10
-	return r.Earlier > 0 && r.Seeds >= fewest && float64(r.Seeds) > factor*r.Earlier*float64(r.Ran)
+	r := m.row
+	switch {
+	case r.Known:
+	case r.Earlier > 0 && r.Seeds >= fewest && float64(r.Seeds) > factor*r.Earlier*float64(r.Ran):
+		return "was far less frequent"
+	case m.line != m.oldLine:
+		return fmt.Sprint("was at line ", m.oldLine)
+	}
+	return ""
 }
 
 // absence returns an earlier cause that has not recurred. It is gone if, at an unchanged rate, there is at
@@ -144,6 +161,12 @@ func absence(old *report.Row, now, earlier *report.Overview) *report.Row {
 	current := outcomeOf(now, r.TestID)
 	n := current.Count
 	passed := n.Ran - n.Failed - n.Known - n.Skipped - n.Expected
+	mayInclude := func(row *report.Row) bool { // among the seeds that only their message has assigned to it
+		return old.Cause != nil && row.Families.Covers(old.Cause.Faults.Families()) && matchChecks(row, old) != nil
+	}
+	if slices.ContainsFunc(current.Rows, mayInclude) {
+		passed = 0
+	}
 	if fresh := current.Seeds.Without(outcomeOf(earlier, r.TestID).Seeds); fresh.Len() == n.Ran {
 		r.Passed += passed
 	} else { // repeating seeds adds no evidence

@@ -113,6 +113,21 @@ func TestGoneNeedsEnoughSeeds(t *testing.T) {
 	Compare(avoiding, first)
 	check("with other settings", avoiding, report.Unseen)
 
+	crash := night(t, nil, 1, 1000, requiring(point.LostData, row(10, "lost")))
+	for families, want := range map[point.Family]report.Trend{point.Crashes: report.Gone, point.Crashes | point.LostData: report.Unseen} {
+		other := requiring(point.Crashes, row(10, "lost"))
+		other.Families = families
+		check("beside another cause with its message", night(t, crash, 1001, 1000, other), want)
+	}
+
+	saved := row(10, "lost")
+	saved.Reports = []*report.Report{{Saved: "7"}}
+	if !night(t, second, 2001, 1000, saved).Tests[0].Rows[0].IsNew() {
+		t.Error("a saved failure that has passed before is not new")
+	}
+	if night(t, first, 2001, 1000, saved).Tests[0].Rows[0].IsNew() {
+		t.Error("a saved failure of an ongoing cause is new")
+	}
 	if o := night(t, second, 2001, 1000, row(10, "lost")); o.Tests[0].Rows[0].Trend != report.Ongoing {
 		t.Errorf("an unseen cause has recurred, got\n%s", o.Text())
 	}

@@ -24,6 +24,7 @@ import (
 // Results holds the contents of some files that -dst.json has written.
 type Results struct {
 	paths    []string
+	empty    []string // those of paths that have no results
 	attempts map[report.TestID][]*attempt
 	codes    map[string]report.Code // for each package, that of most attempts, or in a tie the later one
 	votes    map[vote]int
@@ -92,12 +93,17 @@ type sweep struct {
 // sweepOf merges the seeds of a test.
 func (all *Results) sweepOf(id report.TestID) *sweep {
 	s := &sweep{Outcome: report.Outcome{TestID: id, Code: all.codes[id.Package]}}
-	for _, a := range all.attempts[id] {
+	for i, a := range all.attempts[id] {
+		repeats := func(later *attempt) bool {
+			return later.path == a.path && later.job() == a.job() && later.Code.Identity() == s.Code
+		}
 		switch {
 		case a.Diagnosis:
 			s.diagnoses = append(s.diagnoses, a)
 		case a.Code.Identity() != s.Code:
-			s.strangers = append(s.strangers, a)
+			if !slices.ContainsFunc(all.attempts[id][i:], repeats) {
+				s.strangers = append(s.strangers, a)
+			}
 		default:
 			s.attempts = append(s.attempts, a)
 		}
@@ -223,6 +229,7 @@ func (all *Results) Failures(id report.TestID) (*report.Outcome, []*report.Sampl
 // Overview returns the merged results, without a status.
 func (all *Results) Overview() *report.Overview {
 	o := all.remarks
+	shards := map[string][]*attempt{} // by package
 	for _, id := range all.tests() {
 		s := all.sweepOf(id)
 		s.sortFailures()
@@ -230,7 +237,13 @@ func (all *Results) Overview() *report.Overview {
 		s.addGaps(&o)
 		s.addErrors(&o)
 		s.suggestDiagnosis(&o, all.paths)
+		for _, a := range s.attempts {
+			if a.shard > 0 {
+				shards[id.Package] = append(shards[id.Package], a)
+			}
+		}
 	}
+	all.addPackageGaps(&o, shards)
 	return &o
 }
 
@@ -245,8 +258,11 @@ func (s *sweep) addErrors(o *report.Overview) {
 	if messages == nil && s.Count.OtherFailure {
 		messages = []string{report.FailedOutside}
 	}
+	if p := s.Count.Probes; p != nil && p.Seeds >= report.EnoughForProbes && len(p.Missed) > 0 {
+		messages = append(messages, report.MissedProbes(p.Seeds, "\n    "+strings.Join(p.Missed, "\n    ")))
+	}
 	for _, message := range messages {
-		o.Errors = append(o.Errors, report.Remark{TestID: s.TestID, Message: message})
+		o.Errors = appendNew(o.Errors, report.Remark{TestID: s.TestID, Message: message})
 	}
 }
 

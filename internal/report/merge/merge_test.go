@@ -2,6 +2,7 @@ package merge
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,6 +18,7 @@ import (
 	"github.com/dstkit/dst/internal/report"
 	live "github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/artifact"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // A shard writes results as a test binary does.
@@ -71,6 +73,9 @@ func (x shard) run(tb testing.TB, path string, most uint64) *live.Sweep {
 	}
 	if most >= plan.Seeds.Len() {
 		s.Finish("")
+		if x.of > 1 {
+			s.Err = cmp.Or(s.Err, report.Append(path, report.Entry{Package: testbin.Package(), Shard: x.n, Exited: true}))
+		}
 	}
 	if s.Err != nil {
 		tb.Fatal(s.Err)
@@ -170,7 +175,7 @@ func TestShardsInOtherDirectoriesShareRows(t *testing.T) {
 func TestMissingAndKilledShards(t *testing.T) {
 	paths := runShards(t, 2, unchanged)[:3]
 	shardOf(3, 4, 100).run(t, paths[2], 10)
-	checkGap(t, overview(t, paths...), "shard 3: killed", "shard 4: missing", "./x.test -dst.seeds=61-100 -dst.part=1/1 -dst.json="+paths[0])
+	checkGap(t, overview(t, paths...), "shard 3: killed", "shard 4: no results", "./x.test -dst.seeds=61-100 -dst.part=1/1 -dst.json="+paths[0])
 	rest := shardOf(1, 1, 40)
 	rest.all = dialect.Seeds{{Lo: 61, Hi: 100}}
 	rest.run(t, paths[0], whole)
@@ -214,7 +219,7 @@ func TestTruncatedFileLosesOnlyItsLastLine(t *testing.T) {
 			got = o.Tests[0].Count
 		}
 		hasSeeds := got.Ran == ended || got.Ran == ended+1 // the start of a line may suffice
-		if !hasSeeds || (got.Failed == 1) != (got.Ran >= 3) || (len(o.Incomplete) == 0) != (got.Ran == 4) {
+		if !hasSeeds || (got.Failed == 1) != (got.Ran >= 3) || len(o.Incomplete) == 0 && size < len(data)-1 {
 			t.Fatalf("%d bytes have %d seeds, got\n%s", size, ended, o.Text())
 		}
 	}
@@ -240,6 +245,14 @@ func TestOtherCodeIsLeftOut(t *testing.T) {
 	}
 }
 
+func TestRerunReplacesOtherCode(t *testing.T) {
+	paths := runShards(t, 4, func(x *shard) { x.plan.Code.Digest = fmt.Sprint(x.n / 4) })
+	x := shardOf(4, 4, 100)
+	x.plan.Code.Digest = "0"
+	x.run(t, paths[3], whole)
+	checkWhole(t, overview(t, paths...))
+}
+
 func TestTimedShardRunsAgainAsAWhole(t *testing.T) {
 	paths := runShards(t, 3, func(x *shard) { x.plan.Open = true })[:3]
 	checkGap(t, overview(t, paths...), "./x.test -dst.seeds=100 -dst.part=4/4 ")
@@ -247,7 +260,7 @@ func TestTimedShardRunsAgainAsAWhole(t *testing.T) {
 
 func TestShardsWithNewSeeds(t *testing.T) {
 	paths := runShards(t, 3, func(x *shard) { x.all = dialect.Seeds{{Lo: 1000 * x.n, Hi: 1000*x.n + 99}} })[:3]
-	checkGap(t, overview(t, paths...), "shard 4: missing", "-dst.seeds=1075-1099 ")
+	checkGap(t, overview(t, paths...), "shard 4: no results", "-dst.seeds=1075-1099 ")
 }
 
 func TestLogs(t *testing.T) {

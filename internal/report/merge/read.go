@@ -73,8 +73,7 @@ func (r *reader) conclude() {
 		r.remarks.Notices = append(r.remarks.Notices, report.Remark{Message: message})
 	}
 	if r.entries == 0 {
-		message := r.path + ": expected the JSON lines of -dst.json, found none; run its shard again, or leave the file out"
-		r.remarks.Incomplete = append(r.remarks.Incomplete, report.Remark{Message: message})
+		r.empty = append(r.empty, r.path)
 	}
 	for _, pkg := range slices.Sorted(maps.Keys(r.killed)) {
 		r.remarks.Incomplete = append(r.remarks.Incomplete, r.killed[pkg])
@@ -162,6 +161,12 @@ func (r *reader) addRoutine(line []byte) bool {
 func (r *reader) add(e *report.Entry) {
 	if e.Outside != nil {
 		r.addOutside(e)
+		return
+	}
+	if e.Exited {
+		for from, a := range r.current {
+			a.exited = a.exited || from.pkg == e.Package && from.shard == e.Shard
+		}
 		return
 	}
 	from := source{e.Package, e.Test, e.Shard}

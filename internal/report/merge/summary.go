@@ -23,11 +23,20 @@ func (s *sweep) mergeSummaries() {
 		if a.summary == nil {
 			continue
 		}
-		n.OtherFailure = n.OtherFailure || a.summary.OtherFailure && a.summary.Incomplete == ""
+		probes := cmp.Or(a.summary.Probes, new(report.Probes))
+		failed := a.summary.OtherFailure && a.summary.Incomplete == "" && !probes.OnlyFailure
+		n.OtherFailure = n.OtherFailure || failed
+		if probes.Seeds > 0 { // a probe is missed only if every shard has missed it
+			n.Probes = cmp.Or(n.Probes, &report.Probes{Missed: slices.Clone(probes.Missed)})
+			n.Probes.Missed = slices.DeleteFunc(n.Probes.Missed, func(name string) bool { return !slices.Contains(probes.Missed, name) })
+		}
 		if a.done.Without(counted).Len() < a.done.Len() {
 			continue
 		}
 		counted = counted.With(a.done)
+		if probes.Seeds > 0 {
+			n.Probes.Seeds += probes.Seeds
+		}
 		n.CPU += a.summary.CPU
 		n.DiagnosisCPU += a.summary.DiagnosisCPU
 		n.Raced += a.summary.Raced
@@ -41,8 +50,10 @@ func (s *sweep) mergeSummaries() {
 			_ = s.Points.Merge(a.points) // no seed is in both
 		}
 	}
+	n.Notices = mergeNotices(notices)
 	for _, a := range s.diagnoses {
 		if a.summary != nil {
+			n.Notices = append(n.Notices, a.summary.Notices...)
 			n.CPU += a.summary.CPU
 			n.DiagnosisCPU += a.summary.CPU
 		}
@@ -51,7 +62,6 @@ func (s *sweep) mergeSummaries() {
 		slices.Sort(waits)
 		n.Wait = waits[len(waits)/2]
 	}
-	n.Notices = mergeNotices(notices)
 	if starved := n.Effects.Starved(); starved != "" {
 		n.Notices.Add(notice.Starved.With(starved)).Action = notice.Show
 	}

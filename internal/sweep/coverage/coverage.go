@@ -13,15 +13,23 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
+	"github.com/dstkit/dst/internal/report"
 )
 
-// enoughSeeds is how many seeds must have run before a probe that was never true fails the test.
-const enoughSeeds = 100
+const enoughSeeds = report.EnoughForProbes
+
+// Options are those of [Check].
+type Options struct {
+	AllowMissed bool // probes that were never true do not fail the test
+	Merged      bool // other seeds may be added, so even a few need the probes that they have not reached
+}
 
 // Check logs the probes of a sweep, and fails t if one that should be true sometimes never was. It
-// must be called below dst.Run, whose caller determines which probes in test files count.
-func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(notice.Notice)) {
+// must be called below dst.Run, whose caller determines which probes in test files count. The result is
+// nil if no probes are required.
+func Check(t *testing.T, all trial.Tallies, opts Options, warn func(notice.Notice)) *report.Probes {
 	t.Helper()
+	allowMissed := opts.AllowMissed
 	var seeds uint64
 	var probes trial.Tallies
 	var programs []*linked.Program
@@ -79,17 +87,18 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(notice.N
 		}
 	}
 	if seeds == 0 || !probing.Linked && !antithesis {
-		return
+		return nil
 	}
 	required := map[trial.Site]bool{}
-	if seeds >= enoughSeeds || testing.Verbose() {
+	judged := seeds >= enoughSeeds || testing.Verbose()
+	if judged || opts.Merged {
 		sources := []*sourceReader{sitesInSource()}
 		for _, p := range programs {
 			sources = append(sources, programSites(p))
 		}
 		var sites []sourceSite
 		for _, source := range sources {
-			if source.problem != "" && !allowMissed {
+			if source.problem != "" && !allowMissed && judged {
 				warn(notice.ProbesUnknown.With(source.problem))
 			}
 			sites = append(sites, source.sitesOf(event.Callers())...)
@@ -102,16 +111,31 @@ func Check(t *testing.T, all trial.Tallies, allowMissed bool, warn func(notice.N
 		}
 	}
 	if len(probes) == 0 {
-		return
+		return nil
 	}
 	rows, missed := table(probes, required)
 	if missed != "" && seeds < enoughSeeds {
 		rows += fmt.Sprintf("\na Sometimes that was never true fails sweeps of %d seeds and more", enoughSeeds)
 	}
 	t.Logf("probes in %s:\n  reached      true  (Buggify: fired; Knob: changed)%s", text.Count(seeds, "seed"), rows)
-	if missed != "" && seeds >= enoughSeeds && !allowMissed {
-		t.Errorf("probes that were never true in %d seeds:%s\nAdd faults, load or time to the test, or use dst.AllowMissed() if other tests cover them", seeds, missed)
+	if allowMissed {
+		return nil
 	}
+	result := &report.Probes{Seeds: seeds}
+	for _, n := range probes {
+		if isMissed(n, required) {
+			result.Missed = append(result.Missed, fmt.Sprintf("%v %q", n.Kind, n.Name))
+		}
+	}
+	if missed != "" && seeds >= enoughSeeds {
+		result.OnlyFailure = !t.Failed()
+		t.Error(report.MissedProbes(seeds, missed))
+	}
+	return result
+}
+
+func isMissed(n *trial.Tally, required map[trial.Site]bool) bool {
+	return required[n.Site] && n.Reached == 0 || (n.Kind == probing.Sometimes || n.Kind == probing.Reached) && n.Good == 0
 }
 
 // table formats a row for each probe, and one for each missed probe. Rows start with a newline.
@@ -121,7 +145,7 @@ func table(probes trial.Tallies, required map[trial.Site]bool) (rows, missed str
 		rows += fmt.Sprintf("\n%9d %9d  %-11v %s", n.Reached, n.Good, n.Kind, n.Name)
 		if required[n.Site] && n.Reached == 0 {
 			missed += fmt.Sprintf("\n    %v %q: never reached", n.Kind, n.Name)
-		} else if (n.Kind == probing.Sometimes || n.Kind == probing.Reached) && n.Good == 0 {
+		} else if isMissed(n, required) {
 			missed += fmt.Sprintf("\n    %v %q: reached under %d, always false", n.Kind, n.Name, n.Reached)
 		}
 	}

@@ -176,6 +176,9 @@ func (h *harness) diagnoseSample(x report.Sample, budget diagnose.Budget, smalle
 		r.smallest = smallest
 		return h.explain(h.t, r, h.newReport(r), budget)
 	}
+	if h.set.Diagnose != "" {
+		h.notice(notice.NotRepeated.With(x.Seed))
+	}
 	for _, rep := range s.Reports {
 		if rep.Seed == x.Seed && !x.Later() {
 			rep.Notes = append(rep.Notes, "no diagnosis: "+diagnose.NotReproduced(x.Cause.Kind).Error())

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -147,9 +146,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 	if set.JSON == report.LogPath && !testbin.OutputShown() {
 		t.Fatal("dst: -dst.json=-: go test hides the output of packages that pass; add -v, or name a file")
 	}
-	if set.JSON != "" && set.JSON != report.LogPath && !filepath.IsAbs(set.JSON) {
-		set.JSON = filepath.Join(testbin.Dir, set.JSON)
-	}
+	set.JSON = sweep.StreamPath(set.JSON)
 	opts.Schedule, opts.Twice = cmp.Or(set.Schedule, opts.Schedule), opts.Twice || set.Check
 	opts.Stalls = cmp.Or(set.Stalls, opts.Stalls)
 	opts.Profile = cmp.Or(set.Profile, opts.Profile)

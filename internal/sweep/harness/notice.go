@@ -66,7 +66,8 @@ func (h *harness) noticeSeeds() {
 	all := &h.sweep.Count.Notices
 	pending := slices.DeleteFunc(slices.Clone(*all), func(t *notice.Tally) bool { return t.Seeds == 0 })
 	if h.opts.Expect == nil { // failing runs end early, so they miss probes
-		coverage.Check(h.t, h.sweep.Probes, h.opts.Missed, func(n notice.Notice) {
+		opts := coverage.Options{AllowMissed: h.opts.Missed, Merged: h.requested && h.set.JSON != ""}
+		h.sweep.Count.Probes = coverage.Check(h.t, h.sweep.Probes, opts, func(n notice.Notice) {
 			t := all.Add(n)
 			if !slices.Contains(pending, t) {
 				pending = append(pending, t)

@@ -27,6 +27,19 @@ type Commands struct {
 // CommandsFor returns the commands for a test. Verbose adds -v, without which go test hides the
 // output of a test that passes.
 func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
+	return commandsFor(rerun.RunPattern(test), set, verbose)
+}
+
+// PackageCommand returns the command that runs the same tests as this process.
+func PackageCommand(set *setting.Settings) string {
+	command := commandsFor(Flag("run"), set, testing.Verbose()).Rerun
+	if skip := Flag("skip"); skip != "" {
+		command += " " + rerun.Word("-test.skip="+skip)
+	}
+	return command
+}
+
+func commandsFor(pattern string, set *setting.Settings, verbose bool) Commands {
 	modes, flags := "", ownFlags()
 	if testing.Short() {
 		modes += " -short"
@@ -52,7 +65,7 @@ func CommandsFor(test string, set *setting.Settings, verbose bool) Commands {
 	if set.Stalls.Set {
 		flags += " -dst.stalls=" + set.Stalls.Max.String()
 	}
-	run, binary, pkg := rerun.Word(rerun.RunPattern(test)), rerun.Word(Args[0]), rerun.Word(Package())
+	run, binary, pkg := rerun.Word(pattern), rerun.Word(Args[0]), rerun.Word(Package())
 	args := " -test.run=" + run + strings.ReplaceAll(modes, "-", "-test.") + flags
 	c := Commands{Rerun: binary + args, Race: binary + args, Debug: "dlv exec " + binary + " --" + args}
 	if Flag("paniconexit0") == "true" { // go test sets it
