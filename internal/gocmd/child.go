@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/dstkit/dst/internal/rerun"
@@ -27,6 +28,11 @@ func runTests(argv []string, vars []variable, stderr io.Writer) error {
 	return status
 }
 
+var interrupted atomic.Bool
+
+// Interrupted reports whether go test has been sent a signal, after which its status may be that of a failure.
+func Interrupted() bool { return interrupted.Load() }
+
 // runChild runs a command in the foreground and passes signals on to it. If the command fails,
 // the error is its [ExitCode] as a shell reports it.
 //
@@ -43,6 +49,7 @@ func runChild(argv, env []string) error {
 	}
 	go func() {
 		for s := range signals {
+			interrupted.Store(true)
 			_ = cmd.Process.Signal(s) // the command may have ended
 		}
 	}()

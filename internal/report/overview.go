@@ -72,6 +72,7 @@ type Outcome struct {
 	Seeds  dialect.Seeds `json:"seeds,omitempty"` // that have run
 	Count  Sweep         `json:"counts"`          // Rows replace its lists of failures
 	Rows   []*Row        `json:"causes,omitempty"`
+	Fixed  []uint64      `json:"savedPassed,omitempty"` // the seeds whose saved failures have all passed
 
 	FailedByProfile map[string]uint64 `json:"-"` // seeds
 	Points          *Points           `json:"-"` // or nil
@@ -132,6 +133,8 @@ func (r *Row) State() string {
 		return "known"
 	case r.Trend == Gone:
 		return "gone: " + text.Count(r.Passed, "seed") + " without it"
+	case r.Trend == Unseen && r.Passed == 0:
+		return "unseen: other failures or settings may hide it"
 	case r.Trend == Unseen:
 		return "unseen: " + text.Count(r.Passed, "seed") + " without it, too few to be sure"
 	case r.Earlier > 0:

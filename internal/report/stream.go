@@ -41,6 +41,10 @@ type Entry struct {
 	Sweep   *Sweep   `json:"sweep,omitempty"`
 }
 
+// AllPackages is the package of the entries that dst test writes for a shard. Their test is
+// the list of its packages, and they have at most Exited.
+const AllPackages = "..."
+
 // A Plan is the first entry of a sweep. It tells whether results belong together, and what is missing.
 type Plan struct {
 	Call   int           `json:"call,omitempty"` // earlier calls of dst.Run by the same test

@@ -20,7 +20,13 @@ import (
 
 // emitFailure is called by t.Fail. It adds a failure that is due neither to a seed nor to a subtest.
 func emitFailure(test string) {
-	if sched.Current() != nil || isRun(test) {
+	if sched.Current() != nil {
+		return
+	}
+	if !current.failed.Swap(true) {
+		current.write(entry{AnyFailed: true}, new(slot))
+	}
+	if isRun(test) {
 		return
 	}
 	stack := make([]uintptr, 100)
@@ -42,21 +48,15 @@ func isRun(test string) bool {
 	return strings.HasPrefix(path.Base(test), "seed=") || strings.HasPrefix(path.Base(test), "kept=")
 }
 
-// failedTests returns the tests that have failed, in the order of their names.
-func (r *record) failedTests() []string {
-	passed := func(test string) bool { return !slices.Contains(r.ended[test], true) }
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(r.ended)), passed)
-}
-
 // emitFailedTests adds the tests that have failed although none of their sweeps has, as for an
 // invalid setting.
 func (r *record) emitFailedTests() {
-	for _, test := range r.failedTests() {
+	for _, test := range slices.Sorted(maps.Keys(r.ended)) {
 		explains := func(s *Sweep) bool {
 			failed := s.Count.Failed > 0 || len(s.Reports) > 0 || s.Count.OtherFailure || s.Count.Incomplete != ""
 			return failed && strings.HasPrefix(s.Test.Name+"/", test+"/")
 		}
-		if !slices.ContainsFunc(r.sweeps, explains) {
+		if slices.Contains(r.ended[test], true) && !slices.ContainsFunc(r.sweeps, explains) {
 			emitOutside(test, report.Outside{Message: report.FailedOutside})
 		}
 	}
@@ -69,7 +69,7 @@ func (r *record) emitExit(state *os.ProcessState) {
 		return
 	}
 	killed := killedBy(state) != 0
-	normal := state.Success() || state.ExitCode() == 1 && len(r.failedTests()) > 0
+	normal := state.Success() || state.ExitCode() == 1 && r.failed.Load()
 	i := slices.IndexFunc(r.sweeps, func(s *Sweep) bool { return s.Shard > 0 })
 	if i >= 0 && killed {
 		return
@@ -77,7 +77,8 @@ func (r *record) emitExit(state *os.ProcessState) {
 	if !normal {
 		emitOutside("", report.Outside{Message: "the test process ended outside a sweep: " + state.String(), Killed: killed})
 	}
-	if i >= 0 {
+	endsEarly := func(arg string) bool { return strings.HasPrefix(arg, "-test.failfast") && !state.Success() }
+	if i >= 0 && !slices.ContainsFunc(os.Args, endsEarly) {
 		emit(report.Entry{Shard: r.sweeps[i].Shard, Exited: true})
 	}
 }

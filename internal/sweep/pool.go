@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -41,6 +42,8 @@ type Pool struct {
 	offered bool      // the token has been put there, and not taken back
 	lost    int       // see maxLost
 	exiting sync.WaitGroup
+
+	failedCleanup atomic.Pointer[string]
 }
 
 // NewPool returns a pool without processes. The test process runs as many seeds as it does by
@@ -163,9 +166,13 @@ func (p *Pool) dismiss(workers ...*worker) {
 		}
 		if closeAll(w.jobs, w.results); w.process != nil {
 			p.exiting.Go(func() {
+				defer closeAll(w.cleanups)
 				defer time.AfterFunc(5*time.Second, func() { _ = w.process.Kill() }).Stop() //dst:ignore wallclock outside of worlds
 				if state, err := w.process.Wait(); err != nil || !state.Success() {
 					testbin.BypassCache() // the log of its inputs may be incomplete
+					if log := w.cleanupLog(); log != "" {
+						p.failedCleanup.CompareAndSwap(nil, &log)
+					}
 				}
 			})
 		}
@@ -190,4 +197,10 @@ func (p *Pool) CPU() time.Duration {
 func (p *Pool) Close() {
 	p.stop()
 	p.exiting.Wait()
+}
+
+// FailedCleanup ends all workers. It returns the log of one whose runs had a cleanup that failed, or nil.
+func (p *Pool) FailedCleanup() *string {
+	p.Close()
+	return p.failedCleanup.Load()
 }

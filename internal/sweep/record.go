@@ -29,6 +29,7 @@ type record struct {
 	resumed []*Sweep          // those whose tests have yet to run in this process
 	events  map[string]int    // runs in each event file
 	ended   map[string][]bool // whether tests of earlier processes failed, for each run under -count
+	failed  atomic.Bool       // a test or a fuzz target has failed; see emitFailure
 }
 
 // An entry is a line of a record. It has one of the groups of fields that follow Sweep.
@@ -54,6 +55,8 @@ type entry struct {
 
 	Ended      string `json:",omitzero"` // a test
 	TestFailed bool   `json:",omitzero"`
+
+	AnyFailed bool `json:",omitzero"`
 }
 
 // A slot is the place of a line that is overwritten, so that a record does not grow with each seed.
@@ -82,6 +85,8 @@ func (r *record) open(path string) error {
 			s := r.newSweep(*e.Plan)
 			s.headed = true
 			r.sweeps, r.resumed = append(r.sweeps, s), append(r.resumed, s)
+		case e.AnyFailed:
+			r.failed.Store(true)
 		case e.Events != "":
 			r.events[e.Events]++
 		case e.Ended != "":

@@ -199,7 +199,7 @@ func (s *Sweep) emit(e report.Entry) {
 		s.headed = true
 		s.emit(report.Entry{Plan: &s.Head})
 	}
-	routine := e.Started != nil || e.Ended != nil && e.Ended.Verdict == report.Passed
+	routine := e.Started != nil || e.Ended != nil && e.Ended.Verdict == report.Passed && !e.Ended.Saved
 	if s.Err == nil && (!routine || !s.Head.Brief) {
 		e.Package = testbin.Package()
 		e.Test = s.Test.Name

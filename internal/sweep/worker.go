@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/rerun"
@@ -60,8 +61,9 @@ const workVar = "DST_WORK"
 const (
 	jobsFD = 3 + iota
 	resultsFD
-	screenFD // the standard output of the test process
-	tokenFD  // a pipe with at most one byte, which entitles its reader to use the screen
+	screenFD  // the standard output of the test process
+	tokenFD   // a pipe with at most one byte, which entitles its reader to use the screen
+	cleanupFD // for the log of cleanups that have failed
 )
 
 // stdout is the standard output, even if tests replace os.Stdout.
@@ -101,6 +103,24 @@ func Serve(run func(Job) (r *Result, announcement string)) {
 	}
 }
 
+// maxCleanupLog fits into the smallest pipe, which is read only when the worker has ended.
+const maxCleanupLog = 4000
+
+// FailCleanup tells the test process that a cleanup of this worker's runs has failed.
+func FailCleanup(log string) {
+	fmt.Fprintln(os.NewFile(cleanupFD, "cleanups"), text.Shorten(log, maxCleanupLog))
+}
+
+// cleanupLog returns what a worker that has ended has passed to [FailCleanup], or "".
+//
+//dst:ignore wallclock outside of worlds
+func (w *worker) cleanupLog() string {
+	_ = w.cleanups.SetReadDeadline(time.Now().Add(time.Second)) // a child of the worker may hold the pipe
+	log := make([]byte, maxCleanupLog)
+	n, _ := w.cleanups.Read(log)
+	return string(log[:n])
+}
+
 // TakeOutput returns what a worker has printed, and empties the file.
 func TakeOutput() []byte {
 	output := Output()
@@ -127,6 +147,7 @@ type worker struct {
 	process       *os.Process
 	jobs, results *os.File
 	lines         *bufio.Reader // of results
+	cleanups      *os.File      // see cleanupFD
 
 	lastRead  time.Time     // when awaitBatch last returned to an empty buffer
 	batchTime time.Duration // that the worker needs for a batch of results
@@ -142,11 +163,12 @@ func startWorker(binary string, t artifact.Test, token *os.File) *worker {
 	results, resultsOut, err2 := pipe()
 	path, err3 := tempFile("output-*")
 	output, err4 := os.OpenFile(path, os.O_RDWR|os.O_APPEND, 0)
-	defer closeAll(jobsIn, resultsOut, output)
-	w := &worker{jobs: jobs, results: results, lines: bufio.NewReaderSize(results, 4*batchBytes)}
-	if test, err := json.Marshal(t); errors.Join(err, err1, err2, err3, err4, os.Remove(path)) == nil {
+	cleanups, cleanupsOut, err5 := os.Pipe()
+	defer closeAll(jobsIn, resultsOut, output, cleanupsOut)
+	w := &worker{jobs: jobs, results: results, cleanups: cleanups, lines: bufio.NewReaderSize(results, 4*batchBytes)}
+	if test, err := json.Marshal(t); errors.Join(err, err1, err2, err3, err4, err5, os.Remove(path)) == nil {
 		env := append(os.Environ(), workVar+"="+string(test))
-		w.process, _ = testbin.Start(binary, workerArgs(t.Name), env, os.Stdin, output, output, jobsIn, resultsOut, stdout, cmp.Or(token, output))
+		w.process, _ = testbin.Start(binary, workerArgs(t.Name), env, os.Stdin, output, output, jobsIn, resultsOut, stdout, cmp.Or(token, output), cleanupsOut)
 	}
 	return w
 }

@@ -21,6 +21,7 @@ type attempt struct {
 	samples  []*report.Sample
 	pending  []*report.Sample // of a seed that has yet to end
 	saved    []*report.Seed   // the runs of saved failures that have failed
+	fixed    []uint64         // the seeds of those that have passed
 
 	findings []*report.Finding
 	reports  []*report.Report
@@ -54,6 +55,8 @@ func (a *attempt) addRun(r *report.Seed) {
 	if r.Saved {
 		if isFailure(r.Verdict) && len(r.Failures) > 0 {
 			a.saved = append(a.saved, r)
+		} else if r.Verdict == report.Passed {
+			a.fixed = append(a.fixed, r.Seed)
 		}
 		return
 	}

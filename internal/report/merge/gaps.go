@@ -101,6 +101,15 @@ func (all *Results) addPackageGaps(o *report.Overview, shards map[string][]*atte
 			o.Incomplete = append(o.Incomplete, report.Remark{TestID: report.TestID{Package: pkg}, Message: message, Commands: commands})
 		}
 	}
+	for _, packages := range slices.Sorted(maps.Keys(all.exited)) {
+		if !all.exited[packages] {
+			message := fmt.Sprintf("no shard has run dst test %s to its end, so there may be further packages; run one shard again", packages)
+			o.Incomplete = append(o.Incomplete, report.Remark{Message: message})
+		}
+	}
+	if len(o.Tests)+len(o.Errors)+len(all.empty) == 0 {
+		o.Incomplete = append(o.Incomplete, report.Remark{Message: "no simulation test has run"})
+	}
 	for _, path := range all.empty {
 		r := report.Remark{Message: path + ": expected the JSON lines of -dst.json, found none"}
 		if len(shards) > 0 { // they know what is missing

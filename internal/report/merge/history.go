@@ -26,9 +26,13 @@ func Compare(now, earlier *report.Overview) {
 		for _, m := range matches {
 			recurred[m.old] = true
 		}
+		// A saved failure that fails again is new. Unlike seeds, it cannot have passed by chance.
+		fixed := outcomeOf(earlier, t.TestID).Fixed
+		regressed := func(r *report.Report) bool { return r.Saved != "" && slices.Contains(fixed, r.Seed) }
+		matches = slices.DeleteFunc(matches, func(m match) bool { return slices.ContainsFunc(m.row.Reports, regressed) })
 		for _, m := range setTrends(t.Rows, matches) {
 			if doubt := m.doubt(); doubt != "" {
-				message := fmt.Sprintf("a new bug may have the message of an ongoing cause, since that %s: %s", doubt, m.row.Message)
+				message := fmt.Sprintf("an ongoing cause may hide a new bug, since it %s: %s", doubt, m.row.Message)
 				now.Notices = append(now.Notices, report.Remark{TestID: t.TestID, Message: message})
 			}
 		}
@@ -51,7 +55,7 @@ type match struct {
 func findMatches(rows, past []*report.Row) (list []match) {
 	for _, row := range rows {
 		for _, old := range past {
-			sameTest := row.Package == old.Package && row.Test == old.Test
+			sameTest := row.Package == old.Package && row.Test == old.Test && row.Call == old.Call
 			if sameTest && fitsFaults(row, old.Cause) {
 				list = append(list, matchChecks(row, old)...)
 			}
@@ -85,12 +89,16 @@ func matchChecks(row, old *report.Row) (list []match) {
 			// Another word is a value if it also varies within a sweep, or if the check is certainly the same.
 			hasValues := varies(row, c) || varies(old, d) || c.Place.Line == d.Place.Line
 			exact := c.Wording == d.Wording
-			if unmoved(c.Key) == unmoved(d.Key) && (exact || hasValues && event.Alike(c.Wording, d.Wording)) {
+			if isAlike(c, d) && (exact || hasValues) {
 				list = append(list, match{row, old, c.Place.Line, d.Place.Line, exact})
 			}
 		}
 	}
 	return list
+}
+
+func isAlike(c, d event.Cause) bool {
+	return unmoved(c.Key) == unmoved(d.Key) && event.Alike(c.Wording, d.Wording)
 }
 
 // varies reports whether a row has several wordings for a check.
@@ -121,7 +129,7 @@ func setTrends(rows []*report.Row, matches []match) (accepted []match) {
 	for _, m := range matches {
 		claim, claimed := claims[check{m.old, m.oldLine}]
 		taken := claimed && (!m.exact || m.line != claim.line)
-		if m.row.Trend == report.Ongoing || taken || m.isRegression() {
+		if m.row.Trend == report.Ongoing || taken {
 			continue
 		}
 		claims[check{m.old, m.oldLine}] = m
@@ -132,21 +140,21 @@ func setTrends(rows []*report.Row, matches []match) (accepted []match) {
 	return accepted
 }
 
-// isRegression reports whether a saved failure fails again. Unlike seeds, it cannot have passed by chance.
-func (m match) isRegression() bool {
-	return m.old.Trend == report.Unseen && slices.ContainsFunc(m.row.Reports, func(r *report.Report) bool { return r.Saved != "" })
-}
-
 // doubt returns a clause if an accepted match may be wrong.
 func (m match) doubt() string {
 	const factor, fewest = 10, 10
 	r := m.row
+	isFurther := func(c event.Cause) bool {
+		return !slices.ContainsFunc(m.old.Checks, func(d event.Cause) bool { return isAlike(c, d) })
+	}
 	switch {
 	case r.Known:
 	case r.Earlier > 0 && r.Seeds >= fewest && float64(r.Seeds) > factor*r.Earlier*float64(r.Ran):
 		return "was far less frequent"
 	case m.line != m.oldLine:
 		return fmt.Sprint("was at line ", m.oldLine)
+	case slices.ContainsFunc(r.Checks, isFurther):
+		return "had fewer messages"
 	}
 	return ""
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/dstkit/dst/internal/base/dialect"
@@ -120,14 +121,6 @@ func TestGoneNeedsEnoughSeeds(t *testing.T) {
 		check("beside another cause with its message", night(t, crash, 1001, 1000, other), want)
 	}
 
-	saved := row(10, "lost")
-	saved.Reports = []*report.Report{{Saved: "7"}}
-	if !night(t, second, 2001, 1000, saved).Tests[0].Rows[0].IsNew() {
-		t.Error("a saved failure that has passed before is not new")
-	}
-	if night(t, first, 2001, 1000, saved).Tests[0].Rows[0].IsNew() {
-		t.Error("a saved failure of an ongoing cause is new")
-	}
 	if o := night(t, second, 2001, 1000, row(10, "lost")); o.Tests[0].Rows[0].Trend != report.Ongoing {
 		t.Errorf("an unseen cause has recurred, got\n%s", o.Text())
 	}
@@ -142,6 +135,29 @@ func TestCauseStaysNewUntilItsSweepIsComplete(t *testing.T) {
 		first.Status = status
 		if got := night(t, first, 1, 1000, row(10, "lost")).Tests[0].Rows[0].Trend; got != want {
 			t.Errorf("after a report that is %s: got %s, want %s", status, got, want)
+		}
+	}
+}
+
+func TestSavedFailureThatFailsAgainIsNew(t *testing.T) {
+	for fixed, want := range map[uint64]report.Trend{7: report.New, 8: report.Ongoing} {
+		first := night(t, nil, 1, 1000, row(10, "lost"))
+		first.Tests[0].Fixed = []uint64{fixed}
+		r := row(10, "lost")
+		r.Reports = []*report.Report{{Seed: 7, Saved: "7"}}
+		if night(t, first, 1001, 1000, r); r.Trend != want {
+			t.Errorf("after the saved failure %d has passed: got %s, want %s", fixed, r.Trend, want)
+		}
+	}
+}
+
+func TestOngoingCauseThatHasChanged(t *testing.T) {
+	further := row(10, "lost")
+	further.Checks = append(further.Checks, row(20, "money has vanished").Checks...)
+	for want, r := range map[string]*report.Row{"was at line 10": row(11, "lost"), "had fewer messages": further} {
+		o := night(t, night(t, nil, 1, 1000, row(10, "lost")), 1001, 1000, r)
+		if len(o.Notices) != 1 || !strings.Contains(o.Notices[0].Message, want) {
+			t.Errorf("want a notice with %q, got %v", want, o.Notices)
 		}
 	}
 }

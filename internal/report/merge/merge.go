@@ -30,6 +30,7 @@ type Results struct {
 	votes    map[vote]int
 	remarks  report.Overview   // about the files
 	texts    map[string]string // of the samples, which mostly repeat them
+	exited   map[string]bool   // whether any dst test of these packages has run to its end
 }
 
 type vote struct {
@@ -40,7 +41,7 @@ type vote struct {
 // Read reads files of results, or logs that contain results.
 func Read(paths []string) (*Results, error) {
 	all := &Results{
-		paths: paths, attempts: map[report.TestID][]*attempt{},
+		paths: paths, attempts: map[report.TestID][]*attempt{}, exited: map[string]bool{},
 		codes: map[string]report.Code{}, votes: map[vote]int{}, texts: map[string]string{},
 	}
 	for _, path := range paths {
@@ -159,7 +160,12 @@ func (s *sweep) sortFailures() {
 		findings = append(findings, a.findings...)
 		reports = append(reports, a.reports...)
 		reports = append(reports, a.unreported()...)
+		s.Fixed = append(s.Fixed, a.fixed...)
 	}
+	slices.Sort(s.Fixed)
+	s.Fixed = slices.DeleteFunc(slices.Compact(s.Fixed), func(seed uint64) bool {
+		return slices.ContainsFunc(reports, func(r *report.Report) bool { return r.Saved != "" && r.Seed == seed })
+	})
 	findings = slices.DeleteFunc(findings, func(f *report.Finding) bool { return isStale(f.Run) })
 	reports = slices.DeleteFunc(reports, func(r *report.Report) bool { return isStale(report.Run{Seed: r.Seed, Saved: r.Saved}) })
 	sorter.Adopt(findings, reports)

@@ -163,6 +163,10 @@ func (r *reader) add(e *report.Entry) {
 		r.addOutside(e)
 		return
 	}
+	if e.Package == report.AllPackages {
+		r.exited[e.Test] = r.exited[e.Test] || e.Exited
+		return
+	}
 	if e.Exited {
 		for from, a := range r.current {
 			a.exited = a.exited || from.pkg == e.Package && from.shard == e.Shard

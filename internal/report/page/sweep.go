@@ -82,9 +82,13 @@ func writeReach(b *strings.Builder, t *report.Outcome) {
 	fmt.Fprintf(b, "<h2>Profiles and blind spots of %s</h2>\n", escape(t.Test))
 	if len(e.Profiles) > 0 {
 		beginTable(b, "Profiles of Chaos", "", true, "profile", "seeds", "with its faults", "failed")
+		seeds, failed := t.Count.Ran, t.Count.Failed // of no profile so far
 		for _, x := range e.Profiles {
 			fmt.Fprintf(b, "<tr><th scope=row>%s<td>%d<td>%d<td>%d\n", escape(x.Name), x.Of, x.Seeds, t.FailedByProfile[x.Name])
+			seeds -= min(x.Of, seeds)
+			failed -= min(t.FailedByProfile[x.Name], failed)
 		}
+		fmt.Fprintf(b, "<tr><th scope=row>mixed or none<td>%d<td><td>%d\n", seeds, failed)
 		b.WriteString("</table></details>\n")
 	}
 	writeEffects(b, "Kinds of faults", "began in", e.Kinds)

@@ -91,6 +91,7 @@ type harness struct {
 	allSeeds sweep.Seeds   // likewise
 
 	fuzzing    bool
+	inherited  bool          // an earlier call of Run has left the test failed
 	quiet      bool          // nothing shows or needs the subtests of passing seeds
 	requested  bool          // the user chose the seeds
 	exhaustive bool          // all seeds run even after an expected failure
@@ -158,6 +159,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 		commands: testbin.CommandsFor(t.Name(), &set, opts.Expect != nil),
 		cases:    map[*report.Report]*saved.Failure{}, searched: map[searchRun]event.Failure{},
 	}
+	h.inherited = h.test.Call > 0 && h.state.get().failed
 	h.appeals = appeal.Settler{Control: h.control, Mode: opts.Mode, Seeds: opts.Seeds, Tool: opts.Tool != nil}
 	return h
 }
@@ -190,7 +192,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	h.begin(sweep.New, nil)
 	if test, ok := sweep.Assignment(); ok {
 		if test == h.test {
-			sweep.Serve(h.serve)
+			h.serveJobs()
 			t.SkipNow() // the code after Run is for the test process
 		}
 		return
@@ -221,6 +223,9 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	stopped := h.runSweep()
 	h.ensureReports()
 	h.noteUndiagnosed()
+	if log := h.pool.FailedCleanup(); log != nil {
+		t.Errorf("dst: a function that a seed has passed to t.Cleanup failed in a worker; rerun with -dst.workers=0\n%s", *log)
+	}
 	if stopped == "" {
 		h.conclude()
 	}

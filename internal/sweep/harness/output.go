@@ -131,7 +131,7 @@ func (h *harness) finish(stopped string) {
 		}
 	}
 	if s.Phase < sweep.Finished {
-		s.Count.OtherFailure = h.t.Failed() && s.Count.Failed == 0 && len(s.Reports) == 0
+		s.Count.OtherFailure = h.t.Failed() && !h.inherited && s.Count.Failed == 0 && len(s.Reports) == 0
 		s.CPU = h.used()
 		s.Count.DiagnosisCPU = h.account.cpu
 		s.Count.Wait = h.expense.usualWait()

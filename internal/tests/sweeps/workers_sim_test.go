@@ -163,6 +163,24 @@ func TestWorkersThatFail(t *testing.T) {
 }
 
 // A failure that the test's own process does not have is one all the same.
+func init() {
+	child.Tests["cleanup-of-seed"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			seed := w.Seed()
+			t.Cleanup(func() {
+				if seed == 50 {
+					t.Error("an expected call is missing")
+				}
+			})
+		}, dst.Seeds(1))
+	}
+}
+
+func TestCleanupFailsInWorker(t *testing.T) {
+	child.Run(t, "cleanup-of-seed", "-dst.seeds=60", "-dst.workers=2").Has(t, "failed in a worker", "an expected call is missing")
+	child.Run(t, "cleanup-of-seed", "-dst.seeds=40", "-dst.workers=2").Passes(t)
+}
+
 func TestWorkerDiffers(t *testing.T) {
 	child.Run(t, "dealt-differs", "-dst.seeds=60", "-dst.workers=2").Has(t, "seed 30 failed at", "but only in another process", "--- FAIL: TestChild/seed=30")
 }
