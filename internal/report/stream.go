@@ -42,7 +42,7 @@ type Entry struct {
 }
 
 // AllPackages is the package of the entries that dst test writes for a shard. Their test is
-// the list of its packages, and they have at most Exited.
+// the list of its packages, and they have at most Exited and, after a failure, Outside.
 const AllPackages = "..."
 
 // A Plan is the first entry of a sweep. It tells whether results belong together, and what is missing.

@@ -40,7 +40,7 @@ func emitFailure(test string) {
 			return
 		}
 	}
-	emitOutside(test, report.Outside{Message: report.FailedOutside})
+	EmitOutside(test, report.Outside{Message: report.FailedOutside})
 }
 
 // isRun reports whether a subtest is that of a seed or a saved failure.
@@ -57,7 +57,7 @@ func (r *record) emitFailedTests() {
 			return failed && strings.HasPrefix(s.Test.Name+"/", test+"/")
 		}
 		if slices.Contains(r.ended[test], true) && !slices.ContainsFunc(r.sweeps, explains) {
-			emitOutside(test, report.Outside{Message: report.FailedOutside})
+			EmitOutside(test, report.Outside{Message: report.FailedOutside})
 		}
 	}
 }
@@ -75,7 +75,7 @@ func (r *record) emitExit(state *os.ProcessState) {
 		return
 	}
 	if !normal {
-		emitOutside("", report.Outside{Message: "the test process ended outside a sweep: " + state.String(), Killed: killed})
+		EmitOutside("", report.Outside{Message: "the test process ended outside a sweep: " + state.String(), Killed: killed})
 	}
 	endsEarly := func(arg string) bool { return strings.HasPrefix(arg, "-test.failfast") && !state.Success() }
 	if i >= 0 && !slices.ContainsFunc(os.Args, endsEarly) {
@@ -83,7 +83,8 @@ func (r *record) emitExit(state *os.ProcessState) {
 	}
 }
 
-func emitOutside(test string, o report.Outside) { emit(report.Entry{Test: test, Outside: &o}) }
+// EmitOutside adds a failure outside the seeds of a test, or of the package if test is "".
+func EmitOutside(test string, o report.Outside) { emit(report.Entry{Test: test, Outside: &o}) }
 
 // emit adds an entry that belongs to no sweep.
 func emit(e report.Entry) {

@@ -147,7 +147,7 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 		if interrupted || unfinished || restarts > 0 {
 			r.summarize(path, interrupted)
 		} else if state.Success() && !slices.ContainsFunc(args, selectsTests) && !check(r.sweeps) {
-			emitOutside("", report.Outside{Message: "-dst.notices makes a notice about the package a failure"})
+			EmitOutside("", report.Outside{Message: "-dst.notices makes a notice about the package a failure"})
 			os.Exit(1)
 		}
 		if state.Success() {

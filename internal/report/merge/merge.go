@@ -31,6 +31,8 @@ type Results struct {
 	remarks  report.Overview   // about the files
 	texts    map[string]string // of the samples, which mostly repeat them
 	exited   map[string]bool   // whether any dst test of these packages has run to its end
+
+	commandFailures map[source]*report.Outside // nil for a dst test that has not failed
 }
 
 type vote struct {
@@ -43,6 +45,7 @@ func Read(paths []string) (*Results, error) {
 	all := &Results{
 		paths: paths, attempts: map[report.TestID][]*attempt{}, exited: map[string]bool{},
 		codes: map[string]report.Code{}, votes: map[vote]int{}, texts: map[string]string{},
+		commandFailures: map[source]*report.Outside{},
 	}
 	for _, path := range paths {
 		if err := all.readFile(path); err != nil {
@@ -250,7 +253,24 @@ func (all *Results) Overview() *report.Overview {
 		}
 	}
 	all.addPackageGaps(&o, shards)
+	all.addCommandErrors(&o)
 	return &o
+}
+
+// addCommandErrors adds a failure of dst test that nothing else explains, as of a package that does not build.
+func (all *Results) addCommandErrors(o *report.Overview) {
+	hasFailed := func(a *attempt) bool {
+		return !a.isComplete() || a.summary.Failed > 0 || a.summary.OtherFailure || len(a.reports) > 0
+	}
+	explained := len(o.Errors) > 0
+	for _, list := range all.attempts {
+		explained = explained || slices.ContainsFunc(list, hasFailed)
+	}
+	for _, failure := range all.commandFailures {
+		if failure != nil && !explained {
+			o.Errors = appendNew(o.Errors, report.Remark{Message: failure.Message})
+		}
+	}
 }
 
 // addErrors adds the failures of the test that are not those of seeds.

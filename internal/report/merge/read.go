@@ -159,12 +159,13 @@ func (r *reader) addRoutine(line []byte) bool {
 
 // add adds an entry to the attempt that has written it.
 func (r *reader) add(e *report.Entry) {
-	if e.Outside != nil {
-		r.addOutside(e)
-		return
-	}
 	if e.Package == report.AllPackages {
 		r.exited[e.Test] = r.exited[e.Test] || e.Exited
+		r.commandFailures[source{e.Package, e.Test, e.Shard}] = e.Outside // a rerun replaces it
+		return
+	}
+	if e.Outside != nil {
+		r.addOutside(e)
 		return
 	}
 	if e.Exited {

@@ -223,9 +223,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	stopped := h.runSweep()
 	h.ensureReports()
 	h.noteUndiagnosed()
-	if log := h.pool.FailedCleanup(); log != nil {
-		t.Errorf("dst: a function that a seed has passed to t.Cleanup failed in a worker; rerun with -dst.workers=0\n%s", *log)
-	}
+	h.checkCleanups()
 	if stopped == "" {
 		h.conclude()
 	}

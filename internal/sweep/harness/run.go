@@ -455,22 +455,6 @@ func (h *harness) noteRunaway(r *run) {
 	}
 }
 
-// serveJobs makes this process a worker. The cleanups that its runs register count as they would in the
-// test process. They run between the two that it registers itself.
-func (h *harness) serveJobs() {
-	var before status
-	h.t.Cleanup(func() {
-		if h.state.get().failed {
-			sweep.FailCleanup(h.state.since(before))
-		}
-	})
-	sweep.Serve(h.serve)
-	h.t.Cleanup(func() {
-		h.state.buffer()
-		before = h.state.set(status{skipped: true, finished: true})
-	})
-}
-
 // serve runs a job in a worker.
 func (h *harness) serve(job sweep.Job) (result *sweep.Result, announcement string) {
 	if job.Rerun != nil {

@@ -171,6 +171,9 @@ func init() {
 				if seed == 50 {
 					t.Error("an expected call is missing")
 				}
+				if seed == 70 {
+					panic("closed twice")
+				}
 			})
 		}, dst.Seeds(1))
 	}
@@ -178,6 +181,7 @@ func init() {
 
 func TestCleanupFailsInWorker(t *testing.T) {
 	child.Run(t, "cleanup-of-seed", "-dst.seeds=60", "-dst.workers=2").Has(t, "failed in a worker", "an expected call is missing")
+	child.Run(t, "cleanup-of-seed", "-dst.seeds=51-90", "-dst.workers=2").Has(t, "failed in a worker", "panic(")
 	child.Run(t, "cleanup-of-seed", "-dst.seeds=40", "-dst.workers=2").Passes(t)
 }
 
