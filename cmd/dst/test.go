@@ -80,7 +80,7 @@ func testShard(own gocmd.Flags, args []string, stderr io.Writer) error {
 	status := testWithRaces(args, stderr)
 	e.Exited = (status == nil || errors.Is(status, gocmd.ExitCode(1))) && !gocmd.Interrupted()
 	if e.Exited && status != nil {
-		e.Outside = &report.Outside{Message: "dst test has failed, though no package has results that show why; see its output"}
+		e.Outside = &report.Outside{Message: "go test has failed"}
 	}
 	return cmp.Or(status, report.Append(stream, e))
 }

@@ -32,7 +32,7 @@ type Results struct {
 	texts    map[string]string // of the samples, which mostly repeat them
 	exited   map[string]bool   // whether any dst test of these packages has run to its end
 
-	commandFailures map[source]*report.Outside // nil for a dst test that has not failed
+	failedCommands map[source]bool // the shards whose latest dst test has failed
 }
 
 type vote struct {
@@ -45,7 +45,7 @@ func Read(paths []string) (*Results, error) {
 	all := &Results{
 		paths: paths, attempts: map[report.TestID][]*attempt{}, exited: map[string]bool{},
 		codes: map[string]report.Code{}, votes: map[vote]int{}, texts: map[string]string{},
-		commandFailures: map[source]*report.Outside{},
+		failedCommands: map[source]bool{},
 	}
 	for _, path := range paths {
 		if err := all.readFile(path); err != nil {
@@ -266,10 +266,9 @@ func (all *Results) addCommandErrors(o *report.Overview) {
 	for _, list := range all.attempts {
 		explained = explained || slices.ContainsFunc(list, hasFailed)
 	}
-	for _, failure := range all.commandFailures {
-		if failure != nil && !explained {
-			o.Errors = appendNew(o.Errors, report.Remark{Message: failure.Message})
-		}
+	if len(all.failedCommands) > 0 && !explained {
+		const message = "dst test has failed, though no package has results that show why; see its output"
+		o.Errors = append(o.Errors, report.Remark{Message: message})
 	}
 }
 

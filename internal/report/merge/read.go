@@ -160,8 +160,7 @@ func (r *reader) addRoutine(line []byte) bool {
 // add adds an entry to the attempt that has written it.
 func (r *reader) add(e *report.Entry) {
 	if e.Package == report.AllPackages {
-		r.exited[e.Test] = r.exited[e.Test] || e.Exited
-		r.commandFailures[source{e.Package, e.Test, e.Shard}] = e.Outside // a rerun replaces it
+		r.addCommand(e)
 		return
 	}
 	if e.Outside != nil {
@@ -201,6 +200,17 @@ func (all *Results) share(texts ...*string) {
 		} else {
 			all.texts[*s] = *s
 		}
+	}
+}
+
+// addCommand adds an entry of dst test itself.
+func (r *reader) addCommand(e *report.Entry) {
+	r.exited[e.Test] = r.exited[e.Test] || e.Exited
+	from := source{e.Package, e.Test, e.Shard}
+	if e.Outside != nil {
+		r.failedCommands[from] = true
+	} else {
+		delete(r.failedCommands, from)
 	}
 }
 
