@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 
 	"golang.org/x/mod/modfile"
 
@@ -62,12 +63,14 @@ func (c *reportCommand) writePages(o *report.Overview) error {
 
 // saveCases applies -save. Without that flag, it points out the saved failures that the checkout lacks.
 func (c *reportCommand) saveCases(o *report.Overview, dir string) error {
+	root := cmp.Or(gocmd.Enclosing(dir, "go.mod"), dir)
+	modules := sync.OnceValue(func() []string { return append(testModulesBelow(root), root) })
 	for _, row := range o.Causes() {
 		for _, rep := range row.Reports {
 			if rep.Case == nil {
 				continue
 			}
-			path, err := casePath(rep, dir)
+			path, err := casePath(rep, modules())
 			switch {
 			case err == nil && gocmd.Exists(path):
 				rep.Notes = append(rep.Notes, "saved as "+path)
@@ -88,12 +91,12 @@ func (c *reportCommand) saveCases(o *report.Overview, dir string) error {
 }
 
 // casePath returns the file that has a report's saved failure, or else an unused name for it.
-func casePath(rep *report.Report, dir string) (string, error) {
+func casePath(rep *report.Report, modules []string) (string, error) {
 	tests, name := filepath.Split(filepath.FromSlash(rep.Case.Path))
 	if filepath.Dir(filepath.Clean(tests)) != filepath.FromSlash(rerun.SavedDir) || !filepath.IsLocal(name) {
 		return "", fmt.Errorf("expected a saved failure in a directory of %s, found %q", rerun.SavedDir, rep.Case.Path)
 	}
-	pkg, err := packageDir(rep.Package, dir)
+	pkg, err := packageDir(rep.Package, modules)
 	if err != nil {
 		return "", err
 	}
@@ -111,10 +114,9 @@ func casePath(rep *report.Report, dir string) (string, error) {
 	}
 }
 
-// packageDir returns the directory of a package, in the module of dir or in a separate one for its tests.
-func packageDir(pkg, dir string) (string, error) {
-	root := cmp.Or(gocmd.Enclosing(dir, "go.mod"), dir)
-	for _, module := range append(testModulesBelow(root), root) {
+// packageDir returns the directory of a package in one of some modules, of which the user's own is the last.
+func packageDir(pkg string, modules []string) (string, error) {
+	for _, module := range modules {
 		data, _ := os.ReadFile(filepath.Join(module, "go.mod")) // without one, there is no prefix
 		rest, ok := strings.CutPrefix(pkg+"/", modfile.ModulePath(data)+"/")
 		rest = filepath.Clean("./" + rest)
@@ -122,5 +124,5 @@ func packageDir(pkg, dir string) (string, error) {
 			return path, nil
 		}
 	}
-	return "", fmt.Errorf("-save: expected the package %q in %s, found none; run the command in its module", pkg, root)
+	return "", fmt.Errorf("-save: expected the package %q in %s, found none; run the command in its module", pkg, modules[len(modules)-1])
 }

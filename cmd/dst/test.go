@@ -31,7 +31,7 @@ func runTest(args []string, stderr io.Writer) error {
 	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
 	printNotices(stderr, undivided(own, line.BinaryFlags()))
 	if !own.Has("junit", "sarif") {
-		return testShard(own, args, stderr)
+		return testShard(own, line, args, stderr)
 	}
 	if os.Getenv("DST_JSON") != "" || line.BinaryFlags().Has("dst.json") {
 		return gocmd.UsageError("test: -junit and -sarif cannot be used with -dst.json or DST_JSON")
@@ -60,17 +60,16 @@ func runTest(args []string, stderr io.Writer) error {
 
 // testShard is like testWithRaces. The results of a shard with several packages get a first and a last
 // entry, since a package that has not begun leaves no trace.
-func testShard(own gocmd.Flags, args []string, stderr io.Writer) error {
-	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
+func testShard(own gocmd.Flags, line gocmd.Line, args []string, stderr io.Writer) error {
 	flags := line.BinaryFlags()
 	stream := cmp.Or(flags.Value("dst.json"), os.Getenv("DST_JSON"))
-	part := cmp.Or(flags.Value("dst.part"), own.Value("dst.part"), own.Value("part"), os.Getenv("DST_PART"))
-	shard, _, _ := dialect.FindShard(dialect.Value{Text: part}, os.LookupEnv) // the tests report errors
+	shard, _, _ := dialect.FindShard(dialect.Value{Text: partOf(own, flags)}, os.LookupEnv) // the tests report errors
 	diagnoses := flags.Has("dst.diagnose") || os.Getenv("DST_DIAGNOSE") != ""
+	writesShard := shard.Divided() && filepath.IsAbs(stream) && !diagnoses
 	packages := strings.Join(line.Packages(), " ")
 	dir := gocmd.Absolute(line.Chdir().Flags().Value("C"), packages)
 	several := len(line.Packages()) > 1 || strings.Contains(packages, "...") || firsttest.IsTestModule(dir)
-	if !shard.Divided() || !filepath.IsAbs(stream) || diagnoses || !several {
+	if !writesShard || !several {
 		return testWithRaces(args, stderr)
 	}
 	e := report.Entry{Package: report.AllPackages, Test: packages, Shard: shard.N}
@@ -104,12 +103,17 @@ func exportShared(flags gocmd.Flags) error {
 	return os.Setenv(rerun.Flags, strings.Join(words, "\n"))
 }
 
+// partOf returns the value of -dst.part or "", given the flags before and after the packages.
+func partOf(own, after gocmd.Flags) string {
+	return cmp.Or(slices.Concat(own, after).Value("dst.part"), own.Value("part"), os.Getenv("DST_PART"))
+}
+
 // undivided returns a warning if there is a shard but nothing to divide, given the flags before and
 // after the packages.
 func undivided(own, after gocmd.Flags) []string {
 	flags := slices.Concat(own, after)
 	given := func(name string) bool { return flags.Has(name, "dst."+name) || os.Getenv(dialect.Variable(name)) != "" }
-	part := cmp.Or(flags.Value("dst.part"), own.Value("part"), os.Getenv("DST_PART"), "1/1")
+	part := cmp.Or(partOf(own, after), "1/1")
 	choosesSeeds := slices.ContainsFunc([]string{"seeds", "time", "budget", "seed"}, given)
 	if part == "1/1" || choosesSeeds {
 		return nil

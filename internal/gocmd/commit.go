@@ -4,11 +4,24 @@ import (
 	"context"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/rerun"
 )
+
+// Git returns a git command for a directory, even if the tests run in a hook, for which git sets
+// variables that name a repository.
+func Git(dir string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(context.Background(), "git", args...)
+	cmd.Dir = dir
+	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(entry string) bool {
+		name, _, _ := strings.Cut(entry, "=")
+		return slices.Contains([]string{"GIT_DIR", "GIT_COMMON_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_LITERAL_PATHSPECS"}, name)
+	})
+	return cmd
+}
 
 // recordCommit makes go test link the commit of a directory into the binaries that may write results.
 func recordCommit(dir string, line Line, inherited Flags) Line {
@@ -22,9 +35,7 @@ func recordCommit(dir string, line Line, inherited Flags) Line {
 // commitFlag returns the linker flag for the commit of a directory, or "" if git finds none.
 func commitFlag(dir string) string {
 	git := func(args ...string) (string, error) {
-		cmd := exec.CommandContext(context.Background(), "git", args...)
-		cmd.Dir = dir
-		out, err := Output(cmd)
+		out, err := Output(Git(dir, args...))
 		return strings.TrimSpace(string(out)), err
 	}
 	hash, err := git("rev-parse", "HEAD")

@@ -45,10 +45,7 @@ type TestID struct {
 
 // Label returns a text such as "example.com/m TestX (Run 2) -short".
 func (id TestID) Label() string {
-	if id.Call > 0 {
-		id.Test += fmt.Sprintf(" (Run %d)", id.Call+1)
-	}
-	return text.OneLine(strings.TrimSpace(id.Package + " " + id.Test + id.Settings))
+	return text.OneLine(strings.TrimSpace(id.Package + " " + callName(id.Test, id.Call) + id.Settings))
 }
 
 // A Remark is a message about a test, a package or a file.

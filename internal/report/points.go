@@ -160,11 +160,13 @@ func (p *Points) Hosts() (hosts []string) {
 }
 
 // Title returns the name of the test, with the number of the call of dst.Run after the first.
-func (p *Points) Title(test string) string {
-	if p.Call == 0 {
+func (p *Points) Title(test string) string { return callName(test, p.Call) }
+
+func callName(test string, call int) string {
+	if call == 0 {
 		return test
 	}
-	return fmt.Sprintf("%s (Run %d)", test, p.Call+1)
+	return fmt.Sprintf("%s (Run %d)", test, call+1)
 }
 
 // Counts returns a text such as "41 fault points on 3 hosts in 100 seeds; no fault hit 6". It leaves

@@ -45,7 +45,7 @@ type Entry struct {
 // the list of its packages, and they have at most Exited and, after a failure, Outside.
 const AllPackages = "..."
 
-// A Plan is the first entry of a sweep. It tells whether results belong together, and what is missing.
+// A Plan is the first entry of a sweep. It records which results belong together, and what is missing.
 type Plan struct {
 	Call   int           `json:"call,omitempty"` // earlier calls of dst.Run by the same test
 	Code   Code          `json:"code"`
@@ -54,11 +54,11 @@ type Plan struct {
 	Shards uint64        `json:"shards,omitempty"` // likewise
 
 	// Each of the flags in these fields follows a space.
-	Command   string `json:"command"`                  // runs the test again; it includes Settings
-	Package   string `json:"packageCommand,omitempty"` // likewise, for all selected tests
-	Settings  string `json:"settings,omitempty"`       // change the run of a seed
-	Selection string `json:"selection,omitempty"`      // have chosen the seeds of all shards
-	Options   string `json:"options,omitempty"`        // have chosen what else the results hold
+	Command        string `json:"command"`                  // runs the test again; it includes Settings
+	PackageCommand string `json:"packageCommand,omitempty"` // likewise, for all selected tests
+	Settings       string `json:"settings,omitempty"`       // change the run of a seed
+	Selection      string `json:"selection,omitempty"`      // have chosen the seeds of all shards
+	Options        string `json:"options,omitempty"`        // have chosen what else the results hold
 
 	Open      bool `json:"open,omitempty"`      // the sweep can be complete without all its seeds
 	Brief     bool `json:"brief,omitempty"`     // passing seeds have no entries

@@ -5,7 +5,6 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -29,18 +28,14 @@ func emitFailure(test string) {
 	if isRun(test) {
 		return
 	}
-	stack := make([]uintptr, 100)
-	frames := runtime.CallersFrames(stack[:runtime.Callers(3, stack)]) // from the caller of t.Fail
-	for more := true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		isInherited := f.Function == "testing.(*common).Fail" || f.Function == "testing.(*T).dstEndedBefore"
-		isInRun := strings.HasPrefix(f.Function, "github.com/dstkit/dst/internal/sweep/harness.")
-		if isInherited || isInRun {
-			return
-		}
+	explains := func(function string) bool {
+		isInherited := function == "testing.(*common).Fail" || function == "testing.(*T).dstEndedBefore"
+		isInRun := strings.HasPrefix(function, "github.com/dstkit/dst/internal/sweep/harness.")
+		return isInherited || isInRun
 	}
-	EmitOutside(test, report.Outside{Message: report.FailedOutside})
+	if !testbin.OnStack(2, explains) { // from the caller of t.Fail
+		EmitOutside(test, report.Outside{Message: report.FailedOutside})
+	}
 }
 
 // isRun reports whether a subtest is that of a seed or a saved failure.

@@ -59,17 +59,7 @@ func (b *builder) revision(pkg, dir, rev string) (target, error) {
 // A repository is the top directory of a git working tree.
 type repository string
 
-// command returns a git command for r, even if the tests run in a hook, for which git sets
-// variables that name a repository.
-func (r repository) command(args ...string) *exec.Cmd {
-	cmd := exec.Command("git", args...)
-	cmd.Dir = string(r)
-	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(entry string) bool {
-		name, _, _ := strings.Cut(entry, "=")
-		return slices.Contains([]string{"GIT_DIR", "GIT_COMMON_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_LITERAL_PATHSPECS"}, name)
-	})
-	return cmd
-}
+func (r repository) command(args ...string) *exec.Cmd { return gocmd.Git(string(r), args...) }
 
 // git runs a command and returns its output, which is empty if a query has no match.
 func (r repository) git(args ...string) (string, error) {

@@ -97,7 +97,7 @@ func (all *Results) addPackageGaps(o *report.Overview, shards map[string][]*atte
 	for _, pkg := range slices.Sorted(maps.Keys(shards)) {
 		if a := shards[pkg][0]; !slices.ContainsFunc(shards[pkg], func(a *attempt) bool { return a.exited }) {
 			const message = "no shard has run to its end, so there may be further tests; to find them, run"
-			commands := []string{a.commandFor(a.Package, a.shard)}
+			commands := []string{a.commandFor(a.PackageCommand, a.shard)}
 			o.Incomplete = append(o.Incomplete, report.Remark{TestID: report.TestID{Package: pkg}, Message: message, Commands: commands})
 		}
 	}

@@ -260,7 +260,10 @@ func (all *Results) Overview() *report.Overview {
 // addCommandErrors adds a failure of dst test that nothing else explains, as of a package that does not build.
 func (all *Results) addCommandErrors(o *report.Overview) {
 	hasFailed := func(a *attempt) bool {
-		return !a.isComplete() || a.summary.Failed > 0 || a.summary.OtherFailure || len(a.reports) > 0
+		if !a.isComplete() || len(a.reports) > 0 {
+			return true
+		}
+		return a.summary.Failed > 0 || a.summary.OtherFailure
 	}
 	explained := len(o.Errors) > 0
 	for _, list := range all.attempts {
@@ -294,7 +297,8 @@ func (s *sweep) addErrors(o *report.Overview) {
 // suggestDiagnosis adds the command that diagnoses the causes, if the shards have left that out.
 func (s *sweep) suggestDiagnosis(o *report.Overview, paths []string) {
 	lacksOne := func(r *report.Row) bool {
-		return !r.Known && r.Checks[0].Kind.Repeats() && r.Seeds > 0 && r.Reports[0].Diagnosis == nil
+		diagnosable := !r.Known && r.Seeds > 0 && r.Checks[0].Kind.Repeats()
+		return diagnosable && r.Reports[0].Diagnosis == nil
 	}
 	if s.isFormer() || slices.ContainsFunc(s.diagnoses, (*attempt).isComplete) || !slices.ContainsFunc(s.Rows, lacksOne) {
 		return

@@ -95,8 +95,10 @@ func (r *reader) addLine(line []byte, number uint64) error {
 		return nil
 	}
 	err := json.Unmarshal(line[max(start, 0):], &e)
+	truncated := err != nil && start >= 0
+	malformed := err == nil && e.Package != "" && !isWellFormed(&e)
 	switch {
-	case err != nil && start >= 0, err == nil && e.Package != "" && !isWellFormed(&e):
+	case truncated || malformed:
 		r.damaged = append(r.damaged, number)
 		return nil
 	case err != nil || e.Package == "" || e.Version == 0: // other JSON in a log
@@ -175,7 +177,8 @@ func (r *reader) add(e *report.Entry) {
 	}
 	from := source{e.Package, e.Test, e.Shard}
 	a := r.current[from]
-	if a == nil || e.Plan != nil || a.isFormer && a.summary != nil {
+	endedWithoutPlan := a != nil && a.isFormer && a.summary != nil
+	if a == nil || e.Plan != nil || endedWithoutPlan {
 		a = r.begin(e, r.path)
 		r.current[from] = a
 		delete(r.killed, e.Package)

@@ -4,7 +4,6 @@ import (
 	_ "embed"
 	"fmt"
 	"io"
-	"net/url"
 	"strings"
 
 	"github.com/dstkit/dst/internal/report"
@@ -104,7 +103,7 @@ func writeItem(b *strings.Builder, item Item, id string) {
 		}
 		title := escape(t.Title)
 		if t.Page != "" {
-			title = fmt.Sprintf(`<a href="./%s">%s</a>`, escape((&url.URL{Path: t.Page}).EscapedPath()), title)
+			title = link(t.Page, title)
 		}
 		fmt.Fprintf(b, "<div class=test><p><b>%s</b></p>\n", title)
 		for _, line := range t.Lines {

@@ -12,6 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -104,4 +105,9 @@ func (d data) encode() (mediaType, content string, err error) {
 // escape makes s safe between tags.
 func escape(s string) string {
 	return strings.NewReplacer("&", "&amp;", "<", "&lt;").Replace(text.Printable(s))
+}
+
+// link returns a link to a relative path, around some markup.
+func link(path, markup string) string {
+	return fmt.Sprintf(`<a href="./%s">%s</a>`, escape((&url.URL{Path: path}).EscapedPath()), markup)
 }

@@ -5,7 +5,6 @@ import (
 	_ "embed"
 	"fmt"
 	"io"
-	"net/url"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -52,7 +51,7 @@ func writeCauses(b *strings.Builder, o *report.Overview, dir string) {
 		}
 		message := escape(text.Shorten(r.Message, 400))
 		if target, err := filepath.Rel(dir, cmp.Or(best.Page, best.File)); err == nil {
-			message = fmt.Sprintf(`<a href="./%s">%s</a>`, escape((&url.URL{Path: filepath.ToSlash(target)}).EscapedPath()), message)
+			message = link(filepath.ToSlash(target), message)
 		}
 		fmt.Fprintf(b, "<tr><td><code>%s</code>", message)
 		for _, other := range r.Others {

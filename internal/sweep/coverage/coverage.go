@@ -135,7 +135,9 @@ func Check(t *testing.T, all trial.Tallies, opts Options, warn func(notice.Notic
 }
 
 func isMissed(n *trial.Tally, required map[trial.Site]bool) bool {
-	return required[n.Site] && n.Reached == 0 || (n.Kind == probing.Sometimes || n.Kind == probing.Reached) && n.Good == 0
+	neverReached := required[n.Site] && n.Reached == 0
+	mustBeTrue := n.Kind == probing.Sometimes || n.Kind == probing.Reached
+	return neverReached || mustBeTrue && n.Good == 0
 }
 
 // table formats a row for each probe, and one for each missed probe. Rows start with a newline.

@@ -1,11 +1,11 @@
 package harness
 
 import (
-	"runtime"
 	"runtime/debug"
 
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // serveJobs makes this process a worker. The cleanups that its runs register count as they would in the
@@ -30,16 +30,7 @@ func (h *harness) serveJobs() {
 
 // isPanicking reports whether its caller runs during a panic.
 func isPanicking() bool {
-	stack := make([]uintptr, 32)
-	frames := runtime.CallersFrames(stack[:runtime.Callers(2, stack)])
-	for more := true; more; {
-		var f runtime.Frame
-		f, more = frames.Next()
-		if f.Function == "runtime.gopanic" {
-			return true
-		}
-	}
-	return false
+	return testbin.OnStack(0, func(function string) bool { return function == "runtime.gopanic" })
 }
 
 // checkCleanups ends the workers, and fails the test if a cleanup of their runs has failed.

@@ -164,8 +164,11 @@ func (h *harness) pageDir() (string, error) {
 
 // writeFront writes the page of a sweep with several causes, and returns the line that links it.
 func (h *harness) writeFront() string {
+	if !h.sweeping() || h.set.Diagnose != "" { // then dst report has the whole sweep
+		return ""
+	}
 	overview := &report.Overview{Status: report.StatusFailed, Tests: []*report.Outcome{h.sweep.Outcome()}}
-	if len(overview.Causes()) < 2 || !h.sweeping() || h.set.Diagnose != "" { // then dst report has the whole sweep
+	if len(overview.Causes()) < 2 {
 		return ""
 	}
 	dir, err := h.pageDir()

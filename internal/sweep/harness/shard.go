@@ -27,7 +27,7 @@ func (h *harness) divide(seeds sweep.Seeds) (sweep.Seeds, error) {
 func (h *harness) head(seeds sweep.Seeds) report.Plan {
 	return report.Plan{
 		Call: h.test.Call, Code: testbin.Code(), Seeds: seeds, All: h.allSeeds, Shards: h.shard.Of,
-		Command: h.commands.Rerun, Package: testbin.PackageCommand(&h.set), Settings: h.commands.Settings,
+		Command: h.commands.Rerun, PackageCommand: testbin.PackageCommand(&h.set), Settings: h.commands.Settings,
 		Selection: setting.Given("seed", "seeds", "from", "time", "budget", "race", "verify"),
 		Options:   setting.Given("shrink", "points", "notices"),
 		Open:      h.set.Timed() || h.opts.Expect != nil || len(seeds) == 0,
