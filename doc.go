@@ -17,9 +17,10 @@
 //		})
 //	}
 //
-// The service is not written for this: it imports net, os and time, as always. [Main] runs an
+// The service needs no changes: it imports net, os and time as usual. [Main] runs an
 // unmodified main package as a host, from the current source or from a release. [Command] runs an
-// installed program, such as a database server; see also packages simpostgres, simmysql, simredis and sims3.
+// installed program, such as a database server; see also packages simpostgres, simmysql, simredis
+// and sims3.
 //
 // # Clients and checks
 //
@@ -46,117 +47,117 @@
 //
 // # Running
 //
-// Simulation needs a test binary with the simulator beneath the standard
-// library. Command dst makes it:
+// A simulation needs a test binary that has the simulator beneath the standard library. The dst
+// command builds and runs that binary, on linux/amd64 or linux/arm64:
 //
 //	go run github.com/dstkit/dst/cmd/dst test ./...
 //
-// It sets the build tag dst: put that atop files that are for simulation only. In
-// any other build, and on other systems than linux on amd64 or arm64, [Run] fails
-// its test with a line that says so. A binary that was built with the tag dst by
-// another command ends with status 2 before any test.
+// The command sets the build tag dst, so start simulation tests with that constraint. In an
+// ordinary build, [Run] fails its test. If an ordinary build sets the tag dst, the binary exits
+// with status 2 before any test runs.
 //
 // # Seeds
 //
-// Each seed is a subtest, named seed=N. By default a test runs a handful, from 1
-// on ([Seeds]). Whoever runs the tests asks for others by a flag, which go test
-// wants after the package, or by an environment variable, which also works where
-// some of the packages do not import this one. A flag wins over the environment.
+// Each seed is a subtest named seed=N. By default, a test runs seeds 1 to 5; see [Seeds]. These
+// flags, which go after the packages, select other seeds and control how they run:
 //
-//	-dst.seed=42       DST_SEED=42        this one; hexadecimal after 0x
-//	-dst.seeds=100     DST_SEEDS=100      the first hundred
-//	-dst.seeds=5-900   DST_SEEDS=5-900    from 5 to 900
-//	-dst.seeds=1,7,9   DST_SEEDS=1-3,9    these
-//	-dst.from=new      DST_FROM=new       count from a seed that no earlier run had, or from a given one
-//	-dst.check         DST_CHECK=1        each twice, comparing the runs ([Twice])
-//	-dst.workers=4     DST_WORKERS=4      use this many processes (default: one for each core)
-//	-dst.part=3/8      DST_PART=3/8       run the third of eight shards
-//	-dst.stalls        DST_STALLS=1       stall goroutines as a busy machine does ([MaxStall])
-//	-dst.schedule=pos  DST_SCHEDULE=pos   use this scheduling strategy ([Schedule])
-//	-dst.profile=lines DST_PROFILE=lines  use this profile of [World.Chaos]: see docs/chaos.md
-//	-dst.shrink=1m     DST_SHRINK=1m      limit the diagnosis of each test's failures; 0 disables it
-//	-dst.budget=10m    DST_BUDGET=10m     spend this CPU time on each test's seeds and diagnoses
-//	-dst.race=25%      DST_RACE=25%       spend this share of it on a build with the race detector
-//	-dst.avoid=FAULTS  DST_AVOID=FAULTS   leave out the faults that a known bug requires ([Avoid])
-//	-dst.verify        DST_VERIFY=1       confirm a fix with the saved failures and enough fresh seeds
-//	-dst.mutate        DST_MUTATE=1       report whether the test detects planted faults
-//	-dst.points        DST_POINTS=1       report fault points, errors and, with -cover, unreached code
-//	-dst.notices=LIST  DST_NOTICES=LIST   make notices fail or hide them, as in all=fail,shard=hide
-//	-dst.json=FILE     DST_JSON=FILE      append results to FILE, as JSON lines
-//	-dst.diagnose=GLOB DST_DIAGNOSE=GLOB  run no seeds, and diagnose the failures in the results of shards
-//	-dst.pcap=DIR      DST_PCAP=DIR       write the packets of each to a file in DIR, for Wireshark and tcpdump
-//	-dst.trace=DIR     DST_TRACE=DIR      keep the trace of each in DIR, and compare it with the one there
-//	-dst.v             DST_V=1            a line for each seed on standard output
-//	-dst.v=2           DST_V=2            and what hosts write, as it comes
+//	-dst.seed=42        run one seed; hexadecimal after 0x
+//	-dst.seeds=100      run seeds 1 to 100; also 5-900 or 1,7,9
+//	-dst.from=new       count from a seed that no earlier run had, or from a given one
+//	-dst.time=10m       run each test's seeds for this much real time
+//	-dst.budget=10m     spend this CPU time on each test's seeds and diagnoses
+//	-dst.race=25%       spend this share of the budget on a build with the race detector
+//	-dst.workers=4      use this many processes (default: one for each core)
+//	-dst.part=3/8       run the third of eight shards
+//	-dst.stalls         stall goroutines as a busy machine does (see MaxStall)
+//	-dst.schedule=pos   use this scheduling strategy (see Schedule)
+//	-dst.profile=lines  use this profile of World.Chaos (see docs/chaos.md)
+//	-dst.shrink=1m      limit the diagnosis of each test's failures; 0 disables it
+//	-dst.known=REGEXP   set aside the seeds whose failures all match (see KnownFailure)
+//	-dst.avoid=FAULTS   leave out the faults that a known bug requires (see Avoid)
+//	-dst.verify         confirm a fix with the saved failures and enough fresh seeds
+//	-dst.mutate         report whether the test detects planted faults
+//	-dst.points         report fault points, errors and, with -cover, unreached code
+//	-dst.notices=LIST   make notices fail or hide them, as in all=fail,shard=hide
+//	-dst.json=FILE      append results to FILE, as JSON lines
+//	-dst.diagnose=GLOB  run no seeds, and diagnose the failures in the results of shards
+//	-dst.check          run each seed twice, and compare the runs (see Twice)
+//	-dst.trace=DIR      write each seed's trace to DIR, or compare it with the trace there
+//	-dst.events=FILE    write each seed's events to FILE
+//	-dst.compare=FILE   print the first difference from the events in FILE
+//	-dst.stop=3.239ms   break into the debugger at this virtual time
+//	-dst.pcap=DIR       write each seed's packets to DIR, for Wireshark and tcpdump
+//	-dst.v              print each seed's fingerprint, steps, virtual time and verdict
+//	-dst.v=2            also print the hosts' output
 //
-// The line tells seed=42 fingerprint=0x… steps=… virtual=… and ok, skip or FAIL.
+// Each flag has an environment variable, such as DST_SEEDS=100 or DST_CHECK=1. Use the variable if
+// some of the tested packages do not import dst. A flag overrides its variable.
 //
-// Of more seeds than the test runs by default, the others run in worker processes. So
-// body sees, in this process, at least as many seeds as by default: what it counts in
-// variables of the test is enough for the checks that follow Run.
+// Seeds beyond the default count run in worker processes, which have their own variables. Code
+// after Run therefore sees only the effects of the seeds that ran in the test's own process.
 //
 // # Failures
 //
-// The first failure of each check is printed at once, with the command that reruns it. Run then
-// minimizes and diagnoses it. The test's output ends with one block for each cause: the failure,
-// the seeds with that cause, the explanation, and the paths of a text report and an
-// HTML page. With go test's -artifacts these files are artifacts of the test; otherwise they are
-// in a directory dst-… of [os.TempDir].
+// A seed fails in these cases:
 //
-// A test that has to find a bug, such as a planted one, says so with [ExpectFailure].
+//   - The test calls [World.Failf], [World.Fatalf] or a method such as t.Error.
+//   - A check of [World.Always], [World.Eventually] or [Workload.Checks] fails.
+//   - The body or a host panics, or has a fatal error. The other hosts keep running.
+//   - A host has a runtime error, and a catch-all such as net/http recovers from it.
+//   - A host's main returns an error, unless the host is being stopped or a disk fault excuses it.
+//   - A program of [Main] or [Command] exits with a nonzero status, unless a fault excuses it; see
+//     [RestartPolicy].
+//   - The world deadlocks: every goroutine is blocked, and no timer or packet is pending.
+//   - The world livelocks: a loop, such as a retry without backoff, makes the seed far busier than
+//     seeds 1 to 5. [Seeds] below 5 turns off this check.
+//   - A goroutine computes for 10 seconds without blocking, even if the body does not wait for it.
+//   - The run exceeds its [Limit] on virtual time, or a limit of [Resources].
+//   - A goroutine outside the world wakes a goroutine inside it.
+//   - The body, which belongs to no host, makes a network call.
+//   - With [Twice], the two runs of the seed differ.
 //
-// Nothing of that is lost when the tests end early. Run stops before go test's
-// -timeout, and tells how far it has come and how to go on; so does a test binary
-// that a signal ends. What ends its process otherwise, such as a stack overflow or
-// os.Exit in body, costs one seed, which is told; the next process goes on with the
-// next seed. For that, a test binary runs its tests in a process of their own.
+// If a host's main is a function, os.Exit and log.Fatal normally end only its process, and
+// [Host.Err] returns the status. Under [World.Chaos], such an exit is judged like a program's. A
+// system call that is not simulated returns an error to Go code, and does not itself fail the seed.
 //
-// What fails a seed:
+// Run prints the first failure of each check at once, with the command that reruns it. It then
+// minimizes and diagnoses the failures. The test's output ends with one block for each cause: the
+// failure, its seeds, the explanation, and the paths of a text report and an HTML page. With go
+// test's -artifacts, these files are artifacts of the test; otherwise they are in a directory dst-…
+// of [os.TempDir].
 //
-//   - [World.Failf], [World.Fatalf], and package testing's own means
-//   - a check of [World.Always], [World.Eventually] or [Workload.Checks]
-//   - a panic or fatal error, of body or of a host; it ends the host's process,
-//     and the others go on
-//   - a runtime error on a host that net/http, a middleware or another catch-all recovers from
-//   - a main that returns an error, unless its host is being stopped
-//   - a program of [Main] or [Command] that exits with a nonzero status, unless a fault excuses it
-//     (see [RestartPolicy]); under [World.Chaos], a function too
-//   - a deadlock: nobody can run, and nothing is going to happen
-//   - a goroutine that computes for seconds without an end, also if body does not
-//     wait for it
-//   - more virtual time than [Limit]
-//   - an escape: a goroutine of the world is woken by one outside of it
-//   - a network call of body itself, which belongs to no host
-//   - runs that differ, with [Twice]
+// If a test must find a bug, such as a planted one, pass [ExpectFailure]. To search beyond a known
+// bug, use -dst.known or -dst.avoid.
 //
-// What does not: without Chaos, a function that ends its process by os.Exit or log.Fatal
-// ([Host.Err] tells the status), and what the simulator does not model, which fails with an
-// error as on a poorer kernel, and is named in the report.
+// Shortly before go test's -timeout, or after a signal, Run prints its results so far and the
+// command for the remaining seeds. If a seed ends the test process, as with a stack overflow or
+// os.Exit in the body, that seed fails and the sweep continues in a new process.
 //
 // # Hosts
 //
-// A [Host] is a machine that runs one process. Goroutines belong to a host, and
-// so do those that they start: what they ask of the operating system, they ask of
-// their host's. [World.Host] starts a program; [Host.Do] and [Host.Go] run
-// functions of the test there. Each process has package variables of its own, which are
-// initialised when it starts; variables of _test.go files are shared with the test.
+// A [Host] is a simulated machine. [World.Host] starts a program on it, and [Host.Do] and [Host.Go]
+// run functions of the test there. A goroutine belongs to the host that started it, and its system
+// calls use that host's network, disk and clock. Each process initializes its own package variables
+// when it starts. Variables of _test.go files are shared with the test.
 //
-//	             process           sockets                  disk (package simfs)
-//	Stop         SIGTERM, waits    as the process does      kept
-//	Crash        gone at once      closed, ports refuse     kept
-//	PowerLoss    gone at once      silence until the boot   unsynced data at risk
-//	Pause        stands still      kept, filling up         kept
+// These methods of Host interrupt its process:
+//
+//	           process       sockets                 disk (package simfs)
+//	Stop       gets SIGTERM  closed by the process   kept
+//	Crash      is killed     closed; dials refused   kept
+//	PowerLoss  is killed     silent until the boot   unsynced data may be lost
+//	Pause      is suspended  open; buffers fill up   kept
 //
 // # Time
 //
-// Time is virtual. It passes when all goroutines wait, and about a microsecond
-// with each step. Sleeping for an hour takes no longer than the steps that others
-// make in that hour. Each host has a [simtime.Clock], which a test can set wrong.
+// Time is virtual. Each step takes about a microsecond, and when all goroutines are blocked, the
+// clock jumps to the next event. An hour's sleep therefore costs only the work that other
+// goroutines do in that hour. Each host has a [simtime.Clock], which a test can step or make drift.
 //
-// # One at a time
+// # Scheduling
 //
-// Of a world's goroutines one runs at a time, but each of them may be interrupted
-// at any call that waits, or that reaches the operating system. The race detector
-// (dst test -race) works, and finds what is not synchronised even so; for it, body and
-// the functions given to [World.Always] are goroutines like all others.
+// Only one goroutine of a world runs at a time. The scheduler may switch goroutines at a blocking
+// call, a system call, or a synchronization such as a lock or a channel operation. The race
+// detector (dst test -race) still finds unsynchronized accesses, including those of the body and of
+// the functions passed to [World.Always].
 package dst
