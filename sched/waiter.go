@@ -1,5 +1,7 @@
 package sched
 
+import "github.com/dstkit/dst/internal/base/hook"
+
 // A Waiter parks one goroutine until it is woken: what a system call waits with. The zero
 // value is ready. Its fields belong to the kernel.
 type Waiter struct {
@@ -46,6 +48,12 @@ func (wt *Waiter) Wait(why string) {
 		if wt.woken && p.Paused() { // only a goroutine that has parked is kept from running
 			wt.woken = false
 			w.After(0, wt.Wake)
+		}
+		// One of those events may have killed this process, and woken the goroutine by closing its
+		// descriptors. It must park, so that the engine destroys it. In the saved failures of earlier
+		// releases it ran on, and their later steps depend on that.
+		if p.Dead() && !hook.Of(w).Tidy {
+			wt.woken = false
 		}
 		if !wt.woken {
 			rtLeave(false)

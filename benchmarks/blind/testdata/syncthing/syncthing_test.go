@@ -65,7 +65,7 @@ func TestCluster(t *testing.T) {
 			}
 		}
 		c.Run(workloads...)
-	}, dst.KnownFailure(`epoll_wait\(2\) error no such process`)) // only the simulated call returns ESRCH
+	})
 }
 
 // files edits the folder on all devices, and compares the results.
