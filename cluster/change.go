@@ -63,6 +63,17 @@ func (c *Cluster[C]) add(join func(context.Context, C, *Node) error) {
 	m.Joining = true
 	c.reconfigured = true
 	c.w.Logf("cluster: adding node %s", m.Name())
+	c.admit(m, join)
+
+	// The wait for the node may have ended while it was down. Its restart policy applies only to
+	// later exits, so nothing else would bring it back.
+	if !c.former && m.Err() != nil {
+		c.restartAfterExit(m)
+	}
+}
+
+// admit boots a new node, and supervises it until it has joined and caught up.
+func (c *Cluster[C]) admit(m *member[C], join func(context.Context, C, *Node) error) {
 	defer c.supervise(m)()
 	c.prepare(m, append(c.Nodes(), m.Node))
 
@@ -120,10 +131,7 @@ func (c *Cluster[C]) supervise(m *member[C]) (end func()) {
 			if m.Err() == nil {
 				continue
 			}
-			if joinedAt := time.Duration(m.joinedAt.Load()); joinedAt != 0 && m.simulator().Exit().At > joinedAt {
-				c.noticeExitAfterJoin(m)
-			}
-			m.Restart()
+			c.restartAfterExit(m)
 			pause = min(pause+time.Second, revivalDelay)
 		}
 	}()
@@ -132,6 +140,15 @@ func (c *Cluster[C]) supervise(m *member[C]) (end func()) {
 		m.supervised.Store(false)
 		m.RestartPolicy(dst.RestartOnFailure)
 	}
+}
+
+// restartAfterExit restarts a node that has exited under supervise.
+func (c *Cluster[C]) restartAfterExit(m *member[C]) {
+	joinedAt := time.Duration(m.joinedAt.Load())
+	if joinedAt != 0 && m.simulator().Exit().At > joinedAt {
+		c.noticeExitAfterJoin(m)
+	}
+	m.Restart()
 }
 
 func (c *Cluster[C]) noticeExitAfterJoin(m *member[C]) {
