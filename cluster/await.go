@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -137,6 +138,9 @@ func (c *Cluster[C]) noticeExit(m *member[C], circumstances string) {
 	last := "none"
 	if output := outputOf(m.Host); len(output) > 0 {
 		last = output[len(output)-1].Text
+	}
+	if strings.HasPrefix(last, "\t") { // the end of a stack; the reason for the exit precedes it
+		last = cmp.Or(m.simulator().LastError(), last)
 	}
 	c.notice(notice.NodeExited, "last output of "+m.Name()+": "+last, circumstances)
 }
