@@ -198,7 +198,8 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 	defer w.checks.begin(notice.OpenEventually)()
 	pending := &openWait{name: name, within: within, start: start, failure: failedCheck("")}
 	defer w.checks.beginWait(pending)()
-	defer w.checks.watchOvertime(end, func() event.Failure { return pending.timeout(notReturned) })()
+	stopWatch := w.checks.watchOvertime(end, func() event.Failure { return pending.timeout(notReturned) })
+	defer stopWatch()
 	for {
 		err := f()
 		if err == nil {
@@ -210,6 +211,10 @@ func (w *World) Eventually(name string, within time.Duration, f func() error) {
 		}
 		left := end - w.sw.Elapsed()
 		if left <= 0 {
+			if w.request.Terms.ResumeMixes {
+				stopWatch()
+				w.checker.ResumeMixes(max(within, 0), pause, f)
+			}
 			w.checks.expire(pending, err)
 		}
 		w.checks.retry(err)

@@ -32,6 +32,7 @@ type example struct {
 var (
 	wrong   = event.Failure{Kind: event.FailedCheck, Message: "wrong", At: time.Minute}
 	stall   = event.Failure{Kind: event.TimedOut, Message: "stall", At: time.Minute}
+	expired = event.Failure{Kind: event.TimedOut, Message: "expired", At: time.Minute, Waited: time.Second}
 	badStop = event.Failure{Kind: event.EarlyExit, Message: "stop", Host: "a"}
 	failing = event.Failure{Kind: event.TimedOut, Message: "failing", Check: "failing", At: time.Minute}
 
@@ -148,6 +149,18 @@ var examples = []example{{
 	run: checked(trial.CheckFacts{Narrowed: narrowed}, stall), control: always(checked(trial.CheckFacts{}, stall)),
 	want: under(trial.Terms{Replaces: "stall", FullMix: true}), notice: notice.NarrowedMix,
 }, {
+	appeal: "narrowed mix", name: "the other operations end the wait",
+	run: checked(trial.CheckFacts{Narrowed: narrowed}, expired), control: resumed(),
+	want: under(trial.Terms{Replaces: "expired", FullMix: true}), notice: notice.NarrowedMix,
+}, {
+	appeal: "narrowed mix", name: "the wait outlasts the other operations",
+	run: checked(trial.CheckFacts{Narrowed: narrowed}, expired), control: resumed(expired),
+	notes: 1,
+}, {
+	appeal: "narrowed mix", name: "another deadline ends the longer wait",
+	run: checked(trial.CheckFacts{Narrowed: narrowed}, expired), control: resumed(stall),
+	want: under(trial.Terms{Replaces: "expired", FullMix: true}), notice: notice.NarrowedMix,
+}, {
 	appeal: "narrowed mix", name: "the subset works without faults",
 	run: checked(trial.CheckFacts{Narrowed: narrowed}, stall), control: always(checked(trial.CheckFacts{Complete: true})),
 }, {
@@ -188,6 +201,16 @@ func watchedAt(pace hook.Pace) trial.Input { return trial.Input{Watch: trial.Wat
 
 func always(e evidence) func(trial.Input) evidence {
 	return func(trial.Input) evidence { return e }
+}
+
+// resumed returns control runs that stall, except that the one with resumed mixes has these failures.
+func resumed(failures ...event.Failure) func(trial.Input) evidence {
+	return func(in trial.Input) evidence {
+		if in.Terms.ResumeMixes {
+			return checked(trial.CheckFacts{Resumed: true, GoalReached: len(failures) == 0}, failures...)
+		}
+		return checked(trial.CheckFacts{}, stall)
+	}
 }
 
 func bodySteps(n uint64) func(trial.Input) evidence {

@@ -91,6 +91,10 @@ func narrowedMix(h *hearing) *trial.Input {
 		if !h.needsOtherOperations(mix, f) {
 			continue
 		}
+		if h.outlastsResumedMixes(f) {
+			h.out.Note(fmt.Sprintf("the workload ended with only %s, and resuming the other operations does not help; if they must never pause, set Workload.FixedMix", mix.Subset))
+			return nil
+		}
 		terms.FullMix = true
 		terms.Usual = nil
 		if h.lasting() == nil {
@@ -114,6 +118,23 @@ func (h *hearing) needsOtherOperations(mix trial.NarrowedMix, f *event.Failure) 
 		h.out.Note(fmt.Sprintf("the workload ended with only %s; if the test needs all operations to the end, set Workload.FixedMix", mix.Subset))
 	}
 	return needsLowCount
+}
+
+// outlastsResumedMixes reports whether a wait still fails if the same run goes on with the operations
+// that it has left out. The damage is then permanent, whatever the subset does in other runs.
+func (h *hearing) outlastsResumedMixes(f *event.Failure) bool {
+	if f.Kind != event.TimedOut || f.Waited == 0 {
+		return false // only Eventually can try again
+	}
+	in := h.in
+	in.Terms.ResumeMixes = true
+	in.Patience = 0
+	control := h.consult(in)
+	if !control.Checks.Resumed || control.Checks.GoalReached {
+		return false
+	}
+	cutShort := control.stalled() && control.failures[0].Key() != f.Key() // by another deadline of the test
+	return control.failed && !cutShort
 }
 
 // recursWithHighCounts reports whether a failure stays if Clients.Succeeded makes up for the

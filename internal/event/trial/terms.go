@@ -33,6 +33,7 @@ type Terms struct {
 	LongBatches    bool          // as for a rare one
 	MoreLoad       bool          // the load goes on after a lasting error
 	HighCounts     bool          // the operations outside a subset seem more frequent
+	ResumeMixes    bool          // they resume when Eventually runs out of time, and it goes on
 }
 
 // FaultFree returns the input for a whole run of the same seed without faults. Chaos injects none,
@@ -72,6 +73,9 @@ type Facts struct {
 type CheckFacts struct {
 	Faulted  bool // the run has had a fault
 	Narrowed []NarrowedMix
+
+	Resumed     bool // Terms.ResumeMixes has taken effect
+	GoalReached bool // the wait has then succeeded
 
 	RepeatedAt  time.Duration  // when NoLeaks began to repeat the workload, or 0
 	RestartedAt time.Duration  // when NoLeaks first restarted a suspect, or 0
