@@ -55,6 +55,9 @@ var (
 		"%q took over %v after a black hole, so the service may rely on TCP to give up; if it should notice sooner, dst.Limit(10*time.Minute) makes such seeds fail")
 	NarrowedMix = define("narrowed-mix", Doubt,
 		"without the other operations, %s cannot be checked (set Workload.FixedMix if that is by design): %s")
+	StuckAfterMix = define("stuck-after-mix", Doubt,
+		"after a time with only %s, a wait fails even without faults and with all operations resumed; "+
+			"that is a bug, unless the other operations must never pause (then set Workload.FixedMix): %s")
 	UnjudgedError = define("unjudged-error", Doubt,
 		"Recovers could not tell whether an error is by design, since the test does not reach Clients.Wait without faults: %s")
 	ErrorSurge = define("error-surge", Doubt,

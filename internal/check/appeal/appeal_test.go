@@ -155,6 +155,16 @@ var examples = []example{{
 }, {
 	appeal: "narrowed mix", name: "the wait outlasts the other operations",
 	run: checked(trial.CheckFacts{Narrowed: narrowed}, expired), control: resumed(expired),
+	want: under(trial.Terms{Replaces: "expired", FullMix: true}), notice: notice.StuckAfterMix,
+}, {
+	appeal: "narrowed mix", name: "it does so only after faults",
+	run: checked(trial.CheckFacts{Narrowed: narrowed}, expired),
+	control: func(in trial.Input) evidence {
+		if in.Terms.FaultFree && in.Terms.Alone == 0 {
+			return checked(trial.CheckFacts{Complete: true})
+		}
+		return resumed(expired)(in)
+	},
 	notes: 1,
 }, {
 	appeal: "narrowed mix", name: "another deadline ends the longer wait",

@@ -91,14 +91,19 @@ func narrowedMix(h *hearing) *trial.Input {
 		if !h.needsOtherOperations(mix, f) {
 			continue
 		}
+		doubt := notice.NarrowedMix.With(mix.Subset, gist(f))
 		if h.outlastsResumedMixes(f) {
-			h.out.Note(fmt.Sprintf("the workload ended with only %s, and resuming the other operations does not help; if they must never pause, set Workload.FixedMix", mix.Subset))
-			return nil
+			if !h.withoutFaults().stalled() { // the faults have done the damage
+				h.out.Note(fmt.Sprintf("the workload ended with only %s, and resuming the other operations does not help", mix.Subset))
+				return nil
+			}
+			// No run tells a jammed queue from a session that has expired for lack of renewals.
+			doubt = notice.StuckAfterMix.With(mix.Subset, gist(f))
 		}
 		terms.FullMix = true
 		terms.Usual = nil
 		if h.lasting() == nil {
-			h.setAside.Add(notice.NarrowedMix.With(mix.Subset, gist(f)))
+			h.setAside.Add(doubt)
 		}
 		return h.under(terms)
 	}

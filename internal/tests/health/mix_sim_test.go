@@ -93,7 +93,8 @@ func cacheHits() ([]dst.Op, func(*dst.Clients) bool) {
 }
 
 func TestNarrowedMixHidesNoJam(t *testing.T) {
-	dst.Run(t, drainingQueue(40).run, dst.Seeds(30), dst.ExpectFailure(`"the goal" still false`))
+	testbin.ExpectNotice(t, "[stuck-after-mix]")
+	dst.Run(t, drainingQueue(40).run, dst.Seeds(30))
 }
 
 func TestNarrowedMixLeavesBacklog(t *testing.T) {
