@@ -59,6 +59,7 @@ func (c *checks) beginWait(p *openWait) (end func()) {
 func (c *checks) expire(p *openWait, err error) {
 	sched.EnterCall()
 	p.expired = true
+	c.w.out.WaitBegan = p.start
 	sched.LeaveCall()
 	c.w.status.fatal(p.timeout(fmt.Sprint(err)))
 }
@@ -83,6 +84,11 @@ func (c *checks) retry(err error) {
 	if overdue {
 		c.expire(p, err)
 	}
+}
+
+// waitsSince reports whether a wait that began by a given time is still in progress.
+func (c *checks) waitsSince(t time.Duration) bool {
+	return slices.ContainsFunc(c.waits, func(p *openWait) bool { return p.start <= t && !p.process.Dead() })
 }
 
 // blameWait returns the failure of a world that has reached its limit of virtual time. It is about

@@ -14,16 +14,28 @@ type Budget struct {
 	// the machine. Runs that spare cores make ahead of need count only once they are needed.
 	CPU time.Duration
 
-	Spare bool // another seed with the same failure can follow, which is likelier to help than a long search
+	Turn  Turn
 	Tight bool // the time may not suffice for the diagnoses that follow
 }
 
+// A Turn says what a diagnosis does with a run that keeps many faults.
+type Turn uint8
+
+// The turns.
+const (
+	Only        Turn = iota // it searches for long, and then explains the run as it is
+	Provisional             // it soon returns a [PostponedError], since another seed or failure may be easier
+	Closing                 // it explains the run of its checkpoint, without a further search
+)
+
 // fruitlessRuns returns the value of [shrink.Limit.Fruitless].
-func (b Budget) fruitlessRuns() int {
+func (c *Case) fruitlessRuns() int {
 	switch {
-	case b.Spare:
-		return searchRuns / 6
-	case b.Tight:
+	case c.Budget.Turn == Only && c.Budget.CPU == 0: // the user has given it a time
+		return 0
+	case c.Budget.Turn == Provisional && c.Checkpoint == nil:
+		return searchRuns / 5
+	case c.Budget.Turn == Provisional || c.Budget.Tight:
 		return searchRuns / 2
 	}
 	return searchRuns
@@ -37,7 +49,7 @@ const (
 
 // A slow seed gets these numbers of reruns, even after its allowance is spent.
 const (
-	searchRuns   = 150 // in all, or see Budget.fruitlessRuns
+	searchRuns   = 150 // in all, or see Case.fruitlessRuns
 	timingRuns   = 12
 	evidenceRuns = 40
 	closingRuns  = 5 // for the comparison with a passing run, and the script
@@ -51,7 +63,8 @@ const (
 
 // yields reports whether the search has given up on a slow run, and other seeds can use the time better.
 func (q *inquiry) yields() bool {
-	return q.search.Slow && q.search.Expired && !q.minimized && (q.Budget.Spare || q.Budget.Tight)
+	gaveUp := q.search.Slow && q.search.Expired && !q.minimized
+	return gaveUp && (q.Budget.Turn == Closing || q.Budget.Tight)
 }
 
 func (q *inquiry) allowance() time.Duration {

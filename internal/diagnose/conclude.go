@@ -73,7 +73,7 @@ func (q *inquiry) conclude() *report.Diagnosis {
 		}
 	}
 	d := &report.Diagnosis{
-		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.Runs, Stall: shrink.Stalled(q.search.Made),
+		Evidence: q.evidence, Complete: !q.search.Expired, Runs: q.search.AllRuns(), Stall: shrink.Stalled(q.search.Made),
 		Failure: q.failure, Run: q.run, Timeline: q.timeline(), Values: q.values,
 	}
 	if d.Kind = q.flakiness(); q.drawn() {

@@ -22,11 +22,12 @@ type Case struct {
 	Failed   *trial.Outcome
 	Plan     *sched.Plan     // that Failed followed, or nil
 	Scenario *point.Scenario // likewise
-	Smallest *shrink.Variant // that an earlier diagnosis has reached, or nil
 	Budget   Budget
 	Suspects []string                 // the kinds of faults that most seeds with this failure have, the most telling first
 	Waited   time.Duration            // that the checks of passing seeds usually need at most, or 0
 	Progress func(reruns, faults int) // is called between runs, or is nil
+
+	Checkpoint *shrink.Checkpoint // of an earlier turn, or nil
 }
 
 // A Result is a diagnosis with the means to repeat the run that it describes.
@@ -39,9 +40,16 @@ type Result struct {
 	Brief    shrink.Variant  // a run with the same failure and a short plan, or else that run
 	Slow     bool            // see [shrink.Search]
 	Faults   int             // of Chaos in that run
-	Gaining  bool            // see [shrink.Search.Gaining]
 	Passes   string          // see [shrink.Search.Statistics]
 }
+
+// A PostponedError ends a [Provisional] turn.
+type PostponedError struct {
+	Checkpoint *shrink.Checkpoint
+	Passes     string // see [shrink.Search.Statistics]
+}
+
+func (*PostponedError) Error() string { return "the run still has too many faults" }
 
 // ErrNotReproduced reports that a rerun differed from the run that failed.
 var ErrNotReproduced = errors.New("the same seed ran differently the second time, so the test or the program depends on " +
@@ -62,6 +70,16 @@ func NotReproduced(kind event.FailureKind) error {
 // ManySteps of a real service take a few tenths of a second. The time of a run would make the result
 // depend on the machine.
 const ManySteps = 25_000
+
+// isSlow reports whether there is time for few reruns. A search that continues has run out of it before.
+func (c *Case) isSlow() bool {
+	many := uint64(ManySteps)
+	if c.Budget.Tight {
+		many /= 2
+	}
+	costly := len(c.Failed.Binaries) > 0 || c.Failed.Steps() > many || c.Failed.RanAway()
+	return costly || c.Checkpoint != nil
+}
 
 // An inquiry is a diagnosis in progress.
 type inquiry struct {
@@ -111,7 +129,7 @@ func Diagnose(c Case) (*Result, error) {
 	q.search = shrink.Search{
 		Rerunner: c.Runs, Progress: c.Progress, Extent: trial.ToFailure, Timeout: max(timeout, 10*time.Since(start)),
 		Patience: patience, Spin: c.spinLimit(), Suspects: c.Suspects, Frugal: c.Budget.Tight,
-		Slow:   len(c.Failed.Binaries) > 0 || c.Failed.Steps() > ManySteps || c.Failed.RanAway(),
+		Slow: c.isSlow(), Provisional: c.Budget.Turn == Provisional,
 		Target: target, Plan: *c.Plan, Scenario: c.Scenario, Made: target.Decisions,
 	}
 	if first.BodySteps == 0 {
@@ -147,7 +165,9 @@ func Diagnose(c Case) (*Result, error) {
 	q.offerScenario(d)
 	q.search.Limit.Runs = 0
 	q.search.Limit.CPU = q.search.CPU + time.Second // it takes hundreds of runs, and says least
-	d.Inevitable = q.inevitable()
+	if !q.search.Slow || !q.search.Frugal {
+		d.Inevitable = q.inevitable()
+	}
 	return q.result(d), nil
 }
 
@@ -156,7 +176,7 @@ func (q *inquiry) result(d *report.Diagnosis) *Result {
 	scenario := s.Scenario.Taken(&s.Plan)
 	return &Result{
 		Diagnosis: d, Plan: scenario.Plan(s.Plan), Scenario: scenario, Outcome: q.shown, Brief: q.brief(),
-		Size: shrink.Size(s.Made), Faults: s.ChaosFaults(), Slow: s.Slow, Passes: s.Statistics(), Gaining: s.Gaining(),
+		Size: shrink.Size(s.Made), Faults: s.ChaosFaults(), Slow: s.Slow, Passes: s.Statistics(),
 	}
 }
 
@@ -189,7 +209,7 @@ func (q *inquiry) recordAccesses(in trial.Input, window *event.Window) *event.Ru
 // recordMinimized examines the run under the search's plan, with the full waits of its checks.
 func (q *inquiry) recordMinimized() error {
 	in := trial.Input{Plan: &q.search.Plan, Scenario: q.search.Scenario}
-	if q.Failed.Busy { // the experiments on a livelock are made only once, and take far longer if recorded
+	if q.Failed.Livelock { // the experiments on a livelock are made only once, and take far longer if recorded
 		q.shown = q.Runs.Run(trial.Request{Input: in})
 		if !q.search.Fails(q.shown.Summary()) {
 			return NotReproduced(q.search.Target.Key.Kind)

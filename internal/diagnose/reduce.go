@@ -53,11 +53,14 @@ func (c *Case) spinLimit() time.Duration {
 // reduce minimizes the run, and records the result with the full waits of its checks.
 func (q *inquiry) reduce() error {
 	s := &q.search
-	if q.Smallest != nil {
-		s.Resume(*q.Smallest)
+	if q.Checkpoint != nil {
+		s.Resume(q.Checkpoint)
 	}
 	for {
 		q.minimize()
+		if s.Postponed() {
+			return &PostponedError{Passes: s.Statistics(), Checkpoint: s.Checkpoint()}
+		}
 		err := q.recordMinimized()
 		if err == nil {
 			break
@@ -73,6 +76,7 @@ func (q *inquiry) reduce() error {
 		q.allow(scheduleShare, s.Runs+timingRuns)
 		s.Retreat(shrink.Variant{Plan: *q.Plan, Scenario: q.Scenario}, needed)
 	}
+	s.Provisional = false
 	q.testTiming()
 	q.allow(1, s.Runs+evidenceRuns)
 	return q.reduceSchedule()
@@ -83,13 +87,19 @@ func (q *inquiry) minimize() {
 	s := &q.search
 	s.Expired = false
 	q.allow(searchShare, searchRuns)
-	s.Limit.Fruitless = q.Budget.fruitlessRuns()
+	s.Limit.Fruitless = q.fruitlessRuns()
+	if q.Budget.Turn == Closing {
+		s.GiveUp()
+	}
 	// A hunt needs the kind of a failure more than a smaller run.
 	hunted := q.Failed.Clock != nil && s.Faults() == 0
 	if hunted {
 		q.explainDraws()
 	}
 	s.Minimize()
+	if s.Postponed() {
+		return
+	}
 	// Once few faults are left, the rest only shortens the run, so the diagnosis is complete without it.
 	s.Settled = s.Settled || s.Slow && s.ChaosFaults() < shrink.Few
 	q.minimized = !s.Expired || s.Settled || s.Isolated()
@@ -100,7 +110,8 @@ func (q *inquiry) minimize() {
 		}
 		s.Refine()
 	}
-	if !hunted && (!s.Slow || s.Faults() == 0) {
+	affordsDraws := !s.Slow || s.Faults() == 0 && !s.Frugal
+	if !hunted && affordsDraws {
 		q.explainDraws()
 	}
 	s.Expired = !q.minimized

@@ -52,6 +52,9 @@ type Failure struct {
 	// Locking reports that the goroutine is blocked on a mutex.
 	Locking bool `json:"locking,omitempty"`
 
+	// Loop holds the busy lines of a livelock. It is chance which of them is its Place.
+	Loop []Frame `json:"-"`
+
 	// Recovered reports that the program has recovered from the panic.
 	Recovered bool `json:"-"`
 

@@ -31,12 +31,22 @@ func (c *Cause) Equal(d *Cause) bool {
 	return sameError && (sameLine || slices.Equal(c.Faults, d.Faults))
 }
 
+// FitsFaults reports whether a run with some faults can have the cause of a failure of a kind.
+func (c *Cause) FitsFaults(faults point.Family, kind event.FailureKind) bool {
+	// A leak is in a process that has survived. To that one, the end of a peer is a broken connection.
+	const outages = point.Connections | point.Restarts | point.Crashes
+	if kind == event.Leak && faults.Broad()&outages != 0 {
+		faults |= outages
+	}
+	return faults.Covers(c.Faults.Families())
+}
+
 // Resembles reports whether two failures with about the same message have one cause. One of them may
 // need further faults, which only prepare the others.
-func (c *Cause) Resembles(d *Cause) bool {
+func (c *Cause) Resembles(d *Cause, kind event.FailureKind) bool {
 	own := c.Faults.Families()
 	other := d.Faults.Families()
-	nested := (own.Covers(other) || other.Covers(own)) && (own == 0) == (other == 0)
+	nested := (d.FitsFaults(own, kind) || c.FitsFaults(other, kind)) && (own == 0) == (other == 0)
 	return (nested || c.Unproven || d.Unproven) && event.Alike(c.Error, d.Error)
 }
 

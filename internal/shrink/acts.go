@@ -58,8 +58,8 @@ func hostOf(a *track.Act) string {
 	return ""
 }
 
-// someActs draws n acts, but fewer than the run's size. It prefers the latest, rare and suspected
-// kinds, and those on the victim.
+// someActs draws n acts, but fewer than the run's size. It prefers the latest, rare kinds, and those
+// with a high weight.
 func (m *sampler) someActs(n int) []*track.Act {
 	kinds := map[point.Kind]int{}
 	for _, a := range m.acts {
@@ -68,13 +68,7 @@ func (m *sampler) someActs(n int) []*track.Act {
 	rank := map[*track.Act]float64{}
 	for i, a := range m.acts {
 		age := float64(len(m.acts) - i)
-		weight := 8/(age*age) + 1/float64(kinds[a.Kind])
-		if rank := slices.Index(m.suspects, kindOf(a)); rank >= 0 {
-			weight += 8 / float64((rank+1)*kinds[a.Kind])
-		}
-		if hostOf(a) == m.victim {
-			weight *= 2
-		}
+		weight := 8/(age*age) + m.weight(a)/float64(kinds[a.Kind])
 		rank[a] = m.random.Exp() / weight // the lowest are a weighted sample
 	}
 	list := slices.SortedStableFunc(slices.Values(m.acts), func(a, b *track.Act) int { return cmp.Compare(rank[a], rank[b]) })

@@ -28,6 +28,29 @@ func (m *sampler) splice(other sched.Plan) trial.Input {
 	return m.endingAfter(m.continued(m.plan, m.faults[:n], cues), final, at+final.At-tail[0].At+m.rest/2)
 }
 
+// withoutUnlikely leaves out the faults that are least likely to be needed, as many as gives the highest
+// expected gain.
+func (m *sampler) withoutUnlikely(other sched.Plan) trial.Input {
+	if len(m.faults) == 1 {
+		return m.most(other)
+	}
+	chances := m.chances()
+	order := m.ascending(chances)
+	n := 1
+	for n < len(order)-1 && float64(n+1)*(1-chances[order[n]]) > float64(n) {
+		n++
+	}
+	return m.keeping(m.faultsAt(order[n:]))
+}
+
+// faultsAt returns some of the run's faults, in their order.
+func (m *sampler) faultsAt(positions []int) (list []sched.Decision) {
+	for _, i := range slices.Sorted(slices.Values(positions)) {
+		list = append(list, m.faults[i])
+	}
+	return list
+}
+
 // withoutSpan leaves out from an eighth to half of the faults, in a row.
 func (m *sampler) withoutSpan(other sched.Plan) trial.Input {
 	n := len(m.faults)
@@ -55,6 +78,7 @@ func (m *sampler) withoutKind(other sched.Plan) trial.Input {
 // keeping returns the run with only some of its faults. A step counts visits from the one before it, so
 // the steps that follow a missing one become cues, at about their own times.
 func (m *sampler) keeping(faults []sched.Decision) trial.Input {
+	m.omitted = slices.DeleteFunc(slices.Clone(m.faults), func(d sched.Decision) bool { return hasFault(faults, d) })
 	var exact []sched.Decision
 	var moved []*track.Act
 	steps := uint64(0)

@@ -7,8 +7,6 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/event/trial"
-	"github.com/dstkit/dst/internal/fault/point"
-	"github.com/dstkit/dst/internal/fault/point/track"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -72,25 +70,6 @@ func (s *Search) Allowance() time.Duration {
 		return 20 * time.Second
 	}
 	return time.Minute
-}
-
-// narrowKinds tries with only the faults of the first suspected kind, of the first two, and so on.
-func (s *Search) narrowKinds() {
-	const most = 3
-	acts, _ := s.history()
-	for n := 1; n <= min(len(s.Suspects), most); n++ {
-		kept := slices.DeleteFunc(Of(sched.ChooseFault, s.Made), func(d sched.Decision) bool {
-			return !slices.Contains(s.Suspects[:n], kindOfFault(d, acts))
-		})
-		if 0 < len(kept) && len(kept) < s.ChaosFaults() && s.try(Only(s.Plan, sched.ChooseFault, kept)) {
-			return
-		}
-	}
-}
-
-// kindOf returns the name under which [trial.Faults] counts an act.
-func kindOf(a *track.Act) string {
-	return cmp.Or(map[point.Kind]string{point.Crash: "crashes", point.PowerLoss: "power losses"}[a.Kind], a.Origin)
 }
 
 // shortenLoad ends Chaos and the clients soon after the last fault, or else halfway to their last

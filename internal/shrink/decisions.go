@@ -11,6 +11,9 @@ import (
 // Few is the number of decisions up to which a run counts as small.
 const Few = 5
 
+// Clear is the number of faults of Chaos that a search aims for at most.
+const Clear = 3
+
 // DefaultSchedule returns the value of Plan.Calm under which no goroutine is preempted.
 func DefaultSchedule() [][2]uint64 { return [][2]uint64{{0, 1 << 63}} }
 

@@ -27,10 +27,14 @@ func (s *Search) lastActivity() time.Duration {
 // smallest run has needed to fail.
 func (s *Search) grace() time.Duration {
 	const margin = 2 * time.Second
-	if !s.Slow || s.Target.Key.Kind == event.TimedOut { // the patience of its wait may still grow
+	due := s.failure().At
+	if s.Target.Key.Kind == event.TimedOut { // a wait that has begun outlasts the horizon
+		due = s.failure().WaitBegan
+	}
+	if !s.Slow || due == 0 {
 		return noHorizon
 	}
-	lag := s.failure().At - s.lastActivity()
+	lag := max(due-s.lastActivity(), 0)
 	return 2*lag + margin
 }
 

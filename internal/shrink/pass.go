@@ -22,7 +22,6 @@ var coarsePasses = []pass{
 	{"list", isSlow, (*Search).listFaults},
 	{"quirks", isSlow, (*Search).removeQuirks},
 	{"chaos", isSlow, func(s *Search) { s.tryScenario(Only(s.Plan, sched.ChooseFault, nil), nil) }},
-	{"narrow", isSlowWithSuspects, (*Search).narrowKinds},
 	{"refocus", isSlow, func(s *Search) { s.refocus(briefly) }},
 	{"weaken", isSlowAndScripted, (*Search).weakenScenario},
 	{"settle", hasFewFaults, (*Search).settle},
@@ -55,10 +54,6 @@ func always(*Search) bool { return true }
 
 func isSlow(s *Search) bool { return s.Slow }
 
-func isSlowWithSuspects(s *Search) bool {
-	return s.Slow && len(s.Suspects) > 0 && drawnFaults(s.Made) >= Few
-}
-
 func isSlowAndScripted(s *Search) bool { return s.Slow && s.isScripted() }
 
 func hasFewFaults(s *Search) bool { return s.Slow && s.ChaosFaults() < Few }
@@ -80,7 +75,7 @@ func (s *Search) Refine() { s.apply(finePasses...) }
 
 func (s *Search) apply(list ...pass) {
 	for _, p := range list {
-		if p.applies(s) {
+		if p.applies(s) && !s.Postponed() {
 			s.countAs(p.name, func() { p.run(s) })
 		}
 	}

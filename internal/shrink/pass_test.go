@@ -31,7 +31,6 @@ var passTests = []struct {
 	{pass: "halve", slow: true, seed: "operation:get*9 operation:put operation:get*22", fails: needs("operation:put"), want: "operation:get operation:put operation:get*2 preempted"},
 	{pass: "load", slow: true, seed: "operation:get fault:a operation:get*9", fails: needs("fault:a"), want: "operation:get fault:a operation:get preempted"},
 	{pass: "load", slow: true, seed: "operation:get*4 operation:put operation:get*6", fails: needs("operation:put"), want: "operation:get*4 operation:put operation:get preempted"},
-	{pass: "narrow", slow: true, seed: chain + " fault:paused", fails: needs("fault:paused"), want: "fault:paused preempted"},
 	{pass: "stalls", seed: "stall:a=1ms stall:b=1ms loss:a", fails: needs("loss:a"), want: "loss:a preempted"},
 	{pass: "merge", seed: "stall:a=3ms stall:b=2ms", fails: needs("stall:a=3ms stall:b=2ms", "stall:a=5.1ms"), want: "stall:a=5.1ms preempted"},
 	{pass: "rounds", seed: "latency:a*9 loss:a loss:b quirk:a fault:a*3 fault:b", fails: needs("loss:b fault:b"), want: "loss:b fault:b"},
@@ -151,19 +150,6 @@ func TestIsolated(t *testing.T) {
 		if !s.Expired || s.Isolated() != want {
 			t.Errorf("after %d reruns: got expired %t, isolated %t (%s)", runs, s.Expired, s.Isolated(), s.Statistics())
 		}
-	}
-}
-
-func TestResume(t *testing.T) {
-	f := &fake{decisions: parse("fault:x*40 fault:a fault:x*40"), fails: needs("fault:a")}
-	first := f.search(sched.Whole(), nil)
-	first.Slow = true
-	first.Limit = Limit{Runs: 3, CPU: 1}
-	first.Minimize()
-	second := f.search(sched.Whole(), nil)
-	second.Resume(Variant{first.Plan, first.Scenario})
-	if !first.Gaining() || second.ChaosFaults() != first.ChaosFaults() {
-		t.Errorf("got %s, and then %s", first.Statistics(), second.Statistics())
 	}
 }
 

@@ -21,7 +21,7 @@ const readable = 4
 // refocusThoroughly is the last resort for a run that still has several faults, or a drawn one.
 func (s *Search) refocusThoroughly() {
 	s.refocus(thoroughly)
-	s.countAs("script", s.script) // also, a fault may have had no effect until the steps changed the run
+	s.apply(pass{"script", always, (*Search).script}) // also, a fault may have had no effect until the steps changed the run
 }
 
 // refocus searches again, with few faults at the points of the run's own, and repeats that on each hit.
@@ -29,8 +29,10 @@ func (s *Search) refocusThoroughly() {
 func (s *Search) refocus(attempts int) {
 	defer func() { s.horizon = 0 }()
 	s.trimFaults()
+	if s.Slow && s.ChaosFaults() > Clear {
+		s.countAs("load", s.shortenLoad)
+	}
 	first := faithfulSamples
-	row := 0
 	for s.ChaosFaults() > 0 && s.HasTime() {
 		acts, visits := s.history()
 		if len(acts) == 0 {
@@ -41,7 +43,10 @@ func (s *Search) refocus(attempts int) {
 		if m.size <= 1 {
 			return
 		}
-		hit := s.searchAgain(m.attempts(first, row, attemptsFor(m.size, attempts)))
+		hit := s.searchAgain(m.faithfulAttempts(first))
+		for left := s.attemptsFor(m.size, attempts); left > 0 && hit == nil && s.HasTime(); left -= batchSize {
+			hit = s.searchAgain(m.attempts(s.lessons.clone(), min(left, batchSize)))
+		}
 		if hit == nil {
 			return
 		}
@@ -51,20 +56,21 @@ func (s *Search) refocus(attempts int) {
 		if s.isScripted() && s.ChaosFaults() == 1 {
 			return
 		}
-		// What has worked once is likely to work again.
-		row = hit.next
-		first = []*sample{hit.sample, hit.sample}
+		first = nil
 		if s.ChaosFaults() <= readable {
 			first = faithfulSamples
-			row = 0
 		}
 	}
 }
 
-// attemptsFor lowers a number of attempts for a run that is small already.
-func attemptsFor(size, attempts int) int {
-	if size <= readable {
+// attemptsFor adjusts a number of attempts to the size of a run.
+func (s *Search) attemptsFor(size, attempts int) int {
+	isClear := s.ChaosFaults() <= Clear
+	switch {
+	case isClear && size <= readable:
 		return attempts * size * size * 5 / 4 / briefly
+	case s.Provisional && s.Slow && !isClear: // its limit ends the turn
+		return 2 * thoroughly
 	}
 	return attempts
 }
@@ -88,18 +94,25 @@ func (s *Search) searchAgain(list []attempt) *attempt {
 		inputs = append(inputs, a.Input)
 	}
 	for i, a := range list {
+		before := s.ChaosFaults()
+		work := s.effort.steps
 		found := false
 		s.countAs(a.sample.name, func() {
 			r := s.Run(a.Input, inputs[i+1:]...)
 			if s.Fails(r) {
-				s.effort.noteProgress()               // so that there is time to confirm it
+				s.effort.fruitless = 0                // so that there is time to confirm it
 				s.horizon = max(s.horizon, a.Horizon) // likewise
 				found = s.tryScenario(*a.Plan, r.Taken)
 			}
 		})
-		if found {
+		switch {
+		case found:
+			s.lessons.noteHit(&a, before, s.ChaosFaults())
 			return &a
+		case s.effort.steps == work && !s.HasTime():
+			return nil
 		}
+		s.lessons.noteMiss(&a, float64(s.effort.steps-work+1)/float64(s.Target.Steps+1))
 	}
 	return nil
 }

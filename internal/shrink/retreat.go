@@ -31,12 +31,6 @@ func (s *Search) Retreat(original Variant, patience time.Duration) {
 	})
 }
 
-// Gaining reports whether the search has run out of time soon after it has removed a fault.
-func (s *Search) Gaining() bool {
-	const recent = 60 // reruns
-	return s.Expired && s.effort.gained && s.effort.fruitless < recent
-}
-
 // Isolated reports whether a few faults of Chaos are left, after the search has removed others or has
 // long tried to. Even if it has then run out of time, reruns can test each of them.
 func (s *Search) Isolated() bool {
@@ -44,11 +38,6 @@ func (s *Search) Isolated() bool {
 	n := s.ChaosFaults()
 	searched := n < len(Of(sched.ChooseFault, s.Target.Decisions)) || s.Runs >= long
 	return searched && 0 < n && n < Few
-}
-
-// Resume adopts the smallest run of an earlier search, if it still fails.
-func (s *Search) Resume(v Variant) {
-	s.countAs("resume", func() { s.tryScenario(v.Plan, v.Scenario) })
 }
 
 // Brief returns the last of the smaller runs whose plan lists few decisions, if it has no more faults

@@ -28,6 +28,8 @@ type sampler struct {
 	suspects []string // see Search
 	victim   string   // see victimOf
 	random   *sched.Stream
+	lessons  *lessons         // including the attempts that have only been drawn
+	omitted  []sched.Decision // by the attempt that is being drawn
 
 	end   time.Duration // of the run's load, or its last act if that is later
 	grace time.Duration // see Search.grace
@@ -38,7 +40,7 @@ func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 	m := &sampler{
 		plan: s.Plan, scenario: s.Scenario, faults: Of(sched.ChooseFault, s.Made),
 		acts: acts, visits: visits, suspects: s.Suspects, grace: s.grace(),
-		random: sched.NewStream(uint64(len(visits)), "sampler"),
+		lessons: &s.lessons, random: sched.NewStream(uint64(len(visits)+len(s.lessons.tried)), "sampler"),
 	}
 	m.victim = victimOf(s.failure().Message, acts)
 	m.size = len(m.faults)
@@ -56,35 +58,33 @@ func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 
 // A sample is one way to draw an attempt with fewer faults. Its argument is a plan with other timing.
 type sample struct {
-	name string // as for a pass
-	draw func(*sampler, sched.Plan) trial.Input
+	name  string  // as for a pass
+	share float64 // of the work, until hits raise it
+	draw  func(*sampler, sched.Plan) trial.Input
 }
 
 // samples lists the ways that take turns, since none is best for all failures. Bold ones, which keep
-// only a few faults, tend to succeed soon or never. So those in cautious.go get the later turns.
-var samples = []sample{
-	{"last", func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.lastActs(1)) }},
-	{"noisy", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(p, m.lastActs(2)) }},
-	{"restart", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(p, m.afterRestart(2)) }},
-	{"four", func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.someActs(4)) }},
-	{"span", (*sampler).withoutSpan},
-	{"window", func(m *sampler, p sched.Plan) trial.Input { return m.short(p, m.window()) }},
-	{"thin", (*sampler).withoutKind},
-	{"two", func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(1+m.random.N(2))) }},
-	{"splice", (*sampler).splice},
-	{"span", (*sampler).withoutSpan},
-	{"most", (*sampler).most},
-	{"span", (*sampler).withoutSpan},
-	{"splice", (*sampler).splice},
-	{"thin", (*sampler).withoutKind},
-	{"span", (*sampler).withoutSpan},
+// only a few faults, tend to succeed soon or never. So those in cautious.go get the larger shares.
+var samples = []*sample{
+	{"unlikely", 4, (*sampler).withoutUnlikely},
+	{"last", 1, func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.lastActs(1)) }},
+	{"noisy", 1, func(m *sampler, p sched.Plan) trial.Input { return m.repeated(p, m.lastActs(2)) }},
+	{"restart", 1, func(m *sampler, p sched.Plan) trial.Input { return m.short(p, m.afterRestart(2)) }},
+	{"four", 1, func(m *sampler, p sched.Plan) trial.Input { return m.short(quiet(p), m.someActs(4)) }},
+	{"span", 3, (*sampler).withoutSpan},
+	{"window", 1, func(m *sampler, p sched.Plan) trial.Input { return m.short(p, m.window()) }},
+	{"thin", 2, (*sampler).withoutKind},
+	{"two", 1, func(m *sampler, p sched.Plan) trial.Input { return m.repeated(quiet(p), m.someActs(1+m.random.N(2))) }},
+	{"splice", 1, (*sampler).splice},
+	{"most", 1, (*sampler).most},
 }
 
 // An attempt is a run that a sample has drawn.
 type attempt struct {
 	trial.Input
-	sample *sample
-	next   int // the row of the table that follows it
+	key     uint64
+	sample  *sample
+	omitted []sched.Decision // the faults that it lacks, if it differs in nothing else
 }
 
 // faithfulSamples come first. They have a few of the last acts, at their own times.
@@ -97,36 +97,46 @@ var faithfulSamples = []*sample{
 }
 
 func faithful(choose func(*sampler, int) []*track.Act, n int) *sample {
-	return &sample{"faithful", func(m *sampler, _ sched.Plan) trial.Input {
+	return &sample{name: "faithful", draw: func(m *sampler, _ sched.Plan) trial.Input {
 		return m.cued(quiet(m.plan), m.cues(choose(m, n)))
 	}}
 }
 
-// attempts returns the distinct attempts of some samples, and then n from the table, starting at a row.
-func (m *sampler) attempts(first []*sample, row, n int) (list []attempt) {
-	const redraws = 8
-	drawn := map[uint64]bool{}
-	for i := -len(first); i < n; i++ {
-		s := &samples[(row+max(i, 0))%len(samples)]
-		if i < 0 {
-			s = first[len(first)+i]
-		}
-		salt := uint64(len(list))
-		p := redrawPower(trial.WithLoadEnd(m.plan, 0), salt)
-		in := s.draw(m, p)
-		for left := redraws; left > 0 && drawn[in.Key()]; left-- {
-			in = s.draw(m, p)
-		}
-		if drawn[in.Key()] && i < 0 {
-			continue
-		}
-		if drawn[in.Key()] { // a small run has few cautious attempts
-			in.Plan = new(redrawPower(*in.Plan, salt))
-		}
-		drawn[in.Key()] = true
-		list = append(list, attempt{in, s, row + max(i+1, 0)})
+// faithfulAttempts returns an attempt of each of some samples.
+func (m *sampler) faithfulAttempts(first []*sample) (list []attempt) {
+	for _, s := range first {
+		list = append(list, m.draw(s, m.plan))
 	}
 	return list
+}
+
+// attempts returns n new attempts, each for the case that those before it miss. It changes l.
+func (m *sampler) attempts(l *lessons, n int) (list []attempt) {
+	const redraws = 8
+	m.lessons = l
+	for range n {
+		s := l.next()
+		salt := uint64(len(l.tried))
+		p := redrawPower(trial.WithLoadEnd(m.plan, 0), salt)
+		a := m.draw(s, p)
+		for left := redraws; left > 0 && l.tried[a.key]; left-- {
+			a = m.draw(s, p)
+		}
+		if l.tried[a.key] { // a small run has few cautious attempts
+			a.Plan = new(redrawPower(*a.Plan, salt))
+			a.key = a.Key()
+			a.omitted = nil
+		}
+		l.noteMiss(&a, l.records[s].usualWork())
+		list = append(list, a)
+	}
+	return list
+}
+
+func (m *sampler) draw(s *sample, p sched.Plan) attempt {
+	m.omitted = nil
+	in := s.draw(m, p)
+	return attempt{Input: in, key: in.Key(), sample: s, omitted: m.omitted}
 }
 
 // quiet returns p without packet loss and stalls. Few failures need them, and they are hard to remove later.
@@ -147,6 +157,7 @@ func (m *sampler) repeated(p sched.Plan, acts []*track.Act) trial.Input {
 	if len(cues) > 0 {
 		cues[0].Delay = time.Duration(float64(cues[0].Delay) * m.random.Float64())
 	}
+	m.prolong(cues)
 	in := m.cued(p, repeat(cues, min(maxCues, m.size-1), m.random))
 	in.Horizon = noHorizon
 	return in
@@ -164,6 +175,9 @@ func (m *sampler) short(p sched.Plan, acts []*track.Act) trial.Input {
 	for i := 1; i < len(cues); i++ {
 		cues[i].Delay = min(cues[i].Delay, cues[i-1].For+m.rest)
 	}
+	m.prolong(cues)
+	last := acts[len(acts)-1]
+	extra := max(cues[len(cues)-1].For-last.For, 0)
 	cues = repeat(cues, min(rounds*len(cues), maxCues, m.size-1), m.random)
 	at := acts[0].Start
 	for i := range cues {
@@ -172,7 +186,7 @@ func (m *sampler) short(p sched.Plan, acts []*track.Act) trial.Input {
 		cue.Share = 0
 		at += cue.Delay + cue.Later + max(cue.Wait, m.rest)/4 // it also waits for its point
 	}
-	return m.endingAfter(m.cued(p, cues), acts[len(acts)-1], at)
+	return m.endingAfter(m.cued(p, cues), last, at+extra)
 }
 
 // endingAfter returns an attempt with a load that ends soon after an act, which has moved to another time.
@@ -191,11 +205,37 @@ func (m *sampler) most(p sched.Plan) trial.Input {
 	return m.short(p, m.someActs(min((m.size+2)/2, 2*maxCues)))
 }
 
+// prolong makes some of the cues last longer, and moves the later ones by as much. That widens the window
+// of a race, and lets one outage reach a timeout to which several have added up.
+func (m *sampler) prolong(cues []point.Cue) {
+	if m.random.N(3) == 0 {
+		return
+	}
+	for i := range cues {
+		cue := &cues[i]
+		if cue.For == 0 || m.random.N(max(len(cues), 2)) > 0 {
+			continue
+		}
+		extra := time.Duration(m.random.Float64() * float64(max(2*m.rest, cue.For)))
+		if i+1 < len(cues) && cues[i+1].Delay >= cue.For {
+			cues[i+1].Delay += extra
+		}
+		cue.For += extra
+	}
+}
+
 // cues returns cues for some acts, at about their own times.
 func (m *sampler) cues(acts []*track.Act) (cues []point.Cue) {
 	previous := &track.Act{At: acts[0].Start, Visits: acts[0].From}
-	for _, a := range acts {
+	for i, a := range acts {
 		cue := point.Cue{Step: point.Step{Action: a.Action}, Delay: a.At - previous.At, Fresh: len(cues) == 0}
+		// A fault that prepares another rarely needs its line, which only an omitted fault may lead to.
+		if a.Stall > 0 && i < len(acts)-1 && m.random.N(2) == 0 {
+			cue.Stall = 0
+			cues = append(cues, cue)
+			previous = a
+			continue
+		}
 		steps, exact := anchoring{a, m.visits, previous.Visits}.steps()
 		needsPlace := a.Connection != nil || a.Kind.OnCall() || a.Stall > 0
 		mayBeAimed := a.Site != nil || a.Kind.Kills() || a.Kind == point.LoseDisk

@@ -92,9 +92,9 @@ func TestOnlyAttemptsHaveAHorizon(t *testing.T) {
 
 func TestAbandonedRerunsCountLess(t *testing.T) {
 	var e effort
-	e.add(trial.Summary{Steps: 1000})
-	e.add(trial.Summary{Steps: 500, Abandoned: true})
-	e.add(trial.Summary{Steps: 2000, Abandoned: true})
+	e.add(trial.Summary{Steps: 1000}, 5000)
+	e.add(trial.Summary{Steps: 500, Abandoned: true}, 5000)
+	e.add(trial.Summary{Steps: 2000, Abandoned: true}, 5000)
 	if e.fruitless != 2.5 {
 		t.Errorf("got %v reruns, want 2.5", e.fruitless)
 	}
@@ -107,5 +107,19 @@ func TestSpinAtAnotherLineIsTheSameFailure(t *testing.T) {
 	spin := &Search{Target: at(event.Spin, 1)}
 	if !spin.Fails(at(event.Spin, 2)) || spin.Fails(at("livelock", 1)) {
 		t.Error("expected a spin to match any other spin, and nothing else")
+	}
+}
+
+func TestLivelockAtAnotherLineOfItsLoop(t *testing.T) {
+	at := func(lines ...int) trial.Summary {
+		r := trial.Summary{Key: event.Key{Kind: event.Runaway, Name: "livelock", Place: event.Frame{Line: lines[0]}}}
+		for _, line := range lines {
+			r.Loop = append(r.Loop, event.Frame{Line: line})
+		}
+		return r
+	}
+	s := &Search{Target: at(1, 2)}
+	if !s.Fails(at(2, 1)) || s.Fails(at(3, 1)) || s.Fails(at(3, 4)) {
+		t.Error("expected a livelock to match only one whose place is in its loop, and the reverse")
 	}
 }

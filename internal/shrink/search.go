@@ -26,6 +26,8 @@ type Search struct {
 	Limit    Limit                    // for all reruns so far
 	Progress func(reruns, faults int) // is called between runs, or is nil
 
+	Provisional bool // it can continue later, so it stops at its limit if many faults are left
+
 	Plan     sched.Plan       // the smallest so far that fails like Target
 	Scenario *point.Scenario  // that Plan's steps belong to, or nil; it applies to requests without one
 	Made     []sched.Decision // under Plan, up to the failure
@@ -38,10 +40,13 @@ type Search struct {
 	smallest *trial.Summary // of the run under Plan, or nil while that is the target
 	horizon  time.Duration  // of the requests that have none, or 0
 	effort   effort
+	lessons  lessons
 	results  map[uint64]*result
 	adopted  []Variant // in their order
 	tallies  []tally
 	current  tally // of the pass that is running
+
+	earlierRuns int // see AllRuns
 }
 
 // A Limit says when a search stops making reruns. The zero Limit has no end.
@@ -49,7 +54,7 @@ type Limit struct {
 	Deadline  time.Time
 	Allowance time.Duration // of CPU time
 	Runs      int           // that may exceed the allowance
-	CPU       time.Duration // in any case; if 0, only the deadline counts
+	CPU       time.Duration // in any case; if 0, Allowance and Runs do not count either
 
 	// Fruitless, if not 0, is how many reruns a slow run with many faults gets after each fault that it
 	// has lost, in place of Allowance and Runs.
@@ -70,15 +75,16 @@ type result struct {
 // HasTime reports whether another rerun may start, and notes if it may not.
 func (s *Search) HasTime() bool {
 	if s.Progress != nil {
-		s.Progress(s.Runs, s.ChaosFaults())
+		s.Progress(s.AllRuns(), s.ChaosFaults())
 	}
 	l := s.Limit
 	late := !l.Deadline.IsZero() && !time.Now().Before(l.Deadline) //dst:ignore wallclock outside of worlds
-	spent := s.CPU >= l.Allowance && s.Runs >= l.Runs
+	spent := l.CPU > 0 && s.CPU >= l.Allowance && s.Runs >= l.Runs
 	if l.Fruitless > 0 && s.Slow && !s.Settled {
 		spent = s.effort.fruitless >= float64(l.Fruitless)
 	}
-	if late || l.CPU > 0 && (spent || s.CPU >= l.CPU) {
+	overdrawn := l.CPU > 0 && s.CPU >= l.CPU
+	if late || spent || overdrawn {
 		s.Expired = true
 		return false
 	}
@@ -87,7 +93,9 @@ func (s *Search) HasTime() bool {
 
 // Fails reports whether a run failed like the target.
 func (s *Search) Fails(r trial.Summary) bool {
-	if r.Key.IsSpin() && s.Target.Key.IsSpin() { // samples in real time decide on its line
+	bothSpin := r.Key.IsSpin() && s.Target.Key.IsSpin() // samples in real time decide on its line
+	sameLoop := slices.Contains(r.Loop, s.Target.Key.Place) && slices.Contains(s.Target.Loop, r.Key.Place)
+	if bothSpin || sameLoop {
 		return r.Expected == s.Target.Expected
 	}
 	return r.Key == s.Target.Key && r.Expected == s.Target.Expected &&
@@ -128,6 +136,7 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 			s.hurry(&batch[i])
 			batch[i].Timeout = s.timeout()
 			batch[i].Extent = s.Extent
+			batch[i].FinishWaits = s.Target.Key.Kind == event.TimedOut
 		}
 		for i, r := range s.Rerunner.RunAll(batch) {
 			s.results[keys[i]] = &result{Summary: r}
@@ -138,7 +147,10 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	s.Runs++
 	s.current.reruns++
 	s.CPU += r.CPU
-	s.effort.add(r.Summary)
+	s.effort.add(r.Summary, s.Target.Steps)
+	if s.Patience > 0 {
+		s.Patience = max(s.Patience, PatienceFactor*r.Waited)
+	}
 	if r.Abandoned && req.Horizon > 0 { // its oracles have judged an incomplete history
 		r.Summary = trial.Summary{}
 	} else {
@@ -147,8 +159,8 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	if r.Hurried && !s.Fails(r.Summary) { // with more time, it may pass
 		r.Summary = trial.Summary{}
 	}
-	if s.Patience > 0 {
-		s.Patience = max(s.Patience, PatienceFactor*r.Waited)
+	if r.Key != s.Target.Key && !s.Fails(r.Summary) { // it is never adopted, and its decisions take megabytes
+		r.Decisions = nil
 	}
 	return r.Summary
 }

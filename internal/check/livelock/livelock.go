@@ -62,16 +62,20 @@ func busyLines(samples []hook.Sample) (lines []busyLine) {
 	return lines
 }
 
-// loopLine returns a line that stands for the loop in any run. Several lines of a loop are about equally
-// busy, and it is chance which of them leads.
-func loopLine(lines []busyLine) event.Frame {
-	var busiest []event.Frame
+// busiest returns the lines with at least some tenths of the steps of the first.
+func busiest(lines []busyLine, tenths int) (frames []event.Frame) {
 	for _, l := range lines {
-		if 10*l.steps >= 9*lines[0].steps {
-			busiest = append(busiest, l.stack[0])
+		if 10*l.steps >= tenths*lines[0].steps {
+			frames = append(frames, l.stack[0])
 		}
 	}
-	return slices.MinFunc(busiest, func(a, b event.Frame) int { return cmp.Compare(a.String(), b.String()) })
+	return frames
+}
+
+// loopLine returns a line that stands for the loop in most runs. Several lines of a loop are about equally
+// busy, and it is chance which of them leads.
+func loopLine(lines []busyLine) event.Frame {
+	return slices.MinFunc(busiest(lines, 9), func(a, b event.Frame) int { return cmp.Compare(a.String(), b.String()) })
 }
 
 func (l busyLine) String() string {
@@ -166,6 +170,7 @@ func LocateExcess(f event.Failure, excess hook.Excess, watch trial.Watch, out *t
 	f.Place = lines[0].stack[0]
 	if watch != (trial.Watch{}) { // a hunt has none, and its baselines hold the message
 		f.Place = loopLine(lines)
+		f.Loop = busiest(lines, 3)
 		f.Brief = "livelock in " + f.Place.Func()
 	}
 	f.Message = fmt.Sprintf("livelock: %v: %s", lines[0], f.Message)

@@ -40,6 +40,9 @@ type Input struct {
 
 	Timeout time.Duration // if not 0, the real time after which the run is abandoned
 	Horizon time.Duration `json:",omitempty"` // likewise, in virtual time, unless it has failed
+
+	// FinishWaits lets the calls of Eventually that began before Horizon come to their end.
+	FinishWaits bool `json:",omitempty"`
 }
 
 // Outlasts reports whether a check that has waited for d has used up the input's Patience.

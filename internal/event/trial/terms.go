@@ -56,6 +56,7 @@ type Facts struct {
 	BatchSteps uint64 // the part of them that the load of the check Recovers took
 
 	LongestWait time.Duration // of a check, apart from one that ran out of time
+	WaitBegan   time.Duration // when the call of Eventually began that ran out of time, or 0
 	Hurried     bool          // the run has failed early, because of Input.Patience or Input.SpinLimit
 	Cluster     bool          // package cluster, and not the test, calls Chaos
 	Traffic     hook.Traffic

@@ -269,10 +269,12 @@ type Summary struct {
 	Key       event.Key     // of the first failure
 	Message   string        // its first line
 	At        time.Duration // of that failure
+	Loop      []event.Frame // likewise
 	Expected  bool
 	Forced    bool
 	Abandoned bool
 	Hurried   bool          // see Facts
+	WaitBegan time.Duration // likewise
 	Waited    time.Duration // the longest wait of a run that has passed
 	Steps     uint64
 	CPU       time.Duration
@@ -292,8 +294,10 @@ func (o *Outcome) Summary() Summary {
 	f := &o.Failures[0]
 	late := func(d sched.Decision) bool { return d.At > sched.Epoch+int64(f.At) }
 	return Summary{
-		Key: f.Key(), Message: f.Identity(), At: f.At, Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), CPU: o.CPU,
-		Abandoned: o.Abandoned, Hurried: o.Hurried, Taken: o.Taken, Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),
+		Key: f.Key(), Message: f.Identity(), At: f.At, Loop: f.Loop,
+		Expected: o.Expected, Forced: o.Forced, Steps: o.Steps(), CPU: o.CPU,
+		Abandoned: o.Abandoned, Hurried: o.Hurried, WaitBegan: o.WaitBegan, Taken: o.Taken,
+		Decisions: slices.DeleteFunc(slices.Clone(o.Decisions()), late),
 	}
 }
 

@@ -75,12 +75,12 @@ func findMatches(rows, past []*report.Row) (list []match) {
 // fitsFaults reports whether a row can have an earlier cause, which is nil if it was not diagnosed.
 func fitsFaults(row *report.Row, old *report.Cause) bool {
 	switch {
-	case old == nil:
+	case old == nil || len(row.Checks) == 0:
 		return true
 	case row.Cause != nil:
-		return row.Cause.Resembles(old)
+		return row.Cause.Resembles(old, row.Checks[0].Kind)
 	}
-	return old.Unproven || row.Families.Covers(old.Faults.Families())
+	return old.Unproven || old.FitsFaults(row.Families, row.Checks[0].Kind)
 }
 
 func matchChecks(row, old *report.Row) (list []match) {

@@ -10,7 +10,7 @@ import (
 
 // explains reports whether a seed can have the finding's cause. A cause with a line has one message.
 func explains(f *report.Finding, m member) bool {
-	return m.faults.Covers(f.Cause.Faults.Families()) && (f.Cause.Line == "" || wordsOf(f.Failure) == m.words)
+	return f.Cause.FitsFaults(m.faults, f.Failure.Kind) && (f.Cause.Line == "" || wordsOf(f.Failure) == m.words)
 }
 
 // matches reports whether a seed has the very faults of the finding's cause, and not only similar ones.
@@ -18,7 +18,7 @@ func matches(f *report.Finding, m member) bool { return f.Cause.Faults.Families(
 
 // admits reports whether a seed has the faults that the finding's cause is known to require.
 func admits(f *report.Finding, m member) bool {
-	return f.Cause.Unproven || m.faults.Covers(f.Cause.Faults.Families())
+	return f.Cause.Unproven || f.Cause.FitsFaults(m.faults, f.Failure.Kind)
 }
 
 // PutFinding adds a finding, in place of an earlier one for the same run and failure.
@@ -37,9 +37,15 @@ func (s *Sorter) findingsByGroup() map[event.Cause][]*report.Finding {
 	return all
 }
 
-// HasCause reports whether a diagnosis has found a cause for about the message of a failure.
-func (s *Sorter) HasCause(c event.Cause) bool {
-	return slices.ContainsFunc(s.findingsByGroup()[s.nameOf(c)], func(f *report.Finding) bool { return f.Cause != nil })
+// Explains reports whether a diagnosis has found a cause with few faults that a candidate can have.
+func (s *Sorter) Explains(c Candidate) bool {
+	g := s.groupOf(c.Cause)
+	if c.Purpose != Unexplained && len(g.samples) > 0 && s.presumed(g) != nil {
+		return true
+	}
+	return slices.ContainsFunc(s.findingsByGroup()[s.nameOf(c.Cause)], func(f *report.Finding) bool {
+		return f.Cause != nil && f.Size <= clearSize && explains(f, c.member())
+	})
 }
 
 // FaultFree returns the value of [trial.Mode.Ignore] for the failures that are known to need no fault,

@@ -217,15 +217,22 @@ func (s *Sorter) IsNew(c event.Cause) bool {
 	return !slices.ContainsFunc(s.Reports, func(r *report.Report) bool { return s.nameOf(r.Failures[0].Cause()) == name })
 }
 
+// SameMessage reports whether two causes belong to one group.
+func (s *Sorter) SameMessage(c, d event.Cause) bool {
+	return c.Key == d.Key && s.nameOf(c) == s.nameOf(d)
+}
+
 // nameOf returns a value that is equal for the causes of one group. It may change when another seed fails.
 func (s *Sorter) nameOf(c event.Cause) event.Cause { return s.groupOf(c).causes[0] }
 
 // Suspects returns the kinds of faults that set the seeds with about the message of a cause apart.
 func (s *Sorter) Suspects(c event.Cause) []string {
-	if s.count.Passing.Seeds == 0 {
+	const leastSeeds = 3 // fewer share many kinds by chance
+	g := s.groupOf(c)
+	if s.count.Passing.Seeds == 0 || g.Seeds < leastSeeds {
 		return nil
 	}
-	return s.groupOf(c).Suspects(s.count.Passing)
+	return g.Suspects(s.count.Passing)
 }
 
 // wordsOf returns the wording of a cause without single letters, which are the names of nodes.

@@ -37,7 +37,7 @@ func (s *Sorter) sameCause(f, g *report.Finding) bool {
 	}
 	if s.nameOf(f.Failure) == s.nameOf(g.Failure) {
 		distinct := f.Cause.IsElsewhere(g.Cause) && wordsOf(f.Failure) != wordsOf(g.Failure)
-		return f.Cause.Resembles(g.Cause) && !distinct
+		return f.Cause.Resembles(g.Cause, f.Failure.Kind) && !distinct
 	}
 	return f.Cause.Equal(g.Cause) || follows(f, g) || follows(g, f)
 }

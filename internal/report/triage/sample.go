@@ -41,9 +41,12 @@ func (x sample) isDiagnosable() bool {
 // cost estimates the work of a diagnosis. Each fault adds reruns to a fixed number, and lost data
 // doubles them. Most reruns leave out the waits that make a seed long. It does not use times, so that
 // each machine chooses the same seeds.
-func (x sample) cost() float64 {
+func (x sample) cost() float64 { return x.CostWith(x.Faults) }
+
+// CostWith is like cost, for a run of the seed with another number of faults.
+func (x sample) CostWith(faults int) float64 {
 	const fixed = 4
-	reruns := fixed + x.Faults
+	reruns := fixed + faults
 	if x.Families&point.LostData != 0 {
 		reruns *= 2
 	}
@@ -134,17 +137,17 @@ func (s *Sorter) Candidates() []Candidate {
 		}
 	}
 	slices.SortStableFunc(list, func(a, b Candidate) int {
-		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), compareSamples(a.sample, b.sample))
+		return cmp.Or(cmp.Compare(a.Urgency(), b.Urgency()), compareSamples(a.sample, b.sample))
 	})
 	return list
 }
 
-// urgency is the same for all messages without a cause, except runaways, whose reruns are slowest.
-func (c Candidate) urgency() Purpose {
+// Urgency is the candidate's purpose, or a later one for a runaway, whose reruns are slowest.
+func (c Candidate) Urgency() Purpose {
 	if c.Cause.Kind == event.Runaway {
 		return max(c.Purpose, Unexplained)
 	}
-	return max(c.Purpose, Retry)
+	return c.Purpose
 }
 
 // candidate returns the next sample to diagnose, given the group's findings.

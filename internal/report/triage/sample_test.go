@@ -175,3 +175,19 @@ func TestConsequenceFollowsSeedWithoutTheRequiredFault(t *testing.T) {
 		t.Errorf("want a row for seed 1 and one for the others, got\n%s", s.Table())
 	}
 }
+
+func TestEndOfPeerAndResetAreOneCauseOfALeak(t *testing.T) {
+	for kind, want := range map[event.FailureKind]int{event.Leak: 2, event.FailedCheck: 3} {
+		s := New(new(report.Sweep))
+		failures := []event.Failure{{Kind: kind, Name: "dial", Message: "a connection is open"}}
+		for i, family := range []point.Family{point.Crashes, point.Connections, point.DiskErrors} {
+			seed := report.Seed{Seed: uint64(i + 1), Verdict: report.Failed, Failures: failures}
+			end(s, seed, trial.Faults{Total: 1, Families: family})
+			cause := &report.Cause{Faults: point.Needs{{Family: family}}}
+			s.PutFinding(&report.Finding{Run: report.Run{Seed: seed.Seed}, Failure: failures[0].Cause(), Cause: cause})
+		}
+		if rows, _ := s.Groups(); len(rows) != want {
+			t.Errorf("%s: want %d rows, got\n%s", kind, want, s.Table())
+		}
+	}
+}

@@ -22,10 +22,12 @@ const (
 	optionalCPU = 6 * time.Second
 
 	// A diagnosis has about usualRuns reruns, and makes fixedRuns of them even without time. It also
-	// runs the seed and its minimized run in full.
+	// runs the seed in full, and records its minimized run, which takes a few times as long.
 	usualRuns = 50
 	fixedRuns = 4
-	fullRuns  = 2
+	fullRuns  = 4
+
+	hardFactor = maxFruitless / usualRuns // how much longer a hard diagnosis takes
 
 	longSweep = 5 * time.Minute // may be interrupted, so it does not leave all diagnoses to its end
 )
@@ -81,9 +83,7 @@ func (p price) fits(b diagnose.Budget) bool {
 	return min(b.Time, cmp.Or(b.CPU, b.Time)) > usualRuns*p.rerun/2
 }
 
-func (h *harness) expectedCost(c triage.Candidate) time.Duration {
-	return h.priceOf(c.Took, c.Cause).expected()
-}
+func (h *harness) expectedCost(t *task) time.Duration { return h.priceOf(t.Took, t.Cause).expected() }
 
 func (h *harness) meanSeed() time.Duration {
 	return h.account.seeds / time.Duration(max(h.sweep.Count.Ran, 1)) //nolint:gosec // so many never run
@@ -126,7 +126,8 @@ func (h *harness) budget(p price, others time.Duration) diagnose.Budget {
 	var b diagnose.Budget
 	// Where the time does not suffice for all, a few complete diagnoses are better than many partial ones.
 	share := func(left time.Duration) time.Duration {
-		b.Tight = b.Tight || h.sweeping() && left < 3*(own+others)
+		left -= h.closingCost()
+		b.Tight = b.Tight || h.sweeping() && left < 3*own+hardFactor*others
 		if others > 0 {
 			fair := time.Duration(float64(left) * float64(own) / float64(own+others))
 			left = min(max(fair, 2*own), left/3*2)
@@ -157,13 +158,13 @@ func (h *harness) budget(p price, others time.Duration) diagnose.Budget {
 	return diagnose.Budget{}
 }
 
-// candidates returns those of the sweep that are worth their cost, and the sum of that.
-func (h *harness) candidates() (list []triage.Candidate, cost time.Duration) {
+// candidates returns the tasks that are worth their cost, and the sum of that.
+func (h *harness) candidates() (list []*task, cost time.Duration) {
 	if !h.sweeping() || h.set.Shrink == 0 {
 		return nil, 0
 	}
 	spare := optionalCPU + h.account.seeds - h.account.optional
-	for _, c := range h.sweep.Candidates() {
+	for _, c := range h.tasks() {
 		p := h.priceOf(c.Took, c.Cause)
 		if budget := h.sweep.Budget; p.runaway && budget > 0 && p.fixed() > budget/2 {
 			continue // or the seeds would make way for it in vain
@@ -186,7 +187,7 @@ func (h *harness) candidates() (list []triage.Candidate, cost time.Duration) {
 
 // nextCandidate returns the first candidate for which there is time. The optional ones get only what
 // the others leave.
-func (h *harness) nextCandidate() (c triage.Candidate, b diagnose.Budget, ok bool) {
+func (h *harness) nextCandidate() (c *task, b diagnose.Budget, ok bool) {
 	list, _ := h.candidates()
 	for i, c := range list {
 		var others time.Duration
@@ -197,10 +198,12 @@ func (h *harness) nextCandidate() (c triage.Candidate, b diagnose.Budget, ok boo
 		}
 		p := h.priceOf(c.Took, c.Cause)
 		b := h.budget(p, others)
+		if p.fits(b) {
+			b.Turn = diagnose.Provisional
+			return c, b, true
+		}
 		// Only the first report of a message gains from a diagnosis that cannot finish.
-		hopeless := c.Purpose != triage.FirstOfMessage && !p.fits(b)
-		if b.Time > 0 && !hopeless {
-			b.Spare = c.Spare
+		if b.Time > 0 && c.Purpose == triage.FirstOfMessage {
 			return c, b, true
 		}
 	}
@@ -232,7 +235,7 @@ func (h *harness) hasSeedsLeft() bool {
 
 // diagnosesAreDue reports whether the seeds should make way for diagnoses. Under -dst.budget, these get
 // twice their expected cost, since each may lead to another, but at most two thirds of what was left
-// when the seeds last began.
+// when the seeds last began. In case one is hard, they get more, up to half of that.
 //
 //dst:ignore wallclock outside of worlds
 func (h *harness) diagnosesAreDue() bool {
@@ -243,11 +246,16 @@ func (h *harness) diagnosesAreDue() bool {
 	}
 	list, cost := h.candidates()
 	a.checked = time.Now()
-	if s.Budget > 0 && s.Budget-h.used() <= min(2*cost, (s.Budget-a.roundCPU)/3*2) {
+	round := s.Budget - a.roundCPU
+	reserved := min(2*cost, round/3*2)
+	if slices.ContainsFunc(list, func(c *task) bool { return !isOptional(c.Purpose) }) {
+		reserved = max(reserved, min(round/2, hardFactor*cost))
+	}
+	if s.Budget > 0 && s.Budget-h.used() <= reserved {
 		return true
 	}
 	// Meanwhile, a slow failure may recur in a cheaper seed.
-	isReady := func(c triage.Candidate) bool {
+	isReady := func(c *task) bool {
 		cheap := h.expectedCost(c) < optionalCPU
 		return c.Purpose == triage.FirstOfMessage && (cheap || time.Since(h.seedsBegan) > longSweep)
 	}

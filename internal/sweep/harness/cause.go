@@ -153,19 +153,17 @@ func (h *harness) diagnoseSamples() {
 	defer running.Unlock()
 	for {
 		c, budget, ok := h.nextCandidate()
-		urgent := ok && !isOptional(c.Purpose)
-		if !urgent && h.resumeDiagnosis() {
-			continue
-		}
 		if !ok {
+			h.closeBacklogs()
 			return
 		}
-		h.charged(c.Purpose, func() { h.noteUnfinished(c.Sample, h.diagnoseSample(c.Sample, budget, nil)) })
+		h.takeTurn(c, budget)
 	}
 }
 
-// diagnoseSample returns the diagnosis of a sample, or nil. It starts from a smaller run, if one is given.
-func (h *harness) diagnoseSample(x report.Sample, budget diagnose.Budget, smallest *shrink.Variant) *diagnose.Result {
+// diagnoseSample diagnoses a sample, from a checkpoint if one is given. If that is postponed, it returns
+// the next checkpoint.
+func (h *harness) diagnoseSample(x report.Sample, budget diagnose.Budget, from *shrink.Checkpoint) *shrink.Checkpoint {
 	s := h.sweep
 	s.Current = report.Run{Seed: x.Seed}
 	s.AddFinding(report.Finding{Run: s.Current, Failure: x.Cause, Faults: x.Families})
@@ -173,8 +171,9 @@ func (h *harness) diagnoseSample(x report.Sample, budget diagnose.Budget, smalle
 	defer s.Enter(sweep.Idle)
 	r := h.runAgain(input{Run: s.Current, ignore: x.Ignore})
 	if r.out.Failed() && r.out.Failures[0].Cause().Like(x.Cause) {
-		r.smallest = smallest
-		return h.explain(h.t, r, h.newReport(r), budget)
+		r.checkpoint = from
+		h.explain(h.t, r, h.newReport(r), budget)
+		return r.checkpoint
 	}
 	if h.set.Diagnose != "" {
 		h.notice(notice.NotRepeated.With(x.Seed))
@@ -216,11 +215,16 @@ func (h *harness) noteUndiagnosed() {
 	if !h.sweeping() || h.set.Shrink == 0 {
 		return
 	}
-	for _, c := range h.sweep.Candidates() {
-		for _, rep := range h.sweep.Reports {
-			if c.Purpose <= triage.Unexplained && rep.Diagnosis == nil && rep.Failures[0].Cause().Like(c.Cause) {
-				rep.Notes = append(rep.Notes, "there was no time for a diagnosis; rerun the seed to get one")
-			}
+	open := h.sweep.Candidates()
+	for _, t := range h.postponed {
+		open = append(open, t.Candidate)
+	}
+	for _, rep := range h.sweep.Reports {
+		needed := func(c triage.Candidate) bool {
+			return c.Purpose <= triage.Unexplained && rep.Failures[0].Cause().Like(c.Cause)
+		}
+		if rep.Diagnosis == nil && slices.ContainsFunc(open, needed) {
+			rep.Notes = append(rep.Notes, "there was no time for a diagnosis; rerun the seed to get one")
 		}
 	}
 }

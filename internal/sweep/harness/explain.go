@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -20,7 +21,7 @@ import (
 )
 
 // explain diagnoses a run. If its report is then the best one of its cause, the minimized run is saved.
-func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagnose.Budget) *diagnose.Result {
+func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagnose.Budget) {
 	s := h.sweep
 	replaced := slices.DeleteFunc(slices.Clone(s.Reports), func(old *report.Report) bool { return !rep.Replaces(old) })
 	d := h.diagnose(r, rep, budget, diagnosisLines)
@@ -50,7 +51,6 @@ func (h *harness) explain(t *testing.T, r *run, rep *report.Report, budget diagn
 	if d != nil && d.Slow && h.sweeping() && r.file == nil {
 		h.printEarly(rep, alike[0])
 	}
-	return d
 }
 
 // printEarly shows the result of a slow diagnosis, unless the sweep is about to end. Best is the best
@@ -119,8 +119,11 @@ func (h *harness) progress(r *run) func(reruns, faults int) {
 	}
 }
 
-// diagnose adds a diagnosis of about so many lines to a report. It returns nil if there is none.
+// diagnose adds a diagnosis of about so many lines to a report. It returns nil if there is none. The run
+// keeps a checkpoint only if the diagnosis is postponed.
 func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, lines int) *diagnose.Result {
+	from := r.checkpoint
+	r.checkpoint = nil
 	tooSlow := r.out.RanAway() && (r.out.Faults.Total == 0 || h.opts.Tool != nil) // for what reruns could tell
 	if budget.Time == 0 || tooSlow || !r.out.Repeats() {
 		return nil
@@ -146,11 +149,18 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 	})
 	defer runs.Close()
 	d, err := diagnose.Diagnose(diagnose.Case{
-		Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario, Smallest: r.smallest,
+		Runs: runs, Failed: r.out, Plan: base.Plan, Scenario: base.Scenario, Checkpoint: from,
 		Suspects: h.sweep.Suspects(r.out.Failures[0].Cause()),
 		Budget:   budget, Waited: h.expense.usualWait(), Progress: h.progress(r),
 	})
 	h.sweep.ClearProgress()
+	if postponed, ok := errors.AsType[*diagnose.PostponedError](err); ok {
+		r.checkpoint = postponed.Checkpoint
+		if h.set.Verbose >= 1 {
+			h.say(h.t, fmt.Sprintf("postponed seed %d: %s", r.Seed, postponed.Passes))
+		}
+		return nil
+	}
 	if err != nil {
 		rep.Notes = append(rep.Notes, "no diagnosis: "+err.Error())
 		return nil

@@ -105,11 +105,11 @@ type harness struct {
 	seeding    bool      // more seeds may follow
 	seedsBegan time.Time // after the latest diagnoses
 
-	raceBuild  string // the binary for -dst.race, or ""
-	account    account
-	expense    expense
-	unfinished []unfinished
-	overruns   uint64 // seeds that have exceeded a limit without ending the sweep
+	raceBuild string // the binary for -dst.race, or ""
+	account   account
+	expense   expense
+	postponed []*task
+	overruns  uint64 // seeds that have exceeded a limit without ending the sweep
 
 	saved     []*saved.Failure                  // by earlier sweeps
 	cases     map[*report.Report]*saved.Failure // the regression cases of reports

@@ -61,8 +61,8 @@ type run struct {
 	packets string        // the path of the capture, or ""
 	note    string        // on what became of a saved failure, or ""
 
-	smallest  *shrink.Variant // from an earlier diagnosis, or nil
-	unrelated bool            // its failure turned up in the search for another, saved one
+	checkpoint *shrink.Checkpoint // of its diagnosis, while that is postponed
+	unrelated  bool               // its failure turned up in the search for another, saved one
 }
 
 // request returns what reproduces the run of an input.

@@ -96,3 +96,24 @@ func TestHorizon(t *testing.T) {
 		t.Error("a horizon has changed a run that fails before it")
 	}
 }
+
+func TestWaitOutlastsHorizon(t *testing.T) {
+	defer sched.Rest()
+	body := func(w *dst.World) {
+		time.Sleep(5 * time.Second)
+		w.Eventually("a leader", time.Minute, func() error { return syscall.EAGAIN })
+	}
+	for _, tt := range []struct {
+		in    trial.Input
+		began time.Duration // or 0 if the run is abandoned
+	}{
+		{trial.Input{Horizon: 6 * time.Second, FinishWaits: true}, 5 * time.Second},
+		{trial.Input{Horizon: 4 * time.Second, FinishWaits: true}, 0},
+		{trial.Input{Horizon: 6 * time.Second}, 0},
+	} {
+		got := bench.Simulate(body, trial.Request{Input: tt.in}).Summary()
+		if got.WaitBegan.Round(time.Second) != tt.began || got.Abandoned != (tt.began == 0) {
+			t.Errorf("with a horizon of %v, and FinishWaits %t: got %+v", tt.in.Horizon, tt.in.FinishWaits, got)
+		}
+	}
+}

@@ -1,0 +1,84 @@
+package shrink
+
+import (
+	"cmp"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/dstkit/dst/internal/fault/point"
+	"github.com/dstkit/dst/sched"
+)
+
+// batchSize is how many attempts are drawn at once, as if all were to miss. Spare cores can then run
+// ahead without changing the result.
+const batchSize = 6
+
+// lessons are what the attempts of a search have shown. They decide on the next ones.
+type lessons struct {
+	records map[*sample]record
+	missed  [][]sched.Decision // see attempt.omitted
+	tried   map[uint64]bool    // the keys of the attempts that have missed
+}
+
+// A record sums up the attempts of one sample.
+type record struct {
+	misses int
+	work   float64 // of the misses, as a multiple of the steps of the original run
+	credit float64 // for recent hits
+}
+
+// usualWork returns the expected work of an attempt.
+func (r record) usualWork() float64 {
+	if r.misses == 0 {
+		return 1
+	}
+	return r.work / float64(r.misses)
+}
+
+func (l *lessons) clone() *lessons {
+	return &lessons{records: maps.Clone(l.records), missed: slices.Clone(l.missed), tried: maps.Clone(l.tried)}
+}
+
+// next returns the sample that is furthest below its share. The shares are of work, and not of
+// attempts: without the faults that block its clients, a run can take twenty times as long.
+func (l *lessons) next() *sample {
+	used := func(s *sample) float64 {
+		r := l.records[s]
+		return r.work / (s.share * (1 + r.credit))
+	}
+	return slices.MinFunc(samples, func(a, b *sample) int { return cmp.Compare(used(a), used(b)) })
+}
+
+func (l *lessons) prepare() {
+	if l.records == nil {
+		l.records = map[*sample]record{}
+		l.tried = map[uint64]bool{}
+	}
+}
+
+func (l *lessons) noteMiss(a *attempt, work float64) {
+	const least = 0.1 // for booting the hosts
+	l.prepare()
+	r := l.records[a.sample]
+	r.misses++
+	r.work += max(work, least)
+	l.records[a.sample] = r
+	l.tried[a.key] = true
+	if len(a.omitted) > 0 {
+		l.missed = append(l.missed, a.omitted)
+	}
+}
+
+// noteHit raises the share of a sample that has reduced a number of faults.
+func (l *lessons) noteHit(a *attempt, before, after int) {
+	l.prepare()
+	r := l.records[a.sample]
+	r.credit += min(max(2*math.Log(float64(before)/float64(after)), 0), 0.5)
+	l.records[a.sample] = r
+
+	// The steps of the scenario now have other numbers.
+	l.missed = slices.DeleteFunc(l.missed, func(omitted []sched.Decision) bool {
+		return slices.ContainsFunc(omitted, point.IsStepDecision)
+	})
+}
