@@ -7,7 +7,7 @@ type effort struct {
 	fruitless float64 // since a fault of Chaos was last removed
 	earlier   float64 // likewise, in earlier turns
 	steps     uint64  // of all reruns
-	whole     uint64  // the steps of the latest rerun that was not abandoned, or else fewer
+	whole     uint64  // the steps of the latest rerun that was not abandoned, up to those of the failure
 }
 
 // add counts a rerun of a failure that has had some steps.

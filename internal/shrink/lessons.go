@@ -3,7 +3,6 @@ package shrink
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
 
 	"github.com/dstkit/dst/internal/fault/point"
@@ -25,7 +24,7 @@ type lessons struct {
 type record struct {
 	misses int
 	work   float64 // of the misses, as a multiple of the steps of the original run
-	credit float64 // for recent hits
+	credit float64 // for its hits
 }
 
 // usualWork returns the expected work of an attempt.
@@ -72,9 +71,11 @@ func (l *lessons) noteMiss(a *attempt, work float64) {
 
 // noteHit raises the share of a sample that has reduced a number of faults.
 func (l *lessons) noteHit(a *attempt, before, after int) {
+	const mostCredit = 0.5 // a lucky hit must not starve the other samples
 	l.prepare()
 	r := l.records[a.sample]
-	r.credit += min(max(2*math.Log(float64(before)/float64(after)), 0), 0.5)
+	gain := max(1-float64(after)/float64(before), 0)
+	r.credit += min(2*gain, mostCredit)
 	l.records[a.sample] = r
 
 	// The steps of the scenario now have other numbers.

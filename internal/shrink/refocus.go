@@ -109,7 +109,7 @@ func (s *Search) searchAgain(list []attempt) *attempt {
 		case found:
 			s.lessons.noteHit(&a, before, s.ChaosFaults())
 			return &a
-		case s.effort.steps == work && !s.HasTime():
+		case s.effort.steps == work && !s.HasTime(): // it has not run
 			return nil
 		}
 		s.lessons.noteMiss(&a, float64(s.effort.steps-work+1)/float64(s.Target.Steps+1))

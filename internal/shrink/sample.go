@@ -34,6 +34,9 @@ type sampler struct {
 	end   time.Duration // of the run's load, or its last act if that is later
 	grace time.Duration // see Search.grace
 	rest  time.Duration // that a short attempt gives the service after a fault, or 0 if none is short
+
+	// longest bounds a prolonged outage. Chaos could have drawn it too, so a correct service survives it.
+	longest time.Duration
 }
 
 func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
@@ -48,6 +51,9 @@ func newSampler(s *Search, acts []*track.Act, visits []track.Visit) *sampler {
 		// A drawn fault may have many acts, as a restart storm has. Even a step in place of a single
 		// act is a gain, since it outlasts edits.
 		m.size = max(len(m.faults), min(len(acts), readable+1), 2)
+	}
+	for _, d := range Of(sched.ChooseFault, s.Target.Decisions) {
+		m.longest = max(m.longest, (timeOf(d)-acts[0].Start)/2)
 	}
 	m.end = max(lastOperation(s.Made), acts[len(acts)-1].At)
 	if load := lastOperation(s.Target.Decisions) - acts[0].Start; s.Slow && load > 0 {
@@ -213,10 +219,12 @@ func (m *sampler) prolong(cues []point.Cue) {
 	}
 	for i := range cues {
 		cue := &cues[i]
-		if cue.For == 0 || m.random.N(max(len(cues), 2)) > 0 {
+		isOutage := cue.Kind.Interrupts() || cue.Kind == point.Partition || cue.Kind == point.Unplug
+		if !isOutage || cue.For >= m.longest || m.random.N(max(len(cues), 2)) > 0 {
 			continue
 		}
 		extra := time.Duration(m.random.Float64() * float64(max(2*m.rest, cue.For)))
+		extra = min(extra, m.longest-cue.For)
 		if i+1 < len(cues) && cues[i+1].Delay >= cue.For {
 			cues[i+1].Delay += extra
 		}

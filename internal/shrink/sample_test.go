@@ -123,3 +123,17 @@ func TestLivelockAtAnotherLineOfItsLoop(t *testing.T) {
 		t.Error("expected a livelock to match only one whose place is in its loop, and the reverse")
 	}
 }
+
+func TestOnlyOutagesAreProlongedAndWithinABound(t *testing.T) {
+	m := &sampler{rest: time.Minute, longest: 5 * time.Second, random: sched.NewStream(1, "test")}
+	cues := make([]point.Cue, 2)
+	cues[0].Action = point.Action{Kind: point.Pause, For: time.Second}
+	cues[1].Action = point.Action{Kind: point.Late, For: time.Second}
+	cues[1].Delay = 2 * time.Second
+	for range 50 {
+		m.prolong(cues)
+	}
+	if cues[0].For != 5*time.Second || cues[1].Delay != 6*time.Second || cues[1].For != time.Second {
+		t.Errorf("got a pause for %v, and after %v a datagram that is %v late", cues[0].For, cues[1].Delay, cues[1].For)
+	}
+}

@@ -159,7 +159,8 @@ func (s *Search) Run(req trial.Input, next ...trial.Input) trial.Summary {
 	if r.Hurried && !s.Fails(r.Summary) { // with more time, it may pass
 		r.Summary = trial.Summary{}
 	}
-	if r.Key != s.Target.Key && !s.Fails(r.Summary) { // it is never adopted, and its decisions take megabytes
+	isUnrelated := r.Key != s.Target.Key && !s.Fails(r.Summary)
+	if isUnrelated { // it is never adopted, and its decisions take megabytes
 		r.Decisions = nil
 	}
 	return r.Summary
