@@ -367,7 +367,7 @@ func (p *Plan) MarshalText() ([]byte, error) {
 		if d.Choice == ChooseStall {
 			rest = "for " + strings.Replace(d.Delay.String(), "µ", "u", 1)
 		}
-		fmt.Fprintf(&b, "keep %v %#x %d %s # %s, at %v\n", d.Choice, d.Key, d.Nth, rest, text.OneLine(d.String()), time.Duration(d.At-Epoch))
+		fmt.Fprintf(&b, "keep %v %#x %d %s # %s\n", d.Choice, d.Key, d.Nth, rest, text.OneLine(d.comment()))
 	}
 	if p.ByMark {
 		b.WriteString("by mark\n")
@@ -382,6 +382,15 @@ func (p *Plan) MarshalText() ([]byte, error) {
 		fmt.Fprintln(&b, d.line())
 	}
 	return []byte(b.String()), nil
+}
+
+// comment describes the decision in a plan's text. One that was read from such a text has no time, and
+// its whole description in About.
+func (d Decision) comment() string {
+	if d.At != 0 {
+		return fmt.Sprintf("%v, at %v", d, time.Duration(d.At-Epoch))
+	}
+	return cmp.Or(strings.TrimSpace(d.About), d.String())
 }
 
 // UnmarshalText reads what MarshalText wrote.
