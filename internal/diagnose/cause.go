@@ -129,9 +129,14 @@ func (q *inquiry) pointOf(family point.Family) string {
 	if scenario == nil {
 		return ""
 	}
+	// Among several faults of the family, one may have kept its line only to keep the others in place.
+	alike := filter(scenario.Steps, func(step point.Step) bool { return step.Kind.Family() == family })
+	needsLine := len(alike) == 1 || slices.ContainsFunc(q.evidence, func(v report.Evidence) bool {
+		return v.Topic == report.Race && isDecisive(&v)
+	})
 	for _, step := range slices.Backward(scenario.Steps) {
 		switch {
-		case step.Op == point.Run && step.Kind.Family() == family:
+		case step.Op == point.Run && step.Kind.Family() == family && needsLine:
 			function, _, _ := strings.Cut(step.Pattern, "+")
 			return function + "+*"
 		case step.Kind.OnDatagram() && family == point.Partitions:

@@ -67,10 +67,29 @@ func (q *inquiry) stuck() string {
 // exposes what an earlier one has broken.
 func (q *inquiry) otherFaults() string {
 	n := q.search.ChaosFaults()
+	if host, kills := q.mostKilled(); kills > max(n, 2) { // a restart storm is only one fault
+		return fmt.Sprintf(" Chaos kills %s %d times in all.", host, kills)
+	}
 	if n < 2 || len(q.chatter) == 0 {
 		return ""
 	}
 	return fmt.Sprintf(" The run has %d faults in all.", n)
+}
+
+// mostKilled returns the host that Chaos has killed most often before the failure, and that number.
+func (q *inquiry) mostKilled() (host string, kills int) {
+	counts := map[string]int{}
+	for _, in := range q.run.Injections {
+		byChaos := in.Fault != nil && in.Fault.Kind == event.Fault && in.Fault.Class == sched.ClassKill
+		if !byChaos || in.Exit == nil || in.At > q.failure.At {
+			continue
+		}
+		counts[in.Exit.Host]++
+		if counts[in.Exit.Host] > counts[host] {
+			host = in.Exit.Host
+		}
+	}
+	return host, counts[host]
 }
 
 // fragile reports whether many faults are left. Removing any one of them changes the rest of the
@@ -92,6 +111,12 @@ func (q *inquiry) proven(v *report.Evidence) bool {
 	lingers := len(v.Events) > 0 && v.Events[0].Silence != nil && q.waiting() // its effect does not depend on the other faults
 	beyondLuck := !q.fragile() || lingers && !v.Vague
 	return isDecisive(v) && beyondLuck
+}
+
+// beyondFaults accepts proven evidence, unless time has run out before reruns could test the faults.
+func (q *inquiry) beyondFaults(v *report.Evidence) bool {
+	untested := q.search.Expired && q.search.ChaosFaults() > 0
+	return q.proven(v) && !untested
 }
 
 // onlyCandidate reports whether a crash is proven at its point, or nothing else can be the cause.

@@ -112,7 +112,7 @@ var topics = []topic{
 	},
 	{
 		name:     report.Timing,
-		required: strengths{provenTiming, provenTiming}, observed: asSuspect, leads: (*inquiry).proven, opening: failsAfter,
+		required: strengths{provenTiming, provenTiming}, observed: asSuspect, leads: (*inquiry).beyondFaults, opening: failsAfter,
 	},
 	{
 		name:     report.Workload,

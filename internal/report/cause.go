@@ -47,7 +47,8 @@ func (c *Cause) Resembles(d *Cause, kind event.FailureKind) bool {
 	own := c.Faults.Families()
 	other := d.Faults.Families()
 	nested := (d.FitsFaults(own, kind) || c.FitsFaults(other, kind)) && (own == 0) == (other == 0)
-	return (nested || c.Unproven || d.Unproven) && event.Alike(c.Error, d.Error)
+	sameError := c.Error == "" || d.Error == "" || event.Alike(c.Error, d.Error)
+	return (nested || c.Unproven || d.Unproven) && sameError
 }
 
 // IsElsewhere reports whether two causes have different lines.

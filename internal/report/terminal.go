@@ -42,6 +42,7 @@ func (r *Report) summary() string {
 	b.add("", indent(r.panicStack()))
 	if r.Diagnosis != nil {
 		b.add("", text.OneLine(r.Diagnosis.Headline))
+		b.add("continue minimizing: ", r.Continue)
 		b.add("set aside: ", strings.Join(r.SetAside, " or "))
 		b.add("report: ", r.File)
 	}
