@@ -387,10 +387,10 @@ func (p *Plan) MarshalText() ([]byte, error) {
 // comment describes the decision in a plan's text. One that was read from such a text has no time, and
 // its whole description in About.
 func (d Decision) comment() string {
-	if d.At != 0 {
-		return fmt.Sprintf("%v, at %v", d, time.Duration(d.At-Epoch))
+	if d.At == 0 && strings.TrimSpace(d.About) != "" {
+		return d.About
 	}
-	return cmp.Or(strings.TrimSpace(d.About), d.String())
+	return fmt.Sprintf("%v, at %v", d, time.Duration(d.At-Epoch))
 }
 
 // UnmarshalText reads what MarshalText wrote.
