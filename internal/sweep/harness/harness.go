@@ -100,6 +100,7 @@ type harness struct {
 	runaway    bool          // a seed exceeded a resource limit
 	allowed    time.Duration // by go test's -timeout, at the start
 	longest    time.Duration // real time of the slowest run
+	opening    *opening      // or nil
 	cutOff     *sweep.Result // of the seed that has outlasted -dst.time, or nil
 
 	seeding    bool      // more seeds may follow
@@ -222,6 +223,7 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 		testbin.Flag("failfast") != "true" && testbin.BuildSetting("-race") != "true"
 	stopped := h.runSweep()
 	h.ensureReports()
+	h.checkOpening()
 	h.noteUndiagnosed()
 	h.checkCleanups()
 	if stopped == "" {

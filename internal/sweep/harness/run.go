@@ -295,6 +295,7 @@ func (h *harness) firstRun(t *testing.T, in input) *run {
 	if !h.fuzzing { // see noticeUncounted
 		r.result.Notices = o.Notices
 	}
+	h.noteOpening(r)
 	return r
 }
 

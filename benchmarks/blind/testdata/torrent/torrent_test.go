@@ -34,6 +34,9 @@ const port = 6881
 // Readers get only the published bytes, and every node completes every torrent after the faults.
 // Nodes join and leave a torrent's swarm by adding and dropping it.
 func TestCluster(t *testing.T) {
+	// The encoder fills a cache on first use, which would make the first run differ from the others.
+	bencode.MustMarshal(metainfo.Info{Files: make([]metainfo.FileInfo, 1)})
+	bencode.MustMarshal(metainfo.MetaInfo{})
 	dst.Run(t, func(w *dst.World) {
 		s := newSwarm(w)
 		w.Host("web", s.serve).WaitTCP(80)

@@ -1,0 +1,46 @@
+package harness
+
+import (
+	"time"
+
+	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/sweep"
+)
+
+// An opening is the first run of a test in this process.
+type opening struct {
+	input
+	fingerprint uint64
+	took        time.Duration
+	repeatable  bool // real time has not ended it
+}
+
+func (h *harness) noteOpening(r *run) {
+	if h.opening == nil {
+		o := r.out
+		h.opening = &opening{r.input, o.Fingerprint(), r.result.Took, !o.RanAway() && !o.Abandoned}
+	}
+}
+
+// checkOpening repeats that run after a sweep with failures. If the body has filled a cache in it, all
+// later runs agree with each other, but not with a rerun command or a saved failure, which run first.
+func (h *harness) checkOpening() {
+	s := h.sweep
+	first := h.opening
+	diagnoses := h.sweeping() && h.set.Shrink != 0 && s.Count.Failed > 0
+	if !diagnoses || first == nil || !first.repeatable {
+		return
+	}
+	if s.Crashes > 0 || h.timeLeft() < time.Second+2*first.took {
+		return
+	}
+	running.Lock()
+	defer running.Unlock()
+	s.Current = first.Run
+	s.Enter(sweep.Diagnosing)
+	defer s.Enter(sweep.Idle)
+	again := h.rerun(first.Seed, h.request(first.input))
+	if again.Fingerprint() != first.fingerprint && !again.Abandoned {
+		h.notice(notice.FirstRunDiffers.With(first.Seed))
+	}
+}
