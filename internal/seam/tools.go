@@ -12,7 +12,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dstkit/dst/internal/base/cache"
 )
@@ -25,7 +24,7 @@ const toolDir = "pkg/tool/" + runtime.GOOS + "_" + runtime.GOARCH + "/"
 // tools builds the compiler and the linker from t's own source, with the given files in place of
 // the originals, or finds them in the cache folder. It returns the folder that they are in.
 //
-//dst:ignore wallclock,escape the go command builds its own compiler, and it says how long that took
+//dst:ignore escape the go command builds its own compiler
 func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer) (dir string, err error) {
 	key := keyOf(t, files)
 	dir = cache.Tools.Path(cacheDir, key)
@@ -46,7 +45,6 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 		return dir, nil
 	}
 	fmt.Fprintf(say, "dst: building the compiler of %s for simulation (once per Go version; half a minute to two minutes on two cores)\n", t.Version)
-	start := time.Now()
 	root := filepath.Join(dir, "goroot")
 	files = maps.Clone(files)
 	if err := t.leaveOut(files); err != nil {
@@ -87,7 +85,6 @@ func (t *Toolchain) tools(cacheDir string, files map[string]file, say io.Writer)
 			return "", cacheError(err)
 		}
 	}
-	fmt.Fprintf(say, "dst: built in %v\n", time.Since(start).Round(time.Second))
 	return dir, nil
 }
 
