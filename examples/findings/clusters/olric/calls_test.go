@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/buraksezer/olric"
+	"github.com/olric-data/olric"
 
 	"github.com/dstkit/dst/oracle"
 )

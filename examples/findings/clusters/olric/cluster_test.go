@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/buraksezer/olric"
+	"github.com/olric-data/olric"
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/cluster"

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/buraksezer/olric"
-	"github.com/buraksezer/olric/config"
+	"github.com/olric-data/olric"
+	"github.com/olric-data/olric/config"
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/cluster"
