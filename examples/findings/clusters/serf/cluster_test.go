@@ -19,25 +19,25 @@ const (
 )
 
 // known matches the failures in README.md.
-var known = dst.KnownFailure(`wrong acknowledgements|decode (tags|keyring) file|file leak|closed channel|nil pointer|replayed event|views converge`)
+var known = dst.KnownFailure(`wrong acknowledgements|decode (tags|keyring) file|file leak|nil pointer|replayed event|views converge`)
 
 func agents() cluster.Spec[string] {
 	return cluster.Spec[string]{
-		Main:  dst.Main("github.com/hashicorp/serf/cmd/serf@v0.9.2"),
+		Main:  dst.Main("github.com/hashicorp/serf/cmd/serf"),
 		Args:  args,
 		Files: map[string]string{"/etc/serf.json": config, "/var/serf/keyring": `["` + key(0) + `"]`},
 		Load:  dst.Workload{Interval: time.Second, Timeout: 8 * time.Second, Checks: dst.AllChecks &^ (dst.Deadlines | dst.Stops)},
 	}
 }
 
-// A force-leave of a node that has already left is gossiped forever. Such seeds are slow.
-func TestEndlessGossip(t *testing.T) {
+// The cluster becomes quiet after a force-leave of a node that has already left. In v0.9.2, it did not.
+func TestForceLeave(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		spec := agents()
 		spec.Load = dst.Workload{Until: 5 * time.Second, Timeout: 8 * time.Second, Patience: time.Minute}
 		spec.Chaos.Kinds = dst.ClockDrift
 		cluster.New(w, spec).Run(cluster.Gossip(setTag, view), cluster.Membership(join, leave), cluster.NodeOp("force-leave", 1, forceLeave("left")))
-	}, dst.Seeds(50), dst.ExpectFailure("becomes quiet"))
+	})
 }
 
 func TestCluster(t *testing.T) {
