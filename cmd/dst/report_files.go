@@ -71,6 +71,11 @@ func (c *reportCommand) saveCases(o *report.Overview, dir string) error {
 				continue
 			}
 			path, err := casePath(rep, modules())
+			if filepath.Base(path) != filepath.Base(rep.Case.Path) { // the commands select the file by its name
+				rep.RerunMinimized = ""
+				rep.Continue = ""
+				rep.Debug = ""
+			}
 			switch {
 			case err == nil && gocmd.Exists(path):
 				rep.Notes = append(rep.Notes, "saved as "+path)

@@ -15,6 +15,7 @@ import (
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/saved"
 	"github.com/dstkit/dst/internal/sweep/setting"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -74,7 +75,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 			}
 		}
 	}
-	kept := " " + report.KeptFlag
+	commands := h.savedCommands(f)
 	better := d.Size < size && r.file == nil
 	if h.set.Shrink != setting.Unset { // files under version control are refined only on request
 		better = d.Size < size || d.Size == size && defaultSteps(d.Plan) > defaultSteps(f.Plan)
@@ -85,13 +86,13 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 		if err := f.Replace(d.Plan, d.Scenario, h.request(r.input).Mode, d.Failure.Message); err != nil {
 			return err
 		}
-		rep.Debug = h.commands.Debug + kept
+		rep.Debug = commands.Debug
 	}
 	h.cases[rep] = f
 	rep.Case = f.Case()
-	h.suggestContinuing(rep, h.commands.Rerun+kept)
+	h.suggestContinuing(rep, commands.Rerun)
 	if r.file == nil && d.Minimized {
-		rep.RerunMinimized = h.commands.Rerun + kept
+		rep.RerunMinimized = commands.Rerun
 	}
 	for _, other := range worse {
 		if old := h.cases[other]; old != nil && old != f && !slices.Contains(h.saved, old) {
@@ -100,6 +101,15 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 		}
 	}
 	return nil
+}
+
+// savedCommands returns the commands that run one saved failure, and none of the test's others.
+func (h *harness) savedCommands(f *saved.Failure) testbin.Commands {
+	subtest := h.t.Name() + "/" + inputOf(f).Subtest()
+	commands := testbin.CommandsFor(subtest, &h.set, false)
+	commands.Rerun += " " + report.KeptFlag
+	commands.Debug += " " + report.KeptFlag
+	return commands
 }
 
 // saveAnew replaces a saved failure that no longer applied by the run that a search has found.
@@ -113,7 +123,7 @@ func (h *harness) saveAnew(r *run, rep *report.Report, d *diagnose.Result) error
 		return err
 	}
 	rep.Notes = append(rep.Notes, "it is now saved as "+f.Path)
-	rep.Debug = h.commands.Debug + " " + report.KeptFlag
+	rep.Debug = h.savedCommands(f).Debug
 	path, replaced := old.Path, f.Path != old.Path && !old.Shared
 	if *old = *f; replaced {
 		return os.Remove(path)

@@ -203,3 +203,18 @@ func TestLogsOfHosts(t *testing.T) {
 		t.Errorf("got %d lines of the log, want 600", n)
 	}
 }
+
+func TestRerunMinimizedRunsOneCause(t *testing.T) {
+	p := newProject(t, "two-causes")
+	_, causes := p.results()
+	if len(causes) != 2 {
+		t.Fatalf("got %d reports, want two", len(causes))
+	}
+	for _, cause := range causes {
+		flags := strings.Fields(strings.ReplaceAll(cause.RerunMinimized, "'", ""))[1:]
+		_, again := p.results(append(flags, "-dst.shrink=0")...)
+		if len(again) != 1 || again[0].Seed != cause.Seed {
+			t.Errorf("%s gives %d reports, want only that of seed %d", cause.RerunMinimized, len(again), cause.Seed)
+		}
+	}
+}
