@@ -23,7 +23,7 @@ func (q *inquiry) headline(d *report.Diagnosis) string {
 	case q.Failed.Opaque:
 		return "The test calls C, so reruns cannot tell whether the schedule, map order or a random number decides."
 	case !d.Complete && q.tangled():
-		return "Time ran out before a cause was found. Many faults are left, and any of those below may only set the timing."
+		return "Time ran out before a cause was found. Many faults are left, and any of them may only set the timing."
 	case !d.Complete && q.faultFree():
 		return "It fails without any random fault. Time ran out before a cause was found."
 	case !d.Complete:
