@@ -131,7 +131,9 @@ func (s *Sorter) joinFindings() map[*report.Finding]*row {
 			continue
 		}
 		r := new(row)
-		same := func(earlier *report.Finding) bool { return earlier.Cause != nil && s.sameCause(f, earlier) }
+		same := func(earlier *report.Finding) bool {
+			return earlier.Cause != nil && s.sameCause(f, earlier) && !s.contradicts(f, rowOf[earlier])
+		}
 		if j := slices.IndexFunc(s.findings[:i], same); j >= 0 {
 			r = rowOf[s.findings[j]]
 		}
@@ -139,6 +141,14 @@ func (s *Sorter) joinFindings() map[*report.Finding]*row {
 		rowOf[f] = r
 	}
 	return rowOf
+}
+
+// contradicts reports whether a row has a finding with the same message and another cause. A vague
+// finding of the row may resemble both.
+func (s *Sorter) contradicts(f *report.Finding, r *row) bool {
+	return slices.ContainsFunc(r.findings, func(g *report.Finding) bool {
+		return s.SameMessage(f.Failure, g.Failure) && !s.sameCause(f, g)
+	})
 }
 
 // divide adds a group's seeds to the rows of its findings, and returns those rows. A seed that was not

@@ -118,6 +118,31 @@ func TestUnprovenFaultDoesNotSplitRow(t *testing.T) {
 	}
 }
 
+// A vague cause resembles any other, but is no evidence that two clear ones are the same.
+func TestVagueCauseDoesNotJoinClearOnes(t *testing.T) {
+	pause := &report.Cause{Faults: point.Needs{{Family: point.Pauses}}}
+	unproven := &report.Cause{Faults: crash.Faults, Unproven: true}
+	both := &report.Cause{Faults: slices.Concat(crash.Faults, pause.Faults)}
+	for name, test := range map[string]struct {
+		causes []*report.Cause
+		rows   int
+	}{
+		"unproven, then two causes":    {[]*report.Cause{unproven, pause, crash}, 2},
+		"both faults, then two causes": {[]*report.Cause{both, pause, crash}, 2},
+		"unproven, then one cause":     {[]*report.Cause{unproven, pause, pause}, 1},
+	} {
+		const faults = point.Crashes | point.Pauses
+		s := withOneMessage(faults, faults, faults)
+		failure := s.Candidates()[0].Cause
+		for i, cause := range test.causes {
+			s.PutFinding(&report.Finding{Run: report.Run{Seed: uint64(i + 1)}, Failure: failure, Cause: cause, Size: 1})
+		}
+		if rows, _ := s.Groups(); len(rows) != test.rows {
+			t.Errorf("%s: want %d rows, got\n%s", name, test.rows, s.Table())
+		}
+	}
+}
+
 // The crash has another message only because another node has met the damage first.
 func TestSeedsWithoutTheRequiredFaultJoinRowWithTheirError(t *testing.T) {
 	s := New(new(report.Sweep))
