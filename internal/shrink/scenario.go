@@ -274,10 +274,21 @@ func Variation(p sched.Plan, s *point.Scenario, n int) (*sched.Plan, *point.Scen
 			step.Op |= point.Create | point.Write | point.Rename
 		}
 	}
-	shifts := [...]int{0, 1, 0, 2, -1, 3, 0, 5, 4}
 	step := &varied.Steps[n%len(s.Steps)]
-	step.Nth = max(1, max(1, step.Nth)+shifts[n/4%len(shifts)])
+	step.Nth = max(1, max(1, step.Nth)+visitShift(n))
 	return &p, varied
+}
+
+// visitShift returns by how many visits the nth variation moves a step. Each small shift gets several
+// variations. The larger ones follow, since an edit that adds a visit to each round of a workload moves
+// a late step by as many rounds.
+func visitShift(n int) int {
+	const repeats = 4
+	small := [...]int{0, 1, 0, 2, -1, 3, 0, 5, 4}
+	if n < repeats*len(small) {
+		return small[n/repeats]
+	}
+	return slices.Max(small[:]) + 1 + n - repeats*len(small)
 }
 
 // NeedsSchedule reports whether a minimized plan depends on the order or the stalls of goroutines.
