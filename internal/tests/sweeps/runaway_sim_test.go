@@ -13,8 +13,11 @@ import (
 	"github.com/dstkit/dst/internal/tests/child"
 )
 
-// unhurried lets slow reruns finish on a busy machine.
-const unhurried = "-dst.shrink=1h"
+// These flags let slow reruns finish on a busy machine. A diagnosis also ends before the test's timeout.
+const (
+	unhurried   = "-dst.shrink=1h"
+	longTimeout = "-test.timeout=9m"
+)
 
 // afterCrashes runs a store that calls resume with the number of its earlier crashes. The first five
 // seeds have none, since they set the usual pace.
@@ -96,7 +99,8 @@ func TestLivelockIsDiagnosed(t *testing.T) {
 		t.Skip("its runs are slow")
 	}
 	dir := t.TempDir()
-	child.RunIn(t, dir, "livelock after crash", nil, unhurried, "-dst.v").Has(t, "because store crashed", "->1 others", "-dst.avoid=crash")
+	child.RunIn(t, dir, "livelock after crash", nil, unhurried, longTimeout, "-dst.v").
+		Has(t, "because store crashed", "->1 others", "-dst.avoid=crash")
 	child.RunIn(t, dir, "livelock after crash", nil, "-dst.seeds=kept").Has(t, "livelock: host store is busy")
 }
 
@@ -105,7 +109,8 @@ func TestLivelockIsNotMinimizedToWork(t *testing.T) {
 	if testing.Short() {
 		t.Skip("its runs are slow")
 	}
-	child.RunIn(t, t.TempDir(), "work, then livelock", nil, unhurried, "-dst.v").Has(t, "livelock: host store", "->2 others", `-dst.known=sweeps\.work`)
+	child.RunIn(t, t.TempDir(), "work, then livelock", nil, unhurried, longTimeout, "-dst.v").
+		Has(t, "livelock: host store", "->2 others", `-dst.known=sweeps\.work`)
 }
 
 func TestExceededLimitIsDiagnosed(t *testing.T) {
@@ -114,7 +119,8 @@ func TestExceededLimitIsDiagnosed(t *testing.T) {
 	}
 	dir := t.TempDir()
 	env := []string{"DST_LIMITS=memory=64MiB"}
-	r := child.RunIn(t, dir, "memory after crash", env, unhurried).Has(t, "because store crashed", "-dst.avoid=crash")
+	r := child.RunIn(t, dir, "memory after crash", env, unhurried, longTimeout).
+		Has(t, "because store crashed", "-dst.avoid=crash")
 	r.HasNot(t, "-dst.known") // it does not apply to limits
 	child.RunIn(t, dir, "memory after crash", env, "-dst.seeds=kept").Has(t, "exceeded the memory limit")
 }
