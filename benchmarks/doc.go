@@ -1,2 +1,2 @@
-// Package benchmarks measures whole simulated worlds. See docs/measurements.md for the commands.
+// Package benchmarks measures whole simulated worlds. See README.md for the commands.
 package benchmarks

@@ -9,7 +9,7 @@ import (
 )
 
 // columns names the revisions of dst whose results are recorded.
-var columns = []string{"7f77c884", "now"}
+var columns = []string{"now"}
 
 // A column holds one revision's results, by the names of the mutants.
 type column map[string]result
