@@ -98,7 +98,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 			doubt = ""
 		}
 	}
-	if hit, found := h.searchPoints(f); found {
+	if hit, found := h.searchPoints(f, h.pointSearches(f, r.out)); found {
 		return conclude(h.confirm(t, hit), report.Found, "the saved run passes, but a search at the points of its faults found its failure again")
 	}
 	if doubt == "" {
@@ -129,14 +129,27 @@ func (h *harness) needsAvoided(r *run) bool {
 	return !h.rerun(r.Seed, req).Failed()
 }
 
-// searchPoints looks for a saved failure at the points of its faults, under -dst.verify. There, a bug that
-// a fix has only moved is far more frequent than in new seeds. Half of the runs keep the file's seed,
-// and so its configuration.
-func (h *harness) searchPoints(f *saved.Failure) (hit input, found bool) {
-	const searches = 100
-	if !h.set.Verify || f.Scenario == nil {
-		return input{}, false
+// pointSearches returns how many runs to spend on searchPoints, given the saved run. Without
+// -dst.verify, only a scenario that counts visits gets some: an edit can add any number of visits, and
+// the variations try only the nearest.
+func (h *harness) pointSearches(f *saved.Failure, o *trial.Outcome) uint64 {
+	const verifying, variationsPerSearch = 100, 4
+	countsVisits := func(s point.Step) bool { return s.Nth > 1 }
+	switch {
+	case f.Scenario == nil:
+		return 0
+	case h.set.Verify:
+		return verifying
+	case slices.ContainsFunc(f.Scenario.Steps, countsVisits):
+		return uint64(variations(o) / variationsPerSearch) //nolint:gosec // it is positive
 	}
+	return 0
+}
+
+// searchPoints looks for a saved failure at the points of its faults. There, a bug that an edit has
+// only moved is far more frequent than in new seeds. Half of the runs keep the file's seed, and so
+// its configuration.
+func (h *harness) searchPoints(f *saved.Failure, searches uint64) (hit input, found bool) {
 	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for n := uint64(1); n <= searches && h.timeLeft() > reserve; n++ {
 		in := inputOf(f)

@@ -49,7 +49,35 @@ func durability(w *dst.World) {
 	}
 }
 
+// lateWrites checks only the last of its writes. With EDIT set, many writes at the same point come first.
+func lateWrites(w *dst.World) {
+	const checked = 3
+	kv := w.Host("kv", store(os.Getenv("FIXED") != "")).WaitTCP(80)
+	unchecked := 3
+	if os.Getenv("EDIT") != "" {
+		unchecked += 40
+	}
+	faults := w.Chaos(dst.Chaos{Until: 5 * time.Second, Kinds: dst.PowerLosses})
+	for i := range unchecked {
+		_ = put(w, fmt.Sprint("k", checked+i), "x") // its loss does not matter
+	}
+	var acknowledged []string
+	for i := range checked {
+		time.Sleep(time.Second)
+		if key := fmt.Sprint("k", i); put(w, key, "x") == nil {
+			acknowledged = append(acknowledged, key)
+		}
+	}
+	faults.Wait()
+	for _, key := range acknowledged {
+		if stored(kv, key) != "x" {
+			w.Fatalf("an acknowledged write is lost")
+		}
+	}
+}
+
 func init() {
+	child.Tests["late-writes"] = func(t *testing.T) { dst.Run(t, lateWrites, dst.Seeds(20)) }
 	child.Tests["durability"] = func(t *testing.T) { dst.Run(t, durability, dst.Seeds(20)) }
 	child.Tests["checkpoint"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
@@ -113,6 +141,16 @@ func TestSavedScenarioLasts(t *testing.T) {
 	if now := child.ReadFile(t, p.file()); strings.Count(now, "\nafter ") != 1 {
 		t.Errorf("the file became:\n%s", now)
 	}
+}
+
+func TestSavedScenarioOutlastsManyNewVisits(t *testing.T) {
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
+	p := saveFailure(t, "late-writes", `AfterResponse("PUT /k*")`, ".Nth(")
+	p.replay(report.Applied, "EDIT=1", "FIXED=1").Passes(t)
+	p.replay(report.Found, "EDIT=1").Has(t, "an acknowledged write is lost", "now saved as")
+	p.replay(report.Applied, "EDIT=1").Has(t, "an acknowledged write is lost")
 }
 
 func TestSavedScenarioFollowsItsFile(t *testing.T) {
