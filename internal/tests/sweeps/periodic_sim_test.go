@@ -3,6 +3,7 @@
 package sweeps
 
 import (
+	"context"
 	"net"
 	"os"
 	"testing"
@@ -35,7 +36,31 @@ func beat(interval time.Duration) error {
 	}
 }
 
+// denseLoad has a dense workload only under seed 7. An operation lasts for several rounds, in waits
+// that are too short for an experiment to lengthen, like those for a disk or a network.
+func denseLoad(w *dst.World) {
+	load := dst.Workload{Clients: 1, Interval: time.Second, Until: 10 * time.Second}
+	if w.Seed() == 7 {
+		load.Clients = 8
+		load.Interval = 10 * time.Millisecond
+	}
+	request := func(context.Context, dst.Call) error {
+		for range 480 {
+			time.Sleep(100 * time.Microsecond)
+		}
+		return nil
+	}
+	clients := w.Host("client").Clients(load, dst.Op{Name: "request", Do: request})
+	if w.Seed() == 7 && os.Getenv("LOOP") != "" {
+		time.Sleep(time.Second)
+		w.Host("b", func() error { return retry(time.Microsecond) })
+	}
+	clients.Wait()
+}
+
 func init() {
+	child.Tests["dense-load"] = func(t *testing.T) { dst.Run(t, denseLoad, dst.Seeds(7)) }
+
 	// Only seed 7 has a short interval, and then runs the rest.
 	heartbeats := func(rest func(*dst.World)) func(*testing.T) {
 		return func(t *testing.T) {
@@ -85,4 +110,13 @@ func TestShortIntervalIsNoLivelock(t *testing.T) {
 	child.RunEnv(t, "long-heartbeats", env).Passes(t)
 	child.RunEnv(t, "livelock-after-heartbeats", env).Has(t, "livelock: host b is busy in sweeps.retry")
 	child.Run(t, "hasty-after-crash").Has(t, "livelock: host a is busy")
+}
+
+func TestDenseLoadIsNoLivelock(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("runs millions of steps")
+	}
+	child.Run(t, "dense-load").Passes(t)
+	child.RunEnv(t, "dense-load", []string{"LOOP=1"}).Has(t, "livelock: host b is busy in sweeps.retry")
 }
