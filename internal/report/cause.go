@@ -24,9 +24,10 @@ type Cause struct {
 	Unproven bool `json:"unproven,omitempty"`
 }
 
-// Equal reports whether two failures have one cause, whatever their messages are.
+// Equal reports whether two failures have one cause, whatever their messages are. Several kinds of
+// faults can damage the same write, so the line takes precedence over them.
 func (c *Cause) Equal(d *Cause) bool {
-	sameLine := c.Line != "" && c.Line == d.Line && c.Faults.Families() == d.Faults.Families()
+	sameLine := c.Line != "" && c.Line == d.Line
 	sameError := c.Error != "" && c.Error == d.Error
 	return sameError && (sameLine || slices.Equal(c.Faults, d.Faults))
 }
@@ -48,7 +49,7 @@ func (c *Cause) Resembles(d *Cause, kind event.FailureKind) bool {
 	other := d.Faults.Families()
 	nested := (d.FitsFaults(own, kind) || c.FitsFaults(other, kind)) && (own == 0) == (other == 0)
 	sameError := c.Error == "" || d.Error == "" || event.Alike(c.Error, d.Error)
-	return (nested || c.Unproven || d.Unproven) && sameError
+	return c.Equal(d) || (nested || c.Unproven || d.Unproven) && sameError
 }
 
 // IsElsewhere reports whether two causes have different lines.

@@ -216,3 +216,24 @@ func TestEndOfPeerAndResetAreOneCauseOfALeak(t *testing.T) {
 		}
 	}
 }
+
+// A write that is not atomic is damaged by a disk error as well as by a power loss.
+func TestDamageAtOneLineSharesRow(t *testing.T) {
+	const unreadable = "the log has a bad record"
+	for _, second := range []struct {
+		line, lastError string
+		rows            int
+	}{
+		{"log.go:1", unreadable, 1},
+		{"index.go:2", unreadable, 2},
+		{"log.go:1", "cannot open an empty index", 2},
+		{"log.go:1", "", 2},
+	} {
+		s := withOneMessage(point.DiskErrors, point.LostData)
+		diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.DiskErrors}}, Line: "log.go:1", Error: unreadable}, 1)
+		diagnoseNext(s, &report.Cause{Faults: point.Needs{{Family: point.LostData}}, Line: second.line, Error: second.lastError}, 1)
+		if rows, _ := s.Groups(); len(rows) != second.rows {
+			t.Errorf("with %+v, got\n%s", second, s.Table())
+		}
+	}
+}
