@@ -42,7 +42,7 @@ func (h *harness) newReport(r *run) *report.Report {
 	rep := &report.Report{
 		Package: testbin.Package(), Test: h.test.Name, Seed: r.Seed, Saved: r.Saved, Ran: h.sweep.Count.Ran, Expected: r.out.Expected,
 		Failures: r.out.Failures, Omitted: r.out.Omitted, Gaps: r.out.Gaps, Hints: h.hintsOf(r.out), LogTail: logTail(r.out),
-		Rerun: h.commands.Rerun + h.flag(r.input), Packets: r.packets, Notes: slices.Clone(r.out.Notes), Profile: r.out.Faults.Profile,
+		Rerun: h.commandsOf(r.input).Rerun, Packets: r.packets, Notes: slices.Clone(r.out.Notes), Profile: r.out.Faults.Profile,
 		Binaries: r.out.Binaries.Only(installed.Code), Layout: r.out.Binaries.Only(installed.Layout...),
 	}
 	if h.raceBuild != "" && isRace(rep.Failures[0]) {
@@ -53,7 +53,7 @@ func (h *harness) newReport(r *run) *report.Report {
 		mode := h.request(r.input).Mode
 		mode.Thorough = mode.Thorough && r.out.Optional
 		if mode == h.opts.Mode { // the seed alone gives this run
-			rep.Rerun = h.commands.Rerun + h.flag(input{Run: report.Run{Seed: r.Seed}})
+			rep.Rerun = h.commandsOf(input{Run: report.Run{Seed: r.Seed}}).Rerun
 		}
 	}
 	if len(rep.Binaries) > 0 {

@@ -171,7 +171,7 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 	d.Replay = h.replaySource(r, d)
 	rep.Diagnosis, rep.Explanation = d.Diagnosis, d.Lines(lines)
 	if !d.Minimized {
-		rep.Debug = h.commands.Debug + h.flag(r.input)
+		rep.Debug = h.commandsOf(r.input).Debug
 	} else if !base.FormerNumbers { // notes are about one run, except that of doubtFormerNumbers
 		rep.Notes = slices.Concat(d.Outcome.Notes, rep.Notes[len(r.out.Notes):])
 	}

@@ -373,7 +373,7 @@ func (h *harness) nextSeed() {
 		h.end(remote)
 		before := h.state.get()
 		h.t.Run(in.Subtest(), func(t *testing.T) {
-			t.Errorf("%s\nrerun: %s", text.Printable(remote.Run.Failures[0].Message), h.commands.Rerun+h.flag(in))
+			t.Errorf("%s\nrerun: %s", text.Printable(remote.Run.Failures[0].Message), h.commandsOf(in).Rerun)
 		})
 		if testing.Verbose() {
 			h.print(string(remote.Output))

@@ -112,7 +112,7 @@ func adoptRaces(r *run, remote *sweep.Result) {
 
 // describeRace adapts a report to a race that only the race build shows.
 func (h *harness) describeRace(rep *report.Report, r *run) {
-	rep.Rerun = h.commands.Race + h.flag(r.input)
+	rep.Rerun = h.commandsOf(r.input).Race
 	rep.LogTail = "" // the time of the race is unknown
 }
 

@@ -71,7 +71,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		r.result.Run.Replay, r.note = result, note
 		return r
 	}
-	if h.needsAvoided(r) {
+	if h.needsAvoided(r.input, r.out) {
 		r.out.Expected = true
 		r.out.Known = true
 		r.result.Run = report.SeedOf(r.out, true)
@@ -98,7 +98,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 			doubt = ""
 		}
 	}
-	if hit, found := h.searchPoints(f, h.pointSearches(f, r.out)); found {
+	if hit, found := h.searchPoints(f, h.pointSearches(r.out)); found {
 		return conclude(h.confirm(t, hit), report.Found, "the saved run passes, but a search at the points of its faults found its failure again")
 	}
 	if doubt == "" {
@@ -120,36 +120,31 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 }
 
 // needsAvoided reports whether the run of a saved failure fails only with a fault that the test avoids.
-func (h *harness) needsAvoided(r *run) bool {
-	if h.opts.Avoid == "" || !r.out.Failed() || !r.out.Repeats() {
+func (h *harness) needsAvoided(in input, o *trial.Outcome) bool {
+	if h.opts.Avoid == "" || !o.Failed() || !o.Repeats() {
 		return false
 	}
-	req := h.request(r.input)
+	req := h.request(in)
 	req.Mode = req.Avoiding(h.opts.Avoided())
-	return !h.rerun(r.Seed, req).Failed()
+	return !h.rerun(in.Seed, req).Failed()
 }
 
-// pointSearches returns how many runs to spend on searchPoints, given the saved run. Without
-// -dst.verify, only a scenario that counts visits gets some: an edit can add any number of visits, and
-// the variations try only the nearest.
-func (h *harness) pointSearches(f *saved.Failure, o *trial.Outcome) uint64 {
+// pointSearches returns how many runs searchPoints makes, given the saved run.
+func (h *harness) pointSearches(o *trial.Outcome) uint64 {
 	const verifying, variationsPerSearch = 100, 4
-	countsVisits := func(s point.Step) bool { return s.Nth > 1 }
-	switch {
-	case f.Scenario == nil:
-		return 0
-	case h.set.Verify:
+	if h.set.Verify {
 		return verifying
-	case slices.ContainsFunc(f.Scenario.Steps, countsVisits):
-		return uint64(variations(o) / variationsPerSearch) //nolint:gosec // it is positive
 	}
-	return 0
+	return uint64(variations(o) / variationsPerSearch) //nolint:gosec // it is positive
 }
 
 // searchPoints looks for a saved failure at the points of its faults. There, a bug that an edit has
 // only moved is far more frequent than in new seeds. Half of the runs keep the file's seed, and so
 // its configuration.
 func (h *harness) searchPoints(f *saved.Failure, searches uint64) (hit input, found bool) {
+	if f.Scenario == nil {
+		return input{}, false
+	}
 	reserve := h.timeLeft() / 2 // of go test's -timeout, for the seeds
 	for n := uint64(1); n <= searches && h.timeLeft() > reserve; n++ {
 		in := inputOf(f)
@@ -159,7 +154,7 @@ func (h *harness) searchPoints(f *saved.Failure, searches uint64) (hit input, fo
 		plan, cues := shrink.Resample(f.Scenario, n)
 		in.aimed = &trial.Input{Plan: plan, Scenario: cues}
 		o := h.rerun(in.Seed, h.request(in))
-		if !o.Failed() || !describes(f, o.Failures[0]) {
+		if !o.Failed() || !describes(f, o.Failures[0]) || h.needsAvoided(in, o) {
 			continue
 		}
 		in.aimed = &trial.Input{Plan: o.Taken.Plan(*plan), Scenario: o.Taken}

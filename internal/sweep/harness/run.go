@@ -334,23 +334,32 @@ func (h *harness) inspect(r *run, set *setting.Settings) error {
 // label says in a run's events, if it has any, which run they are from.
 func (h *harness) label(in input, o *trial.Outcome) {
 	if o.Events != nil {
+		commands := h.commandsOf(in)
 		o.Events.Head = event.Head{
 			Package: testbin.Package(), Test: h.test.Name, Call: h.test.Call, Seed: in.Seed, Saved: in.file != nil,
-			Rerun: h.commands.Rerun + h.flag(in), Debug: h.commands.Debug + h.flag(in),
+			Rerun: commands.Rerun, Debug: commands.Debug,
 			Fingerprint: fmt.Sprintf("%#016x", o.Fingerprint()), Steps: o.Steps(), Schedule: o.Strategy(), End: o.Elapsed(),
 		}
 	}
 }
 
-// flag returns what to append to a command so that it runs an input.
-func (h *harness) flag(in input) string {
-	if h.fuzzing {
-		return "" // the name of the test selects the input
+// commandsOf returns the commands that run an input.
+func (h *harness) commandsOf(in input) testbin.Commands {
+	commands := h.commands
+	if h.fuzzing { // the name of the test selects the input
+		return commands
 	}
-	if in.aimed != nil {
-		return " -dst.verify"
+	if in.Saved != "" && !in.searched { // a search may rename the file
+		commands = testbin.CommandsFor(h.t.Name()+"/"+in.Subtest(), &h.set, h.opts.Expect != nil)
 	}
-	return " " + in.Flag()
+	flag := " " + in.Flag()
+	if in.aimed != nil && h.set.Verify {
+		flag = " -dst.verify"
+	}
+	commands.Rerun += flag
+	commands.Race += flag
+	commands.Debug += flag
+	return commands
 }
 
 // runTest runs an input as the test t and reports the result. Remote is its result in a worker,

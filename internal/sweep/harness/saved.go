@@ -15,7 +15,6 @@ import (
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/saved"
 	"github.com/dstkit/dst/internal/sweep/setting"
-	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -56,6 +55,8 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 	if r.file != nil {
 		if r.file.IsInline() || !describes(r.file, rep.Failures[0]) {
 			return nil
+		} else if r.aimed != nil && !h.set.Verify { // the file still applies, and this may be another bug
+			return nil
 		} else if r.searched {
 			return h.saveAnew(r, rep, d)
 		}
@@ -75,7 +76,7 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 			}
 		}
 	}
-	commands := h.savedCommands(f)
+	commands := h.commandsOf(inputOf(f))
 	better := d.Size < size && r.file == nil
 	if h.set.Shrink != setting.Unset { // files under version control are refined only on request
 		better = d.Size < size || d.Size == size && defaultSteps(d.Plan) > defaultSteps(f.Plan)
@@ -103,15 +104,6 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 	return nil
 }
 
-// savedCommands returns the commands that run one saved failure, and none of the test's others.
-func (h *harness) savedCommands(f *saved.Failure) testbin.Commands {
-	subtest := h.t.Name() + "/" + inputOf(f).Subtest()
-	commands := testbin.CommandsFor(subtest, &h.set, false)
-	commands.Rerun += " " + report.KeptFlag
-	commands.Debug += " " + report.KeptFlag
-	return commands
-}
-
 // saveAnew replaces a saved failure that no longer applied by the run that a search has found.
 func (h *harness) saveAnew(r *run, rep *report.Report, d *diagnose.Result) error {
 	old, f := r.file, saved.New(h.test, r.Seed)
@@ -123,7 +115,7 @@ func (h *harness) saveAnew(r *run, rep *report.Report, d *diagnose.Result) error
 		return err
 	}
 	rep.Notes = append(rep.Notes, "it is now saved as "+f.Path)
-	rep.Debug = h.savedCommands(f).Debug
+	rep.Debug = h.commandsOf(inputOf(f)).Debug
 	path, replaced := old.Path, f.Path != old.Path && !old.Shared
 	if *old = *f; replaced {
 		return os.Remove(path)

@@ -149,8 +149,12 @@ func TestSavedScenarioOutlastsManyNewVisits(t *testing.T) {
 	}
 	p := saveFailure(t, "late-writes", `AfterResponse("PUT /k*")`, ".Nth(")
 	p.replay(report.Applied, "EDIT=1", "FIXED=1").Passes(t)
-	p.replay(report.Found, "EDIT=1").Has(t, "an acknowledged write is lost", "now saved as")
-	p.replay(report.Applied, "EDIT=1").Has(t, "an acknowledged write is lost")
+	saved := child.ReadFile(t, p.file())
+	p.replay(report.Found, "EDIT=1").Has(t, "an acknowledged write is lost")
+	if now := child.ReadFile(t, p.file()); now != saved {
+		t.Errorf("the file still applied, but became:\n%s", now)
+	}
+	p.replay(report.Applied, "EDIT=1", "DST_AVOID=lost-data").Passes(t)
 }
 
 func TestSavedScenarioFollowsItsFile(t *testing.T) {

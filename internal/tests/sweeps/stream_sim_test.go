@@ -215,6 +215,8 @@ func TestRerunMinimizedRunsOneCause(t *testing.T) {
 		_, again := p.results(append(flags, "-dst.shrink=0")...)
 		if len(again) != 1 || again[0].Seed != cause.Seed {
 			t.Errorf("%s gives %d reports, want only that of seed %d", cause.RerunMinimized, len(again), cause.Seed)
+		} else if again[0].Rerun != cause.RerunMinimized {
+			t.Errorf("the saved failure's command is %s, want %s", again[0].Rerun, cause.RerunMinimized)
 		}
 	}
 }
