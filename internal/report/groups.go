@@ -31,6 +31,8 @@ type Group struct {
 
 	Cause     *Cause   `json:"cause,omitempty"`     // or nil, if no seed has been minimized far enough
 	Minimized []uint64 `json:"minimized,omitempty"` // the seeds with that cause; the others only have such a message
+
+	Alternatives []*Cause `json:"-"` // of the minimized seeds that need other faults than those of Cause
 }
 
 // IsNew reports whether the cause is neither set aside nor in an earlier report, if there is one.
@@ -120,7 +122,11 @@ func (g Group) examples() string {
 func (g Group) Requirement(passing Group) string {
 	switch {
 	case g.Cause != nil:
-		return text.OneLine(g.Cause.String())
+		requirement := g.Cause.String()
+		for _, other := range g.Alternatives {
+			requirement += ", or " + other.Faults.String()
+		}
+		return text.OneLine(requirement)
 	case g.Uncounted:
 		return "(not recorded)"
 	case g.Apart:

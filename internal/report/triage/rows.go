@@ -284,6 +284,21 @@ func (r *row) minimized() []uint64 {
 	return slices.Compact(seeds)
 }
 
+// alternativesTo returns the row's proven causes that do without the faults of one, which may be nil.
+func (r *row) alternativesTo(shown *report.Cause) []*report.Cause {
+	if shown == nil {
+		return nil
+	}
+	listed := []*report.Cause{shown}
+	for _, f := range r.findings {
+		covers := func(c *report.Cause) bool { return c.FitsFaults(f.Cause.Faults.Families(), f.Failure.Kind) }
+		if f.Cause.Equal(shown) && !f.Cause.Unproven && !slices.ContainsFunc(listed, covers) {
+			listed = append(listed, f.Cause)
+		}
+	}
+	return listed[1:]
+}
+
 // Summarize keeps the best report of each cause, and adds its seeds. Those of saved failures all stay.
 func (s *Sorter) Summarize() {
 	var kept []*report.Report
@@ -348,6 +363,7 @@ func (s *Sorter) summary(r *row) report.Group {
 		lead = s.groupOf(rep.Failures[0].Cause())
 		sum.Message = text.FirstLine(rep.Described()[0].Message)
 		sum.Cause = rep.Diagnosis.Cause
+		sum.Alternatives = r.alternativesTo(sum.Cause)
 		if rep.Saved == "" {
 			sum.Mildest = rep.Seed
 		}

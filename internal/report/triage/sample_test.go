@@ -237,3 +237,19 @@ func TestDamageAtOneLineSharesRow(t *testing.T) {
 		}
 	}
 }
+
+func TestRowListsEachTrigger(t *testing.T) {
+	s := withOneMessage(point.DiskErrors, point.LostData, point.LostData|point.Partitions)
+	for i, family := range []point.Family{point.DiskErrors, point.LostData} {
+		cause := &report.Cause{Faults: point.Needs{{Family: family}}, Line: "log.go:1", Error: "the log has a bad record"}
+		diagnoseNext(s, cause, i+1)
+	}
+	s.Reports = []*report.Report{{
+		Seed:      1,
+		Failures:  []event.Failure{{Kind: event.FailedCheck, Name: "lost", Message: "write 1 was lost"}},
+		Diagnosis: &report.Diagnosis{Cause: s.findings[0].Cause},
+	}}
+	if got, want := s.Table(), "requires disk-error, or lost-data\n"; !strings.Contains(got, want) {
+		t.Errorf("want a row with %q, got\n%s", want, got)
+	}
+}
