@@ -349,7 +349,7 @@ func (h *harness) commandsOf(in input) testbin.Commands {
 	if h.fuzzing { // the name of the test selects the input
 		return commands
 	}
-	if in.Saved != "" && !in.searched { // a search may rename the file
+	if in.Saved != "" && !h.replacesFile(in) {
 		commands = testbin.CommandsFor(h.t.Name()+"/"+in.Subtest(), &h.set, h.opts.Expect != nil)
 	}
 	flag := " " + in.Flag()

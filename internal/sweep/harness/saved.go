@@ -55,10 +55,10 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 	if r.file != nil {
 		if r.file.IsInline() || !describes(r.file, rep.Failures[0]) {
 			return nil
-		} else if r.aimed != nil && !h.set.Verify { // the file still applies, and this may be another bug
-			return nil
-		} else if r.searched {
+		} else if h.replacesFile(r.input) {
 			return h.saveAnew(r, rep, d)
+		} else if r.searched {
+			return nil
 		}
 		f, size = r.file, shrink.Size(r.out.Summary().Decisions)
 	}
@@ -102,6 +102,13 @@ func (h *harness) save(r *run, rep *report.Report, d *diagnose.Result, worse []*
 		}
 	}
 	return nil
+}
+
+// replacesFile reports whether a run takes the place of the saved failure in whose search it was found,
+// perhaps under another name. A file that still applies stays, since the run may have another bug with
+// its message. Under -dst.verify, the user has tried to fix the file's bug.
+func (h *harness) replacesFile(in input) bool {
+	return in.searched && (in.aimed == nil || h.set.Verify)
 }
 
 // saveAnew replaces a saved failure that no longer applied by the run that a search has found.

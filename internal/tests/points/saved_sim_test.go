@@ -150,7 +150,7 @@ func TestSavedScenarioOutlastsManyNewVisits(t *testing.T) {
 	p := saveFailure(t, "late-writes", `AfterResponse("PUT /k*")`, ".Nth(")
 	p.replay(report.Applied, "EDIT=1", "FIXED=1").Passes(t)
 	saved := child.ReadFile(t, p.file())
-	p.replay(report.Found, "EDIT=1").Has(t, "an acknowledged write is lost")
+	p.replay(report.Found, "EDIT=1").Has(t, "an acknowledged write is lost", "^TestChild$/^kept=")
 	if now := child.ReadFile(t, p.file()); now != saved {
 		t.Errorf("the file still applied, but became:\n%s", now)
 	}
