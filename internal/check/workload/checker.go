@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
@@ -52,6 +53,8 @@ type Checker struct {
 	loaded    uint64 // the steps until the checks of a workload last began
 
 	lastChecks bool // NoLeaks and Stops have begun
+
+	goal *sync.RWMutex // nil until ResumeMixes; see performBesideGoal
 }
 
 // New returns the checker of a world that has yet to run.

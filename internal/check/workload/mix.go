@@ -100,7 +100,7 @@ func (c *Clients) runBatch(m mix, rounds int) []*attempt {
 			for _, t := range turns {
 				time.Sleep(t.at - c.w.sw.Elapsed()) //dst:ignore wallclock virtual: it runs in a world
 				if t.at >= busyUntil {
-					attempts[client] = append(attempts[client], c.perform(t))
+					attempts[client] = append(attempts[client], c.performBesideGoal(t))
 					busyUntil = c.w.sw.Elapsed()
 				}
 			}

@@ -3,6 +3,7 @@ package workload
 import (
 	"runtime"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -20,6 +21,10 @@ func (w *Checker) ResumeMixes(within, pause time.Duration, goal func() error) {
 	if isLaterWait { // its failure would end the experiment of the first one
 		time.Sleep(forever) //dst:ignore wallclock virtual: it runs in a world
 	}
+	sched.Enter()
+	w.goal = new(sync.RWMutex)
+	sched.Leave()
+
 	// The subset pauses at first, since a producer could keep a queue from draining. Then it takes part,
 	// since the other operations may need it.
 	for _, choose := range []func(*Clients) mix{(*Clients).leftOut, func(c *Clients) mix { return c.ops }} {
@@ -43,8 +48,23 @@ func (w *Checker) ResumeMixes(within, pause time.Duration, goal func() error) {
 	}
 }
 
+// performBesideGoal is like perform, but never overlaps a try of the goal of ResumeMixes. A test that
+// has waited for its clients may read their variables there without a lock.
+func (c *Clients) performBesideGoal(t turn) *attempt {
+	sched.Enter()
+	goal := c.w.goal
+	sched.Leave()
+	if goal != nil {
+		goal.RLock()
+		defer goal.RUnlock()
+	}
+	return c.perform(t)
+}
+
 // stopIfReached tries a goal once. The test's limit of virtual time does not allow for that, so it is moved.
 func (w *Checker) stopIfReached(within time.Duration, goal func() error) {
+	w.goal.Lock()
+	defer w.goal.Unlock()
 	sched.Enter()
 	w.sw.SetLimit(min(w.sw.Elapsed()+within+maxTCPWait, forever))
 	sched.Leave()
