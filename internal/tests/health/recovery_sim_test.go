@@ -179,12 +179,17 @@ func TestCountsOnEachOperation(t *testing.T) {
 // Chaos prefers power losses for a host that writes, and each of those would erase the damage.
 func TestSomeSeedsWithoutRestart(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
-		store := dst.Embed(w.Host("app"), func() (*error, error) { return new(error), nil }, nil)
-		clients := w.Host("app").Clients(dst.Workload{Clients: 1, Checks: dst.Recovers}, store.Op("save", func(_ context.Context, _ dst.Call, sticky *error) error {
-			if *sticky == nil {
-				*sticky = os.WriteFile("/state", []byte("x"), 0o600)
+		type firstError = atomic.Pointer[error] // a call that its client has given up overlaps the next
+		store := dst.Embed(w.Host("app"), func() (*firstError, error) { return new(firstError), nil }, nil)
+		clients := w.Host("app").Clients(dst.Workload{Clients: 1, Checks: dst.Recovers}, store.Op("save", func(_ context.Context, _ dst.Call, sticky *firstError) error {
+			if first := sticky.Load(); first != nil {
+				return *first
 			}
-			return *sticky
+			err := os.WriteFile("/state", []byte("x"), 0o600)
+			if err != nil {
+				sticky.Store(&err)
+			}
+			return err
 		}))
 		w.Chaos(dst.Chaos{})
 		clients.Wait()
