@@ -7,6 +7,7 @@ import (
 
 	"github.com/akrylysov/pogreb"
 
+	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/examples/internal/finding"
 )
 
@@ -18,7 +19,9 @@ func TestSearchClose(t *testing.T) {
 }
 
 func TestSearchRecover(t *testing.T) {
-	finding.Search(t, `^after [^:]*: open: read: lost`, workload.Run)
+	// After a full disk, recovery may take a part of a record for a header, and allocate its 31-bit size.
+	memory := dst.LimitResources(dst.Resources{Memory: 5 << 30})
+	finding.Search(t, `^after [^:]*: open: read: lost`, workload.Run, memory)
 }
 
 func openStore() (finding.Store, error) {
