@@ -13,14 +13,15 @@ import (
 
 var workload = finding.KV{Clients: 3, Durable: true, Open: openStore}
 
+// After a full disk, recovery may take a part of a record for a header, and allocate its 31-bit size.
+var memory = dst.LimitResources(dst.Resources{Memory: 5 << 30})
+
 func TestSearchClose(t *testing.T) {
 	finding.Slow(t)
-	finding.Search(t, `^after a power loss: open: opening .*EOF`, workload.Run)
+	finding.Search(t, `^after a power loss: open: opening .*EOF`, workload.Run, memory)
 }
 
 func TestSearchRecover(t *testing.T) {
-	// After a full disk, recovery may take a part of a record for a header, and allocate its 31-bit size.
-	memory := dst.LimitResources(dst.Resources{Memory: 5 << 30})
 	finding.Search(t, `^after [^:]*: open: read: lost`, workload.Run, memory)
 }
 
