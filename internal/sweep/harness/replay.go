@@ -98,7 +98,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 			doubt = ""
 		}
 	}
-	if hit, found := h.searchPoints(f, h.pointSearches(r.out)); found {
+	if hit, found := h.searchPoints(f, h.pointSearches(r.out, doubt)); found {
 		return conclude(h.confirm(t, hit), report.Found, "the saved run passes, but a search at the points of its faults found its failure again")
 	}
 	if doubt == "" {
@@ -129,11 +129,14 @@ func (h *harness) needsAvoided(in input, o *trial.Outcome) bool {
 	return !h.rerun(in.Seed, req).Failed()
 }
 
-// pointSearches returns how many runs searchPoints makes, given the saved run.
-func (h *harness) pointSearches(o *trial.Outcome) uint64 {
+// pointSearches returns how many runs searchPoints makes, given the saved run and the doubt about it.
+func (h *harness) pointSearches(o *trial.Outcome, doubt string) uint64 {
 	const verifying, variationsPerSearch = 100, 4
 	if h.set.Verify {
 		return verifying
+	}
+	if doubt != "" { // the search of seeds follows, and replaces the file
+		return 0
 	}
 	return uint64(variations(o) / variationsPerSearch) //nolint:gosec // it is positive
 }
