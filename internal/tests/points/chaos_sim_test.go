@@ -100,8 +100,9 @@ func exchange(read func(net.Conn, *bufio.Reader)) error {
 }
 
 func TestHangupInsideMessage(t *testing.T) {
+	const seeds = 200
 	for kinds, want := range map[dst.Kinds]bool{dst.DefaultKinds: true, dst.DefaultKinds &^ dst.Hangups: false} {
-		hits := share(t, 30, func(w *dst.World) (cut bool) {
+		hits := share(t, seeds, func(w *dst.World) (cut bool) {
 			everySecond(w, dst.Chaos{Kinds: kinds}, func() {
 				_ = exchange(func(_ net.Conn, r *bufio.Reader) {
 					line, err := r.ReadString('\n')
@@ -111,7 +112,7 @@ func TestHangupInsideMessage(t *testing.T) {
 			return cut
 		})
 		if (hits > 0) != want {
-			t.Errorf("%v: %d of 30 seeds ended a connection inside a line", kinds, hits)
+			t.Errorf("%v: %d of %d seeds ended a connection inside a line", kinds, hits, seeds)
 		}
 	}
 }
