@@ -115,7 +115,11 @@ func (g Group) examples() string {
 	if len(g.Minimized) == 0 {
 		return fmt.Sprintf("(%d)", g.Mildest)
 	}
-	return ListSeeds(g.Minimized, most)
+	seeds := g.Minimized
+	if slices.Index(seeds, g.Mildest) >= most { // readers look for the row's report by this seed
+		seeds = slices.Insert(slices.Clone(seeds), most-1, g.Mildest)
+	}
+	return ListSeeds(seeds, most)
 }
 
 // Requirement says which faults the failure requires, as far as that is known.

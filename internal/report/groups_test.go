@@ -13,3 +13,12 @@ func TestTableSpeaksOnlyOfChaos(t *testing.T) {
 		}
 	}
 }
+
+func TestRowListsTheSeedOfItsReport(t *testing.T) {
+	for want, diagnosed := range map[string]uint64{"1, 2, 3, …": 3, "1, 2, 4, …": 4, "1, 2, 5, …": 5} {
+		g := Group{Mildest: diagnosed, Minimized: []uint64{1, 2, 3, 4, 5}}
+		if got := g.examples(); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
