@@ -29,12 +29,12 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 				families &^= point.Crashes
 			}
 			if len(v.Events) > 1 && v.Events[1].Mutates() { // the origin of the loss
-				c.Line = cmp.Or(c.Line, v.Events[1].Line)
+				c.Line = cmp.Or(c.Line, q.lineOfUpdate(v.Events[1]))
 			}
 		}
 	}
 	if e := q.firstDiskError(); e != nil {
-		c.Line = cmp.Or(c.Line, e.Line)
+		c.Line = cmp.Or(c.Line, q.lineOfUpdate(e))
 	}
 	c.Line = cmp.Or(c.Line, interruptedLine(d.Evidence))
 	if len(q.failure.Stack) == 0 || c.Line != "" { // many panics at different lines have one text
@@ -104,6 +104,20 @@ func interruptedLine(evidence []report.Evidence) string {
 		}
 	}
 	return ""
+}
+
+// lineOfUpdate returns the line of a damaged call. For the writes that refill a file, it returns that of
+// the truncation, where a crash does the same damage.
+func (q *inquiry) lineOfUpdate(damaged *event.Event) string {
+	previous := lastOf(filter(q.past, func(e *event.Event) bool {
+		sameFile := e.Host == damaged.Host && e.File == damaged.File
+		isLikeDamaged := e.Kind == event.Write && e.Line == damaged.Line
+		return sameFile && e.At <= damaged.At && e.Mutates() && !isLikeDamaged
+	}))
+	if damaged.Kind == event.Write && previous != nil && previous.Op == event.Truncate {
+		return previous.Line
+	}
+	return damaged.Line
 }
 
 func (q *inquiry) firstDiskError() *event.Event {

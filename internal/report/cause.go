@@ -14,8 +14,8 @@ type Cause struct {
 	Error  string      `json:"error,omitempty"`  // see [event.Failure.LastError]
 
 	// Line is that of the write that was lost, of the call that the disk has failed, or of the update
-	// that a crash has interrupted. It identifies the point better than a file does, since one function
-	// may write many.
+	// that a crash has interrupted. An update in place has the line of its truncation. It identifies the
+	// point better than a file does, since one function may write many.
 	Line string `json:"line,omitempty"`
 
 	Avoidable point.Needs `json:"-"` // those of Faults that the test does not script itself
@@ -27,9 +27,8 @@ type Cause struct {
 // Equal reports whether two failures have one cause, whatever their messages are. Several kinds of
 // faults can damage the same write, so the line takes precedence over them.
 func (c *Cause) Equal(d *Cause) bool {
-	sameLine := c.Line != "" && c.Line == d.Line
 	sameError := c.Error != "" && c.Error == d.Error
-	return sameError && (sameLine || slices.Equal(c.Faults, d.Faults))
+	return sameError && (c.SharesLine(d) || slices.Equal(c.Faults, d.Faults))
 }
 
 // FitsFaults reports whether a run with some faults can have the cause of a failure of a kind.
@@ -49,8 +48,12 @@ func (c *Cause) Resembles(d *Cause, kind event.FailureKind) bool {
 	other := d.Faults.Families()
 	nested := (d.FitsFaults(own, kind) || c.FitsFaults(other, kind)) && (own == 0) == (other == 0)
 	sameError := c.Error == "" || d.Error == "" || event.Alike(c.Error, d.Error)
-	return c.Equal(d) || (nested || c.Unproven || d.Unproven) && sameError
+	sameDamage := c.SharesLine(d) && c.Error == d.Error
+	return sameDamage || (nested || c.Unproven || d.Unproven) && sameError
 }
+
+// SharesLine reports whether two causes have a line, and the same one.
+func (c *Cause) SharesLine(d *Cause) bool { return c.Line != "" && c.Line == d.Line }
 
 // IsElsewhere reports whether two causes have different lines.
 func (c *Cause) IsElsewhere(d *Cause) bool { return c.Line != "" && d.Line != "" && c.Line != d.Line }

@@ -292,7 +292,7 @@ func (r *row) alternativesTo(shown *report.Cause) []*report.Cause {
 	listed := []*report.Cause{shown}
 	for _, f := range r.findings {
 		covers := func(c *report.Cause) bool { return c.FitsFaults(f.Cause.Faults.Families(), f.Failure.Kind) }
-		if f.Cause.Equal(shown) && !f.Cause.Unproven && !slices.ContainsFunc(listed, covers) {
+		if f.Cause.SharesLine(shown) && !f.Cause.Unproven && !slices.ContainsFunc(listed, covers) {
 			listed = append(listed, f.Cause)
 		}
 	}

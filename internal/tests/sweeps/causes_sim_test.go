@@ -84,6 +84,24 @@ func twoFiles(w *dst.World) {
 	}, dst.Crashes)
 }
 
+// inPlace truncates a file at one line and writes it at another. A crash or a disk error can empty it.
+func inPlace(w *dst.World) {
+	withFaults(w, func() error {
+		for {
+			if data, err := os.ReadFile("/users"); err == nil && len(data) == 0 {
+				w.Fatalf("the users are gone")
+			}
+			if f, err := os.OpenFile("/users", os.O_WRONLY|os.O_TRUNC, 0o600); err == nil {
+				_, _ = f.WriteString("x")
+				_ = f.Close()
+			} else if os.WriteFile("/new", []byte("x"), 0o600) == nil {
+				_ = os.Rename("/new", "/users")
+			}
+			time.Sleep(100 * time.Millisecond)
+		}
+	}, dst.Crashes|dst.FailingDisks)
+}
+
 // twoCrashes survives a torn record, but not a second start after that.
 func twoCrashes(w *dst.World) {
 	const record = 5001
@@ -183,6 +201,7 @@ func init() {
 	child.Tests["one message"] = func(t *testing.T) { dst.Run(t, oneMessage, dst.Seeds(40)) }
 	child.Tests["three checks"] = func(t *testing.T) { dst.Run(t, threeChecks, dst.Seeds(20)) }
 	child.Tests["two files"] = func(t *testing.T) { dst.Run(t, twoFiles, dst.Seeds(40)) }
+	child.Tests["in place"] = func(t *testing.T) { dst.Run(t, inPlace, dst.Seeds(60)) }
 	child.Tests["five bugs"] = func(t *testing.T) { dst.Run(t, fiveBugs, dst.Seeds(10)) }
 	child.Tests["shifted"] = func(t *testing.T) { dst.Run(t, shifted, dst.Seeds(20)) }
 	child.Tests["two crashes"] = func(t *testing.T) { dst.Run(t, twoCrashes, dst.Seeds(40)) }
@@ -264,6 +283,13 @@ func TestRowIsSplitByLines(t *testing.T) {
 	r := child.RunIn(t, t.TempDir(), "two files", nil, diagnosed).Has(t).HasNot(t, " also ")
 	rowsOf(t, r, 2)
 	matches(t, r, `users file.* +requires crash$`, `orders file.* +requires crash$`)
+}
+
+func TestUpdateInPlaceHasOneRow(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "in place", nil, diagnosed).Has(t)
+	rowsOf(t, r, 1)
+	matches(t, r, `gone +requires (crash, or disk-error at /users|disk-error at /users, or crash)$`)
 }
 
 func TestRowsAreJoinedByCause(t *testing.T) {
