@@ -4,12 +4,15 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/event/trial"
+	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
 )
 
 // An opening is the first run of a test in this process.
 type opening struct {
-	input
+	report.Run
+	request     trial.Input // as it was then, since a diagnosis may replace a saved failure
 	fingerprint uint64
 	took        time.Duration
 	repeatable  bool // real time has not ended it
@@ -18,7 +21,7 @@ type opening struct {
 func (h *harness) noteOpening(r *run) {
 	if h.opening == nil {
 		o := r.out
-		h.opening = &opening{r.input, o.Fingerprint(), r.result.Took, !o.RanAway() && !o.Abandoned}
+		h.opening = &opening{r.Run, h.request(r.input), o.Fingerprint(), r.result.Took, !o.RanAway() && !o.Abandoned}
 	}
 }
 
@@ -39,7 +42,7 @@ func (h *harness) checkOpening() {
 	s.Current = first.Run
 	s.Enter(sweep.Diagnosing)
 	defer s.Enter(sweep.Idle)
-	again := h.rerun(first.Seed, h.request(first.input))
+	again := h.rerun(first.Seed, first.request)
 	if again.Fingerprint() != first.fingerprint && !again.Abandoned {
 		h.notice(notice.FirstRunDiffers.With(first.Seed))
 	}
