@@ -114,6 +114,7 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 	r = h.confirm(t, in)
 	if !describes(f, r.out.Failures[0]) {
 		r.unrelated = true
+		h.say(t, text.OneLine(note+". Its subtest fails only because the search found another failure"))
 		return conclude(r, report.Found, fmt.Sprintf("%s. %s, but found this other one", note, extent))
 	}
 	return conclude(r, report.Found, fmt.Sprintf("%s. A search found its failure again under seed %d", note, seed))

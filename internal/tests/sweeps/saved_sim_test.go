@@ -134,6 +134,40 @@ func TestSearchFindsAnotherFailure(t *testing.T) {
 		HasNot(t, "regression case 14 failed")
 }
 
+// The other failure is reported for its own file, so the subtest has to explain why it has failed.
+func TestSearchFindsFailureOfAnotherFile(t *testing.T) {
+	t.Parallel()
+	p := newProject(t, "lose")
+	p.run("-dst.seed=14").Has(t)
+	p.child = "lose-and-break-3"
+	p.run("-dst.seed=3").Has(t)
+	p.run("SENDER=c", "FIXED=1", "-dst.seeds=kept").Has(t, "--- FAIL: TestChild/kept=14", saved14+" is out of date")
+}
+
+func TestSavedRunHasAnotherFailure(t *testing.T) {
+	t.Parallel()
+	const note = saved14 + " was saved for another failure"
+	p := newProject(t, "lose")
+	p.run("-dst.seed=14").Has(t)
+	p.child = "lose-and-break"
+	p.run("-dst.seeds=kept").Has(t, "the datagram is lost").HasNot(t, note)
+	p.run("FIXED=1", "-dst.seeds=kept").Has(t, "an unrelated mistake", note)
+}
+
+// A sweep repeats its first run at the end. By then, it may have replaced the file of that run.
+func TestReplacedFileIsNoCache(t *testing.T) {
+	t.Parallel()
+	const file = "testdata/dst/TestChild/1"
+	p := newProject(t, "three checks")
+	p.run("-dst.seed=1").Has(t)
+	unminimized := strings.Replace(p.read(file), "\nend", "\nall fault\nend", 1)
+	p.write(file, unminimized)
+	p.run("-dst.seeds=2").Has(t).HasNot(t, "[first-run-differs]")
+	if p.read(file) == unminimized {
+		t.Error("the file was not replaced")
+	}
+}
+
 func TestSavedFailuresAreSeparate(t *testing.T) {
 	for _, name := range []string{"lose-names", "lose-second-call"} {
 		p := newProject(t, name)
