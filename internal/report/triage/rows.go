@@ -36,7 +36,10 @@ func (s *Sorter) sameCause(f, g *report.Finding) bool {
 		return slices.ContainsFunc(later.Follows, precedes) && slices.Equal(later.Cause.Faults, first.Cause.Faults)
 	}
 	if s.nameOf(f.Failure) == s.nameOf(g.Failure) {
-		distinct := f.Cause.IsElsewhere(g.Cause) && wordsOf(f.Failure) != wordsOf(g.Failure)
+		const damaging = point.DiskErrors | point.LostData // such a fault does not merely prepare a crash
+		otherDamage := f.Cause.Faults.Families()&damaging != g.Cause.Faults.Families()&damaging
+		otherWords := wordsOf(f.Failure) != wordsOf(g.Failure)
+		distinct := f.Cause.IsElsewhere(g.Cause) && (otherWords || otherDamage)
 		return f.Cause.Resembles(g.Cause, f.Failure.Kind) && !distinct
 	}
 	return f.Cause.Equal(g.Cause) || follows(f, g) || follows(g, f)

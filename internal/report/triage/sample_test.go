@@ -238,6 +238,27 @@ func TestDamageAtOneLineSharesRow(t *testing.T) {
 	}
 }
 
+// Many tests restart a host at their end, so that any damage to a file also requires a crash.
+func TestDiskErrorElsewhereHasItsOwnRow(t *testing.T) {
+	for _, second := range []struct {
+		further point.Family
+		line    string
+		rows    int
+	}{
+		{point.DiskErrors, "orders.go:2", 2},
+		{point.DiskErrors, "users.go:1", 1},
+		{point.Partitions, "orders.go:2", 1},
+	} {
+		s := withOneMessage(point.Crashes, point.Crashes|second.further)
+		diagnoseNext(s, &report.Cause{Faults: crash.Faults, Line: "users.go:1"}, 1)
+		cause := &report.Cause{Faults: point.Needs{{Family: point.Crashes}, {Family: second.further}}, Line: second.line}
+		s.PutFinding(&report.Finding{Run: report.Run{Seed: 2}, Failure: s.findings[0].Failure, Cause: cause})
+		if rows, _ := s.Groups(); len(rows) != second.rows {
+			t.Errorf("with %+v, got\n%s", second, s.Table())
+		}
+	}
+}
+
 func TestRowListsEachTrigger(t *testing.T) {
 	s := withOneMessage(point.DiskErrors, point.LostData, point.LostData|point.Partitions)
 	for i, family := range []point.Family{point.DiskErrors, point.LostData} {
