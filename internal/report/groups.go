@@ -33,6 +33,7 @@ type Group struct {
 	Minimized []uint64 `json:"minimized,omitempty"` // the seeds with that cause; the others only have such a message
 
 	Alternatives []*Cause `json:"-"` // of the minimized seeds that need other faults than those of Cause
+	Saved        string   `json:"-"` // the saved failure whose diagnosis the row shows, or ""
 }
 
 // IsNew reports whether the cause is neither set aside nor in an earlier report, if there is one.
@@ -109,9 +110,12 @@ func Table(groups []Group, passing Group) string {
 
 var padding = regexp.MustCompile(` +\n`)
 
-// examples returns the minimized seeds, or else an example in parentheses.
+// examples returns the saved failure or the minimized seeds, or else an example in parentheses.
 func (g Group) examples() string {
 	const most = 3
+	if g.Saved != "" {
+		return Run{Saved: g.Saved}.Subtest()
+	}
 	if len(g.Minimized) == 0 {
 		return fmt.Sprintf("(%d)", g.Mildest)
 	}

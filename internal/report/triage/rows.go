@@ -367,6 +367,7 @@ func (s *Sorter) summary(r *row) report.Group {
 		sum.Message = text.FirstLine(rep.Described()[0].Message)
 		sum.Cause = rep.Diagnosis.Cause
 		sum.Alternatives = r.alternativesTo(sum.Cause)
+		sum.Saved = rep.Saved
 		if rep.Saved == "" {
 			sum.Mildest = rep.Seed
 		}

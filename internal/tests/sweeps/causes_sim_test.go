@@ -260,7 +260,7 @@ func init() {
 	}
 }
 
-var tableRow = regexp.MustCompile(`(?m)^ +\d+ +[\d(][\d, …)]*  \w+_test\.go.*$`)
+var tableRow = regexp.MustCompile(`(?m)^ +\d+ +(kept=)?[\d(][\d, …)]*  \w+_test\.go.*$`)
 
 func rowsOf(t *testing.T, r child.Result, want int) string {
 	t.Helper()
@@ -301,6 +301,14 @@ func TestRowsAreJoinedByCause(t *testing.T) {
 	if files, _ := os.ReadDir(dir + "/testdata/dst/TestChild"); len(files) != 1 {
 		t.Errorf("got the saved failures %v, want one", files)
 	}
+}
+
+func TestRowNamesItsSavedFailure(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	child.RunIn(t, dir, "three checks", nil, diagnosed, "-dst.seed=1").Has(t)
+	r := child.RunIn(t, dir, "three checks", nil, diagnosed).Has(t, "regression case 1 failed")
+	matches(t, r, `^ +\d+ +kept=1 +causes_sim_test.go.* requires crash$`)
 }
 
 func TestEachCauseIsDiagnosed(t *testing.T) {
