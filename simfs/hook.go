@@ -41,8 +41,8 @@ type ownHooks struct {
 	Undisturbed func(path string) bool // the faults of [Disk.Disturb] spare them
 	WrittenBack func(path string) bool // they have been written back whenever the power fails
 
-	// Spared is the path of a file of dst's own that gets no random disk errors, or "".
-	Spared string
+	// Spared reports whether a file of a ready-made server gets no random disk errors. It may be nil.
+	Spared func(path string) bool
 
 	Faulty func() bool // set by the disk: see [Disk.failing]
 
@@ -110,7 +110,7 @@ func (n *Inode) steady() bool {
 
 // isUndisturbed reports whether that hook or Spared selects the inode.
 func (n *Inode) isUndisturbed() bool {
-	if spared := n.disk.own().Spared; spared != "" && spared == n.Where() {
+	if spared := n.disk.own().Spared; spared != nil && spared(n.Where()) {
 		return true
 	}
 	selects := n.disk.own().Undisturbed

@@ -199,6 +199,8 @@ func (s *Server) boot() {
 		// power loss then tears one, the server never starts again.
 		disk.SyncAll()
 	})
+	// After a failed write to its Aria log, MariaDB may hang in its shutdown, or never start again.
+	server.Spare(s.Host, DataDir+"/aria_log")
 	server.ExplainExits(s.Host, mysql.Problem)
 	server.EndSessionsWith(s.Host, s.config.port, func(client hook.Session) bool {
 		mysql.Kill(s.Host, client)

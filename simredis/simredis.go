@@ -128,19 +128,9 @@ func (s *Server) configure(more string) {
 	}
 }
 
-// spareConfig keeps random disk errors from the configuration file. After a failed read, Redis would
-// run with its defaults.
-func (s *Server) spareConfig() {
-	sched.Enter()
-	defer sched.Leave()
-	if !hook.Of(sched.Current()).Tidy { // older saved failures need their faults
-		hook.Of(s.Disk()).Spared = configFile
-	}
-}
-
 func (s *Server) boot(more string) {
 	s.configure(more)
-	s.spareConfig()
+	server.Spare(s.Host, configFile) // after a failed read, Redis would run with its defaults
 	server.EndSessionsWith(s.Host, s.port, s.killClient)
 	s.w.Host(s.Name(), dst.Command(s.program, configFile)).WaitTCP(s.port)
 }

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"io"
 	"path"
+	"strings"
 	"syscall"
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/sched"
 )
 
 // A ready-made host initializes none of the test's packages: their init functions could fail, or
@@ -23,6 +25,15 @@ func StopWithInterrupt(h *dst.Host) {
 // the host's disk, but must not wait.
 func BeforeBoot(h *dst.Host, f func()) {
 	(*hook.Of(h)).Configure(func(s *hook.Server) { s.BeforeBoot = f })
+}
+
+// Spare keeps random disk errors from the files whose paths start with prefix.
+func Spare(h *dst.Host, prefix string) {
+	sched.Enter()
+	defer sched.Leave()
+	if !hook.Of(sched.Current()).Tidy { // older saved failures need their faults
+		hook.Of(h.Disk()).Spared = func(name string) bool { return strings.HasPrefix(name, prefix) }
+	}
 }
 
 // ExplainExits makes a failure quote the line that reason picks from the host's output, instead of

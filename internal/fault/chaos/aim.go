@@ -81,13 +81,13 @@ func onTarget(e *Engine, h Host, _ *track.Visit) bool { return e.IsTarget(h) }
 // mayFail reports whether the visit is of a target's file that may have a random error.
 func mayFail(e *Engine, h Host, v *track.Visit) bool {
 	spared := hook.Of(h.Disk()).Spared
-	if spared == "" || v.Call.File == nil {
+	if spared == nil || v.Call.File == nil {
 		return e.IsTarget(h)
 	}
-	return e.IsTarget(h) && v.Call.File.Where() != spared
+	return e.IsTarget(h) && !spared(v.Call.File.Where())
 }
 
-func needsSpace(e *Engine, h Host, v *track.Visit) bool { return e.IsTarget(h) && !v.Call.Fits }
+func needsSpace(e *Engine, h Host, v *track.Visit) bool { return mayFail(e, h, v) && !v.Call.Fits }
 
 // breakable reports whether the visit is on a connection that may be broken.
 func breakable(e *Engine, h Host, v *track.Visit) bool {

@@ -190,6 +190,22 @@ func TestPowerLoss(t *testing.T) {
 	t.Run("unsynced", func(t *testing.T) { dst.Run(t, body(2), dst.ExpectFailure("commits are lost")) })
 }
 
+// After a failed write to its Aria log, MariaDB may hang in its shutdown, or never start again.
+func TestServerSurvivesDiskErrors(t *testing.T) {
+	c := findClient(t)
+	dst.Run(t, func(w *dst.World) {
+		db := simmysql.Start(w, "db", counter)
+		w.Chaos(dst.Chaos{Kinds: dst.FailingDisks | dst.FullDisks | dst.Restarts, Until: 3 * time.Second}).Wait()
+		db.WaitReady()
+		c.expect(w, db, "0", "SELECT n FROM counter")
+		for _, line := range db.Output() {
+			if strings.Contains(line.Text, "aria_log") {
+				w.Fatalf("a fault has reached the log: %s", line.Text)
+			}
+		}
+	}, dst.Seeds(15))
+}
+
 var invalid = []struct {
 	name, want string
 	opts       simmysql.Options
