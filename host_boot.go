@@ -354,6 +354,7 @@ func (w *World) recovered(deadline time.Duration) bool {
 	}
 	for _, n := range w.supervisor.Missing() {
 		w.warn(n)
+		w.out.Note(n.Message) // a failure on another host may follow from it
 	}
 	return true
 }

@@ -506,6 +506,16 @@ func init() {
 	for name, c := range notices {
 		child.Tests[name] = func(t *testing.T) { dst.Run(t, c.body) }
 	}
+	child.Tests["fails without its server"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			notices["never listens again"].body(w)
+			w.Failf("no answer")
+		})
+	}
+}
+
+func TestReportNamesHostThatIsNotBack(t *testing.T) {
+	child.Run(t, "fails without its server", "-dst.notices=all=hide").Has(t, "no answer", "host api had not come back")
 }
 
 func TestNotices(t *testing.T) {
