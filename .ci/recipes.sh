@@ -14,7 +14,7 @@ recipes() (
 	cp benchmarks/causes/testdata/serf/go.{mod,sum} "$bin/m"
 	cd "$bin/m"
 	go mod edit -replace="github.com/dstkit/dst=$repo"
-	go mod download
+	dst test -c -o /dev/null ./store # downloads its modules, and those of dst.Main
 	unshare --net --pid --fork --mount-proc bash -Eeuo pipefail -c '. "$repo/.ci/recipes.sh"; follow_recipes'
 )
 
