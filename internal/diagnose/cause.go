@@ -109,12 +109,16 @@ func interruptedLine(evidence []report.Evidence) string {
 // lineOfUpdate returns the line of a damaged call. For the writes that refill a file, it returns that of
 // the truncation, where a crash does the same damage.
 func (q *inquiry) lineOfUpdate(damaged *event.Event) string {
+	if damaged.Kind != event.Write {
+		return damaged.Line
+	}
 	previous := lastOf(filter(q.past, func(e *event.Event) bool {
 		sameFile := e.Host == damaged.Host && e.File == damaged.File
-		isLikeDamaged := e.Kind == event.Write && e.Line == damaged.Line
-		return sameFile && e.At <= damaged.At && e.Mutates() && !isLikeDamaged
+		earlierChange := e.At <= damaged.At && e.Mutates()
+		refills := e.Kind == event.Write && e.Line == damaged.Line
+		return sameFile && earlierChange && !refills
 	}))
-	if damaged.Kind == event.Write && previous != nil && previous.Op == event.Truncate {
+	if previous != nil && previous.Op == event.Truncate {
 		return previous.Line
 	}
 	return damaged.Line

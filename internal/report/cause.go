@@ -44,12 +44,15 @@ func (c *Cause) FitsFaults(faults point.Family, kind event.FailureKind) bool {
 // Resembles reports whether two failures with about the same message have one cause. One of them may
 // need further faults, which only prepare the others.
 func (c *Cause) Resembles(d *Cause, kind event.FailureKind) bool {
+	if c.SharesLine(d) && c.Error == d.Error {
+		return true
+	}
 	own := c.Faults.Families()
 	other := d.Faults.Families()
 	nested := (d.FitsFaults(own, kind) || c.FitsFaults(other, kind)) && (own == 0) == (other == 0)
 	sameError := c.Error == "" || d.Error == "" || event.Alike(c.Error, d.Error)
-	sameDamage := c.SharesLine(d) && c.Error == d.Error
-	return sameDamage || (nested || c.Unproven || d.Unproven) && sameError
+	faultsMayMatch := nested || c.Unproven || d.Unproven
+	return faultsMayMatch && sameError
 }
 
 // SharesLine reports whether two causes have a line, and the same one.

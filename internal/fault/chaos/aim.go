@@ -87,7 +87,7 @@ func mayFail(e *Engine, h Host, v *track.Visit) bool {
 	return e.IsTarget(h) && !spared(v.Call.File.Where())
 }
 
-func needsSpace(e *Engine, h Host, v *track.Visit) bool { return mayFail(e, h, v) && !v.Call.Fits }
+func needsSpace(e *Engine, h Host, v *track.Visit) bool { return !v.Call.Fits && mayFail(e, h, v) }
 
 // breakable reports whether the visit is on a connection that may be broken.
 func breakable(e *Engine, h Host, v *track.Visit) bool {

@@ -67,10 +67,11 @@ func (h *harness) newReport(r *run) *report.Report {
 	if r.note != "" {
 		rep.Notes = append(rep.Notes, r.note)
 	}
-	if r.file != nil && !r.searched && !describes(r.file, rep.Failures[0]) {
+	replayed := r.file != nil && !r.searched
+	if replayed && !describes(r.file, rep.Failures[0]) {
 		rep.Notes = append(rep.Notes, r.file.Path+" was saved for another failure, or for another wording of this one")
 	}
-	if r.file != nil && !r.searched && changedBinaries(r.file, r.out) != "" {
+	if replayed && changedBinaries(r.file, r.out) != "" {
 		rep.Notes = append(rep.Notes, r.file.Path+" was saved with other versions of "+changedBinaries(r.file, r.out)+", so this may be another failure")
 	}
 	if doubts := h.doubts(r.out); doubts != "" {
