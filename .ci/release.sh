@@ -1,6 +1,6 @@
 # Sourced by the scripts that compare the working tree with the last release.
 
-release=00a2c0d4
+release=6924ad32
 
 # Lint applies to the code that was written after this earlier release.
 lint_base=3efe85c

@@ -13,7 +13,10 @@ import (
 // A replay may fail although a line was ignored, so this test encodes what was parsed, and looks for
 // each line of the released file in the result.
 func TestReleasedFailuresAreReadWhole(t *testing.T) {
-	for _, dir := range []string{"sweeps/testdata/v7-v8", "sweeps/testdata/v9", "servers/testdata/v9", "sweeps/testdata/tidy-00a2c0d4", "clusters/testdata/v11"} {
+	for _, dir := range []string{
+		"sweeps/testdata/v7-v8", "sweeps/testdata/v9", "servers/testdata/v9", "sweeps/testdata/tidy-00a2c0d4", "clusters/testdata/v11",
+		"sweeps/testdata/v12", "clusters/testdata/v12",
+	} {
 		paths, err := filepath.Glob("../../tests/" + dir + "/testdata/dst/*/*")
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("%s: got %q, %v; want saved failures", dir, paths, err)

@@ -15,7 +15,7 @@ import (
 
 func TestChild(t *testing.T) { child.Main(t) }
 
-// A release wrote the files in testdata/v11 from these bodies.
+// Releases wrote the files in testdata/v11 and v12 from these bodies.
 var released = map[string]struct {
 	body func(*dst.World)
 	want string
@@ -40,12 +40,18 @@ func init() {
 }
 
 func TestReleasedFailuresKeepTheirRuns(t *testing.T) {
+	replayReleased(t, "testdata/v11", slices.Sorted(maps.Keys(released))...)
+	replayReleased(t, "testdata/v12", "map", "log")
+}
+
+func replayReleased(t *testing.T, fixtures string, names ...string) {
+	t.Helper()
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("testdata/v11")); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(fixtures)); err != nil {
 		t.Fatal(err)
 	}
-	for name, c := range released {
+	for _, name := range names {
 		child.RunIn(t, dir, "released", nil, "-test.run=TestChild/"+name, "-dst.seeds=kept", "-dst.shrink=0").
-			Has(t, "--- FAIL: TestChild/"+name+"/kept=", c.want).HasNot(t, "out of date", "the saved run passes")
+			Has(t, "--- FAIL: TestChild/"+name+"/kept=", released[name].want).HasNot(t, "out of date", "the saved run passes")
 	}
 }
