@@ -54,6 +54,7 @@ func kernelPatches() []Patch {
 		}},
 		{File: "internal/poll/fd_unix.go", Edits: []Edit{
 			{In: "func (fd *FD) Init(", Find: "\tfd.SysFile.init()\n", Replace: "$0\tdstWrapped(fd)\n"},
+			{In: "func (fd *FD) Close(", Find: "\tfd.pd.evict()\n", Replace: "\tdstClosing(fd)\n$0"},
 		}},
 		{File: "internal/poll/fd_poll_runtime.go", Edits: []Edit{
 			{In: "func (pd *pollDesc) init(", Find: "runtime_pollOpen(", Replace: "dstPollOpen("},

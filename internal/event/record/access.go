@@ -29,7 +29,12 @@ func (r *Recorder) Watch(w event.Window) {
 	r.reads = map[stream]event.SocketRead{}
 	r.earlier = map[uint32][]event.SharedAccess{}
 	hook.Of(r.world).ObserveAccesses(r.world, func(object uintptr, kind hook.Access, word uint32) {
-		r.access(event.SharedAccess{Kind: kind, Object: object, Word: word})
+		if kind == hook.AccessClose { // both wake a receiver
+			kind = hook.AccessSend
+		}
+		if kind != hook.AccessOpenFile && kind != hook.AccessCloseFile {
+			r.access(event.SharedAccess{Kind: kind, Object: object, Word: word})
+		}
 	})
 }
 
