@@ -36,6 +36,9 @@ type hooks struct {
 	Retrying func(horizon time.Duration) bool                     // see [Network.retrying]
 	GiveUp   func(horizon time.Duration)                          // see [Network.giveUp]
 	Stranded func(*Stack)                                         // see [Stack.stranded]
+	Rally    func() hook.Rally                                    // see [Network.topRally]
+
+	Distant time.Duration // see trial.Watch
 
 	// Resolve is set by the network. It returns the name server's response, or nil, and its delay.
 	Resolve func(query []byte, tcp bool) ([]byte, time.Duration)
@@ -87,6 +90,7 @@ func (n *Network) setHooks() {
 	own.Breaker = (*Connection).breaker
 	own.SetZoneLink = n.setZoneLink
 	own.Stranded = (*Stack).stranded
+	own.Rally = n.topRally
 	own.Resolve = func(query []byte, tcp bool) ([]byte, time.Duration) { return n.DNS().respond(query, "", tcp) }
 	own.HostAt = func(addr netip.Addr) string {
 		if s := n.byAddr(addr.Unmap()); s != nil {

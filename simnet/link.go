@@ -165,7 +165,8 @@ type path struct {
 
 	heldFirst, heldLast *Datagram // in order of arrival
 
-	c Counters
+	c     Counters
+	rally *rally // nil until noteRally
 }
 
 // refresh computes clear, instant and plain, which are looked at for each packet, from what
@@ -229,6 +230,9 @@ func (p *path) transmit(d *Datagram) {
 	if p.plain && !n.mayRepeat() && d.detour == nil {
 		p.schedule(d, 0, false)
 		return
+	}
+	if !p.instant {
+		p.noteRally(d)
 	}
 	var v outcome
 	if len(n.rules) > 0 && !d.answer {
@@ -316,6 +320,9 @@ func (p *path) travel(packet *Datagram, wait time.Duration, copy uint64) {
 	var d time.Duration
 	if l.Latency != nil {
 		d = draw(l.Latency, p.onCopy(sched.ChooseLatency, packet, copy))
+	}
+	if from := p.n.own().Distant; from > 0 && p.n.w.Elapsed() >= from {
+		d *= 2
 	}
 	late := p.onCopy(sched.ChooseReorder, packet, copy).Chance(l.Reorder)
 	if late {

@@ -8,6 +8,19 @@ type Pace struct {
 	Window time.Duration
 }
 
+// A Rally is an exchange of packets in which two hosts hardly pause.
+type Rally struct {
+	From, To   string        // of its first packet
+	Start, End time.Duration // since the world began
+	Step       uint64        // at which it had become long enough to count
+	Packets    uint64
+	Refusals   uint64 // the resets and ICMP errors among them
+	Others     uint64 // the packets of all hosts in the rest of the run
+}
+
+// Refused reports whether most of the responses are refusals.
+func (r Rally) Refused() bool { return 4*r.Refusals > r.Packets }
+
 // An Excess describes a run that has exceeded a resource limit or its pace.
 type Excess struct {
 	Pace    bool     // it has exceeded that, and no limit
