@@ -61,7 +61,7 @@ func (as *assertions) handle(h *Host, line []byte) {
 		if _, failed := w.probes.Reach(site, holds); failed {
 			place := event.CallerAt(a.Location.File, a.Location.Line)
 			w.status.keep(event.Failure{
-				Kind: event.FailedCheck, Name: a.Message, Place: place, Detail: fmt.Sprintf("%.4000s", a.Details),
+				Kind: event.FailedCheck, Grade: event.GradeCheck, Name: a.Message, Place: place, Detail: fmt.Sprintf("%.4000s", a.Details),
 				Message: fmt.Sprintf("%s: assert.%s does not hold: %q at %v", h.subject(), cmp.Or(a.Display, a.Type), a.Message, place),
 			})
 		}

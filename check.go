@@ -82,6 +82,7 @@ func (w *World) Always(name string, f func() error) {
 	sched.Enter()
 	first := len(w.checks.always) == 0
 	w.checks.always = append(w.checks.always, check{name: name, f: f})
+	w.checker.NoteInvariant()
 	sched.Leave()
 	if first {
 		w.sw.Watch(w.checks.watch)
@@ -126,7 +127,7 @@ func (c *checks) violated(i int, message string) bool {
 	sched.Enter()
 	defer sched.Leave()
 	violated := &c.always[i]
-	f := event.Failure{Kind: event.FailedCheck, Name: violated.name, Message: message}
+	f := event.Failure{Kind: event.FailedCheck, Name: violated.name, Message: message, Grade: event.GradeCheck}
 	if message != violated.known && !w.out.IsKnown(f) {
 		w.status.fail(f)
 		w.status.stop()

@@ -34,10 +34,12 @@ func (r running) Request() trial.Request { return *r.how }
 
 func (r running) Fatal(f event.Failure) { r.w.status.fatal(f) }
 
-func (r running) Failing() {
+func (r running) Failing() event.Grade {
 	sched.EnterCall()
 	defer sched.LeaveCall()
+	r.w.checker.Failing("")
 	r.w.status.failing()
+	return gradeOf(event.Failure{Kind: event.FailedCheck})
 }
 
 // A status says whether a world has failed and how far it is from its end, and records its failures.
@@ -88,7 +90,9 @@ func (s *status) keep(f event.Failure) {
 func (s *status) keepAt(index int, f event.Failure) {
 	w := s.w
 	f.ReplicaOf = w.hosts.firstReplica(f.Host)
+	f.Grade = gradeOf(f)
 	if !w.out.IsKnown(f) {
+		w.checker.Failing(f.Host)
 		if !s.failed && !s.ended.Load() {
 			w.waits.noteOpening(f)
 			w.askServers(f)

@@ -162,7 +162,11 @@ func (in *injector) next() *injection {
 // script is next for a fault that the calling goroutine requests.
 func (in *injector) script(class sched.Class, hosts []string, clause string) *injection {
 	due := in.next()
+	if class == sched.ClassLink && in.w.request.Change.KeepLinks {
+		due.omit = false
+	}
 	due.omit = in.w.checker.ScriptedFault(class, hosts) || due.omit
+	in.w.out.OmittedFaults = in.w.out.OmittedFaults || due.omit
 	if class != sched.ClassLink {
 		in.w.out.Faults.Scripted |= point.FamilyOf(class)
 	}

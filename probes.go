@@ -32,7 +32,7 @@ func hit(k probing.Kind, name string, ok bool) uint64 {
 		sched.Enter()
 		h, stack := hostOf(sched.CurrentProcess()), event.Callers()
 		w.status.keep(event.Failure{
-			Kind: event.FailedCheck, Name: name, Place: event.Innermost(stack), Stack: stack,
+			Kind: event.FailedCheck, Name: name, Place: event.Innermost(stack), Stack: stack, Grade: event.GradeCheck,
 			Message: fmt.Sprintf("%s: probe.%v %s: %q at %v", h.subject(), k, what, name, event.Innermost(stack)),
 		})
 		sched.Leave()

@@ -20,6 +20,7 @@ type task struct {
 	caller    [1]uintptr // of Do or Go
 	goroutine uint32     // 0 until the function starts
 	index     int        // in boot.tasks
+	scripted  bool       // see inScript
 }
 
 type taskKind int
@@ -71,6 +72,7 @@ func (t *task) state() life.Task {
 func (h *Host) spawn(t *task, f func()) {
 	b := h.current
 	t.index = len(b.tasks)
+	t.scripted = t.kind != taskMain && t.method != "Clients" && inScript()
 	b.tasks = append(b.tasks, t)
 	h.ranGo = h.ranGo || t.kind != taskMain || b.pkg == nil || b.pkg.digest() != ""
 	h.processFor(t).Go(func() {

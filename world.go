@@ -111,6 +111,7 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 		w.sw.SetMaxStall(how.Stalls.Max)
 	}
 	livelock.Limit(w.sw, c.resources, how.Watch)
+	hook.Of(w.net).Distant = how.Watch.Distant
 	if c.antithesis {
 		w.assertions.start()
 	}
@@ -164,6 +165,7 @@ func (w *World) conclude(err error) {
 	}
 	w.out.PeakPace = hook.Of(w.sw).PeakPace(w.sw)
 	w.out.LastPace = excess.Last
+	livelock.NoteRally(&w.out, w.net, w.config.resources)
 	w.out.Runaway, w.out.Abandoned = sched.Exhausted(err), err == errAbandoned
 	w.panics.Conclude(err)
 	if w.config.antithesis {

@@ -58,6 +58,8 @@ type Failure struct {
 	// Recovered reports that the program has recovered from the panic.
 	Recovered bool `json:"-"`
 
+	Grade Grade `json:"-"`
+
 	// Waited is how long Eventually or the limit of virtual time has waited in vain, or 0.
 	Waited time.Duration `json:"-"`
 

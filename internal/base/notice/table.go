@@ -79,7 +79,7 @@ var (
 // The check NoLeaks.
 var (
 	LeakOrPool = define("leak-or-pool", Doubt,
-		"NoLeaks could not tell a leak from a pool: it repeated the workload after the body, which may have closed what the operations use, and that failed: %s")
+		"NoLeaks could not tell a leak from a pool: it repeated the workload after the body, and that failed %s: %s")
 	LeakOrCache = define("leak-or-cache", Doubt,
 		"NoLeaks could not tell a leak from a cache that is still filling"+allowLeak)
 	LeakOrData = define("leak-or-data", Doubt,
@@ -240,7 +240,7 @@ var (
 	CostlySeed = define("costly-seed", Doubt,
 		"seed %d passed, but took %d steps, %d times the median; if that is not real work, look for a loop that hardly pauses (-dst.seed=%[1]d -v -dst.v=2 shows its log)")
 	BusyTest = define("busy-test", Doubt,
-		"an experiment showed that %s only to let time pass; most seeds are that busy, so none fails as a livelock (DST_LIMITS=steps=off accepts this)")
+		"an experiment showed that %s (DST_LIMITS=steps=off accepts this)")
 	WorkerLost = define("worker-lost", Doubt,
 		"a worker ended without a result for seed %d; repeating it in the test process")
 	FewerWorkers = define("fewer-workers", Doubt,

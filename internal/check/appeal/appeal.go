@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -39,6 +40,7 @@ var appeals = []appeal{
 	{"narrowed mix", narrowedMix},
 	{"used-up stock", usedUpStock},
 	{"usual error", usualError},
+	{"eager retry", eagerRetry},
 	{"start time", startTime},
 }
 
@@ -52,8 +54,9 @@ type Settler struct {
 	Seeds   uint64     // that the test runs by default
 	Tool    bool       // a tool such as dst hunt has supplied the test, and judges exits and loops itself
 
-	norm      *norm                 // nil until a run is suspected of a livelock
-	livelocks map[controlKey]uint64 // see NoteLivelock
+	norm       *norm                 // nil until a run is suspected of a livelock
+	livelocks  map[controlKey]uint64 // see NoteLivelock
+	usualRally *hook.Rally           // nil until followsFaults needs it
 
 	seed     uint64 // the latest; each rerun of its diagnosis needs the same control runs
 	controls map[controlKey]evidence
@@ -88,6 +91,7 @@ type hearing struct {
 
 	setAside notice.List // about the failures of the replaced runs
 	suspect  *suspect    // that the latest run repeats, or nil
+	extras   []extra
 
 	vary     func(o *trial.Outcome, attempts int) (start time.Duration, again bool) // or nil
 	attempts int
@@ -109,8 +113,9 @@ func (s *Settler) Settle(seed uint64, r trial.Request, run Runner) *trial.Outcom
 		h.run = evidenceOf(h.out)
 		name, next := h.hear()
 		if next == nil {
-			return h.conclude()
+			return h.conclude(r, run)
 		}
+		h.noteReplaced()
 		latest := ruling{name, next.Key(), h.attempts}
 		if granted[latest] {
 			h.out.Fail(event.Failure{Kind: event.ToolError, Message: fmt.Sprintf("the appeal %q repeats a run without end; this is a bug in dst", name)})
@@ -142,7 +147,10 @@ func (h *hearing) hear() (name string, next *trial.Input) {
 	return "", nil
 }
 
-func (h *hearing) conclude() *trial.Outcome {
+func (h *hearing) conclude(r trial.Request, run Runner) *trial.Outcome {
+	if x := h.hearExtras(); x != nil && !h.out.Unsettled {
+		return x.adopt(r, run)
+	}
 	if h.run.Busy && h.suspect != nil {
 		h.NoteLivelock(h.run.seed, h.first, h.run.steps)
 	}
@@ -156,7 +164,6 @@ func (h *hearing) conclude() *trial.Outcome {
 
 // cachedControl makes a control run, unless the latest seed has needed it before.
 func (h *hearing) cachedControl(seed uint64, in trial.Input) evidence {
-	in.Horizon = 0 // its verdict may come later than that of the run
 	key := controlKey{seed, in.Key()}
 	if e, found := h.controls[key]; found {
 		return e
@@ -172,7 +179,12 @@ func (h *hearing) cachedControl(seed uint64, in trial.Input) evidence {
 }
 
 // consult returns the evidence of a control run of the hearing's seed.
-func (h *hearing) consult(in trial.Input) evidence { return h.control(h.run.seed, in) }
+func (h *hearing) consult(in trial.Input) evidence {
+	in.Horizon = 0 // its verdict may come later than that of the run
+	run := h.control(h.run.seed, in)
+	h.noteControl(in, run)
+	return run
+}
 
 // under returns the input for a replacement with other terms. It is watched for a livelock anew.
 func (h *hearing) under(terms trial.Terms) *trial.Input {

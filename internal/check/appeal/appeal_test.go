@@ -39,6 +39,7 @@ var (
 	conflict = recovery.ErrorOf("put", "conflict")
 	lasting  = &trial.LastingError{Symptom: recovery.Symptom{Error: conflict}, Failure: failing}
 	narrowed = []trial.NarrowedMix{{Workload: 1, Subset: `"get"`, Counted: true}}
+	repeated = trial.CheckFacts{RepeatedAt: time.Second}
 	loaded   = trial.Period{To: time.Hour}
 
 	usual = hook.Pace{Steps: busySteps, Window: window}
@@ -126,7 +127,7 @@ var examples = []example{{
 }, {
 	appeal: "stop order", name: "after another host",
 	run:  checked(trial.CheckFacts{FailedStop: &badStop}, badStop),
-	want: under(trial.Terms{Replaces: "stop", StopsFirst: "a", StopsWell: []string{""}, NoRepetitions: true}), notice: notice.StopOrder,
+	want: under(trial.Terms{Replaces: "stop", StopsFirst: "a", StopsWell: []string{""}}), notice: notice.StopOrder,
 }, {
 	appeal: "stop order", name: "as the first",
 	in: *under(trial.Terms{StopsFirst: "a"}), run: checked(trial.CheckFacts{FailedStop: &badStop}, badStop),
@@ -139,8 +140,20 @@ var examples = []example{{
 	run: checked(trial.CheckFacts{RestartedAt: time.Hour}, wrong),
 }, {
 	appeal: "repetition by NoLeaks", name: "a failure in it",
-	run:  checked(trial.CheckFacts{RepeatedAt: time.Second}, wrong),
+	run: checked(repeated, wrong), control: always(checked(repeated, wrong)),
+	notes: 1,
+}, {
+	appeal: "repetition by NoLeaks", name: "the test has closed what it needs",
+	run: checked(repeated, wrong), control: always(checked(trial.CheckFacts{TornDown: true}, wrong)),
 	want: under(trial.Terms{Replaces: "wrong", NoRepetitions: true}), notice: notice.LeakOrPool,
+}, {
+	appeal: "repetition by NoLeaks", name: "it has used up the run's time",
+	run:  checked(repeated, event.Failure{Kind: event.Hang, Message: "limit", At: time.Hour, Waited: time.Hour}),
+	want: under(trial.Terms{Replaces: "limit", NoRepetitions: true}), notice: notice.LeakOrPool,
+}, {
+	appeal: "repetition by NoLeaks", name: "it has imitated the test's faults",
+	run: checked(trial.CheckFacts{RepeatedAt: time.Second, UntimelyFaults: true}, wrong), control: always(checked(repeated, wrong)),
+	want: under(trial.Terms{Replaces: "wrong", CalmRepetitions: true}), notice: notice.LeakOrPool,
 }, {
 	appeal: "repetition by NoLeaks", name: "the leak itself",
 	run: checked(trial.CheckFacts{RepeatedAt: time.Second}, event.Failure{Kind: event.Leak, At: time.Minute}),
@@ -189,6 +202,13 @@ var examples = []example{{
 	appeal: "usual error", name: "only after a fault",
 	run: checked(trial.CheckFacts{Lasting: lasting}, failing), control: always(checked(trial.CheckFacts{Complete: true})),
 }, {
+	appeal: "eager retry", name: "fewer packets in the same time",
+	run: rallied(1000, time.Second), control: always(rallied(500, time.Second)),
+	notice: notice.BusyTest,
+}, {
+	appeal: "eager retry", name: "as many packets in more time",
+	run: rallied(1000, time.Second), control: always(rallied(1000, 2*time.Second)),
+}, {
 	appeal: "start time", name: "a pass",
 	setup: variesStart,
 	want:  &trial.Input{Mode: trial.Mode{Start: time.Hour}},
@@ -203,6 +223,12 @@ func checked(facts trial.CheckFacts, failures ...event.Failure) evidence {
 
 func exited(exits life.Exits, failures ...event.Failure) evidence {
 	return evidence{Facts: trial.Facts{Exits: exits}, failures: failures, failed: len(failures) > 0}
+}
+
+// rallied returns a run in which a host has refused each request of a rally.
+func rallied(packets uint64, length time.Duration) evidence {
+	rally := hook.Rally{Start: time.Second, End: time.Second + length, Packets: packets, Refusals: packets / 2}
+	return evidence{Facts: trial.Facts{Rally: rally}}
 }
 
 func under(terms trial.Terms) *trial.Input { return &trial.Input{Terms: terms} }

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/dstkit/dst/internal/base/hook"
 	"github.com/dstkit/dst/internal/base/notice"
@@ -52,7 +53,6 @@ func stopOrder(h *hearing) *trial.Input {
 	}
 	terms.StopsWell = append(slices.Clone(terms.StopsWell), terms.StopsFirst)
 	terms.StopsFirst = f.Host
-	terms.NoRepetitions = true
 	h.setAside.Add(notice.StopOrder.With(notice.Host(f.Host), gist(f)))
 	return h.under(terms)
 }
@@ -69,16 +69,38 @@ func restartByNoLeaks(h *hearing) *trial.Input {
 	return h.under(terms)
 }
 
-// repetitionByNoLeaks takes back the repetitions of the workload, if the run has failed in them.
+// repetitionByNoLeaks lets a failure in the repetitions of the workload stand, unless they lacked
+// something or had faults that the test does not expect then.
 func repetitionByNoLeaks(h *hearing) *trial.Input {
 	f, terms := h.artifact()
 	repetition := h.run.Checks.RepeatedAt
-	if f == nil || repetition == 0 || f.At <= repetition {
+	if f == nil || repetition == 0 || f.At < repetition {
 		return nil
 	}
-	terms.NoRepetitions = true
-	h.setAside.Add(notice.LeakOrPool.With(gist(f)))
+	var reason string
+	switch {
+	case h.ranOut(f):
+		terms.NoRepetitions = true
+		reason = "at a limit of the run"
+	case h.isTornDown(h.in):
+		terms.NoRepetitions = true
+		reason = "since the test had closed what the operations use"
+	case h.run.Checks.UntimelyFaults && f.Grade < event.GradePanic:
+		terms.CalmRepetitions = true
+		reason = "only with faults that the test may not expect then"
+	default:
+		h.out.Note(fmt.Sprintf("the body had returned, and NoLeaks repeated the workload and its faults from %v on; "+
+			"the operations and their checks must still work then", repetition.Round(time.Millisecond)))
+		return nil
+	}
+	h.setAside.Add(notice.LeakOrPool.With(reason, gist(f)))
 	return h.under(terms)
+}
+
+// ranOut reports whether a failure says only that the run has used up its time or its resources.
+func (h *hearing) ranOut(f *event.Failure) bool {
+	loops := f.Key().IsSpin() || h.run.Livelock && h.suspect != nil
+	return f.Kind == event.Runaway && !loops || f.Kind == event.Hang && f.Waited > 0
 }
 
 // narrowedMix restores all operations if the failure is due to the lack of some.

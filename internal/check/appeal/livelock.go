@@ -173,7 +173,7 @@ func busyTest(h *hearing) *trial.Input {
 	}
 	stopped := h.norm.busy
 	if stopped.seed == h.run.seed && stopped.BusyLine != "" && h.onlyPassesTime(stopped) {
-		h.out.Notices.Add(notice.BusyTest.With(stopped.BusyLine))
+		h.out.Notices.Add(notice.BusyTest.With(stopped.BusyLine + " only to let time pass; most seeds are that busy, so none fails as a livelock"))
 	}
 	return nil
 }

@@ -13,12 +13,13 @@ import (
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/sched"
+	"github.com/dstkit/dst/simnet"
 )
 
 // Limit applies the test's limits to a world, and the watch if the test leaves the steps to dst.
 func Limit(sw *sched.World, limits limit.Set, watch trial.Watch) {
 	limits = limit.None().With(limits)
-	if limits[limit.Steps] != limit.Defaults()[limit.Steps] {
+	if !leavesSteps(limits) {
 		watch = trial.Watch{}
 	}
 	if watch.Steps > 0 {
@@ -35,6 +36,17 @@ func Limit(sw *sched.World, limits limit.Set, watch trial.Watch) {
 	case watch.Pace.Steps > 0:
 		hooks.LimitPace(sw, watch.Pace)
 	}
+}
+
+// NoteRally completes the facts of a run that has ended, if the test leaves the steps to dst.
+func NoteRally(out *trial.Outcome, net *simnet.Network, limits limit.Set) {
+	if leavesSteps(limits) {
+		out.Rally = hook.Of(net).Rally()
+	}
+}
+
+func leavesSteps(limits limit.Set) bool {
+	return limit.None().With(limits)[limit.Steps] == limit.Defaults()[limit.Steps]
 }
 
 // A busyLine is a line of the program at which a host has made steps.

@@ -45,9 +45,12 @@ type Checker struct {
 
 	workloads []*Clients
 	leaks     *leakCheck // nil unless a workload has NoLeaks
+	teardown  *teardown  // nil without Terms.WatchTeardown
 
 	faults  int      // of Chaos, and those that the test has scripted since its first workload
 	targets []target // of the latter
+
+	calmInvariant bool // the test has added an invariant since the last fault
 
 	confirmed bool   // see Confirm
 	loaded    uint64 // the steps until the checks of a workload last began
@@ -59,12 +62,19 @@ type Checker struct {
 
 // New returns the checker of a world that has yet to run.
 func New(w World, net *simnet.Network, request *trial.Request, out *trial.Outcome) *Checker {
-	return &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks}
+	c := &Checker{World: w, sw: out.World, net: net, out: out, request: request, terms: &request.Terms, facts: &out.Checks}
+	if c.terms.WatchTeardown {
+		c.watchTeardown()
+	}
+	return c
 }
 
 // Conclude completes the facts of a world that has ended.
 func (w *Checker) Conclude() {
 	w.facts.Faulted = w.faulted()
+	if len(w.out.Failures) > 0 { // an exit becomes one only now
+		w.Failing(w.out.Failures[0].Host)
+	}
 	for _, c := range w.workloads {
 		if c.narrowed {
 			w.facts.Narrowed = append(w.facts.Narrowed, trial.NarrowedMix{Workload: c.number, Subset: c.subset.String(), Counted: c.counted})
@@ -97,7 +107,11 @@ func (w *Checker) Serves(h Host) bool {
 func (w *Checker) ChaosFault() {
 	w.faults++
 	w.confirmed = false
+	w.calmInvariant = false
 }
+
+// NoteInvariant notes a call of dst.World.Always.
+func (w *Checker) NoteInvariant() { w.calmInvariant = true }
 
 // ScriptedFault notes a fault that the test requests, and reports whether the run must omit it.
 func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
@@ -105,6 +119,9 @@ func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
 		return false
 	}
 	w.faults++
+	if w.teardown != nil && !w.facts.Extended() {
+		w.teardown.damaged = true
+	}
 	for _, host := range hosts {
 		if t := (target{host, class}); !slices.Contains(w.targets, t) {
 			w.targets = append(w.targets, t)

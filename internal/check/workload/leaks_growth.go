@@ -31,7 +31,11 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 		if r.count >= hurriedRepetitions || r.count > 0 && l.w.isSmall() {
 			budget = noBudget
 		}
-		if !r.repeat(slices.Concat(suspects, classesOf(stored))) {
+		works := r.repeat(slices.Concat(suspects, classesOf(stored)))
+		if l.hasFailed() { // the trends say nothing about a service that has panicked
+			return
+		}
+		if !works {
 			l.concludeOutage(suspects, trends)
 			break
 		}
@@ -66,6 +70,12 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 		suspects = l.unreported(suspects)
 	}
 	l.judgeByRestart(stored)
+}
+
+func (l *leakCheck) hasFailed() bool {
+	sched.Enter()
+	defer sched.Leave()
+	return l.w.Failed()
 }
 
 // hurriedRepetitions is how many repetitions of a large run limit the wait that follows them. Most pools

@@ -37,13 +37,14 @@ func (l *leakCheck) beginRepetitions() *repetitions {
 	}
 	// A workload that ended before the warm-up has left nothing, and one that is active goes on by itself.
 	r.loads = slices.DeleteFunc(slices.Clone(w.workloads), func(c *Clients) bool { return c.end < l.workloads[0].start || c.active() })
-	if w.healed() {
+	if w.healed() && !w.terms.CalmRepetitions {
 		r.engine = w.Chaos()
 		var others int
 		if r.scenarios, others = w.Scenarios.Repeatable(); len(r.scenarios) == 0 || others > 0 {
 			r.targets = w.targets
 		}
 	}
+	w.facts.UntimelyFaults = len(r.scenarios)+len(r.targets) > 0 || r.engine != nil && w.calmInvariant
 	for _, h := range w.CheckedHosts() {
 		if p := h.UnderTest(); p != nil { // a leak that ran into the limit would seem to level off
 			p.LiftDescriptorLimit()

@@ -53,6 +53,7 @@ func (w *Checker) ConcludeOracles() {
 		if o.Violations != nil {
 			violations = o.Violations()
 		}
+		w.facts.Violated = w.facts.Violated || len(violations) > 0
 		if o.Hosts != nil {
 			w.checkOracleHosts(place, o.Hosts(), len(violations) > 0)
 		}
@@ -104,6 +105,7 @@ func (w *Checker) revealViolations(place event.Frame, returned error, hidden []e
 }
 
 func (w *Checker) concludeOracle(place event.Frame, c hook.Conclusion) {
+	w.facts.Violated = w.facts.Violated || c.Violated || c.Violation != nil
 	if c.Violation != nil {
 		w.out.Fail(event.Failure{
 			Kind: event.FailedCheck, Place: place, Name: event.Topic(c.Violation.Error()),

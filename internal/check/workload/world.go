@@ -31,7 +31,9 @@ type World interface {
 	Blame(f event.Failure, goroutine uint32) event.Failure
 	Fail(event.Failure)
 	Failed() bool
-	Stop() // ends the world after a failure
+	InScript() bool                 // the caller runs the body, or a function other than an operation that it gave to a host
+	HostName(*sched.Process) string // "" for the test
+	Stop()                          // ends the world after a failure
 	Probe(site trial.Site, ok bool)
 }
 

@@ -104,7 +104,11 @@ type Watch struct {
 	Pause    time.Duration // if not 0, only this much time is lost, at that step
 	Stretch  uint64        // if not 0, sleeps and timers last longer from this step on
 	Steps    uint64        // if not 0, replaces the default limit
+	Distant  time.Duration // if not 0, latencies double from this time on, and only a rally that begins then counts
 }
+
+// Slows reports whether the watch adds delays to the run.
+func (w Watch) Slows() bool { return w.Throttle > 0 || w.Stretch > 0 || w.Distant > 0 }
 
 // An Extent says how much of a run is needed.
 type Extent uint8
@@ -119,10 +123,11 @@ const (
 // A Change alters the faults of a run that are no random decisions. It refers to them by their
 // position in [event.Run.Injections], counted from 1; 0 means none.
 type Change struct {
-	Omit     int
-	OmitFrom int // this injection and all later ones
-	Postpone int
-	By       time.Duration
+	Omit      int
+	OmitFrom  int  // this injection and all later ones
+	KeepLinks bool // the settings of links are never omitted
+	Postpone  int
+	By        time.Duration
 
 	Stall     track.StallChange
 	KeepPower bool // each power loss or lost disk is a mere crash

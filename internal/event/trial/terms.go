@@ -17,12 +17,13 @@ type Terms struct {
 	Quiet    hook.Quiet
 
 	// These fields take back experiments of the ready-made checks.
-	FullMix       bool            // no workload is narrowed
-	NoRepetitions bool            // for NoLeaks
-	NoRestarts    bool            // of its suspects
-	StopsFirst    string          // a host, for Stops
-	StopsWell     []string        // the hosts that have done so when they stopped first, and are left running
-	Usual         recovery.Errors // that a control run has had or seen fade
+	FullMix         bool            // no workload is narrowed
+	NoRepetitions   bool            // for NoLeaks
+	CalmRepetitions bool            // they have no faults
+	NoRestarts      bool            // of its suspects
+	StopsFirst      string          // a host, for Stops
+	StopsWell       []string        // the hosts that have done so when they stopped first, and are left running
+	Usual           recovery.Errors // that a control run has had or seen fade
 
 	// These fields are for control runs, which are only evidence about another run.
 	FaultFree      bool          // see Input.FaultFree
@@ -34,6 +35,7 @@ type Terms struct {
 	MoreLoad       bool          // the load goes on after a lasting error
 	HighCounts     bool          // the operations outside a subset seem more frequent
 	ResumeMixes    bool          // they resume when Eventually runs out of time, and it goes on
+	WatchTeardown  bool          // the run sets CheckFacts.TornDown, and is otherwise the same
 }
 
 // FaultFree returns the input for a whole run of the same seed without faults. Chaos injects none,
@@ -52,6 +54,8 @@ type Facts struct {
 	Exits  life.Exits
 	Checks CheckFacts
 
+	OmittedFaults bool // the run has left out a fault or a setting that the test has scripted
+
 	BodySteps  uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
 	BatchSteps uint64 // the part of them that the load of the check Recovers took
 
@@ -61,18 +65,20 @@ type Facts struct {
 	Cluster     bool          // package cluster, and not the test, calls Chaos
 	Traffic     hook.Traffic
 
-	PeakPace uint64    // the most steps in a window of Input.Watch
-	Busy     bool      // the run was stopped for exceeding that pace
-	Livelock bool      // it was stopped for that or any other number of steps
-	LastPace hook.Pace // just before that
-	BusyLine string    // likewise, with its host, or ""
-	Runaway  bool      // a resource limit ended the run, so repeating it is expensive
+	PeakPace uint64     // the most steps in a window of Input.Watch
+	Busy     bool       // the run was stopped for exceeding that pace
+	Livelock bool       // it was stopped for that or any other number of steps
+	LastPace hook.Pace  // just before that
+	BusyLine string     // likewise, with its host, or ""
+	Rally    hook.Rally // the most suspicious one, unless the test sets a limit on steps
+	Runaway  bool       // a resource limit ended the run, so repeating it is expensive
 }
 
 // CheckFacts say which experiments the ready-made checks have made, and what they have seen. Times
 // count from the start of the world.
 type CheckFacts struct {
 	Faulted  bool // the run has had a fault
+	Violated bool // an oracle has found a violation
 	Narrowed []NarrowedMix
 
 	Resumed     bool // Terms.ResumeMixes has taken effect
@@ -81,6 +87,13 @@ type CheckFacts struct {
 	RepeatedAt  time.Duration  // when NoLeaks began to repeat the workload, or 0
 	RestartedAt time.Duration  // when NoLeaks first restarted a suspect, or 0
 	FailedStop  *event.Failure // or nil
+
+	// UntimelyFaults is set if the repetitions have faults that the test's checks may not expect. Either
+	// the test has scripted them for another time, or it has added an invariant after those of Chaos.
+	UntimelyFaults bool
+
+	// TornDown is set if the first failure is due to something that the test closed after its workload.
+	TornDown bool
 
 	// These fields are about Recovers.
 	Errors    recovery.Errors  // of the operations
@@ -91,6 +104,9 @@ type CheckFacts struct {
 	Fading    []recovery.Error // under Terms.MoreLoad
 	Complete  bool             // the run got as far as a control run has to
 }
+
+// Extended reports whether the checks have begun to add operations that the test does not wait for.
+func (f *CheckFacts) Extended() bool { return f.RepeatedAt > 0 || f.Resumed }
 
 // A NarrowedMix is a workload that has ended with a subset of its operations.
 type NarrowedMix struct {

@@ -110,8 +110,8 @@ type Running interface {
 	Fatal(f event.Failure)
 
 	// Failing records the blocked goroutines at the moment of a failure that is reported through
-	// package testing, and so reaches the outcome only later.
-	Failing()
+	// package testing, and so reaches the outcome only later. It returns the grade of that failure.
+	Failing() event.Grade
 }
 
 // An Outcome is everything that is known about a finished run.

@@ -29,6 +29,7 @@ type loggedError struct {
 	message []byte // starts with the source line
 	at      time.Duration
 	stack   []uintptr
+	grade   event.Grade
 }
 
 // indentation precedes each line of a log, and once more each continuation line of a message.
@@ -66,9 +67,9 @@ func (t *tap) note(line []byte, now time.Duration) {
 	if stack = stack[:runtime.Callers(3, stack)]; !callsError(stack) {
 		return
 	}
-	t.errors, t.open = append(t.errors, loggedError{bytes.Clone(line), now, stack}), true
+	t.errors, t.open = append(t.errors, loggedError{message: bytes.Clone(line), at: now, stack: stack}), true
 	if t.known == nil || !t.isKnown(string(bytes.TrimSpace(line))) {
-		t.run.Failing()
+		t.errors[len(t.errors)-1].grade = t.run.Failing()
 	}
 }
 
@@ -120,6 +121,7 @@ func (t *tap) fail(o *trial.Outcome, logged string) {
 func (e loggedError) failure() event.Failure {
 	place, rest, _ := strings.Cut(string(e.message), ": ")
 	f := event.Failure{Kind: event.FailedCheck, At: e.at, Message: strings.TrimSpace(string(e.message)), Name: event.Topic(rest)}
+	f.Grade = e.grade
 	for _, frame := range slices.Backward(event.ProgramStack(e.stack)) {
 		if frame.String() == path.Base(place) { // package testing has skipped the helpers
 			f.Place = frame

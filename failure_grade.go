@@ -1,0 +1,36 @@
+package dst
+
+import (
+	"slices"
+
+	"github.com/dstkit/dst/internal/check/panics"
+	"github.com/dstkit/dst/internal/event"
+	"github.com/dstkit/dst/sched"
+)
+
+// gradeOf returns the grade of a failure of the calling goroutine. It is called in kernel context.
+func gradeOf(f event.Failure) event.Grade {
+	scripted := inScript()
+	switch {
+	case f.Kind == event.FailedCheck && !scripted:
+		return event.GradeCheck
+	case f.Kind != event.Panic || f.Host == "":
+		return f.Grade
+	case scripted:
+		return event.GradeCheck
+	case panics.ClassOfText(f.Message) == panics.Explicit:
+		return event.GradePanic
+	}
+	return event.GradeRuntimeError
+}
+
+// inScript reports whether the calling goroutine runs the body, or a function that the body has passed
+// to a host other than as an operation. It is called in kernel context.
+func inScript() bool {
+	h := hostOf(sched.CurrentProcess())
+	if h == nil {
+		return true
+	}
+	caller := sched.CurrentGoroutine()
+	return slices.ContainsFunc(h.current.tasks, func(t *task) bool { return t.scripted && t.goroutine == caller })
+}

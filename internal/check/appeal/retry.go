@@ -1,0 +1,74 @@
+package appeal
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/base/notice"
+	"github.com/dstkit/dst/internal/base/text"
+	"github.com/dstkit/dst/internal/event/trial"
+)
+
+// eagerRetry looks for a retry without backoff that the network's round trips keep below the pace of a
+// livelock. Its result is only a notice, since a test may wait for a server or load it in this way.
+func eagerRetry(h *hearing) *trial.Input {
+	rally := h.run.Rally
+	isRerun := h.first.Plan != nil || h.first.Extent != trial.Whole
+	if rally.Packets == 0 || h.run.failed || isRerun || h.Tool {
+		return nil
+	}
+	if !rally.Refused() && !h.followsFaults(rally) {
+		return nil
+	}
+	if !h.fillsTime(rally) {
+		return nil
+	}
+	const loop = "a loop repeats its round trips without a pause until something else changes; if it is a retry, add a backoff"
+	detail := fmt.Sprintf("%s and %s exchanged %d packets in %s", rally.From, rally.To, rally.Packets, text.Span(rally.End-rally.Start))
+	if line := h.consult(*h.watching(trial.Watch{Steps: rally.Step})).BusyLine; line != "" {
+		detail += ", and " + line
+	}
+	h.out.Notices.Add(notice.BusyTest.With(loop).Detailed(detail))
+	return nil
+}
+
+// followsFaults reports whether a rally is a large part of the run, and far longer than any without
+// faults. The first seed answers that for most others, since clients may never pause by design.
+func (h *hearing) followsFaults(rally hook.Rally) bool {
+	const share, factor = 10, 4
+	const firstSeedLimit = 2 * time.Minute
+	if share*rally.Packets < rally.Others {
+		return false
+	}
+	if h.usualRally == nil {
+		first := h.control(1, bodyWithoutFaults(trial.Input{Mode: h.Mode}, firstSeedLimit))
+		if h.out.Unsettled {
+			return false
+		}
+		h.usualRally = &first.Rally
+	}
+	if rally.Packets < factor*h.usualRally.Packets {
+		return false
+	}
+	return rally.Packets >= factor*h.consult(bodyWithoutFaults(h.in, 2*h.run.elapsed)).Rally.Packets
+}
+
+// bodyWithoutFaults needs a limit, since the body may wait for the effect of a fault forever.
+func bodyWithoutFaults(in trial.Input, limit time.Duration) trial.Input {
+	in = undisturbed(in)
+	in.Change.KeepLinks = true
+	in.Extent = trial.ToEndOfBody
+	in.Terms.Limit = limit
+	return in
+}
+
+// fillsTime reports whether a rally lasts as long with fewer packets if the latencies double. Work needs
+// as many packets as before, and so does a loop that pauses.
+func (h *hearing) fillsTime(rally hook.Rally) bool {
+	length := rally.End - rally.Start
+	in := h.watching(trial.Watch{Distant: rally.Start})
+	in.Terms.Limit = rally.End + 2*length
+	distant := h.consult(*in).Rally
+	return 4*distant.Packets <= 3*rally.Packets && 4*(distant.End-distant.Start) >= 3*length
+}

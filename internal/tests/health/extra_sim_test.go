@@ -1,0 +1,320 @@
+//go:build dst
+
+package health
+
+import (
+	"context"
+	"errors"
+	"net"
+	"os"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/dstkit/dst"
+	"github.com/dstkit/dst/internal/sweep/testbin"
+	"github.com/dstkit/dst/oracle"
+	"github.com/dstkit/dst/probe"
+)
+
+// A repeated is a test whose server fills a cache of files, so that NoLeaks repeats its workload.
+// Each function may be nil.
+type repeated struct {
+	serve   func(late bool)            // for each request; late once the body has returned
+	operate func(late bool, err error) // after each request
+	during  func()                     // while the clients run
+	finish  func()                     // at the end of the body
+}
+
+func (r repeated) run(w *dst.World) {
+	var late atomic.Bool
+	w.Host("backend", func() error {
+		cache := fileCache(200)(w)
+		l, err := net.Listen("tcp", ":7") //nolint:noctx,gosec // a simulated host
+		for id := 0; err == nil; id++ {
+			var c net.Conn
+			if c, err = l.Accept(); err != nil {
+				break
+			}
+			if r.serve != nil {
+				r.serve(late.Load())
+			}
+			_ = c.SetDeadline(time.Now().Add(time.Second))
+			_, _ = c.Read(make([]byte, 1))
+			_, _ = c.Write([]byte("p"))
+			err = errors.Join(c.Close(), cache(id))
+		}
+		return err
+	}).WaitTCP(7)
+	request := op("request", func() error {
+		c, err := redial()
+		if err == nil {
+			err = errors.Join(ping(c), c.Close())
+		}
+		if r.operate != nil {
+			r.operate(late.Load(), err)
+		}
+		return err
+	})
+	clients := w.Host("app").Clients(dst.Workload{Clients: 1, Until: 5 * time.Second, Checks: dst.NoLeaks}, request)
+	if r.during != nil {
+		r.during()
+	}
+	clients.Wait()
+	if r.finish != nil {
+		r.finish()
+	}
+	late.Store(true)
+}
+
+func panicsLate(late bool) {
+	if late {
+		panic("the late bug")
+	}
+}
+
+// waitOn starts a goroutine on a host that ends with the result.
+func waitOn(h *dst.Host) (cancel func()) {
+	done := make(chan struct{})
+	h.Go(func() { <-done })
+	return func() { close(done) }
+}
+
+func TestFailureInRepetitionCounts(t *testing.T) {
+	for name, test := range map[string]func(*dst.World) repeated{
+		"panic of the server": func(*dst.World) repeated { return repeated{serve: panicsLate} },
+		"panic of an operation": func(*dst.World) repeated {
+			return repeated{operate: func(late bool, _ error) { panicsLate(late) }}
+		},
+		"probe": func(*dst.World) repeated {
+			return repeated{serve: func(late bool) { probe.Always(!late, "the late bug") }}
+		},
+		"check, also without the scripted fault": func(w *dst.World) repeated {
+			return repeated{
+				during: func() { w.Host("backend").Restart() },
+				operate: func(late bool, _ error) {
+					if late {
+						w.Failf("the late bug")
+					}
+				},
+			}
+		},
+		"exit": func(w *dst.World) repeated {
+			return repeated{
+				during: func() { w.Host("backend").RestartPolicy(dst.RestartNever) },
+				serve: func(late bool) {
+					if late {
+						_, _ = os.Stderr.WriteString("the late bug\n")
+						os.Exit(1)
+					}
+				},
+			}
+		},
+		"the body closes something on another host": func(w *dst.World) repeated {
+			return repeated{serve: panicsLate, finish: waitOn(w.Host("app"))}
+		},
+		"the operation has worked since the body closed something": func(w *dst.World) repeated {
+			calls := 0
+			return repeated{
+				finish: waitOn(w.Host("app")),
+				operate: func(bool, error) {
+					calls++
+					panicsLate(calls == 40)
+				},
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) { test(w).run(w) }, dst.Seeds(1), dst.Twice(), dst.ExpectFailure("the late bug"))
+		})
+	}
+}
+
+func TestRepetitionNeedsWhatTheTestHasClosed(t *testing.T) {
+	testbin.ExpectNotice(t, "[leak-or-pool]")
+	failOnError := func(w *dst.World, err error) {
+		if err != nil {
+			w.Failf("unexpected error: %v", err)
+		}
+	}
+	openLog := func(w *dst.World) (log *os.File) {
+		w.Host("app").Do(func() { log, _ = os.Create("/log") })
+		return log
+	}
+	writeTo := func(w *dst.World, log *os.File) func(bool, error) {
+		return func(bool, error) {
+			_, err := log.WriteString("request\n")
+			failOnError(w, err)
+		}
+	}
+	for name, test := range map[string]func(*dst.World) repeated{
+		"a channel that the server sometimes sends on": func(*dst.World) repeated {
+			events := make(chan int, 100)
+			requests := 0
+			return repeated{
+				finish: func() { close(events) },
+				serve: func(bool) {
+					requests++
+					if requests%10 == 0 {
+						events <- requests
+					}
+				},
+			}
+		},
+		"a context": func(w *dst.World) repeated {
+			ctx, cancel := context.WithCancel(context.Background())
+			w.Host("app").Go(func() { <-ctx.Done() })
+			return repeated{finish: cancel, operate: func(bool, error) { failOnError(w, ctx.Err()) }}
+		},
+		"a file, on its host": func(w *dst.World) repeated {
+			log := openLog(w)
+			return repeated{operate: writeTo(w, log), finish: func() { w.Host("app").Do(func() { _ = log.Close() }) }}
+		},
+		"a file, in the body": func(w *dst.World) repeated {
+			log := openLog(w)
+			return repeated{operate: writeTo(w, log), finish: func() { _ = log.Close() }}
+		},
+		"the network": func(w *dst.World) repeated {
+			return repeated{
+				operate: func(_ bool, err error) { failOnError(w, err) },
+				finish:  func() { w.Net().Partition([]string{"backend"}) },
+			}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) { test(w).run(w) }, dst.Seeds(1), dst.Twice())
+		})
+	}
+}
+
+// These checks hold only outside of the test's faults, which the repetitions bring back.
+func TestRepeatedFaultsDoNotFailLaterChecks(t *testing.T) {
+	testbin.ExpectNotice(t, "[leak-or-pool]")
+	t.Run("operation", func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			repeated{
+				during: func() {
+					w.Net().Partition([]string{"backend"})
+					time.Sleep(time.Second)
+					w.HealAll()
+				},
+				operate: func(late bool, err error) {
+					if late && err != nil {
+						w.Failf("an error after the partition: %v", err)
+					}
+				},
+			}.run(w)
+		}, dst.Seeds(1))
+	})
+	t.Run("invariant", func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			var fails atomic.Bool
+			repeated{
+				during: func() {
+					w.Chaos(dst.Chaos{Clients: []string{"app"}, Kinds: dst.Partitions, Until: 5 * time.Second})
+				},
+				operate: func(late bool, err error) { fails.Store(late && err != nil) },
+				finish: func() {
+					w.Always("no errors after the faults", func() error { return errorUnless(!fails.Load(), "a request has failed") })
+				},
+			}.run(w)
+		})
+	})
+}
+
+// A restarted is a test whose host api exits while db is down. A fault-free control run then shows
+// that the fault has caused the exit.
+type restarted struct {
+	faults func(*dst.World)
+	serve  func(w *dst.World, exits int64) // in api, after a minute
+	finish func(w *dst.World, exits int64) // in the body
+}
+
+func (r restarted) run(w *dst.World) {
+	var exits atomic.Int64
+	w.Host("backend", backend).WaitTCP(7)
+	w.Host("api", func() error {
+		for w.Elapsed() < time.Minute {
+			c, err := redial()
+			if err != nil {
+				exits.Add(1)
+				os.Exit(1)
+			}
+			_ = c.Close()
+			time.Sleep(100 * time.Millisecond)
+		}
+		r.serve(w, exits.Load())
+		return nil
+	})
+	r.faults(w)
+	time.Sleep(time.Minute)
+	r.finish(w, exits.Load())
+}
+
+func crashesOfChaos(w *dst.World) {
+	w.Chaos(dst.Chaos{Hosts: []string{"backend"}, Kinds: dst.Crashes}).Wait()
+}
+
+func scriptedCrash(w *dst.World) {
+	w.Chaos(dst.Chaos{Hosts: []string{"backend"}, Kinds: dst.Pauses, Until: time.Millisecond}).Wait()
+	w.Host("backend").Crash()
+	time.Sleep(time.Second)
+	w.HealAll()
+}
+
+func checkNothing(*dst.World, int64) {}
+
+func checkExits(w *dst.World, exits int64) {
+	if exits == 0 {
+		w.Failf("no exit")
+	}
+}
+
+func panicWithoutExits(_ *dst.World, exits int64) {
+	if exits == 0 {
+		panic("no exit")
+	}
+}
+
+func loseEffectWithoutExits(w *dst.World, exits int64) {
+	effects := oracle.NewEffects[int](oracle.AtLeastOnce)
+	_ = effects.Request(1, func() error { return nil })
+	var found []int
+	if exits > 0 {
+		found = []int{1}
+	}
+	if err := effects.Compare(found); err != nil {
+		w.Failf("no exit: %v", err)
+	}
+}
+
+func TestFailureInControlRunCounts(t *testing.T) {
+	for name, test := range map[string]restarted{
+		"panic":                          {faults: crashesOfChaos, serve: panicWithoutExits, finish: checkExits},
+		"panic without a scripted fault": {faults: scriptedCrash, serve: panicWithoutExits, finish: checkNothing},
+		"check on a host":                {faults: crashesOfChaos, serve: checkExits, finish: checkNothing},
+		"oracle":                         {faults: crashesOfChaos, serve: checkNothing, finish: loseEffectWithoutExits},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dst.Run(t, test.run, dst.Seeds(1), dst.Twice(), dst.ExpectFailure("no exit"))
+		})
+	}
+}
+
+func TestControlRunLacksTheFaultsThatTheTestExpects(t *testing.T) {
+	testbin.ExpectNotice(t, "[exit-restarted]")
+	for name, test := range map[string]restarted{
+		"the body expects faults":         {faults: crashesOfChaos, serve: checkNothing, finish: checkExits},
+		"a host expects a scripted fault": {faults: scriptedCrash, serve: checkExits, finish: checkNothing},
+	} {
+		t.Run(name, func(t *testing.T) { dst.Run(t, test.run, dst.Seeds(1)) })
+	}
+}
+
+func TestKnownLeakHidesNoFailedRestart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("makes long experiments")
+	}
+	store := segments{kept: unbounded, bootsOnce: true}
+	dst.Run(t, store.test, dst.Seeds(1), dst.KnownFailure("file leak"), dst.ExpectFailure("the log exists"))
+}
