@@ -52,7 +52,7 @@ func (h *harness) newReport(r *run) *report.Report {
 		rep.Saved = ""
 		mode := h.request(r.input).Mode
 		mode.Thorough = mode.Thorough && r.out.Optional
-		if mode == h.opts.Mode { // the seed alone gives this run
+		if mode == h.opts.Mode && r.aimed == nil { // the seed alone gives this run
 			rep.Rerun = h.commandsOf(input{Run: report.Run{Seed: r.Seed}}).Rerun
 		}
 	}

@@ -134,6 +134,7 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 	if r.out.Faults.Total >= shrink.Few { // a bug that needs no fault would end many attempts
 		base.Ignore += h.sweep.FaultFree(&r.out.Failures[0])
 	}
+	var otherPanic *event.Failure
 	runs := h.pool.Rerunner(r.out, base, func(req trial.Request) *trial.Outcome {
 		req.Mode, req.Bytes = base.Mode, base.Bytes
 		if req.Paste != nil { // neither a saved failure nor a fuzz input applies to the edited test
@@ -145,6 +146,9 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 		if len(o.Failures) == 0 && o.Returned {
 			h.sweep.Count.Notices.Clear(o.Notices)
 		}
+		if otherPanic == nil {
+			otherPanic = h.newPanic(o, rep)
+		}
 		return o
 	})
 	defer runs.Close()
@@ -154,6 +158,9 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 		Budget:   budget, Waited: h.expense.usualWait(), Progress: h.progress(r),
 	})
 	h.sweep.ClearProgress()
+	if otherPanic != nil {
+		rep.Notes = append(rep.Notes, fmt.Sprintf("a rerun with fewer faults or operations has another failure, at %v: %s", otherPanic.Place, text.FirstLine(otherPanic.Message)))
+	}
 	if postponed, ok := errors.AsType[*diagnose.PostponedError](err); ok {
 		r.checkpoint = postponed.Checkpoint
 		if h.set.Verbose >= 1 {
@@ -178,6 +185,20 @@ func (h *harness) diagnose(r *run, rep *report.Report, budget diagnose.Budget, l
 	h.noteEarlierFailure(r, rep, d.Outcome)
 	h.suggestContinuing(rep, rep.Rerun)
 	return d
+}
+
+// newPanic returns a panic of a rerun that neither the report nor any seed has, or nil. It cannot fail a
+// seed, since the choice of reruns depends on real time.
+func (h *harness) newPanic(rerun *trial.Outcome, rep *report.Report) *event.Failure {
+	if !rerun.Failed() {
+		return nil
+	}
+	f := rerun.Failures[0]
+	isReported := slices.ContainsFunc(rep.Failures, func(own event.Failure) bool { return own.Key() == f.Key() })
+	if f.Grade < event.GradePanic || isReported || !h.sweep.IsNew(f.Cause()) {
+		return nil
+	}
+	return &f
 }
 
 // noteEarlierFailure adds a note if the minimized run first has a failure that only its diagnosis ignores.

@@ -99,7 +99,12 @@ func (h *harness) pursue(t *testing.T, r *run) *run {
 		}
 	}
 	if hit, found := h.searchPoints(f, h.pointSearches(r.out, doubt)); found {
-		return conclude(h.confirm(t, hit), report.Found, "the saved run passes, but a search at the points of its faults found its failure again")
+		r = h.confirm(t, hit)
+		if !describes(f, r.out.Failures[0]) {
+			r.unrelated = true
+			return conclude(r, report.Found, "the run of "+f.Path+" passes, but a search at the points of its faults found this other failure")
+		}
+		return conclude(r, report.Found, "the saved run passes, but a search at the points of its faults found its failure again")
 	}
 	if doubt == "" {
 		return conclude(r, report.Applied, "")
@@ -144,7 +149,7 @@ func (h *harness) pointSearches(o *trial.Outcome, doubt string) uint64 {
 
 // searchPoints looks for a saved failure at the points of its faults. There, a bug that an edit has
 // only moved is far more frequent than in new seeds. Half of the runs keep the file's seed, and so
-// its configuration.
+// its configuration. It settles for another failure if there is none.
 func (h *harness) searchPoints(f *saved.Failure, searches uint64) (hit input, found bool) {
 	if f.Scenario == nil {
 		return input{}, false
@@ -158,15 +163,23 @@ func (h *harness) searchPoints(f *saved.Failure, searches uint64) (hit input, fo
 		plan, cues := shrink.Resample(f.Scenario, n)
 		in.aimed = &trial.Input{Plan: plan, Scenario: cues}
 		o := h.rerun(in.Seed, h.request(in))
-		if !o.Failed() || !describes(f, o.Failures[0]) || h.needsAvoided(in, o) {
+		if !o.Failed() {
+			continue
+		}
+		isSaved := describes(f, o.Failures[0])
+		if found && !isSaved || h.needsAvoided(in, o) {
 			continue
 		}
 		in.aimed = &trial.Input{Plan: o.Taken.Plan(*plan), Scenario: o.Taken}
-		if h.rerun(in.Seed, h.request(in)).Failed() {
+		if !h.rerun(in.Seed, h.request(in)).Failed() {
+			continue
+		}
+		if isSaved {
 			return in, true
 		}
+		hit, found = in, true
 	}
-	return input{}, false
+	return hit, found
 }
 
 // doubtFormerNumbers adds a note to a run that fails only with the random numbers of earlier releases.

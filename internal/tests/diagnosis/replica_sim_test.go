@@ -137,6 +137,26 @@ func rotatingLeader(w *dst.World) {
 	w.Chaos(dst.Chaos{Kinds: dst.Crashes}).Wait()
 	if torn && !fixed {
 		w.Failf("checksum mismatch")
+	} else if torn && os.Getenv("FIXED") == "badly" {
+		w.Failf("the repair has lost a record")
+	}
+}
+
+// hiddenPanic fails after a crash. Its service panics only in the reruns that leave the crash out.
+func hiddenPanic(w *dst.World) {
+	var boots atomic.Int64
+	w.Host("a", func() error {
+		boots.Add(1)
+		time.Sleep(time.Minute)
+		if boots.Load() == 1 {
+			panic("the first lease has expired")
+		}
+		return nil
+	})
+	w.Chaos(dst.Chaos{Kinds: dst.Crashes}).Wait()
+	time.Sleep(time.Minute)
+	if boots.Load() > 1 {
+		w.Failf("a has restarted")
 	}
 }
 
@@ -155,6 +175,7 @@ func init() {
 		not:  []string{"heartbeat"},
 	})
 	addChild("rotating-leader", rotatingLeader)
+	addChild("hidden-panic", hiddenPanic)
 }
 
 func TestMinimizesWhenLeaderMoves(t *testing.T) {
@@ -187,4 +208,21 @@ func TestVerifySearchesAtPoints(t *testing.T) {
 	}
 	verify("SHIFT=1").Has(t, "a search at the points of its faults found its failure again")
 	verify("FIXED=1").Passes(t)
+}
+
+func TestSearchAtPointsReportsAnotherFailure(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("minimizes failures")
+	}
+	dir := t.TempDir()
+	child.RunIn(t, dir, "rotating-leader", nil, "-dst.seeds=30", "-test.failfast", "-dst.shrink=5m").Has(t, "w.At(")
+	r := child.RunIn(t, dir, "rotating-leader", []string{"SHIFT=1", "FIXED=badly"}, "-dst.verify", "-test.run=TestChild/kept")
+	r.Has(t, "the repair has lost a record", "a search at the points of its faults found this other failure")
+}
+
+func TestReportMentionsPanicOfRerun(t *testing.T) {
+	t.Parallel()
+	r := child.RunIn(t, t.TempDir(), "hidden-panic", nil, "-dst.seed=1", "-dst.shrink=1m")
+	r.Has(t, "a has restarted", "a rerun with fewer faults or operations has another failure", "the first lease has expired")
 }
