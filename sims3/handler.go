@@ -90,7 +90,8 @@ func (h *handler) perform(r *http.Request, body []byte) s3store.Response {
 	response := h.store.Serve(parsed, r, body)
 	h.record(parsed, r, response)
 	if response.Status == http.StatusNotImplemented {
-		(*hook.Of(h.w.Host(h.name))).Notice(notice.S3Unsupported, r.Method+" "+r.RequestURI, h.name)
+		detail := fmt.Sprintf("%s %s: %s", r.Method, r.RequestURI, response.Message)
+		(*hook.Of(h.w.Host(h.name))).Notice(notice.S3Unsupported, detail, h.name)
 	}
 	reads := r.Method == http.MethodGet || r.Method == http.MethodHead
 	if !reads && response.Code == "" && applies(errorAfter) {

@@ -16,6 +16,7 @@ type Op string
 // The operations that other packages refer to. Both versions of ListObjects have one name.
 const (
 	CreateBucket            Op = "CreateBucket"
+	HeadBucket              Op = "HeadBucket"
 	ListObjects             Op = "ListObjects"
 	GetObject               Op = "GetObject"
 	HeadObject              Op = "HeadObject"
@@ -23,9 +24,15 @@ const (
 	CopyObject              Op = "CopyObject"
 	DeleteObject            Op = "DeleteObject"
 	DeleteObjects           Op = "DeleteObjects"
+	GetObjectTagging        Op = "GetObjectTagging"
+	PutObjectTagging        Op = "PutObjectTagging"
+	DeleteObjectTagging     Op = "DeleteObjectTagging"
+	CreateMultipartUpload   Op = "CreateMultipartUpload"
 	UploadPart              Op = "UploadPart"
 	UploadPartCopy          Op = "UploadPartCopy"
 	CompleteMultipartUpload Op = "CompleteMultipartUpload"
+	AbortMultipartUpload    Op = "AbortMultipartUpload"
+	ListParts               Op = "ListParts"
 	ListMultipartUploads    Op = "ListMultipartUploads"
 )
 
@@ -39,21 +46,21 @@ type route struct{ method, selectors string }
 
 var routes = map[route]struct{ onBucket, onObject Op }{
 	{"GET", ""}:                    {ListObjects, GetObject},
-	{"HEAD", ""}:                   {"HeadBucket", HeadObject},
+	{"HEAD", ""}:                   {HeadBucket, HeadObject},
 	{"PUT", ""}:                    {CreateBucket, PutObject},
 	{"DELETE", ""}:                 {"DeleteBucket", DeleteObject},
 	{"POST", "delete"}:             {DeleteObjects, ""},
 	{"GET", "location"}:            {"GetBucketLocation", ""},
 	{"GET", "versioning"}:          {"GetBucketVersioning", ""},
-	{"GET", "tagging"}:             {"GetBucketTagging", "GetObjectTagging"},
-	{"PUT", "tagging"}:             {"", "PutObjectTagging"},
-	{"DELETE", "tagging"}:          {"", "DeleteObjectTagging"},
+	{"GET", "tagging"}:             {"GetBucketTagging", GetObjectTagging},
+	{"PUT", "tagging"}:             {"", PutObjectTagging},
+	{"DELETE", "tagging"}:          {"", DeleteObjectTagging},
 	{"GET", "uploads"}:             {ListMultipartUploads, ""},
-	{"POST", "uploads"}:            {"", "CreateMultipartUpload"},
+	{"POST", "uploads"}:            {"", CreateMultipartUpload},
 	{"PUT", "partNumber&uploadId"}: {"", UploadPart},
-	{"GET", "uploadId"}:            {"", "ListParts"},
+	{"GET", "uploadId"}:            {"", ListParts},
 	{"POST", "uploadId"}:           {"", CompleteMultipartUpload},
-	{"DELETE", "uploadId"}:         {"", "AbortMultipartUpload"},
+	{"DELETE", "uploadId"}:         {"", AbortMultipartUpload},
 }
 
 var copies = map[Op]Op{PutObject: CopyObject, UploadPart: UploadPartCopy}

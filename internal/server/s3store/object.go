@@ -1,14 +1,15 @@
 package s3store
 
 import (
-	"bytes"
-	"crypto/sha256"
-	"encoding/base64"
-	"encoding/hex"
+	"cmp"
+	"crypto/md5"
 	"encoding/xml"
+	"fmt"
 	"maps"
+	"mime"
 	"net/http"
 	"net/url"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,7 +19,92 @@ import (
 	"github.com/dstkit/dst/internal/base/s3op"
 )
 
-const maxDeletions = 1000 // of one request
+const (
+	maxDeletions = 1000    // of one request
+	maxMetadata  = 2 << 10 // bytes in the names and values of user metadata, without the prefix
+)
+
+// An object is about to be stored.
+type object struct {
+	result
+	attributes http.Header // metadata, settings and tags
+	data       []byte
+}
+
+// A result is the body of the response to a copy or a completion.
+type result struct {
+	Location, Bucket, Key string `xml:",omitempty"`
+	ETag                  string
+	LastModified          gofakes3.ContentTime
+	Checksum              checksum
+	ChecksumType          string `xml:",omitempty"`
+}
+
+func (r result) response(name string, attributes http.Header) Response {
+	resp := document(name, r)
+	maps.Copy(resp.Header, encryption.from(attributes))
+	return resp
+}
+
+// newObject returns an object that is written in one piece.
+func newObject(attributes http.Header, data []byte, sum checksum) object {
+	summary := result{ETag: etag(attributes, data), LastModified: now(), Checksum: sum, ChecksumType: fullObject}
+	return object{result: summary, attributes: attributes, data: data}
+}
+
+// etag returns the ETag of an object or a part, which is the MD5 of its data unless KMS encrypts it.
+func etag(attributes http.Header, data []byte) string {
+	digest := md5.Sum(data)
+	if attributes.Get(cipher) != defaultCipher {
+		digest = md5.Sum(digest[:])
+	}
+	return gofakes3.FormatETag(digest[:])
+}
+
+// attributesIn returns the headers of a request that S3 stores with the object, and the defaults.
+func attributesIn(header http.Header) (http.Header, error) {
+	attributes := slices.Concat(metadata, settings, fields{tagging}).from(header)
+	size := 0
+	for name, values := range attributes {
+		value := strings.Join(values, ",")
+		if key, ok := strings.CutPrefix(name, userMetadata); ok {
+			size += len(key) + len(value)
+			value = encodeMetadata(value)
+		}
+		attributes.Set(name, value)
+	}
+	attributes.Set("Content-Type", cmp.Or(attributes.Get("Content-Type"), "binary/octet-stream"))
+	attributes.Set(cipher, cmp.Or(attributes.Get(cipher), defaultCipher))
+	if attributes.Get(storageClass) == "STANDARD" {
+		attributes.Del(storageClass) // S3 returns only the others
+	}
+	switch {
+	case size > maxMetadata:
+		return nil, gofakes3.ErrMetadataTooLarge
+	case attributes.Get(kmsKey) != "" && attributes.Get(cipher) == defaultCipher:
+		return nil, gofakes3.ErrorMessage(gofakes3.ErrInvalidArgument, "expected aws:kms encryption with a KMS key")
+	}
+	return attributes, nil
+}
+
+// encodeMetadata returns a value as S3 does: read as Latin-1, and in RFC 2047's form unless it is ASCII.
+func encodeMetadata(value string) string {
+	var latin []rune
+	for _, b := range []byte(value) {
+		latin = append(latin, rune(b))
+	}
+	return mime.BEncoding.Encode("UTF-8", string(latin))
+}
+
+// storedHeader returns the attributes, the ETag and the checksum of an existing object.
+func (s *Store) storedHeader(bucket, key string) http.Header {
+	stored, _ := s.backend.HeadObject(bucket, key)
+	header := http.Header{}
+	for name, value := range stored.Metadata {
+		header.Set(name, value)
+	}
+	return header
+}
 
 // check evaluates If-Match and If-None-Match against an object, which is nil if it is missing.
 func check(header http.Header, object *gofakes3.Object) error {
@@ -30,34 +116,6 @@ func check(header http.Header, object *gofakes3.Object) error {
 		return conditions.Check(false, "")
 	}
 	return conditions.Check(true, object.Metadata["ETag"])
-}
-
-// matchesChecksums verifies those in the header of an upload. gofakes3 verifies only those in a trailer.
-func (r request) matchesChecksums() bool {
-	uploads := r.Op == s3op.PutObject || r.Op == s3op.UploadPart
-	if !uploads || r.raw.Header.Get(decodedLength) != "" {
-		return true
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.raw.Header)) {
-		sum := gofakes3.NewChecksumHash(name)
-		if sum == nil {
-			continue
-		}
-		sum.Write(r.body)
-		if base64.StdEncoding.EncodeToString(sum.Sum(nil)) != r.raw.Header.Get(name) {
-			return false
-		}
-	}
-	return true
-}
-
-// matchesPayloadHash reports whether the body is the one that the client has signed, if it has.
-func (r request) matchesPayloadHash() bool {
-	signed, err := hex.DecodeString(r.raw.Header.Get("X-Amz-Content-Sha256"))
-	if err != nil || len(signed) != sha256.Size {
-		return true
-	}
-	return [sha256.Size]byte(signed) == sha256.Sum256(r.body)
 }
 
 func (s *Store) read(r request) Response {
@@ -77,72 +135,164 @@ func (s *Store) read(r request) Response {
 	} else if header.Get("If-None-Match") != "" {
 		header.Del("If-Modified-Since")
 	}
-	// gofakes3 rejects a suffix that is longer than the object, and overflows on a large end.
-	start, end, _ := strings.Cut(header.Get("Range"), "-")
-	if n, _ := strconv.ParseInt(end, 10, 64); n > object.Size {
-		header.Set("Range", start+"-"+strconv.FormatInt(object.Size, 10))
+	class := object.Metadata[storageClass]
+	if r.Op != s3op.HeadObject && (class == "GLACIER" || class == "DEEP_ARCHIVE") {
+		return failure(errArchived)
 	}
+	header.Set("Range", byteRange(header.Get("Range"), object.Size))
 	resp := s.forward(r)
 	resp.Header.Set("ETag", object.Metadata["ETag"])
+	if header.Get(checksumMode) == "" || resp.Status != http.StatusOK {
+		maps.DeleteFunc(resp.Header, func(name string, _ []string) bool { return payload.has(name) })
+	}
 	return resp
 }
 
-// write performs a request that creates, replaces or deletes one object.
-func (s *Store) write(r request) Response {
+var rangeSyntax = regexp.MustCompile(`^bytes=(\d*)-(\d*)$`)
+
+// byteRange adapts a Range header for gofakes3, which rejects a suffix that is longer than the
+// object, and overflows on a large end. S3 ignores anything but one well-formed range.
+func byteRange(value string, size int64) string {
+	match := rangeSyntax.FindStringSubmatch(value)
+	if match == nil || value == "bytes=-" {
+		return ""
+	}
+	first, _ := strconv.ParseInt(match[1], 10, 64)
+	last, _ := strconv.ParseInt(match[2], 10, 64)
+	switch {
+	case match[2] != "" && first > last:
+		return ""
+	case last > size:
+		return fmt.Sprintf("bytes=%s-%d", match[1], size)
+	}
+	return value
+}
+
+// write stores o under the key of r, if the conditions of r hold.
+func (s *Store) write(r request, o object) Response {
+	before, _ := s.backend.HeadObject(r.Bucket, r.Key)
+	if err := check(r.raw.Header, before); err != nil {
+		return failure(err)
+	}
+	r.raw = &http.Request{Method: http.MethodPut, URL: new(url.URL), Header: o.attributes.Clone()}
+	r.body = o.data
+	resp := s.forward(r)
+	if resp.Code != "" {
+		return resp
+	}
+	resp.Header = encryption.from(o.attributes)
+	after, _ := s.backend.HeadObject(r.Bucket, r.Key) // s3mem returns the stored map
+	after.Metadata["Last-Modified"] = o.LastModified.UTC().Format(http.TimeFormat)
+	digests := map[string]string{"ETag": o.ETag, o.Checksum.algorithm.header(): o.Checksum.value, checksumType: o.ChecksumType}
+	for name, value := range digests {
+		after.Metadata[name] = value
+		resp.Header.Set(name, value)
+	}
+	return resp
+}
+
+func (s *Store) put(r request) Response {
+	attributes, err := attributesIn(r.raw.Header)
+	if err != nil {
+		return failure(err)
+	}
+	if r.checksum.value == "" {
+		r.checksum = defaultAlgorithm.sum(r.body)
+	}
+	return s.write(r, newObject(attributes, r.body, r.checksum))
+}
+
+// readSource reads the whole source of a copy, with its conditions.
+func (s *Store) readSource(r request) (source request, resp Response) {
+	escaped, version, _ := strings.Cut(r.raw.Header.Get(copySource), "?")
+	path, _ := url.QueryUnescape(escaped)
+	source.raw = &http.Request{Method: http.MethodGet, URL: new(url.URL), Header: http.Header{}}
+	source.Bucket, source.Key, _ = strings.Cut(strings.TrimPrefix(path, "/"), "/")
+	switch {
+	case version != "" && version != "versionId=null", strings.HasPrefix(path, "arn:"):
+		return source, failure(unsupported("a copy from a version or an access point"))
+	case source.Key == "":
+		return source, failure(gofakes3.ErrorMessagef(gofakes3.ErrInvalidArgument, "expected bucket/key, found %q", escaped))
+	}
+	for _, name := range readConditions {
+		source.raw.Header[name] = r.raw.Header[copySource+"-"+name]
+	}
+	resp = s.read(source)
+	switch resp.Code {
+	case gofakes3.ErrNotModified:
+		resp = failure(gofakes3.ErrPreconditionFailed)
+	case gofakes3.ErrNoSuchKey:
+		resp.Missing = source.Object()
+	}
+	return source, resp
+}
+
+func (s *Store) copy(r request) Response {
+	source, content := s.readSource(r)
+	if content.Code != "" {
+		return content
+	}
+	header := r.raw.Header
+	replaces := header.Get(metadataDirective) == "REPLACE"
+	changes := replaces || len(settings.from(header)) > 0 || header.Get(checksumAlgorithm) != ""
+	if source.Object() == r.Object() && !changes {
+		const message = "a copy onto its source must change the metadata with the directive REPLACE, or a setting"
+		return failure(gofakes3.ErrorMessage(errInvalidRequest, message))
+	}
+	stored := s.storedHeader(source.Bucket, source.Key)
+	if !replaces {
+		header = slices.Concat(settings, fields{tagging}).from(header)
+	}
+	attributes, err := attributesIn(header)
+	if err != nil {
+		return failure(err)
+	}
+	if !replaces {
+		maps.Copy(attributes, metadata.from(stored))
+	}
+	if r.raw.Header.Get(taggingDirective) != "REPLACE" {
+		attributes.Set(tagging, stored.Get(tagging))
+	}
+	old, _ := checksumIn(stored)
+	sum := cmp.Or(requestedAlgorithm(r.raw.Header.Get(checksumAlgorithm)), old.algorithm).sum(content.Body)
+	o := newObject(attributes, content.Body, sum)
+	if resp := s.write(r, o); resp.Code != "" {
+		return resp
+	}
+	return o.response("CopyObjectResult", attributes)
+}
+
+func (s *Store) deleteObject(r request) Response {
 	before, _ := s.backend.HeadObject(r.Bucket, r.Key)
 	if err := check(r.raw.Header, before); err != nil {
 		return failure(err)
 	}
 	resp := s.forward(r)
-	after, _ := s.backend.HeadObject(r.Bucket, r.Key)
-	switch {
-	case resp.Status == http.StatusOK:
-		after.Metadata["ETag"] = gofakes3.FormatETag(after.Hash) // s3mem returns the stored map
-	case before != nil && after == nil:
+	if before != nil && resp.Code == "" {
 		resp.Deleted = []string{r.Object()}
 	}
 	return resp
 }
 
-// copy reads the source with its conditions, and then writes an object or a part.
-func (s *Store) copy(r request) Response {
-	const sourceHeader = "X-Amz-Copy-Source"
-	escaped, _, hasVersion := strings.Cut(r.raw.Header.Get(sourceHeader), "?")
-	if hasVersion {
-		return failure(gofakes3.ErrNotImplemented)
-	}
-	path, _ := url.QueryUnescape(escaped)
-	source := request{raw: &http.Request{Method: http.MethodGet, URL: new(url.URL), Header: http.Header{}}}
-	source.Bucket, source.Key, _ = strings.Cut(strings.TrimPrefix(path, "/"), "/")
-	for _, name := range []string{"Range", "If-Match", "If-None-Match", "If-Modified-Since", "If-Unmodified-Since"} {
-		source.raw.Header[name] = r.raw.Header[sourceHeader+"-"+name]
-		r.raw.Header.Del(sourceHeader + "-" + name)
-	}
-	resp := s.read(source)
-	switch {
-	case resp.Code == gofakes3.ErrNotModified:
-		return failure(gofakes3.ErrPreconditionFailed)
-	case resp.Code == gofakes3.ErrNoSuchKey:
-		resp.Missing = source.Object()
-	case resp.Code == "" && r.Op == s3op.UploadPartCopy:
-		return s.copyPart(r, resp.Body)
-	case resp.Code == "":
-		return s.write(r)
-	}
-	return resp
-}
-
 func (s *Store) deleteObjects(r request) Response {
-	var list gofakes3.DeleteRequest
+	if r.checksum.value == "" && r.raw.Header.Get("Content-MD5") == "" {
+		return failure(gofakes3.ErrorMessage(errInvalidRequest, "expected Content-MD5 or a checksum"))
+	}
+	var list struct {
+		Objects []struct {
+			gofakes3.ObjectID
+			Conditions []xml.Name `xml:",any"`
+		} `xml:"Object"`
+	}
 	err := xml.Unmarshal(r.body, &list)
 	if err != nil || len(list.Objects) == 0 || len(list.Objects) > maxDeletions {
 		return failure(gofakes3.ErrMalformedXML)
 	}
-	if bytes.Contains(r.body, []byte("<ETag>")) {
-		return failure(gofakes3.ErrNotImplemented)
-	}
 	var deleted []string
 	for _, object := range list.Objects {
+		if cmp.Or(object.VersionID, "null") != "null" || len(object.Conditions) > 0 {
+			return failure(unsupported("a version or a condition in DeleteObjects"))
+		}
 		if _, err := s.backend.HeadObject(r.Bucket, object.Key); err == nil {
 			deleted = append(deleted, r.Bucket+"/"+object.Key)
 		}

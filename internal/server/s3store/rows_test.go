@@ -15,9 +15,8 @@ const (
 	chunked = " | Content-Encoding: aws-chunked | X-Amz-Decoded-Content-Length: 5" +
 		" | X-Amz-Content-Sha256: STREAMING-UNSIGNED-PAYLOAD-TRAILER | X-Amz-Trailer: x-amz-checksum-crc32"
 
-	refused  = "501 NotImplemented"
-	rare     = "the store refuses this rare feature"
-	knownGap = "the store does not correct this deviation of gofakes3"
+	refused = "501 NotImplemented"
+	rare    = "the store refuses this rare feature"
 )
 
 // parts holds the contents of uploaded parts, by number.
@@ -79,7 +78,7 @@ var rows = []row{
 	{send: "GET /bkt/k | Range: bytes=1-9223372036854775807"},
 	{send: "GET /bkt/k | Range: bytes=5-"},
 	{send: "GET /bkt/k | Range: bytes=9-99"},
-	{send: "GET /bkt/k | Range: bytes=3-1", want: "416 InvalidRange", why: knownGap},
+	{send: "GET /bkt/k | Range: bytes=3-1"},
 
 	// Writes.
 	{send: "PUT /bkt/k | If-None-Match: *", body: "hello"},
@@ -106,7 +105,7 @@ var rows = []row{
 	{send: "PUT /bkt/c | X-Amz-Copy-Source: bkt/k | If-Match: " + other,
 		want: "412 PreconditionFailed", why: "AWS documents conditional copies"},
 	{send: "PUT /bkt/c | X-Amz-Copy-Source: bkt/k | X-Amz-Copy-Source-If-Match: " + other},
-	{send: "PUT /bkt/c | X-Amz-Copy-Source: bkt/c", want: "200 ETag=" + hello, why: knownGap},
+	{send: "PUT /bkt/c | X-Amz-Copy-Source: bkt/c"},
 
 	// Deletes.
 	{send: "DELETE /bkt/c | If-Match: " + other},
@@ -127,7 +126,7 @@ var rows = []row{
 	{send: "PUT /bkt/m?uploadId=$UploadId&partNumber=3"},
 	{send: "GET /bkt?uploads"},
 	{send: "GET /bkt/m?uploadId=$UploadId&part-number-marker=0"},
-	{send: "GET /bkt/m?uploadId=$UploadId&part-number-marker=1", want: refused, why: rare},
+	{send: "GET /bkt/m?uploadId=$UploadId&part-number-marker=1"},
 	{send: "PUT /bkt/m?uploadId=$UploadId&partNumber=5 | X-Amz-Copy-Source: bkt/k"},
 	{send: "POST /bkt/m?uploadId=$UploadId", body: completion()},
 	{send: "POST /bkt/m?uploadId=$UploadId", body: completion(1, 4)},
@@ -177,9 +176,8 @@ var rows = []row{
 	{send: "GET /list?list-type=2&max-keys=2"},
 	{send: "DELETE /list/b/1"},
 	{send: "GET /list?list-type=2&continuation-token=$NextContinuationToken"},
-
-	// Known gap: AWS encodes the keys, but neither versitygw nor the store does.
-	{send: "GET /list?prefix=d&encoding-type=url"},
+	{send: "GET /list?prefix=d&encoding-type=url",
+		want: "200 Key=d%2Be ETag=" + hello + " IsTruncated=false EncodingType=url", why: "AWS documents encoded keys"},
 
 	// Requests that gofakes3 mistakes for others.
 	{send: "PUT /bkt/k?retention", body: "<Retention/>", want: refused, why: rare},
