@@ -5,6 +5,7 @@
 //	faults := w.Chaos(dst.Chaos{})
 //
 // The server is github.com/johannesboyne/gofakes3, with corrections where it differs from Amazon S3.
+// A request with a feature that it lacks gets status 501, and the test gets a notice.
 // Chaos never takes the host down. It breaks the clients' connections, and injects three faults of the
 // host's own. For a host named s3, they are:
 //

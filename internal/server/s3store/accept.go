@@ -131,13 +131,13 @@ func (r request) accept() error {
 			value = strings.ToUpper(value)
 		}
 		switch {
-		case value == "":
+		case value == "": // as if absent
 		case !known.has(name):
 			return unsupported(name)
 		case isChoice && !slices.Contains(strings.Fields(choice.values), value):
 			return gofakes3.ErrorMessagef(choice.otherwise, "%s: expected one of [%s], found %q", name, choice.values, value)
-		case r.Op.Stores() && name == "If-None-Match" && value != "*":
-			return unsupported("If-None-Match with an ETag") // nor does S3 implement it
+		case r.Op.Stores() && (name == "If-None-Match" && value != "*" || name == "If-Match" && value == "*"):
+			return unsupported(name + ": " + value) // nor does S3 implement it
 		}
 	}
 	return nil

@@ -25,10 +25,14 @@ type algorithm string
 const (
 	algorithms                 = "CRC32 CRC32C CRC64NVME SHA1 SHA256"
 	defaultAlgorithm algorithm = "CRC64NVME"
+)
 
-	// The types of checksum: of the data, or of the checksums of its parts.
-	fullObject = "FULL_OBJECT"
-	composite  = "COMPOSITE"
+// A coverage is the type of an object's checksum.
+type coverage string
+
+const (
+	fullObject coverage = "FULL_OBJECT" // of the data
+	composite  coverage = "COMPOSITE"   // of the checksums of the parts
 )
 
 // requestedAlgorithm returns the algorithm that a header names, or "".

@@ -97,7 +97,7 @@ func (p *page) add(key string) bool {
 type listedObject struct {
 	gofakes3.Content
 	ChecksumAlgorithm algorithm
-	ChecksumType      string
+	ChecksumType      coverage
 }
 
 // fill returns the objects of a page. s3mem would mishandle a delimiter at either end of a key.
@@ -117,7 +117,8 @@ func (s *Store) fill(p *page, bucket string) (objects []listedObject) {
 		}
 		stored := s.storedHeader(bucket, key)
 		sum, _ := checksumIn(stored)
-		o := listedObject{Content: *next.Contents[0], ChecksumAlgorithm: sum.algorithm, ChecksumType: stored.Get(checksumType)}
+		o := listedObject{Content: *next.Contents[0], ChecksumAlgorithm: sum.algorithm}
+		o.ChecksumType = coverage(stored.Get(checksumType))
 		o.Key = p.encode(key)
 		o.ETag = stored.Get("ETag")
 		o.LastModified.Time, _ = http.ParseTime(stored.Get("Last-Modified"))

@@ -8,6 +8,7 @@ import (
 	"encoding/hex"
 	"encoding/xml"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -28,7 +29,7 @@ type upload struct {
 	Initiator, Owner  *gofakes3.UserInfo
 	StorageClass      gofakes3.StorageClass
 	ChecksumAlgorithm algorithm `xml:",omitempty"` // only if the client has chosen one
-	ChecksumType      string    `xml:",omitempty"` // likewise
+	ChecksumType      coverage  `xml:",omitempty"` // likewise
 
 	attributes http.Header // of the object
 	parts      map[int]part
@@ -64,26 +65,30 @@ func (s *Store) createUpload(r request) Response {
 		parts:             map[int]part{},
 	}
 	types := checksumTypes[u.ChecksumAlgorithm]
-	u.ChecksumType = cmp.Or(r.raw.Header.Get(checksumType), types[0])
+	u.ChecksumType = cmp.Or(coverage(r.raw.Header.Get(checksumType)), types[0])
 	if !slices.Contains(types, u.ChecksumType) {
 		const format = "the algorithm %q has no checksums of type %s"
 		return failure(gofakes3.ErrorMessagef(errInvalidRequest, format, u.ChecksumAlgorithm, u.ChecksumType))
 	}
 	resp := s.forward(r) // validates the tags, and chooses an ID
-	if resp.Code != "" || xml.Unmarshal(resp.Body, u) != nil {
+	var created struct {
+		ID int `xml:"UploadId"`
+	}
+	if resp.Code != "" || xml.Unmarshal(resp.Body, &created) != nil {
 		return resp
 	}
+	u.ID = created.ID
 	s.uploads[r.Bucket] = append(s.uploads[r.Bucket], u)
-	resp.Header = encryption.from(attributes)
+	maps.Copy(resp.Header, encryption.from(attributes))
 	if u.ChecksumAlgorithm != "" {
 		resp.Header.Set(checksumAlgorithm, string(u.ChecksumAlgorithm))
-		resp.Header.Set(checksumType, u.ChecksumType)
+		resp.Header.Set(checksumType, string(u.ChecksumType))
 	}
 	return resp
 }
 
 // checksumTypes holds the types that an upload can have with each algorithm, the default first.
-var checksumTypes = map[algorithm][]string{
+var checksumTypes = map[algorithm][]coverage{
 	"":          {""},
 	"CRC32":     {composite, fullObject},
 	"CRC32C":    {composite, fullObject},
@@ -119,7 +124,7 @@ func (s *Store) continueUpload(r request) Response {
 		s.completed[completion] = resp.Body
 		s.uploads[r.Bucket] = slices.Delete(uploads, i, i+1)
 		return resp
-	default:
+	default: // AbortMultipartUpload
 		s.uploads[r.Bucket] = slices.Delete(uploads, i, i+1)
 		return Response{Status: http.StatusNoContent, Header: http.Header{}}
 	}
@@ -248,7 +253,7 @@ func (s *Store) complete(r request, u *upload) Response {
 	short := o.Checksum
 	short.value, _, _ = strings.Cut(short.value, "-")
 	wrongSum := u.ChecksumAlgorithm != "" && !slices.Contains([]checksum{{}, o.Checksum, short}, r.checksum)
-	wrongType := cmp.Or(r.raw.Header.Get(checksumType), u.ChecksumType) != u.ChecksumType
+	wrongType := cmp.Or(coverage(r.raw.Header.Get(checksumType)), u.ChecksumType) != u.ChecksumType
 	if wrongSum || wrongType {
 		return failure(gofakes3.ErrBadDigest)
 	}

@@ -37,7 +37,7 @@ type result struct {
 	ETag                  string
 	LastModified          gofakes3.ContentTime
 	Checksum              checksum
-	ChecksumType          string `xml:",omitempty"`
+	ChecksumType          coverage `xml:",omitempty"`
 }
 
 func (r result) response(name string, attributes http.Header) Response {
@@ -183,7 +183,11 @@ func (s *Store) write(r request, o object) Response {
 	resp.Header = encryption.from(o.attributes)
 	after, _ := s.backend.HeadObject(r.Bucket, r.Key) // s3mem returns the stored map
 	after.Metadata["Last-Modified"] = o.LastModified.UTC().Format(http.TimeFormat)
-	digests := map[string]string{"ETag": o.ETag, o.Checksum.algorithm.header(): o.Checksum.value, checksumType: o.ChecksumType}
+	digests := map[string]string{
+		"ETag":                        o.ETag,
+		o.Checksum.algorithm.header(): o.Checksum.value,
+		checksumType:                  string(o.ChecksumType),
+	}
 	for name, value := range digests {
 		after.Metadata[name] = value
 		resp.Header.Set(name, value)

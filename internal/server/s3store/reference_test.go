@@ -220,6 +220,7 @@ func reference() map[string][]step {
 			{send: "PUT /bkt/k | If-None-Match: " + hello, want: "501"},
 			{send: copyOfSource + " | If-None-Match: " + hello, want: "501"},
 			{send: completeUpload + " | If-None-Match: " + hello, want: "501"},
+			{send: "PUT /bkt/src | If-Match: *", want: "501"},
 			{send: "PUT /bkt/k | If-Unmodified-Since: " + past, want: "501"},
 			{send: "PUT /bkt/k | X-Amz-Acl: public-read", want: "501"},
 			{send: "PUT /bkt/k | X-Amz-Invented: 1", want: "501"},
