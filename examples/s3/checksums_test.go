@@ -62,7 +62,10 @@ func TestChecksumsOfMinIO(t *testing.T) {
 			return minioClient{c}, err
 		})
 		c := a.client.(minioClient)
-		for _, kind := range []minio.ChecksumType{minio.ChecksumNone, minio.ChecksumSHA256, minio.ChecksumFullObjectCRC32, minio.ChecksumCRC64NVME} {
+		kinds := []minio.ChecksumType{
+			minio.ChecksumNone, minio.ChecksumSHA256, minio.ChecksumFullObjectCRC32, minio.ChecksumCRC64NVME,
+		}
+		for _, kind := range kinds {
 			for _, size := range uploadSizes {
 				a.must(func(ctx context.Context) error {
 					options := minio.PutObjectOptions{PartSize: 5 * mib, Checksum: kind}

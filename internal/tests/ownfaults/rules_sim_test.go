@@ -266,7 +266,7 @@ func TestStoreReports(t *testing.T) {
 	results := filepath.Join(t.TempDir(), "results")
 	child.RunIn(t, t.TempDir(), "deleted", nil, "-dst.points", "-dst.json="+results).Has(t,
 		`app's "GetObject /data/read" got NoSuchKey: janitor had deleted the key at 0.01`,
-		`janitor deleted the key "data/listed"`, "store-unsupported",
+		`janitor deleted the key "data/listed"`, "store-unsupported", "GET /data?policy: this operation is not implemented",
 	).HasNot(t, `"data/other"`)
 	if got := child.ReadFile(t, results); !strings.Contains(got, `"ListObjects /data/level/01/","peer":"s3"`) {
 		t.Errorf("the listing has no point of its own:\n%s", got)
