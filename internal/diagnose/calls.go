@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 	"syscall"
 
@@ -23,11 +24,11 @@ func failedCall(c *event.Event) string {
 	return fmt.Sprintf("%s's %s failed with %s%s", c.Host, what, c.Text, at(c))
 }
 
-// explainFailedCalls adds the calls on sockets that a fault has made fail. It needs no rerun.
+// explainFailedCalls adds the calls on sockets that a fault or their peer has made fail. It needs no rerun.
 func (q *inquiry) explainFailedCalls() {
 	const perFault, alone = 2, 2
 	causes := filter(q.past, func(e *event.Event) bool {
-		return e.Kind == event.Exit || e.Class == sched.ClassNetwork || e.Class == sched.ClassLink || e.Class == sched.ClassConnection
+		return e.Kind == event.Exit || e.Kind == event.Cut || isNetworkFault(e) || e.Kind == event.Packet && (e.Dropped() || endsConnection(e))
 	})
 	calls := filter(q.run.Calls, func(c *event.Event) bool { return c.At <= q.failure.At && c.Line != "" })
 	// A dial is usually retried. The other calls leave a request in doubt, or a connection unusable.
@@ -37,13 +38,13 @@ func (q *inquiry) explainFailedCalls() {
 	quoted := lastOf(filter(calls, func(c *event.Event) bool {
 		return c.Op != event.Connect && strings.Contains(q.failure.Message, c.Error) && q.failure.At-c.At < longWait
 	}))
-	if cause := causeOf(quoted, causes); cause != nil && !q.isolated() {
+	if cause := q.causeOf(quoted, causes); cause != nil && !q.isolated() {
 		lines[failedCall(quoted)] = true
 		q.add(afterFault(q.insert(quoted), cause, false))
 	}
 	var others []report.Evidence
 	for _, c := range calls {
-		cause, line := causeOf(c, causes), failedCall(c)
+		cause, line := q.causeOf(c, causes), failedCall(c)
 		if cause == nil || lines[line] || shown[cause] == perFault || c.Op == event.Connect && shown[cause] > 0 {
 			continue
 		}
@@ -65,8 +66,15 @@ func (q *inquiry) explainFailedCalls() {
 
 func afterFault(call, cause *event.Event, vague bool) report.Evidence {
 	what := cause.Text
-	if cause.Kind == event.Exit {
+	switch cause.Kind {
+	case event.Exit:
 		what = cause.Host + " " + what
+	case event.Packet:
+		verb := "closed"
+		if strings.HasPrefix(cause.Flags, "RST") && cause.Line == "" { // Close too sends RST if data is unread
+			verb = "reset"
+		}
+		what = fmt.Sprintf("%s %s the connection %s after it was opened%s", cause.Host, verb, text.Span(cause.At-call.Since), at(cause))
 	}
 	return report.Evidence{Topic: report.FailedCall, Proof: report.Observed, Vague: vague, Clause: failedCall(call) + ", because " + what, Events: []*event.Event{call, cause}}
 }
@@ -78,25 +86,61 @@ func (q *inquiry) isolated() bool {
 	})
 }
 
-// causeOf returns the fault or the end of a process that explains a failed call, or nil.
-// The call may be nil.
-func causeOf(c *event.Event, causes []*event.Event) *event.Event {
+// causeOf returns the event that explains a failed call, or nil: a fault that has dropped its packets,
+// the end of the process at the other end, or the segment with which that has ended the connection. The
+// call may be nil.
+func (q *inquiry) causeOf(c *event.Event, causes []*event.Event) *event.Event {
 	if c == nil {
 		return nil
 	} else if len(c.HitBy) > 0 {
 		return c.HitBy[0]
 	}
-	unreachable := slices.Contains([]syscall.Errno{syscall.ENETUNREACH, syscall.EHOSTUNREACH, syscall.ENETDOWN, syscall.ETIMEDOUT}, c.Errno)
-	return lastOf(filter(causes, func(f *event.Event) bool {
-		switch {
-		case f.At > c.At || f.Class == sched.ClassConnection:
-			return false
-		case f.Kind == event.Exit:
-			return f.Host == c.To && c.To != c.Host && (!unreachable || f.Fate == event.PowerLost)
+	causes = causes[:sort.Search(len(causes), func(i int) bool { return causes[i].At > c.At })]
+	during := causes[sort.Search(len(causes), func(i int) bool { return causes[i].At >= c.Since }):]
+	exit := firstOf(filter(during, func(e *event.Event) bool { return e.Kind == event.Exit && e.Host == c.To && c.To != c.Host }))
+	switch c.Errno {
+	case syscall.ENETUNREACH, syscall.ENETDOWN: // no packet has left the host
+		return lastOf(filter(causes, func(f *event.Event) bool {
+			return f.Class == sched.ClassNetwork && slices.Equal(f.Hosts, []string{c.Host}) && (f.End == 0 || c.At <= f.End)
+		}))
+	case syscall.ETIMEDOUT, syscall.EHOSTUNREACH:
+		if f := q.lastDropper(c, causes); f != nil || exit == nil || exit.Fate != event.PowerLost {
+			return f
 		}
-		involved := len(f.Hosts) == 0 || slices.Contains(f.Hosts, c.Host) || slices.Contains(f.Hosts, c.To)
-		return unreachable && involved && (f.End == 0 || c.At <= f.End)
+		return exit
+	}
+	end := firstOf(filter(during, func(p *event.Event) bool {
+		return c.Op != event.Connect && endsConnection(p) && p.Src == c.Dst && p.Dst == c.Src
 	}))
+	if end != nil && (exit == nil || end.At < exit.At) {
+		return end
+	}
+	return exit
+}
+
+// lastDropper returns the fault that has dropped the last lost packet between a call's host and its
+// destination, or nil.
+func (q *inquiry) lastDropper(c *event.Event, causes []*event.Event) *event.Event {
+	lost := lastOf(filter(causes, func(p *event.Event) bool {
+		return p.Dropped() && (p.Host == c.Host && p.Dst == c.Dst || p.To == c.Host && p.Src == c.Dst)
+	}))
+	if lost == nil {
+		return nil
+	}
+	involved := append(filter(causes, func(e *event.Event) bool { return e.Kind == event.Cut }), lost)
+	return lastOf(filter(causes, func(f *event.Event) bool {
+		inEffect := f.At <= lost.End && (f.End == 0 || lost.At <= f.End)
+		return isNetworkFault(f) && inEffect && len(q.affected(f, involved)) > 0
+	}))
+}
+
+func isNetworkFault(e *event.Event) bool {
+	return e.Class == sched.ClassNetwork || e.Class == sched.ClassLink
+}
+
+// endsConnection reports whether an event is a FIN or RST that no fault has hit.
+func endsConnection(e *event.Event) bool {
+	return e.HitBy == nil && (strings.HasPrefix(e.Flags, "FIN") || strings.HasPrefix(e.Flags, "RST"))
 }
 
 // quotes reports whether the failure's message contains the text of a response.

@@ -74,8 +74,21 @@ func eachFixture(t *testing.T, dir string, test func(t *testing.T, name string, 
 					e.Query = protocol.ParseQuery(e.Query.Text, e.Query.Parameters)
 				}
 			}
+			dateCalls(f.State.Run)
 			test(t, name, &f)
 		})
+	}
+}
+
+// dateCalls supplies the field Since for recordings that lack it. It assumes that each call was meant
+// for the last process of its peer that has ended.
+func dateCalls(run *event.Run) {
+	exits := filter(run.Events, func(e *event.Event) bool { return e.Kind == event.Exit })
+	for _, c := range run.Calls {
+		exit := lastOf(filter(exits, func(e *event.Event) bool { return e.Host == c.To && e.At <= c.At }))
+		if c.Since == 0 && exit != nil {
+			c.Since = exit.At
+		}
 	}
 }
 

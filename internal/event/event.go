@@ -136,6 +136,7 @@ type Event struct {
 	ByRule    bool          `json:"-"` // Fault, Script: it acts through rules
 	Silence   *Silence      `json:"-"` // Fault, Script: the connection that it still breaks at the failure, or nil
 	Errno     syscall.Errno `json:"-"` // Call
+	Since     time.Duration `json:"-"` // Call: when its connection was opened, or else its port last began to listen
 	ID        int           `json:"-"` // Operation
 	Partial   bool          `json:"-"` // Message: a segment with only a part of it arrived
 	Overdue   bool          `json:"-"` // Exit: killed at the end of the grace period after SIGTERM

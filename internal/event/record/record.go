@@ -33,6 +33,8 @@ type Recorder struct {
 
 	waits    map[uint32]*point.SocketCall // the call in which a goroutine has blocked, if it is its last
 	listened map[event.Listener]bool
+	ports    map[port]time.Duration // when each last began to listen
+	opened   map[*simnet.Connection]time.Duration
 	resting  map[string]bool // stacks; nil until the first fault
 	rhythms  rhythms
 	silenced []*simnet.Connection
@@ -60,6 +62,7 @@ func New(w *sched.World, n *simnet.Network) *Recorder {
 		tap: protocol.NewTap(n), packets: map[uint64]*event.Event{}, cuts: map[[2]string]*event.Event{},
 		faults: map[int]*event.Event{}, rules: map[string]*event.Event{}, fault: new(event.Event), pending: map[uint32][]sched.Decision{},
 		net: n, waits: map[uint32]*point.SocketCall{}, listened: map[event.Listener]bool{},
+		ports: map[port]time.Duration{}, opened: map[*simnet.Connection]time.Duration{},
 		rhythms: rhythms{waits: map[waiter]seenWait{}, places: map[place]event.Rhythm{}},
 	}
 	w.NoteUses()

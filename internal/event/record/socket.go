@@ -21,6 +21,12 @@ var networkErrors = map[syscall.Errno]string{
 	syscall.ETIMEDOUT: "ETIMEDOUT", syscall.ENETUNREACH: "ENETUNREACH", syscall.ENETDOWN: "ENETDOWN", syscall.EHOSTUNREACH: "EHOSTUNREACH",
 }
 
+// A port is one of a host.
+type port struct {
+	host, proto string
+	number      uint16
+}
+
 // Socket records a host's call on a socket, if it listens, blocks or fails.
 func (r *Recorder) Socket(host string, c *point.SocketCall) {
 	const mostCalls = 10_000
@@ -29,10 +35,14 @@ func (r *Recorder) Socket(host string, c *point.SocketCall) {
 		proto = "udp"
 	}
 	delete(r.waits, g)
+	if _, known := r.opened[c.Connection]; !known && c.Connection != nil {
+		r.opened[c.Connection] = r.world.Elapsed()
+	}
 	switch {
 	case c.Blocks:
 		r.waits[g] = c
 	case c.Listens && c.Err == 0:
+		r.ports[port{host: host, proto: proto, number: c.Local.Port()}] = r.world.Elapsed()
 		if l := (event.Listener{Host: host, Proto: proto, Addr: c.Local}); !r.listened[l] {
 			r.listened[l], r.Run.Listeners = true, append(r.Run.Listeners, l)
 		}
@@ -52,11 +62,29 @@ func (r *Recorder) Socket(host string, c *point.SocketCall) {
 		if e.To, _ = r.peer(host, c); c.Remote.IsValid() {
 			e.Dst = netip.AddrPortFrom(c.Remote.Addr().Unmap(), c.Remote.Port()).String()
 		}
+		r.identify(&e, c)
 		if rule, _, _ := hook.Of(r.net).Breaker(c.Connection); rule != "" {
 			e.HitBy = []*event.Event{r.rules[rule]}
 		}
 		r.Run.Calls = append(r.Run.Calls, &e)
 	}
+}
+
+// identify adds to the event of a failed call which connection or listener it was about.
+func (r *Recorder) identify(e *event.Event, c *point.SocketCall) {
+	if conn := c.Connection; conn != nil && c.Op != point.Connect {
+		e.Since = r.opened[conn]
+		e.Src, e.Dst = conn.ClientAddr.String(), conn.ServerAddr.String()
+		if !c.Client {
+			e.Src, e.Dst = e.Dst, e.Src
+		}
+		return
+	}
+	since, listened := r.ports[port{host: e.To, proto: e.Proto, number: c.Remote.Port()}]
+	if !listened { // so no earlier event has touched the port
+		since = e.At
+	}
+	e.Since = since
 }
 
 // peer returns the host at the other end of a socket, or "", and the port of the server.
