@@ -51,6 +51,7 @@ func (q *inquiry) cause(d *report.Diagnosis) *report.Cause {
 			c.Faults = c.Faults.With(need)
 		}
 	}
+	addDisturbances(c, d.Evidence)
 	tested := d.Complete || d.Leads && d.Evidence[0].Proof == report.Required
 	c.Unproven = len(c.Faults) > 0 && (q.doubtsFaults() || !tested)
 	c.Avoidable = filter(c.Faults, func(n point.Need) bool { return n.Family&(injected|point.LostData) != 0 })

@@ -131,6 +131,7 @@ func (q *inquiry) explainDecisions() {
 			v = diskFault(n.choice, events[0])
 		}
 		v.Proof = n.proof
+		v.Disturbance = drawnDisturbances[n.choice]
 		if n.decisive {
 			q.markDecisive(&v)
 		}

@@ -128,6 +128,7 @@ func (q *inquiry) explainInjections() {
 		if in.Fault != nil && in.Fault.Zone != "" {
 			v.Clause += ", in an outage of zone " + in.Fault.Zone
 		}
+		v.Disturbance = scriptedDisturbance(in)
 		found := v.Proof == report.Required
 		step := q.needOf(in.Fault)
 		isRequired := slices.Contains(required, k) || q.search.Scenario != nil && step.proof == report.Required

@@ -42,6 +42,9 @@ func (q *inquiry) explainLingering() {
 	}
 	slices.SortStableFunc(list, func(a, b report.Evidence) int { return unless(!a.Vague) - unless(!b.Vague) })
 	for _, v := range list[:min(len(list), most)] {
+		if old := q.evidenceOf(v.Events[0]); old != nil {
+			v.Disturbance = old.Disturbance
+		}
 		q.evidence = slices.DeleteFunc(q.evidence, func(old report.Evidence) bool { return firstOf(old.Events) == v.Events[0] })
 		q.add(v)
 	}

@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/point"
@@ -13,6 +14,11 @@ type Cause struct {
 	Faults point.Needs `json:"faults,omitempty"` // that the failure requires
 	Error  string      `json:"error,omitempty"`  // see [event.Failure.LastError]
 
+	// Disturbances are what the failure requires besides Faults. If it is known to require neither,
+	// Suspects are those that no rerun has ruled out. Causes are compared without both.
+	Disturbances []Disturbance `json:"disturbances,omitempty"`
+	Suspects     []Disturbance `json:"suspects,omitempty"`
+
 	// Line is that of the write that was lost, of the call that the disk has failed, or of the update
 	// that a crash has interrupted. An update in place has the line of its truncation. It identifies the
 	// point better than a file does, since one function may write many.
@@ -23,6 +29,9 @@ type Cause struct {
 	// Unproven is set if the faults may only shift the run, or if time ran out before reruns tested them.
 	Unproven bool `json:"unproven,omitempty"`
 }
+
+// A Disturbance names a departure from an ideal machine or network, such as "packet loss".
+type Disturbance string
 
 // Equal reports whether two failures have one cause, whatever their messages are. Several kinds of
 // faults can damage the same write, so the line takes precedence over them.
@@ -64,10 +73,22 @@ func (c *Cause) IsElsewhere(d *Cause) bool { return c.Line != "" && d.Line != ""
 // String says which faults the failure requires.
 func (c *Cause) String() string {
 	switch {
-	case len(c.Faults) == 0:
+	case c.needs() == "":
 		return "requires no fault"
-	case c.Unproven:
-		return "may require " + c.Faults.String()
+	case c.Unproven || len(c.Suspects) > 0:
+		return "may require " + c.needs()
 	}
-	return "requires " + c.Faults.String()
+	return "requires " + c.needs()
+}
+
+// needs lists the faults and disturbances.
+func (c *Cause) needs() string {
+	var names []string
+	for _, n := range c.Faults {
+		names = append(names, n.String())
+	}
+	for _, d := range slices.Concat(c.Disturbances, c.Suspects) {
+		names = append(names, string(d))
+	}
+	return strings.Join(names, "; ")
 }

@@ -79,6 +79,8 @@ type Evidence struct {
 	Repeats  int            `json:"repeats,omitempty"` // how often it happened again
 	At       time.Duration  `json:"at"`
 	Events   []*event.Event `json:"-"` // that show it, most important first
+
+	Disturbance Disturbance `json:"-"` // that it is about, unless that is a fault of Chaos
 }
 
 // A Topic classifies evidence.

@@ -132,7 +132,7 @@ func (g Group) Requirement(passing Group) string {
 	case g.Cause != nil:
 		requirement := g.Cause.String()
 		for _, other := range g.Alternatives {
-			requirement += ", or " + other.Faults.String()
+			requirement += ", or " + other.needs()
 		}
 		return text.OneLine(requirement)
 	case g.Uncounted:

@@ -206,7 +206,7 @@ func (h *harness) noteEarlierFailure(r *run, rep *report.Report, minimized *tria
 	ignored := h.opts.knownOrIn(r.ignore)
 	for _, f := range minimized.SetAside {
 		if f.At <= minimized.Failures[0].At && !f.Matches(ignored) {
-			rep.Notes = append(rep.Notes, "the minimized run has another failure first, which needs no fault: "+text.FirstLine(f.Message))
+			rep.Notes = append(rep.Notes, "the minimized run has another failure first, which needs no fault of Chaos: "+text.FirstLine(f.Message))
 			return
 		}
 	}
