@@ -38,7 +38,12 @@ func (r running) Failing() event.Grade {
 	sched.EnterCall()
 	defer sched.LeaveCall()
 	r.w.checker.Failing("")
-	r.w.status.failing()
+	s := &r.w.status
+	s.failing()
+	s.logged++
+	if !r.w.panics.Unwinding() {
+		s.loggedBeforePanic = s.logged
+	}
 	return gradeOf(event.Failure{Kind: event.FailedCheck})
 }
 
@@ -50,6 +55,9 @@ type status struct {
 	over      bool        // a failure has ended the world
 	lingering bool        // it has ended the test, and only the panics in progress still count
 	ended     atomic.Bool // the run is over
+
+	logged            int // see [event.Failure.Logged]
+	loggedBeforePanic int // without the calls since the panics in progress began
 
 	endedInStall bool // a process that shares the test's variables: see noteLostLock
 }
@@ -83,6 +91,7 @@ func (s *status) keep(f event.Failure) {
 	w := s.w
 	w.breakIfDue(w.sw.Now())
 	f.At = w.sw.Elapsed()
+	f.Logged = s.logged
 	s.keepAt(len(w.out.Failures), f)
 }
 
@@ -123,7 +132,8 @@ func (s *status) failing() {
 	if w.recorder != nil && !s.failed && !s.ended.Load() {
 		w.waits.noteBlocked(w.sw.Blocked())
 	}
-	if !s.failed && !s.ended.Load() && w.request.Extent != trial.Whole {
+	// An earlier exit is the first failure, unless the rest of the run examines it.
+	if !s.failed && !s.ended.Load() && w.request.Extent != trial.Whole && !w.supervisor.HasFailure() {
 		// The failure has yet to be recorded, and a panic in progress to get its verdict.
 		w.sw.After(time.Millisecond, s.stop)
 	}
@@ -204,9 +214,13 @@ func (s *status) awaitEnd() {
 
 // These methods implement [panics.World], with Fail.
 
-func (a adapter) HostName(p *sched.Process) string  { return hostOf(p).label() }
-func (a adapter) Ignores() bool                     { return a.w.status.lingering || a.w.status.isLate() }
-func (a adapter) KeepAt(index int, f event.Failure) { a.w.status.keepAt(index, f) }
+func (a adapter) HostName(p *sched.Process) string { return hostOf(p).label() }
+func (a adapter) Ignores() bool                    { return a.w.status.lingering || a.w.status.isLate() }
+
+func (a adapter) KeepAt(index int, f event.Failure) {
+	f.Logged = a.w.status.loggedBeforePanic
+	a.w.status.keepAt(index, f)
+}
 
 func (a adapter) Counts(p *sched.Process, runtimeError bool) bool {
 	h := hostOf(p)

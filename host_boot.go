@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/check/life"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/fault/custom"
+	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/journal"
 	"github.com/dstkit/dst/sched"
 )
@@ -219,7 +220,7 @@ func (h *Host) end(e life.Ending) {
 		return
 	}
 	c := h.circumstances(e)
-	who := life.Subject{Boot: h.m.Boots()}
+	who := life.Subject{Boot: h.m.Boots(), Logged: w.status.logged}
 	if i := slices.IndexFunc(b.tasks, func(t *task) bool { c.Task = t.state(); return life.Judge(e, c).Skipped }); i >= 0 {
 		who.Task, who.Awaited = b.tasks[i].String(), b.tasks[i].kind == taskDo
 	}
@@ -249,6 +250,9 @@ func (h *Host) end(e life.Ending) {
 	}
 	if !w.status.lingering {
 		b.Report(who, c)
+		if line := b.Blame(); line != "" {
+			w.out.Note(line)
+		}
 	}
 }
 
@@ -273,6 +277,8 @@ func (h *Host) down() {
 		w.faults.chaos.Exited(chaosHost{h.m, h})
 	}
 	if b.Restarting() {
+		w.watchesDials = true
+		w.sys.observeSockets()
 		w.sw.Schedule(&b.timer, w.sw.Now()+int64(h.service.Backoff()), fire(h.restartByItself))
 	}
 	for len(b.waits) > 0 {
@@ -336,6 +342,19 @@ func (w *World) watchExcuses() {
 	}
 }
 
+// socketCalled passes a call on a socket to the recorder, and a dial to the supervisor.
+func (h *Host) socketCalled(c *point.SocketCall) {
+	w := h.w
+	if w.recorder != nil {
+		w.recorder.Socket(h.name, c)
+	}
+	if w.watchesDials && c.Op == point.Connect {
+		if peer := w.hosts.lookup(hook.Of(w.net).HostAt(c.Remote.Addr())); peer != nil {
+			h.current.Dialed(peer.service)
+		}
+	}
+}
+
 // awaitRecovery blocks until all hosts have come back after Chaos. It is called outside kernel context.
 func (w *World) awaitRecovery() {
 	for deadline := w.sw.Elapsed() + life.Patience; !w.recovered(deadline); {
@@ -363,7 +382,7 @@ func (w *World) recovered(deadline time.Duration) bool {
 func (w *World) concludeEndings() {
 	failures, notices := w.supervisor.Conclude()
 	for _, f := range failures {
-		w.out.Fail(f)
+		w.out.FailAt(f)
 	}
 	if len(w.out.Failures) == 0 {
 		for _, n := range notices {

@@ -82,9 +82,13 @@ func (s *system) observeFiles() {
 			h.disk.Call(c)
 		}
 	}
+	s.observeSockets()
+}
+
+func (s *system) observeSockets() {
 	s.k.ObserveSocket = func(m *sched.Machine, c *point.SocketCall) {
 		if h, ok := m.Owner.(*Host); ok {
-			h.w.recorder.Socket(h.name, c)
+			h.socketCalled(c)
 		}
 	}
 }

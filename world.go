@@ -61,6 +61,8 @@ type World struct {
 	panics     *panics.Tracker
 	probes     probes.Set
 	assertions assertions
+
+	watchesDials bool // from the first restart on, since it slows all calls on sockets
 }
 
 // current is the world that runs, if any: there is one at a time.

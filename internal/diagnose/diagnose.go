@@ -229,7 +229,7 @@ func (q *inquiry) recordMinimized() error {
 func (q *inquiry) examine(run *event.Run, failure event.Failure) {
 	q.run, q.failure = run, failure
 	for i, e := range q.run.Events {
-		if e.Kind == event.Check {
+		if e.Kind == event.Check && e.At >= failure.At {
 			q.past = q.run.Events[:i+1]
 			break
 		}

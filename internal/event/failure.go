@@ -58,7 +58,11 @@ type Failure struct {
 	// Recovered reports that the program has recovered from the panic.
 	Recovered bool `json:"-"`
 
+	// Grade decides whether the failure counts in a control run.
 	Grade Grade `json:"-"`
+
+	// Logged counts the earlier calls of t.Error and the like. It orders the failures of one instant.
+	Logged int `json:"-"`
 
 	// Waited is how long Eventually or the limit of virtual time has waited in vain, or 0.
 	Waited time.Duration `json:"-"`
@@ -71,6 +75,13 @@ type Failure struct {
 	Brief string `json:"brief,omitempty"`
 	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.
 	Former string `json:"-"`
+}
+
+// SortFailures orders the failures of a run by when they happened.
+func SortFailures(list []Failure) {
+	slices.SortStableFunc(list, func(a, b Failure) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Logged, b.Logged))
+	})
 }
 
 // A missingError reports that the real machine lacks something that a test needs, such as a server.

@@ -77,9 +77,12 @@ func (r *Report) Block() string {
 			continue
 		}
 		shown = append(shown, f.Message)
-		if timed {
+		switch {
+		case f.Kind == event.Race: // its time is unknown
+			b.add("also: ", head(f.Message, listedFailures))
+		case timed:
 			b.add("then at "+text.Seconds(f.At)+": ", head(f.Message, listedFailures))
-		} else {
+		default:
 			b.add("then: ", head(f.Message, listedFailures))
 		}
 		if f.Kind == event.Panic {
@@ -194,7 +197,11 @@ func (r *Report) Text(o *trial.Outcome) string {
 		b.add("\nstacks of that run:\n", formatStacks(d.stacks()))
 	}
 	for _, f := range r.Failures {
-		b.add("\nthe original run failed at "+text.Seconds(f.At)+": ", f.Message+"\n"+f.Detail)
+		when := " at " + text.Seconds(f.At)
+		if f.Kind == event.Race {
+			when = ""
+		}
+		b.add("\nthe original run failed"+when+": ", f.Message+"\n"+f.Detail)
 		for i := 0; f.Detail == "" && i < len(f.Stack); i++ {
 			b.add("    ", fmt.Sprintf("%s  %s:%d", f.Stack[i].Func(), f.Stack[i].File, f.Stack[i].Line))
 		}

@@ -14,10 +14,12 @@ import (
 type report struct {
 	event.Failure
 	process *Process
-	polled  bool // Host.Running makes up for it
-	retried bool // a later boot that reaches main makes up for it
-	expired bool // it fails the seed only because its excuse is too old
-	excused bool // it would fail the seed in a healthy world
+	boot    int     // see Subject
+	culprit *report // on a crash loop that fails the seed along with this ending, or nil
+	polled  bool    // Host.Running makes up for it
+	retried bool    // a later boot that reaches main makes up for it
+	expired bool    // it fails the seed only because its excuse is too old
+	excused bool    // it would fail the seed in a healthy world
 
 	notice notice.Notice // if the ending does not fail the seed
 }
@@ -28,6 +30,7 @@ type Subject struct {
 	Program string // the argument of dst.Main or dst.Command, or ""
 	Task    string // the function of the test that was cut short, or ""
 	Awaited bool   // by Host.Do
+	Logged  int    // see [event.Failure.Logged]
 
 	ReplicaOf string // the first host with the same main, if that is another one
 }
@@ -36,15 +39,15 @@ type Subject struct {
 // Saved failures are recognized by the wording of their messages.
 func (p *Process) Report(who Subject, c Circumstances) {
 	s, host := p.service.sup, p.service.host
-	r := &report{Failure: event.Failure{Kind: event.EarlyExit, Host: host, ReplicaOf: who.ReplicaOf}, process: p}
+	r := &report{Failure: event.Failure{Kind: event.EarlyExit, Host: host, ReplicaOf: who.ReplicaOf}, process: p, boot: who.Boot}
+	r.At = s.World.Elapsed()
+	r.Logged = who.Logged
+	p.report = r
 	p.replica = cmp.Or(who.ReplicaOf, host)
 	p.service.onBadDisk = c.Exposure == BadDisk
 	if p.Verdict.Seed == Continues && p.blamesOldRot(c) {
 		r.notice = notice.ExitAfterRot.With(notice.Host(host))
 		s.reports = append(s.reports, r)
-	}
-	if p.Verdict.Seed != Noticed && p.Verdict.Seed != Unexpected {
-		return
 	}
 	main, reason := "main of", "main returned"
 	if who.Program != "" {
@@ -55,8 +58,14 @@ func (p *Process) Report(who Subject, c Circumstances) {
 	}
 	r.Message = fmt.Sprintf("%s host %s failed (%s)", main, host, reason)
 	switch {
+	case p.Verdict.Seed == Continues || p.Verdict.Seed == Fails:
+		return
 	case p.Verdict.Seed == Unexpected:
 		r.explain(who, c, reason)
+		// Whatever excuses the exit of this process may excuse the loop too.
+		if q := p.culprit(); q != nil && c.Exposure < Recovery && !q.service.onBadDisk {
+			r.culprit = q.report
+		}
 	case !p.End.Failed():
 		r.notice = notice.StoppedServing.With(notice.Host(host), reason)
 	case p.Restarting():
@@ -86,19 +95,26 @@ func (r *report) explain(who Subject, c Circumstances, reason string) {
 	case who.Task != "":
 		r.Message = fmt.Sprintf("%s did not finish: host %s ended (%s)", who.Task, r.Host, reason)
 	default:
-		objection := [...]string{
-			OnFailure: "While it ran, no fault was in effect and no other host was recovering.",
-			Always:    "It is in a crash loop, although no fault is in effect and no other host is recovering.",
-			Never:     "With RestartNever, no fault excuses an exit.",
-		}[c.Policy]
+		r.Detail = r.history()
+		if c.Policy == Never {
+			r.Detail += "With RestartNever, no fault excuses an exit.\n"
+		}
 		if c.Expired && c.Policy == OnFailure {
-			objection = fmt.Sprintf("A fault excuses an exit for %v, and the last one was longer ago.", excuseTime)
+			r.Detail += fmt.Sprintf("A fault excuses an exit for %v, and the last one was longer ago.\n", excuseTime)
 			r.retried = !c.supervised()
 			r.expired = true
 		}
-		r.Detail = fmt.Sprintf("Boot %d ended at %.6fs. %s\n", who.Boot, r.process.service.sup.World.Elapsed().Seconds(), objection)
 	}
 	r.Detail += "If the process is meant to end here, check Host.Err afterwards.\n"
+}
+
+// history returns a line about the ending, and the failures that led up to it.
+func (r *report) history() string {
+	line := fmt.Sprintf("Boot %d ended at %.6fs.", r.boot, r.At.Seconds())
+	if n := r.process.failures; n >= shortestLoop {
+		line += fmt.Sprintf(" The host is in a crash loop: it has failed %d times in a row without staying up.", n)
+	}
+	return line + "\n"
 }
 
 // An Output is the end of what a host has written.
@@ -145,17 +161,31 @@ func (v *Service) ReachedMain() {
 	v.sup.reports = slices.DeleteFunc(v.sup.reports, func(r *report) bool { return r.process.service == v && r.retried })
 }
 
-// Conclude returns the failures and notices of a run that is over.
+// HasFailure reports whether an ending fails the seed, unless the test has yet to examine it.
+func (s *Supervisor) HasFailure() bool {
+	return slices.ContainsFunc(s.reports, func(r *report) bool { return r.process.Verdict.Seed == Unexpected || s.isInexcusable(r) })
+}
+
+func (s *Supervisor) isInexcusable(r *report) bool {
+	return r.excused && slices.ContainsFunc(s.Inexcusable, r.process.exit().Like)
+}
+
+// Conclude returns the failures and notices of a run that is over. A failure has the time of its ending.
 func (s *Supervisor) Conclude() (failures []event.Failure, notices []notice.Notice) {
 	for _, r := range s.reports {
 		switch {
 		case r.process.Verdict.Seed == Unexpected:
 			failures = append(failures, r.failure())
-		case r.excused && slices.ContainsFunc(s.Inexcusable, r.process.exit().Like):
+		case s.isInexcusable(r):
 			r.Detail = "No fault excuses this exit, since it also happens in a run without faults.\n"
 			failures = append(failures, r.failure())
 		default:
 			notices = append(notices, r.process.withOutput(r.notice))
+		}
+	}
+	for _, r := range s.reports {
+		if r.culprit != nil && !r.culprit.process.expected {
+			failures = r.culprit.addLoop(failures)
 		}
 	}
 	for _, v := range s.troubled {

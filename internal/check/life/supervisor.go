@@ -73,6 +73,7 @@ type Service struct {
 	host     string
 	machine  Machine
 	process  *Process // the latest
+	ended    *Process // the latest that has ended, or nil
 	server   bool     // an earlier process has listened
 	unstable bool     // an earlier process has failed by itself
 	job      bool     // the previous process ended successfully, and was restarted
@@ -109,9 +110,12 @@ type Process struct {
 	outage       bool             // it was ended from outside, which is a fault until the next boot
 	diskFailed   *time.Duration   // when its disk last did, or nil
 	diskRotted   bool
+	dialed       []*Service // see Dialed
 
 	// These are set when it ends.
 	output   Output
+	report   *report
+	failures int        // of its service in a row, up to this one; 0 if it has not failed by itself
 	replica  string     // the first host with its main
 	awaited  []*Service // see precedes
 	expected bool       // the test has examined its end
@@ -296,6 +300,7 @@ func (p *Process) Finish(e Ending, c Circumstances) {
 		s.failedLate = append(s.failedLate, v.host)
 	}
 	p.noteUnexposed(e, c)
+	p.countFailure(e, c)
 	if !slices.ContainsFunc(s.troubled, func(v *Service) bool { return v.process.unsettled() }) {
 		for _, v := range s.troubled {
 			v.process.recovering = false

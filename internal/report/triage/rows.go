@@ -346,7 +346,7 @@ func (s *Sorter) summary(r *row) report.Group {
 	sum := r.counts
 	sum.Known, sum.Mildest, sum.Message = lead.Known, lead.Mildest, lead.Message
 	sum.Later = !slices.ContainsFunc(r.groups, func(g *group) bool { return !g.Later })
-	if c := lead.causes[0]; c.Kind == event.Race && c.Name != "" { // races are added when their run has ended
+	if lead.causes[0].Kind == event.Race { // races are added when their run has ended
 		sum.Later = false
 	}
 	sum.Minimized = r.minimized()

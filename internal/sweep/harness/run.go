@@ -161,6 +161,10 @@ func (h *harness) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 		o.Fail(event.Failure{Kind: event.EarlyExit, Message: "body ended early, by runtime.Goexit"})
 	}
 	if o.EndKnown(); len(o.Failures) > 0 {
+		// Released tests may expect the first failure that was recorded, which need not be the earliest.
+		if !h.expects(o.Failures[0]) {
+			event.SortFailures(o.Failures)
+		}
 		h.revealPanic(o)
 		expected := h.expects(o.Failures[0])
 		o.Expected, o.Known = o.Known || expected, o.Known && !expected

@@ -21,6 +21,7 @@ type tap struct {
 	held   [][]byte                  // lines that have yet to be printed
 	errors []loggedError
 	open   bool // the last error may have more lines
+	count  int  // the errors that are not known
 
 	subtests bool // have logged something
 }
@@ -28,6 +29,7 @@ type tap struct {
 type loggedError struct {
 	message []byte // starts with the source line
 	at      time.Duration
+	earlier int // see [event.Failure.Logged]
 	stack   []uintptr
 	grade   event.Grade
 }
@@ -67,8 +69,10 @@ func (t *tap) note(line []byte, now time.Duration) {
 	if stack = stack[:runtime.Callers(3, stack)]; !callsError(stack) {
 		return
 	}
-	t.errors, t.open = append(t.errors, loggedError{message: bytes.Clone(line), at: now, stack: stack}), true
+	t.errors = append(t.errors, loggedError{message: bytes.Clone(line), at: now, earlier: t.count, stack: stack})
+	t.open = true
 	if t.known == nil || !t.isKnown(string(bytes.TrimSpace(line))) {
+		t.count++
 		t.errors[len(t.errors)-1].grade = t.run.Failing()
 	}
 }
@@ -107,13 +111,10 @@ func (t *tap) fail(o *trial.Outcome, logged string) {
 	if t.subtests { // earlier releases had this message for their failures
 		whole = unnamed + "\n" + whole
 	}
-	failedBefore := len(o.Failures) > 0
 	for _, e := range t.errors {
 		f := e.failure()
 		f.Former = whole
-		if failedBefore { // it follows the world's failures, the first of which ExpectFailure looks at
-			f.At = o.Elapsed()
-		}
+		f.Logged = e.earlier
 		o.FailAt(f)
 	}
 }
