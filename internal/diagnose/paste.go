@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/fault/point"
 	"github.com/dstkit/dst/internal/report"
@@ -30,7 +31,9 @@ func (q *inquiry) offerScenario(d *report.Diagnosis) {
 	reproduces := func(script point.Script, seed uint64) bool {
 		// The message may differ, as by "after the faults".
 		r := q.paste(script, seed).Summary()
-		if r.Key != q.search.Target.Key || r.Expected != q.search.Target.Expected {
+		// Without Chaos, an exit may only be noticed. The failure that it has displaced then shows it.
+		displaced := q.failure.Kind == event.EarlyExit && q.failure.Displaced != nil && r.Key == q.failure.Displaced.Key()
+		if r.Key != q.search.Target.Key && !displaced || r.Expected != q.search.Target.Expected {
 			return false
 		}
 		d.Scenario, d.ScenarioSeed = script.Source(), &seed

@@ -75,13 +75,19 @@ type Failure struct {
 	Brief string `json:"brief,omitempty"`
 	// Former is the message in the words of an earlier release, which ExpectFailure accepts too.
 	Former string `json:"-"`
+	// Displaced is the later failure of the run that an earlier release listed first, or nil.
+	Displaced *Failure `json:"-"`
 }
 
-// SortFailures orders the failures of a run by when they happened.
+// SortFailures orders the failures of a run by when they happened. The list must not be empty.
 func SortFailures(list []Failure) {
+	first := list[0]
 	slices.SortStableFunc(list, func(a, b Failure) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Logged, b.Logged))
 	})
+	if list[0].Message != first.Message {
+		list[0].Displaced = &first
+	}
 }
 
 // A missingError reports that the real machine lacks something that a test needs, such as a server.

@@ -264,7 +264,7 @@ func (h *harness) search(f *saved.Failure) (seed uint64, found bool, extent stri
 			}
 			start := time.Now()
 			if o := h.rerun(key.seed, req); o.Failed() {
-				failure = event.Failure{Message: o.Failures[0].Message, Former: o.Failures[0].Former}
+				failure = event.Failure{Message: o.Failures[0].Message, Former: o.Failures[0].Former, Displaced: o.Failures[0].Displaced}
 			}
 			h.searched[key], h.searching = failure, h.searching+time.Since(start)
 		}

@@ -33,7 +33,7 @@ func (h *harness) loadSaved() {
 
 // describes reports whether a file was saved for a failure, by this release or an earlier one.
 func describes(file *saved.Failure, f event.Failure) bool {
-	return f.Matches(file.Describes)
+	return f.Matches(file.Describes) || f.Displaced != nil && f.Displaced.Matches(file.Describes)
 }
 
 // changedBinaries lists the binaries of a run that differ from those of its saved failure.

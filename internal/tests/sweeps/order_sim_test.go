@@ -104,6 +104,10 @@ func init() {
 		body := func(w *dst.World) { orders[os.Getenv("ORDER")](t, w) }
 		dst.Run(t, body, dst.Seeds(1), dst.ExpectFailure(os.Getenv("PATTERN")))
 	}
+	child.Tests["order saved"] = func(t *testing.T) {
+		saved := "dst saved failure 12\n# order_sim_test.go:1: " + os.Getenv("SAVED") + "\nend"
+		dst.Run(t, func(w *dst.World) { orders["exit, Failf"](t, w) }, dst.Replay(1, saved))
+	}
 	child.Tests["exit examined late"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
 			waysToFail["exit"](t, w, "job")
@@ -117,4 +121,10 @@ func init() {
 // A rerun that ended at the failure would find the exit unexamined, and so have another first failure.
 func TestExaminedExitPrecedesNoFailure(t *testing.T) {
 	child.RunIn(t, t.TempDir(), "exit examined late", nil, diagnosed).Has(t, "minimized run").HasNot(t, "host job failed", "no diagnosis")
+}
+
+func TestSavedFailureNeedNotBeEarliest(t *testing.T) {
+	const other = "was saved for another failure"
+	child.RunEnv(t, "order saved", []string{"SAVED=later"}).Has(t, "earlier").HasNot(t, other)
+	child.RunEnv(t, "order saved", []string{"SAVED=a key was dropped"}).Has(t, other)
 }
