@@ -80,7 +80,7 @@ type Evidence struct {
 	At       time.Duration  `json:"at"`
 	Events   []*event.Event `json:"-"` // that show it, most important first
 
-	Disturbance Disturbance `json:"-"` // that it is about, unless that is a fault of Chaos
+	Disturbance Disturbance `json:"-"` // the subject of the evidence, unless it is a fault of Chaos
 }
 
 // A Topic classifies evidence.

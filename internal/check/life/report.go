@@ -112,7 +112,7 @@ func (r *report) explain(who Subject, c Circumstances, reason string) {
 func (r *report) history() string {
 	line := fmt.Sprintf("Boot %d ended at %.6fs.", r.boot, r.At.Seconds())
 	if n := r.process.failures; n >= shortestLoop {
-		line += fmt.Sprintf(" The host is in a crash loop: it has failed %d times in a row without staying up.", n)
+		line += fmt.Sprintf(" The host is in a crash loop: it has failed %d times in a row without staying up in between.", n)
 	}
 	return line + "\n"
 }
@@ -161,9 +161,10 @@ func (v *Service) ReachedMain() {
 	v.sup.reports = slices.DeleteFunc(v.sup.reports, func(r *report) bool { return r.process.service == v && r.retried })
 }
 
-// HasFailure reports whether an ending fails the seed, unless the test has yet to examine it.
+// HasFailure reports whether an ending fails the seed, unless the test goes on to examine it.
 func (s *Supervisor) HasFailure() bool {
-	return slices.ContainsFunc(s.reports, func(r *report) bool { return r.process.Verdict.Seed == Unexpected || s.isInexcusable(r) })
+	fails := func(r *report) bool { return r.process.Verdict.Seed == Unexpected || s.isInexcusable(r) }
+	return slices.ContainsFunc(s.reports, fails)
 }
 
 func (s *Supervisor) isInexcusable(r *report) bool {

@@ -161,8 +161,8 @@ func (h *harness) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 		o.Fail(event.Failure{Kind: event.EarlyExit, Message: "body ended early, by runtime.Goexit"})
 	}
 	if o.EndKnown(); len(o.Failures) > 0 {
-		// Released tests may expect the first failure that was recorded, which need not be the earliest.
-		if !h.expects(o.Failures[0]) {
+		// Existing patterns of ExpectFailure and baselines of hunts name the failure that was recorded first.
+		if !h.expects(o.Failures[0]) && h.opts.Tool == nil {
 			event.SortFailures(o.Failures)
 		}
 		h.revealPanic(o)
