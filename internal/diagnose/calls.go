@@ -28,7 +28,10 @@ func failedCall(c *event.Event) string {
 func (q *inquiry) explainFailedCalls() {
 	const perFault, alone = 2, 2
 	causes := filter(q.past, func(e *event.Event) bool {
-		return e.Kind == event.Exit || e.Kind == event.Cut || isNetworkFault(e) || e.Kind == event.Packet && (e.Dropped() || endsConnection(e))
+		if e.Kind == event.Packet {
+			return e.Dropped() || endsConnection(e)
+		}
+		return e.Kind == event.Exit || e.Kind == event.Cut || isNetworkFault(e)
 	})
 	calls := filter(q.run.Calls, func(c *event.Event) bool { return c.At <= q.failure.At && c.Line != "" })
 	// A dial is usually retried. The other calls leave a request in doubt, or a connection unusable.
@@ -87,8 +90,8 @@ func (q *inquiry) isolated() bool {
 }
 
 // causeOf returns the event that explains a failed call, or nil: a fault that has dropped its packets,
-// the end of the process at the other end, or the segment with which that has ended the connection. The
-// call may be nil.
+// the peer's exit, or the segment with which the peer has ended the connection. The call may be nil.
+// Causes holds the candidates, ordered by time.
 func (q *inquiry) causeOf(c *event.Event, causes []*event.Event) *event.Event {
 	if c == nil {
 		return nil
@@ -104,10 +107,12 @@ func (q *inquiry) causeOf(c *event.Event, causes []*event.Event) *event.Event {
 			return f.Class == sched.ClassNetwork && slices.Equal(f.Hosts, []string{c.Host}) && (f.End == 0 || c.At <= f.End)
 		}))
 	case syscall.ETIMEDOUT, syscall.EHOSTUNREACH:
-		if f := q.lastDropper(c, causes); f != nil || exit == nil || exit.Fate != event.PowerLost {
-			return f
+		fault := q.lastDropper(c, causes)
+		silenced := exit != nil && exit.Fate == event.PowerLost
+		if silenced && (fault == nil || fault.At < exit.At) {
+			return exit
 		}
-		return exit
+		return fault
 	}
 	end := firstOf(filter(during, func(p *event.Event) bool {
 		return c.Op != event.Connect && endsConnection(p) && p.Src == c.Dst && p.Dst == c.Src
