@@ -178,7 +178,7 @@ func (o *Outcome) Diverged(difference error, note string) {
 	o.Fail(event.Failure{Kind: event.Divergence, Message: message + note, Detail: strings.TrimPrefix(detail, "\n")})
 }
 
-// FailAt records a failure at f.At, which must not precede an earlier failure.
+// FailAt records a failure at f.At, after those that are recorded already.
 func (o *Outcome) FailAt(f event.Failure) { o.Insert(len(o.Failures), f) }
 
 // Insert records a failure at f.At, and at an index of Failures.
