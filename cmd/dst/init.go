@@ -156,7 +156,7 @@ func setTags(tags string) (restore func(), err error) {
 func goTest(stderr io.Writer) firsttest.GoTest {
 	return func(dir string, env []string, args ...string) error {
 		defer setenv(env)()
-		return testIn(dir, args, stderr)
+		return testIn(dir, args, stderr, nil)
 	}
 }
 

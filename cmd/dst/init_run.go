@@ -14,7 +14,7 @@ import (
 // runNewTest runs go test. If there are secrets, it hides them in the output and in the report files.
 func (c *initCommand) runNewTest(args []string, stdout, stderr io.Writer) (passed bool, err error) {
 	if c.secrets.Empty() {
-		return testModules(args, stderr) == nil, nil
+		return testModules(args, stderr, nil) == nil, nil
 	}
 	dir, err := os.MkdirTemp("", "dst-output-")
 	if err != nil {
@@ -31,7 +31,7 @@ func (c *initCommand) runNewTest(args []string, stdout, stderr io.Writer) (passe
 	}
 	defer func(saved *os.File) { os.Stdout = saved }(os.Stdout)
 	os.Stdout = log // go test inherits it
-	passed = testModules(args, stderr) == nil
+	passed = testModules(args, stderr, nil) == nil
 
 	output, err := os.ReadFile(log.Name())
 	fmt.Fprintf(stdout, "%s", output)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"go/build"
 	"io"
@@ -20,10 +21,10 @@ import (
 
 // testModules runs go test. Unlike the go command, it follows directories and patterns into the
 // separate modules that dst init writes, whose tests would otherwise be skipped without a word.
-func testModules(args []string, stderr io.Writer) error {
+func testModules(args []string, stderr io.Writer, watch *gocmd.Watch) error {
 	line, err := gocmd.Syntax{Verb: "test"}.Parse(args)
 	if err != nil { // the go command decides
-		return program.Forward("test", args, stderr)
+		return program.Test(args, stderr, watch)
 	}
 	dir := cmp.Or(line.Chdir().Flags().Value("C"), ".")
 	abs, err := filepath.Abs(dir)
@@ -36,7 +37,7 @@ func testModules(args []string, stderr io.Writer) error {
 		defer fmt.Fprintf(stderr, "dst: the simulation tests in %s did not run; add that directory to the packages\n", text.OneLine(skipped))
 	}
 	if len(groups) == 0 || len(groups) == 1 && groups[abs] != nil {
-		return testModule(current, args, stderr)
+		return testModule(current, args, stderr, watch)
 	}
 	var flags []string
 	for _, f := range line.Flags()[len(line.Chdir()):] {
@@ -57,11 +58,12 @@ func testModules(args []string, stderr io.Writer) error {
 		}
 		rel, err := filepath.Rel(abs, module)
 		if err == nil {
-			err = testIn(filepath.Join(dir, rel), args, stderr)
+			err = testIn(filepath.Join(dir, rel), args, stderr, watch)
 		}
-		if status = cmp.Or(status, err); err != nil && err != gocmd.ExitCode(1) { // not a mere test failure
-			break
+		if err != nil && !errors.Is(err, gocmd.ExitCode(1)) { // not a mere test failure
+			return err
 		}
+		status = cmp.Or(status, err)
 	}
 	return status
 }
@@ -124,12 +126,12 @@ func testModulesBelow(root string) (list []string) {
 }
 
 // testIn runs go test in a directory.
-func testIn(dir string, args []string, stderr io.Writer) error {
-	return testModule(dir, append([]string{"-C", dir}, args...), stderr)
+func testIn(dir string, args []string, stderr io.Writer, watch *gocmd.Watch) error {
+	return testModule(dir, append([]string{"-C", dir}, args...), stderr, watch)
 }
 
 // testModule runs go test with arguments that select packages of the module whose root is dir.
-func testModule(dir string, args []string, stderr io.Writer) error {
+func testModule(dir string, args []string, stderr io.Writer, watch *gocmd.Watch) error {
 	// If dst selects a toolchain, the next module must not inherit it: its rerun commands would not.
 	defer setenv([]string{"GOTOOLCHAIN=" + os.Getenv("GOTOOLCHAIN")})()
 	if firsttest.IsTestModule(dir) {
@@ -138,7 +140,7 @@ func testModule(dir string, args []string, stderr io.Writer) error {
 			return err
 		}
 	}
-	return program.Forward("test", args, stderr)
+	return program.Test(args, stderr, watch)
 }
 
 // isolate hides -mod=vendor in GOFLAGS from a separate test module that has no vendor directory. The

@@ -13,9 +13,7 @@ import (
 
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/secret"
-	"github.com/dstkit/dst/internal/firsttest"
 	"github.com/dstkit/dst/internal/gocmd"
-	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
 	"github.com/dstkit/dst/internal/report/sarif"
 	"github.com/dstkit/dst/internal/rerun"
@@ -31,7 +29,7 @@ func runTest(args []string, stderr io.Writer) error {
 	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
 	printNotices(stderr, undivided(own, line.BinaryFlags()))
 	if !own.Has("junit", "sarif") {
-		return testShard(own, line, args, stderr)
+		return testAndRecord(own, line, args, stderr)
 	}
 	if os.Getenv("DST_JSON") != "" || line.BinaryFlags().Has("dst.json") {
 		return gocmd.UsageError("test: -junit and -sarif cannot be used with -dst.json or DST_JSON")
@@ -54,34 +52,8 @@ func runTest(args []string, stderr io.Writer) error {
 		return err
 	}
 	// Sweeps read the variable, whose value is new, so go test does not take them from its cache.
-	status := testWithRaces(args, stderr)
+	status := testAndRecord(own, line, args, stderr)
 	return cmp.Or(write(status), status)
-}
-
-// testShard is like testWithRaces. The results of a shard with several packages get a first and a last
-// entry, since a package that has not begun leaves no trace.
-func testShard(own gocmd.Flags, line gocmd.Line, args []string, stderr io.Writer) error {
-	flags := line.BinaryFlags()
-	stream := cmp.Or(flags.Value("dst.json"), os.Getenv("DST_JSON"))
-	shard, _, _ := dialect.FindShard(dialect.Value{Text: partOf(own, flags)}, os.LookupEnv) // the tests report errors
-	diagnoses := flags.Has("dst.diagnose") || os.Getenv("DST_DIAGNOSE") != ""
-	writesShard := shard.Divided() && filepath.IsAbs(stream) && !diagnoses
-	packages := strings.Join(line.Packages(), " ")
-	dir := gocmd.Absolute(line.Chdir().Flags().Value("C"), packages)
-	several := len(line.Packages()) > 1 || strings.Contains(packages, "...") || firsttest.IsTestModule(dir)
-	if !writesShard || !several {
-		return testWithRaces(args, stderr)
-	}
-	e := report.Entry{Package: report.AllPackages, Test: packages, Shard: shard.N}
-	if err := report.Append(stream, e); err != nil {
-		return fmt.Errorf("test: cannot write the results: %w", err)
-	}
-	status := testWithRaces(args, stderr)
-	e.Exited = (status == nil || errors.Is(status, gocmd.ExitCode(1))) && !gocmd.Interrupted()
-	if e.Exited && status != nil {
-		e.Outside = &report.Outside{Message: "go test has failed"}
-	}
-	return cmp.Or(status, report.Append(stream, e))
 }
 
 // exportShared passes the shared flags on in [rerun.Flags], which packages that do not import dst

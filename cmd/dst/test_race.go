@@ -19,14 +19,14 @@ import (
 const keepBinary = `sh -c 'dir=$` + rerun.RaceBuilds + `$PWD; mkdir -p "$dir" && cp "$0" "$dir/` + rerun.RaceBinary + `"'`
 
 // testWithRaces is like testModules, but first makes the builds that -dst.race needs.
-func testWithRaces(args []string, stderr io.Writer) error {
+func testWithRaces(args []string, stderr io.Writer, watch *gocmd.Watch) error {
 	line, _ := gocmd.Syntax{Verb: "test"}.Parse(args) // the go command reports errors
 	needed, err := needsRaceBuilds(line)
 	if err != nil {
 		return err
 	}
 	if !needed {
-		return testModules(args, stderr)
+		return testModules(args, stderr, watch)
 	}
 	dir, err := os.MkdirTemp("", "dst-race-")
 	if err != nil {
@@ -36,7 +36,7 @@ func testWithRaces(args []string, stderr io.Writer) error {
 	if err := buildForRaces(line, dir, stderr); err != nil {
 		return err
 	}
-	return testModules(args, stderr)
+	return testModules(args, stderr, watch)
 }
 
 // needsRaceBuilds reports whether the tests of a command line give a share of their budget to -dst.race.

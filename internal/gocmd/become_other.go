@@ -2,9 +2,11 @@
 
 package gocmd
 
+import "os"
+
 import "syscall"
 
 // become runs the command and ends with its exit code.
-func become(argv, env []string) error { return runChild(argv, env) }
+func become(argv, env []string) error { return runChild(argv, env, os.Stdout) }
 
 func endWithParent() *syscall.SysProcAttr { return nil }

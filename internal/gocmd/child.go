@@ -14,14 +14,20 @@ import (
 )
 
 // runTests runs go test, and then prints the notices that the test binaries left for the user.
-func runTests(argv []string, vars []variable, stderr io.Writer) error {
+func runTests(argv []string, vars []variable, stderr io.Writer, watch *Watch) error {
 	// The name is part of go test's cache key for tests that use an earlier release of dst. Its
 	// random part repeats if this command is a simulation build.
 	f, err := os.CreateTemp("", fmt.Sprintf("dst-notices-%d-*", os.Getpid()))
 	if err != nil {
 		return fmt.Errorf("%w; set TMPDIR to a writable directory", err)
 	}
-	status := runChild(argv, environ(append(vars, variable{rerun.Notices, f.Name()})))
+	env := environ(append(vars, variable{rerun.Notices, f.Name()}))
+	var status error
+	if watch != nil {
+		status = watch.run(argv, env, f.Name()+rerun.HandoverSuffix)
+	} else {
+		status = runChild(argv, env, os.Stdout)
+	}
 	if err := errors.Join(rerun.PrintNotices(stderr, f), f.Close(), os.RemoveAll(f.Name())); err != nil {
 		return fmt.Errorf("cannot print the notices of the tests: %w", err)
 	}
@@ -37,13 +43,13 @@ func Interrupted() bool { return interrupted.Load() }
 // the error is its [ExitCode] as a shell reports it.
 //
 //dst:ignore escape the go command is what this program is for
-func runChild(argv, env []string) error {
+func runChild(argv, env []string, stdout io.Writer) error {
 	signals, stop := CatchSignals()
 	defer stop()
 
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Env, cmd.SysProcAttr = env, endWithParent()
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, stdout, os.Stderr
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("cannot run %s: %w; check the Go installation", argv[0], err)
 	}

@@ -17,6 +17,15 @@ import (
 // allows it, becomes that command: signals and exit code then need no care. The exception is
 // go test, after which there may be notices to print.
 func (p Program) Forward(command string, args []string, stderr io.Writer) error {
+	return p.forward(command, args, stderr, nil)
+}
+
+// Test is like Forward for go test. It adds the outcome to a watch, unless that is nil.
+func (p Program) Test(args []string, stderr io.Writer, watch *Watch) error {
+	return p.forward("test", args, stderr, watch)
+}
+
+func (p Program) forward(command string, args []string, stderr io.Writer, watch *Watch) error {
 	line := parse(command, args)
 	dir := line.Chdir().Flags().Value("C")
 	t, tree, err := Prepare(dir, stderr)
@@ -58,7 +67,7 @@ func (p Program) Forward(command string, args []string, stderr io.Writer) error 
 	}
 	vars := append(pinned(tree, executable()), variable{rerun.Variable, testCommand(line.Chdir().Words())}, variable{rerun.Terminal, terminal()})
 	if command == "test" {
-		return runTests(argv, vars, stderr)
+		return runTests(argv, vars, stderr, watch)
 	}
 	return become(argv, environ(vars))
 }

@@ -22,7 +22,8 @@ import (
 // and new kinds of entries do not change it.
 const StreamVersion = 1
 
-// An Entry is one line of the results stream. Exactly one of the fields after Shard is set.
+// An Entry is one line of the results stream. One of the fields after Shard is set, and
+// Exited may accompany Sweep.
 type Entry struct {
 	Version int    `json:"version"`
 	Package string `json:"package"`
@@ -42,7 +43,7 @@ type Entry struct {
 }
 
 // AllPackages is the package of the entries that dst test writes for a shard. Their test is
-// the list of its packages, and they have at most Exited and, after a failure, Outside.
+// the list of its packages, and they have at most Exited and Outside.
 const AllPackages = "..."
 
 // A Plan is the first entry of a sweep. It records which results belong together, and what is missing.
@@ -63,6 +64,7 @@ type Plan struct {
 	Open      bool `json:"open,omitempty"`      // the sweep can be complete without all its seeds
 	Brief     bool `json:"brief,omitempty"`     // passing seeds have no entries
 	Diagnosis bool `json:"diagnosis,omitempty"` // it diagnoses the seeds of other results, and runs none
+	Watched   bool `json:"watched,omitempty"`   // each failure outside the seeds has an Outside entry
 }
 
 // Code identifies what a test binary was built from.

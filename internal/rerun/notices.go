@@ -13,6 +13,10 @@ import (
 // to the file, and the dst command prints it when go test has ended. Each run has a new file.
 const Notices = "DST_NOTICE_FILE"
 
+// HandoverSuffix follows the name of that file in the name of another, which exists if dst test
+// completes the results of -dst.json. Test binaries append a report.Handover to it.
+const HandoverSuffix = ".results"
+
 const noticeEnd = "\x00"
 
 // AddNotice appends a printable message to the file of notices.

@@ -29,7 +29,10 @@ type record struct {
 	resumed []*Sweep          // those whose tests have yet to run in this process
 	events  map[string]int    // runs in each event file
 	ended   map[string][]bool // whether tests of earlier processes failed, for each run under -count
-	failed  atomic.Bool       // a test or a fuzz target has failed; see emitFailure
+	failed  bool              // a test or a fuzz target of an earlier process has failed
+	failing sync.Map          // the top-level tests that testFailing has seen
+	watched bool              // t.Fail calls testFailing
+	held    *report.Handover  // the summary that has yet to be written; see emit
 }
 
 // An entry is a line of a record. It has one of the groups of fields that follow Sweep.
@@ -57,6 +60,10 @@ type entry struct {
 	TestFailed bool   `json:",omitzero"`
 
 	AnyFailed bool `json:",omitzero"`
+
+	Held *report.Handover `json:",omitzero"`
+
+	Released bool `json:",omitzero"` // the latest Held is in its stream
 }
 
 // A slot is the place of a line that is overwritten, so that a record does not grow with each seed.
@@ -86,7 +93,9 @@ func (r *record) open(path string) error {
 			s.headed = true
 			r.sweeps, r.resumed = append(r.sweeps, s), append(r.resumed, s)
 		case e.AnyFailed:
-			r.failed.Store(true)
+			r.failed = true
+		case e.Held != nil || e.Released:
+			r.held = e.Held
 		case e.Events != "":
 			r.events[e.Events]++
 		case e.Ended != "":
@@ -107,10 +116,11 @@ func (r *record) open(path string) error {
 	return err
 }
 
-// write writes an entry to its slot, or to the end of the file if it does not fit.
-func (r *record) write(e entry, s *slot) {
+// write writes an entry to its slot, or to the end of the file if it does not fit, and reports
+// whether it succeeded.
+func (r *record) write(e entry, s *slot) bool {
 	if r == nil || r.file == nil {
-		return
+		return false
 	}
 	line, _ := json.Marshal(&e) // entries hold plain data
 	line = append(append(make([]byte, 0, s.size), '\n'), line...)
@@ -126,7 +136,9 @@ func (r *record) write(e entry, s *slot) {
 	s.used = len(line)
 	if _, err := r.file.WriteAt(append(line, bytes.Repeat([]byte{' '}, s.size-len(line))...), s.at); err != nil {
 		s.used = s.size // no marks
+		return false
 	}
+	return true
 }
 
 // add applies an entry and records it.
@@ -215,7 +227,16 @@ func (r *record) recall(test string) (ended, failed bool) {
 
 // testEnded records the result of a test. Seeds are left out: the state of their sweep covers them.
 func (r *record) testEnded(test string, failed bool) {
-	if sched.Current() == nil && !strings.HasPrefix(path.Base(test), "seed=") {
-		r.write(entry{Ended: test, TestFailed: failed}, new(slot))
+	if sched.Current() != nil || strings.HasPrefix(path.Base(test), "seed=") {
+		return
 	}
+	if _, seen := r.failing.Load(topLevel(test)); failed && !seen { // the body of another test has failed it
+		r.testFailing(test)
+	}
+	r.write(entry{Ended: test, TestFailed: failed}, new(slot))
+}
+
+// unfinished reports whether a sweep of an earlier process has yet to report its results.
+func (r *record) unfinished() bool {
+	return slices.ContainsFunc(r.sweeps, func(s *Sweep) bool { return s.Phase < Finished })
 }

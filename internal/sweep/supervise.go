@@ -91,7 +91,8 @@ func attach(path string) error {
 		m.DSTResume(current.recall, current.testEnded)
 	}
 	if m, ok := any(new(testing.M)).(watcher); ok && setting.Last("json") != "" {
-		m.DSTWatchFailures(emitFailure)
+		m.DSTWatchFailures(current.testFailing)
+		current.watched = true
 	}
 	f, err := os.Create(crashPath(path))
 	if err != nil {
@@ -123,11 +124,12 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 			return
 		}
 		r := newRecord()
+		current = r
 		if err := errors.Join(err, r.open(path)); err != nil {
 			fmt.Fprintf(os.Stderr, "dst: cannot continue the sweeps: %v\n", err)
 		}
 		busy := slices.IndexFunc(r.sweeps, func(s *Sweep) bool { return s.Phase == Running || s.Phase == Diagnosing })
-		unfinished := slices.ContainsFunc(r.sweeps, func(s *Sweep) bool { return s.Phase < Finished })
+		unfinished := r.unfinished()
 		_, left := argsAfter(realTime() - began)
 		switch {
 		case err != nil || interrupted || left <= time.Second:
@@ -140,17 +142,24 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 			continue
 		}
 		_, _ = os.Remove(crashPath(path)), os.Remove(path)
-		r.emitFailedTests()
-		if !unfinished {
-			r.emitExit(state)
+		end := r.endOf(state)
+		if end.Outside == nil && kills > 0 {
+			end.Outside = &report.Outside{Message: "the test process was killed between two seeds"}
 		}
+		code := state.ExitCode()
+		var summary string
 		if interrupted || unfinished || restarts > 0 {
-			r.summarize(path, interrupted)
+			summary = r.summarize(path, interrupted)
 		} else if state.Success() && !slices.ContainsFunc(args, selectsTests) && !check(r.sweeps) {
-			EmitOutside("", report.Outside{Message: "-dst.notices makes a notice about the package a failure"})
-			os.Exit(1)
+			end.Outside = &report.Outside{Message: "-dst.notices makes a notice about the package a failure"}
+			code = 1
 		}
-		if state.Success() {
+		if err := r.endStream(end); err != nil {
+			fmt.Fprintf(os.Stderr, "dst: cannot write the results: %v\n", err)
+			code = max(code, 1)
+		}
+		fmt.Fprint(os.Stderr, summary) // after the results, since a broken pipe ends the process
+		if code == 0 {
 			mergeLogs(filepath.Dir(filepath.Dir(path)))
 		}
 		if sig := killedBy(state); sig != 0 {
@@ -160,9 +169,9 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 			}
 			os.Exit(128 + int(sig))
 		} else if unfinished || restarts > 0 {
-			os.Exit(max(state.ExitCode(), 1))
+			os.Exit(max(code, 1))
 		}
-		os.Exit(state.ExitCode())
+		os.Exit(code)
 	}
 }
 
@@ -201,9 +210,9 @@ func selectsTests(arg string) bool {
 	return slices.Contains([]string{"test.run", "test.skip", "test.short", "test.list", "test.fuzz"}, name)
 }
 
-// summarize prints what the sweeps found. An interrupted go test discards the output of a package,
+// summarize returns what the sweeps found. An interrupted go test discards the output of a package,
 // so the summary then also goes to the terminal and, if a seed failed, to the file at path.
-func (r *record) summarize(path string, interrupted bool) {
+func (r *record) summarize(path string, interrupted bool) string {
 	var summary, seeds string
 	for _, s := range r.sweeps {
 		if len(s.Left()) > 0 && (!s.timed() || s.Phase < Finished) || len(s.Failed) > 0 || len(s.Reports) > 0 {
@@ -230,7 +239,7 @@ func (r *record) summarize(path string, interrupted bool) {
 			fmt.Fprint(terminal, "\n", summary)
 		}
 	}
-	fmt.Fprint(os.Stderr, summary) // last, since a broken pipe ends the process
+	return summary
 }
 
 // runTests runs the tests in a child process and forwards signals to it.

@@ -197,14 +197,20 @@ func (s *Sweep) emit(e report.Entry) {
 	}
 	if !s.headed && s.Head.Command != "" {
 		s.headed = true
+		s.Head.Watched = current.watched
 		s.emit(report.Entry{Plan: &s.Head})
 	}
 	routine := e.Started != nil || e.Ended != nil && e.Ended.Verdict == report.Passed && !e.Ended.Saved
-	if s.Err == nil && (!routine || !s.Head.Brief) {
-		e.Package = testbin.Package()
-		e.Test = s.Test.Name
-		e.Shard = s.Shard
+	if s.Err != nil || routine && s.Head.Brief {
+		return
+	}
+	e.Package = testbin.Package()
+	e.Test = s.Test.Name
+	e.Shard = s.Shard
+	if s.Head.Command == "" || s.Head.Diagnosis { // no verdict depends on the end of this process
 		s.Err = report.Append(s.Stream, e)
+	} else {
+		s.Err = current.emit(s.Stream, e)
 	}
 }
 

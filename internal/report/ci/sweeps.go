@@ -22,13 +22,17 @@ var sweepRule = sarif.Rule{
 func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 	r := &Run{Tool: "dst test"}
 	var findings []*Finding
+	var outside []Omission
 	unfinished := map[int]bool{} // by index in r.Tests
 	for e, err := range report.Read(stream) {
 		if err != nil {
 			r.omit(ToolError, Test{}, "cannot read the results: "+err.Error())
 			break
 		}
-		if e.Outside != nil || e.Exited { // status has it
+		if e.Outside != nil && e.Package != report.AllPackages {
+			outside = append(outside, Omission{Reason: ToolError, Package: e.Package, Test: e.Test, Message: e.Outside.Message})
+		}
+		if e.Outside != nil || e.Exited && e.Sweep == nil {
 			continue
 		}
 		i := slices.IndexFunc(r.Tests, func(t Test) bool { return t.Package == e.Package && t.Name == e.Test })
@@ -54,6 +58,11 @@ func Sweeps(stream io.Reader, root sarif.Root, status error) *Run {
 	for i, t := range r.Tests {
 		if unfinished[i] && status != nil {
 			r.omit(Unfinished, t, "the test process ended during the sweep")
+		}
+	}
+	for _, o := range outside {
+		if len(findings) > 0 && !slices.Contains(r.Incomplete, o) { // without findings, status has it
+			r.Incomplete = append(r.Incomplete, o)
 		}
 	}
 	if status != nil && len(findings) == 0 {

@@ -258,6 +258,7 @@ func (all *Results) Overview() *report.Overview {
 }
 
 // addCommandErrors adds a failure of dst test that nothing else explains, as of a package that does not build.
+// Only release 6924ad32 writes such entries, which name no package.
 func (all *Results) addCommandErrors(o *report.Overview) {
 	hasFailed := func(a *attempt) bool {
 		if !a.isComplete() || len(a.reports) > 0 {

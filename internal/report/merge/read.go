@@ -3,6 +3,7 @@ package merge
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -31,7 +32,7 @@ type reader struct {
 	*Results
 	path    string
 	current map[source]*attempt
-	killed  map[string]report.Remark // by package, unless the package has run again
+	killed  map[source]report.Remark // by package and shard, unless that has run again
 	entries int
 	damaged []uint64 // lines
 
@@ -50,7 +51,7 @@ func (all *Results) readFile(path string) error {
 	if err != nil {
 		return fmt.Errorf("cannot read %s: %w", path, err)
 	}
-	r := &reader{Results: all, path: path, current: map[source]*attempt{}, killed: map[string]report.Remark{}}
+	r := &reader{Results: all, path: path, current: map[source]*attempt{}, killed: map[source]report.Remark{}}
 	lines := bufio.NewScanner(content)
 	lines.Buffer(make([]byte, 64<<10), math.MaxInt)
 	for number := uint64(1); lines.Scan(); number++ {
@@ -75,9 +76,8 @@ func (r *reader) conclude() {
 	if r.entries == 0 {
 		r.empty = append(r.empty, r.path)
 	}
-	for _, pkg := range slices.Sorted(maps.Keys(r.killed)) {
-		r.remarks.Incomplete = append(r.remarks.Incomplete, r.killed[pkg])
-	}
+	byText := func(a, b report.Remark) int { return cmp.Compare(a.String(), b.String()) }
+	r.remarks.Incomplete = append(r.remarks.Incomplete, slices.SortedFunc(maps.Values(r.killed), byText)...)
 }
 
 func (r *reader) addLine(line []byte, number uint64) error {
@@ -171,9 +171,12 @@ func (r *reader) add(e *report.Entry) {
 	}
 	if e.Exited {
 		for from, a := range r.current {
-			a.exited = a.exited || from.pkg == e.Package && from.shard == e.Shard
+			sameShard := from.shard == e.Shard || e.Shard == 0 // the last sweep may be undivided
+			a.exited = a.exited || from.pkg == e.Package && sameShard
 		}
-		return
+		if e.Sweep == nil {
+			return
+		}
 	}
 	from := source{e.Package, e.Test, e.Shard}
 	a := r.current[from]
@@ -181,7 +184,8 @@ func (r *reader) add(e *report.Entry) {
 	if a == nil || e.Plan != nil || endedWithoutPlan {
 		a = r.begin(e, r.path)
 		r.current[from] = a
-		delete(r.killed, e.Package)
+		delete(r.killed, source{pkg: e.Package, shard: e.Shard})
+		delete(r.killed, source{pkg: e.Package})
 	}
 	if a != r.last {
 		head, _ := json.Marshal(report.Entry{Version: e.Version, Package: e.Package, Test: e.Test, Shard: e.Shard}) // plain data
@@ -208,6 +212,11 @@ func (all *Results) share(texts ...*string) {
 
 // addCommand adds an entry of dst test itself.
 func (r *reader) addCommand(e *report.Entry) {
+	if e.Outside != nil && e.Outside.Killed {
+		message := fmt.Sprintf("%s: %s; remove the file, and run it again", r.path, e.Outside.Message)
+		r.remarks.Incomplete = appendNew(r.remarks.Incomplete, report.Remark{Message: message})
+		return
+	}
 	r.exited[e.Test] = r.exited[e.Test] || e.Exited
 	from := source{e.Package, e.Test, e.Shard}
 	if e.Outside != nil {
@@ -221,7 +230,12 @@ func (r *reader) addOutside(e *report.Entry) {
 	remark := report.Remark{TestID: report.TestID{Package: e.Package, Test: e.Test}, Message: e.Outside.Message}
 	if e.Outside.Killed {
 		remark.Message = fmt.Sprintf("%s: %s; run that shard again", r.path, remark.Message)
-		r.killed[e.Package] = remark
+		for from, a := range r.current {
+			if from.pkg == e.Package && from.shard == e.Shard && a.PackageCommand != "" {
+				remark.Commands = []string{a.commandFor(a.PackageCommand, a.shard)}
+			}
+		}
+		r.killed[source{pkg: e.Package, shard: e.Shard}] = remark
 		return
 	}
 	r.remarks.Errors = appendNew(r.remarks.Errors, remark)

@@ -24,7 +24,7 @@ func (s *sweep) mergeSummaries() {
 			continue
 		}
 		probes := cmp.Or(a.summary.Probes, new(report.Probes))
-		failed := a.summary.OtherFailure && a.summary.Incomplete == "" && !probes.OnlyFailure
+		failed := a.summary.OtherFailure && !a.Watched && a.summary.Incomplete == "" && !probes.OnlyFailure
 		n.OtherFailure = n.OtherFailure || failed
 		if probes.Seeds > 0 { // a probe is missed only if every shard has missed it
 			n.Probes = cmp.Or(n.Probes, &report.Probes{Missed: slices.Clone(probes.Missed)})

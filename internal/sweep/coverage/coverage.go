@@ -14,6 +14,7 @@ import (
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/probing"
 	"github.com/dstkit/dst/internal/report"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 const enoughSeeds = report.EnoughForProbes
@@ -129,7 +130,8 @@ func Check(t *testing.T, all trial.Tallies, opts Options, warn func(notice.Notic
 	}
 	if missed != "" && seeds >= enoughSeeds {
 		result.OnlyFailure = !t.Failed()
-		t.Error(report.MissedProbes(seeds, missed))
+		t.Log(report.MissedProbes(seeds, missed))
+		testbin.FailRecorded(t) // another shard may reach them
 	}
 	return result
 }

@@ -3,7 +3,6 @@ package harness
 import (
 	"runtime/debug"
 
-	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 )
@@ -38,6 +37,5 @@ func (h *harness) checkCleanups() {
 	h.t.Helper()
 	if log := h.pool.FailedCleanup(); log != nil {
 		h.t.Errorf("dst: a function that a seed has passed to t.Cleanup failed in a worker; rerun with -dst.workers=0\n%s", *log)
-		sweep.EmitOutside(h.test.Name, report.Outside{Message: report.FailedOutside})
 	}
 }

@@ -278,7 +278,8 @@ func (h *harness) runSeeds() (stopped string, more bool) {
 			break
 		}
 		if stopped = h.mustStop(); stopped != "" {
-			h.t.Errorf("dst: stopped %s\n%v", stopped, s)
+			h.t.Logf("dst: stopped %s\n%v", stopped, s)
+			testbin.FailRecorded(h.t)
 			return stopped, false
 		}
 		h.nextSeed()
@@ -342,7 +343,7 @@ func (h *harness) failed() bool {
 func (h *harness) resume() {
 	h.t.Helper()
 	if h.failed() {
-		h.t.Fail()
+		testbin.FailRecorded(h.t)
 	}
 	if s := h.sweep; s.Phase == sweep.Over {
 		h.finish("")
@@ -350,7 +351,8 @@ func (h *harness) resume() {
 	} else if s.Phase == sweep.Crashed {
 		h.t.Run(s.Current.Subtest(), func(t *testing.T) {
 			t.Helper()
-			t.Errorf("this run ended the test process\nrerun: %s %s", s.Command, s.Current.Flag())
+			t.Logf("this run ended the test process\nrerun: %s %s", s.Command, s.Current.Flag())
+			testbin.FailRecorded(t)
 		})
 		s.Enter(sweep.Idle)
 	}
@@ -373,7 +375,8 @@ func (h *harness) nextSeed() {
 		h.end(remote)
 		before := h.state.get()
 		h.t.Run(in.Subtest(), func(t *testing.T) {
-			t.Errorf("%s\nrerun: %s", text.Printable(remote.Run.Failures[0].Message), h.commandsOf(in).Rerun)
+			t.Logf("%s\nrerun: %s", text.Printable(remote.Run.Failures[0].Message), h.commandsOf(in).Rerun)
+			testbin.FailRecorded(t)
 		})
 		if testing.Verbose() {
 			h.print(string(remote.Output))

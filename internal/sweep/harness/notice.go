@@ -135,7 +135,8 @@ func (h *harness) failForNotices() {
 		if t.Seeds > 0 && h.opts.Expect == nil { // one seed may lack the expected failure
 			message += fmt.Sprintf("\nrerun: %s -dst.notices=%s=fail -dst.seed=%d", h.commands.Rerun, t.ID, t.Seed)
 		}
-		h.t.Errorf("dst: %s", text.Printable(message))
+		h.t.Logf("dst: %s", text.Printable(message))
+		testbin.FailRecorded(h.t)
 	}
 }
 

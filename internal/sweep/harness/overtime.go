@@ -9,6 +9,7 @@ import (
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // Grace is how long a seed may outlast -dst.time. Tests shorten it.
@@ -68,6 +69,7 @@ func (h *harness) reportCutOff(r *sweep.Result) (stopped string) {
 		h.notice(n)
 		return ""
 	}
-	h.t.Errorf("dst: %s", n.Message)
+	h.t.Logf("dst: %s", n.Message)
+	testbin.FailRecorded(h.t)
 	return "after a seed was cut off"
 }

@@ -421,7 +421,7 @@ func (h *harness) endTest(t *testing.T, r *run, remote *sweep.Result) {
 	h.noticeUncounted(r)
 	switch r.result.Run.Verdict {
 	case report.Failed:
-		t.Fail()
+		testbin.FailRecorded(t)
 		h.noteRunaway(r)
 		h.reportFailure(t, r)
 		h.reportLaterRaces(t, r)

@@ -13,6 +13,14 @@ import (
 // noticeFile is the file that [rerun.Notices] names, or "" if the dst command did not start the tests.
 var noticeFile, _ = syscall.Getenv(rerun.Notices) // os.Getenv would make it part of go test's cache key
 
+// HandoverFile returns the path of the file of [rerun.HandoverSuffix], or "".
+func HandoverFile() string {
+	if noticeFile == "" {
+		return ""
+	}
+	return noticeFile + rerun.HandoverSuffix
+}
+
 // noticed holds the notices that this process has given.
 var noticed sync.Map
 

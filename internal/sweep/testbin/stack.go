@@ -1,6 +1,13 @@
 package testbin
 
-import "runtime"
+import (
+	"runtime"
+	"testing"
+)
+
+// FailRecorded fails a test for a reason that the entries of its sweep show, such as a seed. Any other
+// failure gets an entry of its own in the results.
+func FailRecorded(t *testing.T) { t.Fail() }
 
 // OnStack reports whether match accepts a function on the stack. With a skip of 0, it starts at its caller.
 func OnStack(skip int, match func(function string) bool) bool {
