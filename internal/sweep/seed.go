@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"slices"
 	"syscall"
@@ -9,6 +10,7 @@ import (
 	"github.com/dstkit/dst/internal/base/dialect"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/sweep/setting"
+	"github.com/dstkit/dst/internal/sweep/testbin"
 )
 
 // Seeds is a set of seeds.
@@ -39,17 +41,27 @@ func Move(seeds Seeds, set *setting.Settings, warn func(notice.Notice)) (Seeds, 
 }
 
 // Unsharded reports whether this machine is the only one.
-func Unsharded(part dialect.Value) (bool, error) {
-	p, _, err := dialect.FindShard(part, os.LookupEnv)
+func Unsharded(set *setting.Settings) (bool, error) {
+	p, _, err := findShard(set)
 	return !p.Divided(), err
 }
 
+// findShard is like [dialect.FindShard], but also divides a Slurm array that is limited by time. Its
+// tasks then run as many seeds as they would otherwise, and none twice.
+func findShard(set *setting.Settings) (p dialect.Shard, doubt string, err error) {
+	byTime := set.Budget != setting.Unset || set.Time != setting.Unset && set.Seeds.Text == ""
+	if task, err := dialect.SlurmShard(os.LookupEnv); err == nil && byTime && set.Part.Text == "" {
+		return task, "", nil
+	}
+	return dialect.FindShard(set.Part, os.LookupEnv) // through package os, so that they are in the key of go's test cache
+}
+
 // Divide returns this machine's share of the requested seeds, and its shard.
-func Divide(seeds Seeds, part dialect.Value, warn func(notice.Notice)) (Seeds, dialect.Shard, error) {
+func Divide(seeds Seeds, set *setting.Settings, warn func(notice.Notice)) (Seeds, dialect.Shard, error) {
 	if seeds.Len() <= 1 {
 		return seeds, dialect.Shard{}, nil // a failure that runs again
 	}
-	p, doubt, err := dialect.FindShard(part, os.LookupEnv) // through package os, so that they are in the key of go's test cache
+	p, doubt, err := findShard(set)
 	if err != nil {
 		return nil, p, err
 	}
@@ -62,6 +74,9 @@ func Divide(seeds Seeds, part dialect.Value, warn func(notice.Notice)) (Seeds, d
 	}
 	if p.Divided() {
 		warn(notice.Shard.With(seeds, p.N, p.Of, p.Source, cmp.Or(mine.String(), "none")))
+	} else if task, _ := dialect.SlurmShard(os.LookupEnv); task.Divided() && set.Part.Text == "" {
+		const format = "this task of a Slurm array runs all its seeds; set DST_PARTS=%d if all tasks are given the same, or else DST_PART=1/1"
+		testbin.Notice(fmt.Sprintf(format, task.Of)) // without an ID, so that -dst.notices fails no working script
 	}
 	return mine, p, nil
 }

@@ -60,10 +60,6 @@ func FindShard(part Value, env func(string) (string, bool)) (p Shard, doubt stri
 		}
 		return Shard{n, of, source}, "", nil
 	}
-	if id, _ := env(slurmVariables[0]); id != "" {
-		p, err = slurmShard(env)
-		return p, "", err
-	}
 	for _, e := range engines {
 		text, ok := env(e.index)
 		if !ok {
@@ -85,6 +81,10 @@ func FindShard(part Value, env func(string) (string, bool)) (p Shard, doubt stri
 		return whole, "", fmt.Errorf("%s=%s is beyond %s=%s", e.index, text, cmp.Or(e.total, PartsVariable), total)
 	}
 	if total, ok := env(PartsVariable); ok && total != "" {
+		if id, _ := env(slurmVariables[0]); id != "" { // without that variable, the tasks may choose their own seeds
+			p, err = SlurmShard(env)
+			return p, "", err
+		}
 		return whole, "", fmt.Errorf("%s=%s says how many machines there are, but nothing says which one this is: set DST_PART=3/%[2]s on the third of them", PartsVariable, total)
 	}
 	return whole, "", nil
@@ -95,8 +95,8 @@ var slurmVariables = [...]string{
 	"SLURM_ARRAY_TASK_ID", "SLURM_ARRAY_TASK_MIN", "SLURM_ARRAY_TASK_MAX", "SLURM_ARRAY_TASK_COUNT",
 }
 
-// slurmShard returns the position of a task among those of its array.
-func slurmShard(env func(string) (string, bool)) (Shard, error) {
+// SlurmShard returns the position of a task among those of its array.
+func SlurmShard(env func(string) (string, bool)) (Shard, error) {
 	const advice = "set DST_PART, such as 3/8 for the third of eight"
 	var values [len(slurmVariables)]uint64
 	for i, name := range slurmVariables {

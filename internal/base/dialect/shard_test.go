@@ -33,7 +33,7 @@ func TestPick(t *testing.T) {
 }
 
 func slurm(id, first, last, count int) string {
-	const format = "SLURM_ARRAY_TASK_ID=%d SLURM_ARRAY_TASK_MIN=%d SLURM_ARRAY_TASK_MAX=%d SLURM_ARRAY_TASK_COUNT=%d"
+	const format = "DST_PARTS=%[4]d SLURM_ARRAY_TASK_ID=%[1]d SLURM_ARRAY_TASK_MIN=%d SLURM_ARRAY_TASK_MAX=%d SLURM_ARRAY_TASK_COUNT=%d"
 	return fmt.Sprintf(format, id, first, last, count)
 }
 
@@ -60,7 +60,11 @@ func TestAskedPart(t *testing.T) {
 		{env: slurm(5, 5, 5, 1), partition: "5/8", n: 5, of: 8},
 		{env: slurm(2, 1, 8, 3), err: "evenly spaced indices, found task 2 among 3 from 1 to 8"},
 		{env: slurm(2, 1, 7, 3), err: "evenly spaced"},
-		{env: "SLURM_ARRAY_TASK_ID=2", err: `SLURM_ARRAY_TASK_MIN: expected a number, found ""`},
+		{env: slurm(2, 1, 4, 4) + " DST_PARTS=", n: 1, of: 1},
+		{env: slurm(2, 1, 8, 3) + " DST_PARTS=", n: 1, of: 1},
+		{env: slurm(2, 1, 4, 4) + " CI_NODE_INDEX=3 CI_NODE_TOTAL=8", n: 3, of: 8},
+		{env: "SLURM_ARRAY_TASK_ID=2", n: 1, of: 1},
+		{env: "SLURM_ARRAY_TASK_ID=2 DST_PARTS=4", err: `SLURM_ARRAY_TASK_MIN: expected a number, found ""`},
 		{env: "JOB_COMPLETION_INDEX=2", n: 1, of: 1, doubt: "Kubernetes: JOB_COMPLETION_INDEX=2"},
 		{env: "JOB_COMPLETION_INDEX=8 DST_PARTS=8", err: "JOB_COMPLETION_INDEX=8 is beyond DST_PARTS=8"},
 		{env: "DST_PARTS=8", err: "nothing says which one this is"},

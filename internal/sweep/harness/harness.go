@@ -169,7 +169,7 @@ func newHarness(t *testing.T, sim trial.Simulation, opts Options) *harness {
 func (h *harness) begin(create func(sweep.Plan) *sweep.Sweep, seeds sweep.Seeds) {
 	plan := sweep.Plan{Test: h.test, Seeds: seeds, Command: h.commands.Rerun, Stream: h.set.JSON}
 	if seeds.Len() > 1 { // a single seed, as of a fuzz input, is never divided
-		if alone, _ := sweep.Unsharded(h.set.Part); !alone { // the seeds that it is given are this shard's
+		if alone, _ := sweep.Unsharded(&h.set); !alone { // the seeds that it is given are this shard's
 			plan.Command += " -dst.part=1/1"
 		}
 	}
@@ -311,7 +311,7 @@ func (h *harness) chooseSeeds() sweep.Seeds {
 	case h.opts.Expect == nil:
 		seeds, err = h.divide(seeds)
 	default: // one shard's seeds may have no match
-		h.exhaustive, err = sweep.Unsharded(h.set.Part)
+		h.exhaustive, err = sweep.Unsharded(&h.set)
 		h.exhaustive = h.exhaustive && !h.set.Timed()
 	}
 	if err != nil {

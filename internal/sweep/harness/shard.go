@@ -15,7 +15,7 @@ import (
 
 // divide returns this machine's share of the requested seeds.
 func (h *harness) divide(seeds sweep.Seeds) (sweep.Seeds, error) {
-	mine, shard, err := sweep.Divide(seeds, h.set.Part, h.noticeOnce)
+	mine, shard, err := sweep.Divide(seeds, &h.set, h.noticeOnce)
 	if shard.Divided() {
 		h.shard = shard
 		h.allSeeds = seeds
