@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report"
@@ -74,17 +74,15 @@ type pointsByTest map[sweepID]*report.Points
 
 // read merges the points of a results stream.
 func (m pointsByTest) read(path string) error {
-	f, err := os.Open(path)
+	f, err := limit.Results.Open(path)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // it is only read
-	stream, err := text.Decoded(f)
-	if err != nil {
-		return fmt.Errorf("cannot read %s: %w", path, err)
-	}
 	entries, found, running := 0, false, map[string]bool{}
-	for e, err := range report.Read(stream) {
+	entry := limit.ResultsLine.Reader(text.Decoded(limit.Results.Reader(f)))
+	for e, err := range report.Read(entry) {
+		entry.Reset()
 		entries++
 		name := text.OneLine(e.Package + " " + e.Test)
 		switch {

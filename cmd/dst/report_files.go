@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/mod/modfile"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/gocmd"
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -111,8 +112,8 @@ func casePath(rep *report.Report, modules []string) (string, error) {
 	base := filepath.Join(pkg, tests, strconv.FormatUint(rep.Seed, 10))
 	path := base
 	for n := 2; ; n++ {
-		old, err := os.ReadFile(path)
-		if err != nil || string(old) == rep.Case.Text {
+		old, err := limit.SavedFailure.ReadFile(path)
+		if !gocmd.Exists(path) || err == nil && string(old) == rep.Case.Text {
 			return path, nil
 		}
 		path = fmt.Sprintf("%s-%d", base, n)

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/replace"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/passes"
@@ -70,7 +71,7 @@ func (e entry) readings() (keys []entry) {
 
 // readBaseline reads a baseline. With create, the file need not exist.
 func readBaseline(path string, create bool) (*baseline, error) {
-	data, err := os.ReadFile(path)
+	data, err := limit.Baseline.ReadFile(path)
 	if create && errors.Is(err, os.ErrNotExist) {
 		return &baseline{path: path, lines: []string{"# Known findings. Remove a line when its cause is fixed."}}, nil
 	} else if err != nil {

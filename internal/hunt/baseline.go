@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/replace"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report/ci"
@@ -56,7 +57,7 @@ func readBaseline(path string, create bool) (*baseline, error) {
 	if path == "" {
 		return nil, nil
 	}
-	data, err := os.ReadFile(path)
+	data, err := limit.Baseline.ReadFile(path)
 	if create && errors.Is(err, os.ErrNotExist) {
 		return &baseline{path, []string{"# Known findings. Remove a line when its cause is fixed."}}, nil
 	}

@@ -1,4 +1,5 @@
-// Package limit defines the resources that a run may use up, and their limits.
+// Package limit defines the resources that a run may use up, and their limits. It also limits the
+// sizes of the files that dst reads.
 package limit
 
 import (

@@ -3,12 +3,10 @@
 package text
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"io"
 	"strconv"
 	"strings"
 	"unicode"
@@ -43,20 +41,6 @@ func Decode(data []byte) ([]byte, error) {
 		return bytes.ReplaceAll(data, []byte("\r"), []byte("\n")), nil
 	}
 	return data, nil
-}
-
-// Decoded returns the text of a file. That can be large, so it is loaded into memory only if
-// it may start with a byte order mark.
-func Decoded(f io.Reader) (io.Reader, error) {
-	r := bufio.NewReader(f)
-	if first, _ := r.Peek(1); len(first) == 1 && first[0] < utf8.RuneSelf {
-		return r, nil
-	}
-	data, err := io.ReadAll(r)
-	if err == nil {
-		data, err = Normalize(data)
-	}
-	return bytes.NewReader(data), err
 }
 
 // Printable replaces the characters of s that a terminal would act on with Go escape sequences:

@@ -8,6 +8,7 @@ import (
 	"os"
 	"slices"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -30,7 +31,7 @@ func WriteOverview(w io.Writer, o *report.Overview) error {
 
 // ReadOverview reads a file that [WriteOverview] has written.
 func ReadOverview(path string) (*report.Overview, error) {
-	data, err := os.ReadFile(path) //nolint:gosec // the user's own file
+	data, err := limit.Report.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}

@@ -5,14 +5,14 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
-	"math"
-	"os"
 	"slices"
 	"strconv"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/report"
 )
@@ -34,7 +34,8 @@ type reader struct {
 	current map[source]*attempt
 	killed  map[source]report.Remark // by package and shard, unless that has run again
 	entries int
-	damaged []uint64 // lines
+	detail  limit.Size // see [limit.ResultsDetail]
+	damaged []uint64   // lines
 
 	// These fields are about the latest entry. See addRoutine.
 	last *attempt
@@ -42,28 +43,55 @@ type reader struct {
 }
 
 func (all *Results) readFile(path string) error {
-	f, err := os.Open(path) //nolint:gosec // the user's own file
+	f, err := limit.Results.Open(path)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }() // it is only read
-	content, err := text.Decoded(f)
-	if err != nil {
-		return fmt.Errorf("cannot read %s: %w", path, err)
-	}
 	r := &reader{Results: all, path: path, current: map[source]*attempt{}, killed: map[source]report.Remark{}}
-	lines := bufio.NewScanner(content)
-	lines.Buffer(make([]byte, 64<<10), math.MaxInt)
+	lines := bufio.NewScanner(text.Decoded(limit.Results.Reader(f)))
+	lines.Buffer(make([]byte, 64<<10), int(limit.ResultsLine))
+	lines.Split(scanLine)
 	for number := uint64(1); lines.Scan(); number++ {
 		if err := r.addLine(lines.Bytes(), number); err != nil {
 			return fmt.Errorf("%s:%d: %w", path, number, err)
 		}
+		if r.isTooLarge() {
+			return fmt.Errorf("%s: the text apart from passing seeds is %w", path, limit.ResultsDetail.Exceeded())
+		}
 	}
-	if err := lines.Err(); err != nil {
+	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
+		return fmt.Errorf("%s: a line is %w", path, limit.ResultsLine.Exceeded())
+	} else if err != nil {
 		return fmt.Errorf("cannot read %s: %w", path, err)
 	}
 	r.conclude()
 	return nil
+}
+
+// isTooLarge reports whether the file needs more memory than any real one.
+func (r *reader) isTooLarge() bool {
+	const rangeSize = 64 // seeds take memory only if they are not consecutive
+	size := r.detail
+	if r.last != nil {
+		size += limit.Size(rangeSize * len(r.last.done))
+	}
+	return size > limit.ResultsDetail
+}
+
+// scanLine is like [bufio.ScanLines], but a bare CR ends a line too.
+func scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
+	const near = 4 << 10 // looking further for a line feed would make a file without any slow
+	for from := 0; from < len(data); from += near {
+		part, _, hasLF := bytes.Cut(data[from:min(from+near, len(data))], []byte("\n"))
+		if i := bytes.IndexByte(part, '\r'); i >= 0 && from+i+1 < len(data) && data[from+i+1] != '\n' {
+			return from + i + 1, data[:from+i], nil
+		}
+		if hasLF {
+			break
+		}
+	}
+	return bufio.ScanLines(data, atEOF)
 }
 
 // conclude adds the remarks about the file.
@@ -84,6 +112,9 @@ func (r *reader) addLine(line []byte, number uint64) error {
 	if r.addRoutine(line) {
 		return nil
 	}
+	const shortest = 32 // bytes that a line counts as, so that endless empty ones are soon refused
+	size := limit.Size(max(len(line), shortest))
+	r.detail += size
 	line = bytes.TrimSpace(line)
 	var e report.Entry
 	start := bytes.Index(line, []byte(entryStart))
@@ -106,6 +137,9 @@ func (r *reader) addLine(line []byte, number uint64) error {
 	}
 	if err := e.CheckVersion(); err != nil {
 		return err
+	}
+	if e.Started != nil || e.Ended != nil && len(e.Ended.Failures) == 0 { // it takes no memory
+		r.detail -= size
 	}
 	r.entries++
 	r.add(&e)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/report/export"
 )
@@ -58,7 +59,7 @@ var recorded = map[string][]*event.Run{}
 
 func recordedRun(path string, h event.Head) (*event.Run, error) {
 	if recorded[path] == nil {
-		data, err := os.ReadFile(path)
+		data, err := limit.Recording.ReadFile(path)
 		if err == nil {
 			recorded[path], err = event.ParseRuns(data)
 		}

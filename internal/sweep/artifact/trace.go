@@ -1,12 +1,13 @@
 package artifact
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/event/trial"
 	"github.com/dstkit/dst/internal/sweep/testbin"
 	"github.com/dstkit/dst/sched"
@@ -16,7 +17,7 @@ import (
 // the run if they differ. If there is none, it saves this one.
 func (t Test) CompareTrace(dir string, o *trial.Outcome) error {
 	path := filepath.Join(dir, fmt.Sprintf("%s_seed=%d.trace", inPackage(t.StoredName()), o.Seed()))
-	earlier, err := readTrace(path)
+	earlier, err := readTrace(path, o)
 	// Format version 1 had two other ways to name the file.
 	old := fmt.Sprintf("%s %s_seed=%d.trace", testbin.Package(), t.Name, o.Seed())
 	for _, name := range []string{FileName(old), spacedName(old)} {
@@ -24,7 +25,7 @@ func (t Test) CompareTrace(dir string, o *trial.Outcome) error {
 			break
 		}
 		oldPath := filepath.Join(dir, name)
-		if trace, oldErr := readTrace(oldPath); !errors.Is(oldErr, fs.ErrNotExist) && (trace == nil || trace.Version() == 1) {
+		if trace, oldErr := readTrace(oldPath, o); !errors.Is(oldErr, fs.ErrNotExist) && (trace == nil || trace.Version() == 1) {
 			path, earlier, err = oldPath, trace, oldErr
 		}
 	}
@@ -44,11 +45,11 @@ func (t Test) CompareTrace(dir string, o *trial.Outcome) error {
 	return nil
 }
 
-func readTrace(path string) (*sched.TraceText, error) {
-	f, err := os.Open(path)
+// readTrace reads the trace with which that of a run is compared, so its limit grows with the run.
+func readTrace(path string, o *trial.Outcome) (*sched.TraceText, error) {
+	data, err := (limit.Recording + limit.TraceStep*limit.Size(len(o.Trace().Steps))).ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
-	trace, err := sched.ReadTrace(f)
-	return trace, errors.Join(err, f.Close())
+	return sched.ReadTrace(bytes.NewReader(data))
 }

@@ -3,12 +3,12 @@ package saved
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/text"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -90,7 +90,7 @@ type Failure struct {
 // read reads a saved failure. Errors are in the result.
 func read(path string, seed uint64) *Failure {
 	s := &Failure{Path: path, Seed: seed, Version: 1, Plan: new(sched.Plan)}
-	data, err := os.ReadFile(path)
+	data, err := limit.SavedFailure.ReadFile(path)
 	if err == nil {
 		data, err = text.Normalize(data)
 	}
@@ -129,6 +129,7 @@ func (s *Failure) parse(content string) error {
 	lines := strings.Split(content, "\n")
 	ended, hasPlan, first := false, false, true
 	var scenario point.Scenario
+	var body strings.Builder
 	for i, whole := range lines {
 		whole = strings.TrimSpace(whole)
 		line, kept := point.CutComment(whole) // the body keeps what Write does not generate
@@ -196,9 +197,10 @@ func (s *Failure) parse(content string) error {
 			lines[i], kept, hasPlan = whole, whole, true
 		}
 		if first = first && line == ""; kept != "" {
-			s.body += kept + "\n"
+			body.WriteString(kept + "\n")
 		}
 	}
+	s.body = body.String()
 	switch {
 	case strings.TrimSpace(content) == "":
 		return errors.New("the file is empty or truncated")

@@ -65,3 +65,9 @@ func TestVersionSelectsChaos(t *testing.T) {
 		}
 	}
 }
+
+func TestOversizedFile(t *testing.T) {
+	if err := read("/dev/zero", 1).Err; err == nil || !strings.Contains(err.Error(), "too large") {
+		t.Errorf("got %v, want an error about the size", err)
+	}
+}
