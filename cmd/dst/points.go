@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"io/fs"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -85,7 +86,10 @@ func (m pointsByTest) read(path string) error {
 		entry.Reset()
 		entries++
 		name := text.OneLine(e.Package + " " + e.Test)
+		_, unreadable := errors.AsType[*fs.PathError](err)
 		switch {
+		case unreadable:
+			return fmt.Errorf("cannot read %s: %w", path, err)
 		case errors.Is(err, io.ErrUnexpectedEOF):
 			return fmt.Errorf("%s is truncated in entry %d; copy it again, or rerun its sweep", path, entries)
 		case err != nil:

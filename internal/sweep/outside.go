@@ -17,9 +17,10 @@ import (
 // testFailing is called by t.Fail.
 func (r *record) testFailing(test string) {
 	if sched.Current() != nil {
+		r.failingInWorld(test)
 		return
 	}
-	if _, again := r.failing.LoadOrStore(topLevel(test), true); !again {
+	if !r.failed.Swap(true) {
 		r.write(entry{AnyFailed: true}, new(slot))
 	}
 	isRecorded := func(function string) bool {
@@ -38,9 +39,31 @@ func (r *record) testFailing(test string) {
 	}
 }
 
-func topLevel(test string) string {
-	name, _, _ := strings.Cut(test, "/")
-	return name
+// failingInWorld notes a failure that the harness does not see, since it is not of the test that runs the
+// world. It calls no function that a simulation counts, so that runs do not depend on -dst.json.
+//
+//go:norace
+func (r *record) failingInWorld(test string) {
+	n := len(r.simulating)
+	isSubtest := len(test) > n && test[:n] == r.simulating && test[n] == '/'
+	if test != "" && test != r.simulating && !isSubtest {
+		r.bystander = test
+	}
+}
+
+// Simulating says that a test is about to run a world.
+//
+//go:norace
+func Simulating(test string) { current.simulating = test }
+
+// emitBystander adds the failure that failingInWorld has noted, if any.
+//
+//go:norace
+func (r *record) emitBystander() {
+	if test := r.bystander; test != "" {
+		r.bystander = ""
+		r.testFailing(test)
+	}
 }
 
 // isRun reports whether a subtest is that of a seed or a saved failure.
@@ -62,7 +85,7 @@ func (r *record) endOf(state *os.ProcessState) (end report.Entry) {
 	end.Exited = end.Shard > 0 && !killed && !slices.ContainsFunc(os.Args, endsEarly)
 	switch {
 	case state.Success():
-	case state.ExitCode() != 1 || !r.failed:
+	case state.ExitCode() != 1 || !r.failed.Load():
 		end.Outside = &report.Outside{Message: "the test process ended outside a sweep: " + state.String(), Killed: killed}
 	case r.held != nil && failsWithoutTests():
 		end.Outside = &report.Outside{Message: "TestMain fails even if no test runs; see the output of go test"}

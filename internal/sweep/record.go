@@ -29,10 +29,12 @@ type record struct {
 	resumed []*Sweep          // those whose tests have yet to run in this process
 	events  map[string]int    // runs in each event file
 	ended   map[string][]bool // whether tests of earlier processes failed, for each run under -count
-	failed  bool              // a test or a fuzz target of an earlier process has failed
-	failing sync.Map          // the top-level tests that testFailing has seen
+	failed  atomic.Bool       // a test or a fuzz target has failed; see testFailing
 	watched bool              // t.Fail calls testFailing
 	held    *report.Handover  // the summary that has yet to be written; see emit
+
+	simulating string // the test that has run the latest world
+	bystander  string // another test that a world has failed
 }
 
 // An entry is a line of a record. It has one of the groups of fields that follow Sweep.
@@ -93,7 +95,7 @@ func (r *record) open(path string) error {
 			s.headed = true
 			r.sweeps, r.resumed = append(r.sweeps, s), append(r.resumed, s)
 		case e.AnyFailed:
-			r.failed = true
+			r.failed.Store(true)
 		case e.Held != nil || e.Released:
 			r.held = e.Held
 		case e.Events != "":
@@ -230,9 +232,7 @@ func (r *record) testEnded(test string, failed bool) {
 	if sched.Current() != nil || strings.HasPrefix(path.Base(test), "seed=") {
 		return
 	}
-	if _, seen := r.failing.Load(topLevel(test)); failed && !seen { // the body of another test has failed it
-		r.testFailing(test)
-	}
+	r.emitBystander()
 	r.write(entry{Ended: test, TestFailed: failed}, new(slot))
 }
 

@@ -133,6 +133,7 @@ func (h *harness) executeOnce(seed uint64, req trial.Request) (o *trial.Outcome,
 			starting(r)
 		}
 	}
+	sweep.Simulating(h.t.Name())
 	restore := h.state.isolate(log.filter, log.watch)
 	o = h.sim.Run(seed, req)
 	restore()
