@@ -14,7 +14,7 @@ import (
 // A Watch collects the outcomes of some runs of go test.
 type Watch struct {
 	Failed   []string     // packages, and "" for a run that has failed without naming one
-	Handover bytes.Buffer // what the test binaries have left in the file of [rerun.HandoverSuffix]
+	Handover bytes.Buffer // what the test binaries have left in the file of rerun.HandoverSuffix
 
 	line []byte // the start of the current line of output
 }

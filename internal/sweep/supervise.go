@@ -211,7 +211,7 @@ func selectsTests(arg string) bool {
 }
 
 // summarize returns what the sweeps found. An interrupted go test discards the output of a package,
-// so the summary then also goes to the terminal and, if a seed failed, to the file at path.
+// so the summary then goes to the terminal too and, if a seed failed, to the file at path.
 func (r *record) summarize(path string, interrupted bool) string {
 	var summary, seeds string
 	for _, s := range r.sweeps {

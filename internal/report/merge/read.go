@@ -81,7 +81,7 @@ func (r *reader) isTooLarge() bool {
 
 // scanLine is like [bufio.ScanLines], but a bare CR ends a line too.
 func scanLine(data []byte, atEOF bool) (advance int, line []byte, err error) {
-	const near = 4 << 10 // looking further for a line feed would make a file without any slow
+	const near = 4 << 10 // bytes to search at once, since the next LF may be far away
 	for from := 0; from < len(data); from += near {
 		part, _, hasLF := bytes.Cut(data[from:min(from+near, len(data))], []byte("\n"))
 		if i := bytes.IndexByte(part, '\r'); i >= 0 && from+i+1 < len(data) && data[from+i+1] != '\n' {
