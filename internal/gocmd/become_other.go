@@ -2,9 +2,10 @@
 
 package gocmd
 
-import "os"
-
-import "syscall"
+import (
+	"os"
+	"syscall"
+)
 
 // become runs the command and ends with its exit code.
 func become(argv, env []string) error { return runChild(argv, env, os.Stdout) }
