@@ -4,7 +4,9 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/johannesboyne/gofakes3"
 
@@ -43,7 +45,7 @@ var (
 		"Cache-Control", "Content-Disposition", "Content-Encoding", "Content-Language", "Content-Type", "Expires",
 		userMetadata + "*",
 	}
-	settings   = slices.Concat(encryption, fields{storageClass, "X-Amz-Website-Redirect-Location"})
+	settings   = slices.Concat(encryption, fields{storageClass, redirect})
 	encryption = fields{cipher, kmsKey, cipher + "-Context", cipher + "-Bucket-Key-Enabled"}
 
 	// MinIO's client also sends checksumAlgorithm and checksumType with a body, where S3 ignores them.
@@ -139,6 +141,27 @@ func (r request) accept() error {
 		case r.Op.Stores() && (name == "If-None-Match" && value != "*" || name == "If-Match" && value == "*"):
 			return unsupported(name + ": " + value) // nor does S3 implement it
 		}
+	}
+	return nil
+}
+
+// checkExpiry returns an error for a presigned URL that has expired, in either version of signatures.
+func (r request) checkExpiry() error {
+	const longest = 7 * 24 * 60 * 60 // seconds
+	end, err := strconv.ParseInt(r.query.Get("Expires"), 10, 64)
+	isPresigned := err == nil && r.query.Has("Signature")
+	if value := r.raw.Header.Get("X-Amz-Expires"); value != "" && r.raw.Header.Get("X-Amz-Signature") != "" {
+		signed, dateErr := time.Parse("20060102T150405Z", r.raw.Header.Get("X-Amz-Date"))
+		seconds, err := strconv.ParseInt(value, 10, 64)
+		if dateErr != nil || err != nil || seconds < 0 || seconds > longest {
+			const format = "expected X-Amz-Date, and X-Amz-Expires of at most %d seconds, found %q"
+			return gofakes3.ErrorMessagef("AuthorizationQueryParametersError", format, longest, value)
+		}
+		end = signed.Unix() + seconds
+		isPresigned = true
+	}
+	if isPresigned && now().Unix() > end {
+		return gofakes3.ErrorMessage(errAccessDenied, "the presigned URL has expired")
 	}
 	return nil
 }

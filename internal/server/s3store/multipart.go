@@ -175,6 +175,10 @@ func (s *Store) copyPart(r request, u *upload) Response {
 			const format = "expected a range bytes=first-last within the source's %d bytes, found %q"
 			return failure(gofakes3.ErrorMessagef(gofakes3.ErrInvalidArgument, format, len(data), span))
 		}
+		isWhole := last-first+1 == uint(len(data))
+		if len(data) <= minPart && !isWhole {
+			return failure(gofakes3.ErrorMessagef(errInvalidRequest, "expected a source of over 5 MiB for a range, found %d bytes", len(data)))
+		}
 		data = bytes.Clone(data[first : last+1])
 	}
 	p, err := u.add(r, data)

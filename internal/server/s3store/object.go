@@ -61,6 +61,8 @@ func etag(attributes http.Header, data []byte) string {
 	return gofakes3.FormatETag(digest[:])
 }
 
+var redirectSyntax = regexp.MustCompile(`^($|/|https?://)`)
+
 // attributesIn returns the headers of a request that S3 stores with the object, and the defaults.
 func attributesIn(header http.Header) (http.Header, error) {
 	attributes := slices.Concat(metadata, settings, fields{tagging}).from(header)
@@ -81,6 +83,8 @@ func attributesIn(header http.Header) (http.Header, error) {
 	switch {
 	case size > maxMetadata:
 		return nil, gofakes3.ErrMetadataTooLarge
+	case !redirectSyntax.MatchString(attributes.Get(redirect)):
+		return nil, gofakes3.ErrorMessage("InvalidRedirectLocation", "expected a redirect to a path or an HTTP URL")
 	case attributes.Get(kmsKey) != "" && attributes.Get(cipher) == defaultCipher:
 		return nil, gofakes3.ErrorMessage(gofakes3.ErrInvalidArgument, "expected aws:kms encryption with a KMS key")
 	}

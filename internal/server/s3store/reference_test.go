@@ -26,6 +26,7 @@ const (
 	createUpload     = "POST /bkt/k?uploads"
 	putFirstPart     = "PUT /bkt/k?uploadId=1&partNumber=1"
 	copyFirstPart    = putFirstPart + " | X-Amz-Copy-Source: bkt/src"
+	presigned        = "GET /bkt/src?X-Amz-Signature=s&X-Amz-Date="
 	completeUpload   = "POST /bkt/k?uploadId=1"
 )
 
@@ -152,8 +153,22 @@ func reference() map[string][]step {
 			{send: copyFirstPart + " | X-Amz-Copy-Source-Range: bytes=1-", want: "400 Code=InvalidArgument"},
 			{send: copyFirstPart + " | X-Amz-Copy-Source-Range: bytes=-2", want: "400 Code=InvalidArgument"},
 			{send: copyFirstPart + " | X-Amz-Copy-Source-Range: bytes=0-1,3-4", want: "400 Code=InvalidArgument"},
+			{send: copyFirstPart + " | X-Amz-Copy-Source-Range: bytes=1-4", want: "400 Code=InvalidRequest"},
+			{send: copyFirstPart + " | X-Amz-Copy-Source-Range: bytes=0-4", want: "200"},
+			{send: "PUT /bkt/src", body: strings.Repeat("x", minPart+1), want: "200"},
 			{send: copyFirstPart + " | X-Amz-Copy-Source-Range: bytes=1-4", want: "200"},
 			{send: "GET /bkt/k?uploadId=1", want: "Size=4"},
+		},
+		"redirect": {
+			{send: "PUT /bkt/k | X-Amz-Website-Redirect-Location: x", want: "400 Code=InvalidRedirectLocation"},
+			{send: "PUT /bkt/k | X-Amz-Website-Redirect-Location: https://example.com/", want: "200"},
+		},
+		"presigned URL": {
+			{send: presigned + "19990101T000000Z&X-Amz-Expires=60", want: "403 Code=AccessDenied"},
+			{send: presigned + "29990101T000000Z&X-Amz-Expires=604800", want: "200"},
+			{send: presigned + "29990101T000000Z&X-Amz-Expires=604801", want: "400 Code=AuthorizationQueryParametersError"},
+			{send: "GET /bkt/src?Signature=s&Expires=1", want: "403 Code=AccessDenied"},
+			{send: "GET /bkt/src?Signature=s&Expires=99999999999", want: "200"},
 		},
 		"metadata": {
 			{send: "PUT /bkt/k | X-Amz-Meta-Ab: " + strings.Repeat("x", 2046), want: "200"},

@@ -34,6 +34,7 @@ const (
 	kmsKey            = "X-Amz-Server-Side-Encryption-Aws-Kms-Key-Id"
 	metadataDirective = "X-Amz-Metadata-Directive"
 	objectSize        = "X-Amz-Mp-Object-Size"
+	redirect          = "X-Amz-Website-Redirect-Location"
 	sdkAlgorithm      = "X-Amz-Sdk-Checksum-Algorithm"
 	storageClass      = "X-Amz-Storage-Class"
 	tagging           = "X-Amz-Tagging"
@@ -46,6 +47,7 @@ const (
 	region        = "us-east-1" // of all buckets
 	defaultCipher = "AES256"
 
+	errAccessDenied   gofakes3.ErrorCode = "AccessDenied"
 	errArchived       gofakes3.ErrorCode = "InvalidObjectState"
 	errInvalidRequest gofakes3.ErrorCode = "InvalidRequest"
 )
@@ -135,6 +137,9 @@ func (s *Store) Serve(parsed s3op.Request, r *http.Request, body []byte) Respons
 }
 
 func (s *Store) route(r request) Response {
+	if err := r.checkExpiry(); err != nil {
+		return failure(err)
+	}
 	exists, _ := s.backend.BucketExists(r.Bucket)
 	if !exists && r.Bucket != "" && r.Op != s3op.CreateBucket {
 		return failure(gofakes3.ErrNoSuchBucket)
@@ -231,7 +236,7 @@ func failure(err error) Response {
 	result := gofakes3.ErrorResultFromError(err)
 	status := result.Code.Status()
 	switch {
-	case result.Code == errArchived:
+	case result.Code == errArchived || result.Code == errAccessDenied:
 		status = http.StatusForbidden
 	case status == http.StatusInternalServerError && result.Code != gofakes3.ErrInternal:
 		status = http.StatusBadRequest // gofakes3 does not know the code
