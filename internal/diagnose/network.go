@@ -40,6 +40,8 @@ func (q *inquiry) mishap(packet *event.Event) string {
 	m := message(packet)
 	subject := fmt.Sprintf("%s from %s to %s%s", name(m), m.Host, cmp.Or(m.To, m.Dst), at(m))
 	switch {
+	case packet.Dropped() && m.Fate == event.Delivered && m.End <= packet.At:
+		return fmt.Sprintf("%s had arrived, but a retransmission of it was %s", subject, packet.Outcome())
 	case packet.Dropped() && m.Fate == event.Delivered:
 		return fmt.Sprintf("%s took %s to arrive after a segment was dropped", subject, text.Span(m.End-m.At))
 	case packet.Dropped() && m.Partial:

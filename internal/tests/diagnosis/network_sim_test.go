@@ -44,6 +44,24 @@ func init() {
 		w.Net().Rule("lossy", "drop 30%")
 		twoUpdates(w, func() {})
 	}})
+	add("lost acknowledgment", scenario{want: []string{"had arrived, but a retransmission of it was"}, not: []string{"took"}, body: func(w *dst.World) {
+		w.Net().SetDefault(simnet.Link{Latency: simnet.Constant(time.Millisecond)})
+		w.Host("b", func() error {
+			c := must(must(net.Listen("tcp", ":7")).Accept())
+			_, _ = io.Copy(c, c)
+			return nil
+		}).WaitTCP(7)
+		w.Host("a").Do(func() {
+			c := must(net.Dial("tcp", "b:7"))
+			must(c.Write([]byte("ping")))
+			must(c.Read(make([]byte, 4)))
+			w.Net().Partition([]string{"b"})
+			time.Sleep(10 * time.Minute)
+			if _, err := c.Write([]byte("ping")); err != nil {
+				w.Failf("the connection is broken")
+			}
+		})
+	}})
 	add("overlapping rules", scenario{want: []string{`the network rule "drop"`, `"set new" from a to b (@new) was dropped`}, not: []string{"took", "among"}, body: func(w *dst.World) {
 		w.Net().Rule("slow", "delay 100ms")
 		twoUpdates(w, func() { w.Net().Rule("drop", "drop") })
