@@ -266,7 +266,7 @@ func (s *Sorter) Messages(rep *report.Report) (own, others []string) {
 	for _, r := range s.rows() {
 		for _, g := range r.groups {
 			if slices.Contains(r.reports, rep) {
-				own = append(own, g.Message)
+				own = slices.Concat(own, []string{g.Message}, g.texts)
 			} else {
 				others = append(others, g.texts...)
 			}

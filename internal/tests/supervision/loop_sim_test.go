@@ -6,6 +6,7 @@ import (
 	"log"
 	"net"
 	"os"
+	"regexp"
 	"testing"
 	"time"
 
@@ -122,4 +123,14 @@ func TestCrashLoopIsBlamedOnItsHost(t *testing.T) {
 
 func TestUnrelatedCrashLoopIsNotBlamed(t *testing.T) {
 	child.Run(t, "loop of an unrelated host").Has(t, "of virtual time: main of host api failed").HasNot(t, "exited while", "host db failed")
+}
+
+// The dependents' messages differ in a host's name, so they share a line of the table.
+func TestAdvisedPatternCoversAllExitsOfAChain(t *testing.T) {
+	out := child.RunIn(t, t.TempDir(), "loop chain", nil, "-dst.seeds=2", "-dst.shrink=10s").Out
+	flag := regexp.MustCompile(`'(-dst.known=[^']+)'`).FindStringSubmatch(out)
+	if flag == nil {
+		t.Fatalf("no pattern is advised:\n%s", out)
+	}
+	child.Run(t, "loop chain", flag[1]).Passes(t)
 }
