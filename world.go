@@ -113,7 +113,7 @@ func newWorld(seed uint64, c *config, how *trial.Request, a *attempt) *World {
 		w.sw.SetMaxStall(how.Stalls.Max)
 	}
 	livelock.Limit(w.sw, c.resources, how.Watch)
-	hook.Of(w.net).Distant = how.Watch.Distant
+	hook.Of(w.net).Nearer = how.Watch.Nearer
 	if c.antithesis {
 		w.assertions.start()
 	}

@@ -321,8 +321,8 @@ func (p *path) travel(packet *Datagram, wait time.Duration, copy uint64) {
 	if l.Latency != nil {
 		d = draw(l.Latency, p.onCopy(sched.ChooseLatency, packet, copy))
 	}
-	if from := p.n.own().Distant; from > 0 && p.n.w.Elapsed() >= from {
-		d *= 2
+	if from := p.n.own().Nearer; from > 0 && p.n.w.Elapsed() >= from {
+		d /= 2
 	}
 	late := p.onCopy(sched.ChooseReorder, packet, copy).Chance(l.Reorder)
 	if late {

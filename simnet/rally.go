@@ -1,6 +1,7 @@
 package simnet
 
 import (
+	"bytes"
 	"cmp"
 	"time"
 
@@ -12,9 +13,10 @@ import (
 // The network notes such exchanges, and package appeal tells retries from work.
 
 const (
-	rallyPackets = 200                    // that a rally needs to count
-	rallyTime    = 200 * time.Millisecond // likewise
-	rallyPause   = time.Millisecond       // the shortest that counts as a backoff
+	rallyPackets    = 200                    // that a rally needs to count
+	rallyTime       = 200 * time.Millisecond // likewise
+	packetsPerPause = 50                     // at least
+	rallyPause      = time.Millisecond       // the shortest that counts as a backoff
 )
 
 // A rally is the state of the latest [hook.Rally] of two hosts. The paths in both directions share it.
@@ -22,11 +24,11 @@ type rally struct {
 	hook.Rally
 	pauses uint64        // during which no packet was on its way
 	idle   time.Duration // their sum
+	burst  int           // the packets since the last one
 }
 
 // isOver reports whether the pauses are more than the occasional stall or lost packet.
 func (r *rally) isOver(now time.Duration) bool {
-	const packetsPerPause = 50
 	return r.Packets == 0 || packetsPerPause*r.pauses > r.Packets || 2*r.idle > now-r.Start
 }
 
@@ -43,27 +45,40 @@ func (p *path) noteRally(d *Datagram) {
 	if pause := now - max(r.End, busyUntil); pause >= rallyPause {
 		r.pauses++
 		r.idle += pause
+		r.burst = 0
 	}
 	if r.isOver(now) {
 		*r = rally{Rally: hook.Rally{From: p.from.name, To: p.to.name, Start: now}}
 	}
 	r.End = now
 	r.Packets++
-	if d.proto == protoICMP || d.proto == protoTCP && d.seg.flags&flagRST != 0 {
+	r.burst++
+	if isRefusal(d) {
 		r.Refusals++
 	}
 	if r.Packets == rallyPackets/2 {
 		r.Step = n.w.Steps()
 	}
 
-	distant := n.own().Distant
+	nearer := n.own().Nearer
 	counts := r.Packets >= rallyPackets && r.End-r.Start >= rallyTime
-	if distant > 0 {
-		counts = r.Start == distant
+	if nearer > 0 {
+		counts = r.Start == nearer
 	}
-	if counts && outranks(r.Rally, n.rally) {
+	isTail := r.burst < packetsPerPause // heartbeats may follow it for a long time
+	if counts && !isTail && outranks(r.Rally, n.rally) {
 		n.rally = r.Rally
 	}
+}
+
+// isRefusal reports whether a packet is an ICMP error, a reset, or a response of HTTP/1 that asks for a retry.
+func isRefusal(d *Datagram) bool {
+	if d.proto != protoTCP {
+		return d.proto == protoICMP
+	}
+	status, isHTTP := bytes.CutPrefix(d.Payload, []byte("HTTP/1.1 "))
+	isOverloaded := isHTTP && (bytes.HasPrefix(status, []byte("5")) || bytes.HasPrefix(status, []byte("429")))
+	return isOverloaded || d.seg.flags&flagRST != 0
 }
 
 func outranks(a, b hook.Rally) bool {

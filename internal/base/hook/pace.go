@@ -14,12 +14,12 @@ type Rally struct {
 	Start, End time.Duration // since the world began
 	Step       uint64        // at which it had become long enough to count
 	Packets    uint64
-	Refusals   uint64 // the resets and ICMP errors among them
+	Refusals   uint64 // the resets, ICMP errors and HTTP statuses 429 and 5xx among them
 	Others     uint64 // the packets of all hosts in the rest of the run
 }
 
-// Refused reports whether most of the responses are refusals.
-func (r Rally) Refused() bool { return 4*r.Refusals > r.Packets }
+// Refused reports whether about every request is refused. One with a connection of its own takes ten packets.
+func (r Rally) Refused() bool { return 12*r.Refusals > r.Packets }
 
 // An Excess describes a run that has exceeded a resource limit or its pace.
 type Excess struct {

@@ -202,12 +202,12 @@ var examples = []example{{
 	appeal: "usual error", name: "only after a fault",
 	run: checked(trial.CheckFacts{Lasting: lasting}, failing), control: always(checked(trial.CheckFacts{Complete: true})),
 }, {
-	appeal: "eager retry", name: "fewer packets in the same time",
-	run: rallied(1000, time.Second), control: always(rallied(500, time.Second)),
+	appeal: "eager retry", name: "more packets in the same time",
+	run: rallied(1000, time.Second), control: always(rallied(2000, time.Second)),
 	notice: notice.BusyTest,
 }, {
-	appeal: "eager retry", name: "as many packets in more time",
-	run: rallied(1000, time.Second), control: always(rallied(1000, 2*time.Second)),
+	appeal: "eager retry", name: "as many packets in less time",
+	run: rallied(1000, time.Second), control: always(rallied(1000, time.Second/2)),
 }, {
 	appeal: "start time", name: "a pass",
 	setup: variesStart,

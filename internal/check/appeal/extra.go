@@ -31,9 +31,9 @@ func (h *hearing) noteControl(in trial.Input, run evidence) {
 	if run.OmittedFaults || run.Checks.UntimelyFaults { // as in a failover by hand, the checks may rely on the script
 		x.least = event.GradePanic
 	}
-	if in.Watch.Slows() {
+	if in.Watch.AltersTiming() {
 		x.least = event.GradeRuntimeError
-		x.about = "with longer delays"
+		x.about = "with other timing"
 	}
 	h.extras = append(h.extras, x)
 }

@@ -63,12 +63,14 @@ func bodyWithoutFaults(in trial.Input, limit time.Duration) trial.Input {
 	return in
 }
 
-// fillsTime reports whether a rally lasts as long with fewer packets if the latencies double. Work needs
-// as many packets as before, and so does a loop that pauses.
+// fillsTime reports whether a rally ends at the same time, with more packets, if the latencies are halved.
+// Work needs as many as before, at least in the whole run, and so does a loop that pauses.
 func (h *hearing) fillsTime(rally hook.Rally) bool {
-	length := rally.End - rally.Start
-	in := h.watching(trial.Watch{Distant: rally.Start})
-	in.Terms.Limit = rally.End + 2*length
-	distant := h.consult(*in).Rally
-	return 4*distant.Packets <= 3*rally.Packets && 4*(distant.End-distant.Start) >= 3*length
+	in := h.watching(trial.Watch{Nearer: rally.Start})
+	in.Terms.Limit = 2 * h.run.elapsed
+	nearer := h.consult(*in).Rally
+	more := rally.Packets / 3
+	endsAlike := 8*(nearer.End-rally.End).Abs() <= rally.End-rally.Start
+	runHasMore := nearer.Packets+nearer.Others >= rally.Packets+rally.Others+more
+	return endsAlike && nearer.Packets >= rally.Packets+more && runHasMore
 }

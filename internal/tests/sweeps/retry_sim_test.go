@@ -5,6 +5,7 @@ package sweeps
 import (
 	"io"
 	"net"
+	"net/http"
 	"testing"
 	"time"
 
@@ -85,12 +86,44 @@ func catchUp() {
 			continue
 		}
 		for range 1000 {
-			c.call()
+			for c.call() == 0 {
+				time.Sleep(100 * time.Millisecond)
+			}
 		}
+		time.Sleep(time.Second)
 	}
 }
 
+// overloaded has no fault. Its server responds with status 503 for a second, and its client retries.
+func overloaded(backoff time.Duration) func(*dst.World) {
+	return func(w *dst.World) {
+		w.Net().SetDefault(simnet.Link{Latency: simnet.Constant(time.Millisecond)})
+		serve := func(rw http.ResponseWriter, _ *http.Request) {
+			if w.Elapsed() < time.Second {
+				rw.WriteHeader(http.StatusServiceUnavailable)
+			}
+		}
+		w.Host("db", func() error { return http.ListenAndServe(":80", http.HandlerFunc(serve)) }).WaitTCP(80) //nolint:gosec // a simulated host
+		w.Host("api").Do(func() {
+			for ; ; time.Sleep(backoff) {
+				resp, err := http.Get("http://db/") //nolint:noctx // a simulated host
+				if err != nil || resp.Body.Close() != nil || resp.StatusCode == http.StatusOK {
+					return
+				}
+			}
+		})
+	}
+}
+
+// interruptedWork sends a fixed number of requests after each restart, under Chaos.
+func interruptedWork(w *dst.World) {
+	w.Host("db", func() error { return serveAfter(min(w.Elapsed(), time.Second)) }).WaitTCP(7)
+	w.Host("api").Go(catchUp)
+	w.Chaos(dst.Chaos{Hosts: []string{"db"}, Kinds: dst.Crashes}).Wait()
+}
+
 func init() {
+	child.Tests["interrupted-work"] = func(t *testing.T) { dst.Run(t, interruptedWork, dst.Seeds(10)) }
 	const pause = 100 * time.Millisecond
 	patient := polling(map[byte]time.Duration{0: pause, 'n': pause, 'y': pause})
 	for name, test := range map[string]func(*dst.World){
@@ -98,6 +131,8 @@ func init() {
 		"retry-rejected": outage(0, polling(map[byte]time.Duration{0: pause, 'y': pause})),
 		"retry-backoff":  outage(time.Second, polling(map[byte]time.Duration{0: 2 * time.Millisecond, 'n': 2 * time.Millisecond, 'y': pause})),
 		"closed-loop":    outage(0, polling(map[byte]time.Duration{0: pause})),
+		"retry-503":      overloaded(0),
+		"backoff-503":    overloaded(2 * time.Millisecond),
 		"catch-up":       outage(0, catchUp),
 		"many-retries": outage(time.Second, func() {
 			for range 200 {
@@ -114,12 +149,13 @@ func TestRetryWithoutBackoffGetsANotice(t *testing.T) {
 	t.Parallel()
 	child.Run(t, "retry-refused").Passes(t).Says(t, "[busy-test]", "add a backoff", "host api is busy in sweeps.(*caller).call")
 	child.Run(t, "retry-rejected").Passes(t).Says(t, "[busy-test]", "add a backoff")
+	child.Run(t, "retry-503").Passes(t).Says(t, "[busy-test]", "add a backoff")
 	child.RunEnv(t, "retry-refused", []string{"DST_LIMITS=steps=off"}).Passes(t).HasNot(t, "[busy-test]")
 }
 
 func TestBusyNetworkIsNoRetry(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"retry-backoff", "closed-loop", "catch-up", "many-retries"} {
+	for _, name := range []string{"retry-backoff", "backoff-503", "closed-loop", "catch-up", "interrupted-work", "many-retries"} {
 		child.Run(t, name).Passes(t).HasNot(t, "[busy-test]")
 	}
 }
