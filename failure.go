@@ -37,14 +37,15 @@ func (r running) Fatal(f event.Failure) { r.w.status.fatal(f) }
 func (r running) Failing() event.Grade {
 	sched.EnterCall()
 	defer sched.LeaveCall()
-	r.w.checker.Failing("")
+	f := event.Failure{Kind: event.FailedCheck}
+	r.w.checker.Failing(f)
 	s := &r.w.status
 	s.failing()
 	s.logged++
 	if !r.w.panics.Unwinding() {
 		s.loggedBeforePanic = s.logged
 	}
-	return gradeOf(event.Failure{Kind: event.FailedCheck})
+	return gradeOf(f)
 }
 
 // A status says whether a world has failed and how far it is from its end, and records its failures.
@@ -101,7 +102,7 @@ func (s *status) keepAt(index int, f event.Failure) {
 	f.ReplicaOf = w.hosts.firstReplica(f.Host)
 	f.Grade = gradeOf(f)
 	if !w.out.IsKnown(f) {
-		w.checker.Failing(f.Host)
+		w.checker.Failing(f)
 		if !s.failed && !s.ended.Load() {
 			w.waits.noteOpening(f)
 			w.askServers(f)

@@ -56,6 +56,7 @@ type Checker struct {
 	loaded    uint64 // the steps until the checks of a workload last began
 
 	lastChecks bool // NoLeaks and Stops have begun
+	stopping   bool // Stops has begun to stop the hosts
 
 	goal *sync.RWMutex // nil until ResumeMixes; see performBesideGoal
 }
@@ -73,7 +74,7 @@ func New(w World, net *simnet.Network, request *trial.Request, out *trial.Outcom
 func (w *Checker) Conclude() {
 	w.facts.Faulted = w.faulted()
 	if len(w.out.Failures) > 0 { // an exit becomes one only now
-		w.Failing(w.out.Failures[0].Host)
+		w.judgeTeardown(w.out.Failures[0].Host)
 	}
 	for _, c := range w.workloads {
 		if c.narrowed {
@@ -108,6 +109,14 @@ func (w *Checker) ChaosFault() {
 	w.faults++
 	w.confirmed = false
 	w.calmInvariant = false
+}
+
+// Failing notes a failure of the calling goroutine that is about to be recorded.
+func (w *Checker) Failing(f event.Failure) {
+	w.judgeTeardown(f.Host)
+	if w.stopping && !w.Failed() && f.Kind == event.FailedCheck {
+		w.Note("the check Stops was stopping the hosts, after the body; if this check needs them running, use dst.AllChecks &^ dst.Stops")
+	}
 }
 
 // NoteInvariant notes a call of dst.World.Always.

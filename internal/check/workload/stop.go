@@ -47,6 +47,7 @@ func (c *Clients) checkStop(h Host, dialed map[dial]bool) {
 	b, checked := h.Life(), h.UnderTest() != nil && h.HasMain() && !h.Paused()
 	signal, grace := h.StopPolicy()
 	if checked {
+		w.stopping = true
 		began := w.sw.Elapsed()
 		b.OnEnd = func() { w.noteAbandonedWait(h, began) }
 		b.OnGiveUp = func(call []event.Frame) {

@@ -18,7 +18,7 @@ type teardown struct {
 	users map[uintptr]map[string]int // of each channel or file: the hosts, with ended at their first use
 
 	// These fields are about what the test has done since the last of those operations.
-	closed   map[uintptr]bool // channels
+	closed   map[uintptr]bool // channels and contexts
 	affected map[string]bool  // the hosts that use what it has closed
 	damaged  bool             // it has injected a fault
 
@@ -39,22 +39,40 @@ func (w *Checker) watchTeardown() {
 
 func (t *teardown) access(object uintptr, kind hook.Access) {
 	host := t.w.HostName(sched.CurrentProcess())
-	closes := kind == hook.AccessClose || kind == hook.AccessCloseFile
-	switch {
-	case kind < hook.AccessSend:
-	case kind == hook.AccessOpenFile:
+	byTest := !t.w.facts.Extended() && t.w.InScript()
+	switch kind {
+	case hook.AccessOpenFile:
 		t.users[object] = map[string]int{host: t.ended}
-	case t.closed[object] && host != "":
-		t.affected[host] = true
-		if kind != hook.AccessReceive {
+	case hook.AccessCloseFile:
+		if byTest {
+			t.affectUsers(object)
+		}
+	case hook.AccessCancel:
+		t.closed[object] = byTest
+	case hook.AccessCanceled:
+		t.meet(object, host)
+	case hook.AccessReceive:
+		t.meet(object, host)
+		t.use(object, host)
+	case hook.AccessSend, hook.AccessClose:
+		if t.meet(object, host) {
 			t.doomed = sched.CurrentGoroutine()
 		}
-	case t.w.facts.Extended():
-	case closes && t.w.InScript():
-		t.close(object, kind)
-	case host != "":
+		if kind == hook.AccessClose && byTest {
+			t.closed[object] = true
+			t.affectUsers(object)
+		}
 		t.use(object, host)
 	}
+}
+
+// meet reports whether an access during the added operations is to something that the test has closed.
+func (t *teardown) meet(object uintptr, host string) bool {
+	isClosed := t.closed[object] && host != "" && t.w.facts.Extended()
+	if isClosed {
+		t.affected[host] = true
+	}
+	return isClosed
 }
 
 func (t *teardown) use(object uintptr, host string) {
@@ -66,13 +84,10 @@ func (t *teardown) use(object uintptr, host string) {
 	}
 }
 
-// close notes a close by the test. What a host has used only since the workload was not for that.
-func (t *teardown) close(object uintptr, kind hook.Access) {
-	if kind == hook.AccessClose {
-		t.closed[object] = true
-	}
+// affectUsers notes a close by the test. What a host has used only since the workload was not for that.
+func (t *teardown) affectUsers(object uintptr) {
 	for host, since := range t.users[object] {
-		if since < t.ended {
+		if since < t.ended && host != "" {
 			t.affected[host] = true
 		}
 	}
@@ -107,8 +122,8 @@ func (t *teardown) explains(host string) bool {
 	return !allWork && (t.affected[host] || isClient && anyClosed)
 }
 
-// Failing is called in kernel context for each failure, with its host if that is not the caller's.
-func (w *Checker) Failing(host string) {
+// judgeTeardown is called for each failure, with its host if that is not the caller's.
+func (w *Checker) judgeTeardown(host string) {
 	t := w.teardown
 	if t == nil || t.judged {
 		return

@@ -32,7 +32,7 @@ func (r *Recorder) Watch(w event.Window) {
 		if kind == hook.AccessClose { // both wake a receiver
 			kind = hook.AccessSend
 		}
-		if kind != hook.AccessOpenFile && kind != hook.AccessCloseFile {
+		if kind <= hook.AccessReceive {
 			r.access(event.SharedAccess{Kind: kind, Object: object, Word: word})
 		}
 	})

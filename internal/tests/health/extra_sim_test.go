@@ -13,6 +13,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/sweep/testbin"
+	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/oracle"
 	"github.com/dstkit/dst/probe"
 )
@@ -113,6 +114,18 @@ func TestFailureInRepetitionCounts(t *testing.T) {
 		"the body closes something on another host": func(w *dst.World) repeated {
 			return repeated{serve: panicsLate, finish: waitOn(w.Host("app"))}
 		},
+		"the body cancels a context of its own": func(w *dst.World) repeated {
+			lastRequest := func() {
+				ctx, cancel := context.WithCancel(context.Background())
+				go func() { <-ctx.Done() }()
+				cancel()
+				<-ctx.Done()
+			}
+			return repeated{
+				operate: func(late bool, _ error) { panicsLate(late) },
+				finish:  func() { w.Host("app").Do(lastRequest) },
+			}
+		},
 		"the operation has worked since the body closed something": func(w *dst.World) repeated {
 			calls := 0
 			return repeated{
@@ -160,6 +173,10 @@ func TestRepetitionNeedsWhatTheTestHasClosed(t *testing.T) {
 					}
 				},
 			}
+		},
+		"a context that nothing waits for": func(w *dst.World) repeated {
+			ctx, cancel := context.WithCancel(context.Background())
+			return repeated{finish: cancel, operate: func(bool, error) { failOnError(w, ctx.Err()) }}
 		},
 		"a context": func(w *dst.World) repeated {
 			ctx, cancel := context.WithCancel(context.Background())
@@ -309,6 +326,20 @@ func TestControlRunLacksTheFaultsThatTheTestExpects(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) { dst.Run(t, test.run, dst.Seeds(1)) })
 	}
+}
+
+func init() {
+	child.Tests["needs its hosts"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			h := w.Host("backend", backend).WaitTCP(7)
+			w.Always("the backend is up", func() error { return errorUnless(h.Running(), "it is down") })
+			w.Host("app").Clients(dst.Workload{Checks: dst.Stops}, op("nothing", func() error { return nil })).Wait()
+		}, dst.Seeds(1))
+	}
+}
+
+func TestFailureDuringStopsNamesThatCheck(t *testing.T) {
+	child.Run(t, "needs its hosts").Has(t, "it is down", "the check Stops was stopping the hosts")
 }
 
 func TestKnownLeakHidesNoFailedRestart(t *testing.T) {
