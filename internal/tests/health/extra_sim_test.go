@@ -331,8 +331,13 @@ func TestControlRunLacksTheFaultsThatTheTestExpects(t *testing.T) {
 func init() {
 	child.Tests["needs its hosts"] = func(t *testing.T) {
 		dst.Run(t, func(w *dst.World) {
-			h := w.Host("backend", backend).WaitTCP(7)
-			w.Always("the backend is up", func() error { return errorUnless(h.Running(), "it is down") })
+			dst.Embed(w.Host("monitor"), func() (int, error) { return 0, nil }, func(int) error {
+				if _, err := redial(); err != nil {
+					w.Failf("it is down")
+				}
+				return nil
+			})
+			w.Host("backend", backend).WaitTCP(7)
 			w.Host("app").Clients(dst.Workload{Checks: dst.Stops}, op("nothing", func() error { return nil })).Wait()
 		}, dst.Seeds(1))
 	}
