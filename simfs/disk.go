@@ -87,6 +87,7 @@ func New(w *sched.World, host string) *Disk {
 	d.system, d.postponed = make([]presetFill, 0, 4), make([]string, 0, 4)
 	d.own().Faulty, d.own().Install, d.own().Steady = d.failing, d.install, (*Inode).steady
 	d.own().FailSync = (*Inode).failSync
+	d.own().Repin = repin
 	d.own().FillsPage = (*Inode).fillsPage
 	d.own().Backed = (*Inode).backed
 	d.own().Files = d.storedFiles

@@ -48,6 +48,8 @@ type ownHooks struct {
 
 	FailSync func(*Inode) // set by the disk: see [Inode.failSync]
 
+	Repin func(from, to *Inode) // set by the disk: see [repin]
+
 	FillsPage func(*Inode) bool // set by the disk: see [Inode.fillsPage]
 
 	Backed func(n *Inode, off, length int64) int64 // set by the disk: see [Inode.backed]

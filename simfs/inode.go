@@ -28,7 +28,11 @@ type Inode struct {
 	uid  uint32
 	gid  uint32
 
-	reused uint64 // the number of a deleted file that it shows instead of ino, or 0
+	// Its number; see reuse.go.
+	reused      uint64   // the number of a deleted file that it shows instead of ino, or 0
+	pinned      []*Inode // directories that it was removed from while in use
+	pins        int32    // uses as a working directory or an executable, and entries in pinned lists
+	numberFreed bool
 
 	nlink   uint32
 	opens   uint32 // open file descriptions and mappings
@@ -244,11 +248,11 @@ func (n *Inode) Drop(written bool) {
 
 // free gives back the space of an inode that nobody can reach any more.
 func (n *Inode) free() {
+	n.freeNumber()
 	if n.nlink > 0 || n.opens > 0 || n.gone {
 		return
 	}
 	n.gone = true
-	n.freeNumber()
 	if d := n.disk; d.limited() {
 		d.used -= n.data.allocated()
 		d.live--

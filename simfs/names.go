@@ -129,6 +129,7 @@ func (d *Disk) Tmpfile(at *Inode, path string, mode uint32, follow, private bool
 	n, errno := dir.make(Regular, mode)
 	if errno == 0 {
 		n.unnamed = !private
+		n.pinDirectory(dir)
 	}
 	return n, errno
 }
@@ -203,6 +204,9 @@ func (d *Disk) unlink(p place) {
 	dir.disk.record(record{kind: recRemove, dir: dir, name: name, node: n}).save(dir, n)
 	dir.unset(name)
 	n.unlinked(dir)
+	if n.inUse() {
+		n.pinDirectory(dir)
+	}
 	dir.touch()
 	n.ctime = d.now()
 	n.changed()
@@ -291,6 +295,9 @@ func (d *Disk) Rename(oldAt *Inode, oldPath string, newAt *Inode, newPath string
 	r.dir.unset(r.name)
 	if old != nil {
 		old.unlinked(r.dir2)
+		if old.inUse() {
+			old.pinDirectory(r.dir2)
+		}
 		old.ctime = d.now()
 		old.changed()
 	}

@@ -14,12 +14,45 @@ const maxFreeNumbers = 1024
 // shownNumber returns the inode number that programs see.
 func (n *Inode) shownNumber() uint64 { return cmp.Or(n.reused, n.ino) }
 
-// freeNumber makes the number of an unreachable inode available. A bound socket still uses its inode.
+// inUse reports whether the inode keeps its number even without a name. A socket always does, since
+// the connections that it has accepted use its inode too.
+func (n *Inode) inUse() bool { return n.opens > 0 || n.pins > 0 || n.kind == Socket }
+
+// repin moves a use without a descriptor, such as a working directory. Either inode may be nil.
+func repin(from, to *Inode) {
+	if to != nil {
+		to.pins++
+	}
+	if from != nil {
+		from.pins--
+		from.freeNumber()
+	}
+}
+
+// pinDirectory keeps the number of dir for as long as n is in use. On Linux, a file that is in use
+// holds all directories of its path, also after they were removed.
+func (n *Inode) pinDirectory(dir *Inode) {
+	if !slices.Contains(n.pinned, dir) {
+		n.pinned = append(n.pinned, dir)
+		repin(nil, dir)
+	}
+}
+
+// freeNumber makes the inode's number available if it has no name and is not in use.
 func (n *Inode) freeNumber() {
-	d := n.disk
-	if n.kind == Socket || len(d.freeNumbers) == maxFreeNumbers {
+	if n.inUse() {
 		return
 	}
+	for _, dir := range n.pinned {
+		repin(dir, nil)
+	}
+	n.pinned = nil
+
+	d := n.disk
+	if n.nlink > 0 || n.numberFreed || len(d.freeNumbers) == maxFreeNumbers {
+		return
+	}
+	n.numberFreed = true
 	i, _ := slices.BinarySearch(d.freeNumbers, n.shownNumber())
 	d.freeNumbers = slices.Insert(d.freeNumbers, i, n.shownNumber())
 }

@@ -127,6 +127,7 @@ func (d *Disk) clone() *Disk {
 		m := &slab[i]
 		*m = *n
 		m.disk, m.Attached, m.memory, m.watchers, m.mark, m.opens = &c, nil, nil, nil, 0, 0
+		m.pinned, m.pins = nil, 0
 		m.data, m.synced = content{}, content{}
 		m.data.share(&n.data)
 		m.synced.share(&n.synced)

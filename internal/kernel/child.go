@@ -221,7 +221,9 @@ func (p *Process) fork(argv0 string, argv []string, attr *syscall.ProcAttr) (*Pr
 		return nil, syscall.EMFILE
 	}
 	c := p.spawn(prog, argv, files)
-	c.parent, c.program, c.image, c.cwd = p, prog, p.image, dir
+	c.parent, c.program, c.image = p, prog, p.image
+	c.setCwd(dir)
+	c.setExe(p.fileAt(dir, argv0))
 	// A child is in its parent's group, unless the parent asks for another one
 	// (Setpgid) or for a session (Setsid), which has a group of its own.
 	if sys.Setsid || sys.Setpgid && sys.Pgid == 0 || sys.Foreground && sys.Pgid == 0 {

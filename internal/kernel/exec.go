@@ -46,6 +46,7 @@ func (p *Process) exec(argv0 string, argv, envv []string) error {
 	case prog == nil:
 		return p.refuseExec("exec", argv0)
 	}
+	p.setExe(p.fileAt(p.cwd, argv0))
 	p.replace(prog, argv, envv)
 	return nil
 }

@@ -81,6 +81,7 @@ func (p *Process) Fork(g Guest) *Process {
 	c := p.spawn(prog, p.args, nil)
 	c.sp.LoadNothing()
 	c.guest, c.parent, c.program, c.env = g, p, prog, p.env
+	c.setExe(p.exe)
 	c.std, c.base, c.high, c.opened = nil, 0, slices.Clone(p.high), p.opened
 	for _, s := range c.high {
 		if s.f != nil {
@@ -91,10 +92,11 @@ func (p *Process) Fork(g Guest) *Process {
 	return c
 }
 
-// Executed is the part of execve(2) that follows the loading of the program at path.
-func (p *Process) Executed(path string, args, env []string) {
+// Executed is the part of execve(2) that follows the loading of the program in file.
+func (p *Process) Executed(file *simfs.Inode, args, env []string) {
+	p.setExe(file)
 	p.closeOnExec()
-	p.opts.Executable, p.args, p.env = path, args, map[string]string{}
+	p.opts.Executable, p.args, p.env = file.Where(), args, map[string]string{}
 	p.setEnv(env)
 }
 

@@ -41,7 +41,7 @@ func (k *Kernel) load(n *simfs.Inode) *program {
 // SetDir changes the working directory, if there is such a directory. It is called in kernel context.
 func (p *Process) SetDir(path string) {
 	if n, errno := p.fs.Lookup(p.cwd, path, true); errno == 0 && n.IsDir() {
-		p.cwd = n
+		p.setCwd(n)
 	}
 }
 
@@ -52,6 +52,7 @@ func (p *Process) StartFile(args []string, dir string, output func(line []byte),
 	prog, _ := p.find(p.cwd, args[0])
 	c := p.spawn(prog, args, p.standardFiles())
 	c.program, c.ended, c.pgid = prog, ended, c.pid
+	c.setExe(p.fileAt(p.cwd, args[0]))
 	maps.Copy(c.env, p.Env())
 	c.env["PWD"] = dir
 	c.SetDir(dir)
@@ -75,6 +76,7 @@ func (p *Process) Delegate(path string, args, env []string) bool {
 	p.closeOnExec()
 	c := p.spawn(prog, args, p.standardFiles())
 	c.program, c.ended = prog, p.end
+	c.setExe(p.fileAt(p.cwd, path))
 	c.setEnv(env)
 	p.ForwardSignals(c)
 	c.launch(prog.pkg, prog.main)

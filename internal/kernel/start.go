@@ -73,7 +73,8 @@ func (p *Process) standardFiles() []*file { return []*file{p.lookup(0), p.lookup
 func (p *Process) spawn(prog *program, argv []string, files []*file) *Process {
 	c := p.m.newProcess(p.m.start(p.m.childName(prog, p.m.nextPID())), Options{Args: argv, Output: p.opts.Output, Executable: prog.path})
 	p.m.use(limit.Processes, 1)
-	c.cwd, c.umask, c.nofile, c.creds, c.pgid = p.cwd, p.umask, p.nofile, p.creds, p.pgid
+	c.setCwd(p.cwd)
+	c.umask, c.nofile, c.creds, c.pgid = p.umask, p.nofile, p.creds, p.pgid
 	c.signals.began = p.signals.inherited()
 	c.signals.ignored = c.signals.began
 	for i, f := range files {

@@ -17,7 +17,7 @@ func (t *thread) load(im *image) {
 	p := t.p
 	s := &space{real: p.sys.root.NewSpace(), users: 1}
 	p.space = s
-	p.k.Executed(im.program.node.Where(), im.args, im.env)
+	p.k.Executed(im.program.node, im.args, im.env)
 
 	bias := t.mapExecutable(im.program, programBase)
 	s.heap, s.brk = bias+im.program.end, bias+im.program.end
