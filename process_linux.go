@@ -196,7 +196,7 @@ func osExit(code int) {
 	} else {
 		w.panics.Abandon(exited)
 	}
-	p.End(code & 0xff)
+	p.End(code)
 	leave(true)
 }
 

@@ -29,7 +29,7 @@ func processPatches() []Patch {
 		{File: "runtime/debug.go", Edits: []Edit{
 			{In: "func NumCPU()", Find: "func NumCPU() int {\n", Replace: "$0" + inProcess("return dstCPUs")},
 			{In: "func GOMAXPROCS(", Find: "func GOMAXPROCS(n int) int {\n", Replace: "$0" + inProcess("return dstCPUs")},
-			{In: "func NumGoroutine()", Find: "func NumGoroutine() int {\n", Replace: "$0" + inProcess("return int(getg().dst.process.live)")},
+			{In: "func NumGoroutine()", Find: "func NumGoroutine() int {\n", Replace: "$0" + inProcess("return dstNumGoroutine()")},
 		}},
 		{File: "runtime/traceback.go", Edits: []Edit{
 			{In: "func printArgs(", Find: "\tliveInfo := funcdata(f, abi.FUNCDATA_ArgLiveInfo)\n", Replace: "\tif p[0] != abi.TraceArgsEndSeq && dstNoArgs() {\n\t\tprint(\"...\")\n\t\treturn\n\t}\n$0"},
@@ -58,10 +58,10 @@ func processPatches() []Patch {
 			{In: "func setMemoryLimit(in int64)", Find: "\t// Run on the system stack", Replace: inProcess("return dstMemoryLimit(in)") + "$0"},
 		}},
 		{File: "runtime/runtime.go", Edits: []Edit{
-			{In: "func syscall_Exit(", Find: "\texit(int32(code))\n", Replace: "\tdstExited(code)\n$0"},
+			{In: "func syscall_Exit(", Find: "\texit(int32(code))\n", Replace: "\tdstExited(code & 0xff)\n$0"},
 		}},
 		{File: "os/proc.go", Edits: []Edit{
-			{In: "func Exit(", Find: "func Exit(code int) {\n", Replace: "$0\tdstExited(code)\n"},
+			{In: "func Exit(", Find: "func Exit(code int) {\n", Replace: "$0\tdstExited(code & 0xff)\n"},
 		}},
 		// A process starts with arguments and an environment of its own.
 		{File: "runtime/runtime.go", Edits: []Edit{

@@ -4,6 +4,7 @@ package seam
 // the compiler's package dst, and dst_point.go and dst_stall.go in the runtime.
 func syncPatches() []Patch {
 	const importDst = "$0\t\"cmd/compile/internal/dst\"\n"
+	const observes = "$0\tgetg().dstObserved = 1\n"
 	return []Patch{
 		{File: "cmd/compile/internal/ir/expr.go", Edits: []Edit{
 			{In: "type CallExpr struct {", Find: "\tIsDDD         bool\n", Replace: "$0\tDstSync uint32 // see package dst\n\tDstCost uint8\n"},
@@ -63,6 +64,14 @@ func syncPatches() []Patch {
 		}},
 		{File: "runtime/select.go", Edits: []Edit{
 			{In: "func selectgo(", Find: "\tgoto retc\n\nbufrecv:\n", Replace: "\tdst_woke()\n$0"},
+		}},
+
+		// These show what other goroutines have done, without a scheduling point: see readWall.
+		{File: "runtime/chan.go", Edits: []Edit{{Find: "func chanlen(c *hchan) int {\n", Replace: observes}}},
+		{File: "runtime/coro.go", Edits: []Edit{{Find: "func coroswitch(c *coro) {\n", Replace: observes}}},
+		{File: "runtime/time.go", Edits: []Edit{
+			{In: "func stopTimer(", Find: ") bool {\n", Replace: observes},
+			{In: "func resetTimer(", Find: ") bool {\n", Replace: observes},
 		}},
 	}
 }
