@@ -64,12 +64,13 @@ func (h *handler) addFaults() {
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	arrived := time.Now() //dst:ignore wallclock virtual: it runs in a world
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
 		panic(http.ErrAbortHandler) // an incomplete upload has no effect
 	}
 	time.Sleep(latency) //dst:ignore wallclock virtual: it runs in a world
-	response := h.perform(r, body)
+	response := h.perform(r, body, arrived)
 	time.Sleep(latency) //dst:ignore wallclock likewise
 
 	maps.Copy(w.Header(), response.Header)
@@ -77,7 +78,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = w.Write(response.Body) // the client may be gone
 }
 
-func (h *handler) perform(r *http.Request, body []byte) s3store.Response {
+func (h *handler) perform(r *http.Request, body []byte, arrived time.Time) s3store.Response {
 	parsed := s3op.Parse(h.name, r)
 	name := parsed.String()
 	applies := func(fault string) bool { return h.hasFaults.Load() && h.w.FaultApplies(h.name+fault, name) }
@@ -87,7 +88,7 @@ func (h *handler) perform(r *http.Request, body []byte) s3store.Response {
 	if applies(errorBefore) {
 		return h.either(slowDown, internalError).response()
 	}
-	response := h.store.Serve(parsed, r, body)
+	response := h.store.Serve(parsed, r, body, arrived)
 	h.record(parsed, r, response)
 	if response.Status == http.StatusNotImplemented {
 		detail := fmt.Sprintf("%s %s: %s", r.Method, r.RequestURI, response.Message)

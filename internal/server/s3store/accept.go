@@ -160,7 +160,7 @@ func (r request) checkExpiry() error {
 		end = signed.Unix() + seconds
 		isPresigned = true
 	}
-	if isPresigned && now().Unix() > end {
+	if isPresigned && r.arrived.Unix() > end {
 		return gofakes3.ErrorMessage(errAccessDenied, "the presigned URL has expired")
 	}
 	return nil

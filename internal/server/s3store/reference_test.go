@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/dstkit/dst/internal/base/s3op"
 )
 
 // The checksums of "hello".
@@ -284,5 +287,16 @@ func TestDeleteObjectsNeedsChecksum(t *testing.T) {
 	r.Header.Del("Content-MD5")
 	if code := s.serveRaw(r, []byte(deletion("k"))).Code; code != "InvalidRequest" {
 		t.Errorf("got %q, want InvalidRequest", code)
+	}
+}
+
+func TestPresignedURLExpiresAtTheStartOfARequest(t *testing.T) {
+	s := New()
+	if err := s.CreateBucket("bkt"); err != nil {
+		t.Fatal(err)
+	}
+	r := newRequest("PUT /bkt/k?Signature=s&Expires=10", "hello")
+	if code := s.Serve(s3op.Parse("s3", r), r, []byte("hello"), time.Unix(9, 0)).Code; code != "" {
+		t.Errorf("got %q for a slow upload that began in time", code)
 	}
 }

@@ -84,6 +84,7 @@ type request struct {
 	raw      *http.Request
 	query    url.Values
 	body     []byte
+	arrived  time.Time
 	checksum checksum // the one that the client has sent, if any
 }
 
@@ -117,11 +118,13 @@ func (s *Store) CreateBucket(name string) error {
 	return s.backend.CreateBucket(name)
 }
 
-// Serve performs a request atomically. It reads body instead of r.Body.
-func (s *Store) Serve(parsed s3op.Request, r *http.Request, body []byte) Response {
+// Serve performs a request atomically. It reads body instead of r.Body. Arrived is when the header did.
+func (s *Store) Serve(parsed s3op.Request, r *http.Request, body []byte, arrived time.Time) Response {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	resp := s.route(ownRequest(parsed, r, body))
+	own := ownRequest(parsed, r, body)
+	own.arrived = arrived
+	resp := s.route(own)
 	for _, name := range []string{"X-Amz-Request-Id", "X-Amz-Id-2", "X-Amz-Delete-Marker"} {
 		resp.Header.Del(name)
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 func (s *Store) serveRaw(r *http.Request, body []byte) Response {
-	return s.Serve(s3op.Parse("s3", r), r, body)
+	return s.Serve(s3op.Parse("s3", r), r, body, time.Now())
 }
 
 // client returns a function that sends requests to a new store with the bucket "bkt".
