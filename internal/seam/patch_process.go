@@ -93,6 +93,8 @@ func processPatches() []Patch {
 			{In: "func (t *T) report(", Find: "\tdstr := ", Replace: "\tdefer t.dstReported()\n$0"},
 			// Results record a failure outside the seeds, even if a seed has failed the same test.
 			{In: "func (c *common) Fail(", Find: "\tif c.parent != nil {\n", Replace: "\tif dstFailing != nil {\n\t\tdstFailing(c.name)\n\t}\n$0"},
+			{In: "func (m *M) Run(", Find: "\t\tm.stopAlarm()\n", Replace: "$0\t\tif !exampleOk && dstFailing != nil {\n\t\t\tdstFailing(\"Example\")\n\t\t}\n"},
+			{In: "func (m *M) Run(", Find: "\t\tcode = m.exitCode\n", Replace: "\t\tif dstEnding != nil {\n\t\t\tm.exitCode = dstEnding(m.exitCode)\n\t\t}\n$0"},
 			// World.Failf skips the functions that call Helper, as t.Errorf does.
 			{In: "func (c *common) Helper(", Find: "\tif _, found := ", Replace: "\tif dstHelper != nil {\n\t\tdstHelper(pc[0])\n\t}\n$0"},
 			// Package harness sees each line of a test's log, and may hold it back.

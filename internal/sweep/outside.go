@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/dstkit/dst/internal/report"
 	"github.com/dstkit/dst/internal/sweep/testbin"
@@ -71,6 +72,19 @@ func isRun(test string) bool {
 	return strings.HasPrefix(path.Base(test), "seed=") || strings.HasPrefix(path.Base(test), "kept=")
 }
 
+// testsFailed replaces the result 1 of m.Run, if the results have its reason. A TestMain that passes it
+// on has no failure of its own. Only the supervisor sees it as an exit status.
+const testsFailed = 101
+
+// testsEnded is called with the result of m.Run, and returns the one that TestMain gets.
+func (r *record) testsEnded(code int) int {
+	r.write(entry{Finished: true}, new(slot))
+	if code == 1 && r.failed.Load() {
+		return testsFailed
+	}
+	return code
+}
+
 // endOf returns an entry about the end of the last test process: the failure that it adds to those of
 // the tests, and whether a shard has run all of them.
 func (r *record) endOf(state *os.ProcessState) (end report.Entry) {
@@ -80,33 +94,44 @@ func (r *record) endOf(state *os.ProcessState) (end report.Entry) {
 	for _, s := range r.sweeps {
 		end.Shard = max(end.Shard, s.Shard)
 	}
+	_, seesEnd := any(new(testing.M)).(ender)
+	finished := r.finished || !seesEnd
 	killed := killedBy(state) != 0
 	endsEarly := func(arg string) bool { return strings.HasPrefix(arg, "-test.failfast") && !state.Success() }
-	end.Exited = end.Shard > 0 && !killed && !slices.ContainsFunc(os.Args, endsEarly)
-	switch {
-	case state.Success():
-	case state.ExitCode() != 1 || !r.failed.Load():
+	end.Exited = end.Shard > 0 && finished && !killed && !slices.ContainsFunc(os.Args, endsEarly)
+	afterFailure := finished && r.failed.Load()
+	switch code := state.ExitCode(); {
+	case code == 0 || code == testsFailed && afterFailure:
+	case code != 1 || !afterFailure:
 		end.Outside = &report.Outside{Message: "the test process ended outside a sweep: " + state.String(), Killed: killed}
-	case r.held != nil && failsWithoutTests():
-		end.Outside = &report.Outside{Message: "TestMain fails even if no test runs; see the output of go test"}
+	case r.finished && r.held != nil && failsByItself():
+		end.Outside = &report.Outside{Message: "TestMain has a failure of its own; see the output of go test"}
 	}
 	return end
 }
 
-// failsWithoutTests reports whether TestMain has a failure of its own. Its exit status cannot show
-// that after a test has failed, so the binary runs again without any.
-func failsWithoutTests() bool {
+// failsByItself reports whether a TestMain that has replaced testsFailed by 1 had a reason. It may do so
+// with any failure, so the binary runs again without tests.
+func failsByItself() bool {
+	return statusWithoutTests(pretending) != 1 || statusWithoutTests(unsupervised) != 0
+}
+
+// statusWithoutTests returns the exit status of the binary for a value of recordVar, or -1.
+func statusWithoutTests(mode string) int {
 	args := slices.Insert(slices.Clone(os.Args), 1, "-test.list=^$")
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, recordVar+"=") })
 	null, err := os.OpenFile(os.DevNull, os.O_RDWR, 0)
 	if err != nil {
-		return false
+		return -1
 	}
 	defer closeAll(null)
-	p, err := testbin.Start(testbin.Self, args, append(env, recordVar+"="+unsupervised), null, null, null)
+	p, err := testbin.Start(testbin.Self, args, append(env, recordVar+"="+mode), null, null, null)
 	if err != nil {
-		return false
+		return -1
 	}
 	state, err := p.Wait()
-	return err == nil && state.ExitCode() > 0
+	if err != nil {
+		return -1
+	}
+	return state.ExitCode()
 }

@@ -20,18 +20,19 @@ import (
 // After a crash, the next process leaves out the tests that had ended, fails the subtest that
 // crashed, and continues its sweep, so that each test reports one result.
 type record struct {
-	mu      sync.Mutex
-	file    *os.File // nil without a supervisor
-	mapped  []byte   // the start of file, for marks
-	size    atomic.Int64
-	count   int               // of sweeps in all processes
-	sweeps  []*Sweep          // of earlier processes
-	resumed []*Sweep          // those whose tests have yet to run in this process
-	events  map[string]int    // runs in each event file
-	ended   map[string][]bool // whether tests of earlier processes failed, for each run under -count
-	failed  atomic.Bool       // a test or a fuzz target has failed; see testFailing
-	watched bool              // t.Fail calls testFailing
-	held    *report.Handover  // the summary that has yet to be written; see emit
+	mu       sync.Mutex
+	file     *os.File // nil without a supervisor
+	mapped   []byte   // the start of file, for marks
+	size     atomic.Int64
+	count    int               // of sweeps in all processes
+	sweeps   []*Sweep          // of earlier processes
+	resumed  []*Sweep          // those whose tests have yet to run in this process
+	events   map[string]int    // runs in each event file
+	ended    map[string][]bool // whether tests of earlier processes failed, for each run under -count
+	failed   atomic.Bool       // a test or a fuzz target has failed; see testFailing
+	finished bool              // m.Run has returned; see testsEnded
+	watched  bool              // t.Fail calls testFailing
+	held     *report.Handover  // the summary that has yet to be written; see emit
 
 	simulating string // the test that has run the latest world
 	bystander  string // another test that a world has failed
@@ -62,6 +63,8 @@ type entry struct {
 	TestFailed bool   `json:",omitzero"`
 
 	AnyFailed bool `json:",omitzero"`
+
+	Finished bool `json:",omitzero"`
 
 	Held *report.Handover `json:",omitzero"`
 
@@ -96,6 +99,8 @@ func (r *record) open(path string) error {
 			r.sweeps, r.resumed = append(r.sweeps, s), append(r.resumed, s)
 		case e.AnyFailed:
 			r.failed.Store(true)
+		case e.Finished:
+			r.finished = true
 		case e.Held != nil || e.Released:
 			r.held = e.Held
 		case e.Events != "":

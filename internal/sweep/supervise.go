@@ -27,6 +27,7 @@ const (
 	// because a test that runs its own binary expects a single process.
 	recordVar    = "DST_RECORD"
 	unsupervised = "none"
+	pretending   = "pretend" // like unsupervised, but m.Run reports a failure: see failsByItself
 
 	// MaxCrashes is how many runs may end the test process before their sweep stops.
 	MaxCrashes = 10
@@ -43,6 +44,10 @@ func Supervise(check func([]*Sweep) (ok bool)) {
 	path := os.Getenv(recordVar)
 	defer func() { _ = os.Setenv(recordVar, unsupervised) }()
 	defer testbin.JoinLogs()
+	if m, ok := any(new(testing.M)).(ender); ok && path == pretending {
+		m.DSTWatchEnd(func(int) int { return testsFailed })
+		return
+	}
 	if path == unsupervised {
 		return
 	} else if path != "" {
@@ -82,6 +87,9 @@ type resumer interface {
 // A watcher is the same, in a later release.
 type watcher interface{ DSTWatchFailures(func(test string)) }
 
+// An ender is the same, in a still later one.
+type ender interface{ DSTWatchEnd(func(code int) int) }
+
 // attach prepares the supervised process.
 func attach(path string) error {
 	if err := current.open(path); err != nil {
@@ -93,6 +101,9 @@ func attach(path string) error {
 	if m, ok := any(new(testing.M)).(watcher); ok && setting.Last("json") != "" {
 		m.DSTWatchFailures(current.testFailing)
 		current.watched = true
+	}
+	if m, ok := any(new(testing.M)).(ender); ok && current.watched {
+		m.DSTWatchEnd(current.testsEnded)
 	}
 	f, err := os.Create(crashPath(path))
 	if err != nil {
@@ -147,6 +158,9 @@ func supervise(path string, check func([]*Sweep) (ok bool)) {
 			end.Outside = &report.Outside{Message: "the test process was killed between two seeds"}
 		}
 		code := state.ExitCode()
+		if r.finished && code == testsFailed {
+			code = 1
+		}
 		var summary string
 		if interrupted || unfinished || restarts > 0 {
 			summary = r.summarize(path, interrupted)
