@@ -169,6 +169,7 @@ func (in *injector) script(class sched.Class, hosts []string, clause string) *in
 	in.w.out.OmittedFaults = in.w.out.OmittedFaults || due.omit
 	if class != sched.ClassLink {
 		in.w.out.Faults.Scripted |= point.FamilyOf(class)
+		in.w.out.NoteFault()
 	}
 	if class == sched.ClassDisk { // the class does not tell delays from errors
 		in.w.out.Faults.Scripted |= point.DiskErrors

@@ -76,6 +76,7 @@ func (h *Host) scriptKill(clause string, kill func()) bool {
 	canSleep := !sched.InKernel()
 	sched.Enter()
 	h.w.out.Faults.Scripted |= point.Crashes
+	h.w.out.NoteFault()
 	if h.w.recorder == nil && h.w.request.Change == (trial.Change{}) && !h.w.checker.Started() { // nothing needs its number
 		sched.Leave()
 		return true

@@ -47,6 +47,7 @@ func (a adapter) ChaosEnded() {
 func (a adapter) FaultBegan(f chaos.Fault) {
 	a.w.supervisor.Fault(false)
 	a.w.checker.ChaosFault()
+	a.w.out.NoteFault()
 	if r := a.w.recorder; r != nil {
 		r.FaultBegan(f.Number, event.Event{Kind: event.Fault, Fault: f.Kind, Class: f.Class, Hosts: f.Hosts, Zone: f.Zone, Text: f.Text})
 	}

@@ -52,6 +52,7 @@ func (p *path) noteRally(d *Datagram) {
 	}
 	r.End = now
 	r.Packets++
+	r.Bytes += uint64(len(d.Payload))
 	r.burst++
 	if isRefusal(d) {
 		r.Refusals++

@@ -14,6 +14,7 @@ type Rally struct {
 	Start, End time.Duration // since the world began
 	Step       uint64        // at which it had become long enough to count
 	Packets    uint64
+	Bytes      uint64 // of their payloads
 	Refusals   uint64 // the resets, ICMP errors and HTTP statuses 429 and 5xx among them
 	Others     uint64 // the packets of all hosts in the rest of the run
 }

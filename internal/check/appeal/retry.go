@@ -33,12 +33,14 @@ func eagerRetry(h *hearing) *trial.Input {
 	return nil
 }
 
-// followsFaults reports whether a rally is a large part of the run, and far longer than any without
-// faults. The first seed answers that for most others, since clients may never pause by design.
+// followsFaults reports whether a rally of small packets is a large part of the run, and far longer than
+// any without faults. The first seed answers that for most others, since clients may never pause by design.
 func (h *hearing) followsFaults(rally hook.Rally) bool {
 	const share, factor = 10, 4
 	const firstSeedLimit = 2 * time.Minute
-	if share*rally.Packets < rally.Others {
+	const bulk = 500 // bytes in a packet, on average
+	isAfterFault := h.run.FirstFault > 0 && rally.Start >= h.run.FirstFault
+	if !isAfterFault || share*rally.Packets < rally.Others || rally.Bytes > bulk*rally.Packets {
 		return false
 	}
 	if h.usualRally == nil {

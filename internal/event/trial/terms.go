@@ -54,7 +54,8 @@ type Facts struct {
 	Exits  life.Exits
 	Checks CheckFacts
 
-	OmittedFaults bool // the run has left out a fault or a setting that the test has scripted
+	FirstFault    time.Duration // of Chaos or of the test, or 0
+	OmittedFaults bool          // the run has left out a fault or a setting that the test has scripted
 
 	BodySteps  uint64 // the steps before the checks that follow the body, or 0 if the run failed before them
 	BatchSteps uint64 // the part of them that the load of the check Recovers took

@@ -4,6 +4,7 @@ package trial
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -171,6 +172,9 @@ func (o *Outcome) Fail(f event.Failure) {
 	f.At = o.Elapsed()
 	o.FailAt(f)
 }
+
+// NoteFault records that a fault begins. It is called in kernel context.
+func (o *Outcome) NoteFault() { o.FirstFault = cmp.Or(o.FirstFault, max(o.Elapsed(), 1)) }
 
 // Diverged records that another run of the seed differed. The note is added to the message.
 func (o *Outcome) Diverged(difference error, note string) {
