@@ -1,8 +1,6 @@
 package dst
 
 import (
-	"slices"
-
 	"github.com/dstkit/dst/internal/check/panics"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
@@ -27,10 +25,26 @@ func gradeOf(f event.Failure) event.Grade {
 // inScript reports whether the calling goroutine runs the body, or a function that the body has passed
 // to a host other than as an operation. It is called in kernel context.
 func inScript() bool {
+	t := currentTask()
+	return hostOf(sched.CurrentProcess()) == nil || t != nil && t.scripted
+}
+
+// inOperation reports whether it runs an operation, or a function that one has passed to a host.
+func inOperation() bool {
+	t := currentTask()
+	return t != nil && t.kind != taskMain && !t.scripted
+}
+
+// currentTask returns the task of the calling goroutine, or nil.
+func currentTask() *task {
 	h := hostOf(sched.CurrentProcess())
 	if h == nil {
-		return true
+		return nil
 	}
-	caller := sched.CurrentGoroutine()
-	return slices.ContainsFunc(h.current.tasks, func(t *task) bool { return t.scripted && t.goroutine == caller })
+	for _, t := range h.current.tasks {
+		if t.goroutine == sched.CurrentGoroutine() {
+			return t
+		}
+	}
+	return nil
 }

@@ -27,6 +27,7 @@ func (a adapter) Probe(site trial.Site, ok bool)  { a.w.probes.Reach(site, ok) }
 func (a adapter) Fail(f event.Failure)            { a.w.status.fail(f) }
 func (a adapter) Failed() bool                    { return a.w.status.failed }
 func (a adapter) InScript() bool                  { return inScript() }
+func (a adapter) InOperation() bool               { return inOperation() }
 func (a adapter) Stop()                           { a.w.status.stop() }
 func (a adapter) Go(f func())                     { a.w.body.Go(f) }
 func (a adapter) HealAll()                        { a.w.HealAll() }

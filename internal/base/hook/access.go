@@ -20,8 +20,10 @@ const (
 	// The object of these is a file or a socket. A later one may have the same.
 	AccessOpenFile  Access = 9
 	AccessCloseFile Access = 10
+	AccessUseFile   Access = 11
+	AccessUseSocket Access = 12
 
 	// The object of these is a context. A later one may have the same.
-	AccessCancel   Access = 11
-	AccessCanceled Access = 12 // its Err returns an error
+	AccessCancel   Access = 13
+	AccessCanceled Access = 14 // its Err returns an error
 )

@@ -129,7 +129,7 @@ func (w *Checker) ScriptedFault(class sched.Class, hosts []string) (omit bool) {
 	}
 	w.faults++
 	if w.teardown != nil && !w.facts.Extended() {
-		w.teardown.damaged = true
+		w.teardown.interrupt(hosts)
 	}
 	for _, host := range hosts {
 		if t := (target{host, class}); !slices.Contains(w.targets, t) {

@@ -14,83 +14,119 @@ import (
 type teardown struct {
 	w *Checker
 
-	ended int                        // operations before the added ones
-	users map[uintptr]map[string]int // of each channel or file: the hosts, with ended at their first use
+	ended      int                   // operations before the added ones
+	goroutines map[uint32]*user      // of hosts, by number
+	resources  map[uintptr]*resource // channels, contexts, files and sockets
+	operates   map[string]bool       // the hosts on which operations have run
 
 	// These fields are about what the test has done since the last of those operations.
-	closed   map[uintptr]bool // channels and contexts
-	affected map[string]bool  // the hosts that use what it has closed
-	damaged  bool             // it has injected a fault
+	closed   map[*resource]bool
+	agents   map[*user]bool  // that had used something closed, and may close more in response
+	affected map[string]bool // the hosts that need something closed
+	damaged  bool            // a fault has hit the network, or a host that is in use
 
 	works  map[*operation]bool // the added operations that have succeeded
 	doomed uint32              // the goroutine that is about to panic on one of the closed channels
 	judged bool
 }
 
+// A user is a goroutine.
+type user struct {
+	host   string
+	serves bool // it runs an operation or uses a socket
+	helps  bool // it shares a resource with one that does
+}
+
+// A resource is something that can be closed.
+type resource struct {
+	users map[*user]int // with teardown.ended at their first use
+	busy  bool          // one of them serves
+}
+
 // watchTeardown is called before the run.
 func (w *Checker) watchTeardown() {
 	t := &teardown{
-		w: w, users: map[uintptr]map[string]int{},
-		closed: map[uintptr]bool{}, affected: map[string]bool{}, works: map[*operation]bool{},
+		w: w, goroutines: map[uint32]*user{}, resources: map[uintptr]*resource{}, operates: map[string]bool{},
+		closed: map[*resource]bool{}, agents: map[*user]bool{}, affected: map[string]bool{}, works: map[*operation]bool{},
 	}
 	w.teardown = t
 	hook.Of(w.sw).ObserveAccesses(w.sw, func(object uintptr, kind hook.Access, _ uint32) { t.access(object, kind) })
 }
 
 func (t *teardown) access(object uintptr, kind hook.Access) {
-	host := t.w.HostName(sched.CurrentProcess())
-	byTest := !t.w.facts.Extended() && t.w.InScript()
-	switch kind {
-	case hook.AccessOpenFile:
-		t.users[object] = map[string]int{host: t.ended}
-	case hook.AccessCloseFile:
-		if byTest {
-			t.affectUsers(object)
-		}
-	case hook.AccessCancel:
-		t.closed[object] = byTest
-	case hook.AccessCanceled:
-		t.meet(object, host)
-	case hook.AccessReceive:
-		t.meet(object, host)
-		t.use(object, host)
-	case hook.AccessSend, hook.AccessClose:
-		if t.meet(object, host) {
-			t.doomed = sched.CurrentGoroutine()
-		}
-		if kind == hook.AccessClose && byTest {
-			t.closed[object] = true
-			t.affectUsers(object)
-		}
-		t.use(object, host)
+	if kind < hook.AccessSend {
+		return
+	}
+	isNew := kind == hook.AccessOpenFile || kind == hook.AccessCancel // its address may have had another owner
+	if isNew || t.resources[object] == nil {
+		t.resources[object] = &resource{users: map[*user]int{}}
+	}
+	r, u := t.resources[object], t.caller()
+	closes := kind == hook.AccessClose || kind == hook.AccessCloseFile || kind == hook.AccessCancel
+	switch {
+	case t.w.facts.Extended():
+		t.meet(r, u, kind)
+	case closes && (t.agents[u] || t.w.InScript()):
+		t.close(r)
+	case u.host != "":
+		u.serves = u.serves || kind == hook.AccessUseSocket
+		t.use(r, u)
 	}
 }
 
-// meet reports whether an access during the added operations is to something that the test has closed.
-func (t *teardown) meet(object uintptr, host string) bool {
-	isClosed := t.closed[object] && host != "" && t.w.facts.Extended()
-	if isClosed {
-		t.affected[host] = true
+func (t *teardown) caller() *user {
+	number := sched.CurrentGoroutine()
+	if t.goroutines[number] == nil {
+		u := &user{host: t.w.HostName(sched.CurrentProcess()), serves: t.w.InOperation()}
+		t.goroutines[number] = u
+		t.operates[u.host] = t.operates[u.host] || u.serves
 	}
-	return isClosed
+	return t.goroutines[number]
 }
 
-func (t *teardown) use(object uintptr, host string) {
-	if t.users[object] == nil {
-		t.users[object] = map[string]int{}
+func (t *teardown) use(r *resource, u *user) {
+	if _, known := r.users[u]; !known {
+		r.users[u] = t.ended
 	}
-	if _, known := t.users[object][host]; !known {
-		t.users[object][host] = t.ended
-	}
+	r.busy = r.busy || u.serves
+	u.helps = u.helps || r.busy
 }
 
-// affectUsers notes a close by the test. What a host has used only since the workload was not for that.
-func (t *teardown) affectUsers(object uintptr) {
-	for host, since := range t.users[object] {
-		if since < t.ended && host != "" {
-			t.affected[host] = true
+// close notes a close by the test. What a goroutine has used only since the workload was not for that.
+func (t *teardown) close(r *resource) {
+	t.closed[r] = true
+	for u, since := range r.users { //dst:ignore mapiter it only fills sets
+		if since == t.ended {
+			continue
+		}
+		t.agents[u] = true
+		if u.serves || u.helps {
+			t.affected[u.host] = true
 		}
 	}
+}
+
+// meet notes an access during the added operations.
+func (t *teardown) meet(r *resource, u *user, kind hook.Access) {
+	if !t.closed[r] || u.host == "" {
+		return
+	}
+	t.affected[u.host] = true
+	if kind == hook.AccessSend || kind == hook.AccessClose {
+		t.doomed = sched.CurrentGoroutine()
+	}
+}
+
+// interrupt notes a fault that the test aims at some hosts, or at none in particular.
+func (t *teardown) interrupt(hosts []string) {
+	isUsed := func(host string) bool {
+		if t.operates[host] || t.w.Host(host) == nil { // the latter is a NAT
+			return true
+		}
+		received := t.w.net.HostCounters(host)
+		return received.PassiveOpens+received.InDatagrams > 0
+	}
+	t.damaged = t.damaged || len(hosts) == 0 || slices.ContainsFunc(hosts, isUsed)
 }
 
 // performed notes the end of an attempt.
@@ -102,11 +138,12 @@ func (t *teardown) performed(a *attempt) {
 	t.ended++
 	t.damaged = false
 	clear(t.closed)
+	clear(t.agents)
 	clear(t.affected)
 }
 
 // explains reports whether the teardown explains a failure on a host that happens now. A client suffers
-// from anything that is closed, and a server only from what it uses itself.
+// from anything that is closed, and a server only from what it needs itself.
 func (t *teardown) explains(host string) bool {
 	if t.doomed != 0 && t.doomed == sched.CurrentGoroutine() {
 		return true

@@ -32,6 +32,7 @@ type World interface {
 	Fail(event.Failure)
 	Failed() bool
 	InScript() bool                 // the caller runs the body, or a function other than an operation that it gave to a host
+	InOperation() bool              // it runs an operation, or a function that one has given to a host
 	HostName(*sched.Process) string // "" for the test
 	Stop()                          // ends the world after a failure
 	Probe(site trial.Site, ok bool)

@@ -81,6 +81,18 @@ func waitOn(h *dst.Host) (cancel func()) {
 	return func() { close(done) }
 }
 
+// sharedChannel returns functions that look at a channel and close it.
+func sharedChannel() (operate func(bool, error), finish func()) {
+	done := make(chan struct{})
+	operate = func(bool, error) {
+		select {
+		case <-done:
+		default:
+		}
+	}
+	return operate, func() { close(done) }
+}
+
 func TestFailureInRepetitionCounts(t *testing.T) {
 	for name, test := range map[string]func(*dst.World) repeated{
 		"panic of the server": func(*dst.World) repeated { return repeated{serve: panicsLate} },
@@ -111,8 +123,15 @@ func TestFailureInRepetitionCounts(t *testing.T) {
 				},
 			}
 		},
-		"the body closes something on another host": func(w *dst.World) repeated {
-			return repeated{serve: panicsLate, finish: waitOn(w.Host("app"))}
+		"the body closes something on another host": func(*dst.World) repeated {
+			operate, finish := sharedChannel()
+			return repeated{serve: panicsLate, operate: operate, finish: finish}
+		},
+		"the body ends a goroutine that serves nothing": func(w *dst.World) repeated {
+			return repeated{operate: func(late bool, _ error) { panicsLate(late) }, finish: waitOn(w.Host("app"))}
+		},
+		"the body restarts an unused host": func(w *dst.World) repeated {
+			return repeated{operate: func(late bool, _ error) { panicsLate(late) }, finish: w.Host("spare", backend).Restart}
 		},
 		"the body cancels a context of its own": func(w *dst.World) repeated {
 			lastRequest := func() {
@@ -126,11 +145,13 @@ func TestFailureInRepetitionCounts(t *testing.T) {
 				finish:  func() { w.Host("app").Do(lastRequest) },
 			}
 		},
-		"the operation has worked since the body closed something": func(w *dst.World) repeated {
+		"the operation has worked since the body closed something": func(*dst.World) repeated {
 			calls := 0
+			operate, finish := sharedChannel()
 			return repeated{
-				finish: waitOn(w.Host("app")),
+				finish: finish,
 				operate: func(bool, error) {
+					operate(false, nil)
 					calls++
 					panicsLate(calls == 40)
 				},
@@ -190,6 +211,17 @@ func TestRepetitionNeedsWhatTheTestHasClosed(t *testing.T) {
 		"a file, in the body": func(w *dst.World) repeated {
 			log := openLog(w)
 			return repeated{operate: writeTo(w, log), finish: func() { _ = log.Close() }}
+		},
+		"a file, through a goroutine that waits for that": func(w *dst.World) repeated {
+			log := openLog(w)
+			done := make(chan struct{})
+			w.Host("app").Do(func() {
+				go func() {
+					<-done
+					_ = log.Close()
+				}()
+			})
+			return repeated{operate: writeTo(w, log), finish: func() { close(done) }}
 		},
 		"the network": func(w *dst.World) repeated {
 			return repeated{
