@@ -214,7 +214,7 @@ func TestGarbage(t *testing.T) { testWorkload(t, garbageWorkload, dst.CollectGar
 
 func testWorkload(t *testing.T, workload func(*dst.World, *journal), opts ...dst.Option) {
 	var out strings.Builder
-	opts = append(opts, dst.LimitResources(dst.Resources{Steps: 100_000_000})) // no control run may add a line
+	opts = append(opts, dst.LimitResources(dst.Resources{Steps: 50_000_000})) // no control run may add a line
 	dst.Run(t, func(w *dst.World) {
 		j := newJournal()
 		workload(w, j)
