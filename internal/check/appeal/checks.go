@@ -99,8 +99,11 @@ func repetitionByNoLeaks(h *hearing) *trial.Input {
 
 // ranOut reports whether a failure says only that the run has used up its time or its resources.
 func (h *hearing) ranOut(f *event.Failure) bool {
-	loops := f.Key().IsSpin() || h.run.Livelock && h.suspect != nil
-	return f.Kind == event.Runaway && !loops || f.Kind == event.Hang && f.Waited > 0
+	if f.Kind == event.Hang {
+		return f.Waited > 0
+	}
+	isLivelock := h.run.Livelock && h.suspect != nil
+	return f.Kind == event.Runaway && !isLivelock && !f.Key().IsSpin()
 }
 
 // narrowedMix restores all operations if the failure is due to the lack of some.

@@ -264,11 +264,14 @@ func (r *reader) addOutside(e *report.Entry) {
 	remark := report.Remark{TestID: report.TestID{Package: e.Package, Test: e.Test}, Message: e.Outside.Message}
 	if e.Outside.Killed {
 		remark.Message = fmt.Sprintf("%s: %s; run that shard again", r.path, remark.Message)
+		var commands []string
 		for from, a := range r.current {
 			if from.pkg == e.Package && from.shard == e.Shard && a.PackageCommand != "" {
-				remark.Commands = []string{a.commandFor(a.PackageCommand, a.shard)}
+				commands = append(commands, a.commandFor(a.PackageCommand, a.shard))
 			}
 		}
+		slices.Sort(commands)
+		remark.Commands = commands[:min(len(commands), 1)]
 		r.killed[source{pkg: e.Package, shard: e.Shard}] = remark
 		return
 	}

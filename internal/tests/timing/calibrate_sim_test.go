@@ -95,7 +95,7 @@ func TestEachKindOfWorkCanBeCalibrated(t *testing.T) {
 	}
 }
 
-// The rounds are 0 if the clock stands still during the initialization of packages.
+// The rounds are 0 if the clock does not advance during the initialization of packages.
 var roundsAtInit = calibrate(mostRounds, deriveKey)
 
 func TestCalibrationIsTheSameEverywhere(t *testing.T) {
