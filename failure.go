@@ -101,6 +101,7 @@ func (s *status) keepAt(index int, f event.Failure) {
 	w := s.w
 	f.ReplicaOf = w.hosts.firstReplica(f.Host)
 	f.Grade = gradeOf(f)
+	f.InOperation = inOperation()
 	if !w.out.IsKnown(f) {
 		w.checker.Failing(f)
 		if !s.failed && !s.ended.Load() {

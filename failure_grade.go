@@ -41,9 +41,11 @@ func currentTask() *task {
 	if h == nil {
 		return nil
 	}
-	for _, t := range h.current.tasks {
-		if t.goroutine == sched.CurrentGoroutine() {
-			return t
+	for _, list := range [][]*task{h.current.tasks, h.current.unwound} {
+		for _, t := range list {
+			if t.goroutine == sched.CurrentGoroutine() {
+				return t
+			}
 		}
 	}
 	return nil

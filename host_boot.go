@@ -76,6 +76,7 @@ type boot struct {
 	companion *process     // see processFor
 	embedding *embedding   // if main is that of Embed
 	tasks     []*task      // that the process has not finished
+	unwound   []*task      // that have ended otherwise than by returning; a panic is judged only after that
 	waits     []*wait      // that end with the process
 	timer     sched.Event  // kills a process that outlasts a planned stop, or restarts one that has ended
 

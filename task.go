@@ -20,6 +20,7 @@ type task struct {
 	caller    [1]uintptr // of Do or Go
 	goroutine uint32     // 0 until the function starts
 	index     int        // in boot.tasks
+	returned  bool       // used only by its goroutine
 	scripted  bool       // see inScript
 }
 
@@ -89,12 +90,16 @@ func (h *Host) spawn(t *task, f func()) {
 		sched.LeaveCall()
 		defer b.finished(t)
 		f()
+		t.returned = true
 	})
 }
 
 func (b *boot) finished(t *task) {
 	sched.EnterCall()
 	defer sched.LeaveCall()
+	if !t.returned {
+		b.unwound = append(b.unwound, t)
+	}
 	if last := len(b.tasks) - 1; t.index <= last && b.tasks[t.index] == t {
 		b.tasks[t.index], b.tasks[last].index = b.tasks[last], t.index
 		b.tasks = b.tasks[:last]

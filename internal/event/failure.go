@@ -60,6 +60,8 @@ type Failure struct {
 
 	// Grade decides whether the failure counts in a control run.
 	Grade Grade `json:"-"`
+	// InOperation reports that it has happened on the goroutine of an operation.
+	InOperation bool `json:"-"`
 
 	// Logged counts the earlier calls of t.Error and the like. It orders the failures of one instant.
 	Logged int `json:"-"`

@@ -28,7 +28,8 @@ func (h *hearing) noteControl(in trial.Input, run evidence) {
 	if in.Terms.FaultFree {
 		x.about = "without faults"
 	}
-	if run.OmittedFaults || run.Checks.UntimelyFaults { // as in a failover by hand, the checks may rely on the script
+	leavesScript := run.OmittedFaults || run.Checks.UntimelyFaults || in.Terms.Alone != 0
+	if leavesScript { // the checks may rely on it, as in a failover by hand
 		x.least = event.GradePanic
 	}
 	if in.Watch.AltersTiming() {
@@ -52,7 +53,8 @@ func (x *extra) counting(failures []event.Failure) []event.Failure {
 		if f.Kind == event.FailedCheck && x.run.Checks.Violated { // the body reports the oracle's verdict
 			f.Grade = event.GradeCheck
 		}
-		return f.Grade < x.least
+		lacksWarmUp := x.in.Terms.Alone != 0 && f.InOperation // it may need an earlier call of another one
+		return f.Grade < x.least || lacksWarmUp
 	})
 }
 

@@ -353,7 +353,11 @@ func TestFailureInControlRunCounts(t *testing.T) {
 func TestControlRunLacksTheFaultsThatTheTestExpects(t *testing.T) {
 	testbin.ExpectNotice(t, "[exit-restarted]")
 	for name, test := range map[string]restarted{
-		"the body expects faults":         {faults: crashesOfChaos, serve: checkNothing, finish: checkExits},
+		"the body expects faults": {faults: crashesOfChaos, serve: checkNothing, finish: checkExits},
+		"the body panics on a host without its scripted fault": {
+			faults: scriptedCrash, serve: checkNothing,
+			finish: func(w *dst.World, exits int64) { w.Host("backend").Do(func() { panicWithoutExits(w, exits) }) },
+		},
 		"a host expects a scripted fault": {faults: scriptedCrash, serve: checkExits, finish: checkNothing},
 	} {
 		t.Run(name, func(t *testing.T) { dst.Run(t, test.run, dst.Seeds(1)) })
@@ -377,6 +381,22 @@ func init() {
 
 func TestFailureDuringStopsNamesThatCheck(t *testing.T) {
 	child.Run(t, "needs its hosts").Has(t, "it is down", "the check Stops was stopping the hosts")
+}
+
+// A control run tries a narrowed mix before any other operation has run.
+func TestOperationMayRelyOnTheWarmUp(t *testing.T) {
+	testbin.ExpectNotice(t, "cannot be checked")
+	dst.Run(t, func(w *dst.World) {
+		var expiries []time.Time
+		put := op("put", func() error {
+			expiries = append(expiries, time.Now().Add(3*time.Second))
+			return nil
+		})
+		get := op("get", func() error { return errorUnless(time.Now().Before(expiries[len(expiries)-1]), "miss") })
+		clients := w.Host("app").Clients(dst.Workload{Clients: 1, Checks: dst.Recovers | dst.NoLeaks}, put, get)
+		clients.Wait()
+		w.Eventually("many hits", time.Second, func() error { return errorUnless(clients.Succeeded("get") >= 42, "too few") })
+	}, dst.Seeds(30))
 }
 
 func TestKnownLeakHidesNoFailedRestart(t *testing.T) {
