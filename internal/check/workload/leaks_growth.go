@@ -69,6 +69,9 @@ func (l *leakCheck) checkGrowth(suspects []leaks.Class, first leaks.Levels, budg
 		}
 		suspects = l.unreported(suspects)
 	}
+	for _, c := range r.loads {
+		c.checkReturns()
+	}
 	l.judgeByRestart(stored)
 }
 

@@ -57,7 +57,7 @@ func (r repeated) run(w *dst.World) {
 		}
 		return err
 	})
-	clients := w.Host("app").Clients(dst.Workload{Clients: 1, Until: 5 * time.Second, Checks: dst.NoLeaks}, request)
+	clients := w.Host("app").Clients(dst.Workload{Clients: 1, Until: 5 * time.Second, Checks: dst.NoLeaks | dst.Returns}, request)
 	if r.during != nil {
 		r.during()
 	}
@@ -164,6 +164,17 @@ func TestFailureInRepetitionCounts(t *testing.T) {
 	}
 }
 
+func TestOperationMustReturnInRepetition(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		var hung atomic.Bool
+		repeated{operate: func(late bool, _ error) {
+			if late && !hung.Swap(true) {
+				time.Sleep(1000 * time.Hour)
+			}
+		}}.run(w)
+	}, dst.Seeds(1), dst.ExpectFailure(`"request" has not returned`))
+}
+
 func TestRepetitionNeedsWhatTheTestHasClosed(t *testing.T) {
 	testbin.ExpectNotice(t, "[leak-or-pool]")
 	failOnError := func(w *dst.World, err error) {
@@ -222,6 +233,20 @@ func TestRepetitionNeedsWhatTheTestHasClosed(t *testing.T) {
 				}()
 			})
 			return repeated{operate: writeTo(w, log), finish: func() { close(done) }}
+		},
+		"a worker that the operation waits for": func(w *dst.World) repeated {
+			jobs := make(chan int)
+			done := make(chan struct{})
+			w.Host("app").Go(func() {
+				for {
+					select {
+					case <-jobs:
+					case <-done:
+						return
+					}
+				}
+			})
+			return repeated{operate: func(bool, error) { jobs <- 1 }, finish: func() { close(done) }}
 		},
 		"the network": func(w *dst.World) repeated {
 			return repeated{
