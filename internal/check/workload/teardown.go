@@ -95,7 +95,7 @@ func (t *teardown) use(r *resource, u *user) {
 // close notes a close by the test. What a goroutine has used only since the workload was not for that.
 func (t *teardown) close(r *resource) {
 	t.closed[r] = true
-	for u, since := range r.users { //dst:ignore mapiter it only fills sets
+	for u, since := range r.users {
 		if since == t.ended {
 			continue
 		}
