@@ -134,8 +134,9 @@ func (s *status) failing() {
 	if w.recorder != nil && !s.failed && !s.ended.Load() {
 		w.waits.noteBlocked(w.sw.Blocked())
 	}
+	isFirst := !s.failed && !s.ended.Load()
 	// An earlier exit is the first failure, unless the rest of the run examines it.
-	if !s.failed && !s.ended.Load() && w.request.Extent != trial.Whole && !w.supervisor.HasFailure() {
+	if isFirst && w.request.Extent != trial.Whole && !w.supervisor.HasFailure() {
 		// The failure has yet to be recorded, and a panic in progress to get its verdict.
 		w.sw.After(time.Millisecond, s.stop)
 	}

@@ -127,7 +127,9 @@ func (q *inquiry) causeOf(c *event.Event, causes []*event.Event) *event.Event {
 // destination, or nil.
 func (q *inquiry) lastDropper(c *event.Event, causes []*event.Event) *event.Event {
 	lost := lastOf(filter(causes, func(p *event.Event) bool {
-		return p.Dropped() && (p.Host == c.Host && p.Dst == c.Dst || p.To == c.Host && p.Src == c.Dst)
+		isOutgoing := p.Host == c.Host && p.Dst == c.Dst
+		isIncoming := p.To == c.Host && p.Src == c.Dst
+		return p.Dropped() && (isOutgoing || isIncoming)
 	}))
 	if lost == nil {
 		return nil

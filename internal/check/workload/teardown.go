@@ -155,8 +155,13 @@ func (t *teardown) explains(host string) bool {
 		allWork = allWork && !slices.ContainsFunc(c.ops, isBroken)
 		isClient = isClient || c.h.String() == host
 	}
-	anyClosed := len(t.affected) > 0 || t.damaged
-	return !allWork && (t.affected[host] || isClient && anyClosed)
+	if allWork {
+		return false
+	}
+	if isClient {
+		return len(t.affected) > 0 || t.damaged
+	}
+	return t.affected[host]
 }
 
 // judgeTeardown is called for each failure, with its host if that is not the caller's.

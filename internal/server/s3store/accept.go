@@ -132,13 +132,14 @@ func (r request) accept() error {
 		if name == checksumAlgorithm || name == sdkAlgorithm {
 			value = strings.ToUpper(value)
 		}
+		isReadCondition := name == "If-None-Match" && value != "*" || name == "If-Match" && value == "*"
 		switch {
 		case value == "": // as if absent
 		case !known.has(name):
 			return unsupported(name)
 		case isChoice && !slices.Contains(strings.Fields(choice.values), value):
 			return gofakes3.ErrorMessagef(choice.otherwise, "%s: expected one of [%s], found %q", name, choice.values, value)
-		case r.Op.Stores() && (name == "If-None-Match" && value != "*" || name == "If-Match" && value == "*"):
+		case r.Op.Stores() && isReadCondition:
 			return unsupported(name + ": " + value) // nor does S3 implement it
 		}
 	}
