@@ -55,6 +55,8 @@ type SpinError struct {
 	machine uint32       // the number of Host
 	grew    int64        // bytes of memory, if it was heading for that limit
 	excess  *hook.Excess // a pointer, so that the type is comparable
+
+	unpriced bool // see holder
 }
 
 func (e *SpinError) Error() string {
@@ -65,7 +67,12 @@ func (e *SpinError) Error() string {
 	if e.grew > 0 {
 		memory = fmt.Sprintf(", while its memory grew by %d MiB", e.grew>>20)
 	}
-	return fmt.Sprintf("host %s spins: no scheduling point for %v of real time%s, at\n%s", hostName(e.Host), e.After, memory, e.Stack)
+	advice := ""
+	if e.unpriced {
+		advice = "\nThe goroutine has timed C code or a package with assembly, whose work takes no virtual time. " +
+			"If it chooses the amount of work by that measurement, give it fixed parameters."
+	}
+	return fmt.Sprintf("host %s spins: no scheduling point for %v of real time%s, at\n%s%s", hostName(e.Host), e.After, memory, e.Stack, advice)
 }
 
 // An EscapeError reports that something reached into the world from outside, or

@@ -131,6 +131,8 @@ type holder struct {
 	host   uint32 // its process
 	rests  uint32 // its system calls, and its waits for anything but a mutex
 	serves bool   // it is the engine, the watcher or an iterator, which need not rest
+
+	unpriced bool // since it last blocked, it has timed work for which there is no estimate
 }
 
 // A heapSample is an object sampled by the heap profiler: the runtime's dstSample.

@@ -197,7 +197,7 @@ func (d *watchdog) judge(w *World, h holder, b *burst) {
 	if stuck < d.limit {
 		return
 	}
-	e := &SpinError{machine: h.host, After: d.limit, Stack: allStacks()[h.goid]}
+	e := &SpinError{machine: h.host, After: d.limit, Stack: allStacks()[h.goid], unpriced: h.unpriced}
 	e.excess = &hook.Excess{Samples: b.samples}
 	if grew := d.memory.growth(w) - d.grown; grew > w.limits[limit.Memory]/8 {
 		e.grew = grew

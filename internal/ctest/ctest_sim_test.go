@@ -12,6 +12,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/ctest"
+	"github.com/dstkit/dst/testdata/mixer/cmix"
 )
 
 // TestChild is run by TestCalls in a process of its own.
@@ -63,4 +64,20 @@ func TestCalls(t *testing.T) {
 			}
 		})
 	}, dst.AllowCgo(), dst.Twice())
+}
+
+func TestWorkInCCanBeCalibrated(t *testing.T) {
+	const target, limit = 100 * time.Millisecond, 1 << 24
+	dst.Run(t, func(w *dst.World) {
+		w.Host("a").Do(func() {
+			for rounds := 1000; rounds <= limit; rounds *= 2 {
+				start := time.Now()
+				cmix.Mix(rounds)
+				if time.Since(start) >= target {
+					return
+				}
+			}
+			w.Failf("%d rounds take less than %v", limit, target)
+		})
+	}, dst.AllowCgo(), dst.Seeds(1), dst.Twice())
 }

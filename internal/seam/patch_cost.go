@@ -9,6 +9,7 @@ func costPatches() []Patch {
 			{Find: "\tDistinctVars bool\n", Replace: "$0\tDstCost int8 // see dst.Polls\n", Count: 2},
 		}},
 		{File: "cmd/compile/internal/noder/writer.go", Edits: []Edit{
+			{Find: "func (pw *pkgWriter) collectDecls(noders []*noder) {\n", Replace: "$0\tdstFindClocks(noders)\n"},
 			{Find: "\tw.Sync(pkgbits.SyncForStmt)\n", Replace: "$0\tw.Int(w.dstLoopCost(stmt))\n"},
 		}},
 		{File: "cmd/compile/internal/noder/reader.go", Edits: []Edit{

@@ -4,10 +4,12 @@ package timing
 
 import (
 	"bytes"
+	"compress/gzip"
 	"crypto/aes"
 	"crypto/pbkdf2"
 	"crypto/sha256"
 	"hash/crc32"
+	"io"
 	"math/big"
 	"math/rand"
 	"regexp"
@@ -62,6 +64,10 @@ func TestEachKindOfWorkCanBeCalibrated(t *testing.T) {
 		copy(clone, from)
 		to = clone
 	}
+	copyInto := func(w io.Writer) func() {
+		return func() { _, _ = io.Copy(w, bytes.NewReader(from)) }
+	}
+	text := string(from)
 	kinds := []struct {
 		name  string
 		limit int
@@ -69,6 +75,11 @@ func TestEachKindOfWorkCanBeCalibrated(t *testing.T) {
 	}{
 		{name: "pbkdf2", limit: mostRounds, work: deriveKey},
 		{name: "sha256", limit: 1 << 18, work: repeat(func() { sha256.Sum256(from[:32]) })},
+		{name: "io.Copy", limit: 1 << 10, work: repeat(copyInto(io.MultiWriter(sha256.New())))},
+		{name: "io.WriteString", limit: 1 << 10, work: repeat(func() { _, _ = io.WriteString(sha256.New(), text) })},
+		{name: "io.CopyN to gzip", limit: 1 << 21, work: func(n int) {
+			_, _ = io.CopyN(gzip.NewWriter(io.Discard), rand.New(rand.NewSource(1)), int64(n))
+		}},
 		{name: "aes", limit: 1 << 19, work: repeat(func() { cipher.Encrypt(to[:16], from[:16]) })},
 		{name: "crc32", limit: 1 << 12, work: repeat(func() { crc32.ChecksumIEEE(from) })},
 		{name: "exponent", limit: 1 << 14, work: func(n int) { new(big.Int).Exp(big.NewInt(7), power(n), modulus) }},
