@@ -2,9 +2,11 @@ package workload
 
 import (
 	"cmp"
+	"runtime"
 	"slices"
 
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/sched"
 )
 
@@ -20,14 +22,28 @@ type teardown struct {
 	operates   map[string]bool       // the hosts on which operations have run
 
 	// These fields are about what the test has done since the last of those operations.
-	closed   map[*resource]bool
-	agents   map[*user]bool  // that had used something closed, and may close more in response
-	affected map[string]bool // the hosts that need something closed
-	damaged  bool            // a fault has hit the network, or a host that is in use
+	closings []*closing
+	closed   map[*resource]*closing
+	agents   map[*user]*closing // that had used something closed, and may close more in response
+	damaged  bool               // a fault has hit the network, or a host that is in use
 
-	works  map[*operation]bool // the added operations that have succeeded
-	doomed uint32              // the goroutine that is about to panic on one of the closed channels
-	judged bool
+	works   map[*operation]bool // the added operations that have succeeded
+	resumed map[site]bool       // the sites that have used a new socket during those
+	doomed  uint32              // the goroutine that is about to panic on one of the closed channels
+	judged  bool
+}
+
+// A closing is what one line of the program has closed for the test, directly or through agents.
+type closing struct {
+	line     event.Frame
+	lastUses []site          // of its sockets; a file has the zero site
+	affected map[string]bool // the hosts that need something closed
+}
+
+// A site is a call that uses sockets.
+type site struct {
+	host  string
+	stack [32]uintptr
 }
 
 // A user is a goroutine.
@@ -39,15 +55,17 @@ type user struct {
 
 // A resource is something that can be closed.
 type resource struct {
-	users map[*user]int // with teardown.ended at their first use
-	busy  bool          // one of them serves
+	users   map[*user]int // with teardown.ended at their first use
+	busy    bool          // one of them serves
+	added   bool          // it was opened during the added operations
+	lastUse site          // of a socket, other than by the test
 }
 
 // watchTeardown is called before the run.
 func (w *Checker) watchTeardown() {
 	t := &teardown{
 		w: w, goroutines: map[uint32]*user{}, resources: map[uintptr]*resource{}, operates: map[string]bool{},
-		closed: map[*resource]bool{}, agents: map[*user]bool{}, affected: map[string]bool{}, works: map[*operation]bool{},
+		closed: map[*resource]*closing{}, agents: map[*user]*closing{}, works: map[*operation]bool{}, resumed: map[site]bool{},
 	}
 	w.teardown = t
 	hook.Of(w.sw).ObserveAccesses(w.sw, func(object uintptr, kind hook.Access, _ uint32) { t.access(object, kind) })
@@ -59,15 +77,20 @@ func (t *teardown) access(object uintptr, kind hook.Access) {
 	}
 	isNew := kind == hook.AccessOpenFile || kind == hook.AccessCancel // its address may have had another owner
 	if isNew || t.resources[object] == nil {
-		t.resources[object] = &resource{users: map[*user]int{}}
+		t.resources[object] = &resource{users: map[*user]int{}, added: isNew && t.w.facts.Extended()}
 	}
 	r, u := t.resources[object], t.caller()
+	if kind == hook.AccessUseSocket && !t.w.InScript() {
+		r.lastUse = site{host: u.host}
+		runtime.Callers(0, r.lastUse.stack[:])
+		t.resumed[r.lastUse] = t.resumed[r.lastUse] || r.added
+	}
 	closes := kind == hook.AccessClose || kind == hook.AccessCloseFile || kind == hook.AccessCancel
 	switch {
 	case t.w.facts.Extended():
 		t.meet(r, u, kind)
-	case closes && (t.agents[u] || t.w.InScript()):
-		t.close(r)
+	case closes && (t.agents[u] != nil || t.w.InScript()):
+		t.close(r, u, kind)
 	case u.host != "":
 		u.serves = u.serves || kind == hook.AccessUseSocket
 		t.use(r, u)
@@ -92,26 +115,46 @@ func (t *teardown) use(r *resource, u *user) {
 	u.helps = u.helps || r.busy
 }
 
+// closingOf returns the closing to which a close by the calling goroutine belongs.
+func (t *teardown) closingOf(u *user) *closing {
+	if !t.w.InScript() {
+		return t.agents[u]
+	}
+	stack := make([]uintptr, 64)
+	stack = stack[:runtime.Callers(0, stack)]
+	line := event.Innermost(event.ProgramStack(stack))
+	if i := slices.IndexFunc(t.closings, func(c *closing) bool { return c.line == line }); i >= 0 {
+		return t.closings[i]
+	}
+	c := &closing{line: line, affected: map[string]bool{}}
+	t.closings = append(t.closings, c)
+	return c
+}
+
 // close notes a close by the test. What a goroutine has used only since the workload was not for that.
-func (t *teardown) close(r *resource) {
-	t.closed[r] = true
+func (t *teardown) close(r *resource, by *user, kind hook.Access) {
+	c := t.closingOf(by)
+	t.closed[r] = c
+	if kind == hook.AccessCloseFile {
+		c.lastUses = append(c.lastUses, r.lastUse)
+	}
 	for u, since := range r.users {
 		if since == t.ended {
 			continue
 		}
-		t.agents[u] = true
+		t.agents[u] = c
 		if u.serves || u.helps {
-			t.affected[u.host] = true
+			c.affected[u.host] = true
 		}
 	}
 }
 
 // meet notes an access during the added operations.
 func (t *teardown) meet(r *resource, u *user, kind hook.Access) {
-	if !t.closed[r] || u.host == "" {
+	if t.closed[r] == nil || u.host == "" {
 		return
 	}
-	t.affected[u.host] = true
+	t.closed[r].affected[u.host] = true
 	if kind == hook.AccessSend || kind == hook.AccessClose {
 		t.doomed = sched.CurrentGoroutine()
 	}
@@ -137,9 +180,16 @@ func (t *teardown) performed(a *attempt) {
 	}
 	t.ended++
 	t.damaged = false
+	t.closings = nil
 	clear(t.closed)
 	clear(t.agents)
-	clear(t.affected)
+}
+
+// isUndone reports whether a closing has only dropped connections, and the code that used them has
+// gone on with new ones. Their owner still works, as an HTTP client does without its idle connections.
+func (t *teardown) isUndone(c *closing) bool {
+	isLost := func(use site) bool { return !t.resumed[use] }
+	return len(c.lastUses) > 0 && !slices.ContainsFunc(c.lastUses, isLost)
 }
 
 // explains reports whether the teardown explains a failure on a host that happens now. A client suffers
@@ -158,10 +208,11 @@ func (t *teardown) explains(host string) bool {
 	if allWork {
 		return false
 	}
+	lasting := slices.DeleteFunc(slices.Clone(t.closings), t.isUndone)
 	if isClient {
-		return len(t.affected) > 0 || t.damaged
+		return t.damaged || slices.ContainsFunc(lasting, func(c *closing) bool { return len(c.affected) > 0 })
 	}
-	return t.affected[host]
+	return slices.ContainsFunc(lasting, func(c *closing) bool { return c.affected[host] })
 }
 
 // judgeTeardown is called for each failure, with its host if that is not the caller's.
