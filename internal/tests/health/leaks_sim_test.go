@@ -267,6 +267,8 @@ type segments struct {
 	replays   bool // it opens all of them when it starts
 	twice     bool // it opens each new one a second time, and never closes that
 	bootsOnce bool // it fails to restart
+
+	opening func() // is called when it starts, or nil
 }
 
 func (s segments) test(w *dst.World) {
@@ -288,6 +290,9 @@ func openSegment(name string) (*os.File, error) {
 }
 
 func (s segments) open() (*segmentLog, error) {
+	if s.opening != nil {
+		s.opening()
+	}
 	l := new(segmentLog)
 	names, err := filepath.Glob("/segment*")
 	if s.bootsOnce && len(names) > 0 {
