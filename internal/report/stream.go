@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/dstkit/dst/internal/base/dialect"
+	"github.com/dstkit/dst/internal/base/limit"
 	"github.com/dstkit/dst/internal/base/notice"
 	"github.com/dstkit/dst/internal/event"
 	"github.com/dstkit/dst/internal/event/trial"
@@ -249,7 +250,11 @@ func Read(r io.Reader) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		for d := json.NewDecoder(r); ; {
 			var e Entry
-			err := d.Decode(&e)
+			var text json.RawMessage
+			err := d.Decode(&text)
+			if err == nil {
+				_, err = limit.ResultsLine.Unmarshal(text, &e)
+			}
 			if err == nil {
 				err = e.CheckVersion()
 			}

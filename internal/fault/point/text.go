@@ -81,7 +81,10 @@ func CutComment(line string) (code, comment string) {
 	for line = strings.TrimSpace(line); line != "" && line[0] != '#'; line = strings.TrimSpace(line) {
 		word, err := strconv.QuotedPrefix(line)
 		if err != nil {
-			word = line[:strings.IndexFunc(line+" ", func(c rune) bool { return c == '#' || unicode.IsSpace(c) })]
+			word = line
+			if end := strings.IndexFunc(line, func(c rune) bool { return c == '#' || unicode.IsSpace(c) }); end >= 0 {
+				word = line[:end]
+			}
 		}
 		list, line = append(list, word), line[len(word):]
 	}

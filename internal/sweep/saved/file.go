@@ -125,7 +125,25 @@ func (s *Failure) Source() []string {
 	return lines
 }
 
+// checkSize refuses a text that would take far more memory to parse than a real one of its length.
+func checkSize(content string) error {
+	const mostLines, longestLine = 1_000_000, 1 << 20
+	const advice = "check that this is the right file"
+	if n := strings.Count(content, "\n"); n > mostLines {
+		return fmt.Errorf("too large: expected at most %d lines, found %d; %s", mostLines, n, advice)
+	}
+	for line := range strings.Lines(content) {
+		if len(line) > longestLine && line[0] != '#' {
+			return fmt.Errorf("too large: expected lines of at most %d bytes, found one of %d; %s", longestLine, len(line), advice)
+		}
+	}
+	return nil
+}
+
 func (s *Failure) parse(content string) error {
+	if err := checkSize(content); err != nil {
+		return err
+	}
 	lines := strings.Split(content, "\n")
 	ended, hasPlan, first := false, false, true
 	var scenario point.Scenario

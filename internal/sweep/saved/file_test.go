@@ -66,6 +66,18 @@ func TestVersionSelectsChaos(t *testing.T) {
 	}
 }
 
+func TestTooManyLinesOrWords(t *testing.T) {
+	for name, body := range map[string]string{"lines": strings.Repeat("\n", 1<<20), "words": strings.Repeat("a ", 1<<20)} {
+		err := Inline(1, "dst saved failure 12\n"+body+"\nend\n").Err
+		if err == nil || !strings.Contains(err.Error(), "too large") {
+			t.Errorf("%s: got %.80v, want an error about the size", name, err)
+		}
+	}
+	if err := Inline(1, "dst saved failure 12\n# "+strings.Repeat("a ", 1<<20)+"\nend\n").Err; err != nil {
+		t.Errorf("a long message: %.80v", err)
+	}
+}
+
 func TestOversizedFile(t *testing.T) {
 	if err := read("/dev/zero", 1).Err; err == nil || !strings.Contains(err.Error(), "too large") {
 		t.Errorf("got %v, want an error about the size", err)
