@@ -29,7 +29,12 @@ func main() {
 			return err
 		}
 		if os.Getenv("BUG") == "early-ack" {
-			go func() { log.Print(insert(context.Background())) }()
+			go func() {
+				// Without a deadline, black-holed connections would exhaust the pool, which is another bug.
+				ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
+				defer cancel()
+				log.Print(insert(ctx))
+			}()
 		} else if err := insert(r.Context()); err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		}
