@@ -204,6 +204,9 @@ func (h *Host) circumstances(e life.Ending) life.Circumstances {
 	if h.badDisk() {
 		c.Exposure = life.BadDisk
 	}
+	if h.server.FailsWithZero {
+		c.ZeroIsFailure = h.badDisk() || hook.Of(h.m.Disk()).Faulty()
+	}
 	c.Serving = !w.out.Returned && (c.Chaos == life.Target || w.checker.Serves(chaosHost{h.m, h}))
 	hook.Of(w.net).Stranded(h.m.Stack())
 	return h.current.Circumstances(e, c)

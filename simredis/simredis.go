@@ -131,6 +131,7 @@ func (s *Server) configure(more string) {
 func (s *Server) boot(more string) {
 	s.configure(more)
 	server.Spare(s.Host, configFile) // after a failed read, Redis would run with its defaults
+	server.FailsWithZero(s.Host)     // after a failed read of a snapshot that proves to be intact
 	server.EndSessionsWith(s.Host, s.port, s.killClient)
 	s.w.Host(s.Name(), dst.Command(s.program, configFile)).WaitTCP(s.port)
 }

@@ -21,6 +21,12 @@ func StopWithInterrupt(h *dst.Host) {
 	(*hook.Of(h)).Configure(func(s *hook.Server) { s.StopSignal = syscall.SIGINT })
 }
 
+// FailsWithZero declares that the server may exit with status 0 when a disk error stops it. The host
+// restarts after such an exit, as it does after a nonzero status.
+func FailsWithZero(h *dst.Host) {
+	(*hook.Of(h)).Configure(func(s *hook.Server) { s.FailsWithZero = true })
+}
+
 // BeforeBoot has f called before each later boot of the host. F runs in kernel context: it may use
 // the host's disk, but must not wait.
 func BeforeBoot(h *dst.Host, f func()) {

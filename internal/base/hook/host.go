@@ -27,6 +27,8 @@ type Server struct {
 	Reason     func(output []string) string // picks the line that explains an exit
 	EndSession func(Session) bool
 
+	FailsWithZero bool // it may exit with status 0 when a disk error stops it
+
 	Managed bool                          // it stands for a service that never goes down
 	Explain func(failure string) []string // returns notes for the report of the first failure
 }

@@ -13,6 +13,8 @@ type Circumstances struct {
 	Looping  bool // it is the last of too many in a row that failed soon after their start
 	Expired  bool // it has had an exposure, but too long ago for that to count
 
+	ZeroIsFailure bool // it is a ready-made server that exits with status 0 on a disk error, and its disk is faulty
+
 	Chaos       Chaos
 	AllowPanics bool
 	Late        bool // the test's body has returned
@@ -139,6 +141,8 @@ func judgeMain(e Ending, c Circumstances) Verdict {
 	case e.Cause == Crashed:
 		return restartIf(always)
 	case e.Failed() && e.ByItself() && c.Exposure == BadDisk:
+		return restartIf(true)
+	case !e.Failed() && c.ZeroIsFailure && c.Asked == Nothing:
 		return restartIf(true)
 	case e.Err != nil:
 		return Verdict{Seed: Fails}

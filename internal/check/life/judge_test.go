@@ -73,6 +73,12 @@ var rules = []rule{
 	{"", exits, when{{Policy: Never}, {Policy: Never, Main: Function, Exposure: Fault, Chaos: Target}}, Verdict{Host: Done, Seed: Unexpected}},
 	{"", slices.Concat(errs, exits, panics), when{{Policy: Never, Exposure: BadDisk}}, Verdict{Host: Done}},
 
+	// A ready-made server that exits with status 0 on a disk error.
+	{"", succeeds, when{{ZeroIsFailure: true, Exposure: BadDisk, Serving: true}, {ZeroIsFailure: true, Exposure: Fault}}, Verdict{Host: Restart}},
+	{"", succeeds, when{{ZeroIsFailure: true, Asked: Signal}, {ZeroIsFailure: true, Policy: Never}}, Verdict{Host: Done}},
+	{"", succeeds, when{{ZeroIsFailure: true, Asked: Stop}}, Verdict{}},
+	{"", succeeds, when{{Exposure: BadDisk, Serving: true}}, Verdict{Host: Done, Seed: Noticed}},
+
 	// Panics and signals.
 	{"", panics, when{{Asked: Stop}}, Verdict{Seed: Fails}},
 	{"", panics, when{{AllowPanics: true}, {AllowPanics: true, Main: NoMain, Task: Exiting}}, Verdict{}},

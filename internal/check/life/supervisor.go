@@ -315,7 +315,8 @@ func (p *Process) Finish(e Ending, c Circumstances) {
 	p.End, p.Verdict = &e, Judge(e, c)
 	v.server = v.server || v.listened()
 	v.unstable = v.unstable || e.ByItself() && e.Failed()
-	v.job = p.Restarting() && e.ByItself() && !e.Failed() && c.Asked == Nothing
+	succeeded := e.ByItself() && !e.Failed() && !c.ZeroIsFailure
+	v.job = p.Restarting() && succeeded && c.Asked == Nothing
 	if p.Restarting() {
 		v.streak++
 		v.track()
