@@ -184,6 +184,14 @@ func (s *status) stopFailure(err error) event.Failure {
 	return livelock.LocateExcess(f, hook.Of(w.sw).ExcessOf(err), w.request.Watch, &w.out)
 }
 
+// noteUnpriced says so if a failure may come from a calibration that dst has not recognized.
+func (s *status) noteUnpriced() {
+	sw := s.w.sw
+	if len(s.w.out.Failures) > 0 && hook.Of(sw).Unpriced(sw) {
+		s.w.out.Note("a loop has timed assembly or C, whose duration dst cannot estimate; if it is a calibration, give it fixed parameters")
+	}
+}
+
 // report keeps a failure and, with stop, ends the world.
 func (s *status) report(stop bool, f event.Failure) {
 	sched.Enter()

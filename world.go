@@ -185,6 +185,7 @@ func (w *World) conclude(err error) {
 	w.programs.noteExecutables()
 	w.programs.noteCgo(err)
 	w.status.noteLostLock()
+	w.status.noteUnpriced()
 	if w.recorder != nil {
 		w.recorder.Finish()
 	}

@@ -43,6 +43,7 @@ type (
 		Throttle  func(w *World, bound hook.Pace, from uint64)
 		PauseAt   func(w *World, step uint64, d time.Duration)
 		PeakPace  func(*World) uint64
+		Unpriced  func(*World) bool // a loop has timed assembly or C again and again, at no cost
 		Spinning  func(*World) []hook.Sample
 		ExcessOf  func(error) hook.Excess
 		Stretch   func(w *World, from uint64)   // lengthens pauses from a step on

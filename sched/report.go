@@ -69,10 +69,9 @@ func (e *SpinError) Error() string {
 	}
 	advice := ""
 	if e.unpriced {
-		advice = "\nThe goroutine has timed C code or a package with assembly, whose work takes no virtual time. " +
-			"If it chooses the amount of work by that measurement, give it fixed parameters."
+		advice = ", after timing assembly or C whose duration dst cannot estimate (if it calibrates that, give it fixed parameters)"
 	}
-	return fmt.Sprintf("host %s spins: no scheduling point for %v of real time%s, at\n%s%s", hostName(e.Host), e.After, memory, e.Stack, advice)
+	return fmt.Sprintf("host %s spins: no scheduling point for %v of real time%s%s, at\n%s", hostName(e.Host), e.After, memory, advice, e.Stack)
 }
 
 // An EscapeError reports that something reached into the world from outside, or

@@ -43,6 +43,7 @@ type rtWorld struct {
 	quirk     func(p *Process, quirk int) uint64
 	slowFrom  uint64   // if not 0, the step after which pauses last longer
 	looped    uint64   // steps made by loops that reach no scheduling point
+	unpriced  bool     // a series of measurements of assembly or C may be a calibration, and was free
 	maxObject int64    // if not 0, a larger allocation ends the run
 	oversized rtObject // the first one, or zero
 

@@ -91,6 +91,7 @@ func New(seed uint64) *World {
 	hook.Of(w).Throttle = (*World).throttle
 	hook.Of(w).PauseAt = (*World).pauseAt
 	hook.Of(w).PeakPace = (*World).peakPace
+	hook.Of(w).Unpriced = func(w *World) bool { return w.rt.unpriced }
 	hook.Of(w).Spinning = (*World).spinning
 	hook.Of(w).ExcessOf = excessOf
 	hook.Of(w).Stretch = func(w *World, from uint64) { w.rt.slowFrom = from }

@@ -6,14 +6,14 @@ func costPatches() []Patch {
 	const payIfBlocking = "$0\tif block {\n\t\tdstPay()\n\t}\n"
 	return []Patch{
 		{File: "cmd/compile/internal/ir/stmt.go", Edits: []Edit{
-			{Find: "\tDistinctVars bool\n", Replace: "$0\tDstCost int8 // see dst.Polls\n", Count: 2},
+			{Find: "\tDistinctVars bool\n", Replace: "$0\tDstCost int16 // see dst.Polls\n", Count: 2},
 		}},
 		{File: "cmd/compile/internal/noder/writer.go", Edits: []Edit{
-			{Find: "func (pw *pkgWriter) collectDecls(noders []*noder) {\n", Replace: "$0\tdstFindClocks(noders)\n"},
+			{Find: "func (pw *pkgWriter) collectDecls(noders []*noder) {\n", Replace: "$0\tdstNoteImports(noders)\n"},
 			{Find: "\tw.Sync(pkgbits.SyncForStmt)\n", Replace: "$0\tw.Int(w.dstLoopCost(stmt))\n"},
 		}},
 		{File: "cmd/compile/internal/noder/reader.go", Edits: []Edit{
-			{Find: "\tr.Sync(pkgbits.SyncForStmt)\n", Replace: "$0\tdstCost := int8(r.Int())\n"},
+			{Find: "\tr.Sync(pkgbits.SyncForStmt)\n", Replace: "$0\tdstCost := int16(r.Int())\n"},
 			{In: "func (r *reader) forStmt(", Find: "\t\trang.Label = label\n", Replace: "$0\t\trang.DstCost = dstCost\n"},
 			{In: "func (r *reader) forStmt(", Find: "\t\treturn rang\n", Replace: "\t\tif dstCost == dst.Clears {\n\t\t\tdstChargeMove(rang)\n\t\t}\n$0"},
 			{In: "func (r *reader) forStmt(", Find: "\tstmt.Label = label\n", Replace: "$0\tstmt.DstCost = dstCost\n"},

@@ -1,10 +1,11 @@
 // Package mixer is a key derivation with an assembly core, for tests of the cost of computation.
 package mixer
 
-import "crypto/sha256"
-
 // Mix runs all its rounds in one call of assembly.
 func Mix(state uint64, rounds int) uint64
+
+// Last returns the last byte of data, in assembly.
+func Last(data []byte) byte
 
 // Params are the settings of Derive.
 type Params struct{ Rounds int }
@@ -17,15 +18,3 @@ func (p Params) Derive() uint64 {
 	}
 	return state
 }
-
-// Portable is what a CPU without the assembly would run.
-func Portable(rounds int) uint64 {
-	state := uint64(1)
-	for i := 0; i < rounds; i++ {
-		state = state*state + 1
-	}
-	return state
-}
-
-// Digest hashes data in one call of the standard library.
-func Digest(data []byte) [sha256.Size]byte { return sha256.Sum256(data) }

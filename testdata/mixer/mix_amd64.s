@@ -11,3 +11,10 @@ loop:
 	JGT   loop
 	MOVQ  AX, ret+16(FP)
 	RET
+
+TEXT ·Last(SB), NOSPLIT, $0-25
+	MOVQ data_base+0(FP), AX
+	MOVQ data_len+8(FP), CX
+	MOVB -1(AX)(CX*1), AX
+	MOVB AX, ret+24(FP)
+	RET

@@ -11,3 +11,11 @@ loop:
 	BGT  loop
 	MOVD R0, ret+16(FP)
 	RET
+
+TEXT ·Last(SB), NOSPLIT, $0-25
+	MOVD  data_base+0(FP), R0
+	MOVD  data_len+8(FP), R1
+	ADD   R1, R0
+	MOVBU -1(R0), R0
+	MOVB  R0, ret+24(FP)
+	RET

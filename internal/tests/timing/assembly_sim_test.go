@@ -12,8 +12,10 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/base/hook"
+	"github.com/dstkit/dst/internal/tests/child"
 	"github.com/dstkit/dst/sched"
 	"github.com/dstkit/dst/testdata/mixer"
+	"github.com/dstkit/dst/testdata/mixer/dispatch"
 )
 
 func mix(rounds int) { mixer.Mix(1, rounds) }
@@ -28,8 +30,8 @@ func TestWorkInAssemblyCanBeCalibrated(t *testing.T) {
 		{name: "one call", work: mix},
 		{name: "a loop in the package", work: func(n int) { mixer.Params{Rounds: n / 16}.Derive() }},
 		{name: "a loop in the caller", work: func(n int) { repeat(func() { mix(1024) })(n / 1024) }},
-		{name: "the portable code", work: func(n int) { mixer.Portable(n) }},
-		{name: "a call of the standard library", work: func(n int) { mixer.Digest(data[:n]) }},
+		{name: "code that the CPU selects", work: func(n int) { dispatch.Portable(n) }},
+		{name: "a hash that the CPU selects", work: func(n int) { dispatch.Digest(data[:n]) }},
 	}
 	for _, kind := range kinds {
 		dst.Run(t, func(w *dst.World) {
@@ -93,11 +95,37 @@ func TestCalibrationOfAssemblyIsTheSameEverywhere(t *testing.T) {
 	}, dst.Seeds(3))
 }
 
-func TestAssemblyLeavesItsPackagesMeasurementsPriced(t *testing.T) {
+func TestCalibrationInMillisecondsEnds(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		for rounds := 1000; rounds <= 1<<24; rounds *= 2 {
+			ms := took(mix, rounds).Milliseconds()
+			if ms >= 100 {
+				return
+			}
+		}
+		w.Failf("the calibration failed")
+	}, dst.Seeds(1))
+}
+
+func TestFirstMeasurementOfPackageWithAssemblyCounts(t *testing.T) {
+	data := make([]byte, 1<<22)
 	dst.Run(t, func(w *dst.World) {
 		w.Host("a").Do(func() {
-			if got := mixer.Measure(10_000); got < 100*time.Microsecond {
-				w.Failf("10,000 hashes took %v", got)
+			if got := took(func(n int) { mixer.Params{Rounds: n}.Derive() }, 100_000); got < 100*time.Microsecond {
+				w.Failf("100,000 calls took %v", got)
+			}
+			if got := took(func(n int) { mixer.Last(data[:n]) }, len(data)); got < 100*time.Microsecond {
+				w.Failf("a call with 4 MiB took %v", got)
+			}
+		})
+	}, dst.Seeds(1))
+}
+
+func TestCodeThatTheCPUSelectsIsFree(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		w.Host("a").Do(func() {
+			if got := took(func(n int) { dispatch.Portable(n) }, 1<<22); got > 10*time.Microsecond {
+				w.Failf("the portable code took %v", got)
 			}
 		})
 	}, dst.Seeds(1))
@@ -110,21 +138,40 @@ func TestTimedAssemblyIsNoCalibration(t *testing.T) {
 		run  func() time.Duration
 	}{
 		{name: "an offset", run: func() (total time.Duration) {
-			for i := range 1000 {
+			for i := 0; i < 1000 && total < time.Minute; i++ {
 				total += took(func(n int) { mixer.Mix(uint64(n), 1) }, i<<12)
 			}
 			return total
 		}},
 		{name: "random numbers", run: func() (total time.Duration) {
-			for range 1000 {
+			for i := 0; i < 1000 && total < time.Minute; i++ {
 				total += took(func(n int) { mixer.Mix(uint64(n), 1) }, rand.Intn(1<<32))
 			}
 			return total
 		}},
 		{name: "growing requests", run: func() (total time.Duration) {
-			for size := 1; size <= 1<<22; size *= 2 {
+			for size := 1; size <= 1<<22 && total < time.Minute; size *= 2 {
 				time.Sleep(time.Millisecond)
 				total += took(mix, size)
+			}
+			return total
+		}},
+		{name: "growing chunks", run: func() (total time.Duration) {
+			for size := 1; size <= 1<<22; size *= 2 {
+				total += took(mix, size)
+			}
+			return total
+		}},
+		{name: "growing chunks under a deadline", run: func() time.Duration {
+			start := time.Now()
+			for size := 1; size <= 1<<22 && time.Since(start) < time.Minute; size *= 2 {
+				mix(size)
+			}
+			return time.Since(start)
+		}},
+		{name: "chunks that stop growing", run: func() (total time.Duration) {
+			for i := 0; i < 1000 && total < time.Minute; i++ {
+				total += took(mix, 1<<min(i, 13))
 			}
 			return total
 		}},
@@ -140,9 +187,26 @@ func TestTimedAssemblyIsNoCalibration(t *testing.T) {
 	}
 }
 
+func init() {
+	child.Tests["hidden rounds"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) {
+			w.Failf("chose %d rounds", calibrate(1<<10, func(int) { mix(1) }))
+		}, dst.Seeds(1))
+	}
+	child.Tests["bug after a calibration"] = func(t *testing.T) {
+		dst.Run(t, func(w *dst.World) { w.Failf("chose %d rounds", calibrate(1<<24, mix)) }, dst.Seeds(1))
+	}
+}
+
+func TestFailureNamesCalibrationWithoutEstimate(t *testing.T) {
+	const note = "a loop has timed assembly or C"
+	child.Run(t, "hidden rounds").Has(t, "chose 0 rounds", note)
+	child.Run(t, "bug after a calibration").Has(t, "chose ").HasNot(t, note)
+}
+
 func TestSpinNamesWorkWithoutEstimate(t *testing.T) {
 	// One measurement shows no calibration, so it takes no time.
-	extrapolate := func() { mixer.Portable(int(time.Hour / took(mix, 1000))) }
+	extrapolate := func() { dispatch.Portable(int(time.Hour / took(mix, 1000))) }
 	spinLater := func() {
 		took(mix, 1000)
 		time.Sleep(time.Second)

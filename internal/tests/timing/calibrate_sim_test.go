@@ -240,3 +240,31 @@ func TestCalibrationDoesNotFreezeOtherHosts(t *testing.T) {
 		})
 	}, dst.Seeds(3))
 }
+
+func TestCopyToDiscardIsFree(t *testing.T) {
+	data := make([]byte, 1<<24)
+	dst.Run(t, func(w *dst.World) {
+		start := time.Now()
+		_, _ = io.Copy(io.Discard, bytes.NewReader(data))
+		if took := time.Since(start); took > 100*time.Microsecond {
+			w.Failf("the copy took %v", took)
+		}
+	}, dst.Seeds(1))
+}
+
+// Only the first run of a test fills its caches, and may log or measure that.
+func TestOnceInBodyMayReadTheClock(t *testing.T) {
+	fixtures := []func(){
+		func() { hide(time.Now()) },
+		func() { hide(took(deriveKey, 5000)) },
+		func() { calibrate(mostRounds, deriveKey) },
+	}
+	for _, fixture := range fixtures {
+		once := sync.OnceFunc(fixture)
+		dst.Run(t, func(w *dst.World) {
+			once()
+			deriveKey(5000)
+			w.Host("a").Do(func() { time.Sleep(time.Millisecond) })
+		}, dst.Seeds(1), dst.Twice())
+	}
+}

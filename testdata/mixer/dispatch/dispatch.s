@@ -1,0 +1,1 @@
+// This file makes dispatch a package with assembly.
