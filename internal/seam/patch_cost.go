@@ -54,6 +54,10 @@ func costPatches() []Patch {
 			{Find: "func goexit1() {\n", Replace: "$0\tdstPay()\n"},
 			{In: "func doInit1(", Find: "\t\t\tf()\n", Replace: "\t\t\tdstStopTiming()\n$0"},
 		}},
+		{File: "context/context.go", Edits: []Edit{{Find: "func (c *cancelCtx) Err() error {\n", Replace: "$0\tdstPayTimed()\n"}}},
+		{File: "io/io.go", Edits: []Edit{
+			{In: "func copyBuffer(", Find: "\t\t\twritten += int64(nw)\n", Replace: "$0\t\t\tdstCopied(nw)\n"},
+		}},
 		{File: "sync/waitgroup.go", Edits: []Edit{{Find: "func (wg *WaitGroup) Done() {\n", Replace: "$0\tdstPayTimed()\n"}}},
 		{File: "sync/once.go", Edits: []Edit{
 			{In: "func (o *Once) doSlow(", Find: "\t\tf()\n", Replace: "\t\tdefer dstEndSetup(dstBeginSetup())\n$0"},

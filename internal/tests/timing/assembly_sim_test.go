@@ -4,6 +4,7 @@ package timing
 
 import (
 	"errors"
+	"log"
 	"math/rand"
 	"strings"
 	"sync"
@@ -168,6 +169,16 @@ func TestTimedAssemblyIsNoCalibration(t *testing.T) {
 				mix(size)
 			}
 			return time.Since(start)
+		}},
+		{name: "a log of slow chunks", run: func() (total time.Duration) {
+			for size := 1; size <= 1<<22; size *= 2 {
+				chunk := took(mix, size)
+				if chunk > time.Second {
+					log.Print("a slow chunk")
+				}
+				total += chunk
+			}
+			return total
 		}},
 		{name: "chunks that stop growing", run: func() (total time.Duration) {
 			for i := 0; i < 1000 && total < time.Minute; i++ {

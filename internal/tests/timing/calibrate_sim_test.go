@@ -5,9 +5,11 @@ package timing
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"crypto/aes"
 	"crypto/pbkdf2"
 	"crypto/sha256"
+	"errors"
 	"hash/crc32"
 	"io"
 	"math/big"
@@ -76,6 +78,7 @@ func TestEachKindOfWorkCanBeCalibrated(t *testing.T) {
 		{name: "pbkdf2", limit: mostRounds, work: deriveKey},
 		{name: "sha256", limit: 1 << 18, work: repeat(func() { sha256.Sum256(from[:32]) })},
 		{name: "io.Copy", limit: 1 << 10, work: repeat(copyInto(io.MultiWriter(sha256.New())))},
+		{name: "io.Writer", limit: 1 << 10, work: repeat(func() { _, _ = io.MultiWriter(sha256.New()).Write(from) })},
 		{name: "io.WriteString", limit: 1 << 10, work: repeat(func() { _, _ = io.WriteString(sha256.New(), text) })},
 		{name: "io.CopyN to gzip", limit: 1 << 21, work: func(n int) {
 			_, _ = io.CopyN(gzip.NewWriter(io.Discard), rand.New(rand.NewSource(1)), int64(n))
@@ -250,6 +253,62 @@ func TestCopyToDiscardIsFree(t *testing.T) {
 			w.Failf("the copy took %v", took)
 		}
 	}, dst.Seeds(1))
+}
+
+// A cancelable reads zeros until its context ends, or up to a limit.
+type cancelable struct {
+	ctx  context.Context
+	left int
+}
+
+func (c *cancelable) Read(p []byte) (int, error) {
+	c.left -= len(p)
+	if c.left < 0 {
+		return 0, io.EOF
+	}
+	return len(p), c.ctx.Err()
+}
+
+func TestDeadlineEndsCopyInMemory(t *testing.T) {
+	const size = 32 << 20
+	data := make([]byte, size)
+	copies := []struct {
+		name string
+		run  func(ctx context.Context) error
+	}{
+		{name: "io.Copy", run: func(ctx context.Context) error {
+			_, err := io.Copy(sha256.New(), &cancelable{ctx: ctx, left: size})
+			return err
+		}},
+		{name: "a loop", run: func(ctx context.Context) error {
+			for source := io.Reader(&cancelable{ctx: ctx, left: size}); ; {
+				if _, err := source.Read(data[:1<<16]); err != nil {
+					return err
+				}
+			}
+		}},
+		{name: "a check afterwards", run: func(ctx context.Context) error {
+			sha256.Sum256(data)
+			return ctx.Err()
+		}},
+	}
+	for _, c := range copies {
+		dst.Run(t, func(w *dst.World) {
+			within := func(timeout time.Duration) error {
+				ctx, cancel := context.WithTimeout(context.Background(), timeout)
+				defer cancel()
+				return c.run(ctx)
+			}
+			w.Host("a").Do(func() {
+				if err := within(time.Millisecond); !errors.Is(err, context.DeadlineExceeded) {
+					w.Failf("%s: got %v within a millisecond, want a timeout", c.name, err)
+				}
+				if err := within(100 * time.Millisecond); errors.Is(err, context.DeadlineExceeded) {
+					w.Failf("%s: timed out after 100ms", c.name)
+				}
+			})
+		}, dst.Seeds(1))
+	}
 }
 
 // Only the first run of a test fills its caches, and may log or measure that.
