@@ -29,6 +29,7 @@ func TestWorkInAssemblyCanBeCalibrated(t *testing.T) {
 		work func(n int)
 	}{
 		{name: "one call", work: mix},
+		{name: "workers", work: func(n int) { twice(func() { mix(n) }) }},
 		{name: "a loop in the package", work: func(n int) { mixer.Params{Rounds: n / 16}.Derive() }},
 		{name: "a loop in the caller", work: func(n int) { repeat(func() { mix(1024) })(n / 1024) }},
 		{name: "code that the CPU selects", work: func(n int) { dispatch.Portable(n) }},
@@ -94,6 +95,16 @@ func TestCalibrationOfAssemblyIsTheSameEverywhere(t *testing.T) {
 			w.Failf("got %d rounds in the body and %d in Once, want %d", inBody, inOnce, mixRoundsAtInit)
 		}
 	}, dst.Seeds(3))
+}
+
+func TestCalibratedAssemblyKeepsItsPrice(t *testing.T) {
+	dst.Run(t, func(w *dst.World) {
+		rounds := calibrate(1<<24, mix)
+		time.Sleep(time.Second)
+		if got := took(mix, 2*rounds); got < 2*calibrationTarget {
+			w.Failf("twice the calibrated rounds took %v", got)
+		}
+	}, dst.Seeds(1))
 }
 
 func TestCalibrationInMillisecondsEnds(t *testing.T) {
