@@ -84,7 +84,7 @@ func repetitionByNoLeaks(h *hearing) *trial.Input {
 		reason = "at a limit of the run"
 	case h.isTornDown(h.in):
 		terms.NoRepetitions = true
-		reason = "since the test had closed what the operations use"
+		reason = "after the test had closed something that its hosts use, or injected a fault"
 	case h.run.Checks.UntimelyFaults && f.Grade < event.GradePanic:
 		terms.CalmRepetitions = true
 		reason = "only with faults that the test may not expect then"

@@ -74,7 +74,7 @@ func New(w World, net *simnet.Network, request *trial.Request, out *trial.Outcom
 func (w *Checker) Conclude() {
 	w.facts.Faulted = w.faulted()
 	if len(w.out.Failures) > 0 { // an exit becomes one only now
-		w.judgeTeardown(w.out.Failures[0].Host)
+		w.judgeTeardown(w.out.Failures[0])
 	}
 	for _, c := range w.workloads {
 		if c.narrowed {
@@ -113,7 +113,7 @@ func (w *Checker) ChaosFault() {
 
 // Failing notes a failure of the calling goroutine that is about to be recorded.
 func (w *Checker) Failing(f event.Failure) {
-	w.judgeTeardown(f.Host)
+	w.judgeTeardown(f)
 	if w.stopping && !w.Failed() && f.Kind == event.FailedCheck {
 		w.Note("the check Stops was stopping the hosts, after the body; if this check needs them running, use dst.AllChecks &^ dst.Stops")
 	}

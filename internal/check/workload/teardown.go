@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"regexp"
 	"runtime"
 	"slices"
 
@@ -51,6 +52,10 @@ type user struct {
 	host   string
 	serves bool // it runs an operation or uses a socket
 	helps  bool // it shares a resource with one that does
+
+	// These fields are about the added operations.
+	online    bool // it has used a socket that the test has left open
+	metClosed bool // it has used a socket, a channel or a context that the test has closed
 }
 
 // A resource is something that can be closed.
@@ -151,10 +156,18 @@ func (t *teardown) close(r *resource, by *user, kind hook.Access) {
 
 // meet notes an access during the added operations.
 func (t *teardown) meet(r *resource, u *user, kind hook.Access) {
-	if t.closed[r] == nil || u.host == "" {
+	if u.host == "" {
+		return
+	}
+	if t.closed[r] == nil {
+		u.online = u.online || kind == hook.AccessUseSocket
+		r.users[u] = t.ended
 		return
 	}
 	t.closed[r].affected[u.host] = true
+	if kind != hook.AccessUseFile && kind != hook.AccessCloseFile { // the error may be ignored, as for a log
+		u.metClosed = true
+	}
 	if kind == hook.AccessSend || kind == hook.AccessClose {
 		t.doomed = sched.CurrentGoroutine()
 	}
@@ -163,13 +176,16 @@ func (t *teardown) meet(r *resource, u *user, kind hook.Access) {
 // interrupt notes a fault that the test aims at some hosts, or at none in particular.
 func (t *teardown) interrupt(hosts []string) {
 	isUsed := func(host string) bool {
-		if t.operates[host] || t.w.Host(host) == nil { // the latter is a NAT
-			return true
-		}
-		received := t.w.net.HostCounters(host)
-		return received.PassiveOpens+received.InDatagrams > 0
+		isNAT := t.w.Host(host) == nil
+		return t.operates[host] || isNAT || t.isServer(host)
 	}
 	t.damaged = t.damaged || len(hosts) == 0 || slices.ContainsFunc(hosts, isUsed)
+}
+
+// isServer reports whether a host has received a connection or a datagram.
+func (t *teardown) isServer(host string) bool {
+	received := t.w.net.HostCounters(host)
+	return received.PassiveOpens+received.InDatagrams > 0
 }
 
 // performed notes the end of an attempt.
@@ -192,9 +208,50 @@ func (t *teardown) isUndone(c *closing) bool {
 	return len(c.lastUses) > 0 && !slices.ContainsFunc(c.lastUses, isLost)
 }
 
-// explains reports whether the teardown explains a failure on a host that happens now. A client suffers
-// from anything that is closed, and a server only from what it needs itself.
-func (t *teardown) explains(host string) bool {
+// hasReachedNetwork reports whether a goroutine has used a socket during the added operations, itself or
+// through a goroutine with which it shares a channel, as the caller of an HTTP client does.
+func (t *teardown) hasReachedNetwork(u *user) bool {
+	for _, r := range t.resources {
+		if _, uses := r.users[u]; !uses {
+			continue
+		}
+		for other := range r.users {
+			if other.online {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// closeError matches the errors of closed files and clients, and of a wait for a worker that has ended.
+var closeError = regexp.MustCompile(`(?i)clos(ed|ing)|cancel|deadline|time(d )?out`)
+
+// hinders reports whether a closing can be the cause of a failure of the calling goroutine, on a client's
+// host. An operation that still reaches an intact server is judged by the response, unless it has run
+// into something closed.
+func (t *teardown) hinders(c *closing, message string) bool {
+	if len(c.affected) == 0 {
+		return false
+	}
+	u := t.goroutines[sched.CurrentGoroutine()]
+	if u == nil || u.metClosed || !t.hasReachedNetwork(u) {
+		return true
+	}
+	for host := range c.affected {
+		if t.isServer(host) {
+			return true
+		}
+	}
+	if message == "" { // it went to testing.T, and may quote the error of any closed file or socket
+		return len(c.lastUses) > 0
+	}
+	return closeError.MatchString(message)
+}
+
+// explains reports whether the teardown explains a failure on a host that happens now. A server suffers
+// only from what it needs itself.
+func (t *teardown) explains(host, message string) bool {
 	if t.doomed != 0 && t.doomed == sched.CurrentGoroutine() {
 		return true
 	}
@@ -210,17 +267,18 @@ func (t *teardown) explains(host string) bool {
 	}
 	lasting := slices.DeleteFunc(slices.Clone(t.closings), t.isUndone)
 	if isClient {
-		return t.damaged || slices.ContainsFunc(lasting, func(c *closing) bool { return len(c.affected) > 0 })
+		return t.damaged || slices.ContainsFunc(lasting, func(c *closing) bool { return t.hinders(c, message) })
 	}
 	return slices.ContainsFunc(lasting, func(c *closing) bool { return c.affected[host] })
 }
 
-// judgeTeardown is called for each failure, with its host if that is not the caller's.
-func (w *Checker) judgeTeardown(host string) {
+// judgeTeardown is called for each failure. One without a host is the caller's.
+func (w *Checker) judgeTeardown(f event.Failure) {
 	t := w.teardown
 	if t == nil || t.judged {
 		return
 	}
 	t.judged = true
-	w.facts.TornDown = w.facts.Extended() && t.explains(cmp.Or(host, w.HostName(sched.CurrentProcess())))
+	host := cmp.Or(f.Host, w.HostName(sched.CurrentProcess()))
+	w.facts.TornDown = w.facts.Extended() && t.explains(host, f.Message)
 }
