@@ -32,7 +32,7 @@ func TestWorkInAssemblyCanBeCalibrated(t *testing.T) {
 		{name: "workers", work: func(n int) { twice(func() { mix(n) }) }},
 		{name: "a loop in the package", work: func(n int) { mixer.Params{Rounds: n / 16}.Derive() }},
 		{name: "a loop in the caller", work: func(n int) { repeat(func() { mix(1024) })(n / 1024) }},
-		{name: "code that the CPU selects", work: func(n int) { dispatch.Portable(n) }},
+		{name: "code that the CPU selects", work: func(n int) { hide(dispatch.Portable(n)) }},
 		{name: "a hash that the CPU selects", work: func(n int) { dispatch.Digest(data[:n]) }},
 	}
 	for _, kind := range kinds {
@@ -136,7 +136,7 @@ func TestFirstMeasurementOfPackageWithAssemblyCounts(t *testing.T) {
 func TestCodeThatTheCPUSelectsIsFree(t *testing.T) {
 	dst.Run(t, func(w *dst.World) {
 		w.Host("a").Do(func() {
-			if got := took(func(n int) { dispatch.Portable(n) }, 1<<22); got > 10*time.Microsecond {
+			if got := took(func(n int) { hide(dispatch.Portable(n)) }, 1<<22); got > 10*time.Microsecond {
 				w.Failf("the portable code took %v", got)
 			}
 		})
@@ -228,7 +228,7 @@ func TestFailureNamesCalibrationWithoutEstimate(t *testing.T) {
 
 func TestSpinNamesWorkWithoutEstimate(t *testing.T) {
 	// One measurement shows no calibration, so it takes no time.
-	extrapolate := func() { dispatch.Portable(int(time.Hour / took(mix, 1000))) }
+	extrapolate := func() { hide(dispatch.Portable(int(time.Hour / took(mix, 1000)))) }
 	spinLater := func() {
 		took(mix, 1000)
 		time.Sleep(time.Second)
