@@ -45,6 +45,7 @@ func (s *system) installed(w *World) *native.System {
 func (s *system) init(w *World) {
 	s.k = kernel.New(w.sw, w.net)
 	s.k.Sent = track.Keep
+	s.k.ClosedByTest = w.noteClosedByTest
 	if w.config.antithesis {
 		s.k.Reporter = &kernel.Reporter{Variable: antithesis.Variable, Line: func(m *sched.Machine, line []byte) {
 			h, _ := m.Owner.(*Host)
@@ -59,16 +60,26 @@ func (s *system) init(w *World) {
 			listed[gap] = true
 			w.out.Gaps = append(w.out.Gaps, fmt.Sprintf("host %s: %s: %s", m.Name(), name, detail))
 		}
-		w.warn(notice.NotSimulated.With(notice.Host(m.Name()), name, detail, callSite()))
+		w.warn(notice.NotSimulated.With(notice.Host(m.Name()), name, detail, callSite(event.Callers())))
 	}
 }
 
-// callSite returns a clause with the program's lines on the calling goroutine's stack, or "". The
+// noteClosedByTest adds a note for a later failure, such as a leak. It is called in kernel context.
+func (w *World) noteClosedByTest(m *sched.Machine) {
+	if w.status.failed {
+		return
+	}
+	stack := event.Callers()
+	own := max(event.OwnFrame(stack), 0)
+	w.out.Note("the body closed a descriptor of host " + m.Name() + callSite(stack[own:]) +
+		"; it stays open, since only its host can close it: make the call inside Host.Do")
+}
+
+// callSite returns a clause with the first lines of a stack, or "". The
 // innermost ones may be in helpers that harmless calls use too.
-func callSite() (clause string) {
+func callSite(stack []event.Frame) (clause string) {
 	const most = 6
 	link := ", called at "
-	stack := event.Callers()
 	for _, frame := range stack[:min(len(stack), most)] {
 		clause += link + frame.String()
 		link = " from "

@@ -119,6 +119,10 @@ func (seamPoller) PollOpen(fd uintptr) (ctx uintptr, errno int) {
 
 func (seamPoller) PollClose(ctx uintptr) {
 	sched.EnterCall()
+	pd := pollOf(ctx)
+	if pd != nil && pd.k.ClosedByTest != nil && sched.Current() == pd.k.w && sched.CurrentProcess().ID() == 0 {
+		pd.k.ClosedByTest(pd.p.m.sm)
+	}
 	PollClose(ctx)
 	sched.LeaveCall()
 }
