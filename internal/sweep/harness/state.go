@@ -13,7 +13,8 @@ type testState struct {
 	mu                        *sync.RWMutex
 	failed, skipped, finished *bool
 	output                    *[]byte
-	parallel                  *[]*testing.T   // subtests that wait for the test to end
+	parallel                  *[]*testing.T // subtests that wait for the test to end
+	cleanupPc                 *[]uintptr
 	chatty                    *unsafe.Pointer // prints the log at once, under -v
 	parent                    *unsafe.Pointer
 	tap                       *func([]byte) []byte // added by package seam
@@ -39,8 +40,9 @@ func stateOf(t *testing.T) *testState {
 		mu: field[sync.RWMutex](v, "mu"), output: field[[]byte](v, "output"), parallel: field[[]*testing.T](v, "sub"),
 		failed: field[bool](v, "failed"), skipped: field[bool](v, "skipped"), finished: field[bool](v, "finished"),
 		chatty: field[unsafe.Pointer](v, "chatty"), parent: field[unsafe.Pointer](v, "parent"), tap: field[func([]byte) []byte](v, "dstTap"),
-		watch:   field[func([]byte)](v, "dstWatch"),
-		standIn: unsafe.Pointer(field[byte](reflect.ValueOf(new(testing.T)), "common")),
+		watch:     field[func([]byte)](v, "dstWatch"),
+		cleanupPc: field[[]uintptr](v, "cleanupPc"),
+		standIn:   unsafe.Pointer(field[byte](reflect.ValueOf(new(testing.T)), "common")),
 	}
 }
 
@@ -48,6 +50,13 @@ func (s *testState) get() status {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return status{*s.failed, *s.skipped, *s.finished, len(*s.output)}
+}
+
+// cleanupOrigin returns the stack that registered the running cleanup. Each cleanup has its own array.
+func (s *testState) cleanupOrigin() []uintptr {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return *s.cleanupPc
 }
 
 // set sets the flags and returns the previous status.
