@@ -25,7 +25,7 @@ func afterClose(end func(w *dst.World, conn net.Conn)) func(*testing.T) {
 			if err != nil {
 				return err
 			}
-			io.Copy(io.Discard, conn)
+			_, _ = io.Copy(io.Discard, conn)
 			close(closed)
 			return nil
 		}).WaitTCP(7)
@@ -49,19 +49,19 @@ func afterClose(end func(w *dst.World, conn net.Conn)) func(*testing.T) {
 
 func init() {
 	child.Tests["body-closes"] = afterClose(func(_ *dst.World, conn net.Conn) {
-		conn.Close()
+		_ = conn.Close()
 	})
 	child.Tests["host-closes"] = afterClose(func(w *dst.World, conn net.Conn) {
-		w.Host("client").Do(func() { conn.Close() })
+		w.Host("client").Do(func() { _ = conn.Close() })
 	})
 	// A reader that the body's call interrupts closes the descriptor on its own host.
 	child.Tests["reader-closes"] = afterClose(func(w *dst.World, conn net.Conn) {
-		w.Host("client").Go(func() { io.Copy(io.Discard, conn) })
+		w.Host("client").Go(func() { _, _ = io.Copy(io.Discard, conn) })
 		time.Sleep(time.Minute)
-		conn.Close()
+		_ = conn.Close()
 	})
 	child.Tests["body-closes-after-failure"] = afterClose(func(w *dst.World, conn net.Conn) {
-		defer conn.Close()
+		defer func() { _ = conn.Close() }()
 		w.Fatalf("another failure")
 	})
 }

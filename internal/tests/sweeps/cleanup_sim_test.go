@@ -22,7 +22,7 @@ func leaveIdleConnection(w *dst.World) *http.Client {
 		if err != nil {
 			w.Fatalf("%v", err)
 		}
-		response.Body.Close()
+		_ = response.Body.Close()
 	})
 	return client
 }
