@@ -191,9 +191,9 @@ func Run(t *testing.T, sim trial.Simulation, opts Options) {
 	t.Helper()
 	h := newHarness(t, sim, opts)
 	h.begin(sweep.New, nil)
-	cleanupsDone := make(chan struct{})
-	t.Cleanup(func() { close(cleanupsDone) })
-	defer t.Cleanup(func() { h.watchCleanups(cleanupsDone) }) // cleanups run in reverse order
+	watch := &cleanupWatch{h: h, done: make(chan struct{})}
+	t.Cleanup(watch.stop)
+	defer t.Cleanup(watch.start) // cleanups run in reverse order
 	if test, ok := sweep.Assignment(); ok {
 		if test == h.test {
 			h.serveJobs()
