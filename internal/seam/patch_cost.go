@@ -54,7 +54,10 @@ func costPatches() []Patch {
 			{Find: "func goexit1() {\n", Replace: "$0\tdstPay()\n"},
 			{In: "func doInit1(", Find: "\t\t\tf()\n", Replace: "\t\t\tdstStopTiming()\n$0"},
 		}},
-		{File: "context/context.go", Edits: []Edit{{Find: "func (c *cancelCtx) Err() error {\n", Replace: "$0\tdstPayTimed()\n"}}},
+		{File: "context/context.go", Edits: []Edit{
+			{Find: "func (c *cancelCtx) Done() <-chan struct{} {\n", Replace: "$0\tdstPayTimed()\n"},
+			{Find: "func (c *cancelCtx) Err() error {\n", Replace: "$0\tdstPayTimed()\n"},
+		}},
 		{File: "io/io.go", Edits: []Edit{
 			{In: "func copyBuffer(", Find: "\t\t\twritten += int64(nw)\n", Replace: "$0\t\t\tdstCopied(nw)\n"},
 		}},

@@ -91,6 +91,9 @@ func repetitionByNoLeaks(h *hearing) *trial.Input {
 	default:
 		h.out.Note(fmt.Sprintf("the body had returned, and NoLeaks repeated the workload and its faults from %v on; "+
 			"the operations and their checks must still work then", repetition.Round(time.Millisecond)))
+		if line := h.teardown(h.in).LastClose; line != (event.Frame{}) {
+			h.out.Note(fmt.Sprintf("the test had closed or canceled something at %v; if the operations need it, leave it running", line))
+		}
 		return nil
 	}
 	h.setAside.Add(notice.LeakOrPool.With(reason, gist(f)))

@@ -59,9 +59,12 @@ func (x *extra) counting(failures []event.Failure) []event.Failure {
 }
 
 // isTornDown reports whether a run fails because the test has closed what further operations need.
-func (h *hearing) isTornDown(in trial.Input) bool {
+func (h *hearing) isTornDown(in trial.Input) bool { return h.teardown(in).TornDown }
+
+// teardown returns the facts of a run that also watches what the test closes.
+func (h *hearing) teardown(in trial.Input) trial.CheckFacts {
 	in.Terms.WatchTeardown = true
-	return h.consult(in).Checks.TornDown
+	return h.consult(in).Checks
 }
 
 // hearExtras returns the first extra run with a failure that counts, if the seed's own run has passed.

@@ -280,5 +280,10 @@ func (w *Checker) judgeTeardown(f event.Failure) {
 	}
 	t.judged = true
 	host := cmp.Or(f.Host, w.HostName(sched.CurrentProcess()))
+	for _, c := range t.closings {
+		if len(c.affected) > 0 {
+			w.facts.LastClose = c.line
+		}
+	}
 	w.facts.TornDown = w.facts.Extended() && t.explains(host, f.Message)
 }

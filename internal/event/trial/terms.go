@@ -35,7 +35,7 @@ type Terms struct {
 	MoreLoad       bool          // the load goes on after a lasting error
 	HighCounts     bool          // the operations outside a subset seem more frequent
 	ResumeMixes    bool          // they resume when Eventually runs out of time, and it goes on
-	WatchTeardown  bool          // the run sets CheckFacts.TornDown, and is otherwise the same
+	WatchTeardown  bool          // the run sets CheckFacts.TornDown and LastClose, and is otherwise the same
 }
 
 // FaultFree returns the input for a whole run of the same seed without faults. Chaos injects none,
@@ -95,6 +95,9 @@ type CheckFacts struct {
 
 	// TornDown is set if the first failure is due to something that the test closed after its workload.
 	TornDown bool
+
+	// LastClose is where the test last closed something that a host's workload uses, after that workload.
+	LastClose event.Frame
 
 	// These fields are about Recovers.
 	Errors    recovery.Errors  // of the operations

@@ -23,7 +23,7 @@ const (
 )
 
 const stuckCleanup = "dst: %s: the function passed to t.Cleanup at %v is blocked: it runs after the world has ended, " +
-	"so it must not wait for a host's goroutines or locks; remove it, or defer a call of Host.Do in the body\n%s"
+	"so it must not wait for a host's goroutines or locks; remove it, or close a client in the body with a deferred Host.Do\n%s"
 
 // blockedHeader matches the stack of a goroutine that waits for a channel or a lock.
 var blockedHeader = regexp.MustCompile(`^goroutine \d+ \[(chan |select|semacquire|sync\.)`)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/dstkit/dst"
 	"github.com/dstkit/dst/internal/sweep/testbin"
+	"github.com/dstkit/dst/internal/tests/child"
 )
 
 // poll requests a page from a host every second, until the result is called.
@@ -103,6 +104,31 @@ func TestWrongHTTPResponseCountsAfterUnrelatedClose(t *testing.T) {
 			request.Wait()
 		}}.run(w)
 	}, dst.Seeds(1), dst.ExpectFailure("a wrong response"))
+}
+
+func init() {
+	for name, finishes := range map[string]bool{"wrong response after a close": true, "wrong response": false} {
+		child.Tests[name] = func(t *testing.T) {
+			dst.Run(t, func(w *dst.World) {
+				finish := poll(w.Host("app"), newWebClient(w))
+				if !finishes {
+					finish = func() {}
+				}
+				repeated{finish: finish, operate: func(late bool, _ error) {
+					if late {
+						w.Failf("a wrong response")
+					}
+				}}.run(w)
+			}, dst.Seeds(1))
+		}
+	}
+}
+
+// The operations may depend on what the test has stopped, as on a refresher of tokens.
+func TestFailureInRepetitionNamesClose(t *testing.T) {
+	const note = "the test had closed or canceled something at "
+	child.Run(t, "wrong response after a close").Has(t, "a wrong response", note)
+	child.Run(t, "wrong response").Has(t, "a wrong response").HasNot(t, note)
 }
 
 func TestErrorOfTestingTAfterClose(t *testing.T) {

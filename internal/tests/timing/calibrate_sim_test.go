@@ -287,6 +287,21 @@ func TestDeadlineEndsCopyInMemory(t *testing.T) {
 				}
 			}
 		}},
+		{name: "a loop on concrete types", run: func(ctx context.Context) error {
+			for source := bytes.NewReader(data); source.Len() > 0; {
+				_, _ = source.Read(data[:1<<16])
+			}
+			return ctx.Err()
+		}},
+		{name: "a select afterwards", run: func(ctx context.Context) error {
+			sha256.Sum256(data)
+			select {
+			case <-ctx.Done():
+				return ctx.Err()
+			default:
+				return nil
+			}
+		}},
 		{name: "a check afterwards", run: func(ctx context.Context) error {
 			sha256.Sum256(data)
 			return ctx.Err()
