@@ -2,6 +2,7 @@ package workload
 
 import (
 	"cmp"
+	"maps"
 	"regexp"
 	"runtime"
 	"slices"
@@ -238,10 +239,9 @@ func (t *teardown) hinders(c *closing, message string) bool {
 	if u == nil || u.metClosed || !t.hasReachedNetwork(u) {
 		return true
 	}
-	for host := range c.affected {
-		if t.isServer(host) {
-			return true
-		}
+	hosts := slices.Sorted(maps.Keys(c.affected))
+	if slices.ContainsFunc(hosts, t.isServer) {
+		return true
 	}
 	if message == "" { // it went to testing.T, and may quote the error of any closed file or socket
 		return len(c.lastUses) > 0

@@ -9,4 +9,6 @@ package cmix
 import "C"
 
 // Mix runs all its rounds in one call of C.
+//
+//dst:ignore escape calling C is its purpose
 func Mix(rounds int) uint32 { return uint32(C.mix(C.int(rounds))) }
