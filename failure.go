@@ -131,10 +131,10 @@ func (w *World) askServers(f event.Failure) {
 // failing records the blocked goroutines at the first failure. It is called in kernel context.
 func (s *status) failing() {
 	w := s.w
-	if w.recorder != nil && !s.failed && !s.ended.Load() {
+	isFirst := !s.failed && !s.ended.Load()
+	if isFirst && w.recorder != nil {
 		w.waits.noteBlocked(w.sw.Blocked())
 	}
-	isFirst := !s.failed && !s.ended.Load()
 	// An earlier exit is the first failure, unless the rest of the run examines it.
 	if isFirst && w.request.Extent != trial.Whole && !w.supervisor.HasFailure() {
 		// The failure has yet to be recorded, and a panic in progress to get its verdict.

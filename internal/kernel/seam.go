@@ -119,12 +119,19 @@ func (seamPoller) PollOpen(fd uintptr) (ctx uintptr, errno int) {
 
 func (seamPoller) PollClose(ctx uintptr) {
 	sched.EnterCall()
-	pd := pollOf(ctx)
-	if pd != nil && pd.k.ClosedByTest != nil && sched.Current() == pd.k.w && sched.CurrentProcess().ID() == 0 {
-		pd.k.ClosedByTest(pd.p.m.sm)
+	if pd := pollOf(ctx); pd != nil {
+		pd.k.reportCloseByTest(pd.p.m.sm)
 	}
 	PollClose(ctx)
 	sched.LeaveCall()
+}
+
+// reportCloseByTest calls ClosedByTest if the calling goroutine belongs to the test, and not to a host.
+func (k *Kernel) reportCloseByTest(owner *sched.Machine) {
+	isTest := sched.Current() == k.w && sched.CurrentProcess().ID() == 0
+	if isTest && k.ClosedByTest != nil {
+		k.ClosedByTest(owner)
+	}
 }
 
 func (seamPoller) PollReset(ctx uintptr, mode int) int {

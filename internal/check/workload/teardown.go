@@ -126,9 +126,7 @@ func (t *teardown) closingOf(u *user) *closing {
 	if !t.w.InScript() {
 		return t.agents[u]
 	}
-	stack := make([]uintptr, 64)
-	stack = stack[:runtime.Callers(0, stack)]
-	line := event.Innermost(event.ProgramStack(stack))
+	line := event.Innermost(event.Callers())
 	if i := slices.IndexFunc(t.closings, func(c *closing) bool { return c.line == line }); i >= 0 {
 		return t.closings[i]
 	}

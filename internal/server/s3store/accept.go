@@ -132,14 +132,13 @@ func (r request) accept() error {
 		if name == checksumAlgorithm || name == sdkAlgorithm {
 			value = strings.ToUpper(value)
 		}
-		isReadCondition := name == "If-None-Match" && value != "*" || name == "If-Match" && value == "*"
 		switch {
 		case value == "": // as if absent
 		case !known.has(name):
 			return unsupported(name)
 		case isChoice && !slices.Contains(strings.Fields(choice.values), value):
 			return gofakes3.ErrorMessagef(choice.otherwise, "%s: expected one of [%s], found %q", name, choice.values, value)
-		case r.Op.Stores() && isReadCondition:
+		case r.Op.Stores() && isReadCondition(name, value):
 			return unsupported(name + ": " + value) // nor does S3 implement it
 		}
 	}
@@ -169,4 +168,15 @@ func (r request) checkExpiry() error {
 
 func unsupported(feature string) error {
 	return gofakes3.ErrorMessage(gofakes3.ErrNotImplemented, feature+" is not implemented")
+}
+
+// isReadCondition reports whether a header is a condition that only a read may have.
+func isReadCondition(name, value string) bool {
+	switch name {
+	case "If-None-Match":
+		return value != "*"
+	case "If-Match":
+		return value == "*"
+	}
+	return false
 }

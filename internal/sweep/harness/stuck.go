@@ -74,6 +74,7 @@ func (w *cleanupWatch) stop() {
 //dst:ignore wallclock outside of worlds
 func (h *harness) awaitStuck(header string, done <-chan struct{}) string {
 	var blocked, idle time.Duration
+	buffer := make([]byte, 8<<20)
 	for {
 		origin := unsafe.SliceData(h.state.cleanupOrigin())
 		select {
@@ -81,8 +82,7 @@ func (h *harness) awaitStuck(header string, done <-chan struct{}) string {
 			return ""
 		case <-time.After(cleanupTick):
 		}
-		dump := make([]byte, 8<<20)
-		dump = dump[:runtime.Stack(dump, true)]
+		dump := buffer[:runtime.Stack(buffer, true)]
 		stacks := strings.Split(string(dump), "\n\n")[1:] // the first is the caller's
 		i := slices.IndexFunc(stacks, func(s string) bool { return strings.HasPrefix(s, header) })
 		isSame := origin == unsafe.SliceData(h.state.cleanupOrigin())
